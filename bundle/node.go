@@ -117,10 +117,9 @@ func (l *layer) resolve(p string, follow bool) (string, entry, error) {
 		}
 		cur = next
 	}
-	if cur == "" {
-		var err error
-		e, err = l.tree.lstat("")
-		return "", e, err
+	if cur == "" || links > 0 { // behind a target that ends in "." or "..", e is another entry's
+		e, err := l.tree.lstat(cur)
+		return cur, e, err
 	}
 	return cur, e, nil
 }

@@ -408,3 +408,20 @@ func TestSetOfSomeNodes(t *testing.T) {
 		}
 	}
 }
+
+// TestLinkToDirectoryByDots: such a link is the directory it names, and opening it ends.
+func TestLinkToDirectoryByDots(t *testing.T) {
+	for target, want := range map[string]string{".": "/etc/kubernetes", "..": "/etc", "./": "/etc/kubernetes", "../..": "/"} {
+		p := filepath.Join(t.TempDir(), "node.tar")
+		if err := os.WriteFile(p, listed([]byte("etc/kubernetes/manifests/etcd.yaml\netc/kubernetes/admin.conf>"+target)), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		f, err := open(t, p).Nodes[0].Stat("/etc/kubernetes/admin.conf")
+		if err != nil || !f.Mode.IsDir() || f.Resolved != want {
+			t.Fatalf("%s: %+v, %v", target, f, err)
+		}
+		if _, err := f.Open(); ReasonOf(err) != NotRegular {
+			t.Errorf("%s: %v", target, err)
+		}
+	}
+}
