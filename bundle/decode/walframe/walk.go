@@ -307,6 +307,9 @@ func (wk *walker) finish() {
 			wk.damage(Damage{Kind: CommitBeyond, Segment: tail.Name, Offset: tail.Written, End: tail.Size,
 				Before: l.LastIndex, After: l.State.Commit + 1})
 		}
+		if first := l.Segments[0]; !l.Identified && l.Whole() {
+			wk.damage(Damage{Kind: NoHead, Segment: first.Name, End: first.Size})
+		}
 	}
 	l.Start = l.start()
 }
