@@ -554,6 +554,25 @@ func TestLargeAndMovingLogs(t *testing.T) {
 	<-done
 }
 
+// TestCutPartsNoSecretFromItsName: the head of a long log ends inside a password, and its
+// tail begins with one.
+func TestCutPartsNoSecretFromItsName(t *testing.T) {
+	n := newTree(t)
+	p := "var/log/pods/kube-system_etcd-cp1_1/etcd/0.log"
+	const head, tail = 1 << 10, 7 << 10
+	n.put(p, fmt.Sprintf("%*s@host/\n%s password=%-*s", head, "https://u:first-secret", strings.Repeat("line\n", 50_000), tail, "second-secret end"))
+	o := options(n.dir, t)
+	o.LogBytes = head + tail
+	var out bytes.Buffer
+	if _, err := Run(t.Context(), &out, o); err != nil {
+		t.Fatal(err)
+	}
+	got := strings.TrimSpace(members(t, out.Bytes())[p])
+	if want := "https://x:xxxxx-xxxxxx\n[coldplane: 250017 bytes left out]\nxxxxxx-xxxxxx end"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
 func newScan() *redact.Scanner { return redact.NewScanner() }
 
 // Configuration and manifests are found where the kubelet's own flags say.

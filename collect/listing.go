@@ -3,7 +3,6 @@
 package collect
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"io/fs"
@@ -13,8 +12,6 @@ import (
 
 	"coldplane/bundle/archive"
 )
-
-func bytesTrim(b []byte) []byte { return bytes.TrimSpace(b) }
 
 // listings notes what lies in etcd's data directories and in kubeadm's working
 // directory. The latter holds copies of whole databases and, after dry runs,

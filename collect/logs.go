@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path"
 	"slices"
@@ -108,10 +107,10 @@ func (s *sink) takeLog(ctx context.Context, p string) {
 		head := limit / 8
 		tail := limit - head
 		var k int64
-		n, err = copyRange(ctx, t, f, head, s.run.o.Rate)
+		n, err = t.part(ctx, f, 0, head)
 		if err == nil {
 			fmt.Fprintf(t, "\n[coldplane: %d bytes left out]\n", size-limit)
-			k, err = copyRange(ctx, t, io.NewSectionReader(f, size-tail, tail), tail, s.run.o.Rate)
+			k, err = t.part(ctx, f, size-tail, tail)
 			n += k
 		}
 		e.Treatment, e.Rule = archive.Truncated, "head and tail"
@@ -185,15 +184,15 @@ func (r *run) journal(ctx context.Context, s *sink) error {
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
-			if t.n == 0 && len(t.buf) == 0 {
+			if t.blank() {
 				continue
 			}
 			e.Treatment, e.Error = archive.Truncated, clean(err.Error())
 		}
-		if t.n == 0 && len(bytesTrim(t.buf)) == 0 {
+		if t.blank() {
 			continue // no such unit
 		}
-		s.didRead(t.n + int64(len(t.buf)))
+		s.didRead(t.out.n)
 		if err := t.done(e); err != nil {
 			s.fail(e.Path, err)
 			continue

@@ -4,77 +4,77 @@ package collect
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"io"
+	"math"
 
 	"coldplane/bundle/archive"
 	"coldplane/bundle/redact"
 )
 
-// A textWriter masks a text piece by piece, at line ends, on its way into the
-// spool.
+// A textWriter masks a text on its way into the spool.
 type textWriter struct {
-	s      *sink
-	off    int64
-	n      int64
-	buf    []byte
-	counts map[string]int
-	err    error
+	*redact.TextWriter
+	s   *sink
+	off int64
+	out *excerpt
 }
-
-const (
-	textPiece = 256 << 10
-	// keepBack is how much of a piece waits for the next one, so that a key of
-	// several lines is seen whole.
-	maxLine = 1 << 20
-)
 
 func (s *sink) textWriter() *textWriter {
-	return &textWriter{s: s, off: s.spool.size, counts: map[string]int{}}
+	out := &excerpt{w: s.spool, room: math.MaxInt64}
+	return &textWriter{TextWriter: redact.NewTextWriter(out), s: s, off: s.spool.size, out: out}
 }
 
-func (t *textWriter) Write(p []byte) (int, error) {
-	if t.err != nil {
-		return 0, t.err
+// part takes n bytes of f, masked together with what stands around them: a cut must not
+// part a secret from its name. It returns how many of the n there were.
+func (t *textWriter) part(ctx context.Context, f io.ReaderAt, from, n int64) (int64, error) {
+	if err := t.Flush(); err != nil {
+		return 0, err
 	}
-	t.buf = append(t.buf, p...)
-	for len(t.buf) >= textPiece {
-		i := bytes.LastIndexByte(t.buf, '\n')
-		if i < 0 {
-			if len(t.buf) < maxLine {
-				break
-			}
-			i = len(t.buf) - 1
-		}
-		t.emit(t.buf[:i+1])
-		t.buf = t.buf[:copy(t.buf, t.buf[i+1:])]
-	}
-	return len(p), t.err
+	before := min(from, redact.Reach)
+	t.out.skip, t.out.room = before, n
+	all := before + n + redact.Reach
+	_, err := copyRange(ctx, t, io.NewSectionReader(f, from-before, all), all, t.s.run.o.Rate)
+	err = cmp.Or(err, t.Flush())
+	n -= t.out.room
+	t.out.skip, t.out.room = 0, math.MaxInt64
+	return n, err
 }
 
-func (t *textWriter) emit(b []byte) {
-	for k, n := range redact.Text(b) {
-		t.counts[k] += n
-	}
-	if t.err != nil || len(b) == 0 {
-		return
-	}
-	n, err := t.s.spool.Write(b)
-	t.n += int64(n)
-	t.err = err
-}
+// blank ends the text and reports that it is white space at most.
+func (t *textWriter) blank() bool { return t.Flush() == nil && !t.out.worded }
 
 // done stages what was written.
 func (t *textWriter) done(e archive.Entry) error {
-	t.emit(t.buf)
-	t.buf = nil
-	if t.err != nil {
-		return t.err
+	if err := t.Flush(); err != nil {
+		return err
 	}
-	if len(t.counts) > 0 {
-		e.Counts = t.counts
+	if len(t.Counts) > 0 {
+		e.Counts = t.Counts
 	}
-	t.s.stage(staged{entry: e, off: t.off, size: t.n})
+	t.s.stage(staged{entry: e, off: t.off, size: t.out.n})
 	return nil
 }
 
-var _ io.Writer = (*textWriter)(nil)
+// An excerpt drops skip bytes, passes room bytes on and drops the rest. Its first error
+// stays.
+type excerpt struct {
+	w          io.Writer
+	skip, room int64
+	n          int64 // bytes passed on
+	worded     bool  // more than white space was
+	err        error
+}
+
+func (e *excerpt) Write(p []byte) (int, error) {
+	skipped := min(e.skip, int64(len(p)))
+	e.skip -= skipped
+	if kept := p[skipped:][:min(e.room, int64(len(p))-skipped)]; e.err == nil && len(kept) > 0 {
+		e.worded = e.worded || len(bytes.TrimSpace(kept)) > 0
+		var n int
+		n, e.err = e.w.Write(kept)
+		e.n, e.room = e.n+int64(n), e.room-int64(n)
+	}
+	return len(p), e.err
+}

@@ -23,7 +23,7 @@ func escaped(b []byte, yield func(start, end int, name string)) {
 			from, to := lineAround(b, at)
 			from = max(from, off)
 			text, places := unescape(b[from:to])
-			findPiece(text, false, func(start, end int, name string) { yield(from+places[start], from+places[end], name) })
+			findInLines(text, false, func(start, end int, name string) { yield(from+places[start], from+places[end], name) })
 			off = to
 		}
 	}

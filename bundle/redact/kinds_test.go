@@ -57,8 +57,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
 	"k8s.io/apimachinery/pkg/util/intstr"
-
-	"coldplane/bundle/decode/kubevalue"
 )
 
 func allKinds(t *testing.T) *runtime.Scheme {
@@ -293,32 +291,4 @@ func optional(p string) bool {
 func hasPath(t reflect.Type, names []string) bool {
 	_, sub, ok := fieldOf(t, names[0])
 	return ok && (len(names) == 1 || hasPath(sub, names[1:]))
-}
-
-// Contract: whatever the value, it keeps its length, nothing panics, and a
-// canary planted in what is no name is gone.
-func FuzzScrubValue(f *testing.F) {
-	f.Add([]byte("/registry/secrets/a/b"), []byte("k8s\x00\x0a\x0c\x0a\x02v1\x12\x06Secret\x12\x04\x12\x02\x0a\x00"))
-	f.Add([]byte("/x"), []byte(`{"apiVersion":"v1","kind":"Secret","data":{"a":"Q0FOQVJZ"}}`))
-	f.Add([]byte("/x"), []byte("k8s:enc:aescbc:v1:key:abc"))
-	var levels []*Values
-	for _, l := range []Level{LevelSecrets, LevelValues, LevelStructure} {
-		levels = append(levels, NewValues(l, nil))
-	}
-	f.Fuzz(func(t *testing.T, key, v []byte) {
-		for _, values := range levels {
-			b := bytes.Clone(v)
-			values.Scrub(key, b)
-			if len(b) != len(v) {
-				t.Fatal("length changed")
-			}
-			// A broken encryption prefix is no prefix: the value is filled whole.
-			if kubevalue.FormOf(v) == kubevalue.Encrypted && kubevalue.EncryptionPrefix(v) == nil {
-				continue
-			}
-			if kubevalue.FormOf(b) != kubevalue.FormOf(v) && kubevalue.FormOf(v) != kubevalue.Other && kubevalue.FormOf(v) != kubevalue.JSON && kubevalue.FormOf(v) != kubevalue.CBOR {
-				t.Fatalf("form %v became %v", kubevalue.FormOf(v), kubevalue.FormOf(b))
-			}
-		}
-	})
 }

@@ -141,8 +141,7 @@ func (s *Scanner) look() {
 			s.hit(name)
 		}
 	}
-	findPiece(s.text, true, found) // whole: find would cut it
-	privateKeys(s.text, found)
+	find(s.text, true, found)
 	if s.known.in(s.text) {
 		s.hit("a value that was overwritten elsewhere")
 	}

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 
 	"coldplane/bundle/decode/boltpage"
+	"coldplane/bundle/decode/kubevalue"
 )
 
 // StoreOptions of Store.
@@ -75,6 +76,10 @@ var ErrNoPages = errors.New("no usable page of a database in it")
 // What is written is built from what was understood; nothing is copied because it
 // was not recognised as secret.
 func Store(ctx context.Context, in io.ReaderAt, size int64, out io.WriterAt, o StoreOptions) (StoreResult, error) {
+	return NewValues(o.Level, o.Secret).store(ctx, in, size, out, o)
+}
+
+func (v *Values) store(ctx context.Context, in io.ReaderAt, size int64, out io.WriterAt, o StoreOptions) (StoreResult, error) {
 	var res StoreResult
 	dbSize := size
 	if size%512 == sha256.Size {
@@ -102,7 +107,7 @@ func Store(ctx context.Context, in io.ReaderAt, size int64, out io.WriterAt, o S
 			return res, err
 		}
 	}
-	s := &storeScrub{ctx: ctx, f: f, in: in, out: out, o: o, values: NewValues(o.Level, o.Secret), pages: uint64((dbSize + f.PageSize() - 1) / f.PageSize())}
+	s := &storeScrub{ctx: ctx, f: f, in: in, out: out, o: o, values: v, separators: map[string]bool{}, pages: uint64((dbSize + f.PageSize() - 1) / f.PageSize())}
 	s.done = make([]atomic.Uint32, s.pages/32+1)
 	if err := s.run(dbSize); err != nil {
 		return res, err
@@ -164,6 +169,9 @@ type storeScrub struct {
 	elements atomic.Int64
 	defects  atomic.Int64
 	patches  []patch
+	// separators are the keys that stay in branch pages, beside revisions: bbolt
+	// repeats there the first key of each leaf.
+	separators map[string]bool
 }
 
 // A patch is a piece of an inline bucket: it is written after the page it lies
@@ -205,6 +213,9 @@ func (s *storeScrub) run(dbSize int64) error {
 		})
 		for _, w := range ws {
 			w.flush()
+			for _, key := range w.firsts {
+				s.separators[key] = true
+			}
 			if w.err != nil && err == nil {
 				err = w.err
 			}
@@ -212,17 +223,9 @@ func (s *storeScrub) run(dbSize int64) error {
 		if err != nil {
 			return err
 		}
-		head := make([]byte, 16, 32) // root page and sequence
-		if b.Inline() {
-			head = head[:32] // and the header of the page inside
-		}
-		if _, err := s.in.ReadAt(head, b.ValOff); err != nil && err != io.EOF {
+		if err := s.bucketHead(b); err != nil {
 			return err
 		}
-		if b.Inline() && le16(head[24:]) != 2 {
-			head = head[:16]
-		}
-		s.patches = append(s.patches, patch{b.ValOff - int64(len(b.Name)), append([]byte(b.Name), head...)})
 	}
 	if err := s.salvage(hasKeys(buckets)); err != nil {
 		return err
@@ -231,6 +234,28 @@ func (s *storeScrub) run(dbSize int64) error {
 		return ErrNoPages
 	}
 	return s.rest(dbSize)
+}
+
+// bucketHead keeps the name of a bucket and where it lies, if they are that.
+func (s *storeScrub) bucketHead(b boltpage.Bucket) error {
+	head := make([]byte, 16, 32) // root page and sequence
+	if b.Inline() {
+		head = head[:32] // and the header of the page inside
+	}
+	if _, err := s.in.ReadAt(head, b.ValOff); err != nil && err != io.EOF {
+		return err
+	}
+	if b.Inline() && le16(head[24:]) != 2 {
+		head = head[:16]
+	}
+	kept := append([]byte(b.Name), head...)
+	if schemaName.MatchString(b.Name) && (b.Root < s.f.HWM() || b.Sequence == 0) {
+		s.separators[b.Name] = true
+	} else {
+		kubevalue.FillText(kept)
+	}
+	s.patches = append(s.patches, patch{b.ValOff - int64(len(b.Name)), kept})
+	return nil
 }
 
 // salvage scrubs leaves of the key bucket that no pointer reaches any more, when

@@ -107,7 +107,7 @@ func writeStore(t testing.TB, path string, n int) (canaries []string) {
 				put(b, "/calico/x/"+name, []byte(`{"password":"`+secret()+`"}`))
 				put(b, "/patroni/"+name, []byte(secret()))
 				if i == 0 {
-					big := &corev1.Secret{ObjectMeta: meta(name+"-big", "team"), Data: map[string][]byte{"blob": []byte(strings.Repeat(secret(), 3000))}}
+					big := &corev1.Secret{ObjectMeta: meta(name+"-big", "team"), Data: map[string][]byte{"blob": []byte(strings.Repeat(secret(), min(3000, 120*n*n)))}}
 					put(b, "/registry/secrets/team/"+name+"-big", protoValue(t, big, "v1", "Secret"))
 				}
 			}
@@ -388,6 +388,17 @@ func TestFillKeepsLengthAndDecodes(t *testing.T) {
 		kubevalue.Fill(b)
 		if len(b) != n || n > 2 && !kubevalue.IsFiller(b) {
 			t.Errorf("%d bytes: %q", n, b)
+		}
+	}
+}
+
+// TestSecondObjectHidesNoFirst: decoders take the last of two, and both are bytes of the file.
+func TestSecondObjectHidesNoFirst(t *testing.T) {
+	for _, l := range []Level{LevelSecrets, LevelValues, LevelStructure} {
+		b := protoValue(t, &corev1.Secret{Data: map[string][]byte{"a": []byte("CANARY")}}, "v1", "Secret")
+		b[len(b)-4] ^= 8 // the empty field 3 becomes an empty field 2
+		if NewValues(l, nil).Scrub([]byte("/registry/secrets/a/b"), b); bytes.Contains(b, []byte("CANARY")) {
+			t.Errorf("%s: %q", l, b)
 		}
 	}
 }

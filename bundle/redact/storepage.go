@@ -1,6 +1,8 @@
 package redact
 
 import (
+	"bytes"
+
 	"coldplane/bundle/decode/boltpage"
 )
 
@@ -10,11 +12,17 @@ import (
 // there.
 func (s *storeScrub) structure(id uint64) (img []byte, n uint64) {
 	ps := s.f.PageSize()
-	h := make([]byte, 16)
-	if k, _ := s.in.ReadAt(h, int64(id)*ps); k < len(h) || le64(h) != id {
+	h := make([]byte, 32) // the header and the first entry
+	if k, _ := s.in.ReadAt(h, int64(id)*ps); k < len(h) {
 		return nil, 1
 	}
 	flags, count, overflow := le16(h[8:]), int(le16(h[10:])), uint64(le32(h[12:]))
+	switch {
+	case flags != 0x10 && count > 0 && int(le32(h[16:])) == 16*count && s.branchEntry(h[16:]):
+		flags = 0x01 // whatever its header says, an analysis of the source reads it as a branch
+	case le64(h) != id:
+		return nil, 1
+	}
 	n = 1
 	for n <= overflow && n < 256 && id+n < s.pages && s.walk.Reached(id+n) && !s.isDone(id+n) {
 		n++
@@ -24,23 +32,26 @@ func (s *storeScrub) structure(id uint64) (img []byte, n uint64) {
 	k, _ := s.in.ReadAt(raw, int64(id)*ps)
 	raw = raw[:k]
 	img = make([]byte, len(raw))
-	copy(img, h)
+	copy(img, h[:16])
 	switch flags {
 	case 0x02:
-		table(img, raw, count, func(e []byte) bool {
-			return le32(e) <= 1 && le32(e[4:]) < 1<<26 && le32(e[8:]) < 1<<16 && le32(e[12:]) < 1<<26
-		})
+		table(img, raw, count, leafEntry)
 	case 0x01:
-		table(img, raw, count, func(e []byte) bool { return le64(e[8:]) < s.f.HWM() && le32(e[4:]) < 1<<16 })
+		table(img, raw, count, s.branchEntry)
 		for i := range count {
 			e := 16 + 16*i
 			if e+16 > len(img) || le64(img[e+8:]) == 0 {
 				continue
 			}
 			from, size := int64(e)+int64(le32(raw[e:])), int64(le32(raw[e+4:]))
-			if size <= 64 && from+size <= int64(len(raw)) {
-				copy(img[from:], raw[from:from+size])
+			if from+size > int64(len(raw)) {
+				continue
 			}
+			key := raw[from : from+size]
+			if !s.separators[string(key)] {
+				key = key[:revisionBytes(key)]
+			}
+			copy(img[from:], key)
 		}
 	case 0x10:
 		for i := 16; i+8 <= len(raw); i += 8 { // page ids only
@@ -52,6 +63,23 @@ func (s *storeScrub) structure(id uint64) (img []byte, n uint64) {
 		return nil, 1
 	}
 	return img, n
+}
+
+// leafEntry tells an entry of a leaf's table: flags, position, two lengths.
+func leafEntry(e []byte) bool {
+	return le32(e) <= 1 && le32(e[4:]) < 1<<26 && le32(e[8:]) < 1<<16 && le32(e[12:]) < 1<<26
+}
+
+// branchEntry tells an entry of a branch's table: position, length, page.
+func (s *storeScrub) branchEntry(e []byte) bool {
+	return le32(e[4:]) < 1<<16 && le64(e[8:]) < s.f.HWM()
+}
+
+// leafHead copies the header and the table of a leaf. Entries of elements that were not
+// understood stay when they are numbers: the damage they are remains visible.
+func leafHead(img, head []byte) {
+	copy(img, head[:16])
+	table(img, head, (len(head)-16)/16, leafEntry)
 }
 
 // table copies the entries of an element table that look like one.
@@ -78,6 +106,7 @@ type pageWriter struct {
 	at     int64                // file offset of run
 	page   int64                // offset of the current page inside run; -1 none
 	base   int64                // file offset of the current page
+	firsts []string             // the first key of each leaf, scrubbed; none of the key bucket
 	have   bool
 	err    error
 }
@@ -105,12 +134,19 @@ func (w *pageWriter) element(e *boltpage.Elem) {
 	img := w.run[w.page:]
 	entry := 16 + 16*e.Index
 	copy(img[entry:entry+16], e.Head[entry:entry+16])
-	put(img, e.KeyOff-e.Base, e.Key)
-	if len(e.Val) == e.ValLen {
-		if dst := put(img, e.ValOff-e.Base, e.Val); dst != nil {
-			w.s.value(w.bucket, e.Key, dst)
-		}
+	key := put(img, e.KeyOff-e.Base, e.Key)
+	w.s.element(w.bucket, key, put(img, e.ValOff-e.Base, wholeValue(e)))
+	if e.Index == 0 && w.bucket != "key" {
+		w.firsts = append(w.firsts, string(key))
 	}
+}
+
+// wholeValue is the value of an element, nil when only its beginning is at hand.
+func wholeValue(e *boltpage.Elem) []byte {
+	if len(e.Val) < e.ValLen {
+		return nil
+	}
+	return e.Val
 }
 
 func put(img []byte, at int64, b []byte) []byte {
@@ -141,13 +177,7 @@ func (w *pageWriter) begin(e *boltpage.Elem) {
 	}
 	w.run = w.run[:old+int(ext)]
 	clear(w.run[old:])
-	img := w.run[w.page:]
-	copy(img, e.Head[:16])
-	// Entries of elements that were not understood stay when they are numbers; the
-	// damage they are remains visible.
-	table(img, e.Head, (len(e.Head)-16)/16, func(x []byte) bool {
-		return le32(x) <= 1 && le32(x[4:]) < 1<<26 && le32(x[8:]) < 1<<16 && le32(x[12:]) < 1<<26
-	})
+	leafHead(w.run[w.page:], e.Head)
 	ps := w.s.f.PageSize()
 	w.s.mark(uint64(e.Base/ps), uint64((e.Extent+ps-1)/ps))
 	if w.s.o.InPlace && e.Extent > ext {
@@ -170,19 +200,15 @@ func (w *pageWriter) flush() {
 // inlineElement keeps an element of a bucket that lives in its parent's page.
 func (w *pageWriter) inlineElement(e *boltpage.Elem) {
 	if !w.have {
-		w.have = true
-		w.page = 0
-		w.s.patches = append(w.s.patches, patch{e.Base, append([]byte(nil), e.Head...)})
-		w.run = w.run[:0]
-		w.at = e.Base
+		w.have, w.at = true, e.Base
+		head := make([]byte, len(e.Head))
+		leafHead(head, e.Head)
+		w.s.patches = append(w.s.patches, patch{e.Base, head})
 	}
-	val := append([]byte(nil), e.Val...)
-	if len(val) == e.ValLen {
-		w.s.value(w.bucket, e.Key, val)
-	} else {
-		val = nil
-	}
-	w.s.patches = append(w.s.patches, patch{e.KeyOff, append([]byte(nil), e.Key...)}, patch{e.ValOff, val})
+	entry := 16 + 16*e.Index
+	key, val := bytes.Clone(e.Key), bytes.Clone(wholeValue(e))
+	w.s.element(w.bucket, key, val)
+	w.s.patches = append(w.s.patches, patch{e.Base + int64(entry), bytes.Clone(e.Head[entry:][:16])}, patch{e.KeyOff, key}, patch{e.ValOff, val})
 }
 
 func le16(b []byte) uint16 { return uint16(b[0]) | uint16(b[1])<<8 }

@@ -84,27 +84,15 @@ func String(s string) string {
 	return string(b)
 }
 
-// pieceBytes is how much text is searched at a time; pieces end at line ends
-// where there are any.
-const pieceBytes = 256 << 10
-
 // find calls yield for every secret shape in b. yield may overwrite what it is
 // given. With certain set, only shapes that raise the alarm are looked for.
 func find(b []byte, certain bool, yield func(start, end int, name string)) {
-	for off := 0; off < len(b); {
-		end := min(off+pieceBytes, len(b))
-		if end < len(b) {
-			if i := bytes.LastIndexByte(b[off:end], '\n'); i > 0 {
-				end = off + i + 1
-			}
-		}
-		findPiece(b[off:end], certain, func(s, e int, name string) { yield(off+s, off+e, name) })
-		off = end
-	}
+	findInLines(b, certain, yield)
 	privateKeys(b, yield)
 }
 
-func findPiece(b []byte, certain bool, yield func(start, end int, name string)) {
+// findInLines is find without private keys.
+func findInLines(b []byte, certain bool, yield func(start, end int, name string)) {
 	bootstrapTokens(b, yield)
 	if !certain {
 		defer runs(b, yield)
@@ -315,8 +303,7 @@ func control(b []byte) bool {
 // keyBody returns how much of b belongs to a key's body: up to the end line, or
 // as long as the characters fit.
 func keyBody(b []byte) int {
-	const most = 64 << 10
-	lim := min(len(b), most)
+	lim := min(len(b), Reach)
 	// An end line behind another beginning, or in another record of a database, is
 	// not this key's.
 	if i := bytes.Index(b[:lim], []byte("-----")); i >= 0 && bytes.HasPrefix(bytes.TrimLeft(b[i:], "-"), []byte("END")) && !control(b[:i]) {

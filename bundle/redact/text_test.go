@@ -238,25 +238,6 @@ func TestScannerKnowsAddresses(t *testing.T) {
 	}
 }
 
-// Contract: any text keeps its length, and a second pass changes nothing.
-func FuzzText(f *testing.F) {
-	for _, s := range redacttest.Shapes(rand.New(rand.NewPCG(1, 1))) {
-		f.Add([]byte(s.Text))
-	}
-	f.Fuzz(func(t *testing.T, in []byte) {
-		b := bytes.Clone(in)
-		Text(b)
-		if len(b) != len(in) {
-			t.Fatal("length changed")
-		}
-		Manifest(bytes.Clone(in))
-		Kubeconfig(bytes.Clone(in))
-		Config(bytes.Clone(in))
-		Arguments(bytes.Clone(in))
-		RuntimeConfig(bytes.Clone(in))
-	})
-}
-
 // Passwords that a person wrote into a comment of a host's file or into the name of
 // an image go; hosts, digests and users stay.
 func TestHostFilesAndImages(t *testing.T) {

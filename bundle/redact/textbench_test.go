@@ -1,7 +1,9 @@
 package redact
 
 import (
+	"io"
 	"os"
+	"slices"
 	"testing"
 )
 
@@ -17,11 +19,11 @@ func BenchmarkText(b *testing.B) {
 		b.Fatal(err)
 	}
 	b.SetBytes(int64(len(raw)))
-	buf := make([]byte, len(raw))
 	for b.Loop() {
-		copy(buf, raw)
-		for off := 0; off < len(buf); off += pieceBytes {
-			Text(buf[off:min(off+pieceBytes, len(buf))])
+		w := NewTextWriter(io.Discard)
+		for p := range slices.Chunk(raw, 256<<10) {
+			_, _ = w.Write(p) // nothing below it fails
 		}
+		_ = w.Flush()
 	}
 }

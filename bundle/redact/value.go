@@ -219,7 +219,7 @@ func (v *Values) fill(b []byte, secret bool) {
 
 func (v *Values) protobuf(key, value []byte, secretKey bool) {
 	e, ok := kubevalue.Unwrap(value)
-	if !ok || !e.Bare && v.level != LevelSecrets || len(value) > kubevalue.MaxValue {
+	if !ok || !e.Bare || len(value) > kubevalue.MaxValue {
 		v.broken(value, secretKey)
 		return
 	}
@@ -239,7 +239,7 @@ func (v *Values) protobuf(key, value []byte, secretKey bool) {
 
 // broken overwrites a value that cannot be taken apart; its form stays visible.
 func (v *Values) broken(value []byte, secret bool) {
-	if v.stays(value, secret) {
+	if v.stays(value, secret || maySaySecret(value)) {
 		return
 	}
 	v.fill(value[min(4, len(value)):], secret)
@@ -282,7 +282,7 @@ func nsName(key []byte) (ns, name string) {
 }
 
 func (v *Values) json(key, value []byte, secretKey bool) {
-	if !bytes.Contains(value, []byte("Secret")) && v.stays(value, secretKey) {
+	if v.level == LevelSecrets && !maySaySecret(value) && v.stays(value, secretKey) {
 		return
 	}
 	t, ok := firstType(value)
@@ -312,6 +312,19 @@ func (v *Values) json(key, value []byte, secretKey bool) {
 	if err := kubevalue.ScrubJSON(value, p, o); err != nil {
 		v.broken(value, isSecret)
 	}
+}
+
+// maySaySecret reports whether a value holds the word Secret, or escapes of JSON that may spell it.
+func maySaySecret(b []byte) bool {
+	if bytes.Contains(b, []byte("Secret")) {
+		return true
+	}
+	for found := true; found; {
+		if _, b, found = bytes.Cut(b, []byte(`\u00`)); len(b) > 0 && b[0] >= '5' && b[0] <= '7' {
+			return true
+		}
+	}
+	return false
 }
 
 type jsonType struct{ APIVersion, Kind string }

@@ -59,6 +59,7 @@ type Envelope struct {
 func Unwrap(v []byte) (e Envelope, ok bool) {
 	b := v[len(protoMagic):]
 	e.Bare = true
+	var last protowire.Number
 	for len(b) > 0 {
 		num, typ, n := protowire.ConsumeTag(b)
 		if n < 0 {
@@ -73,6 +74,7 @@ func Unwrap(v []byte) (e Envelope, ok bool) {
 			return e, false
 		}
 		b = b[n:]
+		e.Bare, last = e.Bare && num > last, num // a second object would hide the first
 		switch num { // runtime.Unknown: 1 typeMeta, 2 raw, 3 contentEncoding, 4 contentType
 		case 1:
 			if e.APIVersion, e.Kind, ok = typeMeta(p); !ok {
