@@ -39,16 +39,10 @@ lint:
 	$(GO) mod verify
 	$(GO) mod tidy -diff
 
-# Every fuzz target for FUZZTIME each. A target fails when it wrote a crasher
-# below testdata/fuzz; a worker cut off by the clock is none.
+# Every fuzz target for FUZZTIME each, with the processor time that it had.
+# ONLY=redact narrows it to packages or targets of such a name.
 fuzz:
-	@$(GO) list -f '{{.ImportPath}} {{.Dir}}' ./... | while read pkg dir; do \
-	  for t in $$(grep -hoE '^func Fuzz[A-Za-z0-9_]+' $$dir/*_test.go 2>/dev/null | sed 's/func //'); do \
-	    echo "$$pkg $$t"; \
-	    $(GO) test $$pkg -run '^$$' -fuzz "^$$t\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 5x || { \
-	      test -z "$$(git status --porcelain -- "$$dir/testdata/fuzz")" || exit 1; \
-	      echo "$$t: ended without a crasher"; }; \
-	  done; done
+	@GO=$(GO) scripts/fuzz $(FUZZTIME) '$(ONLY)'
 
 # Benchmarks, then coldplane beside other tools on a generated database of PEERS MiB.
 PEERS ?= 64

@@ -1,6 +1,7 @@
 package cri
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -47,11 +48,13 @@ func TestListAndInspect(t *testing.T) {
 	}
 }
 
+const crictlTable = "CONTAINER           IMAGE               CREATED             STATE               NAME                ATTEMPT             POD ID\n" +
+	"0dc22b980250c       0048118155842       43 seconds ago      Running             etcd                2                   ec877edb48950\n" +
+	"0be9dfd049fcf       0048118155842       4 minutes ago       Exited              etcd                1                   ec877edb48950\n"
+
 func TestTable(t *testing.T) {
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-	v, err := view(t, map[string]string{"crictl/ps.txt": "CONTAINER           IMAGE               CREATED             STATE               NAME                ATTEMPT             POD ID\n" +
-		"0dc22b980250c       0048118155842       43 seconds ago      Running             etcd                2                   ec877edb48950\n" +
-		"0be9dfd049fcf       0048118155842       4 minutes ago       Exited              etcd                1                   ec877edb48950\n"}, at)
+	v, err := view(t, map[string]string{"crictl/ps.txt": crictlTable}, at)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,12 +64,14 @@ func TestTable(t *testing.T) {
 	}
 }
 
-func TestDockerTable(t *testing.T) {
-	v, err := view(t, map[string]string{"docker-ps-a.txt": `CONTAINER ID        IMAGE                  COMMAND                  CREATED             STATUS                      PORTS               NAMES
+const dockerTable = `CONTAINER ID        IMAGE                  COMMAND                  CREATED             STATUS                      PORTS               NAMES
 5ae3977442f4        90d27391b780           "kube-apiserver --..."   2 seconds ago       Exited (1) 1 second ago                         k8s_kube-apiserver_kube-apiserver-m1_kube-system_efda344ebcb658fc33203cb2984024a3_10341
 112253b1e53d        303ce5db0e90           "etcd --advertise-cl…"   9 minutes ago       Up 9 minutes                                    k8s_etcd_etcd-m1_kube-system_3ef5300027185858dfff340b88b38bce_61
 17eadfb8a5a1        k8s.gcr.io/pause:3.1   "/pause"                 47 minutes ago      Up 47 minutes                                   k8s_POD_etcd-m1_kube-system_3ef5300027185858dfff340b88b38bce_0
-`}, time.Time{})
+`
+
+func TestDockerTable(t *testing.T) {
+	v, err := view(t, map[string]string{"docker-ps-a.txt": dockerTable}, time.Time{})
 	if err != nil || !v.Listed || len(v.Containers) != 2 {
 		t.Fatalf("%+v %v", v, err)
 	}
@@ -97,15 +102,28 @@ func TestNothingAndDamage(t *testing.T) {
 	}
 }
 
-// FuzzTable: any table text is read without panic.
+// FuzzTable: whatever was saved of crictl, docker or kubectl describe is read without a
+// defect, and every container points into the text.
 func FuzzTable(f *testing.F) {
-	f.Add("CONTAINER IMAGE CREATED STATE NAME ATTEMPT POD ID\n", "x y 3 minutes ago Running etcd 1 z")
-	f.Fuzz(func(t *testing.T, head, row string) {
-		for _, c := range layout(head) {
-			if c[0] < 0 || c[1] < c[0] {
-				t.Fatalf("column %v", c)
+	names := []string{"crictl/ps.txt", "crictl/ps.json", "crictl/inspect/a.json", "saved.txt"}
+	f.Add(uint8(0), crictlTable)
+	f.Add(uint8(1), ps)
+	f.Add(uint8(2), `{"status":{"id":"a","metadata":{"name":"etcd"},"state":"CONTAINER_EXITED","exitCode":1,"startedAt":"1"},"info":{"config":{"command":["etcd"]}}}`)
+	f.Add(uint8(3), crictlTable)
+	f.Add(uint8(3), dockerTable)
+	f.Add(uint8(3), "Name: etcd-cp1\nNamespace: kube-system\nContainers:\n  etcd:\n    State: Waiting\n    Last State: Terminated\n      Exit Code: 2\n    Restart Count: 3\n")
+	f.Fuzz(func(t *testing.T, name uint8, text string) {
+		v, err := view(t, map[string]string{"etc/kubernetes/x": "", names[int(name)%len(names)]: text}, time.Unix(1796054029, 0))
+		if err != nil {
+			if bundle.ReasonOf(err) == bundle.FactFailed {
+				t.Fatal(err)
+			}
+			return
+		}
+		for _, c := range v.Containers {
+			if at := c.Where(); at.Path == "" || at.Line > strings.Count(text, "\n")+1 {
+				t.Fatalf("%s at %+v", c.Name, at)
 			}
 		}
-		ago(row)
 	})
 }

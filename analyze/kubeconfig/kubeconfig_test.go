@@ -97,18 +97,21 @@ func TestShapes(t *testing.T) {
 // lineBreak is what ends a line in YAML 1.1.
 var lineBreak = regexp.MustCompile("\r\n|[\n\r\u0085\u2028\u2029]")
 
-// FuzzParse: no panic on any input; what is read keeps its line; no field of
-// the result holds a token or a password.
+// FuzzParse: no panic on any input; what is read keeps its line; of a token
+// no more is kept than the six characters of a bootstrap token's public half.
 func FuzzParse(f *testing.F) {
 	f.Add(sample(f, "", "etc/kubernetes/admin.conf"))
 	f.Add(sample(f, "keys files", "etc/kubernetes/scheduler.conf"))
-	f.Add("clusters: [{name: x, cluster: {server: https://x}}]\nusers: [{name: u, user: {token: secrettoken, password: secretword}}]\n")
+	f.Add("clusters: [{name: x, cluster: {server: https://x}}]\nusers: [{name: u, user: {token: abcdef.0123456789abcdef, password: secretword}}]\n")
 	f.Add("users: [{name: u, user: {client-key-data: REDACTED}}]\n")
 	f.Add("users:\n- name: u\n  user:\r    client-key-data: REDACTED\n")
 	f.Fuzz(func(t *testing.T, text string) {
 		c, err := read(t, text, "/etc/kubernetes/admin.conf")
 		if err != nil {
 			return
+		}
+		if len(c.TokenID) > 6 {
+			t.Fatalf("token %q", c.TokenID)
 		}
 		for _, m := range []kubeconfig.Material{c.CA, c.Cert, c.Key} {
 			if m.Set && (m.Line.Line < 1 || m.Line.Line > len(lineBreak.FindAllString(text, -1))+1) {

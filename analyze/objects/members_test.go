@@ -1,6 +1,7 @@
 package objects
 
 import (
+	"bytes"
 	"encoding/json"
 	"testing"
 )
@@ -21,33 +22,23 @@ func TestMember(t *testing.T) {
 	}
 }
 
-// FuzzMember: of every JSON object the value found is the one that is decoded.
+// FuzzMember: of every JSON object that spells a name once and without escapes, the
+// value found is the one that encoding/json finds.
 func FuzzMember(f *testing.F) {
 	for _, s := range []string{`{"a":1}`, `{"b":{"a":[{}]},"a":"\\\""}`, `{"a" : [ ] , "b":2}`, `{`, `{"a"`, `{"a":`, `{"a":]}`} {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
 		got, whole := member(b, "a")
-		ok := got != nil
 		var all map[string]json.RawMessage
 		if json.Unmarshal(b, &all) != nil || all == nil {
 			return
 		}
-		if !whole {
-			t.Fatalf("%s is said to be no object", b)
+		if !whole || got != nil && !json.Valid(got) {
+			t.Fatalf("%s gives %q, an object: %t", b, got, whole)
 		}
-		want, there := all["a"]
-		if ok && !there {
-			t.Fatalf("%q found in %s", got, b)
-		}
-		if there && !ok {
-			for k := range all {
-				if k != "a" {
-					return // a name may be written with escapes
-				}
-			}
-		}
-		if ok && !json.Valid(got) {
+		plain := bytes.Count(b, []byte(`"a"`)) <= 1 && !bytes.Contains(b, []byte(`\u0061`))
+		if want := all["a"]; (plain || want == nil) && !bytes.Equal(bytes.TrimSpace(got), want) {
 			t.Fatalf("%q instead of %q in %s", got, want, b)
 		}
 	})

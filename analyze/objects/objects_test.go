@@ -172,8 +172,8 @@ func TestNoTypeHoldsItself(t *testing.T) {
 	}
 }
 
-// FuzzDecode: no stored value makes the decoders panic, and Secret data is never
-// part of a head.
+// FuzzDecode: no stored value makes the decoders panic, and a Secret that is
+// decoded to be shown has none of its values.
 func FuzzDecode(f *testing.F) {
 	data, err := storetest.Build(sample)
 	if err != nil {
@@ -189,7 +189,21 @@ func FuzzDecode(f *testing.F) {
 			f.Add(r.Value)
 		}
 	}
+	f.Add([]byte(`{"apiVersion":"v1","kind":"Secret","metadata":{"name":"s"},"data":{"a":"c2VjcmV0"}}`))
+	decoder, err := NewDecoder()
+	if err != nil {
+		f.Fatal(err)
+	}
 	f.Fuzz(func(t *testing.T, v []byte) {
+		if o, err := decoder.Object(v); err == nil && o["kind"] == "Secret" {
+			data, _ := o["data"].(map[string]any)
+			for name, value := range data {
+				if s, _ := value.(string); !strings.HasSuffix(s, "not shown>") {
+					t.Errorf("%s is shown: %v", name, value)
+				}
+			}
+		}
+		_, _ = tlsSecret(v)
 		_, _ = ReadHead(v)
 		_, _ = typed[coreNode](v)
 		_, _ = typed[corePod](v)

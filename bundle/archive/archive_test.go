@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -322,17 +323,45 @@ func TestSafePath(t *testing.T) {
 	}
 }
 
-// Contract: whatever the stream, Verify ends, does not panic, and says intact
-// only for what the writer wrote byte for byte.
+// FuzzVerify: whatever the stream, packed or not, Verify ends. What it calls intact
+// under the writer's fingerprint holds the writer's files and nothing else.
 func FuzzVerify(f *testing.F) {
-	b, fp := testBundle(f, Options{Compression: None}, Complete)
-	f.Add(b)
-	f.Add(b[:1000])
-	f.Fuzz(func(t *testing.T, in []byte) {
-		v := Verify(bytes.NewReader(in), Limits{Entries: 1000, Bytes: 1 << 20})
-		if v.State == Intact && v.Manifest == nil {
-			t.Error("intact without a manifest")
+	files := func(t testing.TB, stream []byte) (all []string) {
+		r, err := Unwrap(bytes.NewReader(stream), nil)
+		if err != nil {
+			t.Fatal(err)
 		}
-		_ = fp
+		for tr := tar.NewReader(r); ; {
+			h, err := tr.Next()
+			if err == io.EOF {
+				slices.Sort(all)
+				return all
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			content, err := io.ReadAll(tr)
+			all = append(all, fmt.Sprintf("%s %c %q %v", h.Name, h.Typeflag, content, err))
+		}
+	}
+	plain, fingerprint := testBundle(f, Options{Compression: None}, Complete)
+	want := files(f, plain)
+	f.Add(plain[:1000])
+	for _, c := range []Compression{None, Gzip, Zstd} {
+		b, _ := testBundle(f, Options{Compression: c}, Complete)
+		f.Add(b)
+	}
+	f.Fuzz(func(t *testing.T, in []byte) {
+		r, err := Unwrap(bytes.NewReader(in), nil)
+		if err != nil {
+			return
+		}
+		switch v := Verify(r, Limits{Entries: 1000, Bytes: 1 << 20}); {
+		case v.State != Intact:
+		case v.Manifest == nil:
+			t.Error("intact without a manifest")
+		case v.Fingerprint == fingerprint && !slices.Equal(files(t, in), want):
+			t.Errorf("intact with %q", files(t, in))
+		}
 	})
 }

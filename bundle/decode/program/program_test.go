@@ -2,6 +2,8 @@ package program
 
 import (
 	"bytes"
+	"debug/elf"
+	"encoding/binary"
 	"os"
 	"strings"
 	"testing"
@@ -48,7 +50,24 @@ func TestSearchAcrossParts(t *testing.T) {
 
 // FuzzVersion: any file gives a release or a reason, without a panic.
 func FuzzVersion(f *testing.F) {
-	f.Add([]byte("\x7fELF\x02\x01\x01"))
+	// The least that is a program with a release: a linked one is too large to be a seed.
+	const names, constants = "\x00.rodata\x00", "abcv1.37.2\x00"
+	seed, err := binary.Append(nil, binary.LittleEndian, struct {
+		elf.Header64
+		Sections [3]elf.Section64
+	}{
+		elf.Header64{Ident: [16]byte{0x7f, 'E', 'L', 'F', 2, 1, 1}, Version: 1, Shoff: 64, Shentsize: 64, Shnum: 3, Shstrndx: 1},
+		[3]elf.Section64{{}, {Type: uint32(elf.SHT_STRTAB), Off: 256, Size: uint64(len(names))},
+			{Name: 1, Type: uint32(elf.SHT_PROGBITS), Off: 256 + uint64(len(names)), Size: uint64(len(constants))}},
+	})
+	if err != nil {
+		f.Fatal(err)
+	}
+	seed = append(seed, names+constants...)
+	if v, err := Version(bytes.NewReader(seed)); v != "v1.37.2" {
+		f.Fatalf("the seed gives %q, %v", v, err)
+	}
+	f.Add(seed)
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if v, err := Version(bytes.NewReader(b)); (v == "") == (err == nil) {
 			t.Errorf("%q, %v", v, err)
