@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 
@@ -236,5 +237,21 @@ func TestNoTornSectorLeaks(t *testing.T) {
 		in := bytes.Clone(db)
 		copy(sector(in, n), bytes.Repeat([]byte("CANARY-"), 80))
 		scrubDamaged(t, in, n%2 == 0)
+	}
+}
+
+// TestNoFlippedBitInASecretLeaks: a wrong tag or length must not make a name of a value.
+func TestNoFlippedBitInASecretLeaks(t *testing.T) {
+	for n := range 64 { // lengths that one bit turns into those of their neighbours
+		value := "CANARY-" + strings.Repeat("z", n)
+		meta := metav1.ObjectMeta{Name: "b", Labels: map[string]string{"c": "d"}, Annotations: map[string]string{"e": value}}
+		whole := protoValue(t, &corev1.Secret{ObjectMeta: meta, Type: "Opaque", Data: map[string][]byte{"f": []byte(value), "g": []byte(value)}}, "v1", "Secret")
+		for bit := range 8 * len(whole) {
+			b := bytes.Clone(whole)
+			b[bit/8] ^= 1 << (bit % 8)
+			if defaultValues().Scrub([]byte("/registry/secrets/a/b"), b); bytes.Contains(b, []byte("CANARY-")) {
+				t.Errorf("bit %d leaves %q", bit, b)
+			}
+		}
 	}
 }

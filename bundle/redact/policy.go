@@ -74,7 +74,8 @@ var keepAnnotations = map[string]bool{
 
 var metaPaths = []string{
 	"name", "generateName", "namespace", "selfLink", "uid", "resourceVersion", "generation", "creationTimestamp", "deletionTimestamp",
-	"deletionGracePeriodSeconds", "ownerReferences", "finalizers",
+	"deletionGracePeriodSeconds", "finalizers",
+	"ownerReferences.apiVersion", "ownerReferences.kind", "ownerReferences.name", "ownerReferences.uid", "ownerReferences.controller", "ownerReferences.blockOwnerDeletion",
 	"managedFields.manager", "managedFields.operation", "managedFields.apiVersion", "managedFields.time", "managedFields.fieldsType", "managedFields.subresource",
 	"managedFields.fieldsV1|emptyjson",
 }
@@ -82,9 +83,11 @@ var metaPaths = []string{
 // barePaths are all that the level structure keeps.
 var barePaths = []string{"name", "namespace", "uid", "resourceVersion", "generation", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds"}
 
+var keepText = &kubevalue.Policy{Action: kubevalue.Keep, Text: true}
+
 func keepValue(key []byte) *kubevalue.Policy {
 	if keepAnnotations[string(key)] {
-		return &kubevalue.Policy{Action: kubevalue.Keep}
+		return keepText
 	}
 	return nil
 }
@@ -114,7 +117,7 @@ func metadata(l Level) compiled {
 	}
 	labels := number(reflect.TypeFor[metav1.ObjectMeta](), "labels")
 	annotations := number(reflect.TypeFor[metav1.ObjectMeta](), "annotations")
-	c.proto.SetField(labels, &kubevalue.Policy{Action: kubevalue.MapKeys, MapValue: func([]byte) *kubevalue.Policy { return &kubevalue.Policy{Action: kubevalue.Keep} }})
+	c.proto.SetField(labels, &kubevalue.Policy{Action: kubevalue.MapKeys, MapValue: func([]byte) *kubevalue.Policy { return keepText }})
 	c.proto.SetField(annotations, &kubevalue.Policy{Action: kubevalue.MapKeys, MapValue: keepValue})
 	c.json.Fields["labels"] = &kubevalue.JSONPolicy{Keep: true}
 	c.json.Fields["annotations"] = &kubevalue.JSONPolicy{Any: keepJSON}
@@ -174,10 +177,28 @@ func setProto(p *kubevalue.Policy, t reflect.Type, names []string, leaf *kubeval
 	}
 	last := f[len(f)-1]
 	if len(names) == 1 {
-		p.SetField(last, leaf)
+		p.SetField(last, narrowed(*leaf, sub))
 		return
 	}
 	setProto(descend(p, last), sub, names[1:], leaf)
+}
+
+// narrowed keeps of a field no more than its Go type can hold: damage gives a field the
+// number of another.
+func narrowed(p kubevalue.Policy, t reflect.Type) *kubevalue.Policy {
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	switch {
+	case p.Action != kubevalue.Keep:
+	case t.Kind() == reflect.String, t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.String:
+		p.Text = true
+	case t.Kind() <= reflect.Uint64: // a switch or a number has no content
+		p.Action = kubevalue.Overwrite
+	case t == reflect.TypeFor[metav1.Time]():
+		p.Action = kubevalue.Descend
+	}
+	return &p
 }
 
 func setJSON(p *kubevalue.JSONPolicy, names []string, leaf *kubevalue.JSONPolicy) {

@@ -28,6 +28,9 @@ type Policy struct {
 	// MapValue decides about the value of a map's key; nil overwrites all. A
 	// returned nil overwrites.
 	MapValue func(key []byte) *Policy
+	// Text says that a field that is kept is a string. One that holds the tag of a map's
+	// value has swallowed its neighbours, by a damaged tag or length, and is overwritten.
+	Text bool
 	// Edit, when set on a field that is kept, may overwrite parts of it in place.
 	Edit func(content []byte)
 }
@@ -65,6 +68,9 @@ const (
 	MaxValue = 8 << 20
 )
 
+// mapValueTag stands before the value of a map's entry; as a character it is a control code.
+const mapValueTag = 2<<3 | byte(protowire.BytesType)
+
 var errWire = errors.New("not a message")
 
 // ScrubMessage overwrites the fields of a message in place. On an error the
@@ -75,6 +81,7 @@ func (o *Options) message(b []byte, p *Policy, depth int) error {
 	if depth > MaxDepth {
 		return errWire
 	}
+	var last protowire.Number
 	for len(b) > 0 {
 		num, typ, n := protowire.ConsumeTag(b)
 		if n < 0 {
@@ -82,7 +89,7 @@ func (o *Options) message(b []byte, p *Policy, depth int) error {
 		}
 		b = b[n:]
 		if typ != protowire.BytesType {
-			if typ == protowire.StartGroupType || typ == protowire.EndGroupType {
+			if typ != protowire.VarintType { // stored kinds have no other numbers
 				return errWire
 			}
 			n := protowire.ConsumeFieldValue(num, typ, b)
@@ -97,7 +104,13 @@ func (o *Options) message(b []byte, p *Policy, depth int) error {
 			return errWire
 		}
 		b = b[n:]
-		if err := o.field(content, p.Field(num), depth); err != nil {
+		policy := p.Field(num)
+		// Fields are written in the order of their numbers. A late 1 or 2 is of an entry of a
+		// map that damage has opened.
+		if last = max(last, num); num <= 2 && num < last {
+			policy = nil
+		}
+		if err := o.field(content, policy, depth); err != nil {
 			return err
 		}
 	}
@@ -136,7 +149,7 @@ func (o *Options) mapEntry(b []byte, p *Policy, depth int) error {
 		b = b[n:]
 		if typ != protowire.BytesType {
 			n := protowire.ConsumeFieldValue(num, typ, b)
-			if n < 0 || typ == protowire.StartGroupType {
+			if n < 0 || typ != protowire.VarintType {
 				return errWire
 			}
 			b = b[n:]
@@ -147,10 +160,10 @@ func (o *Options) mapEntry(b []byte, p *Policy, depth int) error {
 			return errWire
 		}
 		b = b[n:]
-		switch num {
-		case 1:
+		switch {
+		case num == 1 && key == nil:
 			key = c
-		case 2:
+		case num == 2 && val == nil:
 			val = c
 		default:
 			o.overwrite(c)
@@ -160,7 +173,7 @@ func (o *Options) mapEntry(b []byte, p *Policy, depth int) error {
 	if p.MapValue != nil {
 		vp = p.MapValue(key)
 	}
-	o.keep(key, &Policy{})
+	o.keep(key, &Policy{Text: true})
 	if val == nil {
 		return nil
 	}
@@ -171,6 +184,10 @@ func (o *Options) mapEntry(b []byte, p *Policy, depth int) error {
 // found is overwritten; if the content was a message and no longer is, all of it
 // goes.
 func (o *Options) keep(content []byte, p *Policy) {
+	if p.Text && bytes.IndexByte(content, mapValueTag) >= 0 {
+		Fill(content)
+		return
+	}
 	if p.Edit != nil {
 		p.Edit(content)
 	}
