@@ -35,6 +35,10 @@ func addresses(b []byte, yield func(start, end int, name string)) {
 			end := urlEnd(b, off)
 			hook.first(b, at, end, yield)
 			steps(b, off, end, yield)
+			// In --etcd-servers-overrides an address follows the sign.
+			if _, fragment, _ := bytes.Cut(b[off:end], []byte("#")); len(fragment) > 0 && !bytes.Contains(fragment, []byte("://")) {
+				yield(end-len(fragment), end, "query")
+			}
 			off = end
 		}
 	}
@@ -100,16 +104,11 @@ func urlStart(b []byte, at int) int {
 // urlEnd is where it ends. In a list of addresses the next one is not a part of it.
 func urlEnd(b []byte, from int) int {
 	end := from
-	for end < len(b) && urlByte(b[end]) {
-		end++
-	}
-	for off := from; ; {
-		i := bytes.Index(b[off:end], []byte("://"))
-		if i < 0 {
-			return end
+	for ; end < len(b) && urlByte(b[end]); end++ {
+		if !bytes.HasPrefix(b[end:], []byte("://")) {
+			continue
 		}
-		scheme := off + i
-		off = scheme + len("://")
+		scheme := end
 		for scheme > from && letter(b[scheme-1]) {
 			scheme--
 		}
@@ -117,6 +116,7 @@ func urlEnd(b []byte, from int) int {
 			return scheme - 1
 		}
 	}
+	return end
 }
 
 func urlByte(c byte) bool {

@@ -3,7 +3,7 @@ package redact
 // Options of programs whose value is a password. Which one it is depends on the
 // program; a name and a password together tell themselves.
 const (
-	accountOption  = `((?:^|[\s"'=(\[])(?:-u\s*|-U\s+|--?[\w-]*(?:user|creds|auth)(?:\s+|=))\\*["']?[^\s:"'/=]+:)`
+	accountOption  = `((?:^|[\s"'=(\[])(?:-u\s*|-U\s+|-[fkLsSv]+u\s+|user\s+add\s+|--?[\w-]*(?:user|creds|auth)(?:\s+|=))\\*["']?[^\s:"'/=]+:)`
 	attachedOption = `(\b(?:mysql|mariadb)[\w-]*\s(?:[^|\n]*?\s)?-p)`
 	spacedOption   = `(\b(?:sshpass\s+-p|(?:login|mongo\w*)\s(?:[^|\n]*?\s)?-p|ldap\w+\s(?:[^|\n]*?\s)?-w|redis-cli\s(?:[^|\n]*?\s)?-a|(?:sqlcmd|ipmitool)\s(?:[^|\n]*?\s)?-P)\s*)`
 )

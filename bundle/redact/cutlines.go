@@ -9,6 +9,12 @@ func cutLines(b []byte, yield func(name string)) {
 	if !bytes.Contains(b, []byte(" P ")) {
 		return
 	}
+	cutStream(b, "stdout", yield)
+	cutStream(b, "stderr", yield)
+}
+
+// cutStream is cutLines for one stream: lines of the other may stand between its pieces.
+func cutStream(b []byte, stream string, yield func(name string)) {
 	var pieces [][]byte
 	size := 0
 	done := func() {
@@ -27,9 +33,8 @@ func cutLines(b []byte, yield func(name string)) {
 		pieces, size = pieces[:0], 0
 	}
 	lines(b, func(line []byte) {
-		text, partial, ok := criText(line)
+		text, partial, ok := criText(line, stream)
 		if !ok {
-			done()
 			return
 		}
 		if len(pieces) > 0 || partial {
@@ -46,9 +51,9 @@ const maxCut = 1 << 20 // bytes of a line that are put together
 
 // criText is what a container wrote of a line in the runtime's form: a time, the
 // stream, a tag.
-func criText(line []byte) (text []byte, partial, ok bool) {
+func criText(line []byte, stream string) (text []byte, partial, ok bool) {
 	f := bytes.SplitN(line, []byte(" "), 4)
-	if len(f) < 4 || string(f[1]) != "stderr" && string(f[1]) != "stdout" || string(f[2]) != "P" && string(f[2]) != "F" {
+	if len(f) < 4 || string(f[1]) != stream || string(f[2]) != "P" && string(f[2]) != "F" {
 		return nil, false, false
 	}
 	return f[3], f[2][0] == 'P', true

@@ -46,7 +46,7 @@ func nextEscape(b []byte, from int, sign []byte) int {
 		i += next
 		switch n, r := escape(b[i:]); {
 		case n == 0:
-		case unicode.IsLetter(r):
+		case unicode.IsLetter(r), r == '@':
 			return i
 		case r == '=' || r == ':' || r == '"' || r == '&' && bytes.HasPrefix(b[i+n:], []byte("quot;")):
 			if secretName(b[:i]) {

@@ -63,13 +63,28 @@ func encryptionScalar(path []string, n *yaml.Node) verdict {
 	return dropScalar
 }
 
+// shortestCertificate is fewer characters of base64 than any certificate has.
+const shortestCertificate = 200
+
 func kubeconfigScalar(path []string, n *yaml.Node) verdict {
-	p := strings.Join(path, ".")
-	switch p {
+	if BeginsKey([]byte(n.Value)) { // in whichever field it was pasted
+		return redactedScalar
+	}
+	switch strings.Join(path, ".") {
+	case "clusters.cluster.certificate-authority-data", "users.user.client-certificate-data":
+		if len(n.Value) < shortestCertificate && !strings.HasPrefix(n.Value, "LS0t") && looksRandom([]byte(n.Value)) {
+			return dropScalar
+		}
+		return keepChecked
+	case "users.user.client-key", "users.user.tokenFile", "users.user.exec.command":
+		if strings.Contains(n.Value, " ") || looksRandom([]byte(n.Value)) { // no name of a file
+			return dropScalar
+		}
+		return keepChecked
 	case "apiVersion", "kind", "current-context", "clusters.name", "contexts.name", "users.name", "contexts.context.cluster", "contexts.context.user", "contexts.context.namespace",
-		"clusters.cluster.server", "clusters.cluster.certificate-authority", "clusters.cluster.certificate-authority-data", "clusters.cluster.tls-server-name",
+		"clusters.cluster.server", "clusters.cluster.certificate-authority", "clusters.cluster.tls-server-name",
 		"clusters.cluster.insecure-skip-tls-verify", "clusters.cluster.proxy-url",
-		"users.user.client-certificate", "users.user.client-certificate-data", "users.user.client-key", "users.user.tokenFile", "users.user.exec.apiVersion", "users.user.exec.command",
+		"users.user.client-certificate", "users.user.exec.apiVersion",
 		"users.user.auth-provider.name":
 		return keepChecked
 	case "users.user.client-key-data", "users.user.token", "users.user.password":
@@ -110,6 +125,9 @@ func manifestScalar(path []string, n *yaml.Node) verdict {
 	case "metadata":
 		return metaScalar(path[1:])
 	case "spec":
+		if path[len(path)-1] == "name" && strings.Contains(n.Value, "=") { // NAME=VALUE, as Docker takes it
+			return dropScalar
+		}
 		return podScalar(path[1:])
 	}
 	return dropScalar
@@ -257,6 +275,7 @@ func byFlag(name string) verdict {
 // Arguments masks the flags in the values of lines NAME=VALUE: environment files
 // of services and units of systemd.
 func Arguments(b []byte) {
+	defer settle(b)
 	f := harmlessFlags()
 	lines(b, func(line []byte) {
 		name, value, ok := bytes.Cut(line, []byte("="))
@@ -370,17 +389,22 @@ pause_threshold startup_delay schedule_delay deletion_threshold mutation_thresho
 // RuntimeConfig masks the TOML configuration of containerd or CRI-O: section
 // names and keys stay, values of keys on the list stay.
 func RuntimeConfig(b []byte) {
+	defer settle(b)
 	kept := tomlKept()
 	keepRest := false // inside an array over several lines of a key that is kept
+	inString := false // one over several lines
 	section := ""
 	lines(b, func(line []byte) {
 		t := bytes.TrimSpace(line)
+		continued := inString
+		inString = inString != ((bytes.Count(t, []byte(`"""`))+bytes.Count(t, []byte(`'''`)))%2 == 1)
 		switch {
 		case len(t) == 0:
-		case t[0] == '#':
+		case t[0] == '#', continued:
 			mask(line)
 		case t[0] == '[' && t[len(t)-1] == ']' && !keepRest && bytes.IndexByte(t, '=') < 0 && bytes.IndexByte(t, ',') < 0:
 			section = strings.ToLower(string(t))
+			accounts(line, func(start, end int, _ string) { mask(line[start:end]) })
 			Check(line)
 		default:
 			key, value, ok := bytes.Cut(line, []byte("="))
@@ -412,6 +436,7 @@ func RuntimeConfig(b []byte) {
 // HostFile masks a text such as /etc/hosts and /etc/resolv.conf: its comments, and
 // what has the shape of a secret.
 func HostFile(b []byte) {
+	defer settle(b)
 	Text(b) // first: a comment can name what the next line holds
 	lines(b, func(line []byte) {
 		if i := bytes.IndexByte(line, '#'); i >= 0 {

@@ -40,7 +40,7 @@ node-monitor-grace-period node-monitor-period node-startup-grace-period node-syn
 resource-quota-sync-period root-ca-file route-reconciliation-period secondary-node-eviction-rate terminated-pod-gc-threshold
 unhealthy-zone-threshold use-service-account-credentials config pod-max-in-unschedulable-pods-duration policy-config-file algorithm-provider write-config-to
 advertise-client-urls auto-compaction-mode auto-compaction-retention auto-tls backend-* bcrypt-cost cert-file cipher-suites client-cert-allowed-hostname client-cert-auth
-client-cert-file client-crl-file client-key-file compact-* compaction-* corrupt-check-time data-dir discovery-srv distributed-tracing-* downgrade-check-time election-timeout
+client-cert-file client-crl-file client-key-file compact-* compaction-* corrupt-check-time config-file data-dir discovery-srv distributed-tracing-* downgrade-check-time election-timeout
 enable-grpc-gateway enable-pprof experimental-* force-new-cluster grpc-keepalive-* heartbeat-interval host-whitelist initial-advertise-peer-urls initial-cluster
 initial-cluster-state initial-cluster-token initial-corrupt-check initial-election-tick-advance key-file lease-* listen-client-http-urls listen-client-urls
 listen-metrics-urls listen-peer-urls logger memory-mlock metrics name peer-auto-tls peer-cert-allowed-cn peer-cert-allowed-hostname peer-cert-file

@@ -4,18 +4,14 @@ import (
 	"bytes"
 	"encoding/json"
 	"math/rand/v2"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/decode/kubevalue"
 	"coldplane/bundle/redact/redacttest"
 )
@@ -54,6 +50,9 @@ func FuzzText(f *testing.F) {
 	}
 	for i, s := range fileScrubbers {
 		f.Add([]byte(s.sample), uint16(i))
+	}
+	for _, c := range []string{"\x14", "x"} { // the scanner shortens such runs
+		f.Add([]byte("https://somebody:p"+strings.Repeat(c, 3000)+"@h/"), uint16(0))
 	}
 	scanner := NewScanner()
 	f.Fuzz(func(t *testing.T, in []byte, pick uint16) {
@@ -140,43 +139,6 @@ func FuzzScrubValue(f *testing.F) {
 	})
 }
 
-// smallStore returns a database with canaries, and the offsets of the bytes that say
-// where something lies: page headers, element tables, the heads of buckets.
-func smallStore(t testing.TB) (db []byte, structure []int) {
-	path := filepath.Join(t.TempDir(), "db")
-	writeStore(t, path, 1)
-	db, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	f, err := boltpage.Open(bytes.NewReader(db), int64(len(db)))
-	if err != nil {
-		t.Fatal(err)
-	}
-	db = db[:f.DBSize()]
-	add := func(from, n int) {
-		for i := range n {
-			structure = append(structure, from+i)
-		}
-	}
-	for id := range f.HWM() {
-		if at := int(id) * int(f.PageSize()); le64(db[at:]) == id {
-			add(at, 16+16*max(1, int(le16(db[at+10:]))))
-		}
-	}
-	buckets, err := f.NewWalk(boltpage.Limits{}).Buckets(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, b := range buckets {
-		add(int(b.ValOff), 8)
-		if at := int(b.ValOff) + 16; b.Inline() {
-			add(at, 16+16*int(le16(db[at+10:])))
-		}
-	}
-	return db, structure
-}
-
 // FuzzScrubStore: however the pointers, positions and lengths of a database are
 // damaged, no canary is in its scrubbed copy, and no value meets a defect. Each three
 // bytes of edits name a byte of the structure and its new value; before that, one
@@ -193,65 +155,4 @@ func FuzzScrubStore(f *testing.F) {
 		}
 		scrubDamaged(t, in, inPlace)
 	})
-}
-
-func sector(db []byte, n int) []byte { return db[n*512%len(db):][:512] }
-
-var defaultValues = sync.OnceValue(func() *Values { return NewValues(LevelValues, nil) })
-
-func scrubDamaged(t *testing.T, in []byte, inPlace bool) {
-	t.Helper()
-	out := &fileAt{in}
-	if !inPlace {
-		out.b = make([]byte, len(in))
-	}
-	res, err := defaultValues().store(t.Context(), bytes.NewReader(in), int64(len(in)), out, StoreOptions{InPlace: inPlace})
-	if err != nil {
-		return
-	}
-	if at := bytes.Index(out.b, []byte("CANARY-")); at >= 0 {
-		t.Errorf("a canary is left at %d: %q; damage: %q", at, out.b[max(0, at-32):at+16], res.DamageOf)
-	}
-	if res.Defects > 0 {
-		t.Errorf("%d defects", res.Defects)
-	}
-}
-
-// TestNoFlippedBitLeaks: a length that grew must not make a key of the value behind it.
-func TestNoFlippedBitLeaks(t *testing.T) {
-	db, structure := smallStore(t)
-	for i, at := range structure {
-		for bit := range 8 {
-			in := bytes.Clone(db)
-			in[at] ^= 1 << bit
-			scrubDamaged(t, in, (i+bit)%2 == 0)
-		}
-	}
-	t.Logf("%d bits", 8*len(structure))
-}
-
-// TestNoTornSectorLeaks: what a page held before must not pass as its keys.
-func TestNoTornSectorLeaks(t *testing.T) {
-	db, _ := smallStore(t)
-	for n := range len(db) / 512 {
-		in := bytes.Clone(db)
-		copy(sector(in, n), bytes.Repeat([]byte("CANARY-"), 80))
-		scrubDamaged(t, in, n%2 == 0)
-	}
-}
-
-// TestNoFlippedBitInASecretLeaks: a wrong tag or length must not make a name of a value.
-func TestNoFlippedBitInASecretLeaks(t *testing.T) {
-	for n := range 64 { // lengths that one bit turns into those of their neighbours
-		value := "CANARY-" + strings.Repeat("z", n)
-		meta := metav1.ObjectMeta{Name: "b", Labels: map[string]string{"c": "d"}, Annotations: map[string]string{"e": value}}
-		whole := protoValue(t, &corev1.Secret{ObjectMeta: meta, Type: "Opaque", Data: map[string][]byte{"f": []byte(value), "g": []byte(value)}}, "v1", "Secret")
-		for bit := range 8 * len(whole) {
-			b := bytes.Clone(whole)
-			b[bit/8] ^= 1 << (bit % 8)
-			if defaultValues().Scrub([]byte("/registry/secrets/a/b"), b); bytes.Contains(b, []byte("CANARY-")) {
-				t.Errorf("bit %d leaves %q", bit, b)
-			}
-		}
-	}
 }

@@ -141,6 +141,45 @@ func nextLine(b []byte, name, end int, yield func(start, end int, name string)) 
 	}
 }
 
+var (
+	nameLine    = lazyregexp.New(`(?i)\bname: +[\\"]*[\w.-]*(?:` + keyWords + `)`)
+	beforeValue = lazyregexp.New(`^(?:\{"log":")?(?:[-+\s\x{a0}]|\\t)*$`)
+)
+
+// valueBelowName finds the value of a variable that is named like a secret in one of the two
+// lines above: in a diff the old value stands between, and Docker wraps each line in JSON.
+func valueBelowName(b []byte, at int, yield func(start, end int, name string)) {
+	from, to := lineAround(b, at)
+	if lead := b[from:at]; len(lead) > 256 || !beforeValue.Match(lead[logPrefix(lead):]) {
+		return
+	}
+	for n := 0; n < 2 && from > 0; n++ {
+		above, _ := lineAround(b, from-1)
+		if nameLine.Match(b[above:from]) {
+			v := at + len("value: ")
+			end := valueEnd(b[:to], v)
+			yield(v, v+len(bytes.TrimSuffix(b[v:end], []byte(`\n`))), "name-value")
+			return
+		}
+		from = above
+	}
+}
+
+// dataBlock finds the entries below "data:" and "stringData:" of YAML in a text.
+func dataBlock(b []byte, at int, yield func(start, end int, name string)) {
+	from, end := lineAround(b, at)
+	line := b[from:end]
+	if name := string(bytes.TrimSpace(line[logPrefix(line):])); name != "data:" && name != "stringData:" {
+		return
+	}
+	for indent := indentation(line); end < len(b); end += len(line) {
+		if line = b[end:lineEnd(b, end)]; indentation(line) <= indent {
+			return
+		}
+		yield(end+logPrefix(line), end+len(line), "secret-data")
+	}
+}
+
 var yamlKey = lazyregexp.New(`^[\w.-]+:(?:\s|$)`)
 
 var linePrefix = lazyregexp.New(`^(?:\S+ (?:std(?:err|out) [PF] |\S+ [\w.@-]+\[[0-9]+\]: ))+`)

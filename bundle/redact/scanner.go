@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"strings"
 
 	"coldplane/internal/lazyregexp"
 )
@@ -136,14 +135,27 @@ func (s *Scanner) hit(what string) {
 }
 
 func (s *Scanner) look() {
-	found := func(start, end int, name string) {
-		if b := s.text[start:end]; !Masked(b) && digitsOrLetters(b) >= 6 && !strings.HasPrefix(string(b), Marker) {
-			s.hit(name)
-		}
-	}
-	find(s.text, true, found)
+	alarming(s.text, func(_ []byte, shape string) { s.hit(shape) })
 	if s.known.in(s.text) {
 		s.hit("a value that was overwritten elsewhere")
+	}
+}
+
+// alarming yields what in a finished text raises the alarm.
+func alarming(text []byte, yield func(secret []byte, shape string)) {
+	find(text, true, func(start, end int, shape string) {
+		if b := text[start:end]; !Masked(b) && digitsOrLetters(b) >= 6 && !bytes.HasPrefix(b, []byte(Marker)) {
+			yield(b, shape)
+		}
+	})
+}
+
+// settle ends the treatment of a text. Parts that each may stay can have the shape of a
+// secret together, or beside what was overwritten: that costs them, not the bundle.
+func settle(text []byte) {
+	for again := true; again; {
+		again = false
+		alarming(text, func(secret []byte, _ string) { mask(secret); again = true })
 	}
 }
 

@@ -2,6 +2,7 @@ package redact
 
 import (
 	"bytes"
+	"crypto/sha512"
 	"encoding/base64"
 	"unicode"
 
@@ -131,7 +132,7 @@ var shapes = []shape{
 		}},
 	{name: "bearer", alarm: true, atOnce: true, triggers: []string{"bearer"}, re: lazyregexp.New(`(?i)^bearer[ :="'\\]+([A-Za-z0-9._~+/=-]{8,})`), group: 1,
 		keep: func(_, s []byte) bool { return !digitOrLong(s) }},
-	{name: "url-user", alarm: true, atOnce: true, triggers: []string{"://"}, re: lazyregexp.New(`^://([^/\s@"'<>\\:]{0,200}(?::[^/\s"'<>\\]{0,400})?)@`), group: 1,
+	{name: "url-user", alarm: true, atOnce: true, triggers: []string{"://"}, re: lazyregexp.New(`^://([^/\x00- @"'<>\\:]*(?::[^/\x00- "'<>\\]*)?)@`), group: 1,
 		may: func(b []byte) bool {
 			i := bytes.IndexAny(b[len("://"):], "@/\"'<>\\ \t\r\n\f")
 			return i > 0 && b[len("://")+i] == '@'
@@ -144,12 +145,15 @@ var shapes = []shape{
 	{name: "vendor-token", alarm: true, cased: true, triggers: []string{"ghp_", "gho_", "ghs_", "ghu_", "github_pat_", "glpat-", "xoxb-", "xoxp-", "xoxa-", "hvs.", "sk_live_", "AIza", "ya29.", "npm_", "dop_v1_", "dckr_pat_", "AGE-SECRET-KEY-", "sq0atp-", "rk_live_", "pypi-"},
 		re: lazyregexp.New(`\b(?:gh[opsu]_[A-Za-z0-9]{20,}|github_pat_[A-Za-z0-9_]{20,}|glpat-[A-Za-z0-9_-]{16,}|xox[abp]-[A-Za-z0-9-]{10,}|hvs\.[A-Za-z0-9_-]{16,}|[sr]k_live_[A-Za-z0-9]{16,}|AIza[A-Za-z0-9_-]{30,}|ya29\.[A-Za-z0-9_-]{16,}|npm_[A-Za-z0-9]{20,}|dop_v1_[a-f0-9]{20,}|dckr_pat_[A-Za-z0-9_-]{16,}|AGE-SECRET-KEY-[A-Z0-9-]{20,}|sq0atp-[A-Za-z0-9_-]{16,}|pypi-[A-Za-z0-9_-]{20,})`)},
 	{name: "query", alarm: true, triggers: []string{"token=", "secret=", "password=", "passwd=", "signature=", "sig=", "apikey=", "api_key=", "api-key="}, find: secretParam},
+	// Before the plain forms, which would take the words between a name and its value for the value.
+	{name: "named", triggers: []string{"passw"}, fromWord: true, group: 2,
+		re: lazyregexp.New(`(?i)^([\w.-]*passw(?:or)?d(?:\]?: Invalid value: |\\*": ?\{\\*"value\\*": ?|:\[))(` + quotedOrWord + `)`)},
 	{name: "labelled", triggers: labelTriggers, find: labelled},
 	{name: "url-user", triggers: []string{"://"}, find: urlPassword},
 	{name: "vendor-token", triggers: prefixes, find: prefixed},
 	{name: "cookie", triggers: []string{"cookie"}, re: lazyregexp.New(`(?i)cookies?\\*["']?\s*[:=]\s*[\[\\"']*([\w.%-]+=(?:[^"'\n]|["']\w)*)`), group: 1},
 	hook,
-	{name: "option", triggers: []string{"-u ", "curl", "-user ", "-user=", "-username", "-creds", "-auth="}, re: lazyregexp.New(accountOption + `(` + quotedOrWord + `)`), group: 2, keep: numbers},
+	{name: "option", triggers: []string{"-u ", "curl", "-user ", "user add ", "-user=", "-username", "-creds", "-auth="}, re: lazyregexp.New(accountOption + `(` + quotedOrWord + `)`), group: 2, keep: numbers},
 	{name: "option", triggers: []string{"mysql", "mariadb"}, re: lazyregexp.New(attachedOption + `(` + quotedOrWord + `)`), group: 2},
 	{name: "option", triggers: []string{"sshpass", "login ", "mongo", "ldap", "redis-cli", "sqlcmd", "ipmitool"}, re: lazyregexp.New(spacedOption + `(` + quotedOrWord + `)`), group: 2},
 	{name: "signature", triggers: []string{"sig=", "signature="}, re: lazyregexp.New(`(?i)(?:\bsig|u0026sig|signature)=([^&\s"'\\]{8,})`), group: 1},
@@ -158,6 +162,19 @@ var shapes = []shape{
 	{name: "byte-dump", triggers: []string{"["}, re: lazyregexp.New(`[\[{][0-9]{1,3}(?:(?:,? |,)[0-9]{1,3}){7,}[\]}]`), keep: func(list, _ []byte) bool {
 		return bytes.IndexByte(list, ' ') < 0 && !bytesOfText(list)
 	}},
+	{name: "byte-dump", triggers: []string{"  |"}, re: lazyregexp.New(`[0-9a-f]{8}  ((?:[0-9a-f]{2}  ?){1,16} *\|.{1,32}\|)`), group: 1},
+	{name: "secret-data", triggers: []string{"data:\n", "data:\r"}, find: dataBlock},
+	{name: "secret-data", triggers: []string{`"/data/`, `"/stringdata/`}, re: lazyregexp.New(`(?i)("/(?:string)?data/[^"]*", ?\\*"value\\*": ?)(` + quotedOrWord + `)`), group: 2},
+	{name: "secret-data", triggers: []string{`"k8s\`}, re: lazyregexp.New(`"k8s\\+(?:000|x00|u0000)(.*)`), group: 1},
+	{name: "labelled", triggers: []string{"certificate key:"}, twoLines: true, re: lazyregexp.New(`(?s)certificate key:.*?([0-9a-f]{64})`), group: 1},
+	{name: "account", triggers: []string{"cifs ", "cifs\t", "smb3"}, re: lazyregexp.New(`\buser(?:name)?=[^\s,%]+%([^\s,]+)`), group: 1},
+	{name: "name-value", triggers: []string{`"value"`, `"value\`}, atOnce: true, group: 1,
+		re: lazyregexp.New(`(?i)^"value\\*": ?\\*"((?:[^"\\]|\\.)*?)\\*", ?\\*"name\\*": ?\\*"[\w.-]*(?:` + keyWords + `)`)},
+	{name: "labelled", triggers: []string{"identified by ", "stats auth "}, atOnce: true, re: lazyregexp.New(`(?i)^(identified by |stats auth [^\s:]+:)(` + quotedOrWord + `)`), group: 2},
+	{name: "option", triggers: []string{"invalid argument "}, atOnce: true, group: 1,
+		re: lazyregexp.New(`^invalid argument \\*"(.*?)\\*" for \\*"(?:-\w, )?--[\w-]*(?:` + keyWords + `)\\*"`)},
+	{name: "name-value", triggers: []string{"value: "}, find: valueBelowName},
+	{name: "private-key", cased: true, triggers: []string{"PRIVATE+KEY", "PRIVATE%20KEY"}, atOnce: true, re: lazyregexp.New(`^PRIVATE(?:\+|%20)KEY-----([\w%/+=]+)`), group: 1},
 	{name: "phrase", triggers: keyPhrases, find: phrased},
 	{name: "listed", triggers: keyTriggers, find: listed},
 	{name: "named", triggers: keyTriggers, fromWord: true, follows: func(b []byte) (int, bool) {
@@ -223,7 +240,7 @@ func namedHarmless(whole, secret []byte) bool {
 	case "true", "false", "null", "nil", "<nil>", "none", "redacted", "removed":
 		return true
 	}
-	if v[0] == '/' || v[0] == '[' || v[0] == '{' { // a path, or the beginning of something structured
+	if v[0] == '/' && !looksRandom(v) || v[0] == '[' || v[0] == '{' { // a path, or the beginning of something structured
 		return true
 	}
 	// secret "app-password": not found, is about a name.
@@ -297,6 +314,18 @@ func decodesToKey(b []byte) bool {
 	return err != nil || bytes.Contains(d, []byte("PRIVATE KEY"))
 }
 
+// BeginsKey reports whether base64 begins as a private key does in PKCS #1, PKCS #8 and
+// SEC 1: with a SEQUENCE whose first element is the version 0 or 1. Certificates, requests
+// and public keys have no such number first.
+func BeginsKey(b []byte) bool {
+	der := unbased(b[:min(len(b), 12)])
+	if len(der) < 9 || der[0] != 0x30 || der[1] > 0x82 {
+		return false
+	}
+	first := der[2+max(0, int(der[1])-0x80):]
+	return first[0] == 2 && first[1] == 1 && first[2] <= 1
+}
+
 // runs finds long unbroken runs of base64 or of lower-case letters and digits that
 // look random. Digests and ids in hexadecimal are not secrets.
 func runs(b []byte, yield func(start, end int, name string)) {
@@ -316,6 +345,8 @@ func runs(b []byte, yield func(start, end int, name string)) {
 		r := b[start:i]
 		switch {
 		case len(r) < 21:
+		case len(r) > 2*sha512.Size && isHex(r): // longer than any digest
+			yield(start, i, "byte-dump")
 		case (looksRandom(r) || (len(r) >= 32 || pad > i) && looksEncoded(r, b[i:])) && !certificate(r):
 			yield(start, pad, "base64")
 		case len(r) >= 24:

@@ -45,6 +45,9 @@ func (s *storeScrub) record(rev, b []byte) {
 		return
 	}
 	s.values.Scrub(key, value)
+	if !harmless(key) { // a name with the shape of a secret would raise the alarm
+		find(key, true, func(start, end int, _ string) { mask(key[start:end]) })
+	}
 	if s.o.Scrubbed != nil {
 		s.o.Scrubbed(rev, key, value)
 	}

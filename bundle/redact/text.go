@@ -23,6 +23,9 @@ func Text(b []byte) map[string]int {
 		mask(b[start:end])
 		count(name)
 	})
+	if counts != nil {
+		settle(b)
+	}
 	return counts
 }
 
@@ -98,7 +101,13 @@ func findInLines(b []byte, certain bool, yield func(start, end int, name string)
 		defer runs(b, yield)
 		accounts(b, yield)
 		escaped(b, yield)
+		respaced(b, yield)
 	}
+	findShapes(b, certain, yield)
+}
+
+// findShapes looks for what is in the table of shapes.
+func findShapes(b []byte, certain bool, yield func(start, end int, name string)) {
 	triggers := allTriggers()
 	if certain {
 		triggers = alarmTriggers()

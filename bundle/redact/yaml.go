@@ -34,6 +34,8 @@ const (
 // those of the source. A text that cannot be parsed is masked by Skeleton. It
 // reports whether the text could be parsed.
 func yamlInPlace(b []byte, f scalarFunc) bool {
+	b = bytes.TrimPrefix(b, []byte("\uFEFF")) // a byte order mark stays
+	defer settle(b)
 	docs, ok := yamlNodes(b)
 	if !ok {
 		Skeleton(b)
@@ -117,6 +119,7 @@ type yamlMasker struct {
 	lines    []int
 	f        scalarFunc
 	flags    *flagSet
+	last     struct{ line, column, offset int } // of the scalar before: a long line is counted once
 }
 
 func (y *yamlMasker) node(path []string, n *yaml.Node, depth int) {
@@ -148,7 +151,10 @@ func (y *yamlMasker) node(path []string, n *yaml.Node, depth int) {
 		}
 		for i := 0; i+1 < len(n.Content); i += 2 {
 			k, v := n.Content[i], n.Content[i+1]
-			y.key(k)
+			// In braces, a comma or a missing blank makes a key of a value: {token:x}.
+			if n.Style&yaml.FlowStyle == 0 || v.Tag != "!!null" || v.Value != "" {
+				y.key(k)
+			}
 			sub := append(slices.Clip(path), k.Value)
 			if v.Kind == yaml.ScalarNode && k.Value == "value" && name != "" {
 				sub = append(sub, name)
@@ -162,7 +168,11 @@ func (y *yamlMasker) node(path []string, n *yaml.Node, depth int) {
 
 // key puts a key back unless it has a secret's shape or is no name at all.
 func (y *yamlMasker) key(n *yaml.Node) {
-	if n.Kind != yaml.ScalarNode || len(n.Value) > 253 {
+	if n.Kind != yaml.ScalarNode || len(n.Value) > 253 || turns([]byte(n.Value)) > 4 && !strings.ContainsFunc(n.Value, notAlnum) {
+		return
+	}
+	if strings.Contains(n.Value, "=") { // an argument with a colon in it
+		y.scalar(n, argScalar)
 		return
 	}
 	y.scalar(n, keepChecked)
@@ -227,8 +237,11 @@ func (y *yamlMasker) span(n *yaml.Node) (start, end int, ok bool) {
 		stop = y.lines[n.Line]
 	}
 	// Columns count characters, not bytes.
-	start = line
-	for range n.Column - 1 {
+	if y.last.line != n.Line || y.last.column > n.Column {
+		y.last.line, y.last.column, y.last.offset = n.Line, 1, line
+	}
+	start = y.last.offset
+	for range n.Column - y.last.column {
 		if start >= stop {
 			return 0, 0, false
 		}
@@ -237,6 +250,7 @@ func (y *yamlMasker) span(n *yaml.Node) (start, end int, ok bool) {
 			start++
 		}
 	}
+	y.last.column, y.last.offset = n.Column, start
 	if n.Style&(yaml.SingleQuotedStyle|yaml.DoubleQuotedStyle) != 0 {
 		start++
 	}
@@ -250,7 +264,7 @@ func (y *yamlMasker) span(n *yaml.Node) (start, end int, ok bool) {
 // block puts back a block scalar line by line. Its lines must be, behind one
 // indentation, those of the value.
 func (y *yamlMasker) block(n *yaml.Node, v verdict) {
-	if n.Style&yaml.LiteralStyle == 0 || n.Line >= len(y.lines) {
+	if n.Line >= len(y.lines) {
 		return
 	}
 	value := strings.TrimRight(n.Value, "\n")
@@ -287,7 +301,13 @@ func (y *yamlMasker) block(n *yaml.Node, v verdict) {
 		yamlInPlace(text, y.f)
 	case flagValue:
 		y.flags.value(text)
-	case argScalar, redactedScalar:
+	case argScalar:
+		if bytes.ContainsAny(text, " \n") { // a script
+			mask(text)
+		} else {
+			y.flags.argument(text)
+		}
+	case redactedScalar:
 		mask(text)
 	default:
 		Check(text)

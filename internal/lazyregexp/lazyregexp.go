@@ -44,6 +44,9 @@ func (r *Regexp) FindSubmatch(b []byte) [][]byte             { return r.re().Fin
 func (r *Regexp) FindSubmatchIndex(b []byte) []int           { return r.re().FindSubmatchIndex(b) }
 func (r *Regexp) Match(b []byte) bool                        { return r.re().Match(b) }
 func (r *Regexp) MatchString(s string) bool                  { return r.re().MatchString(s) }
+func (r *Regexp) ReplaceAllFunc(src []byte, repl func([]byte) []byte) []byte {
+	return r.re().ReplaceAllFunc(src, repl)
+}
 func (r *Regexp) ReplaceAllLiteralString(src, repl string) string {
 	return r.re().ReplaceAllLiteralString(src, repl)
 }

@@ -1,0 +1,33 @@
+package redact
+
+import (
+	"bytes"
+
+	"coldplane/internal/lazyregexp"
+)
+
+// spacers stand where a person would type a blank, or nothing: between the arguments in a
+// list of JSON or in the URL of an exec, and as colours around a name.
+var (
+	spacers     = lazyregexp.New(`\\*", ?\\*"|[?&]command=|\x1b\[[0-9;]*m`)
+	spacerSigns = [][]byte{[]byte(`"-`), []byte("=-"), []byte("\x1b[")}
+)
+
+// respaced looks once more at lines with spacers, as they read with blanks in their place:
+// ["mysql","--password","x"].
+func respaced(b []byte, yield func(start, end int, name string)) {
+	for _, sign := range spacerSigns {
+		for off := 0; ; {
+			i := bytes.Index(b[off:], sign)
+			if i < 0 {
+				break
+			}
+			from, to := lineAround(b, off+i)
+			from, off = max(from, off), to
+			text := spacers.ReplaceAllFunc(b[from:to], func(s []byte) []byte { return bytes.Repeat([]byte(" "), len(s)) })
+			if !bytes.Equal(text, b[from:to]) {
+				findShapes(text, false, func(start, end int, name string) { yield(from+start, from+end, name) })
+			}
+		}
+	}
+}
