@@ -49,7 +49,7 @@ func (s *sink) follow(ctx context.Context, abs string, limit int64, f treatment)
 			return
 		}
 		if li.Mode()&fs.ModeSymlink == 0 {
-			if !forbidden(abs) {
+			if target, err := s.run.root.resolve(abs); err == nil && !forbidden(abs) && !forbidden(target) {
 				s.take(ctx, abs, limit, f)
 			}
 			return
@@ -289,7 +289,7 @@ func (r *run) referenced(ctx context.Context, s *sink) error {
 		if seen++; seen > 500 || ctx.Err() != nil {
 			break
 		}
-		if forbidden(p) || inside(p, r.paths.manifests) || inside(p, r.paths.pki) || inside(p, r.paths.dataDirs) || strings.HasPrefix(p, "/healthz") || strings.HasPrefix(p, "/livez") || strings.HasPrefix(p, "/readyz") || p == "/health" {
+		if forbidden(p) || inside(p, r.paths.manifests) || inside(p, r.paths.pki) || inside(p, r.paths.dataDirs) && !pemName.MatchString(path.Ext(p)) || strings.HasPrefix(p, "/healthz") || strings.HasPrefix(p, "/livez") || strings.HasPrefix(p, "/readyz") || p == "/health" {
 			continue
 		}
 		fi, err := r.root.lstat(p)

@@ -66,6 +66,11 @@ func (r *run) list(ctx context.Context, s *sink, dir string, depth int, data boo
 		if err != nil {
 			continue
 		}
+		if data && (n == "member" || n == "wal" || n == "snap") { // moved to another disk, and linked
+			if to, err := r.root.stat(p); err == nil && to.IsDir() {
+				fi = to
+			}
+		}
 		link := ""
 		e := archive.Entry{Path: entryPath(p), Treatment: archive.Dropped, Rule: "listed"}
 		switch {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"coldplane/bundle/archive"
+	"coldplane/bundle/decode/unpack"
 )
 
 const podLogs = "/var/log/pods"
@@ -70,6 +71,8 @@ func (r *run) containerLogs(ctx context.Context, s *sink, dir string) {
 			return
 		case err != nil, !fi.Mode().IsRegular():
 			s.look(p)
+		case !r.leadsToLog(p):
+			s.record(archive.Entry{Path: entryPath(p), Treatment: archive.Dropped, Rule: "not-a-log", Source: sourceOf(p, fi, "")})
 		case strings.HasSuffix(f, ".gz"):
 			s.record(archive.Entry{Path: entryPath(p), Treatment: archive.Dropped, Rule: "rotated", Source: sourceOf(p, fi, "")})
 		case fi.ModTime().Before(since) && f != newest && r.o.Root == "/":
@@ -81,6 +84,13 @@ func (r *run) containerLogs(ctx context.Context, s *sink, dir string) {
 	if ctx.Err() == nil {
 		s.setDir(dir)
 	}
+}
+
+// leadsToLog reports that a path ends, behind all links, at a file named as runtimes name
+// a container's log. Any other file would leave the node with no more care than a log.
+func (r *run) leadsToLog(p string) bool {
+	target, err := r.root.resolve(p)
+	return err == nil && !forbidden(target) && strings.Contains(path.Base(target), ".log") && (target == p || !strings.Contains(path.Base(target), "audit"))
 }
 
 // takeLog takes a log of any size: of one over the limit its beginning and its
@@ -95,6 +105,11 @@ func (s *sink) takeLog(ctx context.Context, p string) {
 	defer f.Close()
 	size, limit := fi.Size(), s.run.o.LogBytes
 	e := archive.Entry{Path: entryPath(p), Treatment: archive.Redacted, Rule: "text", Source: sourceOf(p, fi, "")}
+	if unpack.Encoded(f) { // no secret would be told in it
+		e.Treatment, e.Rule = archive.Dropped, "binary"
+		s.record(e)
+		return
+	}
 	if s.run.dry {
 		s.planned(e, min(size, limit))
 		return
@@ -113,7 +128,7 @@ func (s *sink) takeLog(ctx context.Context, p string) {
 			k, err = t.part(ctx, f, size-tail, tail)
 			n += k
 		}
-		e.Treatment, e.Rule = archive.Truncated, "head and tail"
+		e.Treatment, e.Rule = archive.Truncated, archive.HeadAndTail
 		s.cap("log-bytes")
 	}
 	s.didRead(n)
@@ -131,76 +146,4 @@ func (s *sink) takeLog(ctx context.Context, p string) {
 		return
 	}
 	s.failed1(p, fi, err)
-}
-
-// journal takes the journals of kubelet, runtime and kernel.
-func (r *run) journal(ctx context.Context, s *sink) error {
-	base := []string{"--no-pager", "--utc", "-o", "short-iso-precise", "-q"}
-	if r.o.Root != "/" {
-		dir := ""
-		for _, d := range []string{"/var/log/journal", "/run/log/journal"} {
-			if fi, err := r.root.lstat(d); err == nil && fi.IsDir() {
-				dir = d
-				break
-			}
-			s.setNoDir(d)
-		}
-		if dir == "" {
-			return errNothing
-		}
-		base = append(base, "-D", path.Join(r.root.path, dir))
-	} else {
-		base = append(base, "--since", r.o.Now().Add(-r.o.Since).UTC().Format("2006-01-02 15:04:05"))
-	}
-	any := false
-	for _, j := range []struct {
-		name string
-		args []string
-	}{
-		{"kubelet", []string{"-u", "kubelet"}},
-		{"containerd", []string{"-u", "containerd"}},
-		{"crio", []string{"-u", "crio"}},
-		{"kernel", []string{"-k"}},
-		{"etcd", []string{"-u", "etcd"}},
-	} {
-		t := s.textWriter()
-		err := stream(ctx, 25*time.Second, r.o.LogBytes, t, "journalctl", append(slices.Clone(base), j.args...)...)
-		e := archive.Entry{Path: "journal/" + j.name + ".log", Treatment: archive.Redacted, Rule: "text"}
-		switch {
-		case errors.Is(err, errNoProgram):
-			s.note("journalctl: %v", err)
-			return errNothing
-		case errors.Is(err, errTooMuch):
-			// The newest lines count: take the end instead of the beginning.
-			t = s.textWriter()
-			if err := stream(ctx, 25*time.Second, r.o.LogBytes, t, "journalctl", append(slices.Clone(base), append(j.args, "-n", fmt.Sprint(r.o.LogBytes/400))...)...); err != nil && !errors.Is(err, errTooMuch) {
-				s.fail("journal of "+j.name, err)
-				continue
-			}
-			e.Treatment, e.Rule = archive.Truncated, "newest lines"
-			s.cap("journal-bytes")
-		case err != nil:
-			s.fail("journal of "+j.name, err)
-			if ctx.Err() != nil {
-				return ctx.Err()
-			}
-			if t.blank() {
-				continue
-			}
-			e.Treatment, e.Error = archive.Truncated, clean(err.Error())
-		}
-		if t.blank() {
-			continue // no such unit
-		}
-		s.didRead(t.out.n)
-		if err := t.done(e); err != nil {
-			s.fail(e.Path, err)
-			continue
-		}
-		any = true
-	}
-	if !any {
-		return errNothing
-	}
-	return ctx.Err()
 }

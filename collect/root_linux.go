@@ -1,12 +1,14 @@
 package collect
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"io/fs"
 	"maps"
 	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -28,6 +30,10 @@ type nodeRoot struct {
 }
 
 func openRoot(p string) (*nodeRoot, error) {
+	p, err := filepath.Abs(p) // programs are started in another directory
+	if err != nil {
+		return nil, err
+	}
 	d, err := os.Open(p)
 	if err != nil {
 		return nil, err
@@ -200,6 +206,34 @@ func (r *nodeRoot) readlink(abs string) (string, error) {
 		return "", err
 	}
 	return string(buf[:n]), nil
+}
+
+// maxLinks is how many links Linux follows in one path.
+const maxLinks = 40
+
+// resolve returns the path on the node that abs leads to, without a link in it.
+func (r *nodeRoot) resolve(abs string) (string, error) {
+	done, todo := "/", strings.Split(abs, "/")
+	for links := 0; len(todo) > 0; {
+		next := path.Join(done, todo[0])
+		fi, err := r.lstat(next)
+		if err != nil {
+			return "", err
+		}
+		if todo = todo[1:]; fi.Mode()&fs.ModeSymlink == 0 {
+			done = next
+			continue
+		}
+		target, err := r.readlink(next)
+		if links++; err != nil || links > maxLinks {
+			return "", cmp.Or[error](err, unix.ELOOP)
+		}
+		if path.IsAbs(target) {
+			done = "/"
+		}
+		todo = append(strings.Split(target, "/"), todo...)
+	}
+	return done, nil
 }
 
 // maxNames bounds what is read of one directory before the first names are chosen.

@@ -120,6 +120,9 @@ func safely(f treatment, s *sink, abs string, fi fs.FileInfo, b []byte) (out []b
 			out, err = nil, fmt.Errorf("a defect: %v", p)
 		}
 	}()
+	if len(b) > 0 && len(bytes.Trim(b, "\x00")) == 0 { // what a power loss leaves is evidence
+		return b, archive.Kept, "zeros", nil
+	}
 	out, t, rule = f(s, abs, fi, b)
 	return out, t, rule, nil
 }
@@ -244,9 +247,11 @@ func modeText(fi fs.FileInfo) string {
 // lines it took stay, so that later blocks keep their line numbers.
 func publicBlocks(b []byte) []byte {
 	var out bytes.Buffer
-	keep, any := false, false
+	keep, any, first := false, false, false
 	for line := range bytes.Lines(b) {
 		t := bytes.TrimSpace(line)
+		keep = keep && !(first && redact.BeginsKey(t)) // whatever its label says
+		first = bytes.HasPrefix(t, []byte("-----BEGIN ")) || first && len(t) == 0
 		switch {
 		case bytes.HasPrefix(t, []byte("-----BEGIN ")):
 			label := strings.TrimSuffix(string(t[len("-----BEGIN "):]), "-----")

@@ -150,7 +150,12 @@ func findWiring(r *nodeRoot) wiring {
 	for _, d := range w.flags["data-dir"] {
 		w.dataDirs = add(w.dataDirs, path.Clean(d))
 	}
-	w.dataDirs = add(w.dataDirs, leftDataDirs(r, w.dataDirs)...)
+	for _, left := range leftDataDirs(r, w.dataDirs) {
+		// Where a known one is a link to it, it is no second member.
+		if !slices.ContainsFunc(w.dataDirs, func(d string) bool { to, _ := r.resolve(d); return to == left }) {
+			w.dataDirs = add(w.dataDirs, left)
+		}
+	}
 	for _, v := range w.flags["etcd-servers"] {
 		for _, u := range strings.Split(v, ",") {
 			w.endpoints = add(w.endpoints, u)

@@ -97,6 +97,9 @@ type Entry struct {
 	Source      *Source        `json:"source,omitempty"`
 }
 
+// HeadAndTail is the Rule of a log whose middle was left out.
+const HeadAndTail = "head and tail"
+
 // Consistency of a database copy.
 const (
 	RPCSnapshot = "rpc-snapshot" // through etcd's own snapshot call

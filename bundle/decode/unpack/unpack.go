@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"compress/bzip2"
 	"io"
+	"slices"
 
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
@@ -20,6 +21,22 @@ const maxWindow = 32 << 20
 // peekSize is enough to tell what a stream is; what reads it has a buffer of its own.
 const peekSize = 8 << 10
 
+var (
+	gzipMagic  = []byte{0x1f, 0x8b}
+	zstdMagic  = []byte{0x28, 0xb5, 0x2f, 0xfd}
+	bzip2Magic = []byte("BZh")
+	xzMagic    = []byte{0xfd, '7', 'z', 'X', 'Z', 0}
+	utf16LE    = []byte{0xff, 0xfe}
+	utf16BE    = []byte{0xfe, 0xff}
+)
+
+// Encoded reports that a file is packed or in UTF-16: its bytes are not those of its text.
+func Encoded(r io.ReaderAt) bool {
+	head := make([]byte, len(xzMagic))
+	n, _ := r.ReadAt(head, 0)
+	return slices.ContainsFunc([][]byte{gzipMagic, zstdMagic, bzip2Magic, xzMagic, utf16LE, utf16BE}, func(m []byte) bool { return bytes.HasPrefix(head[:n], m) })
+}
+
 // Text unpacks gzip, zstd, xz and bzip2 and turns what PowerShell writes into UTF-8.
 // It reads no further than its caller does, who calls done at the end.
 func Text(r io.Reader) (br *bufio.Reader, done func(), err error) {
@@ -28,21 +45,21 @@ func Text(r io.Reader) (br *bufio.Reader, done func(), err error) {
 	head, _ := br.Peek(6)
 	var in io.Reader
 	switch {
-	case bytes.HasPrefix(head, []byte{0x1f, 0x8b}):
+	case bytes.HasPrefix(head, gzipMagic):
 		z, err := gzip.NewReader(br)
 		if err != nil {
 			return nil, nil, err
 		}
 		in = z
-	case bytes.HasPrefix(head, []byte{0x28, 0xb5, 0x2f, 0xfd}):
+	case bytes.HasPrefix(head, zstdMagic):
 		z, err := zstd.NewReader(br, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(maxWindow))
 		if err != nil {
 			return nil, nil, err
 		}
 		in, done = z, z.Close
-	case bytes.HasPrefix(head, []byte("BZh")):
+	case bytes.HasPrefix(head, bzip2Magic):
 		in = bzip2.NewReader(br)
-	case bytes.HasPrefix(head, []byte{0xfd, '7', 'z', 'X', 'Z', 0}):
+	case bytes.HasPrefix(head, xzMagic):
 		z, err := xz.NewReader(br, maxWindow)
 		if err != nil {
 			return nil, nil, err
@@ -53,7 +70,7 @@ func Text(r io.Reader) (br *bufio.Reader, done func(), err error) {
 		br = bufio.NewReaderSize(in, peekSize)
 		head, _ = br.Peek(3)
 	}
-	if bytes.HasPrefix(head, []byte{0xef, 0xbb, 0xbf}) || bytes.HasPrefix(head, []byte{0xff, 0xfe}) || bytes.HasPrefix(head, []byte{0xfe, 0xff}) {
+	if bytes.HasPrefix(head, []byte{0xef, 0xbb, 0xbf}) || bytes.HasPrefix(head, utf16LE) || bytes.HasPrefix(head, utf16BE) {
 		br = bufio.NewReaderSize(transform.NewReader(br, unicode.BOMOverride(transform.Nop)), peekSize)
 	}
 	return br, done, nil

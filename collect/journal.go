@@ -1,0 +1,126 @@
+//go:build linux
+
+package collect
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+	"time"
+
+	"coldplane/bundle/archive"
+	"coldplane/internal/lazyregexp"
+)
+
+// journal takes the journals of kubelet, runtime and kernel. Where there are none, it
+// notes the text logs of the whole machine: they are not taken, and may hold the answer.
+func (r *run) journal(ctx context.Context, s *sink) error {
+	err := r.journalctl(ctx, s)
+	if errors.Is(err, errNothing) {
+		names, _, _ := r.root.readdir("/var/log", maxFiles) // without it there is nothing to note
+		for _, n := range names {
+			if machineLog.MatchString(n) {
+				r.recordListed(s, "/var/log/"+n)
+			}
+		}
+	}
+	return err
+}
+
+var machineLog = lazyregexp.New(`^(?:syslog|messages|(?:kern|daemon|journal.*)\.log)$`)
+
+// journalDir is where journald's files lie on a mounted disk, by a path without links.
+func (r *run) journalDir(s *sink) (string, error) {
+	for _, d := range []string{"/var/log/journal", "/run/log/journal"} {
+		if dir, err := r.root.resolve(d); err == nil {
+			return dir, r.withoutLinks(dir, 1)
+		}
+		s.setNoDir(d)
+	}
+	return "", errNothing
+}
+
+// withoutLinks fails at a link in a directory, or up to depth below it: journalctl would
+// follow it out of the root.
+func (r *run) withoutLinks(dir string, depth int) error {
+	names, _, err := r.root.readdir(dir, maxNames)
+	for _, n := range names {
+		p := path.Join(dir, n)
+		switch fi, lerr := r.root.lstat(p); {
+		case lerr != nil:
+			return lerr
+		case fi.Mode()&fs.ModeSymlink != 0:
+			return fmt.Errorf("%s is a link, which journalctl could follow out of the root: analyze the disk itself for its journals", p)
+		case fi.IsDir() && depth > 0:
+			err = errors.Join(err, r.withoutLinks(p, depth-1))
+		}
+	}
+	return err
+}
+
+func (r *run) journalctl(ctx context.Context, s *sink) error {
+	base := []string{"--no-pager", "--utc", "-o", "short-iso-precise", "-q"}
+	if r.o.Root != "/" {
+		dir, err := r.journalDir(s)
+		if err != nil {
+			return err
+		}
+		base = append(base, "-D", path.Join(r.root.path, dir))
+	} else {
+		base = append(base, "--since", r.o.Now().Add(-r.o.Since).UTC().Format("2006-01-02 15:04:05"))
+	}
+	any := false
+	for _, j := range []struct {
+		name string
+		args []string
+	}{
+		{"kubelet", []string{"-u", "kubelet"}},
+		{"containerd", []string{"-u", "containerd"}},
+		{"crio", []string{"-u", "crio"}},
+		{"kernel", []string{"_TRANSPORT=kernel"}}, // -k would keep the last boot only
+		{"etcd", []string{"-u", "etcd"}},
+	} {
+		t := s.textWriter()
+		err := stream(ctx, 25*time.Second, r.o.LogBytes, t, "journalctl", append(slices.Clone(base), j.args...)...)
+		e := archive.Entry{Path: "journal/" + j.name + ".log", Treatment: archive.Redacted, Rule: "text"}
+		switch {
+		case errors.Is(err, errNoProgram):
+			s.note("journalctl: %v", err)
+			return errNothing
+		case errors.Is(err, errTooMuch):
+			// The newest lines count: take the end instead of the beginning.
+			t = s.textWriter()
+			if err := stream(ctx, 25*time.Second, r.o.LogBytes, t, "journalctl", append(slices.Clone(base), append(j.args, "-n", fmt.Sprint(r.o.LogBytes/400))...)...); err != nil && !errors.Is(err, errTooMuch) {
+				s.fail("journal of "+j.name, err)
+				continue
+			}
+			e.Treatment, e.Rule = archive.Truncated, "newest lines"
+			s.cap("journal-bytes")
+		case err != nil:
+			s.fail("journal of "+j.name, err)
+			if ctx.Err() != nil {
+				return ctx.Err()
+			}
+			if t.blank() {
+				continue
+			}
+			e.Treatment, e.Error = archive.Truncated, clean(err.Error())
+		}
+		if t.blank() {
+			continue // no such unit
+		}
+		s.didRead(t.out.n)
+		if err := t.done(e); err != nil {
+			s.fail(e.Path, err)
+			continue
+		}
+		any = true
+	}
+	if !any {
+		return errNothing
+	}
+	return ctx.Err()
+}
