@@ -335,6 +335,11 @@ func (e *Engine) run(p *Pass) {
 		p.err = f.Run(p)
 	}
 	p.crop()
+	for _, in := range e.set.Inputs {
+		if p.node == nil && in.Format == bundle.FormatNodes && !in.Whole() { // whole nodes may lie behind its damage
+			p.gap(report.Gap{Evidence: in.Path, Reason: string(bundle.Truncated), Detail: in.Detail})
+		}
+	}
 }
 
 // probe computes a fact. What it omitted leaves a part of the question open.
@@ -342,7 +347,8 @@ func (p *Pass) probe(f Need, n *bundle.Node) error {
 	omitted, err := f.probe(p.engine, n)
 	for _, m := range omitted {
 		p.miss(m)
-		p.unknown = true
+		// A flaw keeps the rule from passing, but no Fallback overrules what could be read.
+		p.unknown = p.unknown || !m.Reason.Flawed()
 	}
 	return err
 }

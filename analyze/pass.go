@@ -298,7 +298,7 @@ func (p *Pass) result() report.Result {
 		r.Outcome = report.Fail
 	case p.na != "":
 		r.Outcome, r.Detail = report.NotApplicable, p.na
-	case p.unknown:
+	case p.unknown, slices.ContainsFunc(p.gaps, func(g report.Gap) bool { return bundle.Reason(g.Reason).Flawed() }):
 		r.Outcome = report.Unknown
 	default:
 		r.Outcome = report.Pass

@@ -26,6 +26,7 @@ type File struct {
 	Refused  string // why an archive entry was not accepted; "" when it was
 	Cut      string // why reading its archive ended inside this file; "" when it did not
 	Short    bool   // the collector had no time for its end
+	Elided   bool   // the collector left out its middle
 
 	tree tree
 	name string

@@ -474,6 +474,9 @@ func (op *opener) archive(p string, f *os.File, ff fileFormat, size int64) (keep
 	}
 	x.tree.seal()
 	sh := recognize(x.tree)
+	if x.verify != nil && sh.format != FormatUnknown { // no added entry makes something unchecked of a bundle
+		sh = shape{format: FormatNodeRoot}
+	}
 	if err := withoutLogs(p, x.tree, sh); err != nil {
 		return false, err
 	}
@@ -621,7 +624,7 @@ func (op *opener) root(in *Input, l *layer, name string, live bool) *Node {
 		l.complete, l.claims = false, true
 	case sos:
 		l.complete, l.claims, l.dirs = false, true, sosWhole
-	case has(l.tree, "coldplane/HEADER.json"):
+	case has(l.tree, archive.HeaderPath), has(l.tree, archive.ManifestPath):
 		// An unpacked bundle: links, directories and what was left out are in its
 		// manifest only, so that a file's absence proves nothing.
 		l.complete, l.claims = false, true

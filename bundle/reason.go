@@ -27,6 +27,16 @@ const (
 	FactFailed   Reason = "failed"        // the analysis of this evidence failed; a defect or a resource problem
 )
 
+// Flawed reports that the evidence was given and could not be read in full, as opposed
+// to not given, taken out on purpose, or read without an answer.
+func (r Reason) Flawed() bool {
+	switch r {
+	case Unreadable, Damaged, Truncated, TooLarge, Refused, SpoolFull, LimitReached, FactFailed:
+		return true
+	}
+	return false
+}
+
 // A MissingError says that a piece of evidence is not there or not usable. It
 // becomes a gap in the report and never ends an analysis.
 type MissingError struct {

@@ -264,7 +264,7 @@ func recognizeAt(t tree, prefix string) shape {
 				out.nodes[e.name] = path.Join(prefix, "nodes", e.name)
 			}
 		}
-		if len(out.nodes) > 0 {
+		if len(out.nodes) > 0 && !(isRoot(s) && onlyDirectories(s, "nodes")) {
 			top, _ := s.readdir("")
 			out.shared = len(top) > 1
 			return out
@@ -280,6 +280,12 @@ func recognizeAt(t tree, prefix string) shape {
 		return shape{format: FormatNodeRoot, prefix: prefix}
 	}
 	return shape{}
+}
+
+// onlyDirectories reports that no file lies below dir.
+func onlyDirectories(t tree, dir string) bool {
+	es, err := t.readdir(dir)
+	return err == nil && !slices.ContainsFunc(es, func(e entry) bool { return !e.mode.IsDir() || !onlyDirectories(t, path.Join(dir, e.name)) })
 }
 
 // isRootBesides reports whether a tree with a member/ directory is more than a data directory.

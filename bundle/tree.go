@@ -28,6 +28,7 @@ type entry struct {
 	refused  string // why the entry of an archive was not accepted; "" when it was
 	implied  bool   // a directory the archive has files of and no entry for: there may be others in it
 	cut      string // why reading the archive ended inside this file; "" when it did not
+	elided   bool   // the collector left out its middle
 	short    bool   // the collector had no time for its end
 }
 

@@ -124,8 +124,22 @@ var OnNode = &analyze.Fact[DBs]{
 		for _, d := range out {
 			g.Go(func() error { return d.read(c) })
 		}
-		return out, g.Wait()
+		err := g.Wait()
+		for _, d := range out {
+			if d.InUse() || d == out.Live() || len(out) == 1 {
+				d.OmitLost(c)
+			}
+		}
+		return out, err
 	},
+}
+
+// OmitLost keeps rules from passing on what is left of a database: the alarm or the
+// object that they look for may be among what is not.
+func (d *DB) OmitLost(c *analyze.Ctx) {
+	if d.Store != nil && (d.Store.Lossy || len(d.Store.Problems) > 0) {
+		c.Omit(&bundle.MissingError{Evidence: d.File.Origin, Node: d.File.Node.Name, Reason: bundle.Damaged, Detail: "a part of it cannot be read", Ref: d.File.Ref()})
+	}
 }
 
 // find lists the databases of a node. Of more than may be read the oldest are

@@ -232,7 +232,13 @@ func list(n *bundle.Node, p string) *Dir {
 	d.Snap, d.SnapErr = n.ReadDir(path.Join(base, "snap"))
 	d.WAL, d.WALErr = n.ReadDir(d.WALDir)
 	for _, f := range d.Snap {
-		if f.Name() == "db" && f.Mode.IsRegular() {
+		if f.Name() != "db" {
+			continue
+		}
+		if target, err := n.Stat(f.Origin); err == nil {
+			f = target
+		}
+		if f.Mode.IsRegular() {
 			d.DB = f
 		}
 	}

@@ -168,6 +168,8 @@ func (d *Dir) readSnaps() {
 			c.Close()
 			if err == nil {
 				s.SnapFile = got
+			} else if errors.Is(err, walframe.ErrSnapTooLarge) {
+				err = &bundle.MissingError{Evidence: f.Origin, Node: f.Node.Name, Reason: bundle.TooLarge, Detail: err.Error(), Ref: f.Ref()}
 			}
 			s.Err = err
 		}

@@ -119,6 +119,7 @@ var OnNode = &analyze.Fact[*Node]{
 		}
 		n.duplicates()
 		n.copies()
+		n.omitUnread(c)
 		return n, nil
 	},
 }
@@ -205,6 +206,8 @@ func (s *Stream) once(ctx context.Context, sc *scan.Scanner, o scan.Options) err
 		if r.Broken != "" {
 			s.Err = &bundle.MissingError{Evidence: s.File.Origin, Node: s.File.Node.Name, Reason: bundle.Damaged, Detail: "reading ended early: " + r.Broken, Ref: s.File.Ref()}
 		}
+	} else if r.NULs > 0 && r.LastTimed == 0 && len(r.Stats)+len(r.Fatal) == 0 {
+		s.Result, s.Err = nil, &bundle.MissingError{Evidence: s.File.Origin, Node: s.File.Node.Name, Reason: bundle.Damaged, Ref: s.File.Ref()}
 	}
 	return nil
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"coldplane/analyze"
+	"coldplane/analyze/logs/scan"
 	"coldplane/bundle"
 )
 
@@ -35,3 +37,27 @@ func mayGoOn(f *bundle.File) bool {
 // Lasts reports whether a log ends within d after the line: what it complains of goes
 // on. Of a log that may go on itself that is not known.
 func (a At) Lasts(d time.Duration) bool { return !a.Stream.Open && a.Quiet() <= d }
+
+// omitUnread names the logs of which a part was not read: that a text is not in the
+// rest proves nothing.
+func (n *Node) omitUnread(c *analyze.Ctx) {
+	for _, s := range n.Streams {
+		why := ""
+		switch r := s.Result; {
+		case s.Rotated:
+		case s.File.Elided:
+			why = "the collector left out its middle"
+		case r == nil:
+			if s.OnHost && bundle.ReasonOf(s.Err) == bundle.Redacted {
+				why = "the collector did not take it, and found no journal"
+			}
+		case r.Limited:
+			why = scan.MaxBytes.String()
+		case r.Broken != "":
+			why = "reading ended early: " + r.Broken
+		}
+		if why != "" {
+			c.Omit(&bundle.MissingError{Evidence: s.File.Origin, Reason: bundle.Truncated, Detail: why, Ref: s.File.Ref()})
+		}
+	}
+}

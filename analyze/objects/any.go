@@ -1,7 +1,9 @@
 package objects
 
 import (
+	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -47,7 +49,7 @@ func NewDecoder() (*Decoder, error) {
 	return &Decoder{s}, nil
 }
 
-// Object decodes a stored value. Of a Secret the values of data and stringData,
+// Object decodes a stored value. Of a Secret the values of data, stringData and annotations,
 // and everywhere kubectl's copy of the object, are replaced by their length: they
 // are never shown.
 func (d *Decoder) Object(v []byte) (map[string]any, error) {
@@ -97,12 +99,16 @@ func (d *Decoder) typed(v []byte, f etcdstore.Format) (map[string]any, error) {
 	if err != nil {
 		return nil, err
 	}
+	if f.Kind == "Secret" && bytes.Contains(b, []byte(`\u0012`)) { // the tag of a map's value
+		return nil, errors.New("a damaged Secret: one of its values has become part of a name")
+	}
 	var o map[string]any
 	return o, json.Unmarshal(b, &o)
 }
 
 func hide(o map[string]any, kind string) {
-	if k, _ := o["kind"].(string); kind == "Secret" || k == "Secret" {
+	secret := kind == "Secret" || o["kind"] == "Secret"
+	if secret {
 		for _, name := range []string{"data", "stringData"} {
 			if m, ok := o[name].(map[string]any); ok {
 				for k, v := range m {
@@ -115,8 +121,10 @@ func hide(o map[string]any, kind string) {
 	}
 	meta, _ := o["metadata"].(map[string]any)
 	notes, _ := meta["annotations"].(map[string]any)
-	if s, ok := notes[lastApplied].(string); ok {
-		notes[lastApplied] = fmt.Sprintf("<%d characters, not shown>", len(s))
+	for name, v := range notes { // other tools keep their copies there too
+		if s, ok := v.(string); ok && (name == lastApplied || secret && !strings.HasPrefix(name, "kubernetes.io/")) {
+			notes[name] = fmt.Sprintf("<%d characters, not shown>", len(s))
+		}
 	}
 }
 

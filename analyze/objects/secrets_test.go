@@ -10,6 +10,7 @@ import (
 	"encoding/pem"
 	"fmt"
 	"math/big"
+	"strings"
 	"testing"
 	"time"
 
@@ -66,5 +67,20 @@ end
 	}
 	if b.Name != "opaque" || b.Key == fp || b.Certificate.Blocks[0].SPKI != fp {
 		t.Errorf("a key that is not the certificate's: %+v", b)
+	}
+}
+
+// TestSecretIsNotShownElsewhere: not as a tool's copy of it, not as what damage made a name.
+func TestSecretIsNotShownElsewhere(t *testing.T) {
+	d, err := NewDecoder()
+	if err != nil {
+		t.Fatal(err)
+	}
+	o, err := d.Object([]byte(`{"apiVersion":"v1","kind":"Secret","metadata":{"annotations":{"tool.example/original":"CANARY","kubernetes.io/service-account.name":"sa"}}}`))
+	if got, want := fmt.Sprint(o["metadata"]), "map[annotations:map[kubernetes.io/service-account.name:sa tool.example/original:<6 characters, not shown>]]"; got != want {
+		t.Errorf("%s, %v", got, err)
+	}
+	if o, err := d.Object([]byte("k8s\x00\n\f\n\x02v1\x12\x06Secret\x12\x0d\x1a\x0b\n\x01a\x12\x06CANARY")); err == nil || !strings.Contains(err.Error(), "damaged Secret") {
+		t.Errorf("%v, %v", o, err)
 	}
 }

@@ -55,6 +55,7 @@ var OnNode = &analyze.Fact[*Set]{
 			return nil, err
 		}
 		if db := Choose(dbs); db != nil {
+			omitUnread(c, db)
 			return New(db), nil
 		}
 		for _, d := range dbs {
@@ -64,6 +65,14 @@ var OnNode = &analyze.Fact[*Set]{
 		}
 		return nil, analyze.Missing(bundle.KindStore, c.Node().Name, bundle.Damaged, "no key bucket could be read")
 	},
+}
+
+// omitUnread names the objects that no question will see.
+func omitUnread(c *analyze.Ctx, db *etcddb.DB) {
+	db.OmitLost(c)
+	if l := db.Store.Largest; len(l) > 0 && l[0].Size > int64(MaxObject.Get()) {
+		c.Beyond(MaxObject, l[0].Key)
+	}
 }
 
 // Choose prefers the live database; a damaged one gives way to a whole one.
@@ -128,6 +137,7 @@ var Cluster = &analyze.Fact[*Set]{
 			}
 			return nil, miss
 		}
+		omitUnread(c, best.DB)
 		return best, nil
 	},
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"coldplane/bundle"
+	"coldplane/bundle/redact"
 )
 
 // A Flag is one command-line flag of a container.
@@ -60,20 +61,26 @@ type Env struct {
 
 // parse fills Flags and Env.
 func (p *Pod) parse() {
+	room := maxExpanded
 	for i, c := range p.Spec.Containers {
 		base := fmt.Sprintf("/spec/containers/%d", i)
 		vars := map[string]Env{}
 		for j, e := range c.Env {
 			v := Env{Container: i, Name: e.Name, Dynamic: e.ValueFrom != nil, Ref: p.Ref(fmt.Sprintf("%s/env/%d", base, j))}
 			if !v.Dynamic {
-				v.Value, v.Dynamic = expand(e.Value, vars, len(c.EnvFrom) > 0)
+				v.Value, v.Dynamic = expand(e.Value, vars, len(c.EnvFrom) > 0, &room)
 			}
-			vars[e.Name] = v
 			p.Env = append(p.Env, v)
+			v.Dynamic = v.Dynamic || p.overwritten(e.Value)
+			vars[e.Name] = v
 		}
 		var words []word
 		add := func(s, pointer string) {
-			text, dynamic := expand(s, vars, len(c.EnvFrom) > 0)
+			if strings.HasPrefix(s, "--") && p.overwritten(s) { // any flag may have stood here
+				p.script = p.script || i == p.Main()
+				return
+			}
+			text, dynamic := expand(s, vars, len(c.EnvFrom) > 0, &room)
 			words = append(words, word{text, dynamic, pointer})
 		}
 		for j, s := range c.Command {
@@ -90,6 +97,18 @@ func (p *Pod) parse() {
 	}
 }
 
+// overwritten reports that a text is what the collector left of one.
+func (p *Pod) overwritten(s string) bool {
+	return strings.Contains(s, "xx") && redact.Masked([]byte(s)) && p.File().Input.Format == bundle.FormatBundle
+}
+
+// maxExpanded bounds the bytes that variables put into one pod: with more arguments and
+// environment Linux starts no process (ARG_MAX with the default stack).
+const maxExpanded = 2 << 20
+
+// maxReference bounds the search for the end of $(NAME).
+const maxReference = 256
+
 type word struct {
 	text    string
 	dynamic bool
@@ -99,7 +118,8 @@ type word struct {
 // expand replaces $(NAME) as the kubelet does: "$$" is a dollar sign, and a
 // name that is not defined stays as written. dynamic is true when a variable's
 // value is not in the manifest; more says that there are variables not named here.
-func expand(s string, vars map[string]Env, more bool) (text string, dynamic bool) {
+// A value that room has no bytes left for counts as dynamic.
+func expand(s string, vars map[string]Env, more bool, room *int) (text string, dynamic bool) {
 	if !strings.Contains(s, "$") {
 		return s, false
 	}
@@ -109,14 +129,15 @@ func expand(s string, vars map[string]Env, more bool) (text string, dynamic bool
 			b.WriteByte(s[i])
 			continue
 		}
-		switch end := strings.IndexByte(s[i:], ')'); {
+		switch end := strings.IndexByte(s[i:min(len(s), i+maxReference)], ')'); {
 		case s[i+1] == '$':
 			b.WriteByte('$')
 			i++
 		case s[i+1] == '(' && end > 0:
 			v, ok := vars[s[i+2:i+end]]
 			switch {
-			case ok && !v.Dynamic:
+			case ok && !v.Dynamic && len(v.Value) <= *room:
+				*room -= len(v.Value)
 				b.WriteString(v.Value)
 			default:
 				b.WriteString(s[i : i+end+1])
@@ -148,7 +169,7 @@ func (p *Pod) flags(container int, words []word) []Flag {
 			break // everything after "--" is not a flag
 		}
 		name, value, has := strings.Cut(name, "=")
-		f := Flag{Container: container, Name: name, Value: value, Bare: !has, Dynamic: words[i].dynamic, Ref: p.Ref(words[i].pointer)}
+		f := Flag{Container: container, Name: name, Value: value, Bare: !has, Dynamic: words[i].dynamic || strings.HasPrefix(value, "/") && p.overwritten(value), Ref: p.Ref(words[i].pointer)}
 		if !has && i+1 < len(words) && !strings.HasPrefix(words[i+1].text, "-") {
 			i++
 			f.Value, f.Bare, f.Dynamic = words[i].text, false, words[i].dynamic

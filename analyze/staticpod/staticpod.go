@@ -50,6 +50,13 @@ type Entry struct {
 	Next    int // line of a further document, which the kubelet does not read; 0 when there is none
 }
 
+// Broken reports that the kubelet cannot read the entry either, as opposed to coldplane
+// alone, for a limit or a permission.
+func (e *Entry) Broken() bool {
+	r := bundle.ReasonOf(e.Err)
+	return r == bundle.Damaged || r == bundle.TooLarge && yamldoc.KubeletBytes < max(e.File.Size, int64(yamldoc.MaxBytes.Get())+1)
+}
+
 // Manifests is the static-pod directory of a node.
 var Manifests = &analyze.Fact[*Dir]{
 	Name:  "staticpod.manifests",
@@ -70,12 +77,19 @@ var Manifests = &analyze.Fact[*Dir]{
 				sp = kubelet.StaticPodPath{Path: kubelet.DefaultStaticPods}
 			}
 		}
+		if err == nil && len(files) == 0 { // a collector may have seen the directory and not into it
+			err = c.Node().Whole(sp.Path)
+		}
 		if err != nil {
 			return nil, err
 		}
 		d := &Dir{Node: c.Node(), Path: sp.Path, From: sp.Ref}
 		for _, f := range files {
-			d.Entries = append(d.Entries, readEntry(c.Node(), f))
+			e := readEntry(c.Node(), f)
+			if m := (*bundle.MissingError)(nil); errors.As(e.Err, &m) && m.Reason.Flawed() && !e.Broken() {
+				c.Omit(m)
+			}
+			d.Entries = append(d.Entries, e)
 		}
 		return d, nil
 	},

@@ -52,7 +52,7 @@ func Harm(format, out string) error {
 		}
 		for _, row := range rows {
 			for _, c := range row {
-				if c != "" && strings.ContainsRune("=+-@\t\r%|＝＋－＠", []rune(strings.TrimLeft(c, " "))[0]) && !isNumber(c) {
+				if text := strings.TrimLeft(c, " "); text != "" && strings.ContainsRune("=+-@\t\r%|＝＋－＠", []rune(text)[0]) && !isNumber(c) {
 					return fmt.Errorf("a spreadsheet would compute %q", c)
 				}
 			}

@@ -26,7 +26,7 @@ func (in *inspection) database(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 	}
 	f := analyze.Finding{Subject: "etcd database in " + d.Path, Severity: report.Critical}
 	switch {
-	case db.Err != nil && db.File.Size == 0:
+	case db.Err != nil && db.File.Size == 0 && db.File.Refused == "":
 		f.Message = "the database has 0 bytes"
 		f.Evidence = []analyze.Evidence{analyze.See(db.Ref(), "0 bytes")}
 		if rebuilds(d) {
@@ -347,6 +347,9 @@ func (in *inspection) snaps(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 // brokenSnaps are raft snapshots that cannot be read, in one finding. Since 3.7 etcd
 // starts from what its log says of the last one and reads none of these files.
 func (in *inspection) brokenSnaps(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
+	if len(d.Snaps) > 0 && !unused && etcdwal.SnapGone(d.Snaps[0].Err) {
+		in.p.UnknownErr(bundle.KindStore, in.p.Node(), d.Snaps[0].Err)
+	}
 	var bad []etcdwal.Snap
 	for _, s := range d.Snaps {
 		if s.Err != nil && !etcdwal.SnapGone(s.Err) {

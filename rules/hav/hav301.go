@@ -89,7 +89,7 @@ func noLeader(p *analyze.Pass) error {
 			}
 			if name == "kube-scheduler" {
 				told = true
-				n, oldest, refs := unscheduled(set, last.Time, stale)
+				n, oldest, refs := unscheduled(p, set, last.Time, stale)
 				if n > 0 {
 					msg += fmt.Sprintf("; pods wait since %s and nobody has judged them: %d", bundle.FormatTime(oldest), n)
 					ev = append(ev, refs...)
@@ -100,7 +100,7 @@ func noLeader(p *analyze.Pass) error {
 		}
 	}
 	if !told { // a scheduler may hold its lease and judge nothing
-		if n, oldest, refs := unscheduled(set, last.Time, stale); n > 0 {
+		if n, oldest, refs := unscheduled(p, set, last.Time, stale); n > 0 {
 			refs[0].Role = report.RoleSubject
 			p.Report(analyze.Finding{Subject: "kube-scheduler", Severity: report.High, Confidence: report.Probable,
 				Message: fmt.Sprintf("pods wait since %s and no scheduler has judged them: %d", bundle.FormatTime(oldest), n), Evidence: refs, ObservedAt: oldest})
@@ -146,7 +146,7 @@ func leaseOf(p *analyze.Pass, component string) string {
 // unscheduled counts Pending pods that no scheduler has judged: no node, no
 // PodScheduled condition, no event. Pods with gates or of another scheduler are
 // left out.
-func unscheduled(set *objects.Set, now time.Time, stale time.Duration) (n int, oldest time.Time, ev []analyze.Evidence) {
+func unscheduled(p *analyze.Pass, set *objects.Set, now time.Time, stale time.Duration) (n int, oldest time.Time, ev []analyze.Evidence) {
 	told := map[string]map[string]bool{} // by namespace, the pods that events of the scheduler are about
 	judged := func(pod *corev1.Pod) bool {
 		if slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == corev1.PodScheduled }) {
@@ -162,7 +162,7 @@ func unscheduled(set *objects.Set, now time.Time, stale time.Duration) (n int, o
 		}
 		return told[pod.Namespace][pod.Name]
 	}
-	for _, o := range set.Pods().Items {
+	for _, o := range readPods(p, set) {
 		pod := o.Value
 		if pod.Status.Phase != corev1.PodPending || pod.Spec.NodeName != "" || pod.DeletionTimestamp != nil || len(pod.Spec.SchedulingGates) > 0 ||
 			pod.Spec.SchedulerName != "" && pod.Spec.SchedulerName != corev1.DefaultSchedulerName ||

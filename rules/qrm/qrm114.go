@@ -118,10 +118,10 @@ func judgeVersion(p *analyze.Pass, r *running) {
 		f.Message = fmt.Sprintf("etcd %s is below 3.5.6, the oldest version advised for production: %s", r.v, strings.Join(texts[:min(2, len(texts))], "; "))
 	case r.v.Minor < 4 || r.v.Minor == 4 && r.v.Patch < 22:
 		f.Severity = report.High
-		f.Message = fmt.Sprintf("etcd %s is out of support and below 3.4.22, the oldest version of its line advised for production", r.v)
+		f.Message = fmt.Sprintf("etcd %s is out of support and below 3.4.22, the oldest version of 3.4 advised for production", r.v)
 		if supported(p, r.v) {
 			f.Severity = report.Medium
-			f.Message = fmt.Sprintf("etcd %s is an early version of a series that had support at the time: later patches fix much", r.v)
+			f.Message = fmt.Sprintf("etcd %s is of a series that had support at the time: later versions fix much", r.v)
 		}
 	case r.v.Minor == 4 && supported(p, r.v):
 		return

@@ -283,8 +283,7 @@ func told(e *staticpod.Entry) string { return recipe.Quote(e.File.Name()) }
 // junk is a file that gives no Pod and is none of the components' manifests.
 func junk(p *analyze.Pass, d *staticpod.Dir, e *staticpod.Entry) {
 	var m *bundle.MissingError
-	reason := bundle.ReasonOf(e.Err)
-	if reason != bundle.Damaged && reason != bundle.TooLarge {
+	if !e.Broken() {
 		p.UnknownErr(bundle.KindManifests, p.Node(), e.Err)
 		return
 	}

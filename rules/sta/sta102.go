@@ -239,7 +239,7 @@ func weigh(p *analyze.Pass, component string) (report.Severity, string, []analyz
 // the pod of another file that the kubelet runs in its place, or nil.
 func brokenManifest(p *analyze.Pass, d *staticpod.Dir, component string, e *staticpod.Entry, other *staticpod.Pod) {
 	var m *bundle.MissingError
-	if !asMissing(e.Err, &m) || m.Reason != bundle.Damaged && m.Reason != bundle.TooLarge {
+	if !asMissing(e.Err, &m) || !e.Broken() {
 		p.UnknownErr(bundle.KindManifests, p.Node(), e.Err)
 		return
 	}

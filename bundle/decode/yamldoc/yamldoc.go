@@ -22,9 +22,13 @@ import (
 	"coldplane/internal/lazyregexp"
 )
 
+// KubeletBytes is the most that the kubelet reads of a manifest (pkg/kubelet/config/file.go
+// maxConfigLength).
+const KubeletBytes = 10 << 20
+
 // Limits of one file.
 var (
-	MaxBytes = bound.Size("yaml-bytes", 10<<20, "one YAML file; kubelet reads no more of a manifest") // pkg/kubelet/config/file.go maxConfigLength
+	MaxBytes = bound.Size("yaml-bytes", KubeletBytes, "one YAML file; kubelet reads no more of a manifest")
 	MaxDepth = bound.New("yaml-depth", 64, "nesting of a YAML document")
 	MaxDocs  = bound.New("yaml-documents", 32, "documents of one YAML file")
 	MaxNodes = bound.New("yaml-nodes", 300_000, "lines and list items of one YAML file") // 300,000 keys in 3 MB cost 330 MB in the YAML library

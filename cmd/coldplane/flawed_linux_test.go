@@ -1,0 +1,221 @@
+package main
+
+import (
+	"archive/tar"
+	"bytes"
+	"crypto/ed25519"
+	"crypto/x509"
+	"encoding/json"
+	"encoding/pem"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"coldplane/analyze/etcdstore/storetest"
+	"coldplane/bundle/bundletest"
+	"coldplane/collect"
+	"coldplane/report"
+)
+
+// Files of the sample's second node.
+const (
+	cp2DB   = "var/lib/etcd/member/snap/db"
+	cp2Log  = "var/log/pods/kube-system_etcd-cp2_00000000000000000000000000000002/etcd/0.log"
+	cp2Etcd = "etc/kubernetes/manifests/etcd.yaml"
+)
+
+// A changed is a copy of that node.
+type changed struct {
+	*testing.T
+	root string
+}
+
+func change(t *testing.T) changed {
+	c := changed{t, filepath.Join(t.TempDir(), "cp2")}
+	c.must(os.CopyFS(c.root, os.DirFS("../../testdata/incident/nodes/cp2")))
+	return c
+}
+
+func (c changed) must(err error) {
+	c.Helper()
+	if err != nil {
+		c.Fatal(err)
+	}
+}
+
+func (c changed) read(name string) string {
+	b, err := os.ReadFile(filepath.Join(c.root, name))
+	c.must(err)
+	return string(b)
+}
+
+func (c changed) write(name, text string) { bundletest.Write(c, c.root, map[string]string{name: text}) }
+
+func (c changed) link(name, target string) {
+	c.write(name, "")
+	c.must(os.Remove(filepath.Join(c.root, name)))
+	c.must(os.Symlink(target, filepath.Join(c.root, name)))
+}
+
+func (c changed) bundle(args ...string) string {
+	out := filepath.Join(c.TempDir(), "b.tar")
+	args = append([]string{"collect", "-q", "--root", c.root, "-o", out, "--compress", "none", "--rate", "0", "--low-priority=false", "--reserve", "0"}, args...)
+	if code, _, errs := coldplane(c.T, args...); code != 0 {
+		c.Fatalf("exit %d: %s", code, errs)
+	}
+	return out
+}
+
+// says checks a rule's outcome for an input with its flags.
+func (c changed) says(rule string, want report.Outcome, args ...string) {
+	c.Helper()
+	_, out, errs := coldplane(c.T, append([]string{"analyze", "-o", "json", "--rules", rule, "--as-of", "2026-05-12T09:30:00Z"}, args...)...)
+	var r report.Report
+	if err := json.Unmarshal([]byte(out), &r); err != nil || len(r.Results) != 1 || r.Results[0].Outcome != want {
+		c.Errorf("%s of %v: want %s: %+v %s", rule, args, want, r.Results, errs)
+	}
+}
+
+// TestFlawedEvidenceNeverPasses: what a rule looks for may lie in the part that was not read.
+func TestFlawedEvidenceNeverPasses(t *testing.T) {
+	c := change(t)
+	for _, rule := range []string{"CAP101", "ADM101", "QRM106", "STA101", "DIR105"} {
+		c.says(rule, report.Pass, c.root)
+	}
+	c.says("ADM101", report.Unknown, c.root, "--limit", "object-bytes=200")
+	c.says("RST101", report.Unknown, c.root, "--limit", "yaml-depth=2")
+	c.says("STA102", report.Unknown, c.root, "--limit", "yaml-bytes=1KiB")
+	c.says("DIR105", report.Unknown, c.root, "--limit", "raft-snapshot=10")
+	c.says("STA101", report.Unknown, c.bundle("--skip", "manifests"))
+	var cut bytes.Buffer
+	_, err := collect.Run(t.Context(), &cut, collect.Options{Root: c.root, Now: time.Now, LogBytes: 4 << 10, Etcd: collect.EtcdNone, SpoolDir: t.TempDir()})
+	c.must(err)
+	c.write("../cut.tar.zst", cut.String())
+	c.says("QRM106", report.Unknown, filepath.Join(c.root, "../cut.tar.zst"))
+	c.write("var/log/syslog", "May 12 09:00:00 cp2 kernel: Out of memory: Killed process 123 (etcd)\n")
+	c.says("NOD108", report.Unknown, c.bundle())
+	c.write(cp2Log, strings.Repeat("\x93\x00\xf1q\n", 500))
+	c.says("QRM106", report.Unknown, c.root)
+	db := c.read(cp2DB)
+	c.write(cp2DB, db[:len(strings.TrimRight(db, "\x00"))/2])
+	c.says("CAP101", report.Unknown, c.root)
+	c.says("ADM101", report.Unknown, c.root)
+	c.write(cp2DB, strings.ReplaceAll(db, "\x12\x03Pod\x12", "\x12\x03Pod\x17"))
+	c.says("HAV401", report.Unknown, c.root)
+}
+
+// TestOverwritingMakesNoFault, and hides none.
+func TestOverwritingMakesNoFault(t *testing.T) {
+	c := change(t)
+	manifest := c.read(cp2Etcd)
+	byVariable := func(flag, value string) string {
+		return strings.NewReplacer("--data-dir=/var/lib/etcd", flag, "    image:", "    env: [{name: DATA, value: "+value+"}]\n    image:").Replace(manifest)
+	}
+	c.write(cp2Etcd, byVariable("--data-dir=$(DATA)", "/var/lib/etcd"))
+	c.says("DIR101", report.Pass, c.root)
+	c.says("DIR101", report.Unknown, c.bundle())
+	c.write(cp2Etcd, byVariable("--data-dir="+strings.Repeat("$(DATA)", 300), strings.Repeat("a", 10_000)))
+	c.says("DIR101", report.Unknown, c.root) // more than any process is started with
+	c.write(cp2Etcd, strings.Repeat("\x00", len(manifest)))
+	c.says("STA102", report.Fail, c.bundle())
+
+	c = change(t)
+	c.write("moved", c.read(cp2DB))
+	c.link(cp2DB, "/moved")
+	c.says("CAP101", report.Pass, c.root)
+}
+
+// TestOtherPlaces: links and unusual directories change no answer.
+func TestOtherPlaces(t *testing.T) {
+	c := change(t)
+	c.must(os.MkdirAll(filepath.Join(c.root, "nodes/x/etc/kubernetes"), 0o755))
+	c.says("STA101", report.Pass, c.root)
+	c.write("data/keep", "")
+	for _, dir := range []string{"var/lib/etcd/member/wal", "var/lib/etcd"} {
+		c.must(os.Rename(filepath.Join(c.root, dir), filepath.Join(c.root, "data", filepath.Base(dir))))
+		c.link(dir, "/data/"+filepath.Base(dir))
+	}
+	c.write("srv/tls/server.crt", c.read("etc/kubernetes/pki/etcd/server.crt"))
+	c.write(cp2Etcd, strings.ReplaceAll(c.read(cp2Etcd), "/etc/kubernetes/pki/etcd", "/srv/tls"))
+	b := c.bundle()
+	c.says("DIR104", report.Pass, b)
+	c.says("DIR105", report.Pass, b)
+	if _, out, errs := coldplane(t, "inspect", b, "--cat", "srv/tls/server.crt"); out != c.read("srv/tls/server.crt") {
+		t.Errorf("the certificate is not in the bundle: %s", errs)
+	}
+}
+
+// TestFlawedArchives: a refused database is not an empty one, and behind a cut lie other nodes.
+func TestFlawedArchives(t *testing.T) {
+	c := change(t)
+	pack := func(dir string, more ...*tar.Header) string {
+		var b bytes.Buffer
+		w := tar.NewWriter(&b)
+		c.must(w.AddFS(os.DirFS(dir)))
+		for _, h := range more {
+			c.must(w.WriteHeader(h))
+		}
+		c.write("../a.tar", b.String()+strings.Repeat("\x00", 2048))
+		return filepath.Join(c.root, "../a.tar")
+	}
+	several := t.TempDir()
+	c.must(os.CopyFS(filepath.Join(several, "nodes/cp2"), os.DirFS(c.root)))
+	c.says("RST101", report.Pass, pack(several))
+	c.says("RST101", report.Unknown, pack(several, &tar.Header{Name: "cut", Size: 1 << 20}))
+	c.must(os.Remove(filepath.Join(c.root, cp2DB)))
+	c.says("DIR105", report.Unknown, pack(c.root, &tar.Header{Name: cp2DB, Typeflag: tar.TypeLink, Linkname: "other"}))
+}
+
+// TestNothingLeavesUnderAnotherName: by a link, a label, an encoding, or as a key of etcd.
+func TestNothingLeavesUnderAnotherName(t *testing.T) {
+	c := change(t)
+	c.write("etc/shadow", "of-the-shadow\n")
+	c.link(cp2Log, "/etc/shadow")
+	c.write(cp2Log+".1", "\xff\xfeof-another-encoding")
+	c.write("var/lib/docker/a-json.log", "of-docker\n")
+	c.link(cp2Log+".2", "/var/lib/docker/a-json.log")
+	c.link("var/log/journal/machine", t.TempDir())
+	_, key, _ := ed25519.GenerateKey(nil)
+	der, err := x509.MarshalPKCS8PrivateKey(key)
+	c.must(err)
+	mislabelled := string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))
+	c.write("etc/kubernetes/pki/x.crt", mislabelled)
+	name := "glpat-" + strings.Repeat("job7-", 5)
+	db, err := storetest.Build("put /registry/jobs/a/" + name + " gvk=batch/v1/Job")
+	c.must(err)
+	c.write(cp2DB, string(db))
+
+	b, err := os.ReadFile(c.bundle())
+	c.must(err)
+	for text, there := range map[string]bool{
+		"of-the-shadow": false, "of-another-encoding": false, strings.Split(mislabelled, "\n")[1]: false, name: false,
+		"of-docker": true, "/registry/jobs/a/xxxxx-": true, "/var/log/journal/machine is a link": true,
+	} {
+		if bytes.Contains(b, []byte(text)) != there {
+			t.Errorf("%q: want it there: %t", text, there)
+		}
+	}
+}
+
+func TestAddedEntryLeavesABundleChecked(t *testing.T) {
+	c := change(t)
+	b, err := os.ReadFile(c.bundle())
+	c.must(err)
+	more := bytes.NewBuffer(b[:len(b)-1024])
+	w := tar.NewWriter(more)
+	c.must(w.WriteHeader(&tar.Header{Name: "nodes/x/etc/kubernetes/", Typeflag: tar.TypeDir}))
+	c.must(w.Close())
+	c.write("more.tar", more.String())
+	if _, out, _ := coldplane(t, "analyze", filepath.Join(c.root, "more.tar"), "-o", "json"); !strings.Contains(out, `"state": "altered"`) {
+		t.Errorf("%.900s", out)
+	}
+}
+
+func TestIdentityIsNotOverwritten(t *testing.T) {
+	key := filepath.Join(t.TempDir(), "key")
+	if code, _, errs := command(t, "analyze", "../../testdata/incident", "--identity", key, "--out", key); code != exitUsage || !strings.Contains(errs, "would be overwritten") {
+		t.Errorf("exit %d: %s", code, errs)
+	}
+}
