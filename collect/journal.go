@@ -53,6 +53,9 @@ func (r *run) withoutLinks(dir string, depth int) error {
 		case lerr != nil:
 			return lerr
 		case fi.Mode()&fs.ModeSymlink != 0:
+			if to, _ := r.root.readlink(p); slices.Contains(names, to) {
+				continue // a neighbour, which is looked at itself
+			}
 			return fmt.Errorf("%s is a link, which journalctl could follow out of the root: analyze the disk itself for its journals", p)
 		case fi.IsDir() && depth > 0:
 			err = errors.Join(err, r.withoutLinks(p, depth-1))

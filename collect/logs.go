@@ -90,7 +90,7 @@ func (r *run) containerLogs(ctx context.Context, s *sink, dir string) {
 // a container's log. Any other file would leave the node with no more care than a log.
 func (r *run) leadsToLog(p string) bool {
 	target, err := r.root.resolve(p)
-	return err == nil && !forbidden(target) && strings.Contains(path.Base(target), ".log") && (target == p || !strings.Contains(path.Base(target), "audit"))
+	return err == nil && !forbidden(target) && strings.Contains(path.Base(target), ".log") && (path.Base(target) == path.Base(p) || strings.HasSuffix(target, "-json.log"))
 }
 
 // takeLog takes a log of any size: of one over the limit its beginning and its

@@ -11,9 +11,16 @@ import (
 // escapeSigns begin a character that is written as its number.
 var escapeSigns = [][]byte{[]byte(`\u`), []byte("%"), []byte("&")}
 
+// maxEscapes bounds escapes inside escapes: each level can triple the work.
+const maxEscapes = 3
+
 // escaped looks once more at lines in which a program wrote characters as their
 // numbers, as they read without: "p\u0061ssword", %3Ftoken%3D, &quot;token&quot;.
-func escaped(b []byte, yield func(start, end int, name string)) {
+// depth is how often b was unescaped already.
+func escaped(b []byte, depth int, yield func(start, end int, name string)) {
+	if depth == maxEscapes {
+		return
+	}
 	for _, sign := range escapeSigns {
 		for off := 0; off < len(b); {
 			at := nextEscape(b, off, sign)
@@ -23,7 +30,7 @@ func escaped(b []byte, yield func(start, end int, name string)) {
 			from, to := lineAround(b, at)
 			from = max(from, off)
 			text, places := unescape(b[from:to])
-			findInLines(text, false, func(start, end int, name string) { yield(from+places[start], from+places[end], name) })
+			findInLines(text, false, depth+1, func(start, end int, name string) { yield(from+places[start], from+places[end], name) })
 			off = to
 		}
 	}

@@ -397,7 +397,7 @@ func RuntimeConfig(b []byte) {
 	lines(b, func(line []byte) {
 		t := bytes.TrimSpace(line)
 		continued := inString
-		inString = inString != ((bytes.Count(t, []byte(`"""`))+bytes.Count(t, []byte(`'''`)))%2 == 1)
+		inString = inString != ((continued || !bytes.HasPrefix(t, []byte("#"))) && (bytes.Count(t, []byte(`"""`))+bytes.Count(t, []byte(`'''`)))%2 == 1)
 		switch {
 		case len(t) == 0:
 		case t[0] == '#', continued:

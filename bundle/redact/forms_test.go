@@ -32,6 +32,10 @@ func TestFormsInLogs(t *testing.T) {
 		"  Name: \"DB_PASSWORD\",\n- Value: \"«Autumn26»\",\n+ Value: \"«Winter26»\",\n  Name: \"PORT\",\n  Value: \"80\",\n",
 		`{"log":"- name: DB_PASSWORD\n"}` + "\n" + `{"log":"  value: «Winter26»\n","stream":"stderr"}`,
 		`BEGIN+PRIVATE+KEY-----«%0Aabc%2Bdef%0A»-----END`,
+		`{"request":"put:<value:\"k8s\\000«Winter26»\" >","error":"no space"}`,
+		`volume identified by "pvc-123"`,
+		`{"initial-cluster-token":"","quota-backend-bytes":1,"x":"-1"}`,
+		"- name: SECRET_X\n- name: LEVEL\n  value: debug\n",
 		`curl -sSu admin:«Winter26» h`,
 		`etcdctl user add root:«Winter26»`,
 		`https%3A%2F%2F«u%3AWinter26»%40db`,
@@ -51,7 +55,7 @@ func TestFormsInFiles(t *testing.T) {
 	const container = "spec:\n  containers:\n  - "
 	for _, form := range []string{
 		"\uFEFFkind: Pod\n",
-		"«q7ZGgH6UfGSp3C: admin»\nIPv6DualStack: true\n",
+		"«q7ZGgH6UfGSp3C: admin»\nIPv6DualStack: true\nk8s2eks1: true\n",
 		container + "command:\n    - >-\n      --data-dir=/a\n    - --config-file=/b\n    - --client-secret=«Winter26»:\n",
 		container + "args: ['--etcd-servers=https://a:1#«Winter26»', '--etcd-servers-overrides=/events#https://b:1,/leases#https://c:1']\n",
 		container + "env:\n    - {name: A, value: «Win,ter26»}\n    - name: «B=Winter26»\n",
@@ -59,7 +63,7 @@ func TestFormsInFiles(t *testing.T) {
 		overwrites(t, func(b []byte) { Manifest(b) }, form)
 	}
 	overwrites(t, func(b []byte) { Kubeconfig(b) }, "users:\n- user: {«token:Winter26»}\n- user:\n    client-key: /var/lib/kubelet/pki/a.pem\n    client-certificate-data: «q7ZsOXOy0fNyG0»\n    exec: {command: «get Winter26»}\n")
-	overwrites(t, RuntimeConfig, "[mirrors.\"bob:«Winter26»@h\"]\na = \"\"\"\n«Winter26»=\n\"\"\"\nversion = 2\n")
+	overwrites(t, RuntimeConfig, "# '''\n[mirrors.\"bob:«Winter26»@h\"]\na = \"\"\"\n«Winter26»=\n\"\"\"\nversion = 2\n")
 }
 
 func overwrites(t *testing.T, scrub func([]byte), form string) {
@@ -85,6 +89,25 @@ func TestKeyInAnotherField(t *testing.T) {
 	}
 	b := base64.StdEncoding.AppendEncode([]byte("users:\n- user:\n    client-certificate-data: "), key)
 	if Kubeconfig(b); !strings.Contains(string(b), "data: "+Marker) {
+		t.Errorf("%s", b)
+	}
+}
+
+// TestEscapesInEscapesEnd: without a bound this line takes 3^40 looks.
+func TestEscapesInEscapesEnd(t *testing.T) {
+	line := ""
+	for i := range 40 {
+		line += "%" + strings.Repeat("25", i) + `40 \` + strings.Repeat("u005c", i) + "u0040 &" + strings.Repeat("amp;", i) + "#64; "
+	}
+	if got := String(line + "password=Winter26"); !strings.HasSuffix(got, "=xxxxxx11") {
+		t.Error(got)
+	}
+}
+
+func TestOverlongKeyOfJSON(t *testing.T) {
+	b := []byte(`{"apiVersion":"a/v1","kind":"B","spec":{"short":1,"` + strings.Repeat("CANARY-", 74) + `":2}}`)
+	defaultValues().Scrub([]byte("/registry/a/bs/c"), b)
+	if canaryFree(t, b); !strings.Contains(string(b), `"short"`) {
 		t.Errorf("%s", b)
 	}
 }

@@ -161,6 +161,9 @@ func valueBelowName(b []byte, at int, yield func(start, end int, name string)) {
 			yield(v, v+len(bytes.TrimSuffix(b[v:end], []byte(`\n`))), "name-value")
 			return
 		}
+		if holdsLower(b[above:from], "name:") { // of another variable
+			return
+		}
 		from = above
 	}
 }

@@ -1,5 +1,10 @@
 package redact
 
+import (
+	"crypto/sha256"
+	"encoding/binary"
+)
+
 // mask overwrites letters and digits: letters become x, digits 1, bytes that are
 // not ASCII x. Punctuation stays, and with it the syntax of whatever this is part
 // of.
@@ -10,6 +15,22 @@ func mask(b []byte) {
 			b[i] = '1'
 		case c >= 'a' && c <= 'z', c >= 'A' && c <= 'Z', c >= 0x80:
 			b[i] = 'x'
+		}
+	}
+}
+
+// maskApart is mask for names that must stay apart: its x and 1 spell bits of the name's
+// digest, 32 at most.
+func maskApart(b []byte) {
+	if Masked(b) {
+		return
+	}
+	sum := sha256.Sum256(b)
+	bits := binary.BigEndian.Uint32(sum[:])
+	mask(b)
+	for i, c := range b {
+		if c == 'x' || c == '1' {
+			b[i], bits = "x1"[bits&1], bits>>1
 		}
 	}
 }

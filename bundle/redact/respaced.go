@@ -9,7 +9,7 @@ import (
 // spacers stand where a person would type a blank, or nothing: between the arguments in a
 // list of JSON or in the URL of an exec, and as colours around a name.
 var (
-	spacers     = lazyregexp.New(`\\*", ?\\*"|[?&]command=|\x1b\[[0-9;]*m`)
+	spacers     = lazyregexp.New(`\\*", ?\\*"(?:[\w.-]+\\*":)?|[?&]command=|\x1b\[[0-9;]*m`)
 	spacerSigns = [][]byte{[]byte(`"-`), []byte("=-"), []byte("\x1b[")}
 )
 
@@ -24,10 +24,18 @@ func respaced(b []byte, yield func(start, end int, name string)) {
 			}
 			from, to := lineAround(b, off+i)
 			from, off = max(from, off), to
-			text := spacers.ReplaceAllFunc(b[from:to], func(s []byte) []byte { return bytes.Repeat([]byte(" "), len(s)) })
+			text := spacers.ReplaceAllFunc(b[from:to], blanks)
 			if !bytes.Equal(text, b[from:to]) {
 				findShapes(text, false, func(start, end int, name string) { yield(from+start, from+end, name) })
 			}
 		}
 	}
+}
+
+// blanks replaces a spacer. The comma between two members of an object is none.
+func blanks(spacer []byte) []byte {
+	if bytes.HasSuffix(spacer, []byte(":")) {
+		return spacer
+	}
+	return bytes.Repeat([]byte(" "), len(spacer))
 }

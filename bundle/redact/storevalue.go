@@ -46,7 +46,7 @@ func (s *storeScrub) record(rev, b []byte) {
 	}
 	s.values.Scrub(key, value)
 	if !harmless(key) { // a name with the shape of a secret would raise the alarm
-		find(key, true, func(start, end int, _ string) { mask(key[start:end]) })
+		find(key, true, func(start, end int, _ string) { maskApart(key[start:end]) })
 	}
 	if s.o.Scrubbed != nil {
 		s.o.Scrubbed(rev, key, value)

@@ -90,17 +90,17 @@ func String(s string) string {
 // find calls yield for every secret shape in b. yield may overwrite what it is
 // given. With certain set, only shapes that raise the alarm are looked for.
 func find(b []byte, certain bool, yield func(start, end int, name string)) {
-	findInLines(b, certain, yield)
+	findInLines(b, certain, 0, yield)
 	privateKeys(b, yield)
 }
 
-// findInLines is find without private keys.
-func findInLines(b []byte, certain bool, yield func(start, end int, name string)) {
+// findInLines is find without private keys, in a text that was unescaped depth times.
+func findInLines(b []byte, certain bool, depth int, yield func(start, end int, name string)) {
 	bootstrapTokens(b, yield)
 	if !certain {
 		defer runs(b, yield)
 		accounts(b, yield)
-		escaped(b, yield)
+		escaped(b, depth, yield)
 		respaced(b, yield)
 	}
 	findShapes(b, certain, yield)

@@ -186,7 +186,7 @@ func (v *Values) Scrub(key, value []byte) {
 	case kubevalue.JSON:
 		v.json(key, value, secretKey)
 	default:
-		if v.stays(value, secretKey) || harmlessValue(key, value) {
+		if v.stays(value, secretKey || maySaySecret(value)) || harmlessValue(key, value) {
 			return
 		}
 		v.fill(value, secretKey)

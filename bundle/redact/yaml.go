@@ -168,7 +168,7 @@ func (y *yamlMasker) node(path []string, n *yaml.Node, depth int) {
 
 // key puts a key back unless it has a secret's shape or is no name at all.
 func (y *yamlMasker) key(n *yaml.Node) {
-	if n.Kind != yaml.ScalarNode || len(n.Value) > 253 || turns([]byte(n.Value)) > 4 && !strings.ContainsFunc(n.Value, notAlnum) {
+	if n.Kind != yaml.ScalarNode || len(n.Value) > 253 || turns([]byte(n.Value)) > 4 && looksRandom([]byte(n.Value)) && !strings.ContainsFunc(n.Value, notAlnum) {
 		return
 	}
 	if strings.Contains(n.Value, "=") { // an argument with a colon in it

@@ -130,7 +130,7 @@ func (s *jsonScrub) object(p *JSONPolicy, depth int) error {
 			return errJSON
 		}
 		s.i++
-		if p != nil && p.Hide {
+		if p != nil && p.Hide || len(key) > longestName {
 			s.o.note(key)
 			FillText(key)
 		} else {
@@ -143,6 +143,10 @@ func (s *jsonScrub) object(p *JSONPolicy, depth int) error {
 }
 
 var fieldsV1 = &JSONPolicy{Hide: true}
+
+// longestName is that of a label or an annotation: 253 bytes of prefix, a slash, 63 more. A
+// longer key is data, or a sector of something else.
+const longestName = 317
 
 func (p *JSONPolicy) below(key []byte) *JSONPolicy {
 	if p != nil {
