@@ -644,6 +644,9 @@ func (s *state) records(ctx context.Context, wrap logline.Wrap, e records) error
 		if s.program(&l) != 0 {
 			s.whole(&l, bytes.Clone(rec.Message), rec.Line, rec.Offset)
 		}
+		if !rec.Stamp.IsZero() && !l.Inner.IsZero() && !l.Inner.Zoned { // the tail is read again, as text
+			s.keepTail(rec.Stamp.Time.AppendFormat(nil, time.RFC3339Nano+" "))
+		}
 		s.keepTail(rec.Message)
 		s.keepTail([]byte("\n"))
 	}

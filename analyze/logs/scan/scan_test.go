@@ -168,6 +168,10 @@ func TestJournalForms(t *testing.T) {
 	if st := r.Stat("K28"); st == nil || !st.Hits[0].Time.Equal(time.UnixMicro(1796054029263160)) || r.Wrap != "journal-export" {
 		t.Errorf("export: %+v", r)
 	}
+	// The journal's own time is sure, whatever zone the program wrote in.
+	if r.ZoneAssumed || r.NoYear || !r.Tail[0].Time.Equal(time.UnixMicro(1796054029263160)) || r.Tail[0].Level != 'E' {
+		t.Errorf("times of an export: %+v", r)
+	}
 }
 
 func TestCrashKeepsContext(t *testing.T) {
