@@ -133,6 +133,12 @@ func (p *Pass) Unknown(k bundle.Kind, n *bundle.Node, r bundle.Reason, detail st
 	p.gap(report.Gap{Evidence: string(k), Node: nodeName(n), Reason: string(r), Detail: detail})
 }
 
+// InPart records that evidence was read only in part. The rule cannot pass then, but
+// unlike after Unknown its Fallback is not asked.
+func (p *Pass) InPart(k bundle.Kind, n *bundle.Node, detail string) {
+	p.gap(report.Gap{Evidence: string(k), Node: nodeName(n), Reason: string(bundle.Truncated), Detail: detail})
+}
+
 // UnknownErr is Unknown for an error of the bundle package.
 func (p *Pass) UnknownErr(k bundle.Kind, n *bundle.Node, err error) {
 	var m *MissingError
@@ -298,7 +304,7 @@ func (p *Pass) result() report.Result {
 		r.Outcome = report.Fail
 	case p.na != "":
 		r.Outcome, r.Detail = report.NotApplicable, p.na
-	case p.unknown, slices.ContainsFunc(p.gaps, func(g report.Gap) bool { return bundle.Reason(g.Reason).Flawed() }):
+	case p.unknown, r.Flawed():
 		r.Outcome = report.Unknown
 	default:
 		r.Outcome = report.Pass

@@ -112,6 +112,9 @@ func (r *Report) Against(old *Report) *Baseline {
 	}
 	outcome, cluster := map[string]Outcome{}, map[string]bool{}
 	for _, x := range r.Results {
+		if x.Flawed() { // whatever else the rule found
+			x.Outcome = Unknown
+		}
 		outcome[x.Rule+"\x00"+x.Subject] = x.Outcome
 		cluster[x.Rule] = cluster[x.Rule] || x.Subject == "cluster"
 		if o, ok := outcome[x.Rule]; !ok || x.Outcome == Unknown && o != Unknown {

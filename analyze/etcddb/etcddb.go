@@ -137,7 +137,7 @@ var OnNode = &analyze.Fact[DBs]{
 // OmitLost keeps rules from passing on what is left of a database: the alarm or the
 // object that they look for may be among what is not.
 func (d *DB) OmitLost(c *analyze.Ctx) {
-	if d.Store != nil && (d.Store.Lossy || len(d.Store.Problems) > 0) {
+	if d.Store != nil && (d.Store.Lossy || d.Store.Undecoded+d.Store.Malformed > 0) {
 		c.Omit(&bundle.MissingError{Evidence: d.File.Origin, Node: d.File.Node.Name, Reason: bundle.Damaged, Detail: "a part of it cannot be read", Ref: d.File.Ref()})
 	}
 }

@@ -5,12 +5,14 @@ import (
 	"context"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 
-	"coldplane/bundle/decode/boltpage"
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"coldplane/bundle/decode/boltpage"
 )
 
 // Meta is the meta and the cluster bucket.
@@ -81,17 +83,23 @@ const (
 func (s *Store) small(ctx context.Context, w *boltpage.Walk, l *boltpage.Leaves) error {
 	return w.Scan(ctx, l, boltpage.ScanOptions{InOrder: true, Whole: smallBucket}, func(int) func(*boltpage.Elem) {
 		return func(e *boltpage.Elem) {
-			if err := s.smallRecord(l.Bucket, e.Key, e.Val); err != nil && len(s.Problems) < 100 {
+			err := s.smallRecord(l.Bucket, e.Key, e.Val)
+			if err != nil && !errors.Is(err, errTooMany) {
+				s.Malformed++
+			}
+			if err != nil && len(s.Problems) < 100 {
 				s.Problems = append(s.Problems, fmt.Sprintf("bucket %s, key %q: %v", l.Bucket, printable(e.Key), err))
 			}
 		}
 	})
 }
 
+var errTooMany = fmt.Errorf("more than %d records", maxSmall)
+
 // keep adds a record unless there are maxSmall already, which is an error.
 func keep[T any](list *[]T, x T) error {
 	if len(*list) == maxSmall {
-		return fmt.Errorf("more than %d records", maxSmall)
+		return errTooMany
 	}
 	*list = append(*list, x)
 	return nil

@@ -71,7 +71,8 @@ type Store struct {
 	Leases     []Lease
 	LeaseTotal int64
 	Auth       Auth
-	Problems   []string // records of the small buckets that cannot be decoded
+	Malformed  int64    // records of the small buckets that cannot be decoded
+	Problems   []string // those, and what of these buckets was not kept, in words
 
 	file    *boltpage.File
 	walk    boltpage.Limits

@@ -119,7 +119,6 @@ var OnNode = &analyze.Fact[*Node]{
 		}
 		n.duplicates()
 		n.copies()
-		n.omitUnread(c)
 		return n, nil
 	},
 }

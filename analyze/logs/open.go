@@ -7,6 +7,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/logs/scan"
+	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
 )
 
@@ -38,26 +39,29 @@ func mayGoOn(f *bundle.File) bool {
 // on. Of a log that may go on itself that is not known.
 func (a At) Lasts(d time.Duration) bool { return !a.Stream.Open && a.Quiet() <= d }
 
-// omitUnread names the logs of which a part was not read: that a text is not in the
-// rest proves nothing.
-func (n *Node) omitUnread(c *analyze.Ctx) {
+// Heard is Has for a rule that takes the program's silence for an answer. Where a part of
+// its logs was not read, silence is none, and the rule gets a gap that keeps it from passing.
+func (n *Node) Heard(p *analyze.Pass, by signature.Emitter) bool {
 	for _, s := range n.Streams {
-		why := ""
-		switch r := s.Result; {
-		case s.Rotated:
-		case s.File.Elided:
-			why = "the collector left out its middle"
-		case r == nil:
-			if s.OnHost && bundle.ReasonOf(s.Err) == bundle.Redacted {
-				why = "the collector did not take it, and found no journal"
-			}
-		case r.Limited:
-			why = scan.MaxBytes.String()
-		case r.Broken != "":
-			why = "reading ended early: " + r.Broken
-		}
-		if why != "" {
-			c.Omit(&bundle.MissingError{Evidence: s.File.Origin, Reason: bundle.Truncated, Detail: why, Ref: s.File.Ref()})
+		if why := s.unread(); why != "" && !s.Rotated && (s.Program&by != 0 || s.Program == 0 && by&ofHost != 0) {
+			p.InPart(bundle.KindLogs, n.Node, s.File.Origin+": "+why)
 		}
 	}
+	return n.Has(by)
+}
+
+// unread says why not all of a stream was read, "" when it was.
+func (s *Stream) unread() string {
+	switch r, reason := s.Result, bundle.ReasonOf(s.Err); {
+	case s.File.Elided:
+		return "the collector left out its middle"
+	case reason.Flawed(), reason == bundle.Redacted && s.OnHost:
+		return "not read (" + string(reason) + ")"
+	case r == nil:
+	case r.Limited:
+		return scan.MaxBytes.String()
+	case r.Broken != "":
+		return "reading ended early: " + r.Broken
+	}
+	return ""
 }

@@ -90,10 +90,11 @@ func TestFlawedEvidenceNeverPasses(t *testing.T) {
 	c.says("DIR105", report.Unknown, c.root, "--limit", "raft-snapshot=10")
 	c.says("STA101", report.Unknown, c.bundle("--skip", "manifests"))
 	var cut bytes.Buffer
-	_, err := collect.Run(t.Context(), &cut, collect.Options{Root: c.root, Now: time.Now, LogBytes: 4 << 10, Etcd: collect.EtcdNone, SpoolDir: t.TempDir()})
+	_, err := collect.Run(t.Context(), &cut, collect.Options{Root: c.root, Now: time.Now, LogBytes: 4 << 10, SpoolDir: t.TempDir()})
 	c.must(err)
 	c.write("../cut.tar.zst", cut.String())
 	c.says("QRM106", report.Unknown, filepath.Join(c.root, "../cut.tar.zst"))
+	c.says("CAP101", report.Pass, filepath.Join(c.root, "../cut.tar.zst")) // the database answers it
 	c.write("var/log/syslog", "May 12 09:00:00 cp2 kernel: Out of memory: Killed process 123 (etcd)\n")
 	c.says("NOD108", report.Unknown, c.bundle())
 	c.write(cp2Log, strings.Repeat("\x93\x00\xf1q\n", 500))
@@ -104,6 +105,11 @@ func TestFlawedEvidenceNeverPasses(t *testing.T) {
 	c.says("ADM101", report.Unknown, c.root)
 	c.write(cp2DB, strings.ReplaceAll(db, "\x12\x03Pod\x12", "\x12\x03Pod\x17"))
 	c.says("HAV401", report.Unknown, c.root)
+	c.write(cp2DB, strings.ReplaceAll(db, `"peerURLs":`, `"peerURLs";`))
+	c.says("DIR105", report.Unknown, c.root)
+	if code, out, _ := coldplane(t, "verify", filepath.Join(c.root, cp2DB)); code == 0 || !strings.Contains(out, "3 records are not what etcd writes") {
+		t.Errorf("exit %d: %s", code, out)
+	}
 }
 
 // TestOverwritingMakesNoFault, and hides none.
@@ -183,15 +189,19 @@ func TestNothingLeavesUnderAnotherName(t *testing.T) {
 	mislabelled := string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))
 	c.write("etc/kubernetes/pki/x.crt", mislabelled)
 	name := "glpat-" + strings.Repeat("job7-", 5)
-	db, err := storetest.Build("put /registry/jobs/a/" + name + " gvk=batch/v1/Job")
+	db, err := storetest.Build("put /registry/jobs/a/" + name + " gvk=batch/v1/Job count=3")
 	c.must(err)
 	c.write(cp2DB, string(db))
 
-	b, err := os.ReadFile(c.bundle())
+	made := c.bundle()
+	if _, out, errs := coldplane(t, "get", "jobs", made, "-A", "-o", "name"); strings.Count(out, "\n") != 3 {
+		t.Errorf("three jobs became %q %s", out, errs)
+	}
+	b, err := os.ReadFile(made)
 	c.must(err)
 	for text, there := range map[string]bool{
 		"of-the-shadow": false, "of-another-encoding": false, strings.Split(mislabelled, "\n")[1]: false, name: false,
-		"of-docker": true, "/registry/jobs/a/xxxxx-": true, "/var/log/journal/machine is a link": true,
+		"of-docker": true, "/var/log/journal/machine is a link": true,
 	} {
 		if bytes.Contains(b, []byte(text)) != there {
 			t.Errorf("%q: want it there: %t", text, there)

@@ -22,7 +22,7 @@ func sayRestorable(say func(name, format string, a ...any), run func(command str
 	case state == "unsealed":
 		skip = " --skip-hash-check"
 		say("restorable", "yes, with --skip-hash-check; a raw copy may miss what only the write-ahead log had: keep member/wal with it")
-	case s.Clean() && s.Rest() != "" && s.Undecoded+s.Strange+s.MissingTotal == 0:
+	case s.Clean() && s.Rest() != "" && s.Undecoded+s.Strange+s.Malformed+s.MissingTotal == 0:
 		skip = " --skip-hash-check"
 		say("restorable", "yes, with --skip-hash-check: all pages are there, and nothing shows that they are what was saved")
 	case spareMetaLost(s):
@@ -92,7 +92,7 @@ func minorOf(s *etcdstore.Store) string {
 // over.
 func spareMetaLost(s *etcdstore.Store) bool {
 	return s.Trailer == etcdstore.TrailerNone && len(s.Damage) == 1 && s.DamageDropped == 0 && s.Damage[0].Class == boltpage.MetaLost && s.Damage[0].Lost == "" &&
-		!s.RootLost() && s.Undecoded+s.Strange+s.MissingTotal == 0
+		!s.RootLost() && s.Undecoded+s.Strange+s.Malformed+s.MissingTotal == 0
 }
 
 // dataDir is the data directory that the snapshot's own kubeadm-config names, or

@@ -135,10 +135,8 @@ func judgeDB(s *etcdstore.Store) (state string, problems []string) {
 			state = "incomplete"
 		}
 	}
-	if s.Undecoded+s.Strange > 0 {
-		problems = append(problems, fmt.Sprintf("%d records are not what etcd writes", s.Undecoded+s.Strange))
-	} else {
-		problems = append(problems, s.Problems...)
+	if n := s.Undecoded + s.Strange + s.Malformed; n > 0 {
+		problems = append(problems, fmt.Sprintf("%d records are not what etcd writes", n))
 	}
 	if s.MissingTotal > 0 {
 		problems = append(problems, fmt.Sprintf("%d revisions above the compaction have no record, from %d", s.MissingTotal, s.Missing[0].From))

@@ -41,7 +41,7 @@ func overload(p *analyze.Pass) error {
 		return nil
 	}
 	turnedAway(p, l)
-	if !l.Has(signature.APIServer) {
+	if !l.Heard(p, signature.APIServer) {
 		p.Unknown(bundle.KindLogs, p.Node(), bundle.NotCollected, "no log of the API server")
 		return nil
 	}

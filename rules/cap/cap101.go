@@ -265,7 +265,7 @@ func nospaceLogs(p *analyze.Pass, since time.Time) error {
 		if err != nil {
 			continue
 		}
-		any = any || l.Has(signature.Etcd)
+		any = l.Heard(p, signature.Etcd) || any
 		first, hit, ok := refused(l, cleared)
 		if !ok {
 			continue

@@ -31,7 +31,7 @@ var _ = Rules.Add(&analyze.Rule{
 
 func swapOn(p *analyze.Pass) error {
 	looked := false
-	if n, err := logs.OnNode.Try(p, p.Node()); err == nil && n.Has(signature.Kubelet|signature.Kubeadm) {
+	if n, err := logs.OnNode.Try(p, p.Node()); err == nil && n.Heard(p, signature.Kubelet|signature.Kubeadm) {
 		looked = true
 		if at, ok := n.Last(0, "K16"); ok && !worksSince(n, at) {
 			who := "the kubelet ended because swap is on"

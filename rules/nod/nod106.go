@@ -64,7 +64,7 @@ func kubeletDown(p *analyze.Pass) error {
 		}
 	}
 	n, err := logs.OnNode.Try(p, p.Node())
-	if err == nil && n.Has(signature.Kubelet) {
+	if err == nil && n.Heard(p, signature.Kubelet) {
 		looked = true
 		if e := lastWords(n, time.Duration(p.Param("recent"))*time.Minute); e != nil {
 			if !down {

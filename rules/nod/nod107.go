@@ -55,7 +55,7 @@ func runtimeDown(p *analyze.Pass) error {
 		}
 	}
 	n, lerr := logs.OnNode.Try(p, p.Node())
-	if lerr == nil && n.Has(signature.Kubelet|signature.Containerd|signature.Kubeadm) {
+	if lerr == nil && n.Heard(p, signature.Kubelet|signature.Containerd|signature.Kubeadm) {
 		looked = true
 		runtimeWords(p, n)
 	}

@@ -88,7 +88,10 @@ func askedInVain(p *analyze.Pass, n *logs.Node, watched []string) {
 func oomKill(p *analyze.Pass) error {
 	n, lerr := logs.OnNode.Try(p, p.Node())
 	v, cerr := cri.OnNode.Try(p, p.Node())
-	if cerr != nil && (lerr != nil || !n.Has(signature.Kernel) && len(n.Hits(signature.Kubelet|signature.Events, "X47")) == 0) {
+	kernel := lerr == nil && n.Heard(p, signature.Kernel)
+	// Containers that are known by their logs' directories alone tell no reason of an end.
+	exits := cerr == nil && (v.Listed || slices.ContainsFunc(v.Containers, func(c *cri.Container) bool { return c.State != cri.Unknown }))
+	if !exits && (lerr != nil || !kernel && len(n.Hits(signature.Kubelet|signature.Events, "X47")) == 0) {
 		p.Unknown(bundle.KindJournal, p.Node(), bundle.NotCollected, "the kernel's log and the containers' exit reasons")
 		return nil
 	}

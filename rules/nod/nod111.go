@@ -41,7 +41,7 @@ var _ = Rules.Add(&analyze.Rule{
 func kernelErrors(p *analyze.Pass) error {
 	n, _ := logs.OnNode.In(p)
 	refused(p, n)
-	if !n.Has(signature.Kernel) {
+	if !n.Heard(p, signature.Kernel) {
 		p.Unknown(bundle.KindJournal, p.Node(), bundle.NotCollected, "the kernel's log")
 		return nil
 	}

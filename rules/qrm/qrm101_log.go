@@ -28,7 +28,7 @@ func leaderless(p *analyze.Pass) (looked, told bool) {
 	var f *analyze.Finding
 	for _, n := range p.All() {
 		l, err := logs.OnNode.Try(p, n)
-		if err != nil || !l.Has(signature.Etcd) {
+		if err != nil || !l.Heard(p, signature.Etcd) {
 			continue
 		}
 		first, last, times := inVain(l)

@@ -55,7 +55,7 @@ func leaderChurn(p *analyze.Pass) error {
 	any := false
 	for _, n := range p.All() {
 		ln, err := logs.OnNode.Try(p, n)
-		if err != nil || !ln.Has(signature.Etcd) {
+		if err != nil || !ln.Heard(p, signature.Etcd) {
 			continue
 		}
 		any = true

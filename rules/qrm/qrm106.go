@@ -62,7 +62,7 @@ func sqlSlow(l said.Line) said.Line {
 
 func slowDisk(p *analyze.Pass) error {
 	n, _ := logs.OnNode.In(p)
-	if !n.Has(signature.Etcd) {
+	if !n.Heard(p, signature.Etcd) {
 		p.Unknown(bundle.KindLogs, p.Node(), bundle.NotCollected, "no etcd log")
 		return nil
 	}

@@ -53,7 +53,7 @@ type peer struct {
 
 func peerLost(p *analyze.Pass) error {
 	n, _ := logs.OnNode.In(p)
-	if !n.Has(signature.Etcd) {
+	if !n.Heard(p, signature.Etcd) {
 		p.Unknown(bundle.KindLogs, p.Node(), bundle.NotCollected, "no etcd log")
 		return nil
 	}

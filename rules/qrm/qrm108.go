@@ -56,7 +56,7 @@ type refusal struct {
 
 func tlsRejected(p *analyze.Pass) error {
 	n, _ := logs.OnNode.In(p)
-	if !n.Has(signature.Etcd) && !n.Has(signature.APIServer) {
+	if !n.Heard(p, signature.Etcd|signature.APIServer) {
 		p.Unknown(bundle.KindLogs, p.Node(), bundle.NotCollected, "no log of etcd or the API server")
 		return nil
 	}

@@ -71,7 +71,7 @@ func corruptAlarm(p *analyze.Pass) error {
 	}
 	for _, n := range p.All() {
 		if l, err := logs.OnNode.Try(p, n); err == nil {
-			looked = looked || l.Has(signature.Etcd)
+			looked = l.Heard(p, signature.Etcd) || looked
 		}
 	}
 	msg, sev := "", report.Critical

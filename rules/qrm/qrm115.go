@@ -46,7 +46,7 @@ func corruptCheck(p *analyze.Pass) error {
 			checks(p, pod)
 		}
 	}
-	if l, err := logs.OnNode.Try(p, p.Node()); err == nil && l.Has(signature.Etcd) {
+	if l, err := logs.OnNode.Try(p, p.Node()); err == nil && l.Heard(p, signature.Etcd) {
 		looked = true
 		if h, ok := l.Last(signature.Etcd, "E45", "E91"); ok && h.Lasts(stillShort) {
 			p.Report(analyze.Finding{Subject: "etcd file descriptors", Severity: report.Medium, ObservedAt: h.Time, Evidence: []analyze.Evidence{h.See()},

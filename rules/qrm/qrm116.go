@@ -32,7 +32,7 @@ var _ = Rules.Add(&analyze.Rule{
 func logBehind(p *analyze.Pass) error {
 	looked := false
 	var f *analyze.Finding
-	if l, err := logs.OnNode.Try(p, p.Node()); err == nil && l.Has(signature.Etcd) {
+	if l, err := logs.OnNode.Try(p, p.Node()); err == nil && l.Heard(p, signature.Etcd) {
 		looked = true
 		served, _ := l.Last(signature.Etcd, "E89") // it cannot while this is so
 		if h, ok := l.Last(signature.Etcd, "R08"); ok && !served.Time.After(h.Time) {
