@@ -75,7 +75,7 @@ func Unwrap(v []byte) (e Envelope, ok bool) {
 		}
 		b = b[n:]
 		e.Bare, last = e.Bare && num > last, num // a second object would hide the first
-		switch num { // runtime.Unknown: 1 typeMeta, 2 raw, 3 contentEncoding, 4 contentType
+		switch num {                             // runtime.Unknown: 1 typeMeta, 2 raw, 3 contentEncoding, 4 contentType
 		case 1:
 			if e.APIVersion, e.Kind, ok = typeMeta(p); !ok {
 				return e, false
