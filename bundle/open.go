@@ -16,8 +16,6 @@ import (
 	"strings"
 
 	"filippo.io/age"
-	"github.com/klauspost/compress/gzip"
-	"github.com/klauspost/compress/zstd"
 	"github.com/therootcompany/xz"
 
 	"coldplane/bundle/archive"
@@ -433,14 +431,13 @@ func (op *opener) archive(p string, f *os.File, ff fileFormat, size int64) (keep
 		}
 		r = d
 	case fileZstd:
-		d, err := zstd.NewReader(f, zstd.WithDecoderMaxWindow(128<<20), zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true))
+		d, err := archive.Unzstd(f, 128<<20)
 		if err != nil {
 			return false, &InputError{p, err.Error(), "the file may be cut off; copy it again"}
 		}
-		defer d.Close()
 		r = d
 	case fileGzip:
-		g, err := gzip.NewReader(bufio.NewReaderSize(f, 256<<10))
+		g, err := archive.Gunzip(f)
 		if err != nil {
 			return false, &InputError{p, err.Error(), "the file may be cut off; copy it again"}
 		}
@@ -545,7 +542,7 @@ func (op *opener) compressedBolt(p string, r io.Reader, f *os.File) error {
 		format = FormatSnapshot
 	}
 	in := op.newInput(p, format)
-	if err != nil {
+	if err != nil && !errors.Is(err, archive.ErrSkipped) {
 		in.State, in.Detail = "damaged", err.Error()
 	}
 	t := newMemTree()

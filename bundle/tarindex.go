@@ -61,6 +61,9 @@ func (x *indexer) index(r io.Reader) error {
 		}
 		x.verify = x.check.Finish(cause, trailing)
 	}
+	if errors.Is(err, archive.ErrSkipped) { // parallel compressors keep their index there
+		return nil
+	}
 	return err
 }
 
@@ -96,7 +99,7 @@ func (x *indexer) read(r io.Reader) (trailing int64, err error) {
 	// behind the last entry are noticed only there.
 	before := lr.n
 	trailing, err = archive.Trailing(lr, buf)
-	if err != nil {
+	if err != nil && (trailing == 0 || !errors.Is(err, archive.ErrSkipped)) {
 		return trailing, errArchive{fmt.Errorf("after the last entry: %w", err)}
 	}
 	if trail := lr.n - before; trail > 1<<20 {

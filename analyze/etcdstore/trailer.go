@@ -40,6 +40,8 @@ func trailerOf(size int64) Trailer {
 // It means something only of a file whose pages are all there.
 func (s *Store) Rest() string {
 	switch n := s.Size % 512; {
+	case n == 0 && s.padded():
+		return "zeros were added behind the SHA-256 at the end, so that nothing compares it"
 	case n == 0 || n == trailerLen:
 		return ""
 	case n < trailerLen:
@@ -47,6 +49,18 @@ func (s *Store) Rest() string {
 	default:
 		return fmt.Sprintf("%d bytes follow the last page that are neither a page nor a SHA-256", n)
 	}
+}
+
+// padded reports a snapshot that was filled up to a block, as by dd conv=sync: behind its
+// last page stand 32 bytes that are no page, and zeros.
+func (s *Store) padded() bool {
+	var b [512]byte
+	if s.file == nil {
+		return false
+	}
+	n, _ := s.file.ReadAt(b[:], int64(s.Pages.HWM)*int64(s.Pages.PageSize))
+	// The number at the head of a page has zeros in it; a sum hardly four in a row.
+	return n == len(b) && len(bytes.TrimRight(b[:], "\x00")) <= trailerLen && !bytes.Contains(b[:trailerLen], make([]byte, 4))
 }
 
 func (t Trailer) len() int64 {

@@ -151,6 +151,8 @@ func (c *Checker) Finish(readErr error, trailing int64) *Verification {
 	case readErr == nil:
 	case errors.Is(readErr, io.ErrUnexpectedEOF):
 		c.problem(Incomplete, "the archive ends early: %v", readErr)
+	case errors.Is(readErr, ErrSkipped):
+		c.problem(Ambiguous, "%v", ErrSkipped)
 	case c.manifest != nil && (errors.Is(readErr, zstd.ErrMagicMismatch) || errors.Is(readErr, gzip.ErrHeader)):
 		c.problem(Ambiguous, "after the end of the archive comes something that is no part of it")
 	default:

@@ -83,13 +83,9 @@ func Unwrap(r io.Reader, ids []age.Identity) (io.Reader, error) {
 	}
 	switch {
 	case strings.HasPrefix(string(head), "\x28\xb5\x2f\xfd"):
-		d, err := zstd.NewReader(br, zstd.WithDecoderMaxWindow(maxWindow), zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true))
-		if err != nil {
-			return nil, err
-		}
-		return d.IOReadCloser(), nil
+		return Unzstd(br, maxWindow)
 	case strings.HasPrefix(string(head), "\x1f\x8b"):
-		return gzip.NewReader(br)
+		return Gunzip(br)
 	}
 	return br, nil
 }

@@ -143,7 +143,7 @@ func judgeDB(s *etcdstore.Store) (state string, problems []string) {
 	}
 	if rest := s.Rest(); rest != "" && s.Clean() {
 		problems = append(problems, rest)
-		if state = "ambiguous"; s.Size%512 < 32 {
+		if state = "ambiguous"; s.Size%512 > 0 && s.Size%512 < 32 {
 			state = "incomplete"
 		}
 	}
