@@ -188,7 +188,7 @@ func (e *Engine) nodeAsOf(n *bundle.Node) AsOf {
 		if t.After(a.Time) {
 			a = AsOf{Time: t.UTC(), Source: "inferred", Detail: what}
 		} else if t.IsZero() && what != "" {
-			doubt = what
+			doubt = strings.TrimPrefix(doubt+"; "+what, "; ")
 		}
 	}
 	if doubt != "" {

@@ -52,6 +52,9 @@ type Fact[T any] struct {
 	Needs   []Need        // facts its Compute asks for
 	Holds   []Need        // those of them whose every item is in the value: what they omit is omitted here too
 	Compute func(c *Ctx) (T, error)
+	// View, for a value that decodes evidence when asked, returns the value as one rule
+	// gets it: it tells omit what it could not read for that rule, which then cannot pass.
+	View func(v T, omit func(*MissingError)) T
 }
 
 func (f *Fact[T]) info() *factInfo { return &factInfo{f.Name, f.Scope, f.Kinds, f.Needs} }

@@ -24,6 +24,7 @@ type Pass struct {
 	findings []report.Finding
 	gaps     []report.Gap
 	unknown  bool
+	partial  bool // as unknown, but no Fallback is asked for it
 	na       string
 	err      error
 }
@@ -76,10 +77,7 @@ func (f *Fact[T]) In(p *Pass) (T, bool) { return f.On(p, p.node) }
 // On is In for a given node of a cluster rule.
 func (f *Fact[T]) On(p *Pass, n *bundle.Node) (T, bool) {
 	var zero T
-	if !p.declared(f) {
-		panic(fmt.Sprintf("rule %s uses the undeclared fact %s", p.rule.ID, f.Name))
-	}
-	v, err := f.at(p.engine, n)
+	v, err := f.Try(p, n)
 	if err != nil {
 		p.miss(err)
 		return zero, false
@@ -92,7 +90,11 @@ func (f *Fact[T]) Try(p *Pass, n *bundle.Node) (T, error) {
 	if !p.declared(f) {
 		panic(fmt.Sprintf("rule %s uses the undeclared fact %s", p.rule.ID, f.Name))
 	}
-	return f.at(p.engine, n)
+	v, err := f.at(p.engine, n)
+	if err == nil && f.View != nil {
+		v = f.View(v, func(m *MissingError) { p.miss(m); p.Undecided() })
+	}
+	return v, err
 }
 
 // declared reports whether a fact is among the rule's needs and wants, or
@@ -132,6 +134,10 @@ func (p *Pass) Unknown(k bundle.Kind, n *bundle.Node, r bundle.Reason, detail st
 	p.unknown = true
 	p.gap(report.Gap{Evidence: string(k), Node: nodeName(n), Reason: string(r), Detail: detail})
 }
+
+// Undecided keeps the rule from passing for the gaps that it has already. Its Fallback is
+// not asked.
+func (p *Pass) Undecided() { p.partial = true }
 
 // InPart records that evidence was read only in part. The rule cannot pass then, but
 // unlike after Unknown its Fallback is not asked.
@@ -304,7 +310,7 @@ func (p *Pass) result() report.Result {
 		r.Outcome = report.Fail
 	case p.na != "":
 		r.Outcome, r.Detail = report.NotApplicable, p.na
-	case p.unknown, r.Flawed():
+	case p.unknown, p.partial, r.Flawed():
 		r.Outcome = report.Unknown
 	default:
 		r.Outcome = report.Pass

@@ -13,7 +13,7 @@ import (
 // Witnesses are the sources of an inferred as-of time: what the evidence itself
 // dates, and the times of files where they are the node's own.
 func Witnesses() []analyze.Witness {
-	return []analyze.Witness{fileTimes, logTimes, containerTimes, storeTimes}
+	return []analyze.Witness{fileTimes, logTimes, misdatedLines, containerTimes, storeTimes}
 }
 
 // written are the files that components and the collection itself write.
@@ -104,6 +104,18 @@ func logTimes(c *analyze.Ctx) (time.Time, string) {
 		return time.Time{}, ""
 	}
 	return t, "last line of " + s.File.Path
+}
+
+// misdatedLines names a log with lines that logTimes passes over.
+func misdatedLines(c *analyze.Ctx) (time.Time, string) {
+	if n, err := logs.OnNode.Get(c); err == nil {
+		for _, s := range n.Streams {
+			if s.Result != nil && s.Result.Misdated > 0 {
+				return time.Time{}, "lines of " + s.File.Path + " that are dated after the file was written do not count"
+			}
+		}
+	}
+	return time.Time{}, ""
 }
 
 // containerTimes is when the last container began or ended.

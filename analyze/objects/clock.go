@@ -36,7 +36,7 @@ const (
 
 // Clock is the set's revision clock.
 func (s *Set) Clock() *Clock {
-	return once(s, "clock", func() *Clock {
+	return once(s, "clock", func(s *Set) *Clock {
 		c := newClock(append(s.leasePoints(), s.createPoints()...))
 		c.blind = s.blind()
 		return c
@@ -203,7 +203,7 @@ func (c *Clock) At(rev int64) (t time.Time, ok bool) {
 // LastWrite returns the time of the newest write that carries one, and the key
 // it was seen in: the state of the cluster is as of then.
 func (s *Set) LastWrite() (Point, bool) {
-	p := once(s, "last-write", func() Point {
+	p := once(s, "last-write", func(s *Set) Point {
 		// The newest renewals are enough, unless they lie far back.
 		list := s.Store.Tracked()
 		n := max(0, len(list)-4*clockWindow)

@@ -24,7 +24,7 @@ type Event struct {
 // EventsIn are the stored Events of a namespace, slimmed: those about its objects,
 // and in "default" those about nodes. Of more than 20,000 they are the newest.
 func (s *Set) EventsIn(namespace string) List[Event] {
-	return once(s, "events/"+namespace, func() List[Event] {
+	return once(s, "events/"+namespace, func(s *Set) List[Event] {
 		list := s.Store.TypeInFile("events", namespace, nil)
 		more := len(list) > maxKept
 		if more {

@@ -110,21 +110,21 @@ type Custom struct {
 
 // CRDs are the CustomResourceDefinitions.
 func (s *Set) CRDs() List[CRD] {
-	return once(s, "crds", func() List[CRD] {
+	return once(s, "crds", func(s *Set) List[CRD] {
 		return Each(s, "apiextensions.k8s.io/customresourcedefinitions", "", jsonOf[CRD], nil)
 	})
 }
 
 // APIServices are the APIServices.
 func (s *Set) APIServices() List[APIService] {
-	return once(s, "apiservices", func() List[APIService] {
+	return once(s, "apiservices", func(s *Set) List[APIService] {
 		return Each(s, "apiregistration.k8s.io/apiservices", "", jsonOf[APIService], nil)
 	})
 }
 
 // Applications are the states of Argo CD's Applications, which are long.
 func (s *Set) Applications() List[Application] {
-	return once(s, "applications", func() List[Application] {
+	return once(s, "applications", func(s *Set) List[Application] {
 		return Each(s, "argoproj.io/applications", "", func(v []byte) (*Application, error) {
 			status, ok := member(v, "status")
 			if !ok {

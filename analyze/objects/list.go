@@ -46,13 +46,15 @@ func (l List[T]) Unread(what string) string {
 	s := "some " + what + " cannot be read"
 	if len(l.Problems) > 0 {
 		s += ": " + l.Problems[0]
+	} else if l.Encrypted > 0 {
+		s += ": " + errEncrypted.Error()
 	}
 	return s
 }
 
 // Reason is why objects are missing from the list.
 func (l List[T]) Reason() bundle.Reason {
-	if l.Emptied > 0 {
+	if l.Emptied > 0 || l.Encrypted > 0 && l.Failed == 0 {
 		return bundle.Redacted
 	}
 	return bundle.Damaged
@@ -113,12 +115,12 @@ func all[T any, P interface {
 	*T
 	unmarshaler
 }](s *Set, typ string) List[T] {
-	return once(s, typ, func() List[T] { return Each(s, typ, "", typed[T, P], nil) })
+	return once(s, typ, func(s *Set) List[T] { return Each(s, typ, "", typed[T, P], nil) })
 }
 
 // Nodes are the Node objects, without managedFields and the list of images.
 func (s *Set) Nodes() List[corev1.Node] {
-	return once(s, "minions", func() List[corev1.Node] { return Each(s, "minions", "", node, nil) })
+	return once(s, "minions", func(s *Set) List[corev1.Node] { return Each(s, "minions", "", node, nil) })
 }
 
 // Namespaces are the namespaces.
@@ -130,7 +132,7 @@ func (s *Set) Leases() List[coordinationv1.Lease] { return all[coordinationv1.Le
 
 // PodsIn are all pods of a namespace.
 func (s *Set) PodsIn(namespace string) List[corev1.Pod] {
-	return once(s, "pods/"+namespace, func() List[corev1.Pod] { return Each(s, "pods", namespace, typed[corev1.Pod], nil) })
+	return once(s, "pods/"+namespace, func(s *Set) List[corev1.Pod] { return Each(s, "pods", namespace, typed[corev1.Pod], nil) })
 }
 
 // Services are the Services.
@@ -138,7 +140,7 @@ func (s *Set) Services() List[corev1.Service] { return all[corev1.Service](s, "s
 
 // EndpointSlices are the slices of a namespace ("" for all).
 func (s *Set) EndpointSlices(namespace string) List[discoveryv1.EndpointSlice] {
-	return once(s, "endpointslices/"+namespace, func() List[discoveryv1.EndpointSlice] {
+	return once(s, "endpointslices/"+namespace, func(s *Set) List[discoveryv1.EndpointSlice] {
 		return Each(s, "endpointslices", namespace, typed[discoveryv1.EndpointSlice], nil)
 	})
 }

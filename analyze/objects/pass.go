@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"coldplane/analyze/etcdstore"
+	"coldplane/bundle"
 )
 
 // A question is what one list wants of the objects of a type.
@@ -22,6 +23,9 @@ type asker interface {
 	full() bool
 	take(s *Set, v etcdstore.Version, r etcdstore.Record, err error)
 	end(total int64, more bool)
+	Complete() bool
+	Reason() bundle.Reason
+	Unread(what string) string
 }
 
 // ask reads objects of a type once, whatever number of questions there are, and
@@ -58,6 +62,9 @@ func ask(s *Set, typ string, list []etcdstore.Version, qs ...asker) {
 	})
 	for _, q := range qs {
 		q.end(total, more || !s.Store.Whole())
+	}
+	if q := qs[0]; !q.Complete() && s.Store.Whole() { // a damaged store is a gap already
+		s.omit(&bundle.MissingError{Evidence: string(bundle.KindStore), Reason: q.Reason(), Detail: q.Unread(typ)})
 	}
 }
 

@@ -13,7 +13,7 @@ type podLists struct {
 }
 
 func (s *Set) podLists() *podLists {
-	return once(s, "pods", func() *podLists {
+	return once(s, "pods", func(s *Set) *podLists {
 		l := &podLists{
 			open: question[corev1.Pod]{dec: unless(settledPod, typed[corev1.Pod]), keep: func(p *corev1.Pod) bool {
 				return p.Namespace == "kube-system" || p.Status.Phase == corev1.PodPending

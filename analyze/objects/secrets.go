@@ -23,7 +23,7 @@ type TLSSecret struct {
 // TLSSecrets are the certificates of the Secrets of type kubernetes.io/tls, and
 // of those of another type that hold a tls.crt, as many webhooks' do.
 func (s *Set) TLSSecrets() List[TLSSecret] {
-	return once(s, "tls-secrets", func() List[TLSSecret] {
+	return once(s, "tls-secrets", func(s *Set) List[TLSSecret] {
 		w := window{r: s.Store.File()}
 		list := slices.DeleteFunc(s.Store.TypeInFile("secrets", "", nil), func(v etcdstore.Version) bool {
 			return !v.Encrypted && w.open(v) && withoutCertificate(&w)

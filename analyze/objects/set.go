@@ -18,30 +18,41 @@ type Set struct {
 	DB    *etcddb.DB
 	Store *etcdstore.Store
 
-	mu    sync.Mutex
-	cache map[string]*cached
+	cache *sync.Map // name -> *cached
+	omit  func(*bundle.MissingError)
 }
 
 type cached struct {
-	once sync.Once
-	val  any
+	once    sync.Once
+	val     any
+	omitted []*bundle.MissingError
 }
 
-// once computes a value of the set one time.
-func once[T any](s *Set, name string, f func() T) T {
-	s.mu.Lock()
-	c := s.cache[name]
-	if c == nil {
-		c = &cached{}
-		s.cache[name] = c
+// once computes a value of the set one time. What it omits is told to all who ask.
+func once[T any](s *Set, name string, f func(*Set) T) T {
+	entry, _ := s.cache.LoadOrStore(name, &cached{})
+	c := entry.(*cached)
+	c.once.Do(func() {
+		c.val = f(s.Telling(func(m *bundle.MissingError) { c.omitted = append(c.omitted, m) }))
+	})
+	for _, m := range c.omitted {
+		s.omit(m)
 	}
-	s.mu.Unlock()
-	c.once.Do(func() { c.val = f() })
 	return c.val.(T)
 }
 
+// Telling returns the same set, which calls omit for every list that is asked of it and
+// lacks objects.
+func (s *Set) Telling(omit func(*bundle.MissingError)) *Set {
+	view := *s
+	view.omit = omit
+	return &view
+}
+
 // New makes the set of a database that was read.
-func New(db *etcddb.DB) *Set { return &Set{DB: db, Store: db.Store, cache: map[string]*cached{}} }
+func New(db *etcddb.DB) *Set {
+	return &Set{DB: db, Store: db.Store, cache: &sync.Map{}, omit: func(*bundle.MissingError) {}}
+}
 
 // OnNode are the objects as a node's own database has them: the live one, else
 // the newest saved file.
@@ -49,6 +60,7 @@ var OnNode = &analyze.Fact[*Set]{
 	Name:  "objects.node",
 	Kinds: []bundle.Kind{bundle.KindStore},
 	Needs: []analyze.Need{etcddb.OnNode},
+	View:  (*Set).Telling,
 	Compute: func(c *analyze.Ctx) (*Set, error) {
 		dbs, err := etcddb.OnNode.Get(c)
 		if err != nil {
@@ -112,6 +124,7 @@ var Cluster = &analyze.Fact[*Set]{
 	Scope: analyze.PerCluster,
 	Kinds: []bundle.Kind{bundle.KindStore},
 	Needs: []analyze.Need{OnNode, etcdwal.OnNode},
+	View:  (*Set).Telling,
 	Compute: func(c *analyze.Ctx) (*Set, error) {
 		var best *Set
 		var miss error

@@ -16,7 +16,7 @@ type Token struct {
 // BootstrapTokens are the bootstrap tokens of kube-system. Of their data only
 // the expiration is read.
 func (s *Set) BootstrapTokens() List[Token] {
-	return once(s, "bootstrap-tokens", func() List[Token] {
+	return once(s, "bootstrap-tokens", func(s *Set) List[Token] {
 		return Each(s, "secrets", "kube-system", func(v []byte) (*Token, error) {
 			b, ok := raw(v)
 			if !ok {

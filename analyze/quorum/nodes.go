@@ -135,7 +135,7 @@ var Nodes = &analyze.Fact[*NodeObjects]{
 			return nil, err
 		}
 		out := &NodeObjects{Ref: s.DB.Ref(), names: map[string][]string{}}
-		for _, n := range s.Nodes().Items {
+		for _, n := range s.Telling(c.Omit).Nodes().Items {
 			out.List = append(out.List, nodeObject(n))
 		}
 		for _, n := range c.Nodes() {

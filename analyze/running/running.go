@@ -202,7 +202,7 @@ var Nodes = &analyze.Fact[Objects]{
 			}
 			return nil, err
 		}
-		l := set.Nodes()
+		l := set.Telling(c.Omit).Nodes()
 		if len(l.Items) == 0 {
 			if os := listed(c); len(os) > 0 {
 				return os, nil

@@ -162,7 +162,7 @@ func unscheduled(p *analyze.Pass, set *objects.Set, now time.Time, stale time.Du
 		}
 		return told[pod.Namespace][pod.Name]
 	}
-	for _, o := range readPods(p, set) {
+	for _, o := range set.Pods().Items {
 		pod := o.Value
 		if pod.Status.Phase != corev1.PodPending || pod.Spec.NodeName != "" || pod.DeletionTimestamp != nil || len(pod.Spec.SchedulingGates) > 0 ||
 			pod.Spec.SchedulerName != "" && pod.Spec.SchedulerName != corev1.DefaultSchedulerName ||

@@ -76,7 +76,7 @@ func dnsPlacement(p *analyze.Pass) error {
 	var on []string
 	ev := []analyze.Evidence{}
 	pods, running := 0, 0
-	for _, o := range readPods(p, set) {
+	for _, o := range set.Pods().Items {
 		if !isDNS(o.Value) || o.Value.DeletionTimestamp != nil {
 			continue
 		}

@@ -43,8 +43,11 @@ func quorumState(p *analyze.Pass) error {
 		if answers(p) {
 			return nil
 		}
-		if looked, _ := leaderless(p); !looked {
+		switch looked, told := leaderless(p); {
+		case !looked:
 			p.UnknownErr(bundle.KindEtcdctl, nil, err)
+		case !told: // that there is a leader does not tell how many members may be lost
+			p.Undecided()
 		}
 		return nil
 	}

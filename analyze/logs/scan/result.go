@@ -29,6 +29,9 @@ type Result struct {
 	ZoneAssumed bool
 	// YearGuessed says that no line tells the year: the reference time chose it.
 	YearGuessed bool
+	// Misdated counts lines that Last and Activity leave out: a few that are dated after
+	// Options.Ref and far ahead of all others.
+	Misdated int
 	// NoYear says that lines have times without a year and nothing tells it.
 	NoYear bool
 

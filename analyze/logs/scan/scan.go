@@ -133,7 +133,11 @@ func (s *Scanner) Scan(ctx context.Context, r io.Reader, o Options) (*Result, er
 }
 
 func (s *Scanner) start(o Options) *state {
-	return &state{m: s.m, o: o, limit: int64(MaxBytes.Get()), maxLine: min(MaxLine.Get(), blockSize), res: &Result{}, counters: make([][]*counter, len(s.m.Table)), zone: o.Zone, zoneSure: o.ZoneKnown, ref: o.Ref}
+	var t times
+	if !o.Ref.IsZero() {
+		t.horizon = o.Ref.Add(24 * time.Hour).UnixNano() // in whichever zone
+	}
+	return &state{times: t, m: s.m, o: o, limit: int64(MaxBytes.Get()), maxLine: min(MaxLine.Get(), blockSize), res: &Result{}, counters: make([][]*counter, len(s.m.Table)), zone: o.Zone, zoneSure: o.ZoneKnown, ref: o.Ref}
 }
 
 // IsExport reports whether a text begins as journald's export format does.

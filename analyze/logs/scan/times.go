@@ -1,10 +1,17 @@
 package scan
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 const (
 	// ActivityGap is the silence that ends a Span of activity.
 	ActivityGap = 30 * time.Second
+
+	// strayGap is how far a few lines must lie ahead of all others to be taken for
+	// misdated: more than any pause of a program that runs.
+	strayGap = 30 * 24 * time.Hour
 
 	keepSpans = 2000
 	keepSteps = 64
@@ -17,6 +24,9 @@ type times struct {
 	begin, first, latest, last int64
 	from, to                   int64 // of the running activity
 	activity                   []Span
+	horizon                    int64 // no line can be younger; 0 when not known
+	within, beyond             int   // lines on either side of it
+	latestWithin               int64
 	back                       []Step
 }
 
@@ -28,6 +38,11 @@ func (t *times) add(at time.Time, line int) {
 		return
 	}
 	ns := at.UnixNano()
+	if t.horizon != 0 && ns > t.horizon {
+		t.beyond++
+	} else {
+		t.within, t.latestWithin = t.within+1, max(t.latestWithin, ns)
+	}
 	if !t.any {
 		t.any = true
 		t.begin, t.first, t.latest, t.last, t.from, t.to = ns, ns, ns, ns, ns, ns
@@ -62,4 +77,10 @@ func (t *times) finish(r *Result) {
 	}
 	r.Begin, r.First, r.Last = nanos(t.begin), nanos(t.first), nanos(t.latest)
 	r.Activity, r.Back = append(t.activity, Span{nanos(t.from), nanos(t.to)}), t.back
+	last := nanos(t.latestWithin)
+	goesOn := func(s Span) bool { return s.To.After(last) && s.From.Sub(last) < strayGap }
+	if t.beyond > 0 && 10*t.beyond < t.within && !slices.ContainsFunc(r.Activity, goesOn) {
+		r.Last, r.Misdated = last, t.beyond
+		r.Activity = slices.DeleteFunc(r.Activity, func(s Span) bool { return s.To.After(last) })
+	}
 }

@@ -90,3 +90,5 @@
 "no line of %s was recognised as a log of the control plane": "%s에는 컨트롤 플레인 로그로 알아볼 수 있는 줄이 없습니다"
 "If it is one, name the file after the program that wrote it, as in etcd.log.": "컨트롤 플레인 로그가 맞다면 etcd.log처럼 그 로그를 쓴 프로그램의 이름을 파일 이름에 넣으십시오."
 "Nothing that needs an act was found in what was given; %d questions could not be answered from it.": "받은 근거에서 조치가 필요한 것은 찾지 못했습니다. 질문 %d개에는 이 근거로 답할 수 없었습니다."
+"lines of %s that are dated after the file was written do not count": "%s에서 파일이 쓰인 뒤의 날짜가 찍힌 줄은 세지 않습니다"
+"zeros were added behind the SHA-256 at the end, so that nothing compares it": "끝의 SHA-256 뒤에 0이 덧붙어 있어 아무도 그 값을 대조하지 않습니다"
