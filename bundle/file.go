@@ -82,17 +82,34 @@ func (f *File) open(part bool) (Content, error) {
 	return c, nil
 }
 
+// Fault is what a collector found wrong with a file whose content it left on the node;
+// nil for any other file.
+func (f *File) Fault() error {
+	c, err := f.tree.open(f.name)
+	if err == nil {
+		c.Close()
+	} else if fault := faultError(""); errors.As(err, &fault) {
+		return fault
+	}
+	return nil
+}
+
 // Bytes reads the whole file if it is not larger than limit bytes. Errors are
 // *MissingError; a larger file is TooLarge and not read.
 func (f *File) Bytes(limit int64) ([]byte, error) {
+	tooLarge := func(size int64) error {
+		return &MissingError{Evidence: f.Origin, Node: f.Node.Name, Reason: TooLarge, Ref: f.Ref(), Detail: sizeDetail(size, limit)}
+	}
 	c, err := f.Open()
+	if ReasonOf(err) == Redacted && f.Size > limit { // as it would be on the node
+		return nil, tooLarge(f.Size)
+	}
 	if err != nil {
 		return nil, err
 	}
 	defer c.Close()
 	if c.Size() > limit {
-		return nil, &MissingError{Evidence: f.Origin, Node: f.Node.Name, Reason: TooLarge, Ref: f.Ref(),
-			Detail: sizeDetail(c.Size(), limit)}
+		return nil, tooLarge(c.Size())
 	}
 	b := make([]byte, c.Size())
 	n, err := c.ReadAt(b, 0)

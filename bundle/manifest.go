@@ -51,6 +51,8 @@ func (t *memTree) describe(name string, m archive.Entry) {
 		e.mode = fs.ModeSymlink | 0o777
 	case m.Treatment == archive.Failed:
 		c = failedContent{fmt.Errorf("could not be read on the node: %s", m.Error)}
+	case m.Fault != "":
+		c = failedContent{faultError(m.Fault)}
 	case e.mode.Type() != 0:
 		// a FIFO, socket or device: there is no content to have
 	default:

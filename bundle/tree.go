@@ -58,6 +58,8 @@ func osReason(err error) Reason {
 		return NotRegular
 	case errors.Is(err, errSpoolFull):
 		return SpoolFull
+	case errors.As(err, new(faultError)):
+		return Damaged
 	case errors.Is(err, errRedacted):
 		return Redacted
 	case errors.Is(err, errCut):
@@ -77,3 +79,8 @@ var (
 	errRedacted   = errors.New("left out of the bundle on purpose")
 	errCut        = errors.New("the archive ends inside this file; copy the archive again, or unpack it and give this file alone")
 )
+
+// A faultError is what a collector found wrong with a file that it left on the node.
+type faultError string
+
+func (e faultError) Error() string { return string(e) }

@@ -447,14 +447,14 @@ func TestHungSourceIsLeftBehind(t *testing.T) {
 		return nil
 	}}
 	began := time.Now()
-	res, err := r.one(t.Context(), t.Context(), s, w)
+	res, err := r.one(t.Context(), t.Context(), s).flush(w)
 	if err != nil || res.Outcome != archive.TimedOut || time.Since(began) > 5*time.Second {
 		t.Errorf("%v %+v after %s", err, res, time.Since(began))
 	}
 	if !w.Has("early") {
 		t.Error("what it had found before is lost")
 	}
-	res, err = r.one(t.Context(), t.Context(), &source{name: "panics", run: func(context.Context, *sink) error { panic("x") }}, w)
+	res, err = r.one(t.Context(), t.Context(), &source{name: "panics", run: func(context.Context, *sink) error { panic("x") }}).flush(w)
 	if err != nil || res.Outcome != archive.Failure {
 		t.Errorf("a panic: %v %+v", err, res)
 	}

@@ -169,7 +169,7 @@ func TestRealEtcd(t *testing.T) {
 		}
 		var rs []archive.Result
 		for _, s := range []*source{{name: "probe", live: true, run: r.probe}, {name: "etcd-status", live: true, run: r.etcdStatus}, {name: "etcd", run: r.etcd, deadline: time.Minute}} {
-			res, err := r.one(t.Context(), t.Context(), s, w)
+			res, err := r.one(t.Context(), t.Context(), s).flush(w)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -159,7 +159,9 @@ func (r *run) snaps(s *sink, dir string) (out []hostfacts.SnapFacts) {
 		if err != nil {
 			x.Err = clean(err.Error())
 		}
-		if err != nil || !r.keepSnap(s, p, f, fi, sf) {
+		if err != nil && !errors.Is(err, walframe.ErrSnapTooLarge) && !errors.As(err, new(*fs.PathError)) {
+			s.record(archive.Entry{Path: entryPath(p), Treatment: archive.Dropped, Rule: "damaged", Fault: x.Err, Source: sourceOf(p, fi, "")})
+		} else if err != nil || !r.keepSnap(s, p, f, fi, sf) {
 			r.recordListed(s, p)
 		}
 		f.Close()

@@ -44,7 +44,7 @@ func liveBundle(t *testing.T, n *tree, mode EtcdMode, names ...string) (map[stri
 			if s.name != name {
 				continue
 			}
-			res, err := r.one(t.Context(), t.Context(), &s, w)
+			res, err := r.one(t.Context(), t.Context(), &s).flush(w)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -14,6 +14,7 @@ import (
 	"coldplane/bundle/archive"
 	"coldplane/bundle/decode/program"
 	"coldplane/bundle/decode/spki"
+	"coldplane/bundle/decode/yamldoc"
 	"coldplane/bundle/redact"
 	"coldplane/internal/lazyregexp"
 )
@@ -23,7 +24,7 @@ import (
 func (r *run) manifests(ctx context.Context, s *sink) error {
 	any := false
 	for _, dir := range r.paths.manifests {
-		ok := s.takeDir(ctx, dir, func(abs string) { s.take(ctx, abs, smallFile, asManifest) })
+		ok := s.takeDir(ctx, dir, func(abs string) { s.take(ctx, abs, yamldoc.KubeletBytes, asManifest) })
 		any = any || ok
 	}
 	if !any {
@@ -113,7 +114,7 @@ var (
 // asKubeconfig keeps the wiring and the certificates of a kubeconfig and turns
 // its keys into records.
 func asKubeconfig(s *sink, abs string, fi fs.FileInfo, b []byte) ([]byte, archive.Treatment, string) {
-	for _, k := range redact.KubeconfigKeys(b) {
+	for _, k := range redact.KubeconfigKeys(yamldoc.FromUTF16(b)) {
 		f := spki.Parse(k.PEM)
 		for _, bl := range f.Blocks {
 			if bl.Kind == spki.PrivateKey {
@@ -122,11 +123,7 @@ func asKubeconfig(s *sink, abs string, fi fs.FileInfo, b []byte) ([]byte, archiv
 		}
 		clear(k.PEM)
 	}
-	rule := "kubeconfig"
-	if !redact.Kubeconfig(b) {
-		rule += ", not parseable: skeleton"
-	}
-	return b, archive.Redacted, rule
+	return yamlTreatment(redact.Kubeconfig, "kubeconfig")(s, abs, fi, b)
 }
 
 func (r *run) kubeconfigs(ctx context.Context, s *sink) error {
@@ -166,7 +163,7 @@ var kubeconfigName = map[string]bool{"admin.conf": true, "super-admin.conf": tru
 
 // guess tells by its content what a file below /etc/kubernetes is.
 func guess(s *sink, abs string, fi fs.FileInfo, b []byte) ([]byte, archive.Treatment, string) {
-	head := string(b[:min(len(b), 8192)])
+	head := string(yamldoc.FromUTF16(b[:min(len(b), 8192)]))
 	switch {
 	case strings.Contains(head, "-----BEGIN "):
 		return asPEM(s, abs, fi, b)

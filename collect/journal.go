@@ -9,34 +9,28 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"syscall"
 	"time"
 
 	"coldplane/bundle/archive"
-	"coldplane/internal/lazyregexp"
 )
 
-// journal takes the journals of kubelet, runtime and kernel. Where there are none, it
-// notes the text logs of the whole machine: they are not taken, and may hold the answer.
+// journal takes what kubelet, runtime and kernel wrote to the journal, or else to the text
+// logs of the machine.
 func (r *run) journal(ctx context.Context, s *sink) error {
-	err := r.journalctl(ctx, s)
-	if errors.Is(err, errNothing) {
-		names, _, _ := r.root.readdir("/var/log", maxFiles) // without it there is nothing to note
-		for _, n := range names {
-			if machineLog.MatchString(n) {
-				r.recordListed(s, "/var/log/"+n)
-			}
-		}
+	if err := r.journalctl(ctx, s); !errors.Is(err, errNothing) {
+		return err
 	}
-	return err
+	return r.syslog(ctx, s)
 }
-
-var machineLog = lazyregexp.New(`^(?:syslog|messages|(?:kern|daemon|journal.*)\.log)$`)
 
 // journalDir is where journald's files lie on a mounted disk, by a path without links.
 func (r *run) journalDir(s *sink) (string, error) {
 	for _, d := range []string{"/var/log/journal", "/run/log/journal"} {
 		if dir, err := r.root.resolve(d); err == nil {
 			return dir, r.withoutLinks(dir, 1)
+		} else if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EIO) {
+			return "", fmt.Errorf("%s: %s", d, reason(err))
 		}
 		s.setNoDir(d)
 	}

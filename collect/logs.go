@@ -78,7 +78,7 @@ func (r *run) containerLogs(ctx context.Context, s *sink, dir string) {
 		case fi.ModTime().Before(since) && f != newest && r.o.Root == "/":
 			s.record(archive.Entry{Path: entryPath(p), Treatment: archive.Dropped, Rule: "older than --since", Source: sourceOf(p, fi, "")})
 		default:
-			s.takeLog(ctx, p)
+			s.takeLog(ctx, p, nil)
 		}
 	}
 	if ctx.Err() == nil {
@@ -95,8 +95,8 @@ func (r *run) leadsToLog(p string) bool {
 
 // takeLog takes a log of any size: of one over the limit its beginning and its
 // end, with a line between that says how much is left out. The size is taken
-// once; what is appended meanwhile is not.
-func (s *sink) takeLog(ctx context.Context, p string) {
+// once; what is appended meanwhile is not. With keep, only the lines that it accepts are.
+func (s *sink) takeLog(ctx context.Context, p string, keep func(line []byte) bool) {
 	f, fi, err := s.run.root.open(p)
 	if err != nil {
 		s.failed1(p, fi, err)
@@ -115,6 +115,9 @@ func (s *sink) takeLog(ctx context.Context, p string) {
 		return
 	}
 	t := s.textWriter()
+	if keep != nil {
+		t.out.w, e.Rule = &lineFilter{w: t.out.w, keep: keep}, "text, lines of the control plane"
+	}
 	var n int64
 	if size <= limit {
 		n, err = copyRange(ctx, t, f, size, s.run.o.Rate)
@@ -130,6 +133,9 @@ func (s *sink) takeLog(ctx context.Context, p string) {
 		}
 		e.Treatment, e.Rule = archive.Truncated, archive.HeadAndTail
 		s.cap("log-bytes")
+	}
+	if keep != nil {
+		fmt.Fprintln(t) // the last line may lack its end
 	}
 	s.didRead(n)
 	dropCache(f)

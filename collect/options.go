@@ -24,6 +24,9 @@ const (
 	EtcdNone     EtcdMode = "none"     // nothing
 )
 
+// DefaultLogBytes is three times the size at which the kubelet rotates a log, and a little.
+const DefaultLogBytes = 32 << 20
+
 // Options of a collection.
 type Options struct {
 	Root   string // "/" for the running system, else a mounted disk
@@ -92,7 +95,10 @@ func (o Options) withDefaults() Options {
 		o.Deadline = 30 * time.Second
 	}
 	if o.LogBytes == 0 {
-		o.LogBytes = 32 << 20
+		o.LogBytes = DefaultLogBytes
+	}
+	if o.Now == nil {
+		o.Now = time.Now
 	}
 	if o.Progress == nil {
 		o.Progress = func(Event) {}
@@ -109,6 +115,7 @@ type source struct {
 	what     string // for dry runs
 	deadline time.Duration
 	live     bool // needs the running system
+	text     bool // free text, stored only after the next source of another kind: the store tells what else to overwrite in it
 	run      func(ctx context.Context, s *sink) error
 }
 

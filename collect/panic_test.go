@@ -40,7 +40,7 @@ func TestDefectsStayWhereTheyAre(t *testing.T) {
 		}},
 		{name: "kubeconfigs", run: r.kubeconfigs},
 	} {
-		res, err := r.one(t.Context(), t.Context(), &s, w)
+		res, err := r.one(t.Context(), t.Context(), &s).flush(w)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -6,6 +6,7 @@ import (
 	"context"
 
 	"coldplane/bundle/archive"
+	"coldplane/bundle/redact"
 )
 
 // A PlanItem is one thing that a collection would take, or would see and leave.
@@ -26,7 +27,7 @@ func Plan(ctx context.Context, o Options) ([]PlanItem, error) {
 		return nil, err
 	}
 	defer root.close()
-	r := &run{o: o, root: root, dry: true}
+	r := &run{o: o, root: root, scan: redact.NewScanner(), dry: true}
 	r.paths = findWiring(root)
 	budget, cancel := context.WithTimeout(ctx, o.Budget)
 	defer cancel()

@@ -85,23 +85,9 @@ func Run(ctx context.Context, w io.Writer, o Options) (Report, error) {
 	rep := Report{Node: o.Node}
 	budget, cancel := context.WithTimeout(ctx, o.Budget)
 	defer cancel()
-	sources := r.sources()
-	for i := range sources {
-		s := &sources[i]
-		o.Progress(Event{Source: s.name, Index: i + 1, Total: len(sources)})
-		res, err := r.one(ctx, budget, s, aw)
-		if err != nil {
-			aw.Abort()
-			return rep, err
-		}
-		aw.Result(res)
-		rep.Results = append(rep.Results, res)
-		rep.Bytes += res.Stored
-		rep.Found = rep.Found || res.Entries > 0 && slices.Contains(kubernetes, s.name)
-		o.Progress(Event{Source: s.name, Index: i + 1, Total: len(sources), Result: &res})
-		if ctx.Err() != nil {
-			break
-		}
+	if err := r.all(ctx, budget, aw, &rep); err != nil {
+		aw.Abort()
+		return rep, err
 	}
 	if err := r.writeKeys(aw); err != nil {
 		aw.Abort()
@@ -115,22 +101,52 @@ func Run(ctx context.Context, w io.Writer, o Options) (Report, error) {
 	return rep, err
 }
 
-// one runs a source under its deadline.
-func (r *run) one(ctx, budget context.Context, s *source, w *archive.Writer) (archive.Result, error) {
+// all asks the sources and stores what they find, in their order.
+func (r *run) all(ctx, budget context.Context, w *archive.Writer, rep *Report) error {
+	sources := r.sources()
+	var asked []*sink
+	for i := range sources {
+		s := &sources[i]
+		r.o.Progress(Event{Source: s.name, Index: i + 1, Total: len(sources)})
+		k := r.one(ctx, budget, s)
+		defer k.spool.close()
+		asked = append(asked, k)
+		stopped := ctx.Err() != nil
+		if s.text && !stopped {
+			continue
+		}
+		for _, k := range asked[len(rep.Results):] {
+			res, err := k.flush(w)
+			if err != nil {
+				return err
+			}
+			w.Result(res)
+			rep.Results = append(rep.Results, res)
+			rep.Bytes += res.Stored
+			rep.Found = rep.Found || res.Entries > 0 && slices.Contains(kubernetes, res.Source)
+			r.o.Progress(Event{Source: res.Source, Index: len(rep.Results), Total: len(sources), Result: &res})
+		}
+		if stopped {
+			break
+		}
+	}
+	return nil
+}
+
+// one runs a source under its deadline and returns its sink, closed.
+func (r *run) one(ctx, budget context.Context, s *source) *sink {
 	k := r.newSink(s)
-	k.res = archive.Result{Source: s.name, Start: r.o.Now().UTC(), Outcome: archive.OK}
+	res := &k.res
+	*res = archive.Result{Source: s.name, Start: r.o.Now().UTC(), Outcome: archive.OK}
 	if why := r.skipped(s); why != "" {
-		k.res.Outcome, k.res.Error, k.res.End = archive.Skipped, why, k.res.Start
-		return k.res, nil
+		res.Outcome, res.Error, res.End = archive.Skipped, why, res.Start
+		return k
 	}
 	began := time.Now() //nolint:forbidigo // monotonic time, never shown as a clock
 	err := r.ask(budget, s, k)
-	if ferr := k.flush(w); ferr != nil {
-		return k.res, ferr
-	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	res := k.res
+	k.closed = true
 	r.keys = append(r.keys, k.keys...)
 	res.End = r.o.Now().UTC()
 	res.Seconds = time.Since(began).Seconds()
@@ -149,13 +165,13 @@ func (r *run) one(ctx, budget context.Context, s *source, w *archive.Writer) (ar
 		res.Outcome, res.Error = archive.Failure, res.Notes[0]
 	case err != nil:
 		res.Outcome, res.Error = archive.Failure, clean(err.Error())
-		if res.Entries > 0 {
+		if slices.ContainsFunc(k.staged, func(st staged) bool { return !st.record }) {
 			res.Outcome = archive.Partial
 		}
 	case k.failed > 0 || len(res.Caps) > 0:
 		res.Outcome = archive.Partial
 	}
-	return res, nil
+	return k
 }
 
 func (r *run) newSink(s *source) *sink {
@@ -223,7 +239,7 @@ func (r *run) header() archive.Header {
 		Tool: r.o.Tool, BundleID: hex.EncodeToString(id), Node: r.o.Node, CollectedAt: r.o.Now().UTC(),
 		Clock: readClock(r.o.Now, r.root), Sensitivity: "redacted", CaseID: clean(r.o.CaseID),
 		Policy:  archive.Policy{Redaction: string(r.o.Level), Etcd: string(r.o.Etcd), Since: r.o.Since.String()},
-		Mounted: r.o.Root != "/", UID: effectiveUID(), Kernel: r.node.Kernel, Arch: r.node.Arch,
+		Mounted: r.o.Root != "/", Partial: !r.root.whole, UID: effectiveUID(), Kernel: r.node.Kernel, Arch: r.node.Arch,
 	}
 	for _, l := range r.o.Labels {
 		h.Labels = append(h.Labels, clean(l))
@@ -268,8 +284,8 @@ func (r *run) sources() []source {
 		{name: "system", what: "os-release, hostname, hosts, resolv.conf", run: r.system},
 		{name: "referenced", what: "files that flags and volumes name", run: r.referenced},
 		{name: "datadir", what: "listings of etcd's data directory and kubeadm's leftovers", run: r.listings},
-		{name: "journal", what: "journals of kubelet, runtime and kernel", deadline: 2 * time.Minute, run: r.journal},
-		{name: "logs", what: "logs of the control plane's containers", deadline: 3 * time.Minute, run: r.logs},
+		{name: "journal", what: "journals of kubelet, runtime and kernel, or their lines of syslog", deadline: 2 * time.Minute, text: true, run: r.journal},
+		{name: "logs", what: "logs of the control plane's containers", deadline: 3 * time.Minute, text: true, run: r.logs},
 		{name: "etcd", what: "the etcd database, scrubbed, and facts about it", deadline: r.etcdDeadline(), run: r.etcd},
 		{name: "kubeadm", what: "kubeadm's configuration, when the database did not give it", live: true, run: r.kubeadm},
 	}

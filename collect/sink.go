@@ -198,14 +198,10 @@ func clean(s string) string {
 }
 
 // flush moves what a source has found into the archive. Only the coordinator
-// calls it, after the source ended or was left behind.
-func (s *sink) flush(w *archive.Writer) error {
-	s.mu.Lock()
-	s.closed = true
-	list := s.staged
-	s.mu.Unlock()
+// calls it, after the sink was closed.
+func (s *sink) flush(w *archive.Writer) (archive.Result, error) {
 	defer s.spool.close()
-	for _, st := range list {
+	for _, st := range s.staged {
 		if w.Has(st.entry.Path) {
 			continue // two sources may meet at one file; the first one counts
 		}
@@ -220,13 +216,15 @@ func (s *sink) flush(w *archive.Writer) error {
 			if f == nil {
 				f = s.spool
 			}
-			err = w.Add(st.entry, st.size, f.section(st.off, st.size))
+			if err = s.conceal(&st); err == nil {
+				err = w.Add(st.entry, st.size, f.section(st.off, st.size))
+			}
 		}
 		if st.file != nil {
 			st.file.close()
 		}
 		if err != nil {
-			return err
+			return s.res, err
 		}
 		if !st.record {
 			s.res.Entries++
@@ -239,7 +237,19 @@ func (s *sink) flush(w *archive.Writer) error {
 	for p := range s.dirs {
 		w.Dir(p)
 	}
-	return nil
+	return s.res, nil
+}
+
+// conceal overwrites in free text the passwords that other sources have met.
+func (s *sink) conceal(st *staged) error {
+	if !s.src.text {
+		return nil
+	}
+	n, err := s.run.scan.Conceal(s.spool.f, st.off, st.size)
+	if n > 0 {
+		st.entry.Counts["known-value"] = n
+	}
+	return err
 }
 
 // under is an absolute path of the node as an entry's path.

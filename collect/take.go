@@ -15,6 +15,7 @@ import (
 
 	"coldplane/bundle/archive"
 	"coldplane/bundle/decode/spki"
+	"coldplane/bundle/decode/yamldoc"
 	"coldplane/bundle/redact"
 )
 
@@ -31,13 +32,18 @@ type keyRecord struct {
 	Algorithm string    `json:"algorithm,omitempty"`
 	SPKI      string    `json:"spkiSha256,omitempty"` // of the public half
 	Encrypted bool      `json:"encrypted,omitempty"`
-	Error     string    `json:"error,omitempty"` // why there is no fingerprint
+	Error     string    `json:"error,omitempty"`  // why there is no fingerprint
+	Broken    bool      `json:"broken,omitempty"` // no program can load it
 	Mode      string    `json:"mode"`
 	ModTime   time.Time `json:"mtime"`
 }
 
 // treatment masks a content in place or derives another one from it.
 type treatment func(s *sink, abs string, fi fs.FileInfo, b []byte) (out []byte, t archive.Treatment, rule string)
+
+// faulty is what a treatment returns, with the fault in place of a rule, for a content
+// that can be neither masked nor read by the program that it is meant for.
+const faulty archive.Treatment = "faulty"
 
 // look notes what a path is when it is no regular file to be read: absent, a
 // link, a directory, something special. It reports whether there is a regular
@@ -105,7 +111,10 @@ func (s *sink) take(ctx context.Context, abs string, limit int64, f treatment) {
 		return
 	}
 	e := archive.Entry{Path: entryPath(abs), Treatment: t, Rule: rule, Source: sourceOf(abs, fi, "")}
-	if t == archive.Dropped {
+	if t == faulty {
+		e.Treatment, e.Rule, e.Fault = archive.Dropped, "damaged", rule
+	}
+	if e.Treatment == archive.Dropped {
 		s.record(e)
 		return
 	}
@@ -123,7 +132,13 @@ func safely(f treatment, s *sink, abs string, fi fs.FileInfo, b []byte) (out []b
 	if len(b) > 0 && len(bytes.Trim(b, "\x00")) == 0 { // what a power loss leaves is evidence
 		return b, archive.Kept, "zeros", nil
 	}
+	named := redact.Named(b)
 	out, t, rule = f(s, abs, fi, b)
+	for _, secret := range named {
+		if !bytes.Contains(out, secret) {
+			s.run.scan.Password(secret)
+		}
+	}
 	return out, t, rule, nil
 }
 
@@ -175,15 +190,29 @@ func textTreatment(mask func([]byte) bool, rule string) treatment {
 	}
 }
 
+// yamlTreatment stores UTF-16, which Kubernetes reads too, as UTF-8.
+func yamlTreatment(mask func([]byte) bool, rule string) treatment {
+	return func(s *sink, abs string, fi fs.FileInfo, b []byte) ([]byte, archive.Treatment, string) {
+		if b = yamldoc.FromUTF16(b); !isText(b) {
+			if f, err := yamldoc.Parse(b); err != nil && len(f.Docs) == 0 {
+				return nil, faulty, yamldoc.NoText(b).Error()
+			}
+		}
+		return textTreatment(mask, rule)(s, abs, fi, b)
+	}
+}
+
+func isText(b []byte) bool { return yamldoc.NoText(b) == nil }
+
 func always(mask func([]byte)) func([]byte) bool {
 	return func(b []byte) bool { mask(b); return true }
 }
 
 var (
-	asManifest   = textTreatment(redact.Manifest, "manifest")
-	asConfig     = textTreatment(redact.Config, "configuration")
-	asOther      = textTreatment(redact.OtherConfig, "type-only")
-	asEncryption = textTreatment(redact.EncryptionConfig, "encryption")
+	asManifest   = yamlTreatment(redact.Manifest, "manifest")
+	asConfig     = yamlTreatment(redact.Config, "configuration")
+	asOther      = yamlTreatment(redact.OtherConfig, "type-only")
+	asEncryption = yamlTreatment(redact.EncryptionConfig, "encryption")
 	asArguments  = textTreatment(always(redact.Arguments), "arguments")
 	asRuntime    = textTreatment(always(redact.RuntimeConfig), "runtime")
 	asHostFile   = textTreatment(always(redact.HostFile), "text")
@@ -213,7 +242,12 @@ func asPEM(s *sink, abs string, fi fs.FileInfo, b []byte) ([]byte, archive.Treat
 	out := publicBlocks(b)
 	if len(out) == 0 {
 		// Not PEM, or damaged beyond its first line. What it is not stays visible.
-		if len(b) > 4096 || bytes.IndexByte(b, 0) >= 0 {
+		switch {
+		case f.Form != "":
+			return nil, faulty, f.Form
+		case !isText(b) && len(f.Blocks) == 0:
+			return nil, faulty, "binary data"
+		case !isText(b), len(b) > 4096:
 			return nil, archive.Dropped, "not-pem"
 		}
 		redact.Skeleton(b)
@@ -231,7 +265,7 @@ func keyOf(abs, user string, fi fs.FileInfo, bl spki.Block) keyRecord {
 		k.SPKI = bl.SPKI.String()
 	}
 	if bl.Err != nil {
-		k.Error = clean(bl.Err.Error())
+		k.Error, k.Broken = clean(bl.Err.Error()), bl.BrokenKey()
 	}
 	return k
 }

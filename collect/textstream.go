@@ -50,10 +50,8 @@ func (t *textWriter) done(e archive.Entry) error {
 	if err := t.Flush(); err != nil {
 		return err
 	}
-	if len(t.Counts) > 0 {
-		e.Counts = t.Counts
-	}
-	t.s.stage(staged{entry: e, off: t.off, size: t.out.n})
+	e.Counts = t.Counts
+	t.s.stage(staged{entry: e, off: t.off, size: t.s.spool.size - t.off})
 	return nil
 }
 

@@ -92,7 +92,7 @@ func TestDeniedIsNotAbsent(t *testing.T) {
 			}
 			return ask(ctx, s)
 		}
-		res, err := r.one(t.Context(), t.Context(), &c.source, w)
+		res, err := r.one(t.Context(), t.Context(), &c.source).flush(w)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"coldplane/bundle/decode/yamldoc"
 	"coldplane/internal/lazyregexp"
 )
 
@@ -80,17 +81,18 @@ func kubeletFlags(r *nodeRoot) (files []string, paths map[string][]string) {
 	return files, paths
 }
 
+// small returns the text of a configuration file, nil when there is none to be had.
 func (r *nodeRoot) small(abs string) []byte {
 	f, fi, err := r.open(abs)
-	if err != nil || fi.Size() > smallFile {
-		if f != nil {
-			f.Close()
-		}
+	if err != nil {
 		return nil
 	}
 	defer f.Close()
-	b, _ := io.ReadAll(io.LimitReader(f, smallFile))
-	return b
+	if fi.Size() > yamldoc.KubeletBytes {
+		return nil
+	}
+	b, _ := io.ReadAll(io.LimitReader(f, yamldoc.KubeletBytes))
+	return yamldoc.FromUTF16(b)
 }
 
 func findWiring(r *nodeRoot) wiring {

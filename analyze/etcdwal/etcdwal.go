@@ -162,7 +162,7 @@ func (d *Dir) readSnaps() {
 		s := Snap{File: f, SnapFile: walframe.SnapFile{Name: f.Name(), Term: term, Index: index, Size: f.Size}}
 		c, err := f.Open()
 		if err != nil {
-			s.Err = err
+			s.Err = cmp.Or(f.Fault(), err)
 		} else {
 			got, err := walframe.ReadSnap(f.Name(), c, c.Size())
 			c.Close()

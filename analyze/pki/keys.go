@@ -22,6 +22,8 @@ type KeyRecord struct {
 	User      string    `json:"user"` // for a key inside a kubeconfig
 	Algorithm string    `json:"algorithm"`
 	SPKI      string    `json:"spkiSha256"`
+	Broken    bool      `json:"broken"` // no program can load it
+	Error     string    `json:"error"`  // why not
 	Mode      string    `json:"mode"`
 	ModTime   time.Time `json:"mtime"`
 
@@ -131,6 +133,9 @@ func (r *reader) key(p string) Key {
 	if rec == nil && src.Resolved != "" && src.Resolved != p {
 		rec = r.keys.find(src.Resolved, "")
 	}
+	if rec != nil && rec.Broken && len(src.PEM.Blocks) == 0 {
+		return Key{State: KeyUseless, Detail: rec.Error, Path: p, Ref: rec.ref, ModTime: rec.ModTime}
+	}
 	if rec != nil {
 		return Key{State: KeyKnown, SPKI: rec.fp, Algorithm: rec.Algorithm, Path: p, Ref: rec.ref, ModTime: rec.ModTime}.check()
 	}
@@ -154,10 +159,6 @@ func (r *reader) key(p string) Key {
 	return k.from(src.PEM).useless(src.PEM)
 }
 
-// minKeyBytes is below what any private key in PEM takes (Ed25519: 119 bytes).
-// Shorter regions are placeholders for a key that was taken out.
-const minKeyBytes = 100
-
 // useless tells a key file that holds something else, or half a key, from one
 // whose key was taken out before the evidence was handed over. A file with the
 // certificate and the key, as the kubelet's, is not judged here.
@@ -167,7 +168,7 @@ func (k Key) useless(f spki.File) Key {
 	}
 	b := f.Blocks[0]
 	switch {
-	case b.Kind == spki.PrivateKey && b.Err != nil && b.Size >= minKeyBytes && !b.Placeholder:
+	case b.BrokenKey():
 		k.State, k.Detail = KeyUseless, b.Err.Error()
 	case b.Kind == spki.PublicKey && b.Err == nil:
 		k.State, k.Detail = KeyUseless, "a public key stands in it"

@@ -94,6 +94,10 @@ func (r *reader) source(p string) *Source {
 	}
 	s.Resolved, s.Ref, s.ModTime = f.Resolved, f.Ref(), f.ModTime
 	b, err := f.Within(spki.MaxBytes)
+	if err != nil && f.Fault() != nil {
+		s.PEM.Form = f.Fault().Error()
+		return s
+	}
 	if err != nil {
 		s.Err = err
 		return s

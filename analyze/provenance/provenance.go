@@ -68,11 +68,12 @@ var OfNode = &analyze.Fact[Attributes]{
 }
 
 // carriesMetadata reports whether every input is a bundle that records modes,
-// owners and times beside the contents: in its manifest, which a cut one has lost.
+// owners and times beside the contents: in its manifest, which a cut one has lost. Those
+// of a bundle that was made from a copy are the copy's.
 func carriesMetadata(n *bundle.Node) bool {
 	ins := n.Inputs()
 	for _, in := range ins {
-		if in.Format != bundle.FormatBundle || in.Verification == nil || in.Verification.Manifest == nil {
+		if v := in.Verification; in.Format != bundle.FormatBundle || v == nil || v.Manifest == nil || v.Header != nil && v.Header.Partial {
 			return false
 		}
 	}

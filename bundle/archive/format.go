@@ -27,6 +27,7 @@ type Header struct {
 	CaseID      string    `json:"caseId,omitempty"`
 	Labels      []string  `json:"labels,omitempty"`
 	Mounted     bool      `json:"mounted,omitempty"` // taken from a dead node's disk, not from a running system
+	Partial     bool      `json:"partial,omitempty"` // the root was some directories of a node, perhaps copied, and no whole disk
 	UID         int       `json:"uid"`               // effective user of the collector
 	Kernel      string    `json:"kernel,omitempty"`
 	Arch        string    `json:"arch,omitempty"`
@@ -94,6 +95,7 @@ type Entry struct {
 	Counts      map[string]int `json:"counts,omitempty"` // what was overwritten, by kind
 	Consistency string         `json:"consistency,omitempty"`
 	Error       string         `json:"error,omitempty"`
+	Fault       string         `json:"fault,omitempty"` // of what is Dropped: why the program that it is meant for cannot read it
 	Source      *Source        `json:"source,omitempty"`
 }
 

@@ -2,13 +2,16 @@ package redact
 
 import (
 	"bytes"
+	"encoding/base64"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	admissionv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -135,5 +138,40 @@ func TestBranchesStay(t *testing.T) {
 	}
 	if hit == 0 {
 		t.Error("no branch in use was damaged")
+	}
+}
+
+// TestForeignSectorInWhatIsKept: at no place of a long field does it pass for a part of it.
+func TestForeignSectorInWhatIsKept(t *testing.T) {
+	ca, err := os.ReadFile("../../testdata/incident/nodes/cp1/etc/kubernetes/pki/ca.crt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	ca = bytes.Repeat(ca, 3)
+	inJSON := base64.StdEncoding.EncodeToString(ca)
+	hook := &admissionv1.ValidatingWebhookConfiguration{Webhooks: []admissionv1.ValidatingWebhook{{ClientConfig: admissionv1.WebhookClientConfig{CABundle: ca}}}}
+	ends := &corev1.Endpoints{Subsets: []corev1.EndpointSubset{{Addresses: slices.Repeat([]corev1.EndpointAddress{{IP: "192.0.2.1"}}, 80)}}}
+	for kept, whole := range map[string][]byte{
+		inJSON:      []byte(`{"apiVersion":"apiregistration.k8s.io/v1","kind":"APIService","spec":{"caBundle":"` + inJSON + `"}}`),
+		string(ca):  protoValue(t, hook, "admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration"),
+		"192.0.2.1": protoValue(t, ends, "v1", "Endpoints"),
+	} {
+		for at := 0; at+sectorBytes < len(whole); at += 3 {
+			b := bytes.Clone(whole)
+			copy(b[at:], bytes.Repeat([]byte("CANARY77"), sectorBytes/8))
+			if defaultValues().Scrub([]byte("/registry/a/b"), b); bytes.Contains(b, []byte("CANARY")) {
+				t.Fatalf("at %d: %q", at, b)
+			}
+		}
+		if defaultValues().Scrub([]byte("/registry/a/b"), whole); !bytes.Contains(whole, []byte(kept)) {
+			t.Errorf("sound, and overwritten: %q", whole)
+		}
+	}
+}
+
+func TestDrawnKeysOfCustomResources(t *testing.T) {
+	b := []byte(`{"apiVersion":"a.io/v1","kind":"A","spec":{"x509v3Tokens":{"Zq8Le3kMe4Xy7Tk2":"admin"}}}`)
+	if defaultValues().Scrub([]byte("/registry/a.io/as/b"), b); bytes.Contains(b, []byte("Zq8")) || !bytes.Contains(b, []byte("x509v3Tokens")) {
+		t.Errorf("%s", b)
 	}
 }

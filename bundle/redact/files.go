@@ -14,7 +14,13 @@ import (
 // Manifest masks a static-pod manifest, or whatever lies in its place, keeping
 // lines and columns. It reports whether the text could be parsed.
 func Manifest(b []byte) bool {
-	return yamlInPlace(b, manifestScalar)
+	kept := flagVariables(b)
+	return yamlInPlace(b, func(path []string, n *yaml.Node) verdict {
+		if len(path) == 5 && path[2] == "env" && path[3] == "value" && kept[path[4]] && !looksRandom([]byte(n.Value)) {
+			return flagValue
+		}
+		return manifestScalar(path, n)
+	})
 }
 
 // Kubeconfig masks a kubeconfig: keys, tokens and passwords read REDACTED, and
@@ -397,10 +403,13 @@ func RuntimeConfig(b []byte) {
 	lines(b, func(line []byte) {
 		t := bytes.TrimSpace(line)
 		continued := inString
-		inString = inString != ((continued || !bytes.HasPrefix(t, []byte("#"))) && (bytes.Count(t, []byte(`"""`))+bytes.Count(t, []byte(`'''`)))%2 == 1)
+		comment := !continued && bytes.HasPrefix(t, []byte("#"))
+		if quotes := bytes.Count(t, []byte(`"""`)) + bytes.Count(t, []byte(`'''`)); quotes%2 == 1 && !comment {
+			inString = !inString
+		}
 		switch {
 		case len(t) == 0:
-		case t[0] == '#', continued:
+		case comment, continued:
 			mask(line)
 		case t[0] == '[' && t[len(t)-1] == ']' && !keepRest && bytes.IndexByte(t, '=') < 0 && bytes.IndexByte(t, ',') < 0:
 			section = strings.ToLower(string(t))

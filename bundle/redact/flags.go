@@ -94,7 +94,7 @@ func (f *flagSet) kept(name string) bool {
 // programs are words that stand for themselves in a command.
 var programs = map[string]bool{
 	"kube-apiserver": true, "kube-controller-manager": true, "kube-scheduler": true, "kube-proxy": true, "kubelet": true, "etcd": true, "coredns": true,
-	"containerd": true, "crio": true, "dockerd": true, "keepalived": true, "haproxy": true, "kube-vip": true, "sh": true, "-c": true, "-conf": true, "manager": true,
+	"containerd": true, "crio": true, "dockerd": true, "keepalived": true, "haproxy": true, "kube-vip": true, "sh": true, "bash": true, "-c": true, "-conf": true, "manager": true,
 	"cri-dockerd": true, "containerd-shim-runc-v2": true, "systemd": true, "chronyd": true, "ntpd": true,
 }
 
@@ -165,20 +165,28 @@ func plainWord(b []byte) bool {
 // masked. A value that follows its flag as an argument of its own is masked unless
 // it is a path or the flag is one whose values are kept.
 func Args(args []string) []string {
-	f := harmlessFlags()
-	out := make([]string, len(args))
-	keepNext := false
+	words, out := make([][]byte, len(args)), make([]string, len(args))
 	for i, a := range args {
-		b := []byte(a)
-		if keepNext && !strings.HasPrefix(a, "-") {
-			f.value(b)
-			out[i], keepNext = string(b), false
-			continue
-		}
-		f.argument(b)
-		out[i] = string(b)
-		name := strings.TrimLeft(a, "-")
-		keepNext = strings.HasPrefix(a, "-") && !strings.Contains(a, "=") && f.kept(name)
+		words[i] = []byte(a)
+	}
+	harmlessFlags().arguments(words)
+	for i, w := range words {
+		out[i] = string(w)
 	}
 	return out
+}
+
+// arguments is Args in place.
+func (f *flagSet) arguments(words [][]byte) {
+	keepNext := false
+	for _, w := range words {
+		flag := bytes.HasPrefix(w, []byte("-"))
+		value := keepNext && !flag
+		keepNext = flag && !bytes.Contains(w, []byte("=")) && f.kept(string(bytes.TrimLeft(w, "-")))
+		if value {
+			f.value(w)
+		} else {
+			f.argument(w)
+		}
+	}
 }

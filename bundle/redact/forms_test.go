@@ -25,6 +25,7 @@ func TestFormsInLogs(t *testing.T) {
 		`{"value":"«Winter26»","name":"DB_PASSWORD"}`,
 		`[{"op":"add","path":"/stringData/db","value":"«Winter26»"}]`,
 		`password=/«q7Z2cY7Jk18RF» password=/run/secrets/db`,
+		`create user a identified by '«Winter26»';`,
 		`CREATE USER a IDENTIFIED BY '«Winter26»';`,
 		`stats auth admin:«Winter26»`,
 		`invalid argument "«Winter26»" for "--password" flag`,

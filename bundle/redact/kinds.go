@@ -86,11 +86,11 @@ var eventPaths = []string{"reason", "type", "count", "firstTimestamp", "lastTime
 	"involvedObject.uid", "involvedObject.apiVersion", "involvedObject.resourceVersion", "involvedObject.fieldPath", "source", "reportingComponent", "reportingInstance", "action", "related",
 	"regarding", "reportingController", "deprecatedSource", "deprecatedFirstTimestamp", "deprecatedLastTimestamp", "deprecatedCount"}
 
-var webhookPaths = []string{"name", "clientConfig.service", "clientConfig.caBundle", "clientConfig.url|url", "rules", "failurePolicy", "matchPolicy", "namespaceSelector", "objectSelector",
+var webhookPaths = []string{"name", "clientConfig.service", "clientConfig.caBundle|pem", "clientConfig.url|url", "rules", "failurePolicy", "matchPolicy", "namespaceSelector", "objectSelector",
 	"sideEffects", "timeoutSeconds", "admissionReviewVersions", "reinvocationPolicy", "matchConditions"}
 
 var crdPaths = join(under("spec", "group", "names", "scope", "preserveUnknownFields", "conversion.strategy", "conversion.webhook.clientConfig.service",
-	"conversion.webhook.clientConfig.caBundle", "conversion.webhook.conversionReviewVersions", "conversion.webhookClientConfig.service", "conversion.webhookClientConfig.caBundle",
+	"conversion.webhook.clientConfig.caBundle|pem", "conversion.webhook.conversionReviewVersions", "conversion.webhookClientConfig.service", "conversion.webhookClientConfig.caBundle|pem",
 	"version", "versions.name", "versions.served", "versions.storage", "versions.deprecated", "versions.deprecationWarning", "versions.subresources"),
 	under("status", "conditions", "acceptedNames", "storedVersions"))
 
@@ -142,8 +142,8 @@ func kinds() map[string]kindPolicy {
 		"rbac.authorization.k8s.io/v1/ClusterRoleBinding":            {typ[rbacv1.ClusterRoleBinding](), []string{"subjects", "roleRef"}},
 		"flowcontrol.apiserver.k8s.io/v1/FlowSchema":                 {typ[flowv1.FlowSchema](), join([]string{"spec"}, conditions("status.conditions"))},
 		"flowcontrol.apiserver.k8s.io/v1/PriorityLevelConfiguration": {typ[flowv1.PriorityLevelConfiguration](), join([]string{"spec"}, conditions("status.conditions"))},
-		"certificates.k8s.io/v1/CertificateSigningRequest": {typ[certv1.CertificateSigningRequest](), join(under("spec", "request", "signerName", "expirationSeconds", "usages", "username", "groups"),
-			[]string{"status.certificate"}, conditions("status.conditions"))},
+		"certificates.k8s.io/v1/CertificateSigningRequest": {typ[certv1.CertificateSigningRequest](), join(under("spec", "request|pem", "signerName", "expirationSeconds", "usages", "username", "groups"),
+			[]string{"status.certificate|pem"}, conditions("status.conditions"))},
 		"storage.k8s.io/v1/StorageClass":     {typ[storagev1.StorageClass](), []string{"provisioner", "parameters{}", "reclaimPolicy", "volumeBindingMode", "allowVolumeExpansion"}},
 		"storage.k8s.io/v1/CSINode":          {typ[storagev1.CSINode](), []string{"spec"}},
 		"storage.k8s.io/v1/CSIDriver":        {typ[storagev1.CSIDriver](), []string{"spec"}},
@@ -154,7 +154,7 @@ func kinds() map[string]kindPolicy {
 		"admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy":        {typ[admissionv1.ValidatingAdmissionPolicy](), under("spec", "failurePolicy", "matchConstraints", "paramKind")},
 		"admissionregistration.k8s.io/v1/ValidatingAdmissionPolicyBinding": {typ[admissionv1.ValidatingAdmissionPolicyBinding](), under("spec", "policyName", "matchResources", "validationActions")},
 
-		"apiregistration.k8s.io/v1/APIService":                  {nil, []string{"spec", "status"}},
+		"apiregistration.k8s.io/v1/APIService":                  {nil, append(under("spec", "service", "group", "version", "insecureSkipTLSVerify", "caBundle|pem", "groupPriorityMinimum", "versionPriority"), "status")},
 		"apiextensions.k8s.io/v1/CustomResourceDefinition":      {nil, crdPaths},
 		"apiextensions.k8s.io/v1beta1/CustomResourceDefinition": {nil, crdPaths},
 	}

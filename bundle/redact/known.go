@@ -45,28 +45,21 @@ func (k *knownSet) add(b []byte) {
 	}
 }
 
-// in reports whether a window that is known lies in b.
-func (k *knownSet) in(b []byte) bool {
+// find yields the windows that are known in b.
+func (k *knownSet) find(b []byte, yield func([]byte)) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if len(k.sums) == 0 {
-		return false
+		return
 	}
 	for at := 0; at+8 <= len(b); at += 8 {
-		w := wordBit(b[at:])
-		if k.words[w/64]&(1<<(w%64)) != 0 && k.around(b, at) {
-			return true
+		if w := wordBit(b[at:]); k.words[w/64]&(1<<(w%64)) == 0 {
+			continue
+		}
+		for i := max(0, at-7); i <= at && i+window <= len(b); i++ { // those that hold this word
+			if _, ok := k.sums[maphash.Bytes(k.seed, b[i:i+window])]; ok {
+				yield(b[i : i+window])
+			}
 		}
 	}
-	return false
-}
-
-// around looks at the windows that hold the word at a place.
-func (k *knownSet) around(b []byte, at int) bool {
-	for i := max(0, at-7); i <= at && i+window <= len(b); i++ {
-		if _, ok := k.sums[maphash.Bytes(k.seed, b[i:i+window])]; ok {
-			return true
-		}
-	}
-	return false
 }

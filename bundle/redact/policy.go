@@ -142,6 +142,8 @@ func compile(k kindPolicy, e edits) compiled {
 		case keys:
 			leaf = &kubevalue.Policy{Action: kubevalue.MapKeys}
 			jleaf = nil
+		case edit == "pem":
+			jleaf = &kubevalue.JSONPolicy{Keep: true, Edit: soundPEMInBase64}
 		case edit == "emptyjson":
 			// FieldsV1 is a message around its bytes.
 			leaf = &kubevalue.Policy{Action: kubevalue.Descend, Fields: []*kubevalue.Policy{1: {Action: kubevalue.EmptyJSON}}}
@@ -197,6 +199,8 @@ func narrowed(p kubevalue.Policy, t reflect.Type) *kubevalue.Policy {
 		p.Action = kubevalue.Overwrite
 	case t == reflect.TypeFor[metav1.Time]():
 		p.Action = kubevalue.Descend
+	case p.Edit == nil:
+		p.Edit = soundMessage(t)
 	}
 	return &p
 }

@@ -23,6 +23,7 @@ const overlap = 4 << 10
 // secrets, and its errors name the entry and the shape only.
 type Scanner struct {
 	known *knownSet
+	words wordSet
 	path  string
 	text  []byte // of the entry, without its long runs, that was not looked at yet
 	err   error
@@ -33,12 +34,24 @@ func NewScanner() *Scanner {
 	return &Scanner{known: newKnownSet()}
 }
 
-// Secret remembers a content that was overwritten, as it is and in base64. Public
-// contents and contents too short or too even to be told apart are not
-// remembered.
-func (s *Scanner) Secret(b []byte) {
+// Secret remembers an entry of a Secret's data, as it is and in base64. Public values,
+// values too short or too even to be told apart, and names of things under a key that
+// does not call them secret are not remembered: they stand in what is kept too.
+func (s *Scanner) Secret(name, b []byte) {
 	b = bytes.TrimSpace(b)
-	if len(b) < window || address(b) || bytes.Contains(b, []byte("-----BEGIN CERTIFICATE")) && !bytes.Contains(b, []byte("PRIVATE KEY")) {
+	if bytes.Contains(b, []byte("-----BEGIN CERTIFICATE")) && !bytes.Contains(b, []byte("PRIVATE KEY")) || address(b) {
+		return
+	}
+	if len(b) <= mostShort {
+		for _, secret := range Named(b) { // a configuration, or an address with a password
+			s.Password(secret)
+		}
+		if !callsSecret(name) && nameForm.Match(b) {
+			return
+		}
+		s.Password(b)
+	}
+	if len(b) < window {
 		return
 	}
 	b = b[:min(len(b), 64<<10)]
@@ -103,7 +116,7 @@ func common(b []byte) bool {
 			return true
 		}
 	}
-	return digits(b) == 0 && !bytes.ContainsAny(b, "ABCDEFGHIJKLMNOPQRSTUVWXYZ+/=!@#$%^&*") // prose
+	return digits(b) == 0 || bytes.ContainsAny(b, whiteSpace+`"`) // prose, or the end of a document
 }
 
 // Begin starts an entry.
@@ -136,9 +149,7 @@ func (s *Scanner) hit(what string) {
 
 func (s *Scanner) look() {
 	alarming(s.text, func(_ []byte, shape string) { s.hit(shape) })
-	if s.known.in(s.text) {
-		s.hit("a value that was overwritten elsewhere")
-	}
+	s.known.find(s.text, func([]byte) { s.hit("the value of a Secret") })
 }
 
 // alarming yields what in a finished text raises the alarm.

@@ -10,7 +10,7 @@ priorityClassName priority restartPolicy dnsPolicy tolerations securityContext s
 kube-apiserver kube-controller-manager kube-scheduler kube-proxy kube-system etcd kubernetes pki etc var lib usr share local ca crt key pem conf yaml log audit manifests
 apiserver server client peer healthcheck front-proxy sa pub ssl certs ca-certificates DirectoryOrCreate FileOrCreate Directory File RuntimeDefault system-node-critical
 system-cluster-critical HTTPS HTTP TCP UDP IfNotPresent Always Never registry k8s io livez readyz healthz health creationTimestamp null true false data-dir kubeconfig admin
-super-admin controller-manager scheduler kubelet config Policy rules level Metadata Request RequestResponse None apiServer extraArgs Config List ConfigMap ClusterConfiguration`
+super-admin controller-manager scheduler kubelet config Policy rules level Metadata Request RequestResponse None apiServer extraArgs Config List ConfigMap ClusterConfiguration ` + Marker
 
 // Skeleton masks a text whose structure is not known, in place: of letters and
 // digits only the words of manifests and the names of flags stay. Punctuation,

@@ -23,7 +23,7 @@ type StoreOptions struct {
 	InPlace bool
 	// Secret sees the contents of Secrets before they are overwritten. It may be
 	// called from several goroutines.
-	Secret func([]byte)
+	Secret func(name, value []byte)
 	// Source makes what sees every record of the key bucket before it is scrubbed. It
 	// is called once per worker, from one goroutine.
 	Source func() func(*boltpage.Elem)

@@ -20,6 +20,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
 
 	"coldplane/bundle/decode/boltpage"
@@ -38,7 +39,7 @@ func protoValue(t testing.TB, o runtime.Object, apiVersion, kind string) []byte 
 	if err := corev1.AddToScheme(s); err != nil {
 		t.Fatal(err)
 	}
-	o.GetObjectKind().SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind(kind))
+	o.GetObjectKind().SetGroupVersionKind(schema.FromAPIVersionAndKind(apiVersion, kind))
 	var b bytes.Buffer
 	if err := protobuf.NewSerializer(s, s).Encode(o, &b); err != nil {
 		t.Fatal(err)

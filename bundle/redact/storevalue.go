@@ -23,7 +23,7 @@ func (s *storeScrub) element(bucket string, key, v []byte) {
 		// authpb.User: 1 name, 2 password, 3 roles, 4 options
 		p := &kubevalue.Policy{Action: kubevalue.Descend, Fields: []*kubevalue.Policy{
 			1: {Action: kubevalue.Keep}, 3: {Action: kubevalue.Keep}, 4: {Action: kubevalue.Keep}}}
-		if kubevalue.ScrubMessage(v, p, kubevalue.Options{Overwritten: s.o.Secret}) != nil {
+		if kubevalue.ScrubMessage(v, p, kubevalue.Options{}) != nil {
 			kubevalue.FillText(v)
 		}
 	case known:

@@ -174,7 +174,7 @@ func TestScanner(t *testing.T) {
 		{"across pieces", strings.Repeat("y", 256<<10-10) + secret + "zz", true},
 	} {
 		s := NewScanner()
-		s.Secret([]byte(secret))
+		s.Secret([]byte("value"), []byte(secret))
 		s.Begin("the/entry")
 		for b := []byte(c.text); len(b) > 0; {
 			n := min(len(b), 64<<10)
@@ -227,7 +227,7 @@ func TestScannerKnowsAddresses(t *testing.T) {
 		"qX7pL2vN9sD4kF6h:31337":                          true,
 	} {
 		s := NewScanner()
-		s.Secret([]byte(value))
+		s.Secret([]byte("value"), []byte(value))
 		s.Begin("kubeadm-config.yaml")
 		if _, err := s.Write([]byte("controlPlaneEndpoint: " + value + "\n")); err != nil {
 			t.Fatal(err)

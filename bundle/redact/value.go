@@ -28,17 +28,18 @@ type Values struct {
 	app      *kubevalue.JSONPolicy // Argo CD's Applications
 	foreign  *kubevalue.JSONPolicy // JSON that is not of Kubernetes
 	flags    *flagSet
-	secret   func([]byte)
+	secret   func(name, value []byte)
 }
 
 // NewValues prepares the policies of a level. secret, if not nil, sees every
-// content of a Secret before it is overwritten.
-func NewValues(l Level, secret func([]byte)) *Values {
+// entry of a Secret's data before it is overwritten.
+func NewValues(l Level, secret func(name, value []byte)) *Values {
 	v := &Values{level: l, kinds: map[string]compiled{}, flags: harmlessFlags(), secret: secret}
 	e := edits{
 		"flags": func(b []byte) { v.flags.argument(b) },
 		"text":  func(b []byte) { Text(b) },
 		"url":   maskURL,
+		"pem":   soundPEM,
 	}
 	v.meta = metadata(l)
 	for name, k := range kinds() {
@@ -48,8 +49,8 @@ func NewValues(l Level, secret func([]byte)) *Values {
 	v.bare = compile(kindPolicy{}, nil).withMeta(metadata(LevelStructure))
 	v.system = compile(kindPolicy{kinds()["v1/Pod"].typ, systemPodPaths}, e).withMeta(v.meta)
 	v.sysEvent = compile(kindPolicy{kinds()["v1/Event"].typ, append([]string{"message|text"}, eventPaths...)}, e).withMeta(v.meta)
-	v.kinds["v1/Secret"] = v.mapValues("v1/Secret", "data", e, v.publicPart)
-	v.token = v.mapValues("v1/Secret", "data", e, v.tokenPart)
+	v.kinds["v1/Secret"] = v.mapValues("v1/Secret", "data", e, publicPart)
+	v.token = v.mapValues("v1/Secret", "data", e, tokenPart)
 	v.cm = v.mapValues("v1/ConfigMap", "data", e, configMapEdit)
 	v.rootCA = v.mapValues("v1/ConfigMap", "data", e, func(k []byte) (bool, func([]byte)) {
 		_, edit := configMapEdit(k)
@@ -110,33 +111,33 @@ func configMapEdit(key []byte) (bool, func([]byte)) {
 
 // publicPart keeps the certificates of a Secret, where they are nothing else: the
 // key beside them is overwritten like any other value.
-func (v *Values) publicPart(key []byte) (bool, func([]byte)) {
+func publicPart(key []byte) (bool, func([]byte)) {
 	if k := string(key); k != "tls.crt" && k != "ca.crt" {
 		return false, nil
 	}
-	return true, v.only(onlyCertificates)
+	return true, only(onlyCertificates)
 }
 
 // tokenPart keeps of a bootstrap token until when it holds and what it may do, where
 // that reads as it must.
-func (v *Values) tokenPart(key []byte) (bool, func([]byte)) {
+func tokenPart(key []byte) (bool, func([]byte)) {
 	switch string(key) {
 	case "expiration":
-		return true, v.only(func(b []byte) bool {
+		return true, only(func(b []byte) bool {
 			_, err := time.Parse(time.RFC3339, string(b))
 			return err == nil
 		})
 	case "usage-bootstrap-authentication", "usage-bootstrap-signing":
-		return true, v.only(func(b []byte) bool { return string(b) == "true" || string(b) == "false" })
+		return true, only(func(b []byte) bool { return string(b) == "true" || string(b) == "false" })
 	}
 	return false, nil
 }
 
 // only overwrites a value of a Secret unless it is what may stay.
-func (v *Values) only(harmless func([]byte) bool) func([]byte) {
+func only(harmless func([]byte) bool) func([]byte) {
 	return func(b []byte) {
 		if !harmless(b) {
-			v.fill(b, true)
+			kubevalue.FillText(b)
 		}
 	}
 }
@@ -189,7 +190,7 @@ func (v *Values) Scrub(key, value []byte) {
 		if v.stays(value, secretKey || maySaySecret(value)) || harmlessValue(key, value) {
 			return
 		}
-		v.fill(value, secretKey)
+		kubevalue.FillText(value)
 	}
 }
 
@@ -210,12 +211,8 @@ func harmlessValue(key, value []byte) bool {
 	return string(key) == "compact_rev_key" && len(value) <= 20 && digits(value) == len(value)
 }
 
-func (v *Values) fill(b []byte, secret bool) {
-	if secret && v.secret != nil {
-		v.secret(b)
-	}
-	kubevalue.FillText(b)
-}
+// secretData is the number of a Secret's field data (k8s.io/api/core/v1/generated.proto).
+const secretData = 2
 
 func (v *Values) protobuf(key, value []byte, secretKey bool) {
 	e, ok := kubevalue.Unwrap(value)
@@ -228,11 +225,12 @@ func (v *Values) protobuf(key, value []byte, secretKey bool) {
 		return
 	}
 	p := v.policy(e.APIVersion, e.Kind, key)
-	o := kubevalue.Options{Check: Check}
-	if isSecret {
-		o.Overwritten = v.secret
+	if isSecret && v.secret != nil {
+		for name, data := range kubevalue.MapEntries(e.Object, secretData) {
+			v.secret(name, data)
+		}
 	}
-	if err := kubevalue.ScrubMessage(e.Object, p.proto, o); err != nil {
+	if err := kubevalue.ScrubMessage(e.Object, p.proto, kubevalue.Options{Check: Check}); err != nil {
 		v.broken(value, isSecret)
 	}
 }
@@ -242,7 +240,7 @@ func (v *Values) broken(value []byte, secret bool) {
 	if v.stays(value, secret || maySaySecret(value)) {
 		return
 	}
-	v.fill(value[min(4, len(value)):], secret)
+	kubevalue.FillText(value[min(4, len(value)):])
 }
 
 func (v *Values) policy(apiVersion, kind string, key []byte) compiled {
@@ -305,12 +303,21 @@ func (v *Values) json(key, value []byte, secretKey bool) {
 	} else if k, ok := v.kinds[t.APIVersion+"/"+t.Kind]; ok && v.level != LevelStructure {
 		p = k.json
 	}
-	o := kubevalue.Options{Check: Check}
-	if isSecret {
-		o.Overwritten = v.secret
+	if isSecret && v.secret != nil {
+		var secret struct{ Data map[string][]byte }
+		_ = json.Unmarshal(value, &secret) // as much as can be read
+		for name, data := range secret.Data {
+			v.secret([]byte(name), data)
+		}
 	}
-	if err := kubevalue.ScrubJSON(value, p, o); err != nil {
+	if err := kubevalue.ScrubJSON(value, p, kubevalue.Options{Check: Check, Key: maskDrawn}); err != nil {
 		v.broken(value, isSecret)
+	}
+}
+
+func maskDrawn(key []byte) {
+	if drawnKey(key) {
+		maskApart(key)
 	}
 }
 

@@ -8,9 +8,9 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// yamlLimit bounds a YAML text that is taken apart; larger ones become a
-// skeleton.
-const yamlLimit = 1 << 20
+// mostNodes bounds the lines and list items of a YAML text that is taken apart, and so the
+// parser's memory; larger ones become a skeleton.
+const mostNodes = 1 << 19
 
 // A scalarFunc decides about one scalar of a YAML text. path holds the keys that
 // lead to it; elements of sequences add nothing, the value of a {name, value} pair
@@ -57,7 +57,11 @@ func yamlInPlace(b []byte, f scalarFunc) bool {
 }
 
 func yamlNodes(b []byte) (docs []*yaml.Node, ok bool) {
-	if len(b) > yamlLimit || bytes.IndexByte(b, 0) >= 0 {
+	nodes := 0
+	for _, sign := range []string{"\n", ",", "- ", "? ", "[", "{"} {
+		nodes += bytes.Count(b, []byte(sign))
+	}
+	if nodes > mostNodes || bytes.IndexByte(b, 0) >= 0 {
 		return nil, false
 	}
 	defer func() {
@@ -168,7 +172,7 @@ func (y *yamlMasker) node(path []string, n *yaml.Node, depth int) {
 
 // key puts a key back unless it has a secret's shape or is no name at all.
 func (y *yamlMasker) key(n *yaml.Node) {
-	if n.Kind != yaml.ScalarNode || len(n.Value) > 253 || turns([]byte(n.Value)) > 4 && looksRandom([]byte(n.Value)) && !strings.ContainsFunc(n.Value, notAlnum) {
+	if n.Kind != yaml.ScalarNode || len(n.Value) > 253 || drawnKey([]byte(n.Value)) {
 		return
 	}
 	if strings.Contains(n.Value, "=") { // an argument with a colon in it
@@ -178,27 +182,46 @@ func (y *yamlMasker) key(n *yaml.Node) {
 	y.scalar(n, keepChecked)
 }
 
+// drawnKey reports a key of a map that nobody would choose as a name: tokens are often
+// looked up by themselves.
+func drawnKey(k []byte) bool {
+	return turns(k) > 4 && (looksRandom(k) || len(k) >= 20) && !bytes.ContainsFunc(k, notAlnum)
+}
+
 func (y *yamlMasker) scalar(n *yaml.Node, v verdict) {
 	if v == dropScalar {
 		if word := n.Value; n.Style == 0 && (word == "true" || word == "false" || word == "null" || word == "~") {
 			v = keepScalar
-		} else {
+		} else if n.Style&yaml.DoubleQuotedStyle == 0 { // else its escapes must stay valid
 			return
 		}
 	}
-	if n.Style&(yaml.LiteralStyle|yaml.FoldedStyle) != 0 {
-		y.block(n, v)
+	start, ok := y.start(n)
+	if !ok {
 		return
 	}
-	start, end, ok := y.span(n)
-	if !ok {
-		return // spread over lines or escaped: stays masked
+	text := []byte(n.Value)
+	if end := start + len(text); bytes.HasPrefix(y.src[start:], text) && n.Style&(yaml.LiteralStyle|yaml.FoldedStyle) == 0 {
+		y.treat(text, v)
+		copy(y.out[start:end], text)
+		return
 	}
-	text := y.out[start:end]
-	copy(text, y.src[start:end])
+	if v == redactedScalar {
+		v = dropScalar
+	}
+	y.treat(text, v)
+	y.spread(n, start, text)
+}
+
+// treat overwrites what of a scalar's value may not stay.
+func (y *yamlMasker) treat(text []byte, v verdict) {
 	switch v {
+	case dropScalar:
+		mask(text)
 	case argScalar:
-		y.flags.argument(text)
+		if !y.flags.script(text) {
+			y.flags.argument(bytes.TrimRight(text, "\n"))
+		}
 	case flagValue:
 		y.flags.value(text)
 	case keepChecked:
@@ -226,15 +249,18 @@ func redacted(b []byte) {
 	copy(b, Marker)
 }
 
-// span finds where a scalar of one line stands in the source.
-func (y *yamlMasker) span(n *yaml.Node) (start, end int, ok bool) {
+// start finds where the value of a scalar begins in the source.
+func (y *yamlMasker) start(n *yaml.Node) (start int, ok bool) {
 	if n.Line < 1 || n.Line > len(y.lines) {
-		return 0, 0, false
+		return 0, false
 	}
 	line := y.lines[n.Line-1]
 	stop := len(y.src)
 	if n.Line < len(y.lines) {
 		stop = y.lines[n.Line]
+	}
+	if n.Style&(yaml.LiteralStyle|yaml.FoldedStyle) != 0 {
+		return stop, true
 	}
 	// Columns count characters, not bytes.
 	if y.last.line != n.Line || y.last.column > n.Column {
@@ -243,7 +269,7 @@ func (y *yamlMasker) span(n *yaml.Node) (start, end int, ok bool) {
 	start = y.last.offset
 	for range n.Column - y.last.column {
 		if start >= stop {
-			return 0, 0, false
+			return 0, false
 		}
 		start++
 		for start < stop && y.src[start]&0xC0 == 0x80 {
@@ -254,67 +280,5 @@ func (y *yamlMasker) span(n *yaml.Node) (start, end int, ok bool) {
 	if n.Style&(yaml.SingleQuotedStyle|yaml.DoubleQuotedStyle) != 0 {
 		start++
 	}
-	end = start + len(n.Value)
-	if end > stop || string(y.src[start:end]) != n.Value {
-		return 0, 0, false
-	}
-	return start, end, true
-}
-
-// block puts back a block scalar line by line. Its lines must be, behind one
-// indentation, those of the value.
-func (y *yamlMasker) block(n *yaml.Node, v verdict) {
-	if n.Line >= len(y.lines) {
-		return
-	}
-	value := strings.TrimRight(n.Value, "\n")
-	lines := strings.Split(value, "\n")
-	indent := -1
-	type span struct{ from, to int }
-	var spans []span
-	for i, want := range lines {
-		if n.Line+i >= len(y.lines) {
-			return
-		}
-		from := y.lines[n.Line+i]
-		to := len(y.src)
-		if n.Line+i+1 < len(y.lines) {
-			to = y.lines[n.Line+i+1] - 1
-		}
-		got := string(y.src[from:to])
-		if strings.TrimSpace(got) == "" && strings.TrimSpace(want) == "" {
-			spans = append(spans, span{to, to})
-			continue
-		}
-		if indent < 0 {
-			indent = len(got) - len(want)
-		}
-		if indent < 0 || len(got) < indent || got[indent:] != want || strings.TrimLeft(got[:indent], " ") != "" {
-			return
-		}
-		spans = append(spans, span{from + indent, to})
-	}
-	// Work on the value as one text, then put its lines back.
-	text := []byte(value)
-	switch v {
-	case configText:
-		yamlInPlace(text, y.f)
-	case flagValue:
-		y.flags.value(text)
-	case argScalar:
-		if bytes.ContainsAny(text, " \n") { // a script
-			mask(text)
-		} else {
-			y.flags.argument(text)
-		}
-	case redactedScalar:
-		mask(text)
-	default:
-		Check(text)
-	}
-	for i, line := range bytes.Split(text, []byte("\n")) {
-		if i < len(spans) && spans[i].to-spans[i].from == len(line) {
-			copy(y.out[spans[i].from:spans[i].to], line)
-		}
-	}
+	return start, start <= stop
 }

@@ -30,7 +30,7 @@ type collectFlags struct {
 	nodes                                                 []string
 	sshConfig                                             string
 	since, timeout                                        time.Duration
-	rate, reserve                                         int64
+	rate, reserve, logBytes                               int64
 	dryRun, estimate, low                                 bool
 }
 
@@ -48,6 +48,7 @@ func (f *collectFlags) add(fs *pflag.FlagSet) {
 	fs.BoolVar(&f.estimate, "estimate-only", false, "say how many bytes would be read; take nothing")
 	fs.BoolVar(&f.low, "low-priority", true, "give way to everything else on the node")
 	fs.Int64Var(&f.rate, "rate", 20<<20, "bytes per second read from large files; 0 is no limit")
+	fs.Int64Var(&f.logBytes, "log-bytes", collect.DefaultLogBytes, "bytes taken of one log; of a longer one its beginning and its end")
 	fs.Int64Var(&f.reserve, "reserve", -1, "bytes that stay free on the disk (default: the larger of 1 GiB and a tenth, where etcd's data lie, else 64 MiB)")
 	fs.StringVar(&f.spool, "spool", "", "directory of the temporary file (default: that of the output, else the temp directory)")
 	fs.StringVar(&f.compress, "compress", "zstd", "zstd, gzip, none")
@@ -126,11 +127,11 @@ func (f *collectFlags) options(e *env) (o collect.Options, err error) {
 			return o, usagef("sources are "+strings.Join(names, ", "), "--only and --skip: there is no source %s", visible(n))
 		}
 	}
-	if f.since <= 0 || f.timeout <= 0 || f.rate < 0 {
-		return o, usagef("for example --since 24h --timeout 10m --rate 20000000", "--since and --timeout must be positive, --rate not negative")
+	if f.since <= 0 || f.timeout <= 0 || f.logBytes <= 0 || f.rate < 0 {
+		return o, usagef("for example --since 24h --timeout 10m --rate 20000000", "--since, --timeout and --log-bytes must be positive, --rate not negative")
 	}
 	return collect.Options{
-		Root: f.root, Node: f.node, Since: f.since, Etcd: mode, Level: level, CaseID: f.caseID, Labels: f.labels, Budget: f.timeout, Rate: f.rate,
+		Root: f.root, Node: f.node, Since: f.since, Etcd: mode, Level: level, CaseID: f.caseID, Labels: f.labels, Budget: f.timeout, Rate: f.rate, LogBytes: f.logBytes,
 		SpoolDir: f.spool, Only: f.only, Skip: f.skip, Compression: comp, Recipients: rs, Now: e.now,
 		Tool: archive.Tool{Name: "coldplane", Version: toolVersion()},
 	}, nil
@@ -318,7 +319,7 @@ func shortfall(r *archive.Result) string {
 func finishCollect(ctx context.Context, e *env, g *globals, rep collect.Report, name string, err error) error {
 	if err != nil {
 		if errors.Is(err, redact.ErrLeak) {
-			return fmt.Errorf("%w; nothing was written. This is a defect of coldplane: please report it, without the file", err)
+			return fmt.Errorf("%w; nothing was written. Take less: --level structure or --etcd summary for the database, --skip for another source; and please report it, without the file", err)
 		}
 		if ctx.Err() != nil {
 			return ctx.Err()

@@ -11,11 +11,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"coldplane/analyze/etcdstore/storetest"
 	"coldplane/bundle/bundletest"
-	"coldplane/collect"
 	"coldplane/report"
 )
 
@@ -89,14 +87,10 @@ func TestFlawedEvidenceNeverPasses(t *testing.T) {
 	c.says("STA102", report.Unknown, c.root, "--limit", "yaml-bytes=1KiB")
 	c.says("DIR105", report.Unknown, c.root, "--limit", "raft-snapshot=10")
 	c.says("STA101", report.Unknown, c.bundle("--skip", "manifests"))
-	var cut bytes.Buffer
-	_, err := collect.Run(t.Context(), &cut, collect.Options{Root: c.root, Now: time.Now, LogBytes: 4 << 10, SpoolDir: t.TempDir()})
-	c.must(err)
-	c.write("../cut.tar.zst", cut.String())
-	c.says("QRM106", report.Unknown, filepath.Join(c.root, "../cut.tar.zst"))
-	c.says("CAP101", report.Pass, filepath.Join(c.root, "../cut.tar.zst")) // the database answers it
-	c.write("var/log/syslog", "May 12 09:00:00 cp2 kernel: Out of memory: Killed process 123 (etcd)\n")
-	c.says("NOD108", report.Unknown, c.bundle())
+	cut := c.bundle("--log-bytes", "4096")
+	c.says("QRM106", report.Unknown, cut)
+	c.says("CAP101", report.Pass, cut)                              // the database answers it
+	c.says("QRM101", report.Unknown, filepath.Join(c.root, cp2Log)) // it has a leader, and lists no members
 	c.write(cp2Log, strings.Repeat("\x93\x00\xf1q\n", 500))
 	c.says("QRM106", report.Unknown, c.root)
 	db := c.read(cp2DB)
@@ -121,6 +115,8 @@ func TestOverwritingMakesNoFault(t *testing.T) {
 	}
 	c.write(cp2Etcd, byVariable("--data-dir=$(DATA)", "/var/lib/etcd"))
 	c.says("DIR101", report.Pass, c.root)
+	c.says("DIR101", report.Pass, c.bundle())
+	c.write(cp2Etcd, strings.ReplaceAll(c.read(cp2Etcd), "DATA", "SECRET"))
 	c.says("DIR101", report.Unknown, c.bundle())
 	c.write(cp2Etcd, byVariable("--data-dir="+strings.Repeat("$(DATA)", 300), strings.Repeat("a", 10_000)))
 	c.says("DIR101", report.Unknown, c.root) // more than any process is started with
@@ -197,16 +193,10 @@ func TestNothingLeavesUnderAnotherName(t *testing.T) {
 	if _, out, errs := coldplane(t, "get", "jobs", made, "-A", "-o", "name"); strings.Count(out, "\n") != 3 {
 		t.Errorf("three jobs became %q %s", out, errs)
 	}
-	b, err := os.ReadFile(made)
-	c.must(err)
-	for text, there := range map[string]bool{
+	c.holds(made, map[string]bool{
 		"of-the-shadow": false, "of-another-encoding": false, strings.Split(mislabelled, "\n")[1]: false, name: false,
 		"of-docker": true, "/var/log/journal/machine is a link": true,
-	} {
-		if bytes.Contains(b, []byte(text)) != there {
-			t.Errorf("%q: want it there: %t", text, there)
-		}
-	}
+	})
 }
 
 func TestAddedEntryLeavesABundleChecked(t *testing.T) {

@@ -108,7 +108,7 @@ func collectNodes(ctx context.Context, e *env, g *globals, f *collectFlags) erro
 
 func (f *collectFlags) remoteArgs(node string) []string {
 	a := []string{"collect", "-o", "-", "--since", f.since.String(), "--etcd", f.etcd, "--level", f.level, "--compress", f.compress, "--timeout", f.timeout.String(),
-		"--rate", strconv.FormatInt(f.rate, 10), "--reserve", strconv.FormatInt(f.reserve, 10), "--low-priority=" + strconv.FormatBool(f.low), "--root", strings.ReplaceAll(f.root, "%n", node)}
+		"--rate", strconv.FormatInt(f.rate, 10), "--log-bytes", strconv.FormatInt(f.logBytes, 10), "--reserve", strconv.FormatInt(f.reserve, 10), "--low-priority=" + strconv.FormatBool(f.low), "--root", strings.ReplaceAll(f.root, "%n", node)}
 	for _, x := range []struct {
 		flag string
 		v    []string

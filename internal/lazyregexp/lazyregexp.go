@@ -31,6 +31,7 @@ func New(str string) *Regexp {
 
 func (r *Regexp) Find(b []byte) []byte                   { return r.re().Find(b) }
 func (r *Regexp) FindAll(b []byte, n int) [][]byte       { return r.re().FindAll(b, n) }
+func (r *Regexp) FindAllIndex(b []byte, n int) [][]int   { return r.re().FindAllIndex(b, n) }
 func (r *Regexp) FindAllString(s string, n int) []string { return r.re().FindAllString(s, n) }
 func (r *Regexp) FindAllStringSubmatch(s string, n int) [][]string {
 	return r.re().FindAllStringSubmatch(s, n)

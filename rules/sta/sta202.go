@@ -177,7 +177,9 @@ func keyExists(p *analyze.Pass, file string) (known, exists bool) {
 				return true, true
 			}
 		}
-		return len(k.Records) > 0, false
+		if len(k.Records) > 0 {
+			return true, false
+		}
 	}
 	fs, err := p.Node().ReadDir(path.Dir(file))
 	if err != nil {

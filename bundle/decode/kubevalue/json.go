@@ -18,6 +18,8 @@ type JSONPolicy struct {
 	Any func(key []byte) *JSONPolicy
 	// Hide overwrites everything below, keys too.
 	Hide bool
+	// Edit, when set on a value that is kept, may overwrite parts of its strings in place.
+	Edit func(text []byte)
 }
 
 // ScrubJSON overwrites a JSON text in place. On an error the text may be changed
@@ -70,10 +72,12 @@ func (s *jsonScrub) value(p *JSONPolicy, depth int) error {
 			return err
 		}
 		if p != nil && p.Keep {
+			if p.Edit != nil {
+				p.Edit(str)
+			}
 			s.check(str)
 			return nil
 		}
-		s.o.note(str)
 		FillText(str)
 		return nil
 	case c == '-' || c >= '0' && c <= '9':
@@ -131,10 +135,12 @@ func (s *jsonScrub) object(p *JSONPolicy, depth int) error {
 		}
 		s.i++
 		if p != nil && p.Hide || len(key) > longestName {
-			s.o.note(key)
 			FillText(key)
 		} else {
 			s.check(key)
+			if s.o.Key != nil && sub == nil {
+				s.o.Key(key)
+			}
 		}
 		if err := s.value(sub, depth+1); err != nil {
 			return err

@@ -3,6 +3,7 @@ package kubevalue
 import (
 	"bytes"
 	"errors"
+	"iter"
 
 	"google.golang.org/protobuf/encoding/protowire"
 )
@@ -56,8 +57,8 @@ type Options struct {
 	// Check overwrites suspicious parts of a kept content in place and reports
 	// whether it did. It may not change the length.
 	Check func(content []byte) bool
-	// Overwritten sees every content just before it is overwritten.
-	Overwritten func(content []byte)
+	// Key may overwrite, in place, a key of a JSON object that is not kept.
+	Key func(key []byte)
 }
 
 // Limits of the walk.
@@ -119,7 +120,7 @@ func (o *Options) message(b []byte, p *Policy, depth int) error {
 
 func (o *Options) field(content []byte, p *Policy, depth int) error {
 	if p == nil {
-		o.overwrite(content)
+		Fill(content)
 		return nil
 	}
 	switch p.Action {
@@ -130,10 +131,9 @@ func (o *Options) field(content []byte, p *Policy, depth int) error {
 	case MapKeys:
 		return o.mapEntry(content, p, depth+1)
 	case EmptyJSON:
-		o.note(content)
 		FillJSON(content)
 	default:
-		o.overwrite(content)
+		Fill(content)
 	}
 	return nil
 }
@@ -166,7 +166,7 @@ func (o *Options) mapEntry(b []byte, p *Policy, depth int) error {
 		case num == 2 && val == nil:
 			val = c
 		default:
-			o.overwrite(c)
+			Fill(c)
 		}
 	}
 	var vp *Policy
@@ -200,17 +200,6 @@ func (o *Options) keep(content []byte, p *Policy) {
 	}
 }
 
-func (o *Options) note(content []byte) {
-	if o.Overwritten != nil && len(content) > 0 {
-		o.Overwritten(content)
-	}
-}
-
-func (o *Options) overwrite(content []byte) {
-	o.note(content)
-	Fill(content)
-}
-
 // isMessage reports whether b can be read as a message.
 func isMessage(b []byte, depth int) bool {
 	for len(b) > 0 {
@@ -231,25 +220,47 @@ func isMessage(b []byte, depth int) bool {
 // when it is not there.
 func Field(b []byte, path ...protowire.Number) []byte {
 	for _, want := range path {
-		var found []byte
-		for len(b) > 0 {
-			num, typ, n := protowire.ConsumeTag(b)
-			if n < 0 {
-				return nil
-			}
-			m := protowire.ConsumeFieldValue(num, typ, b[n:])
-			if m < 0 {
-				return nil
-			}
-			if num == want && typ == protowire.BytesType {
-				found, _ = protowire.ConsumeBytes(b[n:])
-			}
-			b = b[n+m:]
-		}
-		if found == nil {
+		if !isMessage(b, 0) {
 			return nil
 		}
-		b = found
+		b = lastContent(b, want)
 	}
 	return bytes.Clone(b)
+}
+
+// MapEntries yields keys and values of the map that is a field of a message, as far as
+// the message can be read. They are parts of b.
+func MapEntries(b []byte, field protowire.Number) iter.Seq2[[]byte, []byte] {
+	return func(yield func(key, value []byte) bool) {
+		for entry := range contents(b, field) {
+			if !yield(lastContent(entry, 1), lastContent(entry, 2)) {
+				return
+			}
+		}
+	}
+}
+
+// contents yields the length-delimited fields of a number.
+func contents(b []byte, want protowire.Number) iter.Seq[[]byte] {
+	return func(yield func([]byte) bool) {
+		for b := b; len(b) > 0; {
+			num, typ, n := protowire.ConsumeField(b)
+			if n < 0 {
+				return
+			}
+			if num == want && typ == protowire.BytesType {
+				_, _, tag := protowire.ConsumeTag(b)
+				if content, _ := protowire.ConsumeBytes(b[tag:]); !yield(content) {
+					return
+				}
+			}
+			b = b[n:]
+		}
+	}
+}
+
+func lastContent(b []byte, want protowire.Number) (content []byte) {
+	for content = range contents(b, want) {
+	}
+	return content
 }

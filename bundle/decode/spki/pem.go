@@ -56,6 +56,15 @@ type Block struct {
 	Err     error
 }
 
+// minKeyBytes is below what any private key in PEM takes (Ed25519: 119 bytes).
+// Shorter regions are placeholders for a key that was taken out.
+const minKeyBytes = 100
+
+// BrokenKey reports a private key that is there and cannot be loaded.
+func (b Block) BrokenKey() bool {
+	return b.Kind == PrivateKey && b.Err != nil && b.Size >= minKeyBytes && !b.Placeholder
+}
+
 // Partial is what can be read of a certificate that crypto/x509 refuses, for
 // instance because of a negative serial number.
 type Partial struct {

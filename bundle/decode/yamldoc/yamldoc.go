@@ -88,9 +88,9 @@ func Parse(data []byte) (*File, error) {
 	if len(data) > MaxBytes.Get() {
 		return f, &Error{Class: Refused, Msg: fmt.Sprintf("%d bytes (%v)", len(data), MaxBytes)}
 	}
-	data = fromUTF16(data)
-	if line := invalidUTF8(data); line > 0 {
-		return f, &Error{Class: Syntax, Line: line, Msg: "invalid UTF-8"}
+	data = FromUTF16(data)
+	if !utf8.Valid(data) {
+		return f, NoText(data)
 	}
 	if n := bytes.Count(data, []byte{'\n'}) + bytes.Count(data, []byte{','}); n > MaxNodes.Get() {
 		return f, &Error{Class: Refused, Msg: fmt.Sprintf("%d lines or list items (%v)", n, MaxNodes)}
@@ -139,9 +139,9 @@ func decode(dec *yaml.Decoder, n *yaml.Node) (err error) {
 	return dec.Decode(n)
 }
 
-// fromUTF16 converts a file that begins with the byte order mark of UTF-16, which
+// FromUTF16 converts a file that begins with the byte order mark of UTF-16, which
 // the YAML library of the Kubernetes components reads too. Others stay as they are.
-func fromUTF16(b []byte) []byte {
+func FromUTF16(b []byte) []byte {
 	var order binary.ByteOrder
 	switch {
 	case bytes.HasPrefix(b, []byte{0xFF, 0xFE}):
@@ -156,6 +156,17 @@ func fromUTF16(b []byte) []byte {
 		units = append(units, order.Uint16(b))
 	}
 	return []byte(string(utf16.Decode(units)))
+}
+
+// NoText says where b has a byte that no text has, without quoting any; nil when it has none.
+func NoText(b []byte) *Error {
+	if line := invalidUTF8(b); line > 0 {
+		return &Error{Class: Syntax, Line: line, Msg: "invalid UTF-8"}
+	}
+	if before, _, found := bytes.Cut(b, []byte{0}); found {
+		return &Error{Class: Syntax, Line: 1 + bytes.Count(before, []byte{'\n'}), Msg: "control characters are not allowed"}
+	}
+	return nil
 }
 
 func invalidUTF8(b []byte) int {

@@ -1,0 +1,126 @@
+package redact
+
+import (
+	"bytes"
+	"encoding/base64"
+	"encoding/json"
+	"hash/maphash"
+	"io"
+	"math/bits"
+	"net/url"
+	"slices"
+	"sync"
+
+	"coldplane/internal/lazyregexp"
+)
+
+// Bytes of a password that is looked for where nothing names it. A shorter one is too
+// often a part of something else; a longer one is told by its looks.
+const (
+	shortestWord = 8
+	longestWord  = shortestWord + 63
+)
+
+// nameForm is what Kubernetes takes for a name, a uid, an image, a path or a time.
+var nameForm = lazyregexp.New(`^(?:[a-z0-9._:/-]+|[0-9-]{10}T[0-9:.+Z-]+)$`)
+
+// callsSecret reports that a key of a Secret says more of its value than the Secret does.
+func callsSecret(key []byte) bool {
+	has := func(word string) bool { return holdsLower(key, word) }
+	return slices.ContainsFunc([]string{"pass", "pw", "secret", "token", "key", "cred"}, has) && !has("name") && !has("url")
+}
+
+// Named returns copies of the passwords and tokens that a text names as such.
+func Named(b []byte) (secrets [][]byte) {
+	const most = 1000
+	findShapes(b, false, func(start, end int, shape string) {
+		secret := bytes.Trim(b[start:end], whiteSpace+`"'`)
+		if shape == "url-user" {
+			secret = secret[bytes.IndexByte(secret, ':')+1:]
+		}
+		if len(secret) <= longestWord && len(secrets) < most {
+			secrets = append(secrets, bytes.Clone(secret))
+		}
+	})
+	return secrets
+}
+
+// Password remembers a password for Conceal, also as JSON, a URL and base64 spell it. A
+// word or a sentence is not remembered: whoever may make a Secret could erase any message.
+func (s *Scanner) Password(b []byte) {
+	if len(b) < shortestWord || len(b) > longestWord || bytes.ContainsAny(b, whiteSpace) || plain.Match(b) || Masked(b) {
+		return
+	}
+	quoted, _ := json.Marshal(string(b)) // a string always is
+	for _, w := range [][]byte{b, quoted[1 : len(quoted)-1], []byte(url.QueryEscape(string(b))), base64.RawStdEncoding.AppendEncode(nil, b)} {
+		s.words.add(w[:min(len(w), longestWord)])
+	}
+}
+
+// A File is read and written in place.
+type File interface {
+	io.ReaderAt
+	io.WriterAt
+}
+
+// Conceal overwrites what was remembered in size bytes of f from off on, and returns in
+// how many places.
+func (s *Scanner) Conceal(f File, off, size int64) (places int, err error) {
+	const piece = 256 << 10
+	buf := make([]byte, min(size, piece+longestWord))
+	for at := int64(0); at < size && err == nil; at += piece {
+		b, before := buf[:min(int64(len(buf)), size-at)], places
+		if _, err := f.ReadAt(b, off+at); err != nil {
+			return places, err
+		}
+		hide := func(secret []byte) { mask(secret); places++ }
+		s.words.find(b, hide)
+		s.known.find(b, hide)
+		if places > before {
+			settle(b)
+			_, err = f.WriteAt(b, off+at)
+		}
+	}
+	return places, err
+}
+
+// A wordSet remembers short texts by their digests.
+type wordSet struct {
+	mu      sync.Mutex
+	seed    maphash.Seed
+	sums    map[uint64]struct{}
+	lengths []uint64 // by the hash of their first bytes: bit n for shortestWord+n
+}
+
+const slotBits = 16
+
+func slot(b []byte) uint64 { return wordBit(b) >> (wordBits - slotBits) }
+
+func (w *wordSet) add(b []byte) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.sums == nil {
+		w.seed, w.sums, w.lengths = maphash.MakeSeed(), map[uint64]struct{}{}, make([]uint64, 1<<slotBits)
+	}
+	if len(w.sums) < maxSecrets {
+		w.sums[maphash.Bytes(w.seed, b)] = struct{}{}
+		w.lengths[slot(b)] |= 1 << (len(b) - shortestWord)
+	}
+}
+
+// find yields the known texts in b, of those that begin at one place the longest.
+func (w *wordSet) find(b []byte, yield func([]byte)) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for ; w.sums != nil && len(b) >= shortestWord; b = b[1:] {
+		for lengths := w.lengths[slot(b)]; lengths != 0; {
+			n := bits.Len64(lengths) - 1
+			lengths &^= 1 << n
+			word := b[:min(len(b), shortestWord+n)]
+			if _, ok := w.sums[maphash.Bytes(w.seed, word)]; ok {
+				yield(word)
+				break
+			}
+		}
+	}
+}
