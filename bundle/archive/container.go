@@ -64,13 +64,19 @@ func compressor(w io.Writer, c Compression) (io.WriteCloser, error) {
 // ErrNeedIdentity says that a bundle is encrypted and no identity was given.
 var ErrNeedIdentity = errors.New("encrypted with age and no identity was given")
 
+// Encrypted reports whether a stream begins as a file of age does; nothing is consumed.
+func Encrypted(r *bufio.Reader) bool {
+	const intro = "age-encryption.org/"
+	head, _ := r.Peek(len(intro))
+	return string(head) == intro
+}
+
 // Unwrap returns the tar stream inside r: age encryption, then compression, are
 // told by content. ids may be empty when the bundle is not encrypted. Reading
 // errors of the returned stream mean a cut or altered container.
 func Unwrap(r io.Reader, ids []age.Identity) (io.Reader, error) {
 	br := bufio.NewReaderSize(r, 64<<10)
-	head, _ := br.Peek(32)
-	if strings.HasPrefix(string(head), "age-encryption.org/") {
+	if Encrypted(br) {
 		if len(ids) == 0 {
 			return nil, ErrNeedIdentity
 		}
@@ -79,8 +85,8 @@ func Unwrap(r io.Reader, ids []age.Identity) (io.Reader, error) {
 			return nil, err
 		}
 		br = bufio.NewReaderSize(d, 64<<10)
-		head, _ = br.Peek(32)
 	}
+	head, _ := br.Peek(4)
 	switch {
 	case strings.HasPrefix(string(head), "\x28\xb5\x2f\xfd"):
 		return Unzstd(br, maxWindow)

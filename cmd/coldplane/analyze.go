@@ -91,13 +91,6 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 	if err != nil {
 		return err
 	}
-	for _, out := range outs {
-		for _, in := range inputs {
-			if out.file != "" && writesInto(in, out.file) {
-				return refuseInto(in, out.file)
-			}
-		}
-	}
 	show := newProgress(e, g)
 	defer show.done()
 	targets, err := openTargets(outs)

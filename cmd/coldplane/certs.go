@@ -59,11 +59,6 @@ func runCerts(ctx context.Context, e *env, g *globals, f *certsFlags, inputs []s
 	if !slices.Contains(certtable.Sorts(), f.sort) {
 		return usagef("orders are "+strings.Join(certtable.Sorts(), ", "), "unknown order %q", f.sort)
 	}
-	for _, in := range inputs {
-		if f.out != "" && writesInto(in, f.out) {
-			return refuseInto(in, f.out)
-		}
-	}
 	a := &analyzeFlags{asOf: f.asOf, failOn: f.failOn, rules: []string{"PKI", "STA202"}}
 	o, fail, err := a.options(e, g)
 	if err != nil {

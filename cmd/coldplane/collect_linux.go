@@ -171,7 +171,7 @@ func runCollect(ctx context.Context, e *env, g *globals, f *collectFlags) error 
 	if fi, err := os.Stat(f.root); err != nil || !fi.IsDir() {
 		return usagef("name the directory that corresponds to the node's /", "--root %s: not a directory", f.root)
 	}
-	f.root = filepath.Clean(f.root)
+	f.root = dirOf(f.root + "/")
 	o.Root = f.root
 	if f.dryRun || f.estimate {
 		return collectPlan(ctx, e, f, o)
@@ -216,16 +216,16 @@ func collectFile(ctx context.Context, e *env, g *globals, f *collectFlags, o col
 			return err
 		}
 	}
-	out := f.out
+	out, name := f.out, bundleName(o.Node, e.now(), o.Compression, len(o.Recipients) > 0)
 	if out == "" {
-		out = bundleName(o.Node, e.now(), o)
+		out = name
 	} else if fi, err := os.Stat(out); err == nil && fi.IsDir() {
-		out = filepath.Join(out, bundleName(o.Node, e.now(), o))
+		out = filepath.Join(dirOf(out+"/"), name)
 	}
 	if writesInto(f.root, out) {
 		return refuseInto(f.root, out)
 	}
-	dir := filepath.Dir(out)
+	dir := dirOf(out)
 	if o.SpoolDir == "" {
 		o.SpoolDir = dir
 	}
@@ -247,7 +247,7 @@ func collectFile(ctx context.Context, e *env, g *globals, f *collectFlags, o col
 		}
 		return finishCollect(ctx, e, g, rep, "", err)
 	}
-	name, err := file.Publish(rep.Status == archive.Interrupted)
+	name, err = file.Publish(rep.Status == archive.Interrupted)
 	return finishCollect(ctx, e, g, rep, name, err)
 }
 
@@ -269,9 +269,9 @@ func (g *guard) Write(p []byte) (int, error) {
 	return n, err
 }
 
-func bundleName(node string, now time.Time, o collect.Options) string {
-	s := "coldplane-" + node + "-" + now.UTC().Format("20060102T150405Z") + o.Compression.Suffix()
-	if len(o.Recipients) > 0 {
+func bundleName(node string, now time.Time, c archive.Compression, encrypted bool) string {
+	s := "coldplane-" + node + "-" + now.UTC().Format("20060102T150405Z") + c.Suffix()
+	if encrypted {
 		s += ".age"
 	}
 	return s

@@ -44,6 +44,9 @@ func inConfinement(c *cobra.Command, e *env, g *globals) {
 	if run := c.RunE; run != nil && isConfined(c) {
 		addLimitFlag(c.Flags(), &g.limits)
 		c.RunE = func(c *cobra.Command, args []string) error {
+			if err := keepInputs(c, args); err != nil {
+				return err
+			}
 			if e.child != nil {
 				confine.Limit(g.limits.process())
 			}
@@ -111,7 +114,7 @@ func (e *env) enter(g *globals, inputs []string, outs ...*target) {
 	}
 	for _, t := range outs {
 		if t != nil && t.tmp != "" {
-			p.Renew = append(p.Renew, filepath.Dir(t.name))
+			p.Renew = append(p.Renew, dirOf(t.name))
 		}
 	}
 	level := confine.Enter(p)

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -14,7 +13,7 @@ import (
 
 // createData begins a file of data: a bundle or a database. Nothing is replaced.
 func createData(out string) (*archive.File, error) {
-	dir := filepath.Dir(out)
+	dir := dirOf(out)
 	if fi, err := os.Stat(dir); err != nil || !fi.IsDir() {
 		return nil, usagef("make it first, or choose another place", "%s: no such directory", dir)
 	}

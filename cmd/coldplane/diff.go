@@ -78,11 +78,6 @@ func runDiff(ctx context.Context, e *env, g *globals, f *analyzeFlags, a, b stri
 		return err
 	}
 	reads := append(strings.Split(a, ","), strings.Split(b, ",")...)
-	for _, in := range reads {
-		if f.out != "" && writesInto(in, f.out) {
-			return refuseInto(in, f.out)
-		}
-	}
 	o, fail, err := f.options(e, g)
 	if err != nil {
 		return err

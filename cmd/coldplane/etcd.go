@@ -107,11 +107,6 @@ func openStores(ctx context.Context, e *env, g *globals, f *storeFlags, inputs [
 	if err := f.check(); err != nil {
 		return nil, err
 	}
-	for _, in := range inputs {
-		if f.out != "" && writesInto(in, f.out) {
-			return nil, refuseInto(in, f.out)
-		}
-	}
 	// The key table is most of the memory and holds no pointers: collecting often is
 	// cheap, and more than halves the peak.
 	debug.SetGCPercent(40)

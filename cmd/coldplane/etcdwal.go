@@ -184,11 +184,6 @@ func runEtcdWAL(ctx context.Context, e *env, g *globals, f *walFlags, inputs []s
 	if err := checkFormat(&f.output, &f.out, []string{"text", "wide", "json"}); err != nil {
 		return err
 	}
-	for _, in := range inputs {
-		if f.out != "" && writesInto(in, f.out) {
-			return refuseInto(in, f.out)
-		}
-	}
 	to, err := newTarget(f.out)
 	if err != nil {
 		return err

@@ -54,9 +54,6 @@ Exit codes:
 }
 
 func runKubeadmConfig(ctx context.Context, e *env, g *globals, f *kubeadmConfigFlags, input string) error {
-	if f.out != "" && writesInto(input, f.out) {
-		return refuseInto(input, f.out)
-	}
 	to, err := newTarget(f.out)
 	if err != nil {
 		return err

@@ -1,40 +1,19 @@
 package main
 
 import (
-	"bufio"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"sync"
-	"syscall"
-	"time"
 
-	"coldplane/bundle/archive"
-	"coldplane/bundle/redact"
+	"filippo.io/age"
+
 	"coldplane/internal/lazyregexp"
 )
-
-// remote is what runs on a node: it takes the program from stdin into a file of
-// its own, runs it as root with the bundle on stdout, and removes it whatever
-// happens. $@ are collect's arguments.
-const remote = `umask 077
-t=
-for d in /run /tmp /var/tmp /dev/shm "$HOME"; do
-  t=$(mktemp "$d/.coldplane.XXXXXXXX" 2>/dev/null) || continue
-  printf '#!/bin/sh\nexit 0\n' > "$t" && chmod 700 "$t" && "$t" 2>/dev/null && break
-  rm -f "$t"; t=
-done
-[ -n "$t" ] || { echo 'no directory on this node that allows programs' >&2; exit 4; }
-trap 'rm -f "$t"' EXIT
-trap 'exit 130' HUP INT TERM PIPE
-cat > "$t" || exit 4
-if [ "$(id -u)" = 0 ]; then "$t" "$@"; else sudo -n "$t" "$@"; fi`
 
 var (
 	nodeArg      = lazyregexp.New(`^[A-Za-z0-9_.@:\[\]%-]+$`)
@@ -46,6 +25,9 @@ var (
 func collectNodes(ctx context.Context, e *env, g *globals, f *collectFlags) error {
 	if f.out == "-" {
 		return usagef("name a directory: -o DIR", "--nodes writes one file per node")
+	}
+	if f.node != "" {
+		return usagef("leave it out: each node finds out its own name", "--node names one node, and --nodes several")
 	}
 	dir := f.out
 	if dir == "" {
@@ -67,14 +49,15 @@ func collectNodes(ctx context.Context, e *env, g *globals, f *collectFlags) erro
 	if err != nil {
 		return err
 	}
+	key, err := f.ownRecipient()
+	if err != nil {
+		return err
+	}
 	var mu sync.Mutex
-	say := func(node, line string) {
-		if g.quiet {
-			return
-		}
+	tell := func(w io.Writer, node, line string) {
 		mu.Lock()
 		defer mu.Unlock()
-		fmt.Fprintf(e.err, "%s: %s\n", node, visible(strings.TrimPrefix(line, "coldplane: ")))
+		fmt.Fprintf(w, "%s: %s\n", node, visible(strings.TrimPrefix(line, "coldplane: ")))
 	}
 	errs := make([]error, len(f.nodes))
 	slots := make(chan struct{}, 3)
@@ -85,8 +68,18 @@ func collectNodes(ctx context.Context, e *env, g *globals, f *collectFlags) erro
 			defer wg.Done()
 			slots <- struct{}{}
 			defer func() { <-slots }()
-			if errs[i] = collectNode(ctx, e, f, ssh, self, dir, n, say); errs[i] != nil {
-				say(n, "failed: "+errs[i].Error())
+			r := &remoteRun{flags: f, ssh: ssh, self: self, node: n, key: key, say: func(line string) {
+				if !g.quiet {
+					tell(e.err, n, line)
+				}
+			}}
+			if f.dryRun || f.estimate {
+				errs[i] = r.run(ctx, func(plan io.Reader) error { return eachLine(plan, func(line string) { tell(e.out, n, line) }) })
+			} else {
+				errs[i] = r.fetch(ctx, dir, e.now())
+			}
+			if errs[i] != nil {
+				tell(e.err, n, "failed: "+errs[i].Error())
 			}
 		}()
 	}
@@ -117,10 +110,7 @@ func (f *collectFlags) remoteArgs(node string) []string {
 			a = append(a, x.flag, v)
 		}
 	}
-	if f.caseID != "" {
-		a = append(a, "--case-id", f.caseID)
-	}
-	return a
+	return append(a, "--case-id", f.caseID, "--spool", f.spool, "--dry-run="+strconv.FormatBool(f.dryRun), "--estimate-only="+strconv.FormatBool(f.estimate))
 }
 
 func shellQuote(args []string) string {
@@ -131,91 +121,38 @@ func shellQuote(args []string) string {
 	return strings.Join(out, " ")
 }
 
-func collectNode(ctx context.Context, e *env, f *collectFlags, ssh, self, dir, node string, say func(node, line string)) (err error) {
-	extra := f.recipientFiles
-	rf := *f
-	for _, p := range extra { // files are read here, not there
+// ownRecipient moves the recipients of files, which lie here, among those that nodes are
+// told. If there are any it adds one more, whose key it returns: made for this run and never
+// stored, it lets an encrypted bundle be checked as it arrives.
+func (f *collectFlags) ownRecipient() (age.Identity, error) {
+	for _, p := range f.recipientFiles {
 		b, err := os.ReadFile(p)
 		if err != nil {
-			return err
+			return nil, err
 		}
+		before := len(f.recipients)
 		for line := range strings.Lines(string(b)) {
 			if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
-				rf.recipients = append(rf.recipients, line)
+				f.recipients = append(f.recipients, line)
 			}
 		}
-	}
-	suffix := archive.Compression(f.compress).Suffix()
-	if len(rf.recipients) > 0 {
-		suffix += ".age"
-	}
-	safe := unsafeInName.ReplaceAllString(node, "_")
-	file, err := archive.Create(filepath.Join(dir, "coldplane-"+safe+"-"+e.now().UTC().Format("20060102T150405Z")+suffix))
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, file.Remove()) }()
-	bin, err := os.Open(self)
-	if err != nil {
-		return err
-	}
-	defer bin.Close()
-	args := []string{"-T", "-o", "BatchMode=yes", "-o", "ServerAliveInterval=15"}
-	if f.sshConfig != "" {
-		args = append(args, "-F", f.sshConfig)
-	}
-	args = append(args, "--", node, "sh -c "+shellQuote([]string{remote})+" coldplane "+shellQuote(rf.remoteArgs(node)))
-	ctx, cancel := context.WithTimeout(ctx, f.timeout+2*time.Minute)
-	defer cancel()
-	c := exec.CommandContext(ctx, ssh, args...)
-	c.Cancel = func() error { return c.Process.Signal(os.Interrupt) }
-	c.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM} // the far side ends with the connection
-	c.WaitDelay = 5 * time.Second
-	c.Stdin = bin
-	errPipe, err := c.StderrPipe()
-	if err != nil {
-		return err
-	}
-	// The stream is checked while it arrives; an encrypted one by its container
-	// only, when it is opened.
-	pr, pw := io.Pipe()
-	checked := make(chan *archive.Verification, 1)
-	if strings.HasSuffix(suffix, ".age") {
-		go func() { _, _ = io.Copy(io.Discard, pr); checked <- nil }()
-	} else {
-		go func() {
-			v := &archive.Verification{State: archive.Incomplete}
-			if r, err := archive.Unwrap(pr, nil); err == nil {
-				v = archive.Verify(r, archive.Limits{})
-			}
-			_, _ = io.Copy(io.Discard, pr) // so that the copy never waits
-			checked <- v
-		}()
-	}
-	c.Stdout = io.MultiWriter(file, pw)
-	say(node, "collecting")
-	if err := c.Start(); err != nil {
-		return err
-	}
-	var last string
-	sc := bufio.NewScanner(errPipe)
-	for sc.Scan() {
-		if last = redact.String(sc.Text()); last != "" {
-			say(node, last)
+		if len(f.recipients) == before { // a pipe is empty the second time
+			return nil, usagef("name a regular file, or give --recipient", "--recipients-file %s cannot be read again", p)
 		}
 	}
-	err = c.Wait()
-	pw.Close()
-	v := <-checked
-	if err != nil {
-		return fmt.Errorf("ssh: %w", err)
+	switch {
+	case len(f.recipients) == 0:
+		return nil, nil
+	case strings.HasPrefix(strings.TrimSpace(f.recipients[0]), "age1pq1"): // age does not mix these with others
+		key, err := age.GenerateHybridIdentity()
+		if err == nil {
+			f.recipients = append(f.recipients, key.Recipient().String())
+		}
+		return key, err
 	}
-	if v != nil && v.State != archive.Intact {
-		return fmt.Errorf("the bundle did not arrive whole: %s %s", v.State, v.Detail())
-	}
-	name, err := file.Publish(false)
+	key, err := age.GenerateX25519Identity()
 	if err == nil {
-		say(node, "written to "+name)
+		f.recipients = append(f.recipients, key.Recipient().String())
 	}
-	return err
+	return key, err
 }

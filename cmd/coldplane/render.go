@@ -35,11 +35,6 @@ Exit codes: 0 rendered, 2 wrong usage or no report, 4 the tool failed.`,
 			if err := checkLang(lang); err != nil {
 				return err
 			}
-			for _, o := range outs {
-				if o.file != "" && resolved(o.file) == resolved(args[0]) {
-					return usagef("choose another name for the output", "%s is the report and would be overwritten", o.file)
-				}
-			}
 			targets, err := openTargets(outs)
 			if err != nil {
 				return err

@@ -75,7 +75,7 @@ func runScrub(ctx context.Context, e *env, g *globals, f *scrubFlags, in, out st
 	if bundle.Sniff(src, size) != bundle.FormatDB {
 		return &bundle.InputError{Path: in, What: "not an etcd database", Hint: "give a snapshot or a copy of member/snap/db; bundles are scrubbed when they are made"}
 	}
-	if out != "-" && resolved(in) == resolved(out) {
+	if out != "-" && sameFile(in, out) {
 		return usagef("choose another name for the copy", "%s would overwrite its own input", out)
 	}
 	o := redact.StoreOptions{Level: level, Workers: min(2, runtime.GOMAXPROCS(0))}

@@ -29,13 +29,6 @@ func (s *source) enter(e *env, g *globals, inputs []string, to ...*target) (err 
 	if fi, serr := os.Stat(s.spool); s.spool != "" && (serr != nil || !fi.IsDir()) {
 		return usagef("name a directory with room for the largest input", "--spool %s: no such directory", s.spool)
 	}
-	for _, key := range s.identity {
-		for _, t := range to {
-			if t != nil && t.name != "" && writesInto(key, t.name) {
-				return refuseInto(key, t.name)
-			}
-		}
-	}
 	if s.ids, err = identities(s.identity); err != nil {
 		return err
 	}

@@ -39,7 +39,7 @@ func openTarget(name string) (*target, error) {
 		return t, err
 	}
 	// A name of its own: what others put beside the output is neither followed nor lost.
-	if t.f, err = os.CreateTemp(filepath.Dir(name), filepath.Base(name)+".*.partial"); err == nil {
+	if t.f, err = os.CreateTemp(dirOf(name), filepath.Base(name)+".*.partial"); err == nil {
 		t.tmp = t.f.Name()
 	}
 	return t, err
