@@ -57,7 +57,7 @@ func stream(ctx context.Context, d time.Duration, limit int64, w io.Writer, name
 	c.Env = []string{"PATH=" + strings.Join(programDirs, ":"), "LC_ALL=C", "LANG=C", "TZ=UTC", "SYSTEMD_COLORS=0", "SYSTEMD_PAGER="}
 	c.Dir = "/"
 	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
-	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) }
+	c.Cancel = func() error { return killAll(c.Process.Pid) }
 	c.WaitDelay = time.Second // a child of its own may keep the pipe open
 	lw := &limitWriter{w: w, left: limit, full: cancel}
 	c.Stdout = lw
@@ -76,6 +76,20 @@ func stream(ctx context.Context, d time.Duration, limit int64, w io.Writer, name
 		return fmt.Errorf("%w: %s", err, line)
 	}
 	return err
+}
+
+// killAll kills a process group, and those descendants of its leader that have left it.
+func killAll(leader int) error {
+	children := map[int][]int{}
+	for p := range processTable(time.Time{}) {
+		children[p.PPID] = append(children[p.PPID], p.PID)
+	}
+	for todo := children[leader]; len(todo) > 0; todo = todo[1:] {
+		_ = syscall.Kill(todo[0], syscall.SIGKILL) // it may have ended
+		todo = append(todo, children[todo[0]]...)
+		delete(children, todo[0])
+	}
+	return syscall.Kill(-leader, syscall.SIGKILL)
 }
 
 // head keeps the beginning of what is written to it.

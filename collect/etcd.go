@@ -79,6 +79,12 @@ func (r *run) etcdClient(ctx context.Context, endpoint string) (*clientv3.Client
 		}
 		cfg.TLS = t
 	}
+	// The client would try again until its deadline, and then tell of that alone.
+	if u, err := url.Parse(endpoint); err == nil && u.Port() != "" && strings.HasPrefix(u.Scheme, "http") {
+		if err := reach(ctx, u.Host); err != nil {
+			return nil, err
+		}
+	}
 	return clientv3.New(cfg)
 }
 

@@ -35,6 +35,15 @@ func (r *run) manifests(ctx context.Context, s *sink) error {
 
 // follow takes the target of a link, under its own path.
 func (s *sink) follow(ctx context.Context, abs string, limit int64, f treatment) {
+	target, err := s.run.root.resolve(abs)
+	if errors.Is(err, errUsersLink) {
+		s.note("%s: %v", abs, err)
+		return
+	}
+	// The first treatment of a path counts, and these have their own.
+	if forbidden(target) || inside(target, []string{podLogs}) || strings.Contains(target, "/member/") {
+		return
+	}
 	for range 8 {
 		t, err := s.run.root.readlink(abs)
 		if err != nil {
@@ -50,7 +59,7 @@ func (s *sink) follow(ctx context.Context, abs string, limit int64, f treatment)
 			return
 		}
 		if li.Mode()&fs.ModeSymlink == 0 {
-			if target, err := s.run.root.resolve(abs); err == nil && !forbidden(abs) && !forbidden(target) {
+			if now, err := s.run.root.resolve(abs); err == nil && now == target && !forbidden(abs) {
 				s.take(ctx, abs, limit, f)
 			}
 			return
@@ -62,8 +71,10 @@ func (s *sink) follow(ctx context.Context, abs string, limit int64, f treatment)
 // forbidden are paths that are never read, whatever names them.
 func forbidden(abs string) bool {
 	return strings.HasPrefix(abs, kubeDir+"/tmp/") || abs == kubeDir+"/tmp" || strings.HasPrefix(abs, "/proc/") || strings.HasPrefix(abs, "/sys/") || strings.HasPrefix(abs, "/dev/") ||
-		abs == "/etc/shadow" || abs == "/etc/gshadow" || strings.HasPrefix(abs, "/etc/ssh/") || strings.Contains(abs, "/.ssh/")
+		shadowFile.MatchString(abs) || strings.HasPrefix(abs, "/etc/ssh/") || strings.Contains(abs, "/.ssh/")
 }
+
+var shadowFile = lazyregexp.New(`^/(?:etc|var/backups)/g?shadow\b`)
 
 // pki takes certificates, and of keys the fingerprint of their public half.
 func (r *run) pki(ctx context.Context, s *sink) error {

@@ -21,7 +21,6 @@ import (
 
 	"coldplane/bundle/hostfacts"
 	"coldplane/bundle/redact"
-	"coldplane/internal/lazyregexp"
 )
 
 // host writes the facts of the machine: see package hostfacts for the files.
@@ -136,85 +135,6 @@ func selinux(dir string) string {
 		return "disabled"
 	}
 	return ""
-}
-
-// known are programs whose arguments are taken, masked by the flags' list.
-var known = lazyregexp.New(`^(kube-apiserver|kube-controller|kube-scheduler|kube-proxy|kubelet|etcd|containerd|crio|dockerd|cri-dockerd|haproxy|keepalived|kube-vip|chronyd|ntpd|systemd-timesyn|coredns)`)
-
-const ticks = 100 // USER_HZ, the same on every architecture Linux supports here
-
-func processes(ctx context.Context, boot time.Time) (out []hostfacts.Process) {
-	dirs, _ := filepath.Glob("/proc/[0-9]*")
-	for _, d := range dirs {
-		if ctx.Err() != nil || len(out) > 32768 {
-			break
-		}
-		pid, err := strconv.Atoi(filepath.Base(d))
-		if err != nil {
-			continue
-		}
-		stat := readText(d + "/stat")
-		open, shut := strings.IndexByte(stat, '('), strings.LastIndexByte(stat, ')')
-		if open < 0 || shut < open {
-			continue
-		}
-		f := strings.Fields(stat[shut+1:])
-		if len(f) < 22 {
-			continue
-		}
-		p := hostfacts.Process{PID: pid, Comm: stat[open+1 : shut], State: f[0]}
-		p.PPID, _ = strconv.Atoi(f[1])
-		if t, err := strconv.ParseInt(f[19], 10, 64); err == nil && !boot.IsZero() {
-			at := boot.Add(time.Duration(t) * time.Second / ticks).UTC()
-			p.StartedAt = &at
-		}
-		if rss, err := strconv.ParseInt(f[21], 10, 64); err == nil {
-			p.RSS = rss * int64(os.Getpagesize())
-		}
-		if fi, err := os.Stat(d); err == nil {
-			var st unix.Stat_t
-			if unix.Stat(d, &st) == nil {
-				p.UID = int(st.Uid)
-			}
-			_ = fi
-		}
-		if known.MatchString(p.Comm) {
-			p.Exe, _ = os.Readlink(d + "/exe")
-			if b, err := os.ReadFile(d + "/cmdline"); err == nil && len(b) > 0 {
-				p.Args = redact.Args(strings.Split(strings.TrimRight(string(b[:min(len(b), 64<<10)]), "\x00"), "\x00"))
-			}
-			p.ContainerID = containerID(readText(d + "/cgroup"))
-			if fds, err := os.ReadDir(d + "/fd"); err == nil {
-				p.OpenFiles = len(fds)
-			}
-			for line := range strings.Lines(readText(d+"/limits") + "\n") {
-				if v, ok := strings.CutPrefix(line, "Max open files"); ok {
-					if f := strings.Fields(v); len(f) > 0 {
-						p.FileLimit, _ = strconv.ParseInt(f[0], 10, 64)
-					}
-				}
-			}
-		}
-		out = append(out, p)
-	}
-	slices.SortFunc(out, func(a, b hostfacts.Process) int { return a.PID - b.PID })
-	return out
-}
-
-var cgroupID = lazyregexp.New(`([0-9a-f]{64})`)
-
-func containerID(s string) string { return cgroupID.FindString(s) }
-
-// kept are the processes that are named one by one: those of the control plane,
-// and whatever hangs or is dead.
-func kept(all []hostfacts.Process) []hostfacts.Process {
-	out := []hostfacts.Process{}
-	for _, p := range all {
-		if known.MatchString(p.Comm) || p.State == "D" || p.State == "Z" {
-			out = append(out, p)
-		}
-	}
-	return out
 }
 
 // sockets are the listening ones.

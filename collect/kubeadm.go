@@ -27,7 +27,7 @@ func (r *run) kubeadm(ctx context.Context, s *sink) error {
 	if auth == nil || len(addrs) == 0 {
 		return errNothing
 	}
-	c := &http.Client{Transport: &http.Transport{TLSClientConfig: auth, DisableKeepAlives: true}, Timeout: probeTimeout}
+	c := httpClient(auth)
 	var err error
 	for _, a := range addrs {
 		var cm *configMap

@@ -135,14 +135,17 @@ func unwrapURL(err error) error {
 }
 
 func (l ladder) tcp(ctx context.Context, addr string) hostfacts.Rung {
-	return l.rung("tcp", func(*hostfacts.Rung) error {
-		d := net.Dialer{Timeout: probeTimeout}
-		c, err := d.DialContext(ctx, "tcp", addr)
-		if err != nil {
-			return err
-		}
-		return c.Close()
-	})
+	return l.rung("tcp", func(*hostfacts.Rung) error { return reach(ctx, addr) })
+}
+
+// reach opens a TCP connection and closes it.
+func reach(ctx context.Context, addr string) error {
+	d := net.Dialer{Timeout: probeTimeout}
+	c, err := d.DialContext(ctx, "tcp", addr)
+	if err != nil {
+		return err
+	}
+	return c.Close()
 }
 
 func (l ladder) tls(ctx context.Context, addr string, cfg *tls.Config) hostfacts.Rung {
@@ -178,15 +181,19 @@ func (l ladder) tls(ctx context.Context, addr string, cfg *tls.Config) hostfacts
 	})
 }
 
+// httpClient talks to the address that it is given and no other: no proxy, no redirect.
+func httpClient(cfg *tls.Config) *http.Client {
+	return &http.Client{Transport: &http.Transport{TLSClientConfig: cfg, DisableKeepAlives: true}, Timeout: probeTimeout,
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+}
+
 func (l ladder) get(ctx context.Context, name, u string, cfg *tls.Config, lines int) hostfacts.Rung {
 	return l.rung(name, func(x *hostfacts.Rung) error {
-		t := &http.Transport{TLSClientConfig: cfg, DisableKeepAlives: true, Proxy: nil}
-		c := &http.Client{Transport: t, Timeout: probeTimeout, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 		req, err := http.NewRequestWithContext(ctx, http.MethodGet, u, nil)
 		if err != nil {
 			return err
 		}
-		res, err := c.Do(req)
+		res, err := httpClient(cfg).Do(req)
 		if err != nil {
 			return err
 		}
@@ -197,7 +204,7 @@ func (l ladder) get(ctx context.Context, name, u string, cfg *tls.Config, lines 
 			ls := strings.Split(string(b), "\n")
 			x.Body = redact.String(strings.Join(ls[:min(len(ls), lines)], "\n"))
 		}
-		if err == nil && res.StatusCode >= 400 {
+		if err == nil && res.StatusCode != http.StatusOK {
 			err = errors.New(res.Status)
 		}
 		return err

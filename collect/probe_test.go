@@ -76,3 +76,21 @@ func TestLadder(t *testing.T) {
 		t.Errorf("%d targets", len(ts))
 	}
 }
+
+func TestRedirectIsNoAnswer(t *testing.T) {
+	other := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("a redirect was followed") }))
+	defer other.Close()
+	srv := httptest.NewServer(http.RedirectHandler(other.URL, http.StatusFound))
+	defer srv.Close()
+	if rung := (ladder{time.Now}).get(t.Context(), "livez", srv.URL, nil, 1); rung.OK {
+		t.Errorf("%+v", rung)
+	}
+}
+
+func TestDeadEtcdIsNoTimeout(t *testing.T) {
+	dead := freeURL(t, "http")
+	r := &run{o: Options{}.withDefaults(), paths: wiring{endpoints: []string{dead.String()}}}
+	if res := r.one(t.Context(), t.Context(), &source{run: r.etcdStatus}).res; !strings.Contains(res.Error, "connection refused") {
+		t.Errorf("%+v", res)
+	}
+}

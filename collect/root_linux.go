@@ -1,7 +1,6 @@
 package collect
 
 import (
-	"cmp"
 	"errors"
 	"io"
 	"io/fs"
@@ -114,8 +113,25 @@ func mayHang(mountinfo string) (out []string) {
 	return out
 }
 
+// openat opens a path. The kernel follows no link for it: resolve does, which knows whose
+// links to trust and which mounts may hang.
 func (r *nodeRoot) openat(abs string, flags int, nofollow bool) (*os.File, error) {
 	abs = path.Clean("/" + abs)
+	f, err := r.openDirect(abs, flags, nofollow)
+	if !errors.Is(err, unix.ELOOP) {
+		return f, err
+	}
+	last := ""
+	if nofollow {
+		abs, last = path.Split(abs)
+	}
+	if abs, err = r.resolve(abs); err != nil {
+		return nil, err
+	}
+	return r.openDirect(path.Join(abs, last), flags, nofollow)
+}
+
+func (r *nodeRoot) openDirect(abs string, flags int, nofollow bool) (*os.File, error) {
 	if r.remote(abs) {
 		return nil, &fs.PathError{Op: "open", Path: abs, Err: errRemote}
 	}
@@ -131,10 +147,12 @@ func (r *nodeRoot) openat(abs string, flags int, nofollow bool) (*os.File, error
 		flags |= unix.O_NOFOLLOW
 	}
 	if r.legacy != nil {
-		f, err := r.legacy.OpenFile(rel, flags&^unix.O_PATH, 0)
-		return f, err
+		if _, err := r.resolve(abs); errors.Is(err, errUsersLink) {
+			return nil, err
+		}
+		return r.legacy.OpenFile(rel, flags&^unix.O_PATH, 0)
 	}
-	fd, err := unix.Openat2(int(r.dir.Fd()), rel, &unix.OpenHow{Flags: uint64(flags), Resolve: unix.RESOLVE_IN_ROOT | unix.RESOLVE_NO_MAGICLINKS})
+	fd, err := unix.Openat2(int(r.dir.Fd()), rel, &unix.OpenHow{Flags: uint64(flags), Resolve: unix.RESOLVE_IN_ROOT | unix.RESOLVE_NO_SYMLINKS})
 	if err != nil {
 		return nil, &fs.PathError{Op: "open", Path: abs, Err: err}
 	}
@@ -206,34 +224,6 @@ func (r *nodeRoot) readlink(abs string) (string, error) {
 		return "", err
 	}
 	return string(buf[:n]), nil
-}
-
-// maxLinks is how many links Linux follows in one path.
-const maxLinks = 40
-
-// resolve returns the path on the node that abs leads to, without a link in it.
-func (r *nodeRoot) resolve(abs string) (string, error) {
-	done, todo := "/", strings.Split(abs, "/")
-	for links := 0; len(todo) > 0; {
-		next := path.Join(done, todo[0])
-		fi, err := r.lstat(next)
-		if err != nil {
-			return "", err
-		}
-		if todo = todo[1:]; fi.Mode()&fs.ModeSymlink == 0 {
-			done = next
-			continue
-		}
-		target, err := r.readlink(next)
-		if links++; err != nil || links > maxLinks {
-			return "", cmp.Or[error](err, unix.ELOOP)
-		}
-		if path.IsAbs(target) {
-			done = "/"
-		}
-		todo = append(strings.Split(target, "/"), todo...)
-	}
-	return done, nil
 }
 
 // maxNames bounds what is read of one directory before the first names are chosen.

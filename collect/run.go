@@ -198,6 +198,9 @@ func (r *run) ask(budget context.Context, s *source, k *sink) (err error) {
 	}()
 	select {
 	case err = <-done:
+		if errors.Is(err, context.DeadlineExceeded) && sctx.Err() == nil { // of one call: more time would not help
+			err = fmt.Errorf("no answer: %v", err)
+		}
 	case <-sctx.Done():
 		// A source that minds its context ends now; one that hangs in a system
 		// call never does and is left behind.

@@ -20,6 +20,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/bundle/hostfacts"
 	"coldplane/report"
 )
 
@@ -89,7 +90,7 @@ func (l *loss) look() {
 			continue
 		}
 		if ps, err := host.Processes.Of(l.c, n); err == nil && len(ps.Items) > 0 {
-			l.api[n.Name] = slices.ContainsFunc(ps.Items, isProcess(staticpod.APIServer))
+			l.api[n.Name] = hostfacts.Running(ps.Items, staticpod.APIServer) >= 0
 		} else if view, err := cri.OnNode.Of(l.c, n); err == nil && view.Listed {
 			l.api[n.Name] = view.Running(staticpod.APIServer) != nil
 		}

@@ -74,7 +74,11 @@ func worker(c *analyze.Ctx) bool {
 // runtime, else by the last line of its log.
 func (g *grid) container(c *analyze.Ctx, n *bundle.Node, comp string) string {
 	if ps, err := host.Processes.Get(c); err == nil {
-		if i := slices.IndexFunc(ps.Items, isProcess(comp)); i >= 0 {
+		if i := hostfacts.Stopped(ps.Items, comp); i >= 0 {
+			g.add(report.PlaneOfControl, n.Name, comp, report.Dead, "its process is stopped", time.Time{}, ps.Refs[i])
+			return report.Dead
+		}
+		if i := hostfacts.Running(ps.Items, comp); i >= 0 {
 			text := "process runs"
 			var at time.Time
 			if p := ps.Items[i]; p.StartedAt != nil {
@@ -150,12 +154,6 @@ func (g *grid) kubelet(c *analyze.Ctx, n *bundle.Node) {
 		}
 	}
 	g.add(report.PlaneOfControl, n.Name, "kubelet", report.NotKnown, "no unit state and no log", time.Time{})
-}
-
-// isProcess tells a component's process by its command name, which the kernel
-// cuts to 15 bytes.
-func isProcess(comp string) func(hostfacts.Process) bool {
-	return func(p hostfacts.Process) bool { return p.Comm == comp[:min(15, len(comp))] && p.State != "Z" }
 }
 
 // mirrors counts what the store says of the node's static pods.

@@ -49,10 +49,10 @@ func NewDecoder() (*Decoder, error) {
 	return &Decoder{s}, nil
 }
 
-// Object decodes a stored value. Of a Secret the values of data, stringData and annotations,
-// and everywhere kubectl's copy of the object, are replaced by their length: they
-// are never shown.
-func (d *Decoder) Object(v []byte) (map[string]any, error) {
+// Object decodes a stored value. Of a Secret, by its kind or the type that its key names, the
+// values of data and annotations, and everywhere kubectl's copy of the object, are replaced
+// by their length: they are never shown.
+func (d *Decoder) Object(typ string, v []byte) (map[string]any, error) {
 	if len(v) > MaxObject.Get() {
 		return nil, tooLarge()
 	}
@@ -74,7 +74,10 @@ func (d *Decoder) Object(v []byte) (map[string]any, error) {
 	default:
 		return nil, errFormat
 	}
-	hide(o, f.Kind)
+	if indents(o, 0) > maxIndents {
+		return nil, errors.New("nested too deeply to be printed")
+	}
+	hide(o, typ == "secrets" || f.Kind == "Secret" || o["kind"] == "Secret")
 	return o, nil
 }
 
@@ -106,15 +109,34 @@ func (d *Decoder) typed(v []byte, f etcdstore.Format) (map[string]any, error) {
 	return o, json.Unmarshal(b, &o)
 }
 
-func hide(o map[string]any, kind string) {
-	secret := kind == "Secret" || o["kind"] == "Secret"
-	if secret {
-		for _, name := range []string{"data", "stringData"} {
+// maxIndents bounds what an object becomes in print: a hundred thousand values, each forty
+// levels deep.
+const maxIndents = 4 << 20
+
+// indents is the sum of the depths of all values in v.
+func indents(v any, depth int) int {
+	n := depth
+	switch v := v.(type) {
+	case map[string]any:
+		for _, x := range v {
+			n += indents(x, depth+1)
+		}
+	case []any:
+		for _, x := range v {
+			n += indents(x, depth+1)
+		}
+	}
+	return n
+}
+
+func hide(o map[string]any, secret bool) {
+	for name := range o {
+		if secret && !slices.Contains([]string{"apiVersion", "kind", "metadata", "type", "immutable"}, name) {
 			if m, ok := o[name].(map[string]any); ok {
 				for k, v := range m {
 					m[k] = fmt.Sprintf("<%d characters, not shown>", len(fmt.Sprint(v)))
 				}
-			} else if _, there := o[name]; there {
+			} else {
 				o[name] = "<not shown>"
 			}
 		}

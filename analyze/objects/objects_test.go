@@ -195,7 +195,7 @@ func FuzzDecode(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Fuzz(func(t *testing.T, v []byte) {
-		if o, err := decoder.Object(v); err == nil && o["kind"] == "Secret" {
+		if o, err := decoder.Object("", v); err == nil && o["kind"] == "Secret" {
 			data, _ := o["data"].(map[string]any)
 			for name, value := range data {
 				if s, _ := value.(string); !strings.HasSuffix(s, "not shown>") {

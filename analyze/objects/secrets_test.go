@@ -76,11 +76,24 @@ func TestSecretIsNotShownElsewhere(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	o, err := d.Object([]byte(`{"apiVersion":"v1","kind":"Secret","metadata":{"annotations":{"tool.example/original":"CANARY","kubernetes.io/service-account.name":"sa"}}}`))
+	o, err := d.Object("", []byte(`{"apiVersion":"v1","kind":"Secret","metadata":{"annotations":{"tool.example/original":"CANARY","kubernetes.io/service-account.name":"sa"}}}`))
 	if got, want := fmt.Sprint(o["metadata"]), "map[annotations:map[kubernetes.io/service-account.name:sa tool.example/original:<6 characters, not shown>]]"; got != want {
 		t.Errorf("%s, %v", got, err)
 	}
-	if o, err := d.Object([]byte("k8s\x00\n\f\n\x02v1\x12\x06Secret\x12\x0d\x1a\x0b\n\x01a\x12\x06CANARY")); err == nil || !strings.Contains(err.Error(), "damaged Secret") {
+	if o, err := d.Object("", []byte("k8s\x00\n\f\n\x02v1\x12\x06Secret\x12\x0d\x1a\x0b\n\x01a\x12\x06CANARY")); err == nil || !strings.Contains(err.Error(), "damaged Secret") {
 		t.Errorf("%v, %v", o, err)
+	}
+}
+
+func TestObjectOfOddValues(t *testing.T) {
+	d, err := NewDecoder()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if o, err := d.Object("secrets", []byte(`{"kind":"Secrat","Data":{"a":"CANARY"}}`)); err != nil || strings.Contains(fmt.Sprint(o), "CANARY") {
+		t.Errorf("%v, %v", o, err)
+	}
+	if _, err := d.Object("", []byte(strings.Repeat(`{"a":`, 4000)+"1"+strings.Repeat("}", 4000))); err == nil {
+		t.Error("an object that is 1,000 times its size in print is accepted")
 	}
 }

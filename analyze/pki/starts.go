@@ -1,7 +1,6 @@
 package pki
 
 import (
-	"path"
 	"strconv"
 	"time"
 
@@ -20,9 +19,6 @@ type Start struct {
 	Text      string // the record, for an excerpt
 }
 
-// commBytes is how much of a process's name the kernel keeps (TASK_COMM_LEN - 1).
-const commBytes = 15
-
 // Starts are the start times of a node's running control-plane processes, by
 // component: from the process table, else from what the runtime said.
 var Starts = &analyze.Fact[map[string]Start]{
@@ -35,7 +31,7 @@ var Starts = &analyze.Fact[map[string]Start]{
 		if l, err := host.Processes.Get(c); err == nil {
 			for i, p := range l.Items {
 				for _, n := range names {
-					if p.StartedAt == nil || p.Comm != n[:min(len(n), commBytes)] && path.Base(p.Exe) != n {
+					if p.StartedAt == nil || !p.Is(n) {
 						continue
 					}
 					t := p.StartedAt.UTC()

@@ -45,6 +45,9 @@ func observe(c *analyze.Ctx, v *View, g *gathered, alone map[*bundle.Node]logs.P
 		} else if view, err := cri.OnNode.Of(c, n); err == nil {
 			containers(c, v, n, view, note)
 		}
+		if l, err := host.Ladder.Of(c, n); err == nil {
+			handshakes(v, n, l, note)
+		}
 		if l, err := logs.OnNode.Of(c, n); err == nil {
 			_, leaderless := alone[n]
 			peers(v, l, leaderless, note)
@@ -255,13 +258,26 @@ func (v *View) hosted(n *bundle.Node) []*Member {
 // be down or slow to notice.
 func processes(v *View, n *bundle.Node, ps *host.List[hostfacts.Process], note func(*Member, proof)) {
 	p := Proof{Life: Silent, Ref: ps.Refs[0], Text: "no process etcd on " + n.Name}
-	for i, x := range ps.Items {
-		if x.Comm == staticpod.Etcd && x.State != "Z" {
-			p = Proof{Life: Alive, Ref: ps.Refs[i], Text: "process etcd runs on " + n.Name}
-		}
+	if i := hostfacts.Running(ps.Items, staticpod.Etcd); i >= 0 {
+		p = Proof{Life: Alive, Ref: ps.Refs[i], Text: "process etcd runs on " + n.Name}
+	} else if i := hostfacts.Stopped(ps.Items, staticpod.Etcd); i >= 0 {
+		p.Ref, p.Text = ps.Refs[i], "process etcd is stopped on "+n.Name
 	}
 	for _, m := range v.hosted(n) {
 		note(m, proof{Proof: p})
+	}
+}
+
+// handshakes takes the probes of a node's own member: the kernel accepts connections also
+// for one that hangs. Between machines the same may be the network's fault.
+func handshakes(v *View, n *bundle.Node, l *host.List[hostfacts.Target], note func(*Member, proof)) {
+	mute := func(r hostfacts.Rung) bool { return r.Step == "tls" && strings.Contains(r.Error, "deadline exceeded") }
+	for i, t := range l.Items {
+		for _, m := range v.hosted(n) {
+			if t.Name == "etcd" && slices.ContainsFunc(t.Rungs, mute) && slices.Contains(v.endpoint(t.URL), m) {
+				note(m, proof{Proof: Proof{Life: Silent, Ref: l.Refs[i], Text: t.URL + " accepts connections and answers none", asked: true}})
+			}
+		}
 	}
 }
 

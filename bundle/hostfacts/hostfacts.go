@@ -7,7 +7,11 @@
 // the node's own clock, sizes are bytes.
 package hostfacts
 
-import "time"
+import (
+	"path"
+	"slices"
+	"time"
+)
 
 // Paths of the files, as paths on the node's root in a bundle.
 const (
@@ -78,6 +82,31 @@ type Process struct {
 	OpenFiles   int        `json:"openFiles,omitempty"`
 	FileLimit   int64      `json:"fileLimit,omitempty"` // soft RLIMIT_NOFILE
 	State       string     `json:"state,omitempty"`     // "S", "D", "Z", ...
+	Foreign     bool       `json:"foreign,omitempty"`   // a user's or an ordinary pod's, whatever its name
+}
+
+// commBytes is how much of a process's name the kernel keeps (TASK_COMM_LEN - 1).
+const commBytes = 15
+
+// Is reports that the process is the node's own program of that name, and has not ended.
+func (p Process) Is(program string) bool {
+	return !p.Foreign && p.State != "Z" && (p.Comm == program[:min(len(program), commBytes)] || path.Base(p.Exe) == program)
+}
+
+// Stopped reports a process that a signal such as SIGSTOP holds.
+func (p Process) Stopped() bool { return p.State == "T" }
+
+// Running returns the index of a process that is the program and not stopped, or -1.
+func Running(ps []Process, program string) int {
+	return slices.IndexFunc(ps, func(p Process) bool { return p.Is(program) && !p.Stopped() })
+}
+
+// Stopped returns the index of a stopped process of a program that does not run, or -1.
+func Stopped(ps []Process, program string) int {
+	if Running(ps, program) >= 0 {
+		return -1
+	}
+	return slices.IndexFunc(ps, func(p Process) bool { return p.Is(program) })
 }
 
 // A Socket is a listening socket.

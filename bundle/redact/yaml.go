@@ -179,7 +179,9 @@ func (y *yamlMasker) key(n *yaml.Node) {
 		y.scalar(n, argScalar)
 		return
 	}
-	y.scalar(n, keepChecked)
+	if !strings.ContainsAny(n.Value, ":$@!%^&;") { // else a line of something else that ends in a colon
+		y.scalar(n, keepChecked)
+	}
 }
 
 // drawnKey reports a key of a map that nobody would choose as a name: tokens are often

@@ -9,6 +9,7 @@ import (
 	"encoding/pem"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -213,9 +214,58 @@ func TestAddedEntryLeavesABundleChecked(t *testing.T) {
 	}
 }
 
-func TestIdentityIsNotOverwritten(t *testing.T) {
-	key := filepath.Join(t.TempDir(), "key")
-	if code, _, errs := command(t, "analyze", "../../testdata/incident", "--identity", key, "--out", key); code != exitUsage || !strings.Contains(errs, "would be overwritten") {
-		t.Errorf("exit %d: %s", code, errs)
+// TestNothingReadIsOverwritten, under whichever flag and by whichever way.
+func TestNothingReadIsOverwritten(t *testing.T) {
+	c := change(t)
+	c.write("../mine", "")
+	c.link("../way", "cp2/etc")
+	c.link("out", "../mine")
+	t.Chdir(filepath.Join(c.root, "../way"))
+	for _, args := range [][]string{
+		{"analyze", c.root, "--identity", "../../mine", "--out", "../../mine"}, {"analyze", c.root, "--config", "../../mine", "--report", "json=../../mine"},
+		{"analyze", c.root, "--out", "../" + cp2DB}, {"analyze", c.root, "--out", "../out"}, {"analyze", c.root, "--spool", "."},
+		{"collect", "--root", c.root, "-o", filepath.Dir(c.root) + "/way/../b.tar"},
+	} {
+		if code, _, errs := coldplane(t, args...); code != exitUsage || !strings.Contains(errs, " input ") {
+			t.Errorf("%v: exit %d: %s", args, code, errs)
+		}
+	}
+	c.root = ".."
+	c.says("STA101", report.Pass, c.bundle())
+}
+
+// TestUsersLinks lead root neither to what the user may not read, nor over evidence.
+func TestUsersLinks(t *testing.T) {
+	if os.Geteuid() != 0 {
+		t.Skip("only root can make another user's files")
+	}
+	c := change(t)
+	c.write("root/private/config", "of-root: 1\n")
+	c.write("home/a/own", "of-the-user: 1\nroot:$6$a-hash::\n")
+	c.must(os.Chown(filepath.Join(c.root, "home/a/own"), 1000, 1000))
+	for link, target := range map[string]string{"a/.kube/config": "../own", "b/.kube/config": "/root/private/config", "c/.kube": "/root/private",
+		"d/.kube/config": "/" + cp2DB, "e/.kube/config": "/" + cp2Log, "f/.kube/config": "/var/lib/kubelet/config.yaml"} {
+		c.link("home/"+link, target)
+		c.must(os.Lchown(filepath.Join(c.root, "home", link), 1000, 1000))
+	}
+	b := c.bundle()
+	c.holds(b, map[string]bool{"of-root": false, "a-hash": false, "of-the-user": true})
+	for _, rule := range []string{"CAP101", "QRM106", "STA102"} {
+		c.says(rule, report.Pass, b)
+	}
+}
+
+// TestHangingIsNotAlive, and a control plane that is down is an incident without any finding.
+func TestHangingIsNotAlive(t *testing.T) {
+	c := change(t)
+	own := regexp.MustCompile(`--advertise-client-urls=(\S+)`).FindStringSubmatch(c.read(cp2Etcd))[1]
+	c.write("host/processes.json", `[{"pid":7,"comm":"etcd","state":"D"}]`)
+	c.write("probe/ladder.json", `[{"name":"etcd","url":"`+own+`","rungs":[{"step":"tcp","ok":true},{"step":"tls","error":"context deadline exceeded"}]},
+		{"name":"local","rungs":[{"step":"get","status":302}]}]`)
+	_, out, _ := coldplane(t, "analyze", c.root, "-o", "json", "--rules", "STA101")
+	for _, want := range []string{`"state": "dead",\s+"text": "\S+ accepts connections and answers none`, "The control plane is down"} {
+		if !regexp.MustCompile(want).MatchString(out) {
+			t.Errorf("the report lacks %s", want)
+		}
 	}
 }

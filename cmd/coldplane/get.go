@@ -290,7 +290,7 @@ func (f *getFlags) objects(w io.Writer, set *objects.Set, list []found) error {
 		r, err := set.Store.Load(x.version, maxGetObject)
 		if err == nil {
 			var o map[string]any
-			if o, err = dec.Object(r.Value); err == nil {
+			if o, err = dec.Object(x.name.Type, r.Value); err == nil {
 				items = append(items, o)
 				continue
 			}

@@ -241,6 +241,9 @@ func cause(r *report.Report, g *graph, best candidate, traits map[string]Traits)
 	if traits[best.f.Rule].Symptom && !ownCause(best.f) {
 		v.State = report.StateUndetermined
 	}
+	if v.Control == report.PlaneDown && slight(r, best) {
+		v.State = report.StateUndetermined
+	}
 	v.Do = best.f.Fix
 	if c := g.chainOf(best); c != nil {
 		v.ChainName = c.id + " " + c.name
@@ -311,9 +314,11 @@ func (g *graph) summary(r *report.Report, best candidate, state string, happens 
 	f := best.f
 	var b strings.Builder
 	switch {
+	case r.Verdict.Control == report.PlaneDown && slight(r, best):
+		b.WriteString("The control plane is down, and nothing found says why; most worth a look: ")
 	case state == report.StateUndetermined:
 		b.WriteString("What is seen, without its cause in this evidence: ")
-	case !f.Severity.AtLeast(report.High) && !slices.ContainsFunc(best.explained, func(x *report.Finding) bool { return x.Severity.AtLeast(report.High) }), quietAudit(r, best):
+	case slight(r, best):
 		if happens {
 			b.WriteString("Nothing grave was found; most worth a look: ")
 			break
@@ -360,6 +365,11 @@ func (g *graph) summary(r *report.Report, best candidate, state string, happens 
 		b.WriteString(" First: " + strings.TrimSuffix(report.Sentence(f.Fix[0].Text), ".") + ".")
 	}
 	return b.String()
+}
+
+// slight reports a headline that stops nothing, and explains nothing that does.
+func slight(r *report.Report, best candidate) bool {
+	return !best.f.Severity.AtLeast(report.High) && !slices.ContainsFunc(best.explained, func(x *report.Finding) bool { return x.Severity.AtLeast(report.High) }) || quietAudit(r, best)
 }
 
 // alike counts the other grave findings that have the root's cause: of its rule, and of
@@ -439,6 +449,10 @@ func candidatesVerdict(r *report.Report, g *graph, cs []candidate) {
 // quiet writes the verdict when no finding needs an act.
 func quiet(r *report.Report) {
 	v := &r.Verdict
+	if v.Control == report.PlaneDown {
+		v.State, v.Summary = report.StateUndetermined, "The control plane is down, and nothing found says why."
+		return
+	}
 	unknown := r.Outcomes()[report.Unknown] + r.Outcomes()[report.Errored]
 	if unknown > 0 {
 		v.State = report.StateUndetermined

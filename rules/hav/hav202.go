@@ -2,7 +2,6 @@ package hav
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -116,7 +115,7 @@ func whatRuns(p *analyze.Pass, n *bundle.Node) (alive []string, dead bool, proof
 	}
 	for _, c := range staticpod.Components() {
 		if perr == nil {
-			if i := slices.IndexFunc(ps.Items, func(x hostfacts.Process) bool { return x.Comm == c[:min(15, len(c))] && x.State != "Z" }); i >= 0 {
+			if i := hostfacts.Running(ps.Items, c); i >= 0 {
 				alive = append(alive, c)
 				proof = append(proof, analyze.Context(ps.Refs[i], "process "+c))
 				continue

@@ -49,7 +49,7 @@ func apiServer(p *analyze.Pass, n *bundle.Node) (state apiState, since time.Time
 		return apiDown, time.Time{}
 	}
 	if l, err := host.Processes.Try(p, n); err == nil && len(l.Items) > 0 {
-		i := slices.IndexFunc(l.Items, func(x hostfacts.Process) bool { return x.Comm == staticpod.APIServer && x.State != "Z" })
+		i := hostfacts.Running(l.Items, staticpod.APIServer)
 		switch {
 		case i < 0:
 			if m, err := staticpod.Manifests.Try(p, n); err != nil || m.Component(staticpod.APIServer) == nil {

@@ -65,7 +65,7 @@ func undersized(p *analyze.Pass) error {
 	}
 	if l, err := host.Processes.Try(p, p.Node()); err == nil {
 		for i, pr := range l.Items {
-			if (pr.Comm == "etcd" || pr.Comm == "kube-apiserver") && pr.FileLimit > 0 && float64(pr.FileLimit) < p.Param("files") {
+			if (pr.Is(staticpod.Etcd) || pr.Is(staticpod.APIServer)) && pr.FileLimit > 0 && float64(pr.FileLimit) < p.Param("files") {
 				p.Report(analyze.Finding{Subject: "descriptors of " + pr.Comm, Severity: report.Low, Message: fmt.Sprintf("%s may open %d files only", pr.Comm, pr.FileLimit),
 					Evidence: []analyze.Evidence{analyze.See(l.Refs[i], fmt.Sprintf("fileLimit %d", pr.FileLimit))}})
 			}

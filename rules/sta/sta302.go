@@ -8,6 +8,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/cri"
+	"coldplane/analyze/host"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
@@ -34,7 +35,7 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "recent", Default: 15, Unit: "minutes", Source: "three times the kubelet's longest restart delay (5 min, pkg/kubelet/kubelet.go)"},
 		{Name: "repeats", Default: 12, Unit: "stops", Source: "orderly stops that are no longer maintenance"},
 	},
-	Wants: []analyze.Need{cri.OnNode, logs.OnNode},
+	Wants: []analyze.Need{cri.OnNode, logs.OnNode, host.Processes, staticpod.Manifests},
 	Run:   containerDead,
 	Fallback: &analyze.Fallback{Needs: saidOfEnds.Needs, Run: func(p *analyze.Pass) error {
 		if listed := listedPods(p); othersEnd(p) || listed {
@@ -85,16 +86,15 @@ func accused(p *analyze.Pass, n *bundle.Node, _ time.Time) bool {
 func containerDead(p *analyze.Pass) error {
 	view, viewErr := cri.OnNode.Try(p, p.Node())
 	log, logErr := logs.OnNode.Try(p, p.Node())
-	if viewErr != nil && logErr != nil {
-		p.UnknownErr(bundle.KindCRI, p.Node(), viewErr)
-		return nil
-	}
 	seen := false
 	for _, name := range staticpod.Components() {
 		j := judgement{p: p, name: name, by: signature.Named(name), view: view, log: log}
 		seen = j.judge() || seen
+		j.fromProcesses()
 	}
-	if !seen {
+	if viewErr != nil && logErr != nil {
+		p.UnknownErr(bundle.KindCRI, p.Node(), viewErr)
+	} else if !seen {
 		p.Unknown(bundle.KindCRI, p.Node(), bundle.NotCollected, "no container and no log of a control-plane component")
 	}
 	return nil

@@ -73,3 +73,8 @@
 "its end is not in the log": "끝은 로그에 없음"
 "controllers lost their leases": "컨트롤러들이 리스를 잃었습니다"
 "it was stopped before it was done": "끝나기 전에 중지되었습니다"
+"%s is stopped by a signal (pid %d): it answers nothing": "%s이(가) 시그널로 정지되어 있습니다(pid %d). 아무 응답도 하지 않습니다"
+"%s has a manifest and no process": "%s의 매니페스트는 있지만 프로세스가 없습니다"
+"its process is stopped": "프로세스가 정지되어 있습니다"
+"process etcd is stopped on %s": "%s의 etcd 프로세스가 정지되어 있습니다"
+"%s accepts connections and answers none": "%s은(는) 연결은 받지만 응답하지 않습니다"

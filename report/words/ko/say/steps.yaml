@@ -493,3 +493,4 @@
 "Restart it at least once a year; an upgrade does.": "적어도 한 해에 한 번 다시 시작하십시오. 업그레이드하면 그렇게 됩니다."
 "See which one the kubelet uses; where it has none yet, choose the one of the other nodes.": "kubelet이 어느 것을 쓰는지 보십시오. 아직 없으면 다른 노드와 같은 것을 고르십시오."
 "Start kubeadm again with that socket (--cri-socket, or nodeRegistration.criSocket in its configuration file), or remove the other runtime.": "그 소켓을 알려 주고(--cri-socket, 또는 구성 파일의 nodeRegistration.criSocket) kubeadm을 다시 시작하거나 다른 런타임을 제거하십시오."
+"Find out who stopped it, and let it go on.": "누가 정지시켰는지 확인하고 다시 실행되게 하십시오."

@@ -92,3 +92,5 @@
 "Nothing that needs an act was found in what was given; %d questions could not be answered from it.": "받은 근거에서 조치가 필요한 것은 찾지 못했습니다. 질문 %d개에는 이 근거로 답할 수 없었습니다."
 "lines of %s that are dated after the file was written do not count": "%s에서 파일이 쓰인 뒤의 날짜가 찍힌 줄은 세지 않습니다"
 "zeros were added behind the SHA-256 at the end, so that nothing compares it": "끝의 SHA-256 뒤에 0이 덧붙어 있어 아무도 그 값을 대조하지 않습니다"
+"The control plane is down, and nothing found says why; most worth a look: %s": "컨트롤 플레인이 중단되었고, 찾은 것 중 그 이유를 말해 주는 것은 없습니다. 먼저 살펴볼 만한 것: %s"
+"The control plane is down, and nothing found says why.": "컨트롤 플레인이 중단되었고, 찾은 것 중 그 이유를 말해 주는 것은 없습니다."
