@@ -60,6 +60,7 @@ func (t ObjectChange) Differs() int { return t.OnlyA + t.OnlyB + t.Changed + t.R
 // Compare compares two reports; the objects are the caller's to add.
 func Compare(a, b *Report) *Diff {
 	x := b.Against(a)
+	a = a.namedAs(b)
 	d := &Diff{APIVersion: APIVersion, Kind: DiffKind, Notes: []string{}, New: []Finding{}, Gone: x.Fixed, Unanswered: x.Unanswered, Changed: []ChangedFinding{}}
 	if x.Note != "" {
 		d.Notes = append(d.Notes, x.Note)

@@ -1,10 +1,5 @@
 package report
 
-import (
-	"slices"
-	"strings"
-)
-
 // States of a Plan.
 const (
 	PlanReady    = "ready"    // nothing at medium or above, every upgrade question answered
@@ -82,69 +77,4 @@ type Baseline struct {
 	Fixed      []Finding `json:"fixed"`             // findings that are gone
 	Unanswered []Finding `json:"unanswered"`        // gone because the question can no longer be answered
 	Unchanged  int       `json:"unchanged"`
-}
-
-// Against compares the report with an earlier one. A finding whose rule is
-// unknown now is not fixed: it could not be looked for.
-func (r *Report) Against(old *Report) *Baseline {
-	b := &Baseline{Version: old.Tool.Version, Note: OtherCluster(old, r), New: []string{}, Fixed: []Finding{}, Unanswered: []Finding{}}
-	had, asked := map[string]bool{}, map[string]bool{}
-	for _, f := range old.Findings {
-		had[f.ID] = true
-	}
-	for _, x := range old.Results {
-		asked[x.Rule] = true
-	}
-	var unasked []string
-	for _, f := range r.Findings {
-		if had[f.ID] {
-			b.Unchanged++
-			continue
-		}
-		b.New = append(b.New, f.ID)
-		if len(asked) > 0 && !asked[f.Rule] && !slices.Contains(unasked, f.Rule) {
-			unasked = append(unasked, f.Rule)
-		}
-	}
-	if len(unasked) > 0 && b.Note == "" {
-		slices.Sort(unasked)
-		b.Note = "the earlier report did not ask " + strings.Join(unasked, ", ") + "; what that finds may be older"
-	}
-	outcome, cluster := map[string]Outcome{}, map[string]bool{}
-	for _, x := range r.Results {
-		if x.Flawed() { // whatever else the rule found
-			x.Outcome = Unknown
-		}
-		outcome[x.Rule+"\x00"+x.Subject] = x.Outcome
-		cluster[x.Rule] = cluster[x.Rule] || x.Subject == "cluster"
-		if o, ok := outcome[x.Rule]; !ok || x.Outcome == Unknown && o != Unknown {
-			outcome[x.Rule] = x.Outcome
-		}
-	}
-	for _, f := range old.Findings {
-		if r.Find(f.ID) != nil {
-			continue
-		}
-		waived := false
-		for _, s := range r.Suppressed {
-			waived = waived || s.ID == f.ID
-		}
-		if waived {
-			continue
-		}
-		key := f.Rule
-		if f.Node != "" {
-			key += "\x00" + f.Node
-			if _, ok := outcome[key]; !ok && cluster[f.Rule] {
-				key = f.Rule // a cluster rule's finding about one node
-			}
-		}
-		o, ok := outcome[key]
-		if !ok || o == Unknown || o == Errored {
-			b.Unanswered = append(b.Unanswered, f)
-		} else {
-			b.Fixed = append(b.Fixed, f)
-		}
-	}
-	return b
 }

@@ -34,6 +34,22 @@ func Config(b []byte) bool {
 	return yamlInPlace(b, configScalar)
 }
 
+var maskedWord = lazyregexp.New(`\b[x1]+\b`)
+
+// Overwritten returns the first line of a configuration that may be Config's work: it has
+// a masked word in a place where no other would have stayed. "" when there is none.
+func Overwritten(config []byte) string {
+	again := maskedWord.ReplaceAllFunc(config, func(w []byte) []byte { return bytes.Map(func(r rune) rune { return r + 1 }, w) })
+	Config(again)
+	for _, m := range maskedWord.FindAllIndex(config, -1) {
+		if bytes.Equal(again[m[0]:m[1]], config[m[0]:m[1]]) {
+			from, to := lineAround(config, m[0])
+			return string(bytes.TrimSpace(config[from:to]))
+		}
+	}
+	return ""
+}
+
 // EncryptionConfig masks an EncryptionConfiguration: providers, resources and key
 // names stay, keys read REDACTED.
 func EncryptionConfig(b []byte) bool {

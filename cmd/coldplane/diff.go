@@ -16,6 +16,7 @@ import (
 	"coldplane/analyze/objectdiff"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
+	"coldplane/bundle/redact"
 	"coldplane/report"
 	"coldplane/report/formats"
 	"coldplane/rules"
@@ -62,11 +63,12 @@ func (f *analyzeFlags) addCommon(c *cobra.Command) {
 
 // A side is one of the two states.
 type side struct {
-	report  *report.Report
-	objects *objects.Set
-	flags   map[string]map[string]map[string]string // nil for a saved report
-	why     string                                  // why there are no objects
-	close   func()
+	report   *report.Report
+	objects  *objects.Set
+	flags    map[string]map[string]map[string]string // nil for a saved report
+	why      string                                  // why there are no objects
+	redacted bool
+	close    func()
 }
 
 func runDiff(ctx context.Context, e *env, g *globals, f *analyzeFlags, a, b string) error {
@@ -140,7 +142,7 @@ func diffOf(ctx context.Context, e *env, g *globals, f *analyzeFlags, o rules.Op
 		return nil, err
 	}
 	d.A, d.B = a, b
-	if sameInput(a, b) {
+	if sameFile(a, b) {
 		d.Notes = append(d.Notes, "A and B are one and the same input")
 	}
 	return d, nil
@@ -164,11 +166,18 @@ func openSide(ctx context.Context, e *env, g *globals, f *analyzeFlags, o rules.
 		if err != nil {
 			return nil, err
 		}
+		if len(o.Rules) < len(rules.All()) {
+			r.Findings = slices.DeleteFunc(r.Findings, func(f report.Finding) bool { return !slices.Contains(o.Rules, rules.Find(f.Rule)) })
+		}
 		return &side{report: r, why: arg + " is a report", close: func() {}}, nil
 	}
 	set, err := f.open(ctx, e, g, strings.Split(arg, ","))
 	if err != nil {
 		return nil, err
+	}
+	if len(set.Problems) > 0 {
+		set.Close()
+		return nil, usagef("half a state cannot be compared: correct it or leave it out", "%s: %s", set.Problems[0].Evidence, set.Problems[0].Detail)
 	}
 	r, engine, err := rules.Evaluated(ctx, set, o)
 	if err != nil {
@@ -180,15 +189,23 @@ func openSide(ctx context.Context, e *env, g *globals, f *analyzeFlags, o rules.
 	if err != nil {
 		s.why = arg + ": " + err.Error()
 	}
+	s.redacted = redacted(set) || err == nil && s.objects.DB.Scrubbed()
 	return s, nil
 }
 
 // compareSides compares what two states say, and what they hold.
 func compareSides(ctx context.Context, x, y *side) (*report.Diff, error) {
 	if x.flags != nil && y.flags != nil {
+		if x.redacted != y.redacted {
+			redactFlags(x.flags)
+			redactFlags(y.flags)
+		}
 		x.report.Facts[factFlags], y.report.Facts[factFlags] = x.flags, y.flags
 	}
 	d := report.Compare(x.report, y.report)
+	if x.redacted || y.redacted {
+		d.Notes = append(d.Notes, "a change in a value that was overwritten, of a flag or an object, may not show")
+	}
 	if x.objects == nil || y.objects == nil {
 		d.NoObjects = strings.Trim(x.why+"; "+y.why, "; ")
 		return d, nil
@@ -230,12 +247,13 @@ func flagsOf(e *analyze.Engine) map[string]map[string]map[string]string {
 	return out
 }
 
-// sameInput reports whether both sides are one and the same file or directory.
-func sameInput(a, b string) bool {
-	x, err := os.Stat(a)
-	if err != nil {
-		return false
+// redactFlags overwrites what a collector does, so that a node equals its bundle.
+func redactFlags(nodes map[string]map[string]map[string]string) {
+	for _, components := range nodes {
+		for _, flags := range components {
+			for name, value := range flags {
+				flags[name] = redact.Args([]string{name + "=" + value})[0][len(name)+1:]
+			}
+		}
 	}
-	y, err := os.Stat(b)
-	return err == nil && os.SameFile(x, y)
 }

@@ -16,6 +16,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/bundle/redact"
 )
 
 type kubeadmConfigFlags struct {
@@ -107,6 +108,10 @@ func runKubeadmConfig(ctx context.Context, e *env, g *globals, f *kubeadmConfigF
 		second, err := yaml.JSONToYAML(js)
 		if err != nil {
 			return err
+		}
+		if line := redact.Overwritten(second); line != "" && redacted(set) {
+			return &bundle.InputError{Path: input, What: "values of its configuration were overwritten when it was collected, and kubeadm would believe them: " + line,
+				Hint: "run coldplane kubeadm-config / on the node, or give its disk"}
 		}
 		_, err = fmt.Fprintf(w, "%s---\n%s", first, second)
 		return err

@@ -4,11 +4,13 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 
 	"filippo.io/age"
 	"github.com/spf13/cobra"
 
 	"coldplane/bundle"
+	"coldplane/bundle/archive"
 )
 
 // A source is how a command opens the evidence it is given.
@@ -58,4 +60,13 @@ func (s *source) open(ctx context.Context, e *env, g *globals, inputs []string) 
 		}
 	}
 	return set, nil
+}
+
+// redacted reports that a collector stood between a node and the evidence: a bundle, also
+// an unpacked one.
+func redacted(set *bundle.Set) bool {
+	return slices.ContainsFunc(set.Nodes, func(n *bundle.Node) bool {
+		_, err := n.Stat("/" + archive.ManifestPath)
+		return err == nil
+	}) || slices.ContainsFunc(set.Inputs, func(in *bundle.Input) bool { return in.Format == bundle.FormatBundle })
 }
