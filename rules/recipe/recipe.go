@@ -23,45 +23,35 @@ func Object(name string) string {
 
 var objectName = lazyregexp.New(`^[A-Za-z0-9][A-Za-z0-9._:-]*$`)
 
-// Quote makes one shell word of a string from evidence, and never an option:
-// what begins with a dash becomes a file of that name. Control characters are
-// written as escapes of bash's $'...'.
+// Quote makes one word of a POSIX shell of a string from evidence, and never an option:
+// what begins with a dash becomes a file of that name. What a report would not show as
+// it is, printf spells.
 func Quote(s string) string {
 	if strings.HasPrefix(s, "-") {
 		s = "./" + s
 	}
-	safe, plain := s != "", true
-	for _, r := range s {
-		switch {
-		case r >= 'a' && r <= 'z', r >= 'A' && r <= 'Z', r >= '0' && r <= '9', strings.ContainsRune("/._-:=@%+,", r):
-		case r < ' ' || r == 0x7f || r > '~':
-			safe, plain = false, false
-		default:
-			safe = false
-		}
-	}
 	switch {
-	case safe:
+	case bareWord.MatchString(s):
 		return s
-	case plain:
+	case printable.MatchString(s) && !strings.Contains(s, " ::") && report.Visible(s, 0) == s:
 		return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 	}
 	var b strings.Builder
-	b.WriteString("$'")
-	for i := range len(s) {
-		switch c := s[i]; {
-		case c == '\'' || c == '\\':
-			b.WriteByte('\\')
-			b.WriteByte(c)
-		case c < ' ' || c > '~':
-			fmt.Fprintf(&b, `\x%02x`, c)
-		default:
-			b.WriteByte(c)
+	head := strings.TrimRight(s, "\n") // the shell drops these from an output
+	for i := range len(head) {
+		if c := head[i : i+1]; c != "%" && bareWord.MatchString(c) {
+			b.WriteString(c)
+		} else {
+			fmt.Fprintf(&b, `\%03o`, c[0])
 		}
 	}
-	b.WriteByte('\'')
-	return b.String()
+	return `"$(printf '` + b.String() + `')"` + strings.Repeat(`$'\012'`, len(s)-len(head))
 }
+
+var (
+	bareWord  = lazyregexp.New(`^[\w/.:=@%+,-]+$`)
+	printable = lazyregexp.New(`^[ -~]*$`)
+)
 
 // Edit gives the steps to change a static pod's manifest: work on a copy
 // outside the directory, move it into place, watch the container, and make the

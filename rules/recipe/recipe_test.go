@@ -4,18 +4,26 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"coldplane/report"
 )
 
 // Every quoted string must reach a command as it was.
 func TestQuoteSurvivesTheShell(t *testing.T) {
-	bash, err := exec.LookPath("bash")
-	if err != nil {
-		t.Skip("no bash")
+	for _, shell := range []string{"bash", "dash"} {
+		t.Run(shell, func(t *testing.T) { quoteSurvives(t, shell) })
+	}
+}
+
+func quoteSurvives(t *testing.T, shell string) {
+	if _, err := exec.LookPath(shell); err != nil {
+		t.Skip("no " + shell)
 	}
 	for _, s := range []string{
 		"/etc/kubernetes/manifests/etcd.yaml", "a b", "it's", "$(rm -rf /)", "`id`", "a;b", "a\nb", "a\x1b[31mb", "한글", "", `back\slash`, `\'`, "*", "~root", "a\"b", "!x",
+		"e\t';echo ran;#%s)", `a\x09`, "##[a]",
 	} {
-		out, err := exec.Command(bash, "--norc", "-c", "printf %s "+Quote(s)).Output()
+		out, err := exec.Command(shell, "-c", report.Visible("printf %s "+Quote(s), 0)).Output()
 		if err != nil || string(out) != s {
 			t.Errorf("Quote(%q) = %s reaches the command as %q, %v", s, Quote(s), out, err)
 		}
