@@ -335,6 +335,7 @@ func (e *Engine) run(p *Pass) {
 		p.err = f.Run(p)
 	}
 	p.crop()
+	p.doubt()
 	for _, in := range e.set.Inputs {
 		if p.node == nil && in.Format == bundle.FormatNodes && !in.Whole() { // whole nodes may lie behind its damage
 			p.gap(report.Gap{Evidence: in.Path, Reason: string(bundle.Truncated), Detail: in.Detail})

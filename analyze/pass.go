@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"coldplane/bundle"
@@ -68,6 +70,9 @@ func (p *Pass) Param(name string) float64 {
 	}
 	return v
 }
+
+// Least is Param for how many of something make a finding: one or more.
+func (p *Pass) Least(name string) int { return max(1, int(math.Ceil(p.Param(name)))) }
 
 // In returns a fact for the pass's node (or the cluster), and whether it is
 // there. A missing one is recorded as a gap. The fact must be declared in
@@ -216,6 +221,20 @@ func (p *Pass) crop() {
 	more := len(p.findings) - MaxFindings.Get()
 	p.findings = p.findings[:MaxFindings.Get()]
 	p.gap(report.Gap{Evidence: "findings", Node: nodeName(p.node), Reason: string(bundle.LimitReached), Detail: fmt.Sprintf("%s: %d more of %s", MaxFindings, more, p.rule.ID)})
+}
+
+// doubt takes the certainty from findings about stored objects when the store was not read
+// in full: a later revision, or another object, may say otherwise.
+func (p *Pass) doubt() {
+	for i, f := range p.findings {
+		at := f.Evidence[0]
+		unread := func(g report.Gap) bool {
+			return g.Evidence == string(bundle.KindStore) && bundle.Reason(g.Reason).Flawed() && (g.Node == "" || g.Node == at.Node)
+		}
+		if f.Confidence == report.Certain && strings.HasPrefix(at.Key, "/") && slices.ContainsFunc(p.gaps, unread) {
+			p.findings[i].Confidence = report.Probable
+		}
+	}
 }
 
 // Report adds a finding. A finding without evidence or of an undeclared

@@ -1,6 +1,7 @@
 package analyze
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -67,6 +68,15 @@ type Param struct {
 	Default float64
 	Unit    string // "days", "bytes", "ratio", "per hour", ...
 	Source  string // where the default comes from
+}
+
+// Max is the largest value that can be set: a hundred years of a time, which a Duration
+// holds, else what a float holds exactly.
+func (p Param) Max() float64 {
+	const days = 36500
+	unit, _, _ := strings.Cut(strings.ReplaceAll(p.Unit, ",", " "), " ")
+	perDay := map[string]float64{"days": 1, "hours": 24, "minutes": 24 * 60, "seconds": 24 * 3600, "milliseconds": 24 * 3600e3}
+	return cmp.Or(days*perDay[unit], 1e15)
 }
 
 // Family is the three letters of the rule's id.

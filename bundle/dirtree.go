@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"coldplane/bundle/decode/bound"
+	"coldplane/bundle/mountinfo"
 )
 
 // MaxDirEntries bounds one directory listing. A longer one is not used at all:
@@ -18,7 +19,10 @@ var MaxDirEntries = bound.New("directory-entries", 200_000, "entries of one dire
 
 // dirTree is a directory on disk, read lazily through an os.Root so that
 // nothing outside it can be reached.
-type dirTree struct{ root *os.Root }
+type dirTree struct {
+	root   *os.Root
+	remote mountinfo.Mounts // they seem directories of which nothing is known
+}
 
 func name(s string) string {
 	if s == "" {
@@ -28,6 +32,11 @@ func name(s string) string {
 }
 
 func (t dirTree) lstat(n string) (entry, error) {
+	if t.remote.Hold(path.Dir("/" + n)) {
+		return entry{}, mountinfo.ErrRemote
+	} else if t.remote.Hold("/" + n) {
+		return entry{name: path.Base(n), mode: fs.ModeDir, uid: -1, gid: -1}, nil
+	}
 	fi, err := t.root.Lstat(name(n))
 	if err != nil {
 		return entry{}, err
@@ -40,11 +49,17 @@ func (t dirTree) lstat(n string) (entry, error) {
 }
 
 func (t dirTree) readdir(n string) ([]entry, error) {
+	if t.remote.Hold("/" + n) {
+		return nil, mountinfo.ErrRemote
+	}
 	d, err := openNoBlock(t.root, name(n))
 	if err != nil {
 		return nil, err
 	}
 	defer d.Close()
+	if slices.ContainsFunc(t.remote, func(m string) bool { return path.Dir(m) == "/"+n }) {
+		return t.oneByOne(d, n)
+	}
 	fis, err := d.Readdir(MaxDirEntries.Get() + 1)
 	if len(fis) > MaxDirEntries.Get() {
 		return nil, errTooMany
@@ -67,6 +82,21 @@ func (t dirTree) readdir(n string) ([]entry, error) {
 	}
 	slices.SortFunc(out, func(a, b entry) int { return strings.Compare(a.name, b.name) })
 	return out, nil
+}
+
+// oneByOne lists a directory of which not every entry may be looked at.
+func (t dirTree) oneByOne(d *os.File, dir string) (out []entry, err error) {
+	names, err := d.Readdirnames(MaxDirEntries.Get() + 1)
+	if len(names) > MaxDirEntries.Get() {
+		return nil, errTooMany
+	}
+	slices.Sort(names)
+	for _, n := range names {
+		if e, err := t.lstat(path.Join(dir, n)); err == nil {
+			out = append(out, e)
+		}
+	}
+	return out, err
 }
 
 func (t dirTree) open(n string) (Content, error) {

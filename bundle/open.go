@@ -19,6 +19,7 @@ import (
 	"github.com/therootcompany/xz"
 
 	"coldplane/bundle/archive"
+	"coldplane/bundle/mountinfo"
 )
 
 // Options of Open.
@@ -180,7 +181,10 @@ func (op *opener) dir(p string, expand bool) error {
 	if err != nil {
 		return &InputError{p, cleanOSError(err), "run as a user who may read it"}
 	}
-	var t tree = dirTree{root}
+	var t tree = dirTree{root: root}
+	if cleanAbs(p) == "/" {
+		t = dirTree{root, mountinfo.Remote()}
+	}
 	if _, err := t.readdir(""); err != nil {
 		root.Close()
 		return &InputError{p, cleanOSError(err), "run as a user who may read it"}

@@ -6,6 +6,8 @@ import (
 	"io/fs"
 	"syscall"
 	"time"
+
+	"coldplane/bundle/mountinfo"
 )
 
 // A tree is one hierarchy of files, wherever it is stored. Names are slash
@@ -52,6 +54,8 @@ func osReason(err error) Reason {
 	switch {
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, syscall.ENOTDIR):
 		return Absent
+	case errors.Is(err, mountinfo.ErrRemote):
+		return NotCollected
 	case errors.Is(err, errRefused):
 		return Refused
 	case errors.Is(err, errNotRegular):

@@ -4,13 +4,12 @@ package collect
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
-
-	"google.golang.org/protobuf/encoding/protowire"
 
 	"coldplane/bundle/decode/kubevalue"
 )
@@ -24,7 +23,7 @@ type configMap struct {
 }
 
 func (c *configMap) see(rev, key, value []byte) {
-	if !bytes.HasSuffix(key, []byte("/configmaps/kube-system/kubeadm-config")) || kubevalue.FormOf(value) != kubevalue.Protobuf {
+	if !bytes.HasSuffix(key, []byte("/configmaps/kube-system/kubeadm-config")) {
 		return
 	}
 	c.mu.Lock()
@@ -32,27 +31,15 @@ func (c *configMap) see(rev, key, value []byte) {
 	if bytes.Compare(rev, c.rev) < 0 {
 		return
 	}
-	e, ok := kubevalue.Unwrap(value)
-	if !ok || e.Kind != "ConfigMap" {
+	o := struct{ Data map[string]string }{map[string]string{}}
+	if e, ok := kubevalue.Unwrap(value); ok && e.Kind == "ConfigMap" {
+		for name, text := range kubevalue.MapEntries(e.Object, 2) {
+			o.Data[string(name)] = string(text)
+		}
+	} else if json.Unmarshal(value, &o) != nil {
 		return
 	}
-	data := map[string]string{}
-	for b := e.Object; len(b) > 0; {
-		num, typ, n := protowire.ConsumeTag(b)
-		if n < 0 {
-			return
-		}
-		m := protowire.ConsumeFieldValue(num, typ, b[n:])
-		if m < 0 {
-			return
-		}
-		if num == 2 && typ == protowire.BytesType {
-			entry, _ := protowire.ConsumeBytes(b[n:])
-			data[string(kubevalue.Field(entry, 1))] = string(kubevalue.Field(entry, 2))
-		}
-		b = b[n+m:]
-	}
-	c.rev, c.data = bytes.Clone(rev), data
+	c.rev, c.data = bytes.Clone(rev), o.Data
 }
 
 func (c *configMap) found() bool { return len(c.data) > 0 }

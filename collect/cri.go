@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io/fs"
+	"net/url"
 	"strings"
 	"time"
 
@@ -16,7 +17,6 @@ import (
 	"google.golang.org/protobuf/proto"
 	runtimev1 "k8s.io/cri-api/pkg/apis/runtime/v1"
 
-	"coldplane/bundle/archive"
 	"coldplane/bundle/redact"
 )
 
@@ -113,7 +113,7 @@ func (r *run) criFrom(ctx context.Context, s *sink, rs runtimev1.RuntimeServiceC
 			s.fail("container "+c.Id, err)
 			continue
 		}
-		s.json("crictl/inspect/"+archive.SafePath(c.Id)+".json", inspection(st))
+		s.json("crictl/inspect/"+url.PathEscape(c.Id)+".json", inspection(st))
 	}
 	return ctx.Err()
 }

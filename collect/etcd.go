@@ -3,6 +3,7 @@
 package collect
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -79,13 +80,19 @@ func (r *run) etcdClient(ctx context.Context, endpoint string) (*clientv3.Client
 		}
 		cfg.TLS = t
 	}
-	// The client would try again until its deadline, and then tell of that alone.
-	if u, err := url.Parse(endpoint); err == nil && u.Port() != "" && strings.HasPrefix(u.Scheme, "http") {
-		if err := reach(ctx, u.Host); err != nil {
-			return nil, err
-		}
+	if err := reachURL(ctx, endpoint); err != nil {
+		return nil, err
 	}
 	return clientv3.New(cfg)
+}
+
+// reachURL says why a client URL cannot be reached. etcd's client would try again until
+// its deadline, and then tell of that alone.
+func reachURL(ctx context.Context, endpoint string) error {
+	if u, err := url.Parse(endpoint); err == nil && u.Port() != "" && strings.HasPrefix(u.Scheme, "http") {
+		return reach(ctx, u.Host)
+	}
+	return nil
 }
 
 // etcdStatus asks etcd for its members, alarms and each endpoint's status, and
@@ -113,7 +120,9 @@ func (r *run) etcdStatus(ctx context.Context, s *sink) error {
 }
 
 func (r *run) statusFrom(ctx context.Context, s *sink, c *clientv3.Client) error {
-	ml, err := call(ctx, func(x context.Context) (*clientv3.MemberListResponse, error) { return c.MemberList(x) })
+	ml, err := call(ctx, func(x context.Context) (*clientv3.MemberListResponse, error) {
+		return c.MemberList(x, clientv3.WithSerializable()) // also without a quorum
+	})
 	if err != nil {
 		return err
 	}
@@ -121,22 +130,32 @@ func (r *run) statusFrom(ctx context.Context, s *sink, c *clientv3.Client) error
 	if al, err := call(ctx, func(x context.Context) (*clientv3.AlarmResponse, error) { return c.AlarmList(x) }); err != nil {
 		s.fail("alarms", err)
 	} else {
+		al.Header = cmp.Or(al.Header, ml.Header) // etcd 3.4 sends none, and {} says nothing
 		s.json("etcdctl/alarm-list.json", al)
 	}
-	type status struct {
-		Endpoint string                   `json:"Endpoint"`
-		Status   *clientv3.StatusResponse `json:"Status"`
-	}
-	var all []status
+	var all, mute []map[string]any // rows of endpoint status, and of endpoint health
+	led := false
 	for _, m := range ml.Members {
 		for _, u := range m.ClientURLs[:min(len(m.ClientURLs), 1)] {
-			st, err := call(ctx, func(x context.Context) (*clientv3.StatusResponse, error) { return c.Status(x, u) })
-			if err != nil {
-				s.fail("status of "+u, err)
+			st, err := call(ctx, func(x context.Context) (*clientv3.StatusResponse, error) {
+				if err := reachURL(x, u); err != nil {
+					return nil, err
+				}
+				return c.Status(x, u)
+			})
+			if err == nil {
+				all, led = append(all, map[string]any{"Endpoint": u, "Status": st}), led || st.Leader != 0
 				continue
 			}
-			all = append(all, status{u, st})
+			s.fail("status of "+u, err)
+			if ctx.Err() == nil {
+				mute = append(mute, map[string]any{"endpoint": u, "health": false, "error": clean(err.Error())})
+			}
 		}
+	}
+	// A leader has a majority: if that cannot be asked, a firewall is in the way.
+	if !led || len(mute) < len(all) {
+		all = append(all, mute...)
 	}
 	if all != nil {
 		s.json("etcd/status.json", all)
@@ -165,6 +184,11 @@ func (r *run) etcd(ctx context.Context, s *sink) error {
 			s.fail(d, err)
 		}
 	}
+	// Raft snapshots before the databases: of a running member they must not seem ahead of them.
+	snaps := map[string][]hostfacts.SnapFacts{}
+	for _, d := range own {
+		snaps[d.path] = r.snaps(s, d.path)
+	}
 	if r.o.Root == "/" && r.o.Etcd != EtcdSummary {
 		if eps := r.etcdEndpoints(); len(eps) > 0 {
 			f, m, dir, err := r.snapshotRPC(ctx, s, eps, own)
@@ -177,7 +201,7 @@ func (r *run) etcd(ctx context.Context, s *sink) error {
 		}
 	}
 	for _, d := range own {
-		f := hostfacts.EtcdFacts{Origin: d.path, Snaps: r.snaps(s, d.path)}
+		f := hostfacts.EtcdFacts{Origin: d.path, Snaps: snaps[d.path]}
 		if d.path == served {
 			r.recordDB(s, d.path+"/member/snap/db")
 		} else {

@@ -3,7 +3,9 @@
 package collect
 
 import (
+	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -45,7 +47,7 @@ func (r *run) snapshotRPC(ctx context.Context, s *sink, eps []string, own []data
 			continue
 		}
 		i := slices.IndexFunc(own, func(d dataDir) bool {
-			return d.member == st.Header.MemberId
+			return st.Header != nil && d.member == st.Header.MemberId
 		})
 		if i < 0 && len(own) > 0 && own[0].member == 0 && isLoopback(ep) {
 			i = 0
@@ -86,17 +88,29 @@ func (r *run) snapshotFrom(ctx context.Context, s *sink, c *clientv3.Client, ep 
 	if room := r.o.Room(r.o.SpoolDir); room < size {
 		return f, nil, fmt.Errorf("%d bytes: %w", size, errNoRoom)
 	}
-	rc, err := c.Snapshot(ctx)
+	stream, stall := context.WithCancelCause(ctx)
+	defer stall(nil)
+	idle := time.AfterFunc(r.o.Deadline, func() { stall(fmt.Errorf("nothing came for %s", bundle.FormatDuration(r.o.Deadline))) })
+	defer idle.Stop()
+	rc, err := c.Snapshot(stream)
 	if err != nil {
-		return f, nil, err
+		return f, nil, cmp.Or(context.Cause(stream), err)
 	}
 	defer rc.Close()
 	sp := &spoolFile{dir: r.o.SpoolDir, room: r.o.Room}
-	err = copyInto(sp, newRated(ctx, r.o.Rate).stream(rc))
+	if err = copyInto(sp, newRated(ctx, r.o.Rate).stream(watched{rc, idle, r.o.Deadline})); err != nil {
+		err = cmp.Or(context.Cause(stream), err)
+	}
 	s.didRead(sp.size)
 	var cm *configMap
+	if err == nil && sp.size%512 != sha256.Size {
+		err = fmt.Errorf("it ended after %d bytes, without its SHA-256", sp.size)
+	}
 	if err == nil {
 		cm, err = r.scrubDB(ctx, s, &f, nil, sp.size, sp)
+	}
+	if err == nil && f.Trailer == "wrong" {
+		err = errors.New("its SHA-256 does not match")
 	}
 	if err != nil {
 		sp.close()

@@ -116,7 +116,7 @@ func (r *run) walIndex(ctx context.Context, s *sink, dir string) {
 	if len(segs) == 0 {
 		return
 	}
-	l := walframe.Walk(segs)
+	l := walframe.WalkLive(segs)
 	if ctx.Err() != nil {
 		return // what it says of the rest would be wrong
 	}

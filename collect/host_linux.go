@@ -20,6 +20,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"coldplane/bundle/hostfacts"
+	"coldplane/bundle/mountinfo"
 	"coldplane/bundle/redact"
 )
 
@@ -201,12 +202,12 @@ func mounts(ctx context.Context, r *nodeRoot) []hostfacts.Mount {
 		if i < 6 || i+3 >= len(f) || ctx.Err() != nil {
 			continue
 		}
-		m := hostfacts.Mount{Device: redact.String(f[i+2]), MountPoint: unescape(f[4]), FSType: f[i+1], DevNumber: f[2], Options: redact.String(f[5])}
-		if m.Root = unescape(f[3]); m.Root == "/" {
+		m := hostfacts.Mount{Device: device(f[i+2]), MountPoint: mountinfo.Unescape(f[4]), FSType: f[i+1], DevNumber: f[2], Options: redact.String(f[5])}
+		if m.Root = mountinfo.Unescape(f[3]); m.Root == "/" {
 			m.Root = ""
 		}
 		m.ReadOnly = slices.Contains(strings.Split(f[5], ","), "ro")
-		if real := !r.remote(m.MountPoint) && (strings.HasPrefix(f[i+2], "/") || m.FSType == "tmpfs" || m.FSType == "overlay" || m.FSType == "zfs" || m.FSType == "btrfs"); !real {
+		if real := !r.net.Hold(m.MountPoint) && (strings.HasPrefix(f[i+2], "/") || m.FSType == "tmpfs" || m.FSType == "overlay" || m.FSType == "zfs" || m.FSType == "btrfs"); !real {
 			if strings.HasPrefix(m.MountPoint, "/var/lib/kubelet/pods/") || m.FSType == "proc" || m.FSType == "sysfs" {
 				continue
 			}
@@ -229,8 +230,12 @@ func mounts(ctx context.Context, r *nodeRoot) []hostfacts.Mount {
 	return out
 }
 
-func unescape(s string) string {
-	return strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`).Replace(s)
+// device is what is mounted, without the account that drivers write before a server's name.
+func device(source string) string {
+	if !strings.HasPrefix(source, "/dev/") {
+		source = source[strings.LastIndexByte(source, '@')+1:]
+	}
+	return redact.String(source)
 }
 
 func blocks() []hostfacts.Block {

@@ -38,7 +38,7 @@ type Options struct {
 	Labels []string
 
 	// Budget bounds the whole collection; Deadline is what a source may take when
-	// it has no own.
+	// it has no own, and how long a snapshot may stall.
 	Budget, Deadline time.Duration
 	Rate             int64 // bytes per second read from large files; 0 is no limit
 	LogBytes         int64 // of one log file; head and tail are kept of a longer one

@@ -64,7 +64,11 @@ func (r *run) targets() (ts []hostfacts.Target) {
 	try := func(name, addr string) {
 		if addr = withPort(addr); !seen[addr] && len(ts) < 32 {
 			seen[addr] = true
-			ts = append(ts, hostfacts.Target{Name: name, URL: "https://" + addr, Rungs: []hostfacts.Rung{}})
+			scheme := "https://"
+			if name == "etcd" && r.plainEtcd(addr) {
+				scheme = "http://"
+			}
+			ts = append(ts, hostfacts.Target{Name: name, URL: scheme + addr, Rungs: []hostfacts.Rung{}})
 		}
 	}
 	if r.paths.endpoint != "" {
@@ -80,6 +84,12 @@ func (r *run) targets() (ts []hostfacts.Target) {
 		try("etcd", e)
 	}
 	return ts
+}
+
+// plainEtcd reports that the manifests name an address, or all that they name, without TLS.
+func (r *run) plainEtcd(addr string) bool {
+	secure := func(u string) bool { return strings.HasPrefix(u, "https://") }
+	return slices.Contains(r.paths.endpoints, "http://"+addr) || !slices.ContainsFunc(r.paths.endpoints, secure)
 }
 
 // withPort completes host:port of a server's URL.
@@ -225,13 +235,15 @@ func (l ladder) api(ctx context.Context, t *hostfacts.Target, auth *tls.Config) 
 }
 
 func (l ladder) etcd(ctx context.Context, t *hostfacts.Target, cfg *tls.Config) {
-	addr := strings.TrimPrefix(t.URL, "https://")
+	scheme, addr, _ := strings.Cut(t.URL, "://")
 	t.Rungs = append(t.Rungs, l.tcp(ctx, addr))
 	if !t.Rungs[0].OK {
 		return
 	}
-	t.Rungs = append(t.Rungs, l.tls(ctx, addr, cfg))
-	if cfg != nil {
+	if scheme == "https" {
+		t.Rungs = append(t.Rungs, l.tls(ctx, addr, cfg))
+	}
+	if cfg != nil || scheme == "http" {
 		t.Rungs = append(t.Rungs, l.get(ctx, "health", t.URL+"/health", cfg, 5))
 	}
 }

@@ -80,3 +80,16 @@ func (r ratedStream) Read(p []byte) (int, error) {
 	}
 	return n, err
 }
+
+// A watched reader lets a timer run while it waits.
+type watched struct {
+	r        io.Reader
+	idle     *time.Timer
+	patience time.Duration
+}
+
+func (w watched) Read(p []byte) (int, error) {
+	w.idle.Reset(w.patience)
+	defer w.idle.Stop()
+	return w.r.Read(p)
+}

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -16,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"coldplane/bundle/archive"
+	"coldplane/bundle/mountinfo"
 )
 
 // A nodeRoot is the directory that stands for the node's "/". Every path is
@@ -23,9 +23,9 @@ import (
 type nodeRoot struct {
 	dir    *os.File
 	path   string
-	whole  bool     // a whole root file system: what is not in it is not on the node
-	net    []string // mount points of network and FUSE file systems, not to be touched
-	legacy *os.Root // for kernels without openat2
+	whole  bool             // a whole root file system: what is not in it is not on the node
+	net    mountinfo.Mounts // mount points of network and FUSE file systems, not to be touched
+	legacy *os.Root         // for kernels without openat2
 }
 
 func openRoot(p string) (*nodeRoot, error) {
@@ -49,7 +49,7 @@ func openRoot(p string) (*nodeRoot, error) {
 		return nil, err
 	}
 	if p == "/" {
-		r.net = remoteMounts()
+		r.net = mountinfo.Remote()
 	}
 	r.whole = p == "/" || r.has("usr", "etc", "var") && (r.has("etc/os-release") || r.has("usr/lib/os-release"))
 	return r, nil
@@ -71,48 +71,6 @@ func (r *nodeRoot) close() {
 	}
 }
 
-var errRemote = errors.New("on a network or FUSE file system, which may hang: not touched")
-
-func (r *nodeRoot) remote(abs string) bool {
-	for _, m := range r.net {
-		if abs == m || strings.HasPrefix(abs, m+"/") {
-			return true
-		}
-	}
-	return false
-}
-
-// remoteMounts are the mount points that a dead server could make hang. Reading
-// mountinfo touches none of them.
-func remoteMounts() []string {
-	b, err := os.ReadFile("/proc/self/mountinfo")
-	if err != nil {
-		return nil
-	}
-	return mayHang(string(b))
-}
-
-// mayHang reads mountinfo. Of several mounts at one place the last one counts: what
-// an automounter waits with is harmless once a disk is mounted there.
-func mayHang(mountinfo string) (out []string) {
-	types := map[string]string{}
-	for line := range strings.Lines(mountinfo) {
-		f := strings.Fields(line)
-		i := slices.Index(f, "-")
-		if i >= 5 && i+1 < len(f) {
-			types[unescape(f[4])] = f[i+1]
-		}
-	}
-	for _, p := range slices.Sorted(maps.Keys(types)) {
-		switch t := types[p]; {
-		case p == "/", t == "fuseblk", t == "fusectl":
-		case strings.HasPrefix(t, "nfs"), strings.HasPrefix(t, "fuse"), t == "autofs", t == "cifs", t == "smb3", t == "ceph", t == "9p", t == "glusterfs", t == "lustre", t == "afs", t == "gpfs":
-			out = append(out, p)
-		}
-	}
-	return out
-}
-
 // openat opens a path. The kernel follows no link for it: resolve does, which knows whose
 // links to trust and which mounts may hang.
 func (r *nodeRoot) openat(abs string, flags int, nofollow bool) (*os.File, error) {
@@ -132,8 +90,8 @@ func (r *nodeRoot) openat(abs string, flags int, nofollow bool) (*os.File, error
 }
 
 func (r *nodeRoot) openDirect(abs string, flags int, nofollow bool) (*os.File, error) {
-	if r.remote(abs) {
-		return nil, &fs.PathError{Op: "open", Path: abs, Err: errRemote}
+	if r.net.Hold(abs) {
+		return nil, &fs.PathError{Op: "open", Path: abs, Err: mountinfo.ErrRemote}
 	}
 	rel := strings.TrimPrefix(abs, "/")
 	if rel == "" {
@@ -147,7 +105,7 @@ func (r *nodeRoot) openDirect(abs string, flags int, nofollow bool) (*os.File, e
 		flags |= unix.O_NOFOLLOW
 	}
 	if r.legacy != nil {
-		if _, err := r.resolve(abs); errors.Is(err, errUsersLink) {
+		if _, err := r.resolve(abs); errors.Is(err, errUsersLink) || errors.Is(err, mountinfo.ErrRemote) {
 			return nil, err
 		}
 		return r.legacy.OpenFile(rel, flags&^unix.O_PATH, 0)
@@ -191,7 +149,7 @@ func (r *nodeRoot) stat(abs string) (fs.FileInfo, error) { return r.statAt(abs, 
 func (r *nodeRoot) lstat(abs string) (fs.FileInfo, error) { return r.statAt(abs, true) }
 
 func (r *nodeRoot) statAt(abs string, nofollow bool) (fs.FileInfo, error) {
-	if r.legacy != nil {
+	if r.legacy != nil && !r.net.Hold(path.Clean("/"+abs)) {
 		rel := strings.TrimPrefix(path.Clean("/"+abs), "/")
 		if rel == "" {
 			rel = "."

@@ -1,25 +1,13 @@
 package collect
 
 import (
-	"slices"
+	"errors"
+	"os"
 	"testing"
 
 	"coldplane/bundle/hostfacts"
+	"coldplane/bundle/mountinfo"
 )
-
-func TestMayHang(t *testing.T) {
-	got := mayHang(`22 1 0:21 / / rw,relatime shared:1 - ext4 /dev/sda1 rw
-30 22 0:30 / /mnt/a\040b rw shared:9 - nfs4 srv:/x rw
-31 22 0:31 / /var/lib/etcd rw - autofs systemd-1 rw
-32 31 8:2 / /var/lib/etcd rw - xfs /dev/sdb1 rw
-33 22 0:33 / /home rw - autofs auto.home rw
-34 22 0:34 / /sys/fs/fuse/connections rw - fusectl fusectl rw
-35 22 0:35 / /data rw - fuse.sshfs u@h:/ rw
-`)
-	if want := []string{"/data", "/home", "/mnt/a b"}; !slices.Equal(got, want) {
-		t.Errorf("%q, want %q", got, want)
-	}
-}
 
 // TestTracking: chronyc's first line is of a clock that is 400 s slow of NTP time.
 func TestTracking(t *testing.T) {
@@ -31,5 +19,27 @@ func TestTracking(t *testing.T) {
 		if tracking(csv, &c); c.Source != "162.159.200.123" || c.OffsetSeconds == nil || *c.OffsetSeconds != want {
 			t.Errorf("%+v, want %v", c, want)
 		}
+	}
+}
+
+func TestDeviceHasNoAccount(t *testing.T) {
+	for source, want := range map[string]string{"ftpfs#a:word@h": "h", "//a%word@h/s": "h/s", "/dev/sda1": "/dev/sda1"} {
+		if got := device(source); got != want {
+			t.Errorf("%s: %s", source, got)
+		}
+	}
+}
+
+func TestNoLinkLeadsOntoARemoteMount(t *testing.T) {
+	n := newTree(t)
+	n.put("mnt/config", "")
+	r, err := openRoot(n.dir)
+	if err := errors.Join(err, os.Symlink("mnt", n.dir+"/link")); err != nil {
+		t.Fatal(err)
+	}
+	defer r.close()
+	r.net = mountinfo.Mounts{"/mnt"}
+	if _, _, err := r.open("/link/config"); !errors.Is(err, mountinfo.ErrRemote) {
+		t.Error(err)
 	}
 }

@@ -54,6 +54,9 @@ const (
 // not the bundle; "/", to which a link can lead, is no entry and no loss.
 func (s *sink) admits(p string) bool {
 	why := archive.BadPath(p)
+	if strings.HasPrefix(p, path.Dir(archive.ManifestPath)+"/") {
+		why = "the place of the bundle's own files"
+	}
 	if why != "" && p != "" {
 		s.fail(fmt.Sprintf("%.100q", p), errors.New(why))
 	}

@@ -98,11 +98,12 @@ func runCase(t *testing.T, r *analyze.Rule, c *tcase, gens []Generator) {
 		t.Fatal(err)
 	}
 	defer set.Close()
-	e := analyze.New(t.Context(), set, analyze.Options{
+	o := analyze.Options{
 		AsOf: c.asOf, Target: c.target, Params: c.sets, Domains: c.domains, Witnesses: facts.Witnesses(), Kubeadm: facts.Kubeadm,
 		Defect: func(what string, stack []byte) { t.Errorf("defect: %s\n%s", what, stack) },
-	})
-	findings, results, err := e.Evaluate([]*analyze.Rule{r})
+	}
+	extremes(t, set, o, r)
+	findings, results, err := analyze.New(t.Context(), set, o).Evaluate([]*analyze.Rule{r})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -122,6 +123,23 @@ func runCase(t *testing.T, r *analyze.Rule, c *tcase, gens []Generator) {
 		if !w.met {
 			t.Errorf("not met: %s", w.src)
 		}
+	}
+}
+
+// extremes asks a rule with the least and the largest thresholds that a user can set: the
+// answers are anybody's guess, a defect is ours.
+func extremes(t *testing.T, set *bundle.Set, o analyze.Options, r *analyze.Rule) {
+	var variants []*analyze.Rule
+	for i := range r.Params {
+		for _, v := range []float64{0, 0.5, r.Params[i].Max()} {
+			variant := *r
+			variant.Params = slices.Clone(r.Params)
+			variant.Params[i].Default = v
+			variants = append(variants, &variant)
+		}
+	}
+	if _, _, err := analyze.New(t.Context(), set, o).Evaluate(variants); err != nil {
+		t.Error(err)
 	}
 }
 

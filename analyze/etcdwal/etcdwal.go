@@ -145,7 +145,11 @@ func (d *Dir) readLog(n *bundle.Node) {
 		d.LogErr = &bundle.MissingError{Evidence: d.WALDir, Node: n.Name, Reason: bundle.Absent, Detail: "no write-ahead log segment in " + d.WALDir}
 		return
 	}
-	d.Log = walframe.Walk(segs)
+	walk := walframe.Walk
+	if n.Live {
+		walk = walframe.WalkLive
+	}
+	d.Log = walk(segs)
 }
 
 // readSnaps reads the raft snapshot files, the newest first: their names sort by

@@ -119,6 +119,8 @@ func arithmetic(cl *quorum.Cluster) *report.Quorum {
 	case best < 0:
 		q.State = "lost"
 		q.Text = fmt.Sprintf("%d of %d voters do not answer; %d are needed.", s.Silent, s.Voters, s.Quorum)
+	case cl.Leader == 0 && len(cl.NoLeader) > 0:
+		q.State, q.Text = "lost", "etcd answers that it has no leader."
 	case worst >= 1:
 		q.State = "held"
 		q.Text = fmt.Sprintf("%d of %d voters seen alive; %d are needed; %d more may fail.", s.Alive, s.Voters, s.Quorum, worst)

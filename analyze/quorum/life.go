@@ -103,6 +103,8 @@ func (c *Cluster) status(g *gathered, note func(*Member, proof)) {
 			c.Leader, c.LeaderRef = s.ID, s.Ref
 		case s.Leader != 0:
 			c.Leader, c.LeaderRef = s.Leader, s.Ref
+		case strings.Contains(s.Errors, "no leader"):
+			c.NoLeader = append(c.NoLeader, analyze.See(s.Ref, s.Text))
 		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"strings"
 	"time"
 
+	"coldplane/analyze"
 	"coldplane/analyze/endpoint"
 	"coldplane/analyze/etcdctl"
 	"coldplane/bundle"
@@ -198,6 +199,7 @@ type Cluster struct {
 	Versions  []Version
 	Leader    uint64 // seen by an answering member, 0 without
 	LeaderRef bundle.Ref
+	NoLeader  []analyze.Evidence // answers of members that they know of none
 	// Surplus is how many of the unsure ghosts without a twin are gone at least.
 	Surplus int
 	// Unreached are voters that did not answer although etcd has a majority that needs

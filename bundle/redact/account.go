@@ -10,6 +10,9 @@ import (
 // driver writes one.
 var behindAccount = lazyregexp.New(`^(?:[a-z]{2,8}\(|\(|//|(?:[\w-]+(?:\.[\w-]+)*|\[[0-9a-fA-F:.]+\])(?::[0-9]+)?(?:,[\w.-]+(?::[0-9]+)?)*(?:[/?#\s"'\\)\]}>]|[,;.:](?:\s|$)|$))`)
 
+// registry matches a host with a path: before its @ even a plain word is a password.
+var registry = lazyregexp.New(`^[\w-]+(?:\.[\w-]+)+(?::[0-9]+)?/\w`)
+
 // mostAccount is how long a name with its password may be.
 const mostAccount = 200
 
@@ -74,7 +77,7 @@ func accounts(b []byte, yield func(start, end int, name string)) {
 			continue
 		}
 		direct := word[n] == '/' && !bytes.HasPrefix(line[end+1:], []byte("//"))
-		if direct || notAccounts[string(bytes.ToLower(word[:n]))] && !bytes.ContainsAny(behindAccount.Find(line[end+1:]), "/(:") || plain.Match(b[start+n+1:end]) {
+		if direct || notAccounts[string(bytes.ToLower(word[:n]))] && !bytes.ContainsAny(behindAccount.Find(line[end+1:]), "/(:") || plain.Match(b[start+n+1:end]) && !registry.Match(line[end+1:]) {
 			continue
 		}
 		yield(start+n+1, end, "account")

@@ -5,6 +5,8 @@ import (
 	"net"
 	"strings"
 	"sync"
+
+	"coldplane/internal/lazyregexp"
 )
 
 // keptFlags are flags of the control plane's programs whose values are paths,
@@ -112,9 +114,11 @@ func (f *flagSet) argument(b []byte) {
 	switch {
 	case b[0] != '-' || !plainFlag(name):
 		mask(b)
+	case b[1] != '-' && len(name) > 3 && !f.kept(string(name)) && !longFlag.Match(name):
+		mask(b[2:]) // a letter with its value: -pPASSWORD
 	case !ok:
 		if !f.kept(string(name)) && secretLike(name, 0) {
-			mask(name) // -pPASSWORD
+			mask(name)
 		}
 	case f.kept(string(name)):
 		f.value(value)
@@ -122,6 +126,9 @@ func (f *flagSet) argument(b []byte) {
 		mask(value)
 	}
 }
+
+// longFlag is a name of several words, which Go's programs take behind one dash too.
+var longFlag = lazyregexp.New(`^[a-z]+(?:-[a-z]+)+$`)
 
 // value looks at the value of a flag that is kept. Other flags can follow it in the
 // same argument, as in "--v=2 --client-secret=X"; those are judged by themselves.

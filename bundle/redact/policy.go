@@ -143,7 +143,9 @@ func compile(k kindPolicy, e edits) compiled {
 			leaf = &kubevalue.Policy{Action: kubevalue.MapKeys}
 			jleaf = nil
 		case edit == "pem":
-			jleaf = &kubevalue.JSONPolicy{Keep: true, Edit: soundPEMInBase64}
+			jleaf = &kubevalue.JSONPolicy{Keep: true, Edit: inBase64(soundPEM)}
+		case e[edit] != nil:
+			jleaf = &kubevalue.JSONPolicy{Keep: true, Edit: inJSON(e[edit])}
 		case edit == "emptyjson":
 			// FieldsV1 is a message around its bytes.
 			leaf = &kubevalue.Policy{Action: kubevalue.Descend, Fields: []*kubevalue.Policy{1: {Action: kubevalue.EmptyJSON}}}

@@ -3,7 +3,6 @@ package redact
 import (
 	"bytes"
 	"encoding/asn1"
-	"encoding/base64"
 	"encoding/pem"
 	"reflect"
 
@@ -39,17 +38,6 @@ func soundPEM(b []byte) {
 			}
 		}
 	}
-}
-
-// soundPEMInBase64 is soundPEM for bytes as JSON has them.
-func soundPEMInBase64(b []byte) {
-	text, err := base64.StdEncoding.AppendDecode(nil, b)
-	if err != nil || base64.StdEncoding.EncodedLen(len(text)) != len(b) {
-		kubevalue.FillText(b)
-		return
-	}
-	soundPEM(text)
-	base64.StdEncoding.Encode(b, text)
 }
 
 // soundMessage returns an edit that overwrites a long message unless it reads as one of type

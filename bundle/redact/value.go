@@ -74,6 +74,16 @@ func (v *Values) mapValues(kind, field string, e edits, keep func(key []byte) (b
 		}
 		return nil
 	}})
+	spelling := inJSON
+	if kind == "v1/Secret" {
+		spelling = inBase64
+	}
+	c.json.Fields[field] = &kubevalue.JSONPolicy{Any: func(key []byte) *kubevalue.JSONPolicy {
+		if ok, edit := keep(key); ok {
+			return &kubevalue.JSONPolicy{Keep: true, Edit: spelling(edit)}
+		}
+		return nil
+	}}
 	return c
 }
 
@@ -300,8 +310,8 @@ func (v *Values) json(key, value []byte, secretKey bool) {
 		p = v.foreign
 	} else if t.Kind == "Application" && strings.HasPrefix(t.APIVersion, "argoproj.io/") {
 		p = v.app
-	} else if k, ok := v.kinds[t.APIVersion+"/"+t.Kind]; ok && v.level != LevelStructure {
-		p = k.json
+	} else if _, ok := v.kinds[t.APIVersion+"/"+t.Kind]; ok && v.level != LevelStructure {
+		p = v.policy(t.APIVersion, t.Kind, key).json
 	}
 	if isSecret && v.secret != nil {
 		var secret struct{ Data map[string][]byte }

@@ -187,6 +187,9 @@ func exitCode(r *report.Report, fail report.Severity, strict bool) error {
 			return exitError(exitFindings)
 		}
 	}
+	if n := r.Outcomes()[report.Errored]; n > 0 {
+		return fmt.Errorf("%d questions ended in a defect of coldplane; the report names them and answers the others", n)
+	}
 	return nil
 }
 

@@ -68,7 +68,7 @@ func newCollect(e *env, g *globals) *cobra.Command {
 		Long: `Collect what analyze needs from this node, or from a dead node's mounted disk, or
 from several nodes over ssh. No private key, token, password or Secret value
 enters a bundle: see coldplane inspect for what did. Nothing is locked, nothing
-is written but the output and an unlinked temporary file, and whatever hangs is
+is written but the output and unlinked temporary files, and whatever hangs is
 left behind after its deadline.
 
 Exit codes:

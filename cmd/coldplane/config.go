@@ -14,6 +14,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"coldplane/bundle/decode/yamldoc"
 	"coldplane/rules"
 )
 
@@ -59,7 +60,7 @@ func readConfig(path string) (*config, error) {
 	return c, nil
 }
 
-// readSmall reads a file the user wrote for a flag.
+// readSmall reads a YAML file the user wrote for a flag.
 func readSmall(path, flag string) ([]byte, error) {
 	fi, err := os.Stat(path)
 	switch {
@@ -73,6 +74,12 @@ func readSmall(path, flag string) ([]byte, error) {
 	b, err := os.ReadFile(path)
 	if err != nil {
 		return nil, usagef("check the path given to "+flag, "%s", err.Error())
+	}
+	switch y, err := yamldoc.Parse(b); {
+	case err != nil:
+		return nil, usagef("write plain YAML, without aliases", "%s: %s", path, err.Error())
+	case len(y.Docs) > 1 && slices.ContainsFunc(y.Docs[1:], func(d *yamldoc.Doc) bool { return d.Root != nil && d.Root.Tag != "!!null" }):
+		return nil, usagef("join them", "%s: more than one YAML document", path)
 	}
 	return b, nil
 }
@@ -159,7 +166,7 @@ func checkParam(rule, name string, v float64) error {
 	var names []string
 	for _, p := range r.Params {
 		if p.Name == name {
-			if v < 0 || math.IsNaN(v) || math.IsInf(v, 0) {
+			if v < 0 || math.IsNaN(v) || v > p.Max() {
 				return usagef(fmt.Sprintf("the default is %v %s", p.Default, p.Unit), "%s.%s cannot be %v", rule, name, v)
 			}
 			return nil

@@ -24,7 +24,7 @@ func TestDomains(t *testing.T) {
 		"":                             "does not list machines",
 		"rack-a: cp1\n":                "does not list machines",
 		"- rack-a\n":                   "does not list machines",
-		"rack-a: [cp1\n":               "does not list machines",
+		"rack-a: [cp1\n":               "line 1",
 		"rack-a: []\n":                 `domain "rack-a" names no machine`,
 		"rack-a: [cp1]\nrack-a: [b]\n": "does not list machines",
 	} {

@@ -188,12 +188,15 @@ func (s *stores) unreadable(err error) error {
 	return &damagedError{dbName(d) + ": " + strings.TrimPrefix(why, d.File.Origin+": "), "coldplane etcd status shows what is left of it"}
 }
 
-// chosen is the database whose objects stand for the cluster.
-func (s *stores) chosen() (*objects.Set, error) {
+// chosen is the database whose objects stand for the cluster. It warns of damage.
+func (s *stores) chosen(e *env) (*objects.Set, error) {
 	set, err := objects.Cluster.Get(s.eng.Ctx(nil))
 	var m *bundle.MissingError
 	if errors.As(err, &m) {
 		return nil, s.unreadable(err)
+	}
+	if err == nil && !set.Store.Whole() {
+		fmt.Fprintf(e.err, "coldplane: warning: %s is damaged: objects may be missing, or be shown as they were before their last change\n", visible(dbName(set.DB)))
 	}
 	return set, err
 }

@@ -238,7 +238,7 @@ type historyKey struct {
 }
 
 func history(e *env, f *storeFlags, s *stores, n int) error {
-	set, err := s.chosen()
+	set, err := s.chosen(e)
 	if err != nil {
 		return err
 	}
@@ -261,7 +261,8 @@ func history(e *env, f *storeFlags, s *stores, n int) error {
 		Types     []historyType `json:"types"`
 		Keys      []historyKey  `json:"keys"`
 		Deleted   []historyKey  `json:"deleted"`
-	}{Path: dbName(set.DB), Compacted: st.Compacted(), Revision: st.MaxRev, From: when(max(st.Compacted(), st.FirstRev)), To: when(st.MaxRev)}
+		Damage    string        `json:"damage,omitempty"` // why writes may be missing
+	}{Damage: facts.Store(set.DB, nil).Damage, Path: dbName(set.DB), Compacted: st.Compacted(), Revision: st.MaxRev, From: when(max(st.Compacted(), st.FirstRev)), To: when(st.MaxRev)}
 	for _, t := range st.Types {
 		if t.Writes > 0 {
 			h := historyType{Type: t.Type, Writes: t.Writes}

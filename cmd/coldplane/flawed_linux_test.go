@@ -176,6 +176,8 @@ func TestNothingLeavesUnderAnotherName(t *testing.T) {
 	c := change(t)
 	c.write("etc/shadow", "of-the-shadow\n")
 	c.link(cp2Log, "/etc/shadow")
+	c.write("root/0.log.3", "of-the-shadow\n")
+	c.link(cp2Log+".3", "/root/0.log.3")
 	c.write(cp2Log+".1", "\xff\xfeof-another-encoding")
 	c.write("var/lib/docker/a-json.log", "of-docker\n")
 	c.link(cp2Log+".2", "/var/lib/docker/a-json.log")

@@ -85,15 +85,12 @@ func runGet(ctx context.Context, e *env, g *globals, f *getFlags, typ, name, inp
 		return err
 	}
 	defer s.close()
-	set, err := s.chosen()
+	set, err := s.chosen(e)
 	if err != nil {
 		return err
 	}
 	if !g.quiet && len(s.dbs) > 1 {
 		fmt.Fprintf(e.err, "coldplane: read from %s, one of %d databases\n", visible(dbName(set.DB)), len(s.dbs))
-	}
-	if !set.Store.Whole() {
-		fmt.Fprintf(e.err, "coldplane: warning: %s is damaged: objects may be missing, or be shown as they were before their last change\n", visible(dbName(set.DB)))
 	}
 	t, candidates := set.FindType(typ)
 	if t == "" && len(candidates) == 0 && !set.Store.Whole() {

@@ -56,7 +56,7 @@ Exit codes:
 				return &bundle.InputError{Path: args[0], What: err.Error(), Hint: "name a bundle of coldplane collect"}
 			}
 			if cat != "" {
-				return catEntry(e, r, args[0], cat)
+				return catChecked(e, r, args[0], cat)
 			}
 			v := archive.Verify(r, archive.Limits{})
 			if c.Context().Err() != nil {
@@ -124,7 +124,7 @@ func inspectText(e *env, v *archive.Verification) error {
 
 func note(x archive.Entry) string {
 	var parts []string
-	for _, p := range []string{x.Rule, x.Consistency, x.Error} {
+	for _, p := range []string{x.Rule, x.Consistency, x.Error, x.Fault} {
 		if p != "" {
 			parts = append(parts, p)
 		}
@@ -140,6 +140,23 @@ func note(x archive.Entry) string {
 		parts = append(parts, "-> "+x.Source.Link)
 	}
 	return strings.Join(parts, "; ")
+}
+
+// catChecked prints an entry while the whole bundle is verified.
+func catChecked(e *env, r io.Reader, path, name string) error {
+	pr, pw := io.Pipe()
+	printed := make(chan error)
+	go func() {
+		err := catEntry(e, pr, path, name)
+		_, _ = io.Copy(io.Discard, pr) // the check goes on
+		printed <- err
+	}()
+	v := archive.Verify(io.TeeReader(r, pw), archive.Limits{})
+	pw.Close()
+	if err := <-printed; err != nil || v.State == archive.Intact {
+		return err
+	}
+	return &damagedError{fmt.Sprintf("%s is %s: %s", path, v.State, v.Detail()), "what was printed may not be what was collected; coldplane verify says more"}
 }
 
 func catEntry(e *env, r io.Reader, path, name string) error {

@@ -39,7 +39,9 @@ func New(r *report.Report) *Table {
 	if t.Certificates == nil {
 		t.Certificates = []report.Certificate{}
 	}
-	t.Gaps = slices.DeleteFunc(r.Gaps(), func(g report.GapSummary) bool { return !g.Unusable() })
+	t.Gaps = slices.DeleteFunc(r.Gaps(), func(g report.GapSummary) bool {
+		return !g.Unusable() || slices.Contains([]bundle.Kind{bundle.KindEtcdctl, bundle.KindLogs, bundle.KindJournal, bundle.KindCRI, bundle.KindHost, bundle.KindWAL}, bundle.Kind(g.Evidence)) // no row comes of these
+	})
 	if t.Gaps == nil {
 		t.Gaps = []report.GapSummary{}
 	}

@@ -195,7 +195,7 @@ func (x *serving) confidence() report.Confidence {
 
 // gapsOfServings records that the certificates of some Secrets could not be read.
 func gapsOfServings(p *analyze.Pass, s *objects.Set, cs []call) {
-	l := s.TLSSecrets()
+	l := s.Telling(func(*bundle.MissingError) {}).TLSSecrets() // a gap only where they matter
 	if l.Complete() || !slices.ContainsFunc(cs, func(c call) bool { return c.service != nil && !c.insecure && len(c.ca) > 0 }) {
 		return
 	}

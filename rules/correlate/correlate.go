@@ -453,7 +453,12 @@ func quiet(r *report.Report) {
 		v.State, v.Summary = report.StateUndetermined, "The control plane is down, and nothing found says why."
 		return
 	}
-	unknown := r.Outcomes()[report.Unknown] + r.Outcomes()[report.Errored]
+	unknown := 0
+	for _, x := range r.Results {
+		if x.Outcome == report.Unknown || x.Outcome == report.Errored || x.Outcome != report.NotApplicable && x.Flawed() {
+			unknown++
+		}
+	}
 	if unknown > 0 {
 		v.State = report.StateUndetermined
 		v.Summary = strange(r) + fmt.Sprintf("Nothing that needs an act was found in what was given; %d questions could not be answered from it.", unknown)

@@ -291,7 +291,7 @@ func (in *inspection) backups(dirs etcdwal.Dirs) {
 			evidence = append(evidence, analyze.Context(d.DB.Ref(), bundle.FormatBytes(d.Bytes())))
 		}
 	}
-	if float64(total) < in.p.Param("backups") {
+	if total < int64(in.p.Least("backups")) {
 		return
 	}
 	evidence[0].Role = report.RoleSubject

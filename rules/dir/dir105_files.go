@@ -450,7 +450,7 @@ func (in *inspection) litter(dir string, items []litter) {
 		one(etcdwal.Broken, report.Medium, fmt.Sprintf("etcd set %s aside as broken in %s: it met a damaged log or snapshot before%s", plural(count[etcdwal.Broken], "file"), dir, space),
 			"Look in etcd's log for the time and the cause (power loss, disk). Keep the files until the member is known to be in step with the others; then they may go.")
 	}
-	if big := sum[etcdwal.Temp] + sum[etcdwal.Defrag]; float64(big) >= in.p.Param("temp") {
+	if big := sum[etcdwal.Temp] + sum[etcdwal.Defrag]; big >= int64(in.p.Least("temp")) {
 		kind := etcdwal.Temp
 		if sum[etcdwal.Defrag] > sum[etcdwal.Temp] {
 			kind = etcdwal.Defrag

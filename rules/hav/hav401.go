@@ -90,6 +90,9 @@ func dnsPlacement(p *analyze.Pass) error {
 		}
 		ev = append(ev, analyze.Context(o.Ref, o.Value.Name+" on "+o.Value.Spec.NodeName))
 	}
+	if !set.Pods().Complete() {
+		return nil // the others may be among the unread, which are a gap
+	}
 	if running == 0 {
 		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "no CoreDNS pod in the database is Running")
 		return nil

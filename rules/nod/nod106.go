@@ -47,7 +47,7 @@ func kubeletDown(p *analyze.Pass) error {
 				continue
 			}
 			looked = true
-			if u.ActiveState == "active" && u.Restarts < int(p.Param("restarts")) {
+			if u.ActiveState == "active" && u.Restarts < p.Least("restarts") {
 				return nil
 			}
 			if u.ActiveState == "active" { // restarted often, running now: only words of a crash count

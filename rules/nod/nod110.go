@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"coldplane/analyze"
+	"coldplane/analyze/endpoint"
+	"coldplane/analyze/etcdlisten"
 	"coldplane/analyze/host"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
@@ -61,7 +63,7 @@ func portTaken(p *analyze.Pass) error {
 			}
 			own := owners[k].comm
 			// Names of processes are cut to 15 bytes.
-			if strings.HasPrefix(own, s.Comm[:min(len(s.Comm), 15)]) || holdsAlso(l, s.Port, own) || moved(p, own) {
+			if strings.HasPrefix(own, s.Comm[:min(len(s.Comm), 15)]) || holdsAlso(l, s.Port, own) || !needs(p, own, s) {
 				continue
 			}
 			p.Report(analyze.Finding{Subject: fmt.Sprintf("port %d", s.Port), Severity: report.High,
@@ -153,20 +155,22 @@ func holdsAlso(l *host.List[socket], port int, own string) bool {
 	})
 }
 
-// moved reports whether the owner does not run on this node or was given other
-// ports by a flag.
-func moved(p *analyze.Pass, own string) bool {
+// needs reports whether the owner runs on this node and is told to listen where a socket does.
+func needs(p *analyze.Pass, own string, s socket) bool {
 	if own == "kubelet" {
-		return false
+		return true
 	}
 	m, err := staticpod.Manifests.Try(p, p.Node())
-	if err != nil {
-		return true
+	if err != nil || m.Component(own) == nil {
+		return false
 	}
-	pod := m.Component(own)
-	if pod == nil {
-		return true
+	pod, held := m.Component(own), endpoint.Host(strings.Trim(s.Address, "*"))
+	collides := func(address string) bool { return endpoint.Wildcard(held) || endpoint.SameHost(address, held) }
+	if own == staticpod.Etcd {
+		e := etcdlisten.OfPod(p.Node(), pod)
+		return e.Open || slices.ContainsFunc(slices.Concat(e.Client, e.Peer, e.Metrics), func(u endpoint.URL) bool { return u.Port == strconv.Itoa(s.Port) && collides(u.Host) })
 	}
-	f, ok := pod.Setting("secure-port")
-	return ok && f.Value != "6443" && f.Value != "10257" && f.Value != "10259"
+	bind, _ := pod.Setting("bind-address")
+	f, moved := pod.Setting("secure-port")
+	return collides(endpoint.Host(bind.Value)) && (!moved || f.Value == "6443" || f.Value == "10257" || f.Value == "10259")
 }

@@ -103,6 +103,9 @@ func quorumOf(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 	case best < 0:
 		f.Severity, f.Confidence = report.Critical, report.Probable
 		outcome = fmt.Sprintf("%s: quorum is lost, no write is accepted; ", absent)
+	case c.Leader == 0 && len(c.NoLeader) > 0:
+		f.Severity, f.Confidence, f.Evidence = report.Critical, report.Probable, slices.Clone(c.NoLeader)
+		outcome = "etcd answers that it has no leader; "
 	case best == 0 && len(silent) > 0:
 		f.Severity = report.High
 		outcome = fmt.Sprintf("%s: the next loss stops all writes; ", absent)

@@ -101,7 +101,7 @@ func joining(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Membe
 	if !ok || len(m.Claims) == 0 {
 		return false
 	}
-	at, ok := m.Added(now, time.Duration(p.Param("joining")*float64(time.Minute)))
+	at, ok := m.Added(now, min(24*time.Hour, time.Duration(p.Param("joining")*float64(time.Minute)))) // every second is tried
 	if !ok || refusedSince(p, at) {
 		return false
 	}

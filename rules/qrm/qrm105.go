@@ -113,7 +113,7 @@ func leaderChurn(p *analyze.Pass) error {
 	}
 	hours := max(to.Sub(from).Hours(), 1)
 	switch {
-	case burst >= int(p.Param("burst")):
+	case burst >= p.Least("burst"):
 		sev, over := report.High, ""
 		if last := changes[len(changes)-1].at.Time; to.Sub(last) > time.Duration(p.Param("recent"))*time.Hour {
 			sev, over = report.Medium, "; it has kept its leader since "+bundle.FormatTime(last)

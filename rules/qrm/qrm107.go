@@ -109,7 +109,7 @@ func peerLost(p *analyze.Pass) error {
 			p.Report(analyze.Finding{Subject: "peer " + q.id, Severity: report.Medium, Confidence: report.Possible, ObservedAt: q.first.Time,
 				Message:  fmt.Sprintf("peer %s did not answer%s%s", members.Label(q.id), covered(end.Sub(etcdBegin(n))), reason(q.lastError)),
 				Evidence: []analyze.Evidence{q.first.See(), analyze.Context(q.unhealthy.Ref(), q.unhealthy.Excerpt())}})
-		case q.losses >= int(p.Param("flaps")):
+		case q.losses >= p.Least("flaps"):
 			sev := report.Medium
 			if end.Sub(q.lastLoss) > settled {
 				sev = report.Low

@@ -146,7 +146,7 @@ func (j *judgement) fromRuntime(newest *cri.Container) {
 	now, timed := j.p.AsOf(j.p.Node())
 	switch {
 	case run == nil && newest == ended:
-		if e.orderly && ended.Attempt < int(j.p.Param("repeats")) {
+		if e.orderly && ended.Attempt < j.p.Least("repeats") {
 			return // stopped on purpose, by an edit or for maintenance
 		}
 		j.report(j.down(), report.Certain, fmt.Sprintf("%s is not running: %s%s", j.name, attempt(ended), e.text()), ended, nil, e)
@@ -222,7 +222,7 @@ func (j *judgement) fromLog() bool {
 	e.fill(d, s)
 	e.service = s.OnHost
 	switch {
-	case d.Orderly && e.count >= int(j.p.Param("repeats")):
+	case d.Orderly && e.count >= j.p.Least("repeats"):
 		j.report(report.High, report.Probable, fmt.Sprintf("%s is stopped from outside again and again (%s), and each time ends in order: %s",
 			j.name, e.how, clip(d.Line.Message)), nil, nil, e)
 	case d.Orderly:

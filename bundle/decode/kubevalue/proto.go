@@ -216,18 +216,6 @@ func isMessage(b []byte, depth int) bool {
 	return true
 }
 
-// Field returns the content of the last length-delimited field of that path, nil
-// when it is not there.
-func Field(b []byte, path ...protowire.Number) []byte {
-	for _, want := range path {
-		if !isMessage(b, 0) {
-			return nil
-		}
-		b = lastContent(b, want)
-	}
-	return bytes.Clone(b)
-}
-
 // MapEntries yields keys and values of the map that is a field of a message, as far as
 // the message can be read. They are parts of b.
 func MapEntries(b []byte, field protowire.Number) iter.Seq2[[]byte, []byte] {

@@ -78,3 +78,4 @@
 "its process is stopped": "프로세스가 정지되어 있습니다"
 "process etcd is stopped on %s": "%s의 etcd 프로세스가 정지되어 있습니다"
 "%s accepts connections and answers none": "%s은(는) 연결은 받지만 응답하지 않습니다"
+"etcd answers that it has no leader.": "etcd가 리더가 없다고 응답합니다."

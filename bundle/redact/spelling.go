@@ -2,8 +2,11 @@ package redact
 
 import (
 	"bytes"
+	"encoding/base64"
 	"strconv"
 	"strings"
+
+	"coldplane/bundle/decode/kubevalue"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -29,14 +32,7 @@ func (y *yamlMasker) spread(n *yaml.Node, start int, text []byte) {
 		if !strings.HasPrefix(value, means) {
 			return
 		}
-		switch left := text[len(text)-len(value):][:len(means)]; {
-		case string(left) == means:
-			out = append(out, src[:size]...)
-		case size == 1:
-			out = append(out, left...)
-		default:
-			out = append(out, bytes.Repeat([]byte("x"), size)...)
-		}
+		out = respelled(out, src[:size], means, text[len(text)-len(value):])
 		value = strings.TrimLeft(value[len(means):], whiteSpace)
 	}
 	if value == "" {
@@ -55,7 +51,53 @@ func spelled(src []byte, style yaml.Style) (size int, means string) {
 		if r, _, rest, err := strconv.UnquoteChar(head, '"'); err == nil {
 			return len(head) - len(rest), string(r)
 		}
+		if src[1] == 'u' && len(src) >= 6 { // half of a surrogate pair
+			return 6, "\uFFFD"
+		}
 		return 2, head[1:2]
 	}
 	return 1, string(src[:1])
+}
+
+// respelled appends to out what becomes of a byte or escape, whose meaning a treatment has
+// turned into the beginning of left.
+func respelled(out, spelling []byte, means string, left []byte) []byte {
+	switch {
+	case string(left[:len(means)]) == means:
+		return append(out, spelling...)
+	case len(spelling) == 1:
+		return append(out, left[0])
+	}
+	return append(out, bytes.Repeat([]byte("x"), len(spelling))...)
+}
+
+// inJSON makes of an edit one for what stands between the quotes of a JSON string, whose
+// escapes are among YAML's.
+func inJSON(edit func([]byte)) func([]byte) {
+	return func(b []byte) {
+		var text []byte
+		for rest := b; len(rest) > 0; {
+			size, means := spelled(rest, yaml.DoubleQuotedStyle)
+			text, rest = append(text, means...), rest[size:]
+		}
+		edit(text)
+		for len(b) > 0 {
+			size, means := spelled(b, yaml.DoubleQuotedStyle)
+			respelled(b[:0], b[:size], means, text)
+			b, text = b[size:], text[len(means):]
+		}
+	}
+}
+
+// inBase64 is inJSON for a field of bytes.
+func inBase64(edit func([]byte)) func([]byte) {
+	return func(b []byte) {
+		text, err := base64.StdEncoding.AppendDecode(nil, b)
+		if err != nil || base64.StdEncoding.EncodedLen(len(text)) != len(b) {
+			kubevalue.FillText(b)
+			return
+		}
+		edit(text)
+		base64.StdEncoding.Encode(b, text)
+	}
 }

@@ -1,0 +1,17 @@
+package redact
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// TestStoredAsJSON: the same lists hold where the API server stores no protobuf.
+func TestStoredAsJSON(t *testing.T) {
+	const config = `{"apiVersion":"v1","kind":"ConfigMap","data":{"ClusterConfiguration":"kubernetesVersion: \"v1.37.2\"\nother: %s\n"}}`
+	b := fmt.Appendf(nil, config, `Pw7\u00e9\ud83d\ude00`)
+	defaultValues().Scrub([]byte("/registry/configmaps/kube-system/kubeadm-config"), b)
+	if want := fmt.Sprintf(config, "xx1"+strings.Repeat("x", 18)); string(b) != want {
+		t.Errorf("got  %s\nwant %s", b, want)
+	}
+}
