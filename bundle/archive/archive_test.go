@@ -350,6 +350,7 @@ func FuzzVerify(f *testing.F) {
 	for _, c := range []Compression{None, Gzip, Zstd} {
 		b, _ := testBundle(f, Options{Compression: c}, Complete)
 		f.Add(b)
+		f.Add(slices.Concat(b, []byte("\x50\x2a\x4d\x18\x01\x00\x00\x00a"))) // a skippable frame of zstd
 	}
 	f.Fuzz(func(t *testing.T, in []byte) {
 		r, err := Unwrap(bytes.NewReader(in), nil)

@@ -3,6 +3,7 @@ package redact
 import (
 	"bytes"
 	"encoding/json"
+	"io"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -38,9 +39,15 @@ var fileScrubbers = []struct {
 	{func(b []byte) { KubeconfigKeys(b); Kubeconfig(b) }, "clusters:\n- cluster: {server: 'https://u:p@h'}\nusers:\n- name: u\n  user:\n    client-key-data: QUJDREVGR0hJ\n    token: >\n      a\n"},
 	{func(b []byte) { EncryptionConfig(b) }, "resources:\n- providers:\n  - aescbc: {keys: [{name: a, secret: QUJDREVGR0hJ}]}\n"},
 	{func(b []byte) { OtherConfig(b) }, "kind: Policy\n---\nrules: [a]\n"},
+	{func(b []byte) { Manifest(b) }, "spec:\n  containers:\n  - args:\n    - |\n      a; exec etcd --name='a b' \\\n        --c d\n    - \"--v\\u003d$(V)\\\n      \\n\"\n    - 'a''b\n      c'\n    env: [{name: V, value: a}]\n"},
 }
 
-// FuzzText: whatever stands in the lines before it, a secret of a known shape is
+type inMemory struct {
+	io.ReaderAt
+	io.WriterAt
+}
+
+// FuzzText: whatever stands in the lines before it, a secret of a known shape or value is
 // overwritten. No treatment of a text moves a line, or leaves what raises the alarm:
 // one odd line would cost the whole bundle. pick chooses the secret and the treatment.
 func FuzzText(f *testing.F) {
@@ -68,6 +75,16 @@ func FuzzText(f *testing.F) {
 			return out
 		}
 		treat(fileScrubbers[int(pick)%len(fileScrubbers)].scrub, in)
+		known := &Scanner{known: scanner.known}
+		for _, password := range append(Named(in), []byte("Winter26!")) {
+			known.Password(password)
+		}
+		treat(func(b []byte) {
+			Text(b)
+			if _, err := known.Conceal(inMemory{bytes.NewReader(b), &fileAt{b}}, 0, int64(len(b))); err != nil || bytes.Contains(b, []byte("Winter26!")) {
+				t.Fatalf("a known password is left in %q: %v", b, err)
+			}
+		}, slices.Concat(in, []byte("Winter26!")))
 		s := shapes[int(pick)%len(shapes)]
 		out := treat(func(b []byte) { Text(b) }, slices.Concat(in, []byte("\n"+s.Text+"\n")))
 		if leaks(out[len(in):], s.Secret) {
@@ -114,7 +131,9 @@ func FuzzScrubValue(f *testing.F) {
 	f.Add([]byte("/x"), []byte(`{"apiVersion":"v1","kind":"Secret","stringData":{"a":"CANARY"}}`))
 	f.Add([]byte("/x"), []byte(`{"apiVersion":"v1","kind":"S\u0065cret","stringData":{"a":"CANARY"}}`))
 	f.Add([]byte("/x"), []byte("k8s:enc:aescbc:v1:key:abc"))
-	levels := []*Values{NewValues(LevelSecrets, nil), NewValues(LevelValues, nil), NewValues(LevelStructure, nil)}
+	f.Add([]byte("/x"), []byte(`{"apiVersion":"apiregistration.k8s.io/v1","kind":"APIService","spec":{"caBundle":"`+strings.Repeat("QUJD", 200)+`"}}`))
+	f.Add([]byte("/kube-system/a"), []byte(`{"apiVersion":"v1","kind":"Event","message":"a\n\u003c\ud83d\ude00 password=\"b\/c\""}`))
+	levels := []*Values{NewValues(LevelSecrets, nil), NewValues(LevelValues, NewScanner().Secret), NewValues(LevelStructure, nil)}
 	f.Fuzz(func(t *testing.T, key, v []byte) {
 		for _, values := range levels {
 			b := bytes.Clone(v)
