@@ -12,6 +12,7 @@ import (
 	"io/fs"
 	"net/url"
 	"path"
+	"slices"
 	"strings"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -133,7 +134,7 @@ func (r *run) statusFrom(ctx context.Context, s *sink, c *clientv3.Client) error
 		al.Header = cmp.Or(al.Header, ml.Header) // etcd 3.4 sends none, and {} says nothing
 		s.json("etcdctl/alarm-list.json", al)
 	}
-	var all, mute []map[string]any // rows of endpoint status, and of endpoint health
+	var all, running []map[string]any // rows of endpoint status and health; the latter of members that only their peers reach
 	led := false
 	for _, m := range ml.Members {
 		for _, u := range m.ClientURLs[:min(len(m.ClientURLs), 1)] {
@@ -148,14 +149,16 @@ func (r *run) statusFrom(ctx context.Context, s *sink, c *clientv3.Client) error
 				continue
 			}
 			s.fail("status of "+u, err)
-			if ctx.Err() == nil {
-				mute = append(mute, map[string]any{"endpoint": u, "health": false, "error": clean(err.Error())})
+			row := map[string]any{"endpoint": u, "health": false, "error": clean(err.Error())}
+			if slices.ContainsFunc(m.PeerURLs, func(peer string) bool { return reachURL(ctx, peer) == nil }) {
+				running = append(running, row)
+			} else if ctx.Err() == nil {
+				all = append(all, row)
 			}
 		}
 	}
-	// A leader has a majority: if that cannot be asked, a firewall is in the way.
-	if !led || len(mute) < len(all) {
-		all = append(all, mute...)
+	if !led { // else a firewall may be all that is in the way
+		all = append(all, running...)
 	}
 	if all != nil {
 		s.json("etcd/status.json", all)

@@ -24,6 +24,19 @@ func owner(fi fs.FileInfo) int { return int(fi.Sys().(*syscall.Stat_t).Uid) }
 
 var errUsersLink = errors.New("a user's link to what is not that user's: not followed")
 
+// byUser reports that a link of this owner in dir may be a user's work. In a directory that
+// root alone writes to it is root's, whomever chown gave it to.
+func (r *nodeRoot) byUser(dir string, uid int) bool {
+	if inside(dir, openDirs) {
+		return uid != 0 && uid != os.Geteuid()
+	}
+	fi, err := r.lstat(dir)
+	return otherUser(uid) && (err != nil || owner(fi) != 0 || fi.Mode()&0o022 != 0)
+}
+
+// openDirs are where any account has files.
+var openDirs = []string{"/home", "/tmp"}
+
 // resolve returns the path on the node that abs leads to, without a link in it. A user's
 // link leads to that user's files only: else anybody could have root read any file.
 func (r *nodeRoot) resolve(abs string) (string, error) {
@@ -48,7 +61,7 @@ func (r *nodeRoot) resolve(abs string) (string, error) {
 		if links++; err != nil || links > maxLinks {
 			return "", cmp.Or[error](err, syscall.ELOOP)
 		}
-		if otherUser(owner(fi)) {
+		if r.byUser(done, owner(fi)) {
 			users = append(users, owner(fi))
 		}
 		if path.IsAbs(target) {

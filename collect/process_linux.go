@@ -98,11 +98,11 @@ func foreign(uid int, cgroup string, ownNetwork bool) bool {
 }
 
 // kept are the processes that are named one by one: those of the control plane, whatever
-// hangs or is dead, and the first, which shows that those of root could be seen.
+// hangs or is dead, and init, which shows that the whole machine's could be seen.
 func kept(all []hostfacts.Process) []hostfacts.Process {
 	out := []hostfacts.Process{}
 	for _, p := range all {
-		if known.MatchString(p.Comm) || p.State == "D" || p.State == "Z" || p.PID == 1 {
+		if known.MatchString(p.Comm) || p.State == "D" || p.State == "Z" || p.PID == 1 && (p.Comm == "systemd" || p.Comm == "init") {
 			out = append(out, p)
 		}
 	}

@@ -250,7 +250,7 @@ func (s *sink) conceal(st *staged) error {
 	}
 	n, err := s.run.scan.Conceal(s.spool.f, st.off, st.size)
 	if n > 0 {
-		st.entry.Counts["known-value"] = n
+		st.entry.Counts[archive.KnownValue] = n
 	}
 	return err
 }

@@ -12,6 +12,7 @@ import (
 	"path"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"coldplane/bundle/archive"
 	"coldplane/bundle/decode/spki"
@@ -193,7 +194,11 @@ func textTreatment(mask func([]byte) bool, rule string) treatment {
 // yamlTreatment stores UTF-16, which Kubernetes reads too, as UTF-8.
 func yamlTreatment(mask func([]byte) bool, rule string) treatment {
 	return func(s *sink, abs string, fi fs.FileInfo, b []byte) ([]byte, archive.Treatment, string) {
-		if b = yamldoc.FromUTF16(b); !isText(b) {
+		if b = yamldoc.FromUTF16(b); redact.Bulky(b) && utf8.Valid(b) {
+			s.cap("file-size")
+			return nil, archive.Dropped, "too-large"
+		}
+		if !isText(b) {
 			if f, err := yamldoc.Parse(b); err != nil && len(f.Docs) == 0 {
 				return nil, faulty, yamldoc.NoText(b).Error()
 			}

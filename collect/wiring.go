@@ -230,7 +230,7 @@ func leftDataDirs(r *nodeRoot, known []string) (out []string) {
 	}
 	has := func(d string) bool {
 		fi, err := r.stat(d + "/member")
-		return err == nil && fi.IsDir() && !(otherUser(owner(fi)) && inside(d, []string{"/tmp", "/home"})) // anybody can put one there
+		return err == nil && fi.IsDir() && !(otherUser(owner(fi)) && inside(d, openDirs)) // anybody can put one there
 	}
 	for _, parent := range parents {
 		names, _, _ := r.readdir(parent, 500)

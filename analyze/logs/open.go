@@ -55,6 +55,8 @@ func (s *Stream) unread() string {
 	switch r, reason := s.Result, bundle.ReasonOf(s.Err); {
 	case s.File.Elided:
 		return "the collector left out its middle"
+	case s.File.Concealed:
+		return "texts that a Secret or a file holds too were overwritten in it"
 	case s.File.Short, s.File.Cut != "":
 		return "its end is missing"
 	case reason.Flawed(), reason == bundle.Redacted && s.OnHost:

@@ -99,6 +99,10 @@ type Entry struct {
 	Source      *Source        `json:"source,omitempty"`
 }
 
+// KnownValue is the key of Counts for places that were overwritten because a Secret or a file
+// holds the same text. Whoever may make a Secret has a say in these.
+const KnownValue = "known-value"
+
 // HeadAndTail is the Rule of a log whose middle was left out.
 const HeadAndTail = "head and tail"
 

@@ -11,7 +11,7 @@ import (
 var behindAccount = lazyregexp.New(`^(?:[a-z]{2,8}\(|\(|//|(?:[\w-]+(?:\.[\w-]+)*|\[[0-9a-fA-F:.]+\])(?::[0-9]+)?(?:,[\w.-]+(?::[0-9]+)?)*(?:[/?#\s"'\\)\]}>]|[,;.:](?:\s|$)|$))`)
 
 // registry matches a host with a path: before its @ even a plain word is a password.
-var registry = lazyregexp.New(`^[\w-]+(?:\.[\w-]+)+(?::[0-9]+)?/\w`)
+var registry = lazyregexp.New(`^[\w.-]+(?::[0-9]+)?/\w`)
 
 // mostAccount is how long a name with its password may be.
 const mostAccount = 200

@@ -16,7 +16,7 @@ import (
 func Manifest(b []byte) bool {
 	kept := flagVariables(b)
 	return yamlInPlace(b, func(path []string, n *yaml.Node) verdict {
-		if len(path) == 5 && path[2] == "env" && path[3] == "value" && kept[path[4]] && !looksRandom([]byte(n.Value)) {
+		if kept[envName(path)] && !looksRandom([]byte(n.Value)) {
 			return flagValue
 		}
 		return manifestScalar(path, n)

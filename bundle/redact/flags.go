@@ -114,7 +114,7 @@ func (f *flagSet) argument(b []byte) {
 	switch {
 	case b[0] != '-' || !plainFlag(name):
 		mask(b)
-	case b[1] != '-' && len(name) > 3 && !f.kept(string(name)) && !longFlag.Match(name):
+	case b[1] != '-' && len(name) > 3 && !f.kept(string(name)) && !(ok && longFlag.Match(name)):
 		mask(b[2:]) // a letter with its value: -pPASSWORD
 	case !ok:
 		if !f.kept(string(name)) && secretLike(name, 0) {

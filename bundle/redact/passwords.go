@@ -22,12 +22,29 @@ const (
 )
 
 // nameForm is what Kubernetes takes for a name, a uid, an image, a path or a time.
-var nameForm = lazyregexp.New(`^(?:[a-z0-9._:/-]+|[0-9-]{10}T[0-9:.+Z-]+)$`)
+var nameForm = lazyregexp.New(`^(?:[A-Z]?[a-z0-9._:/-]+|[0-9-]{10}T[0-9:.+Z-]+)$`)
+
+var uidForm = lazyregexp.New(`^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 
 // callsSecret reports that a key of a Secret says more of its value than the Secret does.
 func callsSecret(key []byte) bool {
-	has := func(word string) bool { return holdsLower(key, word) }
-	return slices.ContainsFunc([]string{"pass", "pw", "secret", "token", "key", "cred"}, has) && !has("name") && !has("url")
+	key = bytes.ToLower(key)
+	ends := func(word string) bool { return bytes.HasSuffix(key, []byte(word)) }
+	return passwordName(key) || slices.ContainsFunc([]string{"secret", "token", "key", "credential", "credentials", "auth"}, ends)
+}
+
+// wordy reports a text that may be a part of any message: it has a blank, or neither a digit
+// nor letters of both cases in like numbers.
+func wordy(b []byte) bool {
+	var upper, lower int
+	for _, c := range b {
+		if c >= 'A' && c <= 'Z' {
+			upper++
+		} else if letter(c) {
+			lower++
+		}
+	}
+	return bytes.ContainsAny(b, whiteSpace) || digits(b) == 0 && 10*min(upper, lower) < 3*len(b)
 }
 
 // Named returns copies of the passwords and tokens that a text names as such.
@@ -48,7 +65,7 @@ func Named(b []byte) (secrets [][]byte) {
 // Password remembers a password for Conceal, also as JSON, a URL and base64 spell it. A
 // word or a sentence is not remembered: whoever may make a Secret could erase any message.
 func (s *Scanner) Password(b []byte) {
-	if len(b) < shortestWord || len(b) > longestWord || bytes.ContainsAny(b, whiteSpace) || plain.Match(b) || Masked(b) {
+	if len(b) < shortestWord || len(b) > longestWord || wordy(b) || digits(b) > 0 && plain.Match(b) || Masked(b) {
 		return
 	}
 	quoted, _ := json.Marshal(string(b)) // a string always is

@@ -51,7 +51,7 @@ func (s *Scanner) Secret(name, b []byte) {
 		}
 		s.Password(b)
 	}
-	if len(b) < window {
+	if len(b) < window || uidForm.Match(b) {
 		return
 	}
 	b = b[:min(len(b), 64<<10)]
@@ -116,7 +116,7 @@ func common(b []byte) bool {
 			return true
 		}
 	}
-	return digits(b) == 0 || bytes.ContainsAny(b, whiteSpace+`"`) // prose, or the end of a document
+	return wordy(b) || bytes.IndexByte(b, '"') >= 0 // prose, or the end of a document
 }
 
 // Begin starts an entry.

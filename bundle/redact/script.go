@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"slices"
 
+	"go.yaml.in/yaml/v3"
+
 	"coldplane/internal/lazyregexp"
 )
 
@@ -34,6 +36,9 @@ func (f *flagSet) script(b []byte) bool {
 	mask(b[m[3]:])
 	for i, w := range words {
 		words[i] = bytes.Trim(w, `"'`)
+		if _, command, ok := bytes.Cut(w, []byte("$")); ok {
+			mask(command)
+		}
 	}
 	f.arguments(words)
 	return true
@@ -53,12 +58,24 @@ func flagVariables(manifest []byte) map[string]bool {
 		return nil
 	}
 	masked := bytes.Clone(manifest)
-	yamlInPlace(masked, manifestScalar)
+	defined := map[string]int{} // in another container the name may stand for anything
+	yamlInPlace(masked, func(path []string, n *yaml.Node) verdict {
+		defined[envName(path)]++
+		return manifestScalar(path, n)
+	})
 	kept := map[string]bool{}
 	for _, m := range reference.FindAllSubmatch(masked, -1) {
 		name := string(m[1])
 		uses[name]--
-		kept[name] = uses[name] == 0 && !envNever.MatchString(name) && !Masked(m[1])
+		kept[name] = uses[name] == 0 && defined[name] == 1 && !envNever.MatchString(name) && !Masked(m[1])
 	}
 	return kept
+}
+
+// envName is the variable of a container whose value a path leads to, else "".
+func envName(path []string) string {
+	if len(path) == 5 && path[2] == "env" && path[3] == "value" {
+		return path[4]
+	}
+	return ""
 }

@@ -1,6 +1,7 @@
 package redact
 
 import (
+	"bytes"
 	"fmt"
 	"strings"
 	"testing"
@@ -13,5 +14,26 @@ func TestStoredAsJSON(t *testing.T) {
 	defaultValues().Scrub([]byte("/registry/configmaps/kube-system/kubeadm-config"), b)
 	if want := fmt.Sprintf(config, "xx1"+strings.Repeat("x", 18)); string(b) != want {
 		t.Errorf("got  %s\nwant %s", b, want)
+	}
+}
+
+func TestNothingStaysBesideAKeptFlag(t *testing.T) {
+	b := []byte(`spec:
+  containers:
+  - image: u:canary@r/p
+    env: [{name: V, value: canary}]
+    args:
+    - -pa-canary
+    - |
+      --v=2
+      # canary
+    - --v=2
+      canary
+    - exec etcd --v=2 --name="$(fetch canary)"
+  - env: [{name: V, value: "2"}]
+    args: ["--v=$(V)"]
+`)
+	if !Manifest(b) || bytes.Contains(b, []byte("canary")) || bytes.Count(b, []byte("--v=2")) != 3 {
+		t.Errorf("%s", b)
 	}
 }

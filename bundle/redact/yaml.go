@@ -8,9 +8,18 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// mostNodes bounds the lines and list items of a YAML text that is taken apart, and so the
-// parser's memory; larger ones become a skeleton.
-const mostNodes = 1 << 19
+// Bulky reports a YAML text that would cost the parser too much of a node's memory: over
+// 1 MiB, and not for a few long values. It becomes a skeleton.
+func Bulky(b []byte) bool {
+	if len(b) <= 1<<20 {
+		return false
+	}
+	nodes := 0
+	for _, sign := range []string{":", ",", "- ", "-\n", "-\r", "?", "[", "{"} {
+		nodes += bytes.Count(b, []byte(sign))
+	}
+	return nodes > 20_000
+}
 
 // A scalarFunc decides about one scalar of a YAML text. path holds the keys that
 // lead to it; elements of sequences add nothing, the value of a {name, value} pair
@@ -26,6 +35,7 @@ const (
 	flagValue                     // the value of a flag that is kept
 	configText                    // a text that is YAML itself, taken apart the same way
 	keepChecked                   // stays unless it has a secret's shape
+	apartScalar                   // masked, and still unlike its neighbours
 	redactedScalar                // reads REDACTED
 )
 
@@ -57,11 +67,7 @@ func yamlInPlace(b []byte, f scalarFunc) bool {
 }
 
 func yamlNodes(b []byte) (docs []*yaml.Node, ok bool) {
-	nodes := 0
-	for _, sign := range []string{"\n", ",", "- ", "? ", "[", "{"} {
-		nodes += bytes.Count(b, []byte(sign))
-	}
-	if nodes > mostNodes || bytes.IndexByte(b, 0) >= 0 {
+	if Bulky(b) || bytes.IndexByte(b, 0) >= 0 {
 		return nil, false
 	}
 	defer func() {
@@ -179,9 +185,11 @@ func (y *yamlMasker) key(n *yaml.Node) {
 		y.scalar(n, argScalar)
 		return
 	}
-	if !strings.ContainsAny(n.Value, ":$@!%^&;") { // else a line of something else that ends in a colon
-		y.scalar(n, keepChecked)
+	if strings.ContainsAny(strings.TrimPrefix(n.Value, "f:"), ":$@!%^&;") { // a line of something else that ends in a colon; f: is of managedFields
+		y.scalar(n, apartScalar)
+		return
 	}
+	y.scalar(n, keepChecked)
 }
 
 // drawnKey reports a key of a map that nobody would choose as a name: tokens are often
@@ -212,12 +220,17 @@ func (y *yamlMasker) scalar(n *yaml.Node, v verdict) {
 		v = dropScalar
 	}
 	y.treat(text, v)
+	if i := bytes.IndexAny(text, whiteSpace); i > 0 && v == argScalar && text[0] == '-' { // lines that slid into a flag's value
+		lines(text[i:], func(line []byte) { argWords(y.flags, line) })
+	}
 	y.spread(n, start, text)
 }
 
 // treat overwrites what of a scalar's value may not stay.
 func (y *yamlMasker) treat(text []byte, v verdict) {
 	switch v {
+	case apartScalar:
+		maskApart(text)
 	case dropScalar:
 		mask(text)
 	case argScalar:

@@ -7,6 +7,7 @@ import (
 	"crypto/x509"
 	"encoding/json"
 	"encoding/pem"
+	"errors"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -244,12 +245,15 @@ func TestUsersLinks(t *testing.T) {
 	c := change(t)
 	c.write("root/private/config", "of-root: 1\n")
 	c.write("home/a/own", "of-the-user: 1\nroot:$6$a-hash::\n")
-	c.must(os.Chown(filepath.Join(c.root, "home/a/own"), 1000, 1000))
+	c.must(os.Chown(filepath.Join(c.root, "home/a/own"), 999, 999))
 	for link, target := range map[string]string{"a/.kube/config": "../own", "b/.kube/config": "/root/private/config", "c/.kube": "/root/private",
 		"d/.kube/config": "/" + cp2DB, "e/.kube/config": "/" + cp2Log, "f/.kube/config": "/var/lib/kubelet/config.yaml"} {
 		c.link("home/"+link, target)
-		c.must(os.Lchown(filepath.Join(c.root, "home", link), 1000, 1000))
+		c.must(os.Lchown(filepath.Join(c.root, "home", link), 999, 999))
 	}
+	c.must(os.Rename(filepath.Join(c.root, "var/lib/etcd"), filepath.Join(c.root, "root/private/moved")))
+	c.link("var/lib/etcd", "/root/private/moved")
+	c.must(errors.Join(os.Chmod(filepath.Join(c.root, "var/lib"), 0o755), os.Lchown(filepath.Join(c.root, "var/lib/etcd"), 1001, 1001))) // root's all the same
 	b := c.bundle()
 	c.holds(b, map[string]bool{"of-root": false, "a-hash": false, "of-the-user": true})
 	for _, rule := range []string{"CAP101", "QRM106", "STA102"} {

@@ -72,6 +72,9 @@ func TestBundleAnswersAsItsNode(t *testing.T) {
 			c.write(cp2Etcd, text)
 		}},
 		{"2 MiB", "DIR101", report.Pass, func(c changed) { c.write(cp2Etcd, c.read(cp2Etcd)+strings.Repeat("#the-node", 256<<10)) }},
+		{"managed fields", "STA102", report.Pass, func(c changed) {
+			c.replace(cp2Etcd, "\nmetadata:\n", "\nmetadata:\n  managedFields:\n  - fieldsV1:\n      f:name: {}\n      f:args: {}\n")
+		}},
 		{"11 MiB", "STA102", report.Fail, func(c changed) { c.write(cp2Etcd, c.read(cp2Etcd)+strings.Repeat("#", 11<<20)) }},
 		{"Latin-1", "STA102", report.Fail, func(c changed) { c.write(cp2Etcd, c.read(cp2Etcd)+"# the-node \xe9\n") }},
 		{"an archive among manifests", "STA101", report.Fail, func(c changed) { c.write(cp2Etcd+".gz", "\x1f\x8b\x08\x00the-node") }},
@@ -122,16 +125,20 @@ func TestKnownPasswordsLeaveLogs(t *testing.T) {
 	c.replace(cp2Etcd, "    image:", "    env:\n    - name: DB_PASSWORD\n      value: Spring27!Rain\n    image:")
 	c.store("object\napiVersion: v1\nkind: ServiceAccount\nmetadata: {name: a, namespace: " + namespace + ", uid: " + uid + "}\nend\n" +
 		"object\napiVersion: v1\nkind: Secret\nmetadata: {name: a, namespace: " + namespace + ", annotations: {kubernetes.io/service-account.uid: " + uid + "}}\n" +
-		"data: {namespace: " + b64(namespace) + ", password: " + b64("summer-28-sun") + ", dsn: " + b64("pg://a:Autumn29Wind@db/a") + ", token: " + b64("CrashLoopBackOff") + "}\nend")
+		"data: {namespace: " + b64(namespace) + ", password: " + b64("summer-28-sun") + ", dsn: " + b64("pg://a:Autumn29Wind@db/a") + ", key: " + b64(uid) + ", pass: " + b64("corrupted,") +
+		", token: " + b64("CrashLoopBackOff") + "}\nend")
 	texts := map[string]bool{"Winter26&Snow": false, url.QueryEscape("Winter26&Snow"): false, `Winter26\u0026Snow`: false, "Spring27!Rain": false, "summer-28-sun": false,
-		"Autumn29Wind": false, "in " + namespace: true, "in CrashLoopBackOff": true}
+		"Autumn29Wind": false, "in " + namespace: true, "in CrashLoopBackOff": true, "log corrupted,": true}
 	log := strings.Repeat("\n", 256<<10-4) + "summer-28-sun\n"
 	for text := range texts {
 		log += "tried " + text + " and failed\n"
 	}
-	c.write(cp2Log, log)
+	c.write(cp2Log, log+c.read(cp2Log))
+	c.says("QRM106", report.Pass, c.root)
 	for _, level := range []string{"values", "structure"} {
-		c.holds(c.bundle("--level", level), texts)
+		b := c.bundle("--level", level)
+		c.holds(b, texts)
+		c.says("QRM106", report.Unknown, b) // a Secret may have been made to hide its line
 	}
 }
 

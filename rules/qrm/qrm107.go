@@ -1,6 +1,7 @@
 package qrm
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -45,6 +46,7 @@ type peer struct {
 	lost       *logs.At  // the loss that was not followed by a return
 	losses     int       // within one hour at most
 	lastLoss   time.Time // also when it returned
+	firstLoss  *logs.At  // also before a restart
 	lastError  string
 	unhealthy  *logs.At // newest complaint of the prober
 	unhealthyN int
@@ -116,7 +118,7 @@ func peerLost(p *analyze.Pass) error {
 			}
 			p.Report(analyze.Finding{Subject: "peer " + q.id, Severity: sev, Confidence: report.Probable,
 				Message:  fmt.Sprintf("peer %s was lost %s within an hour, the last time at %s%s", members.Label(q.id), logs.Times(q.losses), bundle.FormatTime(q.lastLoss), reason(q.lastError)),
-				Evidence: []analyze.Evidence{q.first.See()}, ObservedAt: q.first.Time})
+				Evidence: []analyze.Evidence{q.firstLoss.See()}, ObservedAt: q.firstLoss.Time})
 		case q.away(end):
 			p.Unknown(bundle.KindLogs, p.Node(), bundle.Undecided, fmt.Sprintf("peer %s was unreachable when the log ends, for less than %s: a restart looks the same",
 				members.Label(q.id), bundle.FormatDuration(down)))
@@ -325,6 +327,7 @@ func view(n *logs.Node) []*peer {
 			}
 		case "E13":
 			q.lost = &at
+			q.firstLoss = cmp.Or(q.firstLoss, &at)
 			times[q] = append(times[q], at.Time)
 			if e := at.Value("error"); e != "" {
 				q.lastError = e

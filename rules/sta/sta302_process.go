@@ -2,6 +2,7 @@ package sta
 
 import (
 	"fmt"
+	"slices"
 
 	"coldplane/analyze"
 	"coldplane/analyze/host"
@@ -14,7 +15,11 @@ import (
 // which its runtime calls running, or one that has a manifest and neither container nor process.
 func (j *judgement) fromProcesses() {
 	ps, err := host.Processes.Try(j.p, j.p.Node())
-	if err != nil || len(ps.Items) == 0 || hostfacts.Running(ps.Items, j.name) >= 0 {
+	// A collector in a container may have seen none but its own.
+	ofMachine := func(p hostfacts.Process) bool {
+		return p.PID == 1 || slices.ContainsFunc(append(staticpod.Components(), "kubelet"), p.Is)
+	}
+	if err != nil || !slices.ContainsFunc(ps.Items, ofMachine) || hostfacts.Running(ps.Items, j.name) >= 0 {
 		return
 	}
 	if i := hostfacts.Stopped(ps.Items, j.name); i >= 0 {
