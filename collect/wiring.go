@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"coldplane/bundle/decode/yamldoc"
+	"coldplane/bundle/redact"
 	"coldplane/internal/lazyregexp"
 )
 
@@ -130,7 +131,7 @@ func findWiring(r *nodeRoot) wiring {
 			etcd = etcd || isEtcd
 			for _, m := range flagLine.FindAllSubmatch(b, -1) {
 				w.flags[string(m[1])] = add(w.flags[string(m[1])], string(m[2]))
-				if strings.HasPrefix(string(m[2]), "/") {
+				if strings.HasPrefix(string(m[2]), "/") && !redact.SecretFlag("--"+string(m[1])) {
 					w.named = add(w.named, path.Clean(string(m[2])))
 				}
 			}

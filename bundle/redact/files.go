@@ -331,7 +331,7 @@ var unitKept = map[string]bool{
 // argWords masks the words of a command line, quotes and separators kept. A word
 // NAME=--flag=value and words with $VARIABLES are taken apart too.
 func argWords(f *flagSet, b []byte) {
-	keepNext := false
+	keepNext, dropNext := false, false
 	for i := 0; i < len(b); {
 		if sep(b[i]) {
 			i++
@@ -344,6 +344,8 @@ func argWords(f *flagSet, b []byte) {
 		w := b[start:i]
 		switch {
 		case w[0] == '$' && plainFlag(bytes.Trim(w, "${}")):
+		case dropNext && w[0] != '-':
+			mask(w)
 		case keepNext && w[0] != '-':
 			f.value(w)
 			keepNext = false
@@ -357,6 +359,7 @@ func argWords(f *flagSet, b []byte) {
 				f.argument(w)
 			}
 		}
+		dropNext = SecretFlag(string(w))
 		keepNext = w[0] == '-' && !bytes.Contains(w, []byte("=")) && f.kept(strings.TrimLeft(string(w), "-"))
 	}
 }

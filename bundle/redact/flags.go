@@ -183,15 +183,24 @@ func Args(args []string) []string {
 	return out
 }
 
+// SecretFlag reports a flag, without its value, whose value is a secret even where it looks
+// like a path.
+func SecretFlag(flag string) bool {
+	name := strings.TrimLeft(flag, "-")
+	return name != flag && plainFlag([]byte(name)) && !harmlessFlags().kept(name) && callsSecret([]byte(name))
+}
+
 // arguments is Args in place.
 func (f *flagSet) arguments(words [][]byte) {
 	keepNext := false
-	for _, w := range words {
+	for i, w := range words {
 		flag := bytes.HasPrefix(w, []byte("-"))
 		value := keepNext && !flag
 		keepNext = flag && !bytes.Contains(w, []byte("=")) && f.kept(string(bytes.TrimLeft(w, "-")))
 		if value {
 			f.value(w)
+		} else if !flag && i > 0 && SecretFlag(string(words[i-1])) {
+			mask(w)
 		} else {
 			f.argument(w)
 		}

@@ -26,6 +26,7 @@ func TestFormsInLogs(t *testing.T) {
 		`[{"op":"add","path":"/stringData/db","value":"«Winter26»"}]`,
 		`password=/«q7Z2cY7Jk18RF» password=/run/secrets/db`,
 		`audit: argc=2 a0="mysql" a1="-p«Winter26»"`,
+		`Env:[]EnvVar{EnvVar{Name:A,Value:,ValueFrom:nil,},EnvVar{Name:DB,Value:«Winter26»,ValueFrom:nil,},}`,
 		`create user a identified by '«Winter26»';`,
 		`CREATE USER a IDENTIFIED BY '«Winter26»';`,
 		`stats auth admin:«Winter26»`,

@@ -170,6 +170,8 @@ var shapes = []shape{
 	{name: "account", triggers: []string{"cifs ", "cifs\t", "smb3"}, re: lazyregexp.New(`\buser(?:name)?=[^\s,%]+%([^\s,]+)`), group: 1},
 	{name: "name-value", triggers: []string{`"value"`, `"value\`}, atOnce: true, group: 1,
 		re: lazyregexp.New(`(?i)^"value\\*": ?\\*"([^"]*?)\\*", ?\\*"name\\*": ?\\*"[\w.-]*(?:` + keyWords + `)`)},
+	// The kubelet prints a container that it cannot start; variables stay no more there than in a manifest.
+	{name: "name-value", triggers: []string{"envvar{name:"}, atOnce: true, re: lazyregexp.New(`^EnvVar\{Name:[^,{]*,Value:((?:[^{]|\{[^N])*?),ValueFrom:`), group: 1},
 	{name: "labelled", triggers: []string{" identified "}, re: lazyregexp.New(`(?i)(\b(?:user|role|to) \S+ identified (?:with \S+ )?by )(` + quotedOrWord + `)`), group: 2},
 	{name: "labelled", triggers: []string{"identified by ", "stats auth "}, atOnce: true, re: lazyregexp.New(`^(IDENTIFIED BY |stats auth [^\s:]+:)(` + quotedOrWord + `)`), group: 2},
 	{name: "option", triggers: []string{"invalid argument "}, atOnce: true, group: 1,

@@ -29,7 +29,7 @@ func TestNothingStaysBesideAKeptFlag(t *testing.T) {
       # canary
     - --v=2
       canary
-    - exec etcd --v=2 --name="$(fetch canary)"
+    - exec etcd --v=2 --password /canary --name="$(fetch canary)"
   - env: [{name: V, value: "2"}]
     args: ["--v=$(V)"]
 `)

@@ -140,7 +140,7 @@ func (y *yamlMasker) node(path []string, n *yaml.Node, depth int) {
 		}
 	case yaml.SequenceNode:
 		keepNext := false
-		for _, c := range n.Content {
+		for i, c := range n.Content {
 			if c.Kind != yaml.ScalarNode {
 				y.node(path, c, depth+1)
 				continue
@@ -148,6 +148,8 @@ func (y *yamlMasker) node(path []string, n *yaml.Node, depth int) {
 			v := y.f(path, c)
 			if v == argScalar && keepNext && !strings.HasPrefix(c.Value, "-") {
 				v = flagValue
+			} else if i > 0 && SecretFlag(n.Content[i-1].Value) && !strings.HasPrefix(c.Value, "-") {
+				v = dropScalar
 			}
 			keepNext = v == argScalar && strings.HasPrefix(c.Value, "-") && !strings.Contains(c.Value, "=") && y.flags.kept(strings.TrimLeft(c.Value, "-"))
 			y.scalar(c, v)

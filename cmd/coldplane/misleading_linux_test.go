@@ -63,7 +63,8 @@ func TestConfigIsOnePlainDocument(t *testing.T) {
 func TestOddArguments(t *testing.T) {
 	c := change(t)
 	c.write("coldplane/MANIFEST.json", "kind: Pod")
-	c.replace(cp2Etcd, "- etcd\n", "- etcd\n    - -pOneWord\n    - --config-file=/coldplane/MANIFEST.json\n")
+	c.replace(cp2Etcd, "- etcd\n", "- etcd\n    - -pOneWord\n    - --client-secret\n    - /OneWord\n    - --config-file=/coldplane/MANIFEST.json\n")
+	c.write("etc/default/kubelet", "A=--v=2 --password /OneWord\n")
 	c.replace(cp2Etcd, "image: ", "image: a:OtherWord@")
 	c.holds(c.bundle(), map[string]bool{"OneWord": false, "OtherWord": false})
 }
