@@ -87,8 +87,8 @@ func (r *run) containerLogs(ctx context.Context, s *sink, dir string) {
 }
 
 // leadsToLog reports that a path ends, behind all links, at a file named as runtimes name
-// a container's log, in a directory of that container's name. Any
-// other file would leave the node with no more care than a log.
+// a container's log, in a directory of that container's name. Any other file would leave
+// the node with no more care than a log.
 func (r *run) leadsToLog(p string) bool {
 	target, err := r.root.resolve(p)
 	return err == nil && !forbidden(target) && strings.Contains(path.Base(target), ".log") && (strings.HasSuffix(target, strings.TrimPrefix(p, path.Dir(path.Dir(p)))) || strings.HasSuffix(target, "-json.log"))

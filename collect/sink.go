@@ -234,6 +234,7 @@ func (s *sink) flush(w *archive.Writer) (archive.Result, error) {
 			s.res.Stored += st.size
 		}
 	}
+	s.staged = nil // the sink outlives this
 	for p := range s.absent {
 		w.Absent(p)
 	}

@@ -75,7 +75,7 @@ func (s *Store) TypeInFile(typ, namespace string, want func(Version) bool) []Ver
 // revision they were written at. The newest is among them.
 func (s *Store) TypeSample(typ string, n int) []Version {
 	k := s.keysOf(typ)
-	if k == nil {
+	if k == nil || len(k.slots) == 0 {
 		return nil
 	}
 	var list []slot

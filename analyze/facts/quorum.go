@@ -119,7 +119,7 @@ func arithmetic(cl *quorum.Cluster) *report.Quorum {
 	case best < 0:
 		q.State = "lost"
 		q.Text = fmt.Sprintf("%d of %d voters do not answer; %d are needed.", s.Silent, s.Voters, s.Quorum)
-	case cl.Leader == 0 && len(cl.NoLeader) > 0:
+	case worst >= 0 && cl.Leader == 0 && len(cl.NoLeader) > 0: // fewer may be cut off from a majority
 		q.State, q.Text = "lost", "etcd answers that it has no leader."
 	case worst >= 1:
 		q.State = "held"

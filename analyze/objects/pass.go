@@ -64,7 +64,11 @@ func ask(s *Set, typ string, list []etcdstore.Version, qs ...asker) {
 		q.end(total, more || !s.Store.Whole())
 	}
 	if q := qs[0]; !q.Complete() && s.Store.Whole() { // a damaged store is a gap already
-		s.omit(&bundle.MissingError{Evidence: string(bundle.KindStore), Reason: q.Reason(), Detail: q.Unread(typ)})
+		reason := q.Reason()
+		if q.full() {
+			reason = bundle.LimitReached
+		}
+		s.omit(&bundle.MissingError{Evidence: string(bundle.KindStore), Reason: reason, Detail: q.Unread(typ)})
 	}
 }
 

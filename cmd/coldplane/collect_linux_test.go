@@ -109,15 +109,23 @@ func TestKilledCollections(t *testing.T) {
 	for _, sig := range signals {
 		rows[sig] = &torture.Row{Group: "collections ended at a random moment", Class: map[syscall.Signal]string{syscall.SIGKILL: "SIGKILL", syscall.SIGHUP: "SIGHUP", syscall.SIGINT: "SIGINT", syscall.SIGTERM: "SIGTERM"}[sig]}
 	}
+	collection := func(out string) *exec.Cmd {
+		return exec.Command(bin, "collect", "--root", root, "-o", out, "--rate", "20000000", "--reserve", "0", "--low-priority=false")
+	}
+	began := time.Now()
+	if err := collection(filepath.Join(t.TempDir(), "whole")).Run(); err != nil {
+		t.Fatal(err)
+	}
+	lasts := min(time.Since(began), 1500*time.Millisecond) // a signal after the end would test nothing
 	for i := range torture.Count(40, 40, 360) {
 		sig := signals[i%len(signals)]
 		dir := t.TempDir()
 		out := filepath.Join(dir, "b.tar.zst")
-		c := exec.Command(bin, "collect", "--root", root, "-o", out, "--rate", "20000000", "--reserve", "0", "--low-priority=false")
+		c := collection(out)
 		if err := c.Start(); err != nil {
 			t.Fatal(err)
 		}
-		time.Sleep(time.Duration(r.IntN(1500)) * time.Millisecond)
+		time.Sleep(time.Duration(r.Float64() * 1.1 * float64(lasts)))
 		ended := time.Now()
 		_ = c.Process.Signal(sig) // it may have ended
 		_ = c.Wait()              // the exit code is not the question
