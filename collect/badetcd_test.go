@@ -4,6 +4,7 @@ package collect
 
 import (
 	"net"
+	"os"
 	"path"
 	"slices"
 	"strings"
@@ -37,14 +38,27 @@ func TestEtcdThatAnswersBadly(t *testing.T) {
 }
 
 func takesFromDisk(t *testing.T, answer func(r *run, method string) any) {
-	root, err := openRoot("../testdata/incident/nodes/cp2")
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("../testdata/incident/nodes/cp2")); err != nil {
+		t.Fatal(err)
+	}
+	root, err := openRoot(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer root.close()
 	r := &run{o: Options{SpoolDir: t.TempDir(), Deadline: time.Second}.withDefaults(), root: root, scan: newScan(), paths: findWiring(root)}
-	r.paths.endpoints = []string{serve(t, func(method, _ string) any { return answer(r, method) })}
+	const later = "var/lib/etcd/member/snap/00000000000000ff-00000000000fffff.snap"
+	r.paths.endpoints = []string{serve(t, func(method, _ string) any {
+		if err := os.WriteFile(path.Join(dir, later), nil, 0o600); err != nil {
+			t.Error(err)
+		}
+		return answer(r, method)
+	})}
 	k := r.one(t.Context(), t.Context(), &source{run: r.etcd, deadline: time.Minute})
+	if slices.ContainsFunc(k.staged, func(st staged) bool { return st.entry.Path == later }) {
+		t.Error("a raft snapshot is taken that may be younger than the database")
+	}
 	if !slices.ContainsFunc(k.staged, func(st staged) bool { return st.entry.Consistency == archive.RawClean }) {
 		t.Errorf("no database: %+v", k.res)
 	}

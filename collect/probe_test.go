@@ -94,3 +94,13 @@ func TestDeadEtcdIsNoTimeout(t *testing.T) {
 		t.Errorf("%+v", res)
 	}
 }
+
+func TestPlainEtcdIsProbedPlainly(t *testing.T) {
+	srv := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer srv.Close()
+	target := (&run{paths: wiring{endpoints: []string{srv.URL}}}).targets()[0]
+	ladder{time.Now}.etcd(t.Context(), &target, nil)
+	if r := target.Rungs; len(r) != 2 || r[1].Step != "health" || !r[1].OK {
+		t.Errorf("%+v", target)
+	}
+}

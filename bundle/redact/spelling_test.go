@@ -2,6 +2,8 @@ package redact
 
 import (
 	"bytes"
+	"encoding/base64"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -35,5 +37,14 @@ func TestNothingStaysBesideAKeptFlag(t *testing.T) {
 `)
 	if !Manifest(b) || bytes.Contains(b, []byte("canary")) || bytes.Count(b, []byte("--v=2")) != 3 {
 		t.Errorf("%s", b)
+	}
+}
+
+func TestSecretInJSONRaisesTheAlarm(t *testing.T) {
+	password, s := []byte("CANARY29fjs8qLm3Zp0R"), NewScanner()
+	secret := `{"apiVersion":"v1","kind":"Secret","data":{"password":"` + base64.StdEncoding.EncodeToString(password) + `"}}`
+	NewValues(LevelValues, s.Secret).Scrub([]byte("/registry/secrets/a/b"), []byte(secret))
+	if err := alarm(s, password); !errors.Is(err, ErrLeak) {
+		t.Error(err)
 	}
 }
