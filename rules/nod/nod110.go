@@ -172,5 +172,5 @@ func needs(p *analyze.Pass, own string, s socket) bool {
 	}
 	bind, _ := pod.Setting("bind-address")
 	f, moved := pod.Setting("secure-port")
-	return collides(endpoint.Host(bind.Value)) && (!moved || f.Value == "6443" || f.Value == "10257" || f.Value == "10259")
+	return (bind.Dynamic || collides(endpoint.Host(bind.Value))) && (!moved || f.Value == "6443" || f.Value == "10257" || f.Value == "10259")
 }
