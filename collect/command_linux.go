@@ -84,10 +84,10 @@ func killAll(leader int) error {
 	for p := range processTable(time.Time{}) {
 		children[p.PPID] = append(children[p.PPID], p.PID)
 	}
-	for todo := children[leader]; len(todo) > 0; todo = todo[1:] {
-		_ = syscall.Kill(todo[0], syscall.SIGKILL) // it may have ended
-		todo = append(todo, children[todo[0]]...)
-		delete(children, todo[0])
+	for rest := children[leader]; len(rest) > 0; rest = rest[1:] {
+		_ = syscall.Kill(rest[0], syscall.SIGKILL) // it may have ended
+		rest = append(rest, children[rest[0]]...)
+		delete(children, rest[0])
 	}
 	return syscall.Kill(-leader, syscall.SIGKILL)
 }

@@ -40,16 +40,16 @@ var openDirs = []string{"/home", "/tmp"}
 // resolve returns the path on the node that abs leads to, without a link in it. A user's
 // link leads to that user's files only: else anybody could have root read any file.
 func (r *nodeRoot) resolve(abs string) (string, error) {
-	done, todo := "/", strings.Split(abs, "/")
+	done, rest := "/", strings.Split(abs, "/")
 	var users []int
 	for links := 0; ; {
-		next := path.Join(done, todo[0])
+		next := path.Join(done, rest[0])
 		fi, err := r.lstat(next)
 		if err != nil {
 			return "", err
 		}
-		if todo = todo[1:]; fi.Mode()&fs.ModeSymlink == 0 {
-			if done = next; len(todo) > 0 {
+		if rest = rest[1:]; fi.Mode()&fs.ModeSymlink == 0 {
+			if done = next; len(rest) > 0 {
 				continue
 			}
 			if slices.ContainsFunc(users, func(uid int) bool { return uid != owner(fi) }) {
@@ -67,6 +67,6 @@ func (r *nodeRoot) resolve(abs string) (string, error) {
 		if path.IsAbs(target) {
 			done = "/"
 		}
-		todo = append(strings.Split(target, "/"), todo...)
+		rest = append(strings.Split(target, "/"), rest...)
 	}
 }

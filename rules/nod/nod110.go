@@ -63,7 +63,7 @@ func portTaken(p *analyze.Pass) error {
 			}
 			own := owners[k].comm
 			// Names of processes are cut to 15 bytes.
-			if strings.HasPrefix(own, s.Comm[:min(len(s.Comm), 15)]) || holdsAlso(l, s.Port, own) || !needs(p, own, s) {
+			if strings.HasPrefix(own, s.Comm[:min(len(s.Comm), 15)]) || holdsAlso(l, s.Port, own) || !listensAt(p, own, s) {
 				continue
 			}
 			p.Report(analyze.Finding{Subject: fmt.Sprintf("port %d", s.Port), Severity: report.High,
@@ -155,8 +155,8 @@ func holdsAlso(l *host.List[socket], port int, own string) bool {
 	})
 }
 
-// needs reports whether the owner runs on this node and is told to listen where a socket does.
-func needs(p *analyze.Pass, own string, s socket) bool {
+// listensAt reports whether the owner runs on this node and is told to listen where a socket does.
+func listensAt(p *analyze.Pass, own string, s socket) bool {
 	if own == "kubelet" {
 		return true
 	}

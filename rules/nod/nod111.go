@@ -88,7 +88,7 @@ func kernelErrors(p *analyze.Pass) error {
 		p.Report(analyze.Finding{Subject: "device " + name, Severity: sev, Confidence: report.Probable,
 			Message: fmt.Sprintf("the kernel reports %s on %s, %s%s", said, name, logs.Seen(hits), outer("last", hits[len(hits)-1].Time)), Evidence: ev, ObservedAt: hits[0].Time})
 	}
-	if hits := n.Hits(signature.Kernel, "X03"); len(hits) >= p.Least("hung") && len(hits) > 0 {
+	if hits := n.Hits(signature.Kernel, "X03"); len(hits) >= p.Least("hung") {
 		ev := seeAll(hits, 3)
 		ev[0].Role = report.RoleSubject
 		sev, fix := report.High, []report.Step(nil)
