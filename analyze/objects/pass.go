@@ -63,9 +63,9 @@ func ask(s *Set, typ string, list []etcdstore.Version, qs ...asker) {
 	for _, q := range qs {
 		q.end(total, more || !s.Store.Whole())
 	}
-	if q := qs[0]; !q.Complete() && s.Store.Whole() { // a damaged store is a gap already
+	if q := qs[0]; !q.Complete() && !s.Store.Lossy { // lost pages are a gap already
 		reason := q.Reason()
-		if q.full() {
+		if q.full() && s.Store.Whole() {
 			reason = bundle.LimitReached
 		}
 		s.omit(&bundle.MissingError{Evidence: string(bundle.KindStore), Reason: reason, Detail: q.Unread(typ)})

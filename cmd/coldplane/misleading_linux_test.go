@@ -50,6 +50,8 @@ func TestEveryCommandTellsOfDamage(t *testing.T) {
 	c.store("object\napiVersion: v1\nkind: Pod\nmetadata: {name: a, namespace: kube-system, labels: {k8s-app: kube-dns}}\nspec: {nodeName: a}\nstatus: {phase: Running}\nend\n" +
 		"put /registry/pods/kube-system/b value=junk")
 	c.says("HAV401", report.Unknown, c.root)
+	c.store("put /registry/a/b\nput /registry/a/c rev=9") // all pages are sound, and revisions are lost
+	c.says("HAV401", report.Unknown, c.root)
 }
 
 func TestConfigIsOnePlainDocument(t *testing.T) {
