@@ -11,6 +11,7 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/bundle/decode/bound"
+	"coldplane/internal/component"
 	"coldplane/report"
 )
 
@@ -183,7 +184,14 @@ type Finding struct {
 	Evidence   []Evidence
 	Fix        []report.Step // Doc.Fix as one step when empty
 	Refs       []string      // more references than Doc.Links
-	ObservedAt time.Time
+	ObservedAt time.Time     // the onset
+	EndedAt    time.Time     // when it was last seen, if it is over
+
+	// The verdict is made from these, never from Message. Empty ones are the rule's.
+	Kind      report.FindingKind
+	Reason    report.Reason
+	Component report.ComponentName
+	Args      report.Args
 }
 
 // Evidence is a Ref with the value seen there.
@@ -256,6 +264,11 @@ func (p *Pass) Report(f Finding) {
 		Rule: p.rule.ID, Name: p.rule.Name, Severity: f.Severity, Confidence: f.Confidence,
 		Node: nodeName(f.Node), Subject: f.Subject, Title: p.rule.Doc.Title, Message: cut(f.Message, maxText), Fix: f.Fix,
 		References: slices.Concat(p.rule.Doc.Links, f.Refs), Explains: []string{}, ExplainedBy: []string{},
+		Kind: cmp.Or(f.Kind, p.rule.Kind()), Reason: cmp.Or(f.Reason, p.rule.reason()), Args: f.Args,
+		Component: cmp.Or(f.Component, p.rule.Component, component.Named(f.Subject), component.Host),
+	}
+	if !f.EndedAt.IsZero() {
+		out.EndedAt = new(f.EndedAt.UTC())
 	}
 	if len(out.Fix) == 0 {
 		out.Fix = []report.Step{{Text: p.rule.Doc.Fix}}

@@ -28,10 +28,16 @@ type Rule struct {
 	// open; nil when there is no second way to tell.
 	Fallback *Fallback
 
-	// Symptom rules never head a report when another finding explains them.
+	// Component is what the rule's findings are about. Empty: the program that each
+	// finding's subject names.
+	Component report.ComponentName
+	// Reason is what they say is wrong. Empty: the rule's name in CamelCase.
+	Reason report.Reason
+
+	// Findings are faults, unless the rule is one of these two or a finding gives its own Kind.
+	// Symptom rules report failures that something else may have caused.
 	Symptom bool
-	// Latent rules (expiring soon, drift, hygiene) cannot be the cause of an
-	// incident that is going on.
+	// Latent rules report risks (expiring soon, drift, hygiene).
 	Latent bool
 	// Kubeadm rules are about paths and files kubeadm lays out; they do not
 	// apply to other distributions.
@@ -81,6 +87,29 @@ func (p Param) Max() float64 {
 
 // Family is the three letters of the rule's id.
 func (r *Rule) Family() string { return report.Family(r.ID) }
+
+// Kind is the kind of the rule's findings, unless they give their own.
+func (r *Rule) Kind() report.FindingKind {
+	switch {
+	case r.Symptom:
+		return report.Symptom
+	case r.Latent:
+		return report.Risk
+	}
+	return report.Fault
+}
+
+// reason is the reason of the rule's findings, unless they give their own.
+func (r *Rule) reason() report.Reason {
+	if r.Reason != "" {
+		return r.Reason
+	}
+	var b strings.Builder
+	for word := range strings.FieldsFuncSeq(r.Name, func(c rune) bool { return c == '-' }) {
+		b.WriteString(strings.ToUpper(word[:1]) + word[1:])
+	}
+	return report.Reason(b.String())
+}
 
 // A Catalogue collects the rules of one family.
 type Catalogue struct{ rules []*Rule }

@@ -78,15 +78,16 @@ const (
 
 // A Verdict is the report's answer.
 type Verdict struct {
-	State      string      `json:"state"`
-	Summary    string      `json:"summary"`
-	Headline   *string     `json:"headline"` // id of a finding
-	Chain      []ChainLink `json:"chain"`
-	Candidates []Candidate `json:"candidates"`
-	Collect    []Collect   `json:"collect"`
-	Control    string      `json:"control"`
-	UserPlane  string      `json:"userPlane"`
-	ChainName  string      `json:"chainName,omitempty"` // "C-03 bloat to NOSPACE"
+	State      string        `json:"state"`
+	Incident   IncidentState `json:"incident,omitempty"` // empty only in reports saved by earlier versions
+	Summary    string        `json:"summary"`
+	Headline   *string       `json:"headline"` // id of a finding
+	Chain      []ChainLink   `json:"chain"`
+	Candidates []Candidate   `json:"candidates"`
+	Collect    []Collect     `json:"collect"`
+	Control    string        `json:"control"`
+	UserPlane  string        `json:"userPlane"`
+	ChainName  string        `json:"chainName,omitempty"` // "C-03 bloat to NOSPACE"
 	// Contributing are ids of findings that made the cause or its consequences
 	// more likely without being enough for them.
 	Contributing []string `json:"contributing,omitempty"`
@@ -133,23 +134,28 @@ type Collect struct {
 
 // A Finding is a rule's answer that somebody must act on, or know.
 type Finding struct {
-	ID          string     `json:"id"`
-	Rule        string     `json:"rule"`
-	Name        string     `json:"name"`
-	Severity    Severity   `json:"severity"`
-	Confidence  Confidence `json:"confidence"`
-	Node        string     `json:"node,omitempty"`
-	Subject     string     `json:"subject"`
-	Title       string     `json:"title"` // the rule's title
-	Message     string     `json:"message"`
-	Evidence    []Evidence `json:"evidence"`
-	Fix         []Step     `json:"fix"`
-	References  []string   `json:"references"`
-	Explains    []string   `json:"explains"`
-	ExplainedBy []string   `json:"explainedBy"`
-	ObservedAt  *time.Time `json:"observedAt,omitempty"`
-	NodeTime    *time.Time `json:"nodeTime,omitempty"` // ObservedAt by the node's own clock, where that is known to be wrong
-	Waiver      *Waiver    `json:"waiver,omitempty"`   // only in Report.Suppressed
+	ID          string        `json:"id"`
+	Rule        string        `json:"rule"`
+	Name        string        `json:"name"`
+	Severity    Severity      `json:"severity"`
+	Confidence  Confidence    `json:"confidence"`
+	Kind        FindingKind   `json:"kind,omitempty"` // with Reason and Component, empty only in reports saved by earlier versions
+	Reason      Reason        `json:"reason,omitempty"`
+	Component   ComponentName `json:"component,omitempty"`
+	Args        Args          `json:"args,omitzero"`
+	Node        string        `json:"node,omitempty"`
+	Subject     string        `json:"subject"`
+	Title       string        `json:"title"` // the rule's title
+	Message     string        `json:"message"`
+	Evidence    []Evidence    `json:"evidence"`
+	Fix         []Step        `json:"fix"`
+	References  []string      `json:"references"`
+	Explains    []string      `json:"explains"`
+	ExplainedBy []string      `json:"explainedBy"`
+	ObservedAt  *time.Time    `json:"observedAt,omitempty"` // the onset
+	EndedAt     *time.Time    `json:"endedAt,omitempty"`    // set when it is over
+	NodeTime    *time.Time    `json:"nodeTime,omitempty"`   // ObservedAt by the node's own clock, where that is known to be wrong
+	Waiver      *Waiver       `json:"waiver,omitempty"`     // only in Report.Suppressed
 }
 
 // A Waiver says who accepted a finding and why.

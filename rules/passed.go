@@ -27,12 +27,12 @@ const (
 // concerned go on without them, it is over. A full disk or damaged data last
 // without another word.
 var passing = map[string]going{
-	"E05": again, "E06": again, "E07": aside, // slow syncs, heartbeats, requests
-	"R01": shown, "R02": shown, "R03": shown, "E12": aside, "E13": aside, // elections, and what comes before them
-	"E11": again,                             // clocks apart
-	"K16": again,                             // the kubelet ended: swap
-	"X01": again, "X02": again, "X47": again, // killed for lack of memory
-	"X03": again, // tasks that hang
+	"slow-fdatasync": again, "late-heartbeat": again, "slow-apply": aside, // slow syncs, heartbeats, requests
+	"raft-became-leader": shown, "raft-elected-leader": shown, "raft-changed-leader": shown, "peer-stream-lost": aside, "peer-inactive": aside, // elections, and what comes before them
+	"peer-clock-drift":   again,                                                    // clocks apart
+	"swap-not-supported": again,                                                    // the kubelet ended: swap
+	"oom-killed-process": again, "oom-kill-constraint": again, "system-oom": again, // killed for lack of memory
+	"task-blocked": again, // tasks that hang
 }
 
 // rest is how long programs must go on without what they complained of for it to
@@ -66,7 +66,7 @@ func calmSince(e *analyze.Engine, f *report.Finding) (last time.Time, calm time.
 		if !found || at.Time.IsZero() {
 			return last, 0, false
 		}
-		how := passing[at.Stat.Sig.ID]
+		how := passing[at.Stat.Sig.Name]
 		if how == 0 {
 			return last, 0, false
 		}
@@ -74,7 +74,7 @@ func calmSince(e *analyze.Engine, f *report.Finding) (last time.Time, calm time.
 			continue
 		}
 		if how != shown {
-			if newest, _ := l.Last(at.Stat.Program, at.Stat.Sig.ID); newest.Stream == at.Stream {
+			if newest, _ := l.Last(at.Stat.Program, at.Stat.Sig.Name); newest.Stream == at.Stream {
 				at = newest
 			} else if newest.Time.After(at.Time) {
 				return last, 0, false // told in another zone, maybe

@@ -15,7 +15,7 @@ import (
 // one that names none is only counted. So nobody believes in a text that leads
 // to nothing.
 func TestSignaturesAreRead(t *testing.T) {
-	id := regexp.MustCompile(`"([A-Z]\d{2,3})"`)
+	id := regexp.MustCompile(`"([a-z0-9]+(?:-[a-z0-9]+)+)"`)
 	read := map[string]bool{}
 	for _, root := range []string{".", "../analyze"} {
 		err := filepath.WalkDir(root, func(p string, d fs.DirEntry, err error) error {
@@ -38,8 +38,8 @@ func TestSignaturesAreRead(t *testing.T) {
 		}
 	}
 	for _, s := range signature.Table() {
-		if len(s.Rules) > 0 && !read[s.ID] {
-			t.Errorf("%s (%s) names %v, and nothing reads it: wire it, or take the rules out", s.ID, s.Texts[0], s.Rules)
+		if len(s.Rules) > 0 && !read[s.Name] && s.Reason == "" && s.Effect == "" && s.Timeline == "" {
+			t.Errorf("%s (%s) names %v, and nothing reads it: wire it, or take the rules out", s.Name, s.Texts[0], s.Rules)
 		}
 	}
 }

@@ -41,7 +41,7 @@ func drifts(c *analyze.Ctx, members *quorum.View) []*Drift {
 		}
 		by := map[string][]logs.At{}
 		var peers []string
-		for _, at := range l.Hits(signature.Etcd, "E11") {
+		for _, at := range l.Hits(signature.Etcd, "peer-clock-drift") {
 			id := at.Value("remote-peer-id")
 			if !slices.Contains(peers, id) {
 				peers = append(peers, id)

@@ -18,7 +18,7 @@ func (o *Offset) narrow(c *analyze.Ctx) {
 	if err != nil {
 		return
 	}
-	for _, at := range l.Hits(0, "X14", "X29") {
+	for _, at := range l.Hits(0, "time-changed", "clock-stepped") {
 		if !at.Stream.Result.ZoneAssumed {
 			o.set(at.Time, 0)
 		}

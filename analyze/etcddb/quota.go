@@ -125,7 +125,7 @@ func fromLog(c *analyze.Ctx, q *Quota) bool {
 	if err != nil {
 		return false
 	}
-	hit, ok := n.Last(signature.Etcd, "E69")
+	hit, ok := n.Last(signature.Etcd, "quota-enabled")
 	if !ok || !q.set(hit.Value("quota-size-bytes")) {
 		return false
 	}

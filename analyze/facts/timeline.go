@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/cri"
 	"coldplane/analyze/logs"
+	"coldplane/analyze/logs/scan"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/pki"
 	"coldplane/analyze/provenance"
@@ -24,29 +25,6 @@ const maxEvents = 5000
 // perText is how many occurrences of one text of one stream become entries:
 // the first and the last ones; the rest is counted in the last entry.
 const perText = 6
-
-// milestones are the log texts worth an entry: starts, stops, leaders,
-// membership, alarms, refusals, ends of processes.
-var milestones = []string{
-	"E01", "E02", "E14", "E15", "E16", "E17", "E22", "E23", "E24", "E25", "E26", "E27", "E28", "E29", "E36", "E37", "E40", "E50", "E52", "E56", "E60", "E61",
-	"E65", "E66", "E68", "E70", "E74", "E78", "E79", "E80", "E81", "E82", "E84", "E89", "E92", "E95", "E97", "E99", "E100", "R01", "R03", "R04", "R08",
-	"A01", "A09", "A14", "A16", "A18", "A21", "A50", "C01", "C04", "C06", "C09", "C22", "S01", "S06",
-	"K01", "K07", "K12", "K13", "K14", "K16", "K17", "K18", "K23", "K28", "K47", "K58",
-	"X01", "X04", "X05", "X06", "X07", "X08", "X12", "X14", "X17", "X18", "X19", "X20", "X27", "X28", "Q03", "Q06", "Q14", "Q15",
-	"E03", "E05", "E06", "E10", "E103", // alarms, slow disks, peers that are gone
-	"A13", "A23", "C07", "E46", "E47", "E53", "E75", "E83", "E93", "E111", "K08", "K26", "K39", "R07", "X32",
-}
-
-// breaks are those of them with which an incident begins: a store that refuses
-// or loses what it holds, a lost leader, a process that ends in error. What
-// also happens in an orderly start or stop, or ends an incident, is not among them.
-var breaks = []string{
-	"E01", "E02", "E14", "E15", "E17", "E22", "E23", "E24", "E25", "E28", "E29", "E36", "E37", "E40", "E60", "E61", "E66", "E74", "E92", "E100", "R04", "R08",
-	"A02", "A14", "A16", "A50", "C01", "C09", "S01", "S06", "K12", "K13", "K23", "K28", "K58", "X04", "X05", "X06", "X07", "X08",
-}
-
-// recoveries are those that show that something works again.
-var recoveries = []string{"R01", "R03", "E84", "E89", "E111", "C04"}
 
 // silence is how long a node may write nothing before the timeline calls it a gap.
 const silence = 10 * time.Minute
@@ -115,7 +93,7 @@ func (t *teller) logs(c *analyze.Ctx, n *bundle.Node) {
 	if err != nil {
 		return
 	}
-	for _, f := range l.Find(0, milestones...) {
+	for _, f := range l.Where(func(st *scan.Stat) bool { return st.Sig.Timeline != "" }) {
 		hits := f.Stat.Hits
 		name := f.Stream.Component
 		if name == "" {
@@ -139,10 +117,10 @@ func (t *teller) logs(c *analyze.Ctx, n *bundle.Node) {
 				continue
 			}
 			t.add(h.Time, n.Name, name, text, at.Ref())
-			switch id := f.Stat.Sig.ID; {
-			case slices.Contains(breaks, id):
+			switch f.Stat.Sig.Timeline {
+			case signature.TimelineFailure:
 				t.kind(report.EventMark)
-			case slices.Contains(recoveries, id):
+			case signature.TimelineRecovery:
 				t.kind(report.EventOver)
 			}
 		}

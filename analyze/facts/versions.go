@@ -47,7 +47,7 @@ func versions(e *analyze.Engine) []report.Version {
 			}
 		}
 		if l, err := logs.OnNode.Get(c); err == nil {
-			if at, ok := l.Last(signature.Etcd, "E52"); ok {
+			if at, ok := l.Last(signature.Etcd, "etcd-starting"); ok {
 				add(n.Name, staticpod.Etcd, cmp.Or(at.Value("etcd-version"), at.Value("etcdversion")), "log", at.Ref())
 			}
 		}

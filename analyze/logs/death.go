@@ -47,18 +47,18 @@ var fatalClass = []struct {
 	id    string
 	class Class
 }{
-	{"R08", ClassBehind}, {"E100", ClassData}, {"E22", ClassData}, {"E23", ClassData}, {"E24", ClassData}, {"E25", ClassData},
-	{"E61", ClassData}, {"E74", ClassData}, {"E96", ClassData}, {"E112", ClassData},
-	{"S06", ClassFlag}, {"A14", ClassFlag}, {"A15", ClassFlag}, {"A16", ClassFlag}, {"E65", ClassFlag}, {"K32", ClassFlag}, {"A35", ClassFlag}, {"A60", ClassFlag}, {"A61", ClassConfig},
-	{"X08", ClassDisk}, {"E29", ClassDisk}, {"X10", ClassPort}, {"X11", ClassAddress},
-	{"E62", ClassMembers}, {"E153", ClassMembers}, {"E17", ClassMembers}, {"E18", ClassMembers}, {"E19", ClassMembers}, {"E20", ClassMembers}, {"E21", ClassMembers},
-	{"E48", ClassVersion}, {"E27", ClassFile}, {"E67", ClassFile}, {"A25", ClassFile}, {"A43", ClassFile}, {"C23", ClassFile},
-	{"E28", ClassData}, {"E60", ClassData}, {"A50", ClassStore}, {"A18", ClassPort}, {"E66", ClassPort},
-	{"C01", ClassLease}, {"C09", ClassLease}, {"X21", ClassError},
+	{"raft-commit-out-of-range", ClassBehind}, {"freepages-failed", ClassData}, {"snapshot-index-mismatch", ClassData}, {"backend-recovery-failed", ClassData}, {"snapshot-db-missing", ClassData}, {"wal-unrepairable", ClassData},
+	{"backend-file-missing", ClassData}, {"database-open-failed", ClassData}, {"wal-open-failed", ClassData}, {"page-already-freed", ClassData},
+	{"unknown-flag", ClassFlag}, {"unknown-feature-gate", ClassFlag}, {"locked-feature-gate", ClassFlag}, {"unknown-admission-plugin", ClassFlag}, {"etcd-flags-invalid", ClassFlag}, {"kubelet-flag-invalid", ClassFlag}, {"storage-backend-unsupported", ClassFlag}, {"unknown-api-group", ClassFlag}, {"config-version-not-registered", ClassConfig},
+	{"no-space-left", ClassDisk}, {"wal-preallocation-failed", ClassDisk}, {"address-in-use", ClassPort}, {"address-not-assignable", ClassAddress},
+	{"member-count-unequal", ClassMembers}, {"duplicate-node-name", ClassMembers}, {"member-permanently-removed", ClassMembers}, {"member-already-bootstrapped", ClassMembers}, {"peer-urls-invalid", ClassMembers}, {"local-name-not-found", ClassMembers}, {"advertise-url-missing", ClassMembers},
+	{"invalid-downgrade", ClassVersion}, {"data-dir-inaccessible", ClassFile}, {"peer-certs-missing", ClassFile}, {"client-ca-unreadable", ClassFile}, {"client-ca-reload-failed", ClassFile}, {"signer-ca-is-bundle", ClassFile},
+	{"raft-state-write-failed", ClassData}, {"v2store-content", ClassData}, {"storage-backend-unreachable", ClassStore}, {"listen-failed", ClassPort}, {"listener-failed", ClassPort},
+	{"controller-manager-lease-lost", ClassLease}, {"scheduler-lease-lost", ClassLease}, {"command-failed", ClassError},
 }
 
 // startIDs are texts with which a process begins.
-var startIDs = []string{"E52", "X26", "X27", "X28"}
+var startIDs = []string{"etcd-starting", "version-announced", "scheduler-starting", "kubelet-starting"}
 
 // A Death is the end of a process as its log shows it.
 type Death struct {
@@ -80,7 +80,7 @@ const orderlySpan = 60
 // stopped reports that a listener failed because the server was already stopping: that
 // is no reason.
 func stopped(st *scan.Stat, h scan.Hit) bool {
-	return st.Sig.ID == "E66" && strings.Contains(st.Value(h, "error"), "server is stopping")
+	return st.Sig.Name == "listener-failed" && strings.Contains(st.Value(h, "error"), "server is stopping")
 }
 
 // An Ended is a log that shows how its process ended.
@@ -128,12 +128,12 @@ func (s *Stream) death() (d Death, ok bool) {
 	}
 	started := 0
 	for _, st := range r.Stats {
-		if slices.Contains(startIDs, st.Sig.ID) {
+		if slices.Contains(startIDs, st.Sig.Name) {
 			started = max(started, st.Hits[len(st.Hits)-1].Line)
 		}
 	}
 	end := r.LastTimed
-	if st := r.Stat("X20"); st != nil { // a runtime gives each line of a crash's stack a time
+	if st := r.Stat("goroutine-stack"); st != nil { // a runtime gives each line of a crash's stack a time
 		at := st.Hits[len(st.Hits)-1].Line
 		if !slices.ContainsFunc(r.Tail, func(l scan.Line) bool { return l.Number > at && (l.Level != 0 || l.Caller != "") }) {
 			end = min(end, at)
@@ -148,13 +148,13 @@ func (s *Stream) death() (d Death, ok bool) {
 			id    string
 			class Class
 		}) bool {
-			return f.id == st.Sig.ID
+			return f.id == st.Sig.Name
 		})
-		if i < 0 || i >= best || stopped(st, h) || !after(h.Line) && !(st.Sig.ID == "E17" && h.Line >= started && h.Line >= end-orderlySpan) && !(h.Line >= started && beforeUsage(r, st, h)) || !final(r, st, h) {
+		if i < 0 || i >= best || stopped(st, h) || !after(h.Line) && !(st.Sig.Name == "member-permanently-removed" && h.Line >= started && h.Line >= end-orderlySpan) && !(h.Line >= started && beforeUsage(r, st, h)) || !final(r, st, h) {
 			continue
 		}
 		best = i
-		d, ok = Death{Class: fatalClass[i].class, Sig: st.Sig.ID, Line: lineOf(st, h)}, true
+		d, ok = Death{Class: fatalClass[i].class, Sig: st.Sig.Name, Line: lineOf(st, h)}, true
 		d.Value = st.Value(h, "error") // says more than the path beside it
 		for _, v := range h.Values {
 			d.Value = cmp.Or(d.Value, v)
@@ -163,7 +163,7 @@ func (s *Stream) death() (d Death, ok bool) {
 		if text := st.Sig.Texts[0]; d.Value == "" && !strings.Contains(text, signature.Gap) && !said {
 			d.Value = text // it stands at the end of a long error
 		}
-		if st.Sig.ID == "X21" && d.Value != "" { // the words are in the error
+		if st.Sig.Name == "command-failed" && d.Value != "" { // the words are in the error
 			d.Line.Message, d.Value = d.Value, ""
 		}
 	}
@@ -180,16 +180,16 @@ func (s *Stream) death() (d Death, ok bool) {
 		}
 		return refine(d, r), true
 	}
-	if st := r.Stat("X20"); st != nil && after(st.Hits[len(st.Hits)-1].Line) {
-		return refine(Death{Class: ClassPanic, Sig: "X20", Line: inStack(r, lineOf(st, st.Hits[len(st.Hits)-1]))}, r), true
+	if st := r.Stat("goroutine-stack"); st != nil && after(st.Hits[len(st.Hits)-1].Line) {
+		return refine(Death{Class: ClassPanic, Sig: "goroutine-stack", Line: inStack(r, lineOf(st, st.Hits[len(st.Hits)-1]))}, r), true
 	}
 	if l, said := speechless(r); said && !s.guessed {
 		return refine(Death{Class: ClassError, Line: l}, r), true
 	}
-	for _, id := range []string{"E95", "E68", "A21"} {
+	for _, id := range []string{"etcd-closed", "etcd-signal-received", "graceful-termination"} {
 		if st := r.Stat(id); st != nil {
 			h := st.Hits[len(st.Hits)-1]
-			if h.Line >= started && h.Line >= r.LastTimed-orderlySpan && (id != "E68" || r.Last.Sub(h.Time) < time.Minute) {
+			if h.Line >= started && h.Line >= r.LastTimed-orderlySpan && (id != "etcd-signal-received" || r.Last.Sub(h.Time) < time.Minute) {
 				return Death{Class: ClassOrderly, Sig: id, Line: lineOf(st, h), Orderly: true}, true
 			}
 		}
@@ -212,20 +212,20 @@ func lastSaying(st *scan.Stat) scan.Hit {
 // beforeUsage reports whether a program refused a flag and said nothing more than how
 // it is to be called.
 func beforeUsage(r *scan.Result, st *scan.Stat, h scan.Hit) bool {
-	return st.Sig.ID == "S06" && r.LastTimed-h.Line < 400 && !slices.ContainsFunc(r.Tail, func(l scan.Line) bool { return l.Number > h.Line && (l.Level != 0 || l.Caller != "") })
+	return st.Sig.Name == "unknown-flag" && r.LastTimed-h.Line < 400 && !slices.ContainsFunc(r.Tail, func(l scan.Line) bool { return l.Number > h.Line && (l.Level != 0 || l.Caller != "") })
 }
 
 // final reports whether a text ends a process: those that also occur in a
 // running one must be beside a fatal line, or be the very last.
 func final(r *scan.Result, st *scan.Stat, h scan.Hit) bool {
-	switch st.Sig.ID {
-	case "S06", "A14", "A15", "A16", "E65", "K32", "A35", "A60", "A61", "R08", "E100", "C01", "C09", "X21", "A50", "E20", "E21", "E25", "E48", "E62", "E96", "E17":
+	switch st.Sig.Name {
+	case "unknown-flag", "unknown-feature-gate", "locked-feature-gate", "unknown-admission-plugin", "etcd-flags-invalid", "kubelet-flag-invalid", "storage-backend-unsupported", "unknown-api-group", "config-version-not-registered", "raft-commit-out-of-range", "freepages-failed", "controller-manager-lease-lost", "scheduler-lease-lost", "command-failed", "storage-backend-unreachable", "local-name-not-found", "advertise-url-missing", "wal-unrepairable", "invalid-downgrade", "member-count-unequal", "wal-open-failed", "member-permanently-removed":
 		return true
 	}
 	if h.Line >= r.LastTimed-1 {
 		return true
 	}
-	if exit := r.Stat("X12"); exit != nil { // systemd saw the process end right after
+	if exit := r.Stat("unit-process-exited"); exit != nil { // systemd saw the process end right after
 		if last := exit.Hits[len(exit.Hits)-1].Line; last > h.Line && last <= h.Line+2 {
 			return true
 		}
@@ -266,7 +266,7 @@ func speechless(r *scan.Result) (last scan.Line, ok bool) {
 
 // exitsAfter reports whether systemd saw the program fail right after a line.
 func exitsAfter(r *scan.Result, l scan.Line) bool {
-	st := r.Stat("X12")
+	st := r.Stat("unit-process-exited")
 	if st == nil {
 		return false
 	}
@@ -315,7 +315,7 @@ func refine(d Death, r *scan.Result) Death {
 	if d.Class == ClassData && strings.Contains(text+d.Value, "permission denied") {
 		d.Class = ClassFile
 	}
-	if d.Sig == "E65" && (strings.Contains(text+d.Value, "permission denied") || strings.Contains(text+d.Value, "no such file")) {
+	if d.Sig == "etcd-flags-invalid" && (strings.Contains(text+d.Value, "permission denied") || strings.Contains(text+d.Value, "no such file")) {
 		d.Class = ClassFile
 	}
 	if d.Class != ClassError && d.Class != ClassPanic {
@@ -345,7 +345,7 @@ func refine(d Death, r *scan.Result) Death {
 		d.Class = ClassFlag
 	case has("context deadline exceeded", "connection refused", "grpc connection not ready", "error creating storage factory"):
 		d.Class = ClassStore
-		if g := r.Stat("G10"); g != nil {
+		if g := r.Stat("grpc-transport-failed"); g != nil {
 			h := g.Hits[len(g.Hits)-1]
 			if c := signature.ConnError(g.Value(h, "err")); c.TLS() {
 				d.Class, d.Value = ClassTLS, string(c)

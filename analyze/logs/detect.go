@@ -27,7 +27,7 @@ const electionPatience = 10 * time.Second
 // electionPatience) without a leader, or "no leader" answers for longer than 30
 // seconds. An election of a second is no such period.
 func (n *Node) NoQuorum() []Period {
-	hits := n.Hits(0, "R01", "R02", "R03", "R04", "R05", "R06", "E04", "E09", "E40", "E49", "E84")
+	hits := n.Hits(0, "raft-became-leader", "raft-elected-leader", "raft-changed-leader", "raft-lost-leader", "raft-election-started", "raft-pre-candidate", "health-false-no-leader", "read-index-timeout", "etcd-no-leader", "publish-failed", "member-published")
 	var out []Period
 	var cur *Period
 	attempts := 0
@@ -53,11 +53,11 @@ func (n *Node) NoQuorum() []Period {
 		if h.Time.IsZero() {
 			continue
 		}
-		switch h.Stat.Sig.ID {
-		case "R01", "R02", "R03", "E84":
+		switch h.Stat.Sig.Name {
+		case "raft-became-leader", "raft-elected-leader", "raft-changed-leader", "member-published":
 			end(h)
 			continue
-		case "R05":
+		case "raft-election-started":
 			attempts++
 		}
 		if cur == nil {
@@ -73,8 +73,8 @@ func (n *Node) NoQuorum() []Period {
 // space and what followed: the alarm of etcd, or without etcd's log the first
 // refusal another program saw. ok is false if nothing says so.
 func (n *Node) QuotaIncident() (p Period, ok bool) {
-	first, raised := n.First(signature.Etcd, "E01")
-	refused := n.Hits(0, "E02")
+	first, raised := n.First(signature.Etcd, "quota-exceeded")
+	refused := n.Hits(0, "database-space-exceeded")
 	switch {
 	case raised:
 	case len(refused) > 0:
@@ -82,8 +82,8 @@ func (n *Node) QuotaIncident() (p Period, ok bool) {
 	default:
 		return Period{}, false
 	}
-	p = Period{From: first.Time, Begin: first, Open: true, To: first.Time, Count: n.Count(0, "E01", "E02")}
-	for _, h := range slices.Concat(refused, n.Hits(signature.Etcd, "E01", "E03")) {
+	p = Period{From: first.Time, Begin: first, Open: true, To: first.Time, Count: n.Count(0, "quota-exceeded", "database-space-exceeded")}
+	for _, h := range slices.Concat(refused, n.Hits(signature.Etcd, "quota-exceeded", "health-false-alarm")) {
 		if h.Time.After(p.To) {
 			p.To, p.End = h.Time, h
 		}
@@ -94,7 +94,7 @@ func (n *Node) QuotaIncident() (p Period, ok bool) {
 // Disarmed is where etcd last logged that an alarm, NOSPACE or CORRUPT, was
 // taken back.
 func (n *Node) Disarmed(alarm string) (last At, ok bool) {
-	for _, h := range n.Hits(signature.Etcd, "E111") {
+	for _, h := range n.Hits(signature.Etcd, "alarm-disarmed") {
 		if a := h.Value("alarm"); a == alarm || a == "" {
 			last, ok = h, true
 		}
@@ -106,7 +106,7 @@ func (n *Node) Disarmed(alarm string) (last At, ok bool) {
 // use its store: its watches end, its hooks fail, and controllers cannot read
 // their leases, several of these within a minute.
 func (n *Node) StoreOutage() []Period {
-	hits := slices.Concat(n.Hits(signature.APIServer, "A48", "A49", "A08", "A09", "A31", "E39", "E40", "G10"), n.Hits(signature.ControllerManager|signature.Scheduler, "C02", "C11"))
+	hits := slices.Concat(n.Hits(signature.APIServer, "watch-sync-failed", "watch-channel-error", "cacher-list-failed", "post-start-hook-failed", "endpoint-removal-failed", "etcd-request-timeout", "etcd-no-leader", "grpc-transport-failed"), n.Hits(signature.ControllerManager|signature.Scheduler, "lease-read-failed", "lease-renewal-failed"))
 	SortHits(hits)
 	var out []Period
 	var cur *Period
@@ -130,7 +130,7 @@ func (n *Node) StoreOutage() []Period {
 		}
 		cur.To, cur.End = h.Time, h
 		cur.Count++
-		kinds[h.Stat.Sig.ID] = true
+		kinds[h.Stat.Sig.Name] = true
 	}
 	flush()
 	if len(out) > 0 {
@@ -152,7 +152,7 @@ type Upgrade struct {
 func (n *Node) Upgrades() []Upgrade {
 	var out []Upgrade
 	last := ""
-	for _, h := range n.Hits(signature.Etcd, "E52") {
+	for _, h := range n.Hits(signature.Etcd, "etcd-starting") {
 		v := h.Value("etcd-version")
 		if v == "" {
 			v = h.Value("etcdversion")
@@ -173,6 +173,6 @@ func (n *Node) Upgrades() []Upgrade {
 // beside an API server that writes is one that does not work.
 func (n *Node) LeadsAt(by signature.Emitter, d time.Duration) bool {
 	end, _ := n.End()
-	at, ok := n.Last(by, "C04", "C05", "C10")
+	at, ok := n.Last(by, "lease-acquired", "lease-awaited", "became-leader")
 	return ok && end.Sub(at.Time) <= d
 }

@@ -42,13 +42,13 @@ func TestSameLinesCountOnce(t *testing.T) {
 		"crictl/logs/etcd.log":                             slow + "\n",
 		"var/log/pods/default_web_x/web/0.log":             "2026-01-02T03:04:06.2Z stderr F " + slow + "\n",
 	}, "")
-	if c := n.Count(0, "E05"); c != 1 {
+	if c := n.Count(0, "slow-fdatasync"); c != 1 {
 		t.Errorf("E05 counted %d times, want once", c)
 	}
 	if len(n.Streams) != 3 {
 		t.Errorf("%d streams: the tenant's container is none", len(n.Streams))
 	}
-	at, ok := n.First(signature.Etcd, "E05")
+	at, ok := n.First(signature.Etcd, "slow-fdatasync")
 	if !ok || at.Ref().Line != 1 || at.Value("took") != "3s" || at.Excerpt() == "" {
 		t.Errorf("first: %+v %v", at, ok)
 	}
@@ -75,7 +75,7 @@ func TestPackedCopyCountsOnce(t *testing.T) {
 			dir + "0.log": "2026-01-02T04:04:06.2Z stderr F " + slow + "\n", dir + "0.log.20260102-040000": log.String(),
 			dir + "0.log.20260102-040000.gz": string(packed.Bytes()[:cut]),
 		}, "2026-01-02T05:00:00Z")
-		if c := n.Count(0, "E05"); c != 301 {
+		if c := n.Count(0, "slow-fdatasync"); c != 301 {
 			t.Errorf("%s: E05 counted %d times, want 301", name, c)
 		}
 	}
@@ -88,7 +88,7 @@ func TestSyslogRepeatsItself(t *testing.T) {
 		"var/log/kern.log":   oom,
 		"var/log/kern.log.1": "Jan  1 03:04:05 cp1 kernel: Out of memory: Killed process 6 (etcd) total-vm:1kB\n",
 	}, "2026-01-02T04:00:00Z")
-	if c := n.Count(signature.Kernel, "X01"); c != 2 {
+	if c := n.Count(signature.Kernel, "oom-killed-process"); c != 2 {
 		t.Errorf("X01 counted %d times, want today's once and yesterday's", c)
 	}
 }
@@ -98,7 +98,7 @@ func TestOtherAttemptIsAnotherStream(t *testing.T) {
 		"var/log/pods/kube-system_etcd-cp1_abc/etcd/1.log": "2026-01-02T04:00:00Z stderr F x\n",
 		"crictl/logs/etcd-0-0123456789abc.log":             slow + "\n",
 	}, "")
-	if c := n.Count(0, "E05"); c != 1 {
+	if c := n.Count(0, "slow-fdatasync"); c != 1 {
 		t.Errorf("E05 counted %d times", c)
 	}
 }
@@ -108,7 +108,7 @@ func TestZoneEast(t *testing.T) {
 	n := node(t, map[string]string{
 		"journal/kubelet.log": "I0102 11:59:00.000000 1 a.go:1] \"Node became not ready\" node=\"cp1\"\nI0102 12:00:00.000000 1 a.go:1] x\n",
 	}, "2026-01-02T03:00:30Z")
-	at, ok := n.First(signature.Kubelet, "K28")
+	at, ok := n.First(signature.Kubelet, "node-not-ready")
 	if !ok || !at.Time.Equal(time.Date(2026, 1, 2, 2, 59, 0, 0, time.UTC)) {
 		t.Errorf("at %v", at.Time)
 	}
@@ -151,11 +151,11 @@ func TestFileNames(t *testing.T) {
 func TestJournalFiles(t *testing.T) {
 	raw := bundletest.Unpack(t, "../../bundle/decode/journal/testdata/compact.journal.zst")
 	n := node(t, map[string]string{"var/log/journal/0123/system.journal": string(raw), "var/log/journal/0123/user-1000.journal": string(raw)}, "")
-	at, ok := n.Last(signature.Kubelet, "K63")
-	if !ok || !at.Time.Equal(time.Date(2026, 5, 31, 23, 0, 19, 0, time.UTC)) || n.Count(0, "K63") != 20 {
-		t.Errorf("K63: %+v %v, %d times", at.Hit, ok, n.Count(0, "K63"))
+	at, ok := n.Last(signature.Kubelet, "runtime-down")
+	if !ok || !at.Time.Equal(time.Date(2026, 5, 31, 23, 0, 19, 0, time.UTC)) || n.Count(0, "runtime-down") != 20 {
+		t.Errorf("K63: %+v %v, %d times", at.Hit, ok, n.Count(0, "runtime-down"))
 	}
-	if c := n.Count(signature.Kernel, "X01"); c != 1 {
+	if c := n.Count(signature.Kernel, "oom-killed-process"); c != 1 {
 		t.Errorf("X01: %d", c)
 	}
 	if !n.Has(signature.Kubelet) || !n.Has(signature.Kernel) || n.Has(signature.APIServer) {

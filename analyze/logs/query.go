@@ -116,13 +116,20 @@ func (n *Node) Of(by signature.Emitter) []*Stream {
 // Find returns where a text occurs, duplicates left out. by narrows to texts
 // printed by some programs; 0 takes all.
 func (n *Node) Find(by signature.Emitter, ids ...string) []Found {
+	return n.Where(func(st *scan.Stat) bool {
+		return slices.ContainsFunc(ids, st.Sig.Is) && (by == 0 || st.Program&by != 0)
+	})
+}
+
+// Where returns the texts for which keep holds, duplicates left out.
+func (n *Node) Where(keep func(*scan.Stat) bool) []Found {
 	var out []Found
 	for _, s := range n.Streams {
 		if s.Result == nil || s.SameAs != nil {
 			continue
 		}
 		for _, st := range s.Result.Stats {
-			if slices.Contains(ids, st.Sig.ID) && (by == 0 || st.Program&by != 0) {
+			if keep(st) {
 				out = append(out, Found{s, st})
 			}
 		}
@@ -198,14 +205,14 @@ func (n *Node) Since(at At) time.Time {
 	if at.Time.IsZero() {
 		return at.Time
 	}
-	found := n.Find(at.Stat.Program, at.Stat.Sig.ID)
+	found := n.Find(at.Stat.Program, at.Stat.Sig.Name)
 	slots := Window(found)
 	i, _ := slices.BinarySearchFunc(slots, at.Time, func(s scan.Slot, t time.Time) int { return s.Start.Compare(t) })
 	start := at.Time
 	for i--; i >= 0 && start.Sub(slots[i].Start) < 30*time.Minute; i-- {
 		start = slots[i].Start
 	}
-	for _, h := range n.Hits(at.Stat.Program, at.Stat.Sig.ID) {
+	for _, h := range n.Hits(at.Stat.Program, at.Stat.Sig.Name) {
 		if !h.Time.Before(start) {
 			return h.Time
 		}

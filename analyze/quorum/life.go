@@ -316,7 +316,7 @@ func peers(v *View, l *logs.Node, leaderless bool, note func(*Member, proof)) {
 		since time.Time // of the first failed probe
 	}
 	seen := map[uint64]*state{}
-	for _, h := range l.Hits(signature.Etcd, "E10", "E13", "E51") {
+	for _, h := range l.Hits(signature.Etcd, "peer-unhealthy", "peer-inactive", "peer-active") {
 		id := h.Value("peer-id")
 		if id == "" {
 			id = h.Value("remote-peer-id")
@@ -333,12 +333,12 @@ func peers(v *View, l *logs.Node, leaderless bool, note func(*Member, proof)) {
 		if s.begin.IsZero() {
 			s.begin = h.Time
 		}
-		switch h.Stat.Sig.ID {
-		case "E51":
+		switch h.Stat.Sig.Name {
+		case "peer-active":
 			*s = state{}
-		case "E13":
+		case "peer-inactive":
 			s.begin, s.last, s.gone = h.Time, h, true
-		case "E10":
+		case "peer-unhealthy":
 			s.last = h
 			if s.since.IsZero() {
 				s.since = h.Time
@@ -366,7 +366,7 @@ func peers(v *View, l *logs.Node, leaderless bool, note func(*Member, proof)) {
 
 // joins takes failed dials out of kubeadm's output.
 func joins(v *View, n *bundle.Node, l *logs.Node, note func(*Member, proof)) {
-	for _, h := range l.Hits(signature.Kubeadm, "Q03", "G02", "G10") {
+	for _, h := range l.Hits(signature.Kubeadm, "kubeadm-etcd-unhealthy", "grpc-dial-failed", "grpc-transport-failed") {
 		ep := dialed(h.Excerpt())
 		if ep == "" {
 			continue

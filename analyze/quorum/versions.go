@@ -33,7 +33,7 @@ func serverVersions(c *analyze.Ctx, n *bundle.Node) []Version {
 		}
 	}
 	if l, err := logs.OnNode.Of(c, n); err == nil {
-		if at, ok := l.Last(signature.Etcd, "E52"); ok {
+		if at, ok := l.Last(signature.Etcd, "etcd-starting"); ok {
 			v := at.Value("etcd-version")
 			if v == "" {
 				v = at.Value("etcdversion")

@@ -138,7 +138,7 @@ func fromPod(n *bundle.Node, p *staticpod.Pod, name string) *Version {
 
 func kubeletVersion(c *analyze.Ctx, n *Node) *Version {
 	if l, err := logs.OnNode.Get(c); err == nil {
-		if at, ok := l.Last(signature.Kubelet, "X28"); ok {
+		if at, ok := l.Last(signature.Kubelet, "kubelet-starting"); ok {
 			if v, ok := releases.Parse(at.Value("kubeletVersion")); ok {
 				return &Version{Component: Kubelet, Node: n.Node.Name, Text: at.Value("kubeletVersion"), Version: v, How: ByLog, Ref: at.Ref()}
 			}

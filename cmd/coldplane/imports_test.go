@@ -16,7 +16,8 @@ var layers = []struct {
 	height int
 }{
 	{"coldplane/internal/lazyregexp", -1}, {"coldplane/bundle/decode", 0}, {"coldplane/bundle/hostfacts", 0}, {"coldplane/bundle", 1}, {"coldplane/report", 2},
-	{"coldplane/collect", 3}, {"coldplane/analyze", 3}, {"coldplane/rules", 4}, {"coldplane/cmd", 5}, {"coldplane/internal", 6},
+	{"coldplane/internal/component", 3}, {"coldplane/internal/reason", 3},
+	{"coldplane/collect", 4}, {"coldplane/analyze", 4}, {"coldplane/rules", 5}, {"coldplane/cmd", 6}, {"coldplane/internal", 7},
 }
 
 func height(pkg string) (h int, tree string) {

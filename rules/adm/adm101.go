@@ -133,9 +133,9 @@ func deniedCalls(p *analyze.Pass) map[string][]logs.At {
 		if err != nil {
 			continue
 		}
-		refused := l.Hits(signature.APIServer, "A04")
+		refused := l.Hits(signature.APIServer, "webhook-failing-closed")
 		if len(refused) == 0 {
-			refused = l.Hits(signature.ControllerManager|signature.Scheduler|signature.Kubelet|signature.Events, "A05")
+			refused = l.Hits(signature.ControllerManager|signature.Scheduler|signature.Kubelet|signature.Events, "webhook-call-failed")
 		}
 		for _, at := range refused {
 			name := at.Value("webhook")

@@ -111,7 +111,7 @@ func lostLeases(p *analyze.Pass) (last logs.At, seen bool) {
 		if err != nil {
 			continue
 		}
-		if at, ok := l.Last(signature.ControllerManager|signature.Scheduler, "C01", "C09"); ok && (!seen || at.Time.After(last.Time)) {
+		if at, ok := l.Last(signature.ControllerManager|signature.Scheduler, "controller-manager-lease-lost", "scheduler-lease-lost"); ok && (!seen || at.Time.After(last.Time)) {
 			last, seen = at, true
 		}
 	}
@@ -125,7 +125,7 @@ func refusedLocks(p *analyze.Pass) (out []logs.At) {
 		if err != nil {
 			continue
 		}
-		for _, h := range l.Hits(signature.ControllerManager|signature.Scheduler, "C03") {
+		for _, h := range l.Hits(signature.ControllerManager|signature.Scheduler, "lease-update-failed") {
 			if strings.Contains(h.Excerpt(), "failed calling webhook") {
 				out = append(out, h)
 			}

@@ -41,9 +41,9 @@ var _ = Rules.Add(&analyze.Rule{
 })
 
 var aggregatedLines = said.Always(
-	said.Line{IDs: []string{"A10", "A42", "C08", "C13", "C20"}, Past: 10 * time.Minute, Subject: "an aggregated API", Severity: report.Medium,
+	said.Line{IDs: []string{"aggregated-api-no-response", "aggregated-api-no-endpoints", "discovery-incomplete", "gc-discovery-failed", "namespace-discovery-failed"}, Past: 10 * time.Minute, Subject: "an aggregated API", Severity: report.Medium,
 		Says: "an aggregated API does not answer"},
-	said.Line{IDs: []string{"X30"}, Subject: "an aggregated API", Severity: report.Medium, Says: "kubectl tells of an aggregated API that is not available"},
+	said.Line{IDs: []string{"apiservice-unavailable"}, Subject: "an aggregated API", Severity: report.Medium, Says: "kubectl tells of an aggregated API that is not available"},
 )
 
 // printedAPIs reports what saved APIServices say of themselves.
@@ -75,8 +75,8 @@ func aggregatedSaid(p *analyze.Pass) []logs.At {
 		if err != nil {
 			continue
 		}
-		out = append(out, l.Hits(signature.APIServer, "A10", "A42")...)
-		out = append(out, l.Hits(signature.ControllerManager, "C08", "C13", "C20")...)
+		out = append(out, l.Hits(signature.APIServer, "aggregated-api-no-response", "aggregated-api-no-endpoints")...)
+		out = append(out, l.Hits(signature.ControllerManager, "discovery-incomplete", "gc-discovery-failed", "namespace-discovery-failed")...)
 	}
 	logs.SortHits(out)
 	return out
@@ -126,7 +126,7 @@ func aggregated(p *analyze.Pass) error {
 		// What the API server or the collectors of garbage said last of this API.
 		for i := len(said) - 1; i >= 0; i-- {
 			if t := said[i].Excerpt(); strings.Contains(t, v.Spec.Group) || strings.Contains(t, v.Spec.Service.Name) {
-				if said[i].Stat.Sig.ID[0] == 'C' {
+				if said[i].Stat.Sig.By&signature.ControllerManager != 0 {
 					sev = report.High
 				}
 				ev = append(ev, analyze.Context(said[i].Ref(), t))

@@ -36,9 +36,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{objects.Cluster, encryption, logs.OnNode, host.Machine},
 	Run:   missingKey,
 	Fallback: said.Always(
-		said.Line{IDs: []string{"A83"}, Subject: "encryption keys", Severity: report.High,
+		said.Line{IDs: []string{"wrong-encryption-key"}, Subject: "encryption keys", Severity: report.High,
 			Says: "stored objects are encrypted with a key that this API server does not have"},
-		said.Line{IDs: []string{"A81"}, Past: time.Minute, Subject: "KMS plugin", Severity: report.High,
+		said.Line{IDs: []string{"kms-unreachable"}, Past: time.Minute, Subject: "KMS plugin", Severity: report.High,
 			Says: "the API server does not reach the KMS plugin that holds the keys, and reads no encrypted object",
 			Fix:  pluginFix()},
 	),
@@ -78,14 +78,14 @@ func unreadable(p *analyze.Pass) (looked bool) {
 		if err != nil {
 			continue
 		}
-		hits := l.Hits(signature.APIServer|signature.Events, "A06", "A07")
+		hits := l.Hits(signature.APIServer|signature.Events, "transform-failed", "no-encryption-prefix")
 		if len(hits) == 0 {
 			continue
 		}
 		looked = true
 		last := hits[len(hits)-1]
 		plugin := strings.Contains(last.Excerpt(), "dial unix ") // only a plugin is asked through a socket
-		if k, ok := l.Last(signature.APIServer, "A81"); plugin && ok && k.Lasts(time.Minute) {
+		if k, ok := l.Last(signature.APIServer, "kms-unreachable"); plugin && ok && k.Lasts(time.Minute) {
 			continue // the Fallback says so
 		}
 		f := analyze.Finding{

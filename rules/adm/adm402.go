@@ -37,9 +37,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{kubeconfig.Files, running.Config},
 	Run:   bootstrapRBAC,
 	Fallback: said.In(
-		said.Line{IDs: []string{"C02"}, With: []string{"is forbidden"}, Until: []string{"C04"}, Lasting: 5 * time.Minute, Past: 10 * time.Minute, Subject: "roles of the control plane", Severity: report.High,
+		said.Line{IDs: []string{"lease-read-failed"}, With: []string{"is forbidden"}, Until: []string{"lease-acquired"}, Lasting: 5 * time.Minute, Past: 10 * time.Minute, Subject: "roles of the control plane", Severity: report.High,
 			Says: "a controller may not read its own lease, so it never leads", Fix: rolesAgain},
-		said.Line{IDs: []string{"C28"}, Without: []string{"resource lock", "lease lock"}, Until: []string{"C04", "C05"}, Lasting: 5 * time.Minute, Past: 10 * time.Minute, Subject: "roles of the control plane", Severity: report.High,
+		said.Line{IDs: []string{"controller-forbidden"}, Without: []string{"resource lock", "lease lock"}, Until: []string{"lease-acquired", "lease-awaited"}, Lasting: 5 * time.Minute, Past: 10 * time.Minute, Subject: "roles of the control plane", Severity: report.High,
 			Says: "the scheduler or a controller may not read what it works on, so it does nothing", Fix: rolesAgain},
 	),
 })

@@ -45,8 +45,8 @@ func overload(p *analyze.Pass) error {
 		p.Unknown(bundle.KindLogs, p.Node(), bundle.NotCollected, "no log of the API server")
 		return nil
 	}
-	for _, f := range l.Find(signature.APIServer, "A40", "A88") {
-		if float64(f.Minute.Count) <= p.Param("refused") && !(f.Sig.ID == "A88" && l.Excerpt(signature.APIServer)) || len(f.Hits) == 0 {
+	for _, f := range l.Find(signature.APIServer, "too-many-requests", "status-429") {
+		if float64(f.Minute.Count) <= p.Param("refused") && !(f.Sig.Name == "status-429" && l.Excerpt(signature.APIServer)) || len(f.Hits) == 0 {
 			continue
 		}
 		at := logs.At{Stream: f.Stream, Stat: f.Stat, Hit: f.Hits[len(f.Hits)-1]}
@@ -56,8 +56,8 @@ func overload(p *analyze.Pass) error {
 			Evidence: append([]analyze.Evidence{at.See()}, ev...)})
 		break
 	}
-	if n := l.Count(signature.APIServer, "A12", "A46"); float64(n) >= p.Param("closed") {
-		if at, ok := l.Last(signature.APIServer, "A12", "A46"); ok {
+	if n := l.Count(signature.APIServer, "slow-watcher-closed", "watchers-terminated"); float64(n) >= p.Param("closed") {
+		if at, ok := l.Last(signature.APIServer, "slow-watcher-closed", "watchers-terminated"); ok {
 			p.Report(analyze.Finding{Subject: "kube-apiserver watchers", Severity: report.Medium, Confidence: report.Probable, ObservedAt: l.Since(at),
 				Message:  fmt.Sprintf("the API server closed watchers %d times because they or its cache were too slow", n),
 				Evidence: []analyze.Evidence{at.See()}})
@@ -86,8 +86,8 @@ const clients = signature.Kubelet | signature.ControllerManager | signature.Sche
 // turnedAway reports that the control plane's own clients are refused: then the
 // overload takes leases and node status with it.
 func turnedAway(p *analyze.Pass, l *logs.Node) {
-	found := l.Find(clients, "A40")
-	last, ok := l.Last(clients, "A40")
+	found := l.Find(clients, "too-many-requests")
+	last, ok := l.Last(clients, "too-many-requests")
 	if !ok {
 		return
 	}

@@ -58,7 +58,7 @@ func proxied(p *analyze.Pass) {
 			f.Severity = report.Medium
 		}
 		if l, err := logs.OnNode.Try(p, n); err == nil {
-			if hits := l.Hits(signature.APIServer, "A03", "A04", "A05"); len(hits) > 0 {
+			if hits := l.Hits(signature.APIServer, "webhook-failing-open", "webhook-failing-closed", "webhook-call-failed"); len(hits) > 0 {
 				last := hits[len(hits)-1]
 				f.Severity, f.ObservedAt = report.High, hits[0].Time
 				f.Evidence = append(f.Evidence, last.See())

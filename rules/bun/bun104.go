@@ -106,10 +106,10 @@ func inTheMiddle(n *logs.Node, by signature.Emitter) (logs.At, bool) {
 		return logs.At{}, false
 	}
 	early := func(at logs.At) bool { return !at.Time.IsZero() && at.Time.Sub(begin) < time.Minute }
-	if slices.ContainsFunc(n.Hits(by, "E52", "X26"), early) {
+	if slices.ContainsFunc(n.Hits(by, "etcd-starting", "version-announced"), early) {
 		return logs.At{}, false
 	}
-	complaints := n.Hits(by, "E10", "E14", "E15", "E40", "R05", "E76", "E77", "G10")
+	complaints := n.Hits(by, "peer-unhealthy", "cluster-id-mismatch", "cluster-id-refused", "etcd-no-leader", "raft-election-started", "peer-connection-rejected", "client-connection-rejected", "grpc-transport-failed")
 	i := slices.IndexFunc(complaints, early)
 	if i < 0 {
 		return logs.At{}, false

@@ -192,7 +192,7 @@ func reportNospace(p *analyze.Pass, m member, ms []member, a etcdstore.Alarm) {
 		if err != nil {
 			continue
 		}
-		if hit, ok := l.First(signature.Etcd, "E01"); ok {
+		if hit, ok := l.First(signature.Etcd, "quota-exceeded"); ok {
 			f.Evidence = append(f.Evidence, analyze.Context(hit.Ref(), hit.Excerpt()))
 			if first.IsZero() || hit.Time.Before(first) {
 				first = hit.Time
@@ -228,13 +228,13 @@ const quietAfter = 10 * time.Minute
 // refused is the newest line that shows the alarm: etcd's own, or a write that
 // a client of etcd was refused for it.
 func refused(l *logs.Node, cleared time.Time) (first, last logs.At, ok bool) {
-	hits := slices.DeleteFunc(l.Hits(0, "E01", "E03", "E106"), func(h logs.At) bool { return strings.Contains(h.Excerpt(), "CORRUPT") })
-	for _, h := range l.Hits(signature.Etcd, "E103") {
+	hits := slices.DeleteFunc(l.Hits(0, "quota-exceeded", "health-false-alarm", "alarm-nospace"), func(h logs.At) bool { return strings.Contains(h.Excerpt(), "CORRUPT") })
+	for _, h := range l.Hits(signature.Etcd, "alarm-raised") {
 		if h.Value("alarm") == "NOSPACE" {
 			hits = append(hits, h)
 		}
 	}
-	for _, h := range l.Hits(0, "E02") {
+	for _, h := range l.Hits(0, "database-space-exceeded") {
 		// Writes go on all the time: a log that goes on without a refusal shows that the alarm is gone.
 		if h.Lasts(quietAfter) {
 			hits = append(hits, h)

@@ -20,7 +20,7 @@ func stalled(p *analyze.Pass) {
 		if err != nil {
 			continue
 		}
-		for _, start := range l.Hits(signature.Etcd, "E56") {
+		for _, start := range l.Hits(signature.Etcd, "defrag-started") {
 			end, took := defragmented(l, start)
 			victim, what := gaveUp(p, start.Time, end, took == "")
 			if what == "" {
@@ -43,7 +43,7 @@ func stalled(p *analyze.Pass) {
 // defragmented is when a defragmentation was over, and how long it took in words; these
 // are "" when its end is not in the log.
 func defragmented(l *logs.Node, start logs.At) (time.Time, string) {
-	for _, e := range l.Hits(signature.Etcd, "E78") {
+	for _, e := range l.Hits(signature.Etcd, "defrag-finished") {
 		if !e.Time.Before(start.Time) {
 			return e.Time, fmt.Sprintf("for %s", e.Time.Sub(start.Time).Round(time.Second))
 		}
@@ -59,11 +59,11 @@ func gaveUp(p *analyze.Pass, from, to time.Time, open bool) (at logs.At, what st
 		if err != nil {
 			continue
 		}
-		for _, h := range l.Hits(0, "C01", "C09", "C11", "E68") {
+		for _, h := range l.Hits(0, "controller-manager-lease-lost", "scheduler-lease-lost", "lease-renewal-failed", "etcd-signal-received") {
 			if from.IsZero() || h.Time.Before(from.Add(5*time.Second)) || h.Time.After(to.Add(5*time.Second)) {
 				continue
 			}
-			if h.Stat.Sig.ID != "E68" {
+			if h.Stat.Sig.Name != "etcd-signal-received" {
 				at, what = h, "controllers lost their leases"
 			} else if open {
 				return h, "it was stopped before it was done"

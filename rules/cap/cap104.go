@@ -46,7 +46,7 @@ func compactionEnded(p *analyze.Pass) error {
 		if err != nil {
 			continue
 		}
-		hits := l.Hits(signature.Etcd, "E55")
+		hits := l.Hits(signature.Etcd, "compaction-finished")
 		if len(hits) < 3 {
 			continue
 		}
@@ -127,7 +127,7 @@ func notCompacted(p *analyze.Pass) error {
 			}
 		}
 		if l, err := logs.OnNode.Try(p, n); err == nil {
-			if hit, ok := l.Last(signature.APIServer, "A01"); ok {
+			if hit, ok := l.Last(signature.APIServer, "compaction-failed"); ok {
 				f.Evidence = append(f.Evidence, analyze.Context(hit.Ref(), hit.Excerpt()))
 			}
 		}

@@ -107,7 +107,7 @@ func filledBySaid(p *analyze.Pass) error {
 		if err != nil {
 			continue
 		}
-		if h, ok := l.Last(0, "E151"); ok {
+		if h, ok := l.Last(0, "response-too-large"); ok {
 			bytes, _ := strconv.ParseInt(h.Value("bytes"), 10, 64)
 			p.Report(analyze.Finding{Node: n, Subject: "etcd content", Severity: report.Medium, Confidence: report.Probable, ObservedAt: h.Time,
 				Message:  fmt.Sprintf("one list of objects needs an answer of %s, more than can be sent: a type has far too many objects, and whoever lists it fails", size(bytes)),

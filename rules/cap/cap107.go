@@ -150,7 +150,7 @@ func tooLarge(p *analyze.Pass) (looked bool) {
 		if err != nil {
 			continue
 		}
-		hits := l.Hits(0, "E43")
+		hits := l.Hits(0, "etcd-request-too-large")
 		if len(hits) == 0 {
 			continue
 		}

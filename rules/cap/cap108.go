@@ -34,9 +34,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{etcddb.QuotaOf, etcddb.OnNode, objects.OnNode},
 	Run:   quotaWrong,
 	Fallback: said.In(
-		said.Line{IDs: []string{"E54"}, Subject: "etcd quota", Severity: report.Medium,
+		said.Line{IDs: []string{"quota-above-maximum"}, Subject: "etcd quota", Severity: report.Medium,
 			Says: "the quota is larger than etcd advises"},
-		said.Line{IDs: []string{"E90"}, Subject: "etcd request size", Severity: report.Low,
+		said.Line{IDs: []string{"request-limit-high"}, Subject: "etcd request size", Severity: report.Low,
 			Says: "the largest request allowed is above what etcd advises"},
 	),
 })

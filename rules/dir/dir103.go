@@ -44,7 +44,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{etcddir.OnNode, etcdwal.OnNode, etcddb.OnNode, provenance.OfNode, host.Listings, logs.OnNode, objects.LastWrites},
 	Run:   emptyDataDir,
 	Fallback: said.In(
-		said.Line{IDs: []string{"E18"}, Until: []string{"E89"}, Subject: "etcd data directory", Severity: report.Critical,
+		said.Line{IDs: []string{"member-already-bootstrapped"}, Until: []string{"etcd-serving"}, Subject: "etcd data directory", Severity: report.Critical,
 			Says: "this member has lost its data: its directory is empty, and the cluster still lists it"},
 	),
 })

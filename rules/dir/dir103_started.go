@@ -30,11 +30,11 @@ type founding struct {
 // foundedAt returns the newest start of etcd on the node if it was a founding.
 // A restored directory has a log, and so had one that was only moved.
 func foundedAt(l *logs.Node) *founding {
-	start, ok := l.Last(signature.Etcd, "E52")
+	start, ok := l.Last(signature.Etcd, "etcd-starting")
 	if !ok || start.Value("member-initialized") != "false" {
 		return nil
 	}
-	for _, o := range l.Hits(signature.Etcd, "E50") {
+	for _, o := range l.Hits(signature.Etcd, "kvstore-restored") {
 		if o.Stream != start.Stream || o.Line < start.Line {
 			continue
 		}
@@ -89,7 +89,7 @@ func startedWithout(p *analyze.Pass, pod *staticpod.Pod, ds etcddir.Dirs, d *etc
 // its old identity. A member that was removed and added again has another ID.
 func rejoined(l *logs.Node, s *founding, f *analyze.Finding, d *etcddir.Dir) *analyze.Finding {
 	var before, after logs.At
-	for _, h := range l.Hits(signature.Etcd, "E84") {
+	for _, h := range l.Hits(signature.Etcd, "member-published") {
 		switch {
 		case h.Time.IsZero() || h.Value("local-member-id") == "":
 		case h.Time.Before(s.start.Time):
@@ -144,7 +144,7 @@ func behindDatabase(p *analyze.Pass, d *etcddir.Dir) (string, []analyze.Evidence
 // hadData looks for a proof that the node's cluster had data before its etcd was
 // started on an empty directory.
 func hadData(p *analyze.Pass, l *logs.Node, s *founding, ds etcddir.Dirs, d *etcddir.Dir) (string, []analyze.Evidence) {
-	for _, o := range l.Hits(signature.Etcd, "E50") {
+	for _, o := range l.Hits(signature.Etcd, "kvstore-restored") {
 		if rev := o.Value("current-rev"); o.Time.Before(s.start.Time) && !o.Time.IsZero() && rev != "" && rev != "1" {
 			return fmt.Sprintf("on %s etcd had opened a store of revision %s", o.Time.UTC().Format(stamp), rev), []analyze.Evidence{analyze.Expect(o.Ref(), o.Excerpt())}
 		}

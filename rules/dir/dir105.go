@@ -114,8 +114,8 @@ func (in *inspection) idle() bool {
 	if err != nil {
 		return false
 	}
-	last, there := l.Last(signature.Etcd, "E49", "E84")
-	return there && last.Stat.Sig.ID == "E49"
+	last, there := l.Last(signature.Etcd, "publish-failed", "member-published")
+	return there && last.Stat.Sig.Name == "publish-failed"
 }
 
 // add keeps a finding. What lies in a directory that is not in use is milder,
@@ -175,11 +175,11 @@ func (in *inspection) dir(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 // locked reports an etcd that waits for its database, where the manifests show no
 // second one (that is STA101's).
 func (in *inspection) locked(l *logs.Node) {
-	h, ok := l.Last(signature.Etcd, "E26")
+	h, ok := l.Last(signature.Etcd, "database-locked")
 	if _, err := staticpod.Manifests.Try(in.p, in.p.Node()); !ok || err != nil {
 		return
 	}
-	if s, ok := l.Last(signature.Etcd, "E50", "E84", "E89"); ok && !s.Time.Before(h.Time) {
+	if s, ok := l.Last(signature.Etcd, "kvstore-restored", "member-published", "etcd-serving"); ok && !s.Time.Before(h.Time) {
 		return
 	}
 	in.add(analyze.Finding{Subject: "etcd database lock", Severity: report.High, Confidence: report.Probable, ObservedAt: h.Time,
@@ -192,7 +192,7 @@ func (in *inspection) locked(l *logs.Node) {
 // strangers are temporary files that etcd met among its snapshots when it started,
 // where the directory itself was not given.
 func (in *inspection) strangers(l *logs.Node) {
-	hits := slices.DeleteFunc(l.Hits(signature.Etcd, "E150"), func(h logs.At) bool { return !strings.Contains(h.Excerpt(), "tmp") })
+	hits := slices.DeleteFunc(l.Hits(signature.Etcd, "stray-snapshot-file"), func(h logs.At) bool { return !strings.Contains(h.Excerpt(), "tmp") })
 	if len(hits) == 0 || slices.ContainsFunc(in.found, func(f analyze.Finding) bool { return strings.HasPrefix(f.Subject, string(etcdwal.Temp)) }) {
 		return
 	}
@@ -217,7 +217,7 @@ func (in *inspection) logs() bool {
 	}
 	in.strangers(l)
 	in.locked(l)
-	hits := append(l.Hits(signature.Etcd, "E22", "E23", "E24", "E25", "E61", "E74", "E96", "E100", "E112"), lostInPages(l)...)
+	hits := append(l.Hits(signature.Etcd, "snapshot-index-mismatch", "backend-recovery-failed", "snapshot-db-missing", "wal-unrepairable", "backend-file-missing", "database-open-failed", "wal-open-failed", "freepages-failed", "page-already-freed"), lostInPages(l)...)
 	if len(hits) == 0 || slices.ContainsFunc(hits, func(h logs.At) bool { // that is no damage: STA302, NOD101
 		return strings.Contains(h.Excerpt(), "permission denied") || strings.Contains(h.Excerpt(), "no space left on device")
 	}) {
@@ -229,7 +229,7 @@ func (in *inspection) logs() bool {
 			h = x
 		}
 	}
-	if ok, there := l.Last(signature.Etcd, "E84"); there && !ok.Time.IsZero() && ok.Time.After(h.Time) {
+	if ok, there := l.Last(signature.Etcd, "member-published"); there && !ok.Time.IsZero() && ok.Time.After(h.Time) {
 		return true // it has started since
 	}
 	for i := range in.found {
@@ -240,7 +240,7 @@ func (in *inspection) logs() bool {
 		}
 	}
 	what := h.Stat.Sig.Means
-	if h.Stat.Sig.ID == "E113" {
+	if h.Stat.Sig.Name == "etcd-runtime-panic" {
 		what = "The database's pages lead it astray"
 	}
 	if d := cmp.Or(h.Value("error"), h.Value("detail")); d != "" {
@@ -258,8 +258,8 @@ func (in *inspection) logs() bool {
 // read: bbolt follows what a page says, and a damaged one leads outside of it.
 func lostInPages(l *logs.Node) (out []logs.At) {
 	const top = 12 // lines between a panic and the first frames of its stack
-	stacks := l.Hits(signature.Etcd, "E114")
-	for _, h := range l.Hits(signature.Etcd, "E113") {
+	stacks := l.Hits(signature.Etcd, "bbolt-stack")
+	for _, h := range l.Hits(signature.Etcd, "etcd-runtime-panic") {
 		if slices.ContainsFunc(stacks, func(f logs.At) bool { return f.Stream == h.Stream && f.Line > h.Line && f.Line-h.Line <= top }) {
 			out = append(out, h)
 		}

@@ -29,9 +29,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: append(slices.Clone(needs[1:]), quorum.Servers),
 	Run:   oldOrPlain,
 	Fallback: said.Always(
-		said.Line{IDs: []string{"Q09"}, Subject: "external etcd version", Severity: report.High,
+		said.Line{IDs: []string{"external-etcd-too-old"}, Subject: "external etcd version", Severity: report.High,
 			Says: "kubeadm refuses to go on"},
-		said.Line{IDs: []string{"Q36"}, Subject: "external etcd", Severity: report.High,
+		said.Line{IDs: []string{"external-etcd-version-unknown"}, Subject: "external etcd", Severity: report.High,
 			Says: "kubeadm gets no answer from the external etcd, or not with these endpoints and certificates"},
 	),
 })

@@ -34,7 +34,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{staticpod.Manifests, quorum.Joined, quorum.Nodes, kubeconfig.Files},
 	Run:   stableEndpoint,
 	Fallback: said.Always(
-		said.Line{IDs: []string{"Q02"}, Subject: "controlPlaneEndpoint", Severity: report.High,
+		said.Line{IDs: []string{"join-no-endpoint"}, Subject: "controlPlaneEndpoint", Severity: report.High,
 			Says: "a second control-plane node cannot join"},
 	),
 })

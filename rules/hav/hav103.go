@@ -38,29 +38,29 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants:  []analyze.Need{objects.Cluster},
 	Run:    apiUnusable,
 	Fallback: said.In(
-		said.Line{IDs: []string{"A52"}, Subject: "API server", Severity: report.High,
+		said.Line{IDs: []string{"etcd-check-failed"}, Subject: "API server", Severity: report.High,
 			Says: "the API server runs and cannot use its store"},
-		said.Line{IDs: []string{"V10"}, With: []string{"api", "kube", "k8s", "master", "control", "6443"}, Until: []string{"V11"}, Subject: "balancer", Severity: report.High,
+		said.Line{IDs: []string{"backend-down"}, With: []string{"api", "kube", "k8s", "master", "control", "6443"}, Until: []string{"backend-up"}, Subject: "balancer", Severity: report.High,
 			Says: "no API server answers the load balancer's checks"},
-		said.Line{IDs: []string{"V05"}, Until: []string{"V06"}, Past: 30 * 24 * time.Hour, Over: holdsNot, Subject: "virtual address", Severity: report.High, Fix: heavier,
+		said.Line{IDs: []string{"vrrp-script-failed"}, Until: []string{"vrrp-script-succeeded"}, Past: 30 * 24 * time.Hour, Over: holdsNot, Subject: "virtual address", Severity: report.High, Fix: heavier,
 			Says: "keepalived holds the virtual address on this node although its own check fails here"},
-		said.Line{IDs: []string{"G10"}, By: signature.APIServer, With: []string{":2379"}, Without: []string{"context canceled", "operation was canceled"}, Past: time.Minute,
-			Until: []string{"E89", "A85"}, Over: wroteSince, Subject: "API server", Severity: report.High,
+		said.Line{IDs: []string{"grpc-transport-failed"}, By: signature.APIServer, With: []string{":2379"}, Without: []string{"context canceled", "operation was canceled"}, Past: time.Minute,
+			Until: []string{"etcd-serving", "serving-securely"}, Over: wroteSince, Subject: "API server", Severity: report.High,
 			Says: "the API server does not reach etcd"},
-		said.Line{IDs: []string{"C02", "C03"}, By: signature.Any &^ signature.VIP, With: []string{"in the time allotted", "request timed out", "deadline exceeded", "connection refused", "i/o timeout", "no route to host"}, Lasting: 2 * time.Minute, Past: time.Minute,
+		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.Any &^ signature.VIP, With: []string{"in the time allotted", "request timed out", "deadline exceeded", "connection refused", "i/o timeout", "no route to host"}, Lasting: 2 * time.Minute, Past: time.Minute,
 			Over: speaksItself, Subject: "API server", Severity: report.Medium,
 			Says: "controllers get no answer when they renew their leases"},
-		said.Line{IDs: []string{"C02", "C03"}, By: signature.VIP, With: silent, Until: []string{"C04"}, Lasting: 2 * time.Minute, Past: time.Minute, Over: servesNot, Subject: "virtual address", Severity: report.High, Fix: askYourself,
+		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.VIP, With: silent, Until: []string{"lease-acquired"}, Lasting: 2 * time.Minute, Past: time.Minute, Over: servesNot, Subject: "virtual address", Severity: report.High, Fix: askYourself,
 			Says: "kube-vip does not reach the API server to get its lease, although that of its own node runs: nobody announces the virtual address"},
-		said.Line{IDs: []string{"C02", "C03"}, By: signature.VIP, With: silent, Until: []string{"C04"}, Lasting: 30 * time.Second, Past: time.Minute, Over: speaksItself, Subject: "virtual address", Severity: report.High, Fix: askYourself,
+		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.VIP, With: silent, Until: []string{"lease-acquired"}, Lasting: 30 * time.Second, Past: time.Minute, Over: speaksItself, Subject: "virtual address", Severity: report.High, Fix: askYourself,
 			Says: "kube-vip gets no answer where it looks for the API server, and without its lease nobody announces the virtual address"},
-		said.Line{IDs: []string{"E39"}, By: signature.Events | signature.APIServer, Past: 5 * time.Minute, Over: etcdSpeaks, Subject: "API server", Severity: report.High,
+		said.Line{IDs: []string{"etcd-request-timeout"}, By: signature.Events | signature.APIServer, Past: 5 * time.Minute, Over: etcdSpeaks, Subject: "API server", Severity: report.High,
 			Says: "etcd does not answer the API server in time: it has no majority, or its disk is too slow",
 			Fix: []report.Step{
 				{Text: "Ask every member whether it is healthy and who leads.", Command: "etcdctl endpoint status --cluster -w table; etcdctl endpoint health --cluster"},
 				{Text: "Then read etcd's own log: lost peers, elections and slow writes stand there.", Command: "crictl logs --tail 100 $(crictl ps -a --name etcd -q | head -1)"},
 			}},
-		said.Line{IDs: []string{"X49"}, Over: speaksItself, Subject: "API endpoint", Severity: report.Medium, Fix: nobodyThere,
+		said.Line{IDs: []string{"kubectl-no-answer"}, Over: speaksItself, Subject: "API endpoint", Severity: report.Medium, Fix: nobodyThere,
 			Says: "something answers where kubectl looks for the API server, and it is not an API server that works"},
 		said.Line{IDs: waiting, With: silent, Lasting: 5 * time.Minute, Past: 5 * time.Minute,
 			Over: speaksItself, Subject: "API endpoint", Severity: report.High, Fix: nobodyThere,
@@ -68,9 +68,9 @@ var _ = Rules.Add(&analyze.Rule{
 		said.Line{IDs: waiting, With: silent, Without: []string{"//127.0.0.1", "//localhost"}, Lasting: 5 * time.Minute, Past: time.Minute,
 			Over: servesNot, Subject: "API endpoint", Severity: report.High, Fix: between,
 			Says: "the kubelet gets no answer from the API endpoint, although the API server of its own node runs"},
-		said.Line{IDs: []string{"G21"}, Past: 2 * time.Minute, Subject: "service address of the API", Severity: report.High, Fix: noService,
+		said.Line{IDs: []string{"service-address-unreachable"}, Past: 2 * time.Minute, Subject: "service address of the API", Severity: report.High, Fix: noService,
 			Says: "pods do not reach the API server by its service address"},
-		said.Line{IDs: []string{"X48"}, Without: []string{"localhost:8080"}, Over: speaksItself, Subject: "API endpoint", Severity: report.High, Fix: nobodyThere,
+		said.Line{IDs: []string{"kubectl-refused"}, Without: []string{"localhost:8080"}, Over: speaksItself, Subject: "API endpoint", Severity: report.High, Fix: nobodyThere,
 			Says: "nothing listens where kubectl looks for the API server"},
 	),
 })
@@ -78,7 +78,7 @@ var _ = Rules.Add(&analyze.Rule{
 // waiting are texts with which a kubelet waits for the API; silent is what they say
 // when nobody answers.
 var (
-	waiting = []string{"K08", "K09", "K10", "K83"}
+	waiting = []string{"node-registration-failed", "node-lease-ensure-failed", "node-status-retry", "kubelet-list-failed"}
 	silent  = []string{"no route to host", "network is unreachable", "connection refused", "i/o timeout", "deadline exceeded", "Client.Timeout"}
 )
 
@@ -95,7 +95,7 @@ func holdsNot(p *analyze.Pass, n *bundle.Node, _ time.Time) bool {
 	if err != nil {
 		return true
 	}
-	at, ok := l.Last(signature.VIP, "V01", "V02")
+	at, ok := l.Last(signature.VIP, "vrrp-state-changed", "keepalived-stopped")
 	return !ok || at.Value("state") != "MASTER"
 }
 
@@ -138,7 +138,7 @@ func serves(p *analyze.Pass, n *bundle.Node, waited time.Time) bool {
 	if err != nil || waited.IsZero() || len(l.Ended(signature.APIServer)) > 0 {
 		return false
 	}
-	if at, ok := l.Last(signature.APIServer, "A52", "G10", "E39"); ok && at.Quiet() < 5*time.Minute {
+	if at, ok := l.Last(signature.APIServer, "etcd-check-failed", "grpc-transport-failed", "etcd-request-timeout"); ok && at.Quiet() < 5*time.Minute {
 		return false
 	}
 	return slices.ContainsFunc(l.Of(signature.APIServer), func(s *logs.Stream) bool {

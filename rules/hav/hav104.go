@@ -33,9 +33,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants:  []analyze.Need{staticpod.Manifests, cri.OnNode, quorum.Nodes},
 	Run:    staleEndpoints,
 	Fallback: said.In(
-		said.Line{IDs: []string{"A32"}, With: []string{"not in the valid range", "not within the service CIDR"}, Past: 2 * time.Minute, Subject: "range of Services", Severity: report.High, Fix: oldRange,
+		said.Line{IDs: []string{"kubernetes-service-sync-failed"}, With: []string{"not in the valid range", "not within the service CIDR"}, Past: 2 * time.Minute, Subject: "range of Services", Severity: report.High, Fix: oldRange,
 			Says: "the API server's range of Services does not hold the address that the kubernetes Service has"},
-		said.Line{IDs: []string{"A32"}, With: []string{"is invalid", "Invalid value"}, Without: []string{"valid range"}, Past: 2 * time.Minute, Subject: "address of the API server", Severity: report.High,
+		said.Line{IDs: []string{"kubernetes-service-sync-failed"}, With: []string{"is invalid", "Invalid value"}, Without: []string{"valid range"}, Past: 2 * time.Minute, Subject: "address of the API server", Severity: report.High,
 			Says: "an API server cannot enter its own address into the kubernetes Service, so pods do not find it",
 			Fix: []report.Step{{Text: "The message names the address it took for its own. Give it the right one with --advertise-address (with kubeadm: localAPIEndpoint.advertiseAddress), " +
 				"an address of the node that pods reach; without the flag it takes that of the interface with the default route.", Command: "ip -br address; ip route"}}},

@@ -34,7 +34,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{host.Interfaces, running.Config, vip.Addresses, logs.OnNode},
 	Run:   twoHolders,
 	Fallback: said.Always(
-		said.Line{IDs: []string{"V07"}, Past: 10 * time.Minute, Subject: "virtual router id", Severity: report.Medium, Fix: anotherID,
+		said.Line{IDs: []string{"vrrp-bogus-packet"}, Past: 10 * time.Minute, Subject: "virtual router id", Severity: report.Medium, Fix: anotherID,
 			Says: "another keepalived in the same network has the same virtual_router_id with other addresses or another password: each ignores the other"},
 	),
 })
@@ -137,11 +137,11 @@ func byLogs(p *analyze.Pass) (out []holder, address string, looked bool, open st
 			continue
 		}
 		last := map[string]logs.At{}
-		for _, at := range l.Hits(signature.VIP, "V01", "V03") {
+		for _, at := range l.Hits(signature.VIP, "vrrp-state-changed", "kube-vip-announcing") {
 			last[at.Value("instance")] = at
 		}
 		looked = looked || len(last) > 0
-		gone, _ := l.Last(signature.VIP|signature.Kernel, "V02", "V04", "X32")
+		gone, _ := l.Last(signature.VIP|signature.Kernel, "keepalived-stopped", "kube-vip-follower", "kernel-booted")
 		for name, at := range last {
 			if state := at.Value("state"); (state == "MASTER" || state == "") && !at.Time.IsZero() && !gone.Time.After(at.Time) {
 				masters[name] = append(masters[name], holder{n, at.See(), at.Time})

@@ -188,7 +188,7 @@ func lastWords(p *analyze.Pass, name string) []analyze.Evidence {
 		if err != nil {
 			continue
 		}
-		if at, ok := ln.Last(signature.Named(name), "C01", "C02", "C03", "C05", "C09", "C11"); ok {
+		if at, ok := ln.Last(signature.Named(name), "controller-manager-lease-lost", "lease-read-failed", "lease-update-failed", "lease-awaited", "scheduler-lease-lost", "lease-renewal-failed"); ok {
 			out = append(out, analyze.Context(at.Ref(), at.Excerpt()))
 		}
 	}

@@ -30,7 +30,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants:  []analyze.Need{logs.OnNode},
 	Run:    election,
 	Fallback: said.In(
-		said.Line{IDs: []string{"C11", "C01", "C09"}, Past: 10 * time.Minute, Subject: "leases of controllers", Severity: report.Medium,
+		said.Line{IDs: []string{"lease-renewal-failed", "controller-manager-lease-lost", "scheduler-lease-lost"}, Past: 10 * time.Minute, Subject: "leases of controllers", Severity: report.Medium,
 			Says: "a controller lost its lease, because the API server or etcd does not answer in time", Fix: stallFix()},
 	),
 })
@@ -55,7 +55,7 @@ func election(p *analyze.Pass) error {
 				}
 			}
 			if ln, err := logs.OnNode.Try(p, n); err == nil {
-				lost = append(lost, ln.Hits(signature.Named(c), "C01", "C09")...)
+				lost = append(lost, ln.Hits(signature.Named(c), "controller-manager-lease-lost", "scheduler-lease-lost")...)
 			}
 		}
 		if len(off) > 0 && instances > 1 {

@@ -35,12 +35,12 @@ var _ = Rules.Add(&analyze.Rule{
 
 // coredns is what CoreDNS says when it ends: of a configuration it cannot read,
 // and of questions that come back to it.
-var coredns = said.Always(said.Line{IDs: []string{"X70"}, Subject: "coredns", Severity: report.High,
+var coredns = said.Always(said.Line{IDs: []string{"corefile-invalid"}, Subject: "coredns", Severity: report.High,
 	Says: "cluster DNS does not start: CoreDNS does not understand its Corefile",
 	Fix: []report.Step{
 		{Text: "Correct the line it names. Directives go with upgrades of CoreDNS: proxy became forward, and upstream went away.", Command: "kubectl -n kube-system edit configmap coredns"},
 		{Text: "Start its pods anew.", Command: "kubectl -n kube-system rollout restart deployment coredns"},
-	}}, said.Line{IDs: []string{"C25"}, Past: 10 * time.Minute, Subject: "coredns", Severity: report.Medium,
+	}}, said.Line{IDs: []string{"coredns-loop"}, Past: 10 * time.Minute, Subject: "coredns", Severity: report.Medium,
 	Says: "CoreDNS ends because it forwards questions to itself",
 	Fix: []report.Step{
 		{Text: "The node's resolv.conf names an address of the node itself, which is CoreDNS inside its pod. Let the kubelet hand out the file with the real name servers, then restart it.",

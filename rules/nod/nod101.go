@@ -153,27 +153,29 @@ func largest(p *analyze.Pass, point string) (out []analyze.Evidence) {
 // diskWords finds programs that ran out of disk space. etcd's own quota speaks
 // of "database space" and does not count.
 func diskWords(p *analyze.Pass, n *logs.Node) {
-	hits := n.Hits(signature.Etcd|signature.APIServer|signature.Kubelet|signature.Containerd|signature.Kernel|signature.Systemd, "X08", "E29", "K23", "K29", "K41")
+	hits := n.Hits(signature.Etcd|signature.APIServer|signature.Kubelet|signature.Containerd|signature.Kernel|signature.Systemd, "no-space-left", "wal-preallocation-failed", "eviction-started", "image-gc-failed", "free-disk-space-failed")
 	hits = slices.DeleteFunc(hits, func(a logs.At) bool {
-		switch a.Stat.Sig.ID {
-		case "X08": // the kernel says the same of a full table of watches
+		switch a.Stat.Sig.Name {
+		case "no-space-left": // the kernel says the same of a full table of watches
 			return ofPod(a) || strings.Contains(a.Excerpt(), "inotify") || strings.Contains(a.Excerpt(), "/sys/fs/cgroup")
-		case "K29": // a kubelet that has just started has no statistics yet
+		case "image-gc-failed": // a kubelet that has just started has no statistics yet
 			return a.Value("how") == "once"
-		case "K23": // memory, process ids
+		case "eviction-started": // memory, process ids
 			what := a.Value("resourceName")
 			return !strings.Contains(what, "storage") && !strings.Contains(what, "fs")
 		}
 		return false
 	})
-	hits = append(hits, slices.DeleteFunc(n.Hits(0, "X62"), func(a logs.At) bool { return strings.Contains(a.Excerpt(), "low on resource: memory") })...)
+	hits = append(hits, slices.DeleteFunc(n.Hits(0, "node-pressure"), func(a logs.At) bool { return strings.Contains(a.Excerpt(), "low on resource: memory") })...)
 	if refused := evicted(n, nil); len(hits) == 0 && len(refused) > 0 {
 		hits = refused
 	}
 	if len(hits) == 0 {
 		return
 	}
-	full := slices.DeleteFunc(slices.Clone(hits), func(a logs.At) bool { return a.Stat.Sig.ID != "X08" && a.Stat.Sig.ID != "E29" })
+	full := slices.DeleteFunc(slices.Clone(hits), func(a logs.At) bool {
+		return a.Stat.Sig.Name != "no-space-left" && a.Stat.Sig.Name != "wal-preallocation-failed"
+	})
 	sev, said := report.Medium, "the kubelet frees disk space or fails to"
 	if len(full) > 0 {
 		hits, sev, said = full, report.High, "writes fail for lack of space"
@@ -183,7 +185,7 @@ func diskWords(p *analyze.Pass, n *logs.Node) {
 	}
 	if out := evicted(n, hits); len(out) > 0 && sev == report.Medium {
 		said = "the kubelet puts control-plane pods out for lack of disk space"
-		if i := slices.IndexFunc(hits, func(a logs.At) bool { return a.Stat.Sig.ID == "K23" }); i >= 0 {
+		if i := slices.IndexFunc(hits, func(a logs.At) bool { return a.Stat.Sig.Name == "eviction-started" }); i >= 0 {
 			said += " (" + hits[i].Value("resourceName") + ")"
 		}
 		hits, sev = out, report.High
@@ -212,7 +214,7 @@ func ofPod(a logs.At) bool {
 // evicted returns where the kubelet says that it evicted a pod of the control
 // plane, or does not let it in, while it was freeing disk space.
 func evicted(n *logs.Node, freeing []logs.At) []logs.At {
-	return slices.DeleteFunc(n.Hits(signature.Kubelet, "K65"), func(a logs.At) bool {
+	return slices.DeleteFunc(n.Hits(signature.Kubelet, "pod-evicted"), func(a logs.At) bool {
 		near := strings.Contains(a.Excerpt(), "DiskPressure") || slices.ContainsFunc(freeing, func(f logs.At) bool { return a.Time.Sub(f.Time).Abs() < 5*time.Minute })
 		return !near || !aboutControlPlane(cmp.Or(a.Value("pod"), a.Excerpt()))
 	})

@@ -109,7 +109,7 @@ func virtual(b hostfacts.Block) bool {
 // slow reports whether etcd complained of slow syncs to disk.
 func slow(p *analyze.Pass) bool {
 	n, err := logs.OnNode.Try(p, p.Node())
-	return err == nil && n.Count(signature.Etcd, "E05") > 0
+	return err == nil && n.Count(signature.Etcd, "slow-fdatasync") > 0
 }
 
 // disk returns the block device behind a mount.

@@ -126,7 +126,7 @@ func peerClocks(p *analyze.Pass) (found bool) {
 // stepped reports clocks that went back within a log of one program, or that the
 // time service found far off.
 func stepped(p *analyze.Pass, n *logs.Node) {
-	told := slices.DeleteFunc(n.Hits(0, "X14", "X29"), func(at logs.At) bool {
+	told := slices.DeleteFunc(n.Hits(0, "time-changed", "clock-stepped"), func(at logs.At) bool {
 		// A clock is set at every boot, by a little.
 		return offsetOf(at) < time.Duration(p.Param("step"))*time.Second && !strings.Contains(at.Excerpt(), "time jump detected")
 	})
@@ -186,7 +186,7 @@ func seen(n *logs.Node, s *logs.Stream, b scan.Step, told []logs.At) bool {
 // notYetValid reports a fresh certificate or token that somebody refuses as one of the
 // future: who issued it and who looks at it do not agree on the time.
 func notYetValid(p *analyze.Pass, n *logs.Node) {
-	if at, ok := n.Last(signature.APIServer, "A89"); ok && at.Kept() && at.Lasts(time.Hour) {
+	if at, ok := n.Last(signature.APIServer, "token-not-yet-valid"); ok && at.Kept() && at.Lasts(time.Hour) {
 		p.Report(analyze.Finding{Subject: "clock", Severity: report.High, Confidence: report.Probable, Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time,
 			Message: "tokens of service accounts count as not yet valid: the clock of the API server that made them was ahead, or this one's went back (at a boot without a time source, for example)",
 			Fix: []report.Step{
@@ -195,7 +195,7 @@ func notYetValid(p *analyze.Pass, n *logs.Node) {
 			}})
 		return
 	}
-	for _, at := range slices.Backward(n.Hits(0, "S01")) {
+	for _, at := range slices.Backward(n.Hits(0, "x509-expired")) {
 		text, ok := strings.CutPrefix(at.Value("when"), "current time ")
 		now, from, before := strings.Cut(text, " is before ")
 		a, err := time.Parse(time.RFC3339, now)

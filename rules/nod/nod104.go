@@ -33,7 +33,7 @@ func swapOn(p *analyze.Pass) error {
 	looked := false
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil && n.Heard(p, signature.Kubelet|signature.Kubeadm) {
 		looked = true
-		if at, ok := n.Last(0, "K16"); ok && !worksSince(n, at) {
+		if at, ok := n.Last(0, "swap-not-supported"); ok && !worksSince(n, at) {
 			who := "the kubelet ended because swap is on"
 			if at.Stat.Program == signature.Kubeadm {
 				who = "kubeadm refuses to go on because swap is on"

@@ -39,20 +39,20 @@ var _ = Rules.Add(&analyze.Rule{
 func cgroupDriver(p *analyze.Pass) error {
 	n, lerr := logs.OnNode.Try(p, p.Node())
 	if lerr == nil {
-		if at, ok := n.Last(0, "Q01"); ok && !longOver(n, at) {
+		if at, ok := n.Last(0, "cgroup-path-mismatch"); ok && !longOver(n, at) {
 			p.Report(analyze.Finding{Subject: "cgroup driver", Severity: report.High, Message: "runc refuses the kubelet's control-group paths: the runtime uses systemd, the kubelet cgroupfs",
 				Evidence: []analyze.Evidence{at.See()},
 				Fix: []report.Step{{Text: "Set cgroupDriver: systemd in /var/lib/kubelet/config.yaml, as the runtime has it, and restart the kubelet. Correct the ConfigMap kubelet-config too: the next upgrade writes the file from it.",
 					Command: "systemctl restart kubelet"}}, ObservedAt: n.Since(at)})
 			return nil
 		}
-		if at, ok := n.Last(signature.Kubelet, "K60"); ok && !worksSince(n, at) {
+		if at, ok := n.Last(signature.Kubelet, "cgroup-driver-differs"); ok && !worksSince(n, at) {
 			p.Report(analyze.Finding{Subject: "cgroup driver", Severity: report.High,
 				Message:  fmt.Sprintf("the kubelet ends: its cgroup driver is %s, the runtime's %s", orUnknown(at.Value("kubelet")), orUnknown(at.Value("runtime"))),
 				Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
 			return nil
 		}
-		if n.Count(signature.Kubelet, "K37") > 0 {
+		if n.Count(signature.Kubelet, "cgroup-driver-from-runtime") > 0 {
 			return nil // the kubelet took the runtime's
 		}
 	}
@@ -106,7 +106,7 @@ func runtimeDriver(p *analyze.Pass) (systemd bool, ref bundle.Ref, excerpt strin
 
 func sandboxesLost(p *analyze.Pass) bool {
 	l, err := logs.OnNode.Try(p, p.Node())
-	return err == nil && l.Count(0, "X23") > 0
+	return err == nil && l.Count(0, "sandbox-changed") > 0
 }
 
 var majorRE = lazyregexp.New(`^v?(\d+)\.(\d+)`)

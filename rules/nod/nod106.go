@@ -31,7 +31,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants:  []analyze.Need{host.Units, logs.OnNode, cri.OnNode},
 	Run:    kubeletDown,
 	Fallback: said.In(
-		said.Line{IDs: []string{"Q30"}, Until: []string{"Q32"}, Subject: "kubelet", Severity: report.High,
+		said.Line{IDs: []string{"kubelet-not-healthy"}, Until: []string{"kubeadm-wait-succeeded"}, Subject: "kubelet", Severity: report.High,
 			Says: "kubeadm waits in vain for the kubelet", Fix: []report.Step{
 				{Text: "Read why the kubelet does not run: its last lines say so.", Command: "journalctl -u kubelet -n 50 --no-pager"}}},
 	),
@@ -73,7 +73,7 @@ func kubeletDown(p *analyze.Pass) error {
 			what += ": " + e.cause
 			fix = e.fix
 			ev = append(ev, analyze.Context(e.stream.Ref(e.line, e.offset), e.excerpt))
-			if u, ok := n.Last(signature.Systemd, "X12", "X13"); ok && strings.HasPrefix(u.Value("unit"), "kubelet") {
+			if u, ok := n.Last(signature.Systemd, "unit-process-exited", "unit-restarted"); ok && strings.HasPrefix(u.Value("unit"), "kubelet") {
 				ev = append(ev, analyze.Context(u.Ref(), u.Excerpt()))
 			}
 		}

@@ -18,12 +18,12 @@ var fatalKubelet = []struct {
 	id, what string
 	fix      []report.Step
 }{
-	{"S06", "a flag is not accepted", dropWord}, {"K32", "a flag is not accepted", dropWord}, {"K16", "swap is on", nil}, {"K17", "the host uses cgroup v1", nil},
-	{"K18", "its configuration file cannot be read", newConfig}, {"K19", "its configuration is not valid", newConfig}, {"K12", "its client certificate expired", nil},
-	{"K15", "its bootstrap certificate expired", nil}, {"K34", "kubelet.conf is missing or of no use, and there is no bootstrap kubeconfig", nil},
-	{"A14", "a feature gate is unknown", dropWord}, {"A15", "a feature gate cannot be set", dropWord}, {"K20", "the runtime does not answer", nil},
-	{"K98", "a file in which it keeps its state does not fit its configuration, or is damaged", nil},
-	{"K26", "a part it needs does not start", nil}, {"K58", "it could not run", nil}, {"X21", "it ended with an error", nil},
+	{"unknown-flag", "a flag is not accepted", dropWord}, {"kubelet-flag-invalid", "a flag is not accepted", dropWord}, {"swap-not-supported", "swap is on", nil}, {"cgroup-v1-refused", "the host uses cgroup v1", nil},
+	{"kubelet-config-unreadable", "its configuration file cannot be read", newConfig}, {"kubelet-config-invalid", "its configuration is not valid", newConfig}, {"client-cert-expired", "its client certificate expired", nil},
+	{"bootstrap-cert-expired", "its bootstrap certificate expired", nil}, {"bootstrap-kubeconfig-unreadable", "kubelet.conf is missing or of no use, and there is no bootstrap kubeconfig", nil},
+	{"unknown-feature-gate", "a feature gate is unknown", dropWord}, {"locked-feature-gate", "a feature gate cannot be set", dropWord}, {"cri-validation-failed", "the runtime does not answer", nil},
+	{"checkpoint-invalid", "a file in which it keeps its state does not fit its configuration, or is damaged", nil},
+	{"container-manager-failed", "a part it needs does not start", nil}, {"kubelet-run-failed", "it could not run", nil}, {"command-failed", "it ended with an error", nil},
 }
 
 // dropWord takes away a flag or feature gate that the kubelet's release does not know.
@@ -69,13 +69,13 @@ func ends(n *logs.Node) []end {
 				continue // words of any component, in a log nobody signed
 			}
 			fix := f.fix
-			if file := h.Value("err"); f.id == "K98" && file != "" {
+			if file := h.Value("err"); f.id == "checkpoint-invalid" && file != "" {
 				fix = newState(file)
 			}
 			out = append(out, end{h.Time, h.Stream, h.Line, h.Offset, i, f.what + inBrackets(cmp.Or(h.Value("flag"), h.Value("gate"), h.Value("err"))), h.Excerpt(), fix})
 		}
 	}
-	exits := n.Hits(signature.Systemd, "X12")
+	exits := n.Hits(signature.Systemd, "unit-process-exited")
 	exits = slices.DeleteFunc(exits, func(h logs.At) bool {
 		return !strings.HasSuffix(h.Value("unit"), "kubelet.service") || h.Value("code") == "killed" || strings.HasPrefix(h.Value("status"), "0")
 	})
@@ -111,7 +111,7 @@ func lastWords(n *logs.Node, recent time.Duration) *end {
 	until := r.Last
 	if last.stream.Program == 0 {
 		until = last.time
-		if at, ok := n.Last(signature.Kubelet, "K37", "K46", "K47", "K51", "K28"); ok {
+		if at, ok := n.Last(signature.Kubelet, "cgroup-driver-from-runtime", "pod-added", "pod-updated", "probe-failed", "node-not-ready"); ok {
 			until = at.Time
 		}
 	}

@@ -81,7 +81,7 @@ func runtimeDown(p *analyze.Pass) error {
 // runtimeWords judges what kubelet and runtime said last.
 func runtimeWords(p *analyze.Pass, n *logs.Node) {
 	fresh := func(at logs.At) bool { return n.Age(at) <= time.Duration(p.Param("recent"))*time.Minute }
-	if at, ok := n.Last(signature.Containerd, "D12", "D15"); ok && fresh(at) && !worksSince(n, at) {
+	if at, ok := n.Last(signature.Containerd, "containerd-failed", "containerd-config-unsupported"); ok && fresh(at) && !worksSince(n, at) {
 		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: "the container runtime does not start" + when(at.Time) + ": " + at.Value("error"),
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
 		return
@@ -95,7 +95,7 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 			Evidence: []analyze.Evidence{analyze.See(f.Stream.Ref(f.Number, f.Offset), f.Excerpt)}, ObservedAt: f.Time})
 		return
 	}
-	if at, ok := n.Last(signature.Kubelet, "K99"); ok && fresh(at) && !worksSince(n, at) {
+	if at, ok := n.Last(signature.Kubelet, "docker-unreachable"); ok && fresh(at) && !worksSince(n, at) {
 		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: "Docker does not run: the kubelet gets no answer from its daemon" + when(at.Time),
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at),
 			Fix: []report.Step{
@@ -104,7 +104,7 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 			}})
 		return
 	}
-	if at, ok := n.Last(signature.Kubelet|signature.Kubeadm|signature.Events, "K20"); ok && fresh(at) && !worksSince(n, at) {
+	if at, ok := n.Last(signature.Kubelet|signature.Kubeadm|signature.Events, "cri-validation-failed"); ok && fresh(at) && !worksSince(n, at) {
 		f := analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: "the kubelet cannot talk to the runtime" + when(at.Time),
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)}
 		if strings.Contains(at.Excerpt(), "unknown service runtime.v1") {
@@ -120,22 +120,22 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 		p.Report(f)
 		return
 	}
-	if at, ok := n.Last(0, "Q34"); ok && fresh(at) && !worksSince(n, at) {
+	if at, ok := n.Last(0, "preflight-cri"); ok && fresh(at) && !worksSince(n, at) {
 		p.Report(analyze.Finding{Subject: "runtime", Severity: report.High, Confidence: report.Probable, Message: "kubeadm does not get on with the container runtime: " + said.Words(at),
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time})
 		return
 	}
-	if at, ok := n.Last(signature.Kubelet, "K63"); ok && fresh(at) && !worksSince(n, at) {
+	if at, ok := n.Last(signature.Kubelet, "runtime-down"); ok && fresh(at) && !worksSince(n, at) {
 		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: "the container runtime is down, the kubelet says last" + when(at.Time),
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
 		return
 	}
-	if at, ok := n.Last(signature.Kubelet, "K22", "K50"); ok && fresh(at) {
+	if at, ok := n.Last(signature.Kubelet, "pleg-unhealthy", "pleg-inactive"); ok && fresh(at) {
 		p.Report(analyze.Finding{Subject: "runtime", Severity: report.High, Confidence: report.Probable, Message: "the runtime answers too slowly to list its containers" + when(at.Time),
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
 		return
 	}
-	if hits := n.Hits(0, "D11"); len(hits) >= 2 && fresh(hits[len(hits)-1]) {
+	if hits := n.Hits(0, "sandbox-image-failed"); len(hits) >= 2 && fresh(hits[len(hits)-1]) {
 		at := hits[len(hits)-1]
 		p.Report(analyze.Finding{Subject: "sandbox image", Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
 			Message:  fmt.Sprintf("no pod can start: the sandbox image %s is not on the node and cannot be pulled, %s%s", at.Value("image"), logs.Seen(hits), outer("last", at.Time)),
@@ -146,7 +146,7 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 			}})
 		return
 	}
-	if at, ok := n.Last(signature.Kubelet, "K57", "K21"); ok && fresh(at) && n.Excerpt(signature.Kubelet) {
+	if at, ok := n.Last(signature.Kubelet, "network-not-ready-condition", "network-not-ready"); ok && fresh(at) && n.Excerpt(signature.Kubelet) {
 		p.Report(analyze.Finding{Subject: "network plugin", Severity: report.Medium, Confidence: report.Probable, ObservedAt: n.Since(at),
 			Message:  "the runtime has no pod network, so that the node stays NotReady and only pods with the host's network run: " + said.Words(at),
 			Evidence: []analyze.Evidence{at.See()},
@@ -159,7 +159,7 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 	// Failures to start count only for the control plane's own pods: others
 	// wait for CNI or a registry without harm to it.
 	var hits []logs.At
-	for _, at := range n.Hits(signature.Containerd|signature.Kubelet|signature.Events, "D02", "D10", "D14", "K62") {
+	for _, at := range n.Hits(signature.Containerd|signature.Kubelet|signature.Events, "sandbox-failed", "container-creation-failed", "crio-name-reserved", "run-container-error") {
 		about := at.Value("name") + at.Value("pod")
 		if about == "" {
 			about = at.Excerpt()
@@ -192,7 +192,7 @@ func withoutCRI(p *analyze.Pass, n *logs.Node, f *analyze.Finding) {
 		f.Fix = []report.Step{{Text: "Take cri out of disabled_plugins in " + c.NoCRI.Ref.Origin + ", then restart containerd: running containers go on.", Command: "systemctl restart containerd && crictl version"}}
 		return
 	}
-	for _, at := range slices.Backward(n.Hits(signature.Containerd, "D13")) {
+	for _, at := range slices.Backward(n.Hits(signature.Containerd, "plugin-load-failed")) {
 		if id := at.Value("id"); strings.Contains(id, ".cri") {
 			f.Message += ": its CRI plugin did not load (" + at.Value("error") + ")"
 			f.Evidence = append([]analyze.Evidence{at.See()}, analyze.Context(f.Evidence[0].Ref, f.Evidence[0].Excerpt))
@@ -212,14 +212,14 @@ func withoutCRI(p *analyze.Pass, n *logs.Node, f *analyze.Finding) {
 // worksSince reports whether the kubelet took up its work after a complaint
 // about the runtime: the two only started in the wrong order.
 func worksSince(n *logs.Node, at logs.At) bool {
-	w, ok := n.Last(signature.Kubelet, "K46", "K47")
+	w, ok := n.Last(signature.Kubelet, "pod-added", "pod-updated")
 	return ok && w.Time.After(at.Time)
 }
 
 // pulls reports images of manifests that the kubelet says it cannot pull, when
 // nothing lists the images of the node.
 func pulls(p *analyze.Pass, v *cri.View, n *logs.Node) {
-	hits := n.Hits(signature.Kubelet|signature.Containerd|signature.Events, "X25")
+	hits := n.Hits(signature.Kubelet|signature.Containerd|signature.Events, "image-pull-failed")
 	m, err := staticpod.Manifests.Try(p, p.Node())
 	if err != nil {
 		hits = slices.DeleteFunc(hits, func(at logs.At) bool { return !aboutControlPlane(at.Excerpt()) })
@@ -280,7 +280,7 @@ func images(p *analyze.Pass, v *cri.View, n *logs.Node) {
 		sev, said := report.Medium, "the image of "+name+" is not on the node: "+img
 		ev := []analyze.Evidence{analyze.See(pod.ImageRef(), "image: "+img)}
 		if n != nil {
-			for _, at := range n.Hits(signature.Kubelet|signature.Containerd|signature.Events, "X25", "D09") {
+			for _, at := range n.Hits(signature.Kubelet|signature.Containerd|signature.Events, "image-pull-failed", "image-pull-cancelled") {
 				if strings.Contains(at.Excerpt(), name) {
 					sev, said = report.High, said+", and it cannot be pulled"
 					ev = append(ev, analyze.Context(at.Ref(), at.Excerpt()))

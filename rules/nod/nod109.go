@@ -33,7 +33,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{staticpod.Manifests, host.Processes, logs.OnNode},
 	Run:   undersized,
 	Fallback: said.In(
-		said.Line{IDs: []string{"Q35"}, Subject: "host", Severity: report.Medium, Says: "kubeadm finds the machine too small"},
+		said.Line{IDs: []string{"preflight-resources"}, Subject: "host", Severity: report.Medium, Says: "kubeadm finds the machine too small"},
 	),
 })
 
@@ -57,7 +57,7 @@ func undersized(p *analyze.Pass) error {
 			Evidence: []analyze.Evidence{analyze.See(m.Ref.At(0, "/memTotal"), bundle.FormatBytes(m.MemTotal)), analyze.Expect(ref, "quota-backend-bytes")}})
 	}
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil {
-		if at, ok := n.Last(signature.Etcd|signature.APIServer|signature.Kubelet, "X09"); ok && !daysAgo(n, at) {
+		if at, ok := n.Last(signature.Etcd|signature.APIServer|signature.Kubelet, "too-many-open-files"); ok && !daysAgo(n, at) {
 			p.Report(analyze.Finding{Subject: "descriptors", Severity: report.Medium, Confidence: report.Probable, Message: "a program ran out of descriptors" + when(at.Time),
 				Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
 			return nil

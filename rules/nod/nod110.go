@@ -34,7 +34,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{host.Sockets, logs.OnNode, staticpod.Manifests},
 	Run:   portTaken,
 	Fallback: said.Always(
-		said.Line{IDs: []string{"Q18"}, By: signature.Kubeadm, Subject: "a port of the control plane", Severity: report.Medium,
+		said.Line{IDs: []string{"preflight-port-in-use"}, By: signature.Kubeadm, Subject: "a port of the control plane", Severity: report.Medium,
 			Says: "kubeadm finds a port in use that it needs"},
 	),
 })
@@ -135,7 +135,7 @@ func unsigned(p *analyze.Pass) bool {
 	if err != nil {
 		return false
 	}
-	for _, at := range n.Hits(0, "X10") {
+	for _, at := range n.Hits(0, "address-in-use") {
 		_, port, _ := net.SplitHostPort(at.Value("addr"))
 		for _, o := range owners {
 			if port == strconv.Itoa(o.port) {

@@ -48,7 +48,7 @@ func kernelErrors(p *analyze.Pass) error {
 	all, needed := neededMounts(p)
 	byDevice := map[string][]logs.At{}
 	var order []string
-	for _, at := range n.Hits(signature.Kernel, "X04", "X05", "X06", "X07") {
+	for _, at := range n.Hits(signature.Kernel, "ext4-error", "xfs-error", "remounted-read-only", "block-io-error") {
 		d := at.Value("device")
 		if strings.HasPrefix(d, "loop") || strings.HasPrefix(d, "sr") || strings.HasPrefix(d, "fd") {
 			continue // images and empty drives
@@ -64,7 +64,7 @@ func kernelErrors(p *analyze.Pass) error {
 		if name == "" {
 			name = "a device"
 		}
-		readOnly := slices.ContainsFunc(hits, func(a logs.At) bool { return a.Stat.Sig.ID == "X06" })
+		readOnly := slices.ContainsFunc(hits, func(a logs.At) bool { return a.Stat.Sig.Name == "remounted-read-only" })
 		if len(needed) > 0 && d != "" {
 			i := carried(all, needed, d)
 			if i < 0 {
@@ -88,7 +88,7 @@ func kernelErrors(p *analyze.Pass) error {
 		p.Report(analyze.Finding{Subject: "device " + name, Severity: sev, Confidence: report.Probable,
 			Message: fmt.Sprintf("the kernel reports %s on %s, %s%s", said, name, logs.Seen(hits), outer("last", hits[len(hits)-1].Time)), Evidence: ev, ObservedAt: hits[0].Time})
 	}
-	if hits := n.Hits(signature.Kernel, "X03"); len(hits) >= p.Least("hung") {
+	if hits := n.Hits(signature.Kernel, "task-blocked"); len(hits) >= p.Least("hung") {
 		ev := seeAll(hits, 3)
 		ev[0].Role = report.RoleSubject
 		sev, fix := report.High, []report.Step(nil)
@@ -139,12 +139,12 @@ func elsewhere(name string, hits []logs.At) analyze.Finding {
 
 // refused reports what etcd itself says of a damaged file system.
 func refused(p *analyze.Pass, n *logs.Node) {
-	hits := n.Hits(signature.Etcd, "X33")
+	hits := n.Hits(signature.Etcd, "file-system-refused")
 	if len(hits) == 0 {
 		return
 	}
 	last := hits[len(hits)-1]
-	if up, ok := n.Last(signature.Etcd, "E89"); ok && up.Time.After(last.Time) {
+	if up, ok := n.Last(signature.Etcd, "etcd-serving"); ok && up.Time.After(last.Time) {
 		return // it started since
 	}
 	ev := seeAll(hits, 3)

@@ -33,7 +33,7 @@ var _ = Rules.Add(&analyze.Rule{
 func renamed(p *analyze.Pass) error {
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil {
 		for _, d := range n.Ended(signature.Etcd) {
-			if d.Sig == "E20" {
+			if d.Sig == "local-name-not-found" {
 				p.Report(analyze.Finding{Subject: "node name", Severity: report.High, Message: "etcd does not find its own name in --initial-cluster" + when(d.Line.Time),
 					Evidence: []analyze.Evidence{analyze.See(d.Ref(d.Line.Number, d.Line.Offset), d.Line.Excerpt)}, ObservedAt: d.Line.Time})
 				return nil
@@ -41,7 +41,7 @@ func renamed(p *analyze.Pass) error {
 		}
 	}
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil {
-		if at, ok := n.Last(signature.Kubelet, "K61"); ok && at.Value("name") != "" && !longOver(n, at) {
+		if at, ok := n.Last(signature.Kubelet, "node-identity-mismatch"); ok && at.Value("name") != "" && !longOver(n, at) {
 			p.Report(analyze.Finding{Subject: "node name", Severity: report.High, ObservedAt: n.Since(at),
 				Message:  fmt.Sprintf("the kubelet calls itself %s and holds the credential of node %s: the API server refuses it", at.Value("name"), at.Value("credential")),
 				Evidence: []analyze.Evidence{at.See()}})

@@ -32,9 +32,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{staticpod.Manifests, host.Interfaces, vip.Addresses, logs.OnNode},
 	Run:   addressGone,
 	Fallback: said.In(
-		said.Line{IDs: []string{"K69"}, With: []string{"not found in the host"}, Past: 10 * time.Minute, Subject: "address of the node", Severity: report.High,
+		said.Line{IDs: []string{"node-ip-invalid"}, With: []string{"not found in the host"}, Past: 10 * time.Minute, Subject: "address of the node", Severity: report.High,
 			Says: "the kubelet is given an address that this host no longer has, so the Node keeps its old status"},
-		said.Line{IDs: []string{"E152"}, Until: []string{"E84", "E89"}, Subject: "address of etcd", Severity: report.Critical,
+		said.Line{IDs: []string{"not-a-member"}, Until: []string{"member-published", "etcd-serving"}, Subject: "address of etcd", Severity: report.Critical,
 			Says: "etcd lists this server under another address than it has now",
 			Fix: []report.Step{
 				{Text: "Give the machine (or container) the address back that the member list names: its data is whole and fits again at once. Delete nothing."},

@@ -14,14 +14,14 @@ import (
 // Signatures of log texts about credentials, by their ids in the catalogue of
 // texts.
 const (
-	textExpired       = "S01" // x509: certificate has expired or is not yet valid
-	textNoLease       = "C02" // the lease cannot be read
-	textLeads         = "C04" // the lease was acquired
-	textClientExpired = "K12"
-	textClientSilent  = "K13"
-	textBootstrapOld  = "K15"
-	textNoBootstrap   = "K34"
-	textNotSigned     = "K52"
+	textExpired       = "x509-expired"      // x509: certificate has expired or is not yet valid
+	textNoLease       = "lease-read-failed" // the lease cannot be read
+	textLeads         = "lease-acquired"    // the lease was acquired
+	textClientExpired = "client-cert-expired"
+	textClientSilent  = "client-cert-expired-offline"
+	textBootstrapOld  = "bootstrap-cert-expired"
+	textNoBootstrap   = "bootstrap-kubeconfig-unreadable"
+	textNotSigned     = "csr-request-failed"
 )
 
 // expiryLine is a log line that names the very date a certificate ended, or
@@ -64,7 +64,7 @@ func refused(p *analyze.Pass, component string, since time.Time) (analyze.Eviden
 	hits := l.Hits(by, textExpired, textNoLease)
 	for i := len(hits) - 1; i >= 0; i-- {
 		h := hits[i]
-		if h.Stat.Sig.ID == textNoLease && !strings.Contains(h.Value("err")+h.Excerpt(), "Unauthorized") {
+		if h.Stat.Sig.Name == textNoLease && !strings.Contains(h.Value("err")+h.Excerpt(), "Unauthorized") {
 			continue
 		}
 		if led, ok := l.Last(by, textLeads); ok && led.Time.After(h.Time) || h.Quiet() > 10*time.Minute {

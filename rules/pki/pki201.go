@@ -31,10 +31,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{provenance.OfNode},
 	Run:   pairMismatch,
 	Fallback: said.In(
-		said.Line{IDs: []string{"S07", "A44"}, Without: rereads, Subject: "a certificate and its key", Severity: report.Critical,
+		said.Line{IDs: []string{"key-mismatch", "invalid-serving-cert"}, Without: rereads, Subject: "a certificate and its key", Severity: report.Critical,
 			Says: "a certificate is installed with the key of another"},
 		// A running server that reads again between the writing of the two files says so once.
-		said.Line{IDs: []string{"S07", "A44"}, With: rereads, Past: 5 * time.Minute, Lasting: 2 * time.Minute, Subject: "a certificate and its key", Severity: report.Critical,
+		said.Line{IDs: []string{"key-mismatch", "invalid-serving-cert"}, With: rereads, Past: 5 * time.Minute, Lasting: 2 * time.Minute, Subject: "a certificate and its key", Severity: report.Critical,
 			Says: "a certificate is installed with the key of another"},
 	),
 })

@@ -29,9 +29,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Needs: []analyze.Need{creds.Joined},
 	Run:   notTrusted,
 	Fallback: said.Always(
-		said.Line{IDs: []string{"S03", "S04"}, Without: []string{"pull", "/v2/", "webhook", "candidate authority"}, Subject: "a certificate in use", Severity: report.High,
+		said.Line{IDs: []string{"x509-unknown-authority", "tls-unknown-ca"}, Without: []string{"pull", "/v2/", "webhook", "candidate authority"}, Subject: "a certificate in use", Severity: report.High,
 			Says: "a certificate is refused because of its issuer", Fix: strangeIssuer},
-		said.Line{IDs: []string{"C23"}, Subject: "the CA to sign with", Severity: report.Critical,
+		said.Line{IDs: []string{"signer-ca-is-bundle"}, Subject: "the CA to sign with", Severity: report.Critical,
 			Says: "kube-controller-manager ends: the CA file it is to sign with holds several certificates"},
 	),
 })

@@ -29,7 +29,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{creds.Store},
 	Run:   caDiffers,
 	Fallback: said.Always(
-		said.Line{IDs: []string{"S03"}, With: []string{"candidate authority"}, Without: []string{"pull", "/v2/", "webhook"}, Subject: "certificate authorities", Severity: report.High,
+		said.Line{IDs: []string{"x509-unknown-authority"}, With: []string{"candidate authority"}, Without: []string{"pull", "/v2/", "webhook"}, Subject: "certificate authorities", Severity: report.High,
 			Says: "two authorities of one name are in use, one of them made anew"},
 	),
 })

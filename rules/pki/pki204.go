@@ -35,15 +35,15 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{logs.OnNode},
 	Run:   saKeys,
 	Fallback: said.Always(
-		said.Line{IDs: []string{"A51"}, Open: true, Subject: "service-account tokens", Severity: report.High,
+		said.Line{IDs: []string{"token-signature-invalid"}, Open: true, Subject: "service-account tokens", Severity: report.High,
 			Says: "the API server refuses tokens that another key signed: control-plane nodes do not share one sa.key"},
-		said.Line{IDs: []string{"C27"}, Past: 10 * time.Minute, Subject: "signing key", Severity: report.High,
+		said.Line{IDs: []string{"no-service-account-token"}, Past: 10 * time.Minute, Subject: "signing key", Severity: report.High,
 			Says: "no pod can be made, because nobody makes tokens for service accounts",
 			Fix: []report.Step{{Text: "Give kube-controller-manager the key to sign with, and the API server its public half; do not switch the ServiceAccount plugin off.",
 				Command: "grep service-account /etc/kubernetes/manifests/*.yaml"}}},
-		said.Line{IDs: []string{"A87"}, Past: 10 * time.Minute, Subject: "tokens of old service accounts", Severity: report.Medium, Fix: tokensAnew,
+		said.Line{IDs: []string{"token-account-gone"}, Past: 10 * time.Minute, Subject: "tokens of old service accounts", Severity: report.Medium, Fix: tokensAnew,
 			Says: "pods go on with tokens of a service account that was deleted and made anew"},
-		said.Line{IDs: []string{"C24"}, By: signature.Addon, Past: 10 * time.Minute, Subject: "tokens of pods", Severity: report.High, Fix: tokensRefused,
+		said.Line{IDs: []string{"pod-token-refused"}, By: signature.Addon, Past: 10 * time.Minute, Subject: "tokens of pods", Severity: report.High, Fix: tokensRefused,
 			Says: "the API server refuses the tokens pods show it"},
 	),
 })
@@ -133,7 +133,7 @@ func refusedTokens(p *analyze.Pass) {
 		if err != nil {
 			continue
 		}
-		hits := l.Hits(signature.APIServer, "A51")
+		hits := l.Hits(signature.APIServer, "token-signature-invalid")
 		if len(hits) < 3 {
 			continue
 		}

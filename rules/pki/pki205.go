@@ -36,11 +36,11 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: append([]analyze.Need{running.Config, kubeconfig.Files, objects.Cluster}, membership...),
 	Run:   namesMissing,
 	Fallback: said.Always(
-		said.Line{IDs: []string{"S02"}, Without: []string{"pull", "/v2/", "webhook"}, Subject: "a certificate in use", Severity: report.High,
+		said.Line{IDs: []string{"x509-name-mismatch"}, Without: []string{"pull", "/v2/", "webhook"}, Subject: "a certificate in use", Severity: report.High,
 			Says: "a server that this node calls shows a certificate without the name or address it is called by"},
-		said.Line{IDs: []string{"X60"}, Subject: "an etcd certificate", Severity: report.High,
+		said.Line{IDs: []string{"componentstatus-name-mismatch"}, Subject: "an etcd certificate", Severity: report.High,
 			Says: "an etcd member's certificate lacks the address the API server checks it at"},
-		said.Line{IDs: []string{"X41"}, Subject: "the API server's certificate", Severity: report.High,
+		said.Line{IDs: []string{"kubectl-name-mismatch"}, Subject: "the API server's certificate", Severity: report.High,
 			Says: "the API server's certificate lacks the name or address kubectl uses"},
 	),
 })

@@ -37,13 +37,13 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{staticpod.Manifests, kubelet.CommandLine, host.Hostname, objects.Cluster, running.Config},
 	Run:   identityWrong,
 	Fallback: said.Always(
-		said.Line{IDs: []string{"S08"}, Subject: "a certificate in use", Severity: report.High,
+		said.Line{IDs: []string{"x509-key-usage"}, Subject: "a certificate in use", Severity: report.High,
 			Says: "a certificate is refused for what it may be used for"},
-		said.Line{IDs: []string{"S10"}, Subject: "the aggregator's certificate", Severity: report.Medium, Fix: []report.Step{
+		said.Line{IDs: []string{"subject-not-allowed"}, Subject: "the aggregator's certificate", Severity: report.Medium, Fix: []report.Step{
 			{Text: "Give --proxy-client-cert-file the name that --requestheader-allowed-names lists, or list its name there; the extension servers learn it from the API server.",
 				Command: "grep -e proxy-client-cert-file -e requestheader-allowed-names /etc/kubernetes/manifests/kube-apiserver.yaml"}},
 			Says: "an extension server does not let the API server in, whose certificate bears another name than those allowed"},
-		said.Line{IDs: []string{"X64"}, Subject: "admin kubeconfig", Severity: report.Medium,
+		said.Line{IDs: []string{"kubectl-as-node"}, Subject: "admin kubeconfig", Severity: report.Medium,
 			Says: "kubectl is used with the credential of a kubelet, which may do little"},
 	),
 })

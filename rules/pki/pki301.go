@@ -27,7 +27,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Needs:  []analyze.Need{creds.Files},
 	Run:    staleCopy,
 	Fallback: said.Always(
-		said.Line{IDs: []string{"X44"}, Subject: "kubectl's kubeconfig", Severity: report.Medium,
+		said.Line{IDs: []string{"kubectl-unauthorized"}, Subject: "kubectl's kubeconfig", Severity: report.Medium,
 			Says: "the API server no longer accepts the credential kubectl uses, as when a copy of admin.conf was not renewed with it"},
 	),
 })

@@ -41,13 +41,13 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{staticpod.Manifests, running.Config},
 	Run:   wrongEndpoint,
 	Fallback: said.Always(
-		said.Line{IDs: []string{"Q37"}, Subject: "the join command", Severity: report.Medium,
+		said.Line{IDs: []string{"join-ca-hash-mismatch"}, Subject: "the join command", Severity: report.Medium,
 			Says: "the join command pins another CA than the cluster shows, as after a new kubeadm init"},
-		said.Line{IDs: []string{"G20"}, By: signature.Kubelet | signature.ControllerManager | signature.Scheduler, With: []string{":6443/", "/api/v1/", "/apis/"}, Without: []string{".svc", "/v2/"},
+		said.Line{IDs: []string{"dns-lookup-failed"}, By: signature.Kubelet | signature.ControllerManager | signature.Scheduler, With: []string{":6443/", "/api/v1/", "/apis/"}, Without: []string{".svc", "/v2/"},
 			Past: 5 * time.Minute, Lasting: time.Minute, Subject: "API endpoint", Severity: report.High,
 			Says: "the name of the API endpoint does not resolve",
 			Fix:  []report.Step{{Text: "Ask the node's own resolver for the name in the message, then mend the record, the resolver or /etc/hosts.", Command: "grep -H server: /etc/kubernetes/*.conf; resolvectl status; cat /etc/hosts"}}},
-		said.Line{IDs: []string{"X43"}, Subject: "kubectl's kubeconfig", Severity: report.High,
+		said.Line{IDs: []string{"kubectl-unknown-authority"}, Subject: "kubectl's kubeconfig", Severity: report.High,
 			Says: "kubectl holds the CA of another cluster than the one it asks, as after a new kubeadm init"},
 	),
 })
@@ -247,7 +247,7 @@ func unresolved(p *analyze.Pass, n *creds.Node, c *kubeconfig.Config) {
 	if err != nil || c.Host() == "" || !slices.Contains([]kubeconfig.Role{kubeconfig.ControllerManager, kubeconfig.Scheduler, kubeconfig.Kubelet}, c.Role) {
 		return
 	}
-	hits := slices.DeleteFunc(l.Hits(0, "G20"), func(h logs.At) bool { return h.Value("host") != c.Host() || l.Age(h) > 5*time.Minute })
+	hits := slices.DeleteFunc(l.Hits(0, "dns-lookup-failed"), func(h logs.At) bool { return h.Value("host") != c.Host() || l.Age(h) > 5*time.Minute })
 	if len(hits) < 2 { // one is a name server that starts
 		return
 	}
@@ -369,7 +369,7 @@ func unanswered(p *analyze.Pass, n *bundle.Node, host string) *logs.At {
 		if err != nil {
 			continue
 		}
-		for _, h := range slices.Backward(l.Hits(signature.Kubelet, "K08", "K09", "K10", "K83")) {
+		for _, h := range slices.Backward(l.Hits(signature.Kubelet, "node-registration-failed", "node-lease-ensure-failed", "node-status-retry", "kubelet-list-failed")) {
 			if strings.Contains(h.Excerpt(), "dial tcp "+net.JoinHostPort(host, "")) && h.Lasts(5*time.Minute) {
 				return &h
 			}

@@ -34,9 +34,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants:  []analyze.Need{logs.OnNode, provenance.OfNode},
 	Run:    processOlder,
 	Fallback: said.Always(
-		said.Line{IDs: []string{"C02"}, With: []string{"Unauthorized"}, Until: []string{"C04"}, Subject: "credential of a controller", Severity: report.High,
+		said.Line{IDs: []string{"lease-read-failed"}, With: []string{"Unauthorized"}, Until: []string{"lease-acquired"}, Subject: "credential of a controller", Severity: report.High,
 			Says: "the API server refuses the credential of a controller, which therefore never leads, as after a renewal without a restart"},
-		said.Line{IDs: []string{"X63"}, Subject: "apiserver-kubelet-client", Severity: report.Medium,
+		said.Line{IDs: []string{"kubelet-unauthorized"}, Subject: "apiserver-kubelet-client", Severity: report.Medium,
 			Says: "kubelets refuse the certificate an API server shows them, as when it was renewed and the API server was not restarted"},
 	),
 })

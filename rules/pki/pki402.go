@@ -34,13 +34,13 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants:  []analyze.Need{kubelet.File, objects.Cluster},
 	Run:    kubeletServing,
 	Fallback: said.Always(
-		said.Line{IDs: []string{"X40"}, Subject: "kubelet serving certificates", Severity: report.Medium,
+		said.Line{IDs: []string{"serving-csr-pending"}, Subject: "kubelet serving certificates", Severity: report.Medium,
 			Says: "requests of kubelets for a serving certificate wait for approval"},
-		said.Line{IDs: []string{"K81"}, Without: []string{"apiserver-client-kubelet"}, Subject: "kubelet serving certificates", Severity: report.Medium,
+		said.Line{IDs: []string{"csr-not-signed"}, Without: []string{"apiserver-client-kubelet"}, Subject: "kubelet serving certificates", Severity: report.Medium,
 			Says: "the kubelet's request for a serving certificate is not answered"},
-		said.Line{IDs: []string{"X46"}, Subject: "kubelet serving certificates", Severity: report.Medium,
+		said.Line{IDs: []string{"kubelet-serving-cert-refused"}, Subject: "kubelet serving certificates", Severity: report.Medium,
 			Says: "kubectl logs and exec fail: the API server checks kubelets' certificates and does not accept one"},
-		said.Line{IDs: []string{"K80"}, Lasting: time.Minute, Past: 10 * time.Minute, Subject: "kubelet serving certificates", Severity: report.Medium,
+		said.Line{IDs: []string{"no-serving-cert"}, Lasting: time.Minute, Past: 10 * time.Minute, Subject: "kubelet serving certificates", Severity: report.Medium,
 			Says: "the kubelet has no serving certificate and turns its clients away"},
 	),
 })

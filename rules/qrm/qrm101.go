@@ -30,9 +30,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{quorum.Joined, logs.OnNode, etcdctl.OnNode},
 	Run:   quorumState,
 	Fallback: said.In(
-		said.Line{IDs: []string{"E108"}, Subject: "etcd quorum", Severity: report.Critical,
+		said.Line{IDs: []string{"health-raft-no-leader"}, Subject: "etcd quorum", Severity: report.Critical,
 			Says: "etcd answers that it has no leader"},
-		said.Line{IDs: []string{"E32", "E63"}, Until: []string{"Q32", "E79", "E81"}, Subject: "etcd quorum", Severity: report.High,
+		said.Line{IDs: []string{"member-add-rejected", "member-remove-rejected"}, Until: []string{"kubeadm-wait-succeeded", "member-added", "member-promoted"}, Subject: "etcd quorum", Severity: report.High,
 			Says: "etcd refuses to change its members because too few of them are healthy"},
 	),
 })

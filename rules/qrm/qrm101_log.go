@@ -37,7 +37,7 @@ func leaderless(p *analyze.Pass) (looked, told bool) {
 			enough--
 		}
 		if times < enough {
-			if _, ok := l.Last(signature.Etcd, "R01", "R02", "R03"); ok {
+			if _, ok := l.Last(signature.Etcd, "raft-became-leader", "raft-elected-leader", "raft-changed-leader"); ok {
 				return true, false
 			}
 			if f == nil {
@@ -47,7 +47,7 @@ func leaderless(p *analyze.Pass) (looked, told bool) {
 				f = farAhead(n, l)
 			}
 			// A few lines about other things do not tell that there is a leader.
-			_, led := l.Last(signature.Etcd, "E51", "E55", "E84", "E89")
+			_, led := l.Last(signature.Etcd, "peer-active", "compaction-finished", "member-published", "etcd-serving")
 			looked = looked || led
 			continue
 		}
@@ -58,7 +58,7 @@ func leaderless(p *analyze.Pass) (looked, told bool) {
 				Fix:     bringBack()}
 		}
 		f.Evidence = append(f.Evidence, last.See())
-		for _, h := range []string{"E13", "E10", "E39"} {
+		for _, h := range []string{"peer-inactive", "peer-unhealthy", "etcd-request-timeout"} {
 			if x, ok := l.Last(signature.Etcd, h); ok {
 				f.Evidence = append(f.Evidence, analyze.Context(x.Ref(), x.Excerpt()))
 			}
@@ -78,19 +78,19 @@ func leaderless(p *analyze.Pass) (looked, told bool) {
 // unannounced reports a member that started and could not tell the others so: that
 // takes a majority, and a peer does not answer either.
 func unannounced(n *bundle.Node, l *logs.Node) *analyze.Finding {
-	h, ok := l.Last(signature.Etcd, "E49")
+	h, ok := l.Last(signature.Etcd, "publish-failed")
 	if !ok || !h.Lasts(stillAsking) || !strings.Contains(h.Excerpt(), "request timed out") {
 		return nil
 	}
-	if ok, there := l.Last(signature.Etcd, "E84"); there && ok.Time.After(h.Time) {
+	if ok, there := l.Last(signature.Etcd, "member-published"); there && ok.Time.After(h.Time) {
 		return nil
 	}
-	peer, ok := l.Last(signature.Etcd, "E10", "E13")
+	peer, ok := l.Last(signature.Etcd, "peer-unhealthy", "peer-inactive")
 	if !ok {
 		return nil
 	}
 	id, sev := peerOf(peer), report.High
-	if slices.ContainsFunc(l.Hits(signature.Etcd, "E10", "E13"), func(o logs.At) bool { return peerOf(o) != id && o.Lasts(stillAsking) }) {
+	if slices.ContainsFunc(l.Hits(signature.Etcd, "peer-unhealthy", "peer-inactive"), func(o logs.At) bool { return peerOf(o) != id && o.Lasts(stillAsking) }) {
 		sev = report.Critical // one silent peer may be all that is missing of three; with two there is no doubt
 	}
 	return &analyze.Finding{Subject: "etcd quorum", Severity: sev, Confidence: report.Probable, ObservedAt: h.Time,
@@ -108,7 +108,7 @@ const manyTerms = 10
 // farAhead reads from a single vote request how many elections were lost before
 // it: every one raises the term, and only a leader writes the log.
 func farAhead(n *bundle.Node, l *logs.Node) *analyze.Finding {
-	h, ok := l.Last(signature.Etcd, "R09")
+	h, ok := l.Last(signature.Etcd, "raft-vote-requested")
 	if !ok || !h.Lasts(stillAsking) {
 		return nil
 	}
@@ -139,7 +139,7 @@ func noLeader(p *analyze.Pass) *analyze.Finding {
 		if err != nil {
 			continue
 		}
-		hits := l.Hits(signature.APIServer, "E40")
+		hits := l.Hits(signature.APIServer, "etcd-no-leader")
 		if len(hits) < askedInVain && (len(hits) == 0 || hits[0].Stream.Result.Lines > 2*len(hits)) { // nothing else was thought worth saving
 			continue
 		}
@@ -160,8 +160,8 @@ func noLeader(p *analyze.Pass) *analyze.Finding {
 
 // inVain counts the elections since the last leader up to the end of the log.
 func inVain(l *logs.Node) (first, last logs.At, times int) {
-	for _, h := range l.Hits(signature.Etcd, "R01", "R02", "R03", "R05", "E52") {
-		if h.Stat.Sig.ID != "R05" {
+	for _, h := range l.Hits(signature.Etcd, "raft-became-leader", "raft-elected-leader", "raft-changed-leader", "raft-election-started", "etcd-starting") {
+		if h.Stat.Sig.Name != "raft-election-started" {
 			times = 0
 			continue
 		}

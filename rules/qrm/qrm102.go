@@ -32,29 +32,29 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants:  []analyze.Need{logs.OnNode},
 	Run:    notStarted,
 	Fallback: said.Always(
-		said.Line{Open: true, IDs: []string{"E30", "E31", "E33", "Q15"}, Until: []string{"Q32", "E81"}, Subject: "an etcd learner", Severity: report.Medium,
+		said.Line{Open: true, IDs: []string{"too-many-learners", "learner-not-in-sync", "learner-promotion-rejected", "learner-not-started"}, Until: []string{"kubeadm-wait-succeeded", "member-promoted"}, Subject: "an etcd learner", Severity: report.Medium,
 			Says: "a learner was never promoted"},
-		said.Line{Open: true, IDs: []string{"E35"}, By: signature.APIServer, Past: time.Minute, Subject: "an etcd learner", Severity: report.Medium,
+		said.Line{Open: true, IDs: []string{"learner-rpc-unsupported"}, By: signature.APIServer, Past: time.Minute, Subject: "an etcd learner", Severity: report.Medium,
 			Says: "an API server asks a learner, which does not serve it"},
-		said.Line{Open: true, IDs: []string{"E35"}, By: signature.Kubeadm | signature.Events, With: []string{"health check failed"}, Until: []string{"Q32"}, Subject: "an etcd learner", Severity: report.Medium,
+		said.Line{Open: true, IDs: []string{"learner-rpc-unsupported"}, By: signature.Kubeadm | signature.Events, With: []string{"health check failed"}, Until: []string{"kubeadm-wait-succeeded"}, Subject: "an etcd learner", Severity: report.Medium,
 			Says: "the check of a member's health fails because it is a learner, which was not promoted"},
-		said.Line{Open: true, IDs: []string{"Q60"}, Until: []string{"Q32"}, Subject: "an etcd member", Severity: report.High,
+		said.Line{Open: true, IDs: []string{"kubeadm-etcd-status-failed"}, Until: []string{"kubeadm-wait-succeeded"}, Subject: "an etcd member", Severity: report.High,
 			Says: "a member that was just added does not answer, and the join waits for it",
 			Fix: []report.Step{
 				{Text: "Look at etcd on the new node first: whether its container runs, what its log says, and whether the address it was added with is the right one of its machine."},
 				{Text: "See on an old member that it counts as a voter already; while it does not run, remove it before anything else fails.", Command: "etcdctl member list -w table"},
 			}},
-		said.Line{Open: true, IDs: []string{"E159"}, Lasting: 5 * time.Minute, Past: 10 * time.Minute, Subject: "an etcd learner", Severity: report.High,
+		said.Line{Open: true, IDs: []string{"still-a-learner"}, Lasting: 5 * time.Minute, Past: 10 * time.Minute, Subject: "an etcd learner", Severity: report.High,
 			Says: "this server waits to be promoted, and its control plane with it"},
-		said.Line{IDs: []string{"E157"}, Until: []string{"E89"}, Subject: "an etcd member", Severity: report.High,
+		said.Line{IDs: []string{"cluster-info-unavailable"}, Until: []string{"etcd-serving"}, Subject: "an etcd member", Severity: report.High,
 			Says: "etcd here has no data, is to join a cluster, and reaches no member of it",
 			Fix: []report.Step{
 				{Text: "See on the machines its --initial-cluster names whether etcd runs, and that port 2380 is open from here to them."},
 				{Text: "If none of them has data either, the cluster is gone: restore a snapshot. Never start one with --initial-cluster-state=new beside members that have data."},
 			}},
-		said.Line{Open: true, IDs: []string{"E156"}, Subject: "an etcd member", Severity: report.High,
+		said.Line{Open: true, IDs: []string{"rke-member-add-failed"}, Subject: "an etcd member", Severity: report.High,
 			Says: "an installer gave up waiting for a new etcd member"},
-		said.Line{Open: true, IDs: []string{"E64"}, Until: []string{"Q32"}, Over: leaving, Subject: "an etcd member", Severity: report.High,
+		said.Line{Open: true, IDs: []string{"reconfiguration-refused"}, Until: []string{"kubeadm-wait-succeeded"}, Over: leaving, Subject: "an etcd member", Severity: report.High,
 			Says: "a member that was added never started, and no other can be added"},
 	),
 })
@@ -66,7 +66,7 @@ func leaving(p *analyze.Pass, n *bundle.Node, last time.Time) bool {
 	if err != nil {
 		return false
 	}
-	h, ok := l.Last(signature.Kubeadm, "Q61")
+	h, ok := l.Last(signature.Kubeadm, "reset-removes-member")
 	return ok && !h.Time.After(last)
 }
 
@@ -159,8 +159,8 @@ func joinHits(p *analyze.Pass) []logs.At {
 	var out []logs.At
 	for _, n := range p.All() {
 		if l, err := logs.OnNode.Try(p, n); err == nil {
-			out = append(out, l.Hits(0, "E30", "E31", "E33")...)
-			out = append(out, l.Hits(signature.Kubeadm, "Q15")...)
+			out = append(out, l.Hits(0, "too-many-learners", "learner-not-in-sync", "learner-promotion-rejected")...)
+			out = append(out, l.Hits(signature.Kubeadm, "learner-not-started")...)
 		}
 	}
 	logs.SortHits(out)
@@ -183,7 +183,7 @@ func learner(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Membe
 	}
 	f.Evidence = claims(m)
 	for _, h := range hits {
-		if h.Stat.Sig.ID == "E30" {
+		if h.Stat.Sig.Name == "too-many-learners" {
 			f.Severity = report.High
 			why = append(why, "another member was refused because of it")
 			f.Evidence = append(f.Evidence, analyze.Context(h.Ref(), h.Excerpt()))
@@ -191,7 +191,7 @@ func learner(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Membe
 		}
 	}
 	for _, h := range hits {
-		if h.Stat.Sig.ID != "E30" {
+		if h.Stat.Sig.Name != "too-many-learners" {
 			why = append(why, fmt.Sprintf("its promotion was refused %s", logs.Times(count102(hits))))
 			f.Evidence = append(f.Evidence, analyze.Context(h.Ref(), h.Excerpt()))
 			break
@@ -216,7 +216,7 @@ func learner(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Membe
 func count102(hits []logs.At) int {
 	n := 0
 	for _, h := range hits {
-		if h.Stat.Sig.ID != "E30" {
+		if h.Stat.Sig.Name != "too-many-learners" {
 			n++
 		}
 	}

@@ -32,22 +32,22 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{quorum.Joined, logs.OnNode, quorum.Nodes, kubeadm.Cluster},
 	Run:   staleMembers,
 	Fallback: said.In(
-		said.Line{IDs: []string{"Q03"}, Subject: "an etcd member", Severity: report.High,
+		said.Line{IDs: []string{"kubeadm-etcd-unhealthy"}, Subject: "an etcd member", Severity: report.High,
 			Says: "a listed member does not answer and stops every join and upgrade"},
-		said.Line{IDs: []string{"E118"}, Subject: "an etcd member", Severity: report.High,
+		said.Line{IDs: []string{"peer-urls-exist"}, Subject: "an etcd member", Severity: report.High,
 			Says: "a join stops because etcd lists this machine already, from an earlier attempt",
 			Fix: []report.Step{
 				{Text: "On a healthy control-plane node find the row with this machine's address, and remove it unless its etcd runs.", Command: "etcdctl member list -w table && etcdctl member remove ID"},
 				{Text: "On this machine clean up what the attempt left, and join again.", Command: "kubeadm reset"},
 			}},
-		said.Line{IDs: []string{"E153"}, Until: []string{"E84", "E89"}, Subject: "an etcd member", Severity: report.High,
+		said.Line{IDs: []string{"duplicate-node-name"}, Until: []string{"member-published", "etcd-serving"}, Subject: "an etcd member", Severity: report.High,
 			Says: "the cluster still lists a member of this server's name, and this server has lost its data or its name is taken",
 			Fix: append([]report.Step{{Text: "If this machine was a member before, delete its Node on a healthy server, and the member goes with it (kubectl delete node); if another machine has the name, give this one a name of its own.", Command: "kubectl get nodes -o wide"}},
 				recipe.Rejoin()...)},
-		disagree(said.Line{IDs: []string{"E154"}}),
+		disagree(said.Line{IDs: []string{"stream-id-mismatch"}}),
 		// A member that starts or stops knows its peers later, or no longer, than they know it.
-		disagree(said.Line{IDs: []string{"E155"}, Run: 10 * time.Second}),
-		said.Line{IDs: []string{"E19", "E62"}, Subject: "etcd members", Severity: report.Medium,
+		disagree(said.Line{IDs: []string{"unknown-remote-peer"}, Run: 10 * time.Second}),
+		said.Line{IDs: []string{"peer-urls-invalid", "member-count-unequal"}, Subject: "etcd members", Severity: report.Medium,
 			Says: "the members etcd lists are not those it was started with",
 			Fix: []report.Step{
 				{Text: "Compare the member list with --initial-cluster of the member that does not start: it must name every listed member, each with its name and peer URL, and itself with the URL it was added with.", Command: "etcdctl member list -w table"},
@@ -58,7 +58,7 @@ var _ = Rules.Add(&analyze.Rule{
 })
 
 func disagree(l said.Line) said.Line {
-	l.Until, l.Subject, l.Severity = []string{"E17"}, "etcd members", report.Medium
+	l.Until, l.Subject, l.Severity = []string{"member-permanently-removed"}, "etcd members", report.Medium
 	l.Says = "members disagree on who lives at an address: one was removed or added anew, and some still know the old one"
 	l.Fix = []report.Step{
 		{Text: "Compare the member lists of all members, and each member's own id with the one listed at its address.", Command: "etcdctl member list -w table; etcdctl endpoint status --cluster -w table"},
@@ -106,15 +106,15 @@ func removed(p *analyze.Pass) (told bool) {
 		if err != nil {
 			continue
 		}
-		h, ok := l.Last(signature.Etcd, "E17")
+		h, ok := l.Last(signature.Etcd, "member-permanently-removed")
 		if !ok {
 			continue
 		}
-		if s, ok := l.Last(signature.Etcd, "E89"); ok && s.Time.After(h.Time) {
+		if s, ok := l.Last(signature.Etcd, "etcd-serving"); ok && s.Time.After(h.Time) {
 			continue // it serves again since
 		}
 		if slices.ContainsFunc(l.Ended(signature.Etcd), func(d logs.Ended) bool {
-			return d.Sig != "E17" && d.Class == logs.ClassMembers && d.Line.Time.After(h.Time)
+			return d.Sig != "member-permanently-removed" && d.Class == logs.ClassMembers && d.Line.Time.After(h.Time)
 		}) {
 			continue // it has other data since, and fails for another reason
 		}
@@ -255,7 +255,7 @@ func joinsItself(p *analyze.Pass, m *quorum.Member) (logs.At, bool) {
 		if err != nil {
 			continue
 		}
-		for _, h := range l.Hits(signature.Kubeadm, "Q03", "G02", "G10") {
+		for _, h := range l.Hits(signature.Kubeadm, "kubeadm-etcd-unhealthy", "grpc-dial-failed", "grpc-transport-failed") {
 			if joiner(h) != m.Name {
 				continue
 			}
@@ -367,7 +367,7 @@ func inTheWay(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Memb
 		if err != nil {
 			continue
 		}
-		for _, h := range l.Hits(signature.Kubeadm, "Q03") {
+		for _, h := range l.Hits(signature.Kubeadm, "kubeadm-etcd-unhealthy") {
 			if strings.Contains(h.Excerpt(), "connection refused") || !slices.ContainsFunc(m.Proofs, func(x quorum.Proof) bool { return x.Ref.Path == h.Ref().Path && x.Ref.Line == h.Line }) {
 				continue
 			}

@@ -35,7 +35,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{logs.OnNode, etcdwal.OnNode},
 	Run:   leaderChurn,
 	Fallback: said.In(
-		said.Line{IDs: []string{"E41"}, By: signature.APIServer, Lasting: 2 * time.Minute, Past: 10 * time.Minute, Subject: "etcd leader", Severity: report.Medium,
+		said.Line{IDs: []string{"etcd-leader-changed"}, By: signature.APIServer, Lasting: 2 * time.Minute, Past: 10 * time.Minute, Subject: "etcd leader", Severity: report.Medium,
 			Says: "the API server meets one change of etcd's leader after another"},
 	),
 })
@@ -59,7 +59,7 @@ func leaderChurn(p *analyze.Pass) error {
 			continue
 		}
 		any = true
-		for _, h := range ln.Hits(signature.Etcd, "R01", "R02", "R03") {
+		for _, h := range ln.Hits(signature.Etcd, "raft-became-leader", "raft-elected-leader", "raft-changed-leader") {
 			t := h.Value("term")
 			if t == "" || h.Time.IsZero() {
 				continue
@@ -68,8 +68,8 @@ func leaderChurn(p *analyze.Pass) error {
 				byTerm[t] = &change{term: t, leader: h.Value("leader"), at: h}
 			}
 		}
-		excuses = append(excuses, ln.Hits(signature.Etcd, "E52", "E68", "E95", "E99")...)
-		signs = append(signs, ln.Hits(signature.Etcd, "E05", "E06", "E12", "E13")...)
+		excuses = append(excuses, ln.Hits(signature.Etcd, "etcd-starting", "etcd-signal-received", "etcd-closed", "leadership-transferred")...)
+		signs = append(signs, ln.Hits(signature.Etcd, "slow-fdatasync", "late-heartbeat", "peer-stream-lost", "peer-inactive")...)
 		for _, s := range ln.Of(signature.Etcd) {
 			if f := s.Result.First; !f.IsZero() && (from.IsZero() || f.Before(from)) {
 				from = f
@@ -167,8 +167,8 @@ func churn(sev report.Severity, msg string, changes []*change) analyze.Finding {
 	var ev []analyze.Evidence
 	for i, c := range changes {
 		if c.before != nil {
-			switch c.before.Stat.Sig.ID {
-			case "E05", "E06":
+			switch c.before.Stat.Sig.Name {
+			case "slow-fdatasync", "late-heartbeat":
 				disk++
 			default:
 				net++

@@ -51,7 +51,7 @@ var sqlSaid = said.Always(
 
 // sqlSlow is about the database that k3s has without etcd.
 func sqlSlow(l said.Line) said.Line {
-	l.IDs, l.Subject, l.Severity = []string{"E158"}, "the SQL database", report.Medium
+	l.IDs, l.Subject, l.Severity = []string{"sql-database-locked"}, "the SQL database", report.Medium
 	l.Says = "the SQL database that stands in for etcd does not keep up, and leases are lost"
 	l.Fix = []report.Step{
 		{Text: "See how large the database is and what else uses its disk: an SD card or a shared volume is too slow, and a database that was never compacted makes every query slow.", Command: "ls -lh /var/lib/rancher/k3s/server/db/; iostat -x 1 5"},
@@ -74,24 +74,24 @@ func slowDisk(p *analyze.Pass) error {
 		return logs.Suspended(quiet, at.Time, took(at)) || slices.ContainsFunc(busy, func(w window) bool { return !at.Time.Before(w.from) && !at.Time.After(w.to) })
 	}
 	var syncs, applies []slow
-	for _, at := range n.Hits(signature.Etcd, "E05") {
+	for _, at := range n.Hits(signature.Etcd, "slow-fdatasync") {
 		if d := took(at); d >= ms(p.Param("sync")) && !excused(at) {
 			syncs = append(syncs, slow{at, d})
 		}
 	}
-	for _, at := range n.Hits(signature.Etcd, "E07") {
+	for _, at := range n.Hits(signature.Etcd, "slow-apply") {
 		if !largeRead(at) && !excused(at) {
 			applies = append(applies, slow{at, took(at)})
 		}
 	}
-	late := logs.Busiest(n.Find(signature.Etcd, "E06"))
-	lateHits := n.Hits(signature.Etcd, "E06")
+	late := logs.Busiest(n.Find(signature.Etcd, "late-heartbeat"))
+	lateHits := n.Hits(signature.Etcd, "late-heartbeat")
 	if total := len(lateHits); total > 0 {
 		lateHits = slices.DeleteFunc(lateHits, excused)
 		late.Count = late.Count * len(lateHits) / total
 	}
-	all := logs.Busiest(n.Find(signature.Etcd, "E07"))
-	if total := len(n.Hits(signature.Etcd, "E07")); total > 0 { // what was excused does not count
+	all := logs.Busiest(n.Find(signature.Etcd, "slow-apply"))
+	if total := len(n.Hits(signature.Etcd, "slow-apply")); total > 0 { // what was excused does not count
 		all.Count = all.Count * len(applies) / total
 	}
 	worst := func(s []slow) []slow {
@@ -112,7 +112,7 @@ func slowDisk(p *analyze.Pass) error {
 		f.Evidence = append(f.Evidence, analyze.Context(s.at.Ref(), s.at.Excerpt()))
 	}
 	if len(syncs) > 0 {
-		said = append(said, fmt.Sprintf("%s of the write-ahead log, the longest %s", howMany(len(syncs)+dropped(n, "E05"), "slow sync"), bundle.FormatDuration(worst(syncs)[0].took)))
+		said = append(said, fmt.Sprintf("%s of the write-ahead log, the longest %s", howMany(len(syncs)+dropped(n, "slow-fdatasync"), "slow sync"), bundle.FormatDuration(worst(syncs)[0].took)))
 		if len(syncs) == 1 && len(applies) == 0 && len(lateHits) == 0 {
 			f.Confidence = report.Possible
 		}
@@ -192,8 +192,8 @@ type window struct{ from, to time.Time }
 // busyWindows are the times in which a member defragments: it serves nothing.
 func busyWindows(n *logs.Node) []window {
 	var out []window
-	ends := n.Hits(signature.Etcd, "E78")
-	for _, s := range n.Hits(signature.Etcd, "E56") {
+	ends := n.Hits(signature.Etcd, "defrag-finished")
+	for _, s := range n.Hits(signature.Etcd, "defrag-started") {
 		w := window{s.Time, s.Time.Add(30 * time.Second)}
 		for _, e := range ends {
 			if e.Time.After(s.Time) {

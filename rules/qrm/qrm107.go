@@ -129,8 +129,8 @@ func peerLost(p *analyze.Pass) error {
 
 // electing reports whether a member's log ends without a leader.
 func electing(n *logs.Node) bool {
-	lost, ok := n.Last(signature.Etcd, "R04", "R05", "R06", "E04", "E40")
-	won, led := n.Last(signature.Etcd, "R01", "R02", "R03", "E84")
+	lost, ok := n.Last(signature.Etcd, "raft-lost-leader", "raft-election-started", "raft-pre-candidate", "health-false-no-leader", "etcd-no-leader")
+	won, led := n.Last(signature.Etcd, "raft-became-leader", "raft-elected-leader", "raft-changed-leader", "member-published")
 	return ok && (!led || lost.Time.After(won.Time))
 }
 
@@ -275,7 +275,7 @@ const pause = 10 * time.Second
 // last: an excerpt too short to tell a cut connection from a restart, of a
 // process that did not just start itself.
 func (q *peer) always(n *logs.Node, end time.Time) bool {
-	_, started := n.Last(signature.Etcd, "E52")
+	_, started := n.Last(signature.Etcd, "etcd-starting")
 	if started || q.first == nil || q.unhealthy == nil {
 		return false
 	}
@@ -298,18 +298,18 @@ func view(n *logs.Node) []*peer {
 		out = append(out, q)
 		return q
 	}
-	for _, at := range n.Hits(signature.Etcd, "E10", "E12", "E13", "E51", "E52", "E80") {
+	for _, at := range n.Hits(signature.Etcd, "peer-unhealthy", "peer-stream-lost", "peer-inactive", "peer-active", "etcd-starting", "member-removed") {
 		if at.Time.IsZero() {
 			continue
 		}
 		id := at.Value("peer-id") + at.Value("remote-peer-id")
-		switch at.Stat.Sig.ID {
-		case "E52": // a new process starts with no opinion
+		switch at.Stat.Sig.Name {
+		case "etcd-starting": // a new process starts with no opinion
 			for _, q := range out {
 				q.lost, q.unhealthy, q.unhealthyN, q.first = nil, nil, 0, nil
 			}
 			continue
-		case "E80":
+		case "member-removed":
 			gone := at.Value("removed-remote-peer-id")
 			out = slices.DeleteFunc(out, func(q *peer) bool { return q.id == gone })
 			continue
@@ -318,24 +318,24 @@ func view(n *logs.Node) []*peer {
 			continue
 		}
 		q := get(id)
-		switch at.Stat.Sig.ID {
-		case "E10":
+		switch at.Stat.Sig.Name {
+		case "peer-unhealthy":
 			q.unhealthy = &at
 			q.unhealthyN++
 			if e := at.Value("error"); e != "" {
 				q.lastError = e
 			}
-		case "E13":
+		case "peer-inactive":
 			q.lost = &at
 			q.firstLoss = cmp.Or(q.firstLoss, &at)
 			times[q] = append(times[q], at.Time)
 			if e := at.Value("error"); e != "" {
 				q.lastError = e
 			}
-		case "E51":
+		case "peer-active":
 			q.lost, q.unhealthy, q.unhealthyN = nil, nil, 0
 		}
-		if q.first == nil && at.Stat.Sig.ID != "E51" {
+		if q.first == nil && at.Stat.Sig.Name != "peer-active" {
 			q.first = &at
 		}
 	}

@@ -41,7 +41,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{staticpod.Manifests, quorum.Joined},
 	Run:   tlsRejected,
 	Fallback: said.In(
-		said.Line{IDs: []string{"X61"}, Subject: "etcd client port", Severity: report.Medium, Says: "who checks etcd's health is not let in, or does not accept its certificate"},
+		said.Line{IDs: []string{"componentstatus-tls"}, Subject: "etcd client port", Severity: report.Medium, Says: "who checks etcd's health is not let in, or does not accept its certificate"},
 	),
 })
 
@@ -76,11 +76,11 @@ func tlsRejected(p *analyze.Pass) error {
 			r.remotes[remote]++
 		}
 	}
-	named := n.Hits(signature.Etcd, "E76", "E77")
-	for _, port := range []struct{ id, subject string }{{"E76", "etcd peer port"}, {"E77", "etcd client port"}, {"E44", "etcd"}} {
+	named := n.Hits(signature.Etcd, "peer-connection-rejected", "client-connection-rejected")
+	for _, port := range []struct{ id, subject string }{{"peer-connection-rejected", "etcd peer port"}, {"client-connection-rejected", "etcd client port"}, {"connection-rejected", "etcd"}} {
 		for _, at := range n.Hits(signature.Etcd, port.id) {
 			// Until 3.5 the line does not say which port; later ones are of E76 or E77 too.
-			if port.id == "E44" && slices.ContainsFunc(named, func(h logs.At) bool { return h.Stream == at.Stream && h.Line == at.Line }) {
+			if port.id == "connection-rejected" && slices.ContainsFunc(named, func(h logs.At) bool { return h.Stream == at.Stream && h.Line == at.Line }) {
 				continue
 			}
 			if c := signature.ConnError(at.Value("error")); c.TLS() || c.Noise() {
@@ -95,12 +95,12 @@ func tlsRejected(p *analyze.Pass) error {
 			}
 		}
 	}
-	for _, at := range n.Hits(signature.Etcd, "E10") { // the other side of it
+	for _, at := range n.Hits(signature.Etcd, "peer-unhealthy") { // the other side of it
 		if c := signature.ConnError(at.Value("error")); c.TLS() {
 			add("connection to a peer", c, at, "")
 		}
 	}
-	for _, at := range n.Hits(signature.APIServer, "G10") {
+	for _, at := range n.Hits(signature.APIServer, "grpc-transport-failed") {
 		// The peer port and plain text are a wrong URL, not a refused certificate.
 		if c := signature.ConnError(at.Value("err")); c.TLS() && c != signature.ConnPeerPort && c != signature.ConnPlain {
 			add("API server to etcd", c, at, "")
@@ -180,7 +180,7 @@ func (r *refusal) judge(p *analyze.Pass, n *logs.Node, known map[string]bool, li
 // letIn finds a start of the API server after the last refusal that it outlived:
 // without etcd it ends within 20 seconds.
 func letIn(n *logs.Node, refused time.Time) (logs.At, bool) {
-	start, ok := n.Last(signature.APIServer, "X26")
+	start, ok := n.Last(signature.APIServer, "version-announced")
 	if !ok || refused.IsZero() || !start.Time.After(refused) {
 		return start, false
 	}

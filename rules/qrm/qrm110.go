@@ -32,7 +32,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{etcddb.OnNode, etcdctl.OnNode, logs.OnNode, quorum.Compared, objects.OnNode},
 	Run:   corruptAlarm,
 	Fallback: said.In(
-		said.Line{IDs: []string{"E107"}, Subject: "etcd data", Severity: report.Critical,
+		said.Line{IDs: []string{"alarm-corrupt"}, Subject: "etcd data", Severity: report.Critical,
 			Says: "etcd answers that its members hold different data"},
 	),
 })
@@ -138,9 +138,9 @@ func corruptLines(p *analyze.Pass) (hits []logs.At, cleared logs.At, over bool) 
 		if err != nil {
 			continue
 		}
-		hits = append(hits, l.Hits(signature.Etcd, "E36", "E37", "E92")...)
-		hits = append(hits, l.Hits(0, "E38")...)
-		for _, h := range l.Hits(signature.Etcd, "E103") {
+		hits = append(hits, l.Hits(signature.Etcd, "initial-hash-mismatch", "compaction-hash-mismatch", "hash-mismatch")...)
+		hits = append(hits, l.Hits(0, "corrupt-cluster")...)
+		for _, h := range l.Hits(signature.Etcd, "alarm-raised") {
 			if h.Value("alarm") == "CORRUPT" {
 				hits = append(hits, h)
 			}

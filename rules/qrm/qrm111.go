@@ -137,7 +137,7 @@ func startedWithin(p *analyze.Pass, n *bundle.Node, at time.Time, minutes float6
 	if err != nil {
 		return false
 	}
-	h, ok := l.Last(signature.Etcd, "E52")
+	h, ok := l.Last(signature.Etcd, "etcd-starting")
 	return ok && at.Sub(h.Time).Minutes() < minutes
 }
 

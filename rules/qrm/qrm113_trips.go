@@ -74,7 +74,7 @@ func logged(p *analyze.Pass, n *bundle.Node) (out []trip) {
 	}
 	by := map[string][]trip{}
 	var peers []string
-	for _, at := range l.Hits(signature.Etcd, "E10", "E11") {
+	for _, at := range l.Hits(signature.Etcd, "peer-unhealthy", "peer-clock-drift") {
 		if e := at.Value("error"); strings.Contains(e, "dial ") || strings.Contains(e, "tls: ") {
 			continue // nobody answers there: what is written is left from the peer's last moments
 		}

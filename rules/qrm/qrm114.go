@@ -37,7 +37,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants:  []analyze.Need{quorum.Servers, etcddb.OnNode, logs.OnNode, cri.OnNode, staticpod.Manifests, provenance.OfNode},
 	Run:    etcdVersions,
 	Fallback: said.In(
-		said.Line{IDs: []string{"E46"}, Subject: "etcd versions", Severity: report.High,
+		said.Line{IDs: []string{"peer-version-incompatible"}, Subject: "etcd versions", Severity: report.High,
 			Says: "etcd refuses a member whose version is too low, as when a minor version was skipped"},
 	),
 })
@@ -216,7 +216,7 @@ func firstStart(p *analyze.Pass, r *running) (first time.Time) {
 	}
 	for _, n := range r.nodes {
 		if l, err := logs.OnNode.Try(p, n); err == nil {
-			for _, at := range l.Hits(signature.Etcd, "E52") {
+			for _, at := range l.Hits(signature.Etcd, "etcd-starting") {
 				if v, ok := releases.Parse(cmp.Or(at.Value("etcd-version"), at.Value("etcdversion"))); ok && v == r.v {
 					take(at.Time)
 				}

@@ -29,7 +29,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{staticpod.Manifests, logs.OnNode},
 	Run:   corruptCheck,
 	Fallback: said.Always(
-		said.Line{IDs: []string{"X09"}, By: signature.Etcd, Subject: "file descriptors", Severity: report.Medium,
+		said.Line{IDs: []string{"too-many-open-files"}, By: signature.Etcd, Subject: "file descriptors", Severity: report.Medium,
 			Says: "etcd runs out of file descriptors"},
 	),
 })
@@ -48,7 +48,7 @@ func corruptCheck(p *analyze.Pass) error {
 	}
 	if l, err := logs.OnNode.Try(p, p.Node()); err == nil && l.Heard(p, signature.Etcd) {
 		looked = true
-		if h, ok := l.Last(signature.Etcd, "E45", "E91"); ok && h.Lasts(stillShort) {
+		if h, ok := l.Last(signature.Etcd, "descriptors-nearly-used", "descriptor-limit-low"); ok && h.Lasts(stillShort) {
 			p.Report(analyze.Finding{Subject: "etcd file descriptors", Severity: report.Medium, ObservedAt: h.Time, Evidence: []analyze.Evidence{h.See()},
 				Message: "etcd is short of file descriptors: " + lower(h.Stat.Sig.Means)})
 		}

@@ -34,8 +34,8 @@ func logBehind(p *analyze.Pass) error {
 	var f *analyze.Finding
 	if l, err := logs.OnNode.Try(p, p.Node()); err == nil && l.Heard(p, signature.Etcd) {
 		looked = true
-		served, _ := l.Last(signature.Etcd, "E89") // it cannot while this is so
-		if h, ok := l.Last(signature.Etcd, "R08"); ok && !served.Time.After(h.Time) {
+		served, _ := l.Last(signature.Etcd, "etcd-serving") // it cannot while this is so
+		if h, ok := l.Last(signature.Etcd, "raft-commit-out-of-range"); ok && !served.Time.After(h.Time) {
 			f = &analyze.Finding{Subject: "etcd member", Severity: report.Critical, ObservedAt: h.Time, Evidence: []analyze.Evidence{h.See()},
 				Message: fmt.Sprintf("entry %s is committed, the log of this member ends at %s: its data directory is older than what it had acknowledged, or lost its end", h.Value("commit"), h.Value("last"))}
 		}

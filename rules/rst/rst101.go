@@ -37,7 +37,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{etcddb.OnNode, etcdctl.OnNode, staticpod.Manifests, objects.Cluster, running.Config, logs.OnNode, quorum.Joined},
 	Run:   defaultIdentity,
 	Fallback: said.In(
-		said.Line{IDs: []string{"E79"}, With: []string{"8e9e05c52164694d"}, Past: 30 * 24 * time.Hour, Subject: "a restored member", Severity: report.Medium,
+		said.Line{IDs: []string{"member-added"}, With: []string{"8e9e05c52164694d"}, Past: 30 * 24 * time.Hour, Subject: "a restored member", Severity: report.Medium,
 			Says: "a snapshot was restored without the member's own name and addresses"},
 	),
 })
@@ -214,7 +214,7 @@ func identityContext(p *analyze.Pass, n *bundle.Node) (out []analyze.Evidence) {
 		}
 	}
 	if l, err := logs.OnNode.Try(p, n); err == nil {
-		if hit, ok := l.Last(signature.Etcd, "E88"); ok {
+		if hit, ok := l.Last(signature.Etcd, "default-member-name"); ok {
 			out = append(out, analyze.Context(hit.Ref(), hit.Excerpt()))
 		}
 	}

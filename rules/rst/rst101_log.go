@@ -28,7 +28,7 @@ func defaultInLog(p *analyze.Pass, several bool) bool {
 			continue
 		}
 		urls, ok := m.Component(staticpod.Etcd).Setting("initial-advertise-peer-urls")
-		hits := l.Hits(signature.Etcd, "E117")
+		hits := l.Hits(signature.Etcd, "member-starting")
 		i := slices.IndexFunc(hits, func(h logs.At) bool { return h.Value("local-member-id") == id || h.Value("member") == id })
 		// Its identity may be the only thing left of a restore, or of an old address.
 		moved := slices.ContainsFunc(hits, func(h logs.At) bool {

@@ -34,15 +34,15 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants:  []analyze.Need{etcddb.OnNode, logs.OnNode, pki.Starts},
 	Run:    wentBack,
 	Fallback: said.In(
-		said.Line{IDs: []string{"A23"}, Subject: "watch cache", Severity: report.Medium,
+		said.Line{IDs: []string{"cache-inconsistent"}, Subject: "watch cache", Severity: report.Medium,
 			Says: "an API server holds other objects in its cache than its store, as after a restore to a lower revision"},
-		said.Line{IDs: []string{"E160"}, Subject: "revisions", Severity: report.Medium,
+		said.Line{IDs: []string{"future-revision"}, Subject: "revisions", Severity: report.Medium,
 			Says: "etcd is asked for a later revision than it has: a member is behind or holds other data, or a restore went back",
 			Fix: []report.Step{
 				{Text: "Compare revision and raft index of all members, some times in a row: one that stays behind at the same index holds other data (QRM109).", Command: "etcdctl endpoint status --cluster -w json"},
 				{Text: "If all agree and a snapshot was restored: restart the API servers, then controller-manager, scheduler and kubelets."},
 			}},
-		said.Line{IDs: []string{"A80"}, Lasting: 2 * time.Minute, Sure: farApart, Subject: "a client's cache", Severity: report.High,
+		said.Line{IDs: []string{"resource-version-too-large"}, Lasting: 2 * time.Minute, Sure: farApart, Subject: "a client's cache", Severity: report.High,
 			Says: "clients ask for a later revision than the store has, as after a restore without a revision bump"},
 	),
 })
@@ -78,7 +78,7 @@ func wentBack(p *analyze.Pass) error {
 	}
 	var prev logs.At
 	var before int64
-	for _, hit := range l.Hits(signature.Etcd, "E50") {
+	for _, hit := range l.Hits(signature.Etcd, "kvstore-restored") {
 		rev, err := strconv.ParseInt(hit.Value("current-rev"), 10, 64)
 		if err != nil || hit.Time.IsZero() {
 			continue

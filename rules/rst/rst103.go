@@ -83,7 +83,7 @@ func through(l *logs.Node, name string, at time.Time) (pki.Start, bool) {
 	if s.Result.First.IsZero() || !s.Result.Last.After(at) {
 		return pki.Start{}, false
 	}
-	if hit, ok := l.Last(by, "X26", "X27", "X28"); ok && hit.Stream == s {
+	if hit, ok := l.Last(by, "version-announced", "scheduler-starting", "kubelet-starting"); ok && hit.Stream == s {
 		return pki.Start{Component: name, At: hit.Time, Ref: hit.Ref(), Text: hit.Excerpt()}, true
 	}
 	return pki.Start{Component: name, At: s.Result.First, Ref: s.Ref(1, 0), Text: "writes without a new start since " + bundle.FormatTime(s.Result.First)}, true
@@ -133,7 +133,7 @@ func clusterID(p *analyze.Pass, n *bundle.Node) uint64 {
 // restoreTime is when etcd first opened a store at a lower revision than before.
 func restoreTime(p *analyze.Pass, n *bundle.Node, l *logs.Node) (time.Time, analyze.Evidence, bool) {
 	var before int64
-	for _, hit := range l.Hits(signature.Etcd, "E50") {
+	for _, hit := range l.Hits(signature.Etcd, "kvstore-restored") {
 		rev, err := strconv.ParseInt(hit.Value("current-rev"), 10, 64)
 		if err != nil || hit.Time.IsZero() {
 			continue
@@ -145,12 +145,12 @@ func restoreTime(p *analyze.Pass, n *bundle.Node, l *logs.Node) (time.Time, anal
 	}
 	// A restore sets the raft index back to the number of members, whatever the
 	// revision; only the first start after it finds that.
-	for _, hit := range l.Hits(signature.Etcd, "E109") {
+	for _, hit := range l.Hits(signature.Etcd, "consistent-index-restored") {
 		index, err := strconv.ParseInt(hit.Value("index"), 10, 64)
 		if err != nil || index < 1 || index > maxMembers || hit.Time.IsZero() {
 			continue
 		}
-		for _, o := range l.Hits(signature.Etcd, "E50") {
+		for _, o := range l.Hits(signature.Etcd, "kvstore-restored") {
 			if o.Stream != hit.Stream || o.Line < hit.Line {
 				continue
 			}

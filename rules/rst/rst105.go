@@ -30,18 +30,18 @@ var _ = Rules.Add(&analyze.Rule{
 	Needs: []analyze.Need{etcddb.OnNode},
 	Run:   integrity,
 	Fallback: said.In(
-		said.Line{IDs: []string{"E115"}, Subject: "restore", Severity: report.High,
+		said.Line{IDs: []string{"restore-dir-not-empty"}, Subject: "restore", Severity: report.High,
 			Says: "the snapshot was not restored: the directory holds something already",
 			Fix: []report.Step{
 				{Text: "Restore into a new directory beside it; what is in the old one may be the last good data.", Command: "etcdutl snapshot restore FILE --data-dir /var/lib/etcd-restored --name NAME --initial-cluster NAME=https://IP:2380 --initial-advertise-peer-urls https://IP:2380"},
 				{Text: "With etcd stopped, change places: move the old member directory aside and the new one in. A mount point itself stays where it is.", Command: "mv /var/lib/etcd/member /var/lib/etcd-restored/old-member && mv /var/lib/etcd-restored/member /var/lib/etcd/"},
 			}},
-		said.Line{IDs: []string{"E116"}, Subject: "restore", Severity: report.High,
+		said.Line{IDs: []string{"restore-name-not-found"}, Subject: "restore", Severity: report.High,
 			Says: "the snapshot was not restored: --name is not among the members of --initial-cluster",
 			Fix:  []report.Step{{Text: "Give restore the node's whole identity, as etcd's manifest has it: --name, --initial-cluster with that name in it, --initial-advertise-peer-urls.", Command: "grep -E 'name=|initial' /etc/kubernetes/manifests/etcd.yaml"}}},
-		said.Line{IDs: []string{"E105"}, Subject: "snapshot", Severity: report.Critical,
+		said.Line{IDs: []string{"snapshot-hash-wrong"}, Subject: "snapshot", Severity: report.Critical,
 			Says: "a snapshot was refused: it is not what was saved"},
-		said.Line{IDs: []string{"E104"}, Subject: "snapshot", Severity: report.Medium,
+		said.Line{IDs: []string{"snapshot-hash-missing"}, Subject: "snapshot", Severity: report.Medium,
 			Says: "a snapshot was refused: it is a copy of the database file, or cut off, and has no checksum at its end"},
 	),
 })

@@ -23,23 +23,27 @@ import (
 
 // A Line is a text with which a program names the fault of a rule.
 type Line struct {
-	IDs      []string           // signatures; any of them
-	By       signature.Emitter  // who must have written it; 0: whoever may
-	With     []string           // words of which one must be in the line, if any are given
-	Without  []string           // words that make the line be about something else
-	Until    []string           // signatures that show, when written later, that it is over
-	Past     time.Duration      // how long a program must go on without it for it to be over; 0: an hour
-	Lasting  time.Duration      // it counts only when it went on for so long: it also happens in passing
-	Sure     func(logs.At) bool // a line that shows by itself that it is nothing passing, whatever Lasting asks
-	Run      time.Duration      // an unbroken run of it must have been so long: it also happens while a program starts or stops
-	Over     Over               // other evidence that it is over
-	Open     bool               // it counts only where the files left the question open
-	Named    bool               // what With found ends with the subject's name, which stands for %s in Says
-	Why      []string           // signatures of lines that say why; the newest that names the subject is quoted too
-	Subject  string
-	Severity report.Severity
-	Says     string // what it means; the program's own words follow
-	Fix      []report.Step
+	IDs     []string           // signatures; any of them
+	By      signature.Emitter  // who must have written it; 0: whoever may
+	With    []string           // words of which one must be in the line, if any are given
+	Without []string           // words that make the line be about something else
+	Until   []string           // signatures that show, when written later, that it is over
+	Past    time.Duration      // how long a program must go on without it for it to be over; 0: an hour
+	Lasting time.Duration      // it counts only when it went on for so long: it also happens in passing
+	Sure    func(logs.At) bool // a line that shows by itself that it is nothing passing, whatever Lasting asks
+	Run     time.Duration      // an unbroken run of it must have been so long: it also happens while a program starts or stops
+	Over    Over               // other evidence that it is over
+	Open    bool               // it counts only where the files left the question open
+	Named   bool               // what With found ends with the subject's name, which stands for %s in Says
+	Why     []string           // signatures of lines that say why; the newest that names the subject is quoted too
+	Subject string
+	// Kind, Reason and Component are those of the finding; empty ones are the rule's.
+	Kind      report.FindingKind
+	Reason    report.Reason
+	Component report.ComponentName
+	Severity  report.Severity
+	Says      string // what it means; the program's own words follow
+	Fix       []report.Step
 }
 
 // An Over reports whether evidence other than the log shows that what a node's
@@ -124,6 +128,7 @@ func (x *Line) look(p *analyze.Pass, n *bundle.Node, l *logs.Node) {
 	}
 	f := analyze.Finding{
 		Node: n, Subject: subject, Severity: x.Severity, Confidence: report.Probable, Fix: x.Fix, ObservedAt: hits[0].Time,
+		Kind: x.Kind, Reason: x.Reason, Component: x.Component,
 		Message: says + ": " + Words(last), Evidence: []analyze.Evidence{last.See()},
 	}
 	if why := last.Value("error"); why != "" && !strings.Contains(f.Message, why[:min(len(why), 40)]) {

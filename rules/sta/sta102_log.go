@@ -32,14 +32,14 @@ func toldByKubelet(p *analyze.Pass) {
 		}
 	}
 	newest := map[string]logs.At{}
-	for _, h := range l.Hits(signature.Kubelet, "K01", "K02", "K03") {
+	for _, h := range l.Hits(signature.Kubelet, "manifest-invalid", "manifest-dir-unreadable", "manifest-dir-missing") {
 		if file := h.Value("path"); file != "" && end.Sub(h.Time) <= kubeletRepeats {
 			newest[file] = h
 		}
 	}
 	for _, c := range staticpod.Components() {
 		for file, h := range newest {
-			if name := strings.TrimSuffix(path.Base(file), path.Ext(file)); name != c || h.Stat.Sig.ID != "K01" {
+			if name := strings.TrimSuffix(path.Base(file), path.Ext(file)); name != c || h.Stat.Sig.Name != "manifest-invalid" {
 				continue
 			}
 			sev, state, more := weigh(p, c)
@@ -48,7 +48,7 @@ func toldByKubelet(p *analyze.Pass) {
 				Evidence: append([]analyze.Evidence{h.See()}, more...), Fix: regenerate(c, path.Dir(file), path.Base(file))})
 		}
 	}
-	for _, id := range []string{"K02", "K03"} {
+	for _, id := range []string{"manifest-dir-unreadable", "manifest-dir-missing"} {
 		h, ok := l.Last(signature.Kubelet, id)
 		if !ok || end.Sub(h.Time) > kubeletRepeats {
 			continue

@@ -36,7 +36,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{running.Config, kubelet.File},
 	Run:   apiReference,
 	Fallback: said.In(
-		said.Line{IDs: []string{"K05"}, Subject: "a static pod", Severity: report.High,
+		said.Line{IDs: []string{"static-pod-api-reference"}, Subject: "a static pod", Severity: report.High,
 			Says: "the kubelet refuses a static pod that names API objects"},
 	),
 })

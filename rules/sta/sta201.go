@@ -36,7 +36,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Needs: []analyze.Need{staticpod.Manifests},
 	Wants: []analyze.Need{running.Config, etcdlisten.Members, quorum.Joined, quorum.Nodes},
 	Fallback: said.In(
-		said.Line{IDs: []string{"G10"}, By: signature.APIServer, With: []string{"no route to host", "i/o timeout", "no such host"}, Past: 5 * time.Minute, Subject: "kube-apiserver --etcd-servers", Severity: report.Medium,
+		said.Line{IDs: []string{"grpc-transport-failed"}, By: signature.APIServer, With: []string{"no route to host", "i/o timeout", "no such host"}, Past: 5 * time.Minute, Subject: "kube-apiserver --etcd-servers", Severity: report.Medium,
 			Says: "nothing answers at an address at which the API server looks for etcd"},
 	),
 	Run: wrongEtcd,

@@ -35,11 +35,11 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{pki.KeyIndex},
 	Run:   missingFiles,
 	Fallback: said.In(
-		said.Line{IDs: []string{"E65"}, With: []string{"permission denied", "no such file"}, Subject: "a file a flag names", Severity: report.Critical,
+		said.Line{IDs: []string{"etcd-flags-invalid"}, With: []string{"permission denied", "no such file"}, Subject: "a file a flag names", Severity: report.Critical,
 			Says: "etcd ends at start because it cannot read a file"},
-		said.Line{IDs: []string{"K66"}, With: staticpod.Components(), Subject: "a path a volume names", Severity: report.Critical,
+		said.Line{IDs: []string{"hostpath-check-failed"}, With: staticpod.Components(), Subject: "a path a volume names", Severity: report.Critical,
 			Says: "a control-plane pod cannot start: what its volume mounts is not on the host, or is a directory instead of a file"},
-		said.Line{IDs: []string{"A25", "A43", "E27", "E67"}, Subject: "a file a flag names", Severity: report.Critical,
+		said.Line{IDs: []string{"client-ca-unreadable", "client-ca-reload-failed", "data-dir-inaccessible", "peer-certs-missing"}, Subject: "a file a flag names", Severity: report.Critical,
 			Says: "a process ends at start for want of a file"},
 	),
 })

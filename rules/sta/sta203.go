@@ -39,9 +39,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{staticpod.Manifests, kubelet.CommandLine, kubelet.File, cri.OnNode, logs.OnNode, flagfiles.OnNode},
 	Run:   unknownFlags,
 	Fallback: said.In(
-		said.Line{IDs: []string{"S06", "A14", "A15", "A16", "A60", "A61", "E65", "K32"}, Without: []string{"permission denied", "no such file"}, Subject: "a flag or feature gate", Severity: report.Critical,
+		said.Line{IDs: []string{"unknown-flag", "unknown-feature-gate", "locked-feature-gate", "unknown-admission-plugin", "unknown-api-group", "config-version-not-registered", "etcd-flags-invalid", "kubelet-flag-invalid"}, Without: []string{"permission denied", "no such file"}, Subject: "a flag or feature gate", Severity: report.Critical,
 			Says: "a process ends at start because of its arguments"},
-		said.Line{IDs: []string{"X71"}, Subject: "kube-proxy", Severity: report.High,
+		said.Line{IDs: []string{"kube-proxy-config-invalid"}, Subject: "kube-proxy", Severity: report.High,
 			Says: "kube-proxy ends at start because of its configuration: Services get no addresses on nodes where it does not run",
 			Fix: []report.Step{
 				{Text: "Take what it names out of its configuration; an upgrade keeps what was added there.", Command: "kubectl -n kube-system edit configmap kube-proxy"},
@@ -165,7 +165,7 @@ func refusal(log *logs.Node, t running.Token) *logs.At {
 	if log == nil {
 		return nil
 	}
-	id := map[string][]string{running.FlagToken: {"S06"}, running.GateToken: {"A14", "A15"}, running.PluginToken: {"A16"}}[t.Kind]
+	id := map[string][]string{running.FlagToken: {"unknown-flag"}, running.GateToken: {"unknown-feature-gate", "locked-feature-gate"}, running.PluginToken: {"unknown-admission-plugin"}}[t.Kind]
 	var found *logs.At
 	for _, at := range log.Hits(signature.Named(t.Component), id...) {
 		if strings.Contains(at.Value("flag"), "--"+t.Name) && strings.TrimPrefix(at.Value("flag"), "--") == t.Name || t.Kind != running.FlagToken && strings.Contains(at.Excerpt(), t.Name) {

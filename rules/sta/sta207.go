@@ -47,7 +47,7 @@ func probeRefused(p *analyze.Pass) error {
 	if err != nil {
 		return nil
 	}
-	for _, at := range slices.Backward(n.Hits(signature.Kubelet|signature.Events, "K51")) {
+	for _, at := range slices.Backward(n.Hits(signature.Kubelet|signature.Events, "probe-failed")) {
 		text := at.Excerpt()
 		i := max(strings.Index(text, "statuscode: 401"), strings.Index(text, "statuscode: 403"))
 		if i < 0 || !at.Kept() || !strings.Contains(text, "kube-apiserver") || n.Age(at) > time.Hour {

@@ -29,5 +29,5 @@ func anothers(p *analyze.Pass, pod *staticpod.Pod, asked string) (own staticpod.
 		return own, true
 	}
 	n, err := logs.OnNode.Try(p, p.Node())
-	return own, err == nil && slices.ContainsFunc(n.Hits(signature.Kubelet|signature.Events, "K51"), func(at logs.At) bool { return strings.Contains(at.Excerpt(), asked) })
+	return own, err == nil && slices.ContainsFunc(n.Hits(signature.Kubelet|signature.Events, "probe-failed"), func(at logs.At) bool { return strings.Contains(at.Excerpt(), asked) })
 }

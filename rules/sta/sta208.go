@@ -92,21 +92,21 @@ func strictProbe(p *analyze.Pass) error {
 // answersFalse finds out why /health answers false, "" if nothing says it does.
 func answersFalse(p *analyze.Pass, excludesSpace bool) (cause string, auth bool, ev []analyze.Evidence) {
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil {
-		for _, c := range []struct{ id, cause string }{{"E102", "auth: user name is empty"}, {"E101", "health check failed"}, {"E03", "an alarm is set"}, {"E04", "no leader"}} {
-			if c.id == "E03" && excludesSpace {
+		for _, c := range []struct{ id, cause string }{{"auth-user-empty", "auth: user name is empty"}, {"health-error", "health check failed"}, {"health-false-alarm", "an alarm is set"}, {"health-false-no-leader", "no leader"}} {
+			if c.id == "health-false-alarm" && excludesSpace {
 				continue
 			}
 			at, ok := n.Last(signature.Etcd, c.id)
-			if !ok || c.id == "E04" && !lasting(n, at) {
+			if !ok || c.id == "health-false-no-leader" && !lasting(n, at) {
 				continue
 			}
-			if c.id == "E03" && disarmed(n, at) {
+			if c.id == "health-false-alarm" && disarmed(n, at) {
 				continue
 			}
 			if cause == "" {
 				cause = c.cause
 			}
-			auth = auth || c.id == "E102"
+			auth = auth || c.id == "auth-user-empty"
 			ev = append(ev, analyze.Context(at.Ref(), at.Excerpt()))
 		}
 	}
@@ -176,7 +176,7 @@ func lasting(n *logs.Node, last logs.At) bool {
 // restarting reports whether etcd's container was restarted lately.
 func restarting(p *analyze.Pass) (bool, []analyze.Evidence) {
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil {
-		if at, ok := n.Last(signature.Kubelet, "K64"); ok && strings.Contains(at.Excerpt(), "etcd") && n.Age(at) <= time.Hour {
+		if at, ok := n.Last(signature.Kubelet, "liveness-restart"); ok && strings.Contains(at.Excerpt(), "etcd") && n.Age(at) <= time.Hour {
 			return true, []analyze.Evidence{at.See()}
 		}
 	}

@@ -45,7 +45,7 @@ func turnedAway(p *analyze.Pass) {
 	if err != nil {
 		return
 	}
-	for _, hit := range l.Hits(signature.Etcd, "E110") {
+	for _, hit := range l.Hits(signature.Etcd, "auth-user-unknown") {
 		if hit.Value("user-name") == user {
 			f.Confidence, f.ObservedAt, f.Evidence = report.Probable, hit.Time, []analyze.Evidence{hit.See()}
 			p.Report(f)

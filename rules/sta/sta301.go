@@ -36,7 +36,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants:  []analyze.Need{provenance.OfNode, host.Units},
 	Run:    runsAnother,
 	Fallback: said.In(
-		said.Line{IDs: []string{"K06"}, With: []string{"forbidden", "denied the request"}, Subject: "mirror pods", Severity: report.High,
+		said.Line{IDs: []string{"mirror-pod-failed"}, With: []string{"forbidden", "denied the request"}, Subject: "mirror pods", Severity: report.High,
 			Says: "the API server refuses the mirror pod of a static pod, so nobody sees the pod, and kubeadm waits for it in vain",
 			Fix: []report.Step{
 				{Text: "Let what refuses it (a policy, a quota, a webhook: the message names it) allow kubelets to make their pods in kube-system; the pod itself runs meanwhile.", Command: "journalctl -u kubelet -n 500 --no-pager | grep 'mirror pod'"},

@@ -47,29 +47,29 @@ var _ = Rules.Add(&analyze.Rule{
 
 // saidOfEnds is what others than the container itself say of its end.
 var saidOfEnds = said.In(
-	said.Line{IDs: []string{"K40"}, Named: true, With: []string{"container=etcd", "container=kube-apiserver", "container=kube-controller-manager", "container=kube-scheduler",
+	said.Line{IDs: []string{"crash-loop-back-off"}, Named: true, With: []string{"container=etcd", "container=kube-apiserver", "container=kube-controller-manager", "container=kube-scheduler",
 		"container etcd", "container kube-apiserver", "container kube-controller-manager", "container kube-scheduler"},
 		Severity: report.High, Says: "the kubelet waits before it restarts %s, which keeps ending"},
-	said.Line{IDs: []string{"K68"}, With: staticpod.Components(), Subject: "a control-plane pod", Severity: report.High,
+	said.Line{IDs: []string{"pod-resources-insufficient"}, With: staticpod.Components(), Subject: "a control-plane pod", Severity: report.High,
 		Says: "the kubelet does not start a control-plane pod, which asks for more than the node has left",
 		Fix:  []report.Step{{Text: "Lower resources.requests in its manifest to what kubeadm writes (250m of CPU for the API server), or make room on the node.", Command: "grep -n -A3 requests /etc/kubernetes/manifests/*.yaml"}}},
-	said.Line{IDs: []string{"K67"}, With: staticpod.Components(), Without: []string{"enough resource: cpu", "enough resource: memory"}, Subject: "a control-plane pod", Severity: report.High,
+	said.Line{IDs: []string{"pod-admission-denied"}, With: staticpod.Components(), Without: []string{"enough resource: cpu", "enough resource: memory"}, Subject: "a control-plane pod", Severity: report.High,
 		Says: "the kubelet does not start a control-plane pod",
 		Fix:  []report.Step{{Text: "The message names what stands in the way. Ports: another pod on the host's network, or a second manifest of the same component, has them; move that out.", Command: "ls -la /etc/kubernetes/manifests; crictl pods"}}},
-	said.Line{IDs: []string{"K64"}, Named: true, With: []string{"Container etcd", "Container kube-apiserver", "Container kube-controller-manager", "Container kube-scheduler"},
-		Why: []string{"K51"}, Severity: report.Medium, Says: "the kubelet stops %s because its liveness probe fails",
+	said.Line{IDs: []string{"liveness-restart"}, Named: true, With: []string{"Container etcd", "Container kube-apiserver", "Container kube-controller-manager", "Container kube-scheduler"},
+		Why: []string{"probe-failed"}, Severity: report.Medium, Says: "the kubelet stops %s because its liveness probe fails",
 		Fix: []report.Step{
 			{Text: "See in its log whether it had come up. etcd reads its whole database first, which takes minutes with several GiB on a slow disk; the API server waits for etcd.", Command: "ls -ltr /var/log/pods/kube-system_*/*/; du -sh /var/lib/etcd/member"},
 			{Text: "If it had not, give it more time: a higher failureThreshold of its startupProbe, or of livenessProbe where there is no other.", Command: "grep -n -A9 -e startupProbe -e livenessProbe /etc/kubernetes/manifests/*.yaml"},
 			{Text: "If it had, cure what its last lines complain of."},
 		}},
-	said.Line{IDs: []string{"X13"}, With: []string{"etcd.service", "etcd2.service", "etcd-member.service"}, Subject: "the service of etcd", Severity: report.High,
+	said.Line{IDs: []string{"unit-restarted"}, With: []string{"etcd.service", "etcd2.service", "etcd-member.service"}, Subject: "the service of etcd", Severity: report.High,
 		Says: "systemd starts etcd again and again",
 		Fix:  []report.Step{{Text: "Read why it ends: the last lines before each restart.", Command: "journalctl -u 'etcd*' -u '*daemon-etcd*' -n 200 --no-pager"}}},
-	said.Line{IDs: []string{"Q63"}, Subject: "etcd", Severity: report.High, Says: "Talos starts etcd again and again",
+	said.Line{IDs: []string{"talos-etcd-restart"}, Subject: "etcd", Severity: report.High, Says: "Talos starts etcd again and again",
 		Fix: []report.Step{{Text: "Read why it ends: its own last words say so.", Command: "talosctl -n NODE logs etcd | tail -30; talosctl -n NODE etcd members"}}},
-	said.Line{IDs: []string{"Q31"}, Until: []string{"Q32"}, Subject: "a control-plane container", Severity: report.High, Says: "kubeadm waits in vain for a component of the control plane"},
-	said.Line{IDs: []string{"Q62"}, Over: accused, Subject: "the new control plane", Severity: report.High, Says: "kubeadm waited in vain for the control plane it had just started",
+	said.Line{IDs: []string{"control-plane-not-healthy"}, Until: []string{"kubeadm-wait-succeeded"}, Subject: "a control-plane container", Severity: report.High, Says: "kubeadm waits in vain for a component of the control plane"},
+	said.Line{IDs: []string{"init-failed"}, Over: accused, Subject: "the new control plane", Severity: report.High, Says: "kubeadm waited in vain for the control plane it had just started",
 		Fix: []report.Step{
 			{Text: "See whether the kubelet runs, and read why not.", Command: "systemctl status kubelet; journalctl -u kubelet -n 100 --no-pager"},
 			{Text: "If it runs, read the last words of the containers that ended.", Command: "crictl ps -a; ls -ltr /var/log/pods/kube-system_*/*/"},
@@ -80,7 +80,7 @@ var saidOfEnds = said.In(
 // accused reports that kubeadm, or the kubelet itself, named who did not come up.
 func accused(p *analyze.Pass, n *bundle.Node, _ time.Time) bool {
 	l, err := logs.OnNode.Try(p, n)
-	return err == nil && (l.Count(0, "Q30", "Q31") > 0 || l.Has(signature.Kubelet|signature.Etcd|signature.APIServer) && l.Count(signature.Kubelet|signature.Etcd|signature.APIServer, "X12", "X20", "X21") > 0)
+	return err == nil && (l.Count(0, "kubelet-not-healthy", "control-plane-not-healthy") > 0 || l.Has(signature.Kubelet|signature.Etcd|signature.APIServer) && l.Count(signature.Kubelet|signature.Etcd|signature.APIServer, "unit-process-exited", "goroutine-stack", "command-failed") > 0)
 }
 
 func containerDead(p *analyze.Pass) error {
@@ -241,9 +241,9 @@ func (j *judgement) stops(s *logs.Stream) *ending {
 	if s.Attempt > 0 {
 		e.count, e.how = s.Attempt, "attempt "+strconv.Itoa(s.Attempt)
 	}
-	for _, at := range j.log.Hits(signature.Events, "X23", "X24", "K25") {
+	for _, at := range j.log.Hits(signature.Events, "sandbox-changed", "container-stopping", "back-off-event") {
 		text := at.Excerpt()
-		if at.Stat.Sig.ID == "X24" && !strings.Contains(text, j.name) {
+		if at.Stat.Sig.Name == "container-stopping" && !strings.Contains(text, j.name) {
 			continue
 		}
 		e.more = append(e.more, analyze.Context(at.Ref(), text))

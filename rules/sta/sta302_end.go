@@ -90,7 +90,7 @@ func (j *judgement) kernelKill(c *cri.Container, e *ending) bool {
 	if j.log == nil || c.FinishedAt.IsZero() {
 		return false
 	}
-	for _, at := range j.log.Hits(signature.Kernel, "X01", "X02") {
+	for _, at := range j.log.Hits(signature.Kernel, "oom-killed-process", "oom-kill-constraint") {
 		comm := at.Value("comm")
 		if comm != "" && strings.HasPrefix(j.name, comm) && at.Time.Sub(c.FinishedAt).Abs() < 30*time.Second {
 			e.evidence = append(e.evidence, analyze.Context(at.Ref(), at.Excerpt()))
@@ -105,7 +105,7 @@ func (j *judgement) probeKill(c *cri.Container, e *ending) bool {
 	if j.log == nil {
 		return false
 	}
-	hits := j.log.Hits(signature.Kubelet|signature.Events, "K51")
+	hits := j.log.Hits(signature.Kubelet|signature.Events, "probe-failed")
 	for i := len(hits) - 1; i >= 0; i-- {
 		at := hits[i]
 		text := at.Excerpt()

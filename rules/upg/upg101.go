@@ -35,7 +35,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{running.OnNode, running.Nodes, objects.Cluster},
 	Run:   skew,
 	Fallback: said.Always(
-		said.Line{IDs: []string{"Q12"}, Subject: "kubelet version", Severity: report.High,
+		said.Line{IDs: []string{"kubelet-newer"}, Subject: "kubelet version", Severity: report.High,
 			Says: "kubeadm refuses to go on"},
 	),
 })

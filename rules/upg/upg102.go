@@ -28,12 +28,12 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{running.OnNode, running.Config, host.Kubeadm},
 	Run:   upgradePath,
 	Fallback: said.In(
-		said.Line{IDs: []string{"Q46"}, Subject: "kubeadm version", Severity: report.Critical,
+		said.Line{IDs: []string{"kubeadm-version-unsupported"}, Subject: "kubeadm version", Severity: report.Critical,
 			Says: "this kubeadm is not for the cluster's version",
 			Fix: []report.Step{
 				{Text: "Install the kubeadm of the very version you go to, one minor above what runs.", Command: "kubeadm version -o short; kubectl version"},
 			}},
-		said.Line{IDs: []string{"Q16"}, Subject: "target version", Severity: report.Critical,
+		said.Line{IDs: []string{"upgrade-skips-minor"}, Subject: "target version", Severity: report.Critical,
 			Says: "kubeadm refuses the upgrade"},
 	),
 })

@@ -27,7 +27,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Needs:  []analyze.Need{running.Nodes},
 	Run:    kubeletsAfter,
 	Fallback: said.In(
-		said.Line{IDs: []string{"Q13"}, Subject: "kubelet versions", Severity: report.High,
+		said.Line{IDs: []string{"kubelets-too-old"}, Subject: "kubelet versions", Severity: report.High,
 			Says: "kubeadm refuses the upgrade"},
 	),
 })

@@ -37,7 +37,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{running.OnNode, running.Config},
 	Run:   notDecodable,
 	Fallback: said.In(
-		said.Line{IDs: []string{"A19"}, By: signature.APIServer, Without: []string{".config.k8s.io/", "audit.k8s.io/", "apiserver.k8s.io/", "componentconfig/", "provider config"}, Subject: "stored objects", Severity: report.Critical,
+		said.Line{IDs: []string{"kind-not-registered"}, By: signature.APIServer, Without: []string{".config.k8s.io/", "audit.k8s.io/", "apiserver.k8s.io/", "componentconfig/", "provider config"}, Subject: "stored objects", Severity: report.Critical,
 			Says: "the API server cannot decode stored objects of a version it no longer knows"},
 	),
 })

@@ -35,9 +35,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Needs: []analyze.Need{objects.Cluster},
 	Run:   crdVersions,
 	Fallback: said.Always(
-		said.Line{IDs: []string{"A84"}, Subject: "custom resources", Severity: report.High,
+		said.Line{IDs: []string{"invalid-stored-version"}, Subject: "custom resources", Severity: report.High,
 			Says: "objects are stored in a version that their definition no longer has, and cannot be read"},
-		said.Line{IDs: []string{"X45"}, Subject: "custom resources", Severity: report.High,
+		said.Line{IDs: []string{"stored-version-required"}, Subject: "custom resources", Severity: report.High,
 			Says: "a definition is refused because objects may still be stored in a version it drops"},
 	),
 })

@@ -35,9 +35,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{quorum.Joined, etcdwal.OnNode, etcddb.OnNode, logs.OnNode},
 	Run:   twoLists,
 	Fallback: said.In(
-		said.Line{IDs: []string{"E30"}, By: signature.Etcd, Without: []string{"failed to add", "join"}, Subject: "etcd member list", Severity: report.High,
+		said.Line{IDs: []string{"too-many-learners"}, By: signature.Etcd, Without: []string{"failed to add", "join"}, Subject: "etcd member list", Severity: report.High,
 			Says: "etcd does not start: members that were promoted under 3.5 are learners again"},
-		said.Line{IDs: []string{"E34"}, Subject: "etcd member list", Severity: report.Critical,
+		said.Line{IDs: []string{"member-only-in-v3store"}, Subject: "etcd member list", Severity: report.Critical,
 			Says: "the two member lists in the data directory disagree"},
 	),
 })
@@ -261,7 +261,7 @@ func logged(p *analyze.Pass, byID map[uint64]*difference) {
 		if err != nil {
 			continue
 		}
-		for _, h := range l.Hits(signature.Etcd, "E34") {
+		for _, h := range l.Hits(signature.Etcd, "member-only-in-v3store") {
 			var id uint64
 			if _, err := fmt.Sscanf(h.Value("member-id"), "%x", &id); err != nil {
 				continue

@@ -31,7 +31,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{running.Config, running.OnNode, staticpod.Manifests, etcdwal.OnNode},
 	Run:   etcdRejects,
 	Fallback: said.In(
-		said.Line{IDs: []string{"E59", "E60"}, Subject: "etcd v2 data", Severity: report.Critical,
+		said.Line{IDs: []string{"v2-request-disallowed", "v2store-content"}, Subject: "etcd v2 data", Severity: report.Critical,
 			Says: "etcd finds data of the v2 API that this version cannot hold"},
 	),
 })

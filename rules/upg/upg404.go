@@ -38,15 +38,15 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants:  []analyze.Need{etcddb.OnNode, running.Config, running.OnNode, logs.OnNode, objects.Cluster},
 	Run:    halfway,
 	Fallback: said.In(
-		said.Line{IDs: []string{"Q07"}, Subject: "etcd version", Severity: report.Medium,
+		said.Line{IDs: []string{"no-supported-etcd"}, Subject: "etcd version", Severity: report.Medium,
 			Says: "kubeadm is older than the version asked for and does not know its etcd"},
-		said.Line{IDs: []string{"E48"}, Subject: "etcd version", Severity: report.High,
+		said.Line{IDs: []string{"invalid-downgrade"}, Subject: "etcd version", Severity: report.High,
 			Says: "etcd does not start: the data was written by a newer minor version",
 			Fix: []report.Step{
 				{Text: "Put back the version that wrote the data; never go back by deleting data.", Command: "grep image: /etc/kubernetes/manifests/etcd.yaml"},
 				{Text: "Then find what set the older one: an imageTag in kubeadm-config, an old manifest, a node that was left out of the upgrade."},
 			}},
-		said.Line{IDs: []string{"E119"}, Subject: "etcd version", Severity: report.High,
+		said.Line{IDs: []string{"unmarshal-failed"}, Subject: "etcd version", Severity: report.High,
 			Says: "etcd cannot decode what its data directory holds, as after an upgrade that left out a minor version",
 			Fix: []report.Step{
 				{Text: "Delete nothing, and copy the data directory to another machine."},
@@ -103,7 +103,7 @@ func newestStart(p *analyze.Pass, members int) (last logs.At, lowest releases.Ve
 		if err != nil {
 			continue
 		}
-		at, found := l.Last(signature.Etcd, "E52")
+		at, found := l.Last(signature.Etcd, "etcd-starting")
 		if !found {
 			continue
 		}

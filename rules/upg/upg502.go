@@ -31,7 +31,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants:  []analyze.Need{host.Mounts, running.Config},
 	Run:    upgradeRoom,
 	Fallback: said.In(
-		said.Line{IDs: []string{"Q04"}, Subject: "backup of the etcd directory", Severity: report.High,
+		said.Line{IDs: []string{"etcd-backup-failed"}, Subject: "backup of the etcd directory", Severity: report.High,
 			Says: "kubeadm could not copy the data directory"},
 	),
 })

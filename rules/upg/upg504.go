@@ -29,7 +29,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{running.Nodes, logs.OnNode},
 	Run:   oldRuntime,
 	Fallback: said.In(
-		said.Line{IDs: []string{"Q11"}, Subject: "container runtime", Severity: report.Medium,
+		said.Line{IDs: []string{"runtime-update-required"}, Subject: "container runtime", Severity: report.Medium,
 			Says: "kubeadm warns that the runtime must be upgraded before a coming version"},
 	),
 })
@@ -108,7 +108,7 @@ func withoutConfig(p *analyze.Pass, t releases.Version) (found bool) {
 		if err != nil || t.Minor < 35 {
 			continue
 		}
-		if at, ok := l.Last(signature.Kubelet, "K33"); ok {
+		if at, ok := l.Last(signature.Kubelet, "cri-config-unimplemented"); ok {
 			found = true
 			p.Report(analyze.Finding{Node: n, Subject: "container runtime", Severity: sev, Confidence: report.Probable, ObservedAt: at.Time,
 				Message:  fmt.Sprintf("the container runtime of %s does not answer RuntimeConfig, which the kubelet needs from 1.38 on", n.Name),

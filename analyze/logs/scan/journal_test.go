@@ -39,7 +39,7 @@ func TestSavedJournals(t *testing.T) {
 			if err != nil || r.Broken != "" {
 				t.Fatal(err, r.Broken)
 			}
-			k := r.Stat("K01")
+			k := r.Stat("manifest-invalid")
 			if k == nil || k.Count != 2 || k.Program != signature.Kubelet || k.First().Truncate(time.Second) != want {
 				t.Fatalf("K01 %+v", k)
 			}

@@ -43,7 +43,7 @@ func TestPacked(t *testing.T) {
 		"times of kubectl logs": "2026-01-02T03:04:05.123456789Z " + slowSync, "its prefix": "[pod/etcd-cp1/etcd] 2026-01-02T03:04:05.123456789Z " + slowSync,
 	} {
 		r := scanText(t, in, Options{Program: signature.Etcd})
-		st := r.Stat("E05")
+		st := r.Stat("slow-fdatasync")
 		if st == nil || st.Value(st.Hits[0], "took") != "3s" || !st.Hits[0].Time.Equal(utc("2026-01-02T03:04:05Z")) || r.Last.IsZero() {
 			t.Errorf("%s: %+v, last %v", name, st, r.Last)
 		}

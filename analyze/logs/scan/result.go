@@ -151,7 +151,7 @@ func (s *Stat) Value(h Hit, field string) string {
 // order, nil if it does not occur.
 func (r *Result) Stat(id string) *Stat {
 	for _, s := range r.Stats {
-		if s.Sig.ID == id {
+		if s.Sig.Is(id) {
 			return s
 		}
 	}

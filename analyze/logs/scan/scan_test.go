@@ -45,7 +45,7 @@ func TestFieldsTimesAndPlaces(t *testing.T) {
 		"2026-01-02T03:04:07.5Z stderr F {\"level\":\"warn\",\"ts\":\"2026-01-02T03:04:07.400Z\",\"caller\":\"wal/wal.go:806\",\"msg\":\"slow fdatasync\",\"took\":\"7.454439372s\",\"expected-duration\":\"1s\"}\n" +
 		"2026-01-02T03:05:07.5Z stderr F {\"level\":\"warn\",\"ts\":\"2026-01-02T03:05:07.400Z\",\"caller\":\"wal/wal.go:806\",\"msg\":\"slow fdatasync\",\"took\":\"1.2s\",\"expected-duration\":\"1s\"}\n"
 	r := scanText(t, log, Options{Program: signature.Etcd})
-	st := r.Stat("E05")
+	st := r.Stat("slow-fdatasync")
 	if st == nil || st.Count != 2 || len(st.Hits) != 2 {
 		t.Fatalf("E05: %+v", st)
 	}
@@ -75,7 +75,7 @@ Jan 25 06:42:42 cp1 nginx[3]: error retrieving resource lock is what somebody el
 `
 	for _, ref := range []time.Time{{}, utc("2026-12-17T00:00:00Z")} { // not known; that of a copy made years later
 		r := scanText(t, log, Options{Ref: ref})
-		st := r.Stat("C02")
+		st := r.Stat("lease-read-failed")
 		if st == nil || st.Count != 1 {
 			t.Fatalf("C02: %+v", st)
 		}
@@ -92,7 +92,7 @@ Jan 25 06:42:42 cp1 nginx[3]: error retrieving resource lock is what somebody el
 		t.Errorf("the year a refusal quotes: %v", r.Last)
 	}
 	r = scanText(t, "I0102 03:04:05.000000 1 a.go:1] \"Loaded serving cert\"\n", Options{Program: signature.APIServer})
-	if !r.NoYear || !r.First.IsZero() || r.Stat("A13") == nil {
+	if !r.NoYear || !r.First.IsZero() || r.Stat("serving-cert-loaded") == nil {
 		t.Errorf("without a reference the year is unknown, the text is not: %+v", r)
 	}
 	r = scanText(t, "I1231 23:04:05.000000 1 a.go:1] x\nI0102 03:04:05.000000 1 a.go:1] y\n",
@@ -112,7 +112,7 @@ func TestPartialRecords(t *testing.T) {
 		"2026-01-02T03:04:05.1Z stderr F \"2s\"}\n" +
 		"2026-01-02T03:04:06.1Z stderr F {\"level\":\"warn\",\"ts\":\"2026-01-02T03:04:06.1Z\",\"msg\":\"slow fdatasync\",\"took\":\"3s\"}\n"
 	r := scanText(t, log, Options{Program: signature.Etcd})
-	st := r.Stat("E05")
+	st := r.Stat("slow-fdatasync")
 	if st == nil || st.Count != 2 || st.Hits[0].Line != 1 || st.Hits[1].Line != 5 || r.Partials != 1 {
 		t.Fatalf("%+v, %d partials", st, r.Partials)
 	}
@@ -143,7 +143,7 @@ func TestGzip(t *testing.T) {
 	fmt.Fprintln(z, `{"level":"warn","ts":"2026-01-02T03:04:06.1Z","msg":"slow fdatasync","took":"3s"}`)
 	z.Close()
 	r, err := scanner(t).Scan(t.Context(), bytes.NewReader(b.Bytes()), Options{Program: signature.Etcd})
-	if err != nil || r.Stat("E05") == nil || r.Broken != "" {
+	if err != nil || r.Stat("slow-fdatasync") == nil || r.Broken != "" {
 		t.Errorf("%+v %v", r, err)
 	}
 	r, err = scanner(t).Scan(t.Context(), bytes.NewReader(b.Bytes()[:b.Len()-9]), Options{Program: signature.Etcd})
@@ -157,15 +157,15 @@ func TestJournalForms(t *testing.T) {
 {"__REALTIME_TIMESTAMP":"1796054030263160","_TRANSPORT":"kernel","MESSAGE":[` + strings.Trim(strings.ReplaceAll(fmt.Sprint([]byte("EXT4-fs error (device sda1): \xff")), " ", ","), "[]") + `]}
 `
 	r := scanText(t, json, Options{})
-	if st := r.Stat("K28"); st == nil || st.Program != signature.Kubelet {
+	if st := r.Stat("node-not-ready"); st == nil || st.Program != signature.Kubelet {
 		t.Errorf("K28: %+v", st)
 	}
-	if st := r.Stat("X04"); st == nil || st.Value(st.Hits[0], "device") == "" && !strings.Contains(st.Samples[0].Message, "sda1") {
+	if st := r.Stat("ext4-error"); st == nil || st.Value(st.Hits[0], "device") == "" && !strings.Contains(st.Samples[0].Message, "sda1") {
 		t.Errorf("X04: %+v", st)
 	}
 	export := "__REALTIME_TIMESTAMP=1796054029263160\nSYSLOG_IDENTIFIER=kubelet\nMESSAGE=E1130 15:53:49.000001 1 a.go:1] \"Node became not ready\" node=\"cp1\"\n\n"
 	r = scanText(t, export, Options{})
-	if st := r.Stat("K28"); st == nil || !st.Hits[0].Time.Equal(time.UnixMicro(1796054029263160)) || r.Wrap != "journal-export" {
+	if st := r.Stat("node-not-ready"); st == nil || !st.Hits[0].Time.Equal(time.UnixMicro(1796054029263160)) || r.Wrap != "journal-export" {
 		t.Errorf("export: %+v", r)
 	}
 	// The journal's own time is sure, whatever zone the program wrote in.
@@ -176,7 +176,7 @@ func TestJournalForms(t *testing.T) {
 
 func TestCrashKeepsContext(t *testing.T) {
 	r := scanText(t, "panic: something odd\n\ngoroutine 1 [running]:\nmain.main()\n", Options{Program: signature.Etcd})
-	st := r.Stat("X20")
+	st := r.Stat("goroutine-stack")
 	if st == nil || !strings.Contains(st.Samples[0].Excerpt, "something odd") {
 		t.Errorf("%+v", st)
 	}
@@ -214,7 +214,7 @@ func TestHugeLine(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if st := r.Stat("E05"); st == nil || st.Hits[0].Line != 2 {
+	if st := r.Stat("slow-fdatasync"); st == nil || st.Hits[0].Line != 2 {
 		t.Errorf("E05 %+v", st)
 	}
 	if r.Long != 1 || r.Cut < 99<<20 || r.Lines != 2 || r.NULs == 0 {
@@ -237,7 +237,7 @@ func TestManyHitsStayBounded(t *testing.T) {
 		fmt.Fprintf(&b, "2026-01-02T%02d:%02d:%02d.1Z stderr F {\"level\":\"warn\",\"ts\":\"2026-01-02T%02d:%02d:%02d.1Z\",\"msg\":\"prober detected unhealthy status\",\"remote-peer-id\":\"%x\"}\n",
 			i/3600, i/60%60, i%60, i/3600, i/60%60, i%60, i)
 	}
-	st := scanText(t, b.String(), Options{Program: signature.Etcd}).Stat("E10")
+	st := scanText(t, b.String(), Options{Program: signature.Etcd}).Stat("peer-unhealthy")
 	if st.Count != 20000 || len(st.Hits) != 2*keepHits || st.Dropped != 20000-2*keepHits || len(st.Values["remote-peer-id"]) != keepValues || len(st.Samples) != 6 {
 		t.Errorf("count %d hits %d dropped %d values %d samples %d", st.Count, len(st.Hits), st.Dropped, len(st.Values["remote-peer-id"]), len(st.Samples))
 	}
@@ -293,11 +293,11 @@ func FuzzScan(f *testing.F) {
 		}
 		for _, st := range r.Stats {
 			if st.Count < 1 || len(st.Hits) == 0 || st.Count != len(st.Hits)+st.Dropped {
-				t.Fatalf("%s: count %d, hits %d, dropped %d", st.Sig.ID, st.Count, len(st.Hits), st.Dropped)
+				t.Fatalf("%s: count %d, hits %d, dropped %d", st.Sig.Name, st.Count, len(st.Hits), st.Dropped)
 			}
 			for _, h := range st.Hits {
 				if h.Line < 1 || h.Offset < 0 {
-					t.Fatalf("%s at line %d offset %d", st.Sig.ID, h.Line, h.Offset)
+					t.Fatalf("%s at line %d offset %d", st.Sig.Name, h.Line, h.Offset)
 				}
 			}
 		}

@@ -52,7 +52,7 @@ func count(t *testing.T, s *Scanner, log string, by signature.Emitter, id string
 	}
 	n := 0
 	for _, st := range r.Stats {
-		if st.Sig.ID == id {
+		if st.Sig.Is(id) {
 			n += st.Count
 		}
 	}

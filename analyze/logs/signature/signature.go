@@ -1,15 +1,18 @@
 // Package signature holds the literal log texts coldplane knows, as data, and finds them.
 //
 // A Signature says which program prints a text, in which part of the line it
-// counts, and which rules read it. The table is the only place where log texts
-// live; rules name signatures by ID. The package knows nothing of files, nodes
-// or times: package logs reads those. It imports nothing of ours.
+// counts, and which rules read it. The records in data/*.yaml are the only place
+// where log texts live; rules refer to them by name. The package knows nothing of
+// files, nodes or times: package logs reads those.
 package signature
 
 import (
 	"fmt"
 	"math/bits"
+	"slices"
 	"strings"
+
+	"coldplane/report"
 )
 
 // An Emitter is a set of programs. A text counts only in the log of a program
@@ -130,33 +133,55 @@ const (
 // follow one another within one line.
 const Gap = "…"
 
+// An Effect is what a text says about the process that prints it.
+type Effect string
+
+// The effects. A text without one is an observation that rules interpret.
+const (
+	Fatal     Effect = "fatal"     // the process exits with it; it counts only where the run does end
+	Start     Effect = "start"     // a new run begins
+	Ready     Effect = "ready"     // the run has finished starting
+	Stop      Effect = "stop"      // the process shuts down because it was told to
+	Transient Effect = "transient" // trouble that is over once the program goes on without it
+	Event     Effect = "event"     // transient, and normal when it happens once: an election
+	Routine   Effect = "routine"   // transient, and seen now and then in healthy clusters
+)
+
+// A TimelineKind is how the timeline shows a text. Texts without one are left out.
+type TimelineKind string
+
+// The kinds.
+const (
+	TimelineEntry    TimelineKind = "entry"
+	TimelineFailure  TimelineKind = "failure"  // an incident can begin with it
+	TimelineRecovery TimelineKind = "recovery" // something works again
+)
+
 // A Signature is one known log text.
 type Signature struct {
-	ID       string   // stable, never reused: "E05"
-	Texts    []string // any of them, case-sensitive; further ones are older or newer wordings
-	By       Emitter  // the programs that print it
-	In       Place
-	Start    bool     // the text must be at the start of the message
-	Own      bool     // it counts where the program speaks of itself: not in a kubelet's line about a pod, which quotes others
-	Context  bool     // keep the two lines before a hit with its excerpt
-	Means    string   // what it says, in our words
+	Name     string        // readable and unique: "slow-fdatasync"
+	ID       string        // what reports call it, never reused; the name unless the record has an id
+	Texts    []string      // any of them, case-sensitive; further ones are older or newer wordings
+	By       Emitter       // the programs that print it
+	In       Place         // the part of a line in which it counts
+	Start    bool          // the text must be at the start of the message
+	Own      bool          // it counts where the program speaks of itself: not in a kubelet's line about a pod, which quotes others
+	Context  bool          // keep the two lines before a hit with its excerpt
+	Means    string        // what it says, in our words
+	Reason   report.Reason // why a run ended, when the text is among its last words
+	Effect   Effect
+	Timeline TimelineKind
 	Keys     []string // structured fields worth keeping
 	Pattern  string   // RE2 over the message and error text; its named groups are kept like fields
 	Measure  string   // the field that holds a duration worth a distribution
+	Sample   string   // a line that matches; required of fatal texts
 	Versions string   // the versions in whose source the text was read
 	Source   string   // where it was read: repository and file
 	Rules    []string // rules that read it; none: it is only counted, see report.FactTexts
 }
 
-// Table returns every signature, ordered as in the sources. The caller owns it.
-func Table() []Signature {
-	var all []Signature
-	for _, part := range [...][]Signature{etcd(), raft(), apiServer(), controllers(), kubelet(), runtime(),
-		golang(), kubeadm(), host(), vip()} {
-		all = append(all, part...)
-	}
-	return all
-}
+// Is reports whether the signature has this name or ID.
+func (s *Signature) Is(name string) bool { return s.Name == name || s.ID == name }
 
 // Validate reports the first defect of a table: a duplicate or empty ID, no
 // text, no emitter, no source, or a text too short to be searched for.
@@ -164,8 +189,14 @@ func Validate(table []Signature) error {
 	seen := make(map[string]bool, len(table))
 	for _, s := range table {
 		switch {
-		case s.ID == "" || seen[s.ID]:
-			return fmt.Errorf("signature %q: ID empty or used twice", s.ID)
+		case s.ID == "" || seen[s.ID] || s.Name != "" && seen[s.Name]:
+			return fmt.Errorf("signature %q: name or ID empty or used twice", s.ID)
+		case s.Effect == Fatal && (s.Reason == "" || s.Sample == ""):
+			return fmt.Errorf("signature %s: a fatal text needs a reason and a sample", s.ID)
+		case !slices.Contains([]Effect{"", Fatal, Start, Ready, Stop, Transient, Event, Routine}, s.Effect):
+			return fmt.Errorf("signature %s: unknown effect %q", s.ID, s.Effect)
+		case !slices.Contains([]TimelineKind{"", TimelineEntry, TimelineFailure, TimelineRecovery}, s.Timeline):
+			return fmt.Errorf("signature %s: unknown timeline kind %q", s.ID, s.Timeline)
 		case len(s.Texts) == 0 || s.By == 0 || s.Means == "" || s.Source == "":
 			return fmt.Errorf("signature %s: text, emitter, meaning and source are all needed", s.ID)
 		}
@@ -174,7 +205,7 @@ func Validate(table []Signature) error {
 				return fmt.Errorf("signature %s: %q has no part of %d bytes", s.ID, t, minLiteral)
 			}
 		}
-		seen[s.ID] = true
+		seen[s.ID], seen[s.Name] = true, true
 	}
 	return nil
 }

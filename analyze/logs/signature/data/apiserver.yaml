@@ -1,0 +1,584 @@
+# Messages of kube-apiserver.
+
+- name: compaction-failed
+  id: A01
+  texts: [compact failed]
+  by: [kube-apiserver]
+  means: Compaction by the API server failed
+  timeline: entry
+  keys: [endpoint, err]
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/etcd3/compact.go
+  rules: [CAP104, CAP101]
+
+- name: authentication-failed
+  id: A02
+  texts: [Unable to authenticate the request]
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, addon]
+  means: A request could not be authenticated
+  keys: [err]
+  sample: 'E0531 23:52:50.114892       7 handlers.go:37] Unable to authenticate the request due to an error: crypto/rsa: verification error'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/endpoints/filters/authentication.go
+  rules: [PKI101, PKI204, PKI401]
+
+- name: webhook-failing-open
+  id: A03
+  texts: ['Failed calling webhook, failing open']
+  by: [kube-apiserver]
+  means: Webhook failed, request let through
+  keys: [webhook]
+  pattern: 'failing open (?P<webhook>[^\s:"]+)'
+  sample: 'W0531 23:57:27.611324       1 dispatcher.go:170] Failed calling webhook, failing open mutate.example.com: failed calling webhook "mutate.example.com": Post "https://mutate.ops.svc:443/mutate?timeout=10s": context deadline exceeded'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/admission/plugin/webhook/validating/dispatcher.go
+
+- name: webhook-failing-closed
+  id: A04
+  texts: ['Failed calling webhook, failing closed']
+  by: [kube-apiserver]
+  means: Webhook failed, request refused
+  keys: [webhook]
+  pattern: 'failing closed (?P<webhook>[^\s:"]+)'
+  sample: 'W0531 23:58:20.000000       1 dispatcher.go:142] Failed calling webhook, failing closed check.example.com: failed calling webhook "check.example.com": Post "https://check.web.svc:443/?timeout=30s": Gateway Timeout'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/admission/plugin/webhook/validating/dispatcher.go
+  rules: [ADM101]
+
+- name: webhook-call-failed
+  id: A05
+  texts: [failed calling webhook]
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, events]
+  in: text
+  means: Webhook call failed
+  pattern: 'failed calling webhook \\?"(?P<webhook>[^"\\]+)'
+  sample: 'E0531 23:58:20.000000       1 leaderelection.go:367] Failed to update lock: Internal error occurred: failed calling webhook "slow.example": Post "https://web.guard.svc:443/?timeout=30s": context deadline exceeded'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/util/webhook/error.go
+  rules: [ADM101]
+
+- name: transform-failed
+  id: A06
+  texts: [unable to transform key]
+  by: [kube-apiserver, events]
+  in: text
+  means: Stored value could not be decoded
+  sample: 'Error from server (InternalError): Internal error occurred: unable to transform key "/registry/secrets/cattle-system/cattle-credentials-67fb659": no matching prefix found'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/etcd3/store.go
+  rules: [ADM301]
+
+- name: no-encryption-prefix
+  id: A07
+  texts: [no matching prefix found]
+  by: [kube-apiserver, events]
+  in: text
+  means: No provider knows the prefix of a stored value
+  sample: 'Error from server (InternalError): Internal error occurred: unable to transform key "/registry/secrets/cattle-system/cattle-credentials-67fb659": no matching prefix found'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/options/encryptionconfig/config.go
+  rules: [ADM301]
+
+- name: invalid-stored-version
+  id: A84
+  texts:
+    - request to convert CR from an invalid group/version
+    - request to convert CR to an invalid group/version
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, events]
+  in: text
+  means: Objects are stored in a version their definition no longer has
+  sample: 'E0531 23:58:33.101090       1 cacher.go:440] cacher (widgets.example.com): unexpected ListAndWatch error: failed to list example.com/v1alpha1, Kind=Widget: request to convert CR from an invalid group/version: example.com/v1alpha1; reinitializing...'
+  versions: '1.11 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiextensions-apiserver/pkg/apiserver/conversion/converter.go
+  rules: [UPG203]
+
+- name: wrong-encryption-key
+  id: A83
+  texts:
+    - invalid padding on input
+    - output array was not large enough for encryption
+    - the stored data was tampered with
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, events]
+  in: text
+  means: A stored value is encrypted with another key
+  sample: 'Warning  FailedMount  10m (x23 over 40m)  kubelet  MountVolume.SetUp failed for volume "default-token-x" : Internal error occurred: invalid padding on input'
+  versions: '1.7 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/value/encrypt/aes/aes.go
+  rules: [ADM301]
+
+- name: cacher-list-failed
+  id: A08
+  texts: [unexpected ListAndWatch error]
+  by: [kube-apiserver]
+  means: Watch cache could not list or watch a type
+  sample: 'E0531 23:58:33.101090       1 cacher.go:440] cacher (widgets.example.com): unexpected ListAndWatch error: failed to list example.com/v1alpha1, Kind=Widget: request to convert CR from an invalid group/version: example.com/v1alpha1; reinitializing...'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/cacher/cacher.go
+  rules: [UPG201, ADM301]
+
+- name: post-start-hook-failed
+  id: A09
+  texts: ['PostStartHook … failed']
+  by: [kube-apiserver]
+  means: 'A start hook failed; process ends'
+  timeline: entry
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/hooks.go
+  rules: [STA302, QRM101]
+
+- name: aggregated-api-no-response
+  id: A10
+  texts:
+    - failing or missing response from
+    - no response from http
+  by: [kube-apiserver, events]
+  in: text
+  means: Aggregated API does not answer
+  pattern: '(?:(?P<api>[\w.-]+) failed with: )?(?:failing or missing|no) response from (?P<backend>https?://[^\s:]+(?::\d+)?[^\s:]*)'
+  sample: '    Message:               no response from https://10.96.7.7:443: Get https://10.96.7.7:443: dial tcp 10.96.7.7:443: connect: connection refused'
+  versions: '1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/kube-aggregator/pkg/controllers/status/remote/remote_available_controller.go
+  rules: [ADM201]
+
+- name: post-timeout-activity
+  id: A11
+  texts: [post-timeout activity]
+  by: [kube-apiserver]
+  means: A request ended after its timeout
+  keys: [timeElapsed]
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/endpoints/handlers/finisher/finisher.go
+
+- name: slow-watcher-closed
+  id: A12
+  texts: [watcher close due to unresponsiveness]
+  by: [kube-apiserver]
+  means: A slow watcher was closed
+  sample: 'I0531 23:59:00.000000       1 cache_watcher.go:180] Forcing *core.Pod watcher close due to unresponsiveness: key: "/pods/"'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/cacher/cache_watcher.go
+  rules: [ADM403]
+
+- name: serving-cert-loaded
+  id: A13
+  texts: [Loaded serving cert]
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
+  means: Serving certificate loaded
+  timeline: entry
+  keys: [certDetail]
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/dynamiccertificates/tlsconfig.go
+  rules: [PKI401]
+
+- name: unknown-feature-gate
+  id: A14
+  texts: [unrecognized feature gate]
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
+  in: text
+  own: true
+  means: Feature gate is unknown
+  reason: UnknownFlag
+  effect: fatal
+  timeline: failure
+  pattern: 'unrecognized feature gate: (?P<gate>\w+)'
+  sample: 'E0531 23:59:00.000000       1 run.go:72] "command failed" err="unrecognized feature gate: Foo"'
+  versions: '1.30,1.35,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/component-base/featuregate/feature_gate.go
+  rules: [STA203, UPG301]
+
+- name: locked-feature-gate
+  id: A15
+  texts: [cannot set feature gate]
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
+  in: text
+  own: true
+  means: Feature gate cannot be set
+  reason: InvalidFlagValue
+  effect: fatal
+  sample: 'E0531 23:59:00.000000       1 run.go:72] "command failed" err="cannot set feature gate Foo to false, feature is locked to true"'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/component-base/featuregate/feature_gate.go
+  rules: [STA203, UPG301]
+
+- name: unknown-admission-plugin
+  id: A16
+  texts:
+    - unknown admission plugin
+    - 'admission-plugins plugin … is unknown'
+    - 'admission-control plugin … is unknown'
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
+  in: text
+  means: Admission plugin is unknown
+  reason: UnknownFlag
+  effect: fatal
+  timeline: failure
+  pattern: '(?:unknown admission plugin:? ?"?|admission-(?:plugins|control) plugin "?)(?P<plugin>\w*)'
+  sample: 'E0531 23:59:00.000000       1 run.go:72] "command failed" err="enable-admission-plugins plugin \"Foo\" is unknown"'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/admission/plugins.go
+  rules: [STA203, ADM401]
+
+- name: listen-failed
+  id: A18
+  texts: [failed to listen on]
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
+  in: text
+  means: A port could not be bound
+  reason: PortInUse
+  timeline: entry
+  sample: 'failed to create listener: failed to listen on 0.0.0.0:10252: listen tcp 0.0.0.0:10252: bind: address already in use'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/options/serving.go
+  rules: [NOD110, NOD113]
+
+- name: kind-not-registered
+  id: A19
+  texts: [is registered for version]
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
+  in: text
+  means: Kind is not known to this binary
+  versions: '1.30,1.34–1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apimachinery/pkg/runtime/error.go
+  rules: [UPG201, UPG203]
+
+- name: unknown-api-group
+  id: A60
+  texts:
+    - unknown api groups
+    - unknown api versions
+    - that has not been registered
+  by: [kube-apiserver]
+  in: text
+  means: '--runtime-config names an API that is not there'
+  reason: InvalidFlagValue
+  effect: fatal
+  sample: 'Error: unknown api groups foo.k8s.io'
+  versions: '1.8 to 1.37'
+  source: kubernetes/apiserver pkg/server/options/api_enablement.go
+  rules: [STA203]
+
+- name: config-version-not-registered
+  id: A61
+  texts:
+    - 'is registered for version …audit.k8s.io/v'
+    - 'is registered for version …config.k8s.io/v'
+    - 'is registered for version …apiserver.k8s.io/v'
+    - 'is registered for version …componentconfig/v'
+    - 'encryption provider configuration file …is registered for version'
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
+  in: text
+  means: A configuration file is in an API version that this release does not read
+  reason: InvalidConfigFile
+  effect: fatal
+  sample: 'E0531 23:59:00.000000       1 run.go:72] "command failed" err="loading audit policy file: failed decoding: no kind \"Policy\" is registered for version \"audit.k8s.io/v1alpha1\" in scheme"'
+  versions: '1.14 to 1.37'
+  source: kubernetes/apimachinery pkg/runtime/error.go
+  rules: [STA203]
+
+- name: invalid-bearer-token
+  id: A20
+  texts: [invalid bearer token]
+  by: [kube-apiserver]
+  in: text
+  means: Bearer token was not accepted
+  sample: 'E0531 08:59:11.100120       1 authentication.go:70] "Unable to authenticate the request" err="[invalid bearer token, service account token is not valid yet]"'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/authentication/request/bearertoken/bearertoken.go
+
+- name: token-signature-invalid
+  id: A51
+  texts:
+    - error in cryptographic primitive
+    - 'crypto/rsa: verification error'
+  by: [kube-apiserver]
+  in: text
+  means: The signature of a token does not verify
+  sample: 'E0531 23:52:50.114892       7 handlers.go:37] Unable to authenticate the request due to an error: crypto/rsa: verification error'
+  versions: '1.27,1.37'
+  source: go-jose/go-jose shared.go
+  rules: [PKI204]
+
+- name: token-not-yet-valid
+  id: A89
+  texts:
+    - ervice account token is not valid yet
+    - oken used before issued
+  by: [kube-apiserver]
+  in: text
+  means: A token is dated in the future
+  sample: 'E0531 08:59:11.100120       1 authentication.go:70] "Unable to authenticate the request" err="[invalid bearer token, service account token is not valid yet]"'
+  versions: '1.20 to 1.37'
+  source: kubernetes/kubernetes pkg/serviceaccount/claims.go
+  rules: [NOD103]
+
+- name: token-account-gone
+  id: A87
+  texts:
+    - 'service account UID …does not match claim'
+    - Token has been invalidated
+    - 'ervice account …has been deleted'
+  by: [kube-apiserver]
+  in: text
+  means: A token of a service account that was deleted, or made anew
+  sample: 'E0531 23:59:41.000001       1 authentication.go:74] "Unable to authenticate the request" err="[invalid bearer token, service account UID (a18739c8) does not match claim (b3f471c7)]"'
+  versions: '1.8 to 1.37'
+  source: kubernetes/kubernetes pkg/serviceaccount/claims.go
+  rules: [PKI204]
+
+- name: resource-version-too-large
+  id: A80
+  texts: ['Too large resource version: ']
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
+  in: text
+  means: A client knows a later revision than the store has
+  pattern: 'Too large resource version: (?P<known>\d+),? current: (?P<current>\d+)'
+  sample: 'E0531 23:59:33.663221   21312 reflector.go:150] Failed to watch *v1.Service: failed to list *v1.Service: Timeout: Too large resource version: 60181, current: 60171'
+  versions: '1.18 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/errors.go
+  rules: [RST102]
+
+- name: kms-unreachable
+  id: A81
+  texts:
+    - 'failed to create connection to unix socket: '
+    - section of the healthz check for KMS
+    - kms plugin failed health check
+  by: [kube-apiserver]
+  in: text
+  means: The API server does not reach the KMS plugin
+  sample: 'E0531 23:49:24.415034       1 grpc_service.go:76] failed to create connection to unix socket: /var/run/kmsplugin/socket.sock, error: dial unix /var/run/kmsplugin/socket.sock: connect: no such file or directory'
+  versions: '1.10 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/value/encrypt/envelope
+  rules: [ADM301]
+
+- name: conversion-webhook-failed
+  id: A82
+  texts: ['conversion webhook for … failed: ']
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, events]
+  in: text
+  means: Custom resources cannot be converted
+  sample: 'E0531 23:59:15.830604       1 namespace_controller.go:159] deletion of namespace shop failed: conversion webhook for stable.example.com/v1, Kind=Crd failed: Post "https://convert.shop.svc:9443/": service "convert" not found'
+  versions: '1.15 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiextensions-apiserver/pkg/apiserver/conversion/webhook_converter.go
+  rules: [ADM104]
+
+- name: etcd-check-failed
+  id: A52
+  texts:
+    - '[-]etcd failed'
+    - '[-]etcd-readiness failed'
+  by: [kube-apiserver, kubelet, events]
+  in: text
+  means: The API server's own check of its store fails
+  sample: '[-]etcd failed: reason withheld'
+  versions: '1.27,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/healthz/healthz.go
+  rules: [HAV103]
+
+- name: serving-securely
+  id: A85
+  texts:
+    - 'Serving securely on '
+    - Caches are synced
+    - quota admission added evaluator for
+  by: [kube-apiserver]
+  means: The API server reaches its store and serves
+  effect: ready
+  sample: 'I0531 23:56:05.000000       1 secure_serving.go:216] Serving securely on [::]:6443'
+  versions: '1.19 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/secure_serving.go
+  rules: [HAV103]
+
+- name: graceful-termination
+  id: A21
+  texts: ['[graceful-termination]']
+  by: [kube-apiserver]
+  means: Orderly shutdown step
+  effect: stop
+  timeline: entry
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/genericapiserver.go
+
+- name: handler-panicked
+  id: A22
+  texts: [apiserver panic'd]
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
+  means: A request handler panicked
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/filters/wrap.go
+
+- name: cache-inconsistent
+  id: A23
+  texts: [Cache consistency check failed]
+  by: [kube-apiserver]
+  means: Watch cache differs from etcd
+  timeline: entry
+  versions: '1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/cacher/consistency/checker.go
+  rules: [RST102, QRM109]
+
+- name: client-ca-unreadable
+  id: A25
+  texts: [unable to load client CA]
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
+  in: text
+  means: Client CA could not be loaded
+  reason: FileUnreadable
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/options/authentication.go
+  rules: [STA202]
+
+- name: openapi-load-failed
+  id: A29
+  texts: [loading OpenAPI spec for]
+  by: [kube-apiserver]
+  means: OpenAPI of an aggregated API failed
+  versions: '1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/kube-aggregator/pkg/controllers/openapiv3/controller.go
+
+- name: kms-v1-deprecated
+  id: A30
+  texts: [KMSv1 is deprecated]
+  by: [kube-apiserver]
+  means: KMS v1 is in use
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/options/encryptionconfig/config.go
+
+- name: endpoint-removal-failed
+  id: A31
+  texts: [Unable to remove endpoints from kubernetes service]
+  by: [kube-apiserver]
+  means: Own address could not be removed from the kubernetes service
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes pkg/controlplane/controller/kubernetesservice/controller.go
+  rules: [HAV104]
+
+- name: kubernetes-service-sync-failed
+  id: A32
+  texts:
+    - 'unable to sync kubernetes service: '
+    - 'nable to create initial kubernetes service endpoints: '
+  by: [kube-apiserver]
+  in: text
+  means: The API server cannot enter its address into the kubernetes Service
+  sample: 'E0531 23:59:56.332223       1 controller.go:159] unable to sync kubernetes service: etcdserver: request timed out'
+  versions: '1.8 to 1.37'
+  source: kubernetes/kubernetes pkg/controlplane/controller/kubernetesservice/controller.go
+  rules: [HAV104]
+
+- name: storage-backend-unsupported
+  id: A35
+  texts: [is no longer a supported storage backend]
+  by: [kube-apiserver]
+  in: text
+  means: Storage backend is not supported
+  reason: InvalidFlagValue
+  effect: fatal
+  sample: 'E0531 23:59:00.000000       1 run.go:72] "command failed" err="etcd2 is no longer a supported storage backend"'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/storagebackend/factory/factory.go
+  rules: [STA203]
+
+- name: too-many-requests
+  id: A40
+  texts:
+    - Too many requests, please try again later.
+    - the server has received too many requests and has asked us to try again later
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
+  in: text
+  means: 'Request refused: too many at once'
+  sample: 'E0531 23:58:00.000000       1 status.go:71] "Unhandled Error" err="Too many requests, please try again later."'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/filters/priority-and-fairness.go
+  rules: [ADM403]
+
+- name: status-429
+  id: A88
+  texts: ['s) 429 [[']
+  by: [kube-apiserver]
+  means: 'Request refused: too many at once, by the list of requests'
+  sample: 'I0531 23:59:17.822744      18 wrap.go:42] GET /api/v1/services?limit=500&resourceVersion=0: (445.541µs) 429 [[kube-proxy/v1.9.10 (linux/amd64) kubernetes/1e57adb] 192.0.2.109:52472]'
+  versions: '1.8 to 1.18'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/httplog/httplog.go
+  rules: [ADM403]
+
+- name: aggregated-api-no-endpoints
+  id: A42
+  texts: [have no addresses with port name]
+  by: [kube-apiserver]
+  in: text
+  means: Service of an aggregated API has no endpoints
+  pattern: 'service/(?P<service>[\w.-]+) in "?(?P<namespace>[\w-]+)'
+  versions: '1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/kube-aggregator/pkg/controllers/status/remote/remote_available_controller.go
+  rules: [ADM201]
+
+- name: client-ca-reload-failed
+  id: A43
+  texts: [unable to load client CA file]
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
+  means: Client CA file could not be read again
+  reason: FileUnreadable
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/dynamiccertificates/tlsconfig.go
+  rules: [STA202, PKI202]
+
+- name: invalid-serving-cert
+  id: A44
+  texts: [invalid serving cert]
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
+  means: Serving pair on disk is not valid
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/dynamiccertificates/tlsconfig.go
+  rules: [PKI201]
+
+- name: client-ca-loaded
+  id: A45
+  texts: [Loaded client CA]
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
+  means: Client CA loaded
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/dynamiccertificates/tlsconfig.go
+
+- name: watchers-terminated
+  id: A46
+  texts: [Terminating all watchers from cacher]
+  by: [kube-apiserver]
+  means: All watchers of a type were ended
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/cacher/cacher.go
+  rules: [ADM403]
+
+- name: watch-sync-failed
+  id: A48
+  texts: [failed to sync with latest state]
+  by: [kube-apiserver]
+  means: Storage watch could not read the current state
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/etcd3/watcher.go
+  rules: [QRM101]
+
+- name: watch-channel-error
+  id: A49
+  texts: [watch chan error]
+  by: [kube-apiserver]
+  means: Storage watch failed
+  keys: [err]
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/etcd3/watcher.go
+  rules: [CAP104, QRM106]
+
+- name: storage-backend-unreachable
+  id: A50
+  texts: ['Unable to create storage backend: config (']
+  by: [kube-apiserver]
+  in: text
+  means: API server cannot reach its store at start
+  reason: DependencyUnavailable
+  effect: fatal
+  timeline: failure
+  pattern: '\{\[?(?P<servers>https?://[^\]}]*)\]?.*err \((?P<error>[^)]*)\)'
+  sample: 'F0531 23:59:00.000000       1 storage_decorator.go:57] Unable to create storage backend: config (&{etcd3 /registry [https://127.0.0.1:2379]}), err (context deadline exceeded)'
+  versions: before 1.22
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/registry/generic/registry/storage_factory.go
+  rules: [EXT101, STA201]

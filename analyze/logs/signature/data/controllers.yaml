@@ -1,0 +1,247 @@
+# Messages of kube-controller-manager and kube-scheduler.
+
+- name: controller-manager-lease-lost
+  id: C01
+  texts: [leaderelection lost]
+  by: [kube-controller-manager]
+  means: Controller-manager lost its lease and ends
+  reason: LeaseLost
+  effect: fatal
+  timeline: failure
+  sample: 'E0531 23:59:00.000000       1 controllermanager.go:320] leaderelection lost'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes cmd/kube-controller-manager/app/controllermanager.go
+  rules: [QRM106, HAV302]
+
+- name: lease-read-failed
+  id: C02
+  texts:
+    - error retrieving resource lock
+    - rror retrieving lease lock
+  by: [kube-controller-manager, kube-scheduler, vip]
+  means: Lease could not be read
+  keys: [err]
+  sample: 'E0525 10:00:02.000000       1 leaderelection.go:332] error retrieving resource lock kube-system/kube-controller-manager: Unauthorized'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/leaderelection/leaderelection.go
+  rules: [HAV301, PKI401]
+
+- name: lease-update-failed
+  id: C03
+  texts: [Failed to update lock]
+  by: [kube-controller-manager, kube-scheduler, vip]
+  means: Lease could not be updated
+  keys: [err]
+  sample: 'E0531 23:59:11.953410    8976 leaderelection.go:356] Failed to update lock: Put https://127.0.0.1:6444/api/v1/namespaces/kube-system/endpoints/kube-controller-manager?timeout=10s: context deadline exceeded'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/leaderelection/leaderelection.go
+  rules: [HAV301, CAP101]
+
+- name: lease-acquired
+  id: C04
+  texts: [uccessfully acquired lease]
+  by: [kube-controller-manager, kube-scheduler, vip]
+  means: Lease acquired
+  effect: ready
+  timeline: recovery
+  keys: [lock]
+  sample: 'I0531 23:56:30.462305       1 leaderelection.go:272] "Successfully acquired lease" lock="kube-system/plndr-cp-lock"'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/leaderelection/leaderelection.go
+  rules: [HAV302]
+
+- name: lease-awaited
+  id: C05
+  texts: [ttempting to acquire leader lease]
+  by: [kube-controller-manager, kube-scheduler, vip]
+  means: Waiting for the lease
+  keys: [lock]
+  sample: 'I0531 23:50:41.101011       1 leaderelection.go:257] attempting to acquire leader lease kube-system/kube-scheduler...'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/leaderelection/leaderelection.go
+  rules: [HAV301]
+
+- name: disruption-mode-entered
+  id: C06
+  texts: [Entering master disruption mode]
+  by: [kube-controller-manager]
+  means: All nodes NotReady, eviction suspended
+  timeline: entry
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes pkg/controller/nodelifecycle/node_lifecycle_controller.go
+  rules: [HAV201]
+
+- name: node-status-not-posted
+  id: C07
+  texts: [Kubelet stopped posting node status]
+  by: [kube-controller-manager, events]
+  in: text
+  means: Node status is no longer posted
+  timeline: entry
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes pkg/controller/nodelifecycle/node_lifecycle_controller.go
+  rules: [HAV202]
+
+- name: discovery-incomplete
+  id: C08
+  texts: [unable to retrieve the complete list of server APIs]
+  by: [kube-apiserver, kube-controller-manager, kubelet, events]
+  means: API discovery is incomplete
+  keys: [err]
+  pattern: 'list of server APIs: (?P<groups>.+)'
+  sample: 'error: unable to retrieve the complete list of server APIs: metrics.k8s.io/v1beta1: the server is currently unable to handle the request'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/client-go/discovery/discovery_client.go
+  rules: [ADM201]
+
+- name: scheduler-lease-lost
+  id: C09
+  texts:
+    - lost lease
+    - eaderelection lost
+  by: [kube-scheduler]
+  means: Scheduler lost its lease and ends
+  reason: LeaseLost
+  effect: fatal
+  timeline: failure
+  sample: 'E0531 23:59:00.000000       1 server.go:310] "Leaderelection lost"'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes cmd/kube-scheduler/app/server.go
+  rules: [QRM106, HAV302]
+
+- name: became-leader
+  id: C10
+  texts: [became leader]
+  by: [kube-controller-manager, kube-scheduler, vip]
+  means: New leader named
+  sample: '{"level":"info","ts":"2026-05-28T21:00:00.000000Z","caller":"a/b.go:1","msg":"a1 became leader at term 11"}'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/leaderelection/leaderelection.go
+  rules: [HAV302]
+
+- name: lease-renewal-failed
+  id: C11
+  texts: [ailed to renew lease]
+  by: [kube-controller-manager, kube-scheduler, vip]
+  means: Lease could not be renewed
+  keys: [lock, err]
+  sample: 'I0531 23:59:12.153410    8976 leaderelection.go:277] failed to renew lease kube-system/kube-controller-manager: timed out waiting for the condition'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/leaderelection/leaderelection.go
+  rules: [HAV302]
+
+- name: gc-discovery-failed
+  id: C13
+  texts: [failed to discover some groups]
+  by: [kube-controller-manager]
+  means: Garbage collector skips groups it cannot discover
+  keys: [err, groups]
+  pattern: 'discover some groups: (?P<groups>.+)'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes pkg/controller/garbagecollector/garbagecollector.go
+  rules: [ADM201]
+
+- name: namespace-discovery-failed
+  id: C20
+  texts: [Discovery failed for some groups]
+  by: [kube-controller-manager, kube-scheduler, vip]
+  in: text
+  means: Namespace deletion waits for discovery
+  pattern: 'for some groups, (?P<groups>.+)'
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes pkg/controller/namespace/deletion/status_condition_utils.go
+  rules: [ADM201, ADM202]
+
+- name: node-timestamp-missing
+  id: C21
+  texts: [Missing timestamp for Node. Assuming now as a timestamp]
+  by: [kube-controller-manager]
+  means: No timestamp for a node yet
+  keys: [node]
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes pkg/controller/nodelifecycle/node_lifecycle_controller.go
+
+- name: disruption-mode-left
+  id: C22
+  texts: [Exiting master disruption mode]
+  by: [kube-controller-manager]
+  means: Eviction resumed
+  timeline: entry
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes pkg/controller/nodelifecycle/node_lifecycle_controller.go
+  rules: [HAV201]
+
+- name: pod-token-refused
+  id: C24
+  texts:
+    - 'ailed to list …: Unauthorized'
+    - 'ailed to watch …: Unauthorized'
+    - 'connection is unauthorized: Unauthorized'
+  by: [addon]
+  in: text
+  means: The API server refuses the token of a pod
+  sample: '2026-05-31 23:59:23.897 [ERROR][1127] felix/daemon.go 245: Failed to get config from datastore error=connection is unauthorized: Unauthorized'
+  versions: '1.6 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/cache/reflector.go
+  rules: [PKI204]
+
+- name: coredns-loop
+  id: C25
+  texts:
+    - 'plugin/loop: Seen …loop detected'
+    - 'plugin/loop: Loop …detected for zone'
+  by: [addon]
+  in: text
+  means: CoreDNS forwards questions to itself, and ends
+  sample: '2026/05/31 23:59:22 [FATAL] plugin/loop: Seen "HINFO IN 4849932600568443392.1730530029506169038." more than twice, loop detected'
+  versions: '1.2 to 1.12'
+  source: coredns/coredns plugin/loop/loop.go
+  rules: [HAV401]
+
+- name: gc-sync-timeout
+  id: C26
+  texts: [timed out waiting for dependency graph builder sync]
+  by: [kube-controller-manager]
+  in: text
+  means: The garbage collector cannot list every type
+  sample: 'E0531 23:50:06.546663       1 garbagecollector.go:268] timed out waiting for dependency graph builder sync during GC sync (attempt 1)'
+  versions: '1.14 to 1.37'
+  source: kubernetes/kubernetes pkg/controller/garbagecollector/garbagecollector.go
+  rules: [ADM104]
+
+- name: no-service-account-token
+  id: C27
+  texts: [no API token found for service account]
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, events]
+  in: text
+  means: Nobody makes tokens for service accounts
+  sample: 'E0531 23:59:03.300315    8514 replication_controller.go:324] unable to create pod replica: Pod "redis-master-" is forbidden: no API token found for service account default/default, retry after the token is automatically created and added to the service account'
+  versions: before 1.24
+  source: kubernetes/kubernetes plugin/pkg/admission/serviceaccount/admission.go
+  rules: [PKI204]
+
+- name: controller-forbidden
+  id: C28
+  texts:
+    - 'is forbidden: User …system:kube-scheduler…cannot '
+    - 'is forbidden: User …system:kube-controller-manager…cannot '
+  by: [kube-controller-manager, kube-scheduler]
+  in: text
+  means: A controller may not read what it works on
+  sample: 'W0531 23:50:39.253370       1 reflector.go:535] k8s.io/client-go/informers/factory.go:150: failed to list *v1.Pod: pods is forbidden: User "system:kube-scheduler" cannot list resource "pods" in API group "" at the cluster scope'
+  versions: '1.6 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/endpoints/handlers/responsewriters/errors.go
+  rules: [ADM402]
+
+- name: signer-ca-is-bundle
+  id: C23
+  texts: ['expected 1 certificate, found']
+  by: [kube-controller-manager]
+  in: text
+  means: The CA file to sign with is a bundle
+  reason: FileUnreadable
+  pattern: 'CA cert file "(?P<file>[^"]+)"'
+  sample: 'E0531 23:59:01.000001       1 controllermanager.go:637] "Error initializing a controller" err="failed to init kubernetes.io/kubelet-serving certificate controller: error reading CA cert file \"csr-controller::/etc/kubernetes/pki/ca.crt::/etc/kubernetes/pki/ca.key\": expected 1 certificate, found 2" controller="certificatesigningrequest-signing-controller"'
+  versions: '1.28,1.37'
+  source: kubernetes/kubernetes pkg/controller/certificates/signer/ca_provider.go
+  rules: [PKI202]

@@ -1,0 +1,669 @@
+# Messages of the kernel, systemd, kubectl and add-ons. Kernel and systemd texts are their
+# well-known forms, with no versions recorded, so rules treat them as probable.
+
+- name: oom-killed-process
+  id: X01
+  texts:
+    - 'Out of memory: Kill'
+    - 'Memory cgroup out of memory: Kill'
+  by: [kernel]
+  in: text
+  means: The kernel killed a process to free memory
+  effect: transient
+  timeline: entry
+  pattern: 'Kill(?:ed)? process (?P<pid>\d+) \((?P<comm>[^)]*)\)(?:.*anon-rss:(?P<rss>\d+kB))?(?:.*oom_score_adj:(?P<adj>-?\d+))?'
+  sample: 'Out of memory: Killed process 77 (etcd) total-vm:1kB, anon-rss:80000kB, file-rss:0kB'
+  versions: known form
+  source: torvalds/linux mm/oom_kill.c
+  rules: [NOD108]
+
+- name: oom-kill-constraint
+  id: X02
+  texts: ['oom-kill:constraint=']
+  by: [kernel]
+  in: text
+  means: Memory ran out, with the control group and victim
+  effect: transient
+  pattern: 'task_memcg=(?P<cgroup>[^,]*),task=(?P<comm>[^,]*),pid=(?P<pid>\d+)'
+  sample: 'oom-kill:constraint=CONSTRAINT_MEMCG,nodemask=(null),cpuset=cri-containerd-1.scope,mems_allowed=0,oom_memcg=/kubepods.slice/kubepods-pod0a1b2c3d_0a1b_4c2d_8e3f_0a1b2c3d4e5f.slice,task_memcg=/kubepods.slice/kubepods-pod0a1b2c3d_0a1b_4c2d_8e3f_0a1b2c3d4e5f.slice/cri-containerd-1.scope,task=etcd,pid=77,uid=0'
+  versions: known form
+  source: torvalds/linux mm/oom_kill.c
+  rules: [NOD108]
+
+- name: system-oom
+  id: X47
+  texts: ['System OOM encountered, victim process: ']
+  by: [kubelet, events]
+  in: text
+  means: The kubelet saw the kernel kill a process to free memory
+  effect: transient
+  pattern: 'victim process: (?P<comm>[^,]+), pid: (?P<pid>\d+)'
+  sample: '12m         Warning   SystemOOM   node/cp1   System OOM encountered, victim process: etcd, pid: 2711'
+  versions: '1.19-1.37'
+  source: kubernetes/kubernetes pkg/kubelet/oom/oom_watcher_linux.go
+  rules: [NOD108]
+
+- name: oom-killer-invoked
+  id: X34
+  texts: [invoked oom-killer]
+  by: [kernel]
+  in: text
+  means: Memory ran out when a process asked for more
+  pattern: '(?P<comm>\S+) invoked oom-killer'
+  sample: 'etcd invoked oom-killer: gfp_mask=0x14000c0(GFP_KERNEL), nodemask=(null),  order=0, oom_score_adj=0'
+  versions: known form
+  source: torvalds/linux mm/oom_kill.c
+  rules: [NOD108]
+
+- name: task-blocked
+  id: X03
+  texts: [blocked for more than]
+  by: [kernel]
+  in: text
+  means: A task hangs in the kernel
+  effect: transient
+  pattern: 'task (?P<task>\S+?):\d+ blocked for more than (?P<seconds>\d+) seconds'
+  sample: 'INFO: task etcd:77 blocked for more than 120 seconds.'
+  versions: known form
+  source: torvalds/linux kernel/hung_task.c
+  rules: [NOD111]
+
+- name: ext4-error
+  id: X04
+  texts: [EXT4-fs error]
+  by: [kernel]
+  in: text
+  means: ext4 found an error
+  timeline: failure
+  pattern: 'EXT4-fs error \(device (?P<device>[^)]+)\)'
+  sample: 'E0531 23:59:00.000000 1 a.go:1] "EXT4-fs error in a message of a container"'
+  versions: known form
+  source: torvalds/linux fs/ext4/super.c
+  rules: [NOD111]
+
+- name: xfs-error
+  id: X05
+  texts:
+    - 'XFS (… metadata I/O error'
+    - 'XFS (… has been shut down'
+    - 'XFS (… Corruption of'
+    - xfs_do_force_shutdown
+  by: [kernel]
+  in: text
+  means: XFS stopped or found an error
+  timeline: failure
+  pattern: 'XFS \((?P<device>[^)]+)\)'
+  sample: 'XFS (dm-2): Filesystem has been shut down due to log error (0x2).'
+  versions: known form
+  source: torvalds/linux fs/xfs
+  rules: [NOD111]
+
+- name: remounted-read-only
+  id: X06
+  texts:
+    - Remounting filesystem read-only
+    - Remounting read-only
+  by: [kernel]
+  in: text
+  means: A file system was made read-only after an error
+  timeline: failure
+  pattern: '(?:EXT4-fs|F2FS-fs|BTRFS) ?\(?(?:device )?(?P<device>[a-z0-9-]+)\)?'
+  sample: 'EXT4-fs (sdb1): Remounting filesystem read-only'
+  versions: known form
+  source: torvalds/linux fs/ext4/super.c
+  rules: [NOD111]
+
+- name: block-io-error
+  id: X07
+  texts: ['I/O error, dev']
+  by: [kernel]
+  in: text
+  means: A block device returned an I/O error
+  timeline: failure
+  pattern: 'I/O error, dev (?P<device>[^, ]+)'
+  sample: 'blk_update_request: I/O error, dev fd0, sector 0'
+  versions: known form
+  source: torvalds/linux block/blk-core.c
+  rules: [NOD111]
+
+- name: no-space-left
+  id: X08
+  texts:
+    - no space left on device
+    - No space left on device
+  by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm, vip, kernel, systemd, timesync, addon, events]
+  in: text
+  means: 'A write failed: no space left'
+  reason: DiskFull
+  timeline: failure
+  keys: [pod]
+  pattern: '(?P<path>/[^\s:"\\]*)\\*"?: [nN]o space left on device'
+  sample: '2026-05-31 23:59:00.000000 C | etcdserver: open wal error: no space left on device'
+  versions: errno text
+  source: golang/go src/syscall/zerrors_linux_amd64.go
+  rules: [NOD101]
+
+- name: file-system-refused
+  id: X33
+  texts:
+    - structure needs cleaning
+    - input/output error
+    - read-only file system
+  by: [etcd]
+  in: text
+  means: 'A file system refused an access: it is damaged or read-only'
+  sample: '2026-05-31 23:50:00.100000 C | etcdserver: create wal error: structure needs cleaning'
+  versions: errno text
+  source: golang/go src/syscall/zerrors_linux_amd64.go
+  rules: [NOD111]
+
+- name: too-many-open-files
+  id: X09
+  texts: [too many open files]
+  by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm, vip, kernel, systemd, timesync, addon, events]
+  in: text
+  means: Descriptors ran out
+  sample: '{"level":"warn","ts":"2026-05-31T23:58:10.1Z","caller":"embed/serve.go:160","msg":"http: Accept error: accept tcp 10.0.0.11:2379: accept4: too many open files; retrying in 1s"}'
+  versions: errno text
+  source: golang/go src/syscall/zerrors_linux_amd64.go
+  rules: [QRM115, NOD109]
+
+- name: address-in-use
+  id: X10
+  texts: ['bind: address already in use']
+  by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm, vip, kernel, systemd, timesync, addon]
+  in: text
+  means: A port is taken by another process
+  reason: PortInUse
+  pattern: 'listen (?:tcp|udp)[46]? (?P<addr>\S+?): bind'
+  sample: 'failed to create listener: failed to listen on 0.0.0.0:10252: listen tcp 0.0.0.0:10252: bind: address already in use'
+  versions: errno text
+  source: golang/go src/syscall/zerrors_linux_amd64.go
+  rules: [NOD110]
+
+- name: address-not-assignable
+  id: X11
+  texts: ['bind: cannot assign requested address']
+  by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm, vip, kernel, systemd, timesync, addon]
+  in: text
+  means: An address is not on this host
+  reason: AddressNotAvailable
+  pattern: 'listen (?:tcp|udp)[46]? (?P<addr>\S+?): bind'
+  sample: 'time="2026-05-31T23:59:10Z" level=fatal msg="listen:listen tcp 192.0.2.5:9090: bind: cannot assign requested address\n"'
+  versions: errno text
+  source: golang/go src/syscall/zerrors_linux_amd64.go
+  rules: [NOD113]
+
+- name: unit-process-exited
+  id: X12
+  texts: ['Main process exited, code=']
+  by: [systemd]
+  in: text
+  means: The main process of a unit ended
+  timeline: entry
+  pattern: '(?P<unit>\S+\.service): Main process exited, code=(?P<code>\w+), status=(?P<status>\S+)'
+  sample: 'k3s.service: Main process exited, code=exited, status=1/FAILURE'
+  versions: known form
+  source: systemd/systemd src/core/service.c
+  rules: [NOD106, NOD107]
+
+- name: unit-restarted
+  id: X13
+  texts: [restart counter is at]
+  by: [systemd]
+  in: text
+  means: A unit is restarted again
+  pattern: '(?P<unit>\S+\.service): Scheduled restart job, restart counter is at (?P<count>\d+)'
+  sample: 'etcd.service: Scheduled restart job, restart counter is at 6.'
+  versions: known form
+  source: systemd/systemd src/core/service.c
+  rules: [NOD106, NOD107]
+
+- name: time-changed
+  id: X14
+  texts:
+    - Time has been changed
+    - System clock wrong by
+    - Clock change detected
+  by: [kernel, systemd, timesync]
+  in: text
+  means: The clock was stepped
+  timeline: entry
+  pattern: 'System clock wrong by (?P<offset>-?[0-9.]+) seconds'
+  sample: Time has been changed
+  versions: known form
+  source: systemd/systemd src/timedate, chrony reference.c
+  rules: [NOD103]
+
+- name: no-time-source
+  id: X15
+  texts: [no selectable sources]
+  by: [timesync]
+  in: text
+  means: Time service has no usable source
+  versions: known form
+  source: chrony sources.c
+
+- name: cni-not-initialized
+  id: X16
+  texts: [cni plugin not initialized]
+  by: [kubelet, containerd, events]
+  in: text
+  means: CNI plugin not loaded
+  versions: known form
+  source: containerd/go-cni errors.go
+
+- name: unit-failed
+  id: X17
+  texts: ['Failed with result ']
+  by: [systemd]
+  in: text
+  means: A unit failed
+  timeline: entry
+  pattern: '(?P<unit>\S+\.service): Failed with result ''(?P<result>[^'']*)'''
+  versions: known form
+  source: systemd/systemd src/core/unit.c
+  rules: [NOD106, NOD107]
+
+- name: unit-stopped
+  id: X18
+  texts:
+    - Stopped kubelet
+    - Stopping kubelet
+    - Stopped containerd
+    - Stopping containerd
+    - Deactivated successfully
+  by: [systemd]
+  in: text
+  means: A unit was stopped in order
+  timeline: entry
+  pattern: '(?:(?P<unit>\S+\.service): )?(?:Deactivated|Stopped|Stopping)'
+  versions: known form
+  source: systemd/systemd src/core/unit.c
+  rules: [NOD106]
+
+- name: unit-started
+  id: X19
+  texts:
+    - Started kubelet
+    - Started containerd
+  by: [systemd]
+  in: text
+  means: A unit was started
+  timeline: entry
+  versions: known form
+  source: systemd/systemd src/core/unit.c
+  rules: [NOD106]
+
+- name: goroutine-stack
+  id: X20
+  texts: [' [running]:']
+  by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm, vip, timesync, addon]
+  in: text
+  context: true
+  means: A Go program crashed and printed its stack
+  timeline: entry
+  sample: 'goroutine 1 [running]:'
+  versions: go1.26
+  source: golang/go src/runtime/traceback.go
+  rules: [STA302]
+
+- name: command-failed
+  id: X21
+  texts: [command failed]
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
+  start: true
+  means: The program ends with an error
+  reason: FatalError
+  effect: fatal
+  keys: [err]
+  sample: 'E0531 23:59:00.000000       1 run.go:72] "command failed" err="no valid configuration"'
+  versions: '1.23 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/component-base/cli/run.go
+  rules: [STA302, NOD106]
+
+- name: container-oom-killed
+  id: X22
+  texts: [OOMKilled]
+  by: [kubelet, events]
+  in: text
+  means: The runtime reports a kill for lack of memory
+  sample: '      Reason:       OOMKilled'
+  versions: '1.28 to 1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kuberuntime
+
+- name: sandbox-changed
+  id: X23
+  texts:
+    - SandboxChanged
+    - Pod sandbox changed, it will be killed and re-created
+  by: [kubelet, events]
+  in: text
+  means: A pod sandbox changed and is made anew
+  pattern: '\(x(?P<times>\d+) over (?P<span>[0-9a-z]+)\)'
+  sample: '2m11s       Normal    SandboxChanged   pod/etcd-cp1                 Pod sandbox changed, it will be killed and re-created.'
+  versions: '1.28 to 1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kuberuntime/kuberuntime_manager.go
+  rules: [STA302, NOD107]
+
+- name: apiservice-unavailable
+  id: X30
+  texts:
+    - FailedDiscoveryCheck
+    - False (MissingEndpoints)
+    - False (ServiceNotFound)
+    - False (EndpointsNotFound)
+    - 'eason: …MissingEndpoints'
+    - 'eason: …EndpointsNotFound'
+    - 'unable to handle the request (get …metrics.k8s.io)'
+  by: [events]
+  means: kubectl tells of an APIService that is not available
+  pattern: '^(?P<peer>v\d\w*\.[a-z0-9.-]+) '
+  sample: '    Reason:                FailedDiscoveryCheck'
+  versions: '1.10 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/kube-aggregator/pkg/controllers/status
+  rules: [ADM201]
+
+- name: kubectl-name-mismatch
+  id: X41
+  texts:
+    - 'Unable to connect to the server: x509: certificate is valid for'
+    - 'Unable to connect to the server: tls: failed to verify certificate: x509: certificate is valid for'
+  by: [events]
+  start: true
+  means: kubectl does not find the name it dialled in the API server's certificate
+  sample: 'Unable to connect to the server: x509: certificate is valid for 10.96.0.1, 192.0.2.220, not 192.0.2.219'
+  versions: '1.2 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
+  rules: [PKI205]
+
+- name: kubectl-cert-expired
+  id: X42
+  texts:
+    - 'Unable to connect to the server: x509: certificate has expired or is not yet valid'
+    - 'Unable to connect to the server: tls: failed to verify certificate: x509: certificate has expired or is not yet valid'
+  by: [events]
+  start: true
+  means: kubectl finds the API server's certificate out of date
+  versions: '1.2 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
+  rules: [PKI101]
+
+- name: kubectl-unknown-authority
+  id: X43
+  texts:
+    - 'Unable to connect to the server: x509: certificate signed by unknown authority'
+    - 'Unable to connect to the server: tls: failed to verify certificate: x509: certificate signed by unknown authority'
+  by: [events]
+  start: true
+  means: kubectl trusts another CA than the API server's
+  sample: 'Unable to connect to the server: x509: certificate signed by unknown authority (possibly because of "crypto/rsa: verification error" while trying to verify candidate authority certificate "kubernetes")'
+  versions: '1.2 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
+  rules: [PKI303]
+
+- name: kubectl-refused
+  id: X48
+  texts: ['The connection to the server …was refused - did you specify the right host or port?']
+  by: [events]
+  start: true
+  means: Nothing listens where kubectl looks for the API server
+  versions: '1.2 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
+  rules: [HAV103]
+
+- name: kubectl-no-answer
+  id: X49
+  texts:
+    - 'Unable to connect to the server: EOF'
+    - 'Unable to connect to the server: net/http: TLS handshake timeout'
+    - 'Unable to connect to the server: unexpected EOF'
+  by: [events]
+  start: true
+  means: kubectl is connected and gets no answer
+  sample: 'Unable to connect to the server: EOF'
+  versions: '1.6 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
+  rules: [HAV103]
+
+- name: kubectl-unauthorized
+  id: X44
+  texts: [You must be logged in to the server (Unauthorized)]
+  by: [events]
+  means: The API server does not accept kubectl's credential
+  sample: 'error: You must be logged in to the server (Unauthorized)'
+  versions: '1.6 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
+  rules: [PKI301]
+
+- name: stored-version-required
+  id: X45
+  texts:
+    - 'status.storedVersions[…must appear in spec.versions'
+    - 'status.storedVersions[…missing from spec.versions'
+  by: [kube-apiserver, events]
+  in: text
+  means: A definition is refused that lacks a version its objects may be stored in
+  sample: 'The CustomResourceDefinition "clusters.example.com" is invalid: status.storedVersions[0]: Invalid value: "v1alpha1": missing from spec.versions; v1alpha1 was previously a storage version'
+  versions: '1.11 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/validation/validation.go
+  rules: [UPG203]
+
+- name: kubelet-serving-cert-refused
+  id: X46
+  texts:
+    - 'Error from server: …:10250/…x509: '
+    - 'error dialing backend: x509: '
+    - 'error dialing backend: remote error: tls: '
+  by: [kube-apiserver, events]
+  in: text
+  means: The API server does not accept a kubelet's serving certificate, or gets none
+  sample: 'Error from server: Get "https://worker2:10250/containerLogs/default/web-0/web": x509: certificate signed by unknown authority'
+  versions: '1.1 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/util/proxy
+  rules: [PKI402]
+
+- name: componentstatus-name-mismatch
+  id: X60
+  texts: ['etcd-…Unhealthy …x509: certificate is valid for']
+  by: [events]
+  start: true
+  means: The API server does not find an etcd's address in its certificate
+  sample: 'etcd-0   Unhealthy   Get https://192.0.2.21:2379/health: x509: certificate is valid for 127.0.0.1, 192.0.2.11, not 192.0.2.21'
+  versions: '1.2 to 1.18'
+  source: kubernetes/kubernetes pkg/registry/core/componentstatus
+  rules: [PKI205]
+
+- name: componentstatus-tls
+  id: X61
+  texts:
+    - 'etcd-…Unhealthy …tls: '
+    - 'etcd-…Unhealthy …certificate signed by'
+    - 'failed to check the health of member …x509: '
+    - 'failed to check the health of member …tls: '
+  by: [events]
+  start: true
+  means: A check of etcd's health fails at TLS
+  sample: 'etcd-0   Unhealthy   Get https://192.0.2.11:2379/health: remote error: tls: bad certificate'
+  versions: '1.2 to 1.18'
+  source: kubernetes/kubernetes pkg/registry/core/componentstatus
+  rules: [QRM108]
+
+- name: node-pressure
+  id: X62
+  texts:
+    - 'The node was low on resource: '
+    - KubeletHasDiskPressure
+    - 'node.kubernetes.io/disk-pressure:'
+  by: [kubelet, events]
+  in: text
+  means: A node puts pods out, or takes none, for want of disk space
+  sample: 'Message:        The node was low on resource: memory.'
+  versions: '1.6 to 1.37'
+  source: kubernetes/kubernetes pkg/kubelet/eviction/helpers.go, pkg/kubelet/nodestatus/setters.go
+  rules: [NOD101]
+
+- name: kubelet-unauthorized
+  id: X63
+  texts:
+    - 'unable to upgrade connection: Unauthorized'
+    - 'asked for the client to provide credentials ( pods/'
+  by: [events]
+  means: A kubelet does not accept the API server's credential
+  sample: 'error: unable to upgrade connection: Unauthorized'
+  versions: '1.6 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apimachinery/pkg/util/httpstream/spdy/connection.go
+  rules: [PKI401]
+
+- name: kubectl-as-node
+  id: X64
+  texts:
+    - 'Forbidden): …User "system:node:'
+    - 'Forbidden): …node "…can only '
+    - 'Forbidden): …node "…cannot '
+  by: [events]
+  means: kubectl is used with a kubelet's credential
+  sample: 'Error from server (Forbidden): configmaps is forbidden: User "system:node:cp1" cannot list resource "configmaps" in API group "" in the namespace "default"'
+  versions: '1.7 to 1.37'
+  source: kubernetes/kubernetes plugin/pkg/admission/noderestriction/admission.go
+  rules: [PKI206]
+
+- name: csr-approved
+  id: X65
+  texts:
+    - 'node-csr-…Approved'
+    - 'kube-apiserver-client-kubelet …Approved'
+    - 'kubelet-bootstrap …Approved'
+  by: [events]
+  means: kubectl lists an approved request for a certificate
+  sample: node-csr-a8f3d   42m   kubelet-bootstrap   Approved
+  versions: '1.4 to 1.37'
+  source: kubernetes/kubernetes pkg/printers/internalversion/printers.go
+  rules: [PKI302]
+
+- name: serving-csr-pending
+  id: X40
+  texts:
+    - 'kubernetes.io/kubelet-serving …Pending'
+    - 'csr-…system:node:…Pending'
+  by: [events]
+  means: kubectl lists a kubelet's request for a serving certificate that nobody approved
+  sample: 'csr-2pbxl   13m       system:node:cp1   Pending'
+  versions: '1.19 to 1.37'
+  source: kubernetes/kubernetes pkg/printers/internalversion/printers.go
+  rules: [PKI402]
+
+- name: container-stopping
+  id: X24
+  texts: ['Stopping container ']
+  by: [events]
+  in: text
+  means: A container is stopped by the kubelet
+  pattern: '\(x(?P<times>\d+) over (?P<span>[0-9a-z]+)\).*Stopping container (?P<container>\S+)'
+  sample: 'message: Stopping container coredns'
+  versions: '1.28 to 1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kuberuntime/kuberuntime_container.go
+  rules: [STA302]
+
+- name: image-pull-failed
+  id: X25
+  texts:
+    - ErrImagePull
+    - ImagePullBackOff
+    - 'Failed to pull image '
+    - 'Back-off pulling image '
+    - with InvalidImageName
+    - from image service failed
+  by: [kubelet, events]
+  in: text
+  means: An image cannot be pulled
+  keys: [pod, err]
+  sample: 'E0531 23:59:01.000001       9 x.go:1] start failed: ErrImagePull: Get "https://images.example/v2/": x509: certificate signed by unknown authority'
+  versions: '1.28 to 1.37'
+  source: kubernetes/kubernetes pkg/kubelet/images/types.go
+  rules: [NOD107]
+
+- name: version-announced
+  id: X26
+  texts: ['Version: v1.']
+  by: [kube-apiserver, kube-controller-manager, kube-scheduler]
+  start: true
+  means: The program starts and names its version
+  effect: start
+  pattern: 'Version: (?P<version>v1\.[0-9]+\.[0-9A-Za-z.+-]+)'
+  sample: 'I0531 08:00:00.000000       1 server.go:151] Version: v1.37.2'
+  versions: '1.28 to 1.37'
+  source: kubernetes/kubernetes cmd/kube-apiserver/app/server.go
+
+- name: scheduler-starting
+  id: X27
+  texts: [Starting Kubernetes Scheduler]
+  by: [kube-scheduler]
+  means: The scheduler starts
+  effect: start
+  timeline: entry
+  keys: [version]
+  versions: '1.28 to 1.37'
+  source: kubernetes/kubernetes cmd/kube-scheduler/app/server.go
+
+- name: kubelet-starting
+  id: X28
+  texts: [Kubelet version]
+  by: [kubelet]
+  start: true
+  means: The kubelet starts and names its version
+  effect: start
+  timeline: entry
+  keys: [kubeletVersion]
+  sample: 'I0531 23:42:30.344597   44915 a.go:74] "Kubelet version" kubeletVersion="v1.37.2"'
+  versions: '1.28 to 1.37'
+  source: kubernetes/kubernetes cmd/kubelet/app/server.go
+
+- name: clock-stepped
+  id: X29
+  texts:
+    - System clock was stepped
+    - Forward time jump detected
+    - Backward time jump detected
+  by: [timesync]
+  in: text
+  means: Time service saw a jump
+  pattern: 'System clock was stepped by (?P<offset>-?[0-9.]+) seconds'
+  sample: System clock was stepped by 1.345678 seconds
+  versions: known form
+  source: chrony util.c, local.c
+  rules: [NOD103]
+
+- name: corefile-invalid
+  id: X70
+  texts: [' - Error during parsing: ']
+  by: [addon, events]
+  in: text
+  means: CoreDNS cannot read its Corefile and ends
+  sample: '/etc/coredns/Corefile:10 - Error during parsing: Unknown directive ''proxy'''
+  versions: all
+  source: coredns/caddy caddyfile/parse.go
+  rules: [HAV401]
+
+- name: kube-proxy-config-invalid
+  id: X71
+  texts: ['failed complete: ']
+  by: [addon]
+  in: text
+  means: kube-proxy ends over its configuration
+  sample: 'F0409 09:41:04.965443       1 server.go:463] failed complete: unrecognized feature gate: MountPropagation'
+  versions: '1.10 to 1.37'
+  source: kubernetes/kubernetes cmd/kube-proxy/app/server.go
+  rules: [STA203]
+
+- name: kernel-booted
+  id: X32
+  texts: ['Linux version ']
+  by: [kernel]
+  means: The machine booted
+  timeline: entry
+  pattern: 'Linux version (?P<kernel>\S+)'
+  sample: 'Linux version 6.8.0-60-generic (buildd@lcy02) (gcc 13.3.0) #63-Ubuntu SMP'
+  versions: all
+  source: torvalds/linux init/version.c
+  rules: [HAV105]

@@ -1,0 +1,491 @@
+# Messages of kubeadm.
+
+- name: join-no-endpoint
+  id: Q02
+  texts: [unable to add a new control plane instance to a cluster that doesn't have a stable controlPlaneEndpoint address]
+  by: [kubeadm]
+  in: text
+  means: 'Join refused: no control-plane endpoint set'
+  sample: unable to add a new control plane instance to a cluster that doesn't have a stable controlPlaneEndpoint address
+  versions: '1.31,1.34,1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/cmd/phases/join/preflight.go
+  rules: [HAV101]
+
+- name: kubeadm-etcd-unhealthy
+  id: Q03
+  texts: [etcd cluster is not healthy]
+  by: [kubeadm]
+  in: text
+  means: etcd health check before join or upgrade failed
+  timeline: entry
+  sample: 'error execution phase check-etcd: etcd cluster is not healthy: dial tcp 10.0.0.12:2379: connect: connection refused'
+  versions: '1.31,1.34,1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/phases/etcd/local.go
+  rules: [QRM103, QRM102]
+
+- name: multiple-cri-endpoints
+  id: Q64
+  texts: [ound multiple CRI endpoints on the host]
+  by: [kubeadm, events]
+  in: text
+  means: Two container runtimes, and kubeadm was not told which to use
+  sample: 'Found multiple CRI endpoints on the host. Please define which one do you wish to use by setting the ''criSocket'' field in the kubeadm configuration file: unix:///var/run/containerd/containerd.sock, unix:///var/run/cri-dockerd.sock'
+  versions: '1.24 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/util/runtime/runtime.go
+  rules: [UPG501]
+
+- name: kubeadm-etcd-status-failed
+  id: Q60
+  texts:
+    - 'Failed to get etcd status for '
+    - timeout waiting for etcd cluster to be available
+  by: [kubeadm, events]
+  in: text
+  means: A listed etcd member does not answer a join
+  pattern: 'status for (?P<peer>https?://[^ ]+): '
+  sample: 'I0406 01:48:03.272059    1126 etcd.go:468] Failed to get etcd status for https://192.0.2.128:2379: failed to dial endpoint https://192.0.2.128:2379 with maintenance client: context deadline exceeded'
+  versions: '1.18 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/util/etcd/etcd.go
+  rules: [QRM102]
+
+- name: reset-removes-member
+  id: Q61
+  texts: ['[etcd] removing etcd member: ']
+  by: [kubeadm]
+  in: text
+  means: kubeadm reset takes this node's member out
+  sample: 'I0515 04:22:38.013476    2780 local.go:115] [etcd] removing etcd member: https://192.168.10.12:2380, id: 11188237867079222133'
+  versions: '1.13 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/phases/etcd/local.go
+  rules: [QRM102]
+
+- name: etcd-backup-failed
+  id: Q04
+  texts: [failed to back up etcd data]
+  by: [kubeadm]
+  in: text
+  means: Backup of the etcd directory failed
+  versions: '1.31,1.34,1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/staticpods.go
+  rules: [UPG502, DIR102]
+
+- name: static-pod-hash-unchanged
+  id: Q05
+  texts: [static Pod hash for component]
+  by: [kubeadm]
+  in: text
+  means: Static pod did not change after its manifest was replaced
+  sample: 'static Pod hash for component etcd on Node cp1 did not change after 5m0s: timed out waiting for the condition'
+  versions: '1.31,1.34,1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/util/apiclient/wait.go
+  rules: [UPG501]
+
+- name: etcd-rollback
+  id: Q06
+  texts: [Rolling back etcd data]
+  by: [kubeadm]
+  in: text
+  means: Upgrade puts the old etcd data back
+  timeline: entry
+  versions: '1.31,1.34,1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/staticpods.go
+  rules: [UPG401, UPG403]
+
+- name: no-supported-etcd
+  id: Q07
+  texts: [could not find officially supported version of etcd for Kubernetes]
+  by: [kubeadm]
+  in: text
+  means: No etcd version known for this Kubernetes version
+  versions: '1.31,1.34,1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/constants/constants.go
+  rules: [UPG404]
+
+- name: control-planes-not-ready
+  id: Q08
+  texts: [there are NotReady control-planes in the cluster]
+  by: [kubeadm]
+  in: text
+  means: NotReady control planes stop the upgrade
+  versions: '1.31,1.34,1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/health.go
+  rules: [UPG501]
+
+- name: external-etcd-too-old
+  id: Q09
+  texts: ['this version of kubeadm only supports external etcd version >=']
+  by: [kubeadm]
+  in: text
+  means: External etcd is too old
+  versions: '1.31,1.34,1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
+  rules: [EXT104]
+
+- name: join-ca-hash-mismatch
+  id: Q37
+  texts: [cluster CA found in cluster-info ConfigMap is invalid]
+  by: [kubeadm, events]
+  in: text
+  means: The join command pins another CA
+  sample: 'error execution phase preflight: couldn''t validate the identity of the API Server: cluster CA found in cluster-info ConfigMap is invalid: none of the public keys "sha256:0d5e" are pinned'
+  versions: '1.14 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/discovery/token/token.go
+  rules: [PKI303]
+
+- name: external-etcd-version-unknown
+  id: Q36
+  texts:
+    - '[ERROR ExternalEtcdVersion]: couldn''t'
+    - '[ERROR ExternalEtcdVersion]: Get'
+  by: [kubeadm, events]
+  in: text
+  means: kubeadm does not learn the version of the external etcd
+  sample: "\t[ERROR ExternalEtcdVersion]: couldn't parse external etcd version \"\": Version string empty"
+  versions: '1.8 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
+  rules: [EXT104]
+
+- name: manifests-not-found
+  id: Q10
+  texts: [manifest files not found]
+  by: [kubeadm]
+  in: text
+  means: Manifest files are missing
+  versions: '1.34,1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/health.go
+  rules: [UPG501, STA102]
+
+- name: runtime-update-required
+  id: Q11
+  texts: [You must update your container runtime to a version that supports the CRI method RuntimeConfig]
+  by: [kubeadm]
+  in: text
+  means: 'Runtime must be updated: RuntimeConfig missing'
+  versions: '1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
+  rules: [UPG504]
+
+- name: kubelet-newer
+  id: Q12
+  texts: [the kubelet version is higher than the control plane version]
+  by: [kubeadm]
+  in: text
+  means: kubelet is newer than the control plane
+  versions: '1.31,1.34,1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
+  rules: [UPG101]
+
+- name: kubelets-too-old
+  id: Q13
+  texts: [There are kubelets in this cluster that are too old]
+  by: [kubeadm]
+  in: text
+  means: kubelets are too old for the target
+  versions: '1.31,1.34,1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/policy.go
+  rules: [UPG103]
+
+- name: etcd-upgrade-skipped
+  id: Q14
+  texts: [Skipping etcd upgrade]
+  by: [kubeadm]
+  in: text
+  means: etcd upgrade skipped
+  timeline: entry
+  versions: '1.31,1.34,1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/staticpods.go
+  rules: [UPG404]
+
+- name: learner-not-started
+  id: Q15
+  texts: [is not started]
+  by: [kubeadm]
+  in: text
+  means: Learner did not start in time
+  timeline: entry
+  versions: '1.34,1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/util/etcd/etcd.go
+  rules: [QRM102]
+
+- name: preflight-port-in-use
+  id: Q18
+  texts: ['[ERROR Port-…is in use']
+  by: [kubeadm]
+  in: text
+  means: A port kubeadm needs is in use
+  sample: "\t[ERROR Port-6443]: Port 6443 is in use"
+  versions: '1.6 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
+  rules: [NOD110]
+
+- name: kubeadm-config-missing
+  id: Q19
+  texts:
+    - 'the ConfigMap "kubeadm-config" in the kube-system namespace used for getting configuration information was not found'
+    - 'configmaps "kubeadm-config" not found'
+  by: [kubeadm]
+  in: text
+  means: kubeadm does not find its own configuration
+  sample: '[upgrade/config] FATAL: the ConfigMap "kubeadm-config" in the kube-system namespace used for getting configuration information was not found'
+  versions: '1.12 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/cmd/upgrade/common.go
+  rules: [UPG302]
+
+- name: kubelet-not-healthy
+  id: Q30
+  texts:
+    - It seems like the kubelet isn't running or healthy
+    - '[kubelet-check] The HTTP call equal to'
+    - The kubelet is not healthy after
+  by: [kubeadm, events]
+  in: text
+  means: kubeadm waits in vain for the kubelet
+  sample: '[kubelet-check] The kubelet is not healthy after 4m0.000484217s'
+  versions: '1.8 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/util/apiclient/wait.go
+  rules: [NOD106]
+
+- name: control-plane-not-healthy
+  id: Q31
+  texts:
+    - '[api-check] The API server is not healthy after'
+    - '[control-plane-check] … is not healthy after'
+  by: [kubeadm, events]
+  in: text
+  means: kubeadm waits in vain for a component of the control plane
+  sample: '[control-plane-check] kube-scheduler is not healthy after 4m0.00021s'
+  versions: '1.31 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/util/apiclient/wait.go
+  rules: [STA302]
+
+- name: init-failed
+  id: Q62
+  texts: [couldn't initialize a Kubernetes cluster]
+  by: [kubeadm, events]
+  in: text
+  means: The control plane that kubeadm init started did not come up
+  sample: couldn't initialize a Kubernetes cluster
+  versions: '1.8 to 1.30'
+  source: kubernetes/kubernetes cmd/kubeadm/app/cmd/phases/init/waitcontrolplane.go
+  rules: [STA302]
+
+- name: talos-etcd-restart
+  id: Q63
+  texts:
+    - '(etcd) exited without error, going to restart it'
+    - '(etcd) exited with error'
+  by: [kubeadm, kernel, events]
+  in: text
+  means: Talos restarts etcd because it ended
+  sample: '192.0.2.8: user: warning: [2026-05-31T23:58:55.923270999Z]: [talos] service[etcd](Waiting): Runner Containerd(etcd) exited without error, going to restart it'
+  versions: Talos 0.14 to 1.11
+  source: siderolabs/talos internal/app/machined/pkg/system/runner/restart/restart.go
+  rules: [STA302]
+
+- name: kubeadm-wait-succeeded
+  id: Q32
+  texts:
+    - The kubelet is healthy after
+    - control plane components are healthy after
+    - control-plane has initialized successfully
+    - This node has joined the cluster
+  by: [kubeadm, events]
+  in: text
+  means: What kubeadm waited for came up
+  sample: '[apiclient] All control plane components are healthy after 51.501752 seconds'
+  versions: '1.8 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/cmd/init.go
+
+- name: preflight-create-job
+  id: Q33
+  texts:
+    - '[ERROR CreateJob]'
+    - '[ERROR APIServerHealth]'
+    - '[ERROR ControlPlaneNodesReady]'
+    - '[ERROR StaticPodManifest]'
+    - is not in an upgradeable state due to
+  by: [kubeadm, events]
+  in: text
+  means: kubeadm finds the cluster too ill to upgrade
+  sample: "\t[ERROR CreateJob]: Job \"upgrade-health-check-x\" in the namespace \"kube-system\" did not complete in 15s: no condition of type Complete"
+  versions: '1.8 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/health.go
+  rules: [UPG501]
+
+- name: preflight-cri
+  id: Q34
+  texts:
+    - '[ERROR CRI]'
+    - '[ERROR ImagePull]'
+    - container runtime is not running
+  by: [kubeadm, events]
+  in: text
+  means: kubeadm does not reach the runtime, or it pulls no images
+  sample: "\t[ERROR CRI]: container runtime is not running: output: time=\"2026-06-01T00:00:00Z\" level=fatal msg=\"connect: connect endpoint\""
+  versions: '1.11 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
+  rules: [NOD107]
+
+- name: preflight-resources
+  id: Q35
+  texts:
+    - '[ERROR NumCPU]'
+    - '[ERROR Mem]'
+  by: [kubeadm, events]
+  in: text
+  means: The machine is too small for kubeadm
+  sample: "\t[ERROR NumCPU]: the number of available CPUs 1 is less than the required 2"
+  versions: '1.12 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
+  rules: [NOD109]
+
+- name: preflight-coredns
+  id: Q40
+  texts:
+    - '[ERROR CoreDNS'
+    - unable to migrate CoreDNS ConfigMap
+  by: [kubeadm, events]
+  in: text
+  means: kubeadm cannot migrate the Corefile
+  sample: '    [ERROR CoreDNSMigration]: start version ''v1.6.2-100'' not supported'
+  versions: '1.16 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/preflight.go
+  rules: [UPG501]
+
+- name: preflight-files-exist
+  id: Q41
+  texts:
+    - '[ERROR DirAvailable'
+    - '[ERROR FileAvailable'
+  by: [kubeadm, events]
+  in: text
+  means: Files of a control plane are on the machine already
+  sample: "\t[ERROR DirAvailable--var-lib-etcd]: /var/lib/etcd is not empty"
+  versions: '1.6 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
+  rules: [UPG501]
+
+- name: preflight-system
+  id: Q42
+  texts: ['[ERROR SystemVerification']
+  by: [kubeadm, events]
+  in: text
+  means: kubeadm refuses the kernel, its cgroups or the runtime's version
+  sample: "\t[ERROR SystemVerification]: unsupported kernel release: 3.10.0-1160"
+  versions: '1.6 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
+  rules: [UPG503]
+
+- name: preflight-host
+  id: Q43
+  texts:
+    - '[ERROR FileContent'
+    - '[ERROR FileExisting'
+    - '[ERROR Hostname'
+    - '[ERROR HTTPProxy'
+    - '[ERROR IsPrivilegedUser'
+    - '[ERROR Service-'
+    - '[ERROR Firewalld'
+    - '[ERROR KubernetesVersion'
+    - '[ERROR ContainerRuntimeVersion'
+    - '[ERROR ExternalEtcdClientCertificates'
+  by: [kubeadm, events]
+  in: text
+  means: The machine lacks something that kubeadm asks for
+  versions: '1.6 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
+  rules: [UPG501]
+
+- name: upgrade-rolled-back
+  id: Q44
+  texts:
+    - has tried to recover everything into the earlier state
+    - rolled the state back to pre-upgrade state
+  by: [kubeadm, events]
+  in: text
+  means: A component of the new version did not come up, and kubeadm put the old one back
+  sample: couldn't upgrade control plane. kubeadm has tried to recover everything into the earlier state. Errors faced
+  versions: '1.8 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/staticpods.go
+  rules: [UPG501]
+
+- name: kubeadm-config-invalid
+  id: Q45
+  texts:
+    - your configuration file uses an old API spec
+    - kind and apiVersion is mandatory information
+    - error unmarshaling configuration schema
+    - 'strict decoding error: unknown field'
+    - 'configmaps "kubelet-config…not found'
+  by: [kubeadm, events]
+  in: text
+  means: kubeadm cannot read a configuration it was given or finds in the cluster
+  sample: 'your configuration file uses an old API spec: "kubeadm.k8s.io/v1beta2" (kind: "ClusterConfiguration"). Please use kubeadm v1.26 instead and run ''kubeadm config migrate'''
+  versions: '1.13 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/util/config/common.go, util/marshal.go
+  rules: [UPG302]
+
+- name: kubeadm-version-unsupported
+  id: Q46
+  texts:
+    - only supports deploying clusters with the control plane version
+    - is higher than the kubeadm version
+    - minor release higher than the kubeadm minor release
+  by: [kubeadm, events]
+  in: text
+  means: kubeadm's own version does not fit the cluster's
+  sample: "\t- Specified version to upgrade to \"v1.26.0\" is higher than the kubeadm version \"v1.25.4\". Upgrade kubeadm first using the tool you used to install kubeadm"
+  versions: '1.8 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/policy.go
+  rules: [UPG102]
+
+- name: kubeadm-node-not-found
+  id: Q47
+  texts:
+    - 'failed to get corresponding node: nodes "…" not found'
+    - couldn't get the node name
+  by: [kubeadm, events]
+  in: text
+  means: kubeadm reads a name out of kubelet.conf that is no node's
+  sample: '[upgrade/config] FATAL: failed to get node registration: failed to get corresponding node: nodes "kube-apiserver-kubelet-client" not found'
+  versions: '1.12 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/util/config/cluster.go
+  rules: [PKI302]
+
+- name: ca-key-missing
+  id: Q49
+  texts:
+    - 'couldn''t load the private key file …ca.key'
+    - 'please run `kubeadm init phase certs ca` to generate it'
+  by: [kubeadm, events]
+  in: text
+  means: kubeadm needs a CA's private key that is not there
+  sample: 'failure loading ca certificate authority: failed to load key: couldn''t load the private key file /etc/kubernetes/pki/ca.key: open /etc/kubernetes/pki/ca.key: no such file or directory'
+  versions: '1.8 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/util/pkiutil/pki_helpers.go
+  rules: [UPG501]
+
+- name: kubeadm-phase-failed
+  id: Q48
+  texts:
+    - 'error execution phase '
+    - '] FATAL: '
+    - '] FATAL post-upgrade error'
+  by: [kubeadm, events]
+  in: text
+  means: kubeadm breaks off
+  sample: '[upgrade/config] FATAL: failed to get config map: Unauthorized'
+  versions: '1.8 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/cmd/phases/workflow/runner.go
+  rules: [UPG501]
+
+- name: upgrade-skips-minor
+  id: Q16
+  texts: ['is too high; kubeadm can upgrade only']
+  by: [kubeadm]
+  in: text
+  means: Upgrade would skip a minor version
+  sample: "\t- Specified version to upgrade to \"v1.32.0\" is too high; kubeadm can upgrade only 1 minor version at a time"
+  versions: '1.31,1.34,1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/policy.go
+  rules: [UPG102]

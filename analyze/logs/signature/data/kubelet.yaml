@@ -1,0 +1,783 @@
+# Messages of the kubelet.
+
+- name: manifest-invalid
+  id: K01
+  texts:
+    - Could not process manifest file
+    - Can't process manifest file
+    - Can't process config file
+    - can't process config file
+  by: [kubelet]
+  means: Manifest file could not be decoded
+  timeline: entry
+  keys: [path, err]
+  sample: 'E0531 23:59:21.000000     700 file.go:187] "Could not process manifest file" err="no kind" path="/etc/kubernetes/manifests/notes.txt"'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/config/file.go
+  rules: [STA102]
+
+- name: manifest-dir-unreadable
+  id: K02
+  texts: [Unable to read config path]
+  by: [kubelet]
+  means: Manifest directory could not be read
+  keys: [path, err]
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/config/file_linux.go
+  rules: [STA102]
+
+- name: manifest-dir-missing
+  id: K03
+  texts: ['path does not exist, ignoring']
+  by: [kubelet]
+  means: Manifest directory does not exist
+  keys: [path]
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/config/file_linux.go
+  rules: [STA102]
+
+- name: manifest-subdir-ignored
+  id: K04
+  texts: [not recursing into manifest path]
+  by: [kubelet]
+  means: Sub-directory of the manifest directory ignored
+  keys: [path]
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/config/file.go
+  rules: [STA101]
+
+- name: static-pod-api-reference
+  id: K05
+  texts: [static pods may not reference]
+  by: [kubelet]
+  in: text
+  means: Static pod names API objects
+  versions: '1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/config/common.go
+  rules: [STA103]
+
+- name: mirror-pod-failed
+  id: K06
+  texts: [Failed creating a mirror pod]
+  by: [kubelet]
+  means: Mirror pod could not be created
+  keys: [pod, err]
+  sample: 'E0531 23:59:00.000000 1 kubelet.go:1683] "Failed creating a mirror pod for" err="pods \"kube-apiserver-cp1\" is forbidden: PodSecurityPolicy: unable to admit pod" pod="kube-system/kube-apiserver-cp1"'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kubelet.go
+  rules: [STA301]
+
+- name: mirror-pod-replaced
+  id: K07
+  texts: [Deleted mirror pod as it didn't match the static Pod]
+  by: [kubelet]
+  means: Mirror pod replaced after a manifest change
+  timeline: entry
+  keys: [pod]
+  versions: '1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kubelet.go
+  rules: [STA301]
+
+- name: node-registration-failed
+  id: K08
+  texts:
+    - Unable to register node with API server
+    - 'Unable to register node …with API server'
+  by: [kubelet]
+  means: Node could not be registered
+  timeline: entry
+  keys: [node, err]
+  sample: 'E0531 23:58:46.000000     208 kubelet_node_status.go:92] "Unable to register node with API server" err="Unauthorized" node="cp1"'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kubelet_node_status.go
+  rules: [HAV202, PKI302]
+
+- name: node-lease-ensure-failed
+  id: K09
+  texts: ['Failed to ensure lease exists, will retry']
+  by: [kubelet]
+  means: Node lease could not be ensured
+  keys: [err]
+  sample: 'E0531 23:40:00.000000    1201 controller.go:145] "Failed to ensure lease exists, will retry" err="the server has received too many requests and has asked us to try again later (get leases.coordination.k8s.io cp1)" interval="7s"'
+  versions: '1.35,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/component-helpers/apimachinery/lease/controller.go
+
+- name: kubelet-list-failed
+  id: K83
+  texts:
+    - 'Failed to list *v1.…dial tcp '
+    - 'failed to list *v1.…dial tcp '
+  by: [kubelet]
+  in: text
+  means: The kubelet does not reach the API server to list what it needs
+  sample: 'E0531 23:59:29.616270       1 reflector.go:125] plugin/kubernetes/controller.go:260: Failed to list *v1.Service: Get https://10.96.0.1:443/api/v1/services: dial tcp 10.96.0.1:443: connect: no route to host'
+  versions: '1.6 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/cache/reflector.go
+  rules: [HAV103]
+
+- name: node-status-retry
+  id: K10
+  texts: ['Error updating node status, will retry']
+  by: [kubelet]
+  means: Node status could not be updated, retrying
+  keys: [err]
+  sample: 'E0531 23:58:20.000000    1201 kubelet_node_status.go:540] "Error updating node status, will retry" err="error getting node \"cp2\": Get \"https://10.0.0.99:6443/api/v1/nodes/cp2?timeout=10s\": dial tcp 10.0.0.99:6443: connect: no route to host"'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kubelet_node_status.go
+
+- name: node-status-failed
+  id: K11
+  texts: [Unable to update node status]
+  by: [kubelet]
+  means: Node status not updated in this period
+  keys: [err]
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kubelet_node_status.go
+
+- name: client-cert-expired
+  id: K12
+  texts: ['The currently active client certificate has expired and the server is responsive, exiting.']
+  by: [kubelet]
+  means: Client certificate expired, server answers, kubelet ends
+  timeline: failure
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/certificate/transport.go
+  rules: [PKI302]
+
+- name: client-cert-expired-offline
+  id: K13
+  texts: ['The currently active client certificate has expired, but the server is not responsive']
+  by: [kubelet]
+  means: Client certificate expired, server does not answer
+  timeline: failure
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/certificate/transport.go
+  rules: [PKI302]
+
+- name: client-cert-rotated
+  id: K14
+  texts: ['Certificate rotation detected, shutting down client connections to start using new credentials']
+  by: [kubelet]
+  means: Client certificate was rotated
+  timeline: entry
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/certificate/transport.go
+  rules: [PKI302]
+
+- name: bootstrap-cert-expired
+  id: K15
+  texts:
+    - 'bootstrap client certificate in … is expired'
+    - art of the existing bootstrap client certificate is expired
+  by: [kubelet]
+  in: text
+  own: true
+  means: Bootstrap client certificate expired
+  sample: 'E0531 23:58:33.888700    1370 bootstrap.go:265] part of the existing bootstrap client certificate in /etc/kubernetes/kubelet.conf is expired: 2026-05-20 10:11:12 +0000 UTC'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/certificate/bootstrap/bootstrap.go
+  rules: [PKI302]
+
+- name: swap-not-supported
+  id: K16
+  texts:
+    - running with swap on is not supported
+    - Running with swap on is not supported
+  by: [kubelet, kubeadm]
+  in: text
+  own: true
+  means: Swap is on and not accepted
+  effect: transient
+  timeline: entry
+  sample: "\t[ERROR Swap]: running with swap on is not supported. Please disable swap"
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/cm/container_manager_linux.go
+  rules: [NOD104]
+
+- name: cgroup-v1-refused
+  id: K17
+  texts: [kubelet is configured to not run on a host using cgroup v1]
+  by: [kubelet]
+  in: text
+  own: true
+  means: cgroup v1 is not accepted
+  timeline: entry
+  versions: '1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/apis/config/validation/validation_linux.go
+  rules: [UPG503]
+
+- name: kubelet-config-unreadable
+  id: K18
+  texts:
+    - failed to load kubelet config file
+    - Failed to load kubelet config file
+    - failed to load Kubelet config file
+  by: [kubelet]
+  in: text
+  own: true
+  means: kubelet configuration could not be read
+  timeline: entry
+  pattern: '.*(?:error:?|err:) (?P<err>.+)'
+  sample: 'E0531 23:59:22.504393   18203 run.go:74] "command failed" err="failed to load kubelet config file, path: /var/lib/kubelet/config.yaml, error: failed to load Kubelet config file /var/lib/kubelet/config.yaml, error: strict decoding error: unknown field \"cgroupDriverr\""'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes cmd/kubelet/app/server.go
+  rules: [NOD106]
+
+- name: kubelet-config-invalid
+  id: K19
+  texts: [failed to validate kubelet configuration]
+  by: [kubelet]
+  in: text
+  own: true
+  means: kubelet configuration is not valid
+  pattern: 'failed to validate kubelet configuration, error: (?P<err>.+?)(?:, path: |$)'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes cmd/kubelet/app/server.go
+  rules: [NOD106, UPG301]
+
+- name: cri-validation-failed
+  id: K20
+  texts:
+    - validate CRI v1 runtime API for endpoint
+    - CRI v1 runtime API is not implemented for endpoint
+    - unknown service runtime.v1
+    - Get runtime version failed
+    - get remote runtime typed version failed
+    - unable to determine runtime API version
+  by: [kubelet, kubeadm, events]
+  in: text
+  means: Runtime does not answer as CRI v1
+  sample: 'F0601 00:00:01.445512    3391 server.go:233] failed to run Kubelet: failed to create kubelet: rpc error: code = Unimplemented desc = unknown service runtime.v1alpha2.RuntimeService'
+  versions: '1.28,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/cri-client/pkg/remote_runtime.go
+  rules: [NOD107, UPG504]
+
+- name: checkpoint-invalid
+  id: K98
+  texts: [could not restore state from checkpoint]
+  by: [kubelet]
+  in: text
+  means: A state file of the kubelet does not fit its configuration, or is damaged
+  pattern: 'checkpoint file \\?"(?P<err>[^"\\]+)'
+  sample: 'E0531 23:59:16.571404   14083 kubelet.go:1480] "Failed to start ContainerManager" err="start cpu manager error: could not restore state from checkpoint: configured policy \"static\" differs from state checkpoint policy \"none\", please drain this node and delete the CPU manager checkpoint file \"/var/lib/kubelet/cpu_manager_state\" before restarting Kubelet"'
+  versions: '1.13 to 1.37'
+  source: kubernetes/kubernetes pkg/kubelet/cm, pkg/kubelet/status
+  rules: [NOD106]
+
+- name: docker-unreachable
+  id: K99
+  texts: [Cannot connect to the Docker daemon]
+  by: [kubelet, kubeadm, events]
+  in: text
+  means: Docker does not run
+  sample: 'E0531 23:59:30.123456    1301 remote_runtime.go:332] ListContainers with filter &ContainerFilter{Id:,State:nil} from runtime service failed: rpc error: code = Unknown desc = Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?'
+  versions: docker 1.13 to 27
+  source: moby/moby client/errors.go
+  rules: [NOD107]
+
+- name: network-not-ready
+  id: K21
+  texts: [container runtime network not ready]
+  by: [kubelet, events]
+  in: text
+  means: Runtime network is not ready
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kubelet.go
+
+- name: pleg-unhealthy
+  id: K22
+  texts: ['PLEG is not healthy: pleg was last seen active']
+  by: [kubelet]
+  in: text
+  means: Pod lifecycle generator is late
+  sample: 'E0528 23:50:00.000000    1234 generic.go:1] "Skipping pod synchronization" err="PLEG is not healthy: pleg was last seen active 4m2.3s ago; threshold is 3m0s"'
+  versions: 'built at run time (1.28–1.37)'
+  source: kubernetes/kubernetes pkg/kubelet/runtime.go + pleg/generic.go
+  rules: [NOD107, NOD111]
+
+- name: eviction-started
+  id: K23
+  texts:
+    - 'Eviction manager: must evict pod(s) to reclaim'
+    - 'eviction manager: must evict pod(s) to reclaim'
+  by: [kubelet, events]
+  means: Eviction starts
+  timeline: failure
+  keys: [resourceName]
+  pattern: 'reclaim (?P<resourceName>[a-z-]+)'
+  sample: 'I0531 23:58:59.102312    1390 eviction_manager.go:346] eviction manager: must evict pod(s) to reclaim imagefs'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/eviction/eviction_manager.go
+  rules: [NOD101]
+
+- name: critical-pod-not-evicted
+  id: K24
+  texts:
+    - 'Eviction manager: cannot evict a critical pod'
+    - 'eviction manager: cannot evict a critical pod'
+  by: [kubelet]
+  means: A critical pod was not evicted
+  keys: [pod]
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/eviction/eviction_manager.go
+
+- name: back-off-event
+  id: K25
+  texts: [Back-off restarting failed container]
+  by: [kubelet, events]
+  in: text
+  means: Container waits before its next restart
+  sample: '3m (x9 over 2h)   Warning   BackOff     pod/web                Back-off restarting failed container'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kuberuntime/kuberuntime_manager.go
+  rules: [STA302]
+
+- name: container-manager-failed
+  id: K26
+  texts:
+    - Failed to start ContainerManager
+    - Failed to start cAdvisor
+  by: [kubelet]
+  means: A part the kubelet cannot do without did not start
+  timeline: entry
+  keys: [err]
+  pattern: 'Failed to start (?:ContainerManager|cAdvisor):? (?P<err>[^"].*)'
+  sample: 'E0531 23:58:46.136870     208 kubelet.go:1384] Failed to start cAdvisor inotify_add_watch /sys/fs/cgroup/memory: no space left on device'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kubelet.go
+  rules: [NOD105, NOD106]
+
+- name: node-not-ready
+  id: K28
+  texts: [Node became not ready]
+  by: [kubelet]
+  means: Node became NotReady
+  timeline: failure
+  keys: [node, condition]
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/nodestatus/setters.go
+  rules: [HAV202]
+
+- name: image-gc-failed
+  id: K29
+  texts: [Image garbage collection failed]
+  by: [kubelet]
+  means: Image clean-up failed
+  keys: [err]
+  pattern: 'failed (?P<how>once)'
+  sample: 'E0531 23:59:00.000000 1 kubelet.go:1] "Image garbage collection failed once. Stats initialization may not have completed yet" err="invalid capacity 0"'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kubelet.go
+  rules: [NOD101]
+
+- name: event-write-failed
+  id: K30
+  texts: [Unable to write event (may retry after sleeping)]
+  by: [kubelet]
+  means: An event could not be written
+  keys: [err]
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/record/event.go
+
+- name: node-lease-update-failed
+  id: K31
+  texts: [Failed to update lease]
+  by: [kubelet]
+  means: Node lease could not be updated
+  keys: [err]
+  sample: 'E0531 23:58:28.344597    4521 controller.go:193] "Failed to update lease" err="Put \"https://api.k8s.example:6443/apis/coordination.k8s.io/v1\": dial tcp: lookup api.k8s.example on 192.0.2.2:53: no such host"'
+  versions: '1.35,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/component-helpers/apimachinery/lease/controller.go
+
+- name: kubelet-flag-invalid
+  id: K32
+  texts: [failed to parse kubelet flag]
+  by: [kubelet]
+  in: text
+  own: true
+  means: A kubelet flag is not accepted
+  reason: UnknownFlag
+  effect: fatal
+  keys: [err]
+  sample: 'E0531 23:42:30.344597   44914 run.go:74] "command failed" err="failed to parse kubelet flag: unknown flag: --container-runtime"'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes cmd/kubelet/app/server.go
+  rules: [NOD106, UPG301]
+
+- name: cri-config-unimplemented
+  id: K33
+  texts: [CRI implementation should be updated to support RuntimeConfig]
+  by: [kubelet]
+  means: Runtime cannot tell its configuration
+  sample: 'I0531 23:50:00.100000    1234 server.go:1400] "CRI implementation should be updated to support RuntimeConfig. Falling back to using cgroupDriver from kubelet config."'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes cmd/kubelet/app/server.go
+
+- name: bootstrap-kubeconfig-unreadable
+  id: K34
+  texts: [unable to load bootstrap kubeconfig]
+  by: [kubelet]
+  in: text
+  own: true
+  means: Bootstrap kubeconfig could not be read
+  sample: 'E0531 23:58:33.888743    1370 run.go:74] "command failed" err="failed to run Kubelet: unable to load bootstrap kubeconfig: stat /etc/kubernetes/bootstrap-kubelet.conf: no such file or directory"'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/certificate/bootstrap/bootstrap.go
+  rules: [PKI302]
+
+- name: no-client-cert
+  id: K36
+  texts: [No valid client certificate is found]
+  by: [kubelet]
+  means: No valid client certificate
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/certificate/transport.go
+  rules: [PKI302]
+
+- name: cgroup-driver-from-runtime
+  id: K37
+  texts: [Using cgroup driver setting received from the CRI runtime]
+  by: [kubelet]
+  means: cgroup driver taken from the runtime
+  keys: [cgroupDriver]
+  sample: 'I0531 23:59:00.000000 1 a.go:1] "Using cgroup driver setting received from the CRI runtime" cgroupDriver="cgroupfs"'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes cmd/kubelet/app/server.go
+  rules: [NOD105]
+
+- name: cgroup-v1-detected
+  id: K38
+  texts: [cgroup v1 detected]
+  by: [kubelet]
+  means: Host uses cgroup v1
+  versions: '1.37'
+  source: kubernetes/kubernetes pkg/kubelet/cm/container_manager.go
+
+- name: node-slow-to-ready
+  id: K39
+  texts: [Node not becoming ready in time after startup]
+  by: [kubelet]
+  means: Node not ready in time after start
+  timeline: entry
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kubelet_node_status.go
+  rules: [HAV202]
+
+- name: crash-loop-back-off
+  id: K40
+  texts:
+    - 'back-off … restarting failed container'
+    - Back-off restarting failed container
+  by: [kubelet, events]
+  in: text
+  means: Restart delay of a container
+  pattern: 'ack-off (?P<delay>[0-9hms.]*) ?restarting failed container[= ]?(?P<container>[^ "\\]*)'
+  sample: '3m (x9 over 2h)   Warning   BackOff     pod/web                Back-off restarting failed container'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kuberuntime/kuberuntime_manager.go
+  rules: [STA302]
+
+- name: free-disk-space-failed
+  id: K41
+  texts: [FreeDiskSpaceFailed]
+  by: [kubelet, events]
+  in: text
+  means: Image clean-up could not free enough
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/images/image_gc_manager.go
+  rules: [NOD101]
+
+- name: pod-added
+  id: K46
+  texts: [SyncLoop ADD]
+  by: [kubelet]
+  means: Pod appeared
+  keys: [source, pods]
+  sample: 'I0531 23:52:30.344597   44915 a.go:74] "SyncLoop ADD" source="file"'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kubelet.go
+  rules: [STA101, STA301]
+
+- name: pod-updated
+  id: K47
+  texts: [SyncLoop UPDATE]
+  by: [kubelet]
+  means: Pod changed
+  timeline: entry
+  keys: [source, pods]
+  sample: 'I0531 23:56:00.000000 1 kubelet.go:2100] "SyncLoop UPDATE" source="api" pods=["default/a"]'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kubelet.go
+  rules: [STA301]
+
+- name: pleg-inactive
+  id: K50
+  texts: [pleg was last seen active]
+  by: [kubelet]
+  in: text
+  means: Pod lifecycle generator was last active long ago
+  sample: 'E0528 23:50:00.000000    1234 generic.go:1] "Skipping pod synchronization" err="PLEG is not healthy: pleg was last seen active 4m2.3s ago; threshold is 3m0s"'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/pleg/generic.go
+  rules: [NOD107, NOD111]
+
+- name: probe-failed
+  id: K51
+  texts:
+    - Probe failed
+    - 'Liveness probe for … failed'
+    - 'Readiness probe for … failed'
+    - 'Startup probe for … failed'
+    - 'Liveness probe failed: '
+    - 'Startup probe failed: '
+  by: [kubelet, events]
+  means: A probe failed
+  keys: [probeType, pod, containerName, probeResult, output]
+  sample: 'Warning  Unhealthy  10s (x27 over 4m30s) kubelet  Startup probe failed: HTTP probe failed with statuscode: 401'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/prober/prober.go
+  rules: [STA302, STA207]
+
+- name: csr-request-failed
+  id: K52
+  texts: [Failed while requesting a signed certificate from the control plane]
+  by: [kubelet]
+  means: Certificate request was not answered
+  keys: [err]
+  versions: '1.31,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/client-go/util/certificate/certificate_manager.go
+  rules: [PKI302, PKI402]
+
+- name: kubelet-anonymous
+  id: K82
+  texts: ['system:anonymous…cannot ']
+  by: [kubelet]
+  in: text
+  means: The kubelet comes to the API server without a credential that it knows
+  sample: 'E0531 23:59:18.852805     970 reflector.go:125] informer: Failed to list *v1.Node: nodes "cp1" is forbidden: User "system:anonymous" cannot list resource "nodes" in API group "" at the cluster scope'
+  versions: '1.6 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/endpoints/handlers/responsewriters/errors.go
+  rules: [PKI302]
+
+- name: csr-not-signed
+  id: K81
+  texts: [ertificate request was not signed]
+  by: [kubelet]
+  means: Nobody approved or signed the kubelet's request for a certificate
+  sample: 'E0531 23:41:56.794752   25170 certificate_manager.go:378] Certificate request was not signed: timed out waiting for the condition'
+  versions: '1.8 to 1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/client-go/util/certificate/certificate_manager.go
+  rules: [PKI402, PKI302]
+
+- name: node-lease-retry
+  id: K54
+  texts: [Will retry updating lease]
+  by: [kubelet]
+  means: Node lease update will be tried again
+  keys: [err]
+  versions: '1.35,1.37'
+  source: kubernetes/kubernetes staging/src/k8s.io/component-helpers/apimachinery/lease/controller.go
+
+- name: volume-mount-failed
+  id: K55
+  texts: ['Unable to attach or mount volumes for pod; skipping pod']
+  by: [kubelet]
+  means: Volumes of a pod were not mounted
+  keys: [pod, err]
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kubelet.go
+
+- name: static-pod-priority
+  id: K56
+  texts: [Static pod has]
+  by: [kubelet]
+  means: Static pod with odd priority
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/config/common.go
+
+- name: network-not-ready-condition
+  id: K57
+  texts: [Container runtime network not ready]
+  by: [kubelet, events]
+  means: Runtime network not ready, as node condition
+  sample: 'E0531 23:59:52.125000     911 kubelet.go:2855] "Container runtime network not ready" networkReady="NetworkReady=false reason:NetworkPluginNotReady message:Network plugin returns error: cni plugin not initialized"'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kubelet.go
+
+- name: kubelet-run-failed
+  id: K58
+  texts:
+    - failed to run Kubelet
+    - Failed to run kubelet
+  by: [kubelet]
+  in: text
+  own: true
+  means: kubelet could not run
+  timeline: failure
+  pattern: 'failed to run Kubelet: (?P<err>.+)'
+  sample: 'E0531 22:42:30.344597   44914 run.go:74] "command failed" err="failed to run Kubelet: x"'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes cmd/kubelet/app/server.go
+  rules: [NOD106]
+
+- name: cgroup-driver-differs
+  id: K60
+  texts: ['kubelet cgroup driver: … is different from']
+  by: [kubelet]
+  in: text
+  own: true
+  means: kubelet and runtime use different cgroup drivers
+  pattern: 'kubelet cgroup driver: \\?"(?P<kubelet>\w+)\\?" is different from docker cgroup driver: \\?"(?P<runtime>\w+)'
+  sample: 'F0601 00:00:00.000000    1234 server.go:269] failed to run Kubelet: misconfiguration: kubelet cgroup driver: "systemd" is different from docker cgroup driver: "cgroupfs"'
+  versions: '1.20'
+  source: kubernetes/kubernetes pkg/kubelet/dockershim/docker_service.go
+  rules: [NOD105]
+
+- name: node-identity-mismatch
+  id: K61
+  texts:
+    - is not allowed to modify node
+    - 'cannot modify node '
+    - with the same name as the requesting node
+  by: [kubelet]
+  in: text
+  means: The kubelet's credential is another node's
+  pattern: '\\?"(?P<name>[^"\\]+)\\?" is forbidden: (?:node|User) \\?"(?:system:node:)?(?P<credential>[^"\\]+)'
+  sample: 'E0601 00:00:00.000000    1234 kubelet_node_status.go:92] "Unable to register node with API server" err="nodes \"newname\" is forbidden: node \"cp1\" is not allowed to modify node \"newname\"" node="newname"'
+  versions: '1.14,1.27,1.37'
+  source: kubernetes/kubernetes plugin/pkg/admission/noderestriction/admission.go
+  rules: [NOD112]
+
+- name: run-container-error
+  id: K62
+  texts:
+    - with RunContainerError
+    - with CreateContainerError
+    - with CreateContainerConfigError
+    - with CreatePodSandboxError
+    - OCI runtime create failed
+    - CreateContainer in sandbox from runtime service failed
+    - 'CreatePodSandbox for pod … failed'
+    - Failed to create sandbox for pod
+    - Failed to generate sandbox config for pod
+  by: [kubelet, events]
+  in: text
+  means: The runtime could not start a container of a pod
+  keys: [pod, err]
+  pattern: 'failed: (?P<err>rpc error: .+)'
+  sample: 'E0531 23:59:05.213763     130 kuberuntime_sandbox.go:45] "Failed to generate sandbox config for pod" err="no such file" pod="shop/web-1"'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kuberuntime/kuberuntime_manager.go
+  rules: [NOD107]
+
+- name: hostpath-check-failed
+  id: K66
+  texts:
+    - 'hostPath type check failed: '
+    - mount a directory onto a file
+  by: [kubelet, containerd, events]
+  in: text
+  means: A path to be mounted is missing, or a file where a directory is asked for, or the other way round
+  keys: [pod, err]
+  sample: 'E0531 23:59:00.000000 1 nestedpendingoperations.go:348] Operation failed. Error: MountVolume.SetUp failed for volume "audit" pod "kube-apiserver-cp1" (UID: "x") : hostPath type check failed: /etc/kubernetes/audit-policy.yaml is not a file'
+  versions: '1.20 to 1.37'
+  source: 'kubernetes/kubernetes pkg/volume/hostpath/host_path.go; opencontainers/runc libcontainer/rootfs_linux.go'
+  rules: [STA202]
+
+- name: pod-admission-denied
+  id: K67
+  texts:
+    - Pod admission denied
+    - 'Pod was rejected: '
+  by: [kubelet, events]
+  means: The kubelet does not start a pod it was given
+  keys: [pod, reason, message]
+  sample: 'I0531 23:58:10.866810     782 kubelet.go:2337] "Pod admission denied" podUID="0a1b" pod="shop/cart-1" reason="OutOfcpu" message="Node didn''t have enough resource: cpu, requested: 8000, used: 750, capacity: 4000"'
+  versions: '1.27 to 1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kubelet.go
+  rules: [STA302]
+
+- name: pod-resources-insufficient
+  id: K68
+  texts:
+    - 'enough resource: cpu'
+    - 'enough resource: memory'
+  by: [kubelet, events]
+  in: text
+  means: A pod asks for more than the node has left
+  keys: [pod, message]
+  sample: 'I0531 23:58:10.866810     782 kubelet.go:2337] "Pod admission denied" podUID="0a1b" pod="shop/cart-1" reason="OutOfcpu" message="Node didn''t have enough resource: cpu, requested: 8000, used: 750, capacity: 4000"'
+  versions: '1.20 to 1.37'
+  source: kubernetes/kubernetes pkg/kubelet/lifecycle/predicate.go
+  rules: [STA302]
+
+- name: node-ip-invalid
+  id: K69
+  texts: ['failed to validate nodeIP: ']
+  by: [kubelet]
+  in: text
+  means: The kubelet is told an address that the host does not have
+  pattern: 'node IP: \\?"(?P<address>[^"\\]+)\\?" not found'
+  sample: 'E0531 23:58:12.221234    2211 kubelet_node_status.go:711] "Failed to set some node status fields" err="failed to validate nodeIP: node IP: \"192.0.2.10\" not found in the host''s network interfaces" node="node01"'
+  versions: '1.12 to 1.37'
+  source: kubernetes/kubernetes pkg/kubelet/nodestatus/setters.go
+  rules: [NOD113]
+
+- name: runtime-down
+  id: K63
+  texts: [container runtime is down]
+  by: [kubelet, events]
+  in: text
+  means: The runtime has not answered the kubelet for a while
+  sample: 'E0531 23:55:00.000000 1 kubelet.go:2451] "Skipping pod synchronization" err="container runtime is down"'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/runtime.go
+  rules: [NOD107]
+
+- name: liveness-restart
+  id: K64
+  texts: ['failed liveness probe, will be restarted']
+  by: [kubelet, events]
+  in: text
+  means: The kubelet restarts a container whose liveness probe fails
+  sample: 'I0531 23:58:41.136187    2388 kuberuntime_manager.go:640] Container kube-apiserver failed liveness probe, will be restarted'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kuberuntime/kuberuntime_manager.go
+  rules: [STA302]
+
+- name: no-serving-cert
+  id: K80
+  texts:
+    - no serving certificate available for the kubelet
+    - 'TLS handshake error from …no certificate available'
+  by: [kubelet]
+  in: text
+  means: The kubelet waits for its serving certificate
+  versions: '1.20 to 1.37'
+  source: kubernetes/kubernetes pkg/kubelet/certificate/kubelet.go
+  rules: [PKI402]
+
+- name: pod-evicted
+  id: K65
+  texts:
+    - is evicted successfully
+    - Failed to admit pod
+  by: [kubelet]
+  in: text
+  means: A pod was evicted, or is not let in, for want of a resource
+  keys: [pod, nodeCondition]
+  pattern: '(?:pod|admit pod) (?P<pod>[^ "]+) (?:is evicted|- node has conditions: \[(?P<nodeCondition>[^]]*))'
+  sample: 'I0531 23:58:59.402399    1390 eviction_manager.go:372] "Eviction manager: pod is evicted successfully" pod="shop/web-0"'
+  versions: '1.9 to 1.37'
+  source: kubernetes/kubernetes pkg/kubelet/eviction/eviction_manager.go
+  rules: [NOD101]
+
+- name: pod-sync-skipped
+  id: K59
+  texts: [Skipping pod synchronization]
+  by: [kubelet]
+  means: Pods are not synchronised
+  keys: [err]
+  sample: 'E0531 23:55:00.000000 1 kubelet.go:2451] "Skipping pod synchronization" err="container runtime is down"'
+  versions: '1.28,1.31,1.34,1.37'
+  source: kubernetes/kubernetes pkg/kubelet/kubelet.go

@@ -1,0 +1,213 @@
+# Messages of container runtimes and gRPC.
+
+- name: cni-load-failed
+  id: D01
+  texts: [failed to load cni during init]
+  by: [containerd]
+  means: No CNI configuration at start
+  keys: [error]
+  versions: '1.7.29,2.4.2'
+  source: containerd/containerd internal/cri/server/cni_conf_syncer.go
+
+- name: sandbox-failed
+  id: D02
+  texts: ['RunPodSandbox for … failed, error']
+  by: [containerd]
+  means: Sandbox could not be created
+  keys: [error]
+  pattern: 'Name:(?P<name>[^,}]+)'
+  sample: 'time="2026-05-31T23:59:00.1Z" level=error msg="RunPodSandbox for &PodSandboxMetadata{Name:coredns-1,} failed, error" error="cni config not initialized"'
+  versions: '1.7.29,2.4.2'
+  source: containerd/containerd internal/cri/instrument/instrumented_service.go
+  rules: [NOD107]
+
+- name: container-start-failed
+  id: D03
+  texts: ['StartContainer for … failed']
+  by: [containerd]
+  means: Container could not be started
+  keys: [error]
+  versions: '1.7.29,2.4.2'
+  source: containerd/containerd internal/cri/instrument/instrumented_service.go
+
+- name: container-name-reserved
+  id: D04
+  texts: [failed to reserve container name]
+  by: [kubelet, containerd]
+  in: text
+  means: Container name still reserved
+  versions: '1.7.29,2.4.2'
+  source: containerd/containerd internal/cri/server/container_create.go
+
+- name: task-creation-failed
+  id: D05
+  texts: [failed to create containerd task]
+  by: [kubelet, containerd]
+  in: text
+  means: Container task could not be created
+  keys: [error]
+  sample: 'E0531 23:50:00.000000       1 pod_workers.go:1324] "Error syncing pod, skipping" err="failed to \"StartContainer\" for \"db\" with RunContainerError: \"failed to create containerd task: write /data/pg.pid: no space left on device\"" pod="tenant/db-0" podUID="12345678-1234-1234-1234-123456789abc"'
+  versions: '1.7.29,2.4.2'
+  source: containerd/containerd internal/cri/server/container_start.go
+
+- name: runtime-deprecation
+  id: D07
+  texts: ['io.containerd.deprecation/']
+  by: [containerd]
+  in: text
+  means: Deprecated runtime configuration in use
+  versions: '1.7.29,2.4.2'
+  source: containerd/containerd internal/cri/config/config.go
+
+- name: sandbox-name-reserved
+  id: D08
+  texts: [failed to reserve sandbox name]
+  by: [kubelet, containerd]
+  means: Sandbox name still reserved
+  versions: '1.7.29,2.4.2'
+  source: containerd/containerd internal/cri/server/sandbox_run.go
+
+- name: image-pull-cancelled
+  id: D09
+  texts: ['cancel pulling image … because of no progress in']
+  by: [containerd]
+  means: Image pull without progress cancelled
+  versions: '1.7.29,2.4.2'
+  source: containerd/containerd internal/cri/server/images/image_pull.go
+  rules: [NOD107]
+
+- name: container-creation-failed
+  id: D10
+  texts: ['CreateContainer within sandbox … failed']
+  by: [containerd]
+  means: Container could not be created
+  keys: [error]
+  pattern: 'Name:(?P<name>[^,}]+)'
+  versions: '1.7.29,2.4.2'
+  source: containerd/containerd internal/cri/instrument/instrumented_service.go
+  rules: [NOD107]
+
+- name: sandbox-image-failed
+  id: D11
+  texts:
+    - failed to get sandbox image
+    - 'failed pulling image '
+  by: [kubelet, containerd, events]
+  in: text
+  means: The image of every pod's sandbox cannot be had
+  pattern: '(?:failed to get sandbox|failed pulling) image \\?"(?P<image>[^"\\]+)'
+  sample: 'level=error msg="RunPodSandbox for &PodSandboxMetadata{Name:etcd-cp1,Uid:98a4,Namespace:kube-system,Attempt:0,} failed, error" error="failed to get sandbox image \"k8s.gcr.io/pause:3.2\": failed to pull image"'
+  versions: '1.6.20,1.7.29'
+  source: containerd/containerd pkg/cri/server/sandbox_run.go
+  rules: [NOD107]
+
+- name: containerd-failed
+  id: D12
+  texts:
+    - 'containerd: '
+    - 'failed to start daemon: '
+    - 'Error starting daemon: '
+    - unable to configure the Docker daemon
+  by: [containerd]
+  start: true
+  means: The runtime does not start
+  pattern: '^(?:containerd: |failed to start daemon: |Error starting daemon: )?(?P<error>.+)'
+  sample: 'containerd: failed to load TOML: /etc/containerd/config.toml: (125, 11): duplicated tables'
+  versions: '1.6.20,2.4.2; docker 20.10'
+  source: 'containerd/containerd cmd/containerd/main.go; moby/moby cmd/dockerd'
+  rules: [NOD107]
+
+- name: plugin-load-failed
+  id: D13
+  texts: [failed to load plugin]
+  by: [containerd]
+  means: A plugin of the runtime did not load
+  keys: [error, id]
+  pattern: 'failed to load plugin (?P<id>[\w.]+)'
+  sample: 'time="2026-06-01T00:00:00.105411Z" level=warning msg="failed to load plugin io.containerd.snapshotter.v1.zfs" error="path must be a zfs filesystem: skip plugin"'
+  versions: '1.3,1.7.29,2.4.2'
+  source: containerd/containerd cmd/containerd/server/server.go
+  rules: [NOD107]
+
+- name: containerd-config-unsupported
+  id: D15
+  texts:
+    - unsupported containerd configuration version
+    - invalid containerd configuration
+    - invalid disabled plugin URI
+    - failed to load TOML
+  by: [containerd]
+  in: text
+  means: containerd does not understand its configuration
+  pattern: '(?P<error>(?:invalid|unsupported|failed to load) .+)'
+  sample: 'containerd: failed to load TOML: /etc/containerd/config.toml: (125, 11): duplicated tables'
+  versions: '1.3 to 2.4'
+  source: 'containerd/containerd cmd/containerd/server/config/config.go; k0sproject/k0s pkg/component/worker/containerd'
+  rules: [NOD107]
+
+- name: crio-name-reserved
+  id: D14
+  texts:
+    - 'Error reserving pod name '
+    - 'Error reserving ctr name '
+  by: [containerd]
+  means: CRI-O finds the name of a pod or container taken
+  pattern: 'Error reserving (?:pod|ctr) name (?P<name>\S+) .*: (?P<error>name is reserved)'
+  sample: 'time="2026-06-01 00:00:00.759109234Z" level=warning msg="Error reserving pod name k8s_kube-apiserver-cp1_kube-system_2abe_0 for id 4375088761: name is reserved"'
+  versions: '1.18'
+  source: cri-o/cri-o internal/lib/container_server.go
+  rules: [NOD107]
+
+- name: cni-config-missing
+  id: D20
+  texts: [cni config not initialized]
+  by: [kubelet, containerd, events]
+  in: text
+  means: CNI configuration not loaded
+  sample: 'time="2026-05-31T23:59:00.1Z" level=error msg="RunPodSandbox for &PodSandboxMetadata{Name:coredns-1,} failed, error" error="cni config not initialized"'
+  versions: '1.7.29,2.4.2'
+  source: containerd/containerd internal/cri/server/sandbox_run.go
+
+- name: grpc-connect-failed
+  id: G01
+  texts: [failed to connect to]
+  by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm]
+  means: gRPC connection failed
+  sample: 'W0531 23:00:04.382233       1 logging.go:55] [core] grpc: addrConn.createTransport failed to connect to {Addr: "127.0.0.1:2379"}. Err: connection error: desc = "transport: Error while dialing: dial tcp 127.0.0.1:2379: connect: connection refused"'
+  versions: '1.85'
+  source: grpc/grpc-go clientconn.go
+
+- name: grpc-dial-failed
+  id: G02
+  texts: [Error while dialing]
+  by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm]
+  in: text
+  means: Dial failed
+  sample: 'W0531 23:00:04.382233       1 logging.go:55] [core] grpc: addrConn.createTransport failed to connect to {Addr: "127.0.0.1:2379"}. Err: connection error: desc = "transport: Error while dialing: dial tcp 127.0.0.1:2379: connect: connection refused"'
+  versions: '1.85'
+  source: grpc/grpc-go internal/transport/http2_client.go
+  rules: [STA201, QRM101, QRM107]
+
+- name: grpc-transport-failed
+  id: G10
+  texts: ['grpc: addrConn.createTransport failed to connect to']
+  by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm]
+  means: gRPC connection failed, with address and reason
+  pattern: 'connect to \{(?:Addr: "?)?(?P<addr>[^",} {]+)(?:.*?Err ?: ?(?P<err>.+))?'
+  sample: 'W0531 23:00:04.382233       1 logging.go:55] [core] grpc: addrConn.createTransport failed to connect to {Addr: "127.0.0.1:2379"}. Err: connection error: desc = "transport: Error while dialing: dial tcp 127.0.0.1:2379: connect: connection refused"'
+  versions: '1.85'
+  source: grpc/grpc-go clientconn.go
+  rules: [STA201, QRM108, PKI101]
+
+- name: cgroup-path-mismatch
+  id: Q01
+  texts:
+    - for systemd cgroups, got
+    - systemd cgroup manager, but did not receive slice as parent
+  by: [kubelet, containerd, events]
+  in: text
+  means: runc got a cgroupfs path while the runtime uses systemd
+  sample: 'E0531 23:59:00.000000 1 a.go:1] "x" err="expected cgroupsPath to be of format \"slice:prefix:name\" for systemd cgroups, got \"/kubepods/x\" instead"'
+  versions: '1.3.3'
+  source: opencontainers/runc libcontainer/specconv/spec_linux.go
+  rules: [NOD105]

@@ -1,0 +1,117 @@
+# Messages of kube-vip, keepalived and haproxy. kube-vip elects a leader as the controllers do.
+
+- name: vrrp-state-changed
+  id: V01
+  texts:
+    - Entering MASTER STATE
+    - Entering BACKUP STATE
+    - Entering FAULT STATE
+  by: [vip]
+  in: text
+  means: A VRRP instance took the address or gave it up
+  pattern: '\((?P<instance>[^)]+)\) Entering (?P<state>[A-Z]+) STATE'
+  sample: '(VI_1) Entering MASTER STATE'
+  versions: known form, 1.2 to 2.2
+  source: acassen/keepalived keepalived/vrrp/vrrp.c
+  rules: [HAV105]
+
+- name: keepalived-stopped
+  id: V02
+  texts:
+    - Stopped Keepalived v
+    - sent 0 priority
+  by: [vip]
+  in: text
+  means: keepalived stopped, or told the others to take the address
+  sample: 'Stopped Keepalived v2.2.8 (04/04,2023), git commit v2.2.7-154-g292b299e+'
+  versions: known form, 1.2 to 2.2
+  source: acassen/keepalived keepalived/core/main.c, keepalived/vrrp/vrrp.c
+  rules: [HAV105]
+
+- name: kube-vip-announcing
+  id: V03
+  texts:
+    - Gratuitous Arp broadcast will repeat
+    - layer 2 broadcaster starting
+  by: [vip]
+  in: text
+  means: kube-vip holds an address and tells the network so
+  pattern: '(?:for \[|IP=)(?P<instance>[^/\s\]]+)'
+  sample: 'time="2026-05-31T23:10:56Z" level=info msg="Gratuitous Arp broadcast will repeat every 3 seconds for [192.0.2.10/eth0]"'
+  versions: '0.3 to 1.0'
+  source: kube-vip/kube-vip pkg/cluster/service.go
+  rules: [HAV105]
+
+- name: kube-vip-follower
+  id: V04
+  texts:
+    - This node is becoming a follower within the cluster
+    - lost leadership, restarting kube-vip
+    - Starting kube-vip.io
+  by: [vip]
+  in: text
+  means: kube-vip gave its addresses up, or begins anew
+  sample: 'time="2026-05-31T23:20:50Z" level=info msg="This node is becoming a follower within the cluster"'
+  versions: '0.1 to 1.0'
+  source: kube-vip/kube-vip pkg/cluster/clusterLeaderElection.go
+  rules: [HAV105]
+
+- name: vrrp-script-failed
+  id: V05
+  texts: ['VRRP_Script(… failed']
+  by: [vip]
+  in: text
+  means: A check that keepalived tracks fails
+  pattern: 'VRRP_Script\((?P<script>[^)]+)\)'
+  sample: VRRP_Script(chk_apiserver) failed (exited with status 1)
+  versions: '1.3 to 2.3'
+  source: acassen/keepalived keepalived/vrrp/vrrp_scheduler.c
+  rules: [HAV103]
+
+- name: vrrp-script-succeeded
+  id: V06
+  texts: ['VRRP_Script(… succeeded']
+  by: [vip]
+  in: text
+  means: A check that keepalived tracks succeeds
+  sample: VRRP_Script(chk_apiserver) succeeded
+  versions: '1.3 to 2.3'
+  source: acassen/keepalived keepalived/vrrp/vrrp_scheduler.c
+  rules: [HAV103]
+
+- name: vrrp-bogus-packet
+  id: V07
+  texts:
+    - bogus VRRP packet received
+    - ip address associated with VRID
+    - received an invalid passwd
+  by: [vip]
+  in: text
+  means: keepalived hears another virtual router of its own id
+  sample: 'bogus VRRP packet received on eth0 !!!'
+  versions: '1.2 to 2.3'
+  source: acassen/keepalived keepalived/vrrp/vrrp.c
+  rules: [HAV105]
+
+- name: backend-down
+  id: V10
+  texts: ['has no server available!']
+  by: [vip]
+  in: text
+  means: A balancer has no server left to send requests to
+  pattern: '(?:backend|proxy) (?P<backend>\S+) has no server available'
+  sample: 'backend web has no server available!'
+  versions: '1.5 to 3.0'
+  source: haproxy/haproxy src/server.c
+  rules: [HAV103]
+
+- name: backend-up
+  id: V11
+  texts: [' is UP, reason: ']
+  by: [vip]
+  in: text
+  means: A server of a balancer answers again
+  sample: 'Server apiserver/cp1 is UP, reason: Layer7 check passed, code: 200, check duration: 3ms. 1 active and 0 backup servers online. 0 sessions requeued, 0 total in queue.'
+  versions: '1.5 to 3.0'
+  source: haproxy/haproxy src/server.c
+  rules: [HAV103]

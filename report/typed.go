@@ -1,0 +1,40 @@
+package report
+
+// A FindingKind says what part a finding can play in an incident.
+type FindingKind string
+
+// Kinds of findings.
+const (
+	// Fault is something that is wrong now and names what to change.
+	Fault FindingKind = "fault"
+	// Symptom is a failure that was observed. Its cause may be another finding.
+	Symptom FindingKind = "symptom"
+	// Risk does no harm yet: an old version, drift, no backup, an expiry next month.
+	Risk FindingKind = "risk"
+)
+
+// A Reason is the stable CamelCase name of what is wrong, such as ConnectionRefused.
+type Reason string
+
+// A ComponentName is the part of a cluster that a finding is about, such as kube-apiserver.
+type ComponentName string
+
+// Args are the named values that a finding is about.
+type Args struct {
+	Flag    string `json:"flag,omitempty"`    // without dashes
+	Path    string `json:"path,omitempty"`    // of a file on the node
+	Address string `json:"address,omitempty"` // host or host:port
+	Member  string `json:"member,omitempty"`  // name of an etcd member or of its node
+	Object  string `json:"object,omitempty"`  // name of a Kubernetes object
+}
+
+// An IncidentState says whether something is failing.
+type IncidentState string
+
+// States of an incident.
+const (
+	IncidentOngoing IncidentState = "ongoing"
+	IncidentEnded   IncidentState = "ended"
+	IncidentNone    IncidentState = "none"    // components were seen working
+	IncidentUnknown IncidentState = "unknown" // no evidence of their state
+)
