@@ -17,7 +17,8 @@ var layers = []struct {
 }{
 	{"coldplane/internal/lazyregexp", -1}, {"coldplane/bundle/decode", 0}, {"coldplane/bundle/hostfacts", 0}, {"coldplane/bundle", 1}, {"coldplane/report", 2},
 	{"coldplane/internal/component", 3}, {"coldplane/internal/reason", 3},
-	{"coldplane/collect", 4}, {"coldplane/analyze", 4}, {"coldplane/rules", 5}, {"coldplane/cmd", 6}, {"coldplane/internal", 7},
+	{"coldplane/collect", 4}, {"coldplane/analyze", 4}, {"coldplane/internal/blame", 5},
+	{"coldplane/rules", 6}, {"coldplane/cmd", 7}, {"coldplane/internal", 8},
 }
 
 func height(pkg string) (h int, tree string) {

@@ -1,0 +1,112 @@
+package blame_test
+
+import (
+	"fmt"
+	"maps"
+	"path"
+	"strings"
+	"testing"
+
+	"coldplane/analyze/analyzetest"
+	"coldplane/internal/blame"
+	"coldplane/report/words"
+)
+
+// describe puts a culprit on one line, and checks that its steps are translated.
+func describe(t *testing.T, c blame.Culprit, ok bool) string {
+	t.Helper()
+	if !ok {
+		return ""
+	}
+	parts := []string{string(c.Reason), c.What}
+	if c.Suspect {
+		parts[0] += "?"
+	}
+	for _, e := range c.Evidence {
+		parts = append(parts, strings.TrimSpace(path.Base(e.Ref.Path)+" "+e.Excerpt))
+	}
+	for _, s := range c.Fix {
+		parts = append(parts, s.Text)
+		if words.For("ko").Say(s.Text) == s.Text {
+			t.Errorf("no Korean for %q", s.Text)
+		}
+	}
+	return strings.Join(parts, " | ")
+}
+
+func TestCulprit(t *testing.T) {
+	const tooLarge = "etcdserver: request is too large"
+	for _, tc := range []struct{ name, changes, errors, want string }{
+		{"misspelt flag", "kube-scheduler --bind-adress=::1", "Error: unknown flag: --bind-adress",
+			"UnknownFlag | --bind-adress=::1 (kube-scheduler.yaml, line 18) | kube-scheduler.yaml --bind-adress=::1 | In kube-scheduler.yaml, line 18, change --bind-adress to --bind-address."},
+		{"removed flag", "kube-scheduler !--kubeconfig", "--kubeconfig is required",
+			"MissingFlag | --kubeconfig (missing from kube-scheduler.yaml) | kube-scheduler.yaml no --kubeconfig | In kube-scheduler.yaml, line 16, add --kubeconfig=/etc/kubernetes/scheduler.conf."},
+		{"file outside the mounts", "kube-scheduler --config=/etc/s.yaml\nfile /etc/s.yaml \"kind: x\"", "open /etc/s.yaml: no such file or directory",
+			"FileUnreadable | /etc/s.yaml (--config, kube-scheduler.yaml, line 18) | kube-scheduler.yaml --config=/etc/s.yaml | " +
+				"Check that /etc/s.yaml exists and is a readable file, or correct the path in kube-scheduler.yaml, line 18. | Add a hostPath volume and a volumeMount for /etc/s.yaml to the pod. No volume covers it."},
+		{"secret in a file", "kube-apiserver --encryption-provider-config=/etc/e.yaml\nfile /etc/e.yaml \"keys:\\n- secret: hunter22\"", `keys[0].secret: Invalid value: "hunter22"`,
+			"InvalidConfigFile | /etc/e.yaml, line 2 (--encryption-provider-config) | e.yaml secret: | kube-apiserver.yaml --encryption-provider-config=/etc/e.yaml | " +
+				"Correct /etc/e.yaml, line 2. The file is read again when kube-apiserver restarts."},
+		{"secret in a flag", "kube-scheduler --db-password=hunter22", "unknown flag: --db-password",
+			"UnknownFlag | --db-password=REDACTED (kube-scheduler.yaml, line 18) | kube-scheduler.yaml --db-password=REDACTED | In kube-scheduler.yaml, line 18, remove --db-password."},
+		{"the change that shares a word", "etcd --max-request-bytes=10 --metrics=extensive", tooLarge,
+			"InvalidFlagValue? | --max-request-bytes=10 (etcd.yaml, line 34) | etcd.yaml --max-request-bytes=10 | In etcd.yaml, line 34, correct or remove --max-request-bytes."},
+		{"two changes and no hint", "etcd --metrics=extensive --log-level=debug", tooLarge, ""},
+		{"corrected since", "kube-apiserver --event-ttl=168h", `invalid argument "7d" for "--event-ttl" flag`, ""},
+		{"file without a known flag", "kubelet\nfile /etc/k.yaml \"kind: K\\nmaxPods: many\"", "failed to load /etc/k.yaml: cannot unmarshal string into Go struct field K.maxPods",
+			"InvalidConfigFile | /etc/k.yaml, line 2 | k.yaml maxPods: | Correct /etc/k.yaml, line 2. The file is read again when kubelet restarts."},
+		{"no change", "etcd", tooLarge, ""},
+		{"dependency down", "kube-apiserver --request-timeout=300s", "context deadline exceeded\ndial tcp 127.0.0.1:2379: connect: connection refused", ""},
+		{"lease lost", "kube-scheduler --leader-elect-lease-duration=20s", "leaderelection lost", ""},
+		{"damaged data", "etcd --metrics=extensive", "failed to open database /var/lib/etcd/member/snap/db: invalid database", ""},
+		{"warning of a healthy run", "etcd", "panic: nil map\n--snapshot-count is deprecated", ""},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			s := scene{before: single(t), timed: true}
+			s.after, s.Component, s.Errors = maps.Clone(s.before), strings.Fields(tc.changes)[0], strings.Split(tc.errors, "\n")
+			for line := range strings.SplitSeq(tc.changes, "\n") {
+				apply(t, s.after, line)
+			}
+			c, ok := s.find(t)
+			if got := describe(t, c, ok); got != tc.want {
+				t.Errorf("got  %s\nwant %s", got, tc.want)
+			}
+		})
+	}
+}
+
+func TestBaselines(t *testing.T) {
+	const manifest = "etc/kubernetes/manifests/etcd.yaml"
+	good := single(t)
+	apply(t, good, "etcd --max-request-bytes=10485760 --max-txn-ops=256")
+	bad := maps.Clone(good)
+	apply(t, bad, "etcd --max-request-bytes=10")
+	started := func(value string) []byte {
+		return fmt.Appendf(nil, `{"level":"info","ts":"2026-05-31T10:00:00.000Z","caller":"etcdmain/etcd.go:64","msg":"Running: ","args":["etcd","--max-request-bytes=%s"]}`+"\n", value)
+	}
+	for name, tc := range map[string]struct {
+		files map[string][]byte
+		want  string
+	}{
+		"backup":     {map[string][]byte{manifest: bad[manifest], "etc/kubernetes/etcd.yaml.bak": good[manifest]}, "etcd.yaml.bak --max-request-bytes=10485760"},
+		"other node": {map[string][]byte{"nodes/a/" + manifest: bad[manifest], "nodes/b/" + manifest: good[manifest]}, "etcd.yaml --max-request-bytes=10485760"},
+		"earlier start": {map[string][]byte{"etcd.log": append(started("10485760"), started("10")...)},
+			"In the configuration of etcd, correct --max-request-bytes. It was --max-request-bytes=10485760 before."},
+	} {
+		c, ok := find(t, analyzetest.Write(t, tc.files), blame.Failure{Component: "etcd", Errors: []string{"etcdserver: request is too large"}})
+		if got := describe(t, c, ok); !c.Suspect || !strings.Contains(got, tc.want) {
+			t.Errorf("%s: got %s\nwant %s", name, got, tc.want)
+		}
+	}
+}
+
+func TestServerConfiguration(t *testing.T) {
+	dir := analyzetest.Write(t, map[string][]byte{
+		"etc/rancher/k3s/config.yaml": []byte("kube-apiserver-arg:\n- profiling=false\n- event-ttl=7d\n"),
+		"k3s.log":                     []byte(`time="2026-05-31T10:00:00Z" level=info msg="Running kube-apiserver --event-ttl=7d --secure-port=6444"` + "\n"),
+	})
+	c, ok := find(t, dir, blame.Failure{Component: "server", Errors: []string{`invalid argument "7d" for "--event-ttl" flag`}})
+	if want := "--event-ttl=7d (config.yaml, line 3)"; !ok || c.What != want {
+		t.Errorf("got %q, want %q", c.What, want)
+	}
+}
