@@ -105,6 +105,9 @@ func Find(p *analyze.Pass, n *bundle.Node, f Failure) (Culprit, bool) {
 func named(settings []*setting, m *message) (candidate, bool) {
 	var found []candidate
 	for _, s := range settings {
+		if s.directory() && s.change == nil {
+			continue // errors name it for what it holds
+		}
 		own := m.mentions(s)
 		if m.rejectsFlag && (s.removed || !unknownFlag.MatchString(m.text) && !s.Dynamic && !strings.Contains(m.text, s.Value[:min(len(s.Value), 20)])) {
 			continue // the flag has been corrected since
@@ -112,7 +115,7 @@ func named(settings []*setting, m *message) (candidate, bool) {
 		best := candidate{setting: s, mention: own}
 		for _, f := range s.files {
 			inside, at := f.mentionedIn(m)
-			if inside == 0 && (own < byHint || m.rejectsFlag || !f.config || f.parent != nil) {
+			if inside == 0 && (own < byHint || m.has("--"+s.Name) || m.rejectsFlag || !f.config || f.parent != nil) {
 				continue
 			}
 			if c := (candidate{setting: s, file: f, field: at, mention: inside + own/2}); best.file == nil || c.mention > best.mention {
@@ -171,6 +174,7 @@ func (c candidate) changed() bool {
 // changes it returns the one that shares the most words with the errors.
 func suspect(settings []*setting, all []*message) (candidate, bool) {
 	var found []candidate
+	unclear := !slices.ContainsFunc(all, func(m *message) bool { return m.external && !vague.MatchString(m.text) })
 	customized := 0 // among several old changes, one shared word is chance
 	for _, s := range settings {
 		if s.change != nil {
@@ -201,6 +205,7 @@ func suspect(settings []*setting, all []*message) (candidate, bool) {
 		switch {
 		case dialed && c.changed():
 			shared += byValue
+		case unclear && c.changed() && (s.fresh || c.file != nil && c.file.fresh):
 		case all[0].external && (shared == 0 || !c.changed()):
 			continue
 		case !c.changed() && (c.stale || shared < min(2, customized)):

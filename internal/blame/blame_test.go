@@ -55,6 +55,13 @@ func TestCulprit(t *testing.T) {
 		{"corrected since", "kube-apiserver --event-ttl=168h", `invalid argument "7d" for "--event-ttl" flag`, ""},
 		{"file without a known flag", "kubelet\nfile /etc/k.yaml \"kind: K\\nmaxPods: many\"", "failed to load /etc/k.yaml: cannot unmarshal string into Go struct field K.maxPods",
 			"InvalidConfigFile | /etc/k.yaml, line 2 | k.yaml maxPods: | Correct /etc/k.yaml, line 2. The file is read again when kubelet restarts."},
+		{"denied after a change", "kube-scheduler --leader-elect-resource-namespace=ops", `leases "kube-scheduler" is forbidden: cannot get resource "leases" in the namespace "ops"`,
+			"InvalidFlagValue? | --leader-elect-resource-namespace=ops (kube-scheduler.yaml, line 18) | kube-scheduler.yaml --leader-elect-resource-namespace=ops | " +
+				"In kube-scheduler.yaml, line 18, correct or remove --leader-elect-resource-namespace."},
+		{"hook fails after a change", "kube-apiserver --runtime-config=rbac.authorization.k8s.io/v1=false", `PostStartHook "rbac/bootstrap-roles" failed: timed out waiting for the condition`,
+			"InvalidFlagValue? | --runtime-config=rbac.authorization.k8s.io/v1=false (kube-apiserver.yaml, line 42) | kube-apiserver.yaml --runtime-config=rbac.authorization.k8s.io/v1=false | " +
+				"In kube-apiserver.yaml, line 42, correct or remove --runtime-config."},
+		{"hook fails without etcd", "kube-apiserver --profiling=false", "PostStartHook \"rbac/bootstrap-roles\" failed\ndial tcp 127.0.0.1:2379: connect: connection refused", ""},
 		{"no change", "etcd", tooLarge, ""},
 		{"dependency down", "kube-apiserver --request-timeout=300s", "context deadline exceeded\ndial tcp 127.0.0.1:2379: connect: connection refused", ""},
 		{"lease lost", "kube-scheduler --leader-elect-lease-duration=20s", "leaderelection lost", ""},

@@ -25,11 +25,11 @@ var (
 func (c candidate) culprit(m *message, suspect bool) Culprit {
 	out := Culprit{Suspect: suspect, Args: report.Args{Flag: c.Name}}
 	switch f := c.file; {
-	case f == nil:
+	case f == nil, c.directory():
 		c.invalidFlag(&out, m)
 	case !suspect && m.has(f.path) && (unreadable.MatchString(m.text) || f.File == nil && f.parent != nil):
 		c.unreadableFile(&out)
-	case f.fresh, c.field != nil, f.parent != nil, c.change == nil, !c.change.had && (f.config || f.File == nil):
+	case f.fresh, c.field != nil, f.parent != nil, c.change == nil, !c.change.had && !f.pem:
 		c.invalidFile(&out, m)
 	default: // the flag was pointed at another file
 		c.invalidFlag(&out, m)

@@ -23,6 +23,7 @@ type file struct {
 	unmounted    bool // no volume of the pod covers it
 	fresh        bool // modified just before the onset
 
+	pem    bool // a key or certificate, by its name
 	config bool // read as YAML
 	text   string
 	fields []*field
@@ -66,13 +67,14 @@ func (l *loader) open(name string, parent *file, depth int) []*file {
 			f.hostPath = m.HostPath
 		}
 	}
+	f.pem = slices.Contains([]string{".key", ".crt", ".pem", ".pub"}, path.Ext(name))
 	out := []*file{f}
 	source, err := l.node.Stat(f.hostPath)
 	if err != nil || !source.Mode.IsRegular() {
 		return out
 	}
 	f.File, f.fresh = source, l.fresh(source)
-	if slices.Contains([]string{".key", ".crt", ".pem", ".pub", ".csv"}, path.Ext(name)) {
+	if f.pem || path.Ext(name) == ".csv" {
 		return out
 	}
 	if b, err := source.Bytes(maxFile); err == nil && !bytes.HasPrefix(b, []byte("-----BEGIN")) {

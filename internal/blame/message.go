@@ -24,13 +24,16 @@ const maxMessage = 8 << 10
 
 var (
 	// noise is the log header, advice, and lists of what would have been accepted.
-	noise = lazyregexp.New(`^[IWEF]\d{4} [\d:.]+ +\d+ \S+\] |\S+\.go:\d+|"?command failed"?|\blogger="[\w.-]+"|\b(?:[Ss]et|[Uu]se) --\S+|` +
+	noise = lazyregexp.New(`^[IWEF]\d{4} [\d:.]+ +\d+ \S+\] |\S+\.go:\d+|"?command failed"?|bind: cannot assign requested address|\blogger="[\w.-]+"|\b(?:[Ss]et|[Uu]se) --\S+|` +
 		`(?i:(?:supported|allowed|valid|possible) (?:values|options|formats|modes)(?: are|:)|(?:must be|expected) one of)[^\n]*?(?:: from file|\n|$)`)
 	external = lazyregexp.New(`(?i)connection refused|connection reset|deadline exceeded|context canceled|operation was canceled|i/o timeout|timed out|` +
 		`client\.timeout|no route to host|network is unreachable|no such host|leader ?election lost|lost (?:master|lease)|failed to renew lease|no leader|leader changed|` +
-		`dial tcp|connection error|address already in use|x509:|handshake|poststarthook|is forbidden|unauthorized|certificate has expired|no space left|space exceeded|input/output error|read-only file system|out of memory|too many open files|` +
+		`dial tcp|connection error|address already in use|x509: cert|backend quota|handshake|poststarthook|is forbidden|unauthorized|certificate has expired|no space left|space exceeded|input/output error|read-only file system|out of memory|too many open files|` +
 		`crc mismatch|bbolt|freepages|tocommit|/member/|\bwal\b|walpb|cluster id mismatch|permanently removed|already been bootstrapped`)
-	untrusted  = lazyregexp.New(`signed by unknown authority|bad certificate|certificate required|unknown certificate authority`)
+	untrusted = lazyregexp.New(`signed by unknown authority|bad certificate|certificate required|unknown certificate authority`)
+	// vague errors can come from a dependency as well as from the component's own flags.
+	vague      = lazyregexp.New(`(?i)poststarthook|is forbidden|unauthorized`)
+	fieldError = lazyregexp.New(`unknown field|Go struct field|[\w\]]\.[\w\[\]]+: (?:Invalid|Required|Unsupported|Duplicate) value`)
 	flagParser = lazyregexp.New(`unknown (?:shorthand )?flag|flag provided but not defined|flag needs an argument|bad flag syntax|invalid argument ".*" for ".*" flag|invalid (?:boolean )?value ".*" for (?:flag )?-`)
 	notWords   = lazyregexp.New(`(?:^|[\s"'(\[=])(?:/|--)[\w./-]+`)
 )
@@ -64,6 +67,9 @@ func wordsOf(s string) []string {
 				if short, ok := abbreviations[w]; ok {
 					w = short
 				}
+				if n := len(out); w == "authority" && n > 0 && out[n-1] == "cert" {
+					out, w = out[:n-1], "ca"
+				}
 				out, start = append(out, w), i
 			}
 		}
@@ -78,6 +84,8 @@ func lower(s string, i int) bool { return i < len(s) && 'a' <= s[i] && s[i] <= '
 
 // fillers are words of flag names that say nothing about their subject.
 var fillers = []string{"file", "config", "enable", "disable", "etcd", "kube", "api", "apiserver", "server", "to", "of", "use", "allow", "experimental", "name", "path", "cluster", "controller"}
+
+func telling(word string) bool { return !slices.Contains(fillers, word) }
 
 // says reports whether the message has these words in a row, however they are joined.
 func (m *message) says(words []string) bool {
@@ -152,7 +160,8 @@ func (m *message) mentions(s *setting) int {
 	switch {
 	case m.has(written), m.has("--" + s.Name), m.has("-" + s.Name), len(words) > 1 && m.has(s.Name):
 		score = byName
-	case len(words) > 1 && m.says(words):
+	case fieldError.MatchString(m.text): // its words are those of a file's fields
+	case len(words) > 1 && slices.ContainsFunc(words, telling) && m.says(words):
 		score = byWords
 	case m.hints(words):
 		score = byHint
@@ -168,12 +177,11 @@ func (m *message) mentions(s *setting) int {
 
 // hints reports whether the message has two neighbouring words of a name.
 func (m *message) hints(words []string) bool {
-	telling := func(w string) bool { return !slices.Contains(fillers, w) }
 	for i, w := range words {
 		if pair := words[max(i-1, 0) : i+1]; i > 0 && slices.ContainsFunc(pair, telling) && m.says(pair) {
 			return true
 		}
-		if !slices.Contains(m.words, w) && m.says([]string{w}) { // certfile as CertFile
+		if telling(w) && !slices.Contains(m.words, w) && m.says([]string{w}) { // certfile as CertFile
 			return true
 		}
 	}
@@ -183,15 +191,15 @@ func (m *message) hints(words []string) bool {
 // shares counts the words of a flag's name that are anywhere in the message.
 func (m *message) shares(s *setting) (n int) {
 	for _, w := range wordsOf(s.Name) {
-		if !slices.Contains(fillers, w) && slices.Contains(m.words, w) {
+		if telling(w) && slices.Contains(m.words, w) {
 			n++
 		}
 	}
 	return n
 }
 
-// connects reports whether a candidate gives the address, the port or a certificate of a failed
-// connection. It returns the field that has the address, if a file does.
+// connects reports whether a candidate gives the address, the port, a certificate or the object of a
+// failed request. It returns the field that has the address, if a file does.
 func (m *message) connects(c candidate) (*field, bool) {
 	dialed := func(v string) bool {
 		u, err := url.Parse(v)
@@ -208,7 +216,7 @@ func (m *message) connects(c candidate) (*field, bool) {
 		}
 		return nil, false
 	}
-	return nil, c.change != nil && slices.ContainsFunc(c.List(), func(v string) bool { return dialed(v) && !strings.Contains(c.change.was, v) })
+	return nil, c.change != nil && slices.ContainsFunc(c.List(), func(v string) bool { return (dialed(v) || m.quotes(v)) && !strings.Contains(c.change.was, v) })
 }
 
 // parts returns a value, its list items, the two sides of key=value items and the addresses of URLs.

@@ -53,6 +53,13 @@ func (s scene) find(t *testing.T) (blame.Culprit, bool) {
 // find calls Find for the first node of an input.
 func find(t *testing.T, input string, f blame.Failure) (c blame.Culprit, ok bool) {
 	t.Helper()
+	within(t, input, func(p *analyze.Pass) { c, ok = blame.Find(p, p.Nodes()[0], f) })
+	return c, ok
+}
+
+// within runs a function as a rule over an input.
+func within(t *testing.T, input string, run func(*analyze.Pass)) {
+	t.Helper()
 	set, err := bundle.Open(t.Context(), []string{input}, bundle.Options{SpoolDir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
@@ -61,7 +68,7 @@ func find(t *testing.T, input string, f blame.Failure) (c blame.Culprit, ok bool
 	returned := false
 	rule := &analyze.Rule{ID: "TST101", Name: "test", Scope: analyze.PerCluster, Severities: []report.Severity{report.High}, Wants: blame.Needs,
 		Run: func(p *analyze.Pass) error {
-			c, ok = blame.Find(p, p.Nodes()[0], f)
+			run(p)
 			returned = true
 			return nil
 		}}
@@ -69,5 +76,4 @@ func find(t *testing.T, input string, f blame.Failure) (c blame.Culprit, ok bool
 	if _, _, err := analyze.New(t.Context(), set, o).Evaluate([]*analyze.Rule{rule}); err != nil || !returned {
 		t.Fatalf("Find did not return: %v", err)
 	}
-	return c, ok
 }

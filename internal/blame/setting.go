@@ -27,6 +27,8 @@ type setting struct {
 	fresh, stale bool
 }
 
+func (s *setting) directory() bool { return strings.HasSuffix(s.Name, "-dir") }
+
 // A loader reads the configuration of one component on one node.
 type loader struct {
 	pass    *analyze.Pass
