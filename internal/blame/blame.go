@@ -62,6 +62,7 @@ type candidate struct {
 	field   *field
 	mention int // how clearly the error names it
 	score   int
+	partner *setting // another flag that the error names just as clearly
 }
 
 // Find returns what a failure on a node is about.
@@ -135,7 +136,7 @@ func named(settings []*setting, m *message) (candidate, bool) {
 }
 
 // top returns the candidate with the highest score, unless another has the same.
-// Of flags that the message names outright, the first one wins.
+// Of flags that the message names outright, the first one wins and the second is its partner.
 // Flags that name the same file are one candidate, and the shortest name stands for them.
 func top(cs []candidate, m *message) (candidate, bool) {
 	if len(cs) == 0 {
@@ -147,8 +148,12 @@ func top(cs []candidate, m *message) (candidate, bool) {
 	best := cs[0]
 	for _, c := range cs[1:] {
 		sameFile := c.file != nil && best.file != nil && c.file.path == best.file.path
-		if c.score == best.score && !sameFile && c.Name != best.Name && c.mention < byName {
+		switch {
+		case c.score < best.score, sameFile, c.Name == best.Name:
+		case c.mention < byName:
 			return candidate{}, false
+		case best.partner == nil && !c.removed && c.Name != "":
+			best.partner = c.setting
 		}
 	}
 	return best, true

@@ -3,6 +3,7 @@ package blame_test
 import (
 	"fmt"
 	"maps"
+	"os"
 	"path"
 	"strings"
 	"testing"
@@ -115,5 +116,17 @@ func TestServerConfiguration(t *testing.T) {
 	c, ok := find(t, dir, blame.Failure{Component: "server", Errors: []string{`invalid argument "7d" for "--event-ttl" flag`}})
 	if want := "--event-ttl=7d (config.yaml, line 3)"; !ok || c.What != want {
 		t.Errorf("got %q, want %q", c.What, want)
+	}
+}
+
+func TestMirrorPod(t *testing.T) {
+	const input = "../../../shared/lab/etcd-max-request-bytes.tar.zst"
+	if _, err := os.Stat(input); err != nil {
+		t.Skip("the shared cases are not here")
+	}
+	c, ok := find(t, input, blame.Failure{Component: "etcd", Errors: []string{"an error that names nothing"}})
+	want := "InvalidFlagValue? | --max-request-bytes=10 (etcd.yaml, line 34) | etcd.yaml --max-request-bytes=10 | db no --max-request-bytes |"
+	if got := describe(t, c, ok); !strings.HasPrefix(got, want) {
+		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }

@@ -34,6 +34,10 @@ func (c candidate) culprit(m *message, suspect bool) Culprit {
 	default: // the flag was pointed at another file
 		c.invalidFlag(&out, m)
 	}
+	if s := c.partner; s != nil {
+		out.What += " + " + short(s.text())
+		out.Evidence = append(out.Evidence, analyze.Context(s.Ref, s.text()))
+	}
 	if ch := c.change; ch != nil && !ch.ref.IsZero() {
 		was := "no --" + c.Name
 		if ch.had {

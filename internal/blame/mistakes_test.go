@@ -65,7 +65,7 @@ func apply(t *testing.T, files map[string][]byte, line string) {
 }
 
 // TestMistakes runs every mistake on a default cluster with file times, where the answer must be right,
-// and on a customized one without times, where it may be missing but must not be wrong.
+// and on a customized one without times or kubeadm's configuration, where it may be missing but must not be wrong.
 func TestMistakes(t *testing.T) {
 	table, err := os.ReadFile("testdata/mistakes.txt")
 	if err != nil {
@@ -75,6 +75,7 @@ func TestMistakes(t *testing.T) {
 	for _, timed := range []bool{true, false} {
 		before := single(t)
 		if !timed {
+			maps.DeleteFunc(before, func(name string, _ []byte) bool { return strings.Contains(name, "kubeadm") })
 			for _, line := range customized {
 				apply(t, before, line)
 			}
@@ -104,7 +105,8 @@ func TestMistakes(t *testing.T) {
 			if len(want) == 2 {
 				want = append(want, s.Component+".yaml:0")
 			}
-			if !slices.Contains(strings.Split(want[1], "|"), c.Args.Flag) || !slices.ContainsFunc(want[2:], func(w string) bool { return w == got || w == path.Base(at.Origin)+":0" }) {
+			flag := slices.Contains(strings.Split(want[1], "|"), c.Args.Flag) || !timed && strings.Contains(c.What, " + --"+want[1]+"=")
+			if !flag || !slices.ContainsFunc(want[2:], func(w string) bool { return w == got || w == path.Base(at.Origin)+":0" }) {
 				t.Errorf("timed %v: got %s at %s (suspect %v):\n%s", timed, c.What, got, c.Suspect, text)
 				continue
 			}
