@@ -167,7 +167,14 @@ func (m *Member) Label() string {
 // changes behind it carry no names.
 func (m *Member) NeverStarted() bool {
 	return m.Name == "" && !m.Started && !m.Ghost &&
-		slices.ContainsFunc(m.Claims, func(s Seen) bool { return s.Source.Kind != V2 })
+		slices.ContainsFunc(m.Claims, func(s Seen) bool { return s.Source.Kind != V2 && s.Source.RecordsStarts() })
+}
+
+// RecordsStarts reports whether the source would show that a member has started. Some
+// etcd 3.5 releases never write a member's published name and client URLs to the
+// database; such a database has client URLs for no member, not even its own.
+func (s *Source) RecordsStarts() bool {
+	return s.Kind != Store || slices.ContainsFunc(s.Members, func(c Claim) bool { return len(c.ClientURLs) > 0 })
 }
 
 // Asked reports whether the member itself was asked, whatever it answered.

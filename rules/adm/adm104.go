@@ -31,11 +31,11 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{creds.Store},
 	Run:   wiring,
 	Fallback: orProxied(said.Always(
-		said.Line{IDs: []string{"x509-expired"}, With: []string{"webhook"}, Without: []string{"failing open"}, Subject: "a webhook certificate", Severity: report.High,
+		said.Line{IDs: []string{"x509-expired"}, With: []string{"webhook"}, Without: []string{"failing open"}, Over: allFailOpen("x509-expired"), Subject: "a webhook certificate", Severity: report.High,
 			Says: "the API server refuses the certificate of a webhook", Fix: endedHook},
-		said.Line{IDs: []string{"x509-expired", "x509-name-mismatch", "x509-unknown-authority"}, With: []string{"failing open"}, Subject: "an optional webhook", Severity: report.Low,
+		said.Line{IDs: []string{"x509-expired", "x509-name-mismatch", "x509-unknown-authority"}, With: []string{"failing open"}, Subject: "an optional webhook", Severity: report.Low, Kind: report.Risk,
 			Says: "the API server refuses the certificate of a webhook and goes on without it", Fix: endedHook},
-		said.Line{IDs: []string{"x509-name-mismatch", "x509-unknown-authority"}, With: []string{"webhook"}, Without: []string{"failing open"}, Subject: "a webhook certificate", Severity: report.High,
+		said.Line{IDs: []string{"x509-name-mismatch", "x509-unknown-authority"}, With: []string{"webhook"}, Without: []string{"failing open"}, Over: allFailOpen("x509-name-mismatch", "x509-unknown-authority"), Subject: "a webhook certificate", Severity: report.High,
 			Says: "the API server refuses the certificate of a webhook"},
 		said.Line{IDs: []string{"conversion-webhook-failed"}, Subject: "a conversion webhook", Severity: report.High,
 			Says: "custom resources cannot be read in every version, and nothing that lists all types works (garbage collection, deletion of namespaces)",
@@ -44,7 +44,10 @@ var _ = Rules.Add(&analyze.Rule{
 			Says: "the garbage collector does not start: it cannot list every type, as when a conversion webhook is gone, so that what belongs to deleted objects stays",
 			Fix: []report.Step{{Text: "Find the type that cannot be listed, and repair its conversion webhook or its APIService.",
 				Command: "kubectl api-resources --verbs=list -o name | while read r; do kubectl get $r -A --chunk-size=1 >/dev/null || echo $r; done"}}},
-		said.Line{IDs: []string{"webhook-failing-open"}, Without: []string{"x509"}, Past: 10 * time.Minute, Subject: "a webhook", Severity: report.Medium,
+		said.Line{IDs: []string{"webhook-failing-open"}, Without: append([]string{"x509"}, timedOut...), Past: 10 * time.Minute, Subject: "a webhook", Severity: report.Medium, Kind: report.Risk,
+			Says: "a webhook with failurePolicy: Ignore fails, so requests are admitted without it", Fix: []report.Step{
+				{Text: "Check the webhook's Service and pods.", Command: "kubectl get mutatingwebhookconfigurations,validatingwebhookconfigurations; kubectl get endpointslices -A"}}},
+		said.Line{IDs: []string{"webhook-failing-open"}, With: timedOut, Without: []string{"x509"}, Past: 10 * time.Minute, Subject: "a webhook", Severity: report.Medium,
 			Says: "a webhook does not answer; requests wait for it and go on without it", Fix: []report.Step{
 				{Text: "Each request it matches waits for its timeout, and several such webhooks use up the time of the request itself. See what is behind them.", Command: "kubectl get mutatingwebhookconfigurations,validatingwebhookconfigurations; kubectl get endpointslices -A"},
 				{Text: "Until the backend answers again, save and delete the configuration: webhook configurations are not subject to webhooks."}}},
@@ -78,13 +81,13 @@ func wiring(p *analyze.Pass) error {
 	cs := calls(set)
 	gapsOfServings(p, set, cs)
 	for _, c := range cs {
-		sev := report.Low
+		sev, kind := report.Low, report.Risk
 		if c.grave {
-			sev = report.High
+			sev, kind = report.High, report.Fault
 		}
 		sure := report.Certain
 		say := func(text string, ev ...analyze.Evidence) {
-			p.Report(analyze.Finding{Subject: c.subject, Severity: sev, Confidence: sure, Message: c.label + " " + text, Evidence: append([]analyze.Evidence{analyze.See(c.ref, c.label)}, ev...)})
+			p.Report(analyze.Finding{Subject: c.subject, Severity: sev, Kind: kind, Confidence: sure, Message: c.label + " " + text, Evidence: append([]analyze.Evidence{analyze.See(c.ref, c.label)}, ev...)})
 		}
 		young := dated && !c.created.IsZero() && now.Sub(c.created) < settle
 		switch why := badBundle(c, now, dated); {
@@ -122,7 +125,7 @@ func wiring(p *analyze.Pass) error {
 	}
 	for _, h := range hooks(set) {
 		if len(h.versions) > 0 && !slices.Contains(h.versions, "v1") {
-			p.Report(analyze.Finding{Subject: "webhook " + h.label() + " versions", Severity: report.Low,
+			p.Report(analyze.Finding{Subject: "webhook " + h.label() + " versions", Severity: report.Low, Kind: report.Risk,
 				Message:  fmt.Sprintf("webhook %s understands only AdmissionReview %v, not v1", h.label(), h.versions),
 				Evidence: []analyze.Evidence{analyze.See(h.ref, fmt.Sprintf("admissionReviewVersions %v", h.versions))}})
 		}

@@ -191,14 +191,17 @@ func diskWords(p *analyze.Pass, n *logs.Node) {
 		hits, sev = out, report.High
 	}
 	last := hits[len(hits)-1]
-	if n.Age(last).Hours() > 6 && sev != report.Medium {
-		sev = report.Medium
-		said += ", hours ago"
+	var ended time.Time
+	if n.Age(last).Hours() > 6 {
+		if ended = last.Time; sev != report.Medium {
+			sev = report.Medium
+			said += ", hours ago"
+		}
 	}
 	ev := seeAll(hits, 3)
 	ev[0].Role = report.RoleSubject
 	p.Report(analyze.Finding{Subject: "disk space in the logs", Severity: sev, Confidence: report.Probable,
-		Message: fmt.Sprintf("%s, %s%s", said, logs.Seen(hits), outer("last", last.Time)), Evidence: ev, ObservedAt: hits[0].Time})
+		Message: fmt.Sprintf("%s, %s%s", said, logs.Seen(hits), outer("last", last.Time)), Evidence: ev, ObservedAt: hits[0].Time, EndedAt: ended})
 }
 
 // ofPod reports whether the kubelet tells of a path within a user's pod: its volume

@@ -53,6 +53,9 @@ func kernelErrors(p *analyze.Pass) error {
 		if strings.HasPrefix(d, "loop") || strings.HasPrefix(d, "sr") || strings.HasPrefix(d, "fd") {
 			continue // images and empty drives
 		}
+		if d == "" && at.Stat.Sig.Name == "ext4-error" {
+			continue // the rate limiter's "callbacks suppressed"
+		}
 		if byDevice[d] == nil {
 			order = append(order, d)
 		}
@@ -73,6 +76,9 @@ func kernelErrors(p *analyze.Pass) error {
 			if sev = report.Medium; i == 0 {
 				sev = report.Critical
 			}
+		} else if workloadVolume(d, hits) {
+			p.Report(onWorkloadVolume(d, hits))
+			continue
 		} else if outlived(p, n, hits[len(hits)-1]) {
 			p.Report(elsewhere(name, hits))
 			continue
@@ -91,16 +97,16 @@ func kernelErrors(p *analyze.Pass) error {
 	if hits := n.Hits(signature.Kernel, "task-blocked"); len(hits) >= p.Least("hung") {
 		ev := seeAll(hits, 3)
 		ev[0].Role = report.RoleSubject
-		sev, fix := report.High, []report.Step(nil)
-		if daysAgo(n, hits[len(hits)-1]) {
-			sev = report.Medium
+		last := hits[len(hits)-1]
+		f := analyze.Finding{Subject: "hung tasks", Severity: report.High, Confidence: report.Probable, Evidence: ev, ObservedAt: hits[0].Time,
+			Message: fmt.Sprintf("tasks hang in the kernel (%s), %s%s", tasks(hits), logs.Seen(hits), outer("last", last.Time))}
+		if daysAgo(n, last) {
+			f.Severity, f.EndedAt = report.Medium, last.Time
 		}
 		if !slices.ContainsFunc(hits, ours) {
-			sev, fix = report.Medium, waitingFor
+			f.Severity, f.Kind, f.Fix = report.Medium, report.Risk, waitingFor
 		}
-		p.Report(analyze.Finding{Subject: "hung tasks", Severity: sev, Confidence: report.Probable, Fix: fix,
-			Message:  fmt.Sprintf("tasks hang in the kernel (%s), %s%s", tasks(hits), logs.Seen(hits), outer("last", hits[len(hits)-1].Time)),
-			Evidence: ev, ObservedAt: hits[0].Time})
+		p.Report(f)
 	}
 	return nil
 }
@@ -132,7 +138,7 @@ func outlived(p *analyze.Pass, n *logs.Node, last logs.At) bool {
 func elsewhere(name string, hits []logs.At) analyze.Finding {
 	ev := seeAll(hits, 3)
 	ev[0].Role = report.RoleSubject
-	return analyze.Finding{Subject: "device " + name, Severity: report.Medium, Confidence: report.Possible, Evidence: ev, ObservedAt: hits[0].Time,
+	return analyze.Finding{Subject: "device " + name, Severity: report.Medium, Kind: report.Risk, Confidence: report.Possible, Evidence: ev, ObservedAt: hits[0].Time,
 		Message: fmt.Sprintf("the kernel reports errors on %s, %s%s; etcd runs on, and nothing here tells what is on that device", name, logs.Seen(hits), outer("last", hits[len(hits)-1].Time)),
 		Fix:     []report.Step{{Text: "See what is on the device. If it carries etcd's data, copy the data directory to another disk before anything else.", Command: "findmnt -T /var/lib/etcd; lsblk"}}}
 }

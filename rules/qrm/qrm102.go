@@ -147,11 +147,17 @@ func unstarted(m *quorum.Member) bool {
 		return false
 	}
 	for _, x := range m.Claims {
-		if x.Source.Kind == quorum.List || x.Source.Kind == quorum.Store && !x.Source.Restored && !x.Source.Snapshot {
+		if x.Source.Kind == quorum.List || x.Source.Kind == quorum.Store && !x.Source.Restored && !x.Source.Snapshot && x.Source.RecordsStarts() && !namedBy35(x) {
 			return true
 		}
 	}
 	return false
+}
+
+// namedBy35 reports a record of etcd 3.5 that has a name. It may lack client URLs although
+// its member runs, even beside records that an earlier release wrote with them.
+func namedBy35(x quorum.Seen) bool {
+	return x.Name != "" && strings.HasPrefix(x.Source.Version, "3.5.")
 }
 
 // joinHits are lines about a promotion that did not happen.
@@ -174,7 +180,7 @@ func learner(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Membe
 	if at := added(p, m); at != "" {
 		why = append(why, at)
 	}
-	if !m.Started && m.Life != quorum.Alive {
+	if !m.Started && m.Life != quorum.Alive && slices.ContainsFunc(m.Claims, func(x quorum.Seen) bool { return x.Source.RecordsStarts() }) {
 		why = append(why, "it never started")
 	}
 	if p.Target() != "" {

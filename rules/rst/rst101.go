@@ -37,18 +37,17 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{etcddb.OnNode, etcdctl.OnNode, staticpod.Manifests, objects.Cluster, running.Config, logs.OnNode, quorum.Joined},
 	Run:   defaultIdentity,
 	Fallback: said.In(
-		said.Line{IDs: []string{"member-added"}, With: []string{"8e9e05c52164694d"}, Past: 30 * 24 * time.Hour, Subject: "a restored member", Severity: report.Medium,
+		said.Line{IDs: []string{"member-added"}, With: []string{"8e9e05c52164694d"}, Past: 30 * 24 * time.Hour, Over: addedAtStart, Subject: "a restored member", Severity: report.Medium,
 			Says: "a snapshot was restored without the member's own name and addresses"},
 	),
 })
 
 // oneMachine reports members that all live on one machine and know each other by
-// its loopback addresses: a laboratory. Restore without options gives port 2380 of
-// localhost.
+// its loopback addresses: a laboratory.
 func oneMachine(peers [][]string) bool {
 	seen := map[string]bool{}
 	for _, urls := range peers {
-		if len(urls) == 0 || !recipe.Loopback(urls[0]) || strings.HasSuffix(urls[0], "//localhost:2380") {
+		if len(urls) == 0 || !recipe.Loopback(urls[0]) {
 			return false
 		}
 		seen[urls[0]] = true
@@ -56,10 +55,44 @@ func oneMachine(peers [][]string) bool {
 	return len(seen) > 1
 }
 
+// routable reports whether one of the URLs can be reached from another machine.
+func routable(urls []string) bool {
+	return slices.ContainsFunc(urls, func(u string) bool { return !recipe.Loopback(u) })
+}
+
+// routablePeers reports whether an etcd manifest or any member has a peer URL that is not
+// loopback. Without one, a loopback peer URL and the default member ID are just what etcd
+// uses when it is started without flags.
+func routablePeers(p *analyze.Pass) bool {
+	for _, n := range p.Nodes() {
+		if m, err := staticpod.Manifests.Try(p, n); err == nil && m.Component(staticpod.Etcd) != nil {
+			if f, ok := m.Component(staticpod.Etcd).Setting("initial-advertise-peer-urls"); ok && routable(f.List()) {
+				return true
+			}
+		}
+	}
+	v, err := quorum.Joined.Try(p, nil)
+	return err == nil && slices.ContainsFunc(v.Clusters, func(c *quorum.Cluster) bool {
+		return slices.ContainsFunc(c.Members, func(m *quorum.Member) bool { return routable(m.PeerURLs) })
+	})
+}
+
+// addedAtStart reports whether the member was added by an etcd server that was starting,
+// which logs the same line as a restore.
+func addedAtStart(p *analyze.Pass, n *bundle.Node, _ time.Time) bool {
+	l, err := logs.OnNode.Try(p, n)
+	if err != nil {
+		return false
+	}
+	added, _ := l.Last(0, "member-added")
+	return !strings.Contains(strings.ReplaceAll(added.Excerpt(), " ", ""), `"local-member-id":"0"`) &&
+		slices.ContainsFunc(l.Hits(signature.Etcd, "member-starting", "etcd-serving", "raft-became-leader"), func(h logs.At) bool { return h.Stream == added.Stream })
+}
+
 // onlyHere reports an etcd that serves its own machine alone, as one does that was
 // started without options.
 func onlyHere(clients []string) bool {
-	return len(clients) > 0 && !slices.ContainsFunc(clients, func(u string) bool { return !recipe.Loopback(u) })
+	return len(clients) > 0 && !routable(clients)
 }
 
 // defaultID is sha1 of http://localhost:2380 and the default token, which restore
@@ -70,7 +103,7 @@ func defaultIdentity(p *analyze.Pass) error {
 	planes := controlPlanes(p)
 	several := planes > 1
 	gone := ghosts(p)
-	looked := 0
+	looked, contradicted := 0, routablePeers(p)
 	judge := func(n *bundle.Node, ref bundle.Ref, text string, id uint64, name string, peers, clients []string, count int) {
 		if gone[id] {
 			return // a record without a member is QRM103's
@@ -123,7 +156,7 @@ func defaultIdentity(p *analyze.Pass) error {
 		for _, x := range m.s.Members {
 			peers = append(peers, x.PeerURLs)
 		}
-		if fresh(m.s) || oneMachine(peers) {
+		if _, proven := restored(m.s); fresh(m.s) || oneMachine(peers) || !contradicted && !proven {
 			continue
 		}
 		for _, x := range m.s.Members {
@@ -143,7 +176,7 @@ func defaultIdentity(p *analyze.Pass) error {
 			for _, x := range l.Members {
 				peers = append(peers, x.PeerURLs)
 			}
-			if oneMachine(peers) {
+			if oneMachine(peers) || !contradicted {
 				continue
 			}
 			for _, x := range l.Members {

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"coldplane/analyze"
+	"coldplane/analyze/logs"
 	"coldplane/analyze/pki"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
@@ -32,7 +33,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Needs: []analyze.Need{staticpod.Manifests},
-	Wants: []analyze.Need{pki.KeyIndex},
+	Wants: []analyze.Need{pki.KeyIndex, logs.OnNode},
 	Run:   missingFiles,
 	Fallback: said.In(
 		said.Line{IDs: []string{"etcd-flags-invalid"}, With: []string{"permission denied", "no such file"}, Subject: "a file a flag names", Severity: report.Critical,
@@ -109,7 +110,7 @@ func judgeFile(p *analyze.Pass, pod *staticpod.Pod, u staticpod.FileUse) {
 					return
 				}
 			}
-			if !listed(n, m.HostPath) {
+			if !listed(n, m.HostPath) || !u.Key && leftOut(p, m.HostPath) {
 				p.Unknown(bundle.KindFiles, n, bundle.NotCollected, m.HostPath)
 				return
 			}
@@ -156,13 +157,8 @@ func madeBy(m staticpod.Mount, u staticpod.FileUse) string {
 // only passed through on the way to a sub-directory.
 func listed(n *bundle.Node, file string) bool {
 	fs, err := n.ReadDir(path.Dir(file))
-	if err != nil || n.Complete() || len(fs) == 0 {
+	if err != nil || len(fs) == 0 || exhaustive(n) {
 		return true
-	}
-	for _, in := range n.Inputs() {
-		if in.Format == bundle.FormatBundle {
-			return true
-		}
 	}
 	return slices.ContainsFunc(fs, func(f *bundle.File) bool { return !f.Mode.IsDir() })
 }
@@ -302,7 +298,7 @@ func volumes(p *analyze.Pass, pod *staticpod.Pod) {
 		f, err := p.Node().Stat(v.HostPath.Path)
 		what := ""
 		switch t := *v.HostPath.Type; {
-		case t == corev1.HostPathFile && bundle.IsAbsent(err) && listed(p.Node(), v.HostPath.Path) && !strings.HasSuffix(v.HostPath.Path, ".key"):
+		case t == corev1.HostPathFile && bundle.IsAbsent(err) && listed(p.Node(), v.HostPath.Path) && !strings.HasSuffix(v.HostPath.Path, ".key") && !leftOut(p, v.HostPath.Path):
 			what = "does not exist, and a hostPath of type File keeps the pod from starting"
 		case t == corev1.HostPathFile && err == nil && f.Mode.IsDir():
 			what = "is a directory, and a hostPath of type File keeps the pod from starting"

@@ -75,7 +75,7 @@
   in: text
   means: ext4 found an error
   timeline: failure
-  pattern: 'EXT4-fs error \(device (?P<device>[^)]+)\)'
+  pattern: 'EXT4-fs error \(device (?P<device>[^)]+)\)(?:.*? comm (?P<task>[^\s:]+))?'
   sample: 'E0531 23:59:00.000000 1 a.go:1] "EXT4-fs error in a message of a container"'
   versions: known form
   source: torvalds/linux fs/ext4/super.c
@@ -494,7 +494,8 @@
   texts:
     - 'The node was low on resource: '
     - KubeletHasDiskPressure
-    - 'node.kubernetes.io/disk-pressure:'
+    - 'Taints:…node.kubernetes.io/disk-pressure:'
+    - '{node.kubernetes.io/disk-pressure:'
   by: [kubelet, events]
   in: text
   means: A node puts pods out, or takes none, for want of disk space

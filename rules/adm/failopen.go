@@ -1,0 +1,40 @@
+package adm
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"coldplane/analyze"
+	"coldplane/analyze/logs"
+	"coldplane/analyze/logs/signature"
+	"coldplane/bundle"
+	"coldplane/rules/said"
+)
+
+// timedOut marks the failures that delay a request even when the webhook fails open.
+var timedOut = []string{"deadline exceeded", "i/o timeout", "Timeout exceeded", "handshake timeout", "Gateway Timeout", "timed out"}
+
+// allFailOpen reports whether every webhook that the given signatures are about fails
+// open. The API server logs each such call twice, and only one line says "failing open".
+func allFailOpen(signatures ...string) said.Over {
+	return func(p *analyze.Pass, n *bundle.Node, _ time.Time) bool {
+		l, err := logs.OnNode.Try(p, n)
+		if err != nil {
+			return false
+		}
+		open := map[string]bool{}
+		for _, h := range l.Hits(signature.APIServer, "webhook-failing-open") {
+			open[h.Value("webhook")] = true
+		}
+		return !slices.ContainsFunc(l.Hits(0, signatures...), func(h logs.At) bool {
+			line := h.Excerpt()
+			if !h.Kept() || !strings.Contains(line, "webhook") || strings.Contains(line, "failing open") {
+				return false
+			}
+			_, rest, _ := strings.Cut(strings.ReplaceAll(line, `\"`, `"`), `calling webhook "`)
+			name, _, _ := strings.Cut(rest, `"`)
+			return name == "" || !open[name] || strings.Contains(line, "failing closed")
+		})
+	}
+}
