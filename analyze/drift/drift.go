@@ -127,6 +127,11 @@ var OnNode = &analyze.Fact[*Node]{
 // ClusterConfiguration: these count with every kubeadm, also one whose own flags are not known.
 func overridden(pod *staticpod.Pod, name string, cfg *kubeadm.Config) (out []render.Change) {
 	args := map[string]kubeadm.Args{staticpod.APIServer: cfg.APIServer.ExtraArgs, staticpod.ControllerManager: cfg.ControllerManager.ExtraArgs, staticpod.Scheduler: cfg.Scheduler.ExtraArgs}[name]
+	for _, flag := range neverWritten {
+		if f, ok := pod.Flag(flag); ok && !slices.ContainsFunc(args, func(a kubeadm.Arg) bool { return a.Name == flag }) {
+			out = append(out, render.Change{Kind: render.FlagChange, Item: "--" + flag, Have: f.Value, Pointer: f.Ref.Pointer})
+		}
+	}
 	for _, a := range args {
 		fs := pod.FlagAll(a.Name)
 		if len(fs) == 0 || strings.Contains(a.Value+fs[0].Value, ",") || // kubeadm merges some lists with its own

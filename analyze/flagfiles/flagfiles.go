@@ -33,6 +33,8 @@ type Content struct {
 	APIVersion string
 	Line       int
 	Fault      *Fault // nil where the component can read it
+
+	fields map[string]string // the values that hold no secret
 }
 
 // A Key is a file in the sight of one component.
@@ -99,6 +101,10 @@ func read(n *bundle.Node, p, flag string) *Content {
 	}
 	c.Sum, c.Redacted = sum(b)
 	c.Fault = faultOf(flag, b)
+	if doc := map[string]any{}; sigsyaml.Unmarshal(b, &doc) == nil {
+		c.fields = map[string]string{}
+		fields(doc, "", c.fields)
+	}
 	if m := apiVersion.FindSubmatchIndex(b); m != nil {
 		c.APIVersion, c.Line = string(b[m[2]:m[3]]), bytes.Count(b[:m[0]], []byte("\n"))+1
 	}

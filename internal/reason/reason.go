@@ -61,6 +61,8 @@ var (
 	MissingFlag       = Config.reason("MissingFlag")
 	InvalidConfigFile = Config.reason("InvalidConfigFile")
 	FileUnreadable    = Config.reason("FileUnreadable")
+	FunctionDisabled  = Config.reason("FunctionDisabled")
+	WrongEtcdPrefix   = Config.reason("WrongEtcdPrefix")
 
 	VersionMismatch   = Version.reason("VersionMismatch")
 	WrongArchitecture = Version.reason("WrongArchitecture")

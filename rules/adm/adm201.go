@@ -41,7 +41,7 @@ var _ = Rules.Add(&analyze.Rule{
 })
 
 var aggregatedLines = said.Always(
-	said.Line{IDs: []string{"aggregated-api-no-response", "aggregated-api-no-endpoints", "discovery-incomplete", "gc-discovery-failed", "namespace-discovery-failed"}, Past: 10 * time.Minute, Subject: "an aggregated API", Severity: report.Medium,
+	said.Line{IDs: []string{"aggregated-api-no-response", "aggregated-api-no-endpoints", "discovery-incomplete", "gc-discovery-failed", "namespace-discovery-failed"}, Until: []string{"aggregated-api-available"}, Past: 10 * time.Minute, Subject: "an aggregated API", Severity: report.Medium,
 		Says: "an aggregated API does not answer"},
 	said.Line{IDs: []string{"apiservice-unavailable"}, Subject: "an aggregated API", Severity: report.Medium, Says: "kubectl tells of an aggregated API that is not available"},
 )

@@ -3,19 +3,21 @@ package adm
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 
 	"coldplane/analyze"
 	"coldplane/analyze/kubeconfig"
+	"coldplane/analyze/logs"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
+	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/said"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -33,16 +35,27 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{objects.Cluster},
-	Wants: []analyze.Need{kubeconfig.Files, running.Config},
-	Run:   bootstrapRBAC,
-	Fallback: said.In(
-		said.Line{IDs: []string{"lease-read-failed"}, With: []string{"is forbidden"}, Until: []string{"lease-acquired"}, Lasting: 5 * time.Minute, Past: 10 * time.Minute, Subject: "roles of the control plane", Severity: report.High,
-			Says: "a controller may not read its own lease, so it never leads", Fix: rolesAgain},
-		said.Line{IDs: []string{"controller-forbidden"}, Without: []string{"resource lock", "lease lock"}, Until: []string{"lease-acquired", "lease-awaited"}, Lasting: 5 * time.Minute, Past: 10 * time.Minute, Subject: "roles of the control plane", Severity: report.High,
-			Says: "the scheduler or a controller may not read what it works on, so it does nothing", Fix: rolesAgain},
-	),
+	Needs:    []analyze.Need{objects.Cluster},
+	Wants:    []analyze.Need{kubeconfig.Files, running.Config},
+	Run:      bootstrapRBAC,
+	Fallback: &analyze.Fallback{Needs: []analyze.Need{logs.OnNode, staticpod.Manifests}, Run: leadersDenied},
 })
+
+// leadersDenied reports the scheduler's and controller manager's denials when the RBAC objects are not known.
+func leadersDenied(p *analyze.Pass) error {
+	if _, _, off := withoutAuthorizer(p, "RBAC"); off {
+		return nil // ADM405
+	}
+	for _, d := range denials(p) {
+		if isLeader(d.user) && d.lasting() {
+			f := unresolved(d)
+			f.Subject, f.Severity, f.Fix = "roles of the control plane", report.High, rolesAgain
+			f.Kind, f.Component, f.Reason = report.Fault, component.RBAC, reason.Forbidden
+			p.Report(f)
+		}
+	}
+	return nil
+}
 
 // rolesAgain brings back what the API server grants the rest of the control plane.
 var rolesAgain = []report.Step{{Text: "Look for the role binding that is missing, then restart one API server: it makes its own roles and bindings anew at every start, unless they are marked not to be.",
@@ -73,7 +86,12 @@ func bootstrapRBAC(p *analyze.Pass) error {
 	}
 	place := analyze.Context(set.DB.AtKey(set.Store.Prefix+"/clusterrolebindings/", 0), fmt.Sprintf("%d ClusterRoleBindings", len(l.Items)))
 	say := func(name string, sev report.Severity, message string, fix []report.Step, ev ...analyze.Evidence) {
-		p.Report(analyze.Finding{Subject: "ClusterRoleBinding " + name, Severity: sev, Message: message, Evidence: append(ev, place), Fix: fix})
+		f := analyze.Finding{Subject: "ClusterRoleBinding " + name, Severity: sev, Message: message, Evidence: append(ev, place), Fix: fix,
+			Component: component.RBAC, Reason: reason.Forbidden, Args: report.Args{Object: name}}
+		if sev == report.High { // somebody is locked out now
+			f.Kind = report.Fault
+		}
+		p.Report(f)
 	}
 	if !have(adminsBinding) {
 		if n, ev, ok := adminOf(p); ok {

@@ -282,7 +282,12 @@ func nospaceLogs(p *analyze.Pass, since time.Time) error {
 	return nil
 }
 
-// disarmed is when a member last logged that the NOSPACE alarm was taken back.
+// firstWrites is how long after it starts serving an API server has written to etcd.
+const firstWrites = 15 * time.Second
+
+// disarmed is the last time at which the logs show that no NOSPACE alarm was set: a member
+// logged that it was taken back, a lease was acquired, or an API server started. Such a
+// server logs its own refusals if the alarm is still set.
 func disarmed(p *analyze.Pass) (last time.Time) {
 	for _, n := range p.Nodes() {
 		l, err := logs.OnNode.Try(p, n)
@@ -290,6 +295,12 @@ func disarmed(p *analyze.Pass) (last time.Time) {
 			continue
 		}
 		if h, ok := l.Disarmed("NOSPACE"); ok && h.Time.After(last) {
+			last = h.Time
+		}
+		if h, ok := l.Last(signature.ControllerManager|signature.Scheduler, "lease-acquired"); ok && h.Time.After(last) {
+			last = h.Time
+		}
+		if h, ok := l.Last(signature.APIServer, "serving-securely"); ok && h.Time.After(last) && l.Age(h) >= firstWrites {
 			last = h.Time
 		}
 	}

@@ -63,6 +63,9 @@ func foreignData(p *analyze.Pass) error {
 			Evidence: []analyze.Evidence{analyze.See(s.DB.AtKey("lease", 0), fmt.Sprintf("%d leases", st.LeaseTotal))},
 		})
 	}
+	if wrongPrefix(p, s) {
+		return nil
+	}
 	for _, t := range st.Types {
 		if t.Type == etcdstore.Foreign {
 			foreignKeys(p, s, t)
@@ -116,35 +119,11 @@ func foreignKeys(p *analyze.Pass, s *objects.Set, t etcdstore.TypeStats) {
 		Evidence: []analyze.Evidence{analyze.See(s.DB.AtKey(most.Namespace, 0), strings.Join(exact[:min(len(exact), 10)], "; "))},
 	}
 	switch {
+	case len(st.Types) == 1: // not a cluster's etcd: there is nobody to share with
 	case ratio(unknown, st.RecBytes) > p.Param("share"):
 		f.Severity = report.Medium
 	case unknown == 0:
 		f.Fix = []report.Step{{Text: "Nothing, when they share this etcd on purpose: they share its quota too, and a restore brings their data back to the same moment."}}
 	}
-	otherRegistry(p, s, t, &f)
 	p.Report(f)
-}
-
-// otherRegistry tells that the foreign keys are the objects of an API server with
-// another --etcd-prefix: whoever changed the flag sees an empty cluster.
-func otherRegistry(p *analyze.Pass, s *objects.Set, t etcdstore.TypeStats, f *analyze.Finding) {
-	for _, n := range t.Namespaces {
-		if _, ok := s.Store.Latest(n.Namespace + "/namespaces/kube-system"); !ok {
-			continue
-		}
-		f.Severity = report.High
-		f.Subject = "second registry"
-		f.Message = fmt.Sprintf("this etcd holds the objects of two API servers, under %s and %s: each sees its own only, and after a change of --etcd-prefix the cluster looks empty", s.Store.Prefix, n.Namespace)
-		f.Fix = []report.Step{{Text: "Give every API server the --etcd-prefix under which its older objects lie (the default is /registry). Nothing is lost; delete nothing before all of it is back."}}
-		for _, node := range p.Nodes() {
-			m, err := staticpod.Manifests.Try(p, node)
-			if err != nil || m.Component(staticpod.APIServer) == nil {
-				continue
-			}
-			if flag, ok := m.Component(staticpod.APIServer).Flag("etcd-prefix"); ok {
-				f.Evidence = append(f.Evidence, analyze.Context(flag.Ref, flag.Text()))
-			}
-		}
-		return
-	}
 }

@@ -140,7 +140,7 @@ func slowDisk(p *analyze.Pass) error {
 		if all.Count <= int(p.Param("applies")) {
 			return nil
 		}
-		f.Severity = report.Medium
+		f.Severity, f.Kind = report.Medium, report.Risk // no slow sync and no late heartbeat
 		said = append(said, fmt.Sprintf("%d slow requests in the worst hour, 95th percentile %s", all.Count, bundle.FormatDuration(p95)))
 	}
 	for _, s := range head(worst(applies), 2) {
@@ -157,7 +157,7 @@ func slowDisk(p *analyze.Pass) error {
 	if now, ok := p.AsOf(p.Node()); ok {
 		newest := lastTime(syncs, applies, lateHits)
 		if !newest.IsZero() && now.Sub(newest) > time.Duration(p.Param("recent"))*time.Hour {
-			f.Severity = report.Medium
+			f.Severity, f.EndedAt = report.Medium, newest
 			said = append(said, "last at "+bundle.FormatTime(newest))
 		}
 	}

@@ -1,6 +1,7 @@
 package sta
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"path"
@@ -10,6 +11,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/cri"
+	"coldplane/analyze/kubeadm/render"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/lazyregexp"
@@ -180,7 +182,7 @@ func difference(a, b *staticpod.Pod) string {
 	var out []string
 	ca, cb := a.Spec.Containers[a.Main()], b.Spec.Containers[b.Main()]
 	if ca.Image != cb.Image {
-		out = append(out, "image")
+		out = append(out, fmt.Sprintf("image (%s vs %s)", ca.Image, cb.Image))
 	}
 	out = append(out, differingFlags(a, b)...)
 	out = append(out, differingPaths(a, b)...)
@@ -232,24 +234,21 @@ func differingFlags(a, b *staticpod.Pod) []string {
 		m := map[string]string{}
 		for _, f := range p.Flags {
 			if f.Container == p.Main() {
-				m["--"+f.Name] += "\x00" + f.Text()
+				m["--"+f.Name] = strings.TrimSpace(m["--"+f.Name] + " " + cmp.Or(f.Value, "set"))
 			}
 		}
 		return m
 	}
 	va, vb := values(a), values(b)
+	both := maps.Clone(va)
+	maps.Copy(both, vb)
 	var out []string
-	for k, v := range va {
-		if vb[k] != v {
-			out = append(out, k)
+	for _, k := range slices.Sorted(maps.Keys(both)) {
+		if va[k] != vb[k] {
+			x, y := render.Contrast(cmp.Or(va[k], "not set"), cmp.Or(vb[k], "not set"))
+			out = append(out, fmt.Sprintf("%s (%s vs %s)", k, x, y))
 		}
 	}
-	for k := range vb {
-		if _, ok := va[k]; !ok {
-			out = append(out, k)
-		}
-	}
-	slices.Sort(out)
 	return out
 }
 

@@ -406,10 +406,14 @@ func compareFiles(p *analyze.Pass, pods []*staticpod.Pod, nodes map[*staticpod.P
 		}
 		evidence = append(evidence, analyze.Context(odd[0].flag.Ref, odd[0].flag.Text()))
 		slices.Sort(files)
+		values := ""
+		if field, mine, theirs, ok := bad.content[0].Difference(good.content[0]); ok {
+			values = fmt.Sprintf("; field %s is %s on %s and %s on %s", field, mine, bad.node.Name, theirs, good.node.Name)
+		}
 		p.Report(analyze.Finding{
 			Subject: staticpod.APIServer + " content of --" + name, Severity: sev,
 			Message: fmt.Sprintf("%s (--%s) on %s is not what it is on %s: %s", strings.Join(slices.Compact(files), ", "), name,
-				strings.Join(who, ", "), usual.node.Name, consequence(name)),
+				strings.Join(who, ", "), usual.node.Name, consequence(name)) + values,
 			Evidence: evidence,
 			Fix: []report.Step{
 				{Text: "Find out which file is right; of two nodes neither is right by number. Keep a copy of both."},

@@ -1,11 +1,16 @@
 package sta
 
 import (
+	"bytes"
+	"cmp"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/drift"
+	"coldplane/analyze/etcddb"
 	"coldplane/analyze/kubeadm/render"
 	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
@@ -15,7 +20,7 @@ import (
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "STA206", Name: "hand-edit-lost-on-upgrade", Scope: analyze.PerNode,
-	Severities: []report.Severity{report.High, report.Medium, report.Low},
+	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low},
 	Latent:     true, Kubeadm: true,
 	Doc: analyze.Doc{
 		Title: "A manifest was edited by hand and the next kubeadm upgrade undoes it",
@@ -28,6 +33,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Needs: []analyze.Need{drift.OnNode},
+	Wants: []analyze.Need{etcddb.OnNode},
 	Run:   handEdits,
 })
 
@@ -56,13 +62,43 @@ func handEdits(p *analyze.Pass) error {
 			p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, c.Name+" is started by a script, whose flags are not in the manifest")
 			continue
 		}
+		breaks := func(e render.Change) bool { return c.Breaks(e) || overQuota(p, c, e) }
 		if len(c.Patched) > 0 {
 			p.Unknown(bundle.KindFiles, p.Node(), bundle.Undecided, fmt.Sprintf("%s: %s may explain %d differences", c.Name, c.Patched[0].Origin, len(edits)))
-			continue
+			if edits = slices.DeleteFunc(edits, func(e render.Change) bool { return !breaks(e) || patched(c, e) }); len(edits) == 0 {
+				continue
+			}
 		}
-		p.Report(editFinding(c, edits, p.Target() != ""))
+		// The changes that break the cluster come first, so that they are always shown.
+		breaking := slices.DeleteFunc(slices.Clone(edits), func(e render.Change) bool { return !breaks(e) })
+		f := editFinding(c, append(breaking, slices.DeleteFunc(edits, breaks)...), p.Target() != "")
+		if len(breaking) > 0 && p.Target() != "" {
+			f.Severity = report.Critical
+			f.Fix = slices.Insert(f.Fix, 0, report.Step{Text: fmt.Sprintf("Do not upgrade until kubeadm keeps %s.", breaking[0].Item)})
+		}
+		p.Report(f)
 	}
 	return nil
+}
+
+// patched reports whether a patch file may keep a change: it names the flag or the path, or cannot be read.
+func patched(c *drift.Component, e render.Change) bool {
+	name := e.Item[strings.LastIndexByte(e.Item, ' ')+1:]
+	return slices.ContainsFunc(c.Patched, func(f *bundle.File) bool {
+		b, err := f.Within(bundle.MaxFile)
+		return err != nil || bytes.Contains(b, []byte(name))
+	})
+}
+
+// overQuota reports whether the database is already larger than the quota that the upgrade restores.
+func overQuota(p *analyze.Pass, c *drift.Component, e render.Change) bool {
+	if c.Name != staticpod.Etcd || e.Item != "--quota-backend-bytes" && e.Item != "env ETCD_QUOTA_BACKEND_BYTES" {
+		return false
+	}
+	const defaultQuota = 2 << 30
+	quota, _ := strconv.ParseInt(e.Want, 10, 64)
+	dbs, err := etcddb.OnNode.Try(p, p.Node())
+	return err == nil && quota >= 0 && dbs.Live() != nil && dbs.Live().Store.Size > cmp.Or(quota, defaultQuota)
 }
 
 func editFinding(c *drift.Component, edits []render.Change, audit bool) analyze.Finding {

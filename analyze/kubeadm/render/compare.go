@@ -46,7 +46,20 @@ func (c Change) Text() string {
 	case c.Have == "":
 		return fmt.Sprintf("%s (%s) comes back", c.Item, short(c.Want))
 	}
-	return fmt.Sprintf("%s %s becomes %s", c.Item, short(c.Have), short(c.Want))
+	have, want := Contrast(c.Have, c.Want)
+	return fmt.Sprintf("%s %s becomes %s", c.Item, have, want)
+}
+
+// Contrast shortens two values so that the place where they differ stays visible.
+func Contrast(a, b string) (string, string) {
+	same := 0
+	for same < len(a) && same < len(b) && a[same] == b[same] {
+		same++
+	}
+	if from := strings.LastIndexAny(a[:same], ", /") + 1; from > 40 && (short(a) != a || short(b) != b) {
+		a, b = "…"+a[from-1:], "…"+b[from-1:]
+	}
+	return short(a), short(b)
 }
 
 func short(s string) string {

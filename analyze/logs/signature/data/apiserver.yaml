@@ -513,6 +513,16 @@
   source: kubernetes/kubernetes staging/src/k8s.io/kube-aggregator/pkg/controllers/status/remote/remote_available_controller.go
   rules: [ADM201]
 
+- name: aggregated-api-available
+  texts: [all checks passed]
+  by: [kube-apiserver]
+  in: text
+  means: An aggregated API is available again
+  sample: 'I0531 23:59:15.725564       1 available_controller.go:474] "changing APIService availability" name="v1beta1.metrics.k8s.io" oldStatus=False newStatus=True message="all checks passed" reason="Passed"'
+  versions: '1.23'
+  source: kubernetes/kubernetes staging/src/k8s.io/kube-aggregator/pkg/controllers/status/available_controller.go
+  rules: [ADM201]
+
 - name: client-ca-reload-failed
   id: A43
   texts: [unable to load client CA file]

@@ -220,18 +220,17 @@
   source: kubernetes/kubernetes plugin/pkg/admission/serviceaccount/admission.go
   rules: [PKI204]
 
-- name: controller-forbidden
+- name: request-forbidden
   id: C28
-  texts:
-    - 'is forbidden: User …system:kube-scheduler…cannot '
-    - 'is forbidden: User …system:kube-controller-manager…cannot '
-  by: [kube-controller-manager, kube-scheduler]
+  texts: ['forbidden: User …cannot ']
+  by: [kube-controller-manager, kube-scheduler, kubelet, kubeadm, vip, addon, events]
   in: text
-  means: A controller may not read what it works on
+  means: A request was refused as forbidden
+  pattern: '(?:"(?P<name>[^"\\]+)\\*" is )?forbidden: User \\*"(?P<user>[^"\\]+)\\*" cannot (?P<verb>[a-z]+) (?:resource \\*")?(?P<resource>[a-z][\w./-]*)(?:\\*" in API group \\*"(?P<group>[^"\\]*)\\*")?(?: in the namespace \\*"(?P<namespace>[^"\\]+))?'
   sample: 'W0531 23:50:39.253370       1 reflector.go:535] k8s.io/client-go/informers/factory.go:150: failed to list *v1.Pod: pods is forbidden: User "system:kube-scheduler" cannot list resource "pods" in API group "" at the cluster scope'
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/endpoints/handlers/responsewriters/errors.go
-  rules: [ADM402]
+  rules: [ADM402, ADM404, ADM405]
 
 - name: signer-ca-is-bundle
   id: C23

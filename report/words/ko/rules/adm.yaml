@@ -42,3 +42,11 @@ ADM403:
   title: {of: "98e6d00b", text: "API 서버가 요청이나 watch를 거절함"}
   why: {of: "bf4cb485", text: "API 서버의 우선순위 수준이 허용하는 것보다 많은 요청이 들어와 클라이언트가 429를 받고 다시 시도합니다. 너무 느린 watch는 끊기고, 끊긴 클라이언트는 모든 것을 새로 list해 부하가 더 커집니다."}
   fix: {of: "94f559c2", text: "가장 많이 묻는 클라이언트를 찾아(감사 로그, flow schema별 apiserver_flowcontrol 메트릭) 느리게 하거나 고치십시오. 중요한 클라이언트에는 전용 FlowSchema와 우선순위 수준을 줍니다. 그 뒤에만 --max-requests-inflight를 올립니다."}
+ADM404:
+  title: {of: "d17143ca", text: "컨트롤 플레인의 기본 롤이나 바인딩이 없거나 변경됨"}
+  why: {of: "1804ed57", text: "kube-scheduler, kube-controller-manager와 그 컨트롤러, kube-proxy, CoreDNS는 기본 롤과 바인딩에서 권한을 얻습니다. 실행 중인 컴포넌트는 열린 watch를 유지하므로 재시작하거나 할 일이 생길 때까지 오류를 기록하지 않을 수 있습니다."}
+  fix: {of: "32a747c7", text: "바인딩을 다시 생성하거나 kube-apiserver 하나를 재시작하십시오. 시작할 때 기본 롤과 바인딩을 복구하지만 rbac.authorization.kubernetes.io/autoupdate=false 어노테이션이 있는 것은 제외합니다."}
+ADM405:
+  title: {of: "8c0ad907", text: "API 서버가 컴포넌트의 요청을 계속 forbidden으로 거부함"}
+  why: {of: "3d538a15", text: "오브젝트를 읽거나 쓸 권한이 없는 컴포넌트는 실행은 되지만 아무 일도 하지 못합니다. 거부된 요청을 etcd의 RBAC 오브젝트 및 --authorization-mode와 대조합니다. API 서버가 시작한 직후 몇 초 동안의 거부는 정상이므로 보고하지 않습니다."}
+  fix: {of: "a3f29732", text: "발견 사항에 나온 롤, 바인딩 또는 인가 모드를 복구하십시오. 컴포넌트를 cluster-admin에 바인딩하지 마십시오."}

@@ -230,7 +230,6 @@
 "there were %d on %s": "%d개가 있었습니다(%s)"
 "this API server cannot decrypt values that are stored: the key they were written with is not in its encryption configuration, or a value is damaged (%d lines)": "이 API 서버가 저장된 값을 해독하지 못합니다. 그것을 쓴 키가 암호화 구성에 없거나 값이 손상되었습니다(%d줄)"
 "this API server cannot read values of %s that are stored unencrypted: its encryption configuration lists no identity provider for them (%d lines)": "이 API 서버가 암호화되지 않고 저장된 %s의 값을 읽지 못합니다. 암호화 구성에 그 리소스의 identity provider가 없습니다(%d줄)"
-"this etcd holds the objects of two API servers, under %s and %s: each sees its own only, and after a change of --etcd-prefix the cluster looks empty": "이 etcd에 두 API 서버의 오브젝트가 있습니다(%s와(과) %s 아래). 각자 자기 것만 보며, --etcd-prefix를 바꾼 뒤에는 클러스터가 비어 보입니다"
 "two clocks disagree by %s or more: a certificate made at %s is refused at %s as not yet valid": "두 시계가 %s 이상 다릅니다. %s에 만든 인증서가 %s에 아직 유효하지 않다고 거부됩니다"
 "webhook %s cannot be called and requests it matches are refused (%s in the logs)": "웹훅 %s을(를) 부를 수 없어 해당 요청이 거부됩니다(로그에 %s)"
 "webhook %s understands only AdmissionReview %s, not v1": "웹훅 %s은(는) AdmissionReview %s만 알고 v1을 모릅니다"

@@ -89,7 +89,6 @@
 "Give all pods that share the volume the same seLinuxOptions, or set securityContext.seLinuxChangePolicy: Recursive in each of them (known from 1.32 on).": "볼륨을 함께 쓰는 모든 pod에 같은 seLinuxOptions를 주거나, 각각에 securityContext.seLinuxChangePolicy: Recursive를 설정하십시오(1.32부터)."
 "Give each pod a file of its own in the directory, or take the rest out.": "디렉터리에서 pod마다 파일을 하나씩 주거나 나머지를 빼십시오."
 "Give etcd on %s the quota of the others: --quota-backend-bytes in its manifest.": "%s의 etcd에 다른 멤버와 같은 할당량을 주십시오(매니페스트의 --quota-backend-bytes)."
-"Give every API server the --etcd-prefix under which its older objects lie (the default is /registry).": "모든 API 서버에 옛 오브젝트가 있는 --etcd-prefix를 주십시오(기본값은 /registry)."
 "Give it the right one with --advertise-address (with kubeadm: localAPIEndpoint.advertiseAddress), an address of the node that pods reach": "--advertise-address(kubeadm에서는 localAPIEndpoint.advertiseAddress)로 올바른 주소, 곧 pod가 닿을 수 있는 이 노드의 주소를 주십시오"
 "Give kube-controller-manager the key to sign with, and the API server its public half": "kube-controller-manager에는 서명할 키를, API 서버에는 그 공개 키를 주십시오"
 "Give restore the node's whole identity, as etcd's manifest has it: --name, --initial-cluster with that name in it, --initial-advertise-peer-urls.": "복원할 때 etcd 매니페스트에 있는 노드의 정체성을 모두 주십시오. --name, 그 이름이 든 --initial-cluster, --initial-advertise-peer-urls입니다."

@@ -1,0 +1,123 @@
+package sta
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"coldplane/analyze"
+	"coldplane/analyze/staticpod"
+	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
+	"coldplane/report"
+	"coldplane/rules/recipe"
+)
+
+var _ = Rules.Add(&analyze.Rule{
+	ID: "STA211", Name: "default-controllers-disabled", Scope: analyze.PerNode,
+	Severities: []report.Severity{report.High, report.Medium},
+	Component:  component.ControllerManager, Reason: reason.FunctionDisabled,
+	Doc: analyze.Doc{
+		Title: "--controllers disables controllers that the cluster needs",
+		Why: "A list without * runs only the controllers that it names, and -name disables one. kube-controller-manager stays healthy and logs no error, " +
+			"but the objects of those controllers are no longer reconciled.",
+		Fix:   "Start the list with * and remove the -name entries, unless another program does the work of those controllers.",
+		Links: []string{"https://kubernetes.io/docs/reference/command-line-tools-reference/kube-controller-manager/"},
+		Since: "v0.2",
+	},
+	Needs: []analyze.Need{staticpod.Manifests},
+	Run:   disabledControllers,
+})
+
+// A controller is one that runs by default. It has an old name and, since 1.28, a canonical one.
+type controller struct {
+	name, canonical string
+	essential       bool // workloads stop being managed without it
+	effect          string
+}
+
+// controllers leaves out those that distributions disable routinely: ttl, node IPAM and
+// the cloud controllers. Names are from cmd/kube-controller-manager/names.
+var controllers = []controller{
+	{"deployment", "deployment-controller", true, "Deployments are not rolled out."},
+	{"replicaset", "replicaset-controller", true, "Pods of Deployments are not created or replaced."},
+	{"nodelifecycle", "node-lifecycle-controller", true, "Pods are not evicted from failed nodes."},
+	{"endpointslice", "endpointslice-controller", true, "Services do not follow their pods."},
+	{"daemonset", "daemonset-controller", true, "Pods of DaemonSets are not created."},
+	{"statefulset", "statefulset-controller", true, "Pods of StatefulSets are not created."},
+	{"job", "job-controller", true, "Jobs do not run."},
+	{"cronjob", "cronjob-controller", true, "CronJobs do not run."},
+	{"serviceaccount", "serviceaccount-controller", true, "Pods cannot be created in new namespaces."},
+	{"root-ca-cert-publisher", "root-ca-certificate-publisher-controller", true, "Pods do not start in new namespaces."},
+	{"namespace", "namespace-controller", true, "Deleted namespaces stay in Terminating."},
+	{"garbagecollector", "garbage-collector-controller", true, "Dependents of deleted objects are not removed."},
+	{"persistentvolume-binder", "persistentvolume-binder-controller", true, "PersistentVolumeClaims stay Pending."},
+	{"attachdetach", "persistentvolume-attach-detach-controller", true, "Volumes are not attached to nodes."},
+	{"endpoint", "endpoints-controller", false, "Endpoints objects are not updated."},
+	{"csrapproving", "certificatesigningrequest-approving-controller", false, "Kubelets cannot renew their client certificates."},
+	{"csrsigning", "certificatesigningrequest-signing-controller", false, "Kubelets cannot renew their client certificates."},
+	{"serviceaccount-token", "serviceaccount-token-controller", false, "Token Secrets are not filled in."},
+	{"horizontalpodautoscaling", "horizontal-pod-autoscaler-controller", false, "Workloads are not autoscaled."},
+	{"disruption", "disruption-controller", false, "PodDisruptionBudgets are not updated."},
+	{"resourcequota", "resourcequota-controller", false, "Quota usage is not updated."},
+	{"podgc", "pod-garbage-collector-controller", false, "Pods of deleted nodes are not removed."},
+	{"replicationcontroller", "replicationcontroller-controller", false, "Pods of ReplicationControllers are not created."},
+	{"clusterrole-aggregation", "clusterrole-aggregation-controller", false, "Aggregated ClusterRoles are not updated."},
+	{"pvc-protection", "persistentvolumeclaim-protection-controller", false, "Deleted PersistentVolumeClaims stay in Terminating."},
+	{"pv-protection", "persistentvolume-protection-controller", false, "Deleted PersistentVolumes stay in Terminating."},
+}
+
+// enabled follows IsControllerEnabled: the first entry that names the controller decides, then *.
+func (c controller) enabled(list []string) bool {
+	for _, entry := range list {
+		if name, off := strings.CutPrefix(entry, "-"); name == c.name || name == c.canonical {
+			return !off
+		}
+	}
+	return slices.Contains(list, "*")
+}
+
+// listFlag joins the occurrences of a list flag. ok is false if the flag is absent or its value is not known.
+func listFlag(p *analyze.Pass, pod *staticpod.Pod, name string) (list []string, last staticpod.Flag, ok bool) {
+	for _, f := range pod.FlagAll(name) {
+		if f.Dynamic {
+			p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, f.Text())
+			return nil, f, false
+		}
+		list, last, ok = append(list, f.List()...), f, true
+	}
+	return list, last, ok
+}
+
+func disabledControllers(p *analyze.Pass) error {
+	d, _ := staticpod.Manifests.In(p)
+	pod := d.Component(staticpod.ControllerManager)
+	if pod == nil {
+		return p.NotApplicable("no manifest of kube-controller-manager")
+	}
+	list, flag, ok := listFlag(p, pod, "controllers")
+	off := slices.DeleteFunc(slices.Clone(controllers), func(c controller) bool { return c.enabled(list) })
+	if !ok || len(off) == 0 {
+		return nil
+	}
+	var names []string
+	for _, c := range off[:min(len(off), shown)] {
+		names = append(names, c.name)
+	}
+	f := analyze.Finding{Subject: "kube-controller-manager --controllers", Severity: report.High, Args: report.Args{Flag: "controllers"},
+		Evidence: []analyze.Evidence{analyze.See(flag.Ref, flag.Text())}}
+	if !off[0].essential {
+		f.Severity, f.Kind = report.Medium, report.Risk
+	}
+	change := "Remove the entries that start with a dash from --controllers."
+	f.Message = fmt.Sprintf("%s disables %s.", flag.Text(), strings.Join(names, ", "))
+	if !slices.Contains(list, "*") {
+		change = "Add * to the start of --controllers."
+		f.Message = fmt.Sprintf("%s lacks *, so default controllers such as %s do not run.", flag.Text(), strings.Join(names, ", "))
+	}
+	f.Message += " " + off[0].effect
+	f.Fix = recipe.Edit(pod.File().Origin, staticpod.ControllerManager, change, "controllerManager.extraArgs")
+	p.Report(f)
+	return nil
+}

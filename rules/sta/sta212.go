@@ -1,0 +1,100 @@
+package sta
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"coldplane/analyze"
+	"coldplane/analyze/staticpod"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
+	"coldplane/report"
+	"coldplane/rules/recipe"
+)
+
+var _ = Rules.Add(&analyze.Rule{
+	ID: "STA212", Name: "default-api-features-disabled", Scope: analyze.PerNode,
+	Severities: []report.Severity{report.High, report.Medium},
+	Component:  component.APIServer, Reason: reason.FunctionDisabled,
+	Doc: analyze.Doc{
+		Title: "kube-apiserver disables an API or admission plugin that the cluster needs",
+		Why: "--runtime-config can stop a stable API group from being served, and --disable-admission-plugins can turn off a default plugin. " +
+			"The API server accepts both, but controllers and pods that depend on them stop working.",
+		Fix:   "Remove the entry from the flag.",
+		Links: []string{"https://kubernetes.io/docs/reference/using-api/#enabling-or-disabling", "https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/"},
+		Since: "v0.2",
+	},
+	Needs: []analyze.Need{staticpod.Manifests},
+	Run:   disabledAPIFeatures,
+})
+
+// neededAPIs are the group versions that the control plane's own components use.
+var neededAPIs = []string{"v1", "apps/v1", "batch/v1", "coordination.k8s.io/v1", "discovery.k8s.io/v1", "rbac.authorization.k8s.io/v1",
+	"authentication.k8s.io/v1", "authorization.k8s.io/v1", "certificates.k8s.io/v1", "storage.k8s.io/v1", "policy/v1"}
+
+// neededPlugins are default admission plugins and what is lost with each.
+var neededPlugins = []struct {
+	name      string
+	essential bool
+	effect    string
+}{
+	{"ServiceAccount", true, "New pods get no service account token."},
+	{"MutatingAdmissionWebhook", false, "Admission webhooks are not called."},
+	{"ValidatingAdmissionWebhook", false, "Admission webhooks are not called."},
+	{"NamespaceLifecycle", false, "System namespaces can be deleted."},
+	{"Priority", false, "Priority classes have no effect."},
+	{"ResourceQuota", false, "Resource quotas are not enforced."},
+	{"DefaultStorageClass", false, "PersistentVolumeClaims get no default storage class."},
+}
+
+// served reports whether --runtime-config leaves a stable group version on. The most specific entry decides.
+func served(config []string, api string) bool {
+	on := true
+	for _, keys := range [][]string{{"api/all"}, {"api/ga"}, {api, "api/" + api, "/" + api}} {
+		for _, entry := range config {
+			if key, value, _ := strings.Cut(entry, "="); slices.Contains(keys, strings.TrimSpace(key)) {
+				b, err := strconv.ParseBool(strings.TrimSpace(value))
+				on = b || err != nil
+			}
+		}
+	}
+	return on
+}
+
+func disabledAPIFeatures(p *analyze.Pass) error {
+	d, _ := staticpod.Manifests.In(p)
+	pod := d.Component(staticpod.APIServer)
+	if pod == nil {
+		return p.NotApplicable("no manifest of kube-apiserver")
+	}
+	say := func(flag staticpod.Flag, names []string, essential bool, effect string) {
+		f := analyze.Finding{Subject: "kube-apiserver --" + flag.Name, Severity: report.High, Args: report.Args{Flag: flag.Name},
+			Message:  fmt.Sprintf("%s disables %s.", flag.Text(), strings.Join(names[:min(len(names), shown)], ", ")) + " " + effect,
+			Evidence: []analyze.Evidence{analyze.See(flag.Ref, flag.Text())},
+			Fix:      recipe.Edit(pod.File().Origin, staticpod.APIServer, fmt.Sprintf("Remove the entries that disable them from --%s.", flag.Name), "apiServer.extraArgs")}
+		if !essential {
+			f.Severity, f.Kind = report.Medium, report.Risk
+		}
+		p.Report(f)
+	}
+	config, flag, _ := listFlag(p, pod, "runtime-config")
+	if off := slices.DeleteFunc(slices.Clone(neededAPIs), func(api string) bool { return served(config, api) }); len(off) > 0 {
+		say(flag, off, true, "The control plane's own components need these APIs.")
+	}
+	disabled, flag, _ := listFlag(p, pod, "disable-admission-plugins")
+	var names []string
+	first := -1
+	for i, plugin := range neededPlugins {
+		if slices.Contains(disabled, plugin.name) {
+			if names = append(names, plugin.name); first < 0 {
+				first = i
+			}
+		}
+	}
+	if first >= 0 {
+		say(flag, names, neededPlugins[first].essential, neededPlugins[first].effect)
+	}
+	return nil
+}
