@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"coldplane/analyze"
+	"coldplane/analyze/cri"
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/etcddir"
 	"coldplane/analyze/etcdstore/opinion"
@@ -60,6 +61,7 @@ func damagedDir(p *analyze.Pass) error {
 	if err == nil {
 		dbs, _ := etcddb.OnNode.Try(p, p.Node())
 		inUse := dirs.InUse() != nil
+		in.alive = in.alive || !inUse && in.serving()
 		for _, d := range dirs {
 			looked = looked || len(d.Snap)+len(d.WAL) > 0
 			in.dir(d, dbs.Of(d.Dir), inUse && !d.Dir.InUse || etcdwal.Backup(d.Path))
@@ -104,6 +106,19 @@ func (in *inspection) cluster() {
 			}
 		}
 	}
+}
+
+// serving reports whether the node's etcd container is running and has begun to serve. It
+// shows that a copy may be torn when no manifest ties the member to one of several directories.
+func (in *inspection) serving() bool {
+	containers, err := cri.OnNode.Try(in.p, in.p.Node())
+	l, lerr := logs.OnNode.Try(in.p, in.p.Node())
+	if err != nil || lerr != nil {
+		return false
+	}
+	c := containers.Running(staticpod.Etcd)
+	ready, ok := l.Last(signature.Etcd, "etcd-serving")
+	return c != nil && ok && !ready.Time.Before(c.Began()) && !in.idle()
 }
 
 // idle reports a member that runs and applies no write, so that no copy of its
