@@ -27,11 +27,10 @@ func (r *run) kubeadm(ctx context.Context, s *sink) error {
 	if auth == nil || len(addrs) == 0 {
 		return errNothing
 	}
-	c := httpClient(auth)
 	var err error
 	for _, a := range addrs {
 		var cm *configMap
-		if cm, err = getConfigMap(ctx, c, "https://"+withPort(a)+"/api/v1/namespaces/kube-system/configmaps/kubeadm-config"); err == nil && cm.found() {
+		if cm, err = getConfigMap(ctx, httpClient(r.apiTLS(auth, a)), "https://"+withPort(a)+"/api/v1/namespaces/kube-system/configmaps/kubeadm-config"); err == nil && cm.found() {
 			s.add(archive.Entry{Path: kubeadmConfigPath, Treatment: archive.Redacted, Rule: "configuration, from the API server"}, cm.yaml())
 			return nil
 		}

@@ -3,6 +3,7 @@
 package collect
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -49,7 +50,7 @@ func (r *run) probe(ctx context.Context, s *sink) error {
 			if ts[i].Name == "etcd" {
 				l.etcd(ctx, &ts[i], etcdTLS)
 			} else {
-				l.api(ctx, &ts[i], apiCert)
+				l.api(ctx, &ts[i], r.apiTLS(apiCert, strings.TrimPrefix(ts[i].URL, "https://")))
 			}
 		}()
 	}
@@ -84,6 +85,22 @@ func (r *run) targets() (ts []hostfacts.Target) {
 		try("etcd", e)
 	}
 	return ts
+}
+
+// apiTLS returns the configuration for one address of an API server. kubeadm's serving
+// certificate does not name the loopback address, so there the node's own server is
+// verified by its advertise address, at which the kubelet and kubeadm reach it.
+func (r *run) apiTLS(auth *tls.Config, addr string) *tls.Config {
+	host, _, _ := net.SplitHostPort(addr)
+	if auth == nil || addr == r.paths.endpoint || !slices.Contains(r.paths.local, addr) || !net.ParseIP(host).IsLoopback() {
+		return auth
+	}
+	cfg := auth.Clone()
+	cfg.ServerName, _, _ = net.SplitHostPort(r.paths.local[0])
+	if ip := net.ParseIP(cfg.ServerName); ip == nil || ip.IsUnspecified() {
+		cfg.ServerName = "kubernetes" // the name of the API's Service
+	}
+	return cfg
 }
 
 // plainEtcd reports that the manifests name an address, or all that they name, without TLS.
@@ -186,7 +203,7 @@ func (l ladder) tls(ctx context.Context, addr string, cfg *tls.Config) hostfacts
 		for _, i := range certs[1:] {
 			inter.AddCert(i)
 		}
-		_, err = certs[0].Verify(x509.VerifyOptions{Roots: cfg.RootCAs, Intermediates: inter, DNSName: host, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}})
+		_, err = certs[0].Verify(x509.VerifyOptions{Roots: cfg.RootCAs, Intermediates: inter, DNSName: cmp.Or(cfg.ServerName, host), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}})
 		return err
 	})
 }

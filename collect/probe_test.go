@@ -3,7 +3,12 @@
 package collect
 
 import (
+	"crypto/ed25519"
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
+	"math/big"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -102,5 +107,44 @@ func TestPlainEtcdIsProbedPlainly(t *testing.T) {
 	ladder{time.Now}.etcd(t.Context(), &target, nil)
 	if r := target.Rungs; len(r) != 2 || r[1].Step != "health" || !r[1].OK {
 		t.Errorf("%+v", target)
+	}
+}
+
+// kubeadm's serving certificate names the advertise address and not 127.0.0.1.
+func TestLoopbackIsVerifiedByAdvertiseAddress(t *testing.T) {
+	pub, key, err := ed25519.GenerateKey(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	tmpl := &x509.Certificate{SerialNumber: big.NewInt(1), NotAfter: time.Now().Add(time.Hour),
+		DNSNames: []string{"kubernetes"}, IPAddresses: []net.IP{net.ParseIP("192.0.2.11")}}
+	der, err := x509.CreateCertificate(nil, tmpl, tmpl, pub, key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	srv := httptest.NewUnstartedServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	srv.TLS = &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}}}
+	srv.StartTLS()
+	defer srv.Close()
+	auth := &tls.Config{RootCAs: x509.NewCertPool()}
+	auth.RootCAs.AddCert(srv.Certificate())
+	addr := srv.Listener.Addr().String()
+
+	// Only addr is dialed. The other addresses are names to verify.
+	for _, c := range []struct {
+		name  string
+		paths wiring
+		ok    bool
+	}{
+		{"advertise address", wiring{local: []string{"192.0.2.11:6443", addr}}, true},
+		{"wildcard", wiring{local: []string{"0.0.0.0:6443", addr}}, true},
+		{"address not in the certificate", wiring{local: []string{"192.0.2.99:6443", addr}}, false},
+		{"loopback in the kubeconfig", wiring{endpoint: addr, local: []string{"192.0.2.11:6443", addr}}, false},
+	} {
+		target := hostfacts.Target{URL: srv.URL}
+		ladder{time.Now}.api(t.Context(), &target, (&run{paths: c.paths}).apiTLS(auth, addr))
+		if r := target.Rungs; len(r) != 5 || r[1].OK != c.ok || r[4].OK != c.ok {
+			t.Errorf("%s: %+v", c.name, r)
+		}
 	}
 }

@@ -1,0 +1,48 @@
+package host
+
+import (
+	"slices"
+	"strings"
+
+	"coldplane/analyze"
+	"coldplane/bundle/hostfacts"
+)
+
+// Ladder is the result of the collector's probes. A probe of the node's own API server
+// that failed only because the certificate does not name the dialed address counts as
+// not tried: kubeadm's certificate does not name 127.0.0.1, which older collectors verified.
+var Ladder = func() *analyze.Fact[*List[hostfacts.Target]] {
+	f := list[hostfacts.Target]("host.ladder", hostfacts.LadderPath, nil)
+	read := f.Compute
+	f.Compute = func(c *analyze.Ctx) (*List[hostfacts.Target], error) {
+		l, err := read(c)
+		if err != nil {
+			return nil, err
+		}
+		for i, t := range l.Items {
+			if t.Name == "local" {
+				l.Items[i].Rungs = ignoreNameMismatch(t.Rungs)
+			}
+		}
+		return l, nil
+	}
+	return f
+}()
+
+// ignoreNameMismatch keeps the handshake, which the server completed, and drops the
+// requests that the client refused to send.
+func ignoreNameMismatch(rungs []hostfacts.Rung) []hostfacts.Rung {
+	for i, r := range rungs {
+		if r.Step == "tls" && nameMismatch(r) {
+			rungs[i].OK, rungs[i].Error = true, ""
+		}
+	}
+	return slices.DeleteFunc(rungs, nameMismatch)
+}
+
+// nameMismatch recognizes the three wordings of x509.HostnameError.
+func nameMismatch(r hostfacts.Rung) bool {
+	return !r.OK && slices.ContainsFunc([]string{
+		"x509: certificate is valid for ", "x509: certificate is not valid for any names", "doesn't contain any IP SANs",
+	}, func(s string) bool { return strings.Contains(r.Error, s) })
+}
