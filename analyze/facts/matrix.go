@@ -76,7 +76,7 @@ func (g *grid) cluster(q *report.Quorum) {
 	}
 	state, text := g.control(q)
 	g.add(report.PlaneOfControl, report.SubjectAll, report.RowControlPlane, state, text, time.Time{})
-	g.add(report.PlaneOfUsers, report.SubjectAll, report.RowUserTraffic, report.NotKnown, "no probe of user traffic in the evidence; it is never inferred from the control plane", time.Time{})
+	g.workloads()
 }
 
 // control sums up whether the control plane can be used: what stops it first,

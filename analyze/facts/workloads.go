@@ -1,0 +1,130 @@
+package facts
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+
+	"coldplane/analyze/objects"
+	"coldplane/analyze/staticpod"
+	"coldplane/bundle"
+	"coldplane/report"
+)
+
+// workloadsStale is the age at which stored status no longer describes the present.
+const workloadsStale = 5 * time.Minute
+
+// A readiness counts objects of one kind.
+type readiness struct{ ready, total int }
+
+func (r *readiness) note(ready bool) {
+	r.total++
+	if ready {
+		r.ready++
+	}
+}
+
+// degraded reports whether at least a quarter is not ready. Most large clusters have a
+// few broken pods at any time.
+func (r readiness) degraded() bool { return r.total > 0 && 4*(r.total-r.ready) >= r.total }
+
+// workloads adds the row about the users' workloads. It is judged from the last stored
+// pods, endpoints and Nodes, never from the state of the control plane.
+func (g *grid) workloads() {
+	add := func(state, text string, at time.Time, refs ...bundle.Ref) {
+		g.add(report.PlaneOfUsers, report.SubjectAll, report.RowUserTraffic, state, text, at, refs...)
+	}
+	s, err := objects.Cluster.Get(g.c)
+	if err != nil {
+		add(report.NotKnown, "the evidence contains no pods, endpoints or Nodes", time.Time{})
+		return
+	}
+	state, text := workloadState(s)
+	at, asOf := statusTime(s), g.c.AsOf().Time
+	switch age := asOf.Sub(at); {
+	case state == report.NotKnown:
+	case at.IsZero() || asOf.IsZero():
+		state, text = report.LastSeen, text+"; the age of this status is unknown"
+	case age > workloadsStale:
+		state, text = report.LastSeen, text+fmt.Sprintf("; this status is stale (%s old)", bundle.FormatDuration(age))
+	default:
+		text += fmt.Sprintf("; this status is %s old", bundle.FormatDuration(max(age, 0)))
+	}
+	add(state, text, at, s.DB.Ref())
+}
+
+// workloadState judges the stored status, whatever its age.
+func workloadState(s *objects.Set) (state, text string) {
+	var pods, services, nodes readiness
+	notReady := map[string]bool{}
+	for _, n := range s.Nodes().Items {
+		ready := slices.ContainsFunc(n.Value.Status.Conditions, func(c corev1.NodeCondition) bool {
+			return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
+		})
+		nodes.note(ready)
+		notReady[n.Value.Name] = !ready
+	}
+	list, sampled := s.WorkloadPods()
+	scheduled := false
+	for _, p := range list.Items {
+		scheduled = scheduled || p.Value.Spec.NodeName != ""
+		pods.note(!notReady[p.Value.Spec.NodeName] && slices.ContainsFunc(p.Value.Status.Conditions, func(c corev1.PodCondition) bool {
+			return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
+		}))
+	}
+	switch {
+	case pods.total == 0 && !list.Complete():
+		return report.NotKnown, "the stored pods cannot be read"
+	case pods.total == 0 && sampled:
+		return report.NotKnown, "no long-running workload pods in a sample of the pods"
+	case pods.total == 0:
+		return report.NotKnown, "the cluster has no long-running workload pods"
+	}
+	endpoints, sampledSlices := s.WorkloadSlices()
+	serving := map[string]bool{}
+	for _, e := range endpoints.Items {
+		name := e.Value.Namespace + "/" + e.Value.Labels[discoveryv1.LabelServiceName]
+		serving[name] = serving[name] || slices.ContainsFunc(e.Value.Endpoints, func(e discoveryv1.Endpoint) bool {
+			return (e.Conditions.Ready == nil || *e.Conditions.Ready) && (e.NodeName == nil || !notReady[*e.NodeName])
+		})
+	}
+	for _, ready := range serving {
+		services.note(ready)
+	}
+
+	parts := []string{fmt.Sprintf("workload pods Ready: %d of %d", pods.ready, pods.total)}
+	if services.total > 0 {
+		parts = append(parts, fmt.Sprintf("Services with ready endpoints: %d of %d", services.ready, services.total))
+	}
+	if nodes.total > 0 {
+		parts = append(parts, fmt.Sprintf("Nodes Ready: %d of %d", nodes.ready, nodes.total))
+	}
+	if sampled || sampledSlices {
+		parts = append(parts, "counted in a sample")
+	}
+	text = strings.Join(parts, "; ")
+	switch {
+	case pods.ready == 0 && services.ready == 0 && scheduled && list.Complete():
+		return report.Dead, text
+	case pods.degraded() || services.degraded():
+		return report.PlaneDegraded, text
+	}
+	return report.Alive, text
+}
+
+// statusTime is when the stored status was last kept up to date. Without a running
+// kube-controller-manager nothing updates endpoints or marks lost Nodes, even while
+// etcd accepts other writes.
+func statusTime(s *objects.Set) time.Time {
+	last, _ := s.LastWrite()
+	for _, l := range s.Leases().Items {
+		if t := l.Value.Spec.RenewTime; l.Value.Namespace == "kube-system" && l.Value.Name == staticpod.ControllerManager && t != nil && t.Time.Before(last.Time) {
+			return t.Time
+		}
+	}
+	return last.Time
+}
