@@ -34,8 +34,11 @@ func members(c *analyze.Ctx) ([]report.Member, *report.Quorum) {
 
 func memberRow(cl *quorum.Cluster, m *quorum.Member, nodes *quorum.NodeObjects) report.Member {
 	row := report.Member{
-		ID: quorum.ID(m.ID), Name: m.Name, PeerURLs: orEmpty(m.PeerURLs), ClientURLs: orEmpty(m.ClientURLs),
+		Name: m.Name, PeerURLs: orEmpty(m.PeerURLs), ClientURLs: orEmpty(m.ClientURLs),
 		Learner: m.Learner, Leader: cl.Leader != 0 && cl.Leader == m.ID, State: lifeState(m),
+	}
+	if m.ID != 0 {
+		row.ID = quorum.ID(m.ID)
 	}
 	if cl.ID != 0 {
 		row.Cluster = quorum.ID(cl.ID)
@@ -59,7 +62,7 @@ func memberRow(cl *quorum.Cluster, m *quorum.Member, nodes *quorum.NodeObjects) 
 		}
 	}
 	for _, s := range m.Claims {
-		if s.Source.Self == m.ID && s.Source.Node != nil {
+		if s.Source.Self == m.ID && m.ID != 0 && s.Source.Node != nil {
 			row.Node = s.Source.Node.Name
 			row.Term, row.Index = s.Source.Term, s.Source.Index
 		}

@@ -52,6 +52,7 @@ func observe(c *analyze.Ctx, v *View, g *gathered, alone map[*bundle.Node]logs.P
 			_, leaderless := alone[n]
 			peers(v, l, leaderless, note)
 			joins(v, n, l, note)
+			displaced(v, l, note)
 		}
 	}
 	asOf := c.AsOf()

@@ -3,7 +3,8 @@
 // what follows for the next failures. It knows no rule.
 //
 // Its sources are the databases, the write-ahead logs and raft snapshots of the
-// data directories in use, and saved etcdctl output. None of them is believed
+// data directories in use, and saved etcdctl output; without any of these, the lists
+// in logs and in --initial-cluster. None of them is believed
 // alone: a restored database names members that never started, etcd up to 3.5
 // decides membership in the v2 store and not in the database, and a member
 // list may hold members that are long gone.
@@ -41,6 +42,8 @@ const (
 	List  SourceKind = "member list" // etcdctl's
 	Store SourceKind = "database"    // members bucket
 	V2    SourceKind = "v2 store"    // .snap and log: what decides up to 3.5
+	Log   SourceKind = "log"         // of etcd, k3s or RKE2
+	Flags SourceKind = "--initial-cluster"
 )
 
 // A Source is one record of a membership.
@@ -54,7 +57,8 @@ type Source struct {
 	Removed []uint64
 	Index   uint64 // raft index it stands for; 0 when unknown
 	Term    uint64
-	Version string // cluster version it names, "" without
+	At      time.Time // when a log stated it; zero when unknown
+	Version string    // cluster version it names, "" without
 	// Snapshot marks a saved file beside sources that know the present: not a
 	// data directory in use.
 	Snapshot bool
@@ -65,7 +69,7 @@ type Source struct {
 
 // A Claim is what one source says about one member.
 type Claim struct {
-	ID         uint64
+	ID         uint64 // 0 when the source has only names and addresses
 	Name       string
 	PeerURLs   []string
 	ClientURLs []string
@@ -78,7 +82,7 @@ type Claim struct {
 // Find returns the claim about a member, or nil.
 func (s *Source) Find(id uint64) *Claim {
 	for i := range s.Members {
-		if s.Members[i].ID == id {
+		if s.Members[i].ID == id && id != 0 {
 			return &s.Members[i]
 		}
 	}
@@ -112,7 +116,7 @@ type Proof struct {
 
 // A Member is one member of a cluster, by all its sources.
 type Member struct {
-	ID         uint64
+	ID         uint64 // 0 when only its name and address are known
 	Name       string
 	PeerURLs   []string
 	ClientURLs []string
@@ -143,7 +147,7 @@ type Seen struct {
 // was saved for the whole cluster has no node.
 func (m *Member) Home() *bundle.Node {
 	for _, s := range m.Claims {
-		if s.Source.Self == m.ID && s.Source.Node != nil && s.Source.Node.Name != "" && !s.Source.Snapshot {
+		if s.Source.Self == m.ID && m.ID != 0 && s.Source.Node != nil && s.Source.Node.Name != "" && !s.Source.Snapshot {
 			return s.Source.Node
 		}
 	}
@@ -152,6 +156,9 @@ func (m *Member) Home() *bundle.Node {
 
 // Label names a member for a message: name and id.
 func (m *Member) Label() string {
+	if m.ID == 0 {
+		return m.Key()
+	}
 	if m.Name == "" {
 		if len(m.PeerURLs) > 0 {
 			return "the member at " + Host(m.PeerURLs[0]) + " (" + ID(m.ID) + ")"
@@ -159,6 +166,22 @@ func (m *Member) Label() string {
 		return ID(m.ID)
 	}
 	return m.Name + " (" + ID(m.ID) + ")"
+}
+
+// Key identifies a member in a finding's subject: its ID, else its name or peer URLs.
+func (m *Member) Key() string {
+	if m.ID != 0 {
+		return ID(m.ID)
+	}
+	return cmp.Or(m.Name, strings.Join(m.PeerURLs, ","))
+}
+
+// RemoveCommand is the command that removes the member, with a placeholder for an unknown ID.
+func (m *Member) RemoveCommand() string {
+	if m.ID == 0 {
+		return "etcdctl member remove ID"
+	}
+	return "etcdctl member remove " + ID(m.ID)
 }
 
 // NeverStarted reports whether no source knows the member's name: it publishes
@@ -174,7 +197,7 @@ func (m *Member) NeverStarted() bool {
 // etcd 3.5 releases never write a member's published name and client URLs to the
 // database; such a database has client URLs for no member, not even its own.
 func (s *Source) RecordsStarts() bool {
-	return s.Kind != Store || slices.ContainsFunc(s.Members, func(c Claim) bool { return len(c.ClientURLs) > 0 })
+	return !s.Stated() && (s.Kind != Store || slices.ContainsFunc(s.Members, func(c Claim) bool { return len(c.ClientURLs) > 0 }))
 }
 
 // Asked reports whether the member itself was asked, whatever it answered.
@@ -227,7 +250,7 @@ type Version struct {
 // Member returns the member of an id, or nil.
 func (c *Cluster) Member(id uint64) *Member {
 	for _, m := range c.Members {
-		if m.ID == id {
+		if m.ID == id && id != 0 {
 			return m
 		}
 	}
@@ -288,7 +311,7 @@ func (v *View) Remove(node string) string {
 	if len(found) != 1 {
 		return "etcdctl member remove <id of this member>"
 	}
-	return "etcdctl member remove " + ID(found[0].ID)
+	return found[0].RemoveCommand()
 }
 
 // Label names the member of an id for a message; the id alone when nobody

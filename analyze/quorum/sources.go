@@ -140,6 +140,9 @@ func gather(c *analyze.Ctx) *gathered {
 		g.versions = append(g.versions, serverVersions(c, n)...)
 	}
 	newestStands(g.sources)
+	if len(g.sources) == 0 {
+		g.sources = stated(c, g.statuses)
+	}
 	return g
 }
 

@@ -22,7 +22,7 @@ var Joined = &analyze.Fact[*View]{
 	Name:  "quorum.view",
 	Scope: analyze.PerCluster,
 	Kinds: []bundle.Kind{bundle.KindEtcdctl, bundle.KindStore, bundle.KindWAL},
-	Needs: []analyze.Need{etcdctl.OnNode, etcddb.OnNode, etcdwal.OnNode, logs.OnNode, cri.OnNode, staticpod.Manifests, objects.OnNode},
+	Needs: []analyze.Need{etcdctl.OnNode, etcddb.OnNode, etcdwal.OnNode, logs.OnNode, cri.OnNode, staticpod.Manifests, objects.OnNode, Configured},
 	Holds: []analyze.Need{etcdctl.OnNode},
 	Compute: func(c *analyze.Ctx) (*View, error) {
 		g, v := listed(c)
@@ -166,7 +166,7 @@ func (c *Cluster) settle(g *gathered) {
 	}
 	c.V2Decides = c.old()
 	slices.SortStableFunc(c.Sources, func(a, b *Source) int {
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.Term, a.Term), cmp.Compare(b.Index, a.Index), cmp.Compare(a.Ref.Path, b.Ref.Path))
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.Term, a.Term), cmp.Compare(b.Index, a.Index), b.At.Compare(a.At), cmp.Compare(a.Ref.Path, b.Ref.Path))
 	})
 	if len(c.Sources) == 0 {
 		return
@@ -187,7 +187,11 @@ func (c *Cluster) settle(g *gathered) {
 	}
 	for _, s := range c.Sources {
 		for i := range s.Members {
-			if m := c.Member(s.Members[i].ID); m != nil {
+			m := c.Member(s.Members[i].ID)
+			if m == nil && s.Stated() && s == c.Sources[0] { // without an ID; added above in this order
+				m = c.Members[i]
+			}
+			if m != nil {
 				m.Claims = append(m.Claims, Seen{s, &s.Members[i]})
 				m.fill(&s.Members[i])
 			}

@@ -55,6 +55,7 @@ var (
 	Panic          = Unclassified.reason("Panic")
 	RepeatedErrors = Unclassified.reason("RepeatedErrors")
 	ProbeFailed    = Unclassified.reason("ProbeFailed")
+	KubeadmRefused = Unclassified.reason("KubeadmRefused")
 
 	UnknownFlag       = Config.reason("UnknownFlag")
 	InvalidFlagValue  = Config.reason("InvalidFlagValue")
@@ -63,6 +64,8 @@ var (
 	FileUnreadable    = Config.reason("FileUnreadable")
 	FunctionDisabled  = Config.reason("FunctionDisabled")
 	WrongEtcdPrefix   = Config.reason("WrongEtcdPrefix")
+
+	CircularDependency = Config.reason("CircularDependency")
 
 	VersionMismatch   = Version.reason("VersionMismatch")
 	WrongArchitecture = Version.reason("WrongArchitecture")
@@ -93,5 +96,6 @@ var (
 
 	ConnectionRefused     = Unavailable.reason("ConnectionRefused")
 	DependencyUnavailable = Unavailable.reason("DependencyUnavailable")
+	NetworkUnreachable    = Unavailable.reason("NetworkUnreachable")
 	LeaseLost             = Unavailable.reason("LeaseLost")
 )

@@ -37,7 +37,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Needs:  []analyze.Need{host.Ladder},
 	Wants:  []analyze.Need{objects.Cluster},
 	Run:    apiUnusable,
-	Fallback: said.In(
+	Fallback: withOwnVIP(said.In(
 		said.Line{IDs: []string{"etcd-check-failed"}, Subject: "API server", Severity: report.High,
 			Says: "the API server runs and cannot use its store"},
 		said.Line{IDs: []string{"backend-down"}, With: []string{"api", "kube", "k8s", "master", "control", "6443"}, Until: []string{"backend-up"}, Subject: "balancer", Severity: report.High,
@@ -72,7 +72,7 @@ var _ = Rules.Add(&analyze.Rule{
 			Says: "pods do not reach the API server by its service address"},
 		said.Line{IDs: []string{"kubectl-refused"}, Without: []string{"localhost:8080"}, Over: speaksItself, Subject: "API endpoint", Severity: report.High, Fix: nobodyThere,
 			Says: "nothing listens where kubectl looks for the API server"},
-	),
+	)),
 })
 
 // waiting are texts with which a kubelet waits for the API; silent is what they say

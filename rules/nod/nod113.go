@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
+	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/analyze/vip"
 	"coldplane/bundle"
@@ -29,7 +30,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://github.com/kubernetes/kubeadm/issues/338"},
 		Since: "v0.1",
 	},
-	Wants: []analyze.Need{staticpod.Manifests, host.Interfaces, vip.Addresses, logs.OnNode},
+	Wants: []analyze.Need{staticpod.Manifests, host.Interfaces, vip.Addresses, logs.OnNode, quorum.Configured, quorum.Joined},
 	Run:   addressGone,
 	Fallback: said.In(
 		said.Line{IDs: []string{"node-ip-invalid"}, With: []string{"not found in the host"}, Past: 10 * time.Minute, Subject: "address of the node", Severity: report.High,
@@ -55,10 +56,20 @@ func addressGone(p *analyze.Pass) error {
 			}
 		}
 	}
+	etcd, _ := quorum.Configured.Try(p, p.Node())
+	if listedElsewhere(p, etcd) {
+		return nil
+	}
 	l, err := host.Interfaces.Try(p, p.Node())
 	m, merr := staticpod.Manifests.Try(p, p.Node())
-	if err != nil || merr != nil {
+	settings := map[string]quorum.Settings{staticpod.Etcd: etcd}
+	if merr == nil && m.Component(staticpod.APIServer) != nil {
+		settings[staticpod.APIServer] = m.Component(staticpod.APIServer)
+	}
+	if merr != nil || err != nil {
 		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "the addresses of the host, or the manifests")
+	}
+	if err != nil {
 		return nil
 	}
 	var have []string
@@ -80,7 +91,7 @@ func addressGone(p *analyze.Pass) error {
 		pod   string
 		flags []string
 	}{{staticpod.APIServer, []string{"advertise-address", "bind-address"}}, {staticpod.Etcd, []string{"listen-client-urls", "listen-peer-urls", "initial-advertise-peer-urls"}}} {
-		pod := m.Component(c.pod)
+		pod := settings[c.pod]
 		if pod == nil {
 			continue
 		}
@@ -102,7 +113,7 @@ func addressGone(p *analyze.Pass) error {
 				found := analyze.Finding{Subject: "address of " + c.pod, Severity: report.Critical,
 					Message:  fmt.Sprintf("%s is given %s, which is on no interface of this host (%s)", c.pod, f.Text(), strings.Join(have, ", ")),
 					Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text()), analyze.Expect(ref, strings.Join(have, ", "))}}
-				if own, ok := advertised(m); ok && slices.Contains(have, endpoint.Host(own.Value)) {
+				if own, ok := advertised(settings[staticpod.APIServer]); ok && slices.Contains(have, endpoint.Host(own.Value)) {
 					found.Message += "; the node still has its own address, " + own.Value + ": the flag is another node's"
 					found.Fix = []report.Step{
 						{Text: "Copy the manifest out of the directory, correct " + f.Text() + " there (kubeadm leaves bind-address out), and move it back in one step."},
@@ -141,9 +152,9 @@ func moves(p *analyze.Pass, address string) bool {
 }
 
 // advertised is the address a node's API server is made known with.
-func advertised(m *staticpod.Dir) (staticpod.Flag, bool) {
-	if api := m.Component(staticpod.APIServer); api != nil {
-		return api.Flag("advertise-address")
+func advertised(api quorum.Settings) (staticpod.Flag, bool) {
+	if api != nil {
+		return api.Setting("advertise-address")
 	}
 	return staticpod.Flag{}, false
 }

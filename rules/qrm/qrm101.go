@@ -32,18 +32,21 @@ var _ = Rules.Add(&analyze.Rule{
 	Fallback: said.In(
 		said.Line{IDs: []string{"health-raft-no-leader"}, Subject: "etcd quorum", Severity: report.Critical,
 			Says: "etcd answers that it has no leader"},
-		said.Line{IDs: []string{"member-add-rejected", "member-remove-rejected"}, Until: []string{"kubeadm-wait-succeeded", "member-added", "member-promoted"}, Subject: "etcd quorum", Severity: report.High,
+		said.Line{IDs: []string{"member-add-rejected", "member-remove-rejected"}, Until: []string{"kubeadm-wait-succeeded", "member-added", "member-promoted"}, Over: heldAddress, Subject: "etcd quorum", Severity: report.High,
 			Says: "etcd refuses to change its members because too few of them are healthy"},
 	),
 })
 
 func quorumState(p *analyze.Pass) error {
 	v, err := quorum.Joined.Try(p, nil)
-	if err != nil {
+	// A list from a log or a flag may be out of date. It counts only when a member is missed.
+	if err != nil || v.Stated() && !slices.ContainsFunc(v.Clusters, func(c *quorum.Cluster) bool { return c.Sum().Silent > 0 }) {
 		if answers(p) {
 			return nil
 		}
 		switch looked, told := leaderless(p); {
+		case !looked && err == nil:
+			v.Doubt(p)
 		case !looked:
 			p.UnknownErr(bundle.KindEtcdctl, nil, err)
 		case !told: // that there is a leader does not tell how many members may be lost
@@ -130,7 +133,7 @@ func quorumOf(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 			outcome += fmt.Sprintf("%d voters tolerate no more than %d would; ", s.Voters, s.Voters-1)
 		}
 	}
-	if f.Severity == report.Info && s.Alive < s.Quorum { // a log may know more than a list of members
+	if f.Severity == report.Info && s.Alive < s.Quorum || v.Stated() && f.Severity != report.Critical { // a log may know more than a list of members
 		if _, told := leaderless(p); told {
 			return
 		}

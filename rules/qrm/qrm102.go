@@ -72,6 +72,9 @@ func leaving(p *analyze.Pass, n *bundle.Node, last time.Time) bool {
 
 func notStarted(p *analyze.Pass) error {
 	v, _ := quorum.Joined.In(p)
+	if v.Doubt(p); v.Stated() {
+		return nil // such a list does not tell whether a member has started
+	}
 	hits := joinHits(p)
 	for _, c := range v.Clusters {
 		if !live(c) {

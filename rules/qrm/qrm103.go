@@ -70,12 +70,14 @@ func disagree(l said.Line) said.Line {
 func staleMembers(p *analyze.Pass) error {
 	told := removed(p)
 	v, err := quorum.Joined.Try(p, nil)
+	addressHeld(p, v)
 	if err != nil {
 		if !told {
 			p.UnknownErr(bundle.KindEtcdctl, nil, err)
 		}
 		return nil
 	}
+	v.Doubt(p)
 	for _, c := range v.Clusters {
 		if !live(c) || len(c.Sources) == 0 {
 			continue
@@ -298,12 +300,12 @@ func rejoining(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Mem
 		others = "the other " + plural(s.Voters-1, "voter") + " keep quorum"
 	}
 	p.Report(analyze.Finding{
-		Subject: subject(v, c, "etcd member "+quorum.ID(m.ID)), Severity: severityOf(c), Confidence: report.Probable,
+		Subject: subject(v, c, "etcd member "+m.Key()), Severity: severityOf(c), Confidence: report.Probable,
 		Message: fmt.Sprintf("%s is still registered while its machine is joining anew: kubeadm checks the old member at %s and nothing runs there", m.Label(),
 			list(m.ClientURLs)),
 		Evidence: e,
 		Fix: append([]report.Step{
-			{Text: "Remove the old member from a healthy one; " + others + ".", Command: "etcdctl member remove " + quorum.ID(m.ID)},
+			{Text: "Remove the old member from a healthy one; " + others + ".", Command: m.RemoveCommand()},
 			{Text: "Check that the list no longer holds it.", Command: "etcdctl member list -w table"},
 		}, recipe.Rejoin()...),
 	})
@@ -326,7 +328,7 @@ func withoutNode(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.M
 	if !known || slices.ContainsFunc(p.Nodes(), func(n *bundle.Node) bool { return n.Name == m.Name }) {
 		return false
 	}
-	f := analyze.Finding{Subject: subject(v, c, "etcd member "+quorum.ID(m.ID)), Severity: report.Medium, Confidence: report.Probable,
+	f := analyze.Finding{Subject: subject(v, c, "etcd member "+m.Key()), Severity: report.Medium, Confidence: report.Probable,
 		Message: fmt.Sprintf("%s is a member, but no Node object has its name or address: the machine seems to be gone", m.Label())}
 	if m.Life == quorum.Silent {
 		f.Severity = severityOf(c)
@@ -337,7 +339,7 @@ func withoutNode(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.M
 	f.Evidence[0].Role = report.RoleSubject
 	f.Fix = []report.Step{
 		{Text: "Make sure that the machine is gone for good and that the other members have quorum without it."},
-		{Text: "Remove the member before adding a replacement.", Command: "etcdctl member remove " + quorum.ID(m.ID)},
+		{Text: "Remove the member before adding a replacement.", Command: m.RemoveCommand()},
 	}
 	p.Report(f)
 	return true
@@ -372,12 +374,12 @@ func inTheWay(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Memb
 				continue
 			}
 			p.Report(analyze.Finding{
-				Subject: subject(v, c, "etcd member "+quorum.ID(m.ID)), Severity: report.Medium, Confidence: report.Probable, ObservedAt: h.Time,
+				Subject: subject(v, c, "etcd member "+m.Key()), Severity: report.Medium, Confidence: report.Probable, ObservedAt: h.Time,
 				Message:  fmt.Sprintf("%s does not answer, and kubeadm refuses to go on while it is listed: if its machine was deleted, its record was left behind", m.Label()),
 				Evidence: append([]analyze.Evidence{h.See()}, claims(m)...),
 				Fix: []report.Step{
 					{Text: fmt.Sprintf("If %s still exists, bring its etcd back; nothing else is needed.", m.Label())},
-					{Text: "If it is gone for good, remove the member from a healthy one, then join again.", Command: "etcdctl member remove " + quorum.ID(m.ID)},
+					{Text: "If it is gone for good, remove the member from a healthy one, then join again.", Command: m.RemoveCommand()},
 				},
 			})
 			return

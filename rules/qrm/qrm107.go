@@ -55,6 +55,7 @@ type peer struct {
 
 func peerLost(p *analyze.Pass) error {
 	n, _ := logs.OnNode.In(p)
+	clientPortUnreachable(p, n)
 	if !n.Heard(p, signature.Etcd) {
 		p.Unknown(bundle.KindLogs, p.Node(), bundle.NotCollected, "no etcd log")
 		return nil

@@ -690,7 +690,8 @@
   means: etcd starts
   effect: start
   timeline: entry
-  keys: [etcd-version, name, data-dir, initial-cluster-state, initial-cluster-token, quota-backend-bytes, member-initialized]
+  keys: [etcd-version, name, data-dir, initial-cluster-state, initial-cluster-token, quota-backend-bytes, member-initialized,
+    initial-cluster, initial-advertise-peer-urls, listen-peer-urls, advertise-client-urls, listen-client-urls]
   pattern: 'etcd Version: (?P<etcdversion>[0-9][0-9A-Za-z.+-]*)'
   sample: '2026-05-09 09:02:16.160313 I | etcdmain: etcd Version: 3.3.10'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -765,6 +766,9 @@
   texts: [detected disallowed]
   by: [etcd]
   means: A v2 request was found while applying
+  reason: VersionMismatch
+  effect: fatal
+  sample: '{"level":"panic","ts":"2026-05-31T23:59:00.000000Z","caller":"etcdserver/apply_v2.go:31","msg":"detected disallowed v2 WAL for stage --v2-deprecation=write-only"}'
   versions: '3.5.33,3.6.14'
   source: etcd-io/etcd server/etcdserver/apply_v2.go
   rules: [UPG403]
@@ -920,7 +924,7 @@
     - recovered/added member from store
   by: [etcd]
   means: The member names itself and its cluster
-  keys: [local-member-id, cluster-id, recovered-remote-peer-id, recovered-remote-peer-urls]
+  keys: [local-member-id, cluster-id, recovered-remote-peer-id, recovered-remote-peer-urls, recovered-remote-peer-is-learner]
   pattern: 'starting member (?P<member>[0-9a-f]+) in cluster'
   sample: 'panic: failed to update; member unknown'
   versions: '3.2 to 3.7'
@@ -960,7 +964,7 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   in: text
   means: etcd knows this server under another address
-  pattern: '(?P<expected>expect: \S+=[0-9a-fA-F.:]+)'
+  pattern: '(?:Found (?P<members>\[.*\]), )?(?P<expected>expect: \S+=[0-9a-fA-F.:]+)'
   sample: 'time="2022-03-29T09:43:01Z" level=info msg="Failed to test data store connection: this server is a not a member of the etcd cluster. Found [cp1-7f8ec0db=https://192.0.2.84:2380], expect: cp1-7f8ec0db=192.0.2.99"'
   versions: k3s 1.19 to 1.34
   source: k3s-io/k3s pkg/etcd/etcd.go
@@ -1242,7 +1246,7 @@
   start: true
   means: Member added
   timeline: entry
-  keys: [added-peer-id, added-peer-peer-urls, added-peer-is-learner]
+  keys: [added-peer-id, added-peer-peer-urls, added-peer-is-learner, local-member-id, cluster-id]
   pattern: 'added member (?P<added_peer_id>[0-9a-f]+) \[(?P<added_peer_peer_urls>[^\]]*)\]'
   sample: "2026-05-31T23:00:01Z\tinfo\tmembership/cluster.go:392\tadded member\t{\"cluster-id\": \"cdf818194e3a8c32\", \"local-member-id\": \"0\", \"added-peer-id\": \"8e9e05c52164694d\", \"added-peer-peer-urls\": [\"http://localhost:2380\"]}"
   versions: '3.5.33,3.6.14,3.7.1'

@@ -269,6 +269,15 @@
   source: kubernetes/kubernetes cmd/kubeadm/app/cmd/phases/init/waitcontrolplane.go
   rules: [STA302]
 
+- name: talos-message
+  texts: ['[talos] service[', '[talos] controller ', '[talos] task ']
+  by: [kubeadm, kernel, events]
+  in: text
+  means: The node runs Talos
+  sample: '192.0.2.8: user: warning: [2026-05-31T23:58:55.923270999Z]: [talos] service[etcd](Running): Health check successful'
+  versions: Talos 1.8
+  source: siderolabs/talos internal/app/machined
+
 - name: talos-etcd-restart
   id: Q63
   texts:
@@ -281,6 +290,41 @@
   versions: Talos 0.14 to 1.11
   source: siderolabs/talos internal/app/machined/pkg/system/runner/restart/restart.go
   rules: [STA302]
+
+- name: kubeadm-target-version
+  texts:
+    - 'You have chosen to … the cluster version to "'
+    - '[upgrade/versions] Target version: '
+    - Upgrading your Static Pod-hosted control plane
+    - 'Specified version to upgrade to "'
+    - '[init] Using Kubernetes version: '
+    - kubeadm upgrade apply v1.
+  by: [kubeadm, events]
+  in: text
+  means: kubeadm names the version it is to install
+  pattern: '(?:version to|Target version:|to version|upgrade to|Kubernetes version:|upgrade apply) "?(?P<version>v1\.\d+\.\d+[\w.-]*)'
+  sample: '[upgrade/preflight] You have chosen to upgrade the cluster version to "v1.35.0"'
+  versions: '1.20 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/cmd/upgrade
+
+- name: kubeadm-own-version
+  texts: ['[upgrade/versions] kubeadm version: ']
+  by: [kubeadm, events]
+  in: text
+  means: kubeadm names its own version
+  pattern: 'kubeadm version: (?P<version>v1\.\d+\.\d+[\w.-]*)'
+  sample: '[upgrade/versions] kubeadm version: v1.35.0'
+  versions: '1.20 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/versiongetter.go
+
+- name: kubeadm-upgrade-succeeded
+  texts: ['SUCCESS! … was upgraded to "']
+  by: [kubeadm, events]
+  in: text
+  means: kubeadm finished an upgrade
+  sample: '[upgrade] SUCCESS! A control plane node of your cluster was upgraded to "v1.37.2".'
+  versions: '1.20 to 1.37'
+  source: kubernetes/kubernetes cmd/kubeadm/app/cmd/upgrade/apply.go
 
 - name: kubeadm-wait-succeeded
   id: Q32

@@ -183,6 +183,7 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm]
   in: text
   means: Dial failed
+  pattern: 'dial tcp (?P<addr>\S+:\d+): (?:connect: )?(?P<problem>[a-z/ ]+)'
   sample: 'W0531 23:00:04.382233       1 logging.go:55] [core] grpc: addrConn.createTransport failed to connect to {Addr: "127.0.0.1:2379"}. Err: connection error: desc = "transport: Error while dialing: dial tcp 127.0.0.1:2379: connect: connection refused"'
   versions: '1.85'
   source: grpc/grpc-go internal/transport/http2_client.go

@@ -1,0 +1,90 @@
+package hav
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"coldplane/analyze"
+	"coldplane/analyze/cri"
+	"coldplane/analyze/endpoint"
+	"coldplane/analyze/logs"
+	"coldplane/analyze/logs/signature"
+	"coldplane/analyze/staticpod"
+	"coldplane/analyze/vip"
+	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/lazyregexp"
+	"coldplane/internal/reason"
+	"coldplane/report"
+)
+
+// withOwnVIP adds ownVIP to a Fallback. It is asked even when the endpoint was probed: a
+// probe of an address that nobody holds does not tell why.
+func withOwnVIP(f *analyze.Fallback) *analyze.Fallback {
+	return &analyze.Fallback{Always: true, Needs: append(slices.Clip(f.Needs), staticpod.Manifests, cri.OnNode), Run: func(p *analyze.Pass) error {
+		for _, n := range p.Nodes() {
+			ownVIP(p, n)
+		}
+		if !p.Open() {
+			return nil
+		}
+		return f.Run(p)
+	}}
+}
+
+// requested finds the addresses in a client's error: the URL and what it resolved to.
+var requested = lazyregexp.New(`(?:https://|dial tcp )(\[[0-9a-fA-F:]+\]|[\w.-]+):\d+`)
+
+// ownVIP reports a kube-vip that requests its lease through the address that it announces
+// only after it has the lease.
+func ownVIP(p *analyze.Pass, n *bundle.Node) {
+	l, lerr := logs.OnNode.Try(p, n)
+	d, derr := staticpod.Manifests.Try(p, n)
+	if errors.Join(lerr, derr) != nil {
+		return
+	}
+	acquired, _ := l.Last(signature.VIP, "lease-acquired")
+	for _, a := range vip.OfAPI(d) {
+		hits := slices.DeleteFunc(l.Hits(signature.VIP, "lease-read-failed", "lease-update-failed"), func(h logs.At) bool {
+			return !h.Time.After(acquired.Time) || !unanswered(h, a.Host)
+		})
+		if len(hits) == 0 {
+			continue
+		}
+		first, last := hits[0], hits[len(hits)-1]
+		if last.Time.Sub(first.Time) < 30*time.Second || !last.Lasts(time.Minute) || l.Age(last) > 5*time.Minute || apiServerFails(p, n, l) {
+			continue
+		}
+		p.Report(analyze.Finding{
+			Node: n, Subject: "virtual address", Severity: report.High, Confidence: report.Probable, ObservedAt: first.Time,
+			Kind: report.Fault, Component: component.Endpoint, Reason: reason.CircularDependency, Args: report.Args{Address: a.Host},
+			Message:  fmt.Sprintf("kube-vip requests its lease through %s, the VIP that it announces only after it has the lease", a.Host),
+			Evidence: []analyze.Evidence{last.See(), analyze.Expect(a.Ref, a.Text)},
+			Fix: []report.Step{
+				{Text: "Give kube-vip its own kubeconfig with the address of the local API server. Mount it in the kube-vip manifest on every control-plane node."},
+				{Text: "To restore access now, add the VIP on one node whose API server runs. Remove it there if another node gets the lease.", Command: "ip address add ADDRESS/32 dev INTERFACE"},
+			},
+		})
+	}
+}
+
+// unanswered reports whether a line is about a request to a host that got no answer.
+func unanswered(h logs.At, host string) bool {
+	text := h.Value("err") + " " + h.Excerpt()
+	return slices.ContainsFunc(silent, func(s string) bool { return strings.Contains(text, s) }) &&
+		slices.ContainsFunc(requested.FindAllStringSubmatch(text, -1), func(m []string) bool { return endpoint.Host(m[1]) == host })
+}
+
+// apiServerFails reports that kube-vip would get no lease from the local API server either.
+func apiServerFails(p *analyze.Pass, n *bundle.Node, l *logs.Node) bool {
+	if at, ok := l.Last(signature.APIServer, "etcd-check-failed", "etcd-request-timeout"); ok && l.Age(at) < time.Minute {
+		return true
+	}
+	if v, err := cri.OnNode.Try(p, n); err == nil && v.Listed {
+		return v.Running(staticpod.APIServer) == nil
+	}
+	return len(l.Ended(signature.APIServer)) > 0
+}

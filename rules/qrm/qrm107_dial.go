@@ -1,0 +1,70 @@
+package qrm
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"coldplane/analyze"
+	"coldplane/analyze/endpoint"
+	"coldplane/analyze/logs"
+	"coldplane/analyze/logs/scan"
+	"coldplane/analyze/logs/signature"
+	"coldplane/analyze/quorum"
+	"coldplane/internal/component"
+	why "coldplane/internal/reason"
+	"coldplane/report"
+	"coldplane/rules/recipe"
+)
+
+// stillDialing is how long a log may go on after a failed dial that is still being retried.
+const stillDialing = 2 * time.Minute
+
+// clientPortUnreachable reports the etcd members whose client port a server cannot reach.
+// k3s and RKE2 need that port of another server to join. They have no peer yet that etcd
+// could complain about.
+func clientPortUnreachable(p *analyze.Pass, n *logs.Node) {
+	up, _ := n.Last(signature.Etcd, "etcd-serving", "member-published", "peer-active")
+	listed, _ := n.Last(0, "server-member-list") // which it got from that port
+	failed := map[string][]logs.At{}
+	var order []string
+	for _, h := range n.Hits(signature.Etcd, "grpc-dial-failed") {
+		addr := h.Value("addr")
+		host, port := endpoint.SplitHostPort(addr)
+		if port != "2379" || endpoint.Loopback(host) || endpoint.Wildcard(host) || h.Stream.Result.Server == "" || !h.Time.After(up.Time) || !h.Time.After(listed.Time) {
+			continue
+		}
+		if failed[addr] == nil {
+			order = append(order, addr)
+		}
+		failed[addr] = append(failed[addr], h)
+	}
+	for _, addr := range order {
+		hits := failed[addr]
+		last, host := hits[len(hits)-1], quorum.Host(addr)
+		exited := slices.ContainsFunc(last.Stream.Result.Fatal, func(l scan.Line) bool { return l.Number > last.Line })
+		if !last.Lasts(stillDialing) || !exited && last.Time.Sub(hits[0].Time) < stillDialing {
+			continue // over, or no longer than a restart of the other server
+		}
+		f := analyze.Finding{
+			Subject: "etcd at " + addr, Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
+			Kind: report.Fault, Component: component.Host, Reason: why.NetworkUnreachable, Args: report.Args{Address: addr},
+			Message:  fmt.Sprintf("this server cannot reach etcd at %s (%s)", addr, last.Value("problem")),
+			Evidence: []analyze.Evidence{last.See()},
+			Fix: []report.Step{
+				{Text: fmt.Sprintf("Check that %s is up. Allow TCP ports 2379 and 2380 between all servers, in host firewalls and security groups.", host)},
+				{Text: "Test the port from this node.", Command: "nc -vz " + recipe.Quote(host) + " 2379"},
+			},
+		}
+		tunnel, ok := n.Last(0, "server-tunnel-connected")
+		switch {
+		case signature.ConnError(last.Value("problem")) == signature.ConnRefused:
+			f.Kind, f.Component, f.Reason = report.Symptom, component.Server, why.ConnectionRefused
+			f.Fix[0].Text = fmt.Sprintf("Check that etcd runs on %s and listens on port 2379. A server that uses SQLite has no etcd to join.", host)
+		case ok && quorum.Host(tunnel.Value("url")) == host && last.Time.Sub(tunnel.Time).Abs() <= stillDialing:
+			f.Message += fmt.Sprintf(". %s is reachable, so a firewall blocks the etcd port", quorum.Address(tunnel.Value("url")))
+			f.Evidence = append(f.Evidence, analyze.Context(tunnel.Ref(), tunnel.Excerpt()))
+		}
+		p.Report(f)
+	}
+}
