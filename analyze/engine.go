@@ -322,16 +322,20 @@ func (e *Engine) run(p *Pass) {
 			return
 		}
 	}
+	attempted := p.attempt()
 	switch {
-	case p.second:
+	case p.second && (!attempted || p.node != nil && p.node == e.set.Shared):
 		p.unknown = true
 	case p.needs():
 		p.wants()
 		p.err = p.rule.Run(p)
+		if attempted && p.Target() == p.attempted {
+			p.blame()
+		}
 	default:
 		p.unknown = true
 	}
-	if f := p.rule.Fallback; f != nil && (p.unknown || f.Always) && p.err == nil && p.na == "" && len(p.findings) == 0 {
+	if f := p.rule.Fallback; f != nil && p.err == nil && (attempted || (p.unknown || f.Always) && p.na == "" && len(p.findings) == 0) {
 		p.err = f.Run(p)
 	}
 	p.crop()
@@ -339,6 +343,23 @@ func (e *Engine) run(p *Pass) {
 	for _, in := range e.set.Inputs {
 		if p.node == nil && in.Format == bundle.FormatNodes && !in.Whole() { // whole nodes may lie behind its damage
 			p.gap(report.Gap{Evidence: in.Path, Reason: string(bundle.Truncated), Detail: in.Detail})
+		}
+	}
+}
+
+// attempt reports whether the evidence shows a failed upgrade that the rule checks for.
+func (p *Pass) attempt() (ok bool) {
+	if f := p.rule.Fallback; f != nil && f.Attempted != nil {
+		p.attempted, ok = f.Attempted(p)
+	}
+	return ok
+}
+
+// blame turns the risks that block an upgrade into faults: the upgrade has failed.
+func (p *Pass) blame() {
+	for i, f := range p.findings {
+		if f.Kind == report.Risk && f.Severity.Rank() >= report.High.Rank() {
+			p.findings[i].Kind = report.Fault
 		}
 	}
 }

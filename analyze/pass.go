@@ -24,6 +24,8 @@ type Pass struct {
 	params map[string]float64
 	second bool // ask the Fallback alone: without findings there was no question
 
+	attempted string // the target of an upgrade that failed; see Fallback.Attempted
+
 	findings []report.Finding
 	gaps     []report.Gap
 	unknown  bool
@@ -41,8 +43,9 @@ func (p *Pass) Nodes() []*bundle.Node { return p.engine.set.Nodes }
 // All returns the nodes and the shared pseudo-node, if it holds anything.
 func (p *Pass) All() []*bundle.Node { return p.engine.set.All() }
 
-// Target is the Kubernetes version of a pre-upgrade audit, or "".
-func (p *Pass) Target() string { return p.engine.opts.Target }
+// Target is the Kubernetes version of a pre-upgrade audit, else that of a failed upgrade
+// that the rule is asked about, or "".
+func (p *Pass) Target() string { return cmp.Or(p.engine.opts.Target, p.attempted) }
 
 // Domains are the machines that can fail as one, as far as the user told.
 func (p *Pass) Domains() map[string][]string { return p.engine.opts.Domains }

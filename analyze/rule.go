@@ -57,6 +57,10 @@ type Fallback struct {
 	// node and one moment; the fault may lie in what nobody gave.
 	Always bool
 	Run    func(*Pass) error
+	// Attempted, of an audit rule, reports that an upgrade failed in a way that the rule
+	// checks for, and the version it was to reach. The rule then runs without --target too,
+	// its high and critical findings are faults, and the Fallback is always asked.
+	Attempted func(*Pass) (target string, ok bool)
 }
 
 // A Doc is a rule's documentation.

@@ -35,8 +35,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{running.OnNode, running.Nodes, objects.Cluster},
 	Run:   skew,
 	Fallback: said.Always(
-		said.Line{IDs: []string{"kubelet-newer"}, Subject: "kubelet version", Severity: report.High,
-			Says: "kubeadm refuses to go on"},
+		refusal(said.Line{IDs: []string{"kubelet-newer"}, Subject: "kubelet version", Severity: report.High,
+			Says: "kubeadm refuses to go on"}),
 	),
 })
 

@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -16,6 +17,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "UPG102", Name: "upgrade-path-not-allowed", Scope: analyze.PerCluster, Audit: true,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Info},
+	Component:  component.Kubeadm,
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "The target cannot be reached from the running version in one upgrade",
@@ -27,15 +29,15 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Wants: []analyze.Need{running.OnNode, running.Config, host.Kubeadm},
 	Run:   upgradePath,
-	Fallback: said.In(
-		said.Line{IDs: []string{"kubeadm-version-unsupported"}, Subject: "kubeadm version", Severity: report.Critical,
+	Fallback: behind([]string{"kubeadm-version-unsupported", "upgrade-skips-minor"}, said.In(
+		refusal(said.Line{IDs: []string{"kubeadm-version-unsupported"}, Subject: "kubeadm version", Severity: report.Critical,
 			Says: "this kubeadm is not for the cluster's version",
 			Fix: []report.Step{
 				{Text: "Install the kubeadm of the very version you go to, one minor above what runs.", Command: "kubeadm version -o short; kubectl version"},
-			}},
-		said.Line{IDs: []string{"upgrade-skips-minor"}, Subject: "target version", Severity: report.Critical,
-			Says: "kubeadm refuses the upgrade"},
-	),
+			}}),
+		refusal(said.Line{IDs: []string{"upgrade-skips-minor"}, Subject: "target version", Severity: report.Critical,
+			Says: "kubeadm refuses the upgrade"}),
+	)),
 })
 
 func upgradePath(p *analyze.Pass) error {

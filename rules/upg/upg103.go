@@ -7,6 +7,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/running"
+	"coldplane/internal/component"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -14,6 +15,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "UPG103", Name: "kubelets-too-old-after-upgrade", Scope: analyze.PerCluster, Audit: true,
 	Severities: []report.Severity{report.High, report.Low},
+	Component:  component.Kubeadm,
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "Kubelets would be too old for the API server after the upgrade",
@@ -26,10 +28,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Params: []analyze.Param{{Name: "kubelet", Default: 3, Unit: "minors", Source: "version skew policy"}},
 	Needs:  []analyze.Need{running.Nodes},
 	Run:    kubeletsAfter,
-	Fallback: said.In(
-		said.Line{IDs: []string{"kubelets-too-old"}, Subject: "kubelet versions", Severity: report.High,
-			Says: "kubeadm refuses the upgrade"},
-	),
+	Fallback: behind([]string{"kubelets-too-old"}, said.In(
+		refusal(said.Line{IDs: []string{"kubelets-too-old"}, Subject: "kubelet versions", Severity: report.High,
+			Says: "kubeadm refuses the upgrade"}),
+	)),
 })
 
 func kubeletsAfter(p *analyze.Pass) error {

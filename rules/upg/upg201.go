@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 	"coldplane/rules/said"
@@ -37,8 +38,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{running.OnNode, running.Config},
 	Run:   notDecodable,
 	Fallback: said.In(
-		said.Line{IDs: []string{"kind-not-registered"}, By: signature.APIServer, Without: []string{".config.k8s.io/", "audit.k8s.io/", "apiserver.k8s.io/", "componentconfig/", "provider config"}, Subject: "stored objects", Severity: report.Critical,
-			Says: "the API server cannot decode stored objects of a version it no longer knows"},
+		fault(component.APIServer, said.Line{IDs: []string{"kind-not-registered"}, By: signature.APIServer, Without: []string{".config.k8s.io/", "audit.k8s.io/", "apiserver.k8s.io/", "componentconfig/", "provider config"}, Subject: "stored objects", Severity: report.Critical,
+			Says: "the API server cannot decode stored objects of a version it no longer knows"}),
 	),
 })
 

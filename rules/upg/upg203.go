@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/releases"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 	"coldplane/rules/said"
@@ -35,10 +36,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Needs: []analyze.Need{objects.Cluster},
 	Run:   crdVersions,
 	Fallback: said.Always(
-		said.Line{IDs: []string{"invalid-stored-version"}, Subject: "custom resources", Severity: report.High,
-			Says: "objects are stored in a version that their definition no longer has, and cannot be read"},
-		said.Line{IDs: []string{"stored-version-required"}, Subject: "custom resources", Severity: report.High,
-			Says: "a definition is refused because objects may still be stored in a version it drops"},
+		fault(component.APIServer, said.Line{IDs: []string{"invalid-stored-version"}, Subject: "custom resources", Severity: report.High,
+			Says: "objects are stored in a version that their definition no longer has, and cannot be read"}),
+		fault(component.APIServer, said.Line{IDs: []string{"stored-version-required"}, Subject: "custom resources", Severity: report.High,
+			Says: "a definition is refused because objects may still be stored in a version it drops"}),
 	),
 })
 

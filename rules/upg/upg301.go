@@ -11,6 +11,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/report"
 	"coldplane/rules/recipe"
+	"coldplane/rules/said"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -29,8 +30,9 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Wants: []analyze.Need{running.Config, running.KubeletConfig, running.OnNode, staticpod.Manifests, kubelet.CommandLine, kubelet.File},
-	Run:   rejected,
+	Wants:    []analyze.Need{running.Config, running.KubeletConfig, running.OnNode, staticpod.Manifests, kubelet.CommandLine, kubelet.File},
+	Run:      rejected,
+	Fallback: behind(rollbacks, said.In()),
 })
 
 func rejected(p *analyze.Pass) error {

@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
+	"coldplane/internal/component"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -17,6 +18,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "UPG302", Name: "kubeadm-config-not-usable", Scope: analyze.PerCluster, Audit: true,
 	Severities: []report.Severity{report.High, report.Medium},
+	Component:  component.Kubeadm,
 	Latent:     true, Kubeadm: true,
 	Doc: analyze.Doc{
 		Title: "The kubeadm configuration is not usable by kubeadm of the target",
@@ -30,22 +32,22 @@ var _ = Rules.Add(&analyze.Rule{
 	Needs: []analyze.Need{running.Config},
 	Wants: []analyze.Need{running.OnNode, staticpod.Manifests},
 	Run:   configUsable,
-	Fallback: said.In(
+	Fallback: behind([]string{"kubeadm-config-invalid"}, said.In(
 		said.Line{IDs: []string{"kubeadm-config-invalid"}, With: []string{"strict decoding error"}, Subject: "kubeadm configuration field", Severity: report.Medium,
 			Says: "kubeadm leaves out a field it does not know, and what that was to set is not set",
 			Fix:  []report.Step{{Text: "Remove the field, or write it as the API version of the file has it.", Command: "kubeadm config validate --config FILE"}}},
-		said.Line{IDs: []string{"kubeadm-config-invalid"}, Without: []string{"strict decoding error"}, Subject: "kubeadm configuration", Severity: report.High,
+		refusal(said.Line{IDs: []string{"kubeadm-config-invalid"}, Without: []string{"strict decoding error"}, Subject: "kubeadm configuration", Severity: report.High,
 			Says: "kubeadm cannot read the configuration it was given, or finds in the cluster",
 			Fix: []report.Step{
 				{Text: "Bring a file into the form this kubeadm reads, with a kubeadm that still reads the old one.", Command: "kubeadm config migrate --old-config old.yaml --new-config new.yaml"},
 				{Text: "What comes from the cluster, correct there: the ConfigMaps kubeadm-config and kubelet-config need apiVersion and kind, and no field of another version.", Command: "kubectl -n kube-system get configmap kubeadm-config kubelet-config -o yaml"},
-			}},
-		said.Line{IDs: []string{"kubeadm-config-missing"}, Subject: "kubeadm-config", Severity: report.High,
+			}}),
+		refusal(said.Line{IDs: []string{"kubeadm-config-missing"}, Subject: "kubeadm-config", Severity: report.High,
 			Says: "kubeadm cannot upgrade or join: its own configuration is not in the cluster",
 			Fix: []report.Step{
 				{Text: "Make the ClusterConfiguration anew from what runs, compare it with the manifests, and upload it; then start the upgrade again.", Command: "kubeadm init phase upload-config kubeadm --config full.yaml"},
-			}},
-	),
+			}}),
+	)),
 })
 
 func configUsable(p *analyze.Pass) error {

@@ -13,13 +13,16 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 	"coldplane/rules/recipe"
+	"coldplane/rules/said"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "UPG401", Name: "etcd-below-floor-for-next-minor", Scope: analyze.PerCluster, Audit: true,
 	Severities: []report.Severity{report.Critical, report.High, report.Low},
+	Component:  component.Etcd,
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "etcd must not go to the next minor from this patch version",
@@ -35,9 +38,10 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{running.OnNode},
-	Wants: []analyze.Need{running.Config, quorum.Joined, etcdwal.OnNode, etcddb.OnNode},
-	Run:   etcdFloor,
+	Needs:    []analyze.Need{running.OnNode},
+	Wants:    []analyze.Need{running.Config, quorum.Joined, etcdwal.OnNode, etcddb.OnNode},
+	Run:      etcdFloor,
+	Fallback: behind(rollbacks, said.In()),
 })
 
 func etcdFloor(p *analyze.Pass) error {

@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -35,8 +36,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{quorum.Joined, etcdwal.OnNode, etcddb.OnNode, logs.OnNode},
 	Run:   twoLists,
 	Fallback: said.In(
-		said.Line{IDs: []string{"too-many-learners"}, By: signature.Etcd, Without: []string{"failed to add", "join"}, Subject: "etcd member list", Severity: report.High,
-			Says: "etcd does not start: members that were promoted under 3.5 are learners again"},
+		fault(component.Etcd, said.Line{IDs: []string{"too-many-learners"}, By: signature.Etcd, Without: []string{"failed to add", "join"}, Subject: "etcd member list", Severity: report.High,
+			Says: "etcd does not start: members that were promoted under 3.5 are learners again"}),
 		said.Line{IDs: []string{"member-only-in-v3store"}, Subject: "etcd member list", Severity: report.Critical,
 			Says: "the two member lists in the data directory disagree"},
 	),

@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 	"coldplane/rules/said"
@@ -17,6 +18,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "UPG403", Name: "etcd-flags-target-rejects", Scope: analyze.PerCluster, Audit: true,
 	Severities: []report.Severity{report.Critical, report.High},
+	Component:  component.Etcd,
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "etcd of the target rejects a flag, or data of the v2 API is left",
@@ -30,10 +32,24 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Wants: []analyze.Need{running.Config, running.OnNode, staticpod.Manifests, etcdwal.OnNode},
 	Run:   etcdRejects,
-	Fallback: said.In(
-		said.Line{IDs: []string{"v2-request-disallowed", "v2store-content"}, Subject: "etcd v2 data", Severity: report.Critical,
-			Says: "etcd finds data of the v2 API that this version cannot hold"},
-	),
+	Fallback: behind(rollbacks, said.In(
+		fault(component.Etcd, said.Line{IDs: []string{"v2-request-disallowed"}, With: []string{"v2 WAL"}, Until: []string{"etcd-serving"}, Subject: "etcd v2 data", Severity: report.Critical,
+			Says: "etcd cannot replay v2 API requests that are in its WAL after the last snapshot",
+			Fix: []report.Step{
+				{Text: "Copy the data directory to another machine. Do not delete WAL files. The data is not damaged."},
+				{Text: "Start etcd with the previous 3.5 version, and stop all clients of the v2 API."},
+				{Text: "Restart it with --snapshot-count=1 and write a key, so that a new snapshot covers the v2 entries."},
+				{Text: "Remove that flag and upgrade again, one member at a time."},
+			}}),
+		fault(component.Etcd, said.Line{IDs: []string{"v2-request-disallowed", "v2store-content"}, Without: []string{"v2 WAL"}, Until: []string{"etcd-serving"}, Subject: "etcd v2 data", Severity: report.Critical,
+			Says: "etcd finds data of the v2 API that this version cannot hold",
+			Fix: []report.Step{
+				{Text: "Copy the data directory to another machine. Do not delete WAL files. The data is not damaged."},
+				{Text: "Start etcd with the previous 3.5 version and --enable-v2. Save the v2 keys elsewhere and delete them."},
+				{Text: "Restart it with --snapshot-count=1 and write a key, so that a new snapshot covers the v2 entries."},
+				{Text: "Remove both flags and upgrade again, one member at a time."},
+			}}),
+	)),
 })
 
 // kubeadmWrote are flags that kubeadm up to 1.35 wrote for etcd 3.5 by itself

@@ -16,6 +16,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -40,19 +41,19 @@ var _ = Rules.Add(&analyze.Rule{
 	Fallback: said.In(
 		said.Line{IDs: []string{"no-supported-etcd"}, Subject: "etcd version", Severity: report.Medium,
 			Says: "kubeadm is older than the version asked for and does not know its etcd"},
-		said.Line{IDs: []string{"invalid-downgrade"}, Subject: "etcd version", Severity: report.High,
+		fault(component.Etcd, said.Line{IDs: []string{"invalid-downgrade"}, Subject: "etcd version", Severity: report.High,
 			Says: "etcd does not start: the data was written by a newer minor version",
 			Fix: []report.Step{
 				{Text: "Put back the version that wrote the data; never go back by deleting data.", Command: "grep image: /etc/kubernetes/manifests/etcd.yaml"},
 				{Text: "Then find what set the older one: an imageTag in kubeadm-config, an old manifest, a node that was left out of the upgrade."},
-			}},
-		said.Line{IDs: []string{"unmarshal-failed"}, Subject: "etcd version", Severity: report.High,
+			}}),
+		fault(component.Etcd, said.Line{IDs: []string{"unmarshal-failed"}, Subject: "etcd version", Severity: report.High,
 			Says: "etcd cannot decode what its data directory holds, as after an upgrade that left out a minor version",
 			Fix: []report.Step{
 				{Text: "Delete nothing, and copy the data directory to another machine."},
 				{Text: "Compare the version that starts with the cluster version in the same log. More than one minor apart: put the earlier image back, and go through each minor between."},
 				{Text: "Otherwise the data is damaged: with quorum elsewhere replace this member, without it restore a snapshot."},
-			}},
+			}}),
 	),
 })
 

@@ -10,12 +10,14 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/running"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "UPG501", Name: "kubeadm-upgrade-checks-fail", Scope: analyze.PerCluster, Audit: true,
 	Severities: []report.Severity{report.Critical, report.High},
+	Component:  component.Kubeadm,
 	Latent:     true, Kubeadm: true,
 	Doc: analyze.Doc{
 		Title: "kubeadm refuses or breaks off an upgrade or a join",
@@ -29,7 +31,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Wants:    []analyze.Need{running.Nodes, running.Config, quorum.Joined},
 	Run:      upgradeChecks,
-	Fallback: &analyze.Fallback{Needs: kubeadmSays.Needs, Run: kubeadmStops},
+	Fallback: behind([]string{"control-planes-not-ready", "preflight-create-job"}, &analyze.Fallback{Needs: kubeadmSays.Needs, Run: kubeadmStops}),
 })
 
 // lenientMinor is the first kubeadm that is content with a majority of etcd
@@ -38,7 +40,7 @@ const lenientMinor = 37
 
 func upgradeChecks(p *analyze.Pass) error {
 	t, ok := target(p)
-	if !ok {
+	if !ok && p.Target() != "" { // a refusal need not name the target
 		return p.NotApplicable("the target is not a Kubernetes 1.x version")
 	}
 	nodes, err := running.Nodes.Try(p, nil)
@@ -48,7 +50,7 @@ func upgradeChecks(p *analyze.Pass) error {
 		nodesReady(p, nodes)
 	}
 	cfg, err := running.Config.Try(p, nil)
-	if err == nil && cfg.External() {
+	if !ok || err == nil && cfg.External() {
 		return nil
 	}
 	v, err := quorum.Joined.Try(p, nil)

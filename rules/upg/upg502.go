@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/analyze/running"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -15,6 +16,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "UPG502", Name: "no-room-for-upgrade", Scope: analyze.PerNode, Audit: true,
 	Severities: []report.Severity{report.High, report.Medium},
+	Component:  component.Kubeadm,
 	Latent:     true, Kubeadm: true,
 	Doc: analyze.Doc{
 		Title: "No room for the copy of etcd that kubeadm makes before it upgrades it",
@@ -30,10 +32,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Needs:  []analyze.Need{etcddir.OnNode},
 	Wants:  []analyze.Need{host.Mounts, running.Config},
 	Run:    upgradeRoom,
-	Fallback: said.In(
-		said.Line{IDs: []string{"etcd-backup-failed"}, Subject: "backup of the etcd directory", Severity: report.High,
-			Says: "kubeadm could not copy the data directory"},
-	),
+	Fallback: behind([]string{"etcd-backup-failed"}, said.In(
+		refusal(said.Line{IDs: []string{"etcd-backup-failed"}, Subject: "backup of the etcd directory", Severity: report.High,
+			Says: "kubeadm could not copy the data directory"}),
+	)),
 })
 
 func upgradeRoom(p *analyze.Pass) error {

@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/kubelet"
 	"coldplane/analyze/releases"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -29,15 +30,15 @@ var _ = Rules.Add(&analyze.Rule{
 	Needs: []analyze.Need{host.Machine},
 	Wants: []analyze.Need{kubelet.File},
 	Run:   hostReady,
-	Fallback: said.In(
-		said.Line{IDs: []string{"cgroup-v1-refused"}, Subject: "cgroup version", Severity: report.Critical,
+	Fallback: behind([]string{"preflight-system"}, said.In(
+		fault(component.Kubelet, said.Line{IDs: []string{"cgroup-v1-refused"}, Subject: "cgroup version", Severity: report.Critical,
 			Says: "the kubelet does not start on this host", Fix: []report.Step{
 				{Text: "To have the node back at once, allow cgroup v1 in the kubelet's configuration: failCgroupV1: false. Later releases take that away.", Command: "vi /var/lib/kubelet/config.yaml && systemctl restart kubelet"},
-				{Text: "Then boot the host with cgroup v2 (systemd.unified_cgroup_hierarchy=1, or a newer distribution), one node at a time."}}},
-		said.Line{IDs: []string{"preflight-system"}, Subject: "machine", Severity: report.Critical,
+				{Text: "Then boot the host with cgroup v2 (systemd.unified_cgroup_hierarchy=1, or a newer distribution), one node at a time."}}}),
+		refusal(said.Line{IDs: []string{"preflight-system"}, Subject: "machine", Severity: report.Critical,
 			Says: "kubeadm refuses this machine",
-			Fix:  []report.Step{{Text: "Read which of its checks failed (kernel, its options, cgroups, version of the runtime) and upgrade that first. Pass over SystemVerification only where the check is wrong about a vendor's kernel."}}},
-	),
+			Fix:  []report.Step{{Text: "Read which of its checks failed (kernel, its options, cgroups, version of the runtime) and upgrade that first. Pass over SystemVerification only where the check is wrong about a vendor's kernel."}}}),
+	)),
 })
 
 func hostReady(p *analyze.Pass) error {
