@@ -76,6 +76,7 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 	if r.AsOfSource, r.AsOfDetail = a.Source, a.Detail; !a.Time.IsZero() {
 		r.AsOf = &a.Time
 	}
+	dropKubeadmGaps(server(e), results)
 	openQuestions(findings, results, rules, o.Target)
 	passed(e, findings)
 	bygones(e, findings)
@@ -105,7 +106,7 @@ func runnable(e *analyze.Engine, fs []report.Finding) {
 	}
 }
 
-// server is the k3s or RKE2 that the evidence is of, nil where kubeadm's manifests are.
+// server is the k3s, RKE2 or Talos that the evidence is of, nil where kubeadm's manifests are.
 func server(e *analyze.Engine) (s *recipe.Server) {
 	for _, n := range e.Set().All() {
 		if d, err := staticpod.Manifests.Get(e.Ctx(n)); err == nil && d.ControlPlane() {
@@ -114,6 +115,9 @@ func server(e *analyze.Engine) (s *recipe.Server) {
 		if x := recipe.ServerAt(n); x != nil {
 			s = x
 		} else if l, err := logs.OnNode.Get(e.Ctx(n)); err == nil {
+			if l.Count(0, "talos-message") > 0 {
+				s = recipe.ServerOf("talos")
+			}
 			for _, st := range l.Streams {
 				if st.Result != nil && st.Result.Server != "" {
 					s = recipe.ServerOf(st.Result.Server)

@@ -47,6 +47,7 @@ func TestServerHasNothingOfKubeadm(t *testing.T) {
 
 func TestServerAt(t *testing.T) {
 	for file, want := range map[string]*Server{
+		"talosctl-logs-etcd.txt":                                 ServerOf("talos"),
 		"etc/rancher/rke2/config.yaml":                           ServerOf("rke2"),
 		"var/lib/rancher/k3s/server/db/etcd/name":                ServerOf("k3s"),
 		"var/lib/rancher/agent/etc/config.yaml":                  nil, // of a cluster that Rancher only watches
@@ -55,5 +56,24 @@ func TestServerAt(t *testing.T) {
 		if got := ServerAt(bundletest.Open(t, map[string]string{file: "x\n", "var/log/syslog": "x\n"}).Nodes[0]); got != want {
 			t.Errorf("%s: %+v", file, got)
 		}
+	}
+}
+
+func TestStepsOnTalos(t *testing.T) {
+	steps := append([]report.Step{
+		{Text: "List.", Command: "etcdctl member list -w table && etcdctl member remove a1"},
+		{Text: "Compact.", Command: "etcdctl compact 7; etcdctl defrag"},
+		{Text: "Look. Then run kubeadm again.", Command: "kubectl get nodes"},
+		{Text: "Set imageTag in kubeadm-config. Wait."},
+		{Text: "Edit kubeadm-config.", Command: "kubectl -n kube-system edit configmap kubeadm-config"},
+	}, Rejoin()...)
+	want := append([]report.Step{
+		{Text: "List.", Command: "talosctl -n NODE etcd members && talosctl -n NODE etcd remove-member a1"},
+		{Text: "Compact."},
+		{Text: "Look.", Command: "kubectl get nodes"},
+		{Text: "Make the change in the configuration of Talos, or upgrade Talos if a newer version is needed."},
+	}, talosRejoin()...)
+	if got := Runnable(steps, nil, nil, ServerOf("talos")); !slices.Equal(got, want) {
+		t.Errorf("got  %+v\nwant %+v", got, want)
 	}
 }
