@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
@@ -38,10 +39,23 @@ var _ = Rules.Add(&analyze.Rule{
 	Fallback: said.In(
 		fault(component.Etcd, said.Line{IDs: []string{"too-many-learners"}, By: signature.Etcd, Without: []string{"failed to add", "join"}, Subject: "etcd member list", Severity: report.High,
 			Says: "etcd does not start: members that were promoted under 3.5 are learners again"}),
-		said.Line{IDs: []string{"member-only-in-v3store"}, Subject: "etcd member list", Severity: report.Critical,
+		said.Line{IDs: []string{"member-only-in-v3store"}, Until: []string{"etcd-serving"}, Over: emptyV2Store, Subject: "etcd member list", Severity: report.Critical,
 			Says: "the two member lists in the data directory disagree"},
 	),
 })
+
+// emptyV2Store reports whether etcd missed its own member in the v2 store. It does so at
+// every start before its first raft snapshot, when that store is still empty.
+func emptyV2Store(p *analyze.Pass, n *bundle.Node, _ time.Time) bool {
+	l, err := logs.OnNode.Try(p, n)
+	if err != nil {
+		return false
+	}
+	start, _ := l.Last(signature.Etcd, "member-starting")
+	return start.Stat != nil && start.Value("local-member-id") != "" && slices.ContainsFunc(l.Hits(signature.Etcd, "member-only-in-v3store"), func(h logs.At) bool {
+		return h.Stream == start.Stream && strings.Contains(h.Value("member")+h.Value("member-id"), start.Value("local-member-id"))
+	})
+}
 
 // difference is one member on which the two lists do not agree.
 type difference struct {
