@@ -34,6 +34,9 @@ type Pass struct {
 	err      error
 }
 
+// Rule is the rule that is evaluated.
+func (p *Pass) Rule() *Rule { return p.rule }
+
 // Node is the node asked about; nil for a cluster rule.
 func (p *Pass) Node() *bundle.Node { return p.node }
 
@@ -118,7 +121,7 @@ func (p *Pass) declared(f Need) bool {
 		}
 		return false
 	}
-	return in(p.rule.Needs) || in(p.rule.Wants) || p.rule.Fallback != nil && in(p.rule.Fallback.Needs)
+	return in(p.rule.Needs) || in(p.rule.Wants) || in(p.rule.Uses) || p.rule.Fallback != nil && in(p.rule.Fallback.Needs)
 }
 
 // miss records why a fact is not there.
@@ -179,22 +182,24 @@ func (p *Pass) NotApplicable(why string) error {
 
 // A Finding is what a rule says. Evidence[0] is the line to edit.
 type Finding struct {
-	Node       *bundle.Node // set automatically in a node rule
-	Subject    string       // component, file role, member, object; never a path with a value
-	Severity   report.Severity
-	Confidence report.Confidence // Certain when empty
-	Message    string
-	Evidence   []Evidence
-	Fix        []report.Step // Doc.Fix as one step when empty
-	Refs       []string      // more references than Doc.Links
-	ObservedAt time.Time     // the onset
-	EndedAt    time.Time     // when it was last seen, if it is over
+	Node         *bundle.Node // set automatically in a node rule
+	Subject      string       // component, file role, member, object; never a path with a value
+	Severity     report.Severity
+	Confidence   report.Confidence // Certain when empty
+	Message      string
+	Evidence     []Evidence
+	Fix          []report.Step // Doc.Fix as one step when empty
+	Refs         []string      // more references than Doc.Links
+	ObservedAt   time.Time     // the onset
+	BeganEarlier bool          // the onset is before ObservedAt, where the evidence begins
+	EndedAt      time.Time     // when it was last seen, if it is over
 
 	// The verdict is made from these, never from Message. Empty ones are the rule's.
 	Kind      report.FindingKind
 	Reason    report.Reason
 	Component report.ComponentName
-	Args      report.Args
+	Args      report.Args // Flag is the subject's, where that is "COMPONENT --FLAG"
+	Reported  bool        // it rests on a program's own report of the fault, which a finding from files may explain
 }
 
 // Evidence is a Ref with the value seen there.
@@ -267,8 +272,11 @@ func (p *Pass) Report(f Finding) {
 		Rule: p.rule.ID, Name: p.rule.Name, Severity: f.Severity, Confidence: f.Confidence,
 		Node: nodeName(f.Node), Subject: f.Subject, Title: p.rule.Doc.Title, Message: cut(f.Message, maxText), Fix: f.Fix,
 		References: slices.Concat(p.rule.Doc.Links, f.Refs), Explains: []string{}, ExplainedBy: []string{},
-		Kind: cmp.Or(f.Kind, p.rule.Kind()), Reason: cmp.Or(f.Reason, p.rule.reason()), Args: f.Args,
-		Component: cmp.Or(f.Component, p.rule.Component, component.Named(f.Subject), component.Host),
+		Kind: cmp.Or(f.Kind, p.rule.Kind()), Reason: cmp.Or(f.Reason, p.rule.reason()), Args: f.Args, BeganEarlier: f.BeganEarlier,
+		Component: cmp.Or(f.Component, p.rule.Component, component.Named(f.Subject), component.Cluster), Reported: f.Reported,
+	}
+	if _, flag, ok := strings.Cut(f.Subject, " --"); ok && out.Args.Flag == "" {
+		out.Args.Flag, _, _ = strings.Cut(flag, " ")
 	}
 	if !f.EndedAt.IsZero() {
 		out.EndedAt = new(f.EndedAt.UTC())

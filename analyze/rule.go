@@ -22,6 +22,7 @@ type Rule struct {
 	Params     []Param
 	Needs      []Need // facts without which Run is not called
 	Wants      []Need // used when present, listed as gaps when not
+	Uses       []Need // used when present, never listed as gaps
 	Run        func(*Pass) error
 
 	// Fallback answers where the needs are missing or Run left the question
@@ -166,7 +167,7 @@ func Validate(rules []*Rule) error {
 			}
 			seen[p.Name] = true
 		}
-		needs := slices.Concat(r.Needs, r.Wants)
+		needs := slices.Concat(r.Needs, r.Wants, r.Uses)
 		if r.Fallback != nil {
 			needs = append(needs, r.Fallback.Needs...)
 		}

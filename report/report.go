@@ -134,28 +134,30 @@ type Collect struct {
 
 // A Finding is a rule's answer that somebody must act on, or know.
 type Finding struct {
-	ID          string        `json:"id"`
-	Rule        string        `json:"rule"`
-	Name        string        `json:"name"`
-	Severity    Severity      `json:"severity"`
-	Confidence  Confidence    `json:"confidence"`
-	Kind        FindingKind   `json:"kind,omitempty"` // with Reason and Component, empty only in reports saved by earlier versions
-	Reason      Reason        `json:"reason,omitempty"`
-	Component   ComponentName `json:"component,omitempty"`
-	Args        Args          `json:"args,omitzero"`
-	Node        string        `json:"node,omitempty"`
-	Subject     string        `json:"subject"`
-	Title       string        `json:"title"` // the rule's title
-	Message     string        `json:"message"`
-	Evidence    []Evidence    `json:"evidence"`
-	Fix         []Step        `json:"fix"`
-	References  []string      `json:"references"`
-	Explains    []string      `json:"explains"`
-	ExplainedBy []string      `json:"explainedBy"`
-	ObservedAt  *time.Time    `json:"observedAt,omitempty"` // the onset
-	EndedAt     *time.Time    `json:"endedAt,omitempty"`    // set when it is over
-	NodeTime    *time.Time    `json:"nodeTime,omitempty"`   // ObservedAt by the node's own clock, where that is known to be wrong
-	Waiver      *Waiver       `json:"waiver,omitempty"`     // only in Report.Suppressed
+	ID           string        `json:"id"`
+	Rule         string        `json:"rule"`
+	Name         string        `json:"name"`
+	Severity     Severity      `json:"severity"`
+	Confidence   Confidence    `json:"confidence"`
+	Kind         FindingKind   `json:"kind,omitempty"` // with Reason and Component, empty only in reports saved by earlier versions
+	Reason       Reason        `json:"reason,omitempty"`
+	Component    ComponentName `json:"component,omitempty"`
+	Args         Args          `json:"args,omitzero"`
+	Reported     bool          `json:"reported,omitempty"` // it rests on what a program logged, not on the files at fault
+	Node         string        `json:"node,omitempty"`
+	Subject      string        `json:"subject"`
+	Title        string        `json:"title"` // the rule's title
+	Message      string        `json:"message"`
+	Evidence     []Evidence    `json:"evidence"`
+	Fix          []Step        `json:"fix"`
+	References   []string      `json:"references"`
+	Explains     []string      `json:"explains"`
+	ExplainedBy  []string      `json:"explainedBy"`
+	ObservedAt   *time.Time    `json:"observedAt,omitempty"`   // the onset
+	BeganEarlier bool          `json:"beganEarlier,omitempty"` // the onset is before ObservedAt, where the evidence begins
+	EndedAt      *time.Time    `json:"endedAt,omitempty"`      // set when it is over
+	NodeTime     *time.Time    `json:"nodeTime,omitempty"`     // ObservedAt by the node's own clock, where that is known to be wrong
+	Waiver       *Waiver       `json:"waiver,omitempty"`       // only in Report.Suppressed
 }
 
 // A Waiver says who accepted a finding and why.

@@ -1,5 +1,7 @@
 package report
 
+import "time"
+
 // A FindingKind says what part a finding can play in an incident.
 type FindingKind string
 
@@ -21,11 +23,12 @@ type ComponentName string
 
 // Args are the named values that a finding is about.
 type Args struct {
-	Flag    string `json:"flag,omitempty"`    // without dashes
-	Path    string `json:"path,omitempty"`    // of a file on the node
-	Address string `json:"address,omitempty"` // host or host:port
-	Member  string `json:"member,omitempty"`  // name of an etcd member or of its node
-	Object  string `json:"object,omitempty"`  // name of a Kubernetes object
+	Flag    string    `json:"flag,omitempty"`    // without dashes
+	Path    string    `json:"path,omitempty"`    // of a file on the node
+	Address string    `json:"address,omitempty"` // host or host:port
+	Member  string    `json:"member,omitempty"`  // name of an etcd member or of its node
+	Object  string    `json:"object,omitempty"`  // name of a Kubernetes object
+	Expires time.Time `json:"expires,omitzero"`  // of a certificate
 }
 
 // An IncidentState says whether something is failing.

@@ -6,38 +6,12 @@ import (
 	"strings"
 
 	"coldplane/analyze"
-	"coldplane/rules/adm"
-	"coldplane/rules/bun"
-	"coldplane/rules/cap"
-	"coldplane/rules/dir"
-	"coldplane/rules/ext"
-	"coldplane/rules/hav"
-	"coldplane/rules/nod"
-	"coldplane/rules/pki"
-	"coldplane/rules/qrm"
-	"coldplane/rules/rst"
-	"coldplane/rules/sta"
-	"coldplane/rules/upg"
+	"coldplane/rules/internal/catalogue"
 )
 
 // All returns every rule, sorted by id.
 func All() []*analyze.Rule {
-	all := slices.Concat(
-		adm.Rules.List(),
-		bun.Rules.List(),
-		cap.Rules.List(),
-		dir.Rules.List(),
-		ext.Rules.List(),
-		hav.Rules.List(),
-		nod.Rules.List(),
-		pki.Rules.List(),
-		qrm.Rules.List(),
-		rst.Rules.List(),
-		sta.Rules.List(),
-		upg.Rules.List(),
-	)
-	slices.SortFunc(all, func(a, b *analyze.Rule) int { return strings.Compare(a.ID, b.ID) })
-	return all
+	return catalogue.All()
 }
 
 // Find returns the rule of an id or a name, or nil.

@@ -36,7 +36,7 @@ func bygones(e *analyze.Engine, fs []report.Finding) {
 		if wrote.Sub(end) < longAgo {
 			continue
 		}
-		f.Severity, f.Confidence = report.Medium, report.Possible
+		f.Severity, f.Confidence, f.EndedAt = report.Medium, report.Possible, &end
 		f.Message += fmt.Sprintf("; it may be over: the logs end at %s, and %s wrote its database until %s", end.UTC().Format(time.DateOnly), who, wrote.UTC().Format(time.DateOnly))
 	}
 }

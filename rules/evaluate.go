@@ -80,13 +80,15 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 	openQuestions(findings, results, rules, o.Target)
 	passed(e, findings)
 	bygones(e, findings)
+	calmEnded(findings)
 	rightTimes(e, findings)
 	r.Findings, r.Suppressed, r.Results = waive(findings, results, o.Waivers, e.AsOf(nil).Time)
-	r.Findings = mergeSame(r.Findings)
+	traits := correlate.TraitsOf(rules)
+	r.Findings = mergeSame(r.Findings, traits)
 	runnable(e, r.Findings)
 	r.Facts = facts.Inventory(e, parts)
 	r.Timeline = facts.Timeline(e)
-	correlate.Judge(r, correlate.TraitsOf(rules), clustersOf(parts))
+	correlate.Judge(r, traits, clustersOf(parts))
 	r.Sort()
 	if r.Plan = plan.Make(e, r); r.Plan != nil {
 		r.Verdict.Upgrade = r.Plan.Summary
@@ -209,7 +211,7 @@ func FillDigests(set *bundle.Set, r *report.Report) {
 // the graver one stays, says what the other said and what to do about it (guard
 // G9). A cause and what follows from it are two findings, whatever they point
 // at: an expired certificate, and a static pod that lives on it.
-func mergeSame(fs []report.Finding) []report.Finding {
+func mergeSame(fs []report.Finding, traits map[string]correlate.Traits) []report.Finding {
 	key := func(f report.Finding) string {
 		var parts []string
 		for _, e := range f.Evidence {
@@ -223,7 +225,7 @@ func mergeSame(fs []report.Finding) []report.Finding {
 	for _, f := range fs {
 		k := key(f)
 		i, ok := at[k]
-		if !ok || !related(f, out[i]) {
+		if !ok || !related(&f, &out[i], traits) {
 			at[k] = len(out)
 			out = append(out, f)
 			continue
@@ -250,8 +252,8 @@ func mergeSame(fs []report.Finding) []report.Finding {
 
 // related reports whether two findings are of one family and node and neither
 // follows from the other: only those say the same thing twice.
-func related(a, b report.Finding) bool {
-	return a.Rule != b.Rule && a.Rule[:3] == b.Rule[:3] && a.Node == b.Node && !correlate.Leads(a.Rule, b.Rule) && !correlate.Leads(b.Rule, a.Rule)
+func related(a, b *report.Finding, traits map[string]correlate.Traits) bool {
+	return a.Rule != b.Rule && a.Rule[:3] == b.Rule[:3] && a.Node == b.Node && !correlate.Explains(a, b, traits) && !correlate.Explains(b, a, traits)
 }
 
 // A Waiver accepts a finding, with a reason and a last day.

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -14,27 +15,6 @@ import (
 	"coldplane/report"
 )
 
-// How a text tells that what it says goes on.
-type going int
-
-const (
-	again going = iota + 1 // by any later line with it
-	shown                  // by the lines a finding shows: one more election is no churn
-	aside                  // as again, and not at all beside other texts: a request is slow now and then
-)
-
-// passing are the texts about what happens rather than is: once the programs
-// concerned go on without them, it is over. A full disk or damaged data last
-// without another word.
-var passing = map[string]going{
-	"slow-fdatasync": again, "late-heartbeat": again, "slow-apply": aside, // slow syncs, heartbeats, requests
-	"raft-became-leader": shown, "raft-elected-leader": shown, "raft-changed-leader": shown, "peer-stream-lost": aside, "peer-inactive": aside, // elections, and what comes before them
-	"peer-clock-drift":   again,                                                    // clocks apart
-	"swap-not-supported": again,                                                    // the kubelet ended: swap
-	"oom-killed-process": again, "oom-kill-constraint": again, "system-oom": again, // killed for lack of memory
-	"task-blocked": again, // tasks that hang
-}
-
 // rest is how long programs must go on without what they complained of for it to
 // be over; it must not have lasted longer than that either.
 const rest = time.Hour
@@ -45,15 +25,25 @@ func passed(e *analyze.Engine, fs []report.Finding) {
 	lower := map[report.Severity]report.Severity{report.Critical: report.Medium, report.High: report.Low}
 	for i := range fs {
 		f := &fs[i]
-		if lower[f.Severity] == "" {
+		if f.EndedAt != nil || f.Kind == report.Risk {
 			continue
 		}
 		last, calm, ok := calmSince(e, f)
 		if !ok || calm <= rest || f.ObservedAt != nil && calm <= last.Sub(*f.ObservedAt) {
 			continue
 		}
-		f.Severity = lower[f.Severity]
+		f.Severity, f.EndedAt = cmp.Or(lower[f.Severity], f.Severity), &last
 		f.Message += fmt.Sprintf("; it is over: the last was at %s, and the logs go on for %s without", bundle.FormatTime(last), bundle.FormatDuration(calm))
+	}
+}
+
+// calmEnded ranks every episode that is over below high, and takes its emergency steps away.
+func calmEnded(fs []report.Finding) {
+	for i := range fs {
+		if f := &fs[i]; f.EndedAt != nil && f.Severity.AtLeast(report.High) {
+			f.Severity = report.Medium
+			f.Fix = []report.Step{{Text: "No action is needed now. If it happens again, see what the rule advises.", Command: "coldplane explain " + f.Rule}}
+		}
 	}
 }
 
@@ -66,14 +56,14 @@ func calmSince(e *analyze.Engine, f *report.Finding) (last time.Time, calm time.
 		if !found || at.Time.IsZero() {
 			return last, 0, false
 		}
-		how := passing[at.Stat.Sig.Name]
-		if how == 0 {
+		how := at.Stat.Sig.Effect
+		if how != signature.Transient && how != signature.Event && how != signature.Routine {
 			return last, 0, false
 		}
-		if how == aside && i > 0 {
+		if how == signature.Routine && i > 0 {
 			continue
 		}
-		if how != shown {
+		if how != signature.Event {
 			if newest, _ := l.Last(at.Stat.Program, at.Stat.Sig.Name); newest.Stream == at.Stream {
 				at = newest
 			} else if newest.Time.After(at.Time) {

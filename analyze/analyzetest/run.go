@@ -153,8 +153,17 @@ func Write(t testing.TB, files map[string][]byte) string {
 	return dir
 }
 
+// typeOf writes a finding's typed fields as a want does.
+func typeOf(f report.Finding) string {
+	s := string(f.Kind) + "/" + string(f.Reason)
+	if f.EndedAt != nil {
+		s += "/ended"
+	}
+	return s
+}
+
 func describe(f report.Finding) string {
-	s := fmt.Sprintf("%s %s %s %q: %s", f.Rule, f.Severity, f.Node, f.Subject, f.Message)
+	s := fmt.Sprintf("%s %s is=%s %s %q: %s", f.Rule, f.Severity, typeOf(f), f.Node, f.Subject, f.Message)
 	for _, e := range f.Evidence {
 		s += fmt.Sprintf("\n    %s %s:%d %s %q", e.Role, e.Path, e.Line, e.Key, e.Excerpt)
 	}
@@ -168,6 +177,7 @@ func claim(c *tcase, dir string, f report.Finding) bool {
 		switch {
 		case !w.finding() || w.met || w.rule != f.Rule,
 			w.severity != "" && w.severity != string(f.Severity),
+			w.is != "" && w.is != typeOf(f),
 			w.node != "" && w.node != f.Node,
 			ev.Path != w.path && !strings.HasSuffix(ev.Path, "/"+w.path),
 			w.lineNo != 0 && w.lineNo != ev.Line,

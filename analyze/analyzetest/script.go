@@ -41,6 +41,7 @@ type want struct {
 	lineNo   int // for inline wants
 	message  *regexp.Regexp
 	reason   string
+	is       string // KIND/REASON, with /ended when it is over; "" for any
 	met      bool
 }
 
@@ -253,6 +254,7 @@ func (c *tcase) want(rest string) error {
 		quoted = append(quoted, s)
 		return ""
 	})
+	bare, w.is, _ = strings.Cut(bare, " is=")
 	f := strings.Fields(bare)
 	if len(f) < 2 {
 		return fmt.Errorf("want RULE SEVERITY PATH or want RULE OUTCOME")

@@ -12,13 +12,13 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/cri"
 	"coldplane/analyze/host"
-	"coldplane/analyze/logs"
-	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/component"
+	"coldplane/internal/health"
 	"coldplane/report"
 )
 
@@ -44,19 +44,21 @@ func (g *grid) nodes() {
 			continue
 		}
 		c := g.e.Ctx(n)
-		d, derr := staticpod.Manifests.Get(c)
+		h, _ := health.OnNode.Get(c) // always there
+		_, noManifests := staticpod.Manifests.Get(c)
 		for _, comp := range staticpod.Components() {
-			if derr == nil && d.Component(comp) == nil || derr != nil && worker(c) {
+			s := h.Of(report.ComponentName(comp))
+			if !s.Expected && (noManifests == nil || s.Now().State != health.Unknown || worker(c)) {
 				continue // not meant to run here
 			}
-			state := g.container(c, n, comp)
+			state := g.component(n, s)
 			if comp == staticpod.APIServer {
 				g.api.note(state)
 			} else if i := slices.Index(leading[:], comp); i >= 0 {
 				g.writers[i].note(state)
 			}
 		}
-		g.kubelet(c, n)
+		g.component(n, h.Of(component.Kubelet))
 		g.mirrors(n)
 		g.probes(c, n)
 	}
@@ -70,90 +72,20 @@ func worker(c *analyze.Ctx) bool {
 		!slices.ContainsFunc(staticpod.Components(), func(comp string) bool { return v.Newest(comp) != nil })
 }
 
-// container says whether a component runs: by the process table, by the
-// runtime, else by the last line of its log.
-func (g *grid) container(c *analyze.Ctx, n *bundle.Node, comp string) string {
-	if ps, err := host.Processes.Get(c); err == nil {
-		if i := hostfacts.Stopped(ps.Items, comp); i >= 0 {
-			g.add(report.PlaneOfControl, n.Name, comp, report.Dead, "its process is stopped", time.Time{}, ps.Refs[i])
-			return report.Dead
-		}
-		if i := hostfacts.Running(ps.Items, comp); i >= 0 {
-			text := "process runs"
-			var at time.Time
-			if p := ps.Items[i]; p.StartedAt != nil {
-				at = *p.StartedAt
-				text += " since " + bundle.FormatTime(at)
-			}
-			if v, err := cri.OnNode.Get(c); err == nil && v.Listed && v.Running(comp) == nil {
-				text += "; the runtime knows of no such running container"
-			}
-			g.add(report.PlaneOfControl, n.Name, comp, report.Alive, text, at, ps.Refs[i])
-			return report.Alive
-		}
-		if v, err := cri.OnNode.Get(c); (err != nil || v.Newest(comp) == nil) && len(ps.Refs) > 0 {
-			g.add(report.PlaneOfControl, n.Name, comp, report.Dead, "no such process", time.Time{}, ps.Refs[0])
-			return report.Dead
-		}
+// component adds the row of one component of a node, and returns its state.
+func (g *grid) component(n *bundle.Node, s *health.Status) string {
+	now := s.Now()
+	state := report.NotKnown
+	switch {
+	case now.State == health.Up:
+		state = report.Alive
+	case s.Broken():
+		state = report.Dead
+	case now.Source != health.None:
+		state = report.LastSeen
 	}
-	if v, err := cri.OnNode.Get(c); err == nil {
-		if x := v.Running(comp); x != nil {
-			g.add(report.PlaneOfControl, n.Name, comp, report.Alive, fmt.Sprintf("container running, attempt %d", max(x.Attempt, 0)), x.Began(), x.Where())
-			return report.Alive
-		}
-		if x := v.Newest(comp); x != nil && x.State == cri.Exited {
-			text := "newest container has ended"
-			if x.ExitCode != nil {
-				text = fmt.Sprintf("newest container ended with code %d %s", *x.ExitCode, x.Reason)
-			}
-			g.add(report.PlaneOfControl, n.Name, comp, report.Dead, text, x.FinishedAt, x.Where())
-			return report.Dead
-		} else if x == nil && v.Listed {
-			g.add(report.PlaneOfControl, n.Name, comp, report.Dead, "the runtime has no such container", time.Time{})
-			return report.Dead
-		}
-	}
-	l, err := logs.OnNode.Get(c)
-	if err != nil {
-		g.add(report.PlaneOfControl, n.Name, comp, report.NotKnown, "no runtime or log evidence", time.Time{})
-		return report.NotKnown
-	}
-	streams := l.Of(signature.Named(comp))
-	if len(streams) == 0 {
-		g.add(report.PlaneOfControl, n.Name, comp, report.NotKnown, "no runtime or log evidence", time.Time{})
-		return report.NotKnown
-	}
-	s := streams[len(streams)-1]
-	g.add(report.PlaneOfControl, n.Name, comp, report.LastSeen, "last line of its log", s.Result.Last, s.Ref(s.Result.Lines, 0))
-	return report.LastSeen
-}
-
-func (g *grid) kubelet(c *analyze.Ctx, n *bundle.Node) {
-	if us, err := host.Units.Get(c); err == nil {
-		for i, u := range us.Items {
-			if u.Name != "kubelet.service" && u.Name != "kubelet" {
-				continue
-			}
-			state := report.Dead
-			if u.ActiveState == "active" {
-				state = report.Alive
-			}
-			var at time.Time
-			if u.StateChangedAt != nil {
-				at = *u.StateChangedAt
-			}
-			g.add(report.PlaneOfControl, n.Name, "kubelet", state, "unit is "+u.ActiveState+" ("+u.SubState+")", at, us.Refs[i])
-			return
-		}
-	}
-	if l, err := logs.OnNode.Get(c); err == nil {
-		if ss := l.Of(signature.Kubelet); len(ss) > 0 {
-			s := ss[len(ss)-1]
-			g.add(report.PlaneOfControl, n.Name, "kubelet", report.LastSeen, "last line of its log", s.Result.Last, s.Ref(s.Result.Lines, 0))
-			return
-		}
-	}
-	g.add(report.PlaneOfControl, n.Name, "kubelet", report.NotKnown, "no unit state and no log", time.Time{})
+	g.add(report.PlaneOfControl, n.Name, string(s.Component), state, now.Text, s.Since(), now.Ref)
+	return state
 }
 
 // mirrors counts what the store says of the node's static pods.

@@ -18,7 +18,7 @@ import (
 // places are where people put saved logs besides the paths a node or a bundle
 // gives them: at the top of what they send, beside the system's logs, in Docker's store.
 var places = []string{"/*", "/logs/*", "/log/*", "/var/log/*", "/var/log/containers/*", "/var/log/kubernetes/*", "/var/lib/docker/containers/*/*-json.log*",
-	"/etcdctl/*snapshot*", "/etcdctl/*restore*"}
+	"/var/lib/rancher/*/agent/containerd/containerd.log", "/var/lib/rancher/*/agent/logs/kubelet.log", "/etcdctl/*snapshot*", "/etcdctl/*restore*"}
 
 // loose finds logs by their content among the files no other name claims. Those
 // beyond MaxFiles are not looked into.

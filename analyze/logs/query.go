@@ -153,7 +153,7 @@ func (n *Node) Excerpt(by signature.Emitter) bool {
 	lines := 0
 	for _, s := range n.Of(by) {
 		lines += s.Result.Lines
-		if slices.ContainsFunc(startIDs, func(id string) bool { return s.Result.Stat(id) != nil }) {
+		if slices.ContainsFunc(s.Result.Stats, func(st *scan.Stat) bool { return st.Sig.Effect == signature.Start }) {
 			return false
 		}
 	}

@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"coldplane/analyze"
-	"coldplane/analyze/cri"
 	"coldplane/analyze/host"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
-	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/component"
+	"coldplane/internal/health"
 	"coldplane/internal/lazyregexp"
 )
 
@@ -40,11 +40,7 @@ func observe(c *analyze.Ctx, v *View, g *gathered, alone map[*bundle.Node]logs.P
 		v.failed(f, note)
 	}
 	for _, n := range c.Nodes() {
-		if ps, err := host.Processes.Of(c, n); err == nil && len(ps.Items) > 0 {
-			processes(v, n, ps, note)
-		} else if view, err := cri.OnNode.Of(c, n); err == nil {
-			containers(c, v, n, view, note)
-		}
+		process(c, v, n, note)
 		if l, err := host.Ladder.Of(c, n); err == nil {
 			handshakes(v, n, l, note)
 		}
@@ -257,14 +253,20 @@ func (v *View) hosted(n *bundle.Node) []*Member {
 	return out
 }
 
-// processes takes the node's process table. It outweighs the runtime, which may
-// be down or slow to notice.
-func processes(v *View, n *bundle.Node, ps *host.List[hostfacts.Process], note func(*Member, proof)) {
-	p := Proof{Life: Silent, Ref: ps.Refs[0], Text: "no process etcd on " + n.Name}
-	if i := hostfacts.Running(ps.Items, staticpod.Etcd); i >= 0 {
-		p = Proof{Life: Alive, Ref: ps.Refs[i], Text: "process etcd runs on " + n.Name}
-	} else if i := hostfacts.Stopped(ps.Items, staticpod.Etcd); i >= 0 {
-		p.Ref, p.Text = ps.Refs[i], "process etcd is stopped on "+n.Name
+// process takes the health of the node's etcd. That a log shows no exit is left to traces.
+func process(c *analyze.Ctx, v *View, n *bundle.Node, note func(*Member, proof)) {
+	h, _ := health.OnNode.Of(c, n) // always there
+	s := h.Of(component.Etcd)
+	now := s.Now()
+	p := Proof{Life: Alive, Ref: now.Ref, Text: "etcd on " + n.Name + ": " + now.Text}
+	switch latest, _ := s.Latest(); {
+	case now.Ref.IsZero(), now.State == health.Unknown:
+		return
+	case now.Source >= health.Processes && (now.State == health.Down || s.Restarting),
+		now.Source == health.Logs && (s.Restarting || latest.Log != nil && latest.Failed()):
+		p.Life = Silent
+	case now.Source < health.Processes:
+		return
 	}
 	for _, m := range v.hosted(n) {
 		note(m, proof{Proof: p})
@@ -281,21 +283,6 @@ func handshakes(v *View, n *bundle.Node, l *host.List[hostfacts.Target], note fu
 				note(m, proof{Proof: Proof{Life: Silent, Ref: l.Refs[i], Text: t.URL + " accepts connections and answers none", asked: true}})
 			}
 		}
-	}
-}
-
-// containers takes the runtime's list of containers.
-func containers(c *analyze.Ctx, v *View, n *bundle.Node, view *cri.View, note func(*Member, proof)) {
-	etcd := view.Newest(staticpod.Etcd)
-	if !view.Listed || etcd == nil {
-		return
-	}
-	for _, m := range v.hosted(n) {
-		if r := view.Running(staticpod.Etcd); r != nil {
-			note(m, proof{Proof: Proof{Life: Alive, Ref: r.Where(), Text: "container etcd is running"}})
-			continue
-		}
-		note(m, proof{Proof: Proof{Life: Silent, Ref: etcd.Where(), Text: "container etcd is " + etcd.State}})
 	}
 }
 

@@ -26,6 +26,7 @@ const (
 	Kubeadm           report.ComponentName = "kubeadm"
 	Workloads         report.ComponentName = "workloads"
 	Server            report.ComponentName = "server"   // k3s, RKE2 or k0s: one process for the whole control plane
+	Cluster           report.ComponentName = "cluster"  // no component in particular
 	Backup            report.ComponentName = "backup"   // etcd snapshots
 	Evidence          report.ComponentName = "evidence" // the input itself
 )

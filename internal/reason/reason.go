@@ -4,7 +4,11 @@
 // has a class, which decides what it can explain and what can explain it.
 package reason
 
-import "coldplane/report"
+import (
+	"slices"
+
+	"coldplane/report"
+)
 
 // A Class groups the reasons that are the same kind of trouble.
 type Class string
@@ -27,10 +31,19 @@ const (
 	DiskIO        Class = "disk-io"     // a slow or failing disk
 	Quota         Class = "quota"       // etcd's space quota
 	Data          Class = "data"        // damaged, lost or diverged etcd data
+	Capacity      Class = "capacity"    // what makes the database or its directory grow
+	Restore       Class = "restore"     // a restore or a move of etcd's data that was not finished
 	Membership    Class = "membership"  // etcd's member list
 	Container     Class = "container"   // the runtime or kubelet does not keep a container running
 	Unavailable   Class = "unavailable" // a dependency does not answer
+	Posture       Class = "posture"     // how the cluster is maintained: versions, backups, drift
+	Layout        Class = "layout"      // what the cluster is not built to survive
 )
+
+// NamesCause reports whether a process that exits for a reason of this class has said what to change.
+func (c Class) NamesCause() bool {
+	return slices.Contains([]Class{Config, Version, Port, Identity, DiskSpace, Data, Membership}, c)
+}
 
 var classes = map[report.Reason]Class{}
 
@@ -57,45 +70,159 @@ var (
 	ProbeFailed    = Unclassified.reason("ProbeFailed")
 	KubeadmRefused = Unclassified.reason("KubeadmRefused")
 
-	UnknownFlag       = Config.reason("UnknownFlag")
-	InvalidFlagValue  = Config.reason("InvalidFlagValue")
-	MissingFlag       = Config.reason("MissingFlag")
-	InvalidConfigFile = Config.reason("InvalidConfigFile")
-	FileUnreadable    = Config.reason("FileUnreadable")
+	UnknownFlag          = Config.reason("UnknownFlag")
+	InvalidFlagValue     = Config.reason("InvalidFlagValue")
+	MissingFlag          = Config.reason("MissingFlag")
+	InvalidConfigFile    = Config.reason("InvalidConfigFile")
+	FileUnreadable       = Config.reason("FileUnreadable")
+	WrongEndpoint        = Config.reason("WrongEndpoint")
+	ExternalEtcdMismatch = Config.reason("ExternalEtcdMismatch")
+	FlagsDiffer          = Config.reason("FlagsDiffer")
+	UnsafeFlag           = Config.reason("UnsafeFlag")
+	ManifestInvalid      = Config.reason("ManifestInvalid")
+	DuplicateManifest    = Config.reason("DuplicateManifest")
+	ProbeMisconfigured   = Config.reason("ProbeMisconfigured")
+	SwapEnabled          = Config.reason("SwapEnabled")
+	CgroupDriverMismatch = Config.reason("CgroupDriverMismatch")
+	DuplicateVIP         = Config.reason("DuplicateVIP")
+	HealthCheckBlind     = Config.reason("HealthCheckBlind")
 	FunctionDisabled  = Config.reason("FunctionDisabled")
 	WrongEtcdPrefix   = Config.reason("WrongEtcdPrefix")
-
 	CircularDependency = Config.reason("CircularDependency")
+	LeaderElectionOff    = Config.reason("LeaderElectionOff")
 
-	VersionMismatch   = Version.reason("VersionMismatch")
-	WrongArchitecture = Version.reason("WrongArchitecture")
+	VersionMismatch     = Version.reason("VersionMismatch")
+	WrongArchitecture   = Version.reason("WrongArchitecture")
+	FlagRemovedInTarget = Version.reason("FlagRemovedInTarget")
 
 	PortInUse = Port.reason("PortInUse")
 
 	AddressNotAvailable = Identity.reason("AddressNotAvailable")
+	AddressChanged      = Identity.reason("AddressChanged")
+	NodeRenamed         = Identity.reason("NodeRenamed")
 
-	CertificateExpired = Credential.reason("CertificateExpired")
-	TLSHandshakeFailed = Credential.reason("TLSHandshakeFailed")
-	Unauthorized       = Credential.reason("Unauthorized")
+	CertificateExpired       = Credential.reason("CertificateExpired")
+	CertificateExpiresSoon   = Credential.reason("CertificateExpiresSoon")
+	CAExpired                = Credential.reason("CAExpired")
+	CAExpiresSoon            = Credential.reason("CAExpiresSoon")
+	CADiffers                = Credential.reason("CADiffers")
+	InvalidCertificate       = Credential.reason("InvalidCertificate")
+	KeyMismatch              = Credential.reason("KeyMismatch")
+	CertificateUntrusted     = Credential.reason("CertificateUntrusted")
+	CertificateNameMismatch  = Credential.reason("CertificateNameMismatch")
+	CertificateWrongUsage    = Credential.reason("CertificateWrongUsage")
+	ServiceAccountKeyDiffers = Credential.reason("ServiceAccountKeyDiffers")
+	KubeconfigInvalid        = Credential.reason("KubeconfigInvalid")
+	StaleKubeconfig          = Credential.reason("StaleKubeconfig")
+	KubeletCredentialBroken  = Credential.reason("KubeletCredentialBroken")
+	VIPCredential            = Credential.reason("VIPCredential")
+	StaleCredential          = Credential.reason("StaleCredential")
+	TLSHandshakeFailed       = Credential.reason("TLSHandshakeFailed")
+	Unauthorized             = Credential.reason("Unauthorized")
 
-	Forbidden = Authorization.reason("Forbidden")
+	Forbidden      = Authorization.reason("Forbidden")
+	BindingMissing = Authorization.reason("BindingMissing")
+
+	WebhookFailed         = Admission.reason("WebhookFailed")
+	WebhookUnavailable    = Admission.reason("WebhookUnavailable")
+	WebhookMisconfigured  = Admission.reason("WebhookMisconfigured")
+	APIServiceUnavailable = Admission.reason("APIServiceUnavailable")
+
+	EncryptionKeyMissing = Encryption.reason("EncryptionKeyMissing")
+
+	ClockWrong = Clock.reason("ClockWrong")
 
 	OutOfMemory = Memory.reason("OutOfMemory")
+	Overloaded  = Memory.reason("Overloaded")
 
 	DiskFull = DiskSpace.reason("DiskFull")
+
+	DiskError            = DiskIO.reason("DiskError")
+	SlowDisk             = DiskIO.reason("SlowDisk")
+	UnsuitableStorage    = DiskIO.reason("UnsuitableStorage")
+	DefragmentationStall = DiskIO.reason("DefragmentationStall")
+
+	NoSpaceAlarm  = Quota.reason("NoSpaceAlarm")
+	QuotaExceeded = Quota.reason("QuotaExceeded")
+
+	NearQuota           = Capacity.reason("NearQuota")
+	Fragmentation       = Capacity.reason("Fragmentation")
+	HistoryNotCompacted = Capacity.reason("HistoryNotCompacted")
+	FilledByType        = Capacity.reason("FilledByType")
+	EventStorm          = Capacity.reason("EventStorm")
+	OversizedObjects    = Capacity.reason("OversizedObjects")
+	QuotaMisconfigured  = Capacity.reason("QuotaMisconfigured")
+	HelmHistory         = Capacity.reason("HelmHistory")
+	CustomResourceFlood = Capacity.reason("CustomResourceFlood")
+	HotKeys             = Capacity.reason("HotKeys")
+	LeftoverFiles       = Capacity.reason("LeftoverFiles")
+	SnapshotOverQuota   = Capacity.reason("SnapshotOverQuota")
 
 	DataCorrupt     = Data.reason("DataCorrupt")
 	RaftLogBehind   = Data.reason("RaftLogBehind")
 	DataWriteFailed = Data.reason("DataWriteFailed")
+	DataDirEmpty    = Data.reason("DataDirEmpty")
+	DataDiverged    = Data.reason("DataDiverged")
+	CorruptAlarm    = Data.reason("CorruptAlarm")
+	SnapshotDamaged = Data.reason("SnapshotDamaged")
 
-	MemberMismatch = Membership.reason("MemberMismatch")
-	MemberRemoved  = Membership.reason("MemberRemoved")
+	DataOutsideHostPath         = Restore.reason("DataOutsideHostPath")
+	DataDirMismatch             = Restore.reason("DataDirMismatch")
+	SeveralDataDirs             = Restore.reason("SeveralDataDirs")
+	RestoredWithDefaultIdentity = Restore.reason("RestoredWithDefaultIdentity")
+	RestoredForeignData         = Restore.reason("RestoredForeignData")
+	RevisionWentBack            = Restore.reason("RevisionWentBack")
+	StaleAfterRestore           = Restore.reason("StaleAfterRestore")
 
-	Killed  = Container.reason("Killed")
-	Stopped = Container.reason("Stopped")
+	MemberMismatch          = Membership.reason("MemberMismatch")
+	MemberRemoved           = Membership.reason("MemberRemoved")
+	MemberNotStarted        = Membership.reason("MemberNotStarted")
+	StaleMember             = Membership.reason("StaleMember")
+	ClusterSplit            = Membership.reason("ClusterSplit")
+	ForceNewCluster         = Membership.reason("ForceNewCluster")
+	MemberStoresDiffer      = Membership.reason("MemberStoresDiffer")
+	MembersAndNodesDisagree = Membership.reason("MembersAndNodesDisagree")
+
+	Killed          = Container.reason("Killed")
+	Stopped         = Container.reason("Stopped")
+	KubeletDown     = Container.reason("KubeletDown")
+	RuntimeDown     = Container.reason("RuntimeDown")
+	ImagePullFailed = Container.reason("ImagePullFailed")
+	StaleContainer  = Container.reason("StaleContainer")
 
 	ConnectionRefused     = Unavailable.reason("ConnectionRefused")
+	HostUnreachable       = Unavailable.reason("HostUnreachable")
 	DependencyUnavailable = Unavailable.reason("DependencyUnavailable")
 	NetworkUnreachable    = Unavailable.reason("NetworkUnreachable")
 	LeaseLost             = Unavailable.reason("LeaseLost")
+	NoLeader              = Unavailable.reason("NoLeader")
+	MembersDown           = Unavailable.reason("MembersDown")
+	PeerUnreachable       = Unavailable.reason("PeerUnreachable")
+	PeerSilent            = Unavailable.reason("PeerSilent")
+	LeaderChurn           = Unavailable.reason("LeaderChurn")
+	MemberLagging         = Unavailable.reason("MemberLagging")
+	EndpointUnusable      = Unavailable.reason("EndpointUnusable")
+	EndpointsDiffer       = Unavailable.reason("EndpointsDiffer")
+	StatusStale           = Unavailable.reason("StatusStale")
+	NodeStatusStale       = Unavailable.reason("NodeStatusStale")
+	StuckTerminating      = Unavailable.reason("StuckTerminating")
+
+	ManifestDrift           = Posture.reason("ManifestDrift")
+	OutdatedVersion         = Posture.reason("OutdatedVersion")
+	RaftTimingInconsistent  = Posture.reason("RaftTimingInconsistent")
+	SafeguardOff            = Posture.reason("SafeguardOff")
+	NoRecentBackup          = Posture.reason("NoRecentBackup")
+	FilesTooOpen            = Posture.reason("FilesTooOpen")
+	WeakPKI                 = Posture.reason("WeakPKI")
+	ClockNotSynchronized    = Posture.reason("ClockNotSynchronized")
+	UndersizedHost          = Posture.reason("UndersizedHost")
+	WebhookCanLockCluster   = Posture.reason("WebhookCanLockCluster")
+	WebhookOnLeases         = Posture.reason("WebhookOnLeases")
+	EncryptionConfigDiffers = Posture.reason("EncryptionConfigDiffers")
+	UpgradeNote             = Posture.reason("UpgradeNote")
+	EvidenceIncomplete      = Posture.reason("EvidenceIncomplete")
+	SecretsInInput          = Posture.reason("SecretsInInput")
+
+	SharedFailureDomain = Layout.reason("SharedFailureDomain")
+	SingleControlPlane  = Layout.reason("SingleControlPlane")
 )

@@ -10,6 +10,8 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/running"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -17,6 +19,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "ADM101", Name: "fail-closed-webhook-without-backend", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
+	Component:  component.Extensions, Reason: reason.WebhookUnavailable,
 	Doc: analyze.Doc{
 		Title: "A webhook that refuses when it cannot be asked has nobody behind it",
 		Why: "With failurePolicy Fail every request the webhook matches is refused while its backend does not answer. If it matches pods, the backend's " +

@@ -7,6 +7,8 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/objects"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -14,7 +16,8 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "ADM102", Name: "webhook-can-lock-cluster", Scope: analyze.PerCluster, Audit: true,
 	Severities: []report.Severity{report.High, report.Medium},
-	Latent:     true,
+	Component:  component.Extensions, Reason: reason.WebhookCanLockCluster,
+	Latent: true,
 	Doc: analyze.Doc{
 		Title: "A webhook can lock the cluster, although it answers now",
 		Why: "An upgrade drains nodes and restarts everything once. A fail-closed webhook that is asked about the pods of kube-system, or about its own pods, " +

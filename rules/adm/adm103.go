@@ -11,13 +11,16 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "ADM103", Name: "webhook-on-leader-election", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium, report.Low},
-	Latent:     true,
+	Component:  component.Extensions, Reason: reason.WebhookOnLeases,
+	Latent: true,
 	Doc: analyze.Doc{
 		Title: "A webhook is asked about the objects leaders are elected with",
 		Why: "The controller manager and the scheduler renew a Lease in kube-system every 2 s and give up leadership after 10 s; a client waits 5 s for one renewal. " +
@@ -72,6 +75,7 @@ func leaderHooks(p *analyze.Pass) error {
 		f := analyze.Finding{Subject: "webhook " + h.label(), Severity: sev, Confidence: conf, Message: msg, Evidence: ev}
 		if i := slices.IndexFunc(refused, func(l logs.At) bool { return strings.Contains(l.Excerpt(), h.name) }); i >= 0 {
 			f.ObservedAt, f.Message = refused[i].Time, msg+"; it refused one"
+			f.Kind, f.Reason = report.Fault, reason.WebhookFailed
 			f.Evidence = append(f.Evidence, refused[i].See())
 		}
 		p.Report(f)

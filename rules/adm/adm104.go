@@ -10,6 +10,8 @@ import (
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -17,6 +19,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "ADM104", Name: "broken-webhook-wiring", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium, report.Low},
+	Component:  component.Extensions, Reason: reason.WebhookMisconfigured,
 	Doc: analyze.Doc{
 		Title: "A webhook or aggregated API cannot be called as it is written down",
 		Why: "The API server verifies the certificate of a webhook or an aggregated API with the caBundle of its configuration, and dials the port named there. " +

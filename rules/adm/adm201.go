@@ -10,6 +10,8 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 	"coldplane/rules/said"
@@ -18,6 +20,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "ADM201", Name: "aggregated-api-unavailable", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium},
+	Component:  component.Extensions, Reason: reason.APIServiceUnavailable,
 	Doc: analyze.Doc{
 		Title: "An aggregated API is not available",
 		Why: "The API server hands requests of that group on to a service that does not answer. Discovery is then incomplete, and whoever needs all of it waits: " +

@@ -13,6 +13,8 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -20,7 +22,8 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "ADM202", Name: "stuck-in-deletion", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium},
-	Symptom:    true,
+	Component:  component.Workloads, Reason: reason.StuckTerminating,
+	Symptom: true,
 	Doc: analyze.Doc{
 		Title: "A namespace or object does not get deleted",
 		Why: "Deletion waits for every finalizer to be taken off by its owner, and a namespace for everything in it. An aggregated API that does not answer, " +

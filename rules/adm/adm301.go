@@ -13,6 +13,8 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -20,6 +22,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "ADM301", Name: "encrypted-data-without-key", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.High},
+	Component:  component.APIServer, Reason: reason.EncryptionKeyMissing,
 	Doc: analyze.Doc{
 		Title: "Stored objects are encrypted with a key that an API server does not have, or cannot reach",
 		Why: "Every encrypted value names the provider and the key it was written with. If an API server's configuration has no such key, it cannot read " +

@@ -9,6 +9,8 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -16,7 +18,8 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "ADM302", Name: "encryption-configuration-differs", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium, report.Low},
-	Latent:     true,
+	Component:  component.APIServer, Reason: reason.EncryptionConfigDiffers,
+	Latent: true,
 	Doc: analyze.Doc{
 		Title: "Encryption at rest differs between API servers or is only partly applied",
 		Why: "Each API server encrypts with the first provider of its own file. Where the order differs, one writes what another may not read after the next rotation. " +

@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -16,6 +17,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "ADM401", Name: "unsafe-admission-or-authorization-flags", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.High, report.Low},
+	Component:  component.APIServer, Latent: true,
 	Doc: analyze.Doc{
 		Title: "Admission or authorization of the API server is switched to an unsafe value",
 		Why: "With AlwaysAllow everybody who is authenticated may do everything; without Node or RBAC kubelets and controllers are refused, or not held back. " +

@@ -23,7 +23,8 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "ADM402", Name: "kubeadm-rbac-missing", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium, report.Low},
-	Latent:     true, Kubeadm: true,
+	Component:  component.RBAC, Reason: reason.BindingMissing,
+	Latent: true, Kubeadm: true,
 	Doc: analyze.Doc{
 		Title: "A role binding that kubeadm's credentials need is missing",
 		Why: "Since 1.29 admin.conf is of the group kubeadm:cluster-admins, which may do nothing without its ClusterRoleBinding; only super-admin.conf goes past RBAC. " +

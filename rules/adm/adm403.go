@@ -9,12 +9,15 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "ADM403", Name: "api-server-overload", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Medium},
+	Component:  component.APIServer, Reason: reason.Overloaded,
 	Doc: analyze.Doc{
 		Title: "The API server turns requests or watchers away",
 		Why: "More requests come in than the API server's priority levels let through: clients get 429 and try again. Watchers that are too slow are closed, " +

@@ -13,13 +13,16 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "BUN101", Name: "evidence-missing", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Medium, report.Info},
-	Latent:     true,
+	Component:  component.Evidence, Reason: reason.EvidenceIncomplete,
+	Latent: true,
 	Doc: analyze.Doc{
 		Title: "Parts of the evidence are missing, so some questions stay open",
 		Why:   "A rule without its evidence answers unknown, which is not pass. Before an upgrade an open question about the store or the manifests is itself a reason to wait.",

@@ -9,12 +9,14 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/identity"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "BUN102", Name: "clusters-mixed", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.Medium},
+	Component:  component.Evidence,
 	Latent:     true,
 	Evidence:   true,
 	Doc: analyze.Doc{

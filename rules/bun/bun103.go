@@ -8,13 +8,16 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "BUN103", Name: "secrets-in-the-input", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.High, report.Info},
-	Latent:     true,
+	Component:  component.Evidence, Reason: reason.SecretsInInput,
+	Latent: true,
 	Doc: analyze.Doc{
 		Title: "The input holds secrets, or had them removed",
 		Why:   "A raw disk or snapshot holds every private key and every Secret: it must not be attached to a ticket as it is. Where keys were removed before, questions about them are answered from fingerprints or stay open.",

@@ -11,13 +11,16 @@ import (
 	"coldplane/analyze/logs/scan"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "BUN104", Name: "evidence-cut-off", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Info},
-	Latent:     true,
+	Component:  component.Evidence, Reason: reason.EvidenceIncomplete,
+	Latent: true,
 	Doc: analyze.Doc{
 		Title: "Logs are cut off, unreadable or of unknown time",
 		Why:   "What is missing at the beginning of a log may hold the cause; what ends early may hide that something still goes on. Times without a zone or year place events wrongly between nodes.",

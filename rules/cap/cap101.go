@@ -14,6 +14,8 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -21,6 +23,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "CAP101", Name: "etcd-nospace-alarm", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical},
+	Component:  component.EtcdCluster, Reason: reason.NoSpaceAlarm,
 	Doc: analyze.Doc{
 		Title: "etcd is full and refuses every write (NOSPACE alarm)",
 		Why: "Under the alarm etcd refuses puts, transactions with puts and lease grants; reads and pure deletes pass. kube-apiserver cannot compact " +

@@ -7,12 +7,15 @@ import (
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "CAP102", Name: "etcd-near-quota", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
+	Component:  component.EtcdCluster, Reason: reason.NearQuota, Latent: true,
 	Doc: analyze.Doc{
 		Title: "The database is close to its quota",
 		Why: "etcd compares the high water mark of its file, free pages included, with the quota. The first write that would cross it raises the NOSPACE alarm " +

@@ -7,12 +7,15 @@ import (
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/objects"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "CAP103", Name: "etcd-fragmentation", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium, report.Low},
+	Component:  component.EtcdCluster, Reason: reason.Fragmentation, Latent: true,
 	Doc: analyze.Doc{
 		Title: "Most of the database file is empty space, or giving it back stalls etcd",
 		Why: "Compaction frees pages inside the file and never shrinks it, and the quota counts the file. A database that is mostly free pages can raise " +

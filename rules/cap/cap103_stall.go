@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
@@ -27,6 +28,7 @@ func stalled(p *analyze.Pass) {
 				continue
 			}
 			p.Report(analyze.Finding{
+				Kind: report.Fault, Reason: reason.DefragmentationStall,
 				Node: n, Subject: "defragmentation of etcd", Severity: report.Medium, Confidence: report.Probable, ObservedAt: start.Time,
 				Message:  fmt.Sprintf("etcd was defragmented, from %s, %s, and answered nothing meanwhile: %s", bundle.FormatTime(start.Time), cmp.Or(took, "its end is not in the log"), what),
 				Evidence: []analyze.Evidence{start.See(), analyze.Context(victim.Ref(), victim.Excerpt())},

@@ -11,12 +11,15 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "CAP104", Name: "etcd-history-not-compacted", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium},
+	Component:  component.EtcdCluster, Reason: reason.HistoryNotCompacted, Latent: true,
 	Doc: analyze.Doc{
 		Title: "Old revisions are kept: nobody compacts etcd",
 		Why: "kube-apiserver compacts every five minutes and keeps five to ten minutes of history. When it does not, every update stays in the file, " +

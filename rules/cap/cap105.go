@@ -11,12 +11,15 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/objects"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "CAP105", Name: "etcd-filled-by-type", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium, report.Info},
+	Component:  component.EtcdCluster, Reason: reason.FilledByType, Latent: true,
 	Doc: analyze.Doc{
 		Title: "Which object types fill the database",
 		Why:   "What fills etcd decides what helps: a controller to stop, a history to compact or a type to delete. Counted over every revision that is kept.",

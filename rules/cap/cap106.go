@@ -13,12 +13,15 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "CAP106", Name: "event-storm", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium},
+	Component:  component.EtcdCluster, Reason: reason.EventStorm, Latent: true,
 	Doc: analyze.Doc{
 		Title: "Events flood the database",
 		Why:   "Events live one hour by default and are written by everything that fails in a loop. A storm fills etcd, delays other writes and hides the events that matter.",

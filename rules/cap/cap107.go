@@ -11,6 +11,8 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -18,7 +20,8 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "CAP107", Name: "oversized-objects", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium, report.Low},
-	Latent:     true,
+	Component:  component.EtcdCluster, Reason: reason.OversizedObjects,
+	Latent: true,
 	Doc: analyze.Doc{
 		Title: "Single objects are far too large",
 		Why:   "etcd refuses requests above 1.5 MiB by default. An object near that can soon be neither updated nor, when an update must come first, deleted; every revision of it is kept whole.",

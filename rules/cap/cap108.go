@@ -8,6 +8,8 @@ import (
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -15,7 +17,8 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "CAP108", Name: "etcd-quota-misconfigured", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium, report.Low},
-	Latent:     true, Kubeadm: true,
+	Component:  component.EtcdCluster, Reason: reason.QuotaMisconfigured,
+	Latent: true, Kubeadm: true,
 	Doc: analyze.Doc{
 		Title: "etcd's quota is set to an unsafe size",
 		Why: "Each member applies its own quota and the first to cross it stops writes for all. Below the present size the alarm is certain; above 8 GiB " +

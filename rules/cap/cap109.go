@@ -11,13 +11,16 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "CAP109", Name: "helm-release-history", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Medium, report.Low},
-	Latent:     true,
+	Component:  component.EtcdCluster, Reason: reason.HelmHistory,
+	Latent: true,
 	Doc: analyze.Doc{
 		Title: "Old Helm releases fill the database",
 		Why:   "Helm keeps every revision of a release as a Secret with the whole rendered chart. Without a limit they add up to the largest part of etcd.",

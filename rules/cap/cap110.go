@@ -9,12 +9,14 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
+	"coldplane/internal/component"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "CAP110", Name: "managed-fields-weight", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Medium, report.Low},
+	Component:  component.EtcdCluster,
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "managedFields and last-applied annotations outweigh the objects",

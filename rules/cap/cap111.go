@@ -7,12 +7,15 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/objects"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "CAP111", Name: "custom-resource-flood", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium},
+	Component:  component.EtcdCluster, Reason: reason.CustomResourceFlood, Latent: true,
 	Doc: analyze.Doc{
 		Title: "Custom resources flood the database",
 		Why:   "A controller that makes objects and does not clean them up fills etcd, and every list of the type grows with it until controllers and the API server run out of memory.",

@@ -11,12 +11,14 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "CAP112", Name: "garbage-left-behind", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Medium, report.Low},
+	Component:  component.Workloads,
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "Objects that nobody needs were left behind",

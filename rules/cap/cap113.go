@@ -12,12 +12,15 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "CAP113", Name: "hot-keys", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Medium, report.Info},
+	Component:  component.EtcdCluster, Reason: reason.HotKeys, Latent: true,
 	Doc: analyze.Doc{
 		Title: "A few keys are written again and again",
 		Why:   "Every update is a new revision until the next compaction. One controller in a loop can write more than all others together, and wear the disk under etcd, with hardly any live data.",

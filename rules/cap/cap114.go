@@ -6,12 +6,14 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "CAP114", Name: "etcd-growth-forecast", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium},
+	Component:  component.EtcdCluster,
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "The database is growing towards its quota",

@@ -9,12 +9,14 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "CAP115", Name: "etcd-file-system-too-small", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium},
+	Component:  component.Host,
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "The file system is smaller than what etcd may use",

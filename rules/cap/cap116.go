@@ -9,12 +9,14 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
+	"coldplane/internal/component"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "CAP116", Name: "foreign-data-in-etcd", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium, report.Info},
+	Component:  component.EtcdCluster,
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "etcd holds foreign data, or far too many leases",

@@ -3,12 +3,208 @@ package correlate
 import (
 	"cmp"
 	"slices"
-	"strings"
+	"time"
 
-	"coldplane/analyze/logs"
-	"coldplane/analyze/logs/signature"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
+
+// A graph is which finding explains which.
+type graph struct {
+	fs  []*report.Finding
+	out [][]arrow // by cause
+	in  []int     // arrows into each
+}
+
+type arrow struct {
+	to  int
+	fit fit
+}
+
+// build finds every arrow between findings, the most telling first, and leaves out those
+// that would close a cycle. An effect that has a specific cause gets no other.
+func build(m model, fs []*report.Finding) *graph {
+	g := &graph{fs: fs, out: make([][]arrow, len(fs)), in: make([]int, len(fs))}
+	var weak [][2]int
+	for i, a := range fs {
+		for j, b := range fs {
+			switch m.explains(a, b) {
+			case specific:
+				g.add(i, j, specific)
+			case possible:
+				weak = append(weak, [2]int{i, j})
+			}
+		}
+	}
+	settled := slices.Clone(g.in)
+	for _, w := range weak {
+		if settled[w[1]] == 0 || reason.ClassOf(fs[w[1]].Reason) == reason.Unavailable {
+			g.add(w[0], w[1], possible)
+		}
+	}
+	return g
+}
+
+func (g *graph) add(from, to int, f fit) {
+	if _, cycle := g.reach(to)[from]; !cycle {
+		g.out[from] = append(g.out[from], arrow{to, f})
+		g.in[to]++
+	}
+}
+
+// mark writes Explains and ExplainedBy.
+func (g *graph) mark() {
+	for i, as := range g.out {
+		for _, a := range as {
+			g.fs[i].Explains = append(g.fs[i].Explains, g.fs[a.to].ID)
+			g.fs[a.to].ExplainedBy = append(g.fs[a.to].ExplainedBy, g.fs[i].ID)
+		}
+	}
+}
+
+// reach maps a root, and every finding that it explains, to the one before it (-1 for the
+// root). Of several, that is the one nearest in the topology.
+func (g *graph) reach(root int) map[int]int {
+	from := map[int]int{root: -1}
+	for todo := []int{root}; len(todo) > 0; todo = todo[1:] {
+		i := todo[0]
+		for _, a := range g.out[i] {
+			before, seen := from[a.to]
+			if !seen {
+				todo = append(todo, a.to)
+			}
+			if !seen || before >= 0 && (from[i] == before || depth(g.fs[i].Component) > depth(g.fs[before].Component)) {
+				from[a.to] = i
+			}
+		}
+	}
+	return from
+}
+
+// A candidate is a finding that nothing explains.
+type candidate struct {
+	f         *report.Finding
+	i         int
+	from      map[int]int
+	explained []*report.Finding
+	score     float64
+	rank      int       // the gravest thing that it is or explains
+	onset     time.Time // of the earliest of these; zero when not known
+	several   bool      // other candidates have the same cause
+	confirmed bool      // a failure says the same in its own words
+}
+
+// candidates returns the findings that nothing explains, best first.
+func (g *graph) candidates(m model) (out []candidate) {
+	for i, f := range g.fs {
+		if g.in[i] > 0 || !f.Severity.AtLeast(report.Medium) {
+			continue
+		}
+		c := candidate{f: f, i: i, from: g.reach(i), rank: f.Severity.Rank(), confirmed: m.level(f) != diagnosed}
+		if f.Confidence == report.Possible && m.level(f) != observed { // of a failure only the cause is in doubt
+			c.rank = min(c.rank, report.Medium.Rank())
+		}
+		for j, h := range g.fs {
+			if _, ok := c.from[j]; !ok {
+				continue
+			}
+			c.score += severityWeight(h.Severity) * confidenceWeight(f.Confidence)
+			if t := h.ObservedAt; t != nil && (j == i || f.ObservedAt == nil) && (c.onset.IsZero() || t.Before(c.onset)) {
+				c.onset = *t
+			}
+			if j != i {
+				c.explained = append(c.explained, h)
+				c.rank = max(c.rank, min(h.Severity.Rank(), f.Severity.Rank()+1))
+			}
+		}
+		c.confirmed = c.confirmed || slices.ContainsFunc(g.out[i], func(a arrow) bool { return a.fit == specific && m.level(g.fs[a.to]) != diagnosed })
+		out = append(out, c)
+	}
+	slices.SortStableFunc(out, func(a, b candidate) int {
+		return cmp.Or(cmp.Compare(a.tier(), b.tier()), cmp.Compare(b.rank, a.rank), first(!a.pointsUpstream(), !b.pointsUpstream()),
+			first(a.confirmed, b.confirmed), first(a.located(), b.located()),
+			first(!a.onset.IsZero(), !b.onset.IsZero()), a.onset.Compare(b.onset),
+			cmp.Compare(b.score, a.score), cmp.Compare(depth(a.f.Component), depth(b.f.Component)),
+			cmp.Compare(a.f.Rule, b.f.Rule), cmp.Compare(a.f.Subject, b.f.Subject))
+	})
+	return out
+}
+
+// first orders the one for which something holds before the one for which it does not.
+func first(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	}
+	return 1
+}
+
+// A tier is how urgent a candidate is, the most urgent first.
+type tier int
+
+const (
+	outage tier = iota
+	criticalRisk
+	fault // short of high
+	highRisk
+	symptom // short of high
+	episode // over
+	risk
+	posture // how the cluster is built and maintained
+)
+
+func (c candidate) tier() tier {
+	grave, class := c.rank >= report.High.Rank(), reason.ClassOf(c.f.Reason)
+	harms := c.f.Kind != report.Risk || slices.ContainsFunc(c.explained, func(f *report.Finding) bool { return f.Kind != report.Risk })
+	switch {
+	case c.f.EndedAt != nil:
+		return episode
+	case harms && grave:
+		return outage
+	case harms && c.f.Kind == report.Symptom:
+		return symptom
+	case harms:
+		return fault
+	case c.f.Severity == report.Critical:
+		return criticalRisk
+	case class == reason.Layout, class == reason.Posture:
+		return posture
+	case grave:
+		return highRisk
+	}
+	return risk
+}
+
+// pointsUpstream reports a symptom that only says that something else does not answer.
+func (c candidate) pointsUpstream() bool {
+	return c.f.Kind == report.Symptom && reason.ClassOf(c.f.Reason) == reason.Unavailable
+}
+
+// located reports whether it names the flag or file to change.
+func (c candidate) located() bool {
+	return c.confirmed && c.f.Kind == report.Fault && (c.f.Args.Flag != "" || c.f.Args.Path != "")
+}
+
+// rivals are the faults that explain a grave symptom of the best one as well, with nothing
+// in the evidence to tell them apart.
+func rivals(best candidate, others []candidate) (out []candidate) {
+	for _, o := range others {
+		shares := slices.ContainsFunc(o.explained, func(f *report.Finding) bool {
+			return f.Severity.AtLeast(report.High) && slices.Contains(best.explained, f)
+		})
+		if shares && o.tier() == best.tier() && o.rank == best.rank && o.onset.Equal(best.onset) && o.score*rivalRatio > best.score && !best.confirmed && !o.confirmed &&
+			o.f.Kind == report.Fault && best.f.Kind == report.Fault && reason.ClassOf(o.f.Reason) != reason.ClassOf(best.f.Reason) {
+			out = append(out, o)
+		}
+	}
+	return out
+}
+
+// rivalRatio is how much better the best candidate must score than one that
+// explains the same symptoms.
+const rivalRatio = 1.5
 
 // severityWeight is what a finding is worth in a candidate's score.
 func severityWeight(s report.Severity) float64 {
@@ -33,168 +229,4 @@ func confidenceWeight(c report.Confidence) float64 {
 		return 0.7
 	}
 	return 0.4
-}
-
-// A graph is which finding can explain which.
-type graph struct {
-	fs  []*report.Finding
-	out [][]arrow // by cause
-	in  []int     // holding edges into each
-
-	helped [][]int // by finding: what contributed to it
-}
-
-type arrow struct {
-	to     int
-	weight float64
-}
-
-// build finds every edge that holds between findings.
-func build(fs []*report.Finding, es []compiled, clusters Clusters) *graph {
-	g := &graph{fs: fs, out: make([][]arrow, len(fs)), in: make([]int, len(fs)), helped: make([][]int, len(fs))}
-	texts := make([]string, len(fs))
-	for i, f := range fs {
-		texts[i] = text(f)
-	}
-	for i, a := range fs {
-		best := map[int]float64{}
-		for k := range es {
-			e := &es[k]
-			if !matches(e.cause, a) || !a.Severity.AtLeast(report.Medium) {
-				continue // hygiene explains no symptom
-			}
-			for j, b := range fs {
-				if i == j || !matches(e.effect, b) || clusters.apart(a, b) || !joined(e.join, a, b) || !inTime(e.edge, a, b) || layerOf(a) > layerOf(b) {
-					continue
-				}
-				if a.Confidence == report.Possible && b.Confidence != report.Possible && b.Severity.Rank() > a.Severity.Rank()+1 {
-					continue // one hint does not explain what is known and far graver
-				}
-				w := e.weight
-				switch {
-				case e.token == nil:
-				case e.token.MatchString(texts[j]):
-					w = 1
-				case saysWhy(b):
-					continue // it names another reason
-				}
-				if e.join != cluster && e.join != member && elsewhere(fs, e, b) {
-					w /= 2 // the same symptom stands on a node without the cause: not sufficient
-				}
-				best[j] = max(best[j], w)
-			}
-		}
-		for j := range fs {
-			if w, ok := best[j]; ok {
-				g.out[i] = append(g.out[i], arrow{j, w})
-			}
-		}
-	}
-	g.breakCycles()
-	for _, as := range g.out {
-		for _, a := range as {
-			g.in[a.to]++
-		}
-	}
-	return g
-}
-
-// saysWhy reports whether a dead container's own last words name a reason that
-// leaves no room for another: a full disk does not take a port.
-func saysWhy(f *report.Finding) bool {
-	return ownCause(f) || died(f, logs.ClassData, logs.ClassBehind, logs.ClassPanic)
-}
-
-// ownCause reports whether a symptom names what somebody has to change, as the last
-// words of a dead container may, so that there is no further cause to look for.
-func ownCause(f *report.Finding) bool {
-	return f.Rule == "HAV103" && strings.Contains(f.Message, "although its own check fails") || f.Rule == "STA302" && strings.HasPrefix(f.Message, "the kubelet does not start a control-plane pod") || f.Rule == "STA302" && f.Subject == "kube-vip" && signature.ConnError(f.Message) == signature.ConnUnknown || died(f, logs.ClassFlag, logs.ClassNoFlag, logs.ClassFile, logs.ClassPort, logs.ClassAddress, logs.ClassDisk, logs.ClassMembers, logs.ClassVersion, logs.ClassMachine, logs.ClassError)
-}
-
-// died reports whether a container ended for one of some reasons: the class its
-// message names first, before it quotes the program.
-func died(f *report.Finding, of ...logs.Class) bool {
-	if f.Rule != "STA302" {
-		return false
-	}
-	var why logs.Class
-	first := len(f.Message)
-	for _, c := range logs.Classes {
-		if i := strings.Index(f.Message, ": "+string(c)); i >= 0 && i < first {
-			why, first = c, i
-		}
-	}
-	return slices.Contains(of, why)
-}
-
-// contribute finds the contributions that hold.
-func (g *graph) contribute(es []compiled) {
-	for i, a := range g.fs {
-		for k := range es {
-			if !matches(es[k].cause, a) || !a.Severity.AtLeast(report.Medium) {
-				continue
-			}
-			for j, b := range g.fs {
-				if i != j && matches(es[k].effect, b) && joined(es[k].join, a, b) && !slices.Contains(g.helped[j], i) {
-					g.helped[j] = append(g.helped[j], i)
-				}
-			}
-		}
-	}
-}
-
-// elsewhere reports whether the effect's rule also fires on a node where no
-// cause of the edge does.
-func elsewhere(fs []*report.Finding, e *compiled, effect *report.Finding) bool {
-	for _, f := range fs {
-		if f.Rule != effect.Rule || f.Node == effect.Node || f.Node == "" || componentOf(f) != componentOf(effect) {
-			continue
-		}
-		if !slices.ContainsFunc(fs, func(c *report.Finding) bool { return matches(e.cause, c) && joined(e.join, c, f) }) {
-			return true
-		}
-	}
-	return false
-}
-
-// breakCycles keeps, of two findings that can explain each other, the arrow
-// from the lower layer, then the stronger, then the earlier one.
-func (g *graph) breakCycles() {
-	weight := func(i, j int) float64 {
-		for _, a := range g.out[i] {
-			if a.to == j {
-				return a.weight
-			}
-		}
-		return 0
-	}
-	for i := range g.out {
-		g.out[i] = slices.DeleteFunc(g.out[i], func(a arrow) bool {
-			back := weight(a.to, i)
-			if back == 0 {
-				return false
-			}
-			li, lj := layerOf(g.fs[i]), layerOf(g.fs[a.to])
-			c := cmp.Or(cmp.Compare(li, lj), cmp.Compare(back, a.weight), cmp.Compare(g.fs[i].Rule, g.fs[a.to].Rule), cmp.Compare(i, a.to))
-			return c > 0
-		})
-	}
-}
-
-// reach is every finding a root explains, with the product of the weights on
-// its best path and the finding before it.
-func (g *graph) reach(root int) (weight map[int]float64, from map[int]int) {
-	weight, from = map[int]float64{root: 1}, map[int]int{root: -1}
-	todo := []int{root}
-	for len(todo) > 0 {
-		i := todo[0]
-		todo = todo[1:]
-		for _, a := range g.out[i] {
-			if w := weight[i] * a.weight; w > weight[a.to]+1e-9 && a.to != root {
-				weight[a.to], from[a.to] = w, i
-				todo = append(todo, a.to)
-			}
-		}
-	}
-	return weight, from
 }

@@ -13,20 +13,41 @@ import (
 // incident.
 const lead = 10 * time.Minute
 
-// standing are rules whose findings are to be settled soon and stop nothing
-// today: a member without a vote is no incident.
-var standing = map[string]bool{"QRM102": true}
+// failing reports whether a finding shows a grave failure that is going on.
+func failing(f *report.Finding) bool {
+	return f.Kind != report.Risk && f.EndedAt == nil && f.Severity.AtLeast(report.High)
+}
+
+// incidentState says whether something is failing, has failed, or was seen to work.
+func incidentState(r *report.Report) report.IncidentState {
+	ended := false
+	for i := range r.Findings {
+		if failing(&r.Findings[i]) {
+			return report.IncidentOngoing
+		}
+		ended = ended || r.Findings[i].EndedAt != nil
+	}
+	switch control := r.Verdict.Control; {
+	case control == report.PlaneDown, control == report.PlaneDegraded:
+		return report.IncidentOngoing
+	case ended:
+		return report.IncidentEnded
+	case control == report.PlaneUp:
+		return report.IncidentNone
+	}
+	return report.IncidentUnknown
+}
 
 // incident finds the span of time in which things went wrong: back from the
 // earliest grave finding that is no lasting circumstance, over the signs in the
 // timeline that stand close enough before, up to the time of the evidence. nil
 // when nothing grave is active.
-func incident(r *report.Report, traits map[string]Traits) *report.Incident {
+func incident(r *report.Report) *report.Incident {
 	var in *report.Incident
 	var grave *report.Finding // the first of them
 	for i := range r.Findings {
 		f := &r.Findings[i]
-		if !f.Severity.AtLeast(report.High) || traits[f.Rule].Latent || background[f.Rule] || standing[f.Rule] {
+		if !failing(f) {
 			continue
 		}
 		if grave == nil {
@@ -46,14 +67,14 @@ func incident(r *report.Report, traits map[string]Traits) *report.Incident {
 			return nil
 		}
 		last := signs[len(signs)-1]
-		in = &report.Incident{From: last.Time, Why: opening(last)}
+		in = &report.Incident{From: last.Time, Why: firstSign(last)}
 		if last.Text == lastWrite {
 			in.Why = short(grave.Rule + ": " + grave.Message)
 		}
 	}
 	for i := len(signs) - 1; i >= 0; i-- {
 		if s := signs[i]; s.Time.Before(in.From) && in.From.Sub(s.Time) <= lead && s.Text != lastWrite {
-			in.From, in.Why = s.Time, opening(s)
+			in.From, in.Why = s.Time, firstSign(s)
 		}
 	}
 	in.From, in.To = in.From.UTC(), in.From.UTC()
@@ -80,7 +101,7 @@ func spells(events []report.Event) []report.Incident {
 			calm = e.Time
 		case e.Kind != report.EventMark && e.Kind != report.EventGap || e.Text == lastWrite:
 		case len(out) == 0 || !calm.IsZero() && e.Time.Sub(calm) >= rest:
-			out, calm = append(out, report.Incident{From: e.Time.UTC(), To: e.Time.UTC(), Why: opening(e)}), time.Time{}
+			out, calm = append(out, report.Incident{From: e.Time.UTC(), To: e.Time.UTC(), Why: firstSign(e)}), time.Time{}
 		default:
 			out[len(out)-1].To, calm = e.Time.UTC(), time.Time{}
 		}
@@ -128,7 +149,7 @@ func latest(r *report.Report) {
 // by itself; the gap after it is.
 const lastWrite = "last write the store remembers"
 
-func opening(e report.Event) string {
+func firstSign(e report.Event) string {
 	s := e.Source + ": " + e.Text
 	if e.Node != "" {
 		s = e.Node + " " + s

@@ -19,18 +19,18 @@ func TestShort(t *testing.T) {
 	}
 }
 
-// A learner is to be promoted, and nothing stands still because of it.
-func TestLearnerIsNoIncident(t *testing.T) {
+// Nothing stands still because of a risk.
+func TestRiskIsNoIncident(t *testing.T) {
 	at := time.Date(2026, 5, 1, 10, 0, 0, 0, time.UTC)
 	asOf := at.Add(5 * time.Minute)
 	r := &report.Report{AsOf: &asOf,
-		Findings: []report.Finding{{Rule: "QRM102", Severity: report.High}},
+		Findings: []report.Finding{{Rule: "PKI102", Kind: report.Risk, Severity: report.High}},
 		Timeline: []report.Event{{Time: at, Kind: report.EventMark, Source: "etcd", Text: lastWrite}}}
-	if in := incident(r, nil); in != nil {
+	if in := incident(r); in != nil {
 		t.Errorf("%+v", in)
 	}
 	r.Findings = append(r.Findings, report.Finding{Rule: "NOD106", Severity: report.High})
-	if in := incident(r, nil); in == nil || !in.From.Equal(at) {
+	if in := incident(r); in == nil || !in.From.Equal(at) {
 		t.Errorf("%+v", in)
 	}
 }

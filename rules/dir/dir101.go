@@ -9,6 +9,8 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -16,6 +18,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "DIR101", Name: "etcd-data-outside-hostpath", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High},
+	Component:  component.Etcd, Reason: reason.DataOutsideHostPath,
 	Doc: analyze.Doc{
 		Title: "etcd writes its data into the container instead of the host",
 		Why: "What lies under no hostPath mount is part of the container's own layer, and goes when the container is made anew: at the next change of the " +

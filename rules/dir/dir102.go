@@ -14,13 +14,16 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "DIR102", Name: "etcd-data-dir-not-in-kubeadm-config", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
-	Kubeadm:    true,
+	Component:  component.Etcd, Reason: reason.DataDirMismatch, Latent: true,
+	Kubeadm: true,
 	Doc: analyze.Doc{
 		Title: "etcd's live data directory is not the one kubeadm remembers",
 		Why: "kubeadm upgrade writes the etcd manifest anew from kubeadm-config and copies the directory named there to " +

@@ -16,6 +16,8 @@ import (
 	"coldplane/analyze/provenance"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 	"coldplane/rules/said"
@@ -24,6 +26,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "DIR103", Name: "etcd-data-dir-empty", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High},
+	Component:  component.Etcd, Reason: reason.DataDirEmpty,
 	Doc: analyze.Doc{
 		Title: "etcd's data directory is empty although the cluster has data",
 		Why: "The etcd volume is made when it is missing, and etcd started on an empty directory founds a brand-new, empty cluster unless its flags say that it " +

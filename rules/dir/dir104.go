@@ -13,6 +13,8 @@ import (
 	"coldplane/analyze/provenance"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -20,6 +22,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "DIR104", Name: "several-etcd-data-dirs", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.High, report.Medium, report.Info},
+	Component:  component.Etcd, Reason: reason.SeveralDataDirs,
 	Doc: analyze.Doc{
 		Title: "The node holds several etcd data directories",
 		Why: "Only one of them is the cluster. After a restore into a new directory the manifest must mount that one, or the restore has no effect; and a " +

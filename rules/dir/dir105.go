@@ -18,12 +18,15 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "DIR105", Name: "etcd-data-dir-damaged-or-littered", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low, report.Info},
+	Component:  component.Etcd, Reason: reason.DataCorrupt,
 	Doc: analyze.Doc{
 		Title: "Damaged or leftover files in an etcd data directory",
 		Why: "etcd stops at a database whose pages do not fit together, at a log with a gap or a wrong checksum, and at a database older than its snapshot. A log with a hole in its newest " +
@@ -197,7 +200,7 @@ func (in *inspection) locked(l *logs.Node) {
 	if s, ok := l.Last(signature.Etcd, "kvstore-restored", "member-published", "etcd-serving"); ok && !s.Time.Before(h.Time) {
 		return
 	}
-	in.add(analyze.Finding{Subject: "etcd database lock", Severity: report.High, Confidence: report.Probable, ObservedAt: h.Time,
+	in.add(analyze.Finding{Subject: "etcd database lock", Reason: reason.DuplicateManifest, Reported: true, Severity: report.High, Confidence: report.Probable, ObservedAt: h.Time,
 		Message:  "etcd waits for its database, which another process holds, or which is very slow to open",
 		Evidence: []analyze.Evidence{h.See()},
 		Fix: []report.Step{{Text: "Find the process that has the file open: an etcd container that was not stopped, or a tool. Stop that one; delete neither the file nor the lock.",
@@ -215,7 +218,7 @@ func (in *inspection) strangers(l *logs.Node) {
 	if float64(len(hits)) > in.p.Param("snapdbs") {
 		sev = report.Medium
 	}
-	in.add(analyze.Finding{Subject: "temporary files in member/snap", Severity: sev, Confidence: report.Probable, ObservedAt: hits[0].Time,
+	in.add(analyze.Finding{Subject: "temporary files in member/snap", Reason: reason.LeftoverFiles, Severity: sev, Confidence: report.Probable, ObservedAt: hits[0].Time,
 		Message:  fmt.Sprintf("etcd met %s of interrupted snapshots in its data directory (tmp*): each may be as large as the database, and nothing deletes them", plural(len(hits), "temporary file")),
 		Evidence: []analyze.Evidence{hits[len(hits)-1].See()},
 		Fix: []report.Step{{Text: "See how much they take. With etcd stopped, delete tmp* in member/snap; never db, *.snap or anything in member/wal.", Command: "du -sh /var/lib/etcd/member/*; ls -lh /var/lib/etcd/member/snap"},
@@ -262,7 +265,7 @@ func (in *inspection) logs() bool {
 		what += ": " + d
 	}
 	in.add(analyze.Finding{
-		Subject: "etcd data directory", Severity: report.Critical, Confidence: report.Probable, ObservedAt: h.Time,
+		Subject: "etcd data directory", Reported: true, Severity: report.Critical, Confidence: report.Probable, ObservedAt: h.Time,
 		Message:  "etcd could not use its data directory: " + lowerFirst(what) + logKind(h),
 		Evidence: []analyze.Evidence{h.See()},
 	}, false, false)
@@ -310,7 +313,7 @@ func (in *inspection) backups(dirs etcdwal.Dirs) {
 		return
 	}
 	evidence[0].Role = report.RoleSubject
-	in.add(analyze.Finding{Subject: "kubeadm's etcd backups", Severity: report.Low,
+	in.add(analyze.Finding{Subject: "kubeadm's etcd backups", Kind: report.Risk, Reason: reason.LeftoverFiles, Severity: report.Low,
 		Message:  fmt.Sprintf("%d copies of the etcd data directory, %s in all, lie unencrypted under /etc/kubernetes/tmp", len(evidence), bundle.FormatBytes(total)),
 		Evidence: evidence,
 		Fix:      []report.Step{{Text: "Move the ones still wanted off the node and delete the others; they hold every Secret of the cluster in clear unless encryption at rest is on."}},

@@ -15,6 +15,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/decode/walframe"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
@@ -433,7 +434,7 @@ func (in *inspection) litter(dir string, items []litter) {
 		count[l.kind]++
 	}
 	one := func(kind etcdwal.LeftoverKind, sev report.Severity, what, fix string) {
-		f := analyze.Finding{Subject: fmt.Sprintf("%s files in %s", kind, dir), Severity: sev, Message: what, Fix: []report.Step{{Text: fix}}}
+		f := analyze.Finding{Subject: fmt.Sprintf("%s files in %s", kind, dir), Reason: reason.LeftoverFiles, Severity: sev, Message: what, Fix: []report.Step{{Text: fix}}}
 		for _, l := range items {
 			if l.kind == kind && len(f.Evidence) < 10 {
 				f.Evidence = append(f.Evidence, analyze.Context(l.ref, l.text()))

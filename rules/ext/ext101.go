@@ -12,6 +12,8 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -19,6 +21,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "EXT101", Name: "external-etcd-endpoints-inconsistent", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.High},
+	Component:  component.APIServer, Reason: reason.ExternalEtcdMismatch,
 	Doc: analyze.Doc{
 		Title: "The API servers do not use the external etcd that kubeadm remembers",
 		Why: "Every API server of a cluster must talk to the same etcd. One that is given other endpoints does not start, or serves another store; and what is " +

@@ -8,12 +8,14 @@ import (
 	"coldplane/analyze/endpoint"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "EXT102", Name: "external-etcd-without-redundancy", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Medium},
+	Component:  component.EtcdCluster,
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "The external etcd is reached through one endpoint, or has fewer than three members",

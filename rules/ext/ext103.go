@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -15,6 +16,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "EXT103", Name: "local-etcd-beside-external", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.High, report.Low},
+	Component:  component.Etcd,
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "A local etcd runs on a control-plane node although an external one is configured",

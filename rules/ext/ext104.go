@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/releases"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -15,6 +16,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "EXT104", Name: "external-etcd-too-old-or-plain", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High},
+	Component:  component.Kubeadm,
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "The external etcd is too old for kubeadm, or is reached without TLS",

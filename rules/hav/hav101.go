@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -19,6 +20,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "HAV101", Name: "no-stable-control-plane-endpoint", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium},
+	Component:  component.Endpoint,
 	Latent:     true, Kubeadm: true,
 	Doc: analyze.Doc{
 		Title: "The cluster has no control-plane endpoint that outlives a node",

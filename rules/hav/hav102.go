@@ -7,14 +7,17 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "HAV102", Name: "endpoint-health-check-blind", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Medium},
-	Latent:     true,
+	Component:  component.Endpoint, Reason: reason.HealthCheckBlind,
+	Latent: true,
 	Doc: analyze.Doc{
 		Title: "The load balancer or virtual address cannot see whether the API is healthy",
 		Why:   "A balancer that only opens a TCP connection, or an address that moves only when its host dies, goes on sending clients to an API server that accepts connections and answers nothing.",

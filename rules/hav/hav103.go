@@ -16,6 +16,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -23,7 +25,8 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "HAV103", Name: "endpoint-open-api-unusable", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
-	Symptom:    true,
+	Component:  component.Endpoint, Reason: reason.EndpointUnusable,
+	Symptom: true,
 	Doc: analyze.Doc{
 		Title: "The API cannot be used through its endpoint",
 		Why: "An open port says nothing about the API behind it: TCP, TLS, /livez, /readyz and an authenticated read are five different answers. When reads " +
@@ -38,39 +41,39 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants:  []analyze.Need{objects.Cluster},
 	Run:    apiUnusable,
 	Fallback: withOwnVIP(said.In(
-		said.Line{IDs: []string{"etcd-check-failed"}, Subject: "API server", Severity: report.High,
+		said.Line{IDs: []string{"etcd-check-failed"}, Subject: "API server", Component: component.APIServer, Severity: report.High,
 			Says: "the API server runs and cannot use its store"},
 		said.Line{IDs: []string{"backend-down"}, With: []string{"api", "kube", "k8s", "master", "control", "6443"}, Until: []string{"backend-up"}, Subject: "balancer", Severity: report.High,
 			Says: "no API server answers the load balancer's checks"},
-		said.Line{IDs: []string{"vrrp-script-failed"}, Until: []string{"vrrp-script-succeeded"}, Past: 30 * 24 * time.Hour, Over: holdsNot, Subject: "virtual address", Severity: report.High, Fix: heavier,
+		said.Line{IDs: []string{"vrrp-script-failed"}, Until: []string{"vrrp-script-succeeded"}, Past: 30 * 24 * time.Hour, Over: holdsNot, Kind: report.Fault, Reason: reason.HealthCheckBlind, Subject: "virtual address", Severity: report.High, Fix: heavier,
 			Says: "keepalived holds the virtual address on this node although its own check fails here"},
 		said.Line{IDs: []string{"grpc-transport-failed"}, By: signature.APIServer, With: []string{":2379"}, Without: []string{"context canceled", "operation was canceled"}, Past: time.Minute,
-			Until: []string{"etcd-serving", "serving-securely"}, Over: wroteSince, Subject: "API server", Severity: report.High,
+			Until: []string{"etcd-serving", "serving-securely"}, Over: wroteSince, Subject: "API server", Component: component.APIServer, Severity: report.High,
 			Says: "the API server does not reach etcd"},
 		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.Any &^ signature.VIP, With: []string{"in the time allotted", "request timed out", "deadline exceeded", "connection refused", "i/o timeout", "no route to host"}, Lasting: 2 * time.Minute, Past: time.Minute,
-			Over: speaksItself, Subject: "API server", Severity: report.Medium,
+			Over: speaksItself, Subject: "API server", Component: component.APIServer, Severity: report.Medium,
 			Says: "controllers get no answer when they renew their leases"},
 		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.VIP, With: silent, Until: []string{"lease-acquired"}, Lasting: 2 * time.Minute, Past: time.Minute, Over: servesNot, Subject: "virtual address", Severity: report.High, Fix: askYourself,
 			Says: "kube-vip does not reach the API server to get its lease, although that of its own node runs: nobody announces the virtual address"},
-		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.VIP, With: silent, Until: []string{"lease-acquired"}, Lasting: 30 * time.Second, Past: time.Minute, Over: speaksItself, Subject: "virtual address", Severity: report.High, Fix: askYourself,
+		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.VIP, With: silent, Until: []string{"lease-acquired"}, Lasting: 30 * time.Second, Past: time.Minute, Over: speaksItself, Component: component.Client, Subject: "virtual address", Severity: report.High, Fix: askYourself,
 			Says: "kube-vip gets no answer where it looks for the API server, and without its lease nobody announces the virtual address"},
-		said.Line{IDs: []string{"etcd-request-timeout"}, By: signature.Events | signature.APIServer, Past: 5 * time.Minute, Over: etcdSpeaks, Subject: "API server", Severity: report.High,
+		said.Line{IDs: []string{"etcd-request-timeout"}, By: signature.Events | signature.APIServer, Past: 5 * time.Minute, Over: etcdSpeaks, Subject: "API server", Component: component.APIServer, Severity: report.High,
 			Says: "etcd does not answer the API server in time: it has no majority, or its disk is too slow",
 			Fix: []report.Step{
 				{Text: "Ask every member whether it is healthy and who leads.", Command: "etcdctl endpoint status --cluster -w table; etcdctl endpoint health --cluster"},
 				{Text: "Then read etcd's own log: lost peers, elections and slow writes stand there.", Command: "crictl logs --tail 100 $(crictl ps -a --name etcd -q | head -1)"},
 			}},
-		said.Line{IDs: []string{"kubectl-no-answer"}, Over: speaksItself, Subject: "API endpoint", Severity: report.Medium, Fix: nobodyThere,
+		said.Line{IDs: []string{"kubectl-no-answer"}, Over: speaksItself, Component: component.Client, Subject: "API endpoint", Severity: report.Medium, Fix: nobodyThere,
 			Says: "something answers where kubectl looks for the API server, and it is not an API server that works"},
 		said.Line{IDs: waiting, With: silent, Lasting: 5 * time.Minute, Past: 5 * time.Minute,
-			Over: speaksItself, Subject: "API endpoint", Severity: report.High, Fix: nobodyThere,
+			Over: speaksItself, Component: component.Client, Subject: "API endpoint", Severity: report.High, Fix: nobodyThere,
 			Says: "the kubelet gets no answer from the API endpoint"},
 		said.Line{IDs: waiting, With: silent, Without: []string{"//127.0.0.1", "//localhost"}, Lasting: 5 * time.Minute, Past: time.Minute,
 			Over: servesNot, Subject: "API endpoint", Severity: report.High, Fix: between,
 			Says: "the kubelet gets no answer from the API endpoint, although the API server of its own node runs"},
 		said.Line{IDs: []string{"service-address-unreachable"}, Past: 2 * time.Minute, Subject: "service address of the API", Severity: report.High, Fix: noService,
 			Says: "pods do not reach the API server by its service address"},
-		said.Line{IDs: []string{"kubectl-refused"}, Without: []string{"localhost:8080"}, Over: speaksItself, Subject: "API endpoint", Severity: report.High, Fix: nobodyThere,
+		said.Line{IDs: []string{"kubectl-refused"}, Without: []string{"localhost:8080"}, Over: speaksItself, Component: component.Client, Subject: "API endpoint", Severity: report.High, Fix: nobodyThere,
 			Says: "nothing listens where kubectl looks for the API server"},
 	)),
 })

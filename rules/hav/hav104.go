@@ -13,6 +13,8 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -20,7 +22,8 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "HAV104", Name: "api-servers-differ-from-records", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium},
-	Symptom:    true,
+	Component:  component.Endpoint, Reason: reason.EndpointsDiffer,
+	Symptom: true,
 	Doc: analyze.Doc{
 		Title: "The kubernetes Service lists other API servers than those that run",
 		Why:   "Pods reach the API through the addresses in default/kubernetes. A dead address there makes a share of their requests time out; a missing one wastes a healthy server.",

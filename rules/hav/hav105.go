@@ -15,6 +15,8 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/vip"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -22,6 +24,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "HAV105", Name: "virtual-address-on-two-nodes", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium},
+	Component:  component.Endpoint, Reason: reason.DuplicateVIP,
 	Doc: analyze.Doc{
 		Title: "Two nodes hold the virtual address of the API at once",
 		Why: "Switches and hosts then send packets now to one node, now to the other: connections break at random, and a client may reach the node whose API " +

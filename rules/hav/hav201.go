@@ -9,13 +9,16 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "HAV201", Name: "status-is-the-last-observation", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.Medium, report.Info},
-	Symptom:    true,
+	Component:  component.Workloads, Reason: reason.StatusStale,
+	Symptom: true,
 	Doc: analyze.Doc{
 		Title: "What the objects say is the last observation, not the present",
 		Why: "Ready and Running are what somebody wrote last. When nothing can be written any more, everything stays as it was: nodes look Ready that are off, " +

@@ -15,13 +15,16 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "HAV202", Name: "node-status-contradicts-processes", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium},
-	Symptom:    true,
+	Component:  component.Node, Reason: reason.NodeStatusStale,
+	Symptom: true,
 	Doc: analyze.Doc{
 		Title: "A node's status and the processes on it contradict each other",
 		Why: "NotReady means that the kubelet does not report, not that the node is dead: etcd and the API server may run on. Removing such a node's member takes a " +

@@ -15,12 +15,14 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "HAV301", Name: "no-leader-of-controllers", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium},
+	Reason:     reason.NoLeader,
 	Symptom:    true,
 	Doc: analyze.Doc{
 		Title: "No controller-manager or scheduler leads",

@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -16,6 +17,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "HAV302", Name: "leader-election-off-or-flapping", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.Medium},
+	Reason:     reason.LeaseLost,
 	Symptom:    true,
 	Doc: analyze.Doc{
 		Title: "Leader election of controller-manager or scheduler is off, or flaps",
@@ -60,7 +62,7 @@ func election(p *analyze.Pass) error {
 		}
 		if len(off) > 0 && instances > 1 {
 			off[0].Role = report.RoleSubject
-			p.Report(analyze.Finding{Subject: c, Severity: report.Critical, Message: fmt.Sprintf("%s runs on %d nodes with leader election off on %d", c, instances, len(off)), Evidence: off})
+			p.Report(analyze.Finding{Subject: c, Severity: report.Critical, Kind: report.Fault, Reason: reason.LeaderElectionOff, Message: fmt.Sprintf("%s runs on %d nodes with leader election off on %d", c, instances, len(off)), Evidence: off})
 		}
 		logs.SortHits(lost)
 		for i := range lost {

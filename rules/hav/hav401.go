@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -19,6 +20,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "HAV401", Name: "dns-on-one-node", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium, report.Low, report.Info},
+	Component:  component.Workloads,
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "Cluster DNS depends on one node",

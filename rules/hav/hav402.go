@@ -10,6 +10,8 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -17,6 +19,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "HAV402", Name: "control-planes-and-etcd-members-disagree", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Low},
+	Component:  component.EtcdCluster, Reason: reason.MembersAndNodesDisagree, Symptom: true,
 	Doc: analyze.Doc{
 		Title: "Control-plane Nodes and etcd members are not the same machines",
 		Why: "kubeadm runs one etcd member on every control-plane node. A control-plane Node without a member joined only half way; a member without such a Node was left behind when its machine was removed, " +

@@ -7,13 +7,16 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "HAV403", Name: "single-control-plane", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Medium, report.Low, report.Info},
-	Latent:     true,
+	Component:  component.Cluster, Reason: reason.SingleControlPlane,
+	Latent: true,
 	Doc: analyze.Doc{
 		Title: "The cluster has one control-plane node",
 		Why:   "When it dies, nothing is scheduled, replaced or changed any more; pods that run go on. Without a copy of etcd's data and of /etc/kubernetes/pki elsewhere, the cluster is gone with its disk.",

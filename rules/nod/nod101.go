@@ -14,13 +14,16 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "NOD101", Name: "disk-full", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
+	Component:  component.Host, Reason: reason.DiskFull,
 	Doc: analyze.Doc{
 		Title: "A file system the control plane needs is full or nearly full",
 		Why: "etcd ends when it cannot write its log. The kubelet deletes images and evicts pods before that, and at the limit it can neither write a " +

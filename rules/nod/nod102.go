@@ -12,6 +12,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
@@ -21,7 +23,8 @@ type mount = hostfacts.Mount
 var _ = Rules.Add(&analyze.Rule{
 	ID: "NOD102", Name: "etcd-on-unsuitable-storage", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
-	Latent:     true,
+	Component:  component.Host, Reason: reason.UnsuitableStorage,
+	Latent: true,
 	Doc: analyze.Doc{
 		Title: "etcd's data lies on storage that does not suit it",
 		Why: "A tmpfs or a container layer is gone after a reboot. Network file systems keep neither the locks nor the durability etcd relies on. A " +

@@ -12,12 +12,15 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "NOD104", Name: "swap-conflicts-with-kubelet", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.High, report.Low},
+	Component:  component.Kubelet, Reason: reason.SwapEnabled,
 	Doc: analyze.Doc{
 		Title: "Swap is on and the kubelet does not accept that",
 		Why:   "With failSwapOn, the default, the kubelet ends at its next start when any swap is active. The node works until then: swap often comes back with a reboot through /etc/fstab.",

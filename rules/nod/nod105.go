@@ -16,13 +16,16 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "NOD105", Name: "cgroup-driver-mismatch", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.High},
+	Component:  component.Kubelet, Reason: reason.CgroupDriverMismatch,
 	Doc: analyze.Doc{
 		Title: "kubelet and runtime use different cgroup drivers",
 		Why: "With two managers of the same control groups, systemd removes what the other made: sandboxes change or vanish, and control-plane containers " +

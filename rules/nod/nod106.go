@@ -12,6 +12,8 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -19,6 +21,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "NOD106", Name: "kubelet-down", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High},
+	Component:  component.Kubelet, Reason: reason.KubeletDown,
 	Doc: analyze.Doc{
 		Title: "The kubelet is down or restarts again and again",
 		Why: "Without the kubelet nothing on the node is started, restarted or reported: containers that run go on, those that end stay down, edits of " +
@@ -40,6 +43,7 @@ var _ = Rules.Add(&analyze.Rule{
 func kubeletDown(p *analyze.Pass) error {
 	var ev []analyze.Evidence
 	var fix []report.Step
+	var why report.Reason
 	looked, down, what := false, false, ""
 	if l, err := host.Units.Try(p, p.Node()); err == nil {
 		for i, u := range l.Items {
@@ -71,7 +75,9 @@ func kubeletDown(p *analyze.Pass) error {
 				down, what = true, "ending"
 			}
 			what += ": " + e.cause
-			fix = e.fix
+			if fix = e.fix; reason.ClassOf(e.reason) == reason.Credential { // a certificate can explain that, and no other exit
+				why = e.reason
+			}
 			ev = append(ev, analyze.Context(e.stream.Ref(e.line, e.offset), e.excerpt))
 			if u, ok := n.Last(signature.Systemd, "unit-process-exited", "unit-restarted"); ok && strings.HasPrefix(u.Value("unit"), "kubelet") {
 				ev = append(ev, analyze.Context(u.Ref(), u.Excerpt()))
@@ -91,7 +97,7 @@ func kubeletDown(p *analyze.Pass) error {
 		sev = report.Critical
 		what += "; " + dead + " is down and nothing will start it"
 	}
-	p.Report(analyze.Finding{Subject: "kubelet", Severity: sev, Message: "the kubelet is " + what, Evidence: ev, Fix: fix})
+	p.Report(analyze.Finding{Subject: "kubelet", Severity: sev, Message: "the kubelet is " + what, Evidence: ev, Fix: fix, Reason: why, Reported: why != ""})
 	return nil
 }
 

@@ -57,6 +57,7 @@ type end struct {
 	cause   string
 	excerpt string
 	fix     []report.Step
+	reason  report.Reason // of the text, if it has one
 }
 
 // ends lists what shows that the kubelet ended: a text that it ends with, a
@@ -68,11 +69,14 @@ func ends(n *logs.Node) []end {
 			if !h.Stat.Program.Known() && !strings.Contains(h.Excerpt(), "ubelet") {
 				continue // words of any component, in a log nobody signed
 			}
+			if h.Stat.Sig.Effect == signature.Fatal && !n.EndedWith(h) {
+				continue
+			}
 			fix := f.fix
 			if file := h.Value("err"); f.id == "checkpoint-invalid" && file != "" {
 				fix = newState(file)
 			}
-			out = append(out, end{h.Time, h.Stream, h.Line, h.Offset, i, f.what + inBrackets(cmp.Or(h.Value("flag"), h.Value("gate"), h.Value("err"))), h.Excerpt(), fix})
+			out = append(out, end{h.Time, h.Stream, h.Line, h.Offset, i, f.what + inBrackets(cmp.Or(h.Value("flag"), h.Value("gate"), h.Value("err"))), h.Excerpt(), fix, h.Stat.Sig.Reason})
 		}
 	}
 	exits := n.Hits(signature.Systemd, "unit-process-exited")
@@ -81,11 +85,16 @@ func ends(n *logs.Node) []end {
 	})
 	if len(exits) > 1 { // one is what a restart by hand can look like
 		for _, h := range exits {
-			out = append(out, end{h.Time, h.Stream, h.Line, h.Offset, len(fatalKubelet) + 1, "its process exits with status " + h.Value("status") + " again and again", h.Excerpt(), nil})
+			out = append(out, end{h.Time, h.Stream, h.Line, h.Offset, len(fatalKubelet) + 1, "its process exits with status " + h.Value("status") + " again and again", h.Excerpt(), nil, ""})
 		}
 	}
 	for _, l := range n.Fatal(signature.Kubelet) {
-		out = append(out, end{l.Time, l.Stream, l.Number, l.Offset, len(fatalKubelet), "it crashed" + inBrackets(l.Message), l.Excerpt, nil})
+		out = append(out, end{l.Time, l.Stream, l.Number, l.Offset, len(fatalKubelet), "it crashed" + inBrackets(l.Message), l.Excerpt, nil, ""})
+	}
+	for _, e := range n.Ended(signature.Kubelet) {
+		if l := e.Line; !e.Orderly {
+			out = append(out, end{l.Time, e.Stream, l.Number, l.Offset, len(fatalKubelet), "it ended with an error" + inBrackets(l.Message), l.Excerpt, nil, e.Reason})
+		}
 	}
 	return out
 }

@@ -16,6 +16,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 	"coldplane/rules/said"
@@ -24,6 +26,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "NOD107", Name: "container-runtime-down", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
+	Component:  component.Runtime, Reason: reason.RuntimeDown,
 	Doc: analyze.Doc{
 		Title: "The container runtime is down, or cannot start control-plane containers",
 		Why: "Running containers survive a runtime that is down, but nothing new starts and the kubelet sees nothing. A control-plane image that is neither " +
@@ -81,11 +84,6 @@ func runtimeDown(p *analyze.Pass) error {
 // runtimeWords judges what kubelet and runtime said last.
 func runtimeWords(p *analyze.Pass, n *logs.Node) {
 	fresh := func(at logs.At) bool { return n.Age(at) <= time.Duration(p.Param("recent"))*time.Minute }
-	if at, ok := n.Last(signature.Containerd, "containerd-failed", "containerd-config-unsupported"); ok && fresh(at) && !worksSince(n, at) {
-		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: "the container runtime does not start" + when(at.Time) + ": " + at.Value("error"),
-			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
-		return
-	}
 	for _, f := range slices.Backward(n.Fatal(signature.Containerd)) {
 		r := f.Stream.Result
 		if r.LastTimed-f.Number > 12 || r.Last.Sub(f.Time) > time.Duration(p.Param("recent"))*time.Minute || worksSince(n, logs.At{Hit: scan.Hit{Time: f.Time}}) {
@@ -93,6 +91,11 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 		}
 		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: "the container runtime does not start" + when(f.Time) + ": " + f.Message,
 			Evidence: []analyze.Evidence{analyze.See(f.Stream.Ref(f.Number, f.Offset), f.Excerpt)}, ObservedAt: f.Time})
+		return
+	}
+	if at, ok := n.Last(signature.Containerd, "containerd-failed", "containerd-config-unsupported"); ok && fresh(at) && !worksSince(n, at) {
+		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: "the container runtime does not start" + when(at.Time) + ": " + at.Value("error"),
+			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
 		return
 	}
 	if at, ok := n.Last(signature.Kubelet, "docker-unreachable"); ok && fresh(at) && !worksSince(n, at) {
@@ -225,7 +228,7 @@ func pulls(p *analyze.Pass, v *cri.View, n *logs.Node) {
 		hits = slices.DeleteFunc(hits, func(at logs.At) bool { return !aboutControlPlane(at.Excerpt()) })
 		if len(hits) > 0 && n.Age(hits[len(hits)-1]) <= time.Duration(p.Param("recent"))*time.Minute {
 			at := hits[len(hits)-1]
-			p.Report(analyze.Finding{Subject: "image of a component", Severity: report.High, Confidence: report.Probable, ObservedAt: n.Since(at),
+			p.Report(analyze.Finding{Subject: "image of a component", Reason: reason.ImagePullFailed, Severity: report.High, Confidence: report.Probable, ObservedAt: n.Since(at),
 				Message: "the image of a control-plane component cannot be pulled: " + said.Words(at), Evidence: []analyze.Evidence{at.See()}, Fix: bringImage("IMAGE")})
 		}
 		return
@@ -244,7 +247,7 @@ func pulls(p *analyze.Pass, v *cri.View, n *logs.Node) {
 			if n.Age(at) > time.Duration(p.Param("recent"))*time.Minute {
 				break
 			}
-			p.Report(analyze.Finding{Subject: "image of " + name, Severity: report.High, Confidence: report.Probable, ObservedAt: n.Since(at),
+			p.Report(analyze.Finding{Subject: "image of " + name, Component: report.ComponentName(name), Reason: reason.ImagePullFailed, Severity: report.High, Confidence: report.Probable, ObservedAt: n.Since(at),
 				Message:  "the image of " + name + " cannot be pulled: " + img,
 				Fix:      bringImage(img),
 				Evidence: []analyze.Evidence{analyze.See(pod.ImageRef(), "image: "+img), analyze.Context(at.Ref(), at.Excerpt())}})
@@ -288,7 +291,7 @@ func images(p *analyze.Pass, v *cri.View, n *logs.Node) {
 				}
 			}
 		}
-		p.Report(analyze.Finding{Subject: "image of " + name, Severity: sev, Message: said, Evidence: ev, Fix: bringImage(img)})
+		p.Report(analyze.Finding{Subject: "image of " + name, Component: report.ComponentName(name), Reason: reason.ImagePullFailed, Severity: sev, Message: said, Evidence: ev, Fix: bringImage(img)})
 	}
 }
 

@@ -15,7 +15,9 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -23,6 +25,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "NOD108", Name: "control-plane-oom-kill", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
+	Component:  component.Host, Reason: reason.OutOfMemory,
 	Doc: analyze.Doc{
 		Title: "The kernel killed a control-plane process for lack of memory",
 		Why:   "A killed API server or etcd takes its clients with it: they reconnect together and list everything anew, which often brings the next kill. Restarts then travel from node to node.",

@@ -9,6 +9,8 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -16,7 +18,8 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "NOD109", Name: "undersized-host", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Medium, report.Low},
-	Latent:     true,
+	Component:  component.Host, Reason: reason.UndersizedHost,
+	Latent: true,
 	Doc: analyze.Doc{
 		Title: "The host is smaller than a control-plane node needs",
 		Why:   "kubeadm asks for two CPUs and 1700 MB. etcd maps its database into memory: with less memory than its quota the page cache thrashes when the database grows. Few descriptors end long-lived watches.",

@@ -16,7 +16,9 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -24,6 +26,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "NOD110", Name: "port-taken", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.High, report.Medium},
+	Component:  component.Host, Reason: reason.PortInUse,
 	Doc: analyze.Doc{
 		Title: "A control-plane port is held by another process",
 		Why:   "The component that owns the port cannot start. A leftover process of an earlier attempt, a second etcd started by hand, or a proxy on the same port are the usual holders.",

@@ -15,7 +15,9 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
@@ -25,6 +27,7 @@ type socket = hostfacts.Socket
 var _ = Rules.Add(&analyze.Rule{
 	ID: "NOD111", Name: "kernel-storage-errors", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
+	Component:  component.Host, Reason: reason.DiskError,
 	Doc: analyze.Doc{
 		Title: "The kernel reports errors of a disk or file system",
 		Why:   "A file system that turns read-only ends etcd at once; I/O errors damage data silently before that. Tasks that hang for minutes in the kernel mean a disk or a network mount that does not answer.",

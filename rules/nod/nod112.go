@@ -12,12 +12,15 @@ import (
 	"coldplane/analyze/pki"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "NOD112", Name: "node-renamed", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.High},
+	Component:  component.Host, Reason: reason.NodeRenamed,
 	Doc: analyze.Doc{
 		Title: "The host's name is no longer the one the control plane was made with",
 		Why: "The kubelet registers under the host's name: after a rename it may not use the old Node object, its certificate names another node, and etcd does " +
@@ -33,7 +36,7 @@ var _ = Rules.Add(&analyze.Rule{
 func renamed(p *analyze.Pass) error {
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil {
 		for _, d := range n.Ended(signature.Etcd) {
-			if d.Sig == "local-name-not-found" {
+			if d.SigName == "local-name-not-found" {
 				p.Report(analyze.Finding{Subject: "node name", Severity: report.High, Message: "etcd does not find its own name in --initial-cluster" + when(d.Line.Time),
 					Evidence: []analyze.Evidence{analyze.See(d.Ref(d.Line.Number, d.Line.Offset), d.Line.Excerpt)}, ObservedAt: d.Line.Time})
 				return nil

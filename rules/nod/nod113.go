@@ -15,6 +15,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/analyze/vip"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -22,6 +24,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "NOD113", Name: "node-address-changed", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High},
+	Component:  component.Host, Reason: reason.AddressChanged,
 	Doc: analyze.Doc{
 		Title: "The control plane is set up for an address this host does not have",
 		Why: "etcd and the API server cannot listen on an address that is on no interface, and peers and clients look for them there. The address also stands " +

@@ -14,6 +14,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 	"coldplane/rules/said"
@@ -22,6 +24,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "PKI101", Name: "certificate-expired", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
+	Component:  component.PKI, Reason: reason.CertificateExpired,
 	Doc: analyze.Doc{
 		Title: "A certificate is expired or not yet valid",
 		Why: "TLS refuses it: the server logs that the certificate has expired or is not yet valid, the other side sees only " +
@@ -188,6 +191,6 @@ func expiredFinding(n *creds.Node, c *creds.Credential, b *spki.Block, with []*c
 	}
 	return analyze.Finding{
 		Node: c.Node, Subject: c.Name(), Severity: sev, Message: msg, Evidence: ev,
-		Fix: fix, ObservedAt: at,
+		Fix: fix, ObservedAt: at, Args: report.Args{Expires: c.Cert().NotAfter},
 	}
 }

@@ -8,12 +8,15 @@ import (
 	creds "coldplane/analyze/pki"
 	"coldplane/analyze/running"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "PKI102", Name: "certificate-expires-soon", Scope: analyze.PerCluster, Latent: true,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low},
+	Component:  component.PKI, Reason: reason.CertificateExpiresSoon,
 	Doc: analyze.Doc{
 		Title: "A certificate expires soon",
 		Why: "Nothing renews the certificates kubeadm makes except kubeadm itself: an upgrade, or kubeadm certs renew. A cluster that is not " +
@@ -94,7 +97,7 @@ func expiresSoon(p *analyze.Pass) error {
 				sev = report.Medium // no probe uses it any more
 			}
 			p.Report(analyze.Finding{
-				Node: n.Node, Subject: c.Name(), Severity: sev, Message: msg, ObservedAt: cert.NotAfter,
+				Node: n.Node, Subject: c.Name(), Severity: sev, Message: msg, ObservedAt: cert.NotAfter, Args: report.Args{Expires: cert.NotAfter},
 				Evidence: append([]analyze.Evidence{analyze.See(c.Ref(), lifetime(c.Leaf))}, users(c)...),
 				Fix:      renewSteps(n, c),
 			})

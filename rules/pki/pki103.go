@@ -9,12 +9,15 @@ import (
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "PKI103", Name: "ca-certificate-ending", Scope: analyze.PerCluster, Latent: true,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low, report.Info},
+	Component:  component.PKI, Reason: reason.CAExpiresSoon,
 	Doc: analyze.Doc{
 		Title: "A CA certificate is expired or ends within reach",
 		Why: "kubeadm makes CAs for ten years and never renews them. When a CA ends, every certificate below it ends, whatever its own date, " +
@@ -140,7 +143,11 @@ func caFinding(p *analyze.Pass, n *creds.Node, a *creds.CA, b *spki.Block, leave
 	if !issuing {
 		subject += " (further CA)"
 	}
-	p.Report(analyze.Finding{Node: n.Node, Subject: subject, Severity: sev, Message: msg, Evidence: ev, Fix: fix, ObservedAt: c.NotAfter})
+	f := analyze.Finding{Node: n.Node, Subject: subject, Severity: sev, Message: msg, Evidence: ev, Fix: fix, ObservedAt: c.NotAfter, Args: report.Args{Expires: c.NotAfter}}
+	if issuing && (now.Before(c.NotBefore) || now.After(c.NotAfter)) {
+		f.Kind, f.Reason = report.Fault, reason.CAExpired
+	}
+	p.Report(f)
 }
 
 // outlive returns a leaf that is dated longer than its CA, or nil.

@@ -11,6 +11,8 @@ import (
 	"coldplane/analyze/provenance"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -18,6 +20,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "PKI201", Name: "certificate-key-mismatch", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.Medium},
+	Component:  component.PKI, Reason: reason.KeyMismatch,
 	Doc: analyze.Doc{
 		Title: "A certificate and its private key do not belong together",
 		Why: "The process that loads the pair fails at its next start or reload with \"private key does not match public key\", or with a PEM " +

@@ -10,6 +10,8 @@ import (
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -17,6 +19,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "PKI202", Name: "certificate-not-trusted-by-verifier", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
+	Component:  component.PKI, Reason: reason.CertificateUntrusted,
 	Doc: analyze.Doc{
 		Title: "A certificate is not signed by the CA its verifier trusts",
 		Why: "The verifier's own flag decides whom it believes, not the file beside the certificate. CAs made twice have the same name and " +

@@ -8,6 +8,8 @@ import (
 	"coldplane/analyze"
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -15,6 +17,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "PKI203", Name: "ca-differs-between-nodes", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
+	Component:  component.PKI, Reason: reason.CADiffers,
 	Doc: analyze.Doc{
 		Title: "CA files differ between control-plane nodes",
 		Why: "Each node then believes other clients: what one API server accepts the next one refuses, so that through the load balancer requests " +

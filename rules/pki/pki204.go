@@ -14,6 +14,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -21,6 +23,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "PKI204", Name: "service-account-keys-disagree", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
+	Component:  component.PKI, Reason: reason.ServiceAccountKeyDiffers,
 	Doc: analyze.Doc{
 		Title: "Service-account signing and verification keys disagree",
 		Why: "Tokens of pods are signed by an API server or by the controller-manager that leads, and every API server must accept them. With " +

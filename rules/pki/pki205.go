@@ -15,6 +15,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/analyze/vip"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -22,6 +24,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "PKI205", Name: "certificate-lacks-name", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
+	Component:  component.PKI, Reason: reason.CertificateNameMismatch,
 	Doc: analyze.Doc{
 		Title: "A serving certificate lacks a name or address its clients use",
 		Why: "The client checks the host it dialled against the certificate's alternative names and hangs up when it is not there. It happens " +

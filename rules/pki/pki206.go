@@ -18,6 +18,8 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -25,6 +27,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "PKI206", Name: "certificate-wrong-usage-or-identity", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.High, report.Medium, report.Low},
+	Component:  component.PKI, Reason: reason.CertificateWrongUsage,
 	Doc: analyze.Doc{
 		Title: "A certificate has the wrong usage or the wrong identity",
 		Why: "A certificate without client usage is refused as a client's, one without server usage as a server's. The name inside is who the " +

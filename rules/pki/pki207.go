@@ -11,12 +11,15 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "PKI207", Name: "ca-separation-and-strength", Scope: analyze.PerNode, Latent: true,
 	Severities: []report.Severity{report.Medium, report.Low},
+	Component:  component.PKI, Reason: reason.WeakPKI,
 	Doc: analyze.Doc{
 		Title: "CAs are shared between purposes, or a key or signature is weak",
 		Why: "The API server believes whatever user name a holder of a front-proxy certificate writes into a header. If that CA also signs " +

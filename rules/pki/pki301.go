@@ -8,6 +8,8 @@ import (
 	"coldplane/analyze/kubeconfig"
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 	"coldplane/rules/said"
@@ -16,6 +18,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "PKI301", Name: "stale-admin-kubeconfig-copy", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Medium, report.Low},
+	Component:  component.Client, Reason: reason.StaleKubeconfig, Latent: true,
 	Doc: analyze.Doc{
 		Title: "A copy of the admin kubeconfig is older than the original",
 		Why: "~/.kube/config is a copy. Renewal replaces /etc/kubernetes/admin.conf only, so kubectl goes on with the old certificate and one day " +

@@ -15,6 +15,8 @@ import (
 	"coldplane/analyze/objects"
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -22,6 +24,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "PKI302", Name: "kubelet-client-credential-broken", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Info},
+	Component:  component.PKI, Reason: reason.KubeletCredentialBroken,
 	Doc: analyze.Doc{
 		Title: "The kubelet's client credential is broken or will not be renewed",
 		Why: "The kubelet rotates kubelet-client-current.pem by itself. A kubelet.conf that holds the certificate inline is read at every start " +

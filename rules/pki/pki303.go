@@ -20,6 +20,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 	"coldplane/rules/said"
@@ -28,6 +30,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "PKI303", Name: "kubeconfig-wrong-endpoint-or-ca", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
+	Component:  component.PKI, Reason: reason.KubeconfigInvalid,
 	Doc: analyze.Doc{
 		Title: "A kubeconfig points to a wrong endpoint or embeds a wrong CA",
 		Why: "The holder then refuses the API server's certificate (wrong CA), or depends on another machine (wrong address). kubeadm lets " +

@@ -11,12 +11,15 @@ import (
 	creds "coldplane/analyze/pki"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "PKI304", Name: "static-pod-uses-admin-kubeconfig", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.High, report.Medium},
+	Component:  component.Endpoint, Reason: reason.VIPCredential,
 	Doc: analyze.Doc{
 		Title: "The VIP provider depends on an administrator's kubeconfig",
 		Why: "A static pod that holds admin.conf or super-admin.conf stops with that certificate, and the virtual address with it. " +
@@ -133,6 +136,6 @@ func onePod(p *analyze.Pass, pod *staticpod.Pod, u podFile, k *kubeconfig.Node, 
 	if c.Role == kubeconfig.SuperAdmin {
 		what = "a credential that bypasses RBAC and that kubeadm writes on the first node only"
 	}
-	p.Report(analyze.Finding{Subject: subject, Severity: report.Medium, Evidence: ev,
+	p.Report(analyze.Finding{Subject: subject, Severity: report.Medium, Kind: report.Risk, Evidence: ev,
 		Message: fmt.Sprintf("the static pod %s permanently uses %s: %s", pod.Name, base, what)})
 }

@@ -12,6 +12,8 @@ import (
 	"coldplane/analyze/provenance"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 	"coldplane/rules/said"
@@ -20,6 +22,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "PKI401", Name: "process-older-than-credential", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.High, report.Medium, report.Info},
+	Component:  component.PKI, Reason: reason.StaleCredential,
 	Doc: analyze.Doc{
 		Title: "A process started before its credential was renewed",
 		Why: "Renewal changes files only. controller-manager and scheduler read the certificate inside their kubeconfig once and go on with the " +

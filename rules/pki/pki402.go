@@ -13,6 +13,8 @@ import (
 	"coldplane/analyze/objects"
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -20,6 +22,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "PKI402", Name: "kubelet-serving-certificate", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Medium, report.Low},
+	Component:  component.Node, Reason: reason.InvalidCertificate,
 	Doc: analyze.Doc{
 		Title: "A kubelet's serving certificate is expired or waits for approval",
 		Why: "metrics-server and, with --kubelet-certificate-authority, kubectl logs and exec check it. With serverTLSBootstrap the kubelet asks " +

@@ -10,6 +10,8 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -17,6 +19,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "QRM101", Name: "etcd-quorum-and-tolerance", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Info},
+	Component:  component.EtcdCluster, Reason: reason.MembersDown,
 	Doc: analyze.Doc{
 		Title: "etcd's quorum, and how many more members it may lose",
 		Why: "etcd accepts writes only while a majority of its voting members is up. Learners do not vote, and records of members that are " +

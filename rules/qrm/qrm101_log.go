@@ -94,7 +94,7 @@ func unannounced(n *bundle.Node, l *logs.Node) *analyze.Finding {
 		sev = report.Critical // one silent peer may be all that is missing of three; with two there is no doubt
 	}
 	return &analyze.Finding{Subject: "etcd quorum", Severity: sev, Confidence: report.Probable, ObservedAt: h.Time,
-		Message:  fmt.Sprintf("etcd on %s runs and finds no majority: it could not announce itself to the cluster, and member %s does not answer%s", nodeLabel(n), id, reason(peer.Value("error"))),
+		Message:  fmt.Sprintf("etcd on %s runs and finds no majority: it could not announce itself to the cluster, and member %s does not answer%s", nodeLabel(n), id, because(peer.Value("error"))),
 		Evidence: []analyze.Evidence{h.See(), analyze.Context(peer.Ref(), peer.Excerpt())}, Fix: bringBack()}
 }
 

@@ -11,6 +11,8 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -18,6 +20,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "QRM102", Name: "etcd-member-not-started-or-not-promoted", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium, report.Low},
+	Component:  component.EtcdCluster, Reason: reason.MemberNotStarted,
 	Doc: analyze.Doc{
 		Title: "An etcd member never started, or a learner was never promoted",
 		Why: "A voter that was added and never started counts against the quorum from the moment it was added. A learner does not vote, so the cluster tolerates " +

@@ -13,6 +13,8 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 	"coldplane/rules/said"
@@ -21,6 +23,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "QRM103", Name: "etcd-stale-member", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
+	Component:  component.EtcdCluster, Reason: reason.StaleMember,
 	Doc: analyze.Doc{
 		Title: "A listed etcd member is gone, or a removed one still starts",
 		Why: "A member whose machine was wiped or removed without `member remove` still counts in the quorum, and every join checks its health and fails. " +
@@ -116,7 +119,7 @@ func removed(p *analyze.Pass) (told bool) {
 			continue // it serves again since
 		}
 		if slices.ContainsFunc(l.Ended(signature.Etcd), func(d logs.Ended) bool {
-			return d.Sig != "member-permanently-removed" && d.Class == logs.ClassMembers && d.Line.Time.After(h.Time)
+			return d.SigName != "member-permanently-removed" && d.Class == logs.ClassMembers && d.Line.Time.After(h.Time)
 		}) {
 			continue // it has other data since, and fails for another reason
 		}

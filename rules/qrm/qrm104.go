@@ -9,12 +9,15 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "QRM104", Name: "etcd-members-share-a-failure-domain", Scope: analyze.PerCluster, Latent: true,
 	Severities: []report.Severity{report.High, report.Medium, report.Low},
+	Component:  component.EtcdCluster, Reason: reason.SharedFailureDomain,
 	Doc: analyze.Doc{
 		Title: "A majority of etcd members shares one failure domain",
 		Why: "Three members on three machines in one zone, rack or hypervisor survive the loss of a machine, not of what they share: losing the domain loses the quorum. " +

@@ -11,6 +11,8 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -18,6 +20,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "QRM105", Name: "etcd-leader-churn", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium, report.Info},
+	Component:  component.EtcdCluster, Reason: reason.LeaderChurn, Symptom: true,
 	Doc: analyze.Doc{
 		Title: "etcd changes its leader again and again",
 		Why: "Every change of leader stops writes for about a second and ends requests that were under way; controller-manager and scheduler may lose " +

@@ -12,6 +12,8 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/metrics"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -19,6 +21,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "QRM106", Name: "etcd-slow-disk", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.High, report.Medium},
+	Component:  component.Etcd, Reason: reason.SlowDisk,
 	Doc: analyze.Doc{
 		Title: "The disk under etcd is too slow",
 		Why: "etcd answers a write only after it is on the disk of a majority. When syncing takes seconds, the leader misses its heartbeats, " +

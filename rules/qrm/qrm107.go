@@ -13,12 +13,15 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "QRM107", Name: "etcd-peer-connection-lost", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low},
+	Component:  component.EtcdCluster, Reason: reason.PeerUnreachable,
 	Doc: analyze.Doc{
 		Title: "An etcd member cannot reach its peers",
 		Why: "Members that cannot reach each other do not vote for each other. A member cut off from the majority serves no writes and no consistent " +
@@ -94,9 +97,11 @@ func peerLost(p *analyze.Pass) error {
 			if at == nil {
 				at = q.first
 			}
-			msg := fmt.Sprintf("peer %s has been unreachable since %s%s%s", members.Label(q.id), bundle.FormatTime(at.Time), reason(q.lastError), more)
+			msg := fmt.Sprintf("peer %s has been unreachable since %s%s%s", members.Label(q.id), bundle.FormatTime(at.Time), because(q.lastError), more)
 			var fix []report.Step
+			why := reason.PeerUnreachable
 			if silent(p, q, at.Time) {
+				why = reason.PeerSilent
 				msg += "; it is silent to all that could be asked: look first whether its machine and its etcd run at all"
 				fix = []report.Step{
 					{Text: "See first whether that machine is up: power, console, network, operating system; then whether its etcd runs.", Command: "crictl ps -a --name '^etcd$'"},
@@ -107,10 +112,11 @@ func peerLost(p *analyze.Pass) error {
 			if q.unhealthy != nil {
 				ev = append(ev, analyze.Context(q.unhealthy.Ref(), q.unhealthy.Excerpt()))
 			}
-			p.Report(analyze.Finding{Subject: "peer " + q.id, Severity: sev, Confidence: report.Probable, Message: msg, Evidence: ev, ObservedAt: at.Time, Fix: fix})
+			p.Report(analyze.Finding{Subject: "peer " + q.id, Severity: sev, Confidence: report.Probable, Message: msg, Evidence: ev, ObservedAt: at.Time, Fix: fix,
+				Reason: why, Args: report.Args{Address: logs.Dialed(q.lastError)}})
 		case known == 0 && q.always(n, end):
 			p.Report(analyze.Finding{Subject: "peer " + q.id, Severity: report.Medium, Confidence: report.Possible, ObservedAt: q.first.Time,
-				Message:  fmt.Sprintf("peer %s did not answer%s%s", members.Label(q.id), covered(end.Sub(etcdBegin(n))), reason(q.lastError)),
+				Message:  fmt.Sprintf("peer %s did not answer%s%s", members.Label(q.id), covered(end.Sub(etcdBegin(n))), because(q.lastError)),
 				Evidence: []analyze.Evidence{q.first.See(), analyze.Context(q.unhealthy.Ref(), q.unhealthy.Excerpt())}})
 		case q.losses >= p.Least("flaps"):
 			sev := report.Medium
@@ -118,7 +124,7 @@ func peerLost(p *analyze.Pass) error {
 				sev = report.Low
 			}
 			p.Report(analyze.Finding{Subject: "peer " + q.id, Severity: sev, Confidence: report.Probable,
-				Message:  fmt.Sprintf("peer %s was lost %s within an hour, the last time at %s%s", members.Label(q.id), logs.Times(q.losses), bundle.FormatTime(q.lastLoss), reason(q.lastError)),
+				Message:  fmt.Sprintf("peer %s was lost %s within an hour, the last time at %s%s", members.Label(q.id), logs.Times(q.losses), bundle.FormatTime(q.lastLoss), because(q.lastError)),
 				Evidence: []analyze.Evidence{q.firstLoss.See()}, ObservedAt: q.firstLoss.Time})
 		case q.away(end):
 			p.Unknown(bundle.KindLogs, p.Node(), bundle.Undecided, fmt.Sprintf("peer %s was unreachable when the log ends, for less than %s: a restart looks the same",
@@ -236,7 +242,7 @@ func silent(p *analyze.Pass, q *peer, since time.Time) bool {
 	return false
 }
 
-func reason(text string) string {
+func because(text string) string {
 	if text == "" {
 		return ""
 	}

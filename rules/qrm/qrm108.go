@@ -16,6 +16,8 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -23,6 +25,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "QRM108", Name: "etcd-tls-rejected", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low},
+	Component:  component.Etcd, Reason: reason.TLSHandshakeFailed,
 	Doc: analyze.Doc{
 		Title: "TLS connections between etcd members, or from the API server, are refused",
 		Why: "A member whose certificate the others do not accept is as good as down, and an API server etcd does not accept serves nothing. Running " +
@@ -172,7 +175,7 @@ func (r *refusal) judge(p *analyze.Pass, n *logs.Node, known map[string]bool, li
 	if last.Line != first.Line || last.Stream != first.Stream {
 		ev = append(ev, analyze.Context(last.Ref(), last.Excerpt()))
 	}
-	p.Report(analyze.Finding{Subject: r.subject + ": " + string(r.class), Severity: sev, Confidence: report.Probable,
+	p.Report(analyze.Finding{Subject: r.subject + ": " + string(r.class), Reason: logs.ConnReason(r.class), Reported: true, Severity: sev, Confidence: report.Probable,
 		Message:  fmt.Sprintf("%s: %s%s, %s%s%s", r.subject, r.class, from, logs.Seen(r.hits), when, over),
 		Evidence: ev, ObservedAt: first.Time, Fix: tlsSteps[r.class]})
 }

@@ -10,12 +10,15 @@ import (
 	"coldplane/analyze/etcdctl"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "QRM109", Name: "etcd-members-hold-different-data", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical},
+	Component:  component.EtcdCluster, Reason: reason.DataDiverged,
 	Doc: analyze.Doc{
 		Title: "Members of one etcd cluster hold different data",
 		Why: "Members that applied the same log must hold the same keys at the same revision. When they do not, each API server answers by the member it asks, objects come and go between reads, and no automatic repair exists. " +

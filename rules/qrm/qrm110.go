@@ -13,6 +13,8 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -20,6 +22,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "QRM110", Name: "etcd-corrupt-alarm-or-hash-mismatch", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.Low},
+	Component:  component.EtcdCluster, Reason: reason.CorruptAlarm,
 	Doc: analyze.Doc{
 		Title: "etcd raised the CORRUPT alarm or found members with different hashes",
 		Why: "etcd compared hashes of its members and they differed. While the CORRUPT alarm is set every request is refused. Member id 0 in the alarm means that no majority had the same hash. " +

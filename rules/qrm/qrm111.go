@@ -16,12 +16,15 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "QRM111", Name: "etcd-member-lags-or-differs-in-size", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium, report.Low},
+	Component:  component.EtcdCluster, Reason: reason.MemberLagging, Symptom: true,
 	Doc: analyze.Doc{
 		Title: "An etcd member is behind the others, or its database is much larger or fuller",
 		Why: "A follower further behind than the leader keeps entries must be sent the whole database. Members hold the same data, so at one revision the pages in use must be nearly the same; " +

@@ -14,12 +14,15 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "QRM112", Name: "etcd-nodes-in-different-clusters", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.High},
+	Component:  component.EtcdCluster, Reason: reason.ClusterSplit,
 	Doc: analyze.Doc{
 		Title: "Control-plane nodes hold etcd data that do not belong together",
 		Why: "Every etcd cluster has an id made when it was bootstrapped or restored; members of different ids refuse each other. When one node was restored " +

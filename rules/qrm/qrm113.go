@@ -11,12 +11,15 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "QRM113", Name: "etcd-raft-timing-inconsistent", Scope: analyze.PerCluster, Latent: true,
 	Severities: []report.Severity{report.Medium},
+	Component:  component.EtcdCluster, Reason: reason.RaftTimingInconsistent,
 	Doc: analyze.Doc{
 		Title: "Raft timing or per-member settings of etcd differ or do not fit together",
 		Why: "Heartbeat interval and election timeout must be the same on every member, and the election timeout several heartbeats long: a member with a shorter one calls elections the others see no reason for. " +

@@ -17,6 +17,8 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -24,6 +26,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "QRM114", Name: "etcd-version-known-bad-old-or-mixed", Scope: analyze.PerCluster, Latent: true,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low},
+	Component:  component.Etcd, Reason: reason.OutdatedVersion,
 	Doc: analyze.Doc{
 		Title: "etcd runs a version with known trouble, out of support, or mixed versions",
 		Why: "etcd 3.5.0 to 3.5.2 could lose applied writes in a crash and leave members with different data; later patches fixed defragmentation, leases, membership and reads. " +

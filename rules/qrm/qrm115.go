@@ -11,6 +11,8 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -18,6 +20,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "QRM115", Name: "etcd-corruption-check-off-or-descriptors-short", Scope: analyze.PerNode, Latent: true,
 	Severities: []report.Severity{report.Medium, report.Low},
+	Component:  component.Etcd, Reason: reason.SafeguardOff,
 	Doc: analyze.Doc{
 		Title: "etcd does not check its data against the other members, or is short of file descriptors",
 		Why: "With the initial corruption check a member compares its hash with the others before it serves, and with the compaction hash check the leader compares them as it compacts; without either, members that differ stay unnoticed until somebody misses an object. " +

@@ -10,6 +10,8 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/walframe"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -17,6 +19,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "QRM116", Name: "etcd-raft-log-behind-acknowledged", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical},
+	Component:  component.Etcd, Reason: reason.RaftLogBehind,
 	Doc: analyze.Doc{
 		Title: "A member's raft log is shorter than what it had acknowledged",
 		Why: "The leader counts what a member has acknowledged. When the member comes back with an older copy of its directory under the same id, the leader refers to entries it no longer has, and raft stops the process. " +

@@ -17,6 +17,8 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 	"coldplane/rules/said"
@@ -25,6 +27,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "RST101", Name: "restored-with-default-identity", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium},
+	Component:  component.Etcd, Reason: reason.RestoredWithDefaultIdentity,
 	Doc: analyze.Doc{
 		Title: "A member was restored without its own name and addresses",
 		Why: "`snapshot restore` without --name, --initial-cluster and --initial-advertise-peer-urls makes member 8e9e05c52164694d with peer URL http://localhost:2380. " +

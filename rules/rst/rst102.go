@@ -14,6 +14,8 @@ import (
 	"coldplane/analyze/pki"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -21,6 +23,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "RST102", Name: "revision-went-backwards", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.High, report.Medium},
+	Component:  component.EtcdCluster, Reason: reason.RevisionWentBack,
 	Doc: analyze.Doc{
 		Title: "etcd went back to older revisions after a restore",
 		Why: "Clients that watch remember the revision they have seen. After a restore to a lower one they wait for changes that already happened, or see an old object with a number " +

@@ -13,12 +13,14 @@ import (
 	"coldplane/analyze/pki"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "RST103", Name: "components-older-than-restore", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.High, report.Medium},
+	Reason:     reason.StaleAfterRestore,
 	Doc: analyze.Doc{
 		Title: "Components were not restarted after the restore",
 		Why:   "An API server that ran through the restore serves its old watch cache, and controllers act on objects that no longer exist or exist again.",

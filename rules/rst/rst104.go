@@ -11,6 +11,8 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -18,6 +20,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "RST104", Name: "snapshot-carries-alarm", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.High},
+	Component:  component.Backup, Reason: reason.SnapshotOverQuota, Latent: true,
 	Doc: analyze.Doc{
 		Title: "A snapshot carries an alarm or is over its quota",
 		Why: "A restore keeps the alarm, under the id of the member that raised it, and the free pages. The restored cluster refuses writes from its first second, with a larger quota too, " +

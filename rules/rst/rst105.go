@@ -11,6 +11,8 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/boltpage"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -18,7 +20,8 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "RST105", Name: "snapshot-integrity", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low},
-	Latent:     true,
+	Component:  component.Backup, Reason: reason.SnapshotDamaged,
+	Latent: true,
 	Doc: analyze.Doc{
 		Title: "A snapshot is damaged, or only a raw copy",
 		Why: "A backup is worth what can be restored from it. `snapshot save` appends a SHA-256, which restore checks; pages and records are checked here one by one. A raw copy of a " +

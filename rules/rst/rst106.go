@@ -11,13 +11,16 @@ import (
 	"coldplane/analyze/objectdiff"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "RST106", Name: "backup-age", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Low, report.Info},
-	Latent:     true,
+	Component:  component.Backup, Reason: reason.NoRecentBackup,
+	Latent: true,
 	Doc: analyze.Doc{
 		Title: "Backups are missing, old, or not to be restored",
 		Why:   "Before an upgrade the last backup is the only way back. A snapshot without the PKI, the service-account keys and the encryption configuration is no full backup.",

@@ -13,12 +13,15 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "RST107", Name: "restored-data-foreign-identity", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.High},
+	Component:  component.EtcdCluster, Reason: reason.RestoredForeignData,
 	Doc: analyze.Doc{
 		Title: "Restored data does not fit this node's certificates and keys",
 		Why: "The store holds what an earlier set of credentials made: the CA that pods trust, the bindings that give admin.conf its rights. Restored beside newer files, pods reject the API " +

@@ -18,6 +18,7 @@ import (
 	"coldplane/analyze/logs/scan"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 )
 
@@ -110,7 +111,7 @@ func (x *Line) look(p *analyze.Pass, n *bundle.Node, l *logs.Node) {
 	if end, ok := l.Last(0, x.Until...); ok && (end.Time.After(last.Time) || (end.Time.IsZero() || end.Time.Equal(last.Time)) && end.Stream == last.Stream && end.Line > last.Line) {
 		return
 	}
-	if outlived(l, last) {
+	if outlived(l, last) || last.Stat.Sig.Effect == signature.Fatal && !l.EndedWith(last) {
 		return
 	}
 	if x.Over != nil && x.Over(p, n, last.Time) {
@@ -128,10 +129,11 @@ func (x *Line) look(p *analyze.Pass, n *bundle.Node, l *logs.Node) {
 	}
 	f := analyze.Finding{
 		Node: n, Subject: subject, Severity: x.Severity, Confidence: report.Probable, Fix: x.Fix, ObservedAt: hits[0].Time,
-		Kind: x.Kind, Reason: x.Reason, Component: x.Component,
+		Kind: x.Kind, Reason: x.Reason, Component: x.Component, Reported: true,
 		Message: says + ": " + Words(last), Evidence: []analyze.Evidence{last.See()},
 	}
-	if why := last.Value("error"); why != "" && !strings.Contains(f.Message, why[:min(len(why), 40)]) {
+	x.classify(p, &f, hits[0], last)
+	if why := last.Value("error"); why != "" && !strings.Contains(Words(last), why[:min(len(why), 40)]) {
 		f.Message += ": " + why
 	}
 	if len(x.Why) > 0 {
@@ -149,7 +151,30 @@ func (x *Line) look(p *analyze.Pass, n *bundle.Node, l *logs.Node) {
 			f.Evidence = append(f.Evidence, analyze.Context(first.Ref(), first.Excerpt()))
 		}
 	}
+	if !cut && x.Past == 0 && stopped(hits[0], last, count) {
+		f.EndedAt = last.Time
+		f.Message += fmt.Sprintf("; it is over: the last was at %s, and the logs go on for %s without", bundle.FormatTime(last.Time), bundle.FormatDuration(last.Quiet()))
+	}
 	p.Report(f)
+}
+
+// classify fills in the typed fields that the line itself gives.
+func (x *Line) classify(p *analyze.Pass, f *analyze.Finding, first, last logs.At) {
+	if f.Kind == "" && p.Rule().Latent && x.Severity.AtLeast(report.High) {
+		f.Kind = report.Fault // the log shows that the risk has come true
+	}
+	if by := last.Stat.Program; f.Component == "" && p.Rule().Component == "" && by.Known() {
+		f.Component = cmp.Or(component.Named(f.Subject), component.Named(by.String()))
+	}
+	f.Args.Address = logs.Dialed(last.Excerpt())
+	f.BeganEarlier = first.Time.Sub(first.Stream.Result.First) < time.Minute && first.Stream.Attempt != 0
+}
+
+// stopped reports whether an error has not lasted to the end of its log: the program went
+// on without it for much longer than it took between two occurrences.
+func stopped(first, last logs.At, count int) bool {
+	pause := last.Time.Sub(first.Time) / time.Duration(max(count-1, 1))
+	return last.Stat.Sig.Effect != signature.Fatal && last.Stream.Program != 0 && last.Quiet() > max(calm, 3*pause)
 }
 
 // hardlyElse reports whether a complaint makes up most of a few lines: somebody cut

@@ -15,6 +15,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 	"coldplane/rules/said"
@@ -23,6 +24,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "STA101", Name: "stray-file-in-static-pod-directory", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low},
+	Reason:     reason.DuplicateManifest,
 	Doc: analyze.Doc{
 		Title: "The static-pod directory holds a file that does not belong there",
 		Why: "The kubelet reads every file of the directory whose name does not begin with a dot, whatever its extension, so a backup copy made " +

@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -21,6 +22,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "STA102", Name: "control-plane-manifest-missing-or-invalid", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low},
+	Reason:     reason.ManifestInvalid,
 	Kubeadm:    true,
 	Doc: analyze.Doc{
 		Title: "A control-plane manifest is missing or is no valid Pod",

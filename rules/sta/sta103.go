@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 	"coldplane/rules/said"
@@ -19,6 +20,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "STA103", Name: "static-pod-references-api-object", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High, report.Info},
+	Reason:     reason.ManifestInvalid,
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "A static pod refers to an object of the API server",

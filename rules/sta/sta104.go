@@ -16,6 +16,8 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -23,7 +25,8 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "STA104", Name: "control-plane-files-too-open", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Medium, report.Low},
-	Latent:     true, Kubeadm: true,
+	Component:  component.Host, Reason: reason.FilesTooOpen,
+	Latent: true, Kubeadm: true,
 	Doc: analyze.Doc{
 		Title: "Control-plane files can be read or written by others than root",
 		Why: "Whoever reads a private key, admin.conf or the etcd database owns the cluster: the database holds every Secret. kubeadm writes keys, kubeconfigs " +

@@ -15,6 +15,8 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 	"coldplane/rules/said"
@@ -23,6 +25,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "STA201", Name: "apiserver-etcd-servers-wrong", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
+	Component:  component.APIServer, Reason: reason.WrongEndpoint,
 	Doc: analyze.Doc{
 		Title: "The API server looks for etcd at a wrong address or port",
 		Why: "With every URL of --etcd-servers wrong the API server does not start; with some wrong it loses its store when the right ones go. The peer port " +

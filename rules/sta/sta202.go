@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/pki"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 	"coldplane/rules/said"
@@ -22,6 +23,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "STA202", Name: "flag-names-missing-file", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High},
+	Reason:     reason.FileUnreadable,
 	Doc: analyze.Doc{
 		Title: "A flag names a file that is not there, or that the container cannot see",
 		Why: "The control-plane components open their certificates, keys, kubeconfigs and configuration files while they start and exit when one is missing. " +

@@ -15,6 +15,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 	"coldplane/rules/said"
@@ -23,6 +24,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "STA203", Name: "flag-unknown-to-version", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
+	Reason:     reason.UnknownFlag,
 	Doc: analyze.Doc{
 		Title: "The flags, feature gates or admission plugins of a component do not fit its version",
 		Why: "A component ends at once when it is given a flag, a feature gate or an admission plugin it does not know, or a locked gate set to " +
@@ -80,7 +82,7 @@ func unknownFlags(p *analyze.Pass) error {
 		view = nil
 	}
 	requiredFlags(p, versions)
-	named := badConfigs(p, versions)
+	badConfigs(p, versions)
 	unknown := map[string]bool{}
 	for _, t := range tokens {
 		v := versions.Of(t.Component)
@@ -99,12 +101,8 @@ func unknownFlags(p *analyze.Pass) error {
 			continue
 		}
 		if refused {
-			named = append(named, t.Component)
 			reportUnknownFlag(p, t, v, r, refusal(log, t), view, versions)
 		}
-	}
-	if log != nil {
-		toldAtStart(p, log, named)
 	}
 	return nil
 }

@@ -9,6 +9,8 @@ import (
 	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -16,6 +18,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "STA204", Name: "unsafe-etcd-flags", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
+	Component:  component.Etcd, Reason: reason.UnsafeFlag,
 	Doc: analyze.Doc{
 		Title: "etcd runs with an unsafe or leftover flag",
 		Why: "--force-new-cluster makes the member throw all others out at every start: left in the manifest it splits the cluster at the next restart. " +
@@ -98,7 +101,7 @@ func judgeEtcd(p *analyze.Pass, c configured, file bundle.Ref, edit func(string)
 		p.Unknown(bundle.KindFiles, p.Node(), bundle.Unsupported, "etcd takes its settings from "+f.Value)
 	}
 	if f := get("force-new-cluster"); f.True() {
-		p.Report(analyze.Finding{Subject: "etcd --force-new-cluster", Severity: report.Critical,
+		p.Report(analyze.Finding{Subject: "etcd --force-new-cluster", Reason: reason.ForceNewCluster, Severity: report.Critical,
 			Message:  fmt.Sprintf("%s is set: at every start this member makes itself the only one of a new cluster", f.Text()),
 			Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text())},
 			Fix: append([]report.Step{

@@ -14,12 +14,14 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "STA205", Name: "flags-differ-between-control-planes", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium},
+	Reason:     reason.FlagsDiffer,
 	Kubeadm:    true,
 	Doc: analyze.Doc{
 		Title: "Control-plane nodes run with different settings",

@@ -15,12 +15,14 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "STA206", Name: "hand-edit-lost-on-upgrade", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low},
+	Reason:     reason.ManifestDrift,
 	Latent:     true, Kubeadm: true,
 	Doc: analyze.Doc{
 		Title: "A manifest was edited by hand and the next kubeadm upgrade undoes it",

@@ -18,6 +18,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -25,6 +26,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "STA207", Name: "probe-does-not-match-listener", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.High, report.Low},
+	Reason:     reason.ProbeMisconfigured,
 	Doc: analyze.Doc{
 		Title: "A probe of a control-plane pod can never succeed",
 		Why: "A liveness or startup probe that can never succeed makes the kubelet kill a healthy etcd or API server again and again, some minutes after " +

@@ -17,13 +17,16 @@ import (
 	"coldplane/analyze/pki"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "STA208", Name: "etcd-liveness-probe-too-strict", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low},
-	Kubeadm:    true,
+	Component:  component.Etcd, Reason: reason.ProbeMisconfigured,
+	Kubeadm: true,
 	Doc: analyze.Doc{
 		Title: "etcd turns away its liveness probe, or the API server, though it works",
 		Why: "The plain path /health answers false while any alarm is set, while there is no leader, and for a client without a user while etcd's own " +

@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -19,6 +20,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "STA210", Name: "kubeadm-endpoint-annotation-differs", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Medium, report.Low},
+	Reason:     reason.ManifestDrift,
 	Latent:     true, Kubeadm: true,
 	Doc: analyze.Doc{
 		Title: "The kubeadm endpoint annotation of a manifest differs from its flag",

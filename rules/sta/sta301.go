@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -21,6 +22,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "STA301", Name: "running-container-differs-from-manifest", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High},
+	Reason:     reason.StaleContainer,
 	Kubeadm:    true,
 	Doc: analyze.Doc{
 		Title: "The running container is not what the manifest on disk says",

@@ -1,9 +1,9 @@
 package sta
 
 import (
+	"cmp"
 	"fmt"
-	"strconv"
-	"strings"
+	"slices"
 	"time"
 
 	"coldplane/analyze"
@@ -13,14 +13,18 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/blame"
+	"coldplane/internal/component"
+	"coldplane/internal/health"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "STA302", Name: "control-plane-container-dead", Scope: analyze.PerNode,
-	Severities: []report.Severity{report.Critical, report.High, report.Medium},
-	Symptom:    true,
+	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low},
+	Symptom:    true, Reason: reason.NotRunning,
 	Doc: analyze.Doc{
 		Title: "A control-plane container is dead or restarts again and again",
 		Why: "The kubelet starts a failing static pod again with a growing delay, up to five minutes. While the container is down its part of the " +
@@ -35,10 +39,11 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "recent", Default: 15, Unit: "minutes", Source: "three times the kubelet's longest restart delay (5 min, pkg/kubelet/kubelet.go)"},
 		{Name: "repeats", Default: 12, Unit: "stops", Source: "orderly stops that are no longer maintenance"},
 	},
-	Wants: []analyze.Need{cri.OnNode, logs.OnNode, host.Processes, staticpod.Manifests},
+	Wants: []analyze.Need{cri.OnNode, logs.OnNode, host.Processes, staticpod.Manifests, health.OnNode},
+	Uses:  blame.Needs,
 	Run:   containerDead,
 	Fallback: &analyze.Fallback{Needs: saidOfEnds.Needs, Run: func(p *analyze.Pass) error {
-		if listed := listedPods(p); othersEnd(p) || listed {
+		if listedPods(p) {
 			return nil
 		}
 		return saidOfEnds.Run(p)
@@ -50,14 +55,14 @@ var saidOfEnds = said.In(
 	said.Line{IDs: []string{"crash-loop-back-off"}, Named: true, With: []string{"container=etcd", "container=kube-apiserver", "container=kube-controller-manager", "container=kube-scheduler",
 		"container etcd", "container kube-apiserver", "container kube-controller-manager", "container kube-scheduler"},
 		Severity: report.High, Says: "the kubelet waits before it restarts %s, which keeps ending"},
-	said.Line{IDs: []string{"pod-resources-insufficient"}, With: staticpod.Components(), Subject: "a control-plane pod", Severity: report.High,
+	said.Line{IDs: []string{"pod-resources-insufficient"}, With: staticpod.Components(), Subject: "a control-plane pod", Severity: report.High, Kind: report.Fault, Component: component.Kubelet,
 		Says: "the kubelet does not start a control-plane pod, which asks for more than the node has left",
 		Fix:  []report.Step{{Text: "Lower resources.requests in its manifest to what kubeadm writes (250m of CPU for the API server), or make room on the node.", Command: "grep -n -A3 requests /etc/kubernetes/manifests/*.yaml"}}},
-	said.Line{IDs: []string{"pod-admission-denied"}, With: staticpod.Components(), Without: []string{"enough resource: cpu", "enough resource: memory"}, Subject: "a control-plane pod", Severity: report.High,
+	said.Line{IDs: []string{"pod-admission-denied"}, With: staticpod.Components(), Without: []string{"enough resource: cpu", "enough resource: memory"}, Subject: "a control-plane pod", Severity: report.High, Kind: report.Fault, Component: component.Kubelet,
 		Says: "the kubelet does not start a control-plane pod",
 		Fix:  []report.Step{{Text: "The message names what stands in the way. Ports: another pod on the host's network, or a second manifest of the same component, has them; move that out.", Command: "ls -la /etc/kubernetes/manifests; crictl pods"}}},
 	said.Line{IDs: []string{"liveness-restart"}, Named: true, With: []string{"Container etcd", "Container kube-apiserver", "Container kube-controller-manager", "Container kube-scheduler"},
-		Why: []string{"probe-failed"}, Severity: report.Medium, Says: "the kubelet stops %s because its liveness probe fails",
+		Why: []string{"probe-failed"}, Reason: reason.ProbeFailed, Severity: report.Medium, Says: "the kubelet stops %s because its liveness probe fails",
 		Fix: []report.Step{
 			{Text: "See in its log whether it had come up. etcd reads its whole database first, which takes minutes with several GiB on a slow disk; the API server waits for etcd.", Command: "ls -ltr /var/log/pods/kube-system_*/*/; du -sh /var/lib/etcd/member"},
 			{Text: "If it had not, give it more time: a higher failureThreshold of its startupProbe, or of livenessProbe where there is no other.", Command: "grep -n -A9 -e startupProbe -e livenessProbe /etc/kubernetes/manifests/*.yaml"},
@@ -68,8 +73,8 @@ var saidOfEnds = said.In(
 		Fix:  []report.Step{{Text: "Read why it ends: the last lines before each restart.", Command: "journalctl -u 'etcd*' -u '*daemon-etcd*' -n 200 --no-pager"}}},
 	said.Line{IDs: []string{"talos-etcd-restart"}, Subject: "etcd", Severity: report.High, Says: "Talos starts etcd again and again",
 		Fix: []report.Step{{Text: "Read why it ends: its own last words say so.", Command: "talosctl -n NODE logs etcd | tail -30; talosctl -n NODE etcd members"}}},
-	said.Line{IDs: []string{"control-plane-not-healthy"}, Until: []string{"kubeadm-wait-succeeded"}, Subject: "a control-plane container", Severity: report.High, Says: "kubeadm waits in vain for a component of the control plane"},
-	said.Line{IDs: []string{"init-failed"}, Over: accused, Subject: "the new control plane", Severity: report.High, Says: "kubeadm waited in vain for the control plane it had just started",
+	said.Line{IDs: []string{"control-plane-not-healthy"}, Until: []string{"kubeadm-wait-succeeded"}, Subject: "a control-plane container", Component: component.Kubeadm, Severity: report.High, Says: "kubeadm waits in vain for a component of the control plane"},
+	said.Line{IDs: []string{"init-failed"}, Over: accused, Subject: "the new control plane", Component: component.Kubeadm, Severity: report.High, Says: "kubeadm waited in vain for the control plane it had just started",
 		Fix: []report.Step{
 			{Text: "See whether the kubelet runs, and read why not.", Command: "systemctl status kubelet; journalctl -u kubelet -n 100 --no-pager"},
 			{Text: "If it runs, read the last words of the containers that ended.", Command: "crictl ps -a; ls -ltr /var/log/pods/kube-system_*/*/"},
@@ -84,13 +89,19 @@ func accused(p *analyze.Pass, n *bundle.Node, _ time.Time) bool {
 }
 
 func containerDead(p *analyze.Pass) error {
-	view, viewErr := cri.OnNode.Try(p, p.Node())
+	_, viewErr := cri.OnNode.Try(p, p.Node())
 	log, logErr := logs.OnNode.Try(p, p.Node())
+	h, _ := health.OnNode.In(p)
 	seen := false
-	for _, name := range staticpod.Components() {
-		j := judgement{p: p, name: name, by: signature.Named(name), view: view, log: log}
-		seen = j.judge() || seen
-		j.fromProcesses()
+	for _, program := range health.Programs {
+		s := h.Of(program.Component)
+		if s.Component == component.Kubelet { // NOD106
+			continue
+		}
+		run, ok := s.Latest()
+		seen = seen || ok && slices.Contains(staticpod.Components(), string(s.Component)) && (run.Container != nil || !run.Log.Stream.Open)
+		j := judgement{p: p, node: h, status: s, name: nameOf(s.Component, run.Log), log: log, own: ownFixes[s.Component]}
+		j.judge()
 	}
 	if viewErr != nil && logErr != nil {
 		p.UnknownErr(bundle.KindCRI, p.Node(), viewErr)
@@ -100,192 +111,175 @@ func containerDead(p *analyze.Pass) error {
 	return nil
 }
 
-// A judgement is about one component of one node.
-type judgement struct {
-	p    *analyze.Pass
-	name string
-	by   signature.Emitter
-	view *cri.View
-	log  *logs.Node
+// nameOf is what findings call a component, and their subject.
+func nameOf(c report.ComponentName, run *logs.Run) string {
+	switch {
+	case c == component.Server:
+		return "the server process"
+	case c == component.Endpoint:
+		return "kube-vip"
+	case c == health.Unidentified && run != nil:
+		return "the program in " + run.Stream.File.Name()
+	}
+	return string(c)
 }
 
-// judge reports whether there was anything to judge by.
-func (j *judgement) judge() bool {
-	if j.view != nil {
-		if c := j.view.Newest(j.name); c != nil && c.State != cri.Unknown {
-			j.fromRuntime(c)
-			return true
-		}
-	}
-	return j.fromLog()
+// ownFixes are the steps for programs that are not among kubeadm's static pods.
+var ownFixes = map[report.ComponentName][]report.Step{
+	component.Server:    {{Text: "Fix what the error names. systemd restarts the service by itself.", Command: "journalctl -u 'k3s*' -u 'rke2*' -u 'k0s*' -n 200 --no-pager"}},
+	component.Endpoint:  {{Text: "Fix what the error names, in its manifest or on the host. Until it runs, reach the API at a node's own address.", Command: "crictl ps -a --name kube-vip"}},
+	health.Unidentified: {{Text: "Fix what the error names. Name the file after the program that wrote it, as in etcd.log, to get more checks."}},
+}
+
+// A judgement is about one component of one node.
+type judgement struct {
+	p      *analyze.Pass
+	node   *health.Node
+	status *health.Status
+	name   string
+	log    *logs.Node    // nil without logs
+	own    []report.Step // the fix, whatever the reason; nil for static pods
 }
 
 // down is the severity of a component that does not run.
-func (j *judgement) down() report.Severity {
-	if j.name == staticpod.Etcd || j.name == staticpod.APIServer {
+func down(c report.ComponentName) report.Severity {
+	if c == component.Etcd || c == component.APIServer {
 		return report.Critical
 	}
 	return report.High
 }
 
-// fromRuntime judges by what the runtime says of the containers.
-func (j *judgement) fromRuntime(newest *cri.Container) {
-	run := j.view.Running(j.name)
-	var ended *cri.Container
-	for _, c := range j.view.Of(j.name) {
-		if c.State == cri.Exited {
-			ended = c
-			break
-		}
+func (j *judgement) judge() {
+	s := j.status
+	now := s.Now()
+	latest, _ := s.Latest()
+	ended, ok := s.LastEnded()
+	switch {
+	case s.Paused != 0:
+		j.p.Report(analyze.Finding{Subject: j.name, Severity: down(s.Component), Reason: reason.Stopped, Kind: report.Fault,
+			Message:  fmt.Sprintf("%s is stopped by a signal (pid %d): it answers nothing", j.name, s.Paused),
+			Evidence: []analyze.Evidence{analyze.See(now.Ref, "state T")},
+			Fix:      []report.Step{{Text: "Find out who stopped it, and let it go on.", Command: fmt.Sprintf("kill -CONT %d", s.Paused)}}})
+	case now.State == health.Down && now.Source == health.Processes && (!ok || !latest.Failed()):
+		j.noProcess(now)
+	case !ok:
+	case latest.Ended() && now.State == health.Up: // its log is older than the process that runs
+	case latest.Ended():
+		j.exited(j.end(ended))
+	default:
+		j.restarted(j.end(ended), latest)
 	}
-	if ended == nil {
+}
+
+// noProcess reports a component that has a manifest and neither container nor process.
+func (j *judgement) noProcess(now health.Interval) {
+	d, err := staticpod.Manifests.Try(j.p, j.p.Node())
+	if err != nil || d.Component(j.name) == nil {
 		return
 	}
-	e := j.end(ended)
-	many := int(j.p.Param("attempts"))
-	now, timed := j.p.AsOf(j.p.Node())
+	j.p.Report(analyze.Finding{Subject: j.name, Severity: down(j.status.Component), Message: j.name + " has a manifest and no process",
+		Evidence: []analyze.Evidence{analyze.See(now.Ref, "no such process"), analyze.Expect(d.Component(j.name).File().Ref(), j.name)},
+		Fix:      []report.Step{{Text: "See whether the kubelet runs, and read why not.", Command: "systemctl status kubelet; journalctl -u kubelet -n 100 --no-pager"}}})
+}
+
+// exited reports a component whose latest run has ended.
+func (j *judgement) exited(e *ending) {
+	sev, what := down(j.status.Component), fmt.Sprintf("%s exited%s", j.name, e.how())
+	if n := j.status.Restarts(); n > 1 {
+		what = fmt.Sprintf("%s keeps exiting (%d restarts)%s", j.name, n, e.how())
+	}
 	switch {
-	case run == nil && newest == ended:
-		if e.orderly && ended.Attempt < j.p.Least("repeats") {
-			return // stopped on purpose, by an edit or for maintenance
+	case e.reason == reason.Stopped:
+		count, how := j.stops(e)
+		if count < j.p.Least("repeats") {
+			return // on purpose, by an edit or for maintenance
 		}
-		j.report(j.down(), report.Certain, fmt.Sprintf("%s is not running: %s%s", j.name, attempt(ended), e.text()), ended, nil, e)
-	case run != nil && run.Attempt >= many:
-		last := ended.FinishedAt
-		if last.IsZero() {
-			last = run.Began()
-		}
-		recent := timed && !last.IsZero() && now.Sub(last) < time.Duration(j.p.Param("recent"))*time.Minute
-		young := timed && !run.Began().IsZero() && now.Sub(run.Began()) < 5*time.Minute
-		// Restarts in a pod older than a day say nothing of today.
-		if !recent && !j.within(run, now, 24*time.Hour) {
-			return
-		}
-		sev := report.Medium
-		if recent && young && e.class != logs.ClassLease && !e.orderly {
+		what = fmt.Sprintf("%s keeps being stopped from outside (%s)", j.name, how)
+		if e.run.Container == nil {
 			sev = report.High
 		}
-		text := e.text()
-		if e.cured = e.settledByRunning() && timed && now.Sub(run.Began()) > rejection; e.cured {
-			sev, text = report.Medium, text+"; the next one accepts its flags, so this is corrected"
+	case e.reason == reason.LeaseLost && e.run.Container == nil: // it exits by design; the next log may not be here
+		sev = report.Medium
+	}
+	j.report(sev, what, e, time.Time{})
+}
+
+// restarted reports a component that runs again after a run that ended.
+func (j *judgement) restarted(e *ending, run health.Run) {
+	restarts := j.status.Restarts()
+	since := func(t time.Time) time.Duration {
+		if t.IsZero() || j.node.End.IsZero() {
+			return 1<<63 - 1
 		}
-		j.report(sev, report.Certain, fmt.Sprintf("%s runs, after %d restarts; %s%s", j.name, run.Attempt, attempt(ended), text), ended, run, e)
+		return j.node.End.Sub(t)
+	}
+	recent := since(cmp.Or(e.run.EndedAt(), run.Began())) < time.Duration(j.p.Param("recent"))*time.Minute
+	many, young := restarts >= int(j.p.Param("attempts")), since(run.Began()) < 5*time.Minute
+	if run.Container != nil {
+		e.evidence = append(e.evidence, analyze.Context(run.Container.Ref, state(run.Container)))
+	}
+	looping := fmt.Sprintf("%s keeps exiting (%d restarts)%s", j.name, restarts, e.how())
+	if restarts < 2 {
+		looping = fmt.Sprintf("%s exited%s", j.name, e.how())
+	}
+	over := fmt.Sprintf("%s is running again (restarts: %d); its last run exited%s", j.name, restarts, e.how())
+	switch byDesign := e.reason == reason.LeaseLost || e.reason == reason.Stopped; {
+	case j.status.Restarting && !byDesign:
+		j.report(down(j.status.Component), looping, e, time.Time{})
+	case many && recent && young && !byDesign && reason.ClassOf(e.reason) != reason.Config:
+		j.report(report.High, looping, e, time.Time{})
+	case j.status.Broken() && recent && e.reason != reason.Stopped, many && recent && young && byDesign:
+		j.report(report.Medium, looping, e, time.Time{})
+	// Restarts in a pod older than a day say nothing of today.
+	case many && (recent || since(j.podCreated(run)) < 24*time.Hour):
+		j.report(report.Medium, over, e, cmp.Or(run.Began(), e.run.EndedAt()))
+	case recent && e.run.Crashed():
+		j.report(report.Low, over, e, cmp.Or(run.Began(), e.run.EndedAt()))
 	}
 }
 
-// rejection is how long a program may take to refuse its flags.
-const rejection = 30 * time.Second
-
-// within reports whether the pod of a container began less than d ago.
-func (j *judgement) within(c *cri.Container, now time.Time, d time.Duration) bool {
-	for _, s := range j.view.Sandboxes {
-		if s.ID == c.Sandbox && !s.CreatedAt.IsZero() {
-			return now.Sub(s.CreatedAt) < d
+// podCreated is when the sandbox of a run was created; zero when not known.
+func (j *judgement) podCreated(run health.Run) time.Time {
+	if v, err := cri.OnNode.Try(j.p, j.p.Node()); err == nil && run.Container != nil {
+		for _, s := range v.Sandboxes {
+			if s.ID == run.Container.Sandbox {
+				return s.CreatedAt
+			}
 		}
 	}
-	return false
+	return time.Time{}
 }
 
-func attempt(c *cri.Container) string {
-	s := "the last one"
-	if c.Attempt >= 0 {
-		s = "attempt " + strconv.Itoa(c.Attempt)
+// how is the exit code as a part of a message.
+func (e *ending) how() string {
+	if code := e.run.ExitCode(); code > 0 {
+		return fmt.Sprintf(" with code %d", code)
 	}
-	s += " ended"
-	if c.ExitCode != nil {
-		s += " with code " + strconv.Itoa(*c.ExitCode)
-	}
-	if !c.FinishedAt.IsZero() {
-		s += " at " + bundle.FormatTime(c.FinishedAt)
-	}
-	return s
+	return ""
 }
 
-// fromLog judges by the end of the newest log when the runtime says nothing.
-func (j *judgement) fromLog() bool {
-	if j.log == nil {
-		return false
+// report makes the finding. ended is when the trouble was over, zero while it lasts.
+func (j *judgement) report(sev report.Severity, what string, e *ending, ended time.Time) {
+	first, earlier := j.status.FirstFailure()
+	f := analyze.Finding{Subject: j.name, Component: cmp.Or(j.status.Component, component.Server), Reason: e.reason, Severity: sev, Message: what,
+		Evidence: e.evidence, Fix: j.fix(e), ObservedAt: first.EndedAt(), BeganEarlier: earlier, EndedAt: ended, Args: report.Args{Address: e.address}}
+	if e.words != "" {
+		f.Message += ": " + e.words
 	}
-	streams := j.log.Of(j.by)
-	if len(streams) == 0 {
-		return false
+	if e.run.Container == nil {
+		f.Confidence = report.Probable
 	}
-	s := streams[len(streams)-1]
-	if s.Open {
-		return false
+	if j.status.Component == component.Etcd {
+		f.Args.Member = j.p.Node().Name
 	}
-	e := j.stops(s)
-	d, ok := s.Death()
-	if !ok {
-		return true
-	}
-	e.fill(d, s)
-	e.service = s.OnHost
 	switch {
-	case d.Orderly && e.count >= j.p.Least("repeats"):
-		j.report(report.High, report.Probable, fmt.Sprintf("%s is stopped from outside again and again (%s), and each time ends in order: %s",
-			j.name, e.how, clip(d.Line.Message)), nil, nil, e)
-	case d.Orderly:
-	case d.Class == logs.ClassLease:
-		j.report(report.Medium, report.Probable, fmt.Sprintf("the log of %s ends%s", j.name, e.text()), nil, nil, e)
-	default:
-		j.report(j.down(), report.Probable, fmt.Sprintf("the log of %s ends%s", j.name, e.text()), nil, nil, e)
+	case !ended.IsZero():
+		f.Fix = []report.Step{{Text: "No action is needed now. If it exits again, read the log of the run that failed."}}
+	case reason.ClassOf(e.reason).NamesCause():
+		f.Kind = report.Fault
+		fallthrough
+	case e.run.Failed() && len(e.errors) > 0 && e.reason != reason.LeaseLost && e.reason != reason.ProbeFailed:
+		accuse(j.p, j.node, &f, e.errors)
 	}
-	return true
-}
-
-// stops counts how often the component was stopped, by the number of its log
-// file and by saved events.
-func (j *judgement) stops(s *logs.Stream) *ending {
-	e := &ending{}
-	if s.Attempt > 0 {
-		e.count, e.how = s.Attempt, "attempt "+strconv.Itoa(s.Attempt)
-	}
-	for _, at := range j.log.Hits(signature.Events, "sandbox-changed", "container-stopping", "back-off-event") {
-		text := at.Excerpt()
-		if at.Stat.Sig.Name == "container-stopping" && !strings.Contains(text, j.name) {
-			continue
-		}
-		e.more = append(e.more, analyze.Context(at.Ref(), text))
-		if n, err := strconv.Atoi(at.Value("times")); err == nil && n > e.count {
-			e.count, e.how = n, fmt.Sprintf("%d times over %s", n, at.Value("span"))
-		}
-	}
-	return e
-}
-
-func (j *judgement) report(sev report.Severity, conf report.Confidence, msg string, ended, run *cri.Container, e *ending) {
-	var ev []analyze.Evidence
-	if ended != nil {
-		ev = append(ev, analyze.See(ended.Where(), state(ended)))
-		if !ended.InspectRef.IsZero() && ended.Ref.Path != ended.InspectRef.Path {
-			ev = append(ev, analyze.Context(ended.Ref, state(ended)))
-		}
-	}
-	if run != nil {
-		ev = append(ev, analyze.Context(run.Ref, state(run)))
-	}
-	ev = append(ev, e.evidence...)
-	ev = append(ev, e.more...)
-	at := e.at
-	if ended != nil && !ended.FinishedAt.IsZero() {
-		at = ended.FinishedAt
-	}
-	j.p.Report(analyze.Finding{Subject: j.name, Severity: sev, Confidence: conf, Message: msg, Evidence: ev, Fix: e.fix(j.name), ObservedAt: at})
-}
-
-func state(c *cri.Container) string {
-	s := fmt.Sprintf("%s attempt %d %s", c.Name, c.Attempt, c.State)
-	if c.ExitCode != nil {
-		s += fmt.Sprintf(" exitCode %d reason %s", *c.ExitCode, c.Reason)
-	}
-	return s
-}
-
-func clip(s string) string {
-	const most = 200
-	if len(s) > most {
-		return strings.ToValidUTF8(s[:most], "") + "…"
-	}
-	return s
+	j.p.Report(f)
 }

@@ -1,7 +1,9 @@
 package sta
 
 import (
+	"cmp"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
@@ -9,90 +11,83 @@ import (
 	"coldplane/analyze/cri"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
+	"coldplane/internal/health"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
 
-// An ending is why a container ended, as far as anything tells.
+// An ending is why a run ended, as far as anything tells.
 type ending struct {
-	class    logs.Class
-	words    string // the line that says so
-	orderly  bool
-	killed   string // who killed it: "memory", "liveness", "signal"; "" if it ended itself
-	value    string
-	probe    string // what the probe that killed it found
-	at       time.Time
+	run      health.Run
+	reason   report.Reason
+	words    string   // what the message quotes; "" if nothing says why
+	errors   []string // the last words and the errors before them, in full
+	address  string   // that it could not reach
 	evidence []analyze.Evidence
-	more     []analyze.Evidence
-	count    int    // stops seen
-	how      string // by what they were counted
-	service  bool   // systemd runs it, not the kubelet
-	cured    bool   // the container that runs shows that the reason is gone
 }
 
-// end finds out why a container ended: what the runtime says, the kernel, the
-// kubelet's probes, and the last words of its own log.
-func (j *judgement) end(c *cri.Container) *ending {
-	e := &ending{}
-	if j.log != nil {
-		if s := j.stream(c); s != nil {
-			if d, ok := s.Death(); ok {
-				e.fill(d, s)
-			} else if l, ok := s.LastError(); ok {
-				e.words = l.Message
-				e.evidence = append(e.evidence, analyze.Context(s.Ref(l.Number, l.Offset), l.Excerpt))
-			}
+// end finds out why a run ended: from the runtime, the kernel, the kubelet's probes
+// and its own last words.
+func (j *judgement) end(run health.Run) *ending {
+	e := &ending{run: run, reason: reason.NotRunning}
+	if c := run.Container; c != nil {
+		e.evidence = append(e.evidence, analyze.See(c.Where(), state(c)))
+		if !c.InspectRef.IsZero() && c.Ref.Path != c.InspectRef.Path {
+			e.evidence = append(e.evidence, analyze.Context(c.Ref, state(c)))
 		}
 	}
-	code := -1
-	if c.ExitCode != nil {
-		code = *c.ExitCode
+	if w := run.Words(); w != nil {
+		e.quote(w, run.Log.Stream)
+	} else if run.Log != nil {
+		e.evidence = append(e.evidence, analyze.Context(run.Log.Stream.Ref(max(run.Log.Last.Number, 1), 0), run.Log.Last.Excerpt))
 	}
-	switch {
-	case c.Reason == "OOMKilled" || j.kernelKill(c, e):
-		e.killed = "memory"
-	case (code == 137 || code == 143) && j.probeKill(c, e):
-		e.killed = "liveness"
+	switch code := run.ExitCode(); {
+	case run.Container != nil && run.Container.Reason == "OOMKilled" || j.kernelKill(e):
+		e.reason, e.words = reason.OutOfMemory, "out of memory (OOMKilled)"
+	case (code == 137 || code == 143) && j.probeKill(e):
+		e.reason = reason.ProbeFailed
 	case code == 137:
-		e.killed = "signal"
-	case code == 0:
-		e.orderly = true
-	}
-	if e.killed != "" {
-		e.orderly = false
+		e.reason, e.words = reason.Killed, strings.TrimSuffix("killed by a signal: "+e.words, ": ")
+	case !run.Failed():
+		e.reason = reason.Stopped
 	}
 	return e
 }
 
-// fill takes over what a log says of the end.
-func (e *ending) fill(d logs.Death, s *logs.Stream) {
-	e.class, e.words, e.orderly, e.value, e.at = d.Class, d.Line.Message, d.Orderly, d.Value, d.Line.Time
-	e.evidence = append(e.evidence, analyze.See(s.Ref(d.Line.Number, d.Line.Offset), d.Line.Excerpt))
+// quote takes over a run's last words.
+func (e *ending) quote(w *logs.LastWords, s *logs.Stream) {
+	e.reason, e.words, e.errors = w.Reason, clip(strings.TrimSpace(w.Text)), []string{w.Text}
+	if w.Value != "" && !strings.Contains(e.words, w.Value[:min(len(w.Value), 60)]) {
+		e.words += " (" + clip(w.Value) + ")"
+	}
+	e.evidence = append(e.evidence, analyze.See(s.Ref(w.Line.Number, w.Line.Offset), w.Line.Excerpt))
+	if l := w.Earlier; l != nil {
+		e.errors = append(e.errors, l.Text())
+		e.words += "; before that: " + gist(l.Text())
+		e.evidence = append(e.evidence, analyze.Context(s.Ref(l.Number, l.Offset), l.Excerpt))
+	}
+	e.address = logs.Dialed(strings.Join(e.errors, " "))
 }
 
-// stream returns the log of a container: the same pod and attempt, else the
-// same attempt.
-func (j *judgement) stream(c *cri.Container) *logs.Stream {
-	var found *logs.Stream
-	for _, s := range j.log.Of(j.by) {
-		switch {
-		case s.Container != "" && strings.HasPrefix(c.ID, s.Container), s.PodUID != "" && s.PodUID == c.PodUID && s.Attempt == c.Attempt:
-			return s
-		case s.Attempt == c.Attempt && s.PodUID == "" && s.Container == "" || s.Attempt == -1:
-			found = s
+// gist shortens an error to its cause, which gRPC and client-go put behind much else.
+func gist(text string) string {
+	for _, from := range []string{"dial tcp", "x509: ", "tls: ", "error reading server preface"} {
+		if i := strings.LastIndex(text, from); i >= 0 {
+			return clip(strings.TrimRight(text[i:], `"\ `))
 		}
 	}
-	return found
+	return clip(text)
 }
 
 // kernelKill looks for a kill of the component by the kernel near its end.
-func (j *judgement) kernelKill(c *cri.Container, e *ending) bool {
-	if j.log == nil || c.FinishedAt.IsZero() {
+func (j *judgement) kernelKill(e *ending) bool {
+	if j.log == nil || e.run.EndedAt().IsZero() {
 		return false
 	}
 	for _, at := range j.log.Hits(signature.Kernel, "oom-killed-process", "oom-kill-constraint") {
 		comm := at.Value("comm")
-		if comm != "" && strings.HasPrefix(j.name, comm) && at.Time.Sub(c.FinishedAt).Abs() < 30*time.Second {
+		if comm != "" && strings.HasPrefix(j.name, comm) && at.Time.Sub(e.run.EndedAt()).Abs() < 30*time.Second {
 			e.evidence = append(e.evidence, analyze.Context(at.Ref(), at.Excerpt()))
 			return true
 		}
@@ -101,10 +96,11 @@ func (j *judgement) kernelKill(c *cri.Container, e *ending) bool {
 }
 
 // probeKill looks for a failed liveness probe of the component before its end.
-func (j *judgement) probeKill(c *cri.Container, e *ending) bool {
+func (j *judgement) probeKill(e *ending) bool {
 	if j.log == nil {
 		return false
 	}
+	end := e.run.EndedAt()
 	hits := j.log.Hits(signature.Kubelet|signature.Events, "probe-failed")
 	for i := len(hits) - 1; i >= 0; i-- {
 		at := hits[i]
@@ -115,112 +111,105 @@ func (j *judgement) probeKill(c *cri.Container, e *ending) bool {
 		if n := at.Value("containerName"); n != "" && n != j.name || n == "" && !strings.Contains(text, j.name) {
 			continue
 		}
-		if !c.FinishedAt.IsZero() && !at.Time.IsZero() && (at.Time.After(c.FinishedAt.Add(5*time.Second)) || c.FinishedAt.Sub(at.Time) > 2*time.Minute) {
+		if !end.IsZero() && !at.Time.IsZero() && (at.Time.After(end.Add(5*time.Second)) || end.Sub(at.Time) > 2*time.Minute) {
 			continue
 		}
 		e.evidence = append(e.evidence, analyze.Context(at.Ref(), text))
-		if e.probe = at.Value("output"); e.probe == "" && !strings.HasPrefix(said.Words(at), "Probe failed") {
-			e.probe = said.Words(at)
+		found := at.Value("output")
+		if found == "" && !strings.HasPrefix(said.Words(at), "Probe failed") {
+			found = said.Words(at)
 		}
+		e.words = strings.TrimSuffix("killed by the kubelet after its liveness probe failed: "+clip(found), ": ")
 		return true
 	}
 	return false
 }
 
-// text is the reason as a part of the message.
-func (e *ending) text() string {
-	var s string
-	switch e.killed {
-	case "memory":
-		return ": killed for lack of memory"
-	case "liveness":
-		if e.probe != "" {
-			return ": killed by the kubelet after its liveness probe failed (not for lack of memory): " + clip(e.probe)
+// stops counts how often the component was stopped, by its restarts and by saved events.
+func (j *judgement) stops(e *ending) (count int, how string) {
+	count, how = j.status.Restarts(), fmt.Sprintf("%d restarts", j.status.Restarts())
+	if j.log == nil {
+		return count, how
+	}
+	for _, at := range j.log.Hits(signature.Events, "sandbox-changed", "container-stopping", "back-off-event") {
+		text := at.Excerpt()
+		if at.Stat.Sig.Is("container-stopping") && !strings.Contains(text, j.name) {
+			continue
 		}
-		return ": killed by the kubelet after its liveness probe failed (not for lack of memory)"
-	case "signal":
-		s = ": killed by a signal (exit 137)"
+		e.evidence = append(e.evidence, analyze.Context(at.Ref(), text))
+		if n, err := strconv.Atoi(at.Value("times")); err == nil && n > count {
+			count, how = n, fmt.Sprintf("%d times over %s", n, at.Value("span"))
+		}
 	}
-	if e.class != logs.ClassUnknown && !strings.HasPrefix(e.words, string(e.class)+": ") {
-		s += ": " + string(e.class)
+	return count, how
+}
+
+// fix is what to do about the reason.
+func (j *judgement) fix(e *ending) []report.Step {
+	read := report.Step{Text: "Read the end of the log of the container that exited.", Command: "crictl ps -a --name " + j.name + "; crictl logs $(crictl ps -a --name " + j.name + " --state exited -q | head -1)"}
+	again := report.Step{Text: "The kubelet starts it again by itself, after five minutes at most: see that it stays up.", Command: "crictl ps -a --name " + j.name}
+	if e.run.Container == nil && e.run.Log.Stream.OnHost {
+		read = report.Step{Text: "Read the end of its journal.", Command: "journalctl -u " + j.name + " -n 100 --no-pager"}
+		again = report.Step{Text: "systemd may have given up by now: start the service, and see that it stays up.", Command: fmt.Sprintf("systemctl restart %s; sleep 30; systemctl status %[1]s; journalctl -u %[1]s -n 30", j.name)}
 	}
+	advice := adviceFor(e)
 	switch {
-	case e.value != "" && !strings.Contains(e.words, e.value):
-		s += fmt.Sprintf(" (%s): %s", clip(e.value), clip(e.words))
-	case e.words != "":
-		s += ": " + clip(e.words)
+	case j.own != nil:
+		return j.own
+	case advice == "":
+		return []report.Step{read}
+	case e.words == "":
+		return []report.Step{read, {Text: advice}}
+	}
+	return []report.Step{{Text: advice}, again}
+}
+
+// adviceFor is the first step for a reason; "" if there is none but to read on.
+func adviceFor(e *ending) string {
+	switch e.reason {
+	case reason.NotRunning, reason.Killed, reason.Stopped, reason.Panic:
+		return ""
+	case reason.OutOfMemory:
+		return "Find what makes the process grow (large lists, many objects, CAP105) before giving it more memory."
+	case reason.ProbeFailed:
+		return "The process was healthy enough to run but did not answer its probe: compare probe path and port with what it listens on (STA207, STA208), and look for a slow disk (QRM106)."
+	}
+	if e.reason == reason.FileUnreadable && strings.Contains(strings.Join(e.errors, " "), "permission denied") {
+		return "Compare owner, mode and security label with those of another node (ls -lZ), and put them back; restorecon -R where SELinux enforces."
+	}
+	return cmp.Or(adviceByClass[logs.ClassOf(e.reason)], "Fix what the error names, in the manifest or in the file that it refers to.")
+}
+
+var adviceByClass = map[logs.Class]string{
+	logs.ClassFlag:    "Correct the flag in the manifest, and in kubeadm-config too, so that the next upgrade does not bring it back.",
+	logs.ClassConfig:  "Write the file its flag names in an apiVersion this release reads; the words name the one it does not.",
+	logs.ClassNoFlag:  "Add the flag to the manifest, with the value another control-plane node or kubeadm gives it (kubeadm init phase control-plane NAME --dry-run --config full.yaml).",
+	logs.ClassFile:    "Bring the missing file back, or mount its directory (STA202).",
+	logs.ClassMachine: "Bring an image made for this processor (uname -m; crictl inspecti IMAGE shows the one that is here), or set what the program asks for.",
+	logs.ClassPort:    "Find who holds the port: ss -ltnp.",
+	logs.ClassAddress: "Give the node its address back, or correct the URLs (NOD113).",
+	logs.ClassDisk:    "Make room on the file system of the data directory, then let the kubelet start it again (NOD101).",
+	logs.ClassData:    "Do not delete anything. Keep a copy of the whole data directory; with quorum elsewhere, replace this member; without, restore a snapshot (DIR105).",
+	logs.ClassBehind:  "This data directory is older than the member: never put back a file copy of one member. Remove the member, empty the directory, join it anew (QRM116).",
+	logs.ClassStore:   "Check --etcd-servers and the client certificate (STA201, PKI101, PKI202), and whether etcd itself runs.",
+	logs.ClassTLS:     "Check --etcd-servers and the client certificate (STA201, PKI101, PKI202), and whether etcd itself runs.",
+	logs.ClassLease:   "The process ends on purpose when it cannot renew its lease: look at the API server and etcd at that time (QRM105, QRM106, HAV103).",
+	logs.ClassMembers: "Compare --name, --initial-cluster and the peer URLs of this etcd with the member list (NOD112, QRM112).",
+	logs.ClassVersion: "Put back the version that wrote the data; never go back by deleting data.",
+}
+
+func state(c *cri.Container) string {
+	s := fmt.Sprintf("%s attempt %d %s", c.Name, c.Attempt, c.State)
+	if c.ExitCode != nil {
+		s += fmt.Sprintf(" exitCode %d reason %s", *c.ExitCode, c.Reason)
 	}
 	return s
 }
 
-// again is how the process comes back once its fault is cured.
-func (e *ending) again(name string) report.Step {
-	if e.service {
-		return report.Step{Text: "systemd may have given up by now: start the service, and see that it stays up.", Command: fmt.Sprintf("systemctl restart %s; sleep 30; systemctl status %[1]s; journalctl -u %[1]s -n 30", name)}
+func clip(s string) string {
+	const most = 260
+	if len(s) > most {
+		return strings.ToValidUTF8(s[:most], "") + "…"
 	}
-	return report.Step{Text: "The kubelet starts it again by itself, after five minutes at most: see that it stays up.", Command: "crictl ps -a --name " + name}
-}
-
-// settledByRunning reports whether a program that ended for this reason ends at every
-// start, until somebody corrects what it was given.
-func (e *ending) settledByRunning() bool {
-	return e.class == logs.ClassFlag || e.class == logs.ClassNoFlag || e.class == logs.ClassConfig
-}
-
-// fix is what to do about the class.
-func (e *ending) fix(name string) []report.Step {
-	if e.cured {
-		return []report.Step{{Text: "Nothing for this container. See that kubeadm-config says the same as the manifest, so that the next upgrade does not bring the fault back.", Command: "kubeadm upgrade diff"}}
-	}
-	read := report.Step{Text: "Read the last words of the attempt that ended.", Command: "crictl ps -a --name " + name + "; crictl logs $(crictl ps -a --name " + name + " --state exited -q | head -1)"}
-	step := func(text string) []report.Step {
-		if e.words == "" {
-			return []report.Step{read, {Text: text}}
-		}
-		return []report.Step{{Text: text}, e.again(name)}
-	}
-	switch {
-	case e.killed == "memory":
-		return step("Find what makes the process grow (large lists, many objects, CAP105) before giving it more memory.")
-	case e.killed == "liveness":
-		return step("The process was healthy enough to run but did not answer its probe: compare probe path and port with what it listens on (STA207, STA208), and look for a slow disk (QRM106).")
-	}
-	switch e.class {
-	case logs.ClassFlag:
-		return step("Correct the flag in the manifest, and in kubeadm-config too, so that the next upgrade does not bring it back.")
-	case logs.ClassConfig:
-		return step("Write the file its flag names in an apiVersion this release reads; the words name the one it does not.")
-	case logs.ClassNoFlag:
-		return step("Add the flag to the manifest, with the value another control-plane node or kubeadm gives it (kubeadm init phase control-plane NAME --dry-run --config full.yaml).")
-	case logs.ClassFile:
-		if strings.Contains(e.words+e.value, "permission denied") {
-			return step("Compare owner, mode and security label with those of another node (ls -lZ), and put them back; restorecon -R where SELinux enforces.")
-		}
-		return step("Bring the missing file back, or mount its directory (STA202).")
-	case logs.ClassMachine:
-		return step("Bring an image made for this processor (uname -m; crictl inspecti IMAGE shows the one that is here), or set what the program asks for.")
-	case logs.ClassPort:
-		return step("Find who holds the port: ss -ltnp.")
-	case logs.ClassAddress:
-		return step("Give the node its address back, or correct the URLs (NOD113).")
-	case logs.ClassDisk:
-		return step("Make room on the file system of the data directory, then let the kubelet start it again (NOD101).")
-	case logs.ClassData:
-		return step("Do not delete anything. Keep a copy of the whole data directory; with quorum elsewhere, replace this member; without, restore a snapshot (DIR105).")
-	case logs.ClassBehind:
-		return step("This data directory is older than the member: never put back a file copy of one member. Remove the member, empty the directory, join it anew (QRM116).")
-	case logs.ClassStore, logs.ClassTLS:
-		return step("Check --etcd-servers and the client certificate (STA201, PKI101, PKI202), and whether etcd itself runs.")
-	case logs.ClassLease:
-		return step("The process ends on purpose when it cannot renew its lease: look at the API server and etcd at that time (QRM105, QRM106, HAV103).")
-	case logs.ClassMembers:
-		return step("Compare --name, --initial-cluster and the peer URLs of this etcd with the member list (NOD112, QRM112).")
-	case logs.ClassVersion:
-		return step("Put back the version that wrote the data; never go back by deleting data.")
-	case logs.ClassError:
-		if e.words != "" {
-			return step("Correct what its last words name, in the manifest or in the file they speak of.")
-		}
-	}
-	return []report.Step{read}
+	return s
 }

@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -17,6 +18,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "UPG101", Name: "unsupported-version-skew", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium},
+	Component:  component.Cluster,
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "Versions are further apart than Kubernetes supports",

@@ -20,6 +20,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "UPG201", Name: "stored-objects-not-decodable", Scope: analyze.PerCluster, Audit: true,
 	Severities: []report.Severity{report.Critical},
+	Component:  component.APIServer,
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "The database holds objects that the target cannot decode",

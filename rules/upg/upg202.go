@@ -12,13 +12,16 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "UPG202", Name: "clients-of-retired-apis", Scope: analyze.PerCluster, Audit: true,
 	Severities: []report.Severity{report.High, report.Medium},
-	Latent:     true,
+	Component:  component.Workloads, Reason: reason.UpgradeNote,
+	Latent: true,
 	Doc: analyze.Doc{
 		Title: "Clients write through API versions that the target no longer serves",
 		Why: "Every object records who wrote which fields through which API version. A client that still uses one which is gone after the upgrade gets 404 from then on: " +

@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 	"coldplane/rules/said"
@@ -19,7 +20,8 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "UPG203", Name: "crd-stored-versions", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.High, report.Medium, report.Info},
-	Latent:     true,
+	Component:  component.Workloads, Reason: reason.UpgradeNote,
+	Latent: true,
 	Doc: analyze.Doc{
 		Title: "Custom resources are stored in a version their definition no longer has, or needs a conversion for",
 		Why: "status.storedVersions only remembers that a version was once the one stored; nothing ever takes it back. What counts is what lies in the database: " +

@@ -16,13 +16,16 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "UPG204", Name: "release-notes-that-apply", Scope: analyze.PerCluster, Audit: true,
 	Severities: []report.Severity{report.High, report.Medium, report.Low},
-	Latent:     true,
+	Component:  component.Cluster, Reason: reason.UpgradeNote,
+	Latent: true,
 	Doc: analyze.Doc{
 		Title: "A must-read note of a release on the way applies to this cluster",
 		Why: "Each release comes with notes about what changes without anybody asking for it. Those that can be decided from the evidence are asked here, " +

@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 	"coldplane/rules/said"
@@ -17,6 +18,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "UPG301", Name: "flags-target-rejects", Scope: analyze.PerCluster, Audit: true,
 	Severities: []report.Severity{report.Critical, report.High, report.Low},
+	Reason:     reason.FlagRemovedInTarget,
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "Flags, feature gates or admission plugins that the target rejects",

@@ -16,6 +16,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -23,6 +24,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "UPG402", Name: "etcd-v2store-v3store-members-differ", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.High},
+	Component:  component.EtcdCluster, Reason: reason.MemberStoresDiffer,
 	Doc: analyze.Doc{
 		Title: "etcd's two member lists differ (v2 store and database)",
 		Why: "Up to 3.5 etcd takes its members from the v2 store, kept in the .snap files and the log; from 3.6 on from the database. Promotions done by 3.5.1 to 3.5.19 and removals of " +

@@ -17,6 +17,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -24,7 +25,8 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "UPG404", Name: "etcd-half-upgraded-or-pinned", Scope: analyze.PerCluster,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
-	Latent:     true,
+	Component:  component.Etcd, Reason: reason.VersionMismatch,
+	Latent: true,
 	Doc: analyze.Doc{
 		Title: "An image tag is pinned, or etcd stands between two versions",
 		Why: "While a downgrade of etcd is enabled the cluster is held at the lower version and a normal upgrade does not go on. A tag pinned in " +
@@ -67,7 +69,7 @@ func betweenVersions(p *analyze.Pass, n *bundle.Node, d *etcddb.DB) {
 	}
 	at := analyze.See(d.AtKey("cluster/clusterVersion", 0), "clusterVersion: "+d.Store.Meta.ClusterVersion)
 	say := func(subject, msg, step, command string, ev ...analyze.Evidence) {
-		p.Report(analyze.Finding{Node: n, Subject: subject, Severity: report.High, Message: msg, Evidence: ev, Fix: steps(report.Step{Text: step, Command: command})})
+		p.Report(analyze.Finding{Node: n, Subject: subject, Kind: report.Fault, Severity: report.High, Message: msg, Evidence: ev, Fix: steps(report.Step{Text: step, Command: command})})
 	}
 	if s, ok := releases.Parse(d.Store.Meta.StorageVersion); ok && s.Minor != cluster.Minor {
 		say("etcd storage version", fmt.Sprintf("the cluster is at etcd 3.%d and the data at 3.%d: the step between them did not end", cluster.Minor, s.Minor),

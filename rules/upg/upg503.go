@@ -17,6 +17,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "UPG503", Name: "host-not-ready-for-target", Scope: analyze.PerNode, Audit: true,
 	Severities: []report.Severity{report.Critical, report.Medium},
+	Component:  component.Host,
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "The machine does not meet what the target needs",

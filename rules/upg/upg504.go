@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -17,6 +18,7 @@ import (
 var _ = Rules.Add(&analyze.Rule{
 	ID: "UPG504", Name: "container-runtime-too-old", Scope: analyze.PerCluster, Audit: true,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
+	Component:  component.Runtime,
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "The container runtime is too old for the target",

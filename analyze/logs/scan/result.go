@@ -2,8 +2,10 @@ package scan
 
 import (
 	"slices"
+	"strings"
 	"time"
 
+	"coldplane/analyze/logs/logline"
 	"coldplane/analyze/logs/signature"
 )
 
@@ -48,8 +50,11 @@ type Result struct {
 	Back     []Step // jumps of the clock to an earlier time by more than a second
 
 	Stats []*Stat // sorted by signature and program
-	Tail  []Line  // the last lines, oldest first
-	Fatal []Line  // the last lines with which the program says that it ends
+	// Tail holds each program's last lines, and those before the last start and exit, oldest first.
+	// Continuation lines are joined; usage texts and stack frames are left out.
+	Tail   []Line
+	Errors []Template // the latest errors, most recent first
+	Fatal  []Line     // the last lines with which the program says that it ends
 }
 
 // A Span is a stretch of time.
@@ -72,7 +77,22 @@ type Line struct {
 	Message string // at most 512 bytes, secrets removed
 	Excerpt string // the line, at most 400 bytes, secrets removed
 
+	Format logline.Format
+
 	By signature.Emitter // of fatal lines: who wrote it, several bits if it is not known
+
+	// Of the lines in Tail, Fatal and Errors:
+	Signer signature.Emitter // the program that the wrapping names, 0 if none
+	Error  string            // the error in its fields and continuation lines, secrets removed
+	Usage  bool              // the program's usage text follows it
+}
+
+// Text is the message with its error.
+func (l Line) Text() string {
+	if l.Error == "" {
+		return l.Message
+	}
+	return strings.TrimSuffix(l.Message, ":") + ": " + l.Error
 }
 
 // A Stat is what is known of one text from one program in one stream.

@@ -18,8 +18,6 @@ import (
 
 const (
 	blockSize = 256 << 10 // read at once
-	tailSize  = 24 << 10  // bytes kept for the last lines
-	tailLines = 24
 
 	keepFatal = 8
 	keepRaw   = 8 << 10 // bytes of a line kept as a sample
@@ -85,12 +83,16 @@ type state struct {
 	ref      time.Time
 	yearSaid bool // by a line of the stream
 
-	counters [][]*counter // by signature, one per program
-	textBuf  []byte
-	pairs    []logline.Pair // of the line that is judged
-	tail     []byte         // the end of the stream
-	prev     [2][]byte      // the two lines before
-	prevBuf  [2][]byte
+	counters  [][]*counter // by signature, one per program
+	textBuf   []byte
+	pairs     []logline.Pair // of the line that is judged
+	tail      []byte         // the end of a text
+	last      []entry        // the end of a journal
+	templates templates
+	matched   int       // the last line that a signature matched
+	started   int       // the last line with which a run started, in the log of one program
+	prev      [2][]byte // the two lines before
+	prevBuf   [2][]byte
 
 	join joined
 }
@@ -340,6 +342,9 @@ func (s *state) one(line []byte, hits []signature.Hit, pos int) {
 	if len(hits) > 0 {
 		s.candidates(line, hits, pos)
 	}
+	if logline.Troubled(bare) {
+		s.errorLine(line, nil, s.line, s.offset+int64(pos))
+	}
 	if len(line) > 0 {
 		s.prev[0], s.prev[1] = s.prev[1], line
 	}
@@ -350,6 +355,7 @@ func (s *state) one(line []byte, hits []signature.Hit, pos int) {
 func (s *state) fatal(line, bare []byte, hits []signature.Hit, pos int) {
 	ends := len(bare) > 8 && (bare[0] == 'F' && bare[1] >= '0' && bare[1] <= '9' && bare[5] == ' ' ||
 		bare[0] == 'p' && bytes.HasPrefix(bare, []byte("panic: ")) || bare[0] == 'f' && bytes.HasPrefix(bare, []byte("fatal error: ")))
+	ends = ends || len(bare) > 8 && bare[4] == '[' && (bytes.HasPrefix(bare, []byte("FATA")) || bytes.HasPrefix(bare, []byte("PANI")))
 	if !ends && !marked(hits, s.m.Marks()) {
 		return
 	}
@@ -370,7 +376,7 @@ func (s *state) lastWords(l *logline.Line, line []byte, number int, offset int64
 		at = s.times.lastTime()
 	}
 	k := keep(l, line, nil, number, offset, at, nil)
-	k.Level, k.By = 'F', s.program(l)
+	k.Level, k.By, k.Signer = 'F', s.program(l), Signer(l)
 	err := l.Field("error")
 	if len(err) == 0 {
 		err = l.Field("panic") // of a job etcd ran
@@ -429,6 +435,9 @@ func (s *state) endJoin() {
 	l := logline.Parse(raw)
 	s.lastWords(&l, raw, j.number, j.offset)
 	s.whole(&l, raw, j.number, j.offset)
+	if logline.Troubled(raw) {
+		s.errorLine(raw, nil, j.number, j.offset)
+	}
 }
 
 // whole judges a line whose content stands nowhere as it is.
@@ -580,6 +589,9 @@ func (s *state) counter(sig int, by signature.Emitter) *counter {
 
 func (s *state) count(sig int, by signature.Emitter, l *logline.Line, raw, area []byte, at time.Time, number int, offset int64) {
 	c := s.counter(sig, by)
+	if s.matched = number; c.stat.Sig.Effect == signature.Start && s.o.Program != 0 {
+		s.started = number
+	}
 	for k, name := range c.stat.Sig.Keys {
 		for _, f := range s.pairs {
 			if string(f.Key) != name {
@@ -639,31 +651,19 @@ func (s *state) records(ctx context.Context, wrap logline.Wrap, e records) error
 		}
 		s.line = rec.Line
 		s.times.add(s.at(rec.Stamp), s.line)
-		l := logline.Parse(rec.Message)
+		raw := bytes.Clone(rec.Message)
+		l := parseWith(raw, bytes.Clone(rec.Ident))
 		l.Wrap, l.Outer = wrap, rec.Stamp
-		if len(l.Ident) == 0 {
-			l.Ident = rec.Ident
-		}
 		s.server(&l, nil)
-		if s.program(&l) != 0 {
-			s.whole(&l, bytes.Clone(rec.Message), rec.Line, rec.Offset)
+		if s.program(&l) == 0 {
+			continue
 		}
-		if !rec.Stamp.IsZero() && !l.Inner.IsZero() && !l.Inner.Zoned { // the tail is read again, as text
-			s.keepTail(rec.Stamp.Time.AppendFormat(nil, time.RFC3339Nano+" "))
+		s.lastWords(&l, raw, rec.Line, rec.Offset)
+		s.whole(&l, raw, rec.Line, rec.Offset)
+		if logline.Troubled(raw) {
+			s.errorLine(raw, l.Ident, rec.Line, rec.Offset)
 		}
-		s.keepTail(rec.Message)
-		s.keepTail([]byte("\n"))
-	}
-}
-
-// keepTail remembers the end of what was read.
-func (s *state) keepTail(b []byte) {
-	if len(b) > tailSize {
-		b = b[len(b)-tailSize:]
-	}
-	s.tail = append(s.tail, b...)
-	if drop := len(s.tail) - tailSize; drop > 0 {
-		s.tail = s.tail[:copy(s.tail, s.tail[drop:])]
+		s.keepRecord(entry{Line: l, raw: raw, number: rec.Line})
 	}
 }
 
@@ -682,43 +682,5 @@ func (s *state) finish() {
 		}
 	}
 	s.lastLines()
-}
-
-// lastLines takes the kept end of the stream apart.
-func (s *state) lastLines() {
-	b := bytes.TrimRight(s.tail, "\n\r\x00")
-	lines := bytes.Split(b, []byte("\n"))
-	if len(lines) > tailLines {
-		lines = lines[len(lines)-tailLines:]
-	} else if len(s.tail) == tailSize && len(lines) > 1 {
-		lines = lines[1:] // cut in its middle
-	}
-	after := bytes.Count(s.tail[len(b):], []byte("\n"))
-	number := s.res.Lines - max(after-1, 0) - len(lines) + 1
-	var at time.Time
-	var parts []byte // of a CRI record that is not whole yet
-	var stderr bool  // it came by
-	for i, raw := range lines {
-		raw = bytes.TrimRight(raw, "\r")
-		if len(bytes.TrimLeft(raw, "\x00")) == 0 {
-			continue
-		}
-		l := logline.Parse(raw[:min(len(raw), s.maxLine)])
-		if l.Wrap == logline.CRI && (parts == nil && l.Partial || parts != nil && l.Stderr == stderr) {
-			if parts == nil {
-				parts, stderr = bytes.Clone(raw), l.Stderr
-			} else {
-				parts = append(parts, l.Body...)
-			}
-			if l.Partial && i < len(lines)-1 {
-				continue
-			}
-			raw, parts = parts, nil
-			l = logline.Parse(raw[:min(len(raw), s.maxLine)])
-		}
-		if t := s.at(l.When()); !t.IsZero() {
-			at = t
-		}
-		s.res.Tail = append(s.res.Tail, keep(&l, raw, nil, number+i, 0, at, nil))
-	}
+	s.errorTemplates()
 }

@@ -132,7 +132,7 @@ func TestPartialLastWords(t *testing.T) {
 	if len(r.Fatal) != 1 || r.Fatal[0].Message != want || r.Fatal[0].Number != 2 {
 		t.Errorf("fatal: %+v", r.Fatal)
 	}
-	if n := len(r.Tail); n != 3 || r.Tail[n-1].Message != want || r.Tail[n-2].Message != "other" {
+	if n := len(r.Tail); n != 3 || r.Tail[1].Message != want || r.Tail[2].Message != "other" {
 		t.Errorf("tail: %+v", r.Tail)
 	}
 }

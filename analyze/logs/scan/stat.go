@@ -310,7 +310,7 @@ func keep(l *logline.Line, raw, context []byte, number int, offset int64, at tim
 	if len(context) > 0 {
 		excerpt = string(context) + " ⏎ " + excerpt
 	}
-	return Line{Number: number, Offset: offset, Time: at, Level: l.Level, Caller: string(l.Caller),
+	return Line{Number: number, Offset: offset, Time: at, Level: l.Level, Format: l.Format, Caller: string(l.Caller),
 		Message: cut(Redact(string(l.Message[:min(len(l.Message), 2*maxMessage)])), maxMessage),
 		Excerpt: cut(Redact(excerpt), maxExcerpt)}
 }

@@ -142,6 +142,7 @@ const (
 	Start     Effect = "start"     // a new run begins
 	Ready     Effect = "ready"     // the run has finished starting
 	Stop      Effect = "stop"      // the process shuts down because it was told to
+	Exit      Effect = "exit"      // a supervisor reports the end of a process
 	Transient Effect = "transient" // trouble that is over once the program goes on without it
 	Event     Effect = "event"     // transient, and normal when it happens once: an election
 	Routine   Effect = "routine"   // transient, and seen now and then in healthy clusters
@@ -193,7 +194,7 @@ func Validate(table []Signature) error {
 			return fmt.Errorf("signature %q: name or ID empty or used twice", s.ID)
 		case s.Effect == Fatal && (s.Reason == "" || s.Sample == ""):
 			return fmt.Errorf("signature %s: a fatal text needs a reason and a sample", s.ID)
-		case !slices.Contains([]Effect{"", Fatal, Start, Ready, Stop, Transient, Event, Routine}, s.Effect):
+		case !slices.Contains([]Effect{"", Fatal, Start, Ready, Stop, Exit, Transient, Event, Routine}, s.Effect):
 			return fmt.Errorf("signature %s: unknown effect %q", s.ID, s.Effect)
 		case !slices.Contains([]TimelineKind{"", TimelineEntry, TimelineFailure, TimelineRecovery}, s.Timeline):
 			return fmt.Errorf("signature %s: unknown timeline kind %q", s.ID, s.Timeline)

@@ -244,3 +244,17 @@
   versions: '1.28,1.37'
   source: kubernetes/kubernetes pkg/controller/certificates/signer/ca_provider.go
   rules: [PKI202]
+
+- name: controllers-not-started
+  texts:
+    - Error starting controllers
+    - error starting controllers
+    - Error building controller context
+    - Error building controllers
+  by: [kube-controller-manager]
+  start: true
+  means: kube-controller-manager cannot start its controllers and exits
+  reason: FatalError
+  effect: fatal
+  sample: 'E0531 23:59:00.000000       1 controllermanager.go:250] "Error starting controllers" err="failed to discover resources"'
+  source: kubernetes/kubernetes cmd/kube-controller-manager/app/controllermanager.go

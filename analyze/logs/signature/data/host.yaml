@@ -200,6 +200,7 @@
   by: [systemd]
   in: text
   means: The main process of a unit ended
+  effect: exit
   timeline: entry
   pattern: '(?P<unit>\S+\.service): Main process exited, code=(?P<code>\w+), status=(?P<status>\S+)'
   sample: 'k3s.service: Main process exited, code=exited, status=1/FAILURE'
@@ -668,3 +669,14 @@
   versions: all
   source: torvalds/linux init/version.c
   rules: [HAV105]
+
+- name: server-starting
+  texts:
+    - Starting k3s v1.
+    - Starting rke2 v1.
+  by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd]
+  start: true
+  means: The k3s or RKE2 server starts
+  effect: start
+  sample: 'time="2026-05-31T23:59:00Z" level=info msg="Starting k3s v1.31.4+k3s1 (a562d090)"'
+  source: k3s-io/k3s pkg/cli/server/server.go

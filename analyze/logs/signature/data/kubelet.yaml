@@ -139,6 +139,7 @@
   texts: ['The currently active client certificate has expired and the server is responsive, exiting.']
   by: [kubelet]
   means: Client certificate expired, server answers, kubelet ends
+  reason: CertificateExpired
   timeline: failure
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/certificate/transport.go
@@ -173,6 +174,7 @@
   in: text
   own: true
   means: Bootstrap client certificate expired
+  reason: CertificateExpired
   sample: 'E0531 23:58:33.888700    1370 bootstrap.go:265] part of the existing bootstrap client certificate in /etc/kubernetes/kubelet.conf is expired: 2026-05-20 10:11:12 +0000 UTC'
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/certificate/bootstrap/bootstrap.go
@@ -420,6 +422,7 @@
   in: text
   own: true
   means: Bootstrap kubeconfig could not be read
+  reason: KubeconfigInvalid
   sample: 'E0531 23:58:33.888743    1370 run.go:74] "command failed" err="failed to run Kubelet: unable to load bootstrap kubeconfig: stat /etc/kubernetes/bootstrap-kubelet.conf: no such file or directory"'
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/certificate/bootstrap/bootstrap.go

@@ -1,0 +1,232 @@
+package logs
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"coldplane/analyze/logs/scan"
+	"coldplane/analyze/logs/signature"
+)
+
+// Server is the program of k3s, RKE2 and k0s, which holds the control plane in one process.
+const Server = signature.Etcd | signature.APIServer | signature.ControllerManager | signature.Scheduler | signature.Kubelet | signature.Containerd
+
+// maxRuns is how many runs of one program in one stream are kept: the latest.
+const maxRuns = 16
+
+// A Run is what a log shows of one process, from its start to its end.
+type Run struct {
+	Stream   *Stream
+	Program  signature.Emitter // 0: a program that nothing identifies
+	From, To time.Time         // of its first and last known line; zero without times
+	Last     scan.Line         // its last line, if that was kept
+	Started  bool              // the log shows its start
+	Ready    bool              // it said that it serves or leads
+	// Exited says that something else than its own words shows its end: systemd, or the next run.
+	Exited bool
+	// ExitCode and Signal are how systemd saw it end.
+	ExitCode *int
+	Signal   string
+	// Words are why it ended; nil when it still runs or its log just stops.
+	Words *LastWords
+	// Errors are the errors that it logged, grouped by template, most recent first.
+	Errors []scan.Template
+
+	first, end int // its lines are first <= n < end
+	tail       []scan.Line
+}
+
+// Failed reports whether the run is known to have ended in an error.
+func (r *Run) Failed() bool {
+	if r.Words != nil {
+		return !r.Words.Orderly
+	}
+	return r.ExitCode != nil && *r.ExitCode != 0 || r.Signal != "" && !strings.Contains(r.Signal, "TERM")
+}
+
+// Ended reports whether the run is known to have ended.
+func (r *Run) Ended() bool { return r.Exited || r.Words != nil }
+
+// Runs returns the runs of a program in all logs of the node, oldest first.
+func (n *Node) Runs(program signature.Emitter) []*Run {
+	var out []*Run
+	for _, s := range n.Streams {
+		if s.Result != nil && s.SameAs == nil {
+			out = append(out, s.runs(program)...)
+		}
+	}
+	slices.SortStableFunc(out, func(a, b *Run) int {
+		switch {
+		case a.Stream == b.Stream:
+			return 0
+		case a.To.IsZero() || b.To.IsZero() || a.To.Equal(b.To):
+			return cmp.Compare(a.Stream.Attempt, b.Stream.Attempt)
+		}
+		return a.To.Compare(b.To)
+	})
+	for i, r := range out {
+		if i+1 < len(out) && !r.Exited && out[i+1].follows(r) {
+			r.Exited = true
+		}
+		r.Words = r.lastWords()
+		if i > 0 && r.Words == nil && !r.Stream.Open {
+			r.Words = r.endsLike(out[i-1])
+		}
+	}
+	return out
+}
+
+// follows reports whether r is a later attempt of the container that wrote prev.
+func (r *Run) follows(prev *Run) bool {
+	a, b := prev.Stream, r.Stream
+	return !a.Rotated && a.Attempt >= 0 && b.Attempt >= 0 && (a.PodUID != b.PodUID || a.Attempt < b.Attempt)
+}
+
+// writer is the program that wrote a line of the stream, 0 if nothing tells.
+func (s *Stream) writer(l scan.Line) signature.Emitter {
+	if by := cmp.Or(l.Signer, s.Program); by != 0 || s.guessed {
+		return by
+	}
+	name := s.File.Name()
+	if s.Result.Server != "" || slices.ContainsFunc([]string{"k3s", "rke2", "k0s"}, func(d string) bool { return strings.Contains(name, d) }) {
+		return Server
+	}
+	return 0
+}
+
+// runs cuts the stream into the runs of a program, at its start lines and at the exits
+// that systemd reports.
+func (s *Stream) runs(program signature.Emitter) []*Run {
+	res := s.Result
+	own := func(l scan.Line) bool { return s.writer(l) == program }
+	if (s.Program != program || program == 0) && !slices.ContainsFunc(res.Tail, own) && !slices.ContainsFunc(res.Fatal, own) {
+		return nil
+	}
+	all := []*Run{{Stream: s, Program: program, first: 1, end: math.MaxInt, From: res.First}}
+	for _, at := range s.boundaries(program) {
+		cur := all[len(all)-1]
+		next := &Run{Stream: s, Program: program, first: at.Line, end: math.MaxInt, From: at.Time}
+		if at.Stat.Sig.Effect == signature.Exit {
+			cur.exit(at)
+			next.From = time.Time{}
+		} else if next.Started = true; !cur.Started && cur.first > 1 || s.Attempt >= 0 || cur.first == 1 && at.Line <= deathSpan && !cur.crashed(at.Line) {
+			cur.Started, cur.From = true, cmp.Or(cur.From, at.Time) // a program logs a few lines before it announces itself
+			continue
+		}
+		cur.end, cur.Exited, cur.To = at.Line, true, at.Time
+		all = append(all, next)
+	}
+	all = all[max(0, len(all)-maxRuns):]
+	return slices.DeleteFunc(all, func(r *Run) bool { return !r.fill(own) })
+}
+
+// crashed reports whether the run has a fatal line before a line.
+func (r *Run) crashed(before int) bool {
+	res := r.Stream.Result
+	return slices.ContainsFunc(res.Fatal, func(l scan.Line) bool { return l.Number < before }) ||
+		slices.ContainsFunc(res.Stats, func(st *scan.Stat) bool { return st.Sig.Effect == signature.Fatal && st.Hits[0].Line < before })
+}
+
+// boundaries are the lines at which runs of a program start or end, in order.
+func (s *Stream) boundaries(program signature.Emitter) (out []At) {
+	for _, st := range s.Result.Stats {
+		for _, h := range st.Hits {
+			at := At{s, st, h}
+			switch st.Sig.Effect {
+			case signature.Start: // the server announces each of its components too
+				if st.Program&program != 0 && program.Known() == (st.Sig.By != Server) {
+					out = append(out, at)
+				}
+			case signature.Exit:
+				if unit := at.Value("unit"); program != 0 && (unitProgram(unit) == program || unit == "" && s.Program == program) {
+					out = append(out, at)
+				}
+			}
+		}
+	}
+	slices.SortFunc(out, func(a, b At) int { return a.Line - b.Line })
+	return out
+}
+
+// unitProgram is the program that a systemd unit runs.
+func unitProgram(unit string) signature.Emitter {
+	for _, d := range []string{"k3s", "rke2", "k0s"} {
+		if strings.HasPrefix(unit, d) {
+			return Server
+		}
+	}
+	return signature.Named(unit)
+}
+
+// exit notes how systemd saw the run end: "code=exited, status=1/FAILURE".
+func (r *Run) exit(at At) {
+	status := at.Value("status")
+	if at.Value("code") != "exited" {
+		r.Signal = status
+		return
+	}
+	number, _, _ := strings.Cut(status, "/")
+	if code, err := strconv.Atoi(number); err == nil {
+		r.ExitCode = &code
+	}
+}
+
+func (r *Run) has(line int) bool { return line >= r.first && line < r.end }
+
+// hits returns the run's last occurrence of each text for which keep holds.
+func (r *Run) hits(keep func(*signature.Signature) bool) (out []At) {
+	for _, st := range r.Stream.Result.Stats {
+		if !keep(st.Sig) || r.Program != 0 && st.Program&r.Program == 0 {
+			continue
+		}
+		for i, h := range slices.Backward(st.Hits) {
+			if !r.has(h.Line) {
+				continue
+			}
+			// Go's own line of a panic repeats the logged one without its error.
+			if i > 0 && st.Value(h, "error") == "" && st.Hits[i-1].Line >= h.Line-3 && st.Value(st.Hits[i-1], "error") != "" {
+				h = st.Hits[i-1]
+			}
+			out = append(out, At{r.Stream, st, h})
+			break
+		}
+	}
+	return out
+}
+
+func withEffect(e signature.Effect) func(*signature.Signature) bool {
+	return func(s *signature.Signature) bool { return s.Effect == e }
+}
+
+// fill gathers what the scan kept of the run, and reports whether there is a trace of it.
+func (r *Run) fill(own func(scan.Line) bool) bool {
+	res := r.Stream.Result
+	mine := func(l scan.Line) bool { return r.has(l.Number) && own(l) }
+	for _, l := range res.Tail {
+		if mine(l) {
+			r.tail = append(r.tail, l)
+		}
+	}
+	for _, t := range res.Errors {
+		if mine(t.Last) {
+			r.Errors = append(r.Errors, t)
+		}
+	}
+	if i := slices.IndexFunc(res.Fatal, mine); i >= 0 && len(r.tail) == 0 {
+		r.tail = res.Fatal[i : i+1]
+	}
+	r.Ready = len(r.hits(withEffect(signature.Ready))) > 0
+	if len(r.tail) == 0 {
+		return r.Started && r.Exited || r.ExitCode != nil || r.Signal != ""
+	}
+	r.Last = r.tail[len(r.tail)-1]
+	if r.ExitCode == nil && r.Signal == "" {
+		r.To = r.Last.Time
+	}
+	r.From = cmp.Or(r.From, r.tail[0].Time)
+	return true
+}

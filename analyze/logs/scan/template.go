@@ -1,0 +1,179 @@
+package scan
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/binary"
+	"slices"
+	"time"
+
+	"coldplane/analyze/logs/logline"
+)
+
+// Bounds of the error templates of one stream: about 1 MiB while it is read.
+const (
+	maxTemplates  = 128     // the one not seen for longest makes room
+	keepTemplates = 24      // in the result: the most recent
+	maxShapes     = 2048    // lines whose template is remembered by a hash
+	templateRaw   = 2 << 10 // bytes kept of the first and of the last line
+	templateKey   = 240     // bytes of the masked text that tell templates apart
+
+	// streakGap is the pause after which an error that comes again starts a new streak.
+	streakGap = 10 * time.Minute
+)
+
+// A Template is a group of error lines that differ only in numbers, IDs and addresses.
+// It describes their latest streak.
+type Template struct {
+	Count       int
+	First, Last Line
+	Known       bool // a signature matches them
+}
+
+// A group is a Template while the stream is read.
+type group struct {
+	key         string
+	count       int
+	known, gone bool
+	first, last rawLine
+}
+
+type rawLine struct {
+	raw    []byte
+	ident  []byte // of a journal record, where it is not in raw
+	number int
+	offset int64
+	at     time.Time
+}
+
+func (m *rawLine) set(raw, ident []byte, number int, offset int64, at time.Time) {
+	*m = rawLine{append(m.raw[:0], raw[:min(len(raw), templateRaw)]...), append(m.ident[:0], ident...), number, offset, at}
+}
+
+// templates groups the error lines of a stream.
+type templates struct {
+	byKey   map[string]*group
+	byShape map[uint64]*group // nil for lines that do not count
+	key     []byte
+}
+
+// errorLine counts a line that logline.Troubled picked. ident names the writer of a journal record.
+func (s *state) errorLine(raw, ident []byte, number int, offset int64) {
+	t := &s.templates
+	h := shape(raw) ^ shape(ident)
+	g, seen := t.byShape[h]
+	if !seen || g != nil && g.gone {
+		if t.byShape == nil || len(t.byShape) == maxShapes {
+			t.byShape = map[uint64]*group{}
+		}
+		g = s.groupOf(raw, ident)
+		t.byShape[h] = g
+	}
+	if g == nil {
+		return
+	}
+	at := s.times.lastTime()
+	if g.count == 0 || at.Sub(g.last.at) > streakGap || g.last.number < s.started {
+		g.count = 0
+		g.first.set(raw, ident, number, offset, at)
+	}
+	g.count++
+	g.known = g.known || s.matched == number
+	g.last.set(raw, ident, number, offset, at)
+}
+
+// groupOf finds or makes the group of a line; nil if it reports no error of our programs.
+func (s *state) groupOf(raw, ident []byte) *group {
+	t := &s.templates
+	l := parseWith(raw, ident)
+	by := s.program(&l)
+	text := l.AppendText(nil, l.AppendPairs(nil))
+	carries := len(bytes.TrimSpace(text)) > len(bytes.TrimSpace(l.Message)) || bytes.Contains(l.Message, []byte("Err: "))
+	if by == 0 || l.Level != 'E' && l.Level != 'F' && (l.Level != 'W' || !carries) {
+		return nil
+	}
+	t.key = mask(binary.LittleEndian.AppendUint32(t.key[:0], uint32(by)), text)
+	if g := t.byKey[string(t.key)]; g != nil {
+		return g
+	}
+	if t.byKey == nil {
+		t.byKey = map[string]*group{}
+	}
+	if len(t.byKey) == maxTemplates {
+		var oldest *group
+		for _, g := range t.byKey {
+			if oldest == nil || g.last.number < oldest.last.number {
+				oldest = g
+			}
+		}
+		delete(t.byKey, oldest.key)
+		*oldest = group{gone: true}
+	}
+	g := &group{key: string(t.key)}
+	t.byKey[g.key] = g
+	return g
+}
+
+func parseWith(raw, ident []byte) logline.Line {
+	l := logline.Parse(raw)
+	if len(l.Ident) == 0 {
+		l.Ident = ident
+	}
+	return l
+}
+
+// mask appends the words of a text, with # for each that has a digit or a slash in it.
+func mask(dst, text []byte) []byte {
+	for word := range bytes.FieldsSeq(text) {
+		if len(dst) >= templateKey {
+			break
+		}
+		if bytes.ContainsAny(word, "0123456789/") {
+			word = []byte("#")
+		}
+		dst = append(append(dst, word[:min(len(word), templateKey)]...), ' ')
+	}
+	return dst
+}
+
+// shape hashes a line with its digits masked, eight bytes at a time. A program in a loop
+// writes few shapes, so that most of its lines need not be parsed.
+func shape(b []byte) uint64 {
+	const ones, high = 0x0101010101010101, 0x8080808080808080
+	h := uint64(len(b))
+	for ; len(b) >= 8; b = b[8:] {
+		w := binary.LittleEndian.Uint64(b)
+		t := (w ^ 0x30*ones) & (0x70 * ones)     // zero in the bytes that are digits
+		digits := (^(t + 0x70*ones) & high) >> 7 // one in each of them
+		h = (h ^ w&^(digits*0x0f)) * 0x9E3779B97F4A7C15
+		h ^= h >> 29
+	}
+	for _, c := range b {
+		if c < '0' || c > '9' {
+			h = h*31 + uint64(c)
+		}
+	}
+	return h
+}
+
+// errorTemplates fills Result.Errors.
+func (s *state) errorTemplates() {
+	var all []*group
+	for _, g := range s.templates.byKey {
+		all = append(all, g)
+	}
+	slices.SortFunc(all, func(a, b *group) int { return cmp.Compare(b.last.number, a.last.number) })
+	line := func(m rawLine) Line {
+		l := parseWith(m.raw, m.ident)
+		k := keep(&l, m.raw, nil, m.number, m.offset, m.at, nil)
+		k.Signer, k.Error = Signer(&l), errorOf(&l, nil)
+		return k
+	}
+	for _, g := range all[:min(len(all), keepTemplates)] {
+		t := Template{Count: g.count, Known: g.known, Last: line(g.last)}
+		if t.First = t.Last; g.count > 1 {
+			t.First = line(g.first)
+		}
+		s.res.Errors = append(s.res.Errors, t)
+	}
+}

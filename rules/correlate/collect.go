@@ -1,0 +1,48 @@
+package correlate
+
+import (
+	"cmp"
+	"slices"
+
+	"coldplane/bundle"
+	"coldplane/report"
+)
+
+// maxCollect is how many things a reader is asked to get.
+const maxCollect = 6
+
+// collect names the evidence whose absence left questions open, by what they
+// would decide: a critical question counts more than many small ones. What one
+// command gets is asked for once.
+func collect(r *report.Report, traits map[string]Traits) []report.Collect {
+	weight := map[string]float64{}
+	rules := map[string][]string{}
+	var kinds []string
+	for _, g := range r.Gaps() {
+		if g.Reason != string(bundle.NotCollected) {
+			continue
+		}
+		if !slices.Contains(kinds, g.Evidence) {
+			kinds = append(kinds, g.Evidence)
+		}
+		for _, id := range g.Rules {
+			if !slices.Contains(rules[g.Evidence], id) {
+				rules[g.Evidence] = append(rules[g.Evidence], id)
+				weight[g.Evidence] += severityWeight(traits[id].Gravest)
+			}
+		}
+	}
+	slices.SortStableFunc(kinds, func(a, b string) int { return cmp.Or(cmp.Compare(weight[b], weight[a]), cmp.Compare(a, b)) })
+	out := []report.Collect{}
+	for _, k := range kinds {
+		info := bundle.Kind(k).Info()
+		i := slices.IndexFunc(out, func(c report.Collect) bool { return c.Command == info.Command })
+		switch {
+		case i >= 0:
+			out[i].What += "; " + info.What
+		case len(out) < maxCollect:
+			out = append(out, report.Collect{What: info.What, Command: info.Command})
+		}
+	}
+	return out
+}

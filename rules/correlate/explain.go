@@ -1,0 +1,157 @@
+package correlate
+
+import (
+	"net"
+	"slices"
+	"time"
+
+	"coldplane/internal/component"
+	"coldplane/internal/reason"
+	"coldplane/report"
+)
+
+// A fit is how well one finding explains another.
+type fit int
+
+const (
+	none     fit = iota
+	possible     // it stops something that the other depends on
+	specific     // the other says the same in its own words
+)
+
+// clockSlack is how much later than its effect a cause may seem to begin: clocks of nodes
+// differ, and a process is often seen to fail only after its clients have.
+const clockSlack = 5 * time.Minute
+
+// A model holds what decides whether one finding explains another.
+type model struct {
+	traits   map[string]Traits
+	clusters Clusters
+}
+
+// explains says whether a can have caused b: it is upstream, began no later, and the reasons fit.
+func (m model) explains(a, b *report.Finding) fit {
+	switch {
+	case a == b, !a.Severity.AtLeast(report.Medium), m.clusters.apart(a, b),
+		a.EndedAt != nil && b.EndedAt == nil,
+		a.ObservedAt != nil && b.ObservedAt != nil && !a.BeganEarlier && a.ObservedAt.Sub(*b.ObservedAt) > clockSlack,
+		// One hint does not explain what is known and far graver.
+		a.Confidence == report.Possible && b.Confidence != report.Possible && b.Severity.Rank() > a.Severity.Rank()+1:
+		return none
+	case linked(links, a, b), m.level(a) < m.level(b) && m.level(b) == observed && sameLine(a, b):
+		return specific
+	case a.Kind == report.Risk, b.Kind == report.Risk, m.level(b) == diagnosed:
+		return none
+	case m.level(a) < m.level(b) && sameSetting(a, b):
+		return specific
+	}
+	d := distance(a.Component, b.Component)
+	if d < 0 || d == 0 && !m.closer(a, b) || !reaches(a, b) || differ(a.Args.Member, b.Args.Member) {
+		return none
+	}
+	return reasonsFit(a, b, d)
+}
+
+// A level is how far a finding is from the thing to change.
+type level int
+
+const (
+	diagnosed level = iota // found in files or data; only a link explains it
+	reported               // a program's own report of a fault, or something that is down
+	observed               // a symptom rule's
+)
+
+func (m model) level(f *report.Finding) level {
+	switch class := reason.ClassOf(f.Reason); {
+	case f.Kind == report.Symptom, m.traits[f.Rule].Symptom:
+		return observed
+	case f.Reported, class == reason.Unavailable, class == reason.Container:
+		return reported
+	}
+	return diagnosed
+}
+
+// closer reports whether, of two findings about one component, a is closer to the cause:
+// by its level, or because it is about a process and b about the cluster's view of it.
+func (m model) closer(a, b *report.Finding) bool {
+	return m.level(a) < m.level(b) || m.level(a) == observed && a.Node != "" && b.Node == ""
+}
+
+func differ(a, b string) bool { return a != "" && b != "" && a != b }
+
+func sameNode(a, b *report.Finding) bool { return !differ(a.Node, b.Node) }
+
+// sameLine reports whether a interprets a line that b quotes.
+func sameLine(a, b *report.Finding) bool {
+	return a.Reported && slices.ContainsFunc(b.Evidence, func(e report.Evidence) bool {
+		return len(a.Evidence) > 0 && e.Line > 0 && e.Input == a.Evidence[0].Input && e.Path == a.Evidence[0].Path && e.Line == a.Evidence[0].Line
+	})
+}
+
+// sameSetting reports whether b's error is about the flag or file that a finds wrong.
+func sameSetting(a, b *report.Finding) bool {
+	if !sameNode(a, b) {
+		return false
+	}
+	if a.Args.Flag != "" && a.Args.Flag == b.Args.Flag && a.Component == b.Component {
+		return true
+	}
+	return b.Args.Path != "" && (a.Args.Path == b.Args.Path || len(a.Evidence) > 0 && len(b.Evidence) > 0 && a.Args.Flag == "" && a.Evidence[0].Path == b.Evidence[0].Path)
+}
+
+// reaches reports whether a failure on a's node can be felt on b's.
+func reaches(a, b *report.Finding) bool {
+	if sameNode(a, b) || slices.Contains(shared, a.Component) || slices.Contains(observers, b.Component) {
+		return true
+	}
+	host, _, _ := net.SplitHostPort(b.Args.Address) // it calls another machine
+	return host != "" && host != "localhost" && !net.ParseIP(host).IsLoopback() && slices.Contains(serves[a.Component], b.Component)
+}
+
+// reasonsFit says whether what a is can lead to what b says, d dependencies downstream.
+func reasonsFit(a, b *report.Finding, d int) fit {
+	cause, effect := reason.ClassOf(a.Reason), reason.ClassOf(b.Reason)
+	grave := a.Severity.AtLeast(report.High)
+	runsOn := slices.Contains(hosts[a.Component], b.Component) && sameNode(a, b)
+	named := b.Confidence != report.Possible && (b.Args.Flag != "" || b.Args.Path != "")
+	switch {
+	case d == 0 && cause == reason.Unclassified && a.Kind == report.Fault && a.Args == (report.Args{}):
+		return when(grave, possible) // a fault without a class fits any failure of its component
+	case effect == reason.Unavailable:
+		return when(stops(a, b, d), possible)
+	case effect == reason.Container, b.Reason == reason.NotRunning, b.Reason == reason.ProbeFailed: // it left no words
+		waits := effect != reason.Container && b.Component != component.Kubelet || b.Component == component.Kubeadm
+		return when(grave && (d == 0 || runsOn || waits && stops(a, b, d)), possible)
+	case effect == reason.Unclassified: // its words fit no class, so neither does a cause that has telling words
+		return when(grave && !named && (d == 0 && cause != reason.Credential || b.Component == component.Server || b.Component == component.Kubeadm), possible)
+	case effect == reason.Config && (named || d > 0 && b.Component != component.Server && b.Component != component.Kubeadm):
+		return none // a wrong flag is explained by nothing upstream
+	}
+	return when(cause == effect, specific)
+}
+
+// stops reports whether a can make b's dependency unavailable.
+func stops(a, b *report.Finding, d int) bool {
+	cause := reason.ClassOf(a.Reason)
+	refuses := slices.Contains([]reason.Class{reason.Credential, reason.Authorization, reason.Admission, reason.Encryption, reason.Quota, reason.DiskIO}, cause)
+	switch {
+	case refuses && a.Kind == report.Fault && !a.Reported && (b.Reason == reason.ConnectionRefused || b.Reason == reason.HostUnreachable):
+		return false // what refuses requests, or is slow, still accepts connections
+	case a.Kind == report.Symptom && d == 0:
+		return true
+	case !a.Severity.AtLeast(report.High):
+		return false
+	case a.Severity == report.Critical, d == 0, refuses, a.Kind == report.Symptom:
+		return true
+	case a.Component == component.EtcdCluster: // short of critical, etcd still serves
+		return b.Component == component.Kubeadm || b.Component == component.Server
+	}
+	return d == 1
+}
+
+func when(ok bool, f fit) fit {
+	if ok {
+		return f
+	}
+	return none
+}

@@ -1,0 +1,49 @@
+package sta
+
+import (
+	"fmt"
+	"slices"
+
+	"coldplane/analyze"
+	"coldplane/internal/blame"
+	"coldplane/internal/component"
+	"coldplane/internal/health"
+	"coldplane/internal/reason"
+	"coldplane/report"
+)
+
+// accuse joins the errors of a failing component to the flag or file that they are about.
+// A finding that gets one names what to change, and becomes a fault.
+func accuse(p *analyze.Pass, h *health.Node, f *analyze.Finding, errors []string) {
+	class := reason.ClassOf(f.Reason)
+	switch class {
+	case reason.Unclassified, reason.Config, reason.Port, reason.Identity, reason.Credential:
+	case reason.Unavailable: // only if what it calls works can its own configuration be at fault
+		calls := map[report.ComponentName]report.ComponentName{component.APIServer: component.Etcd, component.ControllerManager: component.APIServer, component.Scheduler: component.APIServer}
+		if dep, ok := calls[f.Component]; !ok || h.Of(dep).Now().State != health.Up {
+			return
+		}
+	default:
+		return
+	}
+	c, ok := blame.Find(p, p.Node(), blame.Failure{Component: string(f.Component), Errors: errors, Onset: f.ObservedAt})
+	if !ok {
+		return
+	}
+	f.Kind, f.Args.Flag, f.Args.Path = report.Fault, c.Args.Flag, c.Args.Path
+	if len(c.Fix) > 0 {
+		f.Fix = c.Fix
+	}
+	for i := range f.Evidence {
+		f.Evidence[i].Role = report.RoleContext
+	}
+	f.Evidence = slices.Concat(c.Evidence, f.Evidence)
+	if c.Suspect {
+		f.Confidence, f.Message = report.Possible, fmt.Sprintf("%s is the suspect: %s", c.What, f.Message)
+		return
+	}
+	f.Message = fmt.Sprintf("%s is the cause: %s", c.What, f.Message)
+	if class == reason.Unclassified || class == reason.Config {
+		f.Reason = c.Reason
+	}
+}
