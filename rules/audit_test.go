@@ -145,7 +145,7 @@ put /registry/example.com/widgets/shop/a json=example.com/v1alpha1/Widget
 			s.snapshot()
 			r := s.report(cmp.Or(c.target, "v1.37.2"))
 			holds(t, r, c.finds)
-			if f := r.HeadlineFinding(); f != nil && strings.HasPrefix(f.Rule, "UPG") && !strings.HasPrefix(r.Verdict.Summary, "No incident was found; most worth doing: ") {
+			if f := r.HeadlineFinding(); f != nil && strings.HasPrefix(f.Rule, "UPG") && !strings.HasPrefix(r.Verdict.Summary, "No ongoing incident. Top risk: ") {
 				t.Errorf("verdict %q", r.Verdict.Summary)
 			}
 			if r.Plan.State != c.state || r.Plan.Incident != "" || r.Verdict.Upgrade != r.Plan.Summary {

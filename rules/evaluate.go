@@ -250,10 +250,11 @@ func mergeSame(fs []report.Finding, traits map[string]correlate.Traits) []report
 	return out
 }
 
-// related reports whether two findings are of one family and node and neither
+// related reports whether two findings are of one family, node, kind and component and neither
 // follows from the other: only those say the same thing twice.
 func related(a, b *report.Finding, traits map[string]correlate.Traits) bool {
-	return a.Rule != b.Rule && a.Rule[:3] == b.Rule[:3] && a.Node == b.Node && !correlate.Explains(a, b, traits) && !correlate.Explains(b, a, traits)
+	return a.Rule != b.Rule && a.Rule[:3] == b.Rule[:3] && a.Node == b.Node && a.Kind == b.Kind && a.Component == b.Component &&
+		!correlate.Explains(a, b, traits) && !correlate.Explains(b, a, traits)
 }
 
 // A Waiver accepts a finding, with a reason and a last day.

@@ -321,7 +321,7 @@ func TestIncidentMachinesLost(t *testing.T) {
 		s.log(n, "etcd", 1, lines...)
 		r := s.judge(expect{state: report.StateCause, headline: "QRM101", chain: "C-14", control: report.PlaneDown, finds: []string{"QRM101 critical -"},
 			quiet: []string{"HAV103", "HAV104", "HAV201", "HAV301", "QRM107"},
-			rows:  []string{"cp1|etcd|alive", "cp1|kube-apiserver|alive", "cp2|etcd member|dead", "cp3|etcd member|dead", "cluster|etcd quorum|dead", "cluster|control plane|dead"}})
+			rows:  []string{"cp1|etcd|alive", "cp1|kube-apiserver|degraded", "cp2|etcd member|dead", "cp3|etcd member|dead", "cluster|etcd quorum|dead", "cluster|control plane|dead"}})
 		q, _ := report.Fact[report.Quorum](r, report.FactQuorum)
 		if len(q.Recovery) != 2 || !q.Recovery[0].Quorum || q.Recovery[1].Quorum {
 			t.Errorf("recovery %+v", q.Recovery)

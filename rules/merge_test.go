@@ -17,14 +17,14 @@ import (
 func TestMergeSame(t *testing.T) {
 	at := []report.Evidence{{Path: "etc/kubernetes/manifests/etcd.yaml", Line: 7}}
 	f := func(rule string, sev report.Severity, step string) report.Finding {
-		return report.Finding{ID: rule, Rule: rule, Severity: sev, Message: "says " + rule, Evidence: at, Fix: []report.Step{{Text: "the same"}, {Text: step}}, References: []string{"https://etcd.io/" + step}}
+		return report.Finding{ID: rule, Rule: rule, Component: map[string]report.ComponentName{"PKI101": "pki"}[rule], Severity: sev, Message: "says " + rule, Evidence: at, Fix: []report.Step{{Text: "the same"}, {Text: step}}, References: []string{"https://etcd.io/" + step}}
 	}
-	got := mergeSame([]report.Finding{f("STA203", report.Medium, "a"), f("STA206", report.High, "b")})
+	got := mergeSame([]report.Finding{f("STA203", report.Medium, "a"), f("STA206", report.High, "b")}, nil)
 	if len(got) != 1 || got[0].Rule != "STA206" || got[0].Message != "says STA206 (also STA203: says STA203)" || len(got[0].Fix) != 3 || len(got[0].References) != 2 {
 		t.Errorf("same family: %+v", got)
 	}
 	for _, two := range [][2]string{{"PKI101", "PKI304"}, {"STA203", "UPG301"}} {
-		if got := mergeSame([]report.Finding{f(two[0], report.High, "a"), f(two[1], report.High, "b")}); len(got) != 2 {
+		if got := mergeSame([]report.Finding{f(two[0], report.High, "a"), f(two[1], report.High, "b")}, nil); len(got) != 2 {
 			t.Errorf("%v became one: %+v", two, got)
 		}
 	}

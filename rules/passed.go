@@ -15,6 +15,10 @@ import (
 	"coldplane/report"
 )
 
+// passing are the effects of texts about what happens rather than is: once the programs
+// concerned go on without them, it is over. A full disk or damaged data last without another word.
+var passing = []signature.Effect{signature.Transient, signature.Event, signature.Routine}
+
 // rest is how long programs must go on without what they complained of for it to
 // be over; it must not have lasted longer than that either.
 const rest = time.Hour
@@ -57,9 +61,6 @@ func calmSince(e *analyze.Engine, f *report.Finding) (last time.Time, calm time.
 			return last, 0, false
 		}
 		how := at.Stat.Sig.Effect
-		if how != signature.Transient && how != signature.Event && how != signature.Routine {
-			return last, 0, false
-		}
 		if how == signature.Routine && i > 0 {
 			continue
 		}
@@ -109,7 +110,7 @@ func lastWord(s *logs.Stream, by signature.Emitter) (last time.Time) {
 	return last
 }
 
-// spoken finds the line that evidence shows, if it holds a known text.
+// spoken finds the line that evidence shows, if it holds a text about something passing.
 func spoken(e *analyze.Engine, x report.Evidence) (*logs.Node, logs.At, bool) {
 	for _, n := range e.Set().All() {
 		l, err := logs.OnNode.Get(e.Ctx(n))
@@ -121,7 +122,7 @@ func spoken(e *analyze.Engine, x report.Evidence) (*logs.Node, logs.At, bool) {
 				continue
 			}
 			for _, st := range s.Result.Stats {
-				if i := slices.IndexFunc(st.Hits, func(h scan.Hit) bool { return h.Line == x.Line }); i >= 0 {
+				if i := slices.IndexFunc(st.Hits, func(h scan.Hit) bool { return h.Line == x.Line }); i >= 0 && slices.Contains(passing, st.Sig.Effect) {
 					return l, logs.At{Stream: s, Stat: st, Hit: st.Hits[i]}, true
 				}
 			}

@@ -30,7 +30,7 @@ func (t *tally) note(state string) {
 	switch state {
 	case report.Alive:
 		t.alive++
-	case report.Dead:
+	case report.Dead, report.PlaneDegraded:
 		t.dead++
 	default:
 		t.open++
@@ -79,6 +79,8 @@ func (g *grid) component(n *bundle.Node, s *health.Status) string {
 	switch {
 	case now.State == health.Up:
 		state = report.Alive
+	case now.State == health.Failing && !s.Restarting:
+		state = report.PlaneDegraded
 	case s.Broken():
 		state = report.Dead
 	case now.Source != health.None:

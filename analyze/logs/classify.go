@@ -16,7 +16,7 @@ var errorTexts = []struct {
 	reason report.Reason
 }{
 	{lazyregexp.New(`exec format error|unsupported platform|CPU does not support|processors with v`), reason.WrongArchitecture},
-	{lazyregexp.New(`required flag| must (?:both )?be specified`), reason.MissingFlag},
+	{lazyregexp.New(`required flag| must (?:both )?be (?:specified|present|set)`), reason.MissingFlag},
 	{lazyregexp.New(`invalid argument ".*" for "-|invalid (?:boolean )?value ".*" for (?:flag )?-|flag needs an argument|bad flag syntax`), reason.InvalidFlagValue},
 	{lazyregexp.New(`no space left on device`), reason.DiskFull},
 	{lazyregexp.New(`address already in use`), reason.PortInUse},

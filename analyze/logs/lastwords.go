@@ -276,7 +276,7 @@ func (r *Run) endsLike(prev *Run) *LastWords {
 func (r *Run) refine(w *LastWords) {
 	found := Classify(w.Text + " " + w.Value)
 	switch w.Reason {
-	case reason.DataCorrupt, reason.InvalidFlagValue, reason.PortInUse:
+	case reason.DataCorrupt, reason.InvalidFlagValue:
 		if found == reason.FileUnreadable && (w.Reason != reason.DataCorrupt || strings.Contains(w.Text+w.Value, "permission denied")) || found == reason.DiskFull {
 			w.Reason = found
 		}

@@ -23,6 +23,9 @@ var layers = []struct {
 
 func height(pkg string) (h int, tree string) {
 	best := ""
+	if pkg == "coldplane/internal/health" { // a fact that is not offered to other programs
+		pkg = "coldplane/analyze"
+	}
 	for _, l := range layers {
 		if (pkg == l.prefix || strings.HasPrefix(pkg, l.prefix+"/")) && len(l.prefix) > len(best) {
 			best, h = l.prefix, l.height

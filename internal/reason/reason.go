@@ -116,6 +116,7 @@ var (
 	StaleKubeconfig          = Credential.reason("StaleKubeconfig")
 	KubeletCredentialBroken  = Credential.reason("KubeletCredentialBroken")
 	VIPCredential            = Credential.reason("VIPCredential")
+	VIPUsesAdminKubeconfig = Credential.reason("VIPUsesAdminKubeconfig")
 	StaleCredential          = Credential.reason("StaleCredential")
 	TLSHandshakeFailed       = Credential.reason("TLSHandshakeFailed")
 	Unauthorized             = Credential.reason("Unauthorized")

@@ -66,10 +66,9 @@ func Judge(r *report.Report, traits map[string]Traits, clusters Clusters) {
 	if in := incident(r); in != nil {
 		r.Facts[report.FactIncident] = *in
 	}
-	m := model{traits, clusters}
-	g := build(m, fs)
+	g := build(model{traits, clusters}, fs)
 	g.mark()
-	switch cands := g.candidates(m); {
+	switch cands := g.candidates(); {
 	case len(cands) == 0:
 		quiet(r)
 		v.Summary += undated(r)
@@ -107,7 +106,7 @@ func Explains(cause, effect *report.Finding, traits map[string]Traits) bool {
 func Leads(cause, effect string) bool {
 	traits := TraitsOf(catalogue.All())
 	return slices.ContainsFunc(staticPods, func(c name) bool {
-		a, b := report.Finding{Rule: cause, Subject: string(c), Severity: traits[cause].Gravest}, report.Finding{Rule: effect, Subject: string(c)}
+		a, b := report.Finding{Rule: cause, Subject: string(c), Severity: traits[cause].Gravest}, report.Finding{Rule: effect, Subject: string(c), Reported: true}
 		complete(&a, Traits{})
 		complete(&b, Traits{})
 		return Explains(&a, &b, traits)
@@ -122,6 +121,7 @@ func cause(r *report.Report, g *graph, cands []candidate) {
 		best.f.Kind == report.Risk && t != outage && v.Incident == report.IncidentEnded {
 		v.State = report.StateUndetermined // it is not what made the incident
 	}
+	locate(g, best)
 	alike := 0 // other grave findings with the same cause
 	for _, c := range cands[1:] {
 		if c.f.Rule == best.f.Rule && c.f.Reason == best.f.Reason && c.f.Severity.AtLeast(report.High) &&
@@ -138,6 +138,19 @@ func cause(r *report.Report, g *graph, cands []candidate) {
 	}
 	v.Chain, v.Contributing = chainLinks(g, best), contributing(g, best)
 	v.Summary = summary(r, best, alike)
+}
+
+// locate adds to a root that names no flag the one that the failure it explains is about.
+func locate(g *graph, root candidate) {
+	for _, a := range g.out[root.i] {
+		if e := g.fs[a.to]; root.f.Args.Flag == "" && a.fit == specific && e.Args.Flag != "" && e.Kind == report.Fault &&
+			len(e.Evidence) > 0 && g.model.level(e) == observed {
+			at := e.Evidence[0]
+			at.Role = report.RoleContext
+			root.f.Args.Flag, root.f.Evidence = e.Args.Flag, append(slices.Clip(root.f.Evidence), at)
+			root.f.Message += "; see --" + e.Args.Flag
+		}
+	}
 }
 
 // contributing lists what made the root or its consequences more likely.

@@ -115,7 +115,9 @@ func reasonsFit(a, b *report.Finding, d int) fit {
 	runsOn := slices.Contains(hosts[a.Component], b.Component) && sameNode(a, b)
 	named := b.Confidence != report.Possible && (b.Args.Flag != "" || b.Args.Path != "")
 	switch {
-	case d == 0 && cause == reason.Unclassified && a.Kind == report.Fault && a.Args == (report.Args{}):
+	case cause == reason.Clock: // it acts through certificates alone, which is a link
+		return none
+	case d == 0 && cause == reason.Unclassified && a.Kind == report.Fault && (!named || a.Args.Flag+a.Args.Path == ""):
 		return when(grave, possible) // a fault without a class fits any failure of its component
 	case effect == reason.Unavailable:
 		return when(stops(a, b, d), possible)

@@ -11,9 +11,10 @@ import (
 
 // A graph is which finding explains which.
 type graph struct {
-	fs  []*report.Finding
-	out [][]arrow // by cause
-	in  []int     // arrows into each
+	model model
+	fs    []*report.Finding
+	out   [][]arrow // by cause
+	in    []int     // arrows into each
 }
 
 type arrow struct {
@@ -24,7 +25,7 @@ type arrow struct {
 // build finds every arrow between findings, the most telling first, and leaves out those
 // that would close a cycle. An effect that has a specific cause gets no other.
 func build(m model, fs []*report.Finding) *graph {
-	g := &graph{fs: fs, out: make([][]arrow, len(fs)), in: make([]int, len(fs))}
+	g := &graph{model: m, fs: fs, out: make([][]arrow, len(fs)), in: make([]int, len(fs))}
 	var weak [][2]int
 	for i, a := range fs {
 		for j, b := range fs {
@@ -95,7 +96,8 @@ type candidate struct {
 }
 
 // candidates returns the findings that nothing explains, best first.
-func (g *graph) candidates(m model) (out []candidate) {
+func (g *graph) candidates() (out []candidate) {
+	m := g.model
 	for i, f := range g.fs {
 		if g.in[i] > 0 || !f.Severity.AtLeast(report.Medium) {
 			continue
@@ -122,7 +124,7 @@ func (g *graph) candidates(m model) (out []candidate) {
 	}
 	slices.SortStableFunc(out, func(a, b candidate) int {
 		return cmp.Or(cmp.Compare(a.tier(), b.tier()), cmp.Compare(b.rank, a.rank), first(!a.pointsUpstream(), !b.pointsUpstream()),
-			first(a.confirmed, b.confirmed), first(a.located(), b.located()),
+			first(a.confirmed, b.confirmed), first(a.confirmed || a.explained != nil, b.confirmed || b.explained != nil), first(a.located(), b.located()),
 			first(!a.onset.IsZero(), !b.onset.IsZero()), a.onset.Compare(b.onset),
 			cmp.Compare(b.score, a.score), cmp.Compare(depth(a.f.Component), depth(b.f.Component)),
 			cmp.Compare(a.f.Rule, b.f.Rule), cmp.Compare(a.f.Subject, b.f.Subject))

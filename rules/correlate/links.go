@@ -50,6 +50,7 @@ var links = []link{
 	{reasons{reason.ServiceAccountKeyDiffers}, reasons{reason.FlagsDiffer}, cluster},
 	{reasons{reason.KubeconfigInvalid}, reasons{reason.CertificateUntrusted}, file},
 	{reasons{reason.CertificateExpired, reason.KeyMismatch}, reasons{reason.KubeletCredentialBroken}, file},
+	{reasons{reason.CertificateExpired}, reasons{reason.VIPCredential}, node},
 
 	// etcd's data and members
 	{reasons{reason.NoSpaceAlarm}, reasons{reason.NearQuota, reason.HistoryNotCompacted, reason.SnapshotOverQuota}, cluster},

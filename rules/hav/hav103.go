@@ -55,7 +55,7 @@ var _ = Rules.Add(&analyze.Rule{
 			Says: "controllers get no answer when they renew their leases"},
 		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.VIP, With: silent, Until: []string{"lease-acquired"}, Lasting: 2 * time.Minute, Past: time.Minute, Over: servesNot, Subject: "virtual address", Severity: report.High, Fix: askYourself,
 			Says: "kube-vip does not reach the API server to get its lease, although that of its own node runs: nobody announces the virtual address"},
-		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.VIP, With: silent, Until: []string{"lease-acquired"}, Lasting: 30 * time.Second, Past: time.Minute, Over: speaksItself, Component: component.Client, Subject: "virtual address", Severity: report.High, Fix: askYourself,
+		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.VIP, With: silent, Until: []string{"lease-acquired"}, Lasting: 30 * time.Second, Past: time.Minute, Over: speaksItself, Subject: "virtual address", Severity: report.High, Fix: askYourself,
 			Says: "kube-vip gets no answer where it looks for the API server, and without its lease nobody announces the virtual address"},
 		said.Line{IDs: []string{"etcd-request-timeout"}, By: signature.Events | signature.APIServer, Past: 5 * time.Minute, Over: etcdSpeaks, Subject: "API server", Component: component.APIServer, Severity: report.High,
 			Says: "etcd does not answer the API server in time: it has no majority, or its disk is too slow",

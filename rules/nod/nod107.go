@@ -90,7 +90,8 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 			continue // it came up again
 		}
 		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: "the container runtime does not start" + when(f.Time) + ": " + f.Message,
-			Evidence: []analyze.Evidence{analyze.See(f.Stream.Ref(f.Number, f.Offset), f.Excerpt)}, ObservedAt: f.Time})
+			Evidence: []analyze.Evidence{analyze.See(f.Stream.Ref(f.Number, f.Offset), f.Excerpt)}, ObservedAt: f.Time,
+			Fix: []report.Step{{Text: "Fix what the error names, then restart the service that starts the container runtime. Running containers are not affected."}}})
 		return
 	}
 	if at, ok := n.Last(signature.Containerd, "containerd-failed", "containerd-config-unsupported"); ok && fresh(at) && !worksSince(n, at) {

@@ -94,7 +94,7 @@ func portTaken(p *analyze.Pass) error {
 
 // taken reports a component that ended because its port is another's: by its own words.
 func taken(p *analyze.Pass, component, addr string, at time.Time, line analyze.Evidence) {
-	f := analyze.Finding{Subject: "port of " + component, Severity: report.High, Confidence: report.Probable, Evidence: []analyze.Evidence{line}, ObservedAt: at,
+	f := analyze.Finding{Subject: "port of " + component, Severity: report.High, Confidence: report.Probable, Reported: true, Evidence: []analyze.Evidence{line}, ObservedAt: at,
 		Message: fmt.Sprintf("%s ended because a port is taken%s", component, when(at))}
 	if _, port, err := net.SplitHostPort(addr); err == nil {
 		f.Message = fmt.Sprintf("%s ended because port %s is taken%s", component, port, when(at))

@@ -136,6 +136,6 @@ func onePod(p *analyze.Pass, pod *staticpod.Pod, u podFile, k *kubeconfig.Node, 
 	if c.Role == kubeconfig.SuperAdmin {
 		what = "a credential that bypasses RBAC and that kubeadm writes on the first node only"
 	}
-	p.Report(analyze.Finding{Subject: subject, Severity: report.Medium, Kind: report.Risk, Evidence: ev,
+	p.Report(analyze.Finding{Subject: subject, Severity: report.Medium, Kind: report.Risk, Reason: reason.VIPUsesAdminKubeconfig, Evidence: ev,
 		Message: fmt.Sprintf("the static pod %s permanently uses %s: %s", pod.Name, base, what)})
 }

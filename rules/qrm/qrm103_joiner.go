@@ -10,7 +10,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
 	"coldplane/internal/component"
-	why "coldplane/internal/reason"
+	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
@@ -37,7 +37,7 @@ func addressHeld(p *analyze.Pass, v *quorum.View) {
 		l, _ := logs.OnNode.Try(p, n)
 		p.Report(analyze.Finding{
 			Node: n, Subject: "etcd members at " + quorum.Address(j.URL), Severity: report.High, Confidence: report.Probable, ObservedAt: l.Since(j.At),
-			Component: component.EtcdCluster, Reason: why.MemberMismatch, Args: report.Args{Member: j.Holder, Address: quorum.Address(j.URL)},
+			Component: component.EtcdCluster, Reason: reason.MemberMismatch, Args: report.Args{Member: j.Holder, Address: quorum.Address(j.URL)},
 			Message:  fmt.Sprintf("%s cannot join etcd because the old member %s still has its peer URL %s", j.Name, holder.Label(), j.URL),
 			Evidence: []analyze.Evidence{j.At.See()},
 			Fix: []report.Step{

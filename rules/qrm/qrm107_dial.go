@@ -12,7 +12,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/quorum"
 	"coldplane/internal/component"
-	why "coldplane/internal/reason"
+	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -48,7 +48,7 @@ func clientPortUnreachable(p *analyze.Pass, n *logs.Node) {
 		}
 		f := analyze.Finding{
 			Subject: "etcd at " + addr, Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
-			Kind: report.Fault, Component: component.Host, Reason: why.NetworkUnreachable, Args: report.Args{Address: addr},
+			Kind: report.Fault, Component: component.Host, Reason: reason.NetworkUnreachable, Args: report.Args{Address: addr},
 			Message:  fmt.Sprintf("this server cannot reach etcd at %s (%s)", addr, last.Value("problem")),
 			Evidence: []analyze.Evidence{last.See()},
 			Fix: []report.Step{
@@ -59,7 +59,7 @@ func clientPortUnreachable(p *analyze.Pass, n *logs.Node) {
 		tunnel, ok := n.Last(0, "server-tunnel-connected")
 		switch {
 		case signature.ConnError(last.Value("problem")) == signature.ConnRefused:
-			f.Kind, f.Component, f.Reason = report.Symptom, component.Server, why.ConnectionRefused
+			f.Kind, f.Component, f.Reason = report.Symptom, component.Server, reason.ConnectionRefused
 			f.Fix[0].Text = fmt.Sprintf("Check that etcd runs on %s and listens on port 2379. A server that uses SQLite has no etcd to join.", host)
 		case ok && quorum.Host(tunnel.Value("url")) == host && last.Time.Sub(tunnel.Time).Abs() <= stillDialing:
 			f.Message += fmt.Sprintf(". %s is reachable, so a firewall blocks the etcd port", quorum.Address(tunnel.Value("url")))

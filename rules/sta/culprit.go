@@ -16,18 +16,21 @@ import (
 // A finding that gets one names what to change, and becomes a fault.
 func accuse(p *analyze.Pass, h *health.Node, f *analyze.Finding, errors []string) {
 	class := reason.ClassOf(f.Reason)
+	suspects := class != reason.Membership
 	switch class {
-	case reason.Unclassified, reason.Config, reason.Port, reason.Identity, reason.Credential:
-	case reason.Unavailable: // only if what it calls works can its own configuration be at fault
+	case reason.Unclassified, reason.Config, reason.Port, reason.Identity, reason.Credential, reason.Membership:
+	case reason.Unavailable: // what it calls may be down
 		calls := map[report.ComponentName]report.ComponentName{component.APIServer: component.Etcd, component.ControllerManager: component.APIServer, component.Scheduler: component.APIServer}
-		if dep, ok := calls[f.Component]; !ok || h.Of(dep).Now().State != health.Up {
+		dep, ok := calls[f.Component]
+		if ok && h.Of(dep).Broken() {
 			return
 		}
+		suspects = ok && h.Of(dep).Now().State == health.Up
 	default:
 		return
 	}
 	c, ok := blame.Find(p, p.Node(), blame.Failure{Component: string(f.Component), Errors: errors, Onset: f.ObservedAt})
-	if !ok {
+	if !ok || c.Suspect && !suspects {
 		return
 	}
 	f.Kind, f.Args.Flag, f.Args.Path = report.Fault, c.Args.Flag, c.Args.Path

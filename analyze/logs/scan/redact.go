@@ -21,6 +21,7 @@ var secrets = []secret{
 	{[]string{"bearer ", "basic "}, lazyregexp.New(`(?i)\b(bearer|basic) [A-Za-z0-9._~+/-]{16,}=*`), "$1 [removed]"},
 	{[]string{"authorization", "password", "passwd", "client-secret", "secret-key"},
 		lazyregexp.New(`(?i)\b(authorization|password|passwd|client-secret|secret-key)(["']?\s*[:=]\s*["']?)[^\s"',}\[]{4,}`), "$1$2[removed]"},
+	{[]string{`secret"`, `secret\"`}, lazyregexp.New(`(?i)("secret\\*":\s*\\*")[^"\\]{4,}`), "$1[removed]"},
 	{nil, lazyregexp.New(`\b[a-z0-9]{6}\.[a-z0-9]{16}\b`), "[bootstrap token removed]"},
 	{[]string{"token=", "token ", "secret=", "secret ", "password=", "password ", "api-key=", "api-key "}, lazyregexp.New(`((?:^|[\s"'\[])--?[a-z0-9-]*(?:token|secret|password|api-key)[= ])[^\s"',\[\]]{4,}`), "$1[removed]"},
 	{[]string{"://"}, lazyregexp.New(`(://)[^/@\s:"]{1,64}:[^/@\s"]{1,256}@`), "$1[removed]@"},

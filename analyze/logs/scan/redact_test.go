@@ -35,3 +35,15 @@ func FuzzRedact(f *testing.F) {
 		}
 	})
 }
+
+// kube-apiserver quotes the key of an EncryptionConfiguration that it refuses.
+func TestRedactQuotedSecret(t *testing.T) {
+	for in, want := range map[string]string{
+		`{"Name":"key1","Secret":"c2VjcmV0IGtleQ=="}`:         `{"Name":"key1","Secret":"[removed]"}`,
+		`{\"Name\":\"key1\",\"Secret\":\"c2VjcmV0IGtleQ==\"}`: `{\"Name\":\"key1\",\"Secret\":\"[removed]\"}`,
+	} {
+		if got := Redact(in); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

@@ -20,7 +20,6 @@
   sample: 'E0531 23:52:50.114892       7 handlers.go:37] Unable to authenticate the request due to an error: crypto/rsa: verification error'
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/endpoints/filters/authentication.go
-  rules: [PKI101, PKI204, PKI401]
 
 - name: webhook-failing-open
   id: A03
@@ -224,7 +223,7 @@
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   in: text
   means: A port could not be bound
-  reason: PortInUse
+  reason: FatalError
   timeline: entry
   sample: 'failed to create listener: failed to listen on 0.0.0.0:10252: listen tcp 0.0.0.0:10252: bind: address already in use'
   versions: '1.31,1.37'

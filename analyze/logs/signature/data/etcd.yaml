@@ -1097,7 +1097,7 @@
   texts: [listener failed]
   by: [etcd]
   means: A listener failed
-  reason: PortInUse
+  reason: FatalError
   timeline: failure
   keys: [error]
   sample: '{"level":"fatal","ts":"2026-05-31T23:58:56.662406Z","caller":"etcdmain/etcd.go:172","msg":"listener failed","error":"server is stopping"}'

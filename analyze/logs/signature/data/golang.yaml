@@ -84,7 +84,7 @@
   effect: fatal
   timeline: failure
   pattern: '(?:unknown flag|flag provided but not defined): (?P<flag>--?[A-Za-z0-9-]+)'
-  sample: 'Error: unknown flag: --bind-adress'
+  sample: 'flag provided but not defined: -bind-adress'
   versions: go1.26
   source: spf13/pflag errors.go
   rules: [STA203, UPG301]

@@ -47,3 +47,6 @@
 "its port is closed": "포트가 닫혀 있음"
 "answers /readyz": "/readyz에 응답함"
 "no process, container or log of it in the evidence": "증거에 프로세스, 컨테이너, 로그가 없음"
+"Fix what the error names, then restart the service that starts the container runtime. Running containers are not affected.": "오류가 지목한 것을 고친 뒤 컨테이너 런타임을 시작하는 서비스를 다시 시작하십시오. 실행 중인 컨테이너는 영향을 받지 않습니다."
+"etcd on %s: %s": "%s의 etcd: %s"
+"see --%s": "--%s 플래그를 보십시오"

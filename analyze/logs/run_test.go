@@ -1,0 +1,72 @@
+package logs
+
+import (
+	"strings"
+	"testing"
+
+	"coldplane/analyze/logs/scan"
+	"coldplane/analyze/logs/signature"
+	"coldplane/bundle"
+	"coldplane/internal/reason"
+)
+
+func nodeOfText(t *testing.T, by signature.Emitter, text string) *Node {
+	t.Helper()
+	sc, err := scanner()
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := sc.Scan(t.Context(), strings.NewReader(text), scan.Options{Program: by})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &Node{Streams: []*Stream{{File: &bundle.File{Path: "some.log", Origin: "/some.log"}, Program: by, Attempt: -1, Result: r}}}
+}
+
+// One record teaches a message: its sample matches, and a fatal one ends a run with its reason.
+func TestSamples(t *testing.T) {
+	for _, s := range signature.Table() {
+		if s.Sample == "" {
+			continue
+		}
+		by := s.By & -s.By
+		n := nodeOfText(t, by, s.Sample+"\n")
+		if n.Count(0, s.Name) != 1 || n.Count(0, s.ID) != 1 {
+			t.Errorf("%s: the sample does not match", s.Name)
+			continue
+		}
+		if s.Effect != signature.Fatal {
+			continue
+		}
+		if w := n.Runs(by)[0].Words; w == nil || w.Reason != s.Reason && s.Reason != reason.FatalError && reason.ClassOf(w.Reason) != reason.ClassOf(s.Reason) {
+			t.Errorf("%s: last words %+v, want reason %s", s.Name, w, s.Reason)
+		}
+	}
+}
+
+func TestRunsOfAJournal(t *testing.T) {
+	n := nodeOfText(t, 0, `2026-05-31T23:50:00+0000 cp1 etcd[1]: {"level":"info","ts":"2026-05-31T23:50:00.000Z","caller":"embed/etcd.go:1","msg":"starting an etcd server"}
+2026-05-31T23:50:01+0000 cp1 sshd[9]: error: not ours
+2026-05-31T23:50:01+0000 cp1 etcd[1]: the widget cannot be turned
+2026-05-31T23:50:01+0000 cp1 systemd[1]: etcd.service: Main process exited, code=exited, status=2/INVALIDARGUMENT
+2026-05-31T23:50:11+0000 cp1 etcd[2]: {"level":"info","ts":"2026-05-31T23:50:11.000Z","caller":"embed/etcd.go:1","msg":"starting an etcd server"}
+2026-05-31T23:50:12+0000 cp1 etcd[2]: {"level":"info","ts":"2026-05-31T23:50:12.000Z","caller":"embed/serve.go:1","msg":"ready to serve client requests"}
+`)
+	runs := n.Runs(signature.Etcd)
+	if len(runs) != 2 {
+		t.Fatalf("%d runs", len(runs))
+	}
+	if r := runs[0]; !r.Failed() || r.ExitCode == nil || *r.ExitCode != 2 || r.Words == nil || r.Words.Text != "the widget cannot be turned" || r.Ready {
+		t.Errorf("first run %+v, last words %+v", r, r.Words)
+	}
+	if r := runs[1]; r.Ended() || !r.Ready || !r.Started {
+		t.Errorf("second run %+v", r)
+	}
+}
+
+func TestWhatJournalctlSaysIsNoRun(t *testing.T) {
+	n := nodeOfText(t, signature.Scheduler, "-- Logs begin at Fri 2026-05-01 10:00:00 UTC. --\n-- No entries --\n")
+	if runs := n.Runs(signature.Scheduler); len(runs) != 0 {
+		t.Errorf("%+v", runs[0])
+	}
+}
