@@ -91,8 +91,8 @@ func TestFlawedEvidenceNeverPasses(t *testing.T) {
 	c.says("STA101", report.Unknown, c.bundle("--skip", "manifests"))
 	cut := c.bundle("--log-bytes", "4096")
 	c.says("QRM106", report.Unknown, cut)
-	c.says("CAP101", report.Pass, cut)                              // the database answers it
-	c.says("QRM101", report.Unknown, filepath.Join(c.root, cp2Log)) // it has a leader, and lists no members
+	c.says("CAP101", report.Pass, cut)                           // the database answers it
+	c.says("QRM101", report.Fail, filepath.Join(c.root, cp2Log)) // it lists the members, and one of them does not answer
 	c.write(cp2Log, strings.Repeat("\x93\x00\xf1q\n", 500))
 	c.says("QRM106", report.Unknown, c.root)
 	db := c.read(cp2DB)

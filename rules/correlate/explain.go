@@ -38,8 +38,13 @@ func (m model) explains(a, b *report.Finding) fit {
 		// One hint does not explain what is known and far graver.
 		a.Confidence == report.Possible && b.Confidence != report.Possible && b.Severity.Rank() > a.Severity.Rank()+1:
 		return none
-	case linked(links, a, b), m.level(a) < m.level(b) && m.level(b) == observed && sameLine(a, b):
+	case linked(links, a, b):
 		return specific
+	// Of two findings about one line, the one that knows more is nearer to the cause.
+	case m.level(b) == observed && m.level(a) < observed && sameLine(a, b):
+		return when(!pinpoints(b), specific)
+	case m.level(a) == observed && m.level(b) < observed && sameLine(b, a):
+		return when(pinpoints(a), specific)
 	case a.Kind == report.Risk, b.Kind == report.Risk, m.level(b) == diagnosed:
 		return none
 	case m.level(a) < m.level(b) && sameSetting(a, b):
@@ -86,6 +91,11 @@ func sameLine(a, b *report.Finding) bool {
 	return a.Reported && slices.ContainsFunc(b.Evidence, func(e report.Evidence) bool {
 		return len(a.Evidence) > 0 && e.Line > 0 && e.Input == a.Evidence[0].Input && e.Path == a.Evidence[0].Path && e.Line == a.Evidence[0].Line
 	})
+}
+
+// pinpoints reports whether a failure's own error has led to the setting that is wrong.
+func pinpoints(f *report.Finding) bool {
+	return f.Confidence != report.Possible && reason.ClassOf(f.Reason) == reason.Config && f.Args.Flag+f.Args.Path != ""
 }
 
 // sameSetting reports whether b's error is about the flag or file that a finds wrong.

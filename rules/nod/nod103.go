@@ -26,6 +26,7 @@ var _ = Rules.Add(&analyze.Rule{
 	ID: "NOD103", Name: "clock-wrong", Scope: analyze.PerNode,
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
 	Component:  component.Host, Reason: reason.ClockWrong,
+	Latent: true, // until something fails because of it
 	Doc: analyze.Doc{
 		Title: "The node's clock is not synchronised, or was stepped",
 		Why: "Certificates are judged by the local clock: one that is ahead makes valid certificates expire, one that is behind makes fresh ones not yet " +
@@ -66,7 +67,7 @@ func clockWrong(p *analyze.Pass) error {
 			}
 			p.Report(f)
 		case c.Synchronized != nil && !*c.Synchronized:
-			p.Report(analyze.Finding{Subject: "time service", Kind: report.Risk, Reason: reason.ClockNotSynchronized, Severity: report.Medium, Message: "the clock is not synchronised with any source",
+			p.Report(analyze.Finding{Subject: "time service", Reason: reason.ClockNotSynchronized, Severity: report.Medium, Message: "the clock is not synchronised with any source",
 				Evidence: []analyze.Evidence{analyze.See(c.Ref, "synchronized: no")}})
 		}
 	}

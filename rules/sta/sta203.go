@@ -82,7 +82,7 @@ func unknownFlags(p *analyze.Pass) error {
 		view = nil
 	}
 	requiredFlags(p, versions)
-	badConfigs(p, versions)
+	named := badConfigs(p, versions)
 	unknown := map[string]bool{}
 	for _, t := range tokens {
 		v := versions.Of(t.Component)
@@ -101,8 +101,12 @@ func unknownFlags(p *analyze.Pass) error {
 			continue
 		}
 		if refused {
+			named = append(named, t.Component)
 			reportUnknownFlag(p, t, v, r, refusal(log, t), view, versions)
 		}
+	}
+	if log != nil {
+		toldAtStart(p, log, named)
 	}
 	return nil
 }

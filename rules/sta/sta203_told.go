@@ -2,9 +2,12 @@ package sta
 
 import (
 	"fmt"
+	"slices"
 
 	"coldplane/analyze"
 	"coldplane/analyze/flagfiles"
+	"coldplane/analyze/logs"
+	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/reason"
@@ -13,15 +16,15 @@ import (
 )
 
 // badConfigs reports configuration files that the component does not start with: in a
-// version that it no longer reads, or with a fault.
-func badConfigs(p *analyze.Pass, versions *running.Node) {
+// version that it no longer reads, or with a fault. It returns the components it named.
+func badConfigs(p *analyze.Pass, versions *running.Node) (named []string) {
 	m, err := staticpod.Manifests.Try(p, p.Node())
 	if err != nil {
-		return
+		return nil
 	}
 	files, err := flagfiles.OnNode.Try(p, p.Node())
 	if err != nil {
-		return
+		return nil
 	}
 	for _, name := range []string{staticpod.APIServer, staticpod.Scheduler} {
 		pod, v := m.Component(name), versions.Of(name)
@@ -31,6 +34,7 @@ func badConfigs(p *analyze.Pass, versions *running.Node) {
 		for _, u := range pod.Files() {
 			c := files[flagfiles.Key{Component: name, Path: u.Path}]
 			if c != nil && c.Fault != nil {
+				named = append(named, name)
 				p.Report(analyze.Finding{Subject: name + " --" + u.Flag.Name, Severity: report.Critical, Reason: reason.InvalidConfigFile, Args: report.Args{Flag: u.Flag.Name, Path: c.File.Origin},
 					Message:  fmt.Sprintf("%s %s: %s does not start with it", c.File.Origin, c.Fault.Says, name),
 					Evidence: []analyze.Evidence{analyze.See(c.File.Line(c.Fault.Line), c.Fault.Says), analyze.Context(u.Flag.Ref, u.Flag.Text())},
@@ -43,6 +47,7 @@ func badConfigs(p *analyze.Pass, versions *running.Node) {
 			if c == nil || c.Err != nil || c.Removed() == 0 || v.Minor < c.Removed() {
 				continue
 			}
+			named = append(named, name)
 			p.Report(analyze.Finding{Subject: name + " --" + u.Flag.Name, Severity: report.Critical, Reason: reason.InvalidConfigFile, Args: report.Args{Flag: u.Flag.Name, Path: c.File.Origin},
 				Message:  fmt.Sprintf("%s is written in %s, which 1.%d removed, and %s is %s: it does not start with it", c.File.Origin, c.APIVersion, c.Removed(), name, v.Version),
 				Evidence: []analyze.Evidence{analyze.See(c.File.Line(c.Line), "apiVersion: "+c.APIVersion), analyze.Context(u.Flag.Ref, u.Flag.Text())},
@@ -52,9 +57,24 @@ func badConfigs(p *analyze.Pass, versions *running.Node) {
 				}})
 		}
 	}
+	return named
 }
 
 // again is the last step where only a file was wrong.
 func again(component string) report.Step {
 	return report.Step{Text: "The kubelet starts the container again by itself, after five minutes at most.", Command: "crictl ps -a --name " + component}
+}
+
+// toldAtStart reports a component that ended last because of its arguments, in its
+// own words: they name what no table of ours has.
+func toldAtStart(p *analyze.Pass, log *logs.Node, named []string) {
+	for _, e := range log.Ended(signature.APIServer | signature.ControllerManager | signature.Scheduler) {
+		if e.Class != logs.ClassFlag && e.Class != logs.ClassConfig || slices.Contains(named, e.Component) {
+			continue
+		}
+		p.Report(analyze.Finding{Subject: e.Component + " arguments", Severity: report.Critical, Confidence: report.Probable, ObservedAt: e.Line.Time,
+			Reason: e.Reason, Reported: true, BeganEarlier: e.Attempt > 0,
+			Message:  fmt.Sprintf("%s does not start: %s: %s", e.Component, e.Class, clip(e.Line.Message)),
+			Evidence: []analyze.Evidence{analyze.See(e.Ref(e.Line.Number, e.Line.Offset), e.Line.Excerpt)}})
+	}
 }
