@@ -25,6 +25,9 @@ const (
 	FormatSupport   Format = "troubleshoot"
 	FormatGather    Format = "must-gather"
 	FormatDump      Format = "cluster-info-dump"
+	FormatBundleKit Format = "support-bundle-kit"
+	FormatInsights  Format = "insights"
+	FormatObjects   Format = "objects" // output of kubectl get -o yaml or -o json
 	FormatEncrypted Format = "age"
 	FormatUnknown   Format = ""
 )

@@ -41,9 +41,33 @@ func TestSavedByAPI(t *testing.T) {
 	}
 }
 
-func TestDumpWithoutLogs(t *testing.T) {
-	_, err := Open(t.Context(), []string{write(t, map[string]string{"nodes.json": "{}", "kube-system/pods.json": "{}"})}, Options{})
-	if err == nil || !strings.Contains(err.Error(), "a kubectl cluster-info dump without the logs of a control-plane pod") {
-		t.Error(err)
+func TestObjectFiles(t *testing.T) {
+	const (
+		node = "apiVersion: v1\nkind: Node\nmetadata:\n  name: cp1\n  uid: 1a\n"
+		list = `{"items": [{"metadata": {"name": "cp1", "uid": "1a"}}]}`
+	)
+	for _, c := range []struct {
+		format Format
+		files  map[string]string
+		want   string
+	}{
+		{FormatDump, map[string]string{"nodes.json": list, "kube-system/pods.json": list}, "kube-system/pods.json nodes.json"},
+		{FormatSupport, map[string]string{"b/cluster-resources/nodes.json": "[]"}, "b/cluster-resources/nodes.json"},
+		{FormatBundleKit, map[string]string{"metadata.yaml": "a: b", "yamls/cluster/v1/nodes.yaml": node}, "yamls/cluster/v1/nodes.yaml"},
+		{FormatInsights, map[string]string{"insights-operator/gathers.json": "{}", "config/node/cp1.json": list}, "config/node/cp1.json"},
+		{FormatSOS, map[string]string{"sos_commands/kubernetes/kubectl_get_-o_json_nodes": list}, "sos_commands/kubernetes/kubectl_get_-o_json_nodes"},
+		{FormatObjects, map[string]string{"a/b/nodes.yaml": node, "pod.yaml": "kind: Pod\nmetadata:\n  creationTimestamp: null\n"}, "a/b/nodes.yaml"},
+	} {
+		s := open(t, write(t, c.files))
+		var got []string
+		for _, f := range s.ObjectFiles() {
+			got = append(got, f.Path)
+		}
+		if s.Inputs[0].Format != c.format || strings.Join(got, " ") != c.want {
+			t.Errorf("%s: read as %q with objects in %q", c.format, s.Inputs[0].Format, got)
+		}
+	}
+	if s := open(t, write(t, map[string]string{"nodes.txt": node})+"/nodes.txt"); len(s.ObjectFiles()) != 1 {
+		t.Errorf("a single file: %v", s.ObjectFiles())
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/therootcompany/xz"
 
 	"coldplane/bundle/archive"
+	"coldplane/bundle/decode/unpack"
 	"coldplane/bundle/mountinfo"
 )
 
@@ -214,13 +215,10 @@ func (op *opener) dir(p string, expand bool) error {
 			sh, t = shape{format: FormatNodeRoot}, without{t, files} // logs that lie beside them
 		}
 	}
-	if err := withoutLogs(p, t, sh); err != nil {
-		root.Close()
-		return err
-	}
 	if sh = sh.ofLogs(t); sh.format == FormatUnknown && (holdsCertificates(t) || len(place(t))+len(wholeParts(t)) > 0 || holdsText(t)) {
 		sh.format = FormatNodeRoot
 	}
+	sh = sh.ofObjects(t)
 	if sh.format == FormatUnknown {
 		es, _ := t.readdir("")
 		root.Close()
@@ -266,23 +264,6 @@ func (op *opener) expand(p string, t tree) []string {
 	return out
 }
 
-// withoutLogs refuses what somebody saved through an API server when nothing of a
-// control plane is in it.
-func withoutLogs(p string, t tree, sh shape) error {
-	what := map[Format]string{
-		FormatSupport: "a troubleshoot support bundle",
-		FormatGather:  "a must-gather",
-		FormatDump:    "a kubectl cluster-info dump",
-	}[sh.format]
-	if what == "" {
-		return nil
-	}
-	if nodes, _ := savedByAPI(sub(t, sh.prefix), sh.format); len(nodes) > 0 {
-		return nil
-	}
-	return &InputError{p, what + " without the logs of a control-plane pod", "give coldplane's own bundle, the node's root directory or an etcd snapshot"}
-}
-
 func (op *opener) file(p string, size int64) error {
 	f, err := os.Open(p)
 	if err != nil {
@@ -297,7 +278,8 @@ func (op *opener) file(p string, size int64) error {
 	ff := sniff(f, size)
 	name := strings.TrimSuffix(filepath.Base(p), ".md") // a ticket holds what was pasted into it
 	log := ff != fileAge && isLog(name, section{io.NewSectionReader(f, 0, size)})
-	if log {
+	objects := holdsObjects(unpack.Head(f, size, objectsHead))
+	if log || objects {
 		ff = fileText // packed or not
 	}
 	switch ff {
@@ -312,6 +294,11 @@ func (op *opener) file(p string, size int64) error {
 		}
 	case fileText, fileUnknown:
 		switch place := placeOf(filepath.Base(p), f); {
+		case objects && place == "":
+			in, l := op.layerOf(p, FormatObjects, f, size, "")
+			op.set.Shared.layers = append(op.set.Shared.layers, l)
+			e, _ := l.tree.lstat(filepath.Base(p))
+			op.set.objects = append(op.set.objects, op.set.Shared.file(&layer{input: in, tree: l.tree}, "/"+e.name, e.name, e))
 		case place != "":
 			op.single(p, FormatFile, f, size, place)
 		case ff == fileUnknown:
@@ -478,10 +465,7 @@ func (op *opener) archive(p string, f *os.File, ff fileFormat, size int64) (keep
 	if x.verify != nil && sh.format != FormatUnknown { // no added entry makes something unchecked of a bundle
 		sh = shape{format: FormatNodeRoot}
 	}
-	if err := withoutLogs(p, x.tree, sh); err != nil {
-		return false, err
-	}
-	sh = sh.ofLogs(x.tree)
+	sh = sh.ofLogs(x.tree).ofObjects(x.tree)
 	if sh.format == FormatUnknown {
 		if xerr != nil {
 			return false, &InputError{p, "damaged archive: " + xerr.Error(), "copy it again and compare the sizes; nothing usable lies before the damage"}
@@ -562,6 +546,7 @@ func (op *opener) compressedBolt(p string, r io.Reader, f *os.File) error {
 
 // build turns a recognised tree into nodes.
 func (op *opener) build(in *Input, t tree, sh shape, live bool) {
+	op.set.findObjects(in, t)
 	switch sh.format {
 	case FormatNodes:
 		for _, name := range sortedKeys(sh.nodes) {
@@ -579,7 +564,7 @@ func (op *opener) build(in *Input, t tree, sh shape, live bool) {
 		if sh.shared {
 			op.set.Shared.layers = append(op.set.Shared.layers, &layer{input: in, tree: hideNodes{sub(t, sh.prefix)}, prefix: sh.prefix})
 		}
-	case FormatSupport, FormatGather, FormatDump:
+	case FormatSupport, FormatGather, FormatDump, FormatBundleKit, FormatInsights, FormatObjects:
 		nodes, cluster := savedByAPI(sub(t, sh.prefix), sh.format)
 		for _, name := range sortedKeys(nodes) {
 			op.root(in, &layer{input: in, tree: placed{sub(t, sh.prefix), nodes[name]}, prefix: sh.prefix}, name, false)

@@ -192,7 +192,7 @@ func TestInputErrors(t *testing.T) {
 	for name, p := range map[string]string{
 		"missing": filepath.Join(dir, "nothing"), "empty dir": filepath.Join(dir, "empty"), "empty file": mk("zero.db", ""),
 		"no root": filepath.Dir(mk("stuff/readme", "x")), "cut gzip": mk("g.tgz", "\x1f\x8b\x08"),
-		"binary": mk("bin", "\x00\x01\x02\x03"), "dump": filepath.Dir(filepath.Dir(mk("dump/kube-system/pods.json", "x"))),
+		"binary": mk("bin", "\x00\x01\x02\x03"),
 	} {
 		_, err := Open(context.Background(), []string{p}, Options{})
 		var ie *InputError

@@ -25,6 +25,7 @@ type Set struct {
 	// others could.
 	Problems []*MissingError
 
+	objects []*File
 	spool   *spool
 	closers []io.Closer
 	digests sync.WaitGroup
@@ -110,7 +111,8 @@ func (s *Set) Of(nodes []*Node) *Set {
 			shared.layers = append(shared.layers, l)
 		}
 	}
-	return &Set{Inputs: s.Inputs, Nodes: nodes, Shared: shared, Problems: s.Problems}
+	objects := slices.DeleteFunc(slices.Clone(s.objects), func(f *File) bool { return !holds(f.Input, nodes) && holds(f.Input, s.Nodes) })
+	return &Set{Inputs: s.Inputs, Nodes: nodes, Shared: shared, Problems: s.Problems, objects: objects}
 }
 
 func (s *Set) sortNodes() {

@@ -250,9 +250,13 @@ func recognizeAt(t tree, prefix string) shape {
 	switch {
 	case isSOS(s):
 		return shape{format: FormatSOS, prefix: prefix}
-	case has(s, "cluster-resources/") && (has(s, "version.yaml") || has(s, "cluster-info/")):
+	case has(s, "yamls/cluster/"), has(s, "yamls/namespaced/"):
+		return shape{format: FormatBundleKit, prefix: prefix}
+	case has(s, "insights-operator/"), has(s, "config/clusteroperator/"):
+		return shape{format: FormatInsights, prefix: prefix}
+	case has(s, "cluster-resources/"):
 		return shape{format: FormatSupport, prefix: prefix}
-	case has(s, "cluster-scoped-resources/") && has(s, "namespaces/"):
+	case has(s, "cluster-scoped-resources/"):
 		return shape{format: FormatGather, prefix: prefix}
 	case has(s, "kube-system/pods.json") || has(s, "kube-system/pods.yaml"):
 		return shape{format: FormatDump, prefix: prefix}
@@ -296,4 +300,14 @@ func isRootBesides(t tree) bool {
 // isWholeRoot reports whether a directory is a complete root file system.
 func isWholeRoot(t tree) bool {
 	return has(t, "usr/") && has(t, "etc/") && has(t, "var/") && (has(t, "etc/os-release") || has(t, "usr/lib/os-release"))
+}
+
+// ofObjects replaces an unknown shape if the tree holds saved objects.
+func (sh shape) ofObjects(t tree) shape {
+	if s := (&Set{Shared: &Node{}}); sh.format == FormatUnknown {
+		if s.findObjects(&Input{}, t); len(s.objects) > 0 {
+			return shape{format: FormatObjects}
+		}
+	}
+	return sh
 }
