@@ -15,8 +15,8 @@ var layers = []struct {
 	prefix string
 	height int
 }{
-	{"coldplane/internal/lazyregexp", -1}, {"coldplane/bundle/decode", 0}, {"coldplane/bundle/hostfacts", 0}, {"coldplane/bundle", 1}, {"coldplane/report", 2},
-	{"coldplane/internal/component", 3}, {"coldplane/internal/reason", 3},
+	{"coldplane/internal/lazyregexp", -1}, {"coldplane/internal/distro", -1}, {"coldplane/bundle/decode", 0}, {"coldplane/bundle/hostfacts", 0}, {"coldplane/bundle", 1}, {"coldplane/report", 2},
+	{"coldplane/internal/component", 3}, {"coldplane/internal/reason", 3}, {"coldplane/internal/layout", 3},
 	{"coldplane/collect", 4}, {"coldplane/analyze", 4}, {"coldplane/internal/blame", 5},
 	{"coldplane/rules", 6}, {"coldplane/cmd", 7}, {"coldplane/internal", 8},
 }

@@ -1,0 +1,36 @@
+// Package layout applies the descriptions of package distro to the evidence of a node.
+package layout
+
+import (
+	"coldplane/bundle"
+	"coldplane/internal/distro"
+)
+
+// Of returns the layout that a node's files show.
+func Of(n *bundle.Node) *distro.Layout { return distro.Find(files{n}) }
+
+// Glob returns the files of a node that match any of the patterns.
+func Glob(n *bundle.Node, patterns ...string) (out []*bundle.File) {
+	for _, p := range patterns {
+		out = append(out, n.Glob(p)...)
+	}
+	return out
+}
+
+type files struct{ node *bundle.Node }
+
+func (f files) Glob(pattern string) (paths []string) {
+	for _, file := range f.node.Glob(pattern) {
+		paths = append(paths, file.Origin)
+	}
+	return paths
+}
+
+func (f files) Read(p string) []byte {
+	file, err := f.node.Stat(p)
+	if err != nil {
+		return nil
+	}
+	b, _ := file.Bytes(1 << 20) // an unreadable file sets nothing
+	return b
+}
