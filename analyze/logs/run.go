@@ -113,7 +113,7 @@ func (s *Stream) runs(program signature.Emitter) []*Run {
 		if at.Stat.Sig.Effect == signature.Exit {
 			cur.exit(at)
 			next.From = time.Time{}
-		} else if next.Started = true; !cur.Started && cur.first > 1 || s.Attempt >= 0 || cur.first == 1 && at.Line <= deathSpan && !cur.crashed(at.Line) {
+		} else if next.Started = true; !cur.Started && cur.first > 1 || s.Attempt >= 0 || cur.Started && at.Line <= cur.first+2 && !cur.crashed(at.Line) || cur.first == 1 && at.Line <= deathSpan && !cur.crashed(at.Line) {
 			cur.Started, cur.From = true, cmp.Or(cur.From, at.Time) // a program logs a few lines before it announces itself
 			continue
 		}
@@ -127,8 +127,10 @@ func (s *Stream) runs(program signature.Emitter) []*Run {
 // crashed reports whether the run has a fatal line before a line.
 func (r *Run) crashed(before int) bool {
 	res := r.Stream.Result
-	return slices.ContainsFunc(res.Fatal, func(l scan.Line) bool { return l.Number < before }) ||
-		slices.ContainsFunc(res.Stats, func(st *scan.Stat) bool { return st.Sig.Effect == signature.Fatal && st.Hits[0].Line < before })
+	return slices.ContainsFunc(res.Fatal, func(l scan.Line) bool { return r.has(l.Number) && l.Number < before }) ||
+		slices.ContainsFunc(res.Stats, func(st *scan.Stat) bool {
+			return st.Sig.Effect == signature.Fatal && slices.ContainsFunc(st.Hits, func(h scan.Hit) bool { return r.has(h.Line) && h.Line < before })
+		})
 }
 
 // boundaries are the lines at which runs of a program start or end, in order.

@@ -253,7 +253,8 @@ func (v *View) hosted(n *bundle.Node) []*Member {
 	return out
 }
 
-// process takes the health of the node's etcd. That a log shows no exit is left to traces.
+// process takes the health of the node's etcd. That a log shows no exit is left to traces
+// where other nodes may know of a later time.
 func process(c *analyze.Ctx, v *View, n *bundle.Node, note func(*Member, proof)) {
 	h, _ := health.OnNode.Of(c, n) // always there
 	s := h.Of(component.Etcd)
@@ -265,7 +266,7 @@ func process(c *analyze.Ctx, v *View, n *bundle.Node, note func(*Member, proof))
 	case now.Source >= health.Processes && (now.State == health.Down || s.Restarting),
 		now.Source == health.Logs && (s.Restarting || latest.Log != nil && latest.Failed()):
 		p.Life = Silent
-	case now.Source < health.Processes:
+	case now.Source < health.Processes && (now.State != health.Up || len(c.Nodes()) > 1 || c.AsOf().Time.Sub(h.End).Abs() > recent):
 		return
 	}
 	for _, m := range v.hosted(n) {

@@ -74,7 +74,7 @@ func (g *graph) reach(root int) map[int]int {
 			if !seen {
 				todo = append(todo, a.to)
 			}
-			if !seen || before >= 0 && (from[i] == before || depth(g.fs[i].Component) > depth(g.fs[before].Component)) {
+			if !seen || before >= 0 && (from[i] == before && g.model.level(g.fs[i]) == observed || depth(g.fs[i].Component) > depth(g.fs[before].Component)) {
 				from[a.to] = i
 			}
 		}

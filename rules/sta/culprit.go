@@ -13,8 +13,9 @@ import (
 )
 
 // accuse joins the errors of a failing component to the flag or file that they are about.
-// A finding that gets one names what to change, and becomes a fault.
-func accuse(p *analyze.Pass, h *health.Node, f *analyze.Finding, errors []string) {
+// A finding that gets one names what to change, and becomes a fault. Its message
+// is made of what happens and the words to quote.
+func accuse(p *analyze.Pass, h *health.Node, f *analyze.Finding, what, words string, errors []string) {
 	class := reason.ClassOf(f.Reason)
 	suspects := class != reason.Membership
 	switch class {
@@ -42,10 +43,10 @@ func accuse(p *analyze.Pass, h *health.Node, f *analyze.Finding, errors []string
 	}
 	f.Evidence = slices.Concat(c.Evidence, f.Evidence)
 	if c.Suspect {
-		f.Confidence, f.Message = report.Possible, fmt.Sprintf("%s is the suspect: %s", c.What, f.Message)
+		f.Confidence, f.Message = report.Possible, fmt.Sprintf("%s, possibly because of %s: %s", what, c.What, words)
 		return
 	}
-	f.Message = fmt.Sprintf("%s is the cause: %s", c.What, f.Message)
+	f.Message = fmt.Sprintf("%s because of %s: %s", what, c.What, words)
 	if class == reason.Unclassified || class == reason.Config {
 		f.Reason = c.Reason
 	}

@@ -279,7 +279,7 @@ func (j *judgement) report(sev report.Severity, what string, e *ending, ended ti
 		f.Kind = report.Fault
 		fallthrough
 	case e.run.Failed() && len(e.errors) > 0 && e.reason != reason.LeaseLost && e.reason != reason.ProbeFailed:
-		accuse(j.p, j.node, &f, e.errors)
+		accuse(j.p, j.node, &f, what, cmp.Or(e.words, "it left no error message"), e.errors)
 	}
 	j.p.Report(f)
 }

@@ -80,11 +80,12 @@ func reportErrors(p *analyze.Pass, h *health.Node, s *health.Status, run *logs.R
 	switch {
 	case s.Now().State == health.Failing:
 		f.Severity = down(s.Component)
-		f.Message = fmt.Sprintf("%s is not ready and keeps logging an error (%s): %s", name, span, clip(text))
+		what := fmt.Sprintf("%s is not ready and keeps logging an error (%s)", name, span)
+		f.Message = what + ": " + clip(text)
 		if f.Reason == "" {
 			f.Reason = logs.Classify(strings.Join(texts, " "))
 		}
-		accuse(p, h, &f, texts)
+		accuse(p, h, &f, what, clip(text), texts)
 		if f.Kind != report.Fault && reason.ClassOf(f.Reason) == reason.Unavailable {
 			if prev, ok := s.LastEnded(); ok && prev.Failed() {
 				return // STA302 says so already

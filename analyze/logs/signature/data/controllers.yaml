@@ -258,3 +258,12 @@
   effect: fatal
   sample: 'E0531 23:59:00.000000       1 controllermanager.go:250] "Error starting controllers" err="failed to discover resources"'
   source: kubernetes/kubernetes cmd/kube-controller-manager/app/controllermanager.go
+
+- name: controller-manager-starting
+  texts: [Golang settings]
+  by: [kube-controller-manager]
+  start: true
+  means: kube-controller-manager starts
+  effect: start
+  sample: 'I0531 23:59:00.000000       1 controllermanager.go:193] "Golang settings" GOGC="" GOMAXPROCS="" GOTRACEBACK=""'
+  source: kubernetes/kubernetes cmd/kube-controller-manager/app/controllermanager.go
