@@ -19,9 +19,9 @@ import (
 // concerned go on without them, it is over. A full disk or damaged data last without another word.
 var passing = []signature.Effect{signature.Transient, signature.Event, signature.Routine}
 
-// rest is how long programs must go on without what they complained of for it to
-// be over; it must not have lasted longer than that either.
-const rest = time.Hour
+// How long programs must go on without what they complained of for it to be over: rest when
+// its onset is not known, else briefRest and longer than it lasted.
+const rest, briefRest = time.Hour, 20 * time.Minute
 
 // passed lowers by two degrees what logs alone tell of something that happened and
 // is over: it was, and is not what is wrong today.
@@ -33,7 +33,7 @@ func passed(e *analyze.Engine, fs []report.Finding) {
 			continue
 		}
 		last, calm, ok := calmSince(e, f)
-		if !ok || calm <= rest || f.ObservedAt != nil && calm <= last.Sub(*f.ObservedAt) {
+		if !ok || f.ObservedAt == nil && calm <= rest || f.ObservedAt != nil && calm <= max(last.Sub(*f.ObservedAt), briefRest) {
 			continue
 		}
 		f.Severity, f.EndedAt = cmp.Or(lower[f.Severity], f.Severity), &last

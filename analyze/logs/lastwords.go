@@ -55,6 +55,9 @@ func (r *Run) lastWords() *LastWords {
 	if r.Stream.Open && r.end > r.Stream.Result.Lines || r.Stream.Rotated && !r.Exited {
 		return nil // it may have gone on in a part that was not read
 	}
+	if w := r.stopped(); w != nil && w.Signature.By == signature.Systemd {
+		return w // whatever it says after systemd has told it to stop
+	}
 	line, fatal := r.fatalLine()
 	w := r.named(line, fatal)
 	switch {
@@ -222,7 +225,7 @@ func (r *Run) unlogged() *LastWords {
 // stopped finds the line with which a process shuts down because it was told to.
 func (r *Run) stopped() *LastWords {
 	for _, h := range r.hits(withEffect(signature.Stop)) {
-		if h.Line >= r.Last.Number-shutdownSpan && r.Last.Time.Sub(h.Time) < time.Minute {
+		if (h.Line >= r.Last.Number-shutdownSpan || h.Stat.Program == signature.Systemd) && r.Last.Time.Sub(h.Time) < time.Minute {
 			l := r.lineOf(h)
 			return &LastWords{Line: l, Text: l.Message, Reason: reason.Stopped, Signature: h.Stat.Sig, Orderly: true}
 		}
@@ -242,7 +245,7 @@ func (r *Run) lastError() *LastWords {
 // trailingError is an error among the very last lines of the run.
 func (r *Run) trailingError() *LastWords {
 	for _, l := range slices.Backward(r.tail[max(0, len(r.tail)-5):]) {
-		if (l.Level == 'E' || l.Level == 'W' && l.Error != "" && l.Format != logline.KlogText) && r.Last.Time.Sub(l.Time) <= shutdownTime {
+		if (l.Level == 'E' || l.Level == 'W' && l.Error != "" && l.Format != logline.KlogText) && r.Last.Time.Sub(l.Time) <= shutdownTime && !(r.Ready && r.observes(l.Number)) {
 			return &LastWords{Line: l, Text: l.Text(), Reason: reason.FatalError}
 		}
 	}

@@ -29,8 +29,9 @@ type Run struct {
 	// Exited says that something else than its own words shows its end: systemd, or the next run.
 	Exited bool
 	// ExitCode and Signal are how systemd saw it end.
-	ExitCode *int
-	Signal   string
+	ExitCode     *int
+	Signal       string
+	Unit, Result string // the unit that systemd named, and the result that it failed with
 	// Words are why it ended; nil when it still runs or its log just stops.
 	Words *LastWords
 	// Errors are the errors that it logged, grouped by template, most recent first.
@@ -45,7 +46,7 @@ func (r *Run) Failed() bool {
 	if r.Words != nil {
 		return !r.Words.Orderly
 	}
-	return r.ExitCode != nil && *r.ExitCode != 0 || r.Signal != "" && !strings.Contains(r.Signal, "TERM")
+	return r.Result != "" || r.ExitCode != nil && *r.ExitCode != 0 || r.Signal != "" && !strings.Contains(r.Signal, "TERM")
 }
 
 // Ended reports whether the run is known to have ended.
@@ -111,6 +112,10 @@ func (s *Stream) runs(program signature.Emitter) []*Run {
 		cur := all[len(all)-1]
 		next := &Run{Stream: s, Program: program, first: at.Line, end: math.MaxInt, From: at.Time}
 		if at.Stat.Sig.Effect == signature.Exit {
+			if len(all) > 1 && !cur.Started && at.Value("result") != "" && all[len(all)-2].Result == "" && all[len(all)-2].Unit != "" {
+				all[len(all)-2].exit(at) // systemd's second line about the same exit
+				continue
+			}
 			cur.exit(at)
 			next.From = time.Time{}
 		} else if next.Started = true; !cur.Started && cur.first > 1 || s.Attempt >= 0 || cur.Started && at.Line <= cur.first+2 && !cur.crashed(at.Line) || cur.first == 1 && at.Line <= deathSpan && !cur.crashed(at.Line) {
@@ -154,9 +159,9 @@ func (s *Stream) boundaries(program signature.Emitter) (out []At) {
 	return out
 }
 
-// unitProgram is the program that a systemd unit runs.
+// unitProgram is the program that a systemd unit runs, by its name or description.
 func unitProgram(unit string) signature.Emitter {
-	for _, d := range []string{"k3s", "rke2", "k0s"} {
+	for _, d := range []string{"k3s", "rke2", "k0s", "Lightweight Kubernetes", "Rancher Kubernetes Engine"} {
 		if strings.HasPrefix(unit, d) {
 			return Server
 		}
@@ -166,6 +171,9 @@ func unitProgram(unit string) signature.Emitter {
 
 // exit notes how systemd saw the run end: "code=exited, status=1/FAILURE".
 func (r *Run) exit(at At) {
+	if r.Unit, r.Result = at.Value("unit"), at.Value("result"); r.Result != "" {
+		return
+	}
 	status := at.Value("status")
 	if at.Value("code") != "exited" {
 		r.Signal = status
@@ -182,11 +190,12 @@ func (r *Run) has(line int) bool { return line >= r.first && line < r.end }
 // hits returns the run's last occurrence of each text for which keep holds.
 func (r *Run) hits(keep func(*signature.Signature) bool) (out []At) {
 	for _, st := range r.Stream.Result.Stats {
-		if !keep(st.Sig) || r.Program != 0 && st.Program&r.Program == 0 {
+		supervisor := st.Program == signature.Systemd // speaks of the unit that it names
+		if !keep(st.Sig) || r.Program != 0 && st.Program&r.Program == 0 && !supervisor {
 			continue
 		}
 		for i, h := range slices.Backward(st.Hits) {
-			if !r.has(h.Line) {
+			if !r.has(h.Line) || supervisor && unitProgram(st.Value(h, "unit")) != r.Program {
 				continue
 			}
 			// Go's own line of a panic repeats the logged one without its error.
@@ -221,12 +230,12 @@ func (r *Run) fill(own func(scan.Line) bool) bool {
 	if i := slices.IndexFunc(res.Fatal, mine); i >= 0 && len(r.tail) == 0 {
 		r.tail = res.Fatal[i : i+1]
 	}
-	r.Ready = len(r.hits(withEffect(signature.Ready))) > 0
+	r.Ready = slices.ContainsFunc(r.hits(withEffect(signature.Ready)), func(h At) bool { return r.Program.Known() || h.Stat.Sig.By != signature.Kubelet })
 	if len(r.tail) == 0 {
-		return r.Started && r.Exited || r.ExitCode != nil || r.Signal != ""
+		return r.Started && r.Exited || r.Unit != ""
 	}
 	r.Last = r.tail[len(r.tail)-1]
-	if r.ExitCode == nil && r.Signal == "" {
+	if r.Unit == "" {
 		r.To = r.Last.Time
 	}
 	r.From = cmp.Or(r.From, r.tail[0].Time)

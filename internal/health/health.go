@@ -152,7 +152,7 @@ func (e *evidence) status(c report.ComponentName, by signature.Emitter, server *
 		}
 	}
 	if now.State == Unknown && server != nil && slices.Contains(staticpod.Components(), string(c)) && e.embeds(server) {
-		now = server.Now()
+		now, s.Expected = server.Now(), true
 	}
 	if now.State == Up {
 		now = cmp.Or(e.failing(s), now)

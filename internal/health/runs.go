@@ -234,14 +234,14 @@ func (e *evidence) failing(s *Status) Interval {
 }
 
 // awaited reports whether a run that works would have said by now that it is ready.
-// A standby controller never says so: there the errors must show that it cannot use the API.
+// A standby controller manager never says so: there the errors must show that it cannot use the API.
 func (s *Status) awaited(r *logs.Run) bool {
 	switch s.Component {
-	case component.Etcd, component.APIServer:
+	case component.Etcd, component.APIServer, component.Scheduler:
 		return true
 	case component.Server:
 		return r.Stream.Result.Server == "k3s"
-	case component.ControllerManager, component.Scheduler:
+	case component.ControllerManager:
 		return reason.ClassOf(logs.Classify(s.Errors[0].Last.Text())) != reason.Unclassified
 	}
 	return false

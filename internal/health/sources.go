@@ -74,8 +74,11 @@ func (e *evidence) serverProcess() int {
 // RKE2's run as static pods, which outlive it.
 func (e *evidence) embeds(server *Status) bool {
 	r, logged := server.Latest()
-	return server.Now().State != Unknown && (!logged || r.Log == nil || r.Log.Stream.Result.Server != "rke2")
+	return server.Now().State != Unknown && (!logged || r.Log == nil || r.Log.Stream.Result.Server != "rke2" && !slices.ContainsFunc(server.Runs, agent))
 }
+
+// agent reports a run on a worker, which has no control plane.
+func agent(r Run) bool { return r.Log != nil && strings.Contains(r.Log.Unit, "agent") }
 
 // fromProcesses outweighs the runtime, which may be down or slow to notice.
 func (e *evidence) fromProcesses(s *Status) Interval {

@@ -159,7 +159,8 @@ func fromLogs(p *analyze.Pass, denied map[string][]logs.At, known map[string]boo
 		said := denied[name]
 		at := said[len(said)-1]
 		p.Report(analyze.Finding{
-			Subject: "webhook " + name, Severity: report.High, Confidence: report.Probable, ObservedAt: said[0].Time,
+			Reported: true,
+			Subject:  "webhook " + name, Severity: report.High, Confidence: report.Probable, ObservedAt: said[0].Time,
 			Evidence: []analyze.Evidence{at.See()},
 			Message:  fmt.Sprintf("webhook %s cannot be called and requests it matches are refused (%s in the logs)", name, logs.Seen(said)),
 		})

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -105,6 +106,9 @@ func (g *graph) candidates() (out []candidate) {
 		c := candidate{f: f, i: i, from: g.reach(i), rank: f.Severity.Rank(), confirmed: m.level(f) != diagnosed}
 		if f.Confidence == report.Possible && m.level(f) != observed { // of a failure only the cause is in doubt
 			c.rank = min(c.rank, report.Medium.Rank())
+		}
+		if c.pointsUpstream() && f.Component == component.Workloads { // any failure that was seen says more
+			c.rank = min(c.rank, report.High.Rank())
 		}
 		for j, h := range g.fs {
 			if _, ok := c.from[j]; !ok {

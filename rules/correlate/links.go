@@ -32,6 +32,7 @@ var links = []link{
 	// The host
 	{reasons{reason.ClockWrong}, reasons{reason.CertificateExpired, reason.CAExpired, reason.KubeletCredentialBroken}, node},
 	{reasons{reason.DiskError, reason.UnsuitableStorage}, reasons{reason.SlowDisk}, node},
+	{reasons{reason.DiskError}, reasons{reason.DataCorrupt, reason.DataWriteFailed, reason.Panic}, node},
 	{reasons{reason.DiskFull}, reasons{reason.DataCorrupt, reason.DataWriteFailed, reason.LeftoverFiles}, node},
 	{reasons{reason.AddressChanged, reason.NodeRenamed}, reasons{reason.CertificateNameMismatch, reason.MemberMismatch}, node},
 	{reasons{reason.AddressChanged}, reasons{reason.StaleMember}, cluster},

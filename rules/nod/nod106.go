@@ -34,6 +34,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants:  []analyze.Need{host.Units, logs.OnNode, cri.OnNode},
 	Run:    kubeletDown,
 	Fallback: said.In(
+		said.Line{IDs: []string{"talos-service-failed"}, With: []string{"service[kubelet]"}, Until: []string{"talos-service-running"}, Subject: "kubelet", Severity: report.High,
+			Says: "Talos keeps restarting the kubelet", Fix: []report.Step{{Text: "Fix what the error names. The kubelet's log may say more.", Command: "talosctl -n NODE logs kubelet | tail -30"}}},
 		said.Line{IDs: []string{"kubelet-not-healthy"}, Until: []string{"kubeadm-wait-succeeded"}, Subject: "kubelet", Severity: report.High,
 			Says: "kubeadm waits in vain for the kubelet", Fix: []report.Step{
 				{Text: "Read why the kubelet does not run: its last lines say so.", Command: "journalctl -u kubelet -n 50 --no-pager"}}},

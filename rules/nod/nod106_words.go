@@ -109,8 +109,8 @@ func inBrackets(s string) string {
 // lastWords returns the newest end of the kubelet; nil if it did not end, or if
 // what a running kubelet says comes after it.
 func lastWords(n *logs.Node, recent time.Duration) *end {
-	all := ends(n)
-	if len(all) == 0 {
+	all, runs := ends(n), n.Runs(signature.Kubelet)
+	if len(all) == 0 || len(runs) > 0 && runs[len(runs)-1].Ready && !runs[len(runs)-1].Ended() {
 		return nil
 	}
 	last := slices.MaxFunc(all, func(a, b end) int { return cmp.Or(a.time.Compare(b.time), cmp.Compare(a.line, b.line)) })

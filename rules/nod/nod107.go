@@ -99,6 +99,14 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
 		return
 	}
+	if runs := n.Runs(signature.Containerd); len(runs) > 0 {
+		if r := runs[len(runs)-1]; r.Result != "" && r.Failed() && r.Last.Number > 0 && !worksSince(n, logs.At{Hit: scan.Hit{Time: r.To}}) {
+			p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, ObservedAt: r.To, BeganEarlier: len(runs) > 1,
+				Message:  fmt.Sprintf("%s has failed (%s); its last line: %s", r.Unit, r.Result, r.Last.Text()),
+				Evidence: []analyze.Evidence{analyze.See(r.Stream.Ref(r.Last.Number, r.Last.Offset), r.Last.Excerpt)}})
+			return
+		}
+	}
 	if at, ok := n.Last(signature.Kubelet, "docker-unreachable"); ok && fresh(at) && !worksSince(n, at) {
 		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: "Docker does not run: the kubelet gets no answer from its daemon" + when(at.Time),
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at),

@@ -20,10 +20,10 @@ func accuse(p *analyze.Pass, h *health.Node, f *analyze.Finding, what, words str
 	suspects := class != reason.Membership
 	switch class {
 	case reason.Unclassified, reason.Config, reason.Port, reason.Identity, reason.Credential, reason.Membership:
-	case reason.Unavailable: // what it calls may be down
+	case reason.Unavailable: // what it calls may be down, or have been
 		calls := map[report.ComponentName]report.ComponentName{component.APIServer: component.Etcd, component.ControllerManager: component.APIServer, component.Scheduler: component.APIServer}
 		dep, ok := calls[f.Component]
-		if ok && h.Of(dep).Broken() {
+		if ok && (h.Of(dep).Broken() || h.Of(dep).Since().After(f.ObservedAt)) {
 			return
 		}
 		suspects = ok && h.Of(dep).Now().State == health.Up

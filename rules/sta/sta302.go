@@ -71,6 +71,8 @@ var saidOfEnds = said.In(
 	said.Line{IDs: []string{"unit-restarted"}, With: []string{"etcd.service", "etcd2.service", "etcd-member.service"}, Subject: "the service of etcd", Severity: report.High,
 		Says: "systemd starts etcd again and again",
 		Fix:  []report.Step{{Text: "Read why it ends: the last lines before each restart.", Command: "journalctl -u 'etcd*' -u '*daemon-etcd*' -n 200 --no-pager"}}},
+	said.Line{IDs: []string{"talos-service-failed"}, With: []string{"service[etcd]"}, Until: []string{"talos-service-running"}, Subject: "etcd", Severity: report.High, Says: "Talos starts etcd again and again",
+		Fix: []report.Step{{Text: "Read why it ends: its own last words say so.", Command: "talosctl -n NODE logs etcd | tail -30"}}},
 	said.Line{IDs: []string{"talos-etcd-restart"}, Subject: "etcd", Severity: report.High, Says: "Talos starts etcd again and again",
 		Fix: []report.Step{{Text: "Read why it ends: its own last words say so.", Command: "talosctl -n NODE logs etcd | tail -30; talosctl -n NODE etcd members"}}},
 	said.Line{IDs: []string{"control-plane-not-healthy"}, Until: []string{"kubeadm-wait-succeeded"}, Subject: "a control-plane container", Component: component.Kubeadm, Severity: report.High, Says: "kubeadm waits in vain for a component of the control plane"},

@@ -37,6 +37,7 @@
   texts: ['Failed calling webhook, failing closed']
   by: [kube-apiserver]
   means: Webhook failed, request refused
+  effect: transient
   keys: [webhook]
   pattern: 'failing closed (?P<webhook>[^\s:"]+)'
   sample: 'W0531 23:58:20.000000       1 dispatcher.go:142] Failed calling webhook, failing closed check.example.com: failed calling webhook "check.example.com": Post "https://check.web.svc:443/?timeout=30s": Gateway Timeout'
@@ -50,6 +51,7 @@
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, events]
   in: text
   means: Webhook call failed
+  effect: transient
   pattern: 'failed calling webhook \\?"(?P<webhook>[^"\\]+)'
   sample: 'E0531 23:58:20.000000       1 leaderelection.go:367] Failed to update lock: Internal error occurred: failed calling webhook "slow.example": Post "https://web.guard.svc:443/?timeout=30s": context deadline exceeded'
   versions: '1.31,1.37'

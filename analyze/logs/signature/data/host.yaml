@@ -260,6 +260,7 @@
   by: [systemd]
   in: text
   means: A unit failed
+  effect: exit
   timeline: entry
   pattern: '(?P<unit>\S+\.service): Failed with result ''(?P<result>[^'']*)'''
   versions: known form
@@ -680,3 +681,56 @@
   effect: start
   sample: 'time="2026-05-31T23:59:00Z" level=info msg="Starting k3s v1.31.4+k3s1 (a562d090)"'
   source: k3s-io/k3s pkg/cli/server/server.go
+
+- name: unit-stopping
+  texts:
+    - Stopping k3s
+    - Stopping rke2
+    - Stopping k0s
+    - Stopping etcd
+    - Stopping kubelet
+    - Stopping containerd
+    - Stopping Lightweight Kubernetes
+    - Stopping Rancher Kubernetes Engine
+  by: [systemd]
+  start: true
+  means: systemd stops a unit on request
+  effect: stop
+  pattern: 'Stopping (?P<unit>Lightweight Kubernetes|Rancher Kubernetes Engine|[\w-]+)'
+  sample: Stopping k3s.service - Lightweight Kubernetes...
+  versions: known form
+  source: systemd/systemd src/core/job.c
+
+- name: server-unit-started
+  texts:
+    - Started k3s
+    - Started rke2
+    - Started Lightweight Kubernetes
+    - Started Rancher Kubernetes Engine
+  by: [systemd]
+  start: true
+  means: The k3s or RKE2 server has told systemd that it is ready
+  effect: ready
+  pattern: 'Started (?P<unit>Lightweight Kubernetes|Rancher Kubernetes Engine|[\w-]+)'
+  sample: Started k3s.service - Lightweight Kubernetes.
+  versions: known form
+  source: systemd/systemd src/core/job.c
+
+- name: talos-service-failed
+  texts: ['going to restart forever: ']
+  by: [kubeadm, kernel, events]
+  in: text
+  means: A service of Talos failed and is started again
+  pattern: 'service\[(?P<service>[\w-]+)\].*going to restart forever: (?P<error>.+)'
+  sample: '[talos] service[etcd](Waiting): Error running Containerd(etcd), going to restart forever: task "etcd" failed: exit code 1'
+  source: siderolabs/talos internal/app/machined/pkg/system/runner/restart/restart.go
+  rules: [STA302, NOD106]
+
+- name: talos-service-running
+  texts: ['(Running): Health check successful']
+  by: [kubeadm, kernel, events]
+  in: text
+  means: A service of Talos is healthy
+  sample: '[talos] service[etcd](Running): Health check successful'
+  source: siderolabs/talos internal/app/machined/pkg/system/service_runner.go
+  rules: [STA302, NOD106]

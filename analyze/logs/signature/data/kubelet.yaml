@@ -784,3 +784,14 @@
   sample: 'E0531 23:55:00.000000 1 kubelet.go:2451] "Skipping pod synchronization" err="container runtime is down"'
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/kubelet.go
+
+- name: kubelet-registered
+  texts:
+    - Successfully registered node
+    - Node was previously registered
+  by: [kubelet]
+  start: true
+  means: The kubelet has started and reaches the API server
+  effect: ready
+  sample: 'I0531 23:59:00.000000       7 kubelet_node_status.go:78] "Successfully registered node" node="cp1"'
+  source: kubernetes/kubernetes pkg/kubelet/kubelet_node_status.go

@@ -51,3 +51,7 @@
 "Fix what the error names, then restart the service that starts the container runtime. Running containers are not affected.": "오류가 지목한 것을 고친 뒤 컨테이너 런타임을 시작하는 서비스를 다시 시작하십시오. 실행 중인 컨테이너는 영향을 받지 않습니다."
 "etcd on %s: %s": "%s의 etcd: %s"
 "see --%s": "--%s 플래그를 보십시오"
+"Talos keeps restarting the kubelet": "Talos가 kubelet을 계속 다시 시작합니다"
+"Fix what the error names. The kubelet's log may say more.": "오류가 지목한 것을 고치십시오. kubelet 로그에 더 자세한 내용이 있을 수 있습니다."
+"%s has failed (%s)": "%s이(가) 실패했습니다(%s)"
+"its last line: %s": "마지막 줄: %s"
