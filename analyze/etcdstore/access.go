@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"coldplane/bundle/decode/boltpage"
+	"coldplane/bundle/decode/kubevalue"
 )
 
 // A Version is one record of a key, by its place in the file.
@@ -63,7 +64,7 @@ func record(v Version, b []byte) (Record, error) {
 	}
 	key := v.Key
 	if string(r.key) != key {
-		key = string(r.key)
+		key = kubevalue.PrintableKey(r.key)
 	}
 	return Record{Key: key, Rev: v.Rev, CreateRev: r.create, Version: r.ver, Lease: r.lease,
 		Value: b[r.valAt : r.valAt+r.valLen], Tombstone: v.Tombstone}, nil
@@ -118,7 +119,7 @@ func (s *Store) Latest(key string) (Version, bool) {
 	if e == nil {
 		return Version{}, false
 	}
-	return version(string(t.key(e)), e), true
+	return version(kubevalue.PrintableKey(t.key(e)), e), true
 }
 
 func version(key string, e *entry) Version {
@@ -134,7 +135,7 @@ func (s *Store) Select(limit int, match func(key []byte) bool) (list []Version, 
 		t := &s.table.part[p]
 		for i := range t.n {
 			if e := t.at(i); !e.dead() && match(t.key(e)) {
-				list = append(list, version(string(t.key(e)), e))
+				list = append(list, version(kubevalue.PrintableKey(t.key(e)), e))
 			}
 		}
 	}
@@ -152,7 +153,7 @@ func (s *Store) Dead(limit int, match func(key []byte) bool) (list []Version, mo
 		t := &s.table.part[p]
 		for i := range t.n {
 			if e := t.at(i); e.dead() && match(t.key(e)) {
-				list = append(list, version(string(t.key(e)), e))
+				list = append(list, version(kubevalue.PrintableKey(t.key(e)), e))
 			}
 		}
 	}
@@ -206,7 +207,7 @@ func (s *Store) Revisions(ctx context.Context, limit int, match func(key []byte)
 			more = true
 			return
 		}
-		list = append(list, Version{Key: string(r.key), Rev: Revision{main, sub}, Off: e.ValOff, Len: e.ValLen, Tombstone: tomb})
+		list = append(list, Version{Key: kubevalue.PrintableKey(r.key), Rev: Revision{main, sub}, Off: e.ValOff, Len: e.ValLen, Tombstone: tomb})
 	})
 	sortVersions(list)
 	return list, more, err

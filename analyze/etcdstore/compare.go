@@ -10,6 +10,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"coldplane/bundle/decode/boltpage"
+	"coldplane/bundle/decode/kubevalue"
 )
 
 // A Comparison is what the files of several members of one cluster say at one
@@ -192,7 +193,7 @@ func (c *Comparison) diff(ctx context.Context, stores []*Store, a, b int) error 
 		if c.FirstRev == 0 || r.Main < c.FirstRev {
 			c.FirstRev = r.Main
 		}
-		c.Differences = append(c.Differences, Difference{Rev: r, Key: string(key), A: a, B: b, Kind: kind})
+		c.Differences = append(c.Differences, Difference{Rev: r, Key: kubevalue.PrintableKey(key), A: a, B: b, Kind: kind})
 	}
 	if err := c.kept64(ctx, stores[b], lo, hi, func(r Revision, sum uint64, key []byte) {
 		x, ok := have[r]

@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 	"sync"
+
+	"coldplane/bundle/decode/kubevalue"
 )
 
 // TypeStats are the figures of one resource type.
@@ -302,7 +304,7 @@ func writes(e *entry, compacted int64) int64 {
 }
 
 func keyStats(t *table, e *entry, compacted int64) KeyStats {
-	return KeyStats{Key: string(t.key(e)), Rev: Revision{e.main, int64(e.sub)}, Size: int64(e.size), Records: int64(e.revs),
+	return KeyStats{Key: kubevalue.PrintableKey(t.key(e)), Rev: Revision{e.main, int64(e.sub)}, Size: int64(e.size), Records: int64(e.revs),
 		RecBytes: int64(e.hist), Version: int64(e.version), Writes: writes(e, compacted), Live: !e.dead()}
 }
 

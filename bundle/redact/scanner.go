@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 
 	"coldplane/internal/lazyregexp"
@@ -117,6 +118,16 @@ func common(b []byte) bool {
 		}
 	}
 	return wordy(b) || bytes.IndexByte(b, '"') >= 0 // prose, or the end of a document
+}
+
+// Screen returns the error that r would cause as the entry path, and leaves the scanner
+// as it is. An archive cannot take an entry back, so this is the way to leave one out.
+func (s *Scanner) Screen(path string, r io.Reader) error {
+	trial := &Scanner{known: s.known, path: path}
+	if _, err := io.Copy(trial, r); err != nil {
+		return err
+	}
+	return trial.End()
 }
 
 // Begin starts an entry.

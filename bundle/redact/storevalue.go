@@ -45,10 +45,34 @@ func (s *storeScrub) record(rev, b []byte) {
 		return
 	}
 	s.values.Scrub(key, value)
-	if !harmless(key) { // a name with the shape of a secret would raise the alarm
-		find(key, true, func(start, end int, _ string) { maskApart(key[start:end]) })
-	}
+	scrubKey(key)
 	if s.o.Scrubbed != nil {
 		s.o.Scrubbed(rev, key, value)
 	}
+}
+
+// scrubKey overwrites what is secret in a key.
+func scrubKey(key []byte) {
+	if kubevalue.IsBootstrapKey(key) {
+		kubevalue.MaskBootstrapHash(key)
+	}
+	if !harmless(key) { // a name with the shape of a secret would raise the alarm
+		find(key, true, func(start, end int, _ string) { maskApart(key[start:end]) })
+	}
+}
+
+// ScrubRow overwrites in place the values of a key, and what is secret in the key
+// itself. If the scrub of a value fails, all of that value is overwritten.
+func (v *Values) ScrubRow(key []byte, values ...[]byte) {
+	for _, value := range values {
+		func() {
+			defer func() {
+				if recover() != nil {
+					kubevalue.FillText(value)
+				}
+			}()
+			v.Scrub(key, value)
+		}()
+	}
+	scrubKey(key)
 }

@@ -2,6 +2,8 @@ package redact
 
 import (
 	"bytes"
+
+	"coldplane/bundle/decode/kubevalue"
 )
 
 // Text overwrites what looks like a secret in a text, in place and with the same
@@ -14,6 +16,9 @@ func Text(b []byte) map[string]int {
 			counts = map[string]int{}
 		}
 		counts[name]++
+	}
+	for range kubevalue.MaskBootstrapHash(b) {
+		count("bootstrap-key")
 	}
 	cutLines(b, count) // before a half is masked and not known any more
 	find(b, false, func(start, end int, name string) {
@@ -40,10 +45,10 @@ func Check(b []byte) bool {
 	if len(b) < shortestAlarm && !bytes.Contains(b, []byte("://")) && bytes.IndexByte(b, '?') < 0 {
 		return false
 	}
+	hit := kubevalue.MaskBootstrapHash(b) > 0
 	if len(b) <= mostShort && harmless(b) {
-		return false
+		return hit
 	}
-	hit := false
 	found := func(start, end int, _ string) {
 		if !Masked(b[start:end]) {
 			mask(b[start:end])

@@ -186,6 +186,10 @@ func KubeadmText(b []byte) {
 // Scrub overwrites one value in place. What cannot be parsed is overwritten
 // whole.
 func (v *Values) Scrub(key, value []byte) {
+	if kubevalue.IsBootstrapKey(key) {
+		kubevalue.FillText(value)
+		return
+	}
 	secretKey := bytes.Contains(key, []byte("/secrets/"))
 	switch kubevalue.FormOf(value) {
 	case kubevalue.Empty:
