@@ -94,7 +94,7 @@ sample:
 	cd internal/mksample && $(GO) run .
 
 size: build
-	@ls -l $(BIN) | awk '{print $$5, "bytes (budget 40000000)"; exit ($$5 > 40000000)}'
+	@ls -l $(BIN) | awk '{print $$5, "bytes (budget 55000000)"; exit ($$5 > 55000000)}'
 
 release:
 	@rm -rf dist && mkdir -p dist

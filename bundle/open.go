@@ -54,7 +54,7 @@ func Open(ctx context.Context, paths []string, o Options) (*Set, error) {
 	if o.SpoolDir == "" {
 		o.SpoolDir = os.TempDir()
 	}
-	s := &Set{Shared: &Node{}, spool: &spool{dir: o.SpoolDir, limit: o.Limits.Spool}}
+	s := &Set{Shared: &Node{}, spoolDir: o.SpoolDir, spool: &spool{dir: o.SpoolDir, limit: o.Limits.Spool}}
 	op := &opener{ctx: ctx, set: s, o: o}
 	var bad []error
 	for _, p := range distinct(paths) {

@@ -25,10 +25,12 @@ type Set struct {
 	// others could.
 	Problems []*MissingError
 
-	objects []*File
-	spool   *spool
-	closers []io.Closer
-	digests sync.WaitGroup
+	objects  []*File
+	spool    *spool
+	spoolDir string
+	closing  sync.Mutex // guards closers once the set is open
+	closers  []io.Closer
+	digests  sync.WaitGroup
 }
 
 // An Input is one thing named on the command line.

@@ -77,6 +77,7 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 		r.AsOf = &a.Time
 	}
 	dropKubeadmGaps(server(e), results)
+	dropEtcdGaps(e, results)
 	openQuestions(findings, results, rules, o.Target)
 	passed(e, findings)
 	bygones(e, findings)

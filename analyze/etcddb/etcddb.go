@@ -20,6 +20,7 @@ import (
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/decode/bound"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/kine"
 )
 
 // MaxFiles bounds the databases read of one node.
@@ -33,6 +34,9 @@ type DB struct {
 	// the set is open.
 	Store *etcdstore.Store
 	Err   error // a *bundle.MissingError
+	// Kine marks the SQLite database of k3s or k0s. It has objects, but no quota,
+	// members or raft state, and OnNode does not list it.
+	Kine bool
 
 	content bundle.Content
 	stamp   bundle.Stamp // when the pass began
@@ -162,7 +166,7 @@ func find(c *analyze.Ctx) DBs {
 		}
 	}
 	for _, f := range saved {
-		if f.Mode.IsRegular() {
+		if f.Mode.IsRegular() && !isKine(f) {
 			out = append(out, &DB{File: f})
 		}
 	}
@@ -186,6 +190,20 @@ func isBolt(f *bundle.File) bool {
 	return err == nil
 }
 
+// isKine tells a SQLite database and its companion files.
+func isKine(f *bundle.File) bool {
+	main, err := f.Node.Stat(strings.TrimSuffix(strings.TrimSuffix(f.Origin, kine.WALSuffix), "-shm"))
+	if err != nil {
+		return false
+	}
+	c, err := main.Open()
+	if err != nil {
+		return false
+	}
+	defer c.Close()
+	return kine.IsSQLite(c)
+}
+
 // adopt takes the snapshot in a bundle for the database of the data directory in
 // use, whose own file stayed on the node: a running etcd gave it, page by page.
 func adopt(n *bundle.Node, dbs DBs, saved []*bundle.File) (DBs, []*bundle.File) {
@@ -194,8 +212,8 @@ func adopt(n *bundle.Node, dbs DBs, saved []*bundle.File) (DBs, []*bundle.File) 
 	if i < 0 || j < 0 {
 		return dbs, saved
 	}
-	if _, err := n.Stat(hostfacts.EtcdFactsPath); err != nil {
-		return dbs, saved // not the collector's
+	if !streamed(n) {
+		return dbs, saved
 	}
 	if _, err := dbs[i].File.Open(); err == nil {
 		return dbs, saved

@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/etcdstore/opinion"
 	"coldplane/analyze/objects"
+	"coldplane/internal/kinedb"
 	"coldplane/report"
 )
 
@@ -23,6 +24,9 @@ func Stores(e *analyze.Engine) []report.Store {
 	var out []report.Store
 	for _, n := range e.Set().All() {
 		c := e.Ctx(n)
+		if k, err := kinedb.OnNode.Get(c); err == nil {
+			out = append(out, Store(k.DB, nil))
+		}
 		dbs, err := etcddb.OnNode.Get(c)
 		if err != nil {
 			continue
@@ -64,11 +68,13 @@ func StoreRows(db *etcddb.DB, quota *etcddb.Quota, rows int) report.Store {
 	if len(s.Members) == 1 {
 		r.Member = s.Members[0].Name
 	}
-	if quota != nil && !quota.Refuted(s) {
+	if quota != nil && !db.Kine && !quota.Refuted(s) {
 		q := quota.Bytes
 		r.Quota, r.QuotaSource = &q, quota.Source
 	}
-	if s.PagesCounted() {
+	if db.Kine {
+		r.Free = r.Size - r.InUse
+	} else if s.PagesCounted() {
 		r.Free = int64(s.Pages.Free) * s.Pages.PageSize
 		// A compaction frees what its records fill; pages do not shrink with them, so
 		// the share of live bytes is the estimate.

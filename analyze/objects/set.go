@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/etcdwal"
 	"coldplane/bundle"
+	"coldplane/internal/kinedb"
 )
 
 // A Set gives the objects of one database. Its methods decode when first asked
@@ -59,10 +60,19 @@ func New(db *etcddb.DB) *Set {
 var OnNode = &analyze.Fact[*Set]{
 	Name:  "objects.node",
 	Kinds: []bundle.Kind{bundle.KindStore},
-	Needs: []analyze.Need{etcddb.OnNode},
+	Needs: []analyze.Need{etcddb.OnNode, kinedb.OnNode},
 	View:  (*Set).Telling,
 	Compute: func(c *analyze.Ctx) (*Set, error) {
 		dbs, err := etcddb.OnNode.Get(c)
+		// Beside a kine database, etcd files are snapshots of something else, unless etcd runs here.
+		if k, kerr := kinedb.OnNode.Get(c); kerr == nil && dbs.Live() == nil {
+			if k.Store == nil {
+				return nil, k.Err
+			}
+			k.OmitLost(c)
+			omitUnread(c, k.DB)
+			return New(k.DB), nil
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -176,6 +186,8 @@ func better(a, b *Set) bool {
 // Ref points at a key of the set's database.
 func (s *Set) Ref(v etcdstore.Version) bundle.Ref {
 	r := s.DB.AtKey(v.Key, v.Rev.Main)
-	r.Offset = v.Off
+	if !s.DB.Kine { // its records are in a converted copy
+		r.Offset = v.Off
+	}
 	return r
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"path"
 	"runtime/debug"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -16,6 +17,7 @@ import (
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/kinedb"
 	"coldplane/report/columns"
 	"coldplane/report/jsonfmt"
 )
@@ -72,7 +74,8 @@ func newEtcd(e *env, g *globals) *cobra.Command {
 		Short: "Look into etcd databases: sizes, what fills them, members, history",
 		Long: `Look into the etcd databases of the inputs: snapshots, data directories, whole
 nodes and bundles. Files are read page by page and never opened for writing or
-locked, whole or damaged, of etcd 3.4 to 3.7.
+locked, whole or damaged, of etcd 3.4 to 3.7. status, top and history also read
+the SQLite datastore of k3s and k0s (kine).
 
 ` + etcdExitHelp,
 	}
@@ -141,6 +144,9 @@ func openStores(ctx context.Context, e *env, g *globals, f *storeFlags, inputs [
 		if err == nil {
 			s.dbs = append(s.dbs, dbs...)
 		}
+		if k, err := kinedb.OnNode.Get(s.eng.Ctx(n)); err == nil {
+			s.dbs = append(s.dbs, k.DB)
+		}
 	}
 	if len(s.dbs) == 0 {
 		s.close()
@@ -148,7 +154,7 @@ func openStores(ctx context.Context, e *env, g *globals, f *storeFlags, inputs [
 	}
 	if !g.quiet {
 		for _, n := range set.Nodes {
-			if dbs, err := etcddb.OnNode.Get(s.eng.Ctx(n)); err != nil || len(dbs) == 0 {
+			if !slices.ContainsFunc(s.dbs, func(d *etcddb.DB) bool { return d.File.Node == n }) {
 				fmt.Fprintf(e.err, "coldplane: %s: no etcd database in it; the other inputs were read\n", visible(n.Name))
 			}
 		}

@@ -13,6 +13,8 @@ import (
 	"coldplane/analyze/facts"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/kine"
+	"coldplane/internal/kinedb"
 	"coldplane/report"
 )
 
@@ -56,6 +58,7 @@ type dbStatus struct {
 	Faults          []string          `json:"faults,omitempty"`
 	Hash            *etcdstore.KVHash `json:"kvHash,omitempty"`
 	Opinion         *opinion.Opinion  `json:"secondOpinion,omitempty"`
+	Kine            *kine.Info        `json:"kine,omitempty"` // of a SQLite datastore
 }
 
 type etcdStatus struct {
@@ -75,7 +78,9 @@ func runEtcdStatus(c *cobra.Command, e *env, g *globals, f *storeFlags, inputs [
 	for _, d := range s.dbs {
 		quota, _ := etcddb.QuotaOf.Get(s.eng.Ctx(d.File.Node))
 		x := dbStatus{Store: facts.Store(d, quota)}
-		if st := d.Store; st != nil {
+		if k, err := kinedb.OnNode.Get(s.eng.Ctx(d.File.Node)); err == nil && d.Kine {
+			x.Kine, x.PageSize, x.Scrubbed = &k.Info, k.Info.PageSize, k.Info.Scrubbed
+		} else if st := d.Store; st != nil {
 			x.ConsistentIndex, x.Term, x.ClusterVersion = st.Meta.ConsistentIndex, st.Meta.Term, st.Meta.ClusterVersion
 			x.Finished, x.Scheduled, x.PageSize = st.Finished, st.Scheduled, st.Pages.PageSize
 			x.PagesCounted, x.Incomplete, x.MetaLost = st.PagesCounted(), !st.Whole(), !st.Meta.HasConsistentIndex
@@ -151,6 +156,10 @@ func statusText(w io.Writer, out etcdStatus) {
 	line := func(name string, format string, a ...any) { row(w, "  "+name, fmt.Sprintf(format, a...)) }
 	for _, d := range out.Databases {
 		row(w, nameOf(d.Node, d.Path))
+		if d.Kine != nil {
+			kineStatusText(line, d)
+			continue
+		}
 		if d.PageSize == 0 {
 			line("damage", "%s", d.Damage)
 			continue

@@ -165,8 +165,12 @@ own; coldplane analyze judges the quorum (rules QRM).
 				out = append(out, m)
 			}
 			return allInputs(s.set, f.print(e, out, func(w io.Writer) {
-				for _, d := range out {
+				for i, d := range out {
 					row(w, d.Path)
+					if s.dbs[i].Kine {
+						row(w, "kine has no members")
+						continue
+					}
 					if d.Damage != "" {
 						row(w, "DAMAGE: "+d.Damage)
 					}

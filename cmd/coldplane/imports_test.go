@@ -15,15 +15,15 @@ var layers = []struct {
 	prefix string
 	height int
 }{
-	{"coldplane/internal/lazyregexp", -1}, {"coldplane/internal/distro", -1}, {"coldplane/bundle/decode", 0}, {"coldplane/bundle/hostfacts", 0}, {"coldplane/bundle", 1}, {"coldplane/report", 2},
+	{"coldplane/internal/lazyregexp", -1}, {"coldplane/internal/distro", -1}, {"coldplane/bundle/decode", 0}, {"coldplane/bundle/hostfacts", 0}, {"coldplane/internal/kine", 0}, {"coldplane/bundle", 1}, {"coldplane/report", 2},
 	{"coldplane/internal/component", 3}, {"coldplane/internal/reason", 3}, {"coldplane/internal/layout", 3},
 	{"coldplane/collect", 4}, {"coldplane/analyze", 4}, {"coldplane/internal/blame", 5},
-	{"coldplane/rules", 6}, {"coldplane/cmd", 7}, {"coldplane/internal", 8},
+	{"coldplane/internal/kine/kinetest", 5}, {"coldplane/rules", 6}, {"coldplane/cmd", 7}, {"coldplane/internal", 8},
 }
 
 func height(pkg string) (h int, tree string) {
 	best := ""
-	if pkg == "coldplane/internal/health" { // a fact that is not offered to other programs
+	if pkg == "coldplane/internal/health" || pkg == "coldplane/internal/kinedb" { // a fact that is not offered to other programs
 		pkg = "coldplane/analyze"
 	}
 	for _, l := range layers {

@@ -13,6 +13,7 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
+	"coldplane/internal/kine"
 )
 
 type scrubFlags struct{ level, out string }
@@ -32,6 +33,10 @@ never written to or locked; do not name the database of a running etcd.
   --level secrets    Secrets, ciphertext and password hashes are overwritten, all else stays:
                      ConfigMaps, environment variables and annotations too
   --level structure  of every object only type, name, namespace, uid and times stay
+
+Every level overwrites the /bootstrap/ value of k3s and RKE2, and the token hash
+in its key. The state.db of k3s or k0s (kine on SQLite) is read together with its
+-wal file and written as a new database with the same rows.
 
 Names, labels, lengths and times stay and can say something by themselves. A
 scrubbed copy cannot be restored.
@@ -72,11 +77,15 @@ func runScrub(ctx context.Context, e *env, g *globals, f *scrubFlags, in, out st
 		return err
 	}
 	defer src.Close()
-	if bundle.Sniff(src, size) != bundle.FormatDB {
+	sqlite := kine.IsSQLite(src)
+	if !sqlite && bundle.Sniff(src, size) != bundle.FormatDB {
 		return &bundle.InputError{Path: in, What: "not an etcd database", Hint: "give a snapshot or a copy of member/snap/db; bundles are scrubbed when they are made"}
 	}
 	if out != "-" && sameFile(in, out) {
 		return usagef("choose another name for the copy", "%s would overwrite its own input", out)
+	}
+	if sqlite {
+		return scrubKine(ctx, e, g, level, src, in, out)
 	}
 	o := redact.StoreOptions{Level: level, Workers: min(2, runtime.GOMAXPROCS(0))}
 	var res redact.StoreResult

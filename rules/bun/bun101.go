@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/kinedb"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -31,6 +32,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Wants: []analyze.Need{staticpod.Manifests, kubelet.File, running.Config, cri.OnNode, logs.OnNode, etcddb.OnNode, host.Machine},
+	Uses:  []analyze.Need{kinedb.OnNode},
 	Run:   evidenceMissing,
 })
 
@@ -63,7 +65,9 @@ func evidenceMissing(p *analyze.Pass) error {
 	if err == nil && !l.Has(signature.Kubelet) {
 		missing = append(missing, bundle.KindJournal)
 	}
-	if m == nil || m.Component(staticpod.Etcd) != nil {
+	if _, err := kinedb.OnNode.Try(p, n); err == nil {
+		have++
+	} else if m == nil || m.Component(staticpod.Etcd) != nil {
 		_, err = etcddb.OnNode.Try(p, n)
 		check(bundle.KindStore, err, true)
 	}

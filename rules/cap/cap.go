@@ -154,6 +154,9 @@ func content(p *analyze.Pass) (*objects.Set, *etcddb.Quota, bool) {
 	if !ok {
 		return nil, nil, false
 	}
+	if s.DB.Kine {
+		return s, &etcddb.Quota{Off: true, Source: "kine has no quota"}, true
+	}
 	return s, quotaFor(p, s.DB.File.Node), true
 }
 

@@ -73,6 +73,9 @@ func notCompacted(p *analyze.Pass) error {
 	if !ok {
 		return nil
 	}
+	if s.DB.Kine {
+		return p.NotApplicable("kine compacts by itself; CAP117 checks it")
+	}
 	st := s.Store
 	if st.Lossy {
 		p.Unknown(bundle.KindStore, s.DB.File.Node, bundle.Damaged, "a part of the database cannot be read")

@@ -5,9 +5,12 @@ import (
 
 	"coldplane/analyze/analyzetest"
 	"coldplane/analyze/etcddb"
+	"coldplane/internal/kine/kinetest"
 )
 
-func TestRules(t *testing.T) { analyzetest.Run(t, &Rules, ".", analyzetest.Store()) }
+func TestRules(t *testing.T) {
+	analyzetest.Run(t, &Rules, ".", analyzetest.Store(), analyzetest.Generator{Kind: "kine", Make: kinetest.Make})
+}
 
 func TestFill(t *testing.T) {
 	for _, c := range []struct {

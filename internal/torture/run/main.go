@@ -39,6 +39,7 @@ type programme struct {
 var programmes = []programme{
 	{pkg: "bundle/decode/walframe", tests: "^TestDamage(Corpus|dSnapshots)$"},
 	{pkg: "analyze/etcdstore", tests: "^TestDamage$"},
+	{pkg: "internal/kine", tests: "^TestDamage$"},
 	{pkg: "bundle/redact", tests: "^TestDamageLeaksNoSecret$"},
 	{pkg: "cmd/coldplane", tests: "^TestHostileInputs$"},
 	{pkg: "bundle/archive", tests: "^Test(FullDiskAtEveryWrite|DamageIsSeen)$"},

@@ -1,0 +1,80 @@
+package cap
+
+import (
+	"fmt"
+	"time"
+
+	"coldplane/analyze"
+	"coldplane/analyze/objects"
+	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/kinedb"
+	"coldplane/internal/reason"
+	"coldplane/report"
+)
+
+var _ = Rules.Add(&analyze.Rule{
+	ID: "CAP117", Name: "kine-compaction-stalled", Scope: analyze.PerCluster,
+	Severities: []report.Severity{report.High, report.Medium},
+	Component:  component.EtcdCluster, Reason: reason.HistoryNotCompacted, Latent: true,
+	Doc: analyze.Doc{
+		Title: "Compaction of the kine database has stalled",
+		Why: "kine deletes old revisions every 5 minutes, in transactions that time out after a few seconds. Once the table is too large for that, " +
+			"every compaction fails. The database then grows without limit and API requests become slow.",
+		Fix:   "Stop the server, back up the database, delete the superseded rows with sqlite3 and run VACUUM. Then find the client that writes the most.",
+		Links: []string{"https://github.com/k3s-io/kine"},
+		Since: "v0.2",
+	},
+	Params: []analyze.Param{
+		{Name: "revisions", Default: 10000, Unit: "revisions", Source: "kine always keeps the last 1000"},
+		{Name: "minutes", Default: 60, Unit: "minutes", Source: "twelve compaction intervals"},
+		{Name: "undated", Default: 200000, Unit: "revisions", Source: "over 300 writes per second for two intervals"},
+		{Name: "high", Default: gib, Unit: "bytes", Source: "a healthy small cluster needs tens of MiB"},
+	},
+	Uses: []analyze.Need{kinedb.OnNode},
+	Run:  eachKine(kineNotCompacted),
+})
+
+// compactSQL deletes every row that is not the newest of its key, then the deleted keys.
+// It leaves the last 1000 revisions, as kine does, and moves the compaction mark.
+const compactSQL = "BEGIN; UPDATE kine SET prev_revision = (SELECT max(id) - 1000 FROM kine) WHERE name = 'compact_rev_key'; " +
+	"DELETE FROM kine WHERE name != 'compact_rev_key' AND id <= (SELECT max(id) - 1000 FROM kine) AND (deleted != 0 OR id NOT IN " +
+	"(SELECT max(id) FROM kine WHERE id <= (SELECT max(id) - 1000 FROM kine) GROUP BY name)); COMMIT"
+
+func kineNotCompacted(p *analyze.Pass, d *kinedb.DB) {
+	k := d.Info
+	if k.Revision == 0 && d.Err != nil {
+		p.UnknownErr(bundle.KindStore, d.File.Node, d.Err)
+		return
+	}
+	behind := k.Revision - k.Compacted
+	var span time.Duration
+	dated := false
+	if d.Store != nil {
+		span, dated = objects.New(d.DB).History()
+	}
+	stalled := float64(behind) >= p.Param("undated")
+	if dated {
+		stalled = float64(behind) >= p.Param("revisions") && span.Minutes() >= p.Param("minutes")
+	}
+	if !stalled {
+		return
+	}
+	f := analyze.Finding{
+		Node: d.File.Node, Subject: "kine compaction", Severity: report.Medium, Confidence: report.Probable,
+		Message:  fmt.Sprintf("kine's compaction is %d revisions behind, and the database has grown to %s", behind, size(k.Pages*k.PageSize)),
+		Evidence: []analyze.Evidence{analyze.See(d.AtKey("compact_rev_key", 0), fmt.Sprintf("compacted at revision %d of %d", k.Compacted, k.Revision))},
+		Fix:      offline(sqlite(d, "Delete the superseded rows.", compactSQL), vacuum(d)),
+	}
+	if dated {
+		f.Message += fmt.Sprintf("; it holds %s of history", bundle.FormatDuration(span))
+	}
+	if d.Store != nil && len(d.Store.Fattest) > 0 {
+		key := d.Store.Fattest[0]
+		f.Evidence = append(f.Evidence, analyze.Context(d.AtKey(key.Key, key.Rev.Main), fmt.Sprintf("%s: %d revisions, %s", key.Key, key.Records, size(key.RecBytes))))
+	}
+	if float64(k.Pages*k.PageSize) >= p.Param("high") {
+		f.Severity = report.High
+	}
+	p.Report(f)
+}

@@ -1,0 +1,52 @@
+package cap
+
+import (
+	"coldplane/analyze"
+	"coldplane/bundle"
+	"coldplane/internal/kinedb"
+	"coldplane/report"
+	"coldplane/rules/recipe"
+)
+
+// eachKine makes a rule of a check of one kine database.
+func eachKine(check func(*analyze.Pass, *kinedb.DB)) func(*analyze.Pass) error {
+	return func(p *analyze.Pass) error {
+		found := false
+		for _, n := range p.All() {
+			d, err := kinedb.OnNode.Try(p, n)
+			switch {
+			case bundle.ReasonOf(err) == bundle.NotCollected:
+				continue
+			case err != nil:
+				p.UnknownErr(bundle.KindStore, n, err)
+			case !d.Measured():
+				p.UnknownErr(bundle.KindStore, n, d.Err)
+			default:
+				check(p, d)
+			}
+			found = true
+		}
+		if !found {
+			return p.NotApplicable("the input has no kine database")
+		}
+		return nil
+	}
+}
+
+// offline wraps steps that need the database to themselves.
+func offline(steps ...report.Step) []report.Step {
+	first := []report.Step{
+		{Text: "Stop the server (k3s or k0scontroller). Running pods are not affected."},
+		{Text: "Copy the database and its -wal file to another disk. Do not delete the -wal file: it holds the newest writes."},
+	}
+	return append(append(first, steps...), report.Step{Text: "Start the server again."})
+}
+
+// sqlite is a step that runs SQL on the database.
+func sqlite(d *kinedb.DB, text, sql string) report.Step {
+	return report.Step{Text: text, Command: "sqlite3 " + recipe.Quote(d.File.Origin) + ` "` + sql + `"`}
+}
+
+func vacuum(d *kinedb.DB) report.Step {
+	return sqlite(d, "Shrink the file. This needs free disk space of twice the data that remains.", "VACUUM")
+}
