@@ -219,7 +219,8 @@ func (r *run) etcd(ctx context.Context, s *sink) error {
 		}
 		facts = append(facts, f)
 	}
-	if !any {
+	facts = append(facts, r.copySavedDBs(ctx, s)...)
+	if !any && len(facts) == 0 {
 		if live != nil {
 			return live
 		}

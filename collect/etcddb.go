@@ -125,7 +125,10 @@ func (r *run) snapshotFrom(ctx context.Context, s *sink, c *clientv3.Client, ep 
 // way the transaction id of its meta page is compared before and after: bolt never
 // overwrites what the last transaction reaches.
 func (r *run) copyDB(ctx context.Context, s *sink, f *hostfacts.EtcdFacts) (*configMap, error) {
-	p := f.Origin + "/member/snap/db"
+	return r.copyDBFile(ctx, s, f, f.Origin+"/member/snap/db")
+}
+
+func (r *run) copyDBFile(ctx context.Context, s *sink, f *hostfacts.EtcdFacts, p string) (*configMap, error) {
 	if _, err := r.root.lstat(p); errors.Is(err, fs.ErrNotExist) {
 		s.setAbsent(p)
 		return nil, nil

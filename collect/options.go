@@ -5,6 +5,7 @@ package collect
 import (
 	"context"
 	"io"
+	"net/url"
 	"time"
 
 	"filippo.io/age"
@@ -36,6 +37,7 @@ type Options struct {
 	Level  redact.Level
 	CaseID string
 	Labels []string
+	Probes []*url.URL // user-facing services to request once; see ParseProbe
 
 	// Budget bounds the whole collection; Deadline is what a source may take when
 	// it has no own, and how long a snapshot may stall.
@@ -115,7 +117,8 @@ type source struct {
 	what     string // for dry runs
 	deadline time.Duration
 	live     bool // needs the running system
-	text     bool // free text, stored only after the next source of another kind: the store tells what else to overwrite in it
+	text     bool // free text, stored only after the databases were read: they tell what else to overwrite in it
+	database bool // stored content: an entry with a secret in it is left out, and the bundle is still written
 	run      func(ctx context.Context, s *sink) error
 }
 

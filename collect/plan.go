@@ -71,14 +71,16 @@ func (s *sink) planned(e archive.Entry, size int64) { s.stage(staged{entry: e, s
 
 // planEtcd lists what the etcd source would take.
 func (r *run) planEtcd(s *sink) error {
-	own := r.ownDirs()
-	if len(own) == 0 || r.o.Etcd == EtcdNone {
+	own, files := r.ownDirs(), r.savedDBs()
+	if len(own)+len(files) == 0 || r.o.Etcd == EtcdNone {
 		return errNothing
 	}
 	treatment := map[EtcdMode]archive.Treatment{EtcdScrubbed: archive.Scrubbed, EtcdFull: archive.Kept, EtcdSummary: archive.Dropped}[r.o.Etcd]
 	for _, d := range own {
 		r.snaps(s, d.path)
-		p := d.path + "/member/snap/db"
+		files = append(files, d.path+"/member/snap/db")
+	}
+	for _, p := range files {
 		if fi, err := r.root.stat(p); err == nil {
 			s.planned(archive.Entry{Path: entryPath(p), Treatment: treatment, Source: sourceOf(p, fi, "")}, fi.Size())
 		}

@@ -112,7 +112,7 @@ func (r *run) all(ctx, budget context.Context, w *archive.Writer, rep *Report) e
 		defer k.spool.close()
 		asked = append(asked, k)
 		stopped := ctx.Err() != nil
-		if s.text && !stopped {
+		if (s.text || s.database) && !stopped {
 			continue
 		}
 		for _, k := range asked[len(rep.Results):] {
@@ -217,7 +217,7 @@ func (r *run) ask(budget context.Context, s *source, k *sink) (err error) {
 }
 
 // kubernetes are the sources that find something on a node of a cluster only.
-var kubernetes = []string{"manifests", "pki", "kubelet", "datadir", "logs", "etcd"}
+var kubernetes = []string{"manifests", "pki", "kubelet", "datadir", "logs", "etcd", "kine"}
 
 // errNothing says that there is nothing of a source's kind on this node.
 var errNothing = errors.New("nothing of the kind on this node")
@@ -258,7 +258,7 @@ func (r *run) writeKeys(w *archive.Writer) error {
 	if w.Has(archive.KeysPath) {
 		return nil
 	}
-	slices.SortFunc(r.keys, func(a, b keyRecord) int {
+	slices.SortStableFunc(r.keys, func(a, b keyRecord) int {
 		return strings.Compare(a.Path+"\x00"+a.User, b.Path+"\x00"+b.User)
 	})
 	r.keys = slices.CompactFunc(r.keys, func(a, b keyRecord) bool { return a.Path == b.Path && a.User == b.User })
@@ -277,6 +277,7 @@ func (r *run) sources() []source {
 	return []source{
 		{name: "host", what: "processes, sockets, mounts, devices, clock", live: true, run: r.host},
 		{name: "probe", what: "reachability of the endpoint, API servers and etcd members", live: true, deadline: time.Minute, run: r.probe},
+		{name: "services", what: "whether the URLs of --probe respond", deadline: time.Minute, run: r.services},
 		{name: "cri", what: "the container runtime's containers, sandboxes and images", live: true, run: r.cri},
 		{name: "etcd-status", what: "etcd's members, status and alarms", live: true, run: r.etcdStatus},
 		{name: "manifests", what: "static-pod manifests", run: r.manifests},
@@ -287,9 +288,11 @@ func (r *run) sources() []source {
 		{name: "system", what: "os-release, hostname, hosts, resolv.conf", run: r.system},
 		{name: "referenced", what: "files that flags and volumes name", run: r.referenced},
 		{name: "datadir", what: "listings of etcd's data directory and kubeadm's leftovers", run: r.listings},
+		{name: "saved", what: "command output that was saved in the tree", deadline: 3 * time.Minute, text: true, run: r.saved},
 		{name: "journal", what: "journals of kubelet, runtime and kernel, or their lines of syslog", deadline: 2 * time.Minute, text: true, run: r.journal},
 		{name: "logs", what: "logs of the control plane's containers", deadline: 3 * time.Minute, text: true, run: r.logs},
-		{name: "etcd", what: "the etcd database, scrubbed, and facts about it", deadline: r.etcdDeadline(), run: r.etcd},
+		{name: "etcd", what: "the etcd database, scrubbed, and facts about it", deadline: r.etcdDeadline(), database: true, run: r.etcd},
+		{name: "kine", what: "the SQLite datastore of k3s or k0s, scrubbed", deadline: r.etcdDeadline(), database: true, run: r.kine},
 		{name: "kubeadm", what: "kubeadm's configuration, when the database did not give it", live: true, run: r.kubeadm},
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"io"
 	"io/fs"
 	"path"
+	"slices"
 	"strings"
 	"sync"
 
@@ -43,6 +44,8 @@ type staged struct {
 	off    int64 // in the spool when mem is nil
 	size   int64
 	file   *spoolFile // its own, for a database
+	// instead takes the place of an entry that screen drops; it may be nil.
+	instead *staged
 }
 
 const (
@@ -84,7 +87,7 @@ func (s *sink) add(e archive.Entry, b []byte) {
 		return
 	}
 	s.mu.Lock()
-	keep := len(b) <= memEntry && s.mem+int64(len(b)) <= memTotal && !s.closed
+	keep := len(b) <= memEntry && s.mem+int64(len(b)) <= memTotal && !s.closed && !s.src.text // conceal works on the spool
 	if keep {
 		s.mem += int64(len(b))
 		s.staged = append(s.staged, staged{entry: e, mem: bytes.Clone(b), size: int64(len(b))})
@@ -208,19 +211,16 @@ func (s *sink) flush(w *archive.Writer) (archive.Result, error) {
 		if w.Has(st.entry.Path) {
 			continue // two sources may meet at one file; the first one counts
 		}
-		var err error
+		err := s.screen(&st)
 		switch {
+		case err != nil:
 		case st.record:
 			err = w.Record(st.entry)
 		case st.mem != nil || st.size == 0:
 			err = w.AddBytes(st.entry, st.mem)
 		default:
-			f := st.file
-			if f == nil {
-				f = s.spool
-			}
 			if err = s.conceal(&st); err == nil {
-				err = w.Add(st.entry, st.size, f.section(st.off, st.size))
+				err = w.Add(st.entry, st.size, s.content(&st))
 			}
 		}
 		if st.file != nil {
@@ -244,6 +244,40 @@ func (s *sink) flush(w *archive.Writer) (archive.Result, error) {
 	return s.res, nil
 }
 
+// content reads what was staged.
+func (s *sink) content(st *staged) io.Reader {
+	switch {
+	case st.mem != nil || st.size == 0:
+		return bytes.NewReader(st.mem)
+	case st.file != nil:
+		return st.file.section(st.off, st.size)
+	}
+	return s.spool.section(st.off, st.size)
+}
+
+// screen drops an entry of a database source if a secret survived the scrub, for example
+// a password that is also a label. In the archive it would abort the whole bundle.
+func (s *sink) screen(st *staged) error {
+	if !s.src.database || st.record || s.run.o.Etcd == EtcdFull {
+		return nil
+	}
+	err := s.run.scan.Screen(st.entry.Path, s.content(st))
+	if !errors.Is(err, redact.ErrLeak) {
+		return err
+	}
+	s.res.Outcome = archive.Partial
+	s.res.Notes = slices.Insert(s.res.Notes, 0, clean(st.entry.Path+" was left out because it still contains a secret after scrubbing. Try --level structure."))
+	if st.file != nil {
+		st.file.close()
+	}
+	if st.instead != nil {
+		*st = *st.instead
+		return nil
+	}
+	*st = staged{entry: archive.Entry{Path: st.entry.Path, Treatment: archive.Dropped, Rule: "a secret survived the scrub", Source: st.entry.Source}, record: true}
+	return nil
+}
+
 // conceal overwrites in free text the passwords that other sources have met.
 func (s *sink) conceal(st *staged) error {
 	if !s.src.text {
@@ -251,6 +285,9 @@ func (s *sink) conceal(st *staged) error {
 	}
 	n, err := s.run.scan.Conceal(s.spool.f, st.off, st.size)
 	if n > 0 {
+		if st.entry.Counts == nil {
+			st.entry.Counts = map[string]int{}
+		}
 		st.entry.Counts[archive.KnownValue] = n
 	}
 	return err

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -32,19 +33,37 @@ func (r *readiness) note(ready bool) {
 // few broken pods at any time.
 func (r readiness) degraded() bool { return r.total > 0 && 4*(r.total-r.ready) >= r.total }
 
-// workloads adds the row about the users' workloads. It is judged from the last stored
-// pods, endpoints and Nodes, never from the state of the control plane.
+// workloads adds the row about the users' workloads. It is judged from the results of
+// collect --probe, or else from the last stored pods, endpoints and Nodes, and never
+// from the state of the control plane.
 func (g *grid) workloads() {
 	add := func(state, text string, at time.Time, refs ...bundle.Ref) {
 		g.add(report.PlaneOfUsers, report.SubjectAll, report.RowUserTraffic, state, text, at, refs...)
 	}
-	s, err := objects.Cluster.Get(g.c)
-	if err != nil {
-		add(report.NotKnown, "the evidence contains no pods, endpoints or Nodes", time.Time{})
+	asOf := g.c.AsOf().Time
+	probed := readProbes(g.c.Nodes())
+	state, probeText := probed.state()
+	if state != report.NotKnown && asOf.Sub(probed.at) <= workloadsStale {
+		add(state, probeText, probed.at, probed.refs...)
 		return
 	}
+	s, err := objects.Cluster.Get(g.c)
+	switch {
+	case err != nil && state != report.NotKnown:
+		add(report.LastSeen, probeText+fmt.Sprintf("; this status is stale (%s old)", bundle.FormatDuration(asOf.Sub(probed.at))), probed.at, probed.refs...)
+		return
+	case err != nil:
+		add(report.NotKnown, cmp.Or(probeText, "the evidence contains no pods, endpoints or Nodes"), probed.at, probed.refs...)
+		return
+	}
+	if state != report.NotKnown {
+		probeText = "" // stale
+	}
 	state, text := workloadState(s)
-	at, asOf := statusTime(s), g.c.AsOf().Time
+	if probeText != "" {
+		text = probeText + "; " + text
+	}
+	at := statusTime(s)
 	switch age := asOf.Sub(at); {
 	case state == report.NotKnown:
 	case at.IsZero() || asOf.IsZero():

@@ -34,3 +34,26 @@ type Shown struct {
 	Serial   string    `json:"serial"` // decimal
 	NotAfter time.Time `json:"notAfter"`
 }
+
+// ServicesPath holds the results of collect --probe: []Service.
+const ServicesPath = "/probe/services.json"
+
+// A Service is the result of one GET of a user-facing URL. Nothing that the server
+// sent is kept but the status.
+type Service struct {
+	URL       string    `json:"url"` // without user, query and fragment
+	At        time.Time `json:"at"`  // by the collector's clock
+	LatencyMS int64     `json:"latencyMS"`
+	Status    int       `json:"status,omitempty"`    // HTTP; 0 without a response
+	Failure   string    `json:"failure,omitempty"`   // why there was no response: one of the Service constants
+	Untrusted bool      `json:"untrusted,omitempty"` // the node does not trust the server's certificate
+}
+
+// Reasons for which a service gave no response.
+const (
+	ServiceUnresolved  = "name not resolved"
+	ServiceRefused     = "connection refused"
+	ServiceTimeout     = "timed out"
+	ServiceUnreachable = "unreachable"
+	ServiceNoHTTP      = "no valid HTTP response"
+)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/url"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -27,7 +28,7 @@ import (
 type collectFlags struct {
 	root, out, etcd, level, compress, spool, caseID, node string
 	recipients, recipientFiles, labels, only, skip        []string
-	nodes                                                 []string
+	nodes, probes                                         []string
 	sshConfig                                             string
 	since, timeout                                        time.Duration
 	rate, reserve, logBytes                               int64
@@ -43,6 +44,7 @@ func (f *collectFlags) add(fs *pflag.FlagSet) {
 	fs.StringArrayVar(&f.recipients, "recipient", nil, "encrypt to this age or ssh public key; may be repeated")
 	fs.StringArrayVar(&f.recipientFiles, "recipients-file", nil, "encrypt to every key in this file; may be repeated")
 	fs.StringSliceVar(&f.nodes, "nodes", nil, "collect from these nodes over ssh, one bundle each, e.g. cp1,cp2,cp3")
+	fs.StringArrayVar(&f.probes, "probe", nil, "request this URL of a user-facing service and record its status and timing; may be repeated")
 	fs.StringVar(&f.sshConfig, "ssh-config", "", "configuration file for ssh (default: your own)")
 	fs.BoolVar(&f.dryRun, "dry-run", false, "list what would be taken, from where and how it is treated; take nothing")
 	fs.BoolVar(&f.estimate, "estimate-only", false, "say how many bytes would be read; take nothing")
@@ -80,6 +82,7 @@ Exit codes:
   130  interrupted; a bundle named *.interrupted holds what was whole, if anything was`,
 		Example: `  sudo coldplane collect
   ssh cp1 sudo coldplane collect -o - > cp1.tar.zst
+  sudo coldplane collect --probe https://shop.example.com/healthz
   coldplane collect --nodes cp1,cp2,cp3 -o bundles/
   coldplane collect --root /mnt/dead-disk --recipient age1...`,
 		Args: func(_ *cobra.Command, args []string) error {
@@ -130,9 +133,17 @@ func (f *collectFlags) options(e *env) (o collect.Options, err error) {
 	if f.since <= 0 || f.timeout <= 0 || f.logBytes <= 0 || f.rate < 0 {
 		return o, usagef("for example --since 24h --timeout 10m --rate 20000000", "--since, --timeout and --log-bytes must be positive, --rate not negative")
 	}
+	var probes []*url.URL
+	for i, s := range f.probes {
+		u, err := collect.ParseProbe(s)
+		if err != nil {
+			return o, usagef("for example --probe https://shop.example.com/healthz", "--probe number %d: %s", i+1, err.Error())
+		}
+		probes = append(probes, u)
+	}
 	return collect.Options{
 		Root: f.root, Node: f.node, Since: f.since, Etcd: mode, Level: level, CaseID: f.caseID, Labels: f.labels, Budget: f.timeout, Rate: f.rate, LogBytes: f.logBytes,
-		SpoolDir: f.spool, Only: f.only, Skip: f.skip, Compression: comp, Recipients: rs, Now: e.now,
+		SpoolDir: f.spool, Only: f.only, Skip: f.skip, Compression: comp, Recipients: rs, Now: e.now, Probes: probes,
 		Tool: archive.Tool{Name: "coldplane", Version: toolVersion()},
 	}, nil
 }
@@ -319,7 +330,7 @@ func shortfall(r *archive.Result) string {
 func finishCollect(ctx context.Context, e *env, g *globals, rep collect.Report, name string, err error) error {
 	if err != nil {
 		if errors.Is(err, redact.ErrLeak) {
-			return fmt.Errorf("%w; nothing was written. Take less: --level structure or --etcd summary for the database, --skip for another source; and please report it, without the file", err)
+			return fmt.Errorf("%w; nothing was written. Leave that source out with --skip, and please report this without attaching the file", err)
 		}
 		if ctx.Err() != nil {
 			return ctx.Err()

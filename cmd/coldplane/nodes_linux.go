@@ -105,7 +105,7 @@ func (f *collectFlags) remoteArgs(node string) []string {
 	for _, x := range []struct {
 		flag string
 		v    []string
-	}{{"--recipient", f.recipients}, {"--label", f.labels}, {"--only", f.only}, {"--skip", f.skip}} {
+	}{{"--recipient", f.recipients}, {"--label", f.labels}, {"--probe", f.probes}, {"--only", f.only}, {"--skip", f.skip}} {
 		for _, v := range x.v {
 			a = append(a, x.flag, v)
 		}
