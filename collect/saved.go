@@ -8,6 +8,7 @@ import (
 	"errors"
 	"io/fs"
 	"path"
+	"slices"
 	"strings"
 
 	"coldplane/bundle/archive"
@@ -16,8 +17,12 @@ import (
 	"coldplane/internal/lazyregexp"
 )
 
-// savedDirs are where people put command output beside a copy of a node's files.
-var savedDirs = []string{"/crictl", "/crictl/inspect", "/crictl/logs", "/etcdctl", "/etcd", "/journal", "/listing", "/host", "/logs", "/metrics"}
+// Where people put command output beside a copy of a node's files. On a whole disk, the
+// directories with common names hold something else.
+var (
+	savedDirs       = []string{"/crictl", "/crictl/inspect", "/crictl/logs", "/etcdctl", "/etcd"}
+	savedCommonDirs = []string{"/", "/journal", "/listing", "/host", "/logs", "/metrics"}
+)
 
 // savedOutput matches the names of files that hold the output of a command which
 // prints no stored values. Other files, such as that of `etcdctl get`, are only listed.
@@ -45,7 +50,8 @@ func (r *run) saved(ctx context.Context, s *sink) error {
 			s.take(ctx, p, maxCrictlJSON, treat)
 		case savedOutput.MatchString(p):
 			s.takeLog(ctx, p, nil)
-		case !r.isSavedDB(p):
+		case p == hostfacts.EtcdFactsPath, strings.HasPrefix(p, "/etcd/wal-index"), r.isSavedDB(p): // the etcd source writes these
+		default:
 			r.recordListed(s, p)
 		}
 	}
@@ -55,12 +61,12 @@ func (r *run) saved(ctx context.Context, s *sink) error {
 	return ctx.Err()
 }
 
-// savedFiles lists the regular files in savedDirs and, unless the root is a whole
-// disk, at its top. Links are left out: they could lead to any file.
+// savedFiles lists the regular files where output is saved. Links are left out: they
+// could lead to any file.
 func (r *run) savedFiles() (files []string) {
 	dirs := savedDirs
 	if !r.root.whole {
-		dirs = append([]string{"/"}, dirs...)
+		dirs = slices.Concat(savedCommonDirs, dirs)
 	}
 	for _, dir := range dirs {
 		if to, err := r.root.resolve(dir); dir != "/" && (err != nil || to != dir) {

@@ -34,14 +34,27 @@ func TestSavedOutput(t *testing.T) {
 	n.put("etcd/before.db", string(snapshot))
 	n.put("coldplane/KEYS.json", `[{"path": "/etc/kubernetes/pki/ca.key", "mode": "0600"}]`)
 
+	n.put("etcd/facts.json", "[]")
+
 	got, _ := n.collected(func(*Options) {})
 	for name, want := range map[string]string{
 		"crictl/inspect/etcd.json": `"startedAt": "2026-05-01T10:00:00Z"`, "crictl/ps.json": `"id": "c1"`, "crictl/info.json": "RuntimeReady",
 		"etcdctl/member-list.txt": "started, cp1", "journal/kubelet.log": "login failed", "etcd/before.db": "/registry/secrets/a/db",
-		"coldplane/KEYS.json": "ca.key", "coldplane/MANIFEST.json": "etcdctl/get.txt",
+		"etcd/facts.json": "/etcd/before.db", "coldplane/KEYS.json": "ca.key", "coldplane/MANIFEST.json": "etcdctl/get.txt",
 	} {
 		if !strings.Contains(got[name], want) {
 			t.Errorf("%s lacks %s", name, want)
 		}
+	}
+}
+
+func TestApplicationLogsOfAWholeDiskAreNotSavedOutput(t *testing.T) {
+	n := newTree(t)
+	for _, p := range []string{"etc/os-release", "usr/x", "var/x", "logs/app.log", "app.log", "etcdctl/alarm-list.txt"} {
+		n.put(p, "text\n")
+	}
+	got, _ := n.collected(func(*Options) {})
+	if got["logs/app.log"]+got["app.log"] != "" || got["etcdctl/alarm-list.txt"] == "" {
+		t.Error(got["coldplane/MANIFEST.json"])
 	}
 }
