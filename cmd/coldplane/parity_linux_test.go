@@ -221,25 +221,21 @@ func TestBundlesSayWhatTheirNodesSay(t *testing.T) {
 	if testing.Short() {
 		t.Skip("collects real clusters")
 	}
-	for p, now := range realCases(t, "ha-one-down", "kubelet-healthy", "certs-expired-live", "corrupt-04-one-meta-page", "corrupt-06-db-truncated") {
+	for p, now := range realCases(t, "ha-one-down", "kubelet-healthy", "certs-expired-live", "corrupt-04-one-meta-page", "corrupt-06-db-truncated", "ns-deleted-restored") {
 		dir := filepath.Join(t.TempDir(), "in")
 		unpack(t, p, dir)
 		roots, _ := filepath.Glob(filepath.Join(dir, "nodes", "*"))
 		if len(roots) == 0 {
 			roots = []string{dir}
 		}
-		// What is not a node's own file is not collected from a mounted disk.
-		for _, r := range append([]string{dir}, roots...) {
-			for _, x := range []string{"crictl", "etcdctl", "journal", "coldplane", "listing", "etcd", "kubeadm-config.yaml"} {
-				if err := os.RemoveAll(filepath.Join(r, x)); err != nil {
+		// What lies beside the nodes is in no node's bundle.
+		if roots[0] != dir {
+			for _, x := range []string{"etcdctl", "etcd", "kubeadm-config.yaml"} {
+				if err := os.RemoveAll(filepath.Join(dir, x)); err != nil {
 					t.Fatal(err)
 				}
 			}
 		}
-		roots = slices.DeleteFunc(roots, func(r string) bool { // of a node that is known by such files only
-			es, err := os.ReadDir(r)
-			return err == nil && len(es) == 0 && os.Remove(r) == nil
-		})
 		var bundles []string
 		for _, r := range roots {
 			out := filepath.Join(t.TempDir(), "b.tar.zst")
