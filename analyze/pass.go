@@ -104,7 +104,11 @@ func (f *Fact[T]) Try(p *Pass, n *bundle.Node) (T, error) {
 	}
 	v, err := f.at(p.engine, n)
 	if err == nil && f.View != nil {
-		v = f.View(v, func(m *MissingError) { p.miss(m); p.Undecided() })
+		v = f.View(v, func(m *MissingError) {
+			p.miss(m)
+			p.Undecided()
+			p.unknown = p.unknown || m.Reason == bundle.NotCollected // the Fallback may know about it
+		})
 	}
 	return v, err
 }

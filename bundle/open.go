@@ -85,6 +85,7 @@ func Open(ctx context.Context, paths []string, o Options) (*Set, error) {
 	}
 	s.settle()
 	s.nameApart()
+	s.addExportedNodes()
 	s.sortNodes()
 	return s, nil
 }

@@ -26,6 +26,8 @@ type Set struct {
 	Problems []*MissingError
 
 	objects  []*File
+	export   *Export
+	indexed  sync.Once
 	spool    *spool
 	spoolDir string
 	closing  sync.Mutex // guards closers once the set is open

@@ -76,6 +76,9 @@ var OnNode = &analyze.Fact[*Node]{
 		if err != nil {
 			return nil, err
 		}
+		if m.Mirrored { // the API server adds defaults, and kubeadm's patches are on the node
+			return nil, analyze.Missing(bundle.KindManifests, c.Node().Name, bundle.NotCollected, "the input has mirror pods, but not their manifests")
+		}
 		cfg, err := running.Config.Get(c)
 		if err != nil {
 			return nil, err

@@ -63,7 +63,8 @@ func read(n *bundle.Node) (*Saved, error) {
 			continue
 		}
 		base := strings.TrimSuffix(f.Name(), ".err")
-		if len(strings.TrimSpace(string(b))) == 0 {
+		// Some builds print an empty alarm list as {}.
+		if text := strings.TrimSpace(string(b)); text == "" || text == "{}" && strings.Contains(base, "alarm") {
 			if base == f.Name() && strings.Contains(base, "alarm") {
 				empty = append(empty, f)
 			}

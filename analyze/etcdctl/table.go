@@ -143,6 +143,9 @@ func (p *parser) alarmsOf(s Status) {
 
 func (p *parser) health(h Health) {
 	p.found = true
+	if strings.HasPrefix(h.Endpoint, "unix") && strings.HasSuffix(h.Endpoint, ":0") {
+		return // OpenShift advertises this socket, which only the member's own container can reach
+	}
 	keep(p, &p.out.Health, h)
 }
 

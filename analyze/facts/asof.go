@@ -13,7 +13,7 @@ import (
 // Witnesses are the sources of an inferred as-of time: what the evidence itself
 // dates, and the times of files where they are the node's own.
 func Witnesses() []analyze.Witness {
-	return []analyze.Witness{fileTimes, logTimes, misdatedLines, containerTimes, storeTimes}
+	return []analyze.Witness{fileTimes, logTimes, misdatedLines, containerTimes, storeTimes, exportTimes}
 }
 
 // written are the files that components and the collection itself write.
@@ -88,6 +88,19 @@ func storeTimes(c *analyze.Ctx) (time.Time, string) {
 		return time.Time{}, ""
 	}
 	return last.Time, "last write in " + s.DB.File.Path
+}
+
+// exportTimes is the newest heartbeat among exported objects.
+func exportTimes(c *analyze.Ctx) (time.Time, string) {
+	if c.Set().Export() == nil {
+		return time.Time{}, ""
+	}
+	if s, err := objects.Any.Get(c); err == nil && s.Exported() {
+		if last, ok := s.LastWrite(); ok {
+			return last.Time, "last heartbeat in the exported objects"
+		}
+	}
+	return time.Time{}, ""
 }
 
 // logTimes is the time of the newest log line.

@@ -16,7 +16,7 @@ import (
 
 // banner says how old the newest write is that the store proves.
 func banner(c *analyze.Ctx) *report.Banner {
-	s, err := objects.Cluster.Get(c)
+	s, err := objects.Any.Get(c)
 	if err != nil {
 		return nil
 	}

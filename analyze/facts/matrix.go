@@ -69,7 +69,7 @@ func (g *grid) cluster(q *report.Quorum) {
 		g.add(report.PlaneOfControl, report.SubjectAll, "etcd quorum", state, q.Text, time.Time{})
 	}
 	g.alarm()
-	if s, err := objects.Cluster.Get(g.c); err == nil {
+	if s, err := objects.Any.Get(g.c); err == nil {
 		g.leaders(s)
 		g.coreDNS(s)
 		g.applications(s)

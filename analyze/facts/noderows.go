@@ -92,7 +92,7 @@ func (g *grid) component(n *bundle.Node, s *health.Status) string {
 
 // mirrors counts what the store says of the node's static pods.
 func (g *grid) mirrors(n *bundle.Node) {
-	s, err := objects.Cluster.Get(g.c)
+	s, err := objects.Any.Get(g.c)
 	if err != nil {
 		return
 	}
@@ -188,7 +188,7 @@ func (g *grid) members() {
 // nodeObjects repeats what the store says of the control-plane Nodes and of
 // those in the evidence, as the past it is.
 func (g *grid) nodeObjects() {
-	s, err := objects.Cluster.Get(g.c)
+	s, err := objects.Any.Get(g.c)
 	if err != nil {
 		return
 	}

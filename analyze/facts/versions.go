@@ -76,7 +76,7 @@ func versions(e *analyze.Engine) []report.Version {
 	if cfg, err := kubeadm.Cluster.Get(c); err == nil {
 		add("", "kubeadm-config", cfg.KubernetesVersion, "kubeadm-config", cfg.Ref(""))
 	}
-	if s, err := objects.Cluster.Get(c); err == nil {
+	if s, err := objects.Any.Get(c); err == nil {
 		for i, o := range s.Nodes().Items {
 			if i == maxKubelets {
 				break

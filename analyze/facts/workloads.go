@@ -47,7 +47,7 @@ func (g *grid) workloads() {
 		add(state, probeText, probed.at, probed.refs...)
 		return
 	}
-	s, err := objects.Cluster.Get(g.c)
+	s, err := objects.Any.Get(g.c)
 	switch {
 	case err != nil && state != report.NotKnown:
 		add(report.LastSeen, probeText+fmt.Sprintf("; this status is stale (%s old)", bundle.FormatDuration(asOf.Sub(probed.at))), probed.at, probed.refs...)
@@ -73,7 +73,7 @@ func (g *grid) workloads() {
 	default:
 		text += fmt.Sprintf("; this status is %s old", bundle.FormatDuration(max(age, 0)))
 	}
-	add(state, text, at, s.DB.Ref())
+	add(state, text, at, s.Origin())
 }
 
 // workloadState judges the stored status, whatever its age.
@@ -96,6 +96,8 @@ func workloadState(s *objects.Set) (state, text string) {
 		}))
 	}
 	switch {
+	case pods.total == 0 && list.Reason() == bundle.NotCollected:
+		return report.NotKnown, "the input contains no workload pods"
 	case pods.total == 0 && !list.Complete():
 		return report.NotKnown, "the stored pods cannot be read"
 	case pods.total == 0 && sampled:
@@ -124,6 +126,9 @@ func workloadState(s *objects.Set) (state, text string) {
 	}
 	if sampled || sampledSlices {
 		parts = append(parts, "counted in a sample")
+	}
+	if list.Reason() == bundle.NotCollected {
+		parts = append(parts, "counted in the exported namespaces")
 	}
 	text = strings.Join(parts, "; ")
 	switch {

@@ -79,7 +79,7 @@ var Files = &analyze.Fact[*Node]{
 	Compute: func(c *analyze.Ctx) (*Node, error) {
 		n := c.Node()
 		out := &Node{}
-		if d, err := staticpod.Manifests.Get(c); err == nil {
+		if d, err := staticpod.Manifests.Get(c); err == nil && !d.Mirrored { // an export has none of the files
 			out.Uses = fromPods(d)
 		}
 		if fs, err := kubelet.CommandLine.Get(c); err == nil {

@@ -194,7 +194,7 @@ func (s *Set) FindType(name string) (typ string, candidates []string) {
 			break
 		}
 	}
-	for _, t := range s.Store.Types {
+	for _, t := range s.Types() {
 		if t.Type == etcdstore.Foreign {
 			continue
 		}

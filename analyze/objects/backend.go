@@ -2,6 +2,7 @@ package objects
 
 import (
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 
 	"coldplane/bundle"
 )
@@ -22,7 +23,7 @@ type Backend struct {
 func (s *Set) Backend(namespace, name string) Backend {
 	b := Backend{Service: namespace + "/" + name, Known: true}
 	var svc *Object[corev1.Service]
-	l := s.Services()
+	l := s.servicesFor(namespace)
 	for i := range l.Items {
 		if l.Items[i].Value.Namespace == namespace && l.Items[i].Value.Name == name {
 			svc = &l.Items[i]
@@ -40,7 +41,12 @@ func (s *Set) Backend(namespace, name string) Backend {
 		return Backend{Service: b.Service, Ref: svc.Ref}
 	}
 	b.Object = svc.Value
-	slices, ready, any := s.EndpointSlices(namespace), 0, false
+	var slices List[discoveryv1.EndpointSlice]
+	// Many exports have Endpoints and no EndpointSlices. Either is enough.
+	if !s.Exported() || s.source.Lists("endpointslices", namespace) == "" || !s.Has(s.Prefix()+"/services/endpoints/"+b.Service) {
+		slices = s.EndpointSlices(namespace)
+	}
+	ready, any := 0, false
 	for _, o := range slices.Items {
 		if o.Value.Labels["kubernetes.io/service-name"] != name {
 			continue
@@ -53,7 +59,7 @@ func (s *Set) Backend(namespace, name string) Backend {
 		}
 	}
 	if !any {
-		if ep, err := One[corev1.Endpoints](s, s.Store.Prefix+"/services/endpoints/"+namespace+"/"+name); err == nil { //nolint:staticcheck // clusters of before 1.21 have nothing else
+		if ep, err := One[corev1.Endpoints](s, s.Prefix()+"/services/endpoints/"+namespace+"/"+name); err == nil { //nolint:staticcheck // clusters of before 1.21 have nothing else
 			for _, x := range ep.Value.Subsets {
 				ready += len(x.Addresses)
 			}
@@ -61,9 +67,23 @@ func (s *Set) Backend(namespace, name string) Backend {
 			return Backend{Service: b.Service, Ref: svc.Ref}
 		}
 	}
+	if any && ready == 0 && s.Exported() && !slices.Complete() {
+		return Backend{Service: b.Service, Ref: svc.Ref}
+	}
 	b.Ready = ready
 	if ready == 0 {
 		b.Dead, b.Why = true, "its service "+b.Service+" has no ready endpoint"
 	}
 	return b
+}
+
+// servicesFor are Services among which are those of a namespace. An export may list one
+// namespace in full and no other.
+func (s *Set) servicesFor(namespace string) List[corev1.Service] {
+	if !s.Exported() {
+		return s.Services()
+	}
+	return once(s, "services/"+namespace, func(s *Set) List[corev1.Service] {
+		return Each(s, "services/specs", namespace, typed[corev1.Service], nil)
+	})
 }

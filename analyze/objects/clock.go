@@ -37,6 +37,9 @@ const (
 // Clock is the set's revision clock.
 func (s *Set) Clock() *Clock {
 	return once(s, "clock", func(s *Set) *Clock {
+		if s.source != nil {
+			return &Clock{}
+		}
 		c := newClock(append(s.leasePoints(), s.createPoints()...))
 		c.blind = s.blind()
 		return c
@@ -204,6 +207,9 @@ func (c *Clock) At(rev int64) (t time.Time, ok bool) {
 // it was seen in: the state of the cluster is as of then.
 func (s *Set) LastWrite() (Point, bool) {
 	p := once(s, "last-write", func(s *Set) Point {
+		if s.source != nil {
+			return s.lastHeartbeat()
+		}
 		// The newest renewals are enough, unless they lie far back.
 		list := s.Store.Tracked()
 		n := max(0, len(list)-4*clockWindow)
@@ -227,6 +233,9 @@ const idleCap = 5 * time.Minute
 // write, without the time in which nothing was written. ok is false when nothing
 // after the compaction carries a time.
 func (s *Set) History() (span time.Duration, ok bool) {
+	if s.source != nil {
+		return 0, false
+	}
 	from := s.Store.Compacted()
 	if from == 0 {
 		from = s.Store.FirstRev

@@ -1,5 +1,5 @@
-// Package objects holds facts about Kubernetes objects stored in etcd: typed
-// values decoded on demand out of a node's database, and the map between etcd
+// Package objects holds facts about Kubernetes objects: typed values decoded on
+// demand out of an etcd database or another Source, such as saved YAML, and the map between etcd
 // revisions and wall-clock time that their timestamps give.
 //
 // Everything is bounded: the size and nesting of one object, the number of

@@ -25,24 +25,28 @@ type Event struct {
 // and in "default" those about nodes. Of more than 20,000 they are the newest.
 func (s *Set) EventsIn(namespace string) List[Event] {
 	return once(s, "events/"+namespace, func(s *Set) List[Event] {
-		list := s.Store.TypeInFile("events", namespace, nil)
-		more := len(list) > maxKept
-		if more {
-			slices.SortFunc(list, func(a, b etcdstore.Version) int { return cmp.Compare(b.Rev.Main, a.Rev.Main) })
-			list = list[:maxKept]
-		}
-		l := events(s, list)
+		more := false
+		l := events(s, selection{Query{Type: "events", Namespace: namespace}, func() []etcdstore.Version {
+			list := s.Store.TypeInFile("events", namespace, nil)
+			if more = len(list) > maxKept; more {
+				slices.SortFunc(list, func(a, b etcdstore.Version) int { return cmp.Compare(b.Rev.Main, a.Rev.Main) })
+				list = list[:maxKept]
+			}
+			return list
+		}})
 		l.More = l.More || more
 		return l
 	})
 }
 
 // SomeEvents are about n of the stored Events, whichever they are.
-func (s *Set) SomeEvents(n int) List[Event] { return events(s, s.Store.TypeSample("events", n)) }
+func (s *Set) SomeEvents(n int) List[Event] {
+	return events(s, selection{Query: Query{Type: "events", Sample: n}})
+}
 
-func events(s *Set, list []etcdstore.Version) List[Event] {
+func events(s *Set, sel selection) List[Event] {
 	known := words{}
-	return each(s, "events", list, func(v []byte) (*Event, error) {
+	return each(s, sel, func(v []byte) (*Event, error) {
 		if b, ok := raw(v); ok {
 			return eventOf(b, known)
 		}

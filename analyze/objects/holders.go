@@ -23,6 +23,9 @@ type Holding struct {
 // Holdings are those that the retained revisions of the leases in kube-system
 // tell of, by lease and time. The first of each may have begun before them.
 func (s *Set) Holdings() []Holding {
+	if s.source != nil {
+		return nil
+	}
 	prefix := s.Store.Prefix + "/leases/kube-system/"
 	byKey := map[string][]etcdstore.Version{}
 	for _, v := range s.Store.Tracked() {

@@ -35,6 +35,8 @@ type List[T any] struct {
 	Emptied   int   // of them: overwritten but for their metadata
 	More      bool  // there are others: a limit or damage of the store left some out
 	Problems  []string
+
+	unlisted bundle.Reason // why a Source may lack some
 }
 
 // Complete reports that every live object of the type was read.
@@ -43,6 +45,9 @@ func (l List[T]) Complete() bool { return l.Encrypted == 0 && l.Failed == 0 && !
 // Unread says that objects of a type, named by what, are missing from the list,
 // and why the first one is.
 func (l List[T]) Unread(what string) string {
+	if l.unlisted == bundle.NotCollected && l.Failed == 0 {
+		return "the input does not list all " + what
+	}
 	s := "some " + what + " cannot be read"
 	if len(l.Problems) > 0 {
 		s += ": " + l.Problems[0]
@@ -57,6 +62,9 @@ func (l List[T]) Reason() bundle.Reason {
 	if l.Emptied > 0 || l.Encrypted > 0 && l.Failed == 0 {
 		return bundle.Redacted
 	}
+	if l.unlisted != "" && l.Failed == 0 {
+		return l.unlisted
+	}
 	return bundle.Damaged
 }
 
@@ -64,14 +72,14 @@ func (l List[T]) Reason() bundle.Reason {
 // "argoproj.io/applications"), in one namespace or in all, and keeps those that
 // keep accepts (nil: all). dec turns a stored value into an object and must not keep it.
 func Each[T any](s *Set, typ, namespace string, dec func(v []byte) (*T, error), keep func(*T) bool) List[T] {
-	return each(s, typ, s.Store.TypeInFile(typ, namespace, nil), dec, keep)
+	return each(s, selection{Query: Query{Type: typ, Namespace: namespace}}, dec, keep)
 }
 
 // each is Each for some objects of a type. dec may return nil for an object that it
 // can tell is not wanted.
-func each[T any](s *Set, typ string, list []etcdstore.Version, dec func(v []byte) (*T, error), keep func(*T) bool) List[T] {
+func each[T any](s *Set, sel selection, dec func(v []byte) (*T, error), keep func(*T) bool) List[T] {
 	q := &question[T]{dec: dec, keep: keep}
-	ask(s, typ, list, q)
+	ask(s, sel, q)
 	return q.List
 }
 
@@ -87,7 +95,7 @@ func one[T any](s *Set, v etcdstore.Version, dec func([]byte) (*T, error)) (Obje
 	if err != nil {
 		return Object[T]{}, err
 	}
-	return object(s, v, r, x), nil
+	return Object[T]{Key: v.Key, Rev: v.Rev.Main, CreateRev: r.CreateRev, Ref: s.Ref(v), Value: x}, nil
 }
 
 // typed decodes a type of k8s.io/api.
@@ -197,6 +205,9 @@ func One[T any, P interface {
 	*T
 	unmarshaler
 }](s *Set, key string) (Object[T], error) {
+	if s.source != nil {
+		return oneOfSource(s, key, typed[T, P])
+	}
 	v, ok := s.Store.Latest(key)
 	if !ok || v.Tombstone {
 		if !ok && !s.Store.Whole() {
@@ -213,33 +224,38 @@ func One[T any, P interface {
 
 // ConfigMap returns a ConfigMap.
 func (s *Set) ConfigMap(namespace, name string) (Object[corev1.ConfigMap], error) {
-	return One[corev1.ConfigMap](s, s.Store.Prefix+"/configmaps/"+namespace+"/"+name)
+	return One[corev1.ConfigMap](s, s.Prefix()+"/configmaps/"+namespace+"/"+name)
 }
 
 // Service returns a service.
 func (s *Set) Service(namespace, name string) (Object[corev1.Service], error) {
-	return One[corev1.Service](s, s.Store.Prefix+"/services/specs/"+namespace+"/"+name)
+	return One[corev1.Service](s, s.Prefix()+"/services/specs/"+namespace+"/"+name)
 }
 
 // Endpoints returns the Endpoints of a service.
 func (s *Set) Endpoints(namespace, name string) (Object[corev1.Endpoints], error) {
-	return One[corev1.Endpoints](s, s.Store.Prefix+"/services/endpoints/"+namespace+"/"+name)
+	return One[corev1.Endpoints](s, s.Prefix()+"/services/endpoints/"+namespace+"/"+name)
 }
 
 // Namespace returns one namespace; kube-system's UID identifies a cluster.
 func (s *Set) Namespace(name string) (Object[corev1.Namespace], error) {
-	return One[corev1.Namespace](s, s.Store.Prefix+"/namespaces/"+name)
+	return One[corev1.Namespace](s, s.Prefix()+"/namespaces/"+name)
 }
 
 // Has reports whether a key is live. That it is not proves something only while
 // the List of its type is Complete.
 func (s *Set) Has(key string) bool {
+	if s.source != nil {
+		_, found := s.lookUp(key)
+		return found
+	}
 	v, ok := s.Store.Latest(key)
 	return ok && !v.Tombstone
 }
 
 func (s *Set) missing(r bundle.Reason, key, detail string) error {
-	return &bundle.MissingError{Evidence: key, Node: s.DB.File.Node.Name, Reason: r, Detail: detail, Ref: s.DB.AtKey(key, 0)}
+	at := s.Origin().AtKey(key, 0)
+	return &bundle.MissingError{Evidence: key, Node: at.Node, Reason: r, Detail: detail, Ref: at}
 }
 
 func reasonOf(err error) bundle.Reason {

@@ -257,7 +257,7 @@ func jsonHead(v []byte) (Head, error) {
 
 // Heads reads the metadata of the live objects of a type.
 func (s *Set) Heads(typ, namespace string) List[Head] {
-	return heads(s, typ, s.Store.TypeInFile(typ, namespace, nil), func(v []byte) (*Head, error) {
+	return heads(s, selection{Query: Query{Type: typ, Namespace: namespace, Whole: true}}, func(v []byte) (*Head, error) {
 		h, err := ReadHead(v)
 		if typ != "secrets" {
 			h.SecretType = ""
@@ -266,17 +266,19 @@ func (s *Set) Heads(typ, namespace string) List[Head] {
 	}, nil)
 }
 
-func heads(s *Set, typ string, list []etcdstore.Version, dec func([]byte) (*Head, error), keep func(*Head) bool) List[Head] {
+func heads(s *Set, sel selection, dec func([]byte) (*Head, error), keep func(*Head) bool) List[Head] {
 	q := &question[Head]{dec: dec, keep: keep, head: true}
-	ask(s, typ, list, q)
+	ask(s, sel, q)
 	return q.List
 }
 
 // Deleting are the heads of the objects of a type that are being deleted, without
 // finalizers whose names were overwritten.
 func (s *Set) Deleting(typ string) List[Head] {
-	ending := s.Store.TypeInFile(typ, "", func(v etcdstore.Version) bool { return !v.Lasting })
-	return heads(s, typ, ending, func(v []byte) (*Head, error) {
+	ending := selection{Query{Type: typ, Mentions: []string{"deletionTimestamp"}}, func() []etcdstore.Version {
+		return s.Store.TypeInFile(typ, "", func(v etcdstore.Version) bool { return !v.Lasting })
+	}}
+	return heads(s, ending, func(v []byte) (*Head, error) {
 		if len(v) > 0 && v[0] == '{' && !bytes.Contains(v, []byte("deletionTimestamp")) {
 			return nil, nil
 		}

@@ -21,27 +21,44 @@ type question[T any] struct {
 // An asker is a question of any type.
 type asker interface {
 	full() bool
-	take(s *Set, v etcdstore.Version, r etcdstore.Record, err error)
-	end(total int64, more bool)
+	take(it Item)
+	end(total int64, more bool, unlisted bundle.Reason)
 	Complete() bool
 	Reason() bundle.Reason
 	Unread(what string) string
 }
 
+// A selection is the objects that a list is made from.
+type selection struct {
+	Query
+	// stored replaces Query in a database, where it is set.
+	stored func() []etcdstore.Version
+}
+
+func (sel selection) records(st *etcdstore.Store) []etcdstore.Version {
+	switch {
+	case sel.stored != nil:
+		return sel.stored()
+	case sel.Sample > 0:
+		return st.TypeSample(sel.Type, sel.Sample)
+	}
+	return st.TypeInFile(sel.Type, sel.Namespace, nil)
+}
+
 // ask reads objects of a type once, whatever number of questions there are, and
 // holds one of them at a time. It does not read those that are encrypted.
-func ask(s *Set, typ string, list []etcdstore.Version, qs ...asker) {
-	var total int64
-	for _, t := range s.Store.Types {
-		if t.Type == typ {
-			total = t.Live
-		}
+func ask(s *Set, sel selection, qs ...asker) {
+	if s.source != nil {
+		askSource(s, sel.Query, qs)
+		return
 	}
+	typ, list := sel.Type, sel.records(s.Store)
+	total := s.Count(typ)
 	wanted, bytes, more := list[:0], 0, false
 	for _, v := range list {
 		if v.Encrypted {
 			for _, q := range qs {
-				q.take(s, v, etcdstore.Record{}, errEncrypted)
+				q.take(Item{Key: v.Key, Err: errEncrypted})
 			}
 			continue
 		}
@@ -56,12 +73,12 @@ func ask(s *Set, typ string, list []etcdstore.Version, qs ...asker) {
 			err = tooLarge()
 		}
 		for _, q := range qs {
-			q.take(s, v, r, err)
+			q.take(Item{Key: v.Key, Rev: v.Rev.Main, CreateRev: r.CreateRev, Ref: s.Ref(v), Value: r.Value, Err: err})
 		}
 		return slices.ContainsFunc(qs, func(q asker) bool { return !q.full() })
 	})
 	for _, q := range qs {
-		q.end(total, more || !s.Store.Whole())
+		q.end(total, more || !s.Store.Whole(), "")
 	}
 	if q := qs[0]; !q.Complete() && !s.Store.Lossy { // lost pages are a gap already
 		reason := q.Reason()
@@ -83,24 +100,25 @@ func load(s *Set, v etcdstore.Version, buf []byte) (etcdstore.Record, error) {
 
 func (q *question[T]) full() bool { return q.More }
 
-func (q *question[T]) end(total int64, more bool) {
-	q.Total = total
-	q.More = q.More || more
+func (q *question[T]) end(total int64, more bool, unlisted bundle.Reason) {
+	q.Total, q.unlisted = total, unlisted
+	q.More = q.More || more || unlisted != ""
 	q.Items = byKey(q.Items)
 	slices.Sort(q.Problems)
 }
 
-func (q *question[T]) take(s *Set, v etcdstore.Version, r etcdstore.Record, err error) {
+func (q *question[T]) take(it Item) {
 	if len(q.Items) >= maxKept {
 		q.More = true
 		return
 	}
 	var x *T
-	if err == nil && !q.head && emptied(r.Value) {
+	err := it.Err
+	if err == nil && !q.head && emptied(it.Value) {
 		err = errEmptied
 	}
 	if err == nil {
-		x, err = q.dec(r.Value)
+		x, err = q.dec(it.Value)
 	}
 	switch {
 	case errors.Is(err, errEncrypted):
@@ -111,10 +129,10 @@ func (q *question[T]) take(s *Set, v etcdstore.Version, r etcdstore.Record, err 
 			q.Emptied++
 		}
 		if len(q.Problems) < maxProblems {
-			q.Problems = append(q.Problems, fmt.Sprintf("%s: %v", v.Key, err))
+			q.Problems = append(q.Problems, fmt.Sprintf("%s: %v", it.Key, err))
 		}
 	case x != nil && (q.keep == nil || q.keep(x)):
-		q.Items = append(q.Items, object(s, v, r, x))
+		q.Items = append(q.Items, Object[T]{Key: it.Key, Rev: it.Rev, CreateRev: it.CreateRev, Ref: it.Ref, Value: x})
 	}
 }
 
@@ -140,8 +158,4 @@ func byKey[T any](list []Object[T]) []Object[T] {
 		}
 	}
 	return list
-}
-
-func object[T any](s *Set, v etcdstore.Version, r etcdstore.Record, x *T) Object[T] {
-	return Object[T]{Key: v.Key, Rev: v.Rev.Main, CreateRev: r.CreateRev, Ref: s.Ref(v), Value: x}
 }

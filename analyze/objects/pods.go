@@ -1,6 +1,7 @@
 package objects
 
 import (
+	"bytes"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,19 +16,28 @@ type podLists struct {
 func (s *Set) podLists() *podLists {
 	return once(s, "pods", func(s *Set) *podLists {
 		l := &podLists{
-			open: question[corev1.Pod]{dec: unless(settledPod, typed[corev1.Pod]), keep: func(p *corev1.Pod) bool {
-				return p.Namespace == "kube-system" || p.Status.Phase == corev1.PodPending
-			}},
+			open:     question[corev1.Pod]{dec: unless(settledPod, typed[corev1.Pod]), keep: openPod},
 			finished: question[Head]{dec: finishedPod},
 		}
-		ask(s, "pods", s.Store.TypeInFile("pods", "", nil), &l.open, &l.finished)
+		ask(s, selection{Query: Query{Type: "pods"}}, &l.open, &l.finished)
 		return l
 	})
 }
 
 // Pods are the pods of kube-system and those that are Pending anywhere, without
 // the rest: a big cluster has too many.
-func (s *Set) Pods() List[corev1.Pod] { return s.podLists().open.List }
+func (s *Set) Pods() List[corev1.Pod] {
+	if s.source == nil {
+		return s.podLists().open.List
+	}
+	return once(s, "open-pods", func(s *Set) List[corev1.Pod] {
+		return each(s, selection{Query: Query{Type: "pods", Mentions: []string{"kube-system", "Pending"}}}, typed[corev1.Pod], openPod)
+	})
+}
+
+func openPod(p *corev1.Pod) bool {
+	return p.Namespace == "kube-system" || p.Status.Phase == corev1.PodPending
+}
 
 // PodsWithClaims are the pods that use a PersistentVolumeClaim and have not ended.
 func (s *Set) PodsWithClaims() List[corev1.Pod] {
@@ -39,12 +49,21 @@ func (s *Set) PodsWithClaims() List[corev1.Pod] {
 
 // FinishedPods are the heads of pods in phase Succeeded or Failed. Only the phase
 // is decoded of each pod.
-func (s *Set) FinishedPods() List[Head] { return s.podLists().finished.List }
+func (s *Set) FinishedPods() List[Head] {
+	if s.source == nil {
+		return s.podLists().finished.List
+	}
+	return each(s, selection{Query: Query{Type: "pods", Mentions: []string{"Succeeded", "Failed"}}}, finishedPod, nil)
+}
 
 func finishedPod(v []byte) (*Head, error) {
 	b, ok := raw(v)
 	if !ok {
-		return nil, errFormat
+		if phase, _ := member(v, "status", "phase"); string(phase) != `"Succeeded"` && string(phase) != `"Failed"` && bytes.HasPrefix(v, []byte("{")) {
+			return nil, nil
+		}
+		h, err := ReadHead(v)
+		return &h, err
 	}
 	status, _ := field(b, 3)
 	phase, _ := field(status, 1)

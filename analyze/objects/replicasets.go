@@ -19,16 +19,18 @@ type OldReplicaSet struct {
 // for rollbacks. A Deployment names its ReplicaSets after itself, so those of one
 // that has no more than it keeps are not read.
 func (s *Set) OldReplicaSets() List[OldReplicaSet] {
-	keep, has := s.revisionLimits(), map[string]int{}
-	all := s.Store.TypeInFile("replicasets", "", nil)
-	owner := func(v etcdstore.Version) string {
-		return strings.TrimPrefix(v.Key[:max(0, strings.LastIndexByte(v.Key, '-'))], s.Store.Prefix+"/replicasets/")
+	keep := s.revisionLimits()
+	many := func() []etcdstore.Version {
+		all, has := s.Store.TypeInFile("replicasets", "", nil), map[string]int{}
+		owner := func(v etcdstore.Version) string {
+			return strings.TrimPrefix(v.Key[:max(0, strings.LastIndexByte(v.Key, '-'))], s.Prefix()+"/replicasets/")
+		}
+		for _, v := range all {
+			has[owner(v)]++
+		}
+		return slices.DeleteFunc(all, func(v etcdstore.Version) bool { return has[owner(v)] <= keep[owner(v)] })
 	}
-	for _, v := range all {
-		has[owner(v)]++
-	}
-	many := slices.DeleteFunc(all, func(v etcdstore.Version) bool { return has[owner(v)] <= keep[owner(v)] })
-	return each(s, "replicasets", many, func(v []byte) (*OldReplicaSet, error) {
+	return each(s, selection{Query{Type: "replicasets"}, many}, func(v []byte) (*OldReplicaSet, error) {
 		if b, ok := raw(v); ok {
 			return oldReplicaSet(b), nil
 		}
@@ -97,7 +99,7 @@ func (s *Set) revisionLimits() map[string]int {
 		}
 		return &limit, err
 	}, nil).Items {
-		out[strings.TrimPrefix(d.Key, s.Store.Prefix+"/deployments/")] = *d.Value
+		out[strings.TrimPrefix(d.Key, s.Prefix()+"/deployments/")] = *d.Value
 	}
 	return out
 }

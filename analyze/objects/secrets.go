@@ -24,11 +24,13 @@ type TLSSecret struct {
 // of those of another type that hold a tls.crt, as many webhooks' do.
 func (s *Set) TLSSecrets() List[TLSSecret] {
 	return once(s, "tls-secrets", func(s *Set) List[TLSSecret] {
-		w := window{r: s.Store.File()}
-		list := slices.DeleteFunc(s.Store.TypeInFile("secrets", "", nil), func(v etcdstore.Version) bool {
-			return !v.Encrypted && w.open(v) && withoutCertificate(&w)
-		})
-		return each(s, "secrets", list, tlsSecret, func(t *TLSSecret) bool { return len(t.Certificate.Blocks) > 0 })
+		withCertificate := selection{Query{Type: "secrets", Mentions: []string{corev1.TLSCertKey}}, func() []etcdstore.Version {
+			w := window{r: s.Store.File()}
+			return slices.DeleteFunc(s.Store.TypeInFile("secrets", "", nil), func(v etcdstore.Version) bool {
+				return !v.Encrypted && w.open(v) && withoutCertificate(&w)
+			})
+		}}
+		return each(s, withCertificate, tlsSecret, func(t *TLSSecret) bool { return len(t.Certificate.Blocks) > 0 })
 	})
 }
 

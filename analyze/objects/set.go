@@ -13,14 +13,15 @@ import (
 	"coldplane/internal/kinedb"
 )
 
-// A Set gives the objects of one database. Its methods decode when first asked
-// and are safe for concurrent use.
+// A Set gives the objects of one etcd database or of a Source. Its methods decode when
+// first asked and are safe for concurrent use.
 type Set struct {
-	DB    *etcddb.DB
-	Store *etcdstore.Store
+	DB    *etcddb.DB       // nil for a Source
+	Store *etcdstore.Store // nil for a Source
 
-	cache *sync.Map // name -> *cached
-	omit  func(*bundle.MissingError)
+	source Source
+	cache  *sync.Map // name -> *cached
+	omit   func(*bundle.MissingError)
 }
 
 type cached struct {
@@ -127,7 +128,7 @@ func Choose(dbs etcddb.DBs) *etcddb.DB {
 
 // Cluster are the objects of the cluster: those of the node whose database has
 // the highest revision. With several files of one cluster that is the one that
-// saw most. A database that the log beside it shows to be another cluster's says
+// saw most. Use Any unless the database itself matters. A database that the log beside it shows to be another cluster's says
 // nothing of this one.
 var Cluster = &analyze.Fact[*Set]{
 	Name:  "objects.cluster",

@@ -20,7 +20,7 @@ func (s *Set) BootstrapTokens() List[Token] {
 		return Each(s, "secrets", "kube-system", func(v []byte) (*Token, error) {
 			b, ok := raw(v)
 			if !ok {
-				return nil, errFormat
+				return jsonToken(v)
 			}
 			h, err := protoHead(b)
 			if err != nil || h.SecretType != string(corev1.SecretTypeBootstrapToken) {
@@ -42,4 +42,17 @@ func (s *Set) BootstrapTokens() List[Token] {
 			return t, nil
 		}, func(t *Token) bool { return t != nil })
 	})
+}
+
+func jsonToken(v []byte) (*Token, error) {
+	o, err := jsonOf[struct {
+		Metadata Meta
+		Type     corev1.SecretType
+		Data     struct{ Expiration []byte }
+	}](v)
+	if err != nil || o.Type != corev1.SecretTypeBootstrapToken {
+		return nil, err
+	}
+	at, _ := time.Parse(time.RFC3339, string(o.Data.Expiration)) // zero when it cannot be read
+	return &Token{Name: o.Metadata.Name, Expires: at.UTC()}, nil
 }

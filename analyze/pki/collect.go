@@ -34,7 +34,7 @@ var Files = &analyze.Fact[*Node]{
 		} else if r := bundle.ReasonOf(err); r != bundle.Absent && r != bundle.NotCollected {
 			return nil, err
 		}
-		if d, err := staticpod.Manifests.Get(c); err == nil {
+		if d, err := staticpod.Manifests.Get(c); err == nil && !d.Mirrored { // an export has none of the files
 			b.manifests(d)
 		}
 		if s, err := etcdservice.OnNode.Get(c); err == nil && s != nil && b.pod[staticpod.Etcd] == nil {

@@ -41,16 +41,16 @@ var Store = &analyze.Fact[*Stored]{
 	Name:  "pki.store",
 	Scope: analyze.PerCluster,
 	Kinds: []bundle.Kind{bundle.KindStore},
-	Needs: []analyze.Need{objects.Cluster},
+	Needs: []analyze.Need{objects.Any},
 	Compute: func(c *analyze.Ctx) (*Stored, error) {
-		s, err := objects.Cluster.Get(c)
+		s, err := objects.Any.Get(c)
 		if err != nil {
 			return nil, err
 		}
 		out := &Stored{}
 		out.configMap(s, "kube-public", "cluster-info", "kubeconfig", "joining nodes", ClusterCA, clusterInfo)
 		for _, ns := range []string{"kube-system", "default"} {
-			if s.Has(s.Store.Prefix + "/configmaps/" + ns + "/kube-root-ca.crt") {
+			if s.Has(s.Prefix() + "/configmaps/" + ns + "/kube-root-ca.crt") {
 				out.configMap(s, ns, "kube-root-ca.crt", "ca.crt", "pods", RootCA, nil)
 				break
 			}
@@ -67,7 +67,7 @@ var Store = &analyze.Fact[*Stored]{
 func (o *Stored) configMap(s *objects.Set, ns, name, key, who string, role CARole, dig func(string, bundle.Ref) string) {
 	cm, err := s.ConfigMap(ns, name)
 	if err != nil {
-		if !bundle.IsAbsent(err) {
+		if !bundle.IsAbsent(err) && bundle.ReasonOf(err) != bundle.NotCollected {
 			o.Opaque = append(o.Opaque, ns+"/"+name)
 		}
 		return

@@ -128,13 +128,16 @@ var Nodes = &analyze.Fact[*NodeObjects]{
 	Name:  "quorum.nodes",
 	Scope: analyze.PerCluster,
 	Kinds: []bundle.Kind{bundle.KindStore},
-	Needs: []analyze.Need{objects.Cluster, host.Names},
+	Needs: []analyze.Need{objects.Any, host.Names},
 	Compute: func(c *analyze.Ctx) (*NodeObjects, error) {
-		s, err := objects.Cluster.Get(c)
+		s, err := objects.Any.Get(c)
 		if err != nil {
 			return nil, err
 		}
-		out := &NodeObjects{Ref: s.DB.Ref(), names: map[string][]string{}}
+		if s.Exported() && !s.Nodes().Complete() { // its users conclude from a Node that is not there
+			return nil, analyze.Missing(bundle.KindStore, "", s.Nodes().Reason(), s.Nodes().Unread("nodes"))
+		}
+		out := &NodeObjects{Ref: s.Origin(), names: map[string][]string{}}
 		for _, n := range s.Telling(c.Omit).Nodes().Items {
 			out.List = append(out.List, nodeObject(n))
 		}

@@ -106,12 +106,12 @@ var OnNode = &analyze.Fact[*Node]{
 // APIServersInStore are the versions by the mirror pods in the database, for
 // inputs without a manifest.
 func APIServersInStore(p *analyze.Pass) []*Version {
-	set, err := objects.Cluster.Try(p, nil)
+	set, err := objects.Any.Try(p, nil)
 	if err != nil {
 		return nil
 	}
 	var out []*Version
-	for _, o := range set.Pods().Items {
+	for _, o := range set.PodsIn("kube-system").Items {
 		pod := o.Value
 		if pod.Annotations[corev1.MirrorPodAnnotationKey] == "" || pod.Labels["component"] != staticpod.APIServer || len(pod.Spec.Containers) == 0 {
 			continue
@@ -193,9 +193,9 @@ var Nodes = &analyze.Fact[Objects]{
 	Name:  "running.nodes",
 	Scope: analyze.PerCluster,
 	Kinds: []bundle.Kind{bundle.KindStore},
-	Needs: []analyze.Need{objects.Cluster},
+	Needs: []analyze.Need{objects.Any},
 	Compute: func(c *analyze.Ctx) (Objects, error) {
-		set, err := objects.Cluster.Get(c)
+		set, err := objects.Any.Get(c)
 		if err != nil {
 			if os := listed(c); len(os) > 0 {
 				return os, nil
@@ -234,7 +234,7 @@ var Config = &analyze.Fact[*kubeadm.Config]{
 	Name:  "running.config",
 	Scope: analyze.PerCluster,
 	Kinds: []bundle.Kind{bundle.KindKubeadmConfig},
-	Needs: []analyze.Need{kubeadm.Cluster, objects.Cluster},
+	Needs: []analyze.Need{kubeadm.Cluster, objects.Any},
 	Compute: func(c *analyze.Ctx) (*kubeadm.Config, error) {
 		cfg, err := kubeadm.Cluster.Get(c)
 		if err == nil || bundle.ReasonOf(err) != bundle.NotCollected {
@@ -259,7 +259,7 @@ var KubeletConfig = &analyze.Fact[*yamlfile.Doc]{
 	Name:  "running.kubelet-config",
 	Scope: analyze.PerCluster,
 	Kinds: []bundle.Kind{bundle.KindStore},
-	Needs: []analyze.Need{objects.Cluster},
+	Needs: []analyze.Need{objects.Any},
 	Compute: func(c *analyze.Ctx) (*yamlfile.Doc, error) {
 		return stored(c, "kubelet-config", "kubelet")
 	},
@@ -267,13 +267,16 @@ var KubeletConfig = &analyze.Fact[*yamlfile.Doc]{
 
 // stored parses one key of a ConfigMap of kube-system.
 func stored(c *analyze.Ctx, name, key string) (*yamlfile.Doc, error) {
-	set, err := objects.Cluster.Get(c)
+	set, err := objects.Any.Get(c)
 	if err != nil {
 		return nil, err
 	}
 	cm, err := set.ConfigMap("kube-system", name)
 	if err != nil {
 		return nil, err
+	}
+	if set.Exported() && bundle.Obfuscated(cm.Value.Data[key]) {
+		return nil, analyze.Missing(bundle.KindStore, "", bundle.Redacted, "parts of the ConfigMap "+name+" are masked")
 	}
 	docs, err := yamlfile.FromBytes(cm.Ref, []byte(cm.Value.Data[key]))
 	if err == nil && len(docs) == 0 {

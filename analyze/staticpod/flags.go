@@ -3,6 +3,7 @@ package staticpod
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -69,6 +70,7 @@ func (p *Pod) parse() {
 			v := Env{Container: i, Name: e.Name, Dynamic: e.ValueFrom != nil, Ref: p.Ref(fmt.Sprintf("%s/env/%d", base, j))}
 			if !v.Dynamic {
 				v.Value, v.Dynamic = expand(e.Value, vars, len(c.EnvFrom) > 0, &room)
+				v.Dynamic = v.Dynamic || p.masked(e.Value)
 			}
 			p.Env = append(p.Env, v)
 			v.Dynamic = v.Dynamic || p.overwritten(e.Value)
@@ -81,7 +83,7 @@ func (p *Pod) parse() {
 				return
 			}
 			text, dynamic := expand(s, vars, len(c.EnvFrom) > 0, &room)
-			words = append(words, word{text, dynamic, pointer})
+			words = append(words, word{text, dynamic || p.masked(s), pointer})
 		}
 		for j, s := range c.Command {
 			add(s, fmt.Sprintf("%s/command/%d", base, j))
@@ -90,7 +92,9 @@ func (p *Pod) parse() {
 			add(s, fmt.Sprintf("%s/args/%d", base, j))
 		}
 		own, known := unwrap(words, p.Component())
-		if !known && i == p.Main() {
+		// Operators wrap the component in a script that sets variables and names configuration files.
+		wrapped := p.mirror && slices.Contains(shells, program(c))
+		if (!known || wrapped) && i == p.Main() {
 			p.script = true
 		}
 		p.Flags = append(p.Flags, p.flags(i, own)...)

@@ -19,6 +19,7 @@ type Pod struct {
 	Env   []Env
 
 	entry  *Entry
+	mirror bool // read from an exported mirror pod
 	script bool // a script starts the component, with flags that nobody sees here
 }
 
@@ -48,6 +49,9 @@ func (p *Pod) identify() (name string, rank int) {
 	for _, c := range p.Spec.Containers {
 		if b := program(c); slices.Contains(known, b) {
 			return b, 1
+		}
+		if p.mirror && slices.Contains(known, c.Name) {
+			return c.Name, 1
 		}
 	}
 	return "", 0

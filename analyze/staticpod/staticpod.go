@@ -36,6 +36,9 @@ type Dir struct {
 	Path    string     // on the node
 	From    bundle.Ref // what names the directory; zero: kubeadm's default
 	Entries []*Entry   // all of them, sorted by name as the kubelet sorts
+	// Mirrored says that the directory is not in the input, and exported mirror pods stand in
+	// for it. Other pods may exist, and nothing is known about the files.
+	Mirrored bool
 }
 
 // An Entry is one name in the static-pod directory.
@@ -79,6 +82,11 @@ var Manifests = &analyze.Fact[*Dir]{
 		}
 		if err == nil && len(files) == 0 { // a collector may have seen the directory and not into it
 			err = c.Node().Whole(sp.Path)
+		}
+		if bundle.ReasonOf(err) == bundle.NotCollected {
+			if d := mirrored(c); d != nil {
+				return d, nil
+			}
 		}
 		if err != nil {
 			return nil, err

@@ -82,6 +82,19 @@ func (d *Doc) Inner(pointer string) ([]*Doc, error) {
 	return out, err
 }
 
+// Part parses a document that was cut out of a file at ref. Lines and pointers stay
+// those of the file.
+func Part(ref bundle.Ref, b []byte) (*Doc, error) {
+	y, err := yamldoc.Parse(b)
+	if err != nil {
+		return nil, err
+	}
+	if len(y.Docs) == 0 {
+		return nil, errors.New("empty document")
+	}
+	return &Doc{Doc: y.Docs[0], ref: ref, offset: ref.Line - 1, pointer: ref.Pointer}, nil
+}
+
 // FromBytes parses a document that is not a file of its own, e.g. a value of
 // the store; lines count from its own beginning and ref says where it was read.
 func FromBytes(ref bundle.Ref, b []byte) ([]*Doc, error) {

@@ -24,6 +24,7 @@ import (
 
 // storeFlags are what the commands over etcd databases share.
 type storeFlags struct {
+	anySource   bool // an input without a database is not an error
 	output, out string
 	source
 	formats    string
@@ -147,6 +148,9 @@ func openStores(ctx context.Context, e *env, g *globals, f *storeFlags, inputs [
 		if k, err := kinedb.OnNode.Get(s.eng.Ctx(n)); err == nil {
 			s.dbs = append(s.dbs, k.DB)
 		}
+	}
+	if len(s.dbs) == 0 && f.anySource {
+		return s, nil
 	}
 	if len(s.dbs) == 0 {
 		s.close()

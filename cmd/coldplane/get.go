@@ -33,10 +33,14 @@ func newGet(e *env, g *globals) *cobra.Command {
 	f := &getFlags{}
 	c := &cobra.Command{
 		Use:   "get TYPE [NAME] INPUT | get TYPE/NAME INPUT",
-		Short: "Take Kubernetes objects out of a snapshot or a data directory",
+		Short: "Take Kubernetes objects out of a snapshot, a data directory or a support bundle",
 		Long: `Take Kubernetes objects out of an etcd database, as they are now, as they were at
 a revision (--rev), or deleted ones that etcd still remembers (--deleted). TYPE
 is what kubectl takes: pods, po, deployments, applications.argoproj.io.
+
+Without a database, objects are read from the YAML and JSON in the input: a support
+bundle, a must-gather, a cluster-info dump or the output of kubectl get. These
+have no revisions, and often only some types and namespaces.
 
 Values of Secrets are never shown.
 
@@ -80,11 +84,19 @@ func runGet(ctx context.Context, e *env, g *globals, f *getFlags, typ, name, inp
 	if f.all && f.namespace != "" {
 		return usagef("use one of them", "--namespace and --all-namespaces exclude each other")
 	}
+	f.anySource = true
 	s, err := openStores(ctx, e, g, &f.storeFlags, []string{input})
 	if err != nil {
 		return err
 	}
 	defer s.close()
+	if len(s.dbs) == 0 {
+		set, err := objects.Any.Get(s.eng.Ctx(nil))
+		if err != nil {
+			return &bundle.InputError{Path: input, What: "no etcd database in it, and no saved objects", Hint: "a snapshot, a data directory, a node root, a bundle or the output of kubectl get -o yaml"}
+		}
+		return f.getFromSource(e, g, set, typ, name, input)
+	}
 	set, err := s.chosen(e)
 	if err != nil {
 		return err
@@ -248,17 +260,9 @@ func (f *getFlags) write(w io.Writer, width int, set *objects.Set, list []found)
 				size = bundle.FormatBytes(int64(len(r.Value)))
 			}
 		}
-		created := ""
-		if !h.Created.IsZero() {
-			created = bundle.FormatTime(h.Created)
-		}
-		cells := []any{x.name.Namespace, x.name.Object, x.version.Rev.Main, created, size}
+		cells := []any{x.name.Namespace, x.name.Object, x.version.Rev.Main, createdAt(h), size}
 		if f.output == "wide" {
-			writer := ""
-			if n := len(h.Managers); n > 0 {
-				writer = h.Managers[n-1].Name
-			}
-			cells = append(cells, h.UID, writer, x.version.Key)
+			cells = append(cells, h.UID, lastWriter(h), x.version.Key)
 		}
 		if x.gone != nil {
 			when := ""
@@ -285,15 +289,37 @@ func (f *getFlags) objects(w io.Writer, set *objects.Set, list []found) error {
 			continue
 		}
 		r, err := set.Store.Load(x.version, maxGetObject)
-		if err == nil {
-			var o map[string]any
-			if o, err = dec.Object(x.name.Type, r.Value); err == nil {
-				items = append(items, o)
-				continue
-			}
-		}
-		items = append(items, map[string]any{"metadata": map[string]any{"name": x.name.Object, "namespace": x.name.Namespace}, "coldplane": "not readable: " + err.Error()})
+		items = append(items, printable(dec, x.name, r.Value, err))
 	}
+	return f.writeObjects(w, items)
+}
+
+// printable is an object without the values of Secrets, or a note on why it cannot be read.
+func printable(dec *objects.Decoder, n etcdstore.Name, value []byte, err error) map[string]any {
+	if err == nil {
+		var o map[string]any
+		if o, err = dec.Object(n.Type, value); err == nil {
+			return o
+		}
+	}
+	return map[string]any{"metadata": map[string]any{"name": n.Object, "namespace": n.Namespace}, "coldplane": "not readable: " + err.Error()}
+}
+
+func createdAt(h objects.Head) string {
+	if h.Created.IsZero() {
+		return ""
+	}
+	return bundle.FormatTime(h.Created)
+}
+
+func lastWriter(h objects.Head) string {
+	if len(h.Managers) == 0 {
+		return ""
+	}
+	return h.Managers[len(h.Managers)-1].Name
+}
+
+func (f *getFlags) writeObjects(w io.Writer, items []any) error {
 	var v any = map[string]any{"apiVersion": "v1", "kind": "List", "items": items}
 	if len(items) == 1 {
 		v = items[0]

@@ -118,7 +118,7 @@ var Programs = []struct {
 // OnNode is the health of a node. It is always there: without evidence every state is unknown.
 var OnNode = &analyze.Fact[*Node]{
 	Name:  "health.node",
-	Needs: []analyze.Need{cri.OnNode, logs.OnNode, host.Processes, host.Units, host.Ladder, staticpod.Manifests, objects.Cluster},
+	Needs: []analyze.Need{cri.OnNode, logs.OnNode, host.Processes, host.Units, host.Ladder, staticpod.Manifests, objects.Any},
 	Compute: func(c *analyze.Ctx) (*Node, error) {
 		e := gather(c)
 		n := &Node{End: e.end, by: map[report.ComponentName]*Status{}}
@@ -136,13 +136,13 @@ func (e *evidence) status(c report.ComponentName, by signature.Emitter, server *
 	s.Expected = len(s.Runs) > 0 || e.manifests != nil && e.manifests.Component(string(c)) != nil
 	if run, ok := s.Latest(); ok && !run.Ended() {
 		prev, ok := s.LastEnded()
-		s.Restarting = ok && prev.Crashed() && !e.recovered(s, run, prev)
+		s.Restarting = ok && prev.Crashed() && !e.ready(s) && !e.recovered(s, run, prev)
 		if run.Log != nil {
 			s.Errors = ongoing(run.Log, e.until(run))
 		}
 	}
 	now := Interval{State: Unknown, Text: "no process, container or log of it in the evidence"}
-	for _, source := range []func(*Status) Interval{e.fromProcesses, e.fromRuntime, e.fromSystemd, e.fromLogs, e.fromObjects} {
+	for _, source := range []func(*Status) Interval{e.fromProcesses, e.fromExport, e.fromRuntime, e.fromSystemd, e.fromLogs, e.fromObjects} {
 		in := source(s)
 		if in.State == Unknown {
 			now = in // it says what was seen last

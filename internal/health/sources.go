@@ -29,6 +29,9 @@ type evidence struct {
 	logs      *logs.Node
 	manifests *staticpod.Dir
 	end       time.Time
+
+	mirrors map[string]*staticpod.Pod // exported mirror pods that stand in for the runtime, by component
+	kubelet Interval                  // from its exported Node
 }
 
 func optional[T any](f *analyze.Fact[*T], c *analyze.Ctx) *T {
@@ -60,6 +63,7 @@ func gather(c *analyze.Ctx) *evidence {
 			e.end = t
 		}
 	}
+	e.useExport()
 	return e
 }
 
@@ -200,7 +204,7 @@ func (e *evidence) fromObjects(s *Status) Interval {
 	if a := e.c.AsOf(); now.IsZero() && a.Source != "inferred" {
 		now = a.Time
 	}
-	set := optional(objects.Cluster, e.c)
+	set := optional(objects.Any, e.c)
 	if set == nil || now.IsZero() || s.Component == Unidentified {
 		return Interval{}
 	}
@@ -219,7 +223,7 @@ func (e *evidence) fromObjects(s *Status) Interval {
 			return Interval{State: Up, Source: Objects, Text: "renews its lease", Ref: l.Ref}
 		}
 	}
-	if !reports {
+	if !reports || set.Exported() {
 		return Interval{}
 	}
 	for _, p := range set.Pods().Items {

@@ -32,13 +32,13 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Wants: []analyze.Need{objects.Cluster, logs.OnNode, running.OnNode},
+	Wants: []analyze.Need{objects.Any, logs.OnNode, running.OnNode},
 	Run:   deadWebhook,
 })
 
 func deadWebhook(p *analyze.Pass) error {
 	denied := deniedCalls(p)
-	set, err := objects.Cluster.Try(p, nil)
+	set, err := objects.Any.Try(p, nil)
 	if err != nil {
 		fromLogs(p, denied, map[string]bool{})
 		if len(denied) == 0 {
@@ -96,7 +96,8 @@ func deadWebhook(p *analyze.Pass) error {
 func deletedSince(set *objects.Set, said []logs.At) bool {
 	called := said[len(said)-1].Time
 	last, ok := set.LastWrite()
-	return ok && !set.Store.Lossy && !called.IsZero() && last.Time.After(called)
+	return ok && set.Lists("validatingwebhookconfigurations", "") && set.Lists("mutatingwebhookconfigurations", "") &&
+		!called.IsZero() && last.Time.After(called)
 }
 
 // reach says what stops when the webhook cannot be asked.

@@ -30,12 +30,12 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{objects.Cluster},
+	Needs: []analyze.Need{objects.Any},
 	Run:   lockable,
 })
 
 func lockable(p *analyze.Pass) error {
-	set, _ := objects.Cluster.In(p)
+	set, _ := objects.Any.In(p)
 	gapsOfHooks(p, set)
 	for _, h := range hooks(set) {
 		if !h.fail || h.optIn() {

@@ -35,13 +35,13 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "high", Default: 10, Unit: "seconds", Source: "renew deadline of leader election (k8s.io/component-base config defaults)"},
 		{Name: "medium", Default: 5, Unit: "seconds", Source: "half of the renew deadline, the client's timeout of one renewal"},
 	},
-	Needs: []analyze.Need{objects.Cluster},
+	Needs: []analyze.Need{objects.Any},
 	Wants: []analyze.Need{logs.OnNode},
 	Run:   leaderHooks,
 })
 
 func leaderHooks(p *analyze.Pass) error {
-	set, _ := objects.Cluster.In(p)
+	set, _ := objects.Any.In(p)
 	gapsOfHooks(p, set)
 	lost, seen := lostLeases(p)
 	refused := refusedLocks(p)

@@ -30,7 +30,7 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{objects.Cluster},
+	Needs: []analyze.Need{objects.Any},
 	Wants: []analyze.Need{creds.Store},
 	Run:   wiring,
 	Fallback: orProxied(said.Always(
@@ -76,7 +76,7 @@ type call struct {
 }
 
 func wiring(p *analyze.Pass) error {
-	set, _ := objects.Cluster.In(p)
+	set, _ := objects.Any.In(p)
 	gapsOfHooks(p, set)
 	proxied(p)
 	stored, err := creds.Store.Try(p, nil)

@@ -33,10 +33,10 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{{Name: "since", Default: 5, Unit: "minutes", Source: "longer than a rollout of metrics-server"}},
-	Wants:  []analyze.Need{objects.Cluster, logs.OnNode},
+	Wants:  []analyze.Need{objects.Any, logs.OnNode},
 	Run:    aggregated,
 	Fallback: &analyze.Fallback{Needs: []analyze.Need{logs.OnNode, objects.PrintedOn}, Always: true, Run: func(p *analyze.Pass) error {
-		if printedAPIs(p) {
+		if !exportsAPIs(p) && printedAPIs(p) {
 			return nil
 		}
 		return aggregatedLines.Run(p)
@@ -48,6 +48,12 @@ var aggregatedLines = said.Always(
 		Says: "an aggregated API does not answer"},
 	said.Line{IDs: []string{"apiservice-unavailable"}, Subject: "an aggregated API", Severity: report.Medium, Says: "kubectl tells of an aggregated API that is not available"},
 )
+
+// exportsAPIs reports whether the rule has already seen the saved APIServices.
+func exportsAPIs(p *analyze.Pass) bool {
+	set, err := objects.Any.Try(p, nil)
+	return err == nil && set.Exported() && set.Count("apiregistration.k8s.io/apiservices") > 0
+}
 
 // printedAPIs reports what saved APIServices say of themselves.
 func printedAPIs(p *analyze.Pass) (found bool) {
@@ -86,7 +92,7 @@ func aggregatedSaid(p *analyze.Pass) []logs.At {
 }
 
 func aggregated(p *analyze.Pass) error {
-	set, err := objects.Cluster.Try(p, nil)
+	set, err := objects.Any.Try(p, nil)
 	if err != nil {
 		p.UnknownErr(bundle.KindStore, nil, err)
 		return nil

@@ -41,7 +41,7 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "many", Default: 10, Unit: "objects", Source: "more than a leftover"},
 		{Name: "objects", Default: 20000, Unit: "objects", Source: "bounds how many objects of one type are looked at"},
 	},
-	Needs:    []analyze.Need{objects.Cluster},
+	Needs:    []analyze.Need{objects.Any},
 	Run:      stuck,
 	Fallback: &analyze.Fallback{Needs: []analyze.Need{objects.PrintedOn}, Run: stuckPrinted},
 })
@@ -85,7 +85,7 @@ func stuckPrinted(p *analyze.Pass) error {
 }
 
 func stuck(p *analyze.Pass) error {
-	set, _ := objects.Cluster.In(p)
+	set, _ := objects.Any.In(p)
 	now, dated := p.AsOf(nil)
 	if !dated {
 		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "no time to judge ages by")
@@ -96,6 +96,9 @@ func stuck(p *analyze.Pass) error {
 	}
 	if l := set.Namespaces(); !l.Complete() {
 		p.Unknown(bundle.KindStore, nil, l.Reason(), l.Unread("namespaces"))
+	}
+	if set.Exported() {
+		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "the input does not list all types of objects")
 	}
 	stuckNamespaces(p, set, now)
 	stuckObjects(p, set, now)
@@ -161,7 +164,7 @@ func stuckObjects(p *analyze.Pass, set *objects.Set, now time.Time) {
 		ending[o.Value.Name] = true
 	}
 	limit := int64(p.Param("objects"))
-	for _, t := range set.Store.Types {
+	for _, t := range set.Types() {
 		switch t.Type {
 		case "events", "leases", "namespaces", "endpointslices", "masterleases", etcdstore.Foreign:
 			continue

@@ -36,7 +36,7 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Needs:    []analyze.Need{objects.Cluster},
+	Needs:    []analyze.Need{objects.Any},
 	Wants:    []analyze.Need{kubeconfig.Files, running.Config},
 	Run:      bootstrapRBAC,
 	Fallback: &analyze.Fallback{Needs: []analyze.Need{logs.OnNode, staticpod.Manifests}, Run: leadersDenied},
@@ -72,8 +72,12 @@ const (
 )
 
 func bootstrapRBAC(p *analyze.Pass) error {
-	set, _ := objects.Cluster.In(p)
+	set, _ := objects.Any.In(p)
 	cfg, err := running.Config.Try(p, nil)
+	if err != nil && set.Exported() {
+		p.UnknownErr(bundle.KindKubeadmConfig, nil, err)
+		return nil
+	}
 	if err != nil {
 		return p.NotApplicable("no kubeadm-config: not a cluster of kubeadm, as far as can be seen")
 	}
@@ -85,7 +89,7 @@ func bootstrapRBAC(p *analyze.Pass) error {
 		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "the database does not hold the role bindings the API server itself makes; which are missing cannot be told")
 		return nil
 	}
-	place := analyze.Context(set.DB.AtKey(set.Store.Prefix+"/clusterrolebindings/", 0), fmt.Sprintf("%d ClusterRoleBindings", len(l.Items)))
+	place := analyze.Context(set.Origin().AtKey(set.Prefix()+"/clusterrolebindings/", 0), fmt.Sprintf("%d ClusterRoleBindings", len(l.Items)))
 	say := func(name string, sev report.Severity, message string, fix []report.Step, ev ...analyze.Evidence) {
 		f := analyze.Finding{Subject: "ClusterRoleBinding " + name, Severity: sev, Message: message, Evidence: append(ev, place), Fix: fix,
 			Component: component.RBAC, Reason: reason.Forbidden, Args: report.Args{Object: name}}

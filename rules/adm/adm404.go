@@ -28,7 +28,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/reference/access-authn-authz/rbac/#default-roles-and-role-bindings"},
 		Since: "v0.2",
 	},
-	Needs: []analyze.Need{objects.Cluster},
+	Needs: []analyze.Need{objects.Any},
 	Wants: []analyze.Need{staticpod.Manifests, logs.OnNode},
 	Run:   defaultRBAC,
 })
@@ -37,7 +37,7 @@ var _ = Rules.Add(&analyze.Rule{
 const shownBreaches = 3
 
 func defaultRBAC(p *analyze.Pass) error {
-	set, _ := objects.Cluster.In(p)
+	set, _ := objects.Any.In(p)
 	if _, _, off := withoutAuthorizer(p, "RBAC"); off {
 		return p.NotApplicable("--authorization-mode does not include RBAC")
 	}
@@ -118,7 +118,7 @@ func (p *policy) inUse(g grant) bool {
 		return true
 	}
 	namespace, name, _ := serviceAccount(g.to.user)
-	return p.set.Has(p.set.Store.Prefix+g.object) && p.set.Has(p.set.Store.Prefix+"/serviceaccounts/"+namespace+"/"+name)
+	return p.set.Has(p.set.Prefix()+g.object) && p.set.Has(p.set.Prefix()+"/serviceaccounts/"+namespace+"/"+name)
 }
 
 var restoreDefaults = []report.Step{

@@ -30,7 +30,7 @@ func orProxied(f *analyze.Fallback) *analyze.Fallback {
 // goes to NAME.NAMESPACE.svc, which no address range in NO_PROXY covers.
 func proxied(p *analyze.Pass) {
 	asked := false
-	if set, err := objects.Cluster.Try(p, nil); err == nil {
+	if set, err := objects.Any.Try(p, nil); err == nil {
 		asked = slices.ContainsFunc(hooks(set), func(h *hook) bool { return h.client.Service != nil })
 	}
 	for _, n := range p.Nodes() {

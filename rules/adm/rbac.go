@@ -190,11 +190,13 @@ func (p *policy) allows(id identity, q request) bool {
 // absent points at where a missing object was, with the revision of its deletion if etcd
 // has not compacted it away.
 func (p *policy) absent(n rbacName) (ev analyze.Evidence, rev int64) {
-	key := p.set.Store.Prefix + "/" + strings.ToLower(n.kind) + "s/" + strings.TrimPrefix(n.namespace+"/"+n.name, "/")
-	if v, ok := p.set.Store.Latest(key); ok && v.Tombstone {
-		return analyze.See(p.set.Ref(v), n.String()+" was deleted"), v.Rev.Main
+	key := p.set.Prefix() + "/" + strings.ToLower(n.kind) + "s/" + strings.TrimPrefix(n.namespace+"/"+n.name, "/")
+	if p.set.Store != nil {
+		if v, ok := p.set.Store.Latest(key); ok && v.Tombstone {
+			return analyze.See(p.set.Ref(v), n.String()+" was deleted"), v.Rev.Main
+		}
 	}
-	return analyze.See(p.set.DB.AtKey(key, 0), "no "+n.String()), 0
+	return analyze.See(p.set.Origin().AtKey(key, 0), "no "+n.String()), 0
 }
 
 // flagOf returns a flag from the first manifest of a component, and that manifest; the

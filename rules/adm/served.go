@@ -200,6 +200,9 @@ func gapsOfServings(p *analyze.Pass, s *objects.Set, cs []call) {
 		return
 	}
 	reason, detail := bundle.Damaged, "some Secrets cannot be read: whether caBundles fit what is served"
+	if l.Reason() == bundle.NotCollected {
+		reason, detail = l.Reason(), l.Unread("Secrets")
+	}
 	if l.Encrypted > 0 {
 		reason, detail = bundle.Redacted, fmt.Sprintf("%d Secrets are encrypted: whether caBundles fit what is served", l.Encrypted)
 	}

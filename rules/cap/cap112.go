@@ -33,12 +33,12 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "csr", Default: 24, Unit: "hours", Source: "the controller-manager removes pending requests after 24 h"},
 		{Name: "tokens", Default: 1, Unit: "hours", Source: "the controller-manager's token cleaner removes a token when it expires"},
 	},
-	Needs: []analyze.Need{objects.Cluster},
+	Needs: []analyze.Need{objects.Any},
 	Run:   garbage,
 })
 
 func garbage(p *analyze.Pass) error {
-	s, ok := objects.Cluster.In(p)
+	s, ok := objects.Any.In(p)
 	if !ok {
 		return nil
 	}
@@ -46,8 +46,12 @@ func garbage(p *analyze.Pass) error {
 	if last, ok := s.LastWrite(); ok {
 		now = last.Time
 	}
+	var node *bundle.Node
+	if s.DB != nil {
+		node = s.DB.File.Node
+	}
 	say := func(subject string, n int, sev report.Severity, ref bundle.Ref, what string) {
-		p.Report(analyze.Finding{Node: s.DB.File.Node, Subject: subject, Severity: sev, Message: fmt.Sprintf("%d %s", n, what),
+		p.Report(analyze.Finding{Node: node, Subject: subject, Severity: sev, Message: fmt.Sprintf("%d %s", n, what),
 			Evidence: []analyze.Evidence{analyze.See(ref, "for example")}})
 	}
 	few := int(p.Param("few"))

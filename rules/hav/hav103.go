@@ -38,7 +38,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Params: []analyze.Param{{Name: "slow", Default: 2000, Unit: "milliseconds"}},
 	Needs:  []analyze.Need{host.Ladder},
-	Wants:  []analyze.Need{objects.Cluster},
+	Wants:  []analyze.Need{objects.Any},
 	Run:    apiUnusable,
 	Fallback: withOwnVIP(said.In(
 		said.Line{IDs: []string{"etcd-check-failed"}, Subject: "API server", Component: component.APIServer, Severity: report.High,
@@ -155,7 +155,7 @@ func servesNot(p *analyze.Pass, n *bundle.Node, waited time.Time) bool { return 
 // wroteSince reports that a node's API server renewed its own Lease after a time:
 // it reaches etcd again. The log of a healthy one says nothing of that.
 func wroteSince(p *analyze.Pass, n *bundle.Node, last time.Time) bool {
-	set, err := objects.Cluster.Try(p, nil)
+	set, err := objects.Any.Try(p, nil)
 	if err != nil || last.IsZero() {
 		return false
 	}

@@ -32,7 +32,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{{Name: "settle", Default: 60, Unit: "seconds", Source: "four times the TTL of masterleases (15 s)"}},
-	Needs:  []analyze.Need{objects.Cluster},
+	Needs:  []analyze.Need{objects.Any},
 	Wants:  []analyze.Need{staticpod.Manifests, cri.OnNode, quorum.Nodes},
 	Run:    staleEndpoints,
 	Fallback: said.In(
@@ -52,7 +52,7 @@ var oldRange = []report.Step{
 }
 
 func staleEndpoints(p *analyze.Pass) error {
-	set, _ := objects.Cluster.In(p)
+	set, _ := objects.Any.In(p)
 	var listed []string
 	var ref bundle.Ref
 	for _, s := range set.EndpointSlices("default").Items {

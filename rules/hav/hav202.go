@@ -33,14 +33,14 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/nodes/#condition"},
 		Since: "v0.1",
 	},
-	Needs:    []analyze.Need{objects.Cluster},
+	Needs:    []analyze.Need{objects.Any},
 	Wants:    []analyze.Need{cri.OnNode, host.Processes, host.Units, quorum.Joined},
 	Run:      contradiction,
 	Fallback: &analyze.Fallback{Needs: []analyze.Need{running.Nodes}, Run: listedNotReady},
 })
 
 func contradiction(p *analyze.Pass) error {
-	set, _ := objects.Cluster.In(p)
+	set, _ := objects.Any.In(p)
 	compared := false
 	for _, o := range set.Nodes().Items {
 		i := -1
@@ -89,10 +89,12 @@ func listedNotReady(p *analyze.Pass) error {
 	if err != nil {
 		return nil
 	}
+	set, err := objects.Any.Try(p, nil)
+	exported := err == nil && set.Exported()
 	var names []string
 	var ev []analyze.Evidence
 	for _, o := range nodes {
-		if o.Object == nil && o.Ready != corev1.ConditionTrue && !o.Unschedulable {
+		if (o.Object == nil || exported) && o.Ready != corev1.ConditionTrue && !o.Unschedulable {
 			names = append(names, o.Name)
 			ev = append(ev, analyze.See(o.Ref, o.Name+" NotReady"))
 		}

@@ -33,13 +33,13 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{{Name: "stale", Default: 25, Unit: "seconds", Source: "leader election: lease 15 s, renewal deadline 10 s (component-base/config/options)"}},
-	Needs:  []analyze.Need{objects.Cluster},
+	Needs:  []analyze.Need{objects.Any},
 	Wants:  writers,
 	Run:    noLeader,
 })
 
 func noLeader(p *analyze.Pass) error {
-	set, _ := objects.Cluster.In(p)
+	set, _ := objects.Any.In(p)
 	last, ok := set.LastWrite()
 	if !ok {
 		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "no write in the database carries a time")

@@ -30,7 +30,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/tasks/administer-cluster/dns-custom-nameservers/"},
 		Since: "v0.1",
 	},
-	Needs:    []analyze.Need{objects.Cluster},
+	Needs:    []analyze.Need{objects.Any},
 	Run:      dnsPlacement,
 	Fallback: &analyze.Fallback{Needs: coredns.Needs, Always: true, Run: listedDNS},
 })
@@ -74,11 +74,12 @@ func listedDNS(p *analyze.Pass) error {
 }
 
 func dnsPlacement(p *analyze.Pass) error {
-	set, _ := objects.Cluster.In(p)
+	set, _ := objects.Any.In(p)
 	var on []string
 	ev := []analyze.Evidence{}
 	pods, running := 0, 0
-	for _, o := range set.Pods().Items {
+	system := set.PodsIn("kube-system")
+	for _, o := range system.Items {
 		if !isDNS(o.Value) || o.Value.DeletionTimestamp != nil {
 			continue
 		}
@@ -92,7 +93,7 @@ func dnsPlacement(p *analyze.Pass) error {
 		}
 		ev = append(ev, analyze.Context(o.Ref, o.Value.Name+" on "+o.Value.Spec.NodeName))
 	}
-	if !set.Pods().Complete() {
+	if !system.Complete() {
 		return nil // the others may be among the unread, which are a gap
 	}
 	if running == 0 {
@@ -146,7 +147,7 @@ func moved(p *analyze.Pass, set *objects.Set, on []string) {
 			Message: fmt.Sprintf("CoreDNS moved from %s to %s, which is normal for a Deployment", from, strings.Join(on, ", "))})
 		return true
 	}
-	for _, o := range set.Pods().Items {
+	for _, o := range set.PodsIn("kube-system").Items {
 		if d := o.Value.DeletionTimestamp; d != nil && isDNS(o.Value) && tell(o.Value.Spec.NodeName, d.Time, analyze.See(o.Ref, o.Value.Name+" is being deleted")) {
 			return
 		}

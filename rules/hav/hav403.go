@@ -25,7 +25,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Needs: []analyze.Need{staticpod.Manifests},
-	Wants: []analyze.Need{objects.Cluster, running.Config, etcddb.OnNode},
+	Wants: []analyze.Need{objects.Any, running.Config, etcddb.OnNode},
 	Run:   single,
 })
 
@@ -33,7 +33,10 @@ func single(p *analyze.Pass) error {
 	count, known := 0, false
 	var ref bundle.Ref
 	excerpt := ""
-	if set, err := objects.Cluster.Try(p, nil); err == nil {
+	if set, err := objects.Any.Try(p, nil); err == nil {
+		if set.Exported() && !set.Nodes().Complete() {
+			return nil // the list is a gap already
+		}
 		for _, n := range set.Nodes().Items {
 			known = true
 			if objects.IsControlPlane(n.Value) {

@@ -36,7 +36,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{docCerts}, Since: "v0.1",
 	},
 	Needs: []analyze.Need{creds.Joined},
-	Wants: append([]analyze.Need{running.Config, kubeconfig.Files, objects.Cluster}, membership...),
+	Wants: append([]analyze.Need{running.Config, kubeconfig.Files, objects.Any}, membership...),
 	Run:   namesMissing,
 	Fallback: said.Always(
 		said.Line{IDs: []string{"x509-name-mismatch"}, Without: []string{"pull", "/v2/", "webhook"}, Subject: "a certificate in use", Severity: report.High,
@@ -181,7 +181,7 @@ func apiNames(p *analyze.Pass, cl *creds.Cluster, n *creds.Node, api *staticpod.
 			}
 		}
 	}
-	if s, err := objects.Cluster.Try(p, nil); err == nil {
+	if s, err := objects.Any.Try(p, nil); err == nil {
 		if svc, err := s.Service("default", "kubernetes"); err == nil && net.ParseIP(svc.Value.Spec.ClusterIP) != nil && !stated(out, svc.Value.Spec.ClusterIP) {
 			out = append(out, dialled{svc.Value.Spec.ClusterIP, "pods (Service kubernetes)", svc.Ref, "clusterIP: " + svc.Value.Spec.ClusterIP, report.High})
 		}

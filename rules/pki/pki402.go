@@ -34,7 +34,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Params: []analyze.Param{{Name: "pending", Default: 1, Unit: "hours", Source: "an approver answers within seconds"}},
 	Needs:  []analyze.Need{creds.Joined},
-	Wants:  []analyze.Need{kubelet.File, objects.Cluster},
+	Wants:  []analyze.Need{kubelet.File, objects.Any},
 	Run:    kubeletServing,
 	Fallback: said.Always(
 		said.Line{IDs: []string{"serving-csr-pending"}, Subject: "kubelet serving certificates", Severity: report.Medium,
@@ -94,7 +94,7 @@ func kubeletServing(p *analyze.Pass) error {
 // pending reports requests for serving certificates nobody decided on. They
 // live in the store; asked says that some kubelet makes them.
 func pending(p *analyze.Pass, asked bool) {
-	s, err := objects.Cluster.Try(p, nil)
+	s, err := objects.Any.Try(p, nil)
 	now, ok := p.AsOf(nil)
 	if err != nil || !ok {
 		if asked {

@@ -59,6 +59,10 @@ var backupName = lazyregexp.New(`(?i)([.-](bak|backup|orig|old|save|saved|rpmnew
 
 func strayFile(p *analyze.Pass) error {
 	d, _ := staticpod.Manifests.In(p)
+	if d.Mirrored {
+		p.Unknown(bundle.KindManifests, p.Node(), bundle.NotCollected, "the input has mirror pods, but not their manifests")
+		return nil
+	}
 	byPod := map[string][]*staticpod.Entry{}
 	var keys []string
 	for _, e := range d.Entries {

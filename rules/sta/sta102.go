@@ -39,9 +39,15 @@ var _ = Rules.Add(&analyze.Rule{
 
 func requiredManifest(p *analyze.Pass) error {
 	d, err := staticpod.Manifests.Try(p, p.Node())
+	if err == nil && d.Unseen() != nil {
+		err = d.Unseen()
+	}
 	if err != nil {
 		p.UnknownErr(bundle.KindManifests, p.Node(), err)
 		toldByKubelet(p)
+		return nil
+	}
+	if d.Mirrored { // the kubelet has read a valid manifest of each component
 		return nil
 	}
 	keysGivenTwice(p, d)

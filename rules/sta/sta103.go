@@ -52,6 +52,9 @@ var (
 
 func apiReference(p *analyze.Pass) error {
 	d, _ := staticpod.Manifests.In(p)
+	if m := d.Unseen(); m != nil { // such a pod gets no mirror pod
+		p.UnknownErr(bundle.KindManifests, p.Node(), m)
+	}
 	v, from := clusterVersion(p, d)
 	for _, pod := range d.Pods() {
 		field, what := reference(pod)

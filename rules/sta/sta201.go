@@ -181,7 +181,7 @@ func passesOwn(p *analyze.Pass, d *staticpod.Dir, urls []endpoint.URL) bool {
 	}
 	return !slices.ContainsFunc(urls, func(u endpoint.URL) bool {
 		_, err := netip.ParseAddr(u.Host)
-		return err != nil || slices.Contains(listed, u.Host)
+		return err != nil || u.Loopback() || slices.Contains(listed, u.Host)
 	})
 }
 

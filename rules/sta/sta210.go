@@ -47,6 +47,10 @@ const (
 	apiAnnotation  = "kubeadm.kubernetes.io/kube-apiserver.advertise-address.endpoint"
 )
 
+func masked(p *analyze.Pass) {
+	p.Unknown(bundle.KindManifests, p.Node(), bundle.Redacted, "addresses are masked")
+}
+
 func annotations(p *analyze.Pass) error {
 	d, _ := staticpod.Manifests.In(p)
 	asked := false
@@ -56,7 +60,9 @@ func annotations(p *analyze.Pass) error {
 			f, _ := pod.Setting("advertise-client-urls")
 			say, _ := endpoint.List(a)
 			is, _ := endpoint.List(f.Value)
-			if !slices.Equal(endpoint.Set(say), endpoint.Set(is)) {
+			if bundle.Obfuscated(a + f.Value) {
+				masked(p)
+			} else if !slices.Equal(endpoint.Set(say), endpoint.Set(is)) {
 				differs(p, pod, etcdAnnotation, a, f.Value, f)
 			}
 		}
@@ -70,7 +76,9 @@ func annotations(p *analyze.Pass) error {
 				port = s.Value
 			}
 			host, ap := endpoint.SplitHostPort(a)
-			if f.Ref.IsZero() {
+			if bundle.Obfuscated(a + f.Value) {
+				masked(p)
+			} else if f.Ref.IsZero() {
 				// The API server picks its address itself; only the port can be compared.
 				f, _ = pod.Flag("secure-port")
 				if ap != port {

@@ -105,7 +105,7 @@ func containerDead(p *analyze.Pass) error {
 		j := judgement{p: p, node: h, status: s, name: nameOf(s.Component, run.Log), log: log, own: ownFixes[s.Component]}
 		j.judge()
 	}
-	if viewErr != nil && logErr != nil {
+	if viewErr != nil && logErr != nil && !seen {
 		p.UnknownErr(bundle.KindCRI, p.Node(), viewErr)
 	} else if !seen {
 		p.Unknown(bundle.KindCRI, p.Node(), bundle.NotCollected, "no container and no log of a control-plane component")

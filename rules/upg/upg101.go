@@ -34,7 +34,7 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "kubelet", Default: 3, Unit: "minors", Source: "version skew policy: kubelet and kube-proxy up to three minors older than the API server"},
 		{Name: "oldkubelet", Default: 2, Unit: "minors", Source: "version skew policy for kubelets before 1.25"},
 	},
-	Wants: []analyze.Need{running.OnNode, running.Nodes, objects.Cluster},
+	Wants: []analyze.Need{running.OnNode, running.Nodes, objects.Any},
 	Run:   skew,
 	Fallback: said.Always(
 		refusal(said.Line{IDs: []string{"kubelet-newer"}, Subject: "kubelet version", Severity: report.High,
@@ -213,8 +213,11 @@ func (s *skewCheck) kubelets() {
 
 // proxy judges the image of the kube-proxy DaemonSet.
 func (s *skewCheck) proxy() {
-	set, err := objects.Cluster.Try(s.p, nil)
+	set, err := objects.Any.Try(s.p, nil)
 	if err != nil {
+		return
+	}
+	if set.Exported() && set.Count("daemonsets") == 0 { // as without any objects
 		return
 	}
 	for _, d := range set.DaemonSets().Items {

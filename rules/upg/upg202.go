@@ -36,7 +36,7 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "recent", Default: 30, Unit: "days", Source: "a client that wrote within a month is likely still there"},
 		{Name: "objects", Default: 50000, Unit: "objects", Source: "bounds how many objects of one type are looked at"},
 	},
-	Needs: []analyze.Need{objects.Cluster},
+	Needs: []analyze.Need{objects.Any},
 	Wants: []analyze.Need{running.OnNode, running.Config},
 	Run:   retiredClients,
 })
@@ -59,14 +59,17 @@ func retiredClients(p *analyze.Pass) error {
 	if !ok {
 		return p.NotApplicable("the target is not a Kubernetes 1.x version")
 	}
-	set, _ := objects.Cluster.In(p)
+	set, _ := objects.Any.In(p)
 	cfg, err := running.Config.Try(p, nil)
 	if err != nil {
 		cfg = nil
 	}
 	from, _, _ := current(p, cfg)
 	to := tabled(p, t)
-	for _, typ := range set.Store.Types {
+	if set.Exported() {
+		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "the input does not list all types of objects")
+	}
+	for _, typ := range set.Types() {
 		if typ.Type == etcdstore.Foreign || len(typ.Formats) == 0 || typ.Type == "events" || typ.Type == "leases" {
 			continue
 		}

@@ -1,0 +1,13 @@
+# Objects that were saved as YAML or JSON. %s is kept as it stands.
+"its mirror pod is not Ready": "미러 pod가 Ready가 아님"
+"its mirror pod is in %s": "미러 pod가 %s 상태임"
+"reports the status of its Node": "Node 상태를 보고함"
+"the input does not list all %s": "입력에 %s의 전체 목록이 없습니다"
+"the input does not list all types of objects": "입력에 모든 종류의 오브젝트가 들어 있지는 않습니다"
+"the input has mirror pods, but not their manifests": "입력에 미러 pod는 있지만 매니페스트는 없습니다"
+"the input has neither the manifest nor a mirror pod of %s": "입력에 %s의 매니페스트도 미러 pod도 없습니다"
+"the input contains no workload pods": "입력에 워크로드 pod가 없습니다"
+"counted in the exported namespaces": "내보낸 네임스페이스에서만 셈"
+"last heartbeat in the exported objects": "내보낸 오브젝트의 마지막 하트비트"
+"addresses are masked": "주소가 가려져 있습니다"
+"parts of the ConfigMap %s are masked": "ConfigMap %s의 일부가 가려져 있습니다"
