@@ -33,7 +33,7 @@ func (r *run) etcdTLS() (*tls.Config, error) {
 	pki := kubeDir + "/pki/"
 	sets := [][3]string{
 		{one("etcd-cafile"), one("etcd-certfile"), one("etcd-keyfile")},
-		{pki + "etcd/ca.crt", pki + "etcd/healthcheck-client.crt", pki + "etcd/healthcheck-client.key"},
+		r.paths.layout.EtcdClient,
 		{pki + "etcd/ca.crt", pki + "apiserver-etcd-client.crt", pki + "apiserver-etcd-client.key"},
 		{one("trusted-ca-file"), one("cert-file"), one("key-file")},
 	}

@@ -16,6 +16,7 @@ import (
 	"coldplane/bundle/decode/spki"
 	"coldplane/bundle/decode/yamldoc"
 	"coldplane/bundle/redact"
+	"coldplane/internal/distro"
 	"coldplane/internal/lazyregexp"
 )
 
@@ -68,10 +69,10 @@ func (s *sink) follow(ctx context.Context, abs string, limit int64, f treatment)
 	}
 }
 
-// forbidden are paths that are never read, whatever names them.
+// forbidden are paths that are never taken, whatever names them.
 func forbidden(abs string) bool {
 	return strings.HasPrefix(abs, kubeDir+"/tmp/") || abs == kubeDir+"/tmp" || strings.HasPrefix(abs, "/proc/") || strings.HasPrefix(abs, "/sys/") || strings.HasPrefix(abs, "/dev/") ||
-		shadowFile.MatchString(abs) || strings.HasPrefix(abs, "/etc/ssh/") || strings.Contains(abs, "/.ssh/")
+		shadowFile.MatchString(abs) || strings.HasPrefix(abs, "/etc/ssh/") || strings.Contains(abs, "/.ssh/") || distro.Secret(abs)
 }
 
 var shadowFile = lazyregexp.New(`^/(?:etc|var/backups)/g?shadow\b`)
@@ -80,7 +81,15 @@ var shadowFile = lazyregexp.New(`^/(?:etc|var/backups)/g?shadow\b`)
 func (r *run) pki(ctx context.Context, s *sink) error {
 	any := false
 	for _, dir := range r.paths.pki {
+		if to, err := r.root.resolve(dir); err == nil && to != dir && slices.Contains(r.paths.pki, to) {
+			s.look(dir) // kubespray links pki to ssl
+			continue
+		}
 		any = s.pkiDir(ctx, dir, 0) || any
+	}
+	for _, p := range r.root.globAll(r.paths.layout.LoosePKI...) {
+		s.take(ctx, p, smallFile, asPEM)
+		any = true
 	}
 	if !any {
 		return errNothing
@@ -96,7 +105,9 @@ func (s *sink) pkiDir(ctx context.Context, dir string, depth int) bool {
 			s.pkiDir(ctx, abs, depth+1)
 			return
 		}
-		s.take(ctx, abs, smallFile, asPKI)
+		if !slices.ContainsFunc(s.run.paths.layout.Kubeconfigs, func(pattern string) bool { ok, _ := path.Match(pattern, abs); return ok }) {
+			s.take(ctx, abs, smallFile, asPKI)
+		}
 	})
 }
 
@@ -153,6 +164,12 @@ func (r *run) kubeconfigs(ctx context.Context, s *sink) error {
 			s.take(ctx, abs, smallFile, guess)
 		}
 	})
+	if l := r.paths.layout; !l.Kubeadm {
+		for _, p := range r.root.globAll(l.Kubeconfigs...) {
+			s.take(ctx, p, smallFile, asKubeconfig)
+			any = true
+		}
+	}
 	homes := []string{"/root"}
 	if names, _, err := r.root.readdir("/home", 200); err == nil {
 		for _, n := range names {

@@ -70,19 +70,14 @@ func (r *run) journalctl(ctx context.Context, s *sink) error {
 		base = append(base, "--since", r.o.Now().Add(-r.o.Since).UTC().Format("2006-01-02 15:04:05"))
 	}
 	any := false
-	for _, j := range []struct {
-		name string
-		args []string
-	}{
-		{"kubelet", []string{"-u", "kubelet"}},
-		{"containerd", []string{"-u", "containerd"}},
-		{"crio", []string{"-u", "crio"}},
-		{"kernel", []string{"_TRANSPORT=kernel"}}, // -k would keep the last boot only
-		{"etcd", []string{"-u", "etcd"}},
-	} {
+	for _, name := range add([]string{"kubelet", "containerd", "crio", "kernel", "etcd"}, r.paths.layout.Units...) {
+		args := append(slices.Clone(base), "-u", name)
+		if name == "kernel" {
+			args = append(slices.Clone(base), "_TRANSPORT=kernel") // -k would keep the last boot only
+		}
 		t := s.textWriter()
-		err := stream(ctx, 25*time.Second, r.o.LogBytes, t, "journalctl", append(slices.Clone(base), j.args...)...)
-		e := archive.Entry{Path: "journal/" + j.name + ".log", Treatment: archive.Redacted, Rule: "text"}
+		err := stream(ctx, 25*time.Second, r.o.LogBytes, t, "journalctl", args...)
+		e := archive.Entry{Path: "journal/" + name + ".log", Treatment: archive.Redacted, Rule: "text"}
 		switch {
 		case errors.Is(err, errNoProgram):
 			s.note("journalctl: %v", err)
@@ -90,14 +85,14 @@ func (r *run) journalctl(ctx context.Context, s *sink) error {
 		case errors.Is(err, errTooMuch):
 			// The newest lines count: take the end instead of the beginning.
 			t = s.textWriter()
-			if err := stream(ctx, 25*time.Second, r.o.LogBytes, t, "journalctl", append(slices.Clone(base), append(j.args, "-n", fmt.Sprint(r.o.LogBytes/400))...)...); err != nil && !errors.Is(err, errTooMuch) {
-				s.fail("journal of "+j.name, err)
+			if err := stream(ctx, 25*time.Second, r.o.LogBytes, t, "journalctl", append(args, "-n", fmt.Sprint(r.o.LogBytes/400))...); err != nil && !errors.Is(err, errTooMuch) {
+				s.fail("journal of "+name, err)
 				continue
 			}
 			e.Treatment, e.Rule = archive.Truncated, "newest lines"
 			s.cap("journal-bytes")
 		case err != nil:
-			s.fail("journal of "+j.name, err)
+			s.fail("journal of "+name, err)
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}

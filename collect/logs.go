@@ -24,10 +24,19 @@ var controlPlane = []string{"etcd", "kube-apiserver", "kube-controller-manager",
 // logs takes the logs of the control plane's containers straight from the disk,
 // so that they do not depend on a runtime that answers.
 func (r *run) logs(ctx context.Context, s *sink) error {
+	own := r.root.globAll(r.paths.layout.Logs...)
+	for _, p := range own {
+		if s.look(p) {
+			s.takeLog(ctx, p, nil)
+		}
+	}
 	names, _, err := r.root.readdir(podLogs, maxListing)
 	if err != nil {
 		if errors.Is(err, os.ErrNotExist) {
 			s.setNoDir(podLogs)
+			if len(own) > 0 {
+				return ctx.Err()
+			}
 			return errNothing
 		}
 		return err

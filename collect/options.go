@@ -75,6 +75,8 @@ type Report struct {
 	Bytes       int64
 	Node        string
 	Found       bool // anything of Kubernetes or etcd
+	// Missing names the essentials of a control plane that were not found. With any, Status is not complete.
+	Missing []string
 }
 
 func (o Options) withDefaults() Options {

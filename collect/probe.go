@@ -34,7 +34,7 @@ func (r *run) probe(ctx context.Context, s *sink) error {
 	if len(ts) == 0 {
 		return errNothing
 	}
-	apiCert := r.kubeconfigTLS("/etc/kubernetes/admin.conf", "/etc/kubernetes/super-admin.conf", "/etc/kubernetes/kubelet.conf")
+	apiCert := r.kubeconfigTLS(r.paths.layout.Admin, "/etc/kubernetes/super-admin.conf", "/etc/kubernetes/kubelet.conf")
 	etcdTLS, _ := r.etcdTLS()
 	l := ladder{now: r.o.Now}
 	var wg sync.WaitGroup

@@ -16,7 +16,7 @@ import (
 )
 
 // known are programs whose arguments are taken, masked by the flags' list.
-var known = lazyregexp.New(`^(kube-apiserver|kube-controller|kube-scheduler|kube-proxy|kubelet|etcd|containerd|crio|dockerd|cri-dockerd|haproxy|keepalived|kube-vip|chronyd|ntpd|systemd-timesyn|coredns)`)
+var known = lazyregexp.New(`^(kube-apiserver|kube-controller|kube-scheduler|kube-proxy|kubelet|etcd|containerd|crio|dockerd|cri-dockerd|haproxy|keepalived|kube-vip|chronyd|ntpd|systemd-timesyn|coredns|k3s|rke2|k0s)`)
 
 const ticks = 100 // USER_HZ, the same on every architecture Linux supports here
 

@@ -96,6 +96,10 @@ func Run(ctx context.Context, w io.Writer, o Options) (Report, error) {
 	rep.Status = aw.Status()
 	if ctx.Err() != nil {
 		rep.Status = archive.Interrupted
+	} else if rep.Missing = r.missingEssentials(rep.Results); len(rep.Missing) > 0 {
+		now := o.Now().UTC()
+		aw.Result(archive.Result{Source: "essentials", Start: now, End: now, Outcome: archive.Missing, Error: "not found: " + clean(strings.Join(rep.Missing, ", "))})
+		rep.Status = archive.Degraded
 	}
 	rep.Fingerprint, err = aw.Close(rep.Status, readClock(o.Now, root))
 	return rep, err
@@ -217,7 +221,7 @@ func (r *run) ask(budget context.Context, s *source, k *sink) (err error) {
 }
 
 // kubernetes are the sources that find something on a node of a cluster only.
-var kubernetes = []string{"manifests", "pki", "kubelet", "datadir", "logs", "etcd", "kine"}
+var kubernetes = []string{"manifests", "pki", "kubelet", "distribution", "datadir", "logs", "etcd", "kine"}
 
 // errNothing says that there is nothing of a source's kind on this node.
 var errNothing = errors.New("nothing of the kind on this node")
@@ -285,6 +289,7 @@ func (r *run) sources() []source {
 		{name: "kubeconfigs", what: "kubeconfigs without their keys", run: r.kubeconfigs},
 		{name: "kubelet", what: "the kubelet's configuration, flags and unit", run: r.kubelet},
 		{name: "runtime", what: "the runtime's configuration", run: r.runtime},
+		{name: "distribution", what: "configuration of k3s, RKE2, k0s or an etcd service, without its secrets", run: r.distribution},
 		{name: "system", what: "os-release, hostname, hosts, resolv.conf", run: r.system},
 		{name: "referenced", what: "files that flags and volumes name", run: r.referenced},
 		{name: "datadir", what: "listings of etcd's data directory and kubeadm's leftovers", run: r.listings},

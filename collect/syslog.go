@@ -13,7 +13,7 @@ import (
 )
 
 // takenUnits are the programs whose lines are taken of a log that all of a machine write to.
-const takenUnits = `(?:kubelet|containerd|crio|dockerd|cri-dockerd|etcd|kernel)`
+const takenUnits = `(?:kubelet|containerd|crio|dockerd|cri-dockerd|etcd|kernel|(?:k3s|rke2|k0s)[a-z-]*)`
 
 var (
 	machineLog = lazyregexp.New(`^(?:syslog|messages|(?:kern|daemon|journal.*)\.log)$`)

@@ -18,6 +18,7 @@ import (
 	"coldplane/bundle/decode/spki"
 	"coldplane/bundle/decode/yamldoc"
 	"coldplane/bundle/redact"
+	"coldplane/internal/distro"
 )
 
 const (
@@ -87,6 +88,10 @@ func (s *sink) take(ctx context.Context, abs string, limit int64, f treatment) {
 		if li, err := s.run.root.lstat(abs); err == nil && li.Mode()&fs.ModeSymlink != 0 {
 			s.follow(ctx, abs, limit, f)
 		}
+		return
+	}
+	if distro.Secret(abs) {
+		s.run.recordListed(s, abs)
 		return
 	}
 	file, fi, err := s.run.root.open(abs)

@@ -10,26 +10,29 @@ import (
 
 	"coldplane/bundle/decode/yamldoc"
 	"coldplane/bundle/redact"
+	"coldplane/internal/distro"
 	"coldplane/internal/lazyregexp"
 )
 
 // wiring is where a node keeps its things, read from the manifests and the
 // kubelet's configuration before anything is collected.
 type wiring struct {
-	manifests []string // static-pod directories
-	dataDirs  []string // etcd's, on the host
-	mounted   []string // directories that etcd's manifest mounts, but for certificates
-	pki       []string
-	named     []string            // absolute paths that flags and volumes name
-	flags     map[string][]string // flag -> values, of all manifests
-	arguments []string            // files in which the kubelet's flags stand
-	kubelet   map[string][]string // flag -> absolute paths, of the kubelet
-	endpoints []string            // etcd's client URLs
-	endpoint  string              // host:port of the API's endpoint, as admin.conf or the kubelet has it
-	local     []string            // host:port of this node's API server
-	api       []string            // host:port of other API servers that kubeconfigs name
-	sockets   []string            // CRI
-	external  bool                // etcd runs elsewhere
+	layout      *distro.Layout
+	etcdService []string // files that configure an etcd that systemd runs
+	manifests   []string // static-pod directories
+	dataDirs    []string // etcd's, on the host
+	mounted     []string // directories that etcd's manifest mounts, but for certificates
+	pki         []string
+	named       []string            // absolute paths that flags and volumes name
+	flags       map[string][]string // flag -> values, of all manifests
+	arguments   []string            // files in which the kubelet's flags stand
+	kubelet     map[string][]string // flag -> absolute paths, of the kubelet
+	endpoints   []string            // etcd's client URLs
+	endpoint    string              // host:port of the API's endpoint, as admin.conf or the kubelet has it
+	local       []string            // host:port of this node's API server
+	api         []string            // host:port of other API servers that kubeconfigs name
+	sockets     []string            // CRI
+	external    bool                // etcd runs elsewhere
 }
 
 const (
@@ -98,6 +101,9 @@ func (r *nodeRoot) small(abs string) []byte {
 
 func findWiring(r *nodeRoot) wiring {
 	w := wiring{flags: map[string][]string{}, manifests: []string{kubeDir + "/manifests"}, pki: []string{kubeDir + "/pki", kubeletDir + "/pki"}}
+	w.layout = distro.Find(r)
+	w.pki = add(add(w.pki, w.layout.PKIDir), w.layout.MorePKI...)
+	w.addServer(r)
 	w.arguments, w.kubelet = kubeletFlags(r)
 	kubelet := r.small(kubeletDir + "/config.yaml")
 	for _, p := range w.kubelet["config"] {
@@ -149,7 +155,8 @@ func findWiring(r *nodeRoot) wiring {
 			w.named = add(w.named, path.Clean(string(m[1])))
 		}
 	}
-	w.dataDirs = add(w.dataDirs, "/var/lib/etcd")
+	w.addEtcdService(r)
+	w.dataDirs = add(w.dataDirs, distro.Kubeadm.EtcdDir)
 	for _, d := range w.flags["data-dir"] {
 		w.dataDirs = add(w.dataDirs, path.Clean(d))
 	}
@@ -170,10 +177,10 @@ func findWiring(r *nodeRoot) wiring {
 		}
 	}
 	w.external = !etcd && len(w.flags["etcd-servers"]) > 0
-	for _, n := range []string{"admin.conf", "super-admin.conf", "kubelet.conf", "controller-manager.conf"} {
-		if m := serverKV.FindSubmatch(r.small(kubeDir + "/" + n)); m != nil {
+	for _, p := range add(nil, w.layout.Admin, kubeDir+"/super-admin.conf", kubeDir+"/kubelet.conf", kubeDir+"/controller-manager.conf") {
+		if m := serverKV.FindSubmatch(r.small(p)); m != nil {
 			a := strings.TrimPrefix(string(m[1]), "https://")
-			if w.endpoint == "" && n != "controller-manager.conf" {
+			if w.endpoint == "" && path.Base(p) != "controller-manager.conf" {
 				w.endpoint = a
 			}
 			w.api = add(w.api, a)

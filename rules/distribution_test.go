@@ -25,7 +25,7 @@ func TestOnlyKubeadmIsAskedForItsFiles(t *testing.T) {
 		for _, c := range r.Verdict.Collect {
 			asked += c.Command + " "
 		}
-		if got := strings.Contains(asked, "kubeadm"); got != want {
+		if got := strings.Contains(asked, "kubeadm") || strings.Contains(asked, "etc/kubernetes"); got != want {
 			t.Errorf("%s: asks for %s", log, asked)
 		}
 	}

@@ -11,7 +11,6 @@ import (
 	"coldplane/analyze/clocks"
 	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/facts"
-	"coldplane/analyze/logs"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
@@ -76,7 +75,8 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 	if r.AsOfSource, r.AsOfDetail = a.Source, a.Detail; !a.Time.IsZero() {
 		r.AsOf = &a.Time
 	}
-	dropKubeadmGaps(server(e), results)
+	distribution := server(e)
+	dropKubeadmGaps(distribution, results)
 	dropEtcdGaps(e, results)
 	openQuestions(findings, results, rules, o.Target)
 	passed(e, findings)
@@ -86,10 +86,11 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 	r.Findings, r.Suppressed, r.Results = waive(findings, results, o.Waivers, e.AsOf(nil).Time)
 	traits := correlate.TraitsOf(rules)
 	r.Findings = mergeSame(r.Findings, traits)
-	runnable(e, r.Findings)
+	runnable(e, distribution, r.Findings)
 	r.Facts = facts.Inventory(e, parts)
 	r.Timeline = facts.Timeline(e)
 	correlate.Judge(r, traits, clustersOf(parts))
+	r.Verdict.Collect = collectInstead(distribution, r.Verdict.Collect)
 	r.Sort()
 	if r.Plan = plan.Make(e, r); r.Plan != nil {
 		r.Verdict.Upgrade = r.Plan.Summary
@@ -98,37 +99,15 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 }
 
 // runnable lets the commands of remedies run as they are written.
-func runnable(e *analyze.Engine, fs []report.Finding) {
+func runnable(e *analyze.Engine, server *recipe.Server, fs []report.Finding) {
 	cfg, err := running.Config.Get(e.Ctx(nil))
 	if err != nil {
 		cfg = nil
 	}
-	s, server := service(e), server(e)
+	s := service(e)
 	for i := range fs {
 		fs[i].Fix = recipe.Runnable(fs[i].Fix, cfg, s, server)
 	}
-}
-
-// server is the k3s, RKE2 or Talos that the evidence is of, nil where kubeadm's manifests are.
-func server(e *analyze.Engine) (s *recipe.Server) {
-	for _, n := range e.Set().All() {
-		if d, err := staticpod.Manifests.Get(e.Ctx(n)); err == nil && d.ControlPlane() {
-			return nil
-		}
-		if x := recipe.ServerAt(n); x != nil {
-			s = x
-		} else if l, err := logs.OnNode.Get(e.Ctx(n)); err == nil {
-			if l.Count(0, "talos-message") > 0 {
-				s = recipe.ServerOf("talos")
-			}
-			for _, st := range l.Streams {
-				if st.Result != nil && st.Result.Server != "" {
-					s = recipe.ServerOf(st.Result.Server)
-				}
-			}
-		}
-	}
-	return s
 }
 
 // service is the etcd of a cluster whose members systemd runs, nil where a static

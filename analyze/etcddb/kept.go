@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/boltpage"
+	"coldplane/internal/layout"
 )
 
 // shelves are where people keep backups on the node itself.
@@ -23,7 +24,7 @@ var Kept = &analyze.Fact[*DB]{
 		if n.StoreOnly {
 			return nil, nil
 		}
-		var found []*bundle.File
+		found := layout.Glob(n, layout.Of(n).Snapshots...)
 		for _, dir := range shelves {
 			found = append(found, append(n.Glob(dir+"/*.db"), n.Glob(dir+"/*/*.db")...)...)
 		}

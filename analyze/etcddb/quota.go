@@ -3,14 +3,17 @@ package etcddb
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"coldplane/analyze"
+	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/kubeadm"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/layout"
 )
 
 // DefaultQuota is etcd's quota when the flag is 0 or absent, in bytes
@@ -74,7 +77,7 @@ const quotaFlag, quotaEnv = "quota-backend-bytes", "ETCD_QUOTA_BACKEND_BYTES"
 var QuotaOf = &analyze.Fact[*Quota]{
 	Name:  "etcddb.quota",
 	Kinds: []bundle.Kind{bundle.KindManifests},
-	Needs: []analyze.Need{staticpod.Manifests, kubeadm.Cluster, logs.OnNode},
+	Needs: []analyze.Need{staticpod.Manifests, kubeadm.Cluster, logs.OnNode, etcdservice.OnNode},
 	Compute: func(c *analyze.Ctx) (*Quota, error) {
 		q := &Quota{}
 		if m, err := staticpod.Manifests.Get(c); err == nil {
@@ -90,7 +93,7 @@ var QuotaOf = &analyze.Fact[*Quota]{
 				}
 			}
 		}
-		if fromLog(c, q) {
+		if fromLog(c, q) || fromFiles(c, q) {
 			return q, nil
 		}
 		if cfg, err := kubeadm.Cluster.Get(c); err == nil && cfg.Etcd.Local != nil {
@@ -114,6 +117,26 @@ func fromPod(pod *staticpod.Pod, q *Quota) bool {
 		if e.Name == quotaEnv && q.set(e.Value) {
 			q.Source, q.Ref, q.Text = "manifest environment", e.Ref, e.Name+"="+e.Value
 			return true
+		}
+	}
+	return false
+}
+
+// fromFiles takes the setting of an etcd service, or of the file that k3s and RKE2 write for etcd.
+func fromFiles(c *analyze.Ctx, q *Quota) bool {
+	if s, err := etcdservice.OnNode.Get(c); err == nil && s != nil {
+		if f, ok := s.Setting(quotaFlag); ok && q.set(f.Value) {
+			q.Source, q.Ref, q.Text = f.Ref.Origin, f.Ref, f.Text()
+			return true
+		}
+	}
+	for _, f := range layout.Glob(c.Node(), layout.Of(c.Node()).EtcdConfig) {
+		b, _ := f.Within(bundle.MaxFile) // an unreadable file sets nothing
+		for i, line := range strings.Split(string(b), "\n") {
+			if v, ok := strings.CutPrefix(line, quotaFlag+":"); ok && q.set(strings.Trim(v, ` "'`)) {
+				q.Source, q.Ref, q.Text = f.Origin, f.Line(i+1), line
+				return true
+			}
 		}
 	}
 	return false

@@ -11,10 +11,13 @@ import (
 	"time"
 
 	"coldplane/analyze"
+	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/kubeadm"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/bound"
+	"coldplane/internal/distro"
+	"coldplane/internal/layout"
 )
 
 // A Dir is one etcd data directory on a node's host.
@@ -75,7 +78,7 @@ func (d *Dir) Newest() time.Time {
 // Dirs are the data directories of one node, the one in use first.
 type Dirs []*Dir
 
-// InUse returns the directory the etcd manifest mounts, or nil.
+// InUse returns the directory that the node's etcd is configured with, or nil.
 func (ds Dirs) InUse() *Dir {
 	for _, d := range ds {
 		if d.InUse {
@@ -97,7 +100,7 @@ func (ds Dirs) At(p string) *Dir {
 }
 
 // parents are directories whose children may be etcd data directories.
-var parents = []string{"/var/lib", "/var/lib/rancher/rke2/server/db", "/var/lib/rancher/k3s/server/db", "/data", "/opt", "/backup", "/srv", "/mnt", "/var/backups", "/root", "/etc/kubernetes/tmp", "/"}
+var parents = []string{"/var/lib", "/data", "/opt", "/backup", "/srv", "/mnt", "/var/backups", "/root", "/etc/kubernetes/tmp", "/"}
 
 // MaxDirs bounds the data directories looked at on one node.
 var MaxDirs = bound.New("etcd-directories", 32, "etcd data directories of one node")
@@ -107,7 +110,7 @@ var MaxDirs = bound.New("etcd-directories", 32, "etcd data directories of one no
 var OnNode = &analyze.Fact[Dirs]{
 	Name:  "etcddir.dirs",
 	Kinds: []bundle.Kind{bundle.KindDataDir},
-	Needs: []analyze.Need{staticpod.Manifests, kubeadm.Cluster},
+	Needs: []analyze.Need{staticpod.Manifests, kubeadm.Cluster, etcdservice.OnNode},
 	Compute: func(c *analyze.Ctx) (Dirs, error) {
 		n := c.Node()
 		var out Dirs
@@ -138,6 +141,10 @@ var OnNode = &analyze.Fact[Dirs]{
 		if cfg, err := kubeadm.Cluster.Get(c); err == nil && !cfg.External() && len(out) > 0 {
 			add(cfg.DataDir()).Known = true
 		}
+		l := layout.Of(n)
+		if p := configured(c, l); out.InUse() == nil && p != "" && n.HasDir(p+"/member") {
+			add(p).InUse = true
+		}
 		if n.StoreOnly {
 			add("/")
 		}
@@ -149,7 +156,11 @@ var OnNode = &analyze.Fact[Dirs]{
 				}
 			}
 		}
-		for _, parent := range parents {
+		search := parents
+		if l.DataDir != "" {
+			search = append([]string{path.Dir(l.EtcdDir)}, parents...)
+		}
+		for _, parent := range search {
 			fs, err := n.ReadDir(parent)
 			if err != nil {
 				continue
@@ -180,6 +191,20 @@ var OnNode = &analyze.Fact[Dirs]{
 		}
 		return out, nil
 	},
+}
+
+// configured returns the data directory of an etcd that no manifest describes: the
+// distribution's own, or that of a systemd service.
+func configured(c *analyze.Ctx, l *distro.Layout) string {
+	if !l.Kubeadm {
+		return l.EtcdDir
+	}
+	if s, err := etcdservice.OnNode.Get(c); err == nil && s != nil {
+		if f, ok := s.Setting("data-dir"); ok && !f.Dynamic {
+			return f.Value
+		}
+	}
+	return ""
 }
 
 // otherPods notes which directories belong to other pods than the cluster's etcd. A

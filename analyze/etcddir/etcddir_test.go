@@ -154,7 +154,7 @@ func TestServersOfOtherDistributions(t *testing.T) {
 		ds, err := dirs(t, map[string]string{p[1:] + "/member/snap/db": "1", p[1:] + "/member/wal/" + wal: "1"})
 		if err != nil {
 			t.Errorf("%s: %v", p, err)
-		} else if diff := cmp.Diff([]string{p + " member"}, paths(ds)); diff != "" {
+		} else if diff := cmp.Diff([]string{p + " used member"}, paths(ds)); diff != "" {
 			t.Errorf("(-want +got)\n%s", diff)
 		}
 	}

@@ -9,6 +9,8 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/distro"
+	"coldplane/internal/layout"
 )
 
 // A Service is an etcd service as its files configure it.
@@ -44,13 +46,6 @@ func (s *Service) Client() string {
 	return strings.NewReplacer("//0.0.0.0", "//127.0.0.1", "//[::]", "//[::1]").Replace(urls[0])
 }
 
-// files are where distributions, kubespray and etcd's own examples put the
-// configuration of the service.
-var files = []string{
-	"/etc/etcd.env", "/etc/etcd/etcd.env", "/etc/etcd/etcd.conf", "/etc/default/etcd", "/etc/sysconfig/etcd",
-	"/usr/lib/systemd/system/etcd.service", "/lib/systemd/system/etcd.service", "/etc/systemd/system/etcd.service",
-}
-
 // OnNode is the etcd service of a node, nil when no file speaks of one: most
 // nodes have none.
 var OnNode = &analyze.Fact[*Service]{
@@ -60,14 +55,10 @@ var OnNode = &analyze.Fact[*Service]{
 		n := c.Node()
 		s := &Service{}
 		found := false
-		var list []*bundle.File
-		for _, p := range files {
-			if f, err := n.Stat(p); err == nil && f.Mode.IsRegular() {
-				list = append(list, f)
+		for _, f := range layout.Glob(n, distro.EtcdService...) {
+			if f, _ = n.Stat(f.Origin); f == nil || !f.Mode.IsRegular() {
+				continue
 			}
-		}
-		list = append(list, n.Glob("/etc/systemd/system/etcd.service.d/*.conf")...)
-		for _, f := range list {
 			b, err := f.Within(bundle.MaxFile)
 			if err != nil {
 				return nil, err

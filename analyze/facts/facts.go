@@ -17,23 +17,6 @@ import (
 	"coldplane/report"
 )
 
-// Kubeadm reports whether a node is laid out by kubeadm or something like it;
-// what names the distribution when it is not.
-func Kubeadm(c *analyze.Ctx) (ok bool, what string) {
-	n := c.Node()
-	for _, d := range []struct{ path, name string }{
-		{"/etc/rancher/k3s", "k3s"}, {"/var/lib/rancher/k3s", "k3s"},
-		{"/etc/rancher/rke2", "RKE2"}, {"/var/lib/rancher/rke2", "RKE2"},
-		{"/etc/kubernetes/static-pod-resources", "OpenShift"},
-		{"/var/snap/microk8s", "MicroK8s"}, {"/system/state/config.yaml", "Talos"},
-	} {
-		if _, err := n.Stat(d.path); err == nil {
-			return false, d.name + " lays its files out differently"
-		}
-	}
-	return true, ""
-}
-
 // Mixed says that an input is of several clusters.
 func Mixed(c *analyze.Ctx) string {
 	cs, err := identity.OfSet.Get(c)

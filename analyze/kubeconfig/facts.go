@@ -13,6 +13,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/bound"
+	"coldplane/internal/distro"
+	"coldplane/internal/layout"
 )
 
 // MaxFiles bounds how many kubeconfigs of a node are read.
@@ -90,11 +92,12 @@ var Files = &analyze.Fact[*Node]{
 			}
 		}
 		paths := []string{}
-		for _, g := range []string{"/etc/kubernetes/*.conf", "/root/.kube/config", "/home/*/.kube/config"} {
-			for _, f := range n.Glob(g) {
-				paths = append(paths, f.Origin)
-			}
+		l := layout.Of(n)
+		for _, f := range layout.Glob(n, slices.Concat(distro.Kubeadm.Kubeconfigs, l.Kubeconfigs, []string{"/root/.kube/config", "/home/*/.kube/config"})...) {
+			paths = append(paths, f.Origin)
 		}
+		// No bundle holds a distribution's secret directory, and a node answers as its bundle does.
+		out.Uses = slices.DeleteFunc(out.Uses, func(u Use) bool { return distro.Secret(u.Path) })
 		named := map[string]bool{}
 		for _, u := range out.Uses {
 			paths, named[u.Path] = append(paths, u.Path), true
@@ -113,6 +116,9 @@ var Files = &analyze.Fact[*Node]{
 			if err == nil {
 				var cfg *Config
 				if cfg, err = Read(f); err == nil {
+					if !l.Kubeadm && path.Base(p) == "kubelet.conf" {
+						cfg.Role = Kubelet
+					}
 					out.Configs = append(out.Configs, cfg)
 					continue
 				}

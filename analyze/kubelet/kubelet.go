@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
+	"coldplane/internal/layout"
 )
 
 // Paths kubeadm uses: cmd/kubeadm/app/constants and the kubelet unit of the
@@ -281,6 +282,9 @@ var StaticPods = &analyze.Fact[StaticPodPath]{
 	Kinds: []bundle.Kind{bundle.KindKubelet},
 	Needs: []analyze.Need{File, CommandLine},
 	Compute: func(c *analyze.Ctx) (StaticPodPath, error) {
+		if l := layout.Of(c.Node()); !l.Kubeadm && l.StaticPods != "" {
+			return StaticPodPath{Path: l.StaticPods}, nil
+		}
 		out := StaticPodPath{Path: DefaultStaticPods}
 		if cfg, err := File.Get(c); err == nil {
 			out = StaticPodPath{Ref: cfg.Ref("/staticPodPath")}

@@ -12,13 +12,14 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/unpack"
+	"coldplane/internal/layout"
 	"coldplane/internal/lazyregexp"
 )
 
 // places are where people put saved logs besides the paths a node or a bundle
 // gives them: at the top of what they send, beside the system's logs, in Docker's store.
 var places = []string{"/*", "/logs/*", "/log/*", "/var/log/*", "/var/log/containers/*", "/var/log/kubernetes/*", "/var/lib/docker/containers/*/*-json.log*",
-	"/var/lib/rancher/*/agent/containerd/containerd.log", "/var/lib/rancher/*/agent/logs/kubelet.log", "/etcdctl/*snapshot*", "/etcdctl/*restore*"}
+	"/etcdctl/*snapshot*", "/etcdctl/*restore*"}
 
 // loose finds logs by their content among the files no other name claims. Those
 // beyond MaxFiles are not looked into.
@@ -32,7 +33,7 @@ func loose(n *bundle.Node, claimed []*Stream) (out []*Stream, beyond []*bundle.F
 		seen[s.File.Resolved] = true
 	}
 	looked := 0
-	for _, p := range places {
+	for _, p := range append(layout.Of(n).Logs, places...) {
 		for _, f := range n.Glob(p) {
 			if g, err := n.Stat(f.Origin); err != nil || !g.Mode.IsRegular() || seen[g.Resolved] {
 				continue // a directory, or a link to a log that was found

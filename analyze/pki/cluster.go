@@ -95,9 +95,11 @@ func (c *Cluster) check(n *Node, cr *Credential) {
 			add(otherAnchor(n, cr))
 		}
 		if cas == nil {
-			add(n.CA(ClusterCA))
+			add(n.ServingCA())
 			assumed = true
 		}
+	case Serving:
+		add(n.ServingCA())
 	case APIServerEtcd:
 		add(n.CA(EtcdCA))
 		if cas == nil {
@@ -128,7 +130,7 @@ func (c *Cluster) check(n *Node, cr *Credential) {
 		}
 	case FrontProxy:
 		add(n.CA(FrontProxyCA))
-	case KubeconfigClient, KubeletClient:
+	case KubeconfigClient, KubeletClient, Client:
 		if foreign(n, cr) {
 			return
 		}
@@ -171,7 +173,7 @@ func kubeadmConfig(a *CA) bool {
 // sameCluster reports whether a CA file has a CA in common with the cluster
 // CA of the node, or of any node where this one has none.
 func (c *Cluster) sameCluster(n *Node, a *CA) bool {
-	if own := n.CA(ClusterCA); own != nil {
+	if own := n.ServingCA(); own != nil {
 		return own.Shares(a)
 	}
 	return true
@@ -195,7 +197,7 @@ func foreign(n *Node, cr *Credential) bool {
 	if cr.Config == nil || cr.Config.Role != "copy" && cr.Config.Role != "other" {
 		return false
 	}
-	own := n.CA(ClusterCA)
+	own := n.ServingCA()
 	for _, a := range n.CAs {
 		if a.Role == ConfigCA && a.Config == cr.Config {
 			return own == nil || !own.Shares(a)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"coldplane/analyze"
@@ -12,6 +13,8 @@ import (
 	"coldplane/analyze/kubelet"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/distro"
+	"coldplane/internal/layout"
 )
 
 // PKIDir is kubeadm's certificate directory.
@@ -24,8 +27,16 @@ var Files = &analyze.Fact[*Node]{
 	Needs: []analyze.Need{KeyIndex, staticpod.Manifests, etcdservice.OnNode, kubeconfig.Files, kubelet.File, kubelet.CommandLine},
 	Holds: []analyze.Need{kubeconfig.Files},
 	Compute: func(c *analyze.Ctx) (*Node, error) {
+		l := layout.Of(c.Node())
+		if l.PKIDir == "" { // whatever lies in kubeadm's places is still listed
+			l = distro.Kubeadm.Default()
+		}
+		if f, err := c.Node().Stat(l.PKIDir); err == nil && slices.Contains(l.MorePKI, f.Resolved) {
+			l.PKIDir = f.Resolved // kubespray links pki to ssl
+		}
 		b := &builder{
-			out:    &Node{Node: c.Node(), HasPKI: c.Node().HasDir(PKIDir)},
+			layout: l,
+			out:    &Node{Node: c.Node(), HasPKI: c.Node().HasDir(l.PKIDir), splitCA: slices.ContainsFunc(l.CAs, func(a distro.CA) bool { return CARole(a.Role) == RootCA })},
 			reader: &reader{node: c.Node(), files: map[string]*Source{}},
 			used:   map[string]bool{},
 		}
@@ -55,7 +66,7 @@ var Files = &analyze.Fact[*Node]{
 		b.kubelet(cfg, flags)
 		b.caPairs()
 		if n := b.unused(c); n > 0 {
-			c.Beyond(MaxFiles, fmt.Sprintf("%d more files or directories below %s were not read; nobody was seen to use them", n, PKIDir))
+			c.Beyond(MaxFiles, fmt.Sprintf("%d more files or directories below %s were not read; nobody was seen to use them", n, l.PKIDir))
 		}
 		if len(b.out.Credentials)+len(b.out.CAs)+len(b.out.Unused)+len(b.out.SA) == 0 {
 			return nil, analyze.Missing(bundle.KindPKI, c.Node().Name, bundle.NotCollected, "")
@@ -67,9 +78,10 @@ var Files = &analyze.Fact[*Node]{
 // A builder gathers the credentials of one node.
 type builder struct {
 	*reader
-	out  *Node
-	used map[string]bool // paths somebody was seen to use, also after links
-	pod  map[string]*staticpod.Pod
+	layout *distro.Layout
+	out    *Node
+	used   map[string]bool // paths somebody was seen to use, also after links
+	pod    map[string]*staticpod.Pod
 }
 
 func (b *builder) use(p string) *Source {
@@ -236,59 +248,48 @@ func (b *builder) credential(r Role, s *Source) *Credential {
 	return c
 }
 
-// standard is what kubeadm keeps in its certificate directory:
-// cmd/kubeadm/app/phases/certs/certlist.go.
-var standard = []struct {
-	name, component string
-	role            Role
-	server, client  bool
-}{
-	{"apiserver", staticpod.APIServer, APIServer, true, false},
-	{"apiserver-etcd-client", staticpod.APIServer, APIServerEtcd, false, true},
-	{"apiserver-kubelet-client", staticpod.APIServer, APIServerKubelet, false, true},
-	{"front-proxy-client", staticpod.APIServer, FrontProxy, false, true},
-	{"etcd/server", staticpod.Etcd, EtcdServer, true, true},
-	{"etcd/peer", staticpod.Etcd, EtcdPeer, true, true},
-	{"etcd/healthcheck-client", "", EtcdHealthcheck, false, true},
+// purpose says whether a certificate of a role is presented to clients, and to servers.
+func purpose(r Role) (server, client bool) {
+	for _, p := range pairs {
+		if p.role == r {
+			return p.server, p.client
+		}
+	}
+	return r == Serving, r != Serving
 }
 
-var standardCAs = []struct {
-	name, component string
-	role            CARole
-}{
-	{"ca", staticpod.APIServer, ClusterCA},
-	{"etcd/ca", staticpod.Etcd, EtcdCA},
-	{"etcd/ca", staticpod.Etcd, EtcdPeerCA},
-	{"front-proxy-ca", staticpod.APIServer, FrontProxyCA},
+// overridden reports whether a manifest says which file a component uses in a role, so that
+// the distribution's default does not count. kubeadm's manifests name all of theirs.
+func (b *builder) overridden(component string, named bool) bool {
+	return b.pod[component] != nil && (b.layout.Kubeadm || named)
 }
 
-// defaults adds kubeadm's files by their names where no manifest says what
+// defaults adds the distribution's files by their names where no manifest says what
 // its component uses. A file whose component uses another one is not judged.
 func (b *builder) defaults() {
-	for _, s := range standard {
-		p := PKIDir + "/" + s.name + ".crt"
-		if b.pod[s.component] != nil || b.used[p] {
+	for _, s := range b.layout.Certs {
+		name, role := b.layout.PKIPath(s.Name), Role(s.Role)
+		p := name + ".crt"
+		if b.overridden(s.User, role != Client && len(b.out.ByRole(role)) > 0) || b.used[p] || b.source(p).Err != nil {
 			continue
 		}
-		if src := b.source(p); src.Err == nil {
-			c := b.credential(s.role, b.use(p))
-			c.Server, c.Client = s.server, s.client
-			c.Key = b.key(PKIDir + "/" + s.name + ".key")
+		c := b.credential(role, b.use(p))
+		c.Server, c.Client = purpose(role)
+		c.Key = b.key(name + ".key")
+		if !b.layout.Kubeadm {
+			c.Users = []Use{{Process: s.User}}
 		}
 	}
-	for _, s := range standardCAs {
-		p := PKIDir + "/" + s.name + ".crt"
-		if b.pod[s.component] != nil {
-			continue
-		}
-		if src := b.source(p); src.Err == nil {
-			b.out.CAs = append(b.out.CAs, &CA{Role: s.role, Node: b.node, Source: b.use(p)})
+	for _, s := range b.layout.CAs {
+		p, role := b.layout.PKIPath(s.Name)+".crt", CARole(s.Role)
+		if !b.overridden(s.User, b.out.CA(role) != nil) && b.source(p).Err == nil {
+			b.out.CAs = append(b.out.CAs, &CA{Role: role, Node: b.node, Source: b.use(p)})
 		}
 	}
-	if p := PKIDir + "/sa.pub"; b.pod[staticpod.APIServer] == nil && b.source(p).Err == nil {
+	if p := b.layout.PKIPath("sa.pub"); b.pod[staticpod.APIServer] == nil && b.source(p).Err == nil {
 		b.out.SA = append(b.out.SA, &SAKey{Source: b.use(p)})
 	}
-	if p := PKIDir + "/sa.key"; b.pod[staticpod.APIServer] == nil && b.pod[staticpod.ControllerManager] == nil {
+	if p := b.layout.PKIPath("sa.key"); b.pod[staticpod.APIServer] == nil && b.pod[staticpod.ControllerManager] == nil {
 		if k := b.key(p); k.State == KeyKnown || k.State == KeyRedacted {
 			b.out.SA = append(b.out.SA, &SAKey{Signing: true, Key: k})
 		}
@@ -298,11 +299,24 @@ func (b *builder) defaults() {
 // unused lists what lies below the PKI directory and nobody was seen to use, and
 // counts those it did not read.
 func (b *builder) unused(c *analyze.Ctx) (left int) {
-	files, left := b.walk(PKIDir)
+	files, left := b.walk(b.layout.PKIDir)
+	for _, dir := range b.layout.MorePKI {
+		if !slices.Contains(distro.Kubeadm.MorePKI, dir) { // the kubelet keeps its old certificates there
+			more, n := b.walk(dir)
+			files, left = append(files, more...), left+n
+		}
+	}
+	for _, f := range layout.Glob(b.node, b.layout.LoosePKI...) {
+		if slices.Contains(bundle.Certificates, path.Ext(f.Name())) {
+			files = append(files, f.Origin)
+		}
+	}
+	listed := map[string]bool{}
 	for _, p := range files {
 		if b.files[p] == nil && len(b.files) >= MaxFiles.Get() {
 			left++
-		} else if s := b.source(p); !b.used[s.Path] && !b.used[s.Resolved] {
+		} else if s := b.source(p); !b.used[s.Path] && !b.used[s.Resolved] && !listed[s.Resolved] && !strings.HasSuffix(p, "-key.pem") {
+			listed[s.Resolved] = s.Resolved != ""
 			b.out.Unused = append(b.out.Unused, s)
 			var m *bundle.MissingError
 			if errors.As(s.Err, &m) && m.Reason != bundle.Absent {
@@ -323,7 +337,7 @@ func (n *Node) CAKey(p string) Key {
 	return Key{State: KeyUnknown, Path: p}
 }
 
-// CAPairs returns the CAs of kubeadm's directory, and the one the
+// CAPairs returns the CAs of the distribution, and the one the
 // controller-manager signs with, beside their keys.
 func (n *Node) CAPairs() []*Credential { return n.caPairs }
 
@@ -336,13 +350,14 @@ func (b *builder) caPairs() {
 			done[c.Source.Path] = true
 		}
 	}
-	for _, s := range standardCAs {
-		p := PKIDir + "/" + s.name + ".crt"
+	for _, s := range b.layout.CAs {
+		name := b.layout.PKIPath(s.Name)
+		p := name + ".crt"
 		if done[p] || b.source(p).Err != nil {
 			continue
 		}
 		done[p] = true
-		c := &Credential{Role: SigningCA, Node: b.node, Source: b.use(p), Key: b.key(PKIDir + "/" + s.name + ".key")}
+		c := &Credential{Role: SigningCA, Node: b.node, Source: b.use(p), Key: b.key(name + ".key")}
 		if cs := c.Source.Certificates(); len(cs) > 0 {
 			c.Leaf, c.Rest = cs[0], cs[1:]
 		}

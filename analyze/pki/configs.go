@@ -2,6 +2,7 @@ package pki
 
 import (
 	"path"
+	"slices"
 
 	"coldplane/analyze/kubeconfig"
 	"coldplane/analyze/kubelet"
@@ -31,6 +32,9 @@ func (b *builder) kubeconfigs(n *kubeconfig.Node) {
 		}
 		if c.Auth != kubeconfig.AuthCert {
 			continue
+		}
+		if !b.layout.Kubeadm && !c.Cert.Inline && slices.ContainsFunc(b.out.Credentials, func(o *Credential) bool { return o.Source.Path == c.Cert.Path }) {
+			continue // one of the distribution's own
 		}
 		role := KubeconfigClient
 		if c.Role == kubeconfig.Kubelet && !c.Cert.Inline {

@@ -27,6 +27,8 @@ const (
 	KubeletServing    Role = "kubelet-serving"
 	KubeletClient     Role = "kubelet-client"
 	KubeconfigClient  Role = "kubeconfig"
+	Client            Role = "client"             // another client of the API server that the distribution issues a certificate to
+	Serving           Role = "serving"            // another serving certificate of the distribution
 	SigningCA         Role = "cluster-signing-ca" // the CA with which certificates are issued in the cluster
 )
 
@@ -197,6 +199,16 @@ type Node struct {
 	HasPKI      bool      // the PKI directory was collected
 
 	caPairs []*Credential
+	splitCA bool // servers and clients have CAs of their own
+}
+
+// ServingCA returns the CA by which clients verify the API server, or nil. With kubeadm it
+// is the cluster CA; k3s and RKE2 have a separate one.
+func (n *Node) ServingCA() *CA {
+	if n.splitCA {
+		return n.CA(RootCA)
+	}
+	return n.CA(ClusterCA)
 }
 
 // ByRole returns the credentials of a role.

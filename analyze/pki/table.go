@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/kubeconfig"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
+	"coldplane/internal/layout"
 	"coldplane/report"
 )
 
@@ -89,6 +90,9 @@ func (t *tableOf) without(c *analyze.Ctx) {
 	}
 	for _, b := range k.Broken {
 		add(b.Path, path.Base(b.Path), b.Err)
+	}
+	if !layout.Of(t.n.Node).Kubeadm {
+		return
 	}
 	for _, x := range expected {
 		if _, err := t.n.Node.Stat(x.path); bundle.IsAbsent(err) && len(t.n.ByRole(x.beside)) > 0 {

@@ -262,6 +262,9 @@ func (p *Pod) Setting(name string) (Flag, bool) {
 			return Flag{Container: e.Container, Name: name, Value: e.Value, Dynamic: e.Dynamic, Ref: e.Ref, env: e.Name}, true
 		}
 	}
+	if f, ok := p.Flag("config-file"); ok && f.Value != "" { // as on RKE2: any setting may be in the file
+		return Flag{Container: f.Container, Name: name, Dynamic: true, Ref: f.Ref}, true
+	}
 	return Flag{}, false
 }
 

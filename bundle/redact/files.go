@@ -299,7 +299,14 @@ func byFlag(name string) verdict {
 func Arguments(b []byte) {
 	defer settle(b)
 	f := harmlessFlags()
+	secretNext := false // the previous line ended in a secret's flag: k3s's installer writes one word a line
 	lines(b, func(line []byte) {
+		secret := secretNext
+		words := bytes.FieldsFunc(line, func(r rune) bool { return r < 0x80 && sep(byte(r)) })
+		secretNext = len(words) > 0 && SecretFlag(string(words[len(words)-1]))
+		if secret && len(words) > 0 && !bytes.HasPrefix(words[0], []byte("--")) && (line[0] == ' ' || line[0] == '\t') {
+			mask(words[0])
+		}
 		name, value, ok := bytes.Cut(line, []byte("="))
 		trimmed := bytes.TrimSpace(name)
 		switch {
@@ -313,10 +320,20 @@ func Arguments(b []byte) {
 			argWords(f, line)
 		case unitKept[string(trimmed)]:
 			Check(value)
+		case keptVariable(trimmed):
+			f.value(value)
+		case callsSecret(trimmed):
+			mask(value)
 		default:
 			argWords(f, value)
 		}
 	})
+}
+
+// keptVariable reports a variable that stands for a flag of etcd whose value is kept.
+func keptVariable(name []byte) bool {
+	flag, ok := strings.CutPrefix(strings.TrimPrefix(string(name), "export "), "ETCD_")
+	return ok && harmlessFlags().kept(strings.ToLower(strings.ReplaceAll(flag, "_", "-")))
 }
 
 var sectionLine = lazyregexp.New(`^\[[A-Za-z]{1,40}\]$`)
@@ -351,7 +368,9 @@ func argWords(f *flagSet, b []byte) {
 			keepNext = false
 			continue
 		default:
-			if name, rest, ok := bytes.Cut(w, []byte("=")); ok && variable(name) && len(rest) > 0 && (rest[0] == '-' || rest[0] == '/') {
+			if name, rest, ok := bytes.Cut(w, []byte("=")); ok && variable(name) && keptVariable(name) {
+				f.value(rest)
+			} else if ok && variable(name) && len(rest) > 0 && !callsSecret(name) && (rest[0] == '-' || rest[0] == '/') {
 				f.argument(rest)
 			} else if ok && variable(name) && len(rest) == 0 && i < len(b) && (b[i] == '"' || b[i] == '\'') {
 				// NAME= before a quoted value
@@ -370,7 +389,7 @@ func variable(b []byte) bool {
 	return len(b) <= 64 && variableName.Match(b) && !looksRandom(b)
 }
 
-var variableName = lazyregexp.New(`^[A-Za-z_][A-Za-z_.-]*[0-9]{0,3}$`)
+var variableName = lazyregexp.New(`^(?:K3S_|RKE2_|K0S_)?[A-Za-z_][A-Za-z_.-]*[0-9]{0,3}$`)
 
 func sep(c byte) bool {
 	return c == ' ' || c == '\t' || c == '"' || c == '\'' || c == '\r' || c == '\\'

@@ -98,6 +98,7 @@ var programs = map[string]bool{
 	"kube-apiserver": true, "kube-controller-manager": true, "kube-scheduler": true, "kube-proxy": true, "kubelet": true, "etcd": true, "coredns": true,
 	"containerd": true, "crio": true, "dockerd": true, "keepalived": true, "haproxy": true, "kube-vip": true, "sh": true, "bash": true, "-c": true, "-conf": true, "manager": true,
 	"cri-dockerd": true, "containerd-shim-runc-v2": true, "systemd": true, "chronyd": true, "ntpd": true,
+	"k3s": true, "rke2": true, "k0s": true, "server": true, "agent": true, "controller": true, "worker": true,
 }
 
 // argument masks what is not known to be harmless in one argument of a command,
@@ -184,10 +185,10 @@ func Args(args []string) []string {
 }
 
 // SecretFlag reports a flag, without its value, whose value is a secret even where it looks
-// like a path.
+// like a path. -t is the token of k3s and RKE2.
 func SecretFlag(flag string) bool {
 	name := strings.TrimLeft(flag, "-")
-	return name != flag && plainFlag([]byte(name)) && !harmlessFlags().kept(name) && callsSecret([]byte(name))
+	return flag == "-t" || name != flag && plainFlag([]byte(name)) && !harmlessFlags().kept(name) && callsSecret([]byte(name))
 }
 
 // arguments is Args in place.

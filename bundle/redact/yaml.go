@@ -32,6 +32,7 @@ const (
 	dropScalar     verdict = iota // masked
 	keepScalar                    // stays
 	argScalar                     // one argument of a command: by the flags' list
+	passedScalar                  // a flag without its dashes
 	flagValue                     // the value of a flag that is kept
 	configText                    // a text that is YAML itself, taken apart the same way
 	keepChecked                   // stays unless it has a secret's shape
@@ -239,6 +240,8 @@ func (y *yamlMasker) treat(text []byte, v verdict) {
 		if !y.flags.script(text) {
 			y.flags.argument(bytes.TrimRight(text, "\n"))
 		}
+	case passedScalar:
+		y.flags.passed(text)
 	case flagValue:
 		y.flags.value(text)
 	case keepChecked:

@@ -24,7 +24,7 @@ func newCerts(e *env, g *globals) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "certs INPUT...",
 		Short: "Show every certificate: expiry, trust, key, who uses it",
-		Long: `Show every certificate of the inputs: kubeadm's, those in kubeconfigs and
+		Long: `Show every certificate of the inputs: the distribution's, those in kubeconfigs and
 their copies in home directories, the kubelet's, CA bundles, and files nobody
 uses. Dates are judged at the time of collection (or --as-of). CHAIN says
 whether the CA that the verifier's own flag names accepts the certificate, KEY

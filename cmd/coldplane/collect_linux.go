@@ -343,7 +343,11 @@ func finishCollect(ctx context.Context, e *env, g *globals, rep collect.Report, 
 	if !rep.Found && rep.Status != archive.Interrupted && !g.quiet {
 		e.warn("nothing of Kubernetes or etcd was found: run it as root on a control-plane node, or name with --root where its disk is mounted")
 	}
-	if rep.Found && rep.Status == archive.Degraded && !e.root && !g.quiet {
+	if rep.Found && len(rep.Missing) > 0 && !g.quiet {
+		e.warn("not found: " + visible(strings.Join(rep.Missing, ", ")))
+	}
+	failed := slices.ContainsFunc(rep.Results, func(r archive.Result) bool { return r.Outcome == archive.Partial || r.Outcome == archive.Failure })
+	if rep.Found && failed && !e.root && !g.quiet {
 		e.warn("not run as root: what only root may read is missing")
 	}
 	if rep.Status == archive.Interrupted {

@@ -8,11 +8,14 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"coldplane/internal/distro"
 )
 
 // evidenceDirs are where a running system keeps what is evidence. Below its own
 // root everything else may be written to.
-var evidenceDirs = []string{"/etc/kubernetes", "/var/lib/etcd", "/var/lib/kubelet", "/var/log", "/etc/containerd", "/etc/crio"}
+var evidenceDirs = []string{"/etc/kubernetes", "/var/lib/etcd", "/var/lib/kubelet", "/var/log", "/etc/containerd", "/etc/crio",
+	"/etc/rancher", distro.K3s.DataDir, distro.RKE2.DataDir, "/etc/k0s", distro.K0s.DataDir}
 
 // keepInputs refuses a command line that has something written into what it reads.
 func keepInputs(c *cobra.Command, args []string) error {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"coldplane/analyze/etcdstore"
+	"coldplane/analyze/facts"
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/decode/yamldoc"
 	"coldplane/rules/recipe"
@@ -38,6 +39,14 @@ func sayRestorable(say func(name, format string, a ...any), run func(command str
 			say("last resort", "the pages fit together, so --skip-hash-check would restore it, with whatever was changed in it")
 		}
 		say("objects", "what can be read of it comes out one type at a time: coldplane get TYPE %s -A -o yaml", recipe.Quote(p))
+		return
+	}
+	if server := recipe.ServerOf(facts.DistributionOf(objectsOf(p, s))); server != nil {
+		for i, step := range server.Restore(p) {
+			if say(fmt.Sprintf("step %d", i+1), "%s", step.Text); step.Command != "" {
+				run(step.Command)
+			}
+		}
 		return
 	}
 	say("step 1", "on every control-plane node move kube-apiserver.yaml, then the controller-manager's and the scheduler's manifest, then etcd.yaml out of the static-pod directory")

@@ -2,18 +2,18 @@ package blame
 
 import (
 	"iter"
-	"slices"
 	"strings"
 
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/layout"
 )
 
 // serverArgs returns the flags that the configuration of k3s or RKE2 passes to the component,
 // each with the file that holds it.
 func (l *loader) serverArgs() iter.Seq2[staticpod.Flag, *bundle.File] {
 	return func(yield func(staticpod.Flag, *bundle.File) bool) {
-		for _, source := range slices.Concat(l.node.Glob("/etc/rancher/*/config.yaml"), l.node.Glob("/etc/rancher/*/config.yaml.d/*.yaml")) {
+		for _, source := range layout.Glob(l.node, layout.Of(l.node).ConfigFiles...) {
 			b, err := source.Bytes(maxFile)
 			if err != nil {
 				continue

@@ -11,7 +11,7 @@ import (
 
 // A Distribution is one way to lay out a control-plane node. Paths are absolute or begin
 // with $D, the data directory, which Find fills in. Lists of files may hold patterns of
-// path.Match in their last element.
+// path.Match.
 type Distribution struct {
 	Name, Title string // "rke2", "RKE2"
 	Kubeadm     bool   // kubeadm creates the control plane, so its checks and commands apply
@@ -22,12 +22,11 @@ type Distribution struct {
 	OSImage   string   // part of a Node's OS image
 	NodeLabel string
 
-	Units     []string // systemd units, the server's first
-	Processes []string // command names
-	DataDir   string   // $D
-	Config    string   // YAML whose keys are the server's flags; drop-ins are in Config+".d"
-	Files     []string // other YAML configuration
-	EnvFiles  []string
+	Units    []string // systemd units, the server's first
+	DataDir  string   // $D
+	Config   string   // YAML whose keys are the server's flags; drop-ins are in Config+".d"
+	Files    []string // other YAML configuration
+	EnvFiles []string
 
 	PKIDir      string   // all of it holds certificates and keys
 	MorePKI     []string // other such directories

@@ -16,6 +16,7 @@ type FS interface {
 // A Layout is a distribution as one node has it: $D is filled in.
 type Layout struct {
 	Distribution
+	Recognised bool // false when kubeadm is only assumed
 	// ConfigFiles and ServiceFiles are the files that configure the server, in the order
 	// they apply: its YAML, and its units, drop-ins and environment files.
 	ConfigFiles, ServiceFiles []string
@@ -32,17 +33,14 @@ func (d *Distribution) Default() *Layout { return &Layout{Distribution: d.in(d.D
 // Find recognises the distribution of a node and reads where it keeps its data. A node
 // that shows none is taken for kubeadm's.
 func Find(fs FS) *Layout {
-	kubeadm := len(fs.Glob(Kubeadm.StaticPods+"/kube-apiserver.yaml")) > 0
 	best, most := Kubeadm.Default(), 0
 	for _, d := range All {
-		if kubeadm && !d.Kubeadm { // the other one's files are leftovers
-			continue
-		}
 		l := d.configured(fs)
 		if n := l.traces(fs); n > most {
 			best, most = l, n
 		}
 	}
+	best.Recognised = most > 0
 	return best
 }
 
@@ -76,11 +74,11 @@ func (d *Distribution) configured(fs FS) *Layout {
 	for flag, value := range service {
 		l.settings[flag] = value
 	}
-	if d.DataDir == "" {
-		l.Distribution = d.in("")
+	l.Distribution = d.in(absolute(l.Setting("data-dir"), d.DataDir))
+	if d.DataDir == "" { // the settings are etcd's, or none
+		l.DataDir = ""
 		return l
 	}
-	l.Distribution = d.in(absolute(l.Setting("data-dir"), d.DataDir))
 	if dir := absolute(l.Setting("etcd-snapshot-dir"), ""); dir != "" {
 		l.Snapshots = append(l.Snapshots, dir+"/*")
 	}

@@ -8,11 +8,13 @@ const (
 )
 
 // All are the known distributions. Among equally good matches the first wins.
-var All = []*Distribution{Talos, OpenShift, RKE2, K3s, K0s, MicroK8s, Kubespray, Kubeadm}
+var All = []*Distribution{Kubeadm, Kubespray, Talos, OpenShift, RKE2, K3s, K0s, MicroK8s}
 
 // Kubeadm follows cmd/kubeadm/app/phases/certs/certlist.go of kubernetes/kubernetes.
 var Kubeadm = &Distribution{
 	Name: "kubeadm", Title: "kubeadm", Kubeadm: true,
+	Marks: []string{"/etc/kubernetes/manifests/kube-apiserver.yaml", "/etc/kubernetes/manifests/kube-controller-manager.yaml",
+		"/etc/kubernetes/manifests/kube-scheduler.yaml", "/etc/kubernetes/pki/apiserver.crt", "/etc/kubernetes/admin.conf"},
 	PKIDir:  "/etc/kubernetes/pki",
 	MorePKI: []string{"/var/lib/kubelet/pki"},
 	Certs: []Cert{
@@ -38,14 +40,25 @@ var Kubeadm = &Distribution{
 	CRISocket:   "/run/containerd/containerd.sock",
 }
 
+// EtcdService are the files that configure an etcd that systemd runs, in the order they
+// apply. Linux distributions, kubespray and etcd's own examples each have their place.
+var EtcdService = []string{
+	"/etc/etcd.env", "/etc/etcd/etcd.env", "/etc/etcd/etcd.conf", "/etc/default/etcd", "/etc/sysconfig/etcd",
+	"/usr/lib/systemd/system/etcd.service", "/lib/systemd/system/etcd.service", "/etc/systemd/system/etcd.service",
+	"/etc/systemd/system/etcd.service.d/*.conf",
+}
+
+// KubesprayEtcdPKI holds the certificates that kubespray issues for etcd, without kubeadm.
+const KubesprayEtcdPKI = "/etc/ssl/etcd/ssl"
+
 // Kubespray runs kubeadm, with etcd as a systemd service by default.
 var Kubespray = func() *Distribution {
 	d := *Kubeadm
 	d.Name, d.Title = "kubespray", "kubespray"
-	d.Marks = []string{"/etc/kubernetes/kubelet.env", "/etc/etcd.env"}
+	d.Marks = append([]string{"/etc/kubernetes/kubelet.env", "/etc/etcd.env"}, d.Marks...)
 	d.Units = []string{"etcd", "etcd-events"}
 	d.EnvFiles = []string{"/etc/etcd.env", "/etc/etcd-events.env"}
-	d.MorePKI = []string{"/var/lib/kubelet/pki", "/etc/kubernetes/ssl", "/etc/ssl/etcd/ssl"}
+	d.MorePKI = []string{"/var/lib/kubelet/pki", "/etc/kubernetes/ssl", KubesprayEtcdPKI}
 	d.Snapshots = []string{"/var/backups/etcd-*/snapshot.db"}
 	d.Secrets = []string{"/etc/kubernetes/tokens"}
 	return &d
@@ -54,7 +67,6 @@ var Kubespray = func() *Distribution {
 // K3s follows pkg/daemons/control/deps, pkg/agent/config, pkg/configfilearg and pkg/etcd of k3s-io/k3s.
 var K3s = func() *Distribution {
 	d := rancher("k3s", "k3s", "k3s", "k3s-agent")
-	d.Processes = []string{"k3s", "k3s-server", "k3s-agent"}
 	d.EnvFiles = []string{"/etc/rancher/k3s/k3s.env"} // OpenRC
 	d.Logs = append(d.Logs, "/var/log/k3s.log")
 	return d
@@ -63,7 +75,6 @@ var K3s = func() *Distribution {
 // RKE2 embeds k3s, and runs the control plane in static pods.
 var RKE2 = func() *Distribution {
 	d := rancher("rke2", "RKE2", "rke2-server", "rke2-agent")
-	d.Processes = []string{"rke2"}
 	d.Files = []string{"/etc/rancher/rke2/rke2-pss.yaml", "/etc/rancher/rke2/audit-policy.yaml"}
 	d.StaticPods = "$D/agent/pod-manifests"
 	d.Logs = append(d.Logs, "$D/agent/logs/kubelet.log")
@@ -122,7 +133,7 @@ func rancher(name, title string, units ...string) *Distribution {
 // K0s runs the control plane as child processes of one service.
 var K0s = &Distribution{
 	Name: "k0s", Title: "k0s", Marks: []string{"/etc/k0s", "/var/lib/k0s"}, Version: "+k0s",
-	Units: []string{"k0scontroller", "k0sworker"}, Processes: []string{"k0s"}, DataDir: "/var/lib/k0s",
+	Units: []string{"k0scontroller", "k0sworker"}, DataDir: "/var/lib/k0s",
 	Files:   []string{"/etc/k0s/k0s.yaml"},
 	PKIDir:  "$D/pki",
 	MorePKI: []string{"$D/kubelet/pki"},
@@ -159,5 +170,5 @@ var (
 	OpenShift = &Distribution{Name: "openshift", Title: "OpenShift", NodeLabel: "node.openshift.io/os_id", OSImage: "Red Hat Enterprise Linux CoreOS",
 		Marks: []string{"/etc/kubernetes/static-pod-resources", "/var/log/pods/openshift-*"}}
 	MicroK8s = &Distribution{Name: "microk8s", Title: "MicroK8s", NodeLabel: "microk8s.io/cluster",
-		Marks: []string{"/var/snap/microk8s"}}
+		Marks: []string{"/var/snap/microk8s"}, Units: []string{"snap.microk8s.daemon-kubelite"}}
 )

@@ -2,6 +2,8 @@
 package layout
 
 import (
+	corev1 "k8s.io/api/core/v1"
+
 	"coldplane/bundle"
 	"coldplane/internal/distro"
 )
@@ -9,10 +11,17 @@ import (
 // Of returns the layout that a node's files show.
 func Of(n *bundle.Node) *distro.Layout { return distro.Find(files{n}) }
 
+// OfNodeObject returns the distribution that a Node object shows, or nil.
+func OfNodeObject(n *corev1.Node) *distro.Distribution {
+	return distro.OfNodeObject(n.Status.NodeInfo.KubeletVersion, n.Status.NodeInfo.OSImage, n.Labels)
+}
+
 // Glob returns the files of a node that match any of the patterns.
 func Glob(n *bundle.Node, patterns ...string) (out []*bundle.File) {
 	for _, p := range patterns {
-		out = append(out, n.Glob(p)...)
+		if p != "" {
+			out = append(out, n.Glob(p)...)
+		}
 	}
 	return out
 }

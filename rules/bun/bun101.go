@@ -15,6 +15,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/kinedb"
+	"coldplane/internal/layout"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -53,16 +54,21 @@ func evidenceMissing(p *analyze.Pass) error {
 		grave = grave || important
 	}
 	m, err := staticpod.Manifests.Try(p, n)
-	check(bundle.KindManifests, err, true)
-	_, err = running.Config.Try(p, nil)
-	check(bundle.KindKubeadmConfig, err, true)
-	_, err = kubelet.File.Try(p, n)
-	check(bundle.KindKubelet, err, false)
+	distribution := layout.Of(n)
+	if distribution.StaticPods != "" {
+		check(bundle.KindManifests, err, true)
+	}
+	if distribution.Kubeadm {
+		_, err = running.Config.Try(p, nil)
+		check(bundle.KindKubeadmConfig, err, true)
+		_, err = kubelet.File.Try(p, n)
+		check(bundle.KindKubelet, err, false)
+	}
 	_, err = cri.OnNode.Try(p, n)
 	check(bundle.KindCRI, err, false)
 	l, err := logs.OnNode.Try(p, n)
 	check(bundle.KindLogs, err, false)
-	if err == nil && !l.Has(signature.Kubelet) {
+	if err == nil && distribution.Kubeadm && !l.Has(signature.Kubelet) {
 		missing = append(missing, bundle.KindJournal)
 	}
 	if _, err := kinedb.OnNode.Try(p, n); err == nil {

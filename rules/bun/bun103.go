@@ -3,12 +3,14 @@ package bun
 import (
 	"bytes"
 	"fmt"
+	"slices"
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/layout"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -33,7 +35,8 @@ func secretsInside(p *analyze.Pass) error {
 	n := p.Node()
 	var keys []*bundle.File
 	redacted, files := 0, 0
-	for _, pattern := range []string{"/etc/kubernetes/pki/*.key", "/etc/kubernetes/pki/etcd/*.key", "/etc/kubernetes/*.conf", "/root/.kube/config", "/var/lib/kubelet/pki/*.pem", "/etc/ssl/etcd/ssl/*.pem"} {
+	l := layout.Of(n)
+	for _, pattern := range slices.Concat([]string{l.PKIPath("*.key"), l.PKIPath("etcd/*.key")}, l.Kubeconfigs, l.LoosePKI, []string{"/root/.kube/config", "/var/lib/kubelet/pki/*.pem", "/etc/ssl/etcd/ssl/*.pem"}) {
 		for _, f := range n.Glob(pattern) {
 			if !f.Mode.IsRegular() {
 				continue

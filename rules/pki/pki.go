@@ -3,6 +3,7 @@ package pki
 
 import (
 	"fmt"
+	"path"
 	"strings"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
+	"coldplane/internal/distro"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -53,6 +55,20 @@ func usedBy(c *creds.Credential) string {
 
 // renewSteps is how certificates are renewed, also when the API server is down.
 func renewSteps(n *creds.Node, c *creds.Credential) []report.Step {
+	if selfIssued(c) {
+		return []report.Step{
+			{Text: "On every control-plane node, move the certificate and its key away. The component creates new ones when it starts, and never renews them.",
+				Command: "mv " + recipe.Quote(strings.TrimSuffix(c.Source.Path, path.Ext(c.Source.Path))) + ".{crt,key} /root/"},
+			{Text: "Restart its container.", Command: "crictl stop $(crictl ps -q --name " + c.UsedBy() + ")"},
+		}
+	}
+	if s := recipe.ServerAt(n.Node); s != nil {
+		return s.Renew()
+	}
+	if path.Dir(c.Source.Path) == distro.KubesprayEtcdPKI {
+		return []report.Step{{Text: "Renew the etcd certificates with kubespray. kubeadm does not manage them.",
+			Command: "ansible-playbook -i INVENTORY --become cluster.yml -e force_etcd_cert_refresh=true"}}
+	}
 	const save = "tar -C / -czf /root/kubernetes-before-renewal.tgz etc/kubernetes"
 	renew := []report.Step{{Text: "On every control-plane node, not only on this one: save the old files, then renew.", Command: save + "\nkubeadm certs renew all --config full.yaml"}}
 	if externalCA(n) {
@@ -70,6 +86,12 @@ func renewSteps(n *creds.Node, c *creds.Credential) []report.Step {
 		steps = append(steps, report.Step{Text: "Copy the new admin.conf over every copy of it.", Command: "cp /etc/kubernetes/admin.conf ~/.kube/config"})
 	}
 	return steps
+}
+
+// selfIssued reports a serving certificate that kube-controller-manager or kube-scheduler made
+// for itself in its --cert-dir. client-go names such a certificate HOST@TIME.
+func selfIssued(c *creds.Credential) bool {
+	return (c.Role == creds.ControllerServing || c.Role == creds.SchedulerServing) && c.Cert() != nil && strings.Contains(c.Cert().Subject.CommonName, "@")
 }
 
 // setClock is what to do about a certificate that is not valid yet: it is good, and a
@@ -162,6 +184,13 @@ func weight(c *creds.Credential, members int, external bool) report.Severity {
 		return report.Medium
 	case creds.KubeletClient:
 		return report.Critical
+	case creds.Client:
+		if user := c.UsedBy(); user == staticpod.ControllerManager || user == staticpod.Scheduler || user == "kubelet" {
+			return report.Critical
+		}
+		return report.High
+	case creds.Serving:
+		return report.High
 	}
 	return report.Medium
 }

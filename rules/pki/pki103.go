@@ -48,7 +48,9 @@ func caEnding(p *analyze.Pass) error {
 			switch a.Role {
 			case creds.ClusterCA, creds.EtcdCA, creds.EtcdPeerCA, creds.EtcdServerCA, creds.FrontProxyCA:
 			default:
-				continue
+				if a != n.ServingCA() {
+					continue
+				}
 			}
 			if seen[a.Source.Path] {
 				continue

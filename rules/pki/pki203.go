@@ -131,7 +131,7 @@ func storedDiffers(p *analyze.Pass, cl *creds.Cluster) bool {
 		for _, n := range cl.Nodes {
 			a := n.CA(s.Role)
 			if a == nil && s.Role == creds.RootCA {
-				a = n.CA(creds.ClusterCA)
+				a = n.ServingCA()
 			}
 			if a == nil || len(a.Certs()) == 0 {
 				continue

@@ -254,7 +254,7 @@ func ours(n *creds.Node, c *kubeconfig.Config) bool {
 	if c.Role != kubeconfig.Copy && c.Role != kubeconfig.Other {
 		return true
 	}
-	own := n.CA(creds.ClusterCA)
+	own := n.ServingCA()
 	for _, a := range n.CAs {
 		if a.Role == creds.ConfigCA && a.Config == c {
 			return own != nil && own.Shares(a)

@@ -9,6 +9,7 @@ import (
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/layout"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/recipe"
@@ -52,6 +53,8 @@ func staleCopy(p *analyze.Pass) error {
 		}
 	}
 	switch {
+	case !layout.Of(p.Node()).Kubeadm:
+		return p.NotApplicable("no admin.conf on this node")
 	case len(copies) == 0 && !p.Node().HasDir("/root"):
 		p.Unknown(bundle.KindKubeconfig, p.Node(), bundle.NotCollected, "/root/.kube/config")
 		return nil

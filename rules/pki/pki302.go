@@ -16,6 +16,7 @@ import (
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/layout"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -88,6 +89,9 @@ func kubeletClient(p *analyze.Pass) error {
 				p.UnknownErr(bundle.KindKubeconfig, p.Node(), b.Err)
 				return nil
 			}
+		}
+		if !layout.Of(p.Node()).Kubeadm {
+			return p.NotApplicable("no kubelet.conf on this node")
 		}
 		if k.Role(kubeconfig.Admin) == nil && k.Role(kubeconfig.Bootstrap) == nil {
 			p.Unknown(bundle.KindKubeconfig, p.Node(), bundle.NotCollected, "/etc/kubernetes/kubelet.conf")

@@ -177,10 +177,10 @@ func wrongCA(p *analyze.Pass, cl *creds.Cluster, n *creds.Node, c *kubeconfig.Co
 			ca = a
 		}
 	}
-	own := n.CA(creds.ClusterCA)
+	own := n.ServingCA()
 	for _, m := range cl.Nodes {
 		if own == nil {
-			own = m.CA(creds.ClusterCA)
+			own = m.ServingCA()
 		}
 	}
 	switch {
@@ -222,7 +222,7 @@ func noCA(p *analyze.Pass, cl *creds.Cluster, n *creds.Node, c *kubeconfig.Confi
 		return
 	}
 	for _, m := range cl.Nodes {
-		own := m.CA(creds.ClusterCA)
+		own := m.ServingCA()
 		for _, s := range m.ByRole(creds.APIServer) {
 			if own == nil || s.Cert() == nil || !creds.Covers(s.Cert(), c.VerifiedName()) || !creds.Verify(s.Cert(), creds.Certs(s.Rest), own.Certs()).OK {
 				continue

@@ -20,7 +20,7 @@ const makeFullConfig = "# full.yaml: the cluster's configuration for this node, 
 // Runnable puts before the first command that needs it what lets the commands
 // of the steps run as they are written: an etcdctl that reaches the cluster's
 // etcd, and the configuration kubeadm is given. cfg may be nil; service is an etcd
-// that no static pod runs, or nil; server is nil but on k3s, RKE2 and Talos.
+// that no static pod runs, or nil; server is nil where kubeadm is in use.
 func Runnable(steps []report.Step, cfg *kubeadm.Config, service *etcdservice.Service, server *Server) []report.Step {
 	if server != nil {
 		steps = server.instead(steps)

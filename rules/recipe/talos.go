@@ -10,7 +10,7 @@ import (
 )
 
 // talos has no shell, systemd or etcdctl on its nodes. Everything goes through talosctl.
-var talos = &Server{name: "talos", title: "Talos"}
+var talos = servers["talos"]
 
 // talosctl maps commands to the arguments of talosctl that do the same.
 var talosctl = []struct {

@@ -155,7 +155,7 @@ func wrongEtcd(p *analyze.Pass) error {
 // kubeadm sends it to its own.
 func passesOwn(p *analyze.Pass, d *staticpod.Dir, urls []endpoint.URL) bool {
 	etcd := d.Component(staticpod.Etcd)
-	if etcd == nil || len(p.Nodes()) > 1 {
+	if etcd == nil || len(p.Nodes()) > 1 || etcdlisten.OfPod(p.Node(), etcd).Open {
 		return false
 	}
 	var listed []string

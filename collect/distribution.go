@@ -1,0 +1,149 @@
+//go:build linux
+
+package collect
+
+import (
+	"context"
+	"path"
+	"slices"
+	"strings"
+
+	"coldplane/bundle/redact"
+	"coldplane/internal/distro"
+	"coldplane/internal/lazyregexp"
+)
+
+// Glob implements distro.FS.
+func (r *nodeRoot) Glob(pattern string) (paths []string) {
+	if !strings.ContainsAny(pattern, "*?[") {
+		if _, err := r.lstat(pattern); err != nil {
+			return nil
+		}
+		return []string{pattern}
+	}
+	for _, dir := range r.Glob(path.Dir(pattern)) {
+		names, _, _ := r.readdir(dir, maxFiles)
+		for _, n := range names {
+			if ok, _ := path.Match(path.Base(pattern), n); ok {
+				paths = append(paths, path.Join(dir, n))
+			}
+		}
+	}
+	slices.Sort(paths)
+	return paths
+}
+
+// Read implements distro.FS.
+func (r *nodeRoot) Read(p string) []byte {
+	if forbidden(p) {
+		return nil
+	}
+	return r.small(p)
+}
+
+func (r *nodeRoot) globAll(patterns ...string) (paths []string) {
+	for _, p := range patterns {
+		if path.IsAbs(p) {
+			paths = append(paths, r.Glob(p)...)
+		}
+	}
+	return paths
+}
+
+var etcdVariable = lazyregexp.New(`(?m)^[^#\n]*?\bETCD_([A-Z_]+)=["']?([^"'\s]+)`)
+
+// addEtcdService reads the settings of an etcd that systemd runs.
+func (w *wiring) addEtcdService(r *nodeRoot) {
+	w.etcdService = r.globAll(distro.EtcdService...)
+	for _, p := range w.etcdService {
+		b := r.small(p)
+		for _, m := range append(flagLine.FindAllSubmatch(b, -1), etcdVariable.FindAllSubmatch(b, -1)...) {
+			if flag := strings.ToLower(strings.ReplaceAll(string(m[1]), "_", "-")); !strings.Contains(string(m[2]), "$") {
+				w.flags[flag] = add(w.flags[flag], string(m[2]))
+			}
+		}
+	}
+}
+
+// namedFile matches a setting or a passed flag that names a file, as audit-policy-file=/etc/audit.yaml.
+var namedFile = lazyregexp.New(`([a-z-]+-(?:file|config))(?:=|"?: *["']?)(/[^"'\s,\]]+)`)
+
+// addServer adds the places of a distribution that runs the control plane itself.
+func (w *wiring) addServer(r *nodeRoot) {
+	l := w.layout
+	if l.Kubeadm || l.DataDir == "" {
+		return
+	}
+	w.manifests = add(w.manifests, l.StaticPods)
+	w.dataDirs = add(w.dataDirs, l.EtcdDir)
+	w.sockets = add(w.sockets, l.CRISocket)
+	for _, p := range l.ConfigFiles {
+		for _, m := range namedFile.FindAllSubmatch(r.Read(p), -1) {
+			if !redact.SecretFlag("--" + strings.TrimLeft(string(m[1]), "-")) {
+				w.named = add(w.named, path.Clean(string(m[2])))
+			}
+		}
+	}
+	if r.has(l.EtcdDir + "/member") {
+		w.endpoints = add(w.endpoints, "https://127.0.0.1:2379")
+	}
+}
+
+var asServerConfig = yamlTreatment(redact.ServerConfig, "configuration")
+
+// distribution takes the configuration of k3s, RKE2, k0s or an etcd service. Of their
+// secrets and snapshots it takes the names.
+func (r *run) distribution(ctx context.Context, s *sink) error {
+	l := r.paths.layout
+	if l.Name == distro.Kubeadm.Name && len(r.paths.etcdService) == 0 {
+		return errNothing
+	}
+	for _, p := range r.root.globAll(append(slices.Clip(l.Secrets), l.Setting("token-file"), l.Setting("agent-token-file"))...) {
+		r.secret(ctx, s, p)
+	}
+	for _, group := range []struct {
+		paths []string
+		as    treatment
+	}{
+		{append(r.root.globAll(l.EtcdConfig), l.ConfigFiles...), asServerConfig},
+		{slices.Concat(l.ServiceFiles, r.paths.etcdService), asArguments},
+		{r.root.globAll(l.Files...), asOther},
+		{r.root.globAll(l.RuntimeConfig), asRuntime},
+	} {
+		for _, p := range group.paths {
+			if !forbidden(p) {
+				s.take(ctx, p, smallFile, group.as)
+			}
+		}
+	}
+	for _, p := range r.root.globAll(l.Snapshots...) {
+		r.recordListed(s, p)
+	}
+	for _, p := range r.root.globAll(l.Marks...) { // the bundle is recognised as its node is
+		s.recordDir(p)
+	}
+	return ctx.Err()
+}
+
+// secret lists a secret file, or the files of a secret directory, and remembers their
+// values so that they are masked where a log quotes them.
+func (r *run) secret(ctx context.Context, s *sink, p string) {
+	list := func(p string) {
+		if s.look(p) {
+			r.recordListed(s, p)
+		}
+		if r.dry || path.Ext(p) == ".kubeconfig" { // these only name files
+			return
+		}
+		b := r.root.small(p)
+		for _, secret := range redact.SecretsIn(b) {
+			r.scan.Password(secret)
+		}
+		clear(b)
+	}
+	if fi, err := r.root.stat(p); err == nil && fi.IsDir() {
+		s.takeDir(ctx, p, list)
+		return
+	}
+	list(p)
+}
