@@ -12,17 +12,14 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/archive"
 	"coldplane/bundle/redact"
-	"coldplane/internal/distro"
 	"coldplane/internal/kine"
 )
 
 // kinePath returns the node's kine database, or "".
 func (r *run) kinePath() string {
-	for _, d := range distro.All {
-		if p := d.Default().SQLite; p != "" {
-			if _, err := r.root.lstat(p); !errors.Is(err, fs.ErrNotExist) {
-				return p
-			}
+	if p := r.paths.layout.SQLite; p != "" {
+		if _, err := r.root.lstat(p); !errors.Is(err, fs.ErrNotExist) {
+			return p
 		}
 	}
 	return ""

@@ -24,6 +24,7 @@ import (
 
 	"coldplane/analyze/etcdstore/storetest"
 	"coldplane/bundle/bundletest"
+	"coldplane/internal/kine/kinetest"
 	"coldplane/report"
 )
 
@@ -381,6 +382,18 @@ func TestCollectNamesWhatItDidNotFind(t *testing.T) {
 		if strings.Contains(stderr, "complete") || !strings.Contains(stderr, "not found: the database ("+c.db) {
 			t.Errorf("%s: %s", c.name, stderr)
 		}
+	}
+}
+
+func TestKineInAMovedDataDirectory(t *testing.T) {
+	root := newFakeNode(t, "/srv/k3s/server/db/etcd", "", func(n *fakeNode) { n.rancher("k3s", "k3s", "/srv/k3s") }).write("")
+	kinetest.Write(t, root+"/srv/k3s/server/db/state.db", kineSpec)
+	bundle, stderr := collectRoot(t, root)
+	if !strings.Contains(stderr, ": complete,") {
+		t.Errorf("collect: %s", stderr)
+	}
+	if a, b := diagnose(t, root).Headline, diagnose(t, bundle).Headline; a == "" || strings.Fields(a)[0] != strings.Fields(b + " none")[0] {
+		t.Errorf("root: %s\nbundle: %s", a, b)
 	}
 }
 
