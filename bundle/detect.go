@@ -28,6 +28,8 @@ const (
 	FormatBundleKit Format = "support-bundle-kit"
 	FormatInsights  Format = "insights"
 	FormatObjects   Format = "objects" // output of kubectl get -o yaml or -o json
+	FormatSQLite    Format = "sqlite"  // SQLite database, the datastore of k3s and k0s
+	FormatFiles     Format = "files"   // a directory or archive around other inputs
 	FormatEncrypted Format = "age"
 	FormatUnknown   Format = ""
 )
@@ -45,8 +47,16 @@ const (
 	fileBolt
 	fileAge
 	fileText
-	filePacked // a format that is only named
+	fileZip
+	fileSQLite
 )
+
+// codec reports whether a format wraps one stream.
+func (f fileFormat) codec() bool {
+	return f == fileZstd || f == fileGzip || f == fileXZ || f == fileBzip2 || f == fileAge
+}
+
+func (f fileFormat) container() bool { return f.codec() || f == fileTar || f == fileZip }
 
 const boltMagic = 0xED0CDAED // bbolt's meta page, version 2: go.etcd.io/bbolt internal/common
 
@@ -76,7 +86,9 @@ func sniffHead(head []byte) fileFormat {
 	case bytes.HasPrefix(head, []byte("BZh")):
 		return fileBzip2
 	case bytes.HasPrefix(head, []byte("PK\x03\x04")):
-		return filePacked
+		return fileZip
+	case bytes.HasPrefix(head, []byte("SQLite format 3\x00")):
+		return fileSQLite
 	case bytes.HasPrefix(head, []byte("age-encryption.org/")), bytes.HasPrefix(head, []byte("-----BEGIN AGE ENCRYPTED FILE-----")):
 		return fileAge
 	}
@@ -129,13 +141,13 @@ func isText(b []byte) bool {
 }
 
 // Sniff says what a file is by its content, as far as that goes without reading
-// all of it: FormatDB for any bolt file, FormatArchive for a tar, compressed or
+// all of it: FormatDB for any bolt file, FormatArchive for a zip or tar, compressed or
 // not, FormatEncrypted, or FormatUnknown.
 func Sniff(r io.ReaderAt, size int64) Format {
 	switch sniff(r, size) {
 	case fileBolt:
 		return FormatDB
-	case fileZstd, fileGzip, fileXZ, fileBzip2, fileTar:
+	case fileZstd, fileGzip, fileXZ, fileBzip2, fileTar, fileZip:
 		return FormatArchive
 	case fileAge:
 		return FormatEncrypted

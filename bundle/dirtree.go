@@ -115,6 +115,22 @@ func (t dirTree) open(n string) (Content, error) {
 	return diskFile{f, fi.Size()}, nil
 }
 
+// openDiskFile opens a regular file by its path.
+func openDiskFile(p string) (Content, error) {
+	fi, err := os.Stat(p)
+	if err != nil {
+		return nil, err
+	}
+	if !fi.Mode().IsRegular() {
+		return nil, errNotRegular
+	}
+	f, err := os.Open(p)
+	if err != nil {
+		return nil, err
+	}
+	return diskFile{f, fi.Size()}, nil
+}
+
 type diskFile struct {
 	*os.File
 	size int64

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"coldplane/bundle/decode/bound"
+	"coldplane/bundle/decode/unpack"
 )
 
 // A File is one file, directory or link of a node.
@@ -29,8 +30,12 @@ type File struct {
 	Elided    bool   // the collector left out its middle
 	Concealed bool   // the collector overwrote texts in it that a Secret or a file holds too
 
-	tree tree
-	name string
+	// Part selects this node's lines of a log that several nodes share.
+	Part unpack.Part
+
+	pasted bool
+	tree   tree
+	name   string
 }
 
 // Name returns the last element of the file's path on the node.
@@ -38,6 +43,7 @@ func (f *File) Name() string { return path.Base(f.Origin) }
 
 // Ref points at the file as a whole.
 func (f *File) Ref() Ref {
+	f.mark(markUsed)
 	return Ref{Input: f.Input.ID, Node: f.Node.Name, Path: f.Path, Origin: f.Origin}
 }
 
@@ -51,11 +57,21 @@ func (f *File) fail(err error) *MissingError {
 // Open opens a regular file for reading at any offset. The error is a
 // *MissingError. A file that its archive holds in part is Truncated: its end
 // would pass for damage on the node.
-func (f *File) Open() (Content, error) { return f.open(false) }
+func (f *File) Open() (Content, error) {
+	f.mark(markUsed)
+	return f.open(false)
+}
+
+// Peek is Open for finding out what a file is. It does not count as reading the file:
+// see Input.Unread.
+func (f *File) Peek() (Content, error) { return f.open(false) }
 
 // OpenPart is Open for formats whose beginning is of use without the end: it
 // gives of a cut file what there is.
-func (f *File) OpenPart() (Content, error) { return f.open(true) }
+func (f *File) OpenPart() (Content, error) {
+	f.mark(markUsed)
+	return f.open(true)
+}
 
 func (f *File) open(part bool) (Content, error) {
 	switch {
@@ -98,10 +114,15 @@ func (f *File) Fault() error {
 // Bytes reads the whole file if it is not larger than limit bytes. Errors are
 // *MissingError; a larger file is TooLarge and not read.
 func (f *File) Bytes(limit int64) ([]byte, error) {
+	f.mark(markUsed)
+	return f.bytes(limit)
+}
+
+func (f *File) bytes(limit int64) ([]byte, error) {
 	tooLarge := func(size int64) error {
 		return &MissingError{Evidence: f.Origin, Node: f.Node.Name, Reason: TooLarge, Ref: f.Ref(), Detail: sizeDetail(size, limit)}
 	}
-	c, err := f.Open()
+	c, err := f.Peek()
 	if ReasonOf(err) == Redacted && f.Size > limit { // as it would be on the node
 		return nil, tooLarge(f.Size)
 	}
@@ -116,6 +137,9 @@ func (f *File) Bytes(limit int64) ([]byte, error) {
 	n, err := c.ReadAt(b, 0)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, f.fail(err)
+	}
+	if f.pasted {
+		return unpack.Pasted(f.Path, b[:n]), nil
 	}
 	return b[:n], nil
 }

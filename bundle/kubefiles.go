@@ -16,10 +16,6 @@ import (
 // Origin is "/" followed by its path in the input.
 func (s *Set) ObjectFiles() []*File { return s.objects }
 
-// objectDirs are the directories in which a format keeps objects. YAML and JSON files
-// there are taken by name, without being opened.
-var objectDirs = []string{"cluster-resources", "cluster-scoped-resources", "namespaces", "yamls"}
-
 // objectsHead is how much of a file is searched for the metadata of its first object.
 const objectsHead = 32 << 10
 
@@ -27,6 +23,7 @@ var (
 	objectsStart = lazyregexp.New(`(?m)\A\s*(?:\[\s*)?\{|^(?:- )?(?:apiVersion|kind|items|metadata):|^[{\[]\s*$`)
 	// The API server sets these fields. Manifests and configuration files lack them.
 	serverFields = lazyregexp.New(`(?m)(?:^[ -]*|")(?:uid|resourceVersion|selfLink)"? ?: ?["'\w/]|creationTimestamp"? ?: ?["']?\d`)
+	emptyList    = lazyregexp.New(`(?m)^\s*"?items"?: (?:\[\]|null)`)
 	metadataKey  = lazyregexp.New(`(?m)^[ -]*metadata:|"metadata" ?: ?\{`)
 	// crictl inspect, audit logs and kubeconfigs have a uid too.
 	notObjects = lazyregexp.New(`"(?:podSandboxId|auditID|logPath|attempt|runtimeHandler)" ?:|(?m)^(?:clusters|contexts):`)
@@ -34,6 +31,10 @@ var (
 
 // holdsObjects reports whether text starts like the output of kubectl get -o yaml or -o json.
 func holdsObjects(head []byte) bool {
+	head = head[:min(len(head), objectsHead)]
+	if emptyList.Match(head[:min(len(head), 512)]) {
+		return true
+	}
 	return bytes.Contains(head, []byte("metadata")) && objectsStart.Match(head[:min(len(head), 512)]) &&
 		metadataKey.Match(head) && serverFields.Match(head) && !notObjects.Match(head)
 }
@@ -43,43 +44,30 @@ func mayHoldObjects(name string) bool {
 	return !slices.Contains([]string{".log", ".crt", ".key", ".pem", ".db", ".wal", ".snap", ".conf", ".journal"}, path.Ext(name))
 }
 
-// findObjects adds the object files of an input to the set.
-func (s *Set) findObjects(in *Input, t tree) {
-	l := &layer{input: in, tree: t}
-	var walk func(dir string, byName bool, depth int)
-	walk = func(dir string, byName bool, depth int) {
-		if depth > 16 || isWholeRoot(sub(t, dir)) {
-			return
-		}
-		es, _ := t.readdir(dir)
-		for _, e := range es {
-			p := path.Join(dir, e.name)
-			switch ext := path.Ext(e.name); {
-			case e.refused != "" || strings.HasPrefix(e.name, "._"):
-			case e.mode.IsDir():
-				if byName || !slices.Contains([]string{"etc", "var", "proc", "sys", "usr", "run", "crictl", "coldplane"}, e.name) {
-					walk(p, byName || in.Format.ofAPI() && slices.Contains(objectDirs, e.name), depth+1)
-				}
-			case !e.mode.IsRegular() || e.size == 0:
-			case byName && (ext == ".yaml" || ext == ".json"), !byName && mayHoldObjects(e.name) && holdsObjects(headOf(t, p, objectsHead)):
-				s.objects = append(s.objects, s.Shared.file(l, "/"+p, p, e))
-			}
-		}
+// addObjects lists a file of a tree among the object files. The logs in the one-file
+// form of kubectl cluster-info dump go to the nodes of their pods.
+func (op *opener) addObjects(in *Input, t tree, name string) {
+	e, err := t.lstat(name)
+	if err != nil {
+		return
 	}
-	walk("", false, 0)
-}
-
-// ofAPI reports whether a format is saved through an API server.
-func (f Format) ofAPI() bool {
-	return slices.Contains([]Format{FormatSupport, FormatGather, FormatDump, FormatBundleKit, FormatInsights, FormatObjects}, f)
-}
-
-// headOf returns the first n bytes of a file's text, or nil.
-func headOf(t tree, name string, n int) []byte {
+	op.listObjects(in, t, name, e)
 	c, err := t.open(name)
 	if err != nil {
-		return nil
+		return
 	}
 	defer c.Close()
-	return unpack.Head(c, c.Size(), n)
+	if !bytes.Contains(unpack.Head(c, c.Size(), 512), []byte("NodeList")) && !strings.Contains(name, "dump") {
+		return
+	}
+	for _, part := range unpack.Sections(op.ctx, Reader(c)) {
+		if node, container := staticPod(path.Base(part.Pod)); cleanNodeName(node) != "" && container == part.Container {
+			l := &layer{input: in, tree: newPlaced(t, map[string]string{"crictl/logs/" + container + ".log": name}), part: part}
+			op.piles = append(op.piles, pile{layer: l, name: node, named: true})
+		}
+	}
+}
+
+func (op *opener) listObjects(in *Input, t tree, name string, e entry) {
+	op.set.objects = append(op.set.objects, op.set.Shared.file(&layer{input: in, tree: t}, "/"+name, name, e))
 }

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"coldplane/bundle/decode/unpack"
 )
 
 // A Node is one machine's evidence: a file tree laid out like its "/", made
@@ -33,6 +35,7 @@ type Node struct {
 	StoreOnly bool
 
 	layers []*layer
+	loose  []string // origins of LooseLogs
 }
 
 // A layer is one input's contribution to a node.
@@ -44,6 +47,7 @@ type layer struct {
 	complete bool            // a whole root file system: what is not there is absent
 	absent   map[string]bool // origins that the collector looked for and did not find
 	dirs     map[string]bool // origins of directories that the collector listed in full
+	part     unpack.Part     // the lines of its files that are this node's
 	claims   bool            // a bundle: its manifest alone says what was looked for
 }
 
@@ -66,6 +70,13 @@ func (l *layer) path(origin string) string {
 		}
 	}
 	return path.Join(l.prefix, p)
+}
+
+// mayBePasted reports whether a file may have gone through a ticket or a chat. In a
+// node's own directories a no-break space or a Markdown fence is a fault to report.
+func (l *layer) mayBePasted(name string) bool {
+	_, moved := l.tree.(placed)
+	return moved || l.at == "" && !l.complete && l.input.Verification == nil && !slices.Contains(systemDirs, topOf(name))
 }
 
 // listed reports whether a directory was taken as a whole, so that what is not in
@@ -374,6 +385,7 @@ func (n *Node) file(l *layer, origin, name string, e entry) *File {
 		Node: n, Input: l.input, Origin: origin, Path: l.path(origin),
 		Resolved: "/" + name, Size: e.size, Mode: e.mode, ModTime: told(e.mtime), UID: e.uid, GID: e.gid, Link: e.link,
 		Refused: e.refused, Cut: e.cut, Short: e.short, Elided: e.elided, Concealed: e.concealed, tree: l.tree, name: name,
+		Part: l.part, pasted: l.mayBePasted(name),
 	}
 }
 

@@ -16,18 +16,23 @@ func (n *Node) Saved() iter.Seq2[*File, []string] {
 		patterns = []string{"/*", "/*/*.txt", "/*/*.log"}
 	}
 	return func(yield func(*File, []string) bool) {
+		var files []*File
 		for _, pattern := range patterns {
-			for _, f := range n.Glob(pattern) {
-				if f.Size > maxSaved || f.Mode.IsDir() || !f.MayBeLog() {
-					continue
-				}
-				b, err := f.Within(MaxFile)
-				if err != nil {
-					continue
-				}
-				if !yield(f, strings.Split(strings.ReplaceAll(string(b), "\r\n", "\n"), "\n")) {
-					return
-				}
+			files = append(files, n.Glob(pattern)...)
+		}
+		seen := map[string]bool{}
+		for _, f := range append(files, n.LooseLogs()...) {
+			if seen[f.Origin] || f.Size > maxSaved || f.Mode.IsDir() || !f.MayBeLog() {
+				continue
+			}
+			seen[f.Origin] = true
+			b, err := f.bytes(int64(MaxFile.Get()))
+			if err != nil {
+				continue
+			}
+			f.mark(markSearched)
+			if !yield(f, strings.Split(strings.ReplaceAll(string(b), "\r\n", "\n"), "\n")) {
+				return
 			}
 		}
 	}

@@ -3,7 +3,6 @@ package bundle
 import (
 	"errors"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -35,7 +34,7 @@ type Set struct {
 	digests  sync.WaitGroup
 }
 
-// An Input is one thing named on the command line.
+// An Input is one thing named on the command line, or an archive or database inside one.
 type Input struct {
 	ID          string // "b1", "b2", ... in order
 	Path        string // as given
@@ -60,10 +59,18 @@ type Input struct {
 
 	// Verification is what checking a coldplane bundle found; nil for other inputs.
 	Verification *archive.Verification
+
+	database Content
+	unread   []Unread
+	marks    sync.Map // of markKey
 }
 
 // Whole reports whether the input is what was written: no cut or altered archive.
 func (in *Input) Whole() bool { return in.State == "read" || in.State == "intact" }
+
+// Database returns the decompressed content of an input that is an etcd snapshot or
+// database file, and nil for any other. It is valid until the set is closed.
+func (in *Input) Database() Content { return in.database }
 
 // WaitDigests waits for the SHA-256 of the inputs, which are computed beside
 // the analysis.
@@ -184,7 +191,7 @@ func (s *Set) nameApart() {
 		list := alike[base]
 		var dirs [][]string
 		for _, n := range list {
-			dirs = append(dirs, strings.Split(filepath.ToSlash(cleanAbs(n.layers[0].input.Path)), "/"))
+			dirs = append(dirs, strings.Split(filepath.ToSlash(cleanAbs(filepath.Join(n.layers[0].input.Path, n.layers[0].prefix))), "/"))
 		}
 		if len(list) < 2 {
 			continue
@@ -227,15 +234,15 @@ func apart(paths [][]string) [][]string {
 	return paths
 }
 
-// hashFile is what WaitDigests waits for; a failure leaves the digest empty.
-func (s *Set) hashFile(in *Input, open func() (*os.File, error)) {
+// hash is what WaitDigests waits for; a failure leaves the digest empty.
+func (s *Set) hash(in *Input, open func() (Content, error)) {
 	s.digests.Go(func() {
 		f, err := open()
 		if err != nil {
 			return
 		}
 		defer f.Close()
-		if sum, err := sha256Of(f); err == nil {
+		if sum, err := sha256Of(Reader(f)); err == nil {
 			in.SHA256 = sum
 		}
 	})

@@ -123,19 +123,14 @@ func TestWhatPeopleGive(t *testing.T) {
 // Nothing usable: one line that says what it is.
 func TestUselessArchives(t *testing.T) {
 	inner := write(t, map[string]string{"etc/kubernetes/kubelet.conf": "x"})
-	around := t.TempDir()
-	if err := os.Rename(packed(t, inner, ""), filepath.Join(around, "cp1.tar")); err != nil {
-		t.Fatal(err)
-	}
 	zip := filepath.Join(t.TempDir(), "a.zip")
 	if err := os.WriteFile(zip, []byte("PK\x03\x04 and so on"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for want, p := range map[string]string{
-		"around other inputs (\"cp1.tar\")": packed(t, around, ""),
-		"entries are all refused":           packed(t, inner, "/"),
-		"no node root":                      packed(t, write(t, map[string]string{"a": "x", "b": "y"}), ""),
-		"a zip file":                        zip,
+		"entries are all refused": packed(t, inner, "/"),
+		"no node root":            packed(t, write(t, map[string]string{"a": "x", "b": "y"}), ""),
+		"the zip file is cut off": zip,
 	} {
 		_, err := Open(t.Context(), []string{p}, Options{SpoolDir: t.TempDir()})
 		var ie *InputError

@@ -123,7 +123,7 @@ func (s *spool) drain(r io.Reader, limit int64) (contentSource, int64, error) {
 		n, err := io.ReadFull(r, buf)
 		if n > 0 {
 			if total+int64(n) > limit {
-				return nil, 0, fmt.Errorf("more than %s", FormatBytes(limit))
+				return nil, 0, fmt.Errorf("more than %s (limit entry-bytes)", FormatBytes(limit))
 			}
 			if _, werr := s.write(bytes.NewReader(buf[:n]), int64(n), buf[:n:n]); werr != nil {
 				return nil, 0, werr

@@ -31,6 +31,7 @@ type indexer struct {
 	mem    *int64 // bytes kept in memory so far, all archives
 	spool  *spool
 	tree   *memTree
+	spent  *spent
 	at     io.ReaderAt // the archive itself when it is not compressed
 	size   int64       // its length in bytes
 	pos    func() int64
@@ -70,8 +71,7 @@ func (x *indexer) index(r io.Reader) error {
 // read is index without the judgement; trailing counts bytes after the end that
 // are not zero padding.
 func (x *indexer) read(r io.Reader) (trailing int64, err error) {
-	deadline := time.Now().Add(x.limits.OpenTime)
-	lr := &countReader{r: r, limit: x.limits.TotalBytes, deadline: deadline, ctx: x.ctx}
+	lr := x.counted(r)
 	tr := tar.NewReader(lr)
 	buf := make([]byte, spoolBlock)
 	for {
@@ -85,7 +85,8 @@ func (x *indexer) read(r io.Reader) (trailing int64, err error) {
 		if err != nil && !errors.Is(err, tar.ErrInsecurePath) {
 			return 0, errArchive{fmt.Errorf("after %d entries: %w", x.entries, err)}
 		}
-		if x.entries++; x.entries > x.limits.Entries {
+		x.entries++
+		if x.spent.entries++; x.spent.entries > x.limits.Entries {
 			return 0, errArchive{fmt.Errorf("more than %d entries (limit entries)", x.limits.Entries)}
 		}
 		if x.entries == 1 && h.Name == archive.HeaderPath {
@@ -97,12 +98,12 @@ func (x *indexer) read(r io.Reader) (trailing int64, err error) {
 	}
 	// Drain to the trailer of the outer container: truncation and bit flips
 	// behind the last entry are noticed only there.
-	before := lr.n
+	before := x.spent.bytes
 	trailing, err = archive.Trailing(lr, buf)
 	if err != nil && (trailing == 0 || !errors.Is(err, archive.ErrSkipped)) {
 		return trailing, errArchive{fmt.Errorf("after the last entry: %w", err)}
 	}
-	if trail := lr.n - before; trail > 1<<20 {
+	if trail := x.spent.bytes - before; trail > 1<<20 {
 		return trailing, errArchive{fmt.Errorf("%s of data after the end of the archive", FormatBytes(trail))}
 	}
 	if trailing > 0 && x.check == nil {
@@ -144,7 +145,7 @@ func (x *indexer) entry(tr *tar.Reader, h *tar.Header, buf []byte) error {
 		return nil
 	}
 	if h.Size < 0 || h.Size > x.limits.EntryBytes {
-		e.refused = fmt.Sprintf("%s, more than %s for one entry (limit entry-bytes)", FormatBytes(h.Size), FormatBytes(x.limits.EntryBytes))
+		e.refused = x.tooLarge(h.Size)
 		x.refuse(name, e.refused)
 		x.tree.add(name, e, nil)
 		return nil
@@ -163,6 +164,10 @@ func (x *indexer) entry(tr *tar.Reader, h *tar.Header, buf []byte) error {
 	e.cutBy(err)
 	x.place(name, e, c)
 	return err
+}
+
+func (x *indexer) tooLarge(size int64) string {
+	return fmt.Sprintf("%s, more than %s for one entry (limit entry-bytes)", FormatBytes(size), FormatBytes(x.limits.EntryBytes))
 }
 
 func (e *entry) cutBy(err error) {
@@ -214,16 +219,25 @@ func readAll(c contentSource, size int64) ([]byte, error) {
 // r is tr or something that watches it.
 func (x *indexer) content(tr *tar.Reader, r io.Reader, h *tar.Header, buf []byte) (contentSource, error) {
 	sparse := h.Typeflag == tar.TypeGNUSparse || h.PAXRecords["GNU.sparse.major"] != "" || h.PAXRecords["GNU.sparse.size"] != ""
-	switch {
-	case h.Size <= x.limits.MemoryEntry && *x.mem+h.Size <= x.limits.MemoryTotal:
-		b := make([]byte, h.Size)
+	if x.at != nil && !sparse && !x.fitsMemory(h.Size) {
+		return regionContent{x.at, x.pos(), h.Size}, nil
+	}
+	return x.store(r, h.Size, buf)
+}
+
+func (x *indexer) fitsMemory(size int64) bool {
+	return size <= x.limits.MemoryEntry && *x.mem+size <= x.limits.MemoryTotal
+}
+
+// store keeps size bytes of r in memory or in the spool.
+func (x *indexer) store(r io.Reader, size int64, buf []byte) (contentSource, error) {
+	if x.fitsMemory(size) {
+		b := make([]byte, size)
 		n, err := io.ReadFull(r, b)
 		*x.mem += int64(n)
 		return memoryContent(b[:n]), err
-	case x.at != nil && !sparse:
-		return regionContent{x.at, x.pos(), h.Size}, nil
 	}
-	c, err := x.spool.write(r, h.Size, buf)
+	c, err := x.spool.write(r, size, buf)
 	if errors.Is(err, errSpoolFull) {
 		return failedContent{err}, nil
 	}
@@ -287,25 +301,36 @@ func typeName(t byte) string {
 
 // countReader ends a stream at a byte limit, a deadline or a cancelled context.
 type countReader struct {
-	ctx      context.Context
-	r        io.Reader
-	n, limit int64
-	deadline time.Time
-	ended    bool // r had no more to give
+	x       *indexer
+	r       io.Reader
+	ended   bool  // r had no more to give
+	failed  error // why r ended, if not at its end
+	stopped bool  // by a limit
+}
+
+func (x *indexer) counted(r io.Reader) *countReader {
+	if x.spent == nil {
+		x.spent = &spent{deadline: time.Now().Add(x.limits.OpenTime)}
+	}
+	return &countReader{x: x, r: r}
 }
 
 func (c *countReader) Read(p []byte) (int, error) {
-	if err := c.ctx.Err(); err != nil {
+	err := c.x.ctx.Err()
+	if limit := c.x.limits.TotalBytes; c.x.spent.bytes > limit {
+		err = fmt.Errorf("more than %s decompressed (limit archive-bytes)", FormatBytes(limit))
+	} else if time.Now().After(c.x.spent.deadline) {
+		err = errors.New("reading the archive took too long (limit open-time)")
+	}
+	if err != nil {
+		c.stopped = true
 		return 0, err
 	}
-	if c.n > c.limit {
-		return 0, fmt.Errorf("more than %s decompressed (limit archive-bytes)", FormatBytes(c.limit))
-	}
-	if time.Now().After(c.deadline) {
-		return 0, errors.New("reading the archive took too long (limit open-time)")
-	}
 	n, err := c.r.Read(p)
-	c.n += int64(n)
+	c.x.spent.bytes += int64(n)
 	c.ended = n == 0 && err == io.EOF
+	if err != io.EOF {
+		c.failed = err
+	}
 	return n, err
 }

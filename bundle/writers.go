@@ -3,7 +3,6 @@ package bundle
 import (
 	"bytes"
 	"cmp"
-	"io/fs"
 	"path"
 	"slices"
 	"strings"
@@ -31,15 +30,15 @@ const writerBytes = 64 << 10 // of each log looked at for its writer
 
 func readSaved(name string, c Content) savedLog {
 	head := unpack.Head(c, c.Size(), writerBytes)
-	l := savedLog{path: name, etcd: cleanNodeName(only(etcdStart, head)), member: only(etcdMember, head), host: cleanNodeName(only(syslogHost, head))}
+	l := savedLog{path: name, etcd: cleanNodeName(agreed(etcdStart, head)), member: agreed(etcdMember, head), host: cleanNodeName(agreed(syslogHost, head))}
 	if l.etcd == "default" { // etcd's own, without --name
 		l.etcd = ""
 	}
 	return l
 }
 
-// only returns what a pattern captures when that is the same everywhere.
-func only(re *lazyregexp.Regexp, b []byte) string {
+// agreed returns what a pattern captures when that is the same everywhere.
+func agreed(re *lazyregexp.Regexp, b []byte) string {
 	out := ""
 	for _, m := range re.FindAllSubmatch(b, -1) {
 		s := string(bytes.Join(m[1:], nil))
@@ -147,80 +146,4 @@ func writers(logs []savedLog, apart bool) []string {
 		out[i] = name
 	}
 	return out
-}
-
-const maxSavedLogs = 200 // looked into for their writers
-
-// savedLogs finds the logs of a directory and of those in it.
-func savedLogs(t tree, dir string, deep int) (out []savedLog) {
-	es, _ := t.readdir(dir)
-	for _, e := range es {
-		p := path.Join(dir, e.name)
-		switch {
-		case e.refused != "" || len(out) >= maxSavedLogs:
-		case e.mode.IsDir() && deep > 0:
-			out = append(out, savedLogs(t, p, deep-1)...)
-		case e.mode.IsRegular() && MayBeLog(e.name):
-			if c, err := t.open(p); err == nil {
-				if isLog(e.name, c) {
-					out = append(out, readSaved(p, c))
-				}
-				c.Close()
-			}
-		}
-	}
-	return out
-}
-
-// heap says what a directory is that holds saved logs and nothing laid out like a
-// node: one node, or one for each that wrote.
-func heap(t tree) shape {
-	prefix := ""
-	for range maxWrapped {
-		es, err := t.readdir(prefix)
-		if err != nil || len(es) != 1 || !es[0].mode.IsDir() {
-			break
-		}
-		prefix = path.Join(prefix, es[0].name)
-	}
-	logs := savedLogs(sub(t, prefix), "", 1)
-	if len(logs) == 0 {
-		return shape{}
-	}
-	parts := map[string][]string{}
-	for i, name := range writers(logs, false) {
-		parts[name] = append(parts[name], logs[i].path)
-	}
-	if len(parts) == 1 {
-		for name := range parts {
-			return shape{format: FormatNodeRoot, prefix: prefix, name: name, parts: parts}
-		}
-	}
-	return shape{format: FormatNodes, prefix: prefix, parts: parts}
-}
-
-// some is a tree of which only some files are seen, or all but some.
-type some struct {
-	tree
-	files []string
-	not   bool
-}
-
-func (s some) shows(n string) bool {
-	if s.not {
-		return !slices.Contains(s.files, n)
-	}
-	return n == "" || slices.ContainsFunc(s.files, func(f string) bool { return f == n || strings.HasPrefix(f, n+"/") })
-}
-
-func (s some) lstat(n string) (entry, error) {
-	if !s.shows(n) {
-		return entry{}, fs.ErrNotExist
-	}
-	return s.tree.lstat(n)
-}
-
-func (s some) readdir(n string) ([]entry, error) {
-	es, err := s.tree.readdir(n)
-	return slices.DeleteFunc(slices.Clone(es), func(e entry) bool { return !s.shows(path.Join(n, e.name)) }), err
 }

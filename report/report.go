@@ -52,6 +52,15 @@ type Input struct {
 	State       string     `json:"state"`
 	Detail      string     `json:"detail,omitempty"`
 	Refused     []Refusal  `json:"refused,omitempty"`
+	NotRead     []NotRead  `json:"notRead,omitempty"`
+	MoreNotRead int        `json:"moreNotRead,omitempty"` // files beyond those listed
+}
+
+// A NotRead is a file of an input that no check has read.
+type NotRead struct {
+	Path   string `json:"path"`
+	Reason string `json:"reason"` // a bundle.Reason
+	Why    string `json:"why"`
 }
 
 // A Refusal is an archive entry that was not accepted.

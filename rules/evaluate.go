@@ -95,6 +95,7 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 	if r.Plan = plan.Make(e, r); r.Plan != nil {
 		r.Verdict.Upgrade = r.Plan.Summary
 	}
+	listNotRead(set, r)
 	return r, e, nil
 }
 

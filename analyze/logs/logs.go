@@ -195,7 +195,9 @@ func (s *Stream) once(ctx context.Context, sc *scan.Scanner, o scan.Options) err
 	if scan.IsJournal(f) {
 		s.Result, err = sc.Journal(ctx, f, f.Size(), o)
 	} else {
-		s.Result, err = sc.Scan(ctx, bundle.Reader(f), o)
+		r, done := s.File.Part.Select(bundle.Reader(f))
+		defer done()
+		s.Result, err = sc.Scan(ctx, r, o)
 	}
 	if err != nil {
 		return fmt.Errorf("read log %s: %w", s.File.Path, err)

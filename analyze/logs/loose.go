@@ -32,25 +32,25 @@ func loose(n *bundle.Node, claimed []*Stream) (out []*Stream, beyond []*bundle.F
 	for _, s := range claimed {
 		seen[s.File.Resolved] = true
 	}
-	looked := 0
+	var files []*bundle.File
 	for _, p := range append(layout.Of(n).Logs, places...) {
-		for _, f := range n.Glob(p) {
-			if g, err := n.Stat(f.Origin); err != nil || !g.Mode.IsRegular() || seen[g.Resolved] {
-				continue // a directory, or a link to a log that was found
-			} else {
-				seen[g.Resolved] = true
-			}
-			if !f.MayBeLog() {
-				continue
-			}
-			if looked++; looked > MaxFiles.Get() {
-				beyond = append(beyond, f)
-				continue
-			}
-			if s, ok := tell(f); ok && (s.Program != 0 || s.several || !n.Complete() && !ofContainer(f.Origin)) {
-				s.File = f
-				out = append(out, &s)
-			}
+		files = append(files, n.Glob(p)...)
+	}
+	usual, looked := len(files), 0
+	for i, f := range append(files, n.LooseLogs()...) {
+		g, err := n.Stat(f.Origin)
+		if err != nil || !g.Mode.IsRegular() || seen[g.Resolved] || !f.MayBeLog() {
+			continue // a directory, or a link to a log that was found
+		}
+		seen[g.Resolved] = true
+		if looked++; looked > MaxFiles.Get() {
+			beyond = append(beyond, f)
+			continue
+		}
+		// A log of an unknown program counts only where people put those of the control plane.
+		if s, ok := tell(f); ok && (s.Program != 0 || s.several || i < usual && !n.Complete() && !ofContainer(f.Origin)) {
+			s.File = f
+			out = append(out, &s)
 		}
 	}
 	return out, beyond
@@ -100,7 +100,7 @@ const (
 // tell says whose log a file is by its name and its first lines; ok is false if
 // it is none.
 func tell(f *bundle.File) (s Stream, ok bool) {
-	c, err := f.Open()
+	c, err := f.Peek()
 	if err != nil {
 		return s, false
 	}

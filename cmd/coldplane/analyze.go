@@ -60,7 +60,7 @@ func newAnalyze(e *env, g *globals) *cobra.Command {
 
   a directory laid out like a node's / (a node's root, a dead node's disk), or
   one that holds such a directory for each node; /etc/kubernetes or its pki
-  alone; all of these in a tar, tar.gz or tar.zst;
+  alone; all of these in a tar or zip, compressed or nested;
   an etcd snapshot or database file, an etcd data directory;
   saved logs, also of several nodes in one directory.
 
@@ -141,6 +141,7 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 		fmt.Fprintf(e.err, "coldplane: %s: %s; the other inputs were analyzed\n", visible(p.Evidence), visible(p.Detail))
 	}
 	e.denied(g, r)
+	e.unusedWaivers(g, o.Waivers, r)
 	return allInputs(set, exitCode(r, fail, f.strict))
 }
 
@@ -200,7 +201,8 @@ const mixedInputs = "BUN102"
 // incomplete reports whether evidence was damaged, unusable or missing.
 func incomplete(r *report.Report) bool {
 	for _, in := range r.Inputs {
-		if in.State != "read" && in.State != "intact" || len(in.Refused) > 0 {
+		if in.State != "read" && in.State != "intact" || len(in.Refused) > 0 ||
+			slices.ContainsFunc(in.NotRead, func(f report.NotRead) bool { return bundle.Reason(f.Reason).Flawed() }) {
 			return true
 		}
 	}

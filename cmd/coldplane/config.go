@@ -1,12 +1,15 @@
 package main
 
 import (
+	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
 	"math"
 	"os"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,12 +18,14 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"coldplane/bundle/decode/yamldoc"
+	"coldplane/report"
 	"coldplane/rules"
 )
 
 // A config is coldplane.yaml: parameters, waivers and failure domains.
 type config struct {
-	Params  map[string]map[string]float64 `json:"params"`  // rule -> parameter -> value
+	Params  map[string]map[string]float64 `json:"-"`       // rule -> parameter -> value
+	Written map[string]map[string]any     `json:"params"`  // Params as the file has them
 	Rules   []string                      `json:"rules"`   // selectors, as --rules
 	Domains map[string][]string           `json:"domains"` // machines that can fail as one, as --domains
 	Waivers []struct {
@@ -44,20 +49,65 @@ func readConfig(path string) (*config, error) {
 	if err != nil {
 		return nil, err
 	}
+	doc := &yamldoc.Doc{}
+	if y, _ := yamldoc.Parse(b); len(y.Docs) > 0 { // readSmall has checked it
+		doc = y.Docs[0]
+	}
 	if err := yaml.UnmarshalStrict(b, c); err != nil {
-		return nil, usagef("keys are params, rules, waivers (each with rule, node, subject, reason, expires), domains", "%s: %s", path, strings.TrimPrefix(err.Error(), "error unmarshaling JSON: "))
+		return nil, usagef("keys are params, rules, waivers (each with rule, node, subject, reason, expires), domains", "%s: %s", path, configFault(doc, b, err))
 	}
 	if err := checkDomains(path, c.Domains); err != nil {
 		return nil, err
 	}
-	for rule, ps := range c.Params {
-		for name, v := range ps {
+	c.Params = map[string]map[string]float64{}
+	for _, rule := range slices.Sorted(maps.Keys(c.Written)) {
+		c.Params[rule] = map[string]float64{}
+		for _, name := range slices.Sorted(maps.Keys(c.Written[rule])) {
+			text := fmt.Sprint(c.Written[rule][name]) // in quotes or not
+			v, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
+			if err != nil {
+				return nil, usagef("write a number without a unit, for example 45 or 0.85", "%s: line %d: params.%s.%s: %q is not a number", path, doc.Line("/params/"+rule+"/"+name), rule, name, text)
+			}
 			if err := checkParam(rule, name, v); err != nil {
 				return nil, err
 			}
+			c.Params[rule][name] = v
 		}
 	}
 	return c, nil
+}
+
+// configFault names the key and line of a value of the wrong type.
+func configFault(doc *yamldoc.Doc, b []byte, err error) string {
+	var wrong *json.UnmarshalTypeError
+	if j, jerr := yaml.YAMLToJSON(b); jerr != nil || !errors.As(json.Unmarshal(j, &config{}), &wrong) {
+		_, why, _ := strings.Cut(err.Error(), "while decoding JSON: json: ")
+		return cmp.Or(why, err.Error())
+	}
+	want := cmp.Or(map[reflect.Kind]string{reflect.Slice: "a list", reflect.String: "a string"}[wrong.Type.Kind()], "keys and values")
+	return fmt.Sprintf("line %d: %s: expected %s", doc.Line("/"+strings.ReplaceAll(wrong.Field, ".", "/")), cmp.Or(wrong.Field, "the file"), want)
+}
+
+// unusedWaivers warns of each waiver that matches no finding: it may have a typo.
+func (e *env) unusedWaivers(g *globals, ws []rules.Waiver, r *report.Report) {
+	for i, w := range ws {
+		var others []string
+		used := false
+		for _, f := range slices.Concat(r.Findings, r.Suppressed) {
+			if f.Rule == w.Rule {
+				used = used || (w.Node == "" || w.Node == f.Node) && (w.Subject == "" || w.Subject == f.Subject)
+				others = append(others, fmt.Sprintf("node %q, subject %q", f.Node, f.Subject))
+			}
+		}
+		if used || g.quiet {
+			continue
+		}
+		s := fmt.Sprintf("waiver %d (%s) matches no finding", i+1, strings.Join(strings.Fields(w.Rule+" "+w.Node+" "+w.Subject), " "))
+		if len(others) > 0 {
+			s += ". " + w.Rule + " was found for " + others[0]
+		}
+		e.warn(visible(s))
+	}
 }
 
 // readSmall reads a YAML file the user wrote for a flag.

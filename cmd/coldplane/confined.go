@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 
@@ -108,7 +109,12 @@ func (e *env) enter(g *globals, inputs []string, outs ...*target) {
 	if e.child == nil {
 		return
 	}
-	p := confine.Policy{Read: inputs}
+	p := confine.Policy{Read: slices.Clone(inputs)}
+	for _, in := range inputs { // a SQLite database is read with its write-ahead log
+		if fi, err := os.Lstat(in + "-wal"); err == nil && fi.Mode().IsRegular() {
+			p.Read = append(p.Read, in+"-wal")
+		}
+	}
 	if e.child.scratch != "" {
 		p.Write = []string{e.child.scratch}
 	}

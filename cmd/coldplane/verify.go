@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -149,10 +150,43 @@ func verifyOne(ctx context.Context, e *env, p string, ids []age.Identity, jobs i
 		return false, &bundle.InputError{Path: p, What: "neither a bundle nor an etcd snapshot", Hint: "bundles are tar.zst, tar.gz, tar or these with .age"}
 	}
 	var done int64
-	return verifyBundle(ctx, e, p, io.TeeReader(f, writerFunc(func(b []byte) {
+	ok, err = verifyBundle(ctx, e, p, io.TeeReader(f, writerFunc(func(b []byte) {
 		done += int64(len(b))
 		show.reading(p, done, size)
 	})), ids, show)
+	if errors.As(err, new(*bundle.InputError)) {
+		return verifyInside(ctx, e, p, ids, jobs, show, err)
+	}
+	return ok, err
+}
+
+// verifyInside checks the snapshots and bundles in a compressed file or an archive.
+// Without any it returns none.
+func verifyInside(ctx context.Context, e *env, p string, ids []age.Identity, jobs int, show *progress, none error) (ok bool, err error) {
+	set, err := bundle.Open(ctx, []string{p}, bundle.Options{SpoolDir: e.spoolDir(""), Identities: ids})
+	if err != nil {
+		return false, cmp.Or(ctx.Err(), none)
+	}
+	defer set.Close()
+	ok = true
+	for _, in := range set.Inputs {
+		switch db := in.Database(); {
+		case in.Verification != nil:
+			ok, none = printVerification(e, in.Path, in.Verification) && ok, nil
+			continue
+		case db != nil:
+			intact, err := verifyDB(ctx, e, in.Path, db, db.Size(), jobs, show)
+			if err != nil {
+				return false, err
+			}
+			ok, none = ok && intact, nil
+		}
+		if !in.Whole() {
+			fmt.Fprintf(e.out, "%s: %s: %s\n", visible(in.Path), in.State, visible(in.Detail))
+			ok = false
+		}
+	}
+	return ok && none == nil, none
 }
 
 // verifyBundle checks a bundle as a stream.
@@ -165,7 +199,7 @@ func verifyBundle(ctx context.Context, e *env, p string, in io.Reader, ids []age
 	if err == nil {
 		b := bufio.NewReaderSize(r, 64<<10)
 		if head, _ := b.Peek(64 << 10); bundle.Sniff(bytes.NewReader(head), int64(len(head))) == bundle.FormatDB {
-			return false, &bundle.InputError{Path: p, What: "an etcd database, packed or from a stream", Hint: "its pages are not read in order: write it to a file, unpacked, and verify that"}
+			return false, &bundle.InputError{Path: p, What: "an etcd database, packed or from a stream", Hint: "its pages are not read in order: write it to a file and verify that"}
 		}
 		r = b
 	}
@@ -181,6 +215,11 @@ func verifyBundle(ctx context.Context, e *env, p string, in io.Reader, ids []age
 	if v.Header == nil && v.State == archive.Altered {
 		return false, &bundle.InputError{Path: p, What: "not a coldplane bundle: " + v.Detail(), Hint: "only bundles of coldplane collect carry what is needed to check them"}
 	}
+	return printVerification(e, p, v), nil
+}
+
+// printVerification prints what checking a bundle found, and reports whether it is intact.
+func printVerification(e *env, p string, v *archive.Verification) bool {
 	fmt.Fprintf(e.out, "%s: %s\n", visible(p), v.State)
 	if h := v.Header; h != nil {
 		fmt.Fprintf(e.out, "  node         %s, collected %s\n", visible(h.Node), bundle.FormatTime(h.CollectedAt))
@@ -197,7 +236,7 @@ func verifyBundle(ctx context.Context, e *env, p string, in io.Reader, ids []age
 	if v.Dropped > 0 {
 		fmt.Fprintf(e.out, "  problem      %d more\n", v.Dropped)
 	}
-	return v.State == archive.Intact, nil
+	return v.State == archive.Intact
 }
 
 // openInput opens a regular file.

@@ -30,7 +30,7 @@ func (p pen) inputs(in []report.Input) g.Node {
 	if len(in) > 0 {
 		body = t.of(g.Map(in, func(x report.Input) g.Node {
 			return h.Tr(td(x.ID), h.Td(h.Code(g.Text(x.Path))), td(x.Format), td(x.Node), h.Td(stampAfter(x.CollectedAt)),
-				h.Td(p.word(x.State), g.If(x.Detail != "", g.Text(": "+x.Detail)), p.refused(x.Refused)),
+				h.Td(p.word(x.State), g.If(x.Detail != "", g.Text(": "+x.Detail)), p.refused(x.Refused), p.notRead(x)),
 				h.Td(h.Code(h.Class("sha"), g.Text(x.SHA256))))
 		}))
 	}
@@ -53,4 +53,11 @@ func (p pen) outcomes(rs []resultView) g.Node {
 					return g.Group{space, h.Span(h.Class("chip"), g.Text(x.Evidence+": "), p.word(x.Reason))}
 				})))
 		}))))
+}
+
+// notRead lists the files of an input that were not read.
+func (p *page) notRead(in report.Input) g.Node {
+	return g.If(len(in.NotRead) > 0, h.Ul(g.Map(in.NotRead, func(f report.NotRead) g.Node {
+		return h.Li(p.word("Not read"), g.Text(": "+report.Visible(f.Path+": "+f.Why, 400)))
+	})))
 }

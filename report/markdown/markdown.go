@@ -296,6 +296,12 @@ func (p *printer) inputs() {
 			s += " sha256 " + Code(in.SHA256, 64)
 		}
 		p.line("- %s", s)
+		for _, f := range in.NotRead[:min(len(in.NotRead), 8)] {
+			p.line("  - %s: %s %s", p.say.T("Not read"), Code(f.Path, 200), Code(f.Why, 200))
+		}
+		if more := len(in.NotRead) - 8 + in.MoreNotRead; more > 0 {
+			p.line("  - %s", p.say.T("%d more files", more))
+		}
 	}
 	p.line("\n%s %s, %s", p.say.T("Made by"), Code(p.r.Tool.Name+" "+p.r.Tool.Version, 80), p.say.T("%d rules", p.r.Tool.Rules))
 }

@@ -258,6 +258,9 @@ func notifications(r *report.Report, index map[string]int) []notification {
 		if in.State != "read" && in.State != "intact" {
 			out = append(out, notification{Descriptor: &reference{"input"}, Level: "warning", Message: text(in.Path + ": " + in.State + " " + in.Detail)})
 		}
+		for _, x := range in.NotRead {
+			out = append(out, notification{Descriptor: &reference{"input"}, Level: "note", Message: text(in.Path + ": not read: " + x.Path + ": " + x.Why)})
+		}
 		for _, x := range in.Refused {
 			out = append(out, notification{Descriptor: &reference{"input"}, Level: "warning", Message: text(in.Path + ": refused " + x.Name + ": " + x.Why)})
 		}

@@ -44,6 +44,7 @@ func Write(w io.Writer, r *report.Report, o report.Options) error {
 		p.results()
 	}
 	p.inputs()
+	p.notRead()
 	return p.w.Flush() // bufio keeps the first write error
 }
 

@@ -150,7 +150,8 @@ func withoutContent(n *bundle.Node, name string) bool {
 	}
 	defer clear(b)
 	_, marked := spki.Marker(b)
-	return marked || bytes.Contains(bytes.ToUpper(b), []byte("REDACTED"))
+	// In a file that still has its clusters only the keys were replaced.
+	return !bytes.Contains(b, []byte("clusters")) && (marked || bytes.Contains(bytes.ToUpper(b), []byte("REDACTED")))
 }
 
 // advertised maps the addresses API servers advertise to their nodes.

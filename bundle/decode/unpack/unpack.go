@@ -38,10 +38,11 @@ func Encoded(r io.ReaderAt) bool {
 }
 
 // Text unpacks gzip, zstd, xz and bzip2 and turns what PowerShell writes into UTF-8.
+// No-break spaces become plain ones.
 // It reads no further than its caller does, who calls done at the end.
 func Text(r io.Reader) (br *bufio.Reader, done func(), err error) {
 	done = func() {}
-	br = bufio.NewReaderSize(r, peekSize)
+	br = bufio.NewReaderSize(Sticky(r), peekSize)
 	head, _ := br.Peek(6)
 	var in io.Reader
 	switch {
@@ -67,13 +68,13 @@ func Text(r io.Reader) (br *bufio.Reader, done func(), err error) {
 		in = z
 	}
 	if in != nil {
-		br = bufio.NewReaderSize(in, peekSize)
+		br = bufio.NewReaderSize(Sticky(in), peekSize)
 		head, _ = br.Peek(3)
 	}
 	if bytes.HasPrefix(head, []byte{0xef, 0xbb, 0xbf}) || bytes.HasPrefix(head, utf16LE) || bytes.HasPrefix(head, utf16BE) {
 		br = bufio.NewReaderSize(transform.NewReader(br, unicode.BOMOverride(transform.Nop)), peekSize)
 	}
-	return br, done, nil
+	return plainSpaces(br), done, nil
 }
 
 // Head returns the first n bytes of a file's text, fewer where it is shorter or
@@ -87,4 +88,20 @@ func Head(r io.ReaderAt, size int64, n int) []byte {
 	head := make([]byte, n)
 	k, _ := io.ReadFull(br, head)
 	return head[:k]
+}
+
+// Sticky returns a reader that repeats the first error of r, which a bufio.Reader's
+// Peek would otherwise consume.
+func Sticky(r io.Reader) io.Reader { return &sticky{r: r} }
+
+type sticky struct {
+	r   io.Reader
+	err error
+}
+
+func (s *sticky) Read(p []byte) (n int, err error) {
+	if s.err == nil {
+		n, s.err = s.r.Read(p)
+	}
+	return n, s.err
 }

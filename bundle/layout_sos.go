@@ -8,11 +8,28 @@ import (
 	"strings"
 )
 
-// A sosreport (https://github.com/sosreport/sos) is part of a node's root, with what
+// sosLayout is a sosreport (https://github.com/sosreport/sos): part of a node's root, with what
 // commands printed in sos_commands/PLUGIN. Its kubernetes plugin takes all of
 // /etc/kubernetes but the pki directory, and blanks what kubeconfigs hold.
+type sosLayout struct{}
 
-func isSOS(t tree) bool { return has(t, "sos_commands/") }
+func (sosLayout) format() Format    { return FormatSOS }
+func (sosLayout) match(t tree) bool { return has(t, "sos_commands/") }
+
+func (sosLayout) covers(_ *site, name string) coverage {
+	switch {
+	case name == "sos_commands":
+		return uncovered
+	case path.Dir(name) == "sos_commands" && slices.Contains([]string{"kubernetes", "openshift", "microshift", "origin"}, path.Base(name)):
+		return someObjects
+	}
+	return covered
+}
+
+func (sosLayout) mount(op *opener, s *site) {
+	s.node = op.root(s, &layer{input: s.in, tree: sosRoot{s.tree}, prefix: s.dir, claims: true, dirs: sosWhole})
+	s.node.layers = append(s.node.layers, &layer{input: s.in, tree: newPlaced(s.tree, sosOutputs(s.tree)), prefix: s.dir})
+}
 
 // sosWhole are directories that a sosreport holds whole, if at all.
 var sosWhole = map[string]bool{"/etc/kubernetes/manifests": true}
@@ -44,7 +61,7 @@ func (s sosRoot) readdir(n string) ([]entry, error) {
 
 func (s sosRoot) open(n string) (Content, error) {
 	c, err := s.tree.open(n)
-	if err != nil || !strings.HasPrefix(n, "etc/kubernetes/") || path.Ext(n) != ".conf" || c.Size() > maxPlacedHead {
+	if err != nil || !strings.HasPrefix(n, "etc/kubernetes/") || path.Ext(n) != ".conf" || c.Size() > classifyHead {
 		return c, err
 	}
 	defer c.Close()

@@ -1,0 +1,125 @@
+package bundle
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path/filepath"
+
+	"coldplane/bundle/archive"
+	"coldplane/internal/lazyregexp"
+)
+
+// tree adds an input that is a directory or an archive: its sites first, then the
+// archives and databases in it, then the loose files.
+func (op *opener) tree(src *source, in *Input, t tree) error {
+	if in.Verification != nil {
+		if first := op.set.copyOf(in); first != nil {
+			op.add(in, FormatBundle)
+			in.Detail = "the same bundle as " + first.Path + ", read once"
+			return nil
+		}
+	}
+	inputs, nodes := len(op.set.Inputs), len(op.set.Nodes)
+	v := op.survey(src, in, tidy{t})
+	for _, s := range v.sites {
+		op.add(in, v.format())
+		s.layout.mount(op, s)
+		if s.node != nil && in.Format != FormatNodes {
+			in.Node = s.node.Name
+		}
+	}
+	if in.Format == FormatNodes {
+		in.Node = ""
+	}
+	rest, failed := v.openNested()
+	v.assign(rest, op.set.Nodes[nodes:])
+	switch {
+	case v.objects:
+		op.add(in, FormatObjects)
+		if len(v.sites) == 0 {
+			op.set.Shared.layers = append(op.set.Shared.layers, &layer{input: in, tree: newOnly(v.t, nil)})
+		}
+	case len(op.set.Inputs) == inputs:
+		return cmp.Or(failed, nothingIn(src, in, t))
+	case len(in.unread)+len(in.Refusals) > 0 || !in.Whole():
+		op.add(in, FormatFiles)
+	}
+	return nil
+}
+
+// format is that of the input as a whole.
+func (v *survey) format() Format {
+	first := v.sites[0]
+	switch f := first.layout.format(); {
+	case f != FormatNodeRoot && f != FormatDataDir && f != FormatSOS:
+		return f
+	case len(v.sites) > 1:
+		return FormatNodes
+	case f != FormatNodeRoot || v.src.open == nil:
+		return f
+	case has(first.tree, archive.HeaderPath):
+		return FormatBundle
+	}
+	return FormatArchive
+}
+
+// openNested opens the archives and databases of a survey as inputs of their own. It
+// returns the other files, and the first error.
+func (v *survey) openNested() (rest []found, first error) {
+	for _, f := range v.files {
+		if f.class != classStore && f.class != classPacked {
+			rest = append(rest, f)
+			continue
+		}
+		src := &source{path: filepath.Join(v.src.path, f.name), name: f.name, entry: f.entry, nested: true, spent: v.src.spent,
+			named: cmp.Or(cleanNodeName(nodeNameOf(f.site.nodeAt(f.name))), v.src.named), node: v.src.node,
+			open: func(suffix string) (Content, error) { return v.t.open(f.name + suffix) }}
+		if s := f.site; s != nil && s.node != nil && src.named == "" || s != nil && s.named && s.node != nil {
+			if f.class == classStore && s.layout != (nodePart{}) && readInPlace.MatchString(s.rel(f.name)) {
+				v.in.expect(f.name, "not an etcd database that a check reads", markUsed)
+				continue
+			}
+			if src.named = ""; s.node != v.op.set.Shared {
+				src.node = s.node
+			}
+		}
+		if v.src.open != nil {
+			src.depth = v.src.depth + 1
+			if src.spent.nested++; src.spent.nested > maxNested {
+				v.in.skip(f.name, LimitReached, fmt.Sprintf("more than %d archives and databases in one archive", maxNested))
+				continue
+			}
+		}
+		if err := v.op.file(src); err != nil {
+			why, reason := err.Error(), Unsupported
+			if ie := (*InputError)(nil); errors.As(err, &ie) {
+				if why = ie.What; ie.Hint != packNode {
+					reason = Unreadable
+				}
+			}
+			v.in.skip(f.name, reason, why)
+			first = cmp.Or(first, err)
+		}
+	}
+	return rest, first
+}
+
+// readInPlace matches the places of a node where facts look for databases and backups.
+var readInPlace = lazyregexp.New(`^(?:etcd/|backups?/(?:[^/]+/)?)?[^/]+\.db$`)
+
+const packNode = "give a node's files with their directories, for example: tar -C / -cf node.tar etc/kubernetes var/lib/kubelet"
+
+// nothingIn says why a directory or archive holds nothing to analyze.
+func nothingIn(src *source, in *Input, t tree) error {
+	es, _ := t.readdir("")
+	switch {
+	case !in.Whole():
+		return &InputError{src.path, "damaged archive: " + in.Detail, "copy it again and compare the sizes; nothing usable lies before the damage"}
+	case len(in.Refusals) > 0:
+		return &InputError{src.path, fmt.Sprintf("an archive whose usable entries are all refused (%.100q: %s)", in.Refusals[0].Name, in.Refusals[0].Why), "unpack what you trust of it and give the directory"}
+	case len(es) == 0:
+		return &InputError{src.path, "an archive without entries", packNode}
+	}
+	return &InputError{src.path, "holds no node root, database, log or Kubernetes objects", packNode}
+}

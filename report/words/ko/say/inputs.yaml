@@ -1,0 +1,11 @@
+# Files that were given and not read.
+"Not read": "읽지 않은 파일"
+"%d more files": "파일 %d개 더"
+"not a supported format": "지원하지 않는 형식입니다"
+"content not recognized": "내용을 인식하지 못했습니다"
+"not recognized as a log or command output of the control plane": "컨트롤 플레인의 로그나 명령 출력으로 인식되지 않았습니다"
+"a backup on the node; give it as an input to analyze it": "노드에 있는 백업입니다. 분석하려면 입력으로 따로 지정하십시오"
+"not an etcd database that a check reads": "검사가 읽는 etcd 데이터베이스가 아닙니다"
+"not a regular file; links are followed only inside a node's root": "일반 파일이 아닙니다. 링크는 노드의 루트 안에서만 따라갑니다"
+"nothing says which node it belongs to": "어느 노드의 것인지 알 수 없습니다"
+"no line names a host": "호스트 이름이 있는 줄이 없습니다"
