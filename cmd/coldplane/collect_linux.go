@@ -53,7 +53,7 @@ func (f *collectFlags) add(fs *pflag.FlagSet) {
 	fs.Int64Var(&f.logBytes, "log-bytes", collect.DefaultLogBytes, "bytes taken of one log; of a longer one its beginning and its end")
 	fs.Int64Var(&f.reserve, "reserve", -1, "bytes that stay free on the disk (default: the larger of 1 GiB and a tenth, where etcd's data lie, else 64 MiB)")
 	fs.StringVar(&f.spool, "spool", "", "directory of the temporary file (default: that of the output, else the temp directory)")
-	fs.StringVar(&f.compress, "compress", "zstd", "zstd, gzip, none; without it, the ending of --out decides")
+	fs.StringVar(&f.compress, "compress", "zstd", "zstd, gzip, none; without it, an output named *.tar.gz or *.tar decides")
 	fs.StringVar(&f.caseID, "case-id", "", "the ticket this is for; kept in the bundle")
 	fs.StringArrayVar(&f.labels, "label", nil, "a note kept in the bundle; may be repeated")
 	fs.StringVar(&f.node, "node", "", "the node's name (default: found out)")
@@ -91,11 +91,27 @@ Exit codes:
 			}
 			return nil
 		},
-		RunE: func(c *cobra.Command, args []string) error { return runCollect(c.Context(), e, g, f) },
+		RunE: func(c *cobra.Command, args []string) error {
+			if !c.Flags().Changed("compress") {
+				f.compress = string(compressionOf(f.out))
+			}
+			return runCollect(c.Context(), e, g, f)
+		},
 	}
 	f.add(c.Flags())
 	c.Flags().SetNormalizeFunc(outIsOutput)
 	return c
+}
+
+// compressionOf is the compression that a file's name promises.
+func compressionOf(name string) archive.Compression {
+	switch filepath.Ext(strings.TrimSuffix(name, ".age")) {
+	case ".gz", ".tgz":
+		return archive.Gzip
+	case ".tar":
+		return archive.None
+	}
+	return archive.Zstd
 }
 
 func (f *collectFlags) options(e *env) (o collect.Options, err error) {

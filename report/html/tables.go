@@ -56,7 +56,7 @@ func (p pen) outcomes(rs []resultView) g.Node {
 }
 
 // notRead lists the files of an input that were not read.
-func (p *page) notRead(in report.Input) g.Node {
+func (p pen) notRead(in report.Input) g.Node {
 	return g.If(len(in.NotRead) > 0, h.Ul(g.Map(in.NotRead, func(f report.NotRead) g.Node {
 		return h.Li(p.word("Not read"), g.Text(": "+report.Visible(f.Path+": "+f.Why, 400)))
 	})))

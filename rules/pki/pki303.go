@@ -102,7 +102,7 @@ func brokenConfig(p *analyze.Pass, n *bundle.Node, k *kubeconfig.Node, b *kubeco
 		p.UnknownErr(bundle.KindKubeconfig, n, b.Err)
 		return
 	}
-	if withoutContent(n, b.Path) {
+	if withoutContent(n, b.Path, m.Ref.Line) {
 		p.Unknown(bundle.KindKubeconfig, n, bundle.Redacted, b.Path)
 		return
 	}
@@ -137,9 +137,9 @@ func endsAtStart(k *kubeconfig.Node, at string) (sev report.Severity, who string
 	return report.Medium, "", nil
 }
 
-// withoutContent reports that somebody replaced the file by a word before it was
-// handed over.
-func withoutContent(n *bundle.Node, name string) bool {
+// withoutContent reports that somebody replaced the file, or the line with the fault,
+// by a word before it was handed over.
+func withoutContent(n *bundle.Node, name string, line int) bool {
 	f, err := n.Stat(name)
 	if err != nil {
 		return false
@@ -150,8 +150,15 @@ func withoutContent(n *bundle.Node, name string) bool {
 	}
 	defer clear(b)
 	_, marked := spki.Marker(b)
-	// In a file that still has its clusters only the keys were replaced.
-	return !bytes.Contains(b, []byte("clusters")) && (marked || bytes.Contains(bytes.ToUpper(b), []byte("REDACTED")))
+	if lines := bytes.SplitAfter(b, []byte("\n")); line > 0 && line <= len(lines) {
+		// The parser may notice a fault one line early or late.
+		return marked || slices.ContainsFunc(lines[max(0, line-2):min(len(lines), line+1)], saysRedacted)
+	}
+	return marked || saysRedacted(b)
+}
+
+func saysRedacted(b []byte) bool {
+	return bytes.Contains(bytes.ToUpper(b), []byte("REDACTED"))
 }
 
 // advertised maps the addresses API servers advertise to their nodes.
