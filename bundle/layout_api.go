@@ -4,8 +4,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-
-	"coldplane/bundle/decode/unpack"
 )
 
 // An apiDump is a layout that a tool saves through a running API server. Nothing in it
@@ -20,7 +18,6 @@ type apiDump struct {
 	pods          string // pattern of the directories of pods
 	log, previous string // in them, the log of a CONTAINER and of the one before it
 	etcdctl       string // directory
-	journals      string // pattern of UNIT_service.log files, each of several hosts
 }
 
 var (
@@ -33,7 +30,7 @@ var (
 		is: FormatGather, marks: []string{"cluster-scoped-resources/"}, objects: []string{"cluster-scoped-resources", "namespaces"},
 		other: []string{"timestamp", "version", "event-filter.html", "gather*.logs"},
 		pods:  "namespaces/*/pods/*", log: "CONTAINER/CONTAINER/logs/current.log", previous: "CONTAINER/CONTAINER/logs/previous.log",
-		etcdctl: "etcd_info", journals: "host_service_logs/masters/*_service.log",
+		etcdctl: "etcd_info",
 	}
 	bundleKit = &apiDump{ // https://github.com/rancher/support-bundle-kit
 		is: FormatBundleKit, marks: []string{"yamls/cluster/", "yamls/namespaced/"}, objects: []string{"yamls"},
@@ -57,7 +54,7 @@ func (d *apiDump) covers(_ *site, name string) coverage {
 	if slices.Contains(d.objects, name) {
 		return ofObjects
 	}
-	for _, p := range append([]string{d.etcdctl, d.journals}, d.other...) {
+	for _, p := range append([]string{d.etcdctl}, d.other...) {
 		if ok, _ := path.Match(p, name); ok {
 			return covered
 		}
@@ -83,9 +80,6 @@ func (d *apiDump) mount(op *opener, s *site) {
 	for _, name := range sortedKeys(nodes) {
 		op.set.attach(name, &layer{input: s.in, tree: newPlaced(s.tree, nodes[name]), prefix: s.dir}, true).Named = true
 	}
-	for _, name := range matching(s.tree, d.journals) {
-		d.mountJournal(op, s, name)
-	}
 	cluster := map[string]string{}
 	if d.etcdctl != "" {
 		for _, name := range matching(s.tree, d.etcdctl+"/*") {
@@ -93,25 +87,6 @@ func (d *apiDump) mount(op *opener, s *site) {
 		}
 	}
 	op.set.Shared.layers = append(op.set.Shared.layers, &layer{input: s.in, tree: newPlaced(s.tree, cluster), prefix: s.dir})
-}
-
-// mountJournal gives each host its lines of a unit's journal.
-func (d *apiDump) mountJournal(op *opener, s *site, name string) {
-	unit := strings.TrimSuffix(path.Base(name), "_service.log")
-	if unit != "kubelet" && unit != "crio" {
-		return
-	}
-	s.in.expect(path.Join(s.dir, name), "no line names a host", markUsed)
-	c, err := s.tree.open(name)
-	if err != nil {
-		return
-	}
-	defer c.Close()
-	hosts, _ := unpack.Hosts(op.ctx, Reader(c))
-	for _, host := range hosts {
-		l := &layer{input: s.in, tree: newPlaced(s.tree, map[string]string{"journal/" + unit + ".log": name}), prefix: s.dir, part: unpack.Part{Host: host}}
-		op.piles = append(op.piles, pile{layer: l, name: host, named: true})
-	}
 }
 
 // staticPods are names of static pods before the node's, and their container.

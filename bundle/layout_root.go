@@ -22,7 +22,7 @@ var rootMarks = []string{
 	"kubeadm-config.yaml", "crictl/", "etcdctl/", "journal/", "listing/", "host/", "probe/", "etcd/", "root/.kube/",
 	"etc/containerd/", "events.txt", "var/lib/containerd/", "etc/crio/", "etc/etcd/", "etc/ssl/etcd/",
 	"etc/haproxy/", "etc/keepalived/", "etc/docker/", "var/lib/docker/", "docker/", "logs/", "log/",
-	"etc/rancher/", "var/lib/rancher/", "etc/k0s/", "var/lib/k0s/", "var/snap/microk8s/", "etc/etcd.env",
+	"etc/rancher/", "var/lib/rancher/", "etc/k0s/", "var/lib/k0s/", "var/snap/microk8s/",
 	"kubernetes-version.txt", "service-logs/", "journald/", // kind export logs, talosctl support, Rancher's collector
 }
 

@@ -2,6 +2,7 @@ package bundle
 
 import (
 	"bytes"
+	"cmp"
 	"io"
 	"path"
 	"slices"
@@ -27,7 +28,10 @@ func (sosLayout) covers(_ *site, name string) coverage {
 }
 
 func (sosLayout) mount(op *opener, s *site) {
+	hostname := cleanNodeName(strings.TrimSpace(string(headOf(s.tree, "sos_commands/host/hostname", 256))))
+	s.name = cmp.Or(hostname, s.name)
 	s.node = op.root(s, &layer{input: s.in, tree: sosRoot{s.tree}, prefix: s.dir, claims: true, dirs: sosWhole})
+	s.node.Named = s.node.Named || hostname != ""
 	s.node.layers = append(s.node.layers, &layer{input: s.in, tree: newPlaced(s.tree, sosOutputs(s.tree)), prefix: s.dir})
 }
 

@@ -38,13 +38,16 @@ func (v *survey) assign(files []found, made []*Node) {
 	bySite := map[*site][]found{}
 	var homeless []found
 	for _, f := range files {
-		v.expect(f)
 		switch s := f.site; {
 		case s != nil && s.node != nil:
 			bySite[s] = append(bySite[s], f)
 		case s == nil || s.layout == (dataDir{}) || !strings.Contains(s.rel(f.name), "/"):
 			homeless = append(homeless, f)
-		} // deeper in a tool's dump, logs are those of workloads
+		case f.class != classBinary && f.class != classText: // most logs there are those of workloads
+			v.in.skip(f.name, Unsupported, "not read from this kind of bundle; give it as an input to analyze it")
+			continue
+		}
+		v.expect(f)
 	}
 	for _, s := range v.sites {
 		if files := bySite[s]; files != nil {
@@ -90,6 +93,25 @@ func (v *survey) layerOf(dir string, files []found) *layer {
 		names = append(names, (&site{dir: dir}).rel(f.name))
 	}
 	return &layer{input: v.in, tree: newOnly(sub(v.t, dir), names), prefix: dir}
+}
+
+// remainder shows the top directory without its sites and without the loose files of
+// others. Links, keys and object files, which are in no pile, stay visible.
+func (v *survey) remainder(own []found) tree {
+	top, hidden := &site{dir: v.top}, map[string]bool{}
+	for _, s := range v.sites {
+		if s.dir == v.top {
+			return v.layerOf(v.top, own).tree
+		}
+		hidden[top.rel(s.dir)] = true
+	}
+	for _, f := range v.files {
+		hidden[top.rel(f.name)] = true
+	}
+	for _, f := range own {
+		delete(hidden, top.rel(f.name))
+	}
+	return without{sub(v.t, v.top), hidden}
 }
 
 // byWriter makes a pile for each machine that wrote some of the logs.
@@ -151,6 +173,9 @@ func (v *survey) byWriter(files []found, made []*Node) {
 	made = slices.DeleteFunc(slices.Clone(made), func(n *Node) bool { return n.StoreOnly })
 	for _, name := range sortedKeys(groups) {
 		p := pile{layer: v.layerOf(v.top, groups[name]), files: groups[name], in: v.in, t: v.t, dir: v.top, name: cmp.Or(name, v.name), named: name != ""}
+		if name == writer[""] {
+			p.layer.tree = v.remainder(groups[name])
+		}
 		switch {
 		case name == several, name == "" && len(made) > 1:
 			p.node = op.set.Shared

@@ -215,7 +215,7 @@ func nodeNameOf(base string) string {
 	for {
 		ext := filepath.Ext(base)
 		switch ext {
-		case ".db", ".snapshot", ".tar", ".zst", ".gz", ".tgz", ".snap", ".age", ".log", ".txt", ".out", ".export", ".journal", ".bz2", ".xz", ".zip", ".txz", ".tbz2", ".tzst", ".md":
+		case ".db", ".snapshot", ".tar", ".zst", ".gz", ".tgz", ".snap", ".age", ".log", ".txt", ".out", ".export", ".journal", ".bz2", ".xz", ".zip", ".yaml", ".yml", ".txz", ".tbz2", ".tzst", ".md":
 			base = strings.TrimSuffix(base, ext)
 			continue
 		}

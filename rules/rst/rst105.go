@@ -32,7 +32,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Needs: []analyze.Need{etcddb.OnNode},
 	Run:   integrity,
-	Fallback: said.In(
+	Fallback: said.Always(
 		said.Line{IDs: []string{"restore-dir-not-empty"}, Subject: "restore", Severity: report.High,
 			Says: "the snapshot was not restored: the directory holds something already",
 			Fix: []report.Step{
@@ -57,7 +57,11 @@ func integrity(p *analyze.Pass) error {
 	for _, m := range files {
 		name := "snapshot " + m.db.File.Name()
 		say := func(sev report.Severity, msg string, ev ...analyze.Evidence) {
-			p.Report(analyze.Finding{Node: m.node, Subject: name, Severity: sev, Message: msg, Evidence: ev})
+			f := analyze.Finding{Node: m.node, Subject: name, Severity: sev, Message: msg, Evidence: ev}
+			if other := newestIntact(files); other != nil && sev == report.Critical {
+				f.Fix = []report.Step{{Text: fmt.Sprintf("Restore from %s instead. It is the newest intact snapshot in the input.", other.db.File.Path)}}
+			}
+			p.Report(f)
 		}
 		if m.s == nil {
 			if m.db.Damaged() {
@@ -100,6 +104,16 @@ func integrity(p *analyze.Pass) error {
 		}
 	}
 	return nil
+}
+
+// newestIntact returns the snapshot with the highest revision that restores as it is, or nil.
+func newestIntact(files []member) (newest *member) {
+	for i, m := range files {
+		if m.s != nil && m.s.Trailer == etcdstore.TrailerOK && len(damage(m))+len(required(m.s)) == 0 && (newest == nil || m.s.Current() > newest.s.Current()) {
+			newest = &files[i]
+		}
+	}
+	return newest
 }
 
 // detail is what is wrong with a file without its name, which stands beside it.

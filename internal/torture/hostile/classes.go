@@ -40,7 +40,7 @@ const Escape = "coldplane-escaped"
 func Classes() []Class {
 	return []Class{
 		{"names", names}, {"types", types}, {"bombs", bombs}, {"windows", windows}, {"twice", twice}, {"headers", headers},
-		{"many entries", many}, {"bytes of the archive", garbled}, {"cut off", cut},
+		{"many entries", many}, {"bytes of the archive", garbled}, {"cut off", cut}, {"zip bombs", zipBombs}, {"nests of archives", nests},
 		{"YAML", content([]string{".yaml", ".conf"}, hostileYAML)}, {"JSON", content([]string{".json", "facts"}, hostileJSON)},
 		{"PEM", content([]string{"/pki/"}, hostilePEM)}, {"logs", content([]string{"/log/"}, hostileLog)},
 		{"stores", content([]string{"snap/db"}, damage)}, {"write-ahead logs", content([]string{"/wal", ".snap"}, damage)},

@@ -8,4 +8,5 @@
 "not an etcd database that a check reads": "검사가 읽는 etcd 데이터베이스가 아닙니다"
 "not a regular file; links are followed only inside a node's root": "일반 파일이 아닙니다. 링크는 노드의 루트 안에서만 따라갑니다"
 "nothing says which node it belongs to": "어느 노드의 것인지 알 수 없습니다"
-"no line names a host": "호스트 이름이 있는 줄이 없습니다"
+"not read from this kind of bundle; give it as an input to analyze it": "이런 종류의 번들에서는 읽지 않습니다. 분석하려면 입력으로 따로 지정하십시오"
+"Restore from %s instead. It is the newest intact snapshot in the input.": "대신 %s에서 복원하십시오. 입력에 있는 온전한 스냅샷 가운데 가장 최근 것입니다."
