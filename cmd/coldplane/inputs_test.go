@@ -1,0 +1,73 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// Inputs as people send them.
+func TestOrdinaryInputs(t *testing.T) {
+	const dir = "../../../shared/inputs/"
+	if _, err := os.Stat(dir); err != nil {
+		t.Skip("no inputs at ../shared/inputs")
+	}
+	for _, c := range []struct{ args, want, not string }{
+		{"analyze node.zip", "STA203", "Not read"},
+		{"analyze snapshot.tar.gz", "CAP101", "Not read"},
+		{"analyze node-plus-gz-snapshot.tgz", "CAP101", "Not read"},
+		{"analyze log-plus-nested-tgz.tgz", "--bind-adress", "Not read"},
+		{"analyze macos-appledouble.tgz", "k8s-cp1", "._"},
+		{"certs macos-appledouble.tgz", "apiserver", "._"},
+		{"analyze kubelet-nbsp.log", "--container-runtime", "Not read"},
+		{"analyze kubeadm-config-fenced.yaml", "file", "damaged"},
+		{"analyze node.zip --config config-quoted-number.yaml", "STA203", "unmarshal"},
+		{"analyze node.zip --config waiver-wrong-node.yaml", "waiver 1 (STA203 cp1) matches no finding", "unmarshal"},
+		{"verify snapshot.tar.gz", "SHA-256 matches", "not a coldplane bundle"},
+		{"analyze ../field/e12-backup-cut-short", "Full-00000000-00000400-1796056892.gz instead", "Cause not found"},
+	} {
+		args := strings.Fields(c.args)
+		for i, a := range args {
+			if strings.Contains(a, ".") {
+				args[i] = dir + a
+			}
+		}
+		_, out, errs := command(t, args...)
+		if all := strings.Join(strings.Fields(out+errs), " "); !strings.Contains(all, c.want) || strings.Contains(all, c.not) {
+			t.Errorf("%s: want %q without %q:\n%s%s", c.args, c.want, c.not, out, errs)
+		}
+	}
+}
+
+func TestUnreadFilesAreNamed(t *testing.T) {
+	dir := t.TempDir()
+	for name, text := range map[string]string{"etcd.log": "2026-01-02 03:04:05.678901 I | etcdmain: etcd Version: 3.3.1\n", "screen.png": "\x89PNG\x00"} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, format := range []string{"text", "json", "markdown", "html", "sarif"} {
+		if _, out, _ := command(t, "analyze", dir, "-o", format); strings.Count(out, "not a supported format") == 0 || !strings.Contains(out, "screen.png") {
+			t.Errorf("%s does not name screen.png:\n%s", format, out)
+		}
+	}
+}
+
+func TestConfigValues(t *testing.T) {
+	for text, want := range map[string]string{
+		"params:\n  PKI102:\n    medium: \"45\"\n":  "",
+		"params:\n  PKI102:\n    medium: 45 days\n": `line 3: params.PKI102.medium: "45 days" is not a number`,
+		"params: {}\nrules: PKI102\n":               "line 2: rules: expected a list",
+		"waiver: []\n":                              `unknown field "waiver"`,
+	} {
+		p := filepath.Join(t.TempDir(), "coldplane.yaml")
+		if err := os.WriteFile(p, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		c, err := readConfig(p)
+		if want == "" && (err != nil || c.Params["PKI102"]["medium"] != 45) || want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
+			t.Errorf("%q: %v, %v", text, c, err)
+		}
+	}
+}
