@@ -25,7 +25,7 @@ func (nodesDir) covers(*site, string) coverage { return uncovered }
 func (nodesDir) mount(op *opener, s *site) {
 	s.node = op.set.Shared
 	if top, _ := s.tree.readdir(""); len(top) > 1 {
-		s.node.layers = append(s.node.layers, &layer{input: s.in, tree: without{s.tree, setOf([]string{"nodes"})}, prefix: s.dir})
+		s.node.layers = append(s.node.layers, &layer{input: s.in, tree: without{s.tree, map[string]bool{"nodes": true}}, prefix: s.dir})
 	}
 }
 

@@ -70,9 +70,9 @@ type only struct {
 }
 
 func newOnly(t tree, names []string) only {
-	o := only{t, setOf(names), map[string]bool{"": true}}
+	o := only{t, map[string]bool{}, map[string]bool{"": true}}
 	for _, n := range names {
-		for ; n != ""; n = parentOf(n) {
+		for o.names[n] = true; n != ""; n = parentOf(n) {
 			o.above[n] = true
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/etcdstore"
+	"coldplane/analyze/logs"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/internal/component"
@@ -31,8 +32,9 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Needs: []analyze.Need{etcddb.OnNode},
+	Wants: []analyze.Need{logs.OnNode},
 	Run:   integrity,
-	Fallback: said.Always(
+	Fallback: said.In(
 		said.Line{IDs: []string{"restore-dir-not-empty"}, Subject: "restore", Severity: report.High,
 			Says: "the snapshot was not restored: the directory holds something already",
 			Fix: []report.Step{
@@ -60,6 +62,9 @@ func integrity(p *analyze.Pass) error {
 			f := analyze.Finding{Node: m.node, Subject: name, Severity: sev, Message: msg, Evidence: ev}
 			if other := newestIntact(files); other != nil && sev == report.Critical {
 				f.Fix = []report.Step{{Text: fmt.Sprintf("Restore from %s instead. It is the newest intact snapshot in the input.", other.db.File.Path)}}
+			}
+			if at, ok := refusedRestore(p); ok && sev == report.Critical {
+				f.Kind, f.ObservedAt, f.Evidence = report.Fault, at.Time, append(f.Evidence, at.See())
 			}
 			p.Report(f)
 		}
@@ -104,6 +109,18 @@ func integrity(p *analyze.Pass) error {
 		}
 	}
 	return nil
+}
+
+// refusedRestore finds a log line in which a restore rejects a snapshot for its checksum.
+func refusedRestore(p *analyze.Pass) (logs.At, bool) {
+	for _, n := range p.All() {
+		if l, err := logs.OnNode.Try(p, n); err == nil {
+			if hits := l.Hits(0, "snapshot-hash-wrong", "snapshot-hash-missing"); len(hits) > 0 {
+				return hits[len(hits)-1], true
+			}
+		}
+	}
+	return logs.At{}, false
 }
 
 // newestIntact returns the snapshot with the highest revision that restores as it is, or nil.
