@@ -78,7 +78,7 @@ func (s *Set) addExportedNodes() {
 	add := func(name string, o Object) {
 		if name = cleanNodeName(name); name != "" && !slices.ContainsFunc(s.Nodes, func(n *Node) bool { return sameMachine(n.Machine(), name) }) {
 			f := o.File()
-			s.Nodes = append(s.Nodes, &Node{Name: name, Named: true, layers: []*layer{{input: f.Input, tree: some{tree: f.tree}}}})
+			s.Nodes = append(s.Nodes, &Node{Name: name, Named: true, layers: []*layer{{input: f.Input, tree: newOnly(f.tree, nil)}}})
 		}
 	}
 	s.export.mentioning("minions", roleLabels, func(o Object, v objectFields) {
