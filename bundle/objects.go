@@ -258,13 +258,13 @@ var errNotYAML = errors.New("invalid YAML")
 var unread = map[string]string{"CustomResourceDefinition": "openAPIV3Schema", "Node": "images"}
 
 // JSON converts the object's text. Unless whole is set it may leave out managedFields and
-// the unread fields, which are slow to convert.
-func (o Object) JSON(text []byte, whole bool) ([]byte, error) {
+// the unread fields, which are slow to convert, and the fields named in without.
+func (o Object) JSON(text []byte, whole bool, without ...string) ([]byte, error) {
 	if !o.from.yaml {
 		return text, nil
 	}
 	if !whole {
-		text = objectlist.Without(text, "managedFields", unread[o.from.Kind.Kind])
+		text = objectlist.Without(text, append([]string{"managedFields", unread[o.from.Kind.Kind]}, without...)...)
 	}
 	y, err := yamldoc.Parse(text)
 	if err != nil || len(y.Docs) != 1 {

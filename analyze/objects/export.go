@@ -85,7 +85,7 @@ func (x *export) Each(q Query, f func(Item) bool) {
 		}
 		it := Item{Key: path.Join(etcdstore.DefaultPrefix, q.Type, o.Namespace) + "/" + o.Name, Ref: o.Ref(), Err: err}
 		if err == nil {
-			it.Value, it.Err = o.JSON(text, q.Whole)
+			it.Value, it.Err = o.JSON(text, q.Whole, q.Without...)
 		}
 		if kind, ok := member(it.Value, "kind"); ok && kind == nil {
 			it.Value = withKind(o, it.Value)
@@ -100,4 +100,9 @@ func withKind(o bundle.Object, v []byte) []byte {
 	head, _ := json.Marshal(map[string]string{"apiVersion": apiVersion, "kind": kind})
 	head[len(head)-1] = ','
 	return append(head, v[1:]...)
+}
+
+// fieldIs returns the ways in which YAML and JSON write a field with a value.
+func fieldIs(name, value string) []string {
+	return []string{name + ": " + value, name + `: "` + value, name + `": "` + value, name + `":"` + value}
 }

@@ -31,7 +31,7 @@ func (s *Set) Pods() List[corev1.Pod] {
 		return s.podLists().open.List
 	}
 	return once(s, "open-pods", func(s *Set) List[corev1.Pod] {
-		return each(s, selection{Query: Query{Type: "pods", Mentions: []string{"kube-system", "Pending"}}}, typed[corev1.Pod], openPod)
+		return each(s, selection{Query: Query{Type: "pods", Mentions: append(fieldIs("namespace", "kube-system"), fieldIs("phase", "Pending")...)}}, typed[corev1.Pod], openPod)
 	})
 }
 
@@ -53,7 +53,8 @@ func (s *Set) FinishedPods() List[Head] {
 	if s.source == nil {
 		return s.podLists().finished.List
 	}
-	return each(s, selection{Query: Query{Type: "pods", Mentions: []string{"Succeeded", "Failed"}}}, finishedPod, nil)
+	return each(s, selection{Query: Query{Type: "pods", Mentions: append(fieldIs("phase", "Succeeded"), fieldIs("phase", "Failed")...),
+		Without: []string{"spec", "conditions", "containerStatuses", "initContainerStatuses"}}}, finishedPod, nil)
 }
 
 func finishedPod(v []byte) (*Head, error) {

@@ -23,14 +23,15 @@ type Source interface {
 	Ref() bundle.Ref
 }
 
-// A Query selects objects of one type. Mentions, Sample and Whole save work: a Source may
-// ignore them and give more.
+// A Query selects objects of one type. All but Type and Namespace only save work: a Source
+// may ignore them and give more.
 type Query struct {
 	Type      string   // as in etcd keys: "pods", "minions", "example.com/widgets"
 	Namespace string   // "" for all
 	Name      string   // "" for all
 	Mentions  []string // only objects that contain one of these strings
 	Sample    int      // about this many; 0 for all
+	Without   []string // names of fields that are not needed
 	Whole     bool     // managedFields and schemas are needed too
 }
 

@@ -17,6 +17,7 @@ const (
 // running. In a large cluster they are a sample, and sampled is true.
 func (s *Set) WorkloadPods() (pods List[corev1.Pod], sampled bool) {
 	sel, sampled := s.sample("pods", podSample)
+	sel.Without = []string{"containers", "initContainers", "volumes", "containerStatuses", "initContainerStatuses"}
 	return each(s, sel, typed[corev1.Pod], func(p *corev1.Pod) bool {
 		return !strings.HasPrefix(p.Namespace, "kube-") && p.DeletionTimestamp == nil &&
 			(p.Spec.RestartPolicy == corev1.RestartPolicyAlways || p.Spec.RestartPolicy == "") &&
