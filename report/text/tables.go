@@ -234,7 +234,11 @@ func (p *printer) certificates() {
 		if c.DaysLeft != nil {
 			days = fmt.Sprint(*c.DaysLeft)
 		}
-		rows = append(rows, []string{c.Node, c.Path, c.Subject, c.NotAfter.UTC().Format(time.DateOnly), days, p.say.T(c.Chain), p.say.T(c.KeyMatch)})
+		expires := "?"
+		if !c.NotAfter.IsZero() {
+			expires = c.NotAfter.UTC().Format(time.DateOnly)
+		}
+		rows = append(rows, []string{c.Node, c.Path, c.Subject, expires, days, p.say.T(c.Chain), p.say.T(c.KeyMatch)})
 	}
 	p.table(2, []string{p.say.T("node"), p.say.T("file"), p.say.T("subject"), p.say.T("expires"), p.say.T("days"), p.say.T("chain"), p.say.T("key")}, rows)
 }
