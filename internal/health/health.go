@@ -101,10 +101,28 @@ type Node struct {
 // Of returns the status of one of Programs.
 func (n *Node) Of(c report.ComponentName) *Status { return n.by[c] }
 
+// Dependency returns the status of what a component calls on its own node; nil if it calls nothing.
+func (n *Node) Dependency(c report.ComponentName) *Status {
+	switch c {
+	case component.APIServer:
+		return n.Of(component.Etcd)
+	case component.ControllerManager, component.Scheduler:
+		return n.Of(component.APIServer)
+	}
+	return nil
+}
+
+// overtakes reports whether a client's error stopped when this dependency came up. s may be nil.
+func (s *Status) overtakes(t scan.Template) bool {
+	const startUp = 10 * time.Second
+	return s != nil && s.Now().State == Up && t.Last.Time.Before(s.Since().Add(startUp))
+}
+
 // Unidentified stands for the program of a log that nothing identifies.
 const Unidentified report.ComponentName = ""
 
 // Programs are the components that run as a process, with the program that writes their log.
+// Each comes after what it depends on.
 var Programs = []struct {
 	Component report.ComponentName
 	By        signature.Emitter
@@ -123,7 +141,7 @@ var OnNode = &analyze.Fact[*Node]{
 		e := gather(c)
 		n := &Node{End: e.end, by: map[report.ComponentName]*Status{}}
 		for _, p := range Programs {
-			n.by[p.Component] = e.status(p.Component, p.By, n.by[component.Server])
+			n.by[p.Component] = e.status(p.Component, p.By, n)
 		}
 		return n, nil
 	},
@@ -131,14 +149,15 @@ var OnNode = &analyze.Fact[*Node]{
 
 // status weighs the evidence about one component: the first source that knows decides
 // whether a process exists, and the runs and probes whether it works.
-func (e *evidence) status(c report.ComponentName, by signature.Emitter, server *Status) *Status {
+func (e *evidence) status(c report.ComponentName, by signature.Emitter, n *Node) *Status {
+	server := n.Of(component.Server)
 	s := &Status{Component: c, Runs: e.runs(string(c), by)}
 	s.Expected = len(s.Runs) > 0 || e.manifests != nil && e.manifests.Component(string(c)) != nil
 	if run, ok := s.Latest(); ok && !run.Ended() {
 		prev, ok := s.LastEnded()
 		s.Restarting = ok && prev.Crashed() && !e.ready(s) && !e.recovered(s, run, prev)
 		if run.Log != nil {
-			s.Errors = ongoing(run.Log, e.until(run))
+			s.Errors = slices.DeleteFunc(ongoing(run.Log, e.until(run)), n.Dependency(c).overtakes)
 		}
 	}
 	now := Interval{State: Unknown, Text: "no process, container or log of it in the evidence"}

@@ -6,7 +6,6 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/internal/blame"
-	"coldplane/internal/component"
 	"coldplane/internal/health"
 	"coldplane/internal/reason"
 	"coldplane/report"
@@ -21,12 +20,11 @@ func accuse(p *analyze.Pass, h *health.Node, f *analyze.Finding, what, words str
 	switch class {
 	case reason.Unclassified, reason.Config, reason.Port, reason.Identity, reason.Credential, reason.Membership:
 	case reason.Unavailable: // what it calls may be down, or have been
-		calls := map[report.ComponentName]report.ComponentName{component.APIServer: component.Etcd, component.ControllerManager: component.APIServer, component.Scheduler: component.APIServer}
-		dep, ok := calls[f.Component]
-		if ok && (h.Of(dep).Broken() || h.Of(dep).Since().After(f.ObservedAt)) {
+		dep := h.Dependency(f.Component)
+		if dep != nil && (dep.Broken() || dep.Since().After(f.ObservedAt)) {
 			return
 		}
-		suspects = ok && h.Of(dep).Now().State == health.Up
+		suspects = dep != nil && dep.Now().State == health.Up
 	default:
 		return
 	}
