@@ -127,7 +127,7 @@ func (v *survey) dir(name string, e entry, around *site) {
 	switch {
 	case named && l != (sosLayout{}) && isNodeDir(sub(v.t, name)):
 		dir, l = name, nodeRoot{}
-	case around.nodeAt(path.Join(name, "x")) != "":
+	case around.nodeAt(path.Join(name, "x")) != "", !named && l != nil && onlyDirectories(v.t, name):
 		l = nil
 	case !named && l == (nodePart{}) && partNamed(v.t, dir) != "" && (dir == name || around != nil):
 		v.files = append(v.files, found{dir, e, classPart, partOf(t), around})

@@ -29,7 +29,7 @@ func Distribution(c *analyze.Ctx) string {
 	if name := loggedDistribution(c); name != "" {
 		return name
 	}
-	if set, err := objects.Cluster.Get(c); err == nil {
+	if set, err := objects.Any.Get(c); err == nil {
 		return DistributionOf(set)
 	}
 	return ""

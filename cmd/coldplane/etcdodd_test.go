@@ -68,7 +68,7 @@ func TestStoreOdd(t *testing.T) {
 		{exitIncomplete, "", []string{"get", "nothing", half}},
 		{exitOK, "at least ", []string{"etcd", "status", half}},
 		{exitUsage, "one type at a time", []string{"get", "cm,secrets", whole}},
-		{exitUsage, "an etcd database, packed", []string{"verify", packed}},
+		{exitOK, "intact", []string{"verify", packed}},
 		{exitOK, "DAMAGE: ", []string{"etcd", "members", stub}},
 		{exitOK, "member      not known", []string{"etcd", "wal", filepath.Join(dir, "log")}},
 	} {

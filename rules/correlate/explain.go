@@ -133,6 +133,7 @@ func reasonsFit(a, b *report.Finding, d int) fit {
 		return when(stops(a, b, d), possible)
 	case effect == reason.Container, b.Reason == reason.NotRunning, b.Reason == reason.ProbeFailed: // it left no words
 		waits := effect != reason.Container && b.Component != component.Kubelet || b.Component == component.Kubeadm
+		waits = waits && (cause != reason.Admission && cause != reason.Authorization || b.Component == component.Kubeadm) // being refused ends no process
 		return when(grave && (d == 0 || runsOn || waits && stops(a, b, d)), possible)
 	case effect == reason.Unclassified: // its words fit no class, so neither does a cause that has telling words
 		return when(grave && !named && (d == 0 && cause != reason.Credential || b.Component == component.Server || b.Component == component.Kubeadm), possible)

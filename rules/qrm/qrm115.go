@@ -65,6 +65,10 @@ func corruptCheck(p *analyze.Pass) error {
 // checks reports a manifest that turns on neither check. The names moved from
 // experimental flags to feature gates with 3.6.
 func checks(p *analyze.Pass, pod *staticpod.Pod) {
+	if f, ok := pod.Setting("config-file"); ok {
+		p.Unknown(bundle.KindManifests, p.Node(), bundle.NotCollected, "etcd takes its settings from "+f.Value)
+		return
+	}
 	if gates, ok := pod.Setting("feature-gates"); ok {
 		for _, g := range gates.List() {
 			name, value, _ := strings.Cut(g, "=")
@@ -77,10 +81,6 @@ func checks(p *analyze.Pass, pod *staticpod.Pod) {
 		if f, ok := pod.Setting(name); ok && (f.Dynamic || f.True() || strings.ContainsAny(f.Value, "123456789")) {
 			return
 		}
-	}
-	if f, ok := pod.Setting("config-file"); ok {
-		p.Unknown(bundle.KindManifests, p.Node(), bundle.NotCollected, "etcd takes its settings from "+f.Value)
-		return
 	}
 	tag := pod.ImageTag()
 	flag := "--feature-gates=InitialCorruptCheck=true"

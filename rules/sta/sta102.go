@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/cri"
 	"coldplane/analyze/endpoint"
+	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/kubelet"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/running"
@@ -33,6 +34,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/reference/setup-tools/kubeadm/kubeadm-init-phase/"},
 		Since: "v0.1",
 	},
+	Uses:  []analyze.Need{etcdservice.OnNode},
 	Wants: []analyze.Need{staticpod.Manifests, running.Config, kubelet.File, kubelet.CommandLine, kubelet.StaticPods, cri.OnNode, logs.OnNode},
 	Run:   requiredManifest,
 })
@@ -139,6 +141,9 @@ func controlPlaneNode(n *bundle.Node, d *staticpod.Dir) bool {
 // needsEtcd decides whether etcd runs on control-plane nodes of this cluster:
 // as kubeadm remembers it, else by where the API server looks for it.
 func needsEtcd(p *analyze.Pass, d *staticpod.Dir) (need, known bool) {
+	if s, err := etcdservice.OnNode.Try(p, p.Node()); err == nil && s != nil {
+		return false, true
+	}
 	if cfg, err := running.Config.Try(p, nil); err == nil {
 		return !cfg.External(), true
 	}
