@@ -16,6 +16,7 @@ import (
 
 	"coldplane/bundle/archive"
 	"coldplane/bundle/hostfacts"
+	"coldplane/bundle/redact"
 )
 
 const (
@@ -65,7 +66,7 @@ func (r *run) services(ctx context.Context, s *sink) error {
 // credentials and query.
 func (r *run) service(ctx context.Context, u *url.URL) hostfacts.Service {
 	public := &url.URL{Scheme: u.Scheme, Host: u.Host, Path: u.Path, RawPath: u.RawPath}
-	out := hostfacts.Service{URL: clean(public.String()), At: r.o.Now().UTC()}
+	out := hostfacts.Service{URL: redact.URL(public.String()), At: r.o.Now().UTC()}
 	err := requestService(ctx, u, nil, &out)
 	if out.Untrusted = errors.As(err, new(*tls.CertificateVerificationError)); out.Untrusted {
 		err = requestService(ctx, public, &tls.Config{InsecureSkipVerify: true}, &out) //nolint:gosec // nothing secret is sent

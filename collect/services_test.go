@@ -51,6 +51,7 @@ func TestServices(t *testing.T) {
 		{private(secure.URL), hostfacts.Service{URL: secure.URL + "/ok", Status: 200, Untrusted: true}},
 		{private(closed.URL), hostfacts.Service{URL: closed.URL + "/ok", Failure: hostfacts.ServiceRefused}},
 		{plain.URL, hostfacts.Service{URL: plain.URL, Status: 503}},
+		{plain.URL + "/hook/9f8a7Bcd6Efg5Hi43JklMnoPqr/health", hostfacts.Service{URL: plain.URL + "/hook/1x1x1xxx1xxx1xx11xxxxxxxxx/health", Status: 503}},
 		{plain.URL + "/moved", hostfacts.Service{URL: plain.URL + "/moved", Status: 302}},
 		{plain.URL + "/garbled", hostfacts.Service{URL: plain.URL + "/garbled", Failure: hostfacts.ServiceNoHTTP}},
 	}

@@ -3,6 +3,8 @@ package redact
 import (
 	"bytes"
 	"slices"
+
+	"coldplane/internal/lazyregexp"
 )
 
 // plainParams are parameters of a URL whose values say how something is asked.
@@ -42,6 +44,28 @@ func addresses(b []byte, yield func(start, end int, name string)) {
 			off = end
 		}
 	}
+}
+
+// ordinaryStep matches a part of a path that is short words or an API version.
+var ordinaryStep = lazyregexp.New(`^(?:[a-z]{1,15}(?:[._-][a-z]{1,15}){0,2}|v\d{1,2})$`)
+
+// URL is String for a URL without user and query. String takes the port and the whole path
+// for one token if a part of the path looks random; URL keeps the port and the ordinary parts.
+func URL(s string) string {
+	b := []byte(s)
+	Check(b)
+	parts, masked := bytes.Split(b, []byte("/")), String(s)
+	const host = 2 // after "scheme:" and ""
+	at := 0
+	for i, part := range parts {
+		if i <= host || ordinaryStep.Match(part) {
+			Text(part)
+		} else if other := masked[at : at+len(part)]; other != s[at:at+len(part)] {
+			mask(part)
+		}
+		at += len(part) + 1
+	}
+	return string(b)
 }
 
 // parameters yields what of a query is not known to be harmless.

@@ -9,6 +9,7 @@ import (
 	"math/bits"
 	"net/url"
 	"slices"
+	"strconv"
 	"sync"
 
 	"coldplane/internal/lazyregexp"
@@ -55,23 +56,48 @@ func Named(b []byte) (secrets [][]byte) {
 		if shape == "url-user" {
 			secret = secret[bytes.IndexByte(secret, ':')+1:]
 		}
-		if len(secret) <= longestWord && len(secrets) < most {
+		if len(secret)-2*bytes.Count(secret, []byte("%")) <= longestWord && len(secrets) < most {
 			secrets = append(secrets, bytes.Clone(secret))
 		}
 	})
 	return secrets
 }
 
-// Password remembers a password for Conceal, also as JSON, a URL and base64 spell it. A
-// word or a sentence is not remembered: whoever may make a Secret could erase any message.
+// Password remembers a password for Conceal, also as JSON, a URL and base64 spell it. One
+// that comes from a URL is remembered with and without its percent-encoding. A word or a
+// sentence is not remembered: whoever may make a Secret could erase any message.
 func (s *Scanner) Password(b []byte) {
-	if len(b) < shortestWord || len(b) > longestWord || wordy(b) || digits(b) > 0 && plain.Match(b) || Masked(b) {
+	s.remember(b)
+	if bytes.IndexByte(b, '%') < 0 {
 		return
 	}
-	quoted, _ := json.Marshal(string(b)) // a string always is
-	for _, w := range [][]byte{b, quoted[1 : len(quoted)-1], []byte(url.QueryEscape(string(b))), base64.RawStdEncoding.AppendEncode(nil, b)} {
-		s.words.add(w[:min(len(w), longestWord)])
+	if decoded, err := url.PathUnescape(string(b)); err == nil && s.remember([]byte(decoded)) {
+		s.words.add(b[:min(len(b), longestWord)])
 	}
+}
+
+var percentEscape = lazyregexp.New(`%[0-9A-F]{2}`)
+
+// remember adds the spellings of b, and reports whether b is distinctive enough for that.
+func (s *Scanner) remember(b []byte) bool {
+	if len(b) < shortestWord || len(b) > longestWord || wordy(b) || digits(b) > 0 && plain.Match(b) || Masked(b) {
+		return false
+	}
+	text := string(b)
+	inJSON, _ := json.Marshal(text) // a string always is
+	inGo := strconv.Quote(text)
+	spellings := []string{text, string(inJSON[1 : len(inJSON)-1]), inGo[1 : len(inGo)-1], base64.RawStdEncoding.EncodeToString(b)}
+	for _, escaped := range []string{url.QueryEscape(text), url.PathEscape(text), url.User(text).String()} {
+		lower := []byte(escaped)
+		for _, at := range percentEscape.FindAllIndex(lower, -1) {
+			copy(lower[at[0]:], bytes.ToLower(lower[at[0]:at[1]]))
+		}
+		spellings = append(spellings, escaped, string(lower))
+	}
+	for _, w := range slices.Compact(spellings) {
+		s.words.add([]byte(w[:min(len(w), longestWord)]))
+	}
+	return true
 }
 
 // A File is read and written in place.
