@@ -207,3 +207,13 @@ func TestLeft(t *testing.T) {
 		}
 	}
 }
+
+func TestUnreadableHasReason(t *testing.T) {
+	for _, wide := range []bool{false, true} {
+		var b bytes.Buffer
+		err := certtable.Text(&b, table(report.Certificate{Path: "api.cer", Chain: report.Bad, ChainWhy: "it is DER"}), report.Options{Wide: wide})
+		if got := b.String(); err != nil || strings.Count(got, "it is DER") != 1 || strings.Contains(got, "0001") {
+			t.Errorf("wide %v: %v\n%s", wide, err, got)
+		}
+	}
+}

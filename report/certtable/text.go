@@ -158,13 +158,16 @@ func (p *printer) certificate(c report.Certificate, line, rules string, wide boo
 		}
 	}
 	p.line(line)
-	if !wide {
-		return
-	}
 	detail := func(k, v string) {
 		if v != "" {
 			p.line("    " + k + strings.Repeat(" ", max(0, 9-len(k))) + visible(v, 2000))
 		}
+	}
+	if !wide {
+		if left(c) == "unreadable" {
+			detail("reason", c.ChainWhy)
+		}
+		return
 	}
 	detail("subject", c.Subject)
 	detail("issuer", c.Issuer)
