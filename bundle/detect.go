@@ -49,6 +49,7 @@ const (
 	fileText
 	fileZip
 	fileSQLite
+	fileSQLiteWAL
 )
 
 // codec reports whether a format wraps one stream.
@@ -89,6 +90,8 @@ func sniffHead(head []byte) fileFormat {
 		return fileZip
 	case bytes.HasPrefix(head, []byte("SQLite format 3\x00")):
 		return fileSQLite
+	case bytes.HasPrefix(head, []byte("\x37\x7f\x06\x82")), bytes.HasPrefix(head, []byte("\x37\x7f\x06\x83")):
+		return fileSQLiteWAL
 	case bytes.HasPrefix(head, []byte("age-encryption.org/")), bytes.HasPrefix(head, []byte("-----BEGIN AGE ENCRYPTED FILE-----")):
 		return fileAge
 	}

@@ -43,7 +43,15 @@ func (f *File) Name() string { return path.Base(f.Origin) }
 
 // Ref points at the file as a whole.
 func (f *File) Ref() Ref {
-	f.mark(markUsed)
+	f.Use()
+	return f.PeekRef()
+}
+
+// Use records that a check found something in the file: see Input.Unread.
+func (f *File) Use() { f.mark(markUsed) }
+
+// PeekRef is Ref for a parser that may find nothing in the file. If it does, it calls Use.
+func (f *File) PeekRef() Ref {
 	return Ref{Input: f.Input.ID, Node: f.Node.Name, Path: f.Path, Origin: f.Origin}
 }
 

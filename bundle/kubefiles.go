@@ -23,7 +23,10 @@ var (
 	objectsStart = lazyregexp.New(`(?m)\A\s*(?:\[\s*)?\{|^(?:- )?(?:apiVersion|kind|items|metadata):|^[{\[]\s*$`)
 	// The API server sets these fields. Manifests and configuration files lack them.
 	serverFields = lazyregexp.New(`(?m)(?:^[ -]*|")(?:uid|resourceVersion|selfLink)"? ?: ?["'\w/]|creationTimestamp"? ?: ?["']?\d`)
+	// An export that was cleaned of those fields is still a list, or has a status.
+	listOrStatus = lazyregexp.New(`(?m)^(?:items|status):\s*$|"items" ?: ?\[|"status" ?: ?\{\s*"`)
 	emptyList    = lazyregexp.New(`(?m)^\s*"?items"?: (?:\[\]|null)`)
+	kindKey      = lazyregexp.New(`(?m)^[ -]*kind: |"kind" ?:`)
 	metadataKey  = lazyregexp.New(`(?m)^[ -]*metadata:|"metadata" ?: ?\{`)
 	// crictl inspect, audit logs and kubeconfigs have a uid too.
 	notObjects = lazyregexp.New(`"(?:podSandboxId|auditID|logPath|attempt|runtimeHandler)" ?:|(?m)^(?:clusters|contexts):`)
@@ -36,7 +39,7 @@ func holdsObjects(head []byte) bool {
 		return true
 	}
 	return bytes.Contains(head, []byte("metadata")) && objectsStart.Match(head[:min(len(head), 512)]) &&
-		metadataKey.Match(head) && serverFields.Match(head) && !notObjects.Match(head)
+		metadataKey.Match(head) && (serverFields.Match(head) || listOrStatus.Match(head) && kindKey.Match(head)) && !notObjects.Match(head)
 }
 
 // mayHoldObjects rules out by name what is not worth opening.

@@ -69,7 +69,11 @@ func (v *survey) expect(f found) {
 	case classBinary:
 		v.in.skip(f.name, Unsupported, "not a supported format")
 	case classLog:
-		v.in.expect(f.name, "not recognized as a log or command output of the control plane", markSearched)
+		enough := markSearched
+		if s := f.site; s != nil && s.layout.covers(s, s.rel(f.name)) == ofSystem { // may be any program's log
+			enough = markUsed
+		}
+		v.in.expect(f.name, "not recognized as a log or command output of the control plane", enough)
 	case classPlaced:
 		v.in.expect(f.name, "no check reads it as /"+f.at, markUsed)
 	case classText:

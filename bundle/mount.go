@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path"
 	"path/filepath"
 
 	"coldplane/bundle/archive"
@@ -74,7 +75,9 @@ func (v *survey) openNested() (rest []found, first error) {
 		}
 		src := &source{path: filepath.Join(v.src.path, f.name), name: f.name, entry: f.entry, nested: true, spent: v.src.spent,
 			named: cmp.Or(cleanNodeName(nodeNameOf(f.site.nodeAt(f.name))), v.src.named), node: v.src.node,
-			open: func(suffix string) (Content, error) { return v.t.open(f.name + suffix) }}
+			open: func(sibling string) (Content, error) {
+				return v.t.open(path.Join(parentOf(f.name), cmp.Or(sibling, path.Base(f.name))))
+			}}
 		if s := f.site; s != nil && s.node != nil && src.named == "" || s != nil && s.named && s.node != nil {
 			if f.class == classStore && s.layout != (nodePart{}) && readInPlace.MatchString(s.rel(f.name)) {
 				v.in.expect(f.name, "not an etcd database that a check reads", markUsed)

@@ -91,9 +91,13 @@ func (e *Export) add(f *File) {
 			text = unpack.Head(c, c.Size(), MaxFile.Get()-e.unpacked)
 			in, e.unpacked = bytes.NewReader(text), e.unpacked+len(text)
 		}
+		manifests := false
 		err = objectlist.Scan(in, yamldoc.MaxBytes.Get(), func(d objectlist.Doc) {
-			e.addDoc(d, place, objectSource{file: f, text: text, nulls: place.Nulls})
+			manifests = e.addDoc(d, place, objectSource{file: f, text: text, nulls: place.Nulls}) || manifests
 		})
+		if manifests {
+			f.Input.skipLate(f.Path, Unsupported, "objects without a uid, resourceVersion or status are treated as manifests, not as cluster state")
+		}
 	}
 	if err != nil || f.Cut != "" {
 		e.damaged[placeScope(place)] = true
@@ -104,7 +108,8 @@ func placeScope(p objectlist.Place) scope {
 	return scope{objectlist.TypeOf(p.APIVersion, p.Kind.Kind), p.Namespace}
 }
 
-func (e *Export) addDoc(d objectlist.Doc, place objectlist.Place, src objectSource) {
+// addDoc indexes one document, and reports whether it left out a manifest.
+func (e *Export) addDoc(d objectlist.Doc, place objectlist.Place, src objectSource) (manifests bool) {
 	// kubectl prints a plain List, which a selector may have filtered. Other tools save
 	// the API server's own answer, such as a PodList.
 	implied := place.Kind
@@ -135,7 +140,11 @@ func (e *Export) addDoc(d objectlist.Doc, place objectlist.Place, src objectSour
 		if it.Kind != "" {
 			k = objectlist.Kind{APIVersion: it.APIVersion, Kind: it.Kind}
 		}
-		if k.Kind == "" || it.Name == "" || !it.Served {
+		if k.Kind == "" || it.Name == "" {
+			continue
+		}
+		if !it.Served && !d.List {
+			manifests = true
 			continue
 		}
 		if from == nil || from.Kind != k {
@@ -148,6 +157,7 @@ func (e *Export) addDoc(d objectlist.Doc, place objectlist.Place, src objectSour
 		note(sc)
 		e.objects[sc.typ] = append(e.objects[sc.typ], Object{sc.namespace, it.Name, from, it.Offset, int32(min(it.Size, 1<<30)), int32(it.Line), int32(i)})
 	}
+	return manifests
 }
 
 // Types are the types of which there are objects, sorted.

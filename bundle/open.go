@@ -55,7 +55,12 @@ func Open(ctx context.Context, paths []string, o Options) (*Set, error) {
 	paths = distinct(paths)
 	op := &opener{ctx: ctx, set: s, o: o, alone: len(paths) == 1}
 	var bad []*InputError
-	for _, p := range paths {
+	// A -wal file comes last, because its database may have read it by then.
+	wals := slices.DeleteFunc(slices.Clone(paths), func(p string) bool { return !namedWAL(p) })
+	for _, p := range append(slices.DeleteFunc(slices.Clone(paths), namedWAL), wals...) {
+		if slices.Contains(op.wals, cleanAbs(p)) {
+			continue
+		}
 		err := op.given(p)
 		if ie := (*InputError)(nil); ctx.Err() == nil && errors.As(err, &ie) {
 			bad = append(bad, ie)
@@ -106,6 +111,7 @@ type opener struct {
 	mem   int64 // bytes of archive entries kept in memory
 	alone bool  // one path was given
 
+	wals  []string  // paths of the -wal files that were read with their databases
 	logs  []loneLog // given one by one
 	piles []pile    // joined to their nodes when all inputs are open
 }
@@ -115,7 +121,7 @@ type source struct {
 	path  string // as given; for a nested file, below the path of what holds it
 	name  string // its path inside what holds it, or its base name
 	entry entry
-	open  func(suffix string) (Content, error) // opens the file, or a sibling such as NAME-wal
+	open  func(sibling string) (Content, error) // opens the file for "", else another in its directory
 
 	nested bool
 	depth  int    // archives around it
@@ -145,7 +151,10 @@ func (op *opener) given(p string) error {
 		return &InputError{p, "not a file or a directory (" + fi.Mode().Type().String() + ")", "name a regular file or a directory"}
 	}
 	src.entry = entry{mode: fi.Mode(), mtime: fi.ModTime().UTC(), uid: -1, gid: -1}
-	src.open = func(suffix string) (Content, error) { return openDiskFile(p + suffix) }
+	src.open = func(sibling string) (Content, error) {
+		dir, base := filepath.Split(p)
+		return openDiskFile(dir + cmp.Or(sibling, base))
+	}
 	return op.file(src)
 }
 

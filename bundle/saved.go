@@ -27,7 +27,7 @@ func (n *Node) Saved() iter.Seq2[*File, []string] {
 			}
 			seen[f.Origin] = true
 			b, err := f.bytes(int64(MaxFile.Get()))
-			if err != nil {
+			if err != nil || sniffHead(b[:min(len(b), 64)]).codec() { // compressed bytes match nothing
 				continue
 			}
 			f.mark(markSearched)

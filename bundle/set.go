@@ -62,6 +62,7 @@ type Input struct {
 
 	database Content
 	unread   []Unread
+	late     []Unread // see skipLate
 	marks    sync.Map // of markKey
 }
 

@@ -47,8 +47,7 @@ func (op *opener) single(src *source, in *Input, u unwrapped) error {
 	case u.format == fileSQLite:
 		op.add(in, FormatSQLite)
 		from := map[string]string{sqlitePlace: src.name}
-		if wal, err := src.open("-wal"); err == nil {
-			op.set.closers = append(op.set.closers, wal)
+		if wal := op.walOf(src, in); wal != nil {
 			add(src.name+"-wal", wal)
 			from[sqlitePlace+"-wal"] = src.name + "-wal"
 		}
@@ -57,6 +56,8 @@ func (op *opener) single(src *source, in *Input, u unwrapped) error {
 			return nil
 		}
 		in.Node = op.set.attach(cmp.Or(src.named, name), show(from), false).Name
+	case u.format == fileSQLiteWAL:
+		return &InputError{src.path, "a SQLite -wal file without its database", "put it in the same directory as its database, and give the database"}
 	case k == classPlaced:
 		op.add(in, FormatFile)
 		in.Node = op.set.attach(name, show(map[string]string{at: src.name}), true).Name

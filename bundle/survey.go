@@ -155,7 +155,13 @@ var irrelevant = lazyregexp.New(`(?i)^(?:readme|license|sha\d+sums|timestamp|\.g
 
 func (v *survey) file(name string, e entry, s *site, cover coverage) {
 	ext := path.Ext(name)
-	inHome := cover == ofSystem && ext == ".log" && slices.Contains([]string{"root", "home"}, topOf(s.rel(name)))
+	var inHome, byHand bool // where people leave files among those of the operating system
+	if cover == ofSystem {
+		rel := s.rel(name)
+		top, visible := topOf(rel), s.layout == (nodeRoot{}) && !strings.Contains(rel, "/.")
+		inHome = (top == "root" || top == "home") && (visible || ext == ".log")
+		byHand = inHome || visible && slices.Contains([]string{"opt", "srv", "mnt", "data"}, top)
+	}
 	switch {
 	case cover == ofObjects:
 		if ext == ".yaml" || ext == ".json" {
@@ -163,9 +169,9 @@ func (v *survey) file(name string, e entry, s *site, cover coverage) {
 			v.op.listObjects(v.in, v.t, name, e)
 		}
 		return
-	case cover == ofSystem && !inHome && !backupName.MatchString(e.name), irrelevant.MatchString(e.name) && ext != ".log":
+	case cover == ofSystem && !byHand && !backupName.MatchString(e.name), irrelevant.MatchString(e.name) && ext != ".log":
 		return
-	case ext == ".db-wal" && has(v.t, strings.TrimSuffix(name, "-wal")): // goes with its database
+	case followsDatabase(v.t, name):
 		return
 	}
 	if v.classified++; v.classified > maxClassified {
@@ -185,7 +191,9 @@ func (v *survey) file(name string, e entry, s *site, cover coverage) {
 		v.op.addObjects(v.in, v.t, name)
 	case cover == ofSystem && (k == classStore || k == classPacked):
 		v.in.expect(name, "a backup on the node; give it as an input to analyze it", markUsed)
-	case cover == uncovered, inHome && k == classLog:
+	case cover == uncovered, byHand && k == classLog:
 		v.files = append(v.files, found{name, e, k, at, s})
+	case inHome:
+		v.in.expect(name, "in a home directory on the node; give it as an input to analyze it", markUsed)
 	}
 }

@@ -30,7 +30,7 @@ type markKey struct {
 // Unread lists, by path, the files of the input that are neither used nor known to be
 // irrelevant. Call it after the analysis: only then is it known which files were used.
 func (in *Input) Unread() []Unread {
-	out := slices.DeleteFunc(slices.Clone(in.unread), func(u Unread) bool {
+	out := slices.DeleteFunc(slices.Concat(in.unread, in.late), func(u Unread) bool {
 		_, used := in.marks.Load(markKey{u.Path, markUsed})
 		_, enough := in.marks.Load(markKey{u.Path, u.unless})
 		return u.unless != 0 && (used || enough)
@@ -42,6 +42,11 @@ func (in *Input) Unread() []Unread {
 // skip records a file that cannot be used.
 func (in *Input) skip(name string, r Reason, why string) {
 	in.unread = append(in.unread, Unread{Path: name, Reason: r, Why: why})
+}
+
+// skipLate is skip for Set.Export, which may run while checks read files.
+func (in *Input) skipLate(name string, r Reason, why string) {
+	in.late = append(in.late, Unread{Path: name, Reason: r, Why: why})
 }
 
 // expect records a file that is unread unless the analysis leaves a mark on it.

@@ -157,8 +157,10 @@ func (x *indexer) drain(r io.Reader) (Content, error) {
 	return c, cmp.Or(err, lr.failed)
 }
 
+var codecSuffixes = []string{".gz", ".zst", ".xz", ".bz2", ".age"}
+
 func withoutCodec(name string) string {
-	for slices.Contains([]string{".gz", ".zst", ".xz", ".bz2", ".age"}, path.Ext(name)) && path.Ext(name) != name {
+	for slices.Contains(codecSuffixes, path.Ext(name)) && path.Ext(name) != name {
 		name = strings.TrimSuffix(name, path.Ext(name))
 	}
 	return name

@@ -88,8 +88,10 @@ func read(n *bundle.Node) (*Saved, error) {
 	for f, lines := range n.Saved() {
 		if path.Dir(f.Origin) != "/etcdctl" {
 			batch++
-			p := parser{out: out, ref: f.Ref(), batch: &batch, among: true}
-			p.lines(lines)
+			p := parser{out: out, ref: f.PeekRef(), batch: &batch, among: true}
+			if p.lines(lines); p.found {
+				f.Use()
+			}
 		}
 	}
 	for _, f := range empty {

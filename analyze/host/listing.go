@@ -42,7 +42,10 @@ var Listings = &analyze.Fact[[]*Listing]{
 		}
 		for f, lines := range c.Node().Saved() {
 			if !strings.HasPrefix(f.Origin, "/listing/") {
-				out = append(out, shown(f, lines)...)
+				if found := shown(f, lines); len(found) > 0 {
+					f.Use()
+					out = append(out, found...)
+				}
 			}
 		}
 		for _, l := range out {
@@ -212,7 +215,7 @@ func shown(f *bundle.File, lines []string) []*Listing {
 	names := map[string]*Listing{}
 	dir := ""
 	for i, l := range lines {
-		ref := f.Line(i + 1)
+		ref := f.PeekRef().At(i+1, "")
 		if m := lsCommand.FindStringSubmatch(l); m != nil {
 			dir, long = strings.TrimSuffix(m[1], "/"), nil
 			continue

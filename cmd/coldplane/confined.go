@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"coldplane/bundle"
 	"coldplane/cmd/coldplane/confine"
 )
 
@@ -111,8 +112,10 @@ func (e *env) enter(g *globals, inputs []string, outs ...*target) {
 	}
 	p := confine.Policy{Read: slices.Clone(inputs)}
 	for _, in := range inputs { // a SQLite database is read with its write-ahead log
-		if fi, err := os.Lstat(in + "-wal"); err == nil && fi.Mode().IsRegular() {
-			p.Read = append(p.Read, in+"-wal")
+		for _, wal := range bundle.WALPaths(in) {
+			if fi, err := os.Lstat(wal); err == nil && fi.Mode().IsRegular() {
+				p.Read = append(p.Read, wal)
+			}
 		}
 	}
 	if e.child.scratch != "" {

@@ -94,7 +94,11 @@ func candidates(n *bundle.Node) (files []*bundle.File) {
 func wellKnown(f *bundle.File) bool { return f.Name() == "state.db" }
 
 func isSQLite(f *bundle.File) bool {
-	c, err := f.OpenPart()
+	open := f.Peek // any other file must still be listed as not read
+	if f.Cut != "" {
+		open = f.OpenPart
+	}
+	c, err := open()
 	if err != nil {
 		return false
 	}

@@ -14,11 +14,24 @@ func opensJSON(line []byte) bool {
 type jsonHead struct {
 	APIVersion, Kind string
 	Metadata         struct{ Name, Namespace, UID, ResourceVersion, Continue string }
+	Status           filled
+}
+
+// filled is whether compact JSON has a field with a value. Generated manifests have a
+// status too, but only with zero values.
+type filled bool
+
+func (f *filled) UnmarshalJSON(b []byte) error {
+	for found := true; found && !bool(*f); {
+		_, b, found = bytes.Cut(b, []byte(`":`))
+		*f = len(b) > 1 && (b[0] == '"' && b[1] != '"' || b[0] == 't' || b[0] >= '1' && b[0] <= '9')
+	}
+	return nil
 }
 
 func (h jsonHead) item(offset, end int64, line int) Item {
 	m := h.Metadata
-	return Item{APIVersion: h.APIVersion, Kind: h.Kind, Namespace: m.Namespace, Name: m.Name, Served: m.UID != "" || m.ResourceVersion != "",
+	return Item{APIVersion: h.APIVersion, Kind: h.Kind, Namespace: m.Namespace, Name: m.Name, Served: m.UID != "" || m.ResourceVersion != "" || bool(h.Status),
 		Offset: offset, Size: end - offset, Line: line}
 }
 

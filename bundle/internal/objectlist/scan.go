@@ -13,7 +13,7 @@ import (
 type Item struct {
 	APIVersion, Kind string // empty where only the list or the file name tells
 	Namespace, Name  string
-	Served           bool // it has a UID or a resourceVersion, so it came from an API server
+	Served           bool // it has a UID, a resourceVersion or values in its status, so it came from an API server
 	Offset, Size     int64
 	Line             int
 	YAML             bool

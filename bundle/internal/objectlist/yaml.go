@@ -2,6 +2,7 @@ package objectlist
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 )
 
@@ -26,9 +27,14 @@ type yamlHead struct {
 	indent     int // of the object's own keys
 	metaIndent int // of the keys of metadata; 0 outside it, -1 before the first
 	paged      bool
+	inStatus   bool
 }
 
 func (h *yamlHead) add(indent int, line []byte) {
+	if h.inStatus && indent > h.indent && !h.Served {
+		_, value := keyValue(bytes.TrimPrefix(line, []byte("- ")))
+		h.Served = !slices.Contains([]string{"", "{}", "[]", "null", "0", "false"}, string(value))
+	}
 	if indent > h.indent && h.metaIndent < 0 {
 		h.metaIndent = indent
 	}
@@ -37,7 +43,7 @@ func (h *yamlHead) add(indent int, line []byte) {
 	}
 	key, value := keyValue(line)
 	if indent == h.indent {
-		h.metaIndent = 0
+		h.metaIndent, h.inStatus = 0, string(key) == "status"
 		switch string(key) {
 		case "apiVersion":
 			h.APIVersion = string(value)

@@ -10,3 +10,6 @@
 "nothing says which node it belongs to": "어느 노드의 것인지 알 수 없습니다"
 "not read from this kind of bundle; give it as an input to analyze it": "이런 종류의 번들에서는 읽지 않습니다. 분석하려면 입력으로 따로 지정하십시오"
 "Restore from %s instead. It is the newest intact snapshot in the input.": "대신 %s에서 복원하십시오. 입력에 있는 온전한 스냅샷 가운데 가장 최근 것입니다."
+"in a home directory on the node; give it as an input to analyze it": "노드의 홈 디렉터리에 있는 파일입니다. 분석하려면 입력으로 따로 지정하십시오"
+"objects without a uid, resourceVersion or status are treated as manifests, not as cluster state": "uid, resourceVersion, status가 없는 오브젝트는 클러스터 상태가 아닌 매니페스트로 간주합니다"
+"not a valid -wal file": "올바른 -wal 파일이 아닙니다"
