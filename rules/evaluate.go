@@ -9,15 +9,11 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/clocks"
-	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/facts"
-	"coldplane/analyze/running"
-	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/report"
 	"coldplane/rules/correlate"
 	"coldplane/rules/plan"
-	"coldplane/rules/recipe"
 )
 
 // Options of Evaluate.
@@ -86,6 +82,7 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 	r.Findings, r.Suppressed, r.Results = waive(findings, results, o.Waivers, e.AsOf(nil).Time)
 	traits := correlate.TraitsOf(rules)
 	r.Findings = mergeSame(r.Findings, traits)
+	keepMajority(e, r.Findings)
 	runnable(e, distribution, r.Findings)
 	r.Facts = facts.Inventory(e, parts)
 	r.Timeline = facts.Timeline(e)
@@ -97,32 +94,6 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 	}
 	listNotRead(set, r)
 	return r, e, nil
-}
-
-// runnable lets the commands of remedies run as they are written.
-func runnable(e *analyze.Engine, server *recipe.Server, fs []report.Finding) {
-	cfg, err := running.Config.Get(e.Ctx(nil))
-	if err != nil {
-		cfg = nil
-	}
-	s := service(e)
-	for i := range fs {
-		fs[i].Fix = recipe.Runnable(fs[i].Fix, cfg, s, server)
-	}
-}
-
-// service is the etcd of a cluster whose members systemd runs, nil where a static
-// pod does or nothing is known.
-func service(e *analyze.Engine) (s *etcdservice.Service) {
-	for _, n := range e.Set().Nodes {
-		if d, err := staticpod.Manifests.Get(e.Ctx(n)); err == nil && d.Component(staticpod.Etcd) != nil {
-			return nil
-		}
-		if x, err := etcdservice.OnNode.Get(e.Ctx(n)); err == nil && x != nil && s == nil {
-			s = x
-		}
-	}
-	return s
 }
 
 // openQuestions completes BUN101, which cannot know what other rules answered:

@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/releases"
+	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/report"
@@ -73,7 +74,8 @@ func versions(e *analyze.Engine) []report.Version {
 		}
 	}
 	c := e.Ctx(nil)
-	if cfg, err := kubeadm.Cluster.Get(c); err == nil {
+	if _, err := kubeadm.Cluster.Get(c); err == nil {
+		cfg, _ := running.Config.Get(c) // a stale file gives way to the ConfigMap
 		add("", "kubeadm-config", cfg.KubernetesVersion, "kubeadm-config", cfg.Ref(""))
 	}
 	if s, err := objects.Any.Get(c); err == nil {

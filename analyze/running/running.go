@@ -5,6 +5,7 @@ package running
 
 import (
 	"errors"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -228,8 +229,9 @@ var Nodes = &analyze.Fact[Objects]{
 	},
 }
 
-// Config is the ClusterConfiguration: a file's, else the ConfigMap in the
-// cluster's database.
+// Config is the ClusterConfiguration that kubeadm would use: the ConfigMap, as exported with
+// the evidence or else in the cluster's database. The input of kubeadm init, and anything in
+// root's home directory, may be left over from an earlier version and counts only without it.
 var Config = &analyze.Fact[*kubeadm.Config]{
 	Name:  "running.config",
 	Scope: analyze.PerCluster,
@@ -237,19 +239,22 @@ var Config = &analyze.Fact[*kubeadm.Config]{
 	Needs: []analyze.Need{kubeadm.Cluster, objects.Any},
 	Compute: func(c *analyze.Ctx) (*kubeadm.Config, error) {
 		cfg, err := kubeadm.Cluster.Get(c)
-		if err == nil || bundle.ReasonOf(err) != bundle.NotCollected {
-			return cfg, err
+		if err == nil && cfg.Source == "configmap" && path.Base(path.Dir(cfg.Ref("").Path)) != "root" {
+			return cfg, nil
 		}
 		d, derr := stored(c, "kubeadm-config", "ClusterConfiguration")
 		if derr != nil {
-			return nil, err
+			return cfg, err
 		}
-		cfg, derr = kubeadm.FromDoc(d)
-		if derr != nil || cfg == nil {
-			return nil, analyze.Missing(bundle.KindKubeadmConfig, "", bundle.Damaged, "the kubeadm-config ConfigMap in the database holds no ClusterConfiguration")
+		current, derr := kubeadm.FromDoc(d)
+		switch {
+		case derr == nil && current != nil:
+			current.Source = "store"
+			return current, nil
+		case err == nil:
+			return cfg, nil
 		}
-		cfg.Source = "store"
-		return cfg, nil
+		return nil, analyze.Missing(bundle.KindKubeadmConfig, "", bundle.Damaged, "the kubeadm-config ConfigMap in the database holds no ClusterConfiguration")
 	},
 }
 

@@ -2,9 +2,10 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
-	"strconv"
+	"reflect"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -17,6 +18,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
+	"coldplane/report"
 )
 
 type kubeadmConfigFlags struct {
@@ -33,15 +35,17 @@ func newKubeadmConfig(e *env, g *globals) *cobra.Command {
 it takes defaults: another certificate directory, another etcd, other names in
 the certificates. This command writes what kubeadm's --config takes, from the
 files of a node alone: an InitConfiguration with the node's name and address, and
-the ClusterConfiguration as the cluster remembers it.
+the ClusterConfiguration of the kubeadm-config ConfigMap in etcd. Without the
+ConfigMap it uses a configuration file on the node, or else rebuilds the
+configuration from the manifests and prints a warning.
 
 Exit codes:
   0    written
-  2    wrong usage, or an input without the configuration or the node's manifest
+  2    wrong usage, or too little of the node is left to derive the configuration
   4    the tool itself failed
   130  interrupted`,
-		Example: `  coldplane kubeadm-config / > full.yaml
-  kubeadm certs renew all --config full.yaml`,
+		Example: `  coldplane kubeadm-config / --out full.yaml &&
+    kubeadm certs renew all --config full.yaml`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			return runKubeadmConfig(c.Context(), e, g, f, args[0])
@@ -72,40 +76,24 @@ func runKubeadmConfig(ctx context.Context, e *env, g *globals, f *kubeadmConfigF
 		return &bundle.InputError{Path: input, What: "it was changed after it was collected, and kubeadm would believe it: " + in.Detail, Hint: "collect the node again"}
 	}
 	eng := analyze.New(ctx, set, analyze.Options{Now: e.now(), Witnesses: facts.Witnesses(), Kubeadm: facts.Kubeadm, Mixed: facts.Mixed})
-	cfg, err := running.Config.Get(eng.Ctx(nil))
+	n, err := chooseNode(eng, f.node, input)
 	if err != nil {
-		return &bundle.InputError{Path: input, What: "it holds no ClusterConfiguration: " + err.Error(), Hint: "it lies in the ConfigMap kubeadm-config, in etcd"}
+		return err
 	}
-	var found []string
-	var init map[string]any
-	for _, n := range set.Nodes {
-		d, err := staticpod.Manifests.Get(eng.Ctx(n))
-		if err != nil || f.node != "" && n.Name != f.node {
-			continue
-		}
-		if api := d.Component(staticpod.APIServer); api != nil {
-			found = append(found, n.Name)
-			init = initConfiguration(cfg, n.Name, api)
-		}
+	cluster, err := clusterConfiguration(e, eng, n, input)
+	if err != nil {
+		return err
 	}
-	switch {
-	case len(found) == 0 && f.node != "":
-		return usagef("the input's manifests name them", "no API server of a node %q is in %s", f.node, input)
-	case len(found) == 0:
-		return &bundle.InputError{Path: input, What: "it holds no kube-apiserver manifest, which has the node's address", Hint: "give the root of a control-plane node"}
-	case len(found) > 1:
-		return usagef("choose one with --node", "the input holds several control-plane nodes: %s", strings.Join(found, ", "))
+	init := n.initConfiguration(cluster)
+	if init == nil {
+		return &bundle.InputError{Path: input, What: "no manifest or kubeconfig in it has the node's address", Hint: "give the root of a control-plane node"}
 	}
 	return to.write(e.out, func(w io.Writer) error {
 		first, err := yaml.Marshal(init)
 		if err != nil {
 			return err
 		}
-		js, err := cfg.Doc.JSON()
-		if err != nil {
-			return err
-		}
-		second, err := yaml.JSONToYAML(js)
+		second, err := yaml.Marshal(cluster)
 		if err != nil {
 			return err
 		}
@@ -118,19 +106,54 @@ func runKubeadmConfig(ctx context.Context, e *env, g *globals, f *kubeadmConfigF
 	})
 }
 
-func initConfiguration(cfg *kubeadm.Config, node string, api *staticpod.Pod) map[string]any {
-	endpoint := map[string]any{}
-	if a, ok := api.Flag("advertise-address"); ok {
-		endpoint["advertiseAddress"] = a.Value
-	}
-	if p, ok := api.Flag("secure-port"); ok {
-		if n, err := strconv.Atoi(p.Value); err == nil {
-			endpoint["bindPort"] = n
+// chooseNode finds the control-plane node of a name, or the only one.
+func chooseNode(eng *analyze.Engine, name, input string) (n controlPlaneNode, err error) {
+	var found []string
+	for _, node := range eng.Set().Nodes {
+		if d, err := staticpod.Manifests.Get(eng.Ctx(node)); err == nil && d.ControlPlane() && (name == "" || node.Name == name) {
+			found, n = append(found, node.Name), controlPlaneNode{node, eng.Ctx(node), d}
 		}
 	}
-	return map[string]any{
-		"apiVersion": cfg.APIVersion, "kind": "InitConfiguration",
-		"localAPIEndpoint": endpoint,
-		"nodeRegistration": map[string]any{"name": node},
+	switch {
+	case len(found) == 0 && name != "":
+		err = usagef("the input's manifests name them", "no control-plane node %q is in %s", name, input)
+	case len(found) == 0:
+		err = &bundle.InputError{Path: input, What: "it holds no control-plane manifest, which has the node's address", Hint: "give the root of a control-plane node"}
+	case len(found) > 1:
+		err = usagef("choose one with --node", "the input holds several control-plane nodes: %s", strings.Join(found, ", "))
 	}
+	return n, err
+}
+
+// clusterConfiguration takes the ConfigMap, else a file, else what the node's files imply,
+// and warns about a source that is ignored or may be incomplete.
+func clusterConfiguration(e *env, eng *analyze.Engine, n controlPlaneNode, input string) (out map[string]any, err error) {
+	cfg, err := running.Config.Get(eng.Ctx(nil))
+	if err != nil {
+		if out = n.clusterConfiguration(); out == nil {
+			return nil, &bundle.InputError{Path: input, What: "it holds no ClusterConfiguration: " + err.Error(), Hint: "it lies in the ConfigMap kubeadm-config, in etcd"}
+		}
+		e.warn("the kubeadm-config ConfigMap could not be read, so the configuration was rebuilt from the node's files. It has no extraArgs or extraVolumes: add yours before you write a manifest or upload it")
+		return out, nil
+	}
+	js, err := cfg.Doc.JSON()
+	if err != nil {
+		return nil, err
+	}
+	if err := json.Unmarshal(js, &out); err != nil {
+		return nil, err
+	}
+	file, err := kubeadm.Cluster.Get(eng.Ctx(nil))
+	if err != nil {
+		return out, nil
+	}
+	name := report.Visible(file.Ref("").Path, 0)
+	if !reflect.DeepEqual(file.ClusterConfiguration, cfg.ClusterConfiguration) {
+		e.warn(name + " differs from the kubeadm-config ConfigMap and was ignored")
+	}
+	if v := n.version(); cfg.Source == "file" && v != "" && v != cfg.KubernetesVersion {
+		out["kubernetesVersion"] = v
+		e.warn(name + " may be out of date: its kubernetesVersion was replaced with " + report.Visible(v, 0) + ", which the node runs. Check its other settings")
+	}
+	return out, nil
 }

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"path"
+	"path/filepath"
 	"strings"
 
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/facts"
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/decode/yamldoc"
+	"coldplane/internal/distro"
 	"coldplane/rules/recipe"
 )
 
@@ -41,7 +43,7 @@ func sayRestorable(say func(name, format string, a ...any), run func(command str
 		say("objects", "what can be read of it comes out one type at a time: coldplane get TYPE %s -A -o yaml", recipe.Quote(p))
 		return
 	}
-	if server := recipe.ServerOf(facts.DistributionOf(objectsOf(p, s))); server != nil {
+	if server := recipe.ServerOf(cmp.Or(facts.DistributionOf(objectsOf(p, s)), distributionAt(p))); server != nil {
 		for i, step := range server.Restore(p) {
 			if say(fmt.Sprintf("step %d", i+1), "%s", step.Text); step.Command != "" {
 				run(step.Command)
@@ -71,6 +73,17 @@ func sayRestorable(say func(name, format string, a ...any), run func(command str
 	}
 	say("step 4", "etcd.yaml back on all nodes; etcdctl alarm list; disarm only if every row says NOSPACE")
 	say("step 5", "API servers back, then the others; restart all kubelets, kube-proxy and operators")
+}
+
+// distributionAt names the distribution in whose data directory a file is, "" for none.
+func distributionAt(file string) string {
+	abs, _ := filepath.Abs(file)
+	for _, d := range distro.All {
+		if d.DataDir != "" && strings.Contains(filepath.ToSlash(abs), d.DataDir+"/") {
+			return d.Name
+		}
+	}
+	return ""
 }
 
 // etcdutl says which one fits a database: a newer one writes files that the

@@ -14,6 +14,7 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
+	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -163,13 +164,25 @@ func tooLarge(p *analyze.Pass) (looked bool) {
 			Node: n, Subject: "requests to etcd", Severity: report.Medium, Confidence: report.Probable, ObservedAt: last.Time,
 			Message:  fmt.Sprintf("an object is larger than can be stored, %s: %s", logs.Seen(hits), said.Words(last)),
 			Evidence: []analyze.Evidence{last.See()},
-			Fix: []report.Step{
-				{Text: "Find the writer: its own log, or the API server's audit log, names the object at this time; policy reports, Helm releases and large ConfigMaps are the usual ones. A Secret or ConfigMap holds 1 MiB, all annotations together 256 KiB, a request to etcd 1.5 MiB."},
-				{Text: "Split the object, or move its content out of the API. Raising --max-request-bytes only postpones it, and makes every member slower."},
-			},
+			Fix:      tooLargeFix(p, n),
 		})
 	}
 	return looked
+}
+
+// tooLargeFix blames the limit when it is below etcd's default, and otherwise the object.
+func tooLargeFix(p *analyze.Pass, n *bundle.Node) []report.Step {
+	if m, err := staticpod.Manifests.Try(p, n); err == nil && m.Component(staticpod.Etcd) != nil {
+		pod := m.Component(staticpod.Etcd)
+		f, _ := pod.Setting("max-request-bytes")
+		if limit, err := strconv.ParseFloat(f.Value, 64); err == nil && limit < 1.5*mib {
+			return recipe.Edit(pod.File().Origin, staticpod.Etcd, "Remove --max-request-bytes to restore etcd's default of 1.5 MiB.", "")
+		}
+	}
+	return []report.Step{
+		{Text: "Find the writer: its own log, or the API server's audit log, names the object at this time; policy reports, Helm releases and large ConfigMaps are the usual ones. A Secret or ConfigMap holds 1 MiB, all annotations together 256 KiB, a request to etcd 1.5 MiB."},
+		{Text: "Split the object, or move its content out of the API. Raising --max-request-bytes only postpones it, and makes every member slower."},
+	}
 }
 
 // head reads the metadata of a key's newest value.

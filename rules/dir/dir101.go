@@ -163,5 +163,5 @@ func rescue(p *analyze.Pass, pod *staticpod.Pod, f staticpod.Flag) []report.Step
 	}
 	return append(steps,
 		report.Step{Text: "Other members healthy: take etcd.yaml out, remove this member, join the node again with a correct manifest. Only member: stop the API server, take etcd.yaml out, restore the snapshot into the host's directory (etcdutl snapshot restore, with this member's name and peer URL), then put the corrected manifest back."},
-		report.Step{Text: fmt.Sprintf("The correct manifest: --%s, the volumeMount's mountPath and etcd.local.dataDir of kubeadm-config agree, and the volume is a hostPath. Check with:", f.Name), Command: "kubeadm init phase etcd local --dry-run --config full.yaml"})
+		report.Step{Text: fmt.Sprintf("The correct manifest: --%s, the volumeMount's mountPath and etcd.local.dataDir of kubeadm-config agree, and the volume is a hostPath. Check with:", f.Name), Command: recipe.Preview(staticpod.Etcd)})
 }

@@ -17,6 +17,7 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
+	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -70,7 +71,7 @@ func dataDirMismatch(p *analyze.Pass) error {
 	fix := []report.Step{
 		{Text: "Do not run kubeadm upgrade on any node before this is settled."},
 		{Text: fmt.Sprintf("Set etcd.local.dataDir to %s in kubeadm-config (the same path on every control-plane node).", live), Command: "kubectl -n kube-system edit configmap kubeadm-config"},
-		{Text: "Check what kubeadm would write: --data-dir, mountPath and hostPath of the rendered etcd manifest.", Command: "kubeadm init phase etcd local --dry-run --config full.yaml"},
+		{Text: "Check what kubeadm would write: --data-dir, mountPath and hostPath of the rendered etcd manifest.", Command: recipe.Preview(staticpod.Etcd)},
 		{Text: fmt.Sprintf("Archive %s off the node, so that nothing can start etcd on it.", want)},
 	}
 	dirs, err := etcddir.OnNode.Try(p, p.Node())

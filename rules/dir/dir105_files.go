@@ -163,7 +163,7 @@ func (in *inspection) pages(db *etcddb.DB, f *analyze.Finding) {
 		f.Message += "; etcd starts from what is left, nothing is lost"
 		if metas == 1 {
 			f.Fix = []report.Step{
-				{Text: "Leave etcd running, or start it: its next write makes the lost meta page anew. Save a snapshot first, in case the other page goes too.", Command: "etcdctl snapshot save FILE"},
+				{Text: "Leave etcd running, or start it: its next write makes the lost meta page anew. Save a snapshot first, in case the other page goes too.", Command: "etcdctl snapshot save /var/lib/etcd/rescue.db"},
 				{Text: "Look for the cause: power loss, a disk that acknowledges writes early, a failing disk."},
 			}
 		}

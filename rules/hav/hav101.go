@@ -14,6 +14,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/report"
+	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -189,8 +190,8 @@ func workers(p *analyze.Pass, host string, x *planes) {
 func introduce() []report.Step {
 	return []report.Step{
 		{Text: "Make an address that outlives a node: a load balancer that checks /readyz, a virtual IP, or for a start a DNS name for today's node."},
-		{Text: "Add the name to the API servers' certificates: apiServer.certSANs and controlPlaneEndpoint in kubeadm-config, then on each control-plane node a new certificate (certs renew copies the old names and adds none). full.yaml: that ClusterConfiguration and an InitConfiguration with this node's name and advertise address.",
-			Command: "mkdir -p /root/pki-before && mv /etc/kubernetes/pki/apiserver.crt /etc/kubernetes/pki/apiserver.key /root/pki-before/ && kubeadm init phase certs apiserver --config full.yaml"},
+		{Text: "On each control-plane node, add the name to apiServer.certSANs and controlPlaneEndpoint in full.yaml and issue a new certificate. kubeadm certs renew does not add names.",
+			Command: "vi full.yaml && " + recipe.Reissue("/etc/kubernetes/pki/apiserver.crt")},
 		{Text: "Store the configuration in the cluster.", Command: "kubeadm init phase upload-config kubeadm --config full.yaml"},
 		{Text: "Point admin.conf, the kubelets' kubelet.conf, the kube-proxy ConfigMap and the cluster-info ConfigMap (kube-public) at the new endpoint; restart kubelets and kube-proxy.",
 			Command: "kubectl -n kube-public edit configmap cluster-info; kubectl -n kube-system edit configmap kube-proxy"},

@@ -35,7 +35,8 @@ var dropWord = []report.Step{
 // newConfig brings a kubelet's configuration file back.
 var newConfig = []report.Step{
 	{Text: "Look at the file. A machine that has not joined a cluster yet has none, and its kubelet waits for kubeadm init or join: then nothing is broken.", Command: "ls -l /var/lib/kubelet/config.yaml; journalctl -u kubelet -n 20 --no-pager"},
-	{Text: "Correct what the error names. If the file is lost, have kubeadm write it anew while an API server answers, or copy that of another node.", Command: "kubeadm upgrade node phase kubelet-config"},
+	{Text: "Correct what the error names. If the file is lost, have kubeadm write it anew while an API server answers, or copy that of another node.", Command: "mkdir -p /var/lib/kubelet && touch /var/lib/kubelet/config.yaml && kubeadm upgrade node phase kubelet-config"},
+	{Text: "If the file is still empty because no API server answers, write kubeadm's defaults on a control-plane node. Repeat the previous step when the API server is back.", Command: recipe.DefaultKubeletConfig()},
 	{Text: "Start the kubelet.", Command: "systemctl restart kubelet"},
 }
 

@@ -70,7 +70,7 @@ func renewSteps(n *creds.Node, c *creds.Credential) []report.Step {
 			Command: "ansible-playbook -i INVENTORY --become cluster.yml -e force_etcd_cert_refresh=true"}}
 	}
 	const save = "tar -C / -czf /root/kubernetes-before-renewal.tgz etc/kubernetes"
-	renew := []report.Step{{Text: "On every control-plane node, not only on this one: save the old files, then renew.", Command: save + "\nkubeadm certs renew all --config full.yaml"}}
+	renew := []report.Step{{Text: "On every control-plane node, not only on this one: save the old files, then renew.", Command: save + " && kubeadm certs renew all --config full.yaml"}}
 	if externalCA(n) {
 		renew = []report.Step{
 			{Text: "The CA's key is not here, so kubeadm cannot renew. On every control-plane node make new keys and signing requests, in an empty directory.",
@@ -78,9 +78,13 @@ func renewSteps(n *creds.Node, c *creds.Credential) []report.Step {
 			{Text: "Have the CA sign each request. Save the old files, then put each certificate in place together with its new key.", Command: save},
 		}
 	}
+	pods := []string{staticpod.APIServer, staticpod.ControllerManager, staticpod.Scheduler}
+	if _, err := n.Node.Stat("/etc/kubernetes/manifests/etcd.yaml"); !bundle.IsAbsent(err) {
+		pods = append(pods, staticpod.Etcd)
+	}
 	steps := append(renew,
-		report.Step{Text: "Restart kube-controller-manager and kube-scheduler there: they read their kubeconfig once. The API server and etcd pick up their own pairs.",
-			Command: recipe.Restart("/etc/kubernetes/manifests", "kube-controller-manager", "kube-scheduler")},
+		report.Step{Text: "Restart the control-plane pods, one node at a time. kube-apiserver also has a certificate in memory that only a restart renews.",
+			Command: recipe.Restart("/etc/kubernetes/manifests", pods...)},
 		report.Step{Text: "See that nothing is expired any more.", Command: "kubeadm certs check-expiration --config full.yaml"})
 	if c.Role == creds.KubeconfigClient && c.Config != nil && c.Config.Role == kubeconfig.Admin {
 		steps = append(steps, report.Step{Text: "Copy the new admin.conf over every copy of it.", Command: "cp /etc/kubernetes/admin.conf ~/.kube/config"})

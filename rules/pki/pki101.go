@@ -31,7 +31,7 @@ var _ = Rules.Add(&analyze.Rule{
 			"\"tls: expired certificate\". Established connections live on, so the failure shows at the next reconnect or restart, not at the minute " +
 			"of expiry. kubeadm gives all leaves one year from the last init, renewal or upgrade, which is why they usually end together.",
 		Fix: "Check the node's clock first: a wrong clock makes good certificates look expired. Then renew on every control-plane node with " +
-			"kubeadm certs renew all --config full.yaml (coldplane kubeadm-config writes that file), restart kube-controller-manager and kube-scheduler, and replace copies of admin.conf. " +
+			"kubeadm certs renew all --config full.yaml (coldplane kubeadm-config writes that file), restart all control-plane static pods, and replace copies of admin.conf. " +
 			"Renewal works while the API server is down. It does not renew CAs and not the kubelet's own certificate.",
 		Links: []string{docCerts}, Since: "v0.1",
 	},

@@ -21,7 +21,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A certificate expires soon",
 		Why: "Nothing renews the certificates kubeadm makes except kubeadm itself: an upgrade, or kubeadm certs renew. A cluster that is not " +
 			"upgraded for a year stops on one day, API server and kubelets together. CAs are PKI103, the kubelet's own certificate is PKI302.",
-		Fix: "Renew on every control-plane node with kubeadm certs renew all --config full.yaml (coldplane kubeadm-config writes that file) and restart kube-controller-manager and kube-scheduler, or make " +
+		Fix: "Renew on every control-plane node with kubeadm certs renew all --config full.yaml (coldplane kubeadm-config writes that file) and restart all control-plane static pods, or make " +
 			"the next kubeadm upgrade before that day: it renews all leaves. With an external CA have new certificates signed: kubeadm certs generate-csr " +
 			"writes the requests, into an empty directory.",
 		Links: []string{docCerts, "https://github.com/enix/x509-certificate-exporter"}, Since: "v0.1",

@@ -36,7 +36,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "The holder then refuses the API server's certificate (wrong CA), or depends on another machine (wrong address). kubeadm lets " +
 			"controller-manager and scheduler talk to the API server of their own node, and since 1.33 the kubelets of control-plane nodes too; " +
 			"administrators and workers use the endpoint. Through a load balancer they may meet an older API server during an upgrade.",
-		Fix: "Write the file again with kubeadm init phase kubeconfig NAME --config full.yaml, or correct its server: line; then restart the " +
+		Fix: "Move the file aside and write it again with kubeadm init phase kubeconfig NAME --config full.yaml, or correct its server: line; then restart the " +
 			"component that uses it.",
 		Links: []string{docCerts}, Since: "v0.1",
 	},
@@ -111,7 +111,7 @@ func brokenConfig(p *analyze.Pass, n *bundle.Node, k *kubeconfig.Node, b *kubeco
 		ref = n.Ref(b.Path)
 	}
 	sev, who, uses := endsAtStart(k, b.Path)
-	p.Report(analyze.Finding{Node: n, Subject: path.Base(b.Path), Severity: sev, Evidence: append([]analyze.Evidence{analyze.See(ref, m.Detail)}, uses...),
+	p.Report(analyze.Finding{Node: n, Subject: path.Base(b.Path), Severity: sev, Fix: newKubeconfig(k, b.Path), Evidence: append([]analyze.Evidence{analyze.See(ref, m.Detail)}, uses...),
 		Message: fmt.Sprintf("%s cannot be read as a kubeconfig: %s%s", b.Path, m.Detail, who)})
 }
 
@@ -122,8 +122,21 @@ func unusable(p *analyze.Pass, n *bundle.Node, k *kubeconfig.Node, c *kubeconfig
 		ev = append(ev, analyze.See(f.Ref, f.Text))
 	}
 	sev, who, uses := endsAtStart(k, c.File.Origin)
-	p.Report(analyze.Finding{Node: n, Subject: c.Name, Severity: sev, Evidence: append(ev, uses...),
+	p.Report(analyze.Finding{Node: n, Subject: c.Name, Severity: sev, Fix: newKubeconfig(k, c.File.Origin), Evidence: append(ev, uses...),
 		Message: fmt.Sprintf("%s is no usable kubeconfig: %s%s", c.Name, c.Faults[0].Text, who)})
+}
+
+// newKubeconfig replaces a kubeconfig that kubeadm issues; nil for any other file.
+func newKubeconfig(k *kubeconfig.Node, file string) []report.Step {
+	reissue := recipe.Reissue(file)
+	if reissue == "" {
+		return nil
+	}
+	steps := []report.Step{{Text: "Issue a new kubeconfig. The old file is kept as a numbered backup.", Command: reissue}}
+	if us := k.UsesOf(file); len(us) > 0 && slices.Contains(staticpod.Components(), us[0].Process) {
+		steps = append(steps, report.Step{Text: "Restart the component that uses it.", Command: recipe.Restart("/etc/kubernetes/manifests", us[0].Process)})
+	}
+	return steps
 }
 
 // endsAtStart says what an unusable file at a path stops.

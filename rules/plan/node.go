@@ -35,6 +35,9 @@ func packagesOf(nodes running.Objects) packages {
 		switch image := strings.ToLower(o.Object.Status.NodeInfo.OSImage); {
 		case holds(image, "debian", "ubuntu"):
 			of = apt
+		case usesDNF5(image):
+			of = yum
+			of.install = "dnf install -y %[2]s --setopt=disable_excludes=kubernetes"
 		case holds(image, "red hat", "rocky", "alma", "centos", "oracle", "fedora", "amazon"):
 			of = yum
 		}
@@ -44,6 +47,13 @@ func packagesOf(nodes running.Objects) packages {
 		out = of
 	}
 	return out
+}
+
+// usesDNF5 reports Fedora 41 or later, whose dnf has no --disableexcludes.
+func usesDNF5(image string) bool {
+	var release int
+	_, err := fmt.Sscanf(image, "fedora linux %d", &release)
+	return err == nil && release >= 41
 }
 
 func holds(s string, words ...string) bool {

@@ -24,6 +24,8 @@ func TestPackages(t *testing.T) {
 	}{
 		{nodes("Ubuntu 24.04.1 LTS", "Debian GNU/Linux 12 (bookworm)"), "1.38.0", "apt-mark unhold kubeadm && apt-get update && apt-get install -y kubeadm='1.38.0-*' && apt-mark hold kubeadm"},
 		{nodes("Rocky Linux 9.4"), "1.38", "yum install -y kubeadm-'1.38.*' --disableexcludes=kubernetes"},
+		{nodes("Fedora Linux 40 (Server Edition)"), "1.38", "yum install -y kubeadm-'1.38.*' --disableexcludes=kubernetes"},
+		{nodes("Fedora Linux 42 (Server Edition)"), "1.38", "dnf install -y kubeadm-'1.38.*' --setopt=disable_excludes=kubernetes"},
 		{nodes("Flatcar Container Linux"), "1.38.0", "# install kubeadm 1.38.0 with the node's package manager"},
 		{nodes("Ubuntu 24.04.1 LTS", "Rocky Linux 9.4"), "1.38.0", "# install kubeadm 1.38.0 with the node's package manager"},
 		{nil, "1.38.0", "# install kubeadm 1.38.0 with the node's package manager"},

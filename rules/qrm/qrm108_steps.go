@@ -3,6 +3,7 @@ package qrm
 import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/report"
+	"coldplane/rules/recipe"
 )
 
 const showEtcdCerts = `for c in server peer; do openssl x509 -noout -enddate -issuer -ext subjectAltName -in /etc/kubernetes/pki/etcd/$c.crt; done`
@@ -36,6 +37,6 @@ var foreignCA = []report.Step{
 
 var missingName = []report.Step{
 	{Text: "Compare the names in etcd's certificates with the one that is asked for: if somebody asks for a wrong one, correct that.", Command: showEtcdCerts},
-	{Text: "Else add it to etcd.local.serverCertSANs and peerCertSANs of the configuration, move the old pair away and make it anew.",
-		Command: "mkdir -p /root/old && mv /etc/kubernetes/pki/etcd/server.* /etc/kubernetes/pki/etcd/peer.* /root/old/ && kubeadm init phase certs etcd-server --config full.yaml && kubeadm init phase certs etcd-peer --config full.yaml"},
+	{Text: "Otherwise add the name to etcd.local.serverCertSANs and peerCertSANs in full.yaml and issue new certificates. Add it to the kubeadm-config ConfigMap too.",
+		Command: "vi full.yaml && " + recipe.Reissue("/etc/kubernetes/pki/etcd/server.crt") + " && " + recipe.Reissue("/etc/kubernetes/pki/etcd/peer.crt")},
 }

@@ -65,7 +65,7 @@ func reportDropped(p *analyze.Pass, keeper *quorum.Source, gone []*quorum.Source
 		"While %s runs it turns them away; started without it they elect a leader, and two clusters of one id accept writes (so it is after --force-new-cluster)", keeper.Node.Name, who, voters, keeper.Node.Name)
 	f.Fix = append([]report.Step{
 		{Text: "Keep etcd from starting on " + who + ": move etcd.yaml out of the static-pod directory of each, also where it does not run now.", Command: "mv -n /etc/kubernetes/manifests/etcd.yaml /root/"},
-		{Text: "See that " + keeper.Node.Name + " holds the data to keep, and save a snapshot of it; then join the others anew, one after the other.", Command: "etcdctl snapshot save FILE"},
+		{Text: "See that " + keeper.Node.Name + " holds the data to keep, and save a snapshot of it; then join the others anew, one after the other.", Command: "etcdctl snapshot save /var/lib/etcd/rescue.db"},
 	}, recipe.Rejoin()...)
 	p.Report(f)
 }

@@ -36,13 +36,22 @@ func defineEtcdctl(cfg *kubeadm.Config, service *etcdservice.Service, server *Se
 		return "# once per shell, on a control-plane node whose etcd runs:\netcdctl() { " + inContainer + ` "$@"; }`
 	}
 	x := cfg.Etcd.External
-	call := "command etcdctl --endpoints=" + Quote(strings.Join(x.Endpoints, ","))
+	var members []string
+	for _, e := range x.Endpoints {
+		members = append(members, Quote(e))
+	}
+	if len(members) == 0 {
+		members = []string{"URL"}
+	}
+	// One endpoint: snapshot save refuses several, and defrag would go through all of them.
+	call := `command etcdctl --endpoints="$member"`
 	for _, f := range [][2]string{{"cacert", x.CAFile}, {"cert", x.CertFile}, {"key", x.KeyFile}} {
 		if f[1] != "" {
 			call += " --" + f[0] + "=" + Quote(f[1])
 		}
 	}
-	return "# once per shell, on a control-plane node with an etcdctl:\netcdctl() { " + call + ` "$@"; }`
+	return "# once per shell, on a control-plane node with an etcdctl. To reach another member, set member to one of: " + strings.Join(members, " ") +
+		"\nmember=" + members[0] + "\netcdctl() { " + call + ` "$@"; }`
 }
 
 // Compact discards the history up to the current revision, once.
@@ -50,6 +59,10 @@ func Compact() report.Step {
 	return report.Step{Text: "Compact once, to the revision that endpoint status shows.",
 		Command: `etcdctl compact "$(etcdctl endpoint status -w json | grep -o '"revision":[0-9]*' | head -n 1 | cut -d : -f 2)"`}
 }
+
+// DisableAuth turns etcd's authentication off. The shell asks for the password, because
+// etcdctl has no terminal inside the container.
+const DisableAuth = `read -rsp 'Password of the etcd user root: ' password && etcdctl --user "root:$password" auth disable`
 
 // ClearAlarms lists and disarms in two commands: disarm clears a CORRUPT alarm
 // too, and with it the only sign that members differ.

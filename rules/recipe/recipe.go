@@ -100,8 +100,7 @@ func Restart(dir string, components ...string) string {
 // Check compares a manifest with what kubeadm would write.
 func Check(component string) report.Step {
 	if component == "etcd" {
-		return report.Step{Text: "Check what kubeadm would write for etcd (kubeadm upgrade diff leaves etcd out). full.yaml: the ClusterConfiguration of kubeadm-config and an InitConfiguration with this node's name and advertise address.",
-			Command: "kubeadm init phase etcd local --dry-run --config full.yaml"}
+		return report.Step{Text: "Check the etcd manifest that kubeadm would write. kubeadm upgrade diff does not show it.", Command: Preview(component)}
 	}
 	return report.Step{Text: "Check that the next upgrade brings no surprise.", Command: `kubeadm upgrade diff "$(kubeadm version -o short)"`}
 }

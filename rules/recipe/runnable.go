@@ -12,10 +12,11 @@ import (
 
 var (
 	bareEtcdctl = lazyregexp.New(`(^|[\n;&|(] *)etcdctl `)
-	fullConfig  = lazyregexp.New(`--config full\.yaml`)
+	fullConfig  = lazyregexp.New(`(?m)^[^#\n].*\bfull\.yaml`)
 )
 
-const makeFullConfig = "# full.yaml: the cluster's configuration for this node, also while the API server is down\ncoldplane kubeadm-config / > full.yaml"
+// makeFullConfig keeps an existing file and stops the rest of the line when it fails.
+const makeFullConfig = "coldplane kubeadm-config / --out full.yaml && "
 
 // Runnable puts before the first command that needs it what lets the commands
 // of the steps run as they are written: an etcdctl that reaches the cluster's
@@ -25,16 +26,25 @@ func Runnable(steps []report.Step, cfg *kubeadm.Config, service *etcdservice.Ser
 	if server != nil {
 		steps = server.instead(steps)
 	}
-	steps = prepare(steps, defineEtcdctl(cfg, service, server), func(c string) bool { return bareEtcdctl.MatchString(c) && !strings.Contains(c, "--endpoints") })
-	return prepare(steps, makeFullConfig, fullConfig.MatchString)
+	define := defineEtcdctl(cfg, service, server) + "\n"
+	steps = prepare(steps, define, func(c string) []int {
+		if bareEtcdctl.MatchString(c) && !strings.Contains(c, "--endpoints") || strings.Contains(c, define) {
+			return []int{0}
+		}
+		return nil
+	})
+	return prepare(steps, makeFullConfig, fullConfig.FindStringIndex)
 }
 
-func prepare(steps []report.Step, before string, needs func(command string) bool) []report.Step {
-	i := slices.IndexFunc(steps, func(s report.Step) bool { return needs(s.Command) })
-	if i < 0 || slices.ContainsFunc(steps[:i+1], func(s report.Step) bool { return strings.Contains(s.Command, before) }) {
+// prepare inserts before, once, at the first place that needs returns.
+func prepare(steps []report.Step, before string, needs func(command string) []int) []report.Step {
+	i := slices.IndexFunc(steps, func(s report.Step) bool { return needs(s.Command) != nil })
+	if i < 0 || strings.Contains(steps[i].Command, before) {
 		return steps
 	}
 	steps = slices.Clone(steps)
-	steps[i].Command = before + "\n" + steps[i].Command
+	c := steps[i].Command
+	at := needs(c)[0]
+	steps[i].Command = c[:at] + before + c[at:]
 	return steps
 }

@@ -22,7 +22,7 @@ func TestRunnable(t *testing.T) {
 	if !strings.HasPrefix(out[1].Command, "# once per shell") || !strings.HasSuffix(out[1].Command, "\n"+steps[1].Command) || out[2] != steps[2] {
 		t.Errorf("%+v", out)
 	}
-	if !strings.Contains(out[3].Command, "\ncoldplane kubeadm-config / > full.yaml\nkubeadm certs renew") {
+	if !strings.Contains(out[3].Command, "coldplane kubeadm-config / --out full.yaml && kubeadm certs renew") {
 		t.Errorf("%+v", out[3])
 	}
 	if strings.HasPrefix(steps[1].Command, "#") {
@@ -33,7 +33,7 @@ func TestRunnable(t *testing.T) {
 	}
 	external := &kubeadm.Config{}
 	external.Etcd.External = &kubeadm.ExternalEtcd{Endpoints: []string{"https://10.0.0.1:2379", "https://10.0.0.2:2379"}, CAFile: "/pki/ca.crt"}
-	if got := Runnable(steps, external, nil, nil)[1].Command; !strings.Contains(got, "command etcdctl --endpoints=https://10.0.0.1:2379,https://10.0.0.2:2379 --cacert=/pki/ca.crt \"$@\"") {
+	if got := Runnable(steps, external, nil, nil)[1].Command; !strings.Contains(got, "\nmember=https://10.0.0.1:2379\netcdctl() { command etcdctl --endpoints=\"$member\" --cacert=/pki/ca.crt \"$@\"") {
 		t.Error(got)
 	}
 	if own := []report.Step{{Command: Etcdctl("member list")}}; Runnable(own, nil, nil, nil)[0] != own[0] {

@@ -148,7 +148,7 @@ var (
 	// parked is how etcd is stopped on a node of kubeadm.
 	parked = lazyregexp.New(` ?(?:: move etcd\.yaml out of the manifest directory|\(move its manifest out of the static-pod directory\))`)
 	// kubeadms are commands that need what only kubeadm makes.
-	kubeadms = lazyregexp.New(`\bkubeadm\b|/etc/kubernetes/`)
+	kubeadms = lazyregexp.New(`\bkubeadm\b|/etc/kubernetes/|full\.yaml`)
 )
 
 // instead makes of steps for a node of kubeadm those for such a server.

@@ -109,6 +109,7 @@ func restoreFix(p *analyze.Pass) []report.Step {
 		lines = append(lines, c.Command)
 	}
 	return []report.Step{
+		{Text: "Save a snapshot of every etcd member that still runs, and copy it to another machine.", Command: "etcdctl snapshot save /var/lib/etcd/before-restore.db"},
 		{Text: "Decide on one snapshot file for all nodes (verify it, and look at RST104 and RST107 first)."},
 		{Text: "On all control-plane nodes move kube-apiserver, then controller-manager and scheduler manifests out of the static-pod directory; wait until crictl ps shows none."},
 		{Text: "Move etcd.yaml, and any copy beside it that gives the same pod, out on all nodes. Rename the old data directory; never delete it."},

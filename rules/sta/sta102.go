@@ -338,8 +338,7 @@ func parked(n *bundle.Node, component string) *bundle.File {
 
 // regenerate gives the steps with which kubeadm writes a manifest anew.
 func regenerate(component, dir, name string) []report.Step {
-	full := report.Step{Text: "Let kubeadm write it anew, unless you have a copy. Make full.yaml first: the ClusterConfiguration of kubeadm-config and an InitConfiguration with this " +
-		"node's nodeRegistration.name and localAPIEndpoint.advertiseAddress; without it kubeadm takes defaults."}
+	full := report.Step{Text: "If you have a copy of the manifest, put it back. Otherwise let kubeadm write it, as follows."}
 	if component == staticpod.Etcd {
 		return []report.Step{full,
 			{Text: "etcd: only when member/wal and member/snap/db of the data directory are there and whole; on an empty directory this founds a NEW, empty cluster. Otherwise remove the member and join the node again.",

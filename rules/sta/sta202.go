@@ -232,13 +232,13 @@ func extraVolumes(component string) string {
 // putBack tells where a missing file comes from: kubeadm can make leaf
 // certificates and kubeconfigs anew, never CAs and service-account keys.
 func putBack(pod *staticpod.Pod, u staticpod.FileUse) []report.Step {
-	host, q := u.Mount.HostPath, recipe.Quote(u.Mount.HostPath)
+	host := u.Mount.HostPath
 	var first report.Step
-	phase, leaf := kubeadmPhase[host]
+	reissue := recipe.Reissue(host)
+	leaf := reissue != ""
 	switch {
 	case leaf:
-		first = report.Step{Text: "Restore the file from a backup, or let kubeadm make it anew; full.yaml holds the ClusterConfiguration of kubeadm-config and an InitConfiguration with this node's name and advertise address. What is at the path now is moved aside first.",
-			Command: fmt.Sprintf("[ -e %s ] && mv %s /root/; kubeadm init phase %s --config full.yaml", q, q, phase)}
+		first = report.Step{Text: "Restore the file from a backup, or issue a new one. Anything that is at the path now is kept as a numbered backup.", Command: reissue}
 	case shared[host]:
 		first = report.Step{Text: "Copy the file from another control-plane node or from a backup. Do not make a new one: it is the same on every node, and everything it signed would become worthless."}
 	default:
@@ -249,18 +249,6 @@ func putBack(pod *staticpod.Pod, u staticpod.FileUse) []report.Step {
 		return append(steps, recipe.Edit(pod.File().Origin, pod.Component(), fmt.Sprintf("If the flag is wrong: correct --%s.", u.Flag.Name), "")...)
 	}
 	return append(steps, recipe.Watch(pod.Component()))
-}
-
-// kubeadmPhase says which phase of kubeadm init writes a file.
-var kubeadmPhase = map[string]string{
-	"/etc/kubernetes/pki/apiserver.crt":                "certs apiserver",
-	"/etc/kubernetes/pki/apiserver-kubelet-client.crt": "certs apiserver-kubelet-client",
-	"/etc/kubernetes/pki/apiserver-etcd-client.crt":    "certs apiserver-etcd-client",
-	"/etc/kubernetes/pki/front-proxy-client.crt":       "certs front-proxy-client",
-	"/etc/kubernetes/pki/etcd/server.crt":              "certs etcd-server",
-	"/etc/kubernetes/pki/etcd/peer.crt":                "certs etcd-peer",
-	"/etc/kubernetes/controller-manager.conf":          "kubeconfig controller-manager",
-	"/etc/kubernetes/scheduler.conf":                   "kubeconfig scheduler",
 }
 
 // shared are files that must be the same on every control-plane node.

@@ -41,8 +41,11 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{staticpod.Manifests, kubelet.CommandLine, kubelet.File, cri.OnNode, logs.OnNode, flagfiles.OnNode},
 	Run:   unknownFlags,
 	Fallback: said.In(
-		said.Line{IDs: []string{"unknown-flag", "unknown-feature-gate", "locked-feature-gate", "unknown-admission-plugin", "unknown-api-group", "config-version-not-registered", "etcd-flags-invalid", "kubelet-flag-invalid"}, Without: []string{"permission denied", "no such file"}, Subject: "a flag or feature gate", Severity: report.Critical,
+		said.Line{IDs: []string{"unknown-flag", "unknown-feature-gate", "locked-feature-gate", "unknown-admission-plugin", "unknown-api-group", "etcd-flags-invalid", "kubelet-flag-invalid"}, Without: []string{"permission denied", "no such file"}, Subject: "a flag or feature gate", Severity: report.Critical,
 			Says: "a process ends at start because of its arguments"},
+		said.Line{IDs: []string{"config-version-not-registered"}, Subject: "a flag or feature gate", Severity: report.Critical,
+			Says: "a process ends at start because of its arguments",
+			Fix:  []report.Step{{Text: "In the file that the error names, change apiVersion to one that this release supports, such as audit.k8s.io/v1 for an audit policy. Keep the file and its flag."}}},
 		said.Line{IDs: []string{"kube-proxy-config-invalid"}, Subject: "kube-proxy", Severity: report.High,
 			Says: "kube-proxy ends at start because of its configuration: Services get no addresses on nodes where it does not run",
 			Fix: []report.Step{

@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/report"
+	"coldplane/rules/recipe"
 )
 
 // required are flags without which kube-apiserver ends at once, with the minor
@@ -50,7 +51,7 @@ func requiredFlags(p *analyze.Pass, versions *running.Node) {
 		Evidence: []analyze.Evidence{analyze.See(pod.ImageRef(), "image: "+pod.Spec.Containers[pod.Main()].Image)},
 		Fix: []report.Step{
 			{Text: "Copy the manifest out of the directory, add what it lacks as another control-plane node or kubeadm writes it, and move it back in one step.",
-				Command: "kubeadm init phase control-plane apiserver --dry-run --config full.yaml | grep service-account"},
+				Command: recipe.Preview(staticpod.APIServer)},
 			{Text: "Wait 20 s and see that the container stays up.", Command: "crictl ps -a --name kube-apiserver"},
 		},
 	})

@@ -17,6 +17,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/reason"
 	"coldplane/report"
+	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -30,7 +31,7 @@ var _ = Rules.Add(&analyze.Rule{
 			"is gone afterwards, without a warning: a raised quota, an audit policy, an encryption configuration, an added volume.",
 		Fix: "Write each edit that is to stay into the kubeadm-config ConfigMap (extraArgs, extraVolumes, extraEnvs, dataDir, imageRepository) or into a " +
 			"directory given to kubeadm with --patches. Then see what kubeadm would write: kubeadm upgrade diff covers the API server, the controller " +
-			"manager and the scheduler; for etcd render the manifest with kubeadm init phase etcd local --dry-run --config full.yaml.",
+			"manager and the scheduler; for etcd render the manifest with kubeadm init phase etcd local --rootfs SCRATCH-DIR --config /full.yaml.",
 		Links: []string{"https://github.com/kubernetes/kubeadm/issues/1564", "https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-reconfigure/"},
 		Since: "v0.1",
 	},
@@ -158,7 +159,7 @@ func harmless(e render.Change) bool {
 
 func renderCommand(component string) string {
 	if component == staticpod.Etcd {
-		return "kubeadm init phase etcd local --dry-run --config full.yaml"
+		return recipe.Preview(staticpod.Etcd)
 	}
 	return "kubeadm upgrade diff"
 }

@@ -20,6 +20,7 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
+	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -85,7 +86,7 @@ func strictProbe(p *analyze.Pass) error {
 	if auth {
 		f.Fix = []report.Step{
 			{Text: "Authentication is on, and the metrics port knows no user: replace the HTTP probe by tcpSocket on the client port, or by an exec probe with a user, in the manifest and in kubeadm-config or its patches."},
-			{Text: "Or turn authentication off again; Kubernetes does not need it, client certificates already limit who may connect.", Command: "etcdctl auth disable"},
+			{Text: "Or turn authentication off again; Kubernetes does not need it, client certificates already limit who may connect.", Command: recipe.DisableAuth},
 		}
 	}
 	p.Report(f)

@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/pki"
 	"coldplane/report"
+	"coldplane/rules/recipe"
 )
 
 // etcdClient is the name in the certificate that kubeadm gives the API server for
@@ -30,7 +31,7 @@ func turnedAway(p *analyze.Pass) {
 	f := analyze.Finding{Subject: "etcd authentication", Severity: report.Critical,
 		Message: fmt.Sprintf("authentication is on in etcd, and it knows no user %q, which is the API server: Kubernetes can neither read nor write", user),
 		Fix: []report.Step{
-			{Text: "Turn authentication off again, as etcd's user root; Kubernetes does not need it, client certificates already limit who may connect.", Command: "etcdctl --user root auth disable"},
+			{Text: "Turn authentication off again, as etcd's user root; Kubernetes does not need it, client certificates already limit who may connect.", Command: recipe.DisableAuth},
 			{Text: "Then see that the API servers are ready; find out who turned it on before it happens again."},
 		}}
 	if dbs, err := etcddb.OnNode.Try(p, p.Node()); err == nil && dbs.Live() != nil {

@@ -19,6 +19,7 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
+	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -159,7 +160,7 @@ func (c *noteCheck) adminGroup() {
 			steps(report.Step{Text: "Make signing requests for both after the upgrade, in an empty directory, and have them signed.", Command: "kubeadm certs generate-csr --cert-dir /root/renewal/pki --kubeconfig-dir /root/renewal --config full.yaml"}), ev...)
 	default:
 		c.say("admin.conf", report.Low, fmt.Sprintf("the node of kubeadm upgrade apply gets a new admin.conf of the group kubeadm:cluster-admins and a super-admin.conf; other copies of admin.conf (%s) stay system:masters, above all RBAC, until their certificates end", list(names, 5)),
-			steps(report.Step{Text: "After the upgrade keep super-admin.conf off the node in a safe place, and on the other control-plane nodes move admin.conf away and write it anew.", Command: "kubeadm init phase kubeconfig admin --config full.yaml"}), ev...)
+			steps(report.Step{Text: "After the upgrade, keep super-admin.conf in a safe place off the node. On the other control-plane nodes, issue a new admin.conf and delete the backup of the old one.", Command: recipe.Reissue("/etc/kubernetes/admin.conf")}), ev...)
 	}
 }
 

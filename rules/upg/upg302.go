@@ -45,7 +45,7 @@ var _ = Rules.Add(&analyze.Rule{
 		refusal(said.Line{IDs: []string{"kubeadm-config-missing"}, Subject: "kubeadm-config", Severity: report.High,
 			Says: "kubeadm cannot upgrade or join: its own configuration is not in the cluster",
 			Fix: []report.Step{
-				{Text: "Make the ClusterConfiguration anew from what runs, compare it with the manifests, and upload it; then start the upgrade again.", Command: "kubeadm init phase upload-config kubeadm --config full.yaml"},
+				{Text: "Make the ClusterConfiguration anew from what runs, compare it with the manifests, and upload it; then start the upgrade again.", Command: "vi full.yaml && kubeadm init phase upload-config kubeadm --config full.yaml"},
 			}}),
 	)),
 })

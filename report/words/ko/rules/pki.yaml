@@ -1,11 +1,11 @@
 PKI101:
   title: {of: "8cbb1380", text: "인증서가 만료되었거나 아직 유효하지 않음"}
   why: {of: "aa09f12a", text: "TLS가 이 인증서를 거부합니다. 서버는 만료되었거나 아직 유효하지 않다고 기록하고, 상대에게는 \"tls: expired certificate\"만 보입니다. 이미 맺은 연결은 계속되므로 장애는 만료된 그 순간이 아니라 다음 재연결이나 재시작 때 드러납니다. kubeadm은 마지막 init, 갱신, 업그레이드 때 모든 잎 인증서에 1년을 주므로 대개 함께 끝납니다."}
-  fix: {of: "a9271449", text: "먼저 노드의 시계를 확인하십시오. 시계가 틀리면 멀쩡한 인증서도 만료된 것처럼 보입니다. 그다음 모든 컨트롤 플레인 노드에서 kubeadm certs renew all --config full.yaml로 갱신하고(이 파일은 coldplane kubeadm-config가 씁니다), kube-controller-manager와 kube-scheduler를 재시작하고, admin.conf 사본을 바꿉니다. 갱신은 API 서버가 죽어 있어도 됩니다. CA와 kubelet 자신의 인증서는 갱신되지 않습니다."}
+  fix: {of: "ccd5285a", text: "먼저 노드의 시계를 확인하십시오. 시계가 틀리면 멀쩡한 인증서도 만료된 것처럼 보입니다. 그다음 모든 컨트롤 플레인 노드에서 kubeadm certs renew all --config full.yaml로 갱신하고(이 파일은 coldplane kubeadm-config가 씁니다), 컨트롤 플레인 정적 파드를 모두 재시작하고, admin.conf 사본을 바꿉니다. 갱신은 API 서버가 죽어 있어도 됩니다. CA와 kubelet 자신의 인증서는 갱신되지 않습니다."}
 PKI102:
   title: {of: "db286416", text: "인증서가 곧 만료됨"}
   why: {of: "7ee0b1be", text: "kubeadm이 만든 인증서는 kubeadm만 갱신합니다. 업그레이드하거나 kubeadm certs renew를 할 때입니다. 1년 동안 업그레이드하지 않은 클러스터는 어느 날 API 서버와 kubelet이 함께 멈춥니다. CA는 PKI103, kubelet 자신의 인증서는 PKI302입니다."}
-  fix: {of: "997df88e", text: "모든 컨트롤 플레인 노드에서 kubeadm certs renew all --config full.yaml로 갱신하고(이 파일은 coldplane kubeadm-config가 씁니다) kube-controller-manager와 kube-scheduler를 재시작하거나, 그날 전에 다음 kubeadm upgrade를 하십시오. 업그레이드가 잎 인증서를 모두 갱신합니다. 외부 CA라면 새 인증서를 서명받습니다. 요청은 kubeadm certs generate-csr가 빈 디렉터리에 씁니다."}
+  fix: {of: "d8ede78b", text: "모든 컨트롤 플레인 노드에서 kubeadm certs renew all --config full.yaml로 갱신하고(이 파일은 coldplane kubeadm-config가 씁니다) 컨트롤 플레인 정적 파드를 모두 재시작하거나, 그날 전에 다음 kubeadm upgrade를 하십시오. 업그레이드가 잎 인증서를 모두 갱신합니다. 외부 CA라면 새 인증서를 서명받습니다. 요청은 kubeadm certs generate-csr가 빈 디렉터리에 씁니다."}
 PKI103:
   title: {of: "52e435b5", text: "CA 인증서가 만료되었거나 곧 끝남"}
   why: {of: "3f754d4a", text: "kubeadm은 CA를 10년으로 만들고 갱신하지 않습니다. CA가 끝나면 그 아래 인증서는 자기 날짜와 상관없이 모두 끝납니다. 옛 CA의 사본이 모든 kubeconfig와 모든 pod에 있으므로, 교체에는 몇 분이 아니라 몇 주의 준비가 필요합니다."}
@@ -49,7 +49,7 @@ PKI302:
 PKI303:
   title: {of: "04749e05", text: "kubeconfig가 잘못된 엔드포인트를 가리키거나 다른 CA를 담고 있음"}
   why: {of: "f52b46a7", text: "CA가 다르면 API 서버의 인증서를 거부하고, 주소가 다르면 다른 머신에 의존하게 됩니다. kubeadm은 controller-manager와 scheduler를, 1.33부터는 컨트롤 플레인 노드의 kubelet도 자기 노드의 API 서버에 연결합니다. 관리자와 워커는 엔드포인트를 씁니다. 로드 밸런서를 거치면 업그레이드 중에 더 낡은 API 서버를 만날 수 있습니다."}
-  fix: {of: "59e6fb36", text: "kubeadm init phase kubeconfig NAME --config full.yaml로 파일을 다시 쓰거나 server: 줄을 고치십시오. 그다음 그것을 쓰는 구성 요소를 재시작합니다."}
+  fix: {of: "c133d575", text: "파일을 다른 곳으로 옮긴 뒤 kubeadm init phase kubeconfig NAME --config full.yaml로 파일을 다시 쓰거나 server: 줄을 고치십시오. 그다음 그것을 쓰는 구성 요소를 재시작합니다."}
 PKI304:
   title: {of: "fe9f40b5", text: "VIP 제공자가 관리자 kubeconfig에 의존함"}
   why: {of: "499fa348", text: "admin.conf나 super-admin.conf를 담은 static pod는 그 인증서와 함께 멈추고, 가상 주소도 함께 사라집니다. super-admin.conf는 RBAC를 우회하며 첫 컨트롤 플레인 노드에만 있습니다. 1.29부터 admin.conf는 바인딩이 만들어지기 전까지 권한이 없으므로, kubeadm init의 몇 분 동안만 쓰라고 만든 것입니다."}

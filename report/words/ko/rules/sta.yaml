@@ -37,7 +37,7 @@ STA205:
 STA206:
   title: {of: "451c80aa", text: "손으로 고친 매니페스트를 다음 kubeadm upgrade가 되돌림"}
   why: {of: "6c8f81b9", text: "kubeadm upgrade는 ClusterConfiguration과 자기 기본값으로 static pod를 새로 씁니다. 매니페스트에서만 바꾼 것은 경고 없이 사라집니다. 올린 할당량, 감사 정책, 암호화 설정, 더한 볼륨이 그렇습니다."}
-  fix: {of: "3ffdb6a2", text: "남겨야 할 수정은 모두 kubeadm-config ConfigMap에 적거나(extraArgs, extraVolumes, extraEnvs, dataDir, imageRepository) --patches로 kubeadm에 주는 디렉터리에 두십시오. 그다음 kubeadm이 무엇을 쓸지 봅니다. API 서버, controller-manager, scheduler는 kubeadm upgrade diff로, etcd는 kubeadm init phase etcd local --dry-run --config full.yaml로 매니페스트를 만들어 봅니다."}
+  fix: {of: "35b2f2a9", text: "남겨야 할 수정은 모두 kubeadm-config ConfigMap에 적거나(extraArgs, extraVolumes, extraEnvs, dataDir, imageRepository) --patches로 kubeadm에 주는 디렉터리에 두십시오. 그다음 kubeadm이 무엇을 쓸지 봅니다. API 서버, controller-manager, scheduler는 kubeadm upgrade diff로, etcd는 kubeadm init phase etcd local --rootfs SCRATCH-DIR --config /full.yaml로 매니페스트를 만들어 봅니다."}
 STA207:
   title: {of: "0a089d43", text: "컨트롤 플레인 pod의 probe가 결코 성공할 수 없음"}
   why: {of: "791a3659", text: "결코 성공할 수 없는 liveness나 startup probe는 정상인 etcd나 API 서버를 시작한 지 몇 분 만에 kubelet이 되풀이해 죽이게 합니다. readiness probe라면 pod가 계속 준비되지 않은 상태로 남습니다."}

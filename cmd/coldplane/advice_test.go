@@ -1,0 +1,122 @@
+package main
+
+import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"coldplane/report"
+)
+
+// sharedInput is the path of an input below ../shared; the test is skipped without it.
+func sharedInput(t *testing.T, name string) string {
+	t.Helper()
+	p := "../../../shared/" + name
+	if _, err := os.Stat(p); err != nil {
+		t.Skip("no " + name + " in ../shared")
+	}
+	return p
+}
+
+// advice is the text and the commands of the steps of a rule, or of all rules for "".
+func advice(t *testing.T, rule string, args ...string) string {
+	t.Helper()
+	_, out, errs := command(t, append([]string{"analyze", "-o", "json"}, args...)...)
+	var r report.Report
+	if err := json.Unmarshal([]byte(out), &r); err != nil {
+		t.Fatal(err, errs)
+	}
+	var b strings.Builder
+	for _, f := range r.Findings {
+		for _, s := range f.Fix {
+			if rule == "" || f.Rule == rule {
+				b.WriteString(s.Text + "\n" + s.Command + "\n")
+			}
+		}
+	}
+	return b.String()
+}
+
+// expectText checks that got matches want and, unless not is empty, does not match not.
+func expectText(t *testing.T, got, want, not string) {
+	t.Helper()
+	if !regexp.MustCompile("(?s)" + want).MatchString(got) {
+		t.Errorf("no %q in:\n%s", want, got)
+	}
+	if not != "" && regexp.MustCompile(not).MatchString(got) {
+		t.Errorf("%q in:\n%s", not, got)
+	}
+}
+
+func TestAdviceKeepsTheMajority(t *testing.T) {
+	const demo = "../../testdata/incident"
+	expectText(t, advice(t, "RST101", demo), `On cp2, save a snapshot.*etcd\.yaml\.bak /root/before-rejoin/.*member remove 2779c8a54c92a398 && etcdctl member add cp1 --peer-urls=https://192\.0\.2\.11:2380`, "")
+	expectText(t, advice(t, "", demo), "as described in RST101", `snapshot restore|on all nodes|etcd-restored`)
+}
+
+func TestAdvice(t *testing.T) {
+	for _, c := range []struct{ input, rule, want, not string }{
+		{"advice/stale.tar.zst", "HAV101", `^$`, ""},
+		{"advice/no-apiserver.tar.zst", "STA102", `--out full\.yaml && kubeadm init phase control-plane apiserver`, `> full\.yaml`},
+		{"advice/no-db.tar.zst", "STA102", `--out full\.yaml && ls [^\n]* && kubeadm init phase etcd local`, ""},
+		{"advice/external.tar.zst", "HAV101", `--out full\.yaml && [^\n]*phase certs apiserver --rootfs [^\n]* && mv -T --backup`, `mv /etc/kubernetes/pki`},
+		{"advice/external.tar.zst", "CAP101", `\nmember=https://192\.0\.2\.1:2379\n.*snapshot save /root/`, `2379,https`},
+		{"advice/datadir.tar.zst", "CAP101", `snapshot save /data/etcd/`, `/var/lib/etcd`},
+		{"advice/k3s.tar.zst", "", `snapshot save /var/lib/rancher/k3s/`, `kubeadm|systemctl status containerd`},
+		{"lab/kubeconfig-sched-context.tar.zst", "PKI303", `phase kubeconfig scheduler --rootfs.*/root/parked/kube-scheduler\.yaml`, ""},
+		{"lab/etcd-max-request-bytes.tar.zst", "CAP107", `restore etcd's default`, `postpones`},
+		{"lab/etcd-max-request-bytes.tar.zst", "STA206", `phase etcd local --rootfs [^\n]* && cat `, `--dry-run`},
+		{"field/e05-rke2-old-member-same-address", "", `member remove ID`, `(?i)do not remove members|kubeadm`},
+		{"field/p13-rke2-audit-policy-v1beta1", "STA203", `change apiVersion`, `(?i)remove it`},
+		{"field/e01-v2-wal-after-36-upgrade", "", `previous 3\.5 version`, `(?i)rename|--experimental`},
+		{"field/e08-talos-member-removed", "", `talosctl`, `kubeadm|systemctl`},
+		{"foreign/etcd35-three-members.tar.zst", "", `Nothing to do`, `member remove`},
+	} {
+		t.Run(c.input+"/"+c.rule, func(t *testing.T) {
+			expectText(t, advice(t, c.rule, sharedInput(t, c.input)), c.want, c.not)
+		})
+	}
+}
+
+func TestAdviceRenewalRestartsEveryPod(t *testing.T) {
+	got := advice(t, "PKI101", sharedInput(t, "advice/stale.tar.zst"), "--as-of", "2029-01-01T00:00:00Z")
+	expectText(t, got, `\.tgz etc/kubernetes && kubeadm certs renew all.*\(kube-apiserver\|kube-controller-manager\|kube-scheduler\|etcd\)`, "")
+}
+
+func TestAdviceKubeadmConfig(t *testing.T) {
+	for _, c := range []struct{ input, want, warning string }{
+		{"stale", `criSocket: unix:///.*- api\.example\.test.*controlPlaneEndpoint: 10\.77\.0\.1:6443.*kubernetesVersion: v1\.34\.3`, `/root/kubeadm-config\.yaml differs`},
+		{"no-apiserver", `advertiseAddress: 10\.77\.0\.1\n  bindPort: 6443.*serviceSubnet: 10\.200\.0\.0/16`, ""},
+		{"no-db", `criSocket: unix:///var/run/cri-dockerd\.sock.*- api\.example\.test.*kubernetesVersion: v1\.34\.3.*serviceSubnet: 10\.200\.0\.0/16`, "rebuilt from the node's files"},
+		{"datadir", `dataDir: /data/etcd`, "rebuilt from the node's files"},
+	} {
+		t.Run(c.input, func(t *testing.T) {
+			_, out, errs := command(t, "kubeadm-config", sharedInput(t, "advice/"+c.input+".tar.zst"))
+			expectText(t, out, c.want, `v1\.33`)
+			expectText(t, errs, c.warning, "error")
+		})
+	}
+}
+
+func TestAdviceRestoresK3sWithK3s(t *testing.T) {
+	root := t.TempDir()
+	if out, err := exec.CommandContext(t.Context(), "tar", "-C", root, "-xf", sharedInput(t, "advice/k3s.tar.zst")).CombinedOutput(); err != nil {
+		t.Skipf("tar cannot unpack it: %s", out)
+	}
+	_, out, _ := command(t, "verify", filepath.Join(root, "var/lib/rancher/k3s/server/db/snapshots/on-demand-srv1-1"))
+	expectText(t, out, `token.*--cluster-reset-restore-path`, `/var/lib/etcd`)
+}
+
+// TestAdviceFromLogs covers steps whose finding needs nothing but a log.
+func TestAdviceFromLogs(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "kubelet.log")
+	const line = `May 31 23:59:22 cp1 kubelet[18203]: E0531 23:59:22.504393   18203 run.go:74] "command failed" err="failed to load kubelet config file, path: /var/lib/kubelet/config.yaml, error: open /var/lib/kubelet/config.yaml: no such file or directory"` + "\n"
+	if err := os.WriteFile(file, []byte(line), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	expectText(t, advice(t, "NOD106", file, "--as-of", "2026-06-01T00:00:00Z"), `touch /var/lib/kubelet/config\.yaml && kubeadm upgrade node phase kubelet-config.*phase kubelet-start --rootfs`, "")
+}
