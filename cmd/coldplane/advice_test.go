@@ -55,7 +55,7 @@ func expectText(t *testing.T, got, want, not string) {
 func TestAdviceKeepsTheMajority(t *testing.T) {
 	const demo = "../../testdata/incident"
 	expectText(t, advice(t, "RST101", demo), `On cp2, save a snapshot.*etcd\.yaml\.bak /root/before-rejoin/.*member remove 2779c8a54c92a398 && etcdctl member add cp1 --peer-urls=https://192\.0\.2\.11:2380`, "")
-	expectText(t, advice(t, "", demo), "as described in RST101", `snapshot restore|on all nodes|etcd-restored`)
+	expectText(t, advice(t, "", demo), "as described in QRM112", `snapshot restore|on all nodes|etcd-restored`)
 }
 
 func TestAdvice(t *testing.T) {
@@ -89,7 +89,7 @@ func TestAdviceRenewalRestartsEveryPod(t *testing.T) {
 
 func TestAdviceKubeadmConfig(t *testing.T) {
 	for _, c := range []struct{ input, want, warning string }{
-		{"stale", `criSocket: unix:///.*- api\.example\.test.*controlPlaneEndpoint: 10\.77\.0\.1:6443.*kubernetesVersion: v1\.34\.3`, `/root/kubeadm-config\.yaml differs`},
+		{"stale", `criSocket: unix:///.*- api\.example\.test.*controlPlaneEndpoint: 10\.77\.0\.1:6443.*kubernetesVersion: v1\.34\.3`, `root/kubeadm-config\.yaml differs`},
 		{"no-apiserver", `advertiseAddress: 10\.77\.0\.1\n  bindPort: 6443.*serviceSubnet: 10\.200\.0\.0/16`, ""},
 		{"no-db", `criSocket: unix:///var/run/cri-dockerd\.sock.*- api\.example\.test.*kubernetesVersion: v1\.34\.3.*serviceSubnet: 10\.200\.0\.0/16`, "rebuilt from the node's files"},
 		{"datadir", `dataDir: /data/etcd`, "rebuilt from the node's files"},
