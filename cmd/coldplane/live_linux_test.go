@@ -124,7 +124,7 @@ func TestRunningNode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, d := range []string{"proc", "out"} {
+	for _, d := range []string{"proc", "root"} {
 		if err := os.MkdirAll(filepath.Join(root, d), 0o755); err != nil {
 			t.Fatal(err)
 		}
@@ -135,7 +135,7 @@ func TestRunningNode(t *testing.T) {
 	if err := syscall.Mount("/proc", filepath.Join(root, "proc"), "", syscall.MS_BIND, ""); err != nil {
 		t.Skipf("cannot mount /proc for the collection: %v", err)
 	}
-	run := exec.Command("/coldplane", "collect", "-v", "-o", "/out/b.tar.zst", "--rate", "0", "--low-priority=false", "--reserve", "0")
+	run := exec.Command("/coldplane", "collect", "-v", "-o", "/root/b.tar.zst", "--rate", "0", "--low-priority=false", "--reserve", "0")
 	run.SysProcAttr = &syscall.SysProcAttr{Chroot: root}
 	run.Dir = "/"
 	out, err := run.CombinedOutput()
@@ -145,7 +145,7 @@ func TestRunningNode(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	p := filepath.Join(root, "out/b.tar.zst")
+	p := filepath.Join(root, "root/b.tar.zst")
 	if v := stateOf(t, p); v.State != archive.Intact {
 		t.Fatal(v.State, v.Problems)
 	}
