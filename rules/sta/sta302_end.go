@@ -183,7 +183,7 @@ func adviceFor(e *ending) string {
 var adviceByClass = map[logs.Class]string{
 	logs.ClassFlag:    "Correct the flag in the manifest, and in kubeadm-config too, so that the next upgrade does not bring it back.",
 	logs.ClassConfig:  "Write the file its flag names in an apiVersion this release reads; the words name the one it does not.",
-	logs.ClassNoFlag:  "Add the flag to the manifest, with the value another control-plane node or kubeadm gives it (kubeadm init phase control-plane NAME --dry-run --config full.yaml).",
+	logs.ClassNoFlag:  "Add the flag to the manifest, with the value that another control-plane node has.",
 	logs.ClassFile:    "Bring the missing file back, or mount its directory (STA202).",
 	logs.ClassMachine: "Bring an image made for this processor (uname -m; crictl inspecti IMAGE shows the one that is here), or set what the program asks for.",
 	logs.ClassPort:    "Find who holds the port: ss -ltnp.",

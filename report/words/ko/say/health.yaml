@@ -55,3 +55,4 @@
 "Fix what the error names. The kubelet's log may say more.": "오류가 지목한 것을 고치십시오. kubelet 로그에 더 자세한 내용이 있을 수 있습니다."
 "%s has failed (%s)": "%s이(가) 실패했습니다(%s)"
 "its last line: %s": "마지막 줄: %s"
+"Add the flag to the manifest, with the value that another control-plane node has.": "다른 컨트롤 플레인 노드에 있는 값으로 매니페스트에 플래그를 추가하십시오."
