@@ -2,14 +2,31 @@
 package layout
 
 import (
+	"runtime"
+	"sync"
+	"weak"
+
 	corev1 "k8s.io/api/core/v1"
 
 	"coldplane/bundle"
 	"coldplane/internal/distro"
 )
 
-// Of returns the layout that a node's files show.
-func Of(n *bundle.Node) *distro.Layout { return distro.Find(files{n}) }
+// found holds each node's layout for as long as the node lives. Finding one takes dozens of
+// look-ups, and most checks ask for it.
+var found sync.Map // weak.Pointer[bundle.Node] to *distro.Layout
+
+// Of returns the layout that a node's files show. The caller must not change it.
+func Of(n *bundle.Node) *distro.Layout {
+	key := weak.Make(n)
+	l, ok := found.Load(key)
+	if !ok {
+		if l, ok = found.LoadOrStore(key, distro.Find(files{n})); !ok {
+			runtime.AddCleanup(n, func(k weak.Pointer[bundle.Node]) { found.Delete(k) }, key)
+		}
+	}
+	return l.(*distro.Layout)
+}
 
 // OfNodeObject returns the distribution that a Node object shows, or nil.
 func OfNodeObject(n *corev1.Node) *distro.Distribution {

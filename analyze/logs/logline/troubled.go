@@ -23,9 +23,12 @@ func Troubled(b []byte) bool {
 		case b[4] == '[' && c >= 'A' && c <= 'Z': // logrus
 			return c == 'E' || c == 'W' || c == 'F' || c == 'P'
 		case c >= '0' && c <= '9' && b[4] == '-' && len(b) > 32:
-			n := 19 + bytes.IndexAny(b[19:min(len(b), 40)], " \t") + 1
+			n := 20 // behind the time
+			for n < min(len(b), 41) && b[n-1] > ' ' {
+				n++
+			}
 			switch rest := b[n:]; {
-			case n == 19 || len(rest) < 3:
+			case b[n-1] > ' ' || len(rest) < 3:
 				return false
 			case b[n-1] == '\t': // zap's console
 				return grave(bytes.ToLower(rest[:3]))

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/binary"
+	"math/bits"
 	"slices"
 	"time"
 
@@ -47,7 +48,8 @@ type rawLine struct {
 }
 
 func (m *rawLine) set(raw, ident []byte, number int, offset int64, at time.Time) {
-	*m = rawLine{append(m.raw[:0], raw[:min(len(raw), templateRaw)]...), append(m.ident[:0], ident...), number, offset, at}
+	m.raw, m.ident = append(m.raw[:0], raw[:min(len(raw), templateRaw)]...), append(m.ident[:0], ident...)
+	m.number, m.offset, m.at = number, offset, at
 }
 
 // templates groups the error lines of a stream.
@@ -60,7 +62,10 @@ type templates struct {
 // errorLine counts a line that logline.Troubled picked. ident names the writer of a journal record.
 func (s *state) errorLine(raw, ident []byte, number int, offset int64) {
 	t := &s.templates
-	h := shape(raw) ^ shape(ident)
+	h := shape(raw)
+	if len(ident) > 0 {
+		h ^= shape(ident)
+	}
 	g, seen := t.byShape[h]
 	if !seen || g != nil && g.gone {
 		if t.byShape == nil || len(t.byShape) == maxShapes {
@@ -139,21 +144,26 @@ func mask(dst, text []byte) []byte {
 // shape hashes a line with its digits masked, eight bytes at a time. A program in a loop
 // writes few shapes, so that most of its lines need not be parsed.
 func shape(b []byte) uint64 {
-	const ones, high = 0x0101010101010101, 0x8080808080808080
-	h := uint64(len(b))
-	for ; len(b) >= 8; b = b[8:] {
-		w := binary.LittleEndian.Uint64(b)
-		t := (w ^ 0x30*ones) & (0x70 * ones)     // zero in the bytes that are digits
-		digits := (^(t + 0x70*ones) & high) >> 7 // one in each of them
-		h = (h ^ w&^(digits*0x0f)) * 0x9E3779B97F4A7C15
-		h ^= h >> 29
+	const mul = 0x9E3779B97F4A7C15
+	h, g := uint64(len(b)), uint64(0) // two chains run side by side
+	for ; len(b) >= 16; b = b[16:] {
+		h = bits.RotateLeft64(h^withoutDigits(binary.LittleEndian.Uint64(b)), 29) * mul
+		g = bits.RotateLeft64(g^withoutDigits(binary.LittleEndian.Uint64(b[8:])), 29) * mul
 	}
+	h += bits.RotateLeft64(g, 32)
 	for _, c := range b {
 		if c < '0' || c > '9' {
 			h = h*31 + uint64(c)
 		}
 	}
 	return h
+}
+
+// withoutDigits makes the bytes from '0' to '?' equal.
+func withoutDigits(w uint64) uint64 {
+	const ones = 0x0101010101010101
+	t := (w ^ 0x30*ones) & (0x70 * ones) // zero in those bytes
+	return w &^ ((^(t + 0x70*ones) & (0x80 * ones) >> 7) * 0x0f)
 }
 
 // errorTemplates fills Result.Errors.
