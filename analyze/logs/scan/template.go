@@ -146,7 +146,11 @@ func mask(dst, text []byte) []byte {
 func shape(b []byte) uint64 {
 	const mul = 0x9E3779B97F4A7C15
 	h, g := uint64(len(b)), uint64(0) // two chains run side by side
-	for ; len(b) >= 16; b = b[16:] {
+	const head, tail = 128, 64        // of a long line: the place in the source, and the end of the error
+	for n := 0; len(b) >= 16; b, n = b[16:], n+16 {
+		if n == head && len(b) > tail {
+			b = b[len(b)-tail:]
+		}
 		h = bits.RotateLeft64(h^withoutDigits(binary.LittleEndian.Uint64(b)), 29) * mul
 		g = bits.RotateLeft64(g^withoutDigits(binary.LittleEndian.Uint64(b[8:])), 29) * mul
 	}
