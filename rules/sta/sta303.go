@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/logs/scan"
 	"coldplane/bundle"
 	"coldplane/internal/blame"
+	"coldplane/internal/component"
 	"coldplane/internal/health"
 	"coldplane/internal/reason"
 	"coldplane/report"
@@ -92,6 +93,7 @@ func reportErrors(p *analyze.Pass, h *health.Node, s *health.Status, run *logs.R
 			}
 			f.Severity = report.Medium // it waits for something else, and will work when that does
 		}
+	case s.Component == component.Kubelet: // a healthy one logs little but the errors of its pods
 	case float64(count) >= p.Param("share")*float64(run.Stream.Result.Lines):
 		f.Severity = report.Medium
 	}
