@@ -105,7 +105,7 @@ func TestAdviceKubeadmConfig(t *testing.T) {
 func TestAdviceRestoresK3sWithK3s(t *testing.T) {
 	root := t.TempDir()
 	if out, err := exec.CommandContext(t.Context(), "tar", "-C", root, "-xf", sharedInput(t, "advice/k3s.tar.zst")).CombinedOutput(); err != nil {
-		t.Skipf("tar cannot unpack it: %s", out)
+		t.Skipf("needs tar with zstd: %s", out)
 	}
 	_, out, _ := command(t, "verify", filepath.Join(root, "var/lib/rancher/k3s/server/db/snapshots/on-demand-srv1-1"))
 	expectText(t, out, `token.*--cluster-reset-restore-path`, `/var/lib/etcd`)
