@@ -29,6 +29,7 @@ type Report struct {
 	Results    []Result       `json:"results"`
 	Facts      map[string]any `json:"facts"`
 	Timeline   []Event        `json:"timeline"`
+	Recovery   *Recovery      `json:"recovery,omitempty"`   // the plan for the root cause
 	Plan       *Plan          `json:"plan,omitempty"`       // of a pre-upgrade audit
 	Baseline   *Baseline      `json:"baseline,omitempty"`   // what changed since an earlier report
 	Suppressed []Finding      `json:"suppressed,omitempty"` // findings a waiver covers
@@ -221,6 +222,16 @@ func (e Evidence) Place() string {
 type Step struct {
 	Text    string `json:"text"`
 	Command string `json:"command,omitempty"`
+
+	// A step of a recovery plan has these too.
+	Node        string `json:"node,omitempty"`        // where Command and Check run, as root
+	Diff        string `json:"diff,omitempty"`        // what Command changes in a file
+	Check       string `json:"check,omitempty"`       // a command that changes nothing
+	Expect      string `json:"expect,omitempty"`      // text that Check prints when the step has worked
+	WaitSeconds int    `json:"waitSeconds,omitempty"` // how long that may take
+
+	// Query is what Command asks, so that it can be written for another distribution.
+	Query Query `json:"-"`
 }
 
 // CommandLines are the lines of the command; those that begin with # are remarks.

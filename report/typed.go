@@ -29,6 +29,9 @@ type Args struct {
 	Member  string    `json:"member,omitempty"`  // name of an etcd member or of its node
 	Object  string    `json:"object,omitempty"`  // name of a Kubernetes object
 	Expires time.Time `json:"expires,omitzero"`  // of a certificate
+
+	MemberID string `json:"memberID,omitempty"` // of an etcd member, as etcdctl writes it
+	Change   Change `json:"change,omitzero"`    // the edit that fixes it, where the evidence shows one
 }
 
 // An IncidentState says whether something is failing.

@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/clocks"
 	"coldplane/analyze/facts"
 	"coldplane/bundle"
+	"coldplane/internal/look"
 	"coldplane/report"
 	"coldplane/rules/correlate"
 	"coldplane/rules/plan"
@@ -82,8 +83,12 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 	r.Findings, r.Suppressed, r.Results = waive(findings, results, o.Waivers, e.AsOf(nil).Time)
 	traits := correlate.TraitsOf(rules)
 	r.Findings = mergeSame(r.Findings, traits)
-	keepMajority(e, r.Findings)
-	runnable(e, distribution, r.Findings)
+	platform := platformOf(e)
+	for _, fs := range [][]report.Finding{r.Findings, r.Suppressed} {
+		for i := range fs {
+			fs[i].Fix = look.For(platform, fs[i].Fix)
+		}
+	}
 	r.Facts = facts.Inventory(e, parts)
 	r.Timeline = facts.Timeline(e)
 	correlate.Judge(r, traits, clustersOf(parts))

@@ -1,0 +1,37 @@
+package report
+
+// A Recovery is the one plan of a report: the steps that fix its root cause.
+type Recovery struct {
+	Plan    string `json:"plan"`    // stable name, such as replace-member
+	Finding string `json:"finding"` // ID of the finding that it fixes
+	Title   string `json:"title"`
+	Loses   string `json:"loses,omitempty"` // the data that it gives up; "" when it keeps everything
+	Steps   []Step `json:"steps"`
+}
+
+// A ChangeOp is a kind of edit.
+type ChangeOp string
+
+// The edits.
+const (
+	SetFlag     ChangeOp = "set"     // give Flag the Value, adding it if it is absent
+	RemoveFlag  ChangeOp = "remove"  // take Flag out
+	RenameFlag  ChangeOp = "rename"  // Value is the new name of Flag
+	ReplaceText ChangeOp = "replace" // on Line of a file, Value takes the place of Old
+)
+
+// A Change is one edit of one file on a finding's node.
+type Change struct {
+	Op    ChangeOp `json:"op"`
+	Path  string   `json:"path"`           // on the node: a manifest, an environment file or a configuration file
+	Flag  string   `json:"flag,omitempty"` // without dashes
+	Line  int      `json:"line,omitempty"`
+	Old   string   `json:"old,omitempty"`
+	Value string   `json:"value,omitempty"`
+}
+
+// A Query is a question to a cluster that changes nothing, in terms that fit every distribution.
+type Query struct {
+	Verb string
+	Arg  string
+}

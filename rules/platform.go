@@ -1,0 +1,58 @@
+package rules
+
+import (
+	"coldplane/analyze"
+	"coldplane/analyze/etcdservice"
+	"coldplane/analyze/facts"
+	"coldplane/analyze/running"
+	"coldplane/analyze/staticpod"
+	"coldplane/internal/distro"
+	"coldplane/internal/layout"
+	"coldplane/internal/shell"
+)
+
+// platformOf is how the control plane in the evidence is run. Where nothing shows it, or any
+// node is kubeadm's, it is kubeadm.
+func platformOf(e *analyze.Engine) shell.Platform {
+	p := shell.Kubeadm
+	for _, n := range e.Set().All() {
+		d := distro.Named(facts.Distribution(e.Ctx(n)))
+		if d != nil && d.Kubeadm {
+			p = shell.Kubeadm
+			break
+		}
+		if l := layout.Of(n); d != nil && l.Recognised { // with its data directory
+			p = shell.Platform{Layout: l, Node: n.Name}
+		} else if d != nil && p.Kubeadm {
+			p = shell.Platform{Layout: d.Default()}
+		}
+	}
+	if p.Kubeadm {
+		p.Etcd = etcdOnHost(e)
+	}
+	return p
+}
+
+// etcdOnHost is how to reach an etcd that no static pod runs, nil if one does or nothing is known.
+func etcdOnHost(e *analyze.Engine) (a *shell.EtcdAccess) {
+	if cfg, err := running.Config.Get(e.Ctx(nil)); err == nil && cfg.External() && len(cfg.Etcd.External.Endpoints) > 0 {
+		x := cfg.Etcd.External
+		return &shell.EtcdAccess{Endpoint: x.Endpoints[0], CA: x.CAFile, Cert: x.CertFile, Key: x.KeyFile}
+	}
+	for _, n := range e.Set().Nodes {
+		if d, err := staticpod.Manifests.Get(e.Ctx(n)); err == nil && d.Component(staticpod.Etcd) != nil {
+			return nil
+		}
+		if s, err := etcdservice.OnNode.Get(e.Ctx(n)); err == nil && s != nil && a == nil {
+			a = &shell.EtcdAccess{Endpoint: s.Client(), CA: setting(s, "trusted-ca-file"), Cert: setting(s, "cert-file"), Key: setting(s, "key-file")}
+		}
+	}
+	return a
+}
+
+func setting(s *etcdservice.Service, name string) string {
+	if v, ok := s.Setting(name); ok && !v.Dynamic {
+		return v.Value
+	}
+	return ""
+}
