@@ -197,6 +197,9 @@ func (e *Export) Lists(typ, namespace string) Reason {
 // File is the file that holds the object.
 func (o Object) File() *File { return o.from.file }
 
+// Size is the length of the object's text.
+func (o Object) Size() int { return int(o.size) }
+
 // Kind returns the apiVersion and kind of the object, which its own text may lack.
 func (o Object) Kind() (apiVersion, kind string) { return o.from.APIVersion, o.from.Kind.Kind }
 

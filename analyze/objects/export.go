@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"path"
 	"slices"
+	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcdstore"
@@ -78,6 +79,9 @@ func (x *export) Each(q Query, f func(Item) bool) {
 			}
 		}
 		list = some
+	}
+	if q.AtLeast > 0 || q.Prefix != "" {
+		list = slices.DeleteFunc(slices.Clone(list), func(o bundle.Object) bool { return o.Size() < q.AtLeast || !strings.HasPrefix(o.Name, q.Prefix) })
 	}
 	bundle.ReadObjects(list, func(o bundle.Object, text []byte, err error) bool {
 		if err == nil && len(q.Mentions) > 0 && !slices.ContainsFunc(q.Mentions, func(w string) bool { return bytes.Contains(text, []byte(w)) }) {

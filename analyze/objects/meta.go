@@ -266,6 +266,14 @@ func (s *Set) Heads(typ, namespace string) List[Head] {
 	}, nil)
 }
 
+// HeadsNamed reads the metadata of the objects of a type whose names begin with a prefix.
+func (s *Set) HeadsNamed(typ, prefix string) List[Head] {
+	return heads(s, selection{Query: Query{Type: typ, Prefix: prefix}}, func(v []byte) (*Head, error) {
+		h, err := ReadHead(v)
+		return &h, err
+	}, func(h *Head) bool { return strings.HasPrefix(h.Name, prefix) })
+}
+
 func heads(s *Set, sel selection, dec func([]byte) (*Head, error), keep func(*Head) bool) List[Head] {
 	q := &question[Head]{dec: dec, keep: keep, head: true}
 	ask(s, sel, q)

@@ -29,7 +29,9 @@ type Query struct {
 	Type      string   // as in etcd keys: "pods", "minions", "example.com/widgets"
 	Namespace string   // "" for all
 	Name      string   // "" for all
+	Prefix    string   // of the name
 	Mentions  []string // only objects that contain one of these strings
+	AtLeast   int      // only objects whose text has this many bytes
 	Sample    int      // about this many; 0 for all
 	Without   []string // names of fields that are not needed
 	Whole     bool     // managedFields and schemas are needed too
@@ -63,6 +65,15 @@ func (s *Set) Origin() bundle.Ref {
 		return s.source.Ref()
 	}
 	return s.DB.Ref()
+}
+
+// TypeRef points at the objects of a type: at their keys, or at the first one of a Source.
+func (s *Set) TypeRef(typ string) bundle.Ref {
+	ref := s.Origin().AtKey(s.Prefix()+"/"+typ+"/", 0)
+	if s.source != nil {
+		s.source.Each(Query{Type: typ}, func(it Item) bool { ref = it.Ref; return false })
+	}
+	return ref
 }
 
 // Types are the types of the objects. A Source may fill in only Type and Live.

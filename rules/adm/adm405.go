@@ -29,7 +29,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/reference/access-authn-authz/rbac/"},
 		Since: "v0.2",
 	},
-	Wants: []analyze.Need{logs.OnNode, objects.Cluster, staticpod.Manifests},
+	Wants: []analyze.Need{logs.OnNode, objects.Any, staticpod.Manifests},
 	Run:   forbidden,
 })
 
@@ -44,7 +44,7 @@ func forbidden(p *analyze.Pass) error {
 	}
 	var pol *policy
 	var reported []breach // by ADM404
-	if set, err := objects.Cluster.Try(p, nil); err == nil {
+	if set, err := objects.Any.Try(p, nil); err == nil {
 		if pol = policyOf(set); pol != nil {
 			components, controllers := breaches(p, pol)
 			reported = append(components, controllers...)

@@ -160,6 +160,12 @@ func content(p *analyze.Pass) (*objects.Set, *etcddb.Quota, bool) {
 	return s, quotaFor(p, s.DB.File.Node), true
 }
 
+// Why a rule that finds nothing in an export does not pass.
+const (
+	notEveryType  = "the input does not list all types of objects"
+	noStoredBytes = "only the etcd database shows how many bytes are stored"
+)
+
 // floor is the size below which a share of the database does not matter: a tenth
 // of the quota, or 100 MB.
 func floor(q *etcddb.Quota) int64 {

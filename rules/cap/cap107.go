@@ -35,12 +35,12 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "medium", Default: 512 * kib, Unit: "bytes", Source: "a third of it"},
 		{Name: "annotations", Default: 200 * kib, Unit: "bytes", Source: "the API server refuses 256 KiB of annotations"},
 	},
-	Wants: []analyze.Need{objects.Cluster, logs.OnNode, staticpod.Manifests},
+	Wants: []analyze.Need{objects.Any, logs.OnNode, staticpod.Manifests},
 	Run:   oversized,
 })
 
 func oversized(p *analyze.Pass) error {
-	s, err := objects.Cluster.Try(p, nil)
+	s, err := objects.Any.Try(p, nil)
 	if err != nil {
 		if !tooLarge(p) {
 			p.UnknownErr(bundle.KindStore, nil, err)
@@ -49,7 +49,7 @@ func oversized(p *analyze.Pass) error {
 	}
 	times := raisedLimit(p)
 	var all []analyze.Finding
-	for _, k := range s.Store.Largest { // by size
+	for _, k := range s.Largest(int64(min(p.Param("annotations"), p.Param("medium"), p.Param("high")))) {
 		bytes := float64(k.Size)
 		sev := report.Low
 		switch {
@@ -57,30 +57,35 @@ func oversized(p *analyze.Pass) error {
 			sev = report.High
 		case bytes >= times*p.Param("medium"):
 			sev = report.Medium
-		case bytes < p.Param("annotations"):
-			continue
 		}
-		h, known := head(s, k)
-		if sev == report.Low && (!known || float64(h.Annotations) < p.Param("annotations")) {
+		h := k.Head
+		if sev == report.Low && float64(h.Annotations) < p.Param("annotations") {
 			continue
 		}
 		msg := fmt.Sprintf("%s is %s", k.Key, size(k.Size))
 		if k.Records > 1 {
 			msg += fmt.Sprintf(", kept in %d revisions of %s together", k.Records, size(k.RecBytes))
 		}
-		if known && h.Annotations > 10*kib {
+		if h.Annotations > 10*kib {
 			msg += fmt.Sprintf("; annotations %s", size(int64(h.Annotations)))
 		}
-		if known && h.Managed > 10*kib {
+		if h.Managed > 10*kib {
 			msg += fmt.Sprintf("; managedFields %s", size(int64(h.Managed)))
 		}
-		if n := len(h.Managers); known && n > 0 && h.Managers[n-1].Name != "" { // redacted ones have none
+		if n := len(h.Managers); n > 0 && h.Managers[n-1].Name != "" { // redacted ones have none
 			msg += "; last written by " + h.Managers[n-1].Name
 		}
-		all = append(all, analyze.Finding{
-			Node: s.DB.File.Node, Subject: k.Key, Severity: sev, Message: msg,
-			Evidence: []analyze.Evidence{analyze.See(keyRef(s, k), fmt.Sprintf("value of %d bytes", k.Size))},
-		})
+		f := analyze.Finding{Subject: k.Key, Severity: sev, Message: msg,
+			Evidence: []analyze.Evidence{analyze.See(k.Ref, fmt.Sprintf("value of %d bytes", k.Size))}}
+		if s.Exported() {
+			f.Confidence = report.Probable // the size is computed
+		} else {
+			f.Node = s.DB.File.Node
+		}
+		all = append(all, f)
+	}
+	if s.Exported() {
+		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, notEveryType)
 	}
 	for _, f := range fewer(s, all) {
 		p.Report(f)
@@ -103,7 +108,7 @@ func fewer(s *objects.Set, all []analyze.Finding) (out []analyze.Finding) {
 	}
 	count, rest := map[group]int{}, map[group]int{}
 	for _, f := range all {
-		typ := etcdstore.Classify(s.Store.Prefix, []byte(f.Subject)).Type
+		typ := etcdstore.Classify(s.Prefix(), []byte(f.Subject)).Type
 		g := group{typ, f.Severity}
 		if count[g]++; count[g] <= alone {
 			out = append(out, f)

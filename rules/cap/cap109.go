@@ -33,7 +33,7 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "revisions", Default: 10, Unit: "revisions", Source: "Helm's --history-max default"},
 		{Name: "bytes", Default: 100e6, Unit: "bytes", Source: "all releases together"},
 	},
-	Needs: []analyze.Need{objects.Cluster},
+	Needs: []analyze.Need{objects.Any},
 	Wants: []analyze.Need{etcddb.QuotaOf},
 	Run:   helmHistory,
 })
@@ -48,7 +48,40 @@ type release struct {
 
 const helmPrefix = "sh.helm.release.v1."
 
+// exportedHistory counts revisions only: tools empty the Secrets that they export.
+func exportedHistory(p *analyze.Pass, s *objects.Set) {
+	by := map[string][]bundle.Ref{}
+	for _, typ := range []string{"secrets", "configmaps"} {
+		for _, o := range s.HeadsNamed(typ, helmPrefix).Items {
+			rest := strings.TrimPrefix(o.Value.Name, helmPrefix)
+			if i := strings.LastIndex(rest, ".v"); i >= 0 {
+				name := o.Value.Namespace + "/" + rest[:i]
+				by[name] = append(by[name], o.Ref)
+			}
+		}
+	}
+	count := map[string]int{}
+	for name, refs := range by {
+		if float64(len(refs)) > p.Param("revisions") {
+			count[name] = len(refs)
+		}
+	}
+	f := analyze.Finding{Subject: "Helm releases", Severity: report.Low}
+	for _, name := range most(count, 20) {
+		f.Message = cmp.Or(f.Message, fmt.Sprintf("Helm keeps %d revisions of release %s.", count[name], name))
+		f.Evidence = append(f.Evidence, analyze.Evidence{Ref: by[name][0], Excerpt: fmt.Sprintf("%s: %d revisions", name, count[name])})
+	}
+	if len(count) > 0 {
+		p.Report(f)
+	}
+	p.Unknown(bundle.KindStore, nil, bundle.NotCollected, noStoredBytes)
+}
+
 func helmHistory(p *analyze.Pass) error {
+	if s, _ := objects.Any.In(p); s.Exported() {
+		exportedHistory(p, s)
+		return nil
+	}
 	s, q, ok := content(p)
 	if !ok {
 		return nil

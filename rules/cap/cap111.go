@@ -7,6 +7,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/objects"
+	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
@@ -32,13 +33,33 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "some", Default: 1000, Unit: "objects", Source: "fewer grow fast by being few"},
 		{Name: "apart", Default: 24, Unit: "hours", Source: "closer databases measure a deployment, not growth"},
 	},
-	Needs:    []analyze.Need{objects.Cluster},
+	Needs:    []analyze.Need{objects.Any},
 	Wants:    []analyze.Need{etcddb.QuotaOf, growth},
 	Run:      flood,
 	Fallback: &analyze.Fallback{Needs: reportedNeeds, Run: floodSaid},
 })
 
+// exportedFlood compares counts only, and only if the export has all pods.
+func exportedFlood(p *analyze.Pass, s *objects.Set) {
+	p.Unknown(bundle.KindStore, nil, bundle.NotCollected, notEveryType)
+	if !s.Lists("pods", "") {
+		return
+	}
+	pods := s.Count("pods")
+	for _, t := range s.Types() {
+		if isCustom(t.Type) && float64(t.Live) > max(p.Param("pods")*float64(pods), p.Param("objects")) {
+			p.Report(analyze.Finding{Subject: t.Type, Severity: report.Medium,
+				Message:  fmt.Sprintf("The cluster has %d objects of %s and %d pods.", t.Live, t.Type, pods),
+				Evidence: []analyze.Evidence{analyze.See(s.TypeRef(t.Type), fmt.Sprintf("%d objects of %s", t.Live, t.Type))}})
+		}
+	}
+}
+
 func flood(p *analyze.Pass) error {
+	if s, _ := objects.Any.In(p); s.Exported() {
+		exportedFlood(p, s)
+		return nil
+	}
 	s, q, ok := content(p)
 	if !ok {
 		return nil

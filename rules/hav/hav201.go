@@ -31,20 +31,23 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "frozen", Default: 60, Unit: "seconds without a write"},
 		{Name: "grace", Default: 50, Unit: "seconds", Source: "kube-controller-manager --node-monitor-grace-period, 40 s until 1.31"},
 	},
-	Needs: []analyze.Need{objects.Cluster},
+	Needs: []analyze.Need{objects.Any},
 	Wants: writers,
 	Run:   lastObservation,
 })
 
 func lastObservation(p *analyze.Pass) error {
-	set, _ := objects.Cluster.In(p)
+	set, _ := objects.Any.In(p)
+	if set.Exported() {
+		exportedReady(p, set)
+		return nil
+	}
 	last, ok := set.LastWrite()
 	if !ok {
 		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "no write in the database carries a time")
 		return nil
 	}
 	ref := set.DB.AtKey(last.Key, last.Rev)
-	grace := time.Duration(p.Param("grace")) * time.Second
 	if now, timed := p.AsOf(nil); timed && fresh(set, now) {
 		age := now.Sub(last.Time)
 		switch {
@@ -80,6 +83,34 @@ func lastObservation(p *analyze.Pass) error {
 		p.Report(analyze.Finding{Subject: "store", Severity: report.Info, Message: "the cluster's state is of " + bundle.FormatTime(last.Time) + ", when this database was last written",
 			Evidence: []analyze.Evidence{analyze.See(ref, "last write with a time: "+bundle.FormatTime(last.Time))}, ObservedAt: last.Time})
 	}
+	staleReady(p, set, func(bundle.Ref) time.Time { return last.Time })
+	return nil
+}
+
+// exportedReady compares a node's lease only with the leases that were saved with it,
+// because the lists of an export are made one after another.
+func exportedReady(p *analyze.Pass, set *objects.Set) {
+	type file struct{ input, path string }
+	newest, compared := map[file]time.Time{}, false
+	for _, l := range set.Leases().Items {
+		if t := l.Value.Spec.RenewTime; t != nil {
+			f := file{l.Ref.Input, l.Ref.Path}
+			before, seen := newest[f]
+			if compared = compared || seen; t.After(before) {
+				newest[f] = t.Time
+			}
+		}
+	}
+	if !compared {
+		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "the input has no list of several leases")
+	}
+	staleReady(p, set, func(r bundle.Ref) time.Time { return newest[file{r.Input, r.Path}] })
+}
+
+// staleReady reports Ready nodes whose lease had run out at the last write, which lastWrite
+// gives for the place of a lease.
+func staleReady(p *analyze.Pass, set *objects.Set, lastWrite func(bundle.Ref) time.Time) {
+	grace := time.Duration(p.Param("grace")) * time.Second
 	renewed := map[string]objects.Object[time.Time]{}
 	for _, l := range set.Leases().Items {
 		if l.Value.Namespace == "kube-node-lease" && l.Value.Spec.RenewTime != nil {
@@ -92,14 +123,13 @@ func lastObservation(p *analyze.Pass) error {
 	}
 	for _, n := range set.Nodes().Items {
 		l, ok := renewed[n.Value.Name]
-		if !ok || ready(n.Value) != corev1.ConditionTrue || last.Time.Sub(*l.Value) <= grace {
+		if !ok || ready(n.Value) != corev1.ConditionTrue || lastWrite(l.Ref).Sub(*l.Value) <= grace {
 			continue
 		}
 		p.Report(analyze.Finding{Subject: "node " + n.Value.Name, Severity: report.Medium, Confidence: report.Probable,
-			Message:  fmt.Sprintf("node %s is still called Ready, but renewed its lease last at %s, %s before the last write", n.Value.Name, bundle.FormatTime(*l.Value), bundle.FormatDuration(last.Time.Sub(*l.Value))),
+			Message:  fmt.Sprintf("node %s is still called Ready, but renewed its lease last at %s, %s before the last write", n.Value.Name, bundle.FormatTime(*l.Value), bundle.FormatDuration(lastWrite(l.Ref).Sub(*l.Value))),
 			Evidence: []analyze.Evidence{analyze.See(n.Ref, "Ready=True"), analyze.Context(l.Ref, "renewTime "+bundle.FormatTime(*l.Value))}, ObservedAt: *l.Value})
 	}
-	return nil
 }
 
 // fresh reports whether the database is of the time of collection: that of the etcd

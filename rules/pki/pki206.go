@@ -37,7 +37,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{docPKI, "https://github.com/etcd-io/etcd/issues/9785"}, Since: "v0.1",
 	},
 	Needs: []analyze.Need{creds.Files},
-	Wants: []analyze.Need{staticpod.Manifests, kubelet.CommandLine, host.Hostname, objects.Cluster, running.Config},
+	Wants: []analyze.Need{staticpod.Manifests, kubelet.CommandLine, host.Hostname, objects.Any, running.Config},
 	Run:   identityWrong,
 	Fallback: said.Always(
 		said.Line{IDs: []string{"x509-key-usage"}, Subject: "a certificate in use", Severity: report.High,
@@ -190,7 +190,7 @@ func atKubelets(p *analyze.Pass, cn string, org []string, api *staticpod.Pod) (s
 	if slices.Contains(org, mastersGroup) {
 		return "", ""
 	}
-	if s, err := objects.Cluster.Try(p, nil); err == nil && !s.Store.Lossy {
+	if s, err := objects.Any.Try(p, nil); err == nil && s.Lists("clusterrolebindings", "") {
 		if l := s.ClusterRoleBindings(); l.Total > 0 && l.Complete() {
 			if !slices.ContainsFunc(l.Items, func(b objects.Object[rbacv1.ClusterRoleBinding]) bool { return binds(b.Value, cn, org) }) {
 				return report.High, "an identity with a ClusterRoleBinding; the cluster has none for this one, so kubelets refuse kubectl logs, exec and port-forward"
@@ -220,12 +220,12 @@ func binds(b *rbacv1.ClusterRoleBinding, user string, groups []string) bool {
 // unbound reports whether the store is known not to hold a ClusterRoleBinding. Where
 // kubeadm's configuration and the API server's own bindings are known, ADM402 says so.
 func unbound(p *analyze.Pass, name string) bool {
-	s, err := objects.Cluster.Try(p, nil)
-	if err != nil || s.Store.Lossy {
+	s, err := objects.Any.Try(p, nil)
+	if err != nil || !s.Lists("clusterrolebindings", "") {
 		return false
 	}
 	_, err = running.Config.Try(p, nil)
-	bindings := s.Store.Prefix + "/clusterrolebindings/"
+	bindings := s.Prefix() + "/clusterrolebindings/"
 	l := s.ClusterRoleBindings()
 	return l.Total > 0 && l.Complete() && !s.Has(bindings+name) && (err != nil || !s.Has(bindings+"cluster-admin"))
 }

@@ -41,7 +41,7 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "fresh", Default: 30, Unit: "days", Source: "kubeadm init leaves the inline certificate until its last phase"},
 	},
 	Needs: []analyze.Need{kubeconfig.Files},
-	Wants: []analyze.Need{creds.Files, kubelet.File, logs.OnNode, objects.Cluster},
+	Wants: []analyze.Need{creds.Files, kubelet.File, logs.OnNode, objects.Any},
 	Run:   kubeletClient,
 	Fallback: said.Always(
 		said.Line{IDs: []string{textClientExpired, textBootstrapOld}, Subject: "kubelet client certificate", Severity: report.Critical,
@@ -249,11 +249,14 @@ func bootstrap(p *analyze.Pass, boot *kubeconfig.Config) secondChance {
 	if boot == nil || boot.TokenID == "" {
 		return out
 	}
-	s, err := objects.Cluster.Try(p, nil)
-	if err != nil || s.Store.Lossy {
+	s, err := objects.Any.Try(p, nil)
+	if err != nil {
 		return out
 	}
-	key := s.Store.Prefix + "/secrets/kube-system/bootstrap-token-" + boot.TokenID
+	key := s.Prefix() + "/secrets/kube-system/bootstrap-token-" + boot.TokenID
+	if !s.Lists("secrets", "kube-system") && !(s.Exported() && s.Has(key)) { // a damaged database may have lost the deletion
+		return out
+	}
 	see := analyze.Context(boot.Ref("/users/0/user/token"), "bootstrap token "+boot.TokenID)
 	if !s.Has(key) {
 		out.says = fmt.Sprintf(", and the bootstrap token %s of %s is no longer in the cluster", boot.TokenID, boot.Name)

@@ -10,6 +10,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/kubeconfig"
+	"coldplane/analyze/logs"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
@@ -30,8 +31,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/"},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{objects.Cluster},
-	Wants: []analyze.Need{kubeconfig.Files, staticpod.Manifests},
+	Needs: []analyze.Need{objects.Any},
+	Wants: []analyze.Need{kubeconfig.Files, staticpod.Manifests, logs.OnNode},
 	Run:   foreignIdentity,
 })
 
@@ -41,11 +42,15 @@ const (
 )
 
 func foreignIdentity(p *analyze.Pass) error {
-	s, ok := objects.Cluster.In(p)
+	s, ok := objects.Any.In(p)
 	if !ok {
 		return nil
 	}
-	why, back := restored(s.Store)
+	why, back := restoredObjects(p, s)
+	if !back && s.Exported() {
+		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "an export does not show whether etcd was restored")
+		return nil
+	}
 	if !back {
 		return p.NotApplicable("nothing shows that the store was restored")
 	}
@@ -62,13 +67,13 @@ func foreignIdentity(p *analyze.Pass) error {
 			continue
 		}
 		looked = true
-		if s.Has(s.Store.Prefix+"/clusterrolebindings/"+adminsBinding) || !s.ClusterRoleBindings().Complete() {
+		if s.Has(s.Prefix()+"/clusterrolebindings/"+adminsBinding) || !s.ClusterRoleBindings().Complete() {
 			continue
 		}
 		p.Report(analyze.Finding{
 			Node: n, Subject: admin.Name, Severity: report.High,
 			Message:  fmt.Sprintf("%s belongs to group %s, and the restored store (%s) has no ClusterRoleBinding of that name: the administrator has no rights", admin.Name, adminsBinding, why),
-			Evidence: []analyze.Evidence{analyze.See(admin.Cert.Ref, "O="+adminsBinding), analyze.Expect(s.DB.AtKey(s.Store.Prefix+"/clusterrolebindings/"+adminsBinding, 0), "not in the store")},
+			Evidence: []analyze.Evidence{analyze.See(admin.Cert.Ref, "O="+adminsBinding), analyze.Expect(s.Origin().AtKey(s.Prefix()+"/clusterrolebindings/"+adminsBinding, 0), "not in the store")},
 			Fix: []report.Step{{Text: "Create the binding with the credentials that need none.",
 				Command: "kubectl --kubeconfig /etc/kubernetes/super-admin.conf create clusterrolebinding " + adminsBinding + " --clusterrole=cluster-admin --group=" + adminsBinding}},
 		})
@@ -77,6 +82,22 @@ func foreignIdentity(p *analyze.Pass) error {
 		p.Unknown(bundle.KindPKI, nil, bundle.NotCollected, "neither the cluster CA nor admin.conf of a node")
 	}
 	return nil
+}
+
+// restoredObjects says what shows that the objects come from a restore: their database,
+// or for an export the log of an etcd member.
+func restoredObjects(p *analyze.Pass, s *objects.Set) (why string, ok bool) {
+	if !s.Exported() {
+		return restored(s.Store)
+	}
+	for _, n := range p.Nodes() {
+		if l, err := logs.OnNode.Try(p, n); err == nil {
+			if at, _, ok := restoreTime(p, n, l); ok {
+				return fmt.Sprintf("etcd's log shows a restore at %s", bundle.FormatTime(at)), true
+			}
+		}
+	}
+	return "", false
 }
 
 func hasGroup(c *kubeconfig.Config, group string) bool {

@@ -35,7 +35,7 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{objects.Cluster},
+	Needs: []analyze.Need{objects.Any},
 	Run:   crdVersions,
 	Fallback: said.Always(
 		fault(component.APIServer, said.Line{IDs: []string{"invalid-stored-version"}, Subject: "custom resources", Severity: report.High,
@@ -46,7 +46,7 @@ var _ = Rules.Add(&analyze.Rule{
 })
 
 func crdVersions(p *analyze.Pass) error {
-	set, _ := objects.Cluster.In(p)
+	set, _ := objects.Any.In(p)
 	l := set.CRDs()
 	if !l.Complete() {
 		p.Unknown(bundle.KindStore, nil, l.Reason(), l.Unread("CustomResourceDefinitions"))
@@ -54,13 +54,16 @@ func crdVersions(p *analyze.Pass) error {
 	for _, o := range l.Items {
 		judgeCRD(p, set, o)
 	}
-	if p.Target() != "" {
+	if set.Exported() {
+		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "only the etcd database shows the version in which an object is stored")
+	} else if p.Target() != "" {
 		unserved(p, set)
 	}
 	return nil
 }
 
-// A customs is what is really stored of a custom resource.
+// A customs is what is really stored of a custom resource. An export has no versions: the
+// API server converted its objects to the one that was asked for.
 type customs struct {
 	live    int64
 	version map[string]etcdstore.FormatStats
@@ -68,13 +71,13 @@ type customs struct {
 
 func storedOf(set *objects.Set, c *objects.CRD) customs {
 	out := customs{version: map[string]etcdstore.FormatStats{}}
-	for _, t := range set.Store.Types {
+	for _, t := range set.Types() {
 		if t.Type != c.Spec.Group+"/"+c.Spec.Names.Plural {
 			continue
 		}
 		out.live = t.Live
 		for _, f := range t.Formats {
-			if v, ok := strings.CutPrefix(f.APIVersion, c.Spec.Group+"/"); ok && f.Live > 0 {
+			if v, ok := strings.CutPrefix(f.APIVersion, c.Spec.Group+"/"); ok && f.Live > 0 && !set.Exported() {
 				out.version[v] = f
 			}
 		}
@@ -116,7 +119,7 @@ func judgeCRD(p *analyze.Pass, set *objects.Set, o objects.Object[objects.CRD]) 
 			oldLive += f.Live
 		}
 	}
-	if svc := conversion(c); svc != nil && len(real.version) > 0 && (oldLive > 0 || servedOthers(c, storage)) {
+	if svc := conversion(c); svc != nil && (len(real.version) > 0 || set.Exported() && real.live > 0) && (oldLive > 0 || servedOthers(c, storage)) {
 		if b := set.Backend(svc.Namespace, svc.Name); b.Dead {
 			ev := []analyze.Evidence{analyze.See(o.Ref, "conversion webhook "+b.Service)}
 			if !b.Ref.IsZero() {
@@ -127,7 +130,7 @@ func judgeCRD(p *analyze.Pass, set *objects.Set, o objects.Object[objects.CRD]) 
 			return
 		}
 	}
-	if p.Target() == "" {
+	if p.Target() == "" || set.Exported() {
 		return
 	}
 	switch {

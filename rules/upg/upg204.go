@@ -37,7 +37,7 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Wants: []analyze.Need{running.Config, running.OnNode, running.Nodes, objects.Cluster, staticpod.Manifests, kubelet.File, host.Machine, kubeconfig.Files},
+	Wants: []analyze.Need{running.Config, running.OnNode, running.Nodes, objects.Any, staticpod.Manifests, kubelet.File, host.Machine, kubeconfig.Files},
 	Run:   releaseNotes,
 })
 
@@ -45,7 +45,7 @@ var _ = Rules.Add(&analyze.Rule{
 type note struct {
 	minor int // 1.N whose upgrade it is about
 	ask   func(*noteCheck)
-	store bool // asks for objects of the cluster's database
+	store bool // asks for objects of the cluster
 }
 
 // notes are the entries, by minor.
@@ -81,7 +81,7 @@ func releaseNotes(p *analyze.Pass) error {
 		c.cfg = nil
 	}
 	var noStore error
-	if c.set, noStore = objects.Cluster.Try(p, nil); noStore != nil {
+	if c.set, noStore = objects.Any.Try(p, nil); noStore != nil {
 		c.set = nil
 	}
 	from, _, known := current(p, c.cfg)
@@ -119,11 +119,14 @@ func (c *noteCheck) oldRegistry() {
 
 // podSecurityPolicies stop to have any effect.
 func (c *noteCheck) podSecurityPolicies() {
-	for _, t := range c.set.Store.Types {
+	if c.set.Exported() {
+		c.set.Heads("podsecuritypolicy", "") // a gap unless the export lists them
+	}
+	for _, t := range c.set.Types() {
 		if t.Type == "podsecuritypolicy" && t.Live > 0 {
 			c.say("podsecuritypolicies", report.Medium, fmt.Sprintf("%d PodSecurityPolicies stop to have any effect; what they forbid is allowed then", t.Live),
 				steps(report.Step{Text: "Label the namespaces for Pod Security admission (pod-security.kubernetes.io/enforce) and take PodSecurityPolicy out of the admission plugins before the upgrade."}),
-				analyze.See(c.set.DB.AtKey(c.set.Store.Prefix+"/podsecuritypolicy/", 0), fmt.Sprintf("%d PodSecurityPolicies", t.Live)))
+				analyze.See(c.set.TypeRef(t.Type), fmt.Sprintf("%d PodSecurityPolicies", t.Live)))
 		}
 	}
 }

@@ -72,11 +72,11 @@ func (c *noteCheck) masterLabel() {
 // masterTaint: kubeadm gives control-plane nodes that have the old taint the one of
 // node-role.kubernetes.io/control-plane, and takes the old one off in 1.25.
 func (c *noteCheck) masterTaint() {
-	nodes := c.set.Nodes().Items
-	if len(nodes) > 0 && !slices.ContainsFunc(nodes, func(n objects.Object[corev1.Node]) bool {
+	nodes := c.set.Nodes()
+	if (len(nodes.Items) > 0 || !nodes.Complete()) && !slices.ContainsFunc(nodes.Items, func(n objects.Object[corev1.Node]) bool {
 		return slices.ContainsFunc(n.Value.Spec.Taints, func(t corev1.Taint) bool { return t.Key == masterRole })
 	}) {
-		return // somebody took it off
+		return // somebody took it off, or no Node shows it
 	}
 	for _, t := range c.templates() {
 		there := t.kind == "DaemonSet" || selects(t.spec, controlPlaneRole)

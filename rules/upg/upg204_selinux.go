@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/host"
 	"coldplane/analyze/objects"
+	"coldplane/bundle"
 	"coldplane/report"
 )
 
@@ -128,14 +129,14 @@ func differ(a, b string) bool {
 // labelledByMount reports whether the volume of a claim is mounted with a label: its
 // CSI driver says that it can.
 func (c *noteCheck) labelledByMount(claim string) bool {
-	prefix := c.set.Store.Prefix
+	prefix := c.set.Prefix()
 	pvc, err := objects.One[corev1.PersistentVolumeClaim](c.set, prefix+"/persistentvolumeclaims/"+claim)
-	if err != nil {
+	if !c.found(err) {
 		return false
 	}
 	pv, err := objects.One[corev1.PersistentVolume](c.set, prefix+"/persistentvolumes/"+pvc.Value.Spec.VolumeName)
 	switch {
-	case err != nil:
+	case !c.found(err):
 		return false
 	case pv.Value.Spec.ISCSI != nil || pv.Value.Spec.FC != nil:
 		return true
@@ -143,7 +144,15 @@ func (c *noteCheck) labelledByMount(claim string) bool {
 		return false
 	}
 	d, err := objects.One[storagev1.CSIDriver](c.set, prefix+"/csidrivers/"+pv.Value.Spec.CSI.Driver)
-	return err == nil && d.Value.Spec.SELinuxMount != nil && *d.Value.Spec.SELinuxMount
+	return c.found(err) && d.Value.Spec.SELinuxMount != nil && *d.Value.Spec.SELinuxMount
+}
+
+// found reports whether an object was read. One that may exist and was not read is a gap.
+func (c *noteCheck) found(err error) bool {
+	if err != nil && !bundle.IsAbsent(err) {
+		c.p.UnknownErr(bundle.KindStore, nil, err)
+	}
+	return err == nil
 }
 
 func orNone(label string) string {

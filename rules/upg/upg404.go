@@ -38,7 +38,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{{Name: "settle", Default: 60, Unit: "seconds", Source: "etcd looks at its members' versions every 4 s"}},
-	Wants:  []analyze.Need{etcddb.OnNode, running.Config, running.OnNode, logs.OnNode, objects.Cluster},
+	Wants:  []analyze.Need{etcddb.OnNode, running.Config, running.OnNode, logs.OnNode, objects.Any},
 	Run:    halfway,
 	Fallback: said.In(
 		said.Line{IDs: []string{"no-supported-etcd"}, Subject: "etcd version", Severity: report.Medium,
@@ -125,7 +125,7 @@ func newestStart(p *analyze.Pass, members int) (last logs.At, lowest releases.Ve
 }
 
 func writtenAfter(p *analyze.Pass, t time.Time) bool {
-	set, err := objects.Cluster.Try(p, nil)
+	set, err := objects.Any.Try(p, nil)
 	if err != nil {
 		return false
 	}
