@@ -65,6 +65,16 @@ TORTURE ?= full
 torture:
 	COLDPLANE_TORTURE=$(TORTURE) $(GO) run ./internal/torture/run $(ONLY)
 
+# Break real control planes and mend them by the printed plans (needs root, systemd,
+# containerd, runc and micromamba). KUBERNETES is a version, new or old; PROGRAMS a
+# directory to take its programs from; ONLY a pattern of the names in lab/scenarios.
+KUBERNETES ?= new
+JOBS       ?= 1
+.PHONY: lab
+lab: build
+	cd lab && CGO_ENABLED=0 $(GO) build -trimpath -o ../bin/lab .
+	bin/lab run --coldplane $(BIN) --kubernetes '$(KUBERNETES)' --programs '$(PROGRAMS)' --only '$(ONLY)' --jobs $(JOBS)
+
 # Damaged stores and logs alone.
 damage:
 	$(MAKE) torture ONLY=Damage

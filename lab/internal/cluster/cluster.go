@@ -1,0 +1,183 @@
+// Package cluster runs control planes that the real kubeadm has created. Each kind is
+// created once and kept as a template, from a copy of which every cluster starts.
+package cluster
+
+import (
+	"context"
+	_ "embed"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"coldplane/lab/internal/command"
+	"coldplane/lab/internal/node"
+	"coldplane/lab/internal/programs"
+)
+
+//go:embed functions.sh
+var functions string
+
+// Script returns a script that can use the functions of functions.sh.
+func Script(lines string) string { return ". /run/lab/functions.sh\n" + lines }
+
+// A Cluster is a running control plane.
+type Cluster struct {
+	Nodes []*node.Node
+
+	site     *node.Site
+	settings settings
+	next     *programs.Release // what it can be upgraded to, or nil
+}
+
+// Start starts a cluster and waits until it is healthy. The program coldplane is installed on its nodes.
+func Start(ctx context.Context, r *programs.Release, kind Kind, o Options, coldplane string) (_ *Cluster, err error) {
+	if kind.Nodes() == nil {
+		return nil, fmt.Errorf("there is no kind of cluster named %q", kind)
+	}
+	var next *programs.Release
+	if o.PreviousMinor {
+		next = r
+		if r, err = r.Previous(ctx); err != nil {
+			return nil, err
+		}
+	}
+	c := &Cluster{settings: newSettings(r, kind, o), next: next}
+	store, err := c.imageStore(ctx)
+	if err != nil {
+		return nil, err
+	}
+	disks, err := c.template(ctx, kind, store)
+	if err != nil {
+		return nil, err
+	}
+	defer func() {
+		if err != nil {
+			err = errors.Join(err, c.Close())
+		}
+	}()
+	if err := c.assemble(ctx, store, func(name string) string { return filepath.Join(disks, name) }); err != nil {
+		return nil, err
+	}
+	err = c.Each(func(n *node.Node) error {
+		if err := command.Run(ctx, "install", "-D", coldplane, n.Path("/usr/local/bin/coldplane")); err != nil {
+			return err
+		}
+		return c.powerOn(ctx, n)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return c, c.awaitSettled(ctx)
+}
+
+// Close removes the cluster.
+func (c *Cluster) Close() error {
+	if c.site == nil {
+		return nil
+	}
+	return c.site.Close()
+}
+
+// Node returns the node of that name, or nil.
+func (c *Cluster) Node(name string) *node.Node {
+	for _, n := range c.Nodes {
+		if n.Name == name {
+			return n
+		}
+	}
+	return nil
+}
+
+// Live returns the nodes that are powered on.
+func (c *Cluster) Live() []*node.Node {
+	var live []*node.Node
+	for _, n := range c.Nodes {
+		if n.On() {
+			live = append(live, n)
+		}
+	}
+	return live
+}
+
+// Each calls do for all nodes at once.
+func (c *Cluster) Each(do func(*node.Node) error) error {
+	var g errgroup.Group
+	for _, n := range c.Nodes {
+		g.Go(func() error { return do(n) })
+	}
+	return g.Wait()
+}
+
+// assemble makes the nodes, powered off, with copies of the directories that disk names.
+func (c *Cluster) assemble(ctx context.Context, store imageStore, disk func(name string) string) (err error) {
+	if c.site, err = node.NewSite(ctx); err != nil {
+		return err
+	}
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	shared, script := filepath.Join(c.site.Dir, "shared"), filepath.Join(c.site.Dir, "functions.sh")
+	if err := errors.Join(os.Mkdir(shared, 0o755), os.WriteFile(script, []byte(functions), 0o644)); err != nil {
+		return err
+	}
+	mounts, err := store.mounts()
+	if err != nil {
+		return err
+	}
+	maps.Copy(mounts, map[string]string{
+		"/run/lab/bin/lab":      self,
+		"/run/lab/etcd":         c.settings.Etcd,
+		"/run/lab/functions.sh": script,
+		"/run/lab/shared":       shared,
+		"/usr/bin/crictl":       c.settings.Crictl,
+	})
+	for _, name := range programs.HostPrograms {
+		mounts["/usr/bin/"+name] = filepath.Join(c.settings.Kubernetes, name)
+	}
+	if c.next != nil {
+		mounts["/run/lab/next"] = c.next.Kubernetes
+	}
+	for _, h := range c.settings.Nodes {
+		n, err := c.site.Add(ctx, h.Name, h.Address, disk(h.Name))
+		if err != nil {
+			return err
+		}
+		n.Mounts = mounts
+		c.Nodes = append(c.Nodes, n)
+	}
+	return nil
+}
+
+func (c *Cluster) powerOn(ctx context.Context, n *node.Node) error {
+	if c.settings.Service {
+		if err := command.Run(ctx, "cp", "--no-target-directory", "--recursive", c.settings.Etcd, n.Path("/usr/local/bin")); err != nil {
+			return err
+		}
+	}
+	return n.PowerOn(ctx)
+}
+
+func (c *Cluster) awaitSettled(ctx context.Context) error {
+	return c.Each(func(n *node.Node) error {
+		err := node.Retry(ctx, 4*time.Minute, time.Second, func() error {
+			_, err := n.Run(ctx, Script("api_ready && settled && healthy"))
+			return err
+		})
+		return withJournal(ctx, n, err)
+	})
+}
+
+// withJournal adds to an error what the node has logged last.
+func withJournal(ctx context.Context, n *node.Node, err error) error {
+	if err == nil {
+		return nil
+	}
+	journal, _ := n.Run(ctx, "journalctl -n 25 | cut -c-400; crictl ps -a")
+	return fmt.Errorf("%w\n%s", err, journal)
+}

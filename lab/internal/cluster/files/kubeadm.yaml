@@ -1,0 +1,66 @@
+{{- $api := "kubeadm.k8s.io/v1beta3"}}{{if ge .Minor 31}}{{$api = "kubeadm.k8s.io/v1beta4"}}{{end -}}
+apiVersion: {{$api}}
+kind: InitConfiguration
+localAPIEndpoint:
+  advertiseAddress: {{.Node.Address}}
+skipPhases: [preflight, addon]
+---
+apiVersion: {{$api}}
+kind: ClusterConfiguration
+kubernetesVersion: v{{.Version}}
+controlPlaneEndpoint: {{.Endpoint}}:6443
+etcd:
+{{- if .Service}}
+  external:
+    endpoints:
+    {{- range .Nodes}}
+    - https://{{.Address}}:2379
+    {{- end}}
+    caFile: /etc/ssl/etcd/ssl/ca.pem
+    certFile: /etc/ssl/etcd/ssl/node-cp1.pem
+    keyFile: /etc/ssl/etcd/ssl/node-cp1-key.pem
+{{- else}}
+  local:
+    dataDir: {{.DataDir}}
+    extraArgs:
+      {{.Arg "heartbeat-interval" "250"}}
+      {{.Arg "election-timeout" "2500"}}
+      {{- with .EtcdQuota}}
+      {{$.Arg "quota-backend-bytes" .}}
+      {{- end}}
+{{- end}}
+{{- if .AuditPolicy}}
+apiServer:
+  extraArgs:
+      {{.Arg "audit-policy-file" "/etc/kubernetes/audit/policy.yaml"}}
+      {{.Arg "audit-log-path" "/var/log/kubernetes/audit.log"}}
+  extraVolumes:
+  - {name: audit-policy, hostPath: /etc/kubernetes/audit, mountPath: /etc/kubernetes/audit, readOnly: true, pathType: DirectoryOrCreate}
+  - {name: audit-log, hostPath: /var/log/kubernetes, mountPath: /var/log/kubernetes, pathType: DirectoryOrCreate}
+{{- end}}
+controllerManager:
+  extraArgs:
+      {{.Arg "leader-elect-lease-duration" "30s"}}
+      {{.Arg "leader-elect-renew-deadline" "25s"}}
+scheduler:
+  extraArgs:
+      {{.Arg "leader-elect-lease-duration" "30s"}}
+      {{.Arg "leader-elect-renew-deadline" "25s"}}
+---
+apiVersion: kubelet.config.k8s.io/v1beta1
+kind: KubeletConfiguration
+cgroupDriver: cgroupfs
+failSwapOn: false
+{{- if ge .Minor 31}}
+failCgroupV1: false
+{{- end}}
+oomScoreAdj: 0
+makeIPTablesUtilChains: false
+fileCheckFrequency: 1s
+syncFrequency: 5s
+{{- if ge .Minor 32}}
+featureGates:
+  KubeletCrashLoopBackOffMax: true
+crashLoopBackOff:
+  maxContainerRestartPeriod: 10s
+{{- end}}

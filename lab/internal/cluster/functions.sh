@@ -1,0 +1,95 @@
+# What the lab's own scripts and the scenarios can use. A plan's shell has none of it.
+export KUBECONFIG=/etc/kubernetes/admin.conf
+PATH=$PATH:/run/lab/bin:/run/lab/etcd
+manifests=/etc/kubernetes/manifests
+pki=/etc/kubernetes/pki
+shared=/run/lab/shared # the same directory on every node
+
+etcdctl() {
+	local tls=(--cacert $pki/etcd/ca.crt --cert $pki/etcd/healthcheck-client.crt --key $pki/etcd/healthcheck-client.key)
+	local ssl=/etc/ssl/etcd/ssl
+	[ ! -d $ssl ] || tls=(--cacert $ssl/ca.pem --cert "$ssl/admin-$HOSTNAME.pem" --key "$ssl/admin-$HOSTNAME-key.pem")
+	/run/lab/etcd/etcdctl "${tls[@]}" --command-timeout 20s "$@"
+}
+
+# member_id TEXT prints the id of the etcd member whose name or address has TEXT.
+member_id() { etcdctl member list | grep -F "$1" | cut -d, -f1; }
+
+# retry COMMAND... repeats a command until it succeeds, for two minutes at most.
+retry() {
+	local deadline=$((SECONDS + 120))
+	until "$@"; do
+		[ $SECONDS -lt $deadline ] || return 1
+		sleep 1
+	done
+}
+
+# running NAME and stopped NAME ask about a component's container.
+running() { [ -n "$(crictl ps -q --name "^$1\$")" ]; }
+stopped() { ! running "$1"; }
+
+# logged NAME PATTERN looks in the logs of a component's containers, or of a service.
+logged() { grep -qsE -- "$2" /var/log/pods/kube-system_"$1"-*/*/*.log || journalctl -q -u "$1" | grep -qE -- "$2"; }
+
+# crashed NAME succeeds once a component's container has been restarted and has failed.
+crashed() { crictl ps -a --state exited --name "^$1\$" -o json | grep -q '"attempt": [1-9]'; }
+
+# serves PORT PATH succeeds if this node answers with success there.
+serves() { curl -fsSk -m 5 -o /dev/null "https://127.0.0.1:$1$2"; }
+api_ready() { serves 6443 /readyz; }
+api_down() { ! api_ready; }
+
+# kill_pod NAME... ends the containers of components; the kubelet starts new ones.
+kill_pod() { for name; do crictl ps -q --name "^$name\$" | xargs -r crictl stop --timeout 1; done; }
+
+# edit FILE EXPRESSION applies sed without leaving a temporary file beside a manifest, and
+# fails if nothing changes.
+edit() {
+	sed -E "$2" "$1" >/run/lab/edited
+	if cmp -s "$1" /run/lab/edited; then echo "$2 does not change $1" >&2 && return 1; fi
+	cat /run/lab/edited >"$1"
+}
+
+# add_flag NAME FLAG adds a flag to a component's manifest.
+add_flag() { edit "$manifests/$1.yaml" "s|^    - $1\$|&\n    - $2|"; }
+
+# stop_etcd and start_etcd work for a static pod and for a service.
+stop_etcd() {
+	if [ -e /etc/etcd.env ]; then systemctl stop etcd; else mv $manifests/etcd.yaml /run/lab/ && kill_pod etcd && sleep 3 && retry stopped etcd; fi
+}
+start_etcd() {
+	if [ -e /etc/etcd.env ]; then systemctl start --no-block etcd; else mv /run/lab/etcd.yaml $manifests/; fi
+}
+
+# corrupt_database overwrites the start of a stopped etcd's database.
+corrupt_database() { dd if=/dev/urandom of=/var/lib/etcd/member/snap/db bs=4096 count=64 conv=notrunc status=none; }
+
+# fill_quota history|live writes until etcd raises its alarm: one ConfigMap again and again, or many.
+fill_quota() {
+	local i
+	for ((i = 0; i < 200; i++)); do
+		head -c 700000 /dev/urandom | base64 -w0 >/run/lab/filler
+		if [ "$1" = live ] || [ $i = 0 ]; then
+			kubectl create configmap "filler-$i" --from-file=/run/lab/filler || break
+		else
+			printf '{"data":{"filler":"%s"}}' "$(cat /run/lab/filler)" >/run/lab/patch
+			kubectl patch configmap filler-0 --type merge --patch-file /run/lab/patch || break
+		fi
+	done
+	etcdctl alarm list | grep NOSPACE
+}
+
+# healthy succeeds if every part of this node's control plane works.
+healthy() {
+	systemctl is-active containerd && systemctl is-active kubelet && curl -fsS -m 5 -o /dev/null http://127.0.0.1:10248/healthz &&
+		api_ready && serves 10257 /healthz && serves 10259 /healthz && etcdctl endpoint health --cluster
+}
+
+# settled succeeds if the API server shows this node and its static pods as ready, and there are leaders.
+settled() {
+	local want
+	want=$(ls $manifests | wc -l)
+	[ "$(kubectl get pods -n kube-system --field-selector "spec.nodeName=$HOSTNAME" --no-headers | grep -c '1/1 *Running')" = "$want" ] &&
+		kubectl get "node/$HOSTNAME" --no-headers | grep -w Ready &&
+		kubectl get -n kube-system lease/kube-scheduler lease/kube-controller-manager
+}

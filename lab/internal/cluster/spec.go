@@ -1,0 +1,129 @@
+package cluster
+
+import (
+	"bytes"
+	"cmp"
+	"embed"
+	"fmt"
+	"io/fs"
+	"strings"
+	"text/template"
+
+	"coldplane/lab/internal/programs"
+)
+
+// A Kind says how many nodes a cluster has and where its etcd runs.
+type Kind string
+
+// The kinds of cluster. Those named service run etcd under systemd, as kubespray does.
+const (
+	One          Kind = "one"
+	Three        Kind = "three"
+	Service      Kind = "service"
+	ServiceThree Kind = "service-three"
+)
+
+// Nodes returns the names of a kind's nodes, or none if there is no such kind.
+func (k Kind) Nodes() []string {
+	switch k {
+	case One, Service:
+		return []string{"cp1"}
+	case Three, ServiceThree:
+		return []string{"cp1", "cp2", "cp3"}
+	}
+	return nil
+}
+
+// Options vary how a cluster is created. Each combination has a template of its own.
+type Options struct {
+	EtcdDataDir string `json:"etcdDataDir"`
+	EtcdQuota   int64  `json:"etcdQuota"`   // in bytes
+	AuditPolicy bool   `json:"auditPolicy"` // the API server mounts /etc/kubernetes/audit/policy.yaml
+
+	// PreviousMinor creates the cluster one minor version back. Its nodes have the images
+	// of the lab's version too, and its programs in /run/lab/next.
+	PreviousMinor bool `json:"previousMinor"`
+}
+
+const endpoint = "api.lab.test"
+
+//go:embed files
+var files embed.FS
+
+type host struct{ Name, Address string }
+
+func (k Kind) hosts() []host {
+	var hosts []host
+	for i, name := range k.Nodes() {
+		hosts = append(hosts, host{name, fmt.Sprintf("10.77.0.%d", 11+i)})
+	}
+	return hosts
+}
+
+// settings are what the templates in files are filled with.
+type settings struct {
+	*programs.Release
+	Options
+	Service  bool
+	Endpoint string
+	DataDir  string
+	Nodes    []host
+	Node     host
+}
+
+func newSettings(r *programs.Release, kind Kind, o Options) settings {
+	return settings{
+		Release: r, Options: o, Service: kind == Service || kind == ServiceThree, Endpoint: endpoint,
+		DataDir: cmp.Or(o.EtcdDataDir, "/var/lib/etcd"), Nodes: kind.hosts(), Node: kind.hosts()[0],
+	}
+}
+
+// Arg is one entry of extraArgs, which became a list in kubeadm's v1beta4.
+func (s settings) Arg(name string, value any) string {
+	if s.Minor >= 31 {
+		return fmt.Sprintf(`- {name: %s, value: "%v"}`, name, value)
+	}
+	return fmt.Sprintf(`%s: "%v"`, name, value)
+}
+
+func (s settings) render(name string) (string, error) {
+	t, err := template.ParseFS(files, name)
+	if err != nil {
+		return "", err
+	}
+	var out bytes.Buffer
+	err = t.Execute(&out, s)
+	return out.String(), err
+}
+
+// nodeFiles returns the files that a new node has, by their path.
+func (s settings) nodeFiles() (map[string]string, error) {
+	sources := map[string]string{"/tmp/kubeadm.yaml": "files/kubeadm.yaml"}
+	trees := []string{"files/root"}
+	if s.Service {
+		trees = append(trees, "files/service")
+		sources["/tmp/etcd-certificates.sh"] = "files/etcd-certificates.sh"
+	}
+	if s.AuditPolicy {
+		sources["/etc/kubernetes/audit/policy.yaml"] = "files/audit-policy.yaml"
+	}
+	for _, tree := range trees {
+		err := fs.WalkDir(files, tree, func(name string, d fs.DirEntry, err error) error {
+			if err == nil && !d.IsDir() {
+				sources[strings.TrimPrefix(name, tree)] = name
+			}
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	contents := map[string]string{}
+	for path, source := range sources {
+		var err error
+		if contents[path], err = s.render(source); err != nil {
+			return nil, err
+		}
+	}
+	return contents, nil
+}

@@ -1,0 +1,81 @@
+package programs
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"coldplane/lab/internal/cache"
+	"coldplane/lab/internal/command"
+)
+
+const crictlVersion = "1.34.0"
+
+// etcdVersions has the release that is built for each minor version of etcd.
+var etcdVersions = map[string]string{"3.5": "3.5.33", "3.6": "3.6.8"}
+
+//go:embed pause/main.go
+var pauseSource []byte
+
+// buildEtcd builds etcd in the minor version of an image.
+func buildEtcd(ctx context.Context, image string) (string, error) {
+	for minor, version := range etcdVersions {
+		if !strings.Contains(image, ":"+minor+".") {
+			continue
+		}
+		dir, err := cache.Dir(ctx, "programs/etcd-"+version, func(dir string) error {
+			err := buildPackages(ctx, dir, version, "go.etcd.io/etcd/server/v3", "go.etcd.io/etcd/etcdctl/v3", "go.etcd.io/etcd/etcdutl/v3")
+			if err != nil {
+				return err
+			}
+			return os.Rename(filepath.Join(dir, "bin/server"), filepath.Join(dir, "bin/etcd"))
+		})
+		return filepath.Join(dir, "bin"), err
+	}
+	return "", fmt.Errorf("the lab builds no etcd for the image %q", image)
+}
+
+func buildCrictl(ctx context.Context) (string, error) {
+	dir, err := cache.Dir(ctx, "programs/crictl-"+crictlVersion, func(dir string) error {
+		return buildPackages(ctx, dir, crictlVersion, "sigs.k8s.io/cri-tools/cmd/crictl")
+	})
+	return filepath.Join(dir, "bin/crictl"), err
+}
+
+func buildPause(ctx context.Context) (string, error) {
+	dir, err := cache.Dir(ctx, "programs/pause-"+cache.Key(pauseSource), func(dir string) error {
+		if err := os.WriteFile(filepath.Join(dir, "main.go"), pauseSource, 0o644); err != nil {
+			return err
+		}
+		return runGo(ctx, dir, "build", "-ldflags=-s -w", "-o", "pause", "main.go")
+	})
+	return filepath.Join(dir, "pause"), err
+}
+
+// buildPackages builds commands into dir/bin. It makes a module for them because
+// go install refuses those whose go.mod has replace directives.
+func buildPackages(ctx context.Context, dir, version string, packages ...string) error {
+	if err := runGo(ctx, dir, "mod", "init", "programs"); err != nil {
+		return err
+	}
+	get := []string{"get"}
+	for _, p := range packages {
+		get = append(get, p+"@v"+version)
+	}
+	if err := runGo(ctx, dir, get...); err != nil {
+		return err
+	}
+	return runGo(ctx, dir, append([]string{"build", "-ldflags=-s -w", "-o", "bin/"}, packages...)...)
+}
+
+func runGo(ctx context.Context, dir string, args ...string) error {
+	cmd := exec.CommandContext(ctx, "go", args...)
+	cmd.Dir = dir
+	cmd.Env = append(cmd.Environ(), "CGO_ENABLED=0", "GOWORK=off")
+	_, err := command.Output(cmd)
+	return err
+}

@@ -1,0 +1,64 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"coldplane/lab/internal/cluster"
+	"coldplane/lab/internal/node"
+	"coldplane/lab/internal/scenario"
+)
+
+// untilLimit is how long a condition is waited for.
+const untilLimit = 3 * time.Minute
+
+// perform does actions in order, and each on all of its nodes at once.
+func (r *run) perform(ctx context.Context, title string, actions ...scenario.Action) error {
+	if len(actions) > 0 {
+		r.log.heading("%s", title)
+	}
+	for _, a := range actions {
+		nodes := r.cluster.Live()
+		if a.Node != scenario.All {
+			nodes = []*node.Node{r.cluster.Node(cmp.Or(a.Node, "cp1"))}
+		}
+		var g errgroup.Group
+		for _, n := range nodes {
+			g.Go(func() error { return r.act(ctx, n, a) })
+		}
+		if err := g.Wait(); err != nil {
+			return fmt.Errorf("%s: %w", title, err)
+		}
+	}
+	return nil
+}
+
+func (r *run) act(ctx context.Context, n *node.Node, a scenario.Action) error {
+	script, limit := a.Run, time.Duration(0)
+	switch {
+	case a.PowerOff:
+		r.log.command(n.Name, "(powered off)", "")
+		return n.PowerOff()
+	case a.LateMarker:
+		script, r.lateMarker = writeMarker("late-marker"), true
+	case a.Until != "":
+		script, limit = a.Until, untilLimit
+	}
+	ctx, cancel := context.WithTimeout(ctx, commandLimit)
+	defer cancel()
+	var output string
+	err := node.Retry(ctx, limit, time.Second, func() (err error) {
+		output, err = n.Run(ctx, cluster.Script(script))
+		return err
+	})
+	r.log.command(n.Name, script, output)
+	return err
+}
+
+func writeMarker(name string) string {
+	return "kubectl create configmap " + name + " --from-literal=written=yes"
+}

@@ -1,0 +1,58 @@
+package runner
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+
+	"coldplane/lab/internal/cluster"
+	"coldplane/lab/internal/command"
+	"coldplane/lab/internal/node"
+)
+
+// Analyze collects a bundle on every live node and analyzes them together. It leaves
+// NODE.tar.zst, report.json and report.txt in dir.
+func Analyze(ctx context.Context, c *cluster.Cluster, coldplane, dir string) (*Report, error) {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return nil, err
+	}
+	bundle := func(n *node.Node) string { return filepath.Join(dir, n.Name+".tar.zst") }
+	err := c.Each(func(n *node.Node) error {
+		if !n.On() {
+			return nil
+		}
+		// At its usual priority, collecting would starve on a busy host.
+		const file = "/tmp/bundle.tar.zst"
+		if _, err := n.Run(ctx, "coldplane collect --quiet --low-priority=false -o "+file); err != nil {
+			return err
+		}
+		return errors.Join(n.Save(ctx, file, bundle(n)), os.Remove(n.Path(file)))
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	jsonFile := filepath.Join(dir, "report.json")
+	if err := os.RemoveAll(jsonFile); err != nil {
+		return nil, err
+	}
+	args := []string{"analyze", "--fail-on", "none", "--report", "json=" + jsonFile}
+	for _, n := range c.Live() {
+		args = append(args, bundle(n))
+	}
+	r := &Report{}
+	if r.Text, err = command.Output(exec.CommandContext(ctx, coldplane, args...)); err != nil {
+		return nil, err
+	}
+	if err := os.WriteFile(filepath.Join(dir, "report.txt"), []byte(r.Text), 0o644); err != nil {
+		return nil, err
+	}
+	data, err := os.ReadFile(jsonFile)
+	if err != nil {
+		return nil, err
+	}
+	return r, json.Unmarshal(data, r)
+}

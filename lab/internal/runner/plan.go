@@ -1,0 +1,73 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"coldplane/lab/internal/command"
+	"coldplane/lab/internal/node"
+)
+
+// commandLimit is how long one command of a plan or a scenario may take.
+const commandLimit = 8 * time.Minute
+
+// follow runs a plan as it is printed, in one shell for each node.
+func (r *run) follow(ctx context.Context, plan *Plan) error {
+	shells := map[string]*node.Shell{}
+	for i, step := range plan.Steps {
+		r.log.heading("step %d: %s", i+1, step.Text)
+		if step.Command == "" && step.Check == "" {
+			continue
+		}
+		n := r.cluster.Node(step.Node)
+		if n == nil {
+			return fmt.Errorf("step %d is for %q, which is not a node", i+1, step.Node)
+		}
+		if shells[n.Name] == nil {
+			shell, err := n.Shell(ctx)
+			if err != nil {
+				return fmt.Errorf("step %d: %w", i+1, err)
+			}
+			shells[n.Name] = shell
+		}
+		if err := r.step(ctx, shells[n.Name], step); err != nil {
+			return fmt.Errorf("step %d on %s: %w", i+1, n.Name, err)
+		}
+	}
+	return nil
+}
+
+func (r *run) step(ctx context.Context, shell *node.Shell, step Step) error {
+	wait := time.Duration(step.WaitSeconds) * time.Second
+	ctx, cancel := context.WithTimeout(ctx, commandLimit+wait)
+	defer cancel()
+	var output string
+	try := func(what, lines, expect string) (err error) {
+		var status int
+		output, status, err = shell.Run(ctx, lines)
+		switch {
+		case err != nil:
+			return fmt.Errorf("the %s did not finish: %w\n%s", what, err, command.Tail(output))
+		case status != 0:
+			return fmt.Errorf("the %s exits %d\n%s", what, status, command.Tail(output))
+		case !strings.Contains(output, expect):
+			return fmt.Errorf("the %s does not print %q\n%s", what, expect, command.Tail(output))
+		}
+		return nil
+	}
+	if step.Command != "" {
+		err := try("command", step.Command, "")
+		r.log.command(step.Node, step.Command, output)
+		if err != nil {
+			return err
+		}
+	}
+	if step.Check == "" {
+		return nil
+	}
+	err := node.Retry(ctx, wait, time.Second, func() error { return try("check", step.Check, step.Expect) })
+	r.log.command(step.Node, step.Check, output)
+	return err
+}

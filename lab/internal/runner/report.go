@@ -1,0 +1,117 @@
+package runner
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"coldplane/lab/internal/scenario"
+)
+
+// A Report is what the lab reads of coldplane's JSON report, and the text report beside it.
+type Report struct {
+	Verdict struct {
+		Incident string
+		Control  string
+		Headline string
+		Summary  string
+	}
+	Findings []Finding
+	Recovery *Plan
+	Text     string `json:"-"`
+}
+
+// A Finding is one finding of a report.
+type Finding struct {
+	ID, Rule, Severity, Reason, Node, Subject, Message string
+
+	Args    json.RawMessage
+	EndedAt string
+}
+
+// A Plan is a report's way to recovery.
+type Plan struct {
+	Plan  string
+	Loses string
+	Steps []Step
+}
+
+// A Step is one step of a plan.
+type Step struct {
+	Text, Node, Command, Check, Expect string
+
+	WaitSeconds int
+}
+
+func (f Finding) String() string {
+	return fmt.Sprintf("%s %s (%s, %s): %s", f.Rule, f.Reason, f.Severity, f.Node, f.Message)
+}
+
+// Headline returns the finding that the verdict names.
+func (r *Report) Headline() (Finding, bool) {
+	i := slices.IndexFunc(r.Findings, func(f Finding) bool { return f.ID == r.Verdict.Headline })
+	if i < 0 {
+		return Finding{}, false
+	}
+	return r.Findings[i], true
+}
+
+func (r *Report) checkCause(want scenario.Expect) error {
+	f, ok := r.Headline()
+	if !ok {
+		return fmt.Errorf("no headline, want %s: %s", want.Reason, r.Verdict.Summary)
+	}
+	if !slices.Contains(strings.Split(want.Reason, "|"), f.Reason) {
+		return fmt.Errorf("want %s, but the headline is %s", want.Reason, f)
+	}
+	for _, text := range want.Mentions {
+		if !strings.Contains(f.Subject+"\n"+f.Message+"\n"+string(f.Args), text) {
+			return fmt.Errorf("the headline does not mention %q: %s", text, f)
+		}
+	}
+	return nil
+}
+
+// checkPlan checks that the plan is the expected one, and that the text report prints it.
+func (r *Report) checkPlan(want string) error {
+	if r.Recovery == nil {
+		return fmt.Errorf("no plan, want %s", want)
+	}
+	if r.Recovery.Plan != want {
+		return fmt.Errorf("the plan is %s, want %s", r.Recovery.Plan, want)
+	}
+	for i, step := range r.Recovery.Steps {
+		for line := range strings.Lines(step.Command + "\n" + step.Check) {
+			if line = strings.TrimSpace(line); !strings.Contains(r.Text, line) {
+				return fmt.Errorf("the text report lacks this line of step %d: %s", i+1, line)
+			}
+		}
+	}
+	return nil
+}
+
+// checkQuiet checks that nothing serious goes on.
+func (r *Report) checkQuiet() error {
+	var err error
+	if r.Verdict.Incident == "ongoing" {
+		err = fmt.Errorf("an incident goes on: %s", r.Verdict.Summary)
+	}
+	for _, f := range r.Findings {
+		if (f.Severity == "high" || f.Severity == "critical") && f.EndedAt == "" {
+			err = errors.Join(err, fmt.Errorf("not ended: %s", f))
+		}
+	}
+	return err
+}
+
+func (r *Report) checkUntouched() error {
+	if r.Verdict.Control != "up" || r.Verdict.Incident != "none" {
+		return fmt.Errorf("the control plane is %q and the incident %q, want up and none: %s", r.Verdict.Control, r.Verdict.Incident, r.Verdict.Summary)
+	}
+	if r.Recovery != nil {
+		return fmt.Errorf("an untouched cluster has the plan %s", r.Recovery.Plan)
+	}
+	return r.checkQuiet()
+}

@@ -1,0 +1,126 @@
+// Package runner takes a scenario from a healthy cluster through its failure and
+// coldplane's plan back to a healthy cluster.
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"coldplane/lab/internal/cluster"
+	"coldplane/lab/internal/node"
+	"coldplane/lab/internal/programs"
+	"coldplane/lab/internal/scenario"
+)
+
+// A Runner runs scenarios on one release.
+type Runner struct {
+	Release   *programs.Release
+	Coldplane string        // the program under test
+	Out       string        // each scenario leaves its files in Out/VERSION/NAME
+	Capture   bool          // stop after the first analysis
+	Quiet     time.Duration // how long the second analysis may take to become quiet
+
+	// Hold, if set, is called with the result while the cluster still runs.
+	Hold func(c *cluster.Cluster, dir string, result error)
+}
+
+// A run is one scenario under way.
+type run struct {
+	*Runner
+	scenario   *scenario.Scenario
+	cluster    *cluster.Cluster
+	dir        string
+	log        *transcript
+	lateMarker bool
+}
+
+// Run runs a scenario, and returns why it failed.
+func (r *Runner) Run(ctx context.Context, s *scenario.Scenario) error {
+	dir := filepath.Join(r.Out, r.Release.Version, s.Name)
+	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o755)); err != nil {
+		return err
+	}
+	file, err := os.Create(filepath.Join(dir, "transcript.txt"))
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	log := &transcript{w: file, start: time.Now()}
+	log.heading("%s: %s", s.Name, s.About)
+	c, err := cluster.Start(ctx, r.Release, s.Cluster, s.Options, r.Coldplane)
+	if err != nil {
+		log.heading("failed: %v", err)
+		return err
+	}
+	err = (&run{Runner: r, scenario: s, cluster: c, dir: dir, log: log}).play(ctx)
+	if err != nil {
+		log.heading("failed: %v", err)
+	} else {
+		log.heading("passed")
+	}
+	if r.Hold != nil {
+		r.Hold(c, dir, err)
+	}
+	return errors.Join(err, c.Close())
+}
+
+func (r *run) play(ctx context.Context) error {
+	s := r.scenario
+	if err := r.perform(ctx, "marker", scenario.Action{Run: writeMarker("marker")}); err != nil {
+		return err
+	}
+	if err := r.perform(ctx, "break", s.Break...); err != nil {
+		return err
+	}
+	if err := r.perform(ctx, "wait", s.Wait...); err != nil {
+		return err
+	}
+	r.log.heading("first analysis")
+	report, err := Analyze(ctx, r.cluster, r.Coldplane, r.dir)
+	if err != nil {
+		return err
+	}
+	if s.Expect.Plan == "" {
+		return report.checkUntouched()
+	}
+	if err := report.checkCause(s.Expect); err != nil || r.Capture {
+		return err
+	}
+	if err := report.checkPlan(s.Expect.Plan); err != nil {
+		return err
+	}
+	if err := r.follow(ctx, report.Recovery); err != nil {
+		return err
+	}
+	return r.checkRecovered(ctx, report.Recovery)
+}
+
+func (r *run) checkRecovered(ctx context.Context, plan *Plan) error {
+	checks := []scenario.Action{
+		{Node: scenario.All, Until: "healthy"},
+		{Node: scenario.All, Until: `kubectl --server "https://$HOSTNAME:6443" create configmap "write-$HOSTNAME-$RANDOM"`},
+		{Node: scenario.All, Run: `kubectl --server "https://$HOSTNAME:6443" get configmap marker`},
+	}
+	if r.lateMarker && plan.Loses == "" {
+		checks = append(checks, scenario.Action{Node: scenario.All, Run: "kubectl get configmap late-marker"})
+	}
+	if err := r.perform(ctx, "after the plan", append(checks, r.scenario.Expect.Afterwards...)...); err != nil {
+		return err
+	}
+	r.log.heading("second analysis")
+	err := node.Retry(ctx, r.Quiet, 8*time.Second, func() error {
+		report, err := Analyze(ctx, r.cluster, r.Coldplane, filepath.Join(r.dir, "after"))
+		if err != nil {
+			return err
+		}
+		return report.checkQuiet()
+	})
+	if err != nil {
+		return fmt.Errorf("second analysis: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,105 @@
+// Package scenario reads the files that say how to break a cluster and what coldplane must make of it.
+package scenario
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/yaml"
+
+	"coldplane/lab/internal/cluster"
+)
+
+// All stands for every node that is powered on.
+const All = "all"
+
+// A Scenario is one file. Its scripts can use the functions of the cluster package's functions.sh.
+type Scenario struct {
+	Name    string          `json:"-"`
+	About   string          `json:"about"`
+	Cluster cluster.Kind    `json:"cluster"`
+	Options cluster.Options `json:"options"`
+	Break   []Action        `json:"break"`
+	Wait    []Action        `json:"wait"` // until the failure shows
+	Expect  Expect          `json:"expect"`
+}
+
+// An Action does one thing on a node.
+type Action struct {
+	Node     string `json:"node"`  // cp1 if empty, or All
+	Run      string `json:"run"`   // a script that must succeed
+	Until    string `json:"until"` // a script that is repeated until it succeeds
+	PowerOff bool   `json:"powerOff"`
+
+	// LateMarker writes a second marker, which a plan may lose only if it says that it loses something.
+	LateMarker bool `json:"lateMarker"`
+}
+
+// Expect is what the report must say. An empty one expects a cluster that is up, with no incident.
+type Expect struct {
+	Reason     string   `json:"reason"`   // of the headline finding; alternatives are separated by |
+	Mentions   []string `json:"mentions"` // texts that the headline finding has
+	Plan       string   `json:"plan"`
+	Afterwards []Action `json:"afterwards"` // further checks of the recovered cluster
+}
+
+// Load reads the scenarios of a directory whose names match.
+func Load(dir string, only *regexp.Regexp) ([]*Scenario, error) {
+	paths, err := filepath.Glob(filepath.Join(dir, "*.yaml"))
+	if err != nil {
+		return nil, err
+	}
+	var all []*Scenario
+	for _, path := range paths {
+		name := strings.TrimSuffix(filepath.Base(path), ".yaml")
+		if !only.MatchString(name) {
+			continue
+		}
+		data, err := os.ReadFile(path)
+		if err != nil {
+			return nil, err
+		}
+		s, err := Parse(name, data)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", path, err)
+		}
+		all = append(all, s)
+	}
+	if len(all) == 0 {
+		return nil, fmt.Errorf("no scenario in %s matches %q", dir, only)
+	}
+	return all, nil
+}
+
+// Parse reads one scenario.
+func Parse(name string, data []byte) (*Scenario, error) {
+	s := &Scenario{Name: name}
+	if err := yaml.UnmarshalStrict(data, s); err != nil {
+		return nil, err
+	}
+	nodes := s.Cluster.Nodes()
+	if nodes == nil {
+		return nil, fmt.Errorf("there is no kind of cluster named %q", s.Cluster)
+	}
+	if broken := len(s.Break) > 0; broken != (s.Expect.Reason != "") || broken != (s.Expect.Plan != "") {
+		return nil, errors.New("break, expect.reason and expect.plan go together")
+	}
+	for _, a := range s.Actions() {
+		if a.Node != "" && a.Node != All && !slices.Contains(nodes, a.Node) {
+			return nil, fmt.Errorf("the cluster has no node %q", a.Node)
+		}
+		chosen := slices.DeleteFunc([]bool{a.Run != "", a.Until != "", a.PowerOff, a.LateMarker}, func(set bool) bool { return !set })
+		if len(chosen) != 1 {
+			return nil, errors.New("an action has exactly one of run, until, powerOff and lateMarker")
+		}
+	}
+	return s, nil
+}
+
+// Actions returns all of the scenario's actions.
+func (s *Scenario) Actions() []Action { return slices.Concat(s.Break, s.Wait, s.Expect.Afterwards) }

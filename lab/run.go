@@ -1,0 +1,104 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"regexp"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/sync/errgroup"
+
+	"coldplane/lab/internal/cluster"
+	"coldplane/lab/internal/node"
+	"coldplane/lab/internal/programs"
+	"coldplane/lab/internal/runner"
+	"coldplane/lab/internal/scenario"
+)
+
+func runCommand() *cobra.Command {
+	var (
+		r                                runner.Runner
+		version, programDir, scenarioDir string
+		only                             string
+		jobs                             int
+		keep                             bool
+	)
+	cmd := &cobra.Command{
+		Use:   "run",
+		Short: "Run scenarios",
+		Args:  cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			ctx := cmd.Context()
+			if err := node.Isolate(); err != nil {
+				return err
+			}
+			pattern, err := regexp.Compile(only)
+			if err != nil {
+				return err
+			}
+			scenarios, err := scenario.Load(scenarioDir, pattern)
+			if err != nil {
+				return err
+			}
+			if keep && len(scenarios) > 1 {
+				return fmt.Errorf("--keep is for one scenario, and %d match", len(scenarios))
+			}
+			if r.Coldplane, err = exec.LookPath(r.Coldplane); err != nil {
+				return fmt.Errorf("build coldplane, or name it with --coldplane: %w", err)
+			}
+			if r.Release, err = programs.Get(ctx, version, programDir); err != nil {
+				return err
+			}
+			if keep {
+				r.Hold = func(c *cluster.Cluster, dir string, result error) { hold(ctx, c, dir, result) }
+			}
+			return runAll(ctx, &r, scenarios, jobs)
+		},
+	}
+	f := cmd.Flags()
+	f.StringVar(&version, "kubernetes", "new", "version of Kubernetes; new is "+programs.New+" and old is "+programs.Old)
+	f.StringVar(&programDir, "programs", "", "take kubeadm, kubelet, kubectl and the three components from this directory")
+	f.StringVar(&scenarioDir, "scenarios", "lab/scenarios", "directory of the scenarios")
+	f.StringVar(&only, "only", "", "run the scenarios whose names match this regular expression")
+	f.IntVar(&jobs, "jobs", 1, "scenarios that run at once")
+	f.StringVar(&r.Coldplane, "coldplane", "bin/coldplane", "the program under test")
+	f.StringVar(&r.Out, "out", "bin/lab-results", "bundles, reports and transcripts go to VERSION/NAME in this directory")
+	f.BoolVar(&r.Capture, "capture", false, "stop after the first analysis")
+	f.DurationVar(&r.Quiet, "quiet-within", 90*time.Second, "how long the second analysis is repeated until it is quiet")
+	f.BoolVar(&keep, "keep", false, "keep the cluster until an interrupt, for lab exec")
+	return cmd
+}
+
+func runAll(ctx context.Context, r *runner.Runner, scenarios []*scenario.Scenario, jobs int) error {
+	var failed atomic.Int32
+	var g errgroup.Group
+	g.SetLimit(max(jobs, 1))
+	for _, s := range scenarios {
+		g.Go(func() error {
+			if ctx.Err() != nil {
+				return errors.New("interrupted")
+			}
+			start := time.Now()
+			result, why := "ok", ""
+			if err := r.Run(ctx, s); err != nil {
+				failed.Add(1)
+				result = "FAIL"
+				why, _, _ = strings.Cut("  "+err.Error(), "\n")
+			}
+			fmt.Printf("%-4s %s %-32s %4.0fs%s\n", result, r.Release.Version, s.Name, time.Since(start).Seconds(), why)
+			return nil
+		})
+	}
+	if err := g.Wait(); err != nil {
+		return err
+	}
+	if n := failed.Load(); n > 0 {
+		return fmt.Errorf("%d of %d scenarios failed; see transcript.txt in %s/%s/NAME", n, len(scenarios), r.Out, r.Release.Version)
+	}
+	return nil
+}

@@ -1,0 +1,12 @@
+about: containerd was stopped with its containers.
+cluster: one
+break:
+  - run: |
+      pids=$(crictl ps -q | xargs crictl inspect -o go-template --template '{{.info.pid}} ')
+      systemctl stop containerd
+      kill -KILL $pids
+wait:
+  - until: api_down && logged kubelet 'containerd.sock. connect'
+expect:
+  reason: RuntimeDown
+  plan: start-service

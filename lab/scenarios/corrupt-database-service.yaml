@@ -1,0 +1,14 @@
+about: The database of etcd as a service is corrupt, and there is a snapshot.
+cluster: service
+break:
+  - run: etcdctl snapshot save /var/backups/etcd-snapshot.db
+  - lateMarker: true
+  - run: |
+      stop_etcd
+      corrupt_database
+      start_etcd
+wait:
+  - until: logged etcd 'Failed with result' && api_down
+expect:
+  reason: DataCorrupt
+  plan: restore-snapshot

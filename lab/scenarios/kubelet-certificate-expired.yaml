@@ -1,0 +1,12 @@
+about: The kubelet's client certificate has expired.
+cluster: one
+break:
+  - run: |
+      lab expire /var/lib/kubelet/pki/kubelet-client-current.pem
+      systemctl restart kubelet
+wait:
+  - until: logged kubelet 'bootstrap-kubelet.conf. no such file'
+expect:
+  reason: KubeletCredentialBroken|CertificateExpired
+  mentions: ["kubelet"]
+  plan: kubelet-credentials

@@ -1,0 +1,11 @@
+about: A fourth member was added and never started.
+cluster: three
+break:
+  - until: etcdctl member add cp4 --peer-urls https://10.77.0.14:2380
+wait:
+  - until: logged etcd 'prober detected unhealthy status'
+expect:
+  reason: MemberNotStarted
+  plan: remove-member
+  afterwards:
+    - run: test $(etcdctl member list | wc -l) = 3

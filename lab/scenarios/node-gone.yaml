@@ -1,0 +1,15 @@
+about: A node is gone for good and its Node was deleted, but it is still a member of etcd.
+cluster: three
+break:
+  - node: cp3
+    powerOff: true
+  - until: kubectl delete node cp3 --ignore-not-found
+wait:
+  - until: logged etcd 'prober detected unhealthy status'
+  - run: sleep 15
+expect:
+  reason: StaleMember|MembersAndNodesDisagree
+  mentions: ["cp3"]
+  plan: remove-member
+  afterwards:
+    - run: test $(etcdctl member list | wc -l) = 2

@@ -1,0 +1,2 @@
+about: Nothing is wrong with a single node.
+cluster: one

@@ -1,0 +1,2 @@
+about: Nothing is wrong with three nodes.
+cluster: three

@@ -1,0 +1,17 @@
+about: The first node was upgraded to the next minor version and the others were not.
+cluster: three
+options:
+  previousMinor: true
+break:
+  - node: all
+    run: mount --bind /run/lab/next/kubeadm /usr/bin/kubeadm
+  - run: kubeadm upgrade apply --yes --ignore-preflight-errors=all "$(kubeadm version -o short)"
+wait:
+  - node: all
+    until: healthy && settled
+expect:
+  reason: VersionMismatch
+  plan: finish-upgrade
+  afterwards:
+    - node: all
+      run: grep "kube-apiserver:$(kubeadm version -o short)" $manifests/kube-apiserver.yaml
