@@ -4,6 +4,8 @@ break:
   - until: etcdctl member add cp4 --peer-urls https://10.77.0.14:2380
 wait:
   - until: logged etcd 'prober detected unhealthy status'
+  - run: |
+      sleep 120 # until then, a join may be going on
 expect:
   reason: MemberNotStarted
   plan: remove-member

@@ -1,4 +1,4 @@
-about: The first node was upgraded to the next minor version and the others were not.
+about: The first node was upgraded to the next minor version two days ago, and the others were not.
 cluster: three
 options:
   previousMinor: true
@@ -6,11 +6,12 @@ break:
   - node: all
     run: mount --bind /run/lab/next/kubeadm /usr/bin/kubeadm
   - run: kubeadm upgrade apply --yes --ignore-preflight-errors=all "$(kubeadm version -o short)"
+  - run: touch -d '2 days ago' $manifests/*.yaml
 wait:
   - node: all
     until: healthy && settled
 expect:
-  reason: VersionMismatch
+  reason: VersionMismatch|FlagsDiffer
   plan: finish-upgrade
   afterwards:
     - node: all

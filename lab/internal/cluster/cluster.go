@@ -156,7 +156,7 @@ func (c *Cluster) assemble(ctx context.Context, store imageStore, disk func(name
 
 func (c *Cluster) powerOn(ctx context.Context, n *node.Node) error {
 	if c.settings.Service {
-		if err := command.Run(ctx, "cp", "--no-target-directory", "--recursive", c.settings.Etcd, n.Path("/usr/local/bin")); err != nil {
+		if err := command.Run(ctx, "sh", "-c", `install -D -t "$1" "$0"/*`, c.settings.Etcd, n.Path("/usr/local/bin")); err != nil {
 			return err
 		}
 	}

@@ -32,7 +32,7 @@ stopped() { ! running "$1"; }
 logged() { grep -qsE -- "$2" /var/log/pods/kube-system_"$1"-*/*/*.log || journalctl -q -u "$1" | grep -qE -- "$2"; }
 
 # crashed NAME succeeds once a component's container has been restarted and has failed.
-crashed() { crictl ps -a --state exited --name "^$1\$" -o json | grep -q '"attempt": [1-9]'; }
+crashed() { crictl ps -a --state exited --name "^$1\$" -o json | grep -q '"attempt": *[1-9]'; }
 
 # serves PORT PATH succeeds if this node answers with success there.
 serves() { curl -fsSk -m 5 -o /dev/null "https://127.0.0.1:$1$2"; }

@@ -29,9 +29,11 @@ etcd:
       {{$.Arg "quota-backend-bytes" .}}
       {{- end}}
 {{- end}}
-{{- if .AuditPolicy}}
 apiServer:
   extraArgs:
+      {{- /* Without it, open watches keep an API server that is told to stop for 30 seconds. */}}
+      {{.Arg "shutdown-send-retry-after" "true"}}
+{{- if .AuditPolicy}}
       {{.Arg "audit-policy-file" "/etc/kubernetes/audit/policy.yaml"}}
       {{.Arg "audit-log-path" "/var/log/kubernetes/audit.log"}}
   extraVolumes:
