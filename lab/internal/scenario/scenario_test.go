@@ -1,0 +1,41 @@
+package scenario
+
+import (
+	"os/exec"
+	"regexp"
+	"testing"
+)
+
+func TestShippedScenariosParse(t *testing.T) {
+	all, err := Load("../../scenarios", regexp.MustCompile(""))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, s := range all {
+		if s.About == "" {
+			t.Errorf("%s does not say what it is about", s.Name)
+		}
+		for _, a := range s.Actions() {
+			if out, err := exec.Command("bash", "-n", "-c", a.Run+a.Until).CombinedOutput(); err != nil || len(out) > 0 {
+				t.Errorf("%s: %v: %s", s.Name, err, out)
+			}
+		}
+	}
+}
+
+func TestParseRefuses(t *testing.T) {
+	const expect = "\nexpect: {reason: Stopped, plan: restart}"
+	for name, text := range map[string]string{
+		"unknown key":      "cluster: one\nbrake: []",
+		"unknown kind":     "cluster: five",
+		"unknown node":     "cluster: one\nbreak: [{node: cp2, powerOff: true}]" + expect,
+		"two verbs":        "cluster: one\nbreak: [{run: ls, powerOff: true}]" + expect,
+		"no verb":          "cluster: one\nbreak: [{node: cp1}]" + expect,
+		"nothing expected": "cluster: one\nbreak: [{run: ls}]",
+		"nothing broken":   "cluster: one" + expect,
+	} {
+		if _, err := Parse(name, []byte(text)); err == nil {
+			t.Errorf("%s: accepted", name)
+		}
+	}
+}
