@@ -176,14 +176,6 @@ func (m *Member) Key() string {
 	return cmp.Or(m.Name, strings.Join(m.PeerURLs, ","))
 }
 
-// RemoveCommand is the command that removes the member, with a placeholder for an unknown ID.
-func (m *Member) RemoveCommand() string {
-	if m.ID == 0 {
-		return "etcdctl member remove ID"
-	}
-	return "etcdctl member remove " + ID(m.ID)
-}
-
 // NeverStarted reports whether no source knows the member's name: it publishes
 // it when it starts for the first time, and a restore writes it. The v2 store
 // alone proves nothing: it is as old as the last .snap file, and the conf
@@ -295,9 +287,9 @@ func (v *View) find(id string) (*Cluster, *Member) {
 	return nil, nil
 }
 
-// Remove is the command that takes a node's member out of its cluster. It goes by
-// the name in the member list: the data on the node may be those of another member.
-func (v *View) Remove(node string) string {
+// IDOf is the ID of a node's member, 0 when it is not known. It goes by the name in the
+// member list: the data on the node may be those of another member.
+func (v *View) IDOf(node string) uint64 {
 	var found []*Member
 	if v != nil && node != "" {
 		for _, c := range v.Clusters {
@@ -309,9 +301,19 @@ func (v *View) Remove(node string) string {
 		}
 	}
 	if len(found) != 1 {
-		return "etcdctl member remove <id of this member>"
+		return 0
 	}
-	return found[0].RemoveCommand()
+	return found[0].ID
+}
+
+// Remove is the command that takes a node's member out of its cluster.
+//
+// Deprecated: Rules print no command that changes a cluster. Use IDOf.
+func (v *View) Remove(node string) string {
+	if id := v.IDOf(node); id != 0 {
+		return "etcdctl member remove " + ID(id)
+	}
+	return "etcdctl member remove <id of this member>"
 }
 
 // Label names the member of an id for a message; the id alone when nobody

@@ -13,8 +13,8 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/look"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 // Rules is the family.
@@ -195,21 +195,25 @@ func byBytes(types []etcdstore.TypeStats) []etcdstore.TypeStats {
 // nospaceFix is the order in which a full store is repaired; another order fails
 // or loses the alarm's protection.
 func nospaceFix(filler string) []report.Step {
-	stop := "Stop what writes: scale down or suspend the controller behind the largest type (CAP105, CAP106, CAP113)."
+	stop := "Scale down or suspend the controller that writes the largest resource type (CAP105, CAP106, CAP113)."
 	if filler != "" {
-		stop = "Stop what writes: scale down or suspend the controller behind " + filler + "."
+		stop = fmt.Sprintf("Scale down or suspend the controller that writes %s.", filler)
 	}
-	steps := []report.Step{
-		{Text: "Save a snapshot first, into a mounted path, and copy it off the node.", Command: "etcdctl snapshot save /var/lib/etcd/before-repair.db"},
+	return []report.Step{
+		saveSnapshot,
 		{Text: stop},
-		{Text: "Delete what is not needed and needs no update first: events, finished objects, custom resources without finalizers. Namespaces will not go while the alarm is set."},
-		recipe.Compact(),
-		{Text: "Defragment member by member, the leader last, and wait for endpoint status after each, also after a client timeout.", Command: "etcdctl --command-timeout=10m defrag"},
+		{Text: "Delete unneeded events, finished objects and custom resources without finalizers. Namespaces cannot be deleted while the alarm is set."},
+		defragment, disarm,
+		{Text: "Raise --quota-backend-bytes only if the data still does not fit. Use the same value on every member, at most 8 GiB."},
 	}
-	return append(append(steps, recipe.ClearAlarms()...),
-		report.Step{Text: "Check that the alarm list is empty and that a write works; then delete namespaces and the rest, and compact and defragment again if needed."},
-		report.Step{Text: "Only then consider a larger --quota-backend-bytes (at most 8 GiB), the same in kubeadm-config and in every etcd manifest."})
 }
+
+var (
+	saveSnapshot = report.Step{Text: "Save a snapshot from a running member and copy it to another machine."}
+	defragment   = report.Step{Text: "Compact etcd to the current revision. Then defragment one member at a time, the leader last."}
+	// Disarming clears a CORRUPT alarm too, and with it the only sign that members differ.
+	disarm = look.Etcdctl("List the alarms. If one is CORRUPT, stop here and rebuild that member. Otherwise disarm them (etcdctl alarm disarm).", look.Alarms)
+)
 
 // size writes bytes for people.
 func size(n int64) string { return bundle.FormatBytes(n) }

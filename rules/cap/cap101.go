@@ -17,7 +17,6 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -28,7 +27,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "etcd is full and refuses every write (NOSPACE alarm)",
 		Why: "Under the alarm etcd refuses puts, transactions with puts and lease grants; reads and pure deletes pass. kube-apiserver cannot compact " +
 			"either, because its compactor writes a key first, so nothing heals by itself. Disarming before space is made brings the alarm back at the next write.",
-		Fix:   "In this order: snapshot, stop the writer, delete what needs no update, compact, defragment each member, list alarms, disarm.",
+		Fix:   "Save a snapshot and stop the client that fills etcd. Delete what is not needed, compact, and defragment each member. Disarm the alarm last.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/maintenance/#space-quota", "https://github.com/kubernetes/kubernetes/issues/94029"},
 		Since: "v0.1",
 	},
@@ -174,10 +173,11 @@ func reportNospace(p *analyze.Pass, m member, ms []member, a etcdstore.Alarm) {
 	}
 	if o := roomier(ms, m); o != nil {
 		f.Message += fmt.Sprintf("; the quota of %s is %s: it would hold the database", o.node.Name, o.quota)
-		f.Fix = append([]report.Step{
-			{Text: "Save a snapshot first, into a mounted path, and copy it off the node.", Command: "etcdctl snapshot save /var/lib/etcd/before-repair.db"},
-			{Text: fmt.Sprintf("Give etcd on %s the quota of the others: --quota-backend-bytes in its manifest. Wait until it is healthy again.", m.node.Name)},
-		}, recipe.ClearAlarms()...)
+		f.Fix = []report.Step{
+			saveSnapshot,
+			{Text: fmt.Sprintf("Set --quota-backend-bytes on %s to the value of the other members. Wait until its etcd is healthy again.", m.node.Name)},
+			disarm,
+		}
 	}
 	if !m.quota.Ref.IsZero() {
 		f.Evidence = append(f.Evidence, analyze.Context(m.quota.Ref, m.quota.Text))

@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -20,7 +21,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The database is close to its quota",
 		Why: "etcd compares the high water mark of its file, free pages included, with the quota. The first write that would cross it raises the NOSPACE alarm " +
 			"on every member, and the cluster stops accepting writes.",
-		Fix:   "With less than half in use: compact and defragment, one member at a time. Otherwise remove what fills it (CAP105) first; raise the quota last, to at most 8 GiB, in kubeadm-config and every manifest.",
+		Fix: "If less than half of the file is in use, compact and defragment one member at a time. Otherwise delete what fills it first (CAP105). " +
+			"Raise the quota last, on every member and to at most 8 GiB.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/maintenance/#space-quota"},
 		Since: "v0.1",
 	},
@@ -69,8 +71,8 @@ func nearQuota(p *analyze.Pass) error {
 		}
 		if 2*m.s.Pages.InUse < m.s.Pages.DBSize {
 			f.Fix = []report.Step{
-				{Text: "Most of the file is free pages: compact, then defragment one member at a time, the leader last.", Command: "etcdctl --command-timeout=10m defrag"},
-				{Text: "Compare the size again before touching the quota."},
+				defragment,
+				look.Etcdctl("Check the size again before you change the quota. Most of the file is free pages.", look.EndpointStatus),
 			}
 		} else {
 			f.Fix = nospaceFix("")

@@ -20,8 +20,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "Most of the database file is empty space, or giving it back stalls etcd",
 		Why: "Compaction frees pages inside the file and never shrinks it, and the quota counts the file. A database that is mostly free pages can raise " +
 			"NOSPACE with almost nothing in it. In use is what the pages hold, counted page by page; etcd does not store its free list. While a member is defragmented it answers nothing, for seconds per gigabyte.",
-		Fix: "Defragment one member at a time, the leader last, in a quiet hour, with a long command timeout; wait for endpoint status after each. Not while what filled " +
-			"the database still writes. On etcd up to 3.5.5 stop the member and use etcdutl defrag: a crash during online defragmentation could make members differ.",
+		Fix: "Stop the client that filled the database. Defragment one member at a time, the leader last, at a quiet time and with a long command timeout. " +
+			"Wait until each member is healthy. On etcd 3.5.5 and older, stop the member and use etcdutl defrag, because a crash during online defragmentation can corrupt it.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/maintenance/#defragmentation"},
 		Since: "v0.1",
 	},

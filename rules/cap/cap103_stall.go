@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -33,8 +34,8 @@ func stalled(p *analyze.Pass) {
 				Message:  fmt.Sprintf("etcd was defragmented, from %s, %s, and answered nothing meanwhile: %s", bundle.FormatTime(start.Time), cmp.Or(took, "its end is not in the log"), what),
 				Evidence: []analyze.Evidence{start.See(), analyze.Context(victim.Ref(), victim.Excerpt())},
 				Fix: []report.Step{
-					{Text: "Nothing is to be repaired: etcd serves again when it is done. See that every member came back.", Command: "etcdctl endpoint status --cluster -w table"},
-					{Text: "Defragment one member at a time, the leader last (etcdctl move-leader first), in a quiet hour. A large database takes as long again: remove what fills it before (CAP105)."},
+					look.Etcdctl("Check that every member is back. A member serves requests again when its defragmentation ends.", look.EndpointStatus),
+					{Text: "Next time, defragment one member at a time, the leader last, at a quiet time. Delete what fills the database first (CAP105)."},
 				},
 			})
 			return

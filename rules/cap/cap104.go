@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -24,8 +25,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "Old revisions are kept: nobody compacts etcd",
 		Why: "kube-apiserver compacts every five minutes and keeps five to ten minutes of history. When it does not, every update stays in the file, " +
 			"and the file grows with the write rate instead of with the number of objects.",
-		Fix: "Find out why the API servers do not compact (all down, NOSPACE, --etcd-compaction-interval=0, their log) and repair that; then compact once by hand. " +
-			"Do not combine a very short etcd auto-compaction with clusters that watch much.",
+		Fix: "Find out why the API servers do not compact. Check that they run, their logs, the NOSPACE alarm and --etcd-compaction-interval. Fix that, then compact once manually. " +
+			"Avoid a very short etcd auto-compaction period in clusters with many watches.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/maintenance/#history-compaction-v3-api-key-value-database"},
 		Since: "v0.1",
 	},
@@ -62,8 +63,10 @@ func compactionEnded(p *analyze.Pass) error {
 		p.Report(analyze.Finding{Node: n, Subject: "compaction", Severity: report.High, Confidence: report.Probable, ObservedAt: last.Time,
 			Message:  fmt.Sprintf("etcd was compacted every %s until %s and not once in the %s since: every old revision is kept", bundle.FormatDuration(rhythm), bundle.FormatTime(last.Time), bundle.FormatDuration(quiet)),
 			Evidence: []analyze.Evidence{last.See()},
-			Fix: []report.Step{{Text: "See whether an API server runs and reaches etcd: it is the API server that compacts, every five minutes (--etcd-compaction-interval)."},
-				{Text: "If the database has grown: compact by hand once, then defragment the members one at a time."}}})
+			Fix: []report.Step{
+				look.Logs("Check that an API server runs and reaches etcd. It normally compacts every five minutes (--etcd-compaction-interval).", component.APIServer),
+				{Text: "If the database has grown, compact it once manually. Then defragment one member at a time."},
+			}})
 	}
 	return nil
 }

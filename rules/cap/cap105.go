@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/objects"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -23,7 +24,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Doc: analyze.Doc{
 		Title: "Which object types fill the database",
 		Why:   "What fills etcd decides what helps: a controller to stop, a history to compact or a type to delete. Counted over every revision that is kept.",
-		Fix:   "Stop what writes the type that leads. Then make room: delete its objects that nobody needs where live bytes lead, compact where history leads, and defragment the members one at a time afterwards. For what writes such objects, see CAP106 to CAP113.",
+		Fix: "Stop the client that writes the largest resource type. Delete unneeded objects if live data takes the space, or compact if history does. " +
+			"Then defragment one member at a time. See CAP106 to CAP113 for the usual writers.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/maintenance/"},
 		Since: "v0.1",
 	},
@@ -115,9 +117,11 @@ func filledBySaid(p *analyze.Pass) error {
 			p.Report(analyze.Finding{Node: n, Subject: "etcd content", Severity: report.Medium, Confidence: report.Probable, ObservedAt: h.Time,
 				Message:  fmt.Sprintf("one list of objects needs an answer of %s, more than can be sent: a type has far too many objects, and whoever lists it fails", size(bytes)),
 				Evidence: []analyze.Evidence{h.See()},
-				Fix: []report.Step{{Text: "Count the objects by type; the API server's log names the list that failed at this time.",
-					Command: "kubectl get --raw /metrics | grep -E '^(apiserver_storage_objects|etcd_object_counts)' | sort -g -k 2 | tail"},
-					{Text: "Stop what creates them, then delete in small portions."}}})
+				Fix: []report.Step{
+					look.Anywhere("Count the objects by type. The API server's log names the list request that failed.",
+						"kubectl get --raw /metrics | grep -E '^(apiserver_storage_objects|etcd_object_counts)' | sort -g -k 2 | tail"),
+					{Text: "Stop the client that creates them. Then delete them in small batches."},
+				}})
 		}
 	}
 	return nil

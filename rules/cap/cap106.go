@@ -25,8 +25,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Doc: analyze.Doc{
 		Title: "Events flood the database",
 		Why:   "Events live one hour by default and are written by everything that fails in a loop. A storm fills etcd, delays other writes and hides the events that matter.",
-		Fix: "Repair what emits the first rows; then delete those events by reason. Lower --event-ttl if it was raised; large clusters can keep events in an etcd of their own " +
-			"(--etcd-servers-overrides).",
+		Fix: "Fix the source of the most frequent events, then delete those events. Lower --event-ttl if it was raised. " +
+			"In a large cluster, consider a separate etcd for events (--etcd-servers-overrides).",
 		Links: []string{"https://kubernetes.io/docs/reference/command-line-tools-reference/kube-apiserver/"},
 		Since: "v0.1",
 	},

@@ -14,7 +14,6 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -165,29 +164,36 @@ func tooLarge(p *analyze.Pass) (looked bool) {
 		}
 		looked = true
 		last := hits[len(hits)-1]
-		p.Report(analyze.Finding{
+		f := analyze.Finding{
 			Node: n, Subject: "requests to etcd", Severity: report.Medium, Confidence: report.Probable, ObservedAt: last.Time,
 			Message:  fmt.Sprintf("an object is larger than can be stored, %s: %s", logs.Seen(hits), said.Words(last)),
 			Evidence: []analyze.Evidence{last.See()},
-			Fix:      tooLargeFix(p, n),
-		})
+			Fix:      shrinkObject,
+		}
+		if limit, ok := loweredLimit(p, n); ok {
+			f.Fix = []report.Step{{Text: "Remove --max-request-bytes to restore etcd's default of 1.5 MiB."}}
+			f.Args.Change = report.Change{Op: report.RemoveFlag, Path: limit.Ref.Origin, Flag: limit.Name}
+		}
+		p.Report(f)
 	}
 	return looked
 }
 
-// tooLargeFix blames the limit when it is below etcd's default, and otherwise the object.
-func tooLargeFix(p *analyze.Pass, n *bundle.Node) []report.Step {
-	if m, err := staticpod.Manifests.Try(p, n); err == nil && m.Component(staticpod.Etcd) != nil {
-		pod := m.Component(staticpod.Etcd)
-		f, _ := pod.Setting("max-request-bytes")
-		if limit, err := strconv.ParseFloat(f.Value, 64); err == nil && limit < 1.5*mib {
-			return recipe.Edit(pod.File().Origin, staticpod.Etcd, "Remove --max-request-bytes to restore etcd's default of 1.5 MiB.", "")
-		}
+// loweredLimit returns the node's --max-request-bytes when it is below etcd's default.
+func loweredLimit(p *analyze.Pass, n *bundle.Node) (staticpod.Flag, bool) {
+	m, err := staticpod.Manifests.Try(p, n)
+	if err != nil || m.Component(staticpod.Etcd) == nil {
+		return staticpod.Flag{}, false
 	}
-	return []report.Step{
-		{Text: "Find the writer: its own log, or the API server's audit log, names the object at this time; policy reports, Helm releases and large ConfigMaps are the usual ones. A Secret or ConfigMap holds 1 MiB, all annotations together 256 KiB, a request to etcd 1.5 MiB."},
-		{Text: "Split the object, or move its content out of the API. Raising --max-request-bytes only postpones it, and makes every member slower."},
-	}
+	f, _ := m.Component(staticpod.Etcd).Setting("max-request-bytes")
+	limit, err := strconv.ParseFloat(f.Value, 64)
+	return f, err == nil && limit < 1.5*mib
+}
+
+var shrinkObject = []report.Step{
+	{Text: "Find the object in the writer's log or in the API server's audit log. Policy reports, Helm releases and large ConfigMaps are the usual ones."},
+	{Text: "Split the object, or move its content out of the API. The limits are 1 MiB for a Secret or ConfigMap, 256 KiB for annotations and 1.5 MiB for a request to etcd."},
+	{Text: "Avoid raising --max-request-bytes, which slows every member."},
 }
 
 // head reads the metadata of a key's newest value.

@@ -23,7 +23,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Doc: analyze.Doc{
 		Title: "Objects that nobody needs were left behind",
 		Why:   "Finished pods and jobs, node leases without a node and pending signing requests are never read again. In numbers they weigh on etcd and on every list.",
-		Fix:   "Set ttlSecondsAfterFinished on Jobs and history limits on CronJobs, check --terminated-pod-gc-threshold and that the controller-manager leads; delete what is left.",
+		Fix: "Set ttlSecondsAfterFinished on Jobs and history limits on CronJobs. Check --terminated-pod-gc-threshold and that kube-controller-manager has a leader. " +
+			"Delete what is left.",
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{

@@ -24,7 +24,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Doc: analyze.Doc{
 		Title: "A few keys are written again and again",
 		Why:   "Every update is a new revision until the next compaction. One controller in a loop can write more than all others together, and wear the disk under etcd, with hardly any live data.",
-		Fix:   "Repair the controller that writes the first rows, or lengthen its resync or lease period.",
+		Fix:   "Fix the controller that writes the most, or lengthen its resync or lease period.",
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{

@@ -21,7 +21,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Doc: analyze.Doc{
 		Title: "etcd holds foreign data, or far too many leases",
 		Why:   "Keys outside the API server's prefix belong to another program that shares the quota, the disk and the risk. Leases cost memory on every member; the API server shares one among a thousand objects.",
-		Fix:   "Move other tenants to an etcd of their own; find the client that grants a lease per key.",
+		Fix:   "Move other applications to a separate etcd. If leases pile up, find the client that grants one lease per key.",
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
@@ -125,7 +125,7 @@ func foreignKeys(p *analyze.Pass, s *objects.Set, t etcdstore.TypeStats) {
 	case ratio(unknown, st.RecBytes) > p.Param("share"):
 		f.Severity = report.Medium
 	case unknown == 0:
-		f.Fix = []report.Step{{Text: "Nothing, when they share this etcd on purpose: they share its quota too, and a restore brings their data back to the same moment."}}
+		f.Fix = []report.Step{{Text: "Check that these applications share etcd on purpose. They also share its quota, and a restore rolls their data back too."}}
 	}
 	p.Report(f)
 }

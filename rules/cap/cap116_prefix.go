@@ -18,7 +18,6 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 // A registry is the objects that API servers wrote under one --etcd-prefix.
@@ -96,7 +95,7 @@ func wrongPrefix(p *analyze.Pass, s *objects.Set) bool {
 		if prefix = strings.TrimSuffix(prefix, "/"); misses(prefix) {
 			wrong = true
 			f := prefixFault(s, n, prefix, data, at)
-			f.Fix = append(recipe.Edit(pod.File().Origin, staticpod.APIServer, fmt.Sprintf("Set --etcd-prefix=%s.", data.prefix), ""), f.Fix[1:]...)
+			f.Args.Change = report.Change{Op: report.SetFlag, Path: pod.File().Origin, Flag: "etcd-prefix", Value: cmp.Or(data.prefix, "/")}
 			p.Report(f)
 		}
 	}

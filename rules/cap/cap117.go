@@ -35,12 +35,6 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:  eachKine(kineNotCompacted),
 })
 
-// compactSQL deletes every row that is not the newest of its key, then the deleted keys.
-// It leaves the last 1000 revisions, as kine does, and moves the compaction mark.
-const compactSQL = "BEGIN; UPDATE kine SET prev_revision = (SELECT max(id) - 1000 FROM kine) WHERE name = 'compact_rev_key'; " +
-	"DELETE FROM kine WHERE name != 'compact_rev_key' AND id <= (SELECT max(id) - 1000 FROM kine) AND (deleted != 0 OR id NOT IN " +
-	"(SELECT max(id) FROM kine WHERE id <= (SELECT max(id) - 1000 FROM kine) GROUP BY name)); COMMIT"
-
 func kineNotCompacted(p *analyze.Pass, d *kinedb.DB) {
 	k := d.Info
 	if k.Revision == 0 && d.Err != nil {
@@ -64,7 +58,7 @@ func kineNotCompacted(p *analyze.Pass, d *kinedb.DB) {
 		Node: d.File.Node, Subject: "kine compaction", Severity: report.Medium, Confidence: report.Probable,
 		Message:  fmt.Sprintf("kine's compaction is %d revisions behind, and the database has grown to %s", behind, size(k.Pages*k.PageSize)),
 		Evidence: []analyze.Evidence{analyze.See(d.AtKey("compact_rev_key", 0), fmt.Sprintf("compacted at revision %d of %d", k.Compacted, k.Revision))},
-		Fix:      offline(sqlite(d, "Delete the superseded rows.", compactSQL), vacuum(d)),
+		Fix:      offline(report.Step{Text: "Delete the superseded and deleted rows of the kine table with sqlite3. Keep the newest row of each key, the last 1000 revisions and compact_rev_key."}, vacuum(d)),
 	}
 	if dated {
 		f.Message += fmt.Sprintf("; it holds %s of history", bundle.FormatDuration(span))

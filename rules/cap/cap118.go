@@ -42,6 +42,6 @@ func kineWAL(p *analyze.Pass, d *kinedb.DB) {
 		Node: d.File.Node, Subject: "kine write-ahead log", Severity: severity,
 		Message:  fmt.Sprintf("The -wal file of the kine database has grown to %s, next to a database file of %s", size(k.WALSize), size(k.Size)),
 		Evidence: []analyze.Evidence{analyze.See(d.WALRef(), fmt.Sprintf("%d bytes", k.WALSize))},
-		Fix:      offline(sqlite(d, "Move the -wal file into the database.", "PRAGMA wal_checkpoint(TRUNCATE)")),
+		Fix:      offline(report.Step{Text: fmt.Sprintf("Open %s with sqlite3 and run PRAGMA wal_checkpoint(TRUNCATE). This moves the -wal file into the database.", d.File.Origin)}),
 	})
 }

@@ -1,11 +1,12 @@
 package cap
 
 import (
+	"fmt"
+
 	"coldplane/analyze"
 	"coldplane/bundle"
 	"coldplane/internal/kinedb"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 // eachKine makes a rule of a check of one kine database.
@@ -42,11 +43,6 @@ func offline(steps ...report.Step) []report.Step {
 	return append(append(first, steps...), report.Step{Text: "Start the server again."})
 }
 
-// sqlite is a step that runs SQL on the database.
-func sqlite(d *kinedb.DB, text, sql string) report.Step {
-	return report.Step{Text: text, Command: "sqlite3 " + recipe.Quote(d.File.Origin) + ` "` + sql + `"`}
-}
-
 func vacuum(d *kinedb.DB) report.Step {
-	return sqlite(d, "Shrink the file. This needs free disk space of twice the data that remains.", "VACUUM")
+	return report.Step{Text: fmt.Sprintf("Open %s with sqlite3 and run VACUUM. This needs free disk space of twice the data that remains.", d.File.Origin)}
 }

@@ -25,8 +25,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "etcd accepts writes only while a majority of its voting members is up. Learners do not vote, and records of members that are " +
 			"gone may count although nothing runs there. With two voters, or with one of three down, the next loss stops the cluster; a fourth " +
 			"voter adds no tolerance to three. A member that nothing was collected of is not known to be dead: the range says what follows in either case.",
-		Fix: "When a machine of a lost member can come back, bring it back and do nothing else. When a majority is gone for good, save a snapshot or a copy of " +
-			"the survivor with the highest index and restore from it as a single member, then join the others anew. With an even number of voters add one or remove one.",
+		Fix: "Bring the machines of the lost members back if you can. If a majority is gone for good, back up the survivor with the highest raft index. " +
+			"Restore it as a single member, then join the others again. With an even number of voters, add or remove one.",
 		Links: []string{"https://etcd.io/docs/v3.6/faq/", "https://etcd.io/docs/v3.6/op-guide/failures/"},
 		Since: "v0.1",
 	},
@@ -160,7 +160,7 @@ func quorumOf(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 	f.Evidence[0].Role = report.RoleSubject
 	f.Fix = quorumFix(f.Severity, s, names)
 	if best < 0 && s.Alive == 1 && len(p.Nodes()) == 1 && !slices.ContainsFunc(silent, (*quorum.Member).Asked) { // a member that is cut off sees the same as the last one left
-		f.Fix = append([]report.Step{{Text: fmt.Sprintf("Only this node was looked at: ask %s from another machine first. If they have a leader, this node alone is cut off, and nothing is to be restored.", list(names))}}, f.Fix...)
+		f.Fix = append([]report.Step{{Text: fmt.Sprintf("Query %s from another machine first. If they have a leader, only this node is cut off. Do not restore in that case.", list(names))}}, f.Fix...)
 	}
 	p.Report(f)
 }
@@ -239,37 +239,35 @@ func arithmetic(c *quorum.Cluster, s quorum.Sum) string {
 	return b.String()
 }
 
-const lastWords = `crictl ps -a --name '^etcd$'; crictl logs --tail 50 "$(crictl ps -aq --name '^etcd$' | head -n 1)"`
-
 func quorumFix(sev report.Severity, s quorum.Sum, silent []string) []report.Step {
 	switch {
 	case sev == report.Critical:
 		return []report.Step{
-			{Text: fmt.Sprintf("Bring back %s, the machine or only its etcd, until %d of %d members run; then nothing else is needed.", list(silent), s.Quorum, s.Voters)},
-			{Text: "Before anything that cannot be undone, copy the data directory of every member that still has one to another machine."},
-			{Text: "Only when a majority is gone for good: restore the survivor with the highest index as a single member and join the others anew. Do not run member remove without quorum, and use --force-new-cluster only when no restore is possible."},
+			{Text: fmt.Sprintf("Bring back %s until %d of %d members run. Nothing else is needed then.", list(silent), s.Quorum, s.Voters)},
+			copyData, lastResort,
 		}
 	case sev == report.High && len(silent) > 0:
 		return []report.Step{
-			{Text: fmt.Sprintf("Repair %s before any maintenance of another member: no restart, no upgrade, no reboot until then.", list(silent))},
-			{Text: "Save a snapshot from a running member, into a directory of the host, and move it off the node.", Command: "etcdctl snapshot save /var/lib/etcd/rescue.db"},
-			{Text: "If its machine is gone for good: member remove first, then join a replacement."},
+			{Text: fmt.Sprintf("Repair %s first. Do not restart, upgrade or reboot another member until then.", list(silent))},
+			saveSnapshot,
+			{Text: "If the machine is gone for good, remove its member before you join a replacement."},
 		}
 	case sev == report.High && s.Voters == 1:
 		return []report.Step{
-			{Text: "See on its machine whether etcd runs, and what it said last.", Command: lastWords},
-			{Text: "Copy its data directory to another machine before anything that cannot be undone: it is the only one."},
+			etcdRuns, etcdLog,
+			{Text: "Copy the data directory to another machine before any irreversible step. It is the only copy."},
 		}
 	case sev == report.High && s.Alive < s.Quorum:
 		return []report.Step{
-			{Text: "See first whether these machines are up and reach each other: power, console, network, operating system. Nothing inside Kubernetes helps before."},
-			{Text: "On each one that is up, see whether etcd runs, and what it said last.", Command: lastWords},
-			{Text: fmt.Sprintf("Bring machines back until %d of %d members run; then nothing else is needed. Copy the data directory of every member before anything that cannot be undone.", s.Quorum, s.Voters)},
+			{Text: "Check that these machines are up and reach each other: power, console, network and operating system."},
+			etcdRuns, etcdLog,
+			{Text: fmt.Sprintf("Bring machines back until %d of %d members run. Nothing else is needed then.", s.Quorum, s.Voters)},
+			copyData,
 		}
 	case s.Voters%2 == 0:
-		return []report.Step{{Text: "Add a control-plane node, or remove one after the other members are seen healthy: an odd number of voters tolerates as much with less to fail."}}
+		return []report.Step{{Text: "Add a control-plane node, or remove one while all other members are healthy. An even number of voters adds no fault tolerance."}}
 	case s.Voters == 1:
-		return []report.Step{{Text: "One member tolerates no loss: keep snapshots off the node, or join two more control-plane nodes."}}
+		return []report.Step{{Text: "Keep snapshots off the node, or join two more control-plane nodes. One member has no fault tolerance."}}
 	}
 	return []report.Step{{Text: "Nothing to do. Restart or upgrade one member at a time and wait until it is healthy again."}}
 }

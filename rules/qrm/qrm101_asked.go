@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/etcdctl"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
+	"coldplane/internal/look"
 	"coldplane/report"
 )
 
@@ -53,8 +54,8 @@ func answers(p *analyze.Pass) bool {
 	if len(order) == 1 && len(silent) == 1 && strings.Contains(last[order[0]].Error, "connection refused") {
 		f.Subject, f.Message = "etcd", "nothing listens at etcd's client port "+order[0]+": etcd does not run there, and without it the API server does not either"
 		f.Fix = []report.Step{
-			{Text: "See whether etcd's container or service is there, and read why it ended.", Command: "crictl ps -a --name etcd; crictl logs $(crictl ps -a --name etcd -q | head -1) 2>&1 | tail -30; journalctl -u 'etcd*' -n 50 --no-pager"},
-			{Text: "Then ask the other members: two of three that run are enough for the cluster.", Command: "etcdctl endpoint health --cluster"},
+			etcdRuns, etcdLog,
+			look.Etcdctl("Check the other members. The cluster works while a majority runs.", look.EndpointHealth),
 		}
 		p.Report(f)
 		return true
@@ -73,8 +74,8 @@ func answers(p *analyze.Pass) bool {
 		f.Severity = report.Medium
 	}
 	f.Fix = []report.Step{
-		{Text: "See first whether the machines of " + strings.Join(silent, ", ") + " answer: power, network, the ports 2379 and 2380; then why etcd does not run there."},
-		{Text: "List the members, to know how many vote.", Command: "etcdctl member list -w table"},
+		{Text: fmt.Sprintf("Check power, network and ports 2379 and 2380 on the machines of %s. Then find out why etcd does not run there.", strings.Join(silent, ", "))},
+		look.Etcdctl("List the members to see how many vote.", look.Members),
 	}
 	p.Report(f)
 	return true

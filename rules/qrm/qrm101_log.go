@@ -125,9 +125,8 @@ func farAhead(n *bundle.Node, l *logs.Node) *analyze.Finding {
 // bringBack is what to do for a member without a majority.
 func bringBack() []report.Step {
 	return []report.Step{
-		{Text: "Look at the machines of the other members first: power, network, port 2380. Two of three that answer are enough, and then nothing else is needed."},
-		{Text: "Before anything that cannot be undone, copy this member's data directory to another machine."},
-		{Text: "Only when a majority is gone for good: restore this data as a single member and join the others anew. Do not run member remove without quorum."},
+		{Text: "Check power, network and port 2380 on the machines of the other members. Nothing else is needed once a majority responds."},
+		copyData, lastResort,
 	}
 }
 
@@ -151,8 +150,8 @@ func noLeader(p *analyze.Pass) *analyze.Finding {
 			Message:  fmt.Sprintf("the API server on %s was told %s, first %s, that etcd has no leader: nothing can be written", nodeLabel(n), logs.Seen(hits), bundle.FormatTime(hits[0].Time)),
 			Evidence: []analyze.Evidence{last.See()},
 			Fix: []report.Step{
-				{Text: "See which etcd members run and can reach each other; collect their logs.", Command: "crictl ps -a --name etcd; crictl logs $(crictl ps -a --name etcd -q | head -1)"},
-				{Text: "Bring back machines until a majority of the members runs; do nothing that cannot be undone before that."},
+				etcdRuns, etcdLog,
+				{Text: "Bring machines back until a majority of the members runs. Do nothing irreversible before that."},
 			}}
 	}
 	return nil

@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -25,7 +26,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "An etcd member never started, or a learner was never promoted",
 		Why: "A voter that was added and never started counts against the quorum from the moment it was added. A learner does not vote, so the cluster tolerates " +
 			"less than its size suggests, and etcd allows only one: the next control-plane node cannot join while it is there. kubeadm tries for two minutes to promote its learner and then gives up.",
-		Fix: "If the machine is to become a member, repair its etcd first (peer port 2380 reachable both ways, clock, disk), then promote it. If it is not coming, remove the member by its id.",
+		Fix: "If the machine should become a member, fix its etcd first. Check port 2380 in both directions, the clock and the disk. Then promote the member. " +
+			"Otherwise remove it by its ID.",
 		Links: []string{"https://github.com/kubernetes/kubeadm/issues/2997", "https://github.com/kubernetes/kubeadm/issues/3269",
 			"https://etcd.io/docs/v3.6/learning/design-learner/"},
 		Since: "v0.1",
@@ -44,16 +46,16 @@ var _ = Rules.Add(&analyze.Rule{
 		said.Line{Open: true, IDs: []string{"kubeadm-etcd-status-failed"}, Until: []string{"kubeadm-wait-succeeded"}, Subject: "an etcd member", Severity: report.High,
 			Says: "a member that was just added does not answer, and the join waits for it",
 			Fix: []report.Step{
-				{Text: "Look at etcd on the new node first: whether its container runs, what its log says, and whether the address it was added with is the right one of its machine."},
-				{Text: "See on an old member that it counts as a voter already; while it does not run, remove it before anything else fails.", Command: "etcdctl member list -w table"},
+				look.Logs("Read etcd's log on the new node. Check that the member was added with that machine's address.", component.Etcd),
+				look.Etcdctl("Check on an old member whether the new one is already a voter. If it is and does not start, remove it before another member fails.", look.Members),
 			}},
 		said.Line{Open: true, IDs: []string{"still-a-learner"}, Lasting: 5 * time.Minute, Past: 10 * time.Minute, Subject: "an etcd learner", Severity: report.High,
 			Says: "this server waits to be promoted, and its control plane with it"},
 		said.Line{IDs: []string{"cluster-info-unavailable"}, Until: []string{"etcd-serving"}, Subject: "an etcd member", Severity: report.High,
 			Says: "etcd here has no data, is to join a cluster, and reaches no member of it",
 			Fix: []report.Step{
-				{Text: "See on the machines its --initial-cluster names whether etcd runs, and that port 2380 is open from here to them."},
-				{Text: "If none of them has data either, the cluster is gone: restore a snapshot. Never start one with --initial-cluster-state=new beside members that have data."},
+				{Text: "Check that etcd runs on the machines in --initial-cluster. Check that this node reaches them on port 2380."},
+				{Text: "If none of them has data, restore a snapshot. Never start a member with --initial-cluster-state=new while others have data."},
 			}},
 		said.Line{Open: true, IDs: []string{"rke-member-add-failed"}, Subject: "an etcd member", Severity: report.High,
 			Says: "an installer gave up waiting for a new etcd member"},
@@ -119,7 +121,8 @@ func joining(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Membe
 	e[0].Role = report.RoleSubject
 	p.Report(analyze.Finding{Subject: subject(v, c, "etcd member "+quorum.ID(m.ID)), Severity: sev, Confidence: report.Possible, Evidence: e, ObservedAt: at,
 		Message: fmt.Sprintf("%s was added at %s, just before the evidence was taken, and is %s: its join may still be going on", m.Label(), bundle.FormatTime(at), what),
-		Fix:     []report.Step{{Text: "Look again in two minutes; kubeadm promotes its learner within that time.", Command: "etcdctl member list"}}})
+		Args:    named(m.ID, m.Name),
+		Fix:     []report.Step{look.Etcdctl("Check the member list again in two minutes. A join normally finishes within that time.", look.Members)}})
 	return true
 }
 
@@ -217,10 +220,11 @@ func learner(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Membe
 	if len(m.PeerURLs) > 0 {
 		host = quorum.Host(m.PeerURLs[0])
 	}
+	f.Args = named(m.ID, m.Name)
 	f.Fix = []report.Step{
-		{Text: fmt.Sprintf("See whether a join is still going on; kubeadm promotes within two minutes. If not, check etcd on %s and that 2380 is open between it and every member, in both directions.", host)},
-		{Text: "When it has caught up, promote it.", Command: "etcdctl member promote " + quorum.ID(m.ID)},
-		{Text: "If the machine will not become a member, remove it before any other join.", Command: "etcdctl member remove " + quorum.ID(m.ID)},
+		look.Etcdctl("Check whether a join is still in progress. It normally finishes within two minutes.", look.Members),
+		{Text: fmt.Sprintf("Check etcd on %s. Port 2380 must be open between it and every member, in both directions.", host)},
+		{Text: fmt.Sprintf("Promote member %s when it has caught up (etcdctl member promote). If the machine will not become a member, remove it before any other join.", quorum.ID(m.ID))},
 	}
 	p.Report(f)
 }
@@ -250,10 +254,10 @@ func unstartedVoter(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quoru
 	p.Report(analyze.Finding{
 		Subject: subject(v, c, "etcd member "+quorum.ID(m.ID)), Severity: report.High,
 		Message:  msg,
-		Evidence: e,
+		Evidence: e, Args: idOf(m.ID),
 		Fix: []report.Step{
-			{Text: "If its machine is to be a member, start etcd there with --initial-cluster-state=existing and the member list of the cluster."},
-			{Text: "If it is not coming, remove it before anything else fails.", Command: "etcdctl member remove " + quorum.ID(m.ID)},
+			{Text: "If the machine should be a member, start etcd there with --initial-cluster-state=existing and the cluster's member list."},
+			{Text: fmt.Sprintf("Otherwise remove member %s before another member fails (etcdctl member remove).", quorum.ID(m.ID))},
 		},
 	})
 }

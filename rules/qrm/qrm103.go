@@ -14,9 +14,9 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -28,7 +28,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A listed etcd member is gone, or a removed one still starts",
 		Why: "A member whose machine was wiped or removed without `member remove` still counts in the quorum, and every join checks its health and fails. " +
 			"etcd refuses two members at one peer address, so a second record there belongs to a member that is gone; etcd 3.5.0, and 3.6 after an upgrade, bring such records back to life.",
-		Fix:   "Remove the stale member by its id, before anything is added, from a member that has quorum; then join the machine anew.",
+		Fix:   "Remove the stale member by its ID while the others have quorum. Do this before you add a member. Then join the machine again.",
 		Links: []string{"https://github.com/kubernetes/kubernetes/issues/81071", "https://github.com/etcd-io/etcd/issues/13196", "https://etcd.io/docs/v3.6/faq/"},
 		Since: "v0.1",
 	},
@@ -40,21 +40,24 @@ var _ = Rules.Add(&analyze.Rule{
 		said.Line{IDs: []string{"peer-urls-exist"}, Subject: "an etcd member", Severity: report.High,
 			Says: "a join stops because etcd lists this machine already, from an earlier attempt",
 			Fix: []report.Step{
-				{Text: "On a healthy control-plane node find the row with this machine's address, and remove it unless its etcd runs.", Command: "etcdctl member list -w table && etcdctl member remove ID"},
-				{Text: "On this machine clean up what the attempt left, and join again.", Command: "kubeadm reset"},
+				look.Etcdctl("On a healthy control-plane node, find the member with this machine's address. Remove it unless its etcd runs.", look.Members),
+				{Text: "Clean up what the failed attempt left on this machine, then join again."},
 			}},
 		said.Line{IDs: []string{"duplicate-node-name"}, Until: []string{"member-published", "etcd-serving"}, Subject: "an etcd member", Severity: report.High,
 			Says: "the cluster still lists a member of this server's name, and this server has lost its data or its name is taken",
-			Fix: append([]report.Step{{Text: "If this machine was a member before, delete its Node on a healthy server, and the member goes with it (kubectl delete node); if another machine has the name, give this one a name of its own.", Command: "kubectl get nodes -o wide"}},
-				recipe.Rejoin()...)},
+			Fix: []report.Step{
+				look.Anywhere("Check whether another machine has this node name. If so, give this one a unique name.", "kubectl get nodes -o wide"),
+				{Text: "If this machine was a member before, delete its Node on a healthy server (kubectl delete node). That also removes the etcd member."},
+				rejoin,
+			}},
 		disagree(said.Line{IDs: []string{"stream-id-mismatch"}}),
 		// A member that starts or stops knows its peers later, or no longer, than they know it.
 		disagree(said.Line{IDs: []string{"unknown-remote-peer"}, Run: 10 * time.Second}),
 		said.Line{IDs: []string{"peer-urls-invalid", "member-count-unequal"}, Subject: "etcd members", Severity: report.Medium,
 			Says: "the members etcd lists are not those it was started with",
 			Fix: []report.Step{
-				{Text: "Compare the member list with --initial-cluster of the member that does not start: it must name every listed member, each with its name and peer URL, and itself with the URL it was added with.", Command: "etcdctl member list -w table"},
-				{Text: "A record without a name is a member that was added and never started. If it stems from an attempt that was given up, remove it by its id, then add the member anew."},
+				look.Etcdctl("Compare the member list with --initial-cluster of the member that does not start. The flag must list every member with its name and peer URL.", look.Members),
+				{Text: "Look for a member without a name, which was added and never started. If an abandoned join left it, remove it and add the member again."},
 				{Text: "Start the new member with --initial-cluster-state=existing and an empty data directory."},
 			}},
 	),
@@ -64,8 +67,10 @@ func disagree(l said.Line) said.Line {
 	l.Until, l.Subject, l.Severity = []string{"member-permanently-removed"}, "etcd members", report.Medium
 	l.Says = "members disagree on who lives at an address: one was removed or added anew, and some still know the old one"
 	l.Fix = []report.Step{
-		{Text: "Compare the member lists of all members, and each member's own id with the one listed at its address.", Command: "etcdctl member list -w table; etcdctl endpoint status --cluster -w table"},
-		{Text: "The machine whose id is not listed has the data of a member that does not exist any more: stop its etcd, move the whole data directory away, and join it anew. Do not delete parts of the directory."},
+		look.Etcdctl("Compare the member lists of all members.", look.Members),
+		look.Etcdctl("Compare each member's own ID with the ID listed for its address.", look.EndpointStatus),
+		{Text: "Stop etcd on the machine whose ID is not listed. Do not delete single files from its data directory."},
+		rejoin,
 	}
 	return l
 }
@@ -128,10 +133,12 @@ func removed(p *analyze.Pass) (told bool) {
 			Node: n, Subject: "etcd of a removed member", Severity: report.High, Confidence: report.Probable, ObservedAt: h.Time,
 			Message:  "etcd here was removed from the cluster and ends at every start: the data directory belongs to a member that does not exist any more",
 			Evidence: []analyze.Evidence{h.See()},
-			Fix: append([]report.Step{
-				{Text: "See on a healthy member that this node is not listed, and that the others have quorum.", Command: "etcdctl member list -w table"},
-				{Text: "Stop etcd on this node: move etcd.yaml out of the manifest directory. Its old data cannot be used again; join the node anew."},
-			}, recipe.Rejoin()...),
+			Args:     report.Args{Member: n.Name},
+			Fix: []report.Step{
+				look.Etcdctl("Check on a healthy member that this node is not listed and that the others have quorum.", look.Members),
+				{Text: "Stop etcd on this node. Its old data cannot be used again."},
+				rejoin,
+			},
 		})
 	}
 	return told
@@ -175,15 +182,17 @@ func twins(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 		if unsure {
 			f.Message = fmt.Sprintf("%s is listed under %d ids at %s: %s and %s; only one of them can be there, and nothing here says which; %d members are listed in all",
 				who, len(dead)+1, live.PeerURLs[0], quorum.ID(id), list(dead), len(c.Members))
-			f.Fix = append(f.Fix, report.Step{Text: "Ask etcd on that machine for its own id. Remove every other id at this address, never that one.",
-				Command: "etcdctl endpoint status --cluster -w table"})
+			f.Fix = append(f.Fix, look.Etcdctl("Find the ID of the etcd that runs on that machine. Keep that member and remove every other ID at this address.", look.EndpointStatus))
 			dead = nil
 		}
+		if len(dead) == 1 {
+			f.Args.MemberID = dead[0]
+		}
 		for _, d := range dead {
-			f.Fix = append(f.Fix, report.Step{Text: "Remove the stale record " + d + ".", Command: "etcdctl member remove " + d})
+			f.Fix = append(f.Fix, report.Step{Text: fmt.Sprintf("Remove the stale member %s (etcdctl member remove).", d)})
 		}
 		if c.V2Decides {
-			f.Fix = append([]report.Step{{Text: "Do not upgrade to etcd 3.6 before this is gone: 3.6 would count these records as voters. Update every member to the newest 3.5 patch first, which repairs the list by itself from 3.5.26 on."}}, f.Fix...)
+			f.Fix = append([]report.Step{{Text: "Do not upgrade to etcd 3.6 yet, because it would count the stale members as voters. Update every member to the latest 3.5 patch first. From 3.5.26 on, etcd repairs the list by itself."}}, f.Fix...)
 		}
 		p.Report(f)
 	}
@@ -211,9 +220,9 @@ func outvoted(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 	f.Message = fmt.Sprintf("%d members are listed and %d answer, yet these have a quorum: at least %d of %s are records of members that are gone",
 		len(c.Members), len(c.Members)-len(names), c.Surplus, list(names))
 	f.Fix = []report.Step{
-		{Text: "Find out which of these machines still exist. Do not restore and do not force a new cluster: etcd works."},
-		{Text: "Update every member to the newest patch of its minor release, one at a time: etcd 3.5.0 and 3.6.0 bring members back that were removed, and cannot remove them."},
-		{Text: "Remove each record whose machine is gone, from a healthy member.", Command: "etcdctl member remove ID"},
+		look.Etcdctl("Find out which of the listed machines still exist. Do not restore or force a new cluster, because etcd works.", look.Members),
+		{Text: "Update every member to the latest patch of its minor release, one at a time. Versions 3.5.0 and 3.6.0 bring removed members back and cannot remove them."},
+		{Text: "Remove each member whose machine is gone (etcdctl member remove)."},
 	}
 	p.Report(f)
 }
@@ -232,11 +241,17 @@ func unreached(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 	f.Message = fmt.Sprintf("%d members are listed and %d answer, yet etcd has a majority: %s live and could not be reached from where etcdctl ran, or are gone and still listed",
 		len(c.Members), len(c.Members)-len(c.Unreached), list(names))
 	f.Fix = []report.Step{
-		{Text: "See on each of these machines whether etcd runs. Do not restore and do not force a new cluster: etcd works.", Command: "crictl ps --name '^etcd$'"},
-		{Text: "Where it runs, open port 2379 between the control-plane nodes and leave the member as it is: the quorum needs it."},
-		{Text: "Only if the machine itself is gone for good, remove its record from a healthy member.", Command: "etcdctl member remove ID"},
+		look.Status("Check whether etcd runs on each of these machines. Do not restore or force a new cluster, because etcd works.", component.Etcd),
+		{Text: "Where it runs, open port 2379 between the control-plane nodes. Keep the member, because the quorum needs it."},
+		{Text: "Remove a member only if its machine is gone for good (etcdctl member remove)."},
 	}
 	p.Report(f)
+}
+
+var othersHealthy = look.Etcdctl("Check that the other members are healthy and have quorum without this one.", look.EndpointHealth)
+
+func removeMember(m *quorum.Member) report.Step {
+	return report.Step{Text: fmt.Sprintf("Remove the old member %s before you add a replacement (etcdctl member remove).", m.Label())}
 }
 
 func learners(c *quorum.Cluster) int {
@@ -298,19 +313,12 @@ func severityOf(c *quorum.Cluster) report.Severity {
 func rejoining(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Member, h logs.At) {
 	e := append(claims(m), analyze.Context(h.Ref(), h.Excerpt()))
 	e[0].Role = report.RoleSubject
-	others := "see first that the other " + plural(len(c.Voters())-1, "voter") + " have quorum"
-	if s := c.Sum(); s.Alive > (s.Voters-1)/2 {
-		others = "the other " + plural(s.Voters-1, "voter") + " keep quorum"
-	}
 	p.Report(analyze.Finding{
 		Subject: subject(v, c, "etcd member "+m.Key()), Severity: severityOf(c), Confidence: report.Probable,
 		Message: fmt.Sprintf("%s is still registered while its machine is joining anew: kubeadm checks the old member at %s and nothing runs there", m.Label(),
 			list(m.ClientURLs)),
-		Evidence: e,
-		Fix: append([]report.Step{
-			{Text: "Remove the old member from a healthy one; " + others + ".", Command: m.RemoveCommand()},
-			{Text: "Check that the list no longer holds it.", Command: "etcdctl member list -w table"},
-		}, recipe.Rejoin()...),
+		Evidence: e, Args: idOf(m.ID),
+		Fix: []report.Step{othersHealthy, removeMember(m), rejoin},
 	})
 }
 
@@ -340,9 +348,10 @@ func withoutNode(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.M
 	f.Evidence = append(claims(m), proofs(m)...)
 	f.Evidence = append(f.Evidence, analyze.Context(nodes.Ref, fmt.Sprintf("%s: %s", plural(len(nodes.List), "Node object"), list(nodes.Names()))))
 	f.Evidence[0].Role = report.RoleSubject
+	f.Args = idOf(m.ID)
 	f.Fix = []report.Step{
-		{Text: "Make sure that the machine is gone for good and that the other members have quorum without it."},
-		{Text: "Remove the member before adding a replacement.", Command: m.RemoveCommand()},
+		{Text: "Make sure that the machine is gone for good."},
+		othersHealthy, removeMember(m),
 	}
 	p.Report(f)
 	return true
@@ -380,9 +389,10 @@ func inTheWay(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Memb
 				Subject: subject(v, c, "etcd member "+m.Key()), Severity: report.Medium, Confidence: report.Probable, ObservedAt: h.Time,
 				Message:  fmt.Sprintf("%s does not answer, and kubeadm refuses to go on while it is listed: if its machine was deleted, its record was left behind", m.Label()),
 				Evidence: append([]analyze.Evidence{h.See()}, claims(m)...),
+				Args:     idOf(m.ID),
 				Fix: []report.Step{
-					{Text: fmt.Sprintf("If %s still exists, bring its etcd back; nothing else is needed.", m.Label())},
-					{Text: "If it is gone for good, remove the member from a healthy one, then join again.", Command: m.RemoveCommand()},
+					{Text: fmt.Sprintf("If %s still exists, start its etcd again. Nothing else is needed then.", m.Label())},
+					{Text: "If it is gone for good, remove its member (etcdctl member remove). Then repeat the join."},
 				},
 			})
 			return

@@ -25,8 +25,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "etcd changes its leader again and again",
 		Why: "Every change of leader stops writes for about a second and ends requests that were under way; controller-manager and scheduler may lose " +
 			"their leases and restart. Healthy members keep one leader for weeks. The cause is almost always a slow disk or the network under one member.",
-		Fix: "Look at what stands right before each change: slow syncs or late heartbeats mean the disk or CPU of the old leader (QRM106), broken " +
-			"streams mean the network (QRM107). Change election timeouts only when neither can be cured.",
+		Fix: "Check what precedes each leader change. Slow syncs or late heartbeats point to the old leader's disk or CPU (QRM106). Broken streams point to the network (QRM107). " +
+			"Change the election timeout only if neither can be fixed.",
 		Links: []string{"https://etcd.io/docs/v3.6/tuning/", "https://github.com/etcd-io/etcd/issues/13169"},
 		Since: "v0.1",
 	},

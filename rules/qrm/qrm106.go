@@ -13,6 +13,7 @@ import (
 	"coldplane/analyze/metrics"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -26,8 +27,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The disk under etcd is too slow",
 		Why: "etcd answers a write only after it is on the disk of a majority. When syncing takes seconds, the leader misses its heartbeats, " +
 			"elections follow, requests time out and controllers lose their leases, although nothing in Kubernetes is wrong.",
-		Fix: "Find what else writes to that device; put etcd's data directory on a local SSD of its own; raise its I/O priority until then. Measure with fio " +
-			"(--fdatasync=1 --bs=2300): the 99th percentile of a sync should stay below 10 ms.",
+		Fix: "Find what else writes to that device. Move etcd's data directory to a dedicated local SSD. Until then, raise etcd's I/O priority. " +
+			"Measure with fio (--fdatasync=1 --bs=2300). The 99th percentile of a sync should stay below 10 ms.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/hardware/", "https://github.com/kubernetes/kubernetes/issues/88111"},
 		Since: "v0.1",
 	},
@@ -57,8 +58,8 @@ func sqlSlow(l said.Line) said.Line {
 	l.IDs, l.Subject, l.Severity = []string{"sql-database-locked"}, "the SQL database", report.Medium
 	l.Says = "the SQL database that stands in for etcd does not keep up, and leases are lost"
 	l.Fix = []report.Step{
-		{Text: "See how large the database is and what else uses its disk: an SD card or a shared volume is too slow, and a database that was never compacted makes every query slow.", Command: "ls -lh /var/lib/rancher/k3s/server/db/; iostat -x 1 5"},
-		{Text: "Put it on a local SSD; for more than one server, or many writes, move to embedded etcd (k3s server --cluster-init)."},
+		look.Host("Check the size of the database and the load on its disk. An SD card or a shared volume is too slow. A database that was never compacted slows every query.", "iostat -x 1 5"),
+		{Text: "Move the database to a local SSD. For several servers or many writes, switch to embedded etcd (--cluster-init on k3s)."},
 	}
 	return l
 }

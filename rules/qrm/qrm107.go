@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -26,8 +27,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "An etcd member cannot reach its peers",
 		Why: "Members that cannot reach each other do not vote for each other. A member cut off from the majority serves no writes and no consistent " +
 			"reads; when too few remain connected, the whole cluster stops.",
-		Fix: "Check both directions between the two hosts on port 2380 (firewall, routes, MTU), and whether the other member runs at all. An error about " +
-			"certificates is QRM108.",
+		Fix:   "Check that the other member runs. Check port 2380 between the two hosts in both directions: firewall, routes and MTU. For certificate errors, see QRM108.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/failures/"},
 		Since: "v0.1",
 	},
@@ -104,8 +104,8 @@ func peerLost(p *analyze.Pass) error {
 				why = reason.PeerSilent
 				msg += "; it is silent to all that could be asked: look first whether its machine and its etcd run at all"
 				fix = []report.Step{
-					{Text: "See first whether that machine is up: power, console, network, operating system; then whether its etcd runs.", Command: "crictl ps -a --name '^etcd$'"},
-					{Text: "Where both run, check port 2380 between the two hosts in both directions: firewall, routes, MTU."},
+					look.Status("Check that the peer's machine is up and that its etcd runs.", component.Etcd),
+					{Text: "If it runs, check port 2380 between the two hosts in both directions: firewall, routes and MTU."},
 				}
 			}
 			ev := []analyze.Evidence{at.See()}

@@ -12,9 +12,10 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/quorum"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
+	"coldplane/internal/shell"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 // stillDialing is how long a log may go on after a failed dial that is still being retried.
@@ -53,7 +54,7 @@ func clientPortUnreachable(p *analyze.Pass, n *logs.Node) {
 			Evidence: []analyze.Evidence{last.See()},
 			Fix: []report.Step{
 				{Text: fmt.Sprintf("Check that %s is up. Allow TCP ports 2379 and 2380 between all servers, in host firewalls and security groups.", host)},
-				{Text: "Test the port from this node.", Command: "nc -vz " + recipe.Quote(host) + " 2379"},
+				look.Host("Test the port from this node.", "nc -vz "+shell.Quote(host)+" 2379"),
 			},
 		}
 		tunnel, ok := n.Last(0, "server-tunnel-connected")

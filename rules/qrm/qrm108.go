@@ -30,8 +30,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "TLS connections between etcd members, or from the API server, are refused",
 		Why: "A member whose certificate the others do not accept is as good as down, and an API server etcd does not accept serves nothing. Running " +
 			"connections outlive the certificate: the fault shows at the first reconnect. The text of the refusing side and that of the refused side differ.",
-		Fix: "Go by the class in the message: an expired certificate is renewed (PKI101), a foreign CA or a missing certificate is replaced by one of " +
-			"etcd's own CA (PKI202), a missing name is added before the certificate is issued again (PKI205). Restart nothing before that.",
+		Fix: "Fix the certificate as the message indicates. Renew an expired one (PKI101). Replace a missing one, or one from another CA, with one that etcd's CA signed (PKI202). " +
+			"Add a missing name and issue the certificate again (PKI205). Do not restart any member before that.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/security/"},
 		Since: "v0.1",
 	},

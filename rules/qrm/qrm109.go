@@ -23,7 +23,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "Members of one etcd cluster hold different data",
 		Why: "Members that applied the same log must hold the same keys at the same revision. When they do not, each API server answers by the member it asks, objects come and go between reads, and no automatic repair exists. " +
 			"etcd 3.5.0 to 3.5.2 could do this in a crash; damaged disks and mixed-up data directories do it too.",
-		Fix:   "Save a snapshot of every member separately before anything else. Find the odd one: the majority at a common revision is right. Remove that member, empty its directory and let it join anew; without a majority choose the copy with the newest consistent data and restore it everywhere. Leave affected versions afterwards.",
+		Fix: "Save a snapshot of every member first. Find the member that differs from the majority at a common revision. Remove it and join it again with an empty data directory. " +
+			"Without a majority, restore the newest consistent copy on all members. Then upgrade etcd if its version is affected.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/data_corruption/", "https://github.com/etcd-io/etcd/issues/13766"},
 		Since: "v0.1",
 	},
@@ -100,6 +101,8 @@ func byStatus(p *analyze.Pass) (asked bool) {
 		if counts[odd.Revision] == counts[main.Revision] {
 			f.Message = fmt.Sprintf("members %s and %s stand at revisions %d and %d at the same applied index %d; which is right cannot be told from two",
 				quorum.ID(odd.ID), quorum.ID(main.ID), odd.Revision, main.Revision, g.applied)
+		} else {
+			f.Args = idOf(odd.ID)
 		}
 		for _, x := range list {
 			f.Evidence = append(f.Evidence, analyze.Context(x.Ref, x.Text))
@@ -154,5 +157,9 @@ func byStore(p *analyze.Pass, c quorum.Comparison) {
 		}
 	}
 	f.Evidence[0].Role = report.RoleSubject
+	agreeing := slices.DeleteFunc(slices.Clone(c.Members), func(m quorum.Hashed) bool { return m.Hash != c.Majority() })
+	if v, err := quorum.Joined.Try(p, nil); err == nil && 2*len(agreeing) > len(c.Members) {
+		f.Args = idOf(v.IDOf(odd.Node))
+	}
 	p.Report(f)
 }

@@ -27,8 +27,9 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "etcd raised the CORRUPT alarm or found members with different hashes",
 		Why: "etcd compared hashes of its members and they differed. While the CORRUPT alarm is set every request is refused. Member id 0 in the alarm means that no majority had the same hash. " +
 			"A message about different compact revisions only says that nothing could be compared and is no corruption.",
-		Fix: "Save a snapshot of every member separately. Find the odd member by the majority's hash at a common revision, remove it, empty its directory and let it join anew; without a majority restore the chosen copy everywhere. " +
-			"Disarm the alarm last, when the member has been rebuilt.",
+		Fix: "Save a snapshot of every member first. Find the member whose hash differs from the majority at a common revision. " +
+			"Remove it and join it again with an empty data directory. Without a majority, restore one chosen copy on all members. " +
+			"Do not disarm the alarm before the member is rebuilt.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/data_corruption/"},
 		Since: "v0.1",
 	},
@@ -44,7 +45,13 @@ func corruptAlarm(p *analyze.Pass) error {
 	looked := false
 	var evidence []analyze.Evidence
 	who := ""
+	var args report.Args
 	mark := func(id uint64, e analyze.Evidence) {
+		if len(evidence) == 0 {
+			args = idOf(id)
+		} else if args != idOf(id) { // alarms of several members
+			args = report.Args{}
+		}
 		evidence = append(evidence, e)
 		who = "member " + quorum.ID(id)
 		if id == 0 {
@@ -105,7 +112,7 @@ func corruptAlarm(p *analyze.Pass) error {
 		evidence = append(evidence, analyze.Context(hits[i].Ref(), hits[i].Excerpt()))
 	}
 	evidence[0].Role = report.RoleSubject
-	p.Report(analyze.Finding{Subject: "etcd data", Severity: sev, Message: msg, Evidence: evidence})
+	p.Report(analyze.Finding{Subject: "etcd data", Severity: sev, Message: msg, Evidence: evidence, Args: args})
 	return nil
 }
 

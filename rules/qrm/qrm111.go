@@ -29,7 +29,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "An etcd member is behind the others, or its database is much larger or fuller",
 		Why: "A follower further behind than the leader keeps entries must be sent the whole database. Members hold the same data, so at one revision the pages in use must be nearly the same; " +
 			"a file twice as large only means that this member was not defragmented when the others were.",
-		Fix:   "Look at the lagging member's disk and network first. If it never catches up, remove it, empty its directory and let it join anew. Defragment the member with the large file, alone and the leader last.",
+		Fix: "Check the disk and network of the lagging member. If it never catches up, remove it and join it again with an empty data directory. " +
+			"Defragment a member whose file is much larger, one member at a time and the leader last.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/maintenance/"},
 		Since: "v0.1",
 	},
@@ -126,7 +127,7 @@ func behind(p *analyze.Pass, a, first stored) {
 	if late.Minutes() < p.Param("minutes") || startedWithin(p, n, taken, p.Param("minutes")) {
 		return
 	}
-	p.Report(analyze.Finding{Node: n, Subject: "etcd member on " + n.Name + " progress", Severity: report.Medium, Confidence: report.Probable,
+	p.Report(analyze.Finding{Node: n, Subject: "etcd member on " + n.Name + " progress", Severity: report.Medium, Confidence: report.Probable, Args: memberOn(p, n),
 		Message: fmt.Sprintf("the member on %s is %d entries behind: its database ends at revision %d, written %s before it was taken; %s has applied %d", n.Name, lag, mine.MaxRev,
 			bundle.FormatDuration(late), first.set.DB.File.Node.Name, newest.Meta.ConsistentIndex),
 		Evidence: []analyze.Evidence{analyze.See(a.set.DB.AtKey("meta/consistent_index", 0), fmt.Sprintf("consistent_index %d, revision %d", mine.Meta.ConsistentIndex, mine.MaxRev)),
@@ -156,7 +157,7 @@ func sizeOf(p *analyze.Pass, a, b stored) {
 		return // the other holds less: it is behind, whatever was defragmented
 	}
 	name := func(x stored) string { return x.set.DB.File.Node.Name }
-	p.Report(analyze.Finding{Node: a.set.DB.File.Node, Subject: "etcd member on " + name(a) + " size", Severity: report.Low,
+	p.Report(analyze.Finding{Node: a.set.DB.File.Node, Subject: "etcd member on " + name(a) + " size", Severity: report.Low, Args: memberOn(p, a.set.DB.File.Node),
 		Message:  fmt.Sprintf("the database of %s has %s, that of %s only %s: it was not defragmented when the other was", name(a), bundle.FormatBytes(big), name(b), bundle.FormatBytes(small)),
 		Evidence: []analyze.Evidence{analyze.See(a.set.DB.Ref(), a.set.Store.Room().String()), analyze.Expect(b.set.DB.Ref(), b.set.Store.Room().String())}})
 }
@@ -193,13 +194,13 @@ func lagOf(p *analyze.Pass, rows []etcdctl.Status) {
 	small := slices.MinFunc(rows, func(a, b etcdctl.Status) int { return cmp.Compare(a.Size, b.Size) })
 	for _, s := range rows {
 		if lag := at(first) - at(s); at(s) > 0 && !s.Learner && float64(lag) > p.Param("lag") {
-			p.Report(analyze.Finding{Subject: "etcd member " + quorum.ID(s.ID) + " progress", Severity: report.Medium,
+			p.Report(analyze.Finding{Subject: "etcd member " + quorum.ID(s.ID) + " progress", Severity: report.Medium, Args: idOf(s.ID),
 				Message:  fmt.Sprintf("member %s (%s) is %d entries behind: applied %d, the newest is %d", quorum.ID(s.ID), s.Endpoint, lag, at(s), at(first)),
 				Evidence: []analyze.Evidence{analyze.See(s.Ref, s.Text), analyze.Expect(first.Ref, first.Text)}})
 			continue
 		}
 		if s.Size > 0 && small.Size > 0 && float64(s.Size) > p.Param("floor") && float64(s.Size) > p.Param("ratio")*float64(small.Size) {
-			p.Report(analyze.Finding{Subject: "etcd member " + quorum.ID(s.ID) + " size", Severity: report.Low,
+			p.Report(analyze.Finding{Subject: "etcd member " + quorum.ID(s.ID) + " size", Severity: report.Low, Args: idOf(s.ID),
 				Message: fmt.Sprintf("the database of member %s (%s) has %s, that of %s only %s: it was not defragmented when the other was", quorum.ID(s.ID), s.Endpoint,
 					bundle.FormatBytes(s.Size), quorum.ID(small.ID), bundle.FormatBytes(small.Size)),
 				Evidence: []analyze.Evidence{analyze.See(s.Ref, s.Text), analyze.Expect(small.Ref, small.Text)}})

@@ -28,8 +28,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "Every etcd cluster has an id made when it was bootstrapped or restored; members of different ids refuse each other. When one node was restored " +
 			"or initialised alone, each part goes on with its own data: API servers answer differently, and what one part accepted is lost when the other is chosen. " +
 			"A member that was not wiped keeps calling with the old id. A data directory copied from node to node makes two servers of one member, each voting for the other.",
-		Fix: "Decide which part holds the data to keep, by newest writes and revision, and save a snapshot of every part first. Stop etcd on the others, archive their data directories, " +
-			"and join them to the chosen one anew; or restore the same snapshot on all nodes with the full --initial-cluster.",
+		Fix: "Save a snapshot of every part first. Choose the part to keep by its newest writes and revision. " +
+			"Stop etcd on the other nodes, archive their data directories and join them again. Alternatively, restore one snapshot on all nodes with the full --initial-cluster.",
 		Links: []string{"https://github.com/kubernetes/kubeadm/issues/2641", "https://etcd.io/docs/v3.6/op-guide/recovery/"},
 		Since: "v0.1",
 	},
@@ -217,10 +217,10 @@ func reportParties(p *analyze.Pass, parties []party, ids []uint64) {
 		f.Evidence = append(f.Evidence, analyze.Context(hits[0].Ref(), hits[0].Excerpt()))
 	}
 	f.Fix = []report.Step{
-		{Text: "Stop writes: move the API server manifests out on all nodes, so that the parts do not drift further apart."},
-		{Text: "Copy the data directory of every node, or save a snapshot of every part, to another machine."},
-		{Text: "Compare their newest writes and revisions and choose the part to keep; what the others accepted since they parted is lost, list it first."},
-		{Text: "Keep the chosen member running, wipe the others' data directories after archiving them, and join them anew; or restore one snapshot on all nodes with the full --initial-cluster and a new token."},
+		{Text: "Stop the API servers on all nodes, so that the parts do not diverge further."},
+		copyData,
+		{Text: "Choose the part to keep by its newest writes and revision. Writes that only the other parts accepted will be lost."},
+		{Text: "Keep that part running and join the other nodes to it with empty data directories. Alternatively, restore one snapshot on all nodes with the full --initial-cluster and a new token."},
 	}
 	p.Report(f)
 }
@@ -297,9 +297,9 @@ func foreignPeers(p *analyze.Pass) bool {
 		Evidence:   []analyze.Evidence{last.See(), analyze.Context(hits[0].Ref(), hits[0].Excerpt())},
 		ObservedAt: last.Time,
 		Fix: []report.Step{
-			{Text: "Find the machine that sends from the other cluster id: a member that was not wiped when the cluster was restored, or started with --force-new-cluster."},
-			{Text: "If it is no longer wanted, stop etcd there and archive its data directory; its member id must not be used again."},
-			{Text: "If it is to take part, wipe its data directory and join it to this cluster anew."},
+			{Text: "Find the machine with the other cluster ID. It kept its old data during a restore, or it was started with --force-new-cluster."},
+			{Text: "Stop etcd there and archive its data directory."},
+			{Text: "If it should be a member, join it again with an empty data directory."},
 		},
 	})
 	return true

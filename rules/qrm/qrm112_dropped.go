@@ -8,7 +8,6 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/quorum"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 // droppedMajority finds members that a newer list has dropped and whose own data
@@ -63,9 +62,10 @@ func reportDropped(p *analyze.Pass, keeper *quorum.Source, gone []*quorum.Source
 	who := strings.Join(names, " and ")
 	f.Message = fmt.Sprintf("the member list of %s no longer has %s, whose own data still list %d voters: they are a majority of these. "+
 		"While %s runs it turns them away; started without it they elect a leader, and two clusters of one id accept writes (so it is after --force-new-cluster)", keeper.Node.Name, who, voters, keeper.Node.Name)
-	f.Fix = append([]report.Step{
-		{Text: "Keep etcd from starting on " + who + ": move etcd.yaml out of the static-pod directory of each, also where it does not run now.", Command: "mv -n /etc/kubernetes/manifests/etcd.yaml /root/"},
-		{Text: "See that " + keeper.Node.Name + " holds the data to keep, and save a snapshot of it; then join the others anew, one after the other.", Command: "etcdctl snapshot save /var/lib/etcd/rescue.db"},
-	}, recipe.Rejoin()...)
+	f.Fix = []report.Step{
+		{Text: fmt.Sprintf("Keep etcd from starting on %s, even where it does not run now.", who)},
+		{Text: fmt.Sprintf("Check that %s has the data to keep, and save a snapshot of it.", keeper.Node.Name)},
+		{Text: "Archive the data directories of the other nodes. Then join them again with empty data directories, one at a time."},
+	}
 	p.Report(f)
 }

@@ -24,8 +24,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "Raft timing or per-member settings of etcd differ or do not fit together",
 		Why: "Heartbeat interval and election timeout must be the same on every member, and the election timeout several heartbeats long: a member with a shorter one calls elections the others see no reason for. " +
 			"A very large snapshot count keeps that many entries in memory and makes every restart slow.",
-		Fix: "Write the same --heartbeat-interval and --election-timeout on every member (absent means 100 and 1000 ms), the election timeout at least five, better ten times the heartbeat and at most 50000 ms. " +
-			"Between distant sites the heartbeat is about one round trip, the election timeout at least ten.",
+		Fix: "Set the same --heartbeat-interval and --election-timeout on every member. The defaults are 100 and 1000 ms. " +
+			"Keep the election timeout at ten times the heartbeat (at least five times) and at most 50000 ms. Between distant sites, set the heartbeat to about one round trip.",
 		Links: []string{"https://etcd.io/docs/v3.6/tuning/"},
 		Since: "v0.1",
 	},

@@ -31,8 +31,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "etcd runs a version with known trouble, out of support, or mixed versions",
 		Why: "etcd 3.5.0 to 3.5.2 could lose applied writes in a crash and leave members with different data; later patches fixed defragmentation, leases, membership and reads. " +
 			"Members of different minor versions are meant for the hours of a rolling upgrade; two minors apart they are not supported at all.",
-		Fix: "Set etcd.local.imageTag in kubeadm-config to the newest patch of the running minor version and apply it with the present Kubernetes version, one member after the other, waiting for health between. " +
-			"A series out of support (3.4 and older) has no patch that helps: go on to the next minor version, never past one. On 3.5.0 to 3.5.2 compare the members' data first.",
+		Fix: "Upgrade etcd to the latest patch of its minor version, one member at a time. Wait until each is healthy. " +
+			"From 3.4 or older, go on to the next minor version and never skip one. On 3.5.0 to 3.5.2, compare the members' data first.",
 		Links: []string{"https://github.com/etcd-io/etcd/blob/main/CHANGELOG/README.md", "https://etcd.io/docs/v3.6/op-guide/versioning/"},
 		Since: "v0.1",
 	},

@@ -25,7 +25,9 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "etcd does not check its data against the other members, or is short of file descriptors",
 		Why: "With the initial corruption check a member compares its hash with the others before it serves, and with the compaction hash check the leader compares them as it compacts; without either, members that differ stay unnoticed until somebody misses an object. " +
 			"kubeadm turns the first one on. When descriptors run out, etcd refuses connections.",
-		Fix:   "From etcd 3.6: --feature-gates=InitialCorruptCheck=true,CompactHashCheck=true; before: --experimental-initial-corrupt-check=true and --experimental-compact-hash-check-enabled=true, in etcd.local.extraArgs of kubeadm-config and the manifest. Raise nofile of the container runtime.",
+		Fix: "On etcd 3.6 and later, set --feature-gates=InitialCorruptCheck=true,CompactHashCheck=true. " +
+			"On older versions, set --experimental-initial-corrupt-check=true and --experimental-compact-hash-check-enabled=true. " +
+			"If the open file limit is low, raise nofile for the service that starts etcd.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/data_corruption/"},
 		Since: "v0.1",
 	},

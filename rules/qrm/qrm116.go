@@ -13,7 +13,6 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -24,7 +23,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A member's raft log is shorter than what it had acknowledged",
 		Why: "The leader counts what a member has acknowledged. When the member comes back with an older copy of its directory under the same id, the leader refers to entries it no longer has, and raft stops the process. " +
 			"No file is damaged, but the member will never catch up: it lacks entries that the others count as stored on it, and if a majority lacks them, committed data is lost.",
-		Fix:   "Remove this member from the cluster, archive and empty its data directory, and join it anew. Never put back a file copy of one member while the others ran on, never edit or cut the log, and do not restore the whole cluster for one member.",
+		Fix: "Remove this member and archive its data directory. Join it again with an empty one. Never put back an old file copy of one member, and never edit the log. " +
+			"Do not restore the whole cluster for one member.",
 		Links: []string{"https://github.com/etcd-io/etcd/issues/13509", "https://github.com/etcd-io/etcd/issues/15699"},
 		Since: "v0.1",
 	},
@@ -62,11 +62,13 @@ func logBehind(p *analyze.Pass) error {
 	switch {
 	case f != nil:
 		f.Evidence[0].Role = report.RoleSubject
-		v, _ := quorum.Joined.Try(p, nil)
-		f.Fix = append([]report.Step{
-			{Text: "Stop etcd on this node; do not edit or delete single files in its data directory."},
-			{Text: "From a healthy member: remove this one.", Command: v.Remove(p.Node().Name)},
-		}, recipe.Rejoin()...)
+		f.Args = memberOn(p, p.Node())
+		f.Fix = []report.Step{
+			{Text: "Stop etcd on this node. Do not edit or delete single files in its data directory."},
+			othersHealthy,
+			{Text: "Remove this member from the cluster (etcdctl member remove)."},
+			rejoin,
+		}
 		p.Report(*f)
 	case !looked:
 		p.Unknown(bundle.KindLogs, p.Node(), bundle.NotCollected, "no etcd log and no write-ahead log")

@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/look"
 	"coldplane/report"
 )
 
@@ -48,16 +49,20 @@ func sameMember(p *analyze.Pass) {
 		if m, ok := d.Membership(); ok && m.Member(id.member) != nil && m.Member(id.member).Name == name.Value {
 			owner, copied = copied, owner
 		}
-		who := quorum.ID(id.member)
+		who, args := quorum.ID(id.member), memberOn(p, copied.node)
+		if args.MemberID == who { // the copy published its name under the owner's ID
+			args.MemberID = ""
+		}
 		p.Report(analyze.Finding{
 			Subject: "etcd member " + who, Severity: report.Critical,
 			Message: fmt.Sprintf("%s and %s both hold the data of member %s (cluster %s): the data directory of %s was copied to %s, and two servers of one id break the agreement of the cluster",
 				nodeName(a.node), nodeName(n), who, quorum.ID(id.cluster), nodeName(owner.node), nodeName(copied.node)),
 			Evidence: []analyze.Evidence{analyze.See(copied.dir.LogRef(), "member id "+who+" under --name="+copied.name), analyze.Context(owner.dir.LogRef(), "member id "+who+" under --name="+owner.name)},
+			Args:     args,
 			Fix: []report.Step{
-				{Text: "Stop etcd on " + nodeName(copied.node) + " (move its manifest out of the static-pod directory) and archive its data directory."},
-				{Text: "See that the other members have quorum and that the member list names the stopped node once; remove its entry if it is there."},
-				{Text: "Empty its data directory and join it anew; the leader sends it the data. A data directory must never be copied from one member to another."},
+				{Text: fmt.Sprintf("Stop etcd on %s. Never copy a data directory from one member to another.", nodeName(copied.node))},
+				look.Etcdctl("Check that the other members have quorum. If the list has a member with the stopped node's name, remove that member.", look.Members),
+				rejoin,
 			},
 		})
 	}

@@ -4,17 +4,14 @@ package rst
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/etcdstore"
-	"coldplane/analyze/kubeadm"
 	"coldplane/analyze/objects"
-	"coldplane/analyze/running"
+	"coldplane/analyze/quorum"
 	"coldplane/bundle"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 // Rules is the family.
@@ -88,34 +85,15 @@ func restored(s *etcdstore.Store) (why string, ok bool) {
 }
 
 // restoreFix is the whole way of a restore, with the commands of every node
-// where a database still lists the members as they were.
-func restoreFix(p *analyze.Pass) []report.Step {
-	how := recipe.Restore{File: "FILE", DataDir: kubeadm.DefaultDataDir, Token: "restored-1"}
-	if cfg, err := running.Config.Try(p, nil); err == nil && cfg.Etcd.Local != nil {
-		how.DataDir = cfg.DataDir()
-	}
-	commands := how.Commands(nil)
-	for _, m := range members(p) {
-		how.Token = fmt.Sprintf("restored-%d", m.s.MaxRev)
-		if c := how.Commands(m.s.Members); c[0].Node != "" && (commands[0].Node == "" || len(c) > len(commands)) {
-			commands = c
-		}
-	}
-	var lines []string
-	for _, c := range commands {
-		if c.Node != "" {
-			lines = append(lines, "# on "+recipe.Quote(c.Node)+":")
-		}
-		lines = append(lines, c.Command)
-	}
-	return []report.Step{
-		{Text: "Save a snapshot of every etcd member that still runs, and copy it to another machine.", Command: "etcdctl snapshot save /var/lib/etcd/before-restore.db"},
-		{Text: "Decide on one snapshot file for all nodes (verify it, and look at RST104 and RST107 first)."},
-		{Text: "On all control-plane nodes move kube-apiserver, then controller-manager and scheduler manifests out of the static-pod directory; wait until crictl ps shows none."},
-		{Text: "Move etcd.yaml, and any copy beside it that gives the same pod, out on all nodes. Rename the old data directory; never delete it."},
-		{Text: "Restore the same file on each node with that node's identity.", Command: strings.Join(lines, "\n")},
-		{Text: fmt.Sprintf("Owner root, mode 0700. On every node etcd.yaml must mount %s, and kubeadm-config must name it.", how.DataDir)},
-		{Text: "etcd.yaml back on all nodes; all members healthy; list alarms: with a CORRUPT row stop, otherwise disarm once the cause is gone.", Command: "etcdctl alarm list"},
-		{Text: "API servers back and ready; then controller-manager and scheduler; restart all kubelets, kube-proxy, CNI agents and operators: their caches may be ahead of the store."},
-	}
+// restoreAgain is for a cluster of several members that was restored wrongly.
+var restoreAgain = []report.Step{
+	{Text: "Save a snapshot of every etcd member that still runs, and copy it to another machine."},
+	{Text: "If a majority of the original members still has quorum, do not restore. Remove this member and join it again with an empty data directory."},
+	{Text: "Otherwise stop the control plane and restore the same snapshot on every node. Give each node its own --name and --initial-advertise-peer-urls, and the full --initial-cluster. Keep the old data directories."},
+}
+
+// loopback reports a URL whose host is this machine by its usual names, as a restore
+// without options writes it. Other addresses of 127/8 are chosen on purpose.
+func loopback(url string) bool {
+	return slices.Contains([]string{"localhost", "::1", "127.0.0.1"}, quorum.Host(url))
 }

@@ -18,9 +18,9 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -32,8 +32,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A member was restored without its own name and addresses",
 		Why: "`snapshot restore` without --name, --initial-cluster and --initial-advertise-peer-urls makes member 8e9e05c52164694d with peer URL http://localhost:2380. " +
 			"It works alone and cannot be reached: no other member can join or stay.",
-		Fix: "On a single control plane first check that the member is no learner, then give it its address with `etcdctl member update`. With several control-plane nodes " +
-			"restore again, on every node, with its full identity.",
+		Fix: "On a single control-plane node, check that the member is not a learner. Then set its peer URL with etcdctl member update. " +
+			"With several nodes, join the member again if the others have quorum. Otherwise restore again on every node, with its name and the full member list.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/recovery/"},
 		Since: "v0.1",
 	},
@@ -50,7 +50,7 @@ var _ = Rules.Add(&analyze.Rule{
 func oneMachine(peers [][]string) bool {
 	seen := map[string]bool{}
 	for _, urls := range peers {
-		if len(urls) == 0 || !recipe.Loopback(urls[0]) {
+		if len(urls) == 0 || !loopback(urls[0]) {
 			return false
 		}
 		seen[urls[0]] = true
@@ -60,7 +60,7 @@ func oneMachine(peers [][]string) bool {
 
 // routable reports whether one of the URLs can be reached from another machine.
 func routable(urls []string) bool {
-	return slices.ContainsFunc(urls, func(u string) bool { return !recipe.Loopback(u) })
+	return slices.ContainsFunc(urls, func(u string) bool { return !loopback(u) })
 }
 
 // routablePeers reports whether an etcd manifest or any member has a peer URL that is not
@@ -115,7 +115,7 @@ func defaultIdentity(p *analyze.Pass) error {
 		var why []string
 		local := false
 		for _, u := range peers {
-			local = local || recipe.Loopback(u)
+			local = local || loopback(u)
 		}
 		if id == defaultID {
 			why = append(why, "member id "+etcdstore.MemberID(id)+" is what restore makes without options")
@@ -127,26 +127,25 @@ func defaultIdentity(p *analyze.Pass) error {
 			why = append(why, "its name is \"default\"")
 		}
 		for _, u := range clients { // alone it is a choice: every API server asks the etcd beside it
-			if len(why) > 0 && ha && recipe.Loopback(u) && len(clients) == 1 {
+			if len(why) > 0 && ha && loopback(u) && len(clients) == 1 {
 				why = append(why, "client URL "+u+" is loopback")
 			}
 		}
 		if len(why) == 0 && local && !ha {
-			announcedElsewhere(p, ref, text, name, peers)
+			announcedElsewhere(p, ref, text, id, name, peers)
 		}
 		if len(why) == 0 || id == defaultID && !local || planes == 0 && !ha && onlyHere(clients) {
 			return
 		}
 		sev := report.Medium
 		fix := []report.Step{
-			{Text: "Check that the member is not a learner; some etcd versions promote one by member update.", Command: "etcdctl member list -w table"},
-			{Text: "Give it the node's address.", Command: fmt.Sprintf("etcdctl member update %s --peer-urls=https://NODE-IP:2380", etcdstore.MemberID(id))},
-			{Text: "Verify the member list and that --initial-advertise-peer-urls of the etcd manifest says the same."},
+			look.Etcdctl("Check that the member is not a learner. Some etcd versions promote a learner when it is updated.", look.Members),
+			{Text: fmt.Sprintf("Set the peer URL of member %s to the node's address (etcdctl member update). It must match etcd's --initial-advertise-peer-urls.", etcdstore.MemberID(id))},
 		}
 		if ha {
-			sev, fix = report.High, restoreFix(p)
+			sev, fix = report.High, restoreAgain
 		}
-		f := analyze.Finding{Node: n, Subject: "member " + etcdstore.MemberID(id), Severity: sev, Fix: fix,
+		f := analyze.Finding{Node: n, Subject: "member " + etcdstore.MemberID(id), Severity: sev, Fix: fix, Args: report.Args{MemberID: etcdstore.MemberID(id)},
 			Message:  fmt.Sprintf("member %s (name %q) was restored without its identity: %s", etcdstore.MemberID(id), name, strings.Join(why, "; ")),
 			Evidence: []analyze.Evidence{analyze.See(ref, text)}}
 		f.Evidence = append(f.Evidence, identityContext(p, n)...)
@@ -216,7 +215,7 @@ func ghosts(p *analyze.Pass) map[uint64]bool {
 // announcedElsewhere reports the only member of a cluster that is listed on loopback
 // while its manifest announces an address: kubeadm up to 1.12 made such members, and
 // changing the manifest does not change the list.
-func announcedElsewhere(p *analyze.Pass, ref bundle.Ref, text, name string, peers []string) {
+func announcedElsewhere(p *analyze.Pass, ref bundle.Ref, text string, id uint64, name string, peers []string) {
 	for _, n := range p.Nodes() {
 		m, err := staticpod.Manifests.Try(p, n)
 		if err != nil || m.Component(staticpod.Etcd) == nil {
@@ -225,13 +224,14 @@ func announcedElsewhere(p *analyze.Pass, ref bundle.Ref, text, name string, peer
 		pod := m.Component(staticpod.Etcd)
 		own, _ := pod.Setting("name")
 		fl, ok := pod.Setting("initial-advertise-peer-urls")
-		if !ok || own.Value != name || recipe.Loopback(fl.Value) {
+		if !ok || own.Value != name || loopback(fl.Value) {
 			continue
 		}
 		p.Report(analyze.Finding{Node: n, Subject: "member " + name, Severity: report.Medium,
 			Message:  fmt.Sprintf("etcd lists its only member at %s, and the manifest announces %s: a second control-plane node cannot join", strings.Join(peers, ","), fl.Value),
 			Evidence: []analyze.Evidence{analyze.See(ref, text), analyze.Expect(fl.Ref, fl.Text())},
-			Fix:      []report.Step{{Text: "Give the member its address before anything joins; the data stays as it is.", Command: "etcdctl member update ID --peer-urls=" + recipe.Quote(fl.Value)}}})
+			Args:     report.Args{Member: name, MemberID: etcdstore.MemberID(id)},
+			Fix:      []report.Step{{Text: fmt.Sprintf("Set the member's peer URL to %s before another node joins (etcdctl member update). The data is not affected.", fl.Value)}}})
 	}
 }
 

@@ -10,7 +10,6 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 // defaultInLog reports a member that calls itself by restore's default identity
@@ -34,7 +33,7 @@ func defaultInLog(p *analyze.Pass, several bool) bool {
 		moved := slices.ContainsFunc(hits, func(h logs.At) bool {
 			return h.Value("recovered-remote-peer-id") == id && strings.Contains(h.Value("recovered-remote-peer-urls"), urls.Value)
 		})
-		if !ok || recipe.Loopback(urls.Value) || i < 0 || moved {
+		if !ok || loopback(urls.Value) || i < 0 || moved {
 			continue
 		}
 		at := hits[i]
@@ -42,7 +41,7 @@ func defaultInLog(p *analyze.Pass, several bool) bool {
 		if several || slices.ContainsFunc(hits, func(h logs.At) bool { return strings.Contains(h.Excerpt(), "member unknown") }) {
 			sev = report.High
 		}
-		p.Report(analyze.Finding{Node: n, Subject: "member " + id, Severity: sev, Fix: restoreFix(p), ObservedAt: at.Time,
+		p.Report(analyze.Finding{Node: n, Subject: "member " + id, Severity: sev, Fix: restoreAgain, Args: report.Args{MemberID: id}, ObservedAt: at.Time,
 			Message:  fmt.Sprintf("etcd runs as member %s, which is what restore makes without options; its manifest gives it %s", id, urls.Value),
 			Evidence: []analyze.Evidence{at.See(), analyze.Expect(urls.Ref, urls.Text())}})
 		return true

@@ -15,6 +15,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -28,8 +29,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "etcd went back to older revisions after a restore",
 		Why: "Clients that watch remember the revision they have seen. After a restore to a lower one they wait for changes that already happened, or see an old object with a number " +
 			"they take for new, until the revision has passed the old mark.",
-		Fix: "Restart API servers, controller-manager, scheduler, all kubelets, kube-proxy and operators. Next time restore with --bump-revision 1000000000 --mark-compacted " +
-			"(etcdutl of 3.4.27, 3.5.10, 3.6.0 or newer).",
+		Fix: "Restart the API servers, kube-controller-manager, kube-scheduler, all kubelets, kube-proxy and operators. " +
+			"Next time, restore with --bump-revision 1000000000 --mark-compacted (etcd 3.4.27, 3.5.10, 3.6.0 or newer).",
 		Links: []string{"https://github.com/kubernetes/kubernetes/issues/118501", "https://github.com/etcd-io/etcd/issues/16028"},
 		Since: "v0.1",
 	},
@@ -42,8 +43,8 @@ var _ = Rules.Add(&analyze.Rule{
 		said.Line{IDs: []string{"future-revision"}, Subject: "revisions", Severity: report.Medium,
 			Says: "etcd is asked for a later revision than it has: a member is behind or holds other data, or a restore went back",
 			Fix: []report.Step{
-				{Text: "Compare revision and raft index of all members, some times in a row: one that stays behind at the same index holds other data (QRM109).", Command: "etcdctl endpoint status --cluster -w json"},
-				{Text: "If all agree and a snapshot was restored: restart the API servers, then controller-manager, scheduler and kubelets."},
+				look.Etcdctl("Compare the revision and raft index of all members several times. A member with a lower revision at the same index has different data (QRM109).", "endpoint status --cluster -w json"),
+				{Text: "If all agree and a snapshot was restored, restart the API servers. Then restart kube-controller-manager, kube-scheduler and the kubelets."},
 			}},
 		said.Line{IDs: []string{"resource-version-too-large"}, Lasting: 2 * time.Minute, Sure: farApart, Subject: "a client's cache", Severity: report.High,
 			Says: "clients ask for a later revision than the store has, as after a restore without a revision bump"},

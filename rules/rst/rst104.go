@@ -12,9 +12,9 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -25,7 +25,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A snapshot carries an alarm or is over its quota",
 		Why: "A restore keeps the alarm, under the id of the member that raised it, and the free pages. The restored cluster refuses writes from its first second, with a larger quota too, " +
 			"until the alarm is disarmed.",
-		Fix:   "Before: take another snapshot after the alarm is cleared. After a restore: compact, defragment, list the alarms, and if no row says CORRUPT disarm.",
+		Fix:   "Before a restore, clear the alarm and take another snapshot. After a restore, compact, defragment and list the alarms. Disarm them only if none is CORRUPT.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/maintenance/#space-quota"},
 		Since: "v0.1",
 	},
@@ -35,11 +35,11 @@ var _ = Rules.Add(&analyze.Rule{
 })
 
 func carriesAlarm(p *analyze.Pass) error {
-	fix := append([]report.Step{
-		{Text: "Delete what filled it and needs no update first: plain deletes pass under the alarm, namespaces do not go."},
-		recipe.Compact(),
-		{Text: "Defragment each member, the leader last.", Command: "etcdctl --command-timeout=10m defrag"},
-	}, recipe.ClearAlarms()...)
+	makeRoom := []report.Step{
+		{Text: "Delete the objects that filled the database. Plain deletes work during the alarm, but namespaces cannot be deleted."},
+		{Text: "Compact etcd to the current revision. Then defragment one member at a time, the leader last."},
+	}
+	disarm := look.Etcdctl("List the alarms. If one is CORRUPT, stop here and rebuild that member. Otherwise disarm them (etcdctl alarm disarm).", look.Alarms)
 	now := standing(p)
 	for _, n := range p.All() {
 		dbs, err := etcddb.OnNode.Try(p, n)
@@ -62,10 +62,10 @@ func carriesAlarm(p *analyze.Pass) error {
 				case !db.Saved(), now[a]:
 					continue
 				}
-				steps := fix[3:] // nothing to make room for
+				steps := []report.Step{disarm}
 				if a.Type == "NOSPACE" {
 					msg += fmt.Sprintf("; %s: %s%s", bundle.FormatBytes(s.Pages.DBSize), s.Room().Text(bundle.FormatBytes), filler(s))
-					steps = fix
+					steps = slices.Concat(makeRoom, steps)
 				}
 				p.Report(analyze.Finding{Node: n, Subject: "alarm of member " + etcdstore.MemberID(a.MemberID), Severity: sev, Message: msg, Fix: steps,
 					Evidence: []analyze.Evidence{analyze.See(db.AtKey("alarm/"+etcdstore.MemberID(a.MemberID), 0), "alarm "+a.Type)}})

@@ -13,6 +13,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -27,7 +28,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A snapshot is damaged, or only a raw copy",
 		Why: "A backup is worth what can be restored from it. `snapshot save` appends a SHA-256, which restore checks; pages and records are checked here one by one. A raw copy of a " +
 			"database has no sum, needs --skip-hash-check and may miss what only the write-ahead log had.",
-		Fix:   "Take a new one from a running member with etcdctl snapshot save, verify it, and keep the old file until then. If no member runs, keep member/wal together with a raw copy.",
+		Fix:   "Take a new snapshot from a running member and verify it. Keep the old file until then. If no member runs, keep member/wal together with a copy of the database file.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/recovery/"},
 		Since: "v0.1",
 	},
@@ -38,12 +39,15 @@ var _ = Rules.Add(&analyze.Rule{
 		said.Line{IDs: []string{"restore-dir-not-empty"}, Subject: "restore", Severity: report.High,
 			Says: "the snapshot was not restored: the directory holds something already",
 			Fix: []report.Step{
-				{Text: "Restore into a new directory beside it; what is in the old one may be the last good data.", Command: "etcdutl snapshot restore FILE --data-dir /var/lib/etcd-restored --name NAME --initial-cluster NAME=https://IP:2380 --initial-advertise-peer-urls https://IP:2380"},
-				{Text: "With etcd stopped, change places: move the old member directory aside and the new one in. A mount point itself stays where it is.", Command: "mv /var/lib/etcd/member /var/lib/etcd-restored/old-member && mv /var/lib/etcd-restored/member /var/lib/etcd/"},
+				{Text: "Restore into a new, empty directory. Keep the old one, because it may hold the last good data."},
+				{Text: "Stop etcd. Move the old member directory aside and put the restored one in its place. Do not move a mount point."},
 			}},
 		said.Line{IDs: []string{"restore-name-not-found"}, Subject: "restore", Severity: report.High,
 			Says: "the snapshot was not restored: --name is not among the members of --initial-cluster",
-			Fix:  []report.Step{{Text: "Give restore the node's whole identity, as etcd's manifest has it: --name, --initial-cluster with that name in it, --initial-advertise-peer-urls.", Command: "grep -E 'name=|initial' /etc/kubernetes/manifests/etcd.yaml"}}},
+			Fix: []report.Step{
+				{Text: "Restore with the --name, --initial-cluster and --initial-advertise-peer-urls that etcd on this node is configured with. The name must appear in --initial-cluster."},
+				look.Kubeadm("Show these flags in etcd's manifest.", "grep -E 'name=|initial' /etc/kubernetes/manifests/etcd.yaml"),
+			}},
 		said.Line{IDs: []string{"snapshot-hash-wrong"}, Subject: "snapshot", Severity: report.Critical,
 			Says: "a snapshot was refused: it is not what was saved"},
 		said.Line{IDs: []string{"snapshot-hash-missing"}, Subject: "snapshot", Severity: report.Medium,

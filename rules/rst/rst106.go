@@ -24,7 +24,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Doc: analyze.Doc{
 		Title: "Backups are missing, old, or not to be restored",
 		Why:   "Before an upgrade the last backup is the only way back. A snapshot without the PKI, the service-account keys and the encryption configuration is no full backup.",
-		Fix:   "Set up a timer that saves a snapshot and a copy of /etc/kubernetes/pki and the encryption configuration, off the node; try a restore now and then. Restore only the original: the copy inside a bundle is scrubbed.",
+		Fix: "Schedule etcd snapshots and store them off the node, with the cluster's CA keys and encryption configuration. Test a restore regularly. " +
+			"Do not restore the copy inside a bundle, because it is scrubbed.",
 		Links: []string{"https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster"},
 		Since: "v0.1",
 	},

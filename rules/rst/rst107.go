@@ -27,7 +27,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "Restored data does not fit this node's certificates and keys",
 		Why: "The store holds what an earlier set of credentials made: the CA that pods trust, the bindings that give admin.conf its rights. Restored beside newer files, pods reject the API " +
 			"server or the administrator has no rights.",
-		Fix:   "Restore pki and the encryption configuration of the same backup. If only the binding is missing, create it with super-admin.conf.",
+		Fix: "Restore the certificates, keys and encryption configuration from the same backup as the snapshot. " +
+			"If only the administrators' ClusterRoleBinding is missing, create it with credentials in the group system:masters.",
 		Links: []string{"https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/"},
 		Since: "v0.1",
 	},
@@ -74,8 +75,7 @@ func foreignIdentity(p *analyze.Pass) error {
 			Node: n, Subject: admin.Name, Severity: report.High,
 			Message:  fmt.Sprintf("%s belongs to group %s, and the restored store (%s) has no ClusterRoleBinding of that name: the administrator has no rights", admin.Name, adminsBinding, why),
 			Evidence: []analyze.Evidence{analyze.See(admin.Cert.Ref, "O="+adminsBinding), analyze.Expect(s.Origin().AtKey(s.Prefix()+"/clusterrolebindings/"+adminsBinding, 0), "not in the store")},
-			Fix: []report.Step{{Text: "Create the binding with the credentials that need none.",
-				Command: "kubectl --kubeconfig /etc/kubernetes/super-admin.conf create clusterrolebinding " + adminsBinding + " --clusterrole=cluster-admin --group=" + adminsBinding}},
+			Fix:      []report.Step{{Text: fmt.Sprintf("Create the ClusterRoleBinding %s, which grants cluster-admin to the group of that name. Use super-admin.conf, which needs no binding.", adminsBinding)}},
 		})
 	}
 	if !looked {

@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/analyze/yamlfile"
+	"coldplane/internal/look"
 	"coldplane/report"
 )
 
@@ -54,8 +55,8 @@ func storedIssuer(p *analyze.Pass, s *objects.Set, why string) (looked bool) {
 				why, was, flags[0].Value),
 			Evidence: []analyze.Evidence{analyze.See(flags[0].Ref, flags[0].Text()), analyze.Expect(cm.Ref, "kubeadm-config: "+issuerFlag+" "+was)},
 			Fix: []report.Step{
-				{Text: fmt.Sprintf("Have the API server accept both issuers until every pod was restarted: add --%s=%s below the flag that is there; the first one signs.", issuerFlag, was)},
-				{Text: "Write the one that stays into kubeadm-config, or the next upgrade brings the old one back."},
+				{Text: fmt.Sprintf("Add --%s=%s after the existing flag, which keeps signing new tokens. Keep both until every pod has restarted.", issuerFlag, was)},
+				look.Kubeadm("Set the issuer that you keep in kubeadm-config, or the next upgrade brings the old one back.", ""),
 			},
 		})
 	}
