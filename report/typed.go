@@ -31,6 +31,7 @@ type Args struct {
 	Expires time.Time `json:"expires,omitzero"`  // of a certificate
 
 	MemberID string `json:"memberID,omitempty"` // of an etcd member, as etcdctl writes it
+	Resource string `json:"resource,omitempty"` // an object as kubectl names it: KIND/NAME
 	Change   Change `json:"change,omitzero"`    // the edit that fixes it, where the evidence shows one
 }
 

@@ -17,7 +17,10 @@
 //	mode PATH 0644
 //	want RULE SEVERITY [NODE:]PATH "line" "message"   a finding: its first evidence, the text of the line it
 //	                                 points at and its message match the regular expressions (each may be left out);
-//	                                 is=KIND/REASON[/ended] at the end of the line asks for its typed fields
+//	                                 is=KIND/REASON[/ended] at the end of the line asks for its typed fields;
+//	                                 path=, address= and resource= ask for those of its Args, and
+//	                                 change=OP:FILE:FLAG[=VALUE] or change=replace:FILE:LINE:OLD=NEW for its edit
+//	                                 (FILE without directory); nothing after = asks that there is none
 //	want RULE OUTCOME [NODE] [REASON]  pass, not-applicable, unknown; REASON is of one of the gaps
 //
 // In a file, a comment `# want RULE "message"` on a line asks for a finding

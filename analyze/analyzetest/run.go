@@ -162,8 +162,35 @@ func typeOf(f report.Finding) string {
 	return s
 }
 
+// argsOf writes a finding's arguments as a want does.
+func argsOf(f report.Finding) map[string]string {
+	return map[string]string{"change": Change(f.Args.Change), "path": f.Args.Path, "address": f.Args.Address, "resource": f.Args.Resource}
+}
+
+// Change writes an edit as a want does, "" for none.
+func Change(c report.Change) string {
+	if c.Op == "" {
+		return ""
+	}
+	what := c.Flag
+	if c.Op == report.ReplaceText {
+		what = fmt.Sprintf("%d:%s", c.Line, c.Old)
+	}
+	return strings.TrimSuffix(fmt.Sprintf("%s:%s:%s=%s", c.Op, filepath.Base(c.Path), what, c.Value), "=")
+}
+
+func (w *want) hasArgs(f report.Finding) bool {
+	have := argsOf(f)
+	for name, value := range w.args {
+		if have[name] != value {
+			return false
+		}
+	}
+	return true
+}
+
 func describe(f report.Finding) string {
-	s := fmt.Sprintf("%s %s is=%s %s %q: %s", f.Rule, f.Severity, typeOf(f), f.Node, f.Subject, f.Message)
+	s := fmt.Sprintf("%s %s is=%s %s %q: %s %v", f.Rule, f.Severity, typeOf(f), f.Node, f.Subject, f.Message, argsOf(f))
 	for _, e := range f.Evidence {
 		s += fmt.Sprintf("\n    %s %s:%d %s %q", e.Role, e.Path, e.Line, e.Key, e.Excerpt)
 	}
@@ -178,6 +205,7 @@ func claim(c *tcase, dir string, f report.Finding) bool {
 		case !w.finding() || w.met || w.rule != f.Rule,
 			w.severity != "" && w.severity != string(f.Severity),
 			w.is != "" && w.is != typeOf(f),
+			!w.hasArgs(f),
 			w.node != "" && w.node != f.Node,
 			ev.Path != w.path && !strings.HasSuffix(ev.Path, "/"+w.path),
 			w.lineNo != 0 && w.lineNo != ev.Line,

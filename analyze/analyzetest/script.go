@@ -41,9 +41,12 @@ type want struct {
 	lineNo   int // for inline wants
 	message  *regexp.Regexp
 	reason   string
-	is       string // KIND/REASON, with /ended when it is over; "" for any
+	is       string            // KIND/REASON, with /ended when it is over; "" for any
+	args     map[string]string // by the names in argsOf
 	met      bool
 }
+
+var argRE = regexp.MustCompile(` (?:change|path|address|resource)=\S*`)
 
 func (w *want) finding() bool { return w.path != "" }
 
@@ -252,6 +255,12 @@ func (c *tcase) want(rest string) error {
 			s = strings.Trim(q, `"`)
 		}
 		quoted = append(quoted, s)
+		return ""
+	})
+	w.args = map[string]string{}
+	bare = argRE.ReplaceAllStringFunc(bare, func(arg string) string {
+		name, value, _ := strings.Cut(arg[1:], "=")
+		w.args[name] = value
 		return ""
 	})
 	bare, w.is, _ = strings.Cut(bare, " is=")

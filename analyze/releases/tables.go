@@ -146,6 +146,22 @@ func Nearest(component, name string, minor int) string {
 	return best
 }
 
+// Closest returns the flags of a release that are the fewest edits from name, two at most.
+func Closest(component, name string, minor int) []string {
+	var by [3][]string
+	for f, ms := range loadFlags().flags[component] {
+		if d := editDistance(f, name); ms[minor] && d < len(by) {
+			by[d] = append(by[d], f)
+		}
+	}
+	for _, names := range by {
+		if names != nil {
+			return slices.Sorted(slices.Values(names))
+		}
+	}
+	return nil
+}
+
 func editDistance(a, b string) int {
 	if d := len(a) - len(b); d > 2 || d < -2 || len(a) > 100 {
 		return 3

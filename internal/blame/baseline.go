@@ -37,15 +37,16 @@ type baseline struct {
 
 // A change is how a flag differs from a baseline.
 type change struct {
-	weight int
-	was    string
-	had    bool // the baseline has the flag
-	ref    bundle.Ref
+	weight  int
+	was     string
+	had     bool // the baseline has the flag
+	ref     bundle.Ref
+	foreign bool // see baseline
 }
 
 func (b *baseline) change(name string) *change {
 	was, had := b.flags[name]
-	return &change{weight: b.weight, was: was, had: had, ref: b.ref}
+	return &change{weight: b.weight, was: was, had: had, ref: b.ref, foreign: b.foreign}
 }
 
 func valuesOf(flags []staticpod.Flag) map[string]string {

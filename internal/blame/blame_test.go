@@ -130,3 +130,31 @@ func TestMirrorPod(t *testing.T) {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
+
+func TestChange(t *testing.T) {
+	for _, tc := range []struct{ changes, errors, want string }{
+		{"kube-scheduler --bind-adress=::1", "unknown flag: --bind-adress", "rename:kube-scheduler.yaml:bind-adress=bind-address"},
+		{"kube-scheduler --frobnicate=1", "unknown flag: --frobnicate", "remove:kube-scheduler.yaml:frobnicate"},
+		{"kube-apiserver --experimental-encryption-provider-config=x", "unknown flag: --experimental-encryption-provider-config",
+			"rename:kube-apiserver.yaml:experimental-encryption-provider-config=encryption-provider-config"},
+		{"kube-apiserver --encrypt-everything=true", "unknown flag: --encrypt-everything", ""},
+		{"kube-apiserver --event-ttl=7d", `invalid argument "7d" for "--event-ttl" flag`, "remove:kube-apiserver.yaml:event-ttl"},
+		{"kube-apiserver --audit-log-maxage=7d", `invalid argument "7d" for "--audit-log-maxage" flag`, ""},
+		{"kube-apiserver --feature-gates=A=true,B=7", `invalid argument "A=true,B=7" for "--feature-gates" flag`, ""},
+		{"kube-apiserver --authorization-mode=Node,RBAK", `authorization-mode "RBAK" is not a valid mode`, "set:kube-apiserver.yaml:authorization-mode=Node,RBAC"},
+		{"kube-apiserver --service-cluster-ip-range=10.0.0/33", "--service-cluster-ip-range is not valid", "set:kube-apiserver.yaml:service-cluster-ip-range=10.96.0.0/12"},
+		{"kube-scheduler !--kubeconfig\nfile /etc/kubernetes/scheduler.conf \"kind: Config\"", "--kubeconfig is required", "set:kube-scheduler.yaml:kubeconfig=/etc/kubernetes/scheduler.conf"},
+		{"kube-apiserver --client-ca-file=/etc/kubernetes/pki/c.crt\nfile /etc/kubernetes/pki/ca.crt \"x\"", "open /etc/kubernetes/pki/c.crt: no such file or directory",
+			"set:kube-apiserver.yaml:client-ca-file=/etc/kubernetes/pki/ca.crt"},
+		{"etcd --max-request-bytes=10", "etcdserver: request is too large", ""}, // a suspect
+	} {
+		s := scene{before: single(t), timed: true}
+		s.after, s.Component, s.Errors = maps.Clone(s.before), strings.Fields(tc.changes)[0], []string{tc.errors}
+		for line := range strings.SplitSeq(tc.changes, "\n") {
+			apply(t, s.after, line)
+		}
+		if c, ok := s.find(t); !ok || analyzetest.Change(c.Args.Change) != tc.want {
+			t.Errorf("%s: found %t, change %+v, want %q", tc.changes, ok, c.Args.Change, tc.want)
+		}
+	}
+}

@@ -34,6 +34,9 @@ func (c candidate) culprit(m *message, suspect bool) Culprit {
 	default: // the flag was pointed at another file
 		c.invalidFlag(&out, m)
 	}
+	if suspect || c.logged {
+		out.Args.Change = report.Change{}
+	}
 	if s := c.partner; s != nil {
 		out.What += " + " + short(s.text())
 		out.Evidence = append(out.Evidence, analyze.Context(s.Ref, s.text()))
@@ -56,8 +59,12 @@ func (c candidate) invalidFlag(out *Culprit, m *message) {
 		out.Args.Path = c.file.hostPath
 	}
 	if c.logged {
-		out.What, where = short(c.text()), "the configuration of "+c.program
+		out.What = short(c.text())
 	}
+	if c.logged || !Editable(c.node, c.Ref) {
+		where = "the configuration of " + c.program
+	}
+	out.Args.Change = c.revert()
 	step := report.Step{Text: fmt.Sprintf("In %s, correct or remove %s.", where, flag)}
 	switch ch := c.change; {
 	case c.removed:
@@ -70,13 +77,16 @@ func (c candidate) invalidFlag(out *Culprit, m *message) {
 	case unknownFlag.MatchString(m.text):
 		out.Reason = reason.UnknownFlag
 		step = report.Step{Text: fmt.Sprintf("In %s, remove %s.", where, flag)}
-		if near := releases.Nearest(c.program, c.Name, releases.NewestMinor()); near != "" && near != c.Name {
+		out.Args.Change = UnknownFlag(c.node, c.program, c.minor(), c.Flag)
+		if near := cmp.Or(out.Args.Change.Value, releases.Nearest(c.program, c.Name, c.minor())); near != "" && near != c.Name && out.Args.Change.Op != report.RemoveFlag {
 			step = report.Step{Text: fmt.Sprintf("In %s, change %s to %s.", where, flag, "--"+near)}
 		}
 	case ch != nil && ch.had && ch.weight == recent:
 		step = report.Step{Text: fmt.Sprintf("In %s, correct %s. It was %s before.", where, flag, masked(flag+"="+ch.was))}
 	case ch == nil || ch.had:
 		step = report.Step{Text: fmt.Sprintf("In %s, correct %s.", where, flag)}
+	case c.file == nil && !c.repeated && len(c.List()) < 2: // the other items of a list may matter
+		out.Args.Change = RemoveFlag(c.node, c.Flag)
 	}
 	out.Fix = []report.Step{step}
 }
@@ -114,6 +124,12 @@ func (c candidate) unreadableFile(out *Culprit) {
 	}
 	out.What = fmt.Sprintf("%s (--%s, %s)", f.path, c.Name, place(at.Ref))
 	out.Fix = []report.Step{{Text: fmt.Sprintf("Check that %s exists and is a readable file, or correct the path in %s.", f.hostPath, place(at.Ref))}}
+	if f.parent == nil {
+		out.Args.Change = c.revert()
+		if !Editable(c.node, c.Ref) {
+			out.Fix[0].Text = fmt.Sprintf("Check that %s exists and is a readable file, or correct %s.", f.hostPath, "--"+c.Name)
+		}
+	}
 	if f.unmounted {
 		out.Fix = append(out.Fix, report.Step{Text: fmt.Sprintf("Add a hostPath volume and a volumeMount for %s to the pod. No volume covers it.", f.path)})
 	}

@@ -73,7 +73,7 @@ func (l *loader) open(name string, parent *file, depth int) []*file {
 	if err != nil || !source.Mode.IsRegular() {
 		return out
 	}
-	f.File, f.fresh = source, l.fresh(source)
+	f.File, f.fresh = source, l.justModified(source)
 	if f.pem || path.Ext(name) == ".csv" {
 		return out
 	}

@@ -8,6 +8,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/provenance"
+	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/lazyregexp"
@@ -16,11 +17,13 @@ import (
 // A setting is a flag of a component, with what is known about it.
 type setting struct {
 	staticpod.Flag
-	program string
+	*loader
 	files   []*file
 	change  *change // nil when no baseline differs
 	removed bool    // only the baseline has it; Ref is where it belongs
 	logged  bool    // Ref is a log line, not a place to edit
+
+	repeated bool // the flag is given more than once
 
 	// fresh and stale say that the file with the flag was, or was not, modified
 	// just before the onset. Neither is set when that is not known.
@@ -38,11 +41,21 @@ type loader struct {
 	pod     *staticpod.Pod
 }
 
+// minor is the program's minor release, the newest of Kubernetes when that is not known.
+func (l *loader) minor() int {
+	if l.pod != nil {
+		if v, ok := releases.Parse(l.pod.ImageTag()); ok {
+			return v.Minor
+		}
+	}
+	return releases.NewestMinor()
+}
+
 // justBefore is how long before a failure an edit can have caused it: the kubelet's
 // longest restart delay, and time for the logs of the first attempts to be removed.
 const justBefore = 30 * time.Minute
 
-func (l *loader) fresh(f *bundle.File) bool {
+func (l *loader) justModified(f *bundle.File) bool {
 	age := l.onset.Sub(f.ModTime)
 	if l.onset.IsZero() || age > justBefore || age < -time.Minute {
 		return false
@@ -61,9 +74,9 @@ func load(p *analyze.Pass, n *bundle.Node, program string, onset time.Time) []*s
 	}
 	var out []*setting
 	add := func(f staticpod.Flag, in *bundle.File) *setting {
-		s := &setting{Flag: f, program: program, logged: in == nil}
+		s := &setting{Flag: f, loader: l, logged: in == nil}
 		if in != nil && !l.onset.IsZero() {
-			s.fresh = l.fresh(in)
+			s.fresh = l.justModified(in)
 			s.stale = !s.fresh
 		}
 		out = append(out, s)
@@ -93,6 +106,7 @@ func load(p *analyze.Pass, n *bundle.Node, program string, onset time.Time) []*s
 		}
 	}
 	for _, s := range out {
+		s.repeated = l.pod != nil && len(l.pod.FlagAll(s.Name)) > 1
 		for _, name := range s.List() {
 			if path.IsAbs(name) && !s.Dynamic && s.Name != "etcd-prefix" && !strings.ContainsAny(name, "=#") {
 				s.files = append(s.files, l.open(name, nil, 0)...)
@@ -110,7 +124,7 @@ func load(p *analyze.Pass, n *bundle.Node, program string, onset time.Time) []*s
 	for _, b := range l.baselines(starts, onset) {
 		for _, name := range b.compare(out) {
 			where := out[len(out)-1]
-			out = append(out, &setting{Flag: staticpod.Flag{Name: name, Bare: true, Ref: where.Ref}, program: program,
+			out = append(out, &setting{Flag: staticpod.Flag{Name: name, Bare: true, Ref: where.Ref}, loader: l,
 				change: b.change(name), removed: true, logged: where.logged, fresh: where.fresh, stale: where.stale})
 		}
 	}
@@ -131,7 +145,7 @@ func unclaimed(n *bundle.Node, program string, known []*setting, m *message) (ou
 			continue
 		}
 		if files := l.open(name, nil, maxNesting); files[0].config {
-			out = append(out, &setting{program: program, files: files})
+			out = append(out, &setting{loader: l, files: files})
 		}
 	}
 	return out

@@ -32,7 +32,7 @@ func accuse(p *analyze.Pass, h *health.Node, f *analyze.Finding, what, words str
 	if !ok || c.Suspect && !suspects {
 		return
 	}
-	f.Kind, f.Args.Flag, f.Args.Path = report.Fault, c.Args.Flag, c.Args.Path
+	f.Kind, f.Args.Flag, f.Args.Path, f.Args.Change = report.Fault, c.Args.Flag, c.Args.Path, c.Args.Change
 	if len(c.Fix) > 0 {
 		f.Fix = c.Fix
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -15,9 +14,10 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
+	"coldplane/internal/shell"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -31,8 +31,8 @@ var _ = Rules.Add(&analyze.Rule{
 			"beside a manifest is a second pod of the same name. Its store has one place per namespace and name: at each reading the last file " +
 			"by name wins, and a file event can flip it in between, so edits of the real manifest seem to be ignored. Files that are no Pod are an " +
 			"error in the kubelet's log every 20 seconds.",
-		Fix: "Move the stray file out of the directory (renaming it inside changes nothing), one node at a time, and wait 20 s. When it shared its name " +
-			"with a real pod, that pod may stop until the kubelet lists the directory again.",
+		Fix: "Move the stray file out of the static pod directory, one node at a time. Renaming it inside the directory does not help. A pod of the same name may " +
+			"stop for up to 20 seconds.",
 		Links: []string{
 			"https://kubernetes.io/docs/tasks/configure-pod-container/static-pod/",
 			"https://github.com/kubernetes/kubernetes/issues/129364",
@@ -50,7 +50,7 @@ var _ = Rules.Add(&analyze.Rule{
 			Says: "the kubelet does not read what lies in it"},
 		said.Line{IDs: []string{"database-locked"}, Until: []string{"kvstore-restored", "member-published", "etcd-serving"}, Subject: "etcd database lock", Severity: report.High,
 			Says: "a second etcd process holds the database, as with two manifests for one pod or a service beside it",
-			Fix:  []report.Step{{Text: "Find the other etcd and stop the one that does not belong here.", Command: "pgrep -a etcd; fuser -v /var/lib/etcd/member/snap/db"}}},
+			Fix:  []report.Step{look.Host("Find the second etcd process, and stop the one that does not belong on this node.", "pgrep -a etcd")}},
 	),
 })
 
@@ -115,7 +115,8 @@ func duplicates(p *analyze.Pass, d *staticpod.Dir, key string, es []*staticpod.E
 					Subject: "static pod file " + name, Severity: report.Medium,
 					Message:  fmt.Sprintf("%s is named like a backup copy, and the kubelet runs it as pod %s", name, key),
 					Evidence: []analyze.Evidence{analyze.See(e.Pod.Ref("/metadata/name"), "name: "+e.Pod.Name)},
-					Fix:      moveOut(d, e, "If the pod is wanted, give the file a plain name; otherwise move it out, and the pod stops.", ""),
+					Fix:      []report.Step{{Text: fmt.Sprintf("Give %s a plain name if you need the pod. Otherwise move the file out of %s, which stops the pod.", name, d.Path)}},
+					Args:     report.Args{Path: e.File.Origin},
 				})
 			}
 			continue
@@ -138,8 +139,7 @@ func duplicates(p *analyze.Pass, d *staticpod.Dir, key string, es []*staticpod.E
 			Message: fmt.Sprintf("%s and %s both give the pod %s (%s); the kubelet keeps one of them, and %s is the last by name.%s",
 				name, told(canon), key, differ, told(last), runs),
 			Evidence: evidence,
-			Fix: moveOut(d, e, fmt.Sprintf("Decide which of the two is right: compare %s with %s.", name, told(canon)),
-				fmt.Sprintf("diff %s %s", recipe.Quote(canon.File.Origin), recipe.Quote(e.File.Origin))),
+			Fix:      keepOne(d, e, canon.File), Args: report.Args{Path: e.File.Origin},
 		})
 	}
 }
@@ -277,13 +277,14 @@ func ignoredEntry(p *analyze.Pass, d *staticpod.Dir, e *staticpod.Entry) {
 		Subject: "static pod directory entry " + told(e), Severity: report.Low,
 		Message:  fmt.Sprintf("%s in %s %s", told(e), d.Path, what),
 		Evidence: []analyze.Evidence{analyze.See(e.File.Ref(), e.Ignored)},
-		Fix:      moveOut(d, e, "Look whether something in it is meant to run.", ""),
+		Fix:      []report.Step{{Text: fmt.Sprintf("Check whether %s holds a pod that should run.", told(e))}, moveOut(d, e)},
+		Args:     report.Args{Path: e.File.Origin},
 	})
 }
 
 // told is a file's name as messages have it: quoted when it could pass for words of
 // ours.
-func told(e *staticpod.Entry) string { return recipe.Quote(e.File.Name()) }
+func told(e *staticpod.Entry) string { return shell.Quote(e.File.Name()) }
 
 // junk is a file that gives no Pod and is none of the components' manifests.
 func junk(p *analyze.Pass, d *staticpod.Dir, e *staticpod.Entry) {
@@ -306,12 +307,13 @@ func junk(p *analyze.Pass, d *staticpod.Dir, e *staticpod.Entry) {
 		excerpt = e.Kind
 	}
 	evidence := []analyze.Evidence{analyze.See(ref, excerpt)}
-	first := "Move it out; nothing that runs depends on it."
+	fix, args := []report.Step{moveOut(d, e)}, report.Args{Path: e.File.Origin}
 	for _, pod := range d.Pods() {
 		for _, f := range pod.Flags {
 			if mnt := pod.Resolve(f.Container, f.Value); strings.HasPrefix(f.Value, "/") && mnt.Kind == staticpod.Host && mnt.HostPath == e.File.Origin {
 				evidence = append(evidence, analyze.Context(f.Ref, f.Text()))
-				first = fmt.Sprintf("%s reads it through %s: put a copy elsewhere (for example under /etc/kubernetes), mount that, and change the flag before the file is moved.", pod.Name, "--"+f.Name)
+				fix = []report.Step{{Text: fmt.Sprintf("Copy the file to another directory first, mount it in %s and point %s at the copy.", pod.Name, "--"+f.Name)}, moveOut(d, e)}
+				args.Path = "" // moving it would break that pod
 			}
 		}
 	}
@@ -319,23 +321,18 @@ func junk(p *analyze.Pass, d *staticpod.Dir, e *staticpod.Entry) {
 		Subject: "static pod file " + name, Severity: report.Medium,
 		Message:  fmt.Sprintf("%s %s; the kubelet tries to read it as one at every look at %s and logs an error", name, what, d.Path),
 		Evidence: evidence,
-		Fix:      moveOut(d, e, first, ""),
+		Fix:      fix, Args: args,
 	})
 }
 
-// moveOut gives the steps to take a file out of the directory.
-func moveOut(d *staticpod.Dir, e *staticpod.Entry, first, command string) []report.Step {
-	src := path.Join(d.Path, e.File.Name())
-	dst := "/root/" + path.Base(d.Path) + "-removed"
-	steps := []report.Step{
-		{Text: first, Command: command},
-		{Text: "Move it out of the directory; a new name inside it would not help.", Command: fmt.Sprintf("mkdir -p %s && mv -n %s %s/", recipe.Quote(dst), recipe.Quote(src), recipe.Quote(dst))},
+func moveOut(d *staticpod.Dir, e *staticpod.Entry) report.Step {
+	return report.Step{Text: fmt.Sprintf("Move %s out of %s. Renaming it inside the directory does not help.", told(e), d.Path)}
+}
+
+// keepOne gives the steps for a file that competes with the one that should stay.
+func keepOne(d *staticpod.Dir, e *staticpod.Entry, stays *bundle.File) []report.Step {
+	return []report.Step{
+		look.Host(fmt.Sprintf("Compare the two files, and keep the right settings in %s.", shell.Quote(stays.Name())), "diff "+shell.Quote(stays.Origin)+" "+shell.Quote(e.File.Origin)),
+		moveOut(d, e),
 	}
-	if e.Pod == nil {
-		return steps
-	}
-	c := e.Pod.Spec.Containers[e.Pod.Main()].Name
-	steps[1].Text += " The pod of that name may stop for up to 20 s, until the kubelet lists the directory again: one node at a time."
-	return append(steps, report.Step{Text: "Wait, then look for one container with the command of the manifest that stays.",
-		Command: "sleep 30; crictl ps --name " + recipe.Quote("^"+regexp.QuoteMeta(c)+"$")})
 }

@@ -15,9 +15,9 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -29,8 +29,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A control-plane manifest is missing or is no valid Pod",
 		Why: "A control-plane component exists only as long as the kubelet can read its manifest. Without one the running container goes on until the " +
 			"kubelet restarts or the node reboots, or is stopped at once, depending on what happened to the file; it does not come back.",
-		Fix: "Correct the file, or write it anew with kubeadm (init phase control-plane NAME, with a full configuration). etcd's manifest may be written " +
-			"anew only where member/wal and member/snap/db are intact: with an empty directory it would found a new, empty cluster.",
+		Fix: "Correct the manifest, restore it from a backup, or generate it again with kubeadm. Do not generate etcd.yaml unless member/wal and member/snap/db are " +
+			"intact. With an empty data directory, etcd starts a new, empty cluster.",
 		Links: []string{"https://kubernetes.io/docs/reference/setup-tools/kubeadm/kubeadm-init-phase/"},
 		Since: "v0.1",
 	},
@@ -104,7 +104,7 @@ func keysGivenTwice(p *analyze.Pass, d *staticpod.Dir) {
 		}
 		p.Report(analyze.Finding{Subject: told(e) + " keys", Severity: report.Low, Evidence: ev,
 			Message: fmt.Sprintf("%s gives keys twice, and the kubelet takes the last: %s", told(e), strings.Join(keys, ", ")),
-			Fix:     []report.Step{{Text: "Leave the value that is meant, outside the manifest directory first, and move the corrected file in."}}})
+			Fix:     []report.Step{{Text: "Keep the value that you want for each key, and remove the other."}}})
 	}
 }
 
@@ -118,7 +118,7 @@ func furtherDocuments(p *analyze.Pass, d *staticpod.Dir) {
 		p.Report(analyze.Finding{Subject: e.File.Name() + " documents", Severity: report.Low,
 			Message:  fmt.Sprintf("%s holds another document from line %d on, and the kubelet reads the first only", e.File.Name(), e.Next),
 			Evidence: []analyze.Evidence{analyze.See(e.File.Line(e.Next), "not read")},
-			Fix:      []report.Step{{Text: "Give each pod a file of its own in the directory, or take the rest out."}}})
+			Fix:      []report.Step{{Text: "Move each further document to a file of its own, or remove it."}}})
 	}
 }
 
@@ -178,10 +178,8 @@ func kubeletReads(p *analyze.Pass, d *staticpod.Dir) bool {
 		return false
 	}
 	msg := fmt.Sprintf("the kubelet reads static pods from %s, the manifests are in %s", sp.Path, d.Path)
-	want := "Point the kubelet at the directory with the manifests"
 	if sp.Path == "" {
 		msg = fmt.Sprintf("the kubelet's configuration names no static-pod directory, so the manifests in %s are not read", d.Path)
-		want = "Name the directory in the kubelet's configuration"
 	}
 	sev := report.Medium
 	if v, err := cri.OnNode.Try(p, p.Node()); err == nil && v.Listed && !slices.ContainsFunc(staticpod.Components(), func(c string) bool { return v.Running(c) != nil }) {
@@ -190,11 +188,7 @@ func kubeletReads(p *analyze.Pass, d *staticpod.Dir) bool {
 	p.Report(analyze.Finding{
 		Subject: "kubelet static-pod directory", Severity: sev, Message: msg,
 		Evidence: []analyze.Evidence{analyze.See(sp.Ref, "staticPodPath: "+sp.Path), analyze.Context(d.Pods()[0].File().Ref(), d.Pods()[0].Name)},
-		Fix: []report.Step{
-			{Text: fmt.Sprintf("%s (staticPodPath: %s), unless the components already run from somewhere else.", want, d.Path), Command: "crictl ps"},
-			{Text: "Restart the kubelet.", Command: "systemctl restart kubelet"},
-			{Text: "Make the same change in the kubelet-config ConfigMap, which kubeadm upgrade node writes to every node.", Command: "kubectl -n kube-system edit configmap kubelet-config"},
-		},
+		Fix:      staticPodPath(d.Path),
 	})
 	return true
 }
@@ -216,10 +210,7 @@ func turnedAside(p *analyze.Pass, d *staticpod.Dir) bool {
 			Subject: "kubelet static-pod directory", Severity: sev,
 			Message:  fmt.Sprintf("the kubelet reads static pods from %s, and the control plane's manifests are in %s: it starts none of them%s", d.Path, kubelet.DefaultStaticPods, state),
 			Evidence: append([]analyze.Evidence{analyze.See(sp.Ref, "staticPodPath: "+sp.Path), analyze.Context(f.Ref(), f.Name())}, more...),
-			Fix: []report.Step{
-				{Text: fmt.Sprintf("Give the kubelet its directory back (staticPodPath: %s) and restart it; pods meant for %s go there too.", kubelet.DefaultStaticPods, d.Path), Command: "systemctl restart kubelet && sleep 30 && crictl ps"},
-				{Text: "See that the kubelet-config ConfigMap says the same.", Command: "kubectl -n kube-system get configmap kubelet-config -o yaml"},
-			},
+			Fix:      staticPodPath(kubelet.DefaultStaticPods),
 		})
 		return true
 	}
@@ -267,18 +258,22 @@ func brokenManifest(p *analyze.Pass, d *staticpod.Dir, component string, e *stat
 	}
 	p.Report(analyze.Finding{
 		Subject: component + " manifest", Severity: sev,
-		Message:  fmt.Sprintf("the kubelet cannot run %s from %s: %s%s", component, told(e), m.Detail, state),
-		Evidence: append([]analyze.Evidence{analyze.See(ref, m.Detail)}, more...),
-		Fix:      append([]report.Step{correct(p, e, component)}, regenerate(component, d.Path, e.File.Name())...),
+		Message:   fmt.Sprintf("the kubelet cannot run %s from %s: %s%s", component, told(e), m.Detail, state),
+		Evidence:  append([]analyze.Evidence{analyze.See(ref, m.Detail)}, more...),
+		Component: report.ComponentName(component), Args: report.Args{Path: e.File.Origin},
+		Fix: correctManifest(component, e.File.Origin),
 	})
 }
 
-// correct is the step that repairs the file by hand.
-func correct(p *analyze.Pass, e *staticpod.Entry, component string) report.Step {
-	name := recipe.Quote(e.File.Origin)
-	draft := recipe.Quote("/root/" + e.File.Name())
-	return report.Step{Text: "Correct a copy outside the directory and move it into place.",
-		Command: fmt.Sprintf("cp -p %s %s.broken && cp -p %s %s && vi %s && mv %s %s", name, draft, name, draft, draft, draft, name)}
+func correctManifest(component, file string) []report.Step {
+	return append([]report.Step{{Text: fmt.Sprintf("Correct %s. Do not leave a backup copy in the manifest directory.", file)}}, regenerate(component)...)
+}
+
+func staticPodPath(dir string) []report.Step {
+	return []report.Step{
+		{Text: fmt.Sprintf("Set staticPodPath: %s in the kubelet's configuration, and restart the kubelet.", dir)},
+		look.Kubeadm("Check that the kubelet-config ConfigMap has the same value. An upgrade writes it to every node.", "kubectl -n kube-system get configmap kubelet-config -o yaml"),
+	}
 }
 
 func missingManifest(p *analyze.Pass, d *staticpod.Dir, component string) {
@@ -300,14 +295,14 @@ func missingManifest(p *analyze.Pass, d *staticpod.Dir, component string) {
 	if f := parked(p.Node(), component); f != nil {
 		state += "; a copy is parked at " + f.Origin
 		evidence = append(evidence, analyze.Context(f.Ref(), "parked copy"))
-		fix = append(fix, report.Step{Text: "If nobody is working on this node, look at the parked copy and move it back. During a restore it is meant to be away.",
-			Command: fmt.Sprintf("mv -n %s %s", recipe.Quote(f.Origin), recipe.Quote(file))})
+		fix = append(fix, report.Step{Text: fmt.Sprintf("Check %s and move it back to %s. Do not move it while a restore or other maintenance is in progress.", f.Origin, file)})
 	}
 	p.Report(analyze.Finding{
 		Subject: component + " manifest", Severity: sev,
-		Message:  fmt.Sprintf("%s %s, though this is a control-plane node%s", file, what, state),
-		Evidence: evidence,
-		Fix:      append(fix, regenerate(component, d.Path, component+".yaml")...),
+		Message:   fmt.Sprintf("%s %s, though this is a control-plane node%s", file, what, state),
+		Evidence:  evidence,
+		Component: report.ComponentName(component), Args: report.Args{Path: file},
+		Fix: append(fix, regenerate(component)...),
 	})
 }
 
@@ -336,17 +331,11 @@ func parked(n *bundle.Node, component string) *bundle.File {
 	return nil
 }
 
-// regenerate gives the steps with which kubeadm writes a manifest anew.
-func regenerate(component, dir, name string) []report.Step {
-	full := report.Step{Text: "If you have a copy of the manifest, put it back. Otherwise let kubeadm write it, as follows."}
+// regenerate says where a manifest comes from when it is lost.
+func regenerate(component string) []report.Step {
+	steps := []report.Step{look.Kubeadm("Restore the manifest from a backup if you have one. Otherwise generate it again with kubeadm, from the cluster's full configuration.", "")}
 	if component == staticpod.Etcd {
-		return []report.Step{full,
-			{Text: "etcd: only when member/wal and member/snap/db of the data directory are there and whole; on an empty directory this founds a NEW, empty cluster. Otherwise remove the member and join the node again.",
-				Command: "ls -l /var/lib/etcd/member/snap/db /var/lib/etcd/member/wal && kubeadm init phase etcd local --config full.yaml"},
-			recipe.Watch(component)}
+		steps = append(steps, report.Step{Text: "Do not start etcd unless member/wal and member/snap/db are intact. With an empty data directory, it starts a new, empty cluster."})
 	}
-	phase := strings.TrimPrefix(component, "kube-")
-	return []report.Step{full,
-		{Text: "Write it.", Command: "kubeadm init phase control-plane " + phase + " --config full.yaml"},
-		recipe.Watch(component)}
+	return steps
 }

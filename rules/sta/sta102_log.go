@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
+	"coldplane/internal/look"
 	"coldplane/report"
 )
 
@@ -45,7 +46,8 @@ func toldByKubelet(p *analyze.Pass) {
 			sev, state, more := weigh(p, c)
 			p.Report(analyze.Finding{Subject: c + " manifest", Severity: sev, Confidence: report.Probable, ObservedAt: h.Time,
 				Message:  fmt.Sprintf("the kubelet cannot read %s: %s%s", file, detail(h.Value("err")), state),
-				Evidence: append([]analyze.Evidence{h.See()}, more...), Fix: regenerate(c, path.Dir(file), path.Base(file))})
+				Evidence: append([]analyze.Evidence{h.See()}, more...), Fix: correctManifest(c, file),
+				Component: report.ComponentName(c), Args: report.Args{Path: file}})
 		}
 	}
 	for _, id := range []string{"manifest-dir-unreadable", "manifest-dir-missing"} {
@@ -60,7 +62,7 @@ func toldByKubelet(p *analyze.Pass) {
 		p.Report(analyze.Finding{Subject: "kubelet static-pod directory", Severity: report.High, Confidence: report.Probable, ObservedAt: h.Time,
 			Message:  fmt.Sprintf("the kubelet finds no manifests: it cannot read %s", dir),
 			Evidence: []analyze.Evidence{h.See()},
-			Fix:      []report.Step{{Text: "See whether the directory is there and is the one with the manifests.", Command: "grep staticPodPath /var/lib/kubelet/config.yaml; ls -la /etc/kubernetes/manifests"}}})
+			Fix:      []report.Step{look.Kubeadm("Check that staticPodPath names the directory with the manifests, and that it exists.", "grep staticPodPath /var/lib/kubelet/config.yaml; ls -la /etc/kubernetes/manifests")}})
 		return
 	}
 }

@@ -13,7 +13,6 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -27,7 +26,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "A static pod has to start before there is an API server, so it may not depend on Secrets, ConfigMaps, service accounts or claims. " +
 			"Kubelets from 1.34 reject such a manifest unless the gate PreventStaticPodAPIReferences is off; from 1.37 the gate is gone. Older kubelets run it, " +
 			"but the API server refuses its mirror pod, so kubectl does not show it.",
-		Fix: "Replace the reference by a file of the host: a hostPath volume instead of a Secret or ConfigMap, a kubeconfig of its own instead of a service account.",
+		Fix: "Replace the reference with a file on the host. Use a hostPath volume instead of a Secret or ConfigMap, and a kubeconfig instead of a service account.",
 		Links: []string{
 			"https://kubernetes.io/docs/tasks/configure-pod-container/static-pod/",
 			"https://github.com/kubernetes/kubernetes/blob/master/CHANGELOG/CHANGELOG-1.37.md",
@@ -90,8 +89,10 @@ func apiReference(p *analyze.Pass) error {
 			Subject: "static pod " + pod.Namespace + "/" + pod.Name, Severity: sev, Confidence: conf,
 			Message:  fmt.Sprintf("the static pod %s refers to %s; %s", pod.Name, what, says),
 			Evidence: evidence,
-			Fix: append([]report.Step{{Text: "Put what the reference gives into a file of the host that only root may read, and mount that file."}},
-				recipe.Edit(pod.File().Origin, pod.Spec.Containers[pod.Main()].Name, fmt.Sprintf("Remove the reference (%s) and add the hostPath volume.", field), "")...),
+			Fix: []report.Step{
+				{Text: "Put the referenced data into a file on the host that only root can read."},
+				{Text: fmt.Sprintf("Replace %s in the pod %s with a hostPath volume for that file.", field, pod.Name)},
+			},
 		})
 	}
 	for _, e := range d.Entries {

@@ -18,8 +18,8 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
+	"coldplane/internal/shell"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -31,7 +31,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "Control-plane files can be read or written by others than root",
 		Why: "Whoever reads a private key, admin.conf or the etcd database owns the cluster: the database holds every Secret. kubeadm writes keys, kubeconfigs " +
 			"and manifests with mode 0600 and owner root; looser modes come from hand edits and copies.",
-		Fix: "Set mode 0600 and owner root:root on the files named (0700 on the etcd data directory). The components go on running.",
+		Fix: "Set mode 0600 and owner root:root on the files, and mode 0700 on the etcd data directory. No restart is needed.",
 		Links: []string{
 			"https://www.cisecurity.org/benchmark/kubernetes",
 			"https://kubernetes.io/docs/setup/best-practices/certificates/",
@@ -170,9 +170,9 @@ func tell(p *analyze.Pass, subject string, sev report.Severity, gs []guarded, wh
 		}
 		names = append(names, fmt.Sprintf("%s (%04o)", path.Base(g.path), g.mode.Perm()))
 		if g.dir {
-			dirs = append(dirs, recipe.Quote(g.path))
+			dirs = append(dirs, shell.Quote(g.path))
 		} else {
-			files = append(files, recipe.Quote(g.path))
+			files = append(files, shell.Quote(g.path))
 		}
 	}
 	if n := len(names); n > shown {
@@ -180,13 +180,13 @@ func tell(p *analyze.Pass, subject string, sev report.Severity, gs []guarded, wh
 	}
 	var fix []report.Step
 	if len(files) > 0 {
-		fix = append(fix, report.Step{Text: "Close the files.", Command: fmt.Sprintf("chown root:root %[1]s && chmod 600 %[1]s", strings.Join(files, " "))})
+		fix = append(fix, report.Step{Text: fmt.Sprintf("Set mode 0600 and owner root:root on %s.", strings.Join(files, ", "))})
 	}
 	if len(dirs) > 0 {
-		fix = append(fix, report.Step{Text: "Close the data directory.", Command: "chmod 700 " + strings.Join(dirs, " ")})
+		fix = append(fix, report.Step{Text: fmt.Sprintf("Set mode 0700 on %s.", strings.Join(dirs, ", "))})
 	}
 	if sev == report.Medium {
-		fix = append(fix, report.Step{Text: "Ask who could log in to this node meanwhile: a key or database that was read cannot be unread; new keys are the only cure."})
+		fix = append(fix, report.Step{Text: "Check who could log in to this node. Replace any key that they may have read."})
 	}
 	p.Report(analyze.Finding{
 		Subject: subject, Severity: sev,

@@ -1,6 +1,7 @@
 package sta
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -15,10 +16,10 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/blame"
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -30,7 +31,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The API server looks for etcd at a wrong address or port",
 		Why: "With every URL of --etcd-servers wrong the API server does not start; with some wrong it loses its store when the right ones go. The peer port " +
 			"(2380) answers TLS with the same certificates, so the mistake shows only as requests that time out.",
-		Fix: "Set --etcd-servers to what etcd's --listen-client-urls says; for a stacked etcd https://127.0.0.1:2379.",
+		Fix: "Set --etcd-servers to a URL from etcd's --listen-client-urls. For etcd on the same node, that is usually https://127.0.0.1:2379.",
 		Links: []string{
 			"https://etcd.io/docs/latest/op-guide/configuration/",
 		},
@@ -59,6 +60,11 @@ func wrongEtcd(p *analyze.Pass) error {
 		return p.NotApplicable("etcd is external (EXT101)")
 	}
 	d.JudgesOne(p, staticpod.APIServer)
+	members, _ := etcdlisten.Members.Try(p, nil)
+	var local *etcdlisten.Member
+	if i := slices.IndexFunc(members, func(m *etcdlisten.Member) bool { return m.Node == p.Node() }); i >= 0 {
+		local = members[i]
+	}
 	f, ok := pod.Flag("etcd-servers")
 	switch {
 	case !ok:
@@ -68,13 +74,16 @@ func wrongEtcd(p *analyze.Pass) error {
 		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, "--etcd-servers holds a variable")
 		return nil
 	case len(f.List()) == 0:
-		p.Report(analyze.Finding{Subject: "kube-apiserver --etcd-servers", Severity: report.Critical, Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text())},
+		var args report.Args
+		if local != nil {
+			args.Change = setFlag(p, pod, f, best(local, p.Node()))
+		}
+		p.Report(analyze.Finding{Subject: "kube-apiserver --etcd-servers", Severity: report.Critical, Args: args, Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text())},
 			Message: "kube-apiserver is given an empty --etcd-servers and ends at once"})
 		return nil
 	}
-	members, _ := etcdlisten.Members.Try(p, nil)
 	urls, bad := endpoint.List(f.Value)
-	var wrong []string
+	var wrong, right []string
 	var at *etcdlisten.Member
 	unknown, stray := 0, false
 	evidence := []analyze.Evidence{analyze.See(f.Ref, f.Text())}
@@ -82,6 +91,7 @@ func wrongEtcd(p *analyze.Pass) error {
 		r, m := etcdlisten.Dial(members, p.Node(), u)
 		switch r {
 		case etcdlisten.ClientPort:
+			right = append(right, u.String())
 		case etcdlisten.NotKnown:
 			if u.Port == "2380" { // of kubeadm and everybody else
 				wrong = append(wrong, u.String()+" (2380 is the port of etcd's members among themselves)")
@@ -89,12 +99,16 @@ func wrongEtcd(p *analyze.Pass) error {
 			}
 			if !nobodys(p, u) {
 				unknown++
+				right = append(right, u.String())
 				continue
 			}
 			stray = true
 			wrong = append(wrong, u.String()+" (no member of etcd and no Node has that address)")
 		default:
 			wrong = append(wrong, u.String()+" "+meets(r, u, m))
+			if url := best(m, p.Node()); !slices.Contains(right, url) {
+				right = append(right, url)
+			}
 			if at == nil || m.Node == p.Node() {
 				at = m
 			}
@@ -105,7 +119,7 @@ func wrongEtcd(p *analyze.Pass) error {
 	}
 	passed := false
 	if len(wrong) == 0 && unknown == len(urls) && passesOwn(p, d, urls) {
-		passed = true
+		passed, right = true, nil
 		wrong = append(wrong, strings.Join(endpoint.Set(urls), ", ")+" and not on its own node; nothing here shows a member at that address")
 	}
 	if len(wrong) == 0 {
@@ -121,13 +135,15 @@ func wrongEtcd(p *analyze.Pass) error {
 	if passed {
 		sev = report.High
 	}
-	if i := slices.IndexFunc(members, func(m *etcdlisten.Member) bool { return m.Node == p.Node() }); at == nil && i >= 0 {
-		at = members[i]
-	}
-	right := "https://127.0.0.1:2379"
+	at = cmp.Or(at, local)
+	value := cmp.Or(strings.Join(right, ","), "https://127.0.0.1:2379")
+	var args report.Args
 	listens := ""
 	if at != nil {
-		right = best(at, p.Node())
+		value = cmp.Or(strings.Join(right, ","), best(at, p.Node()))
+		if !passed { // another etcd, with other data, may be at that address
+			args.Change = setFlag(p, pod, f, value)
+		}
 		listens = "; etcd listens for clients on " + strings.Join(endpoint.Set(at.Client), ", ")
 		if !at.ClientFlag.Ref.IsZero() {
 			evidence = append(evidence, analyze.Expect(at.ClientFlag.Ref, at.ClientFlag.Text()))
@@ -144,8 +160,7 @@ func wrongEtcd(p *analyze.Pass) error {
 		Subject: "kube-apiserver --etcd-servers", Severity: sev, Confidence: confidence,
 		Message:  fmt.Sprintf("kube-apiserver looks for etcd at %s%s%s", strings.Join(wrong, ", "), rest, listens),
 		Evidence: evidence,
-		Fix: recipe.Edit(pod.File().Origin, staticpod.APIServer, fmt.Sprintf("Set --etcd-servers=%s.", right),
-			"apiServer.extraArgs, only if etcd-servers is written there; kubeadm sets the right value by itself"),
+		Fix:      blame.Edit(f.Ref, fmt.Sprintf("Set %s for %s.", "--etcd-servers="+value, staticpod.APIServer)), Args: args,
 	})
 	return nil
 }

@@ -14,9 +14,10 @@ import (
 	"coldplane/analyze/pki"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/blame"
+	"coldplane/internal/lazyregexp"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -29,13 +30,14 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "The control-plane components open their certificates, keys, kubeconfigs and configuration files while they start and exit when one is missing. " +
 			"A running process does not notice: the fault shows at the next restart. A file that exists on the host is still missing for the process when no volume " +
 			"mounts it, and a hostPath of type FileOrCreate or DirectoryOrCreate puts an empty file or a directory where the real one should be.",
-		Fix: "Put the file back (keys and CAs from another control-plane node, never new ones), or correct the flag, or mount the file; with kubeadm through " +
-			"extraVolumes, so that the next upgrade keeps the mount.",
+		Fix: "Restore the file, correct the flag, or mount the file in the pod. Copy a CA or a service account key from another control plane node or a backup. " +
+			"Never generate a new one.",
 		Links: []string{"https://kubernetes.io/docs/setup/best-practices/certificates/"},
 		Since: "v0.1",
 	},
 	Needs: []analyze.Need{staticpod.Manifests},
 	Wants: []analyze.Need{pki.KeyIndex, logs.OnNode},
+	Uses:  blame.Needs,
 	Run:   missingFiles,
 	Fallback: said.In(
 		said.Line{IDs: []string{"etcd-flags-invalid"}, With: []string{"permission denied", "no such file"}, Subject: "a file a flag names", Severity: report.Critical,
@@ -79,6 +81,7 @@ func judgeFile(p *analyze.Pass, pod *staticpod.Pod, u staticpod.FileUse) {
 		}
 	}
 	what, fix := "", []report.Step(nil)
+	var args report.Args
 	switch m.Kind {
 	case staticpod.None:
 		if len(pod.Spec.Volumes) == 0 { // somebody cut the manifest off: none of kubeadm's is without
@@ -90,7 +93,7 @@ func judgeFile(p *analyze.Pass, pod *staticpod.Pod, u staticpod.FileUse) {
 			what += " (the host has such a file)"
 			evidence = append(evidence, analyze.Context(f.Ref(), bundle.FormatBytes(f.Size)))
 		}
-		fix = mountIt(pod, u)
+		fix = blame.Edit(u.Flag.Ref, fmt.Sprintf("Mount %s in the pod as a read-only hostPath volume, or correct %s.", path.Dir(u.Path), "--"+u.Flag.Name))
 	case staticpod.NoVolume:
 		return // volumes says it
 	case staticpod.Host:
@@ -126,9 +129,12 @@ func judgeFile(p *analyze.Pass, pod *staticpod.Pod, u staticpod.FileUse) {
 			p.UnknownErr(bundle.KindFiles, n, err)
 			return
 		}
-		fix = putBack(pod, u)
+		fix, args.Path = putBack(u), m.HostPath
 	default:
 		return // made inside the pod
+	}
+	if args.Change = blame.Revert(p, n, pod.Component(), u.Flag.Name); args.Change.Op != "" {
+		fix = blame.Edit(u.Flag.Ref, fmt.Sprintf("Set %s for %s.", "--"+u.Flag.Name+"="+args.Change.Value, pod.Component()))
 	}
 	sev, effect := report.High, ""
 	if u.Start {
@@ -137,7 +143,7 @@ func judgeFile(p *analyze.Pass, pod *staticpod.Pod, u staticpod.FileUse) {
 	p.Report(analyze.Finding{
 		Subject: pod.Component() + " --" + u.Flag.Name, Severity: sev,
 		Message:  fmt.Sprintf("%s: %s%s", u.Flag.Text(), what, effect),
-		Evidence: evidence, Fix: fix,
+		Evidence: evidence, Fix: fix, Args: args,
 	})
 }
 
@@ -210,52 +216,20 @@ func similar(n *bundle.Node, file string) string {
 	return strings.Join(out, ", ")
 }
 
-func mountIt(pod *staticpod.Pod, u staticpod.FileUse) []report.Step {
-	dir := path.Dir(u.Path)
-	return recipe.Edit(pod.File().Origin, pod.Component(),
-		fmt.Sprintf("Add a hostPath volume for %s (type Directory) and a readOnly volumeMount with mountPath %s; or correct --%s.", dir, dir, u.Flag.Name),
-		extraVolumes(pod.Component()))
-}
-
-func extraVolumes(component string) string {
-	switch component {
-	case staticpod.APIServer:
-		return "apiServer.extraVolumes"
-	case staticpod.ControllerManager:
-		return "controllerManager.extraVolumes"
-	case staticpod.Scheduler:
-		return "scheduler.extraVolumes"
-	}
-	return ""
-}
-
-// putBack tells where a missing file comes from: kubeadm can make leaf
-// certificates and kubeconfigs anew, never CAs and service-account keys.
-func putBack(pod *staticpod.Pod, u staticpod.FileUse) []report.Step {
-	host := u.Mount.HostPath
-	var first report.Step
-	reissue := recipe.Reissue(host)
-	leaf := reissue != ""
+// putBack tells where a missing file comes from.
+func putBack(u staticpod.FileUse) []report.Step {
+	file := u.Mount.HostPath
 	switch {
-	case leaf:
-		first = report.Step{Text: "Restore the file from a backup, or issue a new one. Anything that is at the path now is kept as a numbered backup.", Command: reissue}
-	case shared[host]:
-		first = report.Step{Text: "Copy the file from another control-plane node or from a backup. Do not make a new one: it is the same on every node, and everything it signed would become worthless."}
-	default:
-		first = report.Step{Text: fmt.Sprintf("Put the file back at %s from another control-plane node or a backup, or correct --%s (next step) if the name is wrong.", host, u.Flag.Name), Command: "ls -l " + recipe.Quote(path.Dir(host))}
+	case shared.MatchString(path.Base(file)):
+		return []report.Step{{Text: fmt.Sprintf("Copy %s from another control plane node or a backup. Do not generate a new one, because everything that it signed would become invalid.", file)}}
+	case sortOf(file) != "":
+		return []report.Step{{Text: fmt.Sprintf("Restore %s from a backup of this node, or issue it again. If the path is wrong, correct %s instead.", file, "--"+u.Flag.Name)}}
 	}
-	steps := []report.Step{first}
-	if !leaf && !shared[host] {
-		return append(steps, recipe.Edit(pod.File().Origin, pod.Component(), fmt.Sprintf("If the flag is wrong: correct --%s.", u.Flag.Name), "")...)
-	}
-	return append(steps, recipe.Watch(pod.Component()))
+	return []report.Step{{Text: fmt.Sprintf("Restore %s from another control plane node or a backup. If the path is wrong, correct %s instead.", file, "--"+u.Flag.Name)}}
 }
 
-// shared are files that must be the same on every control-plane node.
-var shared = map[string]bool{
-	"/etc/kubernetes/pki/ca.crt": true, "/etc/kubernetes/pki/ca.key": true, "/etc/kubernetes/pki/sa.key": true, "/etc/kubernetes/pki/sa.pub": true,
-	"/etc/kubernetes/pki/front-proxy-ca.crt": true, "/etc/kubernetes/pki/front-proxy-ca.key": true, "/etc/kubernetes/pki/etcd/ca.crt": true, "/etc/kubernetes/pki/etcd/ca.key": true,
-}
+// shared matches the names of CAs and service account keys, which are the same on every control-plane node.
+var shared = lazyregexp.New(`(?:^|-)ca(?:-key)?\.|^(?:sa|service)\.`)
 
 // volumes looks at what keeps the kubelet from starting the pod at all.
 func volumes(p *analyze.Pass, pod *staticpod.Pod) {
@@ -277,7 +251,7 @@ func volumes(p *analyze.Pass, pod *staticpod.Pod) {
 				Subject: name + " volume " + m.Name, Severity: sev,
 				Message:  fmt.Sprintf("the container %s mounts the volume %s at %s, but the pod declares no such volume: the kubelet refuses the manifest", c.Name, m.Name, m.MountPath),
 				Evidence: []analyze.Evidence{analyze.See(pod.Ref(fmt.Sprintf("/spec/containers/%d/volumeMounts/%d/name", i, j)), "name: "+m.Name)},
-				Fix:      recipe.Edit(pod.File().Origin, c.Name, fmt.Sprintf("Declare the volume %s under spec.volumes, or remove the mount.", m.Name), extraVolumes(pod.Component())),
+				Fix:      blame.Edit(pod.File().Ref(), fmt.Sprintf("Declare the volume %s under spec.volumes, or remove its mount.", m.Name)),
 			})
 		}
 	}
@@ -301,8 +275,8 @@ func volumes(p *analyze.Pass, pod *staticpod.Pod) {
 			Subject: name + " volume " + v.Name, Severity: sev,
 			Message:  fmt.Sprintf("%s, which the pod %s mounts, %s", v.HostPath.Path, pod.Name, what),
 			Evidence: []analyze.Evidence{analyze.See(pod.Ref(fmt.Sprintf("/spec/volumes/%d/hostPath/path", i)), "path: "+v.HostPath.Path)},
-			Fix: []report.Step{{Text: "Put the file back from another node or a backup.", Command: "ls -l " + recipe.Quote(path.Dir(v.HostPath.Path))},
-				recipe.Watch(pod.Spec.Containers[pod.Main()].Name)},
+			Fix:      []report.Step{{Text: fmt.Sprintf("Restore %s from a backup.", v.HostPath.Path)}},
+			Args:     report.Args{Path: v.HostPath.Path},
 		})
 	}
 }
@@ -328,7 +302,7 @@ func misled(p *analyze.Pass, pod *staticpod.Pod) map[string]bool {
 			Subject: pod.Component() + " volume " + m.Volume, Severity: report.Critical,
 			Message:  fmt.Sprintf("the volume %s shows %s of the host at %s, and %s is not in it; %s of the host has it", m.Volume, dir, m.MountPath, path.Base(u.Path), m.MountPath),
 			Evidence: []analyze.Evidence{analyze.See(m.VolumeRef, "path: "+dir), analyze.Context(u.Flag.Ref, u.Flag.Text()), analyze.Expect(there.Ref(), bundle.FormatBytes(there.Size))},
-			Fix:      recipe.Edit(pod.File().Origin, pod.Component(), fmt.Sprintf("Let the hostPath of the volume %s name %s.", m.Volume, m.MountPath), ""),
+			Fix:      blame.Edit(m.VolumeRef, fmt.Sprintf("Set the hostPath of the volume %s to %s.", m.Volume, m.MountPath)),
 		})
 	}
 	return out
@@ -344,7 +318,7 @@ func readOnlyData(p *analyze.Pass, pod *staticpod.Pod) {
 		p.Report(analyze.Finding{Subject: "etcd volume " + m.Volume, Severity: report.Critical,
 			Message:  fmt.Sprintf("%s is mounted read-only, and etcd keeps its data there: it ends at its next start", m.MountPath),
 			Evidence: []analyze.Evidence{analyze.See(m.MountRef, "mountPath: "+m.MountPath), analyze.Context(dir.Ref, dir.Text())},
-			Fix:      recipe.Edit(pod.File().Origin, staticpod.Etcd, "Remove readOnly: true from the volumeMount.", "")})
+			Fix:      blame.Edit(m.MountRef, "Remove readOnly: true from the volumeMount of the data directory.")})
 	}
 }
 

@@ -15,9 +15,10 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/blame"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -30,7 +31,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "A component ends at once when it is given a flag, a feature gate or an admission plugin it does not know, or a locked gate set to " +
 			"another value. After an upgrade this is the usual reason why a kubelet or a control-plane container no longer starts. While the old " +
 			"process still runs nothing is seen; the next restart brings it down.",
-		Fix: "Remove it where it stands, and in kubeadm-config, the kubelet-config ConfigMap and /etc/default/kubelet too, else it comes back with the next upgrade or join.",
+		Fix: "Correct or remove the argument that the error names. Change it in the configuration that the component's arguments are generated from too, or the " +
+			"next upgrade brings it back.",
 		Links: []string{
 			"https://kubernetes.io/docs/reference/command-line-tools-reference/feature-gates-removed/",
 			"https://github.com/kubernetes/kubeadm/issues/3281",
@@ -39,6 +41,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Needs: []analyze.Need{running.OnNode},
 	Wants: []analyze.Need{staticpod.Manifests, kubelet.CommandLine, kubelet.File, cri.OnNode, logs.OnNode, flagfiles.OnNode},
+	Uses:  blame.Needs,
 	Run:   unknownFlags,
 	Fallback: said.In(
 		said.Line{IDs: []string{"unknown-flag", "unknown-feature-gate", "locked-feature-gate", "unknown-admission-plugin", "unknown-api-group", "etcd-flags-invalid", "kubelet-flag-invalid"}, Without: []string{"permission denied", "no such file"}, Subject: "a flag or feature gate", Severity: report.Critical,
@@ -48,10 +51,7 @@ var _ = Rules.Add(&analyze.Rule{
 			Fix:  []report.Step{{Text: "In the file that the error names, change apiVersion to one that this release supports, such as audit.k8s.io/v1 for an audit policy. Keep the file and its flag."}}},
 		said.Line{IDs: []string{"kube-proxy-config-invalid"}, Subject: "kube-proxy", Severity: report.High,
 			Says: "kube-proxy ends at start because of its configuration: Services get no addresses on nodes where it does not run",
-			Fix: []report.Step{
-				{Text: "Take what it names out of its configuration; an upgrade keeps what was added there.", Command: "kubectl -n kube-system edit configmap kube-proxy"},
-				{Text: "Start its pods anew.", Command: "kubectl -n kube-system rollout restart daemonset kube-proxy"},
-			}},
+			Fix:  []report.Step{look.Anywhere("Remove the setting that the error names from the kube-proxy configuration. Then restart kube-proxy.", "kubectl -n kube-system get configmap kube-proxy -o yaml")}},
 	),
 })
 
@@ -139,21 +139,20 @@ func unshelled(p *analyze.Pass, pod *staticpod.Pod, component string) {
 		p.Report(analyze.Finding{Subject: component + " command", Severity: report.Critical,
 			Message:  fmt.Sprintf("the command of %s is one string with spaces, and no shell takes it apart: the container does not start", component),
 			Evidence: []analyze.Evidence{analyze.See(pod.Ref(fmt.Sprintf("/spec/containers/%d/command/0", pod.Main())), c.Command[0])},
-			Fix: []report.Step{{Text: "Work on a copy outside the directory: one item of the list for the program and one for every flag, without backslashes, and $(NAME) instead of ${NAME}. Then move it back."},
-				recipe.Watch(component)}})
+			Fix:      blame.Edit(pod.File().Ref(), "Split the command into one list item for the program and one for each flag. Remove backslashes, and write $(NAME) instead of ${NAME}.")})
 		return
 	}
 	if strings.Contains(c.Command[0], "sh") { // a shell's script is its own affair
 		return
 	}
 	for _, f := range pod.Flags {
-		what := ""
+		what, meant := "", ""
 		switch v := f.Value; {
 		case f.Container != pod.Main():
 		case strings.HasSuffix(v, " \\"):
-			what = "ends in a backslash"
+			what, meant = "ends in a backslash", strings.TrimRight(v, " \\")
 		case len(v) > 1 && (v[0] == '"' || v[0] == '\'') && v[len(v)-1] == v[0]:
-			what = "stands in quotes"
+			what, meant = "stands in quotes", v[1:len(v)-1]
 		}
 		if what == "" {
 			continue
@@ -161,7 +160,8 @@ func unshelled(p *analyze.Pass, pod *staticpod.Pod, component string) {
 		p.Report(analyze.Finding{Subject: component + " --" + f.Name, Severity: report.High,
 			Message:  fmt.Sprintf("the value of %s %s, which no shell takes away: they are part of it", f.Text(), what),
 			Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text())},
-			Fix:      []report.Step{{Text: "Take them out, in a copy outside the directory, and move it back; quotes may stand around the whole item of the list only."}, recipe.Watch(component)}})
+			Args:     report.Args{Change: setFlag(p, pod, f, meant)},
+			Fix:      blame.Edit(f.Ref, fmt.Sprintf("Remove the quotes or the backslash from the value of %s.", "--"+f.Name))})
 	}
 }
 
@@ -223,9 +223,15 @@ func reportUnknownFlag(p *analyze.Pass, t running.Token, v *running.Version, r r
 	if v.Ref != t.Ref && v.How != running.ByAssumed {
 		evidence = append(evidence, analyze.Expect(v.Ref, v.Component+" "+v.Text))
 	}
-	p.Report(analyze.Finding{
-		Subject: t.Label(), Severity: sev, Confidence: conf, Message: what, Evidence: evidence, Fix: removeSteps(t, r),
-	})
+	f := analyze.Finding{Subject: t.Label(), Severity: sev, Confidence: conf, Message: what, Evidence: evidence}
+	if sev != report.Medium {
+		f.Args.Change = without(p, t, v.Minor)
+	}
+	if f.Args.Change.Op == report.RenameFlag {
+		r.Hint = f.Args.Change.Value
+	}
+	f.Fix = removeSteps(t, r)
+	p.Report(f)
 }
 
 // accepts reports whether the running container was started with the token by
@@ -240,25 +246,51 @@ func accepts(c *cri.Container, t running.Token, v *running.Version) bool {
 	})
 }
 
-func removeSteps(t running.Token, r running.Refusal) []report.Step {
-	var out []report.Step
-	switch t.Source {
-	case running.InKubeletFlags, running.InKubeletConfig:
-		what := "Remove " + t.Part() + " in " + t.Ref.Origin
-		if r.Hint != "" {
-			what += ", or write --" + r.Hint
-		}
-		out = append(out, report.Step{Text: what + "."},
-			report.Step{Text: "Start the kubelet and see that it stays up.", Command: "systemctl daemon-reload && systemctl restart kubelet && systemctl is-active kubelet"},
-			report.Step{Text: "Look for it in the kubelet-config ConfigMap, /etc/default/kubelet and the unit's drop-ins, which bring it back.", Command: "kubectl -n kube-system get configmap kubelet-config -o yaml"})
-	default:
-		what := "Copy the manifest out of the directory, remove " + t.Part() + " in the copy"
-		if r.Hint != "" {
-			what = "Copy the manifest out of the directory, write --" + r.Hint + " there"
-		}
-		out = append(out, report.Step{Text: what + ", and move it back in one step."},
-			report.Step{Text: "Wait 20 s and see that the container stays up.", Command: "crictl ps -a --name " + t.Component},
-			report.Step{Text: "Make the same change in extraArgs of kubeadm-config, else the next upgrade writes it again.", Command: "kubectl -n kube-system edit configmap kubeadm-config"})
+// without is the edit after which a static pod no longer has a token that its release refuses.
+func without(p *analyze.Pass, t running.Token, minor int) (none report.Change) {
+	d, err := staticpod.Manifests.Try(p, p.Node())
+	if err != nil || t.Source != running.InManifest {
+		return none
 	}
-	return out
+	pod := d.Component(t.Component)
+	i := slices.IndexFunc(pod.Flags, func(f staticpod.Flag) bool { return f.Ref == t.Ref && f.Text() == t.Text })
+	if i < 0 || !single(pod, pod.Flags[i]) {
+		return none
+	}
+	flag := pod.Flags[i]
+	if t.Kind == running.FlagToken {
+		return blame.UnknownFlag(p.Node(), t.Component, minor, flag)
+	}
+	rest := flag.List()
+	for _, item := range running.PodTokens(pod) {
+		r, refused, _ := running.Refused(item, minor)
+		if !refused || item.Kind != t.Kind || item.Text != t.Text {
+			continue
+		}
+		if flag.Name == "enable-admission-plugins" && r.Presence != releases.Removed && !slices.Contains(rest, "NodeRestriction") {
+			return none // it may be that plugin, misspelled
+		}
+		rest = slices.DeleteFunc(rest, func(entry string) bool {
+			name, _, _ := strings.Cut(entry, "=")
+			return name[strings.LastIndexByte(name, ':')+1:] == item.Name
+		})
+	}
+	return setFlag(p, pod, flag, rest...)
+}
+
+func removeSteps(t running.Token, r running.Refusal) []report.Step {
+	what := t.Name
+	if t.Kind == running.FlagToken {
+		what = "--" + t.Name
+	}
+	text := fmt.Sprintf("Remove %s from the configuration of %s.", what, t.Component)
+	if r.Hint != "" {
+		text = fmt.Sprintf("In the configuration of %s, change %s to %s.", t.Component, what, "--"+r.Hint)
+	}
+	if t.Component != running.Kubelet {
+		return blame.Edit(t.Ref, text)
+	}
+	return []report.Step{{Text: text},
+		look.Kubeadm(fmt.Sprintf("Make the change in %s, and restart the kubelet.", t.Ref.Origin), ""),
+		look.Kubeadm("Check the kubelet-config ConfigMap, /etc/default/kubelet and the unit's drop-ins too. They can bring the setting back.", "kubectl -n kube-system get configmap kubelet-config -o yaml")}
 }

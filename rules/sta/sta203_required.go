@@ -8,8 +8,8 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
+	"coldplane/internal/blame"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 // required are flags without which kube-apiserver ends at once, with the minor
@@ -45,14 +45,15 @@ func requiredFlags(p *analyze.Pass, versions *running.Node) {
 	if lacks == nil {
 		return
 	}
+	var args report.Args
+	if len(lacks) == 1 {
+		args.Change = blame.Revert(p, p.Node(), staticpod.APIServer, lacks[0][2:])
+	}
 	p.Report(analyze.Finding{
 		Subject: "kube-apiserver flags", Severity: report.High,
 		Message:  fmt.Sprintf("kube-apiserver %s does not start without %s, which its manifest lacks (required since 1.%d)", v.Version, strings.Join(lacks, " and "), since),
 		Evidence: []analyze.Evidence{analyze.See(pod.ImageRef(), "image: "+pod.Spec.Containers[pod.Main()].Image)},
-		Fix: []report.Step{
-			{Text: "Copy the manifest out of the directory, add what it lacks as another control-plane node or kubeadm writes it, and move it back in one step.",
-				Command: recipe.Preview(staticpod.APIServer)},
-			{Text: "Wait 20 s and see that the container stays up.", Command: "crictl ps -a --name kube-apiserver"},
-		},
+		Args:     args,
+		Fix:      blame.Edit(pod.File().Ref(), fmt.Sprintf("Add %s to kube-apiserver. Use the same values on every control plane node.", strings.Join(lacks, ", "))),
 	})
 }

@@ -12,7 +12,6 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 // badConfigs reports configuration files that the component does not start with: in a
@@ -38,31 +37,32 @@ func badConfigs(p *analyze.Pass, versions *running.Node) (named []string) {
 				p.Report(analyze.Finding{Subject: name + " --" + u.Flag.Name, Severity: report.Critical, Reason: reason.InvalidConfigFile, Args: report.Args{Flag: u.Flag.Name, Path: c.File.Origin},
 					Message:  fmt.Sprintf("%s %s: %s does not start with it", c.File.Origin, c.Fault.Says, name),
 					Evidence: []analyze.Evidence{analyze.See(c.File.Line(c.Fault.Line), c.Fault.Says), analyze.Context(u.Flag.Ref, u.Flag.Text())},
-					Fix: []report.Step{
-						{Text: "Correct the file at the line the finding names; keep the old one.", Command: fmt.Sprintf("cp -p %[1]s /root/ && vi %[1]s", recipe.Quote(c.File.Origin))},
-						again(name),
-					}})
+					Fix:      []report.Step{{Text: fmt.Sprintf("Correct %s, line %d. The file is read again when %s restarts.", c.File.Origin, c.Fault.Line, name)}}})
 				continue
 			}
 			if c == nil || c.Err != nil || c.Removed() == 0 || v.Minor < c.Removed() {
 				continue
 			}
 			named = append(named, name)
-			p.Report(analyze.Finding{Subject: name + " --" + u.Flag.Name, Severity: report.Critical, Reason: reason.InvalidConfigFile, Args: report.Args{Flag: u.Flag.Name, Path: c.File.Origin},
+			args := report.Args{Flag: u.Flag.Name, Path: c.File.Origin}
+			fix := report.Step{Text: fmt.Sprintf("Convert %s to an apiVersion that this release supports. Some of its fields have changed too.", c.File.Origin)}
+			if next := successor[c.APIVersion]; next != "" {
+				args.Change = report.Change{Op: report.ReplaceText, Path: c.File.Origin, Line: c.Line, Old: c.APIVersion, Value: next}
+				fix.Text = fmt.Sprintf("In %s, line %d, change %s to %s.", c.File.Origin, c.Line, c.APIVersion, next)
+			}
+			p.Report(analyze.Finding{Subject: name + " --" + u.Flag.Name, Severity: report.Critical, Reason: reason.InvalidConfigFile, Args: args,
 				Message:  fmt.Sprintf("%s is written in %s, which 1.%d removed, and %s is %s: it does not start with it", c.File.Origin, c.APIVersion, c.Removed(), name, v.Version),
 				Evidence: []analyze.Evidence{analyze.See(c.File.Line(c.Line), "apiVersion: "+c.APIVersion), analyze.Context(u.Flag.Ref, u.Flag.Text())},
-				Fix: []report.Step{
-					{Text: "Write the file in a version that this release reads. Of an audit policy only the line apiVersion changes (audit.k8s.io/v1); of a scheduler's also compare the fields.", Command: fmt.Sprintf("cp -p %[1]s /root/ && vi %[1]s", recipe.Quote(c.File.Origin))},
-					again(name),
-				}})
+				Fix:      []report.Step{fix}})
 		}
 	}
 	return named
 }
 
-// again is the last step where only a file was wrong.
-func again(component string) report.Step {
-	return report.Step{Text: "The kubelet starts the container again by itself, after five minutes at most.", Command: "crictl ps -a --name " + component}
+// successor is the apiVersion that has the fields of a removed one.
+var successor = map[string]string{
+	"audit.k8s.io/v1alpha1": "audit.k8s.io/v1", "audit.k8s.io/v1beta1": "audit.k8s.io/v1",
+	"kubescheduler.config.k8s.io/v1beta2": "kubescheduler.config.k8s.io/v1", "kubescheduler.config.k8s.io/v1beta3": "kubescheduler.config.k8s.io/v1",
 }
 
 // toldAtStart reports a component that ended last because of its arguments, in its

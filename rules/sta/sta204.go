@@ -9,10 +9,11 @@ import (
 	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/blame"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -24,7 +25,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "--force-new-cluster makes the member throw all others out at every start: left in the manifest it splits the cluster at the next restart. " +
 			"--unsafe-no-fsync loses acknowledged writes with the power. Without client certificates whoever reaches the port reads and writes everything, " +
 			"Secrets included.",
-		Fix: "Remove the flag. For --force-new-cluster: see that the member list is what it should be, delete the flag, and only then restart etcd or add members.",
+		Fix: "Remove the flag. For --force-new-cluster, check the member list first. Do not restart etcd or add members while that flag is set.",
 		Links: []string{
 			"https://etcd.io/docs/latest/op-guide/configuration/",
 			"https://etcd.io/docs/latest/op-guide/recovery/",
@@ -46,9 +47,7 @@ func unsafeEtcd(p *analyze.Pass) error {
 	if err == nil {
 		if pod := d.Component(staticpod.Etcd); pod != nil {
 			d.JudgesOne(p, staticpod.Etcd)
-			judgeEtcd(p, pod, pod.File().Ref(), func(change string) []report.Step {
-				return recipe.Edit(pod.File().Origin, staticpod.Etcd, change, "etcd.local.extraArgs, if it is written there")
-			})
+			judgeEtcd(p, pod, pod.File().Ref(), blame.Edit)
 			return nil
 		}
 		if e := d.Broken(staticpod.Etcd); e != nil {
@@ -62,9 +61,8 @@ func unsafeEtcd(p *analyze.Pass) error {
 		if s.Unit != nil {
 			ref = s.Unit.Ref()
 		}
-		judgeEtcd(p, s, ref, func(change string) []report.Step {
-			return []report.Step{{Text: change + " (in the unit, its drop-ins or its environment file)."},
-				{Text: "Restart etcd, one member at a time.", Command: "systemctl daemon-reload && systemctl restart etcd && systemctl --no-pager status etcd"}}
+		judgeEtcd(p, s, ref, func(at bundle.Ref, change string) []report.Step {
+			return []report.Step{{Text: change}, {Text: fmt.Sprintf("Make the change in %s. Then restart etcd, one member at a time.", at.Origin)}}
 		})
 		return nil
 	}
@@ -79,14 +77,21 @@ func unsafeEtcd(p *analyze.Pass) error {
 	return p.NotApplicable("no etcd on this node")
 }
 
-func judgeEtcd(p *analyze.Pass, c configured, file bundle.Ref, edit func(string) []report.Step) {
+func judgeEtcd(p *analyze.Pass, c configured, file bundle.Ref, edit func(bundle.Ref, string) []report.Step) {
 	say := func(subject string, sev report.Severity, f staticpod.Flag, message, change string) {
 		ref, text := f.Ref, f.Text()
 		if ref.IsZero() {
 			ref, text = file, "no --"+f.Name
 		}
 		p.Report(analyze.Finding{Subject: "etcd " + subject, Severity: sev, Message: message,
-			Evidence: []analyze.Evidence{analyze.See(ref, text)}, Fix: edit(change)})
+			Evidence: []analyze.Evidence{analyze.See(ref, text)}, Fix: edit(ref, change)})
+	}
+	remove := func(f staticpod.Flag) string {
+		return fmt.Sprintf("Remove %s from the configuration of %s.", "--"+f.Name, staticpod.Etcd)
+	}
+	drop := func(sev report.Severity, f staticpod.Flag, message string) {
+		p.Report(analyze.Finding{Subject: "etcd --" + f.Name, Severity: sev, Message: message, Args: report.Args{Change: blame.RemoveFlag(p.Node(), f)},
+			Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text())}, Fix: edit(f.Ref, remove(f))})
 	}
 	dynamic := false
 	get := func(name string) staticpod.Flag {
@@ -104,23 +109,21 @@ func judgeEtcd(p *analyze.Pass, c configured, file bundle.Ref, edit func(string)
 		p.Report(analyze.Finding{Subject: "etcd --force-new-cluster", Reason: reason.ForceNewCluster, Severity: report.Critical,
 			Message:  fmt.Sprintf("%s is set: at every start this member makes itself the only one of a new cluster", f.Text()),
 			Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text())},
-			Fix: append([]report.Step{
-				{Text: "Do not restart etcd or the node while the flag is there."},
-				{Text: "Look whether the member list is the one you want; if other members still run by themselves, stop them and wipe their data before they come back.",
-					Command: recipe.Etcdctl("member list -w table")}},
-				edit("Delete the flag; this restarts etcd once without it. Then add the other members again, one at a time.")...),
+			Args:     report.Args{Change: blame.RemoveFlag(p.Node(), f)},
+			Fix: append([]report.Step{look.Etcdctl("Check the member list. Do not restart etcd or add members while the flag is set. Former members must not rejoin with their old data.", look.Members)},
+				edit(f.Ref, remove(f))...),
 		})
 	}
 	if f := get("unsafe-no-fsync"); f.True() {
-		say("--unsafe-no-fsync", report.High, f, f.Text()+" is set: writes that etcd acknowledged are lost when the machine stops", "Delete the flag.")
+		drop(report.High, f, f.Text()+" is set: writes that etcd acknowledged are lost when the machine stops")
 	}
 	access(say, get, "client", "listen-client-urls", "client-cert-auth", "trusted-ca-file", "auto-tls")
 	access(say, get, "peer", "listen-peer-urls", "peer-client-cert-auth", "peer-trusted-ca-file", "peer-auto-tls")
 	if f := get("strict-reconfig-check"); isFalse(f) {
-		say("--strict-reconfig-check", report.Medium, f, f.Text()+": member changes that lose the quorum are accepted", "Delete the flag; true is the default.")
+		drop(report.Medium, f, f.Text()+": member changes that lose the quorum are accepted")
 	}
 	if f := get("pre-vote"); isFalse(f) {
-		say("--pre-vote", report.Medium, f, f.Text()+": a member that comes back forces an election", "Delete the flag; true is the default since 3.5.")
+		drop(report.Medium, f, f.Text()+": a member that comes back forces an election")
 	}
 	if dynamic {
 		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, "a flag of etcd holds a variable")
@@ -157,11 +160,11 @@ func access(say func(string, report.Severity, staticpod.Flag, string, string), g
 	}
 	if len(plain) > 0 {
 		say("--"+listen, report.High, urls, fmt.Sprintf("etcd serves %ss without TLS on %s: whoever reaches the port reads and writes everything", who, strings.Join(plain, ", ")),
-			fmt.Sprintf("Change the URLs to https and give etcd its %s certificate, key and CA; change them for every client and member in the same session.", who))
+			fmt.Sprintf("Change %s to https, and give etcd a certificate, key and CA for it. Update every client and member at the same time.", "--"+listen))
 	}
 	if f := get(auto); f.True() {
 		say("--"+auto, report.High, f, fmt.Sprintf("%s is set: etcd makes up its own certificate and verifies no %s", f.Text(), who),
-			fmt.Sprintf("Delete the flag and give etcd its %s certificate, key and CA.", who))
+			fmt.Sprintf("Replace %s with a certificate, key and CA of your own.", "--"+auto))
 		return
 	}
 	if !secure {
@@ -175,9 +178,9 @@ func access(say func(string, report.Severity, staticpod.Flag, string, string), g
 		authFlag.Value = ""
 	}
 	if caFlag.Value != "\x00" && caFlag.Value != "" {
-		say("--"+auth, report.Medium, authFlag, fmt.Sprintf("--%s is not true; etcd asks %ss for a certificate only because --%s is set", auth, who, ca), fmt.Sprintf("Set --%s=true.", auth))
+		say("--"+auth, report.Medium, authFlag, fmt.Sprintf("--%s is not true; etcd asks %ss for a certificate only because --%s is set", auth, who, ca), fmt.Sprintf("Set %s for %s.", "--"+auth+"=true", staticpod.Etcd))
 		return
 	}
 	say("--"+auth, report.High, authFlag, fmt.Sprintf("--%s is not true and there is no --%s: etcd lets every %s in without a certificate", auth, ca, who),
-		fmt.Sprintf("Set --%s=true and --%s; see first that every %s has a certificate of that CA.", auth, ca, who))
+		fmt.Sprintf("Set --%s=true and --%s. Check first that everything that connects has a certificate from that CA.", auth, ca))
 }

@@ -27,8 +27,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "Control-plane nodes run with different settings",
 		Why: "Behind one endpoint every request may reach another API server. With different keys, issuers, ranges, authorization or encryption the same request " +
 			"succeeds on one node and fails on the next, data written by one cannot be read by the other, and what runs depends on which node leads.",
-		Fix: "Decide which value is right, put it into kubeadm-config (extraArgs, extraVolumes) and bring the nodes in line one at a time with kubeadm upgrade node; " +
-			"copy key and configuration files that must be the same.",
+		Fix: "Decide which value is right, and put it into kubeadm-config. Update the nodes one at a time. Copy key and configuration files that must be identical.",
 		Links: []string{
 			"https://github.com/kubernetes/kubernetes/issues/66844",
 			"https://github.com/kubernetes/kubernetes/issues/110035",
@@ -184,7 +183,7 @@ func compareFlags(p *analyze.Pass, component string, pods []*staticpod.Pod, node
 			p.Report(analyze.Finding{
 				Subject: component + " --" + name, Severity: report.High,
 				Message:  fmt.Sprintf("--%s of %s differs between the nodes: %s", name, component, table(all)),
-				Evidence: evidence, Fix: align(component, "--"+name),
+				Evidence: evidence, Fix: align,
 			})
 			continue
 		}
@@ -200,19 +199,14 @@ func compareFlags(p *analyze.Pass, component string, pods []*staticpod.Pod, node
 		p.Report(analyze.Finding{
 			Subject: component + " flags", Severity: report.Medium,
 			Message:  fmt.Sprintf("flags of %s differ between the nodes: %s%s", component, strings.Join(rest, ", "), more),
-			Evidence: restEvidence, Fix: align(component, "the flags named"),
+			Evidence: restEvidence, Fix: align,
 		})
 	}
 }
 
-func align(component, what string) []report.Step {
-	return []report.Step{
-		{Text: fmt.Sprintf("Decide which value of %s is right for the whole cluster. Where it says what data means (encryption, keys, ranges), the nodes that wrote with the other one must still be able to read.", what)},
-		{Text: "Write it into kubeadm-config.", Command: "kubectl -n kube-system edit configmap kubeadm-config"},
-		{Text: "Let kubeadm write the manifests anew, one control-plane node at a time; look at the difference first.",
-			Command: `kubeadm upgrade diff "$(kubeadm version -o short)" && kubeadm upgrade node`},
-		{Text: "See that the component runs again before the next node.", Command: fmt.Sprintf("crictl ps --name '^%s$'", component)},
-	}
+var align = []report.Step{
+	{Text: "Decide which value is right for the whole cluster. For encryption and keys, data that was written with the other value must stay readable."},
+	{Text: "Set that value in kubeadm-config and in the manifests, one node at a time."},
 }
 
 func (s setting) evidence(role string) analyze.Evidence {
@@ -417,10 +411,7 @@ func compareFiles(p *analyze.Pass, pods []*staticpod.Pod, nodes map[*staticpod.P
 			Message: fmt.Sprintf("%s (--%s) on %s is not what it is on %s: %s", strings.Join(slices.Compact(files), ", "), name,
 				strings.Join(who, ", "), usual.node.Name, consequence(name)) + values,
 			Evidence: evidence,
-			Fix: []report.Step{
-				{Text: "Find out which file is right; of two nodes neither is right by number. Keep a copy of both."},
-				{Text: fmt.Sprintf("Copy the right one to the other nodes, restart the API server there by moving its manifest out and back, one node at a time. %s", afterwards(name))},
-			},
+			Fix:      copyFile(name),
 		})
 	}
 }
@@ -454,11 +445,15 @@ func consequence(flag string) string {
 	return "requests are judged differently on each node"
 }
 
-func afterwards(flag string) string {
-	if flag == "service-account-key-file" {
-		return "The controller-manager must sign with the matching sa.key: copy it too, and restart the pods that hold tokens of the other key."
+func copyFile(flag string) []report.Step {
+	steps := []report.Step{
+		{Text: "Find out which file is right, and back up both."},
+		{Text: "Copy the right file to the other nodes, and restart kube-apiserver on one node at a time."},
 	}
-	return ""
+	if flag == "service-account-key-file" {
+		steps = append(steps, report.Step{Text: "Copy the matching sa.key too. Then restart the pods whose tokens were signed with the other key."})
+	}
+	return steps
 }
 
 func sortedKeys(m map[string]bool) []string {

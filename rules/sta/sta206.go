@@ -15,9 +15,9 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -29,9 +29,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A manifest was edited by hand and the next kubeadm upgrade undoes it",
 		Why: "kubeadm upgrade writes the static pods anew from the ClusterConfiguration and its own defaults. What was changed in the manifest only " +
 			"is gone afterwards, without a warning: a raised quota, an audit policy, an encryption configuration, an added volume.",
-		Fix: "Write each edit that is to stay into the kubeadm-config ConfigMap (extraArgs, extraVolumes, extraEnvs, dataDir, imageRepository) or into a " +
-			"directory given to kubeadm with --patches. Then see what kubeadm would write: kubeadm upgrade diff covers the API server, the controller " +
-			"manager and the scheduler; for etcd render the manifest with kubeadm init phase etcd local --rootfs SCRATCH-DIR --config /full.yaml.",
+		Fix: "Add each change that you want to keep to the kubeadm-config ConfigMap (extraArgs, extraVolumes, extraEnvs, dataDir, imageRepository) or to a " +
+			"--patches directory. Then check the result with kubeadm upgrade diff, which does not cover etcd.",
 		Links: []string{"https://github.com/kubernetes/kubeadm/issues/1564", "https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-reconfigure/"},
 		Since: "v0.1",
 	},
@@ -126,7 +125,7 @@ func editFinding(c *drift.Component, edits []render.Change, audit bool) analyze.
 		}
 		evidence = append(evidence, analyze.See(c.Pod.Ref(e.Pointer), excerptOf(e)))
 		if p, _ := releases.Flag(c.Name, strings.TrimPrefix(e.Item, "--"), c.Minor); e.Kind == render.FlagChange && e.Have != "" && c.Name != staticpod.Etcd && p == releases.Never {
-			fix = append(fix, report.Step{Text: fmt.Sprintf("Correct %s or take it out: no release knows such a flag.", e.Item)})
+			fix = append(fix, report.Step{Text: fmt.Sprintf("Correct or remove %s. No release has this flag.", e.Item)})
 		} else if s := keepStep(c.Name, e); s != "" && e.Have != "" {
 			fix = append(fix, report.Step{Text: s})
 		}
@@ -138,8 +137,9 @@ func editFinding(c *drift.Component, edits []render.Change, audit bool) analyze.
 	if len(edits) > 1 {
 		n = fmt.Sprintf("%d hand edits", len(edits))
 	}
-	fix = append(fix, report.Step{Text: "Edits that are not wanted any more need nothing: the upgrade removes them."},
-		report.Step{Text: "See what kubeadm would write before upgrading.", Command: renderCommand(c.Name)})
+	if c.Name != staticpod.Etcd { // kubeadm upgrade diff does not show it
+		fix = append(fix, look.Kubeadm("Check what the upgrade would change.", `kubeadm upgrade diff "$(kubeadm version -o short)"`))
+	}
 	return analyze.Finding{
 		Subject: c.Name + " manifest", Severity: sev,
 		Message:  fmt.Sprintf("%s of the %s manifest that kubeadm 1.%d would not write and the next kubeadm upgrade undoes: %s", n, c.Name, c.Minor, strings.Join(parts, "; ")),
@@ -155,13 +155,6 @@ func harmless(e render.Change) bool {
 		return true
 	}
 	return e.Have == "" && e.Kind != render.FlagChange
-}
-
-func renderCommand(component string) string {
-	if component == staticpod.Etcd {
-		return recipe.Preview(staticpod.Etcd)
-	}
-	return "kubeadm upgrade diff"
 }
 
 func excerptOf(e render.Change) string {
@@ -182,7 +175,7 @@ func keepStep(component string, e render.Change) string {
 	switch e.Kind {
 	case render.FlagChange:
 		if e.Item == "--service-cluster-ip-range" {
-			return "Put the range of networking.serviceSubnet in kubeadm-config back: Services keep the addresses they were made with, and only one made anew gets one of another range."
+			return "Restore the range that networking.serviceSubnet has in kubeadm-config. Existing Services keep their addresses."
 		}
 		return fmt.Sprintf("To keep %s, add it to %s.extraArgs of kubeadm-config.", e.Item, section)
 	case render.MountChange:

@@ -18,9 +18,9 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/blame"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -31,8 +31,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A probe of a control-plane pod can never succeed",
 		Why: "A liveness or startup probe that can never succeed makes the kubelet kill a healthy etcd or API server again and again, some minutes after " +
 			"every start; a readiness probe keeps the pod unready.",
-		Fix: "Make the probe's host, port and scheme those of the listener. With kubeadm change the listen flag through extraArgs and let kubeadm write the " +
-			"manifest, which derives the probes from the flags.",
+		Fix:   "Set the probe's host, port and scheme to those that the component listens on.",
 		Links: []string{"https://kubernetes.io/docs/concepts/configuration/liveness-readiness-startup-probes/"},
 		Since: "v0.1",
 	},
@@ -41,6 +40,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:      probes,
 	Fallback: &analyze.Fallback{Needs: []analyze.Need{logs.OnNode}, Run: probeRefused},
 })
+
+const allowProbes = "Remove --anonymous-auth=false from kube-apiserver. Since 1.32, an AuthenticationConfiguration can limit anonymous requests to /livez, /readyz and /healthz."
 
 // probeRefused reports what the kubelet says of an API server that answers its
 // probe and does not let it in, where no manifest tells why.
@@ -58,9 +59,7 @@ func probeRefused(p *analyze.Pass) error {
 		p.Report(analyze.Finding{Subject: "kube-apiserver", Severity: report.High, Confidence: report.Probable, ObservedAt: n.Since(at),
 			Message:  "the API server runs and refuses the kubelet's probe with " + text[i+len("statuscode: "):][:3] + ", so that the kubelet restarts it again and again: anonymous requests are switched off or not allowed to ask for its health",
 			Evidence: []analyze.Evidence{at.See()},
-			Fix: []report.Step{
-				{Text: "Take --anonymous-auth=false out of its manifest and of kubeadm-config; from 1.32 on an AuthenticationConfiguration can allow anonymous requests for /livez, /readyz and /healthz only.", Command: "grep -n anonymous /etc/kubernetes/manifests/kube-apiserver.yaml"},
-			}})
+			Fix:      []report.Step{{Text: allowProbes}}})
 		return nil
 	}
 	return nil
@@ -174,7 +173,7 @@ func judgeProbe(p *analyze.Pass, pod *staticpod.Pod, name, field string, get *co
 	port, declared, ok := probePort(pod, get.Port)
 	if !ok {
 		report207(p, pod, name, field, report.High, analyze.See(pod.Ref(base+"/port"), "port: "+get.Port.String()), nil,
-			fmt.Sprintf("%s asks the port %s, which the container does not declare", field, get.Port.String()), "Declare the port under ports, or name its number.")
+			fmt.Sprintf("%s asks the port %s, which the container does not declare", field, get.Port.String()), "Declare the port under ports, or use its number in the probe.")
 		return
 	}
 	u := endpoint.URL{Scheme: strings.ToLower(string(get.Scheme)), Host: endpoint.Host(get.Host), Port: port}
@@ -196,18 +195,18 @@ func judgeProbe(p *analyze.Pass, pod *staticpod.Pod, name, field string, get *co
 		default:
 			if own, ok := anothers(p, pod, u.Host); ok {
 				report207(p, pod, name, field, report.High, analyze.See(pod.Ref(base+"/host"), "host: "+get.Host), []analyze.Evidence{analyze.Expect(own.Ref, own.Text())},
-					fmt.Sprintf("%s asks %s, which is not this node's address: the API server advertises %s", field, host, own.Value), "Let the probe's host be the advertised address.")
+					fmt.Sprintf("%s asks %s, which is not this node's address: the API server advertises %s", field, host, own.Value), fmt.Sprintf("Set the probe's host to %s.", own.Value))
 				return
 			}
 			if closed, ok := pod.Flag("anonymous-auth"); ok && name == staticpod.APIServer && l.Scheme == "https" && closed.Value == "false" && !signed(get) {
 				report207(p, pod, name, field, report.High, analyze.See(closed.Ref, closed.Text()), []analyze.Evidence{analyze.Context(pod.Ref(base+"/path"), "path: "+get.Path)},
 					fmt.Sprintf("%s asks without a credential, and --anonymous-auth=false answers 401 to that", field),
-					"Take --anonymous-auth=false out; to close the rest from 1.32 on, let an AuthenticationConfiguration allow anonymous requests for /livez, /readyz and /healthz only.")
+					allowProbes)
 				return
 			}
 			if declared != "" && declared != port {
 				report207(p, pod, name, field, report.Low, analyze.See(pod.Ref(fmt.Sprintf("/spec/containers/%d/ports", pod.Main())), "containerPort: "+declared), nil,
-					fmt.Sprintf("the container declares port %s for its probes, and they rightly ask %s", declared, port), "Correct containerPort.")
+					fmt.Sprintf("the container declares port %s for its probes, and they rightly ask %s", declared, port), fmt.Sprintf("Set containerPort to %s.", port))
 			}
 			return
 		}
@@ -230,7 +229,7 @@ func judgeProbe(p *analyze.Pass, pod *staticpod.Pod, name, field string, get *co
 	if near != nil && !near.flag.Ref.IsZero() {
 		expect = append(expect, analyze.Expect(near.flag.Ref, near.flag.Text()))
 	}
-	report207(p, pod, name, field, report.High, analyze.See(pod.Ref(pointer), excerpt), expect, what, "Make host, port and scheme of the probe those of the listener.")
+	report207(p, pod, name, field, report.High, analyze.See(pod.Ref(pointer), excerpt), expect, what, "Set the probe's host, port and scheme to those that the component listens on.")
 }
 
 func report207(p *analyze.Pass, pod *staticpod.Pod, name, field string, sev report.Severity, see analyze.Evidence, more []analyze.Evidence, message, change string) {
@@ -244,7 +243,7 @@ func report207(p *analyze.Pass, pod *staticpod.Pod, name, field string, sev repo
 	p.Report(analyze.Finding{
 		Subject: name + " " + field, Severity: sev, Message: message + effect,
 		Evidence: append([]analyze.Evidence{see}, more...),
-		Fix:      recipe.Edit(pod.File().Origin, name, change, "the listen flag in extraArgs; kubeadm derives the probes from it"),
+		Fix:      blame.Edit(pod.File().Ref(), change),
 	})
 }
 

@@ -20,7 +20,6 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -33,8 +32,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "The plain path /health answers false while any alarm is set, while there is no leader, and for a client without a user while etcd's own " +
 			"authentication is on. The kubelet then kills a member that works, again and again, and each restart makes the outage worse. kubeadm asked " +
 			"that path until 1.24 and leaves the alarm out since. Authentication without a user for the API server stops Kubernetes altogether, whatever is probed.",
-		Fix: "Cure the cause first (alarm, quorum). Then probe /livez where etcd has it, or /health?exclude=NOSPACE&serializable=true as kubeadm 1.25 and " +
-			"newer write it. With authentication on, the metrics port offers no identity: use a TCP probe, or an exec probe with a user.",
+		Fix: "Fix the alarm or the lost quorum first. Then change the probe to /livez, or to /health?exclude=NOSPACE&serializable=true if etcd has no /livez. If " +
+			"etcd authentication is enabled, use a TCP probe or an exec probe with a user.",
 		Links: []string{"https://github.com/etcd-io/etcd/issues/13415", "https://github.com/kubernetes/kubernetes/pull/110744", "https://github.com/etcd-io/etcd/pull/13340"},
 		Since: "v0.1",
 	},
@@ -85,8 +84,8 @@ func strictProbe(p *analyze.Pass) error {
 	}
 	if auth {
 		f.Fix = []report.Step{
-			{Text: "Authentication is on, and the metrics port knows no user: replace the HTTP probe by tcpSocket on the client port, or by an exec probe with a user, in the manifest and in kubeadm-config or its patches."},
-			{Text: "Or turn authentication off again; Kubernetes does not need it, client certificates already limit who may connect.", Command: recipe.DisableAuth},
+			{Text: "Replace the HTTP probe with a tcpSocket probe on the client port, or with an exec probe that has a user. Make the change in etcd.yaml and in a kubeadm patch."},
+			disableAuth,
 		}
 	}
 	p.Report(f)

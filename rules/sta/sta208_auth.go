@@ -10,7 +10,6 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/pki"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 // etcdClient is the name in the certificate that kubeadm gives the API server for
@@ -30,10 +29,7 @@ func turnedAway(p *analyze.Pass) {
 	}
 	f := analyze.Finding{Subject: "etcd authentication", Severity: report.Critical,
 		Message: fmt.Sprintf("authentication is on in etcd, and it knows no user %q, which is the API server: Kubernetes can neither read nor write", user),
-		Fix: []report.Step{
-			{Text: "Turn authentication off again, as etcd's user root; Kubernetes does not need it, client certificates already limit who may connect.", Command: recipe.DisableAuth},
-			{Text: "Then see that the API servers are ready; find out who turned it on before it happens again."},
-		}}
+		Fix:     []report.Step{disableAuth}}
 	if dbs, err := etcddb.OnNode.Try(p, p.Node()); err == nil && dbs.Live() != nil {
 		db := dbs.Live()
 		if db.Store.Auth.Enabled && !slices.Contains(db.Store.Auth.Users, user) {
@@ -54,3 +50,5 @@ func turnedAway(p *analyze.Pass) {
 		}
 	}
 }
+
+var disableAuth = report.Step{Text: "Disable etcd authentication (auth disable, as the etcd user root) if nothing else needs it. Client certificates already limit who can connect."}

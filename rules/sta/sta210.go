@@ -12,9 +12,9 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/blame"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -26,7 +26,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The kubeadm endpoint annotation of a manifest differs from its flag",
 		Why: "kubeadm finds the etcd members and API servers of a cluster through annotations of the static pods, not through their flags. With a wrong " +
 			"one join, upgrade and reset talk to an address where nothing listens.",
-		Fix:   "Correct the annotation so that it says what the flag says.",
+		Fix:   "Set the annotation to the value of the flag.",
 		Links: []string{"https://kubernetes.io/docs/reference/labels-annotations-taints/"},
 		Since: "v0.1",
 	},
@@ -121,6 +121,6 @@ func differs(p *analyze.Pass, pod *staticpod.Pod, annotation, says, is string, f
 		Subject: pod.Component() + " endpoint annotation", Severity: sev,
 		Message:  fmt.Sprintf("the annotation says %s, the flags say %s; kubeadm believes the annotation", says, is),
 		Evidence: evidence,
-		Fix:      recipe.Edit(pod.File().Origin, pod.Component(), fmt.Sprintf("Set the annotation %s to %q, if the flag is right.", annotation, is), ""),
+		Fix:      blame.Edit(ref, fmt.Sprintf("Set the annotation %s to %s if the flag is right.", annotation, is)),
 	})
 }

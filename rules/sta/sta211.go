@@ -8,10 +8,10 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/blame"
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -117,7 +117,13 @@ func disabledControllers(p *analyze.Pass) error {
 		f.Message = fmt.Sprintf("%s lacks *, so default controllers such as %s do not run.", flag.Text(), strings.Join(names, ", "))
 	}
 	f.Message += " " + off[0].effect
-	f.Fix = recipe.Edit(pod.File().Origin, staticpod.ControllerManager, change, "controllerManager.extraArgs")
+	f.Fix = blame.Edit(flag.Ref, change)
+	if off[0].essential {
+		want := slices.DeleteFunc(slices.Clone(list), func(entry string) bool {
+			return entry == "*" || slices.ContainsFunc(off, func(c controller) bool { return entry == "-"+c.name || entry == "-"+c.canonical })
+		})
+		f.Args.Change = setFlag(p, pod, flag, slices.Insert(want, 0, "*")...)
+	}
 	p.Report(f)
 	return nil
 }

@@ -8,10 +8,10 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/staticpod"
+	"coldplane/internal/blame"
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -69,19 +69,24 @@ func disabledAPIFeatures(p *analyze.Pass) error {
 	if pod == nil {
 		return p.NotApplicable("no manifest of kube-apiserver")
 	}
-	say := func(flag staticpod.Flag, names []string, essential bool, effect string) {
+	say := func(flag staticpod.Flag, names []string, essential bool, effect string, rest []string) {
 		f := analyze.Finding{Subject: "kube-apiserver --" + flag.Name, Severity: report.High, Args: report.Args{Flag: flag.Name},
 			Message:  fmt.Sprintf("%s disables %s.", flag.Text(), strings.Join(names[:min(len(names), shown)], ", ")) + " " + effect,
 			Evidence: []analyze.Evidence{analyze.See(flag.Ref, flag.Text())},
-			Fix:      recipe.Edit(pod.File().Origin, staticpod.APIServer, fmt.Sprintf("Remove the entries that disable them from --%s.", flag.Name), "apiServer.extraArgs")}
-		if !essential {
+			Fix:      blame.Edit(flag.Ref, fmt.Sprintf("Remove the entries that disable them from --%s.", flag.Name))}
+		if essential {
+			f.Args.Change = setFlag(p, pod, flag, rest...)
+		} else {
 			f.Severity, f.Kind = report.Medium, report.Risk
 		}
 		p.Report(f)
 	}
 	config, flag, _ := listFlag(p, pod, "runtime-config")
 	if off := slices.DeleteFunc(slices.Clone(neededAPIs), func(api string) bool { return served(config, api) }); len(off) > 0 {
-		say(flag, off, true, "The control plane's own components need these APIs.")
+		rest := slices.DeleteFunc(config, func(entry string) bool {
+			return slices.ContainsFunc(off, func(api string) bool { return !served([]string{entry}, api) })
+		})
+		say(flag, off, true, "The control plane's own components need these APIs.", rest)
 	}
 	disabled, flag, _ := listFlag(p, pod, "disable-admission-plugins")
 	var names []string
@@ -94,7 +99,8 @@ func disabledAPIFeatures(p *analyze.Pass) error {
 		}
 	}
 	if first >= 0 {
-		say(flag, names, neededPlugins[first].essential, neededPlugins[first].effect)
+		rest := slices.DeleteFunc(disabled, func(name string) bool { return slices.Contains(names, name) })
+		say(flag, names, neededPlugins[first].essential, neededPlugins[first].effect, rest)
 	}
 	return nil
 }

@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -28,8 +29,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The running container is not what the manifest on disk says",
 		Why: "The kubelet brings a static pod in line with its file within a minute. When it has not, edits have no effect: the kubelet is down, it reads " +
 			"another directory, or a second file with the same pod name wins. The next restart or reboot brings up what the file says, tested or not.",
-		Fix: "Find out why the kubelet ignores the file: systemctl status kubelet, stray copies in the manifest directory (STA101), staticPodPath. Start or " +
-			"repair the kubelet; remove the stray copy. Only then, as a last resort: crictl stopp POD, crictl rmp POD.",
+		Fix: "Find out why the kubelet ignores the manifest. Check that the kubelet is running, that staticPodPath is right, and that the manifest directory has no " +
+			"stray copy.",
 		Links: []string{"https://kubernetes.io/docs/tasks/configure-pod-container/static-pod/"},
 		Since: "v0.1",
 	},
@@ -41,8 +42,8 @@ var _ = Rules.Add(&analyze.Rule{
 		said.Line{IDs: []string{"mirror-pod-failed"}, With: []string{"forbidden", "denied the request"}, Subject: "mirror pods", Severity: report.High,
 			Says: "the API server refuses the mirror pod of a static pod, so nobody sees the pod, and kubeadm waits for it in vain",
 			Fix: []report.Step{
-				{Text: "Let what refuses it (a policy, a quota, a webhook: the message names it) allow kubelets to make their pods in kube-system; the pod itself runs meanwhile.", Command: "journalctl -u kubelet -n 500 --no-pager | grep 'mirror pod'"},
-				{Text: "Then start the upgrade again: it may be repeated."},
+				{Text: "Allow kubelets to create pods in kube-system in the policy, quota or webhook that the error names. The static pod itself keeps running."},
+				look.Kubeadm("Run the upgrade again if this interrupted it.", ""),
 			}},
 	),
 })

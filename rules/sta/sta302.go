@@ -16,6 +16,7 @@ import (
 	"coldplane/internal/blame"
 	"coldplane/internal/component"
 	"coldplane/internal/health"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -29,8 +30,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A control-plane container is dead or restarts again and again",
 		Why: "The kubelet starts a failing static pod again with a growing delay, up to five minutes. While the container is down its part of the " +
 			"control plane is missing on this node. The reason stands in the last lines of the attempt that ended, not in those of the one running now.",
-		Fix: "Cure the cause the message names. Read the last attempt first: crictl ps -a --name NAME, then crictl logs ID of the exited container. " +
-			"Restarting the container by hand changes nothing while the cause is there.",
+		Fix:   "Read the log of the last run that exited, and fix the cause that it names. A restart does not help while the cause remains.",
 		Links: []string{"https://kubernetes.io/docs/tasks/debug/debug-cluster/crictl/"},
 		Since: "v0.1",
 	},
@@ -50,6 +50,10 @@ var _ = Rules.Add(&analyze.Rule{
 	}},
 })
 
+const readExit = "Read the end of the log to see why it exits."
+
+var readKubelet = look.Logs("Check that the kubelet is running, and read its last errors.", component.Kubelet)
+
 // saidOfEnds is what others than the container itself say of its end.
 var saidOfEnds = said.In(
 	said.Line{IDs: []string{"crash-loop-back-off"}, Named: true, With: []string{"container=etcd", "container=kube-apiserver", "container=kube-controller-manager", "container=kube-scheduler",
@@ -57,30 +61,29 @@ var saidOfEnds = said.In(
 		Severity: report.High, Says: "the kubelet waits before it restarts %s, which keeps ending"},
 	said.Line{IDs: []string{"pod-resources-insufficient"}, With: staticpod.Components(), Subject: "a control-plane pod", Severity: report.High, Kind: report.Fault, Component: component.Kubelet,
 		Says: "the kubelet does not start a control-plane pod, which asks for more than the node has left",
-		Fix:  []report.Step{{Text: "Lower resources.requests in its manifest to what kubeadm writes (250m of CPU for the API server), or make room on the node.", Command: "grep -n -A3 requests /etc/kubernetes/manifests/*.yaml"}}},
+		Fix:  []report.Step{{Text: "Lower the resources.requests of the pod, or free resources on the node."}}},
 	said.Line{IDs: []string{"pod-admission-denied"}, With: staticpod.Components(), Without: []string{"enough resource: cpu", "enough resource: memory"}, Subject: "a control-plane pod", Severity: report.High, Kind: report.Fault, Component: component.Kubelet,
 		Says: "the kubelet does not start a control-plane pod",
-		Fix:  []report.Step{{Text: "The message names what stands in the way. Ports: another pod on the host's network, or a second manifest of the same component, has them; move that out.", Command: "ls -la /etc/kubernetes/manifests; crictl pods"}}},
+		Fix:  []report.Step{{Text: "Fix the conflict that the error names. If it is a port, look for another hostNetwork pod or a second manifest of the same component."}}},
 	said.Line{IDs: []string{"liveness-restart"}, Named: true, With: []string{"Container etcd", "Container kube-apiserver", "Container kube-controller-manager", "Container kube-scheduler"},
 		Why: []string{"probe-failed"}, Reason: reason.ProbeFailed, Severity: report.Medium, Says: "the kubelet stops %s because its liveness probe fails",
 		Fix: []report.Step{
-			{Text: "See in its log whether it had come up. etcd reads its whole database first, which takes minutes with several GiB on a slow disk; the API server waits for etcd.", Command: "ls -ltr /var/log/pods/kube-system_*/*/; du -sh /var/lib/etcd/member"},
-			{Text: "If it had not, give it more time: a higher failureThreshold of its startupProbe, or of livenessProbe where there is no other.", Command: "grep -n -A9 -e startupProbe -e livenessProbe /etc/kubernetes/manifests/*.yaml"},
-			{Text: "If it had, cure what its last lines complain of."},
+			{Text: "Check in the component's log whether it finished starting. If it did, fix the last error that it logged."},
+			{Text: "Raise the failureThreshold of its startupProbe or livenessProbe if it was still starting. A large etcd database on a slow disk takes minutes to load."},
 		}},
 	said.Line{IDs: []string{"unit-restarted"}, With: []string{"etcd.service", "etcd2.service", "etcd-member.service"}, Subject: "the service of etcd", Severity: report.High,
 		Says: "systemd starts etcd again and again",
-		Fix:  []report.Step{{Text: "Read why it ends: the last lines before each restart.", Command: "journalctl -u 'etcd*' -u '*daemon-etcd*' -n 200 --no-pager"}}},
+		Fix:  []report.Step{look.Host(readExit, "journalctl -u 'etcd*' -u '*daemon-etcd*' -n 200 --no-pager")}},
 	said.Line{IDs: []string{"talos-service-failed"}, With: []string{"service[etcd]"}, Until: []string{"talos-service-running"}, Subject: "etcd", Severity: report.High, Says: "Talos starts etcd again and again",
-		Fix: []report.Step{{Text: "Read why it ends: its own last words say so.", Command: "talosctl -n NODE logs etcd | tail -30"}}},
+		Fix: []report.Step{look.Anywhere(readExit, "talosctl -n NODE logs etcd")}},
 	said.Line{IDs: []string{"talos-etcd-restart"}, Subject: "etcd", Severity: report.High, Says: "Talos starts etcd again and again",
-		Fix: []report.Step{{Text: "Read why it ends: its own last words say so.", Command: "talosctl -n NODE logs etcd | tail -30; talosctl -n NODE etcd members"}}},
+		Fix: []report.Step{look.Anywhere(readExit, "talosctl -n NODE logs etcd")}},
 	said.Line{IDs: []string{"control-plane-not-healthy"}, Until: []string{"kubeadm-wait-succeeded"}, Subject: "a control-plane container", Component: component.Kubeadm, Severity: report.High, Says: "kubeadm waits in vain for a component of the control plane"},
 	said.Line{IDs: []string{"init-failed"}, Over: accused, Subject: "the new control plane", Component: component.Kubeadm, Severity: report.High, Says: "kubeadm waited in vain for the control plane it had just started",
 		Fix: []report.Step{
-			{Text: "See whether the kubelet runs, and read why not.", Command: "systemctl status kubelet; journalctl -u kubelet -n 100 --no-pager"},
-			{Text: "If it runs, read the last words of the containers that ended.", Command: "crictl ps -a; ls -ltr /var/log/pods/kube-system_*/*/"},
-			{Text: "Cure what they name, clean up and start anew.", Command: "kubeadm reset"},
+			readKubelet,
+			look.Kubeadm("Read the logs of the containers that exited.", "crictl ps -a; ls -ltr /var/log/pods/kube-system_*/*/"),
+			look.Kubeadm("Fix the error before you run kubeadm again. Do not reset a node that holds etcd data that you need.", ""),
 		}},
 )
 
@@ -128,8 +131,8 @@ func nameOf(c report.ComponentName, run *logs.Run) string {
 
 // ownFixes are the steps for programs that are not among kubeadm's static pods.
 var ownFixes = map[report.ComponentName][]report.Step{
-	component.Server:    {{Text: "Fix what the error names. systemd restarts the service by itself.", Command: "journalctl -u 'k3s*' -u 'rke2*' -u 'k0s*' -n 200 --no-pager"}},
-	component.Endpoint:  {{Text: "Fix what the error names, in its manifest or on the host. Until it runs, reach the API at a node's own address.", Command: "crictl ps -a --name kube-vip"}},
+	component.Server:    {look.Host("Fix what the error names. systemd restarts the service by itself.", "journalctl -u 'k3s*' -u 'rke2*' -u 'k0s*' -n 200 --no-pager")},
+	component.Endpoint:  {look.Logs("Fix what the error names. Until kube-vip runs, connect to the API server at a node's own address.", "kube-vip")},
 	health.Unidentified: {{Text: "Fix what the error names. Name the file after the program that wrote it, as in etcd.log, to get more checks."}},
 }
 
@@ -161,7 +164,7 @@ func (j *judgement) judge() {
 		j.p.Report(analyze.Finding{Subject: j.name, Severity: down(s.Component), Reason: reason.Stopped, Kind: report.Fault,
 			Message:  fmt.Sprintf("%s is stopped by a signal (pid %d): it answers nothing", j.name, s.Paused),
 			Evidence: []analyze.Evidence{analyze.See(now.Ref, "state T")},
-			Fix:      []report.Step{{Text: "Find out who stopped it, and let it go on.", Command: fmt.Sprintf("kill -CONT %d", s.Paused)}}})
+			Fix:      []report.Step{{Text: fmt.Sprintf("Find out who stopped process %d. Then send it SIGCONT to resume it.", s.Paused)}}})
 	case now.State == health.Down && now.Source == health.Processes && (!ok || !latest.Failed()):
 		j.noProcess(now)
 	case !ok:
@@ -181,7 +184,7 @@ func (j *judgement) noProcess(now health.Interval) {
 	}
 	j.p.Report(analyze.Finding{Subject: j.name, Severity: down(j.status.Component), Message: j.name + " has a manifest and no process",
 		Evidence: []analyze.Evidence{analyze.See(now.Ref, "no such process"), analyze.Expect(d.Component(j.name).File().Ref(), j.name)},
-		Fix:      []report.Step{{Text: "See whether the kubelet runs, and read why not.", Command: "systemctl status kubelet; journalctl -u kubelet -n 100 --no-pager"}}})
+		Fix:      []report.Step{readKubelet}})
 }
 
 // exited reports a component whose latest run has ended.

@@ -11,7 +11,9 @@ import (
 	"coldplane/analyze/cri"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
+	"coldplane/internal/component"
 	"coldplane/internal/health"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -146,11 +148,9 @@ func (j *judgement) stops(e *ending) (count int, how string) {
 
 // fix is what to do about the reason.
 func (j *judgement) fix(e *ending) []report.Step {
-	read := report.Step{Text: "Read the end of the log of the container that exited.", Command: "crictl ps -a --name " + j.name + "; crictl logs $(crictl ps -a --name " + j.name + " --state exited -q | head -1)"}
-	again := report.Step{Text: "The kubelet starts it again by itself, after five minutes at most: see that it stays up.", Command: "crictl ps -a --name " + j.name}
-	if e.run.Container == nil && e.run.Log.Stream.OnHost {
-		read = report.Step{Text: "Read the end of its journal.", Command: "journalctl -u " + j.name + " -n 100 --no-pager"}
-		again = report.Step{Text: "systemd may have given up by now: start the service, and see that it stays up.", Command: fmt.Sprintf("systemctl restart %s; sleep 30; systemctl status %[1]s; journalctl -u %[1]s -n 30", j.name)}
+	read := look.Logs(readExit, j.status.Component)
+	if e.run.Container == nil && e.run.Log.Stream.OnHost && j.status.Component == component.Etcd {
+		read = look.Host(readExit, "journalctl -u etcd -n 100 --no-pager")
 	}
 	advice := adviceFor(e)
 	switch {
@@ -161,7 +161,7 @@ func (j *judgement) fix(e *ending) []report.Step {
 	case e.words == "":
 		return []report.Step{read, {Text: advice}}
 	}
-	return []report.Step{{Text: advice}, again}
+	return []report.Step{{Text: advice}, read}
 }
 
 // adviceFor is the first step for a reason; "" if there is none but to read on.
@@ -170,32 +170,34 @@ func adviceFor(e *ending) string {
 	case reason.NotRunning, reason.Killed, reason.Stopped, reason.Panic:
 		return ""
 	case reason.OutOfMemory:
-		return "Find what makes the process grow (large lists, many objects, CAP105) before giving it more memory."
+		return "Find out what makes the process grow, such as large list requests or many objects, before you give it more memory."
 	case reason.ProbeFailed:
-		return "The process was healthy enough to run but did not answer its probe: compare probe path and port with what it listens on (STA207, STA208), and look for a slow disk (QRM106)."
+		return "Compare the probe's path and port with what the process listens on. If they match, check for a slow disk."
 	}
 	if e.reason == reason.FileUnreadable && strings.Contains(strings.Join(e.errors, " "), "permission denied") {
-		return "Compare owner, mode and security label with those of another node (ls -lZ), and put them back; restorecon -R where SELinux enforces."
+		return "Restore the file's owner, mode and SELinux label. Compare them with those on another node."
 	}
-	return cmp.Or(adviceByClass[logs.ClassOf(e.reason)], "Fix what the error names, in the manifest or in the file that it refers to.")
+	return cmp.Or(adviceByClass[logs.ClassOf(e.reason)], "Fix what the error names, in the component's flags or in a file that they refer to.")
 }
 
+const checkEtcd = "Check that etcd is running. Then check --etcd-servers and the client certificate."
+
 var adviceByClass = map[logs.Class]string{
-	logs.ClassFlag:    "Correct the flag in the manifest, and in kubeadm-config too, so that the next upgrade does not bring it back.",
-	logs.ClassConfig:  "Write the file its flag names in an apiVersion this release reads; the words name the one it does not.",
-	logs.ClassNoFlag:  "Add the flag to the manifest, with the value that another control-plane node has.",
-	logs.ClassFile:    "Bring the missing file back, or mount its directory (STA202).",
-	logs.ClassMachine: "Bring an image made for this processor (uname -m; crictl inspecti IMAGE shows the one that is here), or set what the program asks for.",
-	logs.ClassPort:    "Find who holds the port: ss -ltnp.",
-	logs.ClassAddress: "Give the node its address back, or correct the URLs (NOD113).",
-	logs.ClassDisk:    "Make room on the file system of the data directory, then let the kubelet start it again (NOD101).",
-	logs.ClassData:    "Do not delete anything. Keep a copy of the whole data directory; with quorum elsewhere, replace this member; without, restore a snapshot (DIR105).",
-	logs.ClassBehind:  "This data directory is older than the member: never put back a file copy of one member. Remove the member, empty the directory, join it anew (QRM116).",
-	logs.ClassStore:   "Check --etcd-servers and the client certificate (STA201, PKI101, PKI202), and whether etcd itself runs.",
-	logs.ClassTLS:     "Check --etcd-servers and the client certificate (STA201, PKI101, PKI202), and whether etcd itself runs.",
-	logs.ClassLease:   "The process ends on purpose when it cannot renew its lease: look at the API server and etcd at that time (QRM105, QRM106, HAV103).",
-	logs.ClassMembers: "Compare --name, --initial-cluster and the peer URLs of this etcd with the member list (NOD112, QRM112).",
-	logs.ClassVersion: "Put back the version that wrote the data; never go back by deleting data.",
+	logs.ClassFlag:    "Correct the flag that the error names.",
+	logs.ClassConfig:  "Correct the configuration file that the error names. Check that this release supports its apiVersion.",
+	logs.ClassNoFlag:  "Add the missing flag, with the value that another control plane node has.",
+	logs.ClassFile:    "Restore the missing file, or mount its directory.",
+	logs.ClassMachine: "Use an image that is built for this node's architecture, or set the variable that the error names.",
+	logs.ClassPort:    "Find the process that holds the port with ss -ltnp.",
+	logs.ClassAddress: "Restore the node's IP address, or correct the URLs that the component listens on.",
+	logs.ClassDisk:    "Free space on the file system of the data directory.",
+	logs.ClassData:    "Copy the whole data directory, and do not delete anything. If the other members have quorum, replace this member. Otherwise restore a snapshot.",
+	logs.ClassBehind:  "Remove this member from the cluster and add it again with an empty data directory. Do not restore one member from a copy of its files.",
+	logs.ClassStore:   checkEtcd,
+	logs.ClassTLS:     checkEtcd,
+	logs.ClassLease:   "Check the API server and etcd at the time of the exit. The process exits by design when it cannot renew its lease.",
+	logs.ClassMembers: "Compare --name, --initial-cluster and the peer URLs of this member with the member list.",
+	logs.ClassVersion: "Run the etcd version that wrote the data. Do not delete data in order to downgrade.",
 }
 
 func state(c *cri.Container) string {

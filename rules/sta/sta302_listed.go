@@ -7,6 +7,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/look"
 	"coldplane/report"
 )
 
@@ -41,8 +42,7 @@ func listedPods(p *analyze.Pass) bool {
 			p.Report(analyze.Finding{Subject: "pod " + m[2], Severity: report.High, Confidence: report.Probable,
 				Message:  fmt.Sprintf("kubectl lists %s as %s, restarted %s times", m[2], m[3], m[4]),
 				Evidence: []analyze.Evidence{analyze.See(f.Line(i+1), line)},
-				Fix: []report.Step{{Text: "Read why it ends, on its own node.",
-					Command: "crictl ps -a --name " + component + "; crictl logs $(crictl ps -a --name " + component + " -q | head -1) 2>&1 | tail -30"}}})
+				Fix:      []report.Step{look.Logs("Read the container's log on the node that runs the pod.", report.ComponentName(component))}})
 		}
 	}
 	return found
