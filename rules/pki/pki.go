@@ -14,8 +14,9 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/distro"
+	"coldplane/internal/layout"
+	"coldplane/internal/look"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 // Rules is the family.
@@ -53,41 +54,25 @@ func usedBy(c *creds.Credential) string {
 	return " (used by " + c.Users[0].Process + ")"
 }
 
-// renewSteps is how certificates are renewed, also when the API server is down.
+// renewSteps says how a certificate is renewed.
 func renewSteps(n *creds.Node, c *creds.Credential) []report.Step {
-	if selfIssued(c) {
-		return []report.Step{
-			{Text: "On every control-plane node, move the certificate and its key away. The component creates new ones when it starts, and never renews them.",
-				Command: "mv " + recipe.Quote(strings.TrimSuffix(c.Source.Path, path.Ext(c.Source.Path))) + ".{crt,key} /root/"},
-			{Text: "Restart its container.", Command: "crictl stop $(crictl ps -q --name " + c.UsedBy() + ")"},
-		}
+	switch l := layout.Of(n.Node); {
+	case selfIssued(c):
+		return []report.Step{{Text: fmt.Sprintf("Move %s and its key away, and restart %s. It creates a new pair at startup and never renews it.", c.Source.Path, c.UsedBy())}}
+	case !l.Kubeadm:
+		return []report.Step{{Text: fmt.Sprintf("Rotate the certificates as the %s documentation describes, one node at a time.", l.Title)}}
+	case path.Dir(c.Source.Path) == distro.KubesprayEtcdPKI:
+		return []report.Step{{Text: "Renew the etcd certificates with kubespray (force_etcd_cert_refresh=true). They are not managed by kubeadm."}}
 	}
-	if s := recipe.ServerAt(n.Node); s != nil {
-		return s.Renew()
+	steps := []report.Step{
+		{Text: "Back up /etc/kubernetes and renew the certificates with kubeadm certs renew, on every control plane node."},
+		{Text: "Restart all control plane pods, one node at a time. The API server also holds a certificate in memory that only a restart renews."},
 	}
-	if path.Dir(c.Source.Path) == distro.KubesprayEtcdPKI {
-		return []report.Step{{Text: "Renew the etcd certificates with kubespray. kubeadm does not manage them.",
-			Command: "ansible-playbook -i INVENTORY --become cluster.yml -e force_etcd_cert_refresh=true"}}
-	}
-	const save = "tar -C / -czf /root/kubernetes-before-renewal.tgz etc/kubernetes"
-	renew := []report.Step{{Text: "On every control-plane node, not only on this one: save the old files, then renew.", Command: save + " && kubeadm certs renew all --config full.yaml"}}
 	if externalCA(n) {
-		renew = []report.Step{
-			{Text: "The CA's key is not here, so kubeadm cannot renew. On every control-plane node make new keys and signing requests, in an empty directory.",
-				Command: "mkdir -p /root/renewal/pki && kubeadm certs generate-csr --cert-dir /root/renewal/pki --kubeconfig-dir /root/renewal --config full.yaml"},
-			{Text: "Have the CA sign each request. Save the old files, then put each certificate in place together with its new key.", Command: save},
-		}
+		steps[0].Text = "Create signing requests with kubeadm certs generate-csr, and have your CA sign them. The CA key is not on this node, so kubeadm cannot renew the certificates."
 	}
-	pods := []string{staticpod.APIServer, staticpod.ControllerManager, staticpod.Scheduler}
-	if _, err := n.Node.Stat("/etc/kubernetes/manifests/etcd.yaml"); !bundle.IsAbsent(err) {
-		pods = append(pods, staticpod.Etcd)
-	}
-	steps := append(renew,
-		report.Step{Text: "Restart the control-plane pods, one node at a time. kube-apiserver also has a certificate in memory that only a restart renews.",
-			Command: recipe.Restart("/etc/kubernetes/manifests", pods...)},
-		report.Step{Text: "See that nothing is expired any more.", Command: "kubeadm certs check-expiration --config full.yaml"})
 	if c.Role == creds.KubeconfigClient && c.Config != nil && c.Config.Role == kubeconfig.Admin {
-		steps = append(steps, report.Step{Text: "Copy the new admin.conf over every copy of it.", Command: "cp /etc/kubernetes/admin.conf ~/.kube/config"})
+		steps = append(steps, report.Step{Text: "Replace every copy of admin.conf, such as ~/.kube/config."})
 	}
 	return steps
 }
@@ -101,9 +86,8 @@ func selfIssued(c *creds.Credential) bool {
 // setClock is what to do about a certificate that is not valid yet: it is good, and a
 // new one made by the wrong clock would be as wrong.
 var setClock = []report.Step{
-	{Text: "Renew nothing yet: compare this node's clock, and that of the machine that issued the certificate, with a time source.", Command: "date -u; timedatectl; chronyc tracking"},
-	{Text: "Set the wrong clock and repair its time service, then restart the kubelet: the certificate is good from then on.", Command: "systemctl restart kubelet"},
-	{Text: "Only if the issuing machine's clock ran ahead, and this one is right: make the certificate anew there, now that its clock is right."},
+	look.Host("Compare the clocks of this node and of the machine that issued the certificate with a time source. Do not renew anything yet.", "date -u; timedatectl"),
+	{Text: "Correct the wrong clock and fix its time service. Issue the certificate again only if the issuer's clock was ahead."},
 }
 
 // asOf returns the node's time; without one the question stays open.

@@ -11,13 +11,12 @@ import (
 	"coldplane/analyze/logs/signature"
 	creds "coldplane/analyze/pki"
 	"coldplane/analyze/running"
-	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -30,9 +29,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "TLS refuses it: the server logs that the certificate has expired or is not yet valid, the other side sees only " +
 			"\"tls: expired certificate\". Established connections live on, so the failure shows at the next reconnect or restart, not at the minute " +
 			"of expiry. kubeadm gives all leaves one year from the last init, renewal or upgrade, which is why they usually end together.",
-		Fix: "Check the node's clock first: a wrong clock makes good certificates look expired. Then renew on every control-plane node with " +
-			"kubeadm certs renew all --config full.yaml (coldplane kubeadm-config writes that file), restart all control-plane static pods, and replace copies of admin.conf. " +
-			"Renewal works while the API server is down. It does not renew CAs and not the kubelet's own certificate.",
+		Fix: "Check the node's clock first, because a wrong clock makes valid certificates look expired. Then renew the certificates on every control plane node, " +
+			"restart the control plane, and replace copies of the admin kubeconfig.",
 		Links: []string{docCerts}, Since: "v0.1",
 	},
 	Needs: []analyze.Need{creds.Joined},
@@ -59,21 +57,18 @@ var toItself = []string{"apiserver-loopback-client", "https://[::1]:6443/api", "
 
 // restartAPI makes the certificate anew that no file holds.
 var restartAPI = []report.Step{
-	{Text: "Restart kube-apiserver on every control-plane node, one at a time. Renewing certificates does not help: no file holds this one.",
-		Command: recipe.Restart("/etc/kubernetes/manifests", staticpod.APIServer)},
-	{Text: "Restart it at least once a year; an upgrade does."},
+	{Text: "Restart kube-apiserver on every control plane node, one at a time. Renewing certificates does not help, because this one exists only in memory."},
 }
 
 // staleClient finds who shows an ended certificate: nothing in the API server's log names it.
 var staleClient = []report.Step{
-	{Text: "See on every control-plane node whether a certificate has ended, and renew those.", Command: "kubeadm certs check-expiration"},
-	{Text: "If all are good, a program still holds the one it read at its start: restart kube-controller-manager and kube-scheduler, one node at a time.",
-		Command: recipe.Restart("/etc/kubernetes/manifests", staticpod.ControllerManager)},
-	{Text: "Then kubelets (their client certificate is not kubeadm's), and whatever uses a copy of admin.conf: backups, monitoring, CI."},
+	look.Kubeadm("Check every control plane node for expired certificates, and renew them.", "kubeadm certs check-expiration"),
+	{Text: "Restart kube-controller-manager and kube-scheduler if their certificates were renewed after they started."},
+	{Text: "Check the kubelets' client certificates, and the copies of the admin kubeconfig in backup jobs, monitoring and CI."},
 }
 
 // oldCopy finds the owner of a certificate that ended long ago.
-var oldCopy = []report.Step{{Text: "Find who still uses it: backups, monitoring and CI have copies of admin.conf. The API server's audit log names the address; nothing of the control plane waits for it."}}
+var oldCopy = []report.Step{{Text: "Find the client that still uses the old certificate. Backup jobs, monitoring and CI often have copies of the admin kubeconfig. The audit log shows the client's address."}}
 
 // forgotten reports whether the last certificate that an API server refused for its
 // dates ended more than a month before, while those given here are good: a program
@@ -191,6 +186,6 @@ func expiredFinding(n *creds.Node, c *creds.Credential, b *spki.Block, with []*c
 	}
 	return analyze.Finding{
 		Node: c.Node, Subject: c.Name(), Severity: sev, Message: msg, Evidence: ev,
-		Fix: fix, ObservedAt: at, Args: report.Args{Expires: c.Cert().NotAfter},
+		Fix: fix, ObservedAt: at, Args: report.Args{Path: c.Source.Path, Expires: c.Cert().NotAfter},
 	}
 }

@@ -21,9 +21,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A certificate expires soon",
 		Why: "Nothing renews the certificates kubeadm makes except kubeadm itself: an upgrade, or kubeadm certs renew. A cluster that is not " +
 			"upgraded for a year stops on one day, API server and kubelets together. CAs are PKI103, the kubelet's own certificate is PKI302.",
-		Fix: "Renew on every control-plane node with kubeadm certs renew all --config full.yaml (coldplane kubeadm-config writes that file) and restart all control-plane static pods, or make " +
-			"the next kubeadm upgrade before that day: it renews all leaves. With an external CA have new certificates signed: kubeadm certs generate-csr " +
-			"writes the requests, into an empty directory.",
+		Fix: "Renew the certificates on every control plane node before they expire, and restart the control plane. With an external CA, have new certificates " +
+			"signed.",
 		Links: []string{docCerts, "https://github.com/enix/x509-certificate-exporter"}, Since: "v0.1",
 	},
 	Params: []analyze.Param{
@@ -97,7 +96,7 @@ func expiresSoon(p *analyze.Pass) error {
 				sev = report.Medium // no probe uses it any more
 			}
 			p.Report(analyze.Finding{
-				Node: n.Node, Subject: c.Name(), Severity: sev, Message: msg, ObservedAt: cert.NotAfter, Args: report.Args{Expires: cert.NotAfter},
+				Node: n.Node, Subject: c.Name(), Severity: sev, Message: msg, ObservedAt: cert.NotAfter, Args: report.Args{Path: c.Source.Path, Expires: cert.NotAfter},
 				Evidence: append([]analyze.Evidence{analyze.See(c.Ref(), lifetime(c.Leaf))}, users(c)...),
 				Fix:      renewSteps(n, c),
 			})

@@ -22,9 +22,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A CA certificate is expired or ends within reach",
 		Why: "kubeadm makes CAs for ten years and never renews them. When a CA ends, every certificate below it ends, whatever its own date, " +
 			"and every kubeconfig and every pod holds a copy of the old CA: replacing it takes weeks of preparation, not minutes.",
-		Fix: "Rotate by hand, in this order: add the new CA beside the old one to every bundle, kubeconfig and ConfigMap, " +
-			"but give kube-controller-manager's --cluster-signing-cert-file the new one alone, in a file of its own; re-issue all leaves; " +
-			"restart etcd, API servers, controllers, schedulers and kubelets; only then drop the old CA.",
+		Fix: "Rotate the CA. First add the new CA to every bundle, kubeconfig and ConfigMap that has the old one. Give --cluster-signing-cert-file a file with only " +
+			"the new CA. Then issue all certificates again, and restart the control plane and the kubelets. Remove the old CA last.",
 		Links: []string{"https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/"}, Since: "v0.1",
 	},
 	Params: []analyze.Param{
@@ -145,7 +144,7 @@ func caFinding(p *analyze.Pass, n *creds.Node, a *creds.CA, b *spki.Block, leave
 	if !issuing {
 		subject += " (further CA)"
 	}
-	f := analyze.Finding{Node: n.Node, Subject: subject, Severity: sev, Message: msg, Evidence: ev, Fix: fix, ObservedAt: c.NotAfter, Args: report.Args{Expires: c.NotAfter}}
+	f := analyze.Finding{Node: n.Node, Subject: subject, Severity: sev, Message: msg, Evidence: ev, Fix: fix, ObservedAt: c.NotAfter, Args: report.Args{Path: a.Source.Path, Expires: c.NotAfter}}
 	if issuing && (now.Before(c.NotBefore) || now.After(c.NotAfter)) {
 		f.Kind, f.Reason = report.Fault, reason.CAExpired
 	}

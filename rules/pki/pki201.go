@@ -26,8 +26,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "The process that loads the pair fails at its next start or reload with \"private key does not match public key\", or with a PEM " +
 			"error when the certificate cannot be read at all. It happens when one of two files is restored, copied from another node or issued twice. " +
 			"Keys are compared by the fingerprint of their public half; the key itself is not in the evidence.",
-		Fix: "Put the matching file back, or issue the pair again: move both files away, then run kubeadm init phase certs NAME --config full.yaml. " +
-			"Do not delete a CA's key or certificate: move them.",
+		Fix:   "Restore the matching certificate or key, or issue the pair again. Keep the old files. Never delete or regenerate the certificate or key of a CA.",
 		Links: []string{docPKI}, Since: "v0.1",
 	},
 	Needs: []analyze.Need{creds.Files},
@@ -113,7 +112,7 @@ func onePair(p *analyze.Pass, c *creds.Credential) {
 	if !c.KeyUse.Ref.IsZero() {
 		ev = append(ev, analyze.Context(c.KeyUse.Ref, c.KeyUse.Flag))
 	}
-	p.Report(analyze.Finding{Subject: c.Name(), Severity: report.Critical, Message: msg, Evidence: ev})
+	p.Report(analyze.Finding{Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: report.Critical, Message: msg, Evidence: ev})
 }
 
 // ownTimes reports whether a node's files carry the times they had there.
@@ -143,7 +142,7 @@ func unparsable(p *analyze.Pass, c *creds.Credential) {
 		}
 	}
 	p.Report(analyze.Finding{
-		Subject: c.Name(), Severity: sev,
+		Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: sev,
 		Message:  fmt.Sprintf("%s%s holds no certificate the control plane can load: %s", c.Name(), usedBy(c), why),
 		Evidence: append([]analyze.Evidence{analyze.See(ref, why)}, users(c)...),
 	})
@@ -161,7 +160,7 @@ func brokenChain(p *analyze.Pass, c *creds.Credential) {
 			sev = report.Medium
 		}
 		p.Report(analyze.Finding{
-			Subject: c.Name(), Severity: sev,
+			Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: sev,
 			Message:  fmt.Sprintf("%s%s sends a chain that nobody accepts: a certificate behind the first cannot be parsed: %s", c.Name(), usedBy(c), b.Err),
 			Evidence: append([]analyze.Evidence{analyze.See(c.Source.Line(b), b.Err.Error())}, users(c)...),
 		})
@@ -180,7 +179,7 @@ func uselessKey(p *analyze.Pass, c *creds.Credential) {
 		ev = append(ev, analyze.Context(c.KeyUse.Ref, c.KeyUse.Flag))
 	}
 	p.Report(analyze.Finding{
-		Subject: c.Name(), Severity: sev,
+		Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: sev,
 		Message:  fmt.Sprintf("%s%s cannot be used: its key file %s holds no private key that can be loaded: %s", c.Name(), usedBy(c), c.Key.Path, c.Key.Detail),
 		Evidence: ev,
 	})

@@ -11,6 +11,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -25,8 +26,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "The verifier's own flag decides whom it believes, not the file beside the certificate. CAs made twice have the same name and " +
 			"another key, so that every subject and issuer looks right while each handshake fails. The server's log may say that the client gave no " +
 			"certificate although it holds one; the files decide.",
-		Fix: "Find out which of the two is the cluster's real CA (the one most nodes and kubeconfigs hold). Then either put that CA back at the " +
-			"verifier's path, or issue the certificate again from it with kubeadm init phase certs NAME --config full.yaml. Keep the old files.",
+		Fix: "Find the cluster's real CA, which is the one that most nodes and kubeconfigs have. Restore it at the path that the verifier reads, or issue the " +
+			"certificate again from it. Keep the old files.",
 		Links: []string{docPKI}, Since: "v0.1",
 	},
 	Needs: []analyze.Need{creds.Joined},
@@ -61,7 +62,7 @@ func notTrusted(p *analyze.Pass) error {
 	}
 	for _, c := range order {
 		f := untrusted(c, failed[c])
-		f.Fix = otherFile(cl, failed[c][0])
+		f.Fix, f.Args.Change = otherFile(cl, failed[c][0])
 		p.Report(f)
 	}
 	for _, c := range cl.Without {
@@ -114,7 +115,7 @@ func untrusted(c *creds.Credential, checks []*creds.Check) analyze.Finding {
 	}
 	ev = append(ev, users(c)...)
 	return analyze.Finding{
-		Node: c.Node, Subject: c.Name(), Severity: sev, Confidence: conf,
+		Node: c.Node, Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: sev, Confidence: conf,
 		Message:  fmt.Sprintf("%s%s is not accepted by %s: %s", c.Name(), usedBy(c), strings.Join(who, ", "), ch.Chain.Why),
 		Evidence: ev,
 	}
@@ -155,7 +156,7 @@ func unreadableCA(p *analyze.Pass, a *creds.CA, seen map[string]bool) {
 		what = "the CA in " + a.Name()
 	}
 	p.Report(analyze.Finding{
-		Node: a.Node, Subject: a.Name(), Severity: report.Critical,
+		Node: a.Node, Subject: a.Name(), Args: report.Args{Path: a.Source.Path}, Severity: report.Critical,
 		Message:  fmt.Sprintf("%s holds no certificate that can be read, so nothing it should vouch for is accepted: %s", what, why),
 		Evidence: ev,
 	})
@@ -176,7 +177,7 @@ func refusedCA(p *analyze.Pass, a *creds.CA, b *spki.Block) {
 		ev = append(ev, analyze.Context(a.Use.Ref, a.Use.Flag))
 	}
 	p.Report(analyze.Finding{
-		Node: a.Node, Subject: a.Name(), Severity: report.Critical,
+		Node: a.Node, Subject: a.Name(), Args: report.Args{Path: a.Source.Path}, Severity: report.Critical,
 		Message:  fmt.Sprintf("the CA file %s holds a block that cannot be loaded, so %s does not start with it: %s", a.Name(), who, why),
 		Evidence: ev,
 	})
@@ -184,7 +185,6 @@ func refusedCA(p *analyze.Pass, a *creds.CA, b *spki.Block) {
 
 // strangeIssuer is what to do about an issuer of which only a log tells.
 var strangeIssuer = []report.Step{
-	{Text: "See who answers there, and who issued that certificate.", Command: "openssl s_client -connect HOST:PORT </dev/null 2>/dev/null | openssl x509 -noout -subject -issuer -dates"},
-	{Text: "If it is a load balancer with a certificate of its own, let it pass TLS through (mode tcp): nothing in the cluster trusts another CA. If it is the API server or etcd, " +
-		"one side holds the CA of an earlier or another cluster: compare ca.crt and the kubeconfigs of the nodes."},
+	look.Anywhere("Check who issued the certificate at the address in the error.", "openssl s_client -connect HOST:PORT </dev/null 2>/dev/null | openssl x509 -noout -subject -issuer -dates"),
+	{Text: "Configure TLS passthrough (mode tcp) if a load balancer answers with its own certificate. Otherwise compare the CA files and kubeconfigs of the nodes. One may be from another cluster."},
 }

@@ -2,13 +2,14 @@ package pki
 
 import (
 	"crypto/x509"
-	"path"
+	"fmt"
 	"slices"
 	"strings"
 
 	creds "coldplane/analyze/pki"
+	"coldplane/analyze/staticpod"
+	"coldplane/internal/blame"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 // usualCA is the file, below the directory of certificates, that kubeadm gives to
@@ -20,11 +21,11 @@ var usualCA = map[string]string{
 
 // otherFile is the cure where a verifier is given another file than kubeadm's, and
 // kubeadm's holds the issuer; nil where both CAs have to be looked at.
-func otherFile(cl *creds.Cluster, ch *creds.Check) []report.Step {
+func otherFile(cl *creds.Cluster, ch *creds.Check) ([]report.Step, report.Change) {
 	flag, given, _ := strings.Cut(ch.CA.Use.Flag, "=")
 	usual := usualCA[flag]
 	if usual == "" || ch.CA.Use.Ref.Origin == "" || strings.HasSuffix(given, "/pki/"+usual) {
-		return nil
+		return nil, report.Change{}
 	}
 	for _, n := range cl.Nodes {
 		if n.Node != ch.CA.Node {
@@ -35,8 +36,10 @@ func otherFile(cl *creds.Cluster, ch *creds.Check) []report.Step {
 		})
 		if i >= 0 {
 			right := n.CAs[i].Source.Path
-			return recipe.Edit(ch.CA.Use.Ref.Origin, ch.CA.Use.Process, "Set "+flag+"="+right+": it holds the issuer, "+path.Base(given)+" is another CA.", "extraArgs")
+			use := ch.CA.Use
+			return blame.Edit(use.Ref, fmt.Sprintf("Set %s for %s.", flag+"="+right, use.Process)),
+				blame.SetFlag(n.Node, staticpod.Flag{Name: flag[2:], Ref: use.Ref}, right)
 		}
 	}
-	return nil
+	return nil, report.Change{}
 }

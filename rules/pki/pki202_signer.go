@@ -11,7 +11,6 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle/decode/spki"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 // signers reports CA bundles with which kube-controller-manager is to sign. It
@@ -45,14 +44,13 @@ func signers(p *analyze.Pass, n *creds.Node) {
 		}
 		single := path.Join(path.Dir(c.Source.Path), "signing-ca.crt")
 		p.Report(analyze.Finding{
-			Node: n.Node, Subject: c.Name(), Severity: report.Critical,
+			Node: n.Node, Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: report.Critical,
 			Message: fmt.Sprintf("%s holds %d certificates, and kube-controller-manager is to sign with it (%s): it takes one certificate there and ends as soon as it leads",
 				c.Name(), count, c.Users[0].Flag),
 			Evidence: append([]analyze.Evidence{analyze.See(c.Source.Line(second), "certificate 2 of "+fmt.Sprint(count))}, users(c)...),
 			Fix: []report.Step{
-				{Text: "Put the certificate that belongs to the CA's key into a file of its own.",
-					Command: fmt.Sprintf("awk '/BEGIN CERTIFICATE/{n++} n==%d' %s > %s", max(own, 1), recipe.Quote(c.Source.Path), recipe.Quote(single))},
-				{Text: "Name that file in --cluster-signing-cert-file in kube-controller-manager's manifest, on every control-plane node. The other flags keep the bundle."},
+				{Text: fmt.Sprintf("Copy certificate %d of %s, the one that matches the CA key, to %s.", max(own, 1), c.Source.Path, single)},
+				{Text: "Point --cluster-signing-cert-file of kube-controller-manager at that file, on every control plane node. Keep the bundle in the other flags."},
 			},
 		})
 	}

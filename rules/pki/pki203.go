@@ -23,8 +23,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "Each node then believes other clients: what one API server accepts the next one refuses, so that through the load balancer requests " +
 			"fail by turns, and etcd members do not talk to each other. It comes from kubeadm init on a second node, from a CA renewed on one node, " +
 			"or from files restored out of different backups.",
-		Fix: "Take the CA that most nodes, kubeconfigs and running clients have. Copy its certificate and key to the odd node, issue that node's " +
-			"leaves again, restart its static pods one by one. If bundles of two clusters were given together, analyze each alone.",
+		Fix: "Copy the CA certificate and key that most nodes and kubeconfigs have to the node that differs. Issue that node's certificates again, and restart its " +
+			"control plane. If the input mixes two clusters, analyze each one separately.",
 		Links: []string{"https://github.com/kubernetes/kubernetes/issues/110035", "https://github.com/kubernetes/kubernetes/issues/25063"},
 		Since: "v0.1",
 	},

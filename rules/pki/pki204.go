@@ -15,6 +15,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -29,8 +30,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "Tokens of pods are signed by an API server or by the controller-manager that leads, and every API server must accept them. With " +
 			"another key on one node its API server answers such requests with Unauthorized: controllers, CNI and webhooks fail by turns, " +
 			"depending on which backend the load balancer picks.",
-		Fix: "Put one sa.key and its sa.pub on all control-plane nodes, restart the API servers and controller-managers one node at a time, then " +
-			"restart pods that hold tokens of the dropped key. To change the key on purpose, list old and new in --service-account-key-file first.",
+		Fix: "Put the same service account key pair on all control plane nodes. Restart kube-apiserver and kube-controller-manager, one node at a time. Then " +
+			"restart the pods whose tokens were signed with the other key. To rotate the key, list both keys in --service-account-key-file first.",
 		Links: []string{"https://github.com/kubernetes/kubernetes/issues/110035", "https://github.com/kubernetes/kubernetes/issues/35849"},
 		Since: "v0.1",
 	},
@@ -42,8 +43,7 @@ var _ = Rules.Add(&analyze.Rule{
 			Says: "the API server refuses tokens that another key signed: control-plane nodes do not share one sa.key"},
 		said.Line{IDs: []string{"no-service-account-token"}, Past: 10 * time.Minute, Subject: "signing key", Severity: report.High,
 			Says: "no pod can be made, because nobody makes tokens for service accounts",
-			Fix: []report.Step{{Text: "Give kube-controller-manager the key to sign with, and the API server its public half; do not switch the ServiceAccount plugin off.",
-				Command: "grep service-account /etc/kubernetes/manifests/*.yaml"}}},
+			Fix:  []report.Step{{Text: "Set --service-account-private-key-file for kube-controller-manager, and give kube-apiserver the public key. Do not disable the ServiceAccount admission plugin."}}},
 		said.Line{IDs: []string{"token-account-gone"}, Past: 10 * time.Minute, Subject: "tokens of old service accounts", Severity: report.Medium, Fix: tokensAnew,
 			Says: "pods go on with tokens of a service account that was deleted and made anew"},
 		said.Line{IDs: []string{"pod-token-refused"}, By: signature.Addon, Past: 10 * time.Minute, Subject: "tokens of pods", Severity: report.High, Fix: tokensRefused,
@@ -53,22 +53,20 @@ var _ = Rules.Add(&analyze.Rule{
 
 // tokensAnew is for tokens whose service account is another one by now.
 var tokensAnew = []report.Step{
-	{Text: "Find the pods by the uid in the message and restart them: a new pod gets a new token.", Command: "kubectl get serviceaccounts -A -o custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name,UID:.metadata.uid"},
-	{Text: "If it happens again, something deletes the service account and makes it anew: an installer, an operator, a restore."},
+	look.Anywhere("Restart the pods of the service account that the error names. A new pod gets a new token.", "kubectl get serviceaccounts -A -o custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name,UID:.metadata.uid"),
+	{Text: "Find out what recreated the service account, such as an installer, an operator or a restore."},
 }
 
 // tokensRefused is for pods that are turned away with tokens of the right account.
 var tokensRefused = []report.Step{
-	{Text: "Compare key and issuer of all API servers: after a change both old and new must be named until the last old token has ended.",
-		Command: "grep service-account /etc/kubernetes/manifests/kube-apiserver.yaml; sha256sum /etc/kubernetes/pki/sa.pub"},
-	{Text: "If they agree, restart the pods that are refused: they get new tokens."},
+	{Text: "Compare --service-account-key-file and --service-account-issuer on all API servers. After a change, keep the old values too until the last old token has expired."},
+	{Text: "Restart the rejected pods if the values match. They get new tokens."},
 }
 
 // oneIssuer is for API servers that write different issuers into tokens.
 var oneIssuer = []report.Step{
-	{Text: "Give --service-account-issuer the same values in the same order on every control-plane node. The first is written into new tokens; after a change the old one stays as a second flag until the last old token has ended.",
-		Command: "grep service-account-issuer /etc/kubernetes/manifests/kube-apiserver.yaml"},
-	{Text: "Put it into apiServer.extraArgs of kubeadm-config too, else the next upgrade takes it away again."},
+	{Text: "Give --service-account-issuer the same values, in the same order, on every control plane node. After a change, keep the old issuer as a second flag until the last old token has expired."},
+	look.Kubeadm("Add the values to apiServer.extraArgs in kubeadm-config too, or the next upgrade removes them.", ""),
 }
 
 // saNode is the service-account keys of one node.

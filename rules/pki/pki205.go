@@ -16,6 +16,7 @@ import (
 	"coldplane/analyze/vip"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -30,9 +31,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "The client checks the host it dialled against the certificate's alternative names and hangs up when it is not there. It happens " +
 			"when an address, the endpoint or a load balancer changes after the certificates were made. kubeadm certs renew copies the names of the old " +
 			"certificate: it will never add one.",
-		Fix: "Add the name to the ClusterConfiguration (apiServer.certSANs, etcd.local.serverCertSANs and peerCertSANs, controlPlaneEndpoint), move the " +
-			"old pair away, run kubeadm init phase certs apiserver|etcd-server|etcd-peer --config full.yaml, upload the configuration, repeat per node. " +
-			"If the address in the client's file is the wrong one, correct that instead.",
+		Fix: "Issue the serving certificate again with the missing name, on every node that serves it. Renewing it does not add names. If the client uses the wrong " +
+			"address, correct the client instead.",
 		Links: []string{docCerts}, Since: "v0.1",
 	},
 	Needs: []analyze.Need{creds.Joined},
@@ -114,8 +114,11 @@ func sniNames(n *creds.Node, c *creds.Credential) []*creds.Credential {
 	return n.ByRole(creds.APIServerSNI)
 }
 
+// sanField is where kubeadm's configuration lists further names of a certificate.
+var sanField = map[creds.Role]string{creds.APIServer: "apiServer.certSANs", creds.EtcdServer: "etcd.local.serverCertSANs", creds.EtcdPeer: "etcd.local.peerCertSANs"}
+
 func lacking(p *analyze.Pass, c *creds.Credential, also []*creds.Credential, want []dialled) {
-	sev := report.Severity("")
+	sev, gravest := report.Severity(""), ""
 	var names, by []string
 	ev := []analyze.Evidence{analyze.See(c.Ref(), "holds "+strings.Join(creds.Names(c.Cert()), ", "))}
 	for _, w := range want {
@@ -123,7 +126,7 @@ func lacking(p *analyze.Pass, c *creds.Credential, also []*creds.Credential, wan
 			continue
 		}
 		if sev == "" || w.sev.Rank() > sev.Rank() {
-			sev = w.sev
+			sev, gravest = w.sev, w.host
 		}
 		if !slices.Contains(names, w.host) {
 			names = append(names, w.host)
@@ -141,7 +144,11 @@ func lacking(p *analyze.Pass, c *creds.Credential, also []*creds.Credential, wan
 	p.Report(analyze.Finding{
 		Node: c.Node, Subject: c.Name(), Severity: sev,
 		Message:  fmt.Sprintf("%s does not hold %s, used by %s", c.Name(), strings.Join(names, ", "), strings.Join(by, ", ")),
-		Evidence: append(ev, users(c)...),
+		Evidence: append(ev, users(c)...), Args: report.Args{Path: c.Source.Path, Address: gravest},
+		Fix: []report.Step{
+			{Text: fmt.Sprintf("Issue %s again with %s among its names. Renewing it does not add names. If the client uses the wrong address, correct the client instead.", c.Name(), strings.Join(names, ", "))},
+			look.Kubeadm(fmt.Sprintf("Check that %s in kubeadm-config lists every name that is not the node's own.", sanField[c.Role]), ""),
+		},
 	})
 }
 

@@ -32,8 +32,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A certificate has the wrong usage or the wrong identity",
 		Why: "A certificate without client usage is refused as a client's, one without server usage as a server's. The name inside is who the " +
 			"API server takes the holder for: another common name or organization means other rights, usually none.",
-		Fix: "Issue it again with kubeadm init phase certs NAME or kubeadm init phase kubeconfig NAME, both with --config full.yaml. Since 1.29 " +
-			"admin.conf gets its rights from the ClusterRoleBinding kubeadm:cluster-admins; when that is missing, create it with super-admin.conf.",
+		Fix: "Issue the certificate or kubeconfig again with the right usage and subject. If the finding names a missing ClusterRoleBinding, create that binding " +
+			"instead.",
 		Links: []string{docPKI, "https://github.com/etcd-io/etcd/issues/9785"}, Since: "v0.1",
 	},
 	Needs: []analyze.Need{creds.Files},
@@ -43,8 +43,7 @@ var _ = Rules.Add(&analyze.Rule{
 		said.Line{IDs: []string{"x509-key-usage"}, Subject: "a certificate in use", Severity: report.High,
 			Says: "a certificate is refused for what it may be used for"},
 		said.Line{IDs: []string{"subject-not-allowed"}, Subject: "the aggregator's certificate", Severity: report.Medium, Fix: []report.Step{
-			{Text: "Give --proxy-client-cert-file the name that --requestheader-allowed-names lists, or list its name there; the extension servers learn it from the API server.",
-				Command: "grep -e proxy-client-cert-file -e requestheader-allowed-names /etc/kubernetes/manifests/kube-apiserver.yaml"}},
+			{Text: "Add the common name of the certificate in --proxy-client-cert-file to --requestheader-allowed-names, or use a certificate with an allowed name."}},
 			Says: "an extension server does not let the API server in, whose certificate bears another name than those allowed"},
 		said.Line{IDs: []string{"kubectl-as-node"}, Subject: "admin kubeconfig", Severity: report.Medium,
 			Says: "kubectl is used with the credential of a kubelet, which may do little"},
@@ -98,7 +97,7 @@ func wrongUsage(p *analyze.Pass, c *creds.Credential) {
 		sev = report.Medium
 	}
 	p.Report(analyze.Finding{
-		Subject: c.Name(), Severity: sev,
+		Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: sev,
 		Message:  fmt.Sprintf("%s%s may not be used as a %s certificate; its extended key usage is %s", c.Name(), usedBy(c), strings.Join(lacks, " and "), usages(c.Cert())),
 		Evidence: append([]analyze.Evidence{analyze.See(c.Ref(), fmt.Sprintf("subject %q, extended key usage %s", c.Cert().Subject.String(), usages(c.Cert())))}, users(c)...),
 	})
@@ -133,7 +132,7 @@ func wrongIdentity(p *analyze.Pass, c *creds.Credential, d *staticpod.Dir) {
 	bad := func(sev report.Severity, expected string, more ...analyze.Evidence) {
 		ev := append([]analyze.Evidence{analyze.See(c.Ref(), fmt.Sprintf("subject %q", c.Cert().Subject.String()))}, more...)
 		p.Report(analyze.Finding{
-			Subject: c.Name() + " identity", Severity: sev,
+			Subject: c.Name() + " identity", Args: report.Args{Path: c.Source.Path}, Severity: sev,
 			Message:  fmt.Sprintf("%s%s says it is %q, expected %s", c.Name(), usedBy(c), c.Cert().Subject.String(), expected),
 			Evidence: append(ev, users(c)...),
 		})

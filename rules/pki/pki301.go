@@ -12,7 +12,6 @@ import (
 	"coldplane/internal/layout"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -24,7 +23,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A copy of the admin kubeconfig is older than the original",
 		Why: "~/.kube/config is a copy. Renewal replaces /etc/kubernetes/admin.conf only, so kubectl goes on with the old certificate and one day " +
 			"says Unauthorized or x509: certificate has expired while the cluster is well.",
-		Fix:   "Copy the file again: cp -f /etc/kubernetes/admin.conf ~/.kube/config && chown $(id -u):$(id -g) ~/.kube/config",
+		Fix:   "Replace the copy with the cluster's current admin kubeconfig. Keep the copy's owner and mode.",
 		Links: []string{docCerts}, Since: "v0.1",
 	},
 	Params: []analyze.Param{{Name: "low", Default: 30, Unit: "days", Source: "a copy valid for longer is only untidy"}},
@@ -68,10 +67,10 @@ func staleCopy(p *analyze.Pass) error {
 		if unreadable(p, c) {
 			continue
 		}
-		fix := []report.Step{{Text: "Copy the current file over it, and give it back to its owner.", Command: "cp -f /etc/kubernetes/admin.conf " + recipe.Quote(c.Source.Path)}}
+		fix := []report.Step{{Text: fmt.Sprintf("Copy %s over %s. Keep the copy's owner and mode.", admin.Source.Path, c.Source.Path)}}
 		if otherCluster(n, c) {
 			if c.Config.Host() == admin.Config.Host() && n.CA(creds.ClusterCA) != nil { // else it is for another cluster on purpose
-				p.Report(analyze.Finding{Subject: c.Name(), Severity: report.Medium, Fix: fix,
+				p.Report(analyze.Finding{Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: report.Medium, Fix: fix,
 					Message:  fmt.Sprintf("%s is of an earlier cluster at the same address: it holds another CA than admin.conf", c.Name()),
 					Evidence: []analyze.Evidence{analyze.See(c.Config.ServerRef, "server: "+c.Config.ServerText), analyze.Expect(admin.Config.ServerRef, "server: "+admin.Config.ServerText)}})
 			}
@@ -91,7 +90,7 @@ func staleCopy(p *analyze.Pass) error {
 			sev = report.Low
 		}
 		p.Report(analyze.Finding{
-			Subject: c.Name(), Severity: sev, ObservedAt: b.NotAfter,
+			Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: sev, ObservedAt: b.NotAfter,
 			Message: fmt.Sprintf("%s is an old copy: its certificate (serial %x) %s; admin.conf has serial %x, valid to %s",
 				c.Name(), b.SerialNumber, what, a.SerialNumber, bundle.FormatTime(a.NotAfter)),
 			Evidence: []analyze.Evidence{analyze.See(c.Ref(), lifetime(c.Leaf)), analyze.Expect(admin.Ref(), lifetime(admin.Leaf))},

@@ -31,9 +31,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "The kubelet rotates kubelet-client-current.pem by itself. A kubelet.conf that holds the certificate inline is read at every start " +
 			"and never renewed: when it ends, the next kubelet start fails with \"bootstrap client certificate is expired\" although the rotated one " +
 			"is good. kubeadm does not renew either of them.",
-		Fix: "On a node whose API server works: kubeadm kubeconfig user --org system:nodes --client-name system:node:NODE --config full.yaml > " +
-			"kubelet.conf; check server: in it; copy it to the node, restart the kubelet, wait for a new kubelet-client-current.pem, then let " +
-			"client-certificate and client-key of kubelet.conf name that file. If the rotated file is still good, only the last step is needed.",
+		Fix: "Issue a new kubeconfig for the kubelet (user system:node:NODE, group system:nodes), and restart the kubelet. When kubelet-client-current.pem is " +
+			"valid, point client-certificate and client-key at that file so that the certificate is rotated.",
 		Links: []string{docCerts, "https://github.com/kubernetes/kubeadm/issues/1753"}, Since: "v0.1",
 	},
 	Params: []analyze.Param{
@@ -126,13 +125,8 @@ func withoutAny(p *analyze.Pass, k *kubeconfig.Node) bool {
 	if _, err := p.Node().Stat(file); !bundle.IsAbsent(err) || elsewhere || k.Role(kubeconfig.Bootstrap) != nil {
 		return false
 	}
-	f := analyze.Finding{Subject: "kubelet.conf", Severity: report.High, Evidence: []analyze.Evidence{analyze.See(p.Node().Ref(file), "absent")},
-		Message: "kubelet.conf is not there, and no bootstrap-kubelet.conf to get a new one with: the kubelet does not start again",
-		Fix: []report.Step{
-			{Text: "Make a new one here: kubeadm needs the key of the cluster's CA for it, and no API server.", Command: "kubeadm init phase kubeconfig kubelet --config full.yaml"},
-			{Text: "Start the kubelet, and wait for kubelet-client-current.pem.", Command: "systemctl restart kubelet; ls -l /var/lib/kubelet/pki"},
-			{Text: "Let kubelet.conf name that file, so that it is renewed.", Command: "kubeadm init phase kubelet-finalize all --config full.yaml && systemctl restart kubelet"},
-		}}
+	f := analyze.Finding{Subject: "kubelet.conf", Args: report.Args{Path: file}, Severity: report.High, Evidence: []analyze.Evidence{analyze.See(p.Node().Ref(file), "absent")},
+		Message: "kubelet.conf is not there, and no bootstrap-kubelet.conf to get a new one with: the kubelet does not start again"}
 	l, err := logs.OnNode.Try(p, p.Node())
 	if err == nil {
 		if at, ok := l.Last(signature.Kubelet, textNoBootstrap); ok {
@@ -156,6 +150,7 @@ func rotation(p *analyze.Pass) {
 			Subject: "certificate rotation", Severity: report.High,
 			Message:  "rotateCertificates is false: the kubelet will not renew its client certificate, and nothing else does",
 			Evidence: []analyze.Evidence{analyze.See(cfg.Ref("/rotateCertificates"), "rotateCertificates: false")},
+			Fix:      []report.Step{{Text: "Set rotateCertificates: true in the kubelet's configuration, and restart the kubelet."}},
 		})
 	}
 }
@@ -172,7 +167,7 @@ func kubeletConf(p *analyze.Pass, n *creds.Node, c *creds.Credential, boot *kube
 	}
 	if c.Source.PEM.Empty {
 		again := bootstrap(p, boot)
-		p.Report(analyze.Finding{Subject: c.Config.Name, Severity: again.severity, Evidence: append([]analyze.Evidence{analyze.See(c.Source.Ref, c.Source.Nothing()), analyze.Context(line, "client-certificate: "+c.Config.Cert.Path)}, again.evidence...),
+		p.Report(analyze.Finding{Subject: c.Config.Name, Args: report.Args{Path: c.Config.File.Origin}, Severity: again.severity, Evidence: append([]analyze.Evidence{analyze.See(c.Source.Ref, c.Source.Nothing()), analyze.Context(line, "client-certificate: "+c.Config.Cert.Path)}, again.evidence...),
 			Message: fmt.Sprintf("%s holds no client certificate (%s): the node cannot talk to the API server%s", c.Name(), c.Source.Nothing(), again.says)})
 		return
 	}
@@ -197,31 +192,30 @@ func kubeletConf(p *analyze.Pass, n *creds.Node, c *creds.Credential, boot *kube
 	}
 	switch {
 	case now.After(cert.NotAfter) && inline && rotated != nil:
-		p.Report(analyze.Finding{Subject: name, Severity: report.Critical, Evidence: ev, ObservedAt: cert.NotAfter,
+		p.Report(analyze.Finding{Subject: name, Args: report.Args{Path: c.Config.File.Origin}, Severity: report.Critical, Evidence: ev, ObservedAt: cert.NotAfter,
 			Message: fmt.Sprintf("%s holds a client certificate inline that %s; the kubelet will not start with it, although %s is valid to %s",
 				name, ended(c, now), rotated.Name(), bundle.FormatTime(rotated.Cert().NotAfter)),
 			Fix: []report.Step{
-				{Text: "Let client-certificate and client-key in " + name + " name the rotated file, in place of the inline data."},
-				{Text: "Restart the kubelet.", Command: "systemctl restart kubelet"},
+				{Text: fmt.Sprintf("Replace the inline certificate and key in %s with client-certificate and client-key set to %s. Then restart the kubelet.", name, rotated.Source.Path)},
 			}})
 	case now.Before(cert.NotBefore):
-		p.Report(analyze.Finding{Subject: c.Name(), Severity: report.Critical, Evidence: ev, ObservedAt: cert.NotBefore, Fix: setClock,
+		p.Report(analyze.Finding{Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: report.Critical, Evidence: ev, ObservedAt: cert.NotBefore, Fix: setClock,
 			Message: fmt.Sprintf("the kubelet's client certificate in %s %s by the node's time: check the clock", c.Name(), ended(c, now))})
 	case past:
 		again := bootstrap(p, boot)
-		p.Report(analyze.Finding{Subject: c.Name(), Severity: again.severity, Evidence: append(ev, again.evidence...), ObservedAt: cert.NotAfter,
+		p.Report(analyze.Finding{Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: again.severity, Evidence: append(ev, again.evidence...), ObservedAt: cert.NotAfter,
 			Message: fmt.Sprintf("the kubelet's client certificate in %s %s; the node cannot talk to the API server%s", c.Name(), ended(c, now), again.says)})
 	case inline:
 		sev, why := report.Info, "as kubeadm leaves it until the last phase of init"
 		if now.Sub(cert.NotBefore) > time.Duration(p.Param("fresh")*float64(day)) {
 			sev, why, bare = report.High, "nothing renews it", ev
 		}
-		p.Report(analyze.Finding{Subject: name, Severity: sev, Evidence: bare, ObservedAt: cert.NotAfter,
+		p.Report(analyze.Finding{Subject: name, Args: report.Args{Path: c.Config.File.Origin}, Severity: sev, Evidence: bare, ObservedAt: cert.NotAfter,
 			Message: fmt.Sprintf("%s holds the client certificate inline (valid to %s) instead of naming kubelet-client-current.pem: %s", name, bundle.FormatTime(cert.NotAfter), why)})
 	default:
 		life, left := cert.NotAfter.Sub(cert.NotBefore), cert.NotAfter.Sub(now)
 		if float64(left) < p.Param("left")*float64(life) {
-			p.Report(analyze.Finding{Subject: c.Name(), Severity: report.Medium, Evidence: ev, ObservedAt: cert.NotAfter,
+			p.Report(analyze.Finding{Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: report.Medium, Evidence: ev, ObservedAt: cert.NotAfter,
 				Message: fmt.Sprintf("%s has %s of %s left: the kubelet should have rotated it by now", c.Name(), bundle.FormatDuration(left), bundle.FormatDuration(life))})
 		}
 	}
@@ -285,7 +279,7 @@ func dangling(p *analyze.Pass, c *creds.Credential, again secondChance) {
 	if errors.As(c.Source.Err, &m) && !m.Ref.IsZero() {
 		ev = append(ev, analyze.Context(m.Ref, "absent"))
 	}
-	p.Report(analyze.Finding{Subject: c.Config.Name, Severity: again.severity, Evidence: append(ev, again.evidence...),
+	p.Report(analyze.Finding{Subject: c.Config.Name, Args: report.Args{Path: c.Config.File.Origin}, Severity: again.severity, Evidence: append(ev, again.evidence...),
 		Message: fmt.Sprintf("%s names the client certificate %s, %s: the node cannot talk to the API server%s", c.Config.Name, c.Config.Cert.Path, what, again.says)})
 }
 

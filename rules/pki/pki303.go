@@ -21,9 +21,10 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
+	"coldplane/internal/shell"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -36,8 +37,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "The holder then refuses the API server's certificate (wrong CA), or depends on another machine (wrong address). kubeadm lets " +
 			"controller-manager and scheduler talk to the API server of their own node, and since 1.33 the kubelets of control-plane nodes too; " +
 			"administrators and workers use the endpoint. Through a load balancer they may meet an older API server during an upgrade.",
-		Fix: "Move the file aside and write it again with kubeadm init phase kubeconfig NAME --config full.yaml, or correct its server: line; then restart the " +
-			"component that uses it.",
+		Fix:   "Correct the server or the CA in the kubeconfig, or issue the file again. Then restart the component that uses it.",
 		Links: []string{docCerts}, Since: "v0.1",
 	},
 	Needs: []analyze.Need{creds.Joined, kubeconfig.Files},
@@ -49,7 +49,7 @@ var _ = Rules.Add(&analyze.Rule{
 		said.Line{IDs: []string{"dns-lookup-failed"}, By: signature.Kubelet | signature.ControllerManager | signature.Scheduler, With: []string{":6443/", "/api/v1/", "/apis/"}, Without: []string{".svc", "/v2/"},
 			Past: 5 * time.Minute, Lasting: time.Minute, Subject: "API endpoint", Severity: report.High,
 			Says: "the name of the API endpoint does not resolve",
-			Fix:  []report.Step{{Text: "Ask the node's own resolver for the name in the message, then mend the record, the resolver or /etc/hosts.", Command: "grep -H server: /etc/kubernetes/*.conf; resolvectl status; cat /etc/hosts"}}},
+			Fix:  []report.Step{look.Host("Check that the node can resolve the name in the error. Fix the DNS record, the resolver or /etc/hosts.", "cat /etc/resolv.conf /etc/hosts")}},
 		said.Line{IDs: []string{"kubectl-unknown-authority"}, Subject: "kubectl's kubeconfig", Severity: report.High,
 			Says: "kubectl holds the CA of another cluster than the one it asks, as after a new kubeadm init"},
 	),
@@ -111,7 +111,7 @@ func brokenConfig(p *analyze.Pass, n *bundle.Node, k *kubeconfig.Node, b *kubeco
 		ref = n.Ref(b.Path)
 	}
 	sev, who, uses := endsAtStart(k, b.Path)
-	p.Report(analyze.Finding{Node: n, Subject: path.Base(b.Path), Severity: sev, Fix: newKubeconfig(k, b.Path), Evidence: append([]analyze.Evidence{analyze.See(ref, m.Detail)}, uses...),
+	p.Report(analyze.Finding{Node: n, Subject: path.Base(b.Path), Args: report.Args{Path: b.Path}, Severity: sev, Fix: newKubeconfig(k, b.Path), Evidence: append([]analyze.Evidence{analyze.See(ref, m.Detail)}, uses...),
 		Message: fmt.Sprintf("%s cannot be read as a kubeconfig: %s%s", b.Path, m.Detail, who)})
 }
 
@@ -122,19 +122,14 @@ func unusable(p *analyze.Pass, n *bundle.Node, k *kubeconfig.Node, c *kubeconfig
 		ev = append(ev, analyze.See(f.Ref, f.Text))
 	}
 	sev, who, uses := endsAtStart(k, c.File.Origin)
-	p.Report(analyze.Finding{Node: n, Subject: c.Name, Severity: sev, Fix: newKubeconfig(k, c.File.Origin), Evidence: append(ev, uses...),
+	p.Report(analyze.Finding{Node: n, Subject: c.Name, Args: report.Args{Path: c.File.Origin}, Severity: sev, Fix: newKubeconfig(k, c.File.Origin), Evidence: append(ev, uses...),
 		Message: fmt.Sprintf("%s is no usable kubeconfig: %s%s", c.Name, c.Faults[0].Text, who)})
 }
 
-// newKubeconfig replaces a kubeconfig that kubeadm issues; nil for any other file.
 func newKubeconfig(k *kubeconfig.Node, file string) []report.Step {
-	reissue := recipe.Reissue(file)
-	if reissue == "" {
-		return nil
-	}
-	steps := []report.Step{{Text: "Issue a new kubeconfig. The old file is kept as a numbered backup.", Command: reissue}}
-	if us := k.UsesOf(file); len(us) > 0 && slices.Contains(staticpod.Components(), us[0].Process) {
-		steps = append(steps, report.Step{Text: "Restart the component that uses it.", Command: recipe.Restart("/etc/kubernetes/manifests", us[0].Process)})
+	steps := []report.Step{{Text: fmt.Sprintf("Correct %s, restore it from a backup, or issue it again.", file)}}
+	if us := k.UsesOf(file); len(us) > 0 {
+		steps = append(steps, report.Step{Text: fmt.Sprintf("Restart %s so that it reads the new file.", us[0].Process)})
 	}
 	return steps
 }
@@ -230,7 +225,7 @@ func wrongCA(p *analyze.Pass, cl *creds.Cluster, n *creds.Node, c *kubeconfig.Co
 		}
 	}
 	p.Report(analyze.Finding{
-		Node: n.Node, Subject: c.Name + " CA", Severity: report.Critical,
+		Node: n.Node, Subject: c.Name + " CA", Args: report.Args{Path: c.File.Origin}, Severity: report.Critical,
 		Message:  fmt.Sprintf("%s trusts the CA %s, which is not the cluster's (%s) and signed no API server's certificate", c.Name, describe(ca), describe(own)),
 		Evidence: []analyze.Evidence{analyze.See(c.CA.Line, describe(ca)), analyze.Expect(own.Source.Ref, describe(own))},
 	})
@@ -249,7 +244,7 @@ func noCA(p *analyze.Pass, cl *creds.Cluster, n *creds.Node, c *kubeconfig.Confi
 				continue
 			}
 			p.Report(analyze.Finding{
-				Node: n.Node, Subject: c.Name + " CA", Severity: report.Critical, Confidence: report.Probable,
+				Node: n.Node, Subject: c.Name + " CA", Args: report.Args{Path: c.File.Origin}, Severity: report.Critical, Confidence: report.Probable,
 				Message:  fmt.Sprintf("%s names no CA, so the operating system's are asked for the API server's certificate, which the cluster's own signed", c.Name),
 				Evidence: []analyze.Evidence{analyze.See(c.ServerRef, "server: "+c.ServerText+", without certificate-authority-data"), analyze.Expect(own.Source.Ref, describe(own))},
 			})
@@ -276,10 +271,10 @@ func unresolved(p *analyze.Pass, n *creds.Node, c *kubeconfig.Config) {
 		return
 	}
 	last := hits[len(hits)-1]
-	p.Report(analyze.Finding{Node: n.Node, Subject: c.Name + " server", Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
+	p.Report(analyze.Finding{Node: n.Node, Subject: c.Name + " server", Args: report.Args{Path: c.File.Origin}, Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
 		Message:  fmt.Sprintf("the name %s, at which %s looks for the API server, does not resolve: %s", c.Host(), c.Name, last.Value("error")),
 		Evidence: []analyze.Evidence{analyze.See(c.ServerRef, "server: "+c.ServerText), analyze.Context(last.Ref(), last.Excerpt())},
-		Fix:      []report.Step{{Text: "Ask the node's own resolver for the name, then mend the record or /etc/hosts.", Command: "getent hosts " + recipe.Quote(c.Host())}}})
+		Fix:      []report.Step{look.Host("Check that the node can resolve the name. Fix the DNS record or /etc/hosts.", "getent hosts "+shell.Quote(c.Host()))}})
 }
 
 // wrongPort reports a kubeconfig that calls the right host where no API server listens.
@@ -301,7 +296,7 @@ func wrongPort(p *analyze.Pass, n *creds.Node, c *kubeconfig.Config, endpoint st
 		ports = append(ports, cmp.Or(port.Value, "6443"))
 	}
 	if port := cmp.Or(c.Server.Port(), "443"); !slices.Contains(ports, port) {
-		p.Report(analyze.Finding{Node: n.Node, Subject: c.Name + " server", Severity: report.High, Confidence: report.Probable,
+		p.Report(analyze.Finding{Node: n.Node, Subject: c.Name + " server", Args: report.Args{Path: c.File.Origin}, Severity: report.High, Confidence: report.Probable,
 			Message:  fmt.Sprintf("%s calls port %s of %s; the API server is at %s", c.Name, port, host, ports[0]),
 			Evidence: []analyze.Evidence{analyze.See(c.ServerRef, "server: "+c.ServerText)}})
 	}
@@ -332,7 +327,7 @@ func wrongHost(p *analyze.Pass, n *creds.Node, c *kubeconfig.Config, endpoint st
 		if ref.IsZero() {
 			ref = c.File.Ref()
 		}
-		p.Report(analyze.Finding{Node: n.Node, Subject: c.Name + " server", Severity: sev, Evidence: []analyze.Evidence{analyze.See(ref, "server: "+c.ServerText)},
+		p.Report(analyze.Finding{Node: n.Node, Subject: c.Name + " server", Args: report.Args{Path: c.File.Origin}, Severity: sev, Evidence: []analyze.Evidence{analyze.See(ref, "server: "+c.ServerText)},
 			Message: fmt.Sprintf("server of the current context of %s is no URL (%q): whoever uses the file reaches no API server", c.Name, c.ServerText)})
 		return
 	}
@@ -344,7 +339,7 @@ func wrongHost(p *analyze.Pass, n *creds.Node, c *kubeconfig.Config, endpoint st
 		return
 	}
 	finding := func(sev report.Severity, conf report.Confidence, msg string, ev ...analyze.Evidence) {
-		p.Report(analyze.Finding{Node: n.Node, Subject: c.Name + " server", Severity: sev, Confidence: conf, Message: msg,
+		p.Report(analyze.Finding{Node: n.Node, Subject: c.Name + " server", Args: report.Args{Path: c.File.Origin}, Severity: sev, Confidence: conf, Message: msg,
 			Evidence: append([]analyze.Evidence{analyze.See(c.ServerRef, "server: "+c.ServerText)}, ev...)})
 	}
 	other := addr[host]

@@ -25,8 +25,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "A static pod that holds admin.conf or super-admin.conf stops with that certificate, and the virtual address with it. " +
 			"super-admin.conf bypasses RBAC and exists on the first control-plane node only: it was meant for the minutes of kubeadm init, because " +
 			"since 1.29 admin.conf has no rights before its binding is made.",
-		Fix: "Give the pod a kubeconfig of its own with the rights it needs (leases in kube-system; services for load balancing) and renew it with " +
-			"the others. As a first step put admin.conf back in place of super-admin.conf, one node at a time.",
+		Fix: "Give the pod its own kubeconfig with only the permissions that it needs, such as Leases in kube-system. Renew it with the other certificates. Until " +
+			"then, use admin.conf instead of super-admin.conf, and change one node at a time.",
 		Links: []string{"https://github.com/kube-vip/kube-vip/issues/684", "https://github.com/kube-vip/kube-vip/issues/938"}, Since: "v0.1",
 	},
 	Needs: []analyze.Need{staticpod.Manifests},

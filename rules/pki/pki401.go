@@ -15,7 +15,6 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -28,8 +27,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "Renewal changes files only. controller-manager and scheduler read the certificate inside their kubeconfig once and go on with the " +
 			"old one until it ends; service-account keys and etcd's CA file are read at start too. The API server's own certificate, its client pairs " +
 			"and etcd's pairs are read again by themselves within a minute or at the next handshake: those need no restart.",
-		Fix: "Restart that static pod, one node at a time: move its manifest out of the directory, wait until its container is gone (20 s or more), " +
-			"move it back.",
+		Fix:   "Restart the component so that it reads the new credential, one node at a time.",
 		Links: []string{"https://github.com/kubernetes/kubernetes/issues/131298", "https://github.com/kubernetes/kubeadm/issues/2409"}, Since: "v0.1",
 	},
 	Params: []analyze.Param{{Name: "slack", Default: 60, Unit: "seconds", Source: "file and process times of one node"}},
@@ -82,6 +80,7 @@ func processOlder(p *analyze.Pass) error {
 			}
 			p.Report(analyze.Finding{
 				Subject: u.Process + " " + c.Name(), Severity: sev, ObservedAt: t, Evidence: ev, Fix: restart(sev, u.Process),
+				Args:    report.Args{Path: c.Source.Path, Object: u.Process},
 				Message: fmt.Sprintf("%s was %s at %s, %s after %s started: %s", c.Name(), how, bundle.FormatTime(t), bundle.FormatDuration(t.Sub(s.At)), u.Process, msg),
 			})
 			break
@@ -93,16 +92,11 @@ func processOlder(p *analyze.Pass) error {
 	return nil
 }
 
-// restart is the way for a component that runs as a static pod; the rule's own
-// advice stands for others, and where no restart is needed.
 func restart(sev report.Severity, process string) []report.Step {
-	switch process {
-	case staticpod.APIServer, staticpod.ControllerManager, staticpod.Scheduler, staticpod.Etcd:
-		if sev.AtLeast(report.Medium) {
-			return []report.Step{{Text: "Restart " + process + ", this node first, then the others one at a time.", Command: recipe.Restart("/etc/kubernetes/manifests", process)}}
-		}
+	if !sev.AtLeast(report.Medium) {
+		return []report.Step{{Text: "No restart is needed."}}
 	}
-	return nil
+	return []report.Step{{Text: fmt.Sprintf("Restart %s on this node. Then restart it on the other nodes, one at a time.", process)}}
 }
 
 // reload says how grave a stale process is for a credential, by whether it
@@ -130,13 +124,14 @@ func reload(c *creds.Credential, s creds.Start, now time.Time) (report.Severity,
 
 // readOnce: keys and CA files that are read at start only, by file time.
 func readOnce(p *analyze.Pass, n *creds.Node, starts map[string]creds.Start, now time.Time, slack time.Duration) {
-	late := func(subject string, use creds.Use, ref bundle.Ref, mtime time.Time, what string) {
+	late := func(subject, file string, use creds.Use, ref bundle.Ref, mtime time.Time, what string) {
 		s, ok := starts[use.Process]
 		if !ok || mtime.IsZero() || mtime.After(now) || mtime.Before(s.At.Add(slack)) {
 			return
 		}
 		p.Report(analyze.Finding{
-			Subject: use.Process + " " + subject, Severity: report.High, ObservedAt: mtime,
+			Subject: use.Process + " " + subject, Severity: report.High, ObservedAt: mtime, Fix: restart(report.High, use.Process),
+			Args:     report.Args{Path: file, Object: use.Process},
 			Message:  fmt.Sprintf("%s was written at %s, %s after %s started: %s", subject, bundle.FormatTime(mtime), bundle.FormatDuration(mtime.Sub(s.At)), use.Process, what),
 			Evidence: []analyze.Evidence{analyze.See(ref, "modified "+bundle.FormatTime(mtime)), analyze.Expect(s.Ref, use.Process+": "+s.Text), analyze.Context(use.Ref, use.Flag)},
 		})
@@ -144,17 +139,17 @@ func readOnce(p *analyze.Pass, n *creds.Node, starts map[string]creds.Start, now
 	for _, k := range n.SA {
 		if k.Signing {
 			if k.Key.State == creds.KeyKnown || k.Key.State == creds.KeyRedacted {
-				late(path.Base(k.Key.Path), k.Use, k.Key.Ref, k.Key.ModTime, "service-account keys are read at start only")
+				late(path.Base(k.Key.Path), k.Key.Path, k.Use, k.Key.Ref, k.Key.ModTime, "service-account keys are read at start only")
 			}
 			continue
 		}
 		if k.Source.Err == nil {
-			late(k.Source.Name, k.Use, k.Source.Ref, k.Source.ModTime, "service-account keys are read at start only")
+			late(k.Source.Name, k.Source.Path, k.Use, k.Source.Ref, k.Source.ModTime, "service-account keys are read at start only")
 		}
 	}
 	for _, a := range n.CAs {
 		if a.Use.Process == staticpod.Etcd && a.Source.Err == nil {
-			late(a.Name(), a.Use, a.Source.Ref, a.Source.ModTime, "etcd reads its CA files at start only")
+			late(a.Name(), a.Source.Path, a.Use, a.Source.Ref, a.Source.ModTime, "etcd reads its CA files at start only")
 		}
 	}
 }

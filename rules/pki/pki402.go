@@ -28,8 +28,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "metrics-server and, with --kubelet-certificate-authority, kubectl logs and exec check it. With serverTLSBootstrap the kubelet asks " +
 			"for it with a signing request that somebody must approve: nothing in kubeadm does. Without it the certificate is self-signed for a year " +
 			"and only tools that skip verification get through anyway.",
-		Fix: "With serverTLSBootstrap: approve the pending requests (kubectl get csr; kubectl certificate approve NAME) or install an approver. " +
-			"Self-signed: move kubelet.crt and kubelet.key away and restart the kubelet, which makes new ones.",
+		Fix: "With serverTLSBootstrap, approve the pending CertificateSigningRequests or install an approver. For a self-signed certificate, move kubelet.crt and " +
+			"kubelet.key away and restart the kubelet, which creates new ones.",
 		Links: []string{docCerts}, Since: "v0.1",
 	},
 	Params: []analyze.Param{{Name: "pending", Default: 1, Unit: "hours", Source: "an approver answers within seconds"}},
