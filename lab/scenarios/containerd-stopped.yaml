@@ -2,7 +2,7 @@ about: containerd was stopped with its containers.
 cluster: one
 break:
   - run: |
-      pids=$(crictl ps -q | xargs crictl inspect -o go-template --template '{{.info.pid}} ')
+      pids=$(crictl ps -q | xargs -n 1 crictl inspect -o go-template --template '{{.info.pid}} ')
       systemctl stop containerd
       kill -KILL $pids
 wait:

@@ -67,7 +67,7 @@ func Start(ctx context.Context, r *programs.Release, kind Kind, o Options, coldp
 		if err := command.Run(ctx, "install", "-D", coldplane, n.Path("/usr/local/bin/coldplane")); err != nil {
 			return err
 		}
-		return c.powerOn(ctx, n)
+		return c.boot(ctx, n)
 	})
 	if err != nil {
 		return nil, err
@@ -154,6 +154,28 @@ func (c *Cluster) assemble(ctx context.Context, store imageStore, disk func(name
 	return nil
 }
 
+// boot starts a node of a template. The API server's clients start only when it is ready:
+// on a busy host they would give up waiting, and leave an incident in their logs.
+func (c *Cluster) boot(ctx context.Context, n *node.Node) error {
+	const manifests = "/etc/kubernetes/manifests"
+	moveClients := func(from, to string) (err error) {
+		for _, name := range []string{"/kube-controller-manager.yaml", "/kube-scheduler.yaml"} {
+			err = errors.Join(err, os.Rename(n.Path(from+name), n.Path(to+name)))
+		}
+		return err
+	}
+	if err := moveClients(manifests, "/tmp"); err != nil {
+		return err
+	}
+	if err := c.powerOn(ctx, n); err != nil {
+		return err
+	}
+	if err := await(ctx, n, "api_ready"); err != nil {
+		return err
+	}
+	return moveClients("/tmp", manifests)
+}
+
 func (c *Cluster) powerOn(ctx context.Context, n *node.Node) error {
 	if c.settings.Service {
 		if err := command.Run(ctx, "sh", "-c", `install -D -t "$1" "$0"/*`, c.settings.Etcd, n.Path("/usr/local/bin")); err != nil {
@@ -164,13 +186,15 @@ func (c *Cluster) powerOn(ctx context.Context, n *node.Node) error {
 }
 
 func (c *Cluster) awaitSettled(ctx context.Context) error {
-	return c.Each(func(n *node.Node) error {
-		err := node.Retry(ctx, 4*time.Minute, time.Second, func() error {
-			_, err := n.Run(ctx, Script("api_ready && settled && healthy"))
-			return err
-		})
-		return withJournal(ctx, n, err)
+	return c.Each(func(n *node.Node) error { return await(ctx, n, "serves 10257 /healthz && settled && healthy") })
+}
+
+func await(ctx context.Context, n *node.Node, condition string) error {
+	err := node.Retry(ctx, 5*time.Minute, time.Second, func() error {
+		_, err := n.Run(ctx, Script(condition))
+		return err
 	})
+	return withJournal(ctx, n, err)
 }
 
 // withJournal adds to an error what the node has logged last.

@@ -15,15 +15,6 @@ etcdctl() {
 # member_id TEXT prints the id of the etcd member whose name or address has TEXT.
 member_id() { etcdctl member list | grep -F "$1" | cut -d, -f1; }
 
-# retry COMMAND... repeats a command until it succeeds, for two minutes at most.
-retry() {
-	local deadline=$((SECONDS + 120))
-	until "$@"; do
-		[ $SECONDS -lt $deadline ] || return 1
-		sleep 1
-	done
-}
-
 # running NAME and stopped NAME ask about a component's container.
 running() { [ -n "$(crictl ps -q --name "^$1\$")" ]; }
 stopped() { ! running "$1"; }
@@ -53,12 +44,12 @@ edit() {
 # add_flag NAME FLAG adds a flag to a component's manifest.
 add_flag() { edit "$manifests/$1.yaml" "s|^    - $1\$|&\n    - $2|"; }
 
-# stop_etcd and start_etcd work for a static pod and for a service.
+# stop_etcd and start_etcd work for a service, and for a static pod, whose kubelet pauses in between.
 stop_etcd() {
-	if [ -e /etc/etcd.env ]; then systemctl stop etcd; else mv $manifests/etcd.yaml /run/lab/ && kill_pod etcd && sleep 3 && retry stopped etcd; fi
+	if [ -e /etc/etcd.env ]; then systemctl stop etcd; else systemctl kill --signal STOP kubelet && kill_pod etcd; fi
 }
 start_etcd() {
-	if [ -e /etc/etcd.env ]; then systemctl start --no-block etcd; else mv /run/lab/etcd.yaml $manifests/; fi
+	if [ -e /etc/etcd.env ]; then systemctl start --no-block etcd; else systemctl kill --signal CONT kubelet; fi
 }
 
 # corrupt_database overwrites the start of a stopped etcd's database.
@@ -87,9 +78,10 @@ healthy() {
 
 # settled succeeds if the API server shows this node and its static pods as ready, and there are leaders.
 settled() {
-	local want
-	want=$(ls $manifests | wc -l)
-	[ "$(kubectl get pods -n kube-system --field-selector "spec.nodeName=$HOSTNAME" --no-headers | grep -c '1/1 *Running')" = "$want" ] &&
-		kubectl get "node/$HOSTNAME" --no-headers | grep -w Ready &&
-		kubectl get -n kube-system lease/kube-scheduler lease/kube-controller-manager
+	local objects
+	objects=$(kubectl get -n kube-system pods,nodes,leases --no-headers) || return
+	echo "$objects"
+	[ "$(grep -c "^pod/.*-$HOSTNAME *1/1 *Running" <<<"$objects")" = "$(ls $manifests | wc -l)" ] &&
+		grep -q "^node/$HOSTNAME *Ready" <<<"$objects" &&
+		[ "$(grep -c '^lease[^ ]*/kube-' <<<"$objects")" = 2 ]
 }

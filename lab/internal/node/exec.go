@@ -64,10 +64,12 @@ func (n *Node) Run(ctx context.Context, script string) (string, error) {
 	return string(out), err
 }
 
-// Retry calls try until it succeeds or the time is up, and returns its last error.
+// Retry calls try until it succeeds or the time is up, and returns its last error. The
+// pause grows by the time that the try took, to leave a busy host to what is waited for.
 func Retry(ctx context.Context, limit, pause time.Duration, try func() error) error {
 	deadline := time.Now().Add(limit)
 	for {
+		start := time.Now()
 		err := try()
 		if err == nil || time.Now().After(deadline) {
 			return err
@@ -75,7 +77,7 @@ func Retry(ctx context.Context, limit, pause time.Duration, try func() error) er
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(pause):
+		case <-time.After(pause + min(2*time.Since(start), 5*time.Second)):
 		}
 	}
 }
