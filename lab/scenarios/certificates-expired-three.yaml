@@ -8,7 +8,7 @@ break:
       kill_pod etcd kube-apiserver kube-controller-manager kube-scheduler
 wait:
   - node: all
-    until: logged kube-apiserver 'certificate has expired' && api_down
+    until: logged etcd 'certificate has expired' && crashed kube-apiserver
 expect:
   reason: CertificateExpired
   plan: renew-certificates
