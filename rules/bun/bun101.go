@@ -1,6 +1,7 @@
 package bun
 
 import (
+	"slices"
 	"strings"
 
 	"coldplane/analyze"
@@ -16,6 +17,7 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/kinedb"
 	"coldplane/internal/layout"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -36,6 +38,15 @@ var _ = Rules.Add(&analyze.Rule{
 	Uses:  []analyze.Need{kinedb.OnNode},
 	Run:   evidenceMissing,
 })
+
+// collectStep leaves out, on other distributions, a command that reads kubeadm's paths or units.
+func collectStep(info bundle.KindInfo) report.Step {
+	text := "Collect " + info.What + "."
+	if info.Command == bundle.KindFiles.Info().Command {
+		return look.Host(text, info.Command)
+	}
+	return look.Kubeadm(text, info.Command)
+}
 
 func evidenceMissing(p *analyze.Pass) error {
 	n := p.Node()
@@ -95,7 +106,10 @@ func evidenceMissing(p *analyze.Pass) error {
 	for _, k := range missing {
 		info := k.Info()
 		names = append(names, info.What)
-		fix = append(fix, report.Step{Text: "Collect " + info.What + ".", Command: info.Command})
+		fix = append(fix, collectStep(info))
+	}
+	if all := bundle.KindFiles.Info().Command; !slices.ContainsFunc(fix, func(s report.Step) bool { return s.Command == all }) {
+		fix = append(fix, look.Host("Run coldplane collect on the node to collect everything at once.", all))
 	}
 	p.Report(analyze.Finding{Subject: "evidence", Severity: sev, Message: "evidence is missing: " + strings.Join(names, "; "),
 		Evidence: []analyze.Evidence{analyze.See(n.Ref("/etc/kubernetes"), "not in the input: "+join(missing))}, Fix: fix})

@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -37,7 +38,7 @@ func cutOff(p *analyze.Pass) error {
 	if len(n.Unread) > 0 {
 		p.Report(analyze.Finding{Subject: "older journals", Severity: report.Info, Message: fmt.Sprintf("%d older journal files were not read", len(n.Unread)),
 			Evidence: []analyze.Evidence{analyze.See(n.Unread[0].Ref(), "journald's own format")},
-			Fix:      []report.Step{{Text: "If the incident began before the logs that were read: turn them into text and add the result as journal/units.export.", Command: n.JournalCommand()}}})
+			Fix:      []report.Step{look.Host("If the incident began earlier, export these journals and add the result as journal/units.export.", n.JournalCommand())}})
 	}
 	if len(n.Beyond) > 0 {
 		p.Report(analyze.Finding{Subject: "further log files", Severity: report.Info, Message: fmt.Sprintf("%d log files were not read, the oldest (%s)", len(n.Beyond), logs.MaxFiles),

@@ -14,7 +14,6 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -181,19 +180,15 @@ func workers(p *analyze.Pass, host string, x *planes) {
 			Node: n, Subject: "kubelet API server address", Severity: report.Medium,
 			Message:  fmt.Sprintf("the kubelet talks to %s, the address of %s alone, instead of the control-plane endpoint %s", c.ServerText, x.address[server.Host], host),
 			Evidence: []analyze.Evidence{analyze.See(c.ServerRef, "server: "+c.ServerText)},
-			Fix: []report.Step{{Text: "Set server in the kubelet's kubeconfig to the control-plane endpoint and restart the kubelet.",
-				Command: "vi /etc/kubernetes/kubelet.conf && systemctl restart kubelet"}},
+			Fix:      []report.Step{{Text: "Set server in kubelet.conf to the control-plane endpoint, then restart the kubelet."}},
 		})
 	}
 }
 
 func introduce() []report.Step {
 	return []report.Step{
-		{Text: "Make an address that outlives a node: a load balancer that checks /readyz, a virtual IP, or for a start a DNS name for today's node."},
-		{Text: "On each control-plane node, add the name to apiServer.certSANs and controlPlaneEndpoint in full.yaml and issue a new certificate. kubeadm certs renew does not add names.",
-			Command: "vi full.yaml && " + recipe.Reissue("/etc/kubernetes/pki/apiserver.crt")},
-		{Text: "Store the configuration in the cluster.", Command: "kubeadm init phase upload-config kubeadm --config full.yaml"},
-		{Text: "Point admin.conf, the kubelets' kubelet.conf, the kube-proxy ConfigMap and the cluster-info ConfigMap (kube-public) at the new endpoint; restart kubelets and kube-proxy.",
-			Command: "kubectl -n kube-public edit configmap cluster-info; kubectl -n kube-system edit configmap kube-proxy"},
+		{Text: "Create an address that does not depend on one node: a load balancer that checks /readyz, a virtual IP, or at least a DNS name."},
+		{Text: "Set it as controlPlaneEndpoint and add it to apiServer.certSANs in kubeadm-config. Issue a new API server certificate on each control-plane node. Note that kubeadm certs renew does not add names."},
+		{Text: "Point admin.conf, each kubelet.conf and the kube-proxy and cluster-info ConfigMaps at the new endpoint. Then restart the kubelets and kube-proxy."},
 	}
 }

@@ -21,7 +21,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Doc: analyze.Doc{
 		Title: "The load balancer or virtual address cannot see whether the API is healthy",
 		Why:   "A balancer that only opens a TCP connection, or an address that moves only when its host dies, goes on sending clients to an API server that accepts connections and answers nothing.",
-		Fix:   "haproxy: option httpchk GET /readyz, and check check-ssl verify none on every server line. keepalived: a vrrp_script that asks https://localhost:6443/readyz, named in track_script. kube-vip: leader election on.",
+		Fix: "For haproxy, set option httpchk GET /readyz and add check check-ssl verify none to every server line. " +
+			"For keepalived, add a vrrp_script that requests https://localhost:6443/readyz and list it in track_script. For kube-vip, enable leader election.",
 		Links: []string{"https://github.com/kubernetes/kubeadm/blob/main/docs/ha-considerations.md"},
 		Since: "v0.1",
 	},

@@ -17,6 +17,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -32,7 +33,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "An open port says nothing about the API behind it: TCP, TLS, /livez, /readyz and an authenticated read are five different answers. When reads " +
 			"fail, the store is usually the cause. Unauthorized or forbidden right after an etcd outage means that caches never filled, not that permissions are wrong. " +
 			"User traffic is another plane and may go on.",
-		Fix:   "Compare the rungs per backend: one bad backend is a matter of that node; all bad is the store (QRM101, CAP101) or certificates (PKI101). If no control-plane node answers at all, power and network come first.",
+		Fix: "Compare the probe results of the backends. If one fails, check that node. If all fail, check etcd (QRM101, CAP101) and the certificates (PKI101). " +
+			"If no control-plane node responds at all, check power and network first.",
 		Links: []string{"https://kubernetes.io/docs/reference/using-api/health-checks/"},
 		Since: "v0.1",
 	},
@@ -60,8 +62,8 @@ var _ = Rules.Add(&analyze.Rule{
 		said.Line{IDs: []string{"etcd-request-timeout"}, By: signature.Events | signature.APIServer, Past: 5 * time.Minute, Over: etcdSpeaks, Subject: "API server", Component: component.APIServer, Severity: report.High,
 			Says: "etcd does not answer the API server in time: it has no majority, or its disk is too slow",
 			Fix: []report.Step{
-				{Text: "Ask every member whether it is healthy and who leads.", Command: "etcdctl endpoint status --cluster -w table; etcdctl endpoint health --cluster"},
-				{Text: "Then read etcd's own log: lost peers, elections and slow writes stand there.", Command: "crictl logs --tail 100 $(crictl ps -a --name etcd -q | head -1)"},
+				look.Etcdctl("Check that every etcd member is healthy and that there is a leader.", look.EndpointStatus),
+				look.Logs("Look for lost peers, elections and slow writes in etcd's log.", component.Etcd),
 			}},
 		said.Line{IDs: []string{"kubectl-no-answer"}, Over: speaksItself, Component: component.Client, Subject: "API endpoint", Severity: report.Medium, Fix: nobodyThere,
 			Says: "something answers where kubectl looks for the API server, and it is not an API server that works"},
@@ -87,8 +89,8 @@ var (
 
 // heavier is for a check that does not count enough.
 var heavier = []report.Step{
-	{Text: "Stop keepalived on this node: the address goes to one whose API server answers. Then see why it does not answer here.", Command: "systemctl stop keepalived; crictl ps -a --name kube-apiserver"},
-	{Text: "A failed check only takes its weight off the priority: make that more than the priorities of the nodes differ, or take weight away, and a node that fails gives the address up.", Command: "grep -n -e weight -e priority /etc/keepalived/keepalived.conf"},
+	look.Status("Stop keepalived on this node, so that the VIP moves to a working API server. Then find out why the one here does not respond.", component.APIServer),
+	look.Host("Make the check's weight larger than the difference between the nodes' priorities, or remove weight. A failing node then releases the VIP.", "grep -n -e weight -e priority /etc/keepalived/keepalived.conf"),
 }
 
 // holdsNot reports that keepalived of a node does not hold its address by the last word
@@ -104,21 +106,25 @@ func holdsNot(p *analyze.Pass, n *bundle.Node, _ time.Time) bool {
 
 // between is what to do where the API server runs and its endpoint does not answer.
 var between = []report.Step{
-	{Text: "Look for what stands between: which node holds the virtual address, and whether keepalived, kube-vip or the balancer runs there.", Command: "ip -brief address; crictl ps -a; systemctl status keepalived haproxy --no-pager"},
-	{Text: "Until it is back, reach the API server directly: give kubectl this node's own address.", Command: "kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://NODE-ADDRESS:6443 get nodes"},
+	look.Host("Check which node holds the VIP, and whether keepalived, kube-vip or the load balancer runs there.", "ip -brief address; systemctl status keepalived haproxy --no-pager"),
+	{Text: "Until the endpoint is back, pass this node's own address to kubectl with --server."},
 }
 
 // askYourself is for a kube-vip that looks for the API at the address it has yet to announce.
 var askYourself = []report.Step{
-	{Text: "See at which address kube-vip asks: that in the kubeconfig it mounts. If it is the virtual address, it waits for itself.", Command: "grep -n -A3 -e hostAliases -e kubeconfig /etc/kubernetes/manifests/kube-vip.yaml; grep server: /etc/kubernetes/admin.conf"},
-	{Text: "Give it a kubeconfig of its own whose server is the address of its node, and mount that in its manifest."},
-	{Text: "To have the address back at once, set it by hand on one node whose API server runs; take it away when kube-vip leads.", Command: "ip address add ADDRESS/32 dev INTERFACE"},
+	{Text: "Check the server address in the kubeconfig that kube-vip mounts. If it is the VIP, kube-vip waits for itself."},
+	ownKubeconfig, addVIP,
 }
+
+var (
+	ownKubeconfig = report.Step{Text: "Give kube-vip its own kubeconfig with the address of the local API server. Mount it in the kube-vip manifest on every control-plane node."}
+	addVIP        = report.Step{Text: "To restore access now, add the VIP on one node whose API server runs. Remove it there if another node gets the lease."}
+)
 
 // nobodyThere is what to do where only those who wait for the API speak.
 var nobodyThere = []report.Step{
-	{Text: "See from outside whether the control-plane machines run and answer: power, network, address, load balancer.", Command: "ping -c 3 HOST; nc -vz HOST 6443"},
-	{Text: "On a control-plane node see whether its containers run, then collect from it.", Command: "crictl ps -a; coldplane collect"},
+	{Text: "Check from outside that the control-plane machines are up and reachable: power, network, address and load balancer."},
+	look.Status("Check on a control-plane node whether the API server runs. Then run coldplane collect there.", component.APIServer),
 }
 
 // etcdSpeaks reports that etcd left a log: it knows why it was late.
@@ -274,6 +280,7 @@ func climbed(t hostfacts.Target) string {
 
 // noService is for pods that do not reach the kubernetes Service while the API server works.
 var noService = []report.Step{
-	{Text: "See whether the Service lists the API servers that run, and whether the node itself gets through.", Command: "kubectl get endpointslices -l kubernetes.io/service-name=kubernetes; curl -k https://$(kubectl get service kubernetes -o jsonpath='{.spec.clusterIP}')/livez"},
-	{Text: "If the node gets no answer either, kube-proxy has not written its rules: read its log. If only pods get none, a firewall drops what is forwarded, or the network plugin is at fault.", Command: "kubectl -n kube-system logs -l k8s-app=kube-proxy --tail=20; iptables -S FORWARD | head"},
+	look.Anywhere("Check that the kubernetes Service lists the running API servers.", "kubectl get endpointslices -l kubernetes.io/service-name=kubernetes"),
+	look.Host("Test the Service address from the node. If that fails too, read kube-proxy's log. If only pods fail, check the firewall's forwarding rules and the network plugin.",
+		"curl -k https://$(kubectl get service kubernetes -o jsonpath='{.spec.clusterIP}')/livez; iptables -S FORWARD | head"),
 }

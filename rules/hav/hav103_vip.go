@@ -63,10 +63,7 @@ func ownVIP(p *analyze.Pass, n *bundle.Node) {
 			Kind: report.Fault, Component: component.Endpoint, Reason: reason.CircularDependency, Args: report.Args{Address: a.Host},
 			Message:  fmt.Sprintf("kube-vip requests its lease through %s, the VIP that it announces only after it has the lease", a.Host),
 			Evidence: []analyze.Evidence{last.See(), analyze.Expect(a.Ref, a.Text)},
-			Fix: []report.Step{
-				{Text: "Give kube-vip its own kubeconfig with the address of the local API server. Mount it in the kube-vip manifest on every control-plane node."},
-				{Text: "To restore access now, add the VIP on one node whose API server runs. Remove it there if another node gets the lease.", Command: "ip address add ADDRESS/32 dev INTERFACE"},
-			},
+			Fix:      []report.Step{ownKubeconfig, addVIP},
 		})
 	}
 }

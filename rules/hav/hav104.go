@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -40,15 +41,17 @@ var _ = Rules.Add(&analyze.Rule{
 			Says: "the API server's range of Services does not hold the address that the kubernetes Service has"},
 		said.Line{IDs: []string{"kubernetes-service-sync-failed"}, With: []string{"is invalid", "Invalid value"}, Without: []string{"valid range"}, Past: 2 * time.Minute, Subject: "address of the API server", Severity: report.High,
 			Says: "an API server cannot enter its own address into the kubernetes Service, so pods do not find it",
-			Fix: []report.Step{{Text: "The message names the address it took for its own. Give it the right one with --advertise-address (with kubeadm: localAPIEndpoint.advertiseAddress), " +
-				"an address of the node that pods reach; without the flag it takes that of the interface with the default route.", Command: "ip -br address; ip route"}}},
+			Fix: []report.Step{
+				look.Host("Set --advertise-address to an address of this node that pods can reach. Without the flag, the API server uses the interface with the default route.", "ip -br address; ip route"),
+				look.Kubeadm("Use the same address as localAPIEndpoint.advertiseAddress in kubeadm's configuration.", ""),
+			}},
 	),
 })
 
 // oldRange is for an API server whose range of Services was changed under them.
 var oldRange = []report.Step{
-	{Text: "Put the range back that the Services were made in: networking.serviceSubnet of kubeadm-config names it. They keep their addresses; only a Service made anew gets one of another range.",
-		Command: "grep service-cluster-ip-range /etc/kubernetes/manifests/*.yaml; coldplane kubeadm-config / | grep serviceSubnet"},
+	{Text: "Set --service-cluster-ip-range back to the range in which the Services were created. Existing Services keep their addresses."},
+	look.Kubeadm("Compare the flag with networking.serviceSubnet in kubeadm-config.", "grep service-cluster-ip-range /etc/kubernetes/manifests/*.yaml; coldplane kubeadm-config / | grep serviceSubnet"),
 }
 
 func staleEndpoints(p *analyze.Pass) error {
@@ -156,7 +159,8 @@ func onNoNode(p *analyze.Pass, listed []string, ref bundle.Ref) {
 		Message:  fmt.Sprintf("default/kubernetes lists %s, which no Node has: what pods ask there times out (%d of %d addresses)", strings.Join(gone, ", "), len(gone), len(listed)),
 		Evidence: []analyze.Evidence{analyze.See(ref, "addresses: "+strings.Join(listed, ", ")), analyze.Context(nodes.Ref, "Nodes: "+strings.Join(nodes.Names(), ", "))},
 		Fix: []report.Step{
-			{Text: "See which API servers still have a lease in etcd; a living one renews its own every ten seconds.", Command: "etcdctl get --prefix --keys-only /registry/masterleases/"},
-			{Text: "Delete the lease of a machine that is gone; the API servers then take its address out by themselves. With --endpoint-reconciler-type=master-count they never do: take the flag away.", Command: "etcdctl del /registry/masterleases/ADDRESS"},
+			look.Etcdctl("List the API servers' leases in etcd. A running API server renews its own every ten seconds.", "get --prefix --keys-only /registry/masterleases/"),
+			{Text: "Delete the key of each machine that is gone from /registry/masterleases/. The API servers then remove its address."},
+			{Text: "Remove --endpoint-reconciler-type=master-count if it is set, because it keeps stale addresses."},
 		}})
 }

@@ -16,6 +16,7 @@ import (
 	"coldplane/analyze/vip"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -29,8 +30,9 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "Two nodes hold the virtual address of the API at once",
 		Why: "Switches and hosts then send packets now to one node, now to the other: connections break at random, and a client may reach the node whose API " +
 			"server is dead. Each holder believes that it is alone, because it does not hear the other.",
-		Fix: "Find out why the nodes do not hear each other before you stop one: VRRP (IP protocol 112, by multicast to 224.0.0.18 unless unicast_peer is set) must pass " +
-			"firewall and switch both ways, and virtual_router_id, password and interface must agree. With kube-vip, look for an address that a former leader kept.",
+		Fix: "Find out why the nodes do not receive each other's VRRP packets before you stop one. " +
+			"Allow IP protocol 112 in both directions, and multicast to 224.0.0.18 unless unicast_peer is set. Check that virtual_router_id, password and interface match. " +
+			"With kube-vip, look for an address that a former leader kept.",
 		Links: []string{"https://github.com/kubernetes/kubeadm/blob/main/docs/ha-considerations.md"},
 		Since: "v0.2",
 	},
@@ -44,8 +46,8 @@ var _ = Rules.Add(&analyze.Rule{
 
 // anotherID is for two pairs of keepalived that share a network and an id.
 var anotherID = []report.Step{
-	{Text: "See who else sends, and which ids are taken.", Command: "tcpdump -c 20 -nn -i any ip proto 112"},
-	{Text: "Give this cluster's nodes, all of them, a virtual_router_id (1 to 255) that nobody else has, and reload keepalived on the backups first.", Command: "grep -n virtual_router_id /etc/keepalived/keepalived.conf"},
+	look.Host("Check who else sends VRRP packets and which router IDs are taken.", "tcpdump -c 20 -nn -i any ip proto 112"),
+	look.Host("Set an unused virtual_router_id (1 to 255) on all nodes of this cluster. Reload keepalived on the backup nodes first.", "grep -n virtual_router_id /etc/keepalived/keepalived.conf"),
 }
 
 // A holder is a node that has the address, as far as one place shows.

@@ -23,7 +23,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "What the objects say is the last observation, not the present",
 		Why: "Ready and Running are what somebody wrote last. When nothing can be written any more, everything stays as it was: nodes look Ready that are off, " +
 			"pods look Running that are gone. Trust processes and containers, not objects.",
-		Fix:   "Nothing by itself: find what stopped the writes (CAP101, QRM101, certificates) or who no longer judges nodes (HAV301). After the repair stale states last for some minutes.",
+		Fix:   "Find out what stopped the writes (CAP101, QRM101, certificates) or the node controller (HAV301). After the fix, allow a few minutes for stale states to clear.",
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/nodes/#node-heartbeats"},
 		Since: "v0.1",
 	},

@@ -28,7 +28,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "No controller-manager or scheduler leads",
 		Why: "Without a leading scheduler, new pods stay Pending without a word: no PodScheduled condition, no event. Without a leading controller-manager nothing " +
 			"is replaced, no node is marked NotReady, no token is made. Pods that nothing fits are another case: the scheduler says so in events.",
-		Fix:   "Look at the containers of all instances (crictl ps -a), their last logs, and the certificates in their kubeconfigs (STA302, PKI101, PKI401). When one gets the lease again, Pending pods are scheduled by themselves.",
+		Fix: "Check that every instance runs, and read the end of its log. Check the certificate in its kubeconfig (STA302, PKI101, PKI401). " +
+			"Work resumes by itself when an instance acquires the lease.",
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/leases/"},
 		Since: "v0.1",
 	},

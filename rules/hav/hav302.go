@@ -23,7 +23,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "Leader election of controller-manager or scheduler is off, or flaps",
 		Why: "Without election two instances act at once: they create twice, delete what the other made and fight over status. Leases lost again and again mean that " +
 			"the API or etcd stalls for longer than ten seconds.",
-		Fix:   "Set --leader-elect=true in every manifest and in kubeadm-config. For flapping, cure the stalls: QRM105, QRM106.",
+		Fix:   "Set --leader-elect=true on every instance and in the cluster's configuration. If the leader changes often, fix the etcd stalls (QRM105, QRM106).",
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/leases/"},
 		Since: "v0.1",
 	},
@@ -39,7 +39,7 @@ var _ = Rules.Add(&analyze.Rule{
 
 // stallFix is for leases that were lost: election is on, and works.
 func stallFix() []report.Step {
-	return []report.Step{{Text: "The process ends on purpose when it cannot renew its lease: look at the API server and etcd at that time (QRM105, QRM106, HAV103)."}}
+	return []report.Step{{Text: "Check the API server and etcd at that time (QRM105, QRM106, HAV103). The process exits on purpose when it cannot renew its lease."}}
 }
 
 func election(p *analyze.Pass) error {

@@ -13,6 +13,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/look"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -26,7 +27,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "Cluster DNS depends on one node",
 		Why: "When the node with all CoreDNS pods goes, names stop resolving in the whole cluster until they are scheduled elsewhere, which needs a working control plane. " +
 			"Being on workers, or not returning to the first node, is normal for a Deployment.",
-		Fix:   "kubectl -n kube-system rollout restart deployment coredns spreads the pods when several nodes are there; add topologySpreadConstraints or anti-affinity to keep them apart.",
+		Fix:   "Restart the CoreDNS Deployment to spread its pods over the nodes. Add topologySpreadConstraints or anti-affinity to keep them apart.",
 		Links: []string{"https://kubernetes.io/docs/tasks/administer-cluster/dns-custom-nameservers/"},
 		Since: "v0.1",
 	},
@@ -40,14 +41,14 @@ var _ = Rules.Add(&analyze.Rule{
 var coredns = said.Always(said.Line{IDs: []string{"corefile-invalid"}, Subject: "coredns", Severity: report.High,
 	Says: "cluster DNS does not start: CoreDNS does not understand its Corefile",
 	Fix: []report.Step{
-		{Text: "Correct the line it names. Directives go with upgrades of CoreDNS: proxy became forward, and upstream went away.", Command: "kubectl -n kube-system edit configmap coredns"},
-		{Text: "Start its pods anew.", Command: "kubectl -n kube-system rollout restart deployment coredns"},
+		{Text: "Correct the Corefile line that the error names, in the CoreDNS ConfigMap. Newer versions replace proxy with forward and have no upstream directive."},
+		{Text: "Restart CoreDNS."},
 	}}, said.Line{IDs: []string{"coredns-loop"}, Past: 10 * time.Minute, Subject: "coredns", Severity: report.Medium,
 	Says: "CoreDNS ends because it forwards questions to itself",
 	Fix: []report.Step{
-		{Text: "The node's resolv.conf names an address of the node itself, which is CoreDNS inside its pod. Let the kubelet hand out the file with the real name servers, then restart it.",
-			Command: "grep nameserver /etc/resolv.conf /run/systemd/resolve/resolv.conf; grep resolvConf /var/lib/kubelet/config.yaml"},
-		{Text: "Restart CoreDNS.", Command: "kubectl -n kube-system rollout restart deployment coredns"},
+		look.Host("Set the kubelet's resolvConf to a file with the real name servers, then restart the kubelet. A loopback name server makes CoreDNS forward to itself.",
+			"grep nameserver /etc/resolv.conf /run/systemd/resolve/resolv.conf"),
+		{Text: "Restart CoreDNS."},
 	}})
 
 // dnsRow is a CoreDNS pod without a ready container in "kubectl get pods", older

@@ -13,7 +13,6 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -24,7 +23,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "Control-plane Nodes and etcd members are not the same machines",
 		Why: "kubeadm runs one etcd member on every control-plane node. A control-plane Node without a member joined only half way; a member without such a Node was left behind when its machine was removed, " +
 			"and counts in the quorum all the same.",
-		Fix:   "Look whether the other members are healthy and have quorum without this one. Archive the etcd data of a node that joined half way, as kubeadm reset empties the directory kubeadm-config names; then reset the node and join it anew. Remove a member that was left behind by its id (etcdctl member remove).",
+		Fix: "Check that the other members are healthy and have quorum without this one. If a node joined only halfway, archive its etcd data, reset it and join it again. " +
+			"Remove a leftover member by its ID (etcdctl member remove).",
 		Links: []string{"https://github.com/kubernetes/kubeadm/issues/3269"},
 		Since: "v0.1",
 	},
@@ -60,6 +60,7 @@ func membersAndNodes(p *analyze.Pass) error {
 		}
 		stacked := false
 		var without, extra []string
+		var leftover []*quorum.Member
 		var evidence []analyze.Evidence
 		var unlabelled []quorum.NodeObject
 		for _, n := range cps {
@@ -87,7 +88,7 @@ func membersAndNodes(p *analyze.Pass) error {
 				unlabelled = append(unlabelled, *o)
 				continue
 			}
-			extra = append(extra, m.Label())
+			extra, leftover = append(extra, m.Label()), append(leftover, m)
 			if len(m.Claims) > 0 {
 				evidence = append(evidence, analyze.Context(m.Claims[0].Ref, m.Claims[0].Text))
 			}
@@ -97,7 +98,7 @@ func membersAndNodes(p *analyze.Pass) error {
 				p.Report(analyze.Finding{Subject: "label of " + n.Name, Severity: report.Low, Confidence: report.Probable,
 					Message:  "Node " + n.Name + " runs an etcd member and lacks the label node-role.kubernetes.io/control-plane",
 					Evidence: []analyze.Evidence{analyze.See(n.Ref, "Node "+n.Name+" without the label")},
-					Fix:      []report.Step{{Text: "Put the label back; kubeadm and many tools find control-plane nodes by it.", Command: "kubectl label node " + recipe.Object(n.Name) + " node-role.kubernetes.io/control-plane="}}})
+					Fix:      []report.Step{{Text: fmt.Sprintf("Add the label node-role.kubernetes.io/control-plane to Node %s. Many tools find control-plane nodes by it.", n.Name)}}})
 			}
 		}
 		if !stacked || len(without)+len(extra) == 0 || len(evidence) == 0 {
@@ -113,9 +114,17 @@ func membersAndNodes(p *analyze.Pass) error {
 		evidence[0].Role = report.RoleSubject
 		p.Report(analyze.Finding{Subject: "control planes and members", Severity: report.High, Confidence: report.Probable,
 			Message:  fmt.Sprintf("%s, %s; %s", number(len(cps), "control-plane Node"), number(len(c.Voters()), "voter"), strings.Join(parts, "; ")),
-			Evidence: evidence})
+			Evidence: evidence, Args: onlyMember(leftover)})
 	}
 	return nil
+}
+
+// onlyMember names the member of a finding that is about exactly one.
+func onlyMember(ms []*quorum.Member) report.Args {
+	if len(ms) != 1 || ms[0].ID == 0 {
+		return report.Args{}
+	}
+	return report.Args{MemberID: quorum.ID(ms[0].ID)}
 }
 
 // openToPods finds control-plane Nodes that take ordinary pods while others are
@@ -131,8 +140,7 @@ func openToPods(p *analyze.Pass, nodes *quorum.NodeObjects) {
 			p.Report(analyze.Finding{Subject: "taint of " + n.Name, Severity: report.Low,
 				Message:  "control-plane Node " + n.Name + " takes ordinary pods: it lacks the taint that " + cps[i].Name + " has",
 				Evidence: []analyze.Evidence{analyze.See(n.Ref, "Node "+n.Name+" without the taint"), analyze.Expect(cps[i].Ref, "Node "+cps[i].Name+" with it")},
-				Fix: []report.Step{{Text: "Put the taint back, so that ordinary pods take no memory and disk from etcd and the API server. Pods that run there stay until they are deleted.",
-					Command: "kubectl taint node " + recipe.Object(n.Name) + " node-role.kubernetes.io/control-plane=:NoSchedule"}}})
+				Fix:      []report.Step{{Text: fmt.Sprintf("Add the taint node-role.kubernetes.io/control-plane:NoSchedule to Node %s. Pods that already run there stay until they are deleted.", n.Name)}}})
 		}
 	}
 }

@@ -1,13 +1,13 @@
 package hav
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/running"
+	"coldplane/internal/look"
 	"coldplane/report"
 )
 
@@ -25,7 +25,7 @@ func leftBehind(p *analyze.Pass, v *quorum.View) bool {
 		}
 	}
 	var extra []string
-	id := ""
+	var leftover []*quorum.Member
 	var evidence []analyze.Evidence
 	for _, m := range v.Clusters[0].Voters() {
 		if m.Name == "" || m.Ghost || len(m.Claims) == 0 {
@@ -35,7 +35,7 @@ func leftBehind(p *analyze.Pass, v *quorum.View) bool {
 			on++
 			continue
 		}
-		extra, id = append(extra, m.Label()), cmp.Or(id, quorum.ID(m.ID))
+		extra, leftover = append(extra, m.Label()), append(leftover, m)
 		evidence = append(evidence, analyze.Context(m.Claims[0].Ref, m.Claims[0].Text))
 	}
 	if on == 0 || on != cps { // the table shows some Nodes only, or members have names of their own
@@ -48,9 +48,10 @@ func leftBehind(p *analyze.Pass, v *quorum.View) bool {
 	p.Report(analyze.Finding{Subject: "control planes and members", Severity: report.High, Confidence: report.Probable,
 		Message:  fmt.Sprintf("%s, %s; members without a control-plane Node: %s", number(cps, "control-plane Node"), number(len(v.Clusters[0].Voters()), "voter"), strings.Join(extra, ", ")),
 		Evidence: append(evidence, analyze.Context(nodes[0].Ref, "the Nodes that kubectl lists")),
+		Args:     onlyMember(leftover),
 		Fix: []report.Step{
-			{Text: "See that the other members are healthy: without this one they must have quorum.", Command: "etcdctl endpoint health --cluster"},
-			{Text: "If its machine is gone for good, remove its record; until then it counts in the quorum.", Command: "etcdctl member remove " + id},
+			look.Etcdctl("Check that the other members are healthy and have quorum without this one.", look.EndpointHealth),
+			{Text: fmt.Sprintf("Remove %s if the machine is gone for good (etcdctl member remove). Until then it counts toward the quorum.", strings.Join(extra, ", "))},
 		}})
 	return true
 }

@@ -20,7 +20,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Doc: analyze.Doc{
 		Title: "The cluster has one control-plane node",
 		Why:   "When it dies, nothing is scheduled, replaced or changed any more; pods that run go on. Without a copy of etcd's data and of /etc/kubernetes/pki elsewhere, the cluster is gone with its disk.",
-		Fix:   "Take snapshots of etcd and copies of /etc/kubernetes/pki off the node, and try a restore. For availability plan three control-plane nodes behind a stable endpoint.",
+		Fix:   "Store etcd snapshots and the cluster's CA keys off the node, and test a restore. For high availability, run three control-plane nodes behind a stable endpoint.",
 		Links: []string{"https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/ha-topology/"},
 		Since: "v0.1",
 	},

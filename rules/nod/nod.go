@@ -13,6 +13,9 @@ import (
 	"coldplane/bundle/hostfacts"
 )
 
+// stopped is Args.Object of a service that was stopped in order and has no error of its own.
+const stopped = "stopped"
+
 // Rules is the family.
 var Rules analyze.Catalogue
 

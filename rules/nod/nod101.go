@@ -28,9 +28,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A file system the control plane needs is full or nearly full",
 		Why: "etcd ends when it cannot write its log. The kubelet deletes images and evicts pods before that, and at the limit it can neither write a " +
 			"manifest backup nor a log. This is the disk, not etcd's quota: compaction and defragmentation do not help, defragmentation even needs room.",
-		Fix: "Make room with what is safe to lose: rotated logs (journalctl --vacuum-size=500M), old /etc/kubernetes/tmp/kubeadm-backup-* directories, " +
-			"leftover tmp files of etcd snapshots. crictl rmi --prune removes every unpinned image without a container: not while a static pod is parked " +
-			"or its container is gone. Then let the kubelet start etcd again.",
+		Fix: "Free disk space by deleting rotated logs, old upgrade backups and leftover tmp files of etcd snapshots. " +
+			"Do not prune images while a control-plane container is down, because its image would be deleted too. Then check that etcd starts again.",
 		Links: []string{"https://kubernetes.io/docs/concepts/scheduling-eviction/node-pressure-eviction/"},
 		Since: "v0.1",
 	},
@@ -262,7 +261,9 @@ func leftovers(p *analyze.Pass, ls []*host.Listing) {
 			Message: fmt.Sprintf("%s holds %s of tmp files beside a database of %s: leftovers of interrupted snapshot transfers, which etcd does not remove",
 				l.Dir, bundle.FormatBytes(size), bundle.FormatBytes(db)),
 			Evidence: append([]analyze.Evidence{analyze.See(l.Ref, "total "+bundle.FormatBytes(l.Total))}, ev...),
-			Fix: []report.Step{{Text: "With etcd stopped on this node, remove the tmp files that no running process holds open; keep db and the .snap files. " +
-				"Find out why transfers break off: slow network, or a probe that kills etcd while it receives one."}}})
+			Fix: []report.Step{
+				{Text: "Stop etcd on this node and delete the tmp files that no process has open. Keep db and the .snap files."},
+				{Text: "Find out why snapshot transfers are interrupted. Look for a slow network, or a probe that kills etcd during a transfer."},
+			}})
 	}
 }

@@ -29,7 +29,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "etcd's data lies on storage that does not suit it",
 		Why: "A tmpfs or a container layer is gone after a reboot. Network file systems keep neither the locks nor the durability etcd relies on. A " +
 			"rotating disk, or one shared with images and logs, makes every sync wait for somebody else.",
-		Fix:   "Move the data directory to a local SSD of its own: stop etcd, copy the directory with its owner and modes, change the hostPath in the manifest and etcd.local.dataDir in kubeadm-config together (DIR102).",
+		Fix: "Move the data directory to a dedicated local SSD. Stop etcd, then copy the directory with its owner and modes. " +
+			"Set the new path in the configuration that etcd is generated from too, or an upgrade reverts it (DIR102).",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/hardware/"},
 		Since: "v0.1",
 	},

@@ -18,9 +18,12 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
+
+const showClock = "date -u; timedatectl; chronyc tracking"
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "NOD103", Name: "clock-wrong", Scope: analyze.PerNode,
@@ -31,7 +34,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The node's clock is not synchronised, or was stepped",
 		Why: "Certificates are judged by the local clock: one that is ahead makes valid certificates expire, one that is behind makes fresh ones not yet " +
 			"valid. Leases, tokens and the order of events between nodes need clocks that agree within a second.",
-		Fix:   "Repair the time service (chronyc sources, timedatectl timesync-status) and let it slew the clock. Where the clock has to be stepped, do it on one node at a time, while every other etcd member is healthy.",
+		Fix:   "Fix the time service and let it slew the clock. If the clock must be stepped, do it on one node at a time while all other etcd members are healthy.",
 		Links: []string{"https://etcd.io/docs/v3.6/tuning/"},
 		Since: "v0.1",
 	},
@@ -194,8 +197,8 @@ func notYetValid(p *analyze.Pass, n *logs.Node) {
 		p.Report(analyze.Finding{Subject: "clock", Severity: report.High, Confidence: report.Probable, Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time,
 			Message: "tokens of service accounts count as not yet valid: the clock of the API server that made them was ahead, or this one's went back (at a boot without a time source, for example)",
 			Fix: []report.Step{
-				{Text: "Compare the clock of every control-plane node with a time source; look at the hardware clock too, which the machine starts with.", Command: "date -u; timedatectl; chronyc tracking"},
-				{Text: "Step the wrong clock and repair its time service. Then restart the pods whose tokens are still refused: they get new ones."},
+				look.Host("Compare the clock of every control-plane node with a time source. Check the hardware clock too, which sets the time at boot.", showClock),
+				{Text: "Correct the wrong clock and fix its time service. Then restart the pods whose tokens are still rejected."},
 			}})
 		return
 	}
@@ -211,8 +214,8 @@ func notYetValid(p *analyze.Pass, n *logs.Node) {
 			p.Report(analyze.Finding{Subject: "clock", Severity: report.High, Confidence: report.Probable, Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time,
 				Message: fmt.Sprintf("two clocks disagree by %s or more: a certificate made at %s is refused at %s as not yet valid", bundle.FormatDuration(by), bundle.FormatTime(b), bundle.FormatTime(a)),
 				Fix: []report.Step{
-					{Text: "Compare the clock of this node with that of the node that issued the certificate and with a time source.", Command: "date -u; timedatectl; chronyc tracking"},
-					{Text: "Step the wrong one and repair its time service; then repeat what failed. The certificate is good."},
+					look.Host("Compare the clocks of this node and of the node that issued the certificate with a time source.", showClock),
+					{Text: "Correct the wrong clock and fix its time service. Then repeat what failed. The certificate does not need renewal."},
 				}})
 			return
 		}

@@ -24,7 +24,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Doc: analyze.Doc{
 		Title: "Swap is on and the kubelet does not accept that",
 		Why:   "With failSwapOn, the default, the kubelet ends at its next start when any swap is active. The node works until then: swap often comes back with a reboot through /etc/fstab.",
-		Fix:   "swapoff -a and remove the line from /etc/fstab; or allow swap on purpose (failSwapOn: false with memorySwap.swapBehavior) and keep etcd out of it.",
+		Fix:   "Turn swap off (swapoff) and remove it from /etc/fstab. To use swap on purpose, set failSwapOn: false and memorySwap.swapBehavior for the kubelet. Keep etcd out of swap.",
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/nodes/#swap-memory"},
 		Since: "v0.1",
 	},

@@ -18,6 +18,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -31,7 +32,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "With two managers of the same control groups, systemd removes what the other made: sandboxes change or vanish, and control-plane containers " +
 			"are stopped cleanly every few minutes without any error of their own. Newer pairs agree by themselves: a kubelet of 1.31 or newer with " +
 			"containerd 2 or CRI-O 1.28 takes the runtime's driver.",
-		Fix:   "Set SystemdCgroup = true in the runc options of containerd's configuration (or cgroupDriver: cgroupfs in the kubelet's, to match), restart containerd, then the kubelet.",
+		Fix: "Give the container runtime and the kubelet the same cgroup driver. Set SystemdCgroup = true in containerd's runc options, or change the kubelet's cgroupDriver. " +
+			"Restart the runtime, then the kubelet.",
 		Links: []string{"https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/configure-cgroup-driver/"},
 		Since: "v0.1",
 	},
@@ -45,8 +47,10 @@ func cgroupDriver(p *analyze.Pass) error {
 		if at, ok := n.Last(0, "cgroup-path-mismatch"); ok && !longOver(n, at) {
 			p.Report(analyze.Finding{Subject: "cgroup driver", Severity: report.High, Message: "runc refuses the kubelet's control-group paths: the runtime uses systemd, the kubelet cgroupfs",
 				Evidence: []analyze.Evidence{at.See()},
-				Fix: []report.Step{{Text: "Set cgroupDriver: systemd in /var/lib/kubelet/config.yaml, as the runtime has it, and restart the kubelet. Correct the ConfigMap kubelet-config too: the next upgrade writes the file from it.",
-					Command: "systemctl restart kubelet"}}, ObservedAt: n.Since(at)})
+				Fix: []report.Step{
+					{Text: "Set cgroupDriver: systemd in the kubelet's configuration, then restart the kubelet."},
+					look.Kubeadm("Set it in the kubelet-config ConfigMap too. The next upgrade writes /var/lib/kubelet/config.yaml from it.", ""),
+				}, ObservedAt: n.Since(at)})
 			return nil
 		}
 		if at, ok := n.Last(signature.Kubelet, "cgroup-driver-differs"); ok && !worksSince(n, at) {

@@ -13,6 +13,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -26,7 +27,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The kubelet is down or restarts again and again",
 		Why: "Without the kubelet nothing on the node is started, restarted or reported: containers that run go on, those that end stay down, edits of " +
 			"manifests have no effect, and the Node turns NotReady although its processes live.",
-		Fix:   "Cure the cause the message names, then systemctl restart kubelet. Do not remove the node or its etcd member because the Node is NotReady: its processes may run.",
+		Fix:   "Fix the cause that the message names, then start the kubelet. Do not remove the node or its etcd member because the Node is NotReady. Its containers may still run.",
 		Links: []string{"https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/troubleshooting-kubeadm/"},
 		Since: "v0.1",
 	},
@@ -35,10 +36,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:    kubeletDown,
 	Fallback: said.In(
 		said.Line{IDs: []string{"talos-service-failed"}, With: []string{"service[kubelet]"}, Until: []string{"talos-service-running"}, Subject: "kubelet", Severity: report.High,
-			Says: "Talos keeps restarting the kubelet", Fix: []report.Step{{Text: "Fix what the error names. The kubelet's log may say more.", Command: "talosctl -n NODE logs kubelet | tail -30"}}},
+			Says: "Talos keeps restarting the kubelet", Fix: []report.Step{look.Logs("Fix what the error names. The kubelet's log may say more.", component.Kubelet)}},
 		said.Line{IDs: []string{"kubelet-not-healthy"}, Until: []string{"kubeadm-wait-succeeded"}, Subject: "kubelet", Severity: report.High,
 			Says: "kubeadm waits in vain for the kubelet", Fix: []report.Step{
-				{Text: "Read why the kubelet does not run: its last lines say so.", Command: "journalctl -u kubelet -n 50 --no-pager"}}},
+				look.Logs("Read the end of the kubelet's log to see why it does not run.", component.Kubelet)}},
 	),
 })
 
@@ -46,6 +47,7 @@ func kubeletDown(p *analyze.Pass) error {
 	var ev []analyze.Evidence
 	var fix []report.Step
 	var why report.Reason
+	var args report.Args
 	looked, down, what := false, false, ""
 	if l, err := host.Units.Try(p, p.Node()); err == nil {
 		for i, u := range l.Items {
@@ -62,7 +64,7 @@ func kubeletDown(p *analyze.Pass) error {
 			down, what = true, u.ActiveState
 			switch {
 			case u.Result == "success" && u.ActiveState == "inactive":
-				what = "stopped"
+				what, args.Object = "stopped", stopped
 			case u.ActiveState == "activating" && u.Result != "" && u.Result != "success":
 				what = "started again and again by systemd (" + u.Result + ")"
 			}
@@ -77,6 +79,7 @@ func kubeletDown(p *analyze.Pass) error {
 				down, what = true, "ending"
 			}
 			what += ": " + e.cause
+			args = report.Args{Path: lostConfig(p.Node(), e)}
 			if fix = e.fix; reason.ClassOf(e.reason) == reason.Credential { // a certificate can explain that, and no other exit
 				why = e.reason
 			}
@@ -99,7 +102,7 @@ func kubeletDown(p *analyze.Pass) error {
 		sev = report.Critical
 		what += "; " + dead + " is down and nothing will start it"
 	}
-	p.Report(analyze.Finding{Subject: "kubelet", Severity: sev, Message: "the kubelet is " + what, Evidence: ev, Fix: fix, Reason: why, Reported: why != ""})
+	p.Report(analyze.Finding{Subject: "kubelet", Severity: sev, Message: "the kubelet is " + what, Evidence: ev, Fix: fix, Reason: why, Reported: why != "", Args: args})
 	return nil
 }
 

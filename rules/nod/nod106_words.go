@@ -2,14 +2,18 @@ package nod
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
+	"coldplane/bundle"
+	"coldplane/internal/component"
+	"coldplane/internal/lazyregexp"
+	"coldplane/internal/look"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 // fatalKubelet are texts with which the kubelet ends, what they mean, and what to do
@@ -28,23 +32,41 @@ var fatalKubelet = []struct {
 
 // dropWord takes away a flag or feature gate that the kubelet's release does not know.
 var dropWord = []report.Step{
-	{Text: "Find where it is set, and take it out there.", Command: "grep -n -e '--' /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet /etc/sysconfig/kubelet; grep -n -A9 featureGates /var/lib/kubelet/config.yaml; systemctl cat kubelet"},
-	{Text: "Start the kubelet. Take it out of the ConfigMap kubelet-config and of kubeadm-config too, else the next upgrade brings it back.", Command: "systemctl restart kubelet"},
+	look.Status("Find where the kubelet is given this flag or feature gate, and remove it. Then start the kubelet.", component.Kubelet),
+	look.Kubeadm("Check these files. Remove it from the kubelet-config and kubeadm-config ConfigMaps too, or the next upgrade brings it back.",
+		"grep -n -e '--' /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet /etc/sysconfig/kubelet; grep -n -A9 featureGates /var/lib/kubelet/config.yaml; systemctl cat kubelet"),
 }
 
 // newConfig brings a kubelet's configuration file back.
 var newConfig = []report.Step{
-	{Text: "Look at the file. A machine that has not joined a cluster yet has none, and its kubelet waits for kubeadm init or join: then nothing is broken.", Command: "ls -l /var/lib/kubelet/config.yaml; journalctl -u kubelet -n 20 --no-pager"},
-	{Text: "Correct what the error names. If the file is lost, have kubeadm write it anew while an API server answers, or copy that of another node.", Command: "mkdir -p /var/lib/kubelet && touch /var/lib/kubelet/config.yaml && kubeadm upgrade node phase kubelet-config"},
-	{Text: "If the file is still empty because no API server answers, write kubeadm's defaults on a control-plane node. Repeat the previous step when the API server is back.", Command: recipe.DefaultKubeletConfig()},
-	{Text: "Start the kubelet.", Command: "systemctl restart kubelet"},
+	look.Logs("Correct what the error names in the kubelet's configuration file. If the file is lost, restore it or copy it from another node. Then start the kubelet.", component.Kubelet),
+	look.Kubeadm("Check whether this machine has joined a cluster. Before kubeadm init or kubeadm join, the file is missing and nothing is broken.", "ls -l /var/lib/kubelet/config.yaml /etc/kubernetes/kubelet.conf"),
 }
 
-// newState has the kubelet make a state file anew.
+var absentConfig = lazyregexp.New(`open (/[^\s:]+): no such file|config file \\*"(/[^"\\]+)\\*" was empty`)
+
+// lostConfig is the configuration file that the kubelet found missing or empty. It is ""
+// after any other exit, and when the file has been put back since.
+func lostConfig(n *bundle.Node, e *end) string {
+	if e.rank >= len(fatalKubelet) || fatalKubelet[e.rank].id != "kubelet-config-unreadable" {
+		return ""
+	}
+	m := absentConfig.FindStringSubmatch(e.cause + " " + e.excerpt)
+	if m == nil {
+		return ""
+	}
+	file := m[1] + m[2]
+	if f, err := n.Stat(file); err == nil && f.Size > 0 {
+		return ""
+	}
+	return file
+}
+
+// newState has the kubelet write a state file again.
 func newState(file string) []report.Step {
 	return []report.Step{
-		{Text: "Move the file aside and start the kubelet: it makes a new one. Containers that run go on; CPUs and memory are assigned anew, so drain the node first if pods have them for themselves and the API answers.",
-			Command: "mv " + recipe.Quote(file) + " /root/ && systemctl restart kubelet"},
+		{Text: "Drain the node if its pods have exclusive CPUs or memory, because these will be assigned again."},
+		{Text: fmt.Sprintf("Move %s aside and start the kubelet, which writes a new one. Running containers are not affected.", file)},
 	}
 }
 

@@ -17,9 +17,9 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -31,7 +31,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The container runtime is down, or cannot start control-plane containers",
 		Why: "Running containers survive a runtime that is down, but nothing new starts and the kubelet sees nothing. A control-plane image that is neither " +
 			"on the node nor to be had from a registry keeps its pod down after the next restart.",
-		Fix:   "systemctl status containerd and its journal; restart it (running containers go on). For a missing image, import it from another node: ctr -n k8s.io images export and import.",
+		Fix: "Read the container runtime's log and fix what it reports. Then restart the runtime. Running containers are not affected. " +
+			"If an image is missing, import it from another node.",
 		Links: []string{"https://kubernetes.io/docs/setup/production-environment/container-runtimes/"},
 		Since: "v0.1",
 	},
@@ -51,8 +52,12 @@ func runtimeDown(p *analyze.Pass) error {
 			if name := strings.TrimSuffix(u.Name, ".service"); (name == "containerd" || name == "crio") && u.ActiveState != "" {
 				looked = true
 				if u.ActiveState != "active" && u.LoadState != "not-found" && !another {
-					p.Report(analyze.Finding{Subject: name, Severity: report.Critical, Message: fmt.Sprintf("%s is %s", name, strings.TrimSpace(u.ActiveState+" "+u.Result)),
-						Evidence: []analyze.Evidence{analyze.See(l.Refs[i], u.Name+" "+u.ActiveState)}})
+					f := analyze.Finding{Subject: name, Severity: report.Critical, Message: fmt.Sprintf("%s is %s", name, strings.TrimSpace(u.ActiveState+" "+u.Result)),
+						Evidence: []analyze.Evidence{analyze.See(l.Refs[i], u.Name+" "+u.ActiveState)}}
+					if u.ActiveState == "inactive" && u.Result == "success" {
+						f.Args.Object = stopped
+					}
+					p.Report(f)
 				}
 			}
 		}
@@ -111,8 +116,8 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: "Docker does not run: the kubelet gets no answer from its daemon" + when(at.Time),
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at),
 			Fix: []report.Step{
-				{Text: "Start it; it takes up the containers that are left, and the kubelet makes the others anew.", Command: "systemctl start docker && systemctl status docker --no-pager && docker ps"},
-				{Text: "See what stopped it. An upgrade of containerd takes Docker down with it and may not start it again: hold both packages back from unattended upgrades.", Command: "journalctl -u docker -n 50; tail -n 40 /var/log/apt/history.log; apt-mark hold containerd docker.io"},
+				look.Host("Find out what stopped Docker, then start it. The kubelet recreates the missing containers.", "journalctl -u docker -n 50 --no-pager"),
+				{Text: "Exclude Docker and containerd from unattended upgrades. An upgrade of containerd stops Docker and may not start it again."},
 			}})
 		return
 	}
@@ -124,9 +129,9 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 		} else if at := at.Excerpt(); strings.Contains(at, "dockershim") || strings.Contains(at, "missing address") {
 			f.Message = "the kubelet looks for dockershim, which Kubernetes 1.24 took out"
 			f.Fix = []report.Step{
-				{Text: "Let the kubelet use the runtime that is here: containerd with its CRI plugin, or Docker through cri-dockerd.", Command: "ls -l /run/containerd/containerd.sock /run/cri-dockerd.sock; cat /var/lib/kubelet/kubeadm-flags.env"},
-				{Text: "Name its socket in --container-runtime-endpoint of /var/lib/kubelet/kubeadm-flags.env, then restart the kubelet. Pods that ran under Docker are made anew; etcd keeps its data on the host.", Command: "systemctl restart kubelet && crictl ps"},
-				{Text: "Tell kubeadm too, else its next upgrade asks for the old socket.", Command: "kubectl annotate node NODE --overwrite kubeadm.alpha.kubernetes.io/cri-socket=unix:///run/containerd/containerd.sock"},
+				look.Host("Find the socket of the installed runtime: containerd with its CRI plugin, or Docker through cri-dockerd.", "ls -l /run/containerd/containerd.sock /run/cri-dockerd.sock"),
+				{Text: "Set the kubelet's --container-runtime-endpoint to that socket, then restart the kubelet. Pods that ran under Docker are recreated, and etcd keeps its data."},
+				look.Kubeadm("Change the flag in kubeadm-flags.env. Update the Node's annotation kubeadm.alpha.kubernetes.io/cri-socket too, or the next upgrade uses the old socket.", "cat /var/lib/kubelet/kubeadm-flags.env"),
 			}
 		}
 		p.Report(f)
@@ -153,8 +158,8 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 			Message:  fmt.Sprintf("no pod can start: the sandbox image %s is not on the node and cannot be pulled, %s%s", at.Value("image"), logs.Seen(hits), outer("last", at.Time)),
 			Evidence: []analyze.Evidence{at.See()},
 			Fix: []report.Step{
-				{Text: "See whether the node reaches the registry the error names (DNS, proxy of the runtime's unit, firewall).", Command: "crictl pull " + recipe.Quote(at.Value("image"))},
-				{Text: "Without a way there: set sandbox_image in /etc/containerd/config.toml to an image the node can pull or has, then restart containerd. Running containers go on meanwhile.", Command: "systemctl restart containerd"},
+				checkRegistry,
+				{Text: "If the registry is not reachable, set the runtime's sandbox image (sandbox_image in containerd) to one that the node has or can pull. Then restart the runtime."},
 			}})
 		return
 	}
@@ -163,8 +168,8 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 			Message:  "the runtime has no pod network, so that the node stays NotReady and only pods with the host's network run: " + said.Words(at),
 			Evidence: []analyze.Evidence{at.See()},
 			Fix: []report.Step{
-				{Text: "See whether the network plugin has left its configuration and its programs on the node.", Command: "ls -l /etc/cni/net.d /opt/cni/bin"},
-				{Text: "If not, read why its pod does not run; a new cluster has none until one is installed. Restarting kubelet or runtime changes nothing.", Command: "crictl ps -a | grep -i -e calico -e cilium -e flannel"},
+				look.Anywhere("Find out why the network plugin's pod does not run on this node. A new cluster has no plugin until you install one. Restarting the kubelet or the runtime does not help.", "kubectl get daemonsets -A"),
+				look.Kubeadm("Check that the plugin has installed its configuration and binaries on the node.", "ls -l /etc/cni/net.d /opt/cni/bin"),
 			}})
 		return
 	}
@@ -201,7 +206,7 @@ func withoutCRI(p *analyze.Pass, n *logs.Node, f *analyze.Finding) {
 	if c, err := host.Containerd.Try(p, p.Node()); err == nil && c.NoCRI != nil {
 		f.Message += ": its configuration switches the CRI plugin off"
 		f.Evidence = append([]analyze.Evidence{*c.NoCRI}, analyze.Context(f.Evidence[0].Ref, f.Evidence[0].Excerpt))
-		f.Fix = []report.Step{{Text: "Take cri out of disabled_plugins in " + c.NoCRI.Ref.Origin + ", then restart containerd: running containers go on.", Command: "systemctl restart containerd && crictl version"}}
+		f.Fix = []report.Step{{Text: fmt.Sprintf("Remove cri from disabled_plugins in %s.", c.NoCRI.Ref.Origin)}, restartRuntime}
 		return
 	}
 	for _, at := range slices.Backward(n.Hits(signature.Containerd, "plugin-load-failed")) {
@@ -209,15 +214,17 @@ func withoutCRI(p *analyze.Pass, n *logs.Node, f *analyze.Finding) {
 			f.Message += ": its CRI plugin did not load (" + at.Value("error") + ")"
 			f.Evidence = append([]analyze.Evidence{at.See()}, analyze.Context(f.Evidence[0].Ref, f.Evidence[0].Excerpt))
 			f.Fix = []report.Step{
-				{Text: "Correct what the plugin complains of in /etc/containerd/config.toml, keeping a copy; containerd config default prints the form this version reads.", Command: "containerd config default | diff - /etc/containerd/config.toml"},
-				{Text: "Restart containerd: running containers go on.", Command: "systemctl restart containerd && crictl version"},
+				{Text: "Back up containerd's config.toml, then correct the setting that the error names."},
+				look.Kubeadm("Compare the file with the defaults of this containerd version.", "containerd config default | diff - /etc/containerd/config.toml"),
+				restartRuntime,
 			}
 			return
 		}
 	}
 	f.Fix = []report.Step{
-		{Text: "See whether the CRI plugin is switched off, failed to load, or too old: Kubernetes 1.26 and later need containerd 1.6 or CRI-O 1.26.", Command: "containerd --version; grep disabled_plugins /etc/containerd/config.toml; ctr plugins ls | grep cri"},
-		{Text: "Take cri out of disabled_plugins, mend what the plugin complains of, or upgrade the runtime; then restart it: running containers go on.", Command: "systemctl restart containerd && crictl version"},
+		look.Logs("Check whether the CRI plugin is disabled, failed to load or is too old. Kubernetes 1.26 and later need containerd 1.6 or CRI-O 1.26.", component.Runtime),
+		{Text: "Remove cri from disabled_plugins, fix the plugin's error, or upgrade the runtime."},
+		restartRuntime,
 	}
 }
 
@@ -238,7 +245,7 @@ func pulls(p *analyze.Pass, v *cri.View, n *logs.Node) {
 		if len(hits) > 0 && n.Age(hits[len(hits)-1]) <= time.Duration(p.Param("recent"))*time.Minute {
 			at := hits[len(hits)-1]
 			p.Report(analyze.Finding{Subject: "image of a component", Reason: reason.ImagePullFailed, Severity: report.High, Confidence: report.Probable, ObservedAt: n.Since(at),
-				Message: "the image of a control-plane component cannot be pulled: " + said.Words(at), Evidence: []analyze.Evidence{at.See()}, Fix: bringImage("IMAGE")})
+				Message: "the image of a control-plane component cannot be pulled: " + said.Words(at), Evidence: []analyze.Evidence{at.See()}, Fix: bringImage})
 		}
 		return
 	}
@@ -258,7 +265,7 @@ func pulls(p *analyze.Pass, v *cri.View, n *logs.Node) {
 			}
 			p.Report(analyze.Finding{Subject: "image of " + name, Component: report.ComponentName(name), Reason: reason.ImagePullFailed, Severity: report.High, Confidence: report.Probable, ObservedAt: n.Since(at),
 				Message:  "the image of " + name + " cannot be pulled: " + img,
-				Fix:      bringImage(img),
+				Fix:      bringImage,
 				Evidence: []analyze.Evidence{analyze.See(pod.ImageRef(), "image: "+img), analyze.Context(at.Ref(), at.Excerpt())}})
 			break
 		}
@@ -300,15 +307,16 @@ func images(p *analyze.Pass, v *cri.View, n *logs.Node) {
 				}
 			}
 		}
-		p.Report(analyze.Finding{Subject: "image of " + name, Component: report.ComponentName(name), Reason: reason.ImagePullFailed, Severity: sev, Message: said, Evidence: ev, Fix: bringImage(img)})
+		p.Report(analyze.Finding{Subject: "image of " + name, Component: report.ComponentName(name), Reason: reason.ImagePullFailed, Severity: sev, Message: said, Evidence: ev, Fix: bringImage})
 	}
 }
 
-// bringImage is how an image gets onto a node without its registry.
-func bringImage(img string) []report.Step {
-	return []report.Step{
-		{Text: "Where the registry should answer, see why it does not (DNS, proxy of the runtime's unit, firewall, credentials).", Command: "crictl pull " + recipe.Quote(img)},
-		{Text: "Else export it on a node that has it.", Command: "ctr -n k8s.io images export image.tar " + recipe.Quote(img)},
-		{Text: "Import it here; the kubelet then starts the pod by itself.", Command: "ctr -n k8s.io images import image.tar"},
+var (
+	restartRuntime = report.Step{Text: "Restart the container runtime. Running containers are not affected."}
+	checkRegistry  = look.Logs("Check the image name and that the node reaches the registry: DNS, the runtime's proxy settings, firewall and credentials.", component.Runtime)
+	// bringImage is how an image gets onto a node without its registry.
+	bringImage = []report.Step{
+		checkRegistry,
+		{Text: "If the registry is not reachable, export the image on a node that has it and import it here. The kubelet then starts the pod."},
 	}
-}
+)

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/report"
 )
 
@@ -25,15 +27,15 @@ var cures = []struct {
 	step  report.Step
 }{
 	{[]string{"failed to reserve", "is already in use by", "is reserved", "pod sandbox with name"},
-		report.Step{Text: "A dead container or sandbox still holds the name: remove it by the id the error ends with. Nothing is lost, static pods keep their data on the host.", Command: "crictl rm -f ID || crictl rmp -f ID"}},
+		report.Step{Text: "Remove the dead container or sandbox that still holds the name. Its ID is at the end of the error. Static pods keep their data on the host."}},
 	{[]string{"resolv.conf"},
-		report.Step{Text: "Let resolvConf in the kubelet's configuration name a file that exists (systemd-resolved is off or not installed), then restart the kubelet.", Command: "grep resolvConf /var/lib/kubelet/config.yaml; ls -lL /etc/resolv.conf /run/systemd/resolve/resolv.conf"}},
+		look.Host("Set resolvConf in the kubelet's configuration to a file that exists, then restart the kubelet. Check whether systemd-resolved is off.", "ls -lL /etc/resolv.conf /run/systemd/resolve/resolv.conf")},
 	{[]string{"apparmor"},
-		report.Step{Text: "The runtime loads an AppArmor profile and cannot: install the AppArmor tools, or switch AppArmor off in the runtime's configuration, then restart it.", Command: "command -v apparmor_parser; aa-status"}},
+		look.Host("Install the AppArmor tools, or disable AppArmor in the runtime's configuration. Then restart the runtime.", "command -v apparmor_parser; aa-status")},
 }
 
 func cure(why string) []report.Step {
-	read := report.Step{Text: "Read what the runtime says of it, then cure that: the kubelet starts the pods by itself.", Command: "journalctl -u kubelet -u containerd --since -15min | grep -i error"}
+	read := look.Logs("Read the runtime's error and fix its cause. The kubelet then starts the pods by itself.", component.Runtime)
 	for _, c := range cures {
 		if slices.ContainsFunc(c.words, func(w string) bool { return strings.Contains(why, w) }) {
 			return []report.Step{c.step, read}

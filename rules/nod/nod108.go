@@ -19,7 +19,6 @@ import (
 	"coldplane/internal/lazyregexp"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -29,7 +28,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Doc: analyze.Doc{
 		Title: "The kernel killed a control-plane process for lack of memory",
 		Why:   "A killed API server or etcd takes its clients with it: they reconnect together and list everything anew, which often brings the next kill. Restarts then travel from node to node.",
-		Fix:   "Find what makes the process grow: huge lists (CAP105), too many watches, one client without limits (ADM403). Cap that client, then give the node more memory.",
+		Fix:   "Find what makes the process grow: large lists (CAP105), too many watches, or a client without limits (ADM403). Limit that client, then give the node more memory.",
 		Links: []string{"https://kubernetes.io/docs/concepts/scheduling-eviction/node-pressure-eviction/#node-out-of-memory-behavior"},
 		Since: "v0.1",
 	},
@@ -156,7 +155,7 @@ func oomKill(p *analyze.Pass) error {
 		if pod, limit := memoryLimit(p, name); pod != nil {
 			f.Message += "; its manifest allows it no more than " + limit
 			f.Evidence = append(f.Evidence, analyze.Expect(pod.Ref(fmt.Sprintf("/spec/containers/%d/resources/limits/memory", pod.Main())), "limits.memory: "+limit))
-			f.Fix = recipe.Edit(pod.File().Origin, name, "Take limits.memory out, or raise it well above what the process needs: kubeadm sets none.", "")
+			f.Fix = []report.Step{{Text: fmt.Sprintf("Remove limits.memory from the pod of %s, or raise it well above what the process needs.", name)}}
 		}
 		p.Report(f)
 	}

@@ -18,6 +18,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -30,7 +31,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Doc: analyze.Doc{
 		Title: "A control-plane port is held by another process",
 		Why:   "The component that owns the port cannot start. A leftover process of an earlier attempt, a second etcd started by hand, or a proxy on the same port are the usual holders.",
-		Fix:   "Find the holder (ss -ltnp), stop it, and see that it does not come back; the kubelet then starts the component by itself.",
+		Fix:   "Find the process that holds the port (ss -ltnp). Stop it and keep it from starting again. The component then starts at its next retry.",
 		Links: []string{"https://kubernetes.io/docs/reference/networking/ports-and-protocols/"},
 		Since: "v0.1",
 	},
@@ -108,8 +109,8 @@ func taken(p *analyze.Pass, component, addr string, at time.Time, line analyze.E
 
 // twoPorts is for a balancer beside the API server it leads to.
 var twoPorts = []report.Step{
-	{Text: "Two programs of one machine cannot share a port: let haproxy bind another one, as 8443, and let the control-plane endpoint name that.", Command: "ss -ltnp; grep -n bind /etc/haproxy/haproxy.cfg"},
-	{Text: "The kubelet starts the API server again by itself once its port is free.", Command: "crictl ps -a --name kube-apiserver"},
+	look.Host("Bind haproxy to another port, such as 8443, and use that port in the control-plane endpoint.", "ss -ltnp; grep -n bind /etc/haproxy/haproxy.cfg"),
+	look.Status("Check that the API server starts once its port is free.", component.APIServer),
 }
 
 var bindLine = lazyregexp.New(`^\s*bind\s+\S*:(\d+)\b`)

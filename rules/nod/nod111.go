@@ -17,6 +17,7 @@ import (
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -31,7 +32,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Doc: analyze.Doc{
 		Title: "The kernel reports errors of a disk or file system",
 		Why:   "A file system that turns read-only ends etcd at once; I/O errors damage data silently before that. Tasks that hang for minutes in the kernel mean a disk or a network mount that does not answer.",
-		Fix:   "Copy the data directory to another disk before anything else. Then replace the member: remove it from the cluster, give the node another disk, and join it again with an empty directory. Treat the old disk as failing: do not repair the file system under etcd.",
+		Fix: "Copy etcd's data directory to another disk first. Then remove the member, replace the disk and join the node again with an empty data directory. " +
+			"Do not repair the file system while etcd uses it.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/failures/"},
 		Since: "v0.1",
 	},
@@ -115,7 +117,7 @@ func kernelErrors(p *analyze.Pass) error {
 }
 
 // waitingFor finds what a task of others hangs on.
-var waitingFor = []report.Step{{Text: "See which disk or network mount these programs wait for. The control plane suffers only if it needs the same one.", Command: "ps -eo pid,stat,wchan:32,comm | awk '$2 ~ /D/'; findmnt -T /var/lib/etcd"}}
+var waitingFor = []report.Step{look.Host("Find the disk or network mount that these processes wait for. The control plane is affected only if it uses the same one.", "ps -eo pid,stat,wchan:32,comm | awk '$2 ~ /D/'; findmnt --real")}
 
 // ours reports whether a task that hangs is one of the node's own: of the control
 // plane, or a thread with which the kernel writes its file systems.
@@ -143,7 +145,7 @@ func elsewhere(name string, hits []logs.At) analyze.Finding {
 	ev[0].Role = report.RoleSubject
 	return analyze.Finding{Subject: "device " + name, Severity: report.Medium, Kind: report.Risk, Confidence: report.Possible, Evidence: ev, ObservedAt: hits[0].Time,
 		Message: fmt.Sprintf("the kernel reports errors on %s, %s%s; etcd runs on, and nothing here tells what is on that device", name, logs.Seen(hits), outer("last", hits[len(hits)-1].Time)),
-		Fix:     []report.Step{{Text: "See what is on the device. If it carries etcd's data, copy the data directory to another disk before anything else.", Command: "findmnt -T /var/lib/etcd; lsblk"}}}
+		Fix:     []report.Step{look.Host("Check what is on the device. If it holds etcd's data, copy the data directory to another disk first.", "lsblk")}}
 }
 
 // refused reports what etcd itself says of a damaged file system.

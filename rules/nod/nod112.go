@@ -25,7 +25,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The host's name is no longer the one the control plane was made with",
 		Why: "The kubelet registers under the host's name: after a rename it may not use the old Node object, its certificate names another node, and etcd does " +
 			"not find itself in --initial-cluster.",
-		Fix:   "Give the host its old name back (hostnamectl set-hostname) and restart the kubelet; or remove the node properly and join it again under the new name.",
+		Fix:   "Give the host its old name back and restart the kubelet. Alternatively, remove the node and join it again under the new name.",
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/nodes/#node-name-uniqueness"},
 		Since: "v0.1",
 	},

@@ -16,6 +16,7 @@ import (
 	"coldplane/analyze/vip"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -29,7 +30,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The control plane is set up for an address this host does not have",
 		Why: "etcd and the API server cannot listen on an address that is on no interface, and peers and clients look for them there. The address also stands " +
 			"in certificates, kubeconfigs, the member list and kubeadm-config: kubeadm does not support changing it.",
-		Fix:   "Give the node its old address back. Only if that is impossible: on several nodes remove this one and join it again; on a single one change every place in order (member URL, manifests, certificates, kubeconfigs, kubeadm-config, cluster-info).",
+		Fix: "Give the node its old address back. If that is impossible and other control-plane nodes have quorum, remove this one and join it again. " +
+			"On a single node, change the address in the etcd peer URL, component flags, certificates, kubeconfigs and cluster configuration.",
 		Links: []string{"https://github.com/kubernetes/kubeadm/issues/338"},
 		Since: "v0.1",
 	},
@@ -41,9 +43,9 @@ var _ = Rules.Add(&analyze.Rule{
 		said.Line{IDs: []string{"not-a-member"}, Until: []string{"member-published", "etcd-serving"}, Subject: "address of etcd", Severity: report.Critical,
 			Says: "etcd lists this server under another address than it has now",
 			Fix: []report.Step{
-				{Text: "Give the machine (or container) the address back that the member list names: its data is whole and fits again at once. Delete nothing."},
-				{Text: "If that is impossible and the other members have quorum: remove this member, move its data directory away, and join it anew."},
-				{Text: "If it is the only server, or none has its old address: reset the cluster to this one member and keep its data.", Command: "k3s server --cluster-reset"},
+				{Text: "Give the machine the address in the member list back. Do not delete anything, because its data is intact."},
+				{Text: "If that is impossible and the other members have quorum, remove this member. Move its data directory aside and join it again."},
+				{Text: "If it is the only server, or no server has its old address, reset the cluster to this member (--cluster-reset). This keeps its data."},
 			}},
 	),
 })
@@ -119,8 +121,8 @@ func addressGone(p *analyze.Pass) error {
 				if own, ok := advertised(settings[staticpod.APIServer]); ok && slices.Contains(have, endpoint.Host(own.Value)) {
 					found.Message += "; the node still has its own address, " + own.Value + ": the flag is another node's"
 					found.Fix = []report.Step{
-						{Text: "Copy the manifest out of the directory, correct " + f.Text() + " there (kubeadm leaves bind-address out), and move it back in one step."},
-						{Text: "Where the flag stands in extraArgs of kubeadm-config, every node gets it: remove it there.", Command: "kubectl -n kube-system edit configmap kubeadm-config"},
+						{Text: fmt.Sprintf("Replace the address in %s with this node's own, %s.", f.Text(), own.Value)},
+						look.Kubeadm("Remove the flag from extraArgs in kubeadm-config if it is there, because every node gets those.", ""),
 					}
 				}
 				p.Report(found)

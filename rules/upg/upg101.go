@@ -24,7 +24,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "Versions are further apart than Kubernetes supports",
 		Why: "Components speak to API servers that are older or newer than they were built for. A kubelet newer than an API server sends fields " +
 			"the API server drops; one that is too old may stop to report its pods. kubeadm refuses to upgrade from such a state.",
-		Fix: "Finish the upgrade, or take back its half: first all API servers, then the controller managers and schedulers, then the kubelets, one minor at a time.",
+		Fix: "Finish the upgrade, or roll it back. Upgrade all API servers first, then the controller managers and schedulers, then the kubelets. Go one minor version at a time.",
 		Links: []string{
 			"https://kubernetes.io/releases/version-skew-policy/",
 		},

@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -33,7 +34,7 @@ var _ = Rules.Add(&analyze.Rule{
 		refusal(said.Line{IDs: []string{"kubeadm-version-unsupported"}, Subject: "kubeadm version", Severity: report.Critical,
 			Says: "this kubeadm is not for the cluster's version",
 			Fix: []report.Step{
-				{Text: "Install the kubeadm of the very version you go to, one minor above what runs.", Command: "kubeadm version -o short; kubectl version"},
+				look.Kubeadm("Install the kubeadm of the target version, at most one minor version above the cluster.", "kubeadm version -o short; kubectl version"),
 			}}),
 		refusal(said.Line{IDs: []string{"upgrade-skips-minor"}, Subject: "target version", Severity: report.Critical,
 			Says: "kubeadm refuses the upgrade"}),
@@ -106,7 +107,7 @@ func installedKubeadm(p *analyze.Pass, v, t releases.Version) {
 		}
 		f := analyze.Finding{Subject: "kubeadm " + text, Severity: report.High, Evidence: byVersion[text],
 			Message: fmt.Sprintf("kubeadm on %s is %s, which upgrades to its own minor only; the next step is %s and takes kubeadm %s", list(nodes[text], 5), text, want, want),
-			Fix:     steps(report.Step{Text: fmt.Sprintf("Install kubeadm %s on these nodes, and see which one answers.", want), Command: "kubeadm version -o short"})}
+			Fix:     steps(look.Kubeadm(fmt.Sprintf("Install kubeadm %s on these nodes, then check its version.", want), "kubeadm version -o short"))}
 		if k.Minor == v.Minor || k.Minor == next {
 			f.Severity = report.Info
 			f.Message = fmt.Sprintf("kubeadm on %s is still %s; the upgrade begins with installing kubeadm %s", list(nodes[text], 5), text, want)
@@ -130,7 +131,7 @@ func leftOut(from, to int) string {
 func back(v releases.Version) []report.Step {
 	return steps(
 		report.Step{Text: fmt.Sprintf("Name a target newer than %s.", v)},
-		report.Step{Text: "If an upgrade got stuck half way: run it again with the same version, it goes on where it stopped.", Command: fmt.Sprintf("kubeadm upgrade apply v%s", v)},
+		report.Step{Text: "If an upgrade stopped halfway, run it again with the same version."},
 	)
 }
 
@@ -148,7 +149,7 @@ func between(v, t releases.Version) []report.Step {
 		if m == t.Minor {
 			to = "v" + t.String()
 		}
-		out = append(out, report.Step{Text: fmt.Sprintf("With kubeadm 1.%d upgrade every control-plane node, then every worker, to %s.", m, to)})
+		out = append(out, report.Step{Text: fmt.Sprintf("Upgrade every control-plane node, then every worker, to %s.", to)})
 	}
 	return out
 }

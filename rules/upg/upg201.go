@@ -12,8 +12,9 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
+	"coldplane/internal/shell"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -27,8 +28,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "An API server decodes what it finds in etcd with the types it was built with. A type that is gone makes every list of that resource " +
 			"fail, and with it namespace deletion and garbage collection. Objects written in an old API version stay so until somebody rewrites them: " +
 			"that the version is no longer served does not matter, that its type is gone does.",
-		Fix: "Before the upgrade, while the running release still reads them: rewrite the objects in a version the target knows (kubectl get RESOURCE -A -o json | kubectl replace -f -), " +
-			"or delete those that are not needed. Then look again: the count must be zero.",
+		Fix: "Rewrite the objects before the upgrade, while the running release can still read them. Delete those that are not needed. Then analyze again and check that none is left.",
 		Links: []string{
 			"https://kubernetes.io/docs/reference/using-api/deprecation-guide/",
 			"https://kubernetes.io/docs/tasks/manage-kubernetes-objects/storage-version-migration/",
@@ -75,15 +75,15 @@ func notDecodable(p *analyze.Pass) error {
 			if pr == releases.NotYet {
 				why = "it does not know this version yet"
 			}
-			name := recipe.Object(resource(typ.Type, f.APIVersion))
+			name := shell.Object(resource(typ.Type, f.APIVersion))
 			p.Report(analyze.Finding{
 				Subject: f.APIVersion + " " + f.Kind, Severity: report.Critical, Evidence: ev,
 				Message: fmt.Sprintf("%s as %s %s, which Kubernetes 1.%d cannot decode: %s; lists of the resource, namespace deletion and garbage collection fail",
 					stored(f.Live, resource(typ.Type, f.APIVersion)), f.APIVersion, f.Kind, minor, why),
 				Fix: steps(
-					report.Step{Text: "With the running release, look which of them are needed.", Command: "kubectl get " + name + " -A"},
-					report.Step{Text: "Rewrite those, which stores them in the version of today.", Command: "kubectl get " + name + " -A -o json | kubectl replace -f -"},
-					report.Step{Text: "Delete the others, then take a snapshot and ask again; the count must be zero."},
+					look.Anywhere("Check which of these objects are needed, before the upgrade.", "kubectl get "+name+" -A"),
+					report.Step{Text: "Rewrite those unchanged (kubectl replace), which stores them in the current version. Delete the others."},
+					report.Step{Text: "Analyze a new snapshot and check that none is left."},
 				),
 			})
 		}

@@ -13,7 +13,6 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -27,8 +26,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "status.storedVersions only remembers that a version was once the one stored; nothing ever takes it back. What counts is what lies in the database: " +
 			"an object in a version the definition has dropped cannot be read any more, and with it every list of its resource, namespace deletion and garbage collection. " +
 			"An operator's upgrade that drops a version with objects left in it does exactly that.",
-		Fix: "Make the version of storage served and convertible, rewrite all objects of the resource (StorageVersionMigration, or kubectl get and replace), look again that none is left in the old version, " +
-			"then take the version out of status.storedVersions and out of the definition.",
+		Fix: "Make the storage version served and convertible. Rewrite all objects of the resource, with a StorageVersionMigration or kubectl replace. " +
+			"Check that none is left in the old version. Then remove that version from status.storedVersions and from the definition.",
 		Links: []string{
 			"https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definition-versioning/",
 			"https://github.com/kubernetes-sigs/cluster-api/issues/6691",
@@ -109,9 +108,9 @@ func judgeCRD(p *analyze.Pass, set *objects.Set, o objects.Object[objects.CRD]) 
 			ev := append([]analyze.Evidence{analyze.See(o.Ref, said)}, samples(set, c.Spec.Group+"/"+c.Spec.Names.Plural, f, 3)...)
 			p.Report(analyze.Finding{Subject: name + " " + v, Severity: report.High, Evidence: ev,
 				Message: fmt.Sprintf("%s as %s, a version the CustomResourceDefinition does not have any more (%s): it cannot be read, and lists of the resource fail", stored(f.Live, name), v, strings.Join(has, ", ")),
-				Fix: steps(report.Step{Text: "Add version " + v + " to the definition again (served: false is enough to read what is stored).", Command: "kubectl edit crd " + recipe.Object(name)},
-					report.Step{Text: "Rewrite all objects, which stores them as " + storage + ".", Command: fmt.Sprintf("kubectl get %s -A -o json | kubectl replace -f -", recipe.Object(name))},
-					report.Step{Text: "Look again; when none is left, take the version out of status.storedVersions, then out of the definition.", Command: fmt.Sprintf("kubectl patch crd %s --subresource=status --type=merge -p %s", recipe.Object(name), recipe.Quote(fmt.Sprintf(`{"status":{"storedVersions":[%q]}}`, storage)))})})
+				Fix: steps(report.Step{Text: "Add version " + v + " to the definition again (served: false is enough to read what is stored)."},
+					report.Step{Text: fmt.Sprintf("Rewrite all objects unchanged (kubectl replace), which stores them as %s.", storage)},
+					report.Step{Text: "Check that none is left in the old version. Then remove that version from status.storedVersions and from the definition."})})
 			continue
 		}
 		if v != storage {

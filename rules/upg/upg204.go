@@ -17,9 +17,9 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -113,7 +113,7 @@ func (c *noteCheck) oldRegistry() {
 		return
 	}
 	c.say("imageRepository", report.High, fmt.Sprintf("kubeadm-config takes images from %s, which has none of newer releases; they are in registry.k8s.io", c.cfg.ImageRepository),
-		steps(report.Step{Text: "Set imageRepository to registry.k8s.io, or to a mirror of it, in kubeadm-config.", Command: "kubectl -n kube-system edit configmap kubeadm-config"}),
+		steps(look.Kubeadm("Set imageRepository to registry.k8s.io, or to a mirror of it, in kubeadm-config.", "")),
 		analyze.See(c.cfg.Ref("/imageRepository"), "imageRepository: "+c.cfg.ImageRepository))
 }
 
@@ -125,7 +125,7 @@ func (c *noteCheck) podSecurityPolicies() {
 	for _, t := range c.set.Types() {
 		if t.Type == "podsecuritypolicy" && t.Live > 0 {
 			c.say("podsecuritypolicies", report.Medium, fmt.Sprintf("%d PodSecurityPolicies stop to have any effect; what they forbid is allowed then", t.Live),
-				steps(report.Step{Text: "Label the namespaces for Pod Security admission (pod-security.kubernetes.io/enforce) and take PodSecurityPolicy out of the admission plugins before the upgrade."}),
+				steps(report.Step{Text: "Label the namespaces for Pod Security admission (pod-security.kubernetes.io/enforce). Remove PodSecurityPolicy from the admission plugins before the upgrade."}),
 				analyze.See(c.set.TypeRef(t.Type), fmt.Sprintf("%d PodSecurityPolicies", t.Live)))
 		}
 	}
@@ -160,10 +160,10 @@ func (c *noteCheck) adminGroup() {
 	case len(names) == 0:
 	case keyless:
 		c.say("admin.conf", report.Medium, "administrators get a group of their own, but kubeadm makes no new admin.conf and no super-admin.conf where the CA's key is not on the node",
-			steps(report.Step{Text: "Make signing requests for both after the upgrade, in an empty directory, and have them signed.", Command: "kubeadm certs generate-csr --cert-dir /root/renewal/pki --kubeconfig-dir /root/renewal --config full.yaml"}), ev...)
+			steps(look.Kubeadm("After the upgrade, create signing requests for both files in an empty directory (kubeadm certs generate-csr). Have your CA sign them.", "")), ev...)
 	default:
 		c.say("admin.conf", report.Low, fmt.Sprintf("the node of kubeadm upgrade apply gets a new admin.conf of the group kubeadm:cluster-admins and a super-admin.conf; other copies of admin.conf (%s) stay system:masters, above all RBAC, until their certificates end", list(names, 5)),
-			steps(report.Step{Text: "After the upgrade, keep super-admin.conf in a safe place off the node. On the other control-plane nodes, issue a new admin.conf and delete the backup of the old one.", Command: recipe.Reissue("/etc/kubernetes/admin.conf")}), ev...)
+			steps(look.Kubeadm("After the upgrade, keep super-admin.conf in a safe place off the node. On the other control-plane nodes, issue a new admin.conf and delete the backup of the old one.", "")), ev...)
 	}
 }
 
@@ -183,7 +183,7 @@ func (c *noteCheck) flexVolumes() {
 		}
 	}
 	c.say("controllerManager "+name, report.Medium, fmt.Sprintf("kubeadm no longer mounts %s into the controller manager, which --%s names: flexvolumes are not attached any more", dir.Value, name),
-		steps(report.Step{Text: "Move to CSI drivers, or add the directory to controllerManager.extraVolumes before the upgrade.", Command: "kubectl -n kube-system edit configmap kubeadm-config"}),
+		steps(look.Kubeadm("Move to CSI drivers, or add the directory to controllerManager.extraVolumes before the upgrade.", "")),
 		analyze.See(c.cfg.Ref("/controllerManager/extraArgs"+dir.Pointer), name+": "+dir.Value))
 }
 
@@ -257,6 +257,6 @@ func (c *noteCheck) unlimitedEvents() {
 			continue
 		}
 		c.say("eventRecordQPS on "+n.Name, report.Low, fmt.Sprintf("the kubelet of %s has eventRecordQPS: 0, which comes to mean no limit on the events it writes", n.Name),
-			steps(report.Step{Text: "Leave the field out, or set it to a number, in the kubelet-config ConfigMap and in /var/lib/kubelet/config.yaml."}), analyze.See(k.Ref("/eventRecordQPS"), "eventRecordQPS: 0"))
+			steps(report.Step{Text: "Remove eventRecordQPS from the kubelet's configuration, or set a limit."}, inKubeletMap), analyze.See(k.Ref("/eventRecordQPS"), "eventRecordQPS: 0"))
 	}
 }

@@ -49,9 +49,8 @@ func (c *noteCheck) mixedLabels() {
 		}
 		f := analyze.Finding{
 			Subject: "volume claim " + claim, Severity: report.Medium,
-			Message: fmt.Sprintf("1.%d: the pods %s and %s share the volume claim %s with different SELinux labels (%s and %s); on one node only the first of them starts", c.minor, a.pod.Value.Name, b.pod.Value.Name, claim, orNone(a.label), orNone(b.label)),
-			Fix: steps(report.Step{Text: "Give all pods that share the volume the same seLinuxOptions, or set securityContext.seLinuxChangePolicy: Recursive in each of them (known from 1.32 on).",
-				Command: "kubectl explain pod.spec.securityContext.seLinuxChangePolicy"}),
+			Message:  fmt.Sprintf("1.%d: the pods %s and %s share the volume claim %s with different SELinux labels (%s and %s); on one node only the first of them starts", c.minor, a.pod.Value.Name, b.pod.Value.Name, claim, orNone(a.label), orNone(b.label)),
+			Fix:      steps(report.Step{Text: "Give all pods that share the volume the same seLinuxOptions. Alternatively, set securityContext.seLinuxChangePolicy: Recursive in each of them (1.32 and later)."}),
 			Evidence: []analyze.Evidence{analyze.See(a.pod.Ref, "label "+orNone(a.label)), analyze.Expect(b.pod.Ref, "label "+orNone(b.label))},
 		}
 		if !known {

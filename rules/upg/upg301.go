@@ -9,9 +9,10 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
+	"coldplane/internal/shell"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -24,8 +25,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "Flags, feature gates or admission plugins that the target rejects",
 		Why: "A component that is given something it does not know ends at once. kubeadm writes the static pods anew, but passes extraArgs on as " +
 			"they are, and it leaves the kubelet's own flags and feature gates alone: a kubelet that does not start takes every static pod of its node with it.",
-		Fix: "Before the upgrade, remove them wherever they stand. For the whole cluster: extraArgs in kubeadm-config and the kubelet-config ConfigMap. " +
-			"On every node: config.yaml and kubeadm-flags.env in /var/lib/kubelet, /etc/default/kubelet, and the drop-ins of the kubelet's unit.",
+		Fix: "Remove the flag, feature gate or admission plugin before the upgrade. Remove it on every node and from the configuration that the component's flags are generated from.",
 		Links: []string{
 			"https://kubernetes.io/docs/reference/command-line-tools-reference/feature-gates-removed/",
 			"https://github.com/kubernetes/kubernetes/tree/master/CHANGELOG",
@@ -145,25 +145,49 @@ func reject(p *analyze.Pass, n *bundle.Node, t running.Token, minor int, sev rep
 	if where == running.InKubeletFlags {
 		where = path.Base(t.Ref.Origin)
 	}
-	p.Report(analyze.Finding{
+	f := analyze.Finding{
 		Node: n, Subject: t.Label() + " in " + where, Severity: sev,
 		Message:  fmt.Sprintf("%s (%s) %s%s", t.Label(), where, r.Why, more),
 		Evidence: []analyze.Evidence{analyze.See(t.Ref, t.Text)},
 		Fix:      rejectSteps(t),
-	})
+	}
+	if n != nil && dispensable(t) {
+		f.Args.Change = report.Change{Op: report.RemoveFlag, Path: t.Ref.Origin, Flag: t.Name}
+	}
+	p.Report(f)
 }
+
+// dispensable reports a removed flag on which neither security nor stored data depend.
+// Any other may have a successor that must take its place.
+func dispensable(t running.Token) bool {
+	if t.Kind != running.FlagToken {
+		return false
+	}
+	switch t.Name {
+	case "add-dir-header", "alsologtostderr", "log-backtrace-at", "log-dir", "log-file", "log-file-max-size", "logtostderr", "one-output", "skip-headers", "skip-log-headers", "stderrthreshold",
+		"pod-infra-container-image", "enable-swagger-ui", "target-ram-mb", "pod-eviction-timeout", "deleting-pods-qps", "deleting-pods-burst", "register-retry-count":
+		return true
+	case "insecure-port", "port":
+		return t.Value == "0" && t.Component != "kubelet"
+	case "container-runtime":
+		return t.Value == "remote"
+	case "enable-v2":
+		return t.Value == "false"
+	}
+	return false
+}
+
+var inKubeletMap = look.Kubeadm("Make the same change in the kubelet-config ConfigMap, or the next upgrade reverts it.", "")
 
 func rejectSteps(t running.Token) []report.Step {
 	switch t.Source {
 	case running.InKubeadm:
-		return steps(
-			report.Step{Text: "Remove " + t.Name + " from extraArgs of " + t.Component + ".", Command: "kubectl -n kube-system edit configmap kubeadm-config"},
-			report.Step{Text: "See what kubeadm would write.", Command: "kubeadm upgrade diff"})
+		return steps(look.Kubeadm(fmt.Sprintf("Remove %s from the extraArgs of %s in kubeadm-config. Then check what kubeadm would write.", t.Name, t.Component), "kubeadm upgrade diff"))
 	case running.InKubeletMap:
-		return steps(report.Step{Text: "Remove " + t.Name + " from featureGates.", Command: "kubectl -n kube-system edit configmap kubelet-config"},
-			report.Step{Text: "And from every node's file, then restart the kubelet.", Command: "grep -n " + recipe.Quote(t.Name) + " /var/lib/kubelet/config.yaml"})
+		return steps(report.Step{Text: fmt.Sprintf("Remove %s from featureGates in the kubelet-config ConfigMap.", t.Name)},
+			look.Kubeadm("Remove it from the kubelet's configuration file on every node, then restart the kubelet.", "grep -n "+shell.Quote(t.Name)+" /var/lib/kubelet/config.yaml"))
 	case running.InKubeletFlags, running.InKubeletConfig:
-		return steps(report.Step{Text: "Remove " + t.Part() + " in " + t.Ref.Origin + " and restart the kubelet while it is still of the old version.", Command: "systemctl restart kubelet && systemctl is-active kubelet"},
+		return steps(report.Step{Text: fmt.Sprintf("Remove %s from %s. Restart the kubelet before you upgrade it.", t.Part(), t.Ref.Origin)},
 			report.Step{Text: "Do the same on every node before its kubelet is upgraded."})
 	}
 	return nil

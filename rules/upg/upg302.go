@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -24,8 +25,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The kubeadm configuration is not usable by kubeadm of the target",
 		Why: "An API version that kubeadm no longer reads, or a feature gate it does not know, ends the upgrade before it begins. A field it does not know, or one given twice, " +
 			"it warns about and leaves out: what the field was to set is not set. Where the configuration says something else than what runs, the upgrade brings that back: another version, no pod network.",
-		Fix: "With kubeadm of the running minor: kubeadm config migrate --old-config cc.yaml --new-config new.yaml, check with kubeadm config validate, " +
-			"and upload it with kubeadm init phase upload-config kubeadm --config new.yaml.",
+		Fix: "Convert the configuration with kubeadm config migrate, using the kubeadm of the running minor version. Check the result with kubeadm config validate. " +
+			"Then upload it to the kubeadm-config ConfigMap.",
 		Links: []string{"https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/", "https://kubernetes.io/docs/reference/setup-tools/kubeadm/kubeadm-config/"},
 		Since: "v0.1",
 	},
@@ -35,17 +36,17 @@ var _ = Rules.Add(&analyze.Rule{
 	Fallback: behind([]string{"kubeadm-config-invalid"}, said.In(
 		said.Line{IDs: []string{"kubeadm-config-invalid"}, With: []string{"strict decoding error"}, Subject: "kubeadm configuration field", Severity: report.Medium,
 			Says: "kubeadm leaves out a field it does not know, and what that was to set is not set",
-			Fix:  []report.Step{{Text: "Remove the field, or write it as the API version of the file has it.", Command: "kubeadm config validate --config FILE"}}},
+			Fix:  []report.Step{{Text: "Remove the field, or write it as the file's API version requires. Check the file with kubeadm config validate."}}},
 		refusal(said.Line{IDs: []string{"kubeadm-config-invalid"}, Without: []string{"strict decoding error"}, Subject: "kubeadm configuration", Severity: report.High,
 			Says: "kubeadm cannot read the configuration it was given, or finds in the cluster",
 			Fix: []report.Step{
-				{Text: "Bring a file into the form this kubeadm reads, with a kubeadm that still reads the old one.", Command: "kubeadm config migrate --old-config old.yaml --new-config new.yaml"},
-				{Text: "What comes from the cluster, correct there: the ConfigMaps kubeadm-config and kubelet-config need apiVersion and kind, and no field of another version.", Command: "kubectl -n kube-system get configmap kubeadm-config kubelet-config -o yaml"},
+				{Text: "Convert the file with kubeadm config migrate. Use a kubeadm that still reads the old version."},
+				look.Kubeadm("Check the kubeadm-config and kubelet-config ConfigMaps. Each needs apiVersion and kind, and no field of another version.", "kubectl -n kube-system get configmap kubeadm-config kubelet-config -o yaml"),
 			}}),
 		refusal(said.Line{IDs: []string{"kubeadm-config-missing"}, Subject: "kubeadm-config", Severity: report.High,
 			Says: "kubeadm cannot upgrade or join: its own configuration is not in the cluster",
 			Fix: []report.Step{
-				{Text: "Make the ClusterConfiguration anew from what runs, compare it with the manifests, and upload it; then start the upgrade again.", Command: "vi full.yaml && kubeadm init phase upload-config kubeadm --config full.yaml"},
+				look.Kubeadm("Rebuild the ClusterConfiguration and compare it with the manifests. Upload it (kubeadm init phase upload-config), then start the upgrade again.", "coldplane kubeadm-config /"),
 			}}),
 	)),
 })
@@ -75,7 +76,7 @@ func configUsable(p *analyze.Pass) error {
 		p.Report(analyze.Finding{
 			Subject: "kubeadm feature gate " + g, Severity: report.High, Evidence: []analyze.Evidence{analyze.See(cfg.Ref("/featureGates/"+g), fmt.Sprintf("%s: %t", g, cfg.FeatureGates[g]))},
 			Message: fmt.Sprintf("kubeadm 1.%d does not know its feature gate %s", k.Version.Minor, g),
-			Fix:     steps(report.Step{Text: "Remove " + g + " from featureGates.", Command: "kubectl -n kube-system edit configmap kubeadm-config"}),
+			Fix:     steps(report.Step{Text: fmt.Sprintf("Remove %s from featureGates in kubeadm-config.", g)}),
 		})
 	}
 	for _, f := range unknownFields(cfg, api) {
@@ -120,7 +121,7 @@ func configVersion(p *analyze.Pass, cfg *kubeadm.Config) {
 			Subject: "kubernetesVersion", Severity: report.Medium,
 			Evidence: []analyze.Evidence{analyze.See(cfg.Ref("/kubernetesVersion"), "kubernetesVersion: "+cfg.KubernetesVersion), analyze.Expect(a.Ref, a.Text)},
 			Message:  fmt.Sprintf("kubeadm-config says %s, the API server of %s runs %s: an upgrade was not finished or an image was set by hand", cfg.KubernetesVersion, n.Name, a.Version),
-			Fix:      steps(report.Step{Text: "Finish the upgrade of every control-plane node first (kubeadm upgrade apply, then kubeadm upgrade node).", Command: "kubectl get nodes -o wide"}),
+			Fix:      steps(look.Kubeadm("Finish the upgrade of every control-plane node first (kubeadm upgrade apply, then kubeadm upgrade node).", "kubectl get nodes -o wide")),
 		})
 		return
 	}
@@ -150,7 +151,7 @@ func podSubnet(p *analyze.Pass, cfg *kubeadm.Config) {
 		p.Report(analyze.Finding{
 			Subject: "podSubnet", Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text()), analyze.Expect(cfg.Ref("/networking"), "no podSubnet")},
 			Message: fmt.Sprintf("the controller manager runs with --cluster-cidr=%s, kubeadm-config has no networking.podSubnet: the upgrade writes the manifest without it and new nodes get no pod range", f.Value),
-			Fix:     steps(report.Step{Text: "Set networking.podSubnet to " + f.Value + ".", Command: "kubectl -n kube-system edit configmap kubeadm-config"}),
+			Fix:     steps(report.Step{Text: fmt.Sprintf("Set networking.podSubnet in kubeadm-config to %s.", f.Value)}),
 		})
 		return
 	}

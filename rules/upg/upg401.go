@@ -14,8 +14,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -29,9 +29,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "A member of an old patch hands its successor a state it cannot use: before 3.5.26 members removed long ago come back on 3.6 or voters " +
 			"turn into learners, before 3.6.11 the step to 3.7 is not safe. kubeadm takes etcd to its own default version and does not ask where it comes from; " +
 			"leaving a minor out is not possible at all.",
-		Fix: "Bring every member to a safe patch of its own series: set etcd.local.imageTag in kubeadm-config to it, run kubeadm upgrade apply with the " +
-			"Kubernetes version you already run, then kubeadm upgrade node on the other control-plane nodes, and see that all members are healthy. " +
-			"Take the tag out again before the upgrade to the next minor.",
+		Fix: "Update every member to a safe patch of its current minor version, one at a time. Check that all members are healthy. " +
+			"Then upgrade to the next minor version, and never skip one.",
 		Links: []string{
 			"https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/", "https://etcd.io/docs/v3.7/upgrades/upgrade_3_7/",
 			"https://etcd.io/blog/2025/upgrade_from_3.5_to_3.6_issue/",
@@ -43,6 +42,16 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:      etcdFloor,
 	Fallback: behind(rollbacks, said.In()),
 })
+
+// patchFirst brings the members to a safe patch of their own series before they go to the minor of to.
+func patchFirst(safe, to releases.Version) []report.Step {
+	return steps(
+		look.Etcdctl("Check that all members are healthy, and save a snapshot.", look.EndpointHealth),
+		report.Step{Text: fmt.Sprintf("Update every member to etcd %s or a later patch, one at a time. Only then upgrade to 3.%d.", safe, to.Minor)},
+		pinEtcd)
+}
+
+var pinEtcd = look.Kubeadm("Set that patch as etcd.local.imageTag in kubeadm-config, and run kubeadm upgrade with the current Kubernetes version. Remove imageTag before the next upgrade.", "")
 
 func etcdFloor(p *analyze.Pass) error {
 	t, ok := target(p)
@@ -87,10 +96,10 @@ func etcdFloor(p *analyze.Pass) error {
 		}
 		switch {
 		case v.Less(floor):
-			p.Report(analyze.Finding{Node: n, Subject: "etcd", Severity: report.High, Evidence: ev, Fix: recipe.EtcdPatch(advised, to),
+			p.Report(analyze.Finding{Node: n, Subject: "etcd", Severity: report.High, Evidence: ev, Fix: patchFirst(advised, to),
 				Message: fmt.Sprintf("etcd %s is below %s, the oldest version from which a member may go to 3.%d (%s)%s%s", v.Version, floor, to.Minor, toText, advice(floor, advised), comparison(p, n))})
 		case v.Less(advised):
-			p.Report(analyze.Finding{Node: n, Subject: "etcd", Severity: report.Low, Evidence: ev, Fix: recipe.EtcdPatch(advised, to),
+			p.Report(analyze.Finding{Node: n, Subject: "etcd", Severity: report.Low, Evidence: ev, Fix: patchFirst(advised, to),
 				Message: fmt.Sprintf("etcd %s may go to 3.%d, but the documentation asks for %s or newer first", v.Version, to.Minor, advised)})
 		}
 	}

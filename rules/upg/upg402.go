@@ -30,8 +30,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "Up to 3.5 etcd takes its members from the v2 store, kept in the .snap files and the log; from 3.6 on from the database. Promotions done by 3.5.1 to 3.5.19 and removals of " +
 			"older versions never reached the database: after the upgrade to 3.6 a voter turns into a learner, or members removed long ago come back as voters, and the next member refuses to start or the quorum is lost. " +
 			"A snapshot of such a database hands the fault on to newer members.",
-		Fix: "Do not go to etcd 3.6 yet, and do not promote or remove anything by hand. Update every member to 3.5.26 or later (3.5.32 is what the upgrade guide asks for), which writes the v2 store's members into the database at start; " +
-			"restart all members one by one, and compare again.",
+		Fix: "Do not upgrade to etcd 3.6 yet, and do not promote or remove members manually. Update every member to 3.5.26 or later, which repairs the member list at startup. " +
+			"The upgrade guide asks for 3.5.32. Then analyze again.",
 		Links: []string{"https://etcd.io/blog/2025/zombie_members_upgrade/", "https://etcd.io/blog/2025/upgrade_from_3.5_to_3.6_issue/",
 			"https://github.com/etcd-io/etcd/issues/19557", "https://github.com/etcd-io/etcd/issues/20967"},
 		Since: "v0.1",
@@ -310,10 +310,12 @@ func reportDifference(p *analyze.Pass, d *difference) {
 	p.Report(analyze.Finding{
 		Subject: "etcd member " + quorum.ID(d.id), Severity: sev,
 		Message: who + ": " + d.what + where, Evidence: d.evidence,
+		Args: report.Args{MemberID: quorum.ID(d.id)},
 		Fix: []report.Step{
-			{Text: "Do not update any member to etcd 3.6, and do not use member promote or member remove for this: neither repairs the database of 3.5."},
-			{Text: "Set etcd.local.imageTag in kubeadm-config to 3.5.26 or later (3.5.32 or later is what the upgrade guide asks for) and apply it with the present Kubernetes version, one node after the other."},
-			{Text: "When all members run it, collect again and see that this finding is gone; only then go on to 3.6."},
+			{Text: "Do not upgrade any member to etcd 3.6 yet. Do not use member promote or member remove, because neither repairs a 3.5 database."},
+			{Text: "Update every member to etcd 3.5.26 or later, one at a time. The upgrade guide asks for 3.5.32 or later."},
+			pinEtcd,
+			{Text: "Collect and analyze again. Upgrade to 3.6 only when this finding is gone."},
 		},
 	})
 }

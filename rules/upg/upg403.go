@@ -2,6 +2,7 @@ package upg
 
 import (
 	"fmt"
+	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcdwal"
@@ -10,8 +11,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -24,7 +25,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "etcd of the target rejects a flag, or data of the v2 API is left",
 		Why: "etcd ends at once when it is given a flag it does not know: 3.6 has no v2 API and no proxy, 3.7 none of the experimental- flags. kubeadm passes extraArgs on as they are. " +
 			"Data written through the v2 API is not carried over: etcd 3.6 does not start on it.",
-		Fix: "Replace each flag by its name without experimental- in etcd.local.extraArgs, or remove it, before the upgrade. Move data of the v2 API elsewhere, then check with etcdutl check v2store of 3.5.",
+		Fix: "Rename each experimental- flag of etcd, or remove it, as part of the upgrade. Move data of the v2 API elsewhere first. Check the result with etcdutl check v2store of 3.5.",
 		Links: []string{
 			"https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/", "https://etcd.io/docs/v3.7/upgrades/upgrade_3_7/",
 		},
@@ -109,16 +110,24 @@ func etcdFlag(p *analyze.Pass, n *bundle.Node, t running.Token, to releases.Vers
 	if !refused {
 		return
 	}
-	fix := "Remove " + t.Name
-	if bare := t.Name[min(len("experimental-"), len(t.Name)):]; len(bare) > 0 && t.Name == "experimental-"+bare {
+	fix := fmt.Sprintf("Remove etcd's --%s before the upgrade.", t.Name)
+	var change report.Change
+	if dispensable(t) {
+		change = report.Change{Op: report.RemoveFlag, Path: t.Ref.Origin, Flag: t.Name}
+	}
+	if bare, ok := strings.CutPrefix(t.Name, "experimental-"); ok {
 		if have, _ := releases.Flag(staticpod.Etcd, bare, to.Minor); have == releases.Present {
-			fix = "Write " + bare + " instead of " + t.Name
+			fix = fmt.Sprintf("Rename etcd's --%s to --%s. If the running etcd does not know the new name, do this together with the upgrade.", t.Name, bare)
+			change = report.Change{Op: report.RenameFlag, Path: t.Ref.Origin, Flag: t.Name, Value: bare}
 		}
 	}
-	p.Report(analyze.Finding{Node: n, Subject: t.Label() + " in " + t.Source, Severity: report.High,
+	if n == nil { // the flag is not in a file of a node
+		change = report.Change{}
+	}
+	p.Report(analyze.Finding{Node: n, Subject: t.Label() + " in " + t.Source, Severity: report.High, Args: report.Args{Change: change},
 		Message:  fmt.Sprintf("%s (%s) %s, and the target brings etcd %s: it does not start%s", t.Label(), t.Source, r.Why, toText, more),
 		Evidence: []analyze.Evidence{analyze.See(t.Ref, t.Text)},
-		Fix:      steps(report.Step{Text: fix + " in etcd.local.extraArgs, in the same session as the upgrade when the running etcd does not know the new name.", Command: "kubectl -n kube-system edit configmap kubeadm-config"})})
+		Fix:      steps(report.Step{Text: fix}, look.Kubeadm("Make the change in etcd.local.extraArgs of kubeadm-config.", ""))})
 }
 
 // v2Data finds keys somebody wrote through the v2 API.
@@ -139,6 +148,5 @@ func v2Data(p *analyze.Pass, n *bundle.Node, to releases.Version) {
 		Message:  fmt.Sprintf("%d keys were written through etcd's v2 API; etcd 3.%d has no v2 API and does not start on them", snap.Store.UserKeys, to.Minor),
 		Evidence: []analyze.Evidence{analyze.See(snap.File.Ref(), fmt.Sprintf("%d keys besides the members", snap.Store.UserKeys))},
 		Fix: steps(report.Step{Text: "Save the keys elsewhere and delete them through the v2 API, while etcd 3.5 runs."},
-			report.Step{Text: "See that none is left, with etcdutl of 3.5.18 or later (3.7 has no such check) and a copy: it wants a directory that no etcd uses.",
-				Command: "cp -a " + recipe.Quote(d.Dir.Path) + " /root/etcd-check && etcdutl check v2store --data-dir /root/etcd-check"})})
+			report.Step{Text: fmt.Sprintf("Run etcdutl check v2store on a copy of %s to confirm that none is left. Use an etcdutl from 3.5.18 to 3.6.", d.Dir.Path)})})
 }

@@ -17,6 +17,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -32,8 +33,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "While a downgrade of etcd is enabled the cluster is held at the lower version and a normal upgrade does not go on. A tag pinned in " +
 			"kubeadm-config is installed whatever Kubernetes version is chosen: etcd or CoreDNS stays behind, and from 1.36 on kubeadm gives etcd flags " +
 			"that versions before 3.6 do not know, so that it does not start.",
-		Fix: "Finish or cancel the change of etcd first (etcdctl downgrade cancel). Take imageTag out of kubeadm-config, or set it to a version the target is made for, " +
-			"before kubeadm upgrade apply.",
+		Fix:   "Finish or cancel etcd's version change first (etcdctl downgrade cancel). If the etcd image is pinned (imageTag), remove the pin or set a version that the target supports.",
 		Links: []string{"https://etcd.io/docs/v3.6/downgrades/"},
 		Since: "v0.1",
 	},
@@ -46,15 +46,15 @@ var _ = Rules.Add(&analyze.Rule{
 		fault(component.Etcd, said.Line{IDs: []string{"invalid-downgrade"}, Subject: "etcd version", Severity: report.High,
 			Says: "etcd does not start: the data was written by a newer minor version",
 			Fix: []report.Step{
-				{Text: "Put back the version that wrote the data; never go back by deleting data.", Command: "grep image: /etc/kubernetes/manifests/etcd.yaml"},
-				{Text: "Then find what set the older one: an imageTag in kubeadm-config, an old manifest, a node that was left out of the upgrade."},
+				{Text: "Run the etcd version that wrote the data again. Never delete data to go back to an older version."},
+				{Text: "Find out what selected the older version: a pinned imageTag, an old manifest, or a node that the upgrade skipped."},
 			}}),
 		fault(component.Etcd, said.Line{IDs: []string{"unmarshal-failed"}, Subject: "etcd version", Severity: report.High,
 			Says: "etcd cannot decode what its data directory holds, as after an upgrade that left out a minor version",
 			Fix: []report.Step{
-				{Text: "Delete nothing, and copy the data directory to another machine."},
-				{Text: "Compare the version that starts with the cluster version in the same log. More than one minor apart: put the earlier image back, and go through each minor between."},
-				{Text: "Otherwise the data is damaged: with quorum elsewhere replace this member, without it restore a snapshot."},
+				{Text: "Copy the data directory to another machine. Do not delete anything."},
+				{Text: "Compare the starting version with the cluster version in the same log. If they are more than one minor version apart, go back to the earlier image. Then upgrade one minor version at a time."},
+				{Text: "Otherwise treat the data as damaged. Replace this member if the others have quorum, or restore a snapshot if they do not."},
 			}}),
 	),
 })
@@ -68,12 +68,12 @@ func betweenVersions(p *analyze.Pass, n *bundle.Node, d *etcddb.DB) {
 		return
 	}
 	at := analyze.See(d.AtKey("cluster/clusterVersion", 0), "clusterVersion: "+d.Store.Meta.ClusterVersion)
-	say := func(subject, msg, step, command string, ev ...analyze.Evidence) {
-		p.Report(analyze.Finding{Node: n, Subject: subject, Kind: report.Fault, Severity: report.High, Message: msg, Evidence: ev, Fix: steps(report.Step{Text: step, Command: command})})
+	say := func(subject, msg, step string, ev ...analyze.Evidence) {
+		p.Report(analyze.Finding{Node: n, Subject: subject, Kind: report.Fault, Severity: report.High, Message: msg, Evidence: ev, Fix: steps(look.Etcdctl(step, look.EndpointStatus))})
 	}
 	if s, ok := releases.Parse(d.Store.Meta.StorageVersion); ok && s.Minor != cluster.Minor {
 		say("etcd storage version", fmt.Sprintf("the cluster is at etcd 3.%d and the data at 3.%d: the step between them did not end", cluster.Minor, s.Minor),
-			"See that every member is healthy; etcd tries again every few seconds and logs why it cannot.", "etcdctl endpoint status --cluster -w table",
+			"Check that every member is healthy. The log of etcd says why the change does not finish.",
 			analyze.See(d.AtKey("meta/storageVersion", 0), "storageVersion: "+d.Store.Meta.StorageVersion), analyze.Expect(at.Ref, at.Excerpt))
 	}
 	if d.Saved() {
@@ -84,16 +84,16 @@ func betweenVersions(p *analyze.Pass, n *bundle.Node, d *etcddb.DB) {
 			then, still := "it does not start", ""
 			if v.Minor < 6 && cluster.Minor > 6 { // 3.7 cannot read requests of the v2 API
 				then += ", or writes entries on which the newer members stop"
-				still = " Members that still end with \"unmarshal should never fail\" have such an entry in their log and will not start again: save every data directory, then restore a copy of member/snap/db on all nodes (--skip-hash-check)."
+				still = " " + "If members still exit with \"unmarshal should never fail\", back up every data directory and restore a copy of member/snap/db on all nodes (--skip-hash-check)."
 			}
 			say("etcd version", fmt.Sprintf("etcd %s is older than the cluster, which is at 3.%d: %s", v.Version, cluster.Minor, then),
-				fmt.Sprintf("Put an image of etcd 3.%d back into the manifest. To go back a minor, enable the downgrade first, on the newer version.", cluster.Minor)+still, fmt.Sprintf("etcdctl downgrade validate 3.%d.0", v.Minor),
+				fmt.Sprintf("Run etcd 3.%d on this node again.", cluster.Minor)+" "+"To downgrade, first enable the downgrade on the newer version."+still,
 				analyze.See(v.Ref, "etcd "+v.Text), analyze.Expect(at.Ref, at.Excerpt))
 		}
 	}
 	if start, lowest, ok := newestStart(p, len(d.Store.Members)); ok && lowest.Minor > cluster.Minor && writtenAfter(p, start.Time.Add(time.Duration(p.Param("settle"))*time.Second)) {
 		say("etcd cluster version", fmt.Sprintf("every member runs etcd 3.%d or newer, and the cluster stays at 3.%d: one of them does not tell the others its version", lowest.Minor, cluster.Minor),
-			"See which member does not answer, and repair or remove it.", "etcdctl endpoint status --cluster -w table", at, analyze.Expect(start.Ref(), start.Excerpt()))
+			"Find the member that does not respond, and repair or remove it.", at, analyze.Expect(start.Ref(), start.Excerpt()))
 	}
 }
 
@@ -149,7 +149,7 @@ func halfway(p *analyze.Pass) error {
 				p.Report(analyze.Finding{
 					Node: n, Subject: "etcd downgrade", Severity: report.High, Evidence: []analyze.Evidence{analyze.See(d.AtKey("cluster/downgrade", 0), "downgrade to "+g.TargetVersion)},
 					Message: fmt.Sprintf("a downgrade of etcd to %s is enabled and not finished; the cluster version is %s", g.TargetVersion, d.Store.Meta.ClusterVersion),
-					Fix:     steps(report.Step{Text: "Finish the downgrade member by member, or cancel it.", Command: "etcdctl downgrade cancel"}),
+					Fix:     steps(report.Step{Text: "Finish the downgrade one member at a time, or cancel it (etcdctl downgrade cancel)."}),
 				})
 			} else {
 				betweenVersions(p, n, d)

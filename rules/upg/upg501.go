@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/report"
 )
 
@@ -23,7 +24,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "kubeadm refuses or breaks off an upgrade or a join",
 		Why: "kubeadm upgrade stops when a control-plane node is not Ready, when an etcd member does not answer, or when its test Job does not finish. " +
 			"Up to 1.36 it wants every member to answer, from 1.37 on a majority. That it stops is right: what it finds makes the upgrade an outage.",
-		Fix: "Repair what is named and ask again. Do not pass --ignore-preflight-errors: the checks are about this very step. A missing manifest is STA102, a webhook that refuses the Job ADM101.",
+		Fix: "Fix what the message names, then analyze again. Do not pass --ignore-preflight-errors. For a missing manifest, see STA102. For a webhook that rejects the Job, see ADM101.",
 		Links: []string{
 			"https://github.com/kubernetes/kubernetes/blob/master/cmd/kubeadm/app/phases/upgrade/health.go",
 		},
@@ -117,6 +118,6 @@ func nodesReady(p *analyze.Pass, nodes running.Objects) {
 	if !takes && len(nodes) > 0 {
 		p.Report(analyze.Finding{Subject: "test job", Severity: report.High, Message: "no node is Ready and takes pods: kubeadm's test Job cannot run",
 			Evidence: []analyze.Evidence{analyze.See(nodes[0].Ref, fmt.Sprintf("Ready=%s, unschedulable=%t", nodes[0].Ready, nodes[0].Unschedulable))},
-			Fix:      steps(report.Step{Text: "Let a node take pods again.", Command: "kubectl uncordon NODE"})})
+			Fix:      steps(look.Anywhere("Make at least one node Ready and uncordon it.", "kubectl get nodes"))})
 	}
 }

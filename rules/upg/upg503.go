@@ -23,8 +23,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The machine does not meet what the target needs",
 		Why: "From 1.35 on the kubelet does not start on a host with cgroup v1 unless failCgroupV1 is false. With swap on it does not start unless " +
 			"failSwapOn is false. A kubelet that does not start takes the whole control plane of the node with it.",
-		Fix: "Boot the host with cgroup v2 (systemd.unified_cgroup_hierarchy=1, or a newer distribution) before the upgrade; failCgroupV1: false in the " +
-			"KubeletConfiguration only puts it off. Switch swap off, or set failSwapOn: false on purpose.",
+		Fix: "Boot the host with cgroup v2 before the upgrade (systemd.unified_cgroup_hierarchy=1, or a newer operating system). " +
+			"Setting failCgroupV1: false for the kubelet only postpones this. Turn swap off, or set failSwapOn: false on purpose.",
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/cgroups/"},
 		Since: "v0.1",
 	},
@@ -34,11 +34,11 @@ var _ = Rules.Add(&analyze.Rule{
 	Fallback: behind([]string{"preflight-system"}, said.In(
 		fault(component.Kubelet, said.Line{IDs: []string{"cgroup-v1-refused"}, Subject: "cgroup version", Severity: report.Critical,
 			Says: "the kubelet does not start on this host", Fix: []report.Step{
-				{Text: "To have the node back at once, allow cgroup v1 in the kubelet's configuration: failCgroupV1: false. Later releases take that away.", Command: "vi /var/lib/kubelet/config.yaml && systemctl restart kubelet"},
+				{Text: "To bring the node back now, set failCgroupV1: false in the kubelet's configuration and restart the kubelet. A later release removes this option."},
 				{Text: "Then boot the host with cgroup v2 (systemd.unified_cgroup_hierarchy=1, or a newer distribution), one node at a time."}}}),
 		refusal(said.Line{IDs: []string{"preflight-system"}, Subject: "machine", Severity: report.Critical,
 			Says: "kubeadm refuses this machine",
-			Fix:  []report.Step{{Text: "Read which of its checks failed (kernel, its options, cgroups, version of the runtime) and upgrade that first. Pass over SystemVerification only where the check is wrong about a vendor's kernel."}}}),
+			Fix:  []report.Step{{Text: "Upgrade what the failed check names: the kernel, its options, cgroups or the runtime. Skip SystemVerification only if it is wrong about a vendor's kernel."}}}),
 	)),
 })
 
