@@ -57,8 +57,6 @@
 "etcd runs on, and nothing here tells what is on that device": "etcd는 계속 실행 중이며, 그 장치에 무엇이 있는지 알려 주는 것이 여기 없습니다"
 "somebody shows the API server a certificate that ended long ago, as in a forgotten copy of a kubeconfig": "누군가 API 서버에 오래전에 만료된 인증서를 보여 줍니다(잊힌 kubeconfig 사본 등)"
 "the API server refuses the certificate of a webhook and goes on without it: %s": "API 서버가 웹훅의 인증서를 거부하고 웹훅 없이 진행합니다: %s"
-"See which disk or network mount these programs wait for. The control plane suffers only if it needs the same one.": "이 프로그램들이 어느 디스크나 네트워크 마운트를 기다리는지 확인하십시오. 컨트롤 플레인은 같은 것을 쓸 때만 영향을 받습니다."
-"See what is on the device. If it carries etcd's data, copy the data directory to another disk before anything else.": "그 장치에 무엇이 있는지 확인하십시오. etcd의 데이터가 있으면 무엇보다 먼저 데이터 디렉터리를 다른 디스크로 복사하십시오."
 "Find who still uses it: backups, monitoring and CI have copies of admin.conf. The API server's audit log names the address; nothing of the control plane waits for it.": "누가 아직 쓰는지 찾으십시오. 백업, 모니터링, CI에 admin.conf 사본이 있습니다. API 서버의 감사 로그에 주소가 나옵니다. 컨트롤 플레인은 이것을 기다리지 않습니다."
 "If the error says that the certificate has expired, renew the one the webhook's server shows (cert-manager's Certificate, the chart's certificate job) and restart that server; if nobody signed it that the API server knows, write its CA into the caBundle of the configuration.": "오류에 인증서가 만료되었다고 나오면 웹훅 서버가 보여 주는 인증서를 갱신하고(cert-manager의 Certificate, 차트의 인증서 작업) 그 서버를 다시 시작하십시오. API 서버가 아는 CA가 서명하지 않았으면 그 CA를 설정의 caBundle에 적으십시오."
 "the next one accepts its flags, so this is corrected": "그다음 것은 플래그를 받아들이므로 이미 고쳐졌습니다"

@@ -1,7 +1,6 @@
 # Members and addresses from logs, v2 data, and steps for other distributions.
 "%s cannot join etcd because the old member %s still has its peer URL %s": "%s이(가) etcd에 합류할 수 없습니다. 이전 멤버 %s이(가) 아직 같은 피어 URL %s을(를) 갖고 있습니다"
 "On a healthy server, find the ID of %s. Check that no other machine uses its address.": "정상 서버에서 %s의 ID를 찾으세요. 다른 머신이 그 주소를 쓰지 않는지 확인하세요."
-"Remove the old member. The new server retries the join by itself.": "이전 멤버를 제거하세요. 새 서버는 합류를 자동으로 다시 시도합니다."
 "this server cannot reach etcd at %s (%s)": "이 서버는 %s의 etcd에 연결할 수 없습니다(%s)"
 "%s is reachable, so a firewall blocks the etcd port": "%s에는 연결되므로 방화벽이 etcd 포트를 막고 있습니다"
 "Check that %s is up. Allow TCP ports 2379 and 2380 between all servers, in host firewalls and security groups.": "%s이(가) 켜져 있는지 확인하세요. 호스트 방화벽과 보안 그룹에서 모든 서버 사이의 TCP 2379, 2380 포트를 허용하세요."
@@ -12,7 +11,6 @@
 "To restore access now, add the VIP on one node whose API server runs. Remove it there if another node gets the lease.": "바로 접속을 복구하려면 API 서버가 실행 중인 노드 하나에 VIP를 추가하세요. 다른 노드가 lease를 얻으면 그 노드에서 제거하세요."
 "etcd listens for peers on %s, but the member list has %s for it": "etcd는 %s에서 피어 연결을 받는데 멤버 목록에는 %s(으)로 되어 있습니다"
 "If the address was changed by mistake, change it back.": "주소를 실수로 바꿨다면 되돌리세요."
-"Otherwise update the member from a healthy one. Its peer certificate must include the new address.": "그렇지 않으면 정상 멤버에서 이 멤버를 갱신하세요. 피어 인증서에 새 주소가 들어 있어야 합니다."
 "etcd cannot replay v2 API requests that are in its WAL after the last snapshot: %s": "etcd가 마지막 스냅샷 이후 WAL에 남은 v2 API 요청을 재생하지 못합니다: %s"
 "Copy the data directory to another machine. Do not delete WAL files. The data is not damaged.": "데이터 디렉터리를 다른 머신에 복사하세요. WAL 파일을 지우지 마세요. 데이터는 손상되지 않았습니다."
 "Start etcd with the previous 3.5 version, and stop all clients of the v2 API.": "이전 3.5 버전으로 etcd를 시작하고 v2 API 클라이언트를 모두 중지하세요."
