@@ -13,7 +13,6 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -24,8 +23,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A webhook that refuses when it cannot be asked has nobody behind it",
 		Why: "With failurePolicy Fail every request the webhook matches is refused while its backend does not answer. If it matches pods, the backend's " +
 			"own pods are refused too and it never comes back by itself; if it matches leases or nodes, controllers lose their leadership and nodes their heartbeat.",
-		Fix: "Save the configuration, set failurePolicy to Ignore or delete it (webhook configurations are not subject to webhooks), let the backend's pods " +
-			"start, then put it back with a namespaceSelector that leaves out kube-system and the backend's own namespace, a timeout of at most 5 s, and two replicas.",
+		Fix: "Save the webhook configuration, then set failurePolicy: Ignore or delete it. Webhooks cannot block that change. When the backend is ready, restore " +
+			"the configuration with a namespaceSelector that excludes kube-system and the backend's namespace.",
 		Links: []string{
 			"https://kubernetes.io/docs/concepts/cluster-administration/admission-webhooks-good-practices/",
 			"https://github.com/open-policy-agent/gatekeeper/issues/725", "https://github.com/cozystack/cozystack/issues/3125",
@@ -82,7 +81,7 @@ func deadWebhook(p *analyze.Pass) error {
 		if n := len(said); n > 0 {
 			msg += "; " + counted(n, "refused call is", "refused calls are") + " in the API server's log"
 		}
-		p.Report(analyze.Finding{Subject: "webhook " + h.label(), Severity: sev, Confidence: conf, Message: msg, Evidence: ev, Fix: webhookSteps(h)})
+		p.Report(analyze.Finding{Subject: "webhook " + h.label(), Severity: sev, Confidence: conf, Message: msg, Evidence: ev, Fix: webhookSteps(h), Args: report.Args{Resource: h.resource()}})
 	}
 	for _, name := range keys(denied) {
 		known[name] = known[name] || deletedSince(set, denied[name])
@@ -170,9 +169,8 @@ func fromLogs(p *analyze.Pass, denied map[string][]logs.At, known map[string]boo
 
 func webhookSteps(h *hook) []report.Step {
 	return []report.Step{
-		{Text: "Save the configuration.", Command: fmt.Sprintf("kubectl get %s %s -o yaml > %s", h.kind, recipe.Object(h.config), recipe.Object(h.config)+".yaml")},
-		{Text: "Let requests through while the backend is down; the configuration itself is not subject to webhooks.", Command: fmt.Sprintf("kubectl delete %s %s", h.kind, recipe.Object(h.config))},
-		{Text: "Start the backend's pods and wait until its service has a ready endpoint."},
-		{Text: "Put the configuration back, with a namespaceSelector that leaves out kube-system and the backend's namespace, timeoutSeconds at most 5, and run two replicas.", Command: "kubectl apply -f " + recipe.Object(h.config) + ".yaml"},
+		h.show("Save the webhook configuration. Then set failurePolicy: Ignore or delete it, so that requests succeed while the backend is down."),
+		{Text: "Start the backend's pods, and wait until its Service has a ready endpoint."},
+		{Text: "Restore the configuration with a namespaceSelector that excludes kube-system and the backend's namespace."},
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -22,8 +21,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A webhook can lock the cluster, although it answers now",
 		Why: "An upgrade drains nodes and restarts everything once. A fail-closed webhook that is asked about the pods of kube-system, or about its own pods, " +
 			"refuses exactly those requests that would bring it and the cluster back. An objectSelector on the backend's labels is not enough: the binding of a pod to a node carries no labels of the pod.",
-		Fix: "Leave out kube-system and the backend's own namespace with a namespaceSelector on kubernetes.io/metadata.name (NotIn), run at least two replicas " +
-			"of the backend on different nodes with a PodDisruptionBudget, and keep timeoutSeconds at 5 or less.",
+		Fix: "Exclude kube-system and the backend's namespace with a namespaceSelector (kubernetes.io/metadata.name, NotIn). Run at least two replicas of the " +
+			"backend on different nodes, with a PodDisruptionBudget. Keep timeoutSeconds at 5 or less.",
 		Links: []string{
 			"https://kubernetes.io/docs/concepts/cluster-administration/admission-webhooks-good-practices/",
 			"https://github.com/open-policy-agent/gatekeeper/issues/3829", "https://github.com/topolvm/topolvm/issues/57",
@@ -114,9 +113,7 @@ func (h *hook) conditionNames(names ...string) bool {
 func unlockSteps(h *hook, namespaces []string) []report.Step {
 	var out []report.Step
 	if len(namespaces) > 0 {
-		out = append(out, report.Step{Text: fmt.Sprintf("Leave out %s: namespaceSelector.matchExpressions with key kubernetes.io/metadata.name, operator NotIn. Where an operator or a chart writes the configuration, change it there.", strings.Join(namespaces, " and ")),
-			Command: fmt.Sprintf("kubectl edit %s %s", h.kind, recipe.Object(h.config))})
+		out = append(out, h.show(fmt.Sprintf("Exclude %s with a namespaceSelector (kubernetes.io/metadata.name, NotIn). If an operator or a chart manages the configuration, change it there.", strings.Join(namespaces, ", "))))
 	}
-	return append(out, report.Step{Text: "Run two replicas of the backend or more, on different nodes, with a PodDisruptionBudget."},
-		report.Step{Text: "Keep a copy of the configuration at hand, so that it can be deleted and put back during the upgrade.", Command: fmt.Sprintf("kubectl get %s %s -o yaml > %s", h.kind, recipe.Object(h.config), recipe.Object(h.config)+".yaml")})
+	return append(out, report.Step{Text: "Run at least two replicas of the backend on different nodes, with a PodDisruptionBudget."})
 }

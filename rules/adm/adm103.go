@@ -25,7 +25,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A webhook is asked about the objects leaders are elected with",
 		Why: "The controller manager and the scheduler renew a Lease in kube-system every 2 s and give up leadership after 10 s; a client waits 5 s for one renewal. " +
 			"A webhook that takes that long to fail makes them lose it, whatever its failurePolicy: Ignore is only reached after the timeout.",
-		Fix: "Leave coordination.k8s.io out of the webhook's rules, or kube-system out with a namespaceSelector, and set timeoutSeconds to 3 or less.",
+		Fix: "Exclude coordination.k8s.io from the webhook's rules, or exclude kube-system with a namespaceSelector. Set timeoutSeconds to 3 or less.",
 		Links: []string{
 			"https://github.com/kubernetes/kubernetes/issues/90217", "https://github.com/open-policy-agent/gatekeeper/issues/3829",
 		},

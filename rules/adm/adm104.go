@@ -11,6 +11,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -24,7 +25,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A webhook or aggregated API cannot be called as it is written down",
 		Why: "The API server verifies the certificate of a webhook or an aggregated API with the caBundle of its configuration, and dials the port named there. " +
 			"With an expired or unreadable bundle, one that did not sign the certificate in the service's TLS Secret, or a port the service does not have, every call fails although the pods are well. So it does when the API server asks a proxy for them.",
-		Fix: "Let whoever made the certificate write the bundle again (cert-manager's cainjector, the chart's certificate job), or copy the present CA into it. Correct the port.",
+		Fix: "Update the caBundle with the CA that signed the backend's certificate. If cert-manager or a chart's job manages it, let that tool write it. Correct " +
+			"the port if the Service does not have it.",
 		Links: []string{
 			"https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/",
 		},
@@ -42,23 +44,25 @@ var _ = Rules.Add(&analyze.Rule{
 			Says: "the API server refuses the certificate of a webhook"},
 		said.Line{IDs: []string{"conversion-webhook-failed"}, Subject: "a conversion webhook", Severity: report.High,
 			Says: "custom resources cannot be read in every version, and nothing that lists all types works (garbage collection, deletion of namespaces)",
-			Fix:  []report.Step{{Text: "Bring back the Service the error names, or take the conversion out of the CustomResourceDefinition when all versions have the same schema.", Command: "kubectl get crd -o custom-columns=NAME:.metadata.name,STRATEGY:.spec.conversion.strategy,SERVICE:.spec.conversion.webhook.clientConfig.service.name"}}},
+			Fix: []report.Step{look.Anywhere("Restore the Service that the error names. If all versions have the same schema, you can remove the conversion from the CustomResourceDefinition instead.",
+				"kubectl get crd -o custom-columns=NAME:.metadata.name,STRATEGY:.spec.conversion.strategy,SERVICE:.spec.conversion.webhook.clientConfig.service.name")}},
 		said.Line{IDs: []string{"gc-sync-timeout"}, Past: 15 * time.Minute, Lasting: 2 * time.Minute, Subject: "garbage collector", Severity: report.High,
 			Says: "the garbage collector does not start: it cannot list every type, as when a conversion webhook is gone, so that what belongs to deleted objects stays",
-			Fix: []report.Step{{Text: "Find the type that cannot be listed, and repair its conversion webhook or its APIService.",
-				Command: "kubectl api-resources --verbs=list -o name | while read r; do kubectl get $r -A --chunk-size=1 >/dev/null || echo $r; done"}}},
+			Fix: []report.Step{look.Anywhere("Find the resource that cannot be listed, and fix its conversion webhook or APIService.",
+				"kubectl api-resources --verbs=list -o name | while read r; do kubectl get $r -A --chunk-size=1 >/dev/null || echo $r; done")}},
 		said.Line{IDs: []string{"webhook-failing-open"}, Without: append([]string{"x509"}, timedOut...), Past: 10 * time.Minute, Subject: "a webhook", Severity: report.Medium, Kind: report.Risk,
-			Says: "a webhook with failurePolicy: Ignore fails, so requests are admitted without it", Fix: []report.Step{
-				{Text: "Check the webhook's Service and pods.", Command: "kubectl get mutatingwebhookconfigurations,validatingwebhookconfigurations; kubectl get endpointslices -A"}}},
+			Says: "a webhook with failurePolicy: Ignore fails, so requests are admitted without it", Fix: []report.Step{checkBackend}},
 		said.Line{IDs: []string{"webhook-failing-open"}, With: timedOut, Without: []string{"x509"}, Past: 10 * time.Minute, Subject: "a webhook", Severity: report.Medium,
 			Says: "a webhook does not answer; requests wait for it and go on without it", Fix: []report.Step{
-				{Text: "Each request it matches waits for its timeout, and several such webhooks use up the time of the request itself. See what is behind them.", Command: "kubectl get mutatingwebhookconfigurations,validatingwebhookconfigurations; kubectl get endpointslices -A"},
-				{Text: "Until the backend answers again, save and delete the configuration: webhook configurations are not subject to webhooks."}}},
+				checkBackend,
+				{Text: "Save the webhook configuration and delete it until the backend responds again. Every matching request waits for its timeout."}}},
 	)),
 })
 
+var checkBackend = look.Anywhere("Check the webhook's Service and pods.", "kubectl get mutatingwebhookconfigurations,validatingwebhookconfigurations; kubectl get endpointslices -A")
+
 // endedHook renews what no CA bundle can cure.
-var endedHook = []report.Step{{Text: "If the error says that the certificate has expired, renew the one the webhook's server shows (cert-manager's Certificate, the chart's certificate job) and restart that server; if nobody signed it that the API server knows, write its CA into the caBundle of the configuration."}}
+var endedHook = []report.Step{{Text: "Renew the webhook server's certificate and restart the server if the certificate has expired. If its issuer is unknown, put its CA into the caBundle."}}
 
 // settle is how long an injector may take to fill in a new bundle.
 const settle = 10 * time.Minute
@@ -66,6 +70,7 @@ const settle = 10 * time.Minute
 // A call is what the API server is told about calling something.
 type call struct {
 	subject, label string
+	resource       string // of a webhook's configuration, as kubectl names it
 	ref            bundle.Ref
 	service        *objects.ServiceRef // nil for a URL
 	ca             []byte
@@ -90,7 +95,7 @@ func wiring(p *analyze.Pass) error {
 		}
 		sure := report.Certain
 		say := func(text string, ev ...analyze.Evidence) {
-			p.Report(analyze.Finding{Subject: c.subject, Severity: sev, Kind: kind, Confidence: sure, Message: c.label + " " + text, Evidence: append([]analyze.Evidence{analyze.See(c.ref, c.label)}, ev...)})
+			p.Report(analyze.Finding{Subject: c.subject, Args: report.Args{Resource: c.resource}, Severity: sev, Kind: kind, Confidence: sure, Message: c.label + " " + text, Evidence: append([]analyze.Evidence{analyze.See(c.ref, c.label)}, ev...)})
 		}
 		young := dated && !c.created.IsZero() && now.Sub(c.created) < settle
 		switch why := badBundle(c, now, dated); {
@@ -172,7 +177,7 @@ func badBundle(c call, now time.Time, dated bool) string {
 func calls(s *objects.Set) []call {
 	var out []call
 	for _, h := range hooks(s) {
-		c := call{subject: "webhook " + h.label(), label: "webhook " + h.label(), ref: h.ref, ca: h.client.CABundle, grave: h.fail, created: h.created}
+		c := call{subject: "webhook " + h.label(), resource: h.resource(), label: "webhook " + h.label(), ref: h.ref, ca: h.client.CABundle, grave: h.fail, created: h.created}
 		if x := h.client.Service; x != nil {
 			c.service, c.needsCA = &objects.ServiceRef{Namespace: x.Namespace, Name: x.Name, Port: x.Port}, true
 		}

@@ -11,9 +11,10 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
+	"coldplane/internal/shell"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -25,7 +26,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "An aggregated API is not available",
 		Why: "The API server hands requests of that group on to a service that does not answer. Discovery is then incomplete, and whoever needs all of it waits: " +
 			"namespaces are not deleted, garbage is not collected, kubectl prints errors. A missing metrics API stops horizontal autoscaling.",
-		Fix: "Bring the backend back (its pods, its service, its certificate). If it is not wanted any more, delete the APIService: its objects live in the backend, not in etcd.",
+		Fix: "Restore the backend's pods, Service and certificate. If the API is no longer needed, delete the APIService.",
 		Links: []string{
 			"https://kubernetes.io/docs/concepts/extend-kubernetes/api-extension/apiserver-aggregation/",
 			"https://github.com/kubernetes/kubernetes/issues/60807",
@@ -143,8 +144,8 @@ func aggregated(p *analyze.Pass) error {
 			}
 		}
 		p.Report(analyze.Finding{Subject: "APIService " + v.Metadata.Name, Severity: sev, Message: msg, Evidence: ev, ObservedAt: c.LastTransitionTime, Fix: []report.Step{
-			{Text: "See why its backend does not answer.", Command: fmt.Sprintf("kubectl -n %s get pods,endpointslices && kubectl get apiservice %s -o yaml", recipe.Object(v.Spec.Service.Namespace), recipe.Object(v.Metadata.Name))},
-			{Text: "Only if nobody needs the API any more, delete its registration.", Command: "kubectl delete apiservice " + recipe.Object(v.Metadata.Name)},
+			look.Anywhere("Check why the backend does not respond.", fmt.Sprintf("kubectl -n %s get pods,endpointslices && kubectl get apiservice %s -o yaml", shell.Object(v.Spec.Service.Namespace), shell.Object(v.Metadata.Name))),
+			{Text: fmt.Sprintf("Delete the APIService %s only if the API is no longer needed.", v.Metadata.Name)},
 		}})
 	}
 	return nil

@@ -14,9 +14,10 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
+	"coldplane/internal/shell"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -28,8 +29,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A namespace or object does not get deleted",
 		Why: "Deletion waits for every finalizer to be taken off by its owner, and a namespace for everything in it. An aggregated API that does not answer, " +
 			"a controller that is gone, a database that refuses writes: each keeps it waiting for ever.",
-		Fix: "Look for the cause first: alarm and quorum of etcd, then the APIService the condition names, then the controller that owns the finalizer. Bring it back and deletion goes on by itself. " +
-			"Take finalizers off by hand last, object by object: what they guard (volumes, load balancers, records elsewhere) is then left behind. The finalize sub-resource of a namespace leaks everything in it.",
+		Fix: "Fix the cause first. Check etcd's alarms and quorum, the APIService that the condition names, and the controller that owns the finalizer. Remove " +
+			"finalizers only as a last resort, one object at a time, because their volumes and load balancers are left behind. Do not force-finalize the namespace.",
 		Links: []string{
 			"https://kubernetes.io/docs/concepts/overview/working-with-objects/finalizers/", "https://github.com/kubernetes/kubernetes/issues/60807",
 		},
@@ -141,8 +142,8 @@ func stuckNamespaces(p *analyze.Pass, set *objects.Set, now time.Time) {
 			msg += "; " + strings.Join(why, "; ")
 		}
 		p.Report(analyze.Finding{Subject: "namespace " + o.Value.Name, Severity: sev, Message: msg, Evidence: ev, ObservedAt: since, Fix: []report.Step{
-			{Text: "See what is left in it; an API that cannot be listed is the one to repair.", Command: fmt.Sprintf("kubectl api-resources --verbs=list --namespaced -o name | xargs -n1 kubectl get -n %s --ignore-not-found --show-kind", recipe.Object(o.Value.Name))},
-			{Text: "Bring back what the condition names (the aggregated API, the controller of the finalizer). Take finalizers off last, object by object."},
+			look.Anywhere("List what is left in the namespace. Fix any API that cannot be listed.", fmt.Sprintf("kubectl api-resources --verbs=list --namespaced -o name | xargs -n1 kubectl get -n %s --ignore-not-found --show-kind", shell.Object(o.Value.Name))),
+			{Text: "Restore the aggregated API or the controller that the condition names. Remove finalizers only as a last resort, one object at a time."},
 		}})
 	}
 }

@@ -27,9 +27,9 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "Stored objects are encrypted with a key that an API server does not have, or cannot reach",
 		Why: "Every encrypted value names the provider and the key it was written with. If an API server's configuration has no such key, it cannot read " +
 			"the object: gets and lists of the whole resource fail, pods that mount it do not start, and namespaces that hold it cannot be deleted. Where a KMS plugin holds the key, the same happens without the plugin's socket.",
-		Fix: "Put the missing key back as a key that is not the first, on every API server; restart them one by one; rewrite the objects so that they are " +
-			"encrypted with the first key; only then take the old key away. If the key is lost, the objects are lost: from 1.37 the API can delete them " +
-			"(ignoreStoreReadErrorWithClusterBreakingPotential), before that only etcd itself.",
+		Fix: "Add the missing key to the encryption configuration on every API server, after the first key. Restart the API servers one at a time. Rewrite the " +
+			"objects before you remove the old key. If the key is lost, the objects cannot be recovered. Delete them in etcd or, since 1.37, with " +
+			"ignoreStoreReadErrorWithClusterBreakingPotential.",
 		Links: []string{
 			"https://kubernetes.io/docs/tasks/administer-cluster/encrypt-data/#rotating-a-decryption-key",
 			"https://github.com/kubernetes/kubernetes/issues/53301",
@@ -49,8 +49,8 @@ var _ = Rules.Add(&analyze.Rule{
 
 func pluginFix() []report.Step {
 	return []report.Step{
-		{Text: "See whether the plugin runs on this node and its socket is there; the name of the socket is in the encryption configuration.", Command: "crictl ps -a | grep -i kms; grep -A5 'kms:' $(grep -o 'encryption-provider-config=.*' /etc/kubernetes/manifests/kube-apiserver.yaml | cut -d= -f2)"},
-		{Text: "If it runs: mount the socket's directory into the API server's pod, from the host path where the plugin makes it."},
+		{Text: "Check that the KMS plugin is running on this node, and that the socket in the encryption configuration exists."},
+		{Text: "Mount the socket's directory in the API server's pod if the plugin is running."},
 	}
 }
 
@@ -147,9 +147,8 @@ func plain(p *analyze.Pass, set *objects.Set) {
 
 func identityFix() []report.Step {
 	return []report.Step{
-		{Text: "Add \"identity: {}\" as the last provider of the resource, on every API server, and restart them one by one."},
-		{Text: "Rewrite the objects, so that they are encrypted; for Secrets:", Command: "kubectl get secrets -A -o json | kubectl replace -f -"},
-		{Text: "Take identity away again only when nothing unencrypted is left, if at all."},
+		{Text: "Add \"identity: {}\" as the last provider of the resource on every API server. Restart them one at a time."},
+		{Text: "Rewrite the objects so that they are encrypted. Do not remove identity while any are unencrypted."},
 	}
 }
 

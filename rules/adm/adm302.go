@@ -12,7 +12,6 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -24,7 +23,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "Encryption at rest differs between API servers or is only partly applied",
 		Why: "Each API server encrypts with the first provider of its own file. Where the order differs, one writes what another may not read after the next rotation. " +
 			"Objects written before encryption was switched on stay in clear until they are rewritten, whatever the configuration says.",
-		Fix: "Put the same file on every control-plane node, restart the API servers one by one, then rewrite all objects of the resources it names. KMS v1 is deprecated: move to v2.",
+		Fix: "Put the same encryption configuration on every control plane node, and restart the API servers one at a time. Then rewrite all objects of the " +
+			"resources that it lists. Migrate from KMS v1 to v2.",
 		Links: []string{
 			"https://kubernetes.io/docs/tasks/administer-cluster/encrypt-data/", "https://github.com/kubernetes/kubernetes/issues/112001",
 		},
@@ -190,7 +190,7 @@ func leftovers(p *analyze.Pass, c serverConfig, set *objects.Set) {
 			p.Report(analyze.Finding{Subject: "stored " + resource, Severity: report.Medium,
 				Message:  fmt.Sprintf("%d of %d %s are stored in clear, although they are to be encrypted with %s: they were written before", clear, clear+enc, resource, r.Providers[0].Kind),
 				Evidence: []analyze.Evidence{analyze.See(set.DB.Ref(), fmt.Sprintf("%s: %d in clear, %d encrypted", t.Type, clear, enc)), analyze.Expect(c.Ref, c.order())},
-				Fix:      []report.Step{{Text: "Rewrite them; each is stored anew with the first provider.", Command: fmt.Sprintf("kubectl get %s -A -o json | kubectl replace -f -", recipe.Object(resource))}}})
+				Fix:      []report.Step{{Text: fmt.Sprintf("Rewrite all %s with kubectl replace. Each is then stored with the first provider.", resource)}}})
 		case identity && enc > 0:
 			p.Report(analyze.Finding{Subject: "stored " + resource, Severity: report.Medium,
 				Message:  fmt.Sprintf("identity is the first provider, and %d of %d %s are still encrypted: the keys must stay until they are rewritten", enc, clear+enc, resource),

@@ -9,9 +9,9 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
+	"coldplane/internal/blame"
 	"coldplane/internal/component"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -48,9 +48,13 @@ func admission(p *analyze.Pass) error {
 		if ref.IsZero() {
 			ref, text = pod.Ref(fmt.Sprintf("/spec/containers/%d/command", pod.Main())), "no --"+f.Name
 		}
-		p.Report(analyze.Finding{Subject: "kube-apiserver " + subject, Severity: sev, Message: message,
+		var args report.Args
+		if f.Name == "authorization-mode" {
+			args.Change = addAuthorizers(p, pod, f)
+		}
+		p.Report(analyze.Finding{Subject: "kube-apiserver " + subject, Severity: sev, Message: message, Args: args,
 			Evidence: []analyze.Evidence{analyze.See(ref, text)},
-			Fix:      recipe.Edit(pod.File().Origin, staticpod.APIServer, change, "apiServer.extraArgs")})
+			Fix:      blame.Edit(ref, change)})
 	}
 	get := func(name string) (staticpod.Flag, []string, bool) {
 		var all []string
@@ -80,12 +84,12 @@ func authorization(p *analyze.Pass, say sayFunc, get getFunc) {
 	case f.Dynamic:
 		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, "--authorization-mode holds a variable")
 	case !ok:
-		say("--authorization-mode", report.High, f, "--authorization-mode is not given, and its default is AlwaysAllow: everybody who is authenticated may do everything", "Set --authorization-mode=Node,RBAC.")
+		say("--authorization-mode", report.High, f, "--authorization-mode is not given, and its default is AlwaysAllow: everybody who is authenticated may do everything", "Set --authorization-mode=Node,RBAC. Check first that every client has the role bindings that it needs.")
 	case slices.Contains(modes, "AlwaysAllow"):
-		say("--authorization-mode", report.High, f, f.Text()+": everybody who is authenticated may do everything", "Set --authorization-mode=Node,RBAC.")
+		say("--authorization-mode", report.High, f, f.Text()+": everybody who is authenticated may do everything", "Set --authorization-mode=Node,RBAC. Check first that every client has the role bindings that it needs.")
 	default:
 		if l := lacking(modes); l != "" {
-			say("--authorization-mode", report.High, f, f.Text()+" lacks "+l, "Set --authorization-mode=Node,RBAC, and keep what else is there.")
+			say("--authorization-mode", report.High, f, f.Text()+" lacks "+l, "Add Node and RBAC to --authorization-mode, and keep the other modes.")
 		}
 	}
 }
@@ -93,6 +97,22 @@ func authorization(p *analyze.Pass, say sayFunc, get getFunc) {
 // lacking names the authorizers every cluster needs that are not in a list.
 func lacking(modes []string) string {
 	return strings.Join(slices.DeleteFunc([]string{"Node", "RBAC"}, func(m string) bool { return slices.Contains(modes, m) }), " and ")
+}
+
+// addAuthorizers is the edit that adds Node and RBAC to --authorization-mode. There is none
+// where everything is allowed now: it could lock out clients that have no bindings.
+func addAuthorizers(p *analyze.Pass, pod *staticpod.Pod, f staticpod.Flag) report.Change {
+	modes := f.List()
+	if len(pod.FlagAll(f.Name)) != 1 || slices.Contains(modes, "AlwaysAllow") {
+		return report.Change{}
+	}
+	if !slices.Contains(modes, "Node") {
+		modes = slices.Insert(modes, 0, "Node")
+	}
+	if !slices.Contains(modes, "RBAC") {
+		modes = append(modes, "RBAC")
+	}
+	return blame.SetList(p.Node(), f, modes)
 }
 
 // authorizers judges the file that --authorization-config names.
@@ -133,7 +153,7 @@ func authorizers(p *analyze.Pass, pod *staticpod.Pod, flag staticpod.Flag) {
 	if message != "" {
 		p.Report(analyze.Finding{Subject: "kube-apiserver --authorization-config", Severity: report.High, Message: flag.Value + " " + message,
 			Evidence: []analyze.Evidence{analyze.See(y.Docs[0].Ref("/authorizers"), "authorizers "+strings.Join(modes, ", ")), analyze.Context(flag.Ref, flag.Text())},
-			Fix:      []report.Step{{Text: "Give " + flag.Value + " the authorizers Node and RBAC, and take AlwaysAllow out. The API server reads the file again by itself."}}})
+			Fix:      []report.Step{{Text: fmt.Sprintf("List the authorizers Node and RBAC in %s, and remove AlwaysAllow. The API server reloads the file.", flag.Value)}}})
 	}
 }
 

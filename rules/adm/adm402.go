@@ -16,6 +16,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -29,7 +30,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A role binding that kubeadm's credentials need is missing",
 		Why: "Since 1.29 admin.conf is of the group kubeadm:cluster-admins, which may do nothing without its ClusterRoleBinding; only super-admin.conf goes past RBAC. " +
 			"Without the bindings of the bootstrap groups new nodes do not join, and kubelets do not renew their client certificates, which then expire.",
-		Fix: "With super-admin.conf (or an admin.conf of system:masters) make the binding again: kubeadm init phase bootstrap-token for those of nodes, kubectl create clusterrolebinding for the administrators.",
+		Fix: "Create the missing binding again. If admin.conf has lost its permissions, use super-admin.conf.",
 		Links: []string{
 			"https://kubernetes.io/docs/reference/setup-tools/kubeadm/implementation-details/",
 			"https://github.com/kubernetes/kubernetes/blob/master/cmd/kubeadm/app/constants/constants.go",
@@ -59,8 +60,8 @@ func leadersDenied(p *analyze.Pass) error {
 }
 
 // rolesAgain brings back what the API server grants the rest of the control plane.
-var rolesAgain = []report.Step{{Text: "Look for the role binding that is missing, then restart one API server: it makes its own roles and bindings anew at every start, unless they are marked not to be.",
-	Command: "kubectl get clusterrolebinding system:kube-controller-manager system:kube-scheduler; kubectl -n kube-system get rolebinding system::leader-locking-kube-controller-manager system::leader-locking-kube-scheduler"}}
+var rolesAgain = []report.Step{look.Anywhere("Find the missing role binding, and restart one API server. It restores its default roles and bindings at startup, unless autoupdate is disabled for them.",
+	"kubectl get clusterrolebinding system:kube-controller-manager system:kube-scheduler; kubectl -n kube-system get rolebinding system::leader-locking-kube-controller-manager system::leader-locking-kube-scheduler")}
 
 // Names of cmd/kubeadm/app/constants.
 const (
@@ -101,11 +102,11 @@ func bootstrapRBAC(p *analyze.Pass) error {
 	if !have(adminsBinding) {
 		if n, ev, ok := adminOf(p); ok {
 			say(adminsBinding, report.High, fmt.Sprintf("admin.conf of %s is of the group %s, and the ClusterRoleBinding %s does not exist: it may do nothing", n.Name, adminsBinding, adminsBinding),
-				steps("Make the binding with the credential that goes past RBAC.", "kubectl --kubeconfig /etc/kubernetes/super-admin.conf create clusterrolebinding "+adminsBinding+" --clusterrole=cluster-admin --group="+adminsBinding), ev)
+				[]report.Step{{Text: fmt.Sprintf("Create the ClusterRoleBinding %s, which gives cluster-admin to the group of that name. Use super-admin.conf, which bypasses RBAC.", adminsBinding)}}, ev)
 		}
 	}
 	config := analyze.Context(cfg.Ref("/kubernetesVersion"), "kubernetesVersion: "+cfg.KubernetesVersion)
-	again := steps("Make the bindings of bootstrap tokens and kubelets again.", "kubeadm init phase bootstrap-token --config full.yaml")
+	again := []report.Step{{Text: "Create the binding again. The bootstrap-token phase of kubeadm init creates the bindings for bootstrap tokens and kubelets."}}
 	sev, waiting := report.Low, "" // nobody needs them yet
 	evidence := []analyze.Evidence{config}
 	if o := pendingKubelet(set); o != nil {
@@ -159,5 +160,3 @@ func adminOf(p *analyze.Pass) (*bundle.Node, analyze.Evidence, bool) {
 	}
 	return nil, analyze.Evidence{}, false
 }
-
-func steps(text, command string) []report.Step { return []report.Step{{Text: text, Command: command}} }

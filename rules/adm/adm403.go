@@ -22,7 +22,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The API server turns requests or watchers away",
 		Why: "More requests come in than the API server's priority levels let through: clients get 429 and try again. Watchers that are too slow are closed, " +
 			"and each of them lists everything anew, which is more load still.",
-		Fix: "Find the client that asks most (audit log, apiserver_flowcontrol metrics by flow schema) and slow it down or repair it. Give important clients a FlowSchema and a priority level of their own. Only then raise --max-requests-inflight.",
+		Fix: "Find the client that sends the most requests, in the audit log or the apiserver_flowcontrol metrics, and fix or throttle it. Give important clients " +
+			"their own FlowSchema and priority level. Raise --max-requests-inflight only after that.",
 		Links: []string{
 			"https://kubernetes.io/docs/concepts/cluster-administration/flow-control/",
 		},

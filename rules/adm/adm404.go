@@ -11,9 +11,9 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -122,8 +122,8 @@ func (p *policy) inUse(g grant) bool {
 }
 
 var restoreDefaults = []report.Step{
-	{Text: "List the roles and bindings that are excluded from automatic repair. Set their autoupdate annotation to true.",
-		Command: `kubectl get clusterroles,clusterrolebindings -o custom-columns='KIND:.kind,NAME:.metadata.name,AUTOUPDATE:.metadata.annotations.rbac\.authorization\.kubernetes\.io/autoupdate' | grep ' false$'`},
+	look.Anywhere("List the roles and bindings that are excluded from automatic repair. Set their autoupdate annotation to true.",
+		`kubectl get clusterroles,clusterrolebindings -o custom-columns='KIND:.kind,NAME:.metadata.name,AUTOUPDATE:.metadata.annotations.rbac\.authorization\.kubernetes\.io/autoupdate' | grep ' false$'`),
 	{Text: "Restart one kube-apiserver. It restores the default roles and bindings at startup."},
 }
 
@@ -171,12 +171,12 @@ func (p *policy) blame(g grant, q request) analyze.Finding {
 		ev, rev = p.absent(g.binding)
 		f.Message = fmt.Sprintf("%s does not exist.", g.binding)
 		if p.roles[g.role] != nil {
-			repair = []report.Step{{Text: "Create the binding.", Command: fmt.Sprintf("%s create %s --%s=%s %s", kubectlFor(g), target(g.binding), strings.ToLower(g.role.kind), recipe.Object(g.role.name), subjectFlag(g.to))}}
+			repair = []report.Step{{Text: fmt.Sprintf("Create %s, which binds %s to %s.", g.binding, g.role, g.to) + bypass(g)}}
 		}
 	case !b.includes(g.to):
 		ev, rev = analyze.See(b.ref, fmt.Sprintf("%s has %s", g.binding, counted(len(b.subjects), "subject", "subjects"))), b.rev
 		f.Message = fmt.Sprintf("%s does not list %s as a subject.", g.binding, g.to)
-		repair = []report.Step{{Text: "Add the subject to the binding.", Command: fmt.Sprintf("%s set subject %s %s", kubectlFor(g), target(g.binding), subjectFlag(g.to))}}
+		repair = []report.Step{{Text: fmt.Sprintf("Add %s to the subjects of %s.", g.to, g.binding) + bypass(g)}}
 	case b.role != g.role:
 		ev, rev = analyze.See(b.ref, "roleRef: "+b.role.String()), b.rev
 		f.Message = fmt.Sprintf("%s refers to %s instead of %s.", g.binding, b.role, g.role)
@@ -206,29 +206,10 @@ func createdByAPIServer(name string) bool {
 	return name == builtinBinding || strings.HasPrefix(name, "system:") && name != "system:coredns"
 }
 
-// kubectlFor uses the credential that bypasses RBAC when admin.conf is the one locked out.
-func kubectlFor(g grant) string {
+// bypass names the credential to use when admin.conf is the one locked out.
+func bypass(g grant) string {
 	if g.binding.name == adminsBinding {
-		return "kubectl --kubeconfig /etc/kubernetes/super-admin.conf"
+		return " " + "Use super-admin.conf, which bypasses RBAC."
 	}
-	return "kubectl"
-}
-
-// target is an object as arguments of kubectl.
-func target(n rbacName) string {
-	s := strings.ToLower(n.kind) + " " + recipe.Object(n.name)
-	if n.namespace != "" {
-		s += " -n " + recipe.Object(n.namespace)
-	}
-	return s
-}
-
-func subjectFlag(id identity) string {
-	if namespace, name, ok := serviceAccount(id.user); ok {
-		return "--serviceaccount=" + recipe.Object(namespace+":"+name)
-	}
-	if id.user == "" {
-		return "--group=" + recipe.Object(id.String())
-	}
-	return "--user=" + recipe.Object(id.user)
+	return ""
 }

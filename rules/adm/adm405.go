@@ -11,10 +11,12 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/blame"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
+	"coldplane/internal/shell"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -103,10 +105,10 @@ func authorizerMissing(p *analyze.Pass, d denial) (analyze.Finding, bool) {
 	if !missing {
 		return analyze.Finding{}, false
 	}
-	return analyze.Finding{Subject: "kube-apiserver --authorization-mode", Component: component.APIServer, Args: report.Args{Flag: flag.Name},
+	return analyze.Finding{Subject: "kube-apiserver --authorization-mode", Component: component.APIServer, Args: report.Args{Flag: flag.Name, Change: addAuthorizers(p, pod, flag)},
 		Message:  fmt.Sprintf("%s does not include %s. User %s cannot %s.", flag.Text(), mode, d.user, requestOf(d.last())),
 		Evidence: []analyze.Evidence{analyze.See(flag.Ref, flag.Text()), analyze.Context(d.last().Ref(), d.last().Excerpt())},
-		Fix:      recipe.Edit(pod.File().Origin, staticpod.APIServer, fmt.Sprintf("Add %s to --authorization-mode.", mode), "apiServer.extraArgs")}, true
+		Fix:      blame.Edit(flag.Ref, fmt.Sprintf("Add %s to --authorization-mode.", mode))}, true
 }
 
 // unresolved reports a denial for which the RBAC objects are not known.
@@ -115,8 +117,8 @@ func unresolved(d denial) analyze.Finding {
 	return analyze.Finding{Node: d.node, Subject: "user " + d.user, Confidence: report.Probable, ObservedAt: d.first().Time,
 		Message:  fmt.Sprintf("User %s cannot %s.", d.user, q),
 		Evidence: []analyze.Evidence{d.last().See()},
-		Fix: []report.Step{{Text: "List the user's bindings and restore the one that is missing.",
-			Command: "kubectl get clusterrolebindings,rolebindings -A -o wide | grep -F " + recipe.Quote(d.user[strings.LastIndexByte(d.user, ':')+1:])}}}
+		Fix: []report.Step{look.Anywhere("List the user's bindings and restore the one that is missing.",
+			"kubectl get clusterrolebindings,rolebindings -A -o wide | grep -F "+shell.Quote(d.user[strings.LastIndexByte(d.user, ':')+1:]))}}
 }
 
 // resolve names the RBAC object behind a denial; ok is false if the policy allows the

@@ -15,6 +15,9 @@ import (
 
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/look"
+	"coldplane/internal/shell"
+	"coldplane/report"
 )
 
 // A hook is one webhook of either kind.
@@ -211,4 +214,12 @@ func (h *hook) policy() string {
 		return "Fail"
 	}
 	return "Ignore"
+}
+
+// resource is the hook's configuration as kubectl names it.
+func (h *hook) resource() string { return h.kind + "/" + h.config }
+
+// show prints the hook's configuration.
+func (h *hook) show(text string) report.Step {
+	return look.Anywhere(text, fmt.Sprintf("kubectl get %s %s -o yaml", h.kind, shell.Object(h.config)))
 }

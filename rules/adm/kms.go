@@ -9,8 +9,9 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/look"
+	"coldplane/internal/shell"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 // A plugin is a KMS plugin as an API server reaches it.
@@ -67,8 +68,7 @@ func unreachable(p *analyze.Pass, n *bundle.Node, c *config) {
 			Node: n, Subject: "kms plugin " + k.Name, Severity: report.Critical,
 			Message:  fmt.Sprintf("the API server of %s cannot reach the KMS plugin %s: %s; what it encrypts can be neither read nor written", n.Name, k.Name, why),
 			Evidence: []analyze.Evidence{analyze.See(k.Ref, "endpoint: "+k.Endpoint)},
-			Fix: []report.Step{{Text: "Start the plugin on this node, or mount the directory of its socket into the API server's pod (apiServer.extraVolumes of kubeadm-config), and see that the socket is there.",
-				Command: "ls -l " + recipe.Quote(k.socket())}},
+			Fix:      []report.Step{look.Host("Start the KMS plugin on this node, and check that its socket exists. Mount the socket's directory in the API server's pod.", "ls -l "+shell.Quote(k.socket()))},
 		})
 	}
 }

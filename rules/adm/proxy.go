@@ -10,8 +10,9 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
+	"coldplane/internal/blame"
+	"coldplane/internal/look"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 // orProxied lets a fallback also look for API servers that ask a proxy for webhooks.
@@ -49,8 +50,8 @@ func proxied(p *analyze.Pass) {
 		}
 		f := analyze.Finding{Node: n, Subject: "webhooks through a proxy", Severity: report.Low, Evidence: []analyze.Evidence{analyze.See(proxy.Ref, proxy.Name+" is set")},
 			Message: "the API server asks a proxy for webhooks: NO_PROXY does not name .svc, and the names of services mean nothing to a proxy",
-			Fix: append(recipe.Edit(pod.File().Origin, staticpod.APIServer, "Add .svc to NO_PROXY, beside the ranges of pods and services, or take the proxy variables out: the API server seldom needs them.", ""),
-				report.Step{Text: "Correct the variables also where kubeadm is called from: it copies those of its shell into the manifests at every upgrade."})}
+			Fix: append(blame.Edit(proxy.Ref, "Add .svc and the pod and Service ranges to NO_PROXY of kube-apiserver, or remove its proxy variables."),
+				look.Kubeadm("Correct the variables in the shell that runs kubeadm too. Every upgrade copies them into the manifests.", ""))}
 		if excepts {
 			f.Evidence = append(f.Evidence, analyze.Expect(direct.Ref, fmt.Sprintf("%s is %s", direct.Name, direct.Value)))
 		}

@@ -12,7 +12,6 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -23,8 +22,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "etcd writes its data into the container instead of the host",
 		Why: "What lies under no hostPath mount is part of the container's own layer, and goes when the container is made anew: at the next change of the " +
 			"manifest, the next upgrade, sometimes the next crash. Until then everything seems to work.",
-		Fix: "Do NOT restart etcd. Save a snapshot out of the running member first, move it off the node, then correct the mount and restore the snapshot " +
-			"into the directory on the host.",
+		Fix: "Do not restart etcd. Save a snapshot from the running member, and copy it off the node. Then correct the mount, and restore the snapshot into the " +
+			"directory on the host.",
 		Links: []string{"https://etcd.io/docs/latest/op-guide/recovery/", "https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/"},
 		Since: "v0.1",
 	},
@@ -113,7 +112,7 @@ func outside(p *analyze.Pass, pod *staticpod.Pod, f staticpod.Flag, what string,
 	p.Report(analyze.Finding{
 		Subject: "etcd " + what, Severity: report.Critical,
 		Message:  fmt.Sprintf("etcd keeps its %s in %s: %s (mounted from the host: %s)", what, f.Value, where, orNone(mounts)),
-		Evidence: evidence, Fix: rescue(p, pod, f),
+		Evidence: evidence, Fix: rescue(pod, f),
 	})
 }
 
@@ -130,9 +129,9 @@ func fleeting(p *analyze.Pass, f staticpod.Flag, m staticpod.Mount, what string)
 		Message:  fmt.Sprintf("etcd keeps its %s in %s on the host, and %s is emptied by a boot: the next one loses the cluster", what, m.HostPath, strings.TrimSuffix(emptied[i], "/")),
 		Evidence: []analyze.Evidence{analyze.See(m.VolumeRef, "hostPath: "+m.HostPath), analyze.Context(f.Ref, f.Text())},
 		Fix: []report.Step{
-			{Text: "Do not reboot. Save a snapshot and move it off the node.", Command: recipe.Etcdctl("snapshot save " + recipe.Quote(path.Join(f.Value, "rescue.db")))},
-			{Text: "Take etcd.yaml out of the manifest directory, wait until etcd has stopped, and copy the directory to a lasting place.", Command: fmt.Sprintf("cp -a %s/. /var/lib/etcd/", recipe.Quote(m.HostPath))},
-			{Text: "Let the volume's hostPath and etcd.local.dataDir of kubeadm-config name the new place, and put etcd.yaml back.", Command: "kubectl -n kube-system edit configmap kubeadm-config"},
+			{Text: "Save a snapshot and copy it off the node. Do not reboot the node."},
+			{Text: fmt.Sprintf("Stop etcd, copy %s to persistent storage, and point the volume's hostPath at the copy.", m.HostPath)},
+			keepDataDir,
 		}})
 }
 
@@ -145,23 +144,18 @@ func orNone(s string) string {
 
 // rescue gets the data out before anything is restarted. Inside the container
 // only what is mounted from the host and writable survives it.
-func rescue(p *analyze.Pass, pod *staticpod.Pod, f staticpod.Flag) []report.Step {
-	steps := []report.Step{{Text: "Do NOT restart etcd, the kubelet or the node, and do not touch etcd.yaml: the only copy of the data is inside the running container."}}
-	inside, host := "", ""
+func rescue(pod *staticpod.Pod, f staticpod.Flag) []report.Step {
+	save := "Save a snapshot with an etcdctl on the host, and copy it off the node."
 	for _, vm := range pod.Spec.Containers[pod.Main()].VolumeMounts {
 		if r := pod.Resolve(pod.Main(), vm.MountPath); r.Kind == staticpod.Host && !vm.ReadOnly {
-			inside, host = path.Join(vm.MountPath, "rescue.db"), path.Join(r.HostPath, "rescue.db")
+			save = fmt.Sprintf("Save a snapshot to %s in the container, which is %s on the host. Move it off the node, because it holds every Secret.",
+				path.Join(vm.MountPath, "rescue.db"), path.Join(r.HostPath, "rescue.db"))
 		}
 	}
-	if inside != "" {
-		steps = append(steps,
-			report.Step{Text: fmt.Sprintf("Save a snapshot through a directory of the host that the container can write to; it appears as %s.", host), Command: recipe.Etcdctl("snapshot save " + recipe.Quote(inside))},
-			report.Step{Text: "Move it off the node at once, it holds every Secret, and check it there.", Command: fmt.Sprintf("mv %s /root/ && sha256sum /root/rescue.db", recipe.Quote(host))})
-	} else {
-		steps = append(steps, report.Step{Text: "Save a snapshot with an etcdctl on the host, through the client port.",
-			Command: "etcdctl --endpoints=https://127.0.0.1:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key snapshot save /root/rescue.db"})
+	return []report.Step{
+		{Text: "Do not restart etcd, the kubelet or the node, and do not edit etcd.yaml. This member's data exists only inside the running container."},
+		{Text: save},
+		{Text: fmt.Sprintf("Mount a hostPath volume at %s after the snapshot is safe. If the other members have quorum, replace this member. Otherwise restore the snapshot into that volume first.", f.Value)},
+		keepDataDir,
 	}
-	return append(steps,
-		report.Step{Text: "Other members healthy: take etcd.yaml out, remove this member, join the node again with a correct manifest. Only member: stop the API server, take etcd.yaml out, restore the snapshot into the host's directory (etcdutl snapshot restore, with this member's name and peer URL), then put the corrected manifest back."},
-		report.Step{Text: fmt.Sprintf("The correct manifest: --%s, the volumeMount's mountPath and etcd.local.dataDir of kubeadm-config agree, and the volume is a hostPath. Check with:", f.Name), Command: recipe.Preview(staticpod.Etcd)})
 }

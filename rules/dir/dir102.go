@@ -17,7 +17,6 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -30,8 +29,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "kubeadm upgrade writes the etcd manifest anew from kubeadm-config and copies the directory named there to " +
 			"/etc/kubernetes/tmp first. If a restore or an edit moved the data only in the manifest, the next upgrade starts etcd on the " +
 			"remembered directory: old data, an empty new cluster, or an abort when it does not exist.",
-		Fix: "Before any kubeadm upgrade, make the two agree: write the directory etcd really uses into etcd.local.dataDir of the " +
-			"kubeadm-config ConfigMap (one value for all nodes), or move the data back to the remembered path; then archive the forgotten directory.",
+		Fix: "Set etcd.local.dataDir in the kubeadm-config ConfigMap to the directory that etcd uses, before any kubeadm upgrade. The value applies to all nodes. " +
+			"Then archive the unused directory.",
 		Links: []string{"https://github.com/kubernetes/kubeadm/issues/3044"},
 		Since: "v0.1",
 	},
@@ -69,9 +68,7 @@ func dataDirMismatch(p *analyze.Pass) error {
 	}
 	sev, what := report.Medium, "; the next upgrade starts etcd there"
 	fix := []report.Step{
-		{Text: "Do not run kubeadm upgrade on any node before this is settled."},
-		{Text: fmt.Sprintf("Set etcd.local.dataDir to %s in kubeadm-config (the same path on every control-plane node).", live), Command: "kubectl -n kube-system edit configmap kubeadm-config"},
-		{Text: "Check what kubeadm would write: --data-dir, mountPath and hostPath of the rendered etcd manifest.", Command: recipe.Preview(staticpod.Etcd)},
+		{Text: fmt.Sprintf("Set etcd.local.dataDir to %s in kubeadm-config. The path must be the same on every control plane node. Do not run kubeadm upgrade before that.", live)},
 		{Text: fmt.Sprintf("Archive %s off the node, so that nothing can start etcd on it.", want)},
 	}
 	dirs, err := etcddir.OnNode.Try(p, p.Node())
@@ -85,9 +82,8 @@ func dataDirMismatch(p *analyze.Pass) error {
 		if its, used := storeOf(dbs, remembered), storeOf(dbs, dirs.At(live)); ahead(its, used) {
 			what = fmt.Sprintf("; %s holds the newer data (revision %d, the one in use %d): the manifest names the wrong directory, not kubeadm-config", want, its.Store.Current(), used.Store.Current())
 			fix = []report.Step{
-				{Text: fmt.Sprintf("Stop etcd on this node by moving its manifest out of the static-pod directory; copy both %s and %s off the node, and delete neither.", want, live)},
-				{Text: fmt.Sprintf("If nothing written since the change is needed from %s: set the hostPath of the volume %s back to %s and put the manifest back.", live, mount.Volume, want)},
-				{Text: "See that all members are healthy and name one cluster.", Command: "etcdctl endpoint status --cluster -w table"},
+				{Text: fmt.Sprintf("Stop etcd on this node, and copy both %s and %s off the node. Do not delete either.", want, live)},
+				{Text: fmt.Sprintf("Set the hostPath of the volume %s back to %s, unless you need the writes that only %s has.", mount.Volume, want, live)},
 			}
 		}
 	case bundle.IsAbsent(remembered.Err):

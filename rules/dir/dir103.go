@@ -19,7 +19,6 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 	"coldplane/rules/said"
 )
 
@@ -32,8 +31,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "The etcd volume is made when it is missing, and etcd started on an empty directory founds a brand-new, empty cluster unless its flags say that it " +
 			"joins one: the API server then answers with no objects at all, and controllers act on that. The cause is often a file system that was not mounted " +
 			"or a path that changed.",
-		Fix: "Stop: take etcd.yaml out of the manifest directory before anything starts. Find the real directory (an unmounted disk, another path) and point the " +
-			"hostPath back at it. Only when there is none: restore a snapshot, or remove the member and join the node again.",
+		Fix: "Stop etcd on this node. Look for the real data directory on an unmounted disk or under another path, and point etcd at it. Only if there is none, " +
+			"replace the member or restore a snapshot.",
 		Links: []string{"https://etcd.io/docs/latest/op-guide/recovery/"},
 		Since: "v0.1",
 	},
@@ -117,18 +116,14 @@ func emptyDataDir(p *analyze.Pass) error {
 	if !state.Ref.IsZero() {
 		evidence = append(evidence, analyze.Context(state.Ref, state.Text()))
 	}
-	manifest := recipe.Quote(pod.File().Origin)
 	p.Report(analyze.Finding{
 		Subject: "etcd data directory", Severity: report.Critical,
 		Message:  fmt.Sprintf("%s, which etcd uses, %s, but %s; %s", d.Path, what, proof, next),
 		Evidence: evidence,
 		Fix: []report.Step{
-			{Text: "Take etcd's manifest out before anything starts etcd on this directory.", Command: fmt.Sprintf("mv -n %s /root/", manifest)},
-			{Text: "Look for the real directory: a disk that is not mounted, or the data under another path.",
-				Command: "lsblk -f; findmnt " + recipe.Quote(d.Path) + "; find / -xdev -path '*/member/snap/db' -ls 2>/dev/null"},
-			{Text: "Found: point the hostPath at it (or mount the disk), see that etcd.local.dataDir of kubeadm-config says the same, and put the manifest back.", Command: fmt.Sprintf("mv -n /root/%s %s", recipe.Quote(pod.File().Name()), manifest)},
-			{Text: "Not found, other members healthy: remove this member on one of them (member list, member remove ID), archive every data directory of this node to another machine, as kubeadm reset empties the one kubeadm-config names, then reset and join this node again.", Command: recipe.Etcdctl("member list -w table")},
-			{Text: "Not found, no other member: restore the newest snapshot with etcdutl snapshot restore; the API servers stay stopped until it is done."},
+			{Text: "Do not let etcd start on this directory."},
+			findData(d.Path),
+			{Text: replaceOrRestore},
 		},
 	})
 	return nil

@@ -2,7 +2,6 @@ package dir
 
 import (
 	"fmt"
-	"path"
 	"slices"
 	"strconv"
 	"time"
@@ -15,8 +14,8 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
+	"coldplane/internal/look"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 // A founding is a start at which etcd found no write-ahead log in its directory
@@ -81,7 +80,7 @@ func startedWithout(p *analyze.Pass, pod *staticpod.Pod, ds etcddir.Dirs, d *etc
 	}
 	f.Message = fmt.Sprintf("%s was empty when etcd was started on %s, so etcd founded a new, empty cluster; but %s", d.Path, at, proof)
 	f.Evidence = append(f.Evidence, e...)
-	f.Fix = founded(pod.File().Origin, d.Path)
+	f.Fix = founded(d.Path)
 	return f
 }
 
@@ -110,9 +109,8 @@ func rejoined(l *logs.Node, s *founding, f *analyze.Finding, d *etcddir.Dir) *an
 		d.Path, s.start.Time.UTC().Format(stamp), id)
 	f.Evidence = append(f.Evidence, analyze.Context(before.Ref(), before.Excerpt()), analyze.Context(after.Ref(), after.Excerpt()))
 	f.Fix = []report.Step{
-		{Text: "See that all members answer and stand at one revision.", Command: recipe.Etcdctl("endpoint status --cluster -w table")},
-		{Text: "Find out what emptied the directory before it meets a second member: a disk that is not mounted, a clean-up job, kubeadm reset."},
-		{Text: "Next time remove the member first, then add it anew: it gets a new identity and votes only with the data."},
+		look.Etcdctl("Check that all members respond and have the same revision.", look.EndpointStatus),
+		{Text: "Find out what emptied the directory before it affects a second member. Look for an unmounted disk, a cleanup job or a node reset."},
 	}
 	return f
 }
@@ -165,14 +163,10 @@ func copied(p *analyze.Pass, s *founding, o *etcddir.Dir) bool {
 }
 
 // founded is what to do about a new cluster that nobody wanted.
-func founded(manifest, dir string) []report.Step {
-	beside := path.Dir(manifest)
+func founded(dir string) []report.Step {
 	return []report.Step{
-		{Text: "Take the API server's manifest out on this node, then etcd's: every object written to the empty cluster makes the return harder.",
-			Command: fmt.Sprintf("mv -n %s %s /root/", recipe.Quote(path.Join(beside, "kube-apiserver.yaml")), recipe.Quote(manifest))},
-		{Text: "Look for the real directory: a disk that is not mounted, or the data under another path.",
-			Command: "lsblk -f; findmnt " + recipe.Quote(dir) + "; find / -xdev -path '*/member/snap/db' -ls 2>/dev/null"},
-		{Text: "Found: rename the new directory, bring the real one back to its path, and put etcd's manifest back, then the API server's."},
-		{Text: "Not found: restore the newest snapshot with etcdutl snapshot restore; the API servers stay stopped until it is done."},
+		{Text: "Stop kube-apiserver and then etcd on this node. Every write to the empty cluster makes recovery harder."},
+		findData(dir),
+		{Text: replaceOrRestore},
 	}
 }

@@ -14,9 +14,10 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
+	"coldplane/internal/shell"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -27,8 +28,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The node holds several etcd data directories",
 		Why: "Only one of them is the cluster. After a restore into a new directory the manifest must mount that one, or the restore has no effect; and a " +
 			"directory that is newer than the one in use may be the real cluster. A copy that nobody knows waits for an upgrade or an edit to be started again.",
-		Fix: "Decide which directory is authoritative before anything restarts: compare revision and last write. Point the hostPath at it, write it into " +
-			"etcd.local.dataDir of kubeadm-config, and archive the others off the node.",
+		Fix: "Compare the revision and the last write of the directories before anything restarts. Point etcd at the one that holds the cluster's data, and archive " +
+			"the others off the node.",
 		Links: []string{"https://github.com/kubernetes/website/issues/28989", "https://etcd.io/docs/latest/op-guide/recovery/"},
 		Since: "v0.1",
 	},
@@ -73,8 +74,8 @@ func other(p *analyze.Pass, pod *staticpod.Pod, used, d *etcddir.Dir, dbs etcddb
 	mine, its := storeOf(dbs, used), storeOf(dbs, d)
 	sev := report.Info
 	msg := fmt.Sprintf("%s holds another etcd member (%s) besides %s, which etcd uses", d.Path, about(p, d, its), used.Path)
-	first := fmt.Sprintf("Find out what %s is before anybody starts etcd on it.", d.Path)
-	last := report.Step{Text: "Archive what is not the cluster off the node; it holds every Secret.", Command: fmt.Sprintf("tar -C / -czf /root/etcd-unused.tgz %s", recipe.Quote(strings.TrimPrefix(d.Path, "/")))}
+	first := fmt.Sprintf("Find out what %s holds. Do not start etcd on it before you know.", d.Path)
+	last := []report.Step{{Text: "Archive the unused directory off the node. It holds every Secret."}}
 	switch {
 	case its != nil && its.Store != nil && fresh(its):
 		sev = report.Medium
@@ -88,9 +89,8 @@ func other(p *analyze.Pass, pod *staticpod.Pod, used, d *etcddir.Dir, dbs etcddb
 			break
 		}
 		sev = report.High
-		first = "Do not restart etcd and do not delete anything: the directory that is not in use knows more."
-		last = report.Step{Text: "Copy both off the node before anything changes them; then mount the one that holds the cluster, and see that kubeadm-config names it too.",
-			Command: fmt.Sprintf("tar -C / -czf /root/etcd-both.tgz %s %s", recipe.Quote(strings.TrimPrefix(d.Path, "/")), recipe.Quote(strings.TrimPrefix(used.Path, "/")))}
+		first = "Do not restart etcd or delete anything. The unused directory has the newer data."
+		last = []report.Step{{Text: "Copy both directories off the node. Then point etcd at the one that holds the cluster's data."}, keepDataDir}
 	}
 	flag, _ := pod.Setting("data-dir")
 	mount := pod.Resolve(pod.Main(), flag.Value)
@@ -100,11 +100,7 @@ func other(p *analyze.Pass, pod *staticpod.Pod, used, d *etcddir.Dir, dbs etcddb
 	}
 	p.Report(analyze.Finding{
 		Subject: "etcd data directory " + d.Path, Severity: sev, Message: msg, Evidence: evidence,
-		Fix: []report.Step{
-			{Text: first},
-			{Text: "Compare the two.", Command: fmt.Sprintf("ls -l --time-style=full-iso %s %s", recipe.Quote(snapDir(d)), recipe.Quote(snapDir(used)))},
-			last,
-		},
+		Fix: append([]report.Step{look.Host(first, "ls -l --time-style=full-iso "+shell.Quote(snapDir(d))+" "+shell.Quote(snapDir(used)))}, last...),
 	})
 }
 

@@ -19,6 +19,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -32,8 +33,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "etcd stops at a database whose pages do not fit together, at a log with a gap or a wrong checksum, and at a database older than its snapshot. A log with a hole in its newest " +
 			"segment is worse: etcd starts, and everything behind the hole is gone without a word. Temporary files of interrupted transfers and defragmentations fill the disk, " +
 			"and files etcd set aside as broken tell of an earlier accident.",
-		Fix: "Copy the whole data directory away before anything else; do not delete the log or .snap files, and do not edit them. With a healthy quorum, remove the member and let it join anew with an empty directory; " +
-			"a single member is restored from a snapshot. Leftovers may be deleted once etcd does not use them.",
+		Fix: "Copy the whole data directory to another machine first. Do not delete or edit the write-ahead log or the .snap files. If the other members have " +
+			"quorum, replace this member. If it is the only member, restore a snapshot. Delete leftover files only when etcd does not use them.",
 		Links: []string{"https://etcd.io/docs/v3.6/learning/persistent-storage-files/", "https://etcd.io/docs/v3.6/op-guide/recovery/"},
 		Since: "v0.1",
 	},
@@ -52,7 +53,6 @@ type inspection struct {
 	p     *analyze.Pass
 	alive bool // the member of this node was seen writing: files copied then may be torn
 	voter int  // voters of its cluster; 0 when not known
-	view  *quorum.View
 	found []analyze.Finding
 }
 
@@ -97,7 +97,6 @@ func (in *inspection) cluster() {
 	if err != nil {
 		return
 	}
-	in.view = v
 	for _, c := range v.Clusters {
 		for _, s := range c.Sources {
 			if s.Node != in.p.Node() || s.Kind == quorum.List || s.Snapshot || s.Self == 0 {
@@ -157,17 +156,14 @@ func (in *inspection) fix(sev report.Severity) []report.Step {
 	if !sev.AtLeast(report.Medium) {
 		return nil
 	}
-	steps := []report.Step{{Text: "Stop etcd on this node (move its manifest out of the static-pod directory) and copy the whole data directory to another machine before anything else. Delete and edit nothing in it."}}
+	next := replaceOrRestore
 	switch {
 	case in.voter > 1:
-		steps = append(steps, report.Step{Text: "While the other members have quorum: remove this member, empty its data directory, and join it anew; it receives the data from the leader.", Command: in.view.Remove(in.p.Node().Name)})
+		next = replaceMember
 	case in.voter == 1:
-		steps = append(steps, report.Step{Text: "This is the only member: restore the newest good snapshot into a new directory. A copy of the damaged database restores only as far as its pages can be read, and without the tail of the log.",
-			Command: "etcdutl snapshot restore FILE --data-dir NEWDIR --name ... --initial-cluster ... --initial-advertise-peer-urls ... --bump-revision 1000000000 --mark-compacted"})
-	default:
-		steps = append(steps, report.Step{Text: "If other members have quorum, remove this one, empty its directory and join it anew; if it is the only one, restore the newest good snapshot."})
+		next = "Restore the newest good snapshot into a new directory, because this is the only member. A copy of the damaged database restores only the pages that can be read."
 	}
-	return append(steps, report.Step{Text: "Look for the cause before it happens again: power loss, a disk that acknowledges writes early, a full or failing disk."})
+	return []report.Step{copyFirst, {Text: next}, findCause}
 }
 
 // keepDatabase is what to do about a log that is not whole. A sound database beside
@@ -177,8 +173,7 @@ func (in *inspection) keepDatabase(db *etcddb.DB) []report.Step {
 		return nil
 	}
 	steps := in.fix(report.High)
-	steps[1] = report.Step{Text: fmt.Sprintf("The database itself is sound, at revision %d. If no other member has quorum, restore the copy of it, not an older snapshot: it lacks at most the last moments. Use a new directory.", db.Store.Current()),
-		Command: "etcdutl snapshot restore COPY/member/snap/db --skip-hash-check --data-dir NEWDIR --name ... --initial-cluster ... --initial-advertise-peer-urls ... --bump-revision 1000000000 --mark-compacted"}
+	steps[1] = report.Step{Text: fmt.Sprintf("Restore the copy of the database into a new directory with --skip-hash-check, unless the other members have quorum. It is intact at revision %d and newer than any snapshot.", db.Store.Current())}
 	return steps
 }
 
@@ -203,8 +198,7 @@ func (in *inspection) locked(l *logs.Node) {
 	in.add(analyze.Finding{Subject: "etcd database lock", Reason: reason.DuplicateManifest, Reported: true, Severity: report.High, Confidence: report.Probable, ObservedAt: h.Time,
 		Message:  "etcd waits for its database, which another process holds, or which is very slow to open",
 		Evidence: []analyze.Evidence{h.See()},
-		Fix: []report.Step{{Text: "Find the process that has the file open: an etcd container that was not stopped, or a tool. Stop that one; delete neither the file nor the lock.",
-			Command: "fuser -v /var/lib/etcd/member/snap/db; crictl ps -a --name etcd"}}}, false, false)
+		Fix:      []report.Step{look.Host("Find the other process that has member/snap/db open, such as an old etcd container or a tool, and stop it. Do not delete the file.", "find /proc/[0-9]*/fd -lname '*/member/snap/db' 2>/dev/null")}}, false, false)
 }
 
 // strangers are temporary files that etcd met among its snapshots when it started,
@@ -221,8 +215,7 @@ func (in *inspection) strangers(l *logs.Node) {
 	in.add(analyze.Finding{Subject: "temporary files in member/snap", Reason: reason.LeftoverFiles, Severity: sev, Confidence: report.Probable, ObservedAt: hits[0].Time,
 		Message:  fmt.Sprintf("etcd met %s of interrupted snapshots in its data directory (tmp*): each may be as large as the database, and nothing deletes them", plural(len(hits), "temporary file")),
 		Evidence: []analyze.Evidence{hits[len(hits)-1].See()},
-		Fix: []report.Step{{Text: "See how much they take. With etcd stopped, delete tmp* in member/snap; never db, *.snap or anything in member/wal.", Command: "du -sh /var/lib/etcd/member/*; ls -lh /var/lib/etcd/member/snap"},
-			{Text: "Find out why snapshots break off: a full disk, a probe that kills etcd, a backup job that is cut off."}},
+		Fix:      []report.Step{{Text: deleteTemporary}},
 	}, false, false)
 }
 
@@ -316,6 +309,6 @@ func (in *inspection) backups(dirs etcdwal.Dirs) {
 	in.add(analyze.Finding{Subject: "kubeadm's etcd backups", Kind: report.Risk, Reason: reason.LeftoverFiles, Severity: report.Low,
 		Message:  fmt.Sprintf("%d copies of the etcd data directory, %s in all, lie unencrypted under /etc/kubernetes/tmp", len(evidence), bundle.FormatBytes(total)),
 		Evidence: evidence,
-		Fix:      []report.Step{{Text: "Move the ones still wanted off the node and delete the others; they hold every Secret of the cluster in clear unless encryption at rest is on."}},
+		Fix:      []report.Step{{Text: "Move the copies that you need off the node, and delete the others. They hold every Secret."}},
 	}, false, false)
 }

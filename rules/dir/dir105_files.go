@@ -36,7 +36,7 @@ func (in *inspection) database(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 			f.Evidence = append(f.Evidence, analyze.Context(d.LogRef(), fmt.Sprintf("entries 1 to %d, nothing missing", d.Log.LastIndex)))
 			f.Fix = in.fix(f.Severity)
 			if in.voter <= 1 {
-				f.Fix[1] = report.Step{Text: "If other members have quorum, remove this one, empty its directory and join it anew. If it is the only one, " + startAnew + "."}
+				f.Fix[1] = report.Step{Text: startAnew}
 			}
 		}
 	case db.Damaged():
@@ -74,7 +74,7 @@ func (in *inspection) halved(d *etcdwal.Dir) {
 	f := analyze.Finding{Subject: "etcd database in " + d.Path, Severity: report.Medium, Confidence: report.Possible,
 		Message:  fmt.Sprintf("there is a write-ahead log with entries %d to %d and no member/snap/db: unless the copy left it out, the database is lost", d.Log.FirstIndex, d.Log.LastIndex),
 		Evidence: []analyze.Evidence{analyze.See(d.LogRef(), fmt.Sprintf("entries %d to %d", d.Log.FirstIndex, d.Log.LastIndex))},
-		Fix:      half("restore the newest good snapshot")}
+		Fix:      half(replaceOrRestore)}
 	if rebuilds(d) {
 		f.Message += ", and a start rebuilds it from the log"
 		f.Fix = half(startAnew)
@@ -163,8 +163,8 @@ func (in *inspection) pages(db *etcddb.DB, f *analyze.Finding) {
 		f.Message += "; etcd starts from what is left, nothing is lost"
 		if metas == 1 {
 			f.Fix = []report.Step{
-				{Text: "Leave etcd running, or start it: its next write makes the lost meta page anew. Save a snapshot first, in case the other page goes too.", Command: "etcdctl snapshot save /var/lib/etcd/rescue.db"},
-				{Text: "Look for the cause: power loss, a disk that acknowledges writes early, a failing disk."},
+				{Text: "Save a snapshot, and keep etcd running. Its next write recreates the lost meta page."},
+				findCause,
 			}
 		}
 	}
@@ -183,7 +183,9 @@ func plural(n int, one string) string {
 // segmentSize is what etcd gives a segment before it begins the next.
 const segmentSize = 64 << 20
 
-const unpurged = "See in etcd's log why segments are not purged: --max-wals=0, or a follower that holds its snapshot back. Never delete segments by hand while etcd runs."
+const unpurged = "Check etcd's log for why segments are not purged, such as --max-wals=0 or a slow follower. Do not delete segments while etcd is running."
+
+const deleteTemporary = "Find out why snapshot transfers are interrupted, such as a full or slow disk or a probe that kills etcd. Delete tmp* and db.tmp* in member/snap while etcd is stopped. Never delete db, *.snap or anything in member/wal."
 
 // wal judges the write-ahead log.
 func (in *inspection) wal(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
@@ -336,7 +338,7 @@ func (in *inspection) snaps(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 			f.Fix = in.keepDatabase(db)
 		case rebuilds(d) && in.voter <= 1:
 			f.Fix = in.fix(report.High)
-			f.Fix[1] = report.Step{Text: "Look for the member's own database first. If there is none and no other member has quorum, move the foreign one out of member/snap and start etcd: it makes the database anew from the log."}
+			f.Fix[1] = report.Step{Text: "Look for the member's own database first. If there is none and no other member has quorum, move the foreign one out of member/snap and start etcd. It rebuilds the database from the log."}
 		}
 		if in.voter == 1 && in.idle() { // it hangs already
 			f.Severity, f.Confidence = report.Critical, report.Certain
@@ -382,8 +384,8 @@ func (in *inspection) brokenSnaps(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 			break
 		}
 		f.Fix = []report.Step{
-			{Text: "Restore nothing for this: etcd writes a new one after --snapshot-count changes. If it does not start, copy the data directory away before anything else."},
-			{Text: "Look for the cause: power loss, a disk that acknowledges writes early, a failing disk."},
+			{Text: "Do not restore anything for this. A new file is written after --snapshot-count changes. If etcd does not start, copy the data directory first."},
+			findCause,
 		}
 	}
 	in.add(f, unused, true)
@@ -449,7 +451,7 @@ func (in *inspection) litter(dir string, items []litter) {
 			space = "; they take " + bundle.FormatBytes(n) + ", and nothing deletes them"
 		}
 		one(etcdwal.Broken, report.Medium, fmt.Sprintf("etcd set %s aside as broken in %s: it met a damaged log or snapshot before%s", plural(count[etcdwal.Broken], "file"), dir, space),
-			"Look in etcd's log for the time and the cause (power loss, disk). Keep the files until the member is known to be in step with the others; then they may go.")
+			"Check etcd's log for the time and the cause. Keep the files until you know that the member is in sync with the others.")
 	}
 	if big := sum[etcdwal.Temp] + sum[etcdwal.Defrag]; big >= int64(in.p.Least("temp")) {
 		kind := etcdwal.Temp
@@ -457,13 +459,13 @@ func (in *inspection) litter(dir string, items []litter) {
 			kind = etcdwal.Defrag
 		}
 		one(kind, report.Medium, fmt.Sprintf("%s of interrupted transfers or defragmentations take %s in %s", plural(count[etcdwal.Temp]+count[etcdwal.Defrag], "temporary file"), bundle.FormatBytes(big), dir),
-			"Find out why transfers break off (a follower that cannot keep up, a disk too slow, a probe that kills etcd). With etcd stopped, delete tmp* and db.tmp* in member/snap; never db, *.snap or anything in member/wal.")
+			deleteTemporary)
 	} else if count[etcdwal.Defrag] > 0 {
-		one(etcdwal.Defrag, report.Low, fmt.Sprintf("an interrupted defragmentation left %s in %s; etcd deletes it at its next start", plural(count[etcdwal.Defrag], "file"), dir), "Nothing to do; defragment again when the member is healthy.")
+		one(etcdwal.Defrag, report.Low, fmt.Sprintf("an interrupted defragmentation left %s in %s; etcd deletes it at its next start", plural(count[etcdwal.Defrag], "file"), dir), "Defragment again when the member is healthy.")
 	}
 	if n := count[etcdwal.SnapDB]; float64(n) > in.p.Param("snapdbs") {
 		one(etcdwal.SnapDB, report.Medium, fmt.Sprintf("%d databases received from the leader were never put into use in %s", n, dir),
-			"The member cannot finish catching up: see in its log why the snapshot is not applied, and replace the member if it goes on.")
+			"Check the member's log for why it does not apply the snapshot. Replace the member if this continues.")
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/staticpod"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 // twoLogs reports a write-ahead log in the data directory of an etcd that keeps
@@ -34,8 +33,7 @@ func twoLogs(in *inspection) {
 		Message:  fmt.Sprintf("etcd reads the log in %s, and %s/member/wal holds another: a restore that was not told --wal-dir wrote it there, and etcd starts on a log that does not belong to its database", own.HostPath, inData.HostPath),
 		Evidence: []analyze.Evidence{analyze.See(wal.Ref, wal.Text()), analyze.Context(other[0].Ref(), other[0].Name()), analyze.Context(used[0].Ref(), used[0].Name())},
 		Fix: []report.Step{
-			{Text: "If a snapshot was restored here, stop etcd, move the old log aside and the restored one in its place. If not, the files in member/wal are left from before --wal-dir and harmless.",
-				Command: fmt.Sprintf("mkdir -p /root/old-wal && mv %s/* /root/old-wal/ && mv %s/member/wal/* %s/", recipe.Quote(own.HostPath), recipe.Quote(inData.HostPath), recipe.Quote(own.HostPath))},
-			{Text: "Give the next restore both: --data-dir and --wal-dir."},
+			{Text: fmt.Sprintf("Stop etcd and replace the log in %s with the one in %s, but only if a snapshot was restored here. Keep the old log.", own.HostPath, inData.HostPath+"/member/wal")},
+			{Text: "Pass both --data-dir and --wal-dir to the next restore."},
 		}})
 }

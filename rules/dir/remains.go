@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze/etcddir"
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/etcdwal"
+	"coldplane/internal/look"
 	"coldplane/report"
 )
 
@@ -38,7 +39,7 @@ func remains(p *analyze.Pass, d *etcddir.Dir) *analyze.Finding {
 	f := &analyze.Finding{Severity: report.Critical,
 		Message:  fmt.Sprintf("the write-ahead log beside it holds entries %d to %d: the database was lost, and the log does not reach back whole to the first entry, so it cannot be rebuilt from it", l.FirstIndex, l.LastIndex),
 		Evidence: []analyze.Evidence{analyze.Context(w.LogRef(), fmt.Sprintf("entries %d to %d", l.FirstIndex, l.LastIndex))},
-		Fix:      half("restore the newest good snapshot")}
+		Fix:      half(replaceOrRestore)}
 	if rebuilds(w) {
 		f.Severity = report.High
 		f.Message = fmt.Sprintf("the write-ahead log beside it is whole and reaches back to the first entry, so a start rebuilds the database up to index %d", l.State.Commit)
@@ -58,9 +59,9 @@ func logless(s *etcdstore.Store) string {
 	return fmt.Sprintf("; started with --initial-cluster-state=new it answers nothing until its new log has passed entry %d, with existing it ends when no other member answers", s.Meta.ConsistentIndex)
 }
 
-const fromDatabase = "restore the copy of the database that is left, as a snapshot with --skip-hash-check: it is newer than any saved one and lacks at most the last writes"
+const fromDatabase = "Replace this member if the other members have quorum. If it is the only member, restore the remaining database as a snapshot, with --skip-hash-check. It is newer than any saved snapshot."
 
-const startAnew = "start etcd: it reads the log from its first entry; compare the number of objects with what you expect before the API servers start"
+const startAnew = "Replace this member if the other members have quorum. If it is the only member, start etcd, which rebuilds the database from the log. Check the number of objects before you start the API servers."
 
 // rebuilds reports whether a start makes a lost database anew from the log. Beside a
 // .snap file etcd asks for the database that belongs to it, and what was restored
@@ -69,11 +70,10 @@ func rebuilds(d *etcdwal.Dir) bool {
 	return d.Log != nil && d.Log.FirstIndex == 1 && d.Log.Whole() && len(d.Snaps) == 0
 }
 
-func half(alone string) []report.Step {
+func half(otherwise string) []report.Step {
 	return []report.Step{
-		{Text: "Take etcd's manifest out of the static-pod directory and copy the whole data directory to another machine. Delete and edit nothing in it."},
-		{Text: "Look for the missing half: a disk that is not mounted, another path, a tool that cleaned up.", Command: "find / -xdev \\( -path '*/member/snap/db' -o -name '*.wal' \\) -ls 2>/dev/null"},
-		{Text: "Other members have quorum: remove this member, empty its directory, and join it anew."},
-		{Text: "It is the only member: " + alone + "."},
+		copyFirst,
+		look.Host("Look for the missing files on an unmounted disk or under another path.", `find / -xdev \( -path '*/member/snap/db' -o -name '*.wal' \) -ls 2>/dev/null`),
+		{Text: otherwise},
 	}
 }

@@ -12,10 +12,11 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/blame"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -26,7 +27,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The API servers do not use the external etcd that kubeadm remembers",
 		Why: "Every API server of a cluster must talk to the same etcd. One that is given other endpoints does not start, or serves another store; and what is " +
 			"written only in the manifest is replaced by kubeadm-config at the next upgrade.",
-		Fix: "Write the right endpoints into etcd.external.endpoints of kubeadm-config and into --etcd-servers of every API server.",
+		Fix: "Set --etcd-servers on every API server to the client URLs of the external etcd.",
 		Links: []string{
 			"https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/",
 			"https://github.com/kubernetes-sigs/kubespray/issues/5494",
@@ -106,7 +107,7 @@ func (t *topology) dead(p *analyze.Pass, c *client) bool {
 	p.Report(analyze.Finding{
 		Node: c.node, Subject: "kube-apiserver --etcd-servers", Severity: sev,
 		Message:  fmt.Sprintf("kube-apiserver looks for etcd at %s%s, but %s%s", strings.Join(c.set(), ", "), times, why, outside),
-		Evidence: evidence, Fix: repair(c, want),
+		Evidence: evidence, Fix: repair(c, want), Args: t.restore(c),
 	})
 	return true
 }
@@ -143,7 +144,7 @@ func (t *topology) misdialled(p *analyze.Pass, c *client) bool {
 	p.Report(analyze.Finding{
 		Node: c.node, Subject: "kube-apiserver --etcd-servers", Severity: sev,
 		Message:  "kube-apiserver cannot reach etcd at " + strings.Join(wrong, ", "),
-		Evidence: evidence, Fix: repair(c, nil),
+		Evidence: evidence, Fix: repair(c, nil), Args: t.restore(c),
 	})
 	return true
 }
@@ -222,22 +223,27 @@ func (t *topology) against(p *analyze.Pass, c *client, want []string, other anal
 	})
 }
 
+// restore gives an API server that cannot reach etcd the endpoints of kubeadm-config,
+// unless those are known to be wrong too.
+func (t *topology) restore(c *client) report.Args {
+	want := endpoint.Set(t.endpoints)
+	wrong := func(u endpoint.URL) bool {
+		r, _ := etcdlisten.Dial(t.members, c.node, u)
+		return r != etcdlisten.ClientPort && r != etcdlisten.NotKnown
+	}
+	if slices.Equal(want, c.set()) || slices.ContainsFunc(t.endpoints, wrong) {
+		return report.Args{}
+	}
+	return report.Args{Change: blame.SetFlag(c.node, c.flag, strings.Join(want, ","))}
+}
+
+var listMembers = look.Etcdctl("List the members of the external etcd and their client URLs.", look.Members)
+
 // repair gives the steps; want is what kubeadm-config says, nil when it does not.
 func repair(c *client, want []string) []report.Step {
-	change, keep := "Set --etcd-servers to the client URLs of the external etcd.", "etcd.external.endpoints"
-	ask := "https://ETCD-HOST:2379"
+	change := "Set --etcd-servers to the client URLs of the external etcd."
 	if len(want) > 0 {
-		change = "Set --etcd-servers=" + strings.Join(want, ",") + ", if those are the members; see first that they answer and hold this cluster's data."
-		keep, ask = "", want[0]
+		change = fmt.Sprintf("Set --etcd-servers=%s if those members hold this cluster's data.", strings.Join(want, ","))
 	}
-	file := func(flag, placeholder string) string {
-		if f, ok := c.pod.Flag(flag); ok && !f.Dynamic {
-			return recipe.Quote(f.Value)
-		}
-		return placeholder
-	}
-	return append([]report.Step{{Text: "Ask the external etcd which client URLs its members have (with an etcdctl on this node, and the API server's own credentials).",
-		Command: fmt.Sprintf("etcdctl --endpoints=%s --cacert=%s --cert=%s --key=%s member list -w table", recipe.Quote(ask),
-			file("etcd-cafile", "CA"), file("etcd-certfile", "CERT"), file("etcd-keyfile", "KEY"))}},
-		recipe.Edit(c.pod.File().Origin, staticpod.APIServer, change, keep)...)
+	return append([]report.Step{listMembers}, blame.Edit(c.flag.Ref, change)...)
 }

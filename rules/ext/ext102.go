@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
 	"coldplane/report"
 )
 
@@ -21,7 +22,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The external etcd is reached through one endpoint, or has fewer than three members",
 		Why: "With one endpoint every API server loses its store when that machine goes, however many members there are; with fewer than three members no " +
 			"member may be lost at all.",
-		Fix:   "List the client URLs of all members in etcd.external.endpoints and in --etcd-servers; run three or five members.",
+		Fix:   "Run three or five etcd members, and list the client URLs of all of them in --etcd-servers.",
 		Links: []string{"https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/"},
 		Since: "v0.1",
 	},
@@ -55,8 +56,9 @@ func redundancy(p *analyze.Pass) error {
 		proxy = proxy || !endpoint.IsIP(u.Host) || u.Loopback()
 	}
 	fix := []report.Step{
-		{Text: "Ask the external etcd for its members.", Command: "etcdctl --endpoints=https://ETCD-HOST:2379 --cacert=CA --cert=CERT --key=KEY member list -w table"},
-		{Text: "List all their client URLs in etcd.external.endpoints of kubeadm-config and in --etcd-servers of every API server, one node at a time.", Command: "kubectl -n kube-system edit configmap kubeadm-config"},
+		listMembers,
+		{Text: "Run three or five members, and list all their client URLs in --etcd-servers of every API server. Change one node at a time."},
+		look.Kubeadm("List the same URLs in etcd.external.endpoints of kubeadm-config.", ""),
 	}
 	voters, voterRef := votersOf(p)
 	switch {

@@ -9,8 +9,9 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/look"
+	"coldplane/internal/shell"
 	"coldplane/report"
-	"coldplane/rules/recipe"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -22,8 +23,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "A local etcd runs on a control-plane node although an external one is configured",
 		Why: "kubeadm leaves the local etcd alone once the configuration says external, so it grows old unnoticed; an API server or a script that is pointed at it " +
 			"works on other data than the rest. External members on control-plane machines share their fate with the API servers.",
-		Fix: "Find out which etcd holds the cluster's data (which one do the API servers use, which one has the newer objects), then take the other one out and " +
-			"archive its data. During a migration both are expected: finish it.",
+		Fix:   "Find out which etcd holds the cluster's data. Stop the other one and archive its data. If a migration is in progress, finish it.",
 		Links: []string{"https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/ha-topology/"},
 		Since: "v0.1",
 	},
@@ -57,10 +57,8 @@ func mixed(p *analyze.Pass) error {
 			Message:  fmt.Sprintf("%s runs an etcd on this node, and kubeadm-config says etcd is external (%s)", etcd.File().Name(), join(cfg.Etcd.External.Endpoints)),
 			Evidence: evidence,
 			Fix: []report.Step{
-				{Text: "See which one the API servers use and which holds the newer data; nothing is removed before that is clear.", Command: "grep -H etcd-servers " + recipe.Quote(api.File().Origin)},
-				{Text: "Save a snapshot of the local one.", Command: recipe.Etcdctl("snapshot save /var/lib/etcd/before-removal.db")},
-				{Text: "If the external one is right: take the manifest out and archive the data directory off the node.", Command: "mv -n " + recipe.Quote(etcd.File().Origin) + " /root/"},
-				{Text: "If the local one is right: correct kubeadm-config before the next upgrade.", Command: "kubectl -n kube-system edit configmap kubeadm-config"},
+				look.Host("Check which etcd the API servers use, and which has the newer data. Do not remove anything before you know.", "grep -H etcd-servers "+shell.Quote(api.File().Origin)),
+				{Text: "Save a snapshot of the local etcd. Stop it if the external one is right. Otherwise correct kubeadm-config before the next upgrade."},
 			},
 		})
 		return nil

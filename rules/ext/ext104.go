@@ -22,8 +22,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The external etcd is too old for kubeadm, or is reached without TLS",
 		Why: "kubeadm refuses to init, join and upgrade when an external etcd is older than the minimum of its version. Over plain HTTP every Secret of the cluster " +
 			"crosses the network readable, and whoever reaches the port may change everything.",
-		Fix: "Upgrade the external etcd first, one minor version at a time and one member at a time. Give etcd certificates and change the endpoints to https in " +
-			"the same session.",
+		Fix: "Upgrade the external etcd first, one minor version and one member at a time. To enable TLS, give etcd certificates and change the endpoints to https " +
+			"at the same time.",
 		Links: []string{"https://etcd.io/docs/latest/upgrades/", "https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/"},
 		Since: "v0.1",
 	},

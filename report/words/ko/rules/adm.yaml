@@ -1,35 +1,35 @@
 ADM101:
   title: {of: "2e86b3e4", text: "응답할 백엔드가 없는데 실패 시 거부하도록 설정된 웹훅"}
   why: {of: "64f85fd1", text: "failurePolicy가 Fail이면 백엔드가 응답하지 않는 동안 그 웹훅에 걸리는 모든 요청이 거부됩니다. pod에 걸리면 백엔드 자신의 pod도 거부되어 저절로 돌아오지 못하고, 리스나 노드에 걸리면 컨트롤러가 리더 자리를, 노드가 heartbeat를 잃습니다."}
-  fix: {of: "6918eb8f", text: "설정을 저장해 두고 failurePolicy를 Ignore로 바꾸거나 지우십시오(웹훅 설정은 웹훅을 거치지 않습니다). 백엔드 pod가 시작하면 되돌리되, kube-system과 백엔드 네임스페이스를 빼는 namespaceSelector, 최대 5초의 시간 제한, 복제본 둘을 둡니다."}
+  fix: {of: "225b49ef", text: "웹훅 설정을 저장한 다음 failurePolicy: Ignore로 바꾸거나 삭제하십시오. 웹훅은 이 변경을 막을 수 없습니다. 백엔드가 준비되면 kube-system과 백엔드의 네임스페이스를 제외하는 namespaceSelector를 넣어 설정을 복원하십시오."}
 ADM102:
   title: {of: "8ba719a7", text: "지금은 응답하지만 클러스터를 잠글 수 있는 웹훅"}
   why: {of: "462c5c43", text: "업그레이드는 노드를 drain하고 모든 것을 한 번씩 재시작합니다. 실패하면 거부하는 웹훅이 kube-system의 pod나 자기 자신의 pod에 걸리면, 웹훅과 클러스터를 되살릴 바로 그 요청을 거부합니다. 백엔드의 레이블에 대한 objectSelector로는 부족합니다. pod를 노드에 묶는 binding에는 pod의 레이블이 없습니다."}
-  fix: {of: "46e13845", text: "kubernetes.io/metadata.name에 대한 namespaceSelector(NotIn)로 kube-system과 백엔드 자신의 네임스페이스를 빼십시오. 백엔드는 PodDisruptionBudget과 함께 서로 다른 노드에 복제본을 둘 이상 두고, timeoutSeconds는 5 이하로 합니다."}
+  fix: {of: "ee8ec7e0", text: "namespaceSelector(kubernetes.io/metadata.name, NotIn)로 kube-system과 백엔드의 네임스페이스를 제외하십시오. 백엔드 레플리카를 서로 다른 노드에 둘 이상 실행하고 PodDisruptionBudget을 두십시오. timeoutSeconds는 5 이하로 유지하십시오."}
 ADM103:
   title: {of: "fac65843", text: "리더 선출에 쓰는 오브젝트에 걸리는 웹훅"}
   why: {of: "813bb77c", text: "controller-manager와 scheduler는 kube-system의 Lease를 2초마다 갱신하고 10초가 지나면 리더 자리를 내놓습니다. 클라이언트는 갱신 한 번에 5초를 기다립니다. 실패하기까지 그만큼 걸리는 웹훅은 failurePolicy와 상관없이 리더 자리를 잃게 합니다. Ignore는 시간 제한이 지나야 적용됩니다."}
-  fix: {of: "57d28a87", text: "웹훅의 rules에서 coordination.k8s.io를 빼거나 namespaceSelector로 kube-system을 빼고, timeoutSeconds를 3 이하로 하십시오."}
+  fix: {of: "61299ee0", text: "웹훅의 rules에서 coordination.k8s.io를 제외하거나 namespaceSelector로 kube-system을 제외하십시오. timeoutSeconds를 3 이하로 설정하십시오."}
 ADM104:
   title: {of: "c4503e6c", text: "웹훅이나 집계 API를 적힌 대로는 호출할 수 없음"}
   why: {of: "dfa7fd05", text: "API 서버는 설정의 caBundle로 웹훅이나 집계 API의 인증서를 검증하고, 거기 적힌 포트로 연결합니다. caBundle이 만료되었거나 읽을 수 없거나 서비스의 TLS Secret에 든 인증서를 서명한 것이 아니거나, 서비스에 없는 포트라면, pod가 멀쩡해도 모든 호출이 실패합니다. API 서버가 프록시를 거쳐 호출하려 할 때도 그렇습니다."}
-  fix: {of: "4d6ca6a8", text: "인증서를 만든 쪽이 caBundle을 다시 쓰게 하거나(cert-manager의 cainjector, 차트의 인증서 Job) 현재 CA를 복사해 넣으십시오. 포트를 바로잡습니다."}
+  fix: {of: "4d9231fa", text: "caBundle을 백엔드의 인증서에 서명한 CA로 갱신하십시오. cert-manager나 차트의 잡이 관리한다면 그 도구가 기록하게 하십시오. Service에 없는 포트라면 포트를 고치십시오."}
 ADM201:
   title: {of: "dc3cb639", text: "집계 API를 쓸 수 없음"}
   why: {of: "961a28f0", text: "API 서버가 그 그룹의 요청을 넘기는 서비스가 응답하지 않습니다. 그러면 discovery가 불완전해지고, 전체가 필요한 것은 기다립니다. 네임스페이스가 지워지지 않고, 가비지가 정리되지 않고, kubectl이 오류를 냅니다. 메트릭 API가 없으면 수평 자동 확장이 멈춥니다."}
-  fix: {of: "0a13ed30", text: "백엔드(pod, 서비스, 인증서)를 되살리십시오. 더는 필요 없으면 APIService를 지웁니다. 그 오브젝트는 etcd가 아니라 백엔드에 있습니다."}
+  fix: {of: "753494d7", text: "백엔드의 파드, Service, 인증서를 복구하십시오. 더 이상 필요 없는 API라면 APIService를 삭제하십시오."}
 ADM202:
   title: {of: "f32b92c8", text: "네임스페이스나 오브젝트가 지워지지 않음"}
   why: {of: "f91a38fa", text: "삭제는 모든 finalizer를 그 주인이 뗄 때까지, 네임스페이스는 안의 모든 것이 없어질 때까지 기다립니다. 응답하지 않는 집계 API, 없어진 컨트롤러, 쓰기를 거부하는 데이터베이스가 있으면 끝없이 기다립니다."}
-  fix: {of: "f50c96d3", text: "먼저 원인을 찾으십시오. etcd의 알람과 쿼럼, 그다음 조건에 적힌 APIService, 그다음 finalizer를 가진 컨트롤러입니다. 되살리면 삭제는 저절로 이어집니다. finalizer를 손으로 떼는 것은 마지막에, 오브젝트 하나씩 합니다. 그것이 지키던 것(볼륨, 로드 밸런서, 다른 곳의 기록)이 남습니다. 네임스페이스의 finalize 하위 리소스를 쓰면 안의 모든 것이 남겨집니다."}
+  fix: {of: "00c3ce9f", text: "먼저 원인을 해결하십시오. etcd의 알람과 쿼럼, 컨디션에 나온 APIService, 파이널라이저를 담당하는 컨트롤러를 확인하십시오. 볼륨과 로드 밸런서가 남게 되므로 파이널라이저는 최후의 수단으로만 오브젝트 하나씩 제거하십시오. 네임스페이스를 강제로 finalize하지 마십시오."}
 ADM301:
   title: {of: "fd34e470", text: "저장된 오브젝트를 암호화한 키가 어떤 API 서버에는 없거나 닿지 않음"}
   why: {of: "4bb5f3ec", text: "암호화된 값에는 쓸 때 사용한 프로바이더와 키의 이름이 적혀 있습니다. API 서버의 설정에 그 키가 없으면 오브젝트를 읽지 못합니다. 그 리소스의 get과 list가 통째로 실패하고, 그것을 마운트하는 pod는 시작하지 못하며, 그것이 든 네임스페이스는 지워지지 않습니다. 키가 KMS 플러그인에 있으면 그 플러그인의 소켓이 없을 때도 똑같습니다."}
-  fix: {of: "f027f324", text: "빠진 키를 모든 API 서버에 첫째가 아닌 키로 되돌려 넣고 하나씩 재시작하십시오. 그다음 오브젝트를 다시 써서 첫째 키로 암호화되게 하고, 그 뒤에만 옛 키를 뺍니다. 키를 잃었다면 오브젝트도 잃은 것입니다. 1.37부터는 API로 지울 수 있고(ignoreStoreReadErrorWithClusterBreakingPotential), 그 전에는 etcd에서 직접 지우는 길뿐입니다."}
+  fix: {of: "156b508c", text: "모든 API 서버의 암호화 설정에서 첫 번째 키 뒤에 빠진 키를 추가하십시오. API 서버를 하나씩 재시작하십시오. 예전 키를 제거하기 전에 오브젝트를 다시 기록하십시오. 키를 잃었다면 오브젝트는 복구할 수 없습니다. etcd에서 삭제하거나 1.37부터는 ignoreStoreReadErrorWithClusterBreakingPotential로 삭제하십시오."}
 ADM302:
   title: {of: "ba38412e", text: "저장 시 암호화가 API 서버마다 다르거나 일부에만 적용됨"}
   why: {of: "a2e0675a", text: "API 서버는 자기 파일의 첫째 프로바이더로 암호화합니다. 순서가 다르면 한쪽이 쓴 것을 다음 키 교체 뒤 다른 쪽이 읽지 못할 수 있습니다. 암호화를 켜기 전에 쓴 오브젝트는 설정이 무엇이든 다시 쓸 때까지 평문으로 남습니다."}
-  fix: {of: "5d57504f", text: "모든 컨트롤 플레인 노드에 같은 파일을 두고 API 서버를 하나씩 재시작한 뒤, 적힌 리소스의 모든 오브젝트를 다시 쓰십시오. KMS v1은 폐기 예정이므로 v2로 옮깁니다."}
+  fix: {of: "83d930b1", text: "모든 컨트롤 플레인 노드에 같은 암호화 설정을 두고 API 서버를 하나씩 재시작하십시오. 그런 다음 설정에 있는 리소스의 모든 오브젝트를 다시 기록하십시오. KMS v1은 v2로 이전하십시오."}
 ADM401:
   title: {of: "18643a7b", text: "API 서버의 어드미션이나 인가가 안전하지 않은 값으로 설정됨"}
   why: {of: "8a6d1e0c", text: "AlwaysAllow이면 인증된 누구나 무엇이든 할 수 있고, Node나 RBAC가 없으면 kubelet과 컨트롤러가 거부되거나 제한 없이 허용됩니다. NamespaceLifecycle이 없으면 삭제 중인 네임스페이스에도 오브젝트가 만들어집니다. 그 버전이 모르는 플러그인은 STA203입니다."}
@@ -37,11 +37,11 @@ ADM401:
 ADM402:
   title: {of: "7ea86f77", text: "kubeadm의 인증 자료에 필요한 role binding이 없음"}
   why: {of: "472c7b59", text: "1.29부터 admin.conf는 kubeadm:cluster-admins 그룹이며, 그 ClusterRoleBinding이 없으면 아무 권한이 없습니다. RBAC를 지나칠 수 있는 것은 super-admin.conf뿐입니다. bootstrap 그룹의 바인딩이 없으면 새 노드가 합류하지 못하고, kubelet이 클라이언트 인증서를 갱신하지 못해 만료됩니다."}
-  fix: {of: "f17d4530", text: "super-admin.conf로(또는 system:masters인 admin.conf로) 바인딩을 다시 만드십시오. 노드용은 kubeadm init phase bootstrap-token, 관리자용은 kubectl create clusterrolebinding입니다."}
+  fix: {of: "f9fcc4b9", text: "없어진 바인딩을 다시 만드십시오. admin.conf가 권한을 잃었으면 super-admin.conf를 사용하십시오."}
 ADM403:
   title: {of: "98e6d00b", text: "API 서버가 요청이나 watch를 거절함"}
   why: {of: "bf4cb485", text: "API 서버의 우선순위 수준이 허용하는 것보다 많은 요청이 들어와 클라이언트가 429를 받고 다시 시도합니다. 너무 느린 watch는 끊기고, 끊긴 클라이언트는 모든 것을 새로 list해 부하가 더 커집니다."}
-  fix: {of: "94f559c2", text: "가장 많이 묻는 클라이언트를 찾아(감사 로그, flow schema별 apiserver_flowcontrol 메트릭) 느리게 하거나 고치십시오. 중요한 클라이언트에는 전용 FlowSchema와 우선순위 수준을 줍니다. 그 뒤에만 --max-requests-inflight를 올립니다."}
+  fix: {of: "82b2f204", text: "감사 로그나 apiserver_flowcontrol 메트릭에서 요청이 가장 많은 클라이언트를 찾아 고치거나 속도를 제한하십시오. 중요한 클라이언트에는 전용 FlowSchema와 우선순위 레벨을 지정하십시오. --max-requests-inflight는 그다음에만 높이십시오."}
 ADM404:
   title: {of: "d17143ca", text: "컨트롤 플레인의 기본 롤이나 바인딩이 없거나 변경됨"}
   why: {of: "1804ed57", text: "kube-scheduler, kube-controller-manager와 그 컨트롤러, kube-proxy, CoreDNS는 기본 롤과 바인딩에서 권한을 얻습니다. 실행 중인 컴포넌트는 열린 watch를 유지하므로 재시작하거나 할 일이 생길 때까지 오류를 기록하지 않을 수 있습니다."}
