@@ -50,7 +50,7 @@ func admission(p *analyze.Pass) error {
 		}
 		var args report.Args
 		if f.Name == "authorization-mode" {
-			args.Change = addAuthorizers(p, pod, f)
+			args.Change = addAuthorizers(pod, f)
 		}
 		p.Report(analyze.Finding{Subject: "kube-apiserver " + subject, Severity: sev, Message: message, Args: args,
 			Evidence: []analyze.Evidence{analyze.See(ref, text)},
@@ -101,7 +101,7 @@ func lacking(modes []string) string {
 
 // addAuthorizers is the edit that adds Node and RBAC to --authorization-mode. There is none
 // where everything is allowed now: it could lock out clients that have no bindings.
-func addAuthorizers(p *analyze.Pass, pod *staticpod.Pod, f staticpod.Flag) report.Change {
+func addAuthorizers(pod *staticpod.Pod, f staticpod.Flag) report.Change {
 	modes := f.List()
 	if len(pod.FlagAll(f.Name)) != 1 || slices.Contains(modes, "AlwaysAllow") {
 		return report.Change{}
@@ -112,7 +112,7 @@ func addAuthorizers(p *analyze.Pass, pod *staticpod.Pod, f staticpod.Flag) repor
 	if !slices.Contains(modes, "RBAC") {
 		modes = append(modes, "RBAC")
 	}
-	return blame.SetList(p.Node(), f, modes)
+	return blame.SetList(pod.File().Node, f, modes)
 }
 
 // authorizers judges the file that --authorization-config names.

@@ -105,7 +105,7 @@ func authorizerMissing(p *analyze.Pass, d denial) (analyze.Finding, bool) {
 	if !missing {
 		return analyze.Finding{}, false
 	}
-	return analyze.Finding{Subject: "kube-apiserver --authorization-mode", Component: component.APIServer, Args: report.Args{Flag: flag.Name, Change: addAuthorizers(p, pod, flag)},
+	return analyze.Finding{Node: pod.File().Node, Subject: "kube-apiserver --authorization-mode", Component: component.APIServer, Args: report.Args{Flag: flag.Name, Change: addAuthorizers(pod, flag)},
 		Message:  fmt.Sprintf("%s does not include %s. User %s cannot %s.", flag.Text(), mode, d.user, requestOf(d.last())),
 		Evidence: []analyze.Evidence{analyze.See(flag.Ref, flag.Text()), analyze.Context(d.last().Ref(), d.last().Excerpt())},
 		Fix:      blame.Edit(flag.Ref, fmt.Sprintf("Add %s to --authorization-mode.", mode))}, true
