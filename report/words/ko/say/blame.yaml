@@ -11,7 +11,6 @@
 "In the configuration of %s, change %s to %s.": "%s 설정에서 %s을(를) %s(으)로 바꾸세요."
 "It was %s before.": "이전 값은 %s입니다."
 "Correct %s, line %d.": "%s의 %d번째 줄을 고치세요."
-"Correct the file %s.": "%s 파일을 고치세요."
 "The file is read again when %s restarts.": "%s이(가) 재시작할 때 파일을 다시 읽습니다."
 "Check the last change to %s, and undo it if it is wrong.": "%s의 마지막 변경을 확인하고, 잘못되었으면 되돌리세요."
 "Check that %s exists and is a readable file, or correct the path in %s, line %d.": "%s이(가) 존재하고 읽을 수 있는 파일인지 확인하거나, %s의 %d번째 줄에서 경로를 고치세요."

@@ -63,5 +63,4 @@
 "one control-plane node: if it dies, scheduling and self-healing stop, running pods go on": "컨트롤 플레인 노드가 하나입니다. 죽으면 스케줄링과 자가 복구가 멈추고, 실행 중인 pod는 계속 돕니다"
 "a second one cannot be added without a control-plane endpoint (HAV101)": "컨트롤 플레인 엔드포인트 없이는 두 번째 노드를 추가할 수 없습니다(HAV101)"
 "no snapshot of etcd was found": "etcd 스냅숏을 찾지 못했습니다"
-"Look for the role binding that is missing, then restart one API server: it makes its own roles and bindings anew at every start, unless they are marked not to be.": "빠진 역할 바인딩을 찾은 뒤 API 서버 하나를 재시작하십시오. API 서버는 따로 막아 두지 않은 한 시작할 때마다 자기 역할과 바인딩을 새로 만듭니다."
 "default/kubernetes lists %s, which no Node has: what pods ask there times out (%d of %d addresses)": "default/kubernetes에 어떤 Node도 갖지 않은 주소 %s가 있습니다. pod가 그 주소로 보내는 요청은 시간 초과됩니다 (주소 %d개, 전체 %d개)"

@@ -10,8 +10,6 @@
 "Set their autoupdate annotation to true.": "해당 autoupdate 어노테이션을 true로 설정하십시오."
 "Restart one kube-apiserver.": "kube-apiserver 하나를 재시작하십시오."
 "It restores the default roles and bindings at startup.": "시작할 때 기본 롤과 바인딩을 복구합니다."
-"Create the binding.": "바인딩을 생성하십시오."
-"Add the subject to the binding.": "바인딩에 주체를 추가하십시오."
 "Restore %s from the manifests that installed it, or from a backup.": "%s 오브젝트를 설치에 쓴 매니페스트나 백업에서 복구하십시오."
 "Check the webhook's Service and pods.": "웹훅의 서비스와 파드를 확인하십시오."
 "a webhook with failurePolicy: Ignore fails, so requests are admitted without it: %s": "failurePolicy: Ignore인 웹훅이 실패해 요청이 웹훅 없이 승인됩니다: %s"

@@ -8,6 +8,3 @@
 "Stop the service on every server.": "모든 서버에서 서비스를 중지합니다."
 "Restore the snapshot on one server. It needs the token that the cluster had when the snapshot was taken.": "서버 한 대에서 스냅샷을 복원합니다. 스냅샷을 만들 당시의 클러스터 토큰이 필요합니다."
 "On each other server, move the old data away and start the service.": "나머지 서버마다 이전 데이터를 다른 곳으로 옮기고 서비스를 시작합니다."
-"On every control-plane node, move the certificate and its key away. The component creates new ones when it starts, and never renews them.": "모든 컨트롤 플레인 노드에서 인증서와 키를 다른 곳으로 옮깁니다. 컴포넌트는 시작할 때 새로 만들 뿐 갱신하지는 않습니다."
-"Restart its container.": "해당 컨테이너를 재시작합니다."
-"Renew the etcd certificates with kubespray. kubeadm does not manage them.": "kubespray로 etcd 인증서를 갱신합니다. kubeadm은 이 인증서를 관리하지 않습니다."

@@ -178,7 +178,3 @@
 "fatal error (%s): %s": "치명적 오류(%s): %s"
 "fatal error: %s": "치명적 오류: %s"
 "%s starts a second %s on the ports of the first (%s): only one of them can run": "%s 파일이 %s을(를) 하나 더, 첫 번째 것(%s)과 같은 포트로 띄웁니다. 둘 중 하나만 실행될 수 있습니다"
-"Decide which of the two is right, and move the other one out.": "둘 중 어느 것이 맞는지 정하고 나머지는 밖으로 옮기십시오."
-"See in its log whether it had come up. etcd reads its whole database first, which takes minutes with several GiB on a slow disk; the API server waits for etcd.": "로그에서 이미 올라와 있었는지 확인하십시오. etcd는 먼저 데이터베이스 전체를 읽는데, 느린 디스크에 몇 GiB가 있으면 몇 분이 걸립니다. API 서버는 etcd를 기다립니다."
-"If it had not, give it more time: a higher failureThreshold of its startupProbe, or of livenessProbe where there is no other.": "올라오지 못했다면 시간을 더 주십시오. startupProbe의 failureThreshold를 높이고, 없으면 livenessProbe의 값을 높입니다."
-"If it had, cure what its last lines complain of.": "올라와 있었다면 마지막 줄들이 말하는 문제를 고치십시오."
