@@ -31,7 +31,7 @@ api_ready() { serves 6443 /readyz; }
 api_down() { ! api_ready; }
 
 # kill_pod NAME... ends the containers of components; the kubelet starts new ones.
-kill_pod() { for name; do crictl ps -q --name "^$name\$" | xargs -r crictl stop --timeout 1; done; }
+kill_pod() { local IFS='|' && crictl ps -q --name "^($*)\$" | xargs -r -n 1 -P 4 crictl stop --timeout 15; }
 
 # edit FILE EXPRESSION applies sed without leaving a temporary file beside a manifest, and
 # fails if nothing changes.
