@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"coldplane/bundle/archive"
+	"coldplane/bundle/hostfacts"
 )
 
 // listings notes what lies in etcd's data directories and in kubeadm's working
@@ -33,6 +34,10 @@ func (r *run) listings(ctx context.Context, s *sink) error {
 	}
 	for _, d := range []string{"/var/lib/kubelet/pods", "/var/lib/containerd"} {
 		s.recordDir(d)
+	}
+	if backups := r.backups(ctx); len(backups) > 0 {
+		s.json(hostfacts.BackupsPath, backups)
+		any = true
 	}
 	if !any {
 		return errNothing

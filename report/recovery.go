@@ -9,6 +9,29 @@ type Recovery struct {
 	Steps   []Step `json:"steps"`
 }
 
+// FirstAction says in a sentence what to do about a finding: the title of its recovery plan,
+// else its first step. It is "" without either.
+func (r *Report) FirstAction(f *Finding) string {
+	switch {
+	case r.Recovery != nil && r.Recovery.Finding == f.ID:
+		return r.Recovery.Title + "."
+	case len(f.Fix) > 0:
+		return f.Fix[0].Text
+	}
+	return ""
+}
+
+// Script is a step's command and check as lines for a shell, for formats without a layout of their own.
+func (s Step) Script() (lines []string) {
+	if s.Node != "" {
+		lines = append(lines, "# on "+s.Node)
+	}
+	if lines = append(lines, s.CommandLines()...); s.Check != "" {
+		lines = append(lines, "# check; prints: "+s.Expect, s.Check)
+	}
+	return lines
+}
+
 // A ChangeOp is a kind of edit.
 type ChangeOp string
 

@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/facts"
 	"coldplane/bundle"
 	"coldplane/internal/look"
+	"coldplane/internal/recovery"
 	"coldplane/report"
 	"coldplane/rules/correlate"
 	"coldplane/rules/plan"
@@ -72,8 +73,8 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 	if r.AsOfSource, r.AsOfDetail = a.Source, a.Detail; !a.Time.IsZero() {
 		r.AsOf = &a.Time
 	}
-	distribution := server(e)
-	dropKubeadmGaps(distribution, results)
+	platform := platformOf(e)
+	dropKubeadmGaps(platform, results)
 	dropEtcdGaps(e, results)
 	openQuestions(findings, results, rules, o.Target)
 	passed(e, findings)
@@ -83,7 +84,6 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 	r.Findings, r.Suppressed, r.Results = waive(findings, results, o.Waivers, e.AsOf(nil).Time)
 	traits := correlate.TraitsOf(rules)
 	r.Findings = mergeSame(r.Findings, traits)
-	platform := platformOf(e)
 	for _, fs := range [][]report.Finding{r.Findings, r.Suppressed} {
 		for i := range fs {
 			fs[i].Fix = look.For(platform, fs[i].Fix)
@@ -91,8 +91,13 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 	}
 	r.Facts = facts.Inventory(e, parts)
 	r.Timeline = facts.Timeline(e)
-	correlate.Judge(r, traits, clustersOf(parts))
-	r.Verdict.Collect = collectInstead(distribution, r.Verdict.Collect)
+	clusters := clustersOf(parts)
+	correlate.JudgeAndPlan(r, traits, clusters, func() {
+		if clusters == nil { // a plan needs the state of one cluster
+			recovery.Plan(e, platform, r)
+		}
+	})
+	r.Verdict.Collect = collectInstead(platform, r.Verdict.Collect)
 	r.Sort()
 	if r.Plan = plan.Make(e, r); r.Plan != nil {
 		r.Verdict.Upgrade = r.Plan.Summary

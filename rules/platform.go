@@ -44,7 +44,7 @@ func etcdOnHost(e *analyze.Engine) (a *shell.EtcdAccess) {
 			return nil
 		}
 		if s, err := etcdservice.OnNode.Get(e.Ctx(n)); err == nil && s != nil && a == nil {
-			a = &shell.EtcdAccess{Endpoint: s.Client(), CA: setting(s, "trusted-ca-file"), Cert: setting(s, "cert-file"), Key: setting(s, "key-file")}
+			a = shell.AccessOf(s.Client(), func(flag string) string { return setting(s, flag) })
 		}
 	}
 	return a

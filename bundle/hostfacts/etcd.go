@@ -1,5 +1,18 @@
 package hostfacts
 
+import "time"
+
+// BackupsPath lists the etcd snapshots on the node's disk, which are not collected: []Backup.
+const BackupsPath = "/host/backups.json"
+
+// A Backup is an etcd snapshot that somebody keeps on the node.
+type Backup struct {
+	Path    string    `json:"path"`
+	Size    int64     `json:"size"`
+	ModTime time.Time `json:"modTime"`
+	Sealed  bool      `json:"sealed"` // it ends in a checksum, as those of etcdctl snapshot save do
+}
+
 // EtcdFactsPath is what was seen of the node's etcd databases before their
 // values were overwritten: []EtcdFacts.
 const EtcdFactsPath = "/etcd/facts.json"

@@ -18,11 +18,13 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
+	"coldplane/internal/kubeadmedit"
 	"coldplane/report"
 )
 
 type kubeadmConfigFlags struct {
 	node, out string
+	edit      kubeadmedit.Edit
 	source
 }
 
@@ -54,6 +56,10 @@ Exit codes:
 	fs := c.Flags()
 	fs.StringVar(&f.node, "node", "", "the node it is for, when the input holds several control-plane nodes")
 	fs.StringVar(&f.out, "out", "", "write to this file instead of stdout")
+	fs.StringVar(&f.edit.EtcdDataDir, "etcd-data-dir", "", "set etcd.local.dataDir")
+	fs.StringArrayVar(&f.edit.CertSANs, "add-cert-san", nil, "add a name or address to apiServer.certSANs (repeatable)")
+	fs.StringArrayVar(&f.edit.Set, "set-arg", nil, "set one of the extraArgs, as COMPONENT:FLAG=VALUE (repeatable)")
+	fs.StringArrayVar(&f.edit.Remove, "remove-arg", nil, "remove one of the extraArgs, as COMPONENT:FLAG (repeatable)")
 	f.register(c)
 	return c
 }
@@ -83,6 +89,9 @@ func runKubeadmConfig(ctx context.Context, e *env, g *globals, f *kubeadmConfigF
 	cluster, err := clusterConfiguration(e, eng, n, input)
 	if err != nil {
 		return err
+	}
+	if err := f.edit.Apply(cluster); err != nil {
+		return usagef("the components are kube-apiserver, kube-controller-manager, kube-scheduler and etcd", "%v", err)
 	}
 	init := n.initConfiguration(cluster)
 	if init == nil {

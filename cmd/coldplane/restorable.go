@@ -12,6 +12,7 @@ import (
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/decode/yamldoc"
 	"coldplane/internal/distro"
+	"coldplane/internal/recovery"
 	"coldplane/rules/recipe"
 )
 
@@ -43,10 +44,11 @@ func sayRestorable(say func(name, format string, a ...any), run func(command str
 		say("objects", "what can be read of it comes out one type at a time: coldplane get TYPE %s -A -o yaml", recipe.Quote(p))
 		return
 	}
-	if server := recipe.ServerOf(cmp.Or(facts.DistributionOf(objectsOf(p, s)), distributionAt(p))); server != nil {
-		for i, step := range server.Restore(p) {
-			if say(fmt.Sprintf("step %d", i+1), "%s", step.Text); step.Command != "" {
-				run(step.Command)
+	if d := distro.Named(cmp.Or(facts.DistributionOf(objectsOf(p, s)), distributionAt(p))); d != nil && !d.Kubeadm {
+		for i, step := range recovery.RestoreWith(d, p) {
+			say(fmt.Sprintf("step %d", i+1), "%s", step.Text)
+			for _, line := range step.CommandLines() {
+				run(line)
 			}
 		}
 		return

@@ -48,6 +48,14 @@ var EtcdService = []string{
 	"/etc/systemd/system/etcd.service.d/*.conf",
 }
 
+// Backups are where people keep etcd snapshots on the node itself, on any distribution.
+var Backups = func() (patterns []string) {
+	for _, dir := range []string{"/var/backups", "/var/lib", "/backup", "/backups", "/data", "/opt", "/srv", "/root"} {
+		patterns = append(patterns, dir+"/*.db", dir+"/*/*.db")
+	}
+	return patterns
+}()
+
 // KubesprayEtcdPKI holds the certificates that kubespray issues for etcd, without kubeadm.
 const KubesprayEtcdPKI = "/etc/ssl/etcd/ssl"
 

@@ -93,6 +93,7 @@ var (
 
 	VersionMismatch     = Version.reason("VersionMismatch")
 	WrongArchitecture   = Version.reason("WrongArchitecture")
+	UpgradeUnfinished   = Version.reason("UpgradeUnfinished")
 	FlagRemovedInTarget = Version.reason("FlagRemovedInTarget")
 
 	PortInUse = Port.reason("PortInUse")

@@ -15,6 +15,8 @@ type Platform struct {
 	*distro.Layout
 	// Etcd is set when etcdctl is on the host: systemd runs etcd, or etcd is external.
 	Etcd *EtcdAccess
+	// Pod is set when etcd's static pod is not reached as the distribution has it by default.
+	Pod *EtcdAccess
 	// Node names a control-plane node, for tools that run elsewhere. It may be "".
 	Node string
 }
@@ -23,6 +25,11 @@ type Platform struct {
 type EtcdAccess struct {
 	Endpoint      string
 	CA, Cert, Key string // "" without TLS
+}
+
+// AccessOf reaches an endpoint with the certificates that a member's own settings name.
+func AccessOf(endpoint string, setting func(flag string) string) *EtcdAccess {
+	return &EtcdAccess{endpoint, setting("trusted-ca-file"), setting("cert-file"), setting("key-file")}
 }
 
 // Kubeadm is a node of kubeadm with a stacked etcd.
@@ -40,6 +47,9 @@ func (p Platform) Is(ds ...*distro.Distribution) bool {
 
 // Rancher reports k3s and RKE2, which share their commands.
 func (p Platform) Rancher() bool { return p.Is(distro.K3s, distro.RKE2) }
+
+// Moved reports whether the data directory is not the distribution's default.
+func (p Platform) Moved() bool { return p.DataDir != distro.Named(p.Name).DataDir }
 
 // Unit is the systemd unit that runs a component, "" if it runs in a pod or is not known.
 func (p Platform) Unit(c report.ComponentName) string {
@@ -109,7 +119,9 @@ func (p Platform) DefineEtcdctl() string {
 		if p.StaticPods != "" { // the host has no etcdctl
 			run = p.Crictl() + ` exec "$(` + p.Running(string(component.Etcd)) + `)"`
 		}
-		if p.Is(distro.RKE2) { // its pod mounts the server's pair only
+		if p.Pod != nil {
+			to = p.Pod
+		} else if p.Is(distro.RKE2) { // its pod mounts the server's pair only
 			to.Cert, to.Key = p.PKIPath("etcd/server-client.crt"), p.PKIPath("etcd/server-client.key")
 		}
 	}

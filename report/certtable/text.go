@@ -108,13 +108,7 @@ func (p *printer) steps(t *Table) {
 			p.line("what to do:")
 		}
 		p.line(fmt.Sprintf("%3d. %s", i+1, visible(s.Text, 1000)))
-		if s.Command == "" {
-			continue
-		}
-		for l := range strings.SplitSeq(s.Command, "\n") {
-			if !strings.HasPrefix(l, "#") { // a comment beside the command
-				l = "$ " + l
-			}
+		for _, l := range s.Script() {
 			p.line("     " + visible(l, 2000))
 		}
 	}

@@ -137,5 +137,8 @@ func codes(class string, s []string) g.Node {
 }
 
 func (p pen) steps(steps []report.Step) g.Node {
-	return h.Ol(h.Class("steps"), g.Map(steps, func(s report.Step) g.Node { return h.Li(g.Text(s.Text), command(s.Command)) }))
+	return h.Ol(h.Class("steps"), g.Map(steps, func(s report.Step) g.Node {
+		return h.Li(g.Text(p.say.StepText(s)), g.If(s.Diff != "", h.Pre(h.Class("diff"), g.Text(s.Diff))), command(s.Command),
+			g.If(s.Check != "", g.Group{g.Text(p.say.Expected(s)), command(s.Check)}))
+	}))
 }

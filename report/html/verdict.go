@@ -36,7 +36,7 @@ func (p pen) verdict(v *view) g.Node {
 			g.If(v.Target != "", p.fact("upgrade target", g.Text(v.Target))),
 		),
 		h.Div(h.Class("two"), p.chain(v.Chain), p.candidates(v.Maybe), h.Div(
-			g.If(len(x.Do) > 0, p.part("do", p.say.T("Do, in this order"), p.steps(x.Do))),
+			g.If(len(x.Do) > 0, p.part("do", p.say.T("Do, in this order"), g.If(v.Recovery != nil, h.P(g.Text(p.say.Caution(v.Report)))), p.steps(x.Do))),
 			g.If(len(x.DoNot) > 0, p.part("dont", p.say.T("Do not"), h.Class("dont"),
 				h.Ul(g.Map(x.DoNot, func(s string) g.Node { return h.Li(g.Text(s)) })))),
 		)),

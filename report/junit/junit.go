@@ -170,8 +170,8 @@ func describe(fs []report.Finding) string {
 		}
 		for _, st := range f.Fix {
 			fmt.Fprintf(&b, "    fix: %s\n", report.Visible(st.Text, maxText))
-			for _, l := range st.CommandLines() {
-				fmt.Fprintf(&b, "      $ %s\n", report.Visible(l, maxText))
+			for _, l := range st.Script() {
+				fmt.Fprintf(&b, "      %s\n", report.Visible(l, maxText))
 			}
 		}
 	}

@@ -90,6 +90,9 @@ func (p *printer) verdict() {
 	}
 	if len(v.Do) > 0 {
 		p.head("Do, in this order")
+		if caution := p.say.Caution(p.r); caution != "" {
+			p.line("%s\n", Code(caution, maxText))
+		}
 		p.steps(v.Do)
 	}
 	if len(v.DoNot) > 0 {
@@ -222,19 +225,23 @@ func excerpt(s string) string {
 func (p *printer) steps(steps []report.Step) {
 	for i, s := range steps {
 		lead := fmt.Sprintf("%d. ", i+1)
-		p.line("%s%s", lead, Code(s.Text, maxText))
-		p.command(s.Command, strings.Repeat(" ", len(lead)))
+		p.line("%s%s", lead, Code(p.say.StepText(s), maxText))
+		indent := strings.Repeat(" ", len(lead))
+		p.block("diff", s.Diff, indent)
+		p.command(strings.Join(p.say.Script(s), "\n"), indent)
 	}
 }
 
-// command writes a fenced block inside a list item.
-func (p *printer) command(c, indent string) {
+func (p *printer) command(c, indent string) { p.block("sh", c, indent) }
+
+// block writes a fenced block inside a list item.
+func (p *printer) block(language, c, indent string) {
 	if c == "" {
 		return
 	}
 	fence := strings.Repeat("`", max(3, longest(c, '`')+1))
 	p.line("")
-	p.line("%s%ssh", indent, fence)
+	p.line("%s%s%s", indent, fence, language)
 	for l := range strings.SplitSeq(c, "\n") {
 		p.line("%s%s", indent, report.Visible(l, 4000))
 	}

@@ -176,8 +176,8 @@ func toResult(f *report.Finding, index map[string]int) result {
 	var fix []string
 	for n, s := range f.Fix {
 		t := fmt.Sprintf("%d. %s", n+1, visible(s.Text))
-		for _, l := range s.CommandLines() {
-			t += "\n   $ " + visible(l)
+		for _, l := range s.Script() {
+			t += "\n   " + visible(l)
 		}
 		fix = append(fix, t)
 	}

@@ -22,10 +22,17 @@ func (p *printer) command(c string, indent int) {
 			}
 			continue
 		}
-		lead := safe("$ ")
-		for _, part := range columns.Fold(l, p.o.Width-indent-2) {
+		lead := safe("")
+		for _, part := range columns.Fold(l, p.o.Width-indent) {
 			p.line("%s%s%s", in, lead, safe(part))
-			lead = "    "
+			lead = "  "
 		}
+	}
+}
+
+// diff prints the lines that a command changes. They are comments, so that they can be pasted with it.
+func (p *printer) diff(d string, indent int) {
+	for l := range strings.Lines(d) {
+		p.line("%s# %s", safe(strings.Repeat(" ", indent)), safe(report.Visible(l[:1]+" "+strings.TrimSpace(l[1:]), 0)))
 	}
 }

@@ -145,7 +145,13 @@ func (p *printer) steps(steps []report.Step, indent int, rule string) {
 		if len(steps) > 1 {
 			lead = fmt.Sprintf("%d. ", i+1)
 		}
-		p.para(indent+len(lead), in+safe(lead), s.Text)
-		p.command(s.Command, indent+len(lead))
+		p.para(indent+len(lead), in+safe(lead), p.say.StepText(s))
+		below := indent + len(lead)
+		p.diff(s.Diff, below+2)
+		p.command(s.Command, below+2)
+		if s.Check != "" {
+			p.para(below, safe(strings.Repeat(" ", below)), p.say.Expected(s))
+			p.command(s.Check, below+2)
+		}
 	}
 }

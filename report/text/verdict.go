@@ -42,6 +42,9 @@ func (p *printer) verdict() {
 	p.candidates()
 	if len(v.Do) > 0 {
 		p.head("Do, in this order")
+		if caution := p.say.Caution(p.r); caution != "" {
+			p.para(2, "  ", caution)
+		}
 		p.steps(v.Do, 2, "")
 	}
 	if len(v.DoNot) > 0 {

@@ -164,6 +164,9 @@ func (w *Words) Report(r *report.Report, o report.Options) *report.Report {
 		v.Collect[i].What = w.Say(v.Collect[i].What)
 	}
 	v.Upgrade = w.Say(v.Upgrade)
+	if x := r.Recovery; x != nil {
+		out.Recovery = &report.Recovery{Plan: x.Plan, Finding: x.Finding, Title: strings.TrimSuffix(w.Say(x.Title+"."), "."), Loses: w.Say(x.Loses), Steps: v.Do}
+	}
 	if id, name, ok := strings.Cut(v.ChainName, " "); ok {
 		v.ChainName = id + " " + w.Say(name)
 	}
@@ -238,15 +241,16 @@ func (w *Words) summary(r *report.Report, steps func([]report.Step) []report.Ste
 	}
 	found := strings.TrimSuffix(f.Message, ".")
 	s = strings.Replace(s, found, strings.TrimSuffix(w.Say(found), "."), 1)
-	if len(f.Fix) == 0 {
+	action := r.FirstAction(f)
+	if action == "" {
 		return w.Say(s)
 	}
-	first := strings.TrimSuffix(report.Sentence(f.Fix[0].Text), ".")
+	first := strings.TrimSuffix(report.Sentence(action), ".")
 	rest, ok := strings.CutSuffix(s, " First: "+first+".")
 	if !ok {
 		return w.Say(s)
 	}
-	return w.Say(rest) + " " + w.T("First:") + " " + report.Sentence(steps(f.Fix[:1])[0].Text)
+	return w.Say(rest) + " " + w.T("First:") + " " + report.Sentence(steps([]report.Step{{Text: action}})[0].Text)
 }
 
 // First splits a verdict's sentence before the act it ends with.

@@ -52,6 +52,12 @@ func (c Clusters) of(f *report.Finding) string {
 // settled. traits is the catalogue by rule id; what happens in one cluster
 // explains nothing in another.
 func Judge(r *report.Report, traits map[string]Traits, clusters Clusters) {
+	JudgeAndPlan(r, traits, clusters, func() {})
+}
+
+// JudgeAndPlan is Judge with a function that may set r.Recovery. It is called when the root
+// cause and what follows from it are known, before the summary is written.
+func JudgeAndPlan(r *report.Report, traits map[string]Traits, clusters Clusters, plan func()) {
 	v := &r.Verdict
 	v.Chain, v.Candidates, v.Collect = []report.ChainLink{}, []report.Candidate{}, collect(r, traits)
 	v.Control, v.UserPlane = planes(r)
@@ -77,7 +83,7 @@ func Judge(r *report.Report, traits map[string]Traits, clusters Clusters) {
 	case len(rivals(cands[0], cands[1:])) > 0:
 		candidatesVerdict(r, append([]candidate{cands[0]}, rivals(cands[0], cands[1:])...))
 	default:
-		cause(r, g, cands)
+		cause(r, g, cands, plan)
 	}
 	latest(r)
 }
@@ -114,7 +120,7 @@ func Leads(cause, effect string) bool {
 }
 
 // cause writes the verdict of the best candidate.
-func cause(r *report.Report, g *graph, cands []candidate) {
+func cause(r *report.Report, g *graph, cands []candidate, plan func()) {
 	v, best := &r.Verdict, cands[0]
 	v.State, v.Headline, v.Do = report.StateCause, new(best.f.ID), best.f.Fix
 	if t := best.tier(); best.f.Kind == report.Symptom || t != outage && v.Incident == report.IncidentOngoing ||
@@ -137,6 +143,7 @@ func cause(r *report.Report, g *graph, cands []candidate) {
 		}
 	}
 	v.Chain, v.Contributing = chainLinks(g, best), contributing(g, best)
+	plan()
 	v.Summary = summary(r, best, alike)
 }
 

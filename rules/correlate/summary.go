@@ -83,8 +83,8 @@ func summary(r *report.Report, best candidate, alike int) string {
 		}
 		b.WriteString(undated(r))
 	}
-	if len(f.Fix) > 0 {
-		b.WriteString(" First: " + strings.TrimSuffix(report.Sentence(f.Fix[0].Text), ".") + ".")
+	if first := r.FirstAction(f); first != "" {
+		b.WriteString(" First: " + strings.TrimSuffix(report.Sentence(first), ".") + ".")
 	}
 	return b.String()
 }

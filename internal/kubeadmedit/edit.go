@@ -1,0 +1,108 @@
+// Package kubeadmedit changes a decoded ClusterConfiguration of kubeadm, v1beta3 or v1beta4.
+package kubeadmedit
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// An Edit is a set of changes. The zero value changes nothing.
+type Edit struct {
+	EtcdDataDir string
+	CertSANs    []string // to add
+	Set         []string // extraArgs, as COMPONENT:FLAG=VALUE
+	Remove      []string // extraArgs, as COMPONENT:FLAG
+}
+
+var sections = map[string][]string{
+	"kube-apiserver": {"apiServer"}, "kube-controller-manager": {"controllerManager"}, "kube-scheduler": {"scheduler"}, "etcd": {"etcd", "local"},
+}
+
+// Apply changes the configuration in place.
+func (e Edit) Apply(config map[string]any) error {
+	if e.EtcdDataDir != "" {
+		local, err := section(config, "etcd")
+		if err != nil {
+			return err
+		}
+		local["dataDir"] = e.EtcdDataDir
+	}
+	for _, name := range e.CertSANs {
+		server, err := section(config, "kube-apiserver")
+		if err != nil {
+			return err
+		}
+		switch names := server["certSANs"].(type) {
+		case []string:
+			server["certSANs"] = withOnce(names, name)
+		case []any:
+			server["certSANs"] = withOnce(names, any(name))
+		default:
+			server["certSANs"] = []string{name}
+		}
+	}
+	for i, arg := range slices.Concat(e.Remove, e.Set) {
+		component, flag, _ := strings.Cut(arg, ":")
+		flag, value, hasValue := strings.Cut(strings.TrimLeft(flag, "-"), "=")
+		if set := i >= len(e.Remove); flag == "" || hasValue != set {
+			return fmt.Errorf("invalid argument %q: want COMPONENT:FLAG=VALUE to set one, or COMPONENT:FLAG to remove one", arg)
+		}
+		s, err := section(config, component)
+		if err != nil {
+			return err
+		}
+		s["extraArgs"] = changed(s["extraArgs"], config["apiVersion"] == "kubeadm.k8s.io/v1beta3", flag, value, hasValue)
+	}
+	return nil
+}
+
+func withOnce[T comparable](list []T, item T) []T {
+	if slices.Contains(list, item) {
+		return list
+	}
+	return append(list, item)
+}
+
+// changed returns extraArgs with a flag set or removed. They are a map in v1beta3 and a list later.
+func changed(args any, asMap bool, flag, value string, set bool) any {
+	if asMap {
+		m, ok := args.(map[string]any)
+		if !ok {
+			m = map[string]any{}
+		}
+		if delete(m, flag); set {
+			m[flag] = value
+		}
+		return m
+	}
+	list, _ := args.([]any)
+	list = slices.DeleteFunc(append([]any{}, list...), func(a any) bool {
+		m, _ := a.(map[string]any)
+		return m["name"] == flag
+	})
+	if set {
+		list = append(list, map[string]any{"name": flag, "value": value})
+	}
+	return list
+}
+
+// section returns the settings of a component, and adds them if they are missing.
+func section(config map[string]any, component string) (map[string]any, error) {
+	keys, ok := sections[component]
+	if !ok {
+		return nil, fmt.Errorf("unknown component %q", component)
+	}
+	for _, key := range keys {
+		if key == "local" && config["external"] != nil {
+			return nil, fmt.Errorf("etcd is external, so kubeadm has no settings for it")
+		}
+		next, ok := config[key].(map[string]any)
+		if !ok {
+			next = map[string]any{}
+			config[key] = next
+		}
+		config = next
+	}
+	return config, nil
+}

@@ -1,0 +1,162 @@
+package recovery
+
+import (
+	"coldplane/analyze/quorum"
+	"coldplane/report"
+)
+
+// An action is one thing to do, in terms that fit every distribution. Each has the node that it
+// is done on.
+type action any
+
+// Actions on files and processes.
+type (
+	// editFile applies changes to one file and has its component read it again.
+	editFile struct {
+		node      *node
+		component report.ComponentName
+		changes   []report.Change
+	}
+	// moveAside takes a file out of the static pod directory.
+	moveAside struct {
+		node *node
+		file string
+	}
+	// writeManifest writes a static pod from the cluster's configuration.
+	writeManifest struct {
+		node      *node
+		component report.ComponentName
+	}
+	// writeKubeletConfig writes the kubelet's configuration: the cluster's, or defaults
+	// while no API server can tell it.
+	writeKubeletConfig struct {
+		node     *node
+		defaults bool
+	}
+	startService struct {
+		node      *node
+		component report.ComponentName
+	}
+	restart struct {
+		node       *node
+		components []report.ComponentName
+	}
+	// await waits until a component serves.
+	await struct {
+		node      *node
+		component report.ComponentName
+	}
+	// storeConfig changes the configuration that the cluster keeps for its next upgrade.
+	storeConfig struct {
+		node *node
+		configEdit
+	}
+	upgradeNode struct {
+		node    *node
+		version string
+	}
+	// ignoreWebhook lets requests pass when an admission webhook cannot be reached.
+	ignoreWebhook struct {
+		node              *node
+		resource, webhook string
+	}
+)
+
+// A configEdit is a change of the ClusterConfiguration.
+type configEdit struct {
+	dataDir   string
+	names     []string // for the API server's certificate
+	component report.ComponentName
+	flags     []report.Change
+}
+
+// Actions on credentials.
+type (
+	renew struct{ node *node }
+	// reissue replaces a certificate and its key, or a kubeconfig, whether the old one is valid,
+	// broken or missing.
+	reissue struct {
+		node  *node
+		file  string
+		names []string // to add
+	}
+	reissueKubelet struct{ node *node }
+	// rotateKubelet follows reissueKubelet once the API server is back.
+	rotateKubelet struct{ node *node }
+)
+
+// Actions on etcd. A member is a node with one, and the commands reach it over the network.
+type (
+	// saveSnapshot checks that the member has quorum, unless it is only to be backed up, and saves its data.
+	saveSnapshot struct {
+		member *node
+		quorum bool
+	}
+	compact    struct{ member *node }
+	defragment struct{ member *node }
+	disarm     struct{ member *node }
+	promote    struct {
+		via     *node
+		learner *quorum.Member
+	}
+	setPeerURL struct {
+		member *node
+		id     uint64
+	}
+	removeMember struct {
+		via  *node
+		gone *quorum.Member
+	}
+	// confirmGone stops the plan if a member that it gives up still answers.
+	confirmGone struct {
+		node *node
+		gone []*quorum.Member
+	}
+	deleteNodes struct {
+		via   *node
+		names []string
+	}
+
+	// stop stops etcd and the control plane of a node. useData, restore, forceNew or rejoin
+	// starts etcd again, and resume the rest.
+	stop   struct{ node *node }
+	resume struct{ node *node }
+	// useData starts etcd on another data directory.
+	useData struct {
+		node *node
+		dir  string
+	}
+	// unpack prepares restore, and changes nothing that is in use.
+	unpack struct {
+		node   *node
+		backup backup
+	}
+	// restore starts a new cluster of one member from a backup.
+	restore struct {
+		node   *node
+		backup backup
+	}
+	// forceNew starts a new cluster of one member from the member's own data.
+	forceNew struct{ node *node }
+	// rejoin adds a node to a cluster as a new member without data.
+	rejoin struct {
+		node, via *node
+		replaces  uint64 // the ID of its old member, 0 if that is not listed
+		peers     []peer // the members once it has joined
+	}
+)
+
+// A peer is an entry of --initial-cluster.
+type peer struct {
+	name string
+	urls []string
+}
+
+// changesEtcd reports whether an action changes etcd's data or members.
+func changesEtcd(a action) bool {
+	switch a.(type) {
+	case compact, defragment, promote, setPeerURL, removeMember, useData, restore, forceNew, rejoin:
+		return true
+	}
+	return false
+}
