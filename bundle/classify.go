@@ -67,7 +67,7 @@ func headOf(t tree, name string, n int) []byte {
 }
 
 // Certificates are the endings of files that hold certificates.
-var Certificates = []string{".crt", ".pem", ".cer", ".cert"}
+var Certificates = []string{".crt", ".pem", ".cer", ".cert", ".der"}
 
 var (
 	kindOf      = lazyregexp.New(`(?m)^kind: *"?(\w+)`)

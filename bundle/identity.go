@@ -14,6 +14,7 @@ type identity struct {
 	name        string
 	collectedAt time.Time
 	mounted     bool // taken from a disk that no longer ran, any time after
+	partial     bool // taken from some directories of a node
 }
 
 const identityBytes = 256 << 10 // of each file looked at for a name
@@ -34,9 +35,10 @@ func identify(l *layer) identity {
 			Node        string    `json:"node"`
 			CollectedAt time.Time `json:"collectedAt"`
 			Mounted     bool      `json:"mounted"`
+			Partial     bool      `json:"partial"`
 		}
 		if json.Unmarshal(b, &h) == nil {
-			id.name, id.collectedAt, id.mounted = cleanNodeName(h.Node), h.CollectedAt.UTC(), h.Mounted
+			id.name, id.collectedAt, id.mounted, id.partial = cleanNodeName(h.Node), h.CollectedAt.UTC(), h.Mounted, h.Partial
 		}
 	}
 	sources := []struct {

@@ -8,7 +8,7 @@ import (
 
 // An apiDump is a layout that a tool saves through a running API server. Nothing in it
 // is of a node's disk. Its objects are read, the logs of static pods, each for the node
-// in the pod's name, and what etcdctl printed. Patterns are those of path.Match.
+// in the pod's name, journals, and what etcdctl printed. Patterns are those of path.Match.
 type apiDump struct {
 	is      Format
 	marks   []string // one of them tells the layout
@@ -18,6 +18,7 @@ type apiDump struct {
 	pods          string // pattern of the directories of pods
 	log, previous string // in them, the log of a CONTAINER and of the one before it
 	etcdctl       string // directory
+	journals      string // pattern of journals, each with the lines of all control-plane nodes
 }
 
 var (
@@ -30,7 +31,7 @@ var (
 		is: FormatGather, marks: []string{"cluster-scoped-resources/"}, objects: []string{"cluster-scoped-resources", "namespaces"},
 		other: []string{"timestamp", "version", "event-filter.html", "gather*.logs"},
 		pods:  "namespaces/*/pods/*", log: "CONTAINER/CONTAINER/logs/current.log", previous: "CONTAINER/CONTAINER/logs/previous.log",
-		etcdctl: "etcd_info",
+		etcdctl: "etcd_info", journals: "host_service_logs/masters/*",
 	}
 	bundleKit = &apiDump{ // https://github.com/rancher/support-bundle-kit
 		is: FormatBundleKit, marks: []string{"yamls/cluster/", "yamls/namespaced/"}, objects: []string{"yamls"},
@@ -60,6 +61,16 @@ func (d *apiDump) covers(_ *site, name string) coverage {
 		}
 	}
 	return uncovered
+}
+
+// holdsJournal reports whether a file of a site is a journal of control-plane nodes.
+func (s *site) holdsJournal(f found) bool {
+	d, ok := s.layout.(*apiDump)
+	if !ok || f.class != classLog {
+		return false
+	}
+	ok, _ = path.Match(d.journals, s.rel(f.name))
+	return ok
 }
 
 func (d *apiDump) mount(op *opener, s *site) {

@@ -43,6 +43,8 @@ func (v *survey) assign(files []found, made []*Node) {
 			bySite[s] = append(bySite[s], f)
 		case s == nil || s.layout == (dataDir{}) || !strings.Contains(s.rel(f.name), "/"):
 			homeless = append(homeless, f)
+		case s.holdsJournal(f):
+			v.byHost(f)
 		case f.class != classBinary && f.class != classText: // most logs there are those of workloads
 			v.in.skip(f.name, Unsupported, "not read from this kind of bundle; give it as an input to analyze it")
 			continue
@@ -61,6 +63,27 @@ func (v *survey) assign(files []found, made []*Node) {
 	if slices.ContainsFunc(homeless, v.isEvidence) {
 		v.byWriter(homeless, made)
 	}
+}
+
+// byHost makes a pile of a journal for each host that has lines in it.
+func (v *survey) byHost(f found) {
+	c, err := v.t.open(f.name)
+	if err != nil {
+		return // the file is named as not read
+	}
+	defer c.Close()
+	hosts, _ := unpack.Hosts(v.op.ctx, Reader(c))
+	v.op.piles = append(v.op.piles, v.hostPiles(f.site.dir, f, hosts)...)
+}
+
+// hostPiles shows each host its own lines of a log.
+func (v *survey) hostPiles(dir string, f found, hosts []string) (piles []pile) {
+	for _, h := range hosts {
+		l := v.layerOf(dir, []found{f})
+		l.part.Host = h
+		piles = append(piles, pile{layer: l, files: []found{f}, in: v.in, t: v.t, dir: dir, name: h, named: true})
+	}
+	return piles
 }
 
 // expect has a file named as not read unless a check uses it.
@@ -133,11 +156,7 @@ func (v *survey) byWriter(files []found, made []*Node) {
 		}
 		defer c.Close()
 		hosts := op.hostsIn(c)
-		for _, h := range hosts {
-			l := v.layerOf(v.top, []found{f})
-			l.part.Host = h
-			mixed = append(mixed, pile{layer: l, files: []found{f}, in: v.in, t: v.t, dir: v.top, name: h, named: true})
-		}
+		mixed = append(mixed, v.hostPiles(v.top, f, hosts)...)
 		if hosts == nil {
 			logs = append(logs, readSaved(top.rel(f.name), c))
 		}

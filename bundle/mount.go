@@ -33,6 +33,7 @@ func (op *opener) tree(src *source, in *Input, t tree) error {
 	if in.Format == FormatNodes {
 		in.Node = ""
 	}
+	v.openBackups()
 	rest, failed := v.openNested()
 	v.assign(rest, op.set.Nodes[nodes:])
 	switch {
@@ -73,11 +74,7 @@ func (v *survey) openNested() (rest []found, first error) {
 			rest = append(rest, f)
 			continue
 		}
-		src := &source{path: filepath.Join(v.src.path, f.name), name: f.name, entry: f.entry, nested: true, spent: v.src.spent,
-			named: cmp.Or(cleanNodeName(nodeNameOf(f.site.nodeAt(f.name))), v.src.named), node: v.src.node,
-			open: func(sibling string) (Content, error) {
-				return v.t.open(path.Join(parentOf(f.name), cmp.Or(sibling, path.Base(f.name))))
-			}}
+		src := v.nested(f)
 		if s := f.site; s != nil && s.node != nil && src.named == "" || s != nil && s.named && s.node != nil {
 			if f.class == classStore && s.layout != (nodePart{}) && readInPlace.MatchString(s.rel(f.name)) {
 				v.in.expect(f.name, "not an etcd database that a check reads", markUsed)
@@ -106,6 +103,15 @@ func (v *survey) openNested() (rest []found, first error) {
 		}
 	}
 	return rest, first
+}
+
+// nested is a file of the survey as an input of its own.
+func (v *survey) nested(f found) *source {
+	return &source{path: filepath.Join(v.src.path, f.name), name: f.name, entry: f.entry, nested: true, spent: v.src.spent,
+		named: cmp.Or(cleanNodeName(nodeNameOf(f.site.nodeAt(f.name))), v.src.named), node: v.src.node,
+		open: func(sibling string) (Content, error) {
+			return v.t.open(path.Join(parentOf(f.name), cmp.Or(sibling, path.Base(f.name))))
+		}}
 }
 
 // readInPlace matches the places of a node where facts look for databases and backups.

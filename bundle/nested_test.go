@@ -166,8 +166,29 @@ func TestZipThatLies(t *testing.T) {
 	}
 }
 
+func TestBackupsInSystemDirectories(t *testing.T) {
+	s := open(t, write(t, map[string]string{"etc/kubernetes/a": "x", "var/backups/etcd/a/old.db": boltFile, "var/backups/new.db.gz": gzipped(boltFile)}))
+	var got []string
+	for _, f := range s.Nodes[0].Backups() {
+		got = append(got, f.Origin)
+	}
+	if slices.Sort(got); len(s.Nodes) != 1 || !slices.Equal(got, []string{"/var/backups/etcd/a/old.db", "/var/backups/new.db"}) {
+		t.Errorf("%d nodes, backups %v", len(s.Nodes), got)
+	}
+}
+
+func TestJournalsOfAMustGather(t *testing.T) {
+	s := open(t, write(t, map[string]string{
+		"cluster-scoped-resources/core/nodes/m1.yaml":   "apiVersion: v1\nkind: Node\nmetadata: {name: m1, uid: u}\n",
+		"host_service_logs/masters/kubelet_service.log": "Aug 03 09:10:29.000000 m1 hyperkube[1]: a\nAug 03 09:10:30.000000 m2 hyperkube[1]: b\n",
+	}))
+	if len(s.Nodes) != 2 || len(s.Nodes[0].LooseLogs()) != 1 || len(s.Nodes[1].LooseLogs()) != 1 {
+		t.Errorf("nodes: %v", s.Nodes)
+	}
+}
+
 func TestUnreadUntilUsed(t *testing.T) {
-	s := open(t, write(t, map[string]string{"etc/kubernetes/a": "x", "extra.yaml": "a: b", "var/backups/old.db.gz": gzipped(boltFile)}))
+	s := open(t, write(t, map[string]string{"etc/kubernetes/a": "x", "extra.yaml": "a: b", "var/backups/old.db": boltFile}))
 	f, err := s.Nodes[0].Stat("/extra.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -179,7 +200,7 @@ func TestUnreadUntilUsed(t *testing.T) {
 		t.Errorf("before: %v", got)
 	}
 	_, _ = f.Bytes(100)
-	if got := s.Inputs[0].Unread(); len(got) != 1 || got[0].Path != "var/backups/old.db.gz" {
+	if got := s.Inputs[0].Unread(); len(got) != 1 || got[0].Path != "var/backups/old.db" {
 		t.Errorf("after: %v", got)
 	}
 }

@@ -34,8 +34,9 @@ type Node struct {
 	// of that machine was given.
 	StoreOnly bool
 
-	layers []*layer
-	loose  []string // origins of LooseLogs
+	layers  []*layer
+	loose   []string // origins of LooseLogs
+	backups []string // origins of Backups
 }
 
 // A layer is one input's contribution to a node.
@@ -49,6 +50,28 @@ type layer struct {
 	dirs     map[string]bool // origins of directories that the collector listed in full
 	part     unpack.Part     // the lines of its files that are this node's
 	claims   bool            // a bundle: its manifest alone says what was looked for
+	ofDisk   bool            // a bundle of a whole root file system
+}
+
+// foundAbsent reports whether the collector saw that a path is not there, by the rules
+// that hold for the root it read. e is where the look-up ended, after following links.
+func (l *layer) foundAbsent(p string, e *lookupError) bool {
+	if e == nil {
+		return l.absent[p]
+	}
+	if !l.ofDisk && (!e.last || containers[e.parent]) {
+		return false
+	}
+	if l.absent[p] || l.dirs[path.Dir(p)] || l.dirs["/"+e.parent] {
+		return true
+	}
+	// The bundle lacks the directories above one that was absent, too.
+	for dir := e.wanted; dir != e.parent && dir != ""; dir = parentOf(dir) {
+		if l.absent["/"+dir] {
+			return true
+		}
+	}
+	return false
 }
 
 // containers are directories that inputs never carry as a whole: something
@@ -111,7 +134,7 @@ func (l *layer) resolve(p string, follow bool) (string, entry, error) {
 		next := path.Join(cur, c)
 		var err error
 		if e, err = l.tree.lstat(next); err != nil {
-			return next, e, &lookupError{parent: cur, last: len(todo) == 0, err: err}
+			return next, e, &lookupError{parent: cur, wanted: path.Join(append([]string{next}, todo...)...), last: len(todo) == 0, err: err}
 		}
 		if e.refused != "" {
 			return next, e, fmt.Errorf("%w: %s", errRefused, e.refused)
@@ -138,6 +161,7 @@ func (l *layer) resolve(p string, follow bool) (string, entry, error) {
 // A lookupError says at which point of a path the tree ended.
 type lookupError struct {
 	parent string // deepest directory that exists
+	wanted string // the path, with the links up to there resolved
 	last   bool   // only the final component is missing
 	err    error
 }
@@ -164,8 +188,7 @@ func (n *Node) missing(l *layer, p string, err error) *MissingError {
 	switch {
 	case l == nil:
 		m.Reason = NotCollected
-	case l.complete, l.absent[p]:
-	case l.claims && l.dirs[path.Dir(p)]:
+	case l.complete, l.claims && l.foundAbsent(p, le):
 	case l.claims:
 		m.Reason = NotCollected
 		if l.input.State == "damaged" {
@@ -243,7 +266,7 @@ func (n *Node) ReadDir(p string) ([]*File, error) {
 		}
 		if err != nil {
 			m := n.missing(l, p, err)
-			if m.Reason == Absent && !l.complete && !l.absent[p] {
+			if m.Reason == Absent && !l.complete && !l.ofDisk {
 				m.Reason = NotCollected
 			}
 			if m.Reason == NotRegular {
@@ -356,6 +379,12 @@ func (n *Node) Complete() bool {
 		}
 	}
 	return false
+}
+
+// OfWholeDisk reports whether the node is a whole root file system or a bundle collected from
+// one, unlike a copy of some directories from which somebody may have left files out.
+func (n *Node) OfWholeDisk() bool {
+	return slices.ContainsFunc(n.layers, func(l *layer) bool { return l.complete || l.ofDisk })
 }
 
 // Inputs returns the inputs that contributed to the node.

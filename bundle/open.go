@@ -128,6 +128,7 @@ type source struct {
 	spent  *spent // shared by an archive and everything nested in it
 	node   *Node  // the node among whose files it was found
 	named  string // the node that its place in a layout names
+	backup string // where that node has it, if it is a backup in a system directory
 }
 
 // given opens a path that the user named.

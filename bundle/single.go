@@ -39,6 +39,11 @@ func (op *opener) single(src *source, in *Input, u unwrapped) error {
 		if at = u.name; at != path.Base(src.name) {
 			at = name + ".db"
 		}
+		if n := src.node; src.backup != "" {
+			at = strings.TrimSuffix(src.backup, path.Ext(src.backup))
+			in.Node, n.layers, n.backups = n.Name, append(n.layers, show(map[string]string{at: src.name})), append(n.backups, "/"+at)
+			return nil
+		}
 		if n, at := src.node, "etcd/"+name+".db"; n != nil && !n.has(at) {
 			in.Node, n.layers = n.Name, append(n.layers, show(map[string]string{at: src.name}))
 			return nil

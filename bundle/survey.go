@@ -26,6 +26,7 @@ type survey struct {
 	name       string // for a node of that directory
 	sites      []*site
 	files      []found
+	backups    []found // bolt files in a node's system directories
 	objects    bool
 	classified int
 }
@@ -189,8 +190,10 @@ func (v *survey) file(name string, e entry, s *site, cover coverage) {
 	case k == classObjects && cover != ofSystem:
 		v.objects = true
 		v.op.addObjects(v.in, v.t, name)
+	case cover == ofSystem && (k == classStore || k == classPacked) && sniffHead(headOf(v.t, name, logHead)) == fileBolt:
+		v.backups = append(v.backups, found{name, e, k, "", s})
 	case cover == ofSystem && (k == classStore || k == classPacked):
-		v.in.expect(name, "a backup on the node; give it as an input to analyze it", markUsed)
+		v.in.expect(name, unreadBackup, markUsed)
 	case cover == uncovered, byHand && k == classLog:
 		v.files = append(v.files, found{name, e, k, at, s})
 	case inHome:

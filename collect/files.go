@@ -91,10 +91,28 @@ func (r *run) pki(ctx context.Context, s *sink) error {
 		s.take(ctx, p, smallFile, asPEM)
 		any = true
 	}
+	r.listAround(ctx, s, r.paths.layout.LoosePKI)
 	if !any {
 		return errNothing
 	}
 	return ctx.Err()
+}
+
+// listAround lists the directories of some patterns, so that the bundle shows which files
+// are not there. Those that other sources take are left to them.
+func (r *run) listAround(ctx context.Context, s *sink, patterns []string) {
+	l, listed := r.paths.layout, map[string]bool{}
+	taken := r.root.globAll(slices.Concat(patterns, l.Kubeconfigs, l.Files, r.paths.named)...)
+	for _, pattern := range patterns {
+		if dir := path.Dir(pattern); !listed[dir] {
+			listed[dir] = true
+			s.takeDir(ctx, dir, func(abs string) {
+				if !slices.Contains(taken, abs) && s.look(abs) {
+					r.recordListed(s, abs)
+				}
+			})
+		}
+	}
 }
 
 func (s *sink) pkiDir(ctx context.Context, dir string, depth int) bool {
@@ -111,7 +129,7 @@ func (s *sink) pkiDir(ctx context.Context, dir string, depth int) bool {
 	})
 }
 
-var pemName = lazyregexp.New(`\.(crt|cer|cert|pem|key|pub|csr|ca|ca-bundle)$|^(ca|sa|tls|server|client|peer)`)
+var pemName = lazyregexp.New(`\.(crt|cer|cert|der|pem|key|pub|csr|ca|ca-bundle)$|^(ca|sa|tls|server|client|peer)`)
 
 // asPKI treats a file among certificates. Configurations lie there too: the API
 // server has the directory mounted anyway.
@@ -313,6 +331,9 @@ func (r *run) referenced(ctx context.Context, s *sink) error {
 	for _, p := range r.paths.named {
 		if seen++; seen > 500 || ctx.Err() != nil {
 			break
+		}
+		if distro.Secret(p) && !r.root.has(p) {
+			s.look(p) // that it is not there is no secret
 		}
 		if forbidden(p) || inside(p, r.paths.manifests) || inside(p, r.paths.pki) || inside(p, r.paths.dataDirs) && !pemName.MatchString(path.Ext(p)) || strings.HasPrefix(p, "/healthz") || strings.HasPrefix(p, "/livez") || strings.HasPrefix(p, "/readyz") || p == "/health" {
 			continue

@@ -246,6 +246,8 @@ func asPEM(s *sink, abs string, fi fs.FileInfo, b []byte) ([]byte, archive.Treat
 	case f.Marker != "":
 		redact.Text(b)
 		return b, archive.Kept, "marker"
+	case f.DER != nil:
+		return b, archive.Kept, "certificate"
 	case keys > 0 && keys == len(f.Blocks):
 		return nil, archive.Dropped, "private-key"
 	}

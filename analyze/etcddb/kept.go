@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"coldplane/analyze"
 	"coldplane/bundle"
@@ -14,44 +15,67 @@ import (
 // shelves are where people keep backups on the node itself.
 var shelves = []string{"/var/backups", "/var/lib", "/backup", "/backups", "/data", "/opt", "/srv", "/root"}
 
-// Kept is the newest backup of etcd that lies on a node's own disk; nil without one.
-// It is nobody's database: only questions about backups read it.
-var Kept = &analyze.Fact[*DB]{
-	Name:  "etcddb.kept",
+// Backups are the newest backups of etcd that lie on a node's own disk, the newest first.
+// They are nobody's database: only questions about backups read them.
+var Backups = &analyze.Fact[DBs]{
+	Name:  "etcddb.backups",
 	Kinds: []bundle.Kind{bundle.KindStore},
-	Compute: func(c *analyze.Ctx) (*DB, error) {
+	Compute: func(c *analyze.Ctx) (DBs, error) {
 		n := c.Node()
 		if n.StoreOnly {
 			return nil, nil
 		}
-		found := layout.Glob(n, layout.Of(n).Snapshots...)
+		found := append(layout.Glob(n, layout.Of(n).Snapshots...), n.Backups()...)
 		for _, dir := range shelves {
 			found = append(found, append(n.Glob(dir+"/*.db"), n.Glob(dir+"/*/*.db")...)...)
 		}
 		slices.SortStableFunc(found, func(a, b *bundle.File) int {
 			return cmp.Or(b.ModTime.Compare(a.ModTime), cmp.Compare(b.Path, a.Path)) // names often hold the date
 		})
-		for _, f := range found {
-			if f.Mode.IsRegular() && isEtcd(c.Context(), f) {
+		var out DBs
+		for _, f := range slices.CompactFunc(found, func(a, b *bundle.File) bool { return a.Origin == b.Origin }) {
+			if len(out) < bundle.MaxBackups && f.Mode.IsRegular() && isEtcd(c.Context(), f) {
 				db := &DB{File: f}
-				return db, db.read(c)
+				if err := db.read(c); err != nil {
+					return nil, err
+				}
+				out = append(out, db)
 			}
 		}
-		return nil, nil
+		return out, nil
 	},
 }
 
-// isEtcd tells an etcd database from other programs' bolt files.
+// Kept is the newest of Backups; nil without one.
+var Kept = &analyze.Fact[*DB]{
+	Name:  "etcddb.kept",
+	Kinds: []bundle.Kind{bundle.KindStore},
+	Needs: []analyze.Need{Backups},
+	Compute: func(c *analyze.Ctx) (*DB, error) {
+		dbs, err := Backups.Get(c)
+		if len(dbs) == 0 {
+			return nil, err
+		}
+		return dbs[0], nil
+	},
+}
+
+// isEtcd tells an etcd database from other programs' bolt files. Of one that is too
+// damaged for that, the name decides.
 func isEtcd(ctx context.Context, f *bundle.File) bool {
-	c, err := f.Open()
+	c, err := f.Peek()
 	if err != nil {
 		return false
 	}
+	defer c.Close()
 	db, err := boltpage.Open(c, c.Size())
 	if err != nil {
 		return false
 	}
 	buckets, err := db.NewWalk(boltpage.Limits{}).Buckets(ctx)
-	return err == nil && slices.ContainsFunc(buckets, func(b boltpage.Bucket) bool { return b.Name == "key" }) &&
+	if err != nil || len(buckets) == 0 {
+		return strings.Contains(f.Origin, "etcd") || strings.Contains(f.Name(), "snapshot")
+	}
+	return slices.ContainsFunc(buckets, func(b boltpage.Bucket) bool { return b.Name == "key" }) &&
 		slices.ContainsFunc(buckets, func(b boltpage.Bucket) bool { return b.Name == "members" })
 }

@@ -13,6 +13,7 @@ import (
 	"coldplane/analyze/kubelet"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/bundle/decode/spki"
 	"coldplane/internal/distro"
 	"coldplane/internal/layout"
 )
@@ -317,6 +318,9 @@ func (b *builder) unused(c *analyze.Ctx) (left int) {
 			left++
 		} else if s := b.source(p); !b.used[s.Path] && !b.used[s.Resolved] && !listed[s.Resolved] && !strings.HasSuffix(p, "-key.pem") {
 			listed[s.Resolved] = s.Resolved != ""
+			if s.PEM.DER != nil { // its form is no fault where no component reads it
+				s.PEM = spki.File{Blocks: []spki.Block{*s.PEM.DER}}
+			}
 			b.out.Unused = append(b.out.Unused, s)
 			var m *bundle.MissingError
 			if errors.As(s.Err, &m) && m.Reason != bundle.Absent {

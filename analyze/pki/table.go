@@ -174,6 +174,9 @@ func (t *tableOf) row(s *Source, b *spki.Block, role string, users []Use) report
 		UsedBy: usedBy(users...), Chain: report.NotKnown, KeyMatch: report.NotKnown, NotCollected: bundle.ReasonOf(s.Err) == bundle.NotCollected,
 	}
 	if b == nil {
+		b = s.PEM.DER
+	}
+	if b == nil {
 		return r
 	}
 	r.SPKI = b.SPKI.String()

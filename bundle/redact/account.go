@@ -2,6 +2,7 @@ package redact
 
 import (
 	"bytes"
+	"slices"
 
 	"coldplane/internal/lazyregexp"
 )
@@ -22,11 +23,54 @@ func urlPassword(b []byte, at int, yield func(start, end int, name string)) {
 	from := at + len("://")
 	line := b[from:min(lineEnd(b, from), from+2*mostAccount)]
 	n := bytes.IndexAny(line, ":/@?#[ \t\r\n\"'<>\\")
-	if n < 0 || line[n] != ':' || port(line[n+1:]) {
+	if n < 0 || line[n] != ':' {
 		return
+	}
+	if port(line[n+1:]) {
+		if !ofDatastore(b[:at]) { // whose path is a name, without an @
+			return
+		}
+		if end := bytes.IndexAny(line, "?"+whiteSpace+`"'`); end >= 0 {
+			line = line[:end]
+		}
 	}
 	if end := accountEnd(line, n+1); end > 0 {
 		yield(from, from+end, "url-user")
+	}
+}
+
+// ofDatastore reports whether b ends in the scheme of a datastore that kine supports.
+func ofDatastore(b []byte) bool {
+	return slices.ContainsFunc([]string{"postgres", "postgresql", "mysql", "nats"}, func(scheme string) bool { return bytes.HasSuffix(b, []byte(scheme)) })
+}
+
+// mysqlAddress matches what follows the @ in a DSN of Go's MySQL driver: [net[(address)]]/database.
+var mysqlAddress = lazyregexp.New(`^(?:(?:tcp[46]?|unix)?\([^\s()]+\)|tcp)?/\w`)
+
+// mysqlUser finds a user and the colon before the password.
+var mysqlUser = lazyregexp.New(`(?:^|://|[\s=(\['])[A-Za-z_][\w.-]*:(?:[^\s/]|/[^/])`)
+
+// mysqlPassword finds the password before the @ of such a DSN. The driver takes it as it
+// stands, so it may hold any sign, and a blank or two.
+func mysqlPassword(b []byte, at int, yield func(start, end int, name string)) {
+	if !mysqlAddress.Match(b[at+1 : min(len(b), at+mostAccount)]) {
+		return
+	}
+	start := at
+	for range 3 {
+		for start > 0 && at-start < mostAccount && b[start-1] > ' ' && b[start-1] != '"' {
+			start--
+		}
+		if m := mysqlUser.FindIndex(b[start : at+1]); m != nil {
+			if from := start + bytes.LastIndexByte(b[start:start+m[1]-1], ':') + 1; from < at {
+				yield(from, at, "account")
+			}
+			return
+		}
+		if start == 0 || b[start-1] != ' ' {
+			return
+		}
+		start--
 	}
 }
 
@@ -62,6 +106,7 @@ func accounts(b []byte, yield func(start, end int, name string)) {
 		if version(b[off:]) {
 			continue
 		}
+		mysqlPassword(b, at, yield)
 		start := at
 		for start > 0 && at-start < mostAccount && b[start-1] > ' ' && bytes.IndexByte([]byte("\"'`=,(<[{"), b[start-1]) < 0 {
 			start--

@@ -55,6 +55,17 @@ func saved(p *analyze.Pass) (out []member) {
 	return out
 }
 
+// backups returns the backups that lie on the nodes' own disks.
+func backups(p *analyze.Pass) (out []member) {
+	for _, n := range p.All() {
+		dbs, _ := etcddb.Backups.Try(p, n) // none, then
+		for _, db := range dbs {
+			out = append(out, member{n, db, db.Store})
+		}
+	}
+	return out
+}
+
 // fresh reports a database that a restore wrote and no etcd has started on: the
 // applied index is the number of members, and nobody has published client URLs.
 func fresh(s *etcdstore.Store) bool {

@@ -32,8 +32,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/recovery/"},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{etcddb.OnNode},
-	Wants: []analyze.Need{logs.OnNode},
+	Wants: []analyze.Need{etcddb.OnNode, etcddb.Backups, logs.OnNode},
 	Run:   integrity,
 	Fallback: said.In(
 		said.Line{IDs: []string{"restore-dir-not-empty"}, Subject: "restore", Severity: report.High,
@@ -56,11 +55,16 @@ var _ = Rules.Add(&analyze.Rule{
 })
 
 func integrity(p *analyze.Pass) error {
-	files := saved(p)
+	given := saved(p)
+	files := append(slices.Clip(given), backups(p)...)
+	if len(files) == 0 && len(members(p)) == 0 {
+		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "no etcd database in the input")
+		return nil
+	}
 	if len(files) == 0 {
 		return p.NotApplicable("no saved snapshot in the input")
 	}
-	for _, m := range files {
+	for i, m := range files {
 		name := "snapshot " + m.db.File.Name()
 		say := func(sev report.Severity, msg string, ev ...analyze.Evidence) {
 			f := analyze.Finding{Node: m.node, Subject: name, Severity: sev, Message: msg, Evidence: ev}
@@ -69,6 +73,9 @@ func integrity(p *analyze.Pass) error {
 			}
 			if at, ok := refusedRestore(p); ok && sev == report.Critical {
 				f.Kind, f.ObservedAt, f.Evidence = report.Fault, at.Time, append(f.Evidence, at.See())
+			}
+			if i >= len(given) && f.Kind != report.Fault && sev == report.Critical { // nobody asked about it, and nobody needs it yet
+				f.Severity = report.Medium
 			}
 			p.Report(f)
 		}

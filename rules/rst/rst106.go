@@ -31,7 +31,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Params: []analyze.Param{{Name: "age", Default: 24, Unit: "hours", Source: "a day of work at most"},
 		{Name: "say", Default: 1, Unit: "0 or 1", Source: "whether a fresh backup is mentioned"}},
-	Wants: []analyze.Need{etcddb.OnNode, etcddb.Kept, objectdiff.OfRestore},
+	Wants: []analyze.Need{etcddb.OnNode, etcddb.Backups, objectdiff.OfRestore},
 	Run:   backupAge,
 })
 
@@ -40,12 +40,7 @@ func backupAge(p *analyze.Pass) error {
 	var newest time.Time
 	var at member
 	var ref bundle.Ref
-	files := saved(p)
-	for _, n := range p.All() {
-		if db, err := etcddb.Kept.Try(p, n); err == nil && db != nil {
-			files = append(files, member{n, db, db.Store})
-		}
-	}
+	files := append(saved(p), backups(p)...)
 	for _, m := range files {
 		if m.s == nil || m.s.Lossy {
 			continue

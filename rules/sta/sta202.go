@@ -15,6 +15,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/blame"
+	"coldplane/internal/layout"
 	"coldplane/internal/lazyregexp"
 	"coldplane/internal/reason"
 	"coldplane/report"
@@ -165,7 +166,7 @@ func madeBy(m staticpod.Mount, u staticpod.FileUse) string {
 // only passed through on the way to a sub-directory.
 func listed(n *bundle.Node, file string) bool {
 	fs, err := n.ReadDir(path.Dir(file))
-	if err != nil || len(fs) == 0 || exhaustive(n) {
+	if err != nil || len(fs) == 0 || n.OfWholeDisk() {
 		return true
 	}
 	return slices.ContainsFunc(fs, func(f *bundle.File) bool { return !f.Mode.IsDir() })
@@ -173,24 +174,23 @@ func listed(n *bundle.Node, file string) bool {
 
 // keyExists looks for a private key that is not among the files. Keys are
 // left out of evidence on purpose, so its absence counts only where other
-// keys are known.
+// keys are known: in its directory, or on a whole disk in those of the certificates.
 func keyExists(p *analyze.Pass, file string) (known, exists bool) {
-	if k, err := pki.KeyIndex.Try(p, p.Node()); err == nil {
+	n, dirs := p.Node(), []string{path.Dir(file)}
+	if l := layout.Of(n); n.OfWholeDisk() {
+		dirs = append(append(dirs, l.PKIDir), l.MorePKI...)
+	}
+	if k, err := pki.KeyIndex.Try(p, n); err == nil {
 		for _, r := range k.Records {
 			if r.Path == file {
 				return true, true
 			}
-		}
-		if len(k.Records) > 0 {
-			return true, false
+			known = known || slices.Contains(dirs, path.Dir(r.Path)) && r.User == ""
 		}
 	}
-	fs, err := p.Node().ReadDir(path.Dir(file))
-	if err != nil {
-		return false, false
-	}
-	return slices.ContainsFunc(fs, func(f *bundle.File) bool {
-		return strings.HasSuffix(f.Name(), ".key") || strings.HasSuffix(f.Name(), "-key.pem")
+	return known || slices.ContainsFunc(dirs, func(dir string) bool {
+		fs, _ := n.ReadDir(dir) // a directory that cannot be listed shows no key
+		return slices.ContainsFunc(fs, func(f *bundle.File) bool { return sortOf(f.Name()) == "key" })
 	}), false
 }
 

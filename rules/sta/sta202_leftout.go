@@ -12,12 +12,6 @@ import (
 	"coldplane/bundle"
 )
 
-// exhaustive reports whether the input holds every file that the manifests name, unlike
-// a copy that somebody made by hand.
-func exhaustive(n *bundle.Node) bool {
-	return n.Complete() || slices.ContainsFunc(n.Inputs(), func(in *bundle.Input) bool { return in.Format == bundle.FormatBundle })
-}
-
 // sortOf names the sort of credential that a file is, or "". People leave out whole sorts
 // when they share a copy of a node.
 func sortOf(file string) string {
@@ -38,7 +32,7 @@ func sortOf(file string) string {
 // sort in any directory where the manifests expect one, and no log complains about it.
 func leftOut(p *analyze.Pass, file string) bool {
 	n, sort := p.Node(), sortOf(file)
-	if sort == "" || exhaustive(n) || complainedOf(p, file) {
+	if sort == "" || n.OfWholeDisk() || complainedOf(p, file) {
 		return false
 	}
 	sorts := []string{sort}

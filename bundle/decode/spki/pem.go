@@ -79,6 +79,7 @@ type File struct {
 	Marker    string       // the text that stands in place of a removed key; "" otherwise
 	Empty     bool         // nothing but white space
 	Form      string       // what the file is when it holds a certificate in a form that is no PEM
+	DER       *Block       // that certificate, if the form is DER. It is not in Blocks: no component loads it
 }
 
 var (
@@ -99,6 +100,11 @@ func Parse(data []byte) File {
 		return f
 	}
 	f.Empty, f.Form = len(bytes.TrimSpace(data)) == 0, form(data)
+	if f.Form == formDER {
+		f.DER = &Block{Kind: Certificate, Label: "CERTIFICATE", Size: len(data)}
+		f.DER.certificate(bytes.Clone(data)) // callers wipe data
+		return f
+	}
 	line, open := 0, -1 // open: offset of a BEGIN without END
 	openLine := 0
 	flush := func(end int, closed bool) {
@@ -133,6 +139,8 @@ func Parse(data []byte) File {
 	return f
 }
 
+const formDER = "DER, the binary form"
+
 // form tells the forms in which people leave certificates although nobody but
 // their tool reads them.
 func form(data []byte) string {
@@ -145,7 +153,7 @@ func form(data []byte) string {
 		return "PEM in base64, as a Secret has it"
 	case len(data) > 0 && data[0] == 0x30: // an ASN.1 sequence
 		if _, err := x509.ParseCertificate(data); err == nil {
-			return "DER, the binary form"
+			return formDER
 		}
 	}
 	return ""

@@ -222,3 +222,10 @@ func TestForm(t *testing.T) {
 		t.Errorf("plain PEM: %q, %d blocks", f.Form, len(f.Blocks))
 	}
 }
+
+func TestDERIsParsedAndNotLoaded(t *testing.T) {
+	_, key, _ := ed25519.GenerateKey(nil)
+	if f := Parse(selfSigned(t, key)); f.DER == nil || f.DER.Cert == nil || len(f.Blocks) > 0 {
+		t.Errorf("%+v", f)
+	}
+}
