@@ -93,7 +93,7 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 	r.Timeline = facts.Timeline(e)
 	clusters := clustersOf(parts)
 	correlate.JudgeAndPlan(r, traits, clusters, func() {
-		if clusters == nil { // a plan needs the state of one cluster
+		if len(clusters) == 0 { // a plan needs the state of one cluster
 			recovery.Plan(e, platform, r)
 		}
 	})

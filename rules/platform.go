@@ -44,15 +44,8 @@ func etcdOnHost(e *analyze.Engine) (a *shell.EtcdAccess) {
 			return nil
 		}
 		if s, err := etcdservice.OnNode.Get(e.Ctx(n)); err == nil && s != nil && a == nil {
-			a = shell.AccessOf(s.Client(), func(flag string) string { return setting(s, flag) })
+			a = shell.AccessOf(s.Client(), s.Value)
 		}
 	}
 	return a
-}
-
-func setting(s *etcdservice.Service, name string) string {
-	if v, ok := s.Setting(name); ok && !v.Dynamic {
-		return v.Value
-	}
-	return ""
 }

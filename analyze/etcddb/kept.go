@@ -9,11 +9,9 @@ import (
 	"coldplane/analyze"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/boltpage"
+	"coldplane/internal/distro"
 	"coldplane/internal/layout"
 )
-
-// shelves are where people keep backups on the node itself.
-var shelves = []string{"/var/backups", "/var/lib", "/backup", "/backups", "/data", "/opt", "/srv", "/root"}
 
 // Backups are the newest backups of etcd that lie on a node's own disk, the newest first.
 // They are nobody's database: only questions about backups read them.
@@ -26,9 +24,7 @@ var Backups = &analyze.Fact[DBs]{
 			return nil, nil
 		}
 		found := append(layout.Glob(n, layout.Of(n).Snapshots...), n.Backups()...)
-		for _, dir := range shelves {
-			found = append(found, append(n.Glob(dir+"/*.db"), n.Glob(dir+"/*/*.db")...)...)
-		}
+		found = append(found, layout.Glob(n, distro.Backups...)...)
 		slices.SortStableFunc(found, func(a, b *bundle.File) int {
 			return cmp.Or(b.ModTime.Compare(a.ModTime), cmp.Compare(b.Path, a.Path)) // names often hold the date
 		})

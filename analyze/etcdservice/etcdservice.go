@@ -33,6 +33,14 @@ func (s *Service) Setting(name string) (staticpod.Flag, bool) {
 	return staticpod.Flag{}, false
 }
 
+// Value is the value of a setting, "" when it is not set or holds a variable.
+func (s *Service) Value(name string) string {
+	if v, ok := s.Setting(name); ok && !v.Dynamic {
+		return v.Value
+	}
+	return ""
+}
+
 // Client is an address at which the service answers clients on its own machine.
 func (s *Service) Client() string {
 	f, _ := s.Setting("listen-client-urls")

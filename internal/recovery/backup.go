@@ -25,7 +25,9 @@ func (c *cluster) newestBackup() (newest backup, ok bool) {
 		}
 		var listed []hostfacts.Backup
 		if json.Unmarshal([]byte(n.read(hostfacts.BackupsPath)), &listed) != nil {
-			listed = onDisk(known(etcddb.Kept.Get(c.engine.Ctx(n.files))))
+			for _, db := range known(etcddb.Backups.Get(c.engine.Ctx(n.files))) {
+				listed = append(listed, onDisk(db)...)
+			}
 		}
 		for _, b := range listed {
 			if !ok || b.ModTime.After(newest.time) {
@@ -37,7 +39,7 @@ func (c *cluster) newestBackup() (newest backup, ok bool) {
 }
 
 func onDisk(db *etcddb.DB) []hostfacts.Backup {
-	if db == nil || db.Store == nil || !db.Store.Clean() || db.Scrubbed() || db.Store.Trailer == etcdstore.TrailerMismatch {
+	if db.Store == nil || !db.Store.Clean() || db.Scrubbed() || db.Store.Trailer == etcdstore.TrailerMismatch {
 		return nil
 	}
 	return []hostfacts.Backup{{Path: db.File.Origin, ModTime: db.File.ModTime, Sealed: db.Store.Trailer != etcdstore.TrailerNone}}

@@ -17,6 +17,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/shell"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )
@@ -208,14 +209,14 @@ func (p *planner) first() {
 		p.plan.First = append(p.plan.First, report.Step{Text: text, Command: command})
 	}
 	if p.plan.Incident != "" {
-		text, command := "Settle the incident first; then collect and audit again.", ""
+		text := "Settle the incident first; then collect and audit again."
 		if f := p.r.HeadlineFinding(); f != nil {
 			text = fmt.Sprintf("Settle the incident first (%s), then collect and audit again.", strings.TrimSpace(f.Rule+" "+f.Node))
-			if len(f.Fix) > 0 {
-				text, command = text+" It begins with: "+f.Fix[0].Text, f.Fix[0].Command
+			if first := p.r.FirstAction(f); first != "" {
+				text += " It begins with: " + first
 			}
 		}
-		add(text, command)
+		add(text, "")
 	}
 	if p.local {
 		dir := kubeadm.DefaultDataDir
@@ -223,7 +224,7 @@ func (p *planner) first() {
 			dir = p.cfg.DataDir()
 		}
 		db := recipe.Quote(path.Join(dir, "before-upgrade.db"))
-		add("Take a snapshot of etcd on one healthy member and copy it off the node.", lines("etcdctl snapshot save "+db, "mv "+db+" /root/"))
+		add("Take a snapshot of etcd on one healthy member and copy it off the node.", lines(shell.Kubeadm.DefineEtcdctl(), "etcdctl snapshot save "+db, "mv "+db+" /root/"))
 		add("See that every member is healthy and on one version; each step of the upgrade takes one member away for a while, so all of them must be there.", "etcdctl endpoint health --cluster && etcdctl endpoint status --cluster -w table")
 		add("See that /etc/kubernetes has room for a copy of the data directory (kubeadm keeps one below /etc/kubernetes/tmp), and remove old kubeadm-backup-* directories.", "df -h /etc/kubernetes; du -sh "+recipe.Quote(dir)+" /etc/kubernetes/tmp")
 	}
@@ -233,7 +234,6 @@ func (p *planner) first() {
 		add(text, "kubectl get pdb -A")
 	}
 	add("See that no PodDisruptionBudget and no fail-closed webhook keeps nodes from being drained.", "kubectl get pdb -A; kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations")
-	p.plan.First = recipe.Runnable(p.plan.First, p.cfg, nil, nil)
 }
 
 // stages are the minors on the way, none left out.

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"coldplane/analyze/etcdstore"
-	"coldplane/report"
 )
 
 // A Restore is what the commands that bring one snapshot back on every node
@@ -82,17 +81,4 @@ func Loopback(raw string) bool {
 	}
 	h := u.Hostname()
 	return h == "localhost" || h == "::1" || h == "127.0.0.1"
-}
-
-// Rejoin wipes a control-plane node and joins it anew, when its old member is
-// removed. kubeadm reset empties the directory that kubeadm-config names, even
-// when the member could not be removed.
-func Rejoin() []report.Step {
-	return []report.Step{
-		{Text: "Archive etcd's data on that node and copy the archive to another machine: kubeadm reset empties the data directory that kubeadm-config names. Where etcd.yaml mounts another one, archive both.",
-			Command: "tar -C / -czf /root/etcd-data.tgz var/lib/etcd"},
-		{Text: "On a healthy control-plane node make a join command; the key in it serves for two hours.",
-			Command: `kubeadm token create --print-join-command --certificate-key "$(kubeadm init phase upload-certs --upload-certs --config full.yaml | tail -n 1)"`},
-		{Text: "Wipe what kubeadm left on the node, then run that join command there.", Command: "kubeadm reset"},
-	}
 }

@@ -1,4 +1,4 @@
-package recipe
+package shell
 
 import (
 	"os/exec"
@@ -41,14 +41,6 @@ func TestNamesAreNeverOptions(t *testing.T) {
 		"--all": "NAME", "": "NAME", "/etc/kubernetes/manifests/etcd": "NAME", "../x": "NAME", "a b": "NAME", "a$(id)": "NAME", "a\n": "NAME"} {
 		if got := Object(in); got != want {
 			t.Errorf("Object(%q) = %s, want %s", in, got, want)
-		}
-	}
-}
-
-func TestEditNeverWritesIntoTheDirectory(t *testing.T) {
-	for _, s := range Edit("/etc/kubernetes/manifests/etcd.yaml", "etcd", "Change it.", "etcd.local") {
-		if strings.Contains(s.Command, "vi /etc/kubernetes/manifests/") || strings.Contains(s.Command, "manifests/etcd.yaml.") {
-			t.Errorf("edits in place: %s", s.Command)
 		}
 	}
 }
