@@ -3,12 +3,15 @@ package etcddb
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"slices"
 	"strings"
 
 	"coldplane/analyze"
+	"coldplane/analyze/etcdstore"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/boltpage"
+	"coldplane/bundle/hostfacts"
 	"coldplane/internal/distro"
 	"coldplane/internal/layout"
 )
@@ -74,4 +77,34 @@ func isEtcd(ctx context.Context, f *bundle.File) bool {
 	}
 	return slices.ContainsFunc(buckets, func(b boltpage.Bucket) bool { return b.Name == "key" }) &&
 		slices.ContainsFunc(buckets, func(b boltpage.Bucket) bool { return b.Name == "members" })
+}
+
+// A Restorable is a backup on a node's disk that nothing is known to be wrong with.
+type Restorable struct {
+	hostfacts.Backup
+	Ref bundle.Ref
+}
+
+// Restorables are the backups that the collector listed, else those of Backups that are whole.
+var Restorables = &analyze.Fact[[]Restorable]{
+	Name:  "etcddb.restorables",
+	Needs: []analyze.Need{Backups},
+	Compute: func(c *analyze.Ctx) (out []Restorable, err error) {
+		if f, err := c.Node().Stat(hostfacts.BackupsPath); err == nil {
+			var listed []hostfacts.Backup
+			if b, err := f.Within(bundle.MaxFile); err == nil && json.Unmarshal(b, &listed) == nil {
+				for _, x := range listed {
+					out = append(out, Restorable{x, f.Ref()})
+				}
+				return out, nil
+			}
+		}
+		dbs, err := Backups.Get(c)
+		for _, db := range dbs {
+			if s := db.Store; s != nil && s.Clean() && !db.Scrubbed() && s.Trailer != etcdstore.TrailerMismatch {
+				out = append(out, Restorable{hostfacts.Backup{Path: db.File.Origin, Size: db.File.Size, ModTime: db.File.ModTime, Sealed: s.Trailer != etcdstore.TrailerNone}, db.Ref()})
+			}
+		}
+		return out, err
+	},
 }

@@ -33,6 +33,9 @@ func (s *Service) Setting(name string) (staticpod.Flag, bool) {
 	return staticpod.Flag{}, false
 }
 
+// Settings are all flags and variables, in the order of their files.
+func (s *Service) Settings() []staticpod.Flag { return slices.Concat(s.env, s.flags) }
+
 // Value is the value of a setting, "" when it is not set or holds a variable.
 func (s *Service) Value(name string) string {
 	if v, ok := s.Setting(name); ok && !v.Dynamic {

@@ -14,6 +14,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/drift"
+	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/provenance"
@@ -24,7 +25,7 @@ import (
 )
 
 // Needs are the facts that Find uses. None of them has to be present.
-var Needs = []analyze.Need{staticpod.Manifests, logs.OnNode, objects.Cluster, drift.OnNode, provenance.OfNode}
+var Needs = []analyze.Need{staticpod.Manifests, logs.OnNode, objects.Cluster, drift.OnNode, provenance.OfNode, etcdservice.OnNode}
 
 // A Failure is a component that exits or keeps logging errors.
 type Failure struct {

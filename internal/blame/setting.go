@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"coldplane/analyze"
+	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/provenance"
 	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
@@ -97,6 +98,11 @@ func load(p *analyze.Pass, n *bundle.Node, program string, onset time.Time) []*s
 			if len(out) == 0 || out[0].change == nil || !given(f.Name) {
 				add(f, l.pod.File())
 			}
+		}
+	} else if service, _ := etcdservice.OnNode.Try(p, n); program == staticpod.Etcd && service != nil && len(service.Settings()) > 0 {
+		for _, f := range service.Settings() {
+			in, _ := n.Stat(f.Ref.Origin)
+			add(f, in)
 		}
 	} else if len(starts) > 0 {
 		for _, f := range starts[len(starts)-1].flags {

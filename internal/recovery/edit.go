@@ -43,7 +43,7 @@ func (e *edit) apply(c report.Change) bool {
 	if c.Op == report.ReplaceText {
 		return c.Line > 0 && c.Line <= len(e.lines) && c.Old != "" && strings.Contains(e.lines[c.Line-1], c.Old) && e.replace(c.Line-1, c.Old, c.Value)
 	}
-	if redact.SecretFlag(c.Flag) && c.Op != report.RemoveFlag && !path.IsAbs(c.Value) {
+	if redact.SecretFlag("--"+c.Flag) && !path.IsAbs(c.Value) {
 		return false
 	}
 	switch at := e.find(c.Flag); {
@@ -166,8 +166,11 @@ func (e *edit) address(i int, text string) string {
 
 // showable reports whether a line is as it is on the node, and holds no secret.
 func showable(line string) bool {
-	return !strings.Contains(line, redact.Marker) && redact.Overwritten([]byte(line)) == "" && scan.Redact(line) == line
+	return !strings.Contains(line, redact.Marker) && !masked.MatchString(line) && scan.Redact(line) == line
 }
+
+// masked matches a word that the collector overwrote.
+var masked = lazyregexp.New(`\b[x1]*xx[x1]*\b`)
 
 var (
 	pattern     = strings.NewReplacer(`\`, `\\`, "|", "[|]", "[", `\[`, "*", `\*`, "^", `\^`, "$", `\$`).Replace

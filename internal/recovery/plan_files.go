@@ -199,7 +199,7 @@ func kubeletConfiguration(c *cluster, root *report.Finding) *plan {
 
 func startStopped(c *cluster, root *report.Finding) *plan {
 	n := c.where(root)
-	if n == nil || root.Args.Object != "stopped" && root.Reason != reason.Stopped {
+	if n == nil || root.Args.Object != "stopped" {
 		return nil
 	}
 	unit := c.Unit(root.Component)

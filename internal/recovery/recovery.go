@@ -50,7 +50,7 @@ var planners = []planner{
 	{"remove-duplicate", []report.Reason{reason.DuplicateManifest}, removeDuplicate},
 	{"write-manifest", []report.Reason{reason.ManifestInvalid}, writeManifests},
 	{"kubelet-config", []report.Reason{reason.KubeletDown}, kubeletConfiguration},
-	{"start-service", []report.Reason{reason.KubeletDown, reason.RuntimeDown, reason.Stopped, reason.NotRunning}, startStopped},
+	{"start-service", []report.Reason{reason.KubeletDown, reason.RuntimeDown, reason.Stopped}, startStopped},
 	{"restart", []report.Reason{reason.StaleCredential, reason.StaleAfterRestore}, restartStale},
 	{"renew-certificates", expiry, renewCertificates},
 	{"kubelet-credentials", append(expiry, reason.KubeletCredentialBroken), kubeletCredentials},

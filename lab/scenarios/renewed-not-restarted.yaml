@@ -6,6 +6,7 @@ break:
       kill_pod kube-controller-manager
   - until: logged kube-controller-manager Unauthorized
   - run: |
+      sleep 60
       kubeadm certs renew all
       sleep 15
 wait:

@@ -11,7 +11,7 @@ wait:
   - node: all
     until: healthy && settled
 expect:
-  reason: VersionMismatch|FlagsDiffer
+  reason: UpgradeUnfinished
   plan: finish-upgrade
   afterwards:
     - node: all

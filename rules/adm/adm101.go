@@ -81,7 +81,7 @@ func deadWebhook(p *analyze.Pass) error {
 		if n := len(said); n > 0 {
 			msg += "; " + counted(n, "refused call is", "refused calls are") + " in the API server's log"
 		}
-		p.Report(analyze.Finding{Subject: "webhook " + h.label(), Severity: sev, Confidence: conf, Message: msg, Evidence: ev, Fix: webhookSteps(h), Args: report.Args{Resource: h.resource()}})
+		p.Report(analyze.Finding{Subject: "webhook " + h.label(), Severity: sev, Confidence: conf, Message: msg, Evidence: ev, Fix: webhookSteps(h), Args: report.Args{Resource: h.resource(), Object: h.name}})
 	}
 	for _, name := range keys(denied) {
 		known[name] = known[name] || deletedSince(set, denied[name])

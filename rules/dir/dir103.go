@@ -44,6 +44,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Needs: []analyze.Need{staticpod.Manifests},
 	Wants: []analyze.Need{etcddir.OnNode, etcdwal.OnNode, etcddb.OnNode, provenance.OfNode, host.Listings, logs.OnNode, objects.LastWrites},
+	Uses:  []analyze.Need{etcddb.Restorables},
 	Run:   emptyDataDir,
 	Fallback: said.In(
 		said.Line{IDs: []string{"member-already-bootstrapped"}, Until: []string{"etcd-serving"}, Subject: "etcd data directory", Severity: report.Critical,

@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
+	"coldplane/bundle"
 	"coldplane/internal/look"
 	"coldplane/report"
 )
@@ -150,6 +151,13 @@ func hadData(p *analyze.Pass, l *logs.Node, s *founding, ds etcddir.Dirs, d *etc
 	others := slices.DeleteFunc(slices.Clone(ds), func(o *etcddir.Dir) bool { return o != d && copied(p, s, o) })
 	if what, e := elsewhere(others, d); what != "" {
 		return what, e
+	}
+	backups, _ := etcddb.Restorables.Try(p, p.Node())
+	for _, b := range backups {
+		// A backup from before the CA is of a cluster that was reset on purpose.
+		if older, _ := olderFiles(p, b.ModTime, 0); older != "" && b.ModTime.Before(s.start.Time) {
+			return fmt.Sprintf("the snapshot %s is from %s", b.Path, bundle.FormatTime(b.ModTime)), []analyze.Evidence{analyze.Expect(b.Ref, b.Path)}
+		}
 	}
 	return olderFiles(p, s.start.Time, time.Duration(p.Param("founded")*float64(time.Hour)))
 }

@@ -182,6 +182,18 @@ func joinHits(p *analyze.Pass) []logs.At {
 	return out
 }
 
+// refusesAPIServer returns the last request that a learner refused to the API server beside it.
+func refusesAPIServer(p *analyze.Pass, m *quorum.Member) (logs.At, bool) {
+	if m.Home() == nil {
+		return logs.At{}, false
+	}
+	l, err := logs.OnNode.Try(p, m.Home())
+	if err != nil {
+		return logs.At{}, false
+	}
+	return l.Last(signature.APIServer, "learner-rpc-unsupported")
+}
+
 func learner(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Member, hits []logs.At) {
 	f := analyze.Finding{Subject: subject(v, c, "etcd member "+quorum.ID(m.ID)), Severity: report.Medium,
 		Message: fmt.Sprintf("%s is a learner beside %s: it has no vote", m.Label(), plural(len(c.Voters()), "voter"))}
@@ -211,6 +223,11 @@ func learner(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Membe
 			f.Evidence = append(f.Evidence, analyze.Context(h.Ref(), h.Excerpt()))
 			break
 		}
+	}
+	if at, ok := refusesAPIServer(p, m); ok {
+		f.Severity = report.High
+		why = append(why, "it does not serve the API server on its node")
+		f.Evidence = append(f.Evidence, analyze.Context(at.Ref(), at.Excerpt()))
 	}
 	if len(why) > 0 {
 		f.Message += "; " + strings.Join(why, "; ")

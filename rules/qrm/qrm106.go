@@ -138,6 +138,9 @@ func slowDisk(p *analyze.Pass) error {
 		}
 	}
 	if p95 > ms(p.Param("apply")) {
+		if len(said) == 0 { // no sync was slow and no heartbeat late: a busy processor does the same
+			f.Severity, f.Confidence, who = report.Medium, report.Possible, "etcd is slow, for its disk or a busy processor: "
+		}
 		said = append(said, fmt.Sprintf("requests needed %s at the 95th percentile", bundle.FormatDuration(p95)))
 	}
 	if len(said) == 0 {

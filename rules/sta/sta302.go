@@ -13,6 +13,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/bundle/hostfacts"
 	"coldplane/internal/blame"
 	"coldplane/internal/component"
 	"coldplane/internal/health"
@@ -165,6 +166,7 @@ func (j *judgement) judge() {
 			Message:  fmt.Sprintf("%s is stopped by a signal (pid %d): it answers nothing", j.name, s.Paused),
 			Evidence: []analyze.Evidence{analyze.See(now.Ref, "state T")},
 			Fix:      []report.Step{{Text: fmt.Sprintf("Find out who stopped process %d. Then send it SIGCONT to resume it.", s.Paused)}}})
+	case now.State == health.Down && now.Source == health.Systemd && j.stoppedUnit(now):
 	case now.State == health.Down && now.Source == health.Processes && (!ok || !latest.Failed()):
 		j.noProcess(now)
 	case !ok:
@@ -174,6 +176,20 @@ func (j *judgement) judge() {
 	default:
 		j.restarted(j.end(ended), latest)
 	}
+}
+
+// stoppedUnit reports a service that is enabled and was stopped without an error.
+func (j *judgement) stoppedUnit(now health.Interval) bool {
+	units, err := host.Units.Try(j.p, j.p.Node())
+	if err != nil || !slices.ContainsFunc(units.Items, func(u hostfacts.Unit) bool {
+		return u.Name == j.name+".service" && u.ActiveState == "inactive" && u.FileState == "enabled"
+	}) {
+		return false
+	}
+	j.p.Report(analyze.Finding{Subject: j.name, Severity: down(j.status.Component), Reason: reason.Stopped, Kind: report.Fault, ObservedAt: now.From,
+		Args: report.Args{Object: "stopped"}, Message: fmt.Sprintf("%s.service is enabled but stopped", j.name), Evidence: []analyze.Evidence{analyze.See(now.Ref, now.Text)},
+		Fix: []report.Step{look.Logs("Find out who stopped the service. Then start it.", j.status.Component)}})
+	return true
 }
 
 // noProcess reports a component that has a manifest and neither container nor process.

@@ -6,6 +6,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/objects"
+	"coldplane/analyze/provenance"
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
@@ -31,10 +32,12 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
+		{Name: "rollout", Default: 12, Unit: "hours", Source: "an upgrade of the control plane is done within one maintenance window"},
 		{Name: "kubelet", Default: 3, Unit: "minors", Source: "version skew policy: kubelet and kube-proxy up to three minors older than the API server"},
 		{Name: "oldkubelet", Default: 2, Unit: "minors", Source: "version skew policy for kubelets before 1.25"},
 	},
 	Wants: []analyze.Need{running.OnNode, running.Nodes, objects.Any},
+	Uses:  []analyze.Need{provenance.OfNode},
 	Run:   skew,
 	Fallback: said.Always(
 		refusal(said.Line{IDs: []string{"kubelet-newer"}, Subject: "kubelet version", Severity: report.High,
@@ -80,6 +83,7 @@ func skew(p *analyze.Pass) error {
 		}
 	}
 	s.apiServers()
+	s.unfinished()
 	s.local()
 	s.kubelets()
 	s.proxy()
