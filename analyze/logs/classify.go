@@ -35,7 +35,7 @@ var errorTexts = []struct {
 }
 
 // unavailable finds errors that say only that something did not answer.
-var unavailable = lazyregexp.New(`deadline exceeded|grpc connection not ready|error creating storage factory|timed out|etcdserver: no leader|context canceled|unable to return a response in the time|Handler timeout|currently unable to handle`)
+var unavailable = lazyregexp.New(`rpc not supported for learner|deadline exceeded|grpc connection not ready|error creating storage factory|timed out|etcdserver: no leader|context canceled|unable to return a response in the time|Handler timeout|currently unable to handle`)
 
 // Classify returns the reason that the text of an error gives, or "" if it gives none.
 func Classify(text string) report.Reason {

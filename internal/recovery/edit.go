@@ -57,7 +57,15 @@ func (e *edit) apply(c report.Change) bool {
 		return e.replace(at[0].line, at[0].name+at[0].rest, at[0].spell(c.Value)+at[0].rest)
 	default:
 		old, now := at[0].name+at[0].rest, at[0].name+"="+c.Value
-		return old == now || e.replace(at[0].line, old, now)
+		if old == now {
+			return true
+		}
+		last := at[0].rest != "" && strings.HasSuffix(e.lines[at[0].line], old)
+		ok := e.replace(at[0].line, old, now)
+		if ok && last { // shorter, and the diff has the old value
+			e.script[len(e.script)-1] = e.address(at[0].line, at[0].name+"=") + "s|" + pattern(at[0].name) + "=.*|" + replacement(now) + "|"
+		}
+		return ok
 	}
 }
 

@@ -43,7 +43,7 @@ func (s kubeadmScript) renderEtcd(a action) bool {
 // parked are the manifests of a node that stop takes out: all of the control plane, copies included.
 func parked(n *node) (files []string) {
 	for _, e := range n.pods.Entries {
-		if e.Pod != nil && e.Ignored == "" && e.Pod.Component() != "" && slices.Contains(staticpod.Components(), e.Pod.Component()) {
+		if e.Pod != nil && e.Ignored == "" && slices.Contains(staticpod.Components(), e.Pod.Component()) {
 			files = append(files, e.File.Origin)
 		}
 	}
@@ -56,7 +56,7 @@ func (s kubeadmScript) stop(n *node) bool {
 	}
 	commands, c := []string{s.mkdir(n)}, check{"systemctl show -p ActiveState etcd", "inactive", soon}
 	if files := parked(n); len(files) > 0 {
-		commands = append(commands, "mv --backup=numbered "+words(files)+" "+s.work+"/")
+		commands = append(commands, "mv --backup=numbered "+braced(files)+" "+s.work+"/")
 		c = check{s.Running(strs(n.components())...) + " | wc -l", "0", kubeletWait}
 	}
 	if n.service != nil {
@@ -109,7 +109,7 @@ func (s kubeadmScript) resume(n *node) bool {
 	if len(back) == 0 {
 		return true
 	}
-	return s.serves(n, component.APIServer, "Start the rest of the control plane.", "mv "+words(back)+" "+shell.Quote(s.manifests(n)+"/"), restartKubelet)
+	return s.serves(n, component.APIServer, "Start the rest of the control plane.", "mv "+braced(back)+" "+shell.Quote(s.manifests(n)+"/"), restartKubelet)
 }
 
 // moveTo are the changes that make the etcd pod of a node use a directory of the host, under the same name.

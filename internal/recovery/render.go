@@ -128,6 +128,19 @@ func words[S ~string](list []S) string {
 	return strings.Join(out, " ")
 }
 
+// braced writes files of one directory as a shell word with braces, where their names allow it.
+func braced(files []string) string {
+	var names []string
+	for _, f := range files {
+		name, ok := strings.CutSuffix(path.Base(f), ".yaml")
+		if !ok || len(files) == 1 || path.Dir(f) != path.Dir(files[0]) || shell.Object(name) != name {
+			return words(files)
+		}
+		names = append(names, name)
+	}
+	return shell.Quote(path.Dir(files[0])) + "/{" + strings.Join(names, ",") + "}.yaml"
+}
+
 func join[S ~string](list []S) string { return strings.Join(strs(list), ", ") }
 
 func strs[S ~string](list []S) (out []string) {

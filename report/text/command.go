@@ -33,6 +33,6 @@ func (p *printer) command(c string, indent int) {
 // diff prints the lines that a command changes. They are comments, so that they can be pasted with it.
 func (p *printer) diff(d string, indent int) {
 	for l := range strings.Lines(d) {
-		p.line("%s# %s", safe(strings.Repeat(" ", indent)), safe(report.Visible(l[:1]+" "+strings.TrimSpace(l[1:]), 0)))
+		p.line("%s# %s", safe(strings.Repeat(" ", indent)), safe(report.Visible(strings.TrimSuffix(l, "\n"), 0)))
 	}
 }

@@ -18,6 +18,7 @@ const (
 	process       // the node and the component
 	object        // the subject
 	file          // the node and the file of the first evidence
+	member        // the cause is about the etcd member on the effect's node
 	expiry        // the time at which both expire
 )
 
@@ -64,6 +65,7 @@ var links = []link{
 	{reasons{reason.ClusterSplit}, reasons{reason.DataDiverged, reason.RevisionWentBack, reason.StaleMember}, cluster},
 	{reasons{reason.DataDiverged}, reasons{reason.CorruptAlarm}, cluster},
 	{reasons{reason.StaleMember, reason.MemberNotStarted, reason.ClusterSplit}, reasons{reason.MemberMismatch, reason.MemberRemoved}, cluster},
+	{reasons{reason.MemberNotStarted}, reasons{reason.DependencyUnavailable}, member}, // a learner does not serve the API server beside it
 	{reasons{reason.PeerUnreachable}, reasons{reason.MembersDown}, cluster},
 	{reasons{reason.MembersDown}, reasons{reason.PeerSilent}, cluster}, // a lost member, not a lost connection
 
@@ -106,6 +108,8 @@ func (s scope) holds(a, b *report.Finding) bool {
 		return a.Subject == b.Subject
 	case file:
 		return sameNode(a, b) && len(a.Evidence) > 0 && len(b.Evidence) > 0 && a.Evidence[0].Path == b.Evidence[0].Path
+	case member:
+		return a.Args.Member != "" && a.Args.Member == b.Node
 	case expiry:
 		return !a.Args.Expires.IsZero() && a.Args.Expires.Equal(b.Args.Expires)
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -74,22 +75,31 @@ func (r *Report) checkCause(want scenario.Expect) error {
 	return nil
 }
 
-// checkPlan checks that the plan is the expected one, and that the text report prints it.
-func (r *Report) checkPlan(want string) error {
+// printedPlan returns the plan with its commands as the text report prints them, indented and
+// wrapped. It must be the expected one.
+func (r *Report) printedPlan(want string) (*Plan, error) {
 	if r.Recovery == nil {
-		return fmt.Errorf("no plan, want %s", want)
+		return nil, fmt.Errorf("no plan, want %s", want)
 	}
 	if r.Recovery.Plan != want {
-		return fmt.Errorf("the plan is %s, want %s", r.Recovery.Plan, want)
+		return nil, fmt.Errorf("the plan is %s, want %s", r.Recovery.Plan, want)
 	}
-	for i, step := range r.Recovery.Steps {
-		for line := range strings.Lines(step.Command + "\n" + step.Check) {
-			if line = strings.TrimSpace(line); !strings.Contains(r.Text, line) {
-				return fmt.Errorf("the text report lacks this line of step %d: %s", i+1, line)
+	plan, rest := *r.Recovery, r.Text
+	plan.Steps = slices.Clone(plan.Steps)
+	for i := range plan.Steps {
+		for _, lines := range []*string{&plan.Steps[i].Command, &plan.Steps[i].Check} {
+			if *lines == "" {
+				continue
 			}
+			words := strings.Fields(regexp.QuoteMeta(*lines))
+			at := regexp.MustCompile(`(?m)^ *` + strings.Join(words, `(?:\s|\\\n)+`) + `$`).FindStringIndex(rest)
+			if at == nil {
+				return nil, fmt.Errorf("the text report lacks this command of step %d: %s", i+1, *lines)
+			}
+			*lines, rest = rest[at[0]:at[1]], rest[at[1]:]
 		}
 	}
-	return nil
+	return &plan, nil
 }
 
 // checkQuiet checks that nothing serious goes on.

@@ -8,7 +8,7 @@ import (
 )
 
 func TestReportChecks(t *testing.T) {
-	r := &Report{Text: "  $ mv a b\n    ls b\n  check: test -e b\n"}
+	r := &Report{Text: "  mv a \\\n    b\n  ls b\nCheck:\n  test -e b\n"}
 	err := json.Unmarshal([]byte(`{
 		"verdict": {"incident": "ended", "headline": "2"},
 		"findings": [
@@ -27,14 +27,18 @@ func TestReportChecks(t *testing.T) {
 	check("the cause", r.checkCause(scenario.Expect{Reason: "Panic|UnknownFlag", Mentions: []string{"--typo"}}), true)
 	check("a lesser finding", r.checkCause(scenario.Expect{Reason: "NoRecentBackup"}), false)
 	check("another flag", r.checkCause(scenario.Expect{Reason: "UnknownFlag", Mentions: []string{"--other"}}), false)
-	check("the plan", r.checkPlan("fix-flag"), true)
-	check("another plan", r.checkPlan("restart"), false)
+	if plan, err := r.printedPlan("fix-flag"); err != nil || plan.Steps[0].Command != "  mv a \\\n    b\n  ls b" {
+		t.Errorf("the plan as printed: %v, %v", plan, err)
+	}
+	_, err = r.printedPlan("restart")
+	check("another plan", err, false)
 	check("a critical finding", r.checkQuiet(), false)
 
 	r.Findings[1].EndedAt = "2026-01-01T00:00:00Z"
 	check("a finding that has ended", r.checkQuiet(), true)
 	check("untouched", r.checkUntouched(), false)
 
-	r.Text = "  $ mv a \\\n b\n    ls b\n  check: test -e b\n"
-	check("a wrapped command", r.checkPlan("fix-flag"), false)
+	r.Text = "  $ mv a b\n  ls b\n  test -e b\n"
+	_, err = r.printedPlan("fix-flag")
+	check("a command behind a prompt", err, false)
 }

@@ -90,13 +90,14 @@ func (r *run) play(ctx context.Context) error {
 	if err := report.checkCause(s.Expect); err != nil || r.Capture {
 		return err
 	}
-	if err := report.checkPlan(s.Expect.Plan); err != nil {
+	plan, err := report.printedPlan(s.Expect.Plan)
+	if err != nil {
 		return err
 	}
-	if err := r.follow(ctx, report.Recovery); err != nil {
+	if err := r.follow(ctx, plan); err != nil {
 		return err
 	}
-	return r.checkRecovered(ctx, report.Recovery)
+	return r.checkRecovered(ctx, plan)
 }
 
 func (r *run) checkRecovered(ctx context.Context, plan *Plan) error {

@@ -473,7 +473,6 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm, events]
   in: text
   means: A client asked a learner
-  reason: MemberNotStarted
   sample: 'cp1          etcd         Running   Fail     13m24s ago    Health check failed: etcdserver: rpc not supported for learner'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd api/v3rpc/rpctypes/error.go
