@@ -78,6 +78,7 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 	dropEtcdGaps(e, results)
 	openQuestions(findings, results, rules, o.Target)
 	passed(e, findings)
+	repaired(e, findings)
 	bygones(e, findings)
 	calmEnded(findings)
 	rightTimes(e, findings)

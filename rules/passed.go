@@ -56,7 +56,7 @@ func calmEnded(fs []report.Finding) {
 // itself, and where nothing shows that they went on.
 func calmSince(e *analyze.Engine, f *report.Finding) (last time.Time, calm time.Duration, ok bool) {
 	for i, x := range f.Evidence {
-		l, at, found := spoken(e, x)
+		l, at, found := spoken(e, x, passing...)
 		if !found || at.Time.IsZero() {
 			return last, 0, false
 		}
@@ -110,8 +110,9 @@ func lastWord(s *logs.Stream, by signature.Emitter) (last time.Time) {
 	return last
 }
 
-// spoken finds the line that evidence shows, if it holds a text about something passing.
-func spoken(e *analyze.Engine, x report.Evidence) (*logs.Node, logs.At, bool) {
+// spoken finds the line that evidence shows, if it holds a known text with one of the effects, or
+// with any if none is given.
+func spoken(e *analyze.Engine, x report.Evidence, effects ...signature.Effect) (*logs.Node, logs.At, bool) {
 	for _, n := range e.Set().All() {
 		l, err := logs.OnNode.Get(e.Ctx(n))
 		if err != nil {
@@ -122,7 +123,7 @@ func spoken(e *analyze.Engine, x report.Evidence) (*logs.Node, logs.At, bool) {
 				continue
 			}
 			for _, st := range s.Result.Stats {
-				if i := slices.IndexFunc(st.Hits, func(h scan.Hit) bool { return h.Line == x.Line }); i >= 0 && slices.Contains(passing, st.Sig.Effect) {
+				if i := slices.IndexFunc(st.Hits, func(h scan.Hit) bool { return h.Line == x.Line }); i >= 0 && slices.Contains(effects, st.Sig.Effect) == (effects != nil) {
 					return l, logs.At{Stream: s, Stat: st, Hit: st.Hits[i]}, true
 				}
 			}

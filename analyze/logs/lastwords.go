@@ -55,7 +55,7 @@ func (r *Run) lastWords() *LastWords {
 	if r.Stream.Open && r.end > r.Stream.Result.Lines || r.Stream.Rotated && !r.Exited {
 		return nil // it may have gone on in a part that was not read
 	}
-	if w := r.stopped(); w != nil && w.Signature.By == signature.Systemd {
+	if w := r.stopped(); w != nil && w.Signature.By == signature.Systemd && !r.restartedAt(w.Line.Number) {
 		return w // whatever it says after systemd has told it to stop
 	}
 	line, fatal := r.fatalLine()
@@ -326,4 +326,11 @@ func (r *Run) earlier(number int) []scan.Line {
 	})
 	slices.SortStableFunc(lines, func(a, b scan.Line) int { return b.Number - a.Number })
 	return lines
+}
+
+// restartedAt reports whether a line of systemd lies between the exit before the run and the
+// run's own first line. systemd logs "Stopped" there when it restarts a unit that has crashed.
+func (r *Run) restartedAt(line int) bool {
+	const between = 8 // lines of systemd about one exit and restart, at most
+	return r.first > 1 && line-r.first < between && r.Last.Number > line
 }

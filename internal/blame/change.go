@@ -132,3 +132,9 @@ func Edit(at bundle.Ref, sentence string) []report.Step {
 	}
 	return steps
 }
+
+// Successor is the apiVersion that has the fields of a removed one.
+var Successor = map[string]string{
+	"audit.k8s.io/v1alpha1": "audit.k8s.io/v1", "audit.k8s.io/v1beta1": "audit.k8s.io/v1",
+	"kubescheduler.config.k8s.io/v1beta2": "kubescheduler.config.k8s.io/v1", "kubescheduler.config.k8s.io/v1beta3": "kubescheduler.config.k8s.io/v1",
+}

@@ -34,7 +34,7 @@ func (c candidate) culprit(m *message, suspect bool) Culprit {
 	default: // the flag was pointed at another file
 		c.invalidFlag(&out, m)
 	}
-	if suspect || c.logged {
+	if suspect || c.logged && out.Args.Change.Flag != "" {
 		out.Args.Change = report.Change{}
 	}
 	if s := c.partner; s != nil {
@@ -116,6 +116,10 @@ func (c candidate) invalidFile(out *Culprit, m *message) {
 		out.Evidence = append(out.Evidence, analyze.Evidence{Ref: c.Ref, Excerpt: c.text()})
 	}
 	out.Fix = []report.Step{{Text: fmt.Sprintf("Correct %s. The file is read again when %s restarts.", target, c.program)}}
+	if at := c.field; at != nil && Successor[at.value] != "" {
+		out.Args.Change = report.Change{Op: report.ReplaceText, Path: f.hostPath, Line: at.line, Old: at.value, Value: Successor[at.value]}
+		out.Fix = []report.Step{{Text: fmt.Sprintf("In %s, line %d, change %s to %s.", f.hostPath, at.line, at.value, Successor[at.value])}}
+	}
 	if out.Suspect {
 		out.Fix = []report.Step{{Text: fmt.Sprintf("Check the last change to %s, and undo it if it is wrong.", f.hostPath)}}
 	}

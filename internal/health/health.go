@@ -68,6 +68,8 @@ type Status struct {
 	Intervals []Interval
 	// Restarting says that its latest run has not yet got past what ended the one before.
 	Restarting bool
+	// Repaired says that what ended the run before was seen to be gone.
+	Repaired bool
 	// Errors are those that its latest run keeps logging up to the end of the evidence, the most frequent first.
 	Errors []scan.Template
 	// Paused is the process ID when a signal such as SIGSTOP holds it, else 0.
@@ -155,10 +157,11 @@ func (e *evidence) status(c report.ComponentName, by signature.Emitter, n *Node)
 	s.Expected = len(s.Runs) > 0 || e.manifests != nil && e.manifests.Component(string(c)) != nil
 	if run, ok := s.Latest(); ok && !run.Ended() {
 		prev, ok := s.LastEnded()
-		s.Restarting = ok && prev.Crashed() && !e.ready(s) && !e.recovered(s, run, prev)
 		if run.Log != nil {
 			s.Errors = slices.DeleteFunc(ongoing(run.Log, e.until(run)), n.Dependency(c).overtakes)
 		}
+		s.Repaired = ok && e.repaired(s, prev)
+		s.Restarting = ok && prev.Crashed() && !e.ready(s) && !s.Repaired && !e.recovered(s, run, prev)
 	}
 	now := Interval{State: Unknown, Text: "no process, container or log of it in the evidence"}
 	for _, source := range []func(*Status) Interval{e.fromProcesses, e.fromExport, e.fromRuntime, e.fromSystemd, e.fromLogs, e.fromObjects} {

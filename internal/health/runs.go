@@ -247,6 +247,26 @@ func (s *Status) awaited(r *logs.Run) bool {
 	return false
 }
 
+// repaired reports whether the node's API server answered /readyz, which disproves what the run
+// before the latest one ended with: a dependency that did not answer, or its own settings or certificates.
+func (e *evidence) repaired(s *Status, prev Run) bool {
+	w := prev.Words()
+	if w == nil || len(s.Errors) > 0 || e.probed(Interval{}).State != Up {
+		return false
+	}
+	switch class := reason.ClassOf(w.Reason); s.Component {
+	case component.APIServer:
+		return slices.Contains([]reason.Class{reason.Unavailable, reason.Credential, reason.Config}, class)
+	case component.Etcd:
+		return class == reason.Config || class == reason.Data
+	default: // a client that is refused says so within seconds
+		run, _ := s.Latest()
+		accepted := class == reason.Credential && run.Log != nil && e.until(run).Sub(run.Began()) > 15*time.Second &&
+			!slices.ContainsFunc(run.Log.Errors, func(t scan.Template) bool { return reason.ClassOf(logs.Classify(t.Last.Text())) == class })
+		return accepted || class == reason.Unavailable && w.Reason != reason.LeaseLost
+	}
+}
+
 // recovered reports whether a run has got past what ended the one before it.
 func (e *evidence) recovered(s *Status, run, prev Run) bool {
 	if run.Began().IsZero() || e.until(run).IsZero() {

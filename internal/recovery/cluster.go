@@ -43,6 +43,8 @@ type node struct {
 	store   *etcdstore.Store // the database in use; nil when it was not read
 	health  *health.Node
 	member  *quorum.Member // in cluster.etcd; nil when it has none
+	// endpoint is the client URL of an external member that only kubeadm-config names.
+	endpoint string
 }
 
 func gather(e *analyze.Engine, platform shell.Platform, r *report.Report) *cluster {

@@ -28,16 +28,20 @@ func (s *script) etcdctl(member *node) (c client, ok bool) {
 	case member.service != nil:
 		p.Etcd = shell.AccessOf(member.service.Client(), member.etcdSetting)
 	case p.Etcd != nil:
-		if member.member == nil || len(member.member.ClientURLs) == 0 {
+		url := member.endpoint
+		if member.member != nil && len(member.member.ClientURLs) > 0 {
+			url = member.member.ClientURLs[0]
+		}
+		if url == "" {
 			return c, false
 		}
 		access := *p.Etcd
 		if c.node = s.first(func(n *node) bool { return n.service != nil }); c.node != nil {
 			access = *shell.AccessOf("", c.node.etcdSetting)
-		} else if c.node = s.admin(); c.node == nil {
+		} else if c.node = cmp.Or(s.admin(), s.first(func(n *node) bool { return n.files != nil })); c.node == nil {
 			return c, false
 		}
-		access.Endpoint = member.member.ClientURLs[0]
+		access.Endpoint = url
 		p.Etcd = &access
 	case member.pod(component.Etcd) != nil && s.Kubeadm:
 		p.Pod = shell.AccessOf(listens(member), member.etcdSetting)
@@ -99,7 +103,7 @@ func (s *script) renderEtcdctl(a action) bool {
 			"alarms=$(etcdctl alarm list)", `! echo "$alarms" | grep CORRUPT`, "etcdctl alarm disarm")
 	case promote:
 		id := quorum.ID(a.learner.ID)
-		return s.ask(a.via, fmt.Sprintf("Promote the learner %s. etcd refuses if it has not caught up.", a.learner.Label()),
+		return s.ask(a.via, fmt.Sprintf("Promote the learner %s. If it has not caught up, etcd refuses.", a.learner.Label()),
 			check{"etcdctl member list | grep " + id, ", false", soon}, "etcdctl member promote "+id)
 	case setPeerURL:
 		p, ok := a.member.peer()
@@ -172,5 +176,5 @@ func (s *script) confirmGone(a confirmGone) bool {
 	}
 	return s.add(a.node, fmt.Sprintf("Make sure that etcd is gone for good on %s. If it can be started there, do that instead of this plan. "+
 		"If it runs there and only this node is cut off, this plan splits the cluster.", join(labels)),
-		check{command: "for peer in " + words(addresses) + `; do timeout 3 bash -c ': < "/dev/tcp/$0"' "$peer" 2>/dev/null && echo "$peer"; done | wc -l`, expect: "0"})
+		check{command: "for peer in " + quoted(addresses) + `; do timeout 3 bash -c ': < "/dev/tcp/$0"' "$peer" 2>/dev/null && echo "$peer"; done | wc -l`, expect: "0"})
 }

@@ -113,7 +113,7 @@ func (s kubeadmScript) editFile(a editFile) bool {
 	default:
 		return false
 	}
-	text := fmt.Sprintf("Change %s. %s then restarts.", file, a.component)
+	text := fmt.Sprintf("Edit %s. Then %s restarts.", file, a.component)
 	c := s.probe(n, a.component)
 	if a.component == component.Etcd { // it is not healthy without quorum, or while an alarm is set
 		c = etcdAnswers
@@ -144,7 +144,7 @@ func (s kubeadmScript) unit(n *node, c report.ComponentName) string {
 
 func (s kubeadmScript) startService(a startService) bool {
 	unit := s.unit(a.node, a.component)
-	return unit != "" && s.add(a.node, fmt.Sprintf("Start %s. If somebody stopped it on purpose, ask them first.", unit), active(unit), "systemctl start "+unit)
+	return unit != "" && s.add(a.node, fmt.Sprintf("Start the %s service. If somebody stopped it on purpose, ask them first.", unit), active(unit), "systemctl start "+unit)
 }
 
 // restartPods stops the containers of static pods. The kubelet starts them again.
@@ -244,7 +244,7 @@ func (s kubeadmScript) writeKubeletConfig(a writeKubeletConfig) bool {
 func (s kubeadmScript) staged(phase string, given []string, results ...string) []string {
 	commands := []string{`(d=$(mktemp -d)`, `trap 'rm -r "$d"' EXIT`, "cp " + s.kept("kubeadm.yaml") + ` "$d"`}
 	if len(given) > 0 {
-		commands = append(commands, "cp --parents "+words(given)+` "$d"`)
+		commands = append(commands, "cp --parents "+quoted(given)+` "$d"`)
 	}
 	install := "cp"
 	for _, file := range results {

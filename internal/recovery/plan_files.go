@@ -15,10 +15,15 @@ import (
 )
 
 func fixFlag(c *cluster, root *report.Finding) *plan {
-	if root.Args.Change.Flag == "" {
-		return nil
+	if root.Args.Change.Flag != "" {
+		return fixLines(c, root)
 	}
-	return fixLines(c, root)
+	for _, f := range c.findings() { // another check may know the value of the flag that an error is about
+		if flag := f.Args.Change.Flag; flag != "" && flag == root.Args.Flag && f.Node == root.Node && root.Confidence == report.Possible {
+			return fixLines(c, f)
+		}
+	}
+	return nil
 }
 
 func fixFile(c *cluster, root *report.Finding) *plan {
@@ -136,10 +141,10 @@ func removeDuplicate(c *cluster, root *report.Finding) *plan {
 
 func writeManifests(c *cluster, root *report.Finding) *plan {
 	n := c.where(root)
-	if n == nil || c.config == nil || c.config.Source == "file" || root.Kind != report.Fault { // a file may be older than the cluster
+	if n == nil || c.config == nil || root.Kind != report.Fault {
 		return nil
 	}
-	if v := c.version(n); v != "" && v != c.config.KubernetesVersion { // kubeadm would write another version than the node runs
+	if v := c.version(n); v != c.config.KubernetesVersion && (v != "" || c.config.Source == "file") { // it may be older than the cluster
 		return nil
 	}
 	p := &plan{title: fmt.Sprintf("Write the manifest of %s again", root.Component)}

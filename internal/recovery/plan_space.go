@@ -4,8 +4,11 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
+	"coldplane/analyze/endpoint"
 	"coldplane/analyze/etcddb"
+	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/health"
@@ -19,6 +22,13 @@ const quotaFlag = "quota-backend-bytes"
 // database, it raises the quota.
 func freeSpace(c *cluster, _ *report.Finding) *plan {
 	members := c.filter(func(n *node) bool { return n.member != nil || c.etcd == nil && n.etcdFile() != "" })
+	if c.config != nil && c.config.External() && !slices.ContainsFunc(members, func(n *node) bool { return n.service != nil }) {
+		members = nil
+		urls, _ := endpoint.List(strings.Join(c.config.Etcd.External.Endpoints, ","))
+		for _, u := range urls {
+			members = append(members, &node{name: u.Host, pods: &staticpod.Dir{}, endpoint: u.String()})
+		}
+	}
 	if len(members) == 0 || len(c.findings(reason.CorruptAlarm, reason.DiskFull)) > 0 || slices.ContainsFunc(members, func(n *node) bool { return n.is(component.Etcd, health.Down) }) {
 		return nil
 	}
@@ -37,9 +47,8 @@ func freeSpace(c *cluster, _ *report.Finding) *plan {
 	if s := via.store; s == nil || s.Compacted() < s.Current() {
 		p.actions = append(p.actions, compact{via})
 	}
-	if c.etcd != nil { // the leader last, so that there is at most one election
-		slices.SortStableFunc(members, func(a, b *node) int { return rank(a.member.ID == c.etcd.Leader) - rank(b.member.ID == c.etcd.Leader) })
-	}
+	leads := func(n *node) int { return rank(n.member != nil && n.member.ID == c.etcd.Leader) }
+	slices.SortStableFunc(members, func(a, b *node) int { return leads(a) - leads(b) }) // so that there is at most one election
 	for _, n := range members {
 		p.actions = append(p.actions, defragment{n})
 	}

@@ -20,7 +20,7 @@ func (s rancherScript) render(a action) bool {
 	case editFile:
 		return s.editFile(a, ready)
 	case startService:
-		return s.add(a.node, fmt.Sprintf("Start %s. If somebody stopped it on purpose, ask them first.", unit), ready, start)
+		return s.add(a.node, fmt.Sprintf("Start the %s service. If somebody stopped it on purpose, ask them first.", unit), ready, start)
 	case renew:
 		s.on(a.node).saved = true
 		return s.add(a.node, "Back up and rotate the certificates. Restart the agents when every server is done.", ready,
@@ -33,7 +33,7 @@ func (s rancherScript) render(a action) bool {
 	case await, storeConfig, unpack, resume:
 		return true // the server has one check and one configuration, and restores in one step
 	case stop:
-		return s.add(a.node, fmt.Sprintf("Stop %s.", unit), check{"systemctl show -p MainPID " + unit, "MainPID=0", soon}, s.stopAll()...)
+		return s.add(a.node, fmt.Sprintf("Stop the %s service.", unit), check{"systemctl show -p MainPID " + unit, "MainPID=0", soon}, s.stopAll()...)
 	case restore:
 		return s.add(a.node, "Restore the snapshot. The server needs the token that the cluster had when the snapshot was taken.", ready,
 			append(s.backUp(a.node), s.program("server")+" --cluster-reset --cluster-reset-restore-path="+shell.Quote(a.backup.path), start)...)
@@ -107,7 +107,7 @@ func (s rancherScript) editFile(a editFile, ready check) bool {
 		e, ok := edited(n, file, a.changes...)
 		if ok && len(e.script) > 0 && !e.added { // a new flag would need the key of its component
 			unit := s.Unit(component.Server)
-			return s.add(n, fmt.Sprintf("Change %s. %s then restarts.", file, unit), ready, s.mkdir(n), s.keep(file), e.sed("-i", file), "systemctl restart "+unit) && s.show(e)
+			return s.add(n, fmt.Sprintf("Edit %s. Then %s restarts.", file, unit), ready, s.mkdir(n), s.keep(file), e.sed("-i", file), "systemctl restart "+unit) && s.show(e)
 		}
 	}
 	return false

@@ -68,24 +68,16 @@ var planners = []planner{
 	{"restore-snapshot", lostData, restoreSnapshot},
 }
 
-// Plans returns the names of all plans.
-func Plans() (names []string) {
-	for _, p := range planners {
-		names = append(names, p.name)
-	}
-	return names
-}
-
 // Plan gives a report whose verdict names a root cause its recovery plan, if there is one.
 // The findings that the plan covers then point to it, so that no advice contradicts it.
 func Plan(e *analyze.Engine, platform shell.Platform, r *report.Report) {
 	root := r.HeadlineFinding()
-	if root == nil || root.EndedAt != nil || root.Confidence == report.Possible || !root.Severity.AtLeast(report.Medium) {
+	if root == nil || root.EndedAt != nil || !root.Severity.AtLeast(report.Medium) {
 		return
 	}
 	c := gather(e, platform, r)
 	for _, planner := range planners {
-		if planner.reasons != nil && !slices.Contains(planner.reasons, root.Reason) {
+		if planner.reasons != nil && (root.Confidence == report.Possible || !slices.Contains(planner.reasons, root.Reason)) {
 			continue
 		}
 		p := planner.make(c, root)
@@ -110,7 +102,11 @@ func adopt(r *report.Report, root *report.Finding, p *plan, recovery *report.Rec
 		case f == root:
 		case follows || slices.Contains(p.fixes, f):
 			f.Fix = []report.Step{{Text: "Follow the recovery plan. This finding needs no other change."}}
-		case changesEtcd && f.Severity.AtLeast(report.Medium) && (f.Component == component.Etcd || f.Component == component.EtcdCluster):
+		case changesEtcd && f.Severity.AtLeast(report.Medium) && (f.Component == component.Etcd || f.Component == component.EtcdCluster),
+			f.Reason == reason.ManifestDrift && slices.ContainsFunc(p.actions, func(a action) bool {
+				e, ok := a.(editFile)
+				return ok && e.node.name == f.Node && e.component == f.Component
+			}):
 			f.Fix = []report.Step{{Text: "Follow the recovery plan first. Then collect and analyze again."}}
 		}
 	}

@@ -110,7 +110,7 @@ func (s *script) kept(file string) string { return shell.Quote(s.work + "/" + pa
 
 // keep copies files into the work directory. An earlier copy stays.
 func (s *script) keep(files ...string) string {
-	return "cp -p --backup=numbered " + words(files) + " " + s.work + "/"
+	return "cp -p --backup=numbered " + quoted(files) + " " + s.work + "/"
 }
 
 // exists checks that a file is there and not empty.
@@ -120,7 +120,7 @@ func exists(file string) check {
 
 func active(unit string) check { return check{"systemctl is-active " + unit, "active", soon} }
 
-func words[S ~string](list []S) string {
+func quoted[S ~string](list []S) string {
 	var out []string
 	for _, w := range list {
 		out = append(out, shell.Quote(string(w)))
@@ -134,7 +134,7 @@ func braced(files []string) string {
 	for _, f := range files {
 		name, ok := strings.CutSuffix(path.Base(f), ".yaml")
 		if !ok || len(files) == 1 || path.Dir(f) != path.Dir(files[0]) || shell.Object(name) != name {
-			return words(files)
+			return quoted(files)
 		}
 		names = append(names, name)
 	}
@@ -176,7 +176,7 @@ func (s *script) renderAPI(a action) bool {
 		if slices.ContainsFunc(a.names, func(name string) bool { return shell.Object(name) != name }) {
 			return false
 		}
-		nodes := " node " + words(a.names) + " --ignore-not-found"
+		nodes := " node " + quoted(a.names) + " --ignore-not-found"
 		return s.add(a.via, fmt.Sprintf("Delete the Node objects of the lost machines (%s). Wipe each machine before it joins the cluster again.", join(a.names)),
 			check{s.Kubectl() + " get" + nodes + " -o name | wc -l", "0", soon},
 			s.mkdir(a.via), s.Kubectl()+" get"+nodes+" -o yaml > "+s.kept("nodes.yaml"), s.Kubectl()+" delete"+nodes)

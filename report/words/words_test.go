@@ -171,7 +171,7 @@ func TestSay(t *testing.T) {
 // English.
 func TestSayings(t *testing.T) {
 	var code strings.Builder
-	for _, dir := range []string{"../../rules", "../../bundle", "../../analyze"} {
+	for _, dir := range []string{"../../rules", "../../bundle", "../../analyze", "../../internal"} {
 		err := filepath.WalkDir(dir, func(p string, d os.DirEntry, err error) error {
 			if err != nil || d.IsDir() || filepath.Ext(p) != ".go" || strings.HasSuffix(p, "_test.go") {
 				return err

@@ -17,6 +17,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/component"
+	"coldplane/internal/health"
 	"coldplane/internal/look"
 	"coldplane/internal/reason"
 	"coldplane/report"
@@ -41,9 +42,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Params: []analyze.Param{{Name: "slow", Default: 2000, Unit: "milliseconds"}},
 	Needs:  []analyze.Need{host.Ladder},
 	Wants:  []analyze.Need{objects.Any},
+	Uses:   []analyze.Need{health.OnNode},
 	Run:    apiUnusable,
 	Fallback: withOwnVIP(said.In(
-		said.Line{IDs: []string{"etcd-check-failed"}, Subject: "API server", Component: component.APIServer, Severity: report.High,
+		said.Line{IDs: []string{"etcd-check-failed"}, Over: readySince, Subject: "API server", Component: component.APIServer, Severity: report.High,
 			Says: "the API server runs and cannot use its store"},
 		said.Line{IDs: []string{"backend-down"}, With: []string{"api", "kube", "k8s", "master", "control", "6443"}, Until: []string{"backend-up"}, Subject: "balancer", Severity: report.High,
 			Says: "no API server answers the load balancer's checks"},
@@ -283,4 +285,11 @@ var noService = []report.Step{
 	look.Anywhere("Check that the kubernetes Service lists the running API servers.", "kubectl get endpointslices -l kubernetes.io/service-name=kubernetes"),
 	look.Host("Test the Service address from the node. If that fails too, read kube-proxy's log. If only pods fail, check the firewall's forwarding rules and the network plugin.",
 		"curl -k https://$(kubectl get service kubernetes -o jsonpath='{.spec.clusterIP}')/livez; iptables -S FORWARD | head"),
+}
+
+// readySince reports that the node's API server was seen to work minutes after a failed check.
+// The kubelet repeats its probe every few seconds, and logs every failure.
+func readySince(p *analyze.Pass, n *bundle.Node, last time.Time) bool {
+	h, err := health.OnNode.Try(p, n)
+	return err == nil && !last.IsZero() && h.Of(component.APIServer).Now().State == health.Up && h.End.Sub(last) > 5*time.Minute
 }

@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
+	"coldplane/internal/blame"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -46,7 +47,7 @@ func badConfigs(p *analyze.Pass, versions *running.Node) (named []string) {
 			named = append(named, name)
 			args := report.Args{Flag: u.Flag.Name, Path: c.File.Origin}
 			fix := report.Step{Text: fmt.Sprintf("Convert %s to an apiVersion that this release supports. Some of its fields have changed too.", c.File.Origin)}
-			if next := successor[c.APIVersion]; next != "" {
+			if next := blame.Successor[c.APIVersion]; next != "" {
 				args.Change = report.Change{Op: report.ReplaceText, Path: c.File.Origin, Line: c.Line, Old: c.APIVersion, Value: next}
 				fix.Text = fmt.Sprintf("In %s, line %d, change %s to %s.", c.File.Origin, c.Line, c.APIVersion, next)
 			}
@@ -57,12 +58,6 @@ func badConfigs(p *analyze.Pass, versions *running.Node) (named []string) {
 		}
 	}
 	return named
-}
-
-// successor is the apiVersion that has the fields of a removed one.
-var successor = map[string]string{
-	"audit.k8s.io/v1alpha1": "audit.k8s.io/v1", "audit.k8s.io/v1beta1": "audit.k8s.io/v1",
-	"kubescheduler.config.k8s.io/v1beta2": "kubescheduler.config.k8s.io/v1", "kubescheduler.config.k8s.io/v1beta3": "kubescheduler.config.k8s.io/v1",
 }
 
 // toldAtStart reports a component that ended last because of its arguments, in its

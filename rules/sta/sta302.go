@@ -247,9 +247,9 @@ func (j *judgement) restarted(e *ending, run health.Run) {
 	switch byDesign := e.reason == reason.LeaseLost || e.reason == reason.Stopped; {
 	case j.status.Restarting && !byDesign:
 		j.report(down(j.status.Component), looping, e, time.Time{})
-	case many && recent && young && !byDesign && reason.ClassOf(e.reason) != reason.Config:
+	case many && recent && young && !byDesign && !j.status.Repaired && reason.ClassOf(e.reason) != reason.Config:
 		j.report(report.High, looping, e, time.Time{})
-	case j.status.Broken() && recent && e.reason != reason.Stopped, many && recent && young && byDesign:
+	case j.status.Broken() && recent && e.reason != reason.Stopped, many && recent && young && e.reason == reason.LeaseLost:
 		j.report(report.Medium, looping, e, time.Time{})
 	// Restarts in a pod older than a day say nothing of today.
 	case many && (recent || since(j.podCreated(run)) < 24*time.Hour):

@@ -1,0 +1,95 @@
+package recovery
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+
+	"coldplane/internal/distro"
+	"coldplane/report/words"
+)
+
+func TestEveryPlanHasAScenarioAndIsDocumented(t *testing.T) {
+	files, err := filepath.Glob("../../lab/scenarios/*.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	page, err := os.ReadFile("../../docs/recovery.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	run := map[string]bool{}
+	for _, file := range files {
+		var scenario struct{ Expect struct{ Plan string } }
+		b, err := os.ReadFile(file)
+		if err == nil {
+			err = yaml.Unmarshal(b, &scenario)
+		}
+		if err != nil {
+			t.Fatal(file, err)
+		}
+		run[scenario.Expect.Plan] = true
+		if name := scenario.Expect.Plan; name != "" && !slices.ContainsFunc(planners, func(p planner) bool { return p.name == name }) {
+			t.Errorf("%s expects the plan %s, which does not exist", file, name)
+		}
+	}
+	for _, p := range planners {
+		if !run[p.name] {
+			t.Errorf("no scenario in lab/scenarios runs the plan %s", p.name)
+		}
+		if !strings.Contains(string(page), "| `"+p.name+"` |") {
+			t.Errorf("docs/recovery.md does not list the plan %s", p.name)
+		}
+	}
+}
+
+func TestRestoreWith(t *testing.T) {
+	for d, want := range map[*distro.Distribution]string{
+		distro.K3s:   `^systemctl stop k3s\n.*cp -a /var/lib/rancher/k3s/server/db .*k3s server --cluster-reset --cluster-reset-restore-path='/a b'.*mv -T /var/lib/rancher/k3s/server/db/etcd `,
+		distro.RKE2:  `^systemctl stop rke2-server &&\nrke2-killall.sh\n.*rke2 server --cluster-reset`,
+		distro.Talos: `^\n$`,
+	} {
+		var commands string
+		for _, s := range RestoreWith(d, "/a b") {
+			commands += s.Command + "\n"
+		}
+		if !regexp.MustCompile("(?s)" + want).MatchString(commands) {
+			t.Errorf("%s:\n%s", d.Name, commands)
+		}
+	}
+}
+
+func TestSentencesHaveKorean(t *testing.T) {
+	files, err := filepath.Glob("*.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	ko, sentence, hangul := words.For("ko"), regexp.MustCompile(`^[A-Z][a-z]+ `), regexp.MustCompile(`\p{Hangul}`)
+	for _, file := range slices.DeleteFunc(files, func(f string) bool { return strings.HasSuffix(f, "_test.go") }) {
+		f, err := parser.ParseFile(token.NewFileSet(), file, nil, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ast.Inspect(f, func(n ast.Node) bool {
+			if lit, ok := n.(*ast.BasicLit); ok {
+				if text, _ := strconv.Unquote(lit.Value); sentence.MatchString(text) {
+					for s := range strings.SplitSeq(strings.TrimRight(strings.ReplaceAll(text, "%s", "X"), ". "), ". ") {
+						if !hangul.MatchString(ko.Say(s + ".")) {
+							t.Errorf("%s: no Korean for %q", file, s)
+						}
+					}
+				}
+			}
+			return true
+		})
+	}
+}
