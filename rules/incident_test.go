@@ -491,8 +491,8 @@ func TestRecoveryElsewhere(t *testing.T) {
 		t.Fatal(err)
 	}
 	q, _ := report.Fact[report.Quorum](r, report.FactQuorum)
-	if len(q.Recovery) != 1 || q.Recovery[0].Node != "cp1" || !strings.Contains(q.Recovery[0].Text, "works in another cluster (cdf818194e3a8c32)") {
-		t.Errorf("%+v", q.Recovery)
+	if r.Recovery == nil || r.Recovery.Plan != "replace-member" || r.Recovery.Loses == "" || len(q.Recovery) > 0 {
+		t.Errorf("the plan is %+v, and the quorum advises %+v", r.Recovery, q.Recovery)
 	}
 }
 

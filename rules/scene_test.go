@@ -379,6 +379,13 @@ func (s *scene) report(target string) *report.Report {
 	if err != nil {
 		s.t.Fatal(err)
 	}
+	if r.Recovery != nil {
+		for _, step := range r.Recovery.Steps {
+			if step.Node == "" || step.Check == "" || step.Expect == "" {
+				s.t.Errorf("a step lacks its node or its check: %+v", step)
+			}
+		}
+	}
 	return r
 }
 

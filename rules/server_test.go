@@ -19,10 +19,10 @@ func TestServersOfRancher(t *testing.T) {
 		files map[string][]byte
 		unit  string
 	}{
-		"signed by k3s":     {map[string][]byte{"k3s.log": []byte("May 31 23:59:09 node3 k3s[116420]: " + removed)}, "systemctl stop k3s"},
-		"a path of RKE2":    {map[string][]byte{"etcd.log": []byte(`{"level":"info","ts":"2026-05-31T23:59:08.7Z","caller":"embed/etcd.go:308","msg":"starting an etcd server","data-dir":"/var/lib/rancher/rke2/server/db/etcd"}` + "\n" + removed)}, "systemctl stop rke2-server"},
-		"directory of RKE2": {map[string][]byte{"etc/rancher/rke2/config.yaml": []byte("token: x\n"), "etcd.log": []byte(removed)}, "systemctl stop rke2-server"},
-		"kubeadm":           {map[string][]byte{"etcd.log": []byte(removed)}, "kubeadm reset"},
+		"signed by k3s":     {map[string][]byte{"k3s.log": []byte("May 31 23:59:09 node3 k3s[116420]: " + removed)}, "/var/lib/rancher/k3s/"},
+		"a path of RKE2":    {map[string][]byte{"etcd.log": []byte(`{"level":"info","ts":"2026-05-31T23:59:08.7Z","caller":"embed/etcd.go:308","msg":"starting an etcd server","data-dir":"/var/lib/rancher/rke2/server/db/etcd"}` + "\n" + removed)}, "/var/lib/rancher/rke2/"},
+		"directory of RKE2": {map[string][]byte{"etc/rancher/rke2/config.yaml": []byte("token: x\n"), "etcd.log": []byte(removed)}, "/var/lib/rancher/rke2/"},
+		"kubeadm":           {map[string][]byte{"etcd.log": []byte(removed)}, "/etc/kubernetes/"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			set, err := bundle.Open(t.Context(), []string{analyzetest.Write(t, c.files)}, bundle.Options{SpoolDir: t.TempDir()})
@@ -42,7 +42,7 @@ func TestServersOfRancher(t *testing.T) {
 					}
 				}
 			}
-			if !strings.Contains(all, c.unit) || strings.Contains(all, "kubeadm") != (name == "kubeadm") {
+			if !strings.Contains(all, c.unit) || strings.Contains(all, "/etc/kubernetes") != (name == "kubeadm") {
 				t.Errorf("steps:\n%s", all)
 			}
 		})

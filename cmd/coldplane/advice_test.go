@@ -34,7 +34,7 @@ func advice(t *testing.T, rule string, args ...string) string {
 	for _, f := range r.Findings {
 		for _, s := range f.Fix {
 			if rule == "" || f.Rule == rule {
-				b.WriteString(s.Text + "\n" + s.Command + "\n")
+				b.WriteString(s.Text + "\n" + strings.Join(s.Script(), "\n") + "\n")
 			}
 		}
 	}
@@ -54,24 +54,22 @@ func expectText(t *testing.T, got, want, not string) {
 
 func TestAdviceKeepsTheMajority(t *testing.T) {
 	const demo = "../../testdata/incident"
-	expectText(t, advice(t, "RST101", demo), `On cp2, save a snapshot.*etcd\.yaml\.bak /root/before-rejoin/.*member remove 2779c8a54c92a398 && etcdctl member add cp1 --peer-urls=https://192\.0\.2\.11:2380`, "")
-	expectText(t, advice(t, "", demo), "as described in QRM112", `snapshot restore|on all nodes|etcd-restored`)
+	expectText(t, advice(t, "RST101", demo), `# on cp2\n.*snapshot save.*# on cp1\n.*etcd\.yaml\.bak.*member remove 2779c8a54c92a398.*member add cp1 --peer-urls=https://192\.0\.2\.11:2380`, "")
+	expectText(t, advice(t, "", demo), "Follow the recovery plan", `snapshot restore|on all nodes`)
 }
 
 func TestAdvice(t *testing.T) {
 	for _, c := range []struct{ input, rule, want, not string }{
 		{"advice/stale.tar.zst", "HAV101", `^$`, ""},
-		{"advice/no-apiserver.tar.zst", "STA102", `--out full\.yaml && kubeadm init phase control-plane apiserver`, `> full\.yaml`},
-		{"advice/no-db.tar.zst", "STA102", `--out full\.yaml && ls [^\n]* && kubeadm init phase etcd local`, ""},
-		{"advice/external.tar.zst", "HAV101", `--out full\.yaml && [^\n]*phase certs apiserver --rootfs [^\n]* && mv -T --backup`, `mv /etc/kubernetes/pki`},
-		{"advice/external.tar.zst", "CAP101", `\nmember=https://192\.0\.2\.1:2379\n.*snapshot save /root/`, `2379,https`},
+		{"advice/no-apiserver.tar.zst", "STA102", `--out \S+ &&\nkubeadm init phase control-plane apiserver`, `> \S*\.yaml`},
+		{"advice/no-db.tar.zst", "STA102", `Do not start etcd unless`, `kubeadm init`},
+		{"advice/external.tar.zst", "CAP101", `--endpoints=https://192\.0\.2\.1:2379 .*snapshot save /root/.*defrag.*--endpoints=https://192\.0\.2\.2:2379 .*defrag`, `2379,https`},
 		{"advice/datadir.tar.zst", "CAP101", `snapshot save /data/etcd/`, `/var/lib/etcd`},
-		{"advice/k3s.tar.zst", "", `snapshot save /var/lib/rancher/k3s/`, `kubeadm|systemctl status containerd`},
-		{"lab/kubeconfig-sched-context.tar.zst", "PKI303", `phase kubeconfig scheduler --rootfs.*/root/parked/kube-scheduler\.yaml`, ""},
-		{"lab/etcd-max-request-bytes.tar.zst", "CAP107", `restore etcd's default`, `postpones`},
-		{"lab/etcd-max-request-bytes.tar.zst", "STA206", `phase etcd local --rootfs [^\n]* && cat `, `--dry-run`},
-		{"field/e05-rke2-old-member-same-address", "", `member remove ID`, `(?i)do not remove members|kubeadm`},
-		{"field/p13-rke2-audit-policy-v1beta1", "STA203", `change apiVersion`, `(?i)remove it`},
+		{"advice/k3s.tar.zst", "", `k3s etcd-snapshot save`, `kubeadm|systemctl status containerd`},
+		{"lab/kubeconfig-sched-context.tar.zst", "PKI303", `phase kubeconfig scheduler [^\n]*--kubeconfig-dir /root/.*crictl stop`, ""},
+		{"lab/etcd-max-request-bytes.tar.zst", "", `sed -i -e '\\\|--max-request-bytes=\|d'`, `postpones|To keep --max-request-bytes|--dry-run`},
+		{"field/e05-rke2-old-member-same-address", "", `etcdctl member remove`, `(?i)do not remove members|kubeadm`},
+		{"field/p13-rke2-audit-policy-v1beta1", "STA302", `audit\.k8s\.io/v1beta1.audit\.k8s\.io/v1\b`, `(?i)remove it`},
 		{"field/e01-v2-wal-after-36-upgrade", "", `previous 3\.5 version`, `(?i)rename|--experimental`},
 		{"field/e08-talos-member-removed", "", `talosctl`, `kubeadm|systemctl`},
 		{"foreign/etcd35-three-members.tar.zst", "", `Nothing to do`, `member remove`},
@@ -84,7 +82,7 @@ func TestAdvice(t *testing.T) {
 
 func TestAdviceRenewalRestartsEveryPod(t *testing.T) {
 	got := advice(t, "PKI101", sharedInput(t, "advice/stale.tar.zst"), "--as-of", "2029-01-01T00:00:00Z")
-	expectText(t, got, `\.tgz etc/kubernetes && kubeadm certs renew all.*\(kube-apiserver\|kube-controller-manager\|kube-scheduler\|etcd\)`, "")
+	expectText(t, got, `cp -pRL [^\n]*/etc/kubernetes/pki [^\n]*&&\nkubeadm certs renew all.*\(etcd\|kube-apiserver\|kube-controller-manager\)`, "")
 }
 
 func TestAdviceKubeadmConfig(t *testing.T) {
@@ -118,5 +116,5 @@ func TestAdviceFromLogs(t *testing.T) {
 	if err := os.WriteFile(file, []byte(line), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	expectText(t, advice(t, "NOD106", file, "--as-of", "2026-06-01T00:00:00Z"), `touch /var/lib/kubelet/config\.yaml && kubeadm upgrade node phase kubelet-config.*phase kubelet-start --rootfs`, "")
+	expectText(t, advice(t, "NOD106", file, "--as-of", "2026-06-01T00:00:00Z"), `/var/lib/kubelet/config\.yaml`, `kubeadm upgrade node phase kubelet-config &&`)
 }

@@ -208,7 +208,7 @@ var fakeDistributions = []struct {
 		n.pod("/etc/kubernetes/manifests", "etcd", "--name=cp1", "--listen-client-urls=https://127.0.0.1:2379", "--advertise-client-urls=https://127.0.0.1:2379",
 			"--cert-file="+pki+"etcd/server.crt", "--key-file="+pki+"etcd/server.key", "--client-cert-auth=true", "--trusted-ca-file="+pki+"etcd/ca.crt", "--data-dir=/var/lib/etcd")
 	}},
-	{"kubespray", "/srv/kube/store/etcd", "/etc/ssl/etcd/ssl/member-cp1.pem", "force_etcd_cert_refresh", []string{"ETCD_LISTEN_CLIENT_URLS=https://127.0.0.1:2379"}, func(n *fakeNode) {
+	{"kubespray", "/srv/kube/store/etcd", "/etc/ssl/etcd/ssl/member-cp1.pem", "kubespray", []string{"ETCD_LISTEN_CLIENT_URLS=https://127.0.0.1:2379"}, func(n *fakeNode) {
 		const ssl = "/etc/ssl/etcd/ssl/"
 		n.issue(ssl+"ca.pem", ssl+"ca-key.pem", "")
 		for _, name := range []string{"member-cp1", "node-cp1", "admin-cp1"} {
@@ -232,7 +232,7 @@ var fakeDistributions = []struct {
 		n.pod(d+"/agent/pod-manifests", "kube-scheduler", "--v=1")
 		n.pod(d+"/agent/pod-manifests", "etcd", "--config-file="+n.db+"/config")
 	}},
-	{"k0s", "/var/lib/k0s/etcd", "/var/lib/k0s/pki/server.crt", "systemctl restart k0scontroller", nil, func(n *fakeNode) {
+	{"k0s", "/var/lib/k0s/etcd", "/var/lib/k0s/pki/server.crt", "k0s", nil, func(n *fakeNode) {
 		const pki = "/var/lib/k0s/pki/"
 		n.pki(pki, "ca", "server", "admin", "ccm", "scheduler", "k0s-api", "apiserver-kubelet-client")
 		n.pki(pki, "front-proxy-ca", "front-proxy-client")

@@ -59,6 +59,7 @@ Exit codes:
 	fs.StringVar(&f.edit.EtcdDataDir, "etcd-data-dir", "", "set etcd.local.dataDir")
 	fs.StringArrayVar(&f.edit.CertSANs, "add-cert-san", nil, "add a name or address to apiServer.certSANs (repeatable)")
 	fs.StringArrayVar(&f.edit.Set, "set-arg", nil, "set one of the extraArgs, as COMPONENT:FLAG=VALUE (repeatable)")
+	fs.StringArrayVar(&f.edit.Rename, "rename-arg", nil, "rename one of the extraArgs, as COMPONENT:FLAG=NEW (repeatable)")
 	fs.StringArrayVar(&f.edit.Remove, "remove-arg", nil, "remove one of the extraArgs, as COMPONENT:FLAG (repeatable)")
 	f.register(c)
 	return c

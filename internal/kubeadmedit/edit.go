@@ -12,6 +12,7 @@ type Edit struct {
 	EtcdDataDir string
 	CertSANs    []string // to add
 	Set         []string // extraArgs, as COMPONENT:FLAG=VALUE
+	Rename      []string // extraArgs, as COMPONENT:FLAG=NEW
 	Remove      []string // extraArgs, as COMPONENT:FLAG
 }
 
@@ -42,7 +43,7 @@ func (e Edit) Apply(config map[string]any) error {
 			server["certSANs"] = []string{name}
 		}
 	}
-	for i, arg := range slices.Concat(e.Remove, e.Set) {
+	for i, arg := range slices.Concat(e.Remove, e.Set, e.Rename) {
 		component, flag, _ := strings.Cut(arg, ":")
 		flag, value, hasValue := strings.Cut(strings.TrimLeft(flag, "-"), "=")
 		if set := i >= len(e.Remove); flag == "" || hasValue != set {
@@ -51,6 +52,10 @@ func (e Edit) Apply(config map[string]any) error {
 		s, err := section(config, component)
 		if err != nil {
 			return err
+		}
+		if i >= len(e.Remove)+len(e.Set) {
+			rename(s["extraArgs"], flag, value)
+			continue
 		}
 		s["extraArgs"] = changed(s["extraArgs"], config["apiVersion"] == "kubeadm.k8s.io/v1beta3", flag, value, hasValue)
 	}
@@ -62,6 +67,23 @@ func withOnce[T comparable](list []T, item T) []T {
 		return list
 	}
 	return append(list, item)
+}
+
+// rename gives a flag of extraArgs another name.
+func rename(args any, flag, name string) {
+	switch args := args.(type) {
+	case map[string]any:
+		if value, ok := args[flag]; ok {
+			delete(args, flag)
+			args[name] = value
+		}
+	case []any:
+		for _, a := range args {
+			if m, _ := a.(map[string]any); m["name"] == flag {
+				m["name"] = name
+			}
+		}
+	}
 }
 
 // changed returns extraArgs with a flag set or removed. They are a map in v1beta3 and a list later.

@@ -16,6 +16,7 @@ func TestApply(t *testing.T) {
 			`{"etcd":{"local":{"dataDir":"/d","extraArgs":[{"name":"b","value":"x=y"}]}}}`},
 		"map": {`{"apiVersion":"kubeadm.k8s.io/v1beta3","scheduler":{"extraArgs":{"a":"1"}}}`, Edit{Remove: []string{"kube-scheduler:a"}, Set: []string{"kube-scheduler:--b=2"}},
 			`{"apiVersion":"kubeadm.k8s.io/v1beta3","scheduler":{"extraArgs":{"b":"2"}}}`},
+		"rename":   {`{"scheduler":{"extraArgs":[{"name":"a","value":"1"}]}}`, Edit{Rename: []string{"kube-scheduler:a=b"}}, `{"scheduler":{"extraArgs":[{"name":"b","value":"1"}]}}`},
 		"names":    {`{"apiServer":{"certSANs":["a"]}}`, Edit{CertSANs: []string{"a", "b"}}, `{"apiServer":{"certSANs":["a","b"]}}`},
 		"external": {`{"etcd":{"external":{}}}`, Edit{EtcdDataDir: "/d"}, "etcd is external"},
 		"no value": {`{}`, Edit{Set: []string{"etcd:a"}}, "invalid argument"},

@@ -46,27 +46,32 @@ func (e *edit) apply(c report.Change) bool {
 	if redact.SecretFlag("--"+c.Flag) && !path.IsAbs(c.Value) {
 		return false
 	}
-	switch at := e.find(c.Flag); {
-	case len(at) == 0:
-		return c.Op == report.SetFlag && e.add(c.Flag, c.Value)
-	case len(at) > 1:
-		return false
-	case c.Op == report.RemoveFlag:
-		return e.remove(at[0])
-	case c.Op == report.RenameFlag:
-		return e.replace(at[0].line, at[0].name+at[0].rest, at[0].spell(c.Value)+at[0].rest)
-	default:
-		old, now := at[0].name+at[0].rest, at[0].name+"="+c.Value
-		if old == now {
-			return true
-		}
-		last := at[0].rest != "" && strings.HasSuffix(e.lines[at[0].line], old)
-		ok := e.replace(at[0].line, old, now)
-		if ok && last { // shorter, and the diff has the old value
-			e.script[len(e.script)-1] = e.address(at[0].line, at[0].name+"=") + "s|" + pattern(at[0].name) + "=.*|" + replacement(now) + "|"
-		}
-		return ok
+	at := e.find(c.Flag)
+	if len(at) != 1 {
+		return len(at) == 0 && c.Op == report.SetFlag && e.add(c.Flag, c.Value)
 	}
+	// Where it can, sed goes by the name alone: the collector may have overwritten the value.
+	t := at[0]
+	old, key := t.name+t.rest, t.name+t.rest[:min(1, len(t.rest))]
+	last := t.rest != "" && strings.HasSuffix(e.lines[t.line], old)
+	if overwritten := len(t.rest) > 2 && redact.Masked([]byte(t.rest)); overwritten && last {
+		e.lines[t.line], old = strings.TrimSuffix(e.lines[t.line], t.rest)+"=...", t.name+"=..."
+	} else if overwritten {
+		return false
+	}
+	switch now := t.name + "=" + c.Value; {
+	case c.Op == report.RemoveFlag:
+		return e.remove(t.line, old, key)
+	case c.Op == report.RenameFlag:
+		return e.replace(t.line, key, t.spell(c.Value)+key[len(t.name):])
+	case old == now:
+		return true
+	case !e.replace(t.line, old, now):
+		return false
+	case last:
+		e.script[len(e.script)-1] = e.address(t.line, key) + "s|" + pattern(key) + ".*|" + replacement(now) + "|"
+	}
+	return true
 }
 
 // A token is a flag as a file spells it.
@@ -126,19 +131,20 @@ func (e *edit) replace(i int, old, now string) bool {
 	return true
 }
 
-func (e *edit) remove(t token) bool {
-	line, text := e.lines[t.line], t.name+t.rest
+// remove takes text, a flag with its value, out of a line. key is its beginning.
+func (e *edit) remove(i int, text, key string) bool {
+	line := e.lines[i]
 	if strings.Trim(strings.Replace(line, text, "", 1), ` -"'`+"\r\t") != "" { // one word of several
-		ok := e.replace(t.line, text, "")
-		e.shows, e.drops = "", text
+		ok := !strings.HasSuffix(text, "=...") && e.replace(i, text, "")
+		e.shows, e.drops = "", key
 		return ok
 	}
-	if !showable(line) || e.address(t.line, text) != "" {
+	if !showable(line) || e.address(i, key) != "" {
 		return false
 	}
-	e.script = append(e.script, `\|`+pattern(text)+"|d")
-	e.diff, e.drops = append(e.diff, "-"+strings.TrimRight(line, "\r")), text
-	e.lines[t.line] = "" // sed counts the lines of its input
+	e.script = append(e.script, `\|`+pattern(key)+"|d")
+	e.diff, e.drops = append(e.diff, "-"+strings.TrimRight(line, "\r")), key
+	e.lines[i] = "" // sed counts the lines of its input
 	return true
 }
 

@@ -21,7 +21,6 @@ const manifest = `spec:
     - /var/lib/etcd
     - --debug
     - --password=hunter22
-    - --token-file=/xxx/xxxxx
     - --twice=1
     - --twice=2
     # - --old=1
@@ -49,7 +48,7 @@ func TestEdit(t *testing.T) {
 		"one line of two":    {"v: x/v1beta1\nw: x/v1beta1\n", []report.Change{{Op: report.ReplaceText, Line: 2, Old: "x/v1beta1", Value: "x/v1"}}, "-w: x/v1beta1\n+w: x/v1"},
 		"value on next line": {manifest, []report.Change{set("data-dir", "/d")}, ""},
 		"secret":             {manifest, []report.Change{remove("password")}, ""},
-		"overwritten":        {manifest, []report.Change{set("token-file", "/t")}, ""},
+		"overwritten":        {"- --a=/xxx/11 --b=2\n", []report.Change{set("a", "/t")}, ""},
 		"given twice":        {manifest, []report.Change{set("twice", "3")}, ""},
 		"absent":             {manifest, []report.Change{remove("old")}, ""},
 		"hostile value":      {manifest, []report.Change{set("name", "a|e id")}, ""},
@@ -89,5 +88,15 @@ func TestEdit(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// The node's file has the real value, of which a bundle holds only the shape.
+func TestEditIgnoresAnOverwrittenValue(t *testing.T) {
+	for op, want := range map[report.ChangeOp]string{report.RenameFlag: "s|--typo=|--b=|", report.RemoveFlag: `\|--typo=|d`, report.SetFlag: "s|--typo=.*|--typo=b|"} {
+		e, ok := newEdit("    - --typo=111\n", report.Change{Op: op, Flag: "typo", Value: "b"})
+		if !ok || e.script[0] != want || strings.Contains(strings.Join(e.diff, ""), "111") {
+			t.Errorf("%s: %+v", op, e)
+		}
 	}
 }

@@ -120,9 +120,9 @@ func (s kubeadmScript) editFile(a editFile) bool {
 	}
 	if manifest && n.is(a.component, health.Up, health.Failing) { // the old process answers until the kubelet replaces it
 		if e.shows != "" {
-			c.command = "pgrep -cf -- " + shell.Quote(regexpOf(e.shows)) + " && " + c.command
+			c.command = "pgrep -cf " + shell.Quote(regexpOf(e.shows)) + " && " + c.command
 		} else {
-			c.command = "! pgrep -cf -- " + shell.Quote(regexpOf(e.drops)) + " && " + c.command
+			c.command = "! pgrep -cf " + shell.Quote(regexpOf(e.drops)) + " && " + c.command
 		}
 	}
 	if a.component == component.Etcd {
@@ -131,8 +131,11 @@ func (s kubeadmScript) editFile(a editFile) bool {
 	return s.add(n, text, c, commands...) && s.show(e)
 }
 
-// regexpOf is an extended regular expression that matches a text.
-var regexpOf = strings.NewReplacer("[", `\[`, "*", `\*`, "+", `\+`).Replace
+// regexpOf is an extended regular expression that matches a flag. It leaves the dashes out,
+// with which shell.Quote would take it for a file.
+func regexpOf(flag string) string {
+	return strings.NewReplacer("[", `\[`, "*", `\*`, "+", `\+`).Replace(strings.TrimLeft(flag, "-"))
+}
 
 // unit is the systemd unit of a component on a node, "" for a static pod.
 func (s kubeadmScript) unit(n *node, c report.ComponentName) string {
@@ -181,11 +184,10 @@ func (e configEdit) options() (s string) {
 	}
 	for _, c := range e.flags {
 		flag := string(e.component) + ":" + c.Flag
-		if c.Op == report.SetFlag {
-			s += " --set-arg " + shell.Quote(flag+"="+c.Value)
-		} else {
-			s += " --remove-arg " + shell.Quote(flag)
+		if c.Op != report.RemoveFlag {
+			flag += "=" + c.Value
 		}
+		s += " --" + string(c.Op) + "-arg " + shell.Quote(flag)
 	}
 	return s
 }
@@ -197,7 +199,7 @@ func (s kubeadmScript) storeConfig(a storeConfig) bool {
 	switch last := len(a.flags) - 1; {
 	case len(a.names) > 0:
 		c.expect = a.names[0]
-	case last >= 0 && a.flags[last].Op == report.SetFlag:
+	case last >= 0 && a.flags[last].Op != report.RemoveFlag:
 		c.expect = a.flags[last].Value
 	case last >= 0:
 		c = check{command: stored + " | grep -w -- " + shell.Quote(a.flags[last].Flag) + " | wc -l", expect: "0"}

@@ -261,8 +261,11 @@ func (s kubeadmScript) rejoin(a rejoin) bool {
 	if a.replaces != 0 && !s.renderEtcdctl(removeMember{a.via, n.member}) {
 		return false
 	}
-	// etcd refuses a new member until the others have been connected for five seconds.
+	// etcd refuses a new member until the others have been connected for five seconds. A cluster
+	// of one has no quorum from then on, and cannot list its members.
+	added := s.kept("member-add.txt")
 	return s.ask(a.via, fmt.Sprintf("Add %s as a new member. Go on to the next step at once, because it already counts for the quorum.", own.name),
-		check{"etcdctl member list", own.urls[0], soon}, "sleep 5", "etcdctl member add "+shell.Quote(own.name)+" --peer-urls="+shell.Quote(strings.Join(own.urls, ","))) &&
+		check{command: "cat " + added, expect: "added to cluster"}, "mkdir -p -m 700 "+s.work, "sleep 5",
+		"etcdctl member add "+shell.Quote(own.name)+" --peer-urls="+shell.Quote(strings.Join(own.urls, ","))+" > "+added) &&
 		s.startEtcd(n, "Start etcd. It copies the data from the other members.", changes, empty)
 }

@@ -103,11 +103,7 @@ func (c *cluster) storedFlags(of report.ComponentName, changes []report.Change) 
 		args[component.Etcd] = c.config.Etcd.Local.ExtraArgs
 	}
 	for _, x := range changes {
-		switch arg, ok := args[of].Get(x.Flag); {
-		case !ok, x.Op == report.SetFlag && arg.Value == x.Value:
-		case x.Op == report.RenameFlag:
-			out = append(out, report.Change{Op: report.RemoveFlag, Flag: x.Flag}, set(x.Value, arg.Value))
-		default:
+		if arg, ok := args[of].Get(x.Flag); ok && (x.Op != report.SetFlag || arg.Value != x.Value) {
 			out = append(out, x)
 		}
 	}

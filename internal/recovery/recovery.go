@@ -110,7 +110,7 @@ func adopt(r *report.Report, root *report.Finding, p *plan, recovery *report.Rec
 			f.Fix = []report.Step{{Text: "Follow the recovery plan first. Then collect and analyze again."}}
 		}
 	}
-	if q, ok := report.Fact[report.Quorum](r, report.FactQuorum); ok {
+	if q, ok := report.Fact[report.Quorum](r, report.FactQuorum); ok && root.Reason != reason.MembersDown { // there it says which machine to try first
 		q.Recovery = nil
 		r.Facts[report.FactQuorum] = q
 	}

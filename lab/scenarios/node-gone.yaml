@@ -11,5 +11,6 @@ expect:
   reason: StaleMember|MembersAndNodesDisagree
   mentions: ["cp3"]
   plan: remove-member
+  remains: MembersDown # two voters tolerate no loss
   afterwards:
     - run: test $(etcdctl member list | wc -l) = 2

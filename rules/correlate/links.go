@@ -42,6 +42,7 @@ var links = []link{
 	{reasons{reason.DuplicateManifest}, reasons{reason.PortInUse}, node},
 	{reasons{reason.UnknownFlag}, reasons{reason.ProbeMisconfigured, reason.UnsafeFlag}, process}, // what it was to set is not set
 	{reasons{reason.VersionMismatch, reason.FlagRemovedInTarget}, reasons{reason.UnknownFlag}, process},
+	{reasons{reason.UpgradeUnfinished}, reasons{reason.FlagsDiffer, reason.OutdatedVersion}, cluster},
 	{reasons{reason.ExternalEtcdMismatch}, reasons{reason.WrongEndpoint, reason.FlagsDiffer}, cluster},
 	{reasons{reason.ForceNewCluster, reason.MemberStoresDiffer}, reasons{reason.ClusterSplit, reason.StaleMember, reason.MemberNotStarted}, cluster},
 

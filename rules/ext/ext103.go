@@ -58,7 +58,7 @@ func mixed(p *analyze.Pass) error {
 			Evidence: evidence,
 			Fix: []report.Step{
 				look.Host("Check which etcd the API servers use, and which has the newer data. Do not remove anything before you know.", "grep -H etcd-servers "+shell.Quote(api.File().Origin)),
-				{Text: "Save a snapshot of the local etcd. Stop it if the external one is right. Otherwise correct kubeadm-config before the next upgrade."},
+				look.Kubeadm("Save a snapshot of the local etcd. Stop it if the external one is right. Otherwise correct kubeadm-config before the next upgrade.", ""),
 			},
 		})
 		return nil

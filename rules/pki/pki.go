@@ -62,10 +62,10 @@ func renewSteps(n *creds.Node, c *creds.Credential) []report.Step {
 	case !l.Kubeadm:
 		return []report.Step{{Text: fmt.Sprintf("Rotate the certificates as the %s documentation describes, one node at a time.", l.Title)}}
 	case path.Dir(c.Source.Path) == distro.KubesprayEtcdPKI:
-		return []report.Step{{Text: "Renew the etcd certificates with kubespray (force_etcd_cert_refresh=true). They are not managed by kubeadm."}}
+		return []report.Step{look.Kubeadm("Renew the etcd certificates with kubespray (force_etcd_cert_refresh=true). They are not managed by kubeadm.", "")}
 	}
 	steps := []report.Step{
-		{Text: "Back up /etc/kubernetes and renew the certificates with kubeadm certs renew, on every control plane node."},
+		look.Kubeadm("Back up /etc/kubernetes and renew the certificates with kubeadm certs renew, on every control plane node.", ""),
 		{Text: "Restart all control plane pods, one node at a time. The API server also holds a certificate in memory that only a restart renews."},
 	}
 	if externalCA(n) {

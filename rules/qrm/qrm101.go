@@ -125,7 +125,7 @@ func quorumOf(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 			f.Evidence = append(f.Evidence, analyze.See(h.Ref, h.Text))
 		}
 	case s.Voters == 2:
-		f.Severity = report.High
+		f.Severity, f.Kind = report.High, report.Risk
 		outcome = "two voters need both, the loss of either stops all writes; "
 	case len(silent) > 0 || s.Voters%2 == 0:
 		f.Severity = report.Medium

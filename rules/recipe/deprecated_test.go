@@ -12,7 +12,7 @@ func TestRunnableDefinesEtcdctlOnce(t *testing.T) {
 			steps = Runnable(steps, nil, nil, ServerOf(server))
 		}
 		if first := steps[0].Command; strings.Count(first, "etcdctl()") != 1 || !strings.Contains(first, want) || steps[1].Command != "etcdctl alarm disarm" {
-			t.Errorf("%s: %q", server, steps)
+			t.Errorf("%s: %+v", server, steps)
 		}
 	}
 }

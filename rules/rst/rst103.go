@@ -58,7 +58,8 @@ func notRestarted(p *analyze.Pass) error {
 			x, ok = through(l, c.name, at)
 		}
 		known = known || ok
-		if !ok || !x.At.Before(at) {
+		// The kubelet starts all static pods at once, and etcd need not be the first.
+		if !ok || !x.At.Before(at.Add(-30*time.Second)) {
 			continue
 		}
 		p.Report(analyze.Finding{

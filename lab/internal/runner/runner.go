@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"coldplane/lab/internal/cluster"
@@ -118,6 +119,7 @@ func (r *run) checkRecovered(ctx context.Context, plan *Plan) error {
 		if err != nil {
 			return err
 		}
+		report.Findings = slices.DeleteFunc(report.Findings, func(f Finding) bool { return f.Reason == r.scenario.Expect.Remains })
 		return report.checkQuiet()
 	})
 	if err != nil {

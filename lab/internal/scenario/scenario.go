@@ -46,6 +46,8 @@ type Expect struct {
 	Mentions   []string `json:"mentions"` // texts that the headline finding has
 	Plan       string   `json:"plan"`
 	Afterwards []Action `json:"afterwards"` // further checks of the recovered cluster
+	// Remains is the reason of a finding that is still true after the plan.
+	Remains string `json:"remains"`
 }
 
 // Load reads the scenarios of a directory whose names match.
