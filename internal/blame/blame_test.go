@@ -138,7 +138,7 @@ func TestChange(t *testing.T) {
 		{"kube-apiserver --experimental-encryption-provider-config=x", "unknown flag: --experimental-encryption-provider-config",
 			"rename:kube-apiserver.yaml:experimental-encryption-provider-config=encryption-provider-config"},
 		{"kube-apiserver --encrypt-everything=true", "unknown flag: --encrypt-everything", ""},
-		{"kube-apiserver --event-ttl=7d", `invalid argument "7d" for "--event-ttl" flag`, "remove:kube-apiserver.yaml:event-ttl"},
+		{"kube-apiserver --event-ttl=7d", `invalid argument "7d" for "--event-ttl" flag: time: unknown unit "d" in duration "7d"`, "set:kube-apiserver.yaml:event-ttl=168h"},
 		{"kube-apiserver --audit-log-maxage=7d", `invalid argument "7d" for "--audit-log-maxage" flag`, ""},
 		{"kube-apiserver --feature-gates=A=true,B=7", `invalid argument "A=true,B=7" for "--feature-gates" flag`, ""},
 		{"kube-apiserver --authorization-mode=Node,RBAK", `authorization-mode "RBAK" is not a valid mode`, "set:kube-apiserver.yaml:authorization-mode=Node,RBAC"},

@@ -3,7 +3,7 @@ package recovery
 import (
 	"go/ast"
 	"go/parser"
-	"go/token"
+	gotoken "go/token"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -75,7 +75,7 @@ func TestSentencesHaveKorean(t *testing.T) {
 	}
 	ko, sentence, hangul := words.For("ko"), regexp.MustCompile(`^[A-Z][a-z]+ `), regexp.MustCompile(`\p{Hangul}`)
 	for _, file := range slices.DeleteFunc(files, func(f string) bool { return strings.HasSuffix(f, "_test.go") }) {
-		f, err := parser.ParseFile(token.NewFileSet(), file, nil, 0)
+		f, err := parser.ParseFile(gotoken.NewFileSet(), file, nil, 0)
 		if err != nil {
 			t.Fatal(err)
 		}

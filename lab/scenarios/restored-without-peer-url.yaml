@@ -4,7 +4,9 @@ break:
   - run: etcdctl snapshot save /var/backups/etcd-snapshot.db
   - run: |
       systemctl stop kubelet
-      kill_pod kube-scheduler kube-controller-manager kube-apiserver etcd
+      kill_pod kube-scheduler kube-controller-manager kube-apiserver
+      kill_pod etcd
+      crictl rmp --all --force
       rm -r /var/lib/etcd
       etcdutl snapshot restore /var/backups/etcd-snapshot.db --data-dir /var/lib/etcd --bump-revision 1000000 --mark-compacted
       systemctl start kubelet

@@ -180,7 +180,7 @@ func TestTextFitsAndSaysWhatToDo(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := b.String()
-	if !strings.HasSuffix(got, "what to do:\n  1. Renew.\n     # on every node\n     $ kubeadm certs renew all\n  2. Copy it.\n") {
+	if !strings.HasSuffix(got, "what to do:\n  1. Renew.\n     # on every node\n     kubeadm certs renew all\n  2. Copy it.\n") {
 		t.Errorf("steps:\n%s", got)
 	}
 	if strings.Contains(got, "admin.conf") || strings.Contains(got, "cluster-info") || !strings.Contains(got, "kubelet.conf") || !strings.Contains(got, "and 2 more with the same CAs") {
