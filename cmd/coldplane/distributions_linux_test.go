@@ -400,7 +400,7 @@ func TestKineInAMovedDataDirectory(t *testing.T) {
 func TestDistributionOfASnapshot(t *testing.T) {
 	for info, want := range map[string]string{
 		"kubeletVersion: v1.33.1+rke2r1": "rke2 server --cluster-reset",
-		"osImage: Talos (v1.10.1)":       "bootstrap --recover-from",
+		"osImage: Talos (v1.10.1)":       "documentation of Talos",
 		"kubeletVersion: v1.33.1":        "snapshot restore",
 	} {
 		p := filepath.Join(t.TempDir(), "snapshot.db")

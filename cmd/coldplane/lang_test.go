@@ -43,7 +43,7 @@ func TestKoreanReport(t *testing.T) {
 		if code != exitOK || errs != "" {
 			t.Fatalf("%s: exit %d: %s", format, code, errs)
 		}
-		for _, want := range []string{"컨트롤 플레인", "이 순서대로 할 일", "하지 말 것", "판단하지 못한 것", "치명"} {
+		for _, want := range []string{"컨트롤 플레인", "이 순서대로 할 일", "root로 실행하세요", "판단하지 못한 것", "치명"} {
 			if !strings.Contains(out, want) {
 				t.Errorf("%s lacks %q", format, want)
 			}

@@ -146,7 +146,7 @@ func TestNoSpace(t *testing.T) {
 	if f.Severity != report.Critical || len(findings(r, "RST104")) != 0 {
 		t.Errorf("severity %v, RST104 %v", f.Severity, findings(r, "RST104"))
 	}
-	inOrder(t, f, "snapshot save", "etcdctl compact", "defrag", "alarm list", "alarm disarm")
+	inOrder(t, f, "snapshot save", "compact --physical", "defrag", "alarm list", "alarm disarm")
 	_, compaction, defrag := room(t, f)
 	near(t, "free pages", defrag, before.DbSize-before.DbSizeInUse)
 
@@ -211,7 +211,7 @@ func restoredAlarm(t *testing.T, snap, id string) {
 			t.Errorf("%s: severity %v, CAP101 %v", when, f.Severity, findings(r, "CAP101"))
 		}
 		room(t, f)
-		inOrder(t, f, "etcdctl compact", "defrag", "alarm list", "alarm disarm")
+		inOrder(t, f, "compact --physical", "defrag", "alarm list", "alarm disarm")
 	}
 	check("restored")
 	m.start(t, m.initial(), "existing")
