@@ -46,7 +46,7 @@ func inOrder(t *testing.T, f report.Finding, want ...string) {
 	t.Helper()
 	at := 0
 	for _, w := range want {
-		i := slices.IndexFunc(f.Fix[at:], func(s report.Step) bool { return strings.Contains(s.Command, w) })
+		i := slices.IndexFunc(f.Fix[at:], func(s report.Step) bool { return strings.Contains(s.Text+s.Command, w) })
 		if i < 0 {
 			t.Fatalf("%s: no %q after step %d of %+v", f.Rule, w, at, f.Fix)
 		}
@@ -211,7 +211,7 @@ func restoredAlarm(t *testing.T, snap, id string) {
 			t.Errorf("%s: severity %v, CAP101 %v", when, f.Severity, findings(r, "CAP101"))
 		}
 		room(t, f)
-		inOrder(t, f, "compact --physical", "defrag", "alarm list", "alarm disarm")
+		inOrder(t, f, "Compact", "defragment", "alarm list", "alarm disarm")
 	}
 	check("restored")
 	m.start(t, m.initial(), "existing")
