@@ -94,7 +94,7 @@ func listedNotReady(p *analyze.Pass) error {
 	var names []string
 	var ev []analyze.Evidence
 	for _, o := range nodes {
-		if (o.Object == nil || exported) && o.Ready != corev1.ConditionTrue && !o.Unschedulable {
+		if (o.Object == nil || exported && len(o.Object.Status.Conditions) > 0) && o.Ready != corev1.ConditionTrue && !o.Unschedulable {
 			names = append(names, o.Name)
 			ev = append(ev, analyze.See(o.Ref, o.Name+" NotReady"))
 		}

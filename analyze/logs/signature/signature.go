@@ -69,7 +69,7 @@ func Named(name string) Emitter {
 	switch name {
 	case "etcdmain", "etcd-member", "etcd2", "etcd3":
 		return Etcd
-	case "kubelet-wrapper", "atomic-openshift-node", "origin-node":
+	case "kubelet-wrapper", "kubenswrapper", "atomic-openshift-node", "origin-node":
 		return Kubelet
 	case "hyperkube", "kubelite": // any of them, or all
 		return kube

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"slices"
 	"strings"
+
+	"sigs.k8s.io/yaml"
 )
 
 // keyValue splits a line "key: value" whose key is a plain word; key is nil for any other line.
@@ -51,6 +53,7 @@ func (h *yamlHead) add(indent int, line []byte) {
 			h.Kind = string(value)
 		case "metadata":
 			h.metaIndent = -1
+			h.addFlow(value)
 		}
 		return
 	}
@@ -63,6 +66,14 @@ func (h *yamlHead) add(indent int, line []byte) {
 		h.Served = true
 	case "continue":
 		h.paged = len(value) > 0 && string(value) != "null"
+	}
+}
+
+// addFlow reads metadata that stands on one line in braces, as people write it by hand.
+func (h *yamlHead) addFlow(value []byte) {
+	var meta struct{ Name, Namespace, UID, ResourceVersion string }
+	if bytes.HasPrefix(value, []byte("{")) && !bytes.Contains(value, []byte("&")) && yaml.Unmarshal(value, &meta) == nil { // no anchors to expand
+		h.Name, h.Namespace, h.Served = meta.Name, meta.Namespace, h.Served || meta.UID+meta.ResourceVersion != ""
 	}
 }
 
