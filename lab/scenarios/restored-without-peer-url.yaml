@@ -12,6 +12,7 @@ break:
       systemctl start kubelet
 wait:
   - until: healthy && settled
+  - run: sleep 40 # until the leases have new holders
 expect:
   reason: RestoredWithDefaultIdentity
   plan: update-peer-url
