@@ -1,0 +1,75 @@
+package campaign
+
+import (
+	"regexp"
+	"slices"
+)
+
+// A Class says how well a report fits a trial.
+type Class string
+
+// The classes of a refusal, and then those of a value that is harmless.
+const (
+	Named         Class = "named"
+	Unnamed       Class = "unnamed"
+	OtherCause    Class = "other cause"
+	Harmless      Class = "harmless"
+	FalseIncident Class = "false incident"
+)
+
+// A report is what the campaign reads of coldplane's JSON report.
+type report struct {
+	Verdict  struct{ Incident, Headline, Summary string }
+	Findings []finding
+}
+
+type finding struct {
+	ID, Rule, Kind, Reason, Component, Confidence, Message string
+
+	Args struct{ Flag, Path string }
+}
+
+func (r *report) headline() (finding, bool) {
+	i := slices.IndexFunc(r.Findings, func(f finding) bool { return f.ID == r.Verdict.Headline })
+	if i < 0 {
+		return finding{}, false
+	}
+	return r.Findings[i], true
+}
+
+func (r *report) incident() bool {
+	return r.Verdict.Incident == "ongoing" || r.Verdict.Incident == "ended"
+}
+
+// vague are the reasons that are true of any refusal, and so are no other cause.
+var vague = []string{"", "FatalError", "InvalidFlagValue", "InvalidConfigFile", "FileUnreadable", "MissingFlag"}
+
+// classify judges the report of a trial that was refused or served.
+func classify(t Trial, outcome Outcome, r *report) Class {
+	if outcome == Served {
+		if r.incident() {
+			return FalseIncident
+		}
+		return Harmless
+	}
+	f, ok := r.headline()
+	if !ok || !r.incident() {
+		return Unnamed
+	}
+	says := func(pattern string) bool { return regexp.MustCompile(pattern).MatchString(f.Message) }
+	const end = `(?:$|[^\w.-]|\.(?:$| ))`
+	flag := regexp.QuoteMeta(t.Flag)
+	switch {
+	case f.Args.Flag == t.Flag && f.Component == t.Component, t.Path != "" && f.Args.Path == t.Path:
+		return Named
+	case says(` \+ --` + flag + `=`): // one of two flags that conflict
+		return Named
+	case f.Args.Flag != "", f.Args.Path != "": // whatever the error that it quotes says
+		return OtherCause
+	case says(`(?:^|[^\w-])--?` + flag + end), t.Path != "" && says(regexp.QuoteMeta(t.Path)+end):
+		return Named
+	case f.Component != t.Component, f.Kind == "fault" && !slices.Contains(vague, f.Reason):
+		return OtherCause
+	}
+	return Unnamed
+}

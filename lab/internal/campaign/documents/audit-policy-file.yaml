@@ -1,0 +1,11 @@
+# needs: --audit-log-path=-
+apiVersion: audit.k8s.io/v1
+kind: Policy
+omitStages: [RequestReceived]
+rules:
+- level: Metadata
+  resources:
+  - group: ""
+    resources: [secrets]
+  verbs: [delete]
+- level: None
