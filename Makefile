@@ -92,6 +92,11 @@ golden: build
 docs:
 	COLDPLANE_DOCS=write $(GO) test -count=1 -run '^TestDocs$$' ./cmd/coldplane
 
+# The messages that have no Korean yet.
+.PHONY: untranslated
+untranslated:
+	@$(GO) run ./internal/untranslated analyze bundle internal report rules
+
 # Man pages, into dist/man.
 man:
 	@mkdir -p dist/man

@@ -1,10 +1,11 @@
 package bundle
 
 import (
-	"fmt"
 	"math"
 	"strconv"
 	"time"
+
+	"coldplane/internal/msg"
 )
 
 // FormatTime writes a moment as every text for people does, e.g.
@@ -22,13 +23,13 @@ func FormatDuration(d time.Duration) string {
 	case d < time.Second:
 		return strconv.FormatFloat(math.Ceil(d.Seconds()*1000), 'f', -1, 64) + " ms"
 	case d < 10*time.Second:
-		return strconv.FormatFloat(d.Round(100*time.Millisecond).Seconds(), 'f', -1, 64) + " s"
+		return msg.Sprintf("%s s", strconv.FormatFloat(d.Round(100*time.Millisecond).Seconds(), 'f', -1, 64))
 	case d < 2*time.Minute:
-		return fmt.Sprintf("%d s", d/time.Second)
+		return msg.Sprintf("%d s", d/time.Second)
 	case d < 3*time.Hour:
-		return fmt.Sprintf("%d min", d/time.Minute)
+		return msg.Sprintf("%d min", d/time.Minute)
 	case d < 72*time.Hour:
-		return fmt.Sprintf("%d h", d/time.Hour)
+		return msg.Sprintf("%d h", d/time.Hour)
 	}
-	return fmt.Sprintf("%d days", d/(24*time.Hour))
+	return msg.Sprintf("%d days", d/(24*time.Hour))
 }

@@ -33,6 +33,7 @@ type Report struct {
 	Plan       *Plan          `json:"plan,omitempty"`       // of a pre-upgrade audit
 	Baseline   *Baseline      `json:"baseline,omitempty"`   // what changed since an earlier report
 	Suppressed []Finding      `json:"suppressed,omitempty"` // findings a waiver covers
+	Messages   []Message      `json:"messages,omitempty"`   // for translation; absent from reports saved by earlier versions
 }
 
 // Tool says what made the report.

@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/facts"
 	"coldplane/bundle"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/recovery"
 	"coldplane/report"
 	"coldplane/rules/correlate"
@@ -55,6 +56,8 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 	if err := analyze.Validate(rules); err != nil {
 		return nil, nil, err
 	}
+	recorded := msg.Record()
+	defer recorded.Close()
 	e := analyze.New(ctx, set, o.Options)
 	findings, results, err := e.Evaluate(rules)
 	if err != nil {
@@ -104,6 +107,7 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 		r.Verdict.Upgrade = r.Plan.Summary
 	}
 	listNotRead(set, r)
+	r.Messages = messagesOf(r, recorded)
 	return r, e, nil
 }
 

@@ -9,8 +9,8 @@ import (
 	"coldplane/rules"
 )
 
-// TestKorean holds that every rule has its Korean texts, made from the English of
-// today: it names the mark to write beside a new translation.
+// TestKorean holds that a rule's Korean texts are made from the English of today, and
+// names the mark to write beside a translation. A rule may be in English alone.
 func TestKorean(t *testing.T) {
 	ko := words.For("ko")
 	var ids []string
@@ -22,7 +22,7 @@ func TestKorean(t *testing.T) {
 			switch have[i] {
 			case mark:
 			case "":
-				t.Errorf("%s %s: no Korean; of: %q", r.ID, name, mark)
+				t.Logf("%s %s: no Korean; of: %q", r.ID, name, mark)
 			default:
 				t.Errorf("%s %s: the Korean is of an older English text; of: %q", r.ID, name, mark)
 			}

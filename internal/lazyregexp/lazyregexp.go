@@ -36,6 +36,9 @@ func (r *Regexp) FindAllString(s string, n int) []string { return r.re().FindAll
 func (r *Regexp) FindAllStringSubmatch(s string, n int) [][]string {
 	return r.re().FindAllStringSubmatch(s, n)
 }
+func (r *Regexp) FindAllStringSubmatchIndex(s string, n int) [][]int {
+	return r.re().FindAllStringSubmatchIndex(s, n)
+}
 func (r *Regexp) FindAllSubmatch(b []byte, n int) [][][]byte { return r.re().FindAllSubmatch(b, n) }
 func (r *Regexp) FindIndex(b []byte) []int                   { return r.re().FindIndex(b) }
 func (r *Regexp) FindString(s string) string                 { return r.re().FindString(s) }

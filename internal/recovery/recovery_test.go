@@ -1,21 +1,16 @@
 package recovery
 
 import (
-	"go/ast"
-	"go/parser"
-	gotoken "go/token"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
 	"sigs.k8s.io/yaml"
 
 	"coldplane/internal/distro"
-	"coldplane/report/words"
 )
 
 func TestEveryPlanHasAScenarioAndIsDocumented(t *testing.T) {
@@ -65,31 +60,5 @@ func TestRestoreWith(t *testing.T) {
 		if !regexp.MustCompile("(?s)" + want).MatchString(commands) {
 			t.Errorf("%s:\n%s", d.Name, commands)
 		}
-	}
-}
-
-func TestSentencesHaveKorean(t *testing.T) {
-	files, err := filepath.Glob("*.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	ko, sentence, hangul := words.For("ko"), regexp.MustCompile(`^[A-Z][a-z]+ `), regexp.MustCompile(`\p{Hangul}`)
-	for _, file := range slices.DeleteFunc(files, func(f string) bool { return strings.HasSuffix(f, "_test.go") }) {
-		f, err := parser.ParseFile(gotoken.NewFileSet(), file, nil, 0)
-		if err != nil {
-			t.Fatal(err)
-		}
-		ast.Inspect(f, func(n ast.Node) bool {
-			if lit, ok := n.(*ast.BasicLit); ok {
-				if text, _ := strconv.Unquote(lit.Value); sentence.MatchString(text) {
-					for s := range strings.SplitSeq(strings.TrimRight(strings.ReplaceAll(text, "%s", "X"), ". "), ". ") {
-						if !hangul.MatchString(ko.Say(s + ".")) {
-							t.Errorf("%s: no Korean for %q", file, s)
-						}
-					}
-				}
-			}
-			return true
-		})
 	}
 }

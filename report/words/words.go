@@ -1,6 +1,6 @@
 // Package words holds what reports say, in languages other than English.
 //
-// English text is the key and stands in the code that prints it; a catalogue
+// The ID of a message is its English format, which stands in the code; a catalogue
 // translates it. What has no translation stays English, so that a new sentence
 // never breaks a report. Rules' titles, reasons and fixes are translated by
 // rule id; a translation made from an older English text is not used.
@@ -13,6 +13,7 @@ import (
 	"io/fs"
 	"maps"
 	"slices"
+	"sync"
 
 	"golang.org/x/text/language"
 	"golang.org/x/text/message"
@@ -22,8 +23,8 @@ import (
 
 // A language has a directory: report.yaml holds what the reports say, keyed by
 // the English sentence, rules/ a file per family with rule ids and in "of" the
-// mark (Sum) of the English text that was translated, say/ sentences that stand
-// in a report's fields (steps, causes), %s and %d for what they name.
+// mark (Sum) of the English text that was translated, messages/ the texts of
+// package msg by their IDs, and saved/ the sentences of reports that have no IDs.
 //
 //go:embed ko
 var files embed.FS
@@ -57,11 +58,12 @@ type ruleWords struct {
 
 // Words speaks one language.
 type Words struct {
-	tag     language.Tag
-	printer *message.Printer
-	said    map[string]string    // English -> translation, fmt verbs kept
-	rules   map[string]ruleWords // by rule id
-	says    []saying
+	tag      language.Tag
+	printer  *message.Printer
+	said     map[string]string    // English -> translation, fmt verbs kept
+	rules    map[string]ruleWords // by rule id
+	messages map[string]string    // by message ID
+	says     func() []saying
 }
 
 // Languages returns the names For takes.
@@ -72,11 +74,12 @@ func Known(lang string) bool { return lang == "" || slices.Contains(Languages(),
 
 // For returns the words of a language; "" and unknown ones are English.
 func For(lang string) *Words {
-	w := &Words{tag: language.English}
+	w := &Words{tag: language.English, says: func() []saying { return nil }}
 	if lang == "ko" {
 		w.tag = language.Korean
 		w.said, w.rules = read[string]("ko/report.yaml"), read[ruleWords]("ko/rules/*.yaml")
-		w.says = sayings(read[string]("ko/say/*.yaml"))
+		w.messages = read[string]("ko/messages/*.yaml")
+		w.says = sync.OnceValue(func() []saying { return sayings(read[string]("ko/saved/*.yaml")) })
 	}
 	b := catalog.NewBuilder(catalog.Fallback(language.English))
 	for k, v := range w.said {
@@ -138,7 +141,7 @@ func (w *Words) Rule(id, title, why, fix string) (t RuleText, translated bool) {
 // translations.
 func (w *Words) Sayings() map[string]string {
 	out := map[string]string{}
-	for _, s := range w.says {
+	for _, s := range w.says() {
 		out[s.english] = s.said
 	}
 	return out

@@ -166,34 +166,12 @@ func TestSay(t *testing.T) {
 	}
 }
 
-// TestSayings holds that a translated sentence has its gaps in the same order,
-// and lists (-v) those that no longer stand in the code: they are said in
-// English.
+// TestSayings holds that a sentence of saved reports has its gaps in the same order in Korean.
 func TestSayings(t *testing.T) {
-	var code strings.Builder
-	for _, dir := range []string{"../../rules", "../../bundle", "../../analyze", "../../internal"} {
-		err := filepath.WalkDir(dir, func(p string, d os.DirEntry, err error) error {
-			if err != nil || d.IsDir() || filepath.Ext(p) != ".go" || strings.HasSuffix(p, "_test.go") {
-				return err
-			}
-			b, err := os.ReadFile(p)
-			code.Write(b)
-			return err
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	text := regexp.MustCompile(`" \+\s+"`).ReplaceAllString(code.String(), "")
 	verb := regexp.MustCompile(`%[sd]`)
 	for english, korean := range words.For("ko").Sayings() {
 		if !slices.Equal(verb.FindAllString(english, -1), verb.FindAllString(korean, -1)) {
 			t.Errorf("%q has other gaps than %q", english, korean)
-		}
-		for _, part := range regexp.MustCompile(`%[sd]|\. `).Split(english, -1) {
-			if len(part) > 30 && !strings.Contains(text, part) {
-				t.Logf("stale, nobody says %q", part)
-			}
 		}
 	}
 }

@@ -1,0 +1,70 @@
+package words
+
+import (
+	"coldplane/internal/msg"
+	"coldplane/report"
+)
+
+// Report returns the report with its sentences in the language, as far as they
+// are translated. Evidence stays as it is. The report given is not changed.
+func (w *Words) Report(r *report.Report, o report.Options) *report.Report {
+	if len(w.messages) == 0 {
+		return r
+	}
+	if len(r.Messages) == 0 {
+		return w.savedReport(r)
+	}
+	t := translator{w.messages, map[string]report.Message{}, map[string]string{}}
+	for _, m := range r.Messages {
+		if text, ok := msg.Fill(m.ID, m.Args); ok {
+			t.made[text] = m
+		}
+	}
+	for _, d := range o.Rules { // a finding without steps has its rule's advice
+		doc, _ := w.Rule(d.ID, d.Title, d.Why, d.Fix)
+		t.done[d.Fix] = doc.Fix
+	}
+	return r.MapTexts(t.translate)
+}
+
+// Say translates a text whose arguments are not known: a message that has none, or a
+// sentence of a report that was saved without message IDs. An unknown text stays unchanged.
+func (w *Words) Say(text string) string {
+	if said, ok := msg.Fill(w.messages[text], nil); ok && said != "" {
+		return said
+	}
+	return w.saved(text)
+}
+
+// A translator translates the texts of one report.
+type translator struct {
+	catalogue map[string]string         // by message ID
+	made      map[string]report.Message // by English text
+	done      map[string]string         // by English text
+}
+
+func (t translator) translate(text string) string {
+	if said, ok := t.done[text]; ok {
+		return said
+	}
+	t.done[text] = text // a saved report may hold a message that is its own argument
+	m, ok := t.made[text]
+	if !ok {
+		m.ID = text
+	}
+	format, ok := t.catalogue[m.ID]
+	if !ok {
+		if len(m.Args) == 0 || msg.HasWords(m.ID) {
+			return text
+		}
+		format = m.ID
+	}
+	args := make([]string, len(m.Args))
+	for i, arg := range m.Args {
+		args[i] = t.translate(arg)
+	}
+	if said, ok := msg.Fill(format, args); ok {
+		t.done[text] = said
+	}
+	return t.done[text]
+}
