@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -94,16 +95,13 @@ func clusterUID(s *objects.Set) string {
 	return string(ns.Value.UID)
 }
 
-// String says it in a clause: "would lose 3 objects (pods 2, secrets 1), …".
+// String says it in a clause: "would lose 3 objects (pods 2, secrets 1) and …".
 func (r *Restore) String() string {
 	if len(r.Types) == 0 {
-		return "would change nothing but what components write anew by themselves"
+		return msg.Text("would change only objects that components recreate automatically")
 	}
 	var parts []string
-	say := func(n int, format string, of func(report.ObjectChange) int) {
-		if n == 0 {
-			return
-		}
+	most := func(of func(report.ObjectChange) int) string {
 		types := slices.Clone(r.Types)
 		slices.SortStableFunc(types, func(a, b report.ObjectChange) int { return cmp.Compare(of(b), of(a)) })
 		var top []string
@@ -112,10 +110,16 @@ func (r *Restore) String() string {
 				top = append(top, fmt.Sprintf("%s %d", etcdstore.Resource(t.Type), of(t)))
 			}
 		}
-		parts = append(parts, fmt.Sprintf(format+" (%s)", n, strings.Join(top, ", ")))
+		return strings.Join(top, ", ")
 	}
-	say(r.Lost, "lose %d objects", func(t report.ObjectChange) int { return t.OnlyA + t.Recreated })
-	say(r.Back, "bring back %d deleted", func(t report.ObjectChange) int { return t.OnlyB + t.Recreated })
-	say(r.Undone, "undo changes of %d", func(t report.ObjectChange) int { return t.Changed })
-	return "would " + strings.Join(parts, ", ")
+	if r.Lost > 0 {
+		parts = append(parts, msg.Count(r.Lost, "lose %d object (%s)", "lose %d objects (%s)", most(func(t report.ObjectChange) int { return t.OnlyA + t.Recreated })))
+	}
+	if r.Back > 0 {
+		parts = append(parts, msg.Count(r.Back, "bring back %d deleted object (%s)", "bring back %d deleted objects (%s)", most(func(t report.ObjectChange) int { return t.OnlyB + t.Recreated })))
+	}
+	if r.Undone > 0 {
+		parts = append(parts, msg.Count(r.Undone, "undo changes to %d object (%s)", "undo changes to %d objects (%s)", most(func(t report.ObjectChange) int { return t.Changed })))
+	}
+	return msg.Sprintf("would %s", msg.List(parts, 0))
 }

@@ -75,7 +75,7 @@ func (d *Decoder) Object(typ string, v []byte) (map[string]any, error) {
 		return nil, errFormat
 	}
 	if indents(o, 0) > maxIndents {
-		return nil, errors.New("nested too deeply to be printed")
+		return nil, errors.New("the object is nested too deeply to print")
 	}
 	hide(o, typ == "secrets" || f.Kind == "Secret" || o["kind"] == "Secret")
 	return o, nil
@@ -103,7 +103,7 @@ func (d *Decoder) typed(v []byte, f etcdstore.Format) (map[string]any, error) {
 		return nil, err
 	}
 	if f.Kind == "Secret" && bytes.Contains(b, []byte(`\u0012`)) { // the tag of a map's value
-		return nil, errors.New("a damaged Secret: one of its values has become part of a name")
+		return nil, errors.New("the Secret is corrupt: one of its values has become part of a name")
 	}
 	var o map[string]any
 	return o, json.Unmarshal(b, &o)

@@ -5,6 +5,7 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 )
 
 // A Backend is what stands behind a webhook, a conversion or an aggregated API,
@@ -33,7 +34,7 @@ func (s *Set) Backend(namespace, name string) Backend {
 		if !l.Complete() {
 			return Backend{Service: b.Service}
 		}
-		b.Dead, b.Why = true, "its service "+b.Service+" does not exist"
+		b.Dead, b.Why = true, msg.Sprintf("its Service %s does not exist", b.Service)
 		return b
 	}
 	b.Ref = svc.Ref
@@ -72,7 +73,7 @@ func (s *Set) Backend(namespace, name string) Backend {
 	}
 	b.Ready = ready
 	if ready == 0 {
-		b.Dead, b.Why = true, "its service "+b.Service+" has no ready endpoint"
+		b.Dead, b.Why = true, msg.Sprintf("its Service %s has no ready endpoints", b.Service)
 	}
 	return b
 }

@@ -19,12 +19,12 @@ const (
 )
 
 // MaxObject bounds one object.
-var MaxObject = bound.Size("object-bytes", 4<<20, "one object of the store; etcd takes 1.5 MiB by default")
+var MaxObject = bound.Size("object-bytes", 4<<20, "one object in the etcd database (etcd accepts 1.5 MiB by default)")
 
 var (
 	errEncrypted = errors.New("encrypted at rest")
-	errFormat    = errors.New("stored in a form that is not read")
-	errEmptied   = errors.New("overwritten but for its metadata")
+	errFormat    = errors.New("stored in an unsupported format")
+	errEmptied   = errors.New("redacted except for its metadata")
 )
 
 // An unmarshaler is a type of k8s.io/api. None of them holds itself, so that a
@@ -97,7 +97,7 @@ func decodeJSON(v []byte, into any) error {
 			return tooLarge()
 		}
 		if err := json.Unmarshal(v, into); err != nil {
-			return fmt.Errorf("not the JSON it should be: %w", err)
+			return fmt.Errorf("invalid JSON: %w", err)
 		}
 		return nil
 	case etcdstore.Encrypted:

@@ -211,9 +211,9 @@ func One[T any, P interface {
 	v, ok := s.Store.Latest(key)
 	if !ok || v.Tombstone {
 		if !ok && !s.Store.Whole() {
-			return Object[T]{}, s.missing(bundle.Damaged, key, "not in what can be read of the store")
+			return Object[T]{}, s.missing(bundle.Damaged, key, "not in the readable part of the etcd database")
 		}
-		return Object[T]{}, s.missing(bundle.Absent, key, "not in the store")
+		return Object[T]{}, s.missing(bundle.Absent, key, "not in the etcd database")
 	}
 	o, err := one(s, v, typed[T, P])
 	if err != nil {

@@ -80,7 +80,7 @@ func TestSecretIsNotShownElsewhere(t *testing.T) {
 	if got, want := fmt.Sprint(o["metadata"]), "map[annotations:map[kubernetes.io/service-account.name:sa tool.example/original:<6 characters, not shown>]]"; got != want {
 		t.Errorf("%s, %v", got, err)
 	}
-	if o, err := d.Object("", []byte("k8s\x00\n\f\n\x02v1\x12\x06Secret\x12\x0d\x1a\x0b\n\x01a\x12\x06CANARY")); err == nil || !strings.Contains(err.Error(), "damaged Secret") {
+	if o, err := d.Object("", []byte("k8s\x00\n\f\n\x02v1\x12\x06Secret\x12\x0d\x1a\x0b\n\x01a\x12\x06CANARY")); err == nil || !strings.Contains(err.Error(), "Secret is corrupt") {
 		t.Errorf("%v, %v", o, err)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -20,9 +21,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
 	Component:  component.Extensions, Reason: reason.WebhookUnavailable,
 	Doc: analyze.Doc{
-		Title: "A webhook that refuses when it cannot be asked has nobody behind it",
-		Why: "With failurePolicy Fail every request the webhook matches is refused while its backend does not answer. If it matches pods, the backend's " +
-			"own pods are refused too and it never comes back by itself; if it matches leases or nodes, controllers lose their leadership and nodes their heartbeat.",
+		Title: "Admission webhook with failurePolicy: Fail has no working backend",
+		Why: "With failurePolicy: Fail, the API server rejects every request that the webhook matches while its backend is down. If the webhook matches pods, the " +
+			"backend's own pods are rejected too, so it cannot recover by itself. If it matches leases or nodes, controllers lose their leader leases and node " +
+			"heartbeats fail.",
 		Fix: "Save the webhook configuration, then set failurePolicy: Ignore or delete it. Webhooks cannot block that change. When the backend is ready, restore " +
 			"the configuration with a namespaceSelector that excludes kube-system and the backend's namespace.",
 		Links: []string{
@@ -61,27 +63,27 @@ func deadWebhook(p *analyze.Pass) error {
 		}
 		why := b.Why
 		if !b.Dead {
-			why = "calls to it fail"
+			why = msg.Text("calls to it fail")
 		}
 		sev, reach := h.reach(set)
 		conf := report.Certain
 		if len(h.conditions) > 0 {
 			conf = report.Probable
-			reach += ", limited by matchConditions"
+			reach = msg.Sentences(reach, msg.Text("Its matchConditions may exclude some requests."))
 		}
 		ev := []analyze.Evidence{analyze.See(h.ref, fmt.Sprintf("webhook %s, failurePolicy %s, rules %s", h.name, h.policy(), h.ruleText()))}
 		if !b.Ref.IsZero() {
-			ev = append(ev, analyze.Context(b.Ref, "service "+b.Service))
+			ev = append(ev, analyze.Context(b.Ref, "Service "+b.Service))
 		}
 		if len(said) > 0 {
 			at := said[len(said)-1]
 			ev = append(ev, analyze.Context(at.Ref(), at.Excerpt()))
 		}
-		msg := fmt.Sprintf("webhook %s refuses %s: %s", h.label(), reach, why)
+		text := msg.Sentences(msg.Sprintf("Webhook %s blocks requests because %s.", h.label(), why), reach)
 		if n := len(said); n > 0 {
-			msg += "; " + counted(n, "refused call is", "refused calls are") + " in the API server's log"
+			text = msg.Sentences(text, msg.Count(n, "The logs show %d failed call.", "The logs show %d failed calls."))
 		}
-		p.Report(analyze.Finding{Subject: "webhook " + h.label(), Severity: sev, Confidence: conf, Message: msg, Evidence: ev, Fix: webhookSteps(h), Args: report.Args{Resource: h.resource(), Object: h.name}})
+		p.Report(analyze.Finding{Subject: "webhook " + h.label(), Severity: sev, Confidence: conf, Message: text, Evidence: ev, Fix: webhookSteps(h), Args: report.Args{Resource: h.resource(), Object: h.name}})
 	}
 	for _, name := range keys(denied) {
 		known[name] = known[name] || deletedSince(set, denied[name])
@@ -114,17 +116,15 @@ func (h *hook) reach(s *objects.Set) (report.Severity, string) {
 	text := h.ruleText()
 	switch {
 	case h.optIn():
-		return report.Medium, "labelled objects (" + text + ")"
+		return report.Medium, msg.Sprintf("It matches only labeled objects (%s).", text)
+	case len(what) > 0 && system:
+		return report.Critical, msg.Sprintf("It matches %s, even in kube-system (%s).", msg.List(what, 0), text)
 	case len(what) > 0:
-		where := " everywhere"
-		if system {
-			where = " in kube-system too"
-		}
-		return report.Critical, strings.Join(what, ", ") + where + " (" + text + ")"
+		return report.Critical, msg.Sprintf("It matches %s in the whole cluster (%s).", msg.List(what, 0), text)
 	case h.custom():
-		return report.Medium, "its own custom resources (" + text + ")"
+		return report.Medium, msg.Sprintf("It matches only custom resources (%s).", text)
 	}
-	return report.High, text
+	return report.High, msg.Sprintf("It matches %s.", text)
 }
 
 // deniedCalls are the lines about refused calls, by webhook: of API servers, and
@@ -162,14 +162,14 @@ func fromLogs(p *analyze.Pass, denied map[string][]logs.At, known map[string]boo
 			Reported: true,
 			Subject:  "webhook " + name, Severity: report.High, Confidence: report.Probable, ObservedAt: said[0].Time,
 			Evidence: []analyze.Evidence{at.See()},
-			Message:  fmt.Sprintf("webhook %s cannot be called and requests it matches are refused (%s in the logs)", name, logs.Seen(said)),
+			Message:  msg.Sprintf("Calls to webhook %s fail, so the requests that it matches are rejected. The error was logged %s.", name, logs.Seen(said)),
 		})
 	}
 }
 
 func webhookSteps(h *hook) []report.Step {
 	return []report.Step{
-		h.show("Save the webhook configuration. Then set failurePolicy: Ignore or delete it, so that requests succeed while the backend is down."),
+		h.show(msg.Text("Save the webhook configuration. Then set failurePolicy: Ignore or delete it, so that requests succeed while the backend is down.")),
 		{Text: "Start the backend's pods, and wait until its Service has a ready endpoint."},
 		{Text: "Restore the configuration with a namespaceSelector that excludes kube-system and the backend's namespace."},
 	}

@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/objects"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -18,9 +19,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Extensions, Reason: reason.WebhookCanLockCluster,
 	Latent: true,
 	Doc: analyze.Doc{
-		Title: "A webhook can lock the cluster, although it answers now",
-		Why: "An upgrade drains nodes and restarts everything once. A fail-closed webhook that is asked about the pods of kube-system, or about its own pods, " +
-			"refuses exactly those requests that would bring it and the cluster back. An objectSelector on the backend's labels is not enough: the binding of a pod to a node carries no labels of the pod.",
+		Title: "Admission webhook can lock the cluster if its backend goes down",
+		Why: "An upgrade drains nodes and restarts every pod. A webhook with failurePolicy: Fail that matches the pods in kube-system, or its own pods, then rejects " +
+			"the requests that are needed to recover. An objectSelector on the backend's labels is not enough, because the Binding of a pod to a node does not " +
+			"have the pod's labels.",
 		Fix: "Exclude kube-system and the backend's namespace with a namespaceSelector (kubernetes.io/metadata.name, NotIn). Run at least two replicas of the " +
 			"backend on different nodes, with a PodDisruptionBudget. Keep timeoutSeconds at 5 or less.",
 		Links: []string{
@@ -63,25 +65,25 @@ func lockable(p *analyze.Pass) error {
 		sev := report.Medium
 		if len(system) > 0 {
 			sev = report.High
-			why = append(why, "it is asked about "+strings.Join(system, ", ")+" of kube-system")
+			why = append(why, msg.Sprintf("It matches %s, even in kube-system.", msg.List(system, 0)))
 			lacks = append(lacks, "kube-system")
 		}
 		if own != "" && own != "kube-system" {
-			why = append(why, "its own pods in "+own+" go through it")
+			why = append(why, msg.Sprintf("It matches its own pods in namespace %s.", own))
 			lacks = append(lacks, own)
 		}
 		if b.Known && b.Ready == 1 {
-			why = append(why, "its backend has one ready address")
+			why = append(why, msg.Text("Its backend has only one ready endpoint."))
 		}
 		if len(why) == 0 {
 			continue
 		}
 		ev := []analyze.Evidence{analyze.See(h.ref, fmt.Sprintf("webhook %s, failurePolicy Fail, timeoutSeconds %d, rules %s, namespaceSelector %s", h.name, h.timeout, h.ruleText(), selectorText(h.namespaces)))}
 		if !b.Ref.IsZero() {
-			ev = append(ev, analyze.Context(b.Ref, fmt.Sprintf("service %s, %d ready addresses", b.Service, b.Ready)))
+			ev = append(ev, analyze.Context(b.Ref, fmt.Sprintf("Service %s, ready endpoints: %d", b.Service, b.Ready)))
 		}
 		p.Report(analyze.Finding{Subject: "webhook " + h.label(), Severity: sev, Confidence: cond, Evidence: ev, Fix: unlockSteps(h, lacks),
-			Message: fmt.Sprintf("webhook %s refuses what it matches when it does not answer, and %s: when its backend is down it can keep itself from coming back", h.label(), strings.Join(why, ", "))})
+			Message: msg.Sentences(msg.Sprintf("Webhook %s can block its own recovery if its backend goes down. It has failurePolicy: Fail.", h.label()), msg.Sentences(why...))})
 	}
 	return nil
 }
@@ -113,7 +115,7 @@ func (h *hook) conditionNames(names ...string) bool {
 func unlockSteps(h *hook, namespaces []string) []report.Step {
 	var out []report.Step
 	if len(namespaces) > 0 {
-		out = append(out, h.show(fmt.Sprintf("Exclude %s with a namespaceSelector (kubernetes.io/metadata.name, NotIn). If an operator or a chart manages the configuration, change it there.", strings.Join(namespaces, ", "))))
+		out = append(out, h.show(msg.Sprintf("Exclude %s with a namespaceSelector (kubernetes.io/metadata.name, NotIn). If an operator or a chart manages the configuration, change it there.", msg.List(namespaces, 0))))
 	}
 	return append(out, report.Step{Text: "Run at least two replicas of the backend on different nodes, with a PodDisruptionBudget."})
 }

@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -22,9 +23,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Extensions, Reason: reason.WebhookOnLeases,
 	Latent: true,
 	Doc: analyze.Doc{
-		Title: "A webhook is asked about the objects leaders are elected with",
-		Why: "The controller manager and the scheduler renew a Lease in kube-system every 2 s and give up leadership after 10 s; a client waits 5 s for one renewal. " +
-			"A webhook that takes that long to fail makes them lose it, whatever its failurePolicy: Ignore is only reached after the timeout.",
+		Title: "Admission webhook can delay leader lease renewals",
+		Why: "kube-controller-manager and kube-scheduler renew a Lease in kube-system every 2 s. Each renewal times out after 5 s, and they give up leadership after " +
+			"10 s. A webhook that takes that long to fail makes them lose the lease. This also happens with failurePolicy: Ignore, which applies only after the " +
+			"timeout.",
 		Fix: "Exclude coordination.k8s.io from the webhook's rules, or exclude kube-system with a namespaceSelector. Set timeoutSeconds to 3 or less.",
 		Links: []string{
 			"https://github.com/kubernetes/kubernetes/issues/90217", "https://github.com/open-policy-agent/gatekeeper/issues/3829",
@@ -33,7 +35,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Params: []analyze.Param{
 		{Name: "high", Default: 10, Unit: "seconds", Source: "renew deadline of leader election (k8s.io/component-base config defaults)"},
-		{Name: "medium", Default: 5, Unit: "seconds", Source: "half of the renew deadline, the client's timeout of one renewal"},
+		{Name: "medium", Default: 5, Unit: "seconds", Source: "client timeout for one renewal, which is half of the renew deadline"},
 	},
 	Needs: []analyze.Need{objects.Any},
 	Wants: []analyze.Need{logs.OnNode},
@@ -60,21 +62,22 @@ func leaderHooks(p *analyze.Pass) error {
 			sev = report.Low
 		}
 		ev := []analyze.Evidence{analyze.See(h.ref, fmt.Sprintf("webhook %s, failurePolicy %s, timeoutSeconds %d, rules %s", h.name, h.policy(), h.timeout, h.ruleText()))}
-		msg := fmt.Sprintf("webhook %s is asked about every renewal of %s in kube-system and may take %d s, as long as leaders have", h.label(), strings.Join(what, ", "), h.timeout)
+		limit := msg.Text("That is long enough for a leader to lose its lease.")
 		if h.timeout < 10 {
-			msg = fmt.Sprintf("webhook %s is asked about every renewal of %s in kube-system and may take %d s, as long as a client waits", h.label(), strings.Join(what, ", "), h.timeout)
+			limit = msg.Text("That is long enough for a renewal to time out.")
 		}
+		text := msg.Sentences(msg.Sprintf("Webhook %s can delay leader lease renewals by %d s. It is called for every update of %s in kube-system.", h.label(), h.timeout, msg.List(what, 0)), limit)
 		if seen {
 			ev = append(ev, analyze.Context(lost.Ref(), lost.Excerpt()))
-			msg += "; leadership was lost"
+			text = msg.Sentences(text, msg.Text("The logs show that a leader lost its lease."))
 		}
 		conf := report.Certain
 		if len(h.conditions) > 0 {
 			conf = report.Probable
 		}
-		f := analyze.Finding{Subject: "webhook " + h.label(), Severity: sev, Confidence: conf, Message: msg, Evidence: ev}
+		f := analyze.Finding{Subject: "webhook " + h.label(), Severity: sev, Confidence: conf, Message: text, Evidence: ev}
 		if i := slices.IndexFunc(refused, func(l logs.At) bool { return strings.Contains(l.Excerpt(), h.name) }); i >= 0 {
-			f.ObservedAt, f.Message = refused[i].Time, msg+"; it refused one"
+			f.ObservedAt, f.Message = refused[i].Time, msg.Sentences(text, msg.Text("A renewal failed because of this webhook."))
 			f.Kind, f.Reason = report.Fault, reason.WebhookFailed
 			f.Evidence = append(f.Evidence, refused[i].See())
 		}

@@ -12,6 +12,7 @@ import (
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -22,9 +23,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Medium, report.Low},
 	Component:  component.Extensions, Reason: reason.WebhookMisconfigured,
 	Doc: analyze.Doc{
-		Title: "A webhook or aggregated API cannot be called as it is written down",
-		Why: "The API server verifies the certificate of a webhook or an aggregated API with the caBundle of its configuration, and dials the port named there. " +
-			"With an expired or unreadable bundle, one that did not sign the certificate in the service's TLS Secret, or a port the service does not have, every call fails although the pods are well. So it does when the API server asks a proxy for them.",
+		Title: "Webhook or aggregated API has a wrong certificate, port or proxy setting",
+		Why: "The API server connects to the configured port of a webhook or aggregated API and verifies its certificate with the caBundle. Every call fails, even " +
+			"with healthy pods, if the caBundle is expired or unreadable, if it did not sign the certificate in the Service's TLS Secret, or if the Service does " +
+			"not have the port. Calls also fail if the API server sends them through a proxy.",
 		Fix: "Update the caBundle with the CA that signed the backend's certificate. If cert-manager or a chart's job manages it, let that tool write it. Correct " +
 			"the port if the Service does not have it.",
 		Links: []string{
@@ -37,23 +39,23 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   wiring,
 	Fallback: orProxied(said.Always(
 		said.Line{IDs: []string{"x509-expired"}, With: []string{"webhook"}, Without: []string{"failing open"}, Over: allFailOpen("x509-expired"), Subject: "a webhook certificate", Severity: report.High,
-			Says: "the API server refuses the certificate of a webhook", Fix: endedHook},
+			Says: "kube-apiserver rejects a webhook's certificate.", Fix: endedHook},
 		said.Line{IDs: []string{"x509-expired", "x509-name-mismatch", "x509-unknown-authority"}, With: []string{"failing open"}, Subject: "an optional webhook", Severity: report.Low, Kind: report.Risk,
-			Says: "the API server refuses the certificate of a webhook and goes on without it", Fix: endedHook},
+			Says: "kube-apiserver rejects a webhook's certificate and admits requests without the webhook.", Fix: endedHook},
 		said.Line{IDs: []string{"x509-name-mismatch", "x509-unknown-authority"}, With: []string{"webhook"}, Without: []string{"failing open"}, Over: allFailOpen("x509-name-mismatch", "x509-unknown-authority"), Subject: "a webhook certificate", Severity: report.High,
-			Says: "the API server refuses the certificate of a webhook"},
+			Says: "kube-apiserver rejects a webhook's certificate."},
 		said.Line{IDs: []string{"conversion-webhook-failed"}, Subject: "a conversion webhook", Severity: report.High,
-			Says: "custom resources cannot be read in every version, and nothing that lists all types works (garbage collection, deletion of namespaces)",
+			Says: "A conversion webhook fails, which blocks custom resource reads, garbage collection and namespace deletion.",
 			Fix: []report.Step{look.Anywhere("Restore the Service that the error names. If all versions have the same schema, you can remove the conversion from the CustomResourceDefinition instead.",
 				"kubectl get crd -o custom-columns=NAME:.metadata.name,STRATEGY:.spec.conversion.strategy,SERVICE:.spec.conversion.webhook.clientConfig.service.name")}},
 		said.Line{IDs: []string{"gc-sync-timeout"}, Past: 15 * time.Minute, Lasting: 2 * time.Minute, Subject: "garbage collector", Severity: report.High,
-			Says: "the garbage collector does not start: it cannot list every type, as when a conversion webhook is gone, so that what belongs to deleted objects stays",
-			Fix: []report.Step{look.Anywhere("Find the resource that cannot be listed, and fix its conversion webhook or APIService.",
+			Says: "The garbage collector does not start because it cannot list every resource type.",
+			Fix: []report.Step{look.Anywhere("Find the resource that cannot be listed, and fix its conversion webhook or APIService. Until then, the dependents of deleted objects are not removed.",
 				"kubectl api-resources --verbs=list -o name | while read r; do kubectl get $r -A --chunk-size=1 >/dev/null || echo $r; done")}},
 		said.Line{IDs: []string{"webhook-failing-open"}, Without: append([]string{"x509"}, timedOut...), Past: 10 * time.Minute, Subject: "a webhook", Severity: report.Medium, Kind: report.Risk,
-			Says: "a webhook with failurePolicy: Ignore fails, so requests are admitted without it", Fix: []report.Step{checkBackend}},
+			Says: "A webhook with failurePolicy: Ignore fails, so requests are admitted without it.", Fix: []report.Step{checkBackend}},
 		said.Line{IDs: []string{"webhook-failing-open"}, With: timedOut, Without: []string{"x509"}, Past: 10 * time.Minute, Subject: "a webhook", Severity: report.Medium,
-			Says: "a webhook does not answer; requests wait for it and go on without it", Fix: []report.Step{
+			Says: "A webhook times out, so requests are delayed and then admitted without it.", Fix: []report.Step{
 				checkBackend,
 				{Text: "Save the webhook configuration and delete it until the backend responds again. Every matching request waits for its timeout."}}},
 	)),
@@ -69,15 +71,16 @@ const settle = 10 * time.Minute
 
 // A call is what the API server is told about calling something.
 type call struct {
-	subject, label string
-	resource       string // of a webhook's configuration, as kubectl names it
-	ref            bundle.Ref
-	service        *objects.ServiceRef // nil for a URL
-	ca             []byte
-	insecure       bool
-	needsCA        bool // a service's certificate is never by a public CA
-	grave          bool // callers are refused, not let through
-	created        time.Time
+	subject  string
+	label    string // begins a sentence
+	resource string // of a webhook's configuration, as kubectl names it
+	ref      bundle.Ref
+	service  *objects.ServiceRef // nil for a URL
+	ca       []byte
+	insecure bool
+	needsCA  bool // a service's certificate is never by a public CA
+	grave    bool // callers are refused, not let through
+	created  time.Time
 }
 
 func wiring(p *analyze.Pass) error {
@@ -95,7 +98,7 @@ func wiring(p *analyze.Pass) error {
 		}
 		sure := report.Certain
 		say := func(text string, ev ...analyze.Evidence) {
-			p.Report(analyze.Finding{Subject: c.subject, Args: report.Args{Resource: c.resource}, Severity: sev, Kind: kind, Confidence: sure, Message: c.label + " " + text, Evidence: append([]analyze.Evidence{analyze.See(c.ref, c.label)}, ev...)})
+			p.Report(analyze.Finding{Subject: c.subject, Args: report.Args{Resource: c.resource}, Severity: sev, Kind: kind, Confidence: sure, Message: text, Evidence: append([]analyze.Evidence{analyze.See(c.ref, c.label)}, ev...)})
 		}
 		young := dated && !c.created.IsZero() && now.Sub(c.created) < settle
 		switch why := badBundle(c, now, dated); {
@@ -120,7 +123,7 @@ func wiring(p *analyze.Pass) error {
 			has = append(has, x.Port)
 		}
 		if !slices.Contains(has, port) {
-			say(fmt.Sprintf("is called on port %d of service %s, which has only %v", port, b.Service, has), analyze.Expect(b.Ref, fmt.Sprintf("ports %v", has)))
+			say(msg.Sprintf("%s uses port %d, which Service %s does not have. The Service's ports are %v.", c.label, port, b.Service, has), analyze.Expect(b.Ref, fmt.Sprintf("ports %v", has)))
 			continue
 		}
 		if err != nil || young || c.insecure || len(c.ca) == 0 {
@@ -134,7 +137,7 @@ func wiring(p *analyze.Pass) error {
 	for _, h := range hooks(set) {
 		if len(h.versions) > 0 && !slices.Contains(h.versions, "v1") {
 			p.Report(analyze.Finding{Subject: "webhook " + h.label() + " versions", Severity: report.Low, Kind: report.Risk,
-				Message:  fmt.Sprintf("webhook %s understands only AdmissionReview %v, not v1", h.label(), h.versions),
+				Message:  msg.Sprintf("Webhook %s supports only AdmissionReview %v, not v1.", h.label(), h.versions),
 				Evidence: []analyze.Evidence{analyze.See(h.ref, fmt.Sprintf("admissionReviewVersions %v", h.versions))}})
 		}
 	}
@@ -147,7 +150,7 @@ func badBundle(c call, now time.Time, dated bool) string {
 	case c.insecure:
 		return ""
 	case len(c.ca) == 0 && c.needsCA:
-		return "has no caBundle: the certificate of its service cannot be verified"
+		return msg.Sprintf("%s has no caBundle. kube-apiserver cannot verify the certificate of its Service.", c.label)
 	case len(c.ca) == 0:
 		return "" // the system's own roots
 	}
@@ -165,10 +168,10 @@ func badBundle(c call, now time.Time, dated bool) string {
 		}
 	}
 	if newest.IsZero() {
-		return "has a caBundle without a certificate in it"
+		return msg.Sprintf("%s has a caBundle that contains no certificate.", c.label)
 	}
 	if dated && now.After(newest) {
-		return fmt.Sprintf("has a caBundle whose certificate expired on %s", newest.UTC().Format(time.DateOnly))
+		return msg.Sprintf("%s has a caBundle that expired on %s.", c.label, newest.UTC().Format(time.DateOnly))
 	}
 	return ""
 }
@@ -177,7 +180,7 @@ func badBundle(c call, now time.Time, dated bool) string {
 func calls(s *objects.Set) []call {
 	var out []call
 	for _, h := range hooks(s) {
-		c := call{subject: "webhook " + h.label(), resource: h.resource(), label: "webhook " + h.label(), ref: h.ref, ca: h.client.CABundle, grave: h.fail, created: h.created}
+		c := call{subject: "webhook " + h.label(), resource: h.resource(), label: msg.Sprintf("Webhook %s", h.label()), ref: h.ref, ca: h.client.CABundle, grave: h.fail, created: h.created}
 		if x := h.client.Service; x != nil {
 			c.service, c.needsCA = &objects.ServiceRef{Namespace: x.Namespace, Name: x.Name, Port: x.Port}, true
 		}

@@ -12,6 +12,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/internal/shell"
 	"coldplane/report"
@@ -23,9 +24,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Medium},
 	Component:  component.Extensions, Reason: reason.APIServiceUnavailable,
 	Doc: analyze.Doc{
-		Title: "An aggregated API is not available",
-		Why: "The API server hands requests of that group on to a service that does not answer. Discovery is then incomplete, and whoever needs all of it waits: " +
-			"namespaces are not deleted, garbage is not collected, kubectl prints errors. A missing metrics API stops horizontal autoscaling.",
+		Title: "Aggregated API is unavailable",
+		Why: "The API server forwards requests for this API group to a Service that does not respond. API discovery is then incomplete, which blocks namespace " +
+			"deletion and garbage collection and makes kubectl print errors. Without the metrics API, horizontal pod autoscaling stops.",
 		Fix: "Restore the backend's pods, Service and certificate. If the API is no longer needed, delete the APIService.",
 		Links: []string{
 			"https://kubernetes.io/docs/concepts/extend-kubernetes/api-extension/apiserver-aggregation/",
@@ -46,8 +47,8 @@ var _ = Rules.Add(&analyze.Rule{
 
 var aggregatedLines = said.Always(
 	said.Line{IDs: []string{"aggregated-api-no-response", "aggregated-api-no-endpoints", "discovery-incomplete", "gc-discovery-failed", "namespace-discovery-failed"}, Until: []string{"aggregated-api-available"}, Past: 10 * time.Minute, Subject: "an aggregated API", Severity: report.Medium,
-		Says: "an aggregated API does not answer"},
-	said.Line{IDs: []string{"apiservice-unavailable"}, Subject: "an aggregated API", Severity: report.Medium, Says: "kubectl tells of an aggregated API that is not available"},
+		Says: "An aggregated API does not respond."},
+	said.Line{IDs: []string{"apiservice-unavailable"}, Subject: "an aggregated API", Severity: report.Medium, Says: "kubectl reports that an aggregated API is unavailable."},
 )
 
 // exportsAPIs reports whether the rule has already seen the saved APIServices.
@@ -70,7 +71,7 @@ func printedAPIs(p *analyze.Pass) (found bool) {
 			}
 			found = true
 			p.Report(analyze.Finding{Node: n, Subject: "APIService " + o.Metadata.Name, Severity: report.Medium, Confidence: report.Probable, ObservedAt: c.LastTransitionTime,
-				Message:  fmt.Sprintf("APIService %s is not available (%s), service %s/%s: %s", o.Metadata.Name, c.Reason, o.Spec.Service.Namespace, o.Spec.Service.Name, c.Message),
+				Message:  msg.Sprintf("APIService %s is unavailable (%s). Its backend is Service %s/%s. Its Available condition reports \"%s\".", o.Metadata.Name, c.Reason, o.Spec.Service.Namespace, o.Spec.Service.Name, c.Message),
 				Evidence: []analyze.Evidence{analyze.See(o.At("/status/conditions"), "Available=False "+c.Reason)}})
 		}
 	}
@@ -116,21 +117,23 @@ func aggregated(p *analyze.Pass) error {
 			continue // a rollout of the backend; that leaves its Service alone
 		}
 		where := v.Spec.Service.Namespace + "/" + v.Spec.Service.Name
-		msg := fmt.Sprintf("APIService %s is not available (%s), service %s", v.Metadata.Name, c.Reason, where)
+		text := msg.Sprintf("APIService %s is unavailable (%s).", v.Metadata.Name, c.Reason)
 		if dated && !c.LastTransitionTime.IsZero() {
-			msg += ", for " + bundle.FormatDuration(age)
+			text = msg.Sprintf("APIService %s has been unavailable for %s (%s).", v.Metadata.Name, bundle.FormatDuration(age), c.Reason)
 		}
 		ev := []analyze.Evidence{analyze.See(o.Ref, fmt.Sprintf("Available=False %s: %s", c.Reason, c.Message))}
 		if b := set.Backend(v.Spec.Service.Namespace, v.Spec.Service.Name); b.Dead {
-			msg += ": " + b.Why
+			text = msg.Sentences(text, msg.Sprintf("It cannot be reached because %s.", b.Why))
 			if !b.Ref.IsZero() {
-				ev = append(ev, analyze.Context(b.Ref, "service "+where))
+				ev = append(ev, analyze.Context(b.Ref, "Service "+where))
 			}
+		} else {
+			text = msg.Sentences(text, msg.Sprintf("Its backend is Service %s.", where))
 		}
 		sev := report.Medium
 		if len(waiting) > 0 {
 			sev = report.High
-			msg += "; " + counted(len(waiting), "namespace waits", "namespaces wait") + " to be deleted"
+			text = msg.Sentences(text, msg.Count(len(waiting), "%d namespace is stuck in Terminating.", "%d namespaces are stuck in Terminating."))
 			ev = append(ev, analyze.Context(waiting[0].Ref, "namespace "+waiting[0].Value.Name+" is Terminating"))
 		}
 		// What the API server or the collectors of garbage said last of this API.
@@ -143,9 +146,9 @@ func aggregated(p *analyze.Pass) error {
 				break
 			}
 		}
-		p.Report(analyze.Finding{Subject: "APIService " + v.Metadata.Name, Severity: sev, Message: msg, Evidence: ev, ObservedAt: c.LastTransitionTime, Fix: []report.Step{
+		p.Report(analyze.Finding{Subject: "APIService " + v.Metadata.Name, Severity: sev, Message: text, Evidence: ev, ObservedAt: c.LastTransitionTime, Fix: []report.Step{
 			look.Anywhere("Check why the backend does not respond.", fmt.Sprintf("kubectl -n %s get pods,endpointslices && kubectl get apiservice %s -o yaml", shell.Object(v.Spec.Service.Namespace), shell.Object(v.Metadata.Name))),
-			{Text: fmt.Sprintf("Delete the APIService %s only if the API is no longer needed.", v.Metadata.Name)},
+			{Text: msg.Sprintf("Delete the APIService %s only if the API is no longer needed.", v.Metadata.Name)},
 		}})
 	}
 	return nil

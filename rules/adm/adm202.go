@@ -15,6 +15,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/internal/shell"
 	"coldplane/report"
@@ -26,9 +27,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Workloads, Reason: reason.StuckTerminating,
 	Symptom: true,
 	Doc: analyze.Doc{
-		Title: "A namespace or object does not get deleted",
-		Why: "Deletion waits for every finalizer to be taken off by its owner, and a namespace for everything in it. An aggregated API that does not answer, " +
-			"a controller that is gone, a database that refuses writes: each keeps it waiting for ever.",
+		Title: "Namespace or object is stuck in Terminating",
+		Why: "An object is deleted only after controllers have removed all its finalizers. A namespace is deleted only after everything in it is gone. An " +
+			"unavailable aggregated API, a missing controller or an etcd that rejects writes blocks the deletion indefinitely.",
 		Fix: "Fix the cause first. Check etcd's alarms and quorum, the APIService that the condition names, and the controller that owns the finalizer. Remove " +
 			"finalizers only as a last resort, one object at a time, because their volumes and load balancers are left behind. Do not force-finalize the namespace.",
 		Links: []string{
@@ -37,10 +38,10 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
-		{Name: "medium", Default: 10, Unit: "minutes", Source: "longer than deleting a large namespace in order"},
-		{Name: "high", Default: 24, Unit: "hours", Source: "nobody waits a day on purpose"},
-		{Name: "many", Default: 10, Unit: "objects", Source: "more than a leftover"},
-		{Name: "objects", Default: 20000, Unit: "objects", Source: "bounds how many objects of one type are looked at"},
+		{Name: "medium", Default: 10, Unit: "minutes", Source: "longer than the normal deletion of a large namespace"},
+		{Name: "high", Default: 24, Unit: "hours", Source: "a normal deletion does not take a day"},
+		{Name: "many", Default: 10, Unit: "objects", Source: "more than a few leftover objects"},
+		{Name: "objects", Default: 20000, Unit: "objects", Source: "limits how many objects of one type are checked"},
 	},
 	Needs:    []analyze.Need{objects.Any},
 	Run:      stuck,
@@ -64,20 +65,20 @@ func stuckPrinted(p *analyze.Pass) error {
 			if age < minutes(p.Param("medium")) {
 				continue
 			}
-			what := strings.ToLower(o.Kind) + " " + strings.TrimPrefix(o.Metadata.Namespace+"/"+o.Metadata.Name, "/")
-			f := analyze.Finding{Node: n, Subject: what, Severity: report.Medium, Confidence: report.Probable, ObservedAt: since,
-				Message:  fmt.Sprintf("%s has been Terminating for %s", what, bundle.FormatDuration(age)),
+			name := strings.TrimPrefix(o.Metadata.Namespace+"/"+o.Metadata.Name, "/")
+			f := analyze.Finding{Node: n, Subject: strings.ToLower(o.Kind) + " " + name, Severity: report.Medium, Confidence: report.Probable, ObservedAt: since,
+				Message:  msg.Sprintf("%s %s has been Terminating for %s.", o.Kind, name, bundle.FormatDuration(age)),
 				Evidence: []analyze.Evidence{analyze.See(o.At("/metadata/deletionTimestamp"), "deletionTimestamp "+bundle.FormatTime(since))}}
 			if age.Hours() >= p.Param("high") {
 				f.Severity = report.High
 			}
 			for _, c := range o.Status.Conditions {
 				if c.Status == "True" && c.Message != "" && strings.HasPrefix(c.Type, "Namespace") {
-					f.Message += "; " + c.Type + ": " + c.Message
+					f.Message = msg.Sentences(f.Message, conditionText(c.Type, c.Message))
 				}
 			}
 			if len(o.Metadata.Finalizers) > 0 {
-				f.Message += "; it waits for " + strings.Join(o.Metadata.Finalizers, ", ")
+				f.Message = msg.Sentences(f.Message, msg.Sprintf("It is waiting for the removal of %s from its finalizers.", msg.List(o.Metadata.Finalizers, 0)))
 			}
 			p.Report(f)
 		}
@@ -85,11 +86,15 @@ func stuckPrinted(p *analyze.Pass) error {
 	return nil
 }
 
+func conditionText(typ, message string) string {
+	return msg.Sprintf("Condition %s reports \"%s\".", typ, message)
+}
+
 func stuck(p *analyze.Pass) error {
 	set, _ := objects.Any.In(p)
 	now, dated := p.AsOf(nil)
 	if !dated {
-		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "no time to judge ages by")
+		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "no reference time to calculate ages from")
 		return nil
 	}
 	if last, ok := set.LastWrite(); ok && last.Time.Before(now) {
@@ -133,15 +138,12 @@ func stuckNamespaces(p *analyze.Pass, set *objects.Set, now time.Time) {
 		ev := []analyze.Evidence{analyze.See(o.Ref, "deletionTimestamp "+bundle.FormatTime(since))}
 		for _, c := range o.Value.Status.Conditions {
 			if c.Status == corev1.ConditionTrue {
-				why = append(why, fmt.Sprintf("%s: %s", c.Type, c.Message))
+				why = append(why, conditionText(string(c.Type), c.Message))
 				ev = append(ev, analyze.Context(o.Ref, fmt.Sprintf("%s=True %s", c.Type, c.Reason)))
 			}
 		}
-		msg := fmt.Sprintf("namespace %s has been Terminating for %s", o.Value.Name, bundle.FormatDuration(age))
-		if len(why) > 0 {
-			msg += "; " + strings.Join(why, "; ")
-		}
-		p.Report(analyze.Finding{Subject: "namespace " + o.Value.Name, Severity: sev, Message: msg, Evidence: ev, ObservedAt: since, Fix: []report.Step{
+		text := msg.Sentences(msg.Sprintf("Namespace %s has been Terminating for %s.", o.Value.Name, bundle.FormatDuration(age)), msg.Sentences(why...))
+		p.Report(analyze.Finding{Subject: "namespace " + o.Value.Name, Severity: sev, Message: text, Evidence: ev, ObservedAt: since, Fix: []report.Step{
 			look.Anywhere("List what is left in the namespace. Fix any API that cannot be listed.", fmt.Sprintf("kubectl api-resources --verbs=list --namespaced -o name | xargs -n1 kubectl get -n %s --ignore-not-found --show-kind", shell.Object(o.Value.Name))),
 			{Text: "Restore the aggregated API or the controller that the condition names. Remove finalizers only as a last resort, one object at a time."},
 		}})
@@ -171,7 +173,7 @@ func stuckObjects(p *analyze.Pass, set *objects.Set, now time.Time) {
 			continue
 		}
 		if t.Live > limit {
-			p.Unknown(bundle.KindStore, nil, bundle.TooLarge, fmt.Sprintf("%d %s are too many to look for waiting ones", t.Live, etcdstore.Resource(t.Type)))
+			p.Unknown(bundle.KindStore, nil, bundle.TooLarge, fmt.Sprintf("too many objects to check for stuck deletions (%d %s)", t.Live, etcdstore.Resource(t.Type)))
 			continue
 		}
 		byFinalizer := map[string]*waiting{}
@@ -198,8 +200,8 @@ func stuckObjects(p *analyze.Pass, set *objects.Set, now time.Time) {
 		for _, f := range keys(byFinalizer) {
 			found := byFinalizer[f].finding(p, now)
 			if o, ok := ownersOf(set, t.Type); ok && len(o.running) == 0 {
-				found.Message += "; nothing runs that looks after them: no pod of " + strings.Join(o.accounts, ", ")
-				found.Evidence = append(found.Evidence, analyze.Context(o.ref, "may write "+etcdstore.Resource(t.Type)+": "+strings.Join(o.accounts, ", ")))
+				found.Message = msg.Sentences(found.Message, msg.Sprintf("The controller is not running. No running pod uses a ServiceAccount that can update this resource (%s).", strings.Join(o.accounts, ", ")))
+				found.Evidence = append(found.Evidence, analyze.Context(o.ref, "ServiceAccounts that can update "+etcdstore.Resource(t.Type)+": "+strings.Join(o.accounts, ", ")))
 			}
 			p.Report(found)
 		}
@@ -216,12 +218,12 @@ func (w *waiting) finding(p *analyze.Pass, now time.Time) analyze.Finding {
 		sev = report.High
 	}
 	resource := etcdstore.Resource(w.typ)
-	names := strings.Join(w.names, ", ")
-	if w.count > len(w.names) {
-		names += ", …"
+	names := msg.List(w.names, 0)
+	if more := w.count - len(w.names); more > 0 {
+		names = msg.Sprintf("%s and %d more", strings.Join(w.names, ", "), more)
 	}
 	return analyze.Finding{Subject: resource + " with " + cmp.Or(w.finalizers, "no finalizer"), Severity: sev, ObservedAt: w.oldest,
-		Message: fmt.Sprintf("%s of %s (%s) %s for %s to be taken off, the oldest for %s", counted(w.count, "object", "objects"), resource, names,
-			map[bool]string{true: "waits", false: "wait"}[w.count == 1], w.finalizers, bundle.FormatDuration(age)),
+		Message: msg.Count(w.count, "%d object of type %s is stuck in deletion on finalizer %s. %s has been waiting for %s.",
+			"%d objects of type %s are stuck in deletion on finalizer %s. They are %s. The oldest has been waiting for %s.", resource, w.finalizers, names, bundle.FormatDuration(age)),
 		Evidence: []analyze.Evidence{analyze.See(w.first.Ref, fmt.Sprintf("deletionTimestamp %s, finalizers %s", bundle.FormatTime(w.oldest), w.finalizers))}}
 }

@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -24,9 +25,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High},
 	Component:  component.APIServer, Reason: reason.EncryptionKeyMissing,
 	Doc: analyze.Doc{
-		Title: "Stored objects are encrypted with a key that an API server does not have, or cannot reach",
-		Why: "Every encrypted value names the provider and the key it was written with. If an API server's configuration has no such key, it cannot read " +
-			"the object: gets and lists of the whole resource fail, pods that mount it do not start, and namespaces that hold it cannot be deleted. Where a KMS plugin holds the key, the same happens without the plugin's socket.",
+		Title: "API server cannot decrypt objects in etcd",
+		Why: "Every encrypted value records the provider and key that it was written with. An API server whose configuration lacks that key cannot read the object. " +
+			"Get and list requests for the resource fail, pods that mount the object do not start, and its namespace cannot be deleted. The same happens if a KMS " +
+			"plugin holds the key and its socket is unreachable.",
 		Fix: "Add the missing key to the encryption configuration on every API server, after the first key. Restart the API servers one at a time. Rewrite the " +
 			"objects before you remove the old key. If the key is lost, the objects cannot be recovered. Delete them in etcd or, since 1.37, with " +
 			"ignoreStoreReadErrorWithClusterBreakingPotential.",
@@ -40,9 +42,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   missingKey,
 	Fallback: said.Always(
 		said.Line{IDs: []string{"wrong-encryption-key"}, Subject: "encryption keys", Severity: report.High,
-			Says: "stored objects are encrypted with a key that this API server does not have"},
+			Says: "Objects in etcd are encrypted with a key that kube-apiserver does not have."},
 		said.Line{IDs: []string{"kms-unreachable"}, Past: time.Minute, Subject: "KMS plugin", Severity: report.High,
-			Says: "the API server does not reach the KMS plugin that holds the keys, and reads no encrypted object",
+			Says: "kube-apiserver cannot reach the KMS plugin, so it cannot read encrypted objects.",
 			Fix:  pluginFix()},
 	),
 })
@@ -93,17 +95,17 @@ func unreadable(p *analyze.Pass) (looked bool) {
 		}
 		f := analyze.Finding{
 			Node: n, Subject: "kube-apiserver", Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
-			Message:  fmt.Sprintf("this API server cannot decrypt values that are stored: the key they were written with is not in its encryption configuration, or a value is damaged (%d lines)", len(hits)),
+			Message:  msg.Sprintf("kube-apiserver cannot decrypt objects in etcd. Their key is not in its encryption configuration, or a value is corrupt. The error was logged %s.", logs.Times(len(hits))),
 			Evidence: []analyze.Evidence{last.See()},
 		}
 		if plugin {
-			f.Message = fmt.Sprintf("this API server cannot decrypt values that are stored: it does not reach the KMS plugin that holds their key (%d lines)", len(hits))
+			f.Message = msg.Sprintf("kube-apiserver cannot reach the KMS plugin, so it cannot decrypt objects in etcd. The error was logged %s.", logs.Times(len(hits)))
 			f.Fix = pluginFix()
 		}
 		// A value without any prefix is what was stored before encryption was turned on.
 		if c, err := encryption.Try(p, n); err == nil && strings.Contains(last.Excerpt(), "no matching prefix found") {
 			if r := c.strict(); r != nil {
-				f.Message = fmt.Sprintf("this API server cannot read values of %s that are stored unencrypted: its encryption configuration lists no identity provider for them (%d lines)", strings.Join(r.Resources, ", "), len(hits))
+				f.Message = msg.Sprintf("kube-apiserver cannot read unencrypted %s in etcd. Its encryption configuration has no identity provider for them. The error was logged %s.", msg.List(r.Resources, 0), logs.Times(len(hits)))
 				f.Evidence, f.Fix = append(f.Evidence, analyze.Context(c.Ref, "no identity provider")), identityFix()
 			}
 		}
@@ -133,13 +135,12 @@ func plain(p *analyze.Pass, set *objects.Set) {
 				}
 			}
 			if live > 0 {
-				types = append(types, fmt.Sprintf("%d %s", live, resource))
+				types = append(types, fmt.Sprintf("%s: %d", resource, live))
 			}
 		}
 		if len(types) > 0 {
 			p.Report(analyze.Finding{Node: n, Subject: "identity provider", Severity: report.Critical,
-				Message: fmt.Sprintf("stored objects that are not encrypted (%s) cannot be read by the API server of %s: its encryption configuration lists no identity provider for them, and lists of the resource fail",
-					strings.Join(types[:min(len(types), 5)], ", "), n.Name),
+				Message:  msg.Sprintf("kube-apiserver cannot read unencrypted objects in etcd (%s). Its encryption configuration has no identity provider for them, so list requests fail.", msg.List(types, 5)),
 				Evidence: []analyze.Evidence{analyze.See(c.Ref, "no identity provider"), analyze.Context(set.DB.Ref(), strings.Join(types, ", "))}, Fix: identityFix()})
 		}
 	}
@@ -172,6 +173,7 @@ func missingKey(p *analyze.Pass) error {
 	}
 	type miss struct {
 		count    int64
+		name     string // of the key, as a message
 		types    []string
 		evidence []analyze.Evidence
 	}
@@ -197,29 +199,29 @@ func missingKey(p *analyze.Pass) error {
 			key := e.f.Provider + " key " + e.f.Key
 			m := lacks[key]
 			if m == nil {
-				m = &miss{}
+				m = &miss{name: keyName(e.f.Provider, e.f.Key)}
 				lacks[key] = m
 			}
 			m.count += e.f.Live
-			m.types = append(m.types, fmt.Sprintf("%d %s", e.f.Live, resource))
+			m.types = append(m.types, fmt.Sprintf("%s: %d", resource, e.f.Live))
 			m.evidence = append(m.evidence, sampleOf(set, e, 3)...)
 		}
 		for _, key := range keys(lacks) {
 			m := lacks[key]
-			has := "no encryption configuration"
-			if len(c.Names()) > 0 {
-				has = "only " + strings.Join(c.Names(), ", ")
+			has, instead := "no encryption configuration", msg.Text("It has no encryption configuration.")
+			if own := c.Names(); len(own) > 0 {
+				has, instead = "only "+strings.Join(own, ", "), msg.Sprintf("Its encryption configuration has only %s.", msg.List(own, 0))
 			}
 			ev := append([]analyze.Evidence{analyze.See(c.Ref, has)}, m.evidence...)
 			p.Report(analyze.Finding{
 				Node: n, Subject: key, Severity: report.Critical, Evidence: ev,
-				Message: fmt.Sprintf("%d stored objects (%s) are encrypted with %s, and the API server of %s has %s: they cannot be read, and lists of the resource fail",
-					m.count, strings.Join(m.types, ", "), key, n.Name, has),
+				Message: msg.Sentences(msg.Count(int(m.count), "%d object in etcd is encrypted with %s, which kube-apiserver does not have.", "%d objects in etcd are encrypted with %s, which kube-apiserver does not have.", m.name),
+					instead, msg.Sprintf("List requests for the affected resources fail (%s).", strings.Join(m.types, ", "))),
 			})
 		}
 	}
 	if !found {
-		p.Unknown(bundle.KindFiles, nil, bundle.NotCollected, "no API server's encryption configuration; values are encrypted with "+strings.Join(names(enc), ", "))
+		p.Unknown(bundle.KindFiles, nil, bundle.NotCollected, "the input has no encryption configuration for the values that are encrypted with "+strings.Join(names(enc), ", "))
 	}
 	return nil
 }
@@ -249,7 +251,7 @@ func sampleOf(set *objects.Set, e stored, n int) []analyze.Evidence {
 		}
 	}
 	if len(out) == 0 {
-		out = append(out, analyze.Context(set.DB.Ref(), fmt.Sprintf("%d values of %s", e.f.Live, e.typ)))
+		out = append(out, analyze.Context(set.DB.Ref(), fmt.Sprintf("%d encrypted in %s", e.f.Live, e.typ)))
 	}
 	return out
 }

@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -21,9 +22,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Latent: true,
 	Doc: analyze.Doc{
 		Title: "Encryption at rest differs between API servers or is only partly applied",
-		Why: "Each API server encrypts with the first provider of its own file. Where the order differs, one writes what another may not read after the next rotation. " +
-			"Objects written before encryption was switched on stay in clear until they are rewritten, whatever the configuration says.",
-		Fix: "Put the same encryption configuration on every control plane node, and restart the API servers one at a time. Then rewrite all objects of the " +
+		Why: "Each API server encrypts with the first provider in its own configuration. If the order differs, one API server may not be able to read what another " +
+			"wrote after the next key rotation. Objects that were written before encryption was enabled stay unencrypted until they are rewritten.",
+		Fix: "Put the same encryption configuration on every control-plane node, and restart the API servers one at a time. Then rewrite all objects of the " +
 			"resources that it lists. Migrate from KMS v1 to v2.",
 		Links: []string{
 			"https://kubernetes.io/docs/tasks/administer-cluster/encrypt-data/", "https://github.com/kubernetes/kubernetes/issues/112001",
@@ -57,7 +58,7 @@ func unevenEncryption(p *analyze.Pass) error {
 		}
 	}
 	if len(all) == 0 {
-		p.Unknown(bundle.KindFiles, nil, bundle.NotCollected, "no API server's encryption configuration")
+		p.Unknown(bundle.KindFiles, nil, bundle.NotCollected, "the input has no encryption configuration of an API server")
 		return nil
 	}
 	differing(p, all)
@@ -85,7 +86,7 @@ func (c *config) order() string {
 		rules = append(rules, strings.Join(slices.Sorted(slices.Values(r.Resources)), ",")+": "+strings.Join(ps, ", "))
 	}
 	if len(rules) == 0 {
-		return "no encryption"
+		return msg.Text("no encryption")
 	}
 	return strings.Join(rules, "; ")
 }
@@ -100,15 +101,15 @@ func differing(p *analyze.Pass, all []serverConfig) {
 			continue
 		}
 		sev := report.High
-		what := "they write with different keys"
+		what := msg.Text("They encrypt with different keys.")
 		switch {
 		case a.writes() != b.writes() && a.readsAllOf(b.config) && b.readsAllOf(a.config):
-			sev, what = report.Medium, "each can read what the other writes, as in the middle of a rotation; finish it before the next change"
+			sev, what = report.Medium, msg.Text("Each can read what the other writes, as during a key rotation. Finish the rotation before the next change.")
 		case a.writes() == b.writes():
-			sev, what = report.Low, "they write with the same key, as in a rotation under way; the next step may only follow when all have the same file"
+			sev, what = report.Low, msg.Text("They encrypt with the same key, as during a key rotation. Do not continue until all have the same file.")
 		}
 		p.Report(analyze.Finding{Node: c.node, Subject: "encryption configuration", Severity: sev,
-			Message:  fmt.Sprintf("the API servers of %s and %s have different encryption configurations (%s | %s): %s", a.node.Name, c.node.Name, a.order(), b.order(), what),
+			Message:  msg.Sprintf("The encryption configuration of kube-apiserver differs from the one on %s. This node has [%s], and %s has [%s]. %s", a.node.Name, b.order(), a.node.Name, a.order(), what),
 			Evidence: []analyze.Evidence{analyze.See(c.Ref, b.order()), analyze.Expect(a.Ref, a.order())}})
 	}
 }
@@ -156,7 +157,7 @@ func kmsV1(p *analyze.Pass, all []serverConfig) {
 			for _, x := range r.Providers {
 				if x.Kind == "kms" && x.V1 {
 					p.Report(analyze.Finding{Node: c.node, Subject: "kms v1", Severity: report.Medium,
-						Message:  fmt.Sprintf("the KMS provider %s uses API v1, which is deprecated since 1.28 and off by default since 1.29", strings.Join(x.Keys, ", ")),
+						Message:  msg.Sprintf("KMS provider %s uses the KMS v1 API, which is deprecated since 1.28. It is disabled by default since 1.29.", strings.Join(x.Keys, ", ")),
 						Evidence: []analyze.Evidence{analyze.See(c.Ref, "kms "+strings.Join(x.Keys, ", "))}})
 					return
 				}
@@ -188,13 +189,13 @@ func leftovers(p *analyze.Pass, c serverConfig, set *objects.Set) {
 		switch {
 		case !identity && clear > 0:
 			p.Report(analyze.Finding{Subject: "stored " + resource, Severity: report.Medium,
-				Message:  fmt.Sprintf("%d of %d %s are stored in clear, although they are to be encrypted with %s: they were written before", clear, clear+enc, resource, r.Providers[0].Kind),
-				Evidence: []analyze.Evidence{analyze.See(set.DB.Ref(), fmt.Sprintf("%s: %d in clear, %d encrypted", t.Type, clear, enc)), analyze.Expect(c.Ref, c.order())},
-				Fix:      []report.Step{{Text: fmt.Sprintf("Rewrite all %s with kubectl replace. Each is then stored with the first provider.", resource)}}})
+				Message:  msg.Count(int(clear), "%d of %d %s is unencrypted in etcd. It was written before encryption with %s was enabled.", "%d of %d %s are unencrypted in etcd. They were written before encryption with %s was enabled.", clear+enc, resource, r.Providers[0].Kind),
+				Evidence: []analyze.Evidence{analyze.See(set.DB.Ref(), fmt.Sprintf("%s: %d unencrypted, %d encrypted", t.Type, clear, enc)), analyze.Expect(c.Ref, c.order())},
+				Fix:      []report.Step{{Text: msg.Sprintf("Rewrite all %s with kubectl replace. Each is then stored with the first provider.", resource)}}})
 		case identity && enc > 0:
 			p.Report(analyze.Finding{Subject: "stored " + resource, Severity: report.Medium,
-				Message:  fmt.Sprintf("identity is the first provider, and %d of %d %s are still encrypted: the keys must stay until they are rewritten", enc, clear+enc, resource),
-				Evidence: []analyze.Evidence{analyze.See(set.DB.Ref(), fmt.Sprintf("%s: %d in clear, %d encrypted", t.Type, clear, enc)), analyze.Expect(c.Ref, c.order())}})
+				Message:  msg.Count(int(enc), "%d of %d %s is still encrypted, although identity is the first provider. Keep the keys until it is rewritten.", "%d of %d %s are still encrypted, although identity is the first provider. Keep the keys until they are rewritten.", clear+enc, resource),
+				Evidence: []analyze.Evidence{analyze.See(set.DB.Ref(), fmt.Sprintf("%s: %d unencrypted, %d encrypted", t.Type, clear, enc)), analyze.Expect(c.Ref, c.order())}})
 		}
 	}
 }

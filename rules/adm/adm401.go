@@ -11,6 +11,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/blame"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -19,10 +20,11 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Low},
 	Component:  component.APIServer, Latent: true,
 	Doc: analyze.Doc{
-		Title: "Admission or authorization of the API server is switched to an unsafe value",
-		Why: "With AlwaysAllow everybody who is authenticated may do everything; without Node or RBAC kubelets and controllers are refused, or not held back. " +
-			"Without NamespaceLifecycle objects are made in namespaces that are being deleted. A plugin the version does not know is STA203.",
-		Fix: "Set --authorization-mode=Node,RBAC (or a configuration file that does the same), keep the default admission plugins on, and enable NodeRestriction.",
+		Title: "API server has unsafe admission or authorization settings",
+		Why: "With AlwaysAllow, every authenticated user has full access. Without the Node or RBAC authorizer, kubelets and controllers are either denied or not " +
+			"restricted. Without NamespaceLifecycle, objects can be created in namespaces that are being deleted. STA203 reports plugins that the version does not " +
+			"support.",
+		Fix: "Set --authorization-mode=Node,RBAC, or use an equivalent configuration file. Keep the default admission plugins enabled, and enable NodeRestriction.",
 		Links: []string{
 			"https://kubernetes.io/docs/reference/access-authn-authz/authorization/",
 			"https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/",
@@ -82,21 +84,21 @@ func authorization(p *analyze.Pass, say sayFunc, get getFunc) {
 	f, modes, ok := get("authorization-mode")
 	switch {
 	case f.Dynamic:
-		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, "--authorization-mode holds a variable")
+		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, "--authorization-mode contains a variable")
 	case !ok:
-		say("--authorization-mode", report.High, f, "--authorization-mode is not given, and its default is AlwaysAllow: everybody who is authenticated may do everything", "Set --authorization-mode=Node,RBAC. Check first that every client has the role bindings that it needs.")
+		say("--authorization-mode", report.High, f, msg.Text("kube-apiserver gives every authenticated user full access. --authorization-mode is not set, and its default is AlwaysAllow."), msg.Text("Set --authorization-mode=Node,RBAC. Check first that every client has the role bindings that it needs."))
 	case slices.Contains(modes, "AlwaysAllow"):
-		say("--authorization-mode", report.High, f, f.Text()+": everybody who is authenticated may do everything", "Set --authorization-mode=Node,RBAC. Check first that every client has the role bindings that it needs.")
+		say("--authorization-mode", report.High, f, msg.Sprintf("%s gives every authenticated user full access.", f.Text()), msg.Text("Set --authorization-mode=Node,RBAC. Check first that every client has the role bindings that it needs."))
 	default:
 		if l := lacking(modes); l != "" {
-			say("--authorization-mode", report.High, f, f.Text()+" lacks "+l, "Add Node and RBAC to --authorization-mode, and keep the other modes.")
+			say("--authorization-mode", report.High, f, msg.Sprintf("%s does not include %s.", f.Text(), l), msg.Text("Add Node and RBAC to --authorization-mode, and keep the other modes."))
 		}
 	}
 }
 
 // lacking names the authorizers every cluster needs that are not in a list.
 func lacking(modes []string) string {
-	return strings.Join(slices.DeleteFunc([]string{"Node", "RBAC"}, func(m string) bool { return slices.Contains(modes, m) }), " and ")
+	return msg.List(slices.DeleteFunc([]string{"Node", "RBAC"}, func(m string) bool { return slices.Contains(modes, m) }), 0)
 }
 
 // addAuthorizers is the edit that adds Node and RBAC to --authorization-mode. There is none
@@ -119,7 +121,7 @@ func addAuthorizers(pod *staticpod.Pod, f staticpod.Flag) report.Change {
 func authorizers(p *analyze.Pass, pod *staticpod.Pod, flag staticpod.Flag) {
 	at := pod.Resolve(pod.Main(), flag.Value)
 	if flag.Dynamic || at.Kind != staticpod.Host {
-		p.Unknown(bundle.KindFiles, p.Node(), bundle.Undecided, flag.Text()+" is not on a hostPath")
+		p.Unknown(bundle.KindFiles, p.Node(), bundle.Undecided, flag.Text()+" is not on a hostPath volume")
 		return
 	}
 	var v struct {
@@ -137,7 +139,7 @@ func authorizers(p *analyze.Pass, pod *staticpod.Pod, flag staticpod.Flag) {
 		err = y.Docs[0].Decode(&v)
 	}
 	if err != nil || len(v.Authorizers) == 0 {
-		p.Unknown(bundle.KindFiles, p.Node(), bundle.Damaged, f.Origin+" lists no authorizer that can be read")
+		p.Unknown(bundle.KindFiles, p.Node(), bundle.Damaged, f.Origin+" has no readable authorizers")
 		return
 	}
 	var modes []string
@@ -146,14 +148,14 @@ func authorizers(p *analyze.Pass, pod *staticpod.Pod, flag staticpod.Flag) {
 	}
 	message := ""
 	if slices.Contains(modes, "AlwaysAllow") {
-		message = "has the authorizer AlwaysAllow: everybody who is authenticated may do everything"
+		message = msg.Sprintf("The AlwaysAllow authorizer in %s gives every authenticated user full access.", flag.Value)
 	} else if l := lacking(modes); l != "" {
-		message = "lacks " + l
+		message = msg.Sprintf("The authorizers in %s do not include %s.", flag.Value, l)
 	}
 	if message != "" {
-		p.Report(analyze.Finding{Subject: "kube-apiserver --authorization-config", Severity: report.High, Message: flag.Value + " " + message,
+		p.Report(analyze.Finding{Subject: "kube-apiserver --authorization-config", Severity: report.High, Message: message,
 			Evidence: []analyze.Evidence{analyze.See(y.Docs[0].Ref("/authorizers"), "authorizers "+strings.Join(modes, ", ")), analyze.Context(flag.Ref, flag.Text())},
-			Fix:      []report.Step{{Text: fmt.Sprintf("List the authorizers Node and RBAC in %s, and remove AlwaysAllow. The API server reloads the file.", flag.Value)}}})
+			Fix:      []report.Step{{Text: msg.Sprintf("List the authorizers Node and RBAC in %s, and remove AlwaysAllow. The API server reloads the file.", flag.Value)}}})
 	}
 }
 
@@ -164,21 +166,21 @@ func plugins(p *analyze.Pass, say sayFunc, get getFunc) {
 	}
 	off, disabled, _ := get("disable-admission-plugins")
 	if on.Dynamic || off.Dynamic {
-		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, "the lists of admission plugins hold a variable")
+		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, "an admission plugin flag contains a variable")
 		return
 	}
 	for _, name := range []string{"NamespaceLifecycle", "ServiceAccount"} {
 		if slices.Contains(disabled, name) && !slices.Contains(enabled, name) {
-			say("admission plugin "+name, report.High, off, "the admission plugin "+name+" is switched off", "Remove "+name+" from --disable-admission-plugins.")
+			say("admission plugin "+name, report.High, off, msg.Sprintf("Admission plugin %s is disabled.", name), msg.Sprintf("Remove %s from --disable-admission-plugins.", name))
 		}
 	}
 	switch {
 	case slices.Contains(disabled, "NodeRestriction"):
-		say("admission plugin NodeRestriction", report.Low, off, "the admission plugin NodeRestriction is switched off: a kubelet may change other nodes' objects", "Remove NodeRestriction from --disable-admission-plugins.")
+		say("admission plugin NodeRestriction", report.Low, off, msg.Text("Admission plugin NodeRestriction is disabled. A kubelet can modify the objects of other nodes."), msg.Text("Remove NodeRestriction from --disable-admission-plugins."))
 	case !slices.Contains(enabled, "NodeRestriction"):
 		if !given {
 			on.Name = "enable-admission-plugins"
 		}
-		say("admission plugin NodeRestriction", report.Low, on, "the admission plugin NodeRestriction is not enabled: a kubelet may change other nodes' objects", "Add NodeRestriction to --enable-admission-plugins.")
+		say("admission plugin NodeRestriction", report.Low, on, msg.Text("Admission plugin NodeRestriction is not enabled. A kubelet can modify the objects of other nodes."), msg.Text("Add NodeRestriction to --enable-admission-plugins."))
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -27,9 +28,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.RBAC, Reason: reason.BindingMissing,
 	Latent: true, Kubeadm: true,
 	Doc: analyze.Doc{
-		Title: "A role binding that kubeadm's credentials need is missing",
-		Why: "Since 1.29 admin.conf is of the group kubeadm:cluster-admins, which may do nothing without its ClusterRoleBinding; only super-admin.conf goes past RBAC. " +
-			"Without the bindings of the bootstrap groups new nodes do not join, and kubelets do not renew their client certificates, which then expire.",
+		Title: "A ClusterRoleBinding that kubeadm creates is missing",
+		Why: "Since 1.29, admin.conf belongs to the group kubeadm:cluster-admins, which has no permissions without its ClusterRoleBinding. Only super-admin.conf " +
+			"bypasses RBAC. Without the bindings for the bootstrap groups, new nodes cannot join and kubelets cannot renew their client certificates, which then " +
+			"expire.",
 		Fix: "Create the missing binding again. If admin.conf has lost its permissions, use super-admin.conf.",
 		Links: []string{
 			"https://kubernetes.io/docs/reference/setup-tools/kubeadm/implementation-details/",
@@ -80,14 +82,14 @@ func bootstrapRBAC(p *analyze.Pass) error {
 		return nil
 	}
 	if err != nil {
-		return p.NotApplicable("no kubeadm-config: not a cluster of kubeadm, as far as can be seen")
+		return p.NotApplicable("no kubeadm-config, so this does not appear to be a kubeadm cluster")
 	}
 	l := set.ClusterRoleBindings()
 	have := func(name string) bool {
 		return slices.ContainsFunc(l.Items, func(o objects.Object[rbacv1.ClusterRoleBinding]) bool { return o.Value.Name == name })
 	}
 	if !l.Complete() || !have(builtinBinding) {
-		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "the database does not hold the role bindings the API server itself makes; which are missing cannot be told")
+		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "the input lacks the API server's default role bindings, so missing bindings cannot be identified")
 		return nil
 	}
 	place := analyze.Context(set.Origin().AtKey(set.Prefix()+"/clusterrolebindings/", 0), fmt.Sprintf("%d ClusterRoleBindings", len(l.Items)))
@@ -101,8 +103,8 @@ func bootstrapRBAC(p *analyze.Pass) error {
 	}
 	if !have(adminsBinding) {
 		if n, ev, ok := adminOf(p); ok {
-			say(adminsBinding, report.High, fmt.Sprintf("admin.conf of %s is of the group %s, and the ClusterRoleBinding %s does not exist: it may do nothing", n.Name, adminsBinding, adminsBinding),
-				[]report.Step{{Text: fmt.Sprintf("Create the ClusterRoleBinding %s, which gives cluster-admin to the group of that name. Use super-admin.conf, which bypasses RBAC.", adminsBinding)}}, ev)
+			say(adminsBinding, report.High, msg.Sprintf("ClusterRoleBinding %s does not exist, so admin.conf has no permissions. admin.conf on %s belongs to the group %s.", adminsBinding, n.Name, adminsBinding),
+				[]report.Step{{Text: msg.Sprintf("Create the ClusterRoleBinding %s, which gives cluster-admin to the group of that name. Use super-admin.conf, which bypasses RBAC.", adminsBinding)}}, ev)
 		}
 	}
 	config := analyze.Context(cfg.Ref("/kubernetesVersion"), "kubernetesVersion: "+cfg.KubernetesVersion)
@@ -110,22 +112,22 @@ func bootstrapRBAC(p *analyze.Pass) error {
 	sev, waiting := report.Low, "" // nobody needs them yet
 	evidence := []analyze.Evidence{config}
 	if o := pendingKubelet(set); o != nil {
-		sev, waiting = report.High, fmt.Sprintf("; the request %s waits for it", o.Value.Name)
+		sev, waiting = report.High, msg.Sprintf("CertificateSigningRequest %s is waiting for approval.", o.Value.Name)
 		evidence = append([]analyze.Evidence{analyze.See(o.Ref, o.Value.Spec.SignerName+", not approved")}, evidence...)
 	}
 	if !have(renewBinding) {
-		say(renewBinding, sev, "the ClusterRoleBinding "+renewBinding+" does not exist: kubelets' requests to renew their client certificates are not approved, and they expire"+waiting, again, evidence...)
+		say(renewBinding, sev, msg.Sentences(msg.Sprintf("ClusterRoleBinding %s does not exist. Kubelet client certificates will expire because their renewal requests are not approved.", renewBinding), waiting), again, evidence...)
 	}
 	if sev == report.High {
 		sev = report.Medium
 	}
 	for _, name := range []string{approveBinding, joinBinding} {
 		if !have(name) {
-			say(name, sev, "the ClusterRoleBinding "+name+" does not exist: new nodes cannot join with a bootstrap token", again, config)
+			say(name, sev, msg.Sprintf("ClusterRoleBinding %s does not exist. New nodes cannot join with a bootstrap token.", name), again, config)
 		}
 	}
 	if v, ok := releases.Parse(cfg.KubernetesVersion); ok && v.Minor >= 37 && !have("kubeadm:apiserver-kubelet-client") {
-		say("kubeadm:apiserver-kubelet-client", report.Medium, "the ClusterRoleBinding kubeadm:apiserver-kubelet-client does not exist: with a client certificate made by kubeadm 1.37 the API server may not read logs from kubelets or run commands there", again, config)
+		say("kubeadm:apiserver-kubelet-client", report.Medium, msg.Text("ClusterRoleBinding kubeadm:apiserver-kubelet-client does not exist. With a client certificate from kubeadm 1.37, kube-apiserver cannot read logs or run commands through the kubelets."), again, config)
 	}
 	return nil
 }

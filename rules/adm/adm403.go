@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -19,9 +20,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Medium},
 	Component:  component.APIServer, Reason: reason.Overloaded,
 	Doc: analyze.Doc{
-		Title: "The API server turns requests or watchers away",
-		Why: "More requests come in than the API server's priority levels let through: clients get 429 and try again. Watchers that are too slow are closed, " +
-			"and each of them lists everything anew, which is more load still.",
+		Title: "API server is overloaded and rejects requests or closes watches",
+		Why: "The API server receives more requests than its priority levels allow, so clients get HTTP 429 and retry. It also closes watches that are too slow. " +
+			"Each of those clients then lists all objects again, which adds more load.",
 		Fix: "Find the client that sends the most requests, in the audit log or the apiserver_flowcontrol metrics, and fix or throttle it. Give important clients " +
 			"their own FlowSchema and priority level. Raise --max-requests-inflight only after that.",
 		Links: []string{
@@ -30,9 +31,9 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
-		{Name: "refused", Default: 100, Unit: "per minute", Source: "a few are the normal answer to a burst"},
-		{Name: "turned-away", Default: 10, Unit: "answers within an hour", Source: "control-plane clients have priority levels of their own and are hardly ever refused"},
-		{Name: "closed", Default: 10, Unit: "watchers", Source: "one or two are slow clients, not the server"},
+		{Name: "refused", Default: 100, Unit: "per minute", Source: "a few rejections are normal during a burst"},
+		{Name: "turned-away", Default: 10, Unit: "rejections within an hour", Source: "control-plane clients have their own priority levels and are rarely rejected"},
+		{Name: "closed", Default: 10, Unit: "watchers", Source: "a few closed watches point to slow clients, not to the server"},
 	},
 	Wants: []analyze.Need{logs.OnNode, audit.OnNode},
 	Run:   overload,
@@ -46,7 +47,7 @@ func overload(p *analyze.Pass) error {
 	}
 	turnedAway(p, l)
 	if !l.Heard(p, signature.APIServer) {
-		p.Unknown(bundle.KindLogs, p.Node(), bundle.NotCollected, "no log of the API server")
+		p.Unknown(bundle.KindLogs, p.Node(), bundle.NotCollected, "no kube-apiserver log")
 		return nil
 	}
 	for _, f := range l.Find(signature.APIServer, "too-many-requests", "status-429") {
@@ -56,14 +57,14 @@ func overload(p *analyze.Pass) error {
 		at := logs.At{Stream: f.Stream, Stat: f.Stat, Hit: f.Hits[len(f.Hits)-1]}
 		who, ev := busiest(p, f.Minute.Start)
 		p.Report(analyze.Finding{Subject: "kube-apiserver refused requests", Severity: report.Medium, Confidence: report.Probable, ObservedAt: f.Minute.Start,
-			Message:  fmt.Sprintf("the API server refused %d requests with 429 in one minute and %d in all%s", f.Minute.Count, f.Count, who),
+			Message:  msg.Sentences(msg.Count(f.Minute.Count, "kube-apiserver rejected %d request with HTTP 429 in one minute (%d in total).", "kube-apiserver rejected %d requests with HTTP 429 in one minute (%d in total).", f.Count), who),
 			Evidence: append([]analyze.Evidence{at.See()}, ev...)})
 		break
 	}
 	if n := l.Count(signature.APIServer, "slow-watcher-closed", "watchers-terminated"); float64(n) >= p.Param("closed") {
 		if at, ok := l.Last(signature.APIServer, "slow-watcher-closed", "watchers-terminated"); ok {
 			p.Report(analyze.Finding{Subject: "kube-apiserver watchers", Severity: report.Medium, Confidence: report.Probable, ObservedAt: l.Since(at),
-				Message:  fmt.Sprintf("the API server closed watchers %d times because they or its cache were too slow", n),
+				Message:  msg.Sprintf("kube-apiserver closed watches %s because the clients or its watch cache were too slow.", logs.Times(n)),
 				Evidence: []analyze.Evidence{at.See()}})
 		}
 	}
@@ -81,7 +82,7 @@ func busiest(p *analyze.Pass, t time.Time) (text string, ev []analyze.Evidence) 
 		return "", nil
 	}
 	text = fmt.Sprintf("%s made %d of %d requests", cs[0].UserAgent, cs[0].Requests, all)
-	return "; around then " + text, []analyze.Evidence{analyze.Context(l.Ref(), text)}
+	return msg.Sprintf("Around that time, %s made %d of %d requests.", cs[0].UserAgent, cs[0].Requests, all), []analyze.Evidence{analyze.Context(l.Ref(), text)}
 }
 
 // clients are the control plane's own clients of the API.
@@ -99,7 +100,7 @@ func turnedAway(p *analyze.Pass, l *logs.Node) {
 	cut := !p.Node().Complete() && l.Excerpt(last.Stream.Program)
 	if most := logs.Busiest(found); float64(most.Count) >= p.Param("turned-away") || cut && most.Count >= 3 {
 		p.Report(analyze.Finding{Subject: "control-plane clients refused", Severity: report.Medium, Confidence: report.Probable, ObservedAt: l.Since(last),
-			Message:  fmt.Sprintf("the API server turned %s away %s within an hour: too many requests", last.Stat.Program, logs.Times(most.Count)),
+			Message:  msg.Sprintf("kube-apiserver rejected requests from %s %s within an hour. The error was \"too many requests\".", last.Stat.Program, logs.Times(most.Count)),
 			Evidence: []analyze.Evidence{last.See()}})
 	}
 }

@@ -1,7 +1,6 @@
 package adm
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"coldplane/internal/blame"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/internal/shell"
 	"coldplane/report"
@@ -24,9 +24,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Medium},
 	Component:  component.RBAC, Reason: reason.Forbidden,
 	Doc: analyze.Doc{
-		Title: "The API server keeps refusing a component's requests as forbidden",
-		Why: "A component that may not read or write its objects keeps running and does no work. The refused request is checked against the RBAC objects in etcd and " +
-			"against --authorization-mode. Refusals in the first seconds after an API server starts are normal and are not reported.",
+		Title: "API server keeps rejecting a component's requests as forbidden",
+		Why: "A component without permission to read or write its objects keeps running but does no work. This rule checks the rejected request against the RBAC " +
+			"objects in etcd and against --authorization-mode. Rejections in the first seconds after an API server starts are normal and are not reported.",
 		Fix:   "Restore the role, binding or authorizer that the finding names. Do not bind the component to cluster-admin.",
 		Links: []string{"https://kubernetes.io/docs/reference/access-authn-authz/rbac/"},
 		Since: "v0.2",
@@ -106,16 +106,16 @@ func authorizerMissing(p *analyze.Pass, d denial) (analyze.Finding, bool) {
 		return analyze.Finding{}, false
 	}
 	return analyze.Finding{Node: pod.File().Node, Subject: "kube-apiserver --authorization-mode", Component: component.APIServer, Args: report.Args{Flag: flag.Name, Change: addAuthorizers(pod, flag)},
-		Message:  fmt.Sprintf("%s does not include %s. User %s cannot %s.", flag.Text(), mode, d.user, requestOf(d.last())),
+		Message:  msg.Sprintf("%s does not include %s. User %s cannot %s.", flag.Text(), mode, d.user, requestOf(d.last())),
 		Evidence: []analyze.Evidence{analyze.See(flag.Ref, flag.Text()), analyze.Context(d.last().Ref(), d.last().Excerpt())},
-		Fix:      blame.Edit(flag.Ref, fmt.Sprintf("Add %s to --authorization-mode.", mode))}, true
+		Fix:      blame.Edit(flag.Ref, msg.Sprintf("Add %s to --authorization-mode.", mode))}, true
 }
 
 // unresolved reports a denial for which the RBAC objects are not known.
 func unresolved(d denial) analyze.Finding {
 	q := requestOf(d.last())
 	return analyze.Finding{Node: d.node, Subject: "user " + d.user, Confidence: report.Probable, ObservedAt: d.first().Time,
-		Message:  fmt.Sprintf("User %s cannot %s.", d.user, q),
+		Message:  msg.Sprintf("User %s cannot %s.", d.user, q),
 		Evidence: []analyze.Evidence{d.last().See()},
 		Fix: []report.Step{look.Anywhere("List the user's bindings and restore the one that is missing.",
 			"kubectl get clusterrolebindings,rolebindings -A -o wide | grep -F "+shell.Quote(d.user[strings.LastIndexByte(d.user, ':')+1:]))}}
@@ -138,11 +138,11 @@ func (p *policy) resolve(d denial) (f analyze.Finding, ok bool) {
 	q := requestOf(hit)
 	if g, found := p.intended(id, q); found {
 		f = p.blame(g, q)
-		f.Message += fmt.Sprintf(" User %s cannot %s.", d.user, q)
+		f.Message = msg.Sentences(f.Message, cannot(id, q))
 	} else {
 		f = unresolved(denial{d.node, d.user, []logs.At{hit}})
 		f.Node, f.ObservedAt = nil, d.first().Time
-		f.Message = fmt.Sprintf("No role binding allows %s to %s.", d.user, q)
+		f.Message = msg.Sprintf("No role binding allows %s to %s.", d.user, q)
 		return f, true
 	}
 	f.Confidence = report.Probable

@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 )
 
 // A config is one API server's encryption configuration, by names only: the
@@ -56,7 +57,7 @@ var encryption = &analyze.Fact[*config]{
 		}
 		at := pod.Resolve(pod.Main(), f.Value)
 		if at.Kind != staticpod.Host {
-			return nil, analyze.Missing(bundle.KindFiles, c.Node().Name, bundle.Absent, f.Value+" is not on a hostPath")
+			return nil, analyze.Missing(bundle.KindFiles, c.Node().Name, bundle.Absent, f.Value+" is not on a hostPath volume")
 		}
 		file, err := c.Node().Stat(at.HostPath)
 		if err != nil {
@@ -79,7 +80,7 @@ func readEncryption(f *bundle.File) (*config, error) {
 		return nil, err
 	}
 	if len(y.Docs) == 0 {
-		return nil, yamlfile.Fault(f, errors.New("an empty file"))
+		return nil, yamlfile.Fault(f, errors.New("the file is empty"))
 	}
 	type named struct {
 		Name       string `json:"name"`
@@ -172,13 +173,15 @@ func (c *config) reads(resource, kind, key string) bool {
 	})
 }
 
+func keyName(provider, key string) string { return msg.Sprintf("%s key %s", provider, key) }
+
 // Names lists the keys by provider and name.
 func (c *config) Names() []string {
 	var out []string
 	for _, r := range c.Rules {
 		for _, p := range r.Providers {
 			for _, k := range p.Keys {
-				out = append(out, p.Kind+" key "+k)
+				out = append(out, keyName(p.Kind, k))
 			}
 			if p.Kind == "identity" {
 				out = append(out, "identity")

@@ -16,6 +16,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/shell"
 	"coldplane/report"
 )
@@ -74,10 +75,10 @@ func (h *hook) behind(s *objects.Set) objects.Backend {
 		}
 		u, err := url.Parse(*c.URL)
 		if err != nil {
-			return objects.Backend{Dead: true, Known: true, Why: "its URL cannot be read"}
+			return objects.Backend{Dead: true, Known: true, Why: msg.Text("its URL is invalid")}
 		}
 		if a, err := netip.ParseAddr(u.Hostname()); err == nil && a.IsUnspecified() {
-			return objects.Backend{Dead: true, Known: true, Why: "its URL names no host"}
+			return objects.Backend{Dead: true, Known: true, Why: msg.Text("its URL has no usable host")}
 		}
 		return objects.Backend{}
 	}
@@ -201,12 +202,12 @@ func (h *hook) ruleText() string {
 			}
 			gs = append(gs, g)
 		}
-		parts = append(parts, fmt.Sprintf("%s of %s", strings.Join(r.Resources, ","), strings.Join(gs, ",")))
+		parts = append(parts, msg.Sprintf("%s in API group %s", strings.Join(r.Resources, ","), strings.Join(gs, ",")))
 	}
-	if len(parts) > 3 {
-		parts = append(parts[:3], fmt.Sprintf("and %d more", len(parts)-3))
+	if len(parts) == 0 {
+		return msg.Text("no resources")
 	}
-	return strings.Join(parts, "; ")
+	return msg.List(parts, 3)
 }
 
 func (h *hook) policy() string {

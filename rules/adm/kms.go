@@ -1,7 +1,6 @@
 package adm
 
 import (
-	"fmt"
 	"net/url"
 	"strings"
 
@@ -10,6 +9,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/shell"
 	"coldplane/report"
 )
@@ -51,14 +51,14 @@ func unreachable(p *analyze.Pass, n *bundle.Node, c *config) {
 		why := ""
 		switch k.At.Kind {
 		case staticpod.None, staticpod.NoVolume:
-			why = "no volume of its pod holds the socket"
+			why = msg.Text("No volume in its pod contains the socket.")
 		case staticpod.Empty:
 			if !k.Sidecar {
-				why = "the socket lies in an emptyDir that no other container has"
+				why = msg.Text("The socket is in an emptyDir volume that no other container mounts.")
 			}
 		case staticpod.Host:
 			if _, err := n.Stat(k.At.HostPath); running && bundle.IsAbsent(err) {
-				why = k.At.HostPath + " is not there: the plugin does not run"
+				why = msg.Sprintf("%s does not exist, so the plugin is not running.", k.At.HostPath)
 			}
 		}
 		if why == "" {
@@ -66,7 +66,7 @@ func unreachable(p *analyze.Pass, n *bundle.Node, c *config) {
 		}
 		p.Report(analyze.Finding{
 			Node: n, Subject: "kms plugin " + k.Name, Severity: report.Critical,
-			Message:  fmt.Sprintf("the API server of %s cannot reach the KMS plugin %s: %s; what it encrypts can be neither read nor written", n.Name, k.Name, why),
+			Message:  msg.Sprintf("kube-apiserver cannot reach the KMS plugin %s. %s Resources that the plugin encrypts cannot be read or written.", k.Name, why),
 			Evidence: []analyze.Evidence{analyze.See(k.Ref, "endpoint: "+k.Endpoint)},
 			Fix:      []report.Step{look.Host("Start the KMS plugin on this node, and check that its socket exists. Mount the socket's directory in the API server's pod.", "ls -l "+shell.Quote(k.socket()))},
 		})

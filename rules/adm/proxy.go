@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/blame"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -49,8 +50,8 @@ func proxied(p *analyze.Pass) {
 			continue
 		}
 		f := analyze.Finding{Node: n, Subject: "webhooks through a proxy", Severity: report.Low, Evidence: []analyze.Evidence{analyze.See(proxy.Ref, proxy.Name+" is set")},
-			Message: "the API server asks a proxy for webhooks: NO_PROXY does not name .svc, and the names of services mean nothing to a proxy",
-			Fix: append(blame.Edit(proxy.Ref, "Add .svc and the pod and Service ranges to NO_PROXY of kube-apiserver, or remove its proxy variables."),
+			Message: "kube-apiserver calls webhooks through a proxy because NO_PROXY does not include .svc. A proxy cannot resolve Service names.",
+			Fix: append(blame.Edit(proxy.Ref, msg.Text("Add .svc and the pod and Service ranges to NO_PROXY of kube-apiserver, or remove its proxy variables.")),
 				look.Kubeadm("Correct the variables in the shell that runs kubeadm too. Every upgrade copies them into the manifests.", ""))}
 		if excepts {
 			f.Evidence = append(f.Evidence, analyze.Expect(direct.Ref, fmt.Sprintf("%s is %s", direct.Name, direct.Value)))

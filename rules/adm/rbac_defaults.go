@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -57,27 +58,27 @@ var essential = map[string]request{
 // defaultGrants lists the grants of Kubernetes' bootstrap policy and of kubeadm that the
 // control plane and its add-ons depend on.
 func defaultGrants() []grant {
-	const unscheduled = "New pods are not scheduled."
-	admins := clusterGrant(adminsBinding, userNamed(adminUser), report.High, "admin.conf has no access to the cluster.", request{verb: "list", resource: "nodes"})
+	unscheduled := msg.Text("New pods are not scheduled.")
+	admins := clusterGrant(adminsBinding, userNamed(adminUser), report.High, msg.Text("admin.conf has no access to the cluster."), request{verb: "list", resource: "nodes"})
 	admins.role.name, admins.kubeadm, admins.to = builtinBinding, true, group(adminsBinding)
-	renew := clusterGrant(renewBinding, group("system:nodes"), report.Medium, "Kubelets cannot renew their client certificates.",
+	renew := clusterGrant(renewBinding, group("system:nodes"), report.Medium, msg.Text("Kubelets cannot renew their client certificates."),
 		request{verb: "create", group: "certificates.k8s.io", resource: "certificatesigningrequests/selfnodeclient"})
 	renew.role.name, renew.kubeadm = "system:certificates.k8s.io:certificatesigningrequests:selfnodeclient", true
-	join := clusterGrant(joinBinding, group("system:bootstrappers:kubeadm:default-node-token"), report.Medium, "New nodes cannot join with a bootstrap token.",
+	join := clusterGrant(joinBinding, group("system:bootstrappers:kubeadm:default-node-token"), report.Medium, msg.Text("New nodes cannot join with a bootstrap token."),
 		request{verb: "create", group: "certificates.k8s.io", resource: "certificatesigningrequests"})
 	join.role.name, join.kubeadm = "system:node-bootstrapper", true
-	proxy := clusterGrant("kubeadm:node-proxier", systemAccount("kube-proxy"), report.High, "Changes to Services do not reach the nodes.", request{verb: "list", resource: "services"})
+	proxy := clusterGrant("kubeadm:node-proxier", systemAccount("kube-proxy"), report.High, msg.Text("Changes to Services do not reach the nodes."), request{verb: "list", resource: "services"})
 	proxy.role.name, proxy.object = "system:node-proxier", "/daemonsets/kube-system/kube-proxy"
-	dns := clusterGrant("system:coredns", systemAccount("coredns"), report.High, "Cluster DNS does not learn about Services.", request{verb: "list", resource: "services"})
+	dns := clusterGrant("system:coredns", systemAccount("coredns"), report.High, msg.Text("Cluster DNS does not get Service updates."), request{verb: "list", resource: "services"})
 	dns.object = "/deployments/kube-system/coredns"
 	return []grant{
 		clusterGrant(schedulerUser, userNamed(schedulerUser), report.High, unscheduled,
 			request{verb: "list", resource: "pods"}, request{verb: "list", resource: "nodes"}, request{verb: "create", resource: "pods/binding"}),
 		clusterGrant("system:volume-scheduler", userNamed(schedulerUser), report.High, unscheduled, request{verb: "list", group: "storage.k8s.io", resource: "storageclasses"}),
-		clusterGrant(managerUser, userNamed(managerUser), report.High, "Controllers do not work.",
+		clusterGrant(managerUser, userNamed(managerUser), report.High, msg.Text("Controllers do not work."),
 			request{verb: "list", resource: "pods"}, request{verb: "create", resource: "serviceaccounts"}),
-		clusterGrant("system:discovery", group("system:authenticated"), report.Medium, "Clients cannot discover the API.", request{verb: "get", path: "/apis"}),
-		clusterGrant("system:public-info-viewer", group("system:unauthenticated"), report.Medium, "Health checks without credentials are refused.", request{verb: "get", path: "/healthz"}),
+		clusterGrant("system:discovery", group("system:authenticated"), report.Medium, msg.Text("Clients cannot discover the API."), request{verb: "get", path: "/apis"}),
+		clusterGrant("system:public-info-viewer", group("system:unauthenticated"), report.Medium, msg.Text("Health checks without credentials are rejected."), request{verb: "get", path: "/healthz"}),
 		admins, renew, join, proxy, dns,
 	}
 }
@@ -102,7 +103,7 @@ func (p *policy) controllerGrants() (out []grant) {
 	}
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
-		g := clusterGrant(controllerPrefix+name, systemAccount(name), report.Medium, "That controller does not work.")
+		g := clusterGrant(controllerPrefix+name, systemAccount(name), report.Medium, msg.Text("That controller does not work."))
 		if q, ok := essential[name]; ok {
 			g.needs, g.severity = []request{q}, report.High
 		} else {

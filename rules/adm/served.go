@@ -17,6 +17,7 @@ import (
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -132,7 +133,7 @@ func unserved(c call, found []serving, now time.Time, dated bool) (why string, o
 		if !dated {
 			at = x.leaf.NotBefore.Add(x.leaf.NotAfter.Sub(x.leaf.NotBefore) / 2)
 		}
-		text := refused(x, roots, cas, at, hostOf(c.service))
+		text := refused(c, x, roots, cas, at)
 		switch {
 		case text == "" || dated && now.Sub(x.leaf.NotBefore).Abs() < settle:
 			return "", nil
@@ -144,10 +145,11 @@ func unserved(c call, found []serving, now time.Time, dated bool) (why string, o
 }
 
 // refused says why the API server would not accept a certificate; "" when it would.
-func refused(x *serving, roots *x509.CertPool, cas []*x509.Certificate, at time.Time, host string) string {
+func refused(c call, x *serving, roots *x509.CertPool, cas []*x509.Certificate, at time.Time) string {
+	host := hostOf(c.service)
 	inter := x509.NewCertPool()
-	for _, c := range x.rest {
-		inter.AddCert(c)
+	for _, cert := range x.rest {
+		inter.AddCert(cert)
 	}
 	_, err := x.leaf.Verify(x509.VerifyOptions{Roots: roots, Intermediates: inter, CurrentTime: at, DNSName: host})
 	if err == nil {
@@ -157,26 +159,26 @@ func refused(x *serving, roots *x509.CertPool, cas []*x509.Certificate, at time.
 	var invalid x509.CertificateInvalidError
 	switch {
 	case bare(x.leaf):
-		return fmt.Sprintf("is served by the certificate of %s, which names its service in the common name only: since 1.23 the API server wants %s among the alternative names", secret, host)
+		return msg.Sprintf("%s serves a certificate without SANs. The certificate in %s names the Service only in its common name. Since 1.23, kube-apiserver requires the SAN %s.", c.label, secret, host)
 	case at.After(x.leaf.NotAfter):
-		return fmt.Sprintf("is served by the certificate of %s, which expired on %s", secret, x.leaf.NotAfter.UTC().Format(time.DateOnly))
+		return msg.Sprintf("%s serves a certificate that expired on %s. The certificate is in %s.", c.label, x.leaf.NotAfter.UTC().Format(time.DateOnly), secret)
 	case at.Before(x.leaf.NotBefore):
-		return fmt.Sprintf("is served by the certificate of %s, which is not valid before %s", secret, bundle.FormatTime(x.leaf.NotBefore))
+		return msg.Sprintf("%s serves a certificate that is not valid before %s. The certificate is in %s.", c.label, bundle.FormatTime(x.leaf.NotBefore), secret)
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
-		return fmt.Sprintf("has a caBundle whose certificate %s signed that of %s and expired on %s", who(invalid.Cert), secret, invalid.Cert.NotAfter.UTC().Format(time.DateOnly))
+		return msg.Sprintf("%s has a CA in its caBundle that expired on %s. That CA, %s, signed the certificate in %s.", c.label, invalid.Cert.NotAfter.UTC().Format(time.DateOnly), who(invalid.Cert), secret)
 	case errors.As(err, &invalid) && invalid.Reason == x509.IncompatibleUsage:
-		return fmt.Sprintf("is served by the certificate of %s, which is not for servers", secret)
+		return msg.Sprintf("%s serves a certificate that is not valid for server authentication. The certificate is in %s.", c.label, secret)
 	}
 	var ours []string
-	for _, c := range cas {
-		ours = append(ours, who(c))
+	for _, ca := range cas {
+		ours = append(ours, who(ca))
 	}
-	return fmt.Sprintf("has a caBundle (%s) that did not sign the certificate of %s (issued by %q)", strings.Join(ours, ", "), secret, x.leaf.Issuer.String())
+	return msg.Sprintf("%s has a caBundle that did not sign its serving certificate. The certificate in %s was issued by %q. The caBundle contains %s.", c.label, secret, x.leaf.Issuer.String(), msg.List(ours, 0))
 }
 
 // who names a CA by its subject and the fingerprint of its key.
 func who(c *x509.Certificate) string {
-	return fmt.Sprintf("%q, key %s", c.Subject.String(), spki.OfCertificate(c).Short())
+	return msg.Sprintf("%q (key %s)", c.Subject.String(), spki.OfCertificate(c).Short())
 }
 
 // evidence of a certificate that is served, by fingerprints only.
@@ -199,12 +201,12 @@ func gapsOfServings(p *analyze.Pass, s *objects.Set, cs []call) {
 	if l.Complete() || !slices.ContainsFunc(cs, func(c call) bool { return c.service != nil && !c.insecure && len(c.ca) > 0 }) {
 		return
 	}
-	reason, detail := bundle.Damaged, "some Secrets cannot be read: whether caBundles fit what is served"
+	reason, detail := bundle.Damaged, "some Secrets cannot be read, so caBundles were not compared with serving certificates"
 	if l.Reason() == bundle.NotCollected {
 		reason, detail = l.Reason(), l.Unread("Secrets")
 	}
 	if l.Encrypted > 0 {
-		reason, detail = bundle.Redacted, fmt.Sprintf("%d Secrets are encrypted: whether caBundles fit what is served", l.Encrypted)
+		reason, detail = bundle.Redacted, fmt.Sprintf("some Secrets are encrypted (%d), so caBundles were not compared with serving certificates", l.Encrypted)
 	}
 	p.Unknown(bundle.KindStore, nil, reason, detail)
 }

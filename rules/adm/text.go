@@ -1,7 +1,6 @@
 package adm
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -35,10 +34,3 @@ func gapsOfHooks(p *analyze.Pass, s *objects.Set) {
 }
 
 func minutes(n float64) time.Duration { return time.Duration(n * float64(time.Minute)) }
-
-func counted(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %s", n, many)
-}

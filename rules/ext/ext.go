@@ -104,7 +104,7 @@ func (t *topology) applies(p *analyze.Pass) (stop bool, err error) {
 	case known && !external:
 		return true, p.NotApplicable("etcd runs on the control-plane nodes")
 	case !known:
-		p.Unknown(bundle.KindKubeadmConfig, nil, bundle.NotCollected, "nothing says whether etcd is external")
+		p.Unknown(bundle.KindKubeadmConfig, nil, bundle.NotCollected, "the input does not show whether etcd is external")
 		return true, nil
 	}
 	for _, e := range t.broken {

@@ -1,7 +1,6 @@
 package ext
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 	"coldplane/internal/blame"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -24,9 +24,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High},
 	Component:  component.APIServer, Reason: reason.ExternalEtcdMismatch,
 	Doc: analyze.Doc{
-		Title: "The API servers do not use the external etcd that kubeadm remembers",
-		Why: "Every API server of a cluster must talk to the same etcd. One that is given other endpoints does not start, or serves another store; and what is " +
-			"written only in the manifest is replaced by kubeadm-config at the next upgrade.",
+		Title: "API server uses the wrong endpoints for the external etcd",
+		Why: "All API servers of a cluster must use the same etcd. An API server with other endpoints does not start, or serves data from a different etcd. The next " +
+			"kubeadm upgrade replaces endpoints that are set only in the manifest with those in kubeadm-config.",
 		Fix: "Set --etcd-servers on every API server to the client URLs of the external etcd.",
 		Links: []string{
 			"https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/",
@@ -51,7 +51,7 @@ func inconsistent(p *analyze.Pass) error {
 	for _, c := range t.clients {
 		switch {
 		case c.flag.Ref.IsZero() || c.flag.Dynamic:
-			p.Unknown(bundle.KindManifests, c.node, bundle.Undecided, "--etcd-servers is not given, or holds a variable")
+			p.Unknown(bundle.KindManifests, c.node, bundle.Undecided, "--etcd-servers is not set, or contains a variable")
 			continue
 		case t.dead(p, c):
 			continue
@@ -61,7 +61,7 @@ func inconsistent(p *analyze.Pass) error {
 			continue
 		}
 		if len(want) == 0 {
-			t.against(p, c, t.clients[0].set(), analyze.Expect(t.clients[0].flag.Ref, t.clients[0].flag.Text()), "the API server on "+t.clients[0].node.Name)
+			t.against(p, c, t.clients[0].set(), analyze.Expect(t.clients[0].flag.Ref, t.clients[0].flag.Text()), msg.Sprintf("the API server on %s", t.clients[0].node.Name))
 			continue
 		}
 		ref, _ := t.where()
@@ -69,7 +69,7 @@ func inconsistent(p *analyze.Pass) error {
 		t.against(p, c, want, ref, "kubeadm-config")
 	}
 	if t.cfg == nil && len(t.clients) == 1 {
-		p.Unknown(bundle.KindKubeadmConfig, nil, bundle.NotCollected, "one API server and no kubeadm-config to compare it with")
+		p.Unknown(bundle.KindKubeadmConfig, nil, bundle.NotCollected, "only one API server, and no kubeadm-config to compare it with")
 	}
 	return nil
 }
@@ -89,24 +89,24 @@ func (t *topology) dead(p *analyze.Pass, c *client) bool {
 	if slices.Equal(c.set(), want) {
 		return false // a proxy on every node
 	}
-	sev, why := report.Critical, "no etcd runs on this node"
+	sev, why := report.Critical, msg.Text("no etcd runs on this node")
 	if s, err := etcdservice.OnNode.Try(p, c.node); err == nil && s != nil || slices.ContainsFunc(t.endpoints, func(u endpoint.URL) bool { return u.Host == c.own }) {
-		sev, why = report.High, "etcd is configured elsewhere"
+		sev, why = report.High, msg.Text("etcd is configured at another address")
 	}
 	evidence := []analyze.Evidence{analyze.See(c.flag.Ref, c.flag.Text())}
 	outside := ""
 	if ref, ok := t.where(); ok && len(want) > 0 {
 		ref.Role = report.RoleExpected
 		evidence = append(evidence, ref)
-		outside = "; the external etcd is " + strings.Join(want, ", ")
+		outside = msg.Sprintf("The external etcd is at %s.", msg.List(want, 0))
 	}
 	times := ""
 	if len(c.urls) > 1 && len(c.set()) == 1 {
-		times = fmt.Sprintf(" (%d times)", len(c.urls))
+		times = msg.Sprintf("--etcd-servers lists that URL %d times.", len(c.urls))
 	}
 	p.Report(analyze.Finding{
 		Node: c.node, Subject: "kube-apiserver --etcd-servers", Severity: sev,
-		Message:  fmt.Sprintf("kube-apiserver looks for etcd at %s%s, but %s%s", strings.Join(c.set(), ", "), times, why, outside),
+		Message:  msg.Sentences(msg.Sprintf("kube-apiserver connects to etcd at %s, but %s.", msg.List(c.set(), 0), why), times, outside),
 		Evidence: evidence, Fix: repair(c, want), Args: t.restore(c),
 	})
 	return true
@@ -122,13 +122,13 @@ func (t *topology) misdialled(p *analyze.Pass, c *client) bool {
 		if r == etcdlisten.ClientPort || r == etcdlisten.NotKnown {
 			continue
 		}
-		what := map[etcdlisten.Reach]string{etcdlisten.PeerPort: "etcd's peer port", etcdlisten.MetricsPort: "etcd's metrics port",
-			etcdlisten.OtherScheme: "wrong scheme", etcdlisten.OtherAddress: "etcd does not listen on that address", etcdlisten.NothingThere: "etcd does not listen on that port"}[r]
-		wrong = append(wrong, u.String()+" ("+what+")")
+		what := map[etcdlisten.Reach]string{etcdlisten.PeerPort: msg.Text("etcd's peer port"), etcdlisten.MetricsPort: msg.Text("etcd's metrics port"),
+			etcdlisten.OtherScheme: msg.Text("wrong scheme"), etcdlisten.OtherAddress: msg.Text("etcd does not listen on that address"), etcdlisten.NothingThere: msg.Text("etcd does not listen on that port")}[r]
+		wrong = append(wrong, msg.Sprintf("%s (%s)", u, what))
 		at = m
 	}
 	for _, b := range c.bad {
-		wrong = append(wrong, b+" (no URL)")
+		wrong = append(wrong, msg.Sprintf("%s (not a valid URL)", b))
 	}
 	if len(wrong) == 0 {
 		return false
@@ -143,7 +143,7 @@ func (t *topology) misdialled(p *analyze.Pass, c *client) bool {
 	}
 	p.Report(analyze.Finding{
 		Node: c.node, Subject: "kube-apiserver --etcd-servers", Severity: sev,
-		Message:  "kube-apiserver cannot reach etcd at " + strings.Join(wrong, ", "),
+		Message:  msg.Sprintf("kube-apiserver cannot reach etcd at %s.", msg.List(wrong, 0)),
 		Evidence: evidence, Fix: repair(c, nil), Args: t.restore(c),
 	})
 	return true
@@ -183,8 +183,8 @@ func (t *topology) strangers(p *analyze.Pass, c *client) bool {
 		slices.Sort(announced)
 		p.Report(analyze.Finding{
 			Node: c.node, Subject: "kube-apiserver --etcd-servers", Severity: report.High,
-			Message: fmt.Sprintf("no member of the external etcd announces %s, which kube-apiserver uses; its members announce %s",
-				strings.Join(strange, ", "), strings.Join(announced, ", ")),
+			Message: msg.Sprintf("kube-apiserver uses %s, which no external etcd member advertises. The members advertise %s.",
+				msg.List(strange, 0), msg.List(announced, 0)),
 			Evidence: []analyze.Evidence{analyze.See(c.flag.Ref, c.flag.Text()), ref}, Fix: repair(c, nil),
 		})
 		return true
@@ -209,16 +209,16 @@ func (t *topology) against(p *analyze.Pass, c *client, want []string, other anal
 	if len(missing)+len(extra) == 0 {
 		return
 	}
-	var parts []string
+	parts := []string{msg.Sprintf("--etcd-servers of kube-apiserver does not match %s.", who)}
 	if len(extra) > 0 {
-		parts = append(parts, "it has "+strings.Join(extra, ", "))
+		parts = append(parts, msg.Sprintf("Only this flag lists %s.", msg.List(extra, 0)))
 	}
 	if len(missing) > 0 {
-		parts = append(parts, "it lacks "+strings.Join(missing, ", "))
+		parts = append(parts, msg.Sprintf("It is missing %s.", msg.List(missing, 0)))
 	}
 	p.Report(analyze.Finding{
 		Node: c.node, Subject: "kube-apiserver --etcd-servers", Severity: report.High,
-		Message:  fmt.Sprintf("the etcd endpoints of kube-apiserver are not those of %s: %s", who, strings.Join(parts, " and ")),
+		Message:  msg.Sentences(parts...),
 		Evidence: []analyze.Evidence{analyze.See(c.flag.Ref, c.flag.Text()), other}, Fix: repair(c, want),
 	})
 }
@@ -241,9 +241,9 @@ var listMembers = look.Etcdctl("List the members of the external etcd and their 
 
 // repair gives the steps; want is what kubeadm-config says, nil when it does not.
 func repair(c *client, want []string) []report.Step {
-	change := "Set --etcd-servers to the client URLs of the external etcd."
+	change := msg.Text("Set --etcd-servers to the client URLs of the external etcd.")
 	if len(want) > 0 {
-		change = fmt.Sprintf("Set --etcd-servers=%s if those members hold this cluster's data.", strings.Join(want, ","))
+		change = msg.Sprintf("Set --etcd-servers=%s if those members hold this cluster's data.", strings.Join(want, ","))
 	}
 	return append([]report.Step{listMembers}, blame.Edit(c.flag.Ref, change)...)
 }

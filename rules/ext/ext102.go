@@ -10,6 +10,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -19,9 +20,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.EtcdCluster,
 	Latent:     true,
 	Doc: analyze.Doc{
-		Title: "The external etcd is reached through one endpoint, or has fewer than three members",
-		Why: "With one endpoint every API server loses its store when that machine goes, however many members there are; with fewer than three members no " +
-			"member may be lost at all.",
+		Title: "External etcd is a single point of failure",
+		Why:   "With one endpoint, every API server loses access to etcd when that machine fails, however many members etcd has. With fewer than three members, etcd loses quorum when any member fails.",
 		Fix:   "Run three or five etcd members, and list the client URLs of all of them in --etcd-servers.",
 		Links: []string{"https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/"},
 		Since: "v0.1",
@@ -46,7 +46,7 @@ func redundancy(p *analyze.Pass) error {
 	}
 	at, ok := t.where()
 	if !ok || len(urls) == 0 {
-		p.Unknown(bundle.KindManifests, nil, bundle.Undecided, "no endpoint of the external etcd is known")
+		p.Unknown(bundle.KindManifests, nil, bundle.Undecided, "the input has no endpoints of the external etcd")
 		return nil
 	}
 	hosts := map[string]bool{}
@@ -64,17 +64,17 @@ func redundancy(p *analyze.Pass) error {
 	switch {
 	case voters > 0 && voters < members:
 		p.Report(analyze.Finding{Subject: "external etcd", Severity: report.Medium,
-			Message:  fmt.Sprintf("the external etcd has %d voting member(s); with fewer than %d none may be lost", voters, members),
-			Evidence: []analyze.Evidence{at, analyze.Context(voterRef, fmt.Sprintf("%d voters", voters))}, Fix: fix})
+			Message:  msg.Count(voters, "The external etcd has only %d voting member. It needs %d to tolerate a failure.", "The external etcd has only %d voting members. It needs %d to tolerate a failure.", members),
+			Evidence: []analyze.Evidence{at, analyze.Context(voterRef, fmt.Sprintf("voting members: %d", voters))}, Fix: fix})
 	case len(hosts) == 1 && proxy:
-		p.Unknown(bundle.KindHost, nil, bundle.Undecided, fmt.Sprintf("%s stands for the external etcd; whether a load balancer that checks the members is behind it cannot be seen", urls[0].Host))
+		p.Unknown(bundle.KindHost, nil, bundle.Undecided, fmt.Sprintf("the input does not show whether the etcd endpoint %s is a load balancer with health checks", urls[0].Host))
 	case len(hosts) == 1:
 		p.Report(analyze.Finding{Subject: "external etcd", Severity: report.Medium, Confidence: report.Probable,
-			Message:  fmt.Sprintf("the external etcd is reached through one address, %s", urls[0]),
+			Message:  msg.Sprintf("The external etcd has only one configured endpoint, %s.", urls[0]),
 			Evidence: []analyze.Evidence{at}, Fix: fix})
 	case len(hosts) < members && voters == 0:
 		p.Report(analyze.Finding{Subject: "external etcd", Severity: report.Medium, Confidence: report.Probable,
-			Message:  fmt.Sprintf("the external etcd is reached through %d addresses; of fewer than %d members none may be lost", len(hosts), members),
+			Message:  msg.Sprintf("The external etcd has only %d configured addresses. It needs %d members to tolerate a failure.", len(hosts), members),
 			Evidence: []analyze.Evidence{at}, Fix: fix})
 	}
 	return nil

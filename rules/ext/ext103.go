@@ -10,6 +10,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/shell"
 	"coldplane/report"
 )
@@ -20,9 +21,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Etcd,
 	Latent:     true,
 	Doc: analyze.Doc{
-		Title: "A local etcd runs on a control-plane node although an external one is configured",
-		Why: "kubeadm leaves the local etcd alone once the configuration says external, so it grows old unnoticed; an API server or a script that is pointed at it " +
-			"works on other data than the rest. External members on control-plane machines share their fate with the API servers.",
+		Title: "Control-plane node runs etcd although an external etcd is configured",
+		Why: "kubeadm does not manage a local etcd when its configuration specifies an external one, so the local etcd becomes outdated. An API server or script " +
+			"that uses it sees different data from the rest of the cluster. External members that run on control-plane nodes fail together with the API servers.",
 		Fix:   "Find out which etcd holds the cluster's data. Stop the other one and archive its data. If a migration is in progress, finish it.",
 		Links: []string{"https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/ha-topology/"},
 		Since: "v0.1",
@@ -35,7 +36,7 @@ func mixed(p *analyze.Pass) error {
 	d, _ := staticpod.Manifests.In(p)
 	cfg, _ := running.Config.In(p)
 	if !cfg.External() {
-		return p.NotApplicable("kubeadm-config names no external etcd")
+		return p.NotApplicable("kubeadm-config does not specify an external etcd")
 	}
 	api := d.Component(staticpod.APIServer)
 	if api == nil {
@@ -54,7 +55,7 @@ func mixed(p *analyze.Pass) error {
 		}
 		p.Report(analyze.Finding{
 			Subject: "local etcd", Severity: report.High,
-			Message:  fmt.Sprintf("%s runs an etcd on this node, and kubeadm-config says etcd is external (%s)", etcd.File().Name(), join(cfg.Etcd.External.Endpoints)),
+			Message:  msg.Sprintf("%s runs a local etcd, but kubeadm-config specifies an external etcd. The external endpoints are %s.", etcd.File().Name(), join(cfg.Etcd.External.Endpoints)),
 			Evidence: evidence,
 			Fix: []report.Step{
 				look.Host("Check which etcd the API servers use, and which has the newer data. Do not remove anything before you know.", "grep -H etcd-servers "+shell.Quote(api.File().Origin)),
@@ -69,7 +70,7 @@ func mixed(p *analyze.Pass) error {
 		if ok && own.Value != "" && u.Host == endpoint.Host(own.Value) {
 			p.Report(analyze.Finding{
 				Subject: "external etcd member", Severity: report.Low,
-				Message:  fmt.Sprintf("the external etcd endpoint %s is this control-plane node itself: both fail together", e),
+				Message:  msg.Sprintf("External etcd endpoint %s is on this control-plane node. If the node fails, both the API server and the etcd member are lost.", e),
 				Evidence: []analyze.Evidence{analyze.See(cfg.Ref(fmt.Sprintf("/etcd/external/endpoints/%d", i)), e), analyze.Context(own.Ref, own.Text())},
 			})
 		}

@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -19,9 +20,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Kubeadm,
 	Latent:     true,
 	Doc: analyze.Doc{
-		Title: "The external etcd is too old for kubeadm, or is reached without TLS",
-		Why: "kubeadm refuses to init, join and upgrade when an external etcd is older than the minimum of its version. Over plain HTTP every Secret of the cluster " +
-			"crosses the network readable, and whoever reaches the port may change everything.",
+		Title: "External etcd is too old for kubeadm or does not use TLS",
+		Why: "kubeadm init, join and upgrade fail if the external etcd is older than the minimum version that kubeadm supports. Without TLS, every Secret crosses " +
+			"the network unencrypted, and anyone who can reach the port can modify all cluster data.",
 		Fix: "Upgrade the external etcd first, one minor version and one member at a time. To enable TLS, give etcd certificates and change the endpoints to https " +
 			"at the same time.",
 		Links: []string{"https://etcd.io/docs/latest/upgrades/", "https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/"},
@@ -32,9 +33,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   oldOrPlain,
 	Fallback: said.Always(
 		said.Line{IDs: []string{"external-etcd-too-old"}, Subject: "external etcd version", Severity: report.High,
-			Says: "kubeadm refuses to go on"},
+			Says: "kubeadm rejects the external etcd because its version is too old."},
 		said.Line{IDs: []string{"external-etcd-version-unknown"}, Subject: "external etcd", Severity: report.High,
-			Says: "kubeadm gets no answer from the external etcd, or not with these endpoints and certificates"},
+			Says: "kubeadm cannot reach the external etcd with the configured endpoints and certificates."},
 	),
 })
 
@@ -46,7 +47,7 @@ func oldOrPlain(p *analyze.Pass) error {
 	plain(p, t)
 	wanted, floor := t.floor(p)
 	if floor.IsZero() {
-		p.Unknown(bundle.KindManifests, nil, bundle.Undecided, "the version of Kubernetes is not known, or not in the tables")
+		p.Unknown(bundle.KindManifests, nil, bundle.Undecided, "the Kubernetes version is unknown or not in coldplane's version tables")
 		return nil
 	}
 	known := false
@@ -64,14 +65,14 @@ func oldOrPlain(p *analyze.Pass) error {
 			if have.Less(floor) {
 				p.Report(analyze.Finding{
 					Node: n, Subject: "external etcd version", Severity: report.High,
-					Message:  fmt.Sprintf("etcd %s is older than %s, the oldest external etcd that kubeadm %s accepts", have, floor, wanted),
+					Message:  msg.Sprintf("etcd %s is older than %s, the oldest external etcd that kubeadm %s accepts.", have, floor, wanted),
 					Evidence: []analyze.Evidence{analyze.See(v.Ref, v.Text)},
 				})
 			}
 		}
 	}
 	if !known {
-		p.Unknown(bundle.KindEtcdctl, nil, bundle.NotCollected, "nothing names the version of the external etcd")
+		p.Unknown(bundle.KindEtcdctl, nil, bundle.NotCollected, "the input does not show the version of the external etcd")
 	}
 	return nil
 }
@@ -84,7 +85,7 @@ func plain(p *analyze.Pass, t *topology) {
 			}
 			p.Report(analyze.Finding{
 				Subject: "external etcd transport", Severity: report.High,
-				Message:  fmt.Sprintf("the external etcd is reached without TLS: %s", u),
+				Message:  msg.Sprintf("External etcd endpoint %s does not use TLS.", u),
 				Evidence: []analyze.Evidence{analyze.See(t.cfg.Ref(fmt.Sprintf("/etcd/external/endpoints/%d", i)), u.Raw)},
 			})
 		}
@@ -94,7 +95,7 @@ func plain(p *analyze.Pass, t *topology) {
 			if u.Scheme == "http" {
 				p.Report(analyze.Finding{
 					Node: c.node, Subject: "external etcd transport", Severity: report.High,
-					Message:  fmt.Sprintf("kube-apiserver reaches the external etcd without TLS: %s", u),
+					Message:  msg.Sprintf("kube-apiserver connects to the external etcd at %s without TLS.", u),
 					Evidence: []analyze.Evidence{analyze.See(c.flag.Ref, c.flag.Text())},
 				})
 				break

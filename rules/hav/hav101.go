@@ -1,7 +1,6 @@
 package hav
 
 import (
-	"fmt"
 	"strings"
 
 	"coldplane/analyze"
@@ -13,6 +12,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -23,12 +23,12 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Endpoint,
 	Latent:     true, Kubeadm: true,
 	Doc: analyze.Doc{
-		Title: "The cluster has no control-plane endpoint that outlives a node",
-		Why: "Kubelets and users keep the control-plane endpoint in their kubeconfigs. When it is one node's own address, all of them lose the API with that node, " +
-			"however many others there are; when it is not set at all, kubeadm refuses to join a second control plane, and setting it later means new certificates " +
-			"and kubeconfigs.",
-		Fix: "Put a load balancer, a virtual IP or at least a DNS name in front of the API servers and make it controlPlaneEndpoint; add the name to the API servers' " +
-			"certificates before clients use it.",
+		Title: "Cluster has no stable control-plane endpoint",
+		Why: "Kubelets and users have the control-plane endpoint in their kubeconfigs. If it is the address of one node, they all lose the API when that node fails, " +
+			"even if other control-plane nodes are healthy. If it is not set, kubeadm cannot join a second control-plane node. Setting it later requires new " +
+			"certificates and kubeconfigs.",
+		Fix: "Put a load balancer, a virtual IP or at least a DNS name in front of the API servers, and set it as controlPlaneEndpoint. Add it to the SANs of the " +
+			"API server certificates before clients use it.",
 		Links: []string{"https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/"},
 		Since: "v0.1",
 	},
@@ -37,7 +37,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   stableEndpoint,
 	Fallback: said.Always(
 		said.Line{IDs: []string{"join-no-endpoint"}, Subject: "controlPlaneEndpoint", Severity: report.High,
-			Says: "a second control-plane node cannot join"},
+			Says: "A second control-plane node cannot join because controlPlaneEndpoint is not set."},
 	),
 })
 
@@ -79,18 +79,18 @@ func stableEndpoint(p *analyze.Pass) error {
 	switch owner := x.address[host]; {
 	case host == "" && len(x.names) >= 2:
 		p.Report(analyze.Finding{Subject: "controlPlaneEndpoint", Severity: report.High,
-			Message:  fmt.Sprintf("controlPlaneEndpoint is not set, though there are %d control-plane nodes: every client depends on the node its kubeconfig names", len(x.names)),
+			Message:  msg.Sprintf("controlPlaneEndpoint is not set, although there are %d control-plane nodes. Each client depends on the one node in its kubeconfig.", len(x.names)),
 			Evidence: append([]analyze.Evidence{at}, x.evidence...), Fix: introduce()})
 	case host == "":
 		p.Report(analyze.Finding{Subject: "controlPlaneEndpoint", Severity: report.Medium,
-			Message:  "controlPlaneEndpoint is not set: a second control-plane node cannot join before certificates and kubeconfigs are made anew",
+			Message:  "controlPlaneEndpoint is not set, so a second control-plane node cannot join. Setting it requires new certificates and kubeconfigs.",
 			Evidence: append([]analyze.Evidence{at}, x.evidence...), Fix: introduce()})
 	case owner != "" && len(x.names) >= 2:
 		p.Report(analyze.Finding{Subject: "controlPlaneEndpoint", Severity: report.High,
-			Message:  fmt.Sprintf("controlPlaneEndpoint is %s, the address of %s alone, though there are %d control-plane nodes", cfg.ControlPlaneEndpoint, owner, len(x.names)),
+			Message:  msg.Sprintf("controlPlaneEndpoint %s points only at %s, although there are %d control-plane nodes.", cfg.ControlPlaneEndpoint, owner, len(x.names)),
 			Evidence: append([]analyze.Evidence{at}, x.evidence...), Fix: introduce()})
 	case len(x.names) == 0:
-		p.Unknown(bundle.KindManifests, nil, bundle.NotCollected, "nothing says how many control-plane nodes there are and which addresses they have")
+		p.Unknown(bundle.KindManifests, nil, bundle.NotCollected, "the input does not show the control-plane nodes and their addresses")
 	default:
 		workers(p, host, x)
 	}
@@ -141,7 +141,7 @@ func knownPlanes(p *analyze.Pass, cfg *kubeadm.Config) *planes {
 			}
 			name := m.Name
 			if name == "" {
-				name = "a member at " + strings.Join(hosts, ", ")
+				name = msg.Sprintf("the member at %s", strings.Join(hosts, ", "))
 			}
 			what := "etcd member " + name
 			if m.Learner {
@@ -152,7 +152,7 @@ func knownPlanes(p *analyze.Pass, cfg *kubeadm.Config) *planes {
 	}
 	if ns, err := quorum.Nodes.Try(p, nil); err == nil {
 		for _, n := range ns.ControlPlanes() {
-			x.add(n.Name, analyze.Context(n.Ref, "Node "+n.Name+" is labelled control-plane"), n.Addresses...)
+			x.add(n.Name, analyze.Context(n.Ref, "Node "+n.Name+" has the control-plane label"), n.Addresses...)
 		}
 	}
 	return x
@@ -178,7 +178,7 @@ func workers(p *analyze.Pass, host string, x *planes) {
 		}
 		p.Report(analyze.Finding{
 			Node: n, Subject: "kubelet API server address", Severity: report.Medium,
-			Message:  fmt.Sprintf("the kubelet talks to %s, the address of %s alone, instead of the control-plane endpoint %s", c.ServerText, x.address[server.Host], host),
+			Message:  msg.Sprintf("The kubelet connects directly to %s instead of the control-plane endpoint %s. Its server address is %s.", x.address[server.Host], host, c.ServerText),
 			Evidence: []analyze.Evidence{analyze.See(c.ServerRef, "server: "+c.ServerText)},
 			Fix:      []report.Step{{Text: "Set server in kubelet.conf to the control-plane endpoint, then restart the kubelet."}},
 		})

@@ -1,7 +1,6 @@
 package hav
 
 import (
-	"fmt"
 	"strings"
 
 	"coldplane/analyze"
@@ -9,6 +8,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -19,8 +19,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Endpoint, Reason: reason.HealthCheckBlind,
 	Latent: true,
 	Doc: analyze.Doc{
-		Title: "The load balancer or virtual address cannot see whether the API is healthy",
-		Why:   "A balancer that only opens a TCP connection, or an address that moves only when its host dies, goes on sending clients to an API server that accepts connections and answers nothing.",
+		Title: "Load balancer or virtual IP does not check API server health",
+		Why: "An API server can accept connections and still fail every request. A load balancer that only opens a TCP connection, or a virtual IP that moves only " +
+			"when its host fails, keeps sending clients to that API server.",
 		Fix: "For haproxy, set option httpchk GET /readyz and add check check-ssl verify none to every server line. " +
 			"For keepalived, add a vrrp_script that requests https://localhost:6443/readyz and list it in track_script. For kube-vip, enable leader election.",
 		Links: []string{"https://github.com/kubernetes/kubeadm/blob/main/docs/ha-considerations.md"},
@@ -56,7 +57,7 @@ func blindCheck(p *analyze.Pass) error {
 		}
 	}
 	if !looked {
-		p.Unknown(bundle.KindFiles, p.Node(), bundle.NotCollected, "no haproxy, keepalived or kube-vip on this node; a balancer elsewhere cannot be seen")
+		p.Unknown(bundle.KindFiles, p.Node(), bundle.NotCollected, "no haproxy, keepalived or kube-vip on this node, and external load balancers cannot be checked")
 	}
 	return nil
 }
@@ -82,11 +83,11 @@ func haproxy(p *analyze.Pass, f *bundle.File) bool {
 	flush := func() {
 		for _, s := range servers {
 			if !s.check || !httpchk && !defaultChk {
-				how := "its servers are not checked at all"
+				text := msg.Sprintf("haproxy has no health check for the API servers in %s.", name)
 				if s.check {
-					how = "its check only opens a TCP connection"
+					text = msg.Sprintf("haproxy checks the API servers in %s only by opening a TCP connection.", name)
 				}
-				p.Report(analyze.Finding{Subject: "haproxy " + name, Severity: report.Medium, Message: fmt.Sprintf("haproxy sends API clients through %s, and %s", name, how),
+				p.Report(analyze.Finding{Subject: "haproxy " + name, Severity: report.Medium, Message: text,
 					Evidence: []analyze.Evidence{analyze.See(f.Line(s.line), strings.TrimSpace(s.text))}})
 				break
 			}
@@ -154,11 +155,11 @@ func keepalived(p *analyze.Pass, f *bundle.File) bool {
 	if instance == 0 || tracked && asks {
 		return ls != nil
 	}
-	how := "has no track_script"
+	how := msg.Text("keepalived has no track_script.")
 	if tracked {
-		how = "tracks a script that does not ask /readyz, /livez or /healthz"
+		how = msg.Text("keepalived tracks a script that does not check /readyz, /livez or /healthz.")
 	}
-	p.Report(analyze.Finding{Subject: "keepalived", Severity: report.Medium, Message: "keepalived " + how + ": the address stays on a host whose API server is dead",
+	p.Report(analyze.Finding{Subject: "keepalived", Severity: report.Medium, Message: msg.Sentences(how, msg.Text("The VIP stays on a node whose API server is down.")),
 		Evidence: []analyze.Evidence{analyze.See(f.Line(instance), strings.TrimSpace(ls[instance-1]))}})
 	return true
 }
@@ -177,6 +178,6 @@ func kubeVIP(p *analyze.Pass, pod *staticpod.Pod) {
 	if e, ok := env["vip_leaderelection"]; ok {
 		ref = e.Ref
 	}
-	p.Report(analyze.Finding{Subject: "kube-vip", Severity: report.Medium, Message: "kube-vip holds the control-plane address without leader election",
+	p.Report(analyze.Finding{Subject: "kube-vip", Severity: report.Medium, Message: "kube-vip announces the control-plane VIP without leader election.",
 		Evidence: []analyze.Evidence{analyze.See(ref, "vip_leaderelection is not true")}})
 }

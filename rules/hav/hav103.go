@@ -3,7 +3,6 @@ package hav
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -19,6 +18,7 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/health"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -30,10 +30,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Endpoint, Reason: reason.EndpointUnusable,
 	Symptom: true,
 	Doc: analyze.Doc{
-		Title: "The API cannot be used through its endpoint",
-		Why: "An open port says nothing about the API behind it: TCP, TLS, /livez, /readyz and an authenticated read are five different answers. When reads " +
-			"fail, the store is usually the cause. Unauthorized or forbidden right after an etcd outage means that caches never filled, not that permissions are wrong. " +
-			"User traffic is another plane and may go on.",
+		Title: "Kubernetes API is not usable through its endpoint",
+		Why: "An open port does not mean that the API works. TCP, TLS, /livez, /readyz and an authenticated read can each fail separately. If reads fail, etcd is " +
+			"usually the cause. Unauthorized or Forbidden errors right after an etcd outage mean that the API server's caches are empty, not that permissions are " +
+			"wrong. Application traffic does not depend on the API and may be unaffected.",
 		Fix: "Compare the probe results of the backends. If one fails, check that node. If all fail, check etcd (QRM101, CAP101) and the certificates (PKI101). " +
 			"If no control-plane node responds at all, check power and network first.",
 		Links: []string{"https://kubernetes.io/docs/reference/using-api/health-checks/"},
@@ -46,39 +46,39 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:    apiUnusable,
 	Fallback: withOwnVIP(said.In(
 		said.Line{IDs: []string{"etcd-check-failed"}, Over: readySince, Subject: "API server", Component: component.APIServer, Severity: report.High,
-			Says: "the API server runs and cannot use its store"},
+			Says: "kube-apiserver is running, but its etcd health check fails."},
 		said.Line{IDs: []string{"backend-down"}, With: []string{"api", "kube", "k8s", "master", "control", "6443"}, Until: []string{"backend-up"}, Subject: "balancer", Severity: report.High,
-			Says: "no API server answers the load balancer's checks"},
+			Says: "No API server passes the load balancer's health check."},
 		said.Line{IDs: []string{"vrrp-script-failed"}, Until: []string{"vrrp-script-succeeded"}, Past: 30 * 24 * time.Hour, Over: holdsNot, Kind: report.Fault, Reason: reason.HealthCheckBlind, Subject: "virtual address", Severity: report.High, Fix: heavier,
-			Says: "keepalived holds the virtual address on this node although its own check fails here"},
+			Says: "keepalived holds the VIP although its health check fails on this node."},
 		said.Line{IDs: []string{"grpc-transport-failed"}, By: signature.APIServer, With: []string{":2379"}, Without: []string{"context canceled", "operation was canceled"}, Past: time.Minute,
 			Until: []string{"etcd-serving", "serving-securely"}, Over: wroteSince, Subject: "API server", Component: component.APIServer, Severity: report.High,
-			Says: "the API server does not reach etcd"},
+			Says: "kube-apiserver cannot reach etcd."},
 		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.Any &^ signature.VIP, With: []string{"in the time allotted", "request timed out", "deadline exceeded", "connection refused", "i/o timeout", "no route to host"}, Lasting: 2 * time.Minute, Past: time.Minute,
 			Over: speaksItself, Subject: "API server", Component: component.APIServer, Severity: report.Medium,
-			Says: "controllers get no answer when they renew their leases"},
+			Says: "Controllers cannot renew their leases because the API server does not respond."},
 		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.VIP, With: silent, Until: []string{"lease-acquired"}, Lasting: 2 * time.Minute, Past: time.Minute, Over: servesNot, Subject: "virtual address", Severity: report.High, Fix: askYourself,
-			Says: "kube-vip does not reach the API server to get its lease, although that of its own node runs: nobody announces the virtual address"},
+			Says: "kube-vip cannot get its lease or announce the VIP, although the local API server is running."},
 		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.VIP, With: silent, Until: []string{"lease-acquired"}, Lasting: 30 * time.Second, Past: time.Minute, Over: speaksItself, Subject: "virtual address", Severity: report.High, Fix: askYourself,
-			Says: "kube-vip gets no answer where it looks for the API server, and without its lease nobody announces the virtual address"},
+			Says: "kube-vip cannot reach the API server to get its lease, so the VIP is not announced."},
 		said.Line{IDs: []string{"etcd-request-timeout"}, By: signature.Events | signature.APIServer, Past: 5 * time.Minute, Over: etcdSpeaks, Subject: "API server", Component: component.APIServer, Severity: report.High,
-			Says: "etcd does not answer the API server in time: it has no majority, or its disk is too slow",
+			Says: "Requests from kube-apiserver to etcd time out because etcd has no quorum or a slow disk.",
 			Fix: []report.Step{
 				look.Etcdctl("Check that every etcd member is healthy and that there is a leader.", look.EndpointStatus),
 				look.Logs("Look for lost peers, elections and slow writes in etcd's log.", component.Etcd),
 			}},
 		said.Line{IDs: []string{"kubectl-no-answer"}, Over: speaksItself, Component: component.Client, Subject: "API endpoint", Severity: report.Medium, Fix: nobodyThere,
-			Says: "something answers where kubectl looks for the API server, and it is not an API server that works"},
+			Says: "kubectl reaches the API endpoint, but no working API server responds there."},
 		said.Line{IDs: waiting, With: silent, Lasting: 5 * time.Minute, Past: 5 * time.Minute,
 			Over: speaksItself, Component: component.Client, Subject: "API endpoint", Severity: report.High, Fix: nobodyThere,
-			Says: "the kubelet gets no answer from the API endpoint"},
+			Says: "The kubelet cannot reach the API endpoint."},
 		said.Line{IDs: waiting, With: silent, Without: []string{"//127.0.0.1", "//localhost"}, Lasting: 5 * time.Minute, Past: time.Minute,
 			Over: servesNot, Subject: "API endpoint", Severity: report.High, Fix: between,
-			Says: "the kubelet gets no answer from the API endpoint, although the API server of its own node runs"},
+			Says: "The kubelet cannot reach the API endpoint, although the local API server is running."},
 		said.Line{IDs: []string{"service-address-unreachable"}, Past: 2 * time.Minute, Subject: "service address of the API", Severity: report.High, Fix: noService,
-			Says: "pods do not reach the API server by its service address"},
+			Says: "Pods cannot reach the API server through the kubernetes Service."},
 		said.Line{IDs: []string{"kubectl-refused"}, Without: []string{"localhost:8080"}, Over: speaksItself, Component: component.Client, Subject: "API endpoint", Severity: report.High, Fix: nobodyThere,
-			Says: "nothing listens where kubectl looks for the API server"},
+			Says: "The API endpoint refuses connections from kubectl."},
 	)),
 })
 
@@ -204,7 +204,7 @@ func apiUnusable(p *analyze.Pass) error {
 		}
 	}
 	if len(order) == 0 {
-		p.Unknown(bundle.KindProbe, nil, bundle.NotCollected, "the cluster's endpoint was not tried")
+		p.Unknown(bundle.KindProbe, nil, bundle.NotCollected, "the cluster's endpoint was not probed")
 		return nil
 	}
 	for _, u := range order {
@@ -237,17 +237,17 @@ func apiUnusable(p *analyze.Pass) error {
 			if len(bad) == open {
 				sev = report.Critical
 			}
-			p.Report(unusable(u, sev, bad, fmt.Sprintf("%s accepts connections, but the API behind it is not usable from %d of %d nodes: %s", u, len(bad), len(byURL[u]), climbed(bad[0].target))))
+			p.Report(unusable(u, sev, bad, msg.Sprintf("%s accepts connections, but API requests fail. The probe failed on %d of %s (%s).", u, len(bad), msg.Count(len(byURL[u]), "%d node", "%d nodes"), climbed(bad[0].target))))
 		case len(slow) > 0:
 			g, _ := rung(slow[0].target, "get")
-			p.Report(unusable(u, report.Medium, slow, fmt.Sprintf("%s answers a small read only after %d ms", u, g.LatencyMS)))
+			p.Report(unusable(u, report.Medium, slow, msg.Sprintf("The API at %s is slow. A small read took %d ms.", u, g.LatencyMS)))
 		}
 	}
 	return nil
 }
 
-func unusable(url string, sev report.Severity, from []tried, msg string) analyze.Finding {
-	f := analyze.Finding{Subject: "API endpoint", Severity: sev, Message: msg}
+func unusable(url string, sev report.Severity, from []tried, text string) analyze.Finding {
+	f := analyze.Finding{Subject: "API endpoint", Severity: sev, Message: text}
 	for _, t := range from {
 		f.Evidence = append(f.Evidence, analyze.Context(t.ref, t.node.Name+": "+climbed(t.target)))
 	}
@@ -268,16 +268,18 @@ func rung(t hostfacts.Target, step string) (hostfacts.Rung, bool) {
 func climbed(t hostfacts.Target) string {
 	var out []string
 	for _, r := range t.Rungs {
-		s := r.Step + " ok"
+		s := msg.Sprintf("%s ok", r.Step)
 		switch {
 		case !r.OK && r.Status != 0:
 			s = fmt.Sprintf("%s %d", r.Step, r.Status)
+		case !r.OK && r.Error != "":
+			s = msg.Sprintf("%s failed: %s", r.Step, r.Error)
 		case !r.OK:
-			s = strings.TrimSpace(r.Step + " failed " + r.Error)
+			s = msg.Sprintf("%s failed", r.Step)
 		}
 		out = append(out, s)
 	}
-	return strings.Join(out, ", ")
+	return msg.Join(out, ", ")
 }
 
 // noService is for pods that do not reach the kubernetes Service while the API server works.

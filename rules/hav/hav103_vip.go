@@ -2,7 +2,6 @@ package hav
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -17,6 +16,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -61,7 +61,7 @@ func ownVIP(p *analyze.Pass, n *bundle.Node) {
 		p.Report(analyze.Finding{
 			Node: n, Subject: "virtual address", Severity: report.High, Confidence: report.Probable, ObservedAt: first.Time,
 			Kind: report.Fault, Component: component.Endpoint, Reason: reason.CircularDependency, Args: report.Args{Address: a.Host},
-			Message:  fmt.Sprintf("kube-vip requests its lease through %s, the VIP that it announces only after it has the lease", a.Host),
+			Message:  msg.Sprintf("kube-vip requests its lease through its own VIP %s. It announces the VIP only after it has the lease, so it never gets the lease.", a.Host),
 			Evidence: []analyze.Evidence{last.See(), analyze.Expect(a.Ref, a.Text)},
 			Fix:      []report.Step{ownKubeconfig, addVIP},
 		})

@@ -1,7 +1,6 @@
 package hav
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -26,8 +26,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Endpoint, Reason: reason.EndpointsDiffer,
 	Symptom: true,
 	Doc: analyze.Doc{
-		Title: "The kubernetes Service lists other API servers than those that run",
-		Why:   "Pods reach the API through the addresses in default/kubernetes. A dead address there makes a share of their requests time out; a missing one wastes a healthy server.",
+		Title: "Endpoints of the kubernetes Service do not match the running API servers",
+		Why: "Pods reach the API through the endpoints of the Service default/kubernetes. A stale endpoint makes some of their requests time out. A healthy API " +
+			"server that is not listed gets none of their traffic.",
 		Fix:   "Repair the API server that is missing. A stale address disappears by itself 15 seconds after any API server can write again.",
 		Links: []string{"https://github.com/kubernetes/kubernetes/blob/master/pkg/controlplane/reconcilers/lease.go"},
 		Since: "v0.1",
@@ -38,9 +39,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:    staleEndpoints,
 	Fallback: said.In(
 		said.Line{IDs: []string{"kubernetes-service-sync-failed"}, With: []string{"not in the valid range", "not within the service CIDR"}, Past: 2 * time.Minute, Subject: "range of Services", Severity: report.High, Fix: oldRange,
-			Says: "the API server's range of Services does not hold the address that the kubernetes Service has"},
+			Says: "The IP of the kubernetes Service is outside kube-apiserver's --service-cluster-ip-range."},
 		said.Line{IDs: []string{"kubernetes-service-sync-failed"}, With: []string{"is invalid", "Invalid value"}, Without: []string{"valid range"}, Past: 2 * time.Minute, Subject: "address of the API server", Severity: report.High,
-			Says: "an API server cannot enter its own address into the kubernetes Service, so pods do not find it",
+			Says: "kube-apiserver cannot add its address to the kubernetes Service, so pods cannot reach it.",
 			Fix: []report.Step{
 				look.Host("Set --advertise-address to an address of this node that pods can reach. Without the flag, the API server uses the interface with the default route.", "ip -br address; ip route"),
 				look.Kubeadm("Use the same address as localAPIEndpoint.advertiseAddress in kubeadm's configuration.", ""),
@@ -78,7 +79,7 @@ func staleEndpoints(p *analyze.Pass) error {
 		}
 	}
 	if ref.IsZero() {
-		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "no endpoints of default/kubernetes in the database")
+		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "the input has no endpoints for the Service default/kubernetes")
 		return nil
 	}
 	for i := range listed {
@@ -117,15 +118,15 @@ func staleEndpoints(p *analyze.Pass) error {
 		has := slices.Contains(listed, addr)
 		switch {
 		case run == nil && has && settled(v.Newest(staticpod.APIServer).FinishedAt):
-			wrong = append(wrong, fmt.Sprintf("%s is listed but no API server runs on %s", addr, n.Name))
+			wrong = append(wrong, msg.Sprintf("The kubernetes Service lists %s, but kube-apiserver is not running on %s.", addr, n.Name))
 			ev = append(ev, analyze.Context(v.Newest(staticpod.APIServer).Where(), "kube-apiserver exited"))
 		case run != nil && !has && settled(run.Began()):
-			wrong = append(wrong, fmt.Sprintf("the API server of %s (%s) is not listed", n.Name, addr))
+			wrong = append(wrong, msg.Sprintf("The kubernetes Service does not list the running kube-apiserver on %s (%s).", n.Name, addr))
 			ev = append(ev, analyze.Context(run.Where(), "kube-apiserver running"))
 		}
 	}
 	if judged == 0 {
-		p.Unknown(bundle.KindCRI, nil, bundle.NotCollected, "which API servers run")
+		p.Unknown(bundle.KindCRI, nil, bundle.NotCollected, "the input does not show which API servers are running")
 		return nil
 	}
 	if len(wrong) == 0 {
@@ -135,7 +136,7 @@ func staleEndpoints(p *analyze.Pass) error {
 	if 2*len(wrong) > max(len(listed), judged) {
 		sev = report.High
 	}
-	p.Report(analyze.Finding{Subject: "endpoints of default/kubernetes", Severity: sev, Confidence: report.Probable, Message: strings.Join(wrong, "; "), Evidence: ev})
+	p.Report(analyze.Finding{Subject: "endpoints of default/kubernetes", Severity: sev, Confidence: report.Probable, Message: msg.Sentences(wrong...), Evidence: ev})
 	return nil
 }
 
@@ -156,7 +157,7 @@ func onNoNode(p *analyze.Pass, listed []string, ref bundle.Ref) {
 		return
 	}
 	p.Report(analyze.Finding{Subject: "addresses of removed machines", Severity: report.Medium, Confidence: report.Probable,
-		Message:  fmt.Sprintf("default/kubernetes lists %s, which no Node has: what pods ask there times out (%d of %d addresses)", strings.Join(gone, ", "), len(gone), len(listed)),
+		Message:  msg.Sprintf("Service default/kubernetes lists %s, which no Node has. Requests from pods to %d of its %d endpoints time out.", msg.List(gone, 0), len(gone), len(listed)),
 		Evidence: []analyze.Evidence{analyze.See(ref, "addresses: "+strings.Join(listed, ", ")), analyze.Context(nodes.Ref, "Nodes: "+strings.Join(nodes.Names(), ", "))},
 		Fix: []report.Step{
 			look.Etcdctl("List the API servers' leases in etcd. A running API server renews its own every ten seconds.", "get --prefix --keys-only /registry/masterleases/"),

@@ -1,7 +1,6 @@
 package hav
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -27,9 +27,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Medium},
 	Component:  component.Endpoint, Reason: reason.DuplicateVIP,
 	Doc: analyze.Doc{
-		Title: "Two nodes hold the virtual address of the API at once",
-		Why: "Switches and hosts then send packets now to one node, now to the other: connections break at random, and a client may reach the node whose API " +
-			"server is dead. Each holder believes that it is alone, because it does not hear the other.",
+		Title: "Two nodes hold the API's virtual IP at the same time",
+		Why: "Switches and hosts send packets to either node, so connections break at random and a client may reach a node whose API server is down. Each node keeps " +
+			"the virtual IP because it does not receive the other's advertisements.",
 		Fix: "Find out why the nodes do not receive each other's VRRP packets before you stop one. " +
 			"Allow IP protocol 112 in both directions, and multicast to 224.0.0.18 unless unicast_peer is set. Check that virtual_router_id, password and interface match. " +
 			"With kube-vip, look for an address that a former leader kept.",
@@ -40,7 +40,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   twoHolders,
 	Fallback: said.Always(
 		said.Line{IDs: []string{"vrrp-bogus-packet"}, Past: 10 * time.Minute, Subject: "virtual router id", Severity: report.Medium, Fix: anotherID,
-			Says: "another keepalived in the same network has the same virtual_router_id with other addresses or another password: each ignores the other"},
+			Says: "Another keepalived on this network uses the same virtual_router_id with a different VIP or password."},
 	),
 })
 
@@ -65,11 +65,11 @@ func twoHolders(p *analyze.Pass) error {
 	}
 	switch {
 	case !looked:
-		p.Unknown(bundle.KindHost, nil, bundle.NotCollected, "neither the addresses of two nodes nor logs of keepalived or kube-vip")
+		p.Unknown(bundle.KindHost, nil, bundle.NotCollected, "the input has neither the IP addresses of two nodes nor keepalived or kube-vip logs")
 		return nil
 	case len(have) < 2:
 		if open != "" {
-			p.Unknown(bundle.KindLogs, nil, bundle.Undecided, "several nodes hold "+open+" by the last word of their logs, and no log shows that the first of them still ran then")
+			p.Unknown(bundle.KindLogs, nil, bundle.Undecided, "several nodes last logged that they hold "+open+", but no log shows that the first was still running when the next took over")
 		}
 		return nil
 	}
@@ -82,7 +82,7 @@ func twoHolders(p *analyze.Pass) error {
 			f.ObservedAt = h.at // with the second holder it begins
 		}
 	}
-	f.Message = fmt.Sprintf("%s hold the virtual address %s at the same time", strings.Join(names, " and "), address)
+	f.Message = msg.Sprintf("%s hold the VIP %s at the same time.", msg.List(names, 0), address)
 	p.Report(f)
 	return nil
 }
@@ -164,7 +164,7 @@ func byLogs(p *analyze.Pass) (out []holder, address string, looked bool, open st
 			open = name
 		case !ended && len(hs) > len(out):
 			if out, address = hs, name; !endpoint.IsIP(name) {
-				address = "of keepalived's " + name
+				address = msg.Sprintf("of keepalived instance %s", name)
 			}
 		}
 	}

@@ -1,7 +1,6 @@
 package hav
 
 import (
-	"fmt"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -10,6 +9,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -20,9 +20,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Workloads, Reason: reason.StatusStale,
 	Symptom: true,
 	Doc: analyze.Doc{
-		Title: "What the objects say is the last observation, not the present",
-		Why: "Ready and Running are what somebody wrote last. When nothing can be written any more, everything stays as it was: nodes look Ready that are off, " +
-			"pods look Running that are gone. Trust processes and containers, not objects.",
+		Title: "Node and pod status is stale",
+		Why: "Ready and Running are only the last status that was written. When writes stop, the status no longer changes. Nodes that are off still appear Ready, " +
+			"and pods that are gone still appear Running. Check processes and containers instead of API objects.",
 		Fix:   "Find out what stopped the writes (CAP101, QRM101, certificates) or the node controller (HAV301). After the fix, allow a few minutes for stale states to clear.",
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/nodes/#node-heartbeats"},
 		Since: "v0.1",
@@ -44,7 +44,7 @@ func lastObservation(p *analyze.Pass) error {
 	}
 	last, ok := set.LastWrite()
 	if !ok {
-		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "no write in the database carries a time")
+		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "no write in the etcd database has a timestamp")
 		return nil
 	}
 	ref := set.DB.AtKey(last.Key, last.Rev)
@@ -56,32 +56,32 @@ func lastObservation(p *analyze.Pass) error {
 			sev, more := report.Medium, ""
 			switch apiServers(p, time.Minute) {
 			case apiUp:
-				sev, more = report.Critical, ", although an API server runs"
+				sev, more = report.Critical, msg.Text("An API server is running.")
 			case apiDown:
-				more = " (no API server runs)"
+				more = msg.Text("No API server is running.")
 			case apiYoung:
-				sev, more = report.Info, " (the API server has just started)"
+				sev, more = report.Info, msg.Text("The API server has just started.")
 			case apiUnseen:
 				switch end := logsEnd(p); {
 				case !end.After(last.Time.Add(time.Minute)):
-					sev, more = report.Info, " (nothing shows that anybody was there to write)"
+					sev, more = report.Info, msg.Text("The input does not show that an API server was running.")
 				case now.Sub(end) > time.Duration(p.Param("frozen"))*time.Second:
-					more = ", although logs go on until " + bundle.FormatTime(end)
+					more = msg.Sprintf("The logs continue until %s.", bundle.FormatTime(end))
 				default:
-					more = ", although logs go on"
+					more = msg.Text("The logs continue after that.")
 				}
 			}
 			p.Report(analyze.Finding{Subject: "store", Severity: sev, Confidence: report.Probable,
-				Message:  fmt.Sprintf("nothing has been written since %s, %s before collection%s: every status is of that time", bundle.FormatTime(last.Time), bundle.FormatDuration(age), more),
-				Evidence: []analyze.Evidence{analyze.See(ref, "last write with a time: "+bundle.FormatTime(last.Time))}, ObservedAt: last.Time})
+				Message:  msg.Sprintf("Nothing has been written to etcd since %s, %s before collection. %s Every object's status dates from the last write.", bundle.FormatTime(last.Time), bundle.FormatDuration(age), more),
+				Evidence: []analyze.Evidence{analyze.See(ref, "last write with a timestamp: "+bundle.FormatTime(last.Time))}, ObservedAt: last.Time})
 			return nil
 		case age > 10*time.Second:
-			p.Report(analyze.Finding{Subject: "store", Severity: report.Info, Message: fmt.Sprintf("the cluster's state is of %s, %s before collection", bundle.FormatTime(last.Time), bundle.FormatDuration(age)),
-				Evidence: []analyze.Evidence{analyze.See(ref, "last write with a time: "+bundle.FormatTime(last.Time))}, ObservedAt: last.Time})
+			p.Report(analyze.Finding{Subject: "store", Severity: report.Info, Message: msg.Sprintf("The cluster state dates from %s, %s before collection.", bundle.FormatTime(last.Time), bundle.FormatDuration(age)),
+				Evidence: []analyze.Evidence{analyze.See(ref, "last write with a timestamp: "+bundle.FormatTime(last.Time))}, ObservedAt: last.Time})
 		}
 	} else {
-		p.Report(analyze.Finding{Subject: "store", Severity: report.Info, Message: "the cluster's state is of " + bundle.FormatTime(last.Time) + ", when this database was last written",
-			Evidence: []analyze.Evidence{analyze.See(ref, "last write with a time: "+bundle.FormatTime(last.Time))}, ObservedAt: last.Time})
+		p.Report(analyze.Finding{Subject: "store", Severity: report.Info, Message: msg.Sprintf("The cluster state dates from %s, the last write to this database.", bundle.FormatTime(last.Time)),
+			Evidence: []analyze.Evidence{analyze.See(ref, "last write with a timestamp: "+bundle.FormatTime(last.Time))}, ObservedAt: last.Time})
 	}
 	staleReady(p, set, func(bundle.Ref) time.Time { return last.Time })
 	return nil
@@ -102,7 +102,7 @@ func exportedReady(p *analyze.Pass, set *objects.Set) {
 		}
 	}
 	if !compared {
-		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "the input has no list of several leases")
+		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "the input has no list with several Leases to compare")
 	}
 	staleReady(p, set, func(r bundle.Ref) time.Time { return newest[file{r.Input, r.Path}] })
 }
@@ -127,7 +127,7 @@ func staleReady(p *analyze.Pass, set *objects.Set, lastWrite func(bundle.Ref) ti
 			continue
 		}
 		p.Report(analyze.Finding{Subject: "node " + n.Value.Name, Severity: report.Medium, Confidence: report.Probable,
-			Message:  fmt.Sprintf("node %s is still called Ready, but renewed its lease last at %s, %s before the last write", n.Value.Name, bundle.FormatTime(*l.Value), bundle.FormatDuration(lastWrite(l.Ref).Sub(*l.Value))),
+			Message:  msg.Sprintf("Node %s still appears Ready, but its lease has expired. It was last renewed at %s, %s before the last write to etcd.", n.Value.Name, bundle.FormatTime(*l.Value), bundle.FormatDuration(lastWrite(l.Ref).Sub(*l.Value))),
 			Evidence: []analyze.Evidence{analyze.See(n.Ref, "Ready=True"), analyze.Context(l.Ref, "renewTime "+bundle.FormatTime(*l.Value))}, ObservedAt: *l.Value})
 	}
 }

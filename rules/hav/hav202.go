@@ -16,6 +16,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -26,10 +27,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Node, Reason: reason.NodeStatusStale,
 	Symptom: true,
 	Doc: analyze.Doc{
-		Title: "A node's status and the processes on it contradict each other",
-		Why: "NotReady means that the kubelet does not report, not that the node is dead: etcd and the API server may run on. Removing such a node's member takes a " +
-			"working vote away. The reverse, Ready with nothing running, is a status nobody updates.",
-		Fix:   "Start the kubelet and the runtime. Do not remove the etcd member of a node whose etcd runs.",
+		Title: "Node status does not match the processes running on the node",
+		Why: "NotReady means that the kubelet is not reporting, not that the node is down. etcd and the API server may still be running, so removing the node's etcd " +
+			"member would remove a healthy voting member. A node that is Ready with nothing running has a stale status.",
+		Fix:   "Start the kubelet and the container runtime. Do not remove the etcd member of a node on which etcd is running.",
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/nodes/#condition"},
 		Since: "v0.1",
 	},
@@ -65,19 +66,19 @@ func contradiction(p *analyze.Pass) error {
 		case isReady != corev1.ConditionTrue && len(alive) > 0:
 			sev, more := report.Medium, ""
 			if lastVote(p, nodes[i].Name) {
-				sev, more = report.High, "; without its etcd member the cluster has no quorum"
+				sev, more = report.High, msg.Text("Without its etcd member, the cluster would lose quorum.")
 			}
 			p.Report(analyze.Finding{Node: nodes[i], Subject: "node status", Severity: sev,
-				Message:  fmt.Sprintf("node %s is not Ready (%s), but %s run on it%s", o.Value.Name, reasonOf(o.Value), strings.Join(alive, ", "), more),
+				Message:  msg.Sentences(msg.Sprintf("The node is NotReady but still runs %s. Its Ready condition is %s.", msg.List(alive, 0), reasonOf(o.Value)), more),
 				Evidence: append([]analyze.Evidence{analyze.See(o.Ref, "Ready="+string(isReady))}, proof...)})
 		case isReady == corev1.ConditionTrue && len(alive) == 0 && dead:
 			p.Report(analyze.Finding{Node: nodes[i], Subject: "node status", Severity: report.Medium,
-				Message:  fmt.Sprintf("node %s is called Ready, but nothing of the control plane runs on it", o.Value.Name),
+				Message:  "The node appears Ready, but no control-plane component is running on it.",
 				Evidence: append([]analyze.Evidence{analyze.See(o.Ref, "Ready=True")}, proof...)})
 		}
 	}
 	if !compared {
-		p.Unknown(bundle.KindCRI, nil, bundle.NotCollected, "no node of which both the Node object and the list of containers are here")
+		p.Unknown(bundle.KindCRI, nil, bundle.NotCollected, "no node has both a Node object and a container list in the input")
 	}
 	return nil
 }
@@ -101,7 +102,8 @@ func listedNotReady(p *analyze.Pass) error {
 	}
 	if len(names) > 0 {
 		p.Report(analyze.Finding{Subject: "nodes", Severity: report.Medium, Confidence: report.Probable, Evidence: ev,
-			Message: "kubectl lists as NotReady: " + strings.Join(names, ", ") + "; what runs there is not in the evidence"})
+			Message: msg.Count(len(names), "kubectl lists %d node as NotReady (%s). The input does not show what is running on it.",
+				"kubectl lists %d nodes as NotReady (%s). The input does not show what is running on them.", strings.Join(names, ", "))})
 	}
 	return nil
 }
@@ -162,10 +164,10 @@ func serviceDown(p *analyze.Pass, n *bundle.Node) bool {
 func reasonOf(n *corev1.Node) string {
 	for _, c := range n.Status.Conditions {
 		if c.Type == corev1.NodeReady {
-			return strings.TrimSuffix(fmt.Sprintf("%s %s", c.Status, c.Reason), " ")
+			return strings.TrimSuffix(fmt.Sprintf("%s (%s)", c.Status, c.Reason), " ()")
 		}
 	}
-	return "no condition"
+	return msg.Text("missing")
 }
 
 // lastVote reports whether the member of a node cannot be spared.

@@ -1,7 +1,6 @@
 package hav
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -25,9 +25,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Reason:     reason.NoLeader,
 	Symptom:    true,
 	Doc: analyze.Doc{
-		Title: "No controller-manager or scheduler leads",
-		Why: "Without a leading scheduler, new pods stay Pending without a word: no PodScheduled condition, no event. Without a leading controller-manager nothing " +
-			"is replaced, no node is marked NotReady, no token is made. Pods that nothing fits are another case: the scheduler says so in events.",
+		Title: "kube-controller-manager or kube-scheduler has no leader",
+		Why: "Without a kube-scheduler leader, new pods stay Pending with no PodScheduled condition and no events. Without a kube-controller-manager leader, pods " +
+			"are not replaced, nodes are not marked NotReady and tokens are not created. Pods that fit on no node are a different case, which the scheduler reports " +
+			"in events.",
 		Fix: "Check that every instance runs, and read the end of its log. Check the certificate in its kubeconfig (STA302, PKI101, PKI401). " +
 			"Work resumes by itself when an instance acquires the lease.",
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/leases/"},
@@ -43,11 +44,11 @@ func noLeader(p *analyze.Pass) error {
 	set, _ := objects.Any.In(p)
 	last, ok := set.LastWrite()
 	if !ok {
-		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "no write in the database carries a time")
+		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "no write in the etcd database has a timestamp")
 		return nil
 	}
 	if apiServers(p, time.Minute) == apiYoung {
-		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "the API server started less than a minute before collection; leaders had no time to renew")
+		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "the API server started less than a minute before collection, too recently for leases to be renewed")
 		return nil
 	}
 	if now, timed := p.AsOf(nil); timed && last.Time.After(now) {
@@ -76,44 +77,50 @@ func noLeader(p *analyze.Pass) error {
 			if last.Time.Sub(renewed) <= stale {
 				if ended != nil && ended.FinishedAt.Sub(last.Time) < stale { // later, and the store is what stands still
 					p.Report(analyze.Finding{Subject: name, Severity: report.Medium, ObservedAt: ended.FinishedAt,
-						Message:  fmt.Sprintf("%s holds the lease of the %s, and its instance has ended: until another one takes the lease, 15 s later if one runs, nobody leads", holder, strings.TrimPrefix(name, "kube-")),
+						Message:  msg.Sprintf("%s on %s has exited but still holds the leader lease. There is no leader until another instance acquires the lease, which takes 15 s if one is running.", name, holder),
 						Evidence: []analyze.Evidence{analyze.See(l.Ref, "renewTime "+bundle.FormatTime(renewed)+" holder "+holder), analyze.Context(ended.Where(), name+" "+ended.State)}})
 				}
 				continue
 			}
-			msg := fmt.Sprintf("no %s leads: its lease was last renewed at %s, %s before the last write", strings.TrimPrefix(name, "kube-"), bundle.FormatTime(renewed), bundle.FormatDuration(last.Time.Sub(renewed)))
-			if holder != "" {
-				msg += "; " + holder + " held it"
+			text := msg.Sprintf("%s has no leader. Its lease was last renewed at %s, %s before the last write to etcd.", name, bundle.FormatTime(renewed), bundle.FormatDuration(last.Time.Sub(renewed)))
+			switch {
+			case ended != nil:
+				text = msg.Sentences(text, msg.Sprintf("The last leader, on %s, has exited.", holder))
+			case holder != "":
+				text = msg.Sentences(text, msg.Sprintf("The last leader was on %s.", holder))
 			}
 			ev := []analyze.Evidence{analyze.See(l.Ref, "renewTime "+bundle.FormatTime(renewed)+" holder "+holder)}
 			if ended != nil {
-				msg += ", whose instance has ended"
 				ev = append(ev, analyze.Context(ended.Where(), name+" "+ended.State))
 			}
 			if name == "kube-scheduler" {
 				told = true
 				n, oldest, refs := unscheduled(p, set, last.Time, stale)
 				if n > 0 {
-					msg += fmt.Sprintf("; pods wait since %s and nobody has judged them: %d", bundle.FormatTime(oldest), n)
+					text = msg.Sentences(text, pendingSince(n, oldest))
 					ev = append(ev, refs...)
 				}
 			}
 			ev = append(ev, lastWords(p, name)...)
-			p.Report(analyze.Finding{Subject: name, Severity: report.High, Message: msg, Evidence: ev, ObservedAt: renewed})
+			p.Report(analyze.Finding{Subject: name, Severity: report.High, Message: text, Evidence: ev, ObservedAt: renewed})
 		}
 	}
 	if !told { // a scheduler may hold its lease and judge nothing
 		if n, oldest, refs := unscheduled(p, set, last.Time, stale); n > 0 {
 			refs[0].Role = report.RoleSubject
 			p.Report(analyze.Finding{Subject: "kube-scheduler", Severity: report.High, Confidence: report.Probable,
-				Message: fmt.Sprintf("pods wait since %s and no scheduler has judged them: %d", bundle.FormatTime(oldest), n), Evidence: refs, ObservedAt: oldest})
+				Message: msg.Sentences(msg.Text("kube-scheduler is not processing new pods."), pendingSince(n, oldest)), Evidence: refs, ObservedAt: oldest})
 			return nil
 		}
 	}
 	if seen == 0 {
-		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "no leases of scheduler and controller-manager in the database")
+		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "the input has no Lease of kube-scheduler or kube-controller-manager")
 	}
 	return nil
+}
+
+func pendingSince(n int, oldest time.Time) string {
+	return msg.Count(n, "%d pod has been Pending since %s with no scheduling attempt.", "%d pods are Pending with no scheduling attempt, the oldest since %s.", bundle.FormatTime(oldest))
 }
 
 // endedOn returns the container of a component on a node when none of them runs

@@ -1,7 +1,6 @@
 package hav
 
 import (
-	"fmt"
 	"time"
 
 	"coldplane/analyze"
@@ -9,6 +8,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -20,9 +20,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Reason:     reason.LeaseLost,
 	Symptom:    true,
 	Doc: analyze.Doc{
-		Title: "Leader election of controller-manager or scheduler is off, or flaps",
-		Why: "Without election two instances act at once: they create twice, delete what the other made and fight over status. Leases lost again and again mean that " +
-			"the API or etcd stalls for longer than ten seconds.",
+		Title: "Leader election is disabled or unstable",
+		Why: "Without leader election, several instances of kube-controller-manager or kube-scheduler are active at once. They create duplicates, delete each " +
+			"other's objects and overwrite each other's status updates. Repeatedly lost leases mean that the API server or etcd stalls for more than ten seconds.",
 		Fix:   "Set --leader-elect=true on every instance and in the cluster's configuration. If the leader changes often, fix the etcd stalls (QRM105, QRM106).",
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/leases/"},
 		Since: "v0.1",
@@ -33,7 +33,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:    election,
 	Fallback: said.In(
 		said.Line{IDs: []string{"lease-renewal-failed", "controller-manager-lease-lost", "scheduler-lease-lost"}, Past: 10 * time.Minute, Subject: "leases of controllers", Severity: report.Medium,
-			Says: "a controller lost its lease, because the API server or etcd does not answer in time", Fix: stallFix()},
+			Says: "A controller lost its leader lease because the API server or etcd did not respond in time.", Fix: stallFix()},
 	),
 })
 
@@ -62,21 +62,21 @@ func election(p *analyze.Pass) error {
 		}
 		if len(off) > 0 && instances > 1 {
 			off[0].Role = report.RoleSubject
-			p.Report(analyze.Finding{Subject: c, Severity: report.Critical, Kind: report.Fault, Reason: reason.LeaderElectionOff, Message: fmt.Sprintf("%s runs on %d nodes with leader election off on %d", c, instances, len(off)), Evidence: off})
+			p.Report(analyze.Finding{Subject: c, Severity: report.Critical, Kind: report.Fault, Reason: reason.LeaderElectionOff, Message: msg.Sprintf("%s has leader election disabled on %d of %d nodes.", c, len(off), instances), Evidence: off})
 		}
 		logs.SortHits(lost)
 		for i := range lost {
 			j := i + int(p.Param("losses"))
 			if j < len(lost) && !lost[i].Time.IsZero() && lost[j].Time.Sub(lost[i].Time) <= time.Hour {
 				p.Report(analyze.Finding{Subject: c + " lease", Severity: report.Medium, Confidence: report.Probable,
-					Message:  fmt.Sprintf("%s lost its lease %d times within an hour from %s", c, j-i+1, bundle.FormatTime(lost[i].Time)),
+					Message:  msg.Sprintf("%s lost its leader lease %s within an hour. The first loss was at %s.", c, logs.Times(j-i+1), bundle.FormatTime(lost[i].Time)),
 					Evidence: []analyze.Evidence{lost[i].See(), analyze.Context(lost[j].Ref(), lost[j].Excerpt())}, ObservedAt: lost[i].Time, Fix: stallFix()})
 				break
 			}
 		}
 	}
 	if !any {
-		p.Unknown(bundle.KindManifests, nil, bundle.NotCollected, "no manifest of controller-manager or scheduler")
+		p.Unknown(bundle.KindManifests, nil, bundle.NotCollected, "no manifest of kube-controller-manager or kube-scheduler")
 	}
 	return nil
 }

@@ -1,7 +1,6 @@
 package hav
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -24,9 +24,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Workloads,
 	Latent:     true,
 	Doc: analyze.Doc{
-		Title: "Cluster DNS depends on one node",
-		Why: "When the node with all CoreDNS pods goes, names stop resolving in the whole cluster until they are scheduled elsewhere, which needs a working control plane. " +
-			"Being on workers, or not returning to the first node, is normal for a Deployment.",
+		Title: "Cluster DNS is down or depends on one node",
+		Why: "If the node with all CoreDNS pods fails, DNS fails in the whole cluster until the pods are rescheduled, which requires a working control plane. It is " +
+			"normal for the pods of a Deployment to run on workers and not to return to their original node.",
 		Fix:   "Restart the CoreDNS Deployment to spread its pods over the nodes. Add topologySpreadConstraints or anti-affinity to keep them apart.",
 		Links: []string{"https://kubernetes.io/docs/tasks/administer-cluster/dns-custom-nameservers/"},
 		Since: "v0.1",
@@ -39,12 +39,12 @@ var _ = Rules.Add(&analyze.Rule{
 // coredns is what CoreDNS says when it ends: of a configuration it cannot read,
 // and of questions that come back to it.
 var coredns = said.Always(said.Line{IDs: []string{"corefile-invalid"}, Subject: "coredns", Severity: report.High,
-	Says: "cluster DNS does not start: CoreDNS does not understand its Corefile",
+	Says: "CoreDNS does not start because its Corefile is invalid.",
 	Fix: []report.Step{
 		{Text: "Correct the Corefile line that the error names, in the CoreDNS ConfigMap. Newer versions replace proxy with forward and have no upstream directive."},
 		{Text: "Restart CoreDNS."},
 	}}, said.Line{IDs: []string{"coredns-loop"}, Past: 10 * time.Minute, Subject: "coredns", Severity: report.Medium,
-	Says: "CoreDNS ends because it forwards questions to itself",
+	Says: "CoreDNS exits because it forwards queries to itself in a loop.",
 	Fix: []report.Step{
 		look.Host("Set the kubelet's resolvConf to a file with the real name servers, then restart the kubelet. A loopback name server makes CoreDNS forward to itself.",
 			"grep nameserver /etc/resolv.conf /run/systemd/resolve/resolv.conf"),
@@ -64,7 +64,7 @@ func listedDNS(p *analyze.Pass) error {
 		for f, lines := range n.Saved() {
 			for i, line := range lines {
 				if m := dnsRow.FindStringSubmatch(line); m != nil {
-					p.Report(analyze.Finding{Subject: "coredns", Severity: report.Medium, Message: fmt.Sprintf("cluster DNS does not run in full: pod %s is %s, ready %s", m[1], m[3], m[2]),
+					p.Report(analyze.Finding{Subject: "coredns", Severity: report.Medium, Message: msg.Sprintf("CoreDNS pod %s is not ready. Its status is %s (%s containers ready).", m[1], m[3], m[2]),
 						Evidence: []analyze.Evidence{analyze.See(f.Line(i+1), line)}})
 					return nil
 				}
@@ -98,7 +98,7 @@ func dnsPlacement(p *analyze.Pass) error {
 		return nil // the others may be among the unread, which are a gap
 	}
 	if running == 0 {
-		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "no CoreDNS pod in the database is Running")
+		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "no CoreDNS pod in the input is Running")
 		return nil
 	}
 	ev[0].Role = report.RoleSubject
@@ -106,13 +106,13 @@ func dnsPlacement(p *analyze.Pass) error {
 	f := analyze.Finding{Subject: "coredns", Severity: report.Medium, Evidence: ev}
 	switch {
 	case pods == 1:
-		f.Severity, f.Message = report.Low, "cluster DNS has one replica, on "+on[0]
+		f.Severity, f.Message = report.Low, msg.Sprintf("CoreDNS has only one replica, on %s.", on[0])
 	case len(on) == 1 && running < pods:
-		f.Message = fmt.Sprintf("CoreDNS runs on %s alone: %d of %d pods", on[0], running, pods)
+		f.Message = msg.Sprintf("CoreDNS runs only on %s, with %d of %d pods Running.", on[0], running, pods)
 	case len(on) == 1 && others:
-		f.Message = fmt.Sprintf("all %d CoreDNS pods run on %s", running, on[0])
+		f.Message = msg.Sprintf("All %d CoreDNS pods run on %s.", running, on[0])
 	case workers && !slices.ContainsFunc(on, func(n string) bool { return !control[n] }):
-		f.Message = fmt.Sprintf("all CoreDNS pods run on control-plane nodes (%s), though workers are there", strings.Join(on, ", "))
+		f.Message = msg.Sprintf("All CoreDNS pods run on control-plane nodes (%s), although workers are available.", strings.Join(on, ", "))
 	default:
 		moved(p, set, on)
 		return nil
@@ -145,7 +145,7 @@ func moved(p *analyze.Pass, set *objects.Set, on []string) {
 			return false
 		}
 		p.Report(analyze.Finding{Subject: "coredns", Severity: report.Info, ObservedAt: since, Evidence: []analyze.Evidence{see},
-			Message: fmt.Sprintf("CoreDNS moved from %s to %s, which is normal for a Deployment", from, strings.Join(on, ", "))})
+			Message: msg.Sprintf("CoreDNS moved from %s to %s, which is normal for a Deployment.", from, msg.List(on, 0))})
 		return true
 	}
 	for _, o := range set.PodsIn("kube-system").Items {

@@ -1,9 +1,7 @@
 package hav
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/quorum"
@@ -11,6 +9,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -20,9 +19,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Low},
 	Component:  component.EtcdCluster, Reason: reason.MembersAndNodesDisagree, Symptom: true,
 	Doc: analyze.Doc{
-		Title: "Control-plane Nodes and etcd members are not the same machines",
-		Why: "kubeadm runs one etcd member on every control-plane node. A control-plane Node without a member joined only half way; a member without such a Node was left behind when its machine was removed, " +
-			"and counts in the quorum all the same.",
+		Title: "Control-plane nodes and etcd members do not match",
+		Why: "kubeadm runs one etcd member on every control-plane node. A control-plane node without a member did not finish joining. A member without a node was " +
+			"left behind when its machine was removed, and it still counts toward quorum.",
 		Fix: "Check that the other members are healthy and have quorum without this one. If a node joined only halfway, archive its etcd data, reset it and join it again. " +
 			"Remove a leftover member by its ID (etcdctl member remove).",
 		Links: []string{"https://github.com/kubernetes/kubeadm/issues/3269"},
@@ -36,7 +35,7 @@ var _ = Rules.Add(&analyze.Rule{
 func membersAndNodes(p *analyze.Pass) error {
 	for _, n := range p.All() {
 		if cfg, err := running.Config.Try(p, n); err == nil && cfg.External() {
-			return p.NotApplicable("kubeadm-config names an external etcd")
+			return p.NotApplicable("kubeadm-config specifies an external etcd")
 		}
 	}
 	v, _ := quorum.Joined.In(p)
@@ -49,7 +48,7 @@ func membersAndNodes(p *analyze.Pass) error {
 	}
 	cps := nodes.ControlPlanes()
 	if len(cps) == 0 {
-		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "no Node is labelled as control plane")
+		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "no Node has the control-plane label")
 		return nil
 	}
 	openToPods(p, nodes)
@@ -71,13 +70,13 @@ func membersAndNodes(p *analyze.Pass) error {
 			case elsewhere(v, c, n): // the nodes run two clusters: QRM112
 			default:
 				without = append(without, n.Name)
-				evidence = append(evidence, analyze.Context(n.Ref, "Node "+n.Name+", control plane, no member"))
+				evidence = append(evidence, analyze.Context(n.Ref, "control-plane Node "+n.Name+" has no etcd member"))
 			}
 		}
 		for _, n := range halfway {
 			if memberOn(c, n.NodeObject) == nil && !elsewhere(v, c, n.NodeObject) {
-				without = append(without, n.Name+" (not labelled yet)")
-				evidence = append(evidence, analyze.Context(n.manifest, "API server of "+n.Name), analyze.Context(n.Ref, "Node "+n.Name+" without the label"))
+				without = append(without, msg.Sprintf("%s (not labeled yet)", n.Name))
+				evidence = append(evidence, analyze.Context(n.manifest, "API server of "+n.Name), analyze.Context(n.Ref, "Node "+n.Name+" has no control-plane label"))
 			}
 		}
 		for _, m := range c.Members {
@@ -96,24 +95,17 @@ func membersAndNodes(p *analyze.Pass) error {
 		for _, n := range unlabelled {
 			if stacked {
 				p.Report(analyze.Finding{Subject: "label of " + n.Name, Severity: report.Low, Confidence: report.Probable,
-					Message:  "Node " + n.Name + " runs an etcd member and lacks the label node-role.kubernetes.io/control-plane",
-					Evidence: []analyze.Evidence{analyze.See(n.Ref, "Node "+n.Name+" without the label")},
-					Fix:      []report.Step{{Text: fmt.Sprintf("Add the label node-role.kubernetes.io/control-plane to Node %s. Many tools find control-plane nodes by it.", n.Name)}}})
+					Message:  msg.Sprintf("Node %s runs an etcd member but lacks the label node-role.kubernetes.io/control-plane.", n.Name),
+					Evidence: []analyze.Evidence{analyze.See(n.Ref, "Node "+n.Name+" has no control-plane label")},
+					Fix:      []report.Step{{Text: msg.Sprintf("Add the label node-role.kubernetes.io/control-plane to Node %s. Many tools find control-plane nodes by it.", n.Name)}}})
 			}
 		}
 		if !stacked || len(without)+len(extra) == 0 || len(evidence) == 0 {
 			continue
 		}
-		var parts []string
-		if len(without) > 0 {
-			parts = append(parts, "control-plane Nodes without a member: "+strings.Join(without, ", "))
-		}
-		if len(extra) > 0 {
-			parts = append(parts, "members without a control-plane Node: "+strings.Join(extra, ", "))
-		}
 		evidence[0].Role = report.RoleSubject
 		p.Report(analyze.Finding{Subject: "control planes and members", Severity: report.High, Confidence: report.Probable,
-			Message:  fmt.Sprintf("%s, %s; %s", number(len(cps), "control-plane Node"), number(len(c.Voters()), "voter"), strings.Join(parts, "; ")),
+			Message:  mismatch(without, extra, len(cps), len(c.Voters())),
 			Evidence: evidence, Args: onlyMember(leftover)})
 	}
 	return nil
@@ -138,9 +130,9 @@ func openToPods(p *analyze.Pass, nodes *quorum.NodeObjects) {
 	for _, n := range cps {
 		if !n.Reserved {
 			p.Report(analyze.Finding{Subject: "taint of " + n.Name, Severity: report.Low,
-				Message:  "control-plane Node " + n.Name + " takes ordinary pods: it lacks the taint that " + cps[i].Name + " has",
-				Evidence: []analyze.Evidence{analyze.See(n.Ref, "Node "+n.Name+" without the taint"), analyze.Expect(cps[i].Ref, "Node "+cps[i].Name+" with it")},
-				Fix:      []report.Step{{Text: fmt.Sprintf("Add the taint node-role.kubernetes.io/control-plane:NoSchedule to Node %s. Pods that already run there stay until they are deleted.", n.Name)}}})
+				Message:  msg.Sprintf("Control-plane node %s accepts regular pods because it lacks the taint that %s has.", n.Name, cps[i].Name),
+				Evidence: []analyze.Evidence{analyze.See(n.Ref, "Node "+n.Name+" has no control-plane taint"), analyze.Expect(cps[i].Ref, "Node "+cps[i].Name+" has the taint")},
+				Fix:      []report.Step{{Text: msg.Sprintf("Add the taint node-role.kubernetes.io/control-plane:NoSchedule to Node %s. Pods that already run there stay until they are deleted.", n.Name)}}})
 		}
 	}
 }
@@ -174,12 +166,17 @@ func elsewhere(v *quorum.View, own *quorum.Cluster, n quorum.NodeObject) bool {
 	})
 }
 
-// number counts things in words: "1 voter", "3 voters".
-func number(n int, one string) string {
-	if n == 1 {
-		return "1 " + one
+// mismatch names the control-plane Nodes without a member and the members without such a Node.
+func mismatch(without, extra []string, nodes, voters int) string {
+	var parts []string
+	if len(without) > 0 {
+		parts = append(parts, msg.Count(len(without), "%d control-plane node has no etcd member: %s.", "%d control-plane nodes have no etcd member: %s.", msg.List(without, 0)))
 	}
-	return fmt.Sprintf("%d %ss", n, one)
+	if len(extra) > 0 {
+		parts = append(parts, msg.Count(len(extra), "%d etcd member has no control-plane node: %s.", "%d etcd members have no control-plane node: %s.", msg.List(extra, 0)))
+	}
+	return msg.Sentences(append(parts, msg.Sprintf("The cluster has %s and %s.",
+		msg.Count(nodes, "%d control-plane node", "%d control-plane nodes"), msg.Count(voters, "%d voting member", "%d voting members")))...)
 }
 
 // memberOn finds the member of a Node, by name or address.

@@ -1,13 +1,11 @@
 package hav
 
 import (
-	"fmt"
-	"strings"
-
 	"coldplane/analyze"
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/running"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -46,12 +44,12 @@ func leftBehind(p *analyze.Pass, v *quorum.View) bool {
 	}
 	evidence[0].Role = report.RoleSubject
 	p.Report(analyze.Finding{Subject: "control planes and members", Severity: report.High, Confidence: report.Probable,
-		Message:  fmt.Sprintf("%s, %s; members without a control-plane Node: %s", number(cps, "control-plane Node"), number(len(v.Clusters[0].Voters()), "voter"), strings.Join(extra, ", ")),
+		Message:  mismatch(nil, extra, cps, len(v.Clusters[0].Voters())),
 		Evidence: append(evidence, analyze.Context(nodes[0].Ref, "the Nodes that kubectl lists")),
 		Args:     onlyMember(leftover),
 		Fix: []report.Step{
 			look.Etcdctl("Check that the other members are healthy and have quorum without this one.", look.EndpointHealth),
-			{Text: fmt.Sprintf("Remove %s if the machine is gone for good (etcdctl member remove). Until then it counts toward the quorum.", strings.Join(extra, ", "))},
+			{Text: msg.Sprintf("Remove %s if the machine is gone for good (etcdctl member remove). Until then it counts toward the quorum.", msg.List(extra, 0))},
 		}})
 	return true
 }

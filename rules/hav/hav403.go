@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -18,8 +19,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Cluster, Reason: reason.SingleControlPlane,
 	Latent: true,
 	Doc: analyze.Doc{
-		Title: "The cluster has one control-plane node",
-		Why:   "When it dies, nothing is scheduled, replaced or changed any more; pods that run go on. Without a copy of etcd's data and of /etc/kubernetes/pki elsewhere, the cluster is gone with its disk.",
+		Title: "Cluster has only one control-plane node",
+		Why: "If the node fails, nothing can be scheduled, replaced or changed, but running pods keep running. Without a copy of the etcd data and " +
+			"/etc/kubernetes/pki elsewhere, losing its disk means losing the cluster.",
 		Fix:   "Store etcd snapshots and the cluster's CA keys off the node, and test a restore. For high availability, run three control-plane nodes behind a stable endpoint.",
 		Links: []string{"https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/ha-topology/"},
 		Since: "v0.1",
@@ -72,13 +74,13 @@ func single(p *analyze.Pass) error {
 		return nil
 	case !known && len(p.Nodes()) == 1:
 		// One node was given; whether there are more, nobody said.
-		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "how many control-plane nodes there are (no Node objects)")
+		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "the input has no Node objects, so the number of control-plane nodes is unknown")
 		return nil
 	}
-	sev, msg := report.Info, "one control-plane node: if it dies, scheduling and self-healing stop, running pods go on"
+	sev, text := report.Info, msg.Text("The cluster has only one control-plane node. If it fails, scheduling and self-healing stop, but running pods keep running.")
 	if cfg, err := running.Config.Try(p, nil); err == nil && cfg.ControlPlaneEndpoint == "" {
 		sev = report.Low
-		msg += "; a second one cannot be added without a control-plane endpoint (HAV101)"
+		text = msg.Sentences(text, msg.Text("A second node cannot join until controlPlaneEndpoint is set (HAV101)."))
 		saved := false
 		for _, n := range p.All() {
 			if dbs, err := etcddb.OnNode.Try(p, n); err == nil {
@@ -89,9 +91,9 @@ func single(p *analyze.Pass) error {
 		}
 		if !saved && p.Target() != "" {
 			sev = report.Medium
-			msg += "; no snapshot of etcd was found"
+			text = msg.Sentences(text, msg.Text("No etcd snapshot was found."))
 		}
 	}
-	p.Report(analyze.Finding{Subject: "control plane", Severity: sev, Message: msg, Evidence: []analyze.Evidence{analyze.See(ref, excerpt)}})
+	p.Report(analyze.Finding{Subject: "control plane", Severity: sev, Message: text, Evidence: []analyze.Evidence{analyze.See(ref, excerpt)}})
 	return nil
 }

@@ -11,7 +11,7 @@ ADM103:
   why: {of: "813bb77c", text: "controller-manager와 scheduler는 kube-system의 Lease를 2초마다 갱신하고 10초가 지나면 리더 자리를 내놓습니다. 클라이언트는 갱신 한 번에 5초를 기다립니다. 실패하기까지 그만큼 걸리는 웹훅은 failurePolicy와 상관없이 리더 자리를 잃게 합니다. Ignore는 시간 제한이 지나야 적용됩니다."}
   fix: {of: "61299ee0", text: "웹훅의 rules에서 coordination.k8s.io를 제외하거나 namespaceSelector로 kube-system을 제외하십시오. timeoutSeconds를 3 이하로 설정하십시오."}
 ADM104:
-  title: {of: "c4503e6c", text: "웹훅이나 집계 API를 적힌 대로는 호출할 수 없음"}
+  title: {of: "c4503e6c", text: "웹훅이나 집계 API의 인증서, 포트 또는 프록시 설정이 잘못됨"}
   why: {of: "dfa7fd05", text: "API 서버는 설정의 caBundle로 웹훅이나 집계 API의 인증서를 검증하고, 거기 적힌 포트로 연결합니다. caBundle이 만료되었거나 읽을 수 없거나 서비스의 TLS Secret에 든 인증서를 서명한 것이 아니거나, 서비스에 없는 포트라면, pod가 멀쩡해도 모든 호출이 실패합니다. API 서버가 프록시를 거쳐 호출하려 할 때도 그렇습니다."}
   fix: {of: "4d9231fa", text: "caBundle을 백엔드의 인증서에 서명한 CA로 갱신하십시오. cert-manager나 차트의 잡이 관리한다면 그 도구가 기록하게 하십시오. Service에 없는 포트라면 포트를 고치십시오."}
 ADM201:
@@ -23,7 +23,7 @@ ADM202:
   why: {of: "f91a38fa", text: "삭제는 모든 finalizer를 그 주인이 뗄 때까지, 네임스페이스는 안의 모든 것이 없어질 때까지 기다립니다. 응답하지 않는 집계 API, 없어진 컨트롤러, 쓰기를 거부하는 데이터베이스가 있으면 끝없이 기다립니다."}
   fix: {of: "00c3ce9f", text: "먼저 원인을 해결하십시오. etcd의 알람과 쿼럼, 컨디션에 나온 APIService, 파이널라이저를 담당하는 컨트롤러를 확인하십시오. 볼륨과 로드 밸런서가 남게 되므로 파이널라이저는 최후의 수단으로만 오브젝트 하나씩 제거하십시오. 네임스페이스를 강제로 finalize하지 마십시오."}
 ADM301:
-  title: {of: "fd34e470", text: "저장된 오브젝트를 암호화한 키가 어떤 API 서버에는 없거나 닿지 않음"}
+  title: {of: "fd34e470", text: "API 서버가 etcd의 오브젝트를 복호화할 수 없음"}
   why: {of: "4bb5f3ec", text: "암호화된 값에는 쓸 때 사용한 프로바이더와 키의 이름이 적혀 있습니다. API 서버의 설정에 그 키가 없으면 오브젝트를 읽지 못합니다. 그 리소스의 get과 list가 통째로 실패하고, 그것을 마운트하는 pod는 시작하지 못하며, 그것이 든 네임스페이스는 지워지지 않습니다. 키가 KMS 플러그인에 있으면 그 플러그인의 소켓이 없을 때도 똑같습니다."}
   fix: {of: "156b508c", text: "모든 API 서버의 암호화 설정에서 첫 번째 키 뒤에 빠진 키를 추가하십시오. API 서버를 하나씩 재시작하십시오. 예전 키를 제거하기 전에 오브젝트를 다시 기록하십시오. 키를 잃었다면 오브젝트는 복구할 수 없습니다. etcd에서 삭제하거나 1.37부터는 ignoreStoreReadErrorWithClusterBreakingPotential로 삭제하십시오."}
 ADM302:

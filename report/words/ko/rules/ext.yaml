@@ -1,9 +1,9 @@
 EXT101:
-  title: {of: "39c74381", text: "API 서버가 kubeadm이 기억하는 외부 etcd를 쓰지 않음"}
+  title: {of: "39c74381", text: "API 서버가 외부 etcd의 잘못된 엔드포인트를 사용함"}
   why: {of: "83e0a4bd", text: "한 클러스터의 API 서버는 모두 같은 etcd를 써야 합니다. 다른 엔드포인트를 받은 API 서버는 시작하지 않거나 다른 저장소를 보여 줍니다. 매니페스트에만 적은 것은 다음 업그레이드 때 kubeadm-config의 값으로 바뀝니다."}
   fix: {of: "75ca349d", text: "모든 API 서버의 --etcd-servers를 외부 etcd의 클라이언트 URL로 설정하십시오."}
 EXT102:
-  title: {of: "60dec1db", text: "외부 etcd에 엔드포인트 하나로만 닿거나, 멤버가 셋보다 적음"}
+  title: {of: "60dec1db", text: "외부 etcd가 단일 장애 지점임"}
   why: {of: "4653b008", text: "엔드포인트가 하나면 멤버가 몇이든 그 머신이 죽을 때 모든 API 서버가 저장소를 잃습니다. 멤버가 셋보다 적으면 하나도 잃을 수 없습니다."}
   fix: {of: "95053bfe", text: "etcd 멤버를 3개나 5개 실행하고 모든 멤버의 클라이언트 URL을 --etcd-servers에 지정하십시오."}
 EXT103:
