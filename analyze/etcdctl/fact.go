@@ -82,7 +82,7 @@ func read(n *bundle.Node) (*Saved, error) {
 			out.Unread = append(out.Unread, Unread{f.Ref(), bundle.LimitReached, fmt.Sprintf("more than the limit of %d rows of one kind", maxRows)})
 		}
 		if !p.found && !known(f.Name()) {
-			out.Unread = append(out.Unread, Unread{f.Ref(), bundle.Unsupported, "no etcdctl output that is known"})
+			out.Unread = append(out.Unread, Unread{f.Ref(), bundle.Unsupported, "not a recognized etcdctl output"})
 		}
 	}
 	for f, lines := range n.Saved() {

@@ -44,7 +44,7 @@ var Tallies = &analyze.Fact[[]Tally]{
 			}
 		}
 		if len(out) == 0 {
-			return nil, analyze.Missing(bundle.KindEtcdctl, c.Node().Name, bundle.NotCollected, "no saved table of etcd's keys")
+			return nil, analyze.Missing(bundle.KindEtcdctl, c.Node().Name, bundle.NotCollected, "no saved table of etcd key counts")
 		}
 		return out, nil
 	},

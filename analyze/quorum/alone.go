@@ -7,6 +7,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 )
 
 // leaderless returns, for every node whose etcd runs and has found no leader up to the
@@ -51,7 +52,7 @@ func (c *Cluster) cutOff(v *View, nodes []*bundle.Node, alone map[*bundle.Node]l
 				continue
 			}
 			m.Life, m.Alone = Silent, true
-			m.Proofs = append([]Proof{{Life: Silent, Ref: since.Begin.Ref(), Text: "runs, and has found no leader since " + bundle.FormatTime(since.From), At: since.From}}, m.Proofs...)
+			m.Proofs = append([]Proof{{Life: Silent, Ref: since.Begin.Ref(), Text: msg.Sprintf("running without a leader since %s", bundle.FormatTime(since.From)), At: since.From}}, m.Proofs...)
 		}
 	}
 }

@@ -146,7 +146,7 @@ var Compared = &analyze.Fact[[]Comparison]{
 			if Listed(c).Alone() {
 				return nil, nil
 			}
-			return nil, analyze.Missing(bundle.KindStore, "", bundle.NotCollected, "no two members' databases with a common revision")
+			return nil, analyze.Missing(bundle.KindStore, "", bundle.NotCollected, "needs the databases of two members with a common revision")
 		}
 		return out, nil
 	},

@@ -15,6 +15,7 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/health"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/msg"
 )
 
 // weakness of a proof: a missing answer says little when nothing answered.
@@ -81,7 +82,7 @@ func observe(c *analyze.Ctx, v *View, g *gathered, alone map[*bundle.Node]logs.P
 				}
 			}
 			if m.NeverStarted() && len(m.Claims) > 0 {
-				m.Proofs = append(m.Proofs, Proof{Life: Silent, Ref: m.Claims[0].Ref, Text: "never started: " + m.Claims[0].Text})
+				m.Proofs = append(m.Proofs, Proof{Life: Silent, Ref: m.Claims[0].Ref, Text: msg.Sprintf("never started: %s", m.Claims[0].Text)})
 			}
 		}
 	}
@@ -113,7 +114,7 @@ func (v *View) health(g *gathered, note func(*Member, proof)) {
 			s, other := g.elsewhere(h.Endpoint, v.clusterOf(m))
 			switch {
 			case h.Answered() && other:
-				note(m, proof{Proof: Proof{Life: Silent, Ref: s.Ref, Text: h.Endpoint + " answers for another etcd cluster, " + ID(s.ClusterID)}})
+				note(m, proof{Proof: Proof{Life: Silent, Ref: s.Ref, Text: msg.Sprintf("%s belongs to a different etcd cluster (%s)", h.Endpoint, ID(s.ClusterID))}})
 			case h.Answered() || h.LearnerOnly():
 				note(m, proof{Proof: Proof{Life: Alive, Ref: h.Ref, Text: h.Text, asked: true, serves: h.Healthy}})
 			case !credentials(h.Error):
@@ -259,7 +260,7 @@ func process(c *analyze.Ctx, v *View, n *bundle.Node, note func(*Member, proof))
 	h, _ := health.OnNode.Of(c, n) // always there
 	s := h.Of(component.Etcd)
 	now := s.Now()
-	p := Proof{Life: Alive, Ref: now.Ref, Text: "etcd on " + n.Name + ": " + now.Text}
+	p := Proof{Life: Alive, Ref: now.Ref, Text: msg.Sprintf("etcd on %s: %s", n.Name, now.Text)}
 	switch latest, _ := s.Latest(); {
 	case now.Ref.IsZero(), now.State == health.Unknown:
 		return
@@ -281,7 +282,7 @@ func handshakes(v *View, n *bundle.Node, l *host.List[hostfacts.Target], note fu
 	for i, t := range l.Items {
 		for _, m := range v.hosted(n) {
 			if t.Name == "etcd" && slices.ContainsFunc(t.Rungs, mute) && slices.Contains(v.endpoint(t.URL), m) {
-				note(m, proof{Proof: Proof{Life: Silent, Ref: l.Refs[i], Text: t.URL + " accepts connections and answers none", asked: true}})
+				note(m, proof{Proof: Proof{Life: Silent, Ref: l.Refs[i], Text: msg.Sprintf("%s accepts connections but does not respond", t.URL), asked: true}})
 			}
 		}
 	}
@@ -423,7 +424,7 @@ func (c *Cluster) outvoted(g *gathered, now time.Time) {
 	}
 	if closed == len(silent) {
 		for _, m := range silent {
-			m.Ghost, m.Unsure, m.Why = true, true, "it does not answer, and without it etcd has a majority"
+			m.Ghost, m.Unsure, m.Why = true, true, msg.Text("it does not respond, and etcd has quorum without it")
 		}
 		c.Surplus = s.Voters - (2*(s.Voters-s.Silent) - 1)
 		return

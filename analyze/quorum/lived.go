@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 )
 
 // recent is how close to the time of the evidence a member's own traces must
@@ -54,7 +55,7 @@ func newestTrace(c *analyze.Ctx, n *bundle.Node) trace {
 		if ss := l.Of(signature.Etcd); len(ss) > 0 {
 			s := ss[len(ss)-1]
 			if _, died := s.Death(); !died && !ended(l, s.Result.Last) {
-				t = trace{s.Result.Last, s.Ref(s.Result.LastTimed, 0), "its own log goes on until " + bundle.FormatTime(s.Result.Last)}
+				t = trace{s.Result.Last, s.Ref(s.Result.LastTimed, 0), msg.Sprintf("its last log line is from %s", bundle.FormatTime(s.Result.Last))}
 			}
 		}
 	}
@@ -63,7 +64,7 @@ func newestTrace(c *analyze.Ctx, n *bundle.Node) trace {
 	}
 	if s, err := objects.OnNode.Of(c, n); err == nil && s.DB.InUse() {
 		if p, ok := s.LastWrite(); ok && p.Time.After(t.at) {
-			t = trace{p.Time, s.DB.AtKey(p.Key, p.Rev), "its own database holds a write of " + bundle.FormatTime(p.Time)}
+			t = trace{p.Time, s.DB.AtKey(p.Key, p.Rev), msg.Sprintf("its database was last written at %s", bundle.FormatTime(p.Time))}
 		}
 	}
 	return t

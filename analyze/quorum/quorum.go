@@ -100,7 +100,7 @@ const (
 )
 
 func (l Life) String() string {
-	return [...]string{"unknown", "not answering", "alive"}[l]
+	return [...]string{"unknown", "not responding", "alive"}[l]
 }
 
 // A Proof is one observation about a member's life.
@@ -161,7 +161,7 @@ func (m *Member) Label() string {
 	}
 	if m.Name == "" {
 		if len(m.PeerURLs) > 0 {
-			return "the member at " + Host(m.PeerURLs[0]) + " (" + ID(m.ID) + ")"
+			return Host(m.PeerURLs[0]) + " (" + ID(m.ID) + ")"
 		}
 		return ID(m.ID)
 	}
@@ -249,7 +249,7 @@ func (c *Cluster) Member(id uint64) *Member {
 	return nil
 }
 
-// Alone reports whether etcd has one member only: there is no other to compare it with.
+// Alone reports whether etcd has only one member: there is no other to compare it with.
 func (v *View) Alone() bool {
 	if v == nil || len(v.Clusters) != 1 {
 		return false
@@ -259,7 +259,7 @@ func (v *View) Alone() bool {
 }
 
 // Alone is what a comparison of members is not applicable for.
-const Alone = "etcd has one member only"
+const Alone = "etcd has only one member"
 
 // Find returns the member whose id a log writes in hexadecimal, nil if no
 // cluster has it.

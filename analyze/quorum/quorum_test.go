@@ -55,7 +55,7 @@ func TestView(t *testing.T) {
 		{"one-down", map[string]string{
 			"etcdctl/member-list.txt": list3,
 			"etcdctl/health.txt":      "https://192.0.2.11:2379 is healthy: successfully committed proposal: took = 2ms\nhttps://192.0.2.12:2379 is healthy: took = 2ms\nhttps://192.0.2.13:2379 is unhealthy: failed to commit proposal: context deadline exceeded\n",
-		}, []string{"cluster 0: 3 voters, quorum 2, 2 alive, 1 silent, may lose 0..0", "  a cp1 learner=false ghost=false alive", "  b cp2 learner=false ghost=false alive", "  c cp3 learner=false ghost=false not answering"}},
+		}, []string{"cluster 0: 3 voters, quorum 2, 2 alive, 1 silent, may lose 0..0", "  a cp1 learner=false ghost=false alive", "  b cp2 learner=false ghost=false alive", "  c cp3 learner=false ghost=false not responding"}},
 		{"nobody-answers-the-observer", map[string]string{
 			"etcdctl/member-list.txt": list3,
 			"etcdctl/health.json":     `[{"endpoint":"https://192.0.2.11:2379","health":false,"error":"context deadline exceeded"},{"endpoint":"https://192.0.2.12:2379","health":false,"error":"context deadline exceeded"}]`,

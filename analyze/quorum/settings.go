@@ -36,7 +36,7 @@ var Configured = &analyze.Fact[Settings]{
 				return startLine(at), nil
 			}
 		}
-		return nil, analyze.Missing(bundle.KindManifests, c.Node().Name, bundle.NotCollected, "no manifest, service or start line of etcd")
+		return nil, analyze.Missing(bundle.KindManifests, c.Node().Name, bundle.NotCollected, "no etcd manifest, service unit or startup log line")
 	},
 }
 

@@ -37,7 +37,7 @@ func TestStatedMembers(t *testing.T) {
 			[]string{"a3 [] learner", "cp1 (a1) [https://10.0.0.11:2380]", "cp2 (a2) [https://10.0.0.12:2380]"}},
 		{"later changes", map[string]string{"etcd.log": start() + config("voters=(a1 a2)") + serving() + line("removed member", `,"removed-remote-peer-id":"a2"`) +
 			line("added member", `,"added-peer-id":"a4","added-peer-peer-urls":["https://10.0.0.14:2380"]`)},
-			[]string{"the member at 10.0.0.14 (a4) [https://10.0.0.14:2380]", "cp1 (a1) [https://10.0.0.11:2380]"}},
+			[]string{"10.0.0.14 (a4) [https://10.0.0.14:2380]", "cp1 (a1) [https://10.0.0.11:2380]"}},
 		{"crash while replaying old changes", map[string]string{"etcd.log": start() + config("voters=(a1 a2)") + serving() + start() + config("voters=(a1)")},
 			[]string{"a2 []", "cp1 (a1) [https://10.0.0.11:2380]"}},
 		{"excerpt without a whole list", map[string]string{"etcd.log": start() + line("added member", `,"added-peer-id":"a4"`) + serving()}, nil},

@@ -105,7 +105,7 @@ var Servers = &analyze.Fact[[]Version]{
 			}
 		}
 		if len(out) == 0 {
-			return nil, analyze.Missing(bundle.KindManifests, c.Node().Name, bundle.NotCollected, "nothing names the version of etcd")
+			return nil, analyze.Missing(bundle.KindManifests, c.Node().Name, bundle.NotCollected, "the etcd version is not in the input")
 		}
 		return out, nil
 	},

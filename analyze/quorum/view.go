@@ -2,7 +2,6 @@ package quorum
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 )
 
 // Joined is the view over all nodes.
@@ -27,7 +27,7 @@ var Joined = &analyze.Fact[*View]{
 	Compute: func(c *analyze.Ctx) (*View, error) {
 		g, v := listed(c)
 		if len(v.Clusters) == 0 {
-			return nil, analyze.Missing(bundle.KindStore, "", bundle.NotCollected, "no database, no log and no member list names a member")
+			return nil, analyze.Missing(bundle.KindStore, "", bundle.NotCollected, "no etcd database, log or member list that shows the members")
 		}
 		alone := leaderless(c)
 		observe(c, v, g, alone)
@@ -180,7 +180,7 @@ func (c *Cluster) settle(g *gathered) {
 			for _, cl := range s.Members {
 				if c.Member(cl.ID) == nil {
 					m := c.add(cl)
-					m.Ghost, m.Why = true, "only the database of "+nodeOr(s.Node)+" still lists it"
+					m.Ghost, m.Why = true, msg.Sprintf("only the database of %s still lists it", nodeOr(s.Node))
 				}
 			}
 		}
@@ -203,7 +203,7 @@ func (c *Cluster) settle(g *gathered) {
 
 func nodeOr(n *bundle.Node) string {
 	if n == nil || n.Name == "" {
-		return "the cluster"
+		return msg.Text("the cluster")
 	}
 	return n.Name
 }
@@ -300,7 +300,7 @@ func (c *Cluster) v2Wins() {
 			case cl != nil:
 				m.Learner = cl.Learner
 			case slices.ContainsFunc(m.Claims, func(x Seen) bool { return x.Source.Kind == Store && x.Source.Node == s.Node && !x.Source.Snapshot }):
-				m.Ghost, m.Why = true, "the v2 store of "+nodeOr(s.Node)+" does not know it"
+				m.Ghost, m.Why = true, msg.Sprintf("the v2 store of %s does not list it", nodeOr(s.Node))
 			}
 		}
 		return // the one with the newest term and index
@@ -331,7 +331,7 @@ func (c *Cluster) twins(g *gathered) {
 		live, how := c.living(group, g)
 		unsure := how == ""
 		if unsure {
-			live, how = group[0], "and it is not known which of them lives"
+			live, how = group[0], msg.Sprintf("%s has the same peer address, and it is unknown which of them is current", ID(group[0].ID))
 		}
 		for _, m := range group {
 			if m == live {
@@ -339,7 +339,7 @@ func (c *Cluster) twins(g *gathered) {
 			}
 			m.Twin, m.Unsure = live.ID, unsure
 			if !m.Ghost {
-				m.Ghost, m.Why = true, fmt.Sprintf("%s has the same peer address, %s", ID(live.ID), how)
+				m.Ghost, m.Why = true, how
 			}
 		}
 	}
@@ -363,22 +363,22 @@ func (c *Cluster) living(group []*Member, g *gathered) (m *Member, how string) {
 	if m := pick(func(m *Member) bool {
 		return slices.ContainsFunc(g.statuses, func(s status) bool { return s.ID == m.ID })
 	}); m != nil {
-		return m, "and answered"
+		return m, msg.Sprintf("%s has the same peer address and responded", ID(m.ID))
 	}
 	if m := pick(func(m *Member) bool { return m.Claim(V2) != nil }); m != nil && c.V2Decides {
-		return m, "and the v2 store names that one"
+		return m, msg.Sprintf("%s has the same peer address and is listed in the v2 store", ID(m.ID))
 	}
 	if m := pick(func(m *Member) bool {
 		return slices.ContainsFunc(g.walLives, func(w walLife) bool { return w.self == m.ID }) ||
 			slices.ContainsFunc(c.Sources, func(s *Source) bool { return s.Self == m.ID })
 	}); m != nil {
-		return m, "and the log there belongs to that one"
+		return m, msg.Sprintf("%s has the same peer address and owns the WAL on that machine", ID(m.ID))
 	}
 	if m := pick(func(m *Member) bool { return !m.Ghost }); m != nil {
-		return m, "and no source calls that one gone"
+		return m, msg.Sprintf("%s has the same peer address and is not recorded as removed", ID(m.ID))
 	}
 	if m := pick(func(m *Member) bool { return m.Started }); m != nil {
-		return m, "and that one was started"
+		return m, msg.Sprintf("%s has the same peer address and was started", ID(m.ID))
 	}
 	return nil, ""
 }

@@ -1,12 +1,10 @@
 package qrm
 
 import (
-	"fmt"
-	"strings"
-
 	"coldplane/analyze"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 )
 
 // live tells clusters of running or stopped members from those that only a
@@ -60,26 +58,16 @@ func proofs(m *quorum.Member) []analyze.Evidence {
 	return out
 }
 
-// list joins labels for a sentence.
-func list(items []string) string {
-	switch len(items) {
-	case 0:
-		return "none"
-	case 1:
-		return items[0]
-	}
-	return strings.Join(items[:len(items)-1], ", ") + " and " + items[len(items)-1]
-}
-
-func plural(n int, one string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %ss", n, one)
-}
-
-// nodeName is a node's name, or what stands for it in a sentence.
+// nodeName names one of several nodes in a message.
 func nodeName(n *bundle.Node) string {
+	if n == nil || n.Name == "" {
+		return msg.Text("an unnamed node")
+	}
+	return n.Name
+}
+
+// nodeKey names a node in a subject. Baselines match on it.
+func nodeKey(n *bundle.Node) string {
 	if n == nil || n.Name == "" {
 		return "the cluster's files"
 	}

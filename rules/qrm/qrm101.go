@@ -1,9 +1,7 @@
 package qrm
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcdctl"
@@ -11,6 +9,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -21,12 +20,12 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Info},
 	Component:  component.EtcdCluster, Reason: reason.MembersDown,
 	Doc: analyze.Doc{
-		Title: "etcd's quorum, and how many more members it may lose",
-		Why: "etcd accepts writes only while a majority of its voting members is up. Learners do not vote, and records of members that are " +
-			"gone may count although nothing runs there. With two voters, or with one of three down, the next loss stops the cluster; a fourth " +
-			"voter adds no tolerance to three. A member that nothing was collected of is not known to be dead: the range says what follows in either case.",
-		Fix: "Bring the machines of the lost members back if you can. If a majority is gone for good, back up the survivor with the highest raft index. " +
-			"Restore it as a single member, then join the others again. With an even number of voters, add or remove one.",
+		Title: "etcd has lost quorum or has reduced fault tolerance",
+		Why: "etcd accepts writes only while a majority of its voting members is up. Learners do not vote, but a stale member still counts toward quorum. " +
+			"With two voting members, or with one of three down, the next failure stops the cluster. Four voting members tolerate no more failures than three. " +
+			"If no data was collected from a member, its state is unknown, and the finding covers both possibilities.",
+		Fix: "Bring the machines of the lost members back if you can. If a majority is permanently lost, back up the surviving member with the highest raft index. " +
+			"Restore it as a single member, then join the others again. With an even number of voting members, add or remove one.",
 		Links: []string{"https://etcd.io/docs/v3.6/faq/", "https://etcd.io/docs/v3.6/op-guide/failures/"},
 		Since: "v0.1",
 	},
@@ -34,9 +33,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   quorumState,
 	Fallback: said.In(
 		said.Line{IDs: []string{"health-raft-no-leader"}, Subject: "etcd quorum", Severity: report.Critical,
-			Says: "etcd answers that it has no leader"},
+			Says: "etcd reports that it has no leader."},
 		said.Line{IDs: []string{"member-add-rejected", "member-remove-rejected"}, Until: []string{"kubeadm-wait-succeeded", "member-added", "member-promoted"}, Over: heldAddress, Subject: "etcd quorum", Severity: report.High,
-			Says: "etcd refuses to change its members because too few of them are healthy"},
+			Says: "etcd rejects membership changes because too few members are healthy."},
 	),
 })
 
@@ -60,7 +59,7 @@ func quorumState(p *analyze.Pass) error {
 	asked := false
 	for _, c := range v.Clusters {
 		if len(c.Sources) == 0 {
-			p.Unknown(bundle.KindEtcdctl, nil, bundle.Undecided, "members answered, but nothing lists all of them")
+			p.Unknown(bundle.KindEtcdctl, nil, bundle.Undecided, "some members responded, but the input has no complete member list")
 			continue
 		}
 		if !live(c) && asked {
@@ -101,47 +100,53 @@ func quorumOf(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 	}
 	absent := absence(mute, never, alone)
 	f := analyze.Finding{Subject: subject(v, c, "etcd quorum"), Severity: report.Info}
-	outcome := "" // first what it means, then the numbers
+	fault, effect := "", tolerance(s)
 	switch {
 	case best < 0 && c.Leader != 0:
 		f.Severity, f.Confidence = report.High, report.Possible
-		outcome = fmt.Sprintf("%s, yet %s was seen leading: they contradict each other; ", absent, quorum.ID(c.Leader))
+		fault = msg.Sprintf("etcd may have lost quorum because %s.", absent)
+		effect = msg.Sprintf("However, member %s was reported as the leader, which requires quorum.", quorum.ID(c.Leader))
 	case best < 0:
 		f.Severity, f.Confidence = report.Critical, report.Probable
-		outcome = fmt.Sprintf("%s: quorum is lost, no write is accepted; ", absent)
+		fault, effect = msg.Sprintf("etcd quorum is lost because %s.", absent), msg.Text("etcd rejects all writes.")
 	case c.Leader == 0 && len(c.NoLeader) > 0:
 		f.Severity, f.Confidence, f.Evidence = report.Critical, report.Probable, slices.Clone(c.NoLeader)
-		outcome = "etcd answers that it has no leader; "
+		fault = msg.Text("etcd reports that it has no leader.")
 	case best == 0 && len(silent) > 0:
 		f.Severity = report.High
-		outcome = fmt.Sprintf("%s: the next loss stops all writes; ", absent)
+		fault = msg.Sprintf("etcd has no fault tolerance left because %s.", absent)
 	case len(v.Refusing) > 0 && s.Alive < s.Quorum:
 		f.Severity, f.Confidence = report.High, report.Probable
-		outcome = fmt.Sprintf("none of %d endpoints asked was healthy: the cluster has no quorum, or none could be reached from where they were asked; ", len(v.Refusing))
+		fault = msg.Sprintf("All %d queried etcd endpoints are unhealthy (no quorum, or unreachable from the client).", len(v.Refusing))
 		if len(v.Refusing) == 1 {
-			outcome = fmt.Sprintf("etcd at %s does not commit a write: it does not run, or has no quorum; ", v.Refusing[0].Endpoint)
+			fault = msg.Sprintf("etcd at %s cannot commit writes because it is down or has no quorum.", v.Refusing[0].Endpoint)
 		}
 		for _, h := range v.Refusing {
 			f.Evidence = append(f.Evidence, analyze.See(h.Ref, h.Text))
 		}
 	case s.Voters == 2:
 		f.Severity, f.Kind = report.High, report.Risk
-		outcome = "two voters need both, the loss of either stops all writes; "
-	case len(silent) > 0 || s.Voters%2 == 0:
+		fault = msg.Text("etcd has only 2 voting members, so it has no fault tolerance.")
+	case len(silent) > 0 && s.Voters%2 == 0:
 		f.Severity = report.Medium
-		if len(silent) > 0 {
-			outcome = absent + "; "
-		}
-		if s.Voters%2 == 0 {
-			outcome += fmt.Sprintf("%d voters tolerate no more than %d would; ", s.Voters, s.Voters-1)
-		}
+		fault = msg.Sprintf("etcd is degraded because %s, and %d voting members tolerate no more failures than %d.", absent, s.Voters, s.Voters-1)
+	case len(silent) > 0:
+		f.Severity = report.Medium
+		fault = msg.Sprintf("etcd is degraded because %s.", absent)
+	case s.Voters%2 == 0:
+		f.Severity = report.Medium
+		fault = msg.Sprintf("etcd has %d voting members, which tolerate no more failures than %d.", s.Voters, s.Voters-1)
+	case s.Voters == 1:
+		fault = msg.Text("etcd has only 1 voting member, so it has no fault tolerance.")
+	default:
+		fault = msg.Sprintf("The state of %d of %d etcd members is unknown.", s.Unknown, s.Voters)
 	}
 	if f.Severity == report.Info && s.Alive < s.Quorum || v.Stated() && f.Severity != report.Critical { // a log may know more than a list of members
 		if _, told := leaderless(p); told {
 			return
 		}
 	}
-	f.Message = outcome + arithmetic(c, s)
+	f.Message = msg.Sentences(fault, arithmetic(c, s), effect)
 	if f.Severity == report.Info && s.Voters > 1 && s.Alive == s.Voters {
 		return // the arithmetic of a healthy cluster is among the report's facts
 	}
@@ -160,7 +165,7 @@ func quorumOf(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 	f.Evidence[0].Role = report.RoleSubject
 	f.Fix = quorumFix(f.Severity, s, names)
 	if best < 0 && s.Alive == 1 && len(p.Nodes()) == 1 && !slices.ContainsFunc(silent, (*quorum.Member).Asked) { // a member that is cut off sees the same as the last one left
-		f.Fix = append([]report.Step{{Text: fmt.Sprintf("Query %s from another machine first. If they have a leader, only this node is cut off. Do not restore in that case.", list(names))}}, f.Fix...)
+		f.Fix = append([]report.Step{{Text: msg.Sprintf("Query %s from another machine first. If they have a leader, only this node is cut off. Do not restore in that case.", msg.List(names, 0))}}, f.Fix...)
 	}
 	p.Report(f)
 }
@@ -169,88 +174,83 @@ func quorumOf(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 func absence(mute, never, alone []string) string {
 	var out []string
 	if len(mute) > 0 {
-		out = append(out, list(mute)+" did not answer")
+		out = append(out, msg.Sprintf("%s did not respond", msg.List(mute, 0)))
 	}
 	if len(never) > 0 {
-		out = append(out, list(never)+" never started")
+		out = append(out, msg.Sprintf("%s never started", msg.List(never, 0)))
 	}
 	if len(alone) > 0 {
-		out = append(out, list(alone)+" ran without a leader")
+		out = append(out, msg.Sprintf("%s ran without a leader", msg.List(alone, 0)))
 	}
-	return list(out)
+	return msg.List(out, 0)
 }
 
-// arithmetic writes down the voters, the majority, what is known alive, and
-// what each further loss would do.
+// arithmetic writes down the voters, the majority and what is known alive.
 func arithmetic(c *quorum.Cluster, s quorum.Sum) string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "%s, quorum %d: %d seen alive", plural(s.Voters, "voter"), s.Quorum, s.Alive)
+	states := []string{msg.Sprintf("%d confirmed up", s.Alive)}
 	if s.Silent > 0 {
-		fmt.Fprintf(&b, ", %d not answering", s.Silent)
+		states = append(states, msg.Sprintf("%d not responding", s.Silent))
 	}
 	if s.Unknown > 0 {
-		fmt.Fprintf(&b, ", %d of unknown state", s.Unknown)
+		states = append(states, msg.Sprintf("%d unknown", s.Unknown))
 	}
-	learners, ghosts := 0, 0
-	for _, m := range c.Members {
-		switch {
-		case m.Ghost:
-			ghosts++
-		case m.Learner:
-			learners++
-		}
+	var others []string
+	if n := learners(c); n > 0 {
+		others = append(others, msg.Count(n, "%d learner", "%d learners"))
 	}
-	if learners > 0 {
-		fmt.Fprintf(&b, "; %s beside them, without a vote", plural(learners, "learner"))
+	if n := len(c.Members) - s.Voters - learners(c); n > 0 {
+		others = append(others, msg.Count(n, "%d stale member", "%d stale members"))
 	}
-	if ghosts > 0 {
-		fmt.Fprintf(&b, "; %s of members that are gone not counted", plural(ghosts, "record"))
+	if len(others) == 0 {
+		return msg.Count(s.Voters, "With %d voting member, quorum is %d (%s).", "With %d voting members, quorum is %d (%s).", s.Quorum, msg.Join(states, ", "))
 	}
+	return msg.Count(s.Voters, "With %d voting member, quorum is %d (%s), not counting %s.", "With %d voting members, quorum is %d (%s), not counting %s.",
+		s.Quorum, msg.Join(states, ", "), msg.List(others, 0))
+}
+
+// tolerance says how many more members may fail; "" when quorum is lost already.
+func tolerance(s quorum.Sum) string {
 	worst, best := s.Tolerance()
+	if best < 0 {
+		return ""
+	}
+	left := s.Quorum - 1
+	if best == 0 {
+		switch {
+		case worst == best:
+			return msg.Sprintf("The next member failure leaves %d of %d and stops all writes.", left, s.Voters)
+		case s.Alive == 0:
+			return msg.Sprintf("Even if all unknown members are up, the next failure leaves %d of %d and stops all writes.", left, s.Voters)
+		}
+		return msg.Sprintf("If all unknown members are up, the next failure leaves %d of %d and stops all writes, and if not, quorum is already lost.", left, s.Voters)
+	}
+	limit := msg.Sprintf("losing %d leaves %d of %d and stops all writes", best+1, left, s.Voters)
 	switch {
-	case best < 0:
 	case worst == best:
-		fmt.Fprintf(&b, "; may lose %d more", best)
+		return msg.Sprintf("etcd can lose %d more (%s).", best, limit)
 	case s.Alive == 0:
-		fmt.Fprintf(&b, "; may lose %d more if the unknown ones are up", best)
-	default:
-		fmt.Fprintf(&b, "; may lose %d more if the unknown ones are up", best)
-		if worst < 0 {
-			b.WriteString(", and has no quorum if they are down")
-		} else {
-			fmt.Fprintf(&b, ", %d if they are down", worst)
-		}
+		return msg.Sprintf("If all unknown members are up, etcd can lose %d more (%s).", best, limit)
+	case worst < 0:
+		return msg.Sprintf("If all unknown members are up, etcd can lose %d more (%s), but it has no quorum if they are down.", best, limit)
 	}
-	left := s.Voters - s.Silent
-	var steps []string
-	for lost := 1; lost <= min(left, 4); lost++ {
-		if left-lost >= s.Quorum {
-			steps = append(steps, fmt.Sprintf("losing %d leaves %d of %d and writes go on", lost, left-lost, s.Voters))
-			continue
-		}
-		if best >= 0 {
-			steps = append(steps, fmt.Sprintf("losing %d leaves %d of %d and nothing is written any more", lost, left-lost, s.Voters))
-		}
-		break
-	}
-	if len(steps) > 0 {
-		b.WriteString(" (" + strings.Join(steps, "; ") + ")")
-	}
-	return b.String()
+	return msg.Sprintf("If all unknown members are up, etcd can lose %d more (%s), or %d more if they are down.", best, limit, worst)
 }
 
 func quorumFix(sev report.Severity, s quorum.Sum, silent []string) []report.Step {
+	machinesBack := report.Step{Text: msg.Sprintf("Bring machines back until %d of %d members are running. No further action is needed then.", s.Quorum, s.Voters)}
 	switch {
+	case sev == report.Critical && len(silent) == 0:
+		return []report.Step{machinesBack, copyData, lastResort}
 	case sev == report.Critical:
 		return []report.Step{
-			{Text: fmt.Sprintf("Bring back %s until %d of %d members run. Nothing else is needed then.", list(silent), s.Quorum, s.Voters)},
+			{Text: msg.Sprintf("Bring back %s until %d of %d members are running. No further action is needed then.", msg.List(silent, 0), s.Quorum, s.Voters)},
 			copyData, lastResort,
 		}
 	case sev == report.High && len(silent) > 0:
 		return []report.Step{
-			{Text: fmt.Sprintf("Repair %s first. Do not restart, upgrade or reboot another member until then.", list(silent))},
+			{Text: msg.Sprintf("Repair %s first. Do not restart, upgrade or reboot another member until then.", msg.List(silent, 0))},
 			saveSnapshot,
-			{Text: "If the machine is gone for good, remove its member before you join a replacement."},
+			{Text: "Remove the member before you join a replacement, if its machine is permanently lost."},
 		}
 	case sev == report.High && s.Voters == 1:
 		return []report.Step{
@@ -261,13 +261,12 @@ func quorumFix(sev report.Severity, s quorum.Sum, silent []string) []report.Step
 		return []report.Step{
 			{Text: "Check that these machines are up and reach each other: power, console, network and operating system."},
 			etcdRuns, etcdLog,
-			{Text: fmt.Sprintf("Bring machines back until %d of %d members run. Nothing else is needed then.", s.Quorum, s.Voters)},
-			copyData,
+			machinesBack, copyData,
 		}
 	case s.Voters%2 == 0:
-		return []report.Step{{Text: "Add a control-plane node, or remove one while all other members are healthy. An even number of voters adds no fault tolerance."}}
+		return []report.Step{{Text: "Add a control-plane node, or remove one while all other members are healthy. An even number of voting members adds no fault tolerance."}}
 	case s.Voters == 1:
 		return []report.Step{{Text: "Keep snapshots off the node, or join two more control-plane nodes. One member has no fault tolerance."}}
 	}
-	return []report.Step{{Text: "Nothing to do. Restart or upgrade one member at a time and wait until it is healthy again."}}
+	return []report.Step{{Text: "Restart or upgrade only one member at a time, and wait until it is healthy again. No other action is needed."}}
 }

@@ -1,7 +1,6 @@
 package qrm
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -10,6 +9,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -52,10 +52,10 @@ func answers(p *analyze.Pass) bool {
 		}
 	}
 	if len(order) == 1 && len(silent) == 1 && strings.Contains(last[order[0]].Error, "connection refused") {
-		f.Subject, f.Message = "etcd", "nothing listens at etcd's client port "+order[0]+": etcd does not run there, and without it the API server does not either"
+		f.Subject, f.Message = "etcd", msg.Sprintf("etcd is not listening on its client port %s. kube-apiserver cannot run without etcd.", order[0])
 		f.Fix = []report.Step{
 			etcdRuns, etcdLog,
-			look.Etcdctl("Check the other members. The cluster works while a majority runs.", look.EndpointHealth),
+			look.Etcdctl("Check the other members. The cluster works while a majority is running.", look.EndpointHealth),
 		}
 		p.Report(f)
 		return true
@@ -63,19 +63,19 @@ func answers(p *analyze.Pass) bool {
 	if len(order) < 2 || len(silent) == 0 {
 		return false
 	}
-	f.Message = fmt.Sprintf("%s of %d etcd endpoints asked did not answer", list(silent), len(order))
+	f.Message = msg.Sprintf("%d of %d etcd endpoints did not respond (%s).", len(silent), len(order), msg.List(silent, 0))
 	switch left := len(order) - len(silent); {
 	case healthy == 0 && left <= len(order)/2:
 		f.Severity = report.Critical
-		f.Message += ", and none is healthy: if these are all members, quorum is lost and nothing can be written"
+		f.Message = msg.Sentences(f.Message, msg.Text("No endpoint is healthy. If the cluster has no other members, quorum is lost and etcd rejects all writes."))
 	case left-1 <= len(order)/2:
-		f.Message += ": if these are all members, the next loss stops all writes"
+		f.Message = msg.Sentences(f.Message, msg.Text("If the cluster has no other members, the next failure stops all writes."))
 	default:
 		f.Severity = report.Medium
 	}
 	f.Fix = []report.Step{
-		{Text: fmt.Sprintf("Check power, network and ports 2379 and 2380 on the machines of %s. Then find out why etcd does not run there.", strings.Join(silent, ", "))},
-		look.Etcdctl("List the members to see how many vote.", look.Members),
+		{Text: msg.Sprintf("Check power, network and ports 2379 and 2380 on the machines of %s. Then find out why etcd is not running there.", msg.List(silent, 0))},
+		look.Etcdctl("List the members to see how many are voting members.", look.Members),
 	}
 	p.Report(f)
 	return true

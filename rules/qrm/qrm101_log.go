@@ -2,7 +2,6 @@ package qrm
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -54,7 +54,7 @@ func leaderless(p *analyze.Pass) (looked, told bool) {
 		looked = true
 		if f == nil {
 			f = &analyze.Finding{Subject: "etcd quorum", Severity: report.Critical, Confidence: report.Probable, ObservedAt: first.Time,
-				Message: fmt.Sprintf("etcd on %s has had no leader since %s: it asked for votes %s and no majority answered; nothing can be written", nodeLabel(n), bundle.FormatTime(first.Time), logs.Times(times)),
+				Message: msg.Sprintf("etcd on %s has had no leader since %s. It started an election %s without winning a majority. etcd rejects all writes.", nodeLabel(n), bundle.FormatTime(first.Time), logs.Times(times)),
 				Fix:     bringBack()}
 		}
 		f.Evidence = append(f.Evidence, last.See())
@@ -94,7 +94,7 @@ func unannounced(n *bundle.Node, l *logs.Node) *analyze.Finding {
 		sev = report.Critical // one silent peer may be all that is missing of three; with two there is no doubt
 	}
 	return &analyze.Finding{Subject: "etcd quorum", Severity: sev, Confidence: report.Probable, ObservedAt: h.Time,
-		Message:  fmt.Sprintf("etcd on %s runs and finds no majority: it could not announce itself to the cluster, and member %s does not answer%s", nodeLabel(n), id, because(peer.Value("error"))),
+		Message:  msg.Sprintf("etcd on %s is running but cannot reach quorum. It failed to publish its member information, and member %s does not respond%s.", nodeLabel(n), id, because(peer.Value("error"))),
 		Evidence: []analyze.Evidence{h.See(), analyze.Context(peer.Ref(), peer.Excerpt())}, Fix: bringBack()}
 }
 
@@ -118,14 +118,14 @@ func farAhead(n *bundle.Node, l *logs.Node) *analyze.Finding {
 		return nil
 	}
 	return &analyze.Finding{Subject: "etcd quorum", Severity: report.Critical, Confidence: report.Probable, ObservedAt: h.Time,
-		Message:  fmt.Sprintf("etcd on %s has no leader: it is at term %d and its log at term %d, so it asked for votes about %d times and no majority answered; member %s does not", nodeLabel(n), term, own, term-own, h.Value("peer")),
+		Message:  msg.Sprintf("etcd on %s has no leader. It is at term %d and its raft log is at term %d, so about %d elections have failed. Member %s does not respond.", nodeLabel(n), term, own, term-own, h.Value("peer")),
 		Evidence: []analyze.Evidence{h.See()}, Fix: bringBack()}
 }
 
 // bringBack is what to do for a member without a majority.
 func bringBack() []report.Step {
 	return []report.Step{
-		{Text: "Check power, network and port 2380 on the machines of the other members. Nothing else is needed once a majority responds."},
+		{Text: "Check power, network and port 2380 on the machines of the other members. No further action is needed once a majority responds."},
 		copyData, lastResort,
 	}
 }
@@ -147,11 +147,11 @@ func noLeader(p *analyze.Pass) *analyze.Finding {
 			continue
 		}
 		return &analyze.Finding{Subject: "etcd quorum", Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
-			Message:  fmt.Sprintf("the API server on %s was told %s, first %s, that etcd has no leader: nothing can be written", nodeLabel(n), logs.Seen(hits), bundle.FormatTime(hits[0].Time)),
+			Message:  msg.Sprintf("kube-apiserver on %s reports that etcd has no leader. It logged the error %s since %s. etcd rejects all writes.", nodeLabel(n), logs.Seen(hits), bundle.FormatTime(hits[0].Time)),
 			Evidence: []analyze.Evidence{last.See()},
 			Fix: []report.Step{
 				etcdRuns, etcdLog,
-				{Text: "Bring machines back until a majority of the members runs. Do nothing irreversible before that."},
+				{Text: "Bring machines back until a majority of the members is running. Do nothing irreversible before that."},
 			}}
 	}
 	return nil
@@ -178,7 +178,7 @@ func inVain(l *logs.Node) (first, last logs.At, times int) {
 
 func nodeLabel(n *bundle.Node) string {
 	if n.Name == "" {
-		return "this node"
+		return msg.Text("this node")
 	}
 	return n.Name
 }

@@ -1,7 +1,6 @@
 package qrm
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -23,44 +23,44 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Medium, report.Low},
 	Component:  component.EtcdCluster, Reason: reason.MemberNotStarted,
 	Doc: analyze.Doc{
-		Title: "An etcd member never started, or a learner was never promoted",
-		Why: "A voter that was added and never started counts against the quorum from the moment it was added. A learner does not vote, so the cluster tolerates " +
-			"less than its size suggests, and etcd allows only one: the next control-plane node cannot join while it is there. kubeadm tries for two minutes to promote its learner and then gives up.",
+		Title: "An etcd member was added but never started or never promoted",
+		Why: "A voting member counts toward quorum as soon as it is added, even if it never starts. A learner does not vote, so it adds no fault tolerance. " +
+			"etcd allows only one learner, so it also blocks the next control-plane node from joining. kubeadm tries to promote its learner for two minutes and then fails.",
 		Fix: "If the machine should become a member, fix its etcd first. Check port 2380 in both directions, the clock and the disk. Then promote the member. " +
 			"Otherwise remove it by its ID.",
 		Links: []string{"https://github.com/kubernetes/kubeadm/issues/2997", "https://github.com/kubernetes/kubeadm/issues/3269",
 			"https://etcd.io/docs/v3.6/learning/design-learner/"},
 		Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "joining", Default: 2, Unit: "minutes", Source: "kubeadm tries that long to promote its learner"}},
+	Params: []analyze.Param{{Name: "joining", Default: 2, Unit: "minutes", Source: "kubeadm's timeout for promoting a learner"}},
 	Needs:  []analyze.Need{quorum.Joined},
 	Wants:  []analyze.Need{logs.OnNode},
 	Run:    notStarted,
 	Fallback: said.Always(
 		said.Line{Open: true, IDs: []string{"too-many-learners", "learner-not-in-sync", "learner-promotion-rejected", "learner-not-started"}, Until: []string{"kubeadm-wait-succeeded", "member-promoted"}, Subject: "an etcd learner", Severity: report.Medium,
-			Says: "a learner was never promoted"},
+			Says: "An etcd learner was never promoted to a voting member."},
 		said.Line{Open: true, IDs: []string{"learner-rpc-unsupported"}, By: signature.APIServer, Past: time.Minute, Subject: "an etcd learner", Severity: report.Medium,
-			Says: "an API server asks a learner, which does not serve it"},
+			Says: "kube-apiserver is connected to an etcd learner, which rejects its requests."},
 		said.Line{Open: true, IDs: []string{"learner-rpc-unsupported"}, By: signature.Kubeadm | signature.Events, With: []string{"health check failed"}, Until: []string{"kubeadm-wait-succeeded"}, Subject: "an etcd learner", Severity: report.Medium,
-			Says: "the check of a member's health fails because it is a learner, which was not promoted"},
+			Says: "The etcd health check fails because the member is still a learner."},
 		said.Line{Open: true, IDs: []string{"kubeadm-etcd-status-failed"}, Until: []string{"kubeadm-wait-succeeded"}, Subject: "an etcd member", Severity: report.High,
-			Says: "a member that was just added does not answer, and the join waits for it",
+			Says: "kubeadm join is waiting for a new etcd member that does not respond.",
 			Fix: []report.Step{
 				look.Logs("Read etcd's log on the new node. Check that the member was added with that machine's address.", component.Etcd),
-				look.Etcdctl("Check on an old member whether the new one is already a voter. If it is and does not start, remove it before another member fails.", look.Members),
+				look.Etcdctl("Check on an existing member whether the new one is already a voting member. If it is and does not start, remove it before another member fails.", look.Members),
 			}},
 		said.Line{Open: true, IDs: []string{"still-a-learner"}, Lasting: 5 * time.Minute, Past: 10 * time.Minute, Subject: "an etcd learner", Severity: report.High,
-			Says: "this server waits to be promoted, and its control plane with it"},
+			Says: "The control plane cannot start because its etcd member is still a learner."},
 		said.Line{IDs: []string{"cluster-info-unavailable"}, Until: []string{"etcd-serving"}, Subject: "an etcd member", Severity: report.High,
-			Says: "etcd here has no data, is to join a cluster, and reaches no member of it",
+			Says: "etcd has no data and cannot reach any member of the cluster it must join.",
 			Fix: []report.Step{
-				{Text: "Check that etcd runs on the machines in --initial-cluster. Check that this node reaches them on port 2380."},
-				{Text: "If none of them has data, restore a snapshot. Never start a member with --initial-cluster-state=new while others have data."},
+				{Text: "Check that etcd is running on the machines in --initial-cluster. Check that this node reaches them on port 2380."},
+				{Text: "Restore a snapshot if none of them has data. Never start a member with --initial-cluster-state=new while others have data."},
 			}},
 		said.Line{Open: true, IDs: []string{"rke-member-add-failed"}, Subject: "an etcd member", Severity: report.High,
-			Says: "an installer gave up waiting for a new etcd member"},
+			Says: "The installer timed out waiting for a new etcd member."},
 		said.Line{Open: true, IDs: []string{"reconfiguration-refused"}, Until: []string{"kubeadm-wait-succeeded"}, Over: leaving, Subject: "an etcd member", Severity: report.High,
-			Says: "a member that was added never started, and no other can be added"},
+			Says: "etcd rejects new members because a previously added member never started."},
 	),
 })
 
@@ -113,16 +113,17 @@ func joining(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Membe
 	if !ok || refusedSince(p, at) {
 		return false
 	}
-	sev, what := report.Medium, "a voter that has not started yet and counts in the quorum all the same"
+	sev, what := report.Medium, msg.Text("It is a voting member, so it already counts toward quorum.")
 	if m.Learner {
-		sev, what = report.Low, "a learner, without a vote"
+		sev, what = report.Low, msg.Text("It is a learner, so it does not vote.")
 	}
 	e := claims(m)
 	e[0].Role = report.RoleSubject
 	p.Report(analyze.Finding{Subject: subject(v, c, "etcd member "+quorum.ID(m.ID)), Severity: sev, Confidence: report.Possible, Evidence: e, ObservedAt: at,
-		Message: fmt.Sprintf("%s was added at %s, just before the evidence was taken, and is %s: its join may still be going on", m.Label(), bundle.FormatTime(at), what),
-		Args:    named(m.ID, m.Name),
-		Fix:     []report.Step{look.Etcdctl("Check the member list again in two minutes. A join normally finishes within that time.", look.Members)}})
+		Message: msg.Sentences(msg.Sprintf("etcd member %s has not started yet and may still be joining.", m.Label()),
+			msg.Sprintf("It was added at %s, just before the data was collected.", bundle.FormatTime(at)), what),
+		Args: named(m.ID, m.Name),
+		Fix:  []report.Step{look.Etcdctl("Check the member list again in two minutes. A join normally finishes within that time.", look.Members)}})
 	return true
 }
 
@@ -145,7 +146,7 @@ func added(p *analyze.Pass, m *quorum.Member) string {
 	if !ok {
 		return ""
 	}
-	return "it was added at " + bundle.FormatTime(at)
+	return bundle.FormatTime(at)
 }
 
 // unstarted tells a member that no source saw started, by a source that can
@@ -196,52 +197,53 @@ func refusesAPIServer(p *analyze.Pass, m *quorum.Member) (logs.At, bool) {
 
 func learner(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Member, hits []logs.At) {
 	f := analyze.Finding{Subject: subject(v, c, "etcd member "+quorum.ID(m.ID)), Severity: report.Medium,
-		Message: fmt.Sprintf("%s is a learner beside %s: it has no vote", m.Label(), plural(len(c.Voters()), "voter"))}
+		Message: msg.Sentences(msg.Sprintf("etcd member %s is a learner and has not been promoted.", m.Label()),
+			msg.Count(len(c.Voters()), "It does not vote, so the cluster has %d voting member.", "It does not vote, so the cluster has %d voting members."))}
 	var why []string
 	if at := added(p, m); at != "" {
-		why = append(why, at)
+		why = append(why, msg.Sprintf("was added at %s", at))
 	}
 	if !m.Started && m.Life != quorum.Alive && slices.ContainsFunc(m.Claims, func(x quorum.Seen) bool { return x.Source.RecordsStarts() }) {
-		why = append(why, "it never started")
+		why = append(why, msg.Text("never started"))
 	}
 	if p.Target() != "" {
 		f.Severity = report.High
-		why = append(why, "an upgrade adds to the trouble: no further learner can join")
+		why = append(why, msg.Text("will block any other learner from joining during the upgrade"))
 	}
 	f.Evidence = claims(m)
 	for _, h := range hits {
 		if h.Stat.Sig.Name == "too-many-learners" {
 			f.Severity = report.High
-			why = append(why, "another member was refused because of it")
+			why = append(why, msg.Text("caused etcd to reject another member"))
 			f.Evidence = append(f.Evidence, analyze.Context(h.Ref(), h.Excerpt()))
 			break
 		}
 	}
 	for _, h := range hits {
 		if h.Stat.Sig.Name != "too-many-learners" {
-			why = append(why, fmt.Sprintf("its promotion was refused %s", logs.Times(count102(hits))))
+			why = append(why, msg.Sprintf("was denied promotion %s", logs.Times(count102(hits))))
 			f.Evidence = append(f.Evidence, analyze.Context(h.Ref(), h.Excerpt()))
 			break
 		}
 	}
 	if at, ok := refusesAPIServer(p, m); ok {
 		f.Severity = report.High
-		why = append(why, "it does not serve the API server on its node")
+		why = append(why, msg.Text("rejects requests from the kube-apiserver on its node"))
 		f.Evidence = append(f.Evidence, analyze.Context(at.Ref(), at.Excerpt()))
 	}
 	if len(why) > 0 {
-		f.Message += "; " + strings.Join(why, "; ")
+		f.Message = msg.Sentences(f.Message, msg.Sprintf("This learner %s.", msg.List(why, 0)))
 	}
 	f.Evidence[0].Role = report.RoleSubject
-	host := "its machine"
+	host := msg.Text("its machine")
 	if len(m.PeerURLs) > 0 {
 		host = quorum.Host(m.PeerURLs[0])
 	}
 	f.Args = named(m.ID, m.Name)
 	f.Fix = []report.Step{
 		look.Etcdctl("Check whether a join is still in progress. It normally finishes within two minutes.", look.Members),
-		{Text: fmt.Sprintf("Check etcd on %s. Port 2380 must be open between it and every member, in both directions.", host)},
-		{Text: fmt.Sprintf("Promote member %s when it has caught up (etcdctl member promote). If the machine will not become a member, remove it before any other join.", quorum.ID(m.ID))},
+		{Text: msg.Sprintf("Check etcd on %s. Port 2380 must be open between it and every member, in both directions.", host)},
+		{Text: msg.Sprintf("Promote member %s when it has caught up (etcdctl member promote). If the machine will not become a member, remove it before any other join.", quorum.ID(m.ID))},
 	}
 	p.Report(f)
 }
@@ -260,21 +262,21 @@ func unstartedVoter(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quoru
 	s := c.Sum()
 	e := claims(m)
 	if len(e) == 0 {
-		p.Unknown(bundle.KindEtcdctl, nil, bundle.Undecided, "no source of the member "+quorum.ID(m.ID)+" is left")
+		p.Unknown(bundle.KindEtcdctl, nil, bundle.Undecided, "no member list in the input includes member "+quorum.ID(m.ID))
 		return
 	}
 	e[0].Role = report.RoleSubject
-	msg := fmt.Sprintf("%s was added as a voter and never started; it counts in the quorum of %d out of %d all the same", m.Label(), s.Quorum, s.Voters)
+	text := msg.Sprintf("etcd member %s was added as a voting member but never started. It still counts toward quorum, which is %d of %d.", m.Label(), s.Quorum, s.Voters)
 	if at := added(p, m); at != "" {
-		msg += "; " + at
+		text = msg.Sentences(text, msg.Sprintf("It was added at %s.", at))
 	}
 	p.Report(analyze.Finding{
 		Subject: subject(v, c, "etcd member "+quorum.ID(m.ID)), Severity: report.High,
-		Message:  msg,
+		Message:  text,
 		Evidence: e, Args: idOf(m.ID),
 		Fix: []report.Step{
 			{Text: "If the machine should be a member, start etcd there with --initial-cluster-state=existing and the cluster's member list."},
-			{Text: fmt.Sprintf("Otherwise remove member %s before another member fails (etcdctl member remove).", quorum.ID(m.ID))},
+			{Text: msg.Sprintf("Otherwise remove member %s before another member fails (etcdctl member remove).", quorum.ID(m.ID))},
 		},
 	})
 }

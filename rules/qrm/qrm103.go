@@ -1,9 +1,10 @@
 package qrm
 
 import (
-	"fmt"
+	"cmp"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -25,9 +27,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
 	Component:  component.EtcdCluster, Reason: reason.StaleMember,
 	Doc: analyze.Doc{
-		Title: "A listed etcd member is gone, or a removed one still starts",
-		Why: "A member whose machine was wiped or removed without `member remove` still counts in the quorum, and every join checks its health and fails. " +
-			"etcd refuses two members at one peer address, so a second record there belongs to a member that is gone; etcd 3.5.0, and 3.6 after an upgrade, bring such records back to life.",
+		Title: "etcd has a stale member that no longer exists or was removed",
+		Why: "If a machine is wiped or deleted without `etcdctl member remove`, its member still counts toward quorum, and every join fails the etcd health check. " +
+			"etcd does not allow two members at one peer address, so a second entry at an address is stale. Such entries can reappear in etcd 3.5.0, and in 3.6 after an upgrade.",
 		Fix:   "Remove the stale member by its ID while the others have quorum. Do this before you add a member. Then join the machine again.",
 		Links: []string{"https://github.com/kubernetes/kubernetes/issues/81071", "https://github.com/etcd-io/etcd/issues/13196", "https://etcd.io/docs/v3.6/faq/"},
 		Since: "v0.1",
@@ -36,15 +38,15 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   staleMembers,
 	Fallback: said.In(
 		said.Line{IDs: []string{"kubeadm-etcd-unhealthy"}, Subject: "an etcd member", Severity: report.High,
-			Says: "a listed member does not answer and stops every join and upgrade"},
+			Says: "An etcd member does not respond, which blocks every kubeadm join and upgrade."},
 		said.Line{IDs: []string{"peer-urls-exist"}, Subject: "an etcd member", Severity: report.High,
-			Says: "a join stops because etcd lists this machine already, from an earlier attempt",
+			Says: "The join fails because etcd already lists this machine from an earlier attempt.",
 			Fix: []report.Step{
-				look.Etcdctl("On a healthy control-plane node, find the member with this machine's address. Remove it unless its etcd runs.", look.Members),
+				look.Etcdctl("On a healthy control-plane node, find the member with this machine's address. Remove it unless its etcd is running.", look.Members),
 				{Text: "Clean up what the failed attempt left on this machine, then join again."},
 			}},
 		said.Line{IDs: []string{"duplicate-node-name"}, Until: []string{"member-published", "etcd-serving"}, Subject: "an etcd member", Severity: report.High,
-			Says: "the cluster still lists a member of this server's name, and this server has lost its data or its name is taken",
+			Says: "etcd already has a member with this server's name (lost data or duplicate name).",
 			Fix: []report.Step{
 				look.Anywhere("Check whether another machine has this node name. If so, give this one a unique name.", "kubectl get nodes -o wide"),
 				{Text: "If this machine was a member before, delete its Node on a healthy server (kubectl delete node). That also removes the etcd member."},
@@ -54,7 +56,7 @@ var _ = Rules.Add(&analyze.Rule{
 		// A member that starts or stops knows its peers later, or no longer, than they know it.
 		disagree(said.Line{IDs: []string{"unknown-remote-peer"}, Run: 10 * time.Second}),
 		said.Line{IDs: []string{"peer-urls-invalid", "member-count-unequal"}, Subject: "etcd members", Severity: report.Medium,
-			Says: "the members etcd lists are not those it was started with",
+			Says: "The etcd member list does not match --initial-cluster.",
 			Fix: []report.Step{
 				look.Etcdctl("Compare the member list with --initial-cluster of the member that does not start. The flag must list every member with its name and peer URL.", look.Members),
 				{Text: "Look for a member without a name, which was added and never started. If an abandoned join left it, remove it and add the member again."},
@@ -65,7 +67,7 @@ var _ = Rules.Add(&analyze.Rule{
 
 func disagree(l said.Line) said.Line {
 	l.Until, l.Subject, l.Severity = []string{"member-permanently-removed"}, "etcd members", report.Medium
-	l.Says = "members disagree on who lives at an address: one was removed or added anew, and some still know the old one"
+	l.Says = "etcd members disagree on the ID of a peer that was removed or added again."
 	l.Fix = []report.Step{
 		look.Etcdctl("Compare the member lists of all members.", look.Members),
 		look.Etcdctl("Compare each member's own ID with the ID listed for its address.", look.EndpointStatus),
@@ -131,7 +133,7 @@ func removed(p *analyze.Pass) (told bool) {
 		told = true
 		p.Report(analyze.Finding{
 			Node: n, Subject: "etcd of a removed member", Severity: report.High, Confidence: report.Probable, ObservedAt: h.Time,
-			Message:  "etcd here was removed from the cluster and ends at every start: the data directory belongs to a member that does not exist any more",
+			Message:  "etcd exits at startup because its member was removed from the cluster. The data directory belongs to a member that no longer exists.",
 			Evidence: []analyze.Evidence{h.See()},
 			Args:     report.Args{Member: n.Name},
 			Fix: []report.Step{
@@ -177,22 +179,24 @@ func twins(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 			who = quorum.Host(live.PeerURLs[0])
 		}
 		f.Subject = subject(v, c, "etcd members at "+quorum.Address(live.PeerURLs[0]))
-		f.Message = fmt.Sprintf("%s is listed as %d members at %s: %s lives; left over: %s (%s); %d members are listed in all, %d are there",
-			who, len(dead)+1, live.PeerURLs[0], quorum.ID(id), list(dead), why, len(c.Members), len(c.Voters())+learners(c))
+		f.Message = msg.Sentences(
+			msg.Sprintf("etcd lists %s as %d members at %s, but only %s is current.", who, len(dead)+1, live.PeerURLs[0], quorum.ID(id)),
+			msg.Count(len(dead), "%d entry (%s) is stale because %s.", "%d entries (%s) are stale because %s.", msg.List(dead, 0), why),
+			msg.Count(len(c.Voters())+learners(c), "Only %d of the %d listed members exists.", "Only %d of the %d listed members exist.", len(c.Members)))
 		if unsure {
-			f.Message = fmt.Sprintf("%s is listed under %d ids at %s: %s and %s; only one of them can be there, and nothing here says which; %d members are listed in all",
-				who, len(dead)+1, live.PeerURLs[0], quorum.ID(id), list(dead), len(c.Members))
-			f.Fix = append(f.Fix, look.Etcdctl("Find the ID of the etcd that runs on that machine. Keep that member and remove every other ID at this address.", look.EndpointStatus))
+			f.Message = msg.Sprintf("etcd lists %s as %d members at %s. Only one of the IDs %s can be current, and the input does not show which. The list has %d members in total.",
+				who, len(dead)+1, live.PeerURLs[0], msg.List(append([]string{quorum.ID(id)}, dead...), 0), len(c.Members))
+			f.Fix = append(f.Fix, look.Etcdctl("Find the ID of the etcd member that is running on that machine. Keep that member and remove every other ID at this address.", look.EndpointStatus))
 			dead = nil
 		}
 		if len(dead) == 1 {
 			f.Args.MemberID = dead[0]
 		}
 		for _, d := range dead {
-			f.Fix = append(f.Fix, report.Step{Text: fmt.Sprintf("Remove the stale member %s (etcdctl member remove).", d)})
+			f.Fix = append(f.Fix, report.Step{Text: msg.Sprintf("Remove the stale member %s (etcdctl member remove).", d)})
 		}
 		if c.V2Decides {
-			f.Fix = append([]report.Step{{Text: "Do not upgrade to etcd 3.6 yet, because it would count the stale members as voters. Update every member to the latest 3.5 patch first. From 3.5.26 on, etcd repairs the list by itself."}}, f.Fix...)
+			f.Fix = append([]report.Step{{Text: "Do not upgrade to etcd 3.6 yet, because it would count the stale members as voting members. Update every member to the latest 3.5 patch first. From 3.5.26 on, etcd repairs the list by itself."}}, f.Fix...)
 		}
 		p.Report(f)
 	}
@@ -217,12 +221,13 @@ func outvoted(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 	}
 	f.Evidence = append(f.Evidence, analyze.Context(c.Sources[0].Ref, string(c.Sources[0].Kind)))
 	f.Evidence[0].Role = report.RoleSubject
-	f.Message = fmt.Sprintf("%d members are listed and %d answer, yet these have a quorum: at least %d of %s are records of members that are gone",
-		len(c.Members), len(c.Members)-len(names), c.Surplus, list(names))
+	f.Message = msg.Sentences(
+		msg.Count(c.Surplus, "The etcd member list has at least %d stale member.", "The etcd member list has at least %d stale members."),
+		msg.Sprintf("etcd has quorum although only %d of %d listed members responded. There was no response from %s.", len(c.Members)-len(names), len(c.Members), msg.List(names, 0)))
 	f.Fix = []report.Step{
-		look.Etcdctl("Find out which of the listed machines still exist. Do not restore or force a new cluster, because etcd works.", look.Members),
+		look.Etcdctl("Find out which of the listed machines still exist. Do not restore or force a new cluster, because etcd is working.", look.Members),
 		{Text: "Update every member to the latest patch of its minor release, one at a time. Versions 3.5.0 and 3.6.0 bring removed members back and cannot remove them."},
-		{Text: "Remove each member whose machine is gone (etcdctl member remove)."},
+		{Text: "Remove each member whose machine no longer exists (etcdctl member remove)."},
 	}
 	p.Report(f)
 }
@@ -238,12 +243,13 @@ func unreached(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 	}
 	f.Evidence = append(f.Evidence, analyze.Context(c.Sources[0].Ref, string(c.Sources[0].Kind)))
 	f.Evidence[0].Role = report.RoleSubject
-	f.Message = fmt.Sprintf("%d members are listed and %d answer, yet etcd has a majority: %s live and could not be reached from where etcdctl ran, or are gone and still listed",
-		len(c.Members), len(c.Members)-len(c.Unreached), list(names))
+	f.Message = msg.Sentences(
+		msg.Count(len(names), "%d etcd member is stale or unreachable from where etcdctl ran.", "%d etcd members are stale or unreachable from where etcdctl ran."),
+		msg.Sprintf("etcd has quorum although only %d of %d listed members responded. There was no response from %s.", len(c.Members)-len(names), len(c.Members), msg.List(names, 0)))
 	f.Fix = []report.Step{
-		look.Status("Check whether etcd runs on each of these machines. Do not restore or force a new cluster, because etcd works.", component.Etcd),
-		{Text: "Where it runs, open port 2379 between the control-plane nodes. Keep the member, because the quorum needs it."},
-		{Text: "Remove a member only if its machine is gone for good (etcdctl member remove)."},
+		look.Status("Check whether etcd is running on each of these machines. Do not restore or force a new cluster, because etcd is working.", component.Etcd),
+		{Text: "Open port 2379 between the control-plane nodes if etcd is running there. Keep the member, because quorum depends on it."},
+		{Text: "Remove a member only if its machine is permanently lost (etcdctl member remove)."},
 	}
 	p.Report(f)
 }
@@ -251,7 +257,7 @@ func unreached(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 var othersHealthy = look.Etcdctl("Check that the other members are healthy and have quorum without this one.", look.EndpointHealth)
 
 func removeMember(m *quorum.Member) report.Step {
-	return report.Step{Text: fmt.Sprintf("Remove the old member %s before you add a replacement (etcdctl member remove).", m.Label())}
+	return report.Step{Text: msg.Sprintf("Remove the old member %s before you add a replacement (etcdctl member remove).", m.Label())}
 }
 
 func learners(c *quorum.Cluster) int {
@@ -315,8 +321,8 @@ func rejoining(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Mem
 	e[0].Role = report.RoleSubject
 	p.Report(analyze.Finding{
 		Subject: subject(v, c, "etcd member "+m.Key()), Severity: severityOf(c), Confidence: report.Probable,
-		Message: fmt.Sprintf("%s is still registered while its machine is joining anew: kubeadm checks the old member at %s and nothing runs there", m.Label(),
-			list(m.ClientURLs)),
+		Message: msg.Sprintf("The old etcd member %s blocks its machine from joining again. kubeadm checks that member at %s, where etcd is not running.",
+			m.Label(), cmp.Or(msg.List(m.ClientURLs, 0), m.Name)),
 		Evidence: e, Args: idOf(m.ID),
 		Fix: []report.Step{othersHealthy, removeMember(m), rejoin},
 	})
@@ -340,17 +346,17 @@ func withoutNode(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.M
 		return false
 	}
 	f := analyze.Finding{Subject: subject(v, c, "etcd member "+m.Key()), Severity: report.Medium, Confidence: report.Probable,
-		Message: fmt.Sprintf("%s is a member, but no Node object has its name or address: the machine seems to be gone", m.Label())}
+		Message: msg.Sprintf("etcd member %s has no matching Node. No Node object has its name or address, so the machine was probably deleted.", m.Label())}
 	if m.Life == quorum.Silent {
 		f.Severity = severityOf(c)
-		f.Message += ", and it did not answer"
+		f.Message = msg.Sentences(f.Message, msg.Text("The member did not respond."))
 	}
 	f.Evidence = append(claims(m), proofs(m)...)
-	f.Evidence = append(f.Evidence, analyze.Context(nodes.Ref, fmt.Sprintf("%s: %s", plural(len(nodes.List), "Node object"), list(nodes.Names()))))
+	f.Evidence = append(f.Evidence, analyze.Context(nodes.Ref, "Node objects ("+strconv.Itoa(len(nodes.List))+"): "+msg.List(nodes.Names(), 0)))
 	f.Evidence[0].Role = report.RoleSubject
 	f.Args = idOf(m.ID)
 	f.Fix = []report.Step{
-		{Text: "Make sure that the machine is gone for good."},
+		{Text: "Confirm that the machine no longer exists."},
 		othersHealthy, removeMember(m),
 	}
 	p.Report(f)
@@ -387,12 +393,12 @@ func inTheWay(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Memb
 			}
 			p.Report(analyze.Finding{
 				Subject: subject(v, c, "etcd member "+m.Key()), Severity: report.Medium, Confidence: report.Probable, ObservedAt: h.Time,
-				Message:  fmt.Sprintf("%s does not answer, and kubeadm refuses to go on while it is listed: if its machine was deleted, its record was left behind", m.Label()),
+				Message:  msg.Sprintf("etcd member %s does not respond, which blocks kubeadm. If its machine was deleted, the member was not removed from etcd.", m.Label()),
 				Evidence: append([]analyze.Evidence{h.See()}, claims(m)...),
 				Args:     idOf(m.ID),
 				Fix: []report.Step{
-					{Text: fmt.Sprintf("If %s still exists, start its etcd again. Nothing else is needed then.", m.Label())},
-					{Text: "If it is gone for good, remove its member (etcdctl member remove). Then repeat the join."},
+					{Text: msg.Sprintf("Start etcd on %s again if the machine still exists. No further action is needed then.", m.Label())},
+					{Text: "Otherwise remove its member (etcdctl member remove). Then repeat the join."},
 				},
 			})
 			return

@@ -1,7 +1,6 @@
 package qrm
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -11,6 +10,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -39,10 +39,10 @@ func addressHeld(p *analyze.Pass, v *quorum.View) {
 		p.Report(analyze.Finding{
 			Node: n, Subject: "etcd members at " + quorum.Address(j.URL), Severity: report.High, Confidence: report.Probable, ObservedAt: l.Since(j.At),
 			Component: component.EtcdCluster, Reason: reason.MemberMismatch, Args: report.Args{Member: j.Holder, MemberID: idOf(holder.ID).MemberID, Address: quorum.Address(j.URL)},
-			Message:  fmt.Sprintf("%s cannot join etcd because the old member %s still has its peer URL %s", j.Name, holder.Label(), j.URL),
+			Message:  msg.Sprintf("%s cannot join etcd because the old member %s still uses peer URL %s.", j.Name, holder.Label(), j.URL),
 			Evidence: []analyze.Evidence{j.At.See()},
 			Fix: []report.Step{
-				look.Etcdctl(fmt.Sprintf("On a healthy server, find the ID of %s. Check that no other machine uses its address.", j.Holder), look.Members),
+				look.Etcdctl(msg.Sprintf("On a healthy server, find the ID of %s. Check that no other machine uses its address.", j.Holder), look.Members),
 				{Text: "Remove the old member (etcdctl member remove). The new server retries the join by itself."},
 			},
 		})

@@ -1,7 +1,6 @@
 package qrm
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -20,8 +20,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.EtcdCluster, Reason: reason.SharedFailureDomain,
 	Doc: analyze.Doc{
 		Title: "A majority of etcd members shares one failure domain",
-		Why: "Three members on three machines in one zone, rack or hypervisor survive the loss of a machine, not of what they share: losing the domain loses the quorum. " +
-			"Labels are only what somebody wrote on the Nodes; without them nothing is claimed. Racks, rooms and hypervisors can be told with --domains.",
+		Why: "Three members in one zone, rack or hypervisor survive the failure of one machine. If the whole domain fails, etcd loses quorum. " +
+			"This check relies on the topology labels of the Nodes and is skipped without them. Use --domains to define racks, rooms and hypervisors.",
 		Fix:   "Spread the members over at least three domains, moving one at a time: add the new member, wait until it is healthy, then remove the old one.",
 		Links: []string{"https://etcd.io/docs/v3.6/faq/"},
 		Since: "v0.1",
@@ -43,11 +43,11 @@ func sharedDomain(p *analyze.Pass) error {
 	switch {
 	case asked:
 	case len(v.Clusters) > 0 && len(v.Clusters[0].Voters()) == 1:
-		return p.NotApplicable("one member only")
+		return p.NotApplicable(quorum.Alone)
 	case nodes == nil:
-		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "no Node objects: where the members run is not known; --domains can tell")
+		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "no Node objects to locate the members (use --domains)")
 	default:
-		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "the members' Nodes carry no topology label; --domains can tell racks, rooms and hypervisors")
+		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "the members' Nodes have no topology label (use --domains to define racks, rooms and hypervisors)")
 	}
 	return nil
 }
@@ -61,7 +61,7 @@ type domain struct {
 
 var kinds = []domain{
 	{"zone", "topology.kubernetes.io/zone=", func(n *quorum.NodeObject) string { return n.Zone }},
-	{"zone", "spec.providerID names zone ", func(n *quorum.NodeObject) string {
+	{"zone", "spec.providerID is in zone ", func(n *quorum.NodeObject) string {
 		if n.Zone != "" {
 			return ""
 		}
@@ -127,7 +127,7 @@ func shared(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, nodes *quorum.No
 		f.Confidence = report.Possible // virtual machines copied from one image can share it
 	} else if len(all) == 1 {
 		f.Severity = report.Low
-		f.Message += "; every Node is there, so the whole cluster depends on that zone, perhaps by design"
+		f.Message = msg.Sentences(f.Message, msg.Text("All Nodes are in that zone, so this may be intended."))
 	}
 	p.Report(f)
 	return true, true
@@ -141,12 +141,23 @@ func together(v *quorum.View, c *quorum.Cluster, what, name string, members []an
 		return f, false
 	}
 	f = analyze.Finding{Subject: subject(v, c, what+" "+name), Severity: report.High, Confidence: report.Probable, Evidence: members,
-		Message: fmt.Sprintf("%d of %d voters are in %s %s: losing it leaves %d, quorum needs %d", n, s.Voters, what, name, left, s.Quorum)}
+		Message: msg.Sprintf("%d of %d etcd voting members are in %s. If it fails, the cluster is left with %d, and quorum is %d.", n, s.Voters, place(what, name), left, s.Quorum)}
 	if n < s.Quorum || s.Voters == 3 && n == 2 {
 		f.Severity = report.Medium
 	}
 	f.Evidence[0].Role = report.RoleSubject
 	return f, true
+}
+
+// place names a domain in a message.
+func place(what, name string) string {
+	switch what {
+	case "zone":
+		return msg.Sprintf("zone %s", name)
+	case machine.what:
+		return msg.Sprintf("machine %s", name)
+	}
+	return msg.Sprintf("failure domain %s", name)
 }
 
 // given judges the domains the user told of. A voter that is in none of them
@@ -158,7 +169,7 @@ func given(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, nodes *quorum.Nod
 		known := false
 		for d, names := range p.Domains() {
 			if len(m.Claims) > 0 && slices.ContainsFunc(names, func(name string) bool { return nodes.Calls(m, name) }) {
-				told[d] = append(told[d], analyze.Context(m.Claims[0].Ref, m.Label()+": in "+d+" by the given domains"))
+				told[d] = append(told[d], analyze.Context(m.Claims[0].Ref, m.Label()+": in "+d+" according to --domains"))
 				known = true
 			}
 		}
@@ -177,7 +188,7 @@ func given(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, nodes *quorum.Nod
 		}
 	}
 	if open && len(untold) > 0 {
-		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "the given domains do not name "+list(untold))
+		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "--domains does not include "+msg.List(untold, 0))
 	}
 	return len(told) > 0
 }

@@ -2,7 +2,6 @@ package qrm
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -22,9 +22,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Medium, report.Info},
 	Component:  component.EtcdCluster, Reason: reason.LeaderChurn, Symptom: true,
 	Doc: analyze.Doc{
-		Title: "etcd changes its leader again and again",
-		Why: "Every change of leader stops writes for about a second and ends requests that were under way; controller-manager and scheduler may lose " +
-			"their leases and restart. Healthy members keep one leader for weeks. The cause is almost always a slow disk or the network under one member.",
+		Title: "The etcd leader changes frequently",
+		Why: "Each leader change blocks writes for about a second and fails requests in flight. kube-controller-manager and kube-scheduler may lose " +
+			"their leases and restart. A healthy cluster keeps one leader for weeks. The cause is almost always a slow disk or network on one member.",
 		Fix: "Check what precedes each leader change. Slow syncs or late heartbeats point to the old leader's disk or CPU (QRM106). Broken streams point to the network (QRM107). " +
 			"Change the election timeout only if neither can be fixed.",
 		Links: []string{"https://etcd.io/docs/v3.6/tuning/", "https://github.com/etcd-io/etcd/issues/13169"},
@@ -39,7 +39,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   leaderChurn,
 	Fallback: said.In(
 		said.Line{IDs: []string{"etcd-leader-changed"}, By: signature.APIServer, Lasting: 2 * time.Minute, Past: 10 * time.Minute, Subject: "etcd leader", Severity: report.Medium,
-			Says: "the API server meets one change of etcd's leader after another"},
+			Says: "kube-apiserver reports repeated etcd leader changes."},
 	),
 })
 
@@ -119,11 +119,13 @@ func leaderChurn(p *analyze.Pass) error {
 	case burst >= p.Least("burst"):
 		sev, over := report.High, ""
 		if last := changes[len(changes)-1].at.Time; to.Sub(last) > time.Duration(p.Param("recent"))*time.Hour {
-			sev, over = report.Medium, "; it has kept its leader since "+bundle.FormatTime(last)
+			sev, over = report.Medium, msg.Sprintf("The leader has been stable since %s.", bundle.FormatTime(last))
 		}
-		p.Report(churn(sev, fmt.Sprintf("etcd changed its leader %d times within 15 minutes from %s%s", burst, bundle.FormatTime(changes[start].at.Time), over), changes[start:start+burst]))
+		f := churn(sev, msg.Sprintf("The etcd leader changed %d times within 15 minutes, starting at %s.", burst, bundle.FormatTime(changes[start].at.Time)), changes[start:start+burst])
+		f.Message = msg.Sentences(f.Message, over)
+		p.Report(f)
 	case len(changes) >= 3 && float64(len(changes))/hours >= p.Param("rate"):
-		p.Report(churn(report.Medium, fmt.Sprintf("etcd changed its leader %d times in %.1f hours of logs", len(changes), hours), changes))
+		p.Report(churn(report.Medium, msg.Sprintf("The etcd leader changed %d times in %.1f hours of logs.", len(changes), hours), changes))
 	default:
 		termJump(p)
 	}
@@ -146,7 +148,7 @@ func termJump(p *analyze.Pass) {
 		see := func(from, to, index uint64) {
 			if to > from+1 && to-from-1 > worst {
 				worst, at = to-from-1, d
-				text = fmt.Sprintf("from term %d to %d at entry %d", from, to, index)
+				text = msg.Sprintf("from term %d to %d at entry %d", from, to, index)
 			}
 		}
 		spans := d.Log.Terms.Items
@@ -161,11 +163,11 @@ func termJump(p *analyze.Pass) {
 		return
 	}
 	p.Report(analyze.Finding{Subject: "etcd terms", Severity: report.Info,
-		Message:  fmt.Sprintf("the write-ahead log in %s goes %s: %d elections in a row gave no leader that wrote anything; the log holds no times, etcd's own log tells when", at.Path, text, worst),
+		Message:  msg.Sprintf("etcd held %d elections in a row without a working leader. The WAL in %s jumps %s. The WAL has no timestamps, so check the etcd log for the time.", worst, at.Path, text),
 		Evidence: []analyze.Evidence{analyze.See(at.LogRef(), text)}})
 }
 
-func churn(sev report.Severity, msg string, changes []*change) analyze.Finding {
+func churn(sev report.Severity, text string, changes []*change) analyze.Finding {
 	disk, net := 0, 0
 	var ev []analyze.Evidence
 	for i, c := range changes {
@@ -185,13 +187,15 @@ func churn(sev report.Severity, msg string, changes []*change) analyze.Finding {
 		}
 	}
 	ev[0].Role = report.RoleSubject
-	if disk > 0 {
-		msg += fmt.Sprintf("; before %d of them a sync was slow or heartbeats late", disk)
+	switch {
+	case disk > 0 && net > 0:
+		text = msg.Sentences(text, msg.Sprintf("A slow disk sync or late heartbeat preceded %d of the changes, and a lost peer connection preceded %d.", disk, net))
+	case disk > 0:
+		text = msg.Sentences(text, msg.Sprintf("A slow disk sync or late heartbeat preceded %d of the changes.", disk))
+	case net > 0:
+		text = msg.Sentences(text, msg.Sprintf("A lost peer connection preceded %d of the changes.", net))
 	}
-	if net > 0 {
-		msg += fmt.Sprintf("; before %d of them a peer was lost", net)
-	}
-	return analyze.Finding{Subject: "etcd leader", Severity: sev, Message: msg, Evidence: ev, ObservedAt: changes[0].at.Time}
+	return analyze.Finding{Subject: "etcd leader", Severity: sev, Message: text, Evidence: ev, ObservedAt: changes[0].at.Time}
 }
 
 func between(d, from, to time.Duration) bool { return d >= from && d <= to }

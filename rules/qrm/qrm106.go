@@ -2,7 +2,6 @@ package qrm
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -24,9 +24,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Medium},
 	Component:  component.Etcd, Reason: reason.SlowDisk,
 	Doc: analyze.Doc{
-		Title: "The disk under etcd is too slow",
-		Why: "etcd answers a write only after it is on the disk of a majority. When syncing takes seconds, the leader misses its heartbeats, " +
-			"elections follow, requests time out and controllers lose their leases, although nothing in Kubernetes is wrong.",
+		Title: "The etcd disk is too slow",
+		Why: "etcd confirms a write only after a majority of members has synced it to disk. When a sync takes seconds, the leader misses its heartbeats. " +
+			"This causes elections, request timeouts and lost controller leases, even if Kubernetes itself is healthy.",
 		Fix: "Find what else writes to that device. Move etcd's data directory to a dedicated local SSD. Until then, raise etcd's I/O priority. " +
 			"Measure with fio (--fdatasync=1 --bs=2300). The 99th percentile of a sync should stay below 10 ms.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/hardware/", "https://github.com/kubernetes/kubernetes/issues/88111"},
@@ -38,7 +38,7 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "apply", Default: 500, Unit: "milliseconds, 95th percentile", Source: "etcd FAQ"},
 		{Name: "applies", Default: 100, Unit: "per hour"},
 		{Name: "recent", Default: 24, Unit: "hours"},
-		{Name: "measured", Default: 50, Unit: "milliseconds, 99th percentile", Source: "five times what etcd advises; high at ten times that, as in the etcd mixin"},
+		{Name: "measured", Default: 50, Unit: "milliseconds, 99th percentile", Source: "five times etcd's recommendation (severity is high at ten times this value, as in the etcd mixin)"},
 	},
 	Needs: []analyze.Need{logs.OnNode},
 	Run:   slowDisk,
@@ -56,7 +56,7 @@ var sqlSaid = said.Always(
 // sqlSlow is about the database that k3s has without etcd.
 func sqlSlow(l said.Line) said.Line {
 	l.IDs, l.Subject, l.Severity = []string{"sql-database-locked"}, "the SQL database", report.Medium
-	l.Says = "the SQL database that stands in for etcd does not keep up, and leases are lost"
+	l.Says = "The SQL datastore is too slow, so components lose their leases."
 	l.Fix = []report.Step{
 		look.Host("Check the size of the database and the load on its disk. An SD card or a shared volume is too slow. A database that was never compacted slows every query.", "iostat -x 1 5"),
 		{Text: "Move the database to a local SSD. For several servers or many writes, switch to embedded etcd (--cluster-init on k3s)."},
@@ -110,45 +110,47 @@ func slowDisk(p *analyze.Pass) error {
 		p95 = w[len(w)/20].took
 	}
 	f := analyze.Finding{Subject: "etcd disk", Severity: report.High, Confidence: report.Probable}
-	who := "the disk under etcd is slow: "
+	fault := msg.Text("The etcd disk is too slow.")
+	diskOrCPU := msg.Text("etcd is slow because of a slow disk or an overloaded CPU.")
 	var said []string
 	for _, s := range head(worst(syncs), 3) {
 		f.Evidence = append(f.Evidence, analyze.Context(s.at.Ref(), s.at.Excerpt()))
 	}
 	if len(syncs) > 0 {
-		said = append(said, fmt.Sprintf("%s of the write-ahead log, the longest %s", howMany(len(syncs)+dropped(n, "slow-fdatasync"), "slow sync"), bundle.FormatDuration(worst(syncs)[0].took)))
+		said = append(said, msg.Count(len(syncs)+dropped(n, "slow-fdatasync"), "%d slow WAL sync (%s)", "%d slow WAL syncs (the longest took %s)", bundle.FormatDuration(worst(syncs)[0].took)))
 		if len(syncs) == 1 && len(applies) == 0 && len(lateHits) == 0 {
 			f.Confidence = report.Possible
 		}
 	}
 	if late.Count > int(p.Param("heartbeats")) && len(lateHits) > 0 || excerpt && len(lateHits) >= 3 {
-		said = append(said, fmt.Sprintf("%d late heartbeats in the worst hour", late.Count))
+		said = append(said, msg.Count(late.Count, "%d late heartbeat in the worst hour", "%d late heartbeats in the worst hour"))
 		f.Evidence = append(f.Evidence, analyze.Context(lateHits[len(lateHits)-1].Ref(), lateHits[len(lateHits)-1].Excerpt()))
 	}
 	if len(said) > 0 && len(syncs) == 0 && p95 <= ms(p.Param("apply")) && late.Count <= manyLate*int(p.Param("heartbeats")) {
 		// No sync was slow enough for a line: a busy processor does the same.
 		f.Severity, f.Confidence = report.Medium, report.Possible
-		who = "etcd is slow, for its disk or a busy processor: "
+		fault = diskOrCPU
 	}
 	if len(said) == 0 {
 		if h, d := latest(lateHits); d >= electionTimeout {
 			f.Severity, f.Confidence = report.Medium, report.Possible
-			who, said = "etcd is slow, most likely for its disk: ", append(said, "the leader was late with a heartbeat by "+bundle.FormatDuration(d))
+			fault = msg.Text("etcd is slow, most likely because of its disk.")
+			said = append(said, msg.Sprintf("a leader heartbeat that was %s late", bundle.FormatDuration(d)))
 			f.Evidence = append(f.Evidence, analyze.Context(h.Ref(), h.Excerpt()))
 		}
 	}
 	if p95 > ms(p.Param("apply")) {
 		if len(said) == 0 { // no sync was slow and no heartbeat late: a busy processor does the same
-			f.Severity, f.Confidence, who = report.Medium, report.Possible, "etcd is slow, for its disk or a busy processor: "
+			f.Severity, f.Confidence, fault = report.Medium, report.Possible, diskOrCPU
 		}
-		said = append(said, fmt.Sprintf("requests needed %s at the 95th percentile", bundle.FormatDuration(p95)))
+		said = append(said, msg.Sprintf("slow requests that took %s at the 95th percentile", bundle.FormatDuration(p95)))
 	}
 	if len(said) == 0 {
 		if all.Count <= int(p.Param("applies")) {
 			return nil
 		}
 		f.Severity, f.Kind = report.Medium, report.Risk // no slow sync and no late heartbeat
-		said = append(said, fmt.Sprintf("%d slow requests in the worst hour, 95th percentile %s", all.Count, bundle.FormatDuration(p95)))
+		said = append(said, msg.Count(all.Count, "%d slow request in the worst hour (95th percentile %s)", "%d slow requests in the worst hour (95th percentile %s)", bundle.FormatDuration(p95)))
 	}
 	for _, s := range head(worst(applies), 2) {
 		f.Evidence = append(f.Evidence, analyze.Context(s.at.Ref(), s.at.Excerpt()))
@@ -161,14 +163,14 @@ func slowDisk(p *analyze.Pass) error {
 	}
 	f.Evidence[0].Role = report.RoleSubject
 	f.ObservedAt = firstTime(syncs, applies, lateHits)
+	f.Message = msg.Sentences(fault, msg.Sprintf("The log shows %s.", msg.List(said, 0)))
 	if now, ok := p.AsOf(p.Node()); ok {
 		newest := lastTime(syncs, applies, lateHits)
 		if !newest.IsZero() && now.Sub(newest) > time.Duration(p.Param("recent"))*time.Hour {
 			f.Severity, f.EndedAt = report.Medium, newest
-			said = append(said, "last at "+bundle.FormatTime(newest))
+			f.Message = msg.Sentences(f.Message, msg.Sprintf("It was last logged at %s.", bundle.FormatTime(newest)))
 		}
 	}
-	f.Message = who + strings.Join(said, "; ")
 	p.Report(f)
 	return nil
 }
@@ -247,13 +249,6 @@ func took(at logs.At) time.Duration {
 func ms(v float64) time.Duration { return time.Duration(v * float64(time.Millisecond)) }
 
 func head[T any](s []T, n int) []T { return s[:min(len(s), n)] }
-
-func howMany(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
-}
 
 // dropped is how many occurrences are counted but not kept one by one.
 func dropped(n *logs.Node, id string) int {

@@ -1,7 +1,6 @@
 package qrm
 
 import (
-	"fmt"
 	"strconv"
 	"strings"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"coldplane/analyze/metrics"
 	"coldplane/bundle"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -29,7 +29,7 @@ func measured(p *analyze.Pass) {
 	}
 	if m, err := metrics.OnNode.Try(p, n); err == nil {
 		if s, ok := m.SlowestSync(); ok {
-			slowSyncs(p, "etcd's metrics", time.Duration(s.Below*float64(time.Second)), analyze.See(s.Ref, s.Text))
+			slowSyncs(p, msg.Text("etcd's metrics"), time.Duration(s.Below*float64(time.Second)), analyze.See(s.Ref, s.Text))
 		}
 	}
 	for f, lines := range n.Saved() {
@@ -56,5 +56,5 @@ func slowSyncs(p *analyze.Pass, by string, took time.Duration, see analyze.Evide
 		sev = report.High
 	}
 	p.Report(analyze.Finding{Subject: "etcd disk", Severity: sev, Confidence: report.Probable, Evidence: []analyze.Evidence{see},
-		Message: fmt.Sprintf("the disk is too slow for etcd: one of a hundred syncs takes %s or more by %s, and 10 ms are advised", bundle.FormatDuration(took), by)})
+		Message: msg.Sprintf("The disk is too slow for etcd. According to %s, 1 in 100 syncs takes %s or more. etcd recommends less than 10 ms.", by, bundle.FormatDuration(took))})
 }

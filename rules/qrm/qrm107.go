@@ -15,6 +15,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -25,9 +26,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.EtcdCluster, Reason: reason.PeerUnreachable,
 	Doc: analyze.Doc{
 		Title: "An etcd member cannot reach its peers",
-		Why: "Members that cannot reach each other do not vote for each other. A member cut off from the majority serves no writes and no consistent " +
-			"reads; when too few remain connected, the whole cluster stops.",
-		Fix:   "Check that the other member runs. Check port 2380 between the two hosts in both directions: firewall, routes and MTU. For certificate errors, see QRM108.",
+		Why: "Members that cannot reach each other cannot elect a leader or replicate data. A member that is cut off from the majority serves no writes and no linearizable reads. " +
+			"If too few members remain connected, the whole cluster stops.",
+		Fix:   "Check that the other member is running. Check port 2380 between the two hosts in both directions: firewall, routes and MTU. For certificate errors, see QRM108.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/failures/"},
 		Since: "v0.1",
 	},
@@ -89,34 +90,34 @@ func peerLost(p *analyze.Pass) error {
 			switch connected := size - len(cut); {
 			case connected >= size/2+1, known == 0 && !electing(n):
 			case others != nil:
-				more = fmt.Sprintf("; this member is cut off, and %s still has a majority with it", others.Name)
+				more = msg.Sprintf("This member is cut off from the cluster, but %s still has quorum.", others.Name)
 			default:
-				sev, more = report.Critical, fmt.Sprintf("; %d of %d members are connected, %d are needed", connected, size, size/2+1)
+				sev, more = report.Critical, msg.Count(connected, "Only %d of %d members is connected, and quorum is %d.", "Only %d of %d members are connected, and quorum is %d.", size, size/2+1)
 			}
 			at := q.lost
 			if at == nil {
 				at = q.first
 			}
-			msg := fmt.Sprintf("peer %s has been unreachable since %s%s%s", members.Label(q.id), bundle.FormatTime(at.Time), because(q.lastError), more)
+			text := msg.Sentences(msg.Sprintf("etcd peer %s has been unreachable since %s%s.", members.Label(q.id), bundle.FormatTime(at.Time), because(q.lastError)), more)
 			var fix []report.Step
 			why := reason.PeerUnreachable
 			if silent(p, q, at.Time) {
 				why = reason.PeerSilent
-				msg += "; it is silent to all that could be asked: look first whether its machine and its etcd run at all"
+				text = msg.Sentences(text, msg.Text("Nothing in the input shows that the peer is up, so its machine or its etcd may be down."))
 				fix = []report.Step{
-					look.Status("Check that the peer's machine is up and that its etcd runs.", component.Etcd),
-					{Text: "If it runs, check port 2380 between the two hosts in both directions: firewall, routes and MTU."},
+					look.Status("Check that the peer's machine is up and that its etcd is running.", component.Etcd),
+					{Text: "If it is running, check port 2380 between the two hosts in both directions: firewall, routes and MTU."},
 				}
 			}
 			ev := []analyze.Evidence{at.See()}
 			if q.unhealthy != nil {
 				ev = append(ev, analyze.Context(q.unhealthy.Ref(), q.unhealthy.Excerpt()))
 			}
-			p.Report(analyze.Finding{Subject: "peer " + q.id, Severity: sev, Confidence: report.Probable, Message: msg, Evidence: ev, ObservedAt: at.Time, Fix: fix,
+			p.Report(analyze.Finding{Subject: "peer " + q.id, Severity: sev, Confidence: report.Probable, Message: text, Evidence: ev, ObservedAt: at.Time, Fix: fix,
 				Reason: why, Args: report.Args{Address: logs.Dialed(q.lastError)}})
 		case known == 0 && q.always(n, end):
 			p.Report(analyze.Finding{Subject: "peer " + q.id, Severity: report.Medium, Confidence: report.Possible, ObservedAt: q.first.Time,
-				Message:  fmt.Sprintf("peer %s did not answer%s%s", members.Label(q.id), covered(end.Sub(etcdBegin(n))), because(q.lastError)),
+				Message:  msg.Sentences(msg.Sprintf("etcd peer %s did not respond%s.", members.Label(q.id), because(q.lastError)), covered(end.Sub(etcdBegin(n)))),
 				Evidence: []analyze.Evidence{q.first.See(), analyze.Context(q.unhealthy.Ref(), q.unhealthy.Excerpt())}})
 		case q.losses >= p.Least("flaps"):
 			sev := report.Medium
@@ -124,10 +125,10 @@ func peerLost(p *analyze.Pass) error {
 				sev = report.Low
 			}
 			p.Report(analyze.Finding{Subject: "peer " + q.id, Severity: sev, Confidence: report.Probable,
-				Message:  fmt.Sprintf("peer %s was lost %s within an hour, the last time at %s%s", members.Label(q.id), logs.Times(q.losses), bundle.FormatTime(q.lastLoss), because(q.lastError)),
+				Message:  msg.Sprintf("etcd lost its connection to peer %s %s within an hour. The last time was at %s%s.", members.Label(q.id), logs.Times(q.losses), bundle.FormatTime(q.lastLoss), because(q.lastError)),
 				Evidence: []analyze.Evidence{q.firstLoss.See()}, ObservedAt: q.firstLoss.Time})
 		case q.away(end):
-			p.Unknown(bundle.KindLogs, p.Node(), bundle.Undecided, fmt.Sprintf("peer %s was unreachable when the log ends, for less than %s: a restart looks the same",
+			p.Unknown(bundle.KindLogs, p.Node(), bundle.Undecided, fmt.Sprintf("peer %s had been unreachable for less than %s at the end of the log, which may be a restart",
 				members.Label(q.id), bundle.FormatDuration(down)))
 		}
 	}
@@ -247,9 +248,9 @@ func because(text string) string {
 		return ""
 	}
 	if c := signature.ConnError(text); c != signature.ConnUnknown {
-		return " (" + string(c) + ")"
+		return msg.Sprintf(" (%s)", connText(c))
 	}
-	return " (" + strings.ToValidUTF8(text[:min(len(text), 120)], "") + ")"
+	return msg.Sprintf(" (%s)", strings.ToValidUTF8(text[:min(len(text), 120)], ""))
 }
 
 // gone reports whether the peer is lost at the end of the log, and has been for
@@ -270,9 +271,9 @@ func (q *peer) away(end time.Time) bool {
 // covered says how long a log is, if it is more than a few lines.
 func covered(d time.Duration) string {
 	if d < pause {
-		return " at the time of this short log"
+		return msg.Text("The log is too short to show for how long.")
 	}
-	return fmt.Sprintf(" in all of the %s that this log covers", d.Round(time.Second))
+	return msg.Sprintf("It was unreachable for the whole %s that the log covers.", bundle.FormatDuration(d.Round(time.Second)))
 }
 
 // pause is twice the time between two probes of a peer.

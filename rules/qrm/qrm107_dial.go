@@ -1,7 +1,6 @@
 package qrm
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/internal/shell"
 	"coldplane/report"
@@ -50,10 +50,10 @@ func clientPortUnreachable(p *analyze.Pass, n *logs.Node) {
 		f := analyze.Finding{
 			Subject: "etcd at " + addr, Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
 			Kind: report.Fault, Component: component.Host, Reason: reason.NetworkUnreachable, Args: report.Args{Address: addr},
-			Message:  fmt.Sprintf("this server cannot reach etcd at %s (%s)", addr, last.Value("problem")),
+			Message:  msg.Sprintf("This server cannot reach etcd at %s (%s).", addr, last.Value("problem")),
 			Evidence: []analyze.Evidence{last.See()},
 			Fix: []report.Step{
-				{Text: fmt.Sprintf("Check that %s is up. Allow TCP ports 2379 and 2380 between all servers, in host firewalls and security groups.", host)},
+				{Text: msg.Sprintf("Check that %s is up. Allow TCP ports 2379 and 2380 between all servers, in host firewalls and security groups.", host)},
 				look.Host("Test the port from this node.", "nc -vz "+shell.Quote(host)+" 2379"),
 			},
 		}
@@ -61,9 +61,9 @@ func clientPortUnreachable(p *analyze.Pass, n *logs.Node) {
 		switch {
 		case signature.ConnError(last.Value("problem")) == signature.ConnRefused:
 			f.Kind, f.Component, f.Reason = report.Symptom, component.Server, reason.ConnectionRefused
-			f.Fix[0].Text = fmt.Sprintf("Check that etcd runs on %s and listens on port 2379. A server that uses SQLite has no etcd to join.", host)
+			f.Fix[0].Text = msg.Sprintf("Check that etcd is running on %s and listens on port 2379. A server that uses SQLite has no etcd to join.", host)
 		case ok && quorum.Host(tunnel.Value("url")) == host && last.Time.Sub(tunnel.Time).Abs() <= stillDialing:
-			f.Message += fmt.Sprintf(". %s is reachable, so a firewall blocks the etcd port", quorum.Address(tunnel.Value("url")))
+			f.Message = msg.Sentences(f.Message, msg.Sprintf("%s is reachable, so a firewall blocks the etcd port.", quorum.Address(tunnel.Value("url"))))
 			f.Evidence = append(f.Evidence, analyze.Context(tunnel.Ref(), tunnel.Excerpt()))
 		}
 		p.Report(f)

@@ -2,7 +2,6 @@ package qrm
 
 import (
 	"cmp"
-	"fmt"
 	"net"
 	"net/url"
 	"slices"
@@ -17,6 +16,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -27,26 +27,34 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low},
 	Component:  component.Etcd, Reason: reason.TLSHandshakeFailed,
 	Doc: analyze.Doc{
-		Title: "TLS connections between etcd members, or from the API server, are refused",
-		Why: "A member whose certificate the others do not accept is as good as down, and an API server etcd does not accept serves nothing. Running " +
-			"connections outlive the certificate: the fault shows at the first reconnect. The text of the refusing side and that of the refused side differ.",
+		Title: "TLS connections to etcd fail",
+		Why: "A member whose certificate the other members reject is effectively down. If etcd rejects the certificate of kube-apiserver, the API is unavailable. " +
+			"Established connections keep working, so the fault appears only at the next reconnect. The two sides of a failed handshake log different errors.",
 		Fix: "Fix the certificate as the message indicates. Renew an expired one (PKI101). Replace a missing one, or one from another CA, with one that etcd's CA signed (PKI202). " +
 			"Add a missing name and issue the certificate again (PKI205). Do not restart any member before that.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/security/"},
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
-		{Name: "times", Default: 3, Unit: "refusals", Source: "more than one stray client"},
-		{Name: "noise", Default: 10, Unit: "per minute", Source: "more than probes and scanners open"},
+		{Name: "times", Default: 3, Unit: "rejected connections", Source: "more than one stray client"},
+		{Name: "noise", Default: 10, Unit: "per minute", Source: "more connections than probes and scanners open"},
 		{Name: "recent", Default: 60, Unit: "minutes before the end of the log"},
 	},
 	Needs: []analyze.Need{logs.OnNode},
 	Wants: []analyze.Need{staticpod.Manifests, quorum.Joined},
 	Run:   tlsRejected,
 	Fallback: said.In(
-		said.Line{IDs: []string{"componentstatus-tls"}, Subject: "etcd client port", Severity: report.Medium, Says: "who checks etcd's health is not let in, or does not accept its certificate"},
+		said.Line{IDs: []string{"componentstatus-tls"}, Subject: "etcd client port", Severity: report.Medium, Says: "The etcd health check fails with a TLS certificate error."},
 	),
 })
+
+// The connections that are refused, as subjects name them.
+const (
+	peerPortSubject   = "etcd peer port"
+	clientPortSubject = "etcd client port"
+	toPeerSubject     = "connection to a peer"
+	apiServerSubject  = "API server to etcd"
+)
 
 // A refusal is one class of refused connections on one port.
 type refusal struct {
@@ -60,7 +68,7 @@ type refusal struct {
 func tlsRejected(p *analyze.Pass) error {
 	n, _ := logs.OnNode.In(p)
 	if !n.Heard(p, signature.Etcd|signature.APIServer) {
-		p.Unknown(bundle.KindLogs, p.Node(), bundle.NotCollected, "no log of etcd or the API server")
+		p.Unknown(bundle.KindLogs, p.Node(), bundle.NotCollected, "no etcd or kube-apiserver log")
 		return nil
 	}
 	known, members := addresses(p)
@@ -80,7 +88,7 @@ func tlsRejected(p *analyze.Pass) error {
 		}
 	}
 	named := n.Hits(signature.Etcd, "peer-connection-rejected", "client-connection-rejected")
-	for _, port := range []struct{ id, subject string }{{"peer-connection-rejected", "etcd peer port"}, {"client-connection-rejected", "etcd client port"}, {"connection-rejected", "etcd"}} {
+	for _, port := range []struct{ id, subject string }{{"peer-connection-rejected", peerPortSubject}, {"client-connection-rejected", clientPortSubject}, {"connection-rejected", "etcd"}} {
 		for _, at := range n.Hits(signature.Etcd, port.id) {
 			// Until 3.5 the line does not say which port; later ones are of E76 or E77 too.
 			if port.id == "connection-rejected" && slices.ContainsFunc(named, func(h logs.At) bool { return h.Stream == at.Stream && h.Line == at.Line }) {
@@ -100,13 +108,13 @@ func tlsRejected(p *analyze.Pass) error {
 	}
 	for _, at := range n.Hits(signature.Etcd, "peer-unhealthy") { // the other side of it
 		if c := signature.ConnError(at.Value("error")); c.TLS() {
-			add("connection to a peer", c, at, "")
+			add(toPeerSubject, c, at, "")
 		}
 	}
 	for _, at := range n.Hits(signature.APIServer, "grpc-transport-failed") {
 		// The peer port and plain text are a wrong URL, not a refused certificate.
 		if c := signature.ConnError(at.Value("err")); c.TLS() && c != signature.ConnPeerPort && c != signature.ConnPlain {
-			add("API server to etcd", c, at, "")
+			add(apiServerSubject, c, at, "")
 		}
 	}
 	for _, r := range all {
@@ -136,7 +144,7 @@ func (r *refusal) judge(p *analyze.Pass, n *logs.Node, known map[string]bool, li
 		times = 1
 	}
 	fromUs := slices.ContainsFunc(keys(r.remotes), func(h string) bool { return known[h] })
-	peerPort := r.subject == "etcd peer port"
+	peerPort := r.subject == peerPortSubject
 	fast := busiest(r.hits) >= perMinute
 	switch {
 	case r.class.Noise() && !lasting(r.hits, perMinute),
@@ -157,27 +165,72 @@ func (r *refusal) judge(p *analyze.Pass, n *logs.Node, known map[string]bool, li
 	over := ""
 	if start, ok := letIn(n, last.Time); ok && !peerPort && !slices.ContainsFunc(keys(r.remotes), func(h string) bool { return !endpoint.Loopback(h) }) {
 		sev = report.Low
-		over = fmt.Sprintf("; the API server started again on %s and has not been refused since", bundle.FormatTime(start.Time))
+		over = msg.Sprintf("kube-apiserver restarted at %s and has not been rejected since.", bundle.FormatTime(start.Time))
 	}
 	if next != nil {
 		sev = report.Low
-		over = fmt.Sprintf("; since %s the reason is another: %s", bundle.FormatTime(next.hits[0].Time), next.class)
-	}
-	from := ""
-	if hosts := keys(r.remotes); len(hosts) > 0 {
-		from = " from " + strings.Join(head(hosts, 4), ", ")
-	}
-	when := ""
-	if !first.Time.IsZero() {
-		when = fmt.Sprintf(", first %s, last %s", bundle.FormatTime(first.Time), bundle.FormatTime(last.Time))
+		over = msg.Sprintf("Since %s, they fail with a different error (%s).", bundle.FormatTime(next.hits[0].Time), connText(next.class))
 	}
 	ev := []analyze.Evidence{first.See()}
 	if last.Line != first.Line || last.Stream != first.Stream {
 		ev = append(ev, analyze.Context(last.Ref(), last.Excerpt()))
 	}
 	p.Report(analyze.Finding{Subject: r.subject + ": " + string(r.class), Reason: logs.ConnReason(r.class), Reported: true, Severity: sev, Confidence: report.Probable,
-		Message:  fmt.Sprintf("%s: %s%s, %s%s%s", r.subject, r.class, from, logs.Seen(r.hits), when, over),
+		Message:  msg.Sentences(r.fault(), r.occurrences(), over),
 		Evidence: ev, ObservedAt: first.Time, Fix: tlsSteps[r.class]})
+}
+
+// fault is the first sentence of a refusal's message.
+func (r *refusal) fault() string {
+	why := connText(r.class)
+	switch r.subject {
+	case peerPortSubject:
+		return msg.Sprintf("TLS connections to the etcd peer port fail (%s).", why)
+	case clientPortSubject:
+		return msg.Sprintf("TLS connections to the etcd client port fail (%s).", why)
+	case toPeerSubject:
+		return msg.Sprintf("TLS connections from etcd to a peer fail (%s).", why)
+	case apiServerSubject:
+		return msg.Sprintf("TLS connections from kube-apiserver to etcd fail (%s).", why)
+	}
+	return msg.Sprintf("TLS connections to etcd fail (%s).", why)
+}
+
+// occurrences says how often, from where and when connections were refused.
+func (r *refusal) occurrences() string {
+	times := logs.Seen(r.hits)
+	if first, last := r.hits[0].Time, r.hits[len(r.hits)-1].Time; first.Equal(last) && !first.IsZero() {
+		times = msg.Sprintf("%s at %s", times, bundle.FormatTime(first))
+	} else if !first.IsZero() {
+		times = msg.Sprintf("%s between %s and %s", times, bundle.FormatTime(first), bundle.FormatTime(last))
+	}
+	if len(r.remotes) == 0 {
+		return msg.Sprintf("Connections failed %s.", times)
+	}
+	return msg.Sprintf("Connections from %s failed %s.", msg.List(keys(r.remotes), 4), times)
+}
+
+// connText is a class of connection errors in a message. The class itself is part of subjects.
+func connText(c signature.ConnClass) string { return cmp.Or(connTexts[c], string(c)) }
+
+var connTexts = map[signature.ConnClass]string{
+	signature.ConnExpired:       msg.Text("certificate expired"),
+	signature.ConnNotYetValid:   msg.Text("certificate not yet valid"),
+	signature.ConnTime:          msg.Text("certificate expired or not yet valid"),
+	signature.ConnForeignCA:     msg.Text("certificate signed by an unknown CA"),
+	signature.ConnNoCert:        msg.Text("no client certificate"),
+	signature.ConnServerRefused: msg.Text("client rejects the server certificate"),
+	signature.ConnName:          msg.Text("name missing from the server certificate's SANs"),
+	signature.ConnSender:        msg.Text("client address missing from its certificate's SANs"),
+	signature.ConnPlain:         msg.Text("plain text sent to a TLS port"),
+	signature.ConnPeerPort:      msg.Text("client connected to the peer port"),
+	signature.ConnRefused:       msg.Text("connection refused"),
+	signature.ConnTimeout:       msg.Text("timeout"),
+	signature.ConnNoRoute:       msg.Text("no route to host"),
+	signature.ConnNoName:        msg.Text("DNS lookup failed with no such host"),
+	signature.ConnReset:         msg.Text("connection reset"),
+	signature.ConnEOF:           msg.Text("connection closed"),
+	signature.ConnProtocol:      msg.Text("no common TLS version or cipher"),
 }
 
 // letIn finds a start of the API server after the last refusal that it outlived:

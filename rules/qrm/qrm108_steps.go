@@ -31,7 +31,7 @@ var tlsSteps = map[signature.ConnClass][]report.Step{
 	signature.ConnForeignCA: foreignCA, signature.ConnServerRefused: foreignCA, signature.ConnNoCert: foreignCA,
 	signature.ConnName: missingName, signature.ConnSender: missingName,
 	signature.ConnProtocol: {
-		{Text: "Give both sides a TLS version and a cipher in common. Compare their --tls-min-version and cipher suite flags."},
+		{Text: "Configure a TLS version and a cipher suite that both sides support. Compare their --tls-min-version and cipher suite flags."},
 		look.Kubeadm("Show these flags in the manifests.", "grep -n -e tls-min-version -e cipher-suites /etc/kubernetes/manifests/*.yaml"),
 	},
 }
@@ -40,10 +40,10 @@ var foreignCA = []report.Step{
 	{Text: "Find the certificate that etcd's CA did not sign. Check that all nodes have the same CA."},
 	look.Kubeadm("Verify the certificates on every node.",
 		"cd /etc/kubernetes/pki && sha256sum etcd/ca.crt && openssl verify -CAfile etcd/ca.crt etcd/server.crt etcd/peer.crt apiserver-etcd-client.crt"),
-	{Text: "Put back the CA that most nodes have, or issue the failing certificate again from that CA. Do not restart any member before that."},
+	{Text: "Restore the CA that most nodes have, or issue the failing certificate again from that CA. Do not restart any member before that."},
 }
 
 var missingName = []report.Step{
-	{Text: "Compare the requested name with the names in etcd's certificates. If the client uses a wrong name, correct the client. Otherwise issue etcd's server and peer certificates again with that name."},
-	look.Kubeadm("Show the current names. New ones belong in etcd.local.serverCertSANs and peerCertSANs of kubeadm-config.", showEtcdCerts),
+	{Text: "Compare the requested name with the SANs in etcd's certificates. If the client uses a wrong name, correct the client. Otherwise issue etcd's server and peer certificates again with that name."},
+	look.Kubeadm("Show the current SANs. New ones belong in etcd.local.serverCertSANs and peerCertSANs of kubeadm-config.", showEtcdCerts),
 }

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcdctl"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -20,15 +20,15 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical},
 	Component:  component.EtcdCluster, Reason: reason.DataDiverged,
 	Doc: analyze.Doc{
-		Title: "Members of one etcd cluster hold different data",
-		Why: "Members that applied the same log must hold the same keys at the same revision. When they do not, each API server answers by the member it asks, objects come and go between reads, and no automatic repair exists. " +
-			"etcd 3.5.0 to 3.5.2 could do this in a crash; damaged disks and mixed-up data directories do it too.",
+		Title: "Members of one etcd cluster have different data",
+		Why: "Members that applied the same raft log must have the same keys at the same revision. If they do not, results depend on the member that kube-apiserver reads from, and objects appear and disappear. " +
+			"etcd cannot repair this by itself. Known causes are a crash of etcd 3.5.0 to 3.5.2, a damaged disk and mixed-up data directories.",
 		Fix: "Save a snapshot of every member first. Find the member that differs from the majority at a common revision. Remove it and join it again with an empty data directory. " +
 			"Without a majority, restore the newest consistent copy on all members. Then upgrade etcd if its version is affected.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/data_corruption/", "https://github.com/etcd-io/etcd/issues/13766"},
 		Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "revisions", Default: 2, Unit: "revisions", Source: "an answer taken while a write is applied may differ by one"}},
+	Params: []analyze.Param{{Name: "revisions", Default: 2, Unit: "revisions", Source: "a status read during a write may differ by one revision"}},
 	Wants:  []analyze.Need{etcdctl.OnNode, quorum.Compared, quorum.Joined},
 	Run:    divergence,
 })
@@ -47,7 +47,7 @@ func divergence(p *analyze.Pass) error {
 		return p.NotApplicable(quorum.Alone)
 	}
 	if !asked {
-		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "fewer than two members' data, and no exact endpoint status of two members at one applied index")
+		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "needs the databases of two members, or their exact endpoint status at the same applied index")
 	}
 	return nil
 }
@@ -96,10 +96,10 @@ func byStatus(p *analyze.Pass) (asked bool) {
 			continue
 		}
 		f := analyze.Finding{Subject: "data of member " + quorum.ID(odd.ID), Severity: report.Critical,
-			Message: fmt.Sprintf("member %s (%s) stands at revision %d, the others at %d, at the same applied index %d: it is not behind, it has applied something else",
+			Message: msg.Sprintf("The data of etcd member %s (%s) has diverged. It is at revision %d and the others are at %d, with the same applied index %d. This is not replication lag.",
 				quorum.ID(odd.ID), odd.Endpoint, odd.Revision, main.Revision, g.applied)}
 		if counts[odd.Revision] == counts[main.Revision] {
-			f.Message = fmt.Sprintf("members %s and %s stand at revisions %d and %d at the same applied index %d; which is right cannot be told from two",
+			f.Message = msg.Sprintf("The data of etcd members %s and %s has diverged. They are at revisions %d and %d with the same applied index %d. There is no majority to show which is correct.",
 				quorum.ID(odd.ID), quorum.ID(main.ID), odd.Revision, main.Revision, g.applied)
 		} else {
 			f.Args = idOf(odd.ID)
@@ -130,7 +130,7 @@ func byHash(p *analyze.Pass) (asked bool) {
 					continue
 				}
 				p.Report(analyze.Finding{Subject: "hash of " + a.Endpoint + " and " + b.Endpoint, Severity: report.Critical,
-					Message:  fmt.Sprintf("%s and %s have different hashes, %d and %d, at revision %d compacted at %d", a.Endpoint, b.Endpoint, a.Hash, b.Hash, a.HashRevision, a.CompactRevision),
+					Message:  msg.Sprintf("etcd members %s and %s have different data. Their hashes are %d and %d at revision %d (compacted at %d).", a.Endpoint, b.Endpoint, a.Hash, b.Hash, a.HashRevision, a.CompactRevision),
 					Evidence: []analyze.Evidence{analyze.See(a.Ref, a.Text), analyze.Expect(b.Ref, b.Text)}})
 			}
 		}
@@ -145,9 +145,9 @@ func byStore(p *analyze.Pass, c quorum.Comparison) {
 		return
 	}
 	f := analyze.Finding{Subject: "data of " + odd.Node, Severity: report.Critical,
-		Message: fmt.Sprintf("the database of %s differs from the others at revision %d (compacted at %d): hash %d, the others %d", odd.Node, c.Rev, c.Compact, odd.Hash, c.Majority())}
+		Message: msg.Sprintf("The etcd database of %s differs from the other members. At revision %d (compacted at %d), its hash is %d and theirs is %d.", odd.Node, c.Rev, c.Compact, odd.Hash, c.Majority())}
 	if len(c.Keys) > 0 {
-		f.Message += fmt.Sprintf("; %d keys differ, first %s", c.Differing, strings.Join(c.Keys[:min(5, len(c.Keys))], ", "))
+		f.Message = msg.Sentences(f.Message, msg.Count(c.Differing, "%d key differs (%s).", "%d keys differ, starting with %s.", msg.Join(head(c.Keys, 5), ", ")))
 	}
 	for _, m := range c.Members {
 		f.Evidence = append(f.Evidence, analyze.Context(m.Ref, fmt.Sprintf("hash %d at revision %d", m.Hash, c.Rev)))

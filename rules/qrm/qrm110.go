@@ -1,7 +1,6 @@
 package qrm
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -24,9 +24,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.Low},
 	Component:  component.EtcdCluster, Reason: reason.CorruptAlarm,
 	Doc: analyze.Doc{
-		Title: "etcd raised the CORRUPT alarm or found members with different hashes",
-		Why: "etcd compared hashes of its members and they differed. While the CORRUPT alarm is set every request is refused. Member id 0 in the alarm means that no majority had the same hash. " +
-			"A message about different compact revisions only says that nothing could be compared and is no corruption.",
+		Title: "etcd detected data corruption (CORRUPT alarm or hash mismatch)",
+		Why: "etcd compared the hashes of its members and found a mismatch. While the CORRUPT alarm is active, etcd rejects all requests. Member ID 0 in the alarm means that no majority had the same hash. " +
+			"A log message about different compact revisions is not corruption. It only means that the hashes could not be compared.",
 		Fix: "Save a snapshot of every member first. Find the member whose hash differs from the majority at a common revision. " +
 			"Remove it and join it again with an empty data directory. Without a majority, restore one chosen copy on all members. " +
 			"Do not disarm the alarm before the member is rebuilt.",
@@ -37,14 +37,14 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   corruptAlarm,
 	Fallback: said.In(
 		said.Line{IDs: []string{"alarm-corrupt"}, Subject: "etcd data", Severity: report.Critical,
-			Says: "etcd answers that its members hold different data"},
+			Says: "etcd reports data corruption (CORRUPT alarm)."},
 	),
 })
 
 func corruptAlarm(p *analyze.Pass) error {
 	looked := false
 	var evidence []analyze.Evidence
-	who := ""
+	alarm := ""
 	var args report.Args
 	mark := func(id uint64, e analyze.Evidence) {
 		if len(evidence) == 0 {
@@ -53,9 +53,9 @@ func corruptAlarm(p *analyze.Pass) error {
 			args = report.Args{}
 		}
 		evidence = append(evidence, e)
-		who = "member " + quorum.ID(id)
+		alarm = msg.Sprintf("etcd has an active CORRUPT alarm for member %s and rejects all requests.", quorum.ID(id))
 		if id == 0 {
-			who = "no single member (id 0: no majority)"
+			alarm = msg.Text("etcd has an active CORRUPT alarm and rejects all requests. The alarm has member ID 0, which means that no majority had the same hash.")
 		}
 	}
 	hits, cleared, over := corruptLines(p)
@@ -65,7 +65,7 @@ func corruptAlarm(p *analyze.Pass) error {
 				looked = true
 				for _, a := range d.Store.Alarms {
 					if a.Type == "CORRUPT" && !(d.Saved() && over) { // a snapshot may be from before
-						mark(a.MemberID, analyze.Context(d.AtKey("alarm", 0), "CORRUPT of "+quorum.ID(a.MemberID)))
+						mark(a.MemberID, analyze.Context(d.AtKey("alarm", 0), "CORRUPT alarm for member "+quorum.ID(a.MemberID)))
 					}
 				}
 			}
@@ -84,26 +84,26 @@ func corruptAlarm(p *analyze.Pass) error {
 			looked = l.Heard(p, signature.Etcd) || looked
 		}
 	}
-	msg, sev := "", report.Critical
+	text, sev := "", report.Critical
 	switch {
 	case len(evidence) > 0:
-		msg = "the CORRUPT alarm is set for " + who + ": every request is refused"
+		text = alarm
 	case over && len(hits) > 0:
 		sev = report.Low
-		msg = fmt.Sprintf("etcd found members with different data; the CORRUPT alarm was taken back at %s, and nothing of it was written since. See that the odd member was rebuilt before", bundle.FormatTime(cleared.Time))
+		text = msg.Sprintf("etcd detected different data on its members in the past. The CORRUPT alarm was disarmed at %s, and no mismatch was logged after that. Check that the affected member was rebuilt.", bundle.FormatTime(cleared.Time))
 		evidence = []analyze.Evidence{cleared.See()}
 	case len(hits) > 0:
 		last := hits[len(hits)-1]
-		msg = "etcd found members with different data: " + lower(last.Stat.Sig.Means)
+		text = msg.Sprintf("etcd detected different data on its members (%s).", corruptSign(last))
 		if !last.Time.IsZero() {
-			msg += ", last at " + bundle.FormatTime(last.Time)
+			text = msg.Sentences(text, msg.Sprintf("It was last logged at %s.", bundle.FormatTime(last.Time)))
 		}
 		if agree(p, last.Time) {
 			sev = report.Low
-			msg += "; later they hold the same and no alarm is set. See that the odd member was rebuilt, and not only the alarm disarmed"
+			text = msg.Sentences(text, msg.Text("The data now matches and no alarm is active, but check that the affected member was rebuilt before the alarm was disarmed."))
 		}
 	case !looked:
-		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "no database of a member, no alarm list and no etcd log")
+		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "no etcd database, alarm list or etcd log")
 		return nil
 	default:
 		return nil
@@ -112,7 +112,7 @@ func corruptAlarm(p *analyze.Pass) error {
 		evidence = append(evidence, analyze.Context(hits[i].Ref(), hits[i].Excerpt()))
 	}
 	evidence[0].Role = report.RoleSubject
-	p.Report(analyze.Finding{Subject: "etcd data", Severity: sev, Message: msg, Evidence: evidence, Args: args})
+	p.Report(analyze.Finding{Subject: "etcd data", Severity: sev, Message: text, Evidence: evidence, Args: args})
 	return nil
 }
 
@@ -164,9 +164,17 @@ func corruptLines(p *analyze.Pass) (hits []logs.At, cleared logs.At, over bool) 
 	return hits, cleared, over
 }
 
-func lower(s string) string {
-	if s == "" || s[0] < 'A' || s[0] > 'Z' {
-		return s
+// corruptSign names what one of the corruptLines shows.
+func corruptSign(h logs.At) string {
+	switch h.Stat.Sig.Name {
+	case "initial-hash-mismatch":
+		return msg.Text("hash mismatch at startup")
+	case "compaction-hash-mismatch":
+		return msg.Text("compaction hash mismatch")
+	case "corrupt-cluster":
+		return msg.Text("CORRUPT alarm rejects requests")
+	case "alarm-raised":
+		return msg.Text("CORRUPT alarm raised")
 	}
-	return string(s[0]+'a'-'A') + s[1:]
+	return msg.Text("hash mismatch")
 }

@@ -17,6 +17,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -26,20 +27,20 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Medium, report.Low},
 	Component:  component.EtcdCluster, Reason: reason.MemberLagging, Symptom: true,
 	Doc: analyze.Doc{
-		Title: "An etcd member is behind the others, or its database is much larger or fuller",
-		Why: "A follower further behind than the leader keeps entries must be sent the whole database. Members hold the same data, so at one revision the pages in use must be nearly the same; " +
-			"a file twice as large only means that this member was not defragmented when the others were.",
+		Title: "An etcd member differs from the others in progress or database size",
+		Why: "If a follower lags by more entries than the leader retains, the leader must send it the whole database. All members have the same data, so their size in use must be nearly equal at the same revision. " +
+			"A much larger file only means that the member was not defragmented with the others.",
 		Fix: "Check the disk and network of the lagging member. If it never catches up, remove it and join it again with an empty data directory. " +
 			"Defragment a member whose file is much larger, one member at a time and the leader last.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/maintenance/"},
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
-		{Name: "lag", Default: 10000, Unit: "entries", Source: "--snapshot-count of etcd 3.6 and kubeadm: beyond it a follower needs a full snapshot"},
-		{Name: "minutes", Default: 2, Unit: "minutes", Source: "a database is written ten times a second; files are taken one after another"},
-		{Name: "ratio", Default: 2, Unit: "ratio", Source: "file size against the smallest member's"},
+		{Name: "lag", Default: 10000, Unit: "entries", Source: "--snapshot-count of etcd 3.6 and kubeadm, beyond which a follower needs a full snapshot"},
+		{Name: "minutes", Default: 2, Unit: "minutes", Source: "allows for databases that were collected one after another"},
+		{Name: "ratio", Default: 2, Unit: "ratio", Source: "file size relative to the smallest member"},
 		{Name: "inuse", Default: 0.1, Unit: "ratio", Source: "in-use bytes at one revision may differ by free pages only"},
-		{Name: "floor", Default: 64 << 20, Unit: "bytes", Source: "below this differences of size mean nothing"},
+		{Name: "floor", Default: 64 << 20, Unit: "bytes", Source: "size differences in smaller databases are not significant"},
 	},
 	Wants: []analyze.Need{etcdctl.OnNode, etcddb.OnNode, etcdwal.OnNode, staticpod.Manifests, objects.OnNode, logs.OnNode, quorum.Joined},
 	Run:   lagging,
@@ -63,7 +64,7 @@ func lagging(p *analyze.Pass) error {
 	if v, err := quorum.Joined.Try(p, nil); err == nil && v.Alone() {
 		return p.NotApplicable(quorum.Alone)
 	}
-	p.Unknown(bundle.KindEtcdctl, nil, bundle.NotCollected, "no endpoint status, and no databases, of two members taken at one time")
+	p.Unknown(bundle.KindEtcdctl, nil, bundle.NotCollected, "needs the endpoint status or databases of two members, collected at the same time")
 	return nil
 }
 
@@ -120,7 +121,7 @@ func behind(p *analyze.Pass, a, first stored) {
 	written, ok := first.set.Clock().At(mine.MaxRev)
 	taken, dated := p.AsOf(n)
 	if !ok || !dated || p.AsOfSource(n) == "inferred" {
-		p.Unknown(bundle.KindStore, n, bundle.Undecided, "when the databases were taken is not known, so an older copy cannot be told from a member that lags")
+		p.Unknown(bundle.KindStore, n, bundle.Undecided, "the collection time of the databases is unknown, so a lagging member may just be an older copy")
 		return
 	}
 	late := taken.Sub(written)
@@ -128,7 +129,7 @@ func behind(p *analyze.Pass, a, first stored) {
 		return
 	}
 	p.Report(analyze.Finding{Node: n, Subject: "etcd member on " + n.Name + " progress", Severity: report.Medium, Confidence: report.Probable, Args: memberOn(p, n),
-		Message: fmt.Sprintf("the member on %s is %d entries behind: its database ends at revision %d, written %s before it was taken; %s has applied %d", n.Name, lag, mine.MaxRev,
+		Message: msg.Sprintf("The etcd member is %d raft entries behind. Its latest revision, %d, was written %s before the database was collected. %s has applied index %d.", lag, mine.MaxRev,
 			bundle.FormatDuration(late), first.set.DB.File.Node.Name, newest.Meta.ConsistentIndex),
 		Evidence: []analyze.Evidence{analyze.See(a.set.DB.AtKey("meta/consistent_index", 0), fmt.Sprintf("consistent_index %d, revision %d", mine.Meta.ConsistentIndex, mine.MaxRev)),
 			analyze.Expect(first.set.DB.AtKey("meta/consistent_index", 0), fmt.Sprintf("consistent_index %d, revision %d", newest.Meta.ConsistentIndex, newest.MaxRev))}})
@@ -158,7 +159,7 @@ func sizeOf(p *analyze.Pass, a, b stored) {
 	}
 	name := func(x stored) string { return x.set.DB.File.Node.Name }
 	p.Report(analyze.Finding{Node: a.set.DB.File.Node, Subject: "etcd member on " + name(a) + " size", Severity: report.Low, Args: memberOn(p, a.set.DB.File.Node),
-		Message:  fmt.Sprintf("the database of %s has %s, that of %s only %s: it was not defragmented when the other was", name(a), bundle.FormatBytes(big), name(b), bundle.FormatBytes(small)),
+		Message:  msg.Sprintf("The etcd database is %s, but only %s on %s. It was not defragmented with the other member.", bundle.FormatBytes(big), bundle.FormatBytes(small), name(b)),
 		Evidence: []analyze.Evidence{analyze.See(a.set.DB.Ref(), a.set.Store.Room().String()), analyze.Expect(b.set.DB.Ref(), b.set.Store.Room().String())}})
 }
 
@@ -195,13 +196,13 @@ func lagOf(p *analyze.Pass, rows []etcdctl.Status) {
 	for _, s := range rows {
 		if lag := at(first) - at(s); at(s) > 0 && !s.Learner && float64(lag) > p.Param("lag") {
 			p.Report(analyze.Finding{Subject: "etcd member " + quorum.ID(s.ID) + " progress", Severity: report.Medium, Args: idOf(s.ID),
-				Message:  fmt.Sprintf("member %s (%s) is %d entries behind: applied %d, the newest is %d", quorum.ID(s.ID), s.Endpoint, lag, at(s), at(first)),
+				Message:  msg.Sprintf("etcd member %s (%s) is %d raft entries behind. Its applied index is %d, and the highest is %d.", quorum.ID(s.ID), s.Endpoint, lag, at(s), at(first)),
 				Evidence: []analyze.Evidence{analyze.See(s.Ref, s.Text), analyze.Expect(first.Ref, first.Text)}})
 			continue
 		}
 		if s.Size > 0 && small.Size > 0 && float64(s.Size) > p.Param("floor") && float64(s.Size) > p.Param("ratio")*float64(small.Size) {
 			p.Report(analyze.Finding{Subject: "etcd member " + quorum.ID(s.ID) + " size", Severity: report.Low, Args: idOf(s.ID),
-				Message: fmt.Sprintf("the database of member %s (%s) has %s, that of %s only %s: it was not defragmented when the other was", quorum.ID(s.ID), s.Endpoint,
+				Message: msg.Sprintf("etcd member %s (%s) has an oversized database. Its size is %s, while member %s needs only %s. It was not defragmented with the other member.", quorum.ID(s.ID), s.Endpoint,
 					bundle.FormatBytes(s.Size), quorum.ID(small.ID), bundle.FormatBytes(small.Size)),
 				Evidence: []analyze.Evidence{analyze.See(s.Ref, s.Text), analyze.Expect(small.Ref, small.Text)}})
 		}
@@ -218,8 +219,8 @@ func lagOf(p *analyze.Pass, rows []etcdctl.Status) {
 				continue
 			}
 			p.Report(analyze.Finding{Subject: "pages in use of " + quorum.ID(a.ID) + " and " + quorum.ID(b.ID), Severity: report.High, Confidence: report.Probable,
-				Message: fmt.Sprintf("at revision %d members %s and %s use %s and %s: the same data takes the same room unless one compacted and the other did not", a.Revision,
-					quorum.ID(a.ID), quorum.ID(b.ID), bundle.FormatBytes(a.InUse), bundle.FormatBytes(b.InUse)),
+				Message: msg.Sprintf("etcd members %s and %s differ in database size in use. They use %s and %s at revision %d. The sizes should match unless only one of them was compacted.",
+					quorum.ID(a.ID), quorum.ID(b.ID), bundle.FormatBytes(a.InUse), bundle.FormatBytes(b.InUse), a.Revision),
 				Evidence: []analyze.Evidence{analyze.See(a.Ref, a.Text), analyze.Expect(b.Ref, b.Text)}})
 		}
 	}

@@ -1,9 +1,7 @@
 package qrm
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"coldplane/analyze"
@@ -15,6 +13,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -24,10 +23,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High},
 	Component:  component.EtcdCluster, Reason: reason.ClusterSplit,
 	Doc: analyze.Doc{
-		Title: "Control-plane nodes hold etcd data that do not belong together",
-		Why: "Every etcd cluster has an id made when it was bootstrapped or restored; members of different ids refuse each other. When one node was restored " +
-			"or initialised alone, each part goes on with its own data: API servers answer differently, and what one part accepted is lost when the other is chosen. " +
-			"A member that was not wiped keeps calling with the old id. A data directory copied from node to node makes two servers of one member, each voting for the other.",
+		Title: "Control-plane nodes have etcd data from conflicting clusters or members",
+		Why: "An etcd cluster gets a new ID when it is bootstrapped or restored, and members with different cluster IDs reject each other. If one node is restored or initialized alone, " +
+			"each part continues with its own data. API servers then return different results, and the writes of one part are lost when you keep the other. " +
+			"A member that was not wiped keeps connecting with the old cluster ID. A data directory that is copied between nodes creates two servers with the same member ID.",
 		Fix: "Save a snapshot of every part first. Choose the part to keep by its newest writes and revision. " +
 			"Stop etcd on the other nodes, archive their data directories and join them again. Alternatively, restore one snapshot on all nodes with the full --initial-cluster.",
 		Links: []string{"https://github.com/kubernetes/kubeadm/issues/2641", "https://etcd.io/docs/v3.6/op-guide/recovery/"},
@@ -65,7 +64,7 @@ func differentClusters(p *analyze.Pass) error {
 		return nil
 	}
 	if len(parties) == 0 && !anyLog(p) {
-		p.Unknown(bundle.KindWAL, nil, bundle.NotCollected, "no write-ahead log, no member list and no etcd log names a cluster")
+		p.Unknown(bundle.KindWAL, nil, bundle.NotCollected, "no WAL, member list or etcd log with a cluster ID")
 	}
 	return nil
 }
@@ -165,7 +164,7 @@ func walParty(p *analyze.Pass, n *bundle.Node) (party, bool) {
 	if d == nil || d.Log == nil || !d.Log.Identified {
 		return party{}, false
 	}
-	x := party{node: n, cluster: d.Log.Identity.Cluster, ref: d.LogRef(), what: "write-ahead log in " + d.WALDir}
+	x := party{node: n, cluster: d.Log.Identity.Cluster, ref: d.LogRef(), what: "WAL in " + d.WALDir}
 	if m, ok := d.Membership(); ok {
 		x.members = len(m.Members)
 	}
@@ -191,28 +190,28 @@ func reportParties(p *analyze.Pass, parties []party, ids []uint64) {
 	var parts []string
 	f := analyze.Finding{Subject: "etcd cluster", Severity: report.Critical}
 	for _, x := range parties {
-		s := nodeName(x.node) + " in a cluster of its own"
+		s := msg.Sprintf("%s is in its own cluster", nodeName(x.node))
 		if x.cluster != 0 {
-			s = nodeName(x.node) + " in " + quorum.ID(x.cluster)
+			s = msg.Sprintf("%s is in cluster %s", nodeName(x.node), quorum.ID(x.cluster))
 		}
 		if x.members > 0 {
-			s += fmt.Sprintf(" (%s listed)", plural(x.members, "member"))
+			s = msg.Sprintf("%s (%s)", s, membersListed(x.members))
 		}
 		parts = append(parts, s)
 		excerpt := x.what
 		if x.cluster != 0 {
-			excerpt += ": cluster id " + quorum.ID(x.cluster)
+			excerpt += ": cluster ID " + quorum.ID(x.cluster)
 		}
 		f.Evidence = append(f.Evidence, analyze.Context(x.ref, excerpt))
 	}
 	// The smallest party is the one to look at first.
 	slices.SortStableFunc(f.Evidence, func(a, b analyze.Evidence) int { return count(parties, a) - count(parties, b) })
 	f.Evidence[0].Role = report.RoleSubject
-	what := fmt.Sprintf("%d etcd clusters", len(ids))
+	fault := msg.Sprintf("The nodes belong to %d different etcd clusters.", len(ids))
 	if len(ids) < 2 {
-		what = "several etcd clusters"
+		fault = msg.Text("The nodes belong to several different etcd clusters.")
 	}
-	f.Message = "the nodes belong to " + what + ": " + strings.Join(parts, "; ")
+	f.Message = msg.Sentences(fault, msg.Sprintf("According to the collected data, %s.", msg.List(parts, 0)))
 	if hits := foreignHits(p); len(hits) > 0 {
 		f.Evidence = append(f.Evidence, analyze.Context(hits[0].Ref(), hits[0].Excerpt()))
 	}
@@ -224,6 +223,9 @@ func reportParties(p *analyze.Pass, parties []party, ids []uint64) {
 	}
 	p.Report(f)
 }
+
+// membersListed is the length of a member list.
+func membersListed(n int) string { return msg.Count(n, "%d member listed", "%d members listed") }
 
 // count is how many nodes share the cluster an evidence shows.
 func count(parties []party, e analyze.Evidence) int {
@@ -277,13 +279,12 @@ func foreignPeers(p *analyze.Pass) bool {
 		return false
 	}
 	theirs, ours := last.Value("remote-peer-cluster-id"), last.Value("local-member-cluster-id")
-	who := "a peer"
+	what := msg.Text("A peer from a different cluster is connecting to etcd (cluster ID mismatch).")
 	if id := last.Value("remote-peer-id"); id != "" {
-		who = "peer " + id
+		what = msg.Sprintf("Peer %s from a different cluster is connecting to etcd (cluster ID mismatch).", id)
 	}
-	what := who + " of another cluster is talking to this member"
 	if theirs != "" && ours != "" {
-		what = fmt.Sprintf("%s of cluster %s is talking to a member of cluster %s", who, theirs, ours)
+		what = msg.Sentences(what, msg.Sprintf("The peer is in cluster %s, and this member is in cluster %s.", theirs, ours))
 	}
 	n := 0
 	for _, h := range hits {
@@ -293,7 +294,7 @@ func foreignPeers(p *analyze.Pass) bool {
 	}
 	p.Report(analyze.Finding{
 		Node: last.Stream.File.Node, Subject: "etcd peer", Severity: report.High, Confidence: report.Probable,
-		Message:    fmt.Sprintf("%s (%s in the log)", what, plural(n, "line")),
+		Message:    msg.Sentences(what, msg.Count(n, "The error appears in %d log line.", "The error appears in %d log lines.")),
 		Evidence:   []analyze.Evidence{last.See(), analyze.Context(hits[0].Ref(), hits[0].Excerpt())},
 		ObservedAt: last.Time,
 		Fix: []report.Step{

@@ -1,12 +1,11 @@
 package qrm
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/quorum"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -53,18 +52,18 @@ func droppedMajority(p *analyze.Pass) {
 func reportDropped(p *analyze.Pass, keeper *quorum.Source, gone []*quorum.Source, voters int) {
 	var names []string
 	f := analyze.Finding{Subject: "etcd members that were dropped", Severity: report.High,
-		Evidence: []analyze.Evidence{analyze.See(keeper.Ref, plural(len(keeper.Members), "member")+" listed")}}
+		Evidence: []analyze.Evidence{analyze.See(keeper.Ref, membersListed(len(keeper.Members)))}}
 	for _, s := range gone {
 		names = append(names, s.Node.Name)
-		f.Evidence = append(f.Evidence, analyze.Context(s.Ref, plural(len(s.Members), "member")+" listed"))
+		f.Evidence = append(f.Evidence, analyze.Context(s.Ref, membersListed(len(s.Members))))
 	}
 	slices.Sort(names)
-	who := strings.Join(names, " and ")
-	f.Message = fmt.Sprintf("the member list of %s no longer has %s, whose own data still list %d voters: they are a majority of these. "+
-		"While %s runs it turns them away; started without it they elect a leader, and two clusters of one id accept writes (so it is after --force-new-cluster)", keeper.Node.Name, who, voters, keeper.Node.Name)
+	who := msg.List(names, 0)
+	f.Message = msg.Sprintf("etcd on %s dropped %s from its member list, as --force-new-cluster does. Their own data still lists %d voting members, of which they are a majority. "+
+		"%s rejects them while it is running, but without it they can elect a leader, and then two clusters with the same ID accept writes.", keeper.Node.Name, who, voters, keeper.Node.Name)
 	f.Fix = []report.Step{
-		{Text: fmt.Sprintf("Keep etcd from starting on %s, even where it does not run now.", who)},
-		{Text: fmt.Sprintf("Check that %s has the data to keep, and save a snapshot of it.", keeper.Node.Name)},
+		{Text: msg.Sprintf("Prevent etcd from starting on %s, even where it is not running now.", who)},
+		{Text: msg.Sprintf("Check that %s has the data to keep, and save a snapshot of it.", keeper.Node.Name)},
 		{Text: "Archive the data directories of the other nodes. Then join them again with empty data directories, one at a time."},
 	}
 	p.Report(f)

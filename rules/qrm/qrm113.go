@@ -1,7 +1,6 @@
 package qrm
 
 import (
-	"fmt"
 	"strconv"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -21,9 +21,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Medium},
 	Component:  component.EtcdCluster, Reason: reason.RaftTimingInconsistent,
 	Doc: analyze.Doc{
-		Title: "Raft timing or per-member settings of etcd differ or do not fit together",
-		Why: "Heartbeat interval and election timeout must be the same on every member, and the election timeout several heartbeats long: a member with a shorter one calls elections the others see no reason for. " +
-			"A very large snapshot count keeps that many entries in memory and makes every restart slow.",
+		Title: "etcd's raft settings are inconsistent or out of range",
+		Why: "The heartbeat interval and election timeout must be the same on every member, and the election timeout must be several heartbeats long. A member with a shorter timeout starts unnecessary elections. " +
+			"A very large --snapshot-count keeps that many entries in memory and slows every restart.",
 		Fix: "Set the same --heartbeat-interval and --election-timeout on every member. The defaults are 100 and 1000 ms. " +
 			"Keep the election timeout at ten times the heartbeat (at least five times) and at most 50000 ms. Between distant sites, set the heartbeat to about one round trip.",
 		Links: []string{"https://etcd.io/docs/v3.6/tuning/"},
@@ -31,8 +31,8 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Params: []analyze.Param{
 		{Name: "ratio", Default: 5, Unit: "ratio", Source: "etcd refuses to start below five heartbeats per election timeout"},
-		{Name: "snapshots", Default: 100000, Unit: "entries", Source: "default of etcd up to 3.5; kubeadm writes 10000"},
-		{Name: "trips", Default: 10, Unit: "round trips", Source: "etcd's tuning guide: an election timeout is at least ten of them"},
+		{Name: "snapshots", Default: 100000, Unit: "entries", Source: "etcd's default up to 3.5 (kubeadm sets 10000)"},
+		{Name: "trips", Default: 10, Unit: "round trips", Source: "etcd's tuning guide recommends an election timeout of at least ten round trips"},
 	},
 	Wants: []analyze.Need{staticpod.Manifests, metrics.OnNode, logs.OnNode, quorum.Joined},
 	Run:   raftTiming,
@@ -69,13 +69,13 @@ func raftTiming(p *analyze.Pass) error {
 		read("election-timeout", &t.election)
 		all = append(all, t)
 		if float64(t.election) < p.Param("ratio")*float64(t.heartbeat) || t.election > 50000 {
-			p.Report(analyze.Finding{Node: n, Subject: "raft timing of " + nodeName(n), Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(t.ref, t.text)},
-				Message: fmt.Sprintf("election timeout %d ms with heartbeats every %d ms: at least %g heartbeats and at most 50000 ms are allowed", t.election, t.heartbeat, p.Param("ratio"))})
+			p.Report(analyze.Finding{Node: n, Subject: "raft timing of " + nodeKey(n), Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(t.ref, t.text)},
+				Message: msg.Sprintf("etcd's --election-timeout of %d ms is out of range. With a --heartbeat-interval of %d ms, it must be at least %g heartbeats and at most 50000 ms.", t.election, t.heartbeat, p.Param("ratio"))})
 		}
 		if f, ok := pod.Setting("snapshot-count"); ok {
 			if v, err := strconv.ParseInt(f.Value, 10, 64); err == nil && float64(v) > p.Param("snapshots") {
-				p.Report(analyze.Finding{Node: n, Subject: "snapshot count of " + nodeName(n), Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text())},
-					Message: fmt.Sprintf("a snapshot every %d entries: that many entries stay in memory and are replayed at every start", v)})
+				p.Report(analyze.Finding{Node: n, Subject: "snapshot count of " + nodeKey(n), Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text())},
+					Message: msg.Sprintf("etcd's --snapshot-count of %d is too high. That many raft entries stay in memory and are replayed at every start.", v)})
 			}
 		}
 	}
@@ -87,8 +87,8 @@ func raftTiming(p *analyze.Pass) error {
 	for _, t := range all[1:] {
 		if t.heartbeat != all[0].heartbeat || t.election != all[0].election {
 			p.Report(analyze.Finding{Subject: "raft timing", Severity: report.Medium,
-				Message: fmt.Sprintf("%s runs with heartbeat %d ms and election timeout %d ms, %s with %d and %d", nodeName(all[0].node), all[0].heartbeat, all[0].election,
-					nodeName(t.node), t.heartbeat, t.election),
+				Message: msg.Sprintf("etcd has different raft timing on %s and %s. The first uses a heartbeat interval of %d ms and an election timeout of %d ms. The second uses %d ms and %d ms.",
+					nodeName(all[0].node), nodeName(t.node), all[0].heartbeat, all[0].election, t.heartbeat, t.election),
 				Evidence: []analyze.Evidence{analyze.See(t.ref, t.text), analyze.Expect(all[0].ref, all[0].text)}})
 			break
 		}

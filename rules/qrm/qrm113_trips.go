@@ -1,7 +1,6 @@
 package qrm
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"coldplane/analyze/metrics"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -39,9 +39,9 @@ func distantPeers(p *analyze.Pass, all []timing) {
 			if float64(t.election) >= p.Param("trips")*float64(x.time)/float64(time.Millisecond) {
 				continue
 			}
-			p.Report(analyze.Finding{Node: t.node, Subject: "election timeout of " + nodeName(t.node), Severity: report.Medium, Confidence: report.Probable,
-				Message: fmt.Sprintf("an answer of %s takes %s: an election timeout of %d ms is less than %g round trips, so a short delay starts an election",
-					v.Label(x.peer), bundle.FormatDuration(x.time), t.election, p.Param("trips")),
+			p.Report(analyze.Finding{Node: t.node, Subject: "election timeout of " + nodeKey(t.node), Severity: report.Medium, Confidence: report.Probable,
+				Message: msg.Sprintf("etcd's --election-timeout of %d ms is too short for the network latency. A round trip to peer %s takes %s, and the timeout should be at least %g round trips. A short delay can start an election.",
+					t.election, v.Label(x.peer), bundle.FormatDuration(x.time), p.Param("trips")),
 				Evidence: []analyze.Evidence{analyze.See(t.ref, t.text), x.see}})
 			break
 		}

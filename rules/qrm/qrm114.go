@@ -18,6 +18,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -28,20 +29,20 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low},
 	Component:  component.Etcd, Reason: reason.OutdatedVersion,
 	Doc: analyze.Doc{
-		Title: "etcd runs a version with known trouble, out of support, or mixed versions",
-		Why: "etcd 3.5.0 to 3.5.2 could lose applied writes in a crash and leave members with different data; later patches fixed defragmentation, leases, membership and reads. " +
-			"Members of different minor versions are meant for the hours of a rolling upgrade; two minors apart they are not supported at all.",
+		Title: "The etcd version is outdated or differs between members",
+		Why: "etcd 3.5.0 to 3.5.2 can lose applied writes in a crash and leave members with different data. Later patches fixed bugs in defragmentation, leases, membership and reads. " +
+			"Members should run different minor versions only during a rolling upgrade. A difference of two minor versions is not supported.",
 		Fix: "Upgrade etcd to the latest patch of its minor version, one member at a time. Wait until each is healthy. " +
-			"From 3.4 or older, go on to the next minor version and never skip one. On 3.5.0 to 3.5.2, compare the members' data first.",
+			"From 3.4 or older, continue to the next minor version and never skip one. On 3.5.0 to 3.5.2, compare the members' data first.",
 		Links: []string{"https://github.com/etcd-io/etcd/blob/main/CHANGELOG/README.md", "https://etcd.io/docs/v3.6/op-guide/versioning/"},
 		Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "upgrade", Default: 24, Unit: "hours", Source: "a rolling upgrade is done by then"}},
+	Params: []analyze.Param{{Name: "upgrade", Default: 24, Unit: "hours", Source: "a rolling upgrade normally finishes within this time"}},
 	Wants:  []analyze.Need{quorum.Servers, etcddb.OnNode, logs.OnNode, cri.OnNode, staticpod.Manifests, provenance.OfNode},
 	Run:    etcdVersions,
 	Fallback: said.In(
 		said.Line{IDs: []string{"peer-version-incompatible"}, Subject: "etcd versions", Severity: report.High,
-			Says: "etcd refuses a member whose version is too low, as when a minor version was skipped"},
+			Says: "etcd rejects a member whose version is too old, as after a skipped minor version."},
 	),
 })
 
@@ -79,7 +80,7 @@ func etcdVersions(p *analyze.Pass) error {
 			}
 			who := nodeName(n)
 			if x.Member != 0 {
-				who = "member " + quorum.ID(x.Member)
+				who = msg.Sprintf("member %s", quorum.ID(x.Member))
 			} else {
 				all[i].nodes = append(all[i].nodes, n)
 			}
@@ -93,7 +94,7 @@ func etcdVersions(p *analyze.Pass) error {
 		}
 	}
 	if len(all) == 0 {
-		p.Unknown(bundle.KindManifests, nil, bundle.NotCollected, "nothing names the version of etcd")
+		p.Unknown(bundle.KindManifests, nil, bundle.NotCollected, "the etcd version is not in the input")
 		return nil
 	}
 	slices.SortFunc(all, func(a, b *running) int { return a.v.Compare(b.v) })
@@ -110,34 +111,34 @@ func judgeVersion(p *analyze.Pass, r *running) {
 	bugs := releases.EtcdBugs(r.v)
 	var texts []string
 	for _, b := range bugs {
-		texts = append(texts, fmt.Sprintf("%s (fixed in 3.%d.%d)", b.What, b.Minor, b.Fixed))
+		texts = append(texts, msg.Sprintf("%s (fixed in 3.%d.%d)", b.What, b.Minor, b.Fixed))
 	}
 	switch {
 	case slices.ContainsFunc(bugs, func(b releases.KnownBug) bool { return b.Grave }):
 		f.Severity = report.Critical
-		f.Message = fmt.Sprintf("etcd %s: %s", r.v, texts[0])
+		f.Message = msg.Sprintf("etcd %s has a critical bug: %s.", r.v, texts[0])
 	case r.v.Minor == 5 && r.v.Patch < 6:
 		f.Severity = report.High
-		f.Message = fmt.Sprintf("etcd %s is below 3.5.6, the oldest version advised for production: %s", r.v, strings.Join(texts[:min(2, len(texts))], "; "))
+		f.Message = msg.Sprintf("etcd %s is older than 3.5.6, the minimum recommended for production. Known bugs: %s.", r.v, msg.Join(head(texts, 2), ", "))
 	case r.v.Minor < 4 || r.v.Minor == 4 && r.v.Patch < 22:
 		f.Severity = report.High
-		f.Message = fmt.Sprintf("etcd %s is out of support and below 3.4.22, the oldest version of 3.4 advised for production", r.v)
+		f.Message = msg.Sprintf("etcd %s is no longer supported. It is older than 3.4.22, the minimum 3.4 release recommended for production.", r.v)
 		if supported(p, r.v) {
 			f.Severity = report.Medium
-			f.Message = fmt.Sprintf("etcd %s is of a series that had support at the time: later versions fix much", r.v)
+			f.Message = msg.Sprintf("etcd %s is outdated. Its minor version was still supported at the time, but later releases fix many bugs.", r.v)
 		}
 	case r.v.Minor == 4 && supported(p, r.v):
 		return
 	case r.v.Minor == 4:
 		f.Severity = report.Medium
-		f.Message = fmt.Sprintf("etcd %s: the 3.4 series is out of support", r.v)
+		f.Message = msg.Sprintf("etcd %s is no longer supported. The 3.4 series has reached end of life.", r.v)
 	case len(bugs) > 0:
 		f.Severity = report.Low
-		f.Message = fmt.Sprintf("etcd %s is not the newest patch: %s", r.v, strings.Join(texts[:min(3, len(texts))], "; "))
+		f.Message = msg.Sprintf("etcd %s is not the latest patch release. Known bugs: %s.", r.v, msg.Join(head(texts, 3), ", "))
 	default:
 		return
 	}
-	f.Message += "; seen on " + strings.Join(r.who[:min(len(r.who), 8)], ", ")
+	where := msg.Sprintf("This version runs on %s.", msg.List(r.who, 8))
 	if r.vendor {
 		// what the project fixed later may be in it
 		f.Confidence = report.Possible
@@ -146,8 +147,9 @@ func judgeVersion(p *analyze.Pass, r *running) {
 		} else {
 			f.Severity = report.Low
 		}
-		f.Message += "; the image is a vendor's own build, which may have the fixes: ask the vendor"
+		where = msg.Sprintf("The image on %s is a vendor build, so check with the vendor whether it includes the fixes.", msg.List(r.who, 8))
 	}
+	f.Message = msg.Sentences(f.Message, where)
 	f.Evidence[0].Role = report.RoleSubject
 	p.Report(f)
 }
@@ -167,24 +169,25 @@ func mixed(p *analyze.Pass, all []*running) {
 		return
 	}
 	f := analyze.Finding{Subject: "etcd versions of the members", Severity: report.Medium,
-		Message: fmt.Sprintf("members run etcd %s (%s) and %s (%s)", lo.v, list(lo.who), hi.v, list(hi.who))}
+		Message: msg.Sprintf("etcd members run different minor versions, %s (%s) and %s (%s).", lo.v, msg.List(lo.who, 0), hi.v, msg.List(hi.who, 0))}
 	if hi.v.Minor-lo.v.Minor > 1 {
 		f.Severity = report.Critical
-		f.Message += ": more than one minor version apart, which is not supported"
+		f.Message = msg.Sentences(f.Message, msg.Text("A difference of more than one minor version is not supported."))
 	} else if at := agreed(p); at > lo.v.Minor {
-		f.Message += fmt.Sprintf(": the cluster is at 3.%d already, and the older one does not start in it", at)
+		f.Message = msg.Sentences(f.Message, msg.Sprintf("The cluster version is already 3.%d, so the older etcd cannot start.", at))
 	} else {
 		began := firstStart(p, hi)
 		now, ok := p.AsOf(nil)
 		switch {
 		case began.IsZero() || !ok:
 			f.Confidence = report.Possible
-			f.Message += ", since when is not known"
+			f.Message = msg.Sentences(f.Message, msg.Text("The input does not show since when."))
 		case now.Sub(began).Hours() < p.Param("upgrade"):
-			p.Unknown(bundle.KindManifests, nil, bundle.Undecided, fmt.Sprintf("%s; the newer began at %s: an upgrade may be going on", f.Message, bundle.FormatTime(began)))
+			p.Unknown(bundle.KindManifests, nil, bundle.Undecided, fmt.Sprintf("an upgrade from etcd %s (%s) to %s (%s) started at %s and may still be in progress",
+				lo.v, msg.List(lo.who, 0), hi.v, msg.List(hi.who, 0), bundle.FormatTime(began)))
 			return
 		}
-		f.Message += ": finish the upgrade, the cluster stays at the older version until then"
+		f.Message = msg.Sentences(f.Message, msg.Text("The cluster stays at the older version until you finish the upgrade."))
 	}
 	for _, r := range []*running{lo, hi} {
 		f.Evidence = append(f.Evidence, r.refs[0])

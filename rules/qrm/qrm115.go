@@ -1,7 +1,6 @@
 package qrm
 
 import (
-	"fmt"
 	"strings"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -22,9 +22,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Medium, report.Low},
 	Component:  component.Etcd, Reason: reason.SafeguardOff,
 	Doc: analyze.Doc{
-		Title: "etcd does not check its data against the other members, or is short of file descriptors",
-		Why: "With the initial corruption check a member compares its hash with the others before it serves, and with the compaction hash check the leader compares them as it compacts; without either, members that differ stay unnoticed until somebody misses an object. " +
-			"kubeadm turns the first one on. When descriptors run out, etcd refuses connections.",
+		Title: "etcd has no corruption check or is low on file descriptors",
+		Why: "With the initial corruption check, a member compares its hash with the others before it serves clients. With the compaction hash check, the leader compares the hashes after each compaction. " +
+			"Without either, diverged data is not detected until an object goes missing. kubeadm enables the first check. When etcd runs out of file descriptors, it rejects connections.",
 		Fix: "On etcd 3.6 and later, set --feature-gates=InitialCorruptCheck=true,CompactHashCheck=true. " +
 			"On older versions, set --experimental-initial-corrupt-check=true and --experimental-compact-hash-check-enabled=true. " +
 			"If the open file limit is low, raise nofile for the service that starts etcd.",
@@ -35,7 +35,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   corruptCheck,
 	Fallback: said.Always(
 		said.Line{IDs: []string{"too-many-open-files"}, By: signature.Etcd, Subject: "file descriptors", Severity: report.Medium,
-			Says: "etcd runs out of file descriptors"},
+			Says: "etcd has run out of file descriptors."},
 	),
 })
 
@@ -54,8 +54,11 @@ func corruptCheck(p *analyze.Pass) error {
 	if l, err := logs.OnNode.Try(p, p.Node()); err == nil && l.Heard(p, signature.Etcd) {
 		looked = true
 		if h, ok := l.Last(signature.Etcd, "descriptors-nearly-used", "descriptor-limit-low"); ok && h.Lasts(stillShort) {
-			p.Report(analyze.Finding{Subject: "etcd file descriptors", Severity: report.Medium, ObservedAt: h.Time, Evidence: []analyze.Evidence{h.See()},
-				Message: "etcd is short of file descriptors: " + lower(h.Stat.Sig.Means)})
+			text := msg.Text("etcd is low on file descriptors. At least 80 percent of them are in use.")
+			if h.Stat.Sig.Name == "descriptor-limit-low" {
+				text = msg.Text("The file descriptor limit of the etcd process is too low.")
+			}
+			p.Report(analyze.Finding{Subject: "etcd file descriptors", Severity: report.Medium, ObservedAt: h.Time, Evidence: []analyze.Evidence{h.See()}, Message: text})
 		}
 	}
 	if !looked {
@@ -68,7 +71,7 @@ func corruptCheck(p *analyze.Pass) error {
 // experimental flags to feature gates with 3.6.
 func checks(p *analyze.Pass, pod *staticpod.Pod) {
 	if f, ok := pod.Setting("config-file"); ok {
-		p.Unknown(bundle.KindManifests, p.Node(), bundle.NotCollected, "etcd takes its settings from "+f.Value)
+		p.Unknown(bundle.KindManifests, p.Node(), bundle.NotCollected, "etcd reads its configuration from "+f.Value)
 		return
 	}
 	if gates, ok := pod.Setting("feature-gates"); ok {
@@ -89,6 +92,6 @@ func checks(p *analyze.Pass, pod *staticpod.Pod) {
 	if quorum.Before(tag, 3, 6, 0) {
 		flag = "--experimental-initial-corrupt-check=true"
 	}
-	p.Report(analyze.Finding{Subject: "etcd corruption checks", Severity: report.Low, Evidence: []analyze.Evidence{analyze.See(pod.ImageRef(), "etcd "+tag+", no check among its flags")},
-		Message: fmt.Sprintf("etcd %s runs without any check of its data against the other members (%s)", tag, flag)})
+	p.Report(analyze.Finding{Subject: "etcd corruption checks", Severity: report.Low, Evidence: []analyze.Evidence{analyze.See(pod.ImageRef(), "etcd "+tag+", no corruption check flag")},
+		Message: msg.Sprintf("etcd %s runs without a data corruption check. Set %s to compare its data with the other members.", tag, flag)})
 }

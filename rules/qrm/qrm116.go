@@ -11,6 +11,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/walframe"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -20,10 +21,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical},
 	Component:  component.Etcd, Reason: reason.RaftLogBehind,
 	Doc: analyze.Doc{
-		Title: "A member's raft log is shorter than what it had acknowledged",
-		Why: "The leader counts what a member has acknowledged. When the member comes back with an older copy of its directory under the same id, the leader refers to entries it no longer has, and raft stops the process. " +
-			"No file is damaged, but the member will never catch up: it lacks entries that the others count as stored on it, and if a majority lacks them, committed data is lost.",
-		Fix: "Remove this member and archive its data directory. Join it again with an empty one. Never put back an old file copy of one member, and never edit the log. " +
+		Title: "An etcd member lost raft log entries that it had acknowledged",
+		Why: "The leader tracks the entries that each member has acknowledged. If a member restarts with an older copy of its data directory and the same ID, the leader refers to entries that it no longer has, and etcd panics. " +
+			"No file is damaged, but the member can never catch up. If a majority of members lacks those entries, committed data is lost.",
+		Fix: "Remove this member and archive its data directory. Join it again with an empty one. Never restore one member from an old file copy, and never edit the log. " +
 			"Do not restore the whole cluster for one member.",
 		Links: []string{"https://github.com/etcd-io/etcd/issues/13509", "https://github.com/etcd-io/etcd/issues/15699"},
 		Since: "v0.1",
@@ -40,7 +41,7 @@ func logBehind(p *analyze.Pass) error {
 		served, _ := l.Last(signature.Etcd, "etcd-serving") // it cannot while this is so
 		if h, ok := l.Last(signature.Etcd, "raft-commit-out-of-range"); ok && !served.Time.After(h.Time) {
 			f = &analyze.Finding{Subject: "etcd member", Severity: report.Critical, ObservedAt: h.Time, Evidence: []analyze.Evidence{h.See()},
-				Message: fmt.Sprintf("entry %s is committed, the log of this member ends at %s: its data directory is older than what it had acknowledged, or lost its end", h.Value("commit"), h.Value("last"))}
+				Message: msg.Sprintf("etcd's raft log is missing committed entries. Entry %s is committed, but the last entry of this member is %s. Its data directory is an old copy, or its WAL was truncated.", h.Value("commit"), h.Value("last"))}
 		}
 	}
 	if ds, err := etcdwal.OnNode.Try(p, p.Node()); err == nil {
@@ -53,7 +54,7 @@ func logBehind(p *analyze.Pass) error {
 				e := analyze.Context(d.Ref(x.Segment, x.Offset), fmt.Sprintf("last entry %d, commit %d", x.Before, x.After-1))
 				if f == nil {
 					f = &analyze.Finding{Subject: "etcd member", Severity: report.Critical,
-						Message: fmt.Sprintf("the log in %s knows that entry %d is committed and ends at %d", d.WALDir, x.After-1, x.Before)}
+						Message: msg.Sprintf("etcd's raft log is missing committed entries. The WAL in %s records entry %d as committed, but its last entry is %d.", d.WALDir, x.After-1, x.Before)}
 				}
 				f.Evidence = append(f.Evidence, e)
 			}
@@ -71,7 +72,7 @@ func logBehind(p *analyze.Pass) error {
 		}
 		p.Report(*f)
 	case !looked:
-		p.Unknown(bundle.KindLogs, p.Node(), bundle.NotCollected, "no etcd log and no write-ahead log")
+		p.Unknown(bundle.KindLogs, p.Node(), bundle.NotCollected, "no etcd log and no WAL")
 	}
 	return nil
 }

@@ -1,14 +1,13 @@
 package qrm
 
 import (
-	"fmt"
-
 	"coldplane/analyze"
 	"coldplane/analyze/etcdwal"
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -55,12 +54,12 @@ func sameMember(p *analyze.Pass) {
 		}
 		p.Report(analyze.Finding{
 			Subject: "etcd member " + who, Severity: report.Critical,
-			Message: fmt.Sprintf("%s and %s both hold the data of member %s (cluster %s): the data directory of %s was copied to %s, and two servers of one id break the agreement of the cluster",
-				nodeName(a.node), nodeName(n), who, quorum.ID(id.cluster), nodeName(owner.node), nodeName(copied.node)),
-			Evidence: []analyze.Evidence{analyze.See(copied.dir.LogRef(), "member id "+who+" under --name="+copied.name), analyze.Context(owner.dir.LogRef(), "member id "+who+" under --name="+owner.name)},
+			Message: msg.Sprintf("The etcd data directory of %s was copied to %s. Both nodes now run as member %s of cluster %s, which breaks raft consensus.",
+				nodeName(owner.node), nodeName(copied.node), who, quorum.ID(id.cluster)),
+			Evidence: []analyze.Evidence{analyze.See(copied.dir.LogRef(), "member ID "+who+" with --name="+copied.name), analyze.Context(owner.dir.LogRef(), "member ID "+who+" with --name="+owner.name)},
 			Args:     args,
 			Fix: []report.Step{
-				{Text: fmt.Sprintf("Stop etcd on %s. Never copy a data directory from one member to another.", nodeName(copied.node))},
+				{Text: msg.Sprintf("Stop etcd on %s. Never copy a data directory from one member to another.", nodeName(copied.node))},
 				look.Etcdctl("Check that the other members have quorum. If the list has a member with the stopped node's name, remove that member.", look.Members),
 				rejoin,
 			},

@@ -11,11 +11,11 @@ import (
 
 // Steps that several rules of the family share.
 var (
-	etcdRuns     = look.Status("Check on each affected machine whether etcd runs.", component.Etcd)
-	etcdLog      = look.Logs("Read the end of etcd's log there.", component.Etcd)
+	etcdRuns     = look.Status("Check whether etcd is running on each affected machine.", component.Etcd)
+	etcdLog      = look.Logs("Read the end of the etcd log on those machines.", component.Etcd)
 	saveSnapshot = report.Step{Text: "Save a snapshot from a running member and copy it to another machine."}
 	copyData     = report.Step{Text: "Copy the data directory of every member to another machine before any irreversible step."}
-	lastResort   = report.Step{Text: "Restore only if a majority is gone for good. Restore the survivor with the highest raft index as a single member, then join the others again. Do not remove members without quorum."}
+	lastResort   = report.Step{Text: "Restore only if a majority is permanently lost. Restore the surviving member with the highest raft index as a single member, then join the others again. Do not remove members without quorum."}
 	rejoin       = report.Step{Text: "Archive the node's etcd data directory on another machine. Then join the node again with an empty data directory."}
 )
 
