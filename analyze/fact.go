@@ -149,7 +149,7 @@ func (f *Fact[T]) at(e *Engine, n *bundle.Node) (T, error) {
 		defer func() {
 			if r := recover(); r != nil {
 				e.defect(fmt.Sprintf("fact %s: %v", f.Name, r), debug.Stack())
-				ce.val, ce.err = *new(T), &MissingError{Evidence: f.evidence(), Node: nodeName(n), Reason: bundle.FactFailed, Detail: "the analysis of this evidence failed (a defect of coldplane)"}
+				ce.val, ce.err = *new(T), &MissingError{Evidence: f.evidence(), Node: nodeName(n), Reason: bundle.FactFailed, Detail: "the analysis of this data failed (a bug in coldplane)"}
 			}
 		}()
 		if e.ctx.Err() != nil {

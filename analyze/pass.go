@@ -229,7 +229,7 @@ const (
 )
 
 // MaxFindings bounds what one rule says of one node: the worst are kept.
-var MaxFindings = bound.New("findings", 500, "findings of one rule on one node, the worst first")
+var MaxFindings = bound.New("findings", 500, "findings per rule and node, most severe first")
 
 // crop leaves the worst findings and says that there are more.
 func (p *Pass) crop() {
@@ -240,7 +240,7 @@ func (p *Pass) crop() {
 	slices.SortStableFunc(p.findings, func(a, b report.Finding) int { return cmp.Compare(b.Severity.Rank(), a.Severity.Rank()) })
 	more := len(p.findings) - MaxFindings.Get()
 	p.findings = p.findings[:MaxFindings.Get()]
-	p.gap(report.Gap{Evidence: "findings", Node: nodeName(p.node), Reason: string(bundle.LimitReached), Detail: fmt.Sprintf("%s: %d more of %s", MaxFindings, more, p.rule.ID)})
+	p.gap(report.Gap{Evidence: "findings", Node: nodeName(p.node), Reason: string(bundle.LimitReached), Detail: fmt.Sprintf("%s: %d more from %s not shown", MaxFindings, more, p.rule.ID)})
 }
 
 // doubt takes the certainty from findings about stored objects when the store was not read

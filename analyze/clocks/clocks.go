@@ -8,7 +8,6 @@ package clocks
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"coldplane/analyze"
@@ -16,6 +15,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 )
 
 // An Offset is by how much a node's clock was wrong.
@@ -103,18 +103,18 @@ func Correct(c *analyze.Ctx, n *bundle.Node, t time.Time) time.Time {
 // Way is "ahead of" or "behind".
 func (o *Offset) Way() string {
 	if o.By < 0 {
-		return "behind"
+		return msg.Text("behind")
 	}
-	return "ahead of"
+	return msg.Text("ahead of")
 }
 
 // String says by how much the clock is wrong, how sure that is, and who measured it.
 func (o *Offset) String() string {
-	by := "its time service"
+	by := msg.Text("its time service")
 	if len(o.Others) > 0 {
-		by = "etcd against " + strings.Join(o.Others, " and ")
+		by = msg.Sprintf("etcd against %s", msg.List(o.Others, 0))
 	}
-	return fmt.Sprintf("%s %s the right time (±%s, measured by %s)", bundle.FormatDuration(o.By.Abs()), o.Way(), bundle.FormatDuration(o.Within), by)
+	return msg.Sprintf("%s %s the right time (±%s, measured by %s)", bundle.FormatDuration(o.By.Abs()), o.Way(), bundle.FormatDuration(o.Within), by)
 }
 
 // slewing is how many seconds chrony takes to correct one.

@@ -72,7 +72,7 @@ var Containerd = &analyze.Fact[*ContainerdConfig]{
 		}
 		if out.Version == "" && newer && out.SystemdCgroup != nil && *out.SystemdCgroup {
 			no := false
-			out.SystemdCgroup, out.Excerpt = &no, out.Excerpt+" is not read: the file lacks version = 2, which its tables are of"
+			out.SystemdCgroup, out.Excerpt = &no, out.Excerpt+" (ignored because the file lacks version = 2)"
 		}
 		out.Default = out.SystemdCgroup == nil && !more
 		return out, nil

@@ -107,7 +107,7 @@ var Hostname = &analyze.Fact[analyze.Evidence]{
 		}
 		name := strings.TrimSpace(string(b))
 		if name == "" || strings.ContainsAny(name, " \n") || strings.HasPrefix(name, "localhost") { // DHCP gives it another
-			return analyze.Evidence{}, &bundle.MissingError{Evidence: f.Origin, Reason: bundle.NotCollected, Detail: "it does not name the host", Ref: f.Ref()}
+			return analyze.Evidence{}, &bundle.MissingError{Evidence: f.Origin, Reason: bundle.NotCollected, Detail: "the file contains no hostname", Ref: f.Ref()}
 		}
 		return analyze.See(f.Line(1), name), nil
 	},

@@ -114,7 +114,7 @@ func (c *Config) merge(f *bundle.File) error {
 		return err
 	}
 	if len(y.Docs) == 0 || y.Docs[0].Root == nil {
-		return yamlfile.Fault(f, errors.New("an empty file"))
+		return yamlfile.Fault(f, errors.New("the file is empty"))
 	}
 	if err := y.Docs[0].Decode(&c.KubeletConfiguration); err != nil {
 		return yamlfile.Fault(f, err)

@@ -205,7 +205,7 @@ func (s *Stream) once(ctx context.Context, sc *scan.Scanner, o scan.Options) err
 	if r := s.Result; r.Lines == 0 { // that a text is not in it says nothing
 		s.Result, s.Err = nil, &bundle.MissingError{Evidence: s.File.Origin, Node: s.File.Node.Name, Reason: bundle.NotCollected, Detail: "the file is empty", Ref: s.File.Ref()}
 		if r.Broken != "" {
-			s.Err = &bundle.MissingError{Evidence: s.File.Origin, Node: s.File.Node.Name, Reason: bundle.Damaged, Detail: "reading ended early: " + r.Broken, Ref: s.File.Ref()}
+			s.Err = &bundle.MissingError{Evidence: s.File.Origin, Node: s.File.Node.Name, Reason: bundle.Damaged, Detail: r.Broken, Ref: s.File.Ref()}
 		}
 	} else if r.NULs > 0 && r.LastTimed == 0 && len(r.Stats)+len(r.Fatal) == 0 {
 		s.Result, s.Err = nil, &bundle.MissingError{Evidence: s.File.Origin, Node: s.File.Node.Name, Reason: bundle.Damaged, Ref: s.File.Ref()}

@@ -54,18 +54,18 @@ func (n *Node) Heard(p *analyze.Pass, by signature.Emitter) bool {
 func (s *Stream) unread() string {
 	switch r, reason := s.Result, bundle.ReasonOf(s.Err); {
 	case s.File.Elided:
-		return "the collector left out its middle"
+		return "the middle of the file was not collected"
 	case s.File.Concealed:
-		return "texts that a Secret or a file holds too were overwritten in it"
+		return "text that also appears in a Secret or another file was redacted"
 	case s.File.Short, s.File.Cut != "":
-		return "its end is missing"
+		return "the end of the file is missing"
 	case reason.Flawed(), reason == bundle.Redacted && s.OnHost:
 		return "not read (" + string(reason) + ")"
 	case r == nil:
 	case r.Limited:
 		return scan.MaxBytes.String()
 	case r.Broken != "":
-		return "reading ended early: " + r.Broken
+		return "only partly read: " + r.Broken
 	}
 	return ""
 }

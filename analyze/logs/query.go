@@ -2,7 +2,6 @@ package logs
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -10,6 +9,7 @@ import (
 	"coldplane/analyze/logs/scan"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 )
 
 // A Found is one text in one stream.
@@ -223,9 +223,9 @@ func (n *Node) Since(at At) time.Time {
 // Times says how often something stands in a log.
 func Times(n int) string {
 	if n == 1 {
-		return "once"
+		return msg.Text("once")
 	}
-	return fmt.Sprintf("%d times", n)
+	return msg.Sprintf("%d times", n)
 }
 
 // Seen says how often a text stands in the logs, by the occurrences that were
@@ -233,7 +233,7 @@ func Times(n int) string {
 func Seen(hits []At) string {
 	for _, h := range hits {
 		if h.Stat.Dropped > 0 {
-			return "more than " + Times(len(hits))
+			return msg.Sprintf("more than %s", Times(len(hits)))
 		}
 	}
 	return Times(len(hits))

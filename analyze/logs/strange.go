@@ -22,5 +22,5 @@ func (n *Node) strange() error {
 	if f == nil {
 		return nil
 	}
-	return analyze.Missing(bundle.KindLogs, n.Node.Name, bundle.Unsupported, "no line of "+f.Path+" was recognised as a log of the control plane")
+	return analyze.Missing(bundle.KindLogs, n.Node.Name, bundle.Unsupported, f.Path+" contains no recognized control-plane log lines")
 }

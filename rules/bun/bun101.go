@@ -18,6 +18,7 @@ import (
 	"coldplane/internal/kinedb"
 	"coldplane/internal/layout"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -28,9 +29,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Evidence, Reason: reason.EvidenceIncomplete,
 	Latent: true,
 	Doc: analyze.Doc{
-		Title: "Parts of the evidence are missing, so some questions stay open",
-		Why:   "A rule without its evidence answers unknown, which is not pass. Before an upgrade an open question about the store or the manifests is itself a reason to wait.",
-		Fix:   "Collect what the message names, with the command given, and analyze again with the same inputs added.",
+		Title: "The input is incomplete, so some checks were skipped",
+		Why:   "A check that lacks its data is skipped, which does not mean that it passed. Do not start an upgrade while checks of the etcd database or the manifests are skipped.",
+		Fix:   "Collect the missing data with the commands shown, add it to the input and run the analysis again.",
 		Links: []string{"https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-upgrade/"},
 		Since: "v0.1",
 	},
@@ -41,7 +42,7 @@ var _ = Rules.Add(&analyze.Rule{
 
 // collectStep leaves out, on other distributions, a command that reads kubeadm's paths or units.
 func collectStep(info bundle.KindInfo) report.Step {
-	text := "Collect " + info.What + "."
+	text := msg.Sprintf("Collect %s.", info.What)
 	if info.Command == bundle.KindFiles.Info().Command {
 		return look.Host(text, info.Command)
 	}
@@ -51,7 +52,7 @@ func collectStep(info bundle.KindInfo) report.Step {
 func evidenceMissing(p *analyze.Pass) error {
 	n := p.Node()
 	if n.StoreOnly {
-		return p.NotApplicable("a database alone was given")
+		return p.NotApplicable("the input is only a database")
 	}
 	have := 0
 	var missing []bundle.Kind
@@ -91,7 +92,7 @@ func evidenceMissing(p *analyze.Pass) error {
 	_, err = host.Machine.Try(p, n)
 	check(bundle.KindHost, err, false)
 	if have == 0 {
-		p.Unknown(bundle.KindFiles, n, bundle.NotCollected, "nothing of a control plane was found on this node")
+		p.Unknown(bundle.KindFiles, n, bundle.NotCollected, "no control-plane files were found for this node")
 		return nil
 	}
 	if len(missing) == 0 {
@@ -111,7 +112,7 @@ func evidenceMissing(p *analyze.Pass) error {
 	if all := bundle.KindFiles.Info().Command; !slices.ContainsFunc(fix, func(s report.Step) bool { return s.Command == all }) {
 		fix = append(fix, look.Host("Run coldplane collect on the node to collect everything at once.", all))
 	}
-	p.Report(analyze.Finding{Subject: "evidence", Severity: sev, Message: "evidence is missing: " + strings.Join(names, "; "),
+	p.Report(analyze.Finding{Subject: "evidence", Severity: sev, Message: msg.Sprintf("The input is incomplete. It lacks %s.", msg.Join(names, "; ")),
 		Evidence: []analyze.Evidence{analyze.See(n.Ref("/etc/kubernetes"), "not in the input: "+join(missing))}, Fix: fix})
 	return nil
 }

@@ -1,15 +1,14 @@
 package bun
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/identity"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -20,11 +19,11 @@ var _ = Rules.Add(&analyze.Rule{
 	Latent:     true,
 	Evidence:   true,
 	Doc: analyze.Doc{
-		Title: "The inputs are of different clusters, or of different times",
-		Why: "What holds between nodes (quorum, equal keys, equal versions) means nothing between clusters. The unique id of the namespace kube-system tells clusters " +
-			"apart; it survives a restore, so nodes split by a bad restore still count as one cluster (QRM112). Without it, only a different etcd cluster together with " +
-			"a different CA makes another cluster. Questions between nodes are not asked across clusters. Inputs taken far apart show different moments.",
-		Fix:   "Analyze each cluster's inputs alone. Collect all nodes within a few minutes.",
+		Title: "The inputs come from different clusters or different times",
+		Why: "Checks that compare nodes (quorum, keys, versions) run only within one cluster. Clusters are identified by the UID of the kube-system namespace. " +
+			"The UID survives a restore, so nodes that a bad restore has split still count as one cluster (QRM112). Without the UID, nodes count as different clusters " +
+			"only if both the etcd cluster ID and the CA differ. Inputs that were collected far apart show different states.",
+		Fix:   "Analyze each cluster's inputs separately. Collect all nodes within a few minutes.",
 		Links: []string{"https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#uids"},
 		Since: "v0.1",
 	},
@@ -56,7 +55,7 @@ func mixed(p *analyze.Pass) error {
 		}
 	}
 	if len(p.Nodes()) < 2 && !clusters.Several() {
-		return p.NotApplicable("one node was given")
+		return p.NotApplicable("the input has only one node")
 	}
 	if clusters.Several() {
 		p.Report(severalClusters(clusters))
@@ -64,12 +63,12 @@ func mixed(p *analyze.Pass) error {
 	if first != nil && last != nil {
 		if d := last.CollectedAt.Sub(first.CollectedAt); d > time.Duration(p.Param("spread"))*time.Minute {
 			p.Report(analyze.Finding{Subject: "collection times", Severity: report.Medium,
-				Message:  fmt.Sprintf("%s was collected %s after %s: states of the two are of different moments", last.Name, bundle.FormatDuration(d), first.Name),
+				Message:  msg.Sprintf("%s was collected %s after %s. The state of the cluster may have changed in between.", last.Name, bundle.FormatDuration(d), first.Name),
 				Evidence: []analyze.Evidence{analyze.See(last.Ref("/coldplane/HEADER.json"), bundle.FormatTime(last.CollectedAt)), analyze.Expect(first.Ref("/coldplane/HEADER.json"), bundle.FormatTime(first.CollectedAt))}})
 		}
 	}
 	if judged == 0 && first == nil {
-		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "no database with the namespace kube-system, no collection times")
+		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "an etcd database with the kube-system namespace, or collection times")
 	}
 	return nil
 }
@@ -84,23 +83,23 @@ func severalClusters(clusters identity.Clusters) analyze.Finding {
 		for _, x := range c {
 			name := x.Node.Name
 			if name == "" {
-				name = "files beside the nodes"
+				name = msg.Text("files that belong to no node")
 			}
 			switch {
 			case x.UID != "":
 				names = append(names, name)
 				by = x.UID
-				ev = append(ev, analyze.Context(x.UIDRef, "uid of namespace kube-system: "+x.UID))
+				ev = append(ev, analyze.Context(x.UIDRef, "UID of namespace kube-system: "+x.UID))
 			case x.Etcd != "" && x.CA != "":
 				names = append(names, name)
 				by = "etcd " + x.Etcd
-				ev = append(ev, analyze.Context(x.EtcdRef, "cluster id "+x.Etcd), analyze.Context(x.CARef, "key of the CA: "+x.CA))
+				ev = append(ev, analyze.Context(x.EtcdRef, "cluster ID "+x.Etcd), analyze.Context(x.CARef, "CA key: "+x.CA))
 			}
 		}
 		slices.Sort(names)
-		said = append(said, strings.Join(names, ", ")+" ("+by+")")
+		said = append(said, msg.Sprintf("%s (%s)", msg.Join(names, ", "), by))
 	}
 	ev[0].Role = report.RoleSubject
 	return analyze.Finding{Subject: "clusters", Severity: report.Critical, Evidence: ev,
-		Message: fmt.Sprintf("the inputs are of %d clusters: %s; each was judged alone", len(clusters), strings.Join(said, "; "))}
+		Message: msg.Sprintf("The inputs come from %d different clusters. Each was analyzed separately: %s.", len(clusters), msg.Join(said, "; "))}
 }

@@ -11,6 +11,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/layout"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -21,9 +22,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Evidence, Reason: reason.SecretsInInput,
 	Latent: true,
 	Doc: analyze.Doc{
-		Title: "The input holds secrets, or had them removed",
-		Why:   "A raw disk or snapshot holds every private key and every Secret: it must not be attached to a ticket as it is. Where keys were removed before, questions about them are answered from fingerprints or stay open.",
-		Fix:   "To share it, let coldplane make a bundle (coldplane collect), or scrub the database (coldplane scrub DB OUT). A bundle that coldplane made and that still holds keys is a defect of coldplane: do not send it on, and report it to those you have coldplane from, with the path of the file and without its content.",
+		Title: "The input contains secrets or was redacted",
+		Why:   "A raw disk image or snapshot contains every private key and every Secret. Do not attach it to a ticket. If keys were removed from the input, their checks use fingerprints or are skipped.",
+		Fix:   "To share the input, create a bundle (coldplane collect) or scrub the database (coldplane scrub DB OUT). If a bundle that coldplane created contains keys, that is a bug. Do not share that bundle. Report the path of the file, without its content, to whoever supplied coldplane.",
 		Links: []string{"https://kubernetes.io/docs/concepts/security/secrets-good-practices/"},
 		Since: "v0.1",
 	},
@@ -71,23 +72,23 @@ func secretsInside(p *analyze.Pass) error {
 		if keys[0].Input != nil && keys[0].Input.Format == bundle.FormatBundle {
 			sev = report.High
 		}
-		f := analyze.Finding{Subject: "private keys", Severity: sev, Message: fmt.Sprintf("the input holds %d private keys", len(keys))}
+		f := analyze.Finding{Subject: "private keys", Severity: sev, Message: msg.Count(len(keys), "The input contains %d private key.", "The input contains %d private keys.")}
 		for _, k := range keys[:min(len(keys), 5)] {
-			f.Evidence = append(f.Evidence, analyze.Context(k.Ref(), "holds a private key"))
+			f.Evidence = append(f.Evidence, analyze.Context(k.Ref(), "contains a private key"))
 		}
 		f.Evidence[0].Role = report.RoleSubject
 		p.Report(f)
 	case redacted > 0:
-		p.Report(analyze.Finding{Subject: "private keys", Severity: report.Info, Message: fmt.Sprintf("private keys were removed from %d files; pairs are judged by fingerprints where there are any", redacted),
+		p.Report(analyze.Finding{Subject: "private keys", Severity: report.Info, Message: msg.Count(redacted, "Private keys were removed from %d file. Key pairs are checked by fingerprint where possible.", "Private keys were removed from %d files. Key pairs are checked by fingerprint where possible."),
 			Evidence: []analyze.Evidence{analyze.See(n.Ref("/etc/kubernetes/pki"), "keys removed")}})
 	}
 	if secrets > 0 {
-		msg := fmt.Sprintf("the database holds %d Secrets that are not encrypted at rest", secrets)
+		text := msg.Count(secrets, "The etcd database contains %d Secret that is not encrypted at rest.", "The etcd database contains %d Secrets that are not encrypted at rest.")
 		if scrubbed {
-			msg = fmt.Sprintf("the database is a scrubbed copy: the data of its %d Secrets were overwritten", secrets)
+			text = msg.Count(secrets, "The etcd database is a scrubbed copy. The data of %d Secret was overwritten.", "The etcd database is a scrubbed copy. The data of %d Secrets was overwritten.")
 		}
-		p.Report(analyze.Finding{Subject: "Secrets", Severity: report.Info, Message: msg,
-			Evidence: []analyze.Evidence{analyze.See(sref, fmt.Sprintf("%d Secrets", secrets))}})
+		p.Report(analyze.Finding{Subject: "Secrets", Severity: report.Info, Message: text,
+			Evidence: []analyze.Evidence{analyze.See(sref, fmt.Sprintf("Secrets: %d", secrets))}})
 	}
 	return nil
 }

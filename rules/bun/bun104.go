@@ -2,7 +2,6 @@ package bun
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -23,9 +23,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Evidence, Reason: reason.EvidenceIncomplete,
 	Latent: true,
 	Doc: analyze.Doc{
-		Title: "Logs are cut off, unreadable or of unknown time",
-		Why:   "What is missing at the beginning of a log may hold the cause; what ends early may hide that something still goes on. Times without a zone or year place events wrongly between nodes.",
-		Fix:   "Collect the rotated files too (/var/log/pods/*/*/*.log.*), and journals with journalctl -o export, which carries exact times.",
+		Title: "Logs are truncated, unreadable or have ambiguous timestamps",
+		Why:   "The missing start of a log may contain the cause. A log that stops early may hide that a problem continues. Timestamps without a time zone or year can put the events of different nodes in the wrong order.",
+		Fix:   "Collect the rotated files too (/var/log/pods/*/*/*.log.*), and journals with journalctl -o export, which has exact timestamps.",
 		Links: []string{"https://kubernetes.io/docs/concepts/cluster-administration/logging/#log-rotation"},
 		Since: "v0.1",
 	},
@@ -36,22 +36,22 @@ var _ = Rules.Add(&analyze.Rule{
 func cutOff(p *analyze.Pass) error {
 	n, _ := logs.OnNode.In(p)
 	if len(n.Unread) > 0 {
-		p.Report(analyze.Finding{Subject: "older journals", Severity: report.Info, Message: fmt.Sprintf("%d older journal files were not read", len(n.Unread)),
-			Evidence: []analyze.Evidence{analyze.See(n.Unread[0].Ref(), "journald's own format")},
+		p.Report(analyze.Finding{Subject: "older journals", Severity: report.Info, Message: msg.Count(len(n.Unread), "%d older journal file was not read.", "%d older journal files were not read."),
+			Evidence: []analyze.Evidence{analyze.See(n.Unread[0].Ref(), "binary journal file")},
 			Fix:      []report.Step{look.Host("If the incident began earlier, export these journals and add the result as journal/units.export.", n.JournalCommand())}})
 	}
 	if len(n.Beyond) > 0 {
-		p.Report(analyze.Finding{Subject: "further log files", Severity: report.Info, Message: fmt.Sprintf("%d log files were not read, the oldest (%s)", len(n.Beyond), logs.MaxFiles),
+		p.Report(analyze.Finding{Subject: "further log files", Severity: report.Info, Message: msg.Count(len(n.Beyond), "%d old log file was not read (%s).", "%d old log files were not read (%s).", logs.MaxFiles),
 			Evidence: []analyze.Evidence{analyze.See(n.Beyond[0].Ref(), "not read")}})
 	}
 	for _, s := range n.Streams {
 		name := s.File.Origin
 		if s.Err != nil {
-			what := "the log cannot be read: " + s.Err.Error()
+			what := s.Err.Error()
 			if m := (*bundle.MissingError)(nil); errors.As(s.Err, &m) && m.Detail != "" {
 				what = m.Detail
 			}
-			p.Report(analyze.Finding{Subject: name, Severity: report.Info, Message: what,
+			p.Report(analyze.Finding{Subject: name, Severity: report.Info, Message: msg.Sprintf("The log %s cannot be read (%s).", name, what),
 				Evidence: []analyze.Evidence{analyze.See(s.File.Ref(), string(bundle.ReasonOf(s.Err)))}})
 			continue
 		}
@@ -59,17 +59,17 @@ func cutOff(p *analyze.Pass) error {
 		what := ""
 		switch {
 		case r.Broken != "":
-			what = "reading ended early: " + r.Broken
+			what = msg.Sprintf("The log %s was only partly read (%s).", name, r.Broken)
 		case r.Limited:
-			what = "only the first " + bundle.FormatBytes(r.Bytes) + " were read (limit " + scan.MaxBytes.Name + ")"
+			what = msg.Sprintf("Only the first %s of the log %s were read (limit %s).", bundle.FormatBytes(r.Bytes), name, scan.MaxBytes.Name)
 		case r.Cut > r.Bytes/10:
-			what = fmt.Sprintf("%s in %d over-long lines were not read (limit %s)", bundle.FormatBytes(r.Cut), r.Long, scan.MaxLine.Name)
+			what = msg.Count(int(r.Long), "%d long line in the log %s was truncated. %s were not read (limit %s).", "%d long lines in the log %s were truncated. %s were not read (limit %s).", name, bundle.FormatBytes(r.Cut), scan.MaxLine.Name)
 		case r.NULs > 4096:
-			what = fmt.Sprintf("%s of NUL bytes inside, as after a power loss", bundle.FormatBytes(r.NULs))
+			what = msg.Sprintf("The log %s contains %s of NUL bytes. This is typical after a power loss.", name, bundle.FormatBytes(r.NULs))
 		case r.NoYear:
-			what = "its times have no year and nothing tells it"
+			what = msg.Sprintf("The timestamps in %s have no year, and it cannot be inferred.", name)
 		case r.ZoneAssumed && len(r.Stats) > 0:
-			what = "its times have no zone; they were taken for UTC and may be off by hours"
+			what = msg.Sprintf("The timestamps in %s have no time zone. They were read as UTC and may be off by hours.", name)
 		}
 		if what == "" {
 			continue
@@ -79,13 +79,13 @@ func cutOff(p *analyze.Pass) error {
 	for _, by := range []signature.Emitter{signature.Etcd, signature.APIServer} {
 		if at, ok := inTheMiddle(n, by); ok {
 			p.Report(analyze.Finding{Subject: "beginning of the log of " + by.String(), Severity: report.Info,
-				Message:  "the log of " + by.String() + " begins at " + bundle.FormatTime(at.Time) + " in the middle of the trouble: what led to it is in older logs",
+				Message:  msg.Sprintf("The %s log starts at %s, after the errors began. Look for the cause in older logs.", by.String(), bundle.FormatTime(at.Time)),
 				Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time})
 		}
 	}
 	if now, ok := p.AsOf(p.Node()); ok {
 		if end, s := n.End(); s != nil && now.Sub(end) > time.Hour {
-			p.Report(analyze.Finding{Subject: "end of the logs", Severity: report.Info, Message: fmt.Sprintf("the newest log line is %s older than the collection", bundle.FormatDuration(now.Sub(end))),
+			p.Report(analyze.Finding{Subject: "end of the logs", Severity: report.Info, Message: msg.Sprintf("The newest log line was written %s before the data was collected.", bundle.FormatDuration(now.Sub(end))),
 				Evidence: []analyze.Evidence{analyze.See(s.File.Ref(), "last line "+bundle.FormatTime(end))}, ObservedAt: end})
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/msg"
 )
 
 // stopped is Args.Object of a service that was stopped in order and has no error of its own.
@@ -64,19 +65,32 @@ func seeAll(hits []logs.At, n int) []analyze.Evidence {
 // passing: it is worth knowing, and not what is wrong now.
 func daysAgo(n *logs.Node, last logs.At) bool { return n.Age(last) > 24*time.Hour }
 
+// when is a sentence with the time of a log line, "" if that is unknown.
 func when(t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}
-	return " at " + bundle.FormatTime(t)
+	return msg.Sprintf("This was logged at %s.", bundle.FormatTime(t))
 }
 
-// outer adds when the first or last of several was, if that is known.
-func outer(which string, t time.Time) string {
-	if t.IsZero() {
+// often is a sentence that says how often, and when last, something was logged.
+func often(hits []logs.At) string {
+	times, last := logs.Seen(hits), hits[len(hits)-1].Time
+	switch {
+	case last.IsZero():
+		return msg.Sprintf("This was logged %s.", times)
+	case len(hits) == 1:
+		return msg.Sprintf("This was logged %s, at %s.", times, bundle.FormatTime(last))
+	}
+	return msg.Sprintf("This was logged %s, most recently at %s.", times, bundle.FormatTime(last))
+}
+
+// errorIs is a sentence that quotes an error, "" if there is none.
+func errorIs(err string) string {
+	if err == "" {
 		return ""
 	}
-	return ", " + which + when(t)
+	return msg.Sprintf(`The error is "%s".`, err)
 }
 
 // full is how much of a file system is used, of what programs may use.
@@ -87,4 +101,4 @@ func full(m hostfacts.Mount) float64 {
 	return 1 - float64(m.Available)/float64(m.Size)
 }
 
-func percent(v float64) string { return fmt.Sprintf("%.0f %%", v*100) }
+func percent(v float64) string { return fmt.Sprintf("%.0f%%", v*100) }

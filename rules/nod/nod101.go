@@ -2,7 +2,6 @@ package nod
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -26,8 +26,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Host, Reason: reason.DiskFull,
 	Doc: analyze.Doc{
 		Title: "A file system the control plane needs is full or nearly full",
-		Why: "etcd ends when it cannot write its log. The kubelet deletes images and evicts pods before that, and at the limit it can neither write a " +
-			"manifest backup nor a log. This is the disk, not etcd's quota: compaction and defragmentation do not help, defragmentation even needs room.",
+		Why: "etcd exits when it cannot write its WAL. Before that, the kubelet deletes images and evicts pods. On a full disk, neither logs nor manifest backups can be written. " +
+			"The limit is the disk, not the etcd quota, so compaction and defragmentation do not help. Defragmentation itself needs free space.",
 		Fix: "Free disk space by deleting rotated logs, old upgrade backups and leftover tmp files of etcd snapshots. " +
 			"Do not prune images while a control-plane container is down, because its image would be deleted too. Then check that etcd starts again.",
 		Links: []string{"https://kubernetes.io/docs/concepts/scheduling-eviction/node-pressure-eviction/"},
@@ -78,7 +78,7 @@ func diskFull(p *analyze.Pass) error {
 		leftovers(p, ls)
 	}
 	if !looked {
-		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "no df output, no logs, no listing")
+		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "df output, logs or a directory listing")
 	}
 	return nil
 }
@@ -100,10 +100,10 @@ func judgeMount(p *analyze.Pass, l *host.List[mount], point string, paths []stri
 	case used >= p.Param("medium"):
 		sev = report.Medium
 	}
-	what := fmt.Sprintf("%s is %s full, %s left", point, percent(used), bundle.FormatBytes(m.Available))
+	what := msg.Sprintf("File system %s is %s full (%s free).", point, percent(used), bundle.FormatBytes(m.Available))
 	if m.Inodes > 0 {
 		if in := float64(m.InodesFree) / float64(m.Inodes); in < 0.05 {
-			what = fmt.Sprintf("%s has %d of %d inodes left", point, m.InodesFree, m.Inodes)
+			what = msg.Sprintf("File system %s has %d of %d inodes left.", point, m.InodesFree, m.Inodes)
 			if sev = report.High; in < 0.01 && grave {
 				sev = report.Critical
 			}
@@ -113,10 +113,10 @@ func judgeMount(p *analyze.Pass, l *host.List[mount], point string, paths []stri
 		return
 	}
 	f := analyze.Finding{Subject: point, Severity: sev,
-		Message:  what + "; it holds " + strings.Join(paths, ", "),
+		Message:  msg.Sentences(what, msg.Sprintf("It holds %s.", msg.List(paths, 0))),
 		Evidence: []analyze.Evidence{analyze.See(ref, what)}}
 	if big := largest(p, point); len(big) > 0 {
-		f.Message += "; the largest that du shows: " + big[0].Excerpt
+		f.Message = msg.Sentences(f.Message, msg.Sprintf("The largest entry in the du output is %s.", big[0].Excerpt))
 		f.Evidence = append(f.Evidence, big...)
 	}
 	p.Report(f)
@@ -178,32 +178,33 @@ func diskWords(p *analyze.Pass, n *logs.Node) {
 	full := slices.DeleteFunc(slices.Clone(hits), func(a logs.At) bool {
 		return a.Stat.Sig.Name != "no-space-left" && a.Stat.Sig.Name != "wal-preallocation-failed"
 	})
-	sev, said := report.Medium, "the kubelet frees disk space or fails to"
+	sev, said := report.Medium, msg.Text("The kubelet reports disk pressure or fails to free disk space.")
 	if len(full) > 0 {
-		hits, sev, said = full, report.High, "writes fail for lack of space"
+		hits, sev, said = full, report.High, msg.Text("Writes fail because no disk space is left.")
 		if slices.ContainsFunc(full, func(a logs.At) bool { return a.Stat.Program == signature.Etcd }) {
-			sev, said = report.Critical, "etcd's writes fail for lack of disk space"
+			sev, said = report.Critical, msg.Text("etcd cannot write because no disk space is left.")
 		}
 	}
 	if out := evicted(n, hits); len(out) > 0 && sev == report.Medium {
-		said = "the kubelet puts control-plane pods out for lack of disk space"
+		said = msg.Text("The kubelet evicts control-plane pods because of disk pressure.")
 		if i := slices.IndexFunc(hits, func(a logs.At) bool { return a.Stat.Sig.Name == "eviction-started" }); i >= 0 {
-			said += " (" + hits[i].Value("resourceName") + ")"
+			said = msg.Sprintf("The kubelet evicts control-plane pods because of disk pressure (%s).", hits[i].Value("resourceName"))
 		}
 		hits, sev = out, report.High
 	}
 	last := hits[len(hits)-1]
+	said = msg.Sentences(said, often(hits))
 	var ended time.Time
 	if n.Age(last).Hours() > 6 {
 		if ended = last.Time; sev != report.Medium {
 			sev = report.Medium
-			said += ", hours ago"
+			said = msg.Sentences(said, msg.Text("That was hours before the end of the logs."))
 		}
 	}
 	ev := seeAll(hits, 3)
 	ev[0].Role = report.RoleSubject
 	p.Report(analyze.Finding{Subject: "disk space in the logs", Severity: sev, Confidence: report.Probable,
-		Message: fmt.Sprintf("%s, %s%s", said, logs.Seen(hits), outer("last", last.Time)), Evidence: ev, ObservedAt: hits[0].Time, EndedAt: ended})
+		Message: said, Evidence: ev, ObservedAt: hits[0].Time, EndedAt: ended})
 }
 
 // ofPod reports whether the kubelet tells of a path within a user's pod: its volume
@@ -258,7 +259,7 @@ func leftovers(p *analyze.Pass, ls []*host.Listing) {
 			sev = report.High
 		}
 		p.Report(analyze.Finding{Subject: "leftovers in " + l.Dir, Severity: sev, Confidence: report.Probable,
-			Message: fmt.Sprintf("%s holds %s of tmp files beside a database of %s: leftovers of interrupted snapshot transfers, which etcd does not remove",
+			Message: msg.Sprintf("%s holds %s of tmp files next to a database of %s. They are left over from interrupted snapshot transfers, and etcd does not remove them.",
 				l.Dir, bundle.FormatBytes(size), bundle.FormatBytes(db)),
 			Evidence: append([]analyze.Evidence{analyze.See(l.Ref, "total "+bundle.FormatBytes(l.Total))}, ev...),
 			Fix: []report.Step{

@@ -1,7 +1,6 @@
 package nod
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -26,9 +26,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Host, Reason: reason.UnsuitableStorage,
 	Latent: true,
 	Doc: analyze.Doc{
-		Title: "etcd's data lies on storage that does not suit it",
-		Why: "A tmpfs or a container layer is gone after a reboot. Network file systems keep neither the locks nor the durability etcd relies on. A " +
-			"rotating disk, or one shared with images and logs, makes every sync wait for somebody else.",
+		Title: "The etcd data directory is on unsuitable storage",
+		Why: "Data on a tmpfs or in a container layer is lost at a reboot. Network file systems do not provide the locking and durability that etcd needs. " +
+			"A rotational disk, or a disk shared with images and logs, slows down every fsync.",
 		Fix: "Move the data directory to a dedicated local SSD. Stop etcd, then copy the directory with its owner and modes. " +
 			"Set the new path in the configuration that etcd is generated from too, or an upgrade reverts it (DIR102).",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/hardware/"},
@@ -65,9 +65,9 @@ func unsuited(dir string, m mount) (analyze.Finding, bool) {
 	f := analyze.Finding{Subject: "etcd storage"}
 	switch {
 	case slices.Contains([]string{"tmpfs", "ramfs", "overlay", "aufs"}, m.FSType):
-		f.Severity, f.Message = report.Critical, fmt.Sprintf("%s lies on %s: it is lost at the next reboot", dir, m.FSType)
+		f.Severity, f.Message = report.Critical, msg.Sprintf("The etcd data directory %s is on %s and will be lost at the next reboot.", dir, m.FSType)
 	case slices.Contains(remote, m.FSType) || strings.HasPrefix(m.FSType, "fuse."):
-		f.Severity, f.Message = report.High, fmt.Sprintf("%s lies on %s (%s)", dir, m.FSType, m.Device)
+		f.Severity, f.Message = report.High, msg.Sprintf("The etcd data directory %s is on %s (%s), which is not safe for etcd.", dir, m.FSType, m.Device)
 	}
 	return f, f.Message != ""
 }
@@ -76,11 +76,11 @@ func storage(p *analyze.Pass) error {
 	l, _ := host.Mounts.In(p)
 	dir, from := etcdPath(p)
 	if dir == "" {
-		return p.NotApplicable("etcd does not run on this node, or not on a hostPath")
+		return p.NotApplicable("this node has no etcd with a hostPath data directory")
 	}
 	m, ref, ok := host.Covering(l, dir)
 	if !ok || m.FSType == "" {
-		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "the type of the file system below "+dir)
+		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "the file system type of "+dir)
 		return nil
 	}
 	f, bad := unsuited(dir, m)
@@ -90,10 +90,10 @@ func storage(p *analyze.Pass) error {
 		img, _, shared := host.Covering(l, "/var/lib/containerd")
 		switch {
 		case ok && b.Rotational != nil && *b.Rotational && (!virtual(b) || slow(p)):
-			f.Severity, f.Message = report.Medium, fmt.Sprintf("%s lies on %s, a rotating disk", dir, b.Name)
+			f.Severity, f.Message = report.Medium, msg.Sprintf("The etcd data directory %s is on %s, a rotational disk.", dir, b.Name)
 			f.Evidence = append(f.Evidence, analyze.Context(bref, b.Name+" rotational"))
 		case shared && img.MountPoint == m.MountPoint && m.MountPoint != "/":
-			f.Severity, f.Message = report.Medium, fmt.Sprintf("%s shares %s with the image store", dir, m.MountPoint)
+			f.Severity, f.Message = report.Medium, msg.Sprintf("The etcd data directory %s shares file system %s with container images.", dir, m.MountPoint)
 		default:
 			return nil
 		}

@@ -1,6 +1,7 @@
 package nod
 
 import (
+	"cmp"
 	"crypto/x509"
 	"fmt"
 	"math"
@@ -19,6 +20,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -31,9 +33,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Host, Reason: reason.ClockWrong,
 	Latent: true, // until something fails because of it
 	Doc: analyze.Doc{
-		Title: "The node's clock is not synchronised, or was stepped",
-		Why: "Certificates are judged by the local clock: one that is ahead makes valid certificates expire, one that is behind makes fresh ones not yet " +
-			"valid. Leases, tokens and the order of events between nodes need clocks that agree within a second.",
+		Title: "The node's clock is wrong or not synchronized",
+		Why: "Certificates are validated against the local clock. If it is ahead, valid certificates appear expired. If it is behind, new ones appear not yet valid. " +
+			"Leases, tokens and the order of events across nodes need clocks that agree to within a second.",
 		Fix:   "Fix the time service and let it slew the clock. If the clock must be stepped, do it on one node at a time while all other etcd members are healthy.",
 		Links: []string{"https://etcd.io/docs/v3.6/tuning/"},
 		Since: "v0.1",
@@ -57,20 +59,21 @@ func clockWrong(p *analyze.Pass) error {
 			if math.Abs(*c.OffsetSeconds) >= p.Param("critical") {
 				sev = report.Critical
 			}
-			way := "ahead of"
+			by, source := math.Abs(*c.OffsetSeconds), cmp.Or(c.Source, msg.Text("unknown"))
+			text := msg.Sprintf("The clock is %.1f s ahead of its time source (%s).", by, source)
 			if *c.OffsetSeconds < 0 {
-				way = "behind"
+				text = msg.Sprintf("The clock is %.1f s behind its time source (%s).", by, source)
 			}
-			f := analyze.Finding{Subject: "clock offset", Severity: sev, Message: fmt.Sprintf("the clock is %.1f s %s its source %s", math.Abs(*c.OffsetSeconds), way, c.Source),
+			f := analyze.Finding{Subject: "clock offset", Severity: sev, Message: text,
 				Evidence: []analyze.Evidence{analyze.See(c.Ref, fmt.Sprintf("offset %.3f s", *c.OffsetSeconds))}}
 			if cr := misjudged(p, time.Duration(*c.OffsetSeconds*float64(time.Second))); cr != nil {
 				f.Severity = report.Critical
-				f.Message += fmt.Sprintf(", so %s, which is valid, counts as invalid here", cr.Name())
+				f.Message = msg.Sentences(f.Message, msg.Sprintf("As a result, this node rejects the valid certificate %s.", cr.Name()))
 				f.Evidence = append(f.Evidence, analyze.Context(cr.Ref(), fmt.Sprintf("valid from %s to %s", bundle.FormatTime(cr.Cert().NotBefore), bundle.FormatTime(cr.Cert().NotAfter))))
 			}
 			p.Report(f)
 		case c.Synchronized != nil && !*c.Synchronized:
-			p.Report(analyze.Finding{Subject: "time service", Reason: reason.ClockNotSynchronized, Severity: report.Medium, Message: "the clock is not synchronised with any source",
+			p.Report(analyze.Finding{Subject: "time service", Reason: reason.ClockNotSynchronized, Severity: report.Medium, Message: "The clock is not synchronized with any time source.",
 				Evidence: []analyze.Evidence{analyze.See(c.Ref, "synchronized: no")}})
 		}
 	}
@@ -80,7 +83,7 @@ func clockWrong(p *analyze.Pass) error {
 		notYetValid(p, n)
 	}
 	if !peerClocks(p) && !looked {
-		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "no state of the time service and no logs")
+		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "the status of the time service, or logs")
 	}
 	return nil
 }
@@ -109,8 +112,8 @@ func peerClocks(p *analyze.Pass) (found bool) {
 	if err != nil {
 		return false
 	}
-	report := func(subject, msg string, by time.Duration, ev []analyze.Evidence) {
-		f := analyze.Finding{Subject: subject, Severity: report.High, Confidence: report.Probable, Message: msg, Evidence: ev} // no time: the clocks differ until somebody sets them
+	report := func(subject, text string, by time.Duration, ev []analyze.Evidence) {
+		f := analyze.Finding{Subject: subject, Severity: report.High, Confidence: report.Probable, Message: text, Evidence: ev} // no time: the clocks differ until somebody sets them
 		if by.Seconds() >= p.Param("critical") {
 			f.Severity = report.Critical
 		}
@@ -118,13 +121,18 @@ func peerClocks(p *analyze.Pass) (found bool) {
 		found = true
 	}
 	if o := v.Of(p.Node()); o != nil && len(o.Others) > 0 {
-		report("clock", fmt.Sprintf("the clock is wrong: it was %s %s those of %s", bundle.FormatDuration(o.By.Abs()), o.Way(), strings.Join(o.Others, " and ")), o.By.Abs(), o.Evidence)
+		by, others := bundle.FormatDuration(o.By.Abs()), msg.List(o.Others, 0)
+		text := msg.Sprintf("The clock was %s ahead of the clocks of %s.", by, others)
+		if o.By < 0 {
+			text = msg.Sprintf("The clock was %s behind the clocks of %s.", by, others)
+		}
+		report("clock", text, o.By.Abs(), o.Evidence)
 		return found
 	}
 	members, _ := quorum.Joined.Try(p, nil)
 	for _, d := range v.Drifts {
 		if d.Ahead == p.Node() && d.Behind != p.Node() && d.Least().Seconds() >= p.Param("high") && (d.Behind == nil || v.Of(d.Behind) == nil) {
-			report("clock of peer "+d.Peer, fmt.Sprintf("this member's clock was %s ahead of that of peer %s: one of them is wrong", bundle.FormatDuration(d.By), members.Label(d.Peer)), d.By, []analyze.Evidence{d.Worst.See()})
+			report("clock of peer "+d.Peer, msg.Sprintf("The clock was %s ahead of the clock of etcd peer %s. One of the two is wrong.", bundle.FormatDuration(d.By), members.Label(d.Peer)), d.By, []analyze.Evidence{d.Worst.See()})
 		}
 	}
 	return found
@@ -152,8 +160,8 @@ func stepped(p *analyze.Pass, n *logs.Node) {
 			}
 			ref := s.Ref(b.Line, 0)
 			p.Report(analyze.Finding{Subject: "clock step", Severity: sev, Confidence: report.Possible,
-				Message:  fmt.Sprintf("the clock went back by %s after %s", bundle.FormatDuration(b.By), bundle.FormatTime(b.At)),
-				Evidence: []analyze.Evidence{analyze.See(ref, "earlier than the line before")}, ObservedAt: b.At})
+				Message:  msg.Sprintf("The clock jumped back by %s after %s.", bundle.FormatDuration(b.By), bundle.FormatTime(b.At)),
+				Evidence: []analyze.Evidence{analyze.See(ref, "timestamp is earlier than that of the previous line")}, ObservedAt: b.At})
 			return
 		}
 	}
@@ -162,9 +170,9 @@ func stepped(p *analyze.Pass, n *logs.Node) {
 	}
 	at := told[len(told)-1]
 	f := analyze.Finding{Subject: "clock step", Severity: report.Medium, Confidence: report.Probable,
-		Message: "the clock was stepped" + when(at.Time), Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time}
+		Message: msg.Sentences(msg.Text("The clock was stepped."), when(at.Time)), Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time}
 	if off := offsetOf(at); off > 0 {
-		f.Message = fmt.Sprintf("the clock was off by %s and was stepped%s", bundle.FormatDuration(off), when(at.Time))
+		f.Message = msg.Sentences(msg.Sprintf("The clock was off by %s and was stepped.", bundle.FormatDuration(off)), when(at.Time))
 		if off.Seconds() >= p.Param("critical") {
 			f.Severity = report.High
 		}
@@ -195,7 +203,7 @@ func seen(n *logs.Node, s *logs.Stream, b scan.Step, told []logs.At) bool {
 func notYetValid(p *analyze.Pass, n *logs.Node) {
 	if at, ok := n.Last(signature.APIServer, "token-not-yet-valid"); ok && at.Kept() && at.Lasts(time.Hour) {
 		p.Report(analyze.Finding{Subject: "clock", Severity: report.High, Confidence: report.Probable, Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time,
-			Message: "tokens of service accounts count as not yet valid: the clock of the API server that made them was ahead, or this one's went back (at a boot without a time source, for example)",
+			Message: "kube-apiserver rejects service account tokens as not yet valid. Either the clock of the API server that issued them was ahead, or this node's clock jumped back, for example at a boot without a time source.",
 			Fix: []report.Step{
 				look.Host("Compare the clock of every control-plane node with a time source. Check the hardware clock too, which sets the time at boot.", showClock),
 				{Text: "Correct the wrong clock and fix its time service. Then restart the pods whose tokens are still rejected."},
@@ -212,7 +220,7 @@ func notYetValid(p *analyze.Pass, n *logs.Node) {
 		}
 		if by := b.Sub(a); by.Seconds() >= p.Param("step") {
 			p.Report(analyze.Finding{Subject: "clock", Severity: report.High, Confidence: report.Probable, Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time,
-				Message: fmt.Sprintf("two clocks disagree by %s or more: a certificate made at %s is refused at %s as not yet valid", bundle.FormatDuration(by), bundle.FormatTime(b), bundle.FormatTime(a)),
+				Message: msg.Sprintf("A certificate is rejected as not yet valid because two clocks differ by %s or more. It is valid from %s and was rejected at %s.", bundle.FormatDuration(by), bundle.FormatTime(b), bundle.FormatTime(a)),
 				Fix: []report.Step{
 					look.Host("Compare the clocks of this node and of the node that issued the certificate with a time source.", showClock),
 					{Text: "Correct the wrong clock and fix its time service. Then repeat what failed. The certificate does not need renewal."},

@@ -13,6 +13,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -22,8 +23,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Low},
 	Component:  component.Kubelet, Reason: reason.SwapEnabled,
 	Doc: analyze.Doc{
-		Title: "Swap is on and the kubelet does not accept that",
-		Why:   "With failSwapOn, the default, the kubelet ends at its next start when any swap is active. The node works until then: swap often comes back with a reboot through /etc/fstab.",
+		Title: "Swap is enabled, but the kubelet does not allow it",
+		Why:   "With failSwapOn: true, the default, the kubelet exits at its next start if any swap is active. The node works until then. A reboot often enables swap again through /etc/fstab.",
 		Fix:   "Turn swap off (swapoff) and remove it from /etc/fstab. To use swap on purpose, set failSwapOn: false and memorySwap.swapBehavior for the kubelet. Keep etcd out of swap.",
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/nodes/#swap-memory"},
 		Since: "v0.1",
@@ -37,11 +38,11 @@ func swapOn(p *analyze.Pass) error {
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil && n.Heard(p, signature.Kubelet|signature.Kubeadm) {
 		looked = true
 		if at, ok := n.Last(0, "swap-not-supported"); ok && !worksSince(n, at) {
-			who := "the kubelet ended because swap is on"
+			who := msg.Text("The kubelet exited because swap is enabled.")
 			if at.Stat.Program == signature.Kubeadm {
-				who = "kubeadm refuses to go on because swap is on"
+				who = msg.Text("kubeadm fails because swap is enabled.")
 			}
-			p.Report(analyze.Finding{Subject: "swap", Severity: report.High, Message: who + when(at.Time),
+			p.Report(analyze.Finding{Subject: "swap", Severity: report.High, Message: msg.Sentences(who, when(at.Time)),
 				Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
 			return nil
 		}
@@ -57,8 +58,11 @@ func swapOn(p *analyze.Pass) error {
 		if strings.HasPrefix(s.Device, "/dev/zram") {
 			continue
 		}
-		area := strings.TrimSpace("swap " + s.Device)
-		shown := area
+		area := msg.Text("Swap")
+		if s.Device != "" {
+			area = msg.Sprintf("Swap on %s", s.Device)
+		}
+		shown := strings.TrimSpace("swap " + s.Device)
 		if s.Size > 0 {
 			shown += " " + bundle.FormatBytes(s.Size)
 		}
@@ -72,10 +76,10 @@ func swapOn(p *analyze.Pass) error {
 		if !ok {
 			if failing(p) {
 				p.Report(analyze.Finding{Subject: "swap", Severity: report.High, Confidence: report.Possible,
-					Message: area + " is active and the kubelet does not stay up: it ends where swap is on, unless its configuration, which is not here, says failSwapOn: false", Evidence: ev})
+					Message: msg.Sprintf("%s is enabled, and the kubelet keeps failing. The kubelet exits when swap is enabled, unless failSwapOn: false is set. Its configuration is not in the input.", area), Evidence: ev})
 				return nil
 			}
-			p.Unknown(bundle.KindKubelet, p.Node(), bundle.NotCollected, "whether the kubelet accepts swap")
+			p.Unknown(bundle.KindKubelet, p.Node(), bundle.NotCollected, "the kubelet's failSwapOn setting")
 			return nil
 		}
 		if cfg.FailSwapOn != nil && !*cfg.FailSwapOn {
@@ -83,11 +87,11 @@ func swapOn(p *analyze.Pass) error {
 			if !controlPlaneSwap(cfg) || !controlPlane(p) {
 				return nil
 			}
-			p.Report(analyze.Finding{Subject: "swap", Severity: report.Low, Message: "swap is on and allowed on a control-plane node: " + s.Device, Evidence: ev})
+			p.Report(analyze.Finding{Subject: "swap", Severity: report.Low, Message: msg.Sprintf("%s is enabled, and pods on this control-plane node may use it.", area), Evidence: ev})
 			return nil
 		}
 		p.Report(analyze.Finding{Subject: "swap", Severity: report.High,
-			Message:  area + " is active and failSwapOn is not false: the kubelet will not start again",
+			Message:  msg.Sprintf("%s is enabled and failSwapOn is not false, so the kubelet will fail at its next start.", area),
 			Evidence: append(ev, analyze.Context(cfg.Ref("/failSwapOn"), "failSwapOn is true by default"))})
 		return nil
 	}

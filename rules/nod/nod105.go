@@ -19,6 +19,7 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -28,11 +29,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High},
 	Component:  component.Kubelet, Reason: reason.CgroupDriverMismatch,
 	Doc: analyze.Doc{
-		Title: "kubelet and runtime use different cgroup drivers",
-		Why: "With two managers of the same control groups, systemd removes what the other made: sandboxes change or vanish, and control-plane containers " +
-			"are stopped cleanly every few minutes without any error of their own. Newer pairs agree by themselves: a kubelet of 1.31 or newer with " +
-			"containerd 2 or CRI-O 1.28 takes the runtime's driver.",
-		Fix: "Give the container runtime and the kubelet the same cgroup driver. Set SystemdCgroup = true in containerd's runc options, or change the kubelet's cgroupDriver. " +
+		Title: "The kubelet and the container runtime use different cgroup drivers",
+		Why: "When two managers control the same cgroups, systemd removes the cgroups that the other one created. Pod sandboxes are recreated, and control-plane containers " +
+			"are stopped every few minutes without an error of their own. From Kubernetes 1.31, the kubelet takes the driver from containerd 2 or CRI-O 1.28 and later.",
+		Fix: "Configure the same cgroup driver for the container runtime and the kubelet. Set SystemdCgroup = true in containerd's runc options, or change the kubelet's cgroupDriver. " +
 			"Restart the runtime, then the kubelet.",
 		Links: []string{"https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/configure-cgroup-driver/"},
 		Since: "v0.1",
@@ -45,7 +45,7 @@ func cgroupDriver(p *analyze.Pass) error {
 	n, lerr := logs.OnNode.Try(p, p.Node())
 	if lerr == nil {
 		if at, ok := n.Last(0, "cgroup-path-mismatch"); ok && !longOver(n, at) {
-			p.Report(analyze.Finding{Subject: "cgroup driver", Severity: report.High, Message: "runc refuses the kubelet's control-group paths: the runtime uses systemd, the kubelet cgroupfs",
+			p.Report(analyze.Finding{Subject: "cgroup driver", Severity: report.High, Message: "The container runtime uses the systemd cgroup driver, but the kubelet uses cgroupfs. runc rejects the kubelet's cgroup paths.",
 				Evidence: []analyze.Evidence{at.See()},
 				Fix: []report.Step{
 					{Text: "Set cgroupDriver: systemd in the kubelet's configuration, then restart the kubelet."},
@@ -55,7 +55,7 @@ func cgroupDriver(p *analyze.Pass) error {
 		}
 		if at, ok := n.Last(signature.Kubelet, "cgroup-driver-differs"); ok && !worksSince(n, at) {
 			p.Report(analyze.Finding{Subject: "cgroup driver", Severity: report.High,
-				Message:  fmt.Sprintf("the kubelet ends: its cgroup driver is %s, the runtime's %s", orUnknown(at.Value("kubelet")), orUnknown(at.Value("runtime"))),
+				Message:  msg.Sprintf("The kubelet exits because its cgroup driver is %s and the container runtime's is %s.", orUnknown(at.Value("kubelet")), orUnknown(at.Value("runtime"))),
 				Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
 			return nil
 		}
@@ -85,7 +85,7 @@ func cgroupDriver(p *analyze.Pass) error {
 		return nil
 	}
 	p.Report(analyze.Finding{Subject: "cgroup driver", Severity: report.High, Confidence: report.Probable,
-		Message:  fmt.Sprintf("the kubelet uses the cgroup driver %s, containerd %s (%s)", want, have, excerpt),
+		Message:  msg.Sprintf("The kubelet uses the %s cgroup driver, but containerd uses %s. In containerd's configuration: %s.", want, have, excerpt),
 		Evidence: []analyze.Evidence{analyze.See(ref, excerpt), analyze.Expect(cfg.Ref("/cgroupDriver"), "cgroupDriver: "+want)}})
 	return nil
 }
@@ -94,7 +94,7 @@ func cgroupDriver(p *analyze.Pass) error {
 // every attempt repeats.
 func longOver(n *logs.Node, at logs.At) bool { return n.Age(at) > time.Hour }
 
-func orUnknown(s string) string { return cmp.Or(s, "unknown") }
+func orUnknown(s string) string { return cmp.Or(s, msg.Text("unknown")) }
 
 // runtimeDriver reports whether the runtime lets systemd manage control groups.
 func runtimeDriver(p *analyze.Pass) (systemd bool, ref bundle.Ref, excerpt string, ok bool) {
@@ -106,7 +106,7 @@ func runtimeDriver(p *analyze.Pass) (systemd bool, ref bundle.Ref, excerpt strin
 	}
 	// What containerd does by itself depends on its version: it counts where sandboxes are lost.
 	if c, err := host.Containerd.Try(p, p.Node()); err == nil && c.Default && c.NoCRI == nil && sandboxesLost(p) {
-		return false, c.Ref, "SystemdCgroup is not set, and pod sandboxes change again and again", true
+		return false, c.Ref, msg.Text("SystemdCgroup is not set, and pod sandboxes keep being recreated"), true
 	}
 	return false, bundle.Ref{}, "", false
 }

@@ -14,6 +14,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -24,9 +25,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High},
 	Component:  component.Kubelet, Reason: reason.KubeletDown,
 	Doc: analyze.Doc{
-		Title: "The kubelet is down or restarts again and again",
-		Why: "Without the kubelet nothing on the node is started, restarted or reported: containers that run go on, those that end stay down, edits of " +
-			"manifests have no effect, and the Node turns NotReady although its processes live.",
+		Title: "The kubelet is down or keeps restarting",
+		Why: "Without the kubelet, nothing on the node is started, restarted or reported. Running containers keep running, but those that exit stay down. " +
+			"Changes to manifests have no effect, and the Node becomes NotReady.",
 		Fix:   "Fix the cause that the message names, then start the kubelet. Do not remove the node or its etcd member because the Node is NotReady. Its containers may still run.",
 		Links: []string{"https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/troubleshooting-kubeadm/"},
 		Since: "v0.1",
@@ -36,9 +37,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:    kubeletDown,
 	Fallback: said.In(
 		said.Line{IDs: []string{"talos-service-failed"}, With: []string{"service[kubelet]"}, Until: []string{"talos-service-running"}, Subject: "kubelet", Severity: report.High,
-			Says: "Talos keeps restarting the kubelet", Fix: []report.Step{look.Logs("Fix what the error names. The kubelet's log may say more.", component.Kubelet)}},
+			Says: "Talos keeps restarting the kubelet.", Fix: []report.Step{look.Logs("Fix the cause of the error. Check the kubelet's log for details.", component.Kubelet)}},
 		said.Line{IDs: []string{"kubelet-not-healthy"}, Until: []string{"kubeadm-wait-succeeded"}, Subject: "kubelet", Severity: report.High,
-			Says: "kubeadm waits in vain for the kubelet", Fix: []report.Step{
+			Says: "kubeadm timed out waiting for the kubelet to become healthy.", Fix: []report.Step{
 				look.Logs("Read the end of the kubelet's log to see why it does not run.", component.Kubelet)}},
 	),
 })
@@ -61,12 +62,12 @@ func kubeletDown(p *analyze.Pass) error {
 			if u.ActiveState == "active" { // restarted often, running now: only words of a crash count
 				continue
 			}
-			down, what = true, u.ActiveState
+			down, what = true, msg.Sprintf("The kubelet is not running (unit state: %s).", u.ActiveState)
 			switch {
 			case u.Result == "success" && u.ActiveState == "inactive":
-				what, args.Object = "stopped", stopped
+				what, args.Object = msg.Text("The kubelet is stopped."), stopped
 			case u.ActiveState == "activating" && u.Result != "" && u.Result != "success":
-				what = "started again and again by systemd (" + u.Result + ")"
+				what = msg.Sprintf("systemd keeps restarting the kubelet (result: %s).", u.Result)
 			}
 			ev = append(ev, analyze.See(l.Refs[i], strings.TrimSpace(fmt.Sprintf("kubelet.service %s %s %s", u.ActiveState, u.SubState, u.Result))))
 		}
@@ -75,10 +76,7 @@ func kubeletDown(p *analyze.Pass) error {
 	if err == nil && n.Heard(p, signature.Kubelet) {
 		looked = true
 		if e := lastWords(n, time.Duration(p.Param("recent"))*time.Minute); e != nil {
-			if !down {
-				down, what = true, "ending"
-			}
-			what += ": " + e.cause
+			down, what = true, msg.Sentences(e.cause, what)
 			args = report.Args{Path: lostConfig(p.Node(), e)}
 			if fix = e.fix; reason.ClassOf(e.reason) == reason.Credential { // a certificate can explain that, and no other exit
 				why = e.reason
@@ -90,7 +88,7 @@ func kubeletDown(p *analyze.Pass) error {
 		}
 	}
 	if !looked {
-		p.Unknown(bundle.KindJournal, p.Node(), bundle.NotCollected, "neither the state of kubelet.service nor its journal")
+		p.Unknown(bundle.KindJournal, p.Node(), bundle.NotCollected, "the status or journal of kubelet.service")
 		return nil
 	}
 	if !down {
@@ -100,9 +98,9 @@ func kubeletDown(p *analyze.Pass) error {
 	sev := report.High
 	if dead := deadPods(p); dead != "" {
 		sev = report.Critical
-		what += "; " + dead + " is down and nothing will start it"
+		what = msg.Sentences(what, msg.Sprintf("%s is down and cannot restart without the kubelet.", dead))
 	}
-	p.Report(analyze.Finding{Subject: "kubelet", Severity: sev, Message: "the kubelet is " + what, Evidence: ev, Fix: fix, Reason: why, Reported: why != "", Args: args})
+	p.Report(analyze.Finding{Subject: "kubelet", Severity: sev, Message: what, Evidence: ev, Fix: fix, Reason: why, Reported: why != "", Args: args})
 	return nil
 }
 

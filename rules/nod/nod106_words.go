@@ -2,7 +2,6 @@ package nod
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -22,24 +22,34 @@ var fatalKubelet = []struct {
 	id, what string
 	fix      []report.Step
 }{
-	{"unknown-flag", "a flag is not accepted", dropWord}, {"kubelet-flag-invalid", "a flag is not accepted", dropWord}, {"swap-not-supported", "swap is on", nil}, {"cgroup-v1-refused", "the host uses cgroup v1", nil},
-	{"kubelet-config-unreadable", "its configuration file cannot be read", newConfig}, {"kubelet-config-invalid", "its configuration is not valid", newConfig}, {"client-cert-expired", "its client certificate expired", nil},
-	{"bootstrap-cert-expired", "its bootstrap certificate expired", nil}, {"bootstrap-kubeconfig-unreadable", "kubelet.conf is missing or of no use, and there is no bootstrap kubeconfig", nil},
-	{"unknown-feature-gate", "a feature gate is unknown", dropWord}, {"locked-feature-gate", "a feature gate cannot be set", dropWord}, {"cri-validation-failed", "the runtime does not answer", nil},
-	{"checkpoint-invalid", "a file in which it keeps its state does not fit its configuration, or is damaged", nil},
-	{"container-manager-failed", "a part it needs does not start", nil}, {"kubelet-run-failed", "it could not run", nil}, {"command-failed", "it ended with an error", nil},
+	{"unknown-flag", msg.Text("it rejects a flag"), dropWord},
+	{"kubelet-flag-invalid", msg.Text("it rejects a flag"), dropWord},
+	{"swap-not-supported", msg.Text("swap is enabled"), nil},
+	{"cgroup-v1-refused", msg.Text("the host uses cgroup v1"), nil},
+	{"kubelet-config-unreadable", msg.Text("its configuration file cannot be read"), newConfig},
+	{"kubelet-config-invalid", msg.Text("its configuration is not valid"), newConfig},
+	{"client-cert-expired", msg.Text("its client certificate expired"), nil},
+	{"bootstrap-cert-expired", msg.Text("its bootstrap certificate expired"), nil},
+	{"bootstrap-kubeconfig-unreadable", msg.Text("kubelet.conf is missing or unusable and there is no bootstrap kubeconfig"), nil},
+	{"unknown-feature-gate", msg.Text("a feature gate is unknown"), dropWord},
+	{"locked-feature-gate", msg.Text("a feature gate is locked"), dropWord},
+	{"cri-validation-failed", msg.Text("the container runtime does not respond"), nil},
+	{"checkpoint-invalid", msg.Text("a state file is corrupt or does not match its configuration"), nil},
+	{"container-manager-failed", msg.Text("one of its subsystems fails to start"), nil},
+	{"kubelet-run-failed", "", nil},
+	{"command-failed", "", nil},
 }
 
 // dropWord takes away a flag or feature gate that the kubelet's release does not know.
 var dropWord = []report.Step{
-	look.Status("Find where the kubelet is given this flag or feature gate, and remove it. Then start the kubelet.", component.Kubelet),
+	look.Status("Find where this flag or feature gate is set for the kubelet, and remove it. Then start the kubelet.", component.Kubelet),
 	look.Kubeadm("Check these files. Remove it from the kubelet-config and kubeadm-config ConfigMaps too, or the next upgrade brings it back.",
 		"grep -n -e '--' /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet /etc/sysconfig/kubelet; grep -n -A9 featureGates /var/lib/kubelet/config.yaml; systemctl cat kubelet"),
 }
 
 // newConfig brings a kubelet's configuration file back.
 var newConfig = []report.Step{
-	look.Logs("Correct what the error names in the kubelet's configuration file. If the file is lost, restore it or copy it from another node. Then start the kubelet.", component.Kubelet),
+	look.Logs("Correct the reported error in the kubelet's configuration file. If the file is lost, restore it or copy it from another node. Then start the kubelet.", component.Kubelet),
 	look.Kubeadm("Check whether this machine has joined a cluster. Before kubeadm init or kubeadm join, the file is missing and nothing is broken.", "ls -l /var/lib/kubelet/config.yaml /etc/kubernetes/kubelet.conf"),
 }
 
@@ -51,7 +61,7 @@ func lostConfig(n *bundle.Node, e *end) string {
 	if e.rank >= len(fatalKubelet) || fatalKubelet[e.rank].id != "kubelet-config-unreadable" {
 		return ""
 	}
-	m := absentConfig.FindStringSubmatch(e.cause + " " + e.excerpt)
+	m := absentConfig.FindStringSubmatch(e.err + " " + e.excerpt)
 	if m == nil {
 		return ""
 	}
@@ -66,7 +76,7 @@ func lostConfig(n *bundle.Node, e *end) string {
 func newState(file string) []report.Step {
 	return []report.Step{
 		{Text: "Drain the node if its pods have exclusive CPUs or memory, because these will be assigned again."},
-		{Text: fmt.Sprintf("Move %s aside and start the kubelet, which writes a new one. Running containers are not affected.", file)},
+		{Text: msg.Sprintf("Move %s aside and start the kubelet, which writes a new one. Running containers are not affected.", file)},
 	}
 }
 
@@ -76,8 +86,9 @@ type end struct {
 	stream  *logs.Stream
 	line    int
 	offset  int64
-	rank    int // how much it explains: the least is best
-	cause   string
+	rank    int    // how much it explains: the least is best
+	cause   string // whole sentences
+	err     string // the error that cause quotes
 	excerpt string
 	fix     []report.Step
 	reason  report.Reason // of the text, if it has one
@@ -95,11 +106,11 @@ func ends(n *logs.Node) []end {
 			if h.Stat.Sig.Effect == signature.Fatal && !n.EndedWith(h) {
 				continue
 			}
-			fix := f.fix
-			if file := h.Value("err"); f.id == "checkpoint-invalid" && file != "" {
-				fix = newState(file)
+			fix, name, err := f.fix, cmp.Or(h.Value("flag"), h.Value("gate")), h.Value("err")
+			if f.id == "checkpoint-invalid" && err != "" {
+				fix, name = newState(err), err
 			}
-			out = append(out, end{h.Time, h.Stream, h.Line, h.Offset, i, f.what + inBrackets(cmp.Or(h.Value("flag"), h.Value("gate"), h.Value("err"))), h.Excerpt(), fix, h.Stat.Sig.Reason})
+			out = append(out, end{h.Time, h.Stream, h.Line, h.Offset, i, exitCause(f.what, name, err), err, h.Excerpt(), fix, h.Stat.Sig.Reason})
 		}
 	}
 	exits := n.Hits(signature.Systemd, "unit-process-exited")
@@ -108,25 +119,32 @@ func ends(n *logs.Node) []end {
 	})
 	if len(exits) > 1 { // one is what a restart by hand can look like
 		for _, h := range exits {
-			out = append(out, end{h.Time, h.Stream, h.Line, h.Offset, len(fatalKubelet) + 1, "its process exits with status " + h.Value("status") + " again and again", h.Excerpt(), nil, ""})
+			out = append(out, end{h.Time, h.Stream, h.Line, h.Offset, len(fatalKubelet) + 1, msg.Sprintf("The kubelet keeps exiting with status %s.", h.Value("status")), "", h.Excerpt(), nil, ""})
 		}
 	}
 	for _, l := range n.Fatal(signature.Kubelet) {
-		out = append(out, end{l.Time, l.Stream, l.Number, l.Offset, len(fatalKubelet), "it crashed" + inBrackets(l.Message), l.Excerpt, nil, ""})
+		out = append(out, end{l.Time, l.Stream, l.Number, l.Offset, len(fatalKubelet), msg.Sentences(msg.Text("The kubelet crashed."), errorIs(l.Message)), l.Message, l.Excerpt, nil, ""})
 	}
 	for _, e := range n.Ended(signature.Kubelet) {
 		if l := e.Line; !e.Orderly {
-			out = append(out, end{l.Time, e.Stream, l.Number, l.Offset, len(fatalKubelet), "it ended with an error" + inBrackets(l.Message), l.Excerpt, nil, e.Reason})
+			out = append(out, end{l.Time, e.Stream, l.Number, l.Offset, len(fatalKubelet), exitCause("", "", l.Message), l.Message, l.Excerpt, nil, e.Reason})
 		}
 	}
 	return out
 }
 
-func inBrackets(s string) string {
-	if s == "" {
-		return ""
+// exitCause says why the kubelet exits. name is the flag or feature gate at fault.
+// Any argument may be empty.
+func exitCause(why, name, err string) string {
+	switch {
+	case why == "" && err == "":
+		return msg.Text("The kubelet exits with an error.")
+	case why == "":
+		return msg.Sprintf(`The kubelet exits with "%s".`, err)
+	case name != "":
+		return msg.Sprintf("The kubelet exits because %s (%s).", why, name)
 	}
-	return " (" + s + ")"
+	return msg.Sentences(msg.Sprintf("The kubelet exits because %s.", why), errorIs(err))
 }
 
 // lastWords returns the newest end of the kubelet; nil if it did not end, or if

@@ -2,7 +2,6 @@ package nod
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -18,6 +17,7 @@ import (
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -28,9 +28,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
 	Component:  component.Runtime, Reason: reason.RuntimeDown,
 	Doc: analyze.Doc{
-		Title: "The container runtime is down, or cannot start control-plane containers",
-		Why: "Running containers survive a runtime that is down, but nothing new starts and the kubelet sees nothing. A control-plane image that is neither " +
-			"on the node nor to be had from a registry keeps its pod down after the next restart.",
+		Title: "The container runtime is down or cannot start control-plane containers",
+		Why: "Running containers keep running while the runtime is down, but no new ones start and the kubelet cannot read their status. " +
+			"If a control-plane image is not on the node and cannot be pulled, its pod stays down after the next restart.",
 		Fix: "Read the container runtime's log and fix what it reports. Then restart the runtime. Running containers are not affected. " +
 			"If an image is missing, import it from another node.",
 		Links: []string{"https://kubernetes.io/docs/setup/production-environment/container-runtimes/"},
@@ -52,7 +52,7 @@ func runtimeDown(p *analyze.Pass) error {
 			if name := strings.TrimSuffix(u.Name, ".service"); (name == "containerd" || name == "crio") && u.ActiveState != "" {
 				looked = true
 				if u.ActiveState != "active" && u.LoadState != "not-found" && !another {
-					f := analyze.Finding{Subject: name, Severity: report.Critical, Message: fmt.Sprintf("%s is %s", name, strings.TrimSpace(u.ActiveState+" "+u.Result)),
+					f := analyze.Finding{Subject: name, Severity: report.Critical, Message: msg.Sprintf("%s is not running (unit state: %s).", name, strings.TrimSpace(u.ActiveState+" "+u.Result)),
 						Evidence: []analyze.Evidence{analyze.See(l.Refs[i], u.Name+" "+u.ActiveState)}}
 					if u.ActiveState == "inactive" && u.Result == "success" {
 						f.Args.Object = stopped
@@ -76,12 +76,12 @@ func runtimeDown(p *analyze.Pass) error {
 	}
 	if err == nil {
 		if c, ok := v.Conditions["RuntimeReady"]; ok && !c.Status {
-			p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Message: "the runtime says it is not ready: " + c.Reason + " " + c.Message,
+			p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Message: msg.Sentences(msg.Text("The container runtime reports that it is not ready."), errorIs(strings.TrimSpace(c.Reason+" "+c.Message))),
 				Evidence: []analyze.Evidence{analyze.See(c.Ref, c.Reason)}})
 		}
 	}
 	if !looked {
-		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "state of the runtime, its journal or the kubelet's")
+		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "the status or journal of the container runtime, or the kubelet's journal")
 	}
 	return nil
 }
@@ -94,26 +94,26 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 		if r.LastTimed-f.Number > 12 || r.Last.Sub(f.Time) > time.Duration(p.Param("recent"))*time.Minute || worksSince(n, logs.At{Hit: scan.Hit{Time: f.Time}}) {
 			continue // it came up again
 		}
-		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: "the container runtime does not start" + when(f.Time) + ": " + f.Message,
+		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: msg.Sentences(msg.Text("The container runtime does not start."), errorIs(f.Message), when(f.Time)),
 			Evidence: []analyze.Evidence{analyze.See(f.Stream.Ref(f.Number, f.Offset), f.Excerpt)}, ObservedAt: f.Time,
-			Fix: []report.Step{{Text: "Fix what the error names, then restart the service that starts the container runtime. Running containers are not affected."}}})
+			Fix: []report.Step{{Text: "Fix the cause of the error, then restart the service that starts the container runtime. Running containers are not affected."}}})
 		return
 	}
 	if at, ok := n.Last(signature.Containerd, "containerd-failed", "containerd-config-unsupported"); ok && fresh(at) && !worksSince(n, at) {
-		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: "the container runtime does not start" + when(at.Time) + ": " + at.Value("error"),
+		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: msg.Sentences(msg.Text("The container runtime does not start."), errorIs(at.Value("error")), when(at.Time)),
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
 		return
 	}
 	if runs := n.Runs(signature.Containerd); len(runs) > 0 {
 		if r := runs[len(runs)-1]; r.Result != "" && r.Failed() && r.Last.Number > 0 && !worksSince(n, logs.At{Hit: scan.Hit{Time: r.To}}) {
 			p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, ObservedAt: r.To, BeganEarlier: len(runs) > 1,
-				Message:  fmt.Sprintf("%s has failed (%s); its last line: %s", r.Unit, r.Result, r.Last.Text()),
+				Message:  msg.Sprintf(`%s has failed (%s). Its last log line is "%s".`, r.Unit, r.Result, r.Last.Text()),
 				Evidence: []analyze.Evidence{analyze.See(r.Stream.Ref(r.Last.Number, r.Last.Offset), r.Last.Excerpt)}})
 			return
 		}
 	}
 	if at, ok := n.Last(signature.Kubelet, "docker-unreachable"); ok && fresh(at) && !worksSince(n, at) {
-		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: "Docker does not run: the kubelet gets no answer from its daemon" + when(at.Time),
+		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: msg.Sentences(msg.Text("Docker is not running. The kubelet cannot connect to the Docker daemon."), when(at.Time)),
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at),
 			Fix: []report.Step{
 				look.Host("Find out what stopped Docker, then start it. The kubelet recreates the missing containers.", "journalctl -u docker -n 50 --no-pager"),
@@ -122,12 +122,12 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 		return
 	}
 	if at, ok := n.Last(signature.Kubelet|signature.Kubeadm|signature.Events, "cri-validation-failed"); ok && fresh(at) && !worksSince(n, at) {
-		f := analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: "the kubelet cannot talk to the runtime" + when(at.Time),
+		f := analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: msg.Sentences(msg.Text("The kubelet cannot connect to the container runtime."), when(at.Time)),
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)}
 		if strings.Contains(at.Excerpt(), "unknown service runtime.v1") {
 			withoutCRI(p, n, &f)
 		} else if at := at.Excerpt(); strings.Contains(at, "dockershim") || strings.Contains(at, "missing address") {
-			f.Message = "the kubelet looks for dockershim, which Kubernetes 1.24 took out"
+			f.Message = "The kubelet is configured for dockershim, which was removed in Kubernetes 1.24."
 			f.Fix = []report.Step{
 				look.Host("Find the socket of the installed runtime: containerd with its CRI plugin, or Docker through cri-dockerd.", "ls -l /run/containerd/containerd.sock /run/cri-dockerd.sock"),
 				{Text: "Set the kubelet's --container-runtime-endpoint to that socket, then restart the kubelet. Pods that ran under Docker are recreated, and etcd keeps its data."},
@@ -138,24 +138,24 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 		return
 	}
 	if at, ok := n.Last(0, "preflight-cri"); ok && fresh(at) && !worksSince(n, at) {
-		p.Report(analyze.Finding{Subject: "runtime", Severity: report.High, Confidence: report.Probable, Message: "kubeadm does not get on with the container runtime: " + said.Words(at),
+		p.Report(analyze.Finding{Subject: "runtime", Severity: report.High, Confidence: report.Probable, Message: msg.Sentences(msg.Text("kubeadm's preflight check of the container runtime fails."), said.Quote(at, "")),
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time})
 		return
 	}
 	if at, ok := n.Last(signature.Kubelet, "runtime-down"); ok && fresh(at) && !worksSince(n, at) {
-		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: "the container runtime is down, the kubelet says last" + when(at.Time),
+		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: msg.Sentences(msg.Text("The kubelet reports that the container runtime is down."), when(at.Time)),
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
 		return
 	}
 	if at, ok := n.Last(signature.Kubelet, "pleg-unhealthy", "pleg-inactive"); ok && fresh(at) {
-		p.Report(analyze.Finding{Subject: "runtime", Severity: report.High, Confidence: report.Probable, Message: "the runtime answers too slowly to list its containers" + when(at.Time),
+		p.Report(analyze.Finding{Subject: "runtime", Severity: report.High, Confidence: report.Probable, Message: msg.Sentences(msg.Text("The container runtime is too slow to list its containers (PLEG is not healthy)."), when(at.Time)),
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
 		return
 	}
 	if hits := n.Hits(0, "sandbox-image-failed"); len(hits) >= 2 && fresh(hits[len(hits)-1]) {
 		at := hits[len(hits)-1]
 		p.Report(analyze.Finding{Subject: "sandbox image", Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
-			Message:  fmt.Sprintf("no pod can start: the sandbox image %s is not on the node and cannot be pulled, %s%s", at.Value("image"), logs.Seen(hits), outer("last", at.Time)),
+			Message:  msg.Sentences(msg.Sprintf("No pod can start because the sandbox image %s is not on the node and cannot be pulled.", at.Value("image")), often(hits)),
 			Evidence: []analyze.Evidence{at.See()},
 			Fix: []report.Step{
 				checkRegistry,
@@ -165,7 +165,7 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 	}
 	if at, ok := n.Last(signature.Kubelet, "network-not-ready-condition", "network-not-ready"); ok && fresh(at) && n.Excerpt(signature.Kubelet) {
 		p.Report(analyze.Finding{Subject: "network plugin", Severity: report.Medium, Confidence: report.Probable, ObservedAt: n.Since(at),
-			Message:  "the runtime has no pod network, so that the node stays NotReady and only pods with the host's network run: " + said.Words(at),
+			Message:  msg.Sentences(msg.Text("The pod network (CNI) is not ready. The Node stays NotReady, and only hostNetwork pods run."), said.Quote(at, "")),
 			Evidence: []analyze.Evidence{at.See()},
 			Fix: []report.Step{
 				look.Anywhere("Find out why the network plugin's pod does not run on this node. A new cluster has no plugin until you install one. Restarting the kubelet or the runtime does not help.", "kubectl get daemonsets -A"),
@@ -189,12 +189,9 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 	if len(hits) >= 3 || len(hits) > 0 && n.Excerpt(signature.Containerd|signature.Kubelet) {
 		last := hits[len(hits)-1]
 		why := because(cmp.Or(last.Value("error"), last.Value("err")))
-		msg := fmt.Sprintf("the runtime fails to start control-plane containers, %s%s", logs.Seen(hits), outer("last", last.Time))
-		if why != "" {
-			msg += ": " + why
-		}
+		text := msg.Sentences(msg.Text("The container runtime fails to start control-plane containers."), errorIs(why), often(hits))
 		p.Report(analyze.Finding{Subject: "control-plane containers", Severity: report.High, Confidence: report.Probable,
-			Message: msg, Evidence: seeAll(hits, 3), ObservedAt: hits[0].Time, Fix: cure(why)})
+			Message: text, Evidence: seeAll(hits, 3), ObservedAt: hits[0].Time, Fix: cure(why)})
 	}
 }
 
@@ -202,16 +199,16 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 // its CRI plugin is switched off, as Docker's packages of containerd do, did not
 // load, or is older than CRI v1.
 func withoutCRI(p *analyze.Pass, n *logs.Node, f *analyze.Finding) {
-	f.Message = "the runtime answers, but offers no CRI v1, which the kubelet asks for"
+	f.Message = "The container runtime does not serve the CRI v1 API, which the kubelet requires."
 	if c, err := host.Containerd.Try(p, p.Node()); err == nil && c.NoCRI != nil {
-		f.Message += ": its configuration switches the CRI plugin off"
+		f.Message = msg.Sentences(f.Message, msg.Text("Its configuration disables the CRI plugin."))
 		f.Evidence = append([]analyze.Evidence{*c.NoCRI}, analyze.Context(f.Evidence[0].Ref, f.Evidence[0].Excerpt))
-		f.Fix = []report.Step{{Text: fmt.Sprintf("Remove cri from disabled_plugins in %s.", c.NoCRI.Ref.Origin)}, restartRuntime}
+		f.Fix = []report.Step{{Text: msg.Sprintf("Remove cri from disabled_plugins in %s.", c.NoCRI.Ref.Origin)}, restartRuntime}
 		return
 	}
 	for _, at := range slices.Backward(n.Hits(signature.Containerd, "plugin-load-failed")) {
 		if id := at.Value("id"); strings.Contains(id, ".cri") {
-			f.Message += ": its CRI plugin did not load (" + at.Value("error") + ")"
+			f.Message = msg.Sentences(f.Message, msg.Text("Its CRI plugin failed to load."), errorIs(at.Value("error")))
 			f.Evidence = append([]analyze.Evidence{at.See()}, analyze.Context(f.Evidence[0].Ref, f.Evidence[0].Excerpt))
 			f.Fix = []report.Step{
 				{Text: "Back up containerd's config.toml, then correct the setting that the error names."},
@@ -245,7 +242,7 @@ func pulls(p *analyze.Pass, v *cri.View, n *logs.Node) {
 		if len(hits) > 0 && n.Age(hits[len(hits)-1]) <= time.Duration(p.Param("recent"))*time.Minute {
 			at := hits[len(hits)-1]
 			p.Report(analyze.Finding{Subject: "image of a component", Reason: reason.ImagePullFailed, Severity: report.High, Confidence: report.Probable, ObservedAt: n.Since(at),
-				Message: "the image of a control-plane component cannot be pulled: " + said.Words(at), Evidence: []analyze.Evidence{at.See()}, Fix: bringImage})
+				Message: msg.Sentences(msg.Text("The image of a control-plane component cannot be pulled."), said.Quote(at, "")), Evidence: []analyze.Evidence{at.See()}, Fix: bringImage})
 		}
 		return
 	}
@@ -264,7 +261,7 @@ func pulls(p *analyze.Pass, v *cri.View, n *logs.Node) {
 				break
 			}
 			p.Report(analyze.Finding{Subject: "image of " + name, Component: report.ComponentName(name), Reason: reason.ImagePullFailed, Severity: report.High, Confidence: report.Probable, ObservedAt: n.Since(at),
-				Message:  "the image of " + name + " cannot be pulled: " + img,
+				Message:  msg.Sprintf("The %s image %s cannot be pulled.", name, img),
 				Fix:      bringImage,
 				Evidence: []analyze.Evidence{analyze.See(pod.ImageRef(), "image: "+img), analyze.Context(at.Ref(), at.Excerpt())}})
 			break
@@ -296,12 +293,12 @@ func images(p *analyze.Pass, v *cri.View, n *logs.Node) {
 		if has, known := v.HasImage(img); has || !known || img == "" || v.Running(name) != nil && v.Running(name).Image == img {
 			continue
 		}
-		sev, said := report.Medium, "the image of "+name+" is not on the node: "+img
+		sev, said := report.Medium, msg.Sprintf("The %s image %s is not on the node.", name, img)
 		ev := []analyze.Evidence{analyze.See(pod.ImageRef(), "image: "+img)}
 		if n != nil {
 			for _, at := range n.Hits(signature.Kubelet|signature.Containerd|signature.Events, "image-pull-failed", "image-pull-cancelled") {
 				if strings.Contains(at.Excerpt(), name) {
-					sev, said = report.High, said+", and it cannot be pulled"
+					sev, said = report.High, msg.Sprintf("The %s image %s is not on the node and cannot be pulled.", name, img)
 					ev = append(ev, analyze.Context(at.Ref(), at.Excerpt()))
 					break
 				}

@@ -17,6 +17,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -26,8 +27,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
 	Component:  component.Host, Reason: reason.OutOfMemory,
 	Doc: analyze.Doc{
-		Title: "The kernel killed a control-plane process for lack of memory",
-		Why:   "A killed API server or etcd takes its clients with it: they reconnect together and list everything anew, which often brings the next kill. Restarts then travel from node to node.",
+		Title: "The kernel OOM-killed a control-plane process",
+		Why:   "When kube-apiserver or etcd is killed, all its clients reconnect at once and list everything again. That load often causes the next OOM kill, on this node or another.",
 		Fix:   "Find what makes the process grow: large lists (CAP105), too many watches, or a client without limits (ADM403). Limit that client, then give the node more memory.",
 		Links: []string{"https://kubernetes.io/docs/concepts/scheduling-eviction/node-pressure-eviction/#node-out-of-memory-behavior"},
 		Since: "v0.1",
@@ -81,7 +82,7 @@ func askedInVain(p *analyze.Pass, n *logs.Node, watched []string) {
 		comm := at.Value("comm")
 		if i := slices.IndexFunc(watched, func(name string) bool { return comm == name[:min(len(name), 15)] }); i >= 0 {
 			p.Report(analyze.Finding{Subject: watched[i], Severity: report.Medium, Confidence: report.Possible, Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time,
-				Message: fmt.Sprintf("memory ran out when %s asked for more%s; whom the kernel killed is not in the log", watched[i], when(at.Time))})
+				Message: msg.Sentences(msg.Sprintf("The node ran out of memory when %s requested more. The log does not show which process the kernel killed.", watched[i]), when(at.Time))})
 			return
 		}
 	}
@@ -146,16 +147,19 @@ func oomKill(p *analyze.Pass) error {
 		if kills == len(hits) && daysAgo(n, hits[len(hits)-1]) {
 			sev = report.Medium
 		}
-		rss := ""
-		if kills > 0 && len(hits) > 0 && hits[len(hits)-1].Value("rss") != "" {
-			rss = ", with " + strings.TrimSpace(hits[len(hits)-1].Value("rss")) + " resident"
+		text := msg.Sprintf("%s was OOM-killed (out of memory) %s.", name, logs.Times(kills))
+		if !first.IsZero() {
+			text = msg.Sentences(text, msg.Sprintf("The first kill was at %s.", bundle.FormatTime(first)))
 		}
-		f := analyze.Finding{Subject: name, Severity: sev, Message: fmt.Sprintf("%s was killed for lack of memory %s%s%s", name, logs.Times(kills), rss, outer("first", first)),
+		if len(hits) > 0 && hits[len(hits)-1].Value("rss") != "" {
+			text = msg.Sentences(text, msg.Sprintf("Its resident memory was %s.", strings.TrimSpace(hits[len(hits)-1].Value("rss"))))
+		}
+		f := analyze.Finding{Subject: name, Severity: sev, Message: text,
 			Evidence: ev, ObservedAt: first}
 		if pod, limit := memoryLimit(p, name); pod != nil {
-			f.Message += "; its manifest allows it no more than " + limit
+			f.Message = msg.Sentences(f.Message, msg.Sprintf("Its manifest sets a memory limit of %s.", limit))
 			f.Evidence = append(f.Evidence, analyze.Expect(pod.Ref(fmt.Sprintf("/spec/containers/%d/resources/limits/memory", pod.Main())), "limits.memory: "+limit))
-			f.Fix = []report.Step{{Text: fmt.Sprintf("Remove limits.memory from the pod of %s, or raise it well above what the process needs.", name)}}
+			f.Fix = []report.Step{{Text: msg.Sprintf("Remove limits.memory from the pod of %s, or raise it well above what the process needs.", name)}}
 		}
 		p.Report(f)
 	}

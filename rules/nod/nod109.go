@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -21,9 +22,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Host, Reason: reason.UndersizedHost,
 	Latent: true,
 	Doc: analyze.Doc{
-		Title: "The host is smaller than a control-plane node needs",
-		Why:   "kubeadm asks for two CPUs and 1700 MB. etcd maps its database into memory: with less memory than its quota the page cache thrashes when the database grows. Few descriptors end long-lived watches.",
-		Fix:   "Give the machine more CPUs or memory, or raise the limit (LimitNOFILE of the runtime's unit).",
+		Title: "The host has too few resources for a control-plane node",
+		Why:   "kubeadm requires 2 CPUs and 1700 MB of memory. etcd maps its database into memory, so with less memory than the etcd quota, the page cache thrashes as the database grows. A low file descriptor limit breaks long-running watches.",
+		Fix:   "Add CPUs or memory to the machine, or raise the file descriptor limit (LimitNOFILE in the container runtime's unit).",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/hardware/"},
 		Since: "v0.1",
 	},
@@ -36,7 +37,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{staticpod.Manifests, host.Processes, logs.OnNode},
 	Run:   undersized,
 	Fallback: said.In(
-		said.Line{IDs: []string{"preflight-resources"}, Subject: "host", Severity: report.Medium, Says: "kubeadm finds the machine too small"},
+		said.Line{IDs: []string{"preflight-resources"}, Subject: "host", Severity: report.Medium, Says: "The machine has less CPU or memory than kubeadm requires."},
 	),
 })
 
@@ -49,19 +50,19 @@ func undersized(p *analyze.Pass) error {
 		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "CPUs and memory of the machine")
 	}
 	if m.CPUs > 0 && float64(m.CPUs) < p.Param("cpus") {
-		p.Report(analyze.Finding{Subject: "CPUs", Severity: report.Medium, Message: fmt.Sprintf("the machine has %d CPU, kubeadm asks for %.0f", m.CPUs, p.Param("cpus")),
+		p.Report(analyze.Finding{Subject: "CPUs", Severity: report.Medium, Message: msg.Count(m.CPUs, "The machine has %d CPU, but kubeadm requires %.0f.", "The machine has %d CPUs, but kubeadm requires %.0f.", p.Param("cpus")),
 			Evidence: []analyze.Evidence{analyze.See(m.Ref.At(0, "/cpus"), fmt.Sprint(m.CPUs))}})
 	}
 	if m.MemTotal > 0 && float64(m.MemTotal) < p.Param("memory")*1e6 {
-		p.Report(analyze.Finding{Subject: "memory", Severity: report.Medium, Message: fmt.Sprintf("the machine has %s of memory, kubeadm asks for %.0f MB", bundle.FormatBytes(m.MemTotal), p.Param("memory")),
+		p.Report(analyze.Finding{Subject: "memory", Severity: report.Medium, Message: msg.Sprintf("The machine has %s of memory, but kubeadm requires %.0f MB.", bundle.FormatBytes(m.MemTotal), p.Param("memory")),
 			Evidence: []analyze.Evidence{analyze.See(m.Ref.At(0, "/memTotal"), bundle.FormatBytes(m.MemTotal))}})
 	} else if q, ref, ok := quota(p); ok && m.MemTotal > 0 && m.MemTotal < q {
-		p.Report(analyze.Finding{Subject: "memory", Severity: report.Medium, Message: fmt.Sprintf("the machine has %s of memory, less than etcd's quota of %s", bundle.FormatBytes(m.MemTotal), bundle.FormatBytes(q)),
+		p.Report(analyze.Finding{Subject: "memory", Severity: report.Medium, Message: msg.Sprintf("The machine has %s of memory, less than the etcd quota of %s.", bundle.FormatBytes(m.MemTotal), bundle.FormatBytes(q)),
 			Evidence: []analyze.Evidence{analyze.See(m.Ref.At(0, "/memTotal"), bundle.FormatBytes(m.MemTotal)), analyze.Expect(ref, "quota-backend-bytes")}})
 	}
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil {
 		if at, ok := n.Last(signature.Etcd|signature.APIServer|signature.Kubelet, "too-many-open-files"); ok && !daysAgo(n, at) {
-			p.Report(analyze.Finding{Subject: "descriptors", Severity: report.Medium, Confidence: report.Probable, Message: "a program ran out of descriptors" + when(at.Time),
+			p.Report(analyze.Finding{Subject: "descriptors", Severity: report.Medium, Confidence: report.Probable, Message: msg.Sentences(msg.Text("A control-plane process ran out of file descriptors (too many open files)."), when(at.Time)),
 				Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
 			return nil
 		}
@@ -69,7 +70,7 @@ func undersized(p *analyze.Pass) error {
 	if l, err := host.Processes.Try(p, p.Node()); err == nil {
 		for i, pr := range l.Items {
 			if (pr.Is(staticpod.Etcd) || pr.Is(staticpod.APIServer)) && pr.FileLimit > 0 && float64(pr.FileLimit) < p.Param("files") {
-				p.Report(analyze.Finding{Subject: "descriptors of " + pr.Comm, Severity: report.Low, Message: fmt.Sprintf("%s may open %d files only", pr.Comm, pr.FileLimit),
+				p.Report(analyze.Finding{Subject: "descriptors of " + pr.Comm, Severity: report.Low, Message: msg.Sprintf("%s is limited to %d open files.", pr.Comm, pr.FileLimit),
 					Evidence: []analyze.Evidence{analyze.See(l.Refs[i], fmt.Sprintf("fileLimit %d", pr.FileLimit))}})
 			}
 		}

@@ -19,6 +19,7 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -29,8 +30,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Medium},
 	Component:  component.Host, Reason: reason.PortInUse,
 	Doc: analyze.Doc{
-		Title: "A control-plane port is held by another process",
-		Why:   "The component that owns the port cannot start. A leftover process of an earlier attempt, a second etcd started by hand, or a proxy on the same port are the usual holders.",
+		Title: "A control-plane port is in use by another process",
+		Why:   "The component that needs the port cannot start. The usual causes are a leftover process from an earlier attempt, a second etcd started manually, or a proxy on the same port.",
 		Fix:   "Find the process that holds the port (ss -ltnp). Stop it and keep it from starting again. The component then starts at its next retry.",
 		Links: []string{"https://kubernetes.io/docs/reference/networking/ports-and-protocols/"},
 		Since: "v0.1",
@@ -39,7 +40,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   portTaken,
 	Fallback: said.Always(
 		said.Line{IDs: []string{"preflight-port-in-use"}, By: signature.Kubeadm, Subject: "a port of the control plane", Severity: report.Medium,
-			Says: "kubeadm finds a port in use that it needs"},
+			Says: "A port that kubeadm needs is already in use."},
 	),
 })
 
@@ -71,7 +72,7 @@ func portTaken(p *analyze.Pass) error {
 				continue
 			}
 			p.Report(analyze.Finding{Subject: fmt.Sprintf("port %d", s.Port), Severity: report.High,
-				Message:  fmt.Sprintf("port %d of %s is held by %s (pid %d)", s.Port, own, s.Comm, s.PID),
+				Message:  msg.Sprintf("Port %d, which %s needs, is in use by %s (PID %d).", s.Port, own, s.Comm, s.PID),
 				Evidence: []analyze.Evidence{analyze.See(l.Refs[i], fmt.Sprintf("%s:%d %s", s.Address, s.Port, s.Comm))}})
 		}
 	}
@@ -96,11 +97,11 @@ func portTaken(p *analyze.Pass) error {
 // taken reports a component that ended because its port is another's: by its own words.
 func taken(p *analyze.Pass, component, addr string, at time.Time, line analyze.Evidence) {
 	f := analyze.Finding{Subject: "port of " + component, Severity: report.High, Confidence: report.Probable, Reported: true, Evidence: []analyze.Evidence{line}, ObservedAt: at,
-		Message: fmt.Sprintf("%s ended because a port is taken%s", component, when(at))}
+		Message: msg.Sentences(msg.Sprintf("%s exited because a port is already in use.", component), when(at))}
 	if _, port, err := net.SplitHostPort(addr); err == nil {
-		f.Message = fmt.Sprintf("%s ended because port %s is taken%s", component, port, when(at))
+		f.Message = msg.Sentences(msg.Sprintf("%s exited because port %s is already in use.", component, port), when(at))
 		if bind, ok := proxied(p, port); ok {
-			f.Message += "; haproxy of this node is told to listen there too"
+			f.Message = msg.Sentences(f.Message, msg.Text("haproxy on this node is configured to listen on the same port."))
 			f.Evidence, f.Fix = append(f.Evidence, bind), twoPorts
 		}
 	}

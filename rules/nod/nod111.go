@@ -2,7 +2,6 @@ package nod
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -18,6 +17,7 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -30,8 +30,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
 	Component:  component.Host, Reason: reason.DiskError,
 	Doc: analyze.Doc{
-		Title: "The kernel reports errors of a disk or file system",
-		Why:   "A file system that turns read-only ends etcd at once; I/O errors damage data silently before that. Tasks that hang for minutes in the kernel mean a disk or a network mount that does not answer.",
+		Title: "The kernel reports disk or file system errors",
+		Why:   "etcd exits as soon as its file system becomes read-only. Before that, I/O errors can corrupt data unnoticed. Tasks that hang in the kernel for minutes indicate an unresponsive disk or network mount.",
 		Fix: "Copy etcd's data directory to another disk first. Then remove the member, replace the disk and join the node again with an empty data directory. " +
 			"Do not repair the file system while etcd uses it.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/failures/"},
@@ -70,7 +70,7 @@ func kernelErrors(p *analyze.Pass) error {
 		hits := byDevice[d]
 		sev, name := report.High, d
 		if name == "" {
-			name = "a device"
+			name = msg.Text("a device")
 		}
 		readOnly := slices.ContainsFunc(hits, func(a logs.At) bool { return a.Stat.Sig.Name == "remounted-read-only" })
 		if len(needed) > 0 && d != "" {
@@ -90,21 +90,21 @@ func kernelErrors(p *analyze.Pass) error {
 		} else if readOnly {
 			sev = report.Critical
 		}
-		said := "errors"
+		text := msg.Sprintf("The kernel reports errors on %s.", name)
 		if readOnly {
-			said = "errors, made read-only"
+			text = msg.Sprintf("The kernel reports errors on %s and remounted it read-only.", name)
 		}
 		ev := seeAll(hits, 3)
 		ev[0].Role = report.RoleSubject
 		p.Report(analyze.Finding{Subject: "device " + name, Severity: sev, Confidence: report.Probable,
-			Message: fmt.Sprintf("the kernel reports %s on %s, %s%s", said, name, logs.Seen(hits), outer("last", hits[len(hits)-1].Time)), Evidence: ev, ObservedAt: hits[0].Time})
+			Message: msg.Sentences(text, often(hits)), Evidence: ev, ObservedAt: hits[0].Time})
 	}
 	if hits := n.Hits(signature.Kernel, "task-blocked"); len(hits) >= p.Least("hung") {
 		ev := seeAll(hits, 3)
 		ev[0].Role = report.RoleSubject
 		last := hits[len(hits)-1]
 		f := analyze.Finding{Subject: "hung tasks", Severity: report.High, Confidence: report.Probable, Evidence: ev, ObservedAt: hits[0].Time,
-			Message: fmt.Sprintf("tasks hang in the kernel (%s), %s%s", tasks(hits), logs.Seen(hits), outer("last", last.Time))}
+			Message: msg.Sentences(msg.Sprintf("The kernel reports hung tasks (%s).", tasks(hits)), often(hits))}
 		if daysAgo(n, last) {
 			f.Severity, f.EndedAt = report.Medium, last.Time
 		}
@@ -144,7 +144,7 @@ func elsewhere(name string, hits []logs.At) analyze.Finding {
 	ev := seeAll(hits, 3)
 	ev[0].Role = report.RoleSubject
 	return analyze.Finding{Subject: "device " + name, Severity: report.Medium, Kind: report.Risk, Confidence: report.Possible, Evidence: ev, ObservedAt: hits[0].Time,
-		Message: fmt.Sprintf("the kernel reports errors on %s, %s%s; etcd runs on, and nothing here tells what is on that device", name, logs.Seen(hits), outer("last", hits[len(hits)-1].Time)),
+		Message: msg.Sentences(msg.Sprintf("The kernel reports errors on %s.", name), often(hits), msg.Text("etcd kept running, and the input does not show what is on that device.")),
 		Fix:     []report.Step{look.Host("Check what is on the device. If it holds etcd's data, copy the data directory to another disk first.", "lsblk")}}
 }
 
@@ -161,7 +161,7 @@ func refused(p *analyze.Pass, n *logs.Node) {
 	ev := seeAll(hits, 3)
 	ev[0].Role = report.RoleSubject
 	p.Report(analyze.Finding{Subject: "file system of etcd", Severity: report.Critical, Confidence: report.Probable,
-		Message:  fmt.Sprintf("the file system under etcd refuses accesses as damaged or read-only, %s%s", logs.Seen(hits), outer("last", last.Time)),
+		Message:  msg.Sentences(msg.Text("The file system that holds the etcd data is corrupt or read-only."), often(hits)),
 		Evidence: ev, ObservedAt: hits[0].Time})
 }
 
@@ -177,10 +177,7 @@ func tasks(hits []logs.At) string {
 	slices.SortStableFunc(out, func(a, b string) int {
 		return cmp.Compare(min(signature.Named(b), 1), min(signature.Named(a), 1))
 	})
-	if len(out) > 4 {
-		out = append(out[:4], "…")
-	}
-	return strings.Join(out, ", ")
+	return msg.List(out, 4)
 }
 
 // neededMounts are the node's file systems, and those of them that the control

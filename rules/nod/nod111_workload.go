@@ -1,14 +1,13 @@
 package nod
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/logs"
 	"coldplane/internal/component"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/msg"
 )
 
 var (
@@ -45,9 +44,9 @@ func affected(hits []logs.At) (out []string) {
 func onWorkloadVolume(device string, hits []logs.At) analyze.Finding {
 	f := elsewhere(device, hits)
 	f.Component = component.Workloads
-	f.Message = fmt.Sprintf("The kernel reports errors on %s, which appears to be a workload's volume.", device)
+	f.Message = msg.Sprintf("The kernel reports errors on %s, which appears to be a workload's volume.", device)
 	if users := affected(hits); len(users) > 0 {
-		f.Message += fmt.Sprintf(" The errors affect only %s.", strings.Join(users[:min(len(users), 4)], ", "))
+		f.Message = msg.Sentences(f.Message, msg.Sprintf("The errors affect only %s.", msg.List(users, 4)))
 	}
 	return f
 }

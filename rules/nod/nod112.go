@@ -1,7 +1,6 @@
 package nod
 
 import (
-	"fmt"
 	"strings"
 
 	"coldplane/analyze"
@@ -13,6 +12,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -22,10 +22,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High},
 	Component:  component.Host, Reason: reason.NodeRenamed,
 	Doc: analyze.Doc{
-		Title: "The host's name is no longer the one the control plane was made with",
-		Why: "The kubelet registers under the host's name: after a rename it may not use the old Node object, its certificate names another node, and etcd does " +
-			"not find itself in --initial-cluster.",
-		Fix:   "Give the host its old name back and restart the kubelet. Alternatively, remove the node and join it again under the new name.",
+		Title: "The hostname changed after the control plane was set up",
+		Why: "The kubelet registers under the hostname. After a rename, its client certificate is for another node, so it cannot update the old Node object. " +
+			"etcd may also not find its own name in --initial-cluster.",
+		Fix:   "Restore the old hostname and restart the kubelet. Alternatively, remove the node and join it again under the new name.",
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/nodes/#node-name-uniqueness"},
 		Since: "v0.1",
 	},
@@ -37,7 +37,7 @@ func renamed(p *analyze.Pass) error {
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil {
 		for _, d := range n.Ended(signature.Etcd) {
 			if d.SigName == "local-name-not-found" {
-				p.Report(analyze.Finding{Subject: "node name", Severity: report.High, Message: "etcd does not find its own name in --initial-cluster" + when(d.Line.Time),
+				p.Report(analyze.Finding{Subject: "node name", Severity: report.High, Message: msg.Sentences(msg.Text("etcd does not find its own name in --initial-cluster."), when(d.Line.Time)),
 					Evidence: []analyze.Evidence{analyze.See(d.Ref(d.Line.Number, d.Line.Offset), d.Line.Excerpt)}, ObservedAt: d.Line.Time})
 				return nil
 			}
@@ -46,7 +46,7 @@ func renamed(p *analyze.Pass) error {
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil {
 		if at, ok := n.Last(signature.Kubelet, "node-identity-mismatch"); ok && at.Value("name") != "" && !longOver(n, at) {
 			p.Report(analyze.Finding{Subject: "node name", Severity: report.High, ObservedAt: n.Since(at),
-				Message:  fmt.Sprintf("the kubelet calls itself %s and holds the credential of node %s: the API server refuses it", at.Value("name"), at.Value("credential")),
+				Message:  msg.Sprintf("The kubelet registers as %s, but its credentials are for node %s. kube-apiserver rejects its requests.", at.Value("name"), at.Value("credential")),
 				Evidence: []analyze.Evidence{at.See()}})
 			return nil
 		}
@@ -66,7 +66,7 @@ func renamed(p *analyze.Pass) error {
 			}
 			if !sameName(name, was) {
 				p.Report(analyze.Finding{Subject: "node name", Severity: report.High, Confidence: report.Probable,
-					Message:  fmt.Sprintf("the node is called %s now, and its kubelet holds the credential of node %s: the API server refuses it", name, was),
+					Message:  msg.Sprintf("The node is now named %s, but the kubelet's credentials are for node %s. kube-apiserver rejects its requests.", name, was),
 					Evidence: []analyze.Evidence{at, analyze.Expect(c.Ref(), c.Cert().Subject.CommonName)}})
 			}
 			return nil
@@ -83,7 +83,7 @@ func renamed(p *analyze.Pass) error {
 	}
 	if f, ok := pod.Setting("name"); ok && f.Value != "" && !sameName(name, f.Value) {
 		p.Report(analyze.Finding{Subject: "node name", Severity: report.High, Confidence: report.Probable,
-			Message:  fmt.Sprintf("the node is called %s now, etcd's manifest was made for %s", name, f.Value),
+			Message:  msg.Sprintf("The node is now named %s, but the etcd manifest was generated for %s.", name, f.Value),
 			Evidence: []analyze.Evidence{at, analyze.Expect(f.Ref, f.Text())}})
 	}
 	return nil
@@ -99,9 +99,9 @@ func ownName(p *analyze.Pass) (name string, at analyze.Evidence, ok bool) {
 	h, herr := host.Hostname.Try(p, p.Node())
 	switch {
 	case herr != nil:
-		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "the host's own name")
+		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "the hostname")
 	case err != nil && !bundle.IsAbsent(err):
-		p.Unknown(bundle.KindKubelet, p.Node(), bundle.NotCollected, "the kubelet's flags, which may give the node another name than the host's")
+		p.Unknown(bundle.KindKubelet, p.Node(), bundle.NotCollected, "the kubelet's flags, which may override the hostname")
 	default:
 		return h.Excerpt, h, true
 	}

@@ -1,7 +1,6 @@
 package nod
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -17,6 +16,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -27,10 +27,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High},
 	Component:  component.Host, Reason: reason.AddressChanged,
 	Doc: analyze.Doc{
-		Title: "The control plane is set up for an address this host does not have",
-		Why: "etcd and the API server cannot listen on an address that is on no interface, and peers and clients look for them there. The address also stands " +
-			"in certificates, kubeconfigs, the member list and kubeadm-config: kubeadm does not support changing it.",
-		Fix: "Give the node its old address back. If that is impossible and other control-plane nodes have quorum, remove this one and join it again. " +
+		Title: "The control plane is configured with an address that this host does not have",
+		Why: "etcd and kube-apiserver cannot listen on an address that is not assigned to an interface, and peers and clients still connect to it. The address is also " +
+			"in certificates, kubeconfigs, the etcd member list and kubeadm-config. kubeadm does not support changing it.",
+		Fix: "Restore the node's old address. If that is impossible and other control-plane nodes have quorum, remove this one and join it again. " +
 			"On a single node, change the address in the etcd peer URL, component flags, certificates, kubeconfigs and cluster configuration.",
 		Links: []string{"https://github.com/kubernetes/kubeadm/issues/338"},
 		Since: "v0.1",
@@ -39,11 +39,11 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   addressGone,
 	Fallback: said.In(
 		said.Line{IDs: []string{"node-ip-invalid"}, With: []string{"not found in the host"}, Past: 10 * time.Minute, Subject: "address of the node", Severity: report.High,
-			Says: "the kubelet is given an address that this host no longer has, so the Node keeps its old status"},
+			Says: "The kubelet is configured with an address that this host no longer has. The Node status is not updated."},
 		said.Line{IDs: []string{"not-a-member"}, Until: []string{"member-published", "etcd-serving"}, Subject: "address of etcd", Severity: report.Critical,
-			Says: "etcd lists this server under another address than it has now",
+			Says: "The etcd member list has a different address for this server than its current one.",
 			Fix: []report.Step{
-				{Text: "Give the machine the address in the member list back. Do not delete anything, because its data is intact."},
+				{Text: "Restore the address that the member list has for this machine. Do not delete anything, because its data is intact."},
 				{Text: "If that is impossible and the other members have quorum, remove this member. Move its data directory aside and join it again."},
 				{Text: "If it is the only server, or no server has its old address, reset the cluster to this member (--cluster-reset). This keeps its data."},
 			}},
@@ -55,7 +55,7 @@ func addressGone(p *analyze.Pass) error {
 		for _, d := range n.Ended(signature.Etcd | signature.APIServer) {
 			if d.Class == logs.ClassAddress {
 				p.Report(analyze.Finding{Subject: "address of " + d.Component, Severity: report.Critical, Confidence: report.Probable,
-					Message:  fmt.Sprintf("%s ended: it cannot listen on %s, which is on no interface", d.Component, d.Value),
+					Message:  msg.Sprintf("%s exited because it cannot listen on %s. No network interface has that address.", d.Component, d.Value),
 					Evidence: []analyze.Evidence{analyze.See(d.Ref(d.Line.Number, d.Line.Offset), d.Line.Excerpt)}, ObservedAt: d.Line.Time})
 				return nil
 			}
@@ -116,12 +116,12 @@ func addressGone(p *analyze.Pass) error {
 					continue
 				}
 				found := analyze.Finding{Subject: "address of " + c.pod, Severity: report.Critical,
-					Message:  fmt.Sprintf("%s is given %s, which is on no interface of this host (%s)", c.pod, f.Text(), strings.Join(have, ", ")),
+					Message:  msg.Sprintf("%s is configured with %s, an address that this host does not have. The host has %s.", c.pod, f.Text(), msg.List(have, 0)),
 					Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text()), analyze.Expect(ref, strings.Join(have, ", "))}}
 				if own, ok := advertised(settings[staticpod.APIServer]); ok && slices.Contains(have, endpoint.Host(own.Value)) {
-					found.Message += "; the node still has its own address, " + own.Value + ": the flag is another node's"
+					found.Message = msg.Sentences(found.Message, msg.Sprintf("The node still has its own address %s, so the flag is meant for another node.", own.Value))
 					found.Fix = []report.Step{
-						{Text: fmt.Sprintf("Replace the address in %s with this node's own, %s.", f.Text(), own.Value)},
+						{Text: msg.Sprintf("Replace the address in %s with this node's own, %s.", f.Text(), own.Value)},
 						look.Kubeadm("Remove the flag from extraArgs in kubeadm-config if it is there, because every node gets those.", ""),
 					}
 				}

@@ -7,7 +7,6 @@ package said
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -19,6 +18,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -43,7 +43,7 @@ type Line struct {
 	Reason    report.Reason
 	Component report.ComponentName
 	Severity  report.Severity
-	Says      string // what it means; the program's own words follow
+	Says      string // a whole sentence that states the fault; one that quotes the log follows
 	Fix       []report.Step
 }
 
@@ -95,7 +95,7 @@ func (x *Line) look(p *analyze.Pass, n *bundle.Node, l *logs.Node) {
 	}
 	times, count := logs.Seen(all), len(all) // of most lines only the count is kept, not the text
 	if slices.ContainsFunc(all, func(h logs.At) bool { return h.Kept() && !x.means(h) }) {
-		times, count = fmt.Sprintf("%d times or more", len(hits)), len(hits)
+		times, count = msg.Sprintf("at least %s", logs.Times(len(hits))), len(hits)
 	}
 	last := hits[len(hits)-1]
 	// A few lines of several days were cut out of a log: what came between is not known.
@@ -122,38 +122,35 @@ func (x *Line) look(p *analyze.Pass, n *bundle.Node, l *logs.Node) {
 		i := slices.IndexFunc(x.With, func(w string) bool { return strings.Contains(last.Excerpt(), w) })
 		subject = x.With[max(i, 0)]
 		subject = subject[strings.LastIndexAny(subject, "= ")+1:]
-		says = fmt.Sprintf(says, subject)
+		says = msg.Sprintf(says, subject)
 	}
 	if peer := last.Value("peer"); peer != "" {
-		says += " (" + peer + ")"
+		says = msg.Sentences(says, msg.Sprintf("The peer is %s.", peer))
+	}
+	if len(hits) == 1 {
+		times = ""
 	}
 	f := analyze.Finding{
 		Node: n, Subject: subject, Severity: x.Severity, Confidence: report.Probable, Fix: x.Fix, ObservedAt: hits[0].Time,
 		Kind: x.Kind, Reason: x.Reason, Component: x.Component, Reported: true,
-		Message: says + ": " + Words(last), Evidence: []analyze.Evidence{last.See()},
+		Message: msg.Sentences(says, Quote(last, times)), Evidence: []analyze.Evidence{last.See()},
 	}
 	x.classify(p, &f, hits[0], last)
-	if why := last.Value("error"); why != "" && !strings.Contains(Words(last), why[:min(len(why), 40)]) {
-		f.Message += ": " + why
-	}
 	if len(x.Why) > 0 {
 		for _, h := range slices.Backward(l.Hits(0, x.Why...)) {
 			if h.Kept() && strings.Contains(h.Excerpt(), subject) {
-				f.Message += ": " + cmp.Or(h.Value("output"), Words(h))
+				f.Message = msg.Sentences(f.Message, msg.Sprintf(`The logged cause is "%s".`, cmp.Or(h.Value("output"), Words(h))))
 				f.Evidence = append(f.Evidence, analyze.Context(h.Ref(), h.Excerpt()))
 				break
 			}
 		}
 	}
-	if len(hits) > 1 {
-		f.Message += " (" + times + ")"
-		if first := hits[0]; first.Excerpt() != last.Excerpt() {
-			f.Evidence = append(f.Evidence, analyze.Context(first.Ref(), first.Excerpt()))
-		}
+	if first := hits[0]; first.Excerpt() != last.Excerpt() {
+		f.Evidence = append(f.Evidence, analyze.Context(first.Ref(), first.Excerpt()))
 	}
 	if !cut && x.Past == 0 && stopped(hits[0], last, count) {
 		f.EndedAt = last.Time
-		f.Message += fmt.Sprintf("; it is over: the last was at %s, and the logs go on for %s without", bundle.FormatTime(last.Time), bundle.FormatDuration(last.Quiet()))
+		f.Message = msg.Sentences(f.Message, msg.Sprintf("It stopped at %s and did not recur in the next %s.", bundle.FormatTime(last.Time), bundle.FormatDuration(last.Quiet())))
 	}
 	p.Report(f)
 }
@@ -209,9 +206,33 @@ func (x *Line) means(h logs.At) bool {
 // maxWords is how much of a program's sentence a message quotes, in bytes.
 const maxWords = 200
 
+// Quote is a sentence that quotes a log line with its error. If times is not empty, it
+// says how often the line was logged.
+func Quote(h logs.At, times string) string {
+	text, literal := words(h)
+	if why := h.Value("error"); why != "" && !strings.Contains(text, why[:min(len(why), 40)]) {
+		text += ": " + why
+	}
+	switch {
+	case literal && times == "":
+		return msg.Sprintf(`The log reports "%s".`, text)
+	case literal:
+		return msg.Sprintf(`The log reports "%s" (%s).`, text, times)
+	case times == "":
+		return msg.Sprintf("The log reports: %s.", text)
+	}
+	return msg.Sprintf("The log reports: %s (%s).", text, times)
+}
+
 // Words is what a line says from the known text on: without its time, place in
 // the source and the fields before it.
 func Words(h logs.At) string {
+	text, _ := words(h)
+	return text
+}
+
+// words returns the signature's meaning, and false, if the excerpt lacks the text.
+func words(h logs.At) (text string, literal bool) {
 	s, found := h.Excerpt(), false
 	for _, t := range h.Stat.Sig.Texts {
 		first, _, _ := strings.Cut(t, signature.Gap)
@@ -225,7 +246,7 @@ func Words(h logs.At) string {
 		}
 	}
 	if !found { // it stands where the excerpt was cut off already
-		return strings.ToLower(h.Stat.Sig.Means[:1]) + h.Stat.Sig.Means[1:]
+		return strings.ToLower(h.Stat.Sig.Means[:1]) + h.Stat.Sig.Means[1:], false
 	}
 	if strings.Contains(s, ", BalancerAttributes: ") { // gRPC prints its own insides before the reason
 		s = "failed to connect to " + h.Value("addr") + ": " + h.Value("err")
@@ -240,5 +261,5 @@ func Words(h logs.At) string {
 		s = s[:max(cut, 1)] + "…"
 	}
 	s = strings.TrimSuffix(s, `\n`) // Docker keeps the end of a line
-	return strings.TrimRight(strings.ReplaceAll(s, `\"`, `"`), `"\}] `)
+	return strings.TrimRight(strings.ReplaceAll(s, `\"`, `"`), `"\}] `), true
 }

@@ -2,11 +2,11 @@ package scan
 
 import (
 	"context"
-	"fmt"
 	"io"
 
 	"coldplane/analyze/logs/logline"
 	"coldplane/bundle/decode/journal"
+	"coldplane/internal/msg"
 )
 
 // IsJournal reports whether a file begins as journald's own files do.
@@ -29,7 +29,7 @@ func (s *Scanner) Journal(ctx context.Context, r io.ReaderAt, size int64, o Opti
 		return nil, err
 	}
 	if n := j.Skipped(); n > 0 {
-		st.res.Broken = fmt.Sprintf("%d damaged entries were left out", n)
+		st.res.Broken = msg.Count(int(n), "%d damaged entry was skipped", "%d damaged entries were skipped")
 	}
 	st.finish()
 	return st.res, nil

@@ -25,7 +25,7 @@
   id: A03
   texts: ['Failed calling webhook, failing open']
   by: [kube-apiserver]
-  means: Webhook failed, request let through
+  means: Webhook failed, request allowed
   keys: [webhook]
   pattern: 'failing open (?P<webhook>[^\s:"]+)'
   sample: 'W0531 23:57:27.611324       1 dispatcher.go:170] Failed calling webhook, failing open mutate.example.com: failed calling webhook "mutate.example.com": Post "https://mutate.ops.svc:443/mutate?timeout=10s": context deadline exceeded'
@@ -36,7 +36,7 @@
   id: A04
   texts: ['Failed calling webhook, failing closed']
   by: [kube-apiserver]
-  means: Webhook failed, request refused
+  means: Webhook failed, request rejected
   effect: transient
   keys: [webhook]
   pattern: 'failing closed (?P<webhook>[^\s:"]+)'
@@ -74,7 +74,7 @@
   texts: [no matching prefix found]
   by: [kube-apiserver, events]
   in: text
-  means: No provider knows the prefix of a stored value
+  means: No encryption provider matches the prefix of a stored value
   sample: 'Error from server (InternalError): Internal error occurred: unable to transform key "/registry/secrets/cattle-system/cattle-credentials-67fb659": no matching prefix found'
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/options/encryptionconfig/config.go
@@ -87,7 +87,7 @@
     - request to convert CR to an invalid group/version
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, events]
   in: text
-  means: Objects are stored in a version their definition no longer has
+  means: Objects are stored in a version that their CRD no longer defines
   sample: 'E0531 23:58:33.101090       1 cacher.go:440] cacher (widgets.example.com): unexpected ListAndWatch error: failed to list example.com/v1alpha1, Kind=Widget: request to convert CR from an invalid group/version: example.com/v1alpha1; reinitializing...'
   versions: '1.11 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiextensions-apiserver/pkg/apiserver/conversion/converter.go
@@ -121,7 +121,7 @@
   id: A09
   texts: ['PostStartHook … failed']
   by: [kube-apiserver]
-  means: 'A start hook failed; process ends'
+  means: A post-start hook failed and the process exits
   timeline: entry
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/hooks.go
@@ -134,7 +134,7 @@
     - no response from http
   by: [kube-apiserver, events]
   in: text
-  means: Aggregated API does not answer
+  means: Aggregated API does not respond
   pattern: '(?:(?P<api>[\w.-]+) failed with: )?(?:failing or missing|no) response from (?P<backend>https?://[^\s:]+(?::\d+)?[^\s:]*)'
   sample: '    Message:               no response from https://10.96.7.7:443: Get https://10.96.7.7:443: dial tcp 10.96.7.7:443: connect: connection refused'
   versions: '1.37'
@@ -145,7 +145,7 @@
   id: A11
   texts: [post-timeout activity]
   by: [kube-apiserver]
-  means: A request ended after its timeout
+  means: A request finished after its timeout
   keys: [timeElapsed]
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/endpoints/handlers/finisher/finisher.go
@@ -237,7 +237,7 @@
   texts: [is registered for version]
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   in: text
-  means: Kind is not known to this binary
+  means: Kind is not registered in this binary
   versions: '1.30,1.34–1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apimachinery/pkg/runtime/error.go
   rules: [UPG201, UPG203]
@@ -250,7 +250,7 @@
     - that has not been registered
   by: [kube-apiserver]
   in: text
-  means: '--runtime-config names an API that is not there'
+  means: '--runtime-config names an unknown API'
   reason: InvalidFlagValue
   effect: fatal
   sample: 'Error: unknown api groups foo.k8s.io'
@@ -268,7 +268,7 @@
     - 'encryption provider configuration file …is registered for version'
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   in: text
-  means: A configuration file is in an API version that this release does not read
+  means: A configuration file has an API version that this release does not support
   reason: InvalidConfigFile
   effect: fatal
   sample: 'E0531 23:59:00.000000       1 run.go:72] "command failed" err="loading audit policy file: failed decoding: no kind \"Policy\" is registered for version \"audit.k8s.io/v1alpha1\" in scheme"'
@@ -293,7 +293,7 @@
     - 'crypto/rsa: verification error'
   by: [kube-apiserver]
   in: text
-  means: The signature of a token does not verify
+  means: The signature of a token is invalid
   sample: 'E0531 23:52:50.114892       7 handlers.go:37] Unable to authenticate the request due to an error: crypto/rsa: verification error'
   versions: '1.27,1.37'
   source: go-jose/go-jose shared.go
@@ -320,7 +320,7 @@
     - 'ervice account …has been deleted'
   by: [kube-apiserver]
   in: text
-  means: A token of a service account that was deleted, or made anew
+  means: A token belongs to a service account that was deleted or recreated
   sample: 'E0531 23:59:41.000001       1 authentication.go:74] "Unable to authenticate the request" err="[invalid bearer token, service account UID (a18739c8) does not match claim (b3f471c7)]"'
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes pkg/serviceaccount/claims.go
@@ -331,7 +331,7 @@
   texts: ['Too large resource version: ']
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   in: text
-  means: A client knows a later revision than the store has
+  means: A client requested a resource version newer than etcd's revision
   pattern: 'Too large resource version: (?P<known>\d+),? current: (?P<current>\d+)'
   sample: 'E0531 23:59:33.663221   21312 reflector.go:150] Failed to watch *v1.Service: failed to list *v1.Service: Timeout: Too large resource version: 60181, current: 60171'
   versions: '1.18 to 1.37'
@@ -346,7 +346,7 @@
     - kms plugin failed health check
   by: [kube-apiserver]
   in: text
-  means: The API server does not reach the KMS plugin
+  means: The API server cannot reach the KMS plugin
   sample: 'E0531 23:49:24.415034       1 grpc_service.go:76] failed to create connection to unix socket: /var/run/kmsplugin/socket.sock, error: dial unix /var/run/kmsplugin/socket.sock: connect: no such file or directory'
   versions: '1.10 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/value/encrypt/envelope
@@ -370,7 +370,7 @@
     - '[-]etcd-readiness failed'
   by: [kube-apiserver, kubelet, events]
   in: text
-  means: The API server's own check of its store fails
+  means: The API server's etcd health check fails
   sample: '[-]etcd failed: reason withheld'
   versions: '1.27,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/healthz/healthz.go
@@ -383,7 +383,7 @@
     - Caches are synced
     - quota admission added evaluator for
   by: [kube-apiserver]
-  means: The API server reaches its store and serves
+  means: The API server is connected to etcd and serving
   effect: ready
   sample: 'I0531 23:56:05.000000       1 secure_serving.go:216] Serving securely on [::]:6443'
   versions: '1.19 to 1.37'
@@ -394,7 +394,7 @@
   id: A21
   texts: ['[graceful-termination]']
   by: [kube-apiserver]
-  means: Orderly shutdown step
+  means: Graceful shutdown step
   effect: stop
   timeline: entry
   versions: '1.31,1.37'
@@ -449,7 +449,7 @@
   id: A31
   texts: [Unable to remove endpoints from kubernetes service]
   by: [kube-apiserver]
-  means: Own address could not be removed from the kubernetes service
+  means: The API server could not remove its address from the kubernetes Service
   versions: '1.31,1.37'
   source: kubernetes/kubernetes pkg/controlplane/controller/kubernetesservice/controller.go
   rules: [HAV104]
@@ -461,7 +461,7 @@
     - 'nable to create initial kubernetes service endpoints: '
   by: [kube-apiserver]
   in: text
-  means: The API server cannot enter its address into the kubernetes Service
+  means: The API server cannot add its address to the kubernetes Service
   sample: 'E0531 23:59:56.332223       1 controller.go:159] unable to sync kubernetes service: etcdserver: request timed out'
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes pkg/controlplane/controller/kubernetesservice/controller.go
@@ -487,7 +487,7 @@
     - the server has received too many requests and has asked us to try again later
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   in: text
-  means: 'Request refused: too many at once'
+  means: 'Request rejected: too many requests'
   sample: 'E0531 23:58:00.000000       1 status.go:71] "Unhandled Error" err="Too many requests, please try again later."'
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/filters/priority-and-fairness.go
@@ -497,7 +497,7 @@
   id: A88
   texts: ['s) 429 [[']
   by: [kube-apiserver]
-  means: 'Request refused: too many at once, by the list of requests'
+  means: Request rejected with status 429 (too many requests)
   sample: 'I0531 23:59:17.822744      18 wrap.go:42] GET /api/v1/services?limit=500&resourceVersion=0: (445.541µs) 429 [[kube-proxy/v1.9.10 (linux/amd64) kubernetes/1e57adb] 192.0.2.109:52472]'
   versions: '1.8 to 1.18'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/httplog/httplog.go
@@ -528,7 +528,7 @@
   id: A43
   texts: [unable to load client CA file]
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
-  means: Client CA file could not be read again
+  means: Client CA file could not be reloaded
   reason: FileUnreadable
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/dynamiccertificates/tlsconfig.go
@@ -538,7 +538,7 @@
   id: A44
   texts: [invalid serving cert]
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
-  means: Serving pair on disk is not valid
+  means: Serving certificate or key on disk is not valid
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/dynamiccertificates/tlsconfig.go
   rules: [PKI201]
@@ -555,7 +555,7 @@
   id: A46
   texts: [Terminating all watchers from cacher]
   by: [kube-apiserver]
-  means: All watchers of a type were ended
+  means: All watchers of a resource were terminated
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/cacher/cacher.go
   rules: [ADM403]
@@ -584,7 +584,7 @@
   texts: ['Unable to create storage backend: config (']
   by: [kube-apiserver]
   in: text
-  means: API server cannot reach its store at start
+  means: The API server cannot reach etcd at startup
   reason: DependencyUnavailable
   effect: fatal
   timeline: failure

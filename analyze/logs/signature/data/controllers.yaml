@@ -4,7 +4,7 @@
   id: C01
   texts: [leaderelection lost]
   by: [kube-controller-manager]
-  means: Controller-manager lost its lease and ends
+  means: kube-controller-manager lost its leader lease and exits
   reason: LeaseLost
   effect: fatal
   timeline: failure
@@ -100,7 +100,7 @@
     - lost lease
     - eaderelection lost
   by: [kube-scheduler]
-  means: Scheduler lost its lease and ends
+  means: kube-scheduler lost its leader lease and exits
   reason: LeaseLost
   effect: fatal
   timeline: failure
@@ -113,7 +113,7 @@
   id: C10
   texts: [became leader]
   by: [kube-controller-manager, kube-scheduler, vip]
-  means: New leader named
+  means: New leader elected
   sample: '{"level":"info","ts":"2026-05-28T21:00:00.000000Z","caller":"a/b.go:1","msg":"a1 became leader at term 11"}'
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/leaderelection/leaderelection.go
@@ -179,7 +179,7 @@
     - 'connection is unauthorized: Unauthorized'
   by: [addon]
   in: text
-  means: The API server refuses the token of a pod
+  means: The API server rejects the token of a pod
   sample: '2026-05-31 23:59:23.897 [ERROR][1127] felix/daemon.go 245: Failed to get config from datastore error=connection is unauthorized: Unauthorized'
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/cache/reflector.go
@@ -192,7 +192,7 @@
     - 'plugin/loop: Loop …detected for zone'
   by: [addon]
   in: text
-  means: CoreDNS forwards questions to itself, and ends
+  means: CoreDNS detects a forwarding loop and exits
   sample: '2026/05/31 23:59:22 [FATAL] plugin/loop: Seen "HINFO IN 4849932600568443392.1730530029506169038." more than twice, loop detected'
   versions: '1.2 to 1.12'
   source: coredns/coredns plugin/loop/loop.go
@@ -214,7 +214,7 @@
   texts: [no API token found for service account]
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, events]
   in: text
-  means: Nobody makes tokens for service accounts
+  means: No tokens are created for service accounts
   sample: 'E0531 23:59:03.300315    8514 replication_controller.go:324] unable to create pod replica: Pod "redis-master-" is forbidden: no API token found for service account default/default, retry after the token is automatically created and added to the service account'
   versions: before 1.24
   source: kubernetes/kubernetes plugin/pkg/admission/serviceaccount/admission.go
@@ -225,7 +225,7 @@
   texts: ['forbidden: User …cannot ']
   by: [kube-controller-manager, kube-scheduler, kubelet, kubeadm, vip, addon, events]
   in: text
-  means: A request was refused as forbidden
+  means: A request was rejected as forbidden
   pattern: '(?:"(?P<name>[^"\\]+)\\*" is )?forbidden: User \\*"(?P<user>[^"\\]+)\\*" cannot (?P<verb>[a-z]+) (?:resource \\*")?(?P<resource>[a-z][\w./-]*)(?:\\*" in API group \\*"(?P<group>[^"\\]*)\\*")?(?: in the namespace \\*"(?P<namespace>[^"\\]+))?'
   sample: 'W0531 23:50:39.253370       1 reflector.go:535] k8s.io/client-go/informers/factory.go:150: failed to list *v1.Pod: pods is forbidden: User "system:kube-scheduler" cannot list resource "pods" in API group "" at the cluster scope'
   versions: '1.6 to 1.37'
@@ -237,7 +237,7 @@
   texts: ['expected 1 certificate, found']
   by: [kube-controller-manager]
   in: text
-  means: The CA file to sign with is a bundle
+  means: The signing CA file contains more than one certificate
   reason: FileUnreadable
   pattern: 'CA cert file "(?P<file>[^"]+)"'
   sample: 'E0531 23:59:01.000001       1 controllermanager.go:637] "Error initializing a controller" err="failed to init kubernetes.io/kubelet-serving certificate controller: error reading CA cert file \"csr-controller::/etc/kubernetes/pki/ca.crt::/etc/kubernetes/pki/ca.key\": expected 1 certificate, found 2" controller="certificatesigningrequest-signing-controller"'

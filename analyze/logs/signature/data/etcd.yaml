@@ -4,7 +4,7 @@
   id: E01
   texts: ['message exceeded backend quota; raising alarm']
   by: [etcd]
-  means: 'Backend reached its quota; this member raises NOSPACE'
+  means: The database reached its quota and this member raises NOSPACE
   timeline: failure
   keys: [quota-size-bytes, error]
   sample: '{"level":"warn","ts":"2026-05-31T23:50:00.000000Z","caller":"etcdserver/server.go:1","msg":"message exceeded backend quota; raising alarm","quota-size-bytes":2147483648}'
@@ -19,7 +19,7 @@
     - 'etcdserver: no space'
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm, events]
   in: text
-  means: A write was refused because NOSPACE is set
+  means: A write was rejected because the NOSPACE alarm is active
   timeline: failure
   sample: '{"level":"warn","ts":"2026-05-31T23:59:00.000000Z","caller":"a/b.go:1","msg":"failed to apply request","error":"etcdserver: mvcc: database space exceeded"}'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -30,7 +30,7 @@
   id: E03
   texts: [serving /health false due to an alarm]
   by: [etcd]
-  means: 'Health endpoint answers false: an alarm is set'
+  means: 'Health check fails: an alarm is active'
   timeline: entry
   sample: '{"level":"warn","ts":"2026-05-31T23:43:56.974Z","caller":"etcdhttp/health.go:78","msg":"serving /health false due to an alarm","alarm":"NOSPACE"}'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -41,7 +41,7 @@
   id: E04
   texts: ['serving /health false; no leader']
   by: [etcd]
-  means: 'Health endpoint answers false: no leader'
+  means: 'Health check fails: no leader'
   sample: '{"level":"warn","ts":"2026-05-31T23:43:56.974Z","caller":"etcdhttp/health.go:78","msg":"serving /health false; no leader"}'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/api/etcdhttp/health.go
@@ -53,7 +53,7 @@
     - slow fdatasync
     - 'sync duration of … expected less than'
   by: [etcd]
-  means: Write-ahead log sync took longer than a second
+  means: WAL sync took longer than a second
   effect: transient
   timeline: entry
   keys: [took, expected-duration]
@@ -70,7 +70,7 @@
     - 'leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow disk'
     - failed to send out heartbeat on time
   by: [etcd]
-  means: Leader was late with its heartbeats
+  means: Leader sent heartbeats late
   effect: transient
   timeline: entry
   keys: [to, heartbeat-interval, expected-duration, exceeded-duration]
@@ -88,7 +88,7 @@
     - 'took too long (… to execute'
     - 'apply entries took too long ['
   by: [etcd]
-  means: A request needed longer than the warning limit to apply
+  means: A request took too long to apply
   effect: routine
   keys: [took, prefix, response, error]
   pattern: 'took too long [\[(](?P<took>[0-9][^ )\]]*)'
@@ -111,7 +111,7 @@
   id: E09
   texts: [timed out waiting for read index response (local node might have slow network)]
   by: [etcd]
-  means: Linearizable read gave up waiting
+  means: Linearizable read timed out
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/read/read.go
   rules: [QRM101, QRM107]
@@ -124,7 +124,7 @@
     - 'cannot get the version of member '
     - 'failed to reach the peerURL('
   by: [etcd]
-  means: Peer does not answer the prober
+  means: Peer fails its health probe
   timeline: entry
   keys: [round-tripper-name, remote-peer-id, rtt, error]
   pattern: '(?:for peer |of member )(?P<remote_peer_id>[0-9a-f]+) (?:could not connect: |\()(?P<error>.*)'
@@ -155,7 +155,7 @@
     - lost TCP streaming connection with remote peer
     - lost the TCP streaming connection with peer
   by: [etcd]
-  means: Stream to a peer broke
+  means: Stream to a peer was lost
   effect: routine
   keys: [stream-writer-type, local-member-id, remote-peer-id]
   pattern: 'connection with peer (?P<remote_peer_id>[0-9a-f]+)'
@@ -170,7 +170,7 @@
     - peer became inactive (message send to peer failed)
     - 'peer … became inactive (message send to peer failed)'
   by: [etcd]
-  means: Peer is considered inactive
+  means: Peer became inactive
   effect: routine
   keys: [peer-id, error]
   pattern: 'peer (?P<peer_id>[0-9a-f]+) became inactive'
@@ -198,7 +198,7 @@
     - request sent was ignored by remote peer due to cluster ID mismatch
     - 'request sent was ignored … (cluster ID mismatch: '
   by: [etcd]
-  means: 'A peer refused our stream: other cluster ID'
+  means: 'A peer rejected the stream: cluster ID mismatch'
   timeline: failure
   keys: [remote-peer-id, remote-peer-cluster-id, local-member-cluster-id, error]
   pattern: 'cluster ID mismatch: \w+\[(?P<remote_peer_id>[0-9a-f]+)\]=(?P<remote_peer_cluster_id>[0-9a-f]+), local=(?P<local_member_cluster_id>[0-9a-f]+)'
@@ -213,7 +213,7 @@
     - rejected stream from remote peer because it was removed
     - 'rejected the stream from peer … since it was removed'
   by: [etcd]
-  means: Stream of a removed member refused
+  means: Stream from a removed member rejected
   timeline: entry
   keys: [remote-peer-id, local-member-id]
   pattern: 'stream from peer (?P<remote_peer_id>[0-9a-f]+) since'
@@ -226,7 +226,7 @@
   texts: [the member has been permanently removed from the cluster]
   by: [etcd]
   in: text
-  means: This process is a removed member
+  means: This member was removed from the cluster
   reason: MemberRemoved
   effect: fatal
   timeline: failure
@@ -252,7 +252,7 @@
   texts: [error validating peerURLs]
   by: [etcd]
   in: text
-  means: Peer URLs of flag and cluster disagree
+  means: Peer URLs in the flags do not match the cluster's
   reason: MemberMismatch
   keys: [error]
   sample: '{"level":"fatal","ts":"2026-05-31T23:59:41.605Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"error validating peerURLs {ClusterID:cdf818194e3a8c32 Members:[]}: member count is unequal"}'
@@ -265,7 +265,7 @@
   texts: [couldn't find local name]
   by: [etcd]
   in: text
-  means: Own name is missing from the initial cluster
+  means: The member's name is missing from --initial-cluster
   reason: MemberMismatch
   effect: fatal
   keys: [error]
@@ -281,7 +281,7 @@
     - '--initial-cluster must include '
   by: [etcd]
   in: text
-  means: Advertised peer URL is missing from the initial cluster
+  means: Advertised peer URL is missing from --initial-cluster
   reason: MemberMismatch
   effect: fatal
   keys: [error]
@@ -350,7 +350,7 @@
     - do not increase continuously
   by: [etcd]
   in: text
-  means: Write-ahead log cannot be read nor repaired
+  means: WAL cannot be read or repaired
   reason: DataCorrupt
   effect: fatal
   timeline: failure
@@ -391,7 +391,7 @@
     - failed to save Raft hard state and entries
     - 'raft save state and entries error: '
   by: [etcd]
-  means: 'Raft state could not be written; process ends'
+  means: Raft state could not be written and etcd exits
   reason: DataWriteFailed
   timeline: failure
   keys: [error]
@@ -404,7 +404,7 @@
   id: E29
   texts: [failed to preallocate space when creating a new WAL]
   by: [etcd]
-  means: No room to preallocate the next log segment
+  means: No space to preallocate the next WAL segment
   reason: DiskFull
   timeline: failure
   keys: [error]
@@ -417,7 +417,7 @@
   texts: [too many learner member]
   by: [etcd, kubeadm]
   in: text
-  means: Cluster already has its one learner
+  means: Cluster already has the maximum number of learners
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/api/membership/errors.go
   rules: [QRM102, UPG402]
@@ -442,7 +442,7 @@
     - 'etcdserver: unhealthy cluster'
   by: [etcd, kubeadm]
   in: text
-  means: 'Member add refused: too few healthy members'
+  means: 'Member add rejected: too few healthy members'
   sample: '2019-02-25 09:58:14.201233 W | etcdserver: not healthy for reconfigure, rejecting member add {ID:d672771146958876 RaftAttributes:{PeerURLs:[http://192.0.2.221:2380]} Attributes:{Name: ClientURLs:[]}}'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/server.go
@@ -452,7 +452,7 @@
   id: E33
   texts: ['rejecting promote learner: learner is not ready']
   by: [etcd]
-  means: 'Promotion refused: learner not ready'
+  means: 'Promotion rejected: learner not ready'
   versions: '3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/server.go
   rules: [QRM102]
@@ -472,7 +472,7 @@
   texts: [rpc not supported for learner]
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm, events]
   in: text
-  means: A client asked a learner
+  means: A client sent a request to a learner
   sample: 'cp1          etcd         Running   Fail     13m24s ago    Health check failed: etcdserver: rpc not supported for learner'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd api/v3rpc/rpctypes/error.go
@@ -482,7 +482,7 @@
   id: E36
   texts: [found different hash values from remote peer]
   by: [etcd]
-  means: Start check found a different hash at the same revision
+  means: Initial corruption check found a different hash at the same revision
   timeline: failure
   keys: [local-member-id, remote-peer-id, local-member-hash, remote-peer-hash]
   sample: '{"level":"warn","ts":"2026-05-23T18:06:11.755Z","caller":"etcdserver/corrupt.go:90","msg":"found different hash values from remote peer","local-member-id":"1","remote-peer-id":"2"}'
@@ -505,7 +505,7 @@
   texts: ['etcdserver: corrupt cluster']
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm]
   in: text
-  means: Requests refused because CORRUPT is set
+  means: Requests rejected because the CORRUPT alarm is active
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/errors/errors.go
   rules: [QRM110]
@@ -515,7 +515,7 @@
   texts: ['etcdserver: request timed out']
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm, events]
   in: text
-  means: etcd gave up on a request
+  means: etcd request timed out
   sample: 'Error from server: etcdserver: request timed out'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/errors/errors.go
@@ -526,7 +526,7 @@
   texts: ['etcdserver: no leader']
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm]
   in: text
-  means: No leader is known
+  means: etcd has no leader
   timeline: failure
   sample: 'E0531 23:59:00.000000       1 status.go:71] apiserver received an error that is not an metav1.Status: etcdserver: no leader'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -548,7 +548,7 @@
   texts: ['etcdserver: too many requests']
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm]
   in: text
-  means: Apply backlog too long, request refused
+  means: Apply backlog too long, request rejected
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/errors/errors.go
 
@@ -574,7 +574,7 @@
     - rejected connection
     - rejected connection from
   by: [etcd]
-  means: A connection was refused during its handshake
+  means: A connection was rejected during its handshake
   keys: [remote-addr, error]
   pattern: 'rejected connection from "?(?P<remote_addr>[^ "]+)"? \(error "(?P<error>.*?)", ServerName'
   sample: '2026-05-31 23:58:50.000000 I | embed: rejected connection from "192.0.2.12:53482" (error "remote error: tls: bad certificate", ServerName "")'
@@ -607,7 +607,7 @@
   id: E47
   texts: [leader found higher-versioned member]
   by: [etcd]
-  means: Leader sees a member of a newer version
+  means: Leader found a member with a newer version
   timeline: entry
   keys: [remote-member-version]
   versions: '3.5.33,3.6.14,3.7.1'
@@ -636,7 +636,7 @@
     - unmarshal protobuf should never fail
   by: [etcd]
   in: text
-  means: etcd cannot decode what its data directory holds
+  means: etcd cannot decode the contents of its data directory
   sample: 'panic: unmarshal should never fail (proto: cannot parse invalid wire-format data)'
   versions: '3.0 to 3.7'
   source: etcd-io/etcd pkg/pbutil/pbutil.go
@@ -648,7 +648,7 @@
     - failed to publish local member to cluster through raft
     - 'publish error: etcdserver: '
   by: [etcd]
-  means: Member cannot announce itself to the cluster
+  means: Member cannot publish its attributes to the cluster
   keys: [error]
   sample: '{"level":"warn","ts":"2024-02-12T12:18:56.818575Z","caller":"etcdserver/server.go:2085","msg":"failed to publish local member to cluster through raft","local-member-id":"56c279675ce0ee85","publish-timeout":"15s","error":"etcdserver: request timed out"}'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -673,7 +673,7 @@
     - peer became active
     - 'peer … became active'
   by: [etcd]
-  means: Peer answers again
+  means: Peer became active
   keys: [peer-id]
   pattern: 'peer (?P<peer_id>[0-9a-f]+) became active'
   sample: '{"level":"info","ts":"2026-05-28T22:00:09.000000Z","caller":"a/b.go:1","msg":"peer became active","peer-id":"15309eb48fb80c71"}'
@@ -714,7 +714,7 @@
   id: E54
   texts: [quota exceeds the maximum value]
   by: [etcd]
-  means: Quota flag above the advised maximum
+  means: Quota flag exceeds the recommended maximum
   keys: [quota-name, quota-size-bytes]
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/storage/quota.go
@@ -778,7 +778,7 @@
   texts: [illegal v2store content]
   by: [etcd]
   in: text
-  means: User data in the v2 store stops the start
+  means: User data in the v2 store prevents startup
   reason: VersionMismatch
   timeline: failure
   versions: '3.5.33,3.6.14'
@@ -804,7 +804,7 @@
     - unmatched member while checking PeerURLs
   by: [etcd]
   in: text
-  means: Member count of flag and cluster differ
+  means: Member count in the flags does not match the cluster's
   reason: MemberMismatch
   effect: fatal
   sample: '{"level":"fatal","ts":"2026-05-31T23:59:41.605Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"error validating peerURLs {ClusterID:cdf818194e3a8c32 Members:[]}: member count is unequal"}'
@@ -816,7 +816,7 @@
   id: E63
   texts: ['rejecting member remove request; not enough healthy members']
   by: [etcd, kubeadm]
-  means: 'Member removal refused: too few healthy members'
+  means: 'Member removal rejected: too few healthy members'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/server.go
   rules: [QRM101, QRM103]
@@ -828,7 +828,7 @@
     - 'alarm:NOSPACE'
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, events]
   in: text
-  means: etcd answers that its NOSPACE alarm is set
+  means: etcd reports an active NOSPACE alarm
   sample: 'memberID:31 alarm:NOSPACE'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/api/etcdhttp/health.go
@@ -841,7 +841,7 @@
     - 'alarm:CORRUPT'
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, events]
   in: text
-  means: etcd answers that its CORRUPT alarm is set
+  means: etcd reports an active CORRUPT alarm
   sample: 'memberID:0 alarm:CORRUPT'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/api/etcdhttp/health.go
@@ -852,7 +852,7 @@
   texts: [RAFT NO LEADER]
   by: [events]
   in: text
-  means: 'Health endpoint answers false: no leader'
+  means: 'Health check fails: no leader'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/api/etcdhttp/health.go
   rules: [QRM101]
@@ -862,7 +862,7 @@
   texts: [snapshot missing hash but --skip-hash-check=false]
   by: [etcd]
   in: text
-  means: The snapshot carries no checksum
+  means: The snapshot has no checksum
   versions: '3.4.37,3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd etcdutl/snapshot/v3_snapshot.go
   rules: [RST105]
@@ -872,7 +872,7 @@
   texts: ['expected sha256 [… got [']
   by: [etcd]
   in: text
-  means: The snapshot does not fit its checksum
+  means: The snapshot does not match its checksum
   versions: '3.4.37,3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd etcdutl/snapshot/v3_snapshot.go
   rules: [RST105]
@@ -884,7 +884,7 @@
     - member ID already exist
   by: [etcd, kubeadm, events]
   in: text
-  means: A member of these addresses is listed already
+  means: A member with these peer URLs already exists
   sample: 'error execution phase control-plane-join/etcd: error creating local etcd static pod manifest file: etcdserver: Peer URLs already exists'
   versions: '3.2 to 3.7'
   source: etcd-io/etcd api/v3rpc/rpctypes/error.go
@@ -897,7 +897,7 @@
     - 'data-dir …exists'
   by: [etcd]
   in: text
-  means: Restore refuses a directory that holds something
+  means: Restore failed because the data directory is not empty
   sample: 'Error: data-dir "/var/lib/etcd" not empty or could not be read'
   versions: '3.2 to 3.7'
   source: etcd-io/etcd etcdutl/snapshot/v3_snapshot.go
@@ -908,7 +908,7 @@
   texts: ['Error: couldn''t find local name']
   by: [etcd]
   in: text
-  means: Restore was given a name that is not in its member list
+  means: Restore failed because --name is not in --initial-cluster
   versions: '3.2 to 3.7'
   source: etcd-io/etcd server/config/config.go
   rules: [RST105]
@@ -923,7 +923,7 @@
     - starting member 8e9e05c52164694d in cluster
     - recovered/added member from store
   by: [etcd]
-  means: The member names itself and its cluster
+  means: The member logs its member ID and cluster ID
   keys: [local-member-id, cluster-id, recovered-remote-peer-id, recovered-remote-peer-urls, recovered-remote-peer-is-learner]
   pattern: 'starting member (?P<member>[0-9a-f]+) in cluster'
   sample: 'panic: failed to update; member unknown'
@@ -937,7 +937,7 @@
     - skipped unexpected non snapshot file tmp
     - 'found unexpected non-snap file; skipping'
   by: [etcd]
-  means: A file that is no snapshot lies among the snapshots
+  means: Unexpected file in the snapshot directory
   keys: [path]
   sample: '2017-12-02 20:42:39.630064 W | snap: skipped unexpected non snapshot file tmp807356670'
   versions: '3.1 to 3.7'
@@ -949,7 +949,7 @@
   texts: ['grpc: message too large (']
   by: [etcd, kube-apiserver]
   in: text
-  means: 'An answer is too large to be sent: a list of too many objects'
+  means: A list response is too large to send
   pattern: 'message too large \((?P<bytes>\d+) bytes\)'
   sample: 'ERROR: 2019/09/12 10:45:27 grpc: server failed to encode response:  rpc error: code = ResourceExhausted desc = grpc: message too large (4316856106 bytes)'
   versions: '3.2 to 3.7'
@@ -963,7 +963,7 @@
     - this server is not a member of the etcd cluster
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   in: text
-  means: etcd knows this server under another address
+  means: The member list has a different address for this server
   pattern: '(?:Found (?P<members>\[.*\]), )?(?P<expected>expect: \S+=[0-9a-fA-F.:]+)'
   sample: 'time="2022-03-29T09:43:01Z" level=info msg="Failed to test data store connection: this server is a not a member of the etcd cluster. Found [cp1-7f8ec0db=https://192.0.2.84:2380], expect: cp1-7f8ec0db=192.0.2.99"'
   versions: k3s 1.19 to 1.34
@@ -975,7 +975,7 @@
   texts: ['duplicate node name found, please use a unique name']
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   in: text
-  means: A member of this server's name is listed already
+  means: A member with this server's name already exists
   reason: MemberMismatch
   sample: 'time="2022-01-11T20:52:54Z" level=fatal msg="ETCD join failed: duplicate node name found, please use a unique name for this node"'
   versions: k3s 1.19 to 1.34
@@ -988,7 +988,7 @@
     - 'ignored streaming request; ID mismatch'
     - 'streaming request ignored (ID mismatch '
   by: [etcd]
-  means: A peer looks for another member at this address
+  means: A peer expects a different member at this address
   keys: [local-member-id, remote-peer-id-header, remote-peer-id-from]
   pattern: '\(ID mismatch got (?P<got>[0-9a-f]+) want (?P<want>[0-9a-f]+)\)'
   sample: '2020-12-09 08:29:20.515462 E | rafthttp: streaming request ignored (ID mismatch got 337b0a7af77f96a8 want 602bdb4eb8dcac7f)'
@@ -1002,7 +1002,7 @@
     - failed to find remote peer in cluster
     - 'rafthttp: failed to find member '
   by: [etcd]
-  means: A member that is not listed talks to this one
+  means: Connection from a peer that is not in the member list
   keys: [remote-peer-id-from]
   sample: '{"level":"warn","ts":"2026-05-31T23:58:05.000Z","caller":"rafthttp/http.go:413","msg":"failed to find remote peer in cluster","local-member-id":"a","remote-peer-id-from":"c","cluster-id":"f"}'
   versions: '3.1 to 3.7'
@@ -1024,7 +1024,7 @@
   texts: [cannot fetch cluster info from peer urls]
   by: [etcd]
   in: text
-  means: No member of the cluster to join answers
+  means: No member of the cluster to join responds
   sample: '{"level":"fatal","ts":"2026-05-31T23:40:12.101Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs"}'
   versions: '3.2 to 3.7'
   source: etcd-io/etcd server/etcdserver/bootstrap.go
@@ -1035,7 +1035,7 @@
   texts: [has not yet been promoted from learner to voting member]
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   in: text
-  means: This server is a learner still
+  means: This server is still a learner
   sample: 'time="2026-05-31T23:40:11Z" level=error msg="Failed to test etcd connection: this server has not yet been promoted from learner to voting member"'
   versions: k3s 1.19 to 1.35
   source: k3s-io/k3s pkg/etcd/etcd.go
@@ -1046,7 +1046,7 @@
   texts: [required revision is a future revision]
   by: [etcd, kube-apiserver, events]
   in: text
-  means: etcd is asked for a later revision than it has
+  means: A client requested a future revision
   sample: 'Error from server: etcdserver: mvcc: required revision is a future revision'
   versions: '3.2 to 3.7'
   source: etcd-io/etcd server/storage/mvcc/kv.go
@@ -1059,7 +1059,7 @@
     - 'Slow SQL '
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   in: text
-  means: The SQL database in place of etcd does not keep up
+  means: The SQL database that replaces etcd is overloaded
   sample: 'E0531 23:51:20.956373     612 controller.go:159] failed to update node lease, error: database is locked'
   versions: k3s 0.8 to 1.34
   source: k3s-io/kine pkg/drivers/generic/generic.go
@@ -1072,7 +1072,7 @@
     - 'not enough started members, rejecting member '
   by: [etcd, kubeadm]
   in: text
-  means: 'Membership change refused: too few started members'
+  means: 'Membership change rejected: too few started members'
   sample: '{"level":"warn","ts":"2020-05-15T04:22:38.022Z","logger":"etcd-client","msg":"retrying of unary invoker failed","attempt":0,"error":"rpc error: code = Unknown desc = etcdserver: re-configuration failed due to not enough started members"}'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/errors/errors.go
@@ -1122,7 +1122,7 @@
     - 'received signal; shutting down'
     - 'received … signal, shutting down'
   by: [etcd]
-  means: etcd was told to stop
+  means: etcd received a shutdown signal
   effect: stop
   timeline: entry
   keys: [signal]
@@ -1146,7 +1146,7 @@
   id: E70
   texts: [renamed to a broken snap file]
   by: [etcd]
-  means: A snapshot file was set aside as broken
+  means: A snapshot file was renamed as broken
   timeline: entry
   keys: [path]
   versions: '3.5.33,3.6.14,3.7.1'
@@ -1157,7 +1157,7 @@
   id: E71
   texts: ['skipped revision in compaction hash check; was not able to check all peers']
   by: [etcd]
-  means: Compaction hash check could not ask every peer
+  means: Compaction hash check could not reach every peer
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/corrupt.go
 
@@ -1165,7 +1165,7 @@
   id: E72
   texts: [restored last compact revision]
   by: [etcd]
-  means: Compaction point read at start
+  means: Compaction revision restored at startup
   keys: [restored-compact-revision]
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/storage/mvcc/kvstore.go
@@ -1206,7 +1206,7 @@
   id: E76
   texts: [rejected connection on peer endpoint]
   by: [etcd]
-  means: Connection refused on the peer port
+  means: Connection rejected on the peer port
   keys: [remote-addr, server-name, error]
   sample: '{"level":"warn","ts":"2026-05-31T23:59:00.000000Z","caller":"a/b.go:1","msg":"rejected connection on peer endpoint","remote-addr":"10.9.9.9:4040","server-name":"","error":"remote error: tls: bad certificate"}'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -1217,7 +1217,7 @@
   id: E77
   texts: [rejected connection on client endpoint]
   by: [etcd]
-  means: Connection refused on the client port
+  means: Connection rejected on the client port
   keys: [remote-addr, server-name, error]
   sample: '{"level":"warn","ts":"2026-05-31T23:00:00.000000Z","caller":"a/b.go:1","msg":"rejected connection on client endpoint","remote-addr":"10.9.9.9:4040","server-name":"","error":"EOF"}'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -1308,7 +1308,7 @@
   id: E84
   texts: [published local member to cluster through raft]
   by: [etcd]
-  means: Member announced itself to the cluster
+  means: Member published its attributes to the cluster
   timeline: recovery
   keys: [local-member-id, local-member-attributes]
   sample: '{"level":"info","ts":"2026-05-30T10:00:03.000000Z","caller":"etcdserver/server.go:1828","msg":"published local member to cluster through raft","local-member-id":"1","local-member-attributes":"{Name:cp1}"}'
@@ -1368,7 +1368,7 @@
   id: E90
   texts: [exceeded recommended request limit]
   by: [etcd]
-  means: Request limit flag above the advised maximum
+  means: Request size flag exceeds the recommended maximum
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/bootstrap.go
   rules: [CAP108]
@@ -1377,7 +1377,7 @@
   id: E91
   texts: [file descriptor limit of etcd process is too low]
   by: [etcd]
-  means: Descriptor limit of the process is low
+  means: File descriptor limit of the process is low
   keys: [limit]
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/embed/etcd.go
@@ -1389,7 +1389,7 @@
     - found hash mismatch
     - same compact revision then hashes must match
   by: [etcd]
-  means: Members differ in hash
+  means: Hashes of members differ
   timeline: failure
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/corrupt.go
@@ -1410,7 +1410,7 @@
   id: E94
   texts: [set cluster version from store]
   by: [etcd]
-  means: Cluster version read from the store
+  means: Cluster version read from the database
   keys: [cluster-version]
   sample: '{"level":"info","ts":"2026-09-01T08:00:00.200Z","caller":"membership/cluster.go:278","msg":"set cluster version from store","cluster-version":"3.5"}'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -1420,7 +1420,7 @@
   id: E95
   texts: [closed etcd server]
   by: [etcd]
-  means: etcd ended in order
+  means: etcd shut down gracefully
   effect: stop
   timeline: entry
   sample: '{"level":"info","ts":"2026-05-31T23:27:37.071259Z","caller":"embed/etcd.go:424","msg":"closed etcd server","name":"cp1"}'
@@ -1433,7 +1433,7 @@
     - failed to open WAL
     - 'open wal error: '
   by: [etcd]
-  means: Write-ahead log could not be opened
+  means: WAL could not be opened
   reason: DataCorrupt
   effect: fatal
   keys: [error]
@@ -1466,7 +1466,7 @@
   id: E99
   texts: [leadership transfer finished]
   by: [etcd]
-  means: Planned hand-over of leadership finished
+  means: Leadership transfer finished
   timeline: entry
   sample: '{"level":"info","ts":"2026-05-31T21:00:00.000000Z","caller":"a/b.go:1","msg":"leadership transfer finished"}'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -1506,7 +1506,7 @@
     - unexpected fault address
   by: [etcd]
   in: text
-  means: The database's pages do not fit together
+  means: The database pages are inconsistent
   reason: DataCorrupt
   pattern: '(?:panic: )?(?:assertion failed: )?(?P<detail>.+)'
   sample: 'panic: invalid page allocation: 0'
@@ -1519,7 +1519,7 @@
   texts: ['panic: runtime error: ']
   by: [etcd]
   in: text
-  means: etcd ended in a fault of the program
+  means: etcd crashed with a runtime error
   pattern: 'panic: (?P<detail>.+)'
   sample: 'panic: runtime error: index out of range'
   versions: go1.26
@@ -1538,7 +1538,7 @@
     - 'bbolt.(*DB).page'
   by: [etcd]
   in: text
-  means: A stack leads into the reading of the database's pages
+  means: A stack trace shows a crash while reading database pages
   sample: 'github.com/coreos/etcd/cmd/vendor/github.com/coreos/bbolt.(*Bucket).pageNode(0xc420053f40, 0x613123d463333321, 0x7f78d93d7000, 0x0)'
   versions: bbolt, all
   source: etcd-io/bbolt bucket.go, cursor.go, node.go
@@ -1548,7 +1548,7 @@
   id: E109
   texts: [restore consistentIndex]
   by: [etcd]
-  means: Raft index the database stands at when etcd opens it
+  means: Consistent index of the database at startup
   keys: [index]
   sample: '{"level":"info","ts":"2026-05-10T09:29:56.027676Z","caller":"etcdserver/bootstrap.go:249","msg":"restore consistentIndex","index":0}'
   versions: '3.7.3'
@@ -1559,7 +1559,7 @@
   id: E110
   texts: [cannot find a user for permission check]
   by: [etcd]
-  means: Authentication is on and knows no user of the client's name
+  means: Authentication is enabled and the client's user does not exist
   keys: [user-name]
   sample: '{"level":"error","ts":"2026-05-31T23:43:56.974Z","caller":"auth/store.go:885","msg":"cannot find a user for permission check","user-name":"kube-apiserver-etcd-client"}'
   versions: '3.4.37,3.5.33,3.6.14,3.7.3'
@@ -1570,7 +1570,7 @@
   id: E101
   texts: ['/health error']
   by: [etcd]
-  means: Health endpoint answers with an error
+  means: Health endpoint returns an error
   keys: [output, status-code]
   sample: '{"level":"warn","ts":"2026-05-31T23:43:56.974Z","caller":"etcdhttp/metrics.go:78","msg":"/health error","output":"{\"health\":\"false\",\"reason\":\"RANGE ERROR:auth: user name is empty\"}","status-code":503}'
   versions: '3.5.0'
@@ -1596,7 +1596,7 @@
   id: E111
   texts: [alarm disarmed]
   by: [etcd]
-  means: An alarm was taken back
+  means: An alarm was disarmed
   timeline: recovery
   keys: [alarm, from]
   pattern: 'alarm:(?P<alarm>[A-Z]+)'
@@ -1610,7 +1610,7 @@
   texts: ['auth: user name is empty']
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm]
   in: text
-  means: 'A request without a user was refused: auth is on'
+  means: A request without a user was rejected because authentication is enabled
   sample: '{"health":"false","reason":"RANGE ERROR:auth: user name is empty"}'
   versions: '3.4 and later'
   source: etcd-io/etcd server/auth/store.go

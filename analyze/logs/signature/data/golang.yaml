@@ -17,7 +17,7 @@
   texts: ['x509: certificate has expired or is not yet valid']
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm, vip, addon]
   in: text
-  means: Certificate outside its validity
+  means: Certificate is expired or not yet valid
   timeline: failure
   pattern: '(?:(?P<peer>https?://[^/"\\\s]+)\S* )?x509: certificate has expired or is not yet valid:? ?(?P<when>current time \S+ is (?:after|before) [0-9TZ:+-]+)?'
   sample: 'E0531 21:00:00.000001       1 x.go:63] "Unable to authenticate the request" err="x509: certificate has expired or is not yet valid"'
@@ -32,7 +32,7 @@
     - 'x509: certificate is not valid for any names'
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm, vip, addon]
   in: text
-  means: Name missing from the certificate
+  means: Name missing from the certificate's SANs
   pattern: '(?:(?P<peer>https?://[^/"\\\s]+)\S* )?x509: certificate is'
   sample: 'Unable to connect to the server: x509: certificate is valid for 10.96.0.1, 192.0.2.220, not 192.0.2.219'
   versions: go1.26
@@ -56,7 +56,7 @@
   texts: [unknown certificate authority]
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm, vip]
   in: text
-  means: Peer does not know our CA
+  means: Peer does not trust this CA
   versions: go1.26
   source: golang/go src/crypto/tls/alert.go
   rules: [PKI202]
@@ -94,7 +94,7 @@
   texts: [private key does not match public key]
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, vip]
   in: text
-  means: Certificate and key do not belong together
+  means: Certificate and key do not match
   sample: 'E0531 23:50:00.000000       1 dynamic_serving_content.go:218] key failed with : tls: private key does not match public key'
   versions: go1.26
   source: golang/go src/crypto/tls/tls.go
@@ -105,7 +105,7 @@
   texts: ['subject with cn=…is not in the allowed list']
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, addon]
   in: text
-  means: The name in a certificate is not among those allowed
+  means: The name in a certificate is not allowed
   sample: 'E0531 23:59:20.914963       1 authentication.go:65] Unable to authenticate the request due to an error: x509: subject with cn=aggregator is not in the allowed list: [front-proxy-client]'
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/authentication/request/x509/x509.go
@@ -118,7 +118,7 @@
     - 'dial tcp …:443: i/o timeout'
   by: [addon]
   in: text
-  means: A pod does not reach the API server's service address
+  means: A pod cannot reach the kubernetes Service
   pattern: 'dial tcp (?P<peer>\S+:443): (?P<error>.+)'
   sample: '    Message:               no response from https://10.96.7.7:443: Get https://10.96.7.7:443: dial tcp 10.96.7.7:443: connect: connection refused'
   versions: go1.26
@@ -130,7 +130,7 @@
   texts: [certificate specifies an incompatible key usage]
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm, vip, addon]
   in: text
-  means: Certificate may not be used for this
+  means: Certificate has an incompatible key usage
   versions: go1.26
   source: golang/go src/crypto/x509/verify.go
   rules: [PKI206]

@@ -8,7 +8,7 @@
     - 'Memory cgroup out of memory: Kill'
   by: [kernel]
   in: text
-  means: The kernel killed a process to free memory
+  means: The kernel OOM-killed a process
   effect: transient
   timeline: entry
   pattern: 'Kill(?:ed)? process (?P<pid>\d+) \((?P<comm>[^)]*)\)(?:.*anon-rss:(?P<rss>\d+kB))?(?:.*oom_score_adj:(?P<adj>-?\d+))?'
@@ -22,7 +22,7 @@
   texts: ['oom-kill:constraint=']
   by: [kernel]
   in: text
-  means: Memory ran out, with the control group and victim
+  means: The kernel reports the cgroup and victim of an OOM kill
   effect: transient
   pattern: 'task_memcg=(?P<cgroup>[^,]*),task=(?P<comm>[^,]*),pid=(?P<pid>\d+)'
   sample: 'oom-kill:constraint=CONSTRAINT_MEMCG,nodemask=(null),cpuset=cri-containerd-1.scope,mems_allowed=0,oom_memcg=/kubepods.slice/kubepods-pod0a1b2c3d_0a1b_4c2d_8e3f_0a1b2c3d4e5f.slice,task_memcg=/kubepods.slice/kubepods-pod0a1b2c3d_0a1b_4c2d_8e3f_0a1b2c3d4e5f.slice/cri-containerd-1.scope,task=etcd,pid=77,uid=0'
@@ -35,7 +35,7 @@
   texts: ['System OOM encountered, victim process: ']
   by: [kubelet, events]
   in: text
-  means: The kubelet saw the kernel kill a process to free memory
+  means: The kubelet reports a system OOM kill
   effect: transient
   pattern: 'victim process: (?P<comm>[^,]+), pid: (?P<pid>\d+)'
   sample: '12m         Warning   SystemOOM   node/cp1   System OOM encountered, victim process: etcd, pid: 2711'
@@ -48,7 +48,7 @@
   texts: [invoked oom-killer]
   by: [kernel]
   in: text
-  means: Memory ran out when a process asked for more
+  means: A process invoked the OOM killer
   pattern: '(?P<comm>\S+) invoked oom-killer'
   sample: 'etcd invoked oom-killer: gfp_mask=0x14000c0(GFP_KERNEL), nodemask=(null),  order=0, oom_score_adj=0'
   versions: known form
@@ -105,7 +105,7 @@
     - Remounting read-only
   by: [kernel]
   in: text
-  means: A file system was made read-only after an error
+  means: A file system was remounted read-only after an error
   timeline: failure
   pattern: '(?:EXT4-fs|F2FS-fs|BTRFS) ?\(?(?:device )?(?P<device>[a-z0-9-]+)\)?'
   sample: 'EXT4-fs (sdb1): Remounting filesystem read-only'
@@ -151,7 +151,7 @@
     - read-only file system
   by: [etcd]
   in: text
-  means: 'A file system refused an access: it is damaged or read-only'
+  means: A file system is corrupt or read-only
   sample: '2026-05-31 23:50:00.100000 C | etcdserver: create wal error: structure needs cleaning'
   versions: errno text
   source: golang/go src/syscall/zerrors_linux_amd64.go
@@ -162,7 +162,7 @@
   texts: [too many open files]
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm, vip, kernel, systemd, timesync, addon, events]
   in: text
-  means: Descriptors ran out
+  means: Too many open files
   sample: '{"level":"warn","ts":"2026-05-31T23:58:10.1Z","caller":"embed/serve.go:160","msg":"http: Accept error: accept tcp 10.0.0.11:2379: accept4: too many open files; retrying in 1s"}'
   versions: errno text
   source: golang/go src/syscall/zerrors_linux_amd64.go
@@ -173,7 +173,7 @@
   texts: ['bind: address already in use']
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm, vip, kernel, systemd, timesync, addon]
   in: text
-  means: A port is taken by another process
+  means: A port is in use by another process
   reason: PortInUse
   pattern: 'listen (?:tcp|udp)[46]? (?P<addr>\S+?): bind'
   sample: 'failed to create listener: failed to listen on 0.0.0.0:10252: listen tcp 0.0.0.0:10252: bind: address already in use'
@@ -199,7 +199,7 @@
   texts: ['Main process exited, code=']
   by: [systemd]
   in: text
-  means: The main process of a unit ended
+  means: The main process of a unit exited
   effect: exit
   timeline: entry
   pattern: '(?P<unit>\S+\.service): Main process exited, code=(?P<code>\w+), status=(?P<status>\S+)'
@@ -213,7 +213,7 @@
   texts: [restart counter is at]
   by: [systemd]
   in: text
-  means: A unit is restarted again
+  means: systemd restarts a unit
   pattern: '(?P<unit>\S+\.service): Scheduled restart job, restart counter is at (?P<count>\d+)'
   sample: 'etcd.service: Scheduled restart job, restart counter is at 6.'
   versions: known form
@@ -277,7 +277,7 @@
     - Deactivated successfully
   by: [systemd]
   in: text
-  means: A unit was stopped in order
+  means: A unit was stopped
   timeline: entry
   pattern: '(?:(?P<unit>\S+\.service): )?(?:Deactivated|Stopped|Stopping)'
   versions: known form
@@ -315,7 +315,7 @@
   texts: [command failed]
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   start: true
-  means: The program ends with an error
+  means: The program exits with an error
   reason: FatalError
   effect: fatal
   keys: [err]
@@ -329,7 +329,7 @@
   texts: [OOMKilled]
   by: [kubelet, events]
   in: text
-  means: The runtime reports a kill for lack of memory
+  means: The runtime reports an OOM kill
   sample: '      Reason:       OOMKilled'
   versions: '1.28 to 1.37'
   source: kubernetes/kubernetes pkg/kubelet/kuberuntime
@@ -341,7 +341,7 @@
     - Pod sandbox changed, it will be killed and re-created
   by: [kubelet, events]
   in: text
-  means: A pod sandbox changed and is made anew
+  means: A pod sandbox changed and is recreated
   pattern: '\(x(?P<times>\d+) over (?P<span>[0-9a-z]+)\)'
   sample: '2m11s       Normal    SandboxChanged   pod/etcd-cp1                 Pod sandbox changed, it will be killed and re-created.'
   versions: '1.28 to 1.37'
@@ -359,7 +359,7 @@
     - 'eason: …EndpointsNotFound'
     - 'unable to handle the request (get …metrics.k8s.io)'
   by: [events]
-  means: kubectl tells of an APIService that is not available
+  means: kubectl reports an unavailable APIService
   pattern: '^(?P<peer>v\d\w*\.[a-z0-9.-]+) '
   sample: '    Reason:                FailedDiscoveryCheck'
   versions: '1.10 to 1.37'
@@ -373,7 +373,7 @@
     - 'Unable to connect to the server: tls: failed to verify certificate: x509: certificate is valid for'
   by: [events]
   start: true
-  means: kubectl does not find the name it dialled in the API server's certificate
+  means: kubectl connects to a name that is not in the API server's certificate
   sample: 'Unable to connect to the server: x509: certificate is valid for 10.96.0.1, 192.0.2.220, not 192.0.2.219'
   versions: '1.2 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
@@ -386,7 +386,7 @@
     - 'Unable to connect to the server: tls: failed to verify certificate: x509: certificate has expired or is not yet valid'
   by: [events]
   start: true
-  means: kubectl finds the API server's certificate out of date
+  means: kubectl reports that the API server's certificate is expired or not yet valid
   versions: '1.2 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
   rules: [PKI101]
@@ -398,7 +398,7 @@
     - 'Unable to connect to the server: tls: failed to verify certificate: x509: certificate signed by unknown authority'
   by: [events]
   start: true
-  means: kubectl trusts another CA than the API server's
+  means: kubectl does not trust the API server's CA
   sample: 'Unable to connect to the server: x509: certificate signed by unknown authority (possibly because of "crypto/rsa: verification error" while trying to verify candidate authority certificate "kubernetes")'
   versions: '1.2 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
@@ -409,7 +409,7 @@
   texts: ['The connection to the server …was refused - did you specify the right host or port?']
   by: [events]
   start: true
-  means: Nothing listens where kubectl looks for the API server
+  means: kubectl's connection to the API server is refused
   versions: '1.2 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
   rules: [HAV103]
@@ -422,7 +422,7 @@
     - 'Unable to connect to the server: unexpected EOF'
   by: [events]
   start: true
-  means: kubectl is connected and gets no answer
+  means: kubectl connects but gets no response
   sample: 'Unable to connect to the server: EOF'
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
@@ -445,7 +445,7 @@
     - 'status.storedVersions[…missing from spec.versions'
   by: [kube-apiserver, events]
   in: text
-  means: A definition is refused that lacks a version its objects may be stored in
+  means: A CRD is rejected because it lacks a stored version
   sample: 'The CustomResourceDefinition "clusters.example.com" is invalid: status.storedVersions[0]: Invalid value: "v1alpha1": missing from spec.versions; v1alpha1 was previously a storage version'
   versions: '1.11 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/validation/validation.go
@@ -459,7 +459,7 @@
     - 'error dialing backend: remote error: tls: '
   by: [kube-apiserver, events]
   in: text
-  means: The API server does not accept a kubelet's serving certificate, or gets none
+  means: A kubelet's serving certificate is missing or rejected by the API server
   sample: 'Error from server: Get "https://worker2:10250/containerLogs/default/web-0/web": x509: certificate signed by unknown authority'
   versions: '1.1 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/util/proxy
@@ -470,7 +470,7 @@
   texts: ['etcd-…Unhealthy …x509: certificate is valid for']
   by: [events]
   start: true
-  means: The API server does not find an etcd's address in its certificate
+  means: An etcd certificate lacks the address that the API server connects to
   sample: 'etcd-0   Unhealthy   Get https://192.0.2.21:2379/health: x509: certificate is valid for 127.0.0.1, 192.0.2.11, not 192.0.2.21'
   versions: '1.2 to 1.18'
   source: kubernetes/kubernetes pkg/registry/core/componentstatus
@@ -485,7 +485,7 @@
     - 'failed to check the health of member …tls: '
   by: [events]
   start: true
-  means: A check of etcd's health fails at TLS
+  means: An etcd health check fails with a TLS error
   sample: 'etcd-0   Unhealthy   Get https://192.0.2.11:2379/health: remote error: tls: bad certificate'
   versions: '1.2 to 1.18'
   source: kubernetes/kubernetes pkg/registry/core/componentstatus
@@ -500,7 +500,7 @@
     - '{node.kubernetes.io/disk-pressure:'
   by: [kubelet, events]
   in: text
-  means: A node puts pods out, or takes none, for want of disk space
+  means: A node evicts or rejects pods because of disk pressure
   sample: 'Message:        The node was low on resource: memory.'
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes pkg/kubelet/eviction/helpers.go, pkg/kubelet/nodestatus/setters.go
@@ -538,7 +538,7 @@
     - 'kube-apiserver-client-kubelet …Approved'
     - 'kubelet-bootstrap …Approved'
   by: [events]
-  means: kubectl lists an approved request for a certificate
+  means: kubectl lists an approved CSR
   sample: node-csr-a8f3d   42m   kubelet-bootstrap   Approved
   versions: '1.4 to 1.37'
   source: kubernetes/kubernetes pkg/printers/internalversion/printers.go
@@ -550,7 +550,7 @@
     - 'kubernetes.io/kubelet-serving …Pending'
     - 'csr-…system:node:…Pending'
   by: [events]
-  means: kubectl lists a kubelet's request for a serving certificate that nobody approved
+  means: kubectl lists a pending CSR for a kubelet serving certificate
   sample: 'csr-2pbxl   13m       system:node:cp1   Pending'
   versions: '1.19 to 1.37'
   source: kubernetes/kubernetes pkg/printers/internalversion/printers.go
@@ -591,7 +591,7 @@
   texts: ['Version: v1.']
   by: [kube-apiserver, kube-controller-manager, kube-scheduler]
   start: true
-  means: The program starts and names its version
+  means: The program starts and logs its version
   effect: start
   pattern: 'Version: (?P<version>v1\.[0-9]+\.[0-9A-Za-z.+-]+)'
   sample: 'I0531 08:00:00.000000       1 server.go:151] Version: v1.37.2'
@@ -602,7 +602,7 @@
   id: X27
   texts: [Starting Kubernetes Scheduler]
   by: [kube-scheduler]
-  means: The scheduler starts
+  means: kube-scheduler starts
   effect: start
   timeline: entry
   keys: [version]
@@ -614,7 +614,7 @@
   texts: [Kubelet version]
   by: [kubelet]
   start: true
-  means: The kubelet starts and names its version
+  means: The kubelet starts
   effect: start
   timeline: entry
   keys: [kubeletVersion]
@@ -630,7 +630,7 @@
     - Backward time jump detected
   by: [timesync]
   in: text
-  means: Time service saw a jump
+  means: Time service detected a clock jump
   pattern: 'System clock was stepped by (?P<offset>-?[0-9.]+) seconds'
   sample: System clock was stepped by 1.345678 seconds
   versions: known form
@@ -642,7 +642,7 @@
   texts: [' - Error during parsing: ']
   by: [addon, events]
   in: text
-  means: CoreDNS cannot read its Corefile and ends
+  means: CoreDNS cannot read its Corefile and exits
   sample: '/etc/coredns/Corefile:10 - Error during parsing: Unknown directive ''proxy'''
   versions: all
   source: coredns/caddy caddyfile/parse.go
@@ -653,7 +653,7 @@
   texts: ['failed complete: ']
   by: [addon]
   in: text
-  means: kube-proxy ends over its configuration
+  means: kube-proxy exits because its configuration is not valid
   sample: 'F0409 09:41:04.965443       1 server.go:463] failed complete: unrecognized feature gate: MountPropagation'
   versions: '1.10 to 1.37'
   source: kubernetes/kubernetes cmd/kube-proxy/app/server.go
@@ -709,7 +709,7 @@
     - Started Rancher Kubernetes Engine
   by: [systemd]
   start: true
-  means: The k3s or RKE2 server has told systemd that it is ready
+  means: The k3s or RKE2 server reported ready to systemd
   effect: ready
   pattern: 'Started (?P<unit>Lightweight Kubernetes|Rancher Kubernetes Engine|[\w-]+)'
   sample: Started k3s.service - Lightweight Kubernetes.
@@ -720,7 +720,7 @@
   texts: ['going to restart forever: ']
   by: [kubeadm, kernel, events]
   in: text
-  means: A service of Talos failed and is started again
+  means: A Talos service failed and is restarted
   pattern: 'service\[(?P<service>[\w-]+)\].*going to restart forever: (?P<error>.+)'
   sample: '[talos] service[etcd](Waiting): Error running Containerd(etcd), going to restart forever: task "etcd" failed: exit code 1'
   source: siderolabs/talos internal/app/machined/pkg/system/runner/restart/restart.go
@@ -730,7 +730,7 @@
   texts: ['(Running): Health check successful']
   by: [kubeadm, kernel, events]
   in: text
-  means: A service of Talos is healthy
+  means: A Talos service is healthy
   sample: '[talos] service[etcd](Running): Health check successful'
   source: siderolabs/talos internal/app/machined/pkg/system/service_runner.go
   rules: [STA302, NOD106]

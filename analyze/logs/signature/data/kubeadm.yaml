@@ -5,7 +5,7 @@
   texts: [unable to add a new control plane instance to a cluster that doesn't have a stable controlPlaneEndpoint address]
   by: [kubeadm]
   in: text
-  means: 'Join refused: no control-plane endpoint set'
+  means: 'Join failed: no control-plane endpoint set'
   sample: unable to add a new control plane instance to a cluster that doesn't have a stable controlPlaneEndpoint address
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/cmd/phases/join/preflight.go
@@ -28,7 +28,7 @@
   texts: [ound multiple CRI endpoints on the host]
   by: [kubeadm, events]
   in: text
-  means: Two container runtimes, and kubeadm was not told which to use
+  means: kubeadm found several container runtimes and none is selected
   sample: 'Found multiple CRI endpoints on the host. Please define which one do you wish to use by setting the ''criSocket'' field in the kubeadm configuration file: unix:///var/run/containerd/containerd.sock, unix:///var/run/cri-dockerd.sock'
   versions: '1.24 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/runtime/runtime.go
@@ -41,7 +41,7 @@
     - timeout waiting for etcd cluster to be available
   by: [kubeadm, events]
   in: text
-  means: A listed etcd member does not answer a join
+  means: An etcd member does not respond during a join
   pattern: 'status for (?P<peer>https?://[^ ]+): '
   sample: 'I0406 01:48:03.272059    1126 etcd.go:468] Failed to get etcd status for https://192.0.2.128:2379: failed to dial endpoint https://192.0.2.128:2379 with maintenance client: context deadline exceeded'
   versions: '1.18 to 1.37'
@@ -53,7 +53,7 @@
   texts: ['[etcd] removing etcd member: ']
   by: [kubeadm]
   in: text
-  means: kubeadm reset takes this node's member out
+  means: kubeadm reset removes this node's etcd member
   sample: 'I0515 04:22:38.013476    2780 local.go:115] [etcd] removing etcd member: https://192.168.10.12:2380, id: 11188237867079222133'
   versions: '1.13 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/etcd/local.go
@@ -85,7 +85,7 @@
   texts: [Rolling back etcd data]
   by: [kubeadm]
   in: text
-  means: Upgrade puts the old etcd data back
+  means: The upgrade rolls back the etcd data
   timeline: entry
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/staticpods.go
@@ -106,7 +106,7 @@
   texts: [there are NotReady control-planes in the cluster]
   by: [kubeadm]
   in: text
-  means: NotReady control planes stop the upgrade
+  means: NotReady control-plane nodes block the upgrade
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/health.go
   rules: [UPG501]
@@ -139,7 +139,7 @@
     - '[ERROR ExternalEtcdVersion]: Get'
   by: [kubeadm, events]
   in: text
-  means: kubeadm does not learn the version of the external etcd
+  means: kubeadm cannot get the version of the external etcd
   sample: "\t[ERROR ExternalEtcdVersion]: couldn't parse external etcd version \"\": Version string empty"
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
@@ -239,7 +239,7 @@
     - The kubelet is not healthy after
   by: [kubeadm, events]
   in: text
-  means: kubeadm waits in vain for the kubelet
+  means: kubeadm timed out waiting for the kubelet
   sample: '[kubelet-check] The kubelet is not healthy after 4m0.000484217s'
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/apiclient/wait.go
@@ -252,7 +252,7 @@
     - '[control-plane-check] … is not healthy after'
   by: [kubeadm, events]
   in: text
-  means: kubeadm waits in vain for a component of the control plane
+  means: kubeadm timed out waiting for a control-plane component
   sample: '[control-plane-check] kube-scheduler is not healthy after 4m0.00021s'
   versions: '1.31 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/apiclient/wait.go
@@ -285,7 +285,7 @@
     - '(etcd) exited with error'
   by: [kubeadm, kernel, events]
   in: text
-  means: Talos restarts etcd because it ended
+  means: Talos restarts etcd because it exited
   sample: '192.0.2.8: user: warning: [2026-05-31T23:58:55.923270999Z]: [talos] service[etcd](Waiting): Runner Containerd(etcd) exited without error, going to restart it'
   versions: Talos 0.14 to 1.11
   source: siderolabs/talos internal/app/machined/pkg/system/runner/restart/restart.go
@@ -301,7 +301,7 @@
     - kubeadm upgrade apply v1.
   by: [kubeadm, events]
   in: text
-  means: kubeadm names the version it is to install
+  means: kubeadm logs the target version
   pattern: '(?:version to|Target version:|to version|upgrade to|Kubernetes version:|upgrade apply) "?(?P<version>v1\.\d+\.\d+[\w.-]*)'
   sample: '[upgrade/preflight] You have chosen to upgrade the cluster version to "v1.35.0"'
   versions: '1.20 to 1.37'
@@ -311,7 +311,7 @@
   texts: ['[upgrade/versions] kubeadm version: ']
   by: [kubeadm, events]
   in: text
-  means: kubeadm names its own version
+  means: kubeadm logs its own version
   pattern: 'kubeadm version: (?P<version>v1\.\d+\.\d+[\w.-]*)'
   sample: '[upgrade/versions] kubeadm version: v1.35.0'
   versions: '1.20 to 1.37'
@@ -335,7 +335,7 @@
     - This node has joined the cluster
   by: [kubeadm, events]
   in: text
-  means: What kubeadm waited for came up
+  means: The component that kubeadm waited for is healthy
   sample: '[apiclient] All control plane components are healthy after 51.501752 seconds'
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/cmd/init.go
@@ -350,7 +350,7 @@
     - is not in an upgradeable state due to
   by: [kubeadm, events]
   in: text
-  means: kubeadm finds the cluster too ill to upgrade
+  means: kubeadm's cluster health check before the upgrade fails
   sample: "\t[ERROR CreateJob]: Job \"upgrade-health-check-x\" in the namespace \"kube-system\" did not complete in 15s: no condition of type Complete"
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/health.go
@@ -364,7 +364,7 @@
     - container runtime is not running
   by: [kubeadm, events]
   in: text
-  means: kubeadm does not reach the runtime, or it pulls no images
+  means: kubeadm cannot reach the container runtime or pull images
   sample: "\t[ERROR CRI]: container runtime is not running: output: time=\"2026-06-01T00:00:00Z\" level=fatal msg=\"connect: connect endpoint\""
   versions: '1.11 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
@@ -377,7 +377,7 @@
     - '[ERROR Mem]'
   by: [kubeadm, events]
   in: text
-  means: The machine is too small for kubeadm
+  means: The machine has less CPU or memory than kubeadm requires
   sample: "\t[ERROR NumCPU]: the number of available CPUs 1 is less than the required 2"
   versions: '1.12 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
@@ -403,7 +403,7 @@
     - '[ERROR FileAvailable'
   by: [kubeadm, events]
   in: text
-  means: Files of a control plane are on the machine already
+  means: Control-plane files already exist on the machine
   sample: "\t[ERROR DirAvailable--var-lib-etcd]: /var/lib/etcd is not empty"
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
@@ -414,7 +414,7 @@
   texts: ['[ERROR SystemVerification']
   by: [kubeadm, events]
   in: text
-  means: kubeadm refuses the kernel, its cgroups or the runtime's version
+  means: kubeadm rejects the kernel, its cgroups or the runtime's version
   sample: "\t[ERROR SystemVerification]: unsupported kernel release: 3.10.0-1160"
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
@@ -435,7 +435,7 @@
     - '[ERROR ExternalEtcdClientCertificates'
   by: [kubeadm, events]
   in: text
-  means: The machine lacks something that kubeadm asks for
+  means: The machine does not meet a kubeadm requirement
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
   rules: [UPG501]
@@ -447,7 +447,7 @@
     - rolled the state back to pre-upgrade state
   by: [kubeadm, events]
   in: text
-  means: A component of the new version did not come up, and kubeadm put the old one back
+  means: An upgraded component did not start, and kubeadm rolled it back
   sample: couldn't upgrade control plane. kubeadm has tried to recover everything into the earlier state. Errors faced
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/staticpods.go
@@ -463,7 +463,7 @@
     - 'configmaps "kubelet-config…not found'
   by: [kubeadm, events]
   in: text
-  means: kubeadm cannot read a configuration it was given or finds in the cluster
+  means: kubeadm cannot read its configuration
   sample: 'your configuration file uses an old API spec: "kubeadm.k8s.io/v1beta2" (kind: "ClusterConfiguration"). Please use kubeadm v1.26 instead and run ''kubeadm config migrate'''
   versions: '1.13 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/config/common.go, util/marshal.go
@@ -477,7 +477,7 @@
     - minor release higher than the kubeadm minor release
   by: [kubeadm, events]
   in: text
-  means: kubeadm's own version does not fit the cluster's
+  means: This kubeadm version does not support the cluster's version
   sample: "\t- Specified version to upgrade to \"v1.26.0\" is higher than the kubeadm version \"v1.25.4\". Upgrade kubeadm first using the tool you used to install kubeadm"
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/policy.go
@@ -490,7 +490,7 @@
     - couldn't get the node name
   by: [kubeadm, events]
   in: text
-  means: kubeadm reads a name out of kubelet.conf that is no node's
+  means: The node name in kubelet.conf matches no Node
   sample: '[upgrade/config] FATAL: failed to get node registration: failed to get corresponding node: nodes "kube-apiserver-kubelet-client" not found'
   versions: '1.12 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/config/cluster.go
@@ -503,7 +503,7 @@
     - 'please run `kubeadm init phase certs ca` to generate it'
   by: [kubeadm, events]
   in: text
-  means: kubeadm needs a CA's private key that is not there
+  means: A CA private key that kubeadm needs is missing
   sample: 'failure loading ca certificate authority: failed to load key: couldn''t load the private key file /etc/kubernetes/pki/ca.key: open /etc/kubernetes/pki/ca.key: no such file or directory'
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/pkiutil/pki_helpers.go
@@ -517,7 +517,7 @@
     - '] FATAL post-upgrade error'
   by: [kubeadm, events]
   in: text
-  means: kubeadm breaks off
+  means: A kubeadm phase failed
   sample: '[upgrade/config] FATAL: failed to get config map: Unauthorized'
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/cmd/phases/workflow/runner.go

@@ -51,7 +51,7 @@
   texts: [static pods may not reference]
   by: [kubelet]
   in: text
-  means: Static pod names API objects
+  means: Static pod references API objects
   versions: '1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/config/common.go
   rules: [STA103]
@@ -109,7 +109,7 @@
     - 'failed to list *v1.…dial tcp '
   by: [kubelet]
   in: text
-  means: The kubelet does not reach the API server to list what it needs
+  means: The kubelet cannot list objects from the API server
   sample: 'E0531 23:59:29.616270       1 reflector.go:125] plugin/kubernetes/controller.go:260: Failed to list *v1.Service: Get https://10.96.0.1:443/api/v1/services: dial tcp 10.96.0.1:443: connect: no route to host'
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/cache/reflector.go
@@ -138,7 +138,7 @@
   id: K12
   texts: ['The currently active client certificate has expired and the server is responsive, exiting.']
   by: [kubelet]
-  means: Client certificate expired, server answers, kubelet ends
+  means: Client certificate expired and the kubelet exits
   reason: CertificateExpired
   timeline: failure
   versions: '1.28,1.31,1.34,1.37'
@@ -149,7 +149,7 @@
   id: K13
   texts: ['The currently active client certificate has expired, but the server is not responsive']
   by: [kubelet]
-  means: Client certificate expired, server does not answer
+  means: Client certificate expired and the API server does not respond
   timeline: failure
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/certificate/transport.go
@@ -188,7 +188,7 @@
   by: [kubelet, kubeadm]
   in: text
   own: true
-  means: Swap is on and not accepted
+  means: Swap is enabled but not allowed
   effect: transient
   timeline: entry
   sample: "\t[ERROR Swap]: running with swap on is not supported. Please disable swap"
@@ -248,7 +248,7 @@
     - unable to determine runtime API version
   by: [kubelet, kubeadm, events]
   in: text
-  means: Runtime does not answer as CRI v1
+  means: Container runtime does not serve CRI v1
   sample: 'F0601 00:00:01.445512    3391 server.go:233] failed to run Kubelet: failed to create kubelet: rpc error: code = Unimplemented desc = unknown service runtime.v1alpha2.RuntimeService'
   versions: '1.28,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/cri-client/pkg/remote_runtime.go
@@ -259,7 +259,7 @@
   texts: [could not restore state from checkpoint]
   by: [kubelet]
   in: text
-  means: A state file of the kubelet does not fit its configuration, or is damaged
+  means: A kubelet state file is corrupt or does not match the configuration
   pattern: 'checkpoint file \\?"(?P<err>[^"\\]+)'
   sample: 'E0531 23:59:16.571404   14083 kubelet.go:1480] "Failed to start ContainerManager" err="start cpu manager error: could not restore state from checkpoint: configured policy \"static\" differs from state checkpoint policy \"none\", please drain this node and delete the CPU manager checkpoint file \"/var/lib/kubelet/cpu_manager_state\" before restarting Kubelet"'
   versions: '1.13 to 1.37'
@@ -271,7 +271,7 @@
   texts: [Cannot connect to the Docker daemon]
   by: [kubelet, kubeadm, events]
   in: text
-  means: Docker does not run
+  means: Docker is not running
   sample: 'E0531 23:59:30.123456    1301 remote_runtime.go:332] ListContainers with filter &ContainerFilter{Id:,State:nil} from runtime service failed: rpc error: code = Unknown desc = Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?'
   versions: docker 1.13 to 27
   source: moby/moby client/errors.go
@@ -291,7 +291,7 @@
   texts: ['PLEG is not healthy: pleg was last seen active']
   by: [kubelet]
   in: text
-  means: Pod lifecycle generator is late
+  means: PLEG is not healthy
   sample: 'E0528 23:50:00.000000    1234 generic.go:1] "Skipping pod synchronization" err="PLEG is not healthy: pleg was last seen active 4m2.3s ago; threshold is 3m0s"'
   versions: 'built at run time (1.28–1.37)'
   source: kubernetes/kubernetes pkg/kubelet/runtime.go + pleg/generic.go
@@ -328,7 +328,7 @@
   texts: [Back-off restarting failed container]
   by: [kubelet, events]
   in: text
-  means: Container waits before its next restart
+  means: Back-off restarting a failed container
   sample: '3m (x9 over 2h)   Warning   BackOff     pod/web                Back-off restarting failed container'
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/kuberuntime/kuberuntime_manager.go
@@ -340,7 +340,7 @@
     - Failed to start ContainerManager
     - Failed to start cAdvisor
   by: [kubelet]
-  means: A part the kubelet cannot do without did not start
+  means: A kubelet subsystem failed to start
   timeline: entry
   keys: [err]
   pattern: 'Failed to start (?:ContainerManager|cAdvisor):? (?P<err>[^"].*)'
@@ -364,7 +364,7 @@
   id: K29
   texts: [Image garbage collection failed]
   by: [kubelet]
-  means: Image clean-up failed
+  means: Image garbage collection failed
   keys: [err]
   pattern: 'failed (?P<how>once)'
   sample: 'E0531 23:59:00.000000 1 kubelet.go:1] "Image garbage collection failed once. Stats initialization may not have completed yet" err="invalid capacity 0"'
@@ -410,7 +410,7 @@
   id: K33
   texts: [CRI implementation should be updated to support RuntimeConfig]
   by: [kubelet]
-  means: Runtime cannot tell its configuration
+  means: Container runtime does not implement RuntimeConfig
   sample: 'I0531 23:50:00.100000    1234 server.go:1400] "CRI implementation should be updated to support RuntimeConfig. Falling back to using cgroupDriver from kubelet config."'
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubelet/app/server.go
@@ -473,7 +473,7 @@
     - Back-off restarting failed container
   by: [kubelet, events]
   in: text
-  means: Restart delay of a container
+  means: A container is in CrashLoopBackOff
   pattern: 'ack-off (?P<delay>[0-9hms.]*) ?restarting failed container[= ]?(?P<container>[^ "\\]*)'
   sample: '3m (x9 over 2h)   Warning   BackOff     pod/web                Back-off restarting failed container'
   versions: '1.28,1.31,1.34,1.37'
@@ -485,7 +485,7 @@
   texts: [FreeDiskSpaceFailed]
   by: [kubelet, events]
   in: text
-  means: Image clean-up could not free enough
+  means: Image garbage collection could not free enough space
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/images/image_gc_manager.go
   rules: [NOD101]
@@ -494,7 +494,7 @@
   id: K46
   texts: [SyncLoop ADD]
   by: [kubelet]
-  means: Pod appeared
+  means: Pod added
   keys: [source, pods]
   sample: 'I0531 23:52:30.344597   44915 a.go:74] "SyncLoop ADD" source="file"'
   versions: '1.28,1.31,1.34,1.37'
@@ -518,7 +518,7 @@
   texts: [pleg was last seen active]
   by: [kubelet]
   in: text
-  means: Pod lifecycle generator was last active long ago
+  means: PLEG has been inactive for too long
   sample: 'E0528 23:50:00.000000    1234 generic.go:1] "Skipping pod synchronization" err="PLEG is not healthy: pleg was last seen active 4m2.3s ago; threshold is 3m0s"'
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/pleg/generic.go
@@ -545,7 +545,7 @@
   id: K52
   texts: [Failed while requesting a signed certificate from the control plane]
   by: [kubelet]
-  means: Certificate request was not answered
+  means: Certificate signing request failed
   keys: [err]
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/client-go/util/certificate/certificate_manager.go
@@ -556,7 +556,7 @@
   texts: ['system:anonymous…cannot ']
   by: [kubelet]
   in: text
-  means: The kubelet comes to the API server without a credential that it knows
+  means: The API server treats the kubelet as anonymous
   sample: 'E0531 23:59:18.852805     970 reflector.go:125] informer: Failed to list *v1.Node: nodes "cp1" is forbidden: User "system:anonymous" cannot list resource "nodes" in API group "" at the cluster scope'
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/endpoints/handlers/responsewriters/errors.go
@@ -566,7 +566,7 @@
   id: K81
   texts: [ertificate request was not signed]
   by: [kubelet]
-  means: Nobody approved or signed the kubelet's request for a certificate
+  means: The kubelet's CSR was not approved or signed
   sample: 'E0531 23:41:56.794752   25170 certificate_manager.go:378] Certificate request was not signed: timed out waiting for the condition'
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/client-go/util/certificate/certificate_manager.go
@@ -594,7 +594,7 @@
   id: K56
   texts: [Static pod has]
   by: [kubelet]
-  means: Static pod with odd priority
+  means: Static pod has an unexpected priority
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/config/common.go
 
@@ -602,7 +602,7 @@
   id: K57
   texts: [Container runtime network not ready]
   by: [kubelet, events]
-  means: Runtime network not ready, as node condition
+  means: Node condition reports that the network is not ready
   sample: 'E0531 23:59:52.125000     911 kubelet.go:2855] "Container runtime network not ready" networkReady="NetworkReady=false reason:NetworkPluginNotReady message:Network plugin returns error: cni plugin not initialized"'
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/kubelet.go
@@ -615,7 +615,7 @@
   by: [kubelet]
   in: text
   own: true
-  means: kubelet could not run
+  means: The kubelet failed to run
   timeline: failure
   pattern: 'failed to run Kubelet: (?P<err>.+)'
   sample: 'E0531 22:42:30.344597   44914 run.go:74] "command failed" err="failed to run Kubelet: x"'
@@ -644,7 +644,7 @@
     - with the same name as the requesting node
   by: [kubelet]
   in: text
-  means: The kubelet's credential is another node's
+  means: The kubelet's credentials are for another node
   pattern: '\\?"(?P<name>[^"\\]+)\\?" is forbidden: (?:node|User) \\?"(?:system:node:)?(?P<credential>[^"\\]+)'
   sample: 'E0601 00:00:00.000000    1234 kubelet_node_status.go:92] "Unable to register node with API server" err="nodes \"newname\" is forbidden: node \"cp1\" is not allowed to modify node \"newname\"" node="newname"'
   versions: '1.14,1.27,1.37'
@@ -680,7 +680,7 @@
     - mount a directory onto a file
   by: [kubelet, containerd, events]
   in: text
-  means: A path to be mounted is missing, or a file where a directory is asked for, or the other way round
+  means: A hostPath is missing or has the wrong type
   keys: [pod, err]
   sample: 'E0531 23:59:00.000000 1 nestedpendingoperations.go:348] Operation failed. Error: MountVolume.SetUp failed for volume "audit" pod "kube-apiserver-cp1" (UID: "x") : hostPath type check failed: /etc/kubernetes/audit-policy.yaml is not a file'
   versions: '1.20 to 1.37'
@@ -693,7 +693,7 @@
     - Pod admission denied
     - 'Pod was rejected: '
   by: [kubelet, events]
-  means: The kubelet does not start a pod it was given
+  means: The kubelet denied admission to a pod
   keys: [pod, reason, message]
   sample: 'I0531 23:58:10.866810     782 kubelet.go:2337] "Pod admission denied" podUID="0a1b" pod="shop/cart-1" reason="OutOfcpu" message="Node didn''t have enough resource: cpu, requested: 8000, used: 750, capacity: 4000"'
   versions: '1.27 to 1.37'
@@ -707,7 +707,7 @@
     - 'enough resource: memory'
   by: [kubelet, events]
   in: text
-  means: A pod asks for more than the node has left
+  means: A pod requests more resources than the node has left
   keys: [pod, message]
   sample: 'I0531 23:58:10.866810     782 kubelet.go:2337] "Pod admission denied" podUID="0a1b" pod="shop/cart-1" reason="OutOfcpu" message="Node didn''t have enough resource: cpu, requested: 8000, used: 750, capacity: 4000"'
   versions: '1.20 to 1.37'
@@ -719,7 +719,7 @@
   texts: ['failed to validate nodeIP: ']
   by: [kubelet]
   in: text
-  means: The kubelet is told an address that the host does not have
+  means: The kubelet is configured with an address that the host does not have
   pattern: 'node IP: \\?"(?P<address>[^"\\]+)\\?" not found'
   sample: 'E0531 23:58:12.221234    2211 kubelet_node_status.go:711] "Failed to set some node status fields" err="failed to validate nodeIP: node IP: \"192.0.2.10\" not found in the host''s network interfaces" node="node01"'
   versions: '1.12 to 1.37'
@@ -731,7 +731,7 @@
   texts: [container runtime is down]
   by: [kubelet, events]
   in: text
-  means: The runtime has not answered the kubelet for a while
+  means: The kubelet reports that the container runtime is down
   sample: 'E0531 23:55:00.000000 1 kubelet.go:2451] "Skipping pod synchronization" err="container runtime is down"'
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/runtime.go
@@ -767,7 +767,7 @@
     - Failed to admit pod
   by: [kubelet]
   in: text
-  means: A pod was evicted, or is not let in, for want of a resource
+  means: A pod was evicted or rejected because of resource pressure
   keys: [pod, nodeCondition]
   pattern: '(?:pod|admit pod) (?P<pod>[^ "]+) (?:is evicted|- node has conditions: \[(?P<nodeCondition>[^]]*))'
   sample: 'I0531 23:58:59.402399    1390 eviction_manager.go:372] "Eviction manager: pod is evicted successfully" pod="shop/web-0"'
@@ -779,7 +779,7 @@
   id: K59
   texts: [Skipping pod synchronization]
   by: [kubelet]
-  means: Pods are not synchronised
+  means: Pod synchronization is skipped
   keys: [err]
   sample: 'E0531 23:55:00.000000 1 kubelet.go:2451] "Skipping pod synchronization" err="container runtime is down"'
   versions: '1.28,1.31,1.34,1.37'

@@ -17,7 +17,7 @@
     - updated member
   by: [etcd]
   start: true
-  means: etcd names the peer URLs of a member
+  means: etcd logs the peer URLs of a member
   keys: [local-member-id, added-peer-id, added-peer-peer-urls, remote-peer-id, remote-peer-urls, updated-remote-peer-id, updated-remote-peer-urls]
   sample: '{"level":"info","ts":"2026-05-31T23:00:00.000000Z","caller":"a/b.go:1","msg":"added remote peer","local-member-id":"a1","remote-peer-id":"a2","remote-peer-urls":["https://10.0.0.12:2380"]}'
   versions: '3.5,3.6'

@@ -17,7 +17,7 @@
   id: R02
   texts: [elected leader]
   by: [etcd]
-  means: Leader known
+  means: Leader elected
   effect: event
   pattern: 'raft.node: ([0-9a-f]+) elected leader (?P<leader>[0-9a-f]+) at term (?P<term>\d+)'
   sample: '2026-05-31 23:58:00.000000 I | raft: 6fb0a4d1c3a1f2b3 elected leader 1c8d6c9a3b6fd0a1 at term 50'
@@ -63,7 +63,7 @@
   id: R09
   texts: ['[logterm: … sent Msg…Vote request to ']
   by: [etcd]
-  means: A vote is asked for
+  means: Vote requested
   pattern: '\[logterm: (?P<logterm>\d+), index: \d+\] sent Msg\w+ request to (?P<peer>[0-9a-f]+) at term (?P<term>\d+)'
   sample: 'raft2021/01/24 12:50:57 INFO: fbc1bfbaa1d27662 [logterm: 1, index: 3] sent MsgVote request to 548d40eee1c4f858 at term 1247'
   versions: all
@@ -85,7 +85,7 @@
   id: R07
   texts: ['restored snapshot [index']
   by: [etcd]
-  means: Member restored a snapshot of the leader
+  means: Member restored a snapshot from the leader
   timeline: entry
   versions: '3.6.0,3.7.0'
   source: etcd-io/raft raft.go

@@ -94,7 +94,7 @@
     - 'failed pulling image '
   by: [kubelet, containerd, events]
   in: text
-  means: The image of every pod's sandbox cannot be had
+  means: The sandbox image cannot be pulled
   pattern: '(?:failed to get sandbox|failed pulling) image \\?"(?P<image>[^"\\]+)'
   sample: 'level=error msg="RunPodSandbox for &PodSandboxMetadata{Name:etcd-cp1,Uid:98a4,Namespace:kube-system,Attempt:0,} failed, error" error="failed to get sandbox image \"k8s.gcr.io/pause:3.2\": failed to pull image"'
   versions: '1.6.20,1.7.29'
@@ -138,7 +138,7 @@
     - failed to load TOML
   by: [containerd]
   in: text
-  means: containerd does not understand its configuration
+  means: containerd does not support its configuration
   pattern: '(?P<error>(?:invalid|unsupported|failed to load) .+)'
   sample: 'containerd: failed to load TOML: /etc/containerd/config.toml: (125, 11): duplicated tables'
   versions: '1.3 to 2.4'
@@ -151,7 +151,7 @@
     - 'Error reserving pod name '
     - 'Error reserving ctr name '
   by: [containerd]
-  means: CRI-O finds the name of a pod or container taken
+  means: CRI-O reports that a pod or container name is reserved
   pattern: 'Error reserving (?:pod|ctr) name (?P<name>\S+) .*: (?P<error>name is reserved)'
   sample: 'time="2026-06-01 00:00:00.759109234Z" level=warning msg="Error reserving pod name k8s_kube-apiserver-cp1_kube-system_2abe_0 for id 4375088761: name is reserved"'
   versions: '1.18'

@@ -8,7 +8,7 @@
     - Entering FAULT STATE
   by: [vip]
   in: text
-  means: A VRRP instance took the address or gave it up
+  means: A VRRP instance acquired or released the address
   pattern: '\((?P<instance>[^)]+)\) Entering (?P<state>[A-Z]+) STATE'
   sample: '(VI_1) Entering MASTER STATE'
   versions: known form, 1.2 to 2.2
@@ -22,7 +22,7 @@
     - sent 0 priority
   by: [vip]
   in: text
-  means: keepalived stopped, or told the others to take the address
+  means: keepalived stopped or handed over the address
   sample: 'Stopped Keepalived v2.2.8 (04/04,2023), git commit v2.2.7-154-g292b299e+'
   versions: known form, 1.2 to 2.2
   source: acassen/keepalived keepalived/core/main.c, keepalived/vrrp/vrrp.c
@@ -35,7 +35,7 @@
     - layer 2 broadcaster starting
   by: [vip]
   in: text
-  means: kube-vip holds an address and tells the network so
+  means: kube-vip announces an address
   pattern: '(?:for \[|IP=)(?P<instance>[^/\s\]]+)'
   sample: 'time="2026-05-31T23:10:56Z" level=info msg="Gratuitous Arp broadcast will repeat every 3 seconds for [192.0.2.10/eth0]"'
   versions: '0.3 to 1.0'
@@ -50,7 +50,7 @@
     - Starting kube-vip.io
   by: [vip]
   in: text
-  means: kube-vip gave its addresses up, or begins anew
+  means: kube-vip released its addresses or restarted
   sample: 'time="2026-05-31T23:20:50Z" level=info msg="This node is becoming a follower within the cluster"'
   versions: '0.1 to 1.0'
   source: kube-vip/kube-vip pkg/cluster/clusterLeaderElection.go
@@ -87,7 +87,7 @@
     - received an invalid passwd
   by: [vip]
   in: text
-  means: keepalived hears another virtual router of its own id
+  means: keepalived receives packets from another virtual router with the same ID
   sample: 'bogus VRRP packet received on eth0 !!!'
   versions: '1.2 to 2.3'
   source: acassen/keepalived keepalived/vrrp/vrrp.c
@@ -98,7 +98,7 @@
   texts: ['has no server available!']
   by: [vip]
   in: text
-  means: A balancer has no server left to send requests to
+  means: A load balancer has no healthy backend
   pattern: '(?:backend|proxy) (?P<backend>\S+) has no server available'
   sample: 'backend web has no server available!'
   versions: '1.5 to 3.0'
@@ -110,7 +110,7 @@
   texts: [' is UP, reason: ']
   by: [vip]
   in: text
-  means: A server of a balancer answers again
+  means: A load balancer backend is up again
   sample: 'Server apiserver/cp1 is UP, reason: Layer7 check passed, code: 200, check duration: 3ms. 1 active and 0 backup servers online. 0 sessions requeued, 0 total in queue.'
   versions: '1.5 to 3.0'
   source: haproxy/haproxy src/server.c
