@@ -39,7 +39,7 @@ var CollectedOn = &analyze.Fact[*Collected]{
 func collected(n *bundle.Node) (*Collected, error) {
 	f, err := n.Stat(hostfacts.EtcdFactsPath)
 	if err != nil {
-		return nil, analyze.Missing(bundle.KindStore, n.Name, bundle.NotCollected, "no facts of a collector about the database")
+		return nil, analyze.Missing(bundle.KindStore, n.Name, bundle.NotCollected, "no database summary was collected")
 	}
 	b, err := f.Within(bundle.MaxFile)
 	if err != nil {

@@ -142,7 +142,7 @@ var OnNode = &analyze.Fact[DBs]{
 // object that they look for may be among what is not.
 func (d *DB) OmitLost(c *analyze.Ctx) {
 	if d.Store != nil && (d.Store.Lossy || d.Store.Undecoded+d.Store.Malformed > 0) {
-		c.Omit(&bundle.MissingError{Evidence: d.File.Origin, Node: d.File.Node.Name, Reason: bundle.Damaged, Detail: "a part of it cannot be read", Ref: d.File.Ref()})
+		c.Omit(&bundle.MissingError{Evidence: d.File.Origin, Node: d.File.Node.Name, Reason: bundle.Damaged, Detail: "part of the database cannot be read", Ref: d.File.Ref()})
 	}
 }
 
@@ -173,7 +173,7 @@ func find(c *analyze.Ctx) DBs {
 	byPlace := func(a, b *DB) int { return order(a) - order(b) }
 	if most := MaxFiles.Get(); len(out) > most {
 		slices.SortStableFunc(out, func(a, b *DB) int { return cmp.Or(byPlace(a, b), b.File.ModTime.Compare(a.File.ModTime)) })
-		c.Beyond(MaxFiles, fmt.Sprintf("%d more were not read, the first %s", len(out)-most, out[most].File.Origin))
+		c.Beyond(MaxFiles, fmt.Sprintf("%d more not read, starting with %s", len(out)-most, out[most].File.Origin))
 		out = out[:most]
 	}
 	slices.SortStableFunc(out, byPlace)
@@ -252,7 +252,7 @@ func (d *DB) read(c *analyze.Ctx) error {
 		}
 	}
 	d.Store = nil
-	d.Err = d.missing(bundle.Unreadable, "etcd writes to it while it is read: give a snapshot (etcdctl snapshot save), or stop etcd first")
+	d.Err = d.missing(bundle.Unreadable, "etcd is writing to the file; use a snapshot (etcdctl snapshot save) or stop etcd first")
 	return nil
 }
 

@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/layout"
+	"coldplane/internal/msg"
 )
 
 // DefaultQuota is etcd's quota when the flag is 0 or absent, in bytes
@@ -63,11 +64,11 @@ func (q *Quota) Refuted(s *etcdstore.Store) bool {
 func (q *Quota) String() string {
 	switch {
 	case q.Off:
-		return "switched off (" + q.Source + ")"
+		return msg.Sprintf("disabled (%s)", q.Source)
 	case q.Assumed:
-		return bundle.FormatBytes(q.Bytes) + " (etcd's default, assumed)"
+		return msg.Sprintf("%s (etcd's default, assumed)", bundle.FormatBytes(q.Bytes))
 	}
-	return bundle.FormatBytes(q.Bytes) + " (" + q.Source + ")"
+	return msg.Sprintf("%s (%s)", bundle.FormatBytes(q.Bytes), q.Source)
 }
 
 const quotaFlag, quotaEnv = "quota-backend-bytes", "ETCD_QUOTA_BACKEND_BYTES"
@@ -88,7 +89,7 @@ var QuotaOf = &analyze.Fact[*Quota]{
 				// The manifest is there and sets none: etcd takes its default, unless a
 				// configuration file says otherwise.
 				if _, file := pod.Setting("config-file"); !file {
-					q.Bytes, q.Source, q.Ref, q.Text = DefaultQuota, "etcd's default, the manifest sets none", pod.Ref("/spec/containers/0"), "no --"+quotaFlag
+					q.Bytes, q.Source, q.Ref, q.Text = DefaultQuota, msg.Text("etcd's default, the manifest sets none"), pod.Ref("/spec/containers/0"), "no --"+quotaFlag
 					return q, nil
 				}
 			}
@@ -109,13 +110,13 @@ var QuotaOf = &analyze.Fact[*Quota]{
 func fromPod(pod *staticpod.Pod, q *Quota) bool {
 	for _, f := range pod.Flags {
 		if f.Name == quotaFlag && q.set(f.Value) {
-			q.Source, q.Ref, q.Text = "manifest", f.Ref, f.Text()
+			q.Source, q.Ref, q.Text = msg.Text("manifest"), f.Ref, f.Text()
 			return true
 		}
 	}
 	for _, e := range pod.Env {
 		if e.Name == quotaEnv && q.set(e.Value) {
-			q.Source, q.Ref, q.Text = "manifest environment", e.Ref, e.Name+"="+e.Value
+			q.Source, q.Ref, q.Text = msg.Text("environment variable in the manifest"), e.Ref, e.Name+"="+e.Value
 			return true
 		}
 	}
@@ -152,6 +153,6 @@ func fromLog(c *analyze.Ctx, q *Quota) bool {
 	if !ok || !q.set(hit.Value("quota-size-bytes")) {
 		return false
 	}
-	q.Source, q.Ref, q.Text = "etcd's log", hit.Ref(), hit.Excerpt()
+	q.Source, q.Ref, q.Text = msg.Text("etcd's log"), hit.Ref(), hit.Excerpt()
 	return true
 }

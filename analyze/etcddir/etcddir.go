@@ -177,7 +177,7 @@ var OnNode = &analyze.Fact[Dirs]{
 		}
 		for i, p := range found {
 			if len(out) >= MaxDirs.Get() {
-				c.Beyond(MaxDirs, fmt.Sprintf("%d more were not looked at, from %s on", len(found)-i, p))
+				c.Beyond(MaxDirs, fmt.Sprintf("%d more not read, starting with %s", len(found)-i, p))
 				break
 			}
 			add(p)

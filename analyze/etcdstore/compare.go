@@ -112,9 +112,9 @@ func (s *Store) whyExcluded() string {
 	case s.unhashable():
 		return ErrDamaged.Error()
 	case s.Records == 0:
-		return "it holds no record"
+		return "it has no records"
 	}
-	return fmt.Sprintf("it has the revisions %d to %d, none of them in common with the others", max(s.Compacted(), 1), s.Current())
+	return fmt.Sprintf("its revisions (%d to %d) do not overlap with those of the other files", max(s.Compacted(), 1), s.Current())
 }
 
 // kept64 calls fn with every record of s that counts at the comparison's pair.

@@ -19,10 +19,10 @@ type KVHash struct {
 var (
 	// ErrFutureRev and ErrCompacted are HashKV's answers for a revision the file
 	// does not have, or has no longer.
-	ErrFutureRev = errors.New("revision is in the future of this file")
+	ErrFutureRev = errors.New("revision is newer than this file")
 	ErrCompacted = errors.New("revision is compacted in this file")
 	// ErrDamaged says that the key bucket cannot be read whole.
-	ErrDamaged = errors.New("the file is damaged, a hash over it would mean nothing")
+	ErrDamaged = errors.New("the file is damaged, so it cannot be hashed")
 	// ErrScrubbed says that values are not the original's.
 	ErrScrubbed = errors.New("it is a scrubbed copy, whose values were overwritten")
 )

@@ -375,7 +375,7 @@ func (s *Store) mergeWorkers(ws []*worker) {
 	s.Missing, s.MissingTotal = dst.revs.missing(max(s.Compacted(), 1), s.MaxRev, s.Bumps)
 	s.Strange = dst.strange
 	if s.Undecoded > 0 {
-		s.Problems = append(s.Problems, fmt.Sprintf("%d records of the key bucket are not etcd's", s.Undecoded))
+		s.Problems = append(s.Problems, fmt.Sprintf("invalid records in the key bucket: %d", s.Undecoded))
 	}
 }
 

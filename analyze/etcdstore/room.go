@@ -1,6 +1,10 @@
 package etcdstore
 
-import "fmt"
+import (
+	"fmt"
+
+	"coldplane/internal/msg"
+)
 
 // PagesCounted reports whether the pages in use and free are known: pages
 // below a damaged one are in neither number, and without a meta page nothing says
@@ -27,9 +31,8 @@ func (r Room) String() string {
 
 // Text is the room in words, with sizes written by format.
 func (r Room) Text(format func(int64) string) string {
-	out := fmt.Sprintf("%s live, %s reclaimable by compaction", format(r.Live), format(r.Compaction))
 	if !r.PagesAreCounts {
-		return out + ", free pages not countable"
+		return msg.Sprintf("%s live, %s reclaimable by compaction, free pages unknown", format(r.Live), format(r.Compaction))
 	}
-	return fmt.Sprintf("%s, %s by defragmentation even without it", out, format(r.Defragmented))
+	return msg.Sprintf("%s live, %s reclaimable by compaction, %s by defragmentation alone", format(r.Live), format(r.Compaction), format(r.Defragmented))
 }

@@ -1,10 +1,10 @@
 package etcdstore
 
 import (
-	"fmt"
 	"io"
 
 	"coldplane/bundle/decode/boltpage"
+	"coldplane/internal/msg"
 )
 
 // Options of Read. The zero value reads with two workers.
@@ -110,14 +110,14 @@ func (s *Store) Clean() bool { return len(s.Damage) == 0 && s.DamageDropped == 0
 // copy of another one does this while all pages fit together.
 func (s *Store) Lacks() (out []string) {
 	if s.Undecoded > 0 {
-		out = append(out, fmt.Sprintf("%d records are not etcd's", s.Undecoded))
+		out = append(out, msg.Count(int(s.Undecoded), "%d record cannot be decoded", "%d records cannot be decoded"))
 	}
 	if s.Strange > 0 {
-		out = append(out, fmt.Sprintf("%d records carry another revision than their key", s.Strange))
+		out = append(out, msg.Count(int(s.Strange), "%d record has a revision that does not match its key", "%d records have a revision that does not match their key"))
 	}
 	if s.MissingTotal > 0 {
 		r := s.Missing[0]
-		out = append(out, fmt.Sprintf("%d revisions are missing, the first of them %d to %d", s.MissingTotal, r.From, r.To))
+		out = append(out, msg.Count(int(s.MissingTotal), "%d revision is missing (%d to %d)", "%d revisions are missing (first gap: %d to %d)", r.From, r.To))
 	}
 	return out
 }

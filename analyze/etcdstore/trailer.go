@@ -4,10 +4,10 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
-	"fmt"
 	"io"
 
 	"coldplane/bundle/redact"
+	"coldplane/internal/msg"
 )
 
 // A Trailer is the SHA-256 that `etcdctl snapshot save` appends to the file.
@@ -41,13 +41,13 @@ func trailerOf(size int64) Trailer {
 func (s *Store) Rest() string {
 	switch n := s.Size % 512; {
 	case n == 0 && s.padded():
-		return "zeros were added behind the SHA-256 at the end, so that nothing compares it"
+		return msg.Text("zeros were appended after the SHA-256 checksum, so a restore cannot verify it")
 	case n == 0 || n == trailerLen:
 		return ""
 	case n < trailerLen:
-		return fmt.Sprintf("the file is cut off: of the SHA-256 at its end %d of %d bytes are there", n, trailerLen)
+		return msg.Sprintf("the file is truncated inside its SHA-256 checksum (%d of %d bytes are present)", n, trailerLen)
 	default:
-		return fmt.Sprintf("%d bytes follow the last page that are neither a page nor a SHA-256", n)
+		return msg.Sprintf("the %d bytes after the last page are neither a page nor a SHA-256 checksum", n)
 	}
 }
 

@@ -135,7 +135,7 @@ func (d *Dir) readLog(n *bundle.Node) {
 		}
 		open = append(open, c)
 		if total += c.Size(); len(segs) >= maxSegments || total > maxLogBytes {
-			d.LogErr = &bundle.MissingError{Evidence: d.WALDir, Node: n.Name, Reason: bundle.LimitReached, Detail: fmt.Sprintf("more write-ahead log than the limit of %d segments or %s", maxSegments, bundle.FormatBytes(maxLogBytes)), Ref: f.Ref()}
+			d.LogErr = &bundle.MissingError{Evidence: d.WALDir, Node: n.Name, Reason: bundle.LimitReached, Detail: fmt.Sprintf("the write-ahead log exceeds the limit of %d segments or %s", maxSegments, bundle.FormatBytes(maxLogBytes)), Ref: f.Ref()}
 			return
 		}
 		d.segments[f.Name()] = f

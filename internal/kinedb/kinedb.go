@@ -149,7 +149,7 @@ func (d *DB) gap(err error) error {
 	case errors.Is(err, kine.ErrDamaged), errors.Is(err, kine.ErrNotKine):
 		return d.missing(bundle.Damaged, err.Error())
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT), errors.Is(err, syscall.EFBIG):
-		return d.missing(bundle.SpoolFull, "no room for a copy of the SQLite database; choose another directory with --spool")
+		return d.missing(bundle.SpoolFull, "not enough space for a copy of the SQLite database; choose another directory with --spool")
 	}
 	return d.missing(bundle.Unreadable, err.Error())
 }

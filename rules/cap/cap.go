@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -73,7 +74,7 @@ func members(p *analyze.Pass) []member {
 func whole(p *analyze.Pass, ms []member) []member {
 	return slices.DeleteFunc(ms, func(m member) bool {
 		if !m.s.PagesCounted() {
-			p.Unknown(bundle.KindStore, m.node, bundle.Damaged, "a part of "+m.db.File.Path+" cannot be read, so its pages cannot be counted")
+			p.Unknown(bundle.KindStore, m.node, bundle.Damaged, "part of "+m.db.File.Path+" cannot be read, so its pages cannot be counted")
 			return true
 		}
 		return false
@@ -107,7 +108,7 @@ func (m member) name() string {
 }
 
 // quotaUnsaid is why a question about the quota stays open.
-const quotaUnsaid = "nothing says the quota, and the database has outgrown etcd's default"
+const quotaUnsaid = "the quota is unknown, and the database is larger than etcd's default quota"
 
 func (m member) fill() float64 { return fill(m.s.Pages.DBSize, m.quota) }
 
@@ -123,9 +124,9 @@ func fill(size int64, q *etcddb.Quota) float64 {
 // sizes says the three sizes everybody asks for.
 func (m member) sizes() string {
 	if !m.s.PagesCounted() {
-		return fmt.Sprintf("%d bytes, %d live, %d history in what can be read", m.s.Pages.DBSize, m.s.LiveRec, m.s.RecBytes-m.s.LiveRec)
+		return fmt.Sprintf("%d bytes, %d live, %d history in the readable part", m.s.Pages.DBSize, m.s.LiveRec, m.s.RecBytes-m.s.LiveRec)
 	}
-	return fmt.Sprintf("%d bytes, %d in use (%.0f %%), %d live, %d history", m.s.Pages.DBSize, m.s.Pages.InUse, 100*ratio(m.s.Pages.InUse, m.s.Pages.DBSize),
+	return fmt.Sprintf("%d bytes, %d in use (%.0f%%), %d live, %d history", m.s.Pages.DBSize, m.s.Pages.InUse, 100*ratio(m.s.Pages.InUse, m.s.Pages.DBSize),
 		m.s.LiveRec, m.s.RecBytes-m.s.LiveRec)
 }
 
@@ -195,9 +196,9 @@ func byBytes(types []etcdstore.TypeStats) []etcdstore.TypeStats {
 // nospaceFix is the order in which a full store is repaired; another order fails
 // or loses the alarm's protection.
 func nospaceFix(filler string) []report.Step {
-	stop := "Scale down or suspend the controller that writes the largest resource type (CAP105, CAP106, CAP113)."
+	stop := msg.Text("Scale down or suspend the controller that writes the largest resource type.")
 	if filler != "" {
-		stop = fmt.Sprintf("Scale down or suspend the controller that writes %s.", filler)
+		stop = msg.Sprintf("Scale down or suspend the controller that writes %s.", filler)
 	}
 	return []report.Step{
 		saveSnapshot,

@@ -15,6 +15,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -24,9 +25,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical},
 	Component:  component.EtcdCluster, Reason: reason.NoSpaceAlarm,
 	Doc: analyze.Doc{
-		Title: "etcd is full and refuses every write (NOSPACE alarm)",
-		Why: "Under the alarm etcd refuses puts, transactions with puts and lease grants; reads and pure deletes pass. kube-apiserver cannot compact " +
-			"either, because its compactor writes a key first, so nothing heals by itself. Disarming before space is made brings the alarm back at the next write.",
+		Title: "etcd is full and rejects all writes (NOSPACE alarm)",
+		Why: "While the alarm is set, etcd rejects puts, transactions with puts and lease grants. Reads and plain deletes still work. kube-apiserver cannot compact " +
+			"either, because its compactor writes a key first, so the cluster does not recover by itself. If you disarm the alarm before you free space, the next " +
+			"write raises it again.",
 		Fix:   "Save a snapshot and stop the client that fills etcd. Delete what is not needed, compact, and defragment each member. Disarm the alarm last.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/maintenance/#space-quota", "https://github.com/kubernetes/kubernetes/issues/94029"},
 		Since: "v0.1",
@@ -57,7 +59,7 @@ func nospace(p *analyze.Pass) error {
 			seen[a.ID] = true
 			p.Report(analyze.Finding{
 				Subject: "member " + etcdstore.MemberID(a.ID), Severity: report.Critical,
-				Message:  fmt.Sprintf("the saved alarm list shows NOSPACE for member %s: etcd refuses writes%s", etcdstore.MemberID(a.ID), restored(p, a.ID)),
+				Message:  msg.Sentences(nospaceAlarm(a.ID), msg.Text("The saved alarm list shows the alarm."), restored(p, a.ID)),
 				Evidence: []analyze.Evidence{analyze.See(a.Ref, a.Text)}, Fix: nospaceFix(""),
 			})
 		}
@@ -66,6 +68,10 @@ func nospace(p *analyze.Pass) error {
 		return nospaceLogs(p, since)
 	}
 	return nil
+}
+
+func nospaceAlarm(member uint64) string {
+	return msg.Sprintf("etcd rejects all writes because member %s raised the NOSPACE alarm.", etcdstore.MemberID(member))
 }
 
 // damaged are the nodes' own databases of which a part cannot be read, beside a
@@ -122,7 +128,7 @@ func restored(p *analyze.Pass, id uint64) string {
 	if !named {
 		return ""
 	}
-	return "; no member that is known has this id: a restore brings the alarm of its backup along"
+	return msg.Text("No known member has this ID, so the alarm probably came from a restored snapshot.")
 }
 
 // foreign reports an alarm of a member that the member list does not know: what a
@@ -158,27 +164,28 @@ func reportNospace(p *analyze.Pass, m member, ms []member, a etcdstore.Alarm) {
 	filler, share := "", ""
 	if types := byBytes(m.s.Types); len(types) > 0 {
 		filler = types[0].Type
-		share = fmt.Sprintf("; %s fills most of it, %.0f %% of all record bytes", filler, 100*ratio(types[0].RecBytes, m.s.RecBytes))
+		share = msg.Sprintf("The largest resource type is %s, with %.0f%% of the stored bytes.", filler, 100*ratio(types[0].RecBytes, m.s.RecBytes))
 	}
 	quota := m.quota.String()
 	if m.quota.Refuted(m.s) {
-		quota = "not known"
+		quota = msg.Text("unknown")
 	}
+	dbSize, room := size(m.s.Pages.DBSize), m.s.Room().Text(size)
+	sizes := msg.Sprintf("The database is %s (%s), and the quota is %s.", dbSize, room, quota)
 	f := analyze.Finding{
 		Node: m.node, Subject: "member " + etcdstore.MemberID(a.MemberID), Severity: report.Critical,
-		Message: fmt.Sprintf("NOSPACE alarm of member %s: etcd refuses every write; database of %s, quota %s; %s%s",
-			etcdstore.MemberID(a.MemberID), size(m.s.Pages.DBSize), quota, m.s.Room().Text(size), share),
 		Evidence: []analyze.Evidence{analyze.See(m.db.AtKey(key, 0), "alarm NOSPACE, "+m.sizes())},
 		Fix:      nospaceFix(filler),
 	}
 	if o := roomier(ms, m); o != nil {
-		f.Message += fmt.Sprintf("; the quota of %s is %s: it would hold the database", o.node.Name, o.quota)
+		sizes = msg.Sprintf("The database is %s (%s) and the quota is %s, but %s has a sufficient quota of %s.", dbSize, room, quota, o.node.Name, o.quota.String())
 		f.Fix = []report.Step{
 			saveSnapshot,
-			{Text: fmt.Sprintf("Set --quota-backend-bytes on %s to the value of the other members. Wait until its etcd is healthy again.", m.node.Name)},
+			{Text: msg.Sprintf("Set --quota-backend-bytes on %s to the value of the other members. Wait until its etcd is healthy again.", m.node.Name)},
 			disarm,
 		}
 	}
+	f.Message = msg.Sentences(nospaceAlarm(a.MemberID), sizes, share)
 	if !m.quota.Ref.IsZero() {
 		f.Evidence = append(f.Evidence, analyze.Context(m.quota.Ref, m.quota.Text))
 	}
@@ -259,9 +266,9 @@ func nospaceLogs(p *analyze.Pass, since time.Time) error {
 	if since.After(cleared) {
 		cleared = since
 	}
-	why := "no database was given to see whether it is still set"
+	why := msg.Text("The input has no etcd database to confirm that the alarm is still set.")
 	if !since.IsZero() {
-		why = "the database given is older"
+		why = msg.Text("The database in the input is older than these log lines.")
 	}
 	for _, n := range p.Nodes() {
 		l, err := logs.OnNode.Try(p, n)
@@ -275,7 +282,7 @@ func nospaceLogs(p *analyze.Pass, since time.Time) error {
 		}
 		p.Report(analyze.Finding{
 			Node: n, Subject: "etcd on " + n.Name, Severity: report.Critical, Confidence: report.Probable, ObservedAt: first.Time,
-			Message:  "the log shows that etcd refuses writes (NOSPACE alarm); " + why,
+			Message:  msg.Sentences(msg.Text("The logs show that etcd rejects writes (NOSPACE alarm)."), why),
 			Evidence: []analyze.Evidence{hit.See()}, Fix: nospaceFix(""),
 		})
 	}

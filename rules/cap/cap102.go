@@ -1,14 +1,13 @@
 package cap
 
 import (
-	"fmt"
-
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -18,9 +17,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
 	Component:  component.EtcdCluster, Reason: reason.NearQuota, Latent: true,
 	Doc: analyze.Doc{
-		Title: "The database is close to its quota",
-		Why: "etcd compares the high water mark of its file, free pages included, with the quota. The first write that would cross it raises the NOSPACE alarm " +
-			"on every member, and the cluster stops accepting writes.",
+		Title: "The etcd database is close to its quota",
+		Why: "etcd compares the size of its database, including free pages, with the quota. The first write that would exceed the quota raises the NOSPACE alarm on " +
+			"every member, and the cluster stops accepting writes.",
 		Fix: "If less than half of the file is in use, compact and defragment one member at a time. Otherwise delete what fills it first (CAP105). " +
 			"Raise the quota last, on every member and to at most 8 GiB.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/maintenance/#space-quota"},
@@ -28,7 +27,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Params: []analyze.Param{
 		{Name: "critical", Default: 0.95, Unit: "ratio", Source: "etcd-mixin etcdDatabaseQuotaLowSpace"},
-		{Name: "high", Default: 0.90, Unit: "ratio", Source: "between the two"},
+		{Name: "high", Default: 0.90, Unit: "ratio", Source: "between the critical and medium thresholds"},
 		{Name: "medium", Default: 0.80, Unit: "ratio", Source: "etcd-diagnosis"},
 	},
 	Needs:    []analyze.Need{etcddb.OnNode},
@@ -36,6 +35,15 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:      nearQuota,
 	Fallback: &analyze.Fallback{Needs: reportedNeeds, Run: nearQuotaSaid},
 })
+
+// quotaUsage words how full a database is; inUse is negative when it is not known.
+func quotaUsage(dbSize, inUse int64, q *etcddb.Quota) string {
+	text := msg.Sprintf("The etcd database is at %.0f%% of its quota. Its size is %s, and the quota is %s.", 100*fill(dbSize, q), size(dbSize), q.String())
+	if inUse < 0 {
+		return text
+	}
+	return msg.Sentences(text, msg.Sprintf("%s (%.0f%%) of the database is in use.", size(inUse), 100*ratio(inUse, dbSize)))
+}
 
 func nearQuota(p *analyze.Pass) error {
 	ms := whole(p, members(p))
@@ -63,8 +71,7 @@ func nearQuota(p *analyze.Pass) error {
 		}
 		f := analyze.Finding{
 			Node: m.node, Subject: m.name(), Severity: sev, Evidence: m.evidence(),
-			Message: fmt.Sprintf("the database is at %.0f %% of its quota: %s of %s; %s in use (%.0f %%)", 100*fill, size(m.s.Pages.DBSize), m.quota,
-				size(m.s.Pages.InUse), 100*ratio(m.s.Pages.InUse, m.s.Pages.DBSize)),
+			Message: quotaUsage(m.s.Pages.DBSize, m.s.Pages.InUse, m.quota),
 		}
 		if m.quota.Assumed {
 			f.Confidence = report.Probable
@@ -80,7 +87,7 @@ func nearQuota(p *analyze.Pass) error {
 		p.Report(f)
 	}
 	if len(ms) > 0 && off == len(ms) {
-		return p.NotApplicable("the quota is switched off (CAP108, CAP115)")
+		return p.NotApplicable("the quota is disabled")
 	}
 	return nil
 }

@@ -1,13 +1,12 @@
 package cap
 
 import (
-	"fmt"
-
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/objects"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -17,9 +16,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Medium, report.Low},
 	Component:  component.EtcdCluster, Reason: reason.Fragmentation, Latent: true,
 	Doc: analyze.Doc{
-		Title: "Most of the database file is empty space, or giving it back stalls etcd",
-		Why: "Compaction frees pages inside the file and never shrinks it, and the quota counts the file. A database that is mostly free pages can raise " +
-			"NOSPACE with almost nothing in it. In use is what the pages hold, counted page by page; etcd does not store its free list. While a member is defragmented it answers nothing, for seconds per gigabyte.",
+		Title: "The etcd database is fragmented, or a defragmentation blocked etcd",
+		Why: "Compaction frees pages inside the database file but never shrinks it, and the quota applies to the whole file. A database of mostly free pages can " +
+			"raise NOSPACE while it holds little data. etcd does not store its free list, so the size in use is counted page by page. During defragmentation a " +
+			"member serves no requests, for several seconds per gigabyte.",
 		Fix: "Stop the client that filled the database. Defragment one member at a time, the leader last, at a quiet time and with a long command timeout. " +
 			"Wait until each member is healthy. On etcd 3.5.5 and older, stop the member and use etcdutl defrag, because a crash during online defragmentation can corrupt it.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/maintenance/#defragmentation"},
@@ -29,13 +29,18 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "ratio", Default: 0.5, Unit: "ratio", Source: "etcd-mixin etcdDatabaseHighFragmentationRatio"},
 		{Name: "floor", Default: 100 * mib, Unit: "bytes", Source: "etcd-mixin etcdDatabaseHighFragmentationRatio"},
 		{Name: "quota", Default: 0.8, Unit: "ratio", Source: "etcd-diagnosis"},
-		{Name: "free", Default: 1e9, Unit: "bytes", Source: "a defragmentation is worth it whatever the share"},
+		{Name: "free", Default: 1e9, Unit: "bytes", Source: "enough free space to justify defragmentation at any ratio"},
 	},
 	Needs:    []analyze.Need{etcddb.OnNode},
 	Wants:    []analyze.Need{etcddb.QuotaOf, objects.OnNode, logs.OnNode},
 	Run:      fragmentation,
 	Fallback: &analyze.Fallback{Needs: reportedNeeds, Run: fragmentationSaid},
 })
+
+func fragmented(dbSize, inUse int64) string {
+	return msg.Sprintf("Only %.0f%% of the etcd database is in use (%s of %s). Defragmentation would free about %s.",
+		100*ratio(inUse, dbSize), size(inUse), size(dbSize), size(dbSize-inUse))
+}
 
 func fragmentation(p *analyze.Pass) error {
 	stalled(p)
@@ -56,8 +61,7 @@ func fragmentation(p *analyze.Pass) error {
 		}
 		p.Report(analyze.Finding{
 			Node: m.node, Subject: m.name(), Severity: sev, Evidence: []analyze.Evidence{analyze.See(m.db.Ref(), m.sizes())},
-			Message: fmt.Sprintf("only %.0f %% of the database is in use: %s of %s, %d free pages of %d; a defragmentation would give back about %s",
-				100*used, size(m.s.Pages.InUse), size(m.s.Pages.DBSize), m.s.Pages.Free, m.s.Pages.HWM, size(free)),
+			Message: msg.Sentences(fragmented(m.s.Pages.DBSize, m.s.Pages.InUse), msg.Sprintf("%d of its %d pages are free.", m.s.Pages.Free, m.s.Pages.HWM)),
 		})
 	}
 	return nil

@@ -2,7 +2,6 @@ package cap
 
 import (
 	"cmp"
-	"fmt"
 	"time"
 
 	"coldplane/analyze"
@@ -10,6 +9,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -31,11 +31,12 @@ func stalled(p *analyze.Pass) {
 			p.Report(analyze.Finding{
 				Kind: report.Fault, Reason: reason.DefragmentationStall,
 				Node: n, Subject: "defragmentation of etcd", Severity: report.Medium, Confidence: report.Probable, ObservedAt: start.Time,
-				Message:  fmt.Sprintf("etcd was defragmented, from %s, %s, and answered nothing meanwhile: %s", bundle.FormatTime(start.Time), cmp.Or(took, "its end is not in the log"), what),
+				Message: msg.Sentences(msg.Sprintf("etcd stopped responding during a defragmentation that started at %s.", bundle.FormatTime(start.Time)),
+					cmp.Or(took, msg.Text("The log does not show that it finished.")), what),
 				Evidence: []analyze.Evidence{start.See(), analyze.Context(victim.Ref(), victim.Excerpt())},
 				Fix: []report.Step{
 					look.Etcdctl("Check that every member is back. A member serves requests again when its defragmentation ends.", look.EndpointStatus),
-					{Text: "Next time, defragment one member at a time, the leader last, at a quiet time. Delete what fills the database first (CAP105)."},
+					{Text: "Delete unneeded objects before the next defragmentation. Then defragment one member at a time, the leader last, at a quiet time."},
 				},
 			})
 			return
@@ -48,7 +49,7 @@ func stalled(p *analyze.Pass) {
 func defragmented(l *logs.Node, start logs.At) (time.Time, string) {
 	for _, e := range l.Hits(signature.Etcd, "defrag-finished") {
 		if !e.Time.Before(start.Time) {
-			return e.Time, fmt.Sprintf("for %s", e.Time.Sub(start.Time).Round(time.Second))
+			return e.Time, msg.Sprintf("The defragmentation took %s.", e.Time.Sub(start.Time).Round(time.Second).String())
 		}
 	}
 	return start.Time.Add(10 * time.Minute), ""
@@ -67,9 +68,9 @@ func gaveUp(p *analyze.Pass, from, to time.Time, open bool) (at logs.At, what st
 				continue
 			}
 			if h.Stat.Sig.Name != "etcd-signal-received" {
-				at, what = h, "controllers lost their leases"
+				at, what = h, msg.Text("Controllers lost their leader leases during that time.")
 			} else if open {
-				return h, "it was stopped before it was done"
+				return h, msg.Text("etcd was stopped before the defragmentation was complete.")
 			}
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -22,7 +23,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Medium},
 	Component:  component.EtcdCluster, Reason: reason.HistoryNotCompacted, Latent: true,
 	Doc: analyze.Doc{
-		Title: "Old revisions are kept: nobody compacts etcd",
+		Title: "etcd's history is not being compacted",
 		Why: "kube-apiserver compacts every five minutes and keeps five to ten minutes of history. When it does not, every update stays in the file, " +
 			"and the file grows with the write rate instead of with the number of objects.",
 		Fix: "Find out why the API servers do not compact. Check that they run, their logs, the NOSPACE alarm and --etcd-compaction-interval. Fix that, then compact once manually. " +
@@ -31,9 +32,9 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
-		{Name: "medium", Default: 15, Unit: "minutes", Source: "the API server keeps 5 to 10"},
+		{Name: "medium", Default: 15, Unit: "minutes", Source: "the API server keeps 5 to 10 minutes"},
 		{Name: "high", Default: 60, Unit: "minutes", Source: "twelve intervals without a compaction"},
-		{Name: "times", Default: 3, Unit: "times the live bytes", Source: "history outweighs what it is the history of"},
+		{Name: "times", Default: 3, Unit: "times the live bytes", Source: "history is much larger than the live data"},
 		{Name: "stuck", Default: 10, Unit: "minutes", Source: "a compaction takes seconds"},
 	},
 	Needs:    []analyze.Need{objects.Cluster},
@@ -61,7 +62,7 @@ func compactionEnded(p *analyze.Pass) error {
 			continue
 		}
 		p.Report(analyze.Finding{Node: n, Subject: "compaction", Severity: report.High, Confidence: report.Probable, ObservedAt: last.Time,
-			Message:  fmt.Sprintf("etcd was compacted every %s until %s and not once in the %s since: every old revision is kept", bundle.FormatDuration(rhythm), bundle.FormatTime(last.Time), bundle.FormatDuration(quiet)),
+			Message:  msg.Sprintf("etcd has not been compacted for %s, so it keeps every old revision. It was compacted every %s until %s.", bundle.FormatDuration(quiet), bundle.FormatDuration(rhythm), bundle.FormatTime(last.Time)),
 			Evidence: []analyze.Evidence{last.See()},
 			Fix: []report.Step{
 				look.Logs("Check that an API server runs and reaches etcd. It normally compacts every five minutes (--etcd-compaction-interval).", component.APIServer),
@@ -77,11 +78,11 @@ func notCompacted(p *analyze.Pass) error {
 		return nil
 	}
 	if s.DB.Kine {
-		return p.NotApplicable("kine compacts by itself; CAP117 checks it")
+		return p.NotApplicable("kine does its own compaction, which is checked separately")
 	}
 	st := s.Store
 	if st.Lossy {
-		p.Unknown(bundle.KindStore, s.DB.File.Node, bundle.Damaged, "a part of the database cannot be read")
+		p.Unknown(bundle.KindStore, s.DB.File.Node, bundle.Damaged, "part of the database cannot be read")
 		return nil
 	}
 	// A restore with --mark-compacted schedules a compaction that the first start
@@ -90,32 +91,32 @@ func notCompacted(p *analyze.Pass) error {
 	span, dated := s.History()
 	history := st.RecBytes - st.LiveRec
 	var sev report.Severity
-	msg := ""
+	fault := ""
 	minutes := span.Minutes()
 	switch {
 	case restored:
 		return nil
 	case dated && minutes > p.Param("high"):
-		sev, msg = report.High, fmt.Sprintf("etcd keeps %s of history", bundle.FormatDuration(span))
+		sev, fault = report.High, msg.Sprintf("etcd keeps %s of uncompacted history.", bundle.FormatDuration(span))
 	case history > floor(q) && float64(history) > p.Param("times")*float64(st.LiveRec):
-		sev, msg = report.High, fmt.Sprintf("history holds %s, %.1f times what is live", size(history), ratio(history, st.LiveRec))
+		sev, fault = report.High, msg.Sprintf("Uncompacted history takes %s in etcd, %.1f times the live data.", size(history), ratio(history, st.LiveRec))
 	case st.Scheduled > st.Finished && stuckFor(s) > p.Param("stuck"):
-		sev, msg = report.High, fmt.Sprintf("the compaction at revision %d was scheduled %.0f minutes before the last write and is not finished", st.Scheduled, stuckFor(s))
+		sev, fault = report.High, msg.Sprintf("etcd has not finished the compaction at revision %d, scheduled %.0f minutes before the last write.", st.Scheduled, stuckFor(s))
 	case dated && minutes > p.Param("medium"):
-		sev, msg = report.Medium, fmt.Sprintf("etcd keeps %s of history", bundle.FormatDuration(span))
+		sev, fault = report.Medium, msg.Sprintf("etcd keeps %s of uncompacted history.", bundle.FormatDuration(span))
 	case !dated && st.Compacted() > 0:
-		p.Unknown(bundle.KindStore, s.DB.File.Node, bundle.Undecided, "no stored timestamp dates the last compaction")
+		p.Unknown(bundle.KindStore, s.DB.File.Node, bundle.Undecided, "the time of the last compaction is unknown")
 		return nil
 	default:
 		return nil
 	}
-	last := "it was never compacted"
+	last := msg.Text("The database has never been compacted.")
 	if c := st.Compacted(); c > 0 {
-		last = fmt.Sprintf("last compaction at revision %d of %d", c, st.MaxRev)
+		last = msg.Sprintf("The last compaction was at revision %d, and the current revision is %d.", c, st.MaxRev)
 	}
 	f := analyze.Finding{
 		Node: s.DB.File.Node, Subject: "compaction", Severity: sev,
-		Message:  fmt.Sprintf("%s: %s; %d records kept for %d live keys", msg, last, st.Records, st.Live),
+		Message:  msg.Sentences(fault, last, msg.Count(int(st.Live), "For %d live key, etcd stores %d records.", "For %d live keys, etcd stores %d records.", st.Records)),
 		Evidence: []analyze.Evidence{analyze.See(s.DB.AtKey("meta/finishedCompactRev", max(st.Finished, 0)), fmt.Sprintf("finished %d, scheduled %d, current %d", st.Finished, st.Scheduled, st.MaxRev))},
 	}
 	if v, ok := st.Latest("compact_rev_key"); ok {
@@ -123,7 +124,7 @@ func notCompacted(p *analyze.Pass) error {
 			f.Evidence = append(f.Evidence, analyze.Context(s.Ref(v), "the API servers' compact_rev_key: "+string(r.Value)))
 		}
 	} else {
-		f.Evidence = append(f.Evidence, analyze.Context(s.DB.Ref(), "no compact_rev_key: no API server ever compacted"))
+		f.Evidence = append(f.Evidence, analyze.Context(s.DB.Ref(), "compact_rev_key is missing, so no API server has ever compacted"))
 	}
 	for _, n := range p.Nodes() {
 		if m, err := staticpod.Manifests.Try(p, n); err == nil {

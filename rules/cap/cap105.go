@@ -13,6 +13,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -22,18 +23,19 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Medium, report.Info},
 	Component:  component.EtcdCluster, Reason: reason.FilledByType, Latent: true,
 	Doc: analyze.Doc{
-		Title: "Which object types fill the database",
-		Why:   "What fills etcd decides what helps: a controller to stop, a history to compact or a type to delete. Counted over every revision that is kept.",
+		Title: "One resource type takes the largest share of the etcd database",
+		Why: "The right fix depends on what fills etcd. You may need to stop a controller, compact the history or delete objects. The sizes include every stored " +
+			"revision.",
 		Fix: "Stop the client that writes the largest resource type. Delete unneeded objects if live data takes the space, or compact if history does. " +
 			"Then defragment one member at a time. See CAP106 to CAP113 for the usual writers.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/maintenance/"},
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
-		{Name: "share", Default: 0.5, Unit: "ratio", Source: "one type outweighs all others"},
+		{Name: "share", Default: 0.5, Unit: "ratio", Source: "one type is larger than all others together"},
 		{Name: "bytes", Default: 200 * mib, Unit: "bytes", Source: "a tenth of the default quota"},
 		{Name: "live", Default: 1.5 * gib, Unit: "bytes", Source: "three quarters of the default quota"},
-		{Name: "quota", Default: 0.8, Unit: "ratio", Source: "CAP102"},
+		{Name: "quota", Default: 0.8, Unit: "ratio", Source: "the level at which the database is reported as close to its quota"},
 	},
 	Needs:    []analyze.Need{objects.Cluster},
 	Wants:    []analyze.Need{etcddb.QuotaOf},
@@ -70,8 +72,10 @@ func filledBy(p *analyze.Pass) error {
 	}
 	f := analyze.Finding{
 		Node: s.DB.File.Node, Subject: "etcd content", Severity: sev,
-		Message: fmt.Sprintf("%s holds %.0f %% of all records (%s in %d live objects, %s of history); %s live in all, %s of history",
-			top.Type, 100*share, size(top.LiveRec), top.Live, size(top.History()), size(st.LiveRec), size(st.RecBytes-st.LiveRec)),
+		Message: msg.Sentences(
+			msg.Sprintf("Resource type %s takes %.0f%% of the data in etcd.", top.Type, 100*share),
+			msg.Count(int(top.Live), "It has %d live object (%s) and %s of history.", "It has %d live objects (%s) and %s of history.", size(top.LiveRec), size(top.History())),
+			msg.Sprintf("The whole database has %s of live data and %s of history.", size(st.LiveRec), size(st.RecBytes-st.LiveRec))),
 	}
 	for i, t := range types {
 		if i == 20 {
@@ -101,7 +105,7 @@ func filledBySaid(p *analyze.Pass) error {
 				sev = report.Medium
 			}
 			f := analyze.Finding{Node: n, Subject: "etcd content", Severity: sev, Confidence: report.Probable,
-				Message: fmt.Sprintf("%s leads the saved table of what etcd holds, with %.0f %% of it", top.Name, 100*share)}
+				Message: msg.Sprintf("%s is the largest entry (%.0f%%) in the saved summary of etcd's keys.", top.Name, 100*share)}
 			for _, r := range t.Rows[:min(len(t.Rows), 10)] {
 				f.Evidence = append(f.Evidence, analyze.Context(r.Ref, r.Text))
 			}
@@ -115,7 +119,7 @@ func filledBySaid(p *analyze.Pass) error {
 		if h, ok := l.Last(0, "response-too-large"); ok {
 			bytes, _ := strconv.ParseInt(h.Value("bytes"), 10, 64)
 			p.Report(analyze.Finding{Node: n, Subject: "etcd content", Severity: report.Medium, Confidence: report.Probable, ObservedAt: h.Time,
-				Message:  fmt.Sprintf("one list of objects needs an answer of %s, more than can be sent: a type has far too many objects, and whoever lists it fails", size(bytes)),
+				Message:  msg.Sprintf("A list request fails because its response of %s is too large to send. One resource type has far too many objects.", size(bytes)),
 				Evidence: []analyze.Evidence{h.See()},
 				Fix: []report.Step{
 					look.Anywhere("Count the objects by type. The API server's log names the list request that failed.",

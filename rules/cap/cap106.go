@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -23,20 +24,21 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Medium},
 	Component:  component.EtcdCluster, Reason: reason.EventStorm, Latent: true,
 	Doc: analyze.Doc{
-		Title: "Events flood the database",
-		Why:   "Events live one hour by default and are written by everything that fails in a loop. A storm fills etcd, delays other writes and hides the events that matter.",
+		Title: "Events are flooding the etcd database",
+		Why: "Events are kept for one hour by default, and anything that fails in a loop keeps writing them. A flood of events fills etcd, delays other writes and " +
+			"hides the important events.",
 		Fix: "Fix the source of the most frequent events, then delete those events. Lower --event-ttl if it was raised. " +
 			"In a large cluster, consider a separate etcd for events (--etcd-servers-overrides).",
 		Links: []string{"https://kubernetes.io/docs/reference/command-line-tools-reference/kube-apiserver/"},
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
-		{Name: "share", Default: 0.4, Unit: "ratio", Source: "of live bytes, above a tenth of the quota or 100 MB"},
-		{Name: "many", Default: 100000, Unit: "objects", Source: "an order above what an hour of a large cluster leaves; with the share of keys"},
-		{Name: "some", Default: 20000, Unit: "objects", Source: "with the share of keys"},
-		{Name: "keys", Default: 0.25, Unit: "ratio", Source: "of live keys"},
-		{Name: "sample", Default: 5000, Unit: "objects", Source: "of the events, whichever they are: enough to name who writes most"},
-		{Name: "rows", Default: 200, Unit: "rows", Source: "of a saved event list, half of them with one reason"},
+		{Name: "share", Default: 0.4, Unit: "ratio", Source: "share of live bytes, if above a tenth of the quota or 100 MB"},
+		{Name: "many", Default: 100000, Unit: "objects", Source: "ten times what a large cluster writes in an hour; the keys threshold must also be met"},
+		{Name: "some", Default: 20000, Unit: "objects", Source: "the keys threshold must also be met"},
+		{Name: "keys", Default: 0.25, Unit: "ratio", Source: "share of live keys"},
+		{Name: "sample", Default: 5000, Unit: "objects", Source: "enough events to identify the main source"},
+		{Name: "rows", Default: 200, Unit: "rows", Source: "length of a saved event list in which half of the rows have the same reason"},
 	},
 	Needs:    []analyze.Need{objects.Cluster},
 	Wants:    []analyze.Need{etcddb.QuotaOf, staticpod.Manifests},
@@ -60,7 +62,7 @@ func eventStorm(p *analyze.Pass) error {
 		}
 	}
 	if n > 0 && others == 0 && !st.Lossy {
-		return p.NotApplicable("this etcd holds events alone (--etcd-servers-overrides)")
+		return p.NotApplicable("this etcd stores only events (--etcd-servers-overrides)")
 	}
 	var sev report.Severity
 	switch {
@@ -73,7 +75,7 @@ func eventStorm(p *analyze.Pass) error {
 	}
 	f := analyze.Finding{
 		Node: s.DB.File.Node, Subject: "events", Severity: sev,
-		Message:  fmt.Sprintf("%d Events hold %s, %.0f %% of live bytes and %.0f %% of live keys", n, size(bytes), 100*ratio(bytes, st.LiveRec), 100*ratio(n, st.Live)),
+		Message:  msg.Sprintf("%d Events take %s in etcd. That is %.0f%% of the live data and %.0f%% of the live keys.", n, size(bytes), 100*ratio(bytes, st.LiveRec), 100*ratio(n, st.Live)),
 		Evidence: []analyze.Evidence{analyze.See(s.DB.AtKey(largest, 0), fmt.Sprintf("%d events, %d bytes", n, bytes))},
 	}
 	f.Evidence = append(f.Evidence, topEvents(s, int(p.Param("sample")))...)
@@ -135,9 +137,9 @@ func topEvents(s *objects.Set, some int) []analyze.Evidence {
 	for _, x := range top {
 		rate := ""
 		if d := x.last.Sub(x.first); d > time.Minute {
-			rate = ", " + strconv.FormatFloat(float64(x.count)/d.Minutes(), 'f', 1, 64) + " a minute"
+			rate = ", " + strconv.FormatFloat(float64(x.count)/d.Minutes(), 'f', 1, 64) + " per minute"
 		}
-		out = append(out, analyze.Context(list[x.example].Ref, fmt.Sprintf("%s about %s %s by %s: %d times in %d of %d events looked at%s, first %s", x.reason, x.kind, x.namespace+"/"+x.object, x.component, x.count, x.events, len(list), rate, bundle.FormatTime(x.first))))
+		out = append(out, analyze.Context(list[x.example].Ref, fmt.Sprintf("%s about %s %s by %s: %d times in %d of %d sampled events%s, first seen %s", x.reason, x.kind, x.namespace+"/"+x.object, x.component, x.count, x.events, len(list), rate, bundle.FormatTime(x.first))))
 	}
 	return out
 }

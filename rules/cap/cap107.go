@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -23,16 +24,17 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.EtcdCluster, Reason: reason.OversizedObjects,
 	Latent: true,
 	Doc: analyze.Doc{
-		Title: "Single objects are far too large",
-		Why:   "etcd refuses requests above 1.5 MiB by default. An object near that can soon be neither updated nor, when an update must come first, deleted; every revision of it is kept whole.",
-		Fix:   "Split the object or move its content to object storage; drop the last-applied annotation with server-side apply.",
+		Title: "An object is too large for etcd",
+		Why: "etcd rejects requests above 1.5 MiB by default. An object near that limit may soon be impossible to update, or to delete if the deletion needs an " +
+			"update first. Every revision of it is stored in full.",
+		Fix:   "Split the object or move its content to object storage. Use server-side apply to drop the last-applied annotation.",
 		Links: []string{"https://etcd.io/docs/v3.6/dev-guide/limit/#request-size-limit"},
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
-		{Name: "high", Default: 1.2 * mib, Unit: "bytes", Source: "80 % of etcd's --max-request-bytes default"},
-		{Name: "medium", Default: 512 * kib, Unit: "bytes", Source: "a third of it"},
-		{Name: "annotations", Default: 200 * kib, Unit: "bytes", Source: "the API server refuses 256 KiB of annotations"},
+		{Name: "high", Default: 1.2 * mib, Unit: "bytes", Source: "80% of etcd's --max-request-bytes default"},
+		{Name: "medium", Default: 512 * kib, Unit: "bytes", Source: "a third of etcd's --max-request-bytes default"},
+		{Name: "annotations", Default: 200 * kib, Unit: "bytes", Source: "the API server rejects more than 256 KiB of annotations"},
 	},
 	Wants: []analyze.Need{objects.Any, logs.OnNode, staticpod.Manifests},
 	Run:   oversized,
@@ -61,20 +63,8 @@ func oversized(p *analyze.Pass) error {
 		if sev == report.Low && float64(h.Annotations) < p.Param("annotations") {
 			continue
 		}
-		msg := fmt.Sprintf("%s is %s", k.Key, size(k.Size))
-		if k.Records > 1 {
-			msg += fmt.Sprintf(", kept in %d revisions of %s together", k.Records, size(k.RecBytes))
-		}
-		if h.Annotations > 10*kib {
-			msg += fmt.Sprintf("; annotations %s", size(int64(h.Annotations)))
-		}
-		if h.Managed > 10*kib {
-			msg += fmt.Sprintf("; managedFields %s", size(int64(h.Managed)))
-		}
-		if n := len(h.Managers); n > 0 && h.Managers[n-1].Name != "" { // redacted ones have none
-			msg += "; last written by " + h.Managers[n-1].Name
-		}
-		f := analyze.Finding{Subject: k.Key, Severity: sev, Message: msg,
+		f := analyze.Finding{Subject: k.Key, Severity: sev,
+			Message:  msg.Sentences(msg.Sprintf("Object %s is very large (%s).", k.Key, size(k.Size)), weight(k.Head, int(k.Records), k.RecBytes), lastWriter(h)),
 			Evidence: []analyze.Evidence{analyze.See(k.Ref, fmt.Sprintf("value of %d bytes", k.Size))}}
 		if s.Exported() {
 			f.Confidence = report.Probable // the size is computed
@@ -93,6 +83,31 @@ func oversized(p *analyze.Pass) error {
 		tooLarge(p) // what was refused is not in the database
 	}
 	return nil
+}
+
+// weight says what takes the space of a large object, or nothing.
+func weight(h objects.Head, revisions int, stored int64) string {
+	var parts []string
+	if h.Annotations > 10*kib {
+		parts = append(parts, msg.Sprintf("%s of annotations", size(int64(h.Annotations))))
+	}
+	if h.Managed > 10*kib {
+		parts = append(parts, msg.Sprintf("%s of managedFields", size(int64(h.Managed))))
+	}
+	if revisions > 1 {
+		parts = append(parts, msg.Sprintf("%d stored revisions (%s in total)", revisions, size(stored)))
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+	return msg.Sprintf("The object has %s.", msg.List(parts, 0))
+}
+
+func lastWriter(h objects.Head) string {
+	if n := len(h.Managers); n > 0 && h.Managers[n-1].Name != "" { // redacted ones have none
+		return msg.Sprintf("It was last written by %s.", h.Managers[n-1].Name)
+	}
+	return ""
 }
 
 // alone is how many objects of a type have a finding of their own.
@@ -122,7 +137,7 @@ func fewer(s *objects.Set, all []analyze.Finding) (out []analyze.Finding) {
 		} else {
 			out[i].Evidence = append(out[i].Evidence, f.Evidence...)
 		}
-		out[i].Message = fmt.Sprintf("%d more %s are nearly as large", len(out[i].Evidence), typ)
+		out[i].Message = msg.Count(len(out[i].Evidence), "%d more object of type %s is very large.", "%d more objects of type %s are very large.", typ)
 	}
 	return out
 }
@@ -166,7 +181,7 @@ func tooLarge(p *analyze.Pass) (looked bool) {
 		last := hits[len(hits)-1]
 		f := analyze.Finding{
 			Node: n, Subject: "requests to etcd", Severity: report.Medium, Confidence: report.Probable, ObservedAt: last.Time,
-			Message:  fmt.Sprintf("an object is larger than can be stored, %s: %s", logs.Seen(hits), said.Words(last)),
+			Message:  msg.Sprintf("A write was rejected because the object is too large to store. The log shows \"%s\" %s.", said.Words(last), logs.Seen(hits)),
 			Evidence: []analyze.Evidence{last.See()},
 			Fix:      shrinkObject,
 		}

@@ -1,7 +1,6 @@
 package cap
 
 import (
-	"fmt"
 	"strconv"
 
 	"coldplane/analyze"
@@ -9,6 +8,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -21,9 +21,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Latent: true, Kubeadm: true,
 	Doc: analyze.Doc{
 		Title: "etcd's quota is set to an unsafe size",
-		Why: "Each member applies its own quota and the first to cross it stops writes for all. Below the present size the alarm is certain; above 8 GiB " +
-			"recovery and snapshots take long; without any quota the disk is the limit.",
-		Fix:   "Set one value in etcd.local.extraArgs of kubeadm-config and in every etcd manifest, at most 8 GiB, with as much memory on the node.",
+		Why: "Each member applies its own quota, and the first member to exceed it stops writes for the whole cluster. A quota below the current database size " +
+			"always raises the alarm. Above 8 GiB, recovery and snapshots take a long time. Without a quota, etcd can fill the disk.",
+		Fix:   "Set the same value, at most 8 GiB, in etcd.local.extraArgs of kubeadm-config and in every etcd manifest. Give each node at least that much memory.",
 		Links: []string{"https://etcd.io/docs/v3.6/faq/#what-does-mvcc-database-space-exceeded-mean-and-how-do-i-address-it"},
 		Since: "v0.1",
 	},
@@ -38,9 +38,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   quotaWrong,
 	Fallback: said.In(
 		said.Line{IDs: []string{"quota-above-maximum"}, Subject: "etcd quota", Severity: report.Medium,
-			Says: "the quota is larger than etcd advises"},
+			Says: "etcd's quota (--quota-backend-bytes) is above the recommended maximum."},
 		said.Line{IDs: []string{"request-limit-high"}, Subject: "etcd request size", Severity: report.Low,
-			Says: "the largest request allowed is above what etcd advises"},
+			Says: "etcd's request size limit (--max-request-bytes) is above the recommended maximum."},
 	),
 })
 
@@ -62,7 +62,7 @@ func quotaWrong(p *analyze.Pass) error {
 		if fl, ok := pod.Setting("max-request-bytes"); ok {
 			if v, err := strconv.ParseInt(fl.Value, 10, 64); err == nil && float64(v) > p.Param("request") {
 				p.Report(analyze.Finding{Node: n, Subject: "max-request-bytes", Severity: report.Low,
-					Message: fmt.Sprintf("etcd accepts requests of %s, above the advised 10 MiB", size(v)), Evidence: []analyze.Evidence{analyze.See(fl.Ref, fl.Text())}})
+					Message: msg.Sprintf("etcd accepts requests of %s, above the recommended maximum of 10 MiB.", size(v)), Evidence: []analyze.Evidence{analyze.See(fl.Ref, fl.Text())}})
 			}
 		}
 		q, err := etcddb.QuotaOf.Try(p, n)
@@ -70,15 +70,15 @@ func quotaWrong(p *analyze.Pass) error {
 			continue
 		}
 		qs = append(qs, at{n.Name, q})
-		var msg string
+		var text string
 		switch {
 		case q.Off:
-			msg = "the quota is switched off: etcd grows until the disk is full (CAP115)"
+			text = msg.Text("etcd's quota is disabled, so the database can grow until the disk is full.")
 		case float64(q.Bytes) > p.Param("max"):
-			msg = fmt.Sprintf("the quota is %s, above the advised 8 GiB", size(q.Bytes))
+			text = msg.Sprintf("etcd's quota is %s, above the recommended maximum of 8 GiB.", size(q.Bytes))
 		}
-		if msg != "" {
-			p.Report(analyze.Finding{Node: n, Subject: "quota", Severity: report.Medium, Message: msg, Evidence: []analyze.Evidence{analyze.See(q.Ref, q.Text)}})
+		if text != "" {
+			p.Report(analyze.Finding{Node: n, Subject: "quota", Severity: report.Medium, Message: text, Evidence: []analyze.Evidence{analyze.See(q.Ref, q.Text)}})
 		}
 	}
 	if len(qs) == 0 {
@@ -87,7 +87,7 @@ func quotaWrong(p *analyze.Pass) error {
 	for _, x := range qs[1:] {
 		if x.q.Bytes != qs[0].q.Bytes && !x.q.Assumed && !qs[0].q.Assumed {
 			p.Report(analyze.Finding{Subject: "quota", Severity: report.High,
-				Message:  fmt.Sprintf("the members' quotas differ: %s has %s, %s has %s", qs[0].name, qs[0].q, x.name, x.q),
+				Message:  msg.Sprintf("The etcd members on %s and %s have different quotas. The first has %s, and the second has %s.", qs[0].name, x.name, qs[0].q.String(), x.q.String()),
 				Evidence: []analyze.Evidence{analyze.See(qs[0].q.Ref, qs[0].q.Text), analyze.Expect(x.q.Ref, x.q.Text)}})
 			break
 		}
@@ -97,16 +97,16 @@ func quotaWrong(p *analyze.Pass) error {
 			continue
 		}
 		var sev report.Severity
-		var msg string
+		var text string
 		switch {
 		case m.fill() > p.Param("overshoot"):
-			sev, msg = report.High, fmt.Sprintf("the quota of %s is below the database's %s: the next write raises NOSPACE", size(m.quota.Bytes), size(m.s.Pages.DBSize))
+			sev, text = report.High, msg.Sprintf("etcd's quota (%s) is smaller than its database (%s). The next write will raise the NOSPACE alarm.", size(m.quota.Bytes), size(m.s.Pages.DBSize))
 		case !m.quota.Set && float64(m.s.Pages.DBSize) > p.Param("default-full"):
-			sev, msg = report.Medium, fmt.Sprintf("nobody chose a quota: the default of 2 GiB applies, and the database has %s", size(m.s.Pages.DBSize))
+			sev, text = report.Medium, msg.Sprintf("etcd uses the default quota of 2 GiB, and its database is already %s.", size(m.s.Pages.DBSize))
 		default:
 			continue
 		}
-		p.Report(analyze.Finding{Node: m.node, Subject: "quota", Severity: sev, Message: msg,
+		p.Report(analyze.Finding{Node: m.node, Subject: "quota", Severity: sev, Message: text,
 			Evidence: []analyze.Evidence{analyze.See(m.quota.Ref, m.quota.Text), analyze.Expect(m.db.Ref(), m.sizes())}})
 	}
 	return nil

@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -22,14 +23,15 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.EtcdCluster, Reason: reason.HelmHistory,
 	Latent: true,
 	Doc: analyze.Doc{
-		Title: "Old Helm releases fill the database",
-		Why:   "Helm keeps every revision of a release as a Secret with the whole rendered chart. Without a limit they add up to the largest part of etcd.",
-		Fix:   "Look at the history, set --history-max (10 is Helm's default), delete superseded revisions; then compact and defragment.",
+		Title: "Old Helm release revisions fill the etcd database",
+		Why: "Helm stores every revision of a release as a Secret that contains the whole rendered chart. Without a limit, these Secrets can become the largest part " +
+			"of etcd.",
+		Fix:   "Review the release history, set --history-max (Helm's default is 10) and delete superseded revisions. Then compact and defragment etcd.",
 		Links: []string{"https://helm.sh/docs/helm/helm_upgrade/"},
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
-		{Name: "share", Default: 0.2, Unit: "ratio", Source: "of live bytes, above a tenth of the quota or 100 MB, or with a release beyond the revisions"},
+		{Name: "share", Default: 0.2, Unit: "ratio", Source: "share of live bytes, if above a tenth of the quota or 100 MB, or if a release has too many revisions"},
 		{Name: "revisions", Default: 10, Unit: "revisions", Source: "Helm's --history-max default"},
 		{Name: "bytes", Default: 100e6, Unit: "bytes", Source: "all releases together"},
 	},
@@ -68,7 +70,7 @@ func exportedHistory(p *analyze.Pass, s *objects.Set) {
 	}
 	f := analyze.Finding{Subject: "Helm releases", Severity: report.Low}
 	for _, name := range most(count, 20) {
-		f.Message = cmp.Or(f.Message, fmt.Sprintf("Helm keeps %d revisions of release %s.", count[name], name))
+		f.Message = cmp.Or(f.Message, msg.Sprintf("Helm keeps %d revisions of release %s.", count[name], name))
 		f.Evidence = append(f.Evidence, analyze.Evidence{Ref: by[name][0], Excerpt: fmt.Sprintf("%s: %d revisions", name, count[name])})
 	}
 	if len(count) > 0 {
@@ -131,8 +133,10 @@ func helmHistory(p *analyze.Pass) error {
 	}
 	f := analyze.Finding{
 		Node: s.DB.File.Node, Subject: "Helm releases", Severity: sev,
-		Message: fmt.Sprintf("%d Helm revisions (%s…) of %d releases hold %s, %.0f %% of live bytes; the largest: %s/%s with %d revisions, %s",
-			revisions, helmPrefix, len(rs), size(total), 100*ratio(total, s.Store.LiveRec), rs[0].ns, rs[0].name, rs[0].revisions, size(rs[0].bytes)),
+		Message: msg.Sentences(
+			msg.Sprintf("Helm release history takes %s in etcd, %.0f%% of the live data.", size(total), 100*ratio(total, s.Store.LiveRec)),
+			msg.Count(len(rs), "%d release has %s stored as %s* objects.", "%d releases have %s stored as %s* objects.", revisionCount(revisions), helmPrefix),
+			msg.Sprintf("The largest is %s/%s, with %s (%s).", rs[0].ns, rs[0].name, revisionCount(rs[0].revisions), size(rs[0].bytes))),
 	}
 	for i, r := range rs {
 		if i < 10 || float64(r.revisions) > p.Param("revisions") && len(f.Evidence) < 20 {
@@ -143,5 +147,7 @@ func helmHistory(p *analyze.Pass) error {
 	p.Report(f)
 	return nil
 }
+
+func revisionCount(n int) string { return msg.Count(n, "%d revision", "%d revisions") }
 
 func ref(s *objects.Set, v etcdstore.Version) bundle.Ref { return s.Ref(v) }

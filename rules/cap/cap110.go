@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -19,17 +19,18 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.EtcdCluster,
 	Latent:     true,
 	Doc: analyze.Doc{
-		Title: "managedFields and last-applied annotations outweigh the objects",
-		Why:   "Field ownership and kubectl's copy of the object are stored with every revision. When they are most of a type's bytes, each write costs more than its content.",
-		Fix:   "Repair managers that rewrite the object at every sync; use server-side apply with one manager, which needs no last-applied annotation.",
+		Title: "managedFields and last-applied annotations take much of a resource type's space",
+		Why: "Field ownership and kubectl's copy of the object are stored with every revision. When they make up most of an object, each write stores more metadata " +
+			"than content.",
+		Fix:   "Fix the field managers that rewrite the object at every sync. Use server-side apply with one manager, which needs no last-applied annotation.",
 		Links: []string{"https://kubernetes.io/docs/reference/using-api/server-side-apply/"},
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
-		{Name: "medium", Default: 0.5, Unit: "ratio", Source: "more bookkeeping than content"},
+		{Name: "medium", Default: 0.5, Unit: "ratio", Source: "more metadata than content"},
 		{Name: "low", Default: 0.3, Unit: "ratio", Source: "a third of a type"},
 		{Name: "bytes", Default: 50 * mib, Unit: "bytes", Source: "smaller types do not matter"},
-		{Name: "sample", Default: 200, Unit: "objects", Source: "of a type's, whichever they are: the share's standard error stays below 4 %"},
+		{Name: "sample", Default: 200, Unit: "objects", Source: "objects sampled per type, for a standard error below 4%"},
 	},
 	Needs: []analyze.Need{objects.Cluster},
 	Run:   managedWeight,
@@ -74,12 +75,22 @@ func managedWeight(p *analyze.Pass) error {
 		}
 		p.Report(analyze.Finding{
 			Node: s.DB.File.Node, Subject: t.Type, Severity: sev,
-			Message: fmt.Sprintf("%.0f %% of the bytes of %s (%s live) are managedFields and last-applied annotations, by a sample of %d objects; managers: %s",
-				100*share, t.Type, size(t.LiveBytes), n, strings.Join(most(managers, 5), ", ")),
+			Message: msg.Sentences(
+				msg.Sprintf("managedFields and last-applied annotations take %.0f%% of the space of %s.", 100*share, t.Type),
+				msg.Count(n, "This is based on a sample of %d object out of %s of live data.", "This is based on a sample of %d objects out of %s of live data.", size(t.LiveBytes)),
+				writtenBy(most(managers, 5))),
 			Evidence: []analyze.Evidence{analyze.See(s.Ref(worst), fmt.Sprintf("%d of %d bytes", worstBytes, worst.Len))},
 		})
 	}
 	return nil
+}
+
+func writtenBy(managers []string) string {
+	names := msg.List(slices.DeleteFunc(managers, func(name string) bool { return name == "" }), 0)
+	if names == "" {
+		return ""
+	}
+	return msg.Sprintf("The fields are managed by %s.", names)
 }
 
 // most returns the n names with the highest count.

@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -18,26 +19,35 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Medium},
 	Component:  component.EtcdCluster, Reason: reason.CustomResourceFlood, Latent: true,
 	Doc: analyze.Doc{
-		Title: "Custom resources flood the database",
-		Why:   "A controller that makes objects and does not clean them up fills etcd, and every list of the type grows with it until controllers and the API server run out of memory.",
-		Fix:   "Repair the controller's clean-up first; then delete by label, compact and defragment.",
+		Title: "Custom resources are flooding the etcd database",
+		Why: "A controller that creates objects and never deletes them fills etcd. Every list of that type grows too, until controllers and the API server run out " +
+			"of memory.",
+		Fix:   "Fix the controller's cleanup first. Then delete the objects by label, and compact and defragment etcd.",
 		Links: []string{"https://github.com/kyverno/kyverno/issues/8974"},
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
 		{Name: "objects", Default: 50000, Unit: "objects", Source: "more than a large cluster has pods"},
 		{Name: "pods", Default: 2, Unit: "times the pods", Source: "types with one object per pod scale with pods"},
-		{Name: "lead", Default: 5000, Unit: "objects", Source: "enough to matter, where the type outnumbers half of all others and ten times the pods"},
-		{Name: "quota", Default: 0.8, Unit: "ratio", Source: "CAP102"},
-		{Name: "growth", Default: 0.1, Unit: "ratio a day", Source: "doubles within ten days"},
-		{Name: "some", Default: 1000, Unit: "objects", Source: "fewer grow fast by being few"},
-		{Name: "apart", Default: 24, Unit: "hours", Source: "closer databases measure a deployment, not growth"},
+		{Name: "lead", Default: 5000, Unit: "objects", Source: "applies if the type has over a third of all objects and ten times as many as there are pods"},
+		{Name: "quota", Default: 0.8, Unit: "ratio", Source: "the level at which the database is reported as close to its quota"},
+		{Name: "growth", Default: 0.1, Unit: "ratio per day", Source: "doubles within ten days"},
+		{Name: "some", Default: 1000, Unit: "objects", Source: "growth rates of smaller counts are not meaningful"},
+		{Name: "apart", Default: 24, Unit: "hours", Source: "a shorter interval shows a rollout, not a trend"},
 	},
 	Needs:    []analyze.Need{objects.Any},
 	Wants:    []analyze.Need{etcddb.QuotaOf, growth},
 	Run:      flood,
 	Fallback: &analyze.Fallback{Needs: reportedNeeds, Run: floodSaid},
 })
+
+func manyObjects(n int64, typ string) string {
+	return msg.Sprintf("The cluster has %d objects of type %s.", n, typ)
+}
+
+func onlyPods(n int64) string {
+	return msg.Count(int(n), "By comparison, there is %d pod.", "By comparison, there are %d pods.")
+}
 
 // exportedFlood compares counts only, and only if the export has all pods.
 func exportedFlood(p *analyze.Pass, s *objects.Set) {
@@ -49,7 +59,7 @@ func exportedFlood(p *analyze.Pass, s *objects.Set) {
 	for _, t := range s.Types() {
 		if isCustom(t.Type) && float64(t.Live) > max(p.Param("pods")*float64(pods), p.Param("objects")) {
 			p.Report(analyze.Finding{Subject: t.Type, Severity: report.Medium,
-				Message:  fmt.Sprintf("The cluster has %d objects of %s and %d pods.", t.Live, t.Type, pods),
+				Message:  msg.Sentences(manyObjects(int64(t.Live), t.Type), onlyPods(int64(pods))),
 				Evidence: []analyze.Evidence{analyze.See(s.TypeRef(t.Type), fmt.Sprintf("%d objects of %s", t.Live, t.Type))}})
 		}
 	}
@@ -79,16 +89,18 @@ func flood(p *analyze.Pass) error {
 		}
 		f := analyze.Finding{
 			Node: s.DB.File.Node, Subject: t.Type, Severity: report.Medium,
-			Message:  fmt.Sprintf("%d objects of %s (%s, %.0f %% of live bytes) against %d pods", t.Live, t.Type, size(t.LiveRec), 100*ratio(t.LiveRec, st.LiveRec), pods),
 			Evidence: []analyze.Evidence{analyze.See(keyRef(s, t.Largest), row(t))},
 		}
 		if full {
 			f.Severity = report.High
 		}
+		bytes, share := size(t.LiveRec), 100*ratio(t.LiveRec, st.LiveRec)
+		space := msg.Sprintf("They take %s, %.0f%% of the live data.", bytes, share)
 		if grew {
-			f.Message += fmt.Sprintf("; there were %d on %s", before, g.from.at.Format(time.DateOnly))
+			space = msg.Sprintf("These objects take %s (%.0f%% of the live data), and their number has grown from %d on %s.", bytes, share, before, g.from.at.Format(time.DateOnly))
 			f.Evidence = append(f.Evidence, analyze.Expect(g.from.db.Ref(), fmt.Sprintf("%d objects of %s", before, t.Type)))
 		}
+		f.Message = msg.Sentences(manyObjects(t.Live, t.Type), space, onlyPods(pods))
 		p.Report(f)
 	}
 	return nil

@@ -1,7 +1,6 @@
 package cap
 
 import (
-	"fmt"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -12,6 +11,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -21,16 +21,17 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Workloads,
 	Latent:     true,
 	Doc: analyze.Doc{
-		Title: "Objects that nobody needs were left behind",
-		Why:   "Finished pods and jobs, node leases without a node and pending signing requests are never read again. In numbers they weigh on etcd and on every list.",
+		Title: "Finished or orphaned objects have not been cleaned up",
+		Why: "Finished pods and Jobs, node leases without a node and old pending certificate signing requests are no longer used. In large numbers they slow down " +
+			"etcd and every list request.",
 		Fix: "Set ttlSecondsAfterFinished on Jobs and history limits on CronJobs. Check --terminated-pod-gc-threshold and that kube-controller-manager has a leader. " +
 			"Delete what is left.",
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
 		{Name: "pods", Default: 12500, Unit: "pods", Source: "kube-controller-manager --terminated-pod-gc-threshold"},
-		{Name: "jobs", Default: 5000, Unit: "jobs", Source: "an order above a usual history"},
-		{Name: "few", Default: 100, Unit: "objects", Source: "below this nothing is said"},
+		{Name: "jobs", Default: 5000, Unit: "jobs", Source: "ten times a typical Job history"},
+		{Name: "few", Default: 100, Unit: "objects", Source: "smaller counts are not reported"},
 		{Name: "csr", Default: 24, Unit: "hours", Source: "the controller-manager removes pending requests after 24 h"},
 		{Name: "tokens", Default: 1, Unit: "hours", Source: "the controller-manager's token cleaner removes a token when it expires"},
 	},
@@ -51,17 +52,17 @@ func garbage(p *analyze.Pass) error {
 	if s.DB != nil {
 		node = s.DB.File.Node
 	}
-	say := func(subject string, n int, sev report.Severity, ref bundle.Ref, what string) {
-		p.Report(analyze.Finding{Node: node, Subject: subject, Severity: sev, Message: fmt.Sprintf("%d %s", n, what),
+	say := func(subject string, sev report.Severity, ref bundle.Ref, text string) {
+		p.Report(analyze.Finding{Node: node, Subject: subject, Severity: sev, Message: text,
 			Evidence: []analyze.Evidence{analyze.See(ref, "for example")}})
 	}
 	few := int(p.Param("few"))
 
 	done := s.FinishedPods()
 	if n := len(done.Items); float64(n) > p.Param("pods") {
-		say("finished pods", n, report.Medium, done.Items[0].Ref, "pods are finished and still stored, more than the controller-manager's threshold")
+		say("finished pods", report.Medium, done.Items[0].Ref, msg.Sprintf("%d finished pods have not been deleted. That is above kube-controller-manager's garbage collection threshold.", n))
 	} else if n > 10*few {
-		say("finished pods", n, report.Low, done.Items[0].Ref, "pods are finished and still stored")
+		say("finished pods", report.Low, done.Items[0].Ref, msg.Sprintf("%d finished pods have not been deleted.", n))
 	}
 	var jobs []objects.Object[batchv1.Job]
 	kept := map[string]int{}
@@ -82,9 +83,9 @@ func garbage(p *analyze.Pass) error {
 		}
 	}
 	if n := len(jobs); float64(n) > p.Param("jobs") {
-		say("finished jobs", n, report.Medium, jobs[0].Ref, "finished Jobs without ttlSecondsAfterFinished")
+		say("finished jobs", report.Medium, jobs[0].Ref, msg.Sprintf("%d finished Jobs remain because they have no ttlSecondsAfterFinished.", n))
 	} else if n > few {
-		say("finished jobs", n, report.Low, jobs[0].Ref, "finished Jobs without ttlSecondsAfterFinished")
+		say("finished jobs", report.Low, jobs[0].Ref, msg.Sprintf("%d finished Jobs remain because they have no ttlSecondsAfterFinished.", n))
 	}
 	if nodes := s.Nodes(); nodes.Complete() && len(nodes.Items) > 0 {
 		known := map[string]bool{}
@@ -100,7 +101,7 @@ func garbage(p *analyze.Pass) error {
 			}
 		}
 		if orphans > few {
-			say("node leases", orphans, report.Low, ref, "node leases without a Node object")
+			say("node leases", report.Low, ref, msg.Sprintf("%d node leases have no matching Node object.", orphans))
 		}
 	}
 	pending := 0
@@ -112,7 +113,8 @@ func garbage(p *analyze.Pass) error {
 		}
 	}
 	if pending > 0 {
-		say("signing requests", pending, report.Low, ref, "certificate signing requests are pending for more than a day")
+		say("signing requests", report.Low, ref, msg.Count(pending, "%d certificate signing request has been Pending for more than a day.",
+			"%d certificate signing requests have been Pending for more than a day."))
 	}
 	expired := 0
 	for _, t := range s.BootstrapTokens().Items {
@@ -122,10 +124,12 @@ func garbage(p *analyze.Pass) error {
 		}
 	}
 	if expired > 0 {
-		say("bootstrap tokens", expired, report.Low, ref, "bootstrap tokens have expired and were not removed: the controller-manager's token cleaner does not run")
+		say("bootstrap tokens", report.Low, ref, msg.Sentences(
+			msg.Count(expired, "%d expired bootstrap token has not been removed.", "%d expired bootstrap tokens have not been removed."),
+			msg.Text("kube-controller-manager's token cleaner is not running.")))
 	}
 	if old := s.OldReplicaSets().Items; len(old) > few {
-		say("old ReplicaSets", len(old), report.Low, old[0].Ref, "ReplicaSets without pods are more than their Deployments' revisionHistoryLimit keeps")
+		say("old ReplicaSets", report.Low, old[0].Ref, msg.Sprintf("%d ReplicaSets without pods exceed their Deployments' revisionHistoryLimit.", len(old)))
 	}
 	return nil
 }

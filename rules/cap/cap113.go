@@ -13,6 +13,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -22,15 +23,16 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Medium, report.Info},
 	Component:  component.EtcdCluster, Reason: reason.HotKeys, Latent: true,
 	Doc: analyze.Doc{
-		Title: "A few keys are written again and again",
-		Why:   "Every update is a new revision until the next compaction. One controller in a loop can write more than all others together, and wear the disk under etcd, with hardly any live data.",
+		Title: "A few keys receive most of the writes to etcd",
+		Why: "Every update is stored as a new revision until the next compaction. One controller in a loop can write more than all others together and overload " +
+			"etcd's disk, even with very little live data.",
 		Fix:   "Fix the controller that writes the most, or lengthen its resync or lease period.",
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
 		{Name: "rate", Default: 60, Unit: "writes per minute", Source: "a leader election lease makes about 30"},
-		{Name: "share", Default: 0.5, Unit: "ratio", Source: "of all updates of existing objects but leases"},
-		{Name: "floor", Default: 500, Unit: "updates in ten minutes", Source: "fewer say nothing; the API server keeps ten minutes"},
+		{Name: "share", Default: 0.5, Unit: "ratio", Source: "share of all updates to existing objects, excluding leases"},
+		{Name: "floor", Default: 500, Unit: "updates in ten minutes", Source: "fewer updates are not significant; the API server keeps ten minutes of history"},
 		{Name: "window", Default: 2, Unit: "minutes", Source: "shorter histories give low confidence"},
 	},
 	Needs: []analyze.Need{objects.Cluster},
@@ -108,7 +110,7 @@ func hotKeys(p *analyze.Pass) error {
 	for _, t := range types {
 		if !byDesign(t.Type) && enough && ratio(rewrites(t), base) > p.Param("share") {
 			sev = report.Medium
-			words = append(words, fmt.Sprintf("%s makes %.0f %% of all updates but leases", t.Type, 100*ratio(rewrites(t), base)))
+			words = append(words, msg.Sprintf("%s receives %.0f%% of all updates (excluding leases)", t.Type, 100*ratio(rewrites(t), base)))
 		}
 	}
 	var ev []analyze.Evidence
@@ -119,15 +121,15 @@ func hotKeys(p *analyze.Pass) error {
 		rate := ""
 		if dated && span > 30*time.Second {
 			r := float64(k.Writes) / span.Minutes()
-			rate = fmt.Sprintf(", %.1f a minute", r)
+			rate = fmt.Sprintf(", %.1f per minute", r)
 			if r > p.Param("rate") && !isLease(s, k.Key) && float64(k.Writes) >= p.Param("floor")/5 {
 				sev = report.Medium
-				words = append(words, fmt.Sprintf("%s is written %.0f times a minute", k.Key, r))
+				words = append(words, msg.Sprintf("%s is written %.0f times per minute", k.Key, r))
 			}
 		}
 		writer := ""
 		if h, ok := head(s, k); ok && len(h.Managers) > 0 {
-			writer = ", last by " + h.Managers[len(h.Managers)-1].Name
+			writer = ", last written by " + h.Managers[len(h.Managers)-1].Name
 		}
 		ev = append(ev, analyze.Context(keyRef(s, k), fmt.Sprintf("%d revisions, %d bytes%s%s", k.Writes, k.RecBytes, rate, writer)))
 	}
@@ -138,22 +140,26 @@ func hotKeys(p *analyze.Pass) error {
 		if i == 5 || t.Writes == 0 {
 			break
 		}
-		ev = append(ev, analyze.Context(keyRef(s, example(s, t)), fmt.Sprintf("%s: %d revisions since the compaction, %.0f %%", t.Type, t.Writes, 100*ratio(t.Writes, all))))
+		ev = append(ev, analyze.Context(keyRef(s, example(s, t)), fmt.Sprintf("%s: %d revisions since the compaction, %.0f%%", t.Type, t.Writes, 100*ratio(t.Writes, all))))
 	}
 	if len(ev) == 0 {
 		return nil
 	}
 	if len(words) == 0 {
-		words = append(words, fmt.Sprintf("%s leads with %.0f %%", types[0].Type, 100*ratio(types[0].Writes, all)))
+		words = append(words, msg.Sprintf("%s receives the most writes (%.0f%%)", types[0].Type, 100*ratio(types[0].Writes, all)))
 	}
-	over := ""
+	others := ""
+	if len(words) > 1 {
+		others = msg.Sprintf("In addition, %s.", msg.List(words[1:min(len(words), 5)], 0))
+	}
+	total := msg.Sprintf("The stored history has %d writes.", all)
 	if dated {
-		over = fmt.Sprintf(" in %s", bundle.FormatDuration(span))
+		total = msg.Sprintf("The stored history has %d writes in %s.", all, bundle.FormatDuration(span))
 	}
 	ev[0].Role = report.RoleSubject
 	p.Report(analyze.Finding{
 		Node: s.DB.File.Node, Subject: "write rate", Severity: sev, Confidence: confidence, Evidence: ev,
-		Message: fmt.Sprintf("%d writes are kept%s: %s", all, over, strings.Join(words[:min(len(words), 5)], "; ")),
+		Message: msg.Sentences(msg.Sprintf("In etcd, %s.", words[0]), others, total),
 	})
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"coldplane/analyze/etcddb"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -16,16 +17,17 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.EtcdCluster,
 	Latent:     true,
 	Doc: analyze.Doc{
-		Title: "The database is growing towards its quota",
-		Why:   "Two databases of one cluster at different times give the rate at which live data grows, and with the quota the day on which writes stop.",
-		Fix:   "Find what grows (CAP105) and stop it before that day; the quota is the last resort.",
+		Title: "The etcd database is growing towards its quota",
+		Why: "Two databases of the same cluster from different times show how fast the live data grows. At that rate the database will reach its quota, and etcd " +
+			"will stop accepting writes.",
+		Fix:   "Find the resource type that grows (CAP105) and stop its growth before the quota is reached. Raise the quota only as a last resort.",
 		Links: []string{"https://github.com/etcd-io/etcd/tree/main/contrib/mixin"},
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
-		{Name: "high", Default: 7, Unit: "days", Source: "a week to act"},
+		{Name: "high", Default: 7, Unit: "days", Source: "a week to respond"},
 		{Name: "medium", Default: 30, Unit: "days", Source: "a month"},
-		{Name: "apart", Default: 24, Unit: "hours", Source: "closer points measure a deployment, not growth"},
+		{Name: "apart", Default: 24, Unit: "hours", Source: "a shorter interval shows a rollout, not a trend"},
 	},
 	Needs: []analyze.Need{growth},
 	Wants: []analyze.Need{etcddb.QuotaOf},
@@ -66,8 +68,10 @@ func forecast(p *analyze.Pass) error {
 	}
 	p.Report(analyze.Finding{
 		Subject: "database growth", Severity: sev, Confidence: report.Probable,
-		Message: fmt.Sprintf("live data grew from %s to %s between %s and %s, %s a day: the quota of %s is reached in %.0f days",
-			size(a), size(b), bundle.FormatTime(g.from.at), bundle.FormatTime(g.to.at), size(int64(perDay)), q, max(days, 0)),
+		Message: msg.Sentences(
+			msg.Count(int(max(days, 0)+0.5), "The etcd database will reach its quota in %d day.", "The etcd database will reach its quota in %d days."),
+			msg.Sprintf("Live data grew from %s to %s between %s and %s, or %s per day. The quota is %s.",
+				size(a), size(b), bundle.FormatTime(g.from.at), bundle.FormatTime(g.to.at), size(int64(perDay)), q.String())),
 		Evidence: []analyze.Evidence{analyze.See(g.to.db.Ref(), fmt.Sprintf("%d bytes live", b)), analyze.Expect(g.from.db.Ref(), fmt.Sprintf("%d bytes live", a))},
 	})
 	return nil

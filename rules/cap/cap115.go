@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -19,15 +20,16 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Host,
 	Latent:     true,
 	Doc: analyze.Doc{
-		Title: "The file system is smaller than what etcd may use",
-		Why:   "etcd may grow to its quota, keeps five write-ahead log segments of 64 MB, and a defragmentation or a snapshot sent to a follower needs a second copy of the database. A full disk stops the member.",
-		Fix:   "Enlarge the file system, or lower the quota to what fits.",
+		Title: "etcd's file system has too little free space for its quota",
+		Why: "etcd can grow to its quota and keeps five write-ahead log (WAL) segments of 64 MB. A defragmentation, or a snapshot sent to a follower, needs a second " +
+			"copy of the database. A full disk stops the member.",
+		Fix:   "Enlarge the file system, or lower the quota to a size that fits.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/hardware/"},
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
 		{Name: "segments", Default: 5, Unit: "WAL segments of 64,000,000 bytes", Source: "etcd keeps five"},
-		{Name: "margin", Default: 2, Unit: "times the need", Source: "below it: medium"},
+		{Name: "margin", Default: 2, Unit: "times the required space", Source: "a smaller margin is reported as medium"},
 	},
 	Needs: []analyze.Need{etcddb.OnNode, host.Mounts},
 	Wants: []analyze.Need{etcddb.QuotaOf, objects.OnNode, etcddir.OnNode},
@@ -77,12 +79,14 @@ func diskRoom(p *analyze.Pass) error {
 		}
 		p.Report(analyze.Finding{
 			Node: m.node, Subject: "etcd file system", Severity: sev, Evidence: ev,
-			Message: fmt.Sprintf("%s has %s free; etcd may need %s: %s up to its quota of %s, %s for logs, %s for a second copy", mt.MountPoint, size(free), size(need),
-				size(max(0, limit-dbSize)), m.quota, size(wal), size(dbSize)),
+			Message: msg.Sentences(
+				msg.Sprintf("etcd's file system %s has %s free, and etcd may need %s.", mt.MountPoint, size(free), size(need)),
+				msg.Sprintf("That is %s for database growth, %s for the WAL and %s for a second copy of the database. The quota is %s.",
+					size(max(0, limit-dbSize)), size(wal), size(dbSize), m.quota.String())),
 		})
 	}
 	if asked == 0 {
-		p.Unknown(bundle.KindHost, nil, bundle.NotCollected, "free space of etcd's file system")
+		p.Unknown(bundle.KindHost, nil, bundle.NotCollected, "the free space of etcd's file system was not collected")
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -19,13 +20,14 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.EtcdCluster,
 	Latent:     true,
 	Doc: analyze.Doc{
-		Title: "etcd holds foreign data, or far too many leases",
-		Why:   "Keys outside the API server's prefix belong to another program that shares the quota, the disk and the risk. Leases cost memory on every member; the API server shares one among a thousand objects.",
+		Title: "etcd holds keys outside the API server's prefix, or too many leases",
+		Why: "Keys outside the API server's prefix belong to another application, which shares etcd's quota, disk and outages. Leases use memory on every member. " +
+			"The API server needs few, because it shares one lease among up to 1000 objects.",
 		Fix:   "Move other applications to a separate etcd. If leases pile up, find the client that grants one lease per key.",
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
-		{Name: "share", Default: 0.1, Unit: "ratio", Source: "of all bytes kept, in keys of no known program"},
+		{Name: "share", Default: 0.1, Unit: "ratio", Source: "share of all stored bytes in keys of unknown applications"},
 		{Name: "leases", Default: 10000, Unit: "leases", Source: "the API server reuses a lease for 60 s or 1000 objects"},
 	},
 	Needs:    []analyze.Need{objects.Cluster},
@@ -44,7 +46,7 @@ func leasesSaid(p *analyze.Pass) error {
 		for _, l := range s.Leases {
 			if float64(l.Count) > p.Param("leases") {
 				p.Report(analyze.Finding{Node: n, Subject: "leases", Severity: report.Medium, Confidence: report.Probable,
-					Message:  fmt.Sprintf("etcd lists %d leases; the API server shares one among a thousand objects", l.Count),
+					Message:  msg.Sprintf("etcd has %d leases, far more than Kubernetes needs. The API server shares one lease among up to 1000 objects.", l.Count),
 					Evidence: []analyze.Evidence{analyze.See(l.Ref, l.Text)}})
 			}
 		}
@@ -61,7 +63,8 @@ func foreignData(p *analyze.Pass) error {
 	if float64(st.LeaseTotal) > p.Param("leases") {
 		p.Report(analyze.Finding{
 			Node: s.DB.File.Node, Subject: "leases", Severity: report.Medium,
-			Message:  fmt.Sprintf("%d etcd leases for %d keys that use one", st.LeaseTotal, st.Leased),
+			Message: msg.Sentences(msg.Sprintf("etcd has %d leases, far more than Kubernetes needs.", st.LeaseTotal),
+				msg.Count(int(st.Leased), "%d key uses a lease.", "%d keys use a lease.")),
 			Evidence: []analyze.Evidence{analyze.See(s.DB.AtKey("lease", 0), fmt.Sprintf("%d leases", st.LeaseTotal))},
 		})
 	}
@@ -85,7 +88,7 @@ var tenants = map[string]string{
 	"skydns":       "CoreDNS",
 	"apisix":       "Apache APISIX",
 	"pwx":          "Portworx",
-	"openshift.io": "OpenShift's API server",
+	"openshift.io": msg.Text("OpenShift's API server"),
 }
 
 // foreignKeys lists who has keys outside the API server's prefix. Only the bytes
@@ -102,14 +105,13 @@ func foreignKeys(p *analyze.Pass, s *objects.Set, t etcdstore.TypeStats) {
 		who := tenants[strings.Trim(n.Namespace, "/")]
 		if who == "" {
 			unknown += n.RecBytes
-		} else {
-			who = " of " + who
 		}
 		bytes += n.RecBytes
 		if n.RecBytes > most.RecBytes {
 			most = n
 		}
-		rows = append(rows, fmt.Sprintf("%s%s: %d keys, %s", n.Namespace, who, n.Live, size(n.RecBytes)))
+		keys := msg.Count(int(n.Live), "%d key", "%d keys")
+		rows = append(rows, msg.Sprintf("%s (%s)", n.Namespace, msg.Join([]string{who, keys, size(n.RecBytes)}, ", ")))
 		exact = append(exact, fmt.Sprintf("%s: %d keys, %d bytes", n.Namespace, n.Live, n.RecBytes))
 	}
 	if len(rows) == 0 {
@@ -117,7 +119,7 @@ func foreignKeys(p *analyze.Pass, s *objects.Set, t etcdstore.TypeStats) {
 	}
 	f := analyze.Finding{
 		Node: s.DB.File.Node, Subject: "foreign keys", Severity: report.Info,
-		Message:  fmt.Sprintf("%s (%.0f %%) lie outside %s: %s", size(bytes), 100*ratio(bytes, st.RecBytes), st.Prefix, strings.Join(rows[:min(len(rows), 5)], "; ")),
+		Message:  msg.Sprintf("%s of etcd's data (%.0f%%) is outside the Kubernetes prefix %s. It is under %s.", size(bytes), 100*ratio(bytes, st.RecBytes), st.Prefix, msg.List(rows, 5)),
 		Evidence: []analyze.Evidence{analyze.See(s.DB.AtKey(most.Namespace, 0), strings.Join(exact[:min(len(exact), 10)], "; "))},
 	}
 	switch {

@@ -9,6 +9,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/kinedb"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -56,12 +57,12 @@ func kineNotCompacted(p *analyze.Pass, d *kinedb.DB) {
 	}
 	f := analyze.Finding{
 		Node: d.File.Node, Subject: "kine compaction", Severity: report.Medium, Confidence: report.Probable,
-		Message:  fmt.Sprintf("kine's compaction is %d revisions behind, and the database has grown to %s", behind, size(k.Pages*k.PageSize)),
+		Message:  msg.Sprintf("kine's compaction is %d revisions behind, and the database has grown to %s.", behind, size(k.Pages*k.PageSize)),
 		Evidence: []analyze.Evidence{analyze.See(d.AtKey("compact_rev_key", 0), fmt.Sprintf("compacted at revision %d of %d", k.Compacted, k.Revision))},
 		Fix:      offline(report.Step{Text: "Delete the superseded and deleted rows of the kine table with sqlite3. Keep the newest row of each key, the last 1000 revisions and compact_rev_key."}, vacuum(d)),
 	}
 	if dated {
-		f.Message += fmt.Sprintf("; it holds %s of history", bundle.FormatDuration(span))
+		f.Message = msg.Sentences(f.Message, msg.Sprintf("It holds %s of history.", bundle.FormatDuration(span)))
 	}
 	if d.Store != nil && len(d.Store.Fattest) > 0 {
 		key := d.Store.Fattest[0]

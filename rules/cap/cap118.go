@@ -6,6 +6,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/internal/component"
 	"coldplane/internal/kinedb"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -40,8 +41,8 @@ func kineWAL(p *analyze.Pass, d *kinedb.DB) {
 	}
 	p.Report(analyze.Finding{
 		Node: d.File.Node, Subject: "kine write-ahead log", Severity: severity,
-		Message:  fmt.Sprintf("The -wal file of the kine database has grown to %s, next to a database file of %s", size(k.WALSize), size(k.Size)),
+		Message:  msg.Sprintf("The -wal file of the kine database has grown to %s. The database file itself is %s.", size(k.WALSize), size(k.Size)),
 		Evidence: []analyze.Evidence{analyze.See(d.WALRef(), fmt.Sprintf("%d bytes", k.WALSize))},
-		Fix:      offline(report.Step{Text: fmt.Sprintf("Open %s with sqlite3 and run PRAGMA wal_checkpoint(TRUNCATE). This moves the -wal file into the database.", d.File.Origin)}),
+		Fix:      offline(report.Step{Text: msg.Sprintf("Open %s with sqlite3 and run PRAGMA wal_checkpoint(TRUNCATE). This moves the -wal file into the database.", d.File.Origin)}),
 	})
 }

@@ -51,13 +51,13 @@ var growth = &analyze.Fact[*span]{
 		}
 		if len(pts) < 2 {
 			return nil, analyze.Missing(bundle.KindStore, "", bundle.NotCollected,
-				"a second database of the same cluster, a day or more apart: one alone does not tell what was deleted, two give the rate of growth and the day the quota is reached")
+				"the growth rate needs a second database of the same cluster, taken at least a day apart")
 		}
 		slices.SortStableFunc(pts, func(a, b point) int { return a.at.Compare(b.at) })
 		to := pts[len(pts)-1]
 		from := pts[slices.IndexFunc(pts, func(p point) bool { return p.uid == to.uid })]
 		if from.db == to.db {
-			return nil, analyze.Missing(bundle.KindStore, "", bundle.Undecided, "the databases are of different clusters")
+			return nil, analyze.Missing(bundle.KindStore, "", bundle.Undecided, "the databases are from different clusters")
 		}
 		return &span{from, to}, nil
 	},

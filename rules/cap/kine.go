@@ -1,11 +1,10 @@
 package cap
 
 import (
-	"fmt"
-
 	"coldplane/analyze"
 	"coldplane/bundle"
 	"coldplane/internal/kinedb"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -44,5 +43,5 @@ func offline(steps ...report.Step) []report.Step {
 }
 
 func vacuum(d *kinedb.DB) report.Step {
-	return report.Step{Text: fmt.Sprintf("Open %s with sqlite3 and run VACUUM. This needs free disk space of twice the data that remains.", d.File.Origin)}
+	return report.Step{Text: msg.Sprintf("Open %s with sqlite3 and run VACUUM. This needs free disk space of twice the data that remains.", d.File.Origin)}
 }

@@ -2,7 +2,6 @@ package cap
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -14,6 +13,7 @@ import (
 	"coldplane/analyze/metrics"
 	"coldplane/bundle"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -39,13 +39,6 @@ func (r reported) evidence() []analyze.Evidence {
 		out = append(out, analyze.Expect(r.quota.Ref, r.quota.Text))
 	}
 	return out
-}
-
-func (r reported) used() string {
-	if r.inUse < 0 {
-		return ""
-	}
-	return fmt.Sprintf("; %s in use (%.0f %%)", size(r.inUse), 100*ratio(r.inUse, r.size))
 }
 
 // sizesSaid lists every member's newest statement about its size.
@@ -84,7 +77,7 @@ func sizesSaid(p *analyze.Pass) []reported {
 			}
 			add(r)
 			if q, ok := m.One(metrics.Quota); ok && q.Value > 0 {
-				out[at[r.who]].quota = &etcddb.Quota{Bytes: int64(q.Value), Set: true, Source: "etcd's metrics", Ref: q.Ref, Text: q.Text}
+				out[at[r.who]].quota = &etcddb.Quota{Bytes: int64(q.Value), Set: true, Source: msg.Text("etcd's metrics"), Ref: q.Ref, Text: q.Text}
 			}
 		}
 	}
@@ -105,7 +98,7 @@ func nearQuotaSaid(p *analyze.Pass) error {
 			continue
 		}
 		f := analyze.Finding{Node: r.node, Subject: r.who, Severity: sev, Confidence: report.Probable, Evidence: r.evidence(),
-			Message: fmt.Sprintf("the database is at %.0f %% of its quota: %s of %s%s", 100*r.fill(), size(r.size), r.quota, r.used())}
+			Message: quotaUsage(r.size, r.inUse, r.quota)}
 		if r.inUse < 0 || 2*r.inUse >= r.size {
 			f.Fix = nospaceFix("")
 		}
@@ -133,7 +126,7 @@ func fragmentationSaid(p *analyze.Pass) error {
 			continue
 		}
 		p.Report(analyze.Finding{Node: r.node, Subject: r.who, Severity: sev, Confidence: report.Probable, Evidence: []analyze.Evidence{r.see},
-			Message: fmt.Sprintf("only %.0f %% of the database is in use: %s of %s; a defragmentation would give back about %s", 100*used, size(r.inUse), size(r.size), size(free))})
+			Message: fragmented(r.size, r.inUse)})
 	}
 	return nil
 }
@@ -201,7 +194,7 @@ func eventStormSaid(p *analyze.Pass) error {
 			sev = report.High
 		}
 		p.Report(analyze.Finding{Node: c.node, Subject: "events", Severity: sev, Confidence: report.Probable, Evidence: []analyze.Evidence{c.see},
-			Message: fmt.Sprintf("the API server counts %d events, %.0f %% of all objects it counts", c.n, 100*ratio(c.n, all))})
+			Message: msg.Sprintf("The cluster has %d Events, %.0f%% of all counted objects.", c.n, 100*ratio(c.n, all))})
 		return nil
 	}
 	eventList(p)
@@ -234,7 +227,7 @@ func eventList(p *analyze.Pass) {
 				continue
 			}
 			p.Report(analyze.Finding{Node: n, Subject: "events", Severity: report.Medium, Confidence: report.Probable,
-				Message:  fmt.Sprintf("%d of %d events in the saved list are %s about %s: one writer repeats itself", times[top], all, top.reason, top.kind),
+				Message:  msg.Sprintf("%s events for %s objects make up %d of the %d events in the saved list. One source is repeating the same event.", top.reason, top.kind, times[top], all),
 				Evidence: []analyze.Evidence{analyze.See(f.Line(last[top]+1), strings.TrimSpace(lines[last[top]]))}})
 		}
 	}
@@ -247,11 +240,11 @@ func floodSaid(p *analyze.Pass) error {
 		if !isCustom(c.typ) || float64(c.n) <= p.Param("objects") || float64(c.n) <= p.Param("pods")*float64(pods.n) {
 			continue
 		}
-		msg := fmt.Sprintf("there are %d objects of %s", c.n, c.typ)
+		text := manyObjects(c.n, c.typ)
 		if podsKnown {
-			msg += fmt.Sprintf(" against %d pods", pods.n)
+			text = msg.Sentences(text, onlyPods(pods.n))
 		}
-		p.Report(analyze.Finding{Node: c.node, Subject: c.typ, Severity: report.Medium, Confidence: report.Probable, Evidence: []analyze.Evidence{c.see}, Message: msg})
+		p.Report(analyze.Finding{Node: c.node, Subject: c.typ, Severity: report.Medium, Confidence: report.Probable, Evidence: []analyze.Evidence{c.see}, Message: text})
 	}
 	return nil
 }

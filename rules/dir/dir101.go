@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -20,8 +21,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Etcd, Reason: reason.DataOutsideHostPath,
 	Doc: analyze.Doc{
 		Title: "etcd writes its data into the container instead of the host",
-		Why: "What lies under no hostPath mount is part of the container's own layer, and goes when the container is made anew: at the next change of the " +
-			"manifest, the next upgrade, sometimes the next crash. Until then everything seems to work.",
+		Why: "Files outside a hostPath mount are stored in the container's writable layer. They are lost when the container is recreated, which happens at the next " +
+			"manifest change or upgrade, and sometimes after a crash. Until then everything appears to work.",
 		Fix: "Do not restart etcd. Save a snapshot from the running member, and copy it off the node. Then correct the mount, and restore the snapshot into the " +
 			"directory on the host.",
 		Links: []string{"https://etcd.io/docs/latest/op-guide/recovery/", "https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/"},
@@ -49,7 +50,7 @@ func dataOutside(p *analyze.Pass) error {
 	}
 	m.JudgesOne(p, staticpod.Etcd)
 	if f, ok := pod.Setting("config-file"); ok {
-		p.Unknown(bundle.KindFiles, p.Node(), bundle.Unsupported, "etcd takes its settings from "+f.Value)
+		p.Unknown(bundle.KindFiles, p.Node(), bundle.Unsupported, "etcd reads its configuration from "+f.Value)
 		return nil
 	}
 	data, ok := pod.Setting("data-dir")
@@ -63,25 +64,25 @@ func dataOutside(p *analyze.Pass) error {
 		data = staticpod.Flag{Name: "data-dir", Value: path.Join("/", dir, name.Value+".etcd"), Dynamic: name.Dynamic,
 			Ref: pod.Ref(fmt.Sprintf("/spec/containers/%d/command", pod.Main()))}
 	}
-	outside(p, pod, data, "data directory", ok)
+	outside(p, pod, data, msg.Text("data directory"), ok)
 	if wal, ok := pod.Setting("wal-dir"); ok && wal.Value != "" {
-		outside(p, pod, wal, "write-ahead log", true)
+		outside(p, pod, wal, msg.Text("write-ahead log"), true)
 	}
 	return nil
 }
 
 func outside(p *analyze.Pass, pod *staticpod.Pod, f staticpod.Flag, what string, given bool) {
 	if f.Dynamic {
-		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, f.Text()+" holds a variable")
+		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, f.Text()+" contains a variable")
 		return
 	}
 	mount := pod.Resolve(pod.Main(), f.Value)
 	where := ""
 	switch mount.Kind {
 	case staticpod.None:
-		where = "no volume is mounted there, so it lies in the container and goes with it"
+		where = msg.Text("No volume is mounted there, so the data is lost when the container is recreated.")
 	case staticpod.Empty:
-		where = "an emptyDir is mounted there, which goes with the pod"
+		where = msg.Text("An emptyDir is mounted there, so the data is lost when the pod is deleted.")
 	case staticpod.Host:
 		fleeting(p, f, mount, what)
 		return
@@ -90,13 +91,13 @@ func outside(p *analyze.Pass, pod *staticpod.Pod, f staticpod.Flag, what string,
 	}
 	excerpt := f.Text()
 	if !given {
-		excerpt = "no --data-dir: etcd takes " + f.Value
+		excerpt = "no --data-dir, so etcd uses " + f.Value
 	}
 	evidence := []analyze.Evidence{analyze.See(f.Ref, excerpt)}
 	if mount.Kind == staticpod.Empty {
 		evidence = append(evidence, analyze.Context(mount.VolumeRef, "emptyDir"))
 	}
-	mounts := ""
+	var mounts []string
 	for i, vm := range pod.Spec.Containers[pod.Main()].VolumeMounts {
 		r := pod.Resolve(pod.Main(), vm.MountPath)
 		if r.Kind != staticpod.Host {
@@ -104,14 +105,15 @@ func outside(p *analyze.Pass, pod *staticpod.Pod, f staticpod.Flag, what string,
 		}
 		ref := pod.Ref(fmt.Sprintf("/spec/containers/%d/volumeMounts/%d/mountPath", pod.Main(), i))
 		evidence = append(evidence, analyze.Context(ref, "mountPath: "+vm.MountPath), analyze.Context(r.VolumeRef, "hostPath: "+r.HostPath))
-		if mounts != "" {
-			mounts += ", "
-		}
-		mounts += vm.MountPath
+		mounts = append(mounts, vm.MountPath)
+	}
+	mounted := msg.Text("Nothing is mounted from the host.")
+	if len(mounts) > 0 {
+		mounted = msg.Sprintf("The pod mounts only %s from the host.", msg.List(mounts, 0))
 	}
 	p.Report(analyze.Finding{
 		Subject: "etcd " + what, Severity: report.Critical,
-		Message:  fmt.Sprintf("etcd keeps its %s in %s: %s (mounted from the host: %s)", what, f.Value, where, orNone(mounts)),
+		Message:  msg.Sentences(msg.Sprintf("etcd stores its %s in %s, which is not on the host.", what, f.Value), where, mounted),
 		Evidence: evidence, Fix: rescue(pod, f),
 	})
 }
@@ -126,36 +128,29 @@ func fleeting(p *analyze.Pass, f staticpod.Flag, m staticpod.Mount, what string)
 		return
 	}
 	p.Report(analyze.Finding{Subject: "etcd " + what, Severity: report.High,
-		Message:  fmt.Sprintf("etcd keeps its %s in %s on the host, and %s is emptied by a boot: the next one loses the cluster", what, m.HostPath, strings.TrimSuffix(emptied[i], "/")),
+		Message:  msg.Sprintf("etcd stores its %s in %s, which does not survive a reboot. The host clears %s at boot, so the next reboot will delete this member's data.", what, m.HostPath, strings.TrimSuffix(emptied[i], "/")),
 		Evidence: []analyze.Evidence{analyze.See(m.VolumeRef, "hostPath: "+m.HostPath), analyze.Context(f.Ref, f.Text())},
 		Fix: []report.Step{
 			{Text: "Save a snapshot and copy it off the node. Do not reboot the node."},
-			{Text: fmt.Sprintf("Stop etcd, copy %s to persistent storage, and point the volume's hostPath at the copy.", m.HostPath)},
+			{Text: msg.Sprintf("Stop etcd, copy %s to persistent storage, and point the volume's hostPath at the copy.", m.HostPath)},
 			keepDataDir,
 		}})
-}
-
-func orNone(s string) string {
-	if s == "" {
-		return "nothing"
-	}
-	return s
 }
 
 // rescue gets the data out before anything is restarted. Inside the container
 // only what is mounted from the host and writable survives it.
 func rescue(pod *staticpod.Pod, f staticpod.Flag) []report.Step {
-	save := "Save a snapshot with an etcdctl on the host, and copy it off the node."
+	save := msg.Text("Save a snapshot with an etcdctl on the host, and copy it off the node.")
 	for _, vm := range pod.Spec.Containers[pod.Main()].VolumeMounts {
 		if r := pod.Resolve(pod.Main(), vm.MountPath); r.Kind == staticpod.Host && !vm.ReadOnly {
-			save = fmt.Sprintf("Save a snapshot to %s in the container, which is %s on the host. Move it off the node, because it holds every Secret.",
+			save = msg.Sprintf("Save a snapshot to %s in the container, which is %s on the host. Move it off the node, because it holds every Secret.",
 				path.Join(vm.MountPath, "rescue.db"), path.Join(r.HostPath, "rescue.db"))
 		}
 	}
 	return []report.Step{
 		{Text: "Do not restart etcd, the kubelet or the node, and do not edit etcd.yaml. This member's data exists only inside the running container."},
 		{Text: save},
-		{Text: fmt.Sprintf("Mount a hostPath volume at %s after the snapshot is safe. If the other members have quorum, replace this member. Otherwise restore the snapshot into that volume first.", f.Value)},
+		{Text: msg.Sprintf("Mount a hostPath volume at %s after the snapshot is safe. If the other members have quorum, replace this member. Otherwise restore the snapshot into that volume first.", f.Value)},
 		keepDataDir,
 	}
 }

@@ -1,7 +1,6 @@
 package dir
 
 import (
-	"fmt"
 	"path"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -25,10 +25,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Etcd, Reason: reason.DataDirMismatch, Latent: true,
 	Kubeadm: true,
 	Doc: analyze.Doc{
-		Title: "etcd's live data directory is not the one kubeadm remembers",
-		Why: "kubeadm upgrade writes the etcd manifest anew from kubeadm-config and copies the directory named there to " +
-			"/etc/kubernetes/tmp first. If a restore or an edit moved the data only in the manifest, the next upgrade starts etcd on the " +
-			"remembered directory: old data, an empty new cluster, or an abort when it does not exist.",
+		Title: "etcd's data directory differs from the one in kubeadm-config",
+		Why: "kubeadm upgrade regenerates the etcd manifest from kubeadm-config, after it copies the configured directory to /etc/kubernetes/tmp. If a restore or a " +
+			"manual change updated only the manifest, the next upgrade starts etcd on the directory from kubeadm-config. The result is old data, a new empty " +
+			"cluster, or a failed upgrade if the directory does not exist.",
 		Fix: "Set etcd.local.dataDir in the kubeadm-config ConfigMap to the directory that etcd uses, before any kubeadm upgrade. The value applies to all nodes. " +
 			"Then archive the unused directory.",
 		Links: []string{"https://github.com/kubernetes/kubeadm/issues/3044"},
@@ -43,7 +43,7 @@ func dataDirMismatch(p *analyze.Pass) error {
 	m, _ := staticpod.Manifests.In(p)
 	cfg, _ := running.Config.In(p)
 	if cfg.External() {
-		return p.NotApplicable("kubeadm-config names an external etcd")
+		return p.NotApplicable("kubeadm-config specifies an external etcd")
 	}
 	pod := m.Component(staticpod.Etcd)
 	if pod == nil {
@@ -51,25 +51,25 @@ func dataDirMismatch(p *analyze.Pass) error {
 	}
 	m.JudgesOne(p, staticpod.Etcd)
 	if f, ok := pod.Setting("config-file"); ok {
-		p.Unknown(bundle.KindFiles, p.Node(), bundle.Unsupported, "etcd takes its settings from "+f.Value)
+		p.Unknown(bundle.KindFiles, p.Node(), bundle.Unsupported, "etcd reads its configuration from "+f.Value)
 		return nil
 	}
 	dd, ok := pod.Setting("data-dir")
 	if !ok {
-		return p.NotApplicable("etcd is given no data directory (DIR101)")
+		return p.NotApplicable("etcd has no --data-dir")
 	}
 	mount := pod.Resolve(pod.Main(), dd.Value)
 	if mount.Kind != staticpod.Host {
-		return p.NotApplicable("the data directory is not on a hostPath (DIR101)")
+		return p.NotApplicable("the data directory is not on a hostPath volume")
 	}
 	live, want := mount.HostPath, cfg.DataDir()
 	if live == want || sameDirectory(p, live, want) {
 		return nil
 	}
-	sev, what := report.Medium, "; the next upgrade starts etcd there"
+	sev, what := report.Medium, msg.Sprintf("The next kubeadm upgrade will start etcd on %s.", want)
 	fix := []report.Step{
-		{Text: fmt.Sprintf("Set etcd.local.dataDir to %s in kubeadm-config. The path must be the same on every control plane node. Do not run kubeadm upgrade before that.", live)},
-		{Text: fmt.Sprintf("Archive %s off the node, so that nothing can start etcd on it.", want)},
+		{Text: msg.Sprintf("Set etcd.local.dataDir to %s in kubeadm-config. The path must be the same on every control plane node. Do not run kubeadm upgrade before that.", live)},
+		{Text: msg.Sprintf("Archive %s off the node, so that etcd cannot be started on it by accident.", want)},
 	}
 	dirs, err := etcddir.OnNode.Try(p, p.Node())
 	remembered := dirs.At(want)
@@ -77,18 +77,18 @@ func dataDirMismatch(p *analyze.Pass) error {
 	case err != nil || remembered == nil:
 	case remembered.Err == nil && remembered.DB != nil:
 		sev = report.Critical
-		what = fmt.Sprintf("; %s still holds a member (%s), so the next upgrade starts etcd on that data", want, bundle.FormatBytes(remembered.Bytes()))
+		what = msg.Sprintf("%s still holds etcd data (%s), so the next kubeadm upgrade will start etcd on that data.", want, bundle.FormatBytes(remembered.Bytes()))
 		dbs, _ := etcddb.OnNode.Try(p, p.Node())
 		if its, used := storeOf(dbs, remembered), storeOf(dbs, dirs.At(live)); ahead(its, used) {
-			what = fmt.Sprintf("; %s holds the newer data (revision %d, the one in use %d): the manifest names the wrong directory, not kubeadm-config", want, its.Store.Current(), used.Store.Current())
+			what = msg.Sprintf("%s has the newer data (revision %d, compared with %d in use). The manifest is wrong, not kubeadm-config.", want, its.Store.Current(), used.Store.Current())
 			fix = []report.Step{
-				{Text: fmt.Sprintf("Stop etcd on this node, and copy both %s and %s off the node. Do not delete either.", want, live)},
-				{Text: fmt.Sprintf("Set the hostPath of the volume %s back to %s, unless you need the writes that only %s has.", mount.Volume, want, live)},
+				{Text: msg.Sprintf("Stop etcd on this node, and copy both %s and %s off the node. Do not delete either.", want, live)},
+				{Text: msg.Sprintf("Set the hostPath of the volume %s back to %s, unless you need the writes that only %s has.", mount.Volume, want, live)},
 			}
 		}
 	case bundle.IsAbsent(remembered.Err):
 		sev = report.Critical
-		what = fmt.Sprintf("; %s does not exist, so the next upgrade stops when it backs the directory up", want)
+		what = msg.Sprintf("%s does not exist, so the next kubeadm upgrade will fail when it backs up that directory.", want)
 	}
 	if p.Target() != "" && sev == report.Medium {
 		sev = report.High
@@ -107,7 +107,7 @@ func dataDirMismatch(p *analyze.Pass) error {
 	p.Report(analyze.Finding{
 		Subject:  "etcd data directory",
 		Severity: sev,
-		Message:  fmt.Sprintf("etcd uses %s on the host, kubeadm-config says %s%s", live, want, what),
+		Message:  msg.Sentences(msg.Sprintf("etcd uses the host directory %s, but kubeadm-config specifies %s.", live, want), what),
 		Evidence: evidence,
 		Fix:      fix,
 	})

@@ -1,9 +1,7 @@
 package dir
 
 import (
-	"fmt"
 	"path"
-	"strings"
 	"time"
 
 	"coldplane/analyze"
@@ -17,6 +15,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -28,9 +27,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Etcd, Reason: reason.DataDirEmpty,
 	Doc: analyze.Doc{
 		Title: "etcd's data directory is empty although the cluster has data",
-		Why: "The etcd volume is made when it is missing, and etcd started on an empty directory founds a brand-new, empty cluster unless its flags say that it " +
-			"joins one: the API server then answers with no objects at all, and controllers act on that. The cause is often a file system that was not mounted " +
-			"or a path that changed.",
+		Why: "The kubelet creates etcd's hostPath directory if it is missing. On an empty directory, etcd bootstraps a new, empty cluster unless it is configured to " +
+			"join an existing one. The API server then returns no objects, and controllers reconcile against that empty state. Common causes are an unmounted file " +
+			"system or a changed path.",
 		Fix: "Stop etcd on this node. Look for the real data directory on an unmounted disk or under another path, and point etcd at it. Only if there is none, " +
 			"replace the member or restore a snapshot.",
 		Links: []string{"https://etcd.io/docs/latest/op-guide/recovery/"},
@@ -39,8 +38,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Params: []analyze.Param{
 		{Name: "join", Default: 2, Unit: "minutes", Source: "kubeadm waits this long for a learner to be promoted"},
 		{Name: "older", Default: 60, Unit: "minutes", Source: "how much older than the directory the certificates must be to prove an older cluster"},
-		{Name: "manifest", Default: 30, Unit: "minutes", Source: "the kubelet starts etcd within seconds of its manifest; images that have to be pulled take minutes"},
-		{Name: "founded", Default: 24, Unit: "hours", Source: "the same for a directory that etcd has used since: certificates are sometimes made ahead of the first start"},
+		{Name: "manifest", Default: 30, Unit: "minutes", Source: "the kubelet starts etcd within seconds of its manifest; pulling an image can take minutes"},
+		{Name: "founded", Default: 24, Unit: "hours", Source: "like older, for a directory that etcd has used since; certificates are sometimes created before the first start"},
 	},
 	Needs: []analyze.Need{staticpod.Manifests},
 	Wants: []analyze.Need{etcddir.OnNode, etcdwal.OnNode, etcddb.OnNode, provenance.OfNode, host.Listings, logs.OnNode, objects.LastWrites},
@@ -48,7 +47,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   emptyDataDir,
 	Fallback: said.In(
 		said.Line{IDs: []string{"member-already-bootstrapped"}, Until: []string{"etcd-serving"}, Subject: "etcd data directory", Severity: report.Critical,
-			Says: "this member has lost its data: its directory is empty, and the cluster still lists it"},
+			Says: "This etcd member has an empty data directory, but it is still in the cluster's member list."},
 	),
 })
 
@@ -62,7 +61,7 @@ func emptyDataDir(p *analyze.Pass) error {
 	ds, err := etcddir.OnNode.Try(p, p.Node())
 	if err == nil {
 		if d = ds.InUse(); d == nil {
-			return p.NotApplicable("the data directory is not on a hostPath (DIR101)")
+			return p.NotApplicable("the data directory is not on a hostPath volume")
 		}
 	}
 	what, at := "", bundle.Ref{}
@@ -86,31 +85,32 @@ func emptyDataDir(p *analyze.Pass) error {
 	if what == "" {
 		return nil
 	}
+	fault := msg.Sprintf("The etcd data directory %s.", what)
 	flag, _ := pod.Setting("data-dir")
 	mount := pod.Resolve(pod.Main(), flag.Value)
 	if r := remains(p, d); r != nil {
 		r.Subject = "etcd data directory"
-		r.Message = fmt.Sprintf("%s, which etcd uses, %s, but %s", d.Path, what, r.Message)
-		r.Evidence = append([]analyze.Evidence{analyze.See(at, d.Path+" "+what), analyze.Context(mount.VolumeRef, "hostPath: "+mount.HostPath)}, r.Evidence...)
+		r.Message = msg.Sentences(fault, r.Message)
+		r.Evidence = append([]analyze.Evidence{analyze.See(at, what), analyze.Context(mount.VolumeRef, "hostPath: "+mount.HostPath)}, r.Evidence...)
 		p.Report(*r)
 		return nil
 	}
 	state, _ := pod.Setting("initial-cluster-state")
 	made := madeAt(p, d)
 	if asOf, ok := p.AsOf(p.Node()); ok && state.Value == "existing" && !made.IsZero() && !made.After(asOf) && asOf.Sub(made) < time.Duration(p.Param("join")*float64(time.Minute)) {
-		p.Unknown(bundle.KindDataDir, p.Node(), bundle.Undecided, d.Path+" is as new as a join that is going on")
+		p.Unknown(bundle.KindDataDir, p.Node(), bundle.Undecided, d.Path+" was just created, so the member may still be joining")
 		return nil
 	}
 	proof, evidence := olderCluster(p, pod, ds, d, made, state)
 	if proof == "" {
-		p.Unknown(bundle.KindDataDir, p.Node(), bundle.Undecided, d.Path+" "+what+"; nothing shows that the cluster is older than it")
+		p.Unknown(bundle.KindDataDir, p.Node(), bundle.Undecided, what+", and there is no evidence that the cluster had data before")
 		return nil
 	}
-	next := "the next start of etcd founds a new, empty cluster"
+	next := msg.Text("At its next start, etcd will create a new, empty cluster.")
 	if state.Value == "existing" {
-		next = "etcd cannot start as the member it was"
+		next = msg.Text("etcd cannot start as the same member.")
 	}
-	evidence = append([]analyze.Evidence{analyze.See(at, d.Path+" "+what), analyze.Context(mount.VolumeRef, "hostPath: "+mount.HostPath)}, evidence...)
+	evidence = append([]analyze.Evidence{analyze.See(at, what), analyze.Context(mount.VolumeRef, "hostPath: "+mount.HostPath)}, evidence...)
 	if initial, ok := pod.Setting("initial-cluster"); ok {
 		evidence = append(evidence, analyze.Context(initial.Ref, initial.Text()))
 	}
@@ -119,7 +119,7 @@ func emptyDataDir(p *analyze.Pass) error {
 	}
 	p.Report(analyze.Finding{
 		Subject: "etcd data directory", Severity: report.Critical,
-		Message:  fmt.Sprintf("%s, which etcd uses, %s, but %s; %s", d.Path, what, proof, next),
+		Message:  msg.Sentences(fault, existedBefore(proof), next),
 		Evidence: evidence,
 		Fix: []report.Step{
 			{Text: "Do not let etcd start on this directory."},
@@ -130,43 +130,44 @@ func emptyDataDir(p *analyze.Pass) error {
 	return nil
 }
 
-// lacks says what of the member is not in the directory, and where that is
+func existedBefore(proof string) string {
+	return msg.Sprintf("The cluster existed before, because %s.", proof)
+}
+
+// lacks says, in a clause that begins with the path, what of the member is missing, and where that is
 // seen; "" when it is all there. err is set when it cannot be told.
 func lacks(n *bundle.Node, d *etcddir.Dir) (what string, at bundle.Ref, err error) {
 	at = n.Ref(d.Path)
 	switch {
 	case bundle.IsAbsent(d.Err):
-		return "does not exist", at, nil
+		return msg.Sprintf("%s does not exist", d.Path), at, nil
 	case d.Err != nil:
 		return "", at, d.Err
 	case d.DB != nil && d.WALErr == nil && d.Segments() == 0:
-		return lacksIn(n, d.WALDir, "has a database and no write-ahead log in "+d.WALDir, at)
+		return lacksIn(n, d.WALDir, msg.Sprintf("%s has a database but no WAL in %s", d.Path, d.WALDir), at)
 	case d.DB != nil && bundle.IsAbsent(d.WALErr):
-		return "has a database and no " + d.WALDir, at, nil
+		return msg.Sprintf("%s has a database but no %s", d.Path, d.WALDir), at, nil
 	case d.DB != nil && d.WALErr != nil:
 		return "", at, d.WALErr
 	case d.DB != nil:
 		return "", at, nil
 	case len(d.Top) == 0:
-		return lacksIn(n, d.Path, "is empty", at)
+		return lacksIn(n, d.Path, msg.Sprintf("%s is empty", d.Path), at)
 	case d.SnapErr == nil:
-		return lacksIn(n, path.Join(d.Path, "member/snap"), "has no member/snap/db", at)
+		return lacksIn(n, path.Join(d.Path, "member/snap"), msg.Sprintf("%s has no member/snap/db", d.Path), at)
 	}
 	var names []string
 	for _, f := range d.Top {
 		if f.Name() == "member" {
 			// member/ is there, but not what belongs in it: left out of the input, or gone.
 			if bundle.IsAbsent(d.SnapErr) {
-				return "has no member/snap", at, nil
+				return msg.Sprintf("%s has no member/snap", d.Path), at, nil
 			}
 			return "", at, d.SnapErr
 		}
 		names = append(names, f.Name())
 	}
-	if len(names) > 3 {
-		names = append(names[:3], "…")
-	}
-	return lacksIn(n, d.Path, "holds no member/ (only "+strings.Join(names, ", ")+")", at)
+	return lacksIn(n, d.Path, msg.Sprintf("%s has no member/ directory, only %s", d.Path, msg.List(names, 3)), at)
 }
 
 // lacksIn says what a listing lacks if the listing is whole: an archive may be cut
@@ -205,20 +206,20 @@ func olderCluster(p *analyze.Pass, pod *staticpod.Pod, ds etcddir.Dirs, d *etcdd
 			continue
 		}
 		if o := others.InUse(); o != nil && o.Member() {
-			return fmt.Sprintf("the member on %s holds data (%s)", n.Name, bundle.FormatBytes(o.Bytes())), []analyze.Evidence{analyze.Context(o.DB.Ref(), bundle.FormatBytes(o.DB.Size))}
+			return msg.Sprintf("the member on %s has data (%s)", n.Name, bundle.FormatBytes(o.Bytes())), []analyze.Evidence{analyze.Context(o.DB.Ref(), bundle.FormatBytes(o.DB.Size))}
 		}
 	}
 	if made.IsZero() {
 		return "", nil
 	}
 	if what, e := olderFiles(p, made, time.Duration(p.Param("older")*float64(time.Minute))); what != "" {
-		return what + " and the directory last changed " + bundle.FormatTime(made), e
+		return msg.Sprintf("%s and the directory last changed at %s", what, bundle.FormatTime(made)), e
 	}
 	if what, e := olderManifest(p, pod, made); what != "" {
-		return what + " and the directory last changed " + bundle.FormatTime(made), e
+		return msg.Sprintf("%s and the directory last changed at %s", what, bundle.FormatTime(made)), e
 	}
 	if asOf, ok := p.AsOf(p.Node()); ok && state.Value == "existing" && asOf.Sub(made) >= time.Duration(p.Param("join")*float64(time.Minute)) {
-		return "etcd joined an existing cluster (--initial-cluster-state=existing)", []analyze.Evidence{analyze.Context(state.Ref, state.Text())}
+		return msg.Text("etcd is configured with --initial-cluster-state=existing"), []analyze.Evidence{analyze.Context(state.Ref, state.Text())}
 	}
 	return "", nil
 }
@@ -227,7 +228,7 @@ func olderCluster(p *analyze.Pass, pod *staticpod.Pod, ds etcddir.Dirs, d *etcdd
 func elsewhere(ds etcddir.Dirs, d *etcddir.Dir) (string, []analyze.Evidence) {
 	for _, o := range ds {
 		if o != d && o.DB != nil && o.UsedBy == "" {
-			return fmt.Sprintf("%s on this node holds a member (%s)", o.Path, bundle.FormatBytes(o.Bytes())), []analyze.Evidence{analyze.Context(o.DB.Ref(), bundle.FormatBytes(o.DB.Size))}
+			return msg.Sprintf("%s on this node holds etcd data (%s)", o.Path, bundle.FormatBytes(o.Bytes())), []analyze.Evidence{analyze.Context(o.DB.Ref(), bundle.FormatBytes(o.DB.Size))}
 		}
 	}
 	return "", nil
@@ -243,7 +244,7 @@ func olderManifest(p *analyze.Pass, pod *staticpod.Pod, at time.Time) (string, [
 	if f.ModTime.IsZero() || at.Sub(f.ModTime) < time.Duration(p.Param("manifest")*float64(time.Minute)) {
 		return "", nil
 	}
-	return fmt.Sprintf("etcd's manifest is from %s", bundle.FormatTime(f.ModTime)),
+	return msg.Sprintf("etcd's manifest was written at %s", bundle.FormatTime(f.ModTime)),
 		[]analyze.Evidence{analyze.Context(f.Ref(), "modified "+bundle.FormatTime(f.ModTime))}
 }
 
@@ -258,7 +259,7 @@ func olderFiles(p *analyze.Pass, made time.Time, limit time.Duration) (string, [
 		if err != nil || f.ModTime.IsZero() || made.Sub(f.ModTime) < limit {
 			continue
 		}
-		return fmt.Sprintf("%s is from %s", c, bundle.FormatTime(f.ModTime)),
+		return msg.Sprintf("%s was written at %s", c, bundle.FormatTime(f.ModTime)),
 			[]analyze.Evidence{analyze.Context(f.Ref(), "modified "+bundle.FormatTime(f.ModTime))}
 	}
 	return "", nil

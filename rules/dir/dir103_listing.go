@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 )
 
 // A listing is what saved "ls -l" output says of the data directory in use.
@@ -43,10 +44,10 @@ func listed(p *analyze.Pass, pod *staticpod.Pod) *listing {
 		dir, what string
 		has       func(host.Entry) bool
 	}{
-		{data, "holds no member/", named("member")},
-		{path.Join(data, "member"), "has no member/snap", named("snap")},
-		{path.Join(data, "member/snap"), "has no member/snap/db", named("db")},
-		{wal, "has no write-ahead log in " + wal, func(e host.Entry) bool { return strings.HasSuffix(e.Name, ".wal") }},
+		{data, "member/", named("member")},
+		{path.Join(data, "member"), "member/snap", named("snap")},
+		{path.Join(data, "member/snap"), "member/snap/db", named("db")},
+		{wal, msg.Sprintf("WAL in %s", wal), func(e host.Entry) bool { return strings.HasSuffix(e.Name, ".wal") }},
 	} {
 		l := of(q.dir)
 		if l == nil {
@@ -54,7 +55,7 @@ func listed(p *analyze.Pass, pod *staticpod.Pod) *listing {
 		}
 		seen = true
 		if out.at = l.Ref; !slices.ContainsFunc(l.Entries, q.has) {
-			out.what = q.what + " in the saved listing"
+			out.what = msg.Sprintf("%s has no %s, according to the saved listing", data, q.what)
 			return out
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -64,7 +65,7 @@ func startedWithout(p *analyze.Pass, pod *staticpod.Pod, ds etcddir.Dirs, d *etc
 		if behind == "" {
 			return nil
 		}
-		f.Message = fmt.Sprintf("%s held a database of revision %d and no write-ahead log when etcd was started on %s: %s", d.Path, s.rev, at, behind)
+		f.Message = msg.Sentences(msg.Sprintf("etcd was started on %s without its WAL, and does not apply writes. At %s the directory held only a database at revision %d.", d.Path, at, s.rev), behind)
 		f.Evidence = append(f.Evidence, e...)
 		f.Fix = half(fromDatabase)
 		return f
@@ -79,7 +80,7 @@ func startedWithout(p *analyze.Pass, pod *staticpod.Pod, ds etcddir.Dirs, d *etc
 		}
 		f.Confidence = report.Probable // it may have been the first start, with images that came late
 	}
-	f.Message = fmt.Sprintf("%s was empty when etcd was started on %s, so etcd founded a new, empty cluster; but %s", d.Path, at, proof)
+	f.Message = msg.Sentences(msg.Sprintf("etcd created a new, empty cluster because %s was empty at startup. It started at %s.", d.Path, at), existedBefore(proof))
 	f.Evidence = append(f.Evidence, e...)
 	f.Fix = founded(d.Path)
 	return f
@@ -106,8 +107,8 @@ func rejoined(l *logs.Node, s *founding, f *analyze.Finding, d *etcddir.Dir) *an
 		return nil
 	}
 	f.Severity, f.Confidence = report.High, report.Probable
-	f.Message = fmt.Sprintf("%s was empty when etcd was started on %s, and it came back as the member it had been, %s: a voter that forgot what it had confirmed; writes that rested on its vote may be lost",
-		d.Path, s.start.Time.UTC().Format(stamp), id)
+	f.Message = msg.Sprintf("etcd member %s rejoined under its old ID with an empty data directory. %s was empty when etcd started at %s. Writes that depended on this member's vote may be lost.",
+		id, d.Path, s.start.Time.UTC().Format(stamp))
 	f.Evidence = append(f.Evidence, analyze.Context(before.Ref(), before.Excerpt()), analyze.Context(after.Ref(), after.Excerpt()))
 	f.Fix = []report.Step{
 		look.Etcdctl("Check that all members respond and have the same revision.", look.EndpointStatus),
@@ -120,23 +121,22 @@ func rejoined(l *logs.Node, s *founding, f *analyze.Finding, d *etcddir.Dir) *an
 // database: etcd applies no entry up to the index the database stands at. ""
 // when the new log has passed it.
 func behindDatabase(p *analyze.Pass, d *etcddir.Dir) (string, []analyze.Evidence) {
-	const text = "it began a new log, and applies no write before that log has passed the raft index the database stands at"
 	dbs, err := etcddb.OnNode.Try(p, p.Node())
 	if err != nil || dbs.Of(d) == nil || dbs.Of(d).Store == nil {
-		return text, nil
+		return msg.Text("etcd created a new WAL and applies no writes until it passes the database's raft index."), nil
 	}
 	db := dbs.Of(d)
 	index := db.Store.Meta.ConsistentIndex
 	e := []analyze.Evidence{analyze.Context(db.AtKey("meta/consistent_index", 0), fmt.Sprint(index))}
 	dirs, err := etcdwal.OnNode.Try(p, p.Node())
 	if err != nil || dirs.InUse() == nil || dirs.InUse().Log == nil {
-		return fmt.Sprintf("%s, %d", text, index), e
+		return msg.Sprintf("etcd created a new WAL and applies no writes until it passes the database's raft index %d.", index), e
 	}
 	w := dirs.InUse()
 	if w.Log.LastIndex >= index {
 		return "", nil
 	}
-	return fmt.Sprintf("%s, %d; it stands at %d", text, index, w.Log.LastIndex),
+	return msg.Sprintf("etcd created a new WAL, now at index %d, and applies no writes until it passes the database's raft index %d.", w.Log.LastIndex, index),
 		append(e, analyze.Context(w.LogRef(), fmt.Sprintf("last entry %d", w.Log.LastIndex)))
 }
 
@@ -145,7 +145,7 @@ func behindDatabase(p *analyze.Pass, d *etcddir.Dir) (string, []analyze.Evidence
 func hadData(p *analyze.Pass, l *logs.Node, s *founding, ds etcddir.Dirs, d *etcddir.Dir) (string, []analyze.Evidence) {
 	for _, o := range l.Hits(signature.Etcd, "kvstore-restored") {
 		if rev := o.Value("current-rev"); o.Time.Before(s.start.Time) && !o.Time.IsZero() && rev != "" && rev != "1" {
-			return fmt.Sprintf("on %s etcd had opened a store of revision %s", o.Time.UTC().Format(stamp), rev), []analyze.Evidence{analyze.Expect(o.Ref(), o.Excerpt())}
+			return msg.Sprintf("at %s etcd opened a database at revision %s", o.Time.UTC().Format(stamp), rev), []analyze.Evidence{analyze.Expect(o.Ref(), o.Excerpt())}
 		}
 	}
 	others := slices.DeleteFunc(slices.Clone(ds), func(o *etcddir.Dir) bool { return o != d && copied(p, s, o) })
@@ -156,7 +156,7 @@ func hadData(p *analyze.Pass, l *logs.Node, s *founding, ds etcddir.Dirs, d *etc
 	for _, b := range backups {
 		// A backup from before the CA is of a cluster that was reset on purpose.
 		if older, _ := olderFiles(p, b.ModTime, 0); older != "" && b.ModTime.Before(s.start.Time) {
-			return fmt.Sprintf("the snapshot %s is from %s", b.Path, bundle.FormatTime(b.ModTime)), []analyze.Evidence{analyze.Expect(b.Ref, b.Path)}
+			return msg.Sprintf("the snapshot %s was saved at %s", b.Path, bundle.FormatTime(b.ModTime)), []analyze.Evidence{analyze.Expect(b.Ref, b.Path)}
 		}
 	}
 	return olderFiles(p, s.start.Time, time.Duration(p.Param("founded")*float64(time.Hour)))

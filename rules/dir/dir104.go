@@ -15,6 +15,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/internal/shell"
 	"coldplane/report"
@@ -25,9 +26,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Medium, report.Info},
 	Component:  component.Etcd, Reason: reason.SeveralDataDirs,
 	Doc: analyze.Doc{
-		Title: "The node holds several etcd data directories",
-		Why: "Only one of them is the cluster. After a restore into a new directory the manifest must mount that one, or the restore has no effect; and a " +
-			"directory that is newer than the one in use may be the real cluster. A copy that nobody knows waits for an upgrade or an edit to be started again.",
+		Title: "The node has more than one etcd data directory",
+		Why: "etcd uses only one of them. After a restore into a new directory, the manifest must mount that directory, or the restore has no effect. A directory " +
+			"that is newer than the one in use may hold the real cluster data. An upgrade or a manual change can also start etcd on a forgotten copy.",
 		Fix: "Compare the revision and the last write of the directories before anything restarts. Point etcd at the one that holds the cluster's data, and archive " +
 			"the others off the node.",
 		Links: []string{"https://github.com/kubernetes/website/issues/28989", "https://etcd.io/docs/latest/op-guide/recovery/"},
@@ -51,7 +52,7 @@ func severalDirs(p *analyze.Pass) error {
 	}
 	used := ds.InUse()
 	if used == nil {
-		return p.NotApplicable("the data directory is not on a hostPath (DIR101)")
+		return p.NotApplicable("the data directory is not on a hostPath volume")
 	}
 	dbs, err := etcddb.OnNode.Try(p, p.Node())
 	known := false
@@ -73,23 +74,23 @@ func severalDirs(p *analyze.Pass) error {
 func other(p *analyze.Pass, pod *staticpod.Pod, used, d *etcddir.Dir, dbs etcddb.DBs) {
 	mine, its := storeOf(dbs, used), storeOf(dbs, d)
 	sev := report.Info
-	msg := fmt.Sprintf("%s holds another etcd member (%s) besides %s, which etcd uses", d.Path, about(p, d, its), used.Path)
-	first := fmt.Sprintf("Find out what %s holds. Do not start etcd on it before you know.", d.Path)
+	text := msg.Sprintf("%s is an unused etcd data directory. It holds another copy of etcd's data (%s), while etcd uses %s.", d.Path, about(p, d, its), used.Path)
+	first := msg.Sprintf("Find out what %s holds. Do not start etcd on it before you know.", d.Path)
 	last := []report.Step{{Text: "Archive the unused directory off the node. It holds every Secret."}}
 	switch {
 	case its != nil && its.Store != nil && fresh(its):
 		sev = report.Medium
-		msg = fmt.Sprintf("a snapshot was restored into %s (%s) and etcd does not use it: the manifest mounts %s (%s)", d.Path, about(p, d, its), used.Path, about(p, used, mine))
-		first = fmt.Sprintf("If the restore is wanted: stop the API servers and etcd on every node, point the hostPath of etcd-data at %s, and write the same into etcd.local.dataDir of kubeadm-config.", d.Path)
+		text = msg.Sprintf("A snapshot was restored into %s, but etcd does not use it. The manifest mounts %s (%s) instead of the restored data (%s).", d.Path, used.Path, about(p, used, mine), about(p, d, its))
+		first = msg.Sprintf("Stop the API servers and etcd on every node if you want to use the restored data. Then set the hostPath of etcd-data, and etcd.local.dataDir in kubeadm-config, to %s.", d.Path)
 	case ahead(its, mine):
-		msg = fmt.Sprintf("%s (%s) is ahead of %s (%s), which etcd uses", d.Path, about(p, d, its), used.Path, about(p, used, mine))
+		text = msg.Sprintf("etcd uses %s, but the unused directory %s has a higher revision. The unused data (%s) is ahead of the data in use (%s).", used.Path, d.Path, about(p, d, its), about(p, used, mine))
 		if wrote, ended, ok := later(p, used, d); ok {
-			msg += fmt.Sprintf("; %s was written until %s, %s only until %s, as after a restore: what was written between the snapshot and the restore is only in the latter",
-				used.Path, wrote.Format(stamp), d.Path, ended.Format(stamp))
+			text = msg.Sentences(text, msg.Sprintf("The unused directory was last written at %s and the one in use at %s, which suggests a restore that left the writes after the snapshot only in the unused directory.",
+				ended.Format(stamp), wrote.Format(stamp)))
 			break
 		}
 		sev = report.High
-		first = "Do not restart etcd or delete anything. The unused directory has the newer data."
+		first = msg.Text("Do not restart etcd or delete anything. The unused directory has the newer data.")
 		last = []report.Step{{Text: "Copy both directories off the node. Then point etcd at the one that holds the cluster's data."}, keepDataDir}
 	}
 	flag, _ := pod.Setting("data-dir")
@@ -99,7 +100,7 @@ func other(p *analyze.Pass, pod *staticpod.Pod, used, d *etcddir.Dir, dbs etcddb
 		evidence = append(evidence, analyze.Context(used.DB.Ref(), about(p, used, mine)))
 	}
 	p.Report(analyze.Finding{
-		Subject: "etcd data directory " + d.Path, Severity: sev, Message: msg, Evidence: evidence,
+		Subject: "etcd data directory " + d.Path, Severity: sev, Message: text, Evidence: evidence,
 		Fix: append([]report.Step{look.Host(first, "ls -l --time-style=full-iso "+shell.Quote(snapDir(d))+" "+shell.Quote(snapDir(used)))}, last...),
 	})
 }
@@ -162,11 +163,11 @@ func lately(db *etcddb.DB) bool {
 func about(p *analyze.Pass, d *etcddir.Dir, db *etcddb.DB) string {
 	var s []string
 	if db != nil && db.Store != nil {
-		s = append(s, fmt.Sprintf("revision %d", db.Store.Current()))
+		s = append(s, msg.Sprintf("revision %d", db.Store.Current()))
 		if n := len(db.Store.Members); n == 1 {
-			s = append(s, fmt.Sprintf("member %x", db.Store.Members[0].ID))
+			s = append(s, msg.Sprintf("member %s", fmt.Sprintf("%x", db.Store.Members[0].ID)))
 		} else if n > 0 {
-			s = append(s, fmt.Sprintf("%d members", n))
+			s = append(s, msg.Sprintf("%d members", n))
 		}
 	}
 	if d.DB != nil {
@@ -176,7 +177,7 @@ func about(p *analyze.Pass, d *etcddir.Dir, db *etcddb.DB) string {
 		s = append(s, t)
 	}
 	if len(s) == 0 {
-		return "nothing known of it"
+		return msg.Text("no details available")
 	}
-	return strings.Join(s, ", ")
+	return msg.Join(s, ", ")
 }

@@ -2,7 +2,6 @@ package dir
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -20,6 +19,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -29,10 +29,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low, report.Info},
 	Component:  component.Etcd, Reason: reason.DataCorrupt,
 	Doc: analyze.Doc{
-		Title: "Damaged or leftover files in an etcd data directory",
-		Why: "etcd stops at a database whose pages do not fit together, at a log with a gap or a wrong checksum, and at a database older than its snapshot. A log with a hole in its newest " +
-			"segment is worse: etcd starts, and everything behind the hole is gone without a word. Temporary files of interrupted transfers and defragmentations fill the disk, " +
-			"and files etcd set aside as broken tell of an earlier accident.",
+		Title: "An etcd data directory has damaged or leftover files",
+		Why: "etcd does not start if its database has inconsistent pages, if its write-ahead log (WAL) has a gap or a crc mismatch, or if the database is older than " +
+			"its snapshot. A gap in the newest WAL segment is worse, because etcd starts and silently drops everything after the gap. Temporary files from " +
+			"interrupted transfers and defragmentations fill the disk. Files that etcd renamed to *.broken show earlier corruption.",
 		Fix: "Copy the whole data directory to another machine first. Do not delete or edit the write-ahead log or the .snap files. If the other members have " +
 			"quorum, replace this member. If it is the only member, restore a snapshot. Delete leftover files only when etcd does not use them.",
 		Links: []string{"https://etcd.io/docs/v3.6/learning/persistent-storage-files/", "https://etcd.io/docs/v3.6/op-guide/recovery/"},
@@ -41,7 +41,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Params: []analyze.Param{
 		{Name: "temp", Default: 100 << 20, Unit: "bytes", Source: "temporary files below this are left by any interrupted transfer"},
 		{Name: "snapdbs", Default: 5, Unit: "files", Source: "etcd keeps five snapshots (--max-snapshots)"},
-		{Name: "segments", Default: 10, Unit: "files", Source: "etcd keeps five segments (--max-wals); twice that is not purged"},
+		{Name: "segments", Default: 10, Unit: "files", Source: "etcd keeps five segments (--max-wals); twice as many means that purging has stopped"},
 		{Name: "backups", Default: 1 << 30, Unit: "bytes", Source: "kubeadm keeps copies of the cluster's data unencrypted under /etc/kubernetes/tmp"},
 	},
 	Wants: []analyze.Need{staticpod.Manifests, etcddir.OnNode, etcdwal.OnNode, etcddb.OnNode, logs.OnNode, host.Listings, quorum.Joined, opinion.OnNode},
@@ -86,7 +86,7 @@ func damagedDir(p *analyze.Pass) error {
 	case err != nil:
 		p.UnknownErr(bundle.KindDataDir, p.Node(), err)
 	default:
-		p.Unknown(bundle.KindDataDir, p.Node(), bundle.NotCollected, "no file of an etcd data directory in the input")
+		p.Unknown(bundle.KindDataDir, p.Node(), bundle.NotCollected, "the input has no files from an etcd data directory")
 	}
 	return nil
 }
@@ -140,11 +140,11 @@ func (in *inspection) idle() bool {
 func (in *inspection) add(f analyze.Finding, unused bool, torn bool) {
 	if unused && f.Severity.AtLeast(report.High) {
 		f.Severity = report.Medium
-		f.Message += "; the directory is not the one in use"
+		f.Message = msg.Sentences(f.Message, msg.Text("etcd does not use this directory."))
 	}
 	if torn && in.alive && f.Severity.AtLeast(report.Medium) {
 		f.Confidence = report.Possible
-		f.Message += "; etcd was running when this was collected, so the copy may be torn and the original whole"
+		f.Message = msg.Sentences(f.Message, msg.Text("etcd was running during collection, so only the copy may be damaged."))
 	}
 	if len(f.Fix) == 0 {
 		f.Fix = in.fix(f.Severity)
@@ -161,7 +161,7 @@ func (in *inspection) fix(sev report.Severity) []report.Step {
 	case in.voter > 1:
 		next = replaceMember
 	case in.voter == 1:
-		next = "Restore the newest good snapshot into a new directory, because this is the only member. A copy of the damaged database restores only the pages that can be read."
+		next = msg.Text("Restore the newest good snapshot into a new directory, because this is the only member. A copy of the damaged database restores only the pages that can be read.")
 	}
 	return []report.Step{copyFirst, {Text: next}, findCause}
 }
@@ -173,7 +173,7 @@ func (in *inspection) keepDatabase(db *etcddb.DB) []report.Step {
 		return nil
 	}
 	steps := in.fix(report.High)
-	steps[1] = report.Step{Text: fmt.Sprintf("Restore the copy of the database into a new directory with --skip-hash-check, unless the other members have quorum. It is intact at revision %d and newer than any snapshot.", db.Store.Current())}
+	steps[1] = report.Step{Text: msg.Sprintf("Restore the copy of the database into a new directory with --skip-hash-check, unless the other members have quorum. It is intact at revision %d and newer than any snapshot.", db.Store.Current())}
 	return steps
 }
 
@@ -196,7 +196,7 @@ func (in *inspection) locked(l *logs.Node) {
 		return
 	}
 	in.add(analyze.Finding{Subject: "etcd database lock", Reason: reason.DuplicateManifest, Reported: true, Severity: report.High, Confidence: report.Probable, ObservedAt: h.Time,
-		Message:  "etcd waits for its database, which another process holds, or which is very slow to open",
+		Message:  "etcd is waiting to open its database. Another process holds the lock on the file, or the file is very slow to open.",
 		Evidence: []analyze.Evidence{h.See()},
 		Fix:      []report.Step{look.Host("Find the other process that has member/snap/db open, such as an old etcd container or a tool, and stop it. Do not delete the file.", "find /proc/[0-9]*/fd -lname '*/member/snap/db' 2>/dev/null")}}, false, false)
 }
@@ -213,7 +213,10 @@ func (in *inspection) strangers(l *logs.Node) {
 		sev = report.Medium
 	}
 	in.add(analyze.Finding{Subject: "temporary files in member/snap", Reason: reason.LeftoverFiles, Severity: sev, Confidence: report.Probable, ObservedAt: hits[0].Time,
-		Message:  fmt.Sprintf("etcd met %s of interrupted snapshots in its data directory (tmp*): each may be as large as the database, and nothing deletes them", plural(len(hits), "temporary file")),
+		Message: msg.Sentences(
+			msg.Count(len(hits), "etcd found %d temporary file (tmp*) from an interrupted snapshot in its data directory.",
+				"etcd found %d temporary files (tmp*) from interrupted snapshots in its data directory."),
+			msg.Text("Such files can be as large as the database, and etcd never deletes them.")),
 		Evidence: []analyze.Evidence{hits[len(hits)-1].See()},
 		Fix:      []report.Step{{Text: deleteTemporary}},
 	}, false, false)
@@ -252,14 +255,15 @@ func (in *inspection) logs() bool {
 	}
 	what := h.Stat.Sig.Means
 	if h.Stat.Sig.Name == "etcd-runtime-panic" {
-		what = "The database's pages lead it astray"
+		what = msg.Text("It panics on a corrupt database page")
 	}
+	logged := ""
 	if d := cmp.Or(h.Value("error"), h.Value("detail")); d != "" {
-		what += ": " + d
+		logged = msg.Sprintf("etcd logs \"%s\".", d)
 	}
 	in.add(analyze.Finding{
 		Subject: "etcd data directory", Reported: true, Severity: report.Critical, Confidence: report.Probable, ObservedAt: h.Time,
-		Message:  "etcd could not use its data directory: " + lowerFirst(what) + logKind(h),
+		Message:  msg.Sentences(msg.Text("etcd cannot start because its data directory is damaged."), cause(h, what), logged),
 		Evidence: []analyze.Evidence{h.See()},
 	}, false, false)
 	return true
@@ -278,18 +282,12 @@ func lostInPages(l *logs.Node) (out []logs.At) {
 	return out
 }
 
-func logKind(h logs.At) string {
+// cause makes a sentence of what a log line means.
+func cause(h logs.At, means string) string {
 	if strings.Contains(h.Excerpt(), "crc mismatch") && !strings.Contains(h.Value("error"), "crc mismatch") {
-		return " (crc mismatch in the write-ahead log)"
+		return msg.Sprintf("%s (crc mismatch in the WAL).", means)
 	}
-	return ""
-}
-
-func lowerFirst(s string) string {
-	if s == "" {
-		return s
-	}
-	return strings.ToLower(s[:1]) + s[1:]
+	return msg.Sprintf("%s.", means)
 }
 
 // backups weighs the copies kubeadm leaves behind.
@@ -307,7 +305,8 @@ func (in *inspection) backups(dirs etcdwal.Dirs) {
 	}
 	evidence[0].Role = report.RoleSubject
 	in.add(analyze.Finding{Subject: "kubeadm's etcd backups", Kind: report.Risk, Reason: reason.LeftoverFiles, Severity: report.Low,
-		Message:  fmt.Sprintf("%d copies of the etcd data directory, %s in all, lie unencrypted under /etc/kubernetes/tmp", len(evidence), bundle.FormatBytes(total)),
+		Message: msg.Count(len(evidence), "/etc/kubernetes/tmp holds %d unencrypted copy of the etcd data directory (%s).",
+			"/etc/kubernetes/tmp holds %d unencrypted copies of the etcd data directory (%s).", bundle.FormatBytes(total)),
 		Evidence: evidence,
 		Fix:      []report.Step{{Text: "Move the copies that you need off the node, and delete the others. They hold every Secret."}},
 	}, false, false)

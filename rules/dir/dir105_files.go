@@ -4,10 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
+	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/etcdstore/opinion"
 	"coldplane/analyze/etcdwal"
 	"coldplane/analyze/host"
@@ -15,6 +17,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/decode/walframe"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -28,11 +31,11 @@ func (in *inspection) database(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 	f := analyze.Finding{Subject: "etcd database in " + d.Path, Severity: report.Critical}
 	switch {
 	case db.Err != nil && db.File.Size == 0 && db.File.Refused == "":
-		f.Message = "the database has 0 bytes"
+		f.Message = msg.Text("The etcd database file is empty (0 bytes).")
 		f.Evidence = []analyze.Evidence{analyze.See(db.Ref(), "0 bytes")}
 		if rebuilds(d) {
 			f.Severity = report.High
-			f.Message += fmt.Sprintf("; the write-ahead log is whole and reaches back to the first entry, so a start rebuilds the database up to index %d", d.Log.State.Commit)
+			f.Message = msg.Sentences(f.Message, rebuildsUpTo(d.Log.State.Commit))
 			f.Evidence = append(f.Evidence, analyze.Context(d.LogRef(), fmt.Sprintf("entries 1 to %d, nothing missing", d.Log.LastIndex)))
 			f.Fix = in.fix(f.Severity)
 			if in.voter <= 1 {
@@ -40,14 +43,14 @@ func (in *inspection) database(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 			}
 		}
 	case db.Damaged():
-		f.Message = fmt.Sprintf("the database of %s cannot be read: %v", bundle.FormatBytes(db.File.Size), missingDetail(db.Err))
+		f.Message = msg.Sprintf("The etcd database file (%s) cannot be read. The error is \"%s\".", bundle.FormatBytes(db.File.Size), missingDetail(db.Err))
 		f.Evidence = []analyze.Evidence{analyze.See(db.Ref(), fmt.Sprintf("%d bytes", db.File.Size))}
 	case db.Store == nil:
 		in.p.UnknownErr(bundle.KindStore, in.p.Node(), db.Err)
 		return
 	case db.Store.Clean() && len(db.Store.Lacks()) > 0:
-		f.Message = fmt.Sprintf("the pages of the database (%s) fit together, but %s: etcd starts on it, and what was in them is gone without a word",
-			bundle.FormatBytes(db.File.Size), strings.Join(db.Store.Lacks(), "; "))
+		f.Message = msg.Sprintf("The etcd database (%s) has lost data, and etcd will start on it without an error. Its pages are consistent, but %s.",
+			bundle.FormatBytes(db.File.Size), msg.List(db.Store.Lacks(), 0))
 		f.Evidence = []analyze.Evidence{analyze.See(db.Ref(), fmt.Sprintf("%d records, revision %d, compacted at %d", db.Store.Records, db.Store.MaxRev, db.Store.Compacted()))}
 	case db.Store.Clean():
 		said, err := opinion.OnNode.Try(in.p, in.p.Node())
@@ -55,7 +58,7 @@ func (in *inspection) database(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 			return
 		}
 		f.Severity, f.Confidence = report.High, report.Probable
-		f.Message = "the pages of the database are sound, and etcd's own code does not start on it: " + said[db].Refused()
+		f.Message = msg.Sprintf("etcd cannot open its database, although the pages are consistent. etcd's own storage code fails with \"%s\".", said[db].Refused())
 		f.Evidence = []analyze.Evidence{analyze.See(db.Ref(), said[db].Refused())}
 	default:
 		in.pages(db, &f)
@@ -72,11 +75,11 @@ func (in *inspection) halved(d *etcdwal.Dir) {
 		return
 	}
 	f := analyze.Finding{Subject: "etcd database in " + d.Path, Severity: report.Medium, Confidence: report.Possible,
-		Message:  fmt.Sprintf("there is a write-ahead log with entries %d to %d and no member/snap/db: unless the copy left it out, the database is lost", d.Log.FirstIndex, d.Log.LastIndex),
+		Message:  msg.Sprintf("The etcd data directory has a WAL (entries %d to %d) but no member/snap/db. The database is lost, unless it was left out of this copy.", d.Log.FirstIndex, d.Log.LastIndex),
 		Evidence: []analyze.Evidence{analyze.See(d.LogRef(), fmt.Sprintf("entries %d to %d", d.Log.FirstIndex, d.Log.LastIndex))},
 		Fix:      half(replaceOrRestore)}
 	if rebuilds(d) {
-		f.Message += ", and a start rebuilds it from the log"
+		f.Message = msg.Sentences(f.Message, msg.Text("etcd will rebuild it from the WAL at startup."))
 		f.Fix = half(startAnew)
 	}
 	in.add(f, false, false)
@@ -90,7 +93,7 @@ func (in *inspection) alone(d *etcdwal.Dir, db *etcddb.DB) {
 		return
 	}
 	in.add(analyze.Finding{Subject: "etcd write-ahead log in " + d.Path, Severity: report.Medium, Confidence: report.Possible,
-		Message:  fmt.Sprintf("there is a database at revision %d, and no log in the member/wal beside it: unless the copy left it out, etcd does not go on as the member it was", db.Store.Current()) + logless(db.Store),
+		Message:  msg.Sentences(msg.Sprintf("The etcd data directory has a database (revision %d) but no WAL in member/wal. Unless the WAL was left out of this copy, etcd cannot start as the same member.", db.Store.Current()), logless(db.Store)),
 		Evidence: []analyze.Evidence{analyze.See(db.Ref(), fmt.Sprintf("revision %d", db.Store.Current()))},
 		Fix:      half(fromDatabase)}, false, false)
 }
@@ -128,7 +131,7 @@ func (in *inspection) pages(db *etcddb.DB, f *analyze.Finding) {
 			worst = sev
 		}
 		if len(what) < 5 {
-			what = append(what, x.String())
+			what = append(what, pageDamage(s, x))
 		}
 		if len(f.Evidence) < 12 {
 			r := db.Ref()
@@ -139,28 +142,23 @@ func (in *inspection) pages(db *etcddb.DB, f *analyze.Finding) {
 	f.Evidence[0].Role = report.RoleSubject
 	f.Severity = worst
 	n := len(s.Damage) + s.DamageDropped
-	f.Message = fmt.Sprintf("the database (%s) has %s: %s", bundle.FormatBytes(db.File.Size), plural(n, "damaged place"), strings.Join(what, "; "))
-	if n > len(what) {
-		f.Message += fmt.Sprintf("; and %d more", n-len(what))
-	}
+	size := bundle.FormatBytes(db.File.Size)
+	outcome := ""
 	switch {
 	case len(s.Damage) == 2 && in.alive && s.Metas[0].State == boltpage.MetaRootWrong && s.Metas[1].State == boltpage.MetaRootWrong:
 		// Nothing but a copy made page by page under a writer reads like this, and no
 		// member runs on such a file.
 		f.Severity = report.Info
-		f.Message = fmt.Sprintf("the copy of the database (%s) was made while etcd was writing: both meta pages lead to pages that hold something else by now; "+
-			"%d records were read from it; the running member's own file is another matter", bundle.FormatBytes(db.File.Size), s.Records)
+		f.Message = msg.Sprintf("This copy of the etcd database (%s) is inconsistent because etcd was writing during the copy. Both meta pages point to reused pages, and %d records were recovered. This does not mean that the running member's file is damaged.", size, s.Records)
 		return
 	case metas == 2 && s.Metas[0].State == boltpage.MetaRootWrong && s.Metas[1].State == boltpage.MetaRootWrong:
-		f.Message += fmt.Sprintf("; with both roots gone etcd stops as it reads the file; %d records were read from its pages one by one", s.Records)
-		return
+		outcome = msg.Text("etcd will crash at startup, because both root pages are lost.")
 	case metas == 2:
-		f.Message += fmt.Sprintf("; with both meta pages gone etcd and bbolt cannot open the file; %d records were read from its pages one by one", s.Records)
-		return
+		outcome = msg.Text("etcd and bbolt cannot open the file, because both meta pages are lost.")
 	case s.RootLost():
-		f.Message += "; etcd follows the newest meta page and cannot start on this file; the state before the last transaction is whole, and was read here"
+		outcome = msg.Text("etcd uses the newest meta page and cannot start, but the state before the last transaction is intact and was analyzed.")
 	case !worst.AtLeast(report.High):
-		f.Message += "; etcd starts from what is left, nothing is lost"
+		outcome = msg.Text("etcd can still start, and no data is lost.")
 		if metas == 1 {
 			f.Fix = []report.Step{
 				{Text: "Save a snapshot, and keep etcd running. Its next write recreates the lost meta page."},
@@ -168,24 +166,64 @@ func (in *inspection) pages(db *etcddb.DB, f *analyze.Finding) {
 			}
 		}
 	}
-	if s.Lossy {
-		f.Message += fmt.Sprintf("; %d records could be read", s.Records)
+	list := listOf(what, n)
+	details := msg.Count(n, "The file has %d error (%s).", "The file has %d errors (%s).", list)
+	if s.Lossy || metas == 2 {
+		details = msg.Count(n, "The file has %d error (%s), and %s could be read.", "The file has %d errors (%s), and %s could be read.", list, records(int(s.Records)))
 	}
+	f.Message = msg.Sentences(damagedFile(s, size), outcome, details)
 }
 
-func plural(n int, one string) string {
-	if n == 1 {
-		return "1 " + one
+// damagedFile is the first sentence about a database with damaged pages.
+func damagedFile(s *etcdstore.Store, size string) string {
+	if !slices.ContainsFunc(s.Damage, func(x boltpage.Damage) bool { return x.Class == boltpage.Truncated }) {
+		return msg.Sprintf("The etcd database file (%s) is damaged.", size)
 	}
-	return fmt.Sprintf("%d %ss", n, one)
+	file := s.File()
+	missing := int64(file.HWM()) - file.Size()/file.PageSize()
+	return msg.Count(int(missing), "The etcd database file is truncated (%d of %d pages is missing, %s remains).",
+		"The etcd database file is truncated (%d of %d pages are missing, %s remains).", file.HWM(), size)
 }
+
+// pageDamage words a damage by its class. The reader's own details are in the evidence.
+func pageDamage(s *etcdstore.Store, x boltpage.Damage) string {
+	switch x.Class {
+	case boltpage.MetaLost:
+		return msg.Sprintf("meta page %d is invalid", x.Page)
+	case boltpage.Truncated:
+		return msg.Sprintf("it ends at byte %d instead of %d", s.File().Size(), s.File().DBSize())
+	case boltpage.BeyondEnd, boltpage.BeyondHWM:
+		return msg.Sprintf("page %d points past the end of the database", x.Page)
+	case boltpage.ReachedTwice:
+		return msg.Sprintf("page %d references a page that is already in use", x.Page)
+	case boltpage.WrongID, boltpage.WrongType, boltpage.WrongCount, boltpage.Overflow:
+		return msg.Sprintf("page %d has an invalid header", x.Page)
+	case boltpage.KeyOrder, boltpage.KeyRange, boltpage.Separator:
+		return msg.Sprintf("page %d has keys out of order", x.Page)
+	case boltpage.FreelistWrong:
+		return msg.Sprintf("the free list is wrong at page %d", x.Page)
+	case boltpage.ReadError:
+		return msg.Sprintf("page %d cannot be read", x.Page)
+	}
+	return msg.Sprintf("page %d has invalid content", x.Page)
+}
+
+// listOf lists the first items of total.
+func listOf(first []string, total int) string {
+	if total > len(first) {
+		return msg.Sprintf("%s and %d more", msg.Join(first, ", "), total-len(first))
+	}
+	return msg.List(first, 0)
+}
+
+func records(n int) string { return msg.Count(n, "%d record", "%d records") }
 
 // segmentSize is what etcd gives a segment before it begins the next.
 const segmentSize = 64 << 20
 
-const unpurged = "Check etcd's log for why segments are not purged, such as --max-wals=0 or a slow follower. Do not delete segments while etcd is running."
+var unpurged = msg.Text("Check etcd's log for why segments are not purged, such as --max-wals=0 or a slow follower. Do not delete segments while etcd is running.")
 
-const deleteTemporary = "Find out why snapshot transfers are interrupted, such as a full or slow disk or a probe that kills etcd. Delete tmp* and db.tmp* in member/snap while etcd is stopped. Never delete db, *.snap or anything in member/wal."
+var deleteTemporary = msg.Text("Find out why snapshot transfers are interrupted, such as a full or slow disk or a probe that kills etcd. Delete tmp* and db.tmp* in member/snap while etcd is stopped. Never delete db, *.snap or anything in member/wal.")
 
 // wal judges the write-ahead log.
 func (in *inspection) wal(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
@@ -212,41 +250,43 @@ func (in *inspection) wal(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 	switch {
 	case l.Start == walframe.StartRefuses:
 		f.Severity = report.Critical
-		f.Message = "etcd refuses to start on this log"
+		f.Message = msg.Text("etcd cannot start because its write-ahead log (WAL) is corrupt.")
 	case l.Start == walframe.StartDrops && onlyEndCut(l) && holds(db, l.LastIndex):
 		f.Severity = report.Low
-		f.Message = "the end of the log was cut off inside a record, where neither the database nor what was committed needs more: etcd repairs it at its next start"
+		f.Message = msg.Text("etcd's WAL ends in the middle of a record, but no committed data is lost. etcd will repair it at the next start.")
 	case l.Start == walframe.StartDrops:
 		f.Severity = report.High
-		f.Message = "etcd starts on this log and silently loses what follows the damage"
+		f.Message = msg.Text("etcd's WAL is damaged, and etcd will silently drop all entries after the damage.")
 		if outruns(db, l) {
 			f.Severity = report.Critical
-			f.Message = fmt.Sprintf("etcd starts on this log without what follows the damage, and applies no write before it has passed index %d, at which the database stands", db.Store.Meta.ConsistentIndex)
+			f.Message = msg.Sprintf("etcd's WAL is damaged, and etcd will start but apply no writes. It drops the entries after the damage, and the WAL must first pass the database's index %d.", db.Store.Meta.ConsistentIndex)
 		}
 	case len(l.Damage) > 0:
 		f.Severity = report.Medium
-		f.Message = "the log is not whole"
+		f.Message = msg.Text("etcd's write-ahead log (WAL) is damaged.")
 	case l.Torn != nil && outruns(db, l):
 		return // apart says it
 	case l.Torn != nil:
 		f.Severity = report.Info
-		f.Message = fmt.Sprintf("the last record of %s, at byte %d, was not written to its end: normal after a crash or in a copy of a running etcd, which cuts it off at the next start", l.Torn.Segment, l.Torn.Offset)
-		f.Evidence = []analyze.Evidence{analyze.See(d.Ref(l.Torn.Segment, l.Torn.Offset), "unfinished record")}
+		f.Message = msg.Sprintf("The last record in etcd's WAL is incomplete. It is in %s at byte %d. This is normal after a crash or in a copy of a running etcd, and etcd discards the record at the next start.", l.Torn.Segment, l.Torn.Offset)
+		f.Evidence = []analyze.Evidence{analyze.See(d.Ref(l.Torn.Segment, l.Torn.Offset), "incomplete record")}
 		in.add(f, unused, false)
 		return
 	default:
 		if float64(d.Segments()) > in.p.Param("segments") {
 			f.Severity = report.Medium
-			f.Message = fmt.Sprintf("%d segments lie in the log; etcd keeps five and has not purged the others", d.Segments())
-			f.Evidence = []analyze.Evidence{analyze.See(d.LogRef(), plural(d.Segments(), "segment"))}
+			f.Message = msg.Sprintf("etcd has not purged old WAL segments. The WAL has %d segments, and etcd normally keeps five.", d.Segments())
+			f.Evidence = []analyze.Evidence{analyze.See(d.LogRef(), fmt.Sprintf("%d segments", d.Segments()))}
 			f.Fix = []report.Step{{Text: unpurged}}
 			in.add(f, unused, false)
 		}
 		return
 	}
 	f.Evidence[0].Role = report.RoleSubject
-	f.Message += fmt.Sprintf(": %s; %s in all; what could be read runs from entry %d to %d, with %d committed", strings.Join(what, "; "),
-		plural(l.Breaks, "independent break"), l.FirstIndex, l.LastIndex, l.State.Commit)
+	f.Message = msg.Sentences(f.Message, msg.Count(l.Breaks,
+		"The WAL is broken in %d place (%s), and the readable entries run from %d to %d with commit index %d.",
+		"The WAL is broken in %d places (%s), and the readable entries run from %d to %d with commit index %d.",
+		msg.Join(what, "; "), l.FirstIndex, l.LastIndex, l.State.Commit))
 	if f.Severity.AtLeast(report.Medium) {
 		f.Fix = in.keepDatabase(db)
 	}
@@ -266,54 +306,53 @@ func holds(db *etcddb.DB, index uint64) bool {
 
 // damageText says in words what is wrong at a place of the log.
 func damageText(x walframe.Damage) string {
-	at := fmt.Sprintf("%s at byte %d", x.Segment, x.Offset)
+	at := msg.Sprintf("%s at byte %d", x.Segment, x.Offset)
 	var s string
 	switch x.Kind {
 	case walframe.BadChecksum:
-		s = "crc mismatch: " + plural(int(x.Records), "record") + " not fitting the checksum, " + at
+		s = msg.Sprintf("crc mismatch in %s of %s", records(int(x.Records)), at)
 	case walframe.BadChain:
-		s = "crc mismatch: " + x.Segment + " does not go on where the segment before it ended"
+		s = msg.Sprintf("crc mismatch between %s and the previous segment", x.Segment)
 	case walframe.BadLength:
-		s = "an impossible record length, " + at
+		s = msg.Sprintf("invalid record length in %s", at)
 	case walframe.BadRecord:
-		s = "bytes that are no record, " + at
+		s = msg.Sprintf("invalid record in %s", at)
 	case walframe.BadType:
-		s = "a record of unknown type, " + at
+		s = msg.Sprintf("unknown record type in %s", at)
 	case walframe.BadContent:
-		s = "a record whose content does not fit its type, " + at
+		s = msg.Sprintf("record content that does not match its type in %s", at)
 	case walframe.BadPadding:
-		s = "a record with wrong padding, " + at
+		s = msg.Sprintf("invalid record padding in %s", at)
 	case walframe.CutShort:
-		s = "the file ends inside a record, " + at
+		s = msg.Sprintf("truncated record in %s", at)
 	case walframe.ZeroGap:
-		s = fmt.Sprintf("zero bytes and more data behind them, %s to %d", at, x.End)
+		s = msg.Sprintf("zeros followed by more data in %s to %d", at, x.End)
 	case walframe.ZeroSector:
-		s = "a zeroed disk sector inside a record, " + at
+		s = msg.Sprintf("zeroed disk sector inside a record in %s", at)
 	case walframe.Unreadable:
-		s = "the file cannot be read, " + at
+		s = msg.Sprintf("read error in %s", at)
 	case walframe.SequenceGap:
-		s = "segments are missing before " + x.Segment
+		s = msg.Sprintf("missing segments before %s", x.Segment)
 	case walframe.SequenceTwice:
-		s = "a second segment with the number of " + x.Segment
+		s = msg.Sprintf("duplicate sequence number of segment %s", x.Segment)
 	case walframe.IndexGap:
-		s = "entries are missing, " + at
+		s = msg.Sprintf("missing entries in %s", at)
 	case walframe.TermBack:
-		s = "an older term or commit index after a newer one, " + at
+		s = msg.Sprintf("decreasing term or commit index in %s", at)
 	case walframe.IdentityDiffers:
-		s = x.Segment + " belongs to another member or cluster"
+		s = msg.Sprintf("%s belongs to another member or cluster", x.Segment)
 	case walframe.CommitBeyond:
-		s = fmt.Sprintf("the log ends at entry %d although %d was committed", x.Before, x.After-1)
+		return msg.Sprintf("it ends at entry %d although entry %d was committed", x.Before, x.After-1)
 	case walframe.NoHead:
-		s = x.Segment + " does not begin as a segment does"
+		s = msg.Sprintf("no valid segment header in %s", x.Segment)
 	default:
-		s = x.Kind.String() + ", " + at
+		s = msg.Sprintf("damage in %s", at)
 	}
-	if n := x.Missing(); n > 0 && x.Kind != walframe.CommitBeyond {
-		if n == 1 {
-			s += fmt.Sprintf(" (entry %d)", x.Before+1)
-		} else {
-			s += fmt.Sprintf(" (entries %d to %d)", x.Before+1, x.After-1)
-		}
+	switch n := x.Missing(); {
+	case n == 1:
+		return msg.Sprintf("%s, affecting entry %d", s, x.Before+1)
+	case n > 1:
+		return msg.Sprintf("%s, affecting entries %d to %d", s, x.Before+1, x.After-1)
 	}
 	return s
 }
@@ -327,7 +366,7 @@ func (in *inspection) snaps(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 	index := db.Store.Meta.ConsistentIndex
 	if s := d.NewestSnap(); s != nil && s.Index > index && !hasSnapDB(d, s.Index) {
 		in.add(analyze.Finding{Subject: "etcd database in " + d.Path, Severity: report.Critical,
-			Message:  fmt.Sprintf("the database stands at raft index %d, the newest snapshot at %d: an older copy of the database was put there, or its last writes were lost", index, s.Index),
+			Message:  msg.Sprintf("The etcd database (raft index %d) is older than the newest raft snapshot (index %d). It was replaced with an older copy, or its last writes were lost.", index, s.Index),
 			Evidence: []analyze.Evidence{analyze.See(db.AtKey("meta/consistent_index", 0), fmt.Sprint(index)), analyze.Expect(s.File.Ref(), fmt.Sprintf("index %d, term %d", s.Index, s.Term))},
 		}, unused, true)
 		return
@@ -363,10 +402,12 @@ func (in *inspection) brokenSnaps(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 		return
 	}
 	s := bad[0]
-	f := analyze.Finding{Subject: "etcd snapshot " + s.Name, Severity: report.Low, Message: fmt.Sprintf("the raft snapshot %s cannot be used: %v", s.Name, s.Err)}
+	f := analyze.Finding{Subject: "etcd snapshot " + s.Name, Severity: report.Low, Message: msg.Sprintf("etcd's raft snapshot %s is unusable.", s.Name)}
+	why := msg.Sprintf("The error is \"%s\".", s.Err.Error())
 	if len(bad) > 1 {
-		f.Message += fmt.Sprintf("; and %d more", len(bad)-1)
+		why = msg.Count(len(bad)-1, "%d more snapshot is also unusable, and the first error is \"%s\".", "%d more snapshots are also unusable, and the first error is \"%s\".", s.Err.Error())
 	}
+	effect := ""
 	for _, s := range bad[:min(len(bad), 10)] {
 		f.Evidence = append(f.Evidence, analyze.Context(s.File.Ref(), s.Err.Error()))
 	}
@@ -374,13 +415,13 @@ func (in *inspection) brokenSnaps(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 	switch {
 	case s.Name != d.Snaps[0].Name: // an older one
 	case db != nil && db.Store != nil && atLeast37(db.Store.Meta.ClusterVersion):
-		f.Message += "; etcd 3.7 does not read it"
+		effect = msg.Text("etcd 3.7 does not read these files.")
 	default:
 		f.Severity = report.Medium
-		f.Message += "; it is the newest, and etcd up to 3.6 goes back to the one before it"
+		effect = msg.Text("It is the newest snapshot, so etcd 3.6 and older fall back to the previous one.")
 		if d.NewestSnap() == nil && (d.Log == nil || d.Log.FirstIndex > 1) {
 			f.Severity = report.High
-			f.Message += ", of which there is none"
+			effect = msg.Text("It is the newest snapshot, and etcd 3.6 and older have no previous one to fall back to.")
 			break
 		}
 		f.Fix = []report.Step{
@@ -388,6 +429,7 @@ func (in *inspection) brokenSnaps(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 			findCause,
 		}
 	}
+	f.Message = msg.Sentences(f.Message, why, effect)
 	in.add(f, unused, true)
 }
 
@@ -448,24 +490,31 @@ func (in *inspection) litter(dir string, items []litter) {
 	if count[etcdwal.Broken] > 0 {
 		space := ""
 		if n := sum[etcdwal.Broken]; float64(n) >= in.p.Param("temp") {
-			space = "; they take " + bundle.FormatBytes(n) + ", and nothing deletes them"
+			space = msg.Sprintf("Broken files take %s, and etcd never deletes them.", bundle.FormatBytes(n))
 		}
-		one(etcdwal.Broken, report.Medium, fmt.Sprintf("etcd set %s aside as broken in %s: it met a damaged log or snapshot before%s", plural(count[etcdwal.Broken], "file"), dir, space),
-			"Check etcd's log for the time and the cause. Keep the files until you know that the member is in sync with the others.")
+		one(etcdwal.Broken, report.Medium, msg.Sentences(
+			msg.Count(count[etcdwal.Broken], "etcd marked %d file in %s as broken.", "etcd marked %d files in %s as broken.", dir),
+			msg.Text("It found a damaged WAL or snapshot earlier."), space),
+			msg.Text("Check etcd's log for the time and the cause. Keep the files until you know that the member is in sync with the others."))
 	}
 	if big := sum[etcdwal.Temp] + sum[etcdwal.Defrag]; big >= int64(in.p.Least("temp")) {
 		kind := etcdwal.Temp
 		if sum[etcdwal.Defrag] > sum[etcdwal.Temp] {
 			kind = etcdwal.Defrag
 		}
-		one(kind, report.Medium, fmt.Sprintf("%s of interrupted transfers or defragmentations take %s in %s", plural(count[etcdwal.Temp]+count[etcdwal.Defrag], "temporary file"), bundle.FormatBytes(big), dir),
+		one(kind, report.Medium, msg.Count(count[etcdwal.Temp]+count[etcdwal.Defrag],
+			"%d leftover temporary file takes %s in %s. It is from an interrupted snapshot transfer or defragmentation.",
+			"%d leftover temporary files take %s in %s. They are from interrupted snapshot transfers or defragmentations.", bundle.FormatBytes(big), dir),
 			deleteTemporary)
 	} else if count[etcdwal.Defrag] > 0 {
-		one(etcdwal.Defrag, report.Low, fmt.Sprintf("an interrupted defragmentation left %s in %s; etcd deletes it at its next start", plural(count[etcdwal.Defrag], "file"), dir), "Defragment again when the member is healthy.")
+		one(etcdwal.Defrag, report.Low, msg.Count(count[etcdwal.Defrag],
+			"An interrupted defragmentation left %d file in %s. etcd will delete it at the next start.",
+			"An interrupted defragmentation left %d files in %s. etcd will delete them at the next start.", dir),
+			msg.Text("Defragment again when the member is healthy."))
 	}
 	if n := count[etcdwal.SnapDB]; float64(n) > in.p.Param("snapdbs") {
-		one(etcdwal.SnapDB, report.Medium, fmt.Sprintf("%d databases received from the leader were never put into use in %s", n, dir),
-			"Check the member's log for why it does not apply the snapshot. Replace the member if this continues.")
+		one(etcdwal.SnapDB, report.Medium, msg.Sprintf("etcd never applied %d database snapshots that it received from the leader. They are in %s.", n, dir),
+			msg.Text("Check the member's log for why it does not apply the snapshot. Replace the member if this continues."))
 	}
 }
 
@@ -490,7 +539,7 @@ func (in *inspection) listings(have bool) bool {
 		seen = true
 		if dir == "wal" && float64(l.Total) > 2*in.p.Param("segments")*segmentSize {
 			in.add(analyze.Finding{Subject: "etcd write-ahead log in " + l.Dir, Severity: report.Medium,
-				Message:  fmt.Sprintf("the write-ahead log takes %s; etcd keeps five segments of 64 MiB and has not purged the others", bundle.FormatBytes(l.Total)),
+				Message:  msg.Sprintf("etcd has not purged old WAL segments, and the WAL takes %s. etcd normally keeps five segments of 64 MiB.", bundle.FormatBytes(l.Total)),
 				Evidence: []analyze.Evidence{analyze.See(l.Ref, fmt.Sprintf("%s in %s", bundle.FormatBytes(l.Total), l.Dir))},
 				Fix:      []report.Step{{Text: unpurged}}}, false, false)
 		}
@@ -500,7 +549,7 @@ func (in *inspection) listings(have bool) bool {
 				continue
 			}
 			if dir == "snap" && e.Name == "db" && e.Size == 0 {
-				in.add(analyze.Finding{Subject: "etcd database in " + l.Dir, Severity: report.Critical, Message: "the database has 0 bytes in the saved listing",
+				in.add(analyze.Finding{Subject: "etcd database in " + l.Dir, Severity: report.Critical, Message: "The etcd database file is empty (0 bytes), according to the saved listing.",
 					Evidence: []analyze.Evidence{analyze.See(e.Ref, e.Name+", 0 bytes")}}, false, false)
 			}
 			if k := etcdwal.Classify(dir, e.Name); k != "" {

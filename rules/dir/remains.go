@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/etcdwal"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -23,7 +24,7 @@ func remains(p *analyze.Pass, d *etcddir.Dir) *analyze.Finding {
 		}
 		db := dbs.Of(d)
 		return &analyze.Finding{Severity: report.Critical,
-			Message:  fmt.Sprintf("its database is at revision %d: without its log etcd does not go on as the member it was", db.Store.Current()) + logless(db.Store),
+			Message:  msg.Sentences(msg.Sprintf("The database is at revision %d, but without the WAL etcd cannot start as the same member.", db.Store.Current()), logless(db.Store)),
 			Evidence: []analyze.Evidence{analyze.Context(db.Ref(), fmt.Sprintf("revision %d", db.Store.Current()))},
 			Fix:      half(fromDatabase)}
 	}
@@ -37,17 +38,21 @@ func remains(p *analyze.Pass, d *etcddir.Dir) *analyze.Finding {
 	}
 	l := w.Log
 	f := &analyze.Finding{Severity: report.Critical,
-		Message:  fmt.Sprintf("the write-ahead log beside it holds entries %d to %d: the database was lost, and the log does not reach back whole to the first entry, so it cannot be rebuilt from it", l.FirstIndex, l.LastIndex),
+		Message:  msg.Sprintf("The database is lost, and the WAL has entries %d to %d. etcd cannot rebuild the database, because the WAL is not complete from its first entry.", l.FirstIndex, l.LastIndex),
 		Evidence: []analyze.Evidence{analyze.Context(w.LogRef(), fmt.Sprintf("entries %d to %d", l.FirstIndex, l.LastIndex))},
 		Fix:      half(replaceOrRestore)}
 	if rebuilds(w) {
 		f.Severity = report.High
-		f.Message = fmt.Sprintf("the write-ahead log beside it is whole and reaches back to the first entry, so a start rebuilds the database up to index %d", l.State.Commit)
+		f.Message = rebuildsUpTo(l.State.Commit)
 		f.Fix = half(startAnew)
 	} else if l.FirstIndex == 1 && l.Whole() {
-		f.Message = fmt.Sprintf("the write-ahead log beside it holds entries 1 to %d, and its snapshot files say that the data began, or went on, in the database that was lost: etcd does not start without it", l.LastIndex)
+		f.Message = msg.Sprintf("The WAL has entries 1 to %d, but the raft snapshot files depend on the lost database. etcd will not start without it.", l.LastIndex)
 	}
 	return f
+}
+
+func rebuildsUpTo(index uint64) string {
+	return msg.Sprintf("The WAL is complete from its first entry, so etcd will rebuild the database up to index %d at startup.", index)
 }
 
 // logless says what becomes of an etcd that is started on a database alone. It makes a
@@ -56,12 +61,12 @@ func logless(s *etcdstore.Store) string {
 	if s.Restored() || s.Meta.ConsistentIndex == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; started with --initial-cluster-state=new it answers nothing until its new log has passed entry %d, with existing it ends when no other member answers", s.Meta.ConsistentIndex)
+	return msg.Sprintf("With --initial-cluster-state=new it serves no requests until its new WAL passes entry %d, and with --initial-cluster-state=existing it exits if no other member responds.", s.Meta.ConsistentIndex)
 }
 
-const fromDatabase = "Replace this member if the other members have quorum. If it is the only member, restore the remaining database as a snapshot, with --skip-hash-check. It is newer than any saved snapshot."
+var fromDatabase = msg.Text("Replace this member if the other members have quorum. If it is the only member, restore the remaining database as a snapshot, with --skip-hash-check. It is newer than any saved snapshot.")
 
-const startAnew = "Replace this member if the other members have quorum. If it is the only member, start etcd, which rebuilds the database from the log. Check the number of objects before you start the API servers."
+var startAnew = msg.Text("Replace this member if the other members have quorum. If it is the only member, start etcd, which rebuilds the database from the log. Check the number of objects before you start the API servers.")
 
 // rebuilds reports whether a start makes a lost database anew from the log. Beside a
 // .snap file etcd asks for the database that belongs to it, and what was restored

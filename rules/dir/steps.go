@@ -2,14 +2,15 @@ package dir
 
 import (
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/shell"
 	"coldplane/report"
 )
 
 // What to do when a member's data is lost.
-const (
-	replaceMember    = "Remove this member and add it again with an empty data directory, while the other members have quorum."
-	replaceOrRestore = "Replace this member if its data is lost and the other members have quorum. If it is the only member, restore the newest snapshot while the API servers are stopped."
+var (
+	replaceMember    = msg.Text("Remove this member and add it again with an empty data directory, while the other members have quorum.")
+	replaceOrRestore = msg.Text("Replace this member if its data is lost and the other members have quorum. If it is the only member, restore the newest snapshot while the API servers are stopped.")
 )
 
 var (

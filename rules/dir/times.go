@@ -6,6 +6,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/provenance"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 )
 
 const stamp = "2006-01-02 15:04:05Z"
@@ -17,7 +18,7 @@ func modified(p *analyze.Pass, t time.Time) string {
 	if err != nil || a.Times != "" || t.IsZero() {
 		return ""
 	}
-	return "modified " + t.UTC().Format(stamp)
+	return msg.Sprintf("modified %s", t.UTC().Format(stamp))
 }
 
 func sizeAndTime(p *analyze.Pass, f *bundle.File) string {

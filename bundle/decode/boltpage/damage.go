@@ -53,13 +53,26 @@ type Damage struct {
 	Lo, Hi []byte
 }
 
+// classWords describe a page that has the damage.
+var classWords = [...]string{
+	MetaLost: "is not a valid meta page", BeyondEnd: "extends past the end of the file", BeyondHWM: "points past the last page",
+	ReachedTwice: "overlaps or references a page already in use", WrongID: "has the wrong page ID", WrongType: "has the wrong page type",
+	WrongCount: "has a wrong element count", ElementBounds: "has an element out of bounds", ElementOverlap: "has misaligned elements",
+	KeyOrder: "has keys out of order", KeyRange: "has keys out of range", Separator: "does not match its parent's key",
+	Overflow: "has a wrong overflow count", TooDeep: "is nested too deeply", NotBucket: "has an invalid bucket entry",
+	EmptyBranch: "is an empty branch", FreelistWrong: "does not match the free list", ReadError: "cannot be read",
+}
+
 func (d Damage) String() string {
-	s := fmt.Sprintf("page %d: %s", d.Page, d.Class)
+	if d.Class == Truncated {
+		return fmt.Sprintf("the file is truncated at page %d (%s are missing, %s)", d.Page, d.Lost, d.Detail)
+	}
+	s := fmt.Sprintf("page %d %s", d.Page, classWords[d.Class])
 	if d.Detail != "" {
-		s += ": " + d.Detail
+		s += " (" + d.Detail + ")"
 	}
 	if d.Lost != "" {
-		s += "; lost: " + d.Lost
+		s += ", so " + d.Lost + " is lost"
 	}
 	return s
 }

@@ -27,9 +27,9 @@ func (s *scanner) page(r leafRef, b []byte) {
 			s.deferred = append(s.deferred, r)
 			return
 		}
-		c, what := WrongType, fmt.Sprintf("type %#x, read as a leaf all the same", h.flags)
+		c, what := WrongType, fmt.Sprintf("type %#x, read as a leaf anyway", h.flags)
 		if h.id != id {
-			c, what = WrongID, fmt.Sprintf("calls itself page %d, content fits", h.id)
+			c, what = WrongID, fmt.Sprintf("header has ID %d, content is valid", h.id)
 		}
 		s.note(id, c, 0, "", what)
 	}
@@ -46,11 +46,11 @@ func (s *scanner) page(r leafRef, b []byte) {
 	tail := uint64((p.ext+ps-1)/ps) - 1
 	if tail > 0 && !s.salvage {
 		if got := s.w.claims.takeTail(id, tail); got < tail {
-			s.note(id, ReachedTwice, 0, "", fmt.Sprintf("its page %d of %d belongs to something else", got+1, tail+1))
+			s.note(id, ReachedTwice, 0, "", fmt.Sprintf("its page %d of %d is already in use", got+1, tail+1))
 			p.ext = int64(got+1) * ps
 			tail = got
 			if int64(pageHeader+elemSize*p.n) > p.ext {
-				s.lose(r, WrongCount, fmt.Sprintf("%d elements do not fit into the pages that are its own", p.n))
+				s.lose(r, WrongCount, fmt.Sprintf("%d elements do not fit into its pages", p.n))
 				return
 			}
 		}
@@ -105,7 +105,7 @@ func (s *scanner) count(p *leafPage, limit int64) bool {
 		first := int(le.Uint32(p.b[pageHeader+4:]))
 		if first != elemSize*p.n {
 			if first > 0 && first%elemSize == 0 && int64(pageHeader+first) <= p.ext && first/elemSize <= 0xffff && chained(p.b, first/elemSize) {
-				s.note(p.id, WrongCount, 0, "", fmt.Sprintf("says %d elements, has %d", p.n, first/elemSize))
+				s.note(p.id, WrongCount, 0, "", fmt.Sprintf("header count %d, actual count %d", p.n, first/elemSize))
 				p.n = first / elemSize
 			} else if !chained(p.b, p.n) {
 				s.note(p.id, WrongCount, 0, "", fmt.Sprintf("%d elements, first key at %d", p.n, first))
@@ -114,7 +114,7 @@ func (s *scanner) count(p *leafPage, limit int64) bool {
 	} else if p.n == 0 && len(p.b) >= pageHeader+elemSize && !s.salvage {
 		// An empty leaf is legal only as the root of an empty bucket.
 		if first := int(le.Uint32(p.b[pageHeader+4:])); first > 0 && first%elemSize == 0 && len(p.lo)+len(p.hi) > 0 && chained(p.b, first/elemSize) {
-			s.note(p.id, WrongCount, 0, "", fmt.Sprintf("says 0 elements, has %d", first/elemSize))
+			s.note(p.id, WrongCount, 0, "", fmt.Sprintf("header count 0, actual count %d", first/elemSize))
 			p.n = first / elemSize
 		}
 	}
@@ -139,7 +139,7 @@ func (s *scanner) count(p *leafPage, limit int64) bool {
 		return true
 	}
 	if chained(p.table, p.n) && want*ps <= limit+ps {
-		s.note(p.id, Overflow, 0, "", fmt.Sprintf("says %d pages, its content takes %d", have, want))
+		s.note(p.id, Overflow, 0, "", fmt.Sprintf("header has %d pages, content needs %d", have, want))
 		p.ext = min(want*ps, limit)
 	}
 	return true
@@ -217,7 +217,7 @@ func (s *scanner) elements(p *leafPage) {
 			end = start + ks + vs
 		}
 		if ks == 0 || ks > MaxKey || end > p.ext {
-			s.note(p.id, ElementBounds, 1, "one element", fmt.Sprintf("element %d out of the page", i))
+			s.note(p.id, ElementBounds, 1, "one element", fmt.Sprintf("element %d is outside the page", i))
 			if next > prevEnd && next <= p.ext {
 				prevEnd = next
 			}
@@ -231,10 +231,10 @@ func (s *scanner) elements(p *leafPage) {
 		}
 		if prev != nil && bytes.Compare(key, prev) <= 0 {
 			if before == nil || bytes.Compare(key, before) <= 0 {
-				s.note(p.id, KeyOrder, 1, "one element", fmt.Sprintf("element %d is not above its neighbour", i))
+				s.note(p.id, KeyOrder, 1, "one element", fmt.Sprintf("element %d does not sort after the previous one", i))
 				continue
 			}
-			s.note(p.id, KeyOrder, 0, "", fmt.Sprintf("element %d is above its neighbour", i-1))
+			s.note(p.id, KeyOrder, 0, "", fmt.Sprintf("element %d sorts after the next one", i-1))
 			prev = before
 		}
 		if !rangeOK && (below(key, p.lo) || notBelow(key, p.hi)) {
@@ -243,9 +243,9 @@ func (s *scanner) elements(p *leafPage) {
 				switch s.judge(p) {
 				case Separator:
 					rangeOK = true
-					s.note(p.id, Separator, 0, "", "outside the parent's range, fits its neighbours")
+					s.note(p.id, Separator, 0, "", "outside the parent's range, but in order with adjacent pages")
 				case KeyRange:
-					s.lose(p.ref, KeyRange, "the content belongs elsewhere")
+					s.lose(p.ref, KeyRange, "the content belongs to another key range")
 					s.rejected = append(s.rejected, p.id)
 					return
 				}
@@ -262,7 +262,7 @@ func (s *scanner) elements(p *leafPage) {
 		s.stats.ValBytes += vs
 		x.Index, x.Flags = i, le.Uint32(t[e:])
 		if x.Flags&elemBucket != 0 && s.leaves.Bucket != "" {
-			s.note(p.id, NotBucket, 1, "what it holds", "a bucket inside a bucket")
+			s.note(p.id, NotBucket, 1, "its content", "a bucket inside a bucket")
 			continue
 		}
 		x.Key, x.Val, x.ValLen = key, val, int(vs)
@@ -278,22 +278,22 @@ func (s *scanner) elements(p *leafPage) {
 func (s *scanner) mend(p *leafPage, i int, prevEnd, start, ks, vs, next int64) (int64, int64, bool) {
 	switch {
 	case start != prevEnd && prevEnd+ks+vs == next:
-		s.note(p.id, ElementOverlap, 0, "", fmt.Sprintf("element %d: position wrong by %d, mended", i, start-prevEnd))
+		s.note(p.id, ElementOverlap, 0, "", fmt.Sprintf("element %d: position off by %d, corrected while reading", i, start-prevEnd))
 		return prevEnd, vs, true
 	case start == prevEnd && next >= start+ks && next <= p.ext:
 		// its length is wrong, or its successor's position is: the successor's own
 		// successor tells
 		if trusted(p.table, p.n, i+1) {
-			s.note(p.id, ElementOverlap, 0, "", fmt.Sprintf("element %d: length wrong by %d, mended", i, start+ks+vs-next))
+			s.note(p.id, ElementOverlap, 0, "", fmt.Sprintf("element %d: length off by %d, corrected while reading", i, start+ks+vs-next))
 			return start, next - start - ks, true
 		}
-		s.note(p.id, ElementOverlap, 0, "", fmt.Sprintf("a hole or an overlap behind element %d", i))
+		s.note(p.id, ElementOverlap, 0, "", fmt.Sprintf("a gap or an overlap after element %d", i))
 		return start, vs, true
 	case start >= prevEnd:
-		s.note(p.id, ElementOverlap, 0, "", fmt.Sprintf("a hole of %d bytes before element %d", start-prevEnd, i))
+		s.note(p.id, ElementOverlap, 0, "", fmt.Sprintf("a gap of %d bytes before element %d", start-prevEnd, i))
 		return start, vs, true
 	}
-	s.note(p.id, ElementOverlap, 1, "one element", fmt.Sprintf("element %d overlaps its neighbour", i))
+	s.note(p.id, ElementOverlap, 1, "one element", fmt.Sprintf("element %d overlaps an adjacent one", i))
 	return 0, 0, false
 }
 

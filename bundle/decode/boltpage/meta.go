@@ -36,9 +36,9 @@ const (
 // a root, see File.Rootless.
 var (
 	ErrEmpty       = errors.New("the file is empty")
-	ErrTooSmall    = errors.New("too small for a bolt file")
-	ErrNotBolt     = errors.New("no bolt meta page and no page that looks like bolt's")
-	ErrByteSwapped = errors.New("written on a machine of the other byte order")
+	ErrTooSmall    = errors.New("the file is too small to be a bbolt database")
+	ErrNotBolt     = errors.New("not a bbolt database (no meta page or other valid page found)")
+	ErrByteSwapped = errors.New("the file was written on a machine with a different byte order")
 	ErrTooLarge    = errors.New("more than 2^32 pages")
 )
 
@@ -56,7 +56,7 @@ const (
 	MetaRootWrong                  // valid, but its root page is not readable as one
 )
 
-var metaStateText = [...]string{"valid", "absent", "not a meta page", "byte-swapped", "unknown version", "checksum wrong", "impossible field", "leads to no root page"}
+var metaStateText = [...]string{"valid", "missing", "bad magic number", "byte-swapped", "unknown version", "checksum mismatch", "invalid field", "its root page is unreadable"}
 
 func (s MetaState) String() string { return metaStateText[s] }
 

@@ -94,7 +94,7 @@ func (w *Walk) list(bucket string, root uint64) *Leaves {
 	if err == nil && h.flags == flagBranch {
 		l.room(min(w.f.pages/2, 1<<20))
 		if !w.listBranch(l, root, nil, nil, 1, h.id != root) {
-			w.lose(Damage{Page: root, Class: WrongID, Bucket: bucket, Detail: fmt.Sprintf("root of the tree calls itself page %d", h.id), Lost: "the whole bucket"})
+			w.lose(Damage{Page: root, Class: WrongID, Bucket: bucket, Detail: fmt.Sprintf("root of the tree has ID %d", h.id), Lost: "the whole bucket"})
 		}
 		return l
 	}
@@ -119,11 +119,11 @@ func (l *Leaves) leaf(id uint64, lo []byte) {
 func (w *Walk) reach(id uint64) (Class, string) {
 	switch {
 	case id >= w.f.HWM():
-		return BeyondHWM, fmt.Sprintf("page %d is not below the high water mark %d", id, w.f.HWM())
+		return BeyondHWM, fmt.Sprintf("page %d is at or past the high water mark %d", id, w.f.HWM())
 	case id >= w.f.pages:
-		return BeyondEnd, fmt.Sprintf("page %d lies beyond the end of the file", id)
+		return BeyondEnd, fmt.Sprintf("page %d is past the end of the file", id)
 	case !w.claims.take(id):
-		return ReachedTwice, fmt.Sprintf("page %d belongs to something else already", id)
+		return ReachedTwice, fmt.Sprintf("page %d is already in use", id)
 	}
 	return 0, ""
 }
@@ -153,9 +153,9 @@ func (w *Walk) listBranch(l *Leaves, id uint64, lo, hi []byte, depth int, doubtf
 	}
 	if doubtful { // bbolt stops at the header, whatever the page holds
 		h, _ := w.header(id)
-		c, what := WrongType, fmt.Sprintf("type %#x, read as a branch all the same", h.flags)
+		c, what := WrongType, fmt.Sprintf("type %#x, read as a branch anyway", h.flags)
 		if h.id != id {
-			c, what = WrongID, fmt.Sprintf("calls itself page %d, content fits", h.id)
+			c, what = WrongID, fmt.Sprintf("header has ID %d, content is valid", h.id)
 		}
 		w.log.add(Damage{Page: id, Class: c, Bucket: l.Bucket, Detail: what})
 	}
@@ -199,7 +199,7 @@ func (w *Walk) listBranch(l *Leaves, id uint64, lo, hi []byte, depth int, doubtf
 				closeRun(clo)
 				doubt := err != nil || h.id != c.id || h.flags != flagBranch
 				if !w.listBranch(l, c.id, clo, chi, depth+1, doubt) {
-					w.lose(Damage{Page: c.id, Class: wrong(h, c.id), Bucket: l.Bucket, Detail: "not the branch it should be", Lost: "the subtree", Lo: clo, Hi: chi})
+					w.lose(Damage{Page: c.id, Class: wrong(h, c.id), Bucket: l.Bucket, Detail: "expected a branch page", Lost: "the subtree", Lo: clo, Hi: chi})
 				}
 				continue
 			}
@@ -252,7 +252,7 @@ func (w *Walk) readBranch(l *Leaves, id uint64, lo, hi []byte, doubtful bool) (k
 	}
 	h := parseHeader(b)
 	if h.id != id && !doubtful {
-		return gone(WrongID, "calls itself page %d", h.id)
+		return gone(WrongID, "header has ID %d", h.id)
 	}
 	ov := uint64(h.overflow)
 	if (ov+1)*ps > maxBranchBytes {
@@ -261,7 +261,7 @@ func (w *Walk) readBranch(l *Leaves, id uint64, lo, hi []byte, doubtful bool) (k
 	}
 	got := w.claims.takeTail(id, ov)
 	if got < ov {
-		note(Overflow, "overflow %d meets a page that is taken", ov)
+		note(Overflow, "overflow %d overlaps a page in use", ov)
 	}
 	if got > 0 {
 		b = make([]byte, min(int64((got+1)*ps), w.f.size-int64(id*ps)))
@@ -271,7 +271,7 @@ func (w *Walk) readBranch(l *Leaves, id uint64, lo, hi []byte, doubtful bool) (k
 	}
 	n := h.count
 	if len(b) < pageHeader+elemSize {
-		return gone(BeyondEnd, "cut after %d bytes", len(b))
+		return gone(BeyondEnd, "truncated after %d bytes", len(b))
 	}
 	// The first key lies right behind the element table, so it tells the count.
 	if first := int(le.Uint32(b[pageHeader:])); first != elemSize*n {
@@ -281,7 +281,7 @@ func (w *Walk) readBranch(l *Leaves, id uint64, lo, hi []byte, doubtful bool) (k
 			}
 			note(WrongCount, "%d elements, first key at %d", n, first)
 		} else {
-			note(WrongCount, "says %d elements, has %d", n, first/elemSize)
+			note(WrongCount, "header count %d, actual count %d", n, first/elemSize)
 			n = first / elemSize
 		}
 	}
@@ -300,7 +300,7 @@ func (w *Walk) readBranch(l *Leaves, id uint64, lo, hi []byte, doubtful bool) (k
 		for o := range got + 1 {
 			w.claims.release(id + o)
 		}
-		return gone(KeyRange, "the subtree belongs elsewhere")
+		return gone(KeyRange, "the subtree belongs to another key range")
 	}
 	l.Stats.Branches++
 	l.Stats.Overflow += got
@@ -329,12 +329,12 @@ func branchElements(b []byte, n int, lo, hi []byte, note func(Class, string, ...
 		kids = append(kids, child{key: prev, id: le.Uint64(b[e+8:])})
 		if ks == 0 || ks > MaxKey || pos+ks > uint64(len(b)) {
 			before = prev
-			distrust(i, ElementBounds, "out of the page")
+			distrust(i, ElementBounds, "is outside the page")
 			continue
 		}
 		if pos < end {
 			before = prev
-			distrust(i, ElementOverlap, "overlaps its neighbour")
+			distrust(i, ElementOverlap, "overlaps an adjacent one")
 			continue
 		}
 		key := b[pos : pos+ks : pos+ks]
@@ -346,11 +346,11 @@ func branchElements(b []byte, n int, lo, hi []byte, note func(Class, string, ...
 			distrust(i, KeyRange, "is outside the parent's range")
 		case i > 0 && bytes.Compare(key, prev) <= 0 && !kids[i-1].bad && bytes.Compare(key, before) > 0:
 			// the neighbour before is the odd one
-			distrust(i-1, KeyOrder, "is above its neighbour's")
+			distrust(i-1, KeyOrder, "sorts after the next one")
 			kids[i].key, prev = key, key
 		case i > 0 && bytes.Compare(key, prev) <= 0:
 			before = prev
-			distrust(i, KeyOrder, "is not above its neighbour's")
+			distrust(i, KeyOrder, "does not sort after the previous one")
 		default:
 			kids[i].key, before, prev = key, prev, key
 		}

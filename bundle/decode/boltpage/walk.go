@@ -98,7 +98,7 @@ func (f *File) NewWalk(lim Limits) *Walk {
 		if end := f.DBSize(); end > f.size {
 			missing := (end - f.size + f.pageSize - 1) / f.pageSize
 			w.log.add(Damage{Page: uint64(f.size / f.pageSize), Class: Truncated, Elements: -1,
-				Detail: fmt.Sprintf("the file ends at byte %d, the database at %d", f.size, end),
+				Detail: fmt.Sprintf("it ends at byte %d instead of %d", f.size, end),
 				Lost:   fmt.Sprintf("%d of %d pages", missing, f.HWM())})
 		}
 		w.freelist()
@@ -112,7 +112,7 @@ func (f *File) NewWalkAt(root uint64, lim Limits) *Walk {
 	w := f.NewWalk(lim)
 	if w.root != 0 && w.root != root {
 		w.log.add(Damage{Page: uint64(f.chosen), Class: MetaLost, Elements: -1,
-			Detail: fmt.Sprintf("leads to page %d, which is no root; page %d was taken for it", w.root, root), Lost: "the way to the newest state"})
+			Detail: fmt.Sprintf("it points to page %d, which is not a root page; page %d was used instead", w.root, root), Lost: "the pointer to the newest state"})
 	}
 	w.root = root
 	return w
@@ -156,7 +156,7 @@ func (w *Walk) Buckets(ctx context.Context) ([]Bucket, error) {
 			case e.ValLen < bucketBytes || len(e.Val) < bucketBytes:
 				w.log.add(Damage{Page: e.Page, Class: ElementBounds, Bucket: name, Detail: "bucket header too short", Lost: "the whole bucket", Elements: -1})
 			case seen[name] || len(w.buckets) >= maxBuckets:
-				w.log.add(Damage{Page: e.Page, Class: NotBucket, Bucket: name, Detail: "one bucket too many", Lost: "the whole bucket", Elements: -1})
+				w.log.add(Damage{Page: e.Page, Class: NotBucket, Bucket: name, Detail: "too many buckets", Lost: "the whole bucket", Elements: -1})
 			default:
 				seen[name] = true
 				w.buckets = append(w.buckets, Bucket{Name: name, Root: le.Uint64(e.Val), Sequence: le.Uint64(e.Val[8:]), ValOff: e.ValOff, size: int64(e.ValLen)})

@@ -19,9 +19,9 @@ var MaxSnapBytes = bound.Size("raft-snapshot", 64<<20, "one .snap file")
 // Why a snapshot file could not be used. Decide with errors.Is.
 var (
 	ErrSnapEmpty    = errors.New("snapshot file is empty")
-	ErrSnapTooLarge = errors.New("snapshot file is larger than is read")
+	ErrSnapTooLarge = errors.New("snapshot file exceeds the size limit")
 	ErrSnapFormat   = errors.New("not a raft snapshot file")
-	ErrSnapChecksum = errors.New("snapshot checksum does not fit")
+	ErrSnapChecksum = errors.New("snapshot crc mismatch")
 	ErrSnapStore    = errors.New("v2 store in the snapshot cannot be read")
 )
 
@@ -71,7 +71,7 @@ func ReadSnap(name string, r io.ReaderAt, size int64) (SnapFile, error) {
 		return s, ErrSnapEmpty
 	}
 	if got := crc32.Checksum(data, castagnoli); got != uint32(crc) {
-		return s, fmt.Errorf("%w: %08x, the file says %08x", ErrSnapChecksum, got, crc)
+		return s, fmt.Errorf("%w: computed %08x, stored %08x", ErrSnapChecksum, got, crc)
 	}
 	store, ok := s.raft(data)
 	if !ok {

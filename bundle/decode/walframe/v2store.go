@@ -46,7 +46,7 @@ func parseV2Store(b []byte) (V2Store, error) {
 		if _, err = p.dec.Token(); err == io.EOF {
 			err = nil
 		} else if err == nil {
-			err = fmt.Errorf("data after the end")
+			err = fmt.Errorf("unexpected trailing data")
 		}
 	}
 	for _, m := range p.members {

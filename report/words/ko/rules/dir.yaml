@@ -3,7 +3,7 @@ DIR101:
   why: {of: "fbc9f823", text: "hostPath 마운트 아래에 있지 않은 것은 컨테이너 자신의 층에 있으므로 컨테이너를 새로 만들면 사라집니다. 매니페스트를 고칠 때, 업그레이드할 때, 때로는 한 번의 비정상 종료로도 그렇게 됩니다. 그때까지는 모든 것이 정상으로 보입니다."}
   fix: {of: "775ffbcc", text: "etcd를 재시작하지 마십시오. 실행 중인 멤버에서 스냅샷을 저장해 노드 밖으로 복사하십시오. 그런 다음 마운트를 고치고 호스트의 디렉터리에 스냅샷을 복원하십시오."}
 DIR102:
-  title: {of: "2eebf247", text: "etcd가 실제로 쓰는 데이터 디렉터리가 kubeadm이 기억하는 것과 다름"}
+  title: {of: "2eebf247", text: "etcd가 실제로 쓰는 데이터 디렉터리가 kubeadm-config의 것과 다름"}
   why: {of: "2fb2a727", text: "kubeadm upgrade는 kubeadm-config를 바탕으로 etcd 매니페스트를 새로 쓰고, 거기에 적힌 디렉터리를 먼저 /etc/kubernetes/tmp로 복사합니다. 복원이나 수정으로 매니페스트의 경로만 바뀌었다면 다음 업그레이드는 예전에 기억한 디렉터리로 etcd를 시작합니다. 결과는 옛 데이터이거나, 비어 있는 새 클러스터이거나, 디렉터리가 없어 중단되는 것입니다."}
   fix: {of: "daa6ef7d", text: "kubeadm upgrade 전에 kubeadm-config ConfigMap의 etcd.local.dataDir을 etcd가 사용하는 디렉터리로 설정하십시오. 이 값은 모든 노드에 적용됩니다. 그런 다음 사용하지 않는 디렉터리를 보관하십시오."}
 DIR103:
