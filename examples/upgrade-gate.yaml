@@ -1,8 +1,9 @@
 # .github/workflows/upgrade-gate.yaml
 #
 # Before an upgrade: put a bundle of every control-plane node where the job can
-# fetch it, and run this with the version you want to go to. The job fails on
-# findings at or above high; all of them appear on the code-scanning page.
+# fetch it, and run this with the version you want to go to. The job fails if the
+# audit is blocked or incomplete, or has a finding at or above high. All findings
+# appear on the code-scanning page.
 name: upgrade gate
 on:
   workflow_dispatch:
@@ -24,7 +25,11 @@ jobs:
           TARGET: ${{ inputs.target }}   # never put an input into the script itself
         run: |
           coldplane analyze ./*.tar.zst --target "$TARGET" --fail-on high \
-            -o text --report sarif=coldplane.sarif --report html=report.html --report markdown=summary.md
+            -o text --report json=report.json \
+            --report sarif=coldplane.sarif --report html=report.html --report markdown=summary.md
+      - name: require a complete audit without blockers
+        # The other states are "blocked" and "unknown" (shown as incomplete).
+        run: jq -e '.plan.state == "ready" or .plan.state == "warnings"' report.json
       - name: show the summary
         if: always()
         run: test ! -f summary.md || cat summary.md >> "$GITHUB_STEP_SUMMARY"

@@ -2,10 +2,10 @@ package report
 
 // States of a Plan.
 const (
-	PlanReady    = "ready"    // nothing at medium or above, every upgrade question answered
-	PlanWarnings = "warnings" // nothing that stops it; something to settle first
-	PlanBlocked  = "blocked"  // a critical finding, or an incident that goes on
-	PlanUnknown  = "unknown"  // nothing found, but questions are open
+	PlanReady    = "ready"    // every upgrade check ran, and nothing at medium or above was found
+	PlanWarnings = "warnings" // every upgrade check ran, and no finding blocks the upgrade
+	PlanBlocked  = "blocked"  // a finding or an ongoing incident blocks the upgrade
+	PlanUnknown  = "unknown"  // no blocker was found, but checks were skipped or the target is unknown
 )
 
 // A Plan is the ordered checklist of an upgrade to a target.
@@ -17,10 +17,21 @@ type Plan struct {
 	Incident string      `json:"incident,omitempty"` // what goes on in the cluster and must end first
 	Blockers []string    `json:"blockers"`           // ids of findings
 	Warnings []string    `json:"warnings"`
-	Open     []string    `json:"open"`  // ids of upgrade rules that could not be answered
+	Open     []string    `json:"open"`  // ids of skipped upgrade checks, and of findings about missing input
 	First    []Step      `json:"first"` // before anything is touched
 	Stages   []PlanStage `json:"stages"`
 	Rewrites []Rewrite   `json:"rewrites"`
+}
+
+// Outcome is the word that opens an upgrade audit: "ready", "blocked" or "incomplete".
+func (p *Plan) Outcome() string {
+	switch p.State {
+	case PlanReady, PlanWarnings:
+		return "ready"
+	case PlanBlocked:
+		return "blocked"
+	}
+	return "incomplete"
 }
 
 // A PlanStage is one minor of the way.
@@ -53,14 +64,14 @@ func (w Rewrite) Text() string {
 	s := w.Node + " " + w.Component + ": " + w.Item
 	switch {
 	case w.Want == "":
-		s += " = " + w.Have + " goes away"
+		s += " = " + w.Have + " is removed"
 	case w.Have == "":
 		s += " = " + w.Want + " is added"
 	default:
 		s += ": " + w.Have + " → " + w.Want
 	}
 	if w.HandEdit {
-		s += " (edited by hand"
+		s += " (manual change"
 		if w.Loses != "" {
 			s += "; " + w.Loses
 		}

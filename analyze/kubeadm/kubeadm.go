@@ -208,7 +208,7 @@ func Read(f *bundle.File) (*Config, error) {
 			return cfg, nil
 		}
 	}
-	return nil, yamlfile.Fault(f, errors.New("no ClusterConfiguration in it"))
+	return nil, yamlfile.Fault(f, errors.New("no ClusterConfiguration found"))
 }
 
 // FromDoc reads a ClusterConfiguration out of a document, which may be the

@@ -1,6 +1,10 @@
 package releases
 
-import "time"
+import (
+	"time"
+
+	"coldplane/internal/msg"
+)
 
 // EtcdEnd returns when the support of a series 3.minor ended: the project cares for
 // two, so with the release of the second one after it. Zero for what ended long ago,
@@ -64,24 +68,24 @@ func EtcdBugs(v Version) []KnownBug {
 
 func knownBugs() []KnownBug {
 	return []KnownBug{
-		{5, 0, 3, "data may be corrupted when etcd crashes under load", true},
-		{5, 0, 6, "a defragmentation that is interrupted may leave the member different from the others", false},
-		{5, 0, 12, "deletes may be seen inconsistently in concurrent reads", false},
-		{5, 0, 13, "leases may be revoked wrongly when a leader stalls", false},
-		{5, 0, 14, "a panic during compaction may set the revision back", false},
-		{5, 1, 20, "the promotion of a learner is not stored in the v3 store", false},
-		{5, 0, 23, "a snapshot applied during a defragmentation may corrupt the member", false},
-		{5, 0, 26, "members removed long ago come back when the cluster goes to 3.6", false},
-		{5, 0, 28, "stale reads after the process was paused", false},
-		{5, 0, 30, "a member cannot be added while another one is down", false},
-		{5, 0, 31, "member update promotes a learner silently", false},
-		{5, 0, 33, "a client can exhaust the server in the TLS handshake; read permission on one key leaks later keys", false},
-		{6, 0, 4, "the server may not start when it replays a promotion", false},
-		{6, 0, 5, "a snapshot applied during a defragmentation may corrupt the member", false},
-		{6, 0, 9, "stale reads after the process was paused", false},
-		{6, 0, 11, "a member cannot be added while another one is down", false},
-		{6, 0, 12, "member update promotes a learner silently", false},
-		{6, 0, 14, "a client can exhaust the server in the TLS handshake; read permission on one key leaks later keys", false},
-		{7, 0, 1, "a client can exhaust the server in the TLS handshake; read permission on one key leaks later keys", false},
+		{5, 0, 3, msg.Text("data may be corrupted when etcd crashes under load"), true},
+		{5, 0, 6, msg.Text("an interrupted defragmentation may leave the member inconsistent with the others"), false},
+		{5, 0, 12, msg.Text("concurrent reads may return inconsistent results after a delete"), false},
+		{5, 0, 13, msg.Text("leases may be revoked incorrectly when the leader stalls"), false},
+		{5, 0, 14, msg.Text("a panic during compaction may decrease the revision"), false},
+		{5, 1, 20, msg.Text("the promotion of a learner is not stored in the v3 store"), false},
+		{5, 0, 23, msg.Text("a snapshot applied during a defragmentation may corrupt the member"), false},
+		{5, 0, 26, msg.Text("removed members may reappear after an upgrade to 3.6"), false},
+		{5, 0, 28, msg.Text("reads may be stale after the process was paused"), false},
+		{5, 0, 30, msg.Text("a member cannot be added while another one is down"), false},
+		{5, 0, 31, msg.Text("member update silently promotes a learner"), false},
+		{5, 0, 33, msg.Text("a client can exhaust server resources during the TLS handshake, and read permission on one key exposes later keys"), false},
+		{6, 0, 4, msg.Text("the server may not start when it replays a promotion"), false},
+		{6, 0, 5, msg.Text("a snapshot applied during a defragmentation may corrupt the member"), false},
+		{6, 0, 9, msg.Text("reads may be stale after the process was paused"), false},
+		{6, 0, 11, msg.Text("a member cannot be added while another one is down"), false},
+		{6, 0, 12, msg.Text("member update silently promotes a learner"), false},
+		{6, 0, 14, msg.Text("a client can exhaust server resources during the TLS handshake, and read permission on one key exposes later keys"), false},
+		{7, 0, 1, msg.Text("a client can exhaust server resources during the TLS handshake, and read permission on one key exposes later keys"), false},
 	}
 }

@@ -1,10 +1,8 @@
 package plan
 
 import (
-	"fmt"
-	"strings"
-
 	"coldplane/analyze/objects"
+	"coldplane/internal/msg"
 )
 
 // named bounds how many budgets the plan lists.
@@ -26,9 +24,5 @@ func (p *planner) budgets() string {
 	if len(names) == 0 {
 		return ""
 	}
-	list := strings.Join(names[:min(len(names), named)], ", ")
-	if more := len(names) - named; more > 0 {
-		list += fmt.Sprintf(" and %d more", more)
-	}
-	return fmt.Sprintf("Give these PodDisruptionBudgets room (more replicas, or a lower minimum): they let no pod go, so draining its node does not end: %s.", list)
+	return msg.Sprintf("Add replicas or relax these PodDisruptionBudgets: %s. They allow no disruptions, so kubectl drain will hang.", msg.List(names, named))
 }

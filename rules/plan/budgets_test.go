@@ -36,7 +36,7 @@ end
 		}
 	})
 	i := slices.IndexFunc(r.Plan.First, func(s report.Step) bool { return strings.Contains(s.Text, "PodDisruptionBudgets") })
-	if i < 0 || !strings.HasSuffix(r.Plan.First[i].Text, "does not end: shop/stuck.") {
+	if i < 0 || !strings.Contains(r.Plan.First[i].Text, "PodDisruptionBudgets: shop/stuck. ") {
 		t.Errorf("first steps %+v", r.Plan.First)
 	}
 }

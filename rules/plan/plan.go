@@ -16,7 +16,7 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
-	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/internal/shell"
 	"coldplane/report"
 	"coldplane/rules/recipe"
@@ -104,87 +104,6 @@ func (p *planner) nodes() {
 	}
 }
 
-// judge sorts the findings into blockers and warnings.
-func (p *planner) judge() {
-	pl := p.plan
-	for _, f := range p.r.Findings {
-		switch {
-		case strings.HasPrefix(f.Rule, "BUN"):
-			// Evidence that is missing is a question, nothing to settle first.
-			if f.Severity.AtLeast(report.Medium) && !slices.Contains(pl.Open, f.Rule) {
-				pl.Open = append(pl.Open, f.Rule)
-			}
-		case f.Severity == report.Critical:
-			pl.Blockers = append(pl.Blockers, f.ID)
-		case f.Severity.AtLeast(report.Medium):
-			pl.Warnings = append(pl.Warnings, f.ID)
-		}
-	}
-	asked := false
-	for _, x := range p.r.Results {
-		asked = asked || strings.HasPrefix(x.Rule, "UPG")
-		if strings.HasPrefix(x.Rule, "UPG") && x.Outcome == report.Unknown && !slices.Contains(pl.Open, x.Rule) {
-			pl.Open = append(pl.Open, x.Rule)
-		}
-	}
-	if !asked {
-		pl.Open = append(pl.Open, "UPG (not asked)")
-	}
-	pl.Incident = p.incident()
-	switch {
-	case p.target.Less(p.from):
-		pl.State, pl.Summary = report.PlanBlocked, fmt.Sprintf("%s is older than %s, which runs: this is no upgrade. Name a newer target.", pl.Target, pl.From)
-		pl.Blockers, pl.Warnings = ids(p.r.Findings, "UPG102"), []string{}
-		return
-	case pl.Incident != "":
-		pl.State = report.PlanBlocked
-		pl.Summary = fmt.Sprintf("Do not upgrade to %s now: %s. The upgrade waits until that is over.", pl.Target, pl.Incident)
-	case len(pl.Blockers) > 0:
-		pl.State, pl.Summary = report.PlanBlocked, fmt.Sprintf("Do not upgrade to %s yet: %s.", pl.Target, count(len(pl.Blockers), "finding stops it", "findings stop it"))
-	case len(pl.Warnings) > 0:
-		pl.State, pl.Summary = report.PlanWarnings, fmt.Sprintf("Nothing found that stops the upgrade to %s; settle %s first.", pl.Target, count(len(pl.Warnings), "finding", "findings"))
-	case len(pl.Open) > 0:
-		pl.State, pl.Summary = report.PlanUnknown, fmt.Sprintf("Nothing found against the upgrade to %s, but %s could not be answered: %s.", pl.Target, count(len(pl.Open), "question", "questions"), strings.Join(pl.Open, ", "))
-	default:
-		pl.State, pl.Summary = report.PlanReady, fmt.Sprintf("Ready for %s.", pl.Target)
-	}
-	if p.target.Compare(p.from) == 0 {
-		pl.Summary = fmt.Sprintf("The control plane already runs %s. ", pl.From) + pl.Summary
-	}
-	if pl.State != report.PlanUnknown && len(pl.Open) > 0 {
-		pl.Summary += fmt.Sprintf(" Not answered: %s.", strings.Join(pl.Open, ", "))
-	}
-	waived := 0
-	for _, f := range p.r.Suppressed {
-		if f.Severity.AtLeast(report.Medium) {
-			waived++
-		}
-	}
-	if waived > 0 {
-		pl.Summary += " " + count(waived, "waived finding is not counted.", "waived findings are not counted.")
-	}
-	if n := releases.NewestMinor(); p.target.Minor > n {
-		pl.Summary += fmt.Sprintf(" This version of coldplane knows Kubernetes up to 1.%d: what 1.%d changes is not known to it.", n, p.target.Minor)
-	}
-}
-
-// incident says what goes on in the cluster, as the verdict sees it; "" when
-// nothing does. kubeadm begins with checks that fail in the middle of one, and
-// takes a member of etcd away on every node.
-func (p *planner) incident() string {
-	v := p.r.Verdict
-	var parts []string
-	for _, x := range []struct{ plane, state string }{{"the control plane", v.Control}, {"user traffic", v.UserPlane}} {
-		if x.state == report.PlaneDown || x.state == report.PlaneDegraded {
-			parts = append(parts, x.plane+" is "+x.state)
-		}
-	}
-	if in, ok := report.Fact[report.Incident](p.r, report.FactIncident); ok {
-		parts = append(parts, fmt.Sprintf("an incident goes on since %s (%s)", bundle.FormatTime(in.From), in.Why))
-	}
-	return strings.Join(parts, "; ")
-}
-
 // ids are those of a rule's findings.
 func ids(fs []report.Finding, rule string) []string {
 	out := []string{}
@@ -196,24 +115,17 @@ func ids(fs []report.Finding, rule string) []string {
 	return out
 }
 
-func count(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %s", n, many)
-}
-
 // first is what to do before anything is touched.
 func (p *planner) first() {
 	add := func(text, command string) {
 		p.plan.First = append(p.plan.First, report.Step{Text: text, Command: command})
 	}
 	if p.plan.Incident != "" {
-		text := "Settle the incident first; then collect and audit again."
+		text := msg.Text("Resolve the incident first, then collect and audit again.")
 		if f := p.r.HeadlineFinding(); f != nil {
-			text = fmt.Sprintf("Settle the incident first (%s), then collect and audit again.", strings.TrimSpace(f.Rule+" "+f.Node))
+			text = msg.Sprintf("Resolve the incident first (%s), then collect and audit again.", strings.TrimSpace(f.Rule+" "+f.Node))
 			if first := p.r.FirstAction(f); first != "" {
-				text += " It begins with: " + first
+				text = msg.Sentences(text, msg.Sprintf("Start with this step: %s", first))
 			}
 		}
 		add(text, "")
@@ -224,16 +136,16 @@ func (p *planner) first() {
 			dir = p.cfg.DataDir()
 		}
 		db := recipe.Quote(path.Join(dir, "before-upgrade.db"))
-		add("Take a snapshot of etcd on one healthy member and copy it off the node.", lines(shell.Kubeadm.DefineEtcdctl(), "etcdctl snapshot save "+db, "mv "+db+" /root/"))
-		add("See that every member is healthy and on one version; each step of the upgrade takes one member away for a while, so all of them must be there.", "etcdctl endpoint health --cluster && etcdctl endpoint status --cluster -w table")
-		add("See that /etc/kubernetes has room for a copy of the data directory (kubeadm keeps one below /etc/kubernetes/tmp), and remove old kubeadm-backup-* directories.", "df -h /etc/kubernetes; du -sh "+recipe.Quote(dir)+" /etc/kubernetes/tmp")
+		add(msg.Text("Take a snapshot of etcd on one healthy member and copy it off the node."), lines(shell.Kubeadm.DefineEtcdctl(), "etcdctl snapshot save "+db, "mv "+db+" /root/"))
+		add(msg.Text("Check that every etcd member is healthy and runs the same version. The upgrade restarts each member in turn, so all of them must be up."), "etcdctl endpoint health --cluster && etcdctl endpoint status --cluster -w table")
+		add(msg.Text("Check that /etc/kubernetes/tmp has space for kubeadm's copy of the etcd data directory. Remove old kubeadm-backup-* directories."), "df -h /etc/kubernetes; du -sh "+recipe.Quote(dir)+" /etc/kubernetes/tmp")
 	}
-	add("Keep a copy of the certificates, kubeconfigs and manifests of every control-plane node off the node.", "tar -C / -czf /root/etc-kubernetes.tgz etc/kubernetes")
-	add("See that no certificate ends within the upgrade window.", "kubeadm certs check-expiration")
+	add(msg.Text("Back up the certificates, kubeconfigs and manifests of every control-plane node to another machine."), "tar -C / -czf /root/etc-kubernetes.tgz etc/kubernetes")
+	add(msg.Text("Check that no certificate expires during the upgrade window."), "kubeadm certs check-expiration")
 	if text := p.budgets(); text != "" {
 		add(text, "kubectl get pdb -A")
 	}
-	add("See that no PodDisruptionBudget and no fail-closed webhook keeps nodes from being drained.", "kubectl get pdb -A; kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations")
+	add(msg.Text("Check that no PodDisruptionBudget or webhook with failurePolicy: Fail blocks draining the nodes."), "kubectl get pdb -A; kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations")
 }
 
 // stages are the minors on the way, none left out.
@@ -255,7 +167,7 @@ func (p *planner) stages() {
 		}
 		st.Steps = append(st.Steps, p.nodeSteps(l)...)
 		if m == last && m < p.target.Minor {
-			st.Steps = append(st.Steps, report.PlanStep{Text: fmt.Sprintf("Go on in the same way, minor by minor, up to %s.", p.plan.Target)})
+			st.Steps = append(st.Steps, report.PlanStep{Text: msg.Sprintf("Repeat for each minor version up to %s.", p.plan.Target)})
 		}
 		p.plan.Stages = append(p.plan.Stages, st)
 	}
@@ -283,7 +195,7 @@ func (p *planner) nodeSteps(l leg) []report.PlanStep {
 		out = append(out, report.PlanStep{Node: node, Text: text, Command: command})
 	}
 	if c := p.pkgs.source(l.minor); c != "" {
-		add("", fmt.Sprintf("On every node take the packages of 1.%d; each minor has a repository of its own.", l.minor), c)
+		add("", msg.Sprintf("Switch every node to the package repository for 1.%d. Each minor version has its own repository.", l.minor), c)
 	}
 	// An upgrade that was begun goes on: where a node has the new version, the
 	// others follow it.
@@ -296,13 +208,13 @@ func (p *planner) nodeSteps(l leg) []report.PlanStep {
 		switch {
 		case l.done(m.apiServer):
 		case !applied:
-			add(m.name, fmt.Sprintf("Install kubeadm 1.%d, read its plan, then apply.", l.minor), l.first(p.pkgs))
+			add(m.name, msg.Sprintf("Install kubeadm 1.%d, review its upgrade plan, then apply it.", l.minor), l.first(p.pkgs))
 			applied = true
 		default:
-			add(m.name, fmt.Sprintf("Wait until the node before is Ready and every etcd member is healthy; then install kubeadm 1.%d and let it upgrade this node.", l.minor), l.next(p.pkgs))
+			add(m.name, msg.Sprintf("Wait until the previous node is Ready and every etcd member is healthy. Then install kubeadm 1.%d and upgrade this node.", l.minor), l.next(p.pkgs))
 		}
 		if !l.done(m.kubelet) {
-			add(m.name, fmt.Sprintf("Drain it and upgrade its kubelet and kubectl to 1.%d.", l.minor), l.kubelet(p.pkgs, m.name))
+			add(m.name, msg.Sprintf("Drain the node and upgrade its kubelet and kubectl to 1.%d.", l.minor), l.kubelet(p.pkgs, m.name))
 		}
 	}
 	var workers []string
@@ -312,13 +224,9 @@ func (p *planner) nodeSteps(l leg) []report.PlanStep {
 		}
 	}
 	if len(workers) > 0 {
-		who := strings.Join(workers, ", ")
-		if len(workers) > 10 {
-			who = fmt.Sprintf("%s and %d more", strings.Join(workers[:10], ", "), len(workers)-10)
-		}
-		add("", "Then the workers, a few at a time: "+who+". What their pods keep in emptyDir volumes is lost.", l.worker(p.pkgs, workers[0]))
+		add("", msg.Sprintf("Upgrade the workers, a few at a time: %s. Draining deletes the data in emptyDir volumes.", msg.List(workers, 10)), l.worker(p.pkgs, workers[0]))
 	}
-	add("", "See that every node is Ready on the new version and kube-system is whole before going on.", "kubectl get nodes -o wide; kubectl -n kube-system get pods")
+	add("", msg.Text("Check that every node is Ready on the new version and all kube-system pods are running before you continue."), "kubectl get nodes -o wide; kubectl -n kube-system get pods")
 	return out
 }
 

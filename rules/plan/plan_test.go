@@ -118,7 +118,7 @@ func TestNoTarget(t *testing.T) {
 // and is never ready.
 func TestBeyondTheTables(t *testing.T) {
 	p := audit(t, "ha", "v1.99.0", nil).Plan
-	if p == nil || p.State == report.PlanReady || !strings.Contains(p.Summary, "what 1.99 changes is not known to it") {
+	if p == nil || p.State == report.PlanReady || !strings.Contains(p.Summary, "no release data for Kubernetes 1.99") {
 		t.Errorf("%+v", p)
 	}
 }
@@ -127,7 +127,7 @@ func TestBeyondTheTables(t *testing.T) {
 // against it, and answers nothing either.
 func TestNotAsked(t *testing.T) {
 	p := auditBy(t, bun.Rules.List(), "ha", "v1.37.2", nil).Plan
-	if p.State != report.PlanUnknown || !slices.Contains(p.Open, "UPG (not asked)") {
+	if p.State != report.PlanUnknown || !slices.Contains(p.Open, "UPG101") {
 		t.Errorf("%s: %s %v", p.State, p.Summary, p.Open)
 	}
 }
@@ -135,11 +135,11 @@ func TestNotAsked(t *testing.T) {
 // TestNoWayForward: a target that is older, or runs already, has no stages.
 func TestNoWayForward(t *testing.T) {
 	p := audit(t, "ha", "v1.36.0", nil).Plan
-	if p.State != report.PlanBlocked || !strings.Contains(p.Summary, "is no upgrade") || len(p.Blockers) != 1 || len(p.Stages)+len(p.First)+len(p.Warnings) != 0 {
+	if p.State != report.PlanBlocked || !strings.Contains(p.Summary, "is older than the current version") || len(p.Blockers) != 1 || len(p.Stages)+len(p.First)+len(p.Warnings) != 0 {
 		t.Errorf("%+v", p)
 	}
 	p = audit(t, "ha", "v1.37.2", nil).Plan
-	if !strings.HasPrefix(p.Summary, "The control plane already runs v1.37.2. ") || len(p.Stages) != 0 {
+	if !strings.Contains(p.Summary, "The control plane already runs v1.37.2.") || len(p.Stages) != 0 {
 		t.Errorf("%+v", p)
 	}
 }

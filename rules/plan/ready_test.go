@@ -78,7 +78,7 @@ func TestKnownPath(t *testing.T) {
 	})
 	n := 0
 	for _, f := range r.Findings {
-		if f.Rule == "UPG401" && f.Severity == report.High && strings.Contains(f.Message, "etcd 3.6.8 is below 3.6.11") {
+		if f.Rule == "UPG401" && f.Severity == report.High && strings.Contains(f.Message, "etcd 3.6.8 is older than 3.6.11") {
 			n++
 		} else if f.Severity.AtLeast(report.Medium) {
 			t.Errorf("%s %s: %s", f.Rule, f.Severity, f.Message)

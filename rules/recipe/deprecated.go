@@ -12,6 +12,7 @@ import (
 	"coldplane/internal/distro"
 	"coldplane/internal/layout"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/shell"
 	"coldplane/report"
 )
@@ -44,9 +45,9 @@ func ClearAlarms() []report.Step {
 //
 // Deprecated: set Args.Change of the finding, and the report's Recovery has the commands.
 func Edit(manifest, component, change, keep string) []report.Step {
-	steps := []report.Step{{Text: change + " The file is " + manifest + "."}, Watch(component)}
+	steps := []report.Step{{Text: msg.Sentences(change, msg.Sprintf("The file is %s.", manifest))}, Watch(component)}
 	if keep != "" {
-		steps = append(steps, look.Kubeadm("Make the same change in kubeadm-config ("+keep+"), or the next upgrade undoes it.", ""), Check(component))
+		steps = append(steps, look.Kubeadm(msg.Sprintf("Make the same change in kubeadm-config (%s), or the next upgrade reverts it.", keep), ""), Check(component))
 	}
 	return steps
 }
@@ -55,7 +56,7 @@ func Edit(manifest, component, change, keep string) []report.Step {
 //
 // Deprecated: commands come from a report's Recovery.
 func Watch(component string) report.Step {
-	return look.Status("Wait until "+component+" is running.", report.ComponentName(component))
+	return look.Status(msg.Sprintf("Wait until %s is running.", component), report.ComponentName(component))
 }
 
 // Restart makes the kubelet start the containers of static pods again.
@@ -69,7 +70,7 @@ func Restart(dir string, components ...string) string {
 //
 // Deprecated: the rule STA206 makes this comparison.
 func Check(component string) report.Step {
-	return look.Kubeadm("Check what the next upgrade would change in "+component+".", `kubeadm upgrade diff "$(kubeadm version -o short)"`)
+	return look.Kubeadm(msg.Sprintf("Check what the next upgrade would change in %s.", component), `kubeadm upgrade diff "$(kubeadm version -o short)"`)
 }
 
 // Rejoin says to join a control-plane node again.

@@ -1,9 +1,8 @@
 package recipe
 
 import (
-	"fmt"
-
 	"coldplane/analyze/releases"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -11,10 +10,10 @@ import (
 // series, before kubeadm takes them to the minor of to.
 func EtcdPatch(safe, to releases.Version) []report.Step {
 	return []report.Step{
-		{Text: "See that all members are healthy, agree on the members and take a snapshot.", Command: "etcdctl endpoint health --cluster && etcdctl member list -w table"},
-		{Text: fmt.Sprintf("Set etcd.local.imageTag in kubeadm-config to a 3.%d patch at or above %s that your registry has, e.g. %s-0.", safe.Minor, safe, safe), Command: "kubectl -n kube-system edit configmap kubeadm-config"},
-		{Text: "On the first control-plane node, with the kubeadm of the minor that runs now.", Command: `kubeadm upgrade apply "$(kubeadm version -o short)"`},
-		{Text: "On each other control-plane node, one after the other.", Command: "kubeadm upgrade node"},
-		{Text: fmt.Sprintf("All members healthy and on the same version? Take imageTag out again, then go on to etcd 3.%d.", to.Minor), Command: "etcdctl endpoint status --cluster -w table"},
+		{Text: "Check that all members are healthy and report the same member list. Then take a snapshot.", Command: "etcdctl endpoint health --cluster && etcdctl member list -w table"},
+		{Text: msg.Sprintf("Set etcd.local.imageTag in kubeadm-config to a 3.%d patch at or above %s that your registry has, for example %s-0.", safe.Minor, safe, safe), Command: "kubectl -n kube-system edit configmap kubeadm-config"},
+		{Text: "Apply the change on the first control-plane node, using kubeadm of the current minor version.", Command: `kubeadm upgrade apply "$(kubeadm version -o short)"`},
+		{Text: "Apply the change on the other control-plane nodes, one at a time.", Command: "kubeadm upgrade node"},
+		{Text: msg.Sprintf("Check that all members are healthy and run the same version. Then remove imageTag and continue with the upgrade to etcd 3.%d.", to.Minor), Command: "etcdctl endpoint status --cluster -w table"},
 	}
 }

@@ -31,7 +31,7 @@ func tabled(p *analyze.Pass, v releases.Version) int {
 	if v.Minor <= n {
 		return v.Minor
 	}
-	p.Unknown(bundle.KindFiles, nil, bundle.Undecided, fmt.Sprintf("the tables end at Kubernetes 1.%d; what 1.%d changes is not known", n, v.Minor))
+	p.Unknown(bundle.KindFiles, nil, bundle.Undecided, fmt.Sprintf("coldplane has release data up to Kubernetes 1.%d, but not for 1.%d", n, v.Minor))
 	return n
 }
 

@@ -1,7 +1,6 @@
 package upg
 
 import (
-	"fmt"
 	"strings"
 
 	"coldplane/analyze"
@@ -12,6 +11,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -22,9 +22,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Cluster,
 	Latent:     true,
 	Doc: analyze.Doc{
-		Title: "Versions are further apart than Kubernetes supports",
-		Why: "Components speak to API servers that are older or newer than they were built for. A kubelet newer than an API server sends fields " +
-			"the API server drops; one that is too old may stop to report its pods. kubeadm refuses to upgrade from such a state.",
+		Title: "Component versions violate the version skew policy",
+		Why: "Kubernetes supports only a limited version difference between the API servers and the other components. A kubelet that is newer than an API server sends fields " +
+			"that the API server drops. A kubelet that is too old may stop reporting its pods. kubeadm refuses to upgrade a cluster in this state.",
 		Fix: "Finish the upgrade, or roll it back. Upgrade all API servers first, then the controller managers and schedulers, then the kubelets. Go one minor version at a time.",
 		Links: []string{
 			"https://kubernetes.io/releases/version-skew-policy/",
@@ -32,8 +32,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
-		{Name: "rollout", Default: 12, Unit: "hours", Source: "an upgrade of the control plane is done within one maintenance window"},
-		{Name: "kubelet", Default: 3, Unit: "minors", Source: "version skew policy: kubelet and kube-proxy up to three minors older than the API server"},
+		{Name: "rollout", Default: 12, Unit: "hours", Source: "a control-plane upgrade normally finishes within one maintenance window"},
+		{Name: "kubelet", Default: 3, Unit: "minors", Source: "version skew policy: kubelet and kube-proxy may be up to three minor versions older than the API server"},
 		{Name: "oldkubelet", Default: 2, Unit: "minors", Source: "version skew policy for kubelets before 1.25"},
 	},
 	Wants: []analyze.Need{running.OnNode, running.Nodes, objects.Any},
@@ -41,7 +41,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   skew,
 	Fallback: said.Always(
 		refusal(said.Line{IDs: []string{"kubelet-newer"}, Subject: "kubelet version", Severity: report.High,
-			Says: "kubeadm refuses to go on"}),
+			Says: "kubeadm refuses to continue because the kubelet is newer than the control plane."}),
 	),
 })
 
@@ -70,7 +70,7 @@ func skew(p *analyze.Pass) error {
 		s.bound = len(s.api) > 0
 	}
 	if len(s.api) == 0 {
-		p.Unknown(bundle.KindManifests, nil, bundle.NotCollected, "no API server's version is known")
+		p.Unknown(bundle.KindManifests, nil, bundle.NotCollected, "the kube-apiserver version is unknown")
 		return nil
 	}
 	s.oldest, s.newest = s.api[0], s.api[0]
@@ -103,15 +103,15 @@ type skewCheck struct {
 // upgrade is under way; skews it explains weigh one step less.
 func (s *skewCheck) rolling() bool { return s.newest.Minor-s.oldest.Minor == 1 }
 
-func (s *skewCheck) report(subject, msg string, sev report.Severity, node *bundle.Node, ev ...analyze.Evidence) {
-	s.p.Report(analyze.Finding{Node: node, Subject: subject, Severity: sev, Message: msg, Evidence: ev})
+func (s *skewCheck) report(subject, text string, sev report.Severity, node *bundle.Node, ev ...analyze.Evidence) {
+	s.p.Report(analyze.Finding{Node: node, Subject: subject, Severity: sev, Message: text, Evidence: ev})
 }
 
 func (s *skewCheck) apiServers() {
 	if s.bound || s.newest.Minor-s.oldest.Minor <= 1 {
 		return
 	}
-	s.report("kube-apiserver", fmt.Sprintf("API servers run %s (%s) and %s (%s); more than one minor apart is not supported", s.newest.Version, s.newest.Node, s.oldest.Version, s.oldest.Node),
+	s.report("kube-apiserver", msg.Sprintf("kube-apiserver versions %s (%s) and %s (%s) are too far apart. They may differ by at most one minor version.", s.newest.Version, s.newest.Node, s.oldest.Version, s.oldest.Node),
 		report.High, nil, analyze.See(s.oldest.Ref, s.oldest.Text), analyze.Expect(s.newest.Ref, s.newest.Text))
 }
 
@@ -128,12 +128,12 @@ func (s *skewCheck) local() {
 			if v == nil || v.Major != 1 {
 				continue
 			}
-			what := ""
+			var text string
 			switch {
 			case v.Minor > a.Minor:
-				what = "newer than"
+				text = msg.Sprintf("%s %s is newer than kube-apiserver %s on the same node.", c, v.Version, a.Version)
 			case a.Minor-v.Minor > 1:
-				what = "more than one minor older than"
+				text = msg.Sprintf("%s %s is more than one minor version older than kube-apiserver %s on the same node.", c, v.Version, a.Version)
 			default:
 				continue
 			}
@@ -141,7 +141,7 @@ func (s *skewCheck) local() {
 			if s.rolling() && v.Minor <= s.newest.Minor {
 				sev = report.Medium
 			}
-			s.report(c+" on "+n.Node.Name, fmt.Sprintf("%s %s is %s the API server on the same node, %s; finish the control plane of this node", c, v.Version, what, a.Version),
+			s.report(c+" on "+n.Node.Name, msg.Sentences(text, msg.Text("Finish the control-plane upgrade on this node.")),
 				sev, n.Node, analyze.See(v.Ref, v.Text), analyze.Expect(a.Ref, a.Text))
 		}
 	}
@@ -191,7 +191,7 @@ func (s *skewCheck) kubelets() {
 			old[k.v.MinorString()] = append(old[k.v.MinorString()], k)
 		}
 	}
-	tell := func(groups map[string][]kl, what string, sev func(kl) report.Severity, against *running.Version) {
+	tell := func(groups map[string][]kl, newer bool, sev func(kl) report.Severity, against *running.Version) {
 		for _, m := range sortedKeys(groups) {
 			ks := groups[m]
 			var names []string
@@ -203,16 +203,20 @@ func (s *skewCheck) kubelets() {
 				}
 			}
 			ev = append(ev, analyze.Expect(against.Ref, against.Text))
-			s.report("kubelets "+m, fmt.Sprintf("%s: kubelet %s %s %s (%s)", list(names, 5), m, what, against.Version, against.Node), sev(ks[0]), nil, ev...)
+			text := msg.Sprintf("kubelet %s on %s is too old for kube-apiserver %s (%s).", m, msg.List(names, 5), against.Version, against.Node)
+			if newer {
+				text = msg.Sprintf("kubelet %s on %s is newer than kube-apiserver %s (%s).", m, msg.List(names, 5), against.Version, against.Node)
+			}
+			s.report("kubelets "+m, text, sev(ks[0]), nil, ev...)
 		}
 	}
-	tell(young, "is newer than the API server", func(k kl) report.Severity {
+	tell(young, true, func(k kl) report.Severity {
 		if k.v.Minor <= s.newest.Minor && s.rolling() {
 			return report.Medium
 		}
 		return report.High
 	}, s.oldest)
-	tell(old, "is too old for the API server", func(kl) report.Severity { return report.High }, s.newest)
+	tell(old, false, func(kl) report.Severity { return report.High }, s.newest)
 }
 
 // proxy judges the image of the kube-proxy DaemonSet.
@@ -233,21 +237,22 @@ func (s *skewCheck) proxy() {
 		if !ok || v.Major != 1 {
 			continue
 		}
-		what, against, sev := "", s.oldest, report.High
+		text, against, sev := "", s.oldest, report.High
 		switch {
 		case v.Minor > s.oldest.Minor && s.bound:
 			continue
 		case v.Minor > s.oldest.Minor:
-			what = "newer than"
+			text = msg.Sprintf("kube-proxy %s is newer than kube-apiserver %s (%s).", v, against.Version, against.Node)
 			if s.rolling() && v.Minor <= s.newest.Minor {
 				sev = report.Medium
 			}
 		case s.newest.Minor-v.Minor > int(s.p.Param("kubelet")):
-			what, against = "too old for", s.newest
+			against = s.newest
+			text = msg.Sprintf("kube-proxy %s is too old for kube-apiserver %s (%s).", v, against.Version, against.Node)
 		default:
 			continue
 		}
-		s.report("kube-proxy", fmt.Sprintf("kube-proxy %s is %s the API server %s (%s)", v, what, against.Version, against.Node), sev, nil,
+		s.report("kube-proxy", text, sev, nil,
 			analyze.See(d.Ref, "image: "+image), analyze.Expect(against.Ref, against.Text))
 	}
 }

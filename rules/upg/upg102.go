@@ -11,6 +11,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -21,10 +22,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Kubeadm,
 	Latent:     true,
 	Doc: analyze.Doc{
-		Title: "The target cannot be reached from the running version in one upgrade",
-		Why: "kubeadm upgrades one minor at a time and goes back at most one. A minor that is left out is a set of conversions, flag changes and an " +
-			"etcd step that never ran. kubeadm takes a cluster to its own minor only, so the right one must be installed first.",
-		Fix:   "Upgrade to the newest patch of the next minor, wait until every node runs it, and repeat up to the target.",
+		Title: "The target version cannot be reached in one upgrade",
+		Why: "kubeadm upgrades one minor version at a time and downgrades by at most one. Skipping a minor version would skip its conversions, flag changes and " +
+			"etcd upgrade. kubeadm upgrades a cluster only to its own minor version, so the matching kubeadm must be installed first.",
+		Fix:   "Upgrade to the latest patch of the next minor version. Wait until every node runs it. Repeat until you reach the target version.",
 		Links: []string{"https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-upgrade/"},
 		Since: "v0.1",
 	},
@@ -32,12 +33,12 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   upgradePath,
 	Fallback: behind([]string{"kubeadm-version-unsupported", "upgrade-skips-minor"}, said.In(
 		refusal(said.Line{IDs: []string{"kubeadm-version-unsupported"}, Subject: "kubeadm version", Severity: report.Critical,
-			Says: "this kubeadm is not for the cluster's version",
+			Says: "The installed kubeadm does not support this Kubernetes version.",
 			Fix: []report.Step{
 				look.Kubeadm("Install the kubeadm of the target version, at most one minor version above the cluster.", "kubeadm version -o short; kubectl version"),
 			}}),
 		refusal(said.Line{IDs: []string{"upgrade-skips-minor"}, Subject: "target version", Severity: report.Critical,
-			Says: "kubeadm refuses the upgrade"}),
+			Says: "kubeadm refuses the upgrade because it skips a minor version."}),
 	)),
 })
 
@@ -52,27 +53,27 @@ func upgradePath(p *analyze.Pass) error {
 	}
 	v, ref, ok := current(p, cfg)
 	if !ok {
-		p.Unknown(bundle.KindManifests, nil, bundle.NotCollected, "the running version is not known")
+		p.Unknown(bundle.KindManifests, nil, bundle.NotCollected, "the current Kubernetes version is unknown")
 		return nil
 	}
 	see := analyze.See(ref, "Kubernetes "+v.String())
 	switch d := t.Minor - v.Minor; {
 	case d > 1:
 		p.Report(analyze.Finding{Subject: "upgrade path", Severity: report.Critical, Evidence: []analyze.Evidence{see},
-			Message: fmt.Sprintf("from %s to %s leaves out %s; kubeadm goes one minor at a time and refuses", v, t, leftOut(v.Minor+1, t.Minor-1)), Fix: between(v, t)})
+			Message: msg.Sprintf("The upgrade from %s to %s skips %s. kubeadm upgrades only one minor version at a time.", v, t, leftOut(v.Minor+1, t.Minor-1)), Fix: between(v, t)})
 	case d < -1 || d == -1 && t.Patch == 0 && t.Pre != "":
 		p.Report(analyze.Finding{Subject: "upgrade path", Severity: report.Critical, Evidence: []analyze.Evidence{see},
-			Message: fmt.Sprintf("from %s back to %s is more than kubeadm takes back; stored objects and etcd may not be readable by the older release", v, t), Fix: back(v)})
+			Message: msg.Sprintf("kubeadm cannot downgrade from %s to %s. The older release may be unable to read the stored objects and the etcd data.", v, t), Fix: back(v)})
 	case t.Less(v):
 		p.Report(analyze.Finding{Subject: "upgrade path", Severity: report.Medium, Evidence: []analyze.Evidence{see},
-			Message: fmt.Sprintf("the target %s is older than the running %s; going back is meant for a failed upgrade only", t, v), Fix: back(v)})
+			Message: msg.Sprintf("The target version %s is older than the current version %s. Downgrade only to recover from a failed upgrade.", t, v), Fix: back(v)})
 	case t.Compare(v) == 0:
 		p.Report(analyze.Finding{Subject: "upgrade path", Severity: report.Info, Evidence: []analyze.Evidence{see},
-			Message: fmt.Sprintf("the cluster already runs %s", v)})
+			Message: msg.Sprintf("The cluster already runs %s.", v)})
 	}
 	if t.Pre != "" && v.Pre == "" { // a cluster for development runs one already
 		p.Report(analyze.Finding{Subject: "target version", Severity: report.Medium, Evidence: []analyze.Evidence{see},
-			Message: fmt.Sprintf("the target %s is a pre-release; kubeadm needs --allow-experimental-upgrades or --allow-release-candidate-upgrades for it", t)})
+			Message: msg.Sprintf("The target version %s is a pre-release. kubeadm requires --allow-experimental-upgrades or --allow-release-candidate-upgrades for it.", t)})
 	}
 	if v.Less(t) {
 		installedKubeadm(p, v, t)
@@ -106,11 +107,11 @@ func installedKubeadm(p *analyze.Pass, v, t releases.Version) {
 			continue
 		}
 		f := analyze.Finding{Subject: "kubeadm " + text, Severity: report.High, Evidence: byVersion[text],
-			Message: fmt.Sprintf("kubeadm on %s is %s, which upgrades to its own minor only; the next step is %s and takes kubeadm %s", list(nodes[text], 5), text, want, want),
-			Fix:     steps(look.Kubeadm(fmt.Sprintf("Install kubeadm %s on these nodes, then check its version.", want), "kubeadm version -o short"))}
+			Message: msg.Sprintf("kubeadm %s on %s cannot upgrade the cluster to %s. The next upgrade step requires kubeadm %s.", text, msg.List(nodes[text], 5), want, want),
+			Fix:     steps(look.Kubeadm(msg.Sprintf("Install kubeadm %s on these nodes, then check its version.", want), "kubeadm version -o short"))}
 		if k.Minor == v.Minor || k.Minor == next {
 			f.Severity = report.Info
-			f.Message = fmt.Sprintf("kubeadm on %s is still %s; the upgrade begins with installing kubeadm %s", list(nodes[text], 5), text, want)
+			f.Message = msg.Sprintf("kubeadm on %s is still %s. The first step of the upgrade is to install kubeadm %s.", msg.List(nodes[text], 5), text, want)
 		}
 		p.Report(f)
 	}
@@ -122,15 +123,15 @@ func leftOut(from, to int) string {
 	case 0:
 		return fmt.Sprintf("1.%d", from)
 	case 1:
-		return fmt.Sprintf("1.%d and 1.%d", from, to)
+		return msg.Sprintf("1.%d and 1.%d", from, to)
 	}
-	return fmt.Sprintf("1.%d to 1.%d", from, to)
+	return msg.Sprintf("1.%d through 1.%d", from, to)
 }
 
 // back is for a target older than what runs.
 func back(v releases.Version) []report.Step {
 	return steps(
-		report.Step{Text: fmt.Sprintf("Name a target newer than %s.", v)},
+		report.Step{Text: msg.Sprintf("Choose a target version newer than %s.", v)},
 		report.Step{Text: "If an upgrade stopped halfway, run it again with the same version."},
 	)
 }
@@ -143,13 +144,13 @@ func between(v, t releases.Version) []report.Step {
 	var out []report.Step
 	for m := v.Minor + 1; m <= t.Minor; m++ {
 		if len(out) == maxBetween {
-			return append(out, report.Step{Text: fmt.Sprintf("Go on in the same way, minor by minor, up to v%s.", t)})
+			return append(out, report.Step{Text: msg.Sprintf("Repeat for each minor version up to v%s.", t)})
 		}
-		to := fmt.Sprintf("v1.%d.x (the newest patch)", m)
+		to := msg.Sprintf("v1.%d.x (latest patch)", m)
 		if m == t.Minor {
 			to = "v" + t.String()
 		}
-		out = append(out, report.Step{Text: fmt.Sprintf("Upgrade every control-plane node, then every worker, to %s.", to)})
+		out = append(out, report.Step{Text: msg.Sprintf("Upgrade every control-plane node, then every worker, to %s.", to)})
 	}
 	return out
 }

@@ -1,13 +1,12 @@
 package upg
 
 import (
-	"fmt"
-
 	corev1 "k8s.io/api/core/v1"
 
 	"coldplane/analyze"
 	"coldplane/analyze/running"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -19,9 +18,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "Kubelets would be too old for the API server after the upgrade",
-		Why: "A kubelet may be up to three minors older than the API server. kubeadm upgrade checks it and stops; forced past that, the old kubelets " +
-			"run without support: their status, leases or pod updates may no longer be understood.",
-		Fix:   "Upgrade the kubelets of these nodes first, one minor at a time, or remove the nodes. Then upgrade the control plane.",
+		Why: "A kubelet may be up to three minor versions older than the API server. kubeadm upgrade checks this and stops. If you force the upgrade, the old kubelets " +
+			"are unsupported, and the API server may reject their status, lease or pod updates.",
+		Fix:   "Upgrade the kubelets of these nodes first, one minor version at a time, or remove the nodes. Then upgrade the control plane.",
 		Links: []string{"https://kubernetes.io/releases/version-skew-policy/#kubelet"},
 		Since: "v0.1",
 	},
@@ -30,7 +29,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:    kubeletsAfter,
 	Fallback: behind([]string{"kubelets-too-old"}, said.In(
 		refusal(said.Line{IDs: []string{"kubelets-too-old"}, Subject: "kubelet versions", Severity: report.High,
-			Says: "kubeadm refuses the upgrade"}),
+			Says: "kubeadm refuses the upgrade because some kubelets are too old."}),
 	)),
 })
 
@@ -47,11 +46,12 @@ func kubeletsAfter(p *analyze.Pass) error {
 		}
 		sev, more := report.High, ""
 		if o.Unschedulable && o.Ready != corev1.ConditionTrue {
-			sev, more = report.Low, "; the node is cordoned and not ready, so delete it if it is gone"
+			sev, more = report.Low, msg.Text("The node is cordoned and NotReady, so delete it if it no longer exists.")
 		}
 		p.Report(analyze.Finding{
 			Subject: "node " + o.Name, Severity: sev, Evidence: []analyze.Evidence{analyze.See(o.Ref, "kubeletVersion: "+o.KubeletText)},
-			Message: fmt.Sprintf("the kubelet of %s is %s, %d minors older than the target %s; %d are allowed%s", o.Name, o.Kubelet, t.Minor-o.Kubelet.Minor, t, limit, more),
+			Message: msg.Sentences(msg.Sprintf("kubelet %s on %s is too old for the target version %s.", o.Kubelet, o.Name, t),
+				msg.Count(t.Minor-o.Kubelet.Minor, "It is %d minor version older, and the limit is %d.", "It is %d minor versions older, and the limit is %d.", limit), more),
 		})
 	}
 	return nil

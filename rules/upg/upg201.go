@@ -13,6 +13,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/shell"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -24,10 +25,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.APIServer,
 	Latent:     true,
 	Doc: analyze.Doc{
-		Title: "The database holds objects that the target cannot decode",
-		Why: "An API server decodes what it finds in etcd with the types it was built with. A type that is gone makes every list of that resource " +
-			"fail, and with it namespace deletion and garbage collection. Objects written in an old API version stay so until somebody rewrites them: " +
-			"that the version is no longer served does not matter, that its type is gone does.",
+		Title: "etcd contains objects that the target version cannot decode",
+		Why: "kube-apiserver can decode only the API types that it was built with. If a stored type has been removed, every list request for that resource " +
+			"fails, and so do namespace deletion and garbage collection. An object stays in its old API version until it is rewritten. " +
+			"A version that is no longer served is harmless as long as the API server still includes its types.",
 		Fix: "Rewrite the objects before the upgrade, while the running release can still read them. Delete those that are not needed. Then analyze again and check that none is left.",
 		Links: []string{
 			"https://kubernetes.io/docs/reference/using-api/deprecation-guide/",
@@ -40,7 +41,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   notDecodable,
 	Fallback: said.In(
 		fault(component.APIServer, said.Line{IDs: []string{"kind-not-registered"}, By: signature.APIServer, Without: []string{".config.k8s.io/", "audit.k8s.io/", "apiserver.k8s.io/", "componentconfig/", "provider config"}, Subject: "stored objects", Severity: report.Critical,
-			Says: "the API server cannot decode stored objects of a version it no longer knows"}),
+			Says: "kube-apiserver cannot decode objects that are stored in a removed API version."}),
 	),
 })
 
@@ -57,7 +58,7 @@ func notDecodable(p *analyze.Pass) error {
 			case etcdstore.Protobuf, etcdstore.JSON:
 			case etcdstore.Encrypted:
 				if typ.Type != "secrets" && typ.Type != "configmaps" { // always v1
-					p.Unknown(bundle.KindStore, nil, bundle.Redacted, fmt.Sprintf("%d objects of %s are encrypted; as what type they are stored is not known", f.Live, typ.Type))
+					p.Unknown(bundle.KindStore, nil, bundle.Redacted, fmt.Sprintf("the stored API version of encrypted %s is unknown (count: %d)", typ.Type, f.Live))
 				}
 				continue
 			default:
@@ -71,15 +72,15 @@ func notDecodable(p *analyze.Pass) error {
 			if len(ev) == 0 {
 				ev = []analyze.Evidence{analyze.See(set.DB.Ref(), f.APIVersion+" "+f.Kind)}
 			}
-			why := "types of this version are gone from it"
+			why := msg.Text("That release no longer includes this API version.")
 			if pr == releases.NotYet {
-				why = "it does not know this version yet"
+				why = msg.Text("That release does not include this API version yet.")
 			}
 			name := shell.Object(resource(typ.Type, f.APIVersion))
 			p.Report(analyze.Finding{
 				Subject: f.APIVersion + " " + f.Kind, Severity: report.Critical, Evidence: ev,
-				Message: fmt.Sprintf("%s as %s %s, which Kubernetes 1.%d cannot decode: %s; lists of the resource, namespace deletion and garbage collection fail",
-					stored(f.Live, resource(typ.Type, f.APIVersion)), f.APIVersion, f.Kind, minor, why),
+				Message: msg.Sentences(msg.Count(int(f.Live), "%d object stored as %s %s cannot be decoded by Kubernetes 1.%d.", "%d objects stored as %s %s cannot be decoded by Kubernetes 1.%d.", f.APIVersion, f.Kind, minor),
+					why, msg.Sprintf("Listing %s, namespace deletion and garbage collection will fail.", resource(typ.Type, f.APIVersion))),
 				Fix: steps(
 					look.Anywhere("Check which of these objects are needed, before the upgrade.", "kubectl get "+name+" -A"),
 					report.Step{Text: "Rewrite those unchanged (kubectl replace), which stores them in the current version. Delete the others."},

@@ -13,6 +13,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -23,18 +24,18 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Workloads, Reason: reason.UpgradeNote,
 	Latent: true,
 	Doc: analyze.Doc{
-		Title: "Clients write through API versions that the target no longer serves",
-		Why: "Every object records who wrote which fields through which API version. A client that still uses one which is gone after the upgrade gets 404 from then on: " +
-			"a chart does not deploy, a controller stops. What is stored is not in danger, the API server converts it.",
-		Fix: "Upgrade the client, chart or manifest first, and see that it writes through the newer version. The record is history: a client that was upgraded since and did not write yet still shows.",
+		Title: "Clients use API versions that the target version no longer serves",
+		Why: "The managedFields of an object record which client wrote it through which API version. A client that still uses a removed version gets 404 errors after the upgrade, " +
+			"so charts fail to deploy and controllers stop working. Stored objects are safe, because the API server converts them.",
+		Fix: "Upgrade the client, chart or manifest first, and check that it uses the newer API version. An upgraded client is still reported until it writes the object again.",
 		Links: []string{
 			"https://kubernetes.io/docs/reference/using-api/deprecation-guide/",
 		},
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
-		{Name: "recent", Default: 30, Unit: "days", Source: "a client that wrote within a month is likely still there"},
-		{Name: "objects", Default: 50000, Unit: "objects", Source: "bounds how many objects of one type are looked at"},
+		{Name: "recent", Default: 30, Unit: "days", Source: "a client that wrote within a month is probably still in use"},
+		{Name: "objects", Default: 50000, Unit: "objects", Source: "limits how many objects of one type are checked"},
 	},
 	Needs: []analyze.Need{objects.Any},
 	Wants: []analyze.Need{running.OnNode, running.Config},
@@ -67,7 +68,7 @@ func retiredClients(p *analyze.Pass) error {
 	from, _, _ := current(p, cfg)
 	to := tabled(p, t)
 	if set.Exported() {
-		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "the input does not list all types of objects")
+		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "the input does not include all object types")
 	}
 	for _, typ := range set.Types() {
 		if typ.Type == etcdstore.Foreign || len(typ.Formats) == 0 || typ.Type == "events" || typ.Type == "leases" {
@@ -79,7 +80,7 @@ func retiredClients(p *analyze.Pass) error {
 			continue
 		}
 		if float64(typ.Live) > p.Param("objects") {
-			p.Unknown(bundle.KindStore, nil, bundle.TooLarge, fmt.Sprintf("%d %s are too many to look at", typ.Live, etcdstore.Resource(typ.Type)))
+			p.Unknown(bundle.KindStore, nil, bundle.TooLarge, fmt.Sprintf("too many %s to check (%d)", etcdstore.Resource(typ.Type), typ.Live))
 			continue
 		}
 		for _, u := range usages(set, typ.Type, kind, gone) {
@@ -136,24 +137,22 @@ func usages(set *objects.Set, typ, kind string, gone []releases.Lifecycle) []*us
 
 func reportUsage(p *analyze.Pass, u *usage, to int) {
 	sev, who := report.Medium, u.who
-	text := fmt.Sprintf("%s writes %s through %s", u.who, u.kind, u.apiVersion)
+	text := msg.Sprintf("%s writes %s through %s, which Kubernetes 1.%d no longer serves.", u.who, u.kind, u.apiVersion, to)
 	if u.who == "" {
-		who, text = "last-applied", fmt.Sprintf("manifests that kubectl applied hold %s of %s", u.kind, u.apiVersion)
+		who, text = "last-applied", msg.Sprintf("Manifests applied with kubectl use %s %s, which Kubernetes 1.%d no longer serves.", u.apiVersion, u.kind, to)
 	}
-	msg := fmt.Sprintf("%s, which Kubernetes 1.%d no longer serves (removed in 1.%d)", text, to, u.life.Removed)
+	removed := msg.Sprintf("This API version was removed in 1.%d.", u.life.Removed)
 	if u.life.Replacement != "" {
-		msg += "; use " + u.life.Replacement
+		removed = msg.Sprintf("This API version was removed in 1.%d and replaced by %s.", u.life.Removed, u.life.Replacement)
 	}
+	affected := msg.Count(u.count, "%d object is affected.", "%d objects are affected.")
 	if now, ok := p.AsOf(nil); ok && !u.newest.IsZero() {
 		days := now.Sub(u.newest).Hours() / 24
 		if days < p.Param("recent") {
 			sev = report.High
 		}
-		msg += fmt.Sprintf("; last on %s", u.newest.UTC().Format(time.DateOnly))
+		affected = msg.Count(u.count, "%d object is affected, last written on %s.", "%d objects are affected, last written on %s.", u.newest.UTC().Format(time.DateOnly))
 	}
-	if u.count > 1 {
-		msg += fmt.Sprintf(", %d objects", u.count)
-	}
-	p.Report(analyze.Finding{Subject: who + " " + u.apiVersion + " " + u.kind, Severity: sev, Confidence: report.Probable, Message: msg, ObservedAt: u.newest,
+	p.Report(analyze.Finding{Subject: who + " " + u.apiVersion + " " + u.kind, Severity: sev, Confidence: report.Probable, Message: msg.Sentences(text, removed, affected), ObservedAt: u.newest,
 		Evidence: []analyze.Evidence{analyze.See(u.example.Ref, fmt.Sprintf("managed by %s through %s", who, u.apiVersion))}})
 }

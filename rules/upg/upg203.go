@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -22,10 +23,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Workloads, Reason: reason.UpgradeNote,
 	Latent: true,
 	Doc: analyze.Doc{
-		Title: "Custom resources are stored in a version their definition no longer has, or needs a conversion for",
-		Why: "status.storedVersions only remembers that a version was once the one stored; nothing ever takes it back. What counts is what lies in the database: " +
-			"an object in a version the definition has dropped cannot be read any more, and with it every list of its resource, namespace deletion and garbage collection. " +
-			"An operator's upgrade that drops a version with objects left in it does exactly that.",
+		Title: "Custom resources are stored in a version that their CRD cannot serve",
+		Why: "An object cannot be read if its CustomResourceDefinition no longer defines the stored version, or if the conversion webhook is down. " +
+			"List requests for the resource, namespace deletion and garbage collection then fail. This often follows an operator upgrade that drops an old version. " +
+			"status.storedVersions lists every version that was ever the storage version, so only the etcd database shows which versions are still in use.",
 		Fix: "Make the storage version served and convertible. Rewrite all objects of the resource, with a StorageVersionMigration or kubectl replace. " +
 			"Check that none is left in the old version. Then remove that version from status.storedVersions and from the definition.",
 		Links: []string{
@@ -38,9 +39,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   crdVersions,
 	Fallback: said.Always(
 		fault(component.APIServer, said.Line{IDs: []string{"invalid-stored-version"}, Subject: "custom resources", Severity: report.High,
-			Says: "objects are stored in a version that their definition no longer has, and cannot be read"}),
+			Says: "Custom resources cannot be read because their CRD no longer defines the stored version."}),
 		fault(component.APIServer, said.Line{IDs: []string{"stored-version-required"}, Subject: "custom resources", Severity: report.High,
-			Says: "a definition is refused because objects may still be stored in a version it drops"}),
+			Says: "kube-apiserver rejects a CRD update that drops a version in which objects may still be stored."}),
 	),
 })
 
@@ -99,7 +100,7 @@ func judgeCRD(p *analyze.Pass, set *objects.Set, o objects.Object[objects.CRD]) 
 	if len(has) == 0 && c.Spec.Version != "" {
 		has, storage = []string{c.Spec.Version}, c.Spec.Version
 	}
-	said := fmt.Sprintf("versions %s, stored %s, storedVersions %s", strings.Join(has, ","), storage, strings.Join(c.Status.StoredVersions, ","))
+	said := fmt.Sprintf("versions %s, storage version %s, storedVersions %s", strings.Join(has, ","), storage, strings.Join(c.Status.StoredVersions, ","))
 	var old []string
 	var oldLive int64
 	for _, v := range sortedKeys(real.version) {
@@ -107,14 +108,15 @@ func judgeCRD(p *analyze.Pass, set *objects.Set, o objects.Object[objects.CRD]) 
 		if !slices.Contains(has, v) {
 			ev := append([]analyze.Evidence{analyze.See(o.Ref, said)}, samples(set, c.Spec.Group+"/"+c.Spec.Names.Plural, f, 3)...)
 			p.Report(analyze.Finding{Subject: name + " " + v, Severity: report.High, Evidence: ev,
-				Message: fmt.Sprintf("%s as %s, a version the CustomResourceDefinition does not have any more (%s): it cannot be read, and lists of the resource fail", stored(f.Live, name), v, strings.Join(has, ", ")),
-				Fix: steps(report.Step{Text: "Add version " + v + " to the definition again (served: false is enough to read what is stored)."},
-					report.Step{Text: fmt.Sprintf("Rewrite all objects unchanged (kubectl replace), which stores them as %s.", storage)},
+				Message: msg.Sentences(msg.Count(int(f.Live), "%d object of %s is stored as %s, which its CRD no longer defines.", "%d objects of %s are stored as %s, which their CRD no longer defines.", name, v),
+					msg.Sprintf("The CustomResourceDefinition has only %s. Objects in other versions cannot be read, so list requests for the resource fail.", msg.List(has, 0))),
+				Fix: steps(report.Step{Text: msg.Sprintf("Add version %s to the CRD again. Setting served: false is enough to read the stored objects.", v)},
+					report.Step{Text: msg.Sprintf("Rewrite all objects unchanged (kubectl replace), which stores them as %s.", storage)},
 					report.Step{Text: "Check that none is left in the old version. Then remove that version from status.storedVersions and from the definition."})})
 			continue
 		}
 		if v != storage {
-			old = append(old, fmt.Sprintf("%d as %s", f.Live, v))
+			old = append(old, msg.Sprintf("%d as %s", f.Live, v))
 			oldLive += f.Live
 		}
 	}
@@ -125,7 +127,8 @@ func judgeCRD(p *analyze.Pass, set *objects.Set, o objects.Object[objects.CRD]) 
 				ev = append(ev, analyze.Context(b.Ref, "service "+b.Service))
 			}
 			p.Report(analyze.Finding{Subject: name + " conversion", Severity: report.High, Evidence: ev,
-				Message: fmt.Sprintf("%s needs its conversion webhook, and %s: objects cannot be read in another version than they are stored in (%d objects)", name, b.Why, real.live)})
+				Message: msg.Sentences(msg.Sprintf("The conversion webhook of %s is unavailable, because %s.", name, b.Why),
+					msg.Count(int(real.live), "%d object can be read only in its stored version.", "%d objects can be read only in their stored version."))})
 			return
 		}
 	}
@@ -135,10 +138,10 @@ func judgeCRD(p *analyze.Pass, set *objects.Set, o objects.Object[objects.CRD]) 
 	switch {
 	case oldLive > 0:
 		p.Report(analyze.Finding{Subject: name, Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(o.Ref, said)},
-			Message: fmt.Sprintf("%s: %s, stored version %s; an upgrade of its operator that drops the old version makes them unreadable", name, strings.Join(old, ", "), storage)})
+			Message: msg.Sprintf("Some %s objects are still stored in an old version (%s). The storage version is %s. They will become unreadable if an operator upgrade drops the old version.", name, msg.Join(old, ", "), storage)})
 	case len(c.Status.StoredVersions) > 1 && real.live > 0:
 		p.Report(analyze.Finding{Subject: name, Severity: report.Info, Evidence: []analyze.Evidence{analyze.See(o.Ref, said)},
-			Message: fmt.Sprintf("%s lists storedVersions %s, but every object is stored as %s: the list may be cut to it", name, strings.Join(c.Status.StoredVersions, ", "), storage)})
+			Message: msg.Sprintf("status.storedVersions of %s lists unused versions. It lists %s, but every object is stored as %s. You can remove the other versions from the list.", name, msg.List(c.Status.StoredVersions, 0), storage)})
 	}
 }
 
@@ -189,7 +192,8 @@ func unserved(p *analyze.Pass, set *objects.Set) {
 		}
 	}
 	if n > 0 {
-		p.Report(analyze.Finding{Subject: "built-in objects", Severity: report.Info, Evidence: []analyze.Evidence{analyze.See(set.DB.Ref(), list(what, 5))},
-			Message: fmt.Sprintf("%d built-in objects are stored in versions that 1.%d does not serve but still reads: %s", n, to, list(what, 5))})
+		p.Report(analyze.Finding{Subject: "built-in objects", Severity: report.Info, Evidence: []analyze.Evidence{analyze.See(set.DB.Ref(), msg.List(what, 5))},
+			Message: msg.Count(int(n), "%d built-in object is stored in an API version that 1.%d no longer serves. It can still be read (%s).",
+				"%d built-in objects are stored in API versions that 1.%d no longer serves. They can still be read (%s).", to, msg.List(what, 5))})
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -28,10 +29,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Cluster, Reason: reason.UpgradeNote,
 	Latent: true,
 	Doc: analyze.Doc{
-		Title: "A must-read note of a release on the way applies to this cluster",
-		Why: "Each release comes with notes about what changes without anybody asking for it. Those that can be decided from the evidence are asked here, " +
-			"one by one, for every minor between the running one and the target; the others are rules of their own (stored kinds UPG201, flags UPG301, cgroups UPG503, runtime UPG504, pinned etcd UPG404).",
-		Fix: "Do what the note says before the step to that minor.",
+		Title: "A breaking change in the release notes affects this cluster",
+		Why: "Each Kubernetes release changes some behavior by default. This check covers the urgent upgrade notes that can be evaluated from the input, " +
+			"for every minor version between the current one and the target. Separate checks cover stored API versions (UPG201), flags (UPG301), cgroups (UPG503), the container runtime (UPG504) and a pinned etcd image (UPG404).",
+		Fix: "Follow the release note before you upgrade to that minor version.",
 		Links: []string{
 			"https://github.com/kubernetes/kubernetes/tree/master/CHANGELOG",
 		},
@@ -86,7 +87,7 @@ func releaseNotes(p *analyze.Pass) error {
 	}
 	from, _, known := current(p, c.cfg)
 	if !known {
-		p.Unknown(bundle.KindManifests, nil, bundle.NotCollected, "the running version, and with it which notes lie on the way")
+		p.Unknown(bundle.KindManifests, nil, bundle.NotCollected, "the current Kubernetes version is unknown, so the release notes cannot be selected")
 		return nil
 	}
 	tabled(p, t)
@@ -104,7 +105,7 @@ func releaseNotes(p *analyze.Pass) error {
 }
 
 func (c *noteCheck) say(subject string, sev report.Severity, text string, fix []report.Step, ev ...analyze.Evidence) {
-	c.p.Report(analyze.Finding{Subject: subject, Severity: sev, Evidence: ev, Fix: fix, Message: fmt.Sprintf("1.%d: %s", c.minor, text)})
+	c.p.Report(analyze.Finding{Subject: subject, Severity: sev, Evidence: ev, Fix: fix, Message: text})
 }
 
 // oldRegistry: new images come from registry.k8s.io only.
@@ -112,7 +113,7 @@ func (c *noteCheck) oldRegistry() {
 	if c.cfg == nil || !strings.HasPrefix(c.cfg.ImageRepository, "k8s.gcr.io") {
 		return
 	}
-	c.say("imageRepository", report.High, fmt.Sprintf("kubeadm-config takes images from %s, which has none of newer releases; they are in registry.k8s.io", c.cfg.ImageRepository),
+	c.say("imageRepository", report.High, msg.Sprintf("kubeadm-config pulls images from %s, which is frozen. Images for 1.%d and later are published on registry.k8s.io.", c.cfg.ImageRepository, c.minor),
 		steps(look.Kubeadm("Set imageRepository to registry.k8s.io, or to a mirror of it, in kubeadm-config.", "")),
 		analyze.See(c.cfg.Ref("/imageRepository"), "imageRepository: "+c.cfg.ImageRepository))
 }
@@ -124,9 +125,10 @@ func (c *noteCheck) podSecurityPolicies() {
 	}
 	for _, t := range c.set.Types() {
 		if t.Type == "podsecuritypolicy" && t.Live > 0 {
-			c.say("podsecuritypolicies", report.Medium, fmt.Sprintf("%d PodSecurityPolicies stop to have any effect; what they forbid is allowed then", t.Live),
+			c.say("podsecuritypolicies", report.Medium, msg.Count(int(t.Live), "%d PodSecurityPolicy will have no effect in 1.%d. Pods that it rejects today will be admitted.",
+				"%d PodSecurityPolicies will have no effect in 1.%d. Pods that they reject today will be admitted.", c.minor),
 				steps(report.Step{Text: "Label the namespaces for Pod Security admission (pod-security.kubernetes.io/enforce). Remove PodSecurityPolicy from the admission plugins before the upgrade."}),
-				analyze.See(c.set.TypeRef(t.Type), fmt.Sprintf("%d PodSecurityPolicies", t.Live)))
+				analyze.See(c.set.TypeRef(t.Type), fmt.Sprintf("PodSecurityPolicy objects: %d", t.Live)))
 		}
 	}
 }
@@ -159,10 +161,10 @@ func (c *noteCheck) adminGroup() {
 	switch {
 	case len(names) == 0:
 	case keyless:
-		c.say("admin.conf", report.Medium, "administrators get a group of their own, but kubeadm makes no new admin.conf and no super-admin.conf where the CA's key is not on the node",
+		c.say("admin.conf", report.Medium, msg.Sprintf("kubeadm 1.%d cannot create the new admin.conf and super-admin.conf without the CA key. This release moves administrators to their own group, but the CA key is not on the node.", c.minor),
 			steps(look.Kubeadm("After the upgrade, create signing requests for both files in an empty directory (kubeadm certs generate-csr). Have your CA sign them.", "")), ev...)
 	default:
-		c.say("admin.conf", report.Low, fmt.Sprintf("the node of kubeadm upgrade apply gets a new admin.conf of the group kubeadm:cluster-admins and a super-admin.conf; other copies of admin.conf (%s) stay system:masters, above all RBAC, until their certificates end", list(names, 5)),
+		c.say("admin.conf", report.Low, msg.Sprintf("Old copies of admin.conf will still bypass RBAC after the upgrade to 1.%d. kubeadm upgrade apply creates super-admin.conf and a new admin.conf in the group kubeadm:cluster-admins only on the node where it runs. Other copies (%s) stay in system:masters until their certificates expire.", c.minor, msg.List(names, 5)),
 			steps(look.Kubeadm("After the upgrade, keep super-admin.conf in a safe place off the node. On the other control-plane nodes, issue a new admin.conf and delete the backup of the old one.", "")), ev...)
 	}
 }
@@ -182,7 +184,7 @@ func (c *noteCheck) flexVolumes() {
 			return
 		}
 	}
-	c.say("controllerManager "+name, report.Medium, fmt.Sprintf("kubeadm no longer mounts %s into the controller manager, which --%s names: flexvolumes are not attached any more", dir.Value, name),
+	c.say("controllerManager "+name, report.Medium, msg.Sprintf("kubeadm 1.%d no longer mounts %s into kube-controller-manager. --%s points to this directory, so FlexVolumes will no longer be attached.", c.minor, dir.Value, name),
 		steps(look.Kubeadm("Move to CSI drivers, or add the directory to controllerManager.extraVolumes before the upgrade.", "")),
 		analyze.See(c.cfg.Ref("/controllerManager/extraArgs"+dir.Pointer), name+": "+dir.Value))
 }
@@ -199,8 +201,8 @@ func (c *noteCheck) staticPodReferences() {
 				continue
 			}
 			if what, ptr := apiReference(e.Pod.Spec); what != "" {
-				c.say("static pod "+e.Pod.Name+" on "+n.Name, report.High, fmt.Sprintf("the static pod %s on %s names %s; kubelets refuse static pods that name API objects", e.Pod.Name, n.Name, what),
-					steps(report.Step{Text: "Put what it needs into files on the node (hostPath), or run it as a DaemonSet."}), analyze.See(e.Pod.Ref(ptr), what))
+				c.say("static pod "+e.Pod.Name+" on "+n.Name, report.High, msg.Sprintf("kubelet 1.%d will reject the static pod %s on %s. The pod references %s, and static pods may no longer reference API objects.", c.minor, e.Pod.Name, n.Name, what),
+					steps(report.Step{Text: "Move the referenced data to files on the node (hostPath), or run the pod as a DaemonSet."}), analyze.See(e.Pod.Ref(ptr), what))
 			}
 		}
 	}
@@ -210,19 +212,19 @@ func (c *noteCheck) staticPodReferences() {
 // Kubernetes (what HasAPIObjectReference looks at).
 func apiReference(s corev1.PodSpec) (what, pointer string) {
 	if s.ServiceAccountName != "" {
-		return "the service account " + s.ServiceAccountName, "/spec/serviceAccountName"
+		return msg.Sprintf("the ServiceAccount %s", s.ServiceAccountName), "/spec/serviceAccountName"
 	}
 	for i, v := range s.Volumes {
 		at := fmt.Sprintf("/spec/volumes/%d", i)
 		switch {
 		case v.Secret != nil:
-			return "the Secret " + v.Secret.SecretName, at
+			return msg.Sprintf("the Secret %s", v.Secret.SecretName), at
 		case v.ConfigMap != nil:
-			return "the ConfigMap " + v.ConfigMap.Name, at
+			return msg.Sprintf("the ConfigMap %s", v.ConfigMap.Name), at
 		case v.PersistentVolumeClaim != nil:
-			return "the PersistentVolumeClaim " + v.PersistentVolumeClaim.ClaimName, at
+			return msg.Sprintf("the PersistentVolumeClaim %s", v.PersistentVolumeClaim.ClaimName), at
 		case v.Projected != nil:
-			return "a projected volume " + v.Name, at
+			return msg.Sprintf("the projected volume %s", v.Name), at
 		}
 	}
 	for i, ct := range s.Containers {
@@ -230,9 +232,9 @@ func apiReference(s corev1.PodSpec) (what, pointer string) {
 			at := fmt.Sprintf("/spec/containers/%d/envFrom/%d", i, j)
 			switch {
 			case e.ConfigMapRef != nil:
-				return "the ConfigMap " + e.ConfigMapRef.Name, at
+				return msg.Sprintf("the ConfigMap %s", e.ConfigMapRef.Name), at
 			case e.SecretRef != nil:
-				return "the Secret " + e.SecretRef.Name, at
+				return msg.Sprintf("the Secret %s", e.SecretRef.Name), at
 			}
 		}
 		for j, e := range ct.Env {
@@ -240,9 +242,9 @@ func apiReference(s corev1.PodSpec) (what, pointer string) {
 			switch {
 			case e.ValueFrom == nil:
 			case e.ValueFrom.ConfigMapKeyRef != nil:
-				return "the ConfigMap " + e.ValueFrom.ConfigMapKeyRef.Name, at
+				return msg.Sprintf("the ConfigMap %s", e.ValueFrom.ConfigMapKeyRef.Name), at
 			case e.ValueFrom.SecretKeyRef != nil:
-				return "the Secret " + e.ValueFrom.SecretKeyRef.Name, at
+				return msg.Sprintf("the Secret %s", e.ValueFrom.SecretKeyRef.Name), at
 			}
 		}
 	}
@@ -256,7 +258,7 @@ func (c *noteCheck) unlimitedEvents() {
 		if err != nil || k.EventRecordQPS == nil || *k.EventRecordQPS != 0 {
 			continue
 		}
-		c.say("eventRecordQPS on "+n.Name, report.Low, fmt.Sprintf("the kubelet of %s has eventRecordQPS: 0, which comes to mean no limit on the events it writes", n.Name),
+		c.say("eventRecordQPS on "+n.Name, report.Low, msg.Sprintf("The kubelet on %s has eventRecordQPS: 0, which means no event rate limit from 1.%d.", n.Name, c.minor),
 			steps(report.Step{Text: "Remove eventRecordQPS from the kubelet's configuration, or set a limit."}, inKubeletMap), analyze.See(k.Ref("/eventRecordQPS"), "eventRecordQPS: 0"))
 	}
 }

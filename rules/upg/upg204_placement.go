@@ -1,7 +1,6 @@
 package upg
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -10,6 +9,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -63,8 +63,8 @@ func tolerates(s corev1.PodSpec, taint string) bool {
 func (c *noteCheck) masterLabel() {
 	for _, t := range c.templates() {
 		if selects(t.spec, masterRole) {
-			c.say(t.subject(), report.Medium, fmt.Sprintf("%s %s selects nodes by %s, a label kubeadm removes: its pods have no node to go to any more", t.kind, t.name, masterRole),
-				steps(report.Step{Text: "Select " + controlPlaneRole + " instead, and tolerate its taint."}), analyze.See(t.ref, masterRole))
+			c.say(t.subject(), report.Medium, msg.Sprintf("%s %s selects nodes by a label that kubeadm 1.%d removes. Without the label %s, its pods cannot be scheduled.", t.kind, t.name, c.minor, masterRole),
+				steps(report.Step{Text: msg.Sprintf("Select %s instead, and tolerate its taint.", controlPlaneRole)}), analyze.See(t.ref, masterRole))
 		}
 	}
 }
@@ -81,8 +81,8 @@ func (c *noteCheck) masterTaint() {
 	for _, t := range c.templates() {
 		there := t.kind == "DaemonSet" || selects(t.spec, controlPlaneRole)
 		if there && !selects(t.spec, masterRole) && tolerates(t.spec, masterRole) && !tolerates(t.spec, controlPlaneRole) {
-			c.say(t.subject()+" taint", report.Medium, fmt.Sprintf("%s %s tolerates the taint %s only; control-plane nodes get %s, and new pods of it are not placed there", t.kind, t.name, masterRole, controlPlaneRole),
-				steps(report.Step{Text: "Tolerate " + controlPlaneRole + " too, with effect NoSchedule."}), analyze.See(t.ref, "toleration of "+masterRole))
+			c.say(t.subject()+" taint", report.Medium, msg.Sprintf("%s %s does not tolerate the control-plane taint that kubeadm 1.%d adds. It tolerates %s but not %s. Its new pods will not be scheduled on control-plane nodes.", t.kind, t.name, c.minor, masterRole, controlPlaneRole),
+				steps(report.Step{Text: msg.Sprintf("Add a toleration for %s with effect NoSchedule.", controlPlaneRole)}), analyze.See(t.ref, "toleration of "+masterRole))
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package upg
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -12,6 +11,7 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -47,15 +47,19 @@ func (c *noteCheck) mixedLabels() {
 		if !ok || !c.labelledByMount(claim) {
 			continue
 		}
+		effect := msg.Sprintf("From 1.%d, only one of them can start on the same node.", c.minor)
+		if !known {
+			effect = msg.Sprintf("From 1.%d, only one of them can start on the same node if SELinux is enabled.", c.minor)
+		}
 		f := analyze.Finding{
 			Subject: "volume claim " + claim, Severity: report.Medium,
-			Message:  fmt.Sprintf("1.%d: the pods %s and %s share the volume claim %s with different SELinux labels (%s and %s); on one node only the first of them starts", c.minor, a.pod.Value.Name, b.pod.Value.Name, claim, orNone(a.label), orNone(b.label)),
+			Message: msg.Sentences(msg.Sprintf("Pods %s and %s share the PersistentVolumeClaim %s with different SELinux labels. The labels are %s and %s.",
+				a.pod.Value.Name, b.pod.Value.Name, claim, orNone(a.label), orNone(b.label)), effect),
 			Fix:      steps(report.Step{Text: "Give all pods that share the volume the same seLinuxOptions. Alternatively, set securityContext.seLinuxChangePolicy: Recursive in each of them (1.32 and later)."}),
 			Evidence: []analyze.Evidence{analyze.See(a.pod.Ref, "label "+orNone(a.label)), analyze.Expect(b.pod.Ref, "label "+orNone(b.label))},
 		}
 		if !known {
 			f.Confidence = report.Probable
-			f.Message += ", where SELinux is on"
 		}
 		c.p.Report(f)
 	}
@@ -156,7 +160,7 @@ func (c *noteCheck) found(err error) bool {
 
 func orNone(label string) string {
 	if label == "" {
-		return "none"
+		return msg.Text("none")
 	}
 	return label
 }

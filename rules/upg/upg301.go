@@ -1,7 +1,6 @@
 package upg
 
 import (
-	"fmt"
 	"path"
 
 	"coldplane/analyze"
@@ -10,6 +9,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/internal/shell"
 	"coldplane/report"
@@ -22,9 +22,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Reason:     reason.FlagRemovedInTarget,
 	Latent:     true,
 	Doc: analyze.Doc{
-		Title: "Flags, feature gates or admission plugins that the target rejects",
-		Why: "A component that is given something it does not know ends at once. kubeadm writes the static pods anew, but passes extraArgs on as " +
-			"they are, and it leaves the kubelet's own flags and feature gates alone: a kubelet that does not start takes every static pod of its node with it.",
+		Title: "The target version rejects a flag, feature gate or admission plugin",
+		Why: "A component exits at startup if it is given an unknown setting. kubeadm regenerates the static pod manifests, but copies extraArgs into them " +
+			"unchanged. It does not change the kubelet's own flags and feature gates. If the kubelet does not start, it cannot run any static pod on its node.",
 		Fix: "Remove the flag, feature gate or admission plugin before the upgrade. Remove it on every node and from the configuration that the component's flags are generated from.",
 		Links: []string{
 			"https://kubernetes.io/docs/reference/command-line-tools-reference/feature-gates-removed/",
@@ -50,15 +50,15 @@ func rejected(p *analyze.Pass) error {
 		live := liveTokens(p)
 		for _, tok := range running.ConfigTokens(cfg) {
 			if among(live, tok) {
-				reject(p, nil, tok, minor, report.Critical, "; it is in use, and the component of the target does not start with it")
+				reject(p, nil, tok, minor, report.Critical, msg.Text("It is in use, and the component will not start with it after the upgrade."))
 			} else {
-				reject(p, nil, tok, minor, report.High, "")
+				reject(p, nil, tok, minor, report.High, msg.Text("kubeadm will write it to the manifest, and the component will not start."))
 			}
 		}
 	}
 	if d, err := running.KubeletConfig.Try(p, nil); err == nil {
 		for _, tok := range running.MapTokens(d) {
-			reject(p, nil, tok, minor, report.High, "; kubeadm writes it to every node's kubelet")
+			reject(p, nil, tok, minor, report.High, msg.Text("kubeadm writes it to the kubelet configuration on every node."))
 		}
 	}
 	for _, n := range p.Nodes() {
@@ -74,7 +74,7 @@ func rejected(p *analyze.Pass) error {
 					if cfg != nil {
 						// kubeadm writes the manifest anew; what is not in
 						// extraArgs goes away, what is was reported above.
-						sev, more = report.Low, "; kubeadm upgrade writes the manifest without it"
+						sev, more = report.Low, msg.Text("kubeadm upgrade will regenerate the manifest without it.")
 						if among(running.ConfigTokens(cfg), tok) {
 							continue
 						}
@@ -90,16 +90,16 @@ func rejected(p *analyze.Pass) error {
 		}
 		seen = seen || ferr == nil || cerr == nil
 		for _, tok := range running.KubeletTokens(flags, conf) {
-			sev, more := report.Critical, "; the kubelet of the target does not start with it"
+			sev, more := report.Critical, msg.Text("The kubelet will not start with it after the upgrade.")
 			if tok.Name == "pod-infra-container-image" && tok.Ref.Origin == kubelet.FlagsEnvPath && minor >= 35 {
 				// kubeadm 1.35 takes it out of this file itself.
-				sev, more = report.Low, "; kubeadm upgrade node takes it out of this file"
+				sev, more = report.Low, msg.Text("kubeadm upgrade node will remove it from this file.")
 			}
 			reject(p, n, tok, minor, sev, more)
 		}
 	}
 	if !seen {
-		p.Unknown(bundle.KindKubeadmConfig, nil, bundle.NotCollected, "no kubeadm-config, manifest or kubelet configuration")
+		p.Unknown(bundle.KindKubeadmConfig, nil, bundle.NotCollected, "the input has no kubeadm-config, manifest or kubelet configuration")
 	}
 	return nil
 }
@@ -147,7 +147,7 @@ func reject(p *analyze.Pass, n *bundle.Node, t running.Token, minor int, sev rep
 	}
 	f := analyze.Finding{
 		Node: n, Subject: t.Label() + " in " + where, Severity: sev,
-		Message:  fmt.Sprintf("%s (%s) %s%s", t.Label(), where, r.Why, more),
+		Message:  msg.Sentences(msg.Sprintf("%s (%s) %s.", t.Label(), where, r.Why), more),
 		Evidence: []analyze.Evidence{analyze.See(t.Ref, t.Text)},
 		Fix:      rejectSteps(t),
 	}
@@ -182,12 +182,12 @@ var inKubeletMap = look.Kubeadm("Make the same change in the kubelet-config Conf
 func rejectSteps(t running.Token) []report.Step {
 	switch t.Source {
 	case running.InKubeadm:
-		return steps(look.Kubeadm(fmt.Sprintf("Remove %s from the extraArgs of %s in kubeadm-config. Then check what kubeadm would write.", t.Name, t.Component), "kubeadm upgrade diff"))
+		return steps(look.Kubeadm(msg.Sprintf("Remove %s from the extraArgs of %s in kubeadm-config. Then check what kubeadm would write.", t.Name, t.Component), "kubeadm upgrade diff"))
 	case running.InKubeletMap:
-		return steps(report.Step{Text: fmt.Sprintf("Remove %s from featureGates in the kubelet-config ConfigMap.", t.Name)},
+		return steps(report.Step{Text: msg.Sprintf("Remove %s from featureGates in the kubelet-config ConfigMap.", t.Name)},
 			look.Kubeadm("Remove it from the kubelet's configuration file on every node, then restart the kubelet.", "grep -n "+shell.Quote(t.Name)+" /var/lib/kubelet/config.yaml"))
 	case running.InKubeletFlags, running.InKubeletConfig:
-		return steps(report.Step{Text: fmt.Sprintf("Remove %s from %s. Restart the kubelet before you upgrade it.", t.Part(), t.Ref.Origin)},
+		return steps(report.Step{Text: msg.Sprintf("Remove %s from %s. Restart the kubelet before you upgrade it.", t.Part(), t.Ref.Origin)},
 			report.Step{Text: "Do the same on every node before its kubelet is upgraded."})
 	}
 	return nil

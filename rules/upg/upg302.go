@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -22,9 +23,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Kubeadm,
 	Latent:     true, Kubeadm: true,
 	Doc: analyze.Doc{
-		Title: "The kubeadm configuration is not usable by kubeadm of the target",
-		Why: "An API version that kubeadm no longer reads, or a feature gate it does not know, ends the upgrade before it begins. A field it does not know, or one given twice, " +
-			"it warns about and leaves out: what the field was to set is not set. Where the configuration says something else than what runs, the upgrade brings that back: another version, no pod network.",
+		Title: "The kubeadm configuration does not work with the target version",
+		Why: "kubeadm refuses to upgrade if its configuration has an unsupported API version or an unknown feature gate. For an unknown or duplicate field, " +
+			"it prints a warning and ignores the setting. If the configuration differs from the running cluster, the upgrade applies the configuration, which can change the version or remove the pod network.",
 		Fix: "Convert the configuration with kubeadm config migrate, using the kubeadm of the running minor version. Check the result with kubeadm config validate. " +
 			"Then upload it to the kubeadm-config ConfigMap.",
 		Links: []string{"https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/", "https://kubernetes.io/docs/reference/setup-tools/kubeadm/kubeadm-config/"},
@@ -35,16 +36,16 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   configUsable,
 	Fallback: behind([]string{"kubeadm-config-invalid"}, said.In(
 		said.Line{IDs: []string{"kubeadm-config-invalid"}, With: []string{"strict decoding error"}, Subject: "kubeadm configuration field", Severity: report.Medium,
-			Says: "kubeadm leaves out a field it does not know, and what that was to set is not set",
+			Says: "kubeadm ignores an unknown field in its configuration.",
 			Fix:  []report.Step{{Text: "Remove the field, or write it as the file's API version requires. Check the file with kubeadm config validate."}}},
 		refusal(said.Line{IDs: []string{"kubeadm-config-invalid"}, Without: []string{"strict decoding error"}, Subject: "kubeadm configuration", Severity: report.High,
-			Says: "kubeadm cannot read the configuration it was given, or finds in the cluster",
+			Says: "kubeadm cannot read the configuration in its file or ConfigMap.",
 			Fix: []report.Step{
 				{Text: "Convert the file with kubeadm config migrate. Use a kubeadm that still reads the old version."},
 				look.Kubeadm("Check the kubeadm-config and kubelet-config ConfigMaps. Each needs apiVersion and kind, and no field of another version.", "kubectl -n kube-system get configmap kubeadm-config kubelet-config -o yaml"),
 			}}),
 		refusal(said.Line{IDs: []string{"kubeadm-config-missing"}, Subject: "kubeadm-config", Severity: report.High,
-			Says: "kubeadm cannot upgrade or join: its own configuration is not in the cluster",
+			Says: "kubeadm cannot upgrade or join because its configuration is missing from the cluster.",
 			Fix: []report.Step{
 				look.Kubeadm("Rebuild the ClusterConfiguration and compare it with the manifests. Upload it (kubeadm init phase upload-config), then start the upgrade again.", "coldplane kubeadm-config /"),
 			}}),
@@ -62,7 +63,7 @@ func configUsable(p *analyze.Pass) error {
 	if known && !slices.Contains(k.ConfigAPIs, api) {
 		p.Report(analyze.Finding{
 			Subject: "kubeadm-config apiVersion", Severity: report.High, Evidence: []analyze.Evidence{analyze.See(cfg.Ref("/apiVersion"), "apiVersion: "+cfg.APIVersion)},
-			Message: fmt.Sprintf("kubeadm 1.%d reads %s only, kubeadm-config is %s; migrate it with kubeadm of the running minor", k.Version.Minor, strings.Join(k.ConfigAPIs, " and "), api),
+			Message: msg.Sprintf("kubeadm 1.%d cannot read kubeadm-config, which uses %s. It supports only %s. Migrate the configuration with kubeadm of the current minor version.", k.Version.Minor, api, msg.List(k.ConfigAPIs, 0)),
 		})
 	}
 	var gates []string
@@ -75,15 +76,15 @@ func configUsable(p *analyze.Pass) error {
 	for _, g := range gates {
 		p.Report(analyze.Finding{
 			Subject: "kubeadm feature gate " + g, Severity: report.High, Evidence: []analyze.Evidence{analyze.See(cfg.Ref("/featureGates/"+g), fmt.Sprintf("%s: %t", g, cfg.FeatureGates[g]))},
-			Message: fmt.Sprintf("kubeadm 1.%d does not know its feature gate %s", k.Version.Minor, g),
-			Fix:     steps(report.Step{Text: fmt.Sprintf("Remove %s from featureGates in kubeadm-config.", g)}),
+			Message: msg.Sprintf("kubeadm 1.%d rejects the feature gate %s in kubeadm-config.", k.Version.Minor, g),
+			Fix:     steps(report.Step{Text: msg.Sprintf("Remove %s from featureGates in kubeadm-config.", g)}),
 		})
 	}
 	for _, f := range unknownFields(cfg, api) {
 		name := strings.ReplaceAll(strings.TrimPrefix(f, "/"), "/", ".")
 		p.Report(analyze.Finding{
 			Subject: "kubeadm-config field " + name, Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(cfg.Ref(f), name)},
-			Message: fmt.Sprintf("ClusterConfiguration of %s has no field %s; kubeadm warns, leaves it out, and what it was to set is not set", api, name),
+			Message: msg.Sprintf("kubeadm-config has the unknown field %s. ClusterConfiguration %s does not define it, so kubeadm prints a warning and ignores it.", name, api),
 		})
 	}
 	twice(p, cfg)
@@ -97,7 +98,7 @@ func twice(p *analyze.Pass, cfg *kubeadm.Config) {
 	for _, d := range cfg.Doc.Duplicates {
 		p.Report(analyze.Finding{
 			Subject: "kubeadm-config key " + d.Pointer, Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(cfg.Ref(d.Pointer), d.Pointer)},
-			Message: fmt.Sprintf("ClusterConfiguration has the key %s twice; only the last one counts", strings.TrimPrefix(d.Pointer, "/")),
+			Message: msg.Sprintf("ClusterConfiguration has the key %s twice. Only the last value is used.", strings.TrimPrefix(d.Pointer, "/")),
 		})
 	}
 }
@@ -120,7 +121,7 @@ func configVersion(p *analyze.Pass, cfg *kubeadm.Config) {
 		p.Report(analyze.Finding{
 			Subject: "kubernetesVersion", Severity: report.Medium,
 			Evidence: []analyze.Evidence{analyze.See(cfg.Ref("/kubernetesVersion"), "kubernetesVersion: "+cfg.KubernetesVersion), analyze.Expect(a.Ref, a.Text)},
-			Message:  fmt.Sprintf("kubeadm-config says %s, the API server of %s runs %s: an upgrade was not finished or an image was set by hand", cfg.KubernetesVersion, n.Name, a.Version),
+			Message:  msg.Sprintf("kubeadm-config specifies %s, but kube-apiserver on %s runs %s. An upgrade was not finished, or the image was changed manually.", cfg.KubernetesVersion, n.Name, a.Version),
 			Fix:      steps(look.Kubeadm("Finish the upgrade of every control-plane node first (kubeadm upgrade apply, then kubeadm upgrade node).", "kubectl get nodes -o wide")),
 		})
 		return
@@ -150,8 +151,8 @@ func podSubnet(p *analyze.Pass, cfg *kubeadm.Config) {
 		}
 		p.Report(analyze.Finding{
 			Subject: "podSubnet", Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text()), analyze.Expect(cfg.Ref("/networking"), "no podSubnet")},
-			Message: fmt.Sprintf("the controller manager runs with --cluster-cidr=%s, kubeadm-config has no networking.podSubnet: the upgrade writes the manifest without it and new nodes get no pod range", f.Value),
-			Fix:     steps(report.Step{Text: fmt.Sprintf("Set networking.podSubnet in kubeadm-config to %s.", f.Value)}),
+			Message: msg.Sprintf("kubeadm-config has no networking.podSubnet, so the upgrade will remove --cluster-cidr. kube-controller-manager now runs with --cluster-cidr=%s. Without it, new nodes get no pod CIDR.", f.Value),
+			Fix:     steps(report.Step{Text: msg.Sprintf("Set networking.podSubnet in kubeadm-config to %s.", f.Value)}),
 		})
 		return
 	}

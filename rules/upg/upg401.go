@@ -15,6 +15,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -25,10 +26,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Etcd,
 	Latent:     true,
 	Doc: analyze.Doc{
-		Title: "etcd must not go to the next minor from this patch version",
-		Why: "A member of an old patch hands its successor a state it cannot use: before 3.5.26 members removed long ago come back on 3.6 or voters " +
-			"turn into learners, before 3.6.11 the step to 3.7 is not safe. kubeadm takes etcd to its own default version and does not ask where it comes from; " +
-			"leaving a minor out is not possible at all.",
+		Title: "etcd is too old for a safe upgrade to the next minor version",
+		Why: "Old etcd patch releases leave data that the next minor version cannot use. After an upgrade to 3.6 from a version before 3.5.26, removed members can reappear and voting members " +
+			"can become learners. The upgrade to 3.7 is unsafe from versions before 3.6.11. kubeadm installs its default etcd version without checking the current one. " +
+			"etcd cannot skip a minor version.",
 		Fix: "Update every member to a safe patch of its current minor version, one at a time. Check that all members are healthy. " +
 			"Then upgrade to the next minor version, and never skip one.",
 		Links: []string{
@@ -47,7 +48,7 @@ var _ = Rules.Add(&analyze.Rule{
 func patchFirst(safe, to releases.Version) []report.Step {
 	return steps(
 		look.Etcdctl("Check that all members are healthy, and save a snapshot.", look.EndpointHealth),
-		report.Step{Text: fmt.Sprintf("Update every member to etcd %s or a later patch, one at a time. Only then upgrade to 3.%d.", safe, to.Minor)},
+		report.Step{Text: msg.Sprintf("Update every member to etcd %s or a later patch, one at a time. Only then upgrade to 3.%d.", safe, to.Minor)},
 		pinEtcd)
 }
 
@@ -63,7 +64,7 @@ func etcdFloor(p *analyze.Pass) error {
 		cfg = nil
 	}
 	if cfg != nil && cfg.External() {
-		return p.NotApplicable("kubeadm does not upgrade an external etcd (EXT104)")
+		return p.NotApplicable("kubeadm does not upgrade an external etcd")
 	}
 	to, toText, why, ok := etcdAfter(p, t, cfg)
 	if !ok {
@@ -87,7 +88,7 @@ func etcdFloor(p *analyze.Pass) error {
 		}
 		if step > 1 {
 			p.Report(analyze.Finding{Node: n, Subject: "etcd", Severity: report.Critical, Evidence: ev,
-				Message: fmt.Sprintf("etcd %s would go to %s and leave out 3.%d; etcd does not start on data that is two minors older", v.Version, toText, v.Minor+1)})
+				Message: msg.Sprintf("The upgrade from etcd %s to %s would skip 3.%d. etcd does not start on data that is two minor versions older.", v.Version, toText, v.Minor+1)})
 			continue
 		}
 		floor, advised, known := releases.EtcdFloor(v.Minor, to.Minor)
@@ -97,14 +98,14 @@ func etcdFloor(p *analyze.Pass) error {
 		switch {
 		case v.Less(floor):
 			p.Report(analyze.Finding{Node: n, Subject: "etcd", Severity: report.High, Evidence: ev, Fix: patchFirst(advised, to),
-				Message: fmt.Sprintf("etcd %s is below %s, the oldest version from which a member may go to 3.%d (%s)%s%s", v.Version, floor, to.Minor, toText, advice(floor, advised), comparison(p, n))})
+				Message: msg.Sentences(msg.Sprintf("etcd %s is older than %s, the minimum for a safe upgrade to 3.%d.", v.Version, floor, to.Minor), advice(toText, floor, advised), comparison(p, n))})
 		case v.Less(advised):
 			p.Report(analyze.Finding{Node: n, Subject: "etcd", Severity: report.Low, Evidence: ev, Fix: patchFirst(advised, to),
-				Message: fmt.Sprintf("etcd %s may go to 3.%d, but the documentation asks for %s or newer first", v.Version, to.Minor, advised)})
+				Message: msg.Sprintf("etcd %s is older than %s, which the etcd documentation recommends before an upgrade to 3.%d.", v.Version, advised, to.Minor)})
 		}
 	}
 	if !seen {
-		p.Unknown(bundle.KindManifests, nil, bundle.NotCollected, "no member's version is known")
+		p.Unknown(bundle.KindManifests, nil, bundle.NotCollected, "the etcd version is unknown")
 	}
 	return nil
 }
@@ -118,16 +119,16 @@ func comparison(p *analyze.Pass, n *bundle.Node) string {
 	case err != nil || s != done:
 		return ""
 	case len(differ) > 0:
-		return "; its two member lists differ already (UPG402)"
+		return msg.Text("The member lists in its v2 store and its database already differ.")
 	}
-	return "; its two member lists agree so far (UPG402), which lowers the risk"
+	return msg.Text("The member lists in its v2 store and its database still match, which lowers the risk.")
 }
 
-func advice(floor, advised releases.Version) string {
+func advice(tag string, floor, advised releases.Version) string {
 	if floor == advised {
-		return ""
+		return msg.Sprintf("The upgrade installs etcd %s.", tag)
 	}
-	return fmt.Sprintf("; %s or newer is advised", advised)
+	return msg.Sprintf("The upgrade installs etcd %s, and %s or later is recommended first.", tag, advised)
 }
 
 // etcdAfter is the etcd version that kubeadm of the target installs.
@@ -141,7 +142,7 @@ func etcdAfter(p *analyze.Pass, t releases.Version, conf *kubeadm.Config) (v rel
 	}
 	v, ok = releases.Parse(tag)
 	if !ok {
-		p.Unknown(bundle.KindKubeadmConfig, nil, bundle.Undecided, "which etcd the target installs is not known")
+		p.Unknown(bundle.KindKubeadmConfig, nil, bundle.Undecided, "the etcd version that the upgrade installs is unknown")
 		return
 	}
 	text, why = tag, fmt.Sprintf("no imageTag: kubeadm 1.%d installs etcd %s", minor, tag)

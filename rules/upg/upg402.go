@@ -16,6 +16,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -26,12 +27,12 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High},
 	Component:  component.EtcdCluster, Reason: reason.MemberStoresDiffer,
 	Doc: analyze.Doc{
-		Title: "etcd's two member lists differ (v2 store and database)",
-		Why: "Up to 3.5 etcd takes its members from the v2 store, kept in the .snap files and the log; from 3.6 on from the database. Promotions done by 3.5.1 to 3.5.19 and removals of " +
-			"older versions never reached the database: after the upgrade to 3.6 a voter turns into a learner, or members removed long ago come back as voters, and the next member refuses to start or the quorum is lost. " +
-			"A snapshot of such a database hands the fault on to newer members.",
+		Title: "The etcd member lists in the v2 store and the database differ",
+		Why: "Up to 3.5, etcd reads its member list from the v2 store, which is kept in the .snap files and the WAL. From 3.6, it reads the list from the database. Promotions by 3.5.1 to 3.5.19 and removals by " +
+			"older versions were not written to the database. After the upgrade to 3.6, a voting member becomes a learner or removed members reappear. The next member then fails to start, or the cluster loses quorum. " +
+			"A snapshot of such a database passes the problem to new members.",
 		Fix: "Do not upgrade to etcd 3.6 yet, and do not promote or remove members manually. Update every member to 3.5.26 or later, which repairs the member list at startup. " +
-			"The upgrade guide asks for 3.5.32. Then analyze again.",
+			"The upgrade guide recommends 3.5.32. Then analyze again.",
 		Links: []string{"https://etcd.io/blog/2025/zombie_members_upgrade/", "https://etcd.io/blog/2025/upgrade_from_3.5_to_3.6_issue/",
 			"https://github.com/etcd-io/etcd/issues/19557", "https://github.com/etcd-io/etcd/issues/20967"},
 		Since: "v0.1",
@@ -40,9 +41,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   twoLists,
 	Fallback: said.In(
 		fault(component.Etcd, said.Line{IDs: []string{"too-many-learners"}, By: signature.Etcd, Without: []string{"failed to add", "join"}, Subject: "etcd member list", Severity: report.High,
-			Says: "etcd does not start: members that were promoted under 3.5 are learners again"}),
+			Says: "etcd does not start because members that were promoted under 3.5 are learners again."}),
 		said.Line{IDs: []string{"member-only-in-v3store"}, Until: []string{"etcd-serving"}, Over: emptyV2Store, Subject: "etcd member list", Severity: report.Critical,
-			Says: "the two member lists in the data directory disagree"},
+			Says: "The etcd member lists in the v2 store and the database differ."},
 	),
 })
 
@@ -63,7 +64,8 @@ func emptyV2Store(p *analyze.Pass, n *bundle.Node, _ time.Time) bool {
 type difference struct {
 	id       uint64
 	name     string
-	what     string
+	what     func(member string) string // the finding's first sentence
+	detail   string
 	critical bool
 	evidence []analyze.Evidence
 	nodes    []string
@@ -100,9 +102,9 @@ func twoLists(p *analyze.Pass) error {
 	switch {
 	case len(all) > 0 || compared > 0:
 	case na > 0:
-		return p.NotApplicable("etcd 3.6 and later take their members from the database alone")
+		return p.NotApplicable("etcd 3.6 and later read the member list only from the database")
 	default:
-		p.Unknown(bundle.KindWAL, nil, bundle.NotCollected, "no data directory with a readable .snap file or log beside a readable database")
+		p.Unknown(bundle.KindWAL, nil, bundle.NotCollected, "no data directory has both a readable database and a readable .snap file or WAL")
 	}
 	return nil
 }
@@ -141,12 +143,12 @@ func compareNode(p *analyze.Pass, n *bundle.Node, byID map[uint64]*difference) (
 	}
 	m, ok := d.MembershipBeside(db.Store)
 	if !ok {
-		return nothing, &bundle.MissingError{Evidence: d.WALDir, Node: n.Name, Reason: bundle.Undecided, Detail: "the .snap files and the log do not reach back far enough to list the members"}
+		return nothing, &bundle.MissingError{Evidence: d.WALDir, Node: n.Name, Reason: bundle.Undecided, Detail: "the .snap files and the WAL do not go back far enough to list the members"}
 	}
 	index := db.Store.Meta.ConsistentIndex
 	if d.Log == nil {
 		if index > m.Index {
-			return nothing, &bundle.MissingError{Evidence: d.WALDir, Node: n.Name, Reason: bundle.Undecided, Detail: "without a readable log nothing says what changed after the newest .snap file"}
+			return nothing, &bundle.MissingError{Evidence: d.WALDir, Node: n.Name, Reason: bundle.Undecided, Detail: "the WAL is unreadable, so changes after the newest .snap file are unknown"}
 		}
 		lay(n, d, db, &m, byID)
 		return done, nil
@@ -154,7 +156,7 @@ func compareNode(p *analyze.Pass, n *bundle.Node, byID map[uint64]*difference) (
 	for _, c := range d.Log.ConfChanges.Items {
 		if c.Index > index && c.Index <= m.Index || c.Index > m.Index && c.Index <= index {
 			return nothing, &bundle.MissingError{Evidence: db.File.Origin, Node: n.Name, Reason: bundle.Undecided,
-				Detail: "a membership change lies between the database and the log: they were not copied at one time"}
+				Detail: "the membership changed between the copy of the database and the copy of the WAL"}
 		}
 	}
 	lay(n, d, db, &m, byID)
@@ -177,10 +179,10 @@ func decidesAlone(p *analyze.Pass, n *bundle.Node, db *etcddb.DB) bool {
 }
 
 func lay(n *bundle.Node, d *etcdwal.Dir, db *etcddb.DB, m *etcdwal.Membership, byID map[uint64]*difference) {
-	note := func(id uint64, name, what string, sev bool, e ...analyze.Evidence) {
+	note := func(id uint64, name string, what func(string) string, detail string, sev bool, e ...analyze.Evidence) {
 		x := byID[id]
 		if x == nil {
-			x = &difference{id: id, name: name, what: what, critical: sev}
+			x = &difference{id: id, name: name, what: what, detail: detail, critical: sev}
 			byID[id] = x
 		}
 		if x.name == "" {
@@ -195,43 +197,62 @@ func lay(n *bundle.Node, d *etcdwal.Dir, db *etcddb.DB, m *etcdwal.Membership, b
 		x := m.Member(s.ID)
 		switch {
 		case x == nil:
-			why := ""
+			why := msg.Text("etcd 3.6 would restore it as a member.")
 			for _, o := range m.Members {
 				if slices.ContainsFunc(o.PeerURLs, func(u string) bool { return slices.Contains(s.PeerURLs, u) }) {
-					why = fmt.Sprintf(" (the v2 store has %s at %s)", quorum.ID(o.ID), strings.Join(o.PeerURLs, ","))
+					why = msg.Sprintf("The v2 store has %s at %s, but etcd 3.6 would restore the old member.", quorum.ID(o.ID), strings.Join(o.PeerURLs, ","))
 				}
 			}
 			if slices.Contains(m.Removed, s.ID) {
-				why = " (the v2 store says it was removed)"
+				why = msg.Text("The v2 store lists it as removed, but etcd 3.6 would restore it as a member.")
 			}
-			note(s.ID, s.Name, "only the database lists it, the v2 store does not"+why+": etcd 3.6 would bring it back as a member", true,
+			note(s.ID, s.Name, onlyInDatabase, why, true,
 				analyze.See(at, fmt.Sprintf("database: %s name %q peerURLs %v", quorum.ID(s.ID), s.Name, s.PeerURLs)),
 				analyze.Expect(v2Ref, "v2 store: "+memberIDs(m)))
 		case s.Learner != x.IsLearner:
-			note(s.ID, cmp.Or(s.Name, x.Name), fmt.Sprintf("the database says %s, the v2 store %s: etcd 3.6 would take it for a %s", role(s.Learner), role(x.IsLearner), role(s.Learner)), true,
+			what := func(who string) string {
+				return msg.Sprintf("etcd member %s is a %s in the database but a %s in the v2 store.", who, role(s.Learner), role(x.IsLearner))
+			}
+			note(s.ID, cmp.Or(s.Name, x.Name), what, msg.Sprintf("etcd 3.6 would treat it as a %s.", role(s.Learner)), true,
 				analyze.See(at, fmt.Sprintf("database: %s name %q isLearner %v", quorum.ID(s.ID), s.Name, s.Learner)),
 				analyze.Expect(v2Ref, fmt.Sprintf("v2 store: %s name %q isLearner %v", quorum.ID(s.ID), x.Name, x.IsLearner)))
 		}
 	}
 	for _, x := range m.Members {
 		if !slices.ContainsFunc(db.Store.Members, func(s etcdstore.Member) bool { return s.ID == x.ID }) {
-			note(x.ID, x.Name, "only the v2 store lists it, the database does not: etcd 3.6 would not know it", true,
+			note(x.ID, x.Name, onlyInV2Store, msg.Text("etcd 3.6 would drop it from the member list."), true,
 				analyze.See(v2Ref, fmt.Sprintf("v2 store: %s name %q", quorum.ID(x.ID), x.Name)), analyze.Expect(db.Ref(), "database: bucket members"))
 		}
 	}
 	for _, id := range db.Store.Removed {
 		if slices.ContainsFunc(db.Store.Members, func(s etcdstore.Member) bool { return s.ID == id }) {
-			note(id, "", "the database lists it both as a member and as removed", true, analyze.See(db.AtKey("members_removed/"+quorum.ID(id), 0), "removed"),
+			note(id, "", activeAndRemoved, "", true, analyze.See(db.AtKey("members_removed/"+quorum.ID(id), 0), "removed"),
 				analyze.Context(db.AtKey("members/"+quorum.ID(id), 0), "member"))
 		}
 	}
 }
 
+func onlyInDatabase(who string) string {
+	return msg.Sprintf("etcd member %s is in the database but not in the v2 store.", who)
+}
+
+func onlyInV2Store(who string) string {
+	return msg.Sprintf("etcd member %s is in the v2 store but not in the database.", who)
+}
+
+func activeAndRemoved(who string) string {
+	return msg.Sprintf("etcd member %s is listed as both active and removed in the database.", who)
+}
+
+func disputedRole(who string) string {
+	return msg.Sprintf("etcd member %s is listed as a voter by some members and as a learner by others.", who)
+}
+
 func role(learner bool) string {
 	if learner {
-		return "learner"
+		return msg.Text("learner")
 	}
-	return "voter"
+	return msg.Text("voter")
 }
 
 func memberIDs(m *etcdwal.Membership) string {
@@ -244,7 +265,7 @@ func memberIDs(m *etcdwal.Membership) string {
 
 func nodeLabel(n *bundle.Node) string {
 	if n.Name == "" {
-		return "the cluster's files"
+		return msg.Text("an unnamed node")
 	}
 	return n.Name
 }
@@ -259,7 +280,7 @@ func disagreement(p *analyze.Pass, c *quorum.Cluster, byID map[uint64]*differenc
 		if byID[m.ID] != nil || m.Ghost || !quorum.Disagree(m) {
 			continue
 		}
-		d := &difference{id: m.ID, name: m.Name, what: "some members list it as a voter, others as a learner"}
+		d := &difference{id: m.ID, name: m.Name, what: disputedRole}
 		for _, x := range m.Claims {
 			if x.Source.Kind == quorum.List && len(d.evidence) < 8 {
 				d.evidence = append(d.evidence, analyze.Context(x.Ref, x.Text))
@@ -284,7 +305,7 @@ func logged(p *analyze.Pass, byID map[uint64]*difference) {
 				continue
 			}
 			if byID[id] == nil {
-				byID[id] = &difference{id: id, what: "etcd found it in the database and not in the v2 store", critical: true}
+				byID[id] = &difference{id: id, what: onlyInDatabase, detail: msg.Text("etcd reported this in its log."), critical: true}
 			}
 			if len(byID[id].evidence) < 8 {
 				byID[id].evidence = append(byID[id].evidence, analyze.Context(h.Ref(), h.Excerpt()))
@@ -298,22 +319,22 @@ func reportDifference(p *analyze.Pass, d *difference) {
 	if d.critical {
 		sev = report.Critical
 	}
-	who := "member " + quorum.ID(d.id)
+	who := quorum.ID(d.id)
 	if d.name != "" {
 		who = d.name + " (" + quorum.ID(d.id) + ")"
 	}
 	where := ""
 	if len(d.nodes) > 0 {
-		where = " on " + strings.Join(d.nodes, ", ")
+		where = msg.Sprintf("The lists differ on %s.", msg.List(d.nodes, 0))
 	}
 	d.evidence[0].Role = report.RoleSubject
 	p.Report(analyze.Finding{
 		Subject: "etcd member " + quorum.ID(d.id), Severity: sev,
-		Message: who + ": " + d.what + where, Evidence: d.evidence,
+		Message: msg.Sentences(d.what(who), d.detail, where), Evidence: d.evidence,
 		Args: report.Args{MemberID: quorum.ID(d.id)},
 		Fix: []report.Step{
 			{Text: "Do not upgrade any member to etcd 3.6 yet. Do not use member promote or member remove, because neither repairs a 3.5 database."},
-			{Text: "Update every member to etcd 3.5.26 or later, one at a time. The upgrade guide asks for 3.5.32 or later."},
+			{Text: "Update every member to etcd 3.5.26 or later, one at a time. The upgrade guide recommends 3.5.32 or later."},
 			pinEtcd,
 			{Text: "Collect and analyze again. Upgrade to 3.6 only when this finding is gone."},
 		},

@@ -12,6 +12,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -22,9 +23,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Etcd,
 	Latent:     true,
 	Doc: analyze.Doc{
-		Title: "etcd of the target rejects a flag, or data of the v2 API is left",
-		Why: "etcd ends at once when it is given a flag it does not know: 3.6 has no v2 API and no proxy, 3.7 none of the experimental- flags. kubeadm passes extraArgs on as they are. " +
-			"Data written through the v2 API is not carried over: etcd 3.6 does not start on it.",
+		Title: "The new etcd version will not start with a removed flag or v2 API data",
+		Why: "etcd exits at startup if it is given an unknown flag. 3.6 removed the v2 API and the proxy, and 3.7 removed all experimental- flags. kubeadm copies extraArgs to the manifest unchanged. " +
+			"Data that was written through the v2 API is not migrated, and etcd 3.6 does not start while it exists.",
 		Fix: "Rename each experimental- flag of etcd, or remove it, as part of the upgrade. Move data of the v2 API elsewhere first. Check the result with etcdutl check v2store of 3.5.",
 		Links: []string{
 			"https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/", "https://etcd.io/docs/v3.7/upgrades/upgrade_3_7/",
@@ -35,7 +36,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   etcdRejects,
 	Fallback: behind(rollbacks, said.In(
 		fault(component.Etcd, said.Line{IDs: []string{"v2-request-disallowed"}, With: []string{"v2 WAL"}, Until: []string{"etcd-serving"}, Subject: "etcd v2 data", Severity: report.Critical,
-			Says: "etcd cannot replay v2 API requests that are in its WAL after the last snapshot",
+			Says: "etcd cannot replay v2 API requests that are in its WAL after the last snapshot.",
 			Fix: []report.Step{
 				{Text: "Copy the data directory to another machine. Do not delete WAL files. The data is not damaged."},
 				{Text: "Start etcd with the previous 3.5 version, and stop all clients of the v2 API."},
@@ -43,7 +44,7 @@ var _ = Rules.Add(&analyze.Rule{
 				{Text: "Remove that flag and upgrade again, one member at a time."},
 			}}),
 		fault(component.Etcd, said.Line{IDs: []string{"v2-request-disallowed", "v2store-content"}, Without: []string{"v2 WAL"}, Until: []string{"etcd-serving"}, Subject: "etcd v2 data", Severity: report.Critical,
-			Says: "etcd finds data of the v2 API that this version cannot hold",
+			Says: "etcd found v2 API data that this version does not support.",
 			Fix: []report.Step{
 				{Text: "Copy the data directory to another machine. Do not delete WAL files. The data is not damaged."},
 				{Text: "Start etcd with the previous 3.5 version and --enable-v2. Save the v2 keys elsewhere and delete them."},
@@ -67,7 +68,7 @@ func etcdRejects(p *analyze.Pass) error {
 		cfg = nil
 	}
 	if cfg != nil && cfg.External() {
-		return p.NotApplicable("kubeadm does not upgrade an external etcd (EXT104)")
+		return p.NotApplicable("kubeadm does not upgrade an external etcd")
 	}
 	to, toText, _, ok := etcdAfter(p, t, cfg)
 	if !ok {
@@ -76,7 +77,7 @@ func etcdRejects(p *analyze.Pass) error {
 	seen := cfg != nil
 	if cfg != nil {
 		for _, tok := range running.ConfigTokens(cfg) {
-			etcdFlag(p, nil, tok, to, toText, "; kubeadm passes it on")
+			etcdFlag(p, nil, tok, to, toText, msg.Text("kubeadm copies the flag to the manifest."))
 		}
 	}
 	for _, n := range p.Nodes() {
@@ -93,7 +94,7 @@ func etcdRejects(p *analyze.Pass) error {
 		v2Data(p, n, to)
 	}
 	if !seen {
-		p.Unknown(bundle.KindKubeadmConfig, nil, bundle.NotCollected, "no kubeadm-config and no manifest of etcd")
+		p.Unknown(bundle.KindKubeadmConfig, nil, bundle.NotCollected, "the input has no kubeadm-config and no etcd manifest")
 	}
 	return nil
 }
@@ -104,20 +105,20 @@ func etcdFlag(p *analyze.Pass, n *bundle.Node, t running.Token, to releases.Vers
 	}
 	r, refused, known := running.Refused(t, to.Minor)
 	if !known {
-		p.Unknown(bundle.KindKubeadmConfig, n, bundle.Undecided, fmt.Sprintf("the tables do not know the flags of etcd 3.%d", to.Minor))
+		p.Unknown(bundle.KindKubeadmConfig, n, bundle.Undecided, fmt.Sprintf("coldplane has no list of flags for etcd 3.%d", to.Minor))
 		return
 	}
 	if !refused {
 		return
 	}
-	fix := fmt.Sprintf("Remove etcd's --%s before the upgrade.", t.Name)
+	fix := msg.Sprintf("Remove etcd's --%s before the upgrade.", t.Name)
 	var change report.Change
 	if dispensable(t) {
 		change = report.Change{Op: report.RemoveFlag, Path: t.Ref.Origin, Flag: t.Name}
 	}
 	if bare, ok := strings.CutPrefix(t.Name, "experimental-"); ok {
 		if have, _ := releases.Flag(staticpod.Etcd, bare, to.Minor); have == releases.Present {
-			fix = fmt.Sprintf("Rename etcd's --%s to --%s. If the running etcd does not know the new name, do this together with the upgrade.", t.Name, bare)
+			fix = msg.Sprintf("Rename etcd's --%s to --%s. If the running etcd does not accept the new name, do this together with the upgrade.", t.Name, bare)
 			change = report.Change{Op: report.RenameFlag, Path: t.Ref.Origin, Flag: t.Name, Value: bare}
 		}
 	}
@@ -125,7 +126,7 @@ func etcdFlag(p *analyze.Pass, n *bundle.Node, t running.Token, to releases.Vers
 		change = report.Change{}
 	}
 	p.Report(analyze.Finding{Node: n, Subject: t.Label() + " in " + t.Source, Severity: report.High, Args: report.Args{Change: change},
-		Message:  fmt.Sprintf("%s (%s) %s, and the target brings etcd %s: it does not start%s", t.Label(), t.Source, r.Why, toText, more),
+		Message:  msg.Sentences(msg.Sprintf("%s (%s) %s.", t.Label(), t.Source, r.Why), msg.Sprintf("The upgrade installs etcd %s, which will not start with this flag.", toText), more),
 		Evidence: []analyze.Evidence{analyze.See(t.Ref, t.Text)},
 		Fix:      steps(report.Step{Text: fix}, look.Kubeadm("Make the change in etcd.local.extraArgs of kubeadm-config.", ""))})
 }
@@ -145,8 +146,9 @@ func v2Data(p *analyze.Pass, n *bundle.Node, to releases.Version) {
 		return
 	}
 	p.Report(analyze.Finding{Node: n, Subject: "etcd v2 data", Severity: report.Critical,
-		Message:  fmt.Sprintf("%d keys were written through etcd's v2 API; etcd 3.%d has no v2 API and does not start on them", snap.Store.UserKeys, to.Minor),
-		Evidence: []analyze.Evidence{analyze.See(snap.File.Ref(), fmt.Sprintf("%d keys besides the members", snap.Store.UserKeys))},
+		Message: msg.Count(int(snap.Store.UserKeys), "%d key written through the v2 API will prevent etcd 3.%d from starting. That version has no v2 API.",
+			"%d keys written through the v2 API will prevent etcd 3.%d from starting. That version has no v2 API.", to.Minor),
+		Evidence: []analyze.Evidence{analyze.See(snap.File.Ref(), fmt.Sprintf("v2 keys other than membership data: %d", snap.Store.UserKeys))},
 		Fix: steps(report.Step{Text: "Save the keys elsewhere and delete them through the v2 API, while etcd 3.5 runs."},
-			report.Step{Text: fmt.Sprintf("Run etcdutl check v2store on a copy of %s to confirm that none is left. Use an etcdutl from 3.5.18 to 3.6.", d.Dir.Path)})})
+			report.Step{Text: msg.Sprintf("Run etcdutl check v2store on a copy of %s to confirm that none is left. Use an etcdutl from 3.5.18 to 3.6.", d.Dir.Path)})})
 }

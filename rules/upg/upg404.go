@@ -2,7 +2,6 @@ package upg
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 	"time"
 
@@ -18,6 +17,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -29,28 +29,28 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Etcd, Reason: reason.VersionMismatch,
 	Latent: true,
 	Doc: analyze.Doc{
-		Title: "An image tag is pinned, or etcd stands between two versions",
-		Why: "While a downgrade of etcd is enabled the cluster is held at the lower version and a normal upgrade does not go on. A tag pinned in " +
-			"kubeadm-config is installed whatever Kubernetes version is chosen: etcd or CoreDNS stays behind, and from 1.36 on kubeadm gives etcd flags " +
-			"that versions before 3.6 do not know, so that it does not start.",
+		Title: "An etcd version change is unfinished, or an old image tag is pinned",
+		Why: "While an etcd downgrade is enabled, the cluster stays at the lower version and cannot be upgraded. kubeadm installs an image tag that is pinned in " +
+			"kubeadm-config regardless of the Kubernetes version, so etcd or CoreDNS is not upgraded. From 1.36, kubeadm sets flags " +
+			"that prevent etcd versions before 3.6 from starting.",
 		Fix:   "Finish or cancel etcd's version change first (etcdctl downgrade cancel). If the etcd image is pinned (imageTag), remove the pin or set a version that the target supports.",
 		Links: []string{"https://etcd.io/docs/v3.6/downgrades/"},
 		Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "settle", Default: 60, Unit: "seconds", Source: "etcd looks at its members' versions every 4 s"}},
+	Params: []analyze.Param{{Name: "settle", Default: 60, Unit: "seconds", Source: "etcd checks its members' versions every 4 s"}},
 	Wants:  []analyze.Need{etcddb.OnNode, running.Config, running.OnNode, logs.OnNode, objects.Any},
 	Run:    halfway,
 	Fallback: said.In(
 		said.Line{IDs: []string{"no-supported-etcd"}, Subject: "etcd version", Severity: report.Medium,
-			Says: "kubeadm is older than the version asked for and does not know its etcd"},
+			Says: "kubeadm is older than the requested Kubernetes version and has no etcd version for it."},
 		fault(component.Etcd, said.Line{IDs: []string{"invalid-downgrade"}, Subject: "etcd version", Severity: report.High,
-			Says: "etcd does not start: the data was written by a newer minor version",
+			Says: "etcd does not start because its data was written by a newer minor version.",
 			Fix: []report.Step{
 				{Text: "Run the etcd version that wrote the data again. Never delete data to go back to an older version."},
 				{Text: "Find out what selected the older version: a pinned imageTag, an old manifest, or a node that the upgrade skipped."},
 			}}),
 		fault(component.Etcd, said.Line{IDs: []string{"unmarshal-failed"}, Subject: "etcd version", Severity: report.High,
-			Says: "etcd cannot decode what its data directory holds, as after an upgrade that left out a minor version",
+			Says: "etcd cannot decode its data directory, possibly because an upgrade skipped a minor version.",
 			Fix: []report.Step{
 				{Text: "Copy the data directory to another machine. Do not delete anything."},
 				{Text: "Compare the starting version with the cluster version in the same log. If they are more than one minor version apart, go back to the earlier image. Then upgrade one minor version at a time."},
@@ -68,12 +68,12 @@ func betweenVersions(p *analyze.Pass, n *bundle.Node, d *etcddb.DB) {
 		return
 	}
 	at := analyze.See(d.AtKey("cluster/clusterVersion", 0), "clusterVersion: "+d.Store.Meta.ClusterVersion)
-	say := func(subject, msg, step string, ev ...analyze.Evidence) {
-		p.Report(analyze.Finding{Node: n, Subject: subject, Kind: report.Fault, Severity: report.High, Message: msg, Evidence: ev, Fix: steps(look.Etcdctl(step, look.EndpointStatus))})
+	say := func(subject, text, step string, ev ...analyze.Evidence) {
+		p.Report(analyze.Finding{Node: n, Subject: subject, Kind: report.Fault, Severity: report.High, Message: text, Evidence: ev, Fix: steps(look.Etcdctl(step, look.EndpointStatus))})
 	}
 	if s, ok := releases.Parse(d.Store.Meta.StorageVersion); ok && s.Minor != cluster.Minor {
-		say("etcd storage version", fmt.Sprintf("the cluster is at etcd 3.%d and the data at 3.%d: the step between them did not end", cluster.Minor, s.Minor),
-			"Check that every member is healthy. The log of etcd says why the change does not finish.",
+		say("etcd storage version", msg.Sprintf("etcd has cluster version 3.%d but storage version 3.%d. The version change did not finish.", cluster.Minor, s.Minor),
+			msg.Text("Check that every member is healthy. Read the etcd log to find out why the change does not finish."),
 			analyze.See(d.AtKey("meta/storageVersion", 0), "storageVersion: "+d.Store.Meta.StorageVersion), analyze.Expect(at.Ref, at.Excerpt))
 	}
 	if d.Saved() {
@@ -81,19 +81,19 @@ func betweenVersions(p *analyze.Pass, n *bundle.Node, d *etcddb.DB) {
 	}
 	if r, err := running.OnNode.Try(p, n); err == nil {
 		if v := r.Of(staticpod.Etcd); v != nil && v.Major == 3 && v.Minor < cluster.Minor {
-			then, still := "it does not start", ""
+			then, still := msg.Text("It does not start."), ""
 			if v.Minor < 6 && cluster.Minor > 6 { // 3.7 cannot read requests of the v2 API
-				then += ", or writes entries on which the newer members stop"
-				still = " " + "If members still exit with \"unmarshal should never fail\", back up every data directory and restore a copy of member/snap/db on all nodes (--skip-hash-check)."
+				then = msg.Text("It does not start, or it writes entries that crash the newer members.")
+				still = msg.Text("If members still exit with \"unmarshal should never fail\", back up every data directory and restore a copy of member/snap/db on all nodes (--skip-hash-check).")
 			}
-			say("etcd version", fmt.Sprintf("etcd %s is older than the cluster, which is at 3.%d: %s", v.Version, cluster.Minor, then),
-				fmt.Sprintf("Run etcd 3.%d on this node again.", cluster.Minor)+" "+"To downgrade, first enable the downgrade on the newer version."+still,
+			say("etcd version", msg.Sentences(msg.Sprintf("etcd %s is older than the cluster version 3.%d.", v.Version, cluster.Minor), then),
+				msg.Sentences(msg.Sprintf("Run etcd 3.%d on this node again. To downgrade, first enable the downgrade on the newer version.", cluster.Minor), still),
 				analyze.See(v.Ref, "etcd "+v.Text), analyze.Expect(at.Ref, at.Excerpt))
 		}
 	}
 	if start, lowest, ok := newestStart(p, len(d.Store.Members)); ok && lowest.Minor > cluster.Minor && writtenAfter(p, start.Time.Add(time.Duration(p.Param("settle"))*time.Second)) {
-		say("etcd cluster version", fmt.Sprintf("every member runs etcd 3.%d or newer, and the cluster stays at 3.%d: one of them does not tell the others its version", lowest.Minor, cluster.Minor),
-			"Find the member that does not respond, and repair or remove it.", at, analyze.Expect(start.Ref(), start.Excerpt()))
+		say("etcd cluster version", msg.Sprintf("Every member runs etcd 3.%d or later, but the cluster version is still 3.%d. One member does not report its version to the others.", lowest.Minor, cluster.Minor),
+			msg.Text("Find the member that does not respond, and repair or remove it."), at, analyze.Expect(start.Ref(), start.Excerpt()))
 	}
 }
 
@@ -148,7 +148,7 @@ func halfway(p *analyze.Pass) error {
 			if g := d.Store.Meta.Downgrade; g != nil && g.Enabled {
 				p.Report(analyze.Finding{
 					Node: n, Subject: "etcd downgrade", Severity: report.High, Evidence: []analyze.Evidence{analyze.See(d.AtKey("cluster/downgrade", 0), "downgrade to "+g.TargetVersion)},
-					Message: fmt.Sprintf("a downgrade of etcd to %s is enabled and not finished; the cluster version is %s", g.TargetVersion, d.Store.Meta.ClusterVersion),
+					Message: msg.Sprintf("An etcd downgrade to %s is enabled and has not finished. The cluster version is %s.", g.TargetVersion, d.Store.Meta.ClusterVersion),
 					Fix:     steps(report.Step{Text: "Finish the downgrade one member at a time, or cancel it (etcdctl downgrade cancel)."}),
 				})
 			} else {
@@ -183,10 +183,10 @@ func halfway(p *analyze.Pass) error {
 		case !ok:
 		case t.Minor >= 36 && !have.AtLeast(3, 6, 0):
 			p.Report(analyze.Finding{Subject: "etcd imageTag", Severity: report.Critical, Evidence: ev,
-				Message: fmt.Sprintf("etcd is pinned to %s, and kubeadm 1.%d writes flags that etcd before 3.6 does not know: it does not start", l.ImageTag, t.Minor)})
+				Message: msg.Sprintf("etcd is pinned to %s and will not start after the upgrade. kubeadm 1.%d sets flags that require etcd 3.6 or later.", l.ImageTag, t.Minor)})
 		case have.Less(want):
 			p.Report(analyze.Finding{Subject: "etcd imageTag", Severity: report.Medium, Evidence: ev,
-				Message: fmt.Sprintf("etcd is pinned to %s; kubeadm 1.%d would install %s and leaves it at the pinned one", l.ImageTag, k.Version.Minor, tag)})
+				Message: msg.Sprintf("etcd is pinned to %s and will not be upgraded. Without the pin, kubeadm 1.%d would install %s.", l.ImageTag, k.Version.Minor, tag)})
 		}
 	}
 	if tag := cfg.DNS.ImageTag; tag != "" {
@@ -194,7 +194,7 @@ func halfway(p *analyze.Pass) error {
 		want, ok2 := releases.Parse(strings.TrimPrefix(k.CoreDNS, "v"))
 		if ok1 && ok2 && have.Less(want) {
 			p.Report(analyze.Finding{Subject: "dns imageTag", Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(cfg.Ref("/dns/imageTag"), "imageTag: "+tag)},
-				Message: fmt.Sprintf("CoreDNS is pinned to %s; kubeadm 1.%d would install %s", tag, k.Version.Minor, k.CoreDNS)})
+				Message: msg.Sprintf("CoreDNS is pinned to %s and will not be upgraded. Without the pin, kubeadm 1.%d would install %s.", tag, k.Version.Minor, k.CoreDNS)})
 		}
 	}
 	return nil

@@ -2,7 +2,6 @@ package upg
 
 import (
 	"fmt"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -12,6 +11,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -21,10 +21,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Kubeadm,
 	Latent:     true, Kubeadm: true,
 	Doc: analyze.Doc{
-		Title: "kubeadm refuses or breaks off an upgrade or a join",
-		Why: "kubeadm upgrade stops when a control-plane node is not Ready, when an etcd member does not answer, or when its test Job does not finish. " +
-			"Up to 1.36 it wants every member to answer, from 1.37 on a majority. That it stops is right: what it finds makes the upgrade an outage.",
-		Fix: "Fix what the message names, then analyze again. Do not pass --ignore-preflight-errors. For a missing manifest, see STA102. For a webhook that rejects the Job, see ADM101.",
+		Title: "kubeadm refuses or aborts an upgrade or a join",
+		Why: "kubeadm upgrade stops if a control-plane node is NotReady, an etcd member does not respond, or its health check Job does not finish. " +
+			"Up to 1.36 it requires every etcd member to respond, and from 1.37 a majority. Upgrading despite these failures can cause an outage.",
+		Fix: "Fix the reported problem, then analyze again. Do not pass --ignore-preflight-errors. For a missing manifest, see STA102. For a webhook that rejects the Job, see ADM101.",
 		Links: []string{
 			"https://github.com/kubernetes/kubernetes/blob/master/cmd/kubeadm/app/phases/upgrade/health.go",
 		},
@@ -84,16 +84,15 @@ func upgradeChecks(p *analyze.Pass) error {
 		return nil
 	}
 	ev[0].Role = report.RoleSubject
-	want := "every member"
+	want := msg.Sprintf("kubeadm 1.%d requires every member to respond.", t.Minor)
 	if t.Minor >= lenientMinor {
-		want = "a majority"
+		want = msg.Sprintf("kubeadm 1.%d requires a majority of the members to respond.", t.Minor)
 	}
 	p.Report(analyze.Finding{Subject: "etcd health", Severity: report.Critical, Evidence: ev,
-		Message: fmt.Sprintf("kubeadm 1.%d wants %s of etcd to answer, and %s of %d do not: %s", t.Minor, want, count(len(names)), s.Voters, strings.Join(names, ", "))})
+		Message: msg.Sentences(msg.Count(len(names), "%d of %d etcd members does not respond (%s), so kubeadm upgrade will fail.",
+			"%d of %d etcd members do not respond (%s), so kubeadm upgrade will fail.", s.Voters, msg.List(names, 0)), want)})
 	return nil
 }
-
-func count(n int) string { return fmt.Sprintf("%d", n) }
 
 // nodesReady mirrors the checks of nodes and of the test Job, which tolerates
 // the taint of the control plane and needs any node that takes pods.
@@ -106,17 +105,17 @@ func nodesReady(p *analyze.Pass, nodes running.Objects) {
 		}
 		state := "NotReady"
 		if o.Ready == corev1.ConditionUnknown {
-			state = "unknown"
+			state = msg.Text("in state Unknown")
 		}
-		msg := fmt.Sprintf("control-plane node %s is %s", o.Name, state)
+		text := msg.Sprintf("Control-plane node %s is %s, so kubeadm upgrade will fail.", o.Name, state)
 		if o.ReadyReason != "" {
-			msg += " (" + o.ReadyReason + ")"
+			text = msg.Sprintf("Control-plane node %s is %s (%s), so kubeadm upgrade will fail.", o.Name, state, o.ReadyReason)
 		}
-		p.Report(analyze.Finding{Subject: "node " + o.Name, Severity: report.Critical, Message: msg + "; kubeadm upgrade does not begin",
+		p.Report(analyze.Finding{Subject: "node " + o.Name, Severity: report.Critical, Message: text,
 			Evidence: []analyze.Evidence{analyze.See(o.Ref, "Ready="+string(o.Ready)+" "+o.ReadyReason)}})
 	}
 	if !takes && len(nodes) > 0 {
-		p.Report(analyze.Finding{Subject: "test job", Severity: report.High, Message: "no node is Ready and takes pods: kubeadm's test Job cannot run",
+		p.Report(analyze.Finding{Subject: "test job", Severity: report.High, Message: "No node is Ready and schedulable, so kubeadm's health check Job cannot run.",
 			Evidence: []analyze.Evidence{analyze.See(nodes[0].Ref, fmt.Sprintf("Ready=%s, unschedulable=%t", nodes[0].Ready, nodes[0].Unschedulable))},
 			Fix:      steps(look.Anywhere("Make at least one node Ready and uncordon it.", "kubectl get nodes"))})
 	}

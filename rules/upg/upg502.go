@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -19,22 +20,22 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Kubeadm,
 	Latent:     true, Kubeadm: true,
 	Doc: analyze.Doc{
-		Title: "No room for the copy of etcd that kubeadm makes before it upgrades it",
-		Why: "kubeadm upgrade copies the whole data directory of etcd to /etc/kubernetes/tmp first. When the file system fills up on the way, the upgrade stops " +
-			"in the middle, and on a machine where that is also etcd's own file system etcd stops with it. Copies of earlier upgrades stay there for ever.",
-		Fix: "Move old kubeadm-backup-* directories off the node, or make room. A copy of the data directory is no backup for the cluster: take a snapshot too (RST106), and keep it elsewhere.",
+		Title: "Not enough disk space for kubeadm's etcd backup",
+		Why: "kubeadm upgrade first copies the whole etcd data directory to /etc/kubernetes/tmp. If the file system fills up, the upgrade fails " +
+			"halfway. If etcd uses the same file system, etcd fails too. kubeadm does not delete the backups of earlier upgrades.",
+		Fix: "Move old kubeadm-backup-* directories off the node, or free other disk space. A copy of the data directory is not a cluster backup, so also take a snapshot and store it elsewhere.",
 		Links: []string{
 			"https://github.com/kubernetes/kubernetes/blob/master/cmd/kubeadm/app/phases/upgrade/staticpods.go",
 		},
 		Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "factor", Default: 1.2, Unit: "times the data directory", Source: "the copy and some growth meanwhile"}},
+	Params: []analyze.Param{{Name: "factor", Default: 1.2, Unit: "times the data directory", Source: "the size of the copy, plus a margin for growth"}},
 	Needs:  []analyze.Need{etcddir.OnNode},
 	Wants:  []analyze.Need{host.Mounts, running.Config},
 	Run:    upgradeRoom,
 	Fallback: behind([]string{"etcd-backup-failed"}, said.In(
 		refusal(said.Line{IDs: []string{"etcd-backup-failed"}, Subject: "backup of the etcd directory", Severity: report.High,
-			Says: "kubeadm could not copy the data directory"}),
+			Says: "kubeadm could not back up the etcd data directory."}),
 	)),
 })
 
@@ -45,11 +46,11 @@ func upgradeRoom(p *analyze.Pass) error {
 	dirs, _ := etcddir.OnNode.In(p)
 	d := dirs.InUse()
 	if d == nil {
-		return p.NotApplicable("no data directory in use on this node")
+		return p.NotApplicable("no etcd data directory is in use on this node")
 	}
 	size := d.Bytes()
 	if d.Err != nil || size == 0 {
-		p.Unknown(bundle.KindDataDir, p.Node(), bundle.NotCollected, "how large the data directory is")
+		p.Unknown(bundle.KindDataDir, p.Node(), bundle.NotCollected, "the size of the etcd data directory is unknown")
 		return nil
 	}
 	l, err := host.Mounts.Try(p, p.Node())
@@ -59,7 +60,7 @@ func upgradeRoom(p *analyze.Pass) error {
 	}
 	m, ref, ok := host.Covering(l, "/etc/kubernetes/tmp")
 	if !ok || m.Size == 0 {
-		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "how much room the file system of /etc/kubernetes has")
+		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "the free space in /etc/kubernetes is unknown")
 		return nil
 	}
 	var old int64
@@ -69,18 +70,18 @@ func upgradeRoom(p *analyze.Pass) error {
 			old += f.Size
 		}
 	}
-	room := fmt.Sprintf("%s has %s left", m.MountPoint, bundle.FormatBytes(m.Available))
+	room := fmt.Sprintf("%s has %s free", m.MountPoint, bundle.FormatBytes(m.Available))
 	ev := []analyze.Evidence{analyze.See(ref, room), analyze.Context(p.Node().Ref(d.Path), "data directory: "+bundle.FormatBytes(size))}
 	switch {
 	case float64(m.Available) < p.Param("factor")*float64(size):
-		msg := fmt.Sprintf("kubeadm copies the data directory (%s) to /etc/kubernetes/tmp, and %s", bundle.FormatBytes(size), room)
+		text := msg.Sprintf("/etc/kubernetes/tmp has too little space for kubeadm's etcd backup. The data directory is %s, and %s has %s free.", bundle.FormatBytes(size), m.MountPoint, bundle.FormatBytes(m.Available))
 		if old > 0 {
-			msg += fmt.Sprintf("; copies of earlier upgrades hold %s there", bundle.FormatBytes(old))
+			text = msg.Sentences(text, msg.Sprintf("Backups from earlier upgrades use %s there.", bundle.FormatBytes(old)))
 		}
-		p.Report(analyze.Finding{Subject: "room in /etc/kubernetes", Severity: report.High, Message: msg, Evidence: ev})
+		p.Report(analyze.Finding{Subject: "room in /etc/kubernetes", Severity: report.High, Message: text, Evidence: ev})
 	case old > 0 && old >= m.Available:
 		p.Report(analyze.Finding{Subject: "room in /etc/kubernetes", Severity: report.Medium, Evidence: ev,
-			Message: fmt.Sprintf("copies of earlier upgrades hold %s in /etc/kubernetes/tmp, and %s", bundle.FormatBytes(old), room)})
+			Message: msg.Sprintf("Backups from earlier upgrades use %s in /etc/kubernetes/tmp. Only %s is free on %s.", bundle.FormatBytes(old), bundle.FormatBytes(m.Available), m.MountPoint)})
 	}
 	return nil
 }

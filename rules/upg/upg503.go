@@ -1,7 +1,6 @@
 package upg
 
 import (
-	"fmt"
 	"strings"
 
 	"coldplane/analyze"
@@ -10,6 +9,7 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -20,9 +20,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Host,
 	Latent:     true,
 	Doc: analyze.Doc{
-		Title: "The machine does not meet what the target needs",
-		Why: "From 1.35 on the kubelet does not start on a host with cgroup v1 unless failCgroupV1 is false. With swap on it does not start unless " +
-			"failSwapOn is false. A kubelet that does not start takes the whole control plane of the node with it.",
+		Title: "The host does not meet the requirements of the target version",
+		Why: "From 1.35, the kubelet does not start on a host with cgroup v1 unless failCgroupV1 is false. It does not start with swap enabled unless " +
+			"failSwapOn is false. Without the kubelet, the control-plane pods on the node cannot start.",
 		Fix: "Boot the host with cgroup v2 before the upgrade (systemd.unified_cgroup_hierarchy=1, or a newer operating system). " +
 			"Setting failCgroupV1: false for the kubelet only postpones this. Turn swap off, or set failSwapOn: false on purpose.",
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/cgroups/"},
@@ -33,12 +33,12 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   hostReady,
 	Fallback: behind([]string{"preflight-system"}, said.In(
 		fault(component.Kubelet, said.Line{IDs: []string{"cgroup-v1-refused"}, Subject: "cgroup version", Severity: report.Critical,
-			Says: "the kubelet does not start on this host", Fix: []report.Step{
+			Says: "The kubelet does not start because the host uses cgroup v1.", Fix: []report.Step{
 				{Text: "To bring the node back now, set failCgroupV1: false in the kubelet's configuration and restart the kubelet. A later release removes this option."},
 				{Text: "Then boot the host with cgroup v2 (systemd.unified_cgroup_hierarchy=1, or a newer distribution), one node at a time."}}}),
 		refusal(said.Line{IDs: []string{"preflight-system"}, Subject: "machine", Severity: report.Critical,
-			Says: "kubeadm refuses this machine",
-			Fix:  []report.Step{{Text: "Upgrade what the failed check names: the kernel, its options, cgroups or the runtime. Skip SystemVerification only if it is wrong about a vendor's kernel."}}}),
+			Says: "The host failed kubeadm's SystemVerification preflight check.",
+			Fix:  []report.Step{{Text: "Upgrade the part that failed the check: the kernel, its options, cgroups or the runtime. Skip SystemVerification only if it is wrong about a vendor's kernel."}}}),
 	)),
 })
 
@@ -60,18 +60,18 @@ func hostReady(p *analyze.Pass) error {
 	switch {
 	case t.Minor < 35:
 	case m.CgroupV2 == nil:
-		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "which version of cgroups the host has")
+		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "the cgroup version of the host is unknown")
 	case !*m.CgroupV2 && fails(flags, "fail-cgroupv1", cfg != nil && cfg.FailCgroupV1 != nil && !*cfg.FailCgroupV1):
 		p.Report(analyze.Finding{Subject: "cgroups", Severity: report.Critical, Evidence: []analyze.Evidence{analyze.See(ref("/cgroupV2"), "cgroupV2: false")},
-			Message: fmt.Sprintf("%s has cgroup v1; the kubelet of 1.%d does not start there unless failCgroupV1 is false", p.Node().Name, t.Minor)})
+			Message: msg.Sprintf("The host uses cgroup v1, so kubelet 1.%d will not start unless failCgroupV1 is false.", t.Minor)})
 	}
 	if len(m.Swaps) > 0 && fails(flags, "fail-swap-on", cfg != nil && cfg.FailSwapOn != nil && !*cfg.FailSwapOn) {
 		p.Report(analyze.Finding{Subject: "swap", Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(ref("/swaps/0"), "swap on "+m.Swaps[0].Device)},
-			Message: fmt.Sprintf("swap is on (%s) and failSwapOn is not false: the kubelet does not start again after the upgrade", m.Swaps[0].Device)})
+			Message: msg.Sprintf("Swap is enabled (%s), so the kubelet will not restart after the upgrade. failSwapOn is not set to false.", m.Swaps[0].Device)})
 	}
 	if v, ok := releases.Parse(m.Kernel); ok && !supportedKernel(v) && !vendorKernel(m.Kernel, v) {
 		p.Report(analyze.Finding{Subject: "kernel", Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(ref("/kernel"), m.Kernel)},
-			Message: fmt.Sprintf("kernel %s is none of the long-term series Kubernetes is validated with (5.4, 5.10, 5.15, 6.x)", m.Kernel)})
+			Message: msg.Sprintf("Kernel %s is not validated for Kubernetes. The validated long-term series are 5.4, 5.10, 5.15 and 6.x.", m.Kernel)})
 	}
 	return nil
 }

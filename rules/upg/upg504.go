@@ -1,7 +1,6 @@
 package upg
 
 import (
-	"fmt"
 	"strings"
 
 	"coldplane/analyze"
@@ -11,6 +10,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -21,10 +21,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Runtime,
 	Latent:     true,
 	Doc: analyze.Doc{
-		Title: "The container runtime is too old for the target",
-		Why: "The kubelet speaks CRI v1 only since 1.26, which containerd has from 1.6 on. From 1.38 on it asks the runtime for its cgroup driver " +
-			"(RuntimeConfig), which containerd 1.x does not answer; until then kubeadm warns. dockershim is gone since 1.24.",
-		Fix:   "Upgrade the runtime of these nodes first, one node at a time and drained: containerd to 2.x, or CRI-O to 1.28 or newer.",
+		Title: "The container runtime is too old for the target version",
+		Why: "Since 1.26 the kubelet requires CRI v1, which containerd supports from 1.6. From 1.38 the kubelet reads the cgroup driver from the runtime " +
+			"(RuntimeConfig), which containerd 1.x does not support. Until then, kubeadm prints a warning. dockershim was removed in 1.24.",
+		Fix:   "Drain these nodes one at a time and upgrade the runtime first: containerd to 2.x, or CRI-O to 1.28 or later.",
 		Links: []string{"https://kubernetes.io/docs/setup/production-environment/container-runtimes/"},
 		Since: "v0.1",
 	},
@@ -32,7 +32,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   oldRuntime,
 	Fallback: said.In(
 		said.Line{IDs: []string{"runtime-update-required"}, Subject: "container runtime", Severity: report.Medium,
-			Says: "kubeadm warns that the runtime must be upgraded before a coming version"},
+			Says: "kubeadm warns that the container runtime is too old for a future Kubernetes version."},
 	),
 })
 
@@ -67,17 +67,17 @@ func oldRuntime(p *analyze.Pass) error {
 			// not tell its version, and only newer ones answer RuntimeConfig
 			// (Mirantis/cri-dockerd#425).
 			if t.Minor >= 38 {
-				p.Unknown(bundle.KindStore, nil, bundle.Undecided, "whether cri-dockerd on "+o.Name+" answers RuntimeConfig, which the kubelet needs from 1.38 on")
+				p.Unknown(bundle.KindStore, nil, bundle.Undecided, "it is unknown whether cri-dockerd on "+o.Name+" supports RuntimeConfig, which the kubelet requires from 1.38")
 			}
 			continue
 		case name == "docker" && t.Minor >= 24:
-			sev, why = report.Critical, "the kubelet has no dockershim since 1.24"
+			sev, why = report.Critical, msg.Text("dockershim was removed from the kubelet in 1.24.")
 		case name == "containerd" && ok && !v.AtLeast(1, 6, 0) && t.Minor >= 26:
-			sev, why = report.Critical, "it does not speak CRI v1, which the kubelet needs since 1.26"
+			sev, why = report.Critical, msg.Text("It does not support CRI v1, which the kubelet requires since 1.26.")
 		case silent && t.Minor >= 38:
-			sev, why = report.High, "it does not answer RuntimeConfig, which the kubelet needs from 1.38 on"
+			sev, why = report.High, msg.Text("It does not support RuntimeConfig, which the kubelet requires from 1.38.")
 		case silent && t.Minor >= 35:
-			sev, why = report.Medium, "it does not answer RuntimeConfig; 1.37 is the last release that falls back"
+			sev, why = report.Medium, msg.Text("It does not support RuntimeConfig, and 1.37 is the last release that works without it.")
 		default:
 			continue
 		}
@@ -93,7 +93,7 @@ func oldRuntime(p *analyze.Pass) error {
 	}
 	for _, r := range sortedKeys(groups) {
 		g := groups[r]
-		p.Report(analyze.Finding{Subject: r, Severity: g.sev, Evidence: g.ev, Message: fmt.Sprintf("%s %s %s: %s", list(g.names, 8), map[bool]string{true: "runs", false: "run"}[len(g.names) == 1], r, g.why)})
+		p.Report(analyze.Finding{Subject: r, Severity: g.sev, Evidence: g.ev, Message: msg.Sentences(msg.Sprintf("The container runtime %s on %s is outdated.", r, msg.List(g.names, 8)), g.why)})
 	}
 	return nil
 }
@@ -113,7 +113,7 @@ func withoutConfig(p *analyze.Pass, t releases.Version) (found bool) {
 		if at, ok := l.Last(signature.Kubelet, "cri-config-unimplemented"); ok {
 			found = true
 			p.Report(analyze.Finding{Node: n, Subject: "container runtime", Severity: sev, Confidence: report.Probable, ObservedAt: at.Time,
-				Message:  fmt.Sprintf("the container runtime of %s does not answer RuntimeConfig, which the kubelet needs from 1.38 on", n.Name),
+				Message:  "The container runtime does not support RuntimeConfig, which the kubelet requires from 1.38.",
 				Evidence: []analyze.Evidence{at.See()}})
 		}
 	}

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"coldplane/internal/msg"
 )
 
 // A Flag is a command-line flag of the manifest with its place in it.
@@ -42,12 +44,12 @@ type Change struct {
 func (c Change) Text() string {
 	switch {
 	case c.Want == "":
-		return fmt.Sprintf("%s (%s) goes away", c.Item, short(c.Have))
+		return msg.Sprintf("%s (%s) is removed", c.Item, short(c.Have))
 	case c.Have == "":
-		return fmt.Sprintf("%s (%s) comes back", c.Item, short(c.Want))
+		return msg.Sprintf("%s (%s) is restored", c.Item, short(c.Want))
 	}
 	have, want := Contrast(c.Have, c.Want)
-	return fmt.Sprintf("%s %s becomes %s", c.Item, have, want)
+	return msg.Sprintf("%s changes from %s to %s", c.Item, have, want)
 }
 
 // Contrast shortens two values so that the place where they differ stays visible.
@@ -299,7 +301,7 @@ func probeText(p *corev1.Probe) string {
 	case p == nil:
 		return ""
 	case p.HTTPGet == nil:
-		return "a probe that is not HTTP"
+		return "non-HTTP probe"
 	}
 	g := p.HTTPGet
 	return fmt.Sprintf("%s://%s:%s%s timeout %d s, %d failures, every %d s", strings.ToLower(string(g.Scheme)), g.Host, g.Port.String(), g.Path, p.TimeoutSeconds, p.FailureThreshold, p.PeriodSeconds)

@@ -60,42 +60,42 @@ func TestHandEdits(t *testing.T) {
 		loses           string
 		grave           bool
 	}{
-		{etcd, "--data-dir", set("data-dir", "/data/etcd"), "/data/etcd", "/var/lib/etcd", "etcd starts on the directory kubeadm remembers", true},
+		{etcd, "--data-dir", set("data-dir", "/data/etcd"), "/data/etcd", "/var/lib/etcd", "etcd starts with the data directory from kubeadm-config", true},
 		{etcd, "mount /var/lib/etcd", func(p *corev1.Pod) {
 			for i, v := range p.Spec.Volumes {
 				if v.Name == "etcd-data" {
 					p.Spec.Volumes[i].HostPath.Path = "/data/etcd"
 				}
 			}
-		}, "/data/etcd", "/var/lib/etcd", "etcd starts on another directory of the host", true},
-		{etcd, "--quota-backend-bytes", add("--quota-backend-bytes=8589934592"), "8589934592", "", "the quota of the database becomes etcd's default of 2 GiB, above which every write is refused", true},
-		{etcd, "env ETCD_QUOTA_BACKEND_BYTES", env("ETCD_QUOTA_BACKEND_BYTES", "8589934592"), "8589934592", "", "the quota of the database becomes etcd's default of 2 GiB, above which every write is refused", true},
-		{etcd, "--auto-compaction-retention", add("--auto-compaction-retention=1h"), "1h", "", "history is kept as kube-apiserver compacts it", false},
-		{etcd, "--listen-metrics-urls", set("listen-metrics-urls", "http://0.0.0.0:2381"), "http://0.0.0.0:2381", "http://127.0.0.1:2381", "monitoring loses etcd's metrics", false},
-		{etcd, "mount /backup", extra("/backup"), "/backup", "", "etcd no longer reaches this directory of the host", false},
-		{api, "--audit-policy-file", add("--audit-policy-file=/etc/kubernetes/audit.yaml"), "/etc/kubernetes/audit.yaml", "", "the audit log stops or is written otherwise", true},
+		}, "/data/etcd", "/var/lib/etcd", "etcd starts with a different host directory", true},
+		{etcd, "--quota-backend-bytes", add("--quota-backend-bytes=8589934592"), "8589934592", "", "the database quota changes to etcd's default of 2 GiB, above which etcd rejects writes", true},
+		{etcd, "env ETCD_QUOTA_BACKEND_BYTES", env("ETCD_QUOTA_BACKEND_BYTES", "8589934592"), "8589934592", "", "the database quota changes to etcd's default of 2 GiB, above which etcd rejects writes", true},
+		{etcd, "--auto-compaction-retention", add("--auto-compaction-retention=1h"), "1h", "", "only kube-apiserver compacts the history", false},
+		{etcd, "--listen-metrics-urls", set("listen-metrics-urls", "http://0.0.0.0:2381"), "http://0.0.0.0:2381", "http://127.0.0.1:2381", "monitoring can no longer scrape etcd's metrics", false},
+		{etcd, "mount /backup", extra("/backup"), "/backup", "", "etcd loses access to this host directory", false},
+		{api, "--audit-policy-file", add("--audit-policy-file=/etc/kubernetes/audit.yaml"), "/etc/kubernetes/audit.yaml", "", "audit logging stops or changes", true},
 		{api, "mount /etc/kubernetes/audit", extra("/etc/kubernetes/audit"), "/etc/kubernetes/audit", "",
-			"files that flags name under this path are no longer there; the component does not start if one of the flags stays", false},
+			"the component does not start if a flag still refers to a file under this path", false},
 		{api, "--encryption-provider-config", add("--encryption-provider-config=/etc/kubernetes/enc.yaml"), "/etc/kubernetes/enc.yaml", "",
 			"Secrets are written in plain text and encrypted ones cannot be read", true},
 		{api, "--oidc-issuer-url", add("--oidc-issuer-url=https://login.example"), "https://login.example", "", "users of the OpenID provider cannot log in", true},
 		{api, "--tls-sni-cert-key", add("--tls-sni-cert-key=/etc/kubernetes/pki/vip.crt,/etc/kubernetes/pki/vip.key"), "/etc/kubernetes/pki/vip.crt,/etc/kubernetes/pki/vip.key", "",
-			"the additional serving certificate is gone: under its names clients get one that does not name them", true},
+			"clients of the SNI host names get a certificate without those SANs", true},
 		{api, "--tls-cert-file", set("tls-cert-file", "/etc/kubernetes/pki/public.crt"), "/etc/kubernetes/pki/public.crt", "/etc/kubernetes/pki/apiserver.crt",
-			"the API server presents another certificate, without the names that only this one has", true},
+			"the API server presents a different certificate, which may lack some SANs", true},
 		{api, "--service-account-issuer", set("service-account-issuer", "https://issuer.example"), "https://issuer.example", "https://kubernetes.default.svc.cluster.local",
-			"tokens of the other issuer are refused, new ones carry another issuer", true},
-		{api, "--service-node-port-range", add("--service-node-port-range=1-32767"), "1-32767", "", "NodePorts outside the default range are refused", true},
+			"tokens from the current issuer are rejected and new tokens have a different issuer", true},
+		{api, "--service-node-port-range", add("--service-node-port-range=1-32767"), "1-32767", "", "NodePorts outside the default range are rejected", true},
 		{api, "--enable-admission-plugins", set("enable-admission-plugins", "NodeRestriction,AlwaysPullImages"), "NodeRestriction,AlwaysPullImages", "NodeRestriction",
-			"the added admission plugins no longer check or change requests", true},
-		{api, "env GOGC", env("GOGC", "50"), "50", "", "the setting made through the environment is gone", false},
+			"the added admission plugins no longer validate or mutate requests", true},
+		{api, "env GOGC", env("GOGC", "50"), "50", "", "the setting in this environment variable is lost", false},
 		{api, "image", func(p *corev1.Pod) { p.Spec.Containers[0].Image = "mirror.example/kube-apiserver:v1.37.2" }, "mirror.example/kube-apiserver", "registry.k8s.io/kube-apiserver",
-			"the image is pulled from another registry, which an offline node may not reach", false},
+			"the image is pulled from a different registry, which an offline node may not reach", false},
 		{api, "livenessProbe", func(p *corev1.Pod) { p.Spec.Containers[0].LivenessProbe.FailureThreshold = 30 },
 			"https://10.0.0.11:probe-port/livez timeout 15 s, 30 failures, every 10 s", "https://10.0.0.11:probe-port/livez timeout 15 s, 8 failures, every 10 s",
-			"the kubelet restarts the container by kubeadm's limits again", false},
+			"the probe reverts to kubeadm's thresholds", false},
 		{kcm, "--bind-address", set("bind-address", "0.0.0.0"), "0.0.0.0", "127.0.0.1", "metrics are served on loopback only", false},
-		{sched, "--config", add("--config=/etc/kubernetes/sched.yaml"), "/etc/kubernetes/sched.yaml", "", "the scheduler's own configuration is no longer read", true},
+		{sched, "--config", add("--config=/etc/kubernetes/sched.yaml"), "/etc/kubernetes/sched.yaml", "", "the custom scheduler configuration is no longer read", true},
 	}
 	dir := filepath.Join("testdata", "oracle", "v1.37.2", "default")
 	cfg := config(t, filepath.Join(dir, "kubeadm-config.yaml"))

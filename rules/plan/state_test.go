@@ -1,0 +1,84 @@
+package plan
+
+import (
+	"regexp"
+	"testing"
+
+	"coldplane/analyze/releases"
+	"coldplane/bundle"
+	"coldplane/internal/reason"
+	"coldplane/report"
+	"coldplane/rules/upg"
+)
+
+func TestState(t *testing.T) {
+	type change func(*planner)
+	finding := func(rule string, sev report.Severity) change {
+		return func(p *planner) {
+			p.r.Findings = append(p.r.Findings, report.Finding{ID: rule, Rule: rule, Severity: sev})
+		}
+	}
+	result := func(o report.Outcome, gaps ...report.Gap) change {
+		return func(p *planner) { p.r.Results[0].Outcome, p.r.Results[0].Gaps = o, gaps }
+	}
+	var (
+		warning  = finding("PKI103", report.High)
+		skipped  = result(report.Unknown)
+		leftOut  = func(p *planner) { p.r.Results = p.r.Results[2:] }
+		future   = func(p *planner) { p.target.Minor = 99 }
+		incident = func(p *planner) { p.r.Verdict.Control = report.PlaneDown }
+		refused  = func(p *planner) { p.r.Findings[0].Reason = reason.KubeadmRefused }
+		waive    = func(p *planner) { p.r.Findings, p.r.Suppressed = nil, p.r.Findings }
+	)
+	const (
+		blocked    = `1 finding blocks the upgrade to T\.`
+		incomplete = `The upgrade to T could not be fully checked\. `
+		fixFirst   = `Fix 1 finding first, then upgrade to T\.`
+		oneSkipped = `1 upgrade check was skipped\.`
+	)
+	type testCase struct {
+		name           string
+		changes        []change
+		state, summary string
+	}
+	cases := []testCase{
+		{"clean", nil, report.PlanReady, `The cluster can be upgraded to T\.`},
+		{"warning", []change{warning}, report.PlanWarnings, fixFirst},
+		{"retired API in use", []change{finding("UPG202", report.High)}, report.PlanWarnings, fixFirst},
+		{"unknown field", []change{finding("UPG302", report.Medium)}, report.PlanWarnings, fixFirst},
+		{"waived", []change{warning, waive}, report.PlanReady, `The cluster .* 1 waived finding is not counted\.`},
+		{"skipped", []change{skipped}, report.PlanUnknown, incomplete + oneSkipped},
+		{"check crashed", []change{result(report.Errored)}, report.PlanUnknown, incomplete + oneSkipped},
+		{"partly checked", []change{result(report.Fail, report.Gap{Reason: string(bundle.Undecided)})}, report.PlanUnknown, incomplete + oneSkipped},
+		{"optional input missing", []change{result(report.Fail, report.Gap{Reason: string(bundle.NotCollected)}), warning}, report.PlanWarnings, fixFirst},
+		{"not selected", []change{leftOut}, report.PlanUnknown, incomplete + `2 upgrade checks were skipped\.`},
+		{"skipped and warning", []change{skipped, warning}, report.PlanUnknown, incomplete + oneSkipped + ` 1 finding needs action before the upgrade\.`},
+		{"missing input", []change{finding("BUN101", report.Medium)}, report.PlanUnknown, incomplete + `Some input is missing or unreadable\.`},
+		{"unknown target", []change{future}, report.PlanUnknown, incomplete + `.* no release data for Kubernetes 1\.99 .*`},
+		{"unknown target and warning", []change{future, warning}, report.PlanUnknown, incomplete + `.*1\.99 .* 1 finding needs action.*`},
+		{"critical", []change{finding("CAP101", report.Critical), warning}, report.PlanBlocked, blocked},
+		{"critical and skipped", []change{finding("UPG201", report.Critical), skipped}, report.PlanBlocked, blocked + " " + oneSkipped},
+		{"old kubelet on a cordoned node", []change{finding("UPG103", report.Low)}, report.PlanBlocked, blocked},
+		{"kubeadm refused", []change{finding("UPG101", report.High), refused}, report.PlanBlocked, blocked},
+		{"incident", []change{incident}, report.PlanBlocked, `Do not upgrade to T during an incident\. The control plane is down\.`},
+	}
+	for _, id := range []string{"UPG102", "UPG103", "UPG301", "UPG302", "UPG402", "UPG403", "UPG404", "UPG501", "UPG502", "UPG504"} {
+		cases = append(cases, testCase{"high " + id, []change{finding(id, report.High)}, report.PlanBlocked, blocked})
+	}
+	outcomes := map[string]string{report.PlanReady: "ready", report.PlanWarnings: "ready", report.PlanBlocked: "blocked", report.PlanUnknown: "incomplete"}
+	for _, c := range cases {
+		t.Run(c.name, func(t *testing.T) {
+			p := &planner{r: &report.Report{}, plan: &report.Plan{Target: "T"}, from: releases.Version{Major: 1, Minor: 36}, target: releases.Version{Major: 1, Minor: 37}}
+			for _, r := range upg.Rules.List() {
+				p.r.Results = append(p.r.Results, report.Result{Rule: r.ID, Outcome: report.Pass})
+			}
+			for _, change := range c.changes {
+				change(p)
+			}
+			p.judge()
+			if pl := p.plan; pl.State != c.state || pl.Outcome() != outcomes[c.state] || !regexp.MustCompile("^"+c.summary+"$").MatchString(pl.Summary) {
+				t.Errorf("got %s (%s) %q, want %s %q", pl.State, pl.Outcome(), pl.Summary, c.state, c.summary)
+			}
+		})
+	}
+}
