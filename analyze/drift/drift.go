@@ -96,10 +96,10 @@ var OnNode = &analyze.Fact[*Node]{
 			}
 			switch {
 			case own == 0:
-				out.Unknown = append(out.Unknown, name+": the image tag names no version")
+				out.Unknown = append(out.Unknown, name+": the image tag is not a version")
 				continue
 			case !render.Known(own):
-				out.Unknown = append(out.Unknown, name+": kubeadm 1."+strconv.Itoa(own)+" is not modelled")
+				out.Unknown = append(out.Unknown, name+": the defaults of kubeadm 1."+strconv.Itoa(own)+" are unknown")
 				if edits := overridden(pod, name, cfg); len(edits) > 0 {
 					out.Components = append(out.Components, &Component{Name: name, Pod: pod, Minor: own, Edits: edits})
 				}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"coldplane/bundle/decode/yamldoc"
+	"coldplane/internal/msg"
 )
 
 // A Fault is what makes a component refuse a configuration file at its start.
@@ -34,11 +35,11 @@ func faultOf(flag string, b []byte) *Fault {
 	}
 	f, err := yamldoc.Parse(b)
 	if bad := (*yamldoc.Error)(nil); errors.As(err, &bad) && bad.Class == yamldoc.Syntax && len(f.Docs) == 0 {
-		return &Fault{bad.Line, "is no valid YAML (" + bad.Msg + ")"}
+		return &Fault{bad.Line, msg.Sprintf("is not valid YAML (%s)", bad.Msg)}
 	}
 	if f == nil || len(f.Docs) == 0 || f.Docs[0].Root == nil {
 		if err == nil {
-			return &Fault{1, "is empty; its kind has to be " + want[0]}
+			return &Fault{1, msg.Sprintf("is empty (expected kind %s)", want[0])}
 		}
 		return nil
 	}
@@ -48,11 +49,11 @@ func faultOf(flag string, b []byte) *Fault {
 	}
 	switch kind := d.String("/kind"); {
 	case kind == "":
-		return &Fault{max(d.Line("/kind"), 1), "has no kind, which has to be " + want[0]}
+		return &Fault{max(d.Line("/kind"), 1), msg.Sprintf("has no kind (expected %s)", want[0])}
 	case !slices.Contains(want, kind):
-		return &Fault{d.Line("/kind"), fmt.Sprintf("is of the kind %s, not %s", kind, want[0])}
+		return &Fault{d.Line("/kind"), msg.Sprintf("has kind %s instead of %s", kind, want[0])}
 	case d.String("/apiVersion") == "":
-		return &Fault{max(d.Line("/apiVersion"), 1), "has no apiVersion"}
+		return &Fault{max(d.Line("/apiVersion"), 1), msg.Text("has no apiVersion")}
 	case kind == "Policy":
 		return policyFault(d)
 	}
@@ -64,15 +65,15 @@ func faultOf(flag string, b []byte) *Fault {
 func policyFault(d *yamldoc.Doc) *Fault {
 	rules := d.At("/rules")
 	if rules == nil || len(rules.Content) == 0 {
-		return &Fault{max(d.Line("/rules"), 1), "has no rules"}
+		return &Fault{max(d.Line("/rules"), 1), msg.Text("has no rules")}
 	}
 	for i := range rules.Content {
 		at := fmt.Sprintf("/rules/%d/level", i)
 		switch level := d.String(at); {
 		case level == "":
-			return &Fault{d.Line(at), fmt.Sprintf("has a rule without a level (rule %d)", i+1)}
+			return &Fault{d.Line(at), msg.Sprintf("has no level in rule %d", i+1)}
 		case !slices.Contains(levels, level) && !placeholder.MatchString(level):
-			return &Fault{d.Line(at), fmt.Sprintf("has a rule of the level %s (rule %d), which is none of %s", level, i+1, strings.Join(levels, ", "))}
+			return &Fault{d.Line(at), msg.Sprintf("has the invalid level %s in rule %d (expected one of %s)", level, i+1, strings.Join(levels, ", "))}
 		}
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/msg"
 )
 
 // shownField matches the fields whose values may be printed: none of them holds a secret.
@@ -41,7 +42,7 @@ func (c *Content) Difference(other *Content) (field, mine, theirs string, ok boo
 	slices.Sort(names)
 	for _, name := range names {
 		if a, b := c.fields[name], other.fields[name]; a != b {
-			return name, cmp.Or(a, "not set"), cmp.Or(b, "not set"), true
+			return name, cmp.Or(a, msg.Text("not set")), cmp.Or(b, msg.Text("not set")), true
 		}
 	}
 	return "", "", "", false

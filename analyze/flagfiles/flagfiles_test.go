@@ -40,15 +40,15 @@ func TestFaults(t *testing.T) {
 	}{
 		{policy, head + "rules:\n- level: Metadata\n", "", 0},
 		{policy, "---\n" + head + "rules: [{level: None}]\n", "", 0},
-		{policy, head + "rules:\n- level: Metadata\n- resources: [{group: apps}]\n", "has a rule without a level (rule 2)", 5},
-		{policy, head + "rules:\n- level: metadata\n", "has a rule of the level metadata (rule 1), which is none of None, Metadata, Request, RequestResponse", 4},
+		{policy, head + "rules:\n- level: Metadata\n- resources: [{group: apps}]\n", "has no level in rule 2", 5},
+		{policy, head + "rules:\n- level: metadata\n", "has the invalid level metadata in rule 1 (expected one of None, Metadata, Request, RequestResponse)", 4},
 		{policy, head + "rules: []\n", "has no rules", 3},
-		{policy, "rules: [{level: None}]\n", "has no kind, which has to be Policy", 1},
-		{policy, "kind: Pod\napiVersion: v1\n", "is of the kind Pod, not Policy", 1},
-		{policy, "# nothing\n", "is empty; its kind has to be Policy", 1},
+		{policy, "rules: [{level: None}]\n", "has no kind (expected Policy)", 1},
+		{policy, "kind: Pod\napiVersion: v1\n", "has kind Pod instead of Policy", 1},
+		{policy, "# nothing\n", "is empty (expected kind Policy)", 1},
 		{policy, "REDACTED\n", "", 0},
 		{encryption, "kind: EncryptionConfig\napiVersion: v1\nresources: []\n", "", 0},
-		{"authentication-config", "{}\n", "has no kind, which has to be AuthenticationConfiguration", 1},
+		{"authentication-config", "{}\n", "has no kind (expected AuthenticationConfiguration)", 1},
 		{"client-ca-file", "whatever\n", "", 0},
 	} {
 		got := faultOf(c.flag, []byte(c.file))
@@ -59,7 +59,7 @@ func TestFaults(t *testing.T) {
 			t.Errorf("%s %q: line %d %q, want line %d %q", c.flag, c.file, got.Line, got.Says, c.line, c.want)
 		}
 	}
-	if got := faultOf(policy, []byte("kind: Policy\n rules: x\n- a\n")); got == nil || !strings.HasPrefix(got.Says, "is no valid YAML (") {
+	if got := faultOf(policy, []byte("kind: Policy\n rules: x\n- a\n")); got == nil || !strings.HasPrefix(got.Says, "is not valid YAML (") {
 		t.Errorf("broken YAML: %+v", got)
 	}
 }

@@ -30,10 +30,10 @@ const Kubelet = "kubelet"
 // How a version is known.
 const (
 	ByImage   = "image tag"
-	ByLog     = "start line in the log"
+	ByLog     = "startup log line"
 	ByNode    = "Node object"
 	ByPod     = "mirror pod"
-	ByProgram = "installed program"
+	ByProgram = "installed binary"
 	BySaved   = "saved output"
 	ByAssumed = "assumed from the API server on this node"
 )
@@ -96,7 +96,7 @@ var OnNode = &analyze.Fact[*Node]{
 		}
 		if len(out.Versions) == 0 {
 			if err == nil {
-				err = analyze.Missing(bundle.KindManifests, c.Node().Name, bundle.NotCollected, "no image tag and no log names a version")
+				err = analyze.Missing(bundle.KindManifests, c.Node().Name, bundle.NotCollected, "no version found in image tags or logs")
 			}
 			return nil, err
 		}
@@ -254,7 +254,7 @@ var Config = &analyze.Fact[*kubeadm.Config]{
 		case err == nil:
 			return cfg, nil
 		}
-		return nil, analyze.Missing(bundle.KindKubeadmConfig, "", bundle.Damaged, "the kubeadm-config ConfigMap in the database holds no ClusterConfiguration")
+		return nil, analyze.Missing(bundle.KindKubeadmConfig, "", bundle.Damaged, "the kubeadm-config ConfigMap in the database has no ClusterConfiguration")
 	},
 }
 

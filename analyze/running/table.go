@@ -47,7 +47,7 @@ func APIServersAtLeast(p *analyze.Pass) []*Version {
 	var out []*Version
 	for _, o := range os {
 		if o.ControlPlane && !o.Kubelet.IsZero() {
-			out = append(out, &Version{Component: "kube-apiserver", Node: o.Name, Text: "kubelet of a control-plane node: " + o.KubeletText, Version: o.Kubelet, How: ByNode, Ref: o.Ref})
+			out = append(out, &Version{Component: "kube-apiserver", Node: o.Name, Text: "kubelet of a control plane node: " + o.KubeletText, Version: o.Kubelet, How: ByNode, Ref: o.Ref})
 		}
 	}
 	return out

@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 )
 
 // Kinds of tokens.
@@ -48,9 +49,9 @@ func (t Token) Label() string {
 	case FlagToken:
 		return t.Component + " --" + t.Name
 	case GateToken:
-		return t.Component + " feature gate " + t.Name
+		return msg.Sprintf("%s feature gate %s", t.Component, t.Name)
 	}
-	return t.Component + " admission plugin " + t.Name
+	return msg.Sprintf("%s admission plugin %s", t.Component, t.Name)
 }
 
 // Part is what to take away so that the token is gone: of a flag with several
@@ -60,7 +61,7 @@ func (t Token) Part() string {
 	if t.Kind == FlagToken || !ok || !strings.HasPrefix(flag, "--") {
 		return t.Text
 	}
-	return t.Name + " from " + flag
+	return msg.Sprintf("%s from %s", t.Name, flag)
 }
 
 // expand adds the gates and plugins that a flag's value names.
@@ -166,7 +167,7 @@ type Refusal struct {
 	releases.Presence
 	RemovedIn int    // first minor without it, 0 when not removed
 	Locked    bool   // the gate is there, its value may not be changed
-	Why       string // "was removed in 1.27", "is not known to 1.37", ...
+	Why       string // "was removed in 1.27", "does not exist in 1.37", ...
 	Hint      string // a flag it may have been meant to be
 }
 
@@ -187,7 +188,7 @@ func Refused(t Token, minor int) (r Refusal, refused, known bool) {
 		if r.Presence == releases.Present && g.Locked {
 			if on, err := strconv.ParseBool(t.Value); err == nil && on != g.Default {
 				r.Locked = true
-				r.Why = fmt.Sprintf("is locked to %t in %s%d", g.Default, series, minor)
+				r.Why = msg.Sprintf("is locked to %t in %s%d", g.Default, series, minor)
 				return r, true, true
 			}
 		}
@@ -204,11 +205,11 @@ func Refused(t Token, minor int) (r Refusal, refused, known bool) {
 		for r.RemovedIn > minor { // it was gone and came back later
 			r.RemovedIn = minor
 		}
-		r.Why = fmt.Sprintf("was removed in %s%d", series, r.RemovedIn)
+		r.Why = msg.Sprintf("was removed in %s%d", series, r.RemovedIn)
 	case releases.NotYet:
-		r.Why = fmt.Sprintf("is not known to %s%d yet", series, minor)
+		r.Why = msg.Sprintf("does not exist in %s%d yet", series, minor)
 	default:
-		r.Why = fmt.Sprintf("is not known to %s%d", series, minor)
+		r.Why = msg.Sprintf("does not exist in %s%d", series, minor)
 		if t.Kind == FlagToken {
 			r.Hint = releases.Nearest(t.Component, t.Name, minor)
 		}

@@ -28,6 +28,6 @@ func (d *Dir) Rival(component string) *Pod {
 // files that give its pod, and not of the one the kubelet keeps: it is no pass.
 func (d *Dir) JudgesOne(p *analyze.Pass, component string) {
 	if r := d.Rival(component); r != nil {
-		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, r.File().Name()+" gives the same pod and comes last by name; judged was "+d.Component(component).File().Name()+" (STA101)")
+		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, r.File().Name()+" defines the same pod and takes precedence, but only "+d.Component(component).File().Name()+" was checked")
 	}
 }

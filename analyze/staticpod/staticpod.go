@@ -152,11 +152,11 @@ func decodePod(f *bundle.File, e *Entry) (*Pod, error) {
 	}
 	switch {
 	case e.Doc == nil || e.Doc.Root == nil:
-		return nil, fault(0, "an empty file")
+		return nil, fault(0, "the file is empty")
 	case e.Doc.String("/kind") != "Pod":
 		k := e.Doc.String("/kind")
 		if k == "" {
-			return nil, fault(e.Doc.Line("/kind"), "no kind; a static pod needs kind: Pod")
+			return nil, fault(e.Doc.Line("/kind"), "kind is missing, expected Pod")
 		}
 		return nil, fault(e.Doc.Line("/kind"), "kind is "+k+", not Pod")
 	case e.Doc.String("/apiVersion") != "v1":
@@ -179,7 +179,7 @@ func decodePod(f *bundle.File, e *Entry) (*Pod, error) {
 			continue
 		}
 		if c.Name == "" || c.Image == "" {
-			return nil, fault(e.Doc.Line("/spec/containers/"+itoa(i)), "a container without a name or an image")
+			return nil, fault(e.Doc.Line("/spec/containers/"+itoa(i)), "a container has no name or no image")
 		}
 	}
 	if p.Namespace == "" {

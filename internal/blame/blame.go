@@ -39,7 +39,8 @@ type Culprit struct {
 	Suspect  bool // it changed, but the error does not name it
 	Reason   report.Reason
 	Args     report.Args
-	What     string             // for a message: "--event-ttl=7d (kube-apiserver.yaml, line 24)"
+	What     string             // a noun phrase for a message: "--event-ttl=7d"
+	Where    string             // a sentence to follow it, or "": "It is set in kube-apiserver.yaml, line 24."
 	Evidence []analyze.Evidence // the line to edit first
 	Fix      []report.Step
 }

@@ -18,7 +18,7 @@ func describe(t *testing.T, c blame.Culprit, ok bool) string {
 	if !ok {
 		return ""
 	}
-	parts := []string{string(c.Reason), c.What}
+	parts := []string{string(c.Reason), strings.TrimSuffix(c.What+" | "+c.Where, " | ")}
 	if c.Suspect {
 		parts[0] += "?"
 	}
@@ -35,28 +35,28 @@ func TestCulprit(t *testing.T) {
 	const tooLarge = "etcdserver: request is too large"
 	for _, tc := range []struct{ name, changes, errors, want string }{
 		{"misspelt flag", "kube-scheduler --bind-adress=::1", "Error: unknown flag: --bind-adress",
-			"UnknownFlag | --bind-adress=::1 (kube-scheduler.yaml, line 18) | kube-scheduler.yaml --bind-adress=::1 | In kube-scheduler.yaml, line 18, change --bind-adress to --bind-address."},
+			"UnknownFlag | the unknown flag --bind-adress=::1 | The flag is set in kube-scheduler.yaml, line 18. | kube-scheduler.yaml --bind-adress=::1 | In kube-scheduler.yaml, line 18, change --bind-adress to --bind-address."},
 		{"removed flag", "kube-scheduler !--kubeconfig", "--kubeconfig is required",
-			"MissingFlag | --kubeconfig (missing from kube-scheduler.yaml) | kube-scheduler.yaml no --kubeconfig | In kube-scheduler.yaml, line 16, add --kubeconfig=/etc/kubernetes/scheduler.conf."},
+			"MissingFlag | the missing flag --kubeconfig | The flag is not set in kube-scheduler.yaml. | kube-scheduler.yaml no --kubeconfig | In kube-scheduler.yaml, line 16, add --kubeconfig=/etc/kubernetes/scheduler.conf."},
 		{"file outside the mounts", "kube-scheduler --config=/etc/s.yaml\nfile /etc/s.yaml \"kind: x\"", "open /etc/s.yaml: no such file or directory",
-			"FileUnreadable | /etc/s.yaml (--config, kube-scheduler.yaml, line 18) | kube-scheduler.yaml --config=/etc/s.yaml | " +
+			"FileUnreadable | the unreadable file /etc/s.yaml | The path is set in kube-scheduler.yaml, line 18 (--config). | kube-scheduler.yaml --config=/etc/s.yaml | " +
 				"Check that /etc/s.yaml exists and is a readable file, or correct the path in kube-scheduler.yaml, line 18. | Add a hostPath volume and a volumeMount for /etc/s.yaml to the pod. No volume covers it."},
 		{"secret in a file", "kube-apiserver --encryption-provider-config=/etc/e.yaml\nfile /etc/e.yaml \"keys:\\n- secret: hunter22\"", `keys[0].secret: Invalid value: "hunter22"`,
-			"InvalidConfigFile | /etc/e.yaml, line 2 (--encryption-provider-config) | e.yaml secret: | kube-apiserver.yaml --encryption-provider-config=/etc/e.yaml | " +
+			"InvalidConfigFile | /etc/e.yaml, line 2 | The file is loaded through --encryption-provider-config. | e.yaml secret: | kube-apiserver.yaml --encryption-provider-config=/etc/e.yaml | " +
 				"Correct /etc/e.yaml, line 2. The file is read again when kube-apiserver restarts."},
 		{"secret in a flag", "kube-scheduler --db-password=hunter22", "unknown flag: --db-password",
-			"UnknownFlag | --db-password=REDACTED (kube-scheduler.yaml, line 18) | kube-scheduler.yaml --db-password=REDACTED | In kube-scheduler.yaml, line 18, remove --db-password."},
+			"UnknownFlag | the unknown flag --db-password=REDACTED | The flag is set in kube-scheduler.yaml, line 18. | kube-scheduler.yaml --db-password=REDACTED | In kube-scheduler.yaml, line 18, remove --db-password."},
 		{"the change that shares a word", "etcd --max-request-bytes=10 --metrics=extensive", tooLarge,
-			"InvalidFlagValue? | --max-request-bytes=10 (etcd.yaml, line 34) | etcd.yaml --max-request-bytes=10 | In etcd.yaml, line 34, correct or remove --max-request-bytes."},
+			"InvalidFlagValue? | --max-request-bytes=10 | The flag is set in etcd.yaml, line 34. | etcd.yaml --max-request-bytes=10 | In etcd.yaml, line 34, correct or remove --max-request-bytes."},
 		{"two changes and no hint", "etcd --metrics=extensive --log-level=debug", tooLarge, ""},
 		{"corrected since", "kube-apiserver --event-ttl=168h", `invalid argument "7d" for "--event-ttl" flag`, ""},
 		{"file without a known flag", "kubelet\nfile /etc/k.yaml \"kind: K\\nmaxPods: many\"", "failed to load /etc/k.yaml: cannot unmarshal string into Go struct field K.maxPods",
 			"InvalidConfigFile | /etc/k.yaml, line 2 | k.yaml maxPods: | Correct /etc/k.yaml, line 2. The file is read again when kubelet restarts."},
 		{"denied after a change", "kube-scheduler --leader-elect-resource-namespace=ops", `leases "kube-scheduler" is forbidden: cannot get resource "leases" in the namespace "ops"`,
-			"InvalidFlagValue? | --leader-elect-resource-namespace=ops (kube-scheduler.yaml, line 18) | kube-scheduler.yaml --leader-elect-resource-namespace=ops | " +
+			"InvalidFlagValue? | --leader-elect-resource-namespace=ops | The flag is set in kube-scheduler.yaml, line 18. | kube-scheduler.yaml --leader-elect-resource-namespace=ops | " +
 				"In kube-scheduler.yaml, line 18, correct or remove --leader-elect-resource-namespace."},
 		{"hook fails after a change", "kube-apiserver --runtime-config=rbac.authorization.k8s.io/v1=false", `PostStartHook "rbac/bootstrap-roles" failed: timed out waiting for the condition`,
-			"InvalidFlagValue? | --runtime-config=rbac.authorization.k8s.io/v1=false (kube-apiserver.yaml, line 42) | kube-apiserver.yaml --runtime-config=rbac.authorization.k8s.io/v1=false | " +
+			"InvalidFlagValue? | --runtime-config=rbac.authorization.k8s.io/v1=false | The flag is set in kube-apiserver.yaml, line 42. | kube-apiserver.yaml --runtime-config=rbac.authorization.k8s.io/v1=false | " +
 				"In kube-apiserver.yaml, line 42, correct or remove --runtime-config."},
 		{"hook fails without etcd", "kube-apiserver --profiling=false", "PostStartHook \"rbac/bootstrap-roles\" failed\ndial tcp 127.0.0.1:2379: connect: connection refused", ""},
 		{"no change", "etcd", tooLarge, ""},
@@ -110,8 +110,8 @@ func TestServerConfiguration(t *testing.T) {
 		"k3s.log":                     []byte(`time="2026-05-31T10:00:00Z" level=info msg="Running kube-apiserver --event-ttl=7d --secure-port=6444"` + "\n"),
 	})
 	c, ok := find(t, dir, blame.Failure{Component: "server", Errors: []string{`invalid argument "7d" for "--event-ttl" flag`}})
-	if want := "--event-ttl=7d (config.yaml, line 3)"; !ok || c.What != want {
-		t.Errorf("got %q, want %q", c.What, want)
+	if want := "--event-ttl=7d | The flag is set in config.yaml, line 3."; !ok || c.What+" | "+c.Where != want {
+		t.Errorf("got %q, want %q", c.What+" | "+c.Where, want)
 	}
 }
 
@@ -121,7 +121,7 @@ func TestMirrorPod(t *testing.T) {
 		t.Skip("the shared cases are not here")
 	}
 	c, ok := find(t, input, blame.Failure{Component: "etcd", Errors: []string{"an error that names nothing"}})
-	want := "InvalidFlagValue? | --max-request-bytes=10 (etcd.yaml, line 34) | etcd.yaml --max-request-bytes=10 | db no --max-request-bytes |"
+	want := "InvalidFlagValue? | --max-request-bytes=10 | The flag is set in etcd.yaml, line 34. | etcd.yaml --max-request-bytes=10 | db no --max-request-bytes |"
 	if got := describe(t, c, ok); !strings.HasPrefix(got, want) {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}

@@ -1,7 +1,6 @@
 package blame
 
 import (
-	"fmt"
 	"path"
 	"strings"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"coldplane/internal/layout"
 	"coldplane/internal/lazyregexp"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -128,7 +128,7 @@ func Editable(n *bundle.Node, at bundle.Ref) bool {
 func Edit(at bundle.Ref, sentence string) []report.Step {
 	steps := []report.Step{{Text: sentence}}
 	if at.Key == "" && path.Base(path.Dir(at.Origin)) == "manifests" {
-		steps = append(steps, look.Kubeadm(fmt.Sprintf("Make the change in %s, and in kubeadm-config if the setting is there too. Do not leave a backup copy in the manifest directory.", at.Origin), ""))
+		steps = append(steps, look.Kubeadm(msg.Sprintf("Make the change in %s, and in kubeadm-config if the setting is there too. Do not leave a backup copy in the manifest directory.", at.Origin), ""))
 	}
 	return steps
 }

@@ -1,20 +1,20 @@
 package sta
 
 import (
-	"fmt"
 	"slices"
 
 	"coldplane/analyze"
 	"coldplane/internal/blame"
 	"coldplane/internal/health"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
 
 // accuse joins the errors of a failing component to the flag or file that they are about.
 // A finding that gets one names what to change, and becomes a fault. Its message
-// is made of what happens and the words to quote.
-func accuse(p *analyze.Pass, h *health.Node, f *analyze.Finding, what, words string, errors []string) {
+// is made of the clause what, the culprit, and the sentences in details.
+func accuse(p *analyze.Pass, h *health.Node, f *analyze.Finding, what, details string, errors []string) {
 	class := reason.ClassOf(f.Reason)
 	suspects := class != reason.Membership
 	switch class {
@@ -41,10 +41,10 @@ func accuse(p *analyze.Pass, h *health.Node, f *analyze.Finding, what, words str
 	}
 	f.Evidence = slices.Concat(c.Evidence, f.Evidence)
 	if c.Suspect {
-		f.Confidence, f.Message = report.Possible, fmt.Sprintf("%s, possibly because of %s: %s", what, c.What, words)
+		f.Confidence, f.Message = report.Possible, msg.Sentences(msg.Sprintf("%s, possibly because of %s.", what, c.What), c.Where, details)
 		return
 	}
-	f.Message = fmt.Sprintf("%s because of %s: %s", what, c.What, words)
+	f.Message = msg.Sentences(msg.Sprintf("%s because of %s.", what, c.What), c.Where, details)
 	if class == reason.Unclassified || class == reason.Config {
 		f.Reason = c.Reason
 	}

@@ -8,6 +8,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/yamldoc"
 	"coldplane/internal/blame"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -16,6 +17,9 @@ func asMissing(err error, m **bundle.MissingError) bool { return errors.As(err, 
 
 // pointerEscape writes one token of a JSON pointer.
 func pointerEscape(s string) string { return yamldoc.Escape(s) }
+
+// inManifest is the sentence that quotes a flag.
+func inManifest(f staticpod.Flag) string { return msg.Sprintf("The manifest sets %s.", f.Text()) }
 
 // single reports whether a flag stands once in a pod's own arguments, so that an edit of it is unambiguous.
 func single(pod *staticpod.Pod, f staticpod.Flag) bool {

@@ -2,7 +2,6 @@ package sta
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"path"
 	"slices"
@@ -15,6 +14,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/lazyregexp"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/internal/shell"
 	"coldplane/report"
@@ -26,11 +26,11 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low},
 	Reason:     reason.DuplicateManifest,
 	Doc: analyze.Doc{
-		Title: "The static-pod directory holds a file that does not belong there",
-		Why: "The kubelet reads every file of the directory whose name does not begin with a dot, whatever its extension, so a backup copy made " +
-			"beside a manifest is a second pod of the same name. Its store has one place per namespace and name: at each reading the last file " +
-			"by name wins, and a file event can flip it in between, so edits of the real manifest seem to be ignored. Files that are no Pod are an " +
-			"error in the kubelet's log every 20 seconds.",
+		Title: "The static pod directory contains a stray file",
+		Why: "The kubelet reads every file in the directory whose name does not start with a dot, whatever its extension. A backup copy next to a manifest " +
+			"therefore defines the same pod twice. The kubelet keeps one pod per namespace and name. On each scan the last file by name wins, and a file " +
+			"event can switch it in between, so changes to the real manifest seem to be ignored. A file that is not a Pod causes an error in the kubelet " +
+			"log every 20 seconds.",
 		Fix: "Move the stray file out of the static pod directory, one node at a time. Renaming it inside the directory does not help. A pod of the same name may " +
 			"stop for up to 20 seconds.",
 		Links: []string{
@@ -45,11 +45,11 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   strayFile,
 	Fallback: said.In(
 		said.Line{IDs: []string{"manifest-invalid"}, Without: []string{"no such file or directory", "manifests/etcd.yaml", "manifests/kube-apiserver.yaml", "manifests/kube-controller-manager.yaml", "manifests/kube-scheduler.yaml"}, Subject: "a file in the static-pod directory", Severity: report.Medium,
-			Says: "the kubelet reads a file there that is no pod"},
+			Says: "A file in the static pod directory is not a Pod manifest."},
 		said.Line{IDs: []string{"manifest-subdir-ignored"}, Subject: "a directory in the static-pod directory", Severity: report.Low,
-			Says: "the kubelet does not read what lies in it"},
+			Says: "The kubelet ignores a subdirectory of the static pod directory."},
 		said.Line{IDs: []string{"database-locked"}, Until: []string{"kvstore-restored", "member-published", "etcd-serving"}, Subject: "etcd database lock", Severity: report.High,
-			Says: "a second etcd process holds the database, as with two manifests for one pod or a service beside it",
+			Says: "A second etcd process, from another manifest or a service, has locked the etcd database.",
 			Fix:  []report.Step{look.Host("Find the second etcd process, and stop the one that does not belong on this node.", "pgrep -a etcd")}},
 	),
 })
@@ -113,21 +113,21 @@ func duplicates(p *analyze.Pass, d *staticpod.Dir, key string, es []*staticpod.E
 			if len(es) == 1 && backupName.MatchString(e.File.Name()) {
 				p.Report(analyze.Finding{
 					Subject: "static pod file " + name, Severity: report.Medium,
-					Message:  fmt.Sprintf("%s is named like a backup copy, and the kubelet runs it as pod %s", name, key),
+					Message:  msg.Sprintf("%s is named like a backup copy, but the kubelet runs it as pod %s.", name, key),
 					Evidence: []analyze.Evidence{analyze.See(e.Pod.Ref("/metadata/name"), "name: "+e.Pod.Name)},
-					Fix:      []report.Step{{Text: fmt.Sprintf("Give %s a plain name if you need the pod. Otherwise move the file out of %s, which stops the pod.", name, d.Path)}},
+					Fix:      []report.Step{{Text: msg.Sprintf("Rename %s if you need the pod. Otherwise move the file out of %s, which stops the pod.", name, d.Path)}},
 					Args:     report.Args{Path: e.File.Origin},
 				})
 			}
 			continue
 		}
-		sev, runs := report.High, ""
+		sev, runs := report.High, msg.Sprintf("The kubelet uses only the last file by name, %s.", told(last))
 		evidence := []analyze.Evidence{
 			analyze.See(e.Pod.Ref("/metadata/name"), "name: "+e.Pod.Name),
 			analyze.Expect(canon.Pod.Ref("/metadata/name"), "name: "+canon.Pod.Name),
 		}
 		if c := runningFrom(p, e.Pod, canon.Pod); c != nil {
-			sev, runs = report.Critical, fmt.Sprintf(" The running container has the command of %s, not that of %s.", name, told(canon))
+			sev, runs = report.Critical, msg.Sprintf("The kubelet uses only the last file by name, %s, and the running container has the command of %s.", told(last), name)
 			evidence = append(evidence, analyze.Context(c.Where(), "running: "+strings.Join(c.Command, " ")))
 		}
 		differ := difference(e.Pod, canon.Pod)
@@ -136,8 +136,7 @@ func duplicates(p *analyze.Pass, d *staticpod.Dir, key string, es []*staticpod.E
 		}
 		p.Report(analyze.Finding{
 			Subject: "static pod file " + name, Severity: sev,
-			Message: fmt.Sprintf("%s and %s both give the pod %s (%s); the kubelet keeps one of them, and %s is the last by name.%s",
-				name, told(canon), key, differ, told(last), runs),
+			Message:  msg.Sentences(msg.Sprintf("%s and %s both define the pod %s.", name, told(canon), key), differ, runs),
 			Evidence: evidence,
 			Fix:      keepOne(d, e, canon.File), Args: report.Args{Path: e.File.Origin},
 		})
@@ -188,21 +187,19 @@ func difference(a, b *staticpod.Pod) string {
 	var out []string
 	ca, cb := a.Spec.Containers[a.Main()], b.Spec.Containers[b.Main()]
 	if ca.Image != cb.Image {
-		out = append(out, fmt.Sprintf("image (%s vs %s)", ca.Image, cb.Image))
+		out = append(out, msg.Sprintf("image (%s vs %s)", ca.Image, cb.Image))
 	}
 	out = append(out, differingFlags(a, b)...)
 	out = append(out, differingPaths(a, b)...)
 	switch {
 	case len(out) == 0 && !slices.Equal(variables(a), variables(b)):
-		return "different environments"
+		return msg.Text("They differ in their environment variables.")
 	case len(out) == 0 && slices.Equal(ca.Command, cb.Command) && slices.Equal(ca.Args, cb.Args):
-		return "same image, command and host paths"
+		return msg.Text("They have the same image, command and host paths.")
 	case len(out) == 0:
-		return "different commands"
-	case len(out) > shown:
-		out = append(out[:shown], fmt.Sprintf("and %d more", len(out)-shown))
+		return msg.Text("They differ in their commands.")
 	}
-	return "they differ in " + strings.Join(out, ", ")
+	return msg.Sprintf("They differ in %s.", msg.List(out, shown))
 }
 
 // differingPaths names the hostPath volumes that lead elsewhere, with both ends.
@@ -220,7 +217,7 @@ func differingPaths(a, b *staticpod.Pod) []string {
 	var out []string
 	for _, name := range slices.Sorted(maps.Keys(pa)) {
 		if other, ok := pb[name]; ok && other != pa[name] {
-			out = append(out, fmt.Sprintf("hostPath of %s (%s in %s, %s in %s)", name, pa[name], a.File().Name(), other, b.File().Name()))
+			out = append(out, msg.Sprintf("hostPath of %s (%s in %s, %s in %s)", name, pa[name], a.File().Name(), other, b.File().Name()))
 		}
 	}
 	return out
@@ -240,7 +237,7 @@ func differingFlags(a, b *staticpod.Pod) []string {
 		m := map[string]string{}
 		for _, f := range p.Flags {
 			if f.Container == p.Main() {
-				m["--"+f.Name] = strings.TrimSpace(m["--"+f.Name] + " " + cmp.Or(f.Value, "set"))
+				m["--"+f.Name] = strings.TrimSpace(m["--"+f.Name] + " " + cmp.Or(f.Value, msg.Text("set")))
 			}
 		}
 		return m
@@ -251,8 +248,8 @@ func differingFlags(a, b *staticpod.Pod) []string {
 	var out []string
 	for _, k := range slices.Sorted(maps.Keys(both)) {
 		if va[k] != vb[k] {
-			x, y := render.Contrast(cmp.Or(va[k], "not set"), cmp.Or(vb[k], "not set"))
-			out = append(out, fmt.Sprintf("%s (%s vs %s)", k, x, y))
+			x, y := render.Contrast(cmp.Or(va[k], msg.Text("not set")), cmp.Or(vb[k], msg.Text("not set")))
+			out = append(out, msg.Sprintf("%s (%s vs %s)", k, x, y))
 		}
 	}
 	return out
@@ -269,15 +266,15 @@ func firstDifference(a, b *staticpod.Pod) (bundle.Ref, string) {
 }
 
 func ignoredEntry(p *analyze.Pass, d *staticpod.Dir, e *staticpod.Entry) {
-	what := "is a directory; the kubelet does not read what is in it"
+	what := msg.Sprintf("The kubelet ignores %s in %s because it is a directory.", told(e), d.Path)
 	if e.Ignored != "directory" {
-		what = "is neither a file nor a directory; the kubelet complains about it and reads nothing from it"
+		what = msg.Sprintf("The kubelet ignores %s in %s because it is not a regular file.", told(e), d.Path)
 	}
 	p.Report(analyze.Finding{
 		Subject: "static pod directory entry " + told(e), Severity: report.Low,
-		Message:  fmt.Sprintf("%s in %s %s", told(e), d.Path, what),
+		Message:  what,
 		Evidence: []analyze.Evidence{analyze.See(e.File.Ref(), e.Ignored)},
-		Fix:      []report.Step{{Text: fmt.Sprintf("Check whether %s holds a pod that should run.", told(e))}, moveOut(d, e)},
+		Fix:      []report.Step{{Text: msg.Sprintf("Check whether %s contains a pod that should run.", told(e))}, moveOut(d, e)},
 		Args:     report.Args{Path: e.File.Origin},
 	})
 }
@@ -294,10 +291,10 @@ func junk(p *analyze.Pass, d *staticpod.Dir, e *staticpod.Entry) {
 		return
 	}
 	name := told(e)
-	what := "is not a Pod manifest"
+	why := ""
 	ref := e.File.Ref()
 	if asMissing(e.Err, &m) {
-		what += ": " + m.Detail
+		why = unparsed(m.Detail)
 		if !m.Ref.IsZero() {
 			ref = m.Ref
 		}
@@ -312,27 +309,27 @@ func junk(p *analyze.Pass, d *staticpod.Dir, e *staticpod.Entry) {
 		for _, f := range pod.Flags {
 			if mnt := pod.Resolve(f.Container, f.Value); strings.HasPrefix(f.Value, "/") && mnt.Kind == staticpod.Host && mnt.HostPath == e.File.Origin {
 				evidence = append(evidence, analyze.Context(f.Ref, f.Text()))
-				fix = []report.Step{{Text: fmt.Sprintf("Copy the file to another directory first, mount it in %s and point %s at the copy.", pod.Name, "--"+f.Name)}, moveOut(d, e)}
+				fix = []report.Step{{Text: msg.Sprintf("Copy the file to another directory first, mount it in %s and point %s at the copy.", pod.Name, "--"+f.Name)}, moveOut(d, e)}
 				args.Path = "" // moving it would break that pod
 			}
 		}
 	}
 	p.Report(analyze.Finding{
 		Subject: "static pod file " + name, Severity: report.Medium,
-		Message:  fmt.Sprintf("%s %s; the kubelet tries to read it as one at every look at %s and logs an error", name, what, d.Path),
+		Message:  msg.Sentences(msg.Sprintf("%s in %s is not a Pod manifest.", name, d.Path), why, msg.Text("The kubelet logs an error each time it scans the directory.")),
 		Evidence: evidence,
 		Fix:      fix, Args: args,
 	})
 }
 
 func moveOut(d *staticpod.Dir, e *staticpod.Entry) report.Step {
-	return report.Step{Text: fmt.Sprintf("Move %s out of %s. Renaming it inside the directory does not help.", told(e), d.Path)}
+	return report.Step{Text: msg.Sprintf("Move %s out of %s. Renaming it inside the directory does not help.", told(e), d.Path)}
 }
 
 // keepOne gives the steps for a file that competes with the one that should stay.
 func keepOne(d *staticpod.Dir, e *staticpod.Entry, stays *bundle.File) []report.Step {
 	return []report.Step{
-		look.Host(fmt.Sprintf("Compare the two files, and keep the right settings in %s.", shell.Quote(stays.Name())), "diff "+shell.Quote(stays.Origin)+" "+shell.Quote(e.File.Origin)),
+		look.Host(msg.Sprintf("Compare the two files, and keep the right settings in %s.", shell.Quote(stays.Name())), "diff "+shell.Quote(stays.Origin)+" "+shell.Quote(e.File.Origin)),
 		moveOut(d, e),
 	}
 }

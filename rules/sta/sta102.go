@@ -1,7 +1,6 @@
 package sta
 
 import (
-	"fmt"
 	"path"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -26,9 +26,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Reason:     reason.ManifestInvalid,
 	Kubeadm:    true,
 	Doc: analyze.Doc{
-		Title: "A control-plane manifest is missing or is no valid Pod",
-		Why: "A control-plane component exists only as long as the kubelet can read its manifest. Without one the running container goes on until the " +
-			"kubelet restarts or the node reboots, or is stopped at once, depending on what happened to the file; it does not come back.",
+		Title: "A control plane manifest is missing or invalid",
+		Why: "The kubelet runs a control plane component only as long as it can read its manifest. Depending on what happened to the file, the container " +
+			"is stopped at once, or keeps running until the kubelet or the node restarts. It is not started again.",
 		Fix: "Correct the manifest, restore it from a backup, or generate it again with kubeadm. Do not generate etcd.yaml unless member/wal and member/snap/db are " +
 			"intact. With an empty data directory, etcd starts a new, empty cluster.",
 		Links: []string{"https://kubernetes.io/docs/reference/setup-tools/kubeadm/kubeadm-init-phase/"},
@@ -62,7 +62,7 @@ func requiredManifest(p *analyze.Pass) error {
 		if elsewhere {
 			return nil
 		}
-		return p.NotApplicable("no control-plane component but etcd belongs on this node")
+		return p.NotApplicable("this is not a control plane node")
 	}
 	for _, c := range staticpod.Components() {
 		if other := d.Component(c); other != nil {
@@ -74,7 +74,7 @@ func requiredManifest(p *analyze.Pass) error {
 		if c == staticpod.Etcd {
 			switch need, known := needsEtcd(p, d); {
 			case !known:
-				p.Unknown(bundle.KindKubeadmConfig, p.Node(), bundle.NotCollected, "without it nothing says whether etcd belongs on this node")
+				p.Unknown(bundle.KindKubeadmConfig, p.Node(), bundle.NotCollected, "needed to determine whether etcd should run on this node")
 				continue
 			case !need:
 				continue
@@ -99,11 +99,11 @@ func keysGivenTwice(p *analyze.Pass, d *staticpod.Dir) {
 		var keys []string
 		var ev []analyze.Evidence
 		for _, x := range e.Dups[:min(len(e.Dups), 6)] {
-			keys = append(keys, fmt.Sprintf("%s in lines %d and %d", x.Pointer, x.First, x.Line))
-			ev = append(ev, analyze.See(e.File.Ref().At(x.Line, x.Pointer), x.Pointer+" again"))
+			keys = append(keys, msg.Sprintf("%s in lines %d and %d", x.Pointer, x.First, x.Line))
+			ev = append(ev, analyze.See(e.File.Ref().At(x.Line, x.Pointer), "duplicate key "+x.Pointer))
 		}
 		p.Report(analyze.Finding{Subject: told(e) + " keys", Severity: report.Low, Evidence: ev,
-			Message: fmt.Sprintf("%s gives keys twice, and the kubelet takes the last: %s", told(e), strings.Join(keys, ", ")),
+			Message: msg.Sprintf("%s has duplicate keys. The kubelet uses the last value of %s.", told(e), msg.Join(keys, ", ")),
 			Fix:     []report.Step{{Text: "Keep the value that you want for each key, and remove the other."}}})
 	}
 }
@@ -116,9 +116,9 @@ func furtherDocuments(p *analyze.Pass, d *staticpod.Dir) {
 			continue
 		}
 		p.Report(analyze.Finding{Subject: e.File.Name() + " documents", Severity: report.Low,
-			Message:  fmt.Sprintf("%s holds another document from line %d on, and the kubelet reads the first only", e.File.Name(), e.Next),
+			Message:  msg.Sprintf("%s contains more than one YAML document. The kubelet ignores everything from line %d.", e.File.Name(), e.Next),
 			Evidence: []analyze.Evidence{analyze.See(e.File.Line(e.Next), "not read")},
-			Fix:      []report.Step{{Text: "Move each further document to a file of its own, or remove it."}}})
+			Fix:      []report.Step{{Text: "Move each additional document to a file of its own, or remove it."}}})
 	}
 }
 
@@ -177,20 +177,32 @@ func kubeletReads(p *analyze.Pass, d *staticpod.Dir) bool {
 	if f, err := p.Node().Stat(sp.Path); err == nil && f.Resolved == d.Path {
 		return false
 	}
-	msg := fmt.Sprintf("the kubelet reads static pods from %s, the manifests are in %s", sp.Path, d.Path)
+	text := readsElsewhere(sp.Path, d.Path)
 	if sp.Path == "" {
-		msg = fmt.Sprintf("the kubelet's configuration names no static-pod directory, so the manifests in %s are not read", d.Path)
+		text = msg.Sprintf("The kubelet has no staticPodPath, so it ignores the manifests in %s.", d.Path)
 	}
 	sev := report.Medium
 	if v, err := cri.OnNode.Try(p, p.Node()); err == nil && v.Listed && !slices.ContainsFunc(staticpod.Components(), func(c string) bool { return v.Running(c) != nil }) {
-		sev, msg = report.Critical, msg+", and no component of the control plane runs"
+		sev, text = report.Critical, msg.Sentences(text, msg.Text("No control plane component is running."))
 	}
 	p.Report(analyze.Finding{
-		Subject: "kubelet static-pod directory", Severity: sev, Message: msg,
+		Subject: "kubelet static-pod directory", Severity: sev, Message: text,
 		Evidence: []analyze.Evidence{analyze.See(sp.Ref, "staticPodPath: "+sp.Path), analyze.Context(d.Pods()[0].File().Ref(), d.Pods()[0].Name)},
 		Fix:      staticPodPath(d.Path),
 	})
 	return true
+}
+
+func readsElsewhere(reads, manifests string) string {
+	return msg.Sprintf("The kubelet reads static pods from %s, but the manifests are in %s.", reads, manifests)
+}
+
+// unparsed is the sentence for the error of a manifest.
+func unparsed(err string) string {
+	if err == "" {
+		return msg.Text("The file cannot be parsed.")
+	}
+	return msg.Sprintf("The file cannot be parsed (%s).", err)
 }
 
 // turnedAside reports a kubelet that was pointed at another directory while the
@@ -208,7 +220,7 @@ func turnedAside(p *analyze.Pass, d *staticpod.Dir) bool {
 		sev, state, more := weigh(p, c)
 		p.Report(analyze.Finding{
 			Subject: "kubelet static-pod directory", Severity: sev,
-			Message:  fmt.Sprintf("the kubelet reads static pods from %s, and the control plane's manifests are in %s: it starts none of them%s", d.Path, kubelet.DefaultStaticPods, state),
+			Message:  msg.Sentences(readsElsewhere(d.Path, kubelet.DefaultStaticPods), msg.Text("It does not start any control plane component."), state),
 			Evidence: append([]analyze.Evidence{analyze.See(sp.Ref, "staticPodPath: "+sp.Path), analyze.Context(f.Ref(), f.Name())}, more...),
 			Fix:      staticPodPath(kubelet.DefaultStaticPods),
 		})
@@ -232,9 +244,9 @@ func alive(p *analyze.Pass, component string) (c *cri.Container, none bool) {
 func weigh(p *analyze.Pass, component string) (report.Severity, string, []analyze.Evidence) {
 	switch c, none := alive(p, component); {
 	case c != nil:
-		return report.High, "; its container still runs, until the kubelet or the node restarts", []analyze.Evidence{analyze.Context(c.Where(), "running")}
+		return report.High, msg.Sprintf("The %s container keeps running until the kubelet or the node restarts.", component), []analyze.Evidence{analyze.Context(c.Where(), "running")}
 	case none:
-		return report.Critical, "; no container of it runs", nil
+		return report.Critical, msg.Sprintf("No %s container is running.", component), nil
 	}
 	return report.High, "", nil
 }
@@ -249,7 +261,7 @@ func brokenManifest(p *analyze.Pass, d *staticpod.Dir, component string, e *stat
 	}
 	sev, state, more := weigh(p, component)
 	if other != nil {
-		sev, state = report.High, fmt.Sprintf("; it runs it from %s instead", other.File().Name())
+		sev, state = report.High, msg.Sprintf("The kubelet uses %s instead.", other.File().Name())
 		more = []analyze.Evidence{analyze.Context(other.File().Ref(), "pod "+other.Name)}
 	}
 	ref := m.Ref
@@ -258,7 +270,7 @@ func brokenManifest(p *analyze.Pass, d *staticpod.Dir, component string, e *stat
 	}
 	p.Report(analyze.Finding{
 		Subject: component + " manifest", Severity: sev,
-		Message:   fmt.Sprintf("the kubelet cannot run %s from %s: %s%s", component, told(e), m.Detail, state),
+		Message:   msg.Sentences(msg.Sprintf("The kubelet cannot run %s from %s because the manifest is invalid.", component, told(e)), unparsed(m.Detail), state),
 		Evidence:  append([]analyze.Evidence{analyze.See(ref, m.Detail)}, more...),
 		Component: report.ComponentName(component), Args: report.Args{Path: e.File.Origin},
 		Fix: correctManifest(component, e.File.Origin),
@@ -266,12 +278,12 @@ func brokenManifest(p *analyze.Pass, d *staticpod.Dir, component string, e *stat
 }
 
 func correctManifest(component, file string) []report.Step {
-	return append([]report.Step{{Text: fmt.Sprintf("Correct %s. Do not leave a backup copy in the manifest directory.", file)}}, regenerate(component)...)
+	return append([]report.Step{{Text: msg.Sprintf("Correct %s. Do not leave a backup copy in the manifest directory.", file)}}, regenerate(component)...)
 }
 
 func staticPodPath(dir string) []report.Step {
 	return []report.Step{
-		{Text: fmt.Sprintf("Set staticPodPath: %s in the kubelet's configuration, and restart the kubelet.", dir)},
+		{Text: msg.Sprintf("Set staticPodPath: %s in the kubelet's configuration, and restart the kubelet.", dir)},
 		look.Kubeadm("Check that the kubelet-config ConfigMap has the same value. An upgrade writes it to every node.", "kubectl -n kube-system get configmap kubelet-config -o yaml"),
 	}
 }
@@ -283,23 +295,25 @@ func missingManifest(p *analyze.Pass, d *staticpod.Dir, component string) {
 		p.UnknownErr(bundle.KindManifests, p.Node(), err)
 		return
 	}
-	what := "does not exist"
+	what := msg.Sprintf("The control plane manifest %s does not exist.", file)
 	for _, e := range d.Entries {
-		if e.File.Origin == file && e.Ignored != "" {
-			what = "is " + strings.Replace(e.Ignored, "directory", "a directory", 1) + ", not a manifest"
+		if e.File.Origin == file && e.Ignored == "directory" {
+			what = msg.Sprintf("%s is a directory, not a manifest.", file)
+		} else if e.File.Origin == file && e.Ignored != "" {
+			what = msg.Sprintf("%s is not a regular file, so the kubelet ignores it.", file)
 		}
 	}
 	ref := p.Node().Ref(d.Path)
 	evidence := append([]analyze.Evidence{analyze.See(ref, "no "+component+".yaml among "+names(d))}, more...)
 	fix := []report.Step{}
 	if f := parked(p.Node(), component); f != nil {
-		state += "; a copy is parked at " + f.Origin
-		evidence = append(evidence, analyze.Context(f.Ref(), "parked copy"))
-		fix = append(fix, report.Step{Text: fmt.Sprintf("Check %s and move it back to %s. Do not move it while a restore or other maintenance is in progress.", f.Origin, file)})
+		state = msg.Sentences(state, msg.Sprintf("There is a copy at %s.", f.Origin))
+		evidence = append(evidence, analyze.Context(f.Ref(), "copy of the manifest"))
+		fix = append(fix, report.Step{Text: msg.Sprintf("Check %s and move it back to %s. Do not move it while a restore or other maintenance is in progress.", f.Origin, file)})
 	}
 	p.Report(analyze.Finding{
 		Subject: component + " manifest", Severity: sev,
-		Message:   fmt.Sprintf("%s %s, though this is a control-plane node%s", file, what, state),
+		Message:   msg.Sentences(what, state),
 		Evidence:  evidence,
 		Component: report.ComponentName(component), Args: report.Args{Path: file},
 		Fix: append(fix, regenerate(component)...),

@@ -1,7 +1,6 @@
 package sta
 
 import (
-	"fmt"
 	"path"
 	"strings"
 	"time"
@@ -11,6 +10,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -45,7 +45,7 @@ func toldByKubelet(p *analyze.Pass) {
 			}
 			sev, state, more := weigh(p, c)
 			p.Report(analyze.Finding{Subject: c + " manifest", Severity: sev, Confidence: report.Probable, ObservedAt: h.Time,
-				Message:  fmt.Sprintf("the kubelet cannot read %s: %s%s", file, detail(h.Value("err")), state),
+				Message:  msg.Sentences(msg.Sprintf("The kubelet cannot read %s.", file), unparsed(h.Value("err")), state),
 				Evidence: append([]analyze.Evidence{h.See()}, more...), Fix: correctManifest(c, file),
 				Component: report.ComponentName(c), Args: report.Args{Path: file}})
 		}
@@ -57,19 +57,12 @@ func toldByKubelet(p *analyze.Pass) {
 		}
 		dir := h.Value("path")
 		if dir == "" {
-			dir = "its static-pod directory"
+			dir = msg.Text("its static pod directory")
 		}
 		p.Report(analyze.Finding{Subject: "kubelet static-pod directory", Severity: report.High, Confidence: report.Probable, ObservedAt: h.Time,
-			Message:  fmt.Sprintf("the kubelet finds no manifests: it cannot read %s", dir),
+			Message:  msg.Sprintf("The kubelet finds no manifests because it cannot read %s.", dir),
 			Evidence: []analyze.Evidence{h.See()},
 			Fix:      []report.Step{look.Kubeadm("Check that staticPodPath names the directory with the manifests, and that it exists.", "grep staticPodPath /var/lib/kubelet/config.yaml; ls -la /etc/kubernetes/manifests")}})
 		return
 	}
-}
-
-func detail(err string) string {
-	if err == "" {
-		return "it could not be decoded"
-	}
-	return err
 }

@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -22,10 +23,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Reason:     reason.ManifestInvalid,
 	Latent:     true,
 	Doc: analyze.Doc{
-		Title: "A static pod refers to an object of the API server",
-		Why: "A static pod has to start before there is an API server, so it may not depend on Secrets, ConfigMaps, service accounts or claims. " +
-			"Kubelets from 1.34 reject such a manifest unless the gate PreventStaticPodAPIReferences is off; from 1.37 the gate is gone. Older kubelets run it, " +
-			"but the API server refuses its mirror pod, so kubectl does not show it.",
+		Title: "A static pod references an API object",
+		Why: "A static pod must be able to start without an API server, so it cannot depend on Secrets, ConfigMaps, ServiceAccounts or claims. Since 1.34, " +
+			"the kubelet rejects such a manifest unless the feature gate PreventStaticPodAPIReferences is disabled. The gate was removed in 1.37. Older " +
+			"kubelets run the pod, but the API server rejects its mirror pod, so kubectl does not show it.",
 		Fix: "Replace the reference with a file on the host. Use a hostPath volume instead of a Secret or ConfigMap, and a kubeconfig instead of a service account.",
 		Links: []string{
 			"https://kubernetes.io/docs/tasks/configure-pod-container/static-pod/",
@@ -38,7 +39,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   apiReference,
 	Fallback: said.In(
 		said.Line{IDs: []string{"static-pod-api-reference"}, Subject: "a static pod", Severity: report.High,
-			Says: "the kubelet refuses a static pod that names API objects"},
+			Says: "The kubelet rejects a static pod that references API objects."},
 	),
 })
 
@@ -63,22 +64,22 @@ func apiReference(p *analyze.Pass) error {
 		sev, conf, says := report.High, report.Certain, ""
 		switch {
 		case v == nil:
-			conf, says = report.Possible, "kubelets from 1.34 reject it, and nothing says how old this one is"
+			conf, says = report.Possible, msg.Text("Kubelets reject such pods since 1.34, and the version of this kubelet is unknown.")
 		case v.AtLeast(rejectsAlways):
-			sev, says = report.Critical, fmt.Sprintf("a kubelet of %s rejects it", short(v))
+			sev, says = report.Critical, msg.Sprintf("kubelet %s rejects the pod.", short(v))
 		case v.AtLeast(rejectsByDefault) && !gateOff(p):
-			says = fmt.Sprintf("a kubelet of %s rejects it by default", short(v))
+			says = msg.Sprintf("kubelet %s rejects the pod by default.", short(v))
 		case v.AtLeast(rejectsByDefault):
-			sev, says = report.Info, "the gate PreventStaticPodAPIReferences is off here, and gone in 1.37"
+			sev, says = report.Info, msg.Text("The feature gate PreventStaticPodAPIReferences is disabled here, but 1.37 removes it.")
 		default:
-			sev, says = report.Info, fmt.Sprintf("a kubelet of %s still runs it, without a mirror pod in the API", short(v))
+			sev, says = report.Info, msg.Sprintf("kubelet %s still runs the pod, but without a mirror pod.", short(v))
 		}
 		if t, err := version.ParseGeneric(p.Target()); err == nil && sev != report.Critical {
 			switch {
 			case t.AtLeast(rejectsAlways):
-				sev, says = report.Critical, fmt.Sprintf("a kubelet of the target %s rejects it", short(t))
+				sev, says = report.Critical, msg.Sprintf("After the upgrade to %s, the kubelet will reject the pod.", short(t))
 			case t.AtLeast(rejectsByDefault) && sev == report.Info && !gateOff(p):
-				sev, says = report.High, fmt.Sprintf("a kubelet of the target %s rejects it by default", short(t))
+				sev, says = report.High, msg.Sprintf("After the upgrade to %s, the kubelet will reject the pod by default.", short(t))
 			}
 		}
 		evidence := []analyze.Evidence{analyze.See(pod.Ref(field), what)}
@@ -87,11 +88,11 @@ func apiReference(p *analyze.Pass) error {
 		}
 		p.Report(analyze.Finding{
 			Subject: "static pod " + pod.Namespace + "/" + pod.Name, Severity: sev, Confidence: conf,
-			Message:  fmt.Sprintf("the static pod %s refers to %s; %s", pod.Name, what, says),
+			Message:  msg.Sentences(msg.Sprintf("Static pod %s references %s, which is not allowed.", pod.Name, what), says),
 			Evidence: evidence,
 			Fix: []report.Step{
 				{Text: "Put the referenced data into a file on the host that only root can read."},
-				{Text: fmt.Sprintf("Replace %s in the pod %s with a hostPath volume for that file.", field, pod.Name)},
+				{Text: msg.Sprintf("Replace %s in the pod %s with a hostPath volume for that file.", field, pod.Name)},
 			},
 		})
 	}
@@ -136,10 +137,10 @@ func gateOff(p *analyze.Pass) bool {
 func reference(p *staticpod.Pod) (field, what string) {
 	s := p.Spec
 	if s.ServiceAccountName != "" {
-		return "/spec/serviceAccountName", "service account " + s.ServiceAccountName
+		return "/spec/serviceAccountName", "ServiceAccount " + s.ServiceAccountName
 	}
 	for i, r := range s.ImagePullSecrets {
-		return fmt.Sprintf("/spec/imagePullSecrets/%d", i), "secret " + r.Name
+		return fmt.Sprintf("/spec/imagePullSecrets/%d", i), "Secret " + r.Name
 	}
 	if f, w := environment("containers", s.Containers); f != "" {
 		return f, w
@@ -148,7 +149,7 @@ func reference(p *staticpod.Pod) (field, what string) {
 		return f, w
 	}
 	if len(s.ResourceClaims) > 0 {
-		return "/spec/resourceClaims", "resource claim " + s.ResourceClaims[0].Name
+		return "/spec/resourceClaims", "ResourceClaim " + s.ResourceClaims[0].Name
 	}
 	for i, v := range s.Volumes {
 		if w := volume(v); w != "" {
@@ -165,18 +166,18 @@ func environment(kind string, list []corev1.Container) (field, what string) {
 			switch {
 			case e.ValueFrom == nil:
 			case e.ValueFrom.SecretKeyRef != nil:
-				return f, "secret " + e.ValueFrom.SecretKeyRef.Name
+				return f, "Secret " + e.ValueFrom.SecretKeyRef.Name
 			case e.ValueFrom.ConfigMapKeyRef != nil:
-				return f, "config map " + e.ValueFrom.ConfigMapKeyRef.Name
+				return f, "ConfigMap " + e.ValueFrom.ConfigMapKeyRef.Name
 			}
 		}
 		for j, e := range c.EnvFrom {
 			f := fmt.Sprintf("/spec/%s/%d/envFrom/%d", kind, i, j)
 			switch {
 			case e.SecretRef != nil:
-				return f, "secret " + e.SecretRef.Name
+				return f, "Secret " + e.SecretRef.Name
 			case e.ConfigMapRef != nil:
-				return f, "config map " + e.ConfigMapRef.Name
+				return f, "ConfigMap " + e.ConfigMapRef.Name
 			}
 		}
 	}
@@ -186,34 +187,34 @@ func environment(kind string, list []corev1.Container) (field, what string) {
 func volume(v corev1.Volume) string {
 	switch {
 	case v.Secret != nil:
-		return "secret " + v.Secret.SecretName
+		return "Secret " + v.Secret.SecretName
 	case v.ConfigMap != nil:
-		return "config map " + v.ConfigMap.Name
+		return "ConfigMap " + v.ConfigMap.Name
 	case v.PersistentVolumeClaim != nil:
-		return "claim " + v.PersistentVolumeClaim.ClaimName
+		return "PersistentVolumeClaim " + v.PersistentVolumeClaim.ClaimName
 	case v.Ephemeral != nil:
-		return "a claim of an ephemeral volume"
+		return msg.Text("an ephemeral volume claim")
 	case v.CSI != nil:
-		return "CSI driver " + v.CSI.Driver
+		return "CSIDriver " + v.CSI.Driver
 	case v.Glusterfs != nil:
-		return "endpoints " + v.Glusterfs.EndpointsName
+		return "Endpoints " + v.Glusterfs.EndpointsName
 	case v.AzureFile != nil:
-		return "secret " + v.AzureFile.SecretName
+		return "Secret " + v.AzureFile.SecretName
 	case v.Projected == nil:
 		return ""
 	}
 	for _, s := range v.Projected.Sources {
 		switch {
 		case s.Secret != nil:
-			return "secret " + s.Secret.Name
+			return "Secret " + s.Secret.Name
 		case s.ConfigMap != nil:
-			return "config map " + s.ConfigMap.Name
+			return "ConfigMap " + s.ConfigMap.Name
 		case s.ServiceAccountToken != nil:
-			return "a service account token"
+			return msg.Text("a service account token")
 		case s.ClusterTrustBundle != nil:
-			return "a cluster trust bundle"
+			return msg.Text("a cluster trust bundle")
 		case s.PodCertificate != nil:
-			return "a pod certificate"
+			return msg.Text("a pod certificate")
 		}
 	}
 	return ""

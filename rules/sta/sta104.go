@@ -17,6 +17,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/internal/shell"
 	"coldplane/report"
@@ -28,9 +29,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Host, Reason: reason.FilesTooOpen,
 	Latent: true, Kubeadm: true,
 	Doc: analyze.Doc{
-		Title: "Control-plane files can be read or written by others than root",
-		Why: "Whoever reads a private key, admin.conf or the etcd database owns the cluster: the database holds every Secret. kubeadm writes keys, kubeconfigs " +
-			"and manifests with mode 0600 and owner root; looser modes come from hand edits and copies.",
+		Title: "Control plane files are accessible to users other than root",
+		Why: "Anyone who can read a private key, admin.conf or the etcd database has full access to the cluster. The database contains every Secret. " +
+			"kubeadm writes keys, kubeconfigs and manifests with mode 0600 and owner root. More permissive modes come from manual changes and copies.",
 		Fix: "Set mode 0600 and owner root:root on the files, and mode 0700 on the etcd data directory. No restart is needed.",
 		Links: []string{
 			"https://www.cisecurity.org/benchmark/kubernetes",
@@ -93,8 +94,8 @@ func openFiles(p *analyze.Pass) error {
 			others = append(others, g)
 		}
 	}
-	tell(p, "files with secrets", report.Medium, secrets, "readable by other users of the node")
-	tell(p, "file permissions", report.Low, others, "looser than mode 0600 (directories 0700) and owner root")
+	tell(p, "files with secrets", report.Medium, secrets)
+	tell(p, "file permissions", report.Low, others)
 	if real.Modes != "" {
 		p.Unknown(bundle.KindFiles, p.Node(), bundle.Undecided, real.Modes)
 	}
@@ -157,7 +158,7 @@ func guardedFiles(p *analyze.Pass) []guarded {
 	return out
 }
 
-func tell(p *analyze.Pass, subject string, sev report.Severity, gs []guarded, what string) {
+func tell(p *analyze.Pass, subject string, sev report.Severity, gs []guarded) {
 	if len(gs) == 0 {
 		return
 	}
@@ -175,22 +176,21 @@ func tell(p *analyze.Pass, subject string, sev report.Severity, gs []guarded, wh
 			files = append(files, shell.Quote(g.path))
 		}
 	}
-	if n := len(names); n > shown {
-		names = append(names[:shown], fmt.Sprintf("and %d more", n-shown))
-	}
+	text := msg.Sprintf("Permissions are too open on %s. Files should have mode 0600 and owner root, and directories mode 0700.", msg.List(names, shown))
 	var fix []report.Step
 	if len(files) > 0 {
-		fix = append(fix, report.Step{Text: fmt.Sprintf("Set mode 0600 and owner root:root on %s.", strings.Join(files, ", "))})
+		fix = append(fix, report.Step{Text: msg.Sprintf("Set mode 0600 and owner root:root on %s.", strings.Join(files, ", "))})
 	}
 	if len(dirs) > 0 {
-		fix = append(fix, report.Step{Text: fmt.Sprintf("Set mode 0700 on %s.", strings.Join(dirs, ", "))})
+		fix = append(fix, report.Step{Text: msg.Sprintf("Set mode 0700 on %s.", strings.Join(dirs, ", "))})
 	}
 	if sev == report.Medium {
+		text = msg.Sprintf("Other users of the node can read %s.", msg.List(names, shown))
 		fix = append(fix, report.Step{Text: "Check who could log in to this node. Replace any key that they may have read."})
 	}
 	p.Report(analyze.Finding{
 		Subject: subject, Severity: sev,
-		Message:  fmt.Sprintf("%s: %s", what, strings.Join(names, ", ")),
+		Message:  text,
 		Evidence: evidence, Fix: fix,
 	})
 }

@@ -18,6 +18,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/blame"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -28,9 +29,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
 	Component:  component.APIServer, Reason: reason.WrongEndpoint,
 	Doc: analyze.Doc{
-		Title: "The API server looks for etcd at a wrong address or port",
-		Why: "With every URL of --etcd-servers wrong the API server does not start; with some wrong it loses its store when the right ones go. The peer port " +
-			"(2380) answers TLS with the same certificates, so the mistake shows only as requests that time out.",
+		Title: "kube-apiserver is configured with a wrong etcd address or port",
+		Why: "If every URL in --etcd-servers is wrong, the API server does not start. If only some are wrong, it loses etcd when the other members go " +
+			"down. The peer port (2380) accepts TLS with the same certificates, so that mistake shows only as requests that time out.",
 		Fix: "Set --etcd-servers to a URL from etcd's --listen-client-urls. For etcd on the same node, that is usually https://127.0.0.1:2379.",
 		Links: []string{
 			"https://etcd.io/docs/latest/op-guide/configuration/",
@@ -41,10 +42,13 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{running.Config, etcdlisten.Members, quorum.Joined, quorum.Nodes},
 	Fallback: said.In(
 		said.Line{IDs: []string{"grpc-transport-failed"}, By: signature.APIServer, With: []string{"no route to host", "i/o timeout", "no such host"}, Past: 5 * time.Minute, Subject: "kube-apiserver --etcd-servers", Severity: report.Medium,
-			Says: "nothing answers at an address at which the API server looks for etcd"},
+			Says: "kube-apiserver cannot reach an address in --etcd-servers."},
 	),
 	Run: wrongEtcd,
 })
+
+// A wrongURL is an entry of --etcd-servers, and what it points at.
+type wrongURL struct{ url, meets string }
 
 func wrongEtcd(p *analyze.Pass) error {
 	d, _ := staticpod.Manifests.In(p)
@@ -57,7 +61,7 @@ func wrongEtcd(p *analyze.Pass) error {
 		return p.NotApplicable("no API server on this node")
 	}
 	if cfg, err := running.Config.Try(p, nil); err == nil && cfg.External() {
-		return p.NotApplicable("etcd is external (EXT101)")
+		return p.NotApplicable("etcd is external")
 	}
 	d.JudgesOne(p, staticpod.APIServer)
 	members, _ := etcdlisten.Members.Try(p, nil)
@@ -71,7 +75,7 @@ func wrongEtcd(p *analyze.Pass) error {
 		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, "the API server's manifest has no --etcd-servers")
 		return nil
 	case f.Dynamic:
-		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, "--etcd-servers holds a variable")
+		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, "--etcd-servers contains a variable")
 		return nil
 	case len(f.List()) == 0:
 		var args report.Args
@@ -79,11 +83,12 @@ func wrongEtcd(p *analyze.Pass) error {
 			args.Change = setFlag(p, pod, f, best(local, p.Node()))
 		}
 		p.Report(analyze.Finding{Subject: "kube-apiserver --etcd-servers", Severity: report.Critical, Args: args, Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text())},
-			Message: "kube-apiserver is given an empty --etcd-servers and ends at once"})
+			Message: "kube-apiserver exits at startup because --etcd-servers is empty."})
 		return nil
 	}
 	urls, bad := endpoint.List(f.Value)
-	var wrong, right []string
+	var wrong []wrongURL
+	var right []string
 	var at *etcdlisten.Member
 	unknown, stray := 0, false
 	evidence := []analyze.Evidence{analyze.See(f.Ref, f.Text())}
@@ -94,7 +99,7 @@ func wrongEtcd(p *analyze.Pass) error {
 			right = append(right, u.String())
 		case etcdlisten.NotKnown:
 			if u.Port == "2380" { // of kubeadm and everybody else
-				wrong = append(wrong, u.String()+" (2380 is the port of etcd's members among themselves)")
+				wrong = append(wrong, wrongURL{u.String(), msg.Text("etcd's usual peer port, 2380")})
 				continue
 			}
 			if !nobodys(p, u) {
@@ -103,9 +108,9 @@ func wrongEtcd(p *analyze.Pass) error {
 				continue
 			}
 			stray = true
-			wrong = append(wrong, u.String()+" (no member of etcd and no Node has that address)")
+			wrong = append(wrong, wrongURL{u.String(), msg.Text("an address that no etcd member or Node has")})
 		default:
-			wrong = append(wrong, u.String()+" "+meets(r, u, m))
+			wrong = append(wrong, wrongURL{u.String(), meets(r, u, m)})
 			if url := best(m, p.Node()); !slices.Contains(right, url) {
 				right = append(right, url)
 			}
@@ -115,25 +120,30 @@ func wrongEtcd(p *analyze.Pass) error {
 		}
 	}
 	for _, b := range bad {
-		wrong = append(wrong, b+" is no URL")
+		wrong = append(wrong, wrongURL{b, msg.Text("an invalid URL")})
 	}
 	passed := false
 	if len(wrong) == 0 && unknown == len(urls) && passesOwn(p, d, urls) {
 		passed, right = true, nil
-		wrong = append(wrong, strings.Join(endpoint.Set(urls), ", ")+" and not on its own node; nothing here shows a member at that address")
+		wrong = append(wrong, wrongURL{strings.Join(endpoint.Set(urls), ", "), msg.Text("an unknown address instead of the local etcd")})
 	}
 	if len(wrong) == 0 {
 		if unknown > 0 {
-			p.Unknown(bundle.KindManifests, nil, bundle.NotCollected, fmt.Sprintf("the etcd manifest behind %s", f.Value))
+			p.Unknown(bundle.KindManifests, nil, bundle.NotCollected, fmt.Sprintf("the manifest of the etcd at %s", f.Value))
 		}
 		return nil
 	}
-	sev, rest := report.Critical, ""
-	if len(wrong) < len(urls)+len(bad) {
-		sev, rest = report.High, fmt.Sprintf(" (%d of %d URLs)", len(wrong), len(urls)+len(bad))
-	}
-	if passed {
+	sev, total := report.Critical, len(urls)+len(bad)
+	if len(wrong) < total || passed {
 		sev = report.High
+	}
+	which := msg.Sprintf("It is set to %s.", wrong[0].url)
+	if total > 1 && !passed {
+		var list []string
+		for _, w := range wrong {
+			list = append(list, msg.Sprintf("%s (%s)", w.url, w.meets))
+		}
+		which = msg.Count(len(wrong), "%d of %d URLs is wrong: %s.", "%d of %d URLs are wrong: %s.", total, msg.List(list, 0))
 	}
 	at = cmp.Or(at, local)
 	value := cmp.Or(strings.Join(right, ","), "https://127.0.0.1:2379")
@@ -144,7 +154,7 @@ func wrongEtcd(p *analyze.Pass) error {
 		if !passed { // another etcd, with other data, may be at that address
 			args.Change = setFlag(p, pod, f, value)
 		}
-		listens = "; etcd listens for clients on " + strings.Join(endpoint.Set(at.Client), ", ")
+		listens = msg.Sprintf("etcd listens for clients on %s.", msg.List(endpoint.Set(at.Client), 0))
 		if !at.ClientFlag.Ref.IsZero() {
 			evidence = append(evidence, analyze.Expect(at.ClientFlag.Ref, at.ClientFlag.Text()))
 		}
@@ -158,9 +168,9 @@ func wrongEtcd(p *analyze.Pass) error {
 	}
 	p.Report(analyze.Finding{
 		Subject: "kube-apiserver --etcd-servers", Severity: sev, Confidence: confidence,
-		Message:  fmt.Sprintf("kube-apiserver looks for etcd at %s%s%s", strings.Join(wrong, ", "), rest, listens),
+		Message:  msg.Sentences(msg.Sprintf("The --etcd-servers flag of kube-apiserver points at %s.", wrong[0].meets), which, listens),
 		Evidence: evidence,
-		Fix:      blame.Edit(f.Ref, fmt.Sprintf("Set %s for %s.", "--etcd-servers="+value, staticpod.APIServer)), Args: args,
+		Fix:      blame.Edit(f.Ref, msg.Sprintf("Set %s for %s.", "--etcd-servers="+value, staticpod.APIServer)), Args: args,
 	})
 	return nil
 }
@@ -227,15 +237,15 @@ func nobodys(p *analyze.Pass, u endpoint.URL) bool {
 func meets(r etcdlisten.Reach, u endpoint.URL, m *etcdlisten.Member) string {
 	switch r {
 	case etcdlisten.PeerPort:
-		return "(etcd's peer port)"
+		return msg.Text("etcd's peer port")
 	case etcdlisten.MetricsPort:
-		return "(etcd's metrics port)"
+		return msg.Text("etcd's metrics port")
 	case etcdlisten.OtherScheme:
-		return "(etcd speaks " + other(u.Scheme) + " there)"
+		return msg.Sprintf("a port where etcd serves %s, not %s", other(u.Scheme), u.Scheme)
 	case etcdlisten.OtherAddress:
-		return "(etcd does not listen on that address)"
+		return msg.Text("an address that etcd does not listen on")
 	}
-	return "(etcd does not listen on that port)"
+	return msg.Text("a port that etcd does not listen on")
 }
 
 func other(scheme string) string {

@@ -17,6 +17,7 @@ import (
 	"coldplane/internal/blame"
 	"coldplane/internal/layout"
 	"coldplane/internal/lazyregexp"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -27,10 +28,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High},
 	Reason:     reason.FileUnreadable,
 	Doc: analyze.Doc{
-		Title: "A flag names a file that is not there, or that the container cannot see",
-		Why: "The control-plane components open their certificates, keys, kubeconfigs and configuration files while they start and exit when one is missing. " +
-			"A running process does not notice: the fault shows at the next restart. A file that exists on the host is still missing for the process when no volume " +
-			"mounts it, and a hostPath of type FileOrCreate or DirectoryOrCreate puts an empty file or a directory where the real one should be.",
+		Title: "A flag refers to a file that is missing or not mounted",
+		Why: "Control plane components open their certificates, keys, kubeconfigs and configuration files at startup, and exit if one is missing. A " +
+			"running process is not affected until its next restart. A file on the host is not visible in the container unless a volume mounts it. A " +
+			"hostPath of type FileOrCreate or DirectoryOrCreate creates an empty file or a directory in place of a missing file.",
 		Fix: "Restore the file, correct the flag, or mount the file in the pod. Copy a CA or a service account key from another control plane node or a backup. " +
 			"Never generate a new one.",
 		Links: []string{"https://kubernetes.io/docs/setup/best-practices/certificates/"},
@@ -42,11 +43,11 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   missingFiles,
 	Fallback: said.In(
 		said.Line{IDs: []string{"etcd-flags-invalid"}, With: []string{"permission denied", "no such file"}, Subject: "a file a flag names", Severity: report.Critical,
-			Says: "etcd ends at start because it cannot read a file"},
+			Says: "etcd exits at startup because it cannot read a file."},
 		said.Line{IDs: []string{"hostpath-check-failed"}, With: staticpod.Components(), Subject: "a path a volume names", Severity: report.Critical,
-			Says: "a control-plane pod cannot start: what its volume mounts is not on the host, or is a directory instead of a file"},
+			Says: "A control plane pod cannot start because a hostPath is missing or has the wrong type."},
 		said.Line{IDs: []string{"client-ca-unreadable", "client-ca-reload-failed", "data-dir-inaccessible", "peer-certs-missing"}, Subject: "a file a flag names", Severity: report.Critical,
-			Says: "a process ends at start for want of a file"},
+			Says: "A control plane component exits at startup because it cannot read a file."},
 	),
 })
 
@@ -81,20 +82,20 @@ func judgeFile(p *analyze.Pass, pod *staticpod.Pod, u staticpod.FileUse) {
 			evidence = append(evidence, analyze.Context(other.Flag.Ref, other.Flag.Text()))
 		}
 	}
-	what, fix := "", []report.Step(nil)
+	what, more, fix := "", "", []report.Step(nil)
 	var args report.Args
 	switch m.Kind {
 	case staticpod.None:
 		if len(pod.Spec.Volumes) == 0 { // somebody cut the manifest off: none of kubeadm's is without
-			p.Unknown(bundle.KindManifests, n, bundle.Truncated, "the manifest of "+pod.Name+" has no volumes at all: it is not whole")
+			p.Unknown(bundle.KindManifests, n, bundle.Truncated, "the manifest of "+pod.Name+" has no volumes and seems to be truncated")
 			return
 		}
-		what = fmt.Sprintf("no volume of the pod mounts %s, so the process cannot see it", u.Path)
+		what = msg.Sprintf("no volume mounts %s", u.Path)
 		if f, err := n.Stat(u.Path); err == nil {
-			what += " (the host has such a file)"
+			more = msg.Text("The file exists on the host.")
 			evidence = append(evidence, analyze.Context(f.Ref(), bundle.FormatBytes(f.Size)))
 		}
-		fix = blame.Edit(u.Flag.Ref, fmt.Sprintf("Mount %s in the pod as a read-only hostPath volume, or correct %s.", path.Dir(u.Path), "--"+u.Flag.Name))
+		fix = blame.Edit(u.Flag.Ref, msg.Sprintf("Mount %s in the pod as a read-only hostPath volume, or correct %s.", path.Dir(u.Path), "--"+u.Flag.Name))
 	case staticpod.NoVolume:
 		return // volumes says it
 	case staticpod.Host:
@@ -102,9 +103,9 @@ func judgeFile(p *analyze.Pass, pod *staticpod.Pod, u staticpod.FileUse) {
 		f, err := n.Stat(m.HostPath)
 		switch {
 		case err == nil && f.Mode.IsDir():
-			what = fmt.Sprintf("%s on the host is a directory%s", m.HostPath, madeBy(m, u))
+			what, more = msg.Sprintf("%s is a directory", m.HostPath), madeBy(m, u)
 		case err == nil && f.Size == 0 && f.Mode.IsRegular():
-			what = fmt.Sprintf("%s on the host is empty%s", m.HostPath, madeBy(m, u))
+			what, more = msg.Sprintf("%s is empty", m.HostPath), madeBy(m, u)
 		case err == nil:
 			return
 		case bundle.IsAbsent(err):
@@ -112,7 +113,7 @@ func judgeFile(p *analyze.Pass, pod *staticpod.Pod, u staticpod.FileUse) {
 				if known, exists := keyExists(p, m.HostPath); exists {
 					return
 				} else if !known {
-					p.Unknown(bundle.KindPKI, n, bundle.NotCollected, m.HostPath+": no private key of that directory is in the input")
+					p.Unknown(bundle.KindPKI, n, bundle.NotCollected, m.HostPath+": the input has no private keys from that directory")
 					return
 				}
 			}
@@ -120,11 +121,11 @@ func judgeFile(p *analyze.Pass, pod *staticpod.Pod, u staticpod.FileUse) {
 				p.Unknown(bundle.KindFiles, n, bundle.NotCollected, m.HostPath)
 				return
 			}
-			what = fmt.Sprintf("%s does not exist on the host", m.HostPath)
+			what = msg.Sprintf("%s does not exist", m.HostPath)
 			if gone := (*bundle.MissingError)(nil); errors.As(err, &gone) && gone.Detail != "" {
-				what += ": " + gone.Detail
+				more = msg.Sprintf("The path cannot be resolved (%s).", gone.Detail)
 			} else if near := similar(n, m.HostPath); near != "" {
-				what += "; the directory has " + near
+				more = msg.Sprintf("The directory contains %s.", near)
 			}
 		default:
 			p.UnknownErr(bundle.KindFiles, n, err)
@@ -135,15 +136,15 @@ func judgeFile(p *analyze.Pass, pod *staticpod.Pod, u staticpod.FileUse) {
 		return // made inside the pod
 	}
 	if args.Change = blame.Revert(p, n, pod.Component(), u.Flag.Name); args.Change.Op != "" {
-		fix = blame.Edit(u.Flag.Ref, fmt.Sprintf("Set %s for %s.", "--"+u.Flag.Name+"="+args.Change.Value, pod.Component()))
+		fix = blame.Edit(u.Flag.Ref, msg.Sprintf("Set %s for %s.", "--"+u.Flag.Name+"="+args.Change.Value, pod.Component()))
 	}
-	sev, effect := report.High, ""
+	sev, effect := report.High, msg.Sprintf("%s cannot read a file because %s.", pod.Component(), what)
 	if u.Start {
-		sev, effect = report.Critical, fmt.Sprintf("; %s does not start without it", pod.Component())
+		sev, effect = report.Critical, msg.Sprintf("%s cannot start because %s.", pod.Component(), what)
 	}
 	p.Report(analyze.Finding{
 		Subject: pod.Component() + " --" + u.Flag.Name, Severity: sev,
-		Message:  fmt.Sprintf("%s: %s%s", u.Flag.Text(), what, effect),
+		Message:  msg.Sentences(effect, inManifest(u.Flag), more),
 		Evidence: evidence, Fix: fix, Args: args,
 	})
 }
@@ -157,9 +158,13 @@ func hostPathOf(m staticpod.Mount, u staticpod.FileUse) string {
 // lies below it was made by somebody else.
 func madeBy(m staticpod.Mount, u staticpod.FileUse) string {
 	if t := m.HostType; m.MountPath == u.Path && (t == corev1.HostPathFileOrCreate || t == corev1.HostPathDirectoryOrCreate) {
-		return fmt.Sprintf(", as hostPath type %s makes one where nothing was", t)
+		return createdFor(t)
 	}
 	return ""
+}
+
+func createdFor(t corev1.HostPathType) string {
+	return msg.Sprintf("With hostPath type %s, the kubelet creates it if the path is missing.", t)
 }
 
 // listed reports whether a directory was collected with its files, and not
@@ -213,7 +218,7 @@ func similar(n *bundle.Node, file string) string {
 	if len(out) > 3 {
 		out = out[:3]
 	}
-	return strings.Join(out, ", ")
+	return msg.List(out, 0)
 }
 
 // putBack tells where a missing file comes from.
@@ -221,11 +226,11 @@ func putBack(u staticpod.FileUse) []report.Step {
 	file := u.Mount.HostPath
 	switch {
 	case shared.MatchString(path.Base(file)):
-		return []report.Step{{Text: fmt.Sprintf("Copy %s from another control plane node or a backup. Do not generate a new one, because everything that it signed would become invalid.", file)}}
+		return []report.Step{{Text: msg.Sprintf("Copy %s from another control plane node or a backup. Do not generate a new one, because everything that it signed would become invalid.", file)}}
 	case sortOf(file) != "":
-		return []report.Step{{Text: fmt.Sprintf("Restore %s from a backup of this node, or issue it again. If the path is wrong, correct %s instead.", file, "--"+u.Flag.Name)}}
+		return []report.Step{{Text: msg.Sprintf("Restore %s from a backup of this node, or issue it again. If the path is wrong, correct %s instead.", file, "--"+u.Flag.Name)}}
 	}
-	return []report.Step{{Text: fmt.Sprintf("Restore %s from another control plane node or a backup. If the path is wrong, correct %s instead.", file, "--"+u.Flag.Name)}}
+	return []report.Step{{Text: msg.Sprintf("Restore %s from another control plane node or a backup. If the path is wrong, correct %s instead.", file, "--"+u.Flag.Name)}}
 }
 
 // shared matches the names of CAs and service account keys, which are the same on every control-plane node.
@@ -249,9 +254,9 @@ func volumes(p *analyze.Pass, pod *staticpod.Pod) {
 			}
 			p.Report(analyze.Finding{
 				Subject: name + " volume " + m.Name, Severity: sev,
-				Message:  fmt.Sprintf("the container %s mounts the volume %s at %s, but the pod declares no such volume: the kubelet refuses the manifest", c.Name, m.Name, m.MountPath),
+				Message:  msg.Sprintf("The kubelet rejects pod %s because volume %s is not declared. Container %s mounts it at %s.", pod.Name, m.Name, c.Name, m.MountPath),
 				Evidence: []analyze.Evidence{analyze.See(pod.Ref(fmt.Sprintf("/spec/containers/%d/volumeMounts/%d/name", i, j)), "name: "+m.Name)},
-				Fix:      blame.Edit(pod.File().Ref(), fmt.Sprintf("Declare the volume %s under spec.volumes, or remove its mount.", m.Name)),
+				Fix:      blame.Edit(pod.File().Ref(), msg.Sprintf("Declare the volume %s under spec.volumes, or remove its mount.", m.Name)),
 			})
 		}
 	}
@@ -263,19 +268,19 @@ func volumes(p *analyze.Pass, pod *staticpod.Pod) {
 		what := ""
 		switch t := *v.HostPath.Type; {
 		case t == corev1.HostPathFile && bundle.IsAbsent(err) && listed(p.Node(), v.HostPath.Path) && !strings.HasSuffix(v.HostPath.Path, ".key") && !leftOut(p, v.HostPath.Path):
-			what = "does not exist, and a hostPath of type File keeps the pod from starting"
+			what = msg.Sprintf("Pod %s cannot start because %s does not exist. It is mounted as a hostPath of type File.", pod.Name, v.HostPath.Path)
 		case t == corev1.HostPathFile && err == nil && f.Mode.IsDir():
-			what = "is a directory, and a hostPath of type File keeps the pod from starting"
+			what = msg.Sprintf("Pod %s cannot start because %s is a directory. It is mounted as a hostPath of type File.", pod.Name, v.HostPath.Path)
 		case t == corev1.HostPathFileOrCreate && err == nil && f.Mode.IsRegular() && f.Size == 0 && !namedByFlag(pod, v.HostPath.Path):
-			what = "is empty, as hostPath type FileOrCreate makes one where nothing was"
+			what = msg.Sentences(msg.Sprintf("Pod %s mounts %s, which is empty.", pod.Name, v.HostPath.Path), createdFor(t))
 		default:
 			continue
 		}
 		p.Report(analyze.Finding{
 			Subject: name + " volume " + v.Name, Severity: sev,
-			Message:  fmt.Sprintf("%s, which the pod %s mounts, %s", v.HostPath.Path, pod.Name, what),
+			Message:  what,
 			Evidence: []analyze.Evidence{analyze.See(pod.Ref(fmt.Sprintf("/spec/volumes/%d/hostPath/path", i)), "path: "+v.HostPath.Path)},
-			Fix:      []report.Step{{Text: fmt.Sprintf("Restore %s from a backup.", v.HostPath.Path)}},
+			Fix:      []report.Step{{Text: msg.Sprintf("Restore %s from a backup.", v.HostPath.Path)}},
 			Args:     report.Args{Path: v.HostPath.Path},
 		})
 	}
@@ -300,9 +305,10 @@ func misled(p *analyze.Pass, pod *staticpod.Pod) map[string]bool {
 		out[m.Volume] = true
 		p.Report(analyze.Finding{
 			Subject: pod.Component() + " volume " + m.Volume, Severity: report.Critical,
-			Message:  fmt.Sprintf("the volume %s shows %s of the host at %s, and %s is not in it; %s of the host has it", m.Volume, dir, m.MountPath, path.Base(u.Path), m.MountPath),
+			Message: msg.Sprintf("%s cannot find %s because volume %s has the wrong hostPath. The volume mounts %s at %s. On the host, the file is in %s.",
+				pod.Component(), path.Base(u.Path), m.Volume, dir, m.MountPath, m.MountPath),
 			Evidence: []analyze.Evidence{analyze.See(m.VolumeRef, "path: "+dir), analyze.Context(u.Flag.Ref, u.Flag.Text()), analyze.Expect(there.Ref(), bundle.FormatBytes(there.Size))},
-			Fix:      blame.Edit(m.VolumeRef, fmt.Sprintf("Set the hostPath of the volume %s to %s.", m.Volume, m.MountPath)),
+			Fix:      blame.Edit(m.VolumeRef, msg.Sprintf("Set the hostPath of the volume %s to %s.", m.Volume, m.MountPath)),
 		})
 	}
 	return out
@@ -316,9 +322,9 @@ func readOnlyData(p *analyze.Pass, pod *staticpod.Pod) {
 	}
 	if m := pod.Resolve(pod.Main(), dir.Value); m.ReadOnly {
 		p.Report(analyze.Finding{Subject: "etcd volume " + m.Volume, Severity: report.Critical,
-			Message:  fmt.Sprintf("%s is mounted read-only, and etcd keeps its data there: it ends at its next start", m.MountPath),
+			Message:  msg.Sprintf("etcd cannot start because its data volume %s is mounted read-only.", m.MountPath),
 			Evidence: []analyze.Evidence{analyze.See(m.MountRef, "mountPath: "+m.MountPath), analyze.Context(dir.Ref, dir.Text())},
-			Fix:      blame.Edit(m.MountRef, "Remove readOnly: true from the volumeMount of the data directory.")})
+			Fix:      blame.Edit(m.MountRef, msg.Text("Remove readOnly: true from the volumeMount of the data directory."))})
 	}
 }
 

@@ -1,6 +1,7 @@
 package sta
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,6 +18,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/blame"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -27,10 +29,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
 	Reason:     reason.UnknownFlag,
 	Doc: analyze.Doc{
-		Title: "The flags, feature gates or admission plugins of a component do not fit its version",
-		Why: "A component ends at once when it is given a flag, a feature gate or an admission plugin it does not know, or a locked gate set to " +
-			"another value. After an upgrade this is the usual reason why a kubelet or a control-plane container no longer starts. While the old " +
-			"process still runs nothing is seen; the next restart brings it down.",
+		Title: "A component has a flag, feature gate or admission plugin that its version rejects",
+		Why: "A component exits at startup if it is configured with an unknown flag, feature gate or admission plugin, or with a different value for a " +
+			"locked feature gate. This is the usual reason why a kubelet or a control plane container no longer starts after an upgrade. The old process " +
+			"keeps working, so the failure appears only at the next restart.",
 		Fix: "Correct or remove the argument that the error names. Change it in the configuration that the component's arguments are generated from too, or the " +
 			"next upgrade brings it back.",
 		Links: []string{
@@ -45,12 +47,12 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   unknownFlags,
 	Fallback: said.In(
 		said.Line{IDs: []string{"unknown-flag", "unknown-feature-gate", "locked-feature-gate", "unknown-admission-plugin", "unknown-api-group", "etcd-flags-invalid", "kubelet-flag-invalid"}, Without: []string{"permission denied", "no such file"}, Subject: "a flag or feature gate", Severity: report.Critical,
-			Says: "a process ends at start because of its arguments"},
+			Says: "A component exits at startup because of an invalid flag or feature gate."},
 		said.Line{IDs: []string{"config-version-not-registered"}, Subject: "a flag or feature gate", Severity: report.Critical,
-			Says: "a process ends at start because of its arguments",
+			Says: "A component exits at startup because a configuration file has an unsupported apiVersion.",
 			Fix:  []report.Step{{Text: "In the file that the error names, change apiVersion to one that this release supports, such as audit.k8s.io/v1 for an audit policy. Keep the file and its flag."}}},
 		said.Line{IDs: []string{"kube-proxy-config-invalid"}, Subject: "kube-proxy", Severity: report.High,
-			Says: "kube-proxy ends at start because of its configuration: Services get no addresses on nodes where it does not run",
+			Says: "kube-proxy exits at startup because of its configuration, so Services do not work on its node.",
 			Fix:  []report.Step{look.Anywhere("Remove the setting that the error names from the kube-proxy configuration. Then restart kube-proxy.", "kubectl -n kube-system get configmap kube-proxy -o yaml")}},
 	),
 })
@@ -99,7 +101,7 @@ func unknownFlags(p *analyze.Pass) error {
 		if v.Major != 1 && t.Component != staticpod.Etcd || v.Major != 3 && t.Component == staticpod.Etcd || !known {
 			if !unknown[t.Component] {
 				unknown[t.Component] = true
-				p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, fmt.Sprintf("the tables do not know %s %s", t.Component, v.Text))
+				p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, fmt.Sprintf("coldplane has no flag list for %s %s", t.Component, v.Text))
 			}
 			continue
 		}
@@ -126,7 +128,7 @@ func mistyped(p *analyze.Pass, pod *staticpod.Pod, component string) {
 		return
 	}
 	p.Report(analyze.Finding{Subject: component + " command", Severity: report.Critical, Confidence: report.Probable,
-		Message:  fmt.Sprintf("the command of %s is %q, which its image does not hold: the container does not start", component, cmd),
+		Message:  msg.Sprintf("%s cannot start because its image has no command %q.", component, cmd),
 		Evidence: []analyze.Evidence{analyze.See(pod.Ref(fmt.Sprintf("/spec/containers/%d/command/0", i)), cmd)}})
 }
 
@@ -137,9 +139,9 @@ func unshelled(p *analyze.Pass, pod *staticpod.Pod, component string) {
 	name, _, several := strings.Cut(c.Command[0], " ")
 	if several && (name == component || strings.HasSuffix(name, "/"+component)) {
 		p.Report(analyze.Finding{Subject: component + " command", Severity: report.Critical,
-			Message:  fmt.Sprintf("the command of %s is one string with spaces, and no shell takes it apart: the container does not start", component),
+			Message:  msg.Sprintf("%s cannot start because its command is one string with spaces. There is no shell to split it into arguments.", component),
 			Evidence: []analyze.Evidence{analyze.See(pod.Ref(fmt.Sprintf("/spec/containers/%d/command/0", pod.Main())), c.Command[0])},
-			Fix:      blame.Edit(pod.File().Ref(), "Split the command into one list item for the program and one for each flag. Remove backslashes, and write $(NAME) instead of ${NAME}.")})
+			Fix:      blame.Edit(pod.File().Ref(), msg.Text("Split the command into one list item for the program and one for each flag. Remove backslashes, and write $(NAME) instead of ${NAME}."))})
 		return
 	}
 	if strings.Contains(c.Command[0], "sh") { // a shell's script is its own affair
@@ -150,18 +152,18 @@ func unshelled(p *analyze.Pass, pod *staticpod.Pod, component string) {
 		switch v := f.Value; {
 		case f.Container != pod.Main():
 		case strings.HasSuffix(v, " \\"):
-			what, meant = "ends in a backslash", strings.TrimRight(v, " \\")
+			what, meant = msg.Sprintf("The --%s value of %s ends in a backslash.", f.Name, component), strings.TrimRight(v, " \\")
 		case len(v) > 1 && (v[0] == '"' || v[0] == '\'') && v[len(v)-1] == v[0]:
-			what, meant = "stands in quotes", v[1:len(v)-1]
+			what, meant = msg.Sprintf("The --%s value of %s includes literal quotes.", f.Name, component), v[1:len(v)-1]
 		}
 		if what == "" {
 			continue
 		}
 		p.Report(analyze.Finding{Subject: component + " --" + f.Name, Severity: report.High,
-			Message:  fmt.Sprintf("the value of %s %s, which no shell takes away: they are part of it", f.Text(), what),
+			Message:  msg.Sentences(what, msg.Sprintf("No shell processes the command, so %s receives %s unchanged.", component, f.Text())),
 			Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text())},
 			Args:     report.Args{Change: setFlag(p, pod, f, meant)},
-			Fix:      blame.Edit(f.Ref, fmt.Sprintf("Remove the quotes or the backslash from the value of %s.", "--"+f.Name))})
+			Fix:      blame.Edit(f.Ref, msg.Sprintf("Remove the quotes or the backslash from the value of %s.", "--"+f.Name))})
 	}
 }
 
@@ -193,37 +195,33 @@ func reportUnknownFlag(p *analyze.Pass, t running.Token, v *running.Version, r r
 	if v.Vendor && r.Presence != releases.Removed && !r.Locked {
 		sev = report.Medium
 	}
-	what := fmt.Sprintf("%s %s", t.Label(), r.Why)
-	switch {
-	case v.How == running.ByAssumed:
-		what += fmt.Sprintf("; the kubelet is taken to be %s like the API server", v.Version)
+	who, note := t.Component+" v"+v.Version.String(), ""
+	if v.How == running.ByAssumed {
+		who, note = t.Component, msg.Sprintf("The kubelet is assumed to be v%s, like the API server.", v.Version)
 		if said == nil {
 			sev, conf = report.Medium, report.Possible
 		}
-	default:
-		what += fmt.Sprintf(", and %s is %s", t.Component, v.Version)
 	}
 	if now := versions.Of(t.Component); now != v && now.Minor != v.Minor && said == nil {
-		what += fmt.Sprintf("; %s still runs, the next start fails", now.Version)
+		note = msg.Sprintf("v%s is still running, but the next start will fail.", now.Version)
 	}
+	token, why := describeToken(t, r)
+	what := msg.Sprintf("%s does not accept %s.", who, token)
 	evidence := []analyze.Evidence{analyze.See(t.Ref, t.Text)}
 	if said != nil {
 		sev, conf = report.High, report.Certain
 		evidence = append(evidence, analyze.Context(said.Ref(), said.Excerpt()))
 		if state == nil || state.State != cri.Running {
 			sev = report.Critical
-			what += "; it ends with this error at every start"
+			what = exitsWith(who, token, t, *said)
 		}
 	} else if state != nil && state.State == cri.Running && sev != report.Medium {
-		what += "; the process that runs was started without it or by another version, the next start fails"
-	}
-	if r.Hint != "" {
-		what += fmt.Sprintf(" (--%s?)", r.Hint)
+		note = cmp.Or(note, msg.Text("The running process was started without it or with another version, so the next start will fail."))
 	}
 	if v.Ref != t.Ref && v.How != running.ByAssumed {
 		evidence = append(evidence, analyze.Expect(v.Ref, v.Component+" "+v.Text))
 	}
-	f := analyze.Finding{Subject: t.Label(), Severity: sev, Confidence: conf, Message: what, Evidence: evidence}
+	f := analyze.Finding{Subject: t.Label(), Severity: sev, Confidence: conf, Message: msg.Sentences(what, why, note), Evidence: evidence}
 	if sev != report.Medium {
 		f.Args.Change = without(p, t, v.Minor)
 	}
@@ -232,6 +230,29 @@ func reportUnknownFlag(p *analyze.Pass, t running.Token, v *running.Version, r r
 	}
 	f.Fix = removeSteps(t, r)
 	p.Report(f)
+}
+
+// describeToken returns a noun phrase for a rejected token, and a sentence about the reason.
+func describeToken(t running.Token, r running.Refusal) (token, why string) {
+	switch {
+	case r.Locked:
+		return msg.Sprintf("the feature gate %s", t.Name+"="+t.Value), msg.Sprintf("The feature gate %s.", r.Why)
+	case t.Kind == running.GateToken:
+		return msg.Sprintf("the feature gate %s", t.Name), msg.Sprintf("The feature gate %s.", r.Why)
+	case t.Kind == running.PluginToken:
+		return msg.Sprintf("the admission plugin %s", t.Name), msg.Sprintf("The plugin %s.", r.Why)
+	case r.Hint != "":
+		return msg.Sprintf("the flag --%s", t.Name), msg.Sprintf("Did you mean --%s?", r.Hint)
+	}
+	return msg.Sprintf("the flag --%s", t.Name), msg.Sprintf("The flag %s.", r.Why)
+}
+
+// exitsWith quotes the component's own error if that is short and names the token.
+func exitsWith(who, token string, t running.Token, at logs.At) string {
+	if words := said.Words(at); brief(words) && strings.Contains(words, t.Name) {
+		return msg.Sprintf("%s exits with \"%s\".", who, words)
+	}
+	return msg.Sprintf("%s exits at startup because of %s.", who, token)
 }
 
 // accepts reports whether the running container was started with the token by
@@ -283,14 +304,14 @@ func removeSteps(t running.Token, r running.Refusal) []report.Step {
 	if t.Kind == running.FlagToken {
 		what = "--" + t.Name
 	}
-	text := fmt.Sprintf("Remove %s from the configuration of %s.", what, t.Component)
+	text := msg.Sprintf("Remove %s from the configuration of %s.", what, t.Component)
 	if r.Hint != "" {
-		text = fmt.Sprintf("In the configuration of %s, change %s to %s.", t.Component, what, "--"+r.Hint)
+		text = msg.Sprintf("In the configuration of %s, change %s to %s.", t.Component, what, "--"+r.Hint)
 	}
 	if t.Component != running.Kubelet {
 		return blame.Edit(t.Ref, text)
 	}
 	return []report.Step{{Text: text},
-		look.Kubeadm(fmt.Sprintf("Make the change in %s, and restart the kubelet.", t.Ref.Origin), ""),
+		look.Kubeadm(msg.Sprintf("Make the change in %s, and restart the kubelet.", t.Ref.Origin), ""),
 		look.Kubeadm("Check the kubelet-config ConfigMap, /etc/default/kubelet and the unit's drop-ins too. They can bring the setting back.", "kubectl -n kube-system get configmap kubelet-config -o yaml")}
 }

@@ -1,14 +1,13 @@
 package sta
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/blame"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -51,9 +50,10 @@ func requiredFlags(p *analyze.Pass, versions *running.Node) {
 	}
 	p.Report(analyze.Finding{
 		Subject: "kube-apiserver flags", Severity: report.High,
-		Message:  fmt.Sprintf("kube-apiserver %s does not start without %s, which its manifest lacks (required since 1.%d)", v.Version, strings.Join(lacks, " and "), since),
+		Message: msg.Sentences(msg.Sprintf("kube-apiserver v%s cannot start without %s.", v.Version, msg.List(lacks, 0)),
+			msg.Count(len(lacks), "Its manifest lacks %d flag that is required since 1.%d.", "Its manifest lacks %d flags that are required since 1.%d.", since)),
 		Evidence: []analyze.Evidence{analyze.See(pod.ImageRef(), "image: "+pod.Spec.Containers[pod.Main()].Image)},
 		Args:     args,
-		Fix:      blame.Edit(pod.File().Ref(), fmt.Sprintf("Add %s to kube-apiserver. Use the same values on every control plane node.", strings.Join(lacks, ", "))),
+		Fix:      blame.Edit(pod.File().Ref(), msg.Sprintf("Add %s to kube-apiserver. Use the same values on every control plane node.", msg.List(lacks, 0))),
 	})
 }

@@ -1,7 +1,6 @@
 package sta
 
 import (
-	"fmt"
 	"slices"
 
 	"coldplane/analyze"
@@ -11,6 +10,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/blame"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -36,9 +36,9 @@ func badConfigs(p *analyze.Pass, versions *running.Node) (named []string) {
 			if c != nil && c.Fault != nil {
 				named = append(named, name)
 				p.Report(analyze.Finding{Subject: name + " --" + u.Flag.Name, Severity: report.Critical, Reason: reason.InvalidConfigFile, Args: report.Args{Flag: u.Flag.Name, Path: c.File.Origin},
-					Message:  fmt.Sprintf("%s %s: %s does not start with it", c.File.Origin, c.Fault.Says, name),
+					Message:  msg.Sprintf("%s cannot start because %s is invalid. The file %s.", name, c.File.Origin, c.Fault.Says),
 					Evidence: []analyze.Evidence{analyze.See(c.File.Line(c.Fault.Line), c.Fault.Says), analyze.Context(u.Flag.Ref, u.Flag.Text())},
-					Fix:      []report.Step{{Text: fmt.Sprintf("Correct %s, line %d. The file is read again when %s restarts.", c.File.Origin, c.Fault.Line, name)}}})
+					Fix:      []report.Step{{Text: msg.Sprintf("Correct %s, line %d. The file is read again when %s restarts.", c.File.Origin, c.Fault.Line, name)}}})
 				continue
 			}
 			if c == nil || c.Err != nil || c.Removed() == 0 || v.Minor < c.Removed() {
@@ -46,13 +46,13 @@ func badConfigs(p *analyze.Pass, versions *running.Node) (named []string) {
 			}
 			named = append(named, name)
 			args := report.Args{Flag: u.Flag.Name, Path: c.File.Origin}
-			fix := report.Step{Text: fmt.Sprintf("Convert %s to an apiVersion that this release supports. Some of its fields have changed too.", c.File.Origin)}
+			fix := report.Step{Text: msg.Sprintf("Convert %s to an apiVersion that this release supports. Some of its fields have changed too.", c.File.Origin)}
 			if next := blame.Successor[c.APIVersion]; next != "" {
 				args.Change = report.Change{Op: report.ReplaceText, Path: c.File.Origin, Line: c.Line, Old: c.APIVersion, Value: next}
-				fix.Text = fmt.Sprintf("In %s, line %d, change %s to %s.", c.File.Origin, c.Line, c.APIVersion, next)
+				fix.Text = msg.Sprintf("In %s, line %d, change %s to %s.", c.File.Origin, c.Line, c.APIVersion, next)
 			}
 			p.Report(analyze.Finding{Subject: name + " --" + u.Flag.Name, Severity: report.Critical, Reason: reason.InvalidConfigFile, Args: args,
-				Message:  fmt.Sprintf("%s is written in %s, which 1.%d removed, and %s is %s: it does not start with it", c.File.Origin, c.APIVersion, c.Removed(), name, v.Version),
+				Message:  msg.Sprintf("%s v%s cannot start because %s has a removed apiVersion. %s was removed in 1.%d.", name, v.Version, c.File.Origin, c.APIVersion, c.Removed()),
 				Evidence: []analyze.Evidence{analyze.See(c.File.Line(c.Line), "apiVersion: "+c.APIVersion), analyze.Context(u.Flag.Ref, u.Flag.Text())},
 				Fix:      []report.Step{fix}})
 		}
@@ -67,9 +67,13 @@ func toldAtStart(p *analyze.Pass, log *logs.Node, named []string) {
 		if e.Class != logs.ClassFlag && e.Class != logs.ClassConfig || slices.Contains(named, e.Component) {
 			continue
 		}
+		text := msg.Sprintf("%s exits with \"%s\".", e.Component, e.Line.Message)
+		if !brief(e.Line.Message) {
+			text = msg.Sentences(msg.Sprintf("%s exits at startup because %s.", e.Component, e.Class), msg.Sprintf("Its last error was %s.", quoted(clip(e.Line.Message))))
+		}
 		p.Report(analyze.Finding{Subject: e.Component + " arguments", Severity: report.Critical, Confidence: report.Probable, ObservedAt: e.Line.Time,
 			Reason: e.Reason, Reported: true, BeganEarlier: e.Attempt > 0,
-			Message:  fmt.Sprintf("%s does not start: %s: %s", e.Component, e.Class, clip(e.Line.Message)),
+			Message:  text,
 			Evidence: []analyze.Evidence{analyze.See(e.Ref(e.Line.Number, e.Line.Offset), e.Line.Excerpt)}})
 	}
 }

@@ -1,9 +1,6 @@
 package sta
 
 import (
-	"fmt"
-	"strings"
-
 	"coldplane/analyze"
 	"coldplane/analyze/endpoint"
 	"coldplane/analyze/etcdservice"
@@ -12,6 +9,7 @@ import (
 	"coldplane/internal/blame"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -22,9 +20,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Etcd, Reason: reason.UnsafeFlag,
 	Doc: analyze.Doc{
 		Title: "etcd runs with an unsafe or leftover flag",
-		Why: "--force-new-cluster makes the member throw all others out at every start: left in the manifest it splits the cluster at the next restart. " +
-			"--unsafe-no-fsync loses acknowledged writes with the power. Without client certificates whoever reaches the port reads and writes everything, " +
-			"Secrets included.",
+		Why: "--force-new-cluster makes a member remove all other members at every start. If it stays in the manifest, the next restart splits the " +
+			"cluster. With --unsafe-no-fsync, a power failure loses acknowledged writes. Without client certificates, anyone who can reach the port can " +
+			"read and write everything, including Secrets.",
 		Fix: "Remove the flag. For --force-new-cluster, check the member list first. Do not restart etcd or add members while that flag is set.",
 		Links: []string{
 			"https://etcd.io/docs/latest/op-guide/configuration/",
@@ -62,7 +60,7 @@ func unsafeEtcd(p *analyze.Pass) error {
 			ref = s.Unit.Ref()
 		}
 		judgeEtcd(p, s, ref, func(at bundle.Ref, change string) []report.Step {
-			return []report.Step{{Text: change}, {Text: fmt.Sprintf("Make the change in %s. Then restart etcd, one member at a time.", at.Origin)}}
+			return []report.Step{{Text: change}, {Text: msg.Sprintf("Make the change in %s. Then restart etcd, one member at a time.", at.Origin)}}
 		})
 		return nil
 	}
@@ -87,7 +85,7 @@ func judgeEtcd(p *analyze.Pass, c configured, file bundle.Ref, edit func(bundle.
 			Evidence: []analyze.Evidence{analyze.See(ref, text)}, Fix: edit(ref, change)})
 	}
 	remove := func(f staticpod.Flag) string {
-		return fmt.Sprintf("Remove %s from the configuration of %s.", "--"+f.Name, staticpod.Etcd)
+		return msg.Sprintf("Remove %s from the configuration of %s.", "--"+f.Name, staticpod.Etcd)
 	}
 	drop := func(sev report.Severity, f staticpod.Flag, message string) {
 		p.Report(analyze.Finding{Subject: "etcd --" + f.Name, Severity: sev, Message: message, Args: report.Args{Change: blame.RemoveFlag(p.Node(), f)},
@@ -103,11 +101,11 @@ func judgeEtcd(p *analyze.Pass, c configured, file bundle.Ref, edit func(bundle.
 		return f
 	}
 	if f := get("config-file"); f.Value != "\x00" {
-		p.Unknown(bundle.KindFiles, p.Node(), bundle.Unsupported, "etcd takes its settings from "+f.Value)
+		p.Unknown(bundle.KindFiles, p.Node(), bundle.Unsupported, "etcd reads its settings from "+f.Value)
 	}
 	if f := get("force-new-cluster"); f.True() {
 		p.Report(analyze.Finding{Subject: "etcd --force-new-cluster", Reason: reason.ForceNewCluster, Severity: report.Critical,
-			Message:  fmt.Sprintf("%s is set: at every start this member makes itself the only one of a new cluster", f.Text()),
+			Message:  msg.Sprintf("etcd is configured with %s. At every start, it forms a new cluster with itself as the only member.", f.Text()),
 			Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text())},
 			Args:     report.Args{Change: blame.RemoveFlag(p.Node(), f)},
 			Fix: append([]report.Step{look.Etcdctl("Check the member list. Do not restart etcd or add members while the flag is set. Former members must not rejoin with their old data.", look.Members)},
@@ -115,18 +113,18 @@ func judgeEtcd(p *analyze.Pass, c configured, file bundle.Ref, edit func(bundle.
 		})
 	}
 	if f := get("unsafe-no-fsync"); f.True() {
-		drop(report.High, f, f.Text()+" is set: writes that etcd acknowledged are lost when the machine stops")
+		drop(report.High, f, msg.Sprintf("etcd can lose data because %s is set. Acknowledged writes are lost if the machine crashes or loses power.", f.Text()))
 	}
-	access(say, get, "client", "listen-client-urls", "client-cert-auth", "trusted-ca-file", "auto-tls")
-	access(say, get, "peer", "listen-peer-urls", "peer-client-cert-auth", "peer-trusted-ca-file", "peer-auto-tls")
+	access(say, get, msg.Text("clients"), "listen-client-urls", "client-cert-auth", "trusted-ca-file", "auto-tls")
+	access(say, get, msg.Text("peers"), "listen-peer-urls", "peer-client-cert-auth", "peer-trusted-ca-file", "peer-auto-tls")
 	if f := get("strict-reconfig-check"); isFalse(f) {
-		drop(report.Medium, f, f.Text()+": member changes that lose the quorum are accepted")
+		drop(report.Medium, f, msg.Sprintf("etcd accepts membership changes that break quorum, because %s is set.", f.Text()))
 	}
 	if f := get("pre-vote"); isFalse(f) {
-		drop(report.Medium, f, f.Text()+": a member that comes back forces an election")
+		drop(report.Medium, f, msg.Sprintf("An etcd member that rejoins forces a leader election, because %s is set.", f.Text()))
 	}
 	if dynamic {
-		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, "a flag of etcd holds a variable")
+		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, "an etcd flag contains a variable")
 	}
 }
 
@@ -159,12 +157,12 @@ func access(say func(string, report.Severity, staticpod.Flag, string, string), g
 		}
 	}
 	if len(plain) > 0 {
-		say("--"+listen, report.High, urls, fmt.Sprintf("etcd serves %ss without TLS on %s: whoever reaches the port reads and writes everything", who, strings.Join(plain, ", ")),
-			fmt.Sprintf("Change %s to https, and give etcd a certificate, key and CA for it. Update every client and member at the same time.", "--"+listen))
+		say("--"+listen, report.High, urls, msg.Sprintf("etcd serves %s without TLS on %s. Anyone who can reach the port can read and write everything.", who, msg.List(plain, 0)),
+			msg.Sprintf("Change %s to https, and give etcd a certificate, key and CA for it. Update every client and member at the same time.", "--"+listen))
 	}
 	if f := get(auto); f.True() {
-		say("--"+auto, report.High, f, fmt.Sprintf("%s is set: etcd makes up its own certificate and verifies no %s", f.Text(), who),
-			fmt.Sprintf("Replace %s with a certificate, key and CA of your own.", "--"+auto))
+		say("--"+auto, report.High, f, msg.Sprintf("etcd does not verify %s because %s is set. It uses a self-signed certificate.", who, f.Text()),
+			msg.Sprintf("Replace %s with a certificate, key and CA of your own.", "--"+auto))
 		return
 	}
 	if !secure {
@@ -178,9 +176,9 @@ func access(say func(string, report.Severity, staticpod.Flag, string, string), g
 		authFlag.Value = ""
 	}
 	if caFlag.Value != "\x00" && caFlag.Value != "" {
-		say("--"+auth, report.Medium, authFlag, fmt.Sprintf("--%s is not true; etcd asks %ss for a certificate only because --%s is set", auth, who, ca), fmt.Sprintf("Set %s for %s.", "--"+auth+"=true", staticpod.Etcd))
+		say("--"+auth, report.Medium, authFlag, msg.Sprintf("etcd does not have --%s enabled. It requires a certificate from %s only because --%s is set.", auth, who, ca), msg.Sprintf("Set %s for %s.", "--"+auth+"=true", staticpod.Etcd))
 		return
 	}
-	say("--"+auth, report.High, authFlag, fmt.Sprintf("--%s is not true and there is no --%s: etcd lets every %s in without a certificate", auth, ca, who),
-		fmt.Sprintf("Set --%s=true and --%s. Check first that everything that connects has a certificate from that CA.", auth, ca))
+	say("--"+auth, report.High, authFlag, msg.Sprintf("etcd accepts %s without a certificate. It has neither --%s=true nor --%s.", who, auth, ca),
+		msg.Sprintf("Set --%s=true and --%s. Check first that everything that connects has a certificate from that CA.", auth, ca))
 }

@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -24,9 +25,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Reason:     reason.FlagsDiffer,
 	Kubeadm:    true,
 	Doc: analyze.Doc{
-		Title: "Control-plane nodes run with different settings",
-		Why: "Behind one endpoint every request may reach another API server. With different keys, issuers, ranges, authorization or encryption the same request " +
-			"succeeds on one node and fails on the next, data written by one cannot be read by the other, and what runs depends on which node leads.",
+		Title: "Control plane nodes run with different settings",
+		Why: "Behind a shared endpoint, each request may reach a different API server. If keys, issuers, IP ranges, authorization or encryption differ, " +
+			"the same request succeeds on one node and fails on another. Data written by one API server may be unreadable for the others, and controller " +
+			"behavior depends on which node is the leader.",
 		Fix: "Decide which value is right, and put it into kubeadm-config. Update the nodes one at a time. Copy key and configuration files that must be identical.",
 		Links: []string{
 			"https://github.com/kubernetes/kubernetes/issues/66844",
@@ -91,10 +93,10 @@ func flagDrift(p *analyze.Pass) error {
 	}
 	if planes < 2 && len(pods[staticpod.Etcd]) < 2 {
 		if expectsMore(pods) {
-			p.Unknown(bundle.KindManifests, nil, bundle.NotCollected, "the manifests of the other control-plane nodes")
+			p.Unknown(bundle.KindManifests, nil, bundle.NotCollected, "the manifests of the other control plane nodes")
 			return nil
 		}
-		return p.NotApplicable("one control-plane node in the input")
+		return p.NotApplicable("the input has only one control plane node")
 	}
 	for _, c := range staticpod.Components() {
 		if len(pods[c]) < 2 {
@@ -143,7 +145,7 @@ func upgrading(p *analyze.Pass, pods []*staticpod.Pod, nodes map[*staticpod.Pod]
 	asOf, ok := p.AsOf(n)
 	attrs, err := provenance.OfNode.Try(p, n)
 	if !ok || err != nil || attrs.Times != "" {
-		return "the nodes run different versions, and nothing says whether an upgrade is going on", true
+		return "the nodes run different versions, and an upgrade may be in progress", true
 	}
 	limit := time.Duration(p.Param("upgrade") * float64(time.Hour))
 	return "", asOf.Sub(newest.File().ModTime) <= limit
@@ -159,6 +161,7 @@ func compareFlags(p *analyze.Pass, component string, pods []*staticpod.Pod, node
 		}
 	}
 	var rest []string
+	var last string // the message for the last of rest alone
 	var restEvidence []analyze.Evidence
 	for _, name := range sortedKeys(names) {
 		var all []setting
@@ -175,6 +178,7 @@ func compareFlags(p *analyze.Pass, component string, pods []*staticpod.Pod, node
 		if len(odd) == 0 {
 			continue
 		}
+		text := msg.Sprintf("The --%s flag of %s differs between nodes. It is %s.", name, component, table(all))
 		if grave[name] {
 			evidence := []analyze.Evidence{odd[0].evidence(report.RoleSubject)}
 			for _, s := range append(odd[1:], usual) {
@@ -182,23 +186,22 @@ func compareFlags(p *analyze.Pass, component string, pods []*staticpod.Pod, node
 			}
 			p.Report(analyze.Finding{
 				Subject: component + " --" + name, Severity: report.High,
-				Message:  fmt.Sprintf("--%s of %s differs between the nodes: %s", name, component, table(all)),
+				Message:  text,
 				Evidence: evidence, Fix: align,
 			})
 			continue
 		}
-		rest = append(rest, fmt.Sprintf("--%s (%s)", name, table(all)))
+		rest, last = append(rest, msg.Sprintf("--%s (%s)", name, table(all))), text
 		restEvidence = append(restEvidence, odd[0].evidence(report.RoleSubject), usual.evidence(report.RoleExpected))
 	}
 	if len(rest) > 0 {
-		more := ""
-		if len(rest) > shown {
-			more = fmt.Sprintf(" and %d more", len(rest)-shown)
-			rest = rest[:shown]
+		text := last
+		if len(rest) > 1 {
+			text = msg.Sprintf("%d flags of %s differ between nodes. They are %s.", len(rest), component, msg.List(rest, shown))
 		}
 		p.Report(analyze.Finding{
 			Subject: component + " flags", Severity: report.Medium,
-			Message:  fmt.Sprintf("flags of %s differ between the nodes: %s%s", component, strings.Join(rest, ", "), more),
+			Message:  text,
 			Evidence: restEvidence, Fix: align,
 		})
 	}
@@ -211,7 +214,7 @@ var align = []report.Step{
 
 func (s setting) evidence(role string) analyze.Evidence {
 	if s.flag.Ref.IsZero() {
-		return analyze.Evidence{Ref: s.pod.Ref(fmt.Sprintf("/spec/containers/%d/command", s.pod.Main())), Excerpt: s.node.Name + ": not given", Role: role}
+		return analyze.Evidence{Ref: s.pod.Ref(fmt.Sprintf("/spec/containers/%d/command", s.pod.Main())), Excerpt: s.node.Name + ": not set", Role: role}
 	}
 	return analyze.Evidence{Ref: s.flag.Ref, Excerpt: s.node.Name + ": " + s.flag.Text(), Role: role}
 }
@@ -223,7 +226,7 @@ func table(all []setting) string {
 	for _, s := range all {
 		v := s.show
 		if v == "" {
-			v = "not given"
+			v = msg.Text("not set")
 		}
 		if by[v] == nil {
 			order = append(order, v)
@@ -232,9 +235,9 @@ func table(all []setting) string {
 	}
 	var out []string
 	for _, v := range order {
-		out = append(out, strings.Join(by[v], ", ")+": "+v)
+		out = append(out, msg.Sprintf("%s on %s", v, msg.List(by[v], 0)))
 	}
-	return strings.Join(out, "; ")
+	return msg.Join(out, ", ")
 }
 
 // oddOnes splits settings by the value most nodes have; the first of them
@@ -375,7 +378,7 @@ func compareFiles(p *analyze.Pass, pods []*staticpod.Pod, nodes map[*staticpod.P
 		odd, usual := oddOnes(all)
 		if len(odd) == 0 {
 			if redacted {
-				p.Unknown(bundle.KindFiles, nil, bundle.Redacted, "--"+name+": alike but for the secrets, which were taken out")
+				p.Unknown(bundle.KindFiles, nil, bundle.Redacted, "--"+name+": the files match, but their secrets are redacted and could not be compared")
 			}
 			continue
 		}
@@ -402,14 +405,15 @@ func compareFiles(p *analyze.Pass, pods []*staticpod.Pod, nodes map[*staticpod.P
 		}
 		evidence = append(evidence, analyze.Context(odd[0].flag.Ref, odd[0].flag.Text()))
 		slices.Sort(files)
-		values := ""
+		origins := msg.List(slices.Compact(files), 0)
+		where := msg.Sprintf("%s on %s does not match the copy on %s.", origins, msg.List(who, 0), usual.node.Name)
 		if field, mine, theirs, ok := bad.content[0].Difference(good.content[0]); ok {
-			values = fmt.Sprintf("; field %s is %s on %s and %s on %s", field, mine, bad.node.Name, theirs, good.node.Name)
+			where = msg.Sprintf("%s on %s does not match the copy on %s (field %s is %s on %s and %s on %s).", origins, msg.List(who, 0), usual.node.Name,
+				field, mine, bad.node.Name, theirs, good.node.Name)
 		}
 		p.Report(analyze.Finding{
 			Subject: staticpod.APIServer + " content of --" + name, Severity: sev,
-			Message: fmt.Sprintf("%s (--%s) on %s is not what it is on %s: %s", strings.Join(slices.Compact(files), ", "), name,
-				strings.Join(who, ", "), usual.node.Name, consequence(name)) + values,
+			Message:  msg.Sentences(msg.Sprintf("The file for --%s of kube-apiserver differs between nodes.", name), where, consequence(name)),
 			Evidence: evidence,
 			Fix:      copyFile(name),
 		})
@@ -426,7 +430,7 @@ func identity(c *flagfiles.Content) string {
 		if len(short) > 16 {
 			short = short[:16]
 		}
-		return fmt.Sprintf("%d key(s), first SPKI %s", len(c.Keys), short)
+		return fmt.Sprintf("keys: %d, first SPKI %s", len(c.Keys), short)
 	}
 	return "sha256 " + c.Sum[:min(16, len(c.Sum))]
 }
@@ -434,15 +438,15 @@ func identity(c *flagfiles.Content) string {
 func consequence(flag string) string {
 	switch flag {
 	case "service-account-key-file":
-		return "tokens of service accounts that one API server accepts, the other rejects"
+		return msg.Text("Service account tokens that one API server accepts are rejected by another.")
 	case "client-ca-file":
-		return "client certificates that one API server accepts, the other rejects"
+		return msg.Text("Client certificates that one API server accepts are rejected by another.")
 	case "encryption-provider-config":
-		return "what one API server encrypts, the other may not be able to read"
+		return msg.Text("Data that one API server encrypts may be unreadable for another.")
 	case "audit-policy-file":
-		return "the audit log depends on the node"
+		return msg.Text("The audit log depends on the node that serves a request.")
 	}
-	return "requests are judged differently on each node"
+	return msg.Text("Requests are handled differently on each node.")
 }
 
 func copyFile(flag string) []report.Step {

@@ -16,6 +16,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -26,9 +27,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Reason:     reason.ManifestDrift,
 	Latent:     true, Kubeadm: true,
 	Doc: analyze.Doc{
-		Title: "A manifest was edited by hand and the next kubeadm upgrade undoes it",
-		Why: "kubeadm upgrade writes the static pods anew from the ClusterConfiguration and its own defaults. What was changed in the manifest only " +
-			"is gone afterwards, without a warning: a raised quota, an audit policy, an encryption configuration, an added volume.",
+		Title: "The next kubeadm upgrade will undo manual changes to a manifest",
+		Why: "kubeadm upgrade regenerates the static pod manifests from the ClusterConfiguration and its own defaults. Changes that exist only in a " +
+			"manifest are lost without a warning, such as a raised quota, an audit policy, an encryption configuration or an added volume.",
 		Fix: "Add each change that you want to keep to the kubeadm-config ConfigMap (extraArgs, extraVolumes, extraEnvs, dataDir, imageRepository) or to a " +
 			"--patches directory. Then check the result with kubeadm upgrade diff, which does not cover etcd.",
 		Links: []string{"https://github.com/kubernetes/kubeadm/issues/1564", "https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-reconfigure/"},
@@ -48,7 +49,7 @@ func handEdits(p *analyze.Pass) error {
 		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, u)
 	}
 	if len(d.Components) == 0 && len(d.Unknown) == 0 {
-		return p.NotApplicable("no manifest that kubeadm writes")
+		return p.NotApplicable("no kubeadm manifest on this node")
 	}
 	for _, c := range d.Components {
 		var edits []render.Change
@@ -61,12 +62,12 @@ func handEdits(p *analyze.Pass) error {
 			continue
 		}
 		if c.Pod.Scripted() {
-			p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, c.Name+" is started by a script, whose flags are not in the manifest")
+			p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, c.Name+" is started by a script, so its flags are not in the manifest")
 			continue
 		}
 		breaks := func(e render.Change) bool { return c.Breaks(e) || overQuota(p, c, e) }
 		if len(c.Patched) > 0 {
-			p.Unknown(bundle.KindFiles, p.Node(), bundle.Undecided, fmt.Sprintf("%s: %s may explain %d differences", c.Name, c.Patched[0].Origin, len(edits)))
+			p.Unknown(bundle.KindFiles, p.Node(), bundle.Undecided, c.Name+": "+msg.Count(len(edits), "%d difference may come from the patch %s", "%d differences may come from the patch %s", c.Patched[0].Origin))
 			if edits = slices.DeleteFunc(edits, func(e render.Change) bool { return !breaks(e) || patched(c, e) }); len(edits) == 0 {
 				continue
 			}
@@ -76,7 +77,7 @@ func handEdits(p *analyze.Pass) error {
 		f := editFinding(c, append(breaking, slices.DeleteFunc(edits, breaks)...), p.Target() != "")
 		if len(breaking) > 0 && p.Target() != "" {
 			f.Severity = report.Critical
-			f.Fix = slices.Insert(f.Fix, 0, report.Step{Text: fmt.Sprintf("Do not upgrade until kubeadm keeps %s.", breaking[0].Item)})
+			f.Fix = slices.Insert(f.Fix, 0, report.Step{Text: msg.Sprintf("Do not upgrade until kubeadm keeps %s.", breaking[0].Item)})
 		}
 		p.Report(f)
 	}
@@ -118,31 +119,31 @@ func editFinding(c *drift.Component, edits []render.Change, audit bool) analyze.
 		}
 		text := e.Text()
 		if what != "" {
-			text += ": " + what
+			text = msg.Sprintf("%s, so %s", text, what)
 		}
 		if i < shownEdits {
 			parts = append(parts, text)
 		}
 		evidence = append(evidence, analyze.See(c.Pod.Ref(e.Pointer), excerptOf(e)))
 		if p, _ := releases.Flag(c.Name, strings.TrimPrefix(e.Item, "--"), c.Minor); e.Kind == render.FlagChange && e.Have != "" && c.Name != staticpod.Etcd && p == releases.Never {
-			fix = append(fix, report.Step{Text: fmt.Sprintf("Correct or remove %s. No release has this flag.", e.Item)})
+			fix = append(fix, report.Step{Text: msg.Sprintf("Correct or remove %s. No release has this flag.", e.Item)})
 		} else if s := keepStep(c.Name, e); s != "" && e.Have != "" {
 			fix = append(fix, report.Step{Text: s})
 		}
 	}
 	if len(edits) > shownEdits {
-		parts = append(parts, fmt.Sprintf("and %d more", len(edits)-shownEdits))
+		parts = append(parts, msg.Sprintf("and %d more", len(edits)-shownEdits))
 	}
-	n := "a hand edit"
+	head := msg.Sprintf("The next kubeadm upgrade will undo the manual change of %s in %s.", edits[0].Item, c.Pod.File().Name())
 	if len(edits) > 1 {
-		n = fmt.Sprintf("%d hand edits", len(edits))
+		head = msg.Sprintf("The next kubeadm upgrade will undo %d manual changes in %s.", len(edits), c.Pod.File().Name())
 	}
 	if c.Name != staticpod.Etcd { // kubeadm upgrade diff does not show it
 		fix = append(fix, look.Kubeadm("Check what the upgrade would change.", `kubeadm upgrade diff "$(kubeadm version -o short)"`))
 	}
 	return analyze.Finding{
 		Subject: c.Name + " manifest", Severity: sev,
-		Message:  fmt.Sprintf("%s of the %s manifest that kubeadm 1.%d would not write and the next kubeadm upgrade undoes: %s", n, c.Name, c.Minor, strings.Join(parts, "; ")),
+		Message:  msg.Sentences(head, msg.Sprintf("With kubeadm 1.%d, %s.", c.Minor, msg.Join(parts, "; "))),
 		Evidence: evidence, Fix: fix,
 	}
 }
@@ -162,7 +163,7 @@ func excerptOf(e render.Change) string {
 	case e.Have == "":
 		return fmt.Sprintf("no %s; kubeadm writes %s", e.Item, e.Want)
 	case e.Want == "":
-		return fmt.Sprintf("%s = %s; kubeadm writes none", e.Item, e.Have)
+		return fmt.Sprintf("%s = %s; kubeadm does not set it", e.Item, e.Have)
 	}
 	return fmt.Sprintf("%s = %s; kubeadm writes %s", e.Item, e.Have, e.Want)
 }
@@ -175,18 +176,18 @@ func keepStep(component string, e render.Change) string {
 	switch e.Kind {
 	case render.FlagChange:
 		if e.Item == "--service-cluster-ip-range" {
-			return "Restore the range that networking.serviceSubnet has in kubeadm-config. Existing Services keep their addresses."
+			return msg.Text("Restore the range that networking.serviceSubnet has in kubeadm-config. Existing Services keep their addresses.")
 		}
-		return fmt.Sprintf("To keep %s, add it to %s.extraArgs of kubeadm-config.", e.Item, section)
+		return msg.Sprintf("To keep %s, add it to %s.extraArgs of kubeadm-config.", e.Item, section)
 	case render.MountChange:
 		if component == staticpod.Etcd {
-			return fmt.Sprintf("To keep %s, use a patch file etcd+strategic.yaml in the --patches directory.", e.Item)
+			return msg.Sprintf("To keep %s, use a patch file etcd+strategic.yaml in the --patches directory.", e.Item)
 		}
-		return fmt.Sprintf("To keep %s, add it to %s.extraVolumes of kubeadm-config.", e.Item, section)
+		return msg.Sprintf("To keep %s, add it to %s.extraVolumes of kubeadm-config.", e.Item, section)
 	case render.EnvChange:
-		return fmt.Sprintf("To keep %s, add it to %s.extraEnvs of kubeadm-config (v1beta4), or use a patch.", e.Item, section)
+		return msg.Sprintf("To keep %s, add it to %s.extraEnvs of kubeadm-config (v1beta4), or use a patch.", e.Item, section)
 	case render.ImageChange:
-		return "To keep the registry, set imageRepository in kubeadm-config."
+		return msg.Text("To keep the registry, set imageRepository in kubeadm-config.")
 	}
-	return fmt.Sprintf("To keep %s, use a patch file %s+strategic.yaml in the --patches directory.", e.Item, component)
+	return msg.Sprintf("To keep %s, use a patch file %s+strategic.yaml in the --patches directory.", e.Item, component)
 }

@@ -1,6 +1,7 @@
 package sta
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,6 +20,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/blame"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -28,9 +30,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Low},
 	Reason:     reason.ProbeMisconfigured,
 	Doc: analyze.Doc{
-		Title: "A probe of a control-plane pod can never succeed",
-		Why: "A liveness or startup probe that can never succeed makes the kubelet kill a healthy etcd or API server again and again, some minutes after " +
-			"every start; a readiness probe keeps the pod unready.",
+		Title: "A probe of a control plane pod can never succeed",
+		Why: "If a liveness or startup probe can never succeed, the kubelet kills a healthy etcd or API server a few minutes after every start. If a " +
+			"readiness probe can never succeed, the pod never becomes Ready.",
 		Fix:   "Set the probe's host, port and scheme to those that the component listens on.",
 		Links: []string{"https://kubernetes.io/docs/concepts/configuration/liveness-readiness-startup-probes/"},
 		Since: "v0.1",
@@ -41,7 +43,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Fallback: &analyze.Fallback{Needs: []analyze.Need{logs.OnNode}, Run: probeRefused},
 })
 
-const allowProbes = "Remove --anonymous-auth=false from kube-apiserver. Since 1.32, an AuthenticationConfiguration can limit anonymous requests to /livez, /readyz and /healthz."
+var allowProbes = msg.Text("Remove --anonymous-auth=false from kube-apiserver. Since 1.32, an AuthenticationConfiguration can limit anonymous requests to /livez, /readyz and /healthz.")
 
 // probeRefused reports what the kubelet says of an API server that answers its
 // probe and does not let it in, where no manifest tells why.
@@ -57,7 +59,7 @@ func probeRefused(p *analyze.Pass) error {
 			continue
 		}
 		p.Report(analyze.Finding{Subject: "kube-apiserver", Severity: report.High, Confidence: report.Probable, ObservedAt: n.Since(at),
-			Message:  "the API server runs and refuses the kubelet's probe with " + text[i+len("statuscode: "):][:3] + ", so that the kubelet restarts it again and again: anonymous requests are switched off or not allowed to ask for its health",
+			Message:  msg.Sprintf("kube-apiserver rejects the kubelet's probe with HTTP %s, so the kubelet keeps restarting it. Anonymous requests are disabled or not authorized for the health endpoints.", text[i+len("statuscode: "):][:3]),
 			Evidence: []analyze.Evidence{at.See()},
 			Fix:      []report.Step{{Text: allowProbes}}})
 		return nil
@@ -87,7 +89,7 @@ func probes(p *analyze.Pass) error {
 		ls, known := listeners(p.Node(), pod, name)
 		asked = true
 		if !known {
-			p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, name+" takes its addresses from a variable or a configuration file")
+			p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, name+" reads its addresses from a variable or a configuration file")
 			continue
 		}
 		c := pod.Spec.Containers[pod.Main()]
@@ -101,7 +103,7 @@ func probes(p *analyze.Pass) error {
 		}
 	}
 	if !asked {
-		return p.NotApplicable("no control-plane component on this node")
+		return p.NotApplicable("no control plane component on this node")
 	}
 	return nil
 }
@@ -173,7 +175,7 @@ func judgeProbe(p *analyze.Pass, pod *staticpod.Pod, name, field string, get *co
 	port, declared, ok := probePort(pod, get.Port)
 	if !ok {
 		report207(p, pod, name, field, report.High, analyze.See(pod.Ref(base+"/port"), "port: "+get.Port.String()), nil,
-			fmt.Sprintf("%s asks the port %s, which the container does not declare", field, get.Port.String()), "Declare the port under ports, or use its number in the probe.")
+			msg.Sprintf("The %s of %s uses the port %s, which the container does not declare.", field, name, get.Port.String()), msg.Text("Declare the port under ports, or use its number in the probe."))
 		return
 	}
 	u := endpoint.URL{Scheme: strings.ToLower(string(get.Scheme)), Host: endpoint.Host(get.Host), Port: port}
@@ -182,7 +184,7 @@ func judgeProbe(p *analyze.Pass, pod *staticpod.Pod, name, field string, get *co
 	}
 	host := u.Host
 	if host == "" {
-		host = "the pod's address"
+		host = "<pod IP>"
 	}
 	var near *listener
 	for i, l := range ls {
@@ -195,25 +197,26 @@ func judgeProbe(p *analyze.Pass, pod *staticpod.Pod, name, field string, get *co
 		default:
 			if own, ok := anothers(p, pod, u.Host); ok {
 				report207(p, pod, name, field, report.High, analyze.See(pod.Ref(base+"/host"), "host: "+get.Host), []analyze.Evidence{analyze.Expect(own.Ref, own.Text())},
-					fmt.Sprintf("%s asks %s, which is not this node's address: the API server advertises %s", field, host, own.Value), fmt.Sprintf("Set the probe's host to %s.", own.Value))
+					msg.Sprintf("The %s of %s targets %s, which is not this node's address. The API server advertises %s.", field, name, host, own.Value), msg.Sprintf("Set the probe's host to %s.", own.Value))
 				return
 			}
 			if closed, ok := pod.Flag("anonymous-auth"); ok && name == staticpod.APIServer && l.Scheme == "https" && closed.Value == "false" && !signed(get) {
 				report207(p, pod, name, field, report.High, analyze.See(closed.Ref, closed.Text()), []analyze.Evidence{analyze.Context(pod.Ref(base+"/path"), "path: "+get.Path)},
-					fmt.Sprintf("%s asks without a credential, and --anonymous-auth=false answers 401 to that", field),
+					msg.Sprintf("The %s of kube-apiserver fails because of --anonymous-auth=false. The probe has no credentials and gets HTTP 401.", field),
 					allowProbes)
 				return
 			}
 			if declared != "" && declared != port {
 				report207(p, pod, name, field, report.Low, analyze.See(pod.Ref(fmt.Sprintf("/spec/containers/%d/ports", pod.Main())), "containerPort: "+declared), nil,
-					fmt.Sprintf("the container declares port %s for its probes, and they rightly ask %s", declared, port), fmt.Sprintf("Set containerPort to %s.", port))
+					msg.Sprintf("The %s container declares port %s for its probes, but they correctly use %s.", name, declared, port), msg.Sprintf("Set containerPort to %s.", port))
 			}
 			return
 		}
 	}
-	what := fmt.Sprintf("%s asks %s://%s:%s, but %s listens on %s", field, u.Scheme, host, port, name, listing(ls))
+	target := u.Scheme + "://" + host + ":" + port
+	what := msg.Sprintf("The %s of %s targets the wrong endpoint, %s. The container listens on %s.", field, name, target, listing(ls))
 	if near != nil && near.mutual && near.Scheme == u.Scheme {
-		what = fmt.Sprintf("%s asks %s://%s:%s, where etcd wants a client certificate, which the kubelet has not", field, u.Scheme, host, port)
+		what = msg.Sprintf("The %s of etcd targets %s, which requires a client certificate. The kubelet does not send one.", field, target)
 	}
 	pointer := base + "/port"
 	excerpt := "port: " + get.Port.String()
@@ -229,19 +232,19 @@ func judgeProbe(p *analyze.Pass, pod *staticpod.Pod, name, field string, get *co
 	if near != nil && !near.flag.Ref.IsZero() {
 		expect = append(expect, analyze.Expect(near.flag.Ref, near.flag.Text()))
 	}
-	report207(p, pod, name, field, report.High, analyze.See(pod.Ref(pointer), excerpt), expect, what, "Set the probe's host, port and scheme to those that the component listens on.")
+	report207(p, pod, name, field, report.High, analyze.See(pod.Ref(pointer), excerpt), expect, what, msg.Text("Set the probe's host, port and scheme to those that the component listens on."))
 }
 
 func report207(p *analyze.Pass, pod *staticpod.Pod, name, field string, sev report.Severity, see analyze.Evidence, more []analyze.Evidence, message, change string) {
-	effect := "; the kubelet restarts the container for it"
+	effect := msg.Text("The kubelet restarts the container when this probe fails.")
 	if field == "readinessProbe" {
-		effect = "; the pod never becomes ready"
+		effect = msg.Text("The pod never becomes Ready.")
 	}
 	if sev == report.Low {
 		effect = ""
 	}
 	p.Report(analyze.Finding{
-		Subject: name + " " + field, Severity: sev, Message: message + effect,
+		Subject: name + " " + field, Severity: sev, Message: msg.Sentences(message, effect),
 		Evidence: append([]analyze.Evidence{see}, more...),
 		Fix:      blame.Edit(pod.File().Ref(), change),
 	})
@@ -253,7 +256,7 @@ func listing(ls []listener) string {
 		out = append(out, l.String())
 	}
 	slices.Sort(out)
-	return strings.Join(slices.Compact(out), ", ")
+	return cmp.Or(msg.List(slices.Compact(out), 0), msg.Text("no port"))
 }
 
 // probePort resolves a probe's port, by name through the container's ports;

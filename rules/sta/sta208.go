@@ -18,6 +18,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -28,10 +29,11 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Etcd, Reason: reason.ProbeMisconfigured,
 	Kubeadm: true,
 	Doc: analyze.Doc{
-		Title: "etcd turns away its liveness probe, or the API server, though it works",
-		Why: "The plain path /health answers false while any alarm is set, while there is no leader, and for a client without a user while etcd's own " +
-			"authentication is on. The kubelet then kills a member that works, again and again, and each restart makes the outage worse. kubeadm asked " +
-			"that path until 1.24 and leaves the alarm out since. Authentication without a user for the API server stops Kubernetes altogether, whatever is probed.",
+		Title: "A working etcd member fails its liveness probe or rejects the API server",
+		Why: "The plain /health path returns false while any alarm is set or there is no leader. With etcd authentication enabled, it also returns false " +
+			"for a client without a user. The kubelet then keeps killing a working member, and each restart makes the outage worse. kubeadm probed that " +
+			"path until 1.24, and has excluded the alarm since. If authentication is enabled and the API server has no etcd user, Kubernetes stops " +
+			"working, whatever the probe is.",
 		Fix: "Fix the alarm or the lost quorum first. Then change the probe to /livez, or to /health?exclude=NOSPACE&serializable=true if etcd has no /livez. If " +
 			"etcd authentication is enabled, use a TCP probe or an exec probe with a user.",
 		Links: []string{"https://github.com/etcd-io/etcd/issues/13415", "https://github.com/kubernetes/kubernetes/pull/110744", "https://github.com/etcd-io/etcd/pull/13340"},
@@ -73,14 +75,14 @@ func strictProbe(p *analyze.Pass) error {
 	case cause == "" && excludes:
 		return nil
 	case cause == "":
-		f.Message = fmt.Sprintf("the probe asks %s, which fails while an alarm is set, without a leader, or with authentication on", probe.HTTPGet.Path)
+		f.Message = msg.Sprintf("etcd's liveness probe on %s is too strict. It fails while an alarm is set, without a leader, or with authentication enabled.", probe.HTTPGet.Path)
 	case restarts:
 		f.Severity = report.High
 		f.Evidence = append(f.Evidence, rev...)
-		f.Message = fmt.Sprintf("the probe asks %s, which answers false (%s), and the kubelet restarts etcd for it", probe.HTTPGet.Path, cause)
+		f.Message = msg.Sprintf("The kubelet restarts etcd because its liveness probe fails. The path %s returns false (%s).", probe.HTTPGet.Path, cause)
 	default:
 		f.Severity = report.Medium
-		f.Message = fmt.Sprintf("the probe asks %s, which answers false: %s", probe.HTTPGet.Path, cause)
+		f.Message = msg.Sprintf("etcd fails its liveness probe. The path %s returns false (%s).", probe.HTTPGet.Path, cause)
 	}
 	if auth {
 		f.Fix = []report.Step{
@@ -95,7 +97,7 @@ func strictProbe(p *analyze.Pass) error {
 // answersFalse finds out why /health answers false, "" if nothing says it does.
 func answersFalse(p *analyze.Pass, excludesSpace bool) (cause string, auth bool, ev []analyze.Evidence) {
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil {
-		for _, c := range []struct{ id, cause string }{{"auth-user-empty", "auth: user name is empty"}, {"health-error", "health check failed"}, {"health-false-alarm", "an alarm is set"}, {"health-false-no-leader", "no leader"}} {
+		for _, c := range []struct{ id, cause string }{{"auth-user-empty", "auth: user name is empty"}, {"health-error", msg.Text("health check failed")}, {"health-false-alarm", msg.Text("an alarm is set")}, {"health-false-no-leader", msg.Text("no leader")}} {
 			if c.id == "health-false-alarm" && excludesSpace {
 				continue
 			}
@@ -128,7 +130,7 @@ func answersFalse(p *analyze.Pass, excludesSpace bool) (cause string, auth bool,
 	if saved, err := etcdctl.OnNode.Try(p, p.Node()); err == nil {
 		for _, a := range saved.Alarms {
 			if a.Type != "NOSPACE" || !excludesSpace {
-				cause = cmp.Or(cause, "alarm "+a.Type+" is set")
+				cause = cmp.Or(cause, msg.Sprintf("alarm %s is set", a.Type))
 				ev = append(ev, analyze.Context(a.Ref, a.Text))
 			}
 		}
@@ -136,7 +138,7 @@ func answersFalse(p *analyze.Pass, excludesSpace bool) (cause string, auth bool,
 	if dbs, err := etcddb.OnNode.Try(p, p.Node()); err == nil {
 		if db := dbs.Live(); db != nil {
 			if db.Store.Auth.Enabled {
-				cause, auth = "etcd's authentication is on", true
+				auth = true
 				ev = append(ev, analyze.Context(db.Ref(), "auth is enabled"))
 			}
 			for _, a := range db.Store.Alarms {
@@ -144,7 +146,7 @@ func answersFalse(p *analyze.Pass, excludesSpace bool) (cause string, auth bool,
 					continue
 				}
 				if cause == "" {
-					cause = "alarm " + a.Type + " is set"
+					cause = msg.Sprintf("alarm %s is set", a.Type)
 				}
 				ev = append(ev, analyze.Context(db.Ref(), "alarm "+a.Type))
 			}
@@ -166,7 +168,7 @@ func disarmed(n *logs.Node, at logs.At) bool {
 	return ok && off.Time.After(at.Time)
 }
 
-// lasting reports whether "no leader" stands for more than an election.
+// lasting reports whether msg.Text("no leader") stands for more than an election.
 func lasting(n *logs.Node, last logs.At) bool {
 	for _, e := range last.Stat.Episodes {
 		if e.To.Sub(e.From) > 30*time.Second {

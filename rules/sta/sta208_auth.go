@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/pki"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -28,7 +29,7 @@ func turnedAway(p *analyze.Pass) {
 		}
 	}
 	f := analyze.Finding{Subject: "etcd authentication", Severity: report.Critical,
-		Message: fmt.Sprintf("authentication is on in etcd, and it knows no user %q, which is the API server: Kubernetes can neither read nor write", user),
+		Message: msg.Sprintf("etcd rejects kube-apiserver because authentication is enabled. etcd has no user %q, so Kubernetes can neither read nor write.", user),
 		Fix:     []report.Step{disableAuth}}
 	if dbs, err := etcddb.OnNode.Try(p, p.Node()); err == nil && dbs.Live() != nil {
 		db := dbs.Live()

@@ -1,7 +1,6 @@
 package sta
 
 import (
-	"fmt"
 	"net"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/blame"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -24,8 +24,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Latent:     true, Kubeadm: true,
 	Doc: analyze.Doc{
 		Title: "The kubeadm endpoint annotation of a manifest differs from its flag",
-		Why: "kubeadm finds the etcd members and API servers of a cluster through annotations of the static pods, not through their flags. With a wrong " +
-			"one join, upgrade and reset talk to an address where nothing listens.",
+		Why: "kubeadm finds the etcd members and API servers of a cluster through annotations on the static pods, not through their flags. If an " +
+			"annotation is wrong, kubeadm join, upgrade and reset connect to an address where nothing listens.",
 		Fix:   "Set the annotation to the value of the flag.",
 		Links: []string{"https://kubernetes.io/docs/reference/labels-annotations-taints/"},
 		Since: "v0.1",
@@ -82,7 +82,7 @@ func annotations(p *analyze.Pass) error {
 				// The API server picks its address itself; only the port can be compared.
 				f, _ = pod.Flag("secure-port")
 				if ap != port {
-					differs(p, pod, apiAnnotation, a, "port "+port, f)
+					differs(p, pod, apiAnnotation, a, msg.Sprintf("port %s", port), f)
 				}
 			} else if host != endpoint.Host(f.Value) || ap != port {
 				differs(p, pod, apiAnnotation, a, net.JoinHostPort(endpoint.Host(f.Value), port), f)
@@ -96,14 +96,14 @@ func annotations(p *analyze.Pass) error {
 		}
 	}
 	if !asked {
-		return p.NotApplicable("no manifest carries kubeadm's endpoint annotations")
+		return p.NotApplicable("no manifest has kubeadm's endpoint annotations")
 	}
 	return nil
 }
 
 func differs(p *analyze.Pass, pod *staticpod.Pod, annotation, says, is string, f staticpod.Flag) {
 	if f.Dynamic {
-		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, f.Text()+" holds a variable")
+		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, f.Text()+" contains a variable")
 		return
 	}
 	sev := report.Low
@@ -119,8 +119,8 @@ func differs(p *analyze.Pass, pod *staticpod.Pod, annotation, says, is string, f
 	}
 	p.Report(analyze.Finding{
 		Subject: pod.Component() + " endpoint annotation", Severity: sev,
-		Message:  fmt.Sprintf("the annotation says %s, the flags say %s; kubeadm believes the annotation", says, is),
+		Message:  msg.Sprintf("The kubeadm endpoint annotation of %s does not match its flags. The annotation is %s, but the flags specify %s. kubeadm uses the annotation.", pod.Component(), says, is),
 		Evidence: evidence,
-		Fix:      blame.Edit(ref, fmt.Sprintf("Set the annotation %s to %s if the flag is right.", annotation, is)),
+		Fix:      blame.Edit(ref, msg.Sprintf("Set the annotation %s to %s if the flag is right.", annotation, is)),
 	})
 }

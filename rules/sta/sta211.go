@@ -1,7 +1,6 @@
 package sta
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -10,6 +9,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/blame"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -40,32 +40,32 @@ type controller struct {
 // controllers leaves out those that distributions disable routinely: ttl, node IPAM and
 // the cloud controllers. Names are from cmd/kube-controller-manager/names.
 var controllers = []controller{
-	{"deployment", "deployment-controller", true, "Deployments are not rolled out."},
-	{"replicaset", "replicaset-controller", true, "Pods of Deployments are not created or replaced."},
-	{"nodelifecycle", "node-lifecycle-controller", true, "Pods are not evicted from failed nodes."},
-	{"endpointslice", "endpointslice-controller", true, "Services do not follow their pods."},
-	{"daemonset", "daemonset-controller", true, "Pods of DaemonSets are not created."},
-	{"statefulset", "statefulset-controller", true, "Pods of StatefulSets are not created."},
-	{"job", "job-controller", true, "Jobs do not run."},
-	{"cronjob", "cronjob-controller", true, "CronJobs do not run."},
-	{"serviceaccount", "serviceaccount-controller", true, "Pods cannot be created in new namespaces."},
-	{"root-ca-cert-publisher", "root-ca-certificate-publisher-controller", true, "Pods do not start in new namespaces."},
-	{"namespace", "namespace-controller", true, "Deleted namespaces stay in Terminating."},
-	{"garbagecollector", "garbage-collector-controller", true, "Dependents of deleted objects are not removed."},
-	{"persistentvolume-binder", "persistentvolume-binder-controller", true, "PersistentVolumeClaims stay Pending."},
-	{"attachdetach", "persistentvolume-attach-detach-controller", true, "Volumes are not attached to nodes."},
-	{"endpoint", "endpoints-controller", false, "Endpoints objects are not updated."},
-	{"csrapproving", "certificatesigningrequest-approving-controller", false, "Kubelets cannot renew their client certificates."},
-	{"csrsigning", "certificatesigningrequest-signing-controller", false, "Kubelets cannot renew their client certificates."},
-	{"serviceaccount-token", "serviceaccount-token-controller", false, "Token Secrets are not filled in."},
-	{"horizontalpodautoscaling", "horizontal-pod-autoscaler-controller", false, "Workloads are not autoscaled."},
-	{"disruption", "disruption-controller", false, "PodDisruptionBudgets are not updated."},
-	{"resourcequota", "resourcequota-controller", false, "Quota usage is not updated."},
-	{"podgc", "pod-garbage-collector-controller", false, "Pods of deleted nodes are not removed."},
-	{"replicationcontroller", "replicationcontroller-controller", false, "Pods of ReplicationControllers are not created."},
-	{"clusterrole-aggregation", "clusterrole-aggregation-controller", false, "Aggregated ClusterRoles are not updated."},
-	{"pvc-protection", "persistentvolumeclaim-protection-controller", false, "Deleted PersistentVolumeClaims stay in Terminating."},
-	{"pv-protection", "persistentvolume-protection-controller", false, "Deleted PersistentVolumes stay in Terminating."},
+	{"deployment", "deployment-controller", true, msg.Text("Deployments are not rolled out.")},
+	{"replicaset", "replicaset-controller", true, msg.Text("Pods of Deployments are not created or replaced.")},
+	{"nodelifecycle", "node-lifecycle-controller", true, msg.Text("Pods are not evicted from failed nodes.")},
+	{"endpointslice", "endpointslice-controller", true, msg.Text("Service endpoints are not updated.")},
+	{"daemonset", "daemonset-controller", true, msg.Text("Pods of DaemonSets are not created.")},
+	{"statefulset", "statefulset-controller", true, msg.Text("Pods of StatefulSets are not created.")},
+	{"job", "job-controller", true, msg.Text("Jobs do not run.")},
+	{"cronjob", "cronjob-controller", true, msg.Text("CronJobs do not run.")},
+	{"serviceaccount", "serviceaccount-controller", true, msg.Text("Pods cannot be created in new namespaces.")},
+	{"root-ca-cert-publisher", "root-ca-certificate-publisher-controller", true, msg.Text("Pods do not start in new namespaces.")},
+	{"namespace", "namespace-controller", true, msg.Text("Deleted namespaces stay in Terminating.")},
+	{"garbagecollector", "garbage-collector-controller", true, msg.Text("Dependents of deleted objects are not removed.")},
+	{"persistentvolume-binder", "persistentvolume-binder-controller", true, msg.Text("PersistentVolumeClaims stay Pending.")},
+	{"attachdetach", "persistentvolume-attach-detach-controller", true, msg.Text("Volumes are not attached to nodes.")},
+	{"endpoint", "endpoints-controller", false, msg.Text("Endpoints objects are not updated.")},
+	{"csrapproving", "certificatesigningrequest-approving-controller", false, msg.Text("Kubelets cannot renew their client certificates.")},
+	{"csrsigning", "certificatesigningrequest-signing-controller", false, msg.Text("Kubelets cannot renew their client certificates.")},
+	{"serviceaccount-token", "serviceaccount-token-controller", false, msg.Text("Token Secrets are not filled in.")},
+	{"horizontalpodautoscaling", "horizontal-pod-autoscaler-controller", false, msg.Text("Workloads are not autoscaled.")},
+	{"disruption", "disruption-controller", false, msg.Text("PodDisruptionBudgets are not updated.")},
+	{"resourcequota", "resourcequota-controller", false, msg.Text("Quota usage is not updated.")},
+	{"podgc", "pod-garbage-collector-controller", false, msg.Text("Pods of deleted nodes are not removed.")},
+	{"replicationcontroller", "replicationcontroller-controller", false, msg.Text("Pods of ReplicationControllers are not created.")},
+	{"clusterrole-aggregation", "clusterrole-aggregation-controller", false, msg.Text("Aggregated ClusterRoles are not updated.")},
+	{"pvc-protection", "persistentvolumeclaim-protection-controller", false, msg.Text("Deleted PersistentVolumeClaims stay in Terminating.")},
+	{"pv-protection", "persistentvolume-protection-controller", false, msg.Text("Deleted PersistentVolumes stay in Terminating.")},
 }
 
 // enabled follows IsControllerEnabled: the first entry that names the controller decides, then *.
@@ -94,7 +94,7 @@ func disabledControllers(p *analyze.Pass) error {
 	d, _ := staticpod.Manifests.In(p)
 	pod := d.Component(staticpod.ControllerManager)
 	if pod == nil {
-		return p.NotApplicable("no manifest of kube-controller-manager")
+		return p.NotApplicable("no kube-controller-manager manifest on this node")
 	}
 	list, flag, ok := listFlag(p, pod, "controllers")
 	off := slices.DeleteFunc(slices.Clone(controllers), func(c controller) bool { return c.enabled(list) })
@@ -110,13 +110,12 @@ func disabledControllers(p *analyze.Pass) error {
 	if !off[0].essential {
 		f.Severity, f.Kind = report.Medium, report.Risk
 	}
-	change := "Remove the entries that start with a dash from --controllers."
-	f.Message = fmt.Sprintf("%s disables %s.", flag.Text(), strings.Join(names, ", "))
+	change := msg.Text("Remove the entries that start with a dash from --controllers.")
+	f.Message = msg.Sentences(msg.Sprintf("The --controllers flag of kube-controller-manager disables %s.", msg.List(names, 0)), off[0].effect, inManifest(flag))
 	if !slices.Contains(list, "*") {
-		change = "Add * to the start of --controllers."
-		f.Message = fmt.Sprintf("%s lacks *, so default controllers such as %s do not run.", flag.Text(), strings.Join(names, ", "))
+		change = msg.Text("Add * to the start of --controllers.")
+		f.Message = msg.Sentences(msg.Sprintf("The --controllers flag of kube-controller-manager lacks *. With %s, default controllers such as %s do not run.", flag.Text(), msg.List(names, 0)), off[0].effect)
 	}
-	f.Message += " " + off[0].effect
 	f.Fix = blame.Edit(flag.Ref, change)
 	if off[0].essential {
 		want := slices.DeleteFunc(slices.Clone(list), func(entry string) bool {

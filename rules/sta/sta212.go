@@ -1,7 +1,6 @@
 package sta
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/blame"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -40,13 +40,13 @@ var neededPlugins = []struct {
 	essential bool
 	effect    string
 }{
-	{"ServiceAccount", true, "New pods get no service account token."},
-	{"MutatingAdmissionWebhook", false, "Admission webhooks are not called."},
-	{"ValidatingAdmissionWebhook", false, "Admission webhooks are not called."},
-	{"NamespaceLifecycle", false, "System namespaces can be deleted."},
-	{"Priority", false, "Priority classes have no effect."},
-	{"ResourceQuota", false, "Resource quotas are not enforced."},
-	{"DefaultStorageClass", false, "PersistentVolumeClaims get no default storage class."},
+	{"ServiceAccount", true, msg.Text("New pods get no service account token.")},
+	{"MutatingAdmissionWebhook", false, msg.Text("Admission webhooks are not called.")},
+	{"ValidatingAdmissionWebhook", false, msg.Text("Admission webhooks are not called.")},
+	{"NamespaceLifecycle", false, msg.Text("System namespaces can be deleted.")},
+	{"Priority", false, msg.Text("Priority classes have no effect.")},
+	{"ResourceQuota", false, msg.Text("Resource quotas are not enforced.")},
+	{"DefaultStorageClass", false, msg.Text("PersistentVolumeClaims get no default storage class.")},
 }
 
 // served reports whether --runtime-config leaves a stable group version on. The most specific entry decides.
@@ -67,13 +67,13 @@ func disabledAPIFeatures(p *analyze.Pass) error {
 	d, _ := staticpod.Manifests.In(p)
 	pod := d.Component(staticpod.APIServer)
 	if pod == nil {
-		return p.NotApplicable("no manifest of kube-apiserver")
+		return p.NotApplicable("no kube-apiserver manifest on this node")
 	}
 	say := func(flag staticpod.Flag, names []string, essential bool, effect string, rest []string) {
 		f := analyze.Finding{Subject: "kube-apiserver --" + flag.Name, Severity: report.High, Args: report.Args{Flag: flag.Name},
-			Message:  fmt.Sprintf("%s disables %s.", flag.Text(), strings.Join(names[:min(len(names), shown)], ", ")) + " " + effect,
+			Message:  msg.Sentences(msg.Sprintf("The --%s flag of kube-apiserver disables %s.", flag.Name, msg.List(names, shown)), effect, inManifest(flag)),
 			Evidence: []analyze.Evidence{analyze.See(flag.Ref, flag.Text())},
-			Fix:      blame.Edit(flag.Ref, fmt.Sprintf("Remove the entries that disable them from --%s.", flag.Name))}
+			Fix:      blame.Edit(flag.Ref, msg.Sprintf("Remove the entries that disable them from --%s.", flag.Name))}
 		if essential {
 			f.Args.Change = setFlag(p, pod, flag, rest...)
 		} else {
@@ -86,7 +86,7 @@ func disabledAPIFeatures(p *analyze.Pass) error {
 		rest := slices.DeleteFunc(config, func(entry string) bool {
 			return slices.ContainsFunc(off, func(api string) bool { return !served([]string{entry}, api) })
 		})
-		say(flag, off, true, "The control plane's own components need these APIs.", rest)
+		say(flag, off, true, msg.Text("The control plane's own components need these APIs."), rest)
 	}
 	disabled, flag, _ := listFlag(p, pod, "disable-admission-plugins")
 	var names []string

@@ -15,6 +15,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -26,9 +27,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Reason:     reason.StaleContainer,
 	Kubeadm:    true,
 	Doc: analyze.Doc{
-		Title: "The running container is not what the manifest on disk says",
-		Why: "The kubelet brings a static pod in line with its file within a minute. When it has not, edits have no effect: the kubelet is down, it reads " +
-			"another directory, or a second file with the same pod name wins. The next restart or reboot brings up what the file says, tested or not.",
+		Title: "A running container does not match its manifest",
+		Why: "The kubelet applies a change to a static pod manifest within a minute. If it has not, the kubelet is down, it reads another directory, or a " +
+			"second file defines the same pod. Changes then have no effect until the next restart or reboot, which applies them untested.",
 		Fix: "Find out why the kubelet ignores the manifest. Check that the kubelet is running, that staticPodPath is right, and that the manifest directory has no " +
 			"stray copy.",
 		Links: []string{"https://kubernetes.io/docs/tasks/configure-pod-container/static-pod/"},
@@ -40,7 +41,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:    runsAnother,
 	Fallback: said.In(
 		said.Line{IDs: []string{"mirror-pod-failed"}, With: []string{"forbidden", "denied the request"}, Subject: "mirror pods", Severity: report.High,
-			Says: "the API server refuses the mirror pod of a static pod, so nobody sees the pod, and kubeadm waits for it in vain",
+			Says: "The API server rejects a mirror pod, so kubectl and kubeadm cannot see the static pod.",
 			Fix: []report.Step{
 				{Text: "Allow kubelets to create pods in kube-system in the policy, quota or webhook that the error names. The static pod itself keeps running."},
 				look.Kubeadm("Run the upgrade again if this interrupted it.", ""),
@@ -74,7 +75,7 @@ func runsAnother(p *analyze.Pass) error {
 		case times.Times != "":
 			// The file may be younger than the container in truth, too: only
 			// the container's age then says that the kubelet had its time.
-			p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, name+" differs from its manifest, but the file's time is that of a copy, so the edit may be seconds old")
+			p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, name+" differs from its manifest, but copying reset the file's modification time, so the change may be only seconds old")
 			continue
 		case !timed || now.Sub(changed) < settle:
 			p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, name+" differs from a manifest changed less than "+bundle.FormatDuration(settle)+" before collection")
@@ -84,28 +85,25 @@ func runsAnother(p *analyze.Pass) error {
 		kubelet := ""
 		if down, at, what := kubeletDown(p); down {
 			f.Severity = report.Critical
-			kubelet = "; the kubelet is " + what
+			kubelet = msg.Sprintf("The state of kubelet.service is %s.", what)
 			f.Evidence = append(f.Evidence, analyze.Context(at, "kubelet.service "+what))
 		}
-		f.Message = fmt.Sprintf("%s runs since %s with %s, the manifest of %s says %s%s", name, bundle.FormatTime(run.Began()),
-			diff[0].runs, bundle.FormatTime(changed), diff[0].says, kubelet)
-		switch more := len(diff) - 1; more {
-		case 0:
-		case 1:
-			f.Message += " (and 1 more difference)"
-		default:
-			f.Message += fmt.Sprintf(" (and %d more differences)", more)
+		items := []string{diff[0].item}
+		if len(diff) > 1 {
+			items = append(items, msg.Count(len(diff)-1, "%d more setting", "%d more settings"))
 		}
+		f.Message = msg.Sentences(msg.Sprintf("The running %s container differs from its manifest in %s.", name, msg.List(items, 0)),
+			msg.Sprintf("It has been running since %s with %s, but the manifest, modified at %s, specifies %s.", bundle.FormatTime(run.Began()), diff[0].runs, bundle.FormatTime(changed), diff[0].says), kubelet)
 		ev := []analyze.Evidence{analyze.See(diff[0].ref, diff[0].says), analyze.Expect(run.Where(), diff[0].runs)}
 		for _, d := range diff[1:min(len(diff), 6)] {
-			ev = append(ev, analyze.Context(d.ref, d.says+" | runs: "+d.runs))
+			ev = append(ev, analyze.Context(d.ref, d.says+" | running: "+d.runs))
 		}
 		f.Evidence = append(ev, f.Evidence...)
 		p.Report(f)
 	}
 	switch {
 	case !running:
-		return p.NotApplicable("no control-plane container of a manifest here is running")
+		return p.NotApplicable("no control plane container with a manifest is running")
 	case !compared:
 		p.Unknown(bundle.KindCRI, p.Node(), bundle.NotCollected, "the running containers' commands (crictl inspect)")
 	}
@@ -114,15 +112,15 @@ func runsAnother(p *analyze.Pass) error {
 
 // A mismatch is one thing that the file and the container disagree about.
 type mismatch struct {
-	says, runs string
-	ref        bundle.Ref
+	item, says, runs string
+	ref              bundle.Ref
 }
 
 func mismatches(pod *staticpod.Pod, run *cri.Container) []mismatch {
 	var out []mismatch
 	c := pod.Spec.Containers[pod.Main()]
 	if run.Image != "" && !sameImage(c.Image, run.Image) {
-		out = append(out, mismatch{"image " + c.Image, "image " + run.Image, pod.ImageRef()})
+		out = append(out, mismatch{msg.Text("the image"), msg.Sprintf("image %s", c.Image), msg.Sprintf("image %s", run.Image), pod.ImageRef()})
 	}
 	if !run.Inspected {
 		return out
@@ -143,11 +141,11 @@ func mismatches(pod *staticpod.Pod, run *cri.Container) []mismatch {
 		if hostPath == "" || len(run.Mounts) == 0 || at >= 0 && path.Clean(run.Mounts[at].Host) == hostPath {
 			continue
 		}
-		runs := "no mount at " + vm.MountPath
+		runs := msg.Sprintf("no mount at %s", vm.MountPath)
 		if at >= 0 {
-			runs = vm.MountPath + " on " + run.Mounts[at].Host
+			runs = msg.Sprintf("%s mounted at %s", run.Mounts[at].Host, vm.MountPath)
 		}
-		out = append(out, mismatch{vm.MountPath + " on " + hostPath, runs, pod.Ref(fmt.Sprintf("/spec/containers/%d/volumeMounts/%d", pod.Main(), i))})
+		out = append(out, mismatch{msg.Sprintf("the mount %s", vm.MountPath), msg.Sprintf("%s mounted at %s", hostPath, vm.MountPath), runs, pod.Ref(fmt.Sprintf("/spec/containers/%d/volumeMounts/%d", pod.Main(), i))})
 	}
 	return out
 }
@@ -162,11 +160,11 @@ func otherEnv(pod *staticpod.Pod, run *cri.Container) []mismatch {
 		if run.Env == nil || e.ValueFrom != nil || strings.Contains(e.Value, "$(") || ok && (v == nil || *v == e.Value || redact.Masked([]byte(*v)) || redact.Masked([]byte(e.Value))) {
 			continue
 		}
-		runs := "no " + e.Name
+		runs := msg.Sprintf("no %s setting", e.Name)
 		if ok {
-			runs = "another value of " + e.Name
+			runs = msg.Sprintf("another value of %s", e.Name)
 		}
-		out = append(out, mismatch{"environment variable " + e.Name, runs, pod.Ref(fmt.Sprintf("/spec/containers/%d/env/%d", pod.Main(), i))})
+		out = append(out, mismatch{e.Name, msg.Sprintf("environment variable %s", e.Name), runs, pod.Ref(fmt.Sprintf("/spec/containers/%d/env/%d", pod.Main(), i))})
 	}
 	return out
 }
@@ -210,15 +208,17 @@ func arguments(pod *staticpod.Pod, want, have []string) []mismatch {
 			rest = slices.Delete(rest, i, i+1)
 			continue
 		}
-		runs := "without it"
+		name, _, _ := strings.Cut(w, "=")
+		runs := msg.Sprintf("no %s setting", name)
 		if other := flag(rest, w); other != "" {
 			runs = other
 			rest = slices.Delete(rest, slices.Index(rest, other), slices.Index(rest, other)+1)
 		}
-		out = append(out, mismatch{w, runs, place(w)})
+		out = append(out, mismatch{name, w, runs, place(w)})
 	}
 	for _, r := range rest {
-		out = append(out, mismatch{"nothing of " + r, r, place(r)})
+		name, _, _ := strings.Cut(r, "=")
+		out = append(out, mismatch{name, msg.Sprintf("no %s setting", name), r, place(r)})
 	}
 	return out
 }

@@ -2,7 +2,6 @@ package sta
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -18,6 +17,7 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/health"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -28,17 +28,17 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low},
 	Symptom:    true, Reason: reason.NotRunning,
 	Doc: analyze.Doc{
-		Title: "A control-plane container is dead or restarts again and again",
-		Why: "The kubelet starts a failing static pod again with a growing delay, up to five minutes. While the container is down its part of the " +
-			"control plane is missing on this node. The reason stands in the last lines of the attempt that ended, not in those of the one running now.",
+		Title: "A control plane container has exited or is in CrashLoopBackOff",
+		Why: "The kubelet restarts a failing static pod with an increasing delay of up to five minutes. While the container is down, that component is " +
+			"unavailable on this node. The cause is in the last log lines of the run that exited, not in those of the current run.",
 		Fix:   "Read the log of the last run that exited, and fix the cause that it names. A restart does not help while the cause remains.",
 		Links: []string{"https://kubernetes.io/docs/tasks/debug/debug-cluster/crictl/"},
 		Since: "v0.1",
 	},
 	Params: []analyze.Param{
-		{Name: "attempts", Default: 3, Unit: "restarts", Source: "restarts that are no longer one edit or upgrade"},
+		{Name: "attempts", Default: 3, Unit: "restarts", Source: "more restarts than one change or upgrade causes"},
 		{Name: "recent", Default: 15, Unit: "minutes", Source: "three times the kubelet's longest restart delay (5 min, pkg/kubelet/kubelet.go)"},
-		{Name: "repeats", Default: 12, Unit: "stops", Source: "orderly stops that are no longer maintenance"},
+		{Name: "repeats", Default: 12, Unit: "stops", Source: "more clean shutdowns than maintenance causes"},
 	},
 	Wants: []analyze.Need{cri.OnNode, logs.OnNode, host.Processes, staticpod.Manifests, health.OnNode},
 	Uses:  blame.Needs,
@@ -51,7 +51,7 @@ var _ = Rules.Add(&analyze.Rule{
 	}},
 })
 
-const readExit = "Read the end of the log to see why it exits."
+var readExit = msg.Text("Read the end of the log to see why it exits.")
 
 var readKubelet = look.Logs("Check that the kubelet is running, and read its last errors.", component.Kubelet)
 
@@ -59,28 +59,28 @@ var readKubelet = look.Logs("Check that the kubelet is running, and read its las
 var saidOfEnds = said.In(
 	said.Line{IDs: []string{"crash-loop-back-off"}, Named: true, With: []string{"container=etcd", "container=kube-apiserver", "container=kube-controller-manager", "container=kube-scheduler",
 		"container etcd", "container kube-apiserver", "container kube-controller-manager", "container kube-scheduler"},
-		Severity: report.High, Says: "the kubelet waits before it restarts %s, which keeps ending"},
+		Severity: report.High, Says: "%s is in CrashLoopBackOff."},
 	said.Line{IDs: []string{"pod-resources-insufficient"}, With: staticpod.Components(), Subject: "a control-plane pod", Severity: report.High, Kind: report.Fault, Component: component.Kubelet,
-		Says: "the kubelet does not start a control-plane pod, which asks for more than the node has left",
+		Says: "The kubelet rejects a control plane pod that requests more resources than the node has left.",
 		Fix:  []report.Step{{Text: "Lower the resources.requests of the pod, or free resources on the node."}}},
 	said.Line{IDs: []string{"pod-admission-denied"}, With: staticpod.Components(), Without: []string{"enough resource: cpu", "enough resource: memory"}, Subject: "a control-plane pod", Severity: report.High, Kind: report.Fault, Component: component.Kubelet,
-		Says: "the kubelet does not start a control-plane pod",
+		Says: "The kubelet refuses to admit a control plane pod.",
 		Fix:  []report.Step{{Text: "Fix the conflict that the error names. If it is a port, look for another hostNetwork pod or a second manifest of the same component."}}},
 	said.Line{IDs: []string{"liveness-restart"}, Named: true, With: []string{"Container etcd", "Container kube-apiserver", "Container kube-controller-manager", "Container kube-scheduler"},
-		Why: []string{"probe-failed"}, Reason: reason.ProbeFailed, Severity: report.Medium, Says: "the kubelet stops %s because its liveness probe fails",
+		Why: []string{"probe-failed"}, Reason: reason.ProbeFailed, Severity: report.Medium, Says: "The kubelet restarts %s because its liveness probe fails.",
 		Fix: []report.Step{
 			{Text: "Check in the component's log whether it finished starting. If it did, fix the last error that it logged."},
 			{Text: "Raise the failureThreshold of its startupProbe or livenessProbe if it was still starting. A large etcd database on a slow disk takes minutes to load."},
 		}},
 	said.Line{IDs: []string{"unit-restarted"}, With: []string{"etcd.service", "etcd2.service", "etcd-member.service"}, Subject: "the service of etcd", Severity: report.High,
-		Says: "systemd starts etcd again and again",
+		Says: "systemd keeps restarting etcd.",
 		Fix:  []report.Step{look.Host(readExit, "journalctl -u 'etcd*' -u '*daemon-etcd*' -n 200 --no-pager")}},
-	said.Line{IDs: []string{"talos-service-failed"}, With: []string{"service[etcd]"}, Until: []string{"talos-service-running"}, Subject: "etcd", Severity: report.High, Says: "Talos starts etcd again and again",
+	said.Line{IDs: []string{"talos-service-failed"}, With: []string{"service[etcd]"}, Until: []string{"talos-service-running"}, Subject: "etcd", Severity: report.High, Says: "Talos keeps restarting etcd.",
 		Fix: []report.Step{look.Anywhere(readExit, "talosctl -n NODE logs etcd")}},
-	said.Line{IDs: []string{"talos-etcd-restart"}, Subject: "etcd", Severity: report.High, Says: "Talos starts etcd again and again",
+	said.Line{IDs: []string{"talos-etcd-restart"}, Subject: "etcd", Severity: report.High, Says: "Talos keeps restarting etcd.",
 		Fix: []report.Step{look.Anywhere(readExit, "talosctl -n NODE logs etcd")}},
-	said.Line{IDs: []string{"control-plane-not-healthy"}, Until: []string{"kubeadm-wait-succeeded"}, Subject: "a control-plane container", Component: component.Kubeadm, Severity: report.High, Says: "kubeadm waits in vain for a component of the control plane"},
-	said.Line{IDs: []string{"init-failed"}, Over: accused, Subject: "the new control plane", Component: component.Kubeadm, Severity: report.High, Says: "kubeadm waited in vain for the control plane it had just started",
+	said.Line{IDs: []string{"control-plane-not-healthy"}, Until: []string{"kubeadm-wait-succeeded"}, Subject: "a control-plane container", Component: component.Kubeadm, Severity: report.High, Says: "kubeadm reports that a control plane component did not become healthy."},
+	said.Line{IDs: []string{"init-failed"}, Over: accused, Subject: "the new control plane", Component: component.Kubeadm, Severity: report.High, Says: "kubeadm failed while waiting for the new control plane to start.",
 		Fix: []report.Step{
 			readKubelet,
 			look.Kubeadm("Read the logs of the containers that exited.", "crictl ps -a; ls -ltr /var/log/pods/kube-system_*/*/"),
@@ -106,13 +106,13 @@ func containerDead(p *analyze.Pass) error {
 		}
 		run, ok := s.Latest()
 		seen = seen || ok && slices.Contains(staticpod.Components(), string(s.Component)) && (run.Container != nil || !run.Log.Stream.Open)
-		j := judgement{p: p, node: h, status: s, name: nameOf(s.Component, run.Log), log: log, own: ownFixes[s.Component]}
+		j := judgement{p: p, node: h, status: s, name: nameOf(s.Component, run.Log), who: whoIs(s.Component, run.Log), log: log, own: ownFixes[s.Component]}
 		j.judge()
 	}
 	if viewErr != nil && logErr != nil && !seen {
 		p.UnknownErr(bundle.KindCRI, p.Node(), viewErr)
 	} else if !seen {
-		p.Unknown(bundle.KindCRI, p.Node(), bundle.NotCollected, "no container and no log of a control-plane component")
+		p.Unknown(bundle.KindCRI, p.Node(), bundle.NotCollected, "no container or log of a control plane component")
 	}
 	return nil
 }
@@ -130,6 +130,17 @@ func nameOf(c report.ComponentName, run *logs.Run) string {
 	return string(c)
 }
 
+// whoIs is nameOf for the beginning of a sentence.
+func whoIs(c report.ComponentName, run *logs.Run) string {
+	switch {
+	case c == component.Server:
+		return msg.Text("The server process")
+	case c == health.Unidentified && run != nil:
+		return msg.Sprintf("The program that wrote %s", run.Stream.File.Name())
+	}
+	return nameOf(c, run)
+}
+
 // ownFixes are the steps for programs that are not among kubeadm's static pods.
 var ownFixes = map[report.ComponentName][]report.Step{
 	component.Server:    {look.Host("Fix what the error names. systemd restarts the service by itself.", "journalctl -u 'k3s*' -u 'rke2*' -u 'k0s*' -n 200 --no-pager")},
@@ -143,6 +154,7 @@ type judgement struct {
 	node   *health.Node
 	status *health.Status
 	name   string
+	who    string        // name, to begin a sentence with
 	log    *logs.Node    // nil without logs
 	own    []report.Step // the fix, whatever the reason; nil for static pods
 }
@@ -163,9 +175,9 @@ func (j *judgement) judge() {
 	switch {
 	case s.Paused != 0:
 		j.p.Report(analyze.Finding{Subject: j.name, Severity: down(s.Component), Reason: reason.Stopped, Kind: report.Fault,
-			Message:  fmt.Sprintf("%s is stopped by a signal (pid %d): it answers nothing", j.name, s.Paused),
+			Message:  msg.Sprintf("%s (PID %d) is stopped by a signal and does not respond.", j.who, s.Paused),
 			Evidence: []analyze.Evidence{analyze.See(now.Ref, "state T")},
-			Fix:      []report.Step{{Text: fmt.Sprintf("Find out who stopped process %d. Then send it SIGCONT to resume it.", s.Paused)}}})
+			Fix:      []report.Step{{Text: msg.Sprintf("Find out who stopped process %d. Then send it SIGCONT to resume it.", s.Paused)}}})
 	case now.State == health.Down && now.Source == health.Systemd && j.stoppedUnit(now):
 	case now.State == health.Down && now.Source == health.Processes && (!ok || !latest.Failed()):
 		j.noProcess(now)
@@ -187,7 +199,7 @@ func (j *judgement) stoppedUnit(now health.Interval) bool {
 		return false
 	}
 	j.p.Report(analyze.Finding{Subject: j.name, Severity: down(j.status.Component), Reason: reason.Stopped, Kind: report.Fault, ObservedAt: now.From,
-		Args: report.Args{Object: "stopped"}, Message: fmt.Sprintf("%s.service is enabled but stopped", j.name), Evidence: []analyze.Evidence{analyze.See(now.Ref, now.Text)},
+		Args: report.Args{Object: "stopped"}, Message: msg.Sprintf("%s.service is enabled but stopped.", j.name), Evidence: []analyze.Evidence{analyze.See(now.Ref, now.Text)},
 		Fix: []report.Step{look.Logs("Find out who stopped the service. Then start it.", j.status.Component)}})
 	return true
 }
@@ -198,24 +210,21 @@ func (j *judgement) noProcess(now health.Interval) {
 	if err != nil || d.Component(j.name) == nil {
 		return
 	}
-	j.p.Report(analyze.Finding{Subject: j.name, Severity: down(j.status.Component), Message: j.name + " has a manifest and no process",
+	j.p.Report(analyze.Finding{Subject: j.name, Severity: down(j.status.Component), Message: msg.Sprintf("%s has a manifest but is not running.", j.name),
 		Evidence: []analyze.Evidence{analyze.See(now.Ref, "no such process"), analyze.Expect(d.Component(j.name).File().Ref(), j.name)},
 		Fix:      []report.Step{readKubelet}})
 }
 
 // exited reports a component whose latest run has ended.
 func (j *judgement) exited(e *ending) {
-	sev, what := down(j.status.Component), fmt.Sprintf("%s exited%s", j.name, e.how())
-	if n := j.status.Restarts(); n > 1 {
-		what = fmt.Sprintf("%s keeps exiting (%d restarts)%s", j.name, n, e.how())
-	}
+	sev, what := down(j.status.Component), j.exits(e)
 	switch {
 	case e.reason == reason.Stopped:
 		count, how := j.stops(e)
 		if count < j.p.Least("repeats") {
 			return // on purpose, by an edit or for maintenance
 		}
-		what = fmt.Sprintf("%s keeps being stopped from outside (%s)", j.name, how)
+		what = account{clause: msg.Sprintf("%s keeps being stopped from outside", j.who), tally: how}
 		if e.run.Container == nil {
 			sev = report.High
 		}
@@ -239,11 +248,12 @@ func (j *judgement) restarted(e *ending, run health.Run) {
 	if run.Container != nil {
 		e.evidence = append(e.evidence, analyze.Context(run.Container.Ref, state(run.Container)))
 	}
-	looping := fmt.Sprintf("%s keeps exiting (%d restarts)%s", j.name, restarts, e.how())
-	if restarts < 2 {
-		looping = fmt.Sprintf("%s exited%s", j.name, e.how())
+	looping := j.exits(e)
+	over := account{before: msg.Sprintf("%s is running again after %s.", j.who, restartCount(restarts)),
+		clause: msg.Text("Its previous run exited")}
+	if code := e.run.ExitCode(); code > 0 {
+		over.clause = msg.Sprintf("Its previous run exited (code %d)", code)
 	}
-	over := fmt.Sprintf("%s is running again (restarts: %d); its last run exited%s", j.name, restarts, e.how())
 	switch byDesign := e.reason == reason.LeaseLost || e.reason == reason.Stopped; {
 	case j.status.Restarting && !byDesign:
 		j.report(down(j.status.Component), looping, e, time.Time{})
@@ -271,22 +281,23 @@ func (j *judgement) podCreated(run health.Run) time.Time {
 	return time.Time{}
 }
 
-// how is the exit code as a part of a message.
-func (e *ending) how() string {
-	if code := e.run.ExitCode(); code > 0 {
-		return fmt.Sprintf(" with code %d", code)
+// exits is the account of a component whose run has failed.
+func (j *judgement) exits(e *ending) account {
+	a := account{clause: msg.Sprintf("%s exited", j.who), code: e.run.ExitCode()}
+	if n := j.status.Restarts(); n > 1 {
+		a.clause, a.tally = msg.Sprintf("%s keeps exiting", j.who), restartCount(n)
+		if e.run.Container != nil || e.run.Log != nil && e.run.Log.Stream.Pod != "" {
+			a.clause = msg.Sprintf("%s is in CrashLoopBackOff", j.who)
+		}
 	}
-	return ""
+	return a
 }
 
 // report makes the finding. ended is when the trouble was over, zero while it lasts.
-func (j *judgement) report(sev report.Severity, what string, e *ending, ended time.Time) {
+func (j *judgement) report(sev report.Severity, what account, e *ending, ended time.Time) {
 	first, earlier := j.status.FirstFailure()
-	f := analyze.Finding{Subject: j.name, Component: cmp.Or(j.status.Component, component.Server), Reason: e.reason, Severity: sev, Message: what,
+	f := analyze.Finding{Subject: j.name, Component: cmp.Or(j.status.Component, component.Server), Reason: e.reason, Severity: sev, Message: what.message(e),
 		Evidence: e.evidence, Fix: j.fix(e), ObservedAt: first.EndedAt(), BeganEarlier: earlier, EndedAt: ended, Args: report.Args{Address: e.address}}
-	if e.words != "" {
-		f.Message += ": " + e.words
-	}
 	if e.run.Container == nil {
 		f.Confidence = report.Probable
 	}
@@ -300,7 +311,11 @@ func (j *judgement) report(sev report.Severity, what string, e *ending, ended ti
 		f.Kind = report.Fault
 		fallthrough
 	case e.run.Failed() && len(e.errors) > 0 && e.reason != reason.LeaseLost && e.reason != reason.ProbeFailed:
-		accuse(j.p, j.node, &f, what, cmp.Or(e.words, "it left no error message"), e.errors)
+		plain := f.Message
+		accuse(j.p, j.node, &f, what.clause, what.lastRun(e), e.errors)
+		if f.Message != plain {
+			f.Message = msg.Sentences(what.before, f.Message)
+		}
 	}
 	j.p.Report(f)
 }

@@ -14,6 +14,7 @@ import (
 	"coldplane/internal/component"
 	"coldplane/internal/health"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -23,7 +24,10 @@ import (
 type ending struct {
 	run      health.Run
 	reason   report.Reason
-	words    string   // what the message quotes; "" if nothing says why
+	cause    string   // a clause for what killed it; "" if nothing did
+	words    string   // its last error, in quotes; "" if there is none
+	earlier  string   // an error before that, in quotes
+	probe    string   // the output of the probe that failed, in quotes
 	errors   []string // the last words and the errors before them, in full
 	address  string   // that it could not reach
 	evidence []analyze.Evidence
@@ -46,11 +50,11 @@ func (j *judgement) end(run health.Run) *ending {
 	}
 	switch code := run.ExitCode(); {
 	case run.Container != nil && run.Container.Reason == "OOMKilled" || j.kernelKill(e):
-		e.reason, e.words = reason.OutOfMemory, "out of memory (OOMKilled)"
+		e.reason, e.cause, e.words = reason.OutOfMemory, msg.Text("it ran out of memory (OOMKilled)"), ""
 	case (code == 137 || code == 143) && j.probeKill(e):
-		e.reason = reason.ProbeFailed
+		e.reason, e.cause, e.words = reason.ProbeFailed, msg.Text("its liveness probe failed"), ""
 	case code == 137:
-		e.reason, e.words = reason.Killed, strings.TrimSuffix("killed by a signal: "+e.words, ": ")
+		e.reason, e.cause = reason.Killed, msg.Text("it was killed by a signal")
 	case !run.Failed():
 		e.reason = reason.Stopped
 	}
@@ -59,14 +63,14 @@ func (j *judgement) end(run health.Run) *ending {
 
 // quote takes over a run's last words.
 func (e *ending) quote(w *logs.LastWords, s *logs.Stream) {
-	e.reason, e.words, e.errors = w.Reason, clip(strings.TrimSpace(w.Text)), []string{w.Text}
+	e.reason, e.words, e.errors = w.Reason, quoted(clip(strings.TrimSpace(w.Text))), []string{w.Text}
 	if w.Value != "" && !strings.Contains(e.words, w.Value[:min(len(w.Value), 60)]) {
 		e.words += " (" + clip(w.Value) + ")"
 	}
 	e.evidence = append(e.evidence, analyze.See(s.Ref(w.Line.Number, w.Line.Offset), w.Line.Excerpt))
 	if l := w.Earlier; l != nil {
 		e.errors = append(e.errors, l.Text())
-		e.words += "; before that: " + gist(l.Text())
+		e.earlier = quoted(gist(l.Text()))
 		e.evidence = append(e.evidence, analyze.Context(s.Ref(l.Number, l.Offset), l.Excerpt))
 	}
 	e.address = logs.Dialed(strings.Join(e.errors, " "))
@@ -121,7 +125,7 @@ func (j *judgement) probeKill(e *ending) bool {
 		if found == "" && !strings.HasPrefix(said.Words(at), "Probe failed") {
 			found = said.Words(at)
 		}
-		e.words = strings.TrimSuffix("killed by the kubelet after its liveness probe failed: "+clip(found), ": ")
+		e.probe = quoted(clip(found))
 		return true
 	}
 	return false
@@ -129,7 +133,7 @@ func (j *judgement) probeKill(e *ending) bool {
 
 // stops counts how often the component was stopped, by its restarts and by saved events.
 func (j *judgement) stops(e *ending) (count int, how string) {
-	count, how = j.status.Restarts(), fmt.Sprintf("%d restarts", j.status.Restarts())
+	count, how = j.status.Restarts(), restartCount(j.status.Restarts())
 	if j.log == nil {
 		return count, how
 	}
@@ -140,7 +144,7 @@ func (j *judgement) stops(e *ending) (count int, how string) {
 		}
 		e.evidence = append(e.evidence, analyze.Context(at.Ref(), text))
 		if n, err := strconv.Atoi(at.Value("times")); err == nil && n > count {
-			count, how = n, fmt.Sprintf("%d times over %s", n, at.Value("span"))
+			count, how = n, msg.Sprintf("%d stops in %s", n, at.Value("span"))
 		}
 	}
 	return count, how
@@ -158,7 +162,7 @@ func (j *judgement) fix(e *ending) []report.Step {
 		return j.own
 	case advice == "":
 		return []report.Step{read}
-	case e.words == "":
+	case e.words == "" && e.cause == "":
 		return []report.Step{read, {Text: advice}}
 	}
 	return []report.Step{{Text: advice}, read}
@@ -170,34 +174,34 @@ func adviceFor(e *ending) string {
 	case reason.NotRunning, reason.Killed, reason.Stopped, reason.Panic:
 		return ""
 	case reason.OutOfMemory:
-		return "Find out what makes the process grow, such as large list requests or many objects, before you give it more memory."
+		return msg.Text("Find out what makes the process grow, such as large list requests or many objects, before you give it more memory.")
 	case reason.ProbeFailed:
-		return "Compare the probe's path and port with what the process listens on. If they match, check for a slow disk."
+		return msg.Text("Compare the probe's path and port with what the process listens on. If they match, check for a slow disk.")
 	}
 	if e.reason == reason.FileUnreadable && strings.Contains(strings.Join(e.errors, " "), "permission denied") {
-		return "Restore the file's owner, mode and SELinux label. Compare them with those on another node."
+		return msg.Text("Restore the file's owner, mode and SELinux label. Compare them with those on another node.")
 	}
-	return cmp.Or(adviceByClass[logs.ClassOf(e.reason)], "Fix what the error names, in the component's flags or in a file that they refer to.")
+	return cmp.Or(adviceByClass[logs.ClassOf(e.reason)], msg.Text("Fix what the error names, in the component's flags or in a file that they refer to."))
 }
 
-const checkEtcd = "Check that etcd is running. Then check --etcd-servers and the client certificate."
+var checkEtcd = msg.Text("Check that etcd is running. Then check --etcd-servers and the client certificate.")
 
 var adviceByClass = map[logs.Class]string{
-	logs.ClassFlag:    "Correct the flag that the error names.",
-	logs.ClassConfig:  "Correct the configuration file that the error names. Check that this release supports its apiVersion.",
-	logs.ClassNoFlag:  "Add the missing flag, with the value that another control plane node has.",
-	logs.ClassFile:    "Restore the missing file, or mount its directory.",
-	logs.ClassMachine: "Use an image that is built for this node's architecture, or set the variable that the error names.",
-	logs.ClassPort:    "Find the process that holds the port with ss -ltnp.",
-	logs.ClassAddress: "Restore the node's IP address, or correct the URLs that the component listens on.",
-	logs.ClassDisk:    "Free space on the file system of the data directory.",
-	logs.ClassData:    "Copy the whole data directory, and do not delete anything. If the other members have quorum, replace this member. Otherwise restore a snapshot.",
-	logs.ClassBehind:  "Remove this member from the cluster and add it again with an empty data directory. Do not restore one member from a copy of its files.",
+	logs.ClassFlag:    msg.Text("Correct the flag that the error names."),
+	logs.ClassConfig:  msg.Text("Correct the configuration file that the error names. Check that this release supports its apiVersion."),
+	logs.ClassNoFlag:  msg.Text("Add the missing flag, with the value that another control plane node has."),
+	logs.ClassFile:    msg.Text("Restore the missing file, or mount its directory."),
+	logs.ClassMachine: msg.Text("Use an image that is built for this node's architecture, or set the variable that the error names."),
+	logs.ClassPort:    msg.Text("Find the process that holds the port with ss -ltnp."),
+	logs.ClassAddress: msg.Text("Restore the node's IP address, or correct the URLs that the component listens on."),
+	logs.ClassDisk:    msg.Text("Free space on the file system of the data directory."),
+	logs.ClassData:    msg.Text("Copy the whole data directory, and do not delete anything. If the other members have quorum, replace this member. Otherwise restore a snapshot."),
+	logs.ClassBehind:  msg.Text("Remove this member from the cluster and add it again with an empty data directory. Do not restore one member from a copy of its files."),
 	logs.ClassStore:   checkEtcd,
 	logs.ClassTLS:     checkEtcd,
-	logs.ClassLease:   "Check the API server and etcd at the time of the exit. The process exits by design when it cannot renew its lease.",
-	logs.ClassMembers: "Compare --name, --initial-cluster and the peer URLs of this member with the member list.",
-	logs.ClassVersion: "Run the etcd version that wrote the data. Do not delete data in order to downgrade.",
+	logs.ClassLease:   msg.Text("Check the API server and etcd at the time of the exit. The process exits by design when it cannot renew its lease."),
+	logs.ClassMembers: msg.Text("Compare --name, --initial-cluster and the peer URLs of this member with the member list."),
+	logs.ClassVersion: msg.Text("Run the etcd version that wrote the data. Do not delete data in order to downgrade."),
 }
 
 func state(c *cri.Container) string {

@@ -1,13 +1,13 @@
 package sta
 
 import (
-	"fmt"
 	"strconv"
 	"strings"
 
 	"coldplane/analyze"
 	"coldplane/internal/lazyregexp"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -29,7 +29,8 @@ func listedPods(p *analyze.Pass) bool {
 			if m == nil || seen[m[2]] || m[1] == "" && !system {
 				continue
 			}
-			if n, _ := strconv.Atoi(m[4]); n < 2 && (m[3] == "Running" || m[3] == "Pending") { // it may be starting
+			n, _ := strconv.Atoi(m[4])
+			if n < 2 && (m[3] == "Running" || m[3] == "Pending") { // it may be starting
 				continue
 			}
 			seen[m[2]], found = true, true
@@ -40,7 +41,7 @@ func listedPods(p *analyze.Pass) bool {
 				}
 			}
 			p.Report(analyze.Finding{Subject: "pod " + m[2], Severity: report.High, Confidence: report.Probable,
-				Message:  fmt.Sprintf("kubectl lists %s as %s, restarted %s times", m[2], m[3], m[4]),
+				Message:  msg.Sprintf("Pod %s is not ready, with status %s. kubectl shows %s.", m[2], m[3], restartCount(n)),
 				Evidence: []analyze.Evidence{analyze.See(f.Line(i+1), line)},
 				Fix:      []report.Step{look.Logs("Read the container's log on the node that runs the pod.", report.ComponentName(component))}})
 		}

@@ -12,6 +12,7 @@ import (
 	"coldplane/internal/blame"
 	"coldplane/internal/component"
 	"coldplane/internal/health"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -21,9 +22,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low},
 	Symptom:    true, Reason: reason.RepeatedErrors,
 	Doc: analyze.Doc{
-		Title: "A control-plane component keeps logging the same error",
-		Why: "Error lines are grouped by their text, with numbers, IDs and addresses masked. An error that repeats up to the end of the evidence is still " +
-			"going on. It is serious when the component has not become ready since it started. Healthy components repeat some errors too.",
+		Title: "A control plane component keeps logging the same error",
+		Why: "Error lines are grouped by their text, with numbers, IDs and addresses masked. An error that repeats until the end of the log is still " +
+			"occurring. It is serious if the component has not become ready since it started. Healthy components repeat some errors too.",
 		Fix:   "Read the error in the component's log, and find out what changed when it began.",
 		Links: []string{"https://kubernetes.io/docs/tasks/debug/debug-cluster/"},
 		Since: "v0.2",
@@ -60,7 +61,7 @@ func repeatedErrors(p *analyze.Pass) error {
 		}
 	}
 	if !looked {
-		p.Unknown(bundle.KindLogs, p.Node(), bundle.NotCollected, "no log of a control-plane component")
+		p.Unknown(bundle.KindLogs, p.Node(), bundle.NotCollected, "no log of a control plane component")
 	}
 	return nil
 }
@@ -68,10 +69,15 @@ func repeatedErrors(p *analyze.Pass) error {
 func reportErrors(p *analyze.Pass, h *health.Node, s *health.Status, run *logs.Run, errs []scan.Template) {
 	top := errs[0]
 	text, name := top.Last.Text(), nameOf(s.Component, run)
-	span := fmt.Sprintf("%d times in %s", top.Count, bundle.FormatDuration(top.Last.Time.Sub(top.First.Time)))
+	who, span := whoIs(s.Component, run), bundle.FormatDuration(top.Last.Time.Sub(top.First.Time))
+	logged := msg.Sprintf("It logged %s %d times in %s.", quoted(clip(text)), top.Count, span)
+	what, details := msg.Text("the same error"), logged
+	if brief(text) {
+		what, details = quoted(text), msg.Sprintf("It logged this error %d times in %s.", top.Count, span)
+	}
 	f := analyze.Finding{Subject: name, Component: s.Component, Severity: report.Low, Confidence: report.Probable, Reason: logs.Classify(text),
 		ObservedAt: top.First.Time, BeganEarlier: !run.Started, Args: report.Args{Address: logs.Dialed(text)},
-		Message: fmt.Sprintf("%s keeps logging an error (%s): %s", name, span, clip(text))}
+		Message: msg.Sentences(msg.Sprintf("%s keeps logging %s.", who, what), details)}
 	var texts []string
 	count := 0
 	for _, t := range errs {
@@ -81,12 +87,11 @@ func reportErrors(p *analyze.Pass, h *health.Node, s *health.Status, run *logs.R
 	switch {
 	case s.Now().State == health.Failing:
 		f.Severity = down(s.Component)
-		what := fmt.Sprintf("%s is not ready and keeps logging an error (%s)", name, span)
-		f.Message = what + ": " + clip(text)
+		f.Message = msg.Sentences(msg.Sprintf("%s is not ready and keeps logging %s.", who, what), details)
 		if f.Reason == "" {
 			f.Reason = logs.Classify(strings.Join(texts, " "))
 		}
-		accuse(p, h, &f, what, clip(text), texts)
+		accuse(p, h, &f, msg.Sprintf("%s is not ready", who), logged, texts)
 		if f.Kind != report.Fault && reason.ClassOf(f.Reason) == reason.Unavailable {
 			if prev, ok := s.LastEnded(); ok && prev.Failed() {
 				return // STA302 says so already

@@ -1,0 +1,100 @@
+package sta
+
+import (
+	"strings"
+
+	"coldplane/analyze/logs"
+	"coldplane/internal/msg"
+	"coldplane/internal/reason"
+)
+
+// An account is what happened to a component, in the parts that a message is made of.
+type account struct {
+	before string // a sentence that comes first, if the trouble is over
+	clause string // "etcd is in CrashLoopBackOff"
+	tally  string // "3 restarts"; "" for a single exit
+	code   int    // of the last exit; not shown unless it is above 0
+}
+
+// message names the cause in the sentence of the clause: what killed the run, else its
+// error if that is short, else the class of the error.
+func (a account) message(e *ending) string {
+	head, err := msg.Sprintf("%s.", a.clause), e.lastError()
+	switch class := logs.ClassOf(e.reason); {
+	case e.reason == reason.Stopped:
+		if e.words != "" {
+			err = msg.Sprintf("Its last message was %s.", e.errorText())
+		}
+	case e.cause != "":
+		head = msg.Sprintf("%s because %s.", a.clause, e.cause)
+	case e.words != "" && brief(e.words):
+		head, err = msg.Sprintf("%s with %s.", a.clause, e.words), ""
+		if e.earlier != "" {
+			err = msg.Sprintf("Before that, it logged %s.", e.earlier)
+		}
+	case adviceByClass[class] != "" && class != logs.ClassConfig: // that class covers too many errors
+		head = msg.Sprintf("%s because %s.", a.clause, class)
+	}
+	return msg.Sentences(a.before, head, a.details(err))
+}
+
+// figures lists the exit code and the restarts, as far as there are any.
+func (a account) figures() (out []string) {
+	if a.code > 0 {
+		out = append(out, msg.Sprintf("exit code %d", a.code))
+	}
+	if a.tally != "" {
+		out = append(out, a.tally)
+	}
+	return out
+}
+
+// details puts a sentence with the figures before err, the sentence about the error.
+func (a account) details(err string) string {
+	if len(a.figures()) == 0 {
+		return err
+	}
+	return msg.Sentences(msg.Sprintf("Its status shows %s.", msg.List(a.figures(), 0)), err)
+}
+
+// lastRun is details in one sentence, which leaves room for another about the culprit.
+func (a account) lastRun(e *ending) string {
+	if len(a.figures()) == 0 || e.words == "" {
+		return a.details(e.lastError())
+	}
+	return msg.Sprintf("Its last run (%s) failed with %s.", msg.Join(a.figures(), ", "), e.errorText())
+}
+
+// errorText quotes the last error, and the one before it.
+func (e *ending) errorText() string {
+	if e.earlier == "" {
+		return e.words
+	}
+	return msg.Sprintf("%s after %s", e.words, e.earlier)
+}
+
+// lastError is the sentence that quotes why a run ended; "" if there is nothing to quote.
+func (e *ending) lastError() string {
+	switch {
+	case e.probe != "":
+		return msg.Sprintf("The kubelet killed it after the probe reported %s.", e.probe)
+	case e.words == "":
+		return ""
+	}
+	return msg.Sprintf("Its last error was %s.", e.errorText())
+}
+
+func restartCount(n int) string { return msg.Count(n, "%d restart", "%d restarts") }
+
+// quoted puts a program's own words in quotes, without escaping them.
+func quoted(s string) string {
+	if s == "" {
+		return ""
+	}
+	return `"` + s + `"`
+}
+
+// brief reports whether an error fits into the first sentence of a message.
+func brief(err string) bool {
+	return len(err) <= 64 && !strings.Contains(err, ". ") && !strings.Contains(err, "\n")
+}
