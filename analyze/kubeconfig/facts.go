@@ -18,7 +18,7 @@ import (
 )
 
 // MaxFiles bounds how many kubeconfigs of a node are read.
-var MaxFiles = bound.New("kubeconfigs", 256, "kubeconfigs of one node")
+var MaxFiles = bound.New("kubeconfigs", 256, "kubeconfigs per node")
 
 // A Use says which process was told to use a kubeconfig, and where.
 type Use struct {
@@ -107,7 +107,7 @@ var Files = &analyze.Fact[*Node]{
 		if most := MaxFiles.Get(); len(paths) > most {
 			// What the control plane is told to use comes before copies in homes.
 			slices.SortStableFunc(paths, func(a, b string) int { return cmp.Compare(home(a), home(b)) })
-			c.Beyond(MaxFiles, fmt.Sprintf("%d more, from %s on, were not read", len(paths)-most, paths[most]))
+			c.Beyond(MaxFiles, fmt.Sprintf("%d more not read, starting with %s", len(paths)-most, paths[most]))
 			paths = paths[:most]
 			slices.Sort(paths)
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 )
 
 // A Fault is a reason why client-go makes no client of a kubeconfig, so that the
@@ -19,14 +20,12 @@ type Fault struct {
 // those it names tell. An excerpt without any context is not judged.
 func (c *Config) faults(k *file) []Fault {
 	var out []Fault
-	add := func(pointer, format string, a ...any) {
-		out = append(out, Fault{fmt.Sprintf(format, a...), c.Ref(pointer)})
-	}
-	twice := func(list, kind string, names []string) {
+	add := func(pointer, text string) { out = append(out, Fault{text, c.Ref(pointer)}) }
+	twice := func(list string, names []string) {
 		seen := map[string]bool{}
 		for i, n := range names {
 			if seen[n] {
-				add(fmt.Sprintf("/%s/%d/name", list, i), "two %s are named %q", kind, n)
+				add(fmt.Sprintf("/%s/%d/name", list, i), msg.Sprintf("two %s are named %q", list, n))
 			}
 			seen[n] = true
 		}
@@ -41,9 +40,9 @@ func (c *Config) faults(k *file) []Fault {
 	for _, x := range k.Users {
 		users = append(users, x.Name)
 	}
-	twice("contexts", "contexts", contexts)
-	twice("clusters", "clusters", clusters)
-	twice("users", "users", users)
+	twice("contexts", contexts)
+	twice("clusters", clusters)
+	twice("users", users)
 
 	at := -1
 	for i, n := range contexts {
@@ -54,17 +53,17 @@ func (c *Config) faults(k *file) []Fault {
 	switch {
 	case len(contexts) == 0:
 	case k.CurrentContext == "":
-		add("/contexts", "it names no current-context")
+		add("/contexts", msg.Text("current-context is not set"))
 	case at < 0:
-		add("/current-context", "its current-context %q is not among its contexts", k.CurrentContext)
+		add("/current-context", msg.Sprintf("current-context %q is not defined", k.CurrentContext))
 	default:
 		x := k.Contexts[at].Context
 		p := fmt.Sprintf("/contexts/%d/context", at)
 		if !slices.Contains(clusters, x.Cluster) {
-			add(p+"/cluster", "its cluster %q is not among its clusters", x.Cluster)
+			add(p+"/cluster", msg.Sprintf("cluster %q is not defined", x.Cluster))
 		}
 		if x.User != "" && !slices.Contains(users, x.User) {
-			add(p+"/user", "its user %q is not among its users", x.User)
+			add(p+"/user", msg.Sprintf("user %q is not defined", x.User))
 		}
 	}
 	for _, m := range []struct {
@@ -73,12 +72,12 @@ func (c *Config) faults(k *file) []Fault {
 	}{{"certificate-authority", &c.CA}, {"client-certificate", &c.Cert}, {"client-key", &c.Key}} {
 		switch {
 		case m.m.Both:
-			out = append(out, Fault{m.what + " and " + m.what + "-data are both given", m.m.Line})
+			out = append(out, Fault{msg.Sprintf("both %s and %s-data are set", m.what, m.what), m.m.Line})
 		case m.what == "client-key": // keys are taken out of evidence in many ways
 		case m.m.NotBase64:
-			out = append(out, Fault{m.what + "-data is not base64", m.m.Line})
+			out = append(out, Fault{msg.Sprintf("%s-data is not valid base64", m.what), m.m.Line})
 		case m.m.Set && !m.m.Inline && bundle.IsAbsent(m.m.Err) && c.Role != Kubelet: // the kubelet's: PKI302
-			out = append(out, Fault{m.what + " names " + m.m.Path + ", which is not there", m.m.Line})
+			out = append(out, Fault{msg.Sprintf("%s refers to %s, which does not exist", m.what, m.m.Path), m.m.Line})
 		}
 	}
 	return out

@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
+	"coldplane/internal/msg"
 )
 
 // A Role says what a kubeconfig is for.
@@ -149,7 +150,7 @@ func Read(f *bundle.File) (*Config, error) {
 		return nil, err
 	}
 	if len(y.Docs) == 0 || y.Docs[0].Root == nil {
-		return nil, yamlfile.Fault(f, errors.New("an empty file"))
+		return nil, yamlfile.Fault(f, errors.New(msg.Text("the file is empty")))
 	}
 	c, err := parse(y.Docs[0], f.Origin, f.Node.Stat)
 	if err != nil {
@@ -166,7 +167,7 @@ func parse(d *yamlfile.Doc, origin string, stat func(string) (*bundle.File, erro
 		return nil, err
 	}
 	if len(k.Clusters) == 0 && len(k.Users) == 0 {
-		return nil, errors.New("not a kubeconfig: no clusters and no users")
+		return nil, errors.New(msg.Text("it has no clusters and no users, so it is not a kubeconfig"))
 	}
 	c := &Config{Doc: d, origin: origin, stat: stat}
 	c.Role, c.Name = role(origin)

@@ -67,7 +67,7 @@ var Files = &analyze.Fact[*Node]{
 		b.kubelet(cfg, flags)
 		b.caPairs()
 		if n := b.unused(c); n > 0 {
-			c.Beyond(MaxFiles, fmt.Sprintf("%d more files or directories below %s were not read; nobody was seen to use them", n, l.PKIDir))
+			c.Beyond(MaxFiles, fmt.Sprintf("more files or directories below %s were not read (%d); no component is known to use them", l.PKIDir, n))
 		}
 		if len(b.out.Credentials)+len(b.out.CAs)+len(b.out.Unused)+len(b.out.SA) == 0 {
 			return nil, analyze.Missing(bundle.KindPKI, c.Node().Name, bundle.NotCollected, "")

@@ -7,6 +7,7 @@ import (
 	"coldplane/analyze/kubeconfig"
 	"coldplane/analyze/kubelet"
 	"coldplane/analyze/staticpod"
+	"coldplane/internal/msg"
 )
 
 // Places of the kubelet's own certificates: --cert-dir of the kubelet, and
@@ -21,7 +22,7 @@ const (
 // consumers are who reads kubeadm's kubeconfigs when no flag says so.
 var consumers = map[kubeconfig.Role]string{
 	kubeconfig.ControllerManager: staticpod.ControllerManager, kubeconfig.Scheduler: staticpod.Scheduler, kubeconfig.Kubelet: "kubelet",
-	kubeconfig.Admin: "administrators", kubeconfig.SuperAdmin: "administrators", kubeconfig.Copy: "administrators",
+	kubeconfig.Admin: msg.Text("administrators"), kubeconfig.SuperAdmin: msg.Text("administrators"), kubeconfig.Copy: msg.Text("administrators"),
 }
 
 func (b *builder) kubeconfigs(n *kubeconfig.Node) {

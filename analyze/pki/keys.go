@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
+	"coldplane/internal/msg"
 )
 
 // KeysPath is where a bundle says which private keys were on the node.
@@ -171,9 +172,9 @@ func (k Key) useless(f spki.File) Key {
 	case b.BrokenKey():
 		k.State, k.Detail = KeyUseless, b.Err.Error()
 	case b.Kind == spki.PublicKey && b.Err == nil:
-		k.State, k.Detail = KeyUseless, "a public key stands in it"
+		k.State, k.Detail = KeyUseless, msg.Text("it contains a public key")
 	case b.Kind == spki.Certificate && b.Err == nil && strings.HasSuffix(k.Path, ".key"):
-		k.State, k.Detail = KeyUseless, "a certificate stands in it"
+		k.State, k.Detail = KeyUseless, msg.Text("it contains a certificate")
 	default:
 		return k
 	}
@@ -209,9 +210,9 @@ func (k Key) from(f spki.File) Key {
 		k.State = KeyUnknown
 		return k
 	}
-	k.State, k.Detail = KeyDamaged, "no PEM block in it"
+	k.State, k.Detail = KeyDamaged, "it contains no PEM block"
 	if f.Empty {
-		k.Detail = "empty"
+		k.Detail = "the file is empty"
 	}
 	return k
 }

@@ -9,10 +9,11 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/bound"
 	"coldplane/bundle/decode/spki"
+	"coldplane/internal/msg"
 )
 
 // MaxFiles bounds how many PEM files of a node are read.
-var MaxFiles = bound.New("pki-files", 1024, "files of certificates or keys of one node")
+var MaxFiles = bound.New("pki-files", 1024, "certificate and key files per node")
 
 // A Source is one place PEM was read from: a file, or a kubeconfig's field.
 type Source struct {
@@ -51,9 +52,9 @@ func (s *Source) Certificates() []*spki.Block {
 func (s *Source) Nothing() string {
 	switch {
 	case s.PEM.Empty:
-		return "the file is empty"
+		return msg.Text("the file is empty")
 	case s.PEM.Form != "":
-		return "it is " + s.PEM.Form + ", and plain PEM is read"
+		return msg.Sprintf("it is %s, not plain PEM", s.PEM.Form)
 	}
 	for i := range s.PEM.Blocks {
 		b := &s.PEM.Blocks[i]
@@ -61,12 +62,12 @@ func (s *Source) Nothing() string {
 		case b.Kind == spki.Certificate && b.Err != nil:
 			return b.Err.Error()
 		case b.Kind == spki.Certificate && b.Headers:
-			return "its block has PEM headers, and readers of CA files pass over such blocks"
+			return msg.Text("its block has PEM headers, and such blocks are ignored in CA files")
 		case strings.HasSuffix(b.Label, "CERTIFICATE"):
-			return "its block is labelled " + b.Label + ", which openssl reads and the control plane passes over"
+			return msg.Sprintf("its block is labeled %s, which openssl accepts but the control plane ignores", b.Label)
 		}
 	}
-	return "no certificate in it"
+	return msg.Text("it has no CERTIFICATE block")
 }
 
 // reader reads each PEM file of a node once.

@@ -52,7 +52,7 @@ var Starts = &analyze.Fact[map[string]Start]{
 			}
 		}
 		if len(out) == 0 {
-			return nil, analyze.Missing(bundle.KindHost, c.Node().Name, bundle.NotCollected, "start times of processes")
+			return nil, analyze.Missing(bundle.KindHost, c.Node().Name, bundle.NotCollected, "process start times")
 		}
 		return out, nil
 	},

@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
+	"coldplane/internal/msg"
 )
 
 // A StoredCA is a CA bundle inside an object of the cluster.
@@ -48,15 +49,15 @@ var Store = &analyze.Fact[*Stored]{
 			return nil, err
 		}
 		out := &Stored{}
-		out.configMap(s, "kube-public", "cluster-info", "kubeconfig", "joining nodes", ClusterCA, clusterInfo)
+		out.configMap(s, "kube-public", "cluster-info", "kubeconfig", msg.Text("joining nodes"), ClusterCA, clusterInfo)
 		for _, ns := range []string{"kube-system", "default"} {
 			if s.Has(s.Prefix() + "/configmaps/" + ns + "/kube-root-ca.crt") {
-				out.configMap(s, ns, "kube-root-ca.crt", "ca.crt", "pods", RootCA, nil)
+				out.configMap(s, ns, "kube-root-ca.crt", "ca.crt", msg.Text("pods"), RootCA, nil)
 				break
 			}
 		}
-		out.configMap(s, "kube-system", "extension-apiserver-authentication", "client-ca-file", "extension API servers", ClusterCA, nil)
-		out.configMap(s, "kube-system", "extension-apiserver-authentication", "requestheader-client-ca-file", "extension API servers", FrontProxyCA, nil)
+		out.configMap(s, "kube-system", "extension-apiserver-authentication", "client-ca-file", msg.Text("extension API servers"), ClusterCA, nil)
+		out.configMap(s, "kube-system", "extension-apiserver-authentication", "requestheader-client-ca-file", msg.Text("extension API servers"), FrontProxyCA, nil)
 		out.bundles(s)
 		out.pairs(s)
 		return out, nil

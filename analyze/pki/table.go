@@ -84,7 +84,7 @@ func (t *tableOf) without(c *analyze.Ctx) {
 		r := t.row(s, nil, name, users)
 		r.Missing, r.ChainWhy = bundle.IsAbsent(err), err.Error()
 		if r.Missing {
-			r.ChainWhy = "the file is not there"
+			r.ChainWhy = "the file does not exist"
 		}
 		t.rows = append(t.rows, r)
 	}
@@ -236,7 +236,7 @@ func (t *tableOf) credential(c *Credential) {
 		r := t.row(c.Source, nil, RoleName(c), c.Users)
 		switch {
 		case bundle.IsAbsent(c.Source.Err):
-			r.Missing, r.ChainWhy = true, "the file is not there"
+			r.Missing, r.ChainWhy = true, "the file does not exist"
 		case c.Source.Err != nil:
 			r.ChainWhy = c.Source.Err.Error()
 		case c.Source.PEM.Marker != "":
@@ -293,7 +293,7 @@ func (t *tableOf) chain(r *report.Certificate, c *Credential) {
 			if who == "" {
 				who = ch.CA.Name()
 			}
-			r.Chain, r.ChainWhy = report.Bad, "not accepted by "+who+": "+ch.Chain.Why
+			r.Chain, r.ChainWhy = report.Bad, "not trusted by "+who+": "+ch.Chain.Why
 			return
 		}
 	}
@@ -301,9 +301,9 @@ func (t *tableOf) chain(r *report.Certificate, c *Credential) {
 	case asked:
 		r.Chain = report.Good
 	case c.Role == KubeletServing && t.n.CA(KubeletCA) == nil:
-		r.ChainWhy = "nobody verifies it"
+		r.ChainWhy = "no component verifies it"
 	default:
-		r.ChainWhy = "its verifier is not in the evidence"
+		r.ChainWhy = "the CA that verifies it is not in the input"
 	}
 }
 
@@ -353,7 +353,7 @@ func (t *tableOf) source(s *Source, role string, users []Use, pair *Credential) 
 		r.Missing = bundle.IsAbsent(s.Err)
 		switch {
 		case r.Missing:
-			r.ChainWhy = "the file is not there"
+			r.ChainWhy = "the file does not exist"
 		case s.Err != nil:
 			r.ChainWhy = s.Err.Error()
 		default:
@@ -370,7 +370,7 @@ func (t *tableOf) source(s *Source, role string, users []Use, pair *Credential) 
 		if selfSigned(b) {
 			r.Chain = report.Good // an anchor is trusted by being named
 			if len(users) == 0 {
-				r.Chain, r.ChainWhy = report.NotKnown, "nobody was seen to use it"
+				r.Chain, r.ChainWhy = report.NotKnown, "no component is known to use it"
 			}
 		}
 		if pair != nil && i == 0 && pair.Key.State == KeyKnown {

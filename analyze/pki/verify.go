@@ -8,9 +8,9 @@ import (
 	_ "crypto/sha1" // to check signatures Go refuses to check
 	"crypto/x509"
 	"errors"
-	"fmt"
 
 	"coldplane/bundle/decode/spki"
+	"coldplane/internal/msg"
 )
 
 // Limits of one chain, so that a hostile set of certificates costs no more
@@ -39,22 +39,22 @@ type Chain struct {
 func Verify(leaf *x509.Certificate, intermediates, roots []*x509.Certificate) *Chain {
 	c := &Chain{}
 	if len(roots) == 0 {
-		c.NoCA, c.Why = true, "the CA file holds no readable certificate"
+		c.NoCA, c.Why = true, msg.Text("the CA file contains no readable certificate")
 		return c
 	}
 	if path := c.build([]*x509.Certificate{leaf}, intermediates, roots); path != nil {
 		c.OK, c.Path = !c.Weak, path
 		if c.Weak {
-			c.Why = "it is signed with SHA-1, which every Go program refuses"
+			c.Why = msg.Text("it is signed with SHA-1, which Go programs reject")
 		}
 		return c
 	}
 	if c.Why == "" {
-		c.Why = fmt.Sprintf("its issuer %q is not among the CAs trusted there", leaf.Issuer.String())
+		c.Why = msg.Sprintf("its issuer %q is not among the trusted CAs", leaf.Issuer.String())
 		for _, r := range roots {
 			if r.Subject.String() == leaf.Issuer.String() { // the bytes differ, else it were a candidate
 				c.Named = r
-				c.Why += "; one of them reads the same but is encoded with another string type, and verifiers compare the bytes"
+				c.Why = msg.Sprintf("its issuer %q is encoded with a different ASN.1 string type than the name of the trusted CA", leaf.Issuer.String())
 				break
 			}
 		}
@@ -72,14 +72,14 @@ func (c *Chain) build(path, inter, roots []*x509.Certificate) []*x509.Certificat
 	for i, pool := range [][]*x509.Certificate{roots, inter} {
 		for _, p := range candidates(last, pool) {
 			if c.checks++; c.checks > maxChecks {
-				c.Why = "too many possible issuers"
+				c.Why = msg.Text("there are too many possible issuers")
 				return nil
 			}
 			weak, err := signed(last, p)
 			if err != nil {
 				if i == 0 && c.Named == nil {
 					c.Named = p
-					c.Why = fmt.Sprintf("a CA named %q is trusted there, but it did not sign this certificate: %v", p.Subject.String(), err)
+					c.Why = msg.Sprintf("the trusted CA %q did not sign it (%s)", p.Subject.String(), err.Error())
 				}
 				continue
 			}
@@ -128,8 +128,8 @@ func candidates(c *x509.Certificate, pool []*x509.Certificate) []*x509.Certifica
 }
 
 var (
-	errOtherKey = errors.New("the signature was made with another key")
-	errNotCA    = errors.New("it is not a CA certificate")
+	errOtherKey = errors.New(msg.Text("the signature was made with another key"))
+	errNotCA    = errors.New(msg.Text("the issuer is not a CA certificate"))
 )
 
 // signed reports whether p signed c. Signatures with algorithms Go refuses
@@ -139,7 +139,7 @@ func signed(c, p *x509.Certificate) (weak bool, err error) {
 		return false, errNotCA
 	}
 	if k, ok := p.PublicKey.(*rsa.PublicKey); ok && k.N.BitLen() > maxRSABits {
-		return false, fmt.Errorf("its key is larger than %d bits and is not tried", maxRSABits)
+		return false, errors.New(msg.Sprintf("the CA key is larger than %d bits and was not checked", maxRSABits))
 	}
 	err = c.CheckSignatureFrom(p)
 	if err == nil {
@@ -150,7 +150,7 @@ func signed(c, p *x509.Certificate) (weak bool, err error) {
 		return true, sha1Signed(c, p)
 	}
 	if errors.As(err, &x509.ConstraintViolationError{}) {
-		return false, errors.New("its key usage does not allow signing certificates")
+		return false, errors.New(msg.Text("the CA's key usage does not allow signing certificates"))
 	}
 	return false, errOtherKey
 }

@@ -144,7 +144,7 @@ func TestVerifyReasons(t *testing.T) {
 		t.Errorf("%+v", c)
 	}
 	etcd := blocks(files[dir+"etcd/server.crt"])[0].Cert
-	if c := pki.Verify(etcd, nil, ca); c.OK || c.Named != nil || !strings.Contains(c.Why, "not among the CAs") {
+	if c := pki.Verify(etcd, nil, ca); c.OK || c.Named != nil || !strings.Contains(c.Why, "not among the trusted CAs") {
 		t.Errorf("%+v", c)
 	}
 	// A leaf is no CA, whatever it is put beside.

@@ -23,12 +23,12 @@ type Attributes struct {
 
 // Why a kind of attribute is no evidence.
 const (
-	sameMode  = "every file has the same mode, as after version control or a plain copy"
-	noOwner   = "the owners are not those of the node (no file belongs to root)"
-	newer     = "every file is newer than the collection, as after version control or a plain copy"
-	oneMoment = "every file was written within the same minutes, as by a plain copy"
-	constant  = "no file has a time of its own, as in an unpacked bundle or one that lost its manifest"
-	tooFew    = "too few files to tell a copy from the node"
+	sameMode  = "all files have the same mode, as after a Git checkout or a plain copy"
+	noOwner   = "the file owners were not preserved (no file belongs to root)"
+	newer     = "all files are newer than the collection, as after a Git checkout or a plain copy"
+	oneMoment = "all files were written within a few minutes, as by a plain copy"
+	constant  = "the files have no modification times, as in an extracted bundle or one without its manifest"
+	tooFew    = "too few files to determine whether their attributes were preserved"
 )
 
 // copyTakes is how long a plain copy of a node's small files may take. kubeadm

@@ -27,7 +27,7 @@ details summary{cursor:pointer}
 
 // HTML writes the table as one self-contained page without scripts.
 func HTML(w io.Writer, t *Table, _ report.Options) error {
-	about := "Bars show a year before and a year after that time; the line is now."
+	about := "Each bar shows validity from one year before to one year after the reference time, which the line marks."
 	if t.AsOf != nil {
 		about = "As of " + date(*t.AsOf) + ". " + about
 	}
@@ -45,7 +45,7 @@ func htmlRow(c report.Certificate) g.Node {
 	left, class := left(c), ""
 	fill := "#2da44e"
 	switch {
-	case left == "expired" || left == "not yet" || left == "unreadable" || left == "missing":
+	case left == "expired" || left == "not yet valid" || left == "unreadable" || left == "missing":
 		class, fill = "bad", "#cf222e"
 	case c.DaysLeft != nil && *c.DaysLeft < 28:
 		class, fill = "soon", "#bf8700"

@@ -85,7 +85,7 @@ func Sorts() []string { return []string{"expires", "file", "node", "role", "subj
 // they are unreadable or missing.
 func (t *Table) Sort(by string) error {
 	if !slices.Contains(Sorts(), by) {
-		return fmt.Errorf("%q is no order; one of %s", by, strings.Join(Sorts(), ", "))
+		return fmt.Errorf("invalid sort order %q: must be one of %s", by, strings.Join(Sorts(), ", "))
 	}
 	badness := map[string]int{report.Bad: 0, report.NotKnown: 1, report.Good: 2}
 	slices.SortStableFunc(t.Certificates, func(a, b report.Certificate) int {
@@ -166,7 +166,7 @@ func left(c report.Certificate) string {
 	case c.AsOf == nil:
 		return "?"
 	case c.AsOf.Before(c.NotBefore):
-		return "not yet"
+		return "not yet valid"
 	}
 	switch d := c.NotAfter.Sub(*c.AsOf); {
 	case d < 0:

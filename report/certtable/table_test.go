@@ -84,14 +84,14 @@ func TestText(t *testing.T) {
 	if err := certtable.Text(&b, tab, report.Options{}); err != nil {
 		t.Fatal(err)
 	}
-	want := `NODE  FILE    ROLE  EXPIRES            LEFT        CHAIN  KEY  VALIDITY                   USED BY
-cp1   /f.crt        -                  missing     ?      ?                               -
-cp1   /g.crt        -                  unreadable  BAD    ?                               -
-cp1   /a.crt        2026-04-27 00:00Z  expired     ok     ok   -----------.|............  -
-cp1   /e.crt        2027-03-28 00:00Z  300 days    BAD    ok   ............|==========..  etcd +1
-cp1   /b.crt        2027-04-02 00:00Z  305 days    ok     ok   ..........--|==========..  -
-cp1   /d.crt        2027-06-06 00:00Z  not yet     ok     ok   ............|===========>  -
-cp1   /c.crt        2036-05-29 00:00Z  3650 days   ok     ok   ............|===========>  -
+	want := `NODE  FILE    ROLE  EXPIRES            LEFT           CHAIN  KEY  VALIDITY                   USED BY
+cp1   /f.crt        -                  missing        ?      ?                               -
+cp1   /g.crt        -                  unreadable     BAD    ?                               -
+cp1   /a.crt        2026-04-27 00:00Z  expired        ok     ok   -----------.|............  -
+cp1   /e.crt        2027-03-28 00:00Z  300 days       BAD    ok   ............|==========..  etcd +1
+cp1   /b.crt        2027-04-02 00:00Z  305 days       ok     ok   ..........--|==========..  -
+cp1   /d.crt        2027-06-06 00:00Z  not yet valid  ok     ok   ............|===========>  -
+cp1   /c.crt        2036-05-29 00:00Z  3650 days      ok     ok   ............|===========>  -
 `
 	if b.String() != want {
 		t.Errorf("got\n%s\nwant\n%s", b.String(), want)
@@ -148,7 +148,7 @@ func TestTextSaysWhatIsMissing(t *testing.T) {
 	if err := certtable.Text(&b, table, report.Options{}); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"give --as-of", "cp1: kubeconfig: unreadable, /etc/kubernetes/scheduler.conf: permission denied"} {
+	for _, want := range []string{"Set it with --as-of", "cp1: kubeconfig: unreadable, /etc/kubernetes/scheduler.conf: permission denied"} {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("no %q in:\n%s", want, b.String())
 		}
@@ -180,13 +180,13 @@ func TestTextFitsAndSaysWhatToDo(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := b.String()
-	if !strings.HasSuffix(got, "what to do:\n  1. Renew.\n     # on every node\n     kubeadm certs renew all\n  2. Copy it.\n") {
+	if !strings.HasSuffix(got, "\nFix\n  1. Renew.\n     # on every node\n     kubeadm certs renew all\n  2. Copy it.\n") {
 		t.Errorf("steps:\n%s", got)
 	}
-	if strings.Contains(got, "admin.conf") || strings.Contains(got, "cluster-info") || !strings.Contains(got, "kubelet.conf") || !strings.Contains(got, "and 2 more with the same CAs") {
+	if strings.Contains(got, "admin.conf") || strings.Contains(got, "cluster-info") || !strings.Contains(got, "kubelet.conf") || !strings.Contains(got, "Copies of these CAs not shown: 2 ") {
 		t.Errorf("copies of the CA:\n%s", got)
 	}
-	if strings.Contains(got, "bar:") || strings.Contains(got, "VALIDITY") || strings.Contains(got, "|") {
+	if strings.Contains(got, "VALIDITY") || strings.Contains(got, "|") {
 		t.Errorf("the bar is wider than the terminal:\n%s", got)
 	}
 }

@@ -16,7 +16,7 @@ import (
 func Text(w io.Writer, t *Table, o report.Options) error {
 	p := &printer{w: w, color: o.Color}
 	if len(t.Certificates) == 0 {
-		p.line("no certificates in the input")
+		p.line("No certificates found in the input.")
 		p.gaps(t)
 		return p.err
 	}
@@ -36,7 +36,7 @@ func Text(w io.Writer, t *Table, o report.Options) error {
 		p.certificate(shown[i], row(r, width), t.rules(shown[i]), o.Wide)
 	}
 	if n := len(t.Certificates) - len(shown); n > 0 {
-		p.line(fmt.Sprintf("and %d more with the same CAs (-o wide)", n))
+		p.line(fmt.Sprintf("Copies of these CAs not shown: %d (use -o wide)", n))
 	}
 	if len(t.Findings) > 0 {
 		p.line("")
@@ -57,16 +57,16 @@ func Text(w io.Writer, t *Table, o report.Options) error {
 func (p *printer) asOf(t *Table, bar bool) {
 	switch {
 	case t.AsOf != nil:
-		s := "as of " + date(*t.AsOf)
+		s := "As of " + date(*t.AsOf)
 		if t.AsOfSource != "" {
 			s += " (" + t.AsOfSource + ")"
 		}
 		if bar {
-			s += "; bar: a year before | a year after"
+			s += ". VALIDITY shows the year before | the year after."
 		}
 		p.line(s)
 	case slices.ContainsFunc(t.Certificates, func(c report.Certificate) bool { return left(c) == "?" }):
-		p.line("as of: unknown, so dates are not judged; give --as-of")
+		p.line("Expiry was not checked, because the reference time is unknown. Set it with --as-of.")
 	default:
 		return
 	}
@@ -105,7 +105,7 @@ func (p *printer) steps(t *Table) {
 	for i, s := range todo {
 		if i == 0 {
 			p.line("")
-			p.line("what to do:")
+			p.line("Fix")
 		}
 		p.line(fmt.Sprintf("%3d. %s", i+1, visible(s.Text, 1000)))
 		for _, l := range s.Script() {
@@ -119,7 +119,7 @@ func (p *printer) gaps(t *Table) {
 	for i, g := range t.Gaps {
 		if i == 0 {
 			p.line("")
-			p.line("could not be read, so rows may be missing or not judged:")
+			p.line("These inputs could not be read, so rows may be missing or unchecked:")
 		}
 		where := ""
 		if g.Node != "" {
@@ -145,7 +145,7 @@ func (p *printer) certificate(c report.Certificate, line, rules string, wide boo
 	line = strings.TrimRight(line, " ")
 	if p.color {
 		switch {
-		case c.Chain == report.Bad || c.KeyMatch == report.Bad || left(c) == "expired" || left(c) == "not yet" || left(c) == "unreadable":
+		case c.Chain == report.Bad || c.KeyMatch == report.Bad || left(c) == "expired" || left(c) == "not yet valid" || left(c) == "unreadable":
 			line = "\x1b[31m" + line + "\x1b[0m"
 		case c.DaysLeft != nil && *c.DaysLeft < 28:
 			line = "\x1b[33m" + line + "\x1b[0m"
@@ -174,7 +174,7 @@ func (p *printer) certificate(c report.Certificate, line, rules string, wide boo
 	detail("key", c.SPKI)
 	detail("chain", c.ChainWhy)
 	if c.External {
-		detail("issued", "by a CA whose key is not on the node")
+		detail("issued", "by an external CA (its key is not on the node)")
 	}
 	for _, u := range c.UsedBy {
 		detail("used by", u)

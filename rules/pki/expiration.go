@@ -1,7 +1,6 @@
 package pki
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"coldplane/analyze/kubeadm"
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -59,15 +59,21 @@ func listed(p *analyze.Pass, n *bundle.Node, rows []kubeadm.Expiry, now time.Tim
 	if len(names) == 0 {
 		return false
 	}
-	verb := "expires"
-	if first.Before(now) {
-		verb = "expired"
-	}
-	who := "kubeadm lists"
+	tool := "kubeadm"
 	if rows[0].OpenSSL {
-		who = "openssl shows"
+		tool = "openssl"
 	}
-	f.Message = fmt.Sprintf("%s %s: the first %s at %s", who, strings.Join(names, ", "), verb, bundle.FormatTime(first))
+	list, at := msg.List(names, 0), bundle.FormatTime(first)
+	switch expired := first.Before(now); {
+	case len(names) == 1 && expired:
+		f.Message = msg.Sprintf("Certificate %s expired at %s, according to %s.", list, at, tool)
+	case len(names) == 1:
+		f.Message = msg.Sprintf("Certificate %s expires at %s, according to %s.", list, at, tool)
+	case expired:
+		f.Message = msg.Sprintf("%d certificates have expired, the first at %s. %s lists %s.", len(names), at, tool, list)
+	default:
+		f.Message = msg.Sprintf("%d certificates expire soon, the first at %s. %s lists %s.", len(names), at, tool, list)
+	}
 	p.Report(f)
 	return true
 }

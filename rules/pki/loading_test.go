@@ -128,7 +128,7 @@ func TestUnusableKubeconfig(t *testing.T) {
 			got = append(got, string(f.Severity)+" "+f.Message)
 		}
 	}
-	if want := []string{`critical scheduler.conf is no usable kubeconfig: its current-context "xsystem:kube-scheduler@kubernetes" is not among its contexts; kube-scheduler does not start with it`}; !slices.Equal(got, want) {
+	if want := []string{`critical scheduler.conf is not a valid kubeconfig. Reason: current-context "xsystem:kube-scheduler@kubernetes" is not defined. kube-scheduler cannot start with it.`}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

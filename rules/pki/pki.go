@@ -2,6 +2,7 @@
 package pki
 
 import (
+	"crypto/x509"
 	"fmt"
 	"path"
 	"strings"
@@ -16,6 +17,7 @@ import (
 	"coldplane/internal/distro"
 	"coldplane/internal/layout"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -46,21 +48,31 @@ func users(c *creds.Credential) []analyze.Evidence {
 	return out
 }
 
-// usedBy is a part of a sentence: " (kube-apiserver, --tls-cert-file=…)".
-func usedBy(c *creds.Credential) string {
+// withUser names a credential in a message: "apiserver.crt (used by kube-apiserver)".
+func withUser(c *creds.Credential) string {
 	if len(c.Users) == 0 {
-		return ""
+		return c.Name()
 	}
-	return " (used by " + c.Users[0].Process + ")"
+	return msg.Sprintf("%s (used by %s)", c.Name(), c.Users[0].Process)
+}
+
+// invalid says that a certificate has expired or is not valid yet, and gives the date.
+// The certificate is named by what, which begins the sentence.
+func invalid(what string, c *x509.Certificate, now time.Time) string {
+	if now.Before(c.NotBefore) {
+		return msg.Sprintf("%s is not valid yet. It becomes valid at %s, %s after the node's current time, so check the clock.",
+			what, bundle.FormatTime(c.NotBefore), bundle.FormatDuration(c.NotBefore.Sub(now)))
+	}
+	return msg.Sprintf("%s expired %s ago. It was valid until %s.", what, bundle.FormatDuration(now.Sub(c.NotAfter)), bundle.FormatTime(c.NotAfter))
 }
 
 // renewSteps says how a certificate is renewed.
 func renewSteps(n *creds.Node, c *creds.Credential) []report.Step {
 	switch l := layout.Of(n.Node); {
 	case selfIssued(c):
-		return []report.Step{{Text: fmt.Sprintf("Move %s and its key away, and restart %s. It creates a new pair at startup and never renews it.", c.Source.Path, c.UsedBy())}}
+		return []report.Step{{Text: msg.Sprintf("Move %s and its key away, and restart %s. It creates a new pair at startup and never renews it.", c.Source.Path, c.UsedBy())}}
 	case !l.Kubeadm:
-		return []report.Step{{Text: fmt.Sprintf("Rotate the certificates as the %s documentation describes, one node at a time.", l.Title)}}
+		return []report.Step{{Text: msg.Sprintf("Rotate the certificates as the %s documentation describes, one node at a time.", l.Title)}}
 	case path.Dir(c.Source.Path) == distro.KubesprayEtcdPKI:
 		return []report.Step{look.Kubeadm("Renew the etcd certificates with kubespray (force_etcd_cert_refresh=true). They are not managed by kubeadm.", "")}
 	}
@@ -94,7 +106,7 @@ var setClock = []report.Step{
 func asOf(p *analyze.Pass, n *bundle.Node) (time.Time, bool) {
 	t, ok := p.AsOf(n)
 	if !ok {
-		p.Unknown(bundle.KindPKI, n, bundle.Undecided, "no time is known to judge the dates against; give --as-of")
+		p.Unknown(bundle.KindPKI, n, bundle.Undecided, "no reference time for expiry checks; set --as-of")
 	}
 	return t, ok
 }
@@ -110,7 +122,7 @@ func unreadable(p *analyze.Pass, c *creds.Credential) bool {
 	case c.Source.PEM.Marker != "":
 		p.Unknown(bundle.KindPKI, c.Node, bundle.Redacted, c.Source.Path)
 	case c.Cert() == nil: // PKI201 reports it
-		p.Unknown(bundle.KindPKI, c.Node, bundle.Damaged, c.Source.Path+" holds no certificate that can be read")
+		p.Unknown(bundle.KindPKI, c.Node, bundle.Damaged, c.Source.Path+" contains no readable certificate")
 	default:
 		return false
 	}

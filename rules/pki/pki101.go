@@ -1,8 +1,6 @@
 package pki
 
 import (
-	"fmt"
-	"strings"
 	"time"
 
 	"coldplane/analyze"
@@ -15,6 +13,7 @@ import (
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -25,10 +24,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
 	Component:  component.PKI, Reason: reason.CertificateExpired,
 	Doc: analyze.Doc{
-		Title: "A certificate is expired or not yet valid",
-		Why: "TLS refuses it: the server logs that the certificate has expired or is not yet valid, the other side sees only " +
-			"\"tls: expired certificate\". Established connections live on, so the failure shows at the next reconnect or restart, not at the minute " +
-			"of expiry. kubeadm gives all leaves one year from the last init, renewal or upgrade, which is why they usually end together.",
+		Title: "A certificate has expired or is not yet valid",
+		Why: "TLS rejects the certificate. The side that verifies it logs \"certificate has expired or is not yet valid\", and the other side sees only " +
+			"\"tls: expired certificate\". Established connections keep working, so the failure appears at the next reconnect or restart. kubeadm " +
+			"issues all leaf certificates for one year at init, renewal and upgrade, so they usually expire together.",
 		Fix: "Check the node's clock first, because a wrong clock makes valid certificates look expired. Then renew the certificates on every control plane node, " +
 			"restart the control plane, and replace copies of the admin kubeconfig.",
 		Links: []string{docCerts}, Since: "v0.1",
@@ -38,16 +37,16 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   expired,
 	Fallback: byTable(said.Always(
 		said.Line{IDs: []string{"x509-expired"}, By: signature.APIServer, With: []string{"authenticate the request"}, Over: forgotten, Subject: "a client of the API server", Severity: report.High,
-			Says: "somebody shows the API server a certificate outside its dates", Fix: staleClient},
+			Says: "kube-apiserver rejects a client certificate that has expired or is not yet valid.", Fix: staleClient},
 		said.Line{IDs: []string{"x509-expired"}, By: signature.APIServer, With: []string{"authenticate the request"}, Subject: "a client of the API server", Severity: report.Medium,
 			Over: func(p *analyze.Pass, n *bundle.Node, last time.Time) bool { return !forgotten(p, n, last) },
-			Says: "somebody shows the API server a certificate that ended long ago, as in a forgotten copy of a kubeconfig; those of the control plane are good", Fix: oldCopy},
+			Says: "A client outside the control plane uses a certificate that expired long ago, such as an old kubeconfig copy.", Fix: oldCopy},
 		said.Line{IDs: []string{"x509-expired"}, By: signature.APIServer, With: toItself, Subject: "kube-apiserver's own loopback certificate", Severity: report.High,
-			Says: "the loopback certificate with which the API server talks to itself has ended; it is made at the start, lives about a year and lies in no file", Fix: restartAPI},
+			Says: "kube-apiserver's in-memory loopback certificate, valid for about a year from startup, has expired.", Fix: restartAPI},
 		said.Line{IDs: []string{"x509-expired"}, Without: append([]string{"pull", "/v2/", "webhook", "authenticate the request"}, toItself...), Subject: "a certificate in use", Severity: report.High,
-			Says: "a certificate is refused for its dates"},
+			Says: "A certificate is rejected because it has expired or is not yet valid."},
 		said.Line{IDs: []string{"kubectl-cert-expired"}, Subject: "the API server's certificate", Severity: report.High,
-			Says: "kubectl refuses the API server's certificate for its dates"},
+			Says: "kubectl rejects kube-apiserver's certificate because it has expired or is not yet valid."},
 	), over),
 })
 
@@ -163,15 +162,14 @@ func companions(n *creds.Node, c *creds.Credential, now time.Time) []*creds.Cred
 }
 
 func expiredFinding(n *creds.Node, c *creds.Credential, b *spki.Block, with []*creds.Credential, now time.Time, sev report.Severity) analyze.Finding {
-	what := c.Name()
+	what := msg.Sprintf("Certificate %s", withUser(c))
 	if b != c.Leaf {
-		what = fmt.Sprintf("an intermediate certificate (%s) in %s", b.Cert.Subject.CommonName, c.Name())
+		what = msg.Sprintf("Intermediate certificate %s in %s", b.Cert.Subject.CommonName, withUser(c))
 	}
+	text := invalid(what, b.Cert, now)
 	at, fix := b.Cert.NotAfter, renewSteps(n, c)
-	msg := fmt.Sprintf("%s%s expired %s ago, at %s", what, usedBy(c), bundle.FormatDuration(now.Sub(b.Cert.NotAfter)), bundle.FormatTime(b.Cert.NotAfter))
 	if now.Before(b.Cert.NotBefore) {
 		at, fix = b.Cert.NotBefore, setClock
-		msg = fmt.Sprintf("%s%s is not valid before %s, %s after the node's time; check the clock", what, usedBy(c), bundle.FormatTime(b.Cert.NotBefore), bundle.FormatDuration(b.Cert.NotBefore.Sub(now)))
 	}
 	ev := append([]analyze.Evidence{analyze.See(c.Source.Line(b), lifetime(b))}, users(c)...)
 	if len(with) > 0 {
@@ -179,13 +177,13 @@ func expiredFinding(n *creds.Node, c *creds.Credential, b *spki.Block, with []*c
 		for _, w := range with {
 			names = append(names, w.Name())
 			for _, u := range w.Users {
-				ev = append(ev, analyze.Context(u.Ref, u.Flag+" (ended "+bundle.FormatTime(w.Cert().NotAfter)+")"))
+				ev = append(ev, analyze.Context(u.Ref, u.Flag+" (valid until "+bundle.FormatTime(w.Cert().NotAfter)+")"))
 			}
 		}
-		msg += "; the same process's " + strings.Join(names, " and ") + " ended with it"
+		text = msg.Sentences(text, msg.Sprintf("The same applies to %s, which the same process uses.", msg.List(names, 0)))
 	}
 	return analyze.Finding{
-		Node: c.Node, Subject: c.Name(), Severity: sev, Message: msg, Evidence: ev,
+		Node: c.Node, Subject: c.Name(), Severity: sev, Message: text, Evidence: ev,
 		Fix: fix, ObservedAt: at, Args: report.Args{Path: c.Source.Path, Expires: c.Cert().NotAfter},
 	}
 }

@@ -1,7 +1,6 @@
 package pki
 
 import (
-	"fmt"
 	"time"
 
 	"coldplane/analyze"
@@ -9,6 +8,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -19,8 +19,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.PKI, Reason: reason.CertificateExpiresSoon,
 	Doc: analyze.Doc{
 		Title: "A certificate expires soon",
-		Why: "Nothing renews the certificates kubeadm makes except kubeadm itself: an upgrade, or kubeadm certs renew. A cluster that is not " +
-			"upgraded for a year stops on one day, API server and kubelets together. CAs are PKI103, the kubelet's own certificate is PKI302.",
+		Why: "Certificates that kubeadm issued are renewed only by a kubeadm upgrade or by kubeadm certs renew. If a cluster is not upgraded for a " +
+			"year, the API server and the kubelets stop working on the same day. PKI103 checks CA certificates, and PKI302 checks the kubelet's " +
+			"client certificate.",
 		Fix: "Renew the certificates on every control plane node before they expire, and restart the control plane. With an external CA, have new certificates " +
 			"signed.",
 		Links: []string{docCerts, "https://github.com/enix/x509-certificate-exporter"}, Since: "v0.1",
@@ -29,7 +30,7 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "high", Default: 14, Unit: "days", Source: "enix/x509-certificate-exporter, critical alert"},
 		{Name: "medium", Default: 28, Unit: "days", Source: "enix/x509-certificate-exporter, warning alert"},
 		{Name: "horizon", Default: 90, Unit: "days", Source: "about one Kubernetes minor release"},
-		{Name: "together", Default: 48, Unit: "hours", Source: "nodes that end within this time fail as one"},
+		{Name: "together", Default: 48, Unit: "hours", Source: "nodes whose certificates expire within this time fail together"},
 	},
 	Needs: []analyze.Need{creds.Joined},
 	Wants: []analyze.Need{running.Config},
@@ -77,18 +78,20 @@ func expiresSoon(p *analyze.Pass) error {
 			if sev == "" {
 				continue
 			}
-			msg := fmt.Sprintf("%s%s expires in %s, at %s", c.Name(), usedBy(c), bundle.FormatDuration(left), bundle.FormatTime(cert.NotAfter))
+			until := bundle.FormatTime(cert.NotAfter)
 			if life := cert.NotAfter.Sub(cert.NotBefore); life < 300*day {
-				msg += fmt.Sprintf("; it was issued for %s", bundle.FormatDuration(life))
+				until = msg.Sprintf("%s (issued for %s)", until, bundle.FormatDuration(life))
 			}
+			validity, renewal := msg.Sprintf("It is valid until %s.", until), ""
 			if external := externalCA(n); external && sev == report.Low {
 				sev = report.Medium
-				msg += "; the CA's key is not on this node, so kubeadm cannot renew it"
+				renewal = msg.Text("kubeadm cannot renew it, because the CA key is not on this node.")
 			}
 			if o := endsWith(cl, c, together); o != nil {
 				sev = sev.Up()
-				msg += fmt.Sprintf("; the same certificate of %s ends %s", o.Node.Name, within(o.Cert().NotAfter.Sub(cert.NotAfter)))
+				validity = msg.Sprintf("It is valid until %s, and the same certificate on %s expires %s.", until, o.Node.Name, within(o.Cert().NotAfter.Sub(cert.NotAfter)))
 			}
+			text := msg.Sentences(msg.Sprintf("Certificate %s expires in %s.", withUser(c), bundle.FormatDuration(left)), validity, renewal)
 			if p.Target() != "" {
 				sev = sev.Up()
 			}
@@ -96,7 +99,7 @@ func expiresSoon(p *analyze.Pass) error {
 				sev = report.Medium // no probe uses it any more
 			}
 			p.Report(analyze.Finding{
-				Node: n.Node, Subject: c.Name(), Severity: sev, Message: msg, ObservedAt: cert.NotAfter, Args: report.Args{Path: c.Source.Path, Expires: cert.NotAfter},
+				Node: n.Node, Subject: c.Name(), Severity: sev, Message: text, ObservedAt: cert.NotAfter, Args: report.Args{Path: c.Source.Path, Expires: cert.NotAfter},
 				Evidence: append([]analyze.Evidence{analyze.See(c.Ref(), lifetime(c.Leaf))}, users(c)...),
 				Fix:      renewSteps(n, c),
 			})
@@ -107,9 +110,9 @@ func expiresSoon(p *analyze.Pass) error {
 
 func within(d time.Duration) string {
 	if d = d.Abs(); d < time.Hour {
-		return "in the same hour"
+		return msg.Text("within an hour of that")
 	}
-	return "within " + bundle.FormatDuration(d)
+	return msg.Sprintf("within %s of that", bundle.FormatDuration(d))
 }
 
 // externalCA reports whether the cluster CA is on the node and its key is

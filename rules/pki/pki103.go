@@ -10,6 +10,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -19,16 +20,17 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low, report.Info},
 	Component:  component.PKI, Reason: reason.CAExpiresSoon,
 	Doc: analyze.Doc{
-		Title: "A CA certificate is expired or ends within reach",
-		Why: "kubeadm makes CAs for ten years and never renews them. When a CA ends, every certificate below it ends, whatever its own date, " +
-			"and every kubeconfig and every pod holds a copy of the old CA: replacing it takes weeks of preparation, not minutes.",
+		Title: "A CA certificate has expired or expires soon",
+		Why: "kubeadm issues CA certificates for ten years and never renews them. When a CA expires, every certificate that it signed becomes " +
+			"invalid, regardless of its own expiry date. Every kubeconfig and every pod has a copy of the old CA, so a rotation takes weeks to " +
+			"prepare.",
 		Fix: "Rotate the CA. First add the new CA to every bundle, kubeconfig and ConfigMap that has the old one. Give --cluster-signing-cert-file a file with only " +
 			"the new CA. Then issue all certificates again, and restart the control plane and the kubelets. Remove the old CA last.",
 		Links: []string{"https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/"}, Since: "v0.1",
 	},
 	Params: []analyze.Param{
-		{Name: "high", Default: 90, Unit: "days", Source: "time a rotation by hand takes to plan and do"},
-		{Name: "medium", Default: 365, Unit: "days", Source: "kubeadm's default lifetime of a leaf: new ones begin to outlive the CA"},
+		{Name: "high", Default: 90, Unit: "days", Source: "time needed to plan and carry out a manual rotation"},
+		{Name: "medium", Default: 365, Unit: "days", Source: "kubeadm's default certificate lifetime; from then on, new certificates outlive the CA"},
 	},
 	Needs: []analyze.Need{creds.Joined},
 	Run:   caEnding,
@@ -109,12 +111,13 @@ func caFinding(p *analyze.Pass, n *creds.Node, a *creds.CA, b *spki.Block, leave
 	c, fix := b.Cert, []report.Step(nil)
 	left := c.NotAfter.Sub(now)
 	issuing := len(leaves) > 0 || len(a.Source.Certificates()) == 1
-	sev, msg := report.Severity(""), fmt.Sprintf("the CA %s in %s ends in %s, at %s", c.Subject.CommonName, a.Name(), bundle.FormatDuration(left), bundle.FormatTime(c.NotAfter))
+	what := msg.Sprintf("CA certificate %s (%s)", a.Name(), c.Subject.CommonName)
+	sev, text := report.Severity(""), msg.Sprintf("%s expires in %s. It is valid until %s.", what, bundle.FormatDuration(left), bundle.FormatTime(c.NotAfter))
 	switch {
 	case left < 0:
-		sev, msg = report.Critical, fmt.Sprintf("the CA %s in %s expired %s ago, at %s", c.Subject.CommonName, a.Name(), bundle.FormatDuration(-left), bundle.FormatTime(c.NotAfter))
+		sev, text = report.Critical, invalid(what, c, now)
 	case now.Before(c.NotBefore):
-		sev, msg, fix = report.Critical, fmt.Sprintf("the CA %s in %s is not valid before %s; check the clock", c.Subject.CommonName, a.Name(), bundle.FormatTime(c.NotBefore)), setClock
+		sev, text, fix = report.Critical, invalid(what, c, now), setClock
 	case left < high:
 		sev = report.High
 	case left < medium:
@@ -125,26 +128,29 @@ func caFinding(p *analyze.Pass, n *creds.Node, a *creds.CA, b *spki.Block, leave
 	case sev == "" && late == nil:
 		return
 	case sev == "":
-		sev, msg = report.Info, fmt.Sprintf("%s ends at %s, after its CA in %s (%s)", late.Name(), bundle.FormatTime(late.Cert().NotAfter), a.Name(), bundle.FormatTime(c.NotAfter))
+		sev, text = report.Info, msg.Sprintf("Certificate %s expires later than its CA. It is valid until %s, but %s only until %s.",
+			late.Name(), bundle.FormatTime(late.Cert().NotAfter), a.Name(), bundle.FormatTime(c.NotAfter))
 	case !issuing:
 		// An old CA kept in a bundle on purpose hurts nobody.
-		sev, msg = report.Info, msg+"; nothing that was seen here is issued by it"
+		sev, text = report.Info, msg.Sentences(text, msg.Text("It signed none of the certificates in the input."))
 	}
 	if late != nil && sev != report.Info {
-		msg += fmt.Sprintf("; certificates below it (%d seen) are dated longer than the CA itself and end with it", len(leaves))
+		text = msg.Sentences(text, msg.Count(len(leaves),
+			"%d certificate in the input is valid only as long as this CA, despite a later expiry date.",
+			"%d certificates in the input are valid only as long as this CA, even those with a later expiry date."))
 	}
 	ev := []analyze.Evidence{analyze.See(a.Source.Line(b), lifetime(b))}
 	if !a.Use.Ref.IsZero() {
 		ev = append(ev, analyze.Context(a.Use.Ref, a.Use.Flag))
 	}
 	for _, l := range leaves[:min(len(leaves), 3)] {
-		ev = append(ev, analyze.Context(l.Ref(), "issued by it: "+l.Name()+", ends "+bundle.FormatTime(l.Cert().NotAfter)))
+		ev = append(ev, analyze.Context(l.Ref(), "signed by this CA: "+l.Name()+", valid until "+bundle.FormatTime(l.Cert().NotAfter)))
 	}
 	subject := a.Name()
 	if !issuing {
 		subject += " (further CA)"
 	}
-	f := analyze.Finding{Node: n.Node, Subject: subject, Severity: sev, Message: msg, Evidence: ev, Fix: fix, ObservedAt: c.NotAfter, Args: report.Args{Path: a.Source.Path, Expires: c.NotAfter}}
+	f := analyze.Finding{Node: n.Node, Subject: subject, Severity: sev, Message: text, Evidence: ev, Fix: fix, ObservedAt: c.NotAfter, Args: report.Args{Path: a.Source.Path, Expires: c.NotAfter}}
 	if issuing && (now.Before(c.NotBefore) || now.After(c.NotAfter)) {
 		f.Kind, f.Reason = report.Fault, reason.CAExpired
 	}

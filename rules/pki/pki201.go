@@ -12,6 +12,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -22,10 +23,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.Medium},
 	Component:  component.PKI, Reason: reason.KeyMismatch,
 	Doc: analyze.Doc{
-		Title: "A certificate and its private key do not belong together",
-		Why: "The process that loads the pair fails at its next start or reload with \"private key does not match public key\", or with a PEM " +
-			"error when the certificate cannot be read at all. It happens when one of two files is restored, copied from another node or issued twice. " +
-			"Keys are compared by the fingerprint of their public half; the key itself is not in the evidence.",
+		Title: "A certificate does not match its private key",
+		Why: "The process that loads the pair fails at its next start or reload with \"private key does not match public key\", or with a PEM error if " +
+			"the certificate is unreadable. This happens when only one of the two files is restored, copied from another node or issued again. The " +
+			"check compares public key fingerprints, and the private key never appears in the evidence.",
 		Fix:   "Restore the matching certificate or key, or issue the pair again. Keep the old files. Never delete or regenerate the certificate or key of a CA.",
 		Links: []string{docPKI}, Since: "v0.1",
 	},
@@ -34,10 +35,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   pairMismatch,
 	Fallback: said.In(
 		said.Line{IDs: []string{"key-mismatch", "invalid-serving-cert"}, Without: rereads, Subject: "a certificate and its key", Severity: report.Critical,
-			Says: "a certificate is installed with the key of another"},
+			Says: "A certificate does not match its private key."},
 		// A running server that reads again between the writing of the two files says so once.
 		said.Line{IDs: []string{"key-mismatch", "invalid-serving-cert"}, With: rereads, Past: 5 * time.Minute, Lasting: 2 * time.Minute, Subject: "a certificate and its key", Severity: report.Critical,
-			Says: "a certificate is installed with the key of another"},
+			Says: "A certificate does not match its private key."},
 	),
 })
 
@@ -83,7 +84,7 @@ func onePair(p *analyze.Pass, c *creds.Credential) {
 		p.Unknown(bundle.KindPKI, c.Node, bundle.Redacted, "the key of "+c.Name())
 		return
 	case creds.KeyEncrypted:
-		p.Unknown(bundle.KindPKI, c.Node, bundle.Undecided, "the key of "+c.Name()+" is under a passphrase")
+		p.Unknown(bundle.KindPKI, c.Node, bundle.Undecided, "the key of "+c.Name()+" is protected by a passphrase")
 		return
 	case creds.KeyUseless:
 		uselessKey(p, c)
@@ -100,19 +101,21 @@ func onePair(p *analyze.Pass, c *creds.Credential) {
 	}
 	key := analyze.Expect(c.Key.Ref, fmt.Sprintf("key %s, public key %s %s", c.Key.Path, c.Key.Algorithm, c.Key.SPKI.Short()))
 	cert := analyze.See(c.Ref(), fmt.Sprintf("certificate, public key %s %s; %s", c.Leaf.Algorithm, c.Leaf.SPKI.Short(), lifetime(c.Leaf)))
-	msg := fmt.Sprintf("%s%s holds the public key %s, its private key has %s", c.Name(), usedBy(c), c.Leaf.SPKI.Short(), c.Key.SPKI.Short())
+	text := msg.Sprintf("Certificate %s does not match its private key. The certificate has public key %s, but the private key belongs to %s.",
+		withUser(c), c.Leaf.SPKI.Short(), c.Key.SPKI.Short())
 	if a, b := c.Source.ModTime, c.Key.ModTime; !a.IsZero() && !b.IsZero() && a.Sub(b).Abs().Seconds() > 2 && ownTimes(p, c.Node) {
-		newer := "certificate"
+		by := bundle.FormatDuration(a.Sub(b).Abs())
 		if b.After(a) {
-			newer = "key"
+			text = msg.Sentences(text, msg.Sprintf("The key is %s newer than the certificate.", by))
+		} else {
+			text = msg.Sentences(text, msg.Sprintf("The certificate is %s newer than the key.", by))
 		}
-		msg += fmt.Sprintf("; the %s is newer by %s", newer, bundle.FormatDuration(a.Sub(b).Abs()))
 	}
 	ev := append([]analyze.Evidence{cert, key}, users(c)...)
 	if !c.KeyUse.Ref.IsZero() {
 		ev = append(ev, analyze.Context(c.KeyUse.Ref, c.KeyUse.Flag))
 	}
-	p.Report(analyze.Finding{Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: report.Critical, Message: msg, Evidence: ev})
+	p.Report(analyze.Finding{Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: report.Critical, Message: text, Evidence: ev})
 }
 
 // ownTimes reports whether a node's files carry the times they had there.
@@ -136,14 +139,15 @@ func unparsable(p *analyze.Pass, c *creds.Credential) {
 	why, ref := c.Source.Nothing(), c.Source.Ref
 	switch {
 	case c.Leaf != nil:
-		why, ref = "it cannot be parsed: "+c.Leaf.Err.Error(), c.Ref()
+		why, ref = msg.Sprintf("the certificate cannot be parsed (%s)", c.Leaf.Err.Error()), c.Ref()
 		if q := c.Leaf.Partial; q != nil {
-			why += fmt.Sprintf(" (valid %s to %s, public key %s)", bundle.FormatTime(q.NotBefore), bundle.FormatTime(q.NotAfter), c.Leaf.SPKI.Short())
+			why = msg.Sprintf("the certificate cannot be parsed (%s; valid %s to %s, public key %s)",
+				c.Leaf.Err.Error(), bundle.FormatTime(q.NotBefore), bundle.FormatTime(q.NotAfter), c.Leaf.SPKI.Short())
 		}
 	}
 	p.Report(analyze.Finding{
 		Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: sev,
-		Message:  fmt.Sprintf("%s%s holds no certificate the control plane can load: %s", c.Name(), usedBy(c), why),
+		Message:  msg.Sprintf("%s contains no usable certificate. Reason: %s.", withUser(c), why),
 		Evidence: append([]analyze.Evidence{analyze.See(ref, why)}, users(c)...),
 	})
 }
@@ -161,7 +165,7 @@ func brokenChain(p *analyze.Pass, c *creds.Credential) {
 		}
 		p.Report(analyze.Finding{
 			Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: sev,
-			Message:  fmt.Sprintf("%s%s sends a chain that nobody accepts: a certificate behind the first cannot be parsed: %s", c.Name(), usedBy(c), b.Err),
+			Message:  msg.Sprintf("The certificate chain in %s is broken. Peers reject it, because a certificate after the first cannot be parsed (%s).", withUser(c), b.Err.Error()),
 			Evidence: append([]analyze.Evidence{analyze.See(c.Source.Line(b), b.Err.Error())}, users(c)...),
 		})
 		return
@@ -180,7 +184,7 @@ func uselessKey(p *analyze.Pass, c *creds.Credential) {
 	}
 	p.Report(analyze.Finding{
 		Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: sev,
-		Message:  fmt.Sprintf("%s%s cannot be used: its key file %s holds no private key that can be loaded: %s", c.Name(), usedBy(c), c.Key.Path, c.Key.Detail),
+		Message:  msg.Sprintf("Certificate %s has no usable private key. %s cannot be loaded: %s.", withUser(c), c.Key.Path, c.Key.Detail),
 		Evidence: ev,
 	})
 }

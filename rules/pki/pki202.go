@@ -3,7 +3,6 @@ package pki
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/kubeconfig"
@@ -12,6 +11,7 @@ import (
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -22,10 +22,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
 	Component:  component.PKI, Reason: reason.CertificateUntrusted,
 	Doc: analyze.Doc{
-		Title: "A certificate is not signed by the CA its verifier trusts",
-		Why: "The verifier's own flag decides whom it believes, not the file beside the certificate. CAs made twice have the same name and " +
-			"another key, so that every subject and issuer looks right while each handshake fails. The server's log may say that the client gave no " +
-			"certificate although it holds one; the files decide.",
+		Title: "A certificate is not signed by a CA that its peer trusts",
+		Why: "A component trusts the CA file that its own flag names, not the file next to the certificate. A CA that was created again has the same " +
+			"name but a different key, so subjects and issuers look right while every handshake fails. The server may log that the client sent no " +
+			"certificate even though the client has one, so this check compares the files.",
 		Fix: "Find the cluster's real CA, which is the one that most nodes and kubeconfigs have. Restore it at the path that the verifier reads, or issue the " +
 			"certificate again from it. Keep the old files.",
 		Links: []string{docPKI}, Since: "v0.1",
@@ -34,9 +34,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   notTrusted,
 	Fallback: said.Always(
 		said.Line{IDs: []string{"x509-unknown-authority", "tls-unknown-ca"}, Without: []string{"pull", "/v2/", "webhook", "candidate authority"}, Subject: "a certificate in use", Severity: report.High,
-			Says: "a certificate is refused because of its issuer", Fix: strangeIssuer},
+			Says: "A certificate is rejected because its issuer is not trusted.", Fix: strangeIssuer},
 		said.Line{IDs: []string{"signer-ca-is-bundle"}, Subject: "the CA to sign with", Severity: report.Critical,
-			Says: "kube-controller-manager ends: the CA file it is to sign with holds several certificates"},
+			Says: "kube-controller-manager exits because its signing CA file contains several certificates."},
 	),
 })
 
@@ -66,7 +66,7 @@ func notTrusted(p *analyze.Pass) error {
 		p.Report(f)
 	}
 	for _, c := range cl.Without {
-		p.Unknown(bundle.KindPKI, c.Node, bundle.NotCollected, "the CA with which "+c.Name()+" is verified")
+		p.Unknown(bundle.KindPKI, c.Node, bundle.NotCollected, "the CA that verifies "+c.Name())
 	}
 	for _, n := range cl.Nodes {
 		for _, c := range n.Credentials {
@@ -114,9 +114,13 @@ func untrusted(c *creds.Credential, checks []*creds.Check) analyze.Finding {
 		}
 	}
 	ev = append(ev, users(c)...)
+	first, why := msg.List(who, 0), msg.Sprintf("Verification fails because %s.", ch.Chain.Why)
+	if len(who) > 2 { // too many for the headline
+		first, why = msg.List(who, 1), msg.Sprintf("%s reject it because %s.", first, ch.Chain.Why)
+	}
 	return analyze.Finding{
 		Node: c.Node, Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: sev, Confidence: conf,
-		Message:  fmt.Sprintf("%s%s is not accepted by %s: %s", c.Name(), usedBy(c), strings.Join(who, ", "), ch.Chain.Why),
+		Message:  msg.Sentences(msg.Sprintf("Certificate %s is not trusted by %s.", withUser(c), first), why),
 		Evidence: ev,
 	}
 }
@@ -151,13 +155,13 @@ func unreadableCA(p *analyze.Pass, a *creds.CA, seen map[string]bool) {
 	if !a.Use.Ref.IsZero() && a.Use.Ref != ref {
 		ev = append(ev, analyze.Context(a.Use.Ref, a.Use.Flag))
 	}
-	what := "the CA file " + a.Name()
+	what := msg.Sprintf("CA file %s", a.Name())
 	if a.Config != nil && a.Config.CA.Inline {
-		what = "the CA in " + a.Name()
+		what = msg.Sprintf("The CA data in %s", a.Name())
 	}
 	p.Report(analyze.Finding{
 		Node: a.Node, Subject: a.Name(), Args: report.Args{Path: a.Source.Path}, Severity: report.Critical,
-		Message:  fmt.Sprintf("%s holds no certificate that can be read, so nothing it should vouch for is accepted: %s", what, why),
+		Message:  msg.Sprintf("%s contains no readable certificate. Every certificate that is verified against it is rejected. Reason: %s.", what, why),
 		Evidence: ev,
 	})
 }
@@ -166,9 +170,9 @@ func unreadableCA(p *analyze.Pass, a *creds.CA, seen map[string]bool) {
 func refusedCA(p *analyze.Pass, a *creds.CA, b *spki.Block) {
 	who := a.Use.Process
 	if who == "" {
-		who = "the process that is given it"
+		who = msg.Text("the process that loads it")
 	}
-	why := "a " + b.Label + " among the certificates"
+	why := msg.Sprintf("a %s block is among the certificates", b.Label)
 	if b.Err != nil {
 		why = b.Err.Error()
 	}
@@ -178,7 +182,7 @@ func refusedCA(p *analyze.Pass, a *creds.CA, b *spki.Block) {
 	}
 	p.Report(analyze.Finding{
 		Node: a.Node, Subject: a.Name(), Args: report.Args{Path: a.Source.Path}, Severity: report.Critical,
-		Message:  fmt.Sprintf("the CA file %s holds a block that cannot be loaded, so %s does not start with it: %s", a.Name(), who, why),
+		Message:  msg.Sprintf("CA file %s has an invalid PEM block, so %s cannot start with it. Reason: %s.", a.Name(), who, why),
 		Evidence: ev,
 	})
 }
@@ -186,5 +190,5 @@ func refusedCA(p *analyze.Pass, a *creds.CA, b *spki.Block) {
 // strangeIssuer is what to do about an issuer of which only a log tells.
 var strangeIssuer = []report.Step{
 	look.Anywhere("Check who issued the certificate at the address in the error.", "openssl s_client -connect HOST:PORT </dev/null 2>/dev/null | openssl x509 -noout -subject -issuer -dates"),
-	{Text: "Configure TLS passthrough (mode tcp) if a load balancer answers with its own certificate. Otherwise compare the CA files and kubeconfigs of the nodes. One may be from another cluster."},
+	{Text: "Configure TLS passthrough (mode tcp) if a load balancer presents its own certificate. Otherwise compare the CA files and kubeconfigs of the nodes. One may be from another cluster."},
 }

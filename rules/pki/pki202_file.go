@@ -2,13 +2,13 @@ package pki
 
 import (
 	"crypto/x509"
-	"fmt"
 	"slices"
 	"strings"
 
 	creds "coldplane/analyze/pki"
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/blame"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -37,7 +37,7 @@ func otherFile(cl *creds.Cluster, ch *creds.Check) ([]report.Step, report.Change
 		if i >= 0 {
 			right := n.CAs[i].Source.Path
 			use := ch.CA.Use
-			return blame.Edit(use.Ref, fmt.Sprintf("Set %s for %s.", flag+"="+right, use.Process)),
+			return blame.Edit(use.Ref, msg.Sprintf("Set %s for %s.", flag+"="+right, use.Process)),
 				blame.SetFlag(n.Node, staticpod.Flag{Name: flag[2:], Ref: use.Ref}, right)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -19,10 +20,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
 	Component:  component.PKI, Reason: reason.CADiffers,
 	Doc: analyze.Doc{
-		Title: "CA files differ between control-plane nodes",
-		Why: "Each node then believes other clients: what one API server accepts the next one refuses, so that through the load balancer requests " +
-			"fail by turns, and etcd members do not talk to each other. It comes from kubeadm init on a second node, from a CA renewed on one node, " +
-			"or from files restored out of different backups.",
+		Title: "CA files differ between control plane nodes",
+		Why: "Each node then trusts different clients. One API server rejects what another accepts, so requests through the load balancer fail " +
+			"intermittently, and etcd members cannot connect to each other. Typical causes are kubeadm init on a second node, a CA renewed on only " +
+			"one node, and files restored from different backups.",
 		Fix: "Copy the CA certificate and key that most nodes and kubeconfigs have to the node that differs. Issue that node's certificates again, and restart its " +
 			"control plane. If the input mixes two clusters, analyze each one separately.",
 		Links: []string{"https://github.com/kubernetes/kubernetes/issues/110035", "https://github.com/kubernetes/kubernetes/issues/25063"},
@@ -33,7 +34,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   caDiffers,
 	Fallback: said.Always(
 		said.Line{IDs: []string{"x509-unknown-authority"}, With: []string{"candidate authority"}, Without: []string{"pull", "/v2/", "webhook"}, Subject: "certificate authorities", Severity: report.High,
-			Says: "two authorities of one name are in use, one of them made anew"},
+			Says: "Two different CAs with the same name are in use, because one was created again."},
 	),
 })
 
@@ -43,10 +44,10 @@ var caPlaces = []struct {
 	what  string
 	sev   report.Severity
 }{
-	{[]creds.CARole{creds.ClusterCA}, "cluster CA", report.Critical},
-	{[]creds.CARole{creds.EtcdCA, creds.EtcdServerCA}, "etcd CA", report.Critical},
-	{[]creds.CARole{creds.EtcdPeerCA}, "etcd peer CA", report.Critical},
-	{[]creds.CARole{creds.FrontProxyCA}, "front-proxy CA", report.High},
+	{[]creds.CARole{creds.ClusterCA}, msg.Text("cluster CA"), report.Critical},
+	{[]creds.CARole{creds.EtcdCA, creds.EtcdServerCA}, msg.Text("etcd CA"), report.Critical},
+	{[]creds.CARole{creds.EtcdPeerCA}, msg.Text("etcd peer CA"), report.Critical},
+	{[]creds.CARole{creds.FrontProxyCA}, msg.Text("front-proxy CA"), report.High},
 }
 
 func caDiffers(p *analyze.Pass) error {
@@ -54,7 +55,7 @@ func caDiffers(p *analyze.Pass) error {
 	stored := storedDiffers(p, cl)
 	if len(cl.Nodes) < 2 {
 		if len(p.Nodes()) < 2 && !stored {
-			return p.NotApplicable("one node, and no database to compare it with")
+			return p.NotApplicable("only one node, and no etcd database to compare it with")
 		}
 		if len(p.Nodes()) >= 2 {
 			p.Unknown(bundle.KindPKI, nil, bundle.NotCollected, "the CA files of a second node")
@@ -97,14 +98,14 @@ func caDiffers(p *analyze.Pass) error {
 		}
 	}
 	if compared == 0 {
-		p.Unknown(bundle.KindPKI, nil, bundle.NotCollected, "no CA file is known of two nodes")
+		p.Unknown(bundle.KindPKI, nil, bundle.NotCollected, "no CA file was collected from two nodes")
 	}
 	for _, v := range odd {
 		pl := caPlaces[v.place]
 		conf := report.Certain
 		note := ""
 		if apart == compared && compared > 2 && saApart(cl) {
-			conf, note = report.Possible, "; nothing at all is shared, so these may be bundles of two clusters"
+			conf, note = report.Possible, msg.Text("The nodes share no CA or key, so the input may mix two clusters.")
 		}
 		p.Report(differs(pl.what, pl.sev, v.as, conf, note))
 	}
@@ -149,7 +150,7 @@ func storedDiffers(p *analyze.Pass, cl *creds.Cluster) bool {
 		text := describe(&creds.CA{Source: s.Source})
 		p.Report(analyze.Finding{
 			Node: odd.Node, Subject: s.Name, Severity: report.Critical,
-			Message:  fmt.Sprintf("%s gives %s the CA %s, but %s on disk is %s", s.Name, s.What, text, odd.Name(), describe(odd)),
+			Message:  msg.Sprintf("The CA in %s does not match %s on disk. It makes %s trust %s, but the file contains %s.", s.Name, odd.Name(), s.What, text, describe(odd)),
 			Evidence: []analyze.Evidence{analyze.See(s.Source.Ref, text), analyze.Expect(odd.Source.Ref, describe(odd))},
 		})
 	}
@@ -193,7 +194,7 @@ func differs(what string, sev report.Severity, as []*creds.CA, conf report.Confi
 		}
 	}
 	if common {
-		sev, note = report.Medium, "; they have a CA in common, as during a rotation"
+		sev, note = report.Medium, msg.Text("The files have one CA in common, as during a CA rotation.")
 	}
 	var parts []string
 	var ev []analyze.Evidence
@@ -202,7 +203,7 @@ func differs(what string, sev report.Severity, as []*creds.CA, conf report.Confi
 		for _, a := range groups[id] {
 			names = append(names, a.Node.Name)
 		}
-		parts = append(parts, fmt.Sprintf("%s: %s", strings.Join(names, ", "), describe(groups[id][0])))
+		parts = append(parts, msg.Sprintf("%s on %s", describe(groups[id][0]), msg.List(names, 0)))
 		e := analyze.Expect(groups[id][0].Source.Ref, describe(groups[id][0]))
 		if i == odd {
 			ev = append([]analyze.Evidence{analyze.See(first.Source.Ref, describe(first))}, ev...)
@@ -212,7 +213,7 @@ func differs(what string, sev report.Severity, as []*creds.CA, conf report.Confi
 	}
 	return analyze.Finding{
 		Node: first.Node, Subject: what, Severity: sev, Confidence: conf,
-		Message:  fmt.Sprintf("the %s is not the same on all nodes (%s)%s", what, strings.Join(parts, "; "), note),
+		Message:  msg.Sentences(msg.Sprintf("The %s differs between nodes. It is %s.", what, msg.Join(parts, ", ")), note),
 		Evidence: ev,
 	}
 }
@@ -221,10 +222,10 @@ func describe(a *creds.CA) string {
 	var out []string
 	for _, b := range a.Source.Certificates() {
 		if b.Cert != nil && len(out) < 3 {
-			out = append(out, fmt.Sprintf("%s, key %s, serial %x", b.Cert.Subject.CommonName, b.SPKI.Short(), b.Cert.SerialNumber))
+			out = append(out, msg.Sprintf("%s (key %s, serial %s)", b.Cert.Subject.CommonName, b.SPKI.Short(), b.Cert.SerialNumber.Text(16)))
 		}
 	}
-	return strings.Join(out, " and ")
+	return msg.List(out, 0)
 }
 
 // saApart reports whether the nodes' service-account keys differ too.

@@ -1,7 +1,6 @@
 package pki
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -26,10 +26,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
 	Component:  component.PKI, Reason: reason.ServiceAccountKeyDiffers,
 	Doc: analyze.Doc{
-		Title: "Service-account signing and verification keys disagree",
-		Why: "Tokens of pods are signed by an API server or by the controller-manager that leads, and every API server must accept them. With " +
-			"another key on one node its API server answers such requests with Unauthorized: controllers, CNI and webhooks fail by turns, " +
-			"depending on which backend the load balancer picks.",
+		Title: "Service account signing and verification keys do not match",
+		Why: "Pod tokens are signed by an API server or by the kube-controller-manager leader, and every API server must accept them. If one node has " +
+			"a different key, its API server rejects these tokens with Unauthorized. Controllers, the CNI plugin and webhooks then fail " +
+			"intermittently, depending on which backend the load balancer picks.",
 		Fix: "Put the same service account key pair on all control plane nodes. Restart kube-apiserver and kube-controller-manager, one node at a time. Then " +
 			"restart the pods whose tokens were signed with the other key. To rotate the key, list both keys in --service-account-key-file first.",
 		Links: []string{"https://github.com/kubernetes/kubernetes/issues/110035", "https://github.com/kubernetes/kubernetes/issues/35849"},
@@ -40,14 +40,14 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   saKeys,
 	Fallback: said.Always(
 		said.Line{IDs: []string{"token-signature-invalid"}, Open: true, Subject: "service-account tokens", Severity: report.High,
-			Says: "the API server refuses tokens that another key signed: control-plane nodes do not share one sa.key"},
+			Says: "kube-apiserver rejects tokens signed with another key, because sa.key differs between control plane nodes."},
 		said.Line{IDs: []string{"no-service-account-token"}, Past: 10 * time.Minute, Subject: "signing key", Severity: report.High,
-			Says: "no pod can be made, because nobody makes tokens for service accounts",
+			Says: "Pods cannot be created because no service account tokens are issued.",
 			Fix:  []report.Step{{Text: "Set --service-account-private-key-file for kube-controller-manager, and give kube-apiserver the public key. Do not disable the ServiceAccount admission plugin."}}},
 		said.Line{IDs: []string{"token-account-gone"}, Past: 10 * time.Minute, Subject: "tokens of old service accounts", Severity: report.Medium, Fix: tokensAnew,
-			Says: "pods go on with tokens of a service account that was deleted and made anew"},
+			Says: "Pods still use tokens of a service account that was deleted and recreated."},
 		said.Line{IDs: []string{"pod-token-refused"}, By: signature.Addon, Past: 10 * time.Minute, Subject: "tokens of pods", Severity: report.High, Fix: tokensRefused,
-			Says: "the API server refuses the tokens pods show it"},
+			Says: "kube-apiserver rejects the service account tokens of pods."},
 	),
 })
 
@@ -98,7 +98,7 @@ func saKeys(p *analyze.Pass) error {
 				if k.Source.Err != nil && !bundle.IsAbsent(k.Source.Err) {
 					p.UnknownErr(bundle.KindPKI, n.Node, k.Source.Err)
 				} else if k.Source.Err == nil {
-					p.Unknown(bundle.KindPKI, n.Node, unreadableReason(k.Source), k.Source.Path+" holds no readable public key")
+					p.Unknown(bundle.KindPKI, n.Node, unreadableReason(k.Source), k.Source.Path+" contains no readable public key")
 				}
 			}
 			s.accept = append(s.accept, fps...)
@@ -106,7 +106,7 @@ func saKeys(p *analyze.Pass) error {
 		nodes = append(nodes, s)
 	}
 	if len(nodes) == 0 {
-		p.Unknown(bundle.KindPKI, nil, bundle.NotCollected, "service-account keys")
+		p.Unknown(bundle.KindPKI, nil, bundle.NotCollected, "service account keys")
 		return nil
 	}
 	told := map[*bundle.Node]bool{}
@@ -140,7 +140,7 @@ func refusedTokens(p *analyze.Pass) {
 		}
 		p.Report(analyze.Finding{
 			Node: n, Subject: "tokens refused", Severity: report.Medium, Confidence: report.Probable, ObservedAt: hits[0].Time,
-			Message:  fmt.Sprintf("the API server refuses tokens whose signature it cannot verify, %s: they were signed with another service-account key than --service-account-key-file holds", logs.Seen(hits)),
+			Message:  msg.Sprintf("kube-apiserver rejects service account tokens with an invalid signature. It logged this %s. The tokens were signed with a key that is not in --service-account-key-file.", logs.Seen(hits)),
 			Evidence: []analyze.Evidence{hits[len(hits)-1].See()},
 		})
 	}
@@ -181,13 +181,10 @@ func signerOnOwnNode(p *analyze.Pass, s *saNode, told map[*bundle.Node]bool) {
 			analyze.Expect(k.Key.Ref, fmt.Sprintf("%s, public key %s", k.Key.Path, k.Key.SPKI.Short())),
 		}
 		ev = append(ev, uses(k, s.verify[0])...)
-		who := k.Use.Process
-		if who == "" {
-			who = "the node"
-		}
 		p.Report(analyze.Finding{
 			Node: s.n.Node, Subject: "service-account key", Severity: report.Critical,
-			Message:  fmt.Sprintf("%s signs service-account tokens with %s (public key %s), which its own API server does not accept: %s holds %s", who, k.Key.Path, k.Key.SPKI.Short(), s.verify[0].Source.Name, short(s.accept)),
+			Message: msg.Sprintf("kube-apiserver rejects the service account tokens that %s signs. The signing key is %s (public key %s), but %s contains %s.",
+				tokenSigner(k), k.Key.Path, k.Key.SPKI.Short(), s.verify[0].Source.Name, short(s.accept)),
 			Evidence: ev,
 		})
 	}
@@ -206,14 +203,22 @@ func signsWithCA(p *analyze.Pass, s *saNode, k *creds.SAKey) bool {
 			}
 			p.Report(analyze.Finding{
 				Node: s.n.Node, Subject: "service-account key", Severity: report.Critical, Confidence: report.Probable,
-				Message: fmt.Sprintf("%s signs service-account tokens with %s, the key of a CA, which its own API server does not accept: %s holds %s",
-					cmp.Or(k.Use.Process, "the node"), k.Key.Path, s.verify[0].Source.Name, short(s.accept)),
+				Message: msg.Sprintf("kube-apiserver rejects the service account tokens that %s signs. The signing key is %s, which is a CA key, but %s contains %s.",
+					tokenSigner(k), k.Key.Path, s.verify[0].Source.Name, short(s.accept)),
 				Evidence: append([]analyze.Evidence{analyze.See(s.verify[0].Ref(), "accepts "+short(s.accept)), analyze.Expect(ca.Source.Line(b), "public key "+b.SPKI.Short())}, uses(k, s.verify[0])...),
 			})
 			return true
 		}
 	}
 	return false
+}
+
+// tokenSigner names the process that signs tokens with a key.
+func tokenSigner(k *creds.SAKey) string {
+	if k.Use.Process == "" || k.Use.Process == staticpod.APIServer {
+		return msg.Text("this node")
+	}
+	return k.Use.Process
 }
 
 func uses(ks ...*creds.SAKey) []analyze.Evidence {
@@ -274,8 +279,8 @@ func betweenNodes(p *analyze.Pass, s *saNode, nodes []*saNode, majority *saNode)
 		ev = append(ev, uses(s.verify[0], majority.verify[0])...)
 		p.Report(analyze.Finding{
 			Node: s.n.Node, Subject: "service-account key", Severity: report.Critical,
-			Message: fmt.Sprintf("the API server of %s accepts service-account tokens of key %s only (%s), the one of %s those of %s: whichever key signs, one of them refuses the token",
-				s.n.Node.Name, short(s.accept), s.verify[0].Source.Name, majority.n.Node.Name, short(majority.accept)),
+			Message: msg.Sprintf("The service account key in %s differs from the one on %s. kube-apiserver accepts only key %s on this node, and %s on %s. Every token is rejected by one of them.",
+				s.verify[0].Source.Name, majority.n.Node.Name, short(s.accept), short(majority.accept), majority.n.Node.Name),
 			Evidence: ev,
 		})
 		return
@@ -294,8 +299,8 @@ func betweenNodes(p *analyze.Pass, s *saNode, nodes []*saNode, majority *saNode)
 			}
 			p.Report(analyze.Finding{
 				Node: s.n.Node, Subject: "service-account key", Severity: report.Critical,
-				Message: fmt.Sprintf("%s signs service-account tokens with %s (public key %s), which the API server of %s does not accept",
-					s.n.Node.Name, k.Key.Path, k.Key.SPKI.Short(), o.n.Node.Name),
+				Message: msg.Sprintf("kube-apiserver on %s rejects the service account tokens that this node signs. The signing key is %s (public key %s).",
+					o.n.Node.Name, k.Key.Path, k.Key.SPKI.Short()),
 				Evidence: append(ev, uses(k, o.verify[0])...),
 			})
 			return
@@ -329,8 +334,8 @@ func saIssuers(p *analyze.Pass) {
 			}
 			p.Report(analyze.Finding{
 				Node: b.node, Subject: "service-account issuer", Severity: report.Critical,
-				Message: fmt.Sprintf("tokens issued by the API server of %s name the issuer %s, which the one of %s does not know (%s)",
-					a.node.Name, a.flags[0].Value, b.node.Name, b.flags[0].Value),
+				Message: msg.Sprintf("kube-apiserver rejects the service account tokens issued on %s. Their issuer is %s, but --service-account-issuer on this node is %s.",
+					a.node.Name, a.flags[0].Value, b.flags[0].Value),
 				Evidence: []analyze.Evidence{analyze.See(b.flags[0].Ref, b.flags[0].Text()), analyze.Expect(a.flags[0].Ref, a.flags[0].Text())},
 				Fix:      oneIssuer,
 			})

@@ -17,6 +17,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -27,12 +28,12 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
 	Component:  component.PKI, Reason: reason.CertificateNameMismatch,
 	Doc: analyze.Doc{
-		Title: "A serving certificate lacks a name or address its clients use",
-		Why: "The client checks the host it dialled against the certificate's alternative names and hangs up when it is not there. It happens " +
-			"when an address, the endpoint or a load balancer changes after the certificates were made. kubeadm certs renew copies the names of the old " +
-			"certificate: it will never add one.",
-		Fix: "Issue the serving certificate again with the missing name, on every node that serves it. Renewing it does not add names. If the client uses the wrong " +
-			"address, correct the client instead.",
+		Title: "A serving certificate has no SAN for a name or address that its clients use",
+		Why: "The client compares the host that it connects to with the certificate's subject alternative names (SANs), and closes the connection if " +
+			"none matches. This happens when an address, the control plane endpoint or a load balancer changes after the certificates were issued. " +
+			"kubeadm certs renew copies the SANs of the old certificate and never adds one.",
+		Fix: "Issue the serving certificate again with the missing SAN, on every node that serves it. Renewing it does not add SANs. If the client " +
+			"uses the wrong address, correct the client instead.",
 		Links: []string{docCerts}, Since: "v0.1",
 	},
 	Needs: []analyze.Need{creds.Joined},
@@ -40,11 +41,11 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   namesMissing,
 	Fallback: said.Always(
 		said.Line{IDs: []string{"x509-name-mismatch"}, Without: []string{"pull", "/v2/", "webhook"}, Subject: "a certificate in use", Severity: report.High,
-			Says: "a server that this node calls shows a certificate without the name or address it is called by"},
+			Says: "A server's certificate has no SAN for the name or address that this node connects to."},
 		said.Line{IDs: []string{"componentstatus-name-mismatch"}, Subject: "an etcd certificate", Severity: report.High,
-			Says: "an etcd member's certificate lacks the address the API server checks it at"},
+			Says: "An etcd member's certificate has no SAN for the address that kube-apiserver uses for health checks."},
 		said.Line{IDs: []string{"kubectl-name-mismatch"}, Subject: "the API server's certificate", Severity: report.High,
-			Says: "the API server's certificate lacks the name or address kubectl uses"},
+			Says: "kube-apiserver's certificate has no SAN for the name or address that kubectl uses."},
 	),
 })
 
@@ -76,7 +77,7 @@ func namesMissing(p *analyze.Pass) error {
 				want = apiNames(p, cl, n, pod(d, staticpod.APIServer), cfg)
 				if d != nil {
 					for _, a := range vip.OfAPI(d) {
-						want = append(want, dialled{a.Host, "clients of kube-vip's address", a.Ref, a.Text, report.High})
+						want = append(want, dialled{a.Host, msg.Text("clients of the kube-vip address"), a.Ref, a.Text, report.High})
 					}
 				}
 			case creds.EtcdServer:
@@ -94,7 +95,7 @@ func namesMissing(p *analyze.Pass) error {
 		}
 	}
 	if judged == 0 {
-		p.Unknown(bundle.KindPKI, nil, bundle.NotCollected, "no serving certificate of an API server or etcd that can be read")
+		p.Unknown(bundle.KindPKI, nil, bundle.NotCollected, "no readable serving certificate of kube-apiserver or etcd")
 	}
 	return nil
 }
@@ -120,7 +121,7 @@ var sanField = map[creds.Role]string{creds.APIServer: "apiServer.certSANs", cred
 func lacking(p *analyze.Pass, c *creds.Credential, also []*creds.Credential, want []dialled) {
 	sev, gravest := report.Severity(""), ""
 	var names, by []string
-	ev := []analyze.Evidence{analyze.See(c.Ref(), "holds "+strings.Join(creds.Names(c.Cert()), ", "))}
+	ev := []analyze.Evidence{analyze.See(c.Ref(), "SANs: "+strings.Join(creds.Names(c.Cert()), ", "))}
 	for _, w := range want {
 		if creds.Covers(c.Cert(), w.host) || slices.ContainsFunc(also, func(o *creds.Credential) bool { return o.Cert() != nil && creds.Covers(o.Cert(), w.host) }) {
 			continue
@@ -141,13 +142,18 @@ func lacking(p *analyze.Pass, c *creds.Credential, also []*creds.Credential, wan
 	if sev == "" {
 		return
 	}
+	missing := msg.List(names, 0)
+	text := msg.Sprintf("Certificate %s has no SAN for %s. This SAN is required by %s.", c.Name(), missing, msg.List(by, 0))
+	if len(names) > 1 {
+		text = msg.Sprintf("Certificate %s has no SANs for %s. These SANs are required by %s.", c.Name(), missing, msg.List(by, 0))
+	}
 	p.Report(analyze.Finding{
 		Node: c.Node, Subject: c.Name(), Severity: sev,
-		Message:  fmt.Sprintf("%s does not hold %s, used by %s", c.Name(), strings.Join(names, ", "), strings.Join(by, ", ")),
+		Message:  text,
 		Evidence: append(ev, users(c)...), Args: report.Args{Path: c.Source.Path, Address: gravest},
 		Fix: []report.Step{
-			{Text: fmt.Sprintf("Issue %s again with %s among its names. Renewing it does not add names. If the client uses the wrong address, correct the client instead.", c.Name(), strings.Join(names, ", "))},
-			look.Kubeadm(fmt.Sprintf("Check that %s in kubeadm-config lists every name that is not the node's own.", sanField[c.Role]), ""),
+			{Text: msg.Sprintf("Issue %s again with %s among its SANs. Renewing it does not add SANs. If the client uses the wrong address, correct the client instead.", c.Name(), missing)},
+			look.Kubeadm(msg.Sprintf("Check that %s in kubeadm-config lists every name that is not the node's own.", sanField[c.Role]), ""),
 		},
 	})
 }
@@ -175,39 +181,40 @@ func outvoted(p *analyze.Pass, cl *creds.Cluster, own string) bool {
 
 // apiNames are the hosts a node's API server is called by.
 func apiNames(p *analyze.Pass, cl *creds.Cluster, n *creds.Node, api *staticpod.Pod, cfg *kubeadm.Config) []dialled {
+	pods := msg.Text("pods (Service kubernetes)")
 	var out []dialled
 	own := map[string]bool{}
 	if api != nil {
 		if f, ok := api.Flag("advertise-address"); ok && f.Value != "" {
 			own[f.Value] = true
-			out = append(out, dialled{f.Value, "other components (advertise address)", f.Ref, f.Text(), report.High})
+			out = append(out, dialled{f.Value, msg.Text("other components (advertise address)"), f.Ref, f.Text(), report.High})
 		}
 		if f, ok := api.Flag("service-cluster-ip-range"); ok && !outvoted(p, cl, f.Value) {
 			if ip := creds.FirstAddress(f.Value); ip != "" {
-				out = append(out, dialled{ip, "pods (Service kubernetes)", f.Ref, f.Text(), report.High})
+				out = append(out, dialled{ip, pods, f.Ref, f.Text(), report.High})
 			}
 		}
 	}
 	if s, err := objects.Any.Try(p, nil); err == nil {
 		if svc, err := s.Service("default", "kubernetes"); err == nil && net.ParseIP(svc.Value.Spec.ClusterIP) != nil && !stated(out, svc.Value.Spec.ClusterIP) {
-			out = append(out, dialled{svc.Value.Spec.ClusterIP, "pods (Service kubernetes)", svc.Ref, "clusterIP: " + svc.Value.Spec.ClusterIP, report.High})
+			out = append(out, dialled{svc.Value.Spec.ClusterIP, pods, svc.Ref, "clusterIP: " + svc.Value.Spec.ClusterIP, report.High})
 		}
 	}
 	endpoint := ""
 	if cfg != nil {
 		endpoint = hostOf(cfg.ControlPlaneEndpoint)
 		if endpoint != "" {
-			out = append(out, dialled{endpoint, "the control-plane endpoint", cfg.Ref("/controlPlaneEndpoint"), "controlPlaneEndpoint: " + cfg.ControlPlaneEndpoint, report.High})
+			out = append(out, dialled{endpoint, msg.Text("the control plane endpoint"), cfg.Ref("/controlPlaneEndpoint"), "controlPlaneEndpoint: " + cfg.ControlPlaneEndpoint, report.High})
 		}
 		for i, s := range cfg.APIServer.CertSANs {
 			ref := cfg.Ref(fmt.Sprintf("/apiServer/certSANs/%d", i))
 			if !strings.HasPrefix(s, "*.") {
-				out = append(out, dialled{s, "the configuration (certSANs)", ref, "certSANs: " + s, report.Medium})
+				out = append(out, dialled{s, msg.Text("the kubeadm configuration (certSANs)"), ref, "certSANs: " + s, report.Medium})
 			}
 		}
-		out = append(out, dialled{"kubernetes.default.svc." + cfg.Networking.DNSDomain, "pods (Service kubernetes)", cfg.Ref("/networking/dnsDomain"), "dnsDomain: " + cfg.Networking.DNSDomain, report.Medium})
+		out = append(out, dialled{"kubernetes.default.svc." + cfg.Networking.DNSDomain, pods, cfg.Ref("/networking/dnsDomain"), "dnsDomain: " + cfg.Networking.DNSDomain, report.Medium})
 	}
-	out = append(out, dialled{host: "kubernetes.default.svc", who: "pods (Service kubernetes)", sev: report.Medium})
+	out = append(out, dialled{host: "kubernetes.default.svc", who: pods, sev: report.Medium})
 	for _, m := range cl.Nodes {
 		k, err := kubeconfig.Files.Try(p, m.Node)
 		if err != nil {

@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -24,7 +25,7 @@ func etcdServerNames(p *analyze.Pass, cl *creds.Cluster, n *bundle.Node, cfg *ku
 	own := map[string]bool{}
 	for _, d := range append(toldTo(p, n, "advertise-client-urls"), recorded(p, n, func(c quorum.Claim) []string { return c.ClientURLs })...) {
 		own[d.host] = true
-		d.who, d.sev = "other members and kubeadm", sev
+		d.who, d.sev = msg.Text("other etcd members and kubeadm"), sev
 		out = append(out, d)
 	}
 	for _, m := range p.Nodes() {
@@ -42,7 +43,7 @@ func etcdServerNames(p *analyze.Pass, cl *creds.Cluster, n *bundle.Node, cfg *ku
 		}
 		for _, h := range creds.Hosts(f.List()) {
 			if m == n && creds.IsLoopback(h) || own[h] {
-				out = append(out, dialled{h, "kube-apiserver of " + m.Name, f.Ref, f.Text(), report.Critical})
+				out = append(out, dialled{h, msg.Sprintf("kube-apiserver on %s", m.Name), f.Ref, f.Text(), report.Critical})
 			}
 		}
 	}
@@ -60,7 +61,7 @@ func etcdPeerNames(p *analyze.Pass, cl *creds.Cluster, n *bundle.Node, cfg *kube
 	}
 	var out []dialled
 	for _, d := range append(toldTo(p, n, "initial-advertise-peer-urls"), recorded(p, n, func(c quorum.Claim) []string { return c.PeerURLs })...) {
-		d.who, d.sev = "the other etcd members", report.Critical
+		d.who, d.sev = msg.Text("the other etcd members"), report.Critical
 		out = append(out, d)
 	}
 	if cfg != nil && cfg.Etcd.Local != nil {
@@ -112,7 +113,7 @@ func configured(p *analyze.Pass, cl *creds.Cluster, r creds.Role, cfg *kubeadm.C
 	var out []dialled
 	for i, s := range names {
 		if !ofAnotherNode(p, cl, r, s) {
-			out = append(out, dialled{s, "the configuration (" + field + ")", cfg.Ref(fmt.Sprintf("/etcd/local/%s/%d", field, i)), field + ": " + s, report.Medium})
+			out = append(out, dialled{s, msg.Sprintf("the kubeadm configuration (%s)", field), cfg.Ref(fmt.Sprintf("/etcd/local/%s/%d", field, i)), field + ": " + s, report.Medium})
 		}
 	}
 	return out

@@ -19,6 +19,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -29,9 +30,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Medium, report.Low},
 	Component:  component.PKI, Reason: reason.CertificateWrongUsage,
 	Doc: analyze.Doc{
-		Title: "A certificate has the wrong usage or the wrong identity",
-		Why: "A certificate without client usage is refused as a client's, one without server usage as a server's. The name inside is who the " +
-			"API server takes the holder for: another common name or organization means other rights, usually none.",
+		Title: "A certificate has the wrong key usage or subject",
+		Why: "A client certificate is rejected without the clientAuth usage, and a serving certificate without serverAuth. The API server takes the " +
+			"user name from the common name and the groups from the organization. A different subject has different permissions, usually none.",
 		Fix: "Issue the certificate or kubeconfig again with the right usage and subject. If the finding names a missing ClusterRoleBinding, create that binding " +
 			"instead.",
 		Links: []string{docPKI, "https://github.com/etcd-io/etcd/issues/9785"}, Since: "v0.1",
@@ -41,12 +42,12 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   identityWrong,
 	Fallback: said.Always(
 		said.Line{IDs: []string{"x509-key-usage"}, Subject: "a certificate in use", Severity: report.High,
-			Says: "a certificate is refused for what it may be used for"},
+			Says: "A certificate is rejected because of its key usage."},
 		said.Line{IDs: []string{"subject-not-allowed"}, Subject: "the aggregator's certificate", Severity: report.Medium, Fix: []report.Step{
 			{Text: "Add the common name of the certificate in --proxy-client-cert-file to --requestheader-allowed-names, or use a certificate with an allowed name."}},
-			Says: "an extension server does not let the API server in, whose certificate bears another name than those allowed"},
+			Says: "An extension API server rejects kube-apiserver's certificate, because its common name is not allowed."},
 		said.Line{IDs: []string{"kubectl-as-node"}, Subject: "admin kubeconfig", Severity: report.Medium,
-			Says: "kubectl is used with the credential of a kubelet, which may do little"},
+			Says: "kubectl is using a kubelet's credential, which has few permissions."},
 	),
 })
 
@@ -66,7 +67,7 @@ func identityWrong(p *analyze.Pass) error {
 		wrongIdentity(p, c, d)
 	}
 	if judged == 0 {
-		p.Unknown(bundle.KindPKI, p.Node(), bundle.NotCollected, "no certificate that can be read")
+		p.Unknown(bundle.KindPKI, p.Node(), bundle.NotCollected, "no readable certificate")
 	}
 	return nil
 }
@@ -80,14 +81,15 @@ func allows(c *x509.Certificate, u x509.ExtKeyUsage) bool {
 
 func wrongUsage(p *analyze.Pass, c *creds.Credential) {
 	var lacks []string
+	note := ""
 	if c.Server && !allows(c.Cert(), x509.ExtKeyUsageServerAuth) {
-		lacks = append(lacks, "server")
+		lacks = append(lacks, msg.Text("server"))
 	}
 	if c.Client && !allows(c.Cert(), x509.ExtKeyUsageClientAuth) {
-		lacks = append(lacks, "client")
+		lacks = append(lacks, msg.Text("client"))
 	}
 	if c.Cert().IsCA && c.Role != creds.KubeletServing {
-		lacks = append(lacks, "leaf (it is a CA certificate)")
+		lacks, note = append(lacks, msg.Text("leaf")), msg.Text("It is a CA certificate.")
 	}
 	if len(lacks) == 0 {
 		return
@@ -98,7 +100,8 @@ func wrongUsage(p *analyze.Pass, c *creds.Credential) {
 	}
 	p.Report(analyze.Finding{
 		Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: sev,
-		Message:  fmt.Sprintf("%s%s may not be used as a %s certificate; its extended key usage is %s", c.Name(), usedBy(c), strings.Join(lacks, " and "), usages(c.Cert())),
+		Message: msg.Sentences(msg.Sprintf("%s cannot be used as a %s certificate. Its extended key usage is %s.",
+			withUser(c), msg.List(lacks, 0), usages(c.Cert())), note),
 		Evidence: append([]analyze.Evidence{analyze.See(c.Ref(), fmt.Sprintf("subject %q, extended key usage %s", c.Cert().Subject.String(), usages(c.Cert())))}, users(c)...),
 	})
 }
@@ -121,19 +124,29 @@ func usages(c *x509.Certificate) string {
 	return strings.Join(out, ", ")
 }
 
+// nodesGroup is the group of all kubelets.
+const nodesGroup = "system:nodes"
+
 // groups of administrators: cmd/kubeadm/app/constants (ClusterAdminsGroupAndClusterRoleBinding since 1.29).
 const (
 	adminsGroup  = "kubeadm:cluster-admins"
 	mastersGroup = "system:masters"
 )
 
+// unexpected says which subject a certificate has and what it should have. The note is
+// one more sentence, or empty.
+func unexpected(c *creds.Credential, expected, note string) string {
+	return msg.Sentences(msg.Sprintf("Certificate %s has an unexpected subject. The subject is %q, expected %s.",
+		withUser(c), c.Cert().Subject.String(), expected), note)
+}
+
 func wrongIdentity(p *analyze.Pass, c *creds.Credential, d *staticpod.Dir) {
 	cn, org := c.Cert().Subject.CommonName, c.Cert().Subject.Organization
-	bad := func(sev report.Severity, expected string, more ...analyze.Evidence) {
+	bad := func(sev report.Severity, text string, more ...analyze.Evidence) {
 		ev := append([]analyze.Evidence{analyze.See(c.Ref(), fmt.Sprintf("subject %q", c.Cert().Subject.String()))}, more...)
 		p.Report(analyze.Finding{
 			Subject: c.Name() + " identity", Args: report.Args{Path: c.Source.Path}, Severity: sev,
-			Message:  fmt.Sprintf("%s%s says it is %q, expected %s", c.Name(), usedBy(c), c.Cert().Subject.String(), expected),
+			Message:  text,
 			Evidence: append(ev, users(c)...),
 		})
 	}
@@ -142,38 +155,39 @@ func wrongIdentity(p *analyze.Pass, c *creds.Credential, d *staticpod.Dir) {
 	case c.Role == creds.FrontProxy && api != nil:
 		f, ok := api.Flag("requestheader-allowed-names")
 		if ok && len(f.List()) > 0 && !slices.Contains(f.List(), cn) {
-			bad(report.High, "a common name of "+f.Text(), analyze.Expect(f.Ref, f.Text()))
+			bad(report.High, unexpected(c, msg.Sprintf("a common name from %s", f.Text()), ""), analyze.Expect(f.Ref, f.Text()))
 		}
 	case c.Role == creds.APIServerKubelet:
-		if sev, expected := atKubelets(p, cn, org, api); sev != "" {
-			bad(sev, expected)
+		if sev, text := atKubelets(p, c, api); sev != "" {
+			bad(sev, text)
 		}
 	case kubeletOwn(c) && c.Client:
 		name := strings.TrimPrefix(cn, "system:node:")
 		switch h, sev := elsewhere(name, nodeNames(p, d)); {
 		case name == cn || name == "":
-			bad(report.High, "system:node:NAME")
-		case !slices.Contains(org, "system:nodes"):
-			bad(report.High, "organization system:nodes")
+			bad(report.High, unexpected(c, "system:node:NAME", ""))
+		case !slices.Contains(org, nodesGroup):
+			bad(report.High, unexpected(c, msg.Sprintf("organization %s", nodesGroup), ""))
 		case sev != "":
-			bad(sev, "system:node:"+h.name, analyze.Expect(h.ref, h.text))
+			bad(sev, unexpected(c, "system:node:"+h.name, ""), analyze.Expect(h.ref, h.text))
 		}
 	case c.Config == nil:
 	case c.Config.Role == kubeconfig.ControllerManager && cn != "system:kube-controller-manager":
-		bad(customized(org), "system:kube-controller-manager")
+		bad(customized(org), unexpected(c, "system:kube-controller-manager", ""))
 	case c.Config.Role == kubeconfig.Scheduler && cn != "system:kube-scheduler":
-		bad(customized(org), "system:kube-scheduler")
+		bad(customized(org), unexpected(c, "system:kube-scheduler", ""))
 	case c.Config.Role == kubeconfig.SuperAdmin && !slices.Contains(org, mastersGroup):
-		bad(report.Medium, "organization "+mastersGroup)
+		bad(report.Medium, unexpected(c, msg.Sprintf("organization %s", mastersGroup), ""))
 	case c.Config.Role == kubeconfig.Admin:
 		minor, ok := minorOf(api)
 		switch {
 		case slices.Contains(org, adminsGroup) && ok && minor < 29:
-			bad(report.High, "organization "+mastersGroup+": kubeadm of this version makes no binding for "+adminsGroup, analyze.Expect(api.ImageRef(), api.ImageTag()))
+			bad(report.High, unexpected(c, msg.Sprintf("organization %s", mastersGroup), msg.Sprintf("This kubeadm version creates no ClusterRoleBinding for %s.", adminsGroup)),
+				analyze.Expect(api.ImageRef(), api.ImageTag()))
 		case slices.Contains(org, adminsGroup) && unbound(p, adminsGroup):
-			bad(report.High, "the ClusterRoleBinding "+adminsGroup+", which is not in the cluster: without it this identity has no rights")
+			bad(report.High, msg.Sprintf("%s has no permissions, because ClusterRoleBinding %s is missing. Its subject is %q.", c.Name(), adminsGroup, c.Cert().Subject.String()))
 		case !slices.Contains(org, adminsGroup) && !slices.Contains(org, mastersGroup):
-			bad(report.Medium, "organization "+adminsGroup+" or "+mastersGroup)
+			bad(report.Medium, unexpected(c, msg.Sprintf("organization %s or %s", adminsGroup, mastersGroup), ""))
 		}
 	}
 }
@@ -185,14 +199,16 @@ const apiAtKubelets = "kube-apiserver-kubelet-client"
 
 // atKubelets judges who the API server says it is to the kubelets: they ask it
 // back whether that identity may read logs and run commands.
-func atKubelets(p *analyze.Pass, cn string, org []string, api *staticpod.Pod) (sev report.Severity, expected string) {
+func atKubelets(p *analyze.Pass, c *creds.Credential, api *staticpod.Pod) (sev report.Severity, text string) {
+	cn, org := c.Cert().Subject.CommonName, c.Cert().Subject.Organization
 	if slices.Contains(org, mastersGroup) {
 		return "", ""
 	}
 	if s, err := objects.Any.Try(p, nil); err == nil && s.Lists("clusterrolebindings", "") {
 		if l := s.ClusterRoleBindings(); l.Total > 0 && l.Complete() {
 			if !slices.ContainsFunc(l.Items, func(b objects.Object[rbacv1.ClusterRoleBinding]) bool { return binds(b.Value, cn, org) }) {
-				return report.High, "an identity with a ClusterRoleBinding; the cluster has none for this one, so kubelets refuse kubectl logs, exec and port-forward"
+				return report.High, msg.Sprintf("Certificate %s has no ClusterRoleBinding. Kubelets deny kubectl logs, exec and port-forward to its subject %q.",
+					withUser(c), c.Cert().Subject.String())
 			}
 			return "", ""
 		}
@@ -202,9 +218,10 @@ func atKubelets(p *analyze.Pass, cn string, org []string, api *staticpod.Pod) (s
 	case slices.Contains(org, adminsGroup) && (!ok || minor >= 29):
 	case cn == apiAtKubelets && len(org) == 0 && (!ok || minor >= 33):
 	case cn == apiAtKubelets && ok && minor < 33:
-		return report.High, "organization " + mastersGroup + " or, since 1.29, " + adminsGroup + ": kubeadm of this version makes no binding for the name alone"
+		return report.High, unexpected(c, msg.Sprintf("organization %s or, since 1.29, %s", mastersGroup, adminsGroup),
+			msg.Text("This kubeadm version creates no ClusterRoleBinding for the common name alone."))
 	default:
-		return report.Medium, apiAtKubelets + "; whether another identity has the rights is in the cluster's bindings"
+		return report.Medium, unexpected(c, apiAtKubelets, msg.Text("Another subject works only if a ClusterRoleBinding grants it access to kubelets."))
 	}
 	return "", ""
 }

@@ -4,7 +4,6 @@ import (
 	"crypto/dsa" //nolint:staticcheck // only to name the type
 	"crypto/rsa"
 	"crypto/x509"
-	"fmt"
 
 	"coldplane/analyze"
 	creds "coldplane/analyze/pki"
@@ -12,6 +11,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -21,11 +21,11 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Medium, report.Low},
 	Component:  component.PKI, Reason: reason.WeakPKI,
 	Doc: analyze.Doc{
-		Title: "CAs are shared between purposes, or a key or signature is weak",
-		Why: "The API server believes whatever user name a holder of a front-proxy certificate writes into a header. If that CA also signs " +
-			"ordinary clients and no names are required, every client can be anybody. etcd under the cluster's CA lets every holder of a client " +
-			"certificate read all Secrets. Short RSA keys and SHA-1 signatures are refused by newer releases of Go.",
-		Fix:   "Set --requestheader-allowed-names now. Plan separate CAs, and longer keys, for the next rotation of certificates.",
+		Title: "A CA is shared between purposes, or a key or signature is weak",
+		Why: "The API server accepts any user name that the holder of a front-proxy certificate sends in a header. If the front-proxy CA also signs " +
+			"ordinary clients and the allowed names are not restricted, every client can impersonate any user. If etcd trusts the cluster CA, every " +
+			"holder of a client certificate can read all Secrets. Newer Go releases reject short RSA keys and SHA-1 signatures.",
+		Fix:   "Set --requestheader-allowed-names now. Plan separate CAs and longer keys for the next certificate rotation.",
 		Links: []string{"https://www.cisecurity.org/benchmark/kubernetes"}, Since: "v0.1",
 	},
 	Params: []analyze.Param{{Name: "rsaBits", Default: 2048, Unit: "bits", Source: "NIST SP 800-131A; kubeadm's own default"}},
@@ -51,7 +51,7 @@ func weakPKI(p *analyze.Pass) error {
 		if !named && api != nil {
 			p.Report(analyze.Finding{
 				Subject: "front-proxy CA", Severity: report.Medium,
-				Message: fmt.Sprintf("%s and %s share a CA and no --requestheader-allowed-names is set: every client certificate can name any user in a header", client.Name(), front.Name()),
+				Message: msg.Sprintf("Any client certificate can impersonate any user through front-proxy headers. %s and %s share a CA, and --requestheader-allowed-names is not set.", client.Name(), front.Name()),
 				Evidence: []analyze.Evidence{analyze.See(front.Source.Ref, describe(front)), analyze.Expect(client.Source.Ref, describe(client)),
 					analyze.Context(front.Use.Ref, front.Use.Flag)},
 			})
@@ -60,7 +60,7 @@ func weakPKI(p *analyze.Pass) error {
 	if client != nil && etcd != nil && client.Shares(etcd) {
 		p.Report(analyze.Finding{
 			Subject: "etcd CA", Severity: report.Low,
-			Message:  fmt.Sprintf("etcd trusts the cluster CA (%s): every client certificate of the cluster opens etcd", etcd.Name()),
+			Message:  msg.Sprintf("etcd trusts the cluster CA (%s). Every client certificate of the cluster has access to etcd.", etcd.Name()),
 			Evidence: []analyze.Evidence{analyze.See(etcd.Source.Ref, describe(etcd)), analyze.Expect(client.Source.Ref, describe(client))},
 		})
 	}
@@ -72,10 +72,10 @@ func weakPKI(p *analyze.Pass) error {
 			return
 		}
 		judged++
-		if why := weak(b.Cert, int(p.Param("rsaBits"))); why != "" && !seen[s.Name] {
+		if why := weak(s.Name, b.Cert, int(p.Param("rsaBits"))); why != "" && !seen[s.Name] {
 			seen[s.Name] = true
 			p.Report(analyze.Finding{
-				Subject: s.Name, Severity: report.Low, Message: fmt.Sprintf("%s %s", s.Name, why),
+				Subject: s.Name, Severity: report.Low, Message: why,
 				Evidence: []analyze.Evidence{analyze.See(s.Line(b), lifetime(b))},
 			})
 		}
@@ -93,26 +93,26 @@ func weakPKI(p *analyze.Pass) error {
 		}
 	}
 	if judged == 0 {
-		p.Unknown(bundle.KindPKI, p.Node(), bundle.NotCollected, "no certificate that can be read")
+		p.Unknown(bundle.KindPKI, p.Node(), bundle.NotCollected, "no readable certificate")
 	}
 	return nil
 }
 
 // weak says what is weak about a certificate, or "". The signature of a
 // self-signed CA protects nothing and is not judged.
-func weak(c *x509.Certificate, bits int) string {
+func weak(name string, c *x509.Certificate, bits int) string {
 	switch k := c.PublicKey.(type) {
 	case *rsa.PublicKey:
 		if k.N.BitLen() < bits {
-			return fmt.Sprintf("has an RSA key of %d bits", k.N.BitLen())
+			return msg.Sprintf("Certificate %s has a weak RSA key of %d bits.", name, k.N.BitLen())
 		}
 	case *dsa.PublicKey:
-		return "has a DSA key, which Go's TLS does not support"
+		return msg.Sprintf("Certificate %s has a DSA key, which Go's TLS does not support.", name)
 	}
 	switch c.SignatureAlgorithm {
 	case x509.MD5WithRSA, x509.MD2WithRSA, x509.SHA1WithRSA, x509.ECDSAWithSHA1, x509.DSAWithSHA1:
 		if string(c.RawSubject) != string(c.RawIssuer) {
-			return fmt.Sprintf("is signed with %s, which Go refuses since 1.18", c.SignatureAlgorithm)
+			return msg.Sprintf("Certificate %s is signed with %s, which Go rejects since 1.18.", name, c.SignatureAlgorithm.String())
 		}
 	}
 	return ""

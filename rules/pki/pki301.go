@@ -1,7 +1,6 @@
 package pki
 
 import (
-	"fmt"
 	"time"
 
 	"coldplane/analyze"
@@ -10,6 +9,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/layout"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -21,17 +21,17 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Client, Reason: reason.StaleKubeconfig, Latent: true,
 	Doc: analyze.Doc{
 		Title: "A copy of the admin kubeconfig is older than the original",
-		Why: "~/.kube/config is a copy. Renewal replaces /etc/kubernetes/admin.conf only, so kubectl goes on with the old certificate and one day " +
-			"says Unauthorized or x509: certificate has expired while the cluster is well.",
+		Why: "~/.kube/config is a copy of /etc/kubernetes/admin.conf, and a renewal replaces only the original. kubectl keeps using the old " +
+			"certificate. When that expires, kubectl fails with \"Unauthorized\" or \"x509: certificate has expired\" although the cluster is healthy.",
 		Fix:   "Replace the copy with the cluster's current admin kubeconfig. Keep the copy's owner and mode.",
 		Links: []string{docCerts}, Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "low", Default: 30, Unit: "days", Source: "a copy valid for longer is only untidy"}},
+	Params: []analyze.Param{{Name: "low", Default: 30, Unit: "days", Source: "a copy that is valid for longer is not urgent"}},
 	Needs:  []analyze.Need{creds.Files},
 	Run:    staleCopy,
 	Fallback: said.Always(
 		said.Line{IDs: []string{"kubectl-unauthorized"}, Subject: "kubectl's kubeconfig", Severity: report.Medium,
-			Says: "the API server no longer accepts the credential kubectl uses, as when a copy of admin.conf was not renewed with it"},
+			Says: "kube-apiserver rejects kubectl's credential, which may be an outdated copy of admin.conf."},
 	),
 })
 
@@ -67,11 +67,11 @@ func staleCopy(p *analyze.Pass) error {
 		if unreadable(p, c) {
 			continue
 		}
-		fix := []report.Step{{Text: fmt.Sprintf("Copy %s over %s. Keep the copy's owner and mode.", admin.Source.Path, c.Source.Path)}}
+		fix := []report.Step{{Text: msg.Sprintf("Copy %s over %s. Keep the copy's owner and mode.", admin.Source.Path, c.Source.Path)}}
 		if otherCluster(n, c) {
 			if c.Config.Host() == admin.Config.Host() && n.CA(creds.ClusterCA) != nil { // else it is for another cluster on purpose
 				p.Report(analyze.Finding{Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: report.Medium, Fix: fix,
-					Message:  fmt.Sprintf("%s is of an earlier cluster at the same address: it holds another CA than admin.conf", c.Name()),
+					Message:  msg.Sprintf("%s belongs to an earlier cluster at the same address. Its CA differs from the one in admin.conf.", c.Name()),
 					Evidence: []analyze.Evidence{analyze.See(c.Config.ServerRef, "server: "+c.Config.ServerText), analyze.Expect(admin.Config.ServerRef, "server: "+admin.Config.ServerText)}})
 			}
 			continue
@@ -82,17 +82,17 @@ func staleCopy(p *analyze.Pass) error {
 		}
 		left := b.NotAfter.Sub(now)
 		sev := report.Medium
-		what := fmt.Sprintf("ends in %s, at %s", bundle.FormatDuration(left), bundle.FormatTime(b.NotAfter))
+		what := msg.Sprintf("%s is an outdated copy of admin.conf and expires in %s.", c.Name(), bundle.FormatDuration(left))
 		switch {
 		case left < 0:
-			what = fmt.Sprintf("expired %s ago, at %s", bundle.FormatDuration(-left), bundle.FormatTime(b.NotAfter))
+			what = msg.Sprintf("%s is an outdated copy of admin.conf and expired %s ago.", c.Name(), bundle.FormatDuration(-left))
 		case left > time.Duration(p.Param("low")*float64(day)):
 			sev = report.Low
 		}
 		p.Report(analyze.Finding{
 			Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: sev, ObservedAt: b.NotAfter,
-			Message: fmt.Sprintf("%s is an old copy: its certificate (serial %x) %s; admin.conf has serial %x, valid to %s",
-				c.Name(), b.SerialNumber, what, a.SerialNumber, bundle.FormatTime(a.NotAfter)),
+			Message: msg.Sentences(what, msg.Sprintf("Its certificate has serial %s and expiry date %s. The one in admin.conf has serial %s and expiry date %s.",
+				b.SerialNumber.Text(16), bundle.FormatTime(b.NotAfter), a.SerialNumber.Text(16), bundle.FormatTime(a.NotAfter))),
 			Evidence: []analyze.Evidence{analyze.See(c.Ref(), lifetime(c.Leaf)), analyze.Expect(admin.Ref(), lifetime(admin.Leaf))},
 			Fix:      fix,
 		})

@@ -2,7 +2,6 @@ package pki
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -17,6 +16,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/layout"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -27,38 +27,38 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Info},
 	Component:  component.PKI, Reason: reason.KubeletCredentialBroken,
 	Doc: analyze.Doc{
-		Title: "The kubelet's client credential is broken or will not be renewed",
-		Why: "The kubelet rotates kubelet-client-current.pem by itself. A kubelet.conf that holds the certificate inline is read at every start " +
-			"and never renewed: when it ends, the next kubelet start fails with \"bootstrap client certificate is expired\" although the rotated one " +
-			"is good. kubeadm does not renew either of them.",
+		Title: "The kubelet's client certificate is unusable or will not be renewed",
+		Why: "The kubelet rotates kubelet-client-current.pem by itself. A certificate that is embedded in kubelet.conf is read at every start and " +
+			"never renewed. After it expires, the next kubelet start fails with \"bootstrap client certificate is expired\", although the rotated " +
+			"certificate is valid. kubeadm renews neither of them.",
 		Fix: "Issue a new kubeconfig for the kubelet (user system:node:NODE, group system:nodes), and restart the kubelet. When kubelet-client-current.pem is " +
 			"valid, point client-certificate and client-key at that file so that the certificate is rotated.",
 		Links: []string{docCerts, "https://github.com/kubernetes/kubeadm/issues/1753"}, Since: "v0.1",
 	},
 	Params: []analyze.Param{
 		{Name: "left", Default: 0.10, Unit: "share of lifetime", Source: "client-go certificate manager renews at 70-90 %"},
-		{Name: "fresh", Default: 30, Unit: "days", Source: "kubeadm init leaves the inline certificate until its last phase"},
+		{Name: "fresh", Default: 30, Unit: "days", Source: "kubeadm init keeps the certificate embedded until its last phase"},
 	},
 	Needs: []analyze.Need{kubeconfig.Files},
 	Wants: []analyze.Need{creds.Files, kubelet.File, logs.OnNode, objects.Any},
 	Run:   kubeletClient,
 	Fallback: said.Always(
 		said.Line{IDs: []string{textClientExpired, textBootstrapOld}, Subject: "kubelet client certificate", Severity: report.Critical,
-			Says: "the kubelet ended because its client certificate is no longer good"},
+			Says: "The kubelet exited because its client certificate has expired."},
 		said.Line{IDs: []string{textNoBootstrap}, Over: namesCertificate, Subject: "kubelet.conf", Severity: report.Critical,
-			Says: "the kubelet ended because kubelet.conf is missing or of no use, and there is nothing to get a new one with"},
+			Says: "The kubelet exited because kubelet.conf is missing or unusable and there is no bootstrap kubeconfig."},
 		said.Line{IDs: []string{"kubeadm-node-not-found"}, Subject: "kubelet client certificate", Severity: report.High,
-			Says: "kubelet.conf holds a credential that is not this node's: kubeadm takes the name in it for the node's"},
+			Says: "kubeadm looks up the wrong Node, because the credential in kubelet.conf is not this node's."},
 		said.Line{IDs: []string{"client-cert-expired-offline", "no-client-cert"}, Subject: "kubelet client certificate", Severity: report.High,
-			Says: "the kubelet has no valid client certificate"},
+			Says: "The kubelet has no valid client certificate."},
 		said.Line{IDs: []string{"node-registration-failed"}, With: []string{`err="Unauthorized"`, ": Unauthorized"}, Past: 10 * time.Minute, Subject: "kubelet client certificate", Severity: report.High,
-			Says: "the API server does not accept the kubelet's credential"},
+			Says: "kube-apiserver rejects the kubelet's credential."},
 		said.Line{IDs: []string{"csr-not-signed"}, With: []string{"apiserver-client-kubelet"}, Subject: "kubelet client certificate", Severity: report.Medium,
-			Says: "the kubelet's request for a new client certificate is not answered"},
+			Says: "The kubelet's request for a new client certificate has not been signed."},
 		said.Line{IDs: []string{"kubelet-anonymous"}, Past: 10 * time.Minute, Subject: "kubelet client certificate", Severity: report.High,
-			Says: "the API server takes the kubelet for a stranger: its client certificate is missing, or of another CA"},
+			Says: "kube-apiserver treats the kubelet as anonymous, because its client certificate is missing or from another CA."},
 		said.Line{IDs: []string{"csr-approved"}, Without: []string{"Issued", "Denied", "Failed"}, Subject: "kubelet client certificate", Severity: report.Medium,
-			Says: "requests of kubelets for a certificate are approved, but kube-controller-manager does not sign them"},
+			Says: "Kubelet certificate requests are approved, but kube-controller-manager does not sign them."},
 	),
 })
 
@@ -126,7 +126,7 @@ func withoutAny(p *analyze.Pass, k *kubeconfig.Node) bool {
 		return false
 	}
 	f := analyze.Finding{Subject: "kubelet.conf", Args: report.Args{Path: file}, Severity: report.High, Evidence: []analyze.Evidence{analyze.See(p.Node().Ref(file), "absent")},
-		Message: "kubelet.conf is not there, and no bootstrap-kubelet.conf to get a new one with: the kubelet does not start again"}
+		Message: "kubelet.conf is missing, so the kubelet cannot start. There is no bootstrap-kubelet.conf to request a new one with."}
 	l, err := logs.OnNode.Try(p, p.Node())
 	if err == nil {
 		if at, ok := l.Last(signature.Kubelet, textNoBootstrap); ok {
@@ -148,7 +148,7 @@ func rotation(p *analyze.Pass) {
 	if ok && cfg.RotateCertificates != nil && !*cfg.RotateCertificates {
 		p.Report(analyze.Finding{
 			Subject: "certificate rotation", Severity: report.High,
-			Message:  "rotateCertificates is false: the kubelet will not renew its client certificate, and nothing else does",
+			Message:  "The kubelet's client certificate will not be renewed, because rotateCertificates is false.",
 			Evidence: []analyze.Evidence{analyze.See(cfg.Ref("/rotateCertificates"), "rotateCertificates: false")},
 			Fix:      []report.Step{{Text: "Set rotateCertificates: true in the kubelet's configuration, and restart the kubelet."}},
 		})
@@ -168,7 +168,7 @@ func kubeletConf(p *analyze.Pass, n *creds.Node, c *creds.Credential, boot *kube
 	if c.Source.PEM.Empty {
 		again := bootstrap(p, boot)
 		p.Report(analyze.Finding{Subject: c.Config.Name, Args: report.Args{Path: c.Config.File.Origin}, Severity: again.severity, Evidence: append([]analyze.Evidence{analyze.See(c.Source.Ref, c.Source.Nothing()), analyze.Context(line, "client-certificate: "+c.Config.Cert.Path)}, again.evidence...),
-			Message: fmt.Sprintf("%s holds no client certificate (%s): the node cannot talk to the API server%s", c.Name(), c.Source.Nothing(), again.says)})
+			Message: msg.Sentences(msg.Sprintf("%s contains no client certificate (%s).", c.Name(), c.Source.Nothing()), again.says)})
 		return
 	}
 	if c.Cert() == nil || !timed { // an unreadable one is PKI201's
@@ -186,46 +186,39 @@ func kubeletConf(p *analyze.Pass, n *creds.Node, c *creds.Credential, boot *kube
 	if rotated != nil && rotated != c {
 		ev = append(ev, analyze.Expect(rotated.Ref(), "the rotated certificate: "+lifetime(rotated.Leaf)))
 	}
-	name := c.Config.Name
+	name, what := c.Config.Name, msg.Sprintf("The kubelet's client certificate in %s", c.Name())
 	if line, ok := kubeletLine(p); ok && past {
 		ev = append(ev, line)
 	}
 	switch {
 	case now.After(cert.NotAfter) && inline && rotated != nil:
 		p.Report(analyze.Finding{Subject: name, Args: report.Args{Path: c.Config.File.Origin}, Severity: report.Critical, Evidence: ev, ObservedAt: cert.NotAfter,
-			Message: fmt.Sprintf("%s holds a client certificate inline that %s; the kubelet will not start with it, although %s is valid to %s",
-				name, ended(c, now), rotated.Name(), bundle.FormatTime(rotated.Cert().NotAfter)),
+			Message: msg.Sentences(invalid(msg.Sprintf("The client certificate embedded in %s", name), cert, now),
+				msg.Sprintf("The kubelet cannot start with it, although %s is valid until %s.", rotated.Name(), bundle.FormatTime(rotated.Cert().NotAfter))),
 			Fix: []report.Step{
-				{Text: fmt.Sprintf("Replace the inline certificate and key in %s with client-certificate and client-key set to %s. Then restart the kubelet.", name, rotated.Source.Path)},
+				{Text: msg.Sprintf("Replace the inline certificate and key in %s with client-certificate and client-key set to %s. Then restart the kubelet.", name, rotated.Source.Path)},
 			}})
 	case now.Before(cert.NotBefore):
 		p.Report(analyze.Finding{Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: report.Critical, Evidence: ev, ObservedAt: cert.NotBefore, Fix: setClock,
-			Message: fmt.Sprintf("the kubelet's client certificate in %s %s by the node's time: check the clock", c.Name(), ended(c, now))})
+			Message: invalid(what, cert, now)})
 	case past:
 		again := bootstrap(p, boot)
 		p.Report(analyze.Finding{Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: again.severity, Evidence: append(ev, again.evidence...), ObservedAt: cert.NotAfter,
-			Message: fmt.Sprintf("the kubelet's client certificate in %s %s; the node cannot talk to the API server%s", c.Name(), ended(c, now), again.says)})
+			Message: msg.Sentences(invalid(what, cert, now), again.says)})
 	case inline:
-		sev, why := report.Info, "as kubeadm leaves it until the last phase of init"
+		sev, why := report.Info, msg.Text("This is normal until the last phase of kubeadm init.")
 		if now.Sub(cert.NotBefore) > time.Duration(p.Param("fresh")*float64(day)) {
-			sev, why, bare = report.High, "nothing renews it", ev
+			sev, why, bare = report.High, msg.Text("An embedded certificate is never renewed."), ev
 		}
 		p.Report(analyze.Finding{Subject: name, Args: report.Args{Path: c.Config.File.Origin}, Severity: sev, Evidence: bare, ObservedAt: cert.NotAfter,
-			Message: fmt.Sprintf("%s holds the client certificate inline (valid to %s) instead of naming kubelet-client-current.pem: %s", name, bundle.FormatTime(cert.NotAfter), why)})
+			Message: msg.Sentences(msg.Sprintf("%s embeds its client certificate instead of using kubelet-client-current.pem. The certificate is valid until %s.", name, bundle.FormatTime(cert.NotAfter)), why)})
 	default:
 		life, left := cert.NotAfter.Sub(cert.NotBefore), cert.NotAfter.Sub(now)
 		if float64(left) < p.Param("left")*float64(life) {
 			p.Report(analyze.Finding{Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: report.Medium, Evidence: ev, ObservedAt: cert.NotAfter,
-				Message: fmt.Sprintf("%s has %s of %s left: the kubelet should have rotated it by now", c.Name(), bundle.FormatDuration(left), bundle.FormatDuration(life))})
+				Message: msg.Sprintf("The kubelet is overdue to rotate %s. The certificate has %s left of its lifetime of %s.", c.Name(), bundle.FormatDuration(left), bundle.FormatDuration(life))})
 		}
 	}
-}
-
-func ended(c *creds.Credential, now time.Time) string {
-	if now.Before(c.Cert().NotBefore) {
-		return "is not valid before " + bundle.FormatTime(c.Cert().NotBefore)
-	}
-	return fmt.Sprintf("expired %s ago, at %s", bundle.FormatDuration(now.Sub(c.Cert().NotAfter)), bundle.FormatTime(c.Cert().NotAfter))
 }
 
 // A second chance is what a kubelet without a good certificate can do about it.
@@ -239,7 +232,7 @@ type secondChance struct {
 // bootstrap-kubelet.conf whose token the cluster still knows. A token's Secret
 // is removed when it expires.
 func bootstrap(p *analyze.Pass, boot *kubeconfig.Config) secondChance {
-	out := secondChance{severity: report.Critical}
+	out := secondChance{severity: report.Critical, says: msg.Text("The kubelet cannot authenticate to the API server.")}
 	if boot == nil || boot.TokenID == "" {
 		return out
 	}
@@ -253,12 +246,12 @@ func bootstrap(p *analyze.Pass, boot *kubeconfig.Config) secondChance {
 	}
 	see := analyze.Context(boot.Ref("/users/0/user/token"), "bootstrap token "+boot.TokenID)
 	if !s.Has(key) {
-		out.says = fmt.Sprintf(", and the bootstrap token %s of %s is no longer in the cluster", boot.TokenID, boot.Name)
+		out.says = msg.Sprintf("The kubelet cannot authenticate to the API server, and bootstrap token %s in %s no longer exists in the cluster.", boot.TokenID, boot.Name)
 		out.evidence = []analyze.Evidence{see}
 		return out
 	}
 	out.severity = report.High
-	out.says = fmt.Sprintf(" until it has a new one, which it can ask for with the bootstrap token %s of %s", boot.TokenID, boot.Name)
+	out.says = msg.Sprintf("The kubelet cannot authenticate to the API server until it requests a new certificate with bootstrap token %s from %s.", boot.TokenID, boot.Name)
 	out.evidence = []analyze.Evidence{see}
 	return out
 }
@@ -270,17 +263,17 @@ func dangling(p *analyze.Pass, c *creds.Credential, again secondChance) {
 		return
 	}
 	ev := []analyze.Evidence{analyze.See(c.Config.Cert.Line, "client-certificate: "+c.Config.Cert.Path)}
-	what := "which is not there"
+	what := msg.Sprintf("%s does not exist.", c.Config.Cert.Path)
 	if l, err := p.Node().Lstat(c.Config.Cert.Path); err == nil && l.Link != "" {
 		ev = append(ev, analyze.Expect(l.Ref(), "link to "+l.Link))
-		what = "a link to " + l.Link + ", which is not there"
+		what = msg.Sprintf("%s is a link to %s, which does not exist.", c.Config.Cert.Path, l.Link)
 	}
 	var m *bundle.MissingError
 	if errors.As(c.Source.Err, &m) && !m.Ref.IsZero() {
 		ev = append(ev, analyze.Context(m.Ref, "absent"))
 	}
 	p.Report(analyze.Finding{Subject: c.Config.Name, Args: report.Args{Path: c.Config.File.Origin}, Severity: again.severity, Evidence: append(ev, again.evidence...),
-		Message: fmt.Sprintf("%s names the client certificate %s, %s: the node cannot talk to the API server%s", c.Config.Name, c.Config.Cert.Path, what, again.says)})
+		Message: msg.Sentences(msg.Sprintf("The client certificate that %s refers to is missing.", c.Config.Name), what, again.says)})
 }
 
 // current is the rotated client certificate when it is good, or nil.

@@ -22,6 +22,7 @@ import (
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/internal/shell"
 	"coldplane/report"
@@ -33,10 +34,11 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High, report.Medium},
 	Component:  component.PKI, Reason: reason.KubeconfigInvalid,
 	Doc: analyze.Doc{
-		Title: "A kubeconfig points to a wrong endpoint or embeds a wrong CA",
-		Why: "The holder then refuses the API server's certificate (wrong CA), or depends on another machine (wrong address). kubeadm lets " +
-			"controller-manager and scheduler talk to the API server of their own node, and since 1.33 the kubelets of control-plane nodes too; " +
-			"administrators and workers use the endpoint. Through a load balancer they may meet an older API server during an upgrade.",
+		Title: "A kubeconfig has the wrong server address or CA",
+		Why: "With a wrong CA, the client rejects the API server's certificate. With a wrong address, it depends on another machine. kubeadm points " +
+			"kube-controller-manager and kube-scheduler at the API server on their own node, and since 1.33 also the kubelets of control plane " +
+			"nodes. Administrators and workers use the control plane endpoint. A component that connects through a load balancer may reach an older " +
+			"API server during an upgrade.",
 		Fix:   "Correct the server or the CA in the kubeconfig, or issue the file again. Then restart the component that uses it.",
 		Links: []string{docCerts}, Since: "v0.1",
 	},
@@ -45,13 +47,13 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   wrongEndpoint,
 	Fallback: said.Always(
 		said.Line{IDs: []string{"join-ca-hash-mismatch"}, Subject: "the join command", Severity: report.Medium,
-			Says: "the join command pins another CA than the cluster shows, as after a new kubeadm init"},
+			Says: "The CA hash in the join command does not match the cluster's CA, as after a new kubeadm init."},
 		said.Line{IDs: []string{"dns-lookup-failed"}, By: signature.Kubelet | signature.ControllerManager | signature.Scheduler, With: []string{":6443/", "/api/v1/", "/apis/"}, Without: []string{".svc", "/v2/"},
 			Past: 5 * time.Minute, Lasting: time.Minute, Subject: "API endpoint", Severity: report.High,
-			Says: "the name of the API endpoint does not resolve",
+			Says: "The host name of the API endpoint does not resolve.",
 			Fix:  []report.Step{look.Host("Check that the node can resolve the name in the error. Fix the DNS record, the resolver or /etc/hosts.", "cat /etc/resolv.conf /etc/hosts")}},
 		said.Line{IDs: []string{"kubectl-unknown-authority"}, Subject: "kubectl's kubeconfig", Severity: report.High,
-			Says: "kubectl holds the CA of another cluster than the one it asks, as after a new kubeadm init"},
+			Says: "kubectl's kubeconfig has the CA of another cluster, as after a new kubeadm init."},
 	),
 })
 
@@ -112,7 +114,7 @@ func brokenConfig(p *analyze.Pass, n *bundle.Node, k *kubeconfig.Node, b *kubeco
 	}
 	sev, who, uses := endsAtStart(k, b.Path)
 	p.Report(analyze.Finding{Node: n, Subject: path.Base(b.Path), Args: report.Args{Path: b.Path}, Severity: sev, Fix: newKubeconfig(k, b.Path), Evidence: append([]analyze.Evidence{analyze.See(ref, m.Detail)}, uses...),
-		Message: fmt.Sprintf("%s cannot be read as a kubeconfig: %s%s", b.Path, m.Detail, who)})
+		Message: msg.Sentences(msg.Sprintf("%s is not a valid kubeconfig. Reason: %s.", b.Path, m.Detail), who)})
 }
 
 // unusable reports a kubeconfig of which client-go makes no client.
@@ -123,13 +125,13 @@ func unusable(p *analyze.Pass, n *bundle.Node, k *kubeconfig.Node, c *kubeconfig
 	}
 	sev, who, uses := endsAtStart(k, c.File.Origin)
 	p.Report(analyze.Finding{Node: n, Subject: c.Name, Args: report.Args{Path: c.File.Origin}, Severity: sev, Fix: newKubeconfig(k, c.File.Origin), Evidence: append(ev, uses...),
-		Message: fmt.Sprintf("%s is no usable kubeconfig: %s%s", c.Name, c.Faults[0].Text, who)})
+		Message: msg.Sentences(msg.Sprintf("%s is not a valid kubeconfig. Reason: %s.", c.Name, c.Faults[0].Text), who)})
 }
 
 func newKubeconfig(k *kubeconfig.Node, file string) []report.Step {
-	steps := []report.Step{{Text: fmt.Sprintf("Correct %s, restore it from a backup, or issue it again.", file)}}
+	steps := []report.Step{{Text: msg.Sprintf("Correct %s, restore it from a backup, or issue it again.", file)}}
 	if us := k.UsesOf(file); len(us) > 0 {
-		steps = append(steps, report.Step{Text: fmt.Sprintf("Restart %s so that it reads the new file.", us[0].Process)})
+		steps = append(steps, report.Step{Text: msg.Sprintf("Restart %s so that it reads the new file.", us[0].Process)})
 	}
 	return steps
 }
@@ -137,10 +139,10 @@ func newKubeconfig(k *kubeconfig.Node, file string) []report.Step {
 // endsAtStart says what an unusable file at a path stops.
 func endsAtStart(k *kubeconfig.Node, at string) (sev report.Severity, who string, uses []analyze.Evidence) {
 	if us := k.UsesOf(at); len(us) > 0 {
-		return report.Critical, "; " + us[0].Process + " does not start with it", []analyze.Evidence{analyze.Expect(us[0].Ref, us[0].Text)}
+		return report.Critical, msg.Sprintf("%s cannot start with it.", us[0].Process), []analyze.Evidence{analyze.Expect(us[0].Ref, us[0].Text)}
 	}
 	if at == "/etc/kubernetes/kubelet.conf" {
-		return report.Critical, "; the kubelet does not start with it", nil
+		return report.Critical, msg.Text("The kubelet cannot start with it."), nil
 	}
 	return report.Medium, "", nil
 }
@@ -226,7 +228,7 @@ func wrongCA(p *analyze.Pass, cl *creds.Cluster, n *creds.Node, c *kubeconfig.Co
 	}
 	p.Report(analyze.Finding{
 		Node: n.Node, Subject: c.Name + " CA", Args: report.Args{Path: c.File.Origin}, Severity: report.Critical,
-		Message:  fmt.Sprintf("%s trusts the CA %s, which is not the cluster's (%s) and signed no API server's certificate", c.Name, describe(ca), describe(own)),
+		Message:  msg.Sprintf("%s trusts the wrong CA. It has %s, which signed no API server certificate. The cluster CA is %s.", c.Name, describe(ca), describe(own)),
 		Evidence: []analyze.Evidence{analyze.See(c.CA.Line, describe(ca)), analyze.Expect(own.Source.Ref, describe(own))},
 	})
 }
@@ -245,7 +247,7 @@ func noCA(p *analyze.Pass, cl *creds.Cluster, n *creds.Node, c *kubeconfig.Confi
 			}
 			p.Report(analyze.Finding{
 				Node: n.Node, Subject: c.Name + " CA", Args: report.Args{Path: c.File.Origin}, Severity: report.Critical, Confidence: report.Probable,
-				Message:  fmt.Sprintf("%s names no CA, so the operating system's are asked for the API server's certificate, which the cluster's own signed", c.Name),
+				Message:  msg.Sprintf("%s specifies no CA. Clients then use the operating system's CAs, but the API server's certificate is signed by the cluster CA.", c.Name),
 				Evidence: []analyze.Evidence{analyze.See(c.ServerRef, "server: "+c.ServerText+", without certificate-authority-data"), analyze.Expect(own.Source.Ref, describe(own))},
 			})
 			return
@@ -272,7 +274,7 @@ func unresolved(p *analyze.Pass, n *creds.Node, c *kubeconfig.Config) {
 	}
 	last := hits[len(hits)-1]
 	p.Report(analyze.Finding{Node: n.Node, Subject: c.Name + " server", Args: report.Args{Path: c.File.Origin}, Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
-		Message:  fmt.Sprintf("the name %s, at which %s looks for the API server, does not resolve: %s", c.Host(), c.Name, last.Value("error")),
+		Message:  msg.Sprintf("The API server name %s in %s does not resolve. The lookup fails with %q.", c.Host(), c.Name, last.Value("error")),
 		Evidence: []analyze.Evidence{analyze.See(c.ServerRef, "server: "+c.ServerText), analyze.Context(last.Ref(), last.Excerpt())},
 		Fix:      []report.Step{look.Host("Check that the node can resolve the name. Fix the DNS record or /etc/hosts.", "getent hosts "+shell.Quote(c.Host()))}})
 }
@@ -297,7 +299,7 @@ func wrongPort(p *analyze.Pass, n *creds.Node, c *kubeconfig.Config, endpoint st
 	}
 	if port := cmp.Or(c.Server.Port(), "443"); !slices.Contains(ports, port) {
 		p.Report(analyze.Finding{Node: n.Node, Subject: c.Name + " server", Args: report.Args{Path: c.File.Origin}, Severity: report.High, Confidence: report.Probable,
-			Message:  fmt.Sprintf("%s calls port %s of %s; the API server is at %s", c.Name, port, host, ports[0]),
+			Message:  msg.Sprintf("%s points at port %s of %s, but the API server uses port %s.", c.Name, port, host, ports[0]),
 			Evidence: []analyze.Evidence{analyze.See(c.ServerRef, "server: "+c.ServerText)}})
 	}
 }
@@ -328,7 +330,7 @@ func wrongHost(p *analyze.Pass, n *creds.Node, c *kubeconfig.Config, endpoint st
 			ref = c.File.Ref()
 		}
 		p.Report(analyze.Finding{Node: n.Node, Subject: c.Name + " server", Args: report.Args{Path: c.File.Origin}, Severity: sev, Evidence: []analyze.Evidence{analyze.See(ref, "server: "+c.ServerText)},
-			Message: fmt.Sprintf("server of the current context of %s is no URL (%q): whoever uses the file reaches no API server", c.Name, c.ServerText)})
+			Message: msg.Sprintf("The server in %s is not a valid URL. The current context has %q, so clients cannot reach the API server.", c.Name, c.ServerText)})
 		return
 	}
 	if own == nil || creds.IsLoopback(host) {
@@ -338,8 +340,8 @@ func wrongHost(p *analyze.Pass, n *creds.Node, c *kubeconfig.Config, endpoint st
 	if !ok || host == mine.Value {
 		return
 	}
-	finding := func(sev report.Severity, conf report.Confidence, msg string, ev ...analyze.Evidence) {
-		p.Report(analyze.Finding{Node: n.Node, Subject: c.Name + " server", Args: report.Args{Path: c.File.Origin}, Severity: sev, Confidence: conf, Message: msg,
+	finding := func(sev report.Severity, conf report.Confidence, text string, ev ...analyze.Evidence) {
+		p.Report(analyze.Finding{Node: n.Node, Subject: c.Name + " server", Args: report.Args{Path: c.File.Origin}, Severity: sev, Confidence: conf, Message: text,
 			Evidence: append([]analyze.Evidence{analyze.See(c.ServerRef, "server: "+c.ServerText)}, ev...)})
 	}
 	other := addr[host]
@@ -351,28 +353,28 @@ func wrongHost(p *analyze.Pass, n *creds.Node, c *kubeconfig.Config, endpoint st
 		for _, o := range addr {
 			if o.ImageTag() != own.ImageTag() && o.ImageTag() != "" && own.ImageTag() != "" {
 				finding(report.Medium, report.Certain,
-					fmt.Sprintf("%s goes through the endpoint %s while API servers run %s and %s: it may meet the older one", c.Name, host, own.ImageTag(), o.ImageTag()),
+					msg.Sprintf("%s may reach an older API server through the endpoint %s. The API servers run %s and %s.", c.Name, host, own.ImageTag(), o.ImageTag()),
 					analyze.Expect(o.ImageRef(), o.ImageTag()), analyze.Context(own.ImageRef(), own.ImageTag()))
 				return
 			}
 		}
 	case other != nil:
 		finding(report.High, report.Certain,
-			fmt.Sprintf("%s of this node talks to %s, the API server of another node (own address %s)", c.Name, host, mine.Value),
+			msg.Sprintf("%s points at %s, the API server of another node. This node's address is %s.", c.Name, host, mine.Value),
 			analyze.Expect(mine.Ref, mine.Text()))
 	case net.ParseIP(host) == nil:
 		return // a name: nothing here says where it leads
 	case c.Role == kubeconfig.Kubelet && net.ParseIP(endpoint) == nil && unanswered(p, n.Node, host) != nil:
 		finding(report.High, report.Probable,
-			fmt.Sprintf("%s talks to %s, which no API server known here has and where nobody answers: an address of former times", c.Name, host),
+			msg.Sprintf("%s points at %s, which is probably an old address. No API server in the input has this address, and connections to it fail.", c.Name, host),
 			unanswered(p, n.Node, host).See(), analyze.Expect(mine.Ref, mine.Text()))
 	case endpoint == "":
-		p.Unknown(bundle.KindKubeadmConfig, nil, bundle.NotCollected, "whether "+host+" in "+c.Name+" is the control-plane endpoint")
+		p.Unknown(bundle.KindKubeadmConfig, nil, bundle.NotCollected, "whether "+host+" in "+c.Name+" is the control plane endpoint")
 	case net.ParseIP(endpoint) == nil:
 		p.Unknown(bundle.KindKubeconfig, n.Node, bundle.Undecided, fmt.Sprintf("whether %s in %s is an address of the endpoint %s", host, c.Name, endpoint))
 	default:
 		finding(report.High, report.Probable,
-			fmt.Sprintf("%s talks to %s, which is neither this node's API server (%s) nor the endpoint (%s): an address of former times", c.Name, host, mine.Value, endpoint),
+			msg.Sprintf("%s points at %s, which is probably an old address. It is neither this node's API server (%s) nor the control plane endpoint (%s).", c.Name, host, mine.Value, endpoint),
 			analyze.Expect(mine.Ref, mine.Text()))
 	}
 }

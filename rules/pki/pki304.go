@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -22,9 +23,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Endpoint, Reason: reason.VIPCredential,
 	Doc: analyze.Doc{
 		Title: "The VIP provider depends on an administrator's kubeconfig",
-		Why: "A static pod that holds admin.conf or super-admin.conf stops with that certificate, and the virtual address with it. " +
-			"super-admin.conf bypasses RBAC and exists on the first control-plane node only: it was meant for the minutes of kubeadm init, because " +
-			"since 1.29 admin.conf has no rights before its binding is made.",
+		Why: "A static pod that uses admin.conf or super-admin.conf stops working when that certificate expires, and the virtual IP goes down with " +
+			"it. super-admin.conf bypasses RBAC and exists only on the first control plane node. It is meant only for kubeadm init, because since " +
+			"1.29 admin.conf has no permissions until its ClusterRoleBinding is created.",
 		Fix: "Give the pod its own kubeconfig with only the permissions that it needs, such as Leases in kube-system. Renew it with the other certificates. Until " +
 			"then, use admin.conf instead of super-admin.conf, and change one node at a time.",
 		Links: []string{"https://github.com/kube-vip/kube-vip/issues/684", "https://github.com/kube-vip/kube-vip/issues/938"}, Since: "v0.1",
@@ -53,7 +54,7 @@ func podKubeconfig(p *analyze.Pass) error {
 		}
 	}
 	if pods == 0 {
-		return p.NotApplicable("no static pod beside the control plane's uses a kubeconfig of /etc/kubernetes")
+		return p.NotApplicable("no static pod outside the control plane uses a kubeconfig from /etc/kubernetes")
 	}
 	return nil
 }
@@ -104,10 +105,10 @@ func onePod(p *analyze.Pass, pod *staticpod.Pod, u podFile, k *kubeconfig.Node, 
 	if _, err := p.Node().Stat(file); bundle.IsAbsent(err) {
 		why := ""
 		if base == "super-admin.conf" {
-			why = ": kubeadm writes it on the first control-plane node only"
+			why = msg.Text("kubeadm creates this file only on the first control plane node.")
 		}
 		p.Report(analyze.Finding{Subject: subject, Severity: report.High, Evidence: []analyze.Evidence{see},
-			Message: fmt.Sprintf("the static pod %s mounts %s, which is not on this node%s", pod.Name, file, why)})
+			Message: msg.Sentences(msg.Sprintf("Static pod %s mounts %s, which does not exist.", pod.Name, file), why)})
 		return
 	}
 	var cred *creds.Credential
@@ -124,7 +125,7 @@ func onePod(p *analyze.Pass, pod *staticpod.Pod, u podFile, k *kubeconfig.Node, 
 		now, ok := asOf(p, p.Node())
 		if ok && now.After(cred.Cert().NotAfter) {
 			p.Report(analyze.Finding{Subject: subject, Severity: report.High, Evidence: ev, ObservedAt: cred.Cert().NotAfter,
-				Message: fmt.Sprintf("the static pod %s uses %s, whose certificate %s", pod.Name, file, ended(cred, now))})
+				Message: invalid(msg.Sprintf("The certificate of static pod %s in %s", pod.Name, file), cred.Cert(), now)})
 			return
 		}
 	}
@@ -132,10 +133,10 @@ func onePod(p *analyze.Pass, pod *staticpod.Pod, u podFile, k *kubeconfig.Node, 
 	if c == nil || c.Role != kubeconfig.Admin && c.Role != kubeconfig.SuperAdmin {
 		return
 	}
-	what := "a cluster administrator's credential"
+	what := msg.Text("This is a cluster administrator's credential.")
 	if c.Role == kubeconfig.SuperAdmin {
-		what = "a credential that bypasses RBAC and that kubeadm writes on the first node only"
+		what = msg.Text("This credential bypasses RBAC, and kubeadm creates it only on the first control plane node.")
 	}
 	p.Report(analyze.Finding{Subject: subject, Severity: report.Medium, Kind: report.Risk, Reason: reason.VIPUsesAdminKubeconfig, Evidence: ev,
-		Message: fmt.Sprintf("the static pod %s permanently uses %s: %s", pod.Name, base, what)})
+		Message: msg.Sentences(msg.Sprintf("Static pod %s permanently uses %s.", pod.Name, base), what)})
 }

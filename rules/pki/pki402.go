@@ -14,6 +14,7 @@ import (
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -24,27 +25,27 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Medium, report.Low},
 	Component:  component.Node, Reason: reason.InvalidCertificate,
 	Doc: analyze.Doc{
-		Title: "A kubelet's serving certificate is expired or waits for approval",
-		Why: "metrics-server and, with --kubelet-certificate-authority, kubectl logs and exec check it. With serverTLSBootstrap the kubelet asks " +
-			"for it with a signing request that somebody must approve: nothing in kubeadm does. Without it the certificate is self-signed for a year " +
-			"and only tools that skip verification get through anyway.",
+		Title: "A kubelet's serving certificate has expired or is waiting for approval",
+		Why: "metrics-server verifies this certificate, and so do kubectl logs and exec if --kubelet-certificate-authority is set. With " +
+			"serverTLSBootstrap, the kubelet requests it with a CertificateSigningRequest, which kubeadm does not approve. Without " +
+			"serverTLSBootstrap, the certificate is self-signed for one year, and only clients that skip verification can connect.",
 		Fix: "With serverTLSBootstrap, approve the pending CertificateSigningRequests or install an approver. For a self-signed certificate, move kubelet.crt and " +
 			"kubelet.key away and restart the kubelet, which creates new ones.",
 		Links: []string{docCerts}, Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "pending", Default: 1, Unit: "hours", Source: "an approver answers within seconds"}},
+	Params: []analyze.Param{{Name: "pending", Default: 1, Unit: "hours", Source: "an automatic approver takes seconds"}},
 	Needs:  []analyze.Need{creds.Joined},
 	Wants:  []analyze.Need{kubelet.File, objects.Any},
 	Run:    kubeletServing,
 	Fallback: said.Always(
 		said.Line{IDs: []string{"serving-csr-pending"}, Subject: "kubelet serving certificates", Severity: report.Medium,
-			Says: "requests of kubelets for a serving certificate wait for approval"},
+			Says: "Kubelet serving certificate requests are waiting for approval."},
 		said.Line{IDs: []string{"csr-not-signed"}, Without: []string{"apiserver-client-kubelet"}, Subject: "kubelet serving certificates", Severity: report.Medium,
-			Says: "the kubelet's request for a serving certificate is not answered"},
+			Says: "The kubelet's request for a serving certificate has not been signed."},
 		said.Line{IDs: []string{"kubelet-serving-cert-refused"}, Subject: "kubelet serving certificates", Severity: report.Medium,
-			Says: "kubectl logs and exec fail: the API server checks kubelets' certificates and does not accept one"},
+			Says: "kubectl logs and exec fail because kube-apiserver rejects a kubelet's serving certificate."},
 		said.Line{IDs: []string{"no-serving-cert"}, Lasting: time.Minute, Past: 10 * time.Minute, Subject: "kubelet serving certificates", Severity: report.Medium,
-			Says: "the kubelet has no serving certificate and turns its clients away"},
+			Says: "The kubelet rejects connections because it has no serving certificate."},
 	),
 })
 
@@ -61,7 +62,7 @@ func kubeletServing(p *analyze.Pass) error {
 			if _, err := n.Node.Stat("/var/lib/kubelet/pki/kubelet.crt"); bundle.IsAbsent(err) {
 				reason = bundle.Absent
 			}
-			p.Unknown(bundle.KindPKI, n.Node, reason, "a serving certificate of the kubelet in /var/lib/kubelet/pki")
+			p.Unknown(bundle.KindPKI, n.Node, reason, "the kubelet's serving certificate in /var/lib/kubelet/pki")
 			continue
 		}
 		now, ok := asOf(p, n.Node)
@@ -75,16 +76,16 @@ func kubeletServing(p *analyze.Pass) error {
 			if out := outside(c, now); out == nil || out != c.Leaf {
 				continue
 			}
-			sev, what := report.Low, "self-signed"
+			sev, what := report.Low, msg.Text("It is self-signed.")
 			if bootstrap || c.Source.Path != creds.SelfSigned {
-				sev, what = report.Medium, "issued by "+c.Cert().Issuer.CommonName
+				sev, what = report.Medium, msg.Sprintf("Its issuer is %s.", c.Cert().Issuer.CommonName)
 			}
 			ev := []analyze.Evidence{analyze.See(c.Ref(), lifetime(c.Leaf))}
 			if bootstrap {
 				ev = append(ev, analyze.Context(cfg.Ref("/serverTLSBootstrap"), "serverTLSBootstrap: true"))
 			}
 			p.Report(analyze.Finding{Node: n.Node, Subject: c.Name(), Severity: sev, Evidence: ev, ObservedAt: c.Cert().NotAfter,
-				Message: fmt.Sprintf("the kubelet's serving certificate %s (%s) %s", c.Name(), what, ended(c, now))})
+				Message: msg.Sentences(invalid(msg.Sprintf("The kubelet's serving certificate %s", c.Name()), c.Cert(), now), what)})
 		}
 	}
 	pending(p, asked)
@@ -126,7 +127,7 @@ func pending(p *analyze.Pass, asked bool) {
 			nodes = append(nodes, node)
 		}
 		if len(ev) < 5 {
-			ev = append(ev, analyze.See(o.Ref, fmt.Sprintf("%s by %s, made %s, no condition", r.Name, r.Spec.Username, bundle.FormatTime(made))))
+			ev = append(ev, analyze.See(o.Ref, fmt.Sprintf("%s by %s, created %s, Pending", r.Name, r.Spec.Username, bundle.FormatTime(made))))
 		}
 	}
 	if count == 0 {
@@ -134,6 +135,8 @@ func pending(p *analyze.Pass, asked bool) {
 	}
 	slices.Sort(nodes)
 	p.Report(analyze.Finding{Subject: "kubelet serving requests", Severity: report.Medium, Evidence: ev, ObservedAt: oldest,
-		Message: fmt.Sprintf("requests for serving certificates wait for approval: %d, of %s, the oldest for %s; nothing in kubeadm approves them",
-			count, strings.Join(nodes[:min(len(nodes), 10)], ", "), bundle.FormatDuration(now.Sub(oldest)))})
+		Message: msg.Count(count,
+			"%d kubelet serving certificate request is waiting for approval. It is from %s and has been Pending for %s. kubeadm does not approve these requests.",
+			"%d kubelet serving certificate requests are waiting for approval. They are from %s, and the oldest has been Pending for %s. kubeadm does not approve these requests.",
+			msg.List(nodes, 10), bundle.FormatDuration(now.Sub(oldest)))})
 }

@@ -2,7 +2,6 @@
 package rst
 
 import (
-	"fmt"
 	"slices"
 
 	"coldplane/analyze"
@@ -11,6 +10,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -80,15 +80,15 @@ func fresh(s *etcdstore.Store) bool {
 // of the cluster the snapshot was taken from.
 func restored(s *etcdstore.Store) (why string, ok bool) {
 	if s.Meta.HasConsistentIndex && int64(s.Meta.ConsistentIndex) < s.MaxRev && len(s.Bumps) == 0 && s.MaxRev > 1 {
-		return fmt.Sprintf("consistent_index %d is below revision %d", s.Meta.ConsistentIndex, s.MaxRev), true
+		return msg.Sprintf("consistent_index %d is below revision %d", s.Meta.ConsistentIndex, s.MaxRev), true
 	}
 	if len(s.Bumps) > 0 {
-		return fmt.Sprintf("revision bump marker at %d", s.Bumps[len(s.Bumps)-1]), true
+		return msg.Sprintf("there is a revision bump marker at %d", s.Bumps[len(s.Bumps)-1]), true
 	}
 	if c := s.Meta.ConfState; c != nil && len(s.Members) > 0 {
 		for _, v := range c.Voters {
 			if !slices.ContainsFunc(s.Members, func(m etcdstore.Member) bool { return m.ID == v }) && !slices.Contains(s.Removed, v) {
-				return "confState names voter " + etcdstore.MemberID(v) + ", which is no member", true
+				return msg.Sprintf("confState lists voter %s, which is not a member", etcdstore.MemberID(v)), true
 			}
 		}
 	}

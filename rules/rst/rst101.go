@@ -19,6 +19,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -29,10 +30,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Medium},
 	Component:  component.Etcd, Reason: reason.RestoredWithDefaultIdentity,
 	Doc: analyze.Doc{
-		Title: "A member was restored without its own name and addresses",
-		Why: "`snapshot restore` without --name, --initial-cluster and --initial-advertise-peer-urls makes member 8e9e05c52164694d with peer URL http://localhost:2380. " +
-			"It works alone and cannot be reached: no other member can join or stay.",
-		Fix: "On a single control-plane node, check that the member is not a learner. Then set its peer URL with etcdctl member update. " +
+		Title: "An etcd member was restored without its own name and addresses",
+		Why: "`snapshot restore` without --name, --initial-cluster and --initial-advertise-peer-urls creates member 8e9e05c52164694d with peer URL " +
+			"http://localhost:2380. The member works alone, but other members cannot reach it, so they cannot join or stay in the cluster.",
+		Fix: "On a single control plane node, check that the member is not a learner. Then set its peer URL with etcdctl member update. " +
 			"With several nodes, join the member again if the others have quorum. Otherwise restore again on every node, with its name and the full member list.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/recovery/"},
 		Since: "v0.1",
@@ -41,7 +42,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   defaultIdentity,
 	Fallback: said.In(
 		said.Line{IDs: []string{"member-added"}, With: []string{"8e9e05c52164694d"}, Past: 30 * 24 * time.Hour, Over: addedAtStart, Subject: "a restored member", Severity: report.Medium,
-			Says: "a snapshot was restored without the member's own name and addresses"},
+			Says: "An etcd snapshot was restored without the member's own name and addresses."},
 	),
 })
 
@@ -118,17 +119,14 @@ func defaultIdentity(p *analyze.Pass) error {
 			local = local || loopback(u)
 		}
 		if id == defaultID {
-			why = append(why, "member id "+etcdstore.MemberID(id)+" is what restore makes without options")
+			why = append(why, msg.Text("the ID that a restore without options creates"))
 		}
 		if local && (ha || id == defaultID || name == "default") {
-			why = append(why, "peer URL "+strings.Join(peers, ",")+" is loopback")
-		}
-		if name == "default" && local {
-			why = append(why, "its name is \"default\"")
+			why = append(why, msg.Sprintf("the loopback peer URL %s", strings.Join(peers, ",")))
 		}
 		for _, u := range clients { // alone it is a choice: every API server asks the etcd beside it
 			if len(why) > 0 && ha && loopback(u) && len(clients) == 1 {
-				why = append(why, "client URL "+u+" is loopback")
+				why = append(why, msg.Sprintf("the loopback client URL %s", u))
 			}
 		}
 		if len(why) == 0 && local && !ha {
@@ -140,13 +138,13 @@ func defaultIdentity(p *analyze.Pass) error {
 		sev := report.Medium
 		fix := []report.Step{
 			look.Etcdctl("Check that the member is not a learner. Some etcd versions promote a learner when it is updated.", look.Members),
-			{Text: fmt.Sprintf("Set the peer URL of member %s to the node's address (etcdctl member update). It must match etcd's --initial-advertise-peer-urls.", etcdstore.MemberID(id))},
+			{Text: msg.Sprintf("Set the peer URL of member %s to the node's address (etcdctl member update). It must match etcd's --initial-advertise-peer-urls.", etcdstore.MemberID(id))},
 		}
 		if ha {
 			sev, fix = report.High, restoreAgain
 		}
 		f := analyze.Finding{Node: n, Subject: "member " + etcdstore.MemberID(id), Severity: sev, Fix: fix, Args: report.Args{MemberID: etcdstore.MemberID(id)},
-			Message:  fmt.Sprintf("member %s (name %q) was restored without its identity: %s", etcdstore.MemberID(id), name, strings.Join(why, "; ")),
+			Message:  msg.Sprintf("etcd member %s was restored without its own name and addresses. It is named %q and has %s.", etcdstore.MemberID(id), name, msg.List(why, 0)),
 			Evidence: []analyze.Evidence{analyze.See(ref, text)}}
 		f.Evidence = append(f.Evidence, identityContext(p, n)...)
 		p.Report(f)
@@ -228,10 +226,10 @@ func announcedElsewhere(p *analyze.Pass, ref bundle.Ref, text string, id uint64,
 			continue
 		}
 		p.Report(analyze.Finding{Node: n, Subject: "member " + name, Severity: report.Medium,
-			Message:  fmt.Sprintf("etcd lists its only member at %s, and the manifest announces %s: a second control-plane node cannot join", strings.Join(peers, ","), fl.Value),
+			Message:  msg.Sprintf("etcd's only member has the loopback peer URL %s. The manifest advertises %s. A second control plane node cannot join.", strings.Join(peers, ","), fl.Value),
 			Evidence: []analyze.Evidence{analyze.See(ref, text), analyze.Expect(fl.Ref, fl.Text())},
 			Args:     report.Args{Member: name, MemberID: etcdstore.MemberID(id)},
-			Fix:      []report.Step{{Text: fmt.Sprintf("Set the member's peer URL to %s before another node joins (etcdctl member update). The data is not affected.", fl.Value)}}})
+			Fix:      []report.Step{{Text: msg.Sprintf("Set the member's peer URL to %s before another node joins (etcdctl member update). The data is not affected.", fl.Value)}}})
 	}
 }
 

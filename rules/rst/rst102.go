@@ -16,6 +16,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -26,28 +27,28 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Medium},
 	Component:  component.EtcdCluster, Reason: reason.RevisionWentBack,
 	Doc: analyze.Doc{
-		Title: "etcd went back to older revisions after a restore",
-		Why: "Clients that watch remember the revision they have seen. After a restore to a lower one they wait for changes that already happened, or see an old object with a number " +
-			"they take for new, until the revision has passed the old mark.",
+		Title: "etcd's revision went backwards after a restore",
+		Why: "Clients that watch keep track of the last revision that they saw. After a restore to a lower revision, they wait for changes that " +
+			"already happened, or mistake an old object for a new one. This lasts until the revision passes its previous value.",
 		Fix: "Restart the API servers, kube-controller-manager, kube-scheduler, all kubelets, kube-proxy and operators. " +
 			"Next time, restore with --bump-revision 1000000000 --mark-compacted (etcd 3.4.27, 3.5.10, 3.6.0 or newer).",
 		Links: []string{"https://github.com/kubernetes/kubernetes/issues/118501", "https://github.com/etcd-io/etcd/issues/16028"},
 		Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "margin", Default: 100, Unit: "revisions", Source: "a member that restarts may be a little behind what it logged"}},
+	Params: []analyze.Param{{Name: "margin", Default: 100, Unit: "revisions", Source: "a restarted member may be slightly behind the revision that it logged"}},
 	Wants:  []analyze.Need{etcddb.OnNode, logs.OnNode, pki.Starts},
 	Run:    wentBack,
 	Fallback: said.In(
 		said.Line{IDs: []string{"cache-inconsistent"}, Subject: "watch cache", Severity: report.Medium,
-			Says: "an API server holds other objects in its cache than its store, as after a restore to a lower revision"},
+			Says: "kube-apiserver's watch cache differs from etcd, as after a restore to a lower revision."},
 		said.Line{IDs: []string{"future-revision"}, Subject: "revisions", Severity: report.Medium,
-			Says: "etcd is asked for a later revision than it has: a member is behind or holds other data, or a restore went back",
+			Says: "Clients request a future revision from an etcd member that is behind, has different data or was restored.",
 			Fix: []report.Step{
 				look.Etcdctl("Compare the revision and raft index of all members several times. A member with a lower revision at the same index has different data (QRM109).", "endpoint status --cluster -w json"),
 				{Text: "If all agree and a snapshot was restored, restart the API servers. Then restart kube-controller-manager, kube-scheduler and the kubelets."},
 			}},
 		said.Line{IDs: []string{"resource-version-too-large"}, Lasting: 2 * time.Minute, Sure: farApart, Subject: "a client's cache", Severity: report.High,
-			Says: "clients ask for a later revision than the store has, as after a restore without a revision bump"},
+			Says: "Clients request a newer revision than etcd has, as after a restore without a revision bump."},
 	),
 })
 
@@ -91,20 +92,20 @@ func wentBack(p *analyze.Pass) error {
 		if before > 0 && float64(rev)+p.Param("margin") < float64(before) && rev > 1 && !bumped {
 			f := analyze.Finding{
 				Subject: "etcd revision", Severity: report.High, ObservedAt: hit.Time,
-				Message: fmt.Sprintf("etcd opened its store at revision %d on %s, after %d on %s, without a revision bump", rev, bundle.FormatTime(hit.Time),
-					before, bundle.FormatTime(prev.Time)),
+				Message: msg.Sprintf("etcd's revision went back from %d to %d without a revision bump. etcd loaded the higher revision at %s and the lower one at %s.",
+					before, rev, bundle.FormatTime(prev.Time), bundle.FormatTime(hit.Time)),
 				Evidence: []analyze.Evidence{hit.See(), analyze.Expect(prev.Ref(), prev.Excerpt())},
 			}
 			if restartedSince(p, hit.Time) {
 				f.Severity = report.Medium
-				f.Message += "; the control plane and the kubelets here were restarted since, other watchers may not have been"
+				f.Message = msg.Sentences(f.Message, msg.Text("The control plane and the kubelets in the input were restarted since then, but other watch clients may not have been."))
 			}
 			p.Report(f)
 		}
 		prev, before = hit, rev
 	}
 	if !looked {
-		p.Unknown(bundle.KindLogs, n, bundle.NotCollected, "neither a database nor a log line of etcd opening its store")
+		p.Unknown(bundle.KindLogs, n, bundle.NotCollected, "no etcd database and no etcd startup log")
 	}
 	return nil
 }
@@ -150,7 +151,7 @@ func olderRevision(p *analyze.Pass, dbs etcddb.DBs, live *etcddb.DB) {
 		}
 		f := analyze.Finding{
 			Subject: "etcd revision", Severity: report.Medium, Confidence: report.Probable,
-			Message: fmt.Sprintf("the database in use is at revision %d, that of %s was at %d: a restore went back without a revision bump (%s)",
+			Message: msg.Sprintf("etcd was restored to an older revision without a revision bump. The current database is at revision %d, but the one in %s was at %d. Evidence of the restore: %s.",
 				live.Store.MaxRev, db.Dir.Path, db.Store.MaxRev, why),
 			Evidence: []analyze.Evidence{analyze.See(live.Ref(), fmt.Sprintf("revision %d", live.Store.MaxRev)), analyze.Expect(db.Ref(), fmt.Sprintf("revision %d", db.Store.MaxRev))},
 		}
@@ -175,5 +176,5 @@ func otherMembers(a, b *etcdstore.Store) (string, bool) {
 			}
 		}
 	}
-	return "the member list is another", true
+	return msg.Text("the member lists differ"), true
 }

@@ -1,7 +1,6 @@
 package rst
 
 import (
-	"fmt"
 	"strconv"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 	"coldplane/analyze/pki"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -22,9 +22,11 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.High, report.Medium},
 	Reason:     reason.StaleAfterRestore,
 	Doc: analyze.Doc{
-		Title: "Components were not restarted after the restore",
-		Why:   "An API server that ran through the restore serves its old watch cache, and controllers act on objects that no longer exist or exist again.",
-		Fix:   "Restart the components that are older than the restore: API servers first, then controller-manager and scheduler, then all kubelets.",
+		Title: "Components were not restarted after an etcd restore",
+		Why: "An API server that kept running during the restore serves its old watch cache. Controllers then work with objects that no longer exist, " +
+			"or miss objects that exist again.",
+		Fix: "Restart the components that started before the restore. Begin with the API servers, then kube-controller-manager and kube-scheduler, " +
+			"then all kubelets.",
 		Links: []string{"https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#restoring-an-etcd-cluster"},
 		Since: "v0.1",
 	},
@@ -43,9 +45,13 @@ func notRestarted(p *analyze.Pass) error {
 	where := ""
 	if !found {
 		if at, evidence, where, found = restoredElsewhere(p, n); !found {
-			return p.NotApplicable("nothing shows a restore")
+			return p.NotApplicable("no sign of an etcd restore")
 		}
-		where = " on " + where
+	}
+	when := bundle.FormatTime(at)
+	restore := msg.Sprintf("etcd was restored at %s.", when)
+	if where != "" {
+		restore = msg.Sprintf("etcd was restored on %s at %s.", where, when)
 	}
 	starts, err := pki.Starts.Try(p, n)
 	known := false
@@ -64,7 +70,7 @@ func notRestarted(p *analyze.Pass) error {
 		}
 		p.Report(analyze.Finding{
 			Subject: c.name, Severity: c.sev, Confidence: report.Probable,
-			Message:  fmt.Sprintf("%s runs since %s, etcd was restored%s at %s", c.name, bundle.FormatTime(x.At), where, bundle.FormatTime(at)),
+			Message:  msg.Sentences(msg.Sprintf("%s was not restarted after the etcd restore. It has been running since %s.", c.name, bundle.FormatTime(x.At)), restore),
 			Evidence: []analyze.Evidence{analyze.See(x.Ref, x.Text), evidence},
 		})
 	}
@@ -89,7 +95,7 @@ func through(l *logs.Node, name string, at time.Time) (pki.Start, bool) {
 	if hit, ok := l.Last(by, "version-announced", "scheduler-starting", "kubelet-starting"); ok && hit.Stream == s {
 		return pki.Start{Component: name, At: hit.Time, Ref: hit.Ref(), Text: hit.Excerpt()}, true
 	}
-	return pki.Start{Component: name, At: s.Result.First, Ref: s.Ref(1, 0), Text: "writes without a new start since " + bundle.FormatTime(s.Result.First)}, true
+	return pki.Start{Component: name, At: s.Result.First, Ref: s.Ref(1, 0), Text: "logging without a restart since " + bundle.FormatTime(s.Result.First)}, true
 }
 
 // skew is how far the clocks of two nodes may be apart before the start of one's

@@ -13,6 +13,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -22,9 +23,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High},
 	Component:  component.Backup, Reason: reason.SnapshotOverQuota, Latent: true,
 	Doc: analyze.Doc{
-		Title: "A snapshot carries an alarm or is over its quota",
-		Why: "A restore keeps the alarm, under the id of the member that raised it, and the free pages. The restored cluster refuses writes from its first second, with a larger quota too, " +
-			"until the alarm is disarmed.",
+		Title: "An etcd snapshot contains an alarm or exceeds the quota",
+		Why: "A restore keeps the free pages, and it keeps the alarm under the ID of the member that raised it. The restored cluster rejects writes " +
+			"from the start, even with a larger quota, until the alarm is disarmed.",
 		Fix:   "Before a restore, clear the alarm and take another snapshot. After a restore, compact, defragment and list the alarms. Disarm them only if none is CORRUPT.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/maintenance/#space-quota"},
 		Since: "v0.1",
@@ -54,25 +55,25 @@ func carriesAlarm(p *analyze.Pass) error {
 			for _, a := range s.Alarms {
 				stranger := a.MemberID != 0 && len(s.Members) > 0 && !slices.ContainsFunc(s.Members, func(m etcdstore.Member) bool { return m.ID == a.MemberID })
 				sev := report.High
-				msg := fmt.Sprintf("the snapshot carries a %s alarm of member %s: a cluster restored from it refuses writes", a.Type, etcdstore.MemberID(a.MemberID))
+				text := msg.Sprintf("The etcd snapshot contains a %s alarm of member %s. A cluster restored from it will reject writes.", a.Type, etcdstore.MemberID(a.MemberID))
 				switch {
 				case db == objects.Choose(dbs) && stranger && !db.Saved():
 					sev = report.Critical
-					msg = fmt.Sprintf("a %s alarm of member %s, which is no member here, came with a restore: etcd refuses writes until it is disarmed", a.Type, etcdstore.MemberID(a.MemberID))
+					text = msg.Sprintf("etcd rejects writes because of a %s alarm that was restored with a snapshot. The alarm belongs to member %s, which is not in this cluster, and stays until it is disarmed.", a.Type, etcdstore.MemberID(a.MemberID))
 				case !db.Saved(), now[a]:
 					continue
 				}
 				steps := []report.Step{disarm}
 				if a.Type == "NOSPACE" {
-					msg += fmt.Sprintf("; %s: %s%s", bundle.FormatBytes(s.Pages.DBSize), s.Room().Text(bundle.FormatBytes), filler(s))
+					text = msg.Sentences(text, usage(s))
 					steps = slices.Concat(makeRoom, steps)
 				}
-				p.Report(analyze.Finding{Node: n, Subject: "alarm of member " + etcdstore.MemberID(a.MemberID), Severity: sev, Message: msg, Fix: steps,
+				p.Report(analyze.Finding{Node: n, Subject: "alarm of member " + etcdstore.MemberID(a.MemberID), Severity: sev, Message: text, Fix: steps,
 					Evidence: []analyze.Evidence{analyze.See(db.AtKey("alarm/"+etcdstore.MemberID(a.MemberID), 0), "alarm "+a.Type)}})
 			}
 			if q := quota(p, n); db.Saved() && q != nil && s.Pages.DBSize >= q.Bytes && !q.Outgrown(s.Pages.DBSize) && s.PagesCounted() {
 				f := analyze.Finding{Node: n, Subject: "snapshot size", Severity: report.High,
-					Message:  fmt.Sprintf("the snapshot's database of %s is not below the quota of %s: restored, it raises NOSPACE at the first write", bundle.FormatBytes(s.Pages.DBSize), q),
+					Message:  msg.Sprintf("The etcd snapshot's database (%s) has reached the quota. The quota is %s, so the first write after a restore raises NOSPACE.", bundle.FormatBytes(s.Pages.DBSize), q.String()),
 					Evidence: []analyze.Evidence{analyze.See(db.Ref(), fmt.Sprintf("%d bytes", s.Pages.DBSize))}}
 				if !q.Ref.IsZero() {
 					f.Evidence = append(f.Evidence, analyze.Expect(q.Ref, q.Text))
@@ -112,13 +113,14 @@ func standing(p *analyze.Pass) map[etcdstore.Alarm]bool {
 	return out
 }
 
-// filler names the type that holds most bytes of a store, over all revisions.
-func filler(s *etcdstore.Store) string {
+// usage gives a store's size and the type that holds most of its bytes, over all revisions.
+func usage(s *etcdstore.Store) string {
+	size, room := bundle.FormatBytes(s.Pages.DBSize), s.Room().Text(bundle.FormatBytes)
 	if len(s.Types) == 0 {
-		return ""
+		return msg.Sprintf("The database size is %s (%s).", size, room)
 	}
 	t := slices.MaxFunc(s.Types, func(a, b etcdstore.TypeStats) int { return cmp.Compare(a.RecBytes, b.RecBytes) })
-	return fmt.Sprintf("; %s fills most of it", t.Type)
+	return msg.Sprintf("The database size is %s (%s), and the largest share is %s.", size, room, t.Type)
 }
 
 // quota is a node's quota, or the first that any node says; nil when switched

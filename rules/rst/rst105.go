@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
@@ -14,6 +13,7 @@ import (
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/internal/component"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -25,9 +25,10 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Backup, Reason: reason.SnapshotDamaged,
 	Latent: true,
 	Doc: analyze.Doc{
-		Title: "A snapshot is damaged, or only a raw copy",
-		Why: "A backup is worth what can be restored from it. `snapshot save` appends a SHA-256, which restore checks; pages and records are checked here one by one. A raw copy of a " +
-			"database has no sum, needs --skip-hash-check and may miss what only the write-ahead log had.",
+		Title: "An etcd snapshot is damaged or is only a raw copy",
+		Why: "A backup is useful only if it can be restored. `snapshot save` appends a SHA-256 checksum, which the restore verifies. This check also " +
+			"reads every page and record. A raw copy of the database file has no checksum, needs --skip-hash-check and may lack changes that were " +
+			"only in the write-ahead log.",
 		Fix:   "Take a new snapshot from a running member and verify it. Keep the old file until then. If no member runs, keep member/wal together with a copy of the database file.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/recovery/"},
 		Since: "v0.1",
@@ -36,21 +37,21 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   integrity,
 	Fallback: said.In(
 		said.Line{IDs: []string{"restore-dir-not-empty"}, Subject: "restore", Severity: report.High,
-			Says: "the snapshot was not restored: the directory holds something already",
+			Says: "The etcd restore failed because the data directory is not empty.",
 			Fix: []report.Step{
 				{Text: "Restore into a new, empty directory. Keep the old one, because it may hold the last good data."},
 				{Text: "Stop etcd. Move the old member directory aside and put the restored one in its place. Do not move a mount point."},
 			}},
 		said.Line{IDs: []string{"restore-name-not-found"}, Subject: "restore", Severity: report.High,
-			Says: "the snapshot was not restored: --name is not among the members of --initial-cluster",
+			Says: "The etcd restore failed because --name is not listed in --initial-cluster.",
 			Fix: []report.Step{
 				{Text: "Restore with the --name, --initial-cluster and --initial-advertise-peer-urls that etcd on this node is configured with. The name must appear in --initial-cluster."},
 				look.Kubeadm("Show these flags in etcd's manifest.", "grep -E 'name=|initial' /etc/kubernetes/manifests/etcd.yaml"),
 			}},
 		said.Line{IDs: []string{"snapshot-hash-wrong"}, Subject: "snapshot", Severity: report.Critical,
-			Says: "a snapshot was refused: it is not what was saved"},
+			Says: "An etcd snapshot was rejected because its checksum does not match."},
 		said.Line{IDs: []string{"snapshot-hash-missing"}, Subject: "snapshot", Severity: report.Medium,
-			Says: "a snapshot was refused: it is a copy of the database file, or cut off, and has no checksum at its end"},
+			Says: "An etcd snapshot without a checksum was rejected, so it is truncated or a raw copy of the database file."},
 	),
 })
 
@@ -65,11 +66,11 @@ func integrity(p *analyze.Pass) error {
 		return p.NotApplicable("no saved snapshot in the input")
 	}
 	for i, m := range files {
-		name := "snapshot " + m.db.File.Name()
-		say := func(sev report.Severity, msg string, ev ...analyze.Evidence) {
-			f := analyze.Finding{Node: m.node, Subject: name, Severity: sev, Message: msg, Evidence: ev}
+		file := m.db.File.Name()
+		say := func(sev report.Severity, text string, ev ...analyze.Evidence) {
+			f := analyze.Finding{Node: m.node, Subject: "snapshot " + file, Severity: sev, Message: text, Evidence: ev}
 			if other := newestIntact(files); other != nil && sev == report.Critical {
-				f.Fix = []report.Step{{Text: fmt.Sprintf("Restore from %s instead. It is the newest intact snapshot in the input.", other.db.File.Path)}}
+				f.Fix = []report.Step{{Text: msg.Sprintf("Restore from %s instead. It is the newest intact snapshot in the input.", other.db.File.Path)}}
 			}
 			if at, ok := refusedRestore(p); ok && sev == report.Critical {
 				f.Kind, f.ObservedAt, f.Evidence = report.Fault, at.Time, append(f.Evidence, at.See())
@@ -81,7 +82,7 @@ func integrity(p *analyze.Pass) error {
 		}
 		if m.s == nil {
 			if m.db.Damaged() {
-				say(report.Critical, "the snapshot cannot be read as an etcd database: "+detail(m.db.Err), analyze.See(m.db.Ref(), m.db.Err.Error()))
+				say(report.Critical, msg.Sprintf("Snapshot %s cannot be read as an etcd database. Reason: %s.", file, detail(m.db.Err)), analyze.See(m.db.Ref(), m.db.Err.Error()))
 			} else {
 				p.UnknownErr(bundle.KindStore, m.node, m.db.Err)
 			}
@@ -90,11 +91,11 @@ func integrity(p *analyze.Pass) error {
 		if m.s.Trailer == etcdstore.TrailerMismatch {
 			r := m.db.Ref()
 			r.Offset = m.s.Size - 32
-			msg := "the SHA-256 appended by snapshot save does not match the content: the file changed after it was taken, and restore refuses it"
+			text := msg.Sprintf("Snapshot %s does not match its SHA-256 checksum. The file changed after it was saved, and a restore rejects it.", file)
 			if d := damage(m); len(d) > 0 { // with --skip-hash-check it would not restore either
-				msg += "; damaged: " + strings.Join(d[:min(len(d), 3)], "; ")
+				text = msg.Sentences(text, damageFound(d))
 			}
-			say(report.Critical, msg, analyze.See(r, "sha256 mismatch"))
+			say(report.Critical, text, analyze.See(r, "sha256 mismatch"))
 			continue
 		}
 		if d := damage(m); len(d) > 0 {
@@ -104,19 +105,19 @@ func integrity(p *analyze.Pass) error {
 			} else if onlyMeta(m.s) {
 				sev = report.Low
 			}
-			say(sev, "the snapshot is damaged: "+strings.Join(d[:min(len(d), 3)], "; "), pages(m)...)
+			say(sev, msg.Sentences(msg.Sprintf("Snapshot %s is damaged.", file), damageFound(d)), pages(m)...)
 			continue
 		}
 		if gone := required(m.s); len(gone) > 0 {
-			say(report.Medium, "is sound and not a Kubernetes cluster's backup: no "+strings.Join(gone, ", no "), analyze.See(m.db.Ref(), fmt.Sprintf("%d live keys", m.s.Live)))
+			say(report.Medium, msg.Sprintf("Snapshot %s is not a backup of a Kubernetes cluster. The file is intact, but it has no %s.", file, msg.List(gone, 0)), analyze.See(m.db.Ref(), fmt.Sprintf("%d live keys", m.s.Live)))
 			continue
 		}
 		if rest := m.s.Rest(); rest != "" {
-			say(report.Medium, rest+"; its pages are all there and sound, and it restores only with --skip-hash-check", analyze.See(m.db.Ref(), fmt.Sprintf("%d bytes", m.s.Size)))
+			say(report.Medium, msg.Sprintf("Snapshot %s can be restored only with --skip-hash-check. All its pages are intact, but %s.", file, rest), analyze.See(m.db.Ref(), fmt.Sprintf("%d bytes", m.s.Size)))
 			continue
 		}
 		if m.s.Trailer == etcdstore.TrailerNone {
-			say(report.Low, "has no SHA-256 trailer: a raw copy, which restores only with --skip-hash-check and may miss the end of the write-ahead log", analyze.See(m.db.Ref(), fmt.Sprintf("%d bytes", m.s.Size)))
+			say(report.Low, msg.Sprintf("Snapshot %s is a raw copy without a SHA-256 checksum. It can be restored only with --skip-hash-check, and may lack the last changes from the write-ahead log.", file), analyze.See(m.db.Ref(), fmt.Sprintf("%d bytes", m.s.Size)))
 		}
 	}
 	return nil
@@ -155,14 +156,15 @@ func detail(err error) string {
 
 // damage lists what is wrong with a file in words.
 func damage(m member) (out []string) {
-	for i, d := range m.s.Damage {
-		if i == 3 {
-			out = append(out, fmt.Sprintf("and %d more", len(m.s.Damage)+m.s.DamageDropped-3))
-			break
-		}
+	for _, d := range m.s.Damage[:min(len(m.s.Damage), 3)] {
 		out = append(out, d.String())
 	}
 	return append(out, m.s.Lacks()...)
+}
+
+// damageFound is a sentence with the first three entries of damage.
+func damageFound(d []string) string {
+	return msg.Sprintf("Damage found: %s.", msg.Join(d[:min(len(d), 3)], "; "))
 }
 
 // onlyMeta reports that the damage is one lost meta page: the other one serves.
@@ -192,7 +194,7 @@ func pages(m member) (out []analyze.Evidence) {
 func required(s *etcdstore.Store) (gone []string) {
 	has := func(key string) bool { v, ok := s.Latest(s.Prefix + key); return ok && !v.Tombstone }
 	if !has("/namespaces/kube-system") {
-		gone = append(gone, "namespace kube-system")
+		gone = append(gone, msg.Text("namespace kube-system"))
 	}
 	return gone
 }

@@ -1,7 +1,6 @@
 package rst
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -22,15 +22,16 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Backup, Reason: reason.NoRecentBackup,
 	Latent: true,
 	Doc: analyze.Doc{
-		Title: "Backups are missing, old, or not to be restored",
-		Why:   "Before an upgrade the last backup is the only way back. A snapshot without the PKI, the service-account keys and the encryption configuration is no full backup.",
+		Title: "The etcd backup is missing, old or not restorable",
+		Why: "The last backup is the only way to roll back an upgrade. A complete backup also needs the PKI, the service account keys and the " +
+			"encryption configuration.",
 		Fix: "Schedule etcd snapshots and store them off the node, with the cluster's CA keys and encryption configuration. Test a restore regularly. " +
 			"Do not restore the copy inside a bundle, because it is scrubbed.",
 		Links: []string{"https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster"},
 		Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "age", Default: 24, Unit: "hours", Source: "a day of work at most"},
-		{Name: "say", Default: 1, Unit: "0 or 1", Source: "whether a fresh backup is mentioned"}},
+	Params: []analyze.Param{{Name: "age", Default: 24, Unit: "hours", Source: "at most one day of changes is lost"},
+		{Name: "say", Default: 1, Unit: "0 or 1", Source: "whether a recent backup is reported"}},
 	Wants: []analyze.Need{etcddb.OnNode, etcddb.Backups, objectdiff.OfRestore},
 	Run:   backupAge,
 })
@@ -56,7 +57,7 @@ func backupAge(p *analyze.Pass) error {
 	if newest.IsZero() {
 		for _, m := range members(p) {
 			p.Report(analyze.Finding{Node: m.node, Subject: "backup", Severity: sev, Confidence: report.Possible,
-				Message:  "no backup was found in the input; backups kept elsewhere are invisible here",
+				Message:  "No etcd backup was found in the input. Backups that are stored elsewhere were not checked.",
 				Evidence: []analyze.Evidence{analyze.See(m.db.Ref(), "the live database, not a backup")}})
 			return nil
 		}
@@ -64,23 +65,24 @@ func backupAge(p *analyze.Pass) error {
 			p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "no etcd database in the input")
 			return nil
 		}
-		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "no stored timestamp dates the snapshots")
+		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "the snapshots contain no timestamp that shows their age")
 		return nil
 	}
-	text := "the newest snapshot holds the state of " + bundle.FormatTime(newest)
+	text := msg.Sprintf("The newest etcd snapshot contains data up to %s.", bundle.FormatTime(newest))
 	if dated {
-		text += fmt.Sprintf(", %s before the time of judgement", bundle.FormatDuration(now.Sub(newest)))
+		text = msg.Sprintf("The newest etcd snapshot is %s old, with data up to %s.", bundle.FormatDuration(now.Sub(newest)), bundle.FormatTime(newest))
 	}
-	text += ": " + restorable(at.s)
+	state, flawless := restorable(at.s)
+	text = msg.Sentences(text, state)
 	if !dated || now.Sub(newest).Hours() <= p.Param("age") {
-		if p.Param("say") == 0 && restorable(at.s) == "restorable" {
+		if p.Param("say") == 0 && flawless {
 			return nil
 		}
 		sev = report.Info
 	}
 	evidence := []analyze.Evidence{analyze.See(ref, "last write "+bundle.FormatTime(newest))}
 	if r, err := objectdiff.OfRestore.Try(p, nil); err == nil && r != nil && r.Snapshot == at.db {
-		text += fmt.Sprintf("; restoring %s %s", r.Snapshot.File.Path, r)
+		text = msg.Sentences(text, msg.Sprintf("Restoring %s %s.", r.Snapshot.File.Path, r.String()))
 		evidence = append(evidence, changes(r)...)
 	}
 	p.Report(analyze.Finding{Node: at.node, Subject: "backup", Severity: sev, Message: text, Evidence: evidence})
@@ -92,31 +94,31 @@ func changes(r *objectdiff.Restore) (out []analyze.Evidence) {
 	for _, t := range r.Types {
 		for i, k := range append(slices.Clone(t.SamplesA), t.Others...) {
 			if i < 2 && len(out) < 6 {
-				out = append(out, analyze.Context(r.Now.DB.AtKey(k, 0), "lost by a restore"))
+				out = append(out, analyze.Context(r.Now.DB.AtKey(k, 0), "a restore would remove it"))
 			}
 		}
 	}
 	for _, t := range r.Types {
 		for i, k := range t.SamplesB {
 			if i < 2 && len(out) < 10 {
-				out = append(out, analyze.Context(r.Snapshot.AtKey(k, 0), "back after a restore"))
+				out = append(out, analyze.Context(r.Snapshot.AtKey(k, 0), "a restore would bring it back"))
 			}
 		}
 	}
 	return out
 }
 
-// restorable says in a word whether a snapshot restores here.
-func restorable(s *etcdstore.Store) string {
+// restorable says in a sentence whether a snapshot restores here, and reports whether it does without any problem.
+func restorable(s *etcdstore.Store) (state string, flawless bool) {
 	switch {
 	case s.Trailer == etcdstore.TrailerMismatch:
-		return "not restorable, its SHA-256 does not match"
+		return msg.Text("It is not restorable, because its SHA-256 checksum does not match."), false
 	case !s.Clean():
-		return "damaged"
+		return msg.Text("It is damaged."), false
 	case len(s.Alarms) > 0:
-		return "restorable, and carries an alarm (RST104)"
+		return msg.Text("It is restorable, but contains an alarm (RST104)."), false
 	case s.Trailer == etcdstore.TrailerNone:
-		return "restorable with --skip-hash-check"
+		return msg.Text("It is restorable with --skip-hash-check."), false
 	}
-	return "restorable"
+	return msg.Text("It is restorable."), true
 }

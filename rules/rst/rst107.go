@@ -15,6 +15,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -24,9 +25,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Severities: []report.Severity{report.Critical, report.High},
 	Component:  component.EtcdCluster, Reason: reason.RestoredForeignData,
 	Doc: analyze.Doc{
-		Title: "Restored data does not fit this node's certificates and keys",
-		Why: "The store holds what an earlier set of credentials made: the CA that pods trust, the bindings that give admin.conf its rights. Restored beside newer files, pods reject the API " +
-			"server or the administrator has no rights.",
+		Title: "The restored etcd data does not match this node's certificates and keys",
+		Why: "etcd contains data that belongs to the earlier credentials, such as the CA that pods trust and the bindings that grant admin.conf its " +
+			"permissions. If that data is restored next to newer files, pods reject the API server or the administrator has no permissions.",
 		Fix: "Restore the certificates, keys and encryption configuration from the same backup as the snapshot. " +
 			"If only the administrators' ClusterRoleBinding is missing, create it with credentials in the group system:masters.",
 		Links: []string{"https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/"},
@@ -53,7 +54,7 @@ func foreignIdentity(p *analyze.Pass) error {
 		return nil
 	}
 	if !back {
-		return p.NotApplicable("nothing shows that the store was restored")
+		return p.NotApplicable("no sign of an etcd restore")
 	}
 	looked := storedCA(p, s, why)
 	looked = unknownNodes(p, s, why) || looked
@@ -73,13 +74,13 @@ func foreignIdentity(p *analyze.Pass) error {
 		}
 		p.Report(analyze.Finding{
 			Node: n, Subject: admin.Name, Severity: report.High,
-			Message:  fmt.Sprintf("%s belongs to group %s, and the restored store (%s) has no ClusterRoleBinding of that name: the administrator has no rights", admin.Name, adminsBinding, why),
-			Evidence: []analyze.Evidence{analyze.See(admin.Cert.Ref, "O="+adminsBinding), analyze.Expect(s.Origin().AtKey(s.Prefix()+"/clusterrolebindings/"+adminsBinding, 0), "not in the store")},
-			Fix:      []report.Step{{Text: fmt.Sprintf("Create the ClusterRoleBinding %s, which grants cluster-admin to the group of that name. Use super-admin.conf, which needs no binding.", adminsBinding)}},
+			Message:  msg.Sprintf("%s has no permissions in the restored cluster. It belongs to group %s, but etcd has no ClusterRoleBinding of that name. Evidence of the restore: %s.", admin.Name, adminsBinding, why),
+			Evidence: []analyze.Evidence{analyze.See(admin.Cert.Ref, "O="+adminsBinding), analyze.Expect(s.Origin().AtKey(s.Prefix()+"/clusterrolebindings/"+adminsBinding, 0), "not in etcd")},
+			Fix:      []report.Step{{Text: msg.Sprintf("Create the ClusterRoleBinding %s, which grants cluster-admin to the group of that name. Use super-admin.conf, which needs no binding.", adminsBinding)}},
 		})
 	}
 	if !looked {
-		p.Unknown(bundle.KindPKI, nil, bundle.NotCollected, "neither the cluster CA nor admin.conf of a node")
+		p.Unknown(bundle.KindPKI, nil, bundle.NotCollected, "no cluster CA and no admin.conf from any node")
 	}
 	return nil
 }
@@ -93,7 +94,7 @@ func restoredObjects(p *analyze.Pass, s *objects.Set) (why string, ok bool) {
 	for _, n := range p.Nodes() {
 		if l, err := logs.OnNode.Try(p, n); err == nil {
 			if at, _, ok := restoreTime(p, n, l); ok {
-				return fmt.Sprintf("etcd's log shows a restore at %s", bundle.FormatTime(at)), true
+				return msg.Sprintf("etcd's log shows a restore at %s", bundle.FormatTime(at)), true
 			}
 		}
 	}
@@ -135,8 +136,8 @@ func storedCA(p *analyze.Pass, s *objects.Set, why string) bool {
 		}
 		p.Report(analyze.Finding{
 			Node: n, Subject: "cluster CA", Severity: report.Critical,
-			Message:  fmt.Sprintf("the store was restored (%s) and gives pods another CA than %s: they will reject the API server", why, caPath),
-			Evidence: []analyze.Evidence{analyze.See(f.Ref(), "the CA on disk"), analyze.Expect(from, "the CA in the store")},
+			Message:  msg.Sprintf("The CA in the restored etcd data does not match %s. Pods trust the restored CA and will reject the API server. Evidence of the restore: %s.", caPath, why),
+			Evidence: []analyze.Evidence{analyze.See(f.Ref(), "the CA on disk"), analyze.Expect(from, "the CA in etcd")},
 		})
 	}
 	return looked
@@ -198,9 +199,9 @@ func unknownNodes(p *analyze.Pass, s *objects.Set, why string) bool {
 	}
 	p.Report(analyze.Finding{
 		Subject: "nodes", Severity: report.High, Confidence: report.Possible,
-		Message: fmt.Sprintf("the store was restored (%s) and knows none of the machines here (%s): its Nodes are %s; the snapshot may be of another cluster",
-			why, strings.Join(here, ", "), strings.Join(names[:min(len(names), 5)], ", ")),
-		Evidence: []analyze.Evidence{analyze.See(nodes.Items[0].Ref, fmt.Sprintf("%d Node objects", len(names)))},
+		Message: msg.Sprintf("etcd may have been restored from a snapshot of another cluster. It has Node objects for %s, but none for %s. Evidence of the restore: %s.",
+			msg.List(names, 5), msg.List(here, 0), why),
+		Evidence: []analyze.Evidence{analyze.See(nodes.Items[0].Ref, fmt.Sprintf("Node objects: %d", len(names)))},
 	})
 	return true
 }

@@ -2,7 +2,6 @@ package rst
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"coldplane/analyze"
@@ -11,6 +10,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/analyze/yamlfile"
 	"coldplane/internal/look"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -51,11 +51,11 @@ func storedIssuer(p *analyze.Pass, s *objects.Set, why string) (looked bool) {
 		}
 		p.Report(analyze.Finding{
 			Node: n, Subject: "service-account issuer", Severity: report.High, Confidence: report.Probable,
-			Message: fmt.Sprintf("the store was restored (%s) and was written under the token issuer %s; the API server accepts %s only: pods with tokens of before are turned away until they get new ones",
-				why, was, flags[0].Value),
+			Message: msg.Sprintf("kube-apiserver does not accept the token issuer of the restored cluster. The restored data uses %s, but kube-apiserver accepts only %s and rejects pods until they get new tokens. Evidence of the restore: %s.",
+				was, flags[0].Value, why),
 			Evidence: []analyze.Evidence{analyze.See(flags[0].Ref, flags[0].Text()), analyze.Expect(cm.Ref, "kubeadm-config: "+issuerFlag+" "+was)},
 			Fix: []report.Step{
-				{Text: fmt.Sprintf("Add --%s=%s after the existing flag, which keeps signing new tokens. Keep both until every pod has restarted.", issuerFlag, was)},
+				{Text: msg.Sprintf("Add --%s=%s after the existing flag, which keeps signing new tokens. Keep both until every pod has restarted.", issuerFlag, was)},
 				look.Kubeadm("Set the issuer that you keep in kubeadm-config, or the next upgrade brings the old one back.", ""),
 			},
 		})
