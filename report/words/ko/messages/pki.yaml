@@ -270,7 +270,7 @@
 "No etcd backup was found in the input. Backups that are stored elsewhere were not checked.": "입력에서 etcd 백업을 찾지 못했습니다. 다른 곳에 보관된 백업은 확인하지 않았습니다."
 "The newest etcd snapshot contains data up to %s.": "가장 최신 etcd 스냅숏에는 %s까지의 데이터가 들어 있습니다."
 "The newest etcd snapshot is %s old, with data up to %s.": "가장 최신 etcd 스냅숏은 %s 전의 것이며 %s까지의 데이터가 들어 있습니다."
-"Restoring %s %s.": "%s 복원 시 영향: %s."
+"Restoring %s %s.": "%s을(를) 복원하면 %s."
 "It is not restorable, because its SHA-256 checksum does not match.": "SHA-256 체크섬이 일치하지 않아 복원할 수 없습니다."
 "It is damaged.": "손상되었습니다."
 "It is restorable, but contains an alarm (RST104).": "복원할 수 있지만 알람이 들어 있습니다(RST104)."
