@@ -1,5 +1,7 @@
 package bundle
 
+import "coldplane/internal/msg"
+
 // A Kind is a kind of evidence, as rules and gaps name it.
 type Kind string
 
@@ -33,35 +35,35 @@ func (k Kind) Info() KindInfo {
 	const collect = "coldplane collect"
 	switch k {
 	case KindManifests:
-		return KindInfo{"the static-pod directory (/etc/kubernetes/manifests)", "tar -C / -cf manifests.tar etc/kubernetes/manifests"}
+		return KindInfo{msg.Text("the static pod manifests (/etc/kubernetes/manifests)"), "tar -C / -cf manifests.tar etc/kubernetes/manifests"}
 	case KindPKI:
-		return KindInfo{"certificates under /etc/kubernetes/pki (never the keys)", "tar -C / -cf pki.tar --exclude='*.key' etc/kubernetes/pki"}
+		return KindInfo{msg.Text("certificates under /etc/kubernetes/pki (never the keys)"), "tar -C / -cf pki.tar --exclude='*.key' etc/kubernetes/pki"}
 	case KindKubeconfig:
-		return KindInfo{"the kubeconfigs under /etc/kubernetes", collect}
+		return KindInfo{msg.Text("the kubeconfigs under /etc/kubernetes"), collect}
 	case KindKubeadmConfig:
-		return KindInfo{"the kubeadm-config ConfigMap", "kubectl -n kube-system get configmap kubeadm-config -o yaml > kubeadm-config.yaml"}
+		return KindInfo{msg.Text("the kubeadm-config ConfigMap"), "kubectl -n kube-system get configmap kubeadm-config -o yaml > kubeadm-config.yaml"}
 	case KindKubelet:
-		return KindInfo{"the kubelet's configuration (/var/lib/kubelet/config.yaml, kubeadm-flags.env)", "tar -C / -cf kubelet.tar var/lib/kubelet/config.yaml var/lib/kubelet/kubeadm-flags.env"}
+		return KindInfo{msg.Text("the kubelet's configuration (/var/lib/kubelet/config.yaml, kubeadm-flags.env)"), "tar -C / -cf kubelet.tar var/lib/kubelet/config.yaml var/lib/kubelet/kubeadm-flags.env"}
 	case KindCRI:
-		return KindInfo{"the container runtime's view (crictl ps -a, inspect)", "mkdir -p crictl && crictl ps -a -o json > crictl/ps.json"}
+		return KindInfo{msg.Text("the list of containers (crictl ps -a, inspect)"), "mkdir -p crictl && crictl ps -a -o json > crictl/ps.json"}
 	case KindLogs:
-		return KindInfo{"the control-plane containers' logs (/var/log/pods)", "(cd / && tar -czf - var/log/pods/kube-system_*) > logs.tgz"}
+		return KindInfo{msg.Text("the logs of the control plane containers (/var/log/pods)"), "(cd / && tar -czf - var/log/pods/kube-system_*) > logs.tgz"}
 	case KindJournal:
-		return KindInfo{"the kubelet's and the runtime's journal", "mkdir -p journal && journalctl -u kubelet -u containerd -u crio -o export --since -24h > journal/units.export"}
+		return KindInfo{msg.Text("the journal of the kubelet and the container runtime"), "mkdir -p journal && journalctl -u kubelet -u containerd -u crio -o export --since -24h > journal/units.export"}
 	case KindStore:
-		return KindInfo{"the etcd database (a snapshot, or member/snap/db when etcd is down)", collect}
+		return KindInfo{msg.Text("the etcd database (a snapshot, or member/snap/db when etcd is down)"), collect}
 	case KindWAL:
-		return KindInfo{"etcd's write-ahead log and .snap files (member/wal, member/snap)", collect}
+		return KindInfo{msg.Text("etcd's write-ahead log and .snap files (member/wal, member/snap)"), collect}
 	case KindDataDir:
-		return KindInfo{"a listing of the etcd data directory", "mkdir -p listing && ls -lR --time-style=full-iso /var/lib/etcd > listing/etcd.txt"}
+		return KindInfo{msg.Text("a listing of the etcd data directory"), "mkdir -p listing && ls -lR --time-style=full-iso /var/lib/etcd > listing/etcd.txt"}
 	case KindEtcdctl:
-		return KindInfo{"etcdctl member list and endpoint status", collect}
+		return KindInfo{msg.Text("etcdctl member list and endpoint status"), collect}
 	case KindHost:
-		return KindInfo{"facts of the machine (processes, ports, file systems, clock)", collect}
+		return KindInfo{msg.Text("host details (processes, ports, file systems, clock)"), collect}
 	case KindProbe:
-		return KindInfo{"connectivity probes of the endpoint, API servers and members", collect}
+		return KindInfo{msg.Text("connectivity probes of the endpoint, API servers and members"), collect}
 	case KindFiles:
-		return KindInfo{"the files that flags name", collect}
+		return KindInfo{msg.Text("the files that flags refer to"), collect}
 	}
 	return KindInfo{string(k), collect}
 }

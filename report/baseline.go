@@ -33,7 +33,7 @@ func (r *Report) Against(old *Report) *Baseline {
 	}
 	if len(unasked) > 0 && b.Note == "" {
 		slices.Sort(unasked)
-		b.Note = "the earlier report did not ask " + strings.Join(unasked, ", ") + "; what that finds may be older"
+		b.Note = "the earlier report did not run " + strings.Join(unasked, ", ") + ", so their findings may not be new"
 	}
 	given := r.nodes()
 	left := slices.DeleteFunc(old.nodes(), func(n string) bool { return slices.Contains(given, n) })

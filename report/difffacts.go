@@ -73,7 +73,7 @@ func (f flatFacts) alone(path string, other flatFacts) string {
 // which differ between any two collections.
 var aside = map[string]bool{
 	"asOf": true, "asOfSource": true, "asOfDetail": true, "input": true, "inputs": true, "ref": true, "path": true, "source": true, "evidence": true, "offset": true, "line": true,
-	"revision": true, "index": true, "time": true, "ageSeconds": true, "daysLeft": true, "lastWrite": true, "hot": true, "series": true, "text": true, "why": true,
+	"revision": true, "index": true, "time": true, "ageSeconds": true, "daysLeft": true, "lastWrite": true, "hot": true, "series": true, "text": true, "warning": true, "why": true,
 	"largest": true, "namespaces": true, "revisions": true, "tombstones": true, "losses": true, "recovery": true,
 	"secondOpinion": true, // asked by analyze only; a refusal is a finding
 	"serial":        true, "notBefore": true, "usedBy": true,

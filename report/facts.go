@@ -89,6 +89,7 @@ type Topology struct {
 // what is seen may be.
 type Banner struct {
 	Text       string     `json:"text"`                // "cluster state as of 2026-01-02T03:04:05Z, 312 s before collection"
+	Warning    string     `json:"warning,omitempty"`   // the part of Text about damaged inputs and wrong clocks
 	LastWrite  *time.Time `json:"lastWrite,omitempty"` // newest write the store proves
 	AgeSeconds *int64     `json:"ageSeconds,omitempty"`
 }

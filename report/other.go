@@ -19,11 +19,11 @@ func OtherCluster(a, b *Report) string {
 		return ""
 	case len(x.UIDs) > 0 && len(y.UIDs) > 0:
 		if disjoint(x.UIDs, y.UIDs) {
-			return fmt.Sprintf("the two are of different clusters: the namespace kube-system has uid %s in the one and %s in the other", strings.Join(x.UIDs, ", "), strings.Join(y.UIDs, ", "))
+			return fmt.Sprintf("these are different clusters: the namespace kube-system has the UIDs %s and %s", strings.Join(x.UIDs, ", "), strings.Join(y.UIDs, ", "))
 		}
 		return ""
 	case disjoint(x.Etcd, y.Etcd) && disjoint(x.CAs, y.CAs):
-		return fmt.Sprintf("the two are of different clusters: etcd cluster %s in the one and %s in the other, and another CA", strings.Join(x.Etcd, ", "), strings.Join(y.Etcd, ", "))
+		return fmt.Sprintf("these are different clusters: the etcd cluster IDs are %s and %s, and the CAs differ", strings.Join(x.Etcd, ", "), strings.Join(y.Etcd, ", "))
 	}
 	return ""
 }

@@ -112,11 +112,11 @@ type Verdict struct {
 func (v Verdict) Heading() string {
 	switch v.State {
 	case StateCause:
-		return "Probable cause found"
+		return "Root cause found"
 	case StateCandidates:
 		return "More than one possible cause"
 	case StateHealthy:
-		return "Nothing wrong found"
+		return "No problems found"
 	}
 	return "Undetermined"
 }
@@ -125,6 +125,7 @@ func (v Verdict) Heading() string {
 type ChainLink struct {
 	Finding string `json:"finding"`
 	Because string `json:"because"`
+	Cause   string `json:"cause,omitempty"` // ID of the finding before it; empty for the root, and in reports saved by earlier versions
 }
 
 // A Candidate is a possible root cause when one alone cannot be named.
@@ -135,7 +136,7 @@ type Candidate struct {
 }
 
 // HandIn says what to do with evidence that was collected piece by piece.
-const HandIn = "Hand it in together, in one directory: coldplane analyze DIR"
+const HandIn = "Put everything in one directory and run: coldplane analyze DIR"
 
 // Collect is evidence to get, and how.
 type Collect struct {
@@ -269,8 +270,10 @@ type Event struct {
 	Ref     *Evidence `json:"ref,omitempty"`
 	Finding string    `json:"finding,omitempty"`
 
-	Kind  string     `json:"kind,omitempty"`  // EventMark, EventGap, EventSpan, EventOver; "" is an ordinary entry
-	Until *time.Time `json:"until,omitempty"` // end of a gap or a span
+	Kind string `json:"kind,omitempty"` // EventMark, EventGap, EventSpan, EventOver; "" is an ordinary entry
+	// Benign is set on a mark that is no sign of a failure, such as the last write.
+	Benign bool       `json:"benign,omitempty"`
+	Until  *time.Time `json:"until,omitempty"` // end of a gap or a span
 	// NodeTime is what the node's own clock, and so its log, said at Time; only where
 	// that clock is known to be wrong.
 	NodeTime *time.Time `json:"nodeTime,omitempty"`

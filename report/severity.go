@@ -38,7 +38,7 @@ func ParseSeverity(s string) (Severity, error) {
 	if v := Severity(s); v.Rank() >= 0 {
 		return v, nil
 	}
-	return "", fmt.Errorf("%q is no severity; one of critical, high, medium, low, info", s)
+	return "", fmt.Errorf("invalid severity %q: use critical, high, medium, low or info", s)
 }
 
 // Up returns the next graver severity; critical stays.

@@ -81,17 +81,22 @@ func hidden(r rune) bool {
 	return unicode.In(r, unicode.Cc, unicode.Cf, unicode.Co, unicode.Cs, unicode.Zl, unicode.Zp, unicode.Other_Default_Ignorable_Code_Point, unicode.Variation_Selector) || !unicode.IsPrint(r) && !unicode.IsSpace(r)
 }
 
-// Sentence returns the first sentence of a text: up to a full stop that a
-// capital letter, or one of a script without them, follows.
+// Sentence returns the first sentence of a text. A full stop inside double quotes or
+// parentheses, or in an ellipsis, does not end it.
 func Sentence(s string) string {
-	for i := 0; ; i++ {
-		j := strings.Index(s[i:], ". ")
-		if j < 0 {
-			return s
-		}
-		i += j
-		if r, _ := utf8.DecodeRuneInString(s[i+2:]); unicode.IsLetter(r) && !unicode.IsLower(r) {
-			return s[:i+1]
+	quoted, depth := false, 0
+	for i := range len(s) {
+		switch c := s[i]; {
+		case c == '"' && (i == 0 || s[i-1] != '\\'):
+			quoted = !quoted
+		case quoted:
+		case c == '(':
+			depth++
+		case c == ')':
+			depth = max(depth-1, 0)
+		case c == ' ' && depth == 0 && strings.HasSuffix(s[:i], ".") && !strings.HasSuffix(s[:i], ".."):
+			return s[:i]
 		}
 	}
+	return s
 }

@@ -54,7 +54,7 @@ func Select(all []*analyze.Rule, selectors []string) ([]*analyze.Rule, error) {
 		}
 	}
 	if len(picked) == 0 && len(in)+len(out) > 0 {
-		return nil, fmt.Errorf("%s leaves no rule to ask", strings.Join(selectors, ","))
+		return nil, fmt.Errorf("%s selects no rule", strings.Join(selectors, ","))
 	}
 	return picked, nil
 }

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -9,6 +8,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -29,15 +29,15 @@ func bygones(e *analyze.Engine, fs []report.Finding) {
 		if !ok || end.IsZero() {
 			continue
 		}
-		who, wrote := "the cluster", lastWrite(objects.Cluster.Get(e.Ctx(nil)))
+		wrote := lastWrite(objects.Cluster.Get(e.Ctx(nil)))
 		if n := nodeOf(e, f.Node); n != nil {
-			who, wrote = "the node", lastWrite(objects.OnNode.Get(e.Ctx(n)))
+			wrote = lastWrite(objects.OnNode.Get(e.Ctx(n)))
 		}
 		if wrote.Sub(end) < longAgo {
 			continue
 		}
 		f.Severity, f.Confidence, f.EndedAt = report.Medium, report.Possible, &end
-		f.Message += fmt.Sprintf("; it may be over: the logs end at %s, and %s wrote its database until %s", end.UTC().Format(time.DateOnly), who, wrote.UTC().Format(time.DateOnly))
+		f.Message = msg.Sprintf("%s This may be over, because the logs stop on %s and etcd was still written to on %s.", f.Message, end.UTC().Format(time.DateOnly), wrote.UTC().Format(time.DateOnly))
 	}
 }
 

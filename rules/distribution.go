@@ -25,7 +25,7 @@ func dropKubeadmGaps(p shell.Platform, results []report.Result) {
 			return g.Reason == string(bundle.NotCollected) && (kind == bundle.KindKubeadmConfig || kind == bundle.KindKubelet || kind == bundle.KindManifests && !staticPods)
 		})
 		if r.Outcome == report.Unknown && had > 0 && len(r.Gaps) == 0 {
-			r.Outcome, r.Detail = report.NotApplicable, p.Title+" lays its files out differently"
+			r.Outcome, r.Detail = report.NotApplicable, p.Title+" uses a different file layout"
 		}
 	}
 }

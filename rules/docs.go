@@ -52,7 +52,7 @@ var families = []struct{ id, name string }{
 	{"STA", "Static pods, manifests and flags"}, {"DIR", "etcd data directory"}, {"PKI", "Certificates, keys, kubeconfigs"},
 	{"CAP", "etcd capacity and bloat"}, {"QRM", "etcd membership, quorum, health"}, {"RST", "Backup and restore"},
 	{"HAV", "API availability, stale status"}, {"EXT", "External etcd"}, {"UPG", "Version skew and pre-upgrade"},
-	{"ADM", "Admission, aggregation, encryption, authorization"}, {"NOD", "Node, kernel, runtime"}, {"BUN", "The evidence itself"},
+	{"ADM", "Admission, aggregation, encryption, authorization"}, {"NOD", "Node, kernel, runtime"}, {"BUN", "Missing or damaged evidence"},
 }
 
 // Markdown writes the whole catalogue as one page.
@@ -107,7 +107,7 @@ func section(r *analyze.Rule) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "## %s %s\n\n%s.\nSeverity: %s.", r.ID, r.Name, strings.TrimSuffix(r.Doc.Title, "."), severities(r, words.For("")))
 	if r.Audit {
-		b.WriteString(" Asked only before an upgrade (`--target`).")
+		b.WriteString(" Runs only in an upgrade audit (`--target`).")
 	}
 	fmt.Fprintf(&b, "\n\n%s\n\n**What to do.** %s\n", r.Doc.Why, r.Doc.Fix)
 	if len(r.Params) > 0 {

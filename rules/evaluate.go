@@ -133,11 +133,7 @@ func openQuestions(fs []report.Finding, results []report.Result, rules []*analyz
 			continue
 		}
 		slices.Sort(open)
-		more := ""
-		if open = slices.Compact(open); len(open) > 8 {
-			open, more = open[:8], fmt.Sprintf(" and %d more", len(open)-8)
-		}
-		fs[i].Message += "; open because of it: " + strings.Join(open, ", ") + more
+		fs[i].Message = msg.Sentences(fs[i].Message, msg.Sprintf("These checks were skipped because of it: %s.", msg.List(slices.Compact(open), 8)))
 		if target != "" {
 			fs[i].Severity = report.Medium
 		}
@@ -201,7 +197,7 @@ func mergeSame(fs []report.Finding, traits map[string]correlate.Traits) []report
 		if f.Severity.Rank() > keep.Severity.Rank() {
 			keep, drop = f, keep
 		}
-		keep.Message += fmt.Sprintf(" (also %s: %s)", drop.Rule, drop.Message)
+		keep.Message = msg.Sprintf("%s Also (%s): %s", keep.Message, drop.Rule, drop.Message)
 		for _, s := range drop.Fix {
 			if !slices.Contains(keep.Fix, s) {
 				keep.Fix = append(slices.Clip(keep.Fix), s)
@@ -239,7 +235,7 @@ func expired(f report.Finding, ws []Waiver, asOf time.Time) string {
 	for _, w := range ws {
 		if w.Rule == f.Rule && (w.Node == "" || w.Node == f.Node) && (w.Subject == "" || w.Subject == f.Subject) &&
 			!w.Expires.IsZero() && !asOf.IsZero() && !asOf.Before(w.Expires) {
-			return fmt.Sprintf(" (its waiver expired on %s: %s)", w.Expires.UTC().Format(time.DateOnly), w.Reason)
+			return msg.Sprintf("Its waiver expired on %s (%s).", w.Expires.UTC().Format(time.DateOnly), w.Reason)
 		}
 	}
 	return ""
@@ -258,7 +254,7 @@ func waive(fs []report.Finding, rs []report.Result, ws []Waiver, asOf time.Time)
 		})
 		key := f.Rule + "\x00" + f.Node
 		if i < 0 {
-			f.Message += expired(f, ws, asOf)
+			f.Message = msg.Sentences(f.Message, expired(f, ws, asOf))
 			open = append(open, f)
 			left[key], left[f.Rule] = true, true
 			continue

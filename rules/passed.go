@@ -2,7 +2,6 @@ package rules
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"coldplane/analyze/logs/scan"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -37,8 +37,13 @@ func passed(e *analyze.Engine, fs []report.Finding) {
 			continue
 		}
 		f.Severity, f.EndedAt = cmp.Or(lower[f.Severity], f.Severity), &last
-		f.Message += fmt.Sprintf("; it is over: the last was at %s, and the logs go on for %s without", bundle.FormatTime(last), bundle.FormatDuration(calm))
+		f.Message = over(f.Message, last, calm)
 	}
+}
+
+// over adds to a message when its error was last logged, and for how long it has not recurred.
+func over(message string, last time.Time, calm time.Duration) string {
+	return msg.Sprintf("%s It was last logged at %s and has not recurred for %s.", message, bundle.FormatTime(last), bundle.FormatDuration(calm))
 }
 
 // calmEnded ranks every episode that is over below high, and takes its emergency steps away.

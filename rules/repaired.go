@@ -1,14 +1,12 @@
 package rules
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/host"
 	"coldplane/analyze/staticpod"
-	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/health"
 	"coldplane/internal/reason"
@@ -36,7 +34,7 @@ func repaired(e *analyze.Engine, fs []report.Finding) {
 		last, pause, ok := lastComplaint(e, f)
 		if ok && last.Before(restart.Add(30*time.Second)) && end.Sub(last) > max(10*time.Second, 3*pause) {
 			f.EndedAt = &last
-			f.Message += fmt.Sprintf("; it is over: the last was at %s, and the logs go on for %s without", bundle.FormatTime(last), bundle.FormatDuration(end.Sub(last)))
+			f.Message = over(f.Message, last, end.Sub(last))
 		}
 	}
 }

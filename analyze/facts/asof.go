@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze/etcddir"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/objects"
+	"coldplane/internal/msg"
 )
 
 // Witnesses are the sources of an inferred as-of time: what the evidence itself
@@ -20,7 +21,7 @@ func Witnesses() []analyze.Witness {
 var written = []string{"/crictl/*", "/crictl/*/*", "/journal/*", "/etcdctl/*", "/var/log/pods/*/*/*.log", "/etcd/*"}
 
 // CopiedTimes says why files' times do not count.
-const CopiedTimes = "the files' own times are those of a copy"
+const CopiedTimes = "the modification times are from copying the files"
 
 // fileTimes is the newest modification time among the files that components
 // and the collection itself write.
@@ -47,7 +48,7 @@ func fileTimes(c *analyze.Ctx) (time.Time, string) {
 	if copied(c, t) {
 		return time.Time{}, CopiedTimes
 	}
-	return t, "when " + what + " was written"
+	return t, msg.Sprintf("modification time of %s", what)
 }
 
 // copied reports whether the times of a node's files are those of a copy that
@@ -87,7 +88,7 @@ func storeTimes(c *analyze.Ctx) (time.Time, string) {
 	if !ok {
 		return time.Time{}, ""
 	}
-	return last.Time, "last write in " + s.DB.File.Path
+	return last.Time, msg.Sprintf("last write in %s", s.DB.File.Path)
 }
 
 // exportTimes is the newest heartbeat among exported objects.
@@ -97,7 +98,7 @@ func exportTimes(c *analyze.Ctx) (time.Time, string) {
 	}
 	if s, err := objects.Any.Get(c); err == nil && s.Exported() {
 		if last, ok := s.LastWrite(); ok {
-			return last.Time, "last heartbeat in the exported objects"
+			return last.Time, msg.Text("last heartbeat in the exported objects")
 		}
 	}
 	return time.Time{}, ""
@@ -116,7 +117,7 @@ func logTimes(c *analyze.Ctx) (time.Time, string) {
 	if s == nil {
 		return time.Time{}, ""
 	}
-	return t, "last line of " + s.File.Path
+	return t, msg.Sprintf("last line of %s", s.File.Path)
 }
 
 // misdatedLines names a log with lines that logTimes passes over.
@@ -124,7 +125,7 @@ func misdatedLines(c *analyze.Ctx) (time.Time, string) {
 	if n, err := logs.OnNode.Get(c); err == nil {
 		for _, s := range n.Streams {
 			if s.Result != nil && s.Result.Misdated > 0 {
-				return time.Time{}, "lines of " + s.File.Path + " that are dated after the file was written do not count"
+				return time.Time{}, msg.Sprintf("lines of %s that are newer than the file are ignored", s.File.Path)
 			}
 		}
 	}
@@ -141,5 +142,5 @@ func containerTimes(c *analyze.Ctx) (time.Time, string) {
 	if t.IsZero() || at.Path == "" {
 		return time.Time{}, ""
 	}
-	return t, "last container in " + at.Path
+	return t, msg.Sprintf("last container in %s", at.Path)
 }

@@ -1,7 +1,6 @@
 package facts
 
 import (
-	"fmt"
 	"path"
 	"path/filepath"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/bundle/archive"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -25,16 +25,16 @@ func banner(c *analyze.Ctx) *report.Banner {
 		return nil
 	}
 	t := p.Time.UTC()
-	b := &report.Banner{LastWrite: &t, Text: "objects as of " + bundle.FormatTime(t)}
+	b := &report.Banner{LastWrite: &t, Text: msg.Sprintf("The last write to etcd was at %s.", bundle.FormatTime(t))}
 	if a := c.AsOf(); !a.Time.IsZero() {
 		age := int64(a.Time.Sub(t) / time.Second)
 		b.AgeSeconds = &age
 		switch {
 		case a.Source == "inferred", age == 0 && t.After(a.Time): // the second it was taken in
 		case age < 0:
-			b.Text += fmt.Sprintf(", %s after the time this report judges by", bundle.FormatDuration(t.Sub(a.Time)))
+			b.Text = msg.Sprintf("%s That is %s after the reference time of this report.", b.Text, bundle.FormatDuration(t.Sub(a.Time)))
 		default:
-			b.Text += fmt.Sprintf(", %s before the evidence was taken", bundle.FormatDuration(a.Time.Sub(t)))
+			b.Text = msg.Sprintf("%s That is %s before the evidence was collected.", b.Text, bundle.FormatDuration(a.Time.Sub(t)))
 		}
 	}
 	return b
@@ -43,16 +43,17 @@ func banner(c *analyze.Ctx) *report.Banner {
 // notWhole names the inputs that are not what they were when they were made and
 // nodes that are there more than once, "" when there are none. Who reads the answer must know before anything else.
 func notWhole(set *bundle.Set) string {
-	says := map[string]string{
-		"damaged":                  "is damaged or cut off, what it held behind that place is missing here",
-		string(archive.Incomplete): "is incomplete, what was not collected is missing here",
-		string(archive.Ambiguous):  "can be read in two ways, the first entry of a name counts",
-		string(archive.Altered):    "was altered after it was collected",
-	}
 	var out []string
 	for _, in := range set.Inputs {
-		if s := says[in.State]; s != "" {
-			out = append(out, path.Base(filepath.ToSlash(in.Path))+" "+s)
+		switch name := path.Base(filepath.ToSlash(in.Path)); in.State {
+		case "damaged":
+			out = append(out, msg.Sprintf("%s is damaged or truncated, so the rest of it was not read.", name))
+		case string(archive.Incomplete):
+			out = append(out, msg.Sprintf("%s is incomplete, because its collection did not finish.", name))
+		case string(archive.Ambiguous):
+			out = append(out, msg.Sprintf("%s has several entries with the same name. The first one was read.", name))
+		case string(archive.Altered):
+			out = append(out, msg.Sprintf("%s was altered after it was collected.", name))
 		}
 	}
 	for _, n := range set.Nodes {
@@ -63,9 +64,9 @@ func notWhole(set *bundle.Set) string {
 			}
 		}
 		if len(names) > 1 {
-			out = append(out, fmt.Sprintf("%d inputs are of a node %s and are told apart as %s: give the newest alone, or compare two with coldplane diff",
+			out = append(out, msg.Sprintf("%d inputs are from node %s and appear as %s. Analyze only the newest, or compare two with coldplane diff.",
 				len(names), n.Name, strings.Join(names, ", ")))
 		}
 	}
-	return strings.Join(out, "; ")
+	return msg.Sentences(out...)
 }

@@ -1,12 +1,10 @@
 package facts
 
 import (
-	"fmt"
-	"strings"
-
 	"coldplane/analyze"
 	"coldplane/analyze/clocks"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 )
 
 // wrongClocks says which nodes' times were corrected, and which cannot be put in order.
@@ -18,12 +16,12 @@ func wrongClocks(e *analyze.Engine) string {
 	var out []string
 	for i := range v.Offsets {
 		o := &v.Offsets[i]
-		out = append(out, fmt.Sprintf("the clock of %s was %s: its entries in the timeline stand at the right time, its logs have another", o.Node.Name, o))
+		out = append(out, msg.Sprintf("The clock of %s was %s. The timeline shows corrected times.", o.Node.Name, o))
 	}
 	for _, d := range v.Unsettled() {
-		out = append(out, fmt.Sprintf("the clocks of %s and %s differed by %s and nothing tells which was wrong: what happened first on which is not known", d.Ahead.Name, d.Behind.Name, bundle.FormatDuration(d.By)))
+		out = append(out, msg.Sprintf("The clocks of %s and %s differed by %s, so the order of their events is unknown.", d.Ahead.Name, d.Behind.Name, bundle.FormatDuration(d.By)))
 	}
-	return strings.Join(out, "; ")
+	return msg.Sentences(out...)
 }
 
 // right puts the entries from one on, which have their times from a node's clock,

@@ -15,7 +15,7 @@ import (
 // what names the distribution when it is not.
 func Kubeadm(c *analyze.Ctx) (ok bool, what string) {
 	if d := distro.Named(Distribution(c)); d != nil && !d.Kubeadm {
-		return false, d.Title + " lays its files out differently"
+		return false, d.Title + " uses a different file layout"
 	}
 	return true, ""
 }

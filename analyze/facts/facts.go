@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -23,7 +24,7 @@ func Mixed(c *analyze.Ctx) string {
 	if err != nil || !cs.Several() {
 		return ""
 	}
-	return "the inputs are of several clusters; analyze each alone (BUN102)"
+	return "the inputs are from several clusters, so analyze each separately"
 }
 
 // Inventory returns the report's facts. parts are the clusters of a mixed input,
@@ -84,15 +85,9 @@ func Inventory(e *analyze.Engine, parts []Part) map[string]any {
 		parts = []Part{{Engine: e}}
 	}
 	inPresent(parts, out)
-	for _, s := range []string{wrongClocks(e), notWhole(e.Set())} {
-		if s == "" {
-			continue
-		}
+	if warning := msg.Sentences(notWhole(e.Set()), wrongClocks(e)); warning != "" {
 		b, _ := out[report.FactBanner].(report.Banner)
-		if b.Text != "" {
-			s += "; " + b.Text
-		}
-		b.Text = s
+		b.Text, b.Warning = msg.Sentences(warning, b.Text), warning
 		out[report.FactBanner] = b
 	}
 	if v := versions(e); len(v) > 0 {

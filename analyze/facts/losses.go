@@ -21,6 +21,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -109,15 +110,15 @@ func (l *loss) look() {
 func (l *loss) endpoint() {
 	cfg, err := running.Config.Get(l.c)
 	if err != nil || cfg.ControlPlaneEndpoint == "" {
-		l.why = "no endpoint known"
+		l.why = msg.Text("unknown endpoint")
 		return
 	}
 	addr, err := netip.ParseAddr(quorum.Host(cfg.ControlPlaneEndpoint))
 	if err != nil {
-		l.why = "not known: the endpoint is a name"
+		l.why = msg.Text("unknown (the endpoint is a DNS name)")
 		return
 	}
-	l.why = "not known: no node in the evidence holds the address"
+	l.why = msg.Text("unknown (no collected node has the address)")
 	for _, n := range l.c.Nodes() {
 		ifs, err := host.Interfaces.Of(l.c, n)
 		if err != nil {
@@ -165,7 +166,7 @@ func (l *loss) apiWithout(names ...string) string {
 			left++
 		}
 	}
-	return fmt.Sprintf("%d of %d that run", left, runs)
+	return fmt.Sprintf("%d of %d running", left, runs)
 }
 
 func (l *loss) vipWithout(name string) string {
@@ -173,9 +174,9 @@ func (l *loss) vipWithout(name string) string {
 	case "":
 		return l.why
 	case name:
-		return "held here: must move"
+		return msg.Text("must fail over")
 	}
-	return "stays on " + l.vip
+	return msg.Sprintf("stays on %s", l.vip)
 }
 
 func (l *loss) dnsWithout(names ...string) string {
@@ -215,25 +216,25 @@ func (l *loss) recovery(nodes *quorum.NodeObjects) []report.Recover {
 			r.Node = o.Name
 		}
 		if o := l.elsewhere(m, nodes); o != nil {
-			r.Text = fmt.Sprintf("its etcd works in another cluster (%s): decide first which data to keep (QRM112), then join it anew", quorum.ID(o.ID))
+			r.Text = msg.Sprintf("Its etcd belongs to another cluster (%s). Decide which data to keep, then add the member again.", quorum.ID(o.ID))
 		} else if e := l.ended(m, nodes); e != nil && e.Orderly {
-			r.Text = "its etcd was told to stop, by somebody or with its machine, and its log ends there: start it"
+			r.Text = "Its etcd was stopped, or its machine was shut down. Start it."
 		} else if e != nil {
-			r.Text = "its etcd ended by itself and its log says why (STA302): cure that first"
+			r.Text = "Its etcd crashed. Fix the error in its log first."
 		} else if l.talks(m, nodes) {
-			r.Text = "its etcd runs and is not heard: see what it says of its peers and its certificates (QRM107, QRM108)"
+			r.Text = "Its etcd runs but is unreachable. Check its log for peer and certificate errors."
 		} else if slices.Contains(here, m) {
-			r.Text = "the machine answers: see why kubelet and etcd do not run there, and start them"
+			r.Text = "The machine is up. Find out why the kubelet and etcd do not run there, and start them."
 		} else {
-			r.Text = "see first whether its machine answers: power, network, operating system; nothing inside Kubernetes can help before it does"
+			r.Text = "Check first that the machine is up (power, network, operating system)."
 		}
 		switch {
 		case r.Quorum:
-			r.Text += fmt.Sprintf("; with it %d of %d voters run and quorum is back", alive, l.sum.Voters)
+			r.Text = msg.Sprintf("%s Then %d of %d members are up, and quorum is restored.", r.Text, alive, l.sum.Voters)
 		case alive < l.sum.Quorum && unknown > 0:
-			r.Text += fmt.Sprintf("; with it at least %d of %d voters run, %d needed; nothing is known of %d", alive, l.sum.Voters, l.sum.Quorum, unknown)
+			r.Text = msg.Sprintf("%s Then at least %d of %d members are up. Quorum needs %d, and the state of %d is unknown.", r.Text, alive, l.sum.Voters, l.sum.Quorum, unknown)
 		case alive < l.sum.Quorum:
-			r.Text += fmt.Sprintf("; with it %d of %d voters run, which is not enough yet (%d needed)", alive, l.sum.Voters, l.sum.Quorum)
+			r.Text = msg.Sprintf("%s Then %d of %d members are up, but quorum needs %d.", r.Text, alive, l.sum.Voters, l.sum.Quorum)
 		}
 		out = append(out, r)
 	}

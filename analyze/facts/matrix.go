@@ -1,7 +1,6 @@
 package facts
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -86,29 +86,29 @@ func (g *grid) control(q *report.Quorum) (state, text string) {
 	tried := g.reads.alive + g.reads.dead
 	switch {
 	case q != nil && q.State == "lost":
-		return report.Dead, "etcd has no quorum"
+		return report.Dead, msg.Text("etcd has no quorum")
 	case tried > 0 && g.reads.alive == 0:
-		return report.Dead, fmt.Sprintf("none of %d authenticated reads passed", tried)
+		return report.Dead, msg.Sprintf("0 of %d authenticated reads succeeded", tried)
 	case total > 0 && g.api.dead == total:
-		return report.Dead, fmt.Sprintf("none of %d API servers runs", total)
+		return report.Dead, msg.Sprintf("0 of %d API servers running", total)
 	case tried == 0 && g.api.alive == 0:
-		return report.NotKnown, "no probe, and no runtime evidence of the API servers"
+		return report.NotKnown, msg.Text("no probe results or container states for the API servers")
 	case g.full:
-		return report.PlaneDegraded, "reads pass, writes are refused: NOSPACE is raised"
+		return report.PlaneDegraded, msg.Text("reads succeed, but the NOSPACE alarm blocks writes")
 	case len(g.orphans) > 0:
-		return report.PlaneDegraded, "nobody leads: " + strings.Join(g.orphans, ", ")
+		return report.PlaneDegraded, msg.Sprintf("no leader for %s", msg.List(g.orphans, 0))
 	case g.idle() != "":
-		return report.PlaneDegraded, g.idle() + " runs nowhere"
+		return report.PlaneDegraded, msg.Sprintf("%s is not running on any node", g.idle())
 	case g.reads.dead > 0:
-		return report.PlaneDegraded, fmt.Sprintf("%d of %d authenticated reads passed", g.reads.alive, tried)
+		return report.PlaneDegraded, msg.Sprintf("%d of %d authenticated reads succeeded", g.reads.alive, tried)
 	case g.api.dead > 0:
-		return report.PlaneDegraded, fmt.Sprintf("%d of %d API servers run", g.api.alive, total)
+		return report.PlaneDegraded, msg.Sprintf("%d of %d API servers running", g.api.alive, total)
 	case g.reads.alive > 0:
-		return report.Alive, fmt.Sprintf("%d of %d authenticated reads passed", g.reads.alive, tried)
+		return report.Alive, msg.Sprintf("%d of %d authenticated reads succeeded", g.reads.alive, tried)
 	case g.api.open > 0:
-		return report.NotKnown, fmt.Sprintf("%d of %d API servers run; nothing is known of the others", g.api.alive, total)
+		return report.NotKnown, msg.Sprintf("%d of %d API servers running, the others unknown", g.api.alive, total)
 	}
-	return report.Alive, fmt.Sprintf("%d of %d API servers run; whether they serve is a probe's question", g.api.alive, total)
+	return report.Alive, msg.Sprintf("%d of %d API servers running, not probed", g.api.alive, total)
 }
 
 // leading are the components of which one on any node is enough.
@@ -143,7 +143,7 @@ func (g *grid) alarm() {
 		for _, a := range s.Alarms {
 			if a.Type == "NOSPACE" && slices.ContainsFunc(s.Members, func(m etcdstore.Member) bool { return m.ID == a.MemberID }) && !g.full {
 				g.full = true
-				g.add(report.PlaneOfControl, report.SubjectAll, "writes", report.Dead, "refused: NOSPACE is raised in the database of "+n.Name, time.Time{}, dbs.Live().Ref())
+				g.add(report.PlaneOfControl, report.SubjectAll, "writes", report.Dead, msg.Sprintf("rejected because of the NOSPACE alarm on %s", n.Name), time.Time{}, dbs.Live().Ref())
 			}
 		}
 	}
@@ -162,10 +162,10 @@ func (g *grid) leaders(s *objects.Set) {
 			holder, _, _ = strings.Cut(*h, "_")
 		}
 		at := l.Value.Spec.RenewTime.Time
-		state, text := report.LastSeen, "held by "+holder
+		state, text := report.LastSeen, msg.Sprintf("held by %s", holder)
 		switch {
 		case ok && last.Time.Sub(at) > leaseStale:
-			state, text = report.Dead, fmt.Sprintf("held by %s, not renewed for %s before the last write", holder, bundle.FormatDuration(last.Time.Sub(at)))
+			state, text = report.Dead, msg.Sprintf("held by %s, not renewed for %s before the last write", holder, bundle.FormatDuration(last.Time.Sub(at)))
 			g.orphans = append(g.orphans, l.Value.Name)
 		case asOf.Source != "inferred" && !asOf.Time.IsZero() && asOf.Time.Sub(at).Abs() <= leaseStale:
 			state = report.Alive
@@ -207,7 +207,7 @@ func (g *grid) coreDNS(s *objects.Set) {
 	if last, ok := s.LastWrite(); ok {
 		at = last.Time
 	}
-	g.add(report.PlaneOfUsers, report.SubjectAll, "CoreDNS", report.LastSeen, fmt.Sprintf("%d of %d pods Running on %s, as last written", running, all, some(nodes)), at, refs...)
+	g.add(report.PlaneOfUsers, report.SubjectAll, "CoreDNS", report.LastSeen, msg.Sprintf("%d of %d pods Running on %s (last stored status)", running, all, some(nodes)), at, refs...)
 }
 
 // applications counts ArgoCD Applications by sync and health.
@@ -229,7 +229,7 @@ func (g *grid) applications(s *objects.Set) {
 	if last, ok := s.LastWrite(); ok {
 		at = last.Time
 	}
-	g.add(report.PlaneOfUsers, report.SubjectAll, "ArgoCD Applications", report.LastSeen, fmt.Sprintf("%d of %d Synced, %d Healthy, as last written", synced, len(apps), healthy), at, apps[0].Ref)
+	g.add(report.PlaneOfUsers, report.SubjectAll, "ArgoCD Applications", report.LastSeen, msg.Sprintf("%d of %d Synced, %d Healthy (last stored status)", synced, len(apps), healthy), at, apps[0].Ref)
 }
 
 // some names up to four of a set.
@@ -237,9 +237,9 @@ func some(set map[string]bool) string {
 	names := slices.Sorted(maps.Keys(set))
 	switch {
 	case len(names) == 0:
-		return "no node"
+		return msg.Text("no node")
 	case len(names) > 4:
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:4], ", "), len(names)-4)
+		return msg.Sprintf("%s and %d more", strings.Join(names[:4], ", "), len(names)-4)
 	}
 	return strings.Join(names, ", ")
 }

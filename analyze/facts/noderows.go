@@ -2,7 +2,6 @@ package facts
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -19,6 +18,7 @@ import (
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/component"
 	"coldplane/internal/health"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -114,7 +114,7 @@ func (g *grid) mirrors(n *bundle.Node) {
 	if last, ok := s.LastWrite(); ok {
 		at = last.Time
 	}
-	g.add(report.PlaneOfControl, n.Name, "mirror pods", report.LastSeen, fmt.Sprintf("%d of %d Running, as last written", running, all), at, ref)
+	g.add(report.PlaneOfControl, n.Name, "mirror pods", report.LastSeen, msg.Sprintf("%d of %d Running (last stored status)", running, all), at, ref)
 }
 
 // rungs are the steps of the ladder that get a row of their own.
@@ -137,13 +137,13 @@ func (g *grid) probes(c *analyze.Ctx, n *bundle.Node) {
 		t := l.Items[i]
 		j := slices.IndexFunc(t.Rungs, func(r hostfacts.Rung) bool { return r.Step == want.step })
 		if j < 0 {
-			g.add(report.PlaneOfControl, n.Name, want.row, report.NotKnown, t.URL+": not tried: no credential, or nothing answered before", time.Time{}, l.Refs[i])
+			g.add(report.PlaneOfControl, n.Name, want.row, report.NotKnown, msg.Sprintf("%s was not probed (no credentials, or an earlier probe failed)", t.URL), time.Time{}, l.Refs[i])
 			continue
 		}
 		r := t.Rungs[j]
-		state, text := report.Alive, fmt.Sprintf("%s: answered in %d ms", t.URL, r.LatencyMS)
+		state, text := report.Alive, msg.Sprintf("%s responded in %d ms", t.URL, r.LatencyMS)
 		if !r.OK {
-			state, text = report.Dead, fmt.Sprintf("%s: %s", t.URL, strings.TrimSpace(fmt.Sprintf("%s %s", status(r.Status), r.Error)))
+			state, text = report.Dead, msg.Sprintf("%s: %s", t.URL, strings.TrimSpace(msg.Sprintf("%s %s", status(r.Status), r.Error)))
 		}
 		if want.step == "get" {
 			g.reads.note(state)
@@ -154,9 +154,9 @@ func (g *grid) probes(c *analyze.Ctx, n *bundle.Node) {
 
 func status(code int) string {
 	if code == 0 {
-		return "no answer"
+		return msg.Text("no response")
 	}
-	return fmt.Sprintf("HTTP %d", code)
+	return msg.Sprintf("HTTP %d", code)
 }
 
 // members adds every etcd member, also those whose node is not in the evidence.
@@ -174,7 +174,7 @@ func (g *grid) members() {
 		if o := nodes.Of(m); o != nil {
 			subject = o.Name
 		}
-		text, at := "nothing in the evidence says whether it lives", time.Time{}
+		text, at := msg.Text("the evidence does not show its state"), time.Time{}
 		var ref bundle.Ref
 		if len(m.Proofs) > 0 {
 			text, at, ref = m.Proofs[0].Text, m.Proofs[0].At, m.Proofs[0].Ref
@@ -198,7 +198,7 @@ func (g *grid) nodeObjects() {
 		}
 		for _, cond := range o.Value.Status.Conditions {
 			if cond.Type == corev1.NodeReady {
-				g.add(report.PlaneOfControl, o.Value.Name, "Node object", report.LastSeen, fmt.Sprintf("Ready=%s (%s), as last written", cond.Status, cond.Reason), cond.LastHeartbeatTime.Time, o.Ref)
+				g.add(report.PlaneOfControl, o.Value.Name, "Node object", report.LastSeen, msg.Sprintf("Ready=%s (%s) (last stored status)", cond.Status, cond.Reason), cond.LastHeartbeatTime.Time, o.Ref)
 			}
 		}
 	}

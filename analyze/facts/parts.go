@@ -2,10 +2,10 @@ package facts
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"coldplane/analyze"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -31,7 +31,7 @@ func inPresent(parts []Part, out map[string]any) {
 			losses(c, q)
 			list = append(list, rows...)
 			if part.Name != "" {
-				q.Text = strings.ToUpper(part.Name[:1]) + part.Name[1:] + ": " + q.Text
+				q.Text = msg.Sprintf("%s (%s)", q.Text, part.Name)
 			}
 			quorums = append(quorums, q)
 		}
@@ -57,7 +57,7 @@ func inPresent(parts []Part, out map[string]any) {
 	for _, s := range []struct{ plane, name string }{{report.PlaneOfControl, report.RowControlPlane}, {report.PlaneOfUsers, report.RowUserTraffic}} {
 		if state := states[s.plane+"\x00"+s.name]; state != "" {
 			m.Rows = append(m.Rows, report.MatrixRow{Plane: s.plane, Subject: report.SubjectAll, Name: s.name, State: state,
-				Text: "the worst of the clusters in the input", Evidence: []report.Evidence{}})
+				Text: "worst state of the clusters in the input", Evidence: []report.Evidence{}})
 		}
 	}
 	if len(list) > 0 {
@@ -104,7 +104,7 @@ func joinQuorums(qs []*report.Quorum) *report.Quorum {
 func joinBanners(bs []*report.Banner) *report.Banner {
 	out := *bs[0]
 	for _, b := range bs[1:] {
-		out.Text += "; " + b.Text
+		out.Text = msg.Sentences(out.Text, b.Text)
 		if at(b).Before(at(&out)) {
 			out.LastWrite, out.AgeSeconds = b.LastWrite, b.AgeSeconds
 		}

@@ -2,15 +2,14 @@ package facts
 
 import (
 	"encoding/json"
-	"fmt"
 	"maps"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -87,16 +86,16 @@ func (p probes) state() (state, text string) {
 		switch {
 		case i >= probesShown:
 		case s.Status != 0:
-			parts = append(parts, fmt.Sprintf("%s returned HTTP %d in %d ms", s.URL, s.Status, s.LatencyMS))
+			parts = append(parts, msg.Sprintf("%s returned HTTP %d in %d ms", s.URL, s.Status, s.LatencyMS))
 		default:
-			parts = append(parts, fmt.Sprintf("%s did not respond (%s)", s.URL, s.Failure))
+			parts = append(parts, msg.Sprintf("%s did not respond (%s)", s.URL, s.Failure))
 		}
 	}
 	served, failed := counts[probeServed], counts[probeFailed]
 	if len(p.results) > 1 {
-		parts = slices.Insert(parts, 0, fmt.Sprintf("probed URLs that serve: %d of %d", served, len(p.results)))
+		parts = slices.Insert(parts, 0, msg.Sprintf("%d of %d probed URLs respond", served, len(p.results)))
 	}
-	text = strings.Join(parts, "; ")
+	text = msg.Join(parts, ", ")
 	switch {
 	case served > 0 && failed > 0:
 		return report.PlaneDegraded, text

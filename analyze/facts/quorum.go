@@ -1,13 +1,13 @@
 package facts
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -27,7 +27,7 @@ func members(c *analyze.Ctx) ([]report.Member, *report.Quorum) {
 	}
 	q := arithmetic(v.Clusters[0])
 	if len(v.Clusters) > 1 {
-		q.Text += fmt.Sprintf(" The evidence shows %d etcd clusters; this is the one most evidence speaks of.", len(v.Clusters))
+		q.Text = msg.Sprintf("%s The input has %d etcd clusters. This is the one with the most evidence.", q.Text, len(v.Clusters))
 	}
 	return rows, q
 }
@@ -48,7 +48,7 @@ func memberRow(cl *quorum.Cluster, m *quorum.Member, nodes *quorum.NodeObjects) 
 	}
 	proofs := m.Proofs
 	if m.Ghost {
-		row.State, row.Why = report.Dead, "a record without a member: "+m.Why
+		row.State, row.Why = report.Dead, "stale record: "+m.Why
 	} else if row.State == report.LastSeen {
 		proofs = append([]quorum.Proof{m.Trace}, proofs...)
 	}
@@ -112,31 +112,31 @@ func arithmetic(cl *quorum.Cluster) *report.Quorum {
 	switch {
 	case len(cl.Unreached) > 0:
 		q.State = "held"
-		q.Text = fmt.Sprintf("an endpoint has read through a majority of %d voters, though only %d answered.", s.Voters, s.Alive)
+		q.Text = msg.Sprintf("A linearizable read shows that the %d members have quorum, although only %d responded.", s.Voters, s.Alive)
 	case s.Voters == 1 && s.Alive == 1:
-		q.State, q.Text = "held", "the only voter is seen alive; etcd ends with it."
+		q.State, q.Text = "held", msg.Text("1 of 1 members up (no fault tolerance).")
 	case s.Voters == 1 && len(seen) == 1:
-		q.State, q.Text = "unknown", fmt.Sprintf("one voter, at work until %s; nothing newer tells whether it runs.", bundle.FormatTime(seen[0]))
+		q.State, q.Text = "unknown", msg.Sprintf("1 member, last seen up at %s.", bundle.FormatTime(seen[0]))
 	case s.Voters == 1 && best >= 0:
-		q.State, q.Text = "unknown", "one voter, and nothing tells whether it runs."
+		q.State, q.Text = "unknown", msg.Text("1 member, state unknown.")
 	case best < 0:
 		q.State = "lost"
-		q.Text = fmt.Sprintf("%d of %d voters do not answer; %d are needed.", s.Silent, s.Voters, s.Quorum)
+		q.Text = msg.Sprintf("%d of %d members down. Quorum needs %d up.", s.Silent, s.Voters, s.Quorum)
 	case worst >= 0 && cl.Leader == 0 && len(cl.NoLeader) > 0: // fewer may be cut off from a majority
-		q.State, q.Text = "lost", "etcd answers that it has no leader."
+		q.State, q.Text = "lost", msg.Text("etcd has no leader.")
 	case worst >= 1:
 		q.State = "held"
-		q.Text = fmt.Sprintf("%d of %d voters seen alive; %d are needed; %d more may fail.", s.Alive, s.Voters, s.Quorum, worst)
+		q.Text = msg.Sprintf("%d of %d members up. Quorum needs %d, so %d more may fail.", s.Alive, s.Voters, s.Quorum, worst)
 	case worst == 0:
 		q.State = "at-risk"
-		q.Text = fmt.Sprintf("%d of %d voters seen alive; the loss of one more ends it.", s.Alive, s.Voters)
+		q.Text = msg.Sprintf("%d of %d members up. One more failure loses quorum.", s.Alive, s.Voters)
 	case s.Alive == 0 && len(seen) == s.Voters:
 		q.State = "unknown"
-		q.Text = fmt.Sprintf("%d voters, %d are needed; all were at work until %s, nothing newer tells whether they run.",
+		q.Text = msg.Sprintf("%d members, quorum needs %d. All were last seen up at %s.",
 			s.Voters, s.Quorum, bundle.FormatTime(slices.MinFunc(seen, time.Time.Compare)))
 	default:
 		q.State = "unknown"
-		q.Text = fmt.Sprintf("%d voters, %d are needed; %d seen alive, nothing is known of %d.", s.Voters, s.Quorum, s.Alive, s.Unknown)
+		q.Text = msg.Sprintf("%d members, quorum needs %d. %d up, %d unknown.", s.Voters, s.Quorum, s.Alive, s.Unknown)
 	}
 	for lost := 1; lost <= s.Voters && lost <= 4; lost++ {
 		left := s.Voters - s.Silent - lost
@@ -146,11 +146,11 @@ func arithmetic(cl *quorum.Cluster) *report.Quorum {
 		l := report.Loss{Lost: lost, Left: left, Quorum: "unknown"}
 		switch {
 		case left < s.Quorum:
-			l.Quorum, l.Text = "lost", "no writes, no consistent reads"
+			l.Quorum, l.Text = "lost", msg.Text("no writes, no consistent reads")
 		case s.Alive-lost >= s.Quorum:
 			l.Quorum = "held"
 		default:
-			l.Text = "depends on members nothing is known of"
+			l.Text = "depends on members in an unknown state"
 		}
 		q.Losses = append(q.Losses, l)
 	}

@@ -125,16 +125,16 @@ func DamageText(s *etcdstore.Store) string {
 	case n > 0:
 		d := s.Damage[0].String()
 		if n > 1 {
-			d += fmt.Sprintf("; and %d more", n-1)
+			d += fmt.Sprintf(" (and %d more)", n-1)
 		}
 		if s.Salvaged > 0 {
-			d += fmt.Sprintf("; %d records were salvaged from pages that nothing points to", s.Salvaged)
+			d += fmt.Sprintf(". %d records were recovered from unreferenced pages", s.Salvaged)
 		}
 		return d
 	case s.MissingTotal > 0:
-		return fmt.Sprintf("%d revisions above the compaction have no record, from %d", s.MissingTotal, s.Missing[0].From)
+		return fmt.Sprintf("%d revisions after the last compaction are missing, beginning with %d", s.MissingTotal, s.Missing[0].From)
 	case s.Undecoded+s.Strange > 0:
-		return fmt.Sprintf("%d records are not what etcd writes", s.Undecoded+s.Strange)
+		return fmt.Sprintf("%d records are not in the format of etcd", s.Undecoded+s.Strange)
 	case len(s.Problems) > 0:
 		return s.Problems[0]
 	}

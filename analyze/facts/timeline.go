@@ -111,7 +111,7 @@ func (t *teller) logs(c *analyze.Ctx, n *bundle.Node) {
 				text += " (" + v + ")"
 			}
 			if len(hits) > perText && i == len(hits)-perText/2 || i == len(hits)-1 && f.Count > len(hits) {
-				text += fmt.Sprintf("; %d in all", f.Count)
+				text += fmt.Sprintf(" (%d times in total)", f.Count)
 			}
 			if h.Time.IsZero() {
 				continue
@@ -127,7 +127,7 @@ func (t *teller) logs(c *analyze.Ctx, n *bundle.Node) {
 	}
 	gaps := l.Silences(silence)
 	for _, g := range gaps[max(0, len(gaps)-maxGaps):] {
-		t.gap(g.From, g.To, n.Name, "logs", "no log of this node has a line", n.Ref("/"))
+		t.gap(g.From, g.To, n.Name, "logs", "nothing was logged on this node", n.Ref("/"))
 	}
 }
 
@@ -160,7 +160,7 @@ func (t *teller) containers(c *analyze.Ctx, n *bundle.Node) {
 			if x.ExitCode != nil {
 				code = fmt.Sprintf(" with code %d", *x.ExitCode)
 			}
-			t.add(x.FinishedAt, n.Name, "runtime", strings.TrimSpace(fmt.Sprintf("container %s ended%s %s", x.Name, code, x.Reason)), x.Where())
+			t.add(x.FinishedAt, n.Name, "runtime", strings.TrimSpace(fmt.Sprintf("container %s exited%s %s", x.Name, code, x.Reason)), x.Where())
 		}
 	}
 	type reading struct {
@@ -221,7 +221,7 @@ func (t *teller) certificates(c *analyze.Ctx) {
 				continue
 			}
 			began[cert.NotBefore] = len(t.events)
-			t.add(cert.NotBefore, n.Name, "certificate", "valid from here on: "+cr.Name(), cr.Ref())
+			t.add(cert.NotBefore, n.Name, "certificate", "became valid: "+cr.Name(), cr.Ref())
 		}
 	}
 }

@@ -22,10 +22,13 @@ func (t *teller) store(c *analyze.Ctx) {
 	}
 	if p, ok := s.LastWrite(); ok {
 		ref := s.DB.File.Ref().AtKey(p.Key, p.Rev)
-		t.add(p.Time, "", "etcd", "last write the store remembers", ref)
+		t.add(p.Time, "", "etcd", "last write to etcd", ref)
 		t.kind(report.EventMark)
+		if n := len(t.events); n > 0 {
+			t.events[n-1].Benign = true
+		}
 		if a := c.AsOf(); s.DB.InUse() && a.Source != "inferred" && a.Time.Sub(p.Time) > time.Minute {
-			t.gap(p.Time, a.Time, "", "etcd", "nothing is written to the store any more", ref)
+			t.gap(p.Time, a.Time, "", "etcd", "no more writes to etcd", ref)
 		}
 	}
 	t.leaders(s)
@@ -59,9 +62,9 @@ func (t *teller) store(c *analyze.Ctx) {
 func (t *teller) leaders(s *objects.Set) {
 	for _, h := range s.Holdings() {
 		who, _, _ := strings.Cut(h.Holder, "_")
-		text := "lease " + h.Lease + " taken by " + who
+		text := "lease " + h.Lease + " acquired by " + who
 		if who == "" {
-			text = "lease " + h.Lease + " given up"
+			text = "lease " + h.Lease + " released"
 		}
 		first := len(t.events)
 		t.add(h.Since, "", "etcd", text, h.Ref)

@@ -2,9 +2,7 @@ package facts
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -13,6 +11,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -50,10 +49,10 @@ func (g *grid) workloads() {
 	s, err := objects.Any.Get(g.c)
 	switch {
 	case err != nil && state != report.NotKnown:
-		add(report.LastSeen, probeText+fmt.Sprintf("; this status is stale (%s old)", bundle.FormatDuration(asOf.Sub(probed.at))), probed.at, probed.refs...)
+		add(report.LastSeen, msg.Sprintf("%s (stale, %s old)", probeText, bundle.FormatDuration(asOf.Sub(probed.at))), probed.at, probed.refs...)
 		return
 	case err != nil:
-		add(report.NotKnown, cmp.Or(probeText, "the evidence contains no pods, endpoints or Nodes"), probed.at, probed.refs...)
+		add(report.NotKnown, cmp.Or(probeText, msg.Text("the evidence contains no pods, endpoints or Nodes")), probed.at, probed.refs...)
 		return
 	}
 	if state != report.NotKnown {
@@ -61,17 +60,17 @@ func (g *grid) workloads() {
 	}
 	state, text := workloadState(s)
 	if probeText != "" {
-		text = probeText + "; " + text
+		text = msg.Join([]string{probeText, text}, ", ")
 	}
 	at := statusTime(s)
 	switch age := asOf.Sub(at); {
 	case state == report.NotKnown:
 	case at.IsZero() || asOf.IsZero():
-		state, text = report.LastSeen, text+"; the age of this status is unknown"
+		state, text = report.LastSeen, msg.Sprintf("%s (age unknown)", text)
 	case age > workloadsStale:
-		state, text = report.LastSeen, text+fmt.Sprintf("; this status is stale (%s old)", bundle.FormatDuration(age))
+		state, text = report.LastSeen, msg.Sprintf("%s (stale, %s old)", text, bundle.FormatDuration(age))
 	default:
-		text += fmt.Sprintf("; this status is %s old", bundle.FormatDuration(max(age, 0)))
+		text = msg.Sprintf("%s (%s old)", text, bundle.FormatDuration(max(age, 0)))
 	}
 	add(state, text, at, s.Origin())
 }
@@ -97,13 +96,13 @@ func workloadState(s *objects.Set) (state, text string) {
 	}
 	switch {
 	case pods.total == 0 && list.Reason() == bundle.NotCollected:
-		return report.NotKnown, "the input contains no workload pods"
+		return report.NotKnown, msg.Text("the input contains no workload pods")
 	case pods.total == 0 && !list.Complete():
-		return report.NotKnown, "the stored pods cannot be read"
+		return report.NotKnown, msg.Text("the stored pods cannot be read")
 	case pods.total == 0 && sampled:
-		return report.NotKnown, "no long-running workload pods in a sample of the pods"
+		return report.NotKnown, msg.Text("no long-running workload pods in a sample of the pods")
 	case pods.total == 0:
-		return report.NotKnown, "the cluster has no long-running workload pods"
+		return report.NotKnown, msg.Text("the cluster has no long-running workload pods")
 	}
 	endpoints, sampledSlices := s.WorkloadSlices()
 	serving := map[string]bool{}
@@ -117,20 +116,20 @@ func workloadState(s *objects.Set) (state, text string) {
 		services.note(ready)
 	}
 
-	parts := []string{fmt.Sprintf("workload pods Ready: %d of %d", pods.ready, pods.total)}
+	parts := []string{msg.Sprintf("workload pods Ready: %d of %d", pods.ready, pods.total)}
 	if services.total > 0 {
-		parts = append(parts, fmt.Sprintf("Services with ready endpoints: %d of %d", services.ready, services.total))
+		parts = append(parts, msg.Sprintf("Services with ready endpoints: %d of %d", services.ready, services.total))
 	}
 	if nodes.total > 0 {
-		parts = append(parts, fmt.Sprintf("Nodes Ready: %d of %d", nodes.ready, nodes.total))
+		parts = append(parts, msg.Sprintf("Nodes Ready: %d of %d", nodes.ready, nodes.total))
 	}
 	if sampled || sampledSlices {
-		parts = append(parts, "counted in a sample")
+		parts = append(parts, msg.Text("counted in a sample"))
 	}
 	if list.Reason() == bundle.NotCollected {
-		parts = append(parts, "counted in the exported namespaces")
+		parts = append(parts, msg.Text("counted in the exported namespaces"))
 	}
-	text = strings.Join(parts, "; ")
+	text = msg.Join(parts, ", ")
 	switch {
 	case pods.ready == 0 && services.ready == 0 && scheduled && list.Complete():
 		return report.Dead, text

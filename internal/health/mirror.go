@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 )
 
 // outdated is how much older than the node's own evidence an export may be. A must-gather
@@ -113,7 +114,7 @@ func (e *evidence) fromExport(s *Status) Interval {
 	case in.State == Up:
 		in.State, in.Text = Failing, "its mirror pod is not Ready"
 	case waiting != nil && waiting.Reason != "" && waiting.Reason != "ContainerCreating" && waiting.Reason != "PodInitializing":
-		in.State, in.Source, in.Text, in.Ref = Down, Runtime, "its mirror pod is in "+waiting.Reason, pod.MirrorStatusRef()
+		in.State, in.Source, in.Text, in.Ref = Down, Runtime, msg.Sprintf("its mirror pod is in %s", waiting.Reason), pod.MirrorStatusRef()
 	}
 	return in
 }

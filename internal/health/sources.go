@@ -1,7 +1,6 @@
 package health
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -17,6 +16,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 )
 
 // evidence is what a node shows of its components. What is not there is nil.
@@ -119,12 +119,12 @@ func (e *evidence) fromRuntime(s *Status) Interval {
 	}
 	name := string(s.Component)
 	if c := e.runtime.Running(name); c != nil {
-		return Interval{State: Up, From: c.Began(), Source: Runtime, Text: fmt.Sprintf("container is running, attempt %d", max(c.Attempt, 0)), Ref: c.Where()}
+		return Interval{State: Up, From: c.Began(), Source: Runtime, Text: msg.Sprintf("container is running, attempt %d", max(c.Attempt, 0)), Ref: c.Where()}
 	}
 	if r, ok := s.Latest(); ok && r.Container != nil {
-		text := "container has exited"
+		text := msg.Text("container has exited")
 		if code := r.ExitCode(); code >= 0 {
-			text = strings.TrimSpace(fmt.Sprintf("container exited with code %d %s", code, r.Container.Reason))
+			text = msg.Sentences(msg.Sprintf("container exited with code %d", code), r.Container.Reason)
 		}
 		return Interval{State: Down, From: r.EndedAt(), Source: Runtime, Text: text, Ref: r.Container.Where()}
 	}
@@ -142,7 +142,7 @@ func (e *evidence) fromSystemd(s *Status) Interval {
 		if strings.TrimSuffix(u.Name, ".service") != string(s.Component) || u.ActiveState == "" || u.LoadState == "not-found" {
 			continue
 		}
-		in := Interval{State: Down, Source: Systemd, Text: "unit is " + u.ActiveState + " (" + u.SubState + ")", Ref: e.units.Refs[i]}
+		in := Interval{State: Down, Source: Systemd, Text: msg.Sprintf("unit is %s (%s)", u.ActiveState, u.SubState), Ref: e.units.Refs[i]}
 		if u.ActiveState == "active" {
 			in.State = Up
 		} else if s.Component != component.Kubelet && e.manifests != nil && e.manifests.Component(string(s.Component)) != nil {
@@ -253,9 +253,9 @@ func (e *evidence) probed(in Interval) Interval {
 					probe.State = Failing
 				}
 			case r.Step == "readyz" && r.OK && in.State != Up:
-				probe.State, probe.Text = Up, "answers /readyz"
+				probe.State, probe.Text = Up, "/readyz succeeds"
 			case r.Step == "readyz" && r.Status >= 500:
-				probe.State, probe.Text = Failing, fmt.Sprintf("/readyz answers HTTP %d", r.Status)
+				probe.State, probe.Text = Failing, msg.Sprintf("/readyz returns HTTP %d", r.Status)
 			}
 		}
 		if probe.State != "" {

@@ -11,6 +11,7 @@ import (
 
 	"coldplane/internal/component"
 	"coldplane/internal/distro"
+	"coldplane/internal/msg"
 	"coldplane/internal/shell"
 	"coldplane/report"
 )
@@ -79,7 +80,7 @@ func For(p shell.Platform, steps []report.Step) []report.Step {
 		}
 	}
 	if len(out) == 0 && len(steps) > 0 {
-		out = append(out, report.Step{Text: "Make the change in the configuration of " + p.Title + "."})
+		out = append(out, report.Step{Text: msg.Sprintf("Make the change in the configuration of %s.", p.Title)})
 	}
 	return out
 }

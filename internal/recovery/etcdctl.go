@@ -2,7 +2,6 @@ package recovery
 
 import (
 	"cmp"
-	"fmt"
 	"path"
 	"strings"
 
@@ -10,6 +9,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/shell"
 )
 
@@ -92,26 +92,26 @@ func (s *script) renderEtcdctl(a action) bool {
 	case saveSnapshot:
 		return s.saveSnapshot(a)
 	case compact:
-		return s.ask(a.member, "Compact the history of the database. Current objects stay.",
+		return s.ask(a.member, msg.Text("Compact the history of the database. Current objects stay."),
 			check{`etcdctl get / --rev="$((rev - 1))" 2>&1 | grep -o 'has been compacted'`, "has been compacted", soon},
 			s.backedUp(a.member), `rev=$(etcdctl endpoint status -w fields | sed -n 's/^"Revision" : //p')`, `etcdctl --command-timeout=10m compact --physical "$rev"`)
 	case defragment:
-		return s.ask(a.member, fmt.Sprintf("Defragment the member on %s. It does not answer until this is done.", a.member.name),
+		return s.ask(a.member, msg.Sprintf("Defragment the member on %s. It does not respond until this is done.", a.member.name),
 			etcdAnswers, "etcdctl --command-timeout=10m defrag")
 	case disarm: // disarm clears a CORRUPT alarm too, and with it the only sign that members differ
-		return s.ask(a.member, "Disarm the NOSPACE alarm. If there is a CORRUPT alarm, the command fails and you must stop here.", etcdHealthy,
+		return s.ask(a.member, msg.Text("Disarm the NOSPACE alarm. If there is a CORRUPT alarm, the command fails and you must stop here."), etcdHealthy,
 			"alarms=$(etcdctl alarm list)", `! echo "$alarms" | grep CORRUPT`, "etcdctl alarm disarm")
 	case promote:
 		id := quorum.ID(a.learner.ID)
-		return s.ask(a.via, fmt.Sprintf("Promote the learner %s. If it has not caught up, etcd refuses.", a.learner.Label()),
+		return s.ask(a.via, msg.Sprintf("Promote the learner %s. If it has not caught up, etcd refuses.", a.learner.Label()),
 			check{"etcdctl member list | grep " + id, ", false", soon}, "etcdctl member promote "+id)
 	case setPeerURL:
 		p, ok := a.member.peer()
-		return ok && s.ask(a.member, "Give the member its real peer URL.", check{"etcdctl member list", p.urls[0], soon},
+		return ok && s.ask(a.member, msg.Text("Set the real peer URL on the member."), check{"etcdctl member list", p.urls[0], soon},
 			"etcdctl member update "+quorum.ID(a.id)+" --peer-urls="+shell.Quote(strings.Join(p.urls, ",")))
 	case removeMember:
 		id := quorum.ID(a.gone.ID)
-		return s.ask(a.via, fmt.Sprintf("Remove the member %s.", a.gone.Label()), check{"etcdctl member list | grep " + id + " | wc -l", "0", soon},
+		return s.ask(a.via, msg.Sprintf("Remove the member %s.", a.gone.Label()), check{"etcdctl member list | grep " + id + " | wc -l", "0", soon},
 			s.backedUp(a.via), "etcdctl member remove "+id)
 	case confirmGone:
 		return s.confirmGone(a)
@@ -124,9 +124,9 @@ func (s *script) saveSnapshot(a saveSnapshot) bool {
 	if !ok {
 		return false
 	}
-	text, healthy := "Save a snapshot of etcd and copy it to another machine.", ""
+	text, healthy := msg.Text("Save a snapshot of etcd and copy it to another machine."), ""
 	if a.quorum {
-		text, healthy = "Check that etcd has quorum, save a snapshot and copy it to another machine. If this fails, stop here.", etcdHealthy.command
+		text, healthy = msg.Text("Check that etcd has quorum, save a snapshot and copy it to another machine. If this fails, stop here."), etcdHealthy.command
 	}
 	file := s.work + "/snapshot.db"
 	save := []string{to.define, healthy, s.mkdir(to.node), "etcdctl snapshot save " + file}
@@ -174,7 +174,7 @@ func (s *script) confirmGone(a confirmGone) bool {
 		}
 		addresses, labels = append(addresses, urls[0].Host+"/"+urls[0].Port), append(labels, cmp.Or(m.Name, urls[0].Host))
 	}
-	return s.add(a.node, fmt.Sprintf("Make sure that etcd is gone for good on %s. If it can be started there, do that instead of this plan. "+
+	return s.add(a.node, msg.Sprintf("Make sure that etcd is permanently gone on %s. If it can be started there, do that instead of this plan. "+
 		"If it runs there and only this node is cut off, this plan splits the cluster.", join(labels)),
 		check{command: "for peer in " + quoted(addresses) + `; do timeout 3 bash -c ': < "/dev/tcp/$0"' "$peer" 2>/dev/null && echo "$peer"; done | wc -l`, expect: "0"})
 }

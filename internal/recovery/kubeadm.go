@@ -2,7 +2,6 @@ package recovery
 
 import (
 	"cmp"
-	"fmt"
 	"net"
 	"path"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/component"
 	"coldplane/internal/health"
+	"coldplane/internal/msg"
 	"coldplane/internal/shell"
 	"coldplane/report"
 )
@@ -24,7 +24,7 @@ func (s kubeadmScript) render(a action) bool {
 	case editFile:
 		return s.editFile(a)
 	case moveAside:
-		return s.add(a.node, fmt.Sprintf("Move %s out of the manifest directory. The kubelet reads every file there, whatever its name.", path.Base(a.file)),
+		return s.add(a.node, msg.Sprintf("Move %s out of the manifest directory. The kubelet reads every file there, whatever its name.", path.Base(a.file)),
 			exists(s.work+"/"+path.Base(a.file)), s.mkdir(a.node), "mv --backup=numbered "+shell.Quote(a.file)+" "+s.work+"/", restartKubelet)
 	case writeManifest:
 		return s.writeManifest(a)
@@ -35,11 +35,11 @@ func (s kubeadmScript) render(a action) bool {
 	case restart:
 		return s.restart(a)
 	case await:
-		return s.serves(a.node, a.component, fmt.Sprintf("Wait until %s is healthy.", a.component))
+		return s.serves(a.node, a.component, msg.Sprintf("Wait until %s is healthy.", a.component))
 	case storeConfig:
 		return s.storeConfig(a)
 	case upgradeNode:
-		return s.serves(a.node, component.APIServer, fmt.Sprintf("Upgrade the control plane of this node. Install kubeadm %s first, or the command fails.", a.version),
+		return s.serves(a.node, component.APIServer, msg.Sprintf("Upgrade the control plane of this node. Install kubeadm %s first, or the command fails.", a.version),
 			`test "$(kubeadm version -o short)" = `+shell.Quote(a.version), s.mkdir(a.node), "cp -a "+shell.Quote(s.manifests(a.node))+" "+s.work+"/", "kubeadm upgrade node")
 	}
 	return s.renderCredentials(a) || s.renderEtcd(a) || s.renderAPI(a)
@@ -113,7 +113,7 @@ func (s kubeadmScript) editFile(a editFile) bool {
 	default:
 		return false
 	}
-	text := fmt.Sprintf("Edit %s. Then %s restarts.", file, a.component)
+	text := msg.Sprintf("Edit %s. Then %s restarts.", file, a.component)
 	c := s.probe(n, a.component)
 	if a.component == component.Etcd { // it is not healthy without quorum, or while an alarm is set
 		c = etcdAnswers
@@ -147,7 +147,7 @@ func (s kubeadmScript) unit(n *node, c report.ComponentName) string {
 
 func (s kubeadmScript) startService(a startService) bool {
 	unit := s.unit(a.node, a.component)
-	return unit != "" && s.add(a.node, fmt.Sprintf("Start the %s service. If somebody stopped it on purpose, ask them first.", unit), active(unit), "systemctl start "+unit)
+	return unit != "" && s.add(a.node, msg.Sprintf("Start the %s service. Check first that it was not stopped on purpose.", unit), active(unit), "systemctl start "+unit)
 }
 
 // restartPods stops the containers of static pods. The kubelet starts them again.
@@ -160,7 +160,7 @@ func (s kubeadmScript) restart(a restart) bool {
 	if slices.Contains(a.components, component.APIServer) {
 		checked = component.APIServer
 	}
-	return s.serves(a.node, checked, fmt.Sprintf("Restart %s.", join(a.components)), s.restartPods(a.components...)...)
+	return s.serves(a.node, checked, msg.Sprintf("Restart %s.", msg.List(strs(a.components), 0)), s.restartPods(a.components...)...)
 }
 
 // configFile is the ClusterConfiguration for kubeadm's --config, which works without an API server.
@@ -205,7 +205,7 @@ func (s kubeadmScript) storeConfig(a storeConfig) bool {
 		c = check{command: stored + " | grep -w -- " + shell.Quote(a.flags[last].Flag) + " | wc -l", expect: "0"}
 	}
 	file, write := s.configFile(a.node, a.options())
-	return s.add(a.node, "Make the same change in the kubeadm-config ConfigMap, or the next upgrade undoes it.", c,
+	return s.add(a.node, msg.Text("Make the same change in the kubeadm-config ConfigMap, or the next upgrade undoes it."), c,
 		append(write, get+"yaml > "+s.kept("kubeadm-config.before.yaml"), "kubeadm init phase upload-config kubeadm --config "+file)...)
 }
 
@@ -223,7 +223,7 @@ func (s kubeadmScript) writeManifest(a writeManifest) bool {
 		commands = append(commands, s.keep(old.File.Origin))
 	}
 	commands = append(commands, "kubeadm init phase "+phase+" --config "+file)
-	return s.serves(n, a.component, fmt.Sprintf("Write the manifest of %s from kubeadm-config. Add back any manual changes that the old file had.", a.component), commands...)
+	return s.serves(n, a.component, msg.Sprintf("Write the manifest of %s from kubeadm-config. Add back any manual changes that the old file had.", a.component), commands...)
 }
 
 const kubeletConfigFile = "/var/lib/kubelet/config.yaml"
@@ -234,9 +234,9 @@ func (s kubeadmScript) writeKubeletConfig(a writeKubeletConfig) bool {
 		_, commands := s.configFile(n, "")
 		commands = append(commands, "test ! -s "+kubeletConfigFile)
 		commands = append(commands, s.staged("kubelet-start", nil, kubeletConfigFile)...)
-		return s.serves(n, component.APIServer, "Start the kubelet with kubeadm's default configuration, so that the API server comes back.", append(commands, restartKubelet)...)
+		return s.serves(n, component.APIServer, msg.Text("Start the kubelet with kubeadm's default configuration, so that the API server comes back."), append(commands, restartKubelet)...)
 	}
-	return s.add(n, "Write the kubelet's configuration from the kubelet-config ConfigMap and restart the kubelet.", kubeletHealthy,
+	return s.add(n, msg.Text("Write the kubelet's configuration from the kubelet-config ConfigMap and restart the kubelet."), kubeletHealthy,
 		"touch "+kubeletConfigFile, "kubeadm upgrade node phase kubelet-config", restartKubelet)
 }
 

@@ -2,7 +2,6 @@ package recovery
 
 import (
 	"cmp"
-	"fmt"
 	"path"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/shell"
 	"coldplane/report"
 )
@@ -30,7 +30,7 @@ func (s kubeadmScript) renderEtcd(a action) bool {
 	case restore:
 		dir := a.node.dataDir()
 		restored := shell.Quote(path.Join(dir, s.stamp))
-		return s.startEtcd(a.node, "Set the old data aside and start etcd on the restored data.", nil,
+		return s.startEtcd(a.node, msg.Text("Set the old data aside and start etcd on the restored data."), nil,
 			"test -d "+restored+"/member", s.stopped(a.node), s.setAside(dir), "mv -T "+restored+"/member "+shell.Quote(dir+"/member"), "rmdir "+restored)
 	case forceNew:
 		return s.forceNew(a.node)
@@ -62,7 +62,7 @@ func (s kubeadmScript) stop(n *node) bool {
 	if n.service != nil {
 		commands = append(commands, s.keep(n.etcdFile()), "systemctl stop etcd")
 	}
-	return s.add(n, "Stop etcd and the control plane on this node. Running workloads are not affected.", c, commands...)
+	return s.add(n, msg.Text("Stop etcd and the control plane on this node. Running workloads are not affected."), c, commands...)
 }
 
 // stopped stops a command line while etcd runs.
@@ -109,7 +109,7 @@ func (s kubeadmScript) resume(n *node) bool {
 	if len(back) == 0 {
 		return true
 	}
-	return s.serves(n, component.APIServer, "Start the rest of the control plane.", "mv "+braced(back)+" "+shell.Quote(s.manifests(n)+"/"), restartKubelet)
+	return s.serves(n, component.APIServer, msg.Text("Start the rest of the control plane."), "mv "+braced(back)+" "+shell.Quote(s.manifests(n)+"/"), restartKubelet)
 }
 
 // moveTo are the changes that make the etcd pod of a node use a directory of the host, under the same name.
@@ -143,7 +143,7 @@ func (s kubeadmScript) useData(a useData) bool {
 	if _, old := s.mounted(a.node); old != a.dir && a.node.dirs.At(old) != nil {
 		before = append(before, s.setAside(old))
 	}
-	return ok && s.startEtcd(a.node, fmt.Sprintf("Mount %s into the etcd pod and start etcd on it. The data in the old directory is renamed, so that nothing starts on it.", a.dir), changes, before...)
+	return ok && s.startEtcd(a.node, msg.Sprintf("Mount %s into the etcd pod and start etcd on it. The data in the old directory is renamed, so that nothing starts on it.", a.dir), changes, before...)
 }
 
 func (s kubeadmScript) unpack(a unpack) bool {
@@ -182,7 +182,7 @@ func (s kubeadmScript) unpack(a unpack) bool {
 	if n.service != nil {
 		commands = append(commands, "chown -R --reference="+shell.Quote(dir)+" "+shell.Quote(restored))
 	}
-	return s.add(n, fmt.Sprintf("Restore the snapshot of %s into a new directory. Nothing that is in use changes yet.", bundle.FormatTime(a.backup.time)),
+	return s.add(n, msg.Sprintf("Restore the snapshot of %s into a new directory. Nothing that is in use changes yet.", bundle.FormatTime(a.backup.time)),
 		exists(restored+"/member/snap/db"), commands...)
 }
 
@@ -221,11 +221,11 @@ func (s kubeadmScript) forceNew(n *node) bool {
 	if _, already := n.etcdFlag("force-new-cluster"); dir == "" || already {
 		return false
 	}
-	if !s.startEtcd(n, "Back up the data directory and start etcd as a cluster of one member.", []report.Change{set("force-new-cluster", "true")},
+	if !s.startEtcd(n, msg.Text("Back up the data directory and start etcd as a cluster of one member."), []report.Change{set("force-new-cluster", "true")},
 		s.stopped(n), "cp -aT "+shell.Quote(dir+"/member")+" "+s.kept("member")) {
 		return false
 	}
-	if !s.startEtcd(n, "Take --force-new-cluster out again. Otherwise every restart of etcd removes the other members.", nil) {
+	if !s.startEtcd(n, msg.Text("Remove --force-new-cluster again. Otherwise every restart of etcd removes the other members."), nil) {
 		return false
 	}
 	if last := &s.steps[len(s.steps)-1]; n.service == nil {
@@ -257,15 +257,15 @@ func (s kubeadmScript) rejoin(a rejoin) bool {
 		return false
 	}
 	empty := "test ! -e " + shell.Quote(dir+"/member")
-	s.add(n, "Set the old etcd data aside.", check{command: empty + " && echo done", expect: "done"}, aside...)
+	s.add(n, msg.Text("Set the old etcd data aside."), check{command: empty + " && echo done", expect: "done"}, aside...)
 	if a.replaces != 0 && !s.renderEtcdctl(removeMember{a.via, n.member}) {
 		return false
 	}
 	// etcd refuses a new member until the others have been connected for five seconds. A cluster
 	// of one has no quorum from then on, and cannot list its members.
 	added := s.kept("member-add.txt")
-	return s.ask(a.via, fmt.Sprintf("Add %s as a new member. Go on to the next step at once, because it already counts for the quorum.", own.name),
+	return s.ask(a.via, msg.Sprintf("Add %s as a new member. Continue at once, because it already counts toward quorum.", own.name),
 		check{command: "cat " + added, expect: "added to cluster"}, "mkdir -p -m 700 "+s.work, "sleep 5",
 		"etcdctl member add "+shell.Quote(own.name)+" --peer-urls="+shell.Quote(strings.Join(own.urls, ","))+" > "+added) &&
-		s.startEtcd(n, "Start etcd. It copies the data from the other members.", changes, empty)
+		s.startEtcd(n, msg.Text("Start etcd. It copies the data from the other members."), changes, empty)
 }

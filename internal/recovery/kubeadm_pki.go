@@ -1,11 +1,11 @@
 package recovery
 
 import (
-	"fmt"
 	"path"
 	"strings"
 
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -40,22 +40,22 @@ func (s kubeadmScript) renderCredentials(a action) bool {
 	switch a := a.(type) {
 	case renew:
 		config, commands := s.saveCredentials(a.node, "")
-		return s.add(a.node, "Back up and renew the certificates. Copies of admin.conf, such as ~/.kube/config, need to be replaced afterwards.",
+		return s.add(a.node, msg.Text("Back up and renew the certificates. Copies of admin.conf, such as ~/.kube/config, need to be replaced afterwards."),
 			check{command: "kubeadm certs check-expiration --config " + config + " | grep '<invalid>' | wc -l", expect: "0"},
 			append(commands, "kubeadm certs renew all --config "+config)...)
 	case reissue:
 		return s.reissue(a)
 	case reissueKubelet:
 		config, commands := s.saveCredentials(a.node, "")
-		return s.add(a.node, "Back up the credentials, issue a new kubelet.conf and restart the kubelet.", kubeletHealthy, append(commands,
+		return s.add(a.node, msg.Text("Back up the credentials, issue a new kubelet.conf and restart the kubelet."), kubeletHealthy, append(commands,
 			"kubeadm init phase kubeconfig kubelet --config "+config+" --kubeconfig-dir "+s.kept("new"),
 			"find "+kubeletPKI+" -name 'kubelet-client*' -exec mv -t "+s.work+" {} +",
 			"cp "+s.kept("new")+"/kubelet.conf "+kubeDir, restartKubelet)...)
 	case rotateKubelet:
 		rotated := exists(kubeletPKI + "/kubelet-client-current.pem")
 		rotated.wait = kubeletWait
-		s.add(a.node, "Wait until the kubelet has requested a certificate of its own.", rotated)
-		return s.add(a.node, "Point kubelet.conf at that certificate, so that it is rotated.",
+		s.add(a.node, msg.Text("Wait until the kubelet has requested a certificate of its own."), rotated)
+		return s.add(a.node, msg.Text("Point kubelet.conf at that certificate, so that it is rotated."),
 			check{command: "grep client-certificate " + kubeDir + "kubelet.conf", expect: "kubelet-client-current.pem"},
 			"kubeadm init phase kubelet-finalize all --config "+s.kept("kubeadm.yaml"))
 	}
@@ -81,6 +81,6 @@ func (s kubeadmScript) reissue(a reissue) bool {
 		commands = append(commands, "kubeadm init phase "+x.phase+" --config "+config+" --kubeconfig-dir "+s.kept("new"),
 			"cp "+s.kept("new")+"/"+path.Base(a.file)+" "+kubeDir)
 	}
-	return s.add(a.node, fmt.Sprintf("Back up the credentials and issue a new %s.", strings.TrimPrefix(a.file, kubeDir)),
+	return s.add(a.node, msg.Sprintf("Back up the credentials and issue a new %s.", strings.TrimPrefix(a.file, kubeDir)),
 		check{command: "find " + a.file + " -newer " + config, expect: a.file}, commands...)
 }

@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"fmt"
 	"slices"
 
 	"coldplane/analyze/etcddb"
@@ -9,6 +8,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/component"
 	"coldplane/internal/health"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
@@ -32,7 +32,7 @@ func alignDataDir(c *cluster, root *report.Finding) *plan {
 	if old := n.dirs.At(c.config.DataDir()); old != nil && dbs.Store(old) != nil && dbs.Store(old).Current() > n.store.Current() {
 		return nil // the manifest may be what is wrong
 	}
-	return &plan{title: fmt.Sprintf("Set etcd.local.dataDir to %s in kubeadm-config", dir), fixes: c.findings(root.Reason), actions: []action{storeConfig{n, configEdit{dataDir: dir}}}}
+	return &plan{title: msg.Sprintf("Set etcd.local.dataDir to %s in kubeadm-config", dir), fixes: c.findings(root.Reason), actions: []action{storeConfig{n, configEdit{dataDir: dir}}}}
 }
 
 // useDataDir finishes a restore whose directory --data-dir names and no volume mounts.
@@ -45,8 +45,8 @@ func useDataDir(c *cluster, root *report.Finding) *plan {
 	if d := n.dirs.At(dir); d == nil || !d.Member() { // the only copy is inside the container, and stopping it would lose that
 		return nil
 	}
-	p := &plan{title: fmt.Sprintf("Start etcd on the data in %s", dir),
-		loses: fmt.Sprintf("Changes that are not in %s, such as those made since etcd began to write inside its container.", dir)}
+	p := &plan{title: msg.Sprintf("Start etcd on the data in %s", dir),
+		loses: msg.Sprintf("Changes that are not in %s are lost, such as those that etcd wrote inside its container.", dir)}
 	if !n.is(component.Etcd, health.Down, health.Failing) {
 		p.actions = append(p.actions, saveSnapshot{n, false})
 	}

@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"fmt"
 	"path"
 	"slices"
 
@@ -10,6 +9,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/internal/component"
 	"coldplane/internal/health"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -72,13 +72,13 @@ func fixLines(c *cluster, root *report.Finding) *plan {
 func titleOf(c report.Change) string {
 	switch file := path.Base(c.Path); c.Op {
 	case report.SetFlag:
-		return fmt.Sprintf("Set --%s=%s in %s", c.Flag, c.Value, file)
+		return msg.Sprintf("Set --%s=%s in %s", c.Flag, c.Value, file)
 	case report.RemoveFlag:
-		return fmt.Sprintf("Remove --%s from %s", c.Flag, file)
+		return msg.Sprintf("Remove --%s from %s", c.Flag, file)
 	case report.RenameFlag:
-		return fmt.Sprintf("Change --%s to --%s in %s", c.Flag, c.Value, file)
+		return msg.Sprintf("Change --%s to --%s in %s", c.Flag, c.Value, file)
 	default:
-		return fmt.Sprintf("Change %s to %s in %s", c.Old, c.Value, file)
+		return msg.Sprintf("Change %s to %s in %s", c.Old, c.Value, file)
 	}
 }
 
@@ -111,7 +111,7 @@ func (c *cluster) storedFlags(of report.ComponentName, changes []report.Change) 
 }
 
 func removeDuplicate(c *cluster, root *report.Finding) *plan {
-	p := &plan{title: fmt.Sprintf("Move %s out of the manifest directory", path.Base(root.Args.Path))}
+	p := &plan{title: msg.Sprintf("Move %s out of the manifest directory", path.Base(root.Args.Path))}
 	var waits []action
 	for _, f := range c.findings(reason.DuplicateManifest) {
 		n := c.where(f)
@@ -143,7 +143,7 @@ func writeManifests(c *cluster, root *report.Finding) *plan {
 	if v := c.version(n); v != c.config.KubernetesVersion && (v != "" || c.config.Source == "file") { // it may be older than the cluster
 		return nil
 	}
-	p := &plan{title: fmt.Sprintf("Write the manifest of %s again", root.Component)}
+	p := &plan{title: msg.Sprintf("Write the manifest of %s again", root.Component)}
 	for _, name := range []report.ComponentName{component.Etcd, component.APIServer, component.ControllerManager, component.Scheduler} {
 		for _, f := range c.findings(reason.ManifestInvalid) {
 			if f.Component != name || c.where(f) != n || n.pod(name) != nil || slices.Contains(p.actions, action(writeManifest{n, name})) {
@@ -190,7 +190,7 @@ func kubeletConfiguration(c *cluster, root *report.Finding) *plan {
 	if n == nil || root.Args.Path != kubeletConfigFile || !n.pods.ControlPlane() {
 		return nil
 	}
-	p := &plan{title: "Write the kubelet's configuration again"}
+	p := &plan{title: msg.Text("Write the kubelet's configuration again")}
 	if !slices.ContainsFunc(c.nodes, func(n *node) bool { return n.is(component.APIServer, health.Up) }) {
 		p.actions = append(p.actions, writeKubeletConfig{n, true})
 	}
@@ -207,7 +207,7 @@ func startStopped(c *cluster, root *report.Finding) *plan {
 	if unit == "" {
 		return nil
 	}
-	p := &plan{title: fmt.Sprintf("Start %s on %s", unit, n.name), actions: []action{startService{n, root.Component}}}
+	p := &plan{title: msg.Sprintf("Start %s on %s", unit, n.name), actions: []action{startService{n, root.Component}}}
 	if root.Component == component.Runtime && c.Kubeadm { // it exits while there is no runtime
 		p.actions = append(p.actions, startService{n, component.Kubelet})
 	}
@@ -222,7 +222,7 @@ func disableWebhook(c *cluster, root *report.Finding) *plan {
 	if n == nil || root.Args.Resource == "" {
 		return nil
 	}
-	p := &plan{title: fmt.Sprintf("Let requests pass the webhook %s until it works again", root.Args.Object)}
+	p := &plan{title: msg.Sprintf("Let requests pass the webhook %s until it works again", root.Args.Object)}
 	for _, f := range c.findings(reason.WebhookUnavailable) {
 		if f.Args.Resource != "" && (f == root || f.Severity == root.Severity) {
 			p.actions, p.fixes = append(p.actions, ignoreWebhook{n, f.Args.Resource, f.Args.Object}), append(p.fixes, f)
@@ -245,7 +245,7 @@ func finishUpgrade(c *cluster, _ *report.Finding) *plan {
 	if len(behind) == 0 || via == nil {
 		return nil
 	}
-	p := &plan{title: fmt.Sprintf("Finish the upgrade to %s on %s", c.config.KubernetesVersion, names(behind)), actions: []action{saveSnapshot{via, true}}}
+	p := &plan{title: msg.Sprintf("Finish the upgrade to %s on %s", c.config.KubernetesVersion, names(behind)), actions: []action{saveSnapshot{via, true}}}
 	for _, n := range behind {
 		p.actions = append(p.actions, upgradeNode{n, c.config.KubernetesVersion})
 	}

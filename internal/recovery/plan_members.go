@@ -2,13 +2,13 @@ package recovery
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/health"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -46,7 +46,7 @@ func promoteLearner(c *cluster, root *report.Finding) *plan {
 	if m == nil || via == nil || !m.Learner || m.Life == quorum.Silent || !m.Started && m.Life != quorum.Alive {
 		return nil
 	}
-	return &plan{title: fmt.Sprintf("Promote the etcd learner %s", m.Label()), actions: []action{saveSnapshot{via, true}, promote{via, m}}}
+	return &plan{title: msg.Sprintf("Promote the etcd learner %s", m.Label()), actions: []action{saveSnapshot{via, true}, promote{via, m}}}
 }
 
 func removeDeadMember(c *cluster, root *report.Finding) *plan {
@@ -58,7 +58,7 @@ func removeDeadMember(c *cluster, root *report.Finding) *plan {
 	if via == nil {
 		return nil
 	}
-	return &plan{title: fmt.Sprintf("Remove the dead etcd member %s", m.Label()), actions: []action{saveSnapshot{via, true}, removeMember{via, m}}}
+	return &plan{title: msg.Sprintf("Remove the dead etcd member %s", m.Label()), actions: []action{saveSnapshot{via, true}, removeMember{via, m}}}
 }
 
 // updatePeerURL finishes a restore without options, in a cluster of one member.
@@ -67,7 +67,7 @@ func updatePeerURL(c *cluster, root *report.Finding) *plan {
 	if n == nil || n.member == nil || len(c.etcd.Members) > 1 || len(c.controlPlanes()) > 1 || n.is(component.Etcd, health.Down) {
 		return nil
 	}
-	return &plan{title: "Give the restored etcd member its real peer URL", actions: []action{saveSnapshot{n, true}, setPeerURL{n, n.member.ID}}}
+	return &plan{title: msg.Text("Set the real peer URL on the restored etcd member"), actions: []action{saveSnapshot{n, true}, setPeerURL{n, n.member.ID}}}
 }
 
 // broken are the nodes whose etcd cannot go on with its data, with the findings that say so.
@@ -96,9 +96,9 @@ func replaceMembers(c *cluster, _ *report.Finding) *plan {
 	if len(broken) == 0 || via == nil || broken[0].member == nil && c.etcd.Sum().Voters == 1 { // two clusters of one: neither is a majority
 		return nil
 	}
-	p := &plan{title: fmt.Sprintf("Replace the etcd member on %s with a copy from the other members", names(broken)), fixes: findings, actions: []action{saveSnapshot{via, true}}}
+	p := &plan{title: msg.Sprintf("Replace the etcd member on %s with a copy from the other members", names(broken)), fixes: findings, actions: []action{saveSnapshot{via, true}}}
 	if len(c.findings(reason.ClusterSplit, reason.RestoredWithDefaultIdentity, reason.DataDiverged)) > 0 {
-		p.loses = fmt.Sprintf("Data that only %s has. It stays on the disk and does not reach the cluster.", names(broken))
+		p.loses = msg.Sprintf("Data that only %s has is lost to the cluster. A copy stays on the disk.", names(broken))
 	}
 	for _, n := range broken {
 		var peers []peer
@@ -140,8 +140,8 @@ func forceNewCluster(c *cluster, root *report.Finding) *plan {
 		return nil
 	}
 	seed := slices.MaxFunc(survivors, func(a, b *node) int { return cmp.Compare(a.store.Current(), b.store.Current()) })
-	p := &plan{title: fmt.Sprintf("If the lost members cannot come back, rebuild etcd from the data on %s", seed.name), fixes: findings,
-		loses: fmt.Sprintf("Writes that had not reached %s when quorum was lost.", seed.name)}
+	p := &plan{title: msg.Sprintf("If the lost members cannot come back, rebuild etcd from the data on %s", seed.name), fixes: findings,
+		loses: msg.Sprintf("Writes that had not reached %s before the loss of quorum are lost.", seed.name)}
 	return c.rebuild(p, seed, nil, forceNew{seed})
 }
 
@@ -159,8 +159,8 @@ func restoreSnapshot(c *cluster, root *report.Finding) *plan {
 			return nil // it may have the data
 		}
 	}
-	p := &plan{title: fmt.Sprintf("Restore etcd from %s", b.path), fixes: findings,
-		loses: fmt.Sprintf("Every change since the snapshot of %s.", bundle.FormatTime(b.time))}
+	p := &plan{title: msg.Sprintf("Restore etcd from %s", b.path), fixes: findings,
+		loses: msg.Sprintf("Every change since the snapshot of %s is lost.", bundle.FormatTime(b.time))}
 	return c.rebuild(p, b.node, unpack{b.node, b}, restore{b.node, b})
 }
 

@@ -1,13 +1,13 @@
 package recovery
 
 import (
-	"fmt"
 	"path"
 	"slices"
 	"strings"
 
 	"coldplane/analyze/pki"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -84,7 +84,7 @@ func renewCertificates(c *cluster, root *report.Finding) *plan {
 			p.actions = append(p.actions, rotateKubelet{n})
 		}
 	}
-	p.title = fmt.Sprintf("Renew the certificates on %s and restart the control plane", names(nodes))
+	p.title = msg.Sprintf("Renew the certificates on %s and restart the control plane", names(nodes))
 	return p
 }
 
@@ -101,7 +101,7 @@ func kubeletCredentials(c *cluster, root *report.Finding) *plan {
 	if n == nil || !ofKubelet(root) || !n.pods.ControlPlane() || !c.signs(n, "ca") {
 		return nil
 	}
-	return &plan{title: fmt.Sprintf("Issue new credentials for the kubelet on %s", n.name), actions: []action{reissueKubelet{n}, rotateKubelet{n}}}
+	return &plan{title: msg.Sprintf("Issue new credentials for the kubelet on %s", n.name), actions: []action{reissueKubelet{n}, rotateKubelet{n}}}
 }
 
 // reissueFiles replaces the broken certificates and kubeconfigs that kubeadm issues.
@@ -128,7 +128,7 @@ func reissueFiles(c *cluster, root *report.Finding) *plan {
 			files[i].names = append(files[i].names, name)
 		}
 		if p.fixes = append(p.fixes, f); f == root {
-			p.title = fmt.Sprintf("Issue a new %s on %s", strings.TrimPrefix(file, kubeDir), n.name)
+			p.title = msg.Sprintf("Issue a new %s on %s", strings.TrimPrefix(file, kubeDir), n.name)
 		}
 	}
 	if p.title == "" {
@@ -178,6 +178,6 @@ func restartStale(c *cluster, root *report.Finding) *plan {
 	for _, n := range nodes {
 		p.actions = append(p.actions, restart{n, c.podsOf(n)})
 	}
-	p.title = fmt.Sprintf("Restart the control plane on %s", names(nodes))
+	p.title = msg.Sprintf("Restart the control plane on %s", names(nodes))
 	return p
 }

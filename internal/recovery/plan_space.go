@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/component"
 	"coldplane/internal/health"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 )
@@ -33,7 +33,7 @@ func freeSpace(c *cluster, _ *report.Finding) *plan {
 		return nil
 	}
 	via := members[0]
-	p := &plan{title: "Compact and defragment etcd, then disarm the alarm", fixes: c.findings(reason.NoSpaceAlarm, reason.QuotaExceeded), actions: []action{saveSnapshot{via, false}}}
+	p := &plan{title: msg.Text("Compact and defragment etcd, then disarm the alarm"), fixes: c.findings(reason.NoSpaceAlarm, reason.QuotaExceeded), actions: []action{saveSnapshot{via, false}}}
 	quota, tight := c.neededQuota(members)
 	if quota > etcddb.MaxQuota {
 		return nil
@@ -41,7 +41,7 @@ func freeSpace(c *cluster, _ *report.Finding) *plan {
 	raise := set(quotaFlag, strconv.FormatInt(quota, 10))
 	for _, n := range tight {
 		raise.Path = n.etcdFile()
-		p.title = fmt.Sprintf("Raise etcd's quota to %s, free space and disarm the alarm", bundle.FormatBytes(quota))
+		p.title = msg.Sprintf("Raise etcd's quota to %s, free space and disarm the alarm", bundle.FormatBytes(quota))
 		p.actions = append(p.actions, editFile{n, component.Etcd, []report.Change{raise}})
 	}
 	if s := via.store; s == nil || s.Compacted() < s.Current() {

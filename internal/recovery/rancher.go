@@ -1,11 +1,10 @@
 package recovery
 
 import (
-	"fmt"
-
 	"coldplane/internal/component"
 	"coldplane/internal/distro"
 	"coldplane/internal/layout"
+	"coldplane/internal/msg"
 	"coldplane/internal/shell"
 	"coldplane/report"
 )
@@ -20,25 +19,25 @@ func (s rancherScript) render(a action) bool {
 	case editFile:
 		return s.editFile(a, ready)
 	case startService:
-		return s.add(a.node, fmt.Sprintf("Start the %s service. If somebody stopped it on purpose, ask them first.", unit), ready, start)
+		return s.add(a.node, msg.Sprintf("Start the %s service. Check first that it was not stopped on purpose.", unit), ready, start)
 	case renew:
 		s.on(a.node).saved = true
-		return s.add(a.node, "Back up and rotate the certificates. Restart the agents when every server is done.", ready,
+		return s.add(a.node, msg.Text("Back up and rotate the certificates. Restart the agents when every server is done."), ready,
 			s.mkdir(a.node), "cp -a "+shell.Quote(s.PKIDir)+" "+s.work+"/", "systemctl stop "+unit, s.program("certificate rotate"), start)
 	case restart:
 		if s.on(a.node).saved { // renew has restarted it
 			return true
 		}
-		return s.add(a.node, fmt.Sprintf("Restart %s.", unit), ready, append(s.stopAll(), start)...)
+		return s.add(a.node, msg.Sprintf("Restart %s.", unit), ready, append(s.stopAll(), start)...)
 	case await, storeConfig, unpack, resume:
 		return true // the server has one check and one configuration, and restores in one step
 	case stop:
-		return s.add(a.node, fmt.Sprintf("Stop the %s service.", unit), check{"systemctl show -p MainPID " + unit, "MainPID=0", soon}, s.stopAll()...)
+		return s.add(a.node, msg.Sprintf("Stop the %s service.", unit), check{"systemctl show -p MainPID " + unit, "MainPID=0", soon}, s.stopAll()...)
 	case restore:
-		return s.add(a.node, "Restore the snapshot. The server needs the token that the cluster had when the snapshot was taken.", ready,
+		return s.add(a.node, msg.Text("Restore the snapshot. The server needs the token that the cluster had when the snapshot was taken."), ready,
 			append(s.backUp(a.node), s.program("server")+" --cluster-reset --cluster-reset-restore-path="+shell.Quote(a.backup.path), start)...)
 	case forceNew:
-		return s.add(a.node, "Back up the data directory and start etcd as a cluster of one member.", ready,
+		return s.add(a.node, msg.Text("Back up the data directory and start etcd as a cluster of one member."), ready,
 			append(s.backUp(a.node), s.program("server")+" --cluster-reset", start)...)
 	case rejoin:
 		if layout.Of(a.node.files).Setting("server") == "" { // without data it would start a new cluster
@@ -47,9 +46,9 @@ func (s rancherScript) render(a action) bool {
 		if a.replaces != 0 && !s.renderEtcdctl(removeMember{a.via, a.node.member}) {
 			return false
 		}
-		return s.add(a.node, "Set the old etcd data aside and start the server. It joins the cluster by itself.", ready, s.rejoin()...)
+		return s.add(a.node, msg.Text("Set the old etcd data aside and start the server. It joins the cluster by itself."), ready, s.rejoin()...)
 	case saveSnapshot: // the server can do this without etcdctl
-		return s.add(a.member, "Save a snapshot of etcd and copy it to another machine.", check{command: "ls " + s.work, expect: "snapshot-"},
+		return s.add(a.member, msg.Text("Save a snapshot of etcd and copy it to another machine."), check{command: "ls " + s.work, expect: "snapshot-"},
 			s.mkdir(a.member), s.program("etcd-snapshot save")+" --name snapshot --dir "+s.work)
 	}
 	return s.renderAPI(a)
@@ -60,12 +59,12 @@ func (s rancherScript) render(a action) bool {
 func RestoreWith(d *distro.Distribution, snapshot string) []report.Step {
 	s := rancherScript{newScript(&cluster{Platform: shell.Platform{Layout: d.Default()}, report: &report.Report{}})}
 	if !s.Rancher() {
-		return []report.Step{{Text: fmt.Sprintf("Restore the snapshot as the documentation of %s describes.", d.Title)}}
+		return []report.Step{{Text: msg.Sprintf("Restore the snapshot as the documentation of %s describes.", d.Title)}}
 	}
 	n := &node{}
-	s.add(n, "Stop the service on every server.", check{}, s.stopAll()...)
+	s.add(n, msg.Text("Stop the service on every server."), check{}, s.stopAll()...)
 	s.render(restore{n, backup{path: snapshot}})
-	s.add(n, "On each other server, set the old etcd data aside and start the service.", check{}, s.rejoin()...)
+	s.add(n, msg.Text("On each other server, set the old etcd data aside and start the service."), check{}, s.rejoin()...)
 	return s.steps
 }
 
@@ -107,7 +106,7 @@ func (s rancherScript) editFile(a editFile, ready check) bool {
 		e, ok := edited(n, file, a.changes...)
 		if ok && len(e.script) > 0 && !e.added { // a new flag would need the key of its component
 			unit := s.Unit(component.Server)
-			return s.add(n, fmt.Sprintf("Edit %s. Then %s restarts.", file, unit), ready, s.mkdir(n), s.keep(file), e.sed("-i", file), "systemctl restart "+unit) && s.show(e)
+			return s.add(n, msg.Sprintf("Edit %s. Then %s restarts.", file, unit), ready, s.mkdir(n), s.keep(file), e.sed("-i", file), "systemctl restart "+unit) && s.show(e)
 		}
 	}
 	return false

@@ -1,11 +1,11 @@
 package recovery
 
 import (
-	"fmt"
 	"path"
 	"slices"
 	"strings"
 
+	"coldplane/internal/msg"
 	"coldplane/internal/shell"
 	"coldplane/report"
 )
@@ -168,7 +168,7 @@ func (s *script) renderAPI(a action) bool {
 			return false
 		}
 		get := s.Kubectl() + " get " + a.resource
-		return s.add(a.node, fmt.Sprintf("Set failurePolicy: Ignore on the webhook %s. Requests then pass without its checks, so set it back to Fail when its pods are ready.", a.webhook),
+		return s.add(a.node, msg.Sprintf("Set failurePolicy: Ignore on the webhook %s. Requests then pass without its checks, so set it back to Fail when its pods are ready.", a.webhook),
 			check{command: get + ` -o jsonpath='{.webhooks[?(@.name=="` + a.webhook + `")].failurePolicy}'`, expect: "Ignore"},
 			s.mkdir(a.node), get+" -o yaml > "+s.kept("webhook.yaml"),
 			s.Kubectl()+" patch "+a.resource+` -p '{"webhooks":[{"name":"`+a.webhook+`","failurePolicy":"Ignore"}]}'`)
@@ -177,7 +177,7 @@ func (s *script) renderAPI(a action) bool {
 			return false
 		}
 		nodes := " node " + quoted(a.names) + " --ignore-not-found"
-		return s.add(a.via, fmt.Sprintf("Delete the Node objects of the lost machines (%s). Wipe each machine before it joins the cluster again.", join(a.names)),
+		return s.add(a.via, msg.Sprintf("Delete the Node objects of the lost machines (%s). Wipe each machine before it joins the cluster again.", join(a.names)),
 			check{s.Kubectl() + " get" + nodes + " -o name | wc -l", "0", soon},
 			s.mkdir(a.via), s.Kubectl()+" get"+nodes+" -o yaml > "+s.kept("nodes.yaml"), s.Kubectl()+" delete"+nodes)
 	}

@@ -10,6 +10,9 @@ func Fold(line string, width int) []string {
 	if width <= 0 || Width(line) <= width || len(words) < 2 {
 		return []string{line}
 	}
+	if n := len(words); n > 2 && words[n-1] == "&&" { // not on a line of its own
+		words = append(words[:n-2], words[n-2]+" &&")
+	}
 	out := words[:1:1]
 	for _, w := range words[1:] {
 		last := &out[len(out)-1]
@@ -18,7 +21,9 @@ func Fold(line string, width int) []string {
 			continue
 		}
 		*last += ` \`
-		width = max(width-2, 0) // what follows is indented more
+		if len(out) == 1 { // what follows is indented more
+			width -= 2
+		}
 		out = append(out, w)
 	}
 	return out

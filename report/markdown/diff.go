@@ -27,19 +27,19 @@ func Diff(w io.Writer, d *report.Diff, o report.Options) error {
 		if len(x.fs) == 0 {
 			continue
 		}
-		p.head(x.head)
+		p.head(p.say.T(x.head))
 		for i := range x.fs {
 			p.line("- %s", p.short(&x.fs[i]))
 		}
 	}
 	if len(d.Changed) > 0 {
-		p.head("Changed")
+		p.head(p.say.T("Changed"))
 	}
 	for _, f := range d.Changed {
 		p.line("- %s%s %s %s → %s %s", Code(f.Rule, 12), p.on(f.Node), p.severity(f.SevA), Code(f.A, maxText), p.severity(f.SevB), Code(f.B, maxText))
 	}
 	if len(d.Facts) > 0 {
-		p.head("Facts")
+		p.head(p.say.T("Facts"))
 	}
 	for _, f := range d.Facts {
 		p.line("- %s: %s → %s", Code(f.Path, maxValue), Code(f.A, maxValue), Code(f.B, maxValue))
@@ -47,7 +47,7 @@ func Diff(w io.Writer, d *report.Diff, o report.Options) error {
 	if d.FactsMore > 0 {
 		p.line("- %s", p.say.T("and %d more", d.FactsMore))
 	}
-	p.head("Objects")
+	p.head(p.say.T("Objects"))
 	if d.Objects == nil {
 		p.line("- %s: %s", p.say.T("not compared"), Code(d.NoObjects, maxText))
 	}

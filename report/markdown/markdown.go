@@ -11,35 +11,39 @@ import (
 	"slices"
 	"strings"
 
-	"coldplane/bundle"
 	"coldplane/report"
+	"coldplane/report/internal/brief"
 	"coldplane/report/words"
 )
 
 const (
-	maxText     = 700 // runes of a sentence
-	maxValue    = 240
-	maxFindings = 30 // without Wide
-	maxGaps     = 15
-	maxPlaces   = 2
+	maxText   = 700 // runes of a sentence
+	maxValue  = 240
+	maxPlaces = 4 // without Wide
+	maxInputs = 5
 )
 
-// Write writes the report.
+// Write writes the report: what fits a ticket, and everything with Wide.
 func Write(w io.Writer, r *report.Report, o report.Options) error {
-	b := bufio.NewWriter(w)
 	say := words.For(o.Lang)
-	p := &printer{w: b, r: say.Report(r, o), o: o, say: say}
-	p.verdict()
-	p.findings()
-	p.waived()
-	p.gaps()
+	p := &printer{w: bufio.NewWriter(w), r: say.Report(r, o), o: o, say: say}
+	b := brief.Of(p.r, say)
+	p.brief(b)
 	p.baseline()
-	p.plan()
 	if o.Wide {
+		p.findings()
+		p.waived()
+		p.gaps()
+		p.plan()
 		p.versions()
 	}
+	p.line("")
+	for _, text := range b.Warnings {
+		p.line("**!** %s\n", Code(text, maxText))
+	}
+	p.line("%s", escape(b.Footer))
 	p.inputs()
-	return b.Flush() // bufio keeps the first write error
+	return p.w.Flush() // bufio keeps the first write error
 }
 
 type printer struct {
@@ -52,80 +56,88 @@ type printer struct {
 func (p *printer) line(format string, args ...any) { fmt.Fprintf(p.w, format+"\n", args...) }
 
 // head writes a heading with a blank line on either side.
-func (p *printer) head(s string) { p.line("\n**%s**\n", p.say.T(s)) }
+func (p *printer) head(s string) { p.line("\n**%s**\n", s) }
 
-func (p *printer) verdict() {
-	v := p.r.Verdict
-	if f := p.r.HeadlineFinding(); f != nil {
-		p.line("### coldplane: %s %s %s", p.severity(f.Severity), Code(f.Rule, 12), p.title(f))
-	} else {
-		p.line("### coldplane: %s", p.say.T(v.Heading()))
+func (p *printer) brief(b *brief.Brief) {
+	tag := ""
+	if b.Tag != "" {
+		tag = " " + Code(b.Tag, 80)
 	}
-	if b, ok := report.Fact[report.Banner](p.r, report.FactBanner); ok && b.Text != "" {
-		p.line("\n%s", Code(b.Text, maxText))
+	label := escape(b.Label)
+	if b.Severity != "" && b.Severity.Rank() < 0 {
+		label = Code(b.Label, 20)
 	}
-	why, first := p.say.First(v.Summary)
-	p.line("\n%s", Code(why, maxText))
-	if first != "" {
-		p.line("\n%s", Code(first, maxText))
-	}
-	if v.Upgrade != "" {
-		p.line("\n%s: %s", p.say.T("Upgrade"), Code(v.Upgrade, maxText))
-	}
-	if len(v.Chain) > 1 {
-		p.head("How it hangs together")
-		for i, l := range v.Chain {
-			if f := p.r.Find(l.Finding); f != nil {
-				p.line("%d. %s%s %s", i+1, Code(f.Rule, 12), p.on(f.Node), Code(l.Because, maxText))
-			}
+	p.line("### %s: %s%s\n", label, Code(b.Title, maxText), tag)
+	for _, text := range append(b.Status, b.Next) {
+		if text != "" {
+			p.line("- %s", Code(text, maxText))
 		}
 	}
-	if len(v.Candidates) > 0 {
-		p.head("Candidates")
-		for i, c := range v.Candidates {
-			if f := p.r.Find(c.Finding); f != nil {
-				p.line("%d. %s%s %s. %s %s", i+1, Code(f.Rule, 12), p.on(f.Node), Code(f.Message, maxText), p.say.T("What decides:"), Code(c.Decides, maxText))
-			}
+	if b.Root != nil {
+		if b.Past {
+			p.head(p.say.T("Earlier incident"))
+		} else {
+			p.head(p.say.T("Evidence"))
+		}
+		if b.Detail != "" {
+			p.line("%s\n", Code(b.Detail, maxText))
+		}
+		for _, e := range b.Root.Evidence[:min(len(b.Root.Evidence), maxPlaces)] {
+			p.line("- %s %s", Code(brief.Place(e, b.Root.Node), maxText), excerpt(brief.Quote(e.Excerpt)))
 		}
 	}
-	if len(v.Do) > 0 {
-		p.head("Do, in this order")
-		if caution := p.say.Caution(p.r); caution != "" {
-			p.line("%s\n", Code(caution, maxText))
-		}
-		p.steps(v.Do)
-	}
-	if len(v.DoNot) > 0 {
-		p.head("Do not")
-		for _, d := range v.DoNot {
-			p.line("- %s", Code(d, maxText))
+	for _, s := range b.Sections {
+		p.head(s.Heading)
+		for _, l := range s.Lines {
+			p.line("%s", strings.TrimSpace("- "+p.severity(l.Finding.Severity)+" "+Code(l.Finding.Rule, 12)+" "+Code(l.Text, maxValue)+" "+escape(l.Note)))
 		}
 	}
-	p.head("State")
-	p.line("- %s: %s", p.say.T("control plane"), Code(p.say.T(v.Control), 40))
-	p.line("- %s: %s", p.say.T("user traffic"), Code(p.say.T(v.UserPlane), 40))
-	at := p.say.T("unknown")
-	if p.r.AsOf != nil {
-		at = fmt.Sprintf("%s (%s)", bundle.FormatTime(*p.r.AsOf), Code(p.say.T(p.r.AsOfSource), 40))
+	if len(b.Steps)+len(b.Avoid) == 0 {
+		return
 	}
-	if p.r.AsOfDetail != "" {
-		at += ": " + Code(p.r.AsOfDetail, maxText)
-	}
-	p.line("- %s: %s", p.say.T("as of"), at)
-	if in, ok := report.Fact[report.Incident](p.r, report.FactIncident); ok {
-		p.line("- %s; %s %s", p.say.Incident(in), p.say.T("it begins with"), Code(in.Why, maxText))
-		if x := in.Earlier; x != nil {
-			p.line("- %s; %s %s", p.say.Earlier(*x), p.say.T("it begins with"), Code(x.Why, maxText))
+	p.head(p.say.T("What to do"))
+	for _, text := range append(b.Avoid, p.say.Caution(p.r)) {
+		if text != "" {
+			p.line("%s\n", Code(text, maxText))
 		}
 	}
-	if q, ok := report.Fact[report.Quorum](p.r, report.FactQuorum); ok {
-		p.line("- %s: %s, %s", p.say.T("etcd quorum"), Code(p.say.T(q.State), 40), Code(q.Text, maxText))
-		for _, x := range q.Recovery {
-			p.line("  1. %s: %s", Code(x.Node, 120), Code(x.Text, maxText))
+	p.steps(b.Steps)
+}
+
+func (p *printer) findings() {
+	for i := range p.r.Findings {
+		f := &p.r.Findings[i]
+		if i == 0 {
+			p.head(p.say.T("All findings"))
+		}
+		p.line("- %s", p.short(f))
+		for _, e := range f.Evidence {
+			p.line("  - %s %s", Code(e.Place(), maxText), excerpt(e.Excerpt))
+		}
+		if slices.Equal(f.Fix, p.r.Verdict.Do) && f == p.r.HeadlineFinding() {
+			continue
+		}
+		for _, s := range f.Fix {
+			p.line("  - %s: %s", p.say.T("Fix"), Code(s.Text, maxText))
+			p.command(s.Command, "    ")
 		}
 	}
-	oc := p.r.Outcomes()
-	p.line("- %s", p.say.T("questions: %d pass, %d fail, %d unknown, %d not applicable", oc[report.Pass], oc[report.Fail], oc[report.Unknown], oc[report.NotApplicable]))
+}
+
+func (p *printer) inputs() {
+	p.head(p.say.T("Inputs"))
+	for i, in := range p.r.Inputs {
+		if i == maxInputs && !p.o.Wide {
+			p.line("- %s", p.say.T("and %d more", len(p.r.Inputs)-i))
+			break
+		}
+		s := Code(in.Path, 200)
+		if in.SHA256 != "" {
+			s += " sha256 " + Code(in.SHA256, 64)
+		}
+		p.line("- %s", s)
+	}
+	p.line("\n%s %s", p.say.T("Made by"), Code(p.r.Tool.Name+" "+p.r.Tool.Version, 80))
 }
 
 func (p *printer) severity(s report.Severity) string {
@@ -142,70 +154,11 @@ func (p *printer) on(node string) string {
 	return " " + Code(node, 80)
 }
 
-// title is plain text when it is the catalogue's own, a code span otherwise.
-func (p *printer) title(f *report.Finding) string {
-	d, ok := p.o.Rule(f.Rule)
-	if !ok || d.Title != f.Title {
-		return Code(f.Title, 200)
-	}
-	t, _ := p.say.Rule(d.ID, d.Title, d.Why, d.Fix)
-	return escape(t.Title)
-}
-
-func (p *printer) findings() {
-	if len(p.r.Findings) == 0 {
-		return
-	}
-	p.head("Findings")
-	shown := 0
-	for i := range p.r.Findings {
-		f := &p.r.Findings[i]
-		if !p.o.Wide && (shown >= maxFindings || f.Severity == report.Info) {
-			continue
-		}
-		shown++
-		conf := ""
-		if f.Confidence != report.Certain {
-			conf = " (" + Code(p.say.T(string(f.Confidence)), 20) + ")"
-		}
-		p.line("- **%s** %s%s %s%s", p.severity(f.Severity), Code(f.Rule, 12), p.on(f.Node), p.title(f), conf)
-		p.line("  - %s: %s", p.say.T("what"), Code(f.Message, maxText))
-		for j, e := range f.Evidence {
-			if j >= maxPlaces && !p.o.Wide {
-				p.line("  - %s", p.say.T("and %d more", len(f.Evidence)-j))
-				break
-			}
-			p.line("  - %s: %s %s", p.say.T("where"), Code(e.Place(), maxText), excerpt(e.Excerpt))
-		}
-		p.fix(f)
-	}
-	if n := len(p.r.Findings) - shown; n > 0 {
-		p.line("\n%s", p.say.T("%d more findings are in the full report.", n))
-	}
-}
-
-// fix writes a finding's steps, unless the verdict gives them. A ticket gets the
-// first only: the plan stands above, the rest in the full report.
-func (p *printer) fix(f *report.Finding) {
-	if len(f.Fix) > 0 && slices.Equal(f.Fix, p.r.Verdict.Do) {
-		p.line("  - %s: %s", p.say.T("fix"), p.say.T("see above, what to do"))
-		return
-	}
-	for i, s := range f.Fix {
-		if i > 0 && !p.o.Wide {
-			p.line("  - %s", p.say.T("… more steps: coldplane explain %s", escape(f.Rule)))
-			break
-		}
-		p.line("  - %s: %s", p.say.T("fix"), Code(s.Text, maxText))
-		p.command(s.Command, "    ")
-	}
-}
-
 func (p *printer) waived() {
 	if len(p.r.Suppressed) == 0 {
 		return
 	}
-	p.head("Waived")
+	p.head(p.say.T("Waived"))
 	for _, f := range p.r.Suppressed {
 		reason := ""
 		if f.Waiver != nil {
@@ -253,20 +206,12 @@ func (p *printer) gaps() {
 	if len(gaps) == 0 {
 		return
 	}
-	p.head("Could not be judged")
-	for i, g := range gaps {
-		if i >= maxGaps && !p.o.Wide {
-			p.line("- %s", p.say.T("and %d more", len(gaps)-i))
-			break
-		}
-		s := Code(g.Evidence, 120) + p.on(strings.Join(g.Nodes, ", ")) + ": " + Code(p.say.T(g.Reason), 60)
-		if g.Detail != "" {
-			s += " " + Code(g.Detail, maxValue)
-		}
-		p.line("- %s (%s)", s, p.say.T("%d rules", len(g.Rules)))
+	p.head(p.say.T("Skipped checks"))
+	for _, g := range gaps {
+		p.line("- %s %s", Code(brief.Gap(&g, p.say), maxText), Code(strings.Join(g.Rules, " "), maxText))
 	}
 	if len(p.r.Verdict.Collect) > 0 {
-		p.head("To judge more, collect")
+		p.head(p.say.T("To run more checks, collect"))
 		for _, c := range p.r.Verdict.Collect {
 			p.line("- %s", Code(c.What, maxText))
 			p.command(c.Command, "  ")
@@ -282,7 +227,7 @@ func (p *printer) versions() {
 	if len(vs) == 0 {
 		return
 	}
-	p.head("Versions and how they are known")
+	p.head(p.say.T("Versions"))
 	for _, v := range vs {
 		s := Code(v.Component, 120) + " " + Code(v.Version, 120) + p.on(v.Node)
 		if v.Note != "" {
@@ -290,27 +235,6 @@ func (p *printer) versions() {
 		}
 		p.line("- %s", s)
 	}
-}
-
-func (p *printer) inputs() {
-	if len(p.r.Inputs) == 0 {
-		return
-	}
-	p.head("Inputs")
-	for _, in := range p.r.Inputs {
-		s := Code(in.Path, 200) + " " + Code(in.State, 60)
-		if in.SHA256 != "" {
-			s += " sha256 " + Code(in.SHA256, 64)
-		}
-		p.line("- %s", s)
-		for _, f := range in.NotRead[:min(len(in.NotRead), 8)] {
-			p.line("  - %s: %s %s", p.say.T("Not read"), Code(f.Path, 200), Code(f.Why, 200))
-		}
-		if more := len(in.NotRead) - 8 + in.MoreNotRead; more > 0 {
-			p.line("  - %s", p.say.T("%d more files", more))
-		}
-	}
-	p.line("\n%s %s, %s", p.say.T("Made by"), Code(p.r.Tool.Name+" "+p.r.Tool.Version, 80), p.say.T("%d rules", p.r.Tool.Rules))
 }
 
 // Code puts a string into a code span that it cannot leave. Line breaks and

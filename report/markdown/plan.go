@@ -7,25 +7,20 @@ import (
 	"coldplane/report"
 )
 
-// maxRewrites are the changes of manifests shown without Wide.
-const maxRewrites = 20
-
 // plan writes the checklist of a pre-upgrade audit.
 func (p *printer) plan() {
 	pl := p.r.Plan
 	if pl == nil {
 		return
 	}
-	p.head("Upgrade plan")
+	p.head(p.say.T("Upgrade plan"))
 	from := pl.From
 	if from == "" {
 		from = "?"
 	}
-	p.line("%s → %s: **%s**. %s", Code(from, 40), Code(pl.Target, 40), escape(strings.ToUpper(p.say.T(pl.State))), Code(pl.Summary, maxText))
-	p.named("Stops it", pl.Blockers)
-	p.named("Settle first", pl.Warnings)
+	p.line("%s → %s: **%s**. %s", Code(from, 40), Code(pl.Target, 40), escape(strings.ToUpper(p.say.T(pl.Outcome()))), Code(pl.Summary, maxText))
 	if len(pl.First) > 0 {
-		p.head("Do first")
+		p.head(p.say.T("Before you begin"))
 		p.steps(pl.First)
 	}
 	for _, st := range pl.Stages {
@@ -33,7 +28,7 @@ func (p *printer) plan() {
 		if st.Etcd != "" {
 			to += " " + p.say.T("with etcd %s", Code(st.Etcd, 80))
 		}
-		p.line("\n**%s** %s\n", p.say.T("Then to"), to)
+		p.line("\n%s\n", p.say.T("Upgrade to %s", to))
 		for i, s := range st.Steps {
 			lead := fmt.Sprintf("%d. ", i+1)
 			node := ""
@@ -47,12 +42,8 @@ func (p *printer) plan() {
 	if len(pl.Rewrites) == 0 {
 		return
 	}
-	p.head("What kubeadm rewrites")
-	for i, w := range pl.Rewrites {
-		if i >= maxRewrites && !p.o.Wide {
-			p.line("- %s", p.say.T("and %d more", len(pl.Rewrites)-i))
-			break
-		}
+	p.head(p.say.T("What kubeadm rewrites"))
+	for _, w := range pl.Rewrites {
 		p.line("- %s", Code(w.Text(), maxText))
 	}
 }
@@ -81,16 +72,16 @@ func (p *printer) baseline() {
 	if b == nil {
 		return
 	}
-	p.head("Since the baseline")
+	p.head(p.say.T("Since the baseline"))
 	if b.Note != "" {
 		p.line("%s\n", Code(b.Note, maxText))
 	}
-	p.line("%s", p.say.T("%d new, %d fixed, %d not answered any more, %d unchanged", len(b.New), len(b.Fixed), len(b.Unanswered), b.Unchanged))
-	p.named("New", b.New)
+	p.line("%s", p.say.T("%d new, %d fixed, %d no longer checked, %d unchanged", len(b.New), len(b.Fixed), len(b.Unanswered), b.Unchanged))
+	p.named(p.say.T("New"), b.New)
 	for _, x := range []struct {
 		head string
 		fs   []report.Finding
-	}{{"Fixed", b.Fixed}, {"Not answered any more", b.Unanswered}} {
+	}{{p.say.T("Fixed"), b.Fixed}, {p.say.T("No longer checked"), b.Unanswered}} {
 		if len(x.fs) == 0 {
 			continue
 		}

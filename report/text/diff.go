@@ -28,7 +28,7 @@ func Diff(w io.Writer, d *report.Diff, o report.Options) error {
 	p.line("%s", p.say.T("findings: %d new, %d gone, %d changed, %d not answered any more, %d unchanged", len(d.New), len(d.Gone), len(d.Changed), len(d.Unanswered), d.Unchanged))
 	told := func(head, mark string, fs []report.Finding) {
 		if len(fs) > 0 {
-			p.head(head)
+			p.head(p.say.T(head))
 		}
 		for i := range fs {
 			p.para(4, safe("  "+mark+" "), strings.TrimSpace(fmt.Sprintf("%s %s %s: %s", fs[i].Severity, fs[i].Rule, fs[i].Node, fs[i].Message)))
@@ -38,13 +38,13 @@ func Diff(w io.Writer, d *report.Diff, o report.Options) error {
 	told("Gone", "-", d.Gone)
 	told("Not answered any more", "?", d.Unanswered)
 	if len(d.Changed) > 0 {
-		p.head("Changed")
+		p.head(p.say.T("Changed"))
 	}
 	for _, f := range d.Changed {
 		p.para(4, "  ~ ", fmt.Sprintf("%s %s: %s (%s) → %s (%s)", f.Rule, f.Node, f.A, f.SevA, f.B, f.SevB))
 	}
 	if len(d.Facts) > 0 {
-		p.head("Facts")
+		p.head(p.say.T("Facts"))
 	}
 	for _, f := range d.Facts {
 		p.para(4, "  ~ ", fmt.Sprintf("%s: %s → %s", f.Path, orNone(f.A), orNone(f.B)))
@@ -52,7 +52,7 @@ func Diff(w io.Writer, d *report.Diff, o report.Options) error {
 	if d.FactsMore > 0 {
 		p.line("  %s", p.say.T("and %d more", d.FactsMore))
 	}
-	p.head("Objects")
+	p.head(p.say.T("Objects"))
 	if d.Objects == nil {
 		p.para(4, "  ? ", p.say.T("not compared")+": "+d.NoObjects)
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"coldplane/report"
+	"coldplane/report/internal/brief"
 )
 
 // losses prints what losing each control-plane node, or each failure domain,
@@ -15,16 +16,16 @@ func (p *printer) losses() {
 	if !ok || len(q.Nodes) == 0 {
 		return
 	}
-	p.head("If a control-plane node is lost")
+	p.head(p.say.T("If a control plane node is lost"))
 	var rows [][]string
 	for _, n := range q.Nodes {
-		rows = append(rows, []string{n.Node, n.Domain, p.say.T(n.State), p.say.T(n.Quorum), n.API, n.VIP, n.CoreDNS})
+		rows = append(rows, []string{n.Node, n.Domain, brief.Token(n.State, p.say), p.say.T(n.Quorum), n.API, n.VIP, n.CoreDNS})
 	}
 	p.table(2, []string{p.say.T("node"), p.say.T("domain"), p.say.T("state"), p.say.T("quorum"), p.say.T("API servers"), "VIP", "CoreDNS"}, rows)
 	if len(q.Domains) == 0 {
 		return
 	}
-	p.head("If a failure domain is lost")
+	p.head(p.say.T("If a failure domain is lost"))
 	rows = nil
 	for _, d := range q.Domains {
 		rows = append(rows, []string{d.Name, strings.Join(d.Members, " "), p.say.T(d.Quorum), d.API, d.CoreDNS})
@@ -38,7 +39,7 @@ func (p *printer) texts() {
 	if len(ts) == 0 {
 		return
 	}
-	p.head("Known texts in the logs")
+	p.head(p.say.T("Known log messages"))
 	at := func(t *time.Time) string {
 		if t == nil {
 			return "·"
@@ -49,7 +50,7 @@ func (p *printer) texts() {
 	for _, t := range ts {
 		rows = append(rows, []string{t.Node, t.Program, strconv.Itoa(t.Count), at(t.First), at(t.Last), t.Signature + " " + t.Means})
 	}
-	p.table(2, []string{p.say.T("node"), p.say.T("component"), p.say.T("times"), p.say.T("first"), p.say.T("last"), p.say.T("what it says")}, rows)
+	p.table(2, []string{p.say.T("node"), p.say.T("component"), p.say.T("count"), p.say.T("first"), p.say.T("last"), p.say.T("meaning")}, rows)
 }
 
 // versions prints what runs where.
@@ -58,7 +59,7 @@ func (p *printer) versions() {
 	if len(vs) == 0 {
 		return
 	}
-	p.head("Versions and how they are known")
+	p.head(p.say.T("Versions"))
 	var rows [][]string
 	for _, v := range vs {
 		rows = append(rows, []string{v.Node, v.Component, v.Version, p.say.T(v.Source), v.Note})

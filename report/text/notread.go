@@ -2,19 +2,13 @@ package text
 
 import "path"
 
-const maxNotRead = 8 // files of one input, without Wide
-
 // notRead names the files that were given and not read.
 func (p *printer) notRead() {
 	first := true
 	for _, in := range p.r.Inputs {
-		files := in.NotRead
-		if !p.o.Wide {
-			files = files[:min(len(files), maxNotRead)]
-		}
-		for _, f := range files {
+		for _, f := range in.NotRead {
 			if first {
-				p.head("Not read")
+				p.head(p.say.T("Not read"))
 				first = false
 			}
 			name := f.Path
@@ -23,10 +17,8 @@ func (p *printer) notRead() {
 			}
 			p.para(4, "  ", name+": "+p.say.T(f.Why))
 		}
-		if more := len(in.NotRead) - len(files) + in.MoreNotRead; more > 0 && p.o.Wide {
-			p.line("  %s", p.s.dim(p.say.T("%d more files", more)))
-		} else if more > 0 {
-			p.line("  %s", p.s.dim(p.say.T("… and %d more (-o wide)", more)))
+		if in.MoreNotRead > 0 {
+			p.line("  %s", p.s.dim(p.say.T("and %d more", in.MoreNotRead)))
 		}
 	}
 }

@@ -3,6 +3,8 @@ package text
 import (
 	"fmt"
 	"strings"
+
+	"coldplane/report/internal/brief"
 )
 
 // plan prints the checklist of a pre-upgrade audit.
@@ -11,20 +13,20 @@ func (p *printer) plan() {
 	if pl == nil {
 		return
 	}
-	p.head("Upgrade plan")
+	p.head(p.say.T("Upgrade plan"))
 	from := pl.From
 	if from == "" {
 		from = "?"
 	}
-	p.para(2, safe("  "), fmt.Sprintf("%s → %s: %s. %s", from, pl.Target, strings.ToUpper(p.say.T(pl.State)), pl.Summary))
-	p.planFindings("Stops it", pl.Blockers)
-	p.planFindings("Settle first", pl.Warnings)
+	p.para(2, safe("  "), fmt.Sprintf("%s → %s: %s. %s", from, pl.Target, strings.ToUpper(p.say.T(pl.Outcome())), pl.Summary))
+	p.planFindings(p.say.T("Blocks the upgrade"), pl.Blockers)
+	p.planFindings(p.say.T("Fix before the upgrade"), pl.Warnings)
 	if len(pl.First) > 0 {
-		p.line("  %s", p.s.bold(p.say.T("Do first")))
-		p.steps(pl.First, 4, "")
+		p.line("  %s", p.s.bold(p.say.T("Before you begin")))
+		p.steps(pl.First, 4)
 	}
 	for _, st := range pl.Stages {
-		head := p.say.T("Then to") + " " + st.Version
+		head := p.say.T("Upgrade to %s", st.Version)
 		if st.Etcd != "" {
 			head += " " + p.say.T("with etcd %s", st.Etcd)
 		}
@@ -41,11 +43,7 @@ func (p *printer) plan() {
 	}
 	if len(pl.Rewrites) > 0 {
 		p.line("  %s", p.s.bold(p.say.T("What kubeadm rewrites")))
-		for i, w := range pl.Rewrites {
-			if i >= 12 && !p.o.Wide {
-				p.line("    %s", p.s.dim(fmt.Sprintf("… and %d more (-o wide)", len(pl.Rewrites)-i)))
-				break
-			}
+		for _, w := range pl.Rewrites {
 			p.para(4, safe("    "), w.Text())
 		}
 	}
@@ -55,7 +53,7 @@ func (p *printer) planFindings(head string, ids []string) {
 	if len(ids) == 0 {
 		return
 	}
-	p.line("  %s", p.s.bold(p.say.T(head)))
+	p.line("  %s", p.s.bold(head))
 	for _, id := range ids {
 		if f := p.r.Find(id); f != nil {
 			p.para(4, safe("    "), f.Rule+" "+f.Message)
@@ -69,20 +67,20 @@ func (p *printer) baseline() {
 	if b == nil {
 		return
 	}
-	p.head("Since the baseline")
+	p.head(p.say.T("Since the baseline"))
 	if b.Note != "" {
 		p.para(2, "  ", b.Note)
 	}
-	p.line("  %s", p.say.T("%d new, %d fixed, %d not answered any more, %d unchanged", len(b.New), len(b.Fixed), len(b.Unanswered), b.Unchanged))
+	p.line("  %s", p.say.T("%d new, %d fixed, %d no longer checked, %d unchanged", len(b.New), len(b.Fixed), len(b.Unanswered), b.Unchanged))
 	for _, id := range b.New {
 		if f := p.r.Find(id); f != nil {
-			p.para(4, safe("  + "), string(f.Severity)+" "+f.Rule+" "+f.Message)
+			p.para(4, safe("  + "), brief.Sentence(f, p.say))
 		}
 	}
 	for _, f := range b.Fixed {
-		p.para(4, safe("  - "), string(f.Severity)+" "+f.Rule+" "+f.Message)
+		p.para(4, safe("  - "), brief.Sentence(&f, p.say))
 	}
 	for _, f := range b.Unanswered {
-		p.para(4, safe("  ? "), string(f.Severity)+" "+f.Rule+" "+f.Message)
+		p.para(4, safe("  ? "), brief.Sentence(&f, p.say))
 	}
 }

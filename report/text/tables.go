@@ -14,6 +14,7 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/report"
+	"coldplane/report/internal/brief"
 )
 
 const maxCell = 120 // runes of a cell before the table's own limits
@@ -81,14 +82,13 @@ func (p *printer) matrix() {
 	p.line("")
 	if 26+12*len(subjects) > p.o.Width {
 		for _, n := range names {
-			p.para(6, "  ", p.say.T(n.Name)+": "+p.byState(subjects, func(s string) *report.MatrixRow { return cell(n, s) }))
+			p.para(6, "  ", brief.Name(n.Name, p.say)+": "+p.byState(subjects, func(s string) *report.MatrixRow { return cell(n, s) }))
 		}
 		p.line("")
 		return
 	}
 	for _, plane := range []struct{ id, head string }{{report.PlaneOfControl, "control plane"}, {report.PlaneOfUsers, "user traffic"}} {
 		var rows [][]string
-		known := false // else the line above says it all
 		subjects := slices.DeleteFunc(slices.Clone(subjects), func(s string) bool {
 			return !slices.ContainsFunc(names, func(n report.Question) bool {
 				return (n.Plane == report.PlaneOfUsers) == (plane.id == report.PlaneOfUsers) && cell(n, s) != nil
@@ -98,16 +98,18 @@ func (p *printer) matrix() {
 			if (n.Plane == report.PlaneOfUsers) != (plane.id == report.PlaneOfUsers) {
 				continue
 			}
-			row := []string{p.say.T(n.Name)}
+			row, known := []string{brief.Name(n.Name, p.say)}, false
 			for _, s := range subjects {
 				c := cell(n, s)
 				known = known || c != nil && c.State != report.NotKnown
 				row = append(row, p.seen(c))
 			}
-			rows = append(rows, row)
+			if known {
+				rows = append(rows, row)
+			}
 		}
-		if known {
-			p.table(2, append([]string{p.say.T(plane.head)}, subjects...), rows)
+		if len(rows) > 0 {
+			p.table(2, append([]string{brief.Name(plane.head, p.say)}, subjects...), rows)
 			p.line("")
 		}
 	}
@@ -140,7 +142,7 @@ func (p *printer) byState(subjects []string, cell func(string) *report.MatrixRow
 		default:
 			who = p.say.T("%d nodes", len(in[s]))
 		}
-		parts = append(parts, p.say.T(s)+" "+who)
+		parts = append(parts, brief.Token(s, p.say)+" "+who)
 	}
 	return strings.Join(parts, "; ")
 }
@@ -158,9 +160,9 @@ func (p *printer) seen(c *report.MatrixRow) string {
 				layout = "15:04:05"
 			}
 		}
-		return p.say.T(c.State) + " " + at.Format(layout)
+		return brief.Token(c.State, p.say) + " " + at.Format(layout)
 	}
-	return p.say.T(c.State)
+	return brief.Token(c.State, p.say)
 }
 
 func (p *printer) members() {
@@ -168,7 +170,7 @@ func (p *printer) members() {
 	if len(ms) == 0 {
 		return
 	}
-	p.head("etcd members")
+	p.head(p.say.T("etcd members"))
 	clusters := map[string]bool{}
 	for _, m := range ms {
 		clusters[m.Cluster] = true
@@ -188,7 +190,7 @@ func (p *printer) members() {
 		if len(clusters) > 1 && m.Cluster != "" {
 			role += " (" + m.Cluster + ")"
 		}
-		rows = append(rows, []string{m.Name, m.ID, m.Node, role, p.say.T(m.State), m.Version, known(m.Revision, strconv.FormatInt(m.Revision, 10)), known(m.Size, bundle.FormatBytes(m.Size)), strings.Join(m.PeerURLs, " ")})
+		rows = append(rows, []string{m.Name, m.ID, m.Node, role, brief.Token(m.State, p.say), m.Version, known(m.Revision, strconv.FormatInt(m.Revision, 10)), known(m.Size, bundle.FormatBytes(m.Size)), strings.Join(m.PeerURLs, " ")})
 	}
 	p.table(2, []string{p.say.T("name"), "id", p.say.T("node"), p.say.T("role"), p.say.T("state"), p.say.T("version"), p.say.T("revision"), p.say.T("size"), "peer URLs"}, rows)
 }
@@ -196,7 +198,7 @@ func (p *printer) members() {
 func (p *printer) stores() {
 	ss, _ := report.Fact[[]report.Store](p.r, report.FactStore)
 	for _, s := range ss {
-		p.head("etcd database")
+		p.head(p.say.T("etcd database"))
 		quota := p.say.T("unknown")
 		if s.Quota != nil {
 			quota = bundle.FormatBytes(*s.Quota) + " (" + s.QuotaSource + ")"
@@ -225,7 +227,7 @@ func (p *printer) certificates() {
 	if len(cs) == 0 {
 		return
 	}
-	p.head("Certificates")
+	p.head(p.say.T("Certificates"))
 	cs = slices.Clone(cs)
 	slices.SortStableFunc(cs, func(a, b report.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
 	var rows [][]string
@@ -247,14 +249,14 @@ func (p *printer) timeline() {
 	if len(p.r.Timeline) == 0 {
 		return
 	}
-	p.head("Timeline")
+	p.head(p.say.T("Timeline"))
 	for _, e := range p.r.Timeline {
 		s := e.Text
 		if e.Until != nil {
 			s += " (" + p.say.T("until %s", clock(*e.Until, e.Time)) + ")"
 		}
 		if e.NodeTime != nil {
-			s += " (" + p.say.T("its own clock: %s", clock(*e.NodeTime, e.Time)) + ")"
+			s += " (" + p.say.T("node clock: %s", clock(*e.NodeTime, e.Time)) + ")"
 		}
 		p.para(26, safe("  "+e.Time.UTC().Format("2006-01-02 15:04:05.0")+"  "), strings.TrimSpace(e.Node+" "+e.Source)+": "+s)
 	}

@@ -1,6 +1,4 @@
-// Package text writes a report for a terminal. Its first screen is what
-// somebody pastes into a ticket: verdict, chain, what to do and what not,
-// state, findings, what could not be judged.
+// Package text writes a report for a terminal: one screen by default, and everything with Wide.
 package text
 
 import (
@@ -10,14 +8,13 @@ import (
 	"strings"
 
 	"coldplane/report"
+	"coldplane/report/internal/brief"
 	"coldplane/report/words"
 )
 
 const (
 	maxMessage = 700 // runes
-	maxPlaces  = 4   // evidence of one finding, without Wide
-	maxSteps   = 6
-	maxGaps    = 12
+	maxPlaces  = 4   // evidence of the headline, without Wide
 	minWidth   = 40
 	maxLine    = 120 // columns of a paragraph; tables and paths may use the whole width
 	manyInputs = 8   // from here inputs are a table
@@ -26,25 +23,11 @@ const (
 // Write writes the report.
 func Write(w io.Writer, r *report.Report, o report.Options) error {
 	p := newPrinter(w, r, o)
-	p.verdict()
-	p.state()
-	p.findings()
-	p.waived()
-	p.gaps()
-	p.baseline()
-	p.plan()
-	if p.o.Wide {
-		p.members()
-		p.losses()
-		p.versions()
-		p.stores()
-		p.certificates()
-		p.texts()
-		p.timeline()
-		p.results()
+	if b := brief.Of(p.r, p.say); o.Wide {
+		p.wide(b)
+	} else {
+		p.brief(b)
 	}
-	p.inputs()
-	p.notRead()
 	return p.w.Flush() // bufio keeps the first write error
 }
 
@@ -52,9 +35,34 @@ func Write(w io.Writer, r *report.Report, o report.Options) error {
 // has left the screen.
 func Close(w io.Writer, r *report.Report, o report.Options) error {
 	p := newPrinter(w, r, o)
-	p.head("In short")
-	p.headline()
+	p.line("")
+	p.headline(brief.Of(p.r, p.say))
 	return p.w.Flush()
+}
+
+// wide prints everything.
+func (p *printer) wide(b *brief.Brief) {
+	p.headline(b)
+	p.warnings(b)
+	p.chain()
+	p.candidates()
+	p.advice(p.r.Verdict.Do, brief.Avoid(p.r, p.say))
+	p.state()
+	p.findings()
+	p.waived()
+	p.gaps()
+	p.baseline()
+	p.plan()
+	p.members()
+	p.losses()
+	p.versions()
+	p.stores()
+	p.certificates()
+	p.texts()
+	p.timeline()
+	p.results()
+	p.inputs()
+	p.notRead()
 }
 
 func newPrinter(w io.Writer, r *report.Report, o report.Options) *printer {
@@ -91,7 +99,7 @@ func (p *printer) line(format string, args ...any) {
 // head prints a heading after a blank line.
 func (p *printer) head(s string) {
 	p.line("")
-	p.line("%s", p.s.bold(p.say.T(s)))
+	p.line("%s", p.s.bold(s))
 }
 
 // para prints wrapped text; the first line begins with first, the others with
@@ -104,21 +112,6 @@ func (p *printer) para(indent int, first safe, s string) {
 		}
 		p.line("%s%s", safe(strings.Repeat(" ", indent)), safe(l))
 	}
-}
-
-// words are the texts of a finding's rule in the reader's language; ok is
-// false when they are English anyway.
-func (p *printer) words(f *report.Finding) (t words.RuleText, ok bool) {
-	d, found := p.o.Rule(f.Rule)
-	if !found || d.Title != f.Title {
-		return words.RuleText{Title: f.Title}, false
-	}
-	return p.say.Rule(d.ID, d.Title, d.Why, d.Fix)
-}
-
-func (p *printer) title(f *report.Finding) string {
-	t, _ := p.words(f)
-	return t.Title
 }
 
 func (p *printer) severity(s report.Severity) safe {
@@ -134,13 +127,9 @@ func (p *printer) on(node string) string {
 }
 
 // steps prints what to do, numbered when there is more than one.
-func (p *printer) steps(steps []report.Step, indent int, rule string) {
+func (p *printer) steps(steps []report.Step, indent int) {
 	in := safe(strings.Repeat(" ", indent))
 	for i, s := range steps {
-		if i >= maxSteps && !p.o.Wide && rule != "" {
-			p.line("%s%s", in, p.s.dim(p.say.T("… more steps: coldplane explain %s", rule)))
-			break
-		}
 		lead := ""
 		if len(steps) > 1 {
 			lead = fmt.Sprintf("%d. ", i+1)

@@ -6,76 +6,29 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/report"
+	"coldplane/report/internal/brief"
 )
 
-// headline is the verdict in a few lines: what, why, and the first act.
-func (p *printer) headline() {
-	v := p.r.Verdict
-	if f := p.r.HeadlineFinding(); f != nil {
-		p.para(2, p.severity(f.Severity)+"  "+p.s.bold(f.Rule)+"  ", report.Visible(p.title(f), 200))
-	} else {
-		p.line("%s", p.s.bold(upper(p.say.T(v.Heading()))))
-	}
-	why, first := p.say.First(v.Summary)
-	p.para(0, "", why)
-	if first != "" {
-		p.para(0, "", first)
-	}
-}
-
-func (p *printer) verdict() {
-	v := p.r.Verdict
-	p.headline()
-	if v.Upgrade != "" {
-		p.para(2, p.s.bold(p.say.T("Upgrade")+": "), v.Upgrade)
-	}
-	if b, ok := report.Fact[report.Banner](p.r, report.FactBanner); ok && b.Text != "" {
-		p.para(0, "", b.Text)
-	}
-	if in, ok := report.Fact[report.Incident](p.r, report.FactIncident); ok {
-		p.para(2, "", p.say.Incident(in)+"; "+p.say.T("it begins with")+" "+in.Why)
-		if in.Earlier != nil {
-			p.para(2, "", p.say.Earlier(*in.Earlier)+"; "+p.say.T("it begins with")+" "+in.Earlier.Why)
-		}
-	}
-	p.chain()
-	p.candidates()
-	if len(v.Do) > 0 {
-		p.head("Do, in this order")
-		if caution := p.say.Caution(p.r); caution != "" {
-			p.para(2, "  ", caution)
-		}
-		p.steps(v.Do, 2, "")
-	}
-	if len(v.DoNot) > 0 {
-		p.head("Do not")
-		for _, d := range v.DoNot {
-			p.para(4, "  "+p.s.severity(report.Critical, "✗")+" ", d)
-		}
-	}
-}
-
-// chain draws cause and effects, the cause first.
+// chain draws the root cause and its effects as a tree.
 func (p *printer) chain() {
 	if len(p.r.Verdict.Chain) < 2 {
 		return
 	}
-	p.head("How it hangs together")
-	first := true
-	var again repeats
-	for _, l := range p.r.Verdict.Chain {
-		f := p.r.Find(l.Finding)
-		if f == nil || !p.o.Wide && again.add(f) {
-			continue
+	p.head(p.say.T("Cause and effects"))
+	var draw func(n *brief.Node, lead, below string)
+	draw = func(n *brief.Node, lead, below string) {
+		f := n.Finding
+		p.para(cells.StringWidth(lead), safe(lead), f.Rule+p.on(f.Node)+": "+report.Sentence(f.Message))
+		if cells.StringWidth(below) > p.o.Width/3 {
+			below = strings.TrimSuffix(below, "   ")
 		}
-		lead := safe("  └▶ ")
-		if first {
-			lead = "  ●  "
+		for _, child := range n.Effects {
+			draw(child, below+"└─ ", below+"   ")
 		}
-		first = false
-		p.para(5, lead, f.Rule+p.on(f.Node)+": "+l.Because)
 	}
-	again.print(p)
+	if root := brief.Tree(p.r); root != nil {
+		draw(root, "  ", "  ")
+	}
 }
 
 func (p *printer) candidates() {
@@ -86,33 +39,36 @@ func (p *printer) candidates() {
 			continue
 		}
 		if n++; n == 1 {
-			p.head("Candidates")
+			p.head(p.say.T("Possible causes"))
 		}
 		p.para(5, safe(fmt.Sprintf("  %d. ", n)), f.Rule+p.on(f.Node)+": "+f.Message)
-		p.para(7, "     ", p.say.T("What decides:")+" "+c.Decides)
+		p.para(7, "     ", c.Decides)
 	}
 }
 
 // state prints the planes, the matrix and what the report counts.
 func (p *printer) state() {
-	v := p.r.Verdict
-	p.head("State")
-	p.line("  %s %s   %s %s", p.say.T("control plane"), p.s.state(v.Control, upper(p.say.T(v.Control))), p.say.T("user traffic"), p.s.state(v.UserPlane, upper(p.say.T(v.UserPlane))))
+	p.head(p.say.T("State"))
+	if b, ok := report.Fact[report.Banner](p.r, report.FactBanner); ok && b.Text != b.Warning {
+		p.para(4, "  ", strings.TrimPrefix(b.Text, b.Warning))
+	}
+	if in, ok := report.Fact[report.Incident](p.r, report.FactIncident); ok {
+		p.para(4, "  ", p.say.Incident(in)+" "+p.say.T("First sign: %s", in.Why))
+		if x := in.Earlier; x != nil {
+			p.para(4, "  ", p.say.Earlier(*x)+" "+p.say.T("First sign: %s", x.Why))
+		}
+	}
 	detail := ""
 	if p.r.AsOfDetail != "" {
 		detail = ": " + p.r.AsOfDetail
 	}
 	if p.r.AsOf != nil {
-		p.para(4, "  ", fmt.Sprintf("%s %s (%s)", p.say.T("as of"), bundle.FormatTime(*p.r.AsOf), p.say.T(p.r.AsOfSource))+detail)
+		p.para(4, "  ", p.say.T("Reference time: %s (%s)", bundle.FormatTime(*p.r.AsOf), p.say.T(p.r.AsOfSource))+detail)
 	} else {
-		p.para(4, "  ", p.say.T("as of: unknown, so questions about age are unanswered; give --as-of")+detail)
+		p.para(4, "  ", p.say.T("Reference time: unknown (set it with --as-of)")+detail)
 	}
 	if q, ok := report.Fact[report.Quorum](p.r, report.FactQuorum); ok {
-		text := q.Text
-		if text == "" {
-			text = p.say.T("%d voters, %d needed, %d to %d alive", q.Voters, q.Need, q.AliveMin, q.AliveMax)
-		}
-		p.para(4, "  ", p.say.T("etcd quorum")+": "+p.say.T(q.State)+", "+text)
+		p.para(4, "  ", p.say.T("etcd quorum")+": "+brief.Token(q.State, p.say)+". "+q.Text)
 		for i, x := range q.Recovery {
 			p.para(7, safe(fmt.Sprintf("    %d. ", i+1)), x.Node+": "+x.Text)
 		}
@@ -128,13 +84,8 @@ func (p *printer) state() {
 	if len(counts) == 0 {
 		counts = []string{p.say.T("none")}
 	}
-	p.line("  %s: %s", p.say.T("findings"), safe(strings.Join(counts, ", ")))
-	oc := p.r.Outcomes()
-	s := p.say.T("questions: %d pass, %d fail, %d unknown, %d not applicable", oc[report.Pass], oc[report.Fail], oc[report.Unknown], oc[report.NotApplicable])
-	if n := oc[report.Errored]; n > 0 {
-		s += ", " + p.say.T("%d failed", n)
-	}
-	p.para(4, "  ", s)
+	p.line("  %s: %s", p.say.T("Findings"), safe(strings.Join(counts, ", ")))
+	p.para(4, "  ", brief.Checks(p.r, p.say))
 }
 
 // nodes prints who was looked at, and as what.
@@ -149,6 +100,6 @@ func (p *printer) nodes() {
 		names = append(names, s)
 	}
 	if len(names) > 0 {
-		p.para(4, "  ", p.say.T("nodes")+": "+strings.Join(names, "; "))
+		p.para(4, "  ", p.say.T("Nodes")+": "+strings.Join(names, "; "))
 	}
 }

@@ -14,9 +14,9 @@ func (w *Words) StepText(s report.Step) string {
 func (w *Words) Expected(s report.Step) string {
 	switch {
 	case s.WaitSeconds >= 120:
-		return w.T("Check, for up to %d minutes, until this prints %q:", s.WaitSeconds/60, s.Expect)
+		return w.T("Wait up to %d minutes until this prints %q:", s.WaitSeconds/60, s.Expect)
 	case s.WaitSeconds > 0:
-		return w.T("Check, for up to %d seconds, until this prints %q:", s.WaitSeconds, s.Expect)
+		return w.T("Wait up to %d seconds until this prints %q:", s.WaitSeconds, s.Expect)
 	}
 	return w.T("Check that this prints %q:", s.Expect)
 }
@@ -28,7 +28,7 @@ func (w *Words) Caution(r *report.Report) string {
 	}
 	s := w.T("Run the steps as root, in one shell per node. Stop if a command or a check fails.")
 	if r.Recovery.Loses != "" {
-		s += " " + w.T("This plan loses data:") + " " + r.Recovery.Loses
+		s += " " + w.T("Warning: %s", r.Recovery.Loses)
 	}
 	return s
 }

@@ -19,16 +19,16 @@ func (say *Words) First(summary string) (why, act string) {
 
 // Earlier says when an incident was that ended before the one at hand.
 func (say *Words) Earlier(in report.Incident) string {
-	return say.T("an earlier incident was over by then, from %s to %s", bundle.FormatTime(in.From), bundle.FormatTime(in.To))
+	return say.T("An earlier incident lasted from %s to %s.", bundle.FormatTime(in.From), bundle.FormatTime(in.To))
 }
 
 // Incident says when an incident was.
 func (say *Words) Incident(in report.Incident) string {
 	from, to := bundle.FormatTime(in.From), bundle.FormatTime(in.To)
 	if from == to {
-		return say.T("incident at %s", from)
+		return say.T("Incident at %s.", from)
 	}
-	return say.T("incident from %s to %s", from, to)
+	return say.T("Incident from %s to %s.", from, to)
 }
 
 // Speaks reports whether all of a finding's steps are in the language, so that

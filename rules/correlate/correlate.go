@@ -8,13 +8,13 @@ package correlate
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	"coldplane/analyze"
 	"coldplane/internal/component"
+	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
 	"coldplane/rules/internal/catalogue"
@@ -77,7 +77,7 @@ func JudgeAndPlan(r *report.Report, traits map[string]Traits, clusters Clusters,
 	switch cands := g.candidates(); {
 	case len(cands) == 0:
 		quiet(r)
-		v.Summary += undated(r)
+		v.Summary = msg.Sentences(v.Summary, undated(r))
 	case reason.ClassOf(cands[0].f.Reason) == reason.Layout: // what a cluster would not survive is named, but is no headline
 		v.State, v.Summary = report.StateUndetermined, summary(r, cands[0], 0)
 	case len(rivals(cands[0], cands[1:])) > 0:
@@ -137,9 +137,9 @@ func cause(r *report.Report, g *graph, cands []candidate, plan func()) {
 	}
 	best.several = alike > 0
 	if c := chainOf(best); c != nil {
-		v.ChainName = c.id + " " + c.name
+		v.ChainName = msg.Sentences(c.id, c.name)
 		if c.doNot != "" && best.f.Severity.AtLeast(report.High) {
-			v.DoNot = append(v.DoNot, strings.TrimPrefix(c.doNot, "Do not "))
+			v.DoNot = append(v.DoNot, c.doNot)
 		}
 	}
 	v.Chain, v.Contributing = chainLinks(g, best), contributing(g, best)
@@ -155,7 +155,7 @@ func locate(g *graph, root candidate) {
 			at := e.Evidence[0]
 			at.Role = report.RoleContext
 			root.f.Args.Flag, root.f.Evidence = e.Args.Flag, append(slices.Clip(root.f.Evidence), at)
-			root.f.Message += "; see --" + e.Args.Flag
+			root.f.Message = msg.Sentences(root.f.Message, msg.Sprintf("See --%s.", e.Args.Flag))
 		}
 	}
 }
@@ -190,12 +190,11 @@ func chainLinks(g *graph, best candidate) []report.ChainLink {
 			cmp.Compare(g.fs[b].Severity.Rank(), g.fs[a].Severity.Rank()), cmp.Compare(a, b))
 	})
 	for _, i := range order {
-		f := g.fs[i]
-		because := clauses(f.Message)
+		link := report.ChainLink{Finding: g.fs[i].ID, Because: g.fs[i].Message}
 		if p := best.from[i]; p >= 0 {
-			because = fmt.Sprintf("%s (follows from %s)", because, g.fs[p].Rule)
+			link.Cause = g.fs[p].ID
 		}
-		out = append(out, report.ChainLink{Finding: f.ID, Because: because})
+		out = append(out, link)
 	}
 	return out
 }

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"coldplane/internal/lazyregexp"
 	"coldplane/report"
 )
 
@@ -54,7 +53,7 @@ func incident(r *report.Report) *report.Incident {
 			grave = f
 		}
 		if f.ObservedAt != nil && (in == nil || f.ObservedAt.Before(in.From)) {
-			in = &report.Incident{From: *f.ObservedAt, Why: short(f.Rule + ": " + f.Message)}
+			in = &report.Incident{From: *f.ObservedAt, Why: report.Sentence(f.Message)}
 		}
 	}
 	if grave == nil {
@@ -68,12 +67,12 @@ func incident(r *report.Report) *report.Incident {
 		}
 		last := signs[len(signs)-1]
 		in = &report.Incident{From: last.Time, Why: firstSign(last)}
-		if last.Text == lastWrite {
-			in.Why = short(grave.Rule + ": " + grave.Message)
+		if last.Benign {
+			in.Why = report.Sentence(grave.Message)
 		}
 	}
 	for i := len(signs) - 1; i >= 0; i-- {
-		if s := signs[i]; s.Time.Before(in.From) && in.From.Sub(s.Time) <= lead && s.Text != lastWrite {
+		if s := signs[i]; s.Time.Before(in.From) && in.From.Sub(s.Time) <= lead && !s.Benign {
 			in.From, in.Why = s.Time, firstSign(s)
 		}
 	}
@@ -99,7 +98,7 @@ func spells(events []report.Event) []report.Incident {
 		switch {
 		case e.Kind == report.EventOver && calm.IsZero():
 			calm = e.Time
-		case e.Kind != report.EventMark && e.Kind != report.EventGap || e.Text == lastWrite:
+		case e.Kind != report.EventMark && e.Kind != report.EventGap || e.Benign:
 		case len(out) == 0 || !calm.IsZero() && e.Time.Sub(calm) >= rest:
 			out, calm = append(out, report.Incident{From: e.Time.UTC(), To: e.Time.UTC(), Why: firstSign(e)}), time.Time{}
 		default:
@@ -137,7 +136,7 @@ func latest(r *report.Report) {
 		if !f.ObservedAt.After(before.To) {
 			return
 		}
-		last.From, last.Why = f.ObservedAt.UTC(), short(f.Rule+": "+f.Message)
+		last.From, last.Why = f.ObservedAt.UTC(), report.Sentence(f.Message)
 	}
 	if last.To = in.To; before.To.After(before.From) { // a single sign is no incident
 		last.Earlier = &before
@@ -145,30 +144,6 @@ func latest(r *report.Report) {
 	r.Facts[report.FactIncident] = last
 }
 
-// lastWrite is the entry of the last good write, which is no sign of anything
-// by itself; the gap after it is.
-const lastWrite = "last write the store remembers"
-
 func firstSign(e report.Event) string {
-	s := e.Source + ": " + e.Text
-	if e.Node != "" {
-		s = e.Node + " " + s
-	}
-	return short(s)
-}
-
-// aside is a remark in parentheses that holds no other.
-var aside = lazyregexp.New(` \([^()]*\)`)
-
-// short cuts a sign to what fits a line: its first clause at most, without
-// remarks.
-func short(s string) string {
-	for t := ""; t != s; {
-		t, s = s, aside.ReplaceAllLiteralString(s, "")
-	}
-	s, _, _ = strings.Cut(s, "; ")
-	if r := []rune(s); len(r) > 140 {
-		s = string(r[:140]) + "…"
-	}
-	return s
+	return strings.TrimSpace(e.Node+" "+e.Source) + ": " + report.Sentence(e.Text)
 }

@@ -1,76 +1,61 @@
 package correlate
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"coldplane/bundle"
+	"coldplane/internal/msg"
 	"coldplane/report"
 )
 
-// opening says how much the headline claims.
+// opening states the headline, and how much it claims.
 func opening(v *report.Verdict, best candidate) string {
-	f := best.f
+	f, what := best.f, best.f.Message
+	if f.Node != "" {
+		what = msg.Sprintf("%s: %s", f.Node, what)
+	}
 	switch t := best.tier(); {
 	case t == outage && f.Kind == report.Symptom:
-		return "Cause not found. What is failing: "
+		return msg.Sprintf("Cause not found. What is failing: %s", what)
 	case t == outage && f.Confidence == report.Certain:
-		return "Root cause: "
+		return msg.Sprintf("Root cause: %s", what)
 	case t == outage && f.Confidence == report.Probable:
-		return "Probable root cause: "
+		return msg.Sprintf("Probable root cause: %s", what)
 	case t == outage:
-		return "Possible root cause: "
+		return msg.Sprintf("Possible root cause: %s", what)
 	case v.Control == report.PlaneDown:
-		return "The control plane is down, and nothing found says why; most worth a look: "
+		return msg.Sprintf("The control plane is down, and the cause was not found. Top finding: %s", what)
 	case t == episode:
-		return "The incident is over: "
+		return msg.Sprintf("The incident is over: %s", what)
 	case t == fault || t == symptom || v.Incident == report.IncidentOngoing:
-		return "Worth a look: "
+		return msg.Sprintf("Top finding: %s", what)
 	case v.Incident == report.IncidentUnknown:
-		return "The evidence does not show whether the control plane runs. Top risk: "
+		return msg.Sprintf("The evidence does not show whether the control plane runs. Top risk: %s", what)
 	}
-	return "No ongoing incident. Top risk: "
+	return msg.Sprintf("No ongoing incident. Top risk: %s", what)
 }
 
-// summary is the sentence for a reader who has twenty seconds.
+// summary is the verdict in a few sentences.
 func summary(r *report.Report, best candidate, alike int) string {
 	f := best.f
-	var b strings.Builder
-	b.WriteString(opening(&r.Verdict, best))
-	if f.Node != "" {
-		b.WriteString(f.Node + ": ")
+	parts := []string{opening(&r.Verdict, best)}
+	count := func(n int, text string) {
+		if n > 0 {
+			parts = append(parts, text)
+		}
 	}
-	b.WriteString(strings.TrimSuffix(f.Message, "."))
-	if alike > 0 {
-		fmt.Fprintf(&b, ", and %d more like it", alike)
-	}
-	b.WriteString(".")
+	count(alike, msg.Count(alike, "%d more finding is like it.", "%d more findings are like it."))
 	if t := f.ObservedAt; t != nil && !t.Equal(f.Args.Expires) {
-		fmt.Fprintf(&b, " Seen since %s.", bundle.FormatTime(*t))
+		parts = append(parts, msg.Sprintf("Seen since %s.", bundle.FormatTime(*t)))
 	}
-	total, n := 0, 0 // of what the page shows as findings, without the headline
-	for _, x := range r.Findings {
-		if x.Severity.AtLeast(report.Medium) && x.ID != f.ID {
-			total++
-		}
-	}
-	for _, x := range best.explained {
-		if x.Severity.AtLeast(report.Medium) {
-			n++
-		}
-	}
-	if n > 0 {
-		fmt.Fprintf(&b, " It explains %d further finding%s of %d", n, plural(n), total)
-		if n := graver(f, best.explained); n > 0 { // the headline's own severity would play them down
-			fmt.Fprintf(&b, ", %d of them critical", n)
-		}
-		b.WriteString(".")
-	}
-	if n := len(r.Verdict.Contributing); n > 0 {
-		fmt.Fprintf(&b, " %d finding%s contributed to it.", n, plural(n))
-	}
+	explained := len(slices.DeleteFunc(slices.Clone(best.explained), func(x *report.Finding) bool { return !x.Severity.AtLeast(report.Medium) }))
+	count(explained, msg.Count(explained, "It explains %d other finding.", "It explains %d other findings."))
+	critical := graver(f, best.explained) // the headline's own severity would play them down
+	count(critical, msg.Count(critical, "%d of them is critical.", "%d of them are critical."))
+	contributing := len(r.Verdict.Contributing)
+	count(contributing, msg.Count(contributing, "%d finding contributed to it.", "%d findings contributed to it."))
 	if !f.Severity.AtLeast(report.High) {
 		grave := 0 // what the exit code is about
 		for i := range r.Findings {
@@ -78,36 +63,16 @@ func summary(r *report.Report, best candidate, alike int) string {
 				grave++
 			}
 		}
-		if grave > 0 {
-			fmt.Fprintf(&b, " Other findings at high or above: %d.", grave)
-		}
-		b.WriteString(undated(r))
+		count(grave, msg.Sprintf("Other findings at high or above: %d.", grave))
+		parts = append(parts, undated(r))
 	}
-	if first := r.FirstAction(f); first != "" {
-		b.WriteString(" First: " + strings.TrimSuffix(report.Sentence(first), ".") + ".")
+	switch x := r.Recovery; {
+	case x != nil && x.Finding == f.ID:
+		parts = append(parts, msg.Sprintf("First: %s.", x.Title))
+	case len(f.Fix) > 0:
+		parts = append(parts, msg.Sprintf("First: %s", f.Fix[0].Text))
 	}
-	return b.String()
-}
-
-// maxLink is how many bytes of a finding's message a link of the chain repeats.
-const maxLink = 280
-
-// clauses cuts a long message behind the last clause that fits a link.
-func clauses(s string) string {
-	if len(s) <= maxLink {
-		return s
-	}
-	if i := strings.LastIndex(s[:maxLink], "; "); i > 0 {
-		return s[:i]
-	}
-	return strings.ToValidUTF8(s[:maxLink], "") + "…"
-}
-
-func plural(n int) string {
-	if n == 1 {
-		return ""
-	}
-	return "s"
+	return msg.Sentences(parts...)
 }
 
 // candidatesVerdict says that two or more causes explain the same symptoms.
@@ -117,7 +82,7 @@ func candidatesVerdict(r *report.Report, cs []candidate) {
 	var names []string
 	times := map[string]int{}
 	for _, c := range cs {
-		decides := "the time each began"
+		decides := msg.Text("Check which of them began first.")
 		if ch := chainOf(c); ch != nil {
 			decides = ch.decides
 		}
@@ -129,32 +94,34 @@ func candidatesVerdict(r *report.Report, cs []candidate) {
 	}
 	for i, name := range names {
 		if n := times[name]; n > 1 {
-			names[i] = fmt.Sprintf("%s (%d times)", name, n)
+			names[i] = msg.Sprintf("%s (%d times)", name, n)
 		}
 	}
-	v.Summary = fmt.Sprintf("%d causes explain the same symptoms: %s. What decides: %s.", len(cs), strings.Join(names, "; "), v.Candidates[0].Decides)
+	v.Summary = msg.Sprintf("%d possible causes explain the same symptoms: %s. %s", len(cs), msg.Join(names, ", "), v.Candidates[0].Decides)
 }
 
-// quiet writes the verdict when no finding needs an act.
+// quiet writes the verdict when no finding needs action.
 func quiet(r *report.Report) {
 	v := &r.Verdict
 	if v.Control == report.PlaneDown {
-		v.State, v.Summary = report.StateUndetermined, "The control plane is down, and nothing found says why."
+		v.State, v.Summary = report.StateUndetermined, msg.Text("The control plane is down, and the cause was not found.")
 		return
 	}
-	unknown := 0
+	skipped, flawed := 0, false
 	for _, x := range r.Results {
-		if x.Outcome == report.Unknown || x.Outcome == report.Errored || x.Outcome != report.NotApplicable && x.Flawed() {
-			unknown++
+		failed := x.Outcome == report.Errored || x.Outcome != report.NotApplicable && x.Flawed()
+		if flawed = flawed || failed; failed || x.Outcome == report.Unknown {
+			skipped++
 		}
 	}
-	if unknown > 0 {
-		v.State = report.StateUndetermined
-		v.Summary = strange(r) + fmt.Sprintf("Nothing that needs an act was found in what was given; %d questions could not be answered from it.", unknown)
+	v.State, v.Summary = report.StateHealthy, msg.Text("No problems found.")
+	if skipped == 0 {
 		return
 	}
-	v.State = report.StateHealthy
-	v.Summary = "Nothing that needs an act was found, and every question could be answered."
+	v.Summary = msg.Sentences(strange(r), v.Summary, msg.Count(skipped, "%d check was skipped for lack of data.", "%d checks were skipped for lack of data."))
+	if flawed || v.Control != report.PlaneUp {
+		v.State = report.StateUndetermined
+	}
 }
 
 // strange names a log that was given and is nobody's: that nothing was found in it
@@ -162,7 +129,7 @@ func quiet(r *report.Report) {
 func strange(r *report.Report) string {
 	for _, g := range r.Gaps() {
 		if g.Evidence == string(bundle.KindLogs) && g.Reason == string(bundle.Unsupported) {
-			return "Not judged: " + g.Detail + ". If it is one, name the file after the program that wrote it, as in etcd.log. "
+			return msg.Sprintf("Not checked: %s. If it is a control plane log, name the file after the program that wrote it, as in etcd.log.", g.Detail)
 		}
 	}
 	return ""
@@ -183,7 +150,7 @@ func undated(r *report.Report) string {
 	if first.IsZero() {
 		return ""
 	}
-	return fmt.Sprintf(" Nothing tells when these files were taken: if after %s, a certificate in use has expired; give the day with --as-of.", first.UTC().Format(time.DateOnly))
+	return msg.Sprintf("The date of these files is unknown. If it is after %s, a certificate in use has expired. Set the date with --as-of.", first.UTC().Format(time.DateOnly))
 }
 
 // graver counts the critical findings behind a headline that is not critical itself.

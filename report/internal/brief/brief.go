@@ -1,0 +1,176 @@
+// Package brief selects what the first screen of a report shows, for every format that has one.
+// Its strings come from evidence, and the format must make them safe.
+package brief
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"coldplane/report"
+	"coldplane/report/words"
+)
+
+// A Brief is the short form of a report.
+type Brief struct {
+	Label    string          // OK, CRITICAL, BLOCKED
+	Severity report.Severity // of the label; "" when all is well
+	Title    string
+	Tag      string   // the rule, and how sure the cause is; may be ""
+	Status   []string // short statements about the cluster
+	Next     string   // what to do first; may be ""
+
+	// Root is the finding that the report is about, or nil. If Past is set it has ended, and
+	// the title says that all is well.
+	Root   *report.Finding
+	Past   bool
+	Detail string // what the title leaves out of its message
+	Steps  []report.Step
+	Avoid  []string
+
+	Sections []Section
+	Warnings []string // about the input
+	Footer   string
+}
+
+// Of makes the brief of a report whose texts are already in the language of say.
+func Of(r *report.Report, say *words.Words) *Brief {
+	b := &Brief{Root: r.HeadlineFinding(), Warnings: warnings(r, say)}
+	l := &lister{r: r, say: say, listed: map[string]bool{}}
+	calm := r.Verdict.Incident != report.IncidentOngoing && r.Verdict.Control != report.PlaneDown && r.Verdict.Control != report.PlaneDegraded
+	switch {
+	case r.Plan != nil && (calm || b.Root == nil):
+		b.audit(r, say)
+	case len(r.Verdict.Candidates) > 0:
+		b.candidates(l)
+	case calm && !r.Worst().AtLeast(report.High) && (b.Root == nil || b.Root.Kind == report.Risk || b.Root.EndedAt != nil):
+		b.ok(r, say)
+	case b.Root == nil:
+		b.unexplained(r, say)
+	default:
+		b.incident(r, say)
+	}
+	b.Status = status(r, say, b.Severity == "")
+	if b.Root != nil {
+		l.listed[b.Root.ID] = true
+		var caused []string
+		for _, link := range r.Verdict.Chain {
+			caused = append(caused, link.Finding)
+		}
+		l.section(say.T("This also caused"), caused, maxCaused)
+		l.section(say.T("Contributing factors"), r.Verdict.Contributing, maxCaused)
+	}
+	if r.Plan != nil {
+		l.section(say.T("Blocks the upgrade"), r.Plan.Blockers, len(r.Plan.Blockers))
+		l.section(say.T("Fix before the upgrade"), r.Plan.Warnings, maxOthers)
+	}
+	l.rest(b.Root != nil, b.Severity == "")
+	b.Sections, b.Footer = l.sections, footer(r, say, len(r.Findings)-len(l.listed))
+	return b
+}
+
+// incident leads with the root cause, or with the worst failure or risk.
+func (b *Brief) incident(r *report.Report, say *words.Words) {
+	f := b.Root
+	first := report.Sentence(f.Message)
+	b.Label, b.Severity, b.Title, b.Tag = strings.ToUpper(say.T(string(f.Severity))), f.Severity, located(f.Node, first), f.Rule
+	b.Detail = strings.TrimSpace(f.Message[len(first):])
+	switch {
+	case r.Verdict.State == report.StateUndetermined && r.Verdict.Incident == report.IncidentOngoing:
+		b.Tag += ", " + say.T("root cause not found")
+	case f.Confidence != report.Certain:
+		b.Tag += ", " + say.T(string(f.Confidence))
+	}
+	if b.Steps = r.Verdict.Do; len(b.Steps) == 0 {
+		b.Steps = f.Fix
+	}
+	switch action := r.FirstAction(f); {
+	case r.Recovery != nil:
+		b.Next = say.T("Fix: %s", action)
+	case len(b.Steps) == 1 && b.Steps[0].Command == "":
+		b.Next, b.Steps = say.T("Next: %s", b.Steps[0].Text), nil
+	case action != "":
+		b.Next = say.T("Next: %s", report.Sentence(action))
+	}
+	b.Avoid = Avoid(r, say)
+	if r.Plan != nil {
+		b.Warnings = slices.Insert(b.Warnings, 0, say.T("Upgrade: %s.", strings.ToUpper(say.T(r.Plan.Outcome())))+" "+r.Plan.Summary)
+	}
+}
+
+// Avoid returns the verdict's warnings as whole sentences.
+func Avoid(r *report.Report, say *words.Words) (out []string) {
+	for _, text := range r.Verdict.DoNot {
+		if len(r.Messages) == 0 { // earlier versions saved them without their first words
+			text = say.T("Do not: %s", text)
+		}
+		out = append(out, text)
+	}
+	return out
+}
+
+// ok says that nothing is failing. An incident that has ended is still explained.
+func (b *Brief) ok(r *report.Report, say *words.Words) {
+	b.Label, b.Title = "OK", say.T("No problems found")
+	if r.Worst().AtLeast(report.Medium) {
+		b.Title = say.T("No ongoing incident")
+	}
+	if slices.ContainsFunc(r.Gaps(), func(g report.GapSummary) bool { return g.Unusable() }) && r.Verdict.Control != report.PlaneUp || r.Outcomes()[report.Pass] == 0 {
+		b.Label, b.Severity, b.Title = strings.ToUpper(say.T("unknown")), report.Low, say.T("No problems found in what could be read")
+	}
+	if where := scope(r, say); where != "" {
+		b.Title += ": " + where
+	}
+	if b.Past = b.Root != nil && b.Root.EndedAt != nil; b.Past {
+		b.Detail = located(b.Root.Node, b.Root.Message) + " [" + b.Root.Rule + "]"
+	} else {
+		b.Root = nil
+	}
+}
+
+// unexplained is for a report that is not well and names no finding as its headline.
+func (b *Brief) unexplained(r *report.Report, say *words.Words) {
+	b.Label, b.Severity, b.Title = strings.ToUpper(say.T("unknown")), report.High, say.T("The control plane is not healthy, and the cause was not found")
+	if r.Verdict.Control != report.PlaneDown && r.Verdict.Control != report.PlaneDegraded {
+		b.Severity = cmp.Or(r.Worst(), report.High)
+		b.Label, b.Title = strings.ToUpper(say.T(string(b.Severity))), report.Sentence(r.Verdict.Summary)
+	}
+	if len(r.Verdict.Collect) > 0 {
+		c := r.Verdict.Collect[0]
+		b.Next, b.Steps = say.T("Next: Collect more evidence."), []report.Step{{Text: say.T("Collect %s.", c.What), Command: c.Command}}
+	}
+}
+
+func (b *Brief) candidates(l *lister) {
+	var ids []string
+	for _, c := range l.r.Verdict.Candidates {
+		ids = append(ids, c.Finding)
+	}
+	b.Severity = cmp.Or(l.r.Worst(), report.High)
+	b.Label, b.Title = strings.ToUpper(l.say.T(string(b.Severity))), l.say.T("More than one possible cause")
+	b.Next = l.say.T("Next: %s", l.r.Verdict.Candidates[0].Decides)
+	l.section(l.say.T("Possible causes"), ids, len(ids))
+}
+
+// audit leads with whether the upgrade can go ahead.
+func (b *Brief) audit(r *report.Report, say *words.Words) {
+	p := r.Plan
+	b.Root, b.Label, b.Title = nil, strings.ToUpper(say.T(p.Outcome())), p.Summary
+	b.Severity = map[string]report.Severity{report.PlanBlocked: report.Critical, report.PlanUnknown: report.Medium}[p.State]
+	for _, id := range slices.Concat(p.Blockers, p.Warnings) {
+		if f := r.Find(id); f != nil && (len(p.Blockers) > 0 || p.State != report.PlanUnknown) {
+			b.Next = say.T("Next: %s", r.FirstAction(f)) + " [" + f.Rule + "]"
+			return
+		}
+	}
+	if p.State == report.PlanUnknown && len(r.Verdict.Collect) > 0 {
+		b.Next = say.T("Next: %s", say.T("Collect %s.", r.Verdict.Collect[0].What))
+	}
+}
+
+func located(nodes, text string) string {
+	if nodes == "" {
+		return text
+	}
+	return nodes + ": " + text
+}

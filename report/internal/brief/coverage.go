@@ -1,0 +1,123 @@
+package brief
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"coldplane/report"
+	"coldplane/report/words"
+)
+
+// maxWarnings bounds each kind of warning.
+const maxWarnings = 4
+
+// warnings name the input that was given and not read, or not read in full.
+func warnings(r *report.Report, say *words.Words) (out []string) {
+	if b, ok := report.Fact[report.Banner](r, report.FactBanner); ok && b.Warning != "" {
+		out = append(out, b.Warning)
+	}
+	var unread, unusable []string
+	more := 0
+	for _, in := range r.Inputs {
+		prefix := ""
+		if len(r.Inputs) > 1 {
+			prefix = path.Base(in.Path) + "/"
+		}
+		if in.ID == "" || in.State != "read" && in.State != "intact" && in.Detail != "" {
+			unusable = append(unusable, in.Path+": "+cmp.Or(in.Detail, in.State))
+		}
+		for _, x := range in.Refused {
+			unread = append(unread, prefix+x.Name+" ("+x.Why+")")
+		}
+		for _, f := range in.NotRead {
+			unread = append(unread, prefix+f.Path+" ("+say.T(f.Why)+")")
+		}
+		more += in.MoreNotRead
+	}
+	for _, g := range r.GapGroups() {
+		if text := Gap(&g, say); g.Unusable() && !slices.Contains(unusable, text) {
+			unusable = append(unusable, text)
+		}
+	}
+	for _, text := range unusable[:min(len(unusable), maxWarnings)] {
+		out = append(out, say.T("Not fully read: %s", text))
+	}
+	if n := len(unusable) - maxWarnings; n > 0 {
+		out[len(out)-1] += " " + say.T("… and %d more (-o wide)", n)
+	}
+	if len(unread) > 0 {
+		shown := unread[:min(len(unread), maxWarnings)]
+		text := strings.Join(shown, ", ")
+		if more += len(unread) - len(shown); more > 0 {
+			text += " " + say.T("and %d more", more)
+		}
+		out = append(out, say.T("Not read: %s", text))
+	}
+	return out
+}
+
+// Gap says what evidence checks lacked, on which nodes, and why.
+func Gap(g *report.GapGroup, say *words.Words) string {
+	what := g.Evidence
+	if name, ok := evidenceNames[what]; ok {
+		what = say.T(name)
+	}
+	return located(names(g.Nodes, say), what+": "+g.Because(Token(g.Reason, say)))
+}
+
+var evidenceNames = map[string]string{"cri": "container list", "etcd-db": "etcd database", "host": "host details", "pki": "certificates"}
+
+// Token says a value of the JSON report, such as not-collected, in words.
+func Token(token string, say *words.Words) string {
+	plain := map[string]string{"undecided": "inconclusive", "not-regular": "not a regular file", "spool-full": "out of temporary space", "limit": "limit reached",
+		report.Alive: "up", report.Dead: "down"}
+	return say.T(cmp.Or(plain[token], strings.ReplaceAll(token, "-", " ")))
+}
+
+// Name says the name of a row of the matrix.
+func Name(row string, say *words.Words) string {
+	if row == report.RowUserTraffic {
+		return say.T("workloads")
+	}
+	return say.T(row)
+}
+
+// Outcome says the outcome of a check.
+func Outcome(o report.Outcome, say *words.Words) string {
+	return Token(cmp.Or(map[report.Outcome]string{report.Unknown: "skipped", report.Suppressed: "waived"}[o], string(o)), say)
+}
+
+// Checks counts the checks by their outcome.
+func Checks(r *report.Report, say *words.Words) string {
+	outcomes := r.Outcomes()
+	parts := []string{Plural(say, outcomes[report.Pass], "%d check passed", "%d checks passed")}
+	if n := outcomes[report.Unknown]; n > 0 {
+		parts = append(parts, say.T("%d skipped for lack of data", n))
+	}
+	if n := outcomes[report.Errored]; n > 0 {
+		parts = append(parts, say.T("%d could not run", n))
+	}
+	return strings.Join(parts, ", ") + "."
+}
+
+// footer counts the checks, and the findings that are not shown.
+func footer(r *report.Report, say *words.Words, hidden int) string {
+	parts := []string{Checks(r, say)}
+	if n := len(r.Suppressed); n > 0 {
+		parts = append(parts, Plural(say, n, "%d finding waived.", "%d findings waived."))
+	}
+	if r.AsOf == nil {
+		parts = append(parts, say.T("Expiry checks need --as-of."))
+	}
+	switch {
+	case r.Plan != nil:
+		parts = append(parts, say.T("Upgrade steps and details: -o wide"))
+	case hidden > 0:
+		parts = append(parts, Plural(say, hidden, "%d more finding and details: -o wide", "%d more findings and details: -o wide"))
+	default:
+		parts = append(parts, say.T("Details: -o wide"))
+	}
+	return strings.Join(parts, " ")
+}

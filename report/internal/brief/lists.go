@@ -1,0 +1,119 @@
+package brief
+
+import (
+	"slices"
+	"strings"
+
+	"coldplane/report"
+	"coldplane/report/words"
+)
+
+// Lines of a section. Findings at high or above are listed beyond these, up to maxGrave.
+const (
+	maxCaused = 5
+	maxOthers = 6
+	maxGrave  = 12
+	maxNames  = 3 // nodes of a line
+)
+
+// A Section is a list of findings under a heading.
+type Section struct {
+	Heading string
+	Lines   []Line
+}
+
+// A Line stands for the findings of one rule that have the same severity.
+type Line struct {
+	Finding *report.Finding // the first of them
+	Text    string
+	Note    string // "ended", "and 2 similar"; may be ""
+}
+
+// A lister puts each finding in the first section that asks for it.
+type lister struct {
+	r        *report.Report
+	say      *words.Words
+	listed   map[string]bool
+	sections []Section
+}
+
+// rest lists what no section has, the most severe first.
+func (l *lister) rest(others, well bool) {
+	findings := slices.Clone(l.r.Findings)
+	slices.SortStableFunc(findings, func(a, b report.Finding) int { return b.Severity.Rank() - a.Severity.Rank() })
+	var ids []string
+	for _, f := range findings {
+		if f.Severity.AtLeast(report.Medium) || f.Severity == report.Low && well {
+			ids = append(ids, f.ID)
+		}
+	}
+	heading := l.say.T("Findings")
+	if others || len(l.sections) > 0 {
+		heading = l.say.T("Other findings")
+	}
+	l.section(heading, ids, maxOthers)
+}
+
+func (l *lister) section(heading string, ids []string, limit int) {
+	var groups [][]*report.Finding
+	for _, id := range ids {
+		f := l.r.Find(id)
+		if f == nil || l.listed[id] {
+			continue
+		}
+		i := slices.IndexFunc(groups, func(g []*report.Finding) bool {
+			return g[0].Rule == f.Rule && g[0].Severity == f.Severity && g[0].Component == f.Component && (g[0].EndedAt == nil) == (f.EndedAt == nil)
+		})
+		switch {
+		case i >= 0:
+			groups[i] = append(groups[i], f)
+		case len(groups) < limit, len(groups) < maxGrave && f.Severity.AtLeast(report.High):
+			groups = append(groups, []*report.Finding{f})
+		default:
+			continue
+		}
+		l.listed[id] = true
+	}
+	s := Section{Heading: heading}
+	for _, g := range groups {
+		s.Lines = append(s.Lines, l.line(g))
+	}
+	if len(s.Lines) > 0 {
+		l.sections = append(l.sections, s)
+	}
+}
+
+func (l *lister) line(group []*report.Finding) Line {
+	first := group[0]
+	text := report.Sentence(first.Message)
+	var nodes, notes []string
+	similar := 0
+	for _, f := range group {
+		if report.Sentence(f.Message) != text {
+			similar++
+		} else if f.Node != "" && !slices.Contains(nodes, f.Node) {
+			nodes = append(nodes, f.Node)
+		}
+	}
+	if first.EndedAt != nil {
+		notes = append(notes, l.say.T("ended"))
+	} else if first.Confidence == report.Possible {
+		notes = append(notes, l.say.T("possible"))
+	}
+	if similar > 0 {
+		notes = append(notes, l.say.T("and %d similar", similar))
+	}
+	return Line{first, located(names(nodes, l.say), text), strings.Join(notes, ", ")}
+}
+
+// Sentence is a finding in one sentence, with its severity, rule and node.
+func Sentence(f *report.Finding, say *words.Words) string {
+	return strings.ToUpper(say.T(string(f.Severity))) + " " + f.Rule + " " + located(f.Node, report.Sentence(f.Message))
+}
+
+func names(list []string, say *words.Words) string {
+	if len(list) <= maxNames {
+		return strings.Join(list, ", ")
+	}
+	return strings.Join(list[:maxNames], ", ") + " " + say.T("and %d more", len(list)-maxNames)
+}

@@ -1,0 +1,111 @@
+package brief
+
+import (
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"coldplane/bundle"
+	"coldplane/report"
+	"coldplane/report/words"
+)
+
+// status states the control plane, etcd and the workloads. It leaves out what is unknown,
+// except that nobody should take an unknown control plane for a working one.
+func status(r *report.Report, say *words.Words, well bool) []string {
+	v := r.Verdict
+	out := []string{say.T("Control plane: %s", say.T(v.Control))}
+	if v.Control == report.PlaneUnknown {
+		out[0] = say.T("Control plane: state not in the input")
+	}
+	if in, ok := report.Fact[report.Incident](r, report.FactIncident); ok && in.To.After(in.From) {
+		out = append(out, say.T("Since: %s (%s)", Clock(in.From, in.To), say.Say(bundle.FormatDuration(in.To.Sub(in.From)))))
+	}
+	if etcd := etcd(r, say, well); etcd != "" {
+		out = append(out, "etcd: "+etcd)
+	}
+	if v.UserPlane != report.PlaneUnknown && v.UserPlane != "" {
+		out = append(out, say.T("Workloads: %s", say.T(v.UserPlane)))
+	}
+	if days, ok := nextExpiry(r); ok && well {
+		out = append(out, say.T("Certificates: next expiry in %s", Plural(say, days, "%d day", "%d days")))
+	}
+	return out
+}
+
+func etcd(r *report.Report, say *words.Words, well bool) string {
+	var parts []string
+	if q, ok := report.Fact[report.Quorum](r, report.FactQuorum); ok {
+		if q.AliveMin > 0 || q.AliveMax == 0 && q.Voters > 0 {
+			parts = append(parts, say.T("%d of %d members up", q.AliveMin, q.Voters))
+		}
+		if unknown := q.AliveMax - q.AliveMin; unknown > 0 && len(parts) > 0 {
+			parts = append(parts, say.T("%d unknown", unknown))
+		}
+		if q.State == "lost" {
+			parts = append(parts, say.T("no quorum"))
+		}
+	}
+	stores, _ := report.Fact[[]report.Store](r, report.FactStore)
+	if well && len(stores) > 0 {
+		s := slices.MaxFunc(stores, func(a, b report.Store) int { return int(a.Size>>10 - b.Size>>10) })
+		size := bundle.FormatBytes(s.Size)
+		if s.Quota != nil && *s.Quota > 0 {
+			size = say.T("%s of %s", size, bundle.FormatBytes(*s.Quota))
+		}
+		parts = append(parts, size)
+	}
+	return strings.Join(parts, ", ")
+}
+
+// nextExpiry is the days left of the certificate in use that expires first.
+func nextExpiry(r *report.Report) (days int, ok bool) {
+	certs, _ := report.Fact[[]report.Certificate](r, report.FactCertificates)
+	for _, c := range certs {
+		if c.DaysLeft != nil && *c.DaysLeft >= 0 && len(c.UsedBy) > 0 && (!ok || *c.DaysLeft < days) {
+			days, ok = *c.DaysLeft, true
+		}
+	}
+	return days, ok
+}
+
+// scope names what was checked: the nodes or else the inputs, and the versions.
+func scope(r *report.Report, say *words.Words) string {
+	var what, versions []string
+	nodes, _ := report.Fact[[]report.NodeInventory](r, report.FactInventory)
+	for _, n := range nodes {
+		what = append(what, n.Node)
+	}
+	for _, in := range r.Inputs {
+		if len(nodes) == 0 {
+			what = append(what, path.Base(in.Path))
+		}
+	}
+	all, _ := report.Fact[[]report.Version](r, report.FactVersions)
+	for _, c := range [][2]string{{"kube-apiserver", "Kubernetes"}, {"etcd", "etcd"}} {
+		if i := slices.IndexFunc(all, func(v report.Version) bool { return v.Component == c[0] }); i >= 0 {
+			versions = append(versions, c[1]+" "+all[i].Version)
+		}
+	}
+	if len(versions) == 0 {
+		return names(what, say)
+	}
+	return names(what, say) + " (" + strings.Join(versions, ", ") + ")"
+}
+
+// Clock writes a time in UTC, with its date unless that is the date of now.
+func Clock(t, now time.Time) string {
+	if t.UTC().Format(time.DateOnly) == now.UTC().Format(time.DateOnly) {
+		return t.UTC().Format("15:04 UTC")
+	}
+	return t.UTC().Format("2006-01-02 15:04 UTC")
+}
+
+// Plural says a number with the format that agrees with it.
+func Plural(say *words.Words, n int, one, other string) string {
+	if n == 1 {
+		return say.T(one, n)
+	}
+	return say.T(other, n)
+}
