@@ -8,7 +8,7 @@ import (
 // MaxBackups is how many backups of one node are read, the newest first.
 const MaxBackups = 3
 
-const unreadBackup = "a backup on the node; give it as an input to analyze it"
+const unreadBackup = "a backup on the node; pass it as an input to analyze it"
 
 // openBackups gives each node the bolt files that lie in its system directories. The newest
 // of the compressed ones are unpacked.

@@ -15,7 +15,7 @@ import (
 
 // MaxDirEntries bounds one directory listing. A longer one is not used at all:
 // the system gives the entries in no order.
-var MaxDirEntries = bound.New("directory-entries", 200_000, "entries of one directory")
+var MaxDirEntries = bound.New("directory-entries", 200_000, "entries in one directory")
 
 // dirTree is a directory on disk, read lazily through an os.Root so that
 // nothing outside it can be reached.

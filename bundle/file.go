@@ -91,7 +91,7 @@ func (f *File) open(part bool) (Content, error) {
 		return nil, m
 	case f.Mode.IsDir():
 		m := f.fail(errNotRegular)
-		m.Detail = "a directory where a file is expected"
+		m.Detail = "expected a file, found a directory"
 		return nil, m
 	case f.Mode&fs.ModeSymlink != 0:
 		g, err := f.Node.Stat(f.Origin)
@@ -153,7 +153,7 @@ func (f *File) bytes(limit int64) ([]byte, error) {
 }
 
 // MaxFile bounds files that have no limit of their own.
-var MaxFile = bound.Size("file-bytes", 64<<20, "any other file that is read whole: saved outputs, facts, units")
+var MaxFile = bound.Size("file-bytes", 64<<20, "size of any other file read into memory (command output, host data, units)")
 
 // Within is Bytes with a limit that the error names.
 func (f *File) Within(l *bound.Limit) ([]byte, error) {

@@ -46,7 +46,7 @@ func (v *survey) assign(files []found, made []*Node) {
 		case s.holdsJournal(f):
 			v.byHost(f)
 		case f.class != classBinary && f.class != classText: // most logs there are those of workloads
-			v.in.skip(f.name, Unsupported, "not read from this kind of bundle; give it as an input to analyze it")
+			v.in.skip(f.name, Unsupported, "not read from this kind of bundle; pass it as an input to analyze it")
 			continue
 		}
 		v.expect(f)
@@ -304,7 +304,7 @@ func (p pile) place(n *Node) {
 			continue
 		}
 		if n.Name == "" {
-			p.in.skip(f.name+"/", Unsupported, "nothing says which node it belongs to")
+			p.in.skip(f.name+"/", Unsupported, "cannot determine which node it belongs to")
 			continue
 		}
 		if n.has(f.at+"/") || slices.ContainsFunc(grafts, func(l *layer) bool { return l.at == f.at }) {

@@ -17,7 +17,7 @@ func (op *opener) tree(src *source, in *Input, t tree) error {
 	if in.Verification != nil {
 		if first := op.set.copyOf(in); first != nil {
 			op.add(in, FormatBundle)
-			in.Detail = "the same bundle as " + first.Path + ", read once"
+			in.Detail = "duplicate of " + first.Path + ", read once"
 			return nil
 		}
 	}
@@ -117,18 +117,18 @@ func (v *survey) nested(f found) *source {
 // readInPlace matches the places of a node where facts look for databases and backups.
 var readInPlace = lazyregexp.New(`^(?:etcd/|backups?/(?:[^/]+/)?)?[^/]+\.db$`)
 
-const packNode = "give a node's files with their directories, for example: tar -C / -cf node.tar etc/kubernetes var/lib/kubelet"
+const packNode = "archive the node's files with their full paths, for example: tar -C / -cf node.tar etc/kubernetes var/lib/kubelet"
 
 // nothingIn says why a directory or archive holds nothing to analyze.
 func nothingIn(src *source, in *Input, t tree) error {
 	es, _ := t.readdir("")
 	switch {
 	case !in.Whole():
-		return &InputError{src.path, "damaged archive: " + in.Detail, "copy it again and compare the sizes; nothing usable lies before the damage"}
+		return &InputError{src.path, "damaged archive: " + in.Detail, "nothing could be read before the damage. Copy it again and compare the sizes"}
 	case len(in.Refusals) > 0:
-		return &InputError{src.path, fmt.Sprintf("an archive whose usable entries are all refused (%.100q: %s)", in.Refusals[0].Name, in.Refusals[0].Why), "unpack what you trust of it and give the directory"}
+		return &InputError{src.path, fmt.Sprintf("all usable entries in the archive were rejected (%.100q: %s)", in.Refusals[0].Name, in.Refusals[0].Why), "extract the entries that you trust and pass the directory"}
 	case len(es) == 0:
-		return &InputError{src.path, "an archive without entries", packNode}
+		return &InputError{src.path, "the archive is empty", packNode}
 	}
-	return &InputError{src.path, "holds no node root, database, log or Kubernetes objects", packNode}
+	return &InputError{src.path, "no node root, etcd database, logs or Kubernetes objects found", packNode}
 }

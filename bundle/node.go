@@ -192,7 +192,7 @@ func (n *Node) missing(l *layer, p string, err error) *MissingError {
 	case l.claims:
 		m.Reason = NotCollected
 		if l.input.State == "damaged" {
-			m.Detail = p + ": the archive is damaged, and what it held behind the damage is not known"
+			m.Detail = p + ": the archive is damaged, so the entries after the damage cannot be read"
 		}
 	case ok && le.last && l.listed(le.parent):
 	default:
@@ -270,7 +270,7 @@ func (n *Node) ReadDir(p string) ([]*File, error) {
 				m.Reason = NotCollected
 			}
 			if m.Reason == NotRegular {
-				m.Detail = "a directory is expected here"
+				m.Detail = "not a directory"
 			}
 			if worst == nil || rank(m.Reason) > rank(worst.Reason) {
 				worst = m

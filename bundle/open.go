@@ -72,7 +72,7 @@ func Open(ctx context.Context, paths []string, o Options) (*Set, error) {
 	if len(s.Inputs) == 0 {
 		s.Close()
 		if len(bad) == 0 {
-			return nil, &InputError{Path: strings.Join(paths, " "), What: "no input", Hint: "name a bundle, a node's root directory or an etcd snapshot"}
+			return nil, &InputError{Path: strings.Join(paths, " "), What: "no input", Hint: "use a bundle, a node's root directory or an etcd snapshot"}
 		}
 		return nil, bad[0]
 	}
@@ -137,10 +137,10 @@ func (op *opener) given(p string) error {
 	if err != nil {
 		hint := "check the path"
 		if p == "-" {
-			hint = "inputs are read more than once: write the stream to a file first"
+			hint = "reading from stdin is not supported. Write the stream to a file first"
 		}
 		if errors.Is(err, fs.ErrPermission) {
-			hint = "run as a user who may read it"
+			hint = "run as a user with permission to read it"
 		}
 		return &InputError{p, cleanOSError(err), hint}
 	}
@@ -149,7 +149,7 @@ func (op *opener) given(p string) error {
 	case fi.IsDir():
 		return op.dir(src)
 	case !fi.Mode().IsRegular():
-		return &InputError{p, "not a file or a directory (" + fi.Mode().Type().String() + ")", "name a regular file or a directory"}
+		return &InputError{p, "not a file or a directory (" + fi.Mode().Type().String() + ")", "use a regular file or a directory"}
 	}
 	src.entry = entry{mode: fi.Mode(), mtime: fi.ModTime().UTC(), uid: -1, gid: -1}
 	src.open = func(sibling string) (Content, error) {
@@ -163,7 +163,7 @@ func (op *opener) dir(src *source) error {
 	op.progress(src)
 	root, err := os.OpenRoot(src.path)
 	if err != nil {
-		return &InputError{src.path, cleanOSError(err), "run as a user who may read it"}
+		return &InputError{src.path, cleanOSError(err), "run as a user with permission to read it"}
 	}
 	op.set.closers = append(op.set.closers, root)
 	t := dirTree{root: root}
@@ -172,10 +172,10 @@ func (op *opener) dir(src *source) error {
 	}
 	es, err := t.readdir("")
 	if err != nil {
-		return &InputError{src.path, cleanOSError(err), "run as a user who may read it"}
+		return &InputError{src.path, cleanOSError(err), "run as a user with permission to read it"}
 	}
 	if len(es) == 0 {
-		return &InputError{src.path, "an empty directory", "name a node's root (it holds etc/kubernetes or var/lib/etcd), a bundle or a snapshot"}
+		return &InputError{src.path, "the directory is empty", "use a node's root directory (with etc/kubernetes or var/lib/etcd), a bundle or a snapshot"}
 	}
 	return op.tree(src, &Input{Path: src.path, State: "read"}, t)
 }
@@ -184,7 +184,7 @@ func (op *opener) file(src *source) error {
 	op.progress(src)
 	c, err := src.open("")
 	if err != nil {
-		return &InputError{src.path, cleanOSError(err), "run as a user who may read it"}
+		return &InputError{src.path, cleanOSError(err), "run as a user with permission to read it"}
 	}
 	in := &Input{Path: src.path, State: "read", Size: c.Size()}
 	u, err := op.unwrap(src, in, c)

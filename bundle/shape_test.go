@@ -128,9 +128,9 @@ func TestUselessArchives(t *testing.T) {
 		t.Fatal(err)
 	}
 	for want, p := range map[string]string{
-		"entries are all refused": packed(t, inner, "/"),
-		"no node root":            packed(t, write(t, map[string]string{"a": "x", "b": "y"}), ""),
-		"the zip file is cut off": zip,
+		"all usable entries in the archive were rejected": packed(t, inner, "/"),
+		"no node root":              packed(t, write(t, map[string]string{"a": "x", "b": "y"}), ""),
+		"the zip file is truncated": zip,
 	} {
 		_, err := Open(t.Context(), []string{p}, Options{SpoolDir: t.TempDir()})
 		var ie *InputError

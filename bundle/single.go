@@ -12,7 +12,7 @@ const sqlitePlace = "state.db"
 // single adds an input that is one file.
 func (op *opener) single(src *source, in *Input, u unwrapped) error {
 	if u.format == fileEmpty {
-		return &InputError{src.path, "an empty file (0 bytes)", "there is nothing to read in it; give the original, or the directory it came from"}
+		return &InputError{src.path, "the file is empty (0 bytes)", "copy the original again, or pass the directory it came from"}
 	}
 	c, t := u.content, newMemTree()
 	add := func(name string, c Content) {
@@ -62,7 +62,7 @@ func (op *opener) single(src *source, in *Input, u unwrapped) error {
 		}
 		in.Node = op.set.attach(cmp.Or(src.named, name), show(from), false).Name
 	case u.format == fileSQLiteWAL:
-		return &InputError{src.path, "a SQLite -wal file without its database", "put it in the same directory as its database, and give the database"}
+		return &InputError{src.path, "a SQLite -wal file without its database", "put it in the same directory as its database, and pass the database"}
 	case k == classPlaced:
 		op.add(in, FormatFile)
 		in.Node = op.set.attach(name, show(map[string]string{at: src.name}), true).Name
@@ -75,9 +75,9 @@ func (op *opener) single(src *source, in *Input, u unwrapped) error {
 		t.seal()
 		op.logs = append(op.logs, loneLog{in, t, src.name, readSaved(cleanAbs(src.path), c), op.hostsIn(c)})
 	case k == classText:
-		return &InputError{src.path, "a text file that is no log", "give the directory that corresponds to the node's /, so that paths have a meaning"}
+		return &InputError{src.path, "text file not recognized as a log", "pass the node's root directory, so that files can be identified by their paths"}
 	default:
-		return &InputError{src.path, "not a bundle, archive, etcd database or node root", "archives are tar or zip files, also compressed with gzip, zstd, xz or bzip2"}
+		return &InputError{src.path, "not a bundle, archive, etcd database or node root", "supported archives: tar and zip, optionally compressed with gzip, zstd, xz or bzip2"}
 	}
 	return nil
 }

@@ -197,6 +197,6 @@ func (v *survey) file(name string, e entry, s *site, cover coverage) {
 	case cover == uncovered, byHand && k == classLog:
 		v.files = append(v.files, found{name, e, k, at, s})
 	case inHome:
-		v.in.expect(name, "in a home directory on the node; give it as an input to analyze it", markUsed)
+		v.in.expect(name, "in a home directory on the node; pass it as an input to analyze it", markUsed)
 	}
 }

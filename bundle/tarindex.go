@@ -107,7 +107,7 @@ func (x *indexer) read(r io.Reader) (trailing int64, err error) {
 		return trailing, errArchive{fmt.Errorf("%s of data after the end of the archive", FormatBytes(trail))}
 	}
 	if trailing > 0 && x.check == nil {
-		return trailing, errArchive{fmt.Errorf("%s after the end of the archive were not read; two archives joined?", FormatBytes(trailing))}
+		return trailing, errArchive{fmt.Errorf("%s after the end of the archive were not read (possibly two concatenated archives)", FormatBytes(trailing))}
 	}
 	return trailing, nil
 }
@@ -151,7 +151,7 @@ func (x *indexer) entry(tr *tar.Reader, h *tar.Header, buf []byte) error {
 		return nil
 	}
 	if _, dup := x.tree.nodes[name]; dup {
-		x.refuse(name, "second entry of that name; the first one counts")
+		x.refuse(name, "duplicate entry (the first one is used)")
 		return nil
 	}
 	if x.check != nil {
@@ -249,7 +249,7 @@ func (x *indexer) store(r io.Reader, size int64, buf []byte) (contentSource, err
 
 func (x *indexer) place(name string, e entry, c contentSource) {
 	if !x.tree.add(name, e, c) {
-		x.refuse(name, "second entry of that name, or below something that is no directory; the first one counts")
+		x.refuse(name, "duplicate entry, or its parent is not a directory (the first one is used)")
 	}
 }
 
@@ -270,18 +270,18 @@ func localName(n string) (name, why string) {
 	case !utf8.ValidString(n):
 		return "", "name is not UTF-8"
 	case strings.ContainsAny(n, "\x00\\"):
-		return "", "name holds a NUL or a backslash"
+		return "", "name contains a NUL or a backslash"
 	}
 	c := strings.TrimSuffix(strings.TrimPrefix(n, "./"), "/")
 	if c == "" || c == "." {
 		return "", ""
 	}
 	if !filepath.IsLocal(c) {
-		return "", "name leads outside the archive"
+		return "", "path points outside the archive"
 	}
 	for part := range strings.SplitSeq(c, "/") {
 		if part == "" || part == "." || part == ".." {
-			return "", "name is not in its shortest form"
+			return "", "path is not normalized"
 		}
 	}
 	return c, ""

@@ -76,13 +76,13 @@ func osReason(err error) Reason {
 }
 
 var (
-	errRefused    = errors.New("entry refused")
+	errRefused    = errors.New("entry rejected")
 	errNotRegular = errors.New("not a regular file")
 	errSpoolFull  = errors.New("the spool is full (limit spool-bytes, or the disk)")
 	errLoop       = errors.New("too many levels of symbolic links")
-	errTooMany    = errors.New("more entries in one directory than limit directory-entries")
-	errRedacted   = errors.New("left out of the bundle on purpose")
-	errCut        = errors.New("the archive ends inside this file; copy the archive again, or unpack it and give this file alone")
+	errTooMany    = errors.New("too many entries in one directory (limit directory-entries)")
+	errRedacted   = errors.New("intentionally excluded from the bundle")
+	errCut        = errors.New("the archive is truncated inside this file; copy the archive again, or extract it and pass only this file")
 )
 
 // A faultError is what a collector found wrong with a file that it left on the node.

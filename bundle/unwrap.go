@@ -45,7 +45,7 @@ type unwrapped struct {
 	keepsSource bool // the result reads from the source, which must stay open
 }
 
-const copyAgain = "the file may be cut off; copy it again"
+const copyAgain = "the file may be truncated. Copy it again"
 
 // unwrap removes encryption and compression and indexes an archive. Damage that
 // leaves something to read is recorded in the input.
@@ -91,7 +91,7 @@ func (op *opener) unwrap(src *source, in *Input, c Content) (unwrapped, error) {
 	case u.format != fileZip && u.format != fileTar && u.format != fileUnknown:
 		return u, nil
 	case src.depth >= maxNesting:
-		return u, &InputError{src.path, fmt.Sprintf("archives are nested more than %d deep", maxNesting), "unpack the outer archives and give the directory"}
+		return u, &InputError{src.path, fmt.Sprintf("archives are nested more than %d deep", maxNesting), "extract the outer archives and pass the directory"}
 	case u.format == fileZip:
 		err, u.keepsSource = x.indexZip(u.content), false
 	default:
@@ -116,10 +116,10 @@ func (op *opener) decode(p string, r io.Reader, f fileFormat) (io.Reader, fileFo
 		switch f {
 		case fileAge:
 			if len(op.o.Identities) == 0 {
-				return nil, f, &InputError{p, "encrypted with age", "give the key: --identity FILE (or decrypt it first: age -d -i KEY FILE > bundle.tar.zst)"}
+				return nil, f, &InputError{p, "encrypted with age", "pass the key with --identity FILE (or decrypt it first: age -d -i KEY FILE > bundle.tar.zst)"}
 			}
 			if r, err = archive.Unwrap(r, op.o.Identities); err != nil {
-				return nil, f, &InputError{p, "cannot be decrypted: " + err.Error(), "give the identity that belongs to one of its recipients"}
+				return nil, f, &InputError{p, "cannot be decrypted: " + err.Error(), "use the private key of one of the bundle's recipients"}
 			}
 		case fileZstd:
 			r, err = archive.Unzstd(r, 128<<20)

@@ -28,7 +28,7 @@ func (x *indexer) indexZip(c Content) error {
 		return fmt.Errorf("more than %d entries (limit entries)", x.limits.Entries)
 	}
 	if z == nil {
-		return fmt.Errorf("the zip file is cut off or has no directory: %w", err)
+		return fmt.Errorf("the zip file is truncated or has no directory: %w", err)
 	}
 	dir.left = 1 << 62
 	x.spent.entries += len(z.File)

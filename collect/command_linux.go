@@ -32,8 +32,8 @@ func findProgram(name string) (string, error) {
 }
 
 var (
-	errNoProgram = errors.New("no such program on this node")
-	errTooMuch   = errors.New("more output than is taken")
+	errNoProgram = errors.New("program not found on this node")
+	errTooMuch   = errors.New("output exceeds the size limit")
 )
 
 // command runs a program for at most seconds and returns at most limit bytes of

@@ -31,7 +31,7 @@ func (r *run) missingEssentials(results []archive.Result) (missing []string) {
 	need("certificates", []string{l.PKIDir}, "pki")
 	elsewhere := l.Kubeadm && w.external || l.Setting("datastore-endpoint") != "" || l.Setting("disable-etcd") == "true"
 	if r.o.Etcd != EtcdNone && !elsewhere {
-		need("the database", []string{l.EtcdDir, l.SQLite}, "etcd", "kine")
+		need("etcd database", []string{l.EtcdDir, l.SQLite}, "etcd", "kine")
 	}
 	return missing
 }

@@ -31,7 +31,7 @@ import (
 // member's database would pass for this node's: it is asked only where etcd runs
 // on machines of its own.
 func (r *run) snapshotRPC(ctx context.Context, s *sink, eps []string, own []dataDir) (f hostfacts.EtcdFacts, cm *configMap, dir string, err error) {
-	err = errors.New("no endpoint that the manifests name is this node's member")
+	err = errors.New("no endpoint in the manifests belongs to this node's etcd member")
 	other := ""
 	var size int64
 	for _, ep := range eps {
@@ -90,7 +90,7 @@ func (r *run) snapshotFrom(ctx context.Context, s *sink, c *clientv3.Client, ep 
 	}
 	stream, stall := context.WithCancelCause(ctx)
 	defer stall(nil)
-	idle := time.AfterFunc(r.o.Deadline, func() { stall(fmt.Errorf("nothing came for %s", bundle.FormatDuration(r.o.Deadline))) })
+	idle := time.AfterFunc(r.o.Deadline, func() { stall(fmt.Errorf("no data received for %s", bundle.FormatDuration(r.o.Deadline))) })
 	defer idle.Stop()
 	rc, err := c.Snapshot(stream)
 	if err != nil {
@@ -104,7 +104,7 @@ func (r *run) snapshotFrom(ctx context.Context, s *sink, c *clientv3.Client, ep 
 	s.didRead(sp.size)
 	var cm *configMap
 	if err == nil && sp.size%512 != sha256.Size {
-		err = fmt.Errorf("it ended after %d bytes, without its SHA-256", sp.size)
+		err = fmt.Errorf("the stream ended after %d bytes, without a SHA-256", sp.size)
 	}
 	if err == nil {
 		cm, err = r.scrubDB(ctx, s, &f, nil, sp.size, sp)
@@ -144,7 +144,7 @@ func (r *run) copyDBFile(ctx context.Context, s *sink, f *hostfacts.EtcdFacts, p
 		}
 		if room := r.o.Room(r.o.SpoolDir); room < fi.Size() {
 			src.Close()
-			s.note("no room for the database (%s; %s free above the reserve): facts about it only", bundle.FormatBytes(fi.Size()), bundle.FormatBytes(max(room, 0)))
+			s.note("not enough disk space for the database (%s needed, %s free above the reserve), so only a summary was collected", bundle.FormatBytes(fi.Size()), bundle.FormatBytes(max(room, 0)))
 			s.cap("free-space")
 			r.recordDB(s, p)
 			return nil, r.inspect(ctx, s, f, p)
@@ -265,14 +265,14 @@ func (r *run) scrubDB(ctx context.Context, s *sink, f *hostfacts.EtcdFacts, in i
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	case err != nil: // nothing of it can be trusted to be scrubbed
-		return nil, fmt.Errorf("not a database that can be scrubbed: %w", err)
+		return nil, fmt.Errorf("cannot scrub the database: %w", err)
 	}
 	if digest != nil && res.Damage == 0 {
 		f.Digest = digest.sum()
 	}
 	f.Damage, f.DamageOf, f.Zeroed, f.Records = res.Damage, res.DamageOf, res.Zeroed, res.Elements
 	if res.Defects > 0 {
-		s.fail(f.Origin, fmt.Errorf("%d values overwritten whole after a defect", res.Defects))
+		s.fail(f.Origin, fmt.Errorf("values fully overwritten after an internal error: %d", res.Defects))
 	}
 	switch res.Trailer {
 	case redact.GoodTrailer:

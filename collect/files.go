@@ -270,7 +270,7 @@ func (r *run) installed(ctx context.Context, s *sink, name string, ask ...string
 			said = []byte(v + "\n")
 		}
 		if err != nil {
-			s.note("the version of %s is not known: %v", d+name, err)
+			s.note("cannot determine the version of %s: %v", d+name, err)
 			return
 		}
 		s.add(e, redactLine(said))
@@ -324,7 +324,7 @@ func (r *run) system(ctx context.Context, s *sink) error {
 	return ctx.Err()
 }
 
-// referenced takes, of files that flags and volumes name, what their kind allows,
+// referenced takes, of files referenced by flags and volumes, what their kind allows,
 // and of all others that they are there.
 func (r *run) referenced(ctx context.Context, s *sink) error {
 	seen := 0

@@ -38,7 +38,7 @@ func (r *run) host(ctx context.Context, s *sink) error {
 	s.json(hostfacts.InterfacesPath, interfaces())
 	s.json(hostfacts.SysctlsPath, sysctls())
 	if _, err := os.Stat("/run/systemd/system"); err != nil {
-		s.note("systemd does not run here: nothing is known of units")
+		s.note("systemd is not running, so unit status was not collected")
 	} else if u, err := units(ctx); err != nil {
 		s.fail("systemctl", err)
 	} else {

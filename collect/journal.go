@@ -50,7 +50,7 @@ func (r *run) withoutLinks(dir string, depth int) error {
 			if to, _ := r.root.readlink(p); slices.Contains(names, to) {
 				continue // a neighbour, which is looked at itself
 			}
-			return fmt.Errorf("%s is a link, which journalctl could follow out of the root: analyze the disk itself for its journals", p)
+			return fmt.Errorf("%s is a symbolic link that journalctl could follow outside --root. Run coldplane analyze on the disk to read its journals", p)
 		case fi.IsDir() && depth > 0:
 			err = errors.Join(err, r.withoutLinks(p, depth-1))
 		}

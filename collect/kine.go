@@ -85,7 +85,7 @@ func (r *run) kineEntry(k kineFiles) archive.Entry {
 func (r *run) takeKine(ctx context.Context, s *sink, k kineFiles) error {
 	// One copy for SQLite to read, and one to write.
 	if need, room := 2*(k.size+k.walSize), r.o.Room(r.o.SpoolDir); room < need {
-		s.note("no room to copy the database (%s needed, %s free above the reserve), so only its sizes were collected", bundle.FormatBytes(need), bundle.FormatBytes(max(room, 0)))
+		s.note("not enough disk space to copy the database (%s needed, %s free above the reserve), so only its sizes were collected", bundle.FormatBytes(need), bundle.FormatBytes(max(room, 0)))
 		s.cap("free-space")
 		info, err := kine.Sizes(k.main, k.size, k.walSize)
 		if err != nil {

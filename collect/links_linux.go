@@ -22,7 +22,7 @@ func otherUser(uid int) bool { return uid >= firstUser && uid != os.Geteuid() }
 
 func owner(fi fs.FileInfo) int { return int(fi.Sys().(*syscall.Stat_t).Uid) }
 
-var errUsersLink = errors.New("a user's link to what is not that user's: not followed")
+var errUsersLink = errors.New("symbolic link not followed, because its owner does not own the target")
 
 // byUser reports that a link of this owner in dir may be a user's work. In a directory that
 // root alone writes to it is root's, whomever chown gave it to.

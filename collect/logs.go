@@ -150,7 +150,7 @@ func (s *sink) takeLog(ctx context.Context, p string, keep func(line []byte) boo
 	s.didRead(n)
 	dropCache(f)
 	if err == nil && n < min(size, limit) {
-		e.Error = "the file became shorter while it was read"
+		e.Error = "the file was truncated while it was being read"
 	}
 	if err == nil || n > 0 && ctx.Err() != nil {
 		if err != nil {

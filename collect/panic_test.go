@@ -49,7 +49,7 @@ func TestDefectsStayWhereTheyAre(t *testing.T) {
 	if _, err := w.Close(archive.Degraded, archive.Clock{}); err != nil {
 		t.Fatal(err)
 	}
-	if b := results[1]; b.Outcome != archive.Partial || !strings.Contains(b.Error, "a defect") || len(b.Notes) == 0 || !strings.Contains(b.Notes[0], "a defect") {
+	if b := results[1]; b.Outcome != archive.Partial || !strings.Contains(b.Error, "internal error") || len(b.Notes) == 0 || !strings.Contains(b.Notes[0], "internal error") {
 		t.Errorf("the source that breaks: %+v", b)
 	}
 	for _, i := range []int{0, 2} {

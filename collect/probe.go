@@ -44,7 +44,7 @@ func (r *run) probe(ctx context.Context, s *sink) error {
 			defer wg.Done()
 			defer func() {
 				if p := recover(); p != nil {
-					s.fail(ts[i].URL, fmt.Errorf("a defect: %v", p))
+					s.fail(ts[i].URL, fmt.Errorf("internal error: %v", p))
 				}
 			}()
 			if ts[i].Name == "etcd" {

@@ -217,7 +217,7 @@ func (r *nodeRoot) readdir(abs string, most int) (names []string, more bool, err
 	return names, false, err
 }
 
-var errWholeDisk = errors.New("leads to the root directory: not listed in its place")
+var errWholeDisk = errors.New("resolves to the root directory, so it was not listed")
 
 // is reports whether an open file is the root directory itself.
 func (r *nodeRoot) is(f *os.File) bool {

@@ -59,7 +59,7 @@ func NodeName(root string) (string, error) {
 func Run(ctx context.Context, w io.Writer, o Options) (Report, error) {
 	o = o.withDefaults()
 	if o.Etcd == EtcdFull && len(o.Recipients) == 0 {
-		return Report{}, errors.New("etcd mode full needs a recipient: the bundle would hold every Secret")
+		return Report{}, errors.New("etcd mode full requires a recipient, because the bundle would contain every Secret")
 	}
 	root, err := openRoot(o.Root)
 	if err != nil {
@@ -162,7 +162,7 @@ func (r *run) one(ctx, budget context.Context, s *source) *sink {
 	case ctx.Err() != nil:
 		res.Outcome = archive.Stopped
 	case errors.Is(err, context.DeadlineExceeded):
-		res.Outcome, res.Error = archive.TimedOut, fmt.Sprintf("not done after %s", bundle.FormatDuration(time.Since(began)))
+		res.Outcome, res.Error = archive.TimedOut, fmt.Sprintf("timed out after %s", bundle.FormatDuration(time.Since(began)))
 	case errors.Is(err, errNothing) && k.failed == 0:
 		res.Outcome = archive.Missing
 	case errors.Is(err, errNothing): // what could not be read may be all there is
@@ -195,7 +195,7 @@ func (r *run) ask(budget context.Context, s *source, k *sink) (err error) {
 	go func() {
 		defer func() {
 			if p := recover(); p != nil {
-				done <- fmt.Errorf("a defect: %v", p)
+				done <- fmt.Errorf("internal error: %v", p)
 			}
 		}()
 		done <- s.run(sctx, k)
@@ -203,7 +203,7 @@ func (r *run) ask(budget context.Context, s *source, k *sink) (err error) {
 	select {
 	case err = <-done:
 		if errors.Is(err, context.DeadlineExceeded) && sctx.Err() == nil { // of one call: more time would not help
-			err = fmt.Errorf("no answer: %v", err)
+			err = fmt.Errorf("no response: %v", err)
 		}
 	case <-sctx.Done():
 		// A source that minds its context ends now; one that hangs in a system
@@ -214,7 +214,7 @@ func (r *run) ask(budget context.Context, s *source, k *sink) (err error) {
 				err = sctx.Err()
 			}
 		case <-time.After(2 * time.Second):
-			err = fmt.Errorf("left behind: %w", sctx.Err())
+			err = fmt.Errorf("abandoned because it hangs: %w", sctx.Err())
 		}
 	}
 	return err
@@ -224,17 +224,17 @@ func (r *run) ask(budget context.Context, s *source, k *sink) (err error) {
 var kubernetes = []string{"manifests", "pki", "kubelet", "distribution", "datadir", "logs", "etcd", "kine"}
 
 // errNothing says that there is nothing of a source's kind on this node.
-var errNothing = errors.New("nothing of the kind on this node")
+var errNothing = errors.New("not present on this node")
 
 func (r *run) skipped(s *source) string {
 	match := func(list []string) bool { return slices.Contains(list, s.name) }
 	switch {
 	case len(r.o.Only) > 0 && !match(r.o.Only):
-		return "not asked for"
+		return "not selected by --only"
 	case match(r.o.Skip):
-		return "left out by --skip"
+		return "excluded by --skip"
 	case s.live && r.o.Root != "/":
-		return "needs the running system; this is a mounted disk"
+		return "requires a running system, not a mounted disk"
 	}
 	return ""
 }
@@ -284,21 +284,21 @@ func (r *run) sources() []source {
 		{name: "services", what: "whether the URLs of --probe respond", deadline: time.Minute, run: r.services},
 		{name: "cri", what: "the container runtime's containers, sandboxes and images", live: true, run: r.cri},
 		{name: "etcd-status", what: "etcd's members, status and alarms", live: true, run: r.etcdStatus},
-		{name: "manifests", what: "static-pod manifests", run: r.manifests},
+		{name: "manifests", what: "static pod manifests", run: r.manifests},
 		{name: "pki", what: "certificates; keys as fingerprints", run: r.pki},
 		{name: "kubeconfigs", what: "kubeconfigs without their keys", run: r.kubeconfigs},
 		{name: "kubelet", what: "the kubelet's configuration, flags and unit", run: r.kubelet},
 		{name: "runtime", what: "the runtime's configuration", run: r.runtime},
 		{name: "distribution", what: "configuration of k3s, RKE2, k0s or an etcd service, without its secrets", run: r.distribution},
 		{name: "system", what: "os-release, hostname, hosts, resolv.conf", run: r.system},
-		{name: "referenced", what: "files that flags and volumes name", run: r.referenced},
-		{name: "datadir", what: "listings of etcd's data directory and kubeadm's leftovers", run: r.listings},
-		{name: "saved", what: "command output that was saved in the tree", deadline: 3 * time.Minute, text: true, run: r.saved},
+		{name: "referenced", what: "files referenced by flags and volumes", run: r.referenced},
+		{name: "datadir", what: "listings of etcd's data directory and kubeadm's temporary files", run: r.listings},
+		{name: "saved", what: "saved command output", deadline: 3 * time.Minute, text: true, run: r.saved},
 		{name: "journal", what: "journals of kubelet, runtime and kernel, or their lines of syslog", deadline: 2 * time.Minute, text: true, run: r.journal},
 		{name: "logs", what: "logs of the control plane's containers", deadline: 3 * time.Minute, text: true, run: r.logs},
-		{name: "etcd", what: "the etcd database, scrubbed, and facts about it", deadline: r.etcdDeadline(), database: true, run: r.etcd},
+		{name: "etcd", what: "the etcd database, scrubbed, and its summary", deadline: r.etcdDeadline(), database: true, run: r.etcd},
 		{name: "kine", what: "the SQLite datastore of k3s or k0s, scrubbed", deadline: r.etcdDeadline(), database: true, run: r.kine},
-		{name: "kubeadm", what: "kubeadm's configuration, when the database did not give it", live: true, run: r.kubeadm},
+		{name: "kubeadm", what: "kubeadm's configuration, if it could not be read from the database", live: true, run: r.kubeadm},
 	}
 }
 

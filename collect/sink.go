@@ -58,7 +58,7 @@ const (
 func (s *sink) admits(p string) bool {
 	why := archive.BadPath(p)
 	if strings.HasPrefix(p, path.Dir(archive.ManifestPath)+"/") {
-		why = "the place of the bundle's own files"
+		why = "the path is reserved for bundle metadata"
 	}
 	if why != "" && p != "" {
 		s.fail(fmt.Sprintf("%.100q", p), errors.New(why))

@@ -22,7 +22,7 @@ type spoolFile struct {
 }
 
 // errNoRoom says that the reserve on a file system would be touched.
-var errNoRoom = errors.New("not enough free space: the reserve would be touched")
+var errNoRoom = errors.New("not enough free disk space above the reserve")
 
 const roomStep = 16 << 20
 

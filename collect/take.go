@@ -132,7 +132,7 @@ func (s *sink) take(ctx context.Context, abs string, limit int64, f treatment) {
 func safely(f treatment, s *sink, abs string, fi fs.FileInfo, b []byte) (out []byte, t archive.Treatment, rule string, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			out, err = nil, fmt.Errorf("a defect: %v", p)
+			out, err = nil, fmt.Errorf("internal error: %v", p)
 		}
 	}()
 	if len(b) > 0 && len(bytes.Trim(b, "\x00")) == 0 { // what a power loss leaves is evidence

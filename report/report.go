@@ -270,6 +270,10 @@ type Event struct {
 	Ref     *Evidence `json:"ref,omitempty"`
 	Finding string    `json:"finding,omitempty"`
 
+	// Component is what the entry is about, where that is not its Source: the container
+	// that the runtime started, or the static pod of a manifest.
+	Component ComponentName `json:"component,omitempty"`
+
 	Kind string `json:"kind,omitempty"` // EventMark, EventGap, EventSpan, EventOver; "" is an ordinary entry
 	// Benign is set on a mark that is no sign of a failure, such as the last write.
 	Benign bool       `json:"benign,omitempty"`

@@ -90,10 +90,10 @@ func (c *Checker) Entry(h *tar.Header) (keep bool) {
 		c.problem(Altered, "the first entry is %.100q, not %s", h.Name, HeaderPath)
 	}
 	if c.manifest != nil {
-		c.problem(Ambiguous, "an entry %.100q after %s", h.Name, ManifestPath)
+		c.problem(Ambiguous, "unexpected entry %.100q after %s", h.Name, ManifestPath)
 	}
 	if _, dup := c.sums[h.Name]; dup {
-		c.problem(Ambiguous, "a second entry named %.100q; the first one counts", h.Name)
+		c.problem(Ambiguous, "duplicate entry %.100q (the first one is used)", h.Name)
 	}
 	if why := foreignHeader(h); why != "" {
 		c.problem(Altered, "%.100q: %s", h.Name, why)
@@ -105,15 +105,15 @@ func (c *Checker) Entry(h *tar.Header) (keep bool) {
 func foreignHeader(h *tar.Header) string {
 	switch {
 	case h.Typeflag != tar.TypeReg:
-		return fmt.Sprintf("an entry of type %q, which no bundle holds", h.Typeflag)
+		return fmt.Sprintf("an unexpected entry of type %q", h.Typeflag)
 	case h.Mode != 0o600 || h.Uid != 0 || h.Gid != 0 || h.Uname != "" || h.Gname != "" || h.Linkname != "" || h.ModTime.Unix() != 0 || h.ModTime.Nanosecond() != 0:
-		return "metadata that no bundle carries"
+		return "unexpected metadata"
 	case BadPath(h.Name) != "":
 		return BadPath(h.Name)
 	}
 	for k := range h.PAXRecords {
 		if k != "path" && k != "size" {
-			return "an extended header that no bundle carries"
+			return "an unexpected extended header"
 		}
 	}
 	return ""
@@ -150,11 +150,11 @@ func (c *Checker) Finish(readErr error, trailing int64) *Verification {
 	switch {
 	case readErr == nil:
 	case errors.Is(readErr, io.ErrUnexpectedEOF):
-		c.problem(Incomplete, "the archive ends early: %v", readErr)
+		c.problem(Incomplete, "the archive is truncated: %v", readErr)
 	case errors.Is(readErr, ErrSkipped):
 		c.problem(Ambiguous, "%v", ErrSkipped)
 	case c.manifest != nil && (errors.Is(readErr, zstd.ErrMagicMismatch) || errors.Is(readErr, gzip.ErrHeader)):
-		c.problem(Ambiguous, "after the end of the archive comes something that is no part of it")
+		c.problem(Ambiguous, "unexpected data after the end of the archive")
 	default:
 		c.problem(Altered, "the archive cannot be read to its end: %v", readErr)
 	}
@@ -163,7 +163,7 @@ func (c *Checker) Finish(readErr error, trailing int64) *Verification {
 	}
 	if c.manifest == nil {
 		if readErr == nil {
-			c.problem(Incomplete, "there is no %s: the collection did not end, or its end was cut off", ManifestPath)
+			c.problem(Incomplete, "%s is missing: the collection did not finish, or the bundle is truncated", ManifestPath)
 		}
 		return &c.v
 	}
@@ -187,23 +187,23 @@ func (c *Checker) compare(m *Manifest) {
 			continue
 		}
 		if named[e.Path] {
-			c.problem(Ambiguous, "the manifest names %.100q twice", e.Path)
+			c.problem(Ambiguous, "the manifest lists %.100q twice", e.Path)
 			continue
 		}
 		named[e.Path] = true
 		sum, ok := c.sums[e.Path]
 		switch {
 		case !ok:
-			c.problem(Altered, "%.100q is in the manifest and not in the archive", e.Path)
+			c.problem(Altered, "%.100q is in the manifest but not in the archive", e.Path)
 		case sum != e.SHA256 || c.sizes[e.Path] != e.Size:
-			c.problem(Altered, "%.100q is not what the manifest says", e.Path)
+			c.problem(Altered, "%.100q does not match the manifest", e.Path)
 		}
 	}
 	if m.HeaderSHA256 != c.sums[HeaderPath] {
-		c.problem(Altered, "%s is not what the manifest says", HeaderPath)
+		c.problem(Altered, "%s does not match the manifest", HeaderPath)
 	}
 	if h := c.v.Header; h != nil && h.BundleID != m.BundleID {
-		c.problem(Altered, "header and manifest belong to two bundles")
+		c.problem(Altered, "the header and the manifest are from different bundles")
 	}
 	var extra []string
 	for name := range c.sums {
@@ -213,7 +213,7 @@ func (c *Checker) compare(m *Manifest) {
 	}
 	slices.Sort(extra)
 	for _, name := range extra {
-		c.problem(Altered, "%.100q is in the archive and not in the manifest", name)
+		c.problem(Altered, "%.100q is in the archive but not in the manifest", name)
 	}
 }
 

@@ -134,7 +134,7 @@ func ParseRecipients(r io.Reader) ([]age.Recipient, error) {
 		out = append(out, rc)
 	}
 	if len(out) == 0 {
-		return nil, errors.New("no recipient in it")
+		return nil, errors.New("no recipients found")
 	}
 	return out, nil
 }

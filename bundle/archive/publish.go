@@ -54,7 +54,7 @@ func (f *File) Publish(interrupted bool) (string, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.done {
-		return "", errors.New("published or removed already")
+		return "", errors.New("already published or removed")
 	}
 	final := f.path
 	if interrupted {

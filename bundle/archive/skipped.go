@@ -11,7 +11,7 @@ import (
 
 // ErrSkipped ends a stream, in place of io.EOF, whose container holds data that a
 // decompressor passes over. Everything was read; no sum of a bundle covers the rest.
-var ErrSkipped = errors.New("the compressed file holds data that is no part of the archive")
+var ErrSkipped = errors.New("the compressed file contains data that is not part of the archive")
 
 // Unzstd decompresses r, remembering at most window bytes. It starts no goroutine, and
 // so needs no closing.

@@ -104,7 +104,7 @@ func (w *Writer) Add(e Entry, size int64, r io.Reader) error {
 	case err != nil:
 		w.err = fmt.Errorf("%s: %w", e.Path, err)
 	case n < size:
-		w.err = fmt.Errorf("%s: %d bytes announced, only %d came", e.Path, size, n)
+		w.err = fmt.Errorf("%s: expected %d bytes, got %d", e.Path, size, n)
 	}
 	if w.scan != nil {
 		if err := w.scan.End(); err != nil && w.err == nil {
@@ -279,7 +279,7 @@ func (w *Writer) Close(s Status, end Clock) (fingerprint string, err error) {
 // Abort gives up: the stream stays without a manifest.
 func (w *Writer) Abort() {
 	if w.err == nil {
-		w.err = errors.New("the bundle was given up")
+		w.err = errors.New("the bundle was aborted")
 	}
 	for _, c := range slices.Backward(w.closers) {
 		_ = c.Close() // releases memory; the result is thrown away
@@ -304,7 +304,7 @@ func BadPath(p string) string {
 	}
 	for part := range strings.SplitSeq(p, "/") {
 		if part == "" || part == "." || part == ".." {
-			return "a path that is not local or not in its shortest form"
+			return "a path that is not relative or not normalized"
 		}
 	}
 	return ""

@@ -11,7 +11,7 @@ import (
 )
 
 // ErrRemote is why nothing is known of a path on such a mount.
-var ErrRemote = errors.New("on a network or FUSE file system, which may hang: not touched")
+var ErrRemote = errors.New("not read, because it is on a network or FUSE file system that may hang")
 
 // Mounts are mount points.
 type Mounts []string

@@ -13,7 +13,7 @@ import (
 )
 
 // ErrLeak is what a Scanner's error wraps when something must not leave the node.
-var ErrLeak = errors.New("a secret was about to enter the bundle")
+var ErrLeak = errors.New("a secret would have been written to the bundle")
 
 // overlap is how much of a chunk is looked at again with the next one, so that
 // nothing is cut in two.

@@ -65,7 +65,7 @@ const (
 )
 
 // ErrNoPages means that a file of the right kind has nothing left to copy.
-var ErrNoPages = errors.New("no usable page of a database in it")
+var ErrNoPages = errors.New("no readable database pages found")
 
 // Store writes a scrubbed copy of a bolt file: every key, length and position is
 // that of the source, values are overwritten by level, and pages that nothing
@@ -427,12 +427,12 @@ var zeros [64 << 10]byte
 
 // Describe is one line about a result.
 func (r StoreResult) Describe() string {
-	s := fmt.Sprintf("%d pages, %d unreachable ones zeroed, %d records", r.Pages, r.Zeroed, r.Elements)
+	s := fmt.Sprintf("%d pages, %d unreachable pages zeroed, %d records", r.Pages, r.Zeroed, r.Elements)
 	if r.Damage > 0 {
-		s += fmt.Sprintf(", %d places of damage", r.Damage)
+		s += fmt.Sprintf(", damaged locations: %d", r.Damage)
 	}
 	if r.Defects > 0 {
-		s += fmt.Sprintf(", %d values overwritten whole after a defect of this program", r.Defects)
+		s += fmt.Sprintf(", values fully overwritten after an internal error: %d", r.Defects)
 	}
 	return s
 }

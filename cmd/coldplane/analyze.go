@@ -7,14 +7,13 @@ import (
 	"runtime/debug"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"coldplane/analyze"
 	"coldplane/bundle"
-	"coldplane/internal/lazyregexp"
+	"coldplane/cmd/coldplane/value"
 	"coldplane/report"
 	"coldplane/rules"
 )
@@ -33,38 +32,39 @@ type analyzeFlags struct {
 }
 
 func (f *analyzeFlags) add(fs *pflag.FlagSet) {
-	fs.StringVarP(&f.output, "output", "o", "text", "report format: "+formatHelp())
+	fs.StringVarP(&f.output, "output", "o", "text", "output format: "+formatHelp())
 	fs.StringVar(&f.out, "out", "", "write the report to this file instead of stdout")
-	fs.StringArrayVar(&f.reports, "report", nil, "one more report, FORMAT=FILE; may be repeated")
+	fs.StringArrayVar(&f.reports, "report", nil, "also write the report to a file, as FORMAT=FILE (repeatable)")
 	langFlag(fs, &f.lang)
-	fs.StringVar(&f.asOf, "as-of", "", "time that judges ages, RFC 3339 or YYYY-MM-DD (default: the collection's own, else inferred)")
-	fs.StringVar(&f.baseline, "baseline", "", "earlier report (-o json): show what is new, fixed and unchanged; exit 1 only for what is new")
-	fs.StringVar(&f.target, "target", "", "Kubernetes version to be upgraded to, for a pre-upgrade audit, e.g. v1.38.0")
-	fs.StringSliceVar(&f.rules, "rules", nil, "rules to ask, by id prefix; a leading - leaves out, e.g. CAP,PKI1,-PKI207")
-	fs.StringVar(&f.failOn, "fail-on", "high", "exit 1 when a finding is at or above this severity; none never fails")
-	fs.BoolVar(&f.strict, "strict", false, "exit 3 when evidence is damaged or incomplete")
-	fs.StringVar(&f.config, "config", "", "file with parameters, waivers and failure domains (coldplane.yaml)")
-	fs.StringVar(&f.domains, "domains", "", "YAML file of machines that can fail as one, e.g. rack-a: [cp1, cp2] (QRM104)")
-	fs.StringArrayVar(&f.sets, "set", nil, "set a rule's parameter, RULE.NAME=VALUE; may be repeated")
+	fs.StringVar(&f.asOf, "as-of", "", asOfHelp)
+	fs.StringVar(&f.baseline, "baseline", "", "compare with an earlier JSON report, and exit 1 only on new findings")
+	fs.StringVar(&f.target, "target", "", "check readiness for an upgrade to this Kubernetes version, e.g. v1.38")
+	fs.StringSliceVar(&f.rules, "rules", nil, "rules to run, by ID prefix (a leading - excludes), e.g. CAP,PKI1,-PKI207")
+	fs.StringVar(&f.failOn, "fail-on", "high", "exit 1 on a finding at or above this severity: critical, high, medium, low, info, none")
+	fs.BoolVar(&f.strict, "strict", false, "exit 3 if the input is damaged or incomplete")
+	fs.StringVar(&f.config, "config", "", "configuration file with rule parameters, waivers and failure domains")
+	fs.StringVar(&f.domains, "domains", "", "YAML file that maps failure domains to nodes, e.g. rack-a: [cp1, cp2] (QRM104)")
+	fs.StringArrayVar(&f.sets, "set", nil, "set a rule parameter, as RULE.NAME=VALUE (repeatable)")
 	fs.BoolVar(&f.noDigest, "no-digest", false, "do not compute the SHA-256 of the inputs")
 	secondFlag(fs, &f.second)
-	fs.IntVar(&f.jobs, "jobs", 0, "parallel workers (default: the number of processors)")
+	fs.IntVar(&f.jobs, "jobs", 0, "number of parallel workers (default: number of CPUs)")
 }
 
 func newAnalyze(e *env, g *globals) *cobra.Command {
 	f := &analyzeFlags{}
 	c := &cobra.Command{
 		Use:   "analyze INPUT...",
-		Short: "Find out what is wrong, why, and what to do",
-		Long: `Analyze one or more inputs of one cluster. An input is recognised by its content:
+		Short: "Find problems, their root cause and the fix",
+		Long: `Analyze one or more inputs from the same cluster. Inputs are detected by content:
 
-  a directory laid out like a node's / (a node's root, a dead node's disk), or
-  one that holds such a directory for each node; /etc/kubernetes or its pki
-  alone; all of these in a tar or zip, compressed or nested;
-  an etcd snapshot or database file, an etcd data directory;
-  saved logs, also of several nodes in one directory.
+  - a bundle from coldplane collect
+  - a node's root directory (/ or a mounted disk), or a directory of them
+  - /etc/kubernetes or its pki directory
+  - an etcd snapshot, database file or data directory
+  - saved logs, from one node or several
+  - any of these in a tar or zip archive, also compressed or nested
 
-Inputs are never written to.
+Inputs are never modified.
 
 ` + exitHelp,
 		Example: `  coldplane analyze /
@@ -84,7 +84,7 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 	if err != nil {
 		return err
 	}
-	if err := checkLang(f.lang); err != nil {
+	if err := checkLang(&f.lang); err != nil {
 		return err
 	}
 	o, fail, err := f.options(e, g)
@@ -128,7 +128,7 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 		r.Baseline = r.Against(old)
 	}
 	if !f.noDigest {
-		show.step("digests of the inputs")
+		show.step("computing checksums")
 		rules.FillDigests(set, r)
 	}
 	show.done()
@@ -138,7 +138,7 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 		}
 	}
 	for _, p := range set.Problems {
-		fmt.Fprintf(e.err, "coldplane: %s: %s; the other inputs were analyzed\n", visible(p.Evidence), visible(p.Detail))
+		fmt.Fprintf(e.err, "coldplane: %s: %s (the other inputs were analyzed)\n", visible(p.Evidence), visible(p.Detail))
 	}
 	e.denied(g, r)
 	e.unusedWaivers(g, o.Waivers, r)
@@ -156,11 +156,7 @@ func (e *env) denied(g *globals, r *report.Report) {
 		}
 	}
 	if len(places) > 0 && !g.quiet {
-		n := "1 place"
-		if len(places) > 1 {
-			n = fmt.Sprintf("%d places", len(places))
-		}
-		e.warn("permission denied at " + n + ", so what they hold was not judged: run it as root, or give a bundle that coldplane collect made as root")
+		e.warn("permission denied for " + counted(len(places), "path") + ", so some checks were skipped. Run as root, or analyze a bundle from sudo coldplane collect")
 	}
 }
 
@@ -189,7 +185,7 @@ func exitCode(r *report.Report, fail report.Severity, strict bool) error {
 		}
 	}
 	if n := r.Outcomes()[report.Errored]; n > 0 {
-		return fmt.Errorf("%d questions ended in a defect of coldplane; the report names them and answers the others", n)
+		return fmt.Errorf("%s failed with an internal error (see the report). The other checks ran normally", counted(n, "check"))
 	}
 	return nil
 }
@@ -212,10 +208,11 @@ func incomplete(r *report.Report) bool {
 
 // options checks the flags and turns them into what Evaluate takes.
 func (f *analyzeFlags) options(e *env, g *globals) (o rules.Options, fail report.Severity, err error) {
+	if err := choose("--fail-on", &f.failOn, "critical", "high", "medium", "low", "info", "none"); err != nil {
+		return o, "", err
+	}
 	if f.failOn != "none" {
-		if fail, err = report.ParseSeverity(f.failOn); err != nil {
-			return o, "", usagef("one of critical, high, medium, low, info, none", "--fail-on: %s", err.Error())
-		}
+		fail = report.Severity(f.failOn)
 	}
 	cfg, err := readConfig(f.config)
 	if err != nil {
@@ -232,25 +229,26 @@ func (f *analyzeFlags) options(e *env, g *globals) (o rules.Options, fail report
 			return o, "", err
 		}
 	}
-	sel := cfg.Rules
+	sel := strings.Split(strings.Join(cfg.Rules, ","), ",")
 	if len(f.rules) > 0 {
 		sel = f.rules
 	}
 	if o.Rules, err = rules.Select(rules.All(), sel); err != nil {
-		return o, "", usagef("coldplane rules lists them", "--rules: %s", err.Error())
+		return o, "", usagef("run coldplane rules to list the rules", "--rules: %s", err.Error())
 	}
 	if f.asOf != "" {
-		if o.AsOf, err = parseTime(f.asOf); err != nil {
+		if o.AsOf, err = parseAsOf(f.asOf, e.now()); err != nil {
 			return o, "", err
 		}
 	}
 	if f.target != "" {
-		if o.Target, err = parseTarget(f.target); err != nil {
-			return o, "", err
+		var ok bool
+		if o.Target, ok = value.Version(f.target); !ok {
+			return o, "", usagef("examples: 1.38, v1.38.2", "invalid Kubernetes version %q for --target", f.target)
 		}
 	}
 	if f.jobs < 0 {
-		return o, "", usagef("give 1 or more, or leave it out", "--jobs %d is negative", f.jobs)
+		return o, "", usagef("use 1 or more, or omit the flag", "invalid --jobs %d: must not be negative", f.jobs)
 	}
 	log := g.logger(e)
 	helper, err := e.helper(cmp.Or(f.second, "off"))
@@ -264,26 +262,4 @@ func (f *analyzeFlags) options(e *env, g *globals) (o rules.Options, fail report
 	}
 	o.Version = toolVersion()
 	return o, fail, nil
-}
-
-func parseTime(s string) (time.Time, error) {
-	for _, layout := range []string{time.RFC3339, "2006-01-02 15:04:05Z07:00", "2006-01-02 15:04:05", "2006-01-02T15:04:05", time.DateOnly} {
-		if t, err := time.Parse(layout, s); err == nil {
-			return t.UTC(), nil
-		}
-	}
-	return time.Time{}, usagef("write it as 2026-01-31T08:00:00Z or 2026-01-31", "--as-of %q is no time", s)
-}
-
-var targetVersion = lazyregexp.New(`^v?(\d+)\.(\d+)(\.\d+)?([-+].*)?$`)
-
-func parseTarget(s string) (string, error) {
-	m := targetVersion.FindStringSubmatch(s)
-	if m == nil || m[1] != "1" {
-		return "", usagef("for example --target v1.38.0", "--target %q is no Kubernetes version", s)
-	}
-	if m[3] == "" {
-		m[3] = ".0"
-	}
-	return "v" + m[1] + "." + m[2] + m[3] + m[4], nil
 }

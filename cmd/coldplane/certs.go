@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -23,15 +22,16 @@ func newCerts(e *env, g *globals) *cobra.Command {
 	f := &certsFlags{}
 	c := &cobra.Command{
 		Use:   "certs INPUT...",
-		Short: "Show every certificate: expiry, trust, key, who uses it",
-		Long: `Show every certificate of the inputs: the distribution's, those in kubeconfigs and
-their copies in home directories, the kubelet's, CA bundles, and files nobody
-uses. Dates are judged at the time of collection (or --as-of). CHAIN says
-whether the CA that the verifier's own flag names accepts the certificate, KEY
-whether the private key belongs to it; ? means that the evidence does not tell.
+		Short: "List certificates with their expiry, trust chain, key and usage",
+		Long: `List all certificates in the inputs: control plane and kubelet certificates, CA
+bundles, certificates in kubeconfigs (also in home directories) and unused files.
+Expiry is checked against the collection time, or --as-of.
 
-What is wrong follows the table, with what to do about it, and decides the exit
-code: findings of the PKI rules, and flags that name files which are not there.
+CHAIN shows whether the certificate is trusted by the CA that its peer is
+configured with. KEY shows whether the private key matches. ? means unknown.
+
+Findings and fixes follow the table and set the exit code. They cover the PKI
+rules and flags that refer to missing files.
 
 ` + exitHelp,
 		Example: `  coldplane certs /
@@ -41,12 +41,12 @@ code: findings of the PKI rules, and flags that name files which are not there.
 		RunE: func(c *cobra.Command, args []string) error { return runCerts(c.Context(), e, g, f, args) },
 	}
 	fs := c.Flags()
-	fs.StringVarP(&f.output, "output", "o", "text", "format: "+strings.Join(certtable.Names(), ", "))
-	fs.StringVar(&f.out, "out", "", "write to this file instead of stdout")
-	fs.StringVar(&f.sort, "sort", "expires", "order: "+strings.Join(certtable.Sorts(), ", "))
-	fs.StringVar(&f.asOf, "as-of", "", "time that judges dates, RFC 3339 or YYYY-MM-DD (default: the collection's own, else inferred)")
-	fs.StringVar(&f.failOn, "fail-on", "high", "exit 1 when a finding is at or above this severity; none never fails")
-	fs.BoolVar(&f.strict, "strict", false, "exit 3 when a certificate, key or kubeconfig is in the input and could not be used")
+	fs.StringVarP(&f.output, "output", "o", "text", "output format: "+strings.Join(certtable.Names(), ", "))
+	fs.StringVar(&f.out, "out", "", "write the output to this file instead of stdout")
+	fs.StringVar(&f.sort, "sort", "expires", "sort by: "+strings.Join(certtable.Sorts(), ", "))
+	fs.StringVar(&f.asOf, "as-of", "", asOfHelp)
+	fs.StringVar(&f.failOn, "fail-on", "high", "exit 1 on a finding at or above this severity: critical, high, medium, low, info, none")
+	fs.BoolVar(&f.strict, "strict", false, "exit 3 if a certificate, key or kubeconfig in the input cannot be read")
 	f.register(c)
 	return c
 }
@@ -56,8 +56,8 @@ func runCerts(ctx context.Context, e *env, g *globals, f *certsFlags, inputs []s
 		return err
 	}
 	write := certtable.Formats()[f.output]
-	if !slices.Contains(certtable.Sorts(), f.sort) {
-		return usagef("orders are "+strings.Join(certtable.Sorts(), ", "), "unknown order %q", f.sort)
+	if err := choose("--sort", &f.sort, certtable.Sorts()...); err != nil {
+		return err
 	}
 	a := &analyzeFlags{asOf: f.asOf, failOn: f.failOn, rules: []string{"PKI", "STA202"}}
 	o, fail, err := a.options(e, g)

@@ -127,7 +127,7 @@ func TestCertsCommandLine(t *testing.T) {
 		{[]string{dir, "--as-of", "2027-05-01", "--fail-on", "none"}, exitOK, ""},
 		{[]string{dir, "--as-of", "2026-06-01", "-o", "html", "--out", html}, exitOK, ""},
 		{[]string{dir, "-o", "pdf"}, exitUsage, "unknown output format"},
-		{[]string{dir, "--sort", "colour"}, exitUsage, "unknown order"},
+		{[]string{dir, "--sort", "colour"}, exitUsage, `invalid value "colour" for --sort`},
 		{[]string{dir, "--out", dir}, exitUsage, "would be overwritten"},
 		{[]string{filepath.Join(dir, "nothing")}, exitUsage, "no such file"},
 		{nil, exitUsage, "usage"},

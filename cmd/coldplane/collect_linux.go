@@ -36,50 +36,51 @@ type collectFlags struct {
 }
 
 func (f *collectFlags) add(fs *pflag.FlagSet) {
-	fs.StringVar(&f.root, "root", "/", "a dead node's mounted disk instead of the running system; with --nodes, %n stands for the node's name")
-	fs.StringVarP(&f.out, "output", "o", "", "the bundle; - is stdout (default ./coldplane-NODE-TIME.tar.zst; with --nodes a directory)")
-	fs.DurationVar(&f.since, "since", 24*time.Hour, "how far back logs and journals go")
-	fs.StringVar(&f.etcd, "etcd", "scrubbed", "what of the database: scrubbed, summary (facts only), full (needs --recipient), none")
-	fs.StringVar(&f.level, "level", string(redact.LevelValues), "how much a scrubbed database loses: secrets, values, structure")
-	fs.StringArrayVar(&f.recipients, "recipient", nil, "encrypt to this age or ssh public key; may be repeated")
-	fs.StringArrayVar(&f.recipientFiles, "recipients-file", nil, "encrypt to every key in this file; may be repeated")
-	fs.StringSliceVar(&f.nodes, "nodes", nil, "collect from these nodes over ssh, one bundle each, e.g. cp1,cp2,cp3")
-	fs.StringArrayVar(&f.probes, "probe", nil, "request this URL of a user-facing service and record its status and timing; may be repeated")
-	fs.StringVar(&f.sshConfig, "ssh-config", "", "configuration file for ssh (default: your own)")
-	fs.BoolVar(&f.dryRun, "dry-run", false, "list what would be taken, from where and how it is treated; take nothing")
-	fs.BoolVar(&f.estimate, "estimate-only", false, "say how many bytes would be read; take nothing")
-	fs.BoolVar(&f.low, "low-priority", true, "give way to everything else on the node")
-	fs.Int64Var(&f.rate, "rate", 20<<20, "bytes per second read from large files; 0 is no limit")
-	fs.Int64Var(&f.logBytes, "log-bytes", collect.DefaultLogBytes, "bytes taken of one log; of a longer one its beginning and its end")
-	fs.Int64Var(&f.reserve, "reserve", -1, "bytes that stay free on the disk (default: the larger of 1 GiB and a tenth, where etcd's data lie, else 64 MiB)")
-	fs.StringVar(&f.spool, "spool", "", "directory of the temporary file (default: that of the output, else the temp directory)")
-	fs.StringVar(&f.compress, "compress", "zstd", "zstd, gzip, none; without it, an output named *.tar.gz or *.tar decides")
-	fs.StringVar(&f.caseID, "case-id", "", "the ticket this is for; kept in the bundle")
-	fs.StringArrayVar(&f.labels, "label", nil, "a note kept in the bundle; may be repeated")
-	fs.StringVar(&f.node, "node", "", "the node's name (default: found out)")
-	fs.DurationVar(&f.timeout, "timeout", 10*time.Minute, "the whole collection ends after this, with what it has")
-	fs.StringSliceVar(&f.only, "only", nil, "only these sources")
-	fs.StringSliceVar(&f.skip, "skip", nil, "not these sources")
+	fs.StringVar(&f.root, "root", "/", "collect from a disk mounted here instead of the running system (with --nodes, %n is the node name)")
+	fs.StringVarP(&f.out, "output", "o", "", "output file, - for stdout, or a directory with --nodes (default ./coldplane-NODE-TIME.tar.zst)")
+	unitVar(fs, &f.since, duration, "since", 24*time.Hour, "collect logs newer than this, e.g. 6h or 2d")
+	fs.StringVar(&f.etcd, "etcd", "scrubbed", "how to include the etcd database: scrubbed, summary (statistics only), full (requires --recipient), none")
+	fs.StringVar(&f.level, "level", string(redact.LevelValues), "what to overwrite in the scrubbed database: secrets, values, structure")
+	fs.StringArrayVar(&f.recipients, "recipient", nil, "encrypt to this age or SSH public key (repeatable)")
+	fs.StringArrayVar(&f.recipientFiles, "recipients-file", nil, "encrypt to every key in this file (repeatable)")
+	fs.StringSliceVar(&f.nodes, "nodes", nil, "collect from these nodes over SSH, one bundle each, e.g. cp1,cp2,cp3")
+	fs.StringArrayVar(&f.probes, "probe", nil, "request this URL of a user-facing service and record its status and timing (repeatable)")
+	fs.StringVar(&f.sshConfig, "ssh-config", "", "SSH configuration file (default: the one ssh uses)")
+	fs.BoolVar(&f.dryRun, "dry-run", false, "list the files that would be collected and their treatment, then exit")
+	fs.BoolVar(&f.estimate, "estimate-only", false, "print how much data would be read, then exit")
+	fs.BoolVar(&f.low, "low-priority", true, "run with low CPU and I/O priority")
+	unitVar(fs, &f.rate, size, "rate", 20<<20, "maximum bytes per second read from large files, e.g. 50M (0 for no limit)")
+	unitVar(fs, &f.logBytes, size, "log-bytes", collect.DefaultLogBytes, "maximum size per log (the middle of a longer log is dropped)")
+	unitVar(fs, &f.reserve, size, "reserve", -1, "disk space to keep free (default: on etcd's disk the larger of 1GiB and 10%, elsewhere 64MiB)")
+	fs.StringVar(&f.spool, "spool", "", "directory for temporary files (default: the output directory, or else the temp directory)")
+	fs.StringVar(&f.compress, "compress", "zstd", "compression: zstd, gzip, none (if not set, an output named *.tar.gz or *.tar selects it)")
+	fs.StringVar(&f.caseID, "case-id", "", "ticket or case ID to record in the bundle")
+	fs.StringArrayVar(&f.labels, "label", nil, "note to record in the bundle (repeatable)")
+	fs.StringVar(&f.node, "node", "", "node name (default: detected)")
+	unitVar(fs, &f.timeout, duration, "timeout", 10*time.Minute, "stop after this long and keep the data collected so far")
+	fs.StringSliceVar(&f.only, "only", nil, "collect only these sources (--dry-run lists them)")
+	fs.StringSliceVar(&f.skip, "skip", nil, "skip these sources")
 }
 
 func newCollect(e *env, g *globals) *cobra.Command {
 	f := &collectFlags{}
 	c := &cobra.Command{
 		Use:   "collect",
-		Short: "Make one safe bundle from a node",
-		Long: `Collect what analyze needs from this node, or from a dead node's mounted disk, or
-from several nodes over ssh. No private key, token, password or Secret value
-enters a bundle: see coldplane inspect for what did. Nothing is locked, nothing
-is written but the output and unlinked temporary files, and whatever hangs is
-left behind after its deadline.
+		Short: "Collect a diagnostic bundle from a node, without secrets",
+		Long: `Collect the data that analyze needs from this node, from a mounted disk, or from
+several nodes over SSH. Private keys, tokens, passwords and Secret values are
+left out. Run coldplane inspect to see what a bundle contains.
+
+collect takes no locks and writes only the output and unlinked temporary files.
+A source that hangs is abandoned after its timeout.
 
 Exit codes:
-  0    a bundle was written; its status may be degraded, see stderr
-  2    wrong usage
-  4    no bundle: the disk is full, a secret was about to enter, or the tool failed;
-       nothing is left behind. With --nodes: so it went for at least one node, and
-       the bundles of the others are there
-  130  interrupted; a bundle named *.interrupted holds what was whole, if anything was`,
+  0    the bundle was written (stderr reports any missing data)
+  2    invalid usage
+  4    no bundle was written: the disk is full, a secret would have been included,
+       or coldplane failed. With --nodes: at least one node failed, and the
+       bundles of the other nodes were written
+  130  interrupted (data collected so far is saved as *.interrupted)`,
 		Example: `  sudo coldplane collect
   ssh cp1 sudo coldplane collect -o - > cp1.tar.zst
   sudo coldplane collect --probe https://shop.example.com/healthz
@@ -87,7 +88,7 @@ Exit codes:
   coldplane collect --root /mnt/dead-disk --recipient age1...`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return usagef("for a mounted disk --root "+visible(args[0])+"; for other machines --nodes", "collect takes no argument, and was given %s", visible(args[0]))
+				return usagef("use --root "+visible(args[0])+" for a mounted disk, or --nodes for other machines", "unexpected argument %s: collect takes no arguments", visible(args[0]))
 			}
 			return nil
 		},
@@ -105,7 +106,7 @@ Exit codes:
 
 // compressionOf is the compression that a file's name promises.
 func compressionOf(name string) archive.Compression {
-	switch filepath.Ext(strings.TrimSuffix(name, ".age")) {
+	switch filepath.Ext(strings.TrimSuffix(strings.ToLower(name), ".age")) {
 	case ".gz", ".tgz":
 		return archive.Gzip
 	case ".tar":
@@ -115,45 +116,42 @@ func compressionOf(name string) archive.Compression {
 }
 
 func (f *collectFlags) options(e *env) (o collect.Options, err error) {
-	level, ok := redact.ParseLevel(f.level)
-	if !ok {
-		return o, usagef("levels are secrets, values, structure", "--level %s: no such level", f.level)
+	level, err := parseLevel(&f.level)
+	if err != nil {
+		return o, err
 	}
-	mode := collect.EtcdMode(f.etcd)
-	switch mode {
-	case collect.EtcdScrubbed, collect.EtcdSummary, collect.EtcdFull, collect.EtcdNone:
-	default:
-		return o, usagef("modes are scrubbed, summary, full, none", "--etcd %s: no such mode", f.etcd)
+	if err := choose("--etcd", &f.etcd, string(collect.EtcdScrubbed), string(collect.EtcdSummary), string(collect.EtcdFull), string(collect.EtcdNone)); err != nil {
+		return o, err
 	}
-	comp := archive.Compression(f.compress)
-	switch comp {
-	case archive.Zstd, archive.Gzip, archive.None:
-	default:
-		return o, usagef("one of zstd, gzip, none", "--compress %s: no such compression", f.compress)
+	if err := choose("--compress", &f.compress, string(archive.Zstd), string(archive.Gzip), string(archive.None)); err != nil {
+		return o, err
 	}
+	mode, comp := collect.EtcdMode(f.etcd), archive.Compression(f.compress)
 	rs, err := f.recipientList()
 	if err != nil {
 		return o, err
 	}
 	if mode == collect.EtcdFull && len(rs) == 0 {
-		return o, usagef("add --recipient age1..., or leave --etcd at scrubbed", "--etcd full needs a recipient: the bundle would hold every Secret in clear")
+		return o, usagef("add --recipient age1..., or use --etcd scrubbed", "--etcd full requires a recipient, because the bundle would contain every Secret unencrypted")
 	}
 	if f.node != "" && (visible(f.node) != f.node || strings.ContainsAny(f.node, "/ ")) {
-		return o, usagef("the name kubectl get nodes shows", "--node %q is no name of a node", f.node)
+		return o, usagef("use the name that kubectl get nodes shows", "invalid node name %q for --node", f.node)
 	}
-	for _, n := range slices.Concat(f.only, f.skip) {
-		if names := collect.Sources(); !slices.Contains(names, n) {
-			return o, usagef("sources are "+strings.Join(names, ", "), "--only and --skip: there is no source %s", visible(n))
+	for _, names := range [][]string{f.only, f.skip} {
+		for i := range names {
+			if err := choose("--only or --skip", &names[i], collect.Sources()...); err != nil {
+				return o, err
+			}
 		}
 	}
 	if f.since <= 0 || f.timeout <= 0 || f.logBytes <= 0 || f.rate < 0 {
-		return o, usagef("for example --since 24h --timeout 10m --rate 20000000", "--since, --timeout and --log-bytes must be positive, --rate not negative")
+		return o, usagef("example: --since 24h --timeout 10m --rate 20M", "--since, --timeout and --log-bytes must be positive, and --rate must not be negative")
 	}
 	var probes []*url.URL
 	for i, s := range f.probes {
 		u, err := collect.ParseProbe(s)
 		if err != nil {
-			return o, usagef("for example --probe https://shop.example.com/healthz", "--probe number %d: %s", i+1, err.Error())
+			return o, usagef("example: --probe https://shop.example.com/healthz", "--probe number %d: %s", i+1, err.Error())
 		}
 		probes = append(probes, u)
 	}
@@ -168,7 +166,7 @@ func (f *collectFlags) recipientList() (out []age.Recipient, err error) {
 	for _, s := range f.recipients {
 		r, err := archive.ParseRecipient(s)
 		if err != nil {
-			return nil, usagef("age1..., ssh-ed25519 AAAA... or ssh-rsa AAAA...", "--recipient: %s", err.Error())
+			return nil, usagef("use a public key: age1..., ssh-ed25519 AAAA... or ssh-rsa AAAA...", "--recipient: %s", err.Error())
 		}
 		out = append(out, r)
 	}
@@ -180,7 +178,7 @@ func (f *collectFlags) recipientList() (out []age.Recipient, err error) {
 		rs, err := archive.ParseRecipients(file)
 		file.Close()
 		if err != nil {
-			return nil, usagef("one recipient a line", "--recipients-file %s: %s", p, err.Error())
+			return nil, usagef("write one public key per line", "--recipients-file %s: %s", p, err.Error())
 		}
 		out = append(out, rs...)
 	}
@@ -196,7 +194,7 @@ func runCollect(ctx context.Context, e *env, g *globals, f *collectFlags) error 
 		return collectNodes(ctx, e, g, f)
 	}
 	if fi, err := os.Stat(f.root); err != nil || !fi.IsDir() {
-		return usagef("name the directory that corresponds to the node's /", "--root %s: not a directory", f.root)
+		return usagef("use the directory where the node's root file system is mounted", "--root %s: not a directory", f.root)
 	}
 	f.root = dirOf(f.root + "/")
 	o.Root = f.root
@@ -213,7 +211,7 @@ func runCollect(ctx context.Context, e *env, g *globals, f *collectFlags) error 
 	o.Room = collect.Room(f.root, f.reserve)
 	o.Progress = func(ev collect.Event) { collectProgress(e, g, ev) }
 	if o.SpoolDir != "" && writesInto(f.root, o.SpoolDir) {
-		return usagef("choose a place outside of it", "--spool %s lies in the input, which is never written to", o.SpoolDir)
+		return usagef("choose a location outside the input", "--spool %s is inside the input, which coldplane never modifies", o.SpoolDir)
 	}
 	to, name := e.out, "stdout"
 	if f.out != "-" && f.out != "/dev/stdout" {
@@ -257,7 +255,7 @@ func collectFile(ctx context.Context, e *env, g *globals, f *collectFlags, o col
 		o.SpoolDir = dir
 	}
 	if room := o.Room(dir); room < 32<<20 {
-		return fmt.Errorf("%s: %s is free above the reserve, too little for a bundle; use -o - over ssh, or -o on another disk", dir, bundle.FormatBytes(max(room, 0)))
+		return fmt.Errorf("not enough disk space in %s (%s free above --reserve). Write to another disk with -o, or stream over SSH with -o -", dir, bundle.FormatBytes(max(room, 0)))
 	}
 	file, err := createData(out)
 	if err != nil {
@@ -289,7 +287,7 @@ type guard struct {
 func (g *guard) Write(p []byte) (int, error) {
 	const step = 16 << 20
 	if (g.n+int64(len(p)))/step != g.n/step && g.room(g.dir) < step {
-		return 0, errors.New("the disk is nearly full: the reserve would be touched")
+		return 0, errors.New("the disk is nearly full: free space would drop below --reserve")
 	}
 	n, err := g.w.Write(p)
 	g.n += int64(n)
@@ -332,21 +330,21 @@ func collectProgress(e *env, g *globals, ev collect.Event) {
 func shortfall(r *archive.Result) string {
 	switch {
 	case r.Outcome == archive.TimedOut:
-		return r.Error + "; more time: --timeout 30m; more speed: --rate 0 --low-priority=false"
+		return r.Error + ". Allow more time with --timeout 30m, or run faster with --rate 0 --low-priority=false"
 	case r.Error != "":
 		return r.Error
 	case r.Outcome == archive.Stopped:
-		return "ended early; what was whole by then is in the bundle"
+		return "stopped early (files completed so far are in the bundle)"
 	case len(r.Notes) > 0:
 		return r.Notes[0]
 	}
-	return "not everything, by the limit of " + strings.Join(r.Caps, ", ")
+	return "incomplete because of these limits: " + strings.Join(r.Caps, ", ")
 }
 
 func finishCollect(ctx context.Context, e *env, g *globals, rep collect.Report, name string, err error) error {
 	if err != nil {
 		if errors.Is(err, redact.ErrLeak) {
-			return fmt.Errorf("%w; nothing was written. Leave that source out with --skip, and please report this without attaching the file", err)
+			return fmt.Errorf("%w. Nothing was written. Exclude that source with --skip, and please report this bug without attaching the file", err)
 		}
 		if ctx.Err() != nil {
 			return ctx.Err()
@@ -357,14 +355,14 @@ func finishCollect(ctx context.Context, e *env, g *globals, rep collect.Report, 
 		fmt.Fprintf(e.err, "coldplane: %s: %s, node %s\ncoldplane: fingerprint %s\n", visible(name), rep.Status, visible(rep.Node), rep.Fingerprint)
 	}
 	if !rep.Found && rep.Status != archive.Interrupted && !g.quiet {
-		e.warn("nothing of Kubernetes or etcd was found: run it as root on a control-plane node, or name with --root where its disk is mounted")
+		e.warn("no Kubernetes or etcd files were found. Run as root on a control plane node, or set --root to its mounted disk")
 	}
 	if rep.Found && len(rep.Missing) > 0 && !g.quiet {
 		e.warn("not found: " + visible(strings.Join(rep.Missing, ", ")))
 	}
 	failed := slices.ContainsFunc(rep.Results, func(r archive.Result) bool { return r.Outcome == archive.Partial || r.Outcome == archive.Failure })
 	if rep.Found && failed && !e.root && !g.quiet {
-		e.warn("not run as root: what only root may read is missing")
+		e.warn("not running as root, so files that only root can read are missing")
 	}
 	if rep.Status == archive.Interrupted {
 		return exitError(exitInterrupted)
@@ -380,7 +378,7 @@ func collectPlan(ctx context.Context, e *env, f *collectFlags, o collect.Options
 	var sum int64
 	w := e.text()
 	if f.dryRun {
-		row(w, "SOURCE", "SIZE", "TREATMENT", "WHAT")
+		row(w, "SOURCE", "SIZE", "TREATMENT", "ITEM")
 	}
 	for _, it := range items {
 		sum += it.Bytes
@@ -392,6 +390,6 @@ func collectPlan(ctx context.Context, e *env, f *collectFlags, o collect.Options
 			row(w, it.Source, size, it.Treatment, it.What)
 		}
 	}
-	fmt.Fprintf(w, "%d files and sources, %s to read; the bundle is usually a tenth of that or less\n", len(items), bundle.FormatBytes(sum))
+	fmt.Fprintf(w, "%d files and sources, %s to read. The bundle is usually a tenth of that size or less.\n", len(items), bundle.FormatBytes(sum))
 	return w.Flush()
 }

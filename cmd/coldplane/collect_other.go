@@ -13,10 +13,10 @@ import (
 func newCollect(*env, *globals) *cobra.Command {
 	return &cobra.Command{
 		Use:                "collect",
-		Short:              "Make one safe bundle from a node (runs on Linux)",
+		Short:              "Collect a diagnostic bundle from a node, without secrets (Linux only)",
 		DisableFlagParsing: true,
 		RunE: func(*cobra.Command, []string) error {
-			return usagef("run it on the node, for example: ssh cp1 sudo coldplane collect -o - > cp1.tar.zst", "collect runs on Linux, not on %s", runtime.GOOS)
+			return usagef("run it on the node, for example: ssh cp1 sudo coldplane collect -o - > cp1.tar.zst", "collect requires Linux and is not available on %s", runtime.GOOS)
 		},
 	}
 }

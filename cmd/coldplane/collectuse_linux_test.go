@@ -22,7 +22,7 @@ func TestUnknownSource(t *testing.T) {
 	for _, flag := range []string{"--skip", "--only"} {
 		out := filepath.Join(t.TempDir(), "b.tar.zst")
 		code, _, errs := command(t, "collect", "--root", t.TempDir(), "-o", out, flag, "logs,jurnal")
-		if _, err := os.Stat(out); code != exitUsage || err == nil || !strings.Contains(errs, "no source jurnal") || !strings.Contains(errs, "journal, logs, etcd") {
+		if _, err := os.Stat(out); code != exitUsage || err == nil || !strings.Contains(errs, `invalid value "jurnal"`) || !strings.Contains(errs, "journal, logs, etcd") {
 			t.Errorf("%s: exit %d, %s", flag, code, errs)
 		}
 	}
@@ -50,7 +50,7 @@ func TestOtherIdentity(t *testing.T) {
 			t.Errorf("%s: exit %d: %s", verb, code, errs)
 		}
 		code, _, errs := command(t, verb, "--identity", filepath.Join(dir, "id1"), out)
-		if code != exitUsage || !strings.Contains(errs, "not for this identity") || strings.Contains(errs, "not a coldplane bundle") {
+		if code != exitUsage || !strings.Contains(errs, "for a different identity") || strings.Contains(errs, "not a coldplane bundle") {
 			t.Errorf("%s with another identity: exit %d: %s", verb, code, errs)
 		}
 	}

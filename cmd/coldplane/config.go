@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"coldplane/bundle/decode/yamldoc"
+	"coldplane/cmd/coldplane/value"
 	"coldplane/report"
 	"coldplane/rules"
 )
@@ -33,7 +34,7 @@ type config struct {
 		Node    string `json:"node"`
 		Subject string `json:"subject"`
 		Reason  string `json:"reason"`
-		Expires string `json:"expires"` // a day, YYYY-MM-DD; not valid from then on
+		Expires string `json:"expires"` // a day or a time; not valid from then on
 	} `json:"waivers"`
 }
 
@@ -54,24 +55,22 @@ func readConfig(path string) (*config, error) {
 		doc = y.Docs[0]
 	}
 	if err := yaml.UnmarshalStrict(b, c); err != nil {
-		return nil, usagef("keys are params, rules, waivers (each with rule, node, subject, reason, expires), domains", "%s: %s", path, configFault(doc, b, err))
+		return nil, usagef("valid keys: params, rules, domains, waivers (each with rule, node, subject, reason, expires)", "%s: %s", path, configFault(doc, b, err))
 	}
 	if err := checkDomains(path, c.Domains); err != nil {
 		return nil, err
 	}
 	c.Params = map[string]map[string]float64{}
 	for _, rule := range slices.Sorted(maps.Keys(c.Written)) {
-		c.Params[rule] = map[string]float64{}
 		for _, name := range slices.Sorted(maps.Keys(c.Written[rule])) {
 			text := fmt.Sprint(c.Written[rule][name]) // in quotes or not
 			v, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
 			if err != nil {
 				return nil, usagef("write a number without a unit, for example 45 or 0.85", "%s: line %d: params.%s.%s: %q is not a number", path, doc.Line("/params/"+rule+"/"+name), rule, name, text)
 			}
-			if err := checkParam(rule, name, v); err != nil {
+			if err := c.setParam(rule, name, v); err != nil {
 				return nil, err
 			}
-			c.Params[rule][name] = v
 		}
 	}
 	return c, nil
@@ -119,7 +118,7 @@ func readSmall(path, flag string) ([]byte, error) {
 	case err != nil:
 		return nil, usagef("check the path given to "+flag, "%s", err.Error())
 	case !fi.Mode().IsRegular() || fi.Size() > configBytes:
-		return nil, usagef("it is a small YAML file", "%s: not a regular file of at most 1 MiB", path)
+		return nil, usagef("use a YAML file of at most 1 MiB", "%s: not a regular file, or larger than 1 MiB", path)
 	}
 	b, err := os.ReadFile(path)
 	if err != nil {
@@ -127,9 +126,9 @@ func readSmall(path, flag string) ([]byte, error) {
 	}
 	switch y, err := yamldoc.Parse(b); {
 	case err != nil:
-		return nil, usagef("write plain YAML, without aliases", "%s: %s", path, err.Error())
+		return nil, usagef("use plain YAML without aliases", "%s: %s", path, err.Error())
 	case len(y.Docs) > 1 && slices.ContainsFunc(y.Docs[1:], func(d *yamldoc.Doc) bool { return d.Root != nil && d.Root.Tag != "!!null" }):
-		return nil, usagef("join them", "%s: more than one YAML document", path)
+		return nil, usagef("merge the documents into one", "%s: more than one YAML document", path)
 	}
 	return b, nil
 }
@@ -142,17 +141,17 @@ func readDomains(path string) (map[string][]string, error) {
 	}
 	var out map[string][]string
 	if err := yaml.UnmarshalStrict(b, &out); err != nil || len(out) == 0 {
-		return nil, usagef(domainsHint, "%s: does not list machines by what they share", path)
+		return nil, usagef(domainsHint, "%s: expected a map of failure domains to lists of nodes", path)
 	}
 	return out, checkDomains(path, out)
 }
 
-const domainsHint = "write a line for each domain, for example rack-a: [cp1, cp2]"
+const domainsHint = "write one line per domain, for example rack-a: [cp1, cp2]"
 
 func checkDomains(path string, domains map[string][]string) error {
 	for _, d := range slices.Sorted(maps.Keys(domains)) {
 		if d == "" || len(domains[d]) == 0 || slices.Contains(domains[d], "") {
-			return usagef(domainsHint, "%s: domain %q names no machine", path, d)
+			return usagef(domainsHint, "%s: domain %q has no nodes, or an empty name", path, d)
 		}
 	}
 	return nil
@@ -163,16 +162,16 @@ func (c *config) waivers(path string) ([]rules.Waiver, error) {
 	var out []rules.Waiver
 	for i, w := range c.Waivers {
 		if rules.Find(w.Rule) == nil {
-			return nil, usagef("coldplane rules lists them", "%s: waiver %d: no rule %q", path, i+1, w.Rule)
+			return nil, usagef("run coldplane rules to list the rules", "%s: waiver %d: unknown rule %q", path, i+1, w.Rule)
 		}
 		if strings.TrimSpace(w.Reason) == "" {
-			return nil, usagef("say why, for whoever reads the report next", "%s: waiver %d (%s): reason is empty", path, i+1, w.Rule)
+			return nil, usagef("add a reason that explains why the finding is accepted", "%s: waiver %d (%s): reason is empty", path, i+1, w.Rule)
 		}
 		x := rules.Waiver{Rule: rules.Find(w.Rule).ID, Node: w.Node, Subject: w.Subject, Reason: w.Reason}
 		if w.Expires != "" {
-			t, err := time.Parse(time.DateOnly, w.Expires)
-			if err != nil {
-				return nil, usagef("write it as 2026-12-31", "%s: waiver %d (%s): expires %q is no day", path, i+1, w.Rule, w.Expires)
+			t, ok := value.Time(w.Expires, time.Time{})
+			if !ok {
+				return nil, usagef("example: expires: 2026-12-31", "%s: waiver %d (%s): invalid date %q in expires", path, i+1, w.Rule, w.Expires)
 			}
 			x.Expires = t
 		}
@@ -187,45 +186,47 @@ func (c *config) setParams(sets []string) error {
 		c.Params = map[string]map[string]float64{}
 	}
 	for _, s := range sets {
-		key, value, ok := strings.Cut(s, "=")
+		key, text, ok := strings.Cut(s, "=")
 		rule, name, ok2 := strings.Cut(key, ".")
 		if !ok || !ok2 {
-			return usagef("for example --set CAP102.high=0.85", "--set %q is not RULE.NAME=VALUE", s)
+			return usagef("example: --set CAP102.high=0.85", "invalid --set %q: expected RULE.NAME=VALUE", s)
 		}
-		v, err := strconv.ParseFloat(value, 64)
+		v, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
 		if err != nil {
-			return usagef("for example --set CAP102.high=0.85", "--set %s: %q is no number", key, value)
+			return usagef("example: --set CAP102.high=0.85", "--set %s: %q is not a number", key, text)
 		}
-		if err := checkParam(rule, name, v); err != nil {
+		if err := c.setParam(rule, name, v); err != nil {
 			return err
 		}
-		if c.Params[rule] == nil {
-			c.Params[rule] = map[string]float64{}
-		}
-		c.Params[rule][name] = v
 	}
 	return nil
 }
 
-// checkParam refuses parameters that no rule has, and values that switch one off.
-func checkParam(rule, name string, v float64) error {
+// setParam sets a rule's parameter. It refuses parameters that no rule has, and values
+// that switch one off.
+func (c *config) setParam(rule, name string, v float64) error {
 	r := rules.Find(rule)
-	if r == nil || r.ID != rule {
-		return usagef("coldplane rules lists them", "no rule %q", rule)
+	if r == nil {
+		return usagef("run coldplane rules to list the rules", "unknown rule %q", rule)
 	}
+	rule = r.ID
 	var names []string
 	for _, p := range r.Params {
-		if p.Name == name {
+		if strings.EqualFold(p.Name, name) {
 			if v < 0 || math.IsNaN(v) || v > p.Max() {
 				return usagef(fmt.Sprintf("the default is %v %s", p.Default, p.Unit), "%s.%s cannot be %v", rule, name, v)
 			}
+			if c.Params[rule] == nil {
+				c.Params[rule] = map[string]float64{}
+			}
+			c.Params[rule][p.Name] = v
 			return nil
 		}
 		names = append(names, p.Name)
 	}
 	hint := rule + " has no parameters"
 	if len(names) > 0 {
-		hint = rule + " has " + strings.Join(names, ", ")
+		hint = "parameters of " + rule + ": " + strings.Join(names, ", ")
 	}
 	return usagef(hint, "rule %s has no parameter %q", rule, name)
 }

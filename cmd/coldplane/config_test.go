@@ -21,12 +21,12 @@ func TestDomains(t *testing.T) {
 		t.Errorf("%v, %v", got, err)
 	}
 	for text, want := range map[string]string{
-		"":                             "does not list machines",
-		"rack-a: cp1\n":                "does not list machines",
-		"- rack-a\n":                   "does not list machines",
+		"":                             "expected a map of failure domains",
+		"rack-a: cp1\n":                "expected a map of failure domains",
+		"- rack-a\n":                   "expected a map of failure domains",
 		"rack-a: [cp1\n":               "line 1",
-		"rack-a: []\n":                 `domain "rack-a" names no machine`,
-		"rack-a: [cp1]\nrack-a: [b]\n": "does not list machines",
+		"rack-a: []\n":                 `domain "rack-a" has no nodes`,
+		"rack-a: [cp1]\nrack-a: [b]\n": "expected a map of failure domains",
 	} {
 		if _, err := readDomains(write(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", text, err)

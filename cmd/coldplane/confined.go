@@ -94,11 +94,11 @@ type diedError struct {
 }
 
 func (d *diedError) Error() string {
-	s := "the analysis ended early: " + d.Died
+	s := "the analysis was aborted: " + d.Died
 	for _, x := range limitTable() {
 		if x.name == d.Limit {
 			v := d.limits.of(x.name)
-			s += fmt.Sprintf("; its limit %s is %s, --limit %s=%s doubles it", x.name, x.unit.format(v), x.name, x.unit.format(2*v))
+			s += fmt.Sprintf(". The %s limit is %s. Raise it with --limit %s=%s", x.name, x.unit.format(v), x.name, x.unit.format(2*v))
 		}
 	}
 	return s
@@ -129,7 +129,7 @@ func (e *env) enter(g *globals, inputs []string, outs ...*target) {
 	level := confine.Enter(p)
 	g.logger(e).Info("confined", "level", level.String(), "memory", size.format(g.limits.of("memory")), "cpu", duration.format(g.limits.of("cpu")))
 	if e.root && !g.quiet && !slices.ContainsFunc(inputs, isRoot) {
-		e.warn("running as root: read what others sent as an ordinary user")
+		e.warn("running as root. Use an unprivileged user to read files from others")
 	}
 }
 

@@ -161,7 +161,7 @@ func testConfinedAnswers(t *testing.T, bin string) {
 func testConfinedLimits(t *testing.T, bin string) {
 	c := exec.Command(bin, "analyze", incident, "--limit", "memory=256MiB")
 	code, _, errs := runProgram(t, c)
-	if code != exitFailure || !strings.Contains(errs, "limit memory is 256MiB") || strings.Contains(errs, "goroutine") {
+	if code != exitFailure || !strings.Contains(errs, "memory limit is 256MiB") || strings.Contains(errs, "goroutine") {
 		t.Errorf("exit %d: %s", code, errs)
 	}
 	out := filepath.Join(t.TempDir(), "r.json")
@@ -178,7 +178,7 @@ func testConfinedLimits(t *testing.T, bin string) {
 		t.Skipf("no sparse files here: %v", err)
 	}
 	code, _, errs = runProgram(t, exec.Command(bin, "analyze", big, "--limit", "cpu=1s", "--limit", "entry-bytes=100GiB", "--limit", "archive-bytes=100GiB"))
-	if code != exitFailure || !strings.Contains(errs, "limit cpu is 1s") {
+	if code != exitFailure || !strings.Contains(errs, "cpu limit is 1s") {
 		t.Errorf("exit %d: %s", code, errs)
 	}
 }

@@ -15,7 +15,7 @@ import (
 func createData(out string) (*archive.File, error) {
 	dir := dirOf(out)
 	if fi, err := os.Stat(dir); err != nil || !fi.IsDir() {
-		return nil, usagef("make it first, or choose another place", "%s: no such directory", dir)
+		return nil, usagef("create the directory, or choose another location", "%s: no such directory", dir)
 	}
 	f, err := archive.Create(out)
 	var pe *fs.PathError
@@ -23,9 +23,9 @@ func createData(out string) (*archive.File, error) {
 	case !errors.Is(err, fs.ErrExist):
 		return f, err
 	case errors.As(err, &pe) && strings.HasSuffix(pe.Path, archive.PartialSuffix):
-		return nil, usagef("another run writes it, or was killed: then remove it", "%s exists", pe.Path)
+		return nil, usagef("another run is writing it. If that run was killed, remove the file", "%s exists", pe.Path)
 	}
-	return nil, usagef("remove it or choose another name: nothing is replaced", "%s", err.Error())
+	return nil, usagef("remove it or choose another name. Existing files are never overwritten", "%s", err.Error())
 }
 
 // openStream opens what takes data as it comes: a pipe, as shells make them, or a

@@ -43,12 +43,12 @@ func TestCollectOutputs(t *testing.T) {
 		{[]string{"-o", p("pipe")}, exitOK, ""},
 		{[]string{"-o", "/dev/null"}, exitOK, ""},
 		{[]string{"-o", "/dev/full"}, exitFailure, "no space left"},
-		{[]string{"-o", p("here")}, exitUsage, "nothing is replaced"},
-		{[]string{"-o", p("killed")}, exitUsage, "or was killed"},
+		{[]string{"-o", p("here")}, exitUsage, "never overwritten"},
+		{[]string{"-o", p("killed")}, exitUsage, "If that run was killed"},
 		{[]string{"-o", p("none/x.tar.zst")}, exitUsage, "no such directory"},
 		{[]string{"-o", p("none") + "/"}, exitUsage, "no such directory"},
-		{[]string{"-o", node + "/x.tar.zst"}, exitUsage, "never written to"},
-		{[]string{"-o", p("x"), "--spool", node}, exitUsage, "never written to"},
+		{[]string{"-o", node + "/x.tar.zst"}, exitUsage, "never modifies"},
+		{[]string{"-o", p("x"), "--spool", node}, exitUsage, "never modifies"},
 	} {
 		code, _, errs := coldplane(t, append([]string{"collect", "-q", "--reserve", "0", "--root", node}, c.args...)...)
 		if code != c.code || !strings.Contains(errs, c.says) {
@@ -74,7 +74,7 @@ func TestFileGivenAsFormat(t *testing.T) {
 			t.Errorf("%s: %.40q, %v", name, b, err)
 		}
 	}
-	if code, _, errs := coldplane(t, "analyze", node, "-o", "report.pdf"); code != exitUsage || !strings.Contains(errs, "--out the file") {
+	if code, _, errs := coldplane(t, "analyze", node, "-o", "report.pdf"); code != exitUsage || !strings.Contains(errs, "--out sets the file") {
 		t.Errorf("report.pdf: %d, %s", code, errs)
 	}
 }

@@ -17,7 +17,7 @@ func TestDenied(t *testing.T) {
 		quiet   bool
 		want    string
 	}{
-		{[]report.Result{{Gaps: []report.Gap{gap, looped}}, {Gaps: []report.Gap{gap}}}, false, "permission denied at 1 place, "},
+		{[]report.Result{{Gaps: []report.Gap{gap, looped}}, {Gaps: []report.Gap{gap}}}, false, "permission denied for 1 path, "},
 		{[]report.Result{{Gaps: []report.Gap{gap}}}, true, ""},
 		{[]report.Result{{Gaps: []report.Gap{looped}}}, false, ""},
 	} {

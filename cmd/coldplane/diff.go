@@ -26,17 +26,23 @@ func newDiff(e *env, g *globals) *cobra.Command {
 	f := &analyzeFlags{}
 	c := &cobra.Command{
 		Use: "diff A B", Short: "Show what changed between two states of a cluster", Args: cobra.ExactArgs(2),
-		Long: `Compare two states of one cluster, before and after an upgrade, an incident or a
-restore: findings that are new, gone, changed; facts (versions, members,
-certificates, flags, sizes) that differ; and, where both sides hold a database,
-the objects by type: only in A (what going to B loses), only in B, changed, and
-recreated under the same name with another UID.
+		Long: `Compare two states of a cluster, such as before and after an upgrade, an incident
+or a restore. The result lists:
 
-A and B are inputs as analyze takes them, several joined by commas, or reports
-saved with -o json (then without objects and flags).
+  - new, resolved and changed findings
+  - changes in versions, members, certificates, flags and sizes
+  - if both sides have an etcd database, the objects that are only in A, only in
+    B, changed, or recreated with a new UID
 
-Exit codes: 0 nothing new at or above --fail-on, 1 something is, 2 wrong usage,
-4 the tool failed, 130 interrupted.`,
+A and B are inputs as for analyze. Separate several inputs with commas. A side can
+also be a report saved with -o json, but then objects and flags are not compared.
+
+Exit codes:
+  0    no new findings at or above --fail-on
+  1    new findings at or above --fail-on
+  2    invalid usage
+  4    coldplane failed
+  130  interrupted`,
 		Example: `  coldplane diff before.tar.zst after.tar.zst
   coldplane diff cp1-old.tar.zst,cp2-old.tar.zst cp1.tar.zst,cp2.tar.zst -o json
   coldplane diff snapshot-monday.db snapshot-tuesday.db
@@ -51,13 +57,13 @@ Exit codes: 0 nothing new at or above --fail-on, 1 something is, 2 wrong usage,
 func (f *analyzeFlags) addCommon(c *cobra.Command) {
 	fs := c.Flags()
 	fs.StringVarP(&f.output, "output", "o", "text", "output format: "+strings.Join(diffFormats(), ", "))
-	fs.StringVar(&f.out, "out", "", "write to this file instead of stdout")
+	fs.StringVar(&f.out, "out", "", "write the output to this file instead of stdout")
 	langFlag(fs, &f.lang)
-	fs.StringVar(&f.asOf, "as-of", "", "time that judges ages on both sides (default: each collection's own)")
-	fs.StringVar(&f.target, "target", "", "Kubernetes version of a pre-upgrade audit, e.g. v1.38.0")
-	fs.StringSliceVar(&f.rules, "rules", nil, "rules to ask, by id prefix; a leading - leaves out")
-	fs.StringVar(&f.failOn, "fail-on", "high", "exit 1 when something new is at or above this severity; none never fails")
-	fs.StringVar(&f.config, "config", "", "file with parameters, waivers and failure domains (coldplane.yaml)")
+	fs.StringVar(&f.asOf, "as-of", "", "reference time for expiry checks on both sides (default: each side's collection time)")
+	fs.StringVar(&f.target, "target", "", "check readiness for an upgrade to this Kubernetes version, e.g. v1.38")
+	fs.StringSliceVar(&f.rules, "rules", nil, "rules to run, by ID prefix (a leading - excludes)")
+	fs.StringVar(&f.failOn, "fail-on", "high", "exit 1 on a new finding at or above this severity: critical, high, medium, low, info, none")
+	fs.StringVar(&f.config, "config", "", "configuration file with rule parameters, waivers and failure domains")
 	f.source.register(c)
 }
 
@@ -76,7 +82,7 @@ func runDiff(ctx context.Context, e *env, g *globals, f *analyzeFlags, a, b stri
 		return err
 	}
 	render := formats.Diffs()[f.output]
-	if err := checkLang(f.lang); err != nil {
+	if err := checkLang(&f.lang); err != nil {
 		return err
 	}
 	reads := append(strings.Split(a, ","), strings.Split(b, ",")...)
@@ -143,7 +149,7 @@ func diffOf(ctx context.Context, e *env, g *globals, f *analyzeFlags, o rules.Op
 	}
 	d.A, d.B = a, b
 	if sameFile(a, b) {
-		d.Notes = append(d.Notes, "A and B are one and the same input")
+		d.Notes = append(d.Notes, "A and B are the same input")
 	}
 	return d, nil
 }
@@ -177,7 +183,7 @@ func openSide(ctx context.Context, e *env, g *globals, f *analyzeFlags, o rules.
 	}
 	if len(set.Problems) > 0 {
 		set.Close()
-		return nil, usagef("half a state cannot be compared: correct it or leave it out", "%s: %s", set.Problems[0].Evidence, set.Problems[0].Detail)
+		return nil, usagef("diff needs every input to be readable. Fix or remove this one", "%s: %s", set.Problems[0].Evidence, set.Problems[0].Detail)
 	}
 	r, engine, err := rules.Evaluated(ctx, set, o)
 	if err != nil {
@@ -204,7 +210,7 @@ func compareSides(ctx context.Context, x, y *side) (*report.Diff, error) {
 	}
 	d := report.Compare(x.report, y.report)
 	if x.redacted || y.redacted {
-		d.Notes = append(d.Notes, "a change in a value that was overwritten, of a flag or an object, may not show")
+		d.Notes = append(d.Notes, "changes to redacted values in flags or objects may not be shown")
 	}
 	if x.objects == nil || y.objects == nil {
 		d.NoObjects = strings.Trim(x.why+"; "+y.why, "; ")

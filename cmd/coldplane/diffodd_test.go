@@ -39,7 +39,7 @@ func TestDiffOddInputs(t *testing.T) {
 	unchanged(t, dir)
 
 	_, d, _ := diffed(t, a, a)
-	if !d.Empty() || len(d.Notes) != 1 || d.Notes[0] != "A and B are one and the same input" || d.Objects == nil {
+	if !d.Empty() || len(d.Notes) != 1 || d.Notes[0] != "A and B are the same input" || d.Objects == nil {
 		t.Errorf("one input twice: %+v", d)
 	}
 	_, d, _ = diffed(t, a, b)
@@ -73,7 +73,7 @@ func TestDiffOddInputs(t *testing.T) {
 	t.Cleanup(func() { os.Remove(notes) })
 	for _, c := range [][3]string{
 		{a, at("none.db"), "none.db: no such file"}, {at("none.tar.zst"), a, "none.tar.zst: no such file"}, {a, at("none.json"), "does not exist"},
-		{a, notes, "is no report"}, {a, t.TempDir(), ""}, {a, "", ""},
+		{a, notes, "is not a coldplane report"}, {a, t.TempDir(), ""}, {a, "", ""},
 	} {
 		if code, _, errs := diffed(t, c[0], c[1]); code != exitUsage || !strings.Contains(errs, c[2]) || strings.Count(errs, "\n") > 2 {
 			t.Errorf("%q and %q: exit %d: %s", c[0], c[1], code, errs)

@@ -379,7 +379,7 @@ func TestCollectNamesWhatItDidNotFind(t *testing.T) {
 			continue
 		}
 		_, stderr := collectRoot(t, newFakeNode(t, c.db, "", c.build).write(""))
-		if strings.Contains(stderr, "complete") || !strings.Contains(stderr, "not found: the database ("+c.db) {
+		if strings.Contains(stderr, "complete") || !strings.Contains(stderr, "not found: etcd database ("+c.db) {
 			t.Errorf("%s: %s", c.name, stderr)
 		}
 	}

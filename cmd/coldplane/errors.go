@@ -21,12 +21,12 @@ const (
 )
 
 const exitHelp = `Exit codes:
-  0    nothing at or above --fail-on (default high)
-  1    findings at or above it
-  2    wrong usage, or an input that does not exist or is nothing coldplane knows; the
-       others are read all the same, and their findings come before it
-  3    with --strict: evidence is damaged or incomplete
-  4    the tool itself failed
+  0    no findings at or above --fail-on (default high)
+  1    findings at or above --fail-on
+  2    invalid usage, or an input is missing or not recognized (the other inputs
+       are still analyzed, and exit code 1 takes precedence)
+  3    with --strict: the input is damaged or incomplete
+  4    coldplane failed
   130  interrupted`
 
 // A usageError means the command line is wrong; hint says what to try.
@@ -86,7 +86,7 @@ func finish(e *env, err error) int {
 	}
 	fmt.Fprintf(e.err, "coldplane: error: %s\n", line(err.Error()))
 	if errors.Is(err, syscall.EFBIG) {
-		fmt.Fprintln(e.err, "coldplane: limit file bounds what is written; --limit file=SIZE moves it")
+		fmt.Fprintln(e.err, "coldplane: the file size limit was reached. Raise it with --limit file=SIZE")
 	}
 	return exitFailure
 }

@@ -36,15 +36,15 @@ type storeFlags struct {
 func (f *storeFlags) register(c *cobra.Command, formats string) {
 	f.formats = formats
 	fs := c.Flags()
-	fs.StringVarP(&f.output, "output", "o", "text", "format: "+formats)
-	fs.StringVar(&f.out, "out", "", "write to this file instead of stdout")
-	fs.IntVar(&f.jobs, "jobs", 0, "parallel workers (default: the number of processors)")
+	fs.StringVarP(&f.output, "output", "o", "text", "output format: "+formats)
+	fs.StringVar(&f.out, "out", "", "write the output to this file instead of stdout")
+	fs.IntVar(&f.jobs, "jobs", 0, "number of parallel workers (default: number of CPUs)")
 	f.source.register(c)
 }
 
 // rowsFlag is for commands that print tables of many rows.
 func (f *storeFlags) rowsFlag(c *cobra.Command) {
-	c.Flags().IntVarP(&f.rows, "rows", "n", 20, "rows of each table; of keys at most 50")
+	c.Flags().IntVarP(&f.rows, "rows", "n", 20, "rows per table (at most 50 in tables of keys)")
 }
 
 // check finds what is wrong with the flags before anything is read.
@@ -54,29 +54,29 @@ func (f *storeFlags) check() error {
 	}
 	switch {
 	case f.jobs < 0:
-		return usagef("give 1 or more, or leave it out", "--jobs %d is negative", f.jobs)
+		return usagef("use 1 or more, or omit the flag", "invalid --jobs %d: must not be negative", f.jobs)
 	case f.rows < 0:
-		return usagef("give 0 or more, or leave it out", "--rows %d is negative", f.rows)
+		return usagef("use 0 or more, or omit the flag", "invalid --rows %d: must not be negative", f.rows)
 	}
 	return nil
 }
 
 const etcdExitHelp = `Exit codes:
-  0    answered
-  2    wrong usage, or an input that does not exist or holds no etcd database; the
-       others are read all the same
-  3    the database is too damaged for an answer
-  4    the tool itself failed
+  0    success
+  2    invalid usage, or an input is missing or has no etcd database (the other
+       inputs are still read)
+  3    the database is too damaged to read
+  4    coldplane failed
   130  interrupted`
 
 func newEtcd(e *env, g *globals) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "etcd",
-		Short: "Look into etcd databases: sizes, what fills them, members, history",
-		Long: `Look into the etcd databases of the inputs: snapshots, data directories, whole
-nodes and bundles. Files are read page by page and never opened for writing or
-locked, whole or damaged, of etcd 3.4 to 3.7. status, top and history also read
-the SQLite datastore of k3s and k0s (kine).
+		Short: "Inspect etcd databases: status, space usage, members, history",
+		Long: `Inspect the etcd databases in snapshots, data directories, node roots and bundles.
+Supports etcd 3.4 to 3.7, including damaged files. Files are never modified or
+locked. status, top and history also read the SQLite datastore (kine) of k3s
+and k0s.
 
 ` + etcdExitHelp,
 	}
@@ -84,12 +84,8 @@ the SQLite datastore of k3s and k0s (kine).
 	for _, s := range c.Commands() {
 		wrapArgs(s)
 	}
-	c.RunE = func(c *cobra.Command, args []string) error {
-		if len(args) > 0 {
-			return usagef("see coldplane etcd --help", "unknown command %q", args[0])
-		}
-		return c.Help()
-	}
+	c.Args = unknownCommand
+	c.RunE = func(c *cobra.Command, _ []string) error { return c.Help() }
 	return c
 }
 
@@ -154,12 +150,12 @@ func openStores(ctx context.Context, e *env, g *globals, f *storeFlags, inputs [
 	}
 	if len(s.dbs) == 0 {
 		s.close()
-		return nil, &bundle.InputError{Path: strings.Join(inputs, " "), What: "no etcd database in it", Hint: "a snapshot, a member/snap/db, a data directory, a node root or a bundle"}
+		return nil, &bundle.InputError{Path: strings.Join(inputs, " "), What: "no etcd database found", Hint: "use a snapshot, a member/snap/db file, a data directory, a node root or a bundle"}
 	}
 	if !g.quiet {
 		for _, n := range set.Nodes {
 			if !slices.ContainsFunc(s.dbs, func(d *etcddb.DB) bool { return d.File.Node == n }) {
-				fmt.Fprintf(e.err, "coldplane: %s: no etcd database in it; the other inputs were read\n", visible(n.Name))
+				fmt.Fprintf(e.err, "coldplane: %s: no etcd database found (the other inputs were read)\n", visible(n.Name))
 			}
 		}
 	}
@@ -195,7 +191,7 @@ func (s *stores) unreadable(err error) error {
 	if errors.As(err, &m) {
 		why = cmp.Or(m.Detail, why)
 	}
-	return &damagedError{dbName(d) + ": " + strings.TrimPrefix(why, d.File.Origin+": "), "coldplane etcd status shows what is left of it"}
+	return &damagedError{dbName(d) + ": " + strings.TrimPrefix(why, d.File.Origin+": "), "run coldplane etcd status to see the damage"}
 }
 
 // chosen is the database whose objects stand for the cluster. It warns of damage.
@@ -206,7 +202,7 @@ func (s *stores) chosen(e *env) (*objects.Set, error) {
 		return nil, s.unreadable(err)
 	}
 	if err == nil && !set.Store.Whole() {
-		fmt.Fprintf(e.err, "coldplane: warning: %s is damaged: objects may be missing, or be shown as they were before their last change\n", visible(dbName(set.DB)))
+		fmt.Fprintf(e.err, "coldplane: warning: %s is damaged, so objects may be missing or out of date\n", visible(dbName(set.DB)))
 	}
 	return set, err
 }

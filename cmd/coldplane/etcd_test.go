@@ -72,7 +72,7 @@ func TestStoreCommands(t *testing.T) {
 		want []string // on stdout, or stderr when code is not 0
 		not  []string
 	}{
-		{[]string{"etcd", "status", db}, 0, []string{"revision  ", "NOSPACE of member 1f", "quota not known, this database has reached it", "sha256", "ok", "sound"}, nil},
+		{[]string{"etcd", "status", db}, 0, []string{"revision  ", "NOSPACE of member 1f", "quota unknown (exceeded)", "sha256", "ok", "no damage"}, nil},
 		{[]string{"etcd", "status", db, "-o", "json"}, 0, []string{`"trailer`, `"kvHash"`}[1:], nil},
 		{[]string{"etcd", "top", db}, 0, []string{"configmaps", "LARGEST", "MOST WRITTEN"}, nil},
 		{[]string{"etcd", "members", db}, 0, []string{"2f", "learner, never started", "cp1"}, nil},
@@ -82,10 +82,10 @@ func TestStoreCommands(t *testing.T) {
 		{[]string{"get", "configmaps", db, "-A", "-o", "name"}, 0, []string{"configmaps/settings"}, []string{"gone"}},
 		{[]string{"get", "configmaps", db, "-A", "--deleted", "-o", "yaml"}, 0, []string{"color: red"}, []string{"settings"}},
 		{[]string{"get", "secrets", db, "-A", "-o", "yaml"}, 0, []string{"password", "not shown"}, []string{"Y2FuYXJ5", "canary"}},
-		{[]string{"get", "cm", db, "--rev", "900"}, 2, []string{"in the future"}, nil},
+		{[]string{"get", "cm", db, "--rev", "900"}, 2, []string{"newer than this database"}, nil},
 		{[]string{"get", "widgets", db}, 2, []string{"no objects of type"}, nil},
 		{[]string{"get", "cm", db, "-o", "xml"}, 2, []string{"unknown output format"}, nil},
-		{[]string{"verify", db}, 0, []string{": intact", "all sound", "alarm        NOSPACE", "restorable   yes", "etcdutl snapshot restore"}, nil},
+		{[]string{"verify", db}, 0, []string{": intact", "no damage", "alarm        NOSPACE", "restorable   yes", "etcdutl snapshot restore"}, nil},
 	} {
 		code, out, errs := storeCommand(t, c.args...)
 		if code != c.code {

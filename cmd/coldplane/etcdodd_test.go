@@ -46,18 +46,18 @@ func TestStoreOdd(t *testing.T) {
 		want string // in the output or on stderr
 		args []string
 	}{
-		{exitUsage, "--rows -1 is negative", []string{"etcd", "history", "-n", "-1", whole}},
-		{exitUsage, "--rows -1 is negative", []string{"etcd", "top", "-n", "-1", whole}},
-		{exitUsage, "--jobs -1 is negative", []string{"etcd", "status", "--jobs", "-1", whole}},
-		{exitUsage, "--rev -5 is negative", []string{"get", "cm", whole, "--rev", "-5"}},
-		{exitUsage, "formats are text, wide, json", []string{"etcd", "members", whole, "-o", "yaml"}},
+		{exitUsage, "--rows -1: must not be negative", []string{"etcd", "history", "-n", "-1", whole}},
+		{exitUsage, "--rows -1: must not be negative", []string{"etcd", "top", "-n", "-1", whole}},
+		{exitUsage, "--jobs -1: must not be negative", []string{"etcd", "status", "--jobs", "-1", whole}},
+		{exitUsage, "--rev -5: must not be negative", []string{"get", "cm", whole, "--rev", "-5"}},
+		{exitUsage, "valid formats: text, wide, json", []string{"etcd", "members", whole, "-o", "yaml"}},
 		{exitUsage, "is a directory", []string{"etcd", "status", whole, "--out", t.TempDir()}},
 		{exitUsage, "no such file", []string{"etcd", "status", whole, "--out", filepath.Join(missing, "x")}},
 		{exitUsage, "the other inputs were read", []string{"etcd", "status", whole, missing}},
 		{exitUsage, "member/snap/db", []string{"verify", data}},
-		{exitUsage, "an empty file", []string{"verify", empty}},
-		{exitUsage, "an empty file", []string{"scrub", empty, missing}},
-		{exitIncomplete, "no usable page", []string{"scrub", stub, missing}},
+		{exitUsage, "the file is empty", []string{"verify", empty}},
+		{exitUsage, "the file is empty", []string{"scrub", empty, missing}},
+		{exitIncomplete, "no readable database pages", []string{"scrub", stub, missing}},
 		{exitIncomplete, "stub.db: no key bucket", []string{"get", "cm", stub}},
 		{exitIncomplete, "data: member/snap/db: the file has 0 bytes", []string{"etcd", "history", data}},
 		{exitIncomplete, "cut.db: incomplete", []string{"verify", cut}},
@@ -69,8 +69,9 @@ func TestStoreOdd(t *testing.T) {
 		{exitOK, "at least ", []string{"etcd", "status", half}},
 		{exitUsage, "one type at a time", []string{"get", "cm,secrets", whole}},
 		{exitOK, "intact", []string{"verify", packed}},
+		{exitOK, "Extract the database first", []string{"verify", packed}},
 		{exitOK, "DAMAGE: ", []string{"etcd", "members", stub}},
-		{exitOK, "member      not known", []string{"etcd", "wal", filepath.Join(dir, "log")}},
+		{exitOK, "member      unknown", []string{"etcd", "wal", filepath.Join(dir, "log")}},
 	} {
 		code, out, errs := storeCommand(t, c.args...)
 		if code != c.code || !strings.Contains(out+errs, c.want) {

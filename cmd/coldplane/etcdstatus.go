@@ -22,12 +22,14 @@ func newEtcdStatus(e *env, g *globals) *cobra.Command {
 	f := &storeFlags{}
 	c := &cobra.Command{
 		Use:   "status INPUT...",
-		Short: "Size, revision, alarms and health of each database, and whether members agree",
-		Long: `Show for each database its size and quota, its revision and compaction, raft
-index and term, alarms, the SHA-256 of a snapshot, and damage page by page.
-With databases of several members their KV hashes are compared at the highest
-revision that most have in common, compacted alike, and the first revision that
-differs is named. Files without a revision in common with others are left out.
+		Short: "Show size, revision, alarms and damage, and compare members",
+		Long: `Show each database's size, quota, revision, compaction, raft index and term,
+alarms and damaged pages, and check the SHA-256 of a snapshot.
+
+With databases from several members, compare their KV hashes and report the first
+revision that differs. The hashes are computed at the highest revision that most
+members share, with the same compaction. A database that shares no revision with
+the others is not compared.
 
 ` + etcdExitHelp,
 		Example: "  coldplane etcd status snapshot.db\n  coldplane etcd status cp1.tar.zst cp2.tar.zst cp3.tar.zst",
@@ -142,11 +144,11 @@ func comparable(s *stores) (list []*etcdstore.Store, names []string) {
 func compactedText(d dbStatus) string {
 	switch {
 	case d.Compacted == 0 && d.MetaLost:
-		return "whether it was compacted is not known"
+		return "compaction unknown"
 	case d.Compacted == 0:
 		return "never compacted"
 	case d.Scheduled > d.Finished:
-		return fmt.Sprintf("compacted at %d; a compaction at %d was begun and not finished", max(d.Finished, 0), d.Scheduled)
+		return fmt.Sprintf("compacted at %d; the compaction at %d did not finish", max(d.Finished, 0), d.Scheduled)
 	}
 	return fmt.Sprintf("compacted at %d", d.Compacted)
 }
@@ -164,34 +166,35 @@ func statusText(w io.Writer, out etcdStatus) {
 			line("damage", "%s", d.Damage)
 			continue
 		}
-		quota := "quota not known"
+		quota := "quota unknown"
 		if slices.ContainsFunc(d.Alarms, func(a report.Alarm) bool { return a.Type == "NOSPACE" }) {
-			quota += ", this database has reached it"
+			quota += " (exceeded)"
 		}
 		if d.Quota != nil {
 			quota = fmt.Sprintf("quota %s (%s)", size(*d.Quota), d.QuotaSource)
 			if *d.Quota > 0 {
-				quota = fmt.Sprintf("%.0f %% of ", 100*float64(d.Size)/float64(*d.Quota)) + quota
+				quota = fmt.Sprintf("%.0f%% of ", 100*float64(d.Size)/float64(*d.Quota)) + quota
 			}
 		}
 		line("size", "%s, %s", size(d.Size), quota)
 		switch {
 		case d.PagesCounted:
-			line("in use", "%s; free pages %s, which only a defragmentation gives back; pages of %d", size(d.InUse), size(d.Free), d.PageSize)
+			line("in use", "%s; %s reclaimable by defragmentation; page size %d", size(d.InUse), size(d.Free), d.PageSize)
 		case d.InUse > 0:
-			line("in use", "at least %s; what lies below damaged pages is not counted, nor which pages are free; pages of %d", size(d.InUse), d.PageSize)
+			line("in use", "at least %s (damaged pages prevent a full count); page size %d", size(d.InUse), d.PageSize)
 		default:
-			line("in use", "not known: no meta page is left to say which pages are; pages of %d", d.PageSize)
+			line("in use", "unknown (no valid meta page); page size %d", d.PageSize)
 		}
 		least := ""
 		if d.Incomplete {
 			least = "at least "
 		}
-		line("content", "%s%d keys live, %s; history %s in %d records, of which %d tombstones; %d leases", least, d.Keys, size(d.Live), size(d.History), d.Revisions-d.Keys, d.Tombstones, d.Leases)
+		line("content", "%s%s, %s; history %s in %s (%s); %s", least, counted(d.Keys, "live key"), size(d.Live), size(d.History),
+			counted(d.Revisions-d.Keys, "record"), counted(d.Tombstones, "tombstone"), counted(d.Leases, "lease"))
 		line("revision", "%s%d, %s", least, d.Revision, compactedText(d))
 		switch {
 		case d.MetaLost:
-			line("raft", "not known")
+			line("raft", "unknown")
 		case d.Term > 0:
 			line("raft", "index %d, term %d", d.ConsistentIndex, d.Term)
 		default:
@@ -208,10 +211,10 @@ func statusText(w io.Writer, out etcdStatus) {
 			line("KV hash", "%d at revision %d, compacted at %d", d.Hash.Hash, d.Hash.Rev, d.Hash.CompactRev)
 		}
 		if d.Scrubbed {
-			line("KV hash", "not known: the values of this copy were overwritten; coldplane analyze compares what its collection noted before (QRM109)")
+			line("KV hash", "unknown (scrubbed copy). coldplane analyze compares the hashes recorded during collection.")
 		}
 		if d.Opinion != nil {
-			line("etcd's code", "%s", *d.Opinion)
+			line("etcd check", "%s", *d.Opinion)
 		}
 		if d.Auth {
 			line("auth", "enabled")
@@ -220,7 +223,7 @@ func statusText(w io.Writer, out etcdStatus) {
 			line("ALARM", "%s of member %s", a.Type, a.Member)
 		}
 		if d.Damage == "" {
-			line("pages", "sound")
+			line("pages", "no damage")
 		}
 		for i, x := range d.Faults {
 			if i == 20 {
@@ -254,16 +257,16 @@ func statusText(w io.Writer, out etcdStatus) {
 	}
 	switch {
 	case !c.Comparable:
-		line("result", "not known: no two of the files can be compared")
+		line("result", "unknown (no two databases are comparable)")
 	case c.Same:
 		line("result", "%s agree", who)
 	case c.FirstRev > 0:
 		line("result", "%s DIFFER, first at revision %d", who, c.FirstRev)
 	default:
-		line("result", "%s DIFFER: their hashes do; no single record was found that does", who)
+		line("result", "%s DIFFER in their hashes, but no differing record was found", who)
 	}
 	if out.Apart {
-		line("", "their member lists differ, so they need not be of one cluster: coldplane etcd members")
+		line("", "The member lists differ, so these may be different clusters. See coldplane etcd members.")
 	}
 	for i, x := range c.Differences {
 		if i == 20 {

@@ -18,9 +18,9 @@ func newEtcdTop(e *env, g *globals) *cobra.Command {
 	f := &storeFlags{}
 	c := &cobra.Command{
 		Use:   "top INPUT...",
-		Short: "What fills the database: types, namespaces, largest and most written keys",
-		Long: `Show what fills each database: bytes and objects per resource type and namespace,
-live and in retained history, the largest objects and the keys written most.
+		Short: "Show space usage by resource type, namespace and key",
+		Long: `Show what uses the space in each database: bytes and objects by resource type and
+namespace (current and history), the largest objects and the most written keys.
 
 ` + etcdExitHelp,
 		Example: "  coldplane etcd top snapshot.db\n  coldplane etcd top /var/lib/etcd -n 50",
@@ -60,7 +60,7 @@ func topText(w io.Writer, s report.Store, n int) {
 	if s.InUse > 0 {
 		inUse = least + size(s.InUse) + " in use, "
 	}
-	row(w, fmt.Sprintf("%s: %s, %s%s%d keys live, revision %d", nameOf(s.Node, s.Path), size(s.Size), inUse, least, s.Keys, s.Revision))
+	row(w, fmt.Sprintf("%s: %s, %s%s%s, revision %d", nameOf(s.Node, s.Path), size(s.Size), inUse, least, counted(s.Keys, "live key"), s.Revision))
 	if s.Damage != "" {
 		row(w, "DAMAGE: "+s.Damage)
 	}
@@ -72,15 +72,15 @@ func topText(w io.Writer, s report.Store, n int) {
 		}
 		ns := ""
 		if len(t.Namespaces) > 0 && t.Namespaces[0].Namespace != "" {
-			ns = fmt.Sprintf("%s (%d objects, %s)", t.Namespaces[0].Namespace, t.Namespaces[0].Objects, size(t.Namespaces[0].Live))
+			ns = fmt.Sprintf("%s (%s, %s)", t.Namespaces[0].Namespace, counted(t.Namespaces[0].Objects, "object"), size(t.Namespaces[0].Live))
 		}
 		row(w, t.Type, t.Objects, size(t.Live), t.Revisions, size(t.History), share(t.Live+t.History, s.Live+s.History), ns)
 	}
 	if left := len(s.Types) - n; left > 0 {
-		row(w, fmt.Sprintf("and %d more: -n %d", left, len(s.Types)))
+		row(w, fmt.Sprintf("and %d more (show all with -n %d)", left, len(s.Types)))
 	}
 	row(w, "")
-	row(w, "LARGEST", "SIZE", "REVISIONS", "SIZE IN ALL")
+	row(w, "LARGEST", "SIZE", "REVISIONS", "TOTAL SIZE")
 	for i, k := range s.Largest {
 		if i == n {
 			break
@@ -88,7 +88,7 @@ func topText(w io.Writer, s report.Store, n int) {
 		row(w, k.Key, size(k.Size), k.Revisions, size(k.Bytes))
 	}
 	row(w, "")
-	row(w, "MOST WRITTEN", "REVISIONS", "SIZE IN ALL", "STATE")
+	row(w, "MOST WRITTEN", "REVISIONS", "TOTAL SIZE", "STATE")
 	for i, k := range s.Hot {
 		if i == n || k.Revisions < 2 {
 			break
@@ -107,17 +107,17 @@ func share(part, whole int64) string {
 	if whole <= 0 {
 		return ""
 	}
-	return fmt.Sprintf("%.0f %%", 100*float64(part)/float64(whole))
+	return fmt.Sprintf("%.0f%%", 100*float64(part)/float64(whole))
 }
 
 func newEtcdMembers(e *env, g *globals) *cobra.Command {
 	f := &storeFlags{}
 	c := &cobra.Command{
 		Use:   "members INPUT...",
-		Short: "The member list as each database has it",
-		Long: `Show the member list that each database holds, with learners, members that never
-started, and members that were removed. Where databases disagree, each says its
-own; coldplane analyze judges the quorum (rules QRM).
+		Short: "Show the member list stored in each database",
+		Long: `Show the member list stored in each database, including learners, members that
+never started and removed members. The lists can differ between databases. To
+check quorum, run coldplane analyze (QRM rules).
 
 ` + etcdExitHelp,
 		Example: "  coldplane etcd members snapshot.db",
@@ -175,7 +175,7 @@ own; coldplane analyze judges the quorum (rules QRM).
 						row(w, "DAMAGE: "+d.Damage)
 					}
 					if len(d.Members) == 0 {
-						row(w, "no member list can be read in it")
+						row(w, "no readable member list")
 						row(w, "")
 						continue
 					}
@@ -206,10 +206,10 @@ func newEtcdHistory(e *env, g *globals) *cobra.Command {
 	f := &storeFlags{}
 	c := &cobra.Command{
 		Use:   "history INPUT...",
-		Short: "What etcd still remembers: span, writes per type and key, deletions",
-		Long: `Show for the database that saw most how far back etcd remembers, which types and
-keys were written since the last compaction, and what was deleted, with times
-from the revision clock.
+		Short: "Show writes and deletions since the last compaction",
+		Long: `Show the history since the last compaction in the most recent database: the time
+it covers, writes by type and key, and deleted objects. etcd does not store the
+time of a write, so times are estimated from timestamps in the objects.
 
 ` + etcdExitHelp,
 		Example: "  coldplane etcd history snapshot.db",

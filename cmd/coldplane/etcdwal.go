@@ -30,7 +30,7 @@ func addEtcdWAL(root *cobra.Command, e *env, g *globals) {
 		}
 	}
 	if parent == nil {
-		parent = &cobra.Command{Use: "etcd", Short: "Look into etcd's files", RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
+		parent = &cobra.Command{Use: "etcd", Short: "Inspect etcd databases", RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 		root.AddCommand(parent)
 	}
 	c := newEtcdWAL(e, g)
@@ -48,26 +48,25 @@ func newEtcdWAL(e *env, g *globals) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "wal INPUT...",
 		Short: "Show the write-ahead log and raft snapshots of each data directory",
-		Long: `Show for each etcd data directory whose member it is and of which cluster, the
-hard state, the entries by kind and by key prefix, every membership change,
-alarms raised and cleared, the raft snapshots and their members, what is damaged
-and what etcd would do with it at its next start. Stored values are never kept
-or shown. With several nodes the quorum follows: who votes, and what the next
-losses would do.
+		Long: `Show the write-ahead log (WAL) of each etcd data directory: member and cluster ID,
+hard state, entries by kind and key prefix, membership changes, alarms and raft
+snapshots. Report any damage, and how etcd would handle it at its next start.
+Stored values are never shown. With several nodes, also show the quorum and how
+many more members can fail.
 
 Exit codes:
-  0    answered
-  2    wrong usage, or an input that does not exist or has no write-ahead log; the
-       others are read all the same
-  4    the tool itself failed
+  0    success
+  2    invalid usage, or an input is missing or has no write-ahead log (the other
+       inputs are still read)
+  4    coldplane failed
   130  interrupted`,
 		Example: "  coldplane etcd wal /var/lib/etcd\n  coldplane etcd wal cp1.tar.zst cp2.tar.zst cp3.tar.zst -o json",
 		Args:    cobra.MinimumNArgs(1),
 		RunE:    func(c *cobra.Command, args []string) error { return runEtcdWAL(c.Context(), e, g, f, args) },
 	}
 	fs := c.Flags()
-	fs.StringVarP(&f.output, "output", "o", "text", "format: text, wide, json")
-	fs.StringVar(&f.out, "out", "", "write to this file instead of stdout")
+	fs.StringVarP(&f.output, "output", "o", "text", "output format: text, wide, json")
+	fs.StringVar(&f.out, "out", "", "write the output to this file instead of stdout")
 	f.register(c)
 	return c
 }
@@ -215,7 +214,7 @@ func runEtcdWAL(ctx context.Context, e *env, g *globals, f *walFlags, inputs []s
 		}
 	}
 	if len(dirs) == 0 {
-		return &bundle.InputError{Path: strings.Join(inputs, " "), What: "no write-ahead log in it", Hint: "an etcd data directory, a node root or a bundle that has member/wal"}
+		return &bundle.InputError{Path: strings.Join(inputs, " "), What: "no write-ahead log found", Hint: "use an etcd data directory, a node root or a bundle that contains member/wal"}
 	}
 	var quorums []walQuorum
 	if v, err := quorum.Joined.Get(eng.Ctx(nil)); err == nil {
@@ -302,7 +301,7 @@ func (r *walReport) log(l *walframe.Log) {
 			notes = append(notes, "overwritten by a later leader")
 		}
 		if c.Index > l.State.Commit {
-			notes = append(notes, "not known to be committed")
+			notes = append(notes, "possibly not committed")
 		}
 		x.Note = strings.Join(notes, ", ")
 		r.Confs = append(r.Confs, x)
@@ -331,7 +330,7 @@ func arithmetic(v *quorum.View) []walQuorum {
 			q.Cluster = quorum.ID(c.ID)
 		}
 		for lost, left := 1, s.Voters-s.Silent; lost <= left; lost++ {
-			what := "writes go on"
+			what := "writes continue"
 			if left-lost < s.Quorum {
 				what = "no writes"
 			}

@@ -53,7 +53,7 @@ func TestEtcdWAL(t *testing.T) {
 	if code != 0 || errs != "" {
 		t.Fatalf("exit %d, %s", code, errs)
 	}
-	for _, want := range []string{"a of cluster c", "etcd refuses to start on it", "bad-checksum in 0000000000000000-0000000000000000.wal", "/registry/secrets", "promote b", "NOSPACE raised of a"} {
+	for _, want := range []string{"a of cluster c", "etcd fails to start", "bad-checksum in 0000000000000000-0000000000000000.wal", "/registry/secrets", "promote b", "NOSPACE raised on member a"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("%q is not in the output:\n%s", want, out)
 		}

@@ -13,13 +13,13 @@ import (
 func startText(s string) string {
 	switch s {
 	case "opens":
-		return "etcd reads all of it"
+		return "etcd reads the whole log"
 	case "repairs":
-		return "etcd cuts off the unfinished last record and goes on"
+		return "etcd truncates the incomplete last record and starts"
 	case "drops":
-		return "etcd starts and silently loses what follows the damage"
+		return "etcd starts and silently loses the entries after the damage"
 	case "refuses":
-		return "etcd refuses to start on it"
+		return "etcd fails to start"
 	}
 	return "no log"
 }
@@ -39,35 +39,35 @@ func walText(w *columns.Writer, dirs []walReport, quorums []walQuorum) error {
 			fmt.Fprintf(w, "log         %s\n", cell(r.Unread))
 		} else {
 			if r.Member == "" {
-				fmt.Fprintln(w, "member      not known: the record that names it cannot be read")
+				fmt.Fprintln(w, "member      unknown (the metadata record is unreadable)")
 			} else {
 				fmt.Fprintf(w, "member      %s of cluster %s\n", r.Member, r.Cluster)
 			}
 			if r.Term > 0 {
-				fmt.Fprintf(w, "state       term %d, voted for %s, committed %d\n", r.Term, cmp.Or(r.Vote, "nobody"), r.Commit)
+				fmt.Fprintf(w, "state       term %d, voted for %s, committed %d\n", r.Term, cmp.Or(r.Vote, "no member"), r.Commit)
 			}
 			if r.Entries > 0 {
-				fmt.Fprintf(w, "entries     %d, index %d to %d, last term %d, %d terms\n", r.Entries, r.First, r.Last, r.LastTerm, r.Terms)
+				fmt.Fprintf(w, "entries     %d, index %d to %d, last term %d, %s\n", r.Entries, r.First, r.Last, r.LastTerm, counted(r.Terms, "term"))
 			} else {
 				fmt.Fprintln(w, "entries     none")
 			}
 			fmt.Fprintf(w, "next start  %s\n", startText(r.Start))
 			if r.Trimmed {
-				fmt.Fprintf(w, "            the newest segment has no preallocated space: made by a copy that trims it, or cut off right after a record\n")
+				fmt.Fprintf(w, "            The newest segment has no preallocated space. It was trimmed when copied, or truncated after a record.\n")
 			}
 		}
 		for _, x := range r.Damage {
 			fmt.Fprintf(w, "damage      %s in %s at byte %d, after entry %d\n", x.Kind, cell(x.Segment), x.Offset, x.Before)
 		}
 		for _, s := range r.Segments {
-			fmt.Fprintf(w, "segment     %s\t%s of %s written\t%d entries\t%s\n", cell(s.Name), bundle.FormatBytes(s.Written), bundle.FormatBytes(s.Size), s.Entries, s.End)
+			fmt.Fprintf(w, "segment     %s\t%s of %s written\t%s\t%s\n", cell(s.Name), bundle.FormatBytes(s.Written), bundle.FormatBytes(s.Size), counted(s.Entries, "entry"), s.End)
 		}
 		for _, s := range r.Snapshots {
-			what := fmt.Sprintf("index %d, term %d, %d members", s.Index, s.Term, s.Members)
+			what := fmt.Sprintf("index %d, term %d, %s", s.Index, s.Term, counted(s.Members, "member"))
 			if s.Error != "" {
 				what = s.Error
 			} else if s.V2Keys > 0 {
-				what += fmt.Sprintf(", %d keys of the v2 API", s.V2Keys)
+				what += ", " + counted(s.V2Keys, "v2 API key")
 			}
 			fmt.Fprintf(w, "snapshot    %s\t%s\n", cell(s.Name), cell(what))
 		}
@@ -78,7 +78,7 @@ func walText(w *columns.Writer, dirs []walReport, quorums []walQuorum) error {
 			fmt.Fprintf(w, "kind        %s\t%d\t%s\n", cell(k.Name), k.Entries, bundle.FormatBytes(k.Bytes))
 		}
 		for _, p := range r.Prefixes[:min(len(r.Prefixes), 10)] {
-			fmt.Fprintf(w, "writes      %s\t%d puts, %d deletes\t%s\tlargest %s\n", cell(p.Name), p.Entries, p.Deletes, bundle.FormatBytes(p.Bytes), bundle.FormatBytes(p.Largest))
+			fmt.Fprintf(w, "writes      %s\t%s, %s\t%s\tlargest %s\n", cell(p.Name), counted(p.Entries, "put"), counted(p.Deletes, "delete"), bundle.FormatBytes(p.Bytes), bundle.FormatBytes(p.Largest))
 		}
 		for _, c := range r.Confs {
 			fmt.Fprintf(w, "membership  %d\t%s %s\t%s\t%s\t%s\n", c.Index, c.Change, c.Member, cell(c.Name), cell(c.PeerURLs), c.Note)
@@ -88,7 +88,7 @@ func walText(w *columns.Writer, dirs []walReport, quorums []walQuorum) error {
 			if a.Raised {
 				what = "raised"
 			}
-			fmt.Fprintf(w, "alarm       %d\t%s %s of %s\n", a.Index, a.Type, what, a.Member)
+			fmt.Fprintf(w, "alarm       %d\t%s %s on member %s\n", a.Index, a.Type, what, a.Member)
 		}
 		for _, m := range r.Members {
 			role := "voter"
@@ -103,7 +103,7 @@ func walText(w *columns.Writer, dirs []walReport, quorums []walQuorum) error {
 		if q.Cluster != "" {
 			fmt.Fprintf(w, " (cluster %s)", q.Cluster)
 		}
-		fmt.Fprintf(w, "; seen alive %d, not answering %d\n", q.Alive, q.Silent)
+		fmt.Fprintf(w, "; %d up, %d not responding\n", q.Alive, q.Silent)
 		for _, l := range q.Losses {
 			fmt.Fprintf(w, "            %s\n", l)
 		}

@@ -103,7 +103,7 @@ func TestFlawedEvidenceNeverPasses(t *testing.T) {
 	c.says("HAV401", report.Unknown, c.root)
 	c.write(cp2DB, strings.ReplaceAll(db, `"peerURLs":`, `"peerURLs";`))
 	c.says("DIR105", report.Unknown, c.root)
-	if code, out, _ := coldplane(t, "verify", filepath.Join(c.root, cp2DB)); code == 0 || !strings.Contains(out, "3 records are not what etcd writes") {
+	if code, out, _ := coldplane(t, "verify", filepath.Join(c.root, cp2DB)); code == 0 || !strings.Contains(out, "3 malformed records") {
 		t.Errorf("exit %d: %s", code, out)
 	}
 }

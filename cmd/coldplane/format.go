@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"io"
 	"path/filepath"
 	"slices"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"coldplane/cmd/coldplane/value"
 	"coldplane/report"
 	"coldplane/report/formats"
 	"coldplane/report/text"
@@ -29,17 +31,18 @@ var endings = map[string]string{
 // checkFormat refuses what is not among the known formats. Other commands write a
 // file with -o: a name that tells its format is taken for that file here too.
 func checkFormat(format, file *string, known []string) error {
-	if slices.Contains(known, *format) {
+	if name, ok := value.Choice(*format, known); ok {
+		*format = name
 		return nil
 	}
-	hint := "formats are " + strings.Join(known, ", ")
-	ending := filepath.Ext(*format)
+	hint := "valid formats: " + strings.Join(known, ", ")
+	ending := strings.ToLower(filepath.Ext(*format))
 	if f := endings[ending]; *file == "" && slices.Contains(known, f) {
 		*format, *file = f, *format
 		return nil
 	}
 	if ending != "" || strings.ContainsAny(*format, "/-") {
-		hint = "-o is the format, --out the file; " + hint
+		hint = "-o sets the format and --out sets the file; " + hint
 	}
 	return usagef(hint, "unknown output format %q", *format)
 }
@@ -53,13 +56,13 @@ func outputs(format, file string, reports []string) ([]output, error) {
 	for _, r := range reports {
 		f, path, ok := strings.Cut(r, "=")
 		if !ok || path == "" {
-			return nil, usagef("for example --report json=report.json", "--report %q is not FORMAT=FILE", r)
+			return nil, usagef("example: --report json=report.json", "invalid --report %q: expected FORMAT=FILE", r)
 		}
 		if err := checkFormat(&f, &path, formats.Names()); err != nil {
 			return nil, err
 		}
 		if slices.ContainsFunc(outs, func(o output) bool { return o.file != "" && filepath.Clean(o.file) == filepath.Clean(path) }) {
-			return nil, usagef("give each report a file of its own", "two reports go to %s", path)
+			return nil, usagef("use a different file for each report", "two reports would be written to %s", path)
 		}
 		outs = append(outs, output{f, path})
 	}
@@ -67,14 +70,16 @@ func outputs(format, file string, reports []string) ([]output, error) {
 }
 
 func langFlag(fs *pflag.FlagSet, lang *string) {
-	fs.StringVar(lang, "lang", "en", "language: "+strings.Join(words.Languages(), ", ")+" (what has no translation stays English)")
+	fs.StringVar(lang, "lang", "en", "output language: "+strings.Join(words.Languages(), ", ")+" (untranslated text is shown in English)")
 }
 
-// checkLang refuses a language there are no words for.
-func checkLang(lang string) error {
-	if !words.Known(lang) {
-		return usagef("languages are "+strings.Join(words.Languages(), ", "), "unknown language %q", lang)
+// checkLang replaces --lang with the code of a supported language.
+func checkLang(lang *string) error {
+	code, ok := value.Language(cmp.Or(*lang, "en"), words.Languages())
+	if !ok {
+		return usagef("valid languages: "+strings.Join(words.Languages(), ", "), "unknown language %q", *lang)
 	}
+	*lang = code
 	return nil
 }
 

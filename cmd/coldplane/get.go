@@ -33,16 +33,16 @@ func newGet(e *env, g *globals) *cobra.Command {
 	f := &getFlags{}
 	c := &cobra.Command{
 		Use:   "get TYPE [NAME] INPUT | get TYPE/NAME INPUT",
-		Short: "Take Kubernetes objects out of a snapshot, a data directory or a support bundle",
-		Long: `Take Kubernetes objects out of an etcd database, as they are now, as they were at
-a revision (--rev), or deleted ones that etcd still remembers (--deleted). TYPE
-is what kubectl takes: pods, po, deployments, applications.argoproj.io.
+		Short: "Read Kubernetes objects from a snapshot, a data directory or a support bundle",
+		Long: `Read Kubernetes objects from an etcd database: their latest state, their state at
+a revision (--rev), or deleted objects that are not yet compacted (--deleted).
+TYPE is the same as in kubectl: pods, po, deployments, applications.argoproj.io.
 
 Without a database, objects are read from the YAML and JSON in the input: a support
 bundle, a must-gather, a cluster-info dump or the output of kubectl get. These
 have no revisions, and often only some types and namespaces.
 
-Values of Secrets are never shown.
+Secret values are never shown.
 
 ` + etcdExitHelp,
 		Example: "  coldplane get pods snapshot.db -A\n  coldplane get cm kubeadm-config snapshot.db -n kube-system -o yaml\n  coldplane get deploy snapshot.db -n shop --deleted",
@@ -51,7 +51,7 @@ Values of Secrets are never shown.
 			typ, name, both := strings.Cut(args[0], "/")
 			if len(args) == 3 {
 				if both {
-					return usagef("give TYPE NAME or TYPE/NAME", "two names: %q and %q", name, args[1])
+					return usagef("use TYPE NAME or TYPE/NAME", "more than one name: %q and %q", name, args[1])
 				}
 				name = args[1]
 			}
@@ -60,10 +60,10 @@ Values of Secrets are never shown.
 	}
 	f.register(c, "text, wide, name, json, yaml")
 	fs := c.Flags()
-	fs.StringVarP(&f.namespace, "namespace", "n", "", "namespace (default: default)")
-	fs.BoolVarP(&f.all, "all-namespaces", "A", false, "all namespaces")
-	fs.Int64Var(&f.rev, "rev", 0, "state at this etcd revision (default: the newest)")
-	fs.BoolVar(&f.deleted, "deleted", false, "objects that were deleted and are still remembered")
+	fs.StringVarP(&f.namespace, "namespace", "n", "", `namespace to list (default "default")`)
+	fs.BoolVarP(&f.all, "all-namespaces", "A", false, "list objects in all namespaces")
+	fs.Int64Var(&f.rev, "rev", 0, "show objects as of this etcd revision (default: the latest)")
+	fs.BoolVar(&f.deleted, "deleted", false, "show objects deleted since the last compaction")
 	return c
 }
 
@@ -76,13 +76,13 @@ type found struct {
 
 func runGet(ctx context.Context, e *env, g *globals, f *getFlags, typ, name, input string) error {
 	if f.rev < 0 {
-		return usagef("revisions begin with 1; leave it out for the newest", "--rev %d is negative", f.rev)
+		return usagef("revisions start at 1. Omit the flag for the latest", "invalid --rev %d: must not be negative", f.rev)
 	}
 	if strings.Contains(typ, ",") || strings.EqualFold(typ, "all") {
-		return usagef("name one; coldplane etcd top lists them", "%q: one type at a time", typ)
+		return usagef("run coldplane etcd top to list the types", "%q is not supported: specify one type at a time", typ)
 	}
 	if f.all && f.namespace != "" {
-		return usagef("use one of them", "--namespace and --all-namespaces exclude each other")
+		return usagef("use only one of them", "--namespace and --all-namespaces cannot be used together")
 	}
 	f.anySource = true
 	s, err := openStores(ctx, e, g, &f.storeFlags, []string{input})
@@ -93,7 +93,7 @@ func runGet(ctx context.Context, e *env, g *globals, f *getFlags, typ, name, inp
 	if len(s.dbs) == 0 {
 		set, err := objects.Any.Get(s.eng.Ctx(nil))
 		if err != nil {
-			return &bundle.InputError{Path: input, What: "no etcd database in it, and no saved objects", Hint: "a snapshot, a data directory, a node root, a bundle or the output of kubectl get -o yaml"}
+			return &bundle.InputError{Path: input, What: "no etcd database or saved objects found", Hint: "use a snapshot, a data directory, a node root, a bundle or the output of kubectl get -o yaml"}
 		}
 		return f.getFromSource(e, g, set, typ, name, input)
 	}
@@ -106,13 +106,13 @@ func runGet(ctx context.Context, e *env, g *globals, f *getFlags, typ, name, inp
 	}
 	t, candidates := set.FindType(typ)
 	if t == "" && len(candidates) == 0 && !set.Store.Whole() {
-		return &damagedError{fmt.Sprintf("%s: nothing of type %q can be read; whether there was any is not known", input, typ), "coldplane etcd status shows what is left of it"}
+		return &damagedError{fmt.Sprintf("%s: no readable objects of type %q (the database is damaged, so some may have existed)", input, typ), "run coldplane etcd status to see the damage"}
 	}
 	if t == "" {
 		if len(candidates) > 0 {
-			return usagef("name one of "+strings.Join(candidates, ", "), "%q fits several types", typ)
+			return usagef("specify one of: "+strings.Join(candidates, ", "), "resource type %q is ambiguous", typ)
 		}
-		return &bundle.InputError{Path: input, What: fmt.Sprintf("the store has no objects of type %q", typ), Hint: "coldplane etcd top lists the types"}
+		return &bundle.InputError{Path: input, What: fmt.Sprintf("the etcd database has no objects of type %q", typ), Hint: "run coldplane etcd top to list the types"}
 	}
 	ns := f.namespace
 	if ns == "" && !f.all && namespaced(set, t) {
@@ -164,7 +164,7 @@ func (f *getFlags) nothing(set *objects.Set, typ, ns, name string) string {
 		}
 	}
 	if gone, _ := st.Dead(1, in(ns)); len(gone) > 0 {
-		return fmt.Sprintf("no %s; %s was deleted at revision %d: --deleted shows what was", what, etcdstore.Classify(st.Prefix, []byte(gone[0].Key)).Object, gone[0].Rev.Main)
+		return fmt.Sprintf("no %s. %s was deleted at revision %d. Use --deleted to show it", what, etcdstore.Classify(st.Prefix, []byte(gone[0].Key)).Object, gone[0].Rev.Main)
 	}
 	near, _ := st.Select(1, in(""))
 	if len(near) == 0 {
@@ -172,9 +172,9 @@ func (f *getFlags) nothing(set *objects.Set, typ, ns, name string) string {
 	}
 	n := etcdstore.Classify(st.Prefix, []byte(near[0].Key))
 	if n.Namespace == "" {
-		return fmt.Sprintf("no %s; there is %s", what, n.Object)
+		return fmt.Sprintf("no %s. Did you mean %s?", what, n.Object)
 	}
-	return fmt.Sprintf("no %s; there is %s in namespace %s: -n NAMESPACE or -A", what, n.Object, n.Namespace)
+	return fmt.Sprintf("no %s. Found %s in namespace %s. Use -n NAMESPACE or -A", what, n.Object, n.Namespace)
 }
 
 func (f *getFlags) find(ctx context.Context, set *objects.Set, typ, ns, name string) ([]found, error) {
@@ -194,10 +194,10 @@ func (f *getFlags) find(ctx context.Context, set *objects.Set, typ, ns, name str
 		return out, nil
 	}
 	if f.rev > st.MaxRev {
-		return nil, usagef(fmt.Sprintf("the newest revision is %d", st.MaxRev), "revision %d is in the future of this file", f.rev)
+		return nil, usagef(fmt.Sprintf("the latest revision is %d", st.MaxRev), "revision %d is newer than this database", f.rev)
 	}
 	if f.rev > 0 && f.rev < st.Compacted() {
-		return nil, usagef(fmt.Sprintf("the oldest state that can be told is that of revision %d", st.Compacted()), "revision %d is compacted", f.rev)
+		return nil, usagef(fmt.Sprintf("the oldest available revision is %d", st.Compacted()), "revision %d has been compacted", f.rev)
 	}
 	revs, _, err := st.Revisions(ctx, 1<<20, match)
 	if err != nil {

@@ -16,11 +16,11 @@ import (
 // getFromSource is get for objects that are not in an etcd database.
 func (f *getFlags) getFromSource(e *env, g *globals, set *objects.Set, typ, name, input string) error {
 	if f.rev > 0 || f.deleted {
-		return usagef("give an etcd snapshot or a data directory", "--rev and --deleted need an etcd database, and %s has none", input)
+		return usagef("use an etcd snapshot or a data directory", "--rev and --deleted need an etcd database, and %s has none", input)
 	}
 	t, candidates := set.FindType(typ)
 	if len(candidates) > 0 {
-		return usagef("name one of "+strings.Join(candidates, ", "), "%q fits several types", typ)
+		return usagef("specify one of: "+strings.Join(candidates, ", "), "resource type %q is ambiguous", typ)
 	}
 	if t == "" {
 		var types []string
@@ -28,7 +28,7 @@ func (f *getFlags) getFromSource(e *env, g *globals, set *objects.Set, typ, name
 			types = append(types, etcdstore.Resource(t.Type))
 		}
 		slices.Sort(types)
-		return &bundle.InputError{Path: input, What: fmt.Sprintf("no objects of type %q in the input", typ), Hint: "it has " + strings.Join(slices.Compact(types), ", ")}
+		return &bundle.InputError{Path: input, What: fmt.Sprintf("no objects of type %q in the input", typ), Hint: "available types: " + strings.Join(slices.Compact(types), ", ")}
 	}
 	nameOf := func(it objects.Item) etcdstore.Name { return etcdstore.Classify(set.Prefix(), []byte(it.Key)) }
 	query := objects.Query{Type: t, Name: name, Whole: f.output != "text" && f.output != "name"}
@@ -66,7 +66,7 @@ func (f *getFlags) getFromSource(e *env, g *globals, set *objects.Set, typ, name
 		}
 		switch listed := set.Lists(t, query.Namespace); {
 		case !listed && (name == "" || len(rows) == 0):
-			fmt.Fprintf(e.err, "coldplane: the input does not list all %s; the cluster may have others\n", visible(what))
+			fmt.Fprintf(e.err, "coldplane: the input does not list all %s, so the cluster may have others\n", visible(what))
 		case len(rows) == 0 && name != "":
 			fmt.Fprintf(e.err, "coldplane: no %q among the %s\n", name, visible(what))
 		case len(rows) == 0:

@@ -52,7 +52,7 @@ func TestGetFromExport(t *testing.T) {
 		{"secret db -n shop -o yaml", 0, "password: <12 characters, not shown>"},
 		{"secret broken -n shop -o json", 0, "not readable: invalid YAML"},
 		{"secrets", 0, "does not list all secrets in namespace default"},
-		{"pods", 2, "it has nodes, secrets"},
+		{"pods", 2, "available types: nodes, secrets"},
 		{"nodes --rev 3", 2, "need an etcd database"},
 	} {
 		code, out, errs := storeCommand(t, append(strings.Fields("get "+c.args), file)...)

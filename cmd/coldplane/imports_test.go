@@ -17,7 +17,7 @@ var layers = []struct {
 }{
 	{"coldplane/internal/lazyregexp", -2}, {"coldplane/internal/msg", -1}, {"coldplane/internal/distro", -1}, {"coldplane/bundle/decode", 0}, {"coldplane/bundle/hostfacts", 0}, {"coldplane/internal/kine", 0}, {"coldplane/bundle", 1}, {"coldplane/report", 2},
 	{"coldplane/internal/component", 3}, {"coldplane/internal/reason", 3}, {"coldplane/internal/layout", 3},
-	{"coldplane/internal/kubeadmedit", 3}, {"coldplane/internal/shell", 4}, {"coldplane/internal/look", 5}, {"coldplane/internal/recovery", 6},
+	{"coldplane/internal/kubeadmedit", 3}, {"coldplane/internal/timeline", 3}, {"coldplane/internal/shell", 4}, {"coldplane/internal/look", 5}, {"coldplane/internal/recovery", 6},
 	{"coldplane/collect", 4}, {"coldplane/analyze", 4}, {"coldplane/internal/blame", 6},
 	{"coldplane/internal/kine/kinetest", 5}, {"coldplane/rules", 7}, {"coldplane/cmd", 8}, {"coldplane/internal", 9},
 }

@@ -24,6 +24,11 @@ func keepInputs(c *cobra.Command, args []string) error {
 	}
 	reads := slices.Concat(args, strings.Split(strings.Join(args, ","), ","), flagValues(c, "identity", "config", "domains"))
 	writes := flagValues(c, "out", "spool")
+	for _, o := range flagValues(c, "output") {
+		if endings[strings.ToLower(filepath.Ext(o))] != "" { // see checkFormat
+			writes = append(writes, o)
+		}
+	}
 	for _, r := range flagValues(c, "report") {
 		_, file, _ := strings.Cut(r, "=")
 		writes = append(writes, file)
@@ -102,7 +107,7 @@ func dirOf(name string) string {
 // refuseInto is the error for an output that would be written into an input.
 func refuseInto(in, out string) error {
 	if fi, err := os.Stat(in); err == nil && fi.IsDir() && !sameFile(in, out) {
-		return usagef("choose a place outside of it", "%s lies in the input %s, which is never written to", out, in)
+		return usagef("choose a location outside the input", "%s is inside the input %s, which coldplane never modifies", out, in)
 	}
 	return usagef("choose another name for the output", "%s is an input and would be overwritten", out)
 }

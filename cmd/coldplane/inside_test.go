@@ -27,7 +27,7 @@ func TestOutputsStayOutOfInputs(t *testing.T) {
 		{"certs", dir, "--out", filepath.Join(dir, "etc", "c.txt")}, {"diff", dir, dir, "--out", filepath.Join(dir, "d.txt")}, {"etcd", "status", dir, "--out", filepath.Join(dir, "s.txt")},
 	} {
 		code, _, errs := command(t, args...)
-		if code != exitUsage || !strings.Contains(errs, "never written to") || !strings.Contains(errs, "choose a place outside") {
+		if code != exitUsage || !strings.Contains(errs, "never modifies") || !strings.Contains(errs, "choose a location outside") {
 			t.Errorf("%v: exit %d: %s", args, code, errs)
 		}
 	}

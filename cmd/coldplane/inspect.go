@@ -18,25 +18,24 @@ func newInspect(e *env, g *globals) *cobra.Command {
 	var output, cat string
 	c := &cobra.Command{
 		Use:   "inspect BUNDLE",
-		Short: "List what a bundle holds and what was done to it",
-		Long: `List every entry of a bundle: its size, its treatment (kept, redacted, scrubbed,
-derived, dropped, link, failed) and where it came from, then what each source of
-the collection gave and what was looked for and not there. Read this before a
-bundle leaves the house; --cat prints one entry as it is.
+		Short: "List the contents of a bundle and what was redacted",
+		Long: `List every entry in a bundle with its size, origin and treatment (kept, redacted,
+scrubbed, derived, dropped, link, failed), and the files that were not found on
+the node. Review this list before you share a bundle. Use --cat to print an entry.
 
 Exit codes:
-  0    listed
-  2    wrong usage, or a file that is no bundle
-  3    the bundle is incomplete, altered or ambiguous; what was readable is listed
-  4    the tool itself failed
+  0    success
+  2    invalid usage, or the file is not a bundle
+  3    the bundle is incomplete, altered or ambiguous (readable entries are listed)
+  4    coldplane failed
   130  interrupted`,
 		Example: `  coldplane inspect cp1.tar.zst
   coldplane inspect cp1.tar.zst --cat etc/kubernetes/manifests/etcd.yaml
   coldplane inspect cp1.tar.zst -o json`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			if output != "text" && output != "json" {
-				return usagef("formats are text, json", "unknown output format %q", output)
+			if err := choose("--output", &output, "text", "json"); err != nil {
+				return err
 			}
 			ids, err := identities(identity)
 			if err != nil {
@@ -53,7 +52,7 @@ Exit codes:
 				return kerr
 			}
 			if err != nil {
-				return &bundle.InputError{Path: args[0], What: err.Error(), Hint: "name a bundle of coldplane collect"}
+				return &bundle.InputError{Path: args[0], What: err.Error(), Hint: "use a bundle from coldplane collect"}
 			}
 			if cat != "" {
 				return catChecked(e, r, args[0], cat)
@@ -77,8 +76,8 @@ Exit codes:
 		},
 	}
 	fs := c.Flags()
-	fs.StringVarP(&output, "output", "o", "text", "format: text, json")
-	fs.StringVar(&cat, "cat", "", "print the content of this entry instead")
+	fs.StringVarP(&output, "output", "o", "text", "output format: text, json")
+	fs.StringVar(&cat, "cat", "", "print the content of this entry instead of the list")
 	identityFlag(c, &identity)
 	return c
 }
@@ -97,7 +96,7 @@ func inspectText(e *env, v *archive.Verification) error {
 		return nil
 	}
 	w := e.text()
-	fmt.Fprintln(w, "\nTREATMENT\tBYTES\tOF\tENTRY\tNOTE")
+	fmt.Fprintln(w, "\nTREATMENT\tBYTES\tORIGINAL\tENTRY\tNOTE")
 	for _, x := range v.Manifest.Entries {
 		of := ""
 		if x.Source != nil {
@@ -113,7 +112,7 @@ func inspectText(e *env, v *archive.Verification) error {
 		return err
 	}
 	if n := len(v.Manifest.Absent); n > 0 {
-		fmt.Fprintf(e.out, "\nLooked for and not there (%d):\n", n)
+		fmt.Fprintf(e.out, "\nNot found on the node (%d):\n", n)
 		for _, p := range v.Manifest.Absent {
 			fmt.Fprintln(e.out, "  "+visible(p))
 		}
@@ -134,7 +133,7 @@ func note(x archive.Entry) string {
 		n += c
 	}
 	if n > 0 {
-		parts = append(parts, fmt.Sprintf("%d places overwritten", n))
+		parts = append(parts, counted(n, "redaction"))
 	}
 	if x.Source != nil && x.Source.Link != "" {
 		parts = append(parts, "-> "+x.Source.Link)
@@ -156,7 +155,7 @@ func catChecked(e *env, r io.Reader, path, name string) error {
 	if err := <-printed; err != nil || v.State == archive.Intact {
 		return err
 	}
-	return &damagedError{fmt.Sprintf("%s is %s: %s", path, v.State, v.Detail()), "what was printed may not be what was collected; coldplane verify says more"}
+	return &damagedError{fmt.Sprintf("%s is %s: %s", path, v.State, v.Detail()), "the output may differ from what was collected. Run coldplane verify for details"}
 }
 
 func catEntry(e *env, r io.Reader, path, name string) error {
@@ -164,10 +163,10 @@ func catEntry(e *env, r io.Reader, path, name string) error {
 	for {
 		h, err := tr.Next()
 		if err == io.EOF {
-			return &bundle.InputError{Path: path, What: "no entry " + name, Hint: "coldplane inspect lists them"}
+			return &bundle.InputError{Path: path, What: "no entry " + name, Hint: "run coldplane inspect without --cat to list the entries"}
 		}
 		if err != nil {
-			return &bundle.InputError{Path: path, What: err.Error(), Hint: "coldplane verify says how far it is good"}
+			return &bundle.InputError{Path: path, What: err.Error(), Hint: "run coldplane verify to see the damage"}
 		}
 		if h.Name == strings.TrimPrefix(name, "/") {
 			if e.outTTY {

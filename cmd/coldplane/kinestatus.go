@@ -14,9 +14,9 @@ func kineStatusText(line func(name, format string, a ...any), d dbStatus) {
 		line("damage", "%s", d.Damage)
 		return
 	}
-	line("size", "%s, of which %s are free pages that only VACUUM returns", size(k.Pages*k.PageSize), size(k.FreePages*k.PageSize))
+	line("size", "%s; %s reclaimable by VACUUM", size(k.Pages*k.PageSize), size(k.FreePages*k.PageSize))
 	line("-wal file", "%s", size(k.WALSize))
-	content := fmt.Sprintf("%d keys live, %s; history %s in %d rows; previous values %s", d.Keys, size(d.Live), size(d.History), d.Revisions-d.Keys, size(k.OldValues))
+	content := fmt.Sprintf("%s, %s; history %s in %s; previous values %s", counted(d.Keys, "live key"), size(d.Live), size(d.History), counted(d.Revisions-d.Keys, "row"), size(k.OldValues))
 	if k.Summary {
 		content = "not collected"
 	}

@@ -33,18 +33,21 @@ func newKubeadmConfig(e *env, g *globals) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "kubeadm-config INPUT",
 		Short: "Write the configuration kubeadm needs while the API server is down",
-		Long: `kubeadm asks the API server for the cluster's configuration. Without an answer
-it takes defaults: another certificate directory, another etcd, other names in
-the certificates. This command writes what kubeadm's --config takes, from the
-files of a node alone: an InitConfiguration with the node's name and address, and
-the ClusterConfiguration of the kubeadm-config ConfigMap in etcd. Without the
-ConfigMap it uses a configuration file on the node, or else rebuilds the
+		Long: `Write a configuration file for kubeadm's --config from the files of a node.
+
+kubeadm reads the cluster's configuration from the API server. If the API server
+is down, kubeadm uses defaults, which can mean the wrong certificate directory,
+etcd settings and certificate SANs.
+
+The output has an InitConfiguration with the node's name and address, and the
+ClusterConfiguration from the kubeadm-config ConfigMap in etcd. Without the
+ConfigMap, the command uses a configuration file on the node, or else rebuilds the
 configuration from the manifests and prints a warning.
 
 Exit codes:
-  0    written
-  2    wrong usage, or too little of the node is left to derive the configuration
-  4    the tool itself failed
+  0    success
+  2    invalid usage, or the input lacks the files needed for the configuration
+  4    coldplane failed
   130  interrupted`,
 		Example: `  coldplane kubeadm-config / --out full.yaml &&
     kubeadm certs renew all --config full.yaml`,
@@ -54,8 +57,8 @@ Exit codes:
 		},
 	}
 	fs := c.Flags()
-	fs.StringVar(&f.node, "node", "", "the node it is for, when the input holds several control-plane nodes")
-	fs.StringVar(&f.out, "out", "", "write to this file instead of stdout")
+	fs.StringVar(&f.node, "node", "", "node to use, if the input contains several control plane nodes")
+	fs.StringVar(&f.out, "out", "", "write the output to this file instead of stdout")
 	fs.StringVar(&f.edit.EtcdDataDir, "etcd-data-dir", "", "set etcd.local.dataDir")
 	fs.StringArrayVar(&f.edit.CertSANs, "add-cert-san", nil, "add a name or address to apiServer.certSANs (repeatable)")
 	fs.StringArrayVar(&f.edit.Set, "set-arg", nil, "set one of the extraArgs, as COMPONENT:FLAG=VALUE (repeatable)")
@@ -80,7 +83,7 @@ func runKubeadmConfig(ctx context.Context, e *env, g *globals, f *kubeadmConfigF
 	}
 	defer set.Close()
 	if in := set.Inputs[0]; in.State == "altered" || in.State == "ambiguous" {
-		return &bundle.InputError{Path: input, What: "it was changed after it was collected, and kubeadm would believe it: " + in.Detail, Hint: "collect the node again"}
+		return &bundle.InputError{Path: input, What: "the bundle was changed after collection and is not safe to use with kubeadm: " + in.Detail, Hint: "collect the node again"}
 	}
 	eng := analyze.New(ctx, set, analyze.Options{Now: e.now(), Witnesses: facts.Witnesses(), Kubeadm: facts.Kubeadm, Mixed: facts.Mixed})
 	n, err := chooseNode(eng, f.node, input)
@@ -92,11 +95,11 @@ func runKubeadmConfig(ctx context.Context, e *env, g *globals, f *kubeadmConfigF
 		return err
 	}
 	if err := f.edit.Apply(cluster); err != nil {
-		return usagef("the components are kube-apiserver, kube-controller-manager, kube-scheduler and etcd", "%v", err)
+		return usagef("valid components: kube-apiserver, kube-controller-manager, kube-scheduler, etcd", "%v", err)
 	}
 	init := n.initConfiguration(cluster)
 	if init == nil {
-		return &bundle.InputError{Path: input, What: "no manifest or kubeconfig in it has the node's address", Hint: "give the root of a control-plane node"}
+		return &bundle.InputError{Path: input, What: "the node's address was not found in any manifest or kubeconfig", Hint: "use the root directory of a control plane node"}
 	}
 	return to.write(e.out, func(w io.Writer) error {
 		first, err := yaml.Marshal(init)
@@ -108,8 +111,8 @@ func runKubeadmConfig(ctx context.Context, e *env, g *globals, f *kubeadmConfigF
 			return err
 		}
 		if line := redact.Overwritten(second); line != "" && redacted(set) {
-			return &bundle.InputError{Path: input, What: "values of its configuration were overwritten when it was collected, and kubeadm would believe them: " + line,
-				Hint: "run coldplane kubeadm-config / on the node, or give its disk"}
+			return &bundle.InputError{Path: input, What: "the configuration has redacted values and is not safe to use with kubeadm: " + line,
+				Hint: "run coldplane kubeadm-config / on the node, or use its mounted disk"}
 		}
 		_, err = fmt.Fprintf(w, "%s---\n%s", first, second)
 		return err
@@ -126,11 +129,11 @@ func chooseNode(eng *analyze.Engine, name, input string) (n controlPlaneNode, er
 	}
 	switch {
 	case len(found) == 0 && name != "":
-		err = usagef("the input's manifests name them", "no control-plane node %q is in %s", name, input)
+		err = usagef("omit --node to use the only node, or to list the nodes", "control plane node %q not found in %s", name, input)
 	case len(found) == 0:
-		err = &bundle.InputError{Path: input, What: "it holds no control-plane manifest, which has the node's address", Hint: "give the root of a control-plane node"}
+		err = &bundle.InputError{Path: input, What: "no control plane manifest found, so the node's address is unknown", Hint: "use the root directory of a control plane node"}
 	case len(found) > 1:
-		err = usagef("choose one with --node", "the input holds several control-plane nodes: %s", strings.Join(found, ", "))
+		err = usagef("choose one with --node", "the input contains several control plane nodes: %s", strings.Join(found, ", "))
 	}
 	return n, err
 }
@@ -141,7 +144,7 @@ func clusterConfiguration(e *env, eng *analyze.Engine, n controlPlaneNode, input
 	cfg, err := running.Config.Get(eng.Ctx(nil))
 	if err != nil {
 		if out = n.clusterConfiguration(); out == nil {
-			return nil, &bundle.InputError{Path: input, What: "it holds no ClusterConfiguration: " + err.Error(), Hint: "it lies in the ConfigMap kubeadm-config, in etcd"}
+			return nil, &bundle.InputError{Path: input, What: "no ClusterConfiguration found: " + err.Error(), Hint: "include the etcd database, which stores it in the kubeadm-config ConfigMap"}
 		}
 		e.warn("the kubeadm-config ConfigMap could not be read, so the configuration was rebuilt from the node's files. It has no extraArgs or extraVolumes: add yours before you write a manifest or upload it")
 		return out, nil

@@ -13,7 +13,7 @@ func TestKubeadmConfig(t *testing.T) {
 		!strings.Contains(out, "name: cp2\n---\n") || !strings.Contains(out, "kind: ClusterConfiguration\n") || !strings.Contains(out, "dataDir: /var/lib/etcd\n") {
 		t.Errorf("%d %s %s", code, out, errs)
 	}
-	for args, want := range map[string]string{"": "several control-plane nodes: cp1, cp2, cp3", "cp9": `node "cp9"`} {
+	for args, want := range map[string]string{"": "several control plane nodes: cp1, cp2, cp3", "cp9": `node "cp9"`} {
 		code, out, errs := command(t, "kubeadm-config", "../../testdata/incident", "--node", args)
 		if code != 2 || out != "" || !strings.Contains(errs, want) {
 			t.Errorf("%q: %d %q %q", args, code, out, errs)

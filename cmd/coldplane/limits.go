@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -23,6 +24,7 @@ import (
 	"coldplane/bundle/decode/walframe"
 	"coldplane/bundle/decode/yamldoc"
 	"coldplane/cmd/coldplane/confine"
+	"coldplane/cmd/coldplane/value"
 	"coldplane/report/columns"
 )
 
@@ -81,16 +83,16 @@ func (l *limits) apply() {
 func limitTable() []limit {
 	d := bundle.DefaultLimits()
 	table := []limit{
-		{"memory", size, 8 << 30, "address space of the process that reads evidence", func(l *limits) *int64 { return &l.memory }},
-		{"cpu", duration, int64(2 * time.Hour), "processor time of the process that reads evidence", func(l *limits) *int64 { return &l.cpu }},
-		{"file", size, 64 << 30, "one file written: the spool or a report", func(l *limits) *int64 { return &l.file }},
-		{"entries", count, int64(d.Entries), "entries of one archive", func(l *limits) *int64 { return &l.entries }},
-		{"entry-bytes", size, d.EntryBytes, "one archive entry, decompressed", func(l *limits) *int64 { return &l.entry }},
-		{"archive-bytes", size, d.TotalBytes, "one archive, decompressed", func(l *limits) *int64 { return &l.total }},
-		{"spool-bytes", size, d.Spool, "disk for entries too large for memory", func(l *limits) *int64 { return &l.spool }},
-		{"memory-entry", size, d.MemoryEntry, "an entry up to this size stays in memory", func(l *limits) *int64 { return &l.keep }},
-		{"memory-entries", size, d.MemoryTotal, "entries kept in memory, all archives together", func(l *limits) *int64 { return &l.keepAll }},
-		{"open-time", duration, int64(d.OpenTime), "reading one archive", func(l *limits) *int64 { return &l.t }},
+		{"memory", size, 8 << 30, "address space of the process that reads the inputs", func(l *limits) *int64 { return &l.memory }},
+		{"cpu", duration, int64(2 * time.Hour), "CPU time of the process that reads the inputs", func(l *limits) *int64 { return &l.cpu }},
+		{"file", size, 64 << 30, "size of one written file (spool or report)", func(l *limits) *int64 { return &l.file }},
+		{"entries", count, int64(d.Entries), "entries in one archive", func(l *limits) *int64 { return &l.entries }},
+		{"entry-bytes", size, d.EntryBytes, "decompressed size of one archive entry", func(l *limits) *int64 { return &l.entry }},
+		{"archive-bytes", size, d.TotalBytes, "decompressed size of one archive", func(l *limits) *int64 { return &l.total }},
+		{"spool-bytes", size, d.Spool, "disk space for entries too large for memory", func(l *limits) *int64 { return &l.spool }},
+		{"memory-entry", size, d.MemoryEntry, "size of one entry kept in memory", func(l *limits) *int64 { return &l.keep }},
+		{"memory-entries", size, d.MemoryTotal, "total size of the entries kept in memory", func(l *limits) *int64 { return &l.keepAll }},
+		{"open-time", duration, int64(d.OpenTime), "time to read one archive", func(l *limits) *int64 { return &l.t }},
 	}
 	for _, b := range decoderLimits() {
 		u := count
@@ -109,37 +111,38 @@ func (limitFlag) String() string { return "" }
 func (limitFlag) Type() string   { return "NAME=VALUE" }
 
 func (f limitFlag) Set(s string) error {
-	name, value, ok := strings.Cut(s, "=")
+	name, text, ok := strings.Cut(s, "=")
 	if !ok {
-		return fmt.Errorf("%q is not NAME=VALUE; coldplane limits lists the names", s)
+		return errors.New("expected NAME=VALUE. Run coldplane limits to list the names")
 	}
 	for _, x := range limitTable() {
-		if x.name != name {
+		if !strings.EqualFold(x.name, name) {
 			continue
 		}
-		v, err := x.unit.parse(value)
-		if err != nil || v <= 0 {
-			return fmt.Errorf("%s is %s", name, x.unit.example())
+		v, ok := x.unit.parse(text)
+		if !ok || v <= 0 || x.unit == size && v > value.MaxSize {
+			return fmt.Errorf("%s must be %s", name, x.unit.example())
 		}
 		*x.at(f.l) = v
 		return nil
 	}
-	return fmt.Errorf("no limit %q; coldplane limits lists the names", name)
+	return fmt.Errorf("unknown limit %q. Run coldplane limits to list the names", name)
 }
 
-func (u unit) parse(s string) (int64, error) {
+func (u unit) parse(s string) (int64, bool) {
 	switch u {
 	case size:
-		return parseBytes(s)
+		return value.Size(s)
 	case duration:
-		d, err := time.ParseDuration(s)
-		return int64(d), err
+		d, ok := value.Duration(s)
+		return int64(d), ok
 	}
-	return strconv.ParseInt(s, 10, 64)
+	n, err := strconv.ParseInt(s, 10, 64)
+	return n, err == nil
 }
 
 func (u unit) example() string {
-	return [...]string{"a positive number, e.g. 500000", "a size, e.g. 512MiB or 40GiB", "a duration, e.g. 90s or 2h"}[u]
+	return [...]string{"a positive number, e.g. 500000", "a size, e.g. 20M, 512MiB or 40GiB", "a duration, e.g. 90s, 2h or 2d"}[u]
 }
 
 func (u unit) format(v int64) string {
@@ -157,21 +160,6 @@ func (u unit) format(v int64) string {
 		return s
 	}
 	return strconv.FormatInt(v, 10)
-}
-
-// parseBytes reads a size as people write it: 1000, 512KiB, 64MiB, 8GiB.
-func parseBytes(s string) (int64, error) {
-	shift := 0
-	for i, suffix := range []string{"KiB", "MiB", "GiB", "TiB"} {
-		if t, ok := strings.CutSuffix(s, suffix); ok {
-			s, shift = t, 10*(i+1)
-		}
-	}
-	v, err := strconv.ParseInt(strings.TrimSpace(s), 10, 64)
-	if err == nil && (v < 0 || v > 1<<62>>shift) {
-		err = strconv.ErrRange
-	}
-	return v << shift, err
 }
 
 // of is a limit in force.
@@ -201,16 +189,15 @@ func (l *limits) process() confine.Limits {
 }
 
 func addLimitFlag(fs *pflag.FlagSet, l *limits) {
-	fs.Var(limitFlag{l}, "limit", "move a limit, NAME=VALUE; coldplane limits lists them; may be repeated")
+	fs.Var(limitFlag{l}, "limit", "change a limit that coldplane limits lists (repeatable)")
 }
 
 func newLimits(e *env) *cobra.Command {
 	return &cobra.Command{
-		Use: "limits", Short: "List the limits of analysis, their defaults and what they bound", Args: cobra.NoArgs,
-		Long: `List the limits that bound what reading foreign evidence may cost. Each can be
-moved with --limit NAME=VALUE. What lies beyond one is never dropped silently: the
-report or the error names the limit. Aliases, anchors and merge keys of YAML are
-refused whatever the limits.
+		Use: "limits", Short: "List the resource limits and their defaults", Args: cobra.NoArgs,
+		Long: `List the resource limits that apply while inputs are read. Change one with
+--limit NAME=VALUE. When a limit is reached, the report or the error names it.
+YAML aliases, anchors and merge keys are always rejected.
 
 ` + limitText(),
 		Example: "  coldplane analyze --limit archive-bytes=60GiB --limit cpu=6h cp1.tar.zst",
@@ -226,7 +213,7 @@ refused whatever the limits.
 func limitText() string {
 	var b strings.Builder
 	w := columns.New(&b, 0)
-	fmt.Fprintln(w, "LIMIT\tDEFAULT\tBOUNDS")
+	fmt.Fprintln(w, "LIMIT\tDEFAULT\tDESCRIPTION")
 	for _, x := range limitTable() {
 		fmt.Fprintf(w, "%s\t%s\t%s\n", x.name, x.unit.format(x.def), x.what)
 	}

@@ -74,7 +74,7 @@ func TestOddArguments(t *testing.T) {
 func TestOverwrittenValuesAreNotBelieved(t *testing.T) {
 	c := change(t)
 	c.replace(cp2Etcd, "- etcd\n", "- etcd\n    - --some-flag=abc\n")
-	if _, out, _ := coldplane(t, "diff", c.root, c.bundle(), "-o", "json"); strings.Contains(out, `/--some-flag"`) || !strings.Contains(out, "may not show") {
+	if _, out, _ := coldplane(t, "diff", c.root, c.bundle(), "-o", "json"); strings.Contains(out, `/--some-flag"`) || !strings.Contains(out, "may not be shown") {
 		t.Errorf("%.3000s", out)
 	}
 	c.must(os.RemoveAll(filepath.Join(c.root, "kubeadm-config.yaml")))

@@ -24,26 +24,26 @@ var (
 // at a time. One node's failure costs the others nothing.
 func collectNodes(ctx context.Context, e *env, g *globals, f *collectFlags) error {
 	if f.out == "-" {
-		return usagef("name a directory: -o DIR", "--nodes writes one file per node")
+		return usagef("use -o DIR", "--nodes writes one file per node and cannot write to stdout")
 	}
 	if f.node != "" {
-		return usagef("leave it out: each node finds out its own name", "--node names one node, and --nodes several")
+		return usagef("omit --node, because each node detects its own name", "--node and --nodes cannot be used together")
 	}
 	dir := f.out
 	if dir == "" {
 		dir = "."
 	}
 	if fi, err := os.Stat(dir); err != nil || !fi.IsDir() {
-		return usagef("make it first", "-o %s: not a directory", dir)
+		return usagef("create the directory first", "-o %s: not a directory", dir)
 	}
 	for _, n := range f.nodes {
 		if len(n) > 253 || !nodeArg.MatchString(n) || strings.HasPrefix(n, "-") {
-			return usagef("names as ssh takes them, separated by commas", "--nodes: %q is no name of a node", n)
+			return usagef("use SSH host names, separated by commas", "invalid node name %q for --nodes", n)
 		}
 	}
 	ssh, err := exec.LookPath("ssh")
 	if err != nil {
-		return usagef("install it, or run coldplane collect on each node", "--nodes needs ssh, which is not there")
+		return usagef("install it, or run coldplane collect on each node", "--nodes requires ssh, which was not found in PATH")
 	}
 	self, err := os.Executable()
 	if err != nil {
@@ -94,7 +94,7 @@ func collectNodes(ctx context.Context, e *env, g *globals, f *collectFlags) erro
 		}
 	}
 	if failed > 0 {
-		return fmt.Errorf("%d of %d nodes failed; the bundles of the others are in %s", failed, len(errs), dir)
+		return fmt.Errorf("%d of %d nodes failed. Bundles from the other nodes are in %s", failed, len(errs), dir)
 	}
 	return nil
 }
@@ -137,7 +137,7 @@ func (f *collectFlags) ownRecipient() (age.Identity, error) {
 			}
 		}
 		if len(f.recipients) == before { // a pipe is empty the second time
-			return nil, usagef("name a regular file, or give --recipient", "--recipients-file %s cannot be read again", p)
+			return nil, usagef("use a regular file or --recipient", "--recipients-file %s cannot be read twice", p)
 		}
 	}
 	switch {

@@ -19,7 +19,7 @@ func newOpinion(e *env) *cobra.Command {
 		RunE: func(_ *cobra.Command, args []string) error {
 			rev, err := strconv.ParseInt(args[1], 10, 64)
 			if err != nil {
-				return usagef("it is started by coldplane itself", "%q is no revision", args[1])
+				return usagef("this command is for internal use", "invalid revision %q", args[1])
 			}
 			return etcdjudge.Child(e.out, args[0], rev)
 		},
@@ -28,14 +28,14 @@ func newOpinion(e *env) *cobra.Command {
 
 // secondFlag is --second-opinion.
 func secondFlag(fs *pflag.FlagSet, v *string) {
-	fs.StringVar(v, "second-opinion", "on", "on: ask bbolt and etcd's own code too, in a child process, about sound databases up to 1 GiB; off")
+	fs.StringVar(v, "second-opinion", "on", "also check undamaged databases up to 1 GiB with the bbolt and etcd libraries: on, off")
 }
 
 // helper is what a second opinion is asked through: this program, where it runs
 // confined and the flag is on.
 func (e *env) helper(second string) (analyze.Helper, error) {
-	if second != "on" && second != "off" {
-		return analyze.Helper{}, usagef("on or off", "--second-opinion %q", second)
+	if err := choose("--second-opinion", &second, "on", "off"); err != nil {
+		return analyze.Helper{}, err
 	}
 	if second == "off" || e.child == nil {
 		return analyze.Helper{}, nil

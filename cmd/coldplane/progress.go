@@ -103,7 +103,7 @@ func (p *progress) question(done, total int) {
 	}
 	if p.total != total {
 		p.clear()
-		p.start(total, "asking the rules")
+		p.start(total, "running checks")
 	}
 	if int64(done) > int64(p.bar.State().CurrentNum) {
 		_ = p.bar.Set(done)

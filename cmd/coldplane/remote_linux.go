@@ -32,7 +32,7 @@ for d in /run /tmp /var/tmp /dev/shm "$HOME"; do
   printf '#!/bin/sh\nexit 0\n' > "$t" && chmod 700 "$t" && "$t" 2>/dev/null && break
   rm -f "$t"; t=
 done
-[ -n "$t" ] || { echo 'no directory on this node that allows programs' >&2; exit 4; }
+[ -n "$t" ] || { echo 'no writable directory on this node allows running programs' >&2; exit 4; }
 trap 'rm -f "$t"' EXIT
 trap 'exit 130' HUP INT TERM PIPE
 cat > "$t" || exit 4
@@ -94,7 +94,7 @@ func (r *remoteRun) run(ctx context.Context, read func(io.Reader) error) error {
 	wg.Wait()
 	switch {
 	case errors.Is(ended, context.DeadlineExceeded):
-		return fmt.Errorf("not done after %s", bundle.FormatDuration(most))
+		return fmt.Errorf("timed out after %s", bundle.FormatDuration(most))
 	case err != nil && (ended == nil || refused == nil):
 		return fmt.Errorf("ssh: %w", err)
 	}
@@ -153,7 +153,7 @@ func (r *remoteRun) fetch(ctx context.Context, dir string, now time.Time) (err e
 
 // check reads a bundle to its end and returns its fingerprint.
 func (r *remoteRun) check(stream io.Reader) (string, error) {
-	const notOne = "what arrived is not the bundle that was asked for; does the login shell print something?"
+	const notOne = "the received data is not the expected bundle. Check that the login shell prints nothing to stdout"
 	br := bufio.NewReader(stream)
 	if archive.Encrypted(br) != (r.key != nil) {
 		return "", errors.New(notOne)
@@ -168,6 +168,6 @@ func (r *remoteRun) check(stream io.Reader) (string, error) {
 	case v.Header == nil && v.State != archive.Incomplete:
 		return "", errors.New(notOne)
 	default:
-		return "", fmt.Errorf("the bundle did not arrive whole: %s: %s", v.State, v.Detail())
+		return "", fmt.Errorf("the received bundle failed verification: %s: %s", v.State, v.Detail())
 	}
 }

@@ -19,11 +19,14 @@ func newRender(e *env, g *globals) *cobra.Command {
 	var format, file, lang string
 	var reports []string
 	c := &cobra.Command{
-		Use: "render REPORT.json", Short: "Write a saved JSON report in another format", Args: cobra.ExactArgs(1),
-		Long: `Write a report saved with -o json in any other format: on another machine,
-without the evidence. - reads it from standard input.
+		Use: "render REPORT.json", Short: "Convert a saved JSON report to another format", Args: cobra.ExactArgs(1),
+		Long: `Convert a report saved with -o json to another format. The original inputs are not
+needed. Use - to read the report from stdin.
 
-Exit codes: 0 rendered, 2 wrong usage or no report, 4 the tool failed.`,
+Exit codes:
+  0    success
+  2    invalid usage, or the file is not a report
+  4    coldplane failed`,
 		Example: `  coldplane analyze cp1.tar.zst -o json --out report.json
   coldplane render report.json -o html --out report.html
   coldplane render report.json -o csv-certificates`,
@@ -32,7 +35,7 @@ Exit codes: 0 rendered, 2 wrong usage or no report, 4 the tool failed.`,
 			if err != nil {
 				return err
 			}
-			if err := checkLang(lang); err != nil {
+			if err := checkLang(&lang); err != nil {
 				return err
 			}
 			targets, err := openTargets(outs)
@@ -53,9 +56,9 @@ Exit codes: 0 rendered, 2 wrong usage or no report, 4 the tool failed.`,
 			return nil
 		},
 	}
-	c.Flags().StringVarP(&format, "output", "o", "text", "report format: "+formatHelp())
-	c.Flags().StringVar(&file, "out", "", "write to this file instead of stdout")
-	c.Flags().StringArrayVar(&reports, "report", nil, "one more format, FORMAT=FILE; may be repeated")
+	c.Flags().StringVarP(&format, "output", "o", "text", "output format: "+formatHelp())
+	c.Flags().StringVar(&file, "out", "", "write the output to this file instead of stdout")
+	c.Flags().StringArrayVar(&reports, "report", nil, "also write the report to a file, as FORMAT=FILE (repeatable)")
 	langFlag(c.Flags(), &lang)
 	return c
 }
@@ -67,7 +70,7 @@ func readReport(e *env, path string) (*report.Report, error) {
 		f, err := os.Open(path)
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
-			return nil, usagef("make one with coldplane analyze INPUT -o json --out "+path, "%s: does not exist", path)
+			return nil, usagef("create it with: coldplane analyze INPUT -o json --out "+path, "%s: does not exist", path)
 		case err != nil:
 			return nil, usagef("check the path", "%s", err.Error())
 		}
@@ -78,9 +81,9 @@ func readReport(e *env, path string) (*report.Report, error) {
 	r, err := jsonfmt.Read(l)
 	switch {
 	case l.N <= 0:
-		return nil, usagef("a report is at most 256 MiB", "%s: too large for a report", path)
+		return nil, usagef("the maximum size of a report is 256 MiB", "%s: too large for a report", path)
 	case err != nil:
-		return nil, usagef("give what coldplane analyze -o json wrote", "%s is no report: %s", path, err.Error())
+		return nil, usagef("use a file written by coldplane analyze -o json", "%s is not a coldplane report: %s", path, err.Error())
 	}
 	return r, nil
 }

@@ -69,7 +69,7 @@ func TestRenderRefuses(t *testing.T) {
 		if err := os.WriteFile(p, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if code, out, errs := command(t, "render", p); code != exitUsage || out != "" || !strings.Contains(errs, "is no report") {
+		if code, out, errs := command(t, "render", p); code != exitUsage || out != "" || !strings.Contains(errs, "is not a coldplane report") {
 			t.Errorf("%s: exit %d, %q, %q", name, code, out, errs)
 		}
 	}
@@ -101,7 +101,7 @@ func TestProgress(t *testing.T) {
 		t.Errorf("without a terminal stderr has %q", errs)
 	}
 	_, out, errs := commandOn(t, true, args...)
-	if !strings.Contains(errs, "asking the rules") {
+	if !strings.Contains(errs, "running checks") {
 		t.Errorf("on a terminal there is no progress: %q", errs)
 	}
 	if out != plain {

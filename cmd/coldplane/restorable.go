@@ -25,23 +25,23 @@ func sayRestorable(say func(name, format string, a ...any), run func(command str
 		say("restorable", "yes")
 	case state == "unsealed":
 		skip = " --skip-hash-check"
-		say("restorable", "yes, with --skip-hash-check; a raw copy may miss what only the write-ahead log had: keep member/wal with it")
+		say("restorable", "yes, with --skip-hash-check. A raw copy may lack writes that are only in the write-ahead log, so keep member/wal too.")
 	case s.Clean() && s.Rest() != "" && s.Undecoded+s.Strange+s.Malformed+s.MissingTotal == 0:
 		skip = " --skip-hash-check"
-		say("restorable", "yes, with --skip-hash-check: all pages are there, and nothing shows that they are what was saved")
+		say("restorable", "yes, with --skip-hash-check. All pages are present, but there is no checksum to confirm their content.")
 	case spareMetaLost(s):
 		skip = " --skip-hash-check"
-		say("restorable", "yes, with --skip-hash-check: etcd uses the meta page that is left; the last transaction before the damage may be missing")
+		say("restorable", "yes, with --skip-hash-check. etcd uses the remaining meta page, so the last transaction may be missing.")
 	case s.Scrubbed():
-		say("restorable", "no: restore the original")
+		say("restorable", "no. Restore the original instead.")
 		return
 	default:
 		say("restorable", "no")
-		say("instead", "take a snapshot from a member that runs: etcdctl snapshot save FILE; if none does, verify an older snapshot and the member/snap/db of every other node")
+		say("instead", "Take a snapshot from a running member with etcdctl snapshot save FILE. If no member is running, verify an older snapshot and the member/snap/db of every other node.")
 		if s.Trailer == etcdstore.TrailerMismatch && s.Clean() {
-			say("last resort", "the pages fit together, so --skip-hash-check would restore it, with whatever was changed in it")
+			say("last resort", "The pages are consistent, so --skip-hash-check would restore it, including the unknown changes.")
 		}
-		say("objects", "what can be read of it comes out one type at a time: coldplane get TYPE %s -A -o yaml", recipe.Quote(p))
+		say("objects", "Export the readable objects one type at a time: coldplane get TYPE %s -A -o yaml", recipe.Quote(p))
 		return
 	}
 	if d := distro.Named(cmp.Or(facts.DistributionOf(objectsOf(p, s)), distributionAt(p))); d != nil && !d.Kubeadm {
@@ -53,9 +53,9 @@ func sayRestorable(say func(name, format string, a ...any), run func(command str
 		}
 		return
 	}
-	say("step 1", "on every control-plane node move kube-apiserver.yaml, then the controller-manager's and the scheduler's manifest, then etcd.yaml out of the static-pod directory")
-	say("step 2", "wait until crictl ps shows none of them; then rename the old data directory on each node, never delete it")
-	say("step 3", "copy this file to each node named here, and restore it there with %s", etcdutl(s))
+	say("step 1", "On every control plane node, move the manifests out of the static pod directory: first kube-apiserver.yaml, then kube-controller-manager.yaml and kube-scheduler.yaml, then etcd.yaml.")
+	say("step 2", "Wait until crictl ps shows none of these containers. Then rename the old data directory on each node. Do not delete it.")
+	say("step 3", "Copy this file to each node below and restore it with %s.", etcdutl(s))
 	how := recipe.Restore{File: recipe.Quote(p), Flags: skip, DataDir: dataDir(p, s), Token: fmt.Sprintf("restored-%d", s.MaxRev)}
 	if minorOf(s) == "3.4" {
 		how.Program = "etcdctl"
@@ -70,11 +70,11 @@ func sayRestorable(say func(name, format string, a ...any), run func(command str
 	}
 	for _, m := range s.Members {
 		if m.Learner {
-			say("not", "%s was a learner and is not restored: empty its data directory, and add it again when the others run", cmp.Or(m.Name, etcdstore.MemberID(m.ID)))
+			say("note", "%s was a learner and is not restored. Empty its data directory, and add it again when the other members are running.", cmp.Or(m.Name, etcdstore.MemberID(m.ID)))
 		}
 	}
-	say("step 4", "etcd.yaml back on all nodes; etcdctl alarm list; disarm only if every row says NOSPACE")
-	say("step 5", "API servers back, then the others; restart all kubelets, kube-proxy and operators")
+	say("step 4", "Move etcd.yaml back on all nodes and run etcdctl alarm list. Disarm the alarms only if all of them are NOSPACE.")
+	say("step 5", "Move kube-apiserver.yaml back, then the other manifests. Restart all kubelets, kube-proxy and operators.")
 }
 
 // distributionAt names the distribution in whose data directory a file is, "" for none.
@@ -93,13 +93,13 @@ func distributionAt(file string) string {
 func etcdutl(s *etcdstore.Store) string {
 	switch v := minorOf(s); v {
 	case "":
-		return "an etcdutl of the etcd version that the cluster runs"
+		return "the etcdutl that matches the cluster's etcd version"
 	case "3.4":
-		return "etcdctl 3.4.27 or newer of 3.4, which has no etcdutl"
+		return "etcdctl 3.4.27 or a later 3.4 patch (3.4 has no etcdutl)"
 	case "3.5":
-		return "an etcdutl of 3.5.10 or newer of 3.5"
+		return "etcdutl 3.5.10 or a later 3.5 patch"
 	default:
-		return "an etcdutl of etcd " + v
+		return "etcdutl " + v
 	}
 }
 

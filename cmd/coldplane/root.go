@@ -3,7 +3,9 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
+	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,6 +14,17 @@ import (
 )
 
 func visible(s string) string { return report.Visible(s, 0) }
+
+// counted writes a number with its noun: "1 entry", "2 entries".
+func counted[T int | int64](n T, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	if stem, ok := strings.CutSuffix(noun, "ry"); ok {
+		noun = stem + "rie"
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}
 
 // globals are the flags of every command.
 type globals struct {
@@ -46,11 +59,11 @@ func newRoot(e *env) *cobra.Command {
 	g := &globals{}
 	root := &cobra.Command{
 		Use:   "coldplane",
-		Short: "Find out from files what is wrong with a Kubernetes control plane",
-		Long: `coldplane reads what is left when an API server is dead: static-pod manifests,
-certificates, kubeconfigs, the etcd database, logs. It says what is wrong, how
-it knows, what it could not know, and what to do, in order. It needs no API
-server, no network and no second machine, and never writes to its inputs.
+		Short: "Diagnose a broken Kubernetes control plane offline",
+		Long: `coldplane diagnoses a Kubernetes control plane from its files: static pod
+manifests, certificates, kubeconfigs, the etcd database and logs. It reports the
+root cause, the evidence and the steps to fix it. It works offline, needs no API
+server and never modifies its inputs.
 
 ` + exitHelp,
 		SilenceErrors: true, SilenceUsage: true,
@@ -59,42 +72,39 @@ server, no network and no second machine, and never writes to its inputs.
 	root.SetIn(e.in)
 	root.SetOut(e.out)
 	root.SetErr(e.err)
-	root.PersistentFlags().CountVarP(&g.verbose, "verbose", "v", "log what is done to stderr; twice for details")
-	root.PersistentFlags().BoolVarP(&g.quiet, "quiet", "q", false, "no progress and no hints on stderr")
+	root.PersistentFlags().CountVarP(&g.verbose, "verbose", "v", "log to stderr (repeat for more detail)")
+	root.PersistentFlags().BoolVarP(&g.quiet, "quiet", "q", false, "do not print progress or hints")
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
+		if args := c.Flags().Args(); c.HasSubCommands() && len(args) > 0 { // the flag is the mistyped command's
+			return unknownCommand(c, args)
+		}
 		return usagef("see "+c.CommandPath()+" --help", "%s", err.Error())
 	})
-	root.AddCommand(newAnalyze(e, g), newDiff(e, g), newCerts(e, g), newCollect(e, g), newEtcd(e, g), newGet(e, g), newInspect(e, g), newKubeadmConfig(e, g), newLimits(e), newOpinion(e), newRender(e, g), newScrub(e, g), newVerify(e, g), newRules(e), newExplain(e), newVersion(e, g))
+	root.AddCommand(newAnalyze(e, g), newDiff(e, g), newCerts(e, g), newCollect(e, g), newEtcd(e, g), newGet(e, g), newInspect(e, g), newKubeadmConfig(e, g), newLimits(e), newOpinion(e), newRender(e, g), newScrub(e, g), newTimeline(e, g), newVerify(e, g), newRules(e), newExplain(e), newVersion(e, g))
 	for _, c := range root.Commands() {
 		wrapArgs(c)
 	}
 	root.PersistentPreRunE = func(c *cobra.Command, _ []string) error { return noneEmpty(c) }
-	root.RunE = func(c *cobra.Command, args []string) error {
-		if len(args) > 0 {
-			return usagef("see coldplane --help", "unknown command %q", args[0])
+	showVersion := root.Flags().Bool("version", false, "print the version")
+	root.Args = unknownCommand
+	root.RunE = func(c *cobra.Command, _ []string) error {
+		if *showVersion {
+			return printVersion(e, g)
 		}
 		return c.Help()
-	}
-	root.Args = func(c *cobra.Command, args []string) error {
-		if len(args) == 0 {
-			return nil
-		}
-		hint := "see coldplane --help"
-		if s := c.SuggestionsFor(args[0]); len(s) > 0 {
-			hint = "did you mean " + strings.Join(s, " or ") + "?"
-		}
-		return usagef(hint, "unknown command %q", args[0])
 	}
 	addEtcdWAL(root, e, g)
 	for _, c := range root.Commands() {
 		switch c.Name() {
-		case "analyze", "diff", "certs", "etcd", "get", "inspect", "kubeadm-config", "render", "verify":
+		case "analyze", "diff", "certs", "etcd", "get", "inspect", "kubeadm-config", "render", "timeline", "verify":
 			confined(c)
 		}
 	}
 	inConfinement(root, e, g)
+	plainBools(root)
 	help := root.HelpFunc()
 	root.SetHelpFunc(func(c *cobra.Command, args []string) {
+		plainBools(c) // cobra adds help and completion later
 		w := e.text()
 		c.SetOut(w)
 		help(c, args)
@@ -103,13 +113,51 @@ server, no network and no second machine, and never writes to its inputs.
 	return root
 }
 
+// unknownCommand checks the arguments of a command that only has subcommands, and
+// suggests what was meant.
+func unknownCommand(c *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	near := suggestions(c, args[0])
+	if _, err := os.Stat(args[0]); err == nil && len(near) == 0 {
+		if c.HasParent() {
+			near = []string{c.CommandPath() + " status " + args[0]}
+		} else {
+			near = []string{c.CommandPath() + " analyze " + args[0]}
+		}
+	}
+	hint := "see " + c.CommandPath() + " --help"
+	if len(near) > 0 {
+		hint = "did you mean " + strings.Join(near, " or ") + "?"
+	}
+	return usagef(hint, "unknown command %q", args[0])
+}
+
+// suggestions lists the subcommands of c that resemble typed, or else those one level down.
+func suggestions(c *cobra.Command, typed string) (near []string) {
+	if len(typed) < 2 {
+		return nil
+	}
+	c.SuggestionsMinimumDistance = min(2, len(typed)/2)
+	for _, name := range c.SuggestionsFor(typed) {
+		near = append(near, c.CommandPath()+" "+name)
+	}
+	if len(near) == 0 {
+		for _, s := range c.Commands() {
+			near = append(near, suggestions(s, typed)...)
+		}
+	}
+	return near
+}
+
 // noneEmpty refuses a flag that is given and empty where nothing would then be asked:
 // in a script that is a variable nobody set, and the audit or the comparison would
 // silently not happen.
 func noneEmpty(c *cobra.Command) error {
-	for _, name := range []string{"target", "baseline", "config", "as-of"} {
-		if f := c.Flags().Lookup(name); f != nil && f.Changed && f.Value.String() == "" {
-			return usagef("leave it out, or give it a value", "--%s is empty", name)
+	for _, name := range []string{"target", "baseline", "config", "as-of", "since", "until"} {
+		if f := c.Flags().Lookup(name); f != nil && f.Changed && f.Value.Type() == "string" && f.Value.String() == "" {
+			return usagef("set a value or omit the flag", "--%s is empty", name)
 		}
 	}
 	return nil

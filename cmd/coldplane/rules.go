@@ -16,8 +16,11 @@ func newRules(e *env) *cobra.Command {
 	var format string
 	c := &cobra.Command{
 		Use: "rules", Short: "List the rules", Args: cobra.NoArgs,
-		Long: "List the rules: id, gravest severity, title. -o markdown prints the whole catalogue as a document.",
+		Long: "List each rule's ID, highest severity and title. Use -o markdown for the full documentation.",
 		RunE: func(*cobra.Command, []string) error {
+			if err := choose("--output", &format, "text", "json", "markdown"); err != nil {
+				return err
+			}
 			all := rules.All()
 			switch format {
 			case "text":
@@ -28,11 +31,9 @@ func newRules(e *env) *cobra.Command {
 				return w.Flush()
 			case "json":
 				return jsonfmt.WriteJSON(e.out, ruleDocs(all))
-			case "markdown":
-				_, err := fmt.Fprint(e.out, rules.Markdown(all))
-				return err
 			}
-			return usagef("one of text, json, markdown", "unknown output format %q", format)
+			_, err := fmt.Fprint(e.out, rules.Markdown(all))
+			return err
 		},
 	}
 	c.Flags().StringVarP(&format, "output", "o", "text", "output format: text, json, markdown")
@@ -94,13 +95,13 @@ func newExplain(e *env) *cobra.Command {
 						near = append(near, x.ID)
 					}
 				}
-				hint := "coldplane rules lists them"
+				hint := "run coldplane rules to list the rules"
 				if len(near) > 0 {
-					hint = "there are " + strings.Join(near, ", ")
+					hint = "similar rules: " + strings.Join(near, ", ")
 				}
-				return usagef(hint, "no rule %q", args[0])
+				return usagef(hint, "unknown rule %q", args[0])
 			}
-			if err := checkLang(lang); err != nil {
+			if err := checkLang(&lang); err != nil {
 				return err
 			}
 			w := e.text()

@@ -22,31 +22,31 @@ func newScrub(e *env, g *globals) *cobra.Command {
 	f := &scrubFlags{}
 	c := &cobra.Command{
 		Use:   "scrub DB OUT",
-		Short: "Write a copy of an etcd database that can be shown to a stranger",
-		Long: `Write a copy of a snapshot or database file in which values are overwritten. The
-copy has the same size, pages, keys, revisions and lengths, so whatever can be
-said about space, history and structure can be said about the copy too. Pages
-that nothing points to, where deleted Secrets linger, are zero. The database is
-never written to or locked; do not name the database of a running etcd.
+		Short: "Copy an etcd database with its values overwritten, for sharing",
+		Long: `Write a copy of a snapshot or database file with its values overwritten. The copy
+has the same size, pages, keys, revisions and value lengths, so its space usage,
+history and structure can still be analyzed. Unreachable pages, which can contain
+deleted Secrets, are zeroed. The original is never modified or locked. Do not use
+the database file of a running etcd.
 
-  --level values     (default) of every kind only what is known to be harmless stays
-  --level secrets    Secrets, ciphertext and password hashes are overwritten, all else stays:
-                     ConfigMaps, environment variables and annotations too
-  --level structure  of every object only type, name, namespace, uid and times stay
+  --level values     (default) keep only the fields that are known to be safe
+  --level secrets    overwrite only Secrets, ciphertext and password hashes; keep
+                     ConfigMaps, environment variables and annotations
+  --level structure  keep only each object's type, name, namespace, UID and times
 
 Every level overwrites the /bootstrap/ value of k3s and RKE2, and the token hash
 in its key. The state.db of k3s or k0s (kine on SQLite) is read together with its
 -wal file and written as a new database with the same rows.
 
-Names, labels, lengths and times stay and can say something by themselves. A
-scrubbed copy cannot be restored.
+Names, labels, lengths and times are kept and may be sensitive. A scrubbed copy
+cannot be restored.
 
 Exit codes:
-  0    written
-  2    wrong usage, or a file that is no database
-  3    the database is too damaged for a copy
-  4    the tool itself failed; nothing is left behind
-  130  interrupted; nothing is left behind`,
+  0    success
+  2    invalid usage, or the file is not a database
+  3    the database is too damaged to copy
+  4    coldplane failed (no output is written)
+  130  interrupted (no output is written)`,
 		Example: `  coldplane scrub snapshot.db shared.db
   coldplane scrub snapshot.db - | ssh host 'cat > shared.db'`,
 		Args: cobra.RangeArgs(1, 2),
@@ -56,21 +56,27 @@ Exit codes:
 			case len(args) == 2 && out == "":
 				out = args[1]
 			case len(args) == 2 || out == "":
-				return usagef("usage: coldplane scrub DB OUT", "name one output")
+				return usagef("usage: coldplane scrub DB OUT", "specify exactly one output")
 			}
 			return runScrub(c.Context(), e, g, f, args[0], out)
 		},
 	}
-	c.Flags().StringVar(&f.level, "level", string(redact.LevelValues), "how much is overwritten: secrets, values, structure")
-	c.Flags().StringVarP(&f.out, "output", "o", "", "the file to write, instead of the second argument; - is stdout")
+	c.Flags().StringVar(&f.level, "level", string(redact.LevelValues), "what to overwrite: secrets, values, structure")
+	c.Flags().StringVarP(&f.out, "output", "o", "", "output file, instead of the second argument (- for stdout)")
 	c.Flags().SetNormalizeFunc(outIsOutput)
 	return c
 }
 
+// parseLevel parses --level and normalizes its text.
+func parseLevel(s *string) (redact.Level, error) {
+	err := choose("--level", s, string(redact.LevelSecrets), string(redact.LevelValues), string(redact.LevelStructure))
+	return redact.Level(*s), err
+}
+
 func runScrub(ctx context.Context, e *env, g *globals, f *scrubFlags, in, out string) error {
-	level, ok := redact.ParseLevel(f.level)
-	if !ok {
-		return usagef("levels are secrets, values, structure", "--level %s: no such level", f.level)
+	level, err := parseLevel(&f.level)
+	if err != nil {
+		return err
 	}
 	src, size, err := openInput(in)
 	if err != nil {
@@ -79,10 +85,10 @@ func runScrub(ctx context.Context, e *env, g *globals, f *scrubFlags, in, out st
 	defer src.Close()
 	sqlite := kine.IsSQLite(src)
 	if !sqlite && bundle.Sniff(src, size) != bundle.FormatDB {
-		return &bundle.InputError{Path: in, What: "not an etcd database", Hint: "give a snapshot or a copy of member/snap/db; bundles are scrubbed when they are made"}
+		return &bundle.InputError{Path: in, What: "not an etcd database", Hint: "use a snapshot or a copy of member/snap/db. Bundles are already scrubbed by collect"}
 	}
 	if out != "-" && sameFile(in, out) {
-		return usagef("choose another name for the copy", "%s would overwrite its own input", out)
+		return usagef("choose another name for the copy", "output %s would overwrite the input", out)
 	}
 	if sqlite {
 		return scrubKine(ctx, e, g, level, src, in, out)
@@ -99,7 +105,7 @@ func runScrub(ctx context.Context, e *env, g *globals, f *scrubFlags, in, out st
 			return ctx.Err()
 		}
 		if errors.Is(err, redact.ErrNoPages) {
-			return &damagedError{in + ": " + err.Error(), "coldplane verify shows what is wrong with it"}
+			return &damagedError{in + ": " + err.Error(), "run coldplane verify to see the damage"}
 		}
 		return fmt.Errorf("%s: %w", in, err)
 	}

@@ -19,7 +19,7 @@ func scrubKine(ctx context.Context, e *env, g *globals, level redact.Level, src 
 	var wal io.ReaderAt
 	if _, err := os.Stat(in + kine.WALSuffix); !errors.Is(err, fs.ErrNotExist) {
 		if sameFile(in+kine.WALSuffix, out) {
-			return usagef("choose another name for the copy", "%s would overwrite its own input", out)
+			return usagef("choose another name for the copy", "output %s would overwrite the input", out)
 		}
 		f, _, err := openInput(in + kine.WALSuffix)
 		if err != nil {
@@ -47,7 +47,7 @@ func scrubKine(ctx context.Context, e *env, g *globals, level redact.Level, src 
 		return err
 	}
 	if !g.quiet {
-		fmt.Fprintf(e.err, "coldplane: %d rows, up to revision %d\n", c.Info.Rows, c.Info.Revision)
+		fmt.Fprintf(e.err, "coldplane: %s, up to revision %d\n", counted(c.Info.Rows, "row"), c.Info.Revision)
 		if c.Info.WALDamage != "" {
 			e.warn(c.Info.WALDamage)
 		}
@@ -58,7 +58,7 @@ func scrubKine(ctx context.Context, e *env, g *globals, level redact.Level, src 
 func kineError(in string, err error) error {
 	switch {
 	case errors.Is(err, kine.ErrNotKine):
-		return &bundle.InputError{Path: in, What: "a SQLite database without kine's table", Hint: "give the state.db of k3s or k0s"}
+		return &bundle.InputError{Path: in, What: "a SQLite database without kine's table", Hint: "use the state.db of k3s or k0s"}
 	case errors.Is(err, kine.ErrDamaged):
 		return &damagedError{in + ": " + err.Error(), "sqlite3's .recover command may save part of a copy"}
 	}

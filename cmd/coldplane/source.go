@@ -21,7 +21,7 @@ type source struct {
 }
 
 func (s *source) register(c *cobra.Command) {
-	c.Flags().StringVar(&s.spool, "spool", "", "directory for large archive members (default: the temp directory)")
+	c.Flags().StringVar(&s.spool, "spool", "", "directory for large files extracted from archives (default: the temp directory)")
 	identityFlag(c, &s.identity)
 }
 
@@ -29,7 +29,7 @@ func (s *source) register(c *cobra.Command) {
 // confined process.
 func (s *source) enter(e *env, g *globals, inputs []string, to ...*target) (err error) {
 	if fi, serr := os.Stat(s.spool); s.spool != "" && (serr != nil || !fi.IsDir()) {
-		return usagef("name a directory with room for the largest input", "--spool %s: no such directory", s.spool)
+		return usagef("choose a directory with enough free space for the largest input", "--spool %s: no such directory", s.spool)
 	}
 	if s.ids, err = identities(s.identity); err != nil {
 		return err
@@ -56,7 +56,7 @@ func (s *source) open(ctx context.Context, e *env, g *globals, inputs []string) 
 	}
 	if !g.quiet {
 		for _, p := range set.Problems {
-			fmt.Fprintf(e.err, "coldplane: %s: %s; the other inputs were read\n", visible(p.Evidence), visible(p.Detail))
+			fmt.Fprintf(e.err, "coldplane: %s: %s (the other inputs were read)\n", visible(p.Evidence), visible(p.Detail))
 		}
 	}
 	return set, nil

@@ -58,8 +58,8 @@ func TestOddFlags(t *testing.T) {
 		want string
 		args []string
 	}{
-		{"two reports go to", []string{"analyze", in, "--report", "html=" + out, "--report", "json=" + out}},
-		{"two reports go to", []string{"analyze", in, "--out", out, "--report", "json=" + out}},
+		{"two reports would be written to", []string{"analyze", in, "--report", "html=" + out, "--report", "json=" + out}},
+		{"two reports would be written to", []string{"analyze", in, "--out", out, "--report", "json=" + out}},
 		{"cannot be NaN", []string{"analyze", in, "--set", "CAP102.high=NaN"}},
 		{"cannot be -1", []string{"analyze", in, "--set", "CAP102.high=-1"}},
 		{"no such directory", []string{"analyze", in, "--spool", filepath.Join(out, "x")}},

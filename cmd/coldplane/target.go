@@ -23,7 +23,7 @@ type target struct {
 func newTarget(name string) (*target, error) {
 	t, err := openTarget(name)
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EISDIR) {
-		return t, usagef("name a file in a directory that exists and can be written to", "output %s: %s", name, pathError(err))
+		return t, usagef("choose a file in an existing, writable directory", "output %s: %s", name, pathError(err))
 	}
 	return t, err
 }

@@ -18,10 +18,10 @@ import (
 )
 
 const verifyExitHelp = `Exit codes:
-  0    intact, or unsealed and sound
-  2    wrong usage, or a file that is no bundle and no snapshot
+  0    intact or unsealed
+  2    invalid usage, or the file is not a bundle or a snapshot
   3    incomplete, altered or ambiguous
-  4    the tool itself failed
+  4    coldplane failed
   130  interrupted`
 
 func newVerify(e *env, g *globals) *cobra.Command {
@@ -29,19 +29,20 @@ func newVerify(e *env, g *globals) *cobra.Command {
 	var jobs int
 	c := &cobra.Command{
 		Use:   "verify BUNDLE|SNAPSHOT...",
-		Short: "Check that a bundle or a snapshot is what was written",
-		Long: `Check every byte of a bundle against its own manifest; or a snapshot against the
-SHA-256 that etcdctl appended to it, page by page and record by record, and say
-whether it can be restored, and how. The answer is one of
+		Short: "Check the integrity of a bundle or an etcd snapshot",
+		Long: `Check a bundle against its manifest, or a snapshot against the SHA-256 that etcdctl
+appended to it. For a snapshot, also check every page and record, and show whether
+and how it can be restored. The result is one of:
 
-  intact      everything is there and unchanged
-  incomplete  cut off, or the collection was interrupted; what is there is good
-  ambiguous   a name twice, or bytes after the end: two readers may see two bundles
-  altered     something differs from what was written
-  unsealed    a copy of member/snap/db, without a SHA-256; its pages are sound
+  intact      the file is complete and unchanged
+  incomplete  the file is truncated, or the collection was interrupted
+  ambiguous   the file has a duplicate entry or trailing data, so other tools may
+              read it differently
+  altered     the content differs from what was written
+  unsealed    a copy of member/snap/db with valid pages and no SHA-256
 
-- reads a bundle from stdin. The fingerprint of an intact bundle must be the one that collect printed: only
-that comparison shows that nobody wrote the bundle anew.
+Use - to read a bundle from stdin. To confirm that a bundle was not replaced,
+compare its fingerprint with the one that collect printed.
 
 ` + verifyExitHelp,
 		Example: `  coldplane verify cp1.tar.zst
@@ -50,7 +51,7 @@ that comparison shows that nobody wrote the bundle anew.
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			if jobs < 0 {
-				return usagef("give 1 or more, or leave it out", "--jobs %d is negative", jobs)
+				return usagef("use 1 or more, or omit the flag", "invalid --jobs %d: must not be negative", jobs)
 			}
 			ids, err := identities(identity)
 			if err != nil {
@@ -73,12 +74,12 @@ that comparison shows that nobody wrote the bundle anew.
 		},
 	}
 	identityFlag(c, &identity)
-	c.Flags().IntVar(&jobs, "jobs", 0, "parallel workers for a snapshot (default: the number of processors)")
+	c.Flags().IntVar(&jobs, "jobs", 0, "number of parallel workers for a snapshot (default: number of CPUs)")
 	return c
 }
 
 func identityFlag(c *cobra.Command, v *[]string) {
-	c.Flags().StringArrayVar(v, "identity", nil, "age identity file or ssh private key that opens encrypted bundles; may be repeated")
+	c.Flags().StringArrayVar(v, "identity", nil, "age identity file or SSH private key to decrypt bundles (repeatable)")
 }
 
 // identities reads the files given with --identity.
@@ -91,7 +92,7 @@ func identities(files []string) (out []age.Identity, err error) {
 		ids, err := archive.ParseIdentities(f)
 		f.Close()
 		if err != nil {
-			return nil, usagef("an age identity file (age-keygen) or an ssh private key without a passphrase", "--identity %s: %s", p, err.Error())
+			return nil, usagef("use an age identity file (age-keygen) or an SSH private key without a passphrase", "--identity %s: %s", p, err.Error())
 		}
 		out = append(out, ids...)
 	}
@@ -104,9 +105,9 @@ func keyError(p string, err error) error {
 	var other *age.NoIdentityMatchError
 	switch {
 	case errors.Is(err, archive.ErrNeedIdentity):
-		return usagef("give the key: --identity FILE", "%s: encrypted with age", p)
+		return usagef("pass the key with --identity FILE", "%s: encrypted with age", p)
 	case errors.As(err, &other):
-		return usagef("give the identity that belongs to one of its recipients", "%s: encrypted with age, and not for this identity", p)
+		return usagef("use the private key of one of the bundle's recipients", "%s: encrypted with age for a different identity", p)
 	}
 	return nil
 }
@@ -147,7 +148,7 @@ func verifyOne(ctx context.Context, e *env, p string, ids []age.Identity, jobs i
 		return verifyDB(ctx, e, p, f, size, jobs, show)
 	case bundle.FormatArchive, bundle.FormatEncrypted:
 	default:
-		return false, &bundle.InputError{Path: p, What: "neither a bundle nor an etcd snapshot", Hint: "bundles are tar.zst, tar.gz, tar or these with .age"}
+		return false, &bundle.InputError{Path: p, What: "neither a bundle nor an etcd snapshot", Hint: "a bundle is a .tar.zst, .tar.gz or .tar file, optionally encrypted (.age)"}
 	}
 	var done int64
 	ok, err = verifyBundle(ctx, e, p, io.TeeReader(f, writerFunc(func(b []byte) {
@@ -199,7 +200,7 @@ func verifyBundle(ctx context.Context, e *env, p string, in io.Reader, ids []age
 	if err == nil {
 		b := bufio.NewReaderSize(r, 64<<10)
 		if head, _ := b.Peek(64 << 10); bundle.Sniff(bytes.NewReader(head), int64(len(head))) == bundle.FormatDB {
-			return false, &bundle.InputError{Path: p, What: "an etcd database, packed or from a stream", Hint: "its pages are not read in order: write it to a file and verify that"}
+			return false, &bundle.InputError{Path: p, What: "an etcd database cannot be verified from a stream", Hint: "write it to a file and verify the file"}
 		}
 		r = b
 	}
@@ -213,7 +214,7 @@ func verifyBundle(ctx context.Context, e *env, p string, in io.Reader, ids []age
 		return false, ctx.Err()
 	}
 	if v.Header == nil && v.State == archive.Altered {
-		return false, &bundle.InputError{Path: p, What: "not a coldplane bundle: " + v.Detail(), Hint: "only bundles of coldplane collect carry what is needed to check them"}
+		return false, &bundle.InputError{Path: p, What: "not a coldplane bundle: " + v.Detail(), Hint: "only bundles from coldplane collect have checksums to verify"}
 	}
 	return printVerification(e, p, v), nil
 }
@@ -247,15 +248,15 @@ func openInput(p string) (*os.File, int64, error) {
 	}
 	switch {
 	case fi.IsDir():
-		return nil, 0, &bundle.InputError{Path: p, What: "a directory", Hint: "name a bundle or a snapshot; the database of a data directory is its member/snap/db"}
+		return nil, 0, &bundle.InputError{Path: p, What: "is a directory", Hint: "use a bundle or a snapshot. In an etcd data directory, the database is member/snap/db"}
 	case !fi.Mode().IsRegular():
-		return nil, 0, &bundle.InputError{Path: p, What: "not a regular file", Hint: "name a bundle or a snapshot"}
+		return nil, 0, &bundle.InputError{Path: p, What: "not a regular file", Hint: "use a bundle or a snapshot"}
 	case fi.Size() == 0:
-		return nil, 0, &bundle.InputError{Path: p, What: "an empty file (0 bytes)", Hint: "there is nothing to read in it; give the original"}
+		return nil, 0, &bundle.InputError{Path: p, What: "the file is empty (0 bytes)", Hint: "copy the original again"}
 	}
 	f, err := os.Open(p)
 	if err != nil {
-		return nil, 0, &bundle.InputError{Path: p, What: pathError(err), Hint: "run as a user who may read it"}
+		return nil, 0, &bundle.InputError{Path: p, What: pathError(err), Hint: "run as a user with permission to read it"}
 	}
 	return f, fi.Size(), nil
 }

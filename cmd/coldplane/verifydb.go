@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"runtime"
 	"strings"
 	"sync/atomic"
@@ -32,7 +33,7 @@ func verifyDB(ctx context.Context, e *env, p string, f io.ReaderAt, size int64, 
 		return false, ctx.Err()
 	}
 	if bundle.StampOf(f) != before {
-		return false, &bundle.InputError{Path: p, What: "somebody writes to it while it is read", Hint: "save a snapshot and verify that (etcdctl snapshot save FILE), or stop etcd first"}
+		return false, &bundle.InputError{Path: p, What: "the file changed while it was being read", Hint: "save a snapshot and verify that (etcdctl snapshot save FILE), or stop etcd first"}
 	}
 	say := func(name, format string, a ...any) {
 		w := e.text()
@@ -61,21 +62,21 @@ func verifyDB(ctx context.Context, e *env, p string, f io.ReaderAt, size int64, 
 		say("problem", "%s", x)
 	}
 	if s.Clean() {
-		say("pages", "%d of %d bytes, all sound", s.Pages.HWM, s.Pages.PageSize)
+		say("pages", "%d of %d bytes each, no damage", s.Pages.HWM, s.Pages.PageSize)
 	}
 	least, compacted := "", fmt.Sprintf("compacted at %d", s.Compacted())
 	if !s.Whole() {
 		least = "at least "
 	}
 	if !s.Meta.HasConsistentIndex && s.Compacted() == 0 {
-		compacted = "whether it was compacted is not known"
+		compacted = "compaction unknown"
 	}
-	say("revision", "%s%d, %s; %s%d keys live in %d records", least, s.MaxRev, compacted, least, s.Live, s.Records)
+	say("revision", "%s%d, %s; %s%s in %s", least, s.MaxRev, compacted, least, counted(s.Live, "live key"), counted(s.Records, "record"))
 	if last, ok := objectsOf(p, s).LastWrite(); ok {
-		say("state of", "%s, %s ago", bundle.FormatTime(last.Time), bundle.FormatDuration(e.now().Sub(last.Time)))
+		say("last write", "%s, %s ago", bundle.FormatTime(last.Time), bundle.FormatDuration(e.now().Sub(last.Time)))
 	}
 	if v := cmp.Or(s.Meta.StorageVersion, s.Meta.ClusterVersion); v != "" { // 3.4 and 3.5 store one of them
-		say("version", "storage %s, cluster %s", v, cmp.Or(s.Meta.ClusterVersion, "not known"))
+		say("version", "storage %s, cluster %s", v, cmp.Or(s.Meta.ClusterVersion, "unknown"))
 	}
 	for _, m := range s.Members {
 		learner := ""
@@ -85,7 +86,7 @@ func verifyDB(ctx context.Context, e *env, p string, f io.ReaderAt, size int64, 
 		say("member", "%s %s %s%s", etcdstore.MemberID(m.ID), m.Name, strings.Join(m.PeerURLs, ","), learner)
 	}
 	for _, a := range s.Alarms {
-		say("alarm", "%s of member %s: a cluster restored from this refuses writes until it is disarmed", a.Type, etcdstore.MemberID(a.MemberID))
+		say("alarm", "%s on member %s. A cluster restored from this file rejects writes until the alarm is disarmed.", a.Type, etcdstore.MemberID(a.MemberID))
 	}
 	refused := false
 	if state == "intact" || state == "unsealed" {
@@ -95,14 +96,17 @@ func verifyDB(ctx context.Context, e *env, p string, f io.ReaderAt, size int64, 
 				return false, ctx.Err()
 			}
 			if err != nil {
-				o = opinion.Opinion{Bolt: "not asked: " + err.Error()}
+				o = opinion.Opinion{Bolt: "skipped: " + err.Error()}
 			}
-			say("etcd's code", "%s", o)
+			say("etcd check", "%s", o)
 			refused = err == nil && o.Refused() != ""
 		}
 	}
 	if refused {
 		state = "refused by etcd"
+	}
+	if _, plain := f.(*os.File); !plain {
+		say("note", "etcd's tools cannot read a compressed or archived file. Extract the database first, and restore the extracted file.")
 	}
 	sayRestorable(say, run, p, s, state)
 	return state == "intact" || state == "unsealed", nil
@@ -116,7 +120,7 @@ func objectsOf(p string, s *etcdstore.Store) *objects.Set {
 // judgeDB names the state of a file and what is wrong with it.
 func judgeDB(s *etcdstore.Store) (state string, problems []string) {
 	if s.Scrubbed() {
-		return "altered", []string{"a scrubbed copy: its values are overwritten and it must not be restored; its keys, revisions and sizes are the original's"}
+		return "altered", []string{"this is a scrubbed copy and must not be restored (values are overwritten; keys, revisions and sizes are unchanged)"}
 	}
 	state = "intact"
 	switch s.Trailer {
@@ -136,10 +140,10 @@ func judgeDB(s *etcdstore.Store) (state string, problems []string) {
 		}
 	}
 	if n := s.Undecoded + s.Strange + s.Malformed; n > 0 {
-		problems = append(problems, fmt.Sprintf("%d records are not what etcd writes", n))
+		problems = append(problems, counted(n, "malformed record"))
 	}
 	if s.MissingTotal > 0 {
-		problems = append(problems, fmt.Sprintf("%d revisions above the compaction have no record, from %d", s.MissingTotal, s.Missing[0].From))
+		problems = append(problems, fmt.Sprintf("%s after the last compaction, starting at %d", counted(s.MissingTotal, "missing revision"), s.Missing[0].From))
 	}
 	if rest := s.Rest(); rest != "" && s.Clean() {
 		problems = append(problems, rest)

@@ -26,16 +26,18 @@ func toolVersion() string {
 
 func newVersion(e *env, g *globals) *cobra.Command {
 	return &cobra.Command{
-		Use: "version", Short: "Print the version; with -v how commands are confined here", Args: cobra.NoArgs,
-		RunE: func(*cobra.Command, []string) error {
-			w := e.text()
-			fmt.Fprintf(w, "coldplane %s %s %s/%s\n", toolVersion(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
-			if g.verbose > 0 {
-				fmt.Fprintf(w, "confinement of commands that read evidence: %s\n", confinement())
-			}
-			return w.Flush()
-		},
+		Use: "version", Short: "Print the version (with -v, also the sandbox settings)", Args: cobra.NoArgs,
+		RunE: func(*cobra.Command, []string) error { return printVersion(e, g) },
 	}
+}
+
+func printVersion(e *env, g *globals) error {
+	w := e.text()
+	fmt.Fprintf(w, "coldplane %s %s %s/%s\n", toolVersion(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
+	if g.verbose > 0 {
+		fmt.Fprintf(w, "sandbox for commands that read inputs: %s\n", confinement())
+	}
+	return w.Flush()
 }
 
 // confinement says what is in force when a command reads evidence here.
@@ -44,6 +46,6 @@ func confinement() string {
 		return "none on " + runtime.GOOS
 	}
 	var l limits
-	return fmt.Sprintf("a child process with at most %s of memory, %s of processor time and %s per file written; %s",
+	return fmt.Sprintf("a child process with at most %s of memory, %s of CPU time and %s per file written; %s",
 		size.format(l.of("memory")), duration.format(l.of("cpu")), size.format(l.of("file")), confine.Supported())
 }

@@ -34,7 +34,7 @@ func (c *Copy) checkSchema(ctx context.Context) error {
 	}
 	c.Info, c.carried = Info{}, true
 	if json.Unmarshal(info, &c.Info) != nil {
-		return damaged("its description of the source is invalid")
+		return damaged("its source metadata is invalid")
 	}
 	return nil
 }

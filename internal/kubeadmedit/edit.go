@@ -47,7 +47,7 @@ func (e Edit) Apply(config map[string]any) error {
 		component, flag, _ := strings.Cut(arg, ":")
 		flag, value, hasValue := strings.Cut(strings.TrimLeft(flag, "-"), "=")
 		if set := i >= len(e.Remove); flag == "" || hasValue != set {
-			return fmt.Errorf("invalid argument %q: want COMPONENT:FLAG=VALUE to set one, or COMPONENT:FLAG to remove one", arg)
+			return fmt.Errorf("invalid argument %q: expected COMPONENT:FLAG=VALUE to set one, or COMPONENT:FLAG to remove one", arg)
 		}
 		s, err := section(config, component)
 		if err != nil {

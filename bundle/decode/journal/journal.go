@@ -89,7 +89,7 @@ func NewReader(r io.ReaderAt, size int64, want ...string) (*Reader, error) {
 	j := &Reader{f: newWindow(r, size), want: map[string]bool{}, fields: map[uint64]field{}}
 	head := j.f.at(0, 208)
 	if len(head) < 208 || string(head[:8]) != Magic {
-		return nil, errors.New("no journal file, or one without its head")
+		return nil, errors.New("not a journal file, or its header is missing")
 	}
 	flags := binary.LittleEndian.Uint32(head[12:])
 	if unknown := flags &^ features; unknown != 0 {

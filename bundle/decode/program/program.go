@@ -25,18 +25,18 @@ const (
 )
 
 // Version is the release of a program, such as "v1.37.2". It is an error when
-// the file is no program for Linux, names none, or names several.
+// the file is not a Linux executable, names none, or names several.
 func Version(r io.ReaderAt) (string, error) {
 	f, err := elf.NewFile(r)
 	if err != nil {
-		return "", fmt.Errorf("no program for Linux: %w", err)
+		return "", fmt.Errorf("not a Linux executable: %w", err)
 	}
 	s := f.Section(".rodata")
 	if s == nil || s.Flags&elf.SHF_COMPRESSED != 0 {
-		return "", errors.New("a program without constants")
+		return "", errors.New("the executable has no read-only data")
 	}
 	if s.FileSize > most {
-		return "", errors.New("its constants are too large to search")
+		return "", errors.New("its read-only data is too large to search")
 	}
 	return search(s, int64(s.FileSize))
 }
@@ -53,13 +53,13 @@ func search(r io.ReaderAt, size int64) (string, error) {
 		for _, m := range linked.FindAll(buf[:n], -1) {
 			v := string(bytes.TrimSuffix(m, []byte{0}))
 			if found != "" && found != v {
-				return "", fmt.Errorf("it names more than one release: %s and %s", found, v)
+				return "", fmt.Errorf("it contains more than one version: %s and %s", found, v)
 			}
 			found = v
 		}
 	}
 	if found == "" {
-		return "", errors.New("it names no release")
+		return "", errors.New("it contains no version")
 	}
 	return found, nil
 }

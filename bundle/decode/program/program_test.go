@@ -16,8 +16,8 @@ func TestVersion(t *testing.T) {
 		"-X main.gitVersion=v1.37.2":                                 "v1.37.2",
 		"-X main.gitVersion=v1.34.0-rc.1 -X main.other=v1.34.0-rc.1": "v1.34.0-rc.1", // two packages are told the same
 		"-X main.gitVersion=v1.33.4+k3s1":                            "v1.33.4+k3s1",
-		"":                                                           "it names no release",
-		"-X main.gitVersion=v1.37.2 -X main.other=v1.36.0": "more than one release",
+		"":                                                           "it contains no version",
+		"-X main.gitVersion=v1.37.2 -X main.other=v1.36.0": "more than one version",
 	} {
 		f, err := os.Open(programtest.Link(t, flags))
 		if err != nil {

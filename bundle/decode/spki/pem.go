@@ -17,8 +17,8 @@ import (
 
 // Limits of one PEM file.
 var (
-	MaxBytes  = bound.Size("pem-bytes", 1<<20, "one file of certificates or keys")
-	MaxBlocks = bound.New("pem-blocks", 256, "certificates and keys of one such file")
+	MaxBytes  = bound.Size("pem-bytes", 1<<20, "size of one certificate or key file")
+	MaxBlocks = bound.New("pem-blocks", 256, "certificates and keys in one file")
 )
 
 // A Kind is what a PEM block holds.

@@ -74,7 +74,7 @@ func pkcs8Half(der []byte) (crypto.PublicKey, error) {
 	}
 	p, ok := key.(interface{ Public() crypto.PublicKey })
 	if !ok {
-		return nil, errors.New("key has no public half")
+		return nil, errors.New("cannot derive the public key")
 	}
 	return p.Public(), nil
 }

@@ -28,10 +28,10 @@ const KubeletBytes = 10 << 20
 
 // Limits of one file.
 var (
-	MaxBytes = bound.Size("yaml-bytes", KubeletBytes, "one YAML file; kubelet reads no more of a manifest")
-	MaxDepth = bound.New("yaml-depth", 64, "nesting of a YAML document")
-	MaxDocs  = bound.New("yaml-documents", 32, "documents of one YAML file")
-	MaxNodes = bound.New("yaml-nodes", 300_000, "lines and list items of one YAML file") // 300,000 keys in 3 MB cost 330 MB in the YAML library
+	MaxBytes = bound.Size("yaml-bytes", KubeletBytes, "size of one YAML file (the kubelet's limit for a manifest)")
+	MaxDepth = bound.New("yaml-depth", 64, "nesting depth of a YAML document")
+	MaxDocs  = bound.New("yaml-documents", 32, "documents in one YAML file")
+	MaxNodes = bound.New("yaml-nodes", 300_000, "lines and list items in one YAML file") // 300,000 keys in 3 MB cost 330 MB in the YAML library
 )
 
 // A Class says what kind of fault an Error is.

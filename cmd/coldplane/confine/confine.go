@@ -83,7 +83,7 @@ func verdict(code int, signal, crash string, cpuSpent bool) End {
 	case code >= ended:
 		return End{Code: code - ended}
 	case cpuSpent:
-		return End{Died: "its processor time is used up", Limit: "cpu", Crash: crash}
+		return End{Died: "CPU time limit exceeded", Limit: "cpu", Crash: crash}
 	case strings.Contains(crash, "out of memory"), strings.Contains(crash, "cannot allocate memory"), strings.Contains(crash, "pthread_create failed"), // no room for a stack
 		strings.HasPrefix(first, "SIGSEGV") && strings.Contains(crash, "\ngoroutine 0 "): // the runtime itself, where it does not check what it was given
 		return End{Died: "out of memory", Limit: "memory", Crash: crash}

@@ -74,7 +74,7 @@ func Spawn(ctx context.Context, args []string, scratchIn string, cpu time.Durati
 	}
 	signal := ""
 	if ws.Signaled() {
-		signal = "ended by signal " + ws.Signal().String()
+		signal = "terminated by signal " + ws.Signal().String()
 	}
 	// Go ignores SIGXCPU; what ends a process at its hard limit is SIGKILL.
 	used := c.ProcessState.UserTime() + c.ProcessState.SystemTime()

@@ -16,8 +16,8 @@ func TestVerdict(t *testing.T) {
 		{code: 2, crash: "SIGSEGV: segmentation violation\nPC=0x439e5d m=4 sigcode=1 addr=0x0\n\ngoroutine 0 gp=0x308b7336d860 m=4 [idle]:\nruntime.(*spanQueue).tryDrain", want: End{Died: "out of memory", Limit: "memory"}},
 		{code: 2, crash: "SIGSEGV: segmentation violation\nPC=0x439e5d m=4\n\ngoroutine 7 [running]:\n", want: End{Died: "SIGSEGV: segmentation violation"}},
 		{code: 2, crash: "runtime: goroutine stack exceeds 1000000000-byte limit\n", want: End{Died: "runtime: goroutine stack exceeds 1000000000-byte limit"}},
-		{code: -1, signal: "ended by signal killed", spent: true, want: End{Died: "its processor time is used up", Limit: "cpu"}},
-		{code: -1, signal: "ended by signal killed", want: End{Died: "ended by signal killed"}},
+		{code: -1, signal: "terminated by signal killed", spent: true, want: End{Died: "CPU time limit exceeded", Limit: "cpu"}},
+		{code: -1, signal: "terminated by signal killed", want: End{Died: "terminated by signal killed"}},
 		{code: 1, want: End{Died: "exit code 1"}},
 	} {
 		c.want.Crash = ""

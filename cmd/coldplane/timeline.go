@@ -1,0 +1,151 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"coldplane/cmd/coldplane/value"
+	"coldplane/internal/timeline"
+	"coldplane/report"
+	"coldplane/rules"
+)
+
+type timelineFlags struct {
+	output, out, asOf, since, until string
+	nodes, components               []string
+	jobs                            int
+	source
+}
+
+func newTimeline(e *env, g *globals) *cobra.Command {
+	f := &timelineFlags{}
+	c := &cobra.Command{
+		Use:   "timeline INPUT...",
+		Short: "Show events from all nodes in time order",
+		Long: `Show events from all inputs in time order: known log messages, container starts and
+exits, manifest changes, certificate expiry and changes in etcd. Times are in UTC.
+Repeated log messages are summarized, and only the latest 5000 events are kept.
+
+Inputs are the same as for analyze, or one report saved with -o json (- for stdin).
+
+--since and --until take a time, or a duration before the reference time, which is
+the collection time unless you set --as-of. A date alone means 00:00 UTC. --node
+excludes events that belong to the whole cluster.
+
+Exit codes:
+  0    success, even if no events match
+  2    invalid usage, an unknown node or component, or an input is missing or not
+       recognized (the other inputs are still read)
+  4    coldplane failed
+  130  interrupted`,
+		Example: `  coldplane timeline cp1.tar.zst cp2.tar.zst cp3.tar.zst --since 2h
+  coldplane timeline / --component etcd,apiserver
+  coldplane timeline report.json --node cp1 --until "2026-01-31 08:00" -o markdown`,
+		Args: cobra.MinimumNArgs(1),
+		RunE: func(c *cobra.Command, args []string) error { return runTimeline(c.Context(), e, g, f, args) },
+	}
+	fs := c.Flags()
+	fs.StringVarP(&f.output, "output", "o", "text", "output format: "+strings.Join(timeline.Formats(), ", "))
+	fs.StringVar(&f.out, "out", "", "write the output to this file instead of stdout")
+	fs.StringVar(&f.since, "since", "", `show events from this time on, e.g. 2h, 2d or "2026-01-31 08:00"`)
+	fs.StringVar(&f.until, "until", "", "show events up to this time, in the same forms as --since")
+	fs.StringSliceVar(&f.nodes, "node", nil, "show only these nodes (repeatable or comma-separated)")
+	fs.StringSliceVar(&f.components, "component", nil, "show only these components, e.g. etcd,apiserver,kubelet (repeatable or comma-separated)")
+	fs.StringVar(&f.asOf, "as-of", "", `reference time, e.g. "2026-01-31 08:00" or now (default: the collection time, or else inferred)`)
+	fs.IntVar(&f.jobs, "jobs", 0, "number of parallel workers (default: number of CPUs)")
+	f.register(c)
+	return c
+}
+
+func runTimeline(ctx context.Context, e *env, g *globals, f *timelineFlags, inputs []string) error {
+	if err := checkFormat(&f.output, &f.out, timeline.Formats()); err != nil {
+		return err
+	}
+	o, _, err := (&analyzeFlags{asOf: f.asOf, jobs: f.jobs, failOn: "none"}).options(e, g)
+	if err != nil {
+		return err
+	}
+	filter := timeline.Filter{AsOf: o.AsOf, Nodes: f.nodes, Components: f.components}
+	if filter.Since, err = parseBound("--since", f.since, e.now()); err != nil {
+		return err
+	}
+	if filter.Until, err = parseBound("--until", f.until, e.now()); err != nil {
+		return err
+	}
+	to, err := newTarget(f.out)
+	if err != nil {
+		return err
+	}
+	defer to.discard()
+	if err := f.enter(e, g, inputs, to); err != nil {
+		return err
+	}
+	write := func(r *report.Report) error {
+		t, err := filter.Apply(r)
+		if fe := (*timeline.FilterError)(nil); errors.As(err, &fe) {
+			return usagef(fe.Hint, "%s", fe.Problem)
+		} else if err != nil {
+			return err
+		}
+		if len(t.Events) == 0 && !g.quiet && (to.name != "" || f.output != "text" && f.output != "markdown") {
+			fmt.Fprintln(e.err, "coldplane: "+t.WhyEmpty())
+		}
+		return to.write(e.out, func(w io.Writer) error { return t.Write(w, f.output, to.columns(e, f.output)) })
+	}
+	if len(inputs) == 1 && isSavedReport(inputs[0]) {
+		r, err := readReport(e, inputs[0])
+		if err != nil {
+			return err
+		}
+		return write(r)
+	}
+	set, err := f.open(ctx, e, g, inputs)
+	if err != nil {
+		return err
+	}
+	defer set.Close()
+	show := newProgress(e, g)
+	o.Progress, o.Reading = show.question, show.reading
+	r, err := rules.Evaluate(ctx, set, o)
+	show.done()
+	if err != nil {
+		return err
+	}
+	e.denied(g, r)
+	return allInputs(set, write(r))
+}
+
+// parseBound parses --since or --until; it returns nil for "".
+func parseBound(flag, s string, now time.Time) (*timeline.Bound, error) {
+	if s == "" {
+		return nil, nil
+	}
+	if t, ok := value.Time(s, now); ok {
+		return &timeline.Bound{Time: t}, nil
+	}
+	if d, ok := value.Duration(strings.TrimSuffix(strings.TrimPrefix(s, "-"), " ago")); ok { // as journalctl takes them
+		return &timeline.Bound{Ago: d.Abs()}, nil
+	}
+	return nil, usagef("examples: 2h, 2d, "+timeExamples, "invalid time or duration %q for %s", s, flag)
+}
+
+// isSavedReport tells a report from other JSON, such as kubectl's, by its first bytes.
+func isSavedReport(path string) bool {
+	if path == "-" {
+		return true
+	}
+	f, _, err := openInput(path)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	head, _ := io.ReadAll(io.LimitReader(f, 256)) // opening it as evidence reports the error
+	return bytes.HasPrefix(bytes.TrimSpace(head), []byte("{")) && bytes.Contains(head, []byte(`"`+report.APIVersion+`"`))
+}

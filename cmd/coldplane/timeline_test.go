@@ -1,0 +1,57 @@
+package main
+
+import (
+	"encoding/json"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"coldplane/internal/timeline"
+	"coldplane/report"
+)
+
+func TestTimeline(t *testing.T) {
+	saved := filepath.Join(t.TempDir(), "report.json")
+	if code, _, errs := command(t, "analyze", sampleDir, "--fail-on", "none", "-o", saved); code != exitOK {
+		t.Fatalf("analyze: exit %d: %s", code, errs)
+	}
+	events := func(args ...string) []report.Event {
+		t.Helper()
+		code, out, errs := command(t, append([]string{"timeline", "-o", "JSON"}, args...)...)
+		var tl timeline.Timeline
+		if err := json.Unmarshal([]byte(out), &tl); code != exitOK || err != nil {
+			t.Fatalf("%q: exit %d, %v: %s", args, code, err, errs)
+		}
+		return tl.Events
+	}
+	all := parseReport(t, readFile(t, saved)).Timeline
+	if a, b := events(sampleDir), events(saved); len(all) == 0 || len(a) != len(all) || len(b) != len(all) {
+		t.Fatalf("%d events from the files and %d from the report, which has %d", len(a), len(b), len(all))
+	}
+	some := events(saved, "--node", "cp1,cp2", "--node", "cp1", "--since", "520w", "--until", "now")
+	if len(some) == 0 || len(some) >= len(all) {
+		t.Errorf("%d of %d events are on cp1 and cp2", len(some), len(all))
+	}
+	for _, c := range []struct {
+		args []string
+		code int
+		want string
+	}{
+		{nil, exitOK, "TIME (UTC)"},
+		{[]string{"-o", "md"}, exitOK, "| Time (UTC) |"},
+		{[]string{"--until", "2001-01-01"}, exitOK, "No events match"},
+		{[]string{"--until", "2001-01-01", "-o", "csv"}, exitOK, "coldplane: No events match"},
+		{[]string{"--node", "cp9"}, exitUsage, "nodes in the timeline: cp1"},
+		{[]string{"--component", "dns"}, exitUsage, "components in the timeline: "},
+		{[]string{"--since", "soon"}, exitUsage, `invalid time or duration "soon" for --since`},
+		{[]string{"--since", ""}, exitUsage, "--since is empty"},
+		{[]string{"-o", saved}, exitUsage, "would be overwritten"},
+	} {
+		if code, out, errs := command(t, append([]string{"timeline", saved}, c.args...)...); code != c.code || !strings.Contains(out+errs, c.want) {
+			t.Errorf("%q: exit %d: %s%s", c.args, code, out, errs)
+		}
+	}
+	if c, _, _ := newRoot(&env{}).Find([]string{"timeline"}); !isConfined(c) {
+		t.Error("timeline is not confined")
+	}
+}
