@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"coldplane/report"
+	"coldplane/report/internal/brief"
 	"coldplane/report/words"
 )
 
@@ -152,13 +153,18 @@ func (s *suite) add(c tcase, x report.Result, fs []report.Finding) {
 		c.Error = &detail{Message: report.Visible(x.Detail, maxText), Type: "defect"}
 	case report.Unknown, report.NotApplicable, report.Suppressed:
 		s.Skipped++
-		why := x.Detail
-		for _, g := range x.Gaps {
-			why += fmt.Sprintf("; %s %s is %s: %s", g.Node, g.Evidence, g.Reason, g.Detail)
-		}
-		c.Skipped = &detail{Message: report.Visible(string(x.Outcome)+": "+strings.Trim(why, "; "), maxText)}
+		c.Skipped = &detail{Message: report.Visible(skipped(x), maxText)}
 	}
 	s.Cases = append(s.Cases, c)
+}
+
+// skipped says why a check did not count.
+func skipped(x report.Result) string {
+	english, why := words.For(""), x.Detail
+	for _, g := range x.Gaps {
+		why += "; " + strings.TrimSpace(g.Node+" "+g.Evidence) + ": " + g.Because(brief.Token(g.Reason, english))
+	}
+	return strings.TrimSuffix(brief.Outcome(x.Outcome, english)+": "+strings.Trim(why, "; "), ": ")
 }
 
 func describe(fs []report.Finding) string {

@@ -3,8 +3,12 @@
 //
 // Rule ids and the findings' ids stay the same over runs, so a page can tell
 // new from known. A place in a file is a physical location with a path inside
-// its input; an etcd key is no file and becomes a logical location. Questions
-// without an answer are notifications: a gate sees that they were asked.
+// its input; an etcd key is no file and becomes a logical location. Skipped
+// checks are notifications, so a gate can see them.
+//
+// GitHub code scanning reads a subset of SARIF. It needs a location with a line for each result,
+// matches alerts by primaryLocationLineHash, takes security-severity from the rule, and ignores
+// suppressions. So waived findings are not results: they are in the run's property "waived".
 package sarif
 
 import (
@@ -17,6 +21,7 @@ import (
 	"strings"
 
 	"coldplane/report"
+	"coldplane/report/internal/brief"
 	"coldplane/report/jsonfmt"
 	"coldplane/report/words"
 )
@@ -43,6 +48,7 @@ func Write(w io.Writer, r *report.Report, o report.Options) error {
 	for i := range r.Findings {
 		out.Results = append(out.Results, toResult(&r.Findings[i], index))
 	}
+	var waived []result
 	for i := range r.Suppressed {
 		f := &r.Suppressed[i]
 		x := toResult(f, index)
@@ -51,9 +57,12 @@ func Write(w io.Writer, r *report.Report, o report.Options) error {
 			s.Justification = visible(f.Waiver.Reason)
 		}
 		x.Suppressions = []suppression{s}
-		out.Results = append(out.Results, x)
+		waived = append(waived, x)
 	}
-	out.Invocations = []invocation{{Successful: true, Notifications: notifications(r, index)}}
+	if len(waived) > 0 {
+		out.Properties["waived"] = waived
+	}
+	out.Invocations = []invocation{{Successful: true, Notifications: notifications(r)}}
 	b, err := json.MarshalIndent(log{Schema: schema, Version: "2.1.0", Runs: []run{out}}, "", "  ")
 	if err != nil {
 		return err
@@ -76,13 +85,13 @@ func textp(s string) *message { m := text(s); return &m }
 
 func notices() []descriptor {
 	return []descriptor{
-		{ID: "unanswered", ShortDescription: textp("A question could not be answered from the evidence")},
-		{ID: "defect", ShortDescription: textp("A rule failed; this is a defect of coldplane")},
-		{ID: "input", ShortDescription: textp("An input is damaged, incomplete or of no use")},
+		{ID: "unanswered", ShortDescription: textp("A check was skipped for lack of data")},
+		{ID: "defect", ShortDescription: textp("A check could not run because of a bug in coldplane")},
+		{ID: "input", ShortDescription: textp("An input is damaged, incomplete or unusable")},
 	}
 }
 
-// descriptors lists every rule that was asked or has a finding, by id.
+// descriptors lists every rule that ran or has a finding, by id.
 func descriptors(r *report.Report, o report.Options, say *words.Words) ([]descriptor, map[string]int) {
 	found := map[string]*report.Finding{}
 	ids := map[string]bool{}
@@ -93,6 +102,10 @@ func descriptors(r *report.Report, o report.Options, say *words.Words) ([]descri
 				found[fs[i].Rule] = &fs[i]
 			}
 		}
+	}
+	severities := map[string][]report.Severity{}
+	for _, f := range r.Findings {
+		severities[f.Rule] = append(severities[f.Rule], f.Severity)
 	}
 	for _, x := range r.Results {
 		ids[x.Rule] = true
@@ -117,16 +130,30 @@ func descriptors(r *report.Report, o report.Options, say *words.Words) ([]descri
 			if len(doc.Links) > 0 {
 				d.HelpURI = doc.Links[0]
 			}
-			if len(doc.Severities) > 0 {
-				d.Configuration = &configuration{level(doc.Severities[0])}
-				d.Properties = map[string]any{"security-severity": score(doc.Severities[0]), "tags": []string{report.Family(id)}}
+			if severities[id] == nil {
+				severities[id] = doc.Severities
 			}
 		} else if f := found[id]; f != nil {
 			d.Name, d.ShortDescription = visible(f.Name), textp(f.Title)
 		}
+		d.rate(severities[id])
 		out = append(out, d)
 	}
 	return out, index
+}
+
+// rate gives a rule the severity of its results. On GitHub a rule's security-severity overrides
+// the level of all of them, so it is left out when they differ, and each shows its own level.
+func (d *descriptor) rate(severities []report.Severity) {
+	if len(severities) == 0 {
+		return
+	}
+	worst := slices.MaxFunc(severities, func(a, b report.Severity) int { return a.Rank() - b.Rank() })
+	d.Configuration = &configuration{level(worst)}
+	d.Properties = map[string]any{"tags": []string{report.Family(d.ID)}}
+	if worst.AtLeast(report.Low) && !slices.ContainsFunc(severities, func(s report.Severity) bool { return s != worst }) {
+		d.Properties["security-severity"] = score(worst)
+	}
 }
 
 func level(s report.Severity) string {
@@ -159,9 +186,10 @@ func toResult(f *report.Finding, index map[string]int) result {
 	i := index[f.Rule]
 	x := result{
 		RuleID: visible(f.Rule), RuleIndex: &i, Kind: "fail", Level: level(f.Severity), Message: text(f.Message),
-		PartialFingerprints: map[string]string{"coldplane/v1": visible(f.ID)},
+		PartialFingerprints: map[string]string{"coldplane/v1": visible(f.ID), "primaryLocationLineHash": visible(f.ID) + ":1"},
 		Properties: map[string]any{
 			"severity": visible(string(f.Severity)), "confidence": visible(string(f.Confidence)), "subject": visible(f.Subject),
+			"security-severity": score(f.Severity),
 		},
 	}
 	if x.RuleID == "" {
@@ -184,6 +212,7 @@ func toResult(f *report.Finding, index map[string]int) result {
 	if len(fix) > 0 {
 		x.Properties["fix"] = strings.Join(fix, "\n")
 	}
+	x.Locations = []location{place(report.Evidence{})} // if it has no evidence
 	for n, e := range f.Evidence {
 		l := place(e)
 		if n == 0 {
@@ -197,16 +226,14 @@ func toResult(f *report.Finding, index map[string]int) result {
 	return x
 }
 
-// place turns evidence into a location.
+// place turns evidence into a location. Evidence without a line is on line 1.
 func place(e report.Evidence) location {
-	l := location{Physical: &physical{Artifact: artifactLocation{URI: uri(e)}}}
-	if e.Line > 0 || e.Offset > 0 {
-		l.Physical.Region = &region{StartLine: e.Line}
-		if e.Line <= 0 {
-			l.Physical.Region.ByteOffset = &e.Offset
-		} else if e.Excerpt != "" {
-			l.Physical.Region.Snippet = textp(e.Excerpt)
-		}
+	l := location{Physical: &physical{Artifact: artifactLocation{URI: uri(e)}, Region: &region{StartLine: max(e.Line, 1)}}}
+	switch {
+	case e.Line > 0 && e.Excerpt != "":
+		l.Physical.Region.Snippet = textp(e.Excerpt)
+	case e.Line <= 0 && e.Offset > 0:
+		l.Physical.Region.ByteOffset = &e.Offset
 	}
 	if e.Key != "" {
 		name := visible(e.Key)
@@ -252,7 +279,8 @@ func artifacts(r *report.Report) []artifact {
 	return out
 }
 
-func notifications(r *report.Report, index map[string]int) []notification {
+func notifications(r *report.Report) []notification {
+	english := words.For("")
 	var out []notification
 	for _, in := range r.Inputs {
 		if in.State != "read" && in.State != "intact" {
@@ -262,7 +290,7 @@ func notifications(r *report.Report, index map[string]int) []notification {
 			out = append(out, notification{Descriptor: &reference{"input"}, Level: "note", Message: text(in.Path + ": not read: " + x.Path + ": " + x.Why)})
 		}
 		for _, x := range in.Refused {
-			out = append(out, notification{Descriptor: &reference{"input"}, Level: "warning", Message: text(in.Path + ": refused " + x.Name + ": " + x.Why)})
+			out = append(out, notification{Descriptor: &reference{"input"}, Level: "warning", Message: text(in.Path + ": rejected " + x.Name + ": " + x.Why)})
 		}
 	}
 	for _, x := range r.Results {
@@ -270,14 +298,11 @@ func notifications(r *report.Report, index map[string]int) []notification {
 		switch x.Outcome {
 		case report.Unknown:
 			for _, g := range x.Gaps {
-				m := fmt.Sprintf("%s for %s: %s is %s", x.Rule, x.Subject, g.Evidence, g.Reason)
-				if g.Detail != "" {
-					m += ": " + g.Detail
-				}
+				m := fmt.Sprintf("%s was skipped for %s (%s: %s)", x.Rule, x.Subject, g.Evidence, g.Because(brief.Token(g.Reason, english)))
 				out = append(out, notification{Descriptor: &reference{"unanswered"}, Rule: ref, Level: "note", Message: text(m)})
 			}
 		case report.Errored:
-			out = append(out, notification{Descriptor: &reference{"defect"}, Rule: ref, Level: "error", Message: text(x.Rule + " for " + x.Subject + ": " + x.Detail)})
+			out = append(out, notification{Descriptor: &reference{"defect"}, Rule: ref, Level: "error", Message: text(x.Rule + " could not run for " + x.Subject + ": " + x.Detail)})
 		}
 	}
 	return out

@@ -2,6 +2,7 @@ package sarif_test
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"net/url"
 	"strings"
@@ -58,7 +59,7 @@ func TestStable(t *testing.T) {
 		t.Fatal(err)
 	}
 	run := doc.Runs[0]
-	if got, want := len(run.Results), len(r.Findings)+len(r.Suppressed); got != want {
+	if got, want := len(run.Results), len(r.Findings); got != want {
 		t.Errorf("%d results, want %d", got, want)
 	}
 	for i, f := range r.Findings {
@@ -72,14 +73,99 @@ func TestStable(t *testing.T) {
 		notes = append(notes, *n.Descriptor.ID+" "+*n.Message.Text)
 	}
 	all := strings.Join(notes, "\n")
-	for _, want := range []string{"unanswered QRM112 for cp1: etcd.wal is not-collected", "defect CAP114"} {
+	for _, want := range []string{"unanswered QRM112 was skipped for cp1 (etcd.wal: not collected", "defect CAP114"} {
 		if !strings.Contains(all, want) {
 			t.Errorf("no notification %q in:\n%s", want, all)
 		}
 	}
-	last := run.Results[len(run.Results)-1]
-	if len(last.Suppressions) != 1 || *last.Suppressions[0].Justification == "" {
-		t.Errorf("the waived finding is not suppressed: %+v", last)
+}
+
+type properties struct {
+	Score  string `json:"security-severity"`
+	Waived []result
+}
+
+type result struct {
+	RuleID, Level               string
+	RuleIndex                   int
+	PartialFingerprints         map[string]string
+	Suppressions                []struct{ Justification string }
+	Properties                  properties
+	Locations, RelatedLocations []struct {
+		PhysicalLocation struct{ Region struct{ StartLine int } }
+	}
+}
+
+type run struct {
+	Results    []result
+	Properties properties
+	Tool       struct {
+		Driver struct {
+			Rules []struct{ Properties properties }
+		}
+	}
+}
+
+func read(t *testing.T, r *report.Report) run {
+	t.Helper()
+	var log struct{ Runs []run }
+	if err := json.Unmarshal(write(t, r), &log); err != nil {
+		t.Fatal(err)
+	}
+	return log.Runs[0]
+}
+
+// GitHub shows the rule's security-severity if there is one, and else the result's level.
+func TestSeverityOnGitHub(t *testing.T) {
+	for want, severities := range map[string][]report.Severity{
+		"3.0":           {report.Low}, // the rule is documented as high
+		"9.5 9.5":       {report.Critical, report.Critical},
+		"error warning": {report.Critical, report.Medium},
+		"none":          {report.Info},
+	} {
+		r := reporttest.Empty()
+		for _, s := range severities {
+			r.Findings = append(r.Findings, report.Finding{Rule: "DIR102", Severity: s})
+		}
+		run := read(t, r)
+		var shown []string
+		for _, x := range run.Results {
+			shown = append(shown, cmp.Or(run.Tool.Driver.Rules[x.RuleIndex].Properties.Score, x.Level))
+			if x.RuleID != "DIR102" || x.Properties.Score == "" {
+				t.Errorf("%v: %+v", severities, x)
+			}
+		}
+		if got := strings.Join(shown, " "); got != want {
+			t.Errorf("%v are shown as %q, want %q", severities, got, want)
+		}
+	}
+}
+
+func TestEveryResultHasALineAndAHash(t *testing.T) {
+	r := reporttest.Sample()
+	r.Findings[1].Evidence = nil
+	for i, x := range read(t, r).Results {
+		if got := x.PartialFingerprints["primaryLocationLineHash"]; got != r.Findings[i].ID+":1" || len(x.Locations) != 1 {
+			t.Errorf("%s: hash %q, %d locations", x.RuleID, got, len(x.Locations))
+		}
+		for _, l := range append(x.Locations, x.RelatedLocations...) {
+			if l.PhysicalLocation.Region.StartLine < 1 {
+				t.Errorf("%s has a location without a line", x.RuleID)
+			}
+		}
+	}
+}
+
+func TestWaivedIsNoResult(t *testing.T) {
+	r := reporttest.Outcomes()
+	run := read(t, r)
+	for _, x := range run.Results {
+		if x.PartialFingerprints["coldplane/v1"] == r.Suppressed[0].ID {
+			t.Errorf("%s is waived and would be an open alert", x.RuleID)
+		}
+	}
+	if w := run.Properties.Waived; len(w) != len(r.Suppressed) || w[0].RuleID != r.Suppressed[0].Rule || w[0].Suppressions[0].Justification == "" {
+		t.Errorf("waived: %+v", w)
 	}
 }
 
