@@ -1,5 +1,12 @@
 package report
 
+import (
+	"slices"
+
+	"coldplane/internal/lazyregexp"
+	"coldplane/internal/msg"
+)
+
 // DiffKind is the kind of a Diff.
 const DiffKind = "Diff"
 
@@ -19,6 +26,10 @@ type Diff struct {
 	FactsMore  int              `json:"factsMore,omitempty"` // changes a limit left out
 	Objects    []ObjectChange   `json:"objects"`             // null when one side has no database
 	NoObjects  string           `json:"noObjects,omitempty"` // why
+
+	State    []StateChange `json:"state"`                     // the changes of Facts and of the verdict that have a name
+	Damaged  bool          `json:"damagedDatabase,omitempty"` // on either side, so Objects may be incomplete
+	Messages []Message     `json:"messages,omitempty"`        // for translation, as in a Report
 }
 
 // A ChangedFinding is one problem that both states have.
@@ -30,6 +41,14 @@ type ChangedFinding struct {
 	B    string   `json:"b"`
 	SevA Severity `json:"severityA"`
 	SevB Severity `json:"severityB"`
+}
+
+// figure is a number, with its unit of size or time.
+var figure = lazyregexp.New(`\b\d[\d.,:TZ-]*( ?([KMGT]?i?B|ms|s|min|h|(second|minute|hour|day|time)s?)\b)?`)
+
+// SameFault reports that the first sentences of both messages differ only in their figures.
+func (c ChangedFinding) SameFault() bool {
+	return figure.ReplaceAllString(Sentence(c.A), "#") == figure.ReplaceAllString(Sentence(c.B), "#")
 }
 
 // A ChangedFact is one value of the facts.
@@ -77,12 +96,49 @@ func Compare(a, b *Report) *Diff {
 		}
 	}
 	d.Facts, d.FactsMore = changedFacts(a.Facts, b.Facts)
+	d.State, d.Damaged = changedState(a, b), a.damagedDatabase() || b.damagedDatabase()
+	d.Messages = messagesFor(d.Texts(), slices.Concat(a.Messages, b.Messages))
 	return d
+}
+
+// damagedDatabase ignores the further copies on a node, whose objects are not compared.
+func (r *Report) damagedDatabase() bool {
+	stores, _ := Fact[[]Store](r, FactStore)
+	stores = slices.CompactFunc(slices.Clone(stores), func(a, b Store) bool { return a.Node == b.Node })
+	return slices.ContainsFunc(stores, func(s Store) bool { return s.Damage != "" })
+}
+
+// Texts returns the messages of all findings in the diff.
+func (d *Diff) Texts() (texts []string) {
+	for _, f := range slices.Concat(d.New, d.Gone, d.Unanswered) {
+		texts = append(texts, f.Message)
+	}
+	for _, c := range d.Changed {
+		texts = append(texts, c.A, c.B)
+	}
+	return texts
+}
+
+// messagesFor returns the messages that the texts are made of.
+func messagesFor(texts []string, all []Message) (used []Message) {
+	made := map[string]Message{}
+	for _, m := range all {
+		if text, ok := msg.Fill(m.ID, m.Args); ok {
+			made[text] = m
+		}
+	}
+	for i := 0; i < len(texts); i++ {
+		if m, ok := made[texts[i]]; ok {
+			delete(made, texts[i])
+			used, texts = append(used, m), append(texts, m.Args...)
+		}
+	}
+	return used
 }
 
 // Empty reports that nothing differs, as far as both sides could be looked at.
 func (d *Diff) Empty() bool {
-	if len(d.New)+len(d.Gone)+len(d.Unanswered)+len(d.Changed)+len(d.Facts) > 0 {
+	if len(d.New)+len(d.Gone)+len(d.Unanswered)+len(d.Changed)+len(d.Facts)+len(d.State) > 0 {
 		return false
 	}
 	for _, t := range d.Objects {

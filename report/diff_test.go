@@ -51,3 +51,22 @@ func TestChangedFacts(t *testing.T) {
 		t.Errorf("%d and %d more", len(got), more)
 	}
 }
+
+func TestLogMessagesAreNotCompared(t *testing.T) {
+	got, _ := changedFacts(map[string]any{FactTexts: []LogText{{Node: "cp1", Count: 1}}}, map[string]any{FactTexts: []LogText{{Node: "cp1", Count: 2}, {Node: "cp2"}}})
+	if len(got) != 0 {
+		t.Errorf("%v", got)
+	}
+}
+
+func TestSameFault(t *testing.T) {
+	for b, want := range map[string]bool{
+		"etcd on cp1 uses 1.2 GiB since 3 min. It grows.": true,
+		"etcd on cp2 uses 900 MiB since 40 s.":            false,
+		"etcd on cp1 is full.":                            false,
+	} {
+		if got := (ChangedFinding{A: "etcd on cp1 uses 900 MiB since 40 s.", B: b}).SameFault(); got != want {
+			t.Errorf("%q: %t", b, got)
+		}
+	}
+}

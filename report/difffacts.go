@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"coldplane/bundle"
 )
 
 // MaxChangedFacts is how many changes of facts a Diff holds.
@@ -75,6 +73,7 @@ var aside = map[string]bool{
 	"asOf": true, "asOfSource": true, "asOfDetail": true, "input": true, "inputs": true, "ref": true, "path": true, "source": true, "evidence": true, "offset": true, "line": true,
 	"revision": true, "index": true, "time": true, "ageSeconds": true, "daysLeft": true, "lastWrite": true, "hot": true, "series": true, "text": true, "warning": true, "why": true,
 	"largest": true, "namespaces": true, "revisions": true, "tombstones": true, "losses": true, "recovery": true,
+	FactTexts:       true, // counts of log messages, whose rows have no identity
 	"secondOpinion": true, // asked by analyze only; a refusal is a finding
 	"serial":        true, "notBefore": true, "usedBy": true,
 }
@@ -126,7 +125,7 @@ func flat(facts map[string]any) flatFacts {
 		default:
 			s := fmt.Sprint(x)
 			if n, err := strconv.ParseInt(s, 10, 64); err == nil && sizes[field] {
-				s = strings.Replace(bundle.FormatBytes(n), ".0 ", " ", 1)
+				s = readableSize(n)
 			}
 			if field == "spki" { // enough to see that the key is another one
 				s = s[:min(len(s), 16)]

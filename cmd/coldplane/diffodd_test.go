@@ -119,7 +119,7 @@ func TestDiffFlags(t *testing.T) {
 		t.Fatalf("exit %d: %s %s", code, out, errs)
 	}
 	b, err := os.ReadFile(page)
-	if err != nil || !bytes.Contains(b, []byte("<code>cp2/etcd/--quota-backend-bytes</code>")) {
+	if err != nil || !bytes.Contains(b, []byte("cp2: flag added: etcd --quota-backend-bytes=8589934592")) {
 		t.Errorf("%v: %d bytes", err, len(b))
 	}
 }

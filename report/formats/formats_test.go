@@ -84,8 +84,8 @@ func TestDiffSays(t *testing.T) {
 			t.Fatal(err)
 		}
 		out := b.String()
-		for _, want := range []string{"before.tar.zst", "after.tar.zst", "findings: 3 new, 1 gone, 1 changed, 0 not answered any more, 3 unchanged", "cp1 runs cluster 7a1f0c5d2e9b4c11", "the NOSPACE alarm is set",
-			"none may be lost", "kubernetesVersion", "v1.36.3", "pods", "/registry/pods/shop/a", "/registry/pods/shop/d", "1 types without a difference"} {
+		for _, want := range []string{"before.tar.zst", "after.tar.zst", "Control plane: up → down. Findings: 3 new, 1 fixed, 1 improved. Objects: 2 deleted.", "cp1 runs cluster 7a1f0c5d2e9b4c11", "the NOSPACE alarm is set",
+			"was high", "kubernetesVersion in kubeadm-config: v1.36.3 → v1.34.2", "pods: 2 deleted (shop/a, shop/b), 1 recreated, 1 added, 1 changed"} {
 			if !strings.Contains(out, want) {
 				t.Errorf("%s lacks %q:\n%.3000s", name, want, out)
 			}

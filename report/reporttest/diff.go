@@ -10,6 +10,7 @@ func Diff() *report.Diff {
 	a.Findings[0].Severity = report.High
 	a.Findings = append(a.Findings, finding("CAP101", "cp1", "NOSPACE", report.Critical, report.Certain, "the NOSPACE alarm is set"))
 	a.Facts[report.FactTopology] = report.Topology{KubernetesVersion: "v1.36.3", ControlPlaneEndpoint: "api.example:6443", Etcd: "stacked"}
+	a.Verdict.Control = report.PlaneUp
 	b := Sample()
 	b.Results = append(b.Results, report.Result{Rule: "CAP101", Subject: "cp1", Outcome: report.Pass})
 	d := report.Compare(a, b)
@@ -29,6 +30,9 @@ func HostileDiff() *report.Diff {
 	for _, h := range hs {
 		d.Changed = append(d.Changed, report.ChangedFinding{ID: h, Rule: h, Node: h, A: h, B: h, SevA: report.High, SevB: report.Severity(h)})
 		d.Facts = append(d.Facts, report.ChangedFact{Path: h, A: h}, report.ChangedFact{Path: h + "/" + h, B: h})
+		for _, what := range []report.Property{report.PropControlPlane, report.PropFlag, report.PropCertExpiry, report.PropCertSANs, report.Property(h)} {
+			d.State = append(d.State, report.StateChange{What: what, Node: h, Name: h, A: h, B: h + h})
+		}
 		d.Objects = append(d.Objects, report.ObjectChange{Type: h, OnlyA: 1, OnlyB: 1, Changed: 1, Recreated: 1, SamplesA: []string{h}, SamplesB: []string{h}, Edited: []string{h}, Others: []string{h}})
 	}
 	return d
@@ -37,6 +41,6 @@ func HostileDiff() *report.Diff {
 // EmptyDiff is the comparison of two states without a difference.
 func EmptyDiff() *report.Diff {
 	d := report.Compare(Empty(), Empty())
-	d.A, d.B, d.NoObjects = "a", "b", "a holds no database"
+	d.A, d.B, d.NoObjects = "a", "b", "a has no etcd database"
 	return d
 }

@@ -2,90 +2,60 @@ package text
 
 import (
 	"bufio"
-	"fmt"
 	"io"
 	"strings"
 
 	"coldplane/report"
+	"coldplane/report/internal/brief"
 	"coldplane/report/words"
 )
 
-// maxSamples are the keys shown of one type and kind of change.
-const maxSamples = 5
-
-// Diff writes what changed between two states.
+// Diff writes what changed between two states: one screen by default, and everything with Wide.
 func Diff(w io.Writer, d *report.Diff, o report.Options) error {
 	if o.Width <= 0 {
 		o.Width = 100
 	}
 	o.Width = max(o.Width, minWidth)
-	b := bufio.NewWriter(w)
-	p := &printer{w: b, o: o, s: style{o.Color}, say: words.For(o.Lang)}
-	p.para(2, "", p.say.T("What changed from %s to %s", d.A, d.B))
-	for _, n := range d.Notes {
-		p.para(2, "! ", n)
+	p := &printer{w: bufio.NewWriter(w), o: o, s: style{o.Color}, say: words.For(o.Lang)}
+	b := brief.OfDiff(d, p.say, o.Wide)
+	for _, l := range wrap(report.Visible(b.Title, maxMessage), 0, min(o.Width, maxLine)) {
+		p.line("%s", p.s.bold(l))
 	}
-	p.line("%s", p.say.T("findings: %d new, %d gone, %d changed, %d not answered any more, %d unchanged", len(d.New), len(d.Gone), len(d.Changed), len(d.Unanswered), d.Unchanged))
-	told := func(head, mark string, fs []report.Finding) {
-		if len(fs) > 0 {
-			p.head(p.say.T(head))
-		}
-		for i := range fs {
-			p.para(4, safe("  "+mark+" "), strings.TrimSpace(fmt.Sprintf("%s %s %s: %s", fs[i].Severity, fs[i].Rule, fs[i].Node, fs[i].Message)))
+	p.columns(b.Sides)
+	for _, s := range b.Sections {
+		if o.Wide {
+			p.wholeSection(s)
+		} else {
+			p.section(s)
 		}
 	}
-	told("New", "+", d.New)
-	told("Gone", "-", d.Gone)
-	told("Not answered any more", "?", d.Unanswered)
-	if len(d.Changed) > 0 {
-		p.head(p.say.T("Changed"))
-	}
-	for _, f := range d.Changed {
-		p.para(4, "  ~ ", fmt.Sprintf("%s %s: %s (%s) → %s (%s)", f.Rule, f.Node, f.A, f.SevA, f.B, f.SevB))
-	}
-	if len(d.Facts) > 0 {
-		p.head(p.say.T("Facts"))
-	}
-	for _, f := range d.Facts {
-		p.para(4, "  ~ ", fmt.Sprintf("%s: %s → %s", f.Path, orNone(f.A), orNone(f.B)))
-	}
-	if d.FactsMore > 0 {
-		p.line("  %s", p.say.T("and %d more", d.FactsMore))
-	}
-	p.head(p.say.T("Objects"))
-	if d.Objects == nil {
-		p.para(4, "  ? ", p.say.T("not compared")+": "+d.NoObjects)
-	}
-	same := 0
-	for _, t := range d.Objects {
-		if t.Differs() == 0 {
-			same++
-			continue
-		}
-		p.para(4, "  ~ ", t.Type+": "+p.say.T("%d only in A, %d only in B, %d changed, %d recreated, %d unchanged", t.OnlyA, t.OnlyB, t.Changed, t.Recreated, t.Unchanged))
-		for _, x := range []struct {
-			mark safe
-			keys []string
-		}{{"    - ", t.SamplesA}, {"    + ", t.SamplesB}, {"    ~ ", t.Edited}, {"    ! ", t.Others}} {
-			for i, k := range x.keys {
-				if i < maxSamples || o.Wide {
-					p.para(6, x.mark, k)
-				}
+	for _, l := range b.Lists {
+		p.head(l.Heading)
+		for _, item := range l.Items {
+			p.para(4, "  ", item.Text)
+			for _, below := range item.Below {
+				p.line("      %s", report.Visible(below, maxMessage))
 			}
 		}
 	}
-	if same > 0 {
-		p.line("  = %s", p.say.T("%d types without a difference", same))
+	if len(b.Warnings) > 0 || b.Footer != "" {
+		p.line("")
 	}
-	if d.Empty() {
-		p.line("%s", p.say.T("Nothing differs."))
+	for _, text := range b.Warnings {
+		p.para(2, p.s.severity(report.Medium, "!")+" ", text)
 	}
-	return b.Flush()
+	if b.Footer != "" {
+		p.line("%s", b.Footer)
+	}
+	return p.w.Flush()
 }
 
-func orNone(s string) string {
-	if s == "" {
-		return "(none)"
+// wholeSection prints findings without cutting them to a line.
+func (p *printer) wholeSection(s brief.Section) {
+	p.head(s.Heading)
+	for _, l := range s.Lines {
+		severity := p.severity(l.Finding.Severity)
+		lead := "  " + severity + safe(strings.Repeat(" ", max(1, 10-severity.width()))) + p.s.bold(l.Finding.Rule) + "  "
+		p.para(min(lead.width(), p.o.Width/2), lead, l.Noted())
 	}
-	return s
 }
