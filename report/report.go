@@ -197,6 +197,15 @@ type Evidence struct {
 	Revision int64  `json:"revision,omitempty"`
 	Excerpt  string `json:"excerpt,omitempty"`
 	Role     string `json:"role"`
+
+	// Context is nil unless the evidence is a line of a file that can be redacted.
+	Context *Context `json:"context,omitempty"`
+}
+
+// A Context is the line of some evidence with the lines around it, redacted and shortened.
+type Context struct {
+	FirstLine int      `json:"firstLine"` // number of Lines[0]
+	Lines     []string `json:"lines"`
 }
 
 // Place writes where evidence lies, as path:line or path and key, with the

@@ -107,6 +107,7 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 		r.Verdict.Upgrade = r.Plan.Summary
 	}
 	listNotRead(set, r)
+	addContext(e, r)
 	r.Messages = messagesOf(r, recorded)
 	return r, e, nil
 }
