@@ -110,7 +110,7 @@ func TestBrowser(t *testing.T) {
 		if complaints != "" {
 			t.Errorf("%s: the browser says\n%.2000s", name, complaints)
 		}
-		if !strings.Contains(dom, ">copy</button>") {
+		if !strings.Contains(dom, ">Copy</button>") {
 			t.Errorf("%s: the script did not run", name)
 		}
 		if name != "sample" {
@@ -130,6 +130,35 @@ func TestBrowser(t *testing.T) {
 				t.Errorf("%s: %d of %d findings are shown, want %d", hash, got, total, want)
 			}
 		}
+	}
+}
+
+// zoomer works the timeline's controls and writes the length of the period after each into the title.
+const zoomer = `<script>
+const frame = document.querySelector("#zoom .scroll"), range = () => document.getElementById("range").textContent, out = [];
+const length = () => range().split(" – ").map(t => Date.parse(t + "Z")).reduce((a, b) => b - a);
+const key = key => frame.dispatchEvent(new KeyboardEvent("keydown", {key, bubbles: true}));
+const wheel = ctrlKey => frame.dispatchEvent(new WheelEvent("wheel", {deltaY: -100, ctrlKey, clientX: 400, cancelable: true}));
+const home = range(), whole = length();
+function check(name, act, ok) { key("0"); act(); if (!ok()) out.push(name); }
+check("button", () => document.querySelector("[data-action=in]").click(), () => length() < whole);
+check("key", () => key("+"), () => length() < whole);
+check("wheel", () => wheel(true), () => length() < whole);
+check("scroll", () => wheel(false), () => range() === home);
+check("move", () => { key("+"); key("ArrowLeft"); window.before = range(); key("ArrowRight"); }, () => range() !== before);
+check("reset", () => { key("+"); key("0"); }, () => range() === home && document.querySelector("#lanes .tick"));
+document.title = "measured:" + out.join(" ") + ";";
+</script>`
+
+func TestBrowserZoom(t *testing.T) {
+	chromium := browser(t)
+	file := filepath.Join(t.TempDir(), "r.html")
+	if err := os.WriteFile(file, []byte(policy.ReplaceAllString(render(t, reporttest.Sample(), report.Options{}), "")+zoomer), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	dom, complaints := load(t, chromium, file, "")
+	if m := measured.FindStringSubmatch(dom); m == nil || m[1] != "" || complaints != "" {
+		t.Errorf("controls that do not work: %q %s", m, complaints)
 	}
 }
 

@@ -2,8 +2,8 @@ package html
 
 import (
 	"reflect"
-	"strings"
 
+	"coldplane/internal/lazyregexp"
 	"coldplane/report"
 )
 
@@ -11,8 +11,7 @@ import (
 const maxText = 2000
 
 // clean returns a copy of the report whose every string is visible: escaping
-// keeps markup out, but lets control and bidi characters through. Commands
-// keep their line breaks.
+// keeps markup out, but lets control and bidi characters through.
 func clean(r *report.Report) *report.Report {
 	typed := *r
 	typed.Facts = map[string]any{}
@@ -43,21 +42,26 @@ func fact[T any](r *report.Report, key string) {
 	}
 }
 
+var scriptRun = lazyregexp.New(`[^\n\\]+`)
+
+// visibleScript is report.Visible for text that is copied into a shell: it is not shortened, and
+// its line breaks and backslashes stay as they are.
+func visibleScript(s string) string {
+	return string(scriptRun.ReplaceAllFunc([]byte(s), func(b []byte) []byte { return []byte(report.Visible(string(b), 0)) }))
+}
+
 // visible copies a value with its strings made visible. Unexported fields
 // (inside time.Time) are kept as they are.
 func visible(v reflect.Value, field string) reflect.Value {
 	switch v.Kind() {
 	case reflect.String:
 		out := reflect.New(v.Type()).Elem()
-		if field == "Command" {
-			lines := strings.Split(v.String(), "\n")
-			for i, l := range lines {
-				lines[i] = report.Visible(l, maxText)
-			}
-			out.SetString(strings.Join(lines, "\n"))
-			return out
+		switch field {
+		case "Command", "Check", "Diff":
+			out.SetString(visibleScript(v.String()))
+		default:
+			out.SetString(report.Visible(v.String(), maxText))
 		}
-		out.SetString(report.Visible(v.String(), maxText))
 		return out
 	case reflect.Pointer:
 		if v.IsNil() {

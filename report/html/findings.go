@@ -12,12 +12,12 @@ import (
 const manyFindings = 60 // from here a browser draws only those in sight
 
 func (p pen) findings(v *view) g.Node {
-	body := g.Group{h.P(p.t("none"))}
+	body := g.Group{h.P(p.t("No findings."))}
 	if len(v.List) > 0 {
 		body = g.Group{
 			p.filters(v),
 			h.Div(h.ID("list"), g.If(len(v.List) > manyFindings, h.Class("many")), g.Map(v.List, p.finding)),
-			h.P(h.ID("nothing"), g.Attr("hidden"), p.t("No finding fits the filter.")),
+			h.P(h.ID("nothing"), g.Attr("hidden"), p.t("No findings match the filter.")),
 		}
 	}
 	return p.section("findings", p.say.T("Findings"), body, p.waived(v.Suppressed))
@@ -38,9 +38,9 @@ func (p pen) filters(v *view) g.Node {
 			return h.Label(h.Class("sev "+class), h.Input(h.Type("checkbox"), h.Name("severity"), h.Value(class), h.Checked()), space, p.word(c.Severity), g.Textf(" (%d)", c.N))
 		})),
 		choice(T("Node"), "node", named("", T("all")), g.Map(v.Nodes, option)),
-		choice(T("Family"), "family", named("", T("all")), g.Map(v.Families, option)),
-		choice(T("Order"), "order", named("", T("as judged")), named("severity", T("severity")), named("node", T("node")), named("rule", T("rule"))),
-		h.Button(h.Type("button"), h.ID("expand"), p.t("Open all")), space, h.Button(h.Type("button"), h.ID("collapse"), p.t("Close all")),
+		choice(T("Category"), "family", named("", T("all")), g.Map(v.Families, option)),
+		choice(T("Sort by"), "order", named("", T("root cause first")), named("severity", T("severity")), named("node", T("node")), named("rule", T("rule"))),
+		h.Button(h.Type("button"), h.ID("expand"), p.t("Expand all")), space, h.Button(h.Type("button"), h.ID("collapse"), p.t("Collapse all")),
 		h.Output(h.ID("shown"), h.Data("text", T("%s of %s shown"))),
 	)
 }
@@ -52,27 +52,18 @@ func (p pen) finding(f findingView) g.Node {
 		h.P(h.Class("where"), nodeBefore(f.Node), g.Text(f.Subject),
 			g.If(f.Confidence != report.Certain, g.Group{space, h.Span(h.Class("conf"), g.Text("("), p.word(f.Confidence), g.Text(")"))}), stampAfter(f.ObservedAt)),
 		h.P(h.Class("message"), g.Text(f.Message)),
+		g.If(f.StoreAt == "", p.usage(f.Store)),
+		g.If(f.StoreAt != "", h.P(h.A(h.Href("#"+f.StoreAt), p.t("What fills the database")))),
 		h.Details(g.If(f.Open, h.Open()), h.Summary(p.t("Evidence and fix")),
-			h.Ul(h.Class("evidence"), g.Map(f.Evidence, p.evidence)),
+			p.evidenceList(f.Evidence, f.Node),
 			g.If(f.Why != "", h.P(h.Class("why"), g.Text(f.Why))),
 			p.fix(f),
-			p.related(p.say.T("Explains"), f.Explains),
-			p.related(p.say.T("Explained by"), f.ExplainedBy),
+			p.related(p.say.T("This also caused"), f.Explains),
+			p.related(p.say.T("Caused by"), f.ExplainedBy),
 			g.If(len(f.Links) > 0, h.P(p.t("See"), g.Text(": "), g.Map(f.Links, func(l string) g.Node {
 				return g.Group{h.A(h.Href(l), h.Rel("noreferrer noopener"), g.Text(l)), space}
 			}))),
 		))
-}
-
-func (p pen) evidence(e report.Evidence) g.Node {
-	class := ""
-	if e.Role == report.RoleSubject || e.Role == report.RoleExpected {
-		class = e.Role
-	}
-	return h.Li(h.Class(class), place(e),
-		g.If(e.Pointer != "", g.Group{space, h.Code(h.Class("pointer"), g.Text(e.Pointer))}),
-		space, h.Span(h.Class("role"), p.word(e.Role)),
-		g.If(e.Excerpt != "", h.Pre(h.Code(g.Text(e.Excerpt)))))
 }
 
 // fix is what to do about a finding. Paper does not repeat advice that stands
@@ -142,6 +133,6 @@ func (p pen) told(name string, fs []report.Finding) g.Node {
 // named lists findings and leads to them.
 func (p pen) named(name string, fs []*findingView) g.Node {
 	return g.If(len(fs) > 0, g.Group{h.H3(g.Text(name)), h.Ul(g.Map(fs, func(f *findingView) g.Node {
-		return h.Li(p.severity(f.Severity), space, linked(f), h.P(g.Text(f.Message)))
+		return h.Li(p.line(f, firstSentence(f)))
 	}))})
 }

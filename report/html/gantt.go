@@ -38,12 +38,12 @@ func (p pen) certificates(v *certsView) g.Node {
 		return nil
 	}
 	t := grid{name: p.say.T("Certificates"), id: "certs", class: "sortable",
-		heads: p.heads("node", "file", "subject", "issuer", "from", "until", "days left", "chain", "key", "names", "used by")}
+		heads: p.heads("node", "file", "subject", "issuer", "valid from", "expires", "days left", "chain", "key", "SANs", "used by")}
 	return p.section("certificates", t.name,
 		h.Div(h.ID("gantt-time"), h.Data("from", fmt.Sprint(v.From)), h.Data("to", fmt.Sprint(v.To)), h.Data("left", fmt.Sprint(v.Left)), h.Data("right", fmt.Sprint(v.Right)),
 			h.Data("bottom", fmt.Sprint(v.Bottom)), h.Data("text", p.say.T("today")), p.picture(v.Picture)),
 		g.If(v.Hidden > 0, h.P(h.Class("note"), p.t("and %d more", v.Hidden))),
-		folded(p.t("All %d certificates", len(v.Rows)), p.search(t.id), t.of(g.Map(v.Rows, p.certificate))))
+		folded(p.t("All certificates (%d)", len(v.Rows)), p.search(t.id), t.of(g.Map(v.Rows, p.certificate))))
 }
 
 func (p pen) certificate(c report.Certificate) g.Node {
@@ -77,7 +77,7 @@ func (v *certsView) draw(r *report.Report, say *words.Words) {
 	}
 	from, to := mid.Add(-ganttBack), mid.Add(ganttAhead)
 	const left, right, rowHigh, top = 270.0, 950.0, 20.0, 66.0 // years, then a row each for as-of, today and the upgrade
-	p := &picture{W: 960, ID: "gantt", Label: say.T("Life of each certificate around the as-of time")}
+	p := &picture{W: 960, ID: "gantt", Label: say.T("Validity period of each certificate")}
 	x := func(t time.Time) float64 {
 		return left + (right-left)*min(max(float64(t.Sub(from))/float64(to.Sub(from)), 0), 1)
 	}
@@ -126,7 +126,7 @@ func (v *certsView) draw(r *report.Report, say *words.Words) {
 	}
 	if r.AsOf != nil {
 		p.line(x(mid), 34, x(mid), bottom, "asof")
-		p.text(x(mid), 30, "middle", "strong", say.T("as of")+" "+mid.UTC().Format(time.DateOnly))
+		p.text(x(mid), 30, "middle", "strong", say.T("reference time")+" "+mid.UTC().Format(time.DateOnly))
 	}
 	p.H = int(bottom + 4)
 	v.Picture, v.From, v.To, v.Left, v.Right, v.Bottom = p, from.Unix(), to.Unix(), left, right, bottom

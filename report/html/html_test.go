@@ -72,7 +72,7 @@ func attr(n *nethtml.Node, key string) string {
 // TestSelfContained holds that the page asks for nothing and runs nothing but
 // its own two static parts, whatever the evidence says.
 func TestSelfContained(t *testing.T) {
-	allowed := strings.Fields("html head meta title style body a header nav main footer section article h1 h2 h3 h4 p div span ul ol li dl dt dd table caption thead tbody tr th td code pre time strong details summary label input select option button fieldset legend output script svg defs pattern rect line circle text")
+	allowed := strings.Fields("html head meta title style body a header nav main footer section article h1 h2 h3 h4 p div span ul ol li dl dt dd table caption thead tbody tr th td code pre time strong details summary label input select option button fieldset legend output meter script svg defs pattern rect line circle text")
 	for name, page := range pages(t) {
 		doc, err := nethtml.Parse(strings.NewReader(page))
 		if err != nil {
@@ -228,7 +228,7 @@ func TestFacts(t *testing.T) {
 			t.Errorf("the empty page has a %s", id)
 		}
 	}
-	for _, want := range []string{"cp1 was restored from a snapshot", "Do not start cp3", "path: /var/lib/etcd-restored", "etc/kubernetes/manifests/etcd.yaml:83", "kubectl -n kube-system edit configmap kubeadm-config", strings.Repeat("1a", 32)} {
+	for _, want := range []string{"cp1 runs cluster 7a1f0c5d2e9b4c11", "Do not start cp3", "path: /var/lib/etcd-restored", "etc/kubernetes/manifests/etcd.yaml:83", "kubectl -n kube-system edit configmap kubeadm-config", strings.Repeat("1a", 32)} {
 		if !strings.Contains(full, want) {
 			t.Errorf("the sample's page lacks %q", want)
 		}
@@ -239,7 +239,7 @@ func TestFacts(t *testing.T) {
 // since the baseline, with links to the findings.
 func TestAudit(t *testing.T) {
 	page := joined(render(t, reporttest.Audit(), report.Options{}))
-	for _, want := range []string{`id="plan"`, `id="baseline"`, `<strong>Upgrade:</strong> Do not upgrade to v1.38.0 now`, `<strong class="st bad">BLOCKED</strong>`, "1 new, 1 fixed, 1 not answered any more, 6 unchanged",
+	for _, want := range []string{`id="plan"`, `id="baseline"`, "Do not upgrade to v1.38.0 now", `<strong class="st bad">BLOCKED</strong>`, "1 new, 1 fixed, 1 no longer checked, 6 unchanged",
 		"the NOSPACE alarm is set", "the clock of cp3 is 4 s ahead", "the two are of different clusters", "with etcd 3.7.0-0", "kubeadm upgrade apply v1.37.PATCH", "<code>--quota-backend-bytes</code>", "the quota of the database becomes etcd&#39;s default of 2 GiB"} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q", want)

@@ -10,6 +10,7 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/report"
+	"coldplane/report/internal/brief"
 	"coldplane/report/words"
 )
 
@@ -21,7 +22,7 @@ type pen struct{ say *words.Words }
 func (p pen) t(s string, args ...any) g.Node { return g.Text(p.say.T(s, args...)) }
 
 // word is a value of the report that stands for a word: a state, a role, a reason.
-func (p pen) word(v any) g.Node { return g.Text(p.say.T(fmt.Sprint(v))) }
+func (p pen) word(v any) g.Node { return g.Text(brief.Token(fmt.Sprint(v), p.say)) }
 
 var space = g.Text(" ")
 
@@ -108,8 +109,6 @@ func nodeAfter(name string) g.Node {
 	return g.If(name != "", g.Group{space, h.Span(h.Class("node"), g.Text(name))})
 }
 
-func place(e report.Evidence) g.Node { return h.Code(h.Class("place"), g.Text(e.Place())) }
-
 func stamp(t time.Time) g.Node {
 	return h.Time(h.DateTime(t.UTC().Format(time.RFC3339Nano)), g.Text(bundle.FormatTime(t)))
 }
@@ -122,9 +121,11 @@ func stampAfter(t *time.Time) g.Node {
 	return g.Group{space, stamp(*t)}
 }
 
-// shortened is the beginning of a long text; the whole is its tooltip.
+const maxShort = 110 // columns of a reason inside a table
+
+// shortened is the beginning of a long text, or of the message of a log line; the whole is its tooltip.
 func shortened(s string) g.Node {
-	short := brief(s)
+	short := cells.Truncate(brief.Quote(s), maxShort, "…")
 	return h.Span(g.If(short != s, h.TitleAttr(s)), g.Text(short))
 }
 
@@ -138,7 +139,7 @@ func codes(class string, s []string) g.Node {
 
 func (p pen) steps(steps []report.Step) g.Node {
 	return h.Ol(h.Class("steps"), g.Map(steps, func(s report.Step) g.Node {
-		return h.Li(g.Text(p.say.StepText(s)), g.If(s.Diff != "", h.Pre(h.Class("diff"), g.Text(s.Diff))), command(s.Command),
-			g.If(s.Check != "", g.Group{g.Text(p.say.Expected(s)), command(s.Check)}))
+		return h.Li(g.Text(p.say.StepText(s)), g.If(s.Diff != "", h.Pre(h.Class("diff"), g.Text(s.Diff))), p.command(s.Command, s.Node),
+			g.If(s.Check != "", g.Group{h.P(g.Text(p.say.Expected(s))), p.command(s.Check, s.Node)}))
 	}))
 }

@@ -12,6 +12,7 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/report"
+	"coldplane/report/internal/brief"
 	"coldplane/report/words"
 )
 
@@ -52,8 +53,8 @@ func (p pen) quorum(v *quorumView) g.Node {
 	if q := v.Quorum; q != nil {
 		text = g.Group{
 			h.P(h.Class("big"), p.status(q.State), space, g.Text(q.Text)),
-			h.Dl(h.Class("facts"), p.fact("voters", number(q.Voters)), p.fact("learners", number(q.Learners)), p.fact("needed", number(q.Need)),
-				p.fact("alive", p.between(q.AliveMin, q.AliveMax)), p.fact("more losses survived", p.between(q.ToleranceMin, q.ToleranceMax))),
+			h.Dl(h.Class("facts"), p.fact("voters", number(q.Voters)), p.fact("learners", number(q.Learners)), p.fact("needed for quorum", number(q.Need)),
+				p.fact("members up", p.between(q.AliveMin, q.AliveMax)), p.fact("failures tolerated", p.between(max(q.ToleranceMin, 0), max(q.ToleranceMax, 0)))),
 		}
 		losses = p.losses(q)
 	}
@@ -74,9 +75,9 @@ func (p pen) between(low, high int) g.Node {
 // losses is what more losses would do: of any voters, of a failure domain, of a
 // node.
 func (p pen) losses(q *report.Quorum) g.Node {
-	more := grid{name: p.say.T("If more voters are lost"), titled: true, heads: p.heads("lost", "left", "quorum", "note")}
+	more := grid{name: p.say.T("If more members fail"), titled: true, heads: p.heads("failures", "members up", "quorum", "note")}
 	domain := grid{name: p.say.T("If a failure domain is lost"), titled: true, heads: p.heads("domain", "members", "quorum")}
-	node := grid{name: p.say.T("If a control-plane node is lost"), titled: true, class: "sortable", heads: p.heads("node", "domain", "state", "quorum", "API servers", "VIP", "CoreDNS")}
+	node := grid{name: p.say.T("If a control plane node is lost"), titled: true, class: "sortable", heads: p.heads("node", "domain", "state", "quorum", "API servers", "VIP", "CoreDNS")}
 	return g.Group{
 		h.Div(h.Class("two"),
 			g.If(len(q.Losses) > 0, more.of(g.Map(q.Losses, func(l report.Loss) g.Node {
@@ -88,7 +89,7 @@ func (p pen) losses(q *report.Quorum) g.Node {
 		g.If(len(q.Nodes) > 0, node.of(g.Map(q.Nodes, func(n report.NodeLoss) g.Node {
 			return h.Tr(td(n.Node), td(n.Domain), h.Td(p.status(n.State)), h.Td(p.status(n.Quorum)), td(n.API), td(n.VIP), td(n.CoreDNS))
 		}))),
-		g.If(len(q.Recovery) > 0, g.Group{h.P(p.t("In this order"), g.Text(":")), h.Ol(g.Map(q.Recovery, func(r report.Recover) g.Node {
+		g.If(len(q.Recovery) > 0, g.Group{h.P(p.t("Recover the members in this order:")), h.Ol(g.Map(q.Recovery, func(r report.Recover) g.Node {
 			return h.Li(h.Strong(g.Text(r.Node)), g.Text(": "+r.Text))
 		}))}),
 	}
@@ -136,7 +137,7 @@ func membersPicture(ms []report.Member, say *words.Words) *picture {
 	for _, m := range ms {
 		name := m.Domain
 		if name == "" {
-			name = say.T("failure domain not known")
+			name = say.T("failure domain unknown")
 		}
 		if len(clusters) > 1 && m.Cluster != "" {
 			if name = say.T("cluster %s", m.Cluster); m.Domain != "" {
@@ -185,7 +186,7 @@ func (p *picture) member(x, y float64, m report.Member, say *words.Words) {
 	if m.Learner {
 		class += " learner"
 	}
-	title := strings.Join([]string{name, m.ID, m.Node, say.T(m.State), m.Why}, " ")
+	title := strings.Join([]string{name, m.ID, m.Node, brief.Token(m.State, say), m.Why}, " ")
 	p.circle(x, y, 36, class, title)
 	p.text(x, y+7, "middle", "mark "+stateClass(m.State), stateMark(m.State))
 	if m.Leader {
@@ -196,7 +197,7 @@ func (p *picture) member(x, y float64, m report.Member, say *words.Words) {
 		role = say.T("learner")
 	}
 	p.text(x, y+56, "middle", "strong", fit(name, 145))
-	p.text(x, y+74, "middle", "small", fit(fmt.Sprintf("%s, %s", role, say.T(m.State)), 145))
+	p.text(x, y+74, "middle", "small", fit(fmt.Sprintf("%s, %s", role, brief.Token(m.State, say)), 145))
 }
 
 func stateClass(s string) string {

@@ -35,12 +35,12 @@ func (p pen) store(v storeView) g.Node {
 			return h.P(h.Class("warn"), g.Text(p.say.T("Alarm")+" "+a.Type+", "+p.say.T("member")+" "), h.Code(g.Text(a.Member)))
 		}),
 		g.Iff(v.Opinion != nil, func() g.Node {
-			return h.P(g.If(!v.Opinion.Starts, h.Class("warn")), g.Text(p.say.T("etcd's own code")+": "+v.Opinion.Text))
+			return h.P(g.If(!v.Opinion.Starts, h.Class("warn")), g.Text(p.say.T("Result of opening it with etcd's code")+": "+v.Opinion.Text))
 		}),
 		g.If(v.Damage != "", h.P(h.Class("warn"), g.Text(p.say.T("Damaged")+": "+v.Damage))),
 		p.storeFacts(v.Store),
 		p.picture(v.Bars),
-		g.If(v.SameAs != "", h.P(h.Class("note"), p.t("It holds the same as"), space, h.Code(g.Text(v.SameAs)), g.Text("."))),
+		g.If(v.SameAs != "", h.P(h.Class("note"), p.t("Its content is the same as that of"), space, h.Code(g.Text(v.SameAs)), g.Text("."))),
 		p.picture(v.Treemap),
 		p.storeTypes(v.Types), p.largest(v.Largest), p.hot(v.Hot))
 }
@@ -53,15 +53,15 @@ func (p pen) storeFacts(s report.Store) g.Node {
 	size := func(n int64) g.Node { return g.Text(bundle.FormatBytes(n)) }
 	return h.Dl(h.Class("facts"),
 		p.fact("size", size(s.Size)), p.fact("in use", size(s.InUse)), p.fact("free", size(s.Free)),
-		p.fact("quota", g.Text(quota+" "), p.word(s.QuotaSource)),
+		p.fact("quota", g.Text(quota+" "), g.If(s.QuotaSource != "", g.Text("("+p.say.T(s.QuotaSource)+")"))),
 		p.fact("live keys", p.t("%d", s.Keys)), p.fact("revisions kept", p.t("%d", s.Revisions)),
 		p.fact("revision", p.t("%d", s.Revision), g.Text(" ("), p.t("compacted at %d", s.Compacted), g.Text(")")),
-		g.Iff(s.LastWrite != nil, func() g.Node { return p.fact("newest write", stamp(*s.LastWrite)) }),
+		g.Iff(s.LastWrite != nil, func() g.Node { return p.fact("last write", stamp(*s.LastWrite)) }),
 		g.If(s.Version != "", p.fact("storage version", g.Text(s.Version))))
 }
 
 func (p pen) storeTypes(ts []report.StoreType) g.Node {
-	t := grid{name: p.say.T("Types in numbers"), class: "sortable", heads: p.heads("type", "live", "history", "objects", "revisions kept")}
+	t := grid{name: p.say.T("Size by resource type"), class: "sortable", heads: p.heads("type", "live", "old revisions", "objects", "revisions kept")}
 	return g.If(len(ts) > 0, folded(g.Text(t.name), t.of(g.Map(ts, func(x report.StoreType) g.Node {
 		return h.Tr(td(x.Type), tdSize(x.Live), tdSize(x.History), p.tdCount(x.Objects), p.tdCount(x.Revisions))
 	}))))
@@ -75,7 +75,7 @@ func (p pen) largest(ks []report.StoreKey) g.Node {
 }
 
 func (p pen) hot(ks []report.StoreKey) g.Node {
-	t := grid{name: p.say.T("Keys written most"), class: "sortable", heads: p.heads("key", "revisions kept", "bytes")}
+	t := grid{name: p.say.T("Most frequently written keys"), class: "sortable", heads: p.heads("key", "revisions kept", "bytes")}
 	return g.If(len(ks) > 0, folded(g.Text(t.name), t.of(g.Map(ks, func(k report.StoreKey) g.Node {
 		return h.Tr(h.Td(h.Code(g.Text(k.Key))), p.tdCount(k.Revisions), tdSize(k.Bytes))
 	}))))
@@ -114,7 +114,7 @@ func sameContent(a, b report.Store) bool {
 // bars draws the file as it is, after a compaction and after defragmentation,
 // against the quota.
 func bars(s report.Store, say *words.Words) *picture {
-	p := &picture{W: 960, Label: say.T("What fills the database file, and what compaction and defragmentation would leave")}
+	p := &picture{W: 960, Label: say.T("Size of the database now, after compaction and after defragmentation")}
 	const left, right = 170.0, 870.0
 	top := s.Size
 	if s.Quota != nil {
@@ -142,13 +142,13 @@ func bars(s report.Store, say *words.Words) *picture {
 		y += 38
 	}
 	other := max(s.InUse-s.Live-s.History, 0)
-	bar(say.T("file now"), []int64{s.Live, s.History, other, s.Free}, []string{"live", "history", "other", "free"},
-		[]string{say.T("live"), say.T("history"), say.T("other pages"), say.T("free")}, s.Size)
+	bar(say.T("current size"), []int64{s.Live, s.History, other, s.Free}, []string{"live", "history", "other", "free"},
+		[]string{say.T("live"), say.T("old revisions"), say.T("overhead"), say.T("free")}, s.Size)
 	if s.AfterComp != nil {
-		bar(say.T("after compact"), []int64{*s.AfterComp, max(s.Size-*s.AfterComp, 0)}, []string{"live", "free"}, []string{say.T("in use"), say.T("free")}, s.Size)
+		bar(say.T("after compaction"), []int64{*s.AfterComp, max(s.Size-*s.AfterComp, 0)}, []string{"live", "free"}, []string{say.T("in use"), say.T("free")}, s.Size)
 	}
 	if s.AfterDefrag != nil {
-		bar(say.T("after defrag"), []int64{*s.AfterDefrag}, []string{"live"}, []string{say.T("in use")}, *s.AfterDefrag)
+		bar(say.T("after defragmentation"), []int64{*s.AfterDefrag}, []string{"live"}, []string{say.T("in use")}, *s.AfterDefrag)
 	}
 	if s.Quota != nil && *s.Quota > 0 {
 		q := x(*s.Quota)
@@ -173,7 +173,7 @@ type box struct {
 func treemap(s report.Store, say *words.Words) *picture {
 	p := &picture{W: 960, H: 380, Label: say.T("Bytes in the database by type and namespace")}
 	var boxes []box
-	rest := box{name: say.T("the rest")}
+	rest := box{name: say.T("others")}
 	for i, t := range s.Types {
 		b := box{name: t.Type, bytes: max(t.Live, 0) + max(t.History, 0)}
 		if i >= maxTypes {
@@ -185,7 +185,7 @@ func treemap(s report.Store, say *words.Words) *picture {
 			size := min(max(n.Live, 0)+max(n.History, 0), left)
 			name := n.Namespace
 			if name == "" {
-				name = say.T("cluster-wide")
+				name = say.T("cluster-scoped")
 			}
 			b.kids = append(b.kids, box{name: name, bytes: size})
 			left -= size

@@ -26,8 +26,8 @@ type timelineView struct {
 	Picture  *picture
 	Marks    []markView
 	Events   []report.Event
-	Hidden   int // entries not listed
-	Outside  int // entries before or after the picture
+	Hidden   int       // entries not listed
+	From, To time.Time // what the picture shows
 	Incident *report.Incident
 }
 
@@ -44,18 +44,33 @@ func (p pen) timeline(v *timelineView) g.Node {
 	if v == nil {
 		return nil
 	}
-	t := grid{name: p.say.T("Timeline"), id: "events", class: "sortable", heads: p.heads("time", "node", "source", "what", "where")}
-	legend := p.say.T("Hatched: nothing was logged. Outlined: the incident. The darker a tick, the more entries.")
-	if v.Outside > 0 {
-		legend += " " + p.say.T("%d entries lie outside the picture.", v.Outside)
-	}
-	all := p.say.T("All %d entries", len(v.Events))
+	t := grid{name: p.say.T("Timeline"), id: "events", class: "sortable", heads: p.heads("time", "node", "source", "event", "evidence")}
+	all := p.say.T("All events (%d)", len(v.Events))
 	if v.Hidden > 0 {
-		all += ", " + p.say.T("%d more are in the JSON report", v.Hidden)
+		all += ". " + p.say.T("Earlier events are in the JSON report.")
 	}
-	return p.section("timeline", t.name, p.incident(v.Incident), p.picture(v.Picture), h.P(h.Class("note"), g.Text(legend)),
+	return p.section("timeline", t.name, p.incident(v.Incident),
+		h.Div(h.ID("zoom"), during(v.From, &v.To), p.zoomControls(), p.picture(v.Picture)),
+		h.P(h.Class("note"), p.t("Darker bars have more events. Hatched periods have no logs. The dashed box is the incident. Times are in UTC."), space,
+			h.Span(h.Class("js"), g.Attr("hidden"), p.t("Drag to move and Ctrl+scroll to zoom, or use the keys ← → + − 0."))),
 		g.If(len(v.Marks) > 0, h.Ol(h.Class("story"), g.Map(v.Marks, p.mark))),
 		folded(g.Text(all), p.search(t.id), t.of(g.Map(v.Events, p.event))))
+}
+
+// during tells the script the time of an element, in milliseconds. to may be nil.
+func during(from time.Time, to *time.Time) g.Node {
+	return g.Group{h.Data("from", plain(from.UnixMilli())), g.Iff(to != nil, func() g.Node { return h.Data("to", plain(to.UnixMilli())) })}
+}
+
+// zoomControls are the buttons above the picture; the script shows them.
+func (p pen) zoomControls() g.Node {
+	button := func(action string, label ...g.Node) g.Node {
+		return h.Button(h.Type("button"), h.Data("action", action), g.Group(label))
+	}
+	return h.Div(h.Class("zoom js"), g.Attr("hidden"),
+		button("in", p.t("Zoom in")), button("out", p.t("Zoom out")),
+		button("left", h.Aria("label", p.say.T("Earlier")), g.Text("←")), button("right", h.Aria("label", p.say.T("Later")), g.Text("→")),
+		button("all", p.t("Show all")), button("reset", p.t("Reset")), h.Output(h.ID("range"), h.Class("note")))
 }
 
 func (p pen) incident(in *report.Incident) g.Node {
@@ -63,24 +78,25 @@ func (p pen) incident(in *report.Incident) g.Node {
 		return nil
 	}
 	return g.Group{
-		h.P(p.t("incident"), g.Text(": "), stamp(in.From), g.Text(" – "), stamp(in.To), g.Text(", "+in.Why)),
+		h.P(h.ID("incident"), during(in.From, &in.To), g.Text(p.say.Incident(*in)), space, p.t("First sign: %s", in.Why)),
 		g.Iff(in.Earlier != nil, func() g.Node {
-			return h.P(h.Class("note"), g.Text(p.say.Earlier(*in.Earlier)+": "+in.Earlier.Why))
+			return h.P(h.Class("note"), g.Text(p.say.Earlier(*in.Earlier)), space, p.t("First sign: %s", in.Earlier.Why))
 		}),
 	}
 }
 
 func (p pen) mark(m markView) g.Node {
-	return h.Li(h.Value(strconv.Itoa(m.N)), stamp(m.Time), p.ownClock(m.NodeTime), space, nodeBefore(m.Node), g.Text(m.Text),
+	return h.Li(h.Value(strconv.Itoa(m.N)), during(m.Time, nil), stamp(m.Time), p.ownClock(m.NodeTime), space, nodeBefore(m.Node), h.Span(h.Class("what"), g.Text(m.Text)),
 		g.Iff(m.Times > 1, func() g.Node {
-			return g.Group{space, h.Em(g.Text("(" + p.say.T("%d times, until %s", m.Times, bundle.FormatTime(m.Last)) + ")"))}
-		}), space, source(m.Ref))
+			return h.Span(h.Class("note"), g.Text(" ("+p.say.T("%d times, until %s", m.Times, bundle.FormatTime(m.Last))+")"))
+		}), p.source(m.Ref, m.Node))
 }
 
+// event is a row of the table. The script draws the picture from these rows.
 func (p pen) event(e report.Event) g.Node {
-	return h.Tr(g.If(e.Kind != "", h.Class("ev-"+e.Kind)),
+	return h.Tr(g.If(e.Kind != "", h.Class("ev-"+e.Kind)), during(e.Time, e.Until),
 		h.Td(h.Class("t"), g.Text(bundle.FormatTime(e.Time)), g.Iff(e.Until != nil, func() g.Node { return g.Text(" – " + bundle.FormatTime(*e.Until)) }), p.ownClock(e.NodeTime)),
-		td(e.Node), td(e.Source), td(e.Text), h.Td(source(e.Ref)))
+		td(e.Node), td(e.Source), h.Td(h.Class("told"), g.Text(e.Text)), h.Td(h.Class("told"), p.source(e.Ref, e.Node)))
 }
 
 // ownClock is what a node's own clock said, where that is known to be wrong.
@@ -88,14 +104,7 @@ func (p pen) ownClock(t *time.Time) g.Node {
 	if t == nil {
 		return nil
 	}
-	return g.Group{space, h.Strong(h.Class("own"), p.t("its own clock: %s", bundle.FormatTime(*t)))}
-}
-
-func source(e *report.Evidence) g.Node {
-	if e == nil {
-		return nil
-	}
-	return place(*e)
+	return g.Group{space, h.Strong(h.Class("own"), p.t("node clock: %s", bundle.FormatTime(*t)))}
 }
 
 type lane struct{ node, source string }
@@ -107,7 +116,7 @@ func newTimeline(r *report.Report, say *words.Words) *timelineView {
 	v := &timelineView{Events: r.Timeline}
 	if len(v.Events) > maxRows {
 		v.Hidden = len(v.Events) - maxRows
-		v.Events = v.Events[:maxRows]
+		v.Events = v.Events[v.Hidden:]
 	}
 	if in, ok := report.Fact[report.Incident](r, report.FactIncident); ok && in.To.After(in.From) {
 		v.Incident = &in
@@ -190,10 +199,12 @@ func afterLull(es []report.Event, from, to time.Time) time.Time {
 	}
 }
 
+// draw makes the picture for readers without JavaScript. The script replaces it with one that zooms.
 func (v *timelineView) draw(es []report.Event, say *words.Words) {
 	from, to := v.span(es)
+	v.From, v.To = from, to
 	const left, right, high, bins = 190.0, 950.0, 22.0, 250
-	p := &picture{W: 960, ID: "lanes", Label: say.T("What happened when, a lane per node and source")}
+	p := &picture{W: 960, ID: "lanes", Label: say.T("Events over time, one row per node and source")}
 	x := func(t time.Time) float64 {
 		return left + (right-left)*min(max(float64(t.Sub(from))/float64(to.Sub(from)), 0), 1)
 	}
@@ -232,13 +243,11 @@ func (v *timelineView) draw(es []report.Event, say *words.Words) {
 	bottom := top + high*float64(len(lanes))
 	if in := v.Incident; in != nil {
 		p.rect(x(in.From), top-6, x(in.To)-x(in.From), bottom-top+6, "window", say.T("incident")+": "+in.Why)
-		p.text(x(in.To), top-10, "end", "small", say.T("incident"))
 	}
 	counts := map[[2]int]int{}
 	for _, e := range es {
 		i, ok := row[lane{e.Node, e.Source}]
 		if e.Time.After(to) || e.Time.Before(from) && (e.Until == nil || e.Until.Before(from)) {
-			v.Outside++
 			continue
 		}
 		y := top + high*float64(i)
@@ -255,7 +264,7 @@ func (v *timelineView) draw(es []report.Event, say *words.Words) {
 		for b := range bins {
 			if n := counts[[2]int{i, b}]; n > 0 {
 				class := fmt.Sprintf("tick k%d", min(int(math.Log2(float64(n))/2), 3))
-				p.rect(left+width*float64(b), top+high*float64(i)+3, max(width, 2), high-9, class, say.T("%d entries", n))
+				p.rect(left+width*float64(b), top+high*float64(i)+3, max(width, 2), high-9, class, say.T("Events: %d", n))
 			}
 		}
 	}

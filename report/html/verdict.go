@@ -1,49 +1,77 @@
 package html
 
 import (
+	"slices"
 	"strconv"
+	"strings"
 
 	g "maragu.dev/gomponents"
 	h "maragu.dev/gomponents/html"
 
+	"coldplane/internal/lazyregexp"
 	"coldplane/report"
+	"coldplane/report/internal/brief"
 )
 
-// verdict is the top of the page: the answer, what it rests on, what to do.
+const maxPlaces = 4 // evidence of the headline at the top of the page
+
+// verdict is the top of the page. It says what the text report's first screen says.
 func (p pen) verdict(v *view) g.Node {
-	class, brand, x := v.Verdict.State, "coldplane", v.Verdict
-	if v.Headline != nil {
-		class = severityClass(v.Headline.Severity)
+	b, class := v.Brief, "healthy"
+	if b.Severity != "" {
+		class = severityClass(b.Severity)
 	}
-	if v.Banner != "" {
-		brand += " · " + v.Banner
+	tree := brief.Tree(v.Report)
+	if tree != nil && len(tree.Effects) == 0 {
+		tree = nil
 	}
+	lists := slices.DeleteFunc(slices.Clone(b.Sections), func(s brief.Section) bool {
+		return tree != nil && s.Heading == p.say.T("This also caused") || s.Heading == p.say.T("Possible causes")
+	})
 	return h.Header(h.ID("verdict"), h.Class(class),
-		h.P(h.Class("brand"), g.Text(brand)),
-		h.H1(g.Iff(v.Headline != nil, func() g.Node {
-			return g.Group{p.severity(v.Headline.Severity), space, rule(v.Headline.Rule), space}
-		}), g.Text(v.Title)),
-		h.P(h.Class("summary"), g.Text(v.Cause)),
-		g.If(v.First != "", h.P(h.Class("summary first"), g.Text(v.First))),
-		g.If(x.Upgrade != "", h.P(h.Class("summary"), h.Strong(p.t("Upgrade"), g.Text(":")), space, g.Text(x.Upgrade))),
-		h.Dl(h.Class("facts"),
-			p.fact("control plane", p.status(x.Control)),
-			p.fact("user traffic", p.status(x.UserPlane)),
-			p.fact("as of", p.asOf(v.Report)),
-			p.fact("findings", p.counts(v.Counts)),
-			p.fact("questions", p.t("%d pass, %d fail, %d unknown", v.Questions["pass"], v.Questions["fail"], v.Questions["unknown"])),
-			g.If(x.ChainName != "", p.fact("known pattern", g.Text(x.ChainName))),
-			g.If(v.Target != "", p.fact("upgrade target", g.Text(v.Target))),
-		),
-		h.Div(h.Class("two"), p.chain(v.Chain), p.candidates(v.Maybe), h.Div(
-			g.If(len(x.Do) > 0, p.part("do", p.say.T("Do, in this order"), g.If(v.Recovery != nil, h.P(g.Text(p.say.Caution(v.Report)))), p.steps(x.Do))),
-			g.If(len(x.DoNot) > 0, p.part("dont", p.say.T("Do not"), h.Class("dont"),
-				h.Ul(g.Map(x.DoNot, func(s string) g.Node { return h.Li(g.Text(s)) })))),
-		)),
+		h.H1(h.Span(h.Class("sev "+class), g.Text(b.Label)), space, g.Text(v.Title), g.If(b.Tag != "", g.Group{space, h.Span(h.Class("tag"), g.Text(b.Tag))})),
+		h.Ul(h.Class("status"), g.Map(b.Status, func(s string) g.Node { return h.Li(g.Text(s)) })),
+		g.If(b.Next != "", h.P(h.Class("summary first"), g.Text(b.Next))),
+		g.Map(b.Warnings, func(s string) g.Node { return h.P(h.Class("warn"), g.Text(strings.TrimSuffix(s, " (-o wide)"))) }),
+		h.Div(h.Class("two"), h.Div(p.root(v), p.chain(v, tree), p.candidates(v.Maybe), p.lists(v, lists)), p.advice(v)),
+		h.P(h.Class("note checks"), p.counts(v.Counts), g.Text(brief.Checks(v.Report, p.say))),
+		h.P(h.Class("note"), p.asOf(v.Report)),
+		g.If(v.Banner != "", h.P(h.Class("note"), g.Text(v.Banner))),
 	)
 }
 
-// part is a piece of the verdict with a heading.
+func (p pen) lists(v *view, lists []brief.Section) g.Node {
+	return g.Map(lists, func(s brief.Section) g.Node {
+		return h.Section(h.H2(g.Text(s.Heading)), h.Ul(h.Class("lines"), g.Map(s.Lines, func(l brief.Line) g.Node {
+			return h.Li(p.line(v.byID[l.Finding.ID], l.Text), g.If(l.Note != "", h.Span(h.Class("note"), g.Text(" ("+l.Note+")"))))
+		})))
+	})
+}
+
+// root is the rest of the headline's message, and its evidence.
+func (p pen) root(v *view) g.Node {
+	b := v.Brief
+	if b.Root == nil {
+		return nil
+	}
+	f, name := v.byID[b.Root.ID], p.say.T("Evidence")
+	if b.Past {
+		name = p.say.T("Earlier incident")
+	}
+	return p.part("root", name, g.If(b.Detail != "", h.P(g.Text(b.Detail))), p.usage(f.Store),
+		p.evidenceList(f.Evidence[:min(len(f.Evidence), maxPlaces)], f.Node),
+		g.If(len(f.Evidence) > maxPlaces, h.P(h.A(h.Href("#"+f.Anchor), p.t("and %d more", len(f.Evidence)-maxPlaces)))))
+}
+
+func (p pen) advice(v *view) g.Node {
+	b := v.Brief
+	return g.If(len(b.Steps)+len(b.Avoid) > 0, p.part("do", p.say.T("What to do"),
+		g.If(v.Recovery != nil, h.P(g.Text(p.say.Caution(v.Report)))),
+		g.Map(b.Avoid, func(s string) g.Node { return h.P(h.Class("warn"), g.Text(s)) }),
+		p.steps(b.Steps)))
+}
+
+// part is a piece of the page with a heading.
 func (p pen) part(id, name string, body ...g.Node) g.Node {
 	return h.Section(h.Aria("labelledby", id+"-h"), h.H2(h.ID(id+"-h"), g.Text(name)), g.Group(body))
 }
@@ -56,9 +84,16 @@ func (p pen) fact(name string, value ...g.Node) g.Node {
 func (p pen) asOf(r *report.Report) g.Node {
 	detail := g.If(r.AsOfDetail != "", g.Text(": "+r.AsOfDetail))
 	if r.AsOf == nil {
-		return g.Group{p.t("unknown"), detail}
+		return g.Group{p.t("Reference time: unknown (set it with --as-of)"), detail}
 	}
-	return g.Group{stamp(*r.AsOf), g.Text(" ("), p.word(r.AsOfSource), g.Text(")"), detail}
+	return g.Group{p.t("Reference time:"), stampAfter(r.AsOf), p.timeSource(r.AsOfSource), detail}
+}
+
+// timeSource says where a reference time comes from.
+func (p pen) timeSource(source string) g.Node {
+	T := p.say.T
+	text := map[string]string{"given": T("set with --as-of"), "collection": T("time of collection"), "inferred": T("inferred from the input"), "now": T("time of the analysis")}[source]
+	return g.If(text != "", g.Text(" ("+text+")"))
 }
 
 func (p pen) counts(counts []countView) g.Node {
@@ -67,22 +102,40 @@ func (p pen) counts(counts []countView) g.Node {
 	})
 }
 
-// chain is how the cause led to what was seen.
-func (p pen) chain(links []linkView) g.Node {
-	return g.If(len(links) > 0, p.part("chain", p.say.T("How it hangs together"), h.Class("wide"),
-		h.Ol(h.Class("chain"), g.Map(links, func(l linkView) g.Node {
-			return h.Li(h.Class(severityClass(l.Finding.Severity)), linked(l.Finding), h.P(g.Text(l.Because)))
-		}))))
+var patternID = lazyregexp.New(`^C-\d+ `)
+
+// chain draws the root cause and its effects as a tree.
+func (p pen) chain(v *view, root *brief.Node) g.Node {
+	if root == nil {
+		return nil
+	}
+	var draw func(n *brief.Node) g.Node
+	draw = func(n *brief.Node) g.Node {
+		f := v.byID[n.Finding.ID]
+		return h.Li(h.Div(p.line(f, firstSentence(f))), g.If(len(n.Effects) > 0, h.Ul(g.Map(n.Effects, draw))))
+	}
+	pattern := patternID.ReplaceAllString(v.Verdict.ChainName, "")
+	return p.part("chain", p.say.T("Cause and effects"),
+		g.If(pattern != "", h.P(h.Class("note"), p.t("Known pattern: %s.", pattern))),
+		h.Ul(h.Class("tree"), draw(root)))
 }
 
 func (p pen) candidates(all []candidateView) g.Node {
-	return g.If(len(all) > 0, p.part("maybe", p.say.T("Candidates"),
-		h.Ol(h.Class("maybe"), g.Map(all, func(c candidateView) g.Node {
-			return h.Li(linked(c.Finding), h.P(g.Text(c.Finding.Message)), h.P(h.Strong(p.t("What decides:")), space, g.Text(c.Decides)))
+	return g.If(len(all) > 0, p.part("maybe", p.say.T("Possible causes"),
+		h.Ol(g.Map(all, func(c candidateView) g.Node {
+			return h.Li(p.line(c.Finding, firstSentence(c.Finding)), h.P(g.Text(c.Decides)))
 		}))))
 }
 
-// linked is a finding's rule, title and node, leading to it.
-func linked(f *findingView) g.Node {
-	return g.Group{h.A(h.Href("#"+f.Anchor), rule(f.Rule), space, g.Text(f.Title)), nodeAfter(f.Node)}
+// line is a finding in one line that links to it.
+func (p pen) line(f *findingView, text string) g.Node {
+	return g.Group{p.severity(f.Severity), space, h.A(h.Href("#"+f.Anchor), g.Text(text)), space, h.Span(h.Class("tag"), g.Text(f.Rule))}
+}
+
+// firstSentence is the beginning of a finding's message, after its node.
+func firstSentence(f *findingView) string {
+	if f.Node == "" {
+		return report.Sentence(f.Message)
+	}
+	return f.Node + ": " + report.Sentence(f.Message)
 }

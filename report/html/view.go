@@ -7,21 +7,18 @@ import (
 	"strings"
 
 	"coldplane/report"
+	"coldplane/report/internal/brief"
 	"coldplane/report/words"
 )
 
 // A view is what the page prints. Its strings are visible already.
 type view struct {
 	*report.Report
+	Brief     *brief.Brief
 	Title     string
-	Headline  *findingView
-	Cause     string // the verdict's sentence without the act it ends with
-	First     string // that act
 	Banner    string
-	Chain     []linkView
 	Maybe     []candidateView
 	Counts    []countView
-	Questions map[string]int
 	Matrix    []planeView
 	Upgrade   *planView
 	Since     *baselineView
@@ -35,19 +32,15 @@ type view struct {
 	List      []findingView
 	Nodes     []string
 	Families  []string
-	Gaps      []report.GapSummary
+	Gaps      []report.GapGroup
 	Outcomes  []resultView
+
+	byID map[string]*findingView
 }
 
 type countView struct {
 	Severity report.Severity
 	N        int
-}
-
-// A linkView is one step of the causal chain.
-type linkView struct {
-	Finding *findingView
-	Because string
 }
 
 type candidateView struct {
@@ -77,8 +70,10 @@ type findingView struct {
 	Links       []string         // of hosts we name ourselves
 	Explains    [][]*findingView // by rule
 	ExplainedBy [][]*findingView
-	Open        bool    // shown with its evidence from the start
-	Same        *linkTo // where the same advice stands already; paper does not repeat it
+	Store       *report.Store // what a capacity finding is about
+	StoreAt     string        // anchor of an earlier finding that shows it
+	Open        bool          // shown with its evidence from the start
+	Same        *linkTo       // where the same advice stands already; paper does not repeat it
 }
 
 // A linkTo is a place on the page and what it is called.
@@ -92,9 +87,11 @@ type resultView struct {
 const openFindings = 6 // findings whose evidence is open from the start
 
 func newView(r *report.Report, o report.Options, say *words.Words) *view {
-	v := &view{Report: r, Gaps: r.Gaps(), Questions: map[string]int{}}
+	v := &view{Report: r, Brief: brief.Of(r, say), Gaps: r.GapGroups()}
+	v.Title = strings.TrimSuffix(v.Brief.Title, ".")
 	v.findings(o, say)
 	byID := map[string]*findingView{}
+	v.byID = byID
 	for i := range v.List {
 		byID[v.List[i].ID] = &v.List[i]
 	}
@@ -103,22 +100,6 @@ func newView(r *report.Report, o report.Options, say *words.Words) *view {
 		f.Explains, f.ExplainedBy = byRule(known(byID, f.Finding.Explains)), byRule(known(byID, f.Finding.ExplainedBy))
 	}
 	v.Upgrade, v.Since = newPlan(r.Plan, byID), newBaseline(r.Baseline, byID)
-	if r.Verdict.Headline != nil {
-		v.Headline = byID[*r.Verdict.Headline]
-	}
-	v.Cause, v.First = say.First(r.Verdict.Summary)
-	v.Title = say.T(r.Verdict.Heading())
-	if v.Headline != nil {
-		v.Title = v.Headline.Title
-	}
-	for _, l := range r.Verdict.Chain {
-		if f := byID[l.Finding]; f != nil {
-			v.Chain = append(v.Chain, linkView{f, l.Because})
-		}
-	}
-	if len(v.Chain) < 2 {
-		v.Chain = nil
-	}
 	for _, c := range r.Verdict.Candidates {
 		if f := byID[c.Finding]; f != nil {
 			v.Maybe = append(v.Maybe, candidateView{f, c.Decides})
@@ -127,11 +108,8 @@ func newView(r *report.Report, o report.Options, say *words.Words) *view {
 	for _, s := range report.Severities() {
 		v.Counts = append(v.Counts, countView{s, r.Count(s)})
 	}
-	for k, n := range r.Outcomes() {
-		v.Questions[string(k)] = n
-	}
 	if b, ok := report.Fact[report.Banner](r, report.FactBanner); ok {
-		v.Banner = b.Text
+		v.Banner = strings.TrimSpace(strings.TrimPrefix(b.Text, b.Warning))
 	}
 	if m, ok := report.Fact[report.Matrix](r, report.FactMatrix); ok {
 		v.Matrix = planes(m)
@@ -152,12 +130,14 @@ func newView(r *report.Report, o report.Options, say *words.Words) *view {
 
 func (v *view) findings(o report.Options, say *words.Words) {
 	advised := map[string]*linkTo{} // by steps
-	if do := v.Verdict.Do; len(do) > 0 {
-		advised[fmt.Sprint(do)] = &linkTo{"do-h", say.T("Do, in this order")}
+	if do := v.Brief.Steps; len(do) > 0 {
+		advised[fmt.Sprint(do)] = &linkTo{"do-h", say.T("What to do")}
 	}
+	stores, _ := report.Fact[[]report.Store](v.Report, report.FactStore)
+	shown := map[*report.Store]string{}
 	for i := range v.Report.Findings {
 		f := &v.Report.Findings[i]
-		x := findingView{Finding: f, Anchor: fmt.Sprintf("f%d", i+1), Family: report.Family(f.Rule), Title: f.Title, Open: i < openFindings}
+		x := findingView{Finding: f, Anchor: fmt.Sprintf("f%d", i+1), Family: report.Family(f.Rule), Title: say.Say(f.Title), Open: i < openFindings}
 		if d, ok := o.Rule(f.Rule); ok {
 			t, _ := say.Rule(d.ID, d.Title, d.Why, d.Fix)
 			x.Why = t.Why
@@ -166,6 +146,11 @@ func (v *view) findings(o report.Options, say *words.Words) {
 			}
 			if f.Title == d.Title {
 				x.Title = t.Title
+			}
+		}
+		if x.Store = storeOf(f, stores); x.Store != nil {
+			if x.StoreAt = shown[x.Store]; x.StoreAt == "" {
+				shown[x.Store] = x.Anchor
 			}
 		}
 		advice := fmt.Sprint(f.Fix)
@@ -224,7 +209,7 @@ func byRule(fs []*findingView) [][]*findingView {
 	return out
 }
 
-// planes turns the matrix into one table per plane.
+// planes turns the matrix into one table per plane, without the rows in which everything is unknown.
 func planes(m report.Matrix) []planeView {
 	subjects, questions, cell := m.Grid()
 	var out []planeView
@@ -248,7 +233,9 @@ func planes(m report.Matrix) []planeView {
 			for _, s := range v.Subjects {
 				row.Cells = append(row.Cells, cell(q, s))
 			}
-			v.Rows = append(v.Rows, row)
+			if slices.ContainsFunc(row.Cells, func(c *report.MatrixRow) bool { return c != nil && c.State != report.NotKnown }) {
+				v.Rows = append(v.Rows, row)
+			}
 		}
 		if len(v.Rows) > 0 {
 			out = append(out, v)

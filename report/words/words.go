@@ -77,7 +77,7 @@ func For(lang string) *Words {
 	w := &Words{tag: language.English, says: func() []saying { return nil }}
 	if lang == "ko" {
 		w.tag = language.Korean
-		w.said, w.rules = read[string]("ko/report.yaml"), read[ruleWords]("ko/rules/*.yaml")
+		w.said, w.rules = read[string]("ko/report*.yaml"), read[ruleWords]("ko/rules/*.yaml")
 		w.messages = read[string]("ko/messages/*.yaml")
 		w.says = sync.OnceValue(func() []saying { return sayings(read[string]("ko/saved/*.yaml")) })
 	}
