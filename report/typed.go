@@ -30,9 +30,10 @@ type Args struct {
 	Object  string    `json:"object,omitempty"`  // name of a Kubernetes object
 	Expires time.Time `json:"expires,omitzero"`  // of a certificate
 
-	MemberID string `json:"memberID,omitempty"` // of an etcd member, as etcdctl writes it
-	Resource string `json:"resource,omitempty"` // an object as kubectl names it: KIND/NAME
-	Change   Change `json:"change,omitzero"`    // the edit that fixes it, where the evidence shows one
+	MemberID    string `json:"memberID,omitempty"`    // of an etcd member, as etcdctl writes it
+	Resource    string `json:"resource,omitempty"`    // an object as kubectl names it: KIND/NAME
+	StoppedUnit string `json:"stoppedUnit,omitempty"` // a systemd unit that was stopped without an error
+	Change      Change `json:"change,omitzero"`       // the edit that fixes it, where the evidence shows one
 }
 
 // An IncidentState says whether something is failing.

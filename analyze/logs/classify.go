@@ -31,7 +31,7 @@ var errorTexts = []struct {
 	{lazyregexp.New(`(?:for "|specified |^|[ :"])--[a-z][a-z0-9-]{3,}"?(?: flag|.* (?:must|is too|is not|cannot|should|invalid))`), reason.InvalidFlagValue},
 	{lazyregexp.New(`is forbidden: User `), reason.Forbidden},
 	{lazyregexp.New(`\bUnauthorized\b|asked for the client to provide credentials`), reason.Unauthorized},
-	{lazyregexp.New(`private key does not match|tls: failed to (?:find|parse)`), reason.InvalidCertificate},
+	{lazyregexp.New(`private key does not match|tls: failed to (?:find|parse)|x509: malformed`), reason.InvalidCertificate},
 }
 
 // unavailable finds errors that say only that something did not answer.

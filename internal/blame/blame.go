@@ -138,7 +138,8 @@ func named(settings []*setting, m *message) (candidate, bool) {
 }
 
 // top returns the candidate with the highest score, unless another has the same.
-// Of flags that the message names outright, the first one wins and the second is its partner.
+// Of flags that the message names outright, or that have both changed and are both hinted at,
+// the first one wins and the second is its partner.
 // Flags that name the same file are one candidate, and the shortest name stands for them.
 func top(cs []candidate, m *message) (candidate, bool) {
 	if len(cs) == 0 {
@@ -152,7 +153,7 @@ func top(cs []candidate, m *message) (candidate, bool) {
 		sameFile := c.file != nil && best.file != nil && c.file.path == best.file.path
 		switch {
 		case c.score < best.score, sameFile, c.Name == best.Name:
-		case c.mention < byName:
+		case c.mention < byName && !(c.changed() && best.changed() && m.mentions(c.setting) >= byHint && m.mentions(best.setting) >= byHint):
 			return candidate{}, false
 		case best.partner == nil && !c.removed && c.Name != "":
 			best.partner = c.setting

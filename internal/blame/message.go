@@ -43,7 +43,7 @@ func parse(text string) *message {
 	if json.Unmarshal([]byte(text), &record) == nil && record.Msg != "" {
 		text = record.Msg + ": " + record.Error + record.Err
 	}
-	text = strings.NewReplacer(`\"`, `"`, `\n`, "\n", `\t`, " ").Replace(text[:min(len(text), maxMessage)])
+	text = strings.NewReplacer(`\"`, `"`, `\n`, "\n", `\t`, " ", "cannot set --", "cannot have --").Replace(text[:min(len(text), maxMessage)])
 	text = noise.ReplaceAllString(text, " ")
 	return &message{
 		text:        text,
@@ -188,8 +188,17 @@ func (m *message) hints(words []string) bool {
 	return false
 }
 
-// shares counts the words of a flag's name that are anywhere in the message.
+var (
+	wantsPositive = lazyregexp.New(`(?i)non-positive|positive|greater than (?:0|zero)|negative|divide by zero|out of range`)
+	notPositive   = lazyregexp.New(`^(?:-\d[\d.]*|0+)[a-zµ]*$`)
+)
+
+// shares counts what a message has in common with a flag: words of its name, its value, and
+// a complaint that fits the value.
 func (m *message) shares(s *setting) (n int) {
+	if len(s.Value) >= 4 && s.Value != "true" && s.Value != "false" && m.has(s.Value) || notPositive.MatchString(s.Value) && wantsPositive.MatchString(m.text) {
+		n += 2
+	}
 	for _, w := range wordsOf(s.Name) {
 		if telling(w) && slices.Contains(m.words, w) {
 			n++

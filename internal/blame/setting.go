@@ -111,6 +111,8 @@ func load(p *analyze.Pass, n *bundle.Node, program string, onset time.Time) []*s
 			}
 		}
 	}
+	configured := program == staticpod.Etcd && given("config-file") // etcd then ignores its other flags
+	out = slices.DeleteFunc(out, func(s *setting) bool { return configured && s.Name != "config-file" })
 	for _, s := range out {
 		s.repeated = l.pod != nil && len(l.pod.FlagAll(s.Name)) > 1
 		for _, name := range s.List() {
@@ -129,6 +131,9 @@ func load(p *analyze.Pass, n *bundle.Node, program string, onset time.Time) []*s
 	}
 	for _, b := range l.baselines(starts, onset) {
 		for _, name := range b.compare(out) {
+			if configured {
+				break
+			}
 			where := out[len(out)-1]
 			out = append(out, &setting{Flag: staticpod.Flag{Name: name, Bare: true, Ref: where.Ref}, loader: l,
 				change: b.change(name), removed: true, logged: where.logged, fresh: where.fresh, stale: where.stale})

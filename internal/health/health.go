@@ -97,7 +97,9 @@ func (s *Status) Since() (t time.Time) {
 type Node struct {
 	// End is when the node's evidence ends; zero when nothing tells.
 	End time.Time
-	by  map[report.ComponentName]*Status
+	// Serving says that its API server was ready when the collector probed it.
+	Serving bool
+	by      map[report.ComponentName]*Status
 }
 
 // Of returns the status of one of Programs.
@@ -141,7 +143,7 @@ var OnNode = &analyze.Fact[*Node]{
 	Needs: []analyze.Need{cri.OnNode, logs.OnNode, host.Processes, host.Units, host.Ladder, staticpod.Manifests, objects.Any},
 	Compute: func(c *analyze.Ctx) (*Node, error) {
 		e := gather(c)
-		n := &Node{End: e.end, by: map[report.ComponentName]*Status{}}
+		n := &Node{End: e.end, Serving: e.probed(Interval{}).State == Up, by: map[report.ComponentName]*Status{}}
 		for _, p := range Programs {
 			n.by[p.Component] = e.status(p.Component, p.By, n)
 		}

@@ -217,6 +217,7 @@ var (
 	FilesTooOpen            = Posture.reason("FilesTooOpen")
 	WeakPKI                 = Posture.reason("WeakPKI")
 	ClockNotSynchronized    = Posture.reason("ClockNotSynchronized")
+	DiskNearlyFull          = Posture.reason("DiskNearlyFull")
 	UndersizedHost          = Posture.reason("UndersizedHost")
 	WebhookCanLockCluster   = Posture.reason("WebhookCanLockCluster")
 	WebhookOnLeases         = Posture.reason("WebhookOnLeases")

@@ -200,7 +200,7 @@ func kubeletConfiguration(c *cluster, root *report.Finding) *plan {
 
 func startStopped(c *cluster, root *report.Finding) *plan {
 	n := c.where(root)
-	if n == nil || root.Args.Object != "stopped" {
+	if n == nil || root.Args.StoppedUnit == "" {
 		return nil
 	}
 	unit := c.Unit(root.Component)

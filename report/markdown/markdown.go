@@ -19,7 +19,6 @@ import (
 const (
 	maxText   = 700 // runes of a sentence
 	maxValue  = 240
-	maxPlaces = 4 // without Wide
 	maxInputs = 5
 )
 
@@ -82,7 +81,7 @@ func (p *printer) brief(b *brief.Brief) {
 		if b.Detail != "" {
 			p.line("%s\n", Code(b.Detail, maxText))
 		}
-		for _, e := range b.Root.Evidence[:min(len(b.Root.Evidence), maxPlaces)] {
+		for _, e := range b.Evidence {
 			p.line("- %s %s", Code(brief.Place(e, b.Root.Node), maxText), excerpt(brief.Quote(e.Excerpt)))
 		}
 	}

@@ -19,7 +19,7 @@ func (p *printer) headline(b *brief.Brief) {
 	p.para(2, label+"  ", title)
 	p.columns(b.Status)
 	if b.Next != "" {
-		p.para(2, "", b.Next)
+		p.para(0, "", b.Next)
 	}
 }
 
@@ -33,10 +33,10 @@ func (p *printer) columns(items []string) {
 			continue
 		}
 		if line != "" {
-			p.para(2, safe(line), "")
+			p.line("%s", safe(line))
 		}
 		if line = item; cells.StringWidth(line) > p.o.Width {
-			p.para(2, "", line)
+			p.para(0, "", line)
 			line = ""
 		}
 	}
@@ -63,7 +63,7 @@ func (p *printer) brief(b *brief.Brief) {
 	p.baseline()
 	p.line("")
 	p.warnings(b)
-	p.para(2, "", b.Footer)
+	p.para(0, "", b.Footer)
 }
 
 func (p *printer) warnings(b *brief.Brief) {
@@ -74,17 +74,15 @@ func (p *printer) warnings(b *brief.Brief) {
 
 // root prints the rest of the headline's message and its evidence.
 func (p *printer) root(b *brief.Brief) {
-	places := maxPlaces
 	if b.Past {
 		p.head(p.say.T("Earlier incident"))
-		places = 1
 	} else {
 		p.head(p.say.T("Evidence"))
 	}
 	if b.Detail != "" {
 		p.para(2, "  ", b.Detail)
 	}
-	for _, e := range b.Root.Evidence[:min(len(b.Root.Evidence), places)] {
+	for _, e := range b.Evidence {
 		place, quote := report.Visible(brief.Place(e, b.Root.Node), 400), report.Visible(brief.Quote(e.Excerpt), 400)
 		switch room := p.o.Width - 4 - cells.StringWidth(place); {
 		case quote == "":

@@ -10,30 +10,44 @@ import (
 	"coldplane/report/reporttest"
 )
 
-// Thirty nodes with one fault do not bury the fault of the one beside them, and
-// none of them is left unsaid.
+// Thirty nodes with one fault take one line and do not bury the fault of the one beside them.
 func TestRepeatsAreFolded(t *testing.T) {
 	r := reporttest.Empty()
-	var chain []report.ChainLink
 	for i := range 30 {
-		f := report.Finding{ID: fmt.Sprint("a", i), Rule: "NOD103", Severity: report.Medium, Node: fmt.Sprintf("node%02d", i), Message: fmt.Sprintf("the clock of node%02d is off", i)}
-		r.Findings = append(r.Findings, f)
-		chain = append(chain, report.ChainLink{Finding: f.ID, Because: f.Message})
+		r.Findings = append(r.Findings, report.Finding{ID: fmt.Sprint("a", i), Rule: "NOD103", Severity: report.Medium, Node: fmt.Sprintf("node%02d", i), Message: "The clock is off. By much."})
 	}
-	r.Findings = append(r.Findings, report.Finding{ID: "b", Rule: "PKI101", Severity: report.High, Node: "node31", Message: "the other fault"})
-	r.Verdict.Chain = chain
+	r.Findings = append(r.Findings, report.Finding{ID: "b", Rule: "PKI101", Severity: report.High, Node: "node31", Message: "The other fault."})
 
-	short, wide := write(t, r, false), write(t, r, true)
-	for _, want := range []string{"the other fault", "NOD103 (medium): … and 24 more (-o wide): node06, node07"} {
-		if !strings.Contains(short, want) {
-			t.Errorf("the short text has no %q:\n%s", want, short)
+	const want = "  HIGH      PKI101  node31: The other fault\n  MEDIUM    NOD103  node00, node01, node02 and 27 more: The clock is off\n"
+	if short := write(t, r, false); !strings.Contains(short, want) {
+		t.Errorf("no %q in:\n%s", want, short)
+	}
+	if n := strings.Count(write(t, r, true), "is off. By much."); n != 30 {
+		t.Errorf("%d of one fault in the wide text, want all 30", n)
+	}
+}
+
+func TestFirstLines(t *testing.T) {
+	passed := []report.Result{{Rule: "STA101", Outcome: report.Pass}}
+	with := func(f report.Finding, v report.Verdict) *report.Report {
+		f.ID, f.Rule, f.Node, f.Message, f.Fix = "f", "STA302", "cp1", "etcd exits. It logged more.", []report.Step{{Text: "Read the log."}}
+		v.Headline = &f.ID
+		return &report.Report{Findings: []report.Finding{f}, Verdict: v, Results: passed}
+	}
+	up := report.Verdict{Control: report.PlaneUp, Incident: report.IncidentNone}
+	down := report.Verdict{Control: report.PlaneDown, Incident: report.IncidentOngoing, State: report.StateUndetermined}
+	for want, r := range map[string]*report.Report{
+		"OK  No problems found on the input\nControl plane: up\n":                                              {Verdict: up, Results: passed},
+		"OK  No ongoing incident found on the input\n":                                                         with(report.Finding{Severity: report.Medium, Kind: report.Risk}, up),
+		"UNKNOWN  No incident found in what could be checked":                                                  {},
+		"UNKNOWN  The control plane is not healthy, and the cause":                                             {Verdict: down, Results: passed},
+		"INCOMPLETE  Not checked\n":                                                                            {Verdict: up, Plan: &report.Plan{State: report.PlanUnknown, Summary: "Not checked."}},
+		"HIGH  cp1: etcd exits [STA302, possible]\nControl plane: up\n":                                        with(report.Finding{Severity: report.High, Kind: report.Risk, Confidence: report.Possible}, up),
+		"CRITICAL  cp1: etcd exits [STA302, root cause not found]\nControl plane: down\nNext: Read the log.\n": with(report.Finding{Severity: report.Critical, Kind: report.Symptom}, down),
+	} {
+		if got := write(t, r, false); !strings.HasPrefix(got, want) {
+			t.Errorf("want %q at the top of:\n%s", want, got)
 		}
-	}
-	if n := strings.Count(short, "is off"); n != 2*maxSame {
-		t.Errorf("%d of one fault in the short text, want %d in the chain and as many findings", n, maxSame)
-	}
-	if n := strings.Count(wide, "is off"); n != 60 {
-		t.Errorf("%d of one fault in the wide text, want all 60", n)
 	}
 }
 

@@ -14,7 +14,6 @@ import (
 
 const (
 	maxMessage = 700 // runes
-	maxPlaces  = 4   // evidence of the headline, without Wide
 	minWidth   = 40
 	maxLine    = 120 // columns of a paragraph; tables and paths may use the whole width
 	manyInputs = 8   // from here inputs are a table

@@ -20,7 +20,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The etcd database is close to its quota",
 		Why: "etcd compares the size of its database, including free pages, with the quota. The first write that would exceed the quota raises the NOSPACE alarm on " +
 			"every member, and the cluster stops accepting writes.",
-		Fix: "If less than half of the file is in use, compact and defragment one member at a time. Otherwise delete what fills it first (CAP105). " +
+		Fix: "If less than half of the file is in use, compact and defragment one member at a time. Otherwise delete what fills it first. " +
 			"Raise the quota last, on every member and to at most 8 GiB.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/maintenance/#space-quota"},
 		Since: "v0.1",

@@ -20,7 +20,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The etcd database is growing towards its quota",
 		Why: "Two databases of the same cluster from different times show how fast the live data grows. At that rate the database will reach its quota, and etcd " +
 			"will stop accepting writes.",
-		Fix:   "Find the resource type that grows (CAP105) and stop its growth before the quota is reached. Raise the quota only as a last resort.",
+		Fix:   "Find the resource type that grows and stop its growth before the quota is reached. Raise the quota only as a last resort.",
 		Links: []string{"https://github.com/etcd-io/etcd/tree/main/contrib/mixin"},
 		Since: "v0.1",
 	},

@@ -34,7 +34,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "An open port does not mean that the API works. TCP, TLS, /livez, /readyz and an authenticated read can each fail separately. If reads fail, etcd is " +
 			"usually the cause. Unauthorized or Forbidden errors right after an etcd outage mean that the API server's caches are empty, not that permissions are " +
 			"wrong. Application traffic does not depend on the API and may be unaffected.",
-		Fix: "Compare the probe results of the backends. If one fails, check that node. If all fail, check etcd (QRM101, CAP101) and the certificates (PKI101). " +
+		Fix: "Compare the probe results of the backends. If one fails, check that node. If all fail, check etcd and the certificates. " +
 			"If no control-plane node responds at all, check power and network first.",
 		Links: []string{"https://kubernetes.io/docs/reference/using-api/health-checks/"},
 		Since: "v0.1",

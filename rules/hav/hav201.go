@@ -23,7 +23,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "Node and pod status is stale",
 		Why: "Ready and Running are only the last status that was written. When writes stop, the status no longer changes. Nodes that are off still appear Ready, " +
 			"and pods that are gone still appear Running. Check processes and containers instead of API objects.",
-		Fix:   "Find out what stopped the writes (CAP101, QRM101, certificates) or the node controller (HAV301). After the fix, allow a few minutes for stale states to clear.",
+		Fix:   "Check that etcd has quorum and no alarm, and that kube-apiserver and kube-controller-manager run. After the fix, allow a few minutes for stale states to clear.",
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/nodes/#node-heartbeats"},
 		Since: "v0.1",
 	},

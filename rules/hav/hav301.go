@@ -29,7 +29,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "Without a kube-scheduler leader, new pods stay Pending with no PodScheduled condition and no events. Without a kube-controller-manager leader, pods " +
 			"are not replaced, nodes are not marked NotReady and tokens are not created. Pods that fit on no node are a different case, which the scheduler reports " +
 			"in events.",
-		Fix: "Check that every instance runs, and read the end of its log. Check the certificate in its kubeconfig (STA302, PKI101, PKI401). " +
+		Fix: "Check that every instance runs, and read the end of its log. Check the certificate in its kubeconfig. " +
 			"Work resumes by itself when an instance acquires the lease.",
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/leases/"},
 		Since: "v0.1",

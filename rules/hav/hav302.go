@@ -23,7 +23,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "Leader election is disabled or unstable",
 		Why: "Without leader election, several instances of kube-controller-manager or kube-scheduler are active at once. They create duplicates, delete each " +
 			"other's objects and overwrite each other's status updates. Repeatedly lost leases mean that the API server or etcd stalls for more than ten seconds.",
-		Fix:   "Set --leader-elect=true on every instance and in the cluster's configuration. If the leader changes often, fix the etcd stalls (QRM105, QRM106).",
+		Fix:   "Set --leader-elect=true on every instance and in the cluster's configuration. If the leader changes often, fix the etcd stalls.",
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/leases/"},
 		Since: "v0.1",
 	},
@@ -39,7 +39,7 @@ var _ = Rules.Add(&analyze.Rule{
 
 // stallFix is for leases that were lost: election is on, and works.
 func stallFix() []report.Step {
-	return []report.Step{{Text: "Check the API server and etcd at that time (QRM105, QRM106, HAV103). The process exits on purpose when it cannot renew its lease."}}
+	return []report.Step{{Text: "Check the API server and etcd at that time. The process exits on purpose when it cannot renew its lease."}}
 }
 
 func election(p *analyze.Pass) error {

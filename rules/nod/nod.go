@@ -14,9 +14,6 @@ import (
 	"coldplane/internal/msg"
 )
 
-// stopped is Args.Object of a service that was stopped in order and has no error of its own.
-const stopped = "stopped"
-
 // Rules is the family.
 var Rules analyze.Catalogue
 

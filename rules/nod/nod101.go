@@ -101,9 +101,10 @@ func judgeMount(p *analyze.Pass, l *host.List[mount], point string, paths []stri
 		sev = report.Medium
 	}
 	what := msg.Sprintf("File system %s is %s full (%s free).", point, percent(used), bundle.FormatBytes(m.Available))
+	room := float64(m.Available) >= p.Param("floor")
 	if m.Inodes > 0 {
-		if in := float64(m.InodesFree) / float64(m.Inodes); in < 0.05 {
-			what = msg.Sprintf("File system %s has %d of %d inodes left.", point, m.InodesFree, m.Inodes)
+		if in := float64(m.InodesFree) / float64(m.Inodes); in < 0.05 && sev != report.Critical {
+			what, room = msg.Sprintf("File system %s has %d of %d inodes left.", point, m.InodesFree, m.Inodes), false
 			if sev = report.High; in < 0.01 && grave {
 				sev = report.Critical
 			}
@@ -115,6 +116,9 @@ func judgeMount(p *analyze.Pass, l *host.List[mount], point string, paths []stri
 	f := analyze.Finding{Subject: point, Severity: sev,
 		Message:  msg.Sentences(what, msg.Sprintf("It holds %s.", msg.List(paths, 0))),
 		Evidence: []analyze.Evidence{analyze.See(ref, what)}}
+	if room && sev == report.Medium { // writes succeed and the kubelet evicts nothing, so it explains no failure
+		f.Kind, f.Reason = report.Risk, reason.DiskNearlyFull
+	}
 	if big := largest(p, point); len(big) > 0 {
 		f.Message = msg.Sentences(f.Message, msg.Sprintf("The largest entry in the du output is %s.", big[0].Excerpt))
 		f.Evidence = append(f.Evidence, big...)

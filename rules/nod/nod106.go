@@ -65,7 +65,7 @@ func kubeletDown(p *analyze.Pass) error {
 			down, what = true, msg.Sprintf("The kubelet is not running (unit state: %s).", u.ActiveState)
 			switch {
 			case u.Result == "success" && u.ActiveState == "inactive":
-				what, args.Object = msg.Text("The kubelet is stopped."), stopped
+				what, args.StoppedUnit = msg.Text("The kubelet is stopped."), u.Name
 			case u.ActiveState == "activating" && u.Result != "" && u.Result != "success":
 				what = msg.Sprintf("systemd keeps restarting the kubelet (result: %s).", u.Result)
 			}

@@ -55,7 +55,7 @@ func runtimeDown(p *analyze.Pass) error {
 					f := analyze.Finding{Subject: name, Severity: report.Critical, Message: msg.Sprintf("%s is not running (unit state: %s).", name, strings.TrimSpace(u.ActiveState+" "+u.Result)),
 						Evidence: []analyze.Evidence{analyze.See(l.Refs[i], u.Name+" "+u.ActiveState)}}
 					if u.ActiveState == "inactive" && u.Result == "success" {
-						f.Args.Object = stopped
+						f.Args.StoppedUnit = u.Name
 					}
 					p.Report(f)
 				}

@@ -29,7 +29,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Doc: analyze.Doc{
 		Title: "The kernel OOM-killed a control-plane process",
 		Why:   "When kube-apiserver or etcd is killed, all its clients reconnect at once and list everything again. That load often causes the next OOM kill, on this node or another.",
-		Fix:   "Find what makes the process grow: large lists (CAP105), too many watches, or a client without limits (ADM403). Limit that client, then give the node more memory.",
+		Fix:   "Find what makes the process grow: large lists, too many watches, or a client without limits. Limit that client, then give the node more memory.",
 		Links: []string{"https://kubernetes.io/docs/concepts/scheduling-eviction/node-pressure-eviction/#node-out-of-memory-behavior"},
 		Since: "v0.1",
 	},

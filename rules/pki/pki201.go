@@ -3,6 +3,7 @@ package pki
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"coldplane/analyze"
@@ -115,7 +116,26 @@ func onePair(p *analyze.Pass, c *creds.Credential) {
 	if !c.KeyUse.Ref.IsZero() {
 		ev = append(ev, analyze.Context(c.KeyUse.Ref, c.KeyUse.Flag))
 	}
-	p.Report(analyze.Finding{Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: report.Critical, Message: text, Evidence: ev})
+	f := analyze.Finding{Subject: c.Name(), Args: keyArgs(c, c.Source.Path), Severity: report.Critical, Message: text, Evidence: ev}
+	if f.Args.Path == "" {
+		flags := []string{c.KeyUse.Flag}
+		for _, u := range c.Users {
+			flags = slices.Insert(flags, len(flags)-1, u.Flag)
+		}
+		f.Message = msg.Sentences(msg.Sprintf("%s are not a key pair.", msg.List(flags, 0)), text)
+		f.Fix = []report.Step{{Text: "Correct the flag that names the wrong file. A certificate and its key normally have the same name."}}
+	}
+	p.Report(f)
+}
+
+// keyArgs name the file to replace. They are empty if a flag takes the key from another place than
+// beside the certificate: one of two flags is wrong then, and a new pair would not fix it.
+func keyArgs(c *creds.Credential, file string) report.Args {
+	name, ok := strings.CutSuffix(c.Source.Path, ".crt")
+	if ok && c.KeyUse.Flag != "" && c.Key.Path != name+".key" {
+		return report.Args{}
+	}
+	return report.Args{Path: file}
 }
 
 // ownTimes reports whether a node's files carry the times they had there.
@@ -183,7 +203,7 @@ func uselessKey(p *analyze.Pass, c *creds.Credential) {
 		ev = append(ev, analyze.Context(c.KeyUse.Ref, c.KeyUse.Flag))
 	}
 	p.Report(analyze.Finding{
-		Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: sev,
+		Subject: c.Name(), Args: keyArgs(c, c.Key.Path), Severity: sev,
 		Message:  msg.Sprintf("Certificate %s has no usable private key. %s cannot be loaded: %s.", withUser(c), c.Key.Path, c.Key.Detail),
 		Evidence: ev,
 	})

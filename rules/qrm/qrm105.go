@@ -25,7 +25,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The etcd leader changes frequently",
 		Why: "Each leader change blocks writes for about a second and fails requests in flight. kube-controller-manager and kube-scheduler may lose " +
 			"their leases and restart. A healthy cluster keeps one leader for weeks. The cause is almost always a slow disk or network on one member.",
-		Fix: "Check what precedes each leader change. Slow syncs or late heartbeats point to the old leader's disk or CPU (QRM106). Broken streams point to the network (QRM107). " +
+		Fix: "Check what precedes each leader change. Slow syncs or late heartbeats point to the old leader's disk or CPU. Broken streams point to the network. " +
 			"Change the election timeout only if neither can be fixed.",
 		Links: []string{"https://etcd.io/docs/v3.6/tuning/", "https://github.com/etcd-io/etcd/issues/13169"},
 		Since: "v0.1",

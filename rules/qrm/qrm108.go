@@ -30,8 +30,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "TLS connections to etcd fail",
 		Why: "A member whose certificate the other members reject is effectively down. If etcd rejects the certificate of kube-apiserver, the API is unavailable. " +
 			"Established connections keep working, so the fault appears only at the next reconnect. The two sides of a failed handshake log different errors.",
-		Fix: "Fix the certificate as the message indicates. Renew an expired one (PKI101). Replace a missing one, or one from another CA, with one that etcd's CA signed (PKI202). " +
-			"Add a missing name and issue the certificate again (PKI205). Do not restart any member before that.",
+		Fix: "Fix the certificate as the message indicates. Renew an expired one. Replace a missing one, or one from another CA, with one that etcd's CA signed. " +
+			"Add a missing name and issue the certificate again. Do not restart any member before that.",
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/security/"},
 		Since: "v0.1",
 	},

@@ -44,7 +44,7 @@ var _ = Rules.Add(&analyze.Rule{
 		said.Line{IDs: []string{"future-revision"}, Subject: "revisions", Severity: report.Medium,
 			Says: "Clients request a future revision from an etcd member that is behind, has different data or was restored.",
 			Fix: []report.Step{
-				look.Etcdctl("Compare the revision and raft index of all members several times. A member with a lower revision at the same index has different data (QRM109).", "endpoint status --cluster -w json"),
+				look.Etcdctl("Compare the revision and raft index of all members several times. A member with a lower revision at the same index has different data.", "endpoint status --cluster -w json"),
 				{Text: "If all agree and a snapshot was restored, restart the API servers. Then restart kube-controller-manager, kube-scheduler and the kubelets."},
 			}},
 		said.Line{IDs: []string{"resource-version-too-large"}, Lasting: 2 * time.Minute, Sure: farApart, Subject: "a client's cache", Severity: report.High,

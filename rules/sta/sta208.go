@@ -105,6 +105,9 @@ func answersFalse(p *analyze.Pass, excludesSpace bool) (cause string, auth bool,
 			if !ok || c.id == "health-false-no-leader" && !lasting(n, at) {
 				continue
 			}
+			if c.id == "health-error" && servedSince(n, at) {
+				continue
+			}
 			if c.id == "health-false-alarm" && disarmed(n, at) {
 				continue
 			}
@@ -176,6 +179,13 @@ func lasting(n *logs.Node, last logs.At) bool {
 		}
 	}
 	return false
+}
+
+// servedSince reports whether etcd has become ready after a failed health check. Checks
+// fail in every member that starts before it has quorum.
+func servedSince(n *logs.Node, failed logs.At) bool {
+	ready, ok := n.Last(signature.Etcd, "etcd-serving")
+	return ok && ready.Time.After(failed.Time)
 }
 
 // restarting reports whether etcd's container was restarted lately.

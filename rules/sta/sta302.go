@@ -199,7 +199,7 @@ func (j *judgement) stoppedUnit(now health.Interval) bool {
 		return false
 	}
 	j.p.Report(analyze.Finding{Subject: j.name, Severity: down(j.status.Component), Reason: reason.Stopped, Kind: report.Fault, ObservedAt: now.From,
-		Args: report.Args{Object: "stopped"}, Message: msg.Sprintf("%s.service is enabled but stopped.", j.name), Evidence: []analyze.Evidence{analyze.See(now.Ref, now.Text)},
+		Args: report.Args{StoppedUnit: j.name + ".service"}, Message: msg.Sprintf("%s.service is enabled but stopped.", j.name), Evidence: []analyze.Evidence{analyze.See(now.Ref, now.Text)},
 		Fix: []report.Step{look.Logs("Find out who stopped the service. Then start it.", j.status.Component)}})
 	return true
 }
@@ -251,13 +251,18 @@ func (j *judgement) restarted(e *ending, run health.Run) {
 	looping := j.exits(e)
 	over := account{before: msg.Sprintf("%s is running again after %s.", j.who, restartCount(restarts)),
 		clause: msg.Text("Its previous run exited")}
+	if restarts == 0 { // a changed manifest made a new pod
+		over.before = msg.Sprintf("%s is running again.", j.who)
+	}
 	if code := e.run.ExitCode(); code > 0 {
 		over.clause = msg.Sprintf("Its previous run exited (code %d)", code)
 	}
+	// Neither a probe nor the kernel killed it, and it serves again: crictl stop ends like this.
+	repaired := j.status.Repaired || e.reason == reason.Killed && j.node.Serving && !j.status.Broken()
 	switch byDesign := e.reason == reason.LeaseLost || e.reason == reason.Stopped; {
 	case j.status.Restarting && !byDesign:
 		j.report(down(j.status.Component), looping, e, time.Time{})
-	case many && recent && young && !byDesign && !j.status.Repaired && reason.ClassOf(e.reason) != reason.Config:
+	case many && recent && young && !byDesign && !repaired && reason.ClassOf(e.reason) != reason.Config:
 		j.report(report.High, looping, e, time.Time{})
 	case j.status.Broken() && recent && e.reason != reason.Stopped, many && recent && young && e.reason == reason.LeaseLost:
 		j.report(report.Medium, looping, e, time.Time{})

@@ -62,7 +62,7 @@ func classify(t Trial, outcome Outcome, r *report) Class {
 	switch {
 	case f.Args.Flag == t.Flag && f.Component == t.Component, t.Path != "" && f.Args.Path == t.Path:
 		return Named
-	case says(` \+ --` + flag + `=`): // one of two flags that conflict
+	case says(`^(?:[^"]*because of \S+ and |(?:--\S+ (?:and )?)*)--` + flag + `=`): // one of two flags that conflict
 		return Named
 	case f.Args.Flag != "", f.Args.Path != "": // whatever the error that it quotes says
 		return OtherCause

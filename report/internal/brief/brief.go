@@ -11,6 +11,11 @@ import (
 	"coldplane/report/words"
 )
 
+const (
+	maxEvidence = 4
+	maxNext     = 180 // bytes of a step that is shown whole at the top
+)
+
 // A Brief is the short form of a report.
 type Brief struct {
 	Label    string          // OK, CRITICAL, BLOCKED
@@ -22,11 +27,12 @@ type Brief struct {
 
 	// Root is the finding that the report is about, or nil. If Past is set it has ended, and
 	// the title says that all is well.
-	Root   *report.Finding
-	Past   bool
-	Detail string // what the title leaves out of its message
-	Steps  []report.Step
-	Avoid  []string
+	Root     *report.Finding
+	Past     bool
+	Detail   string // what the title leaves out of its message
+	Evidence []report.Evidence
+	Steps    []report.Step
+	Avoid    []string
 
 	Sections []Section
 	Warnings []string // about the input
@@ -37,18 +43,24 @@ type Brief struct {
 func Of(r *report.Report, say *words.Words) *Brief {
 	b := &Brief{Root: r.HeadlineFinding(), Warnings: warnings(r, say)}
 	l := &lister{r: r, say: say, listed: map[string]bool{}}
+	if nodes, _ := report.Fact[[]report.NodeInventory](r, report.FactInventory); len(nodes) == 1 {
+		l.onlyNode = nodes[0].Node
+	}
 	calm := r.Verdict.Incident != report.IncidentOngoing && r.Verdict.Control != report.PlaneDown && r.Verdict.Control != report.PlaneDegraded
 	switch {
 	case r.Plan != nil && (calm || b.Root == nil):
 		b.audit(r, say)
 	case len(r.Verdict.Candidates) > 0:
 		b.candidates(l)
-	case calm && !r.Worst().AtLeast(report.High) && (b.Root == nil || b.Root.Kind == report.Risk || b.Root.EndedAt != nil):
+	case calm && (b.Root == nil || r.Recovery == nil && !r.Worst().AtLeast(report.High) && (b.Root.Kind == report.Risk || b.Root.EndedAt != nil)):
 		b.ok(r, say)
 	case b.Root == nil:
 		b.unexplained(r, say)
 	default:
 		b.incident(r, say)
+		if calm && r.Verdict.Control == report.PlaneUp && r.Recovery == nil && !r.Worst().AtLeast(report.High) {
+			b.Evidence, b.Steps = b.Evidence[:min(len(b.Evidence), 1)], nil // a minor fault of a working cluster
+		}
 	}
 	b.Status = status(r, say, b.Severity == "")
 	if b.Root != nil {
@@ -74,7 +86,7 @@ func (b *Brief) incident(r *report.Report, say *words.Words) {
 	f := b.Root
 	first := report.Sentence(f.Message)
 	b.Label, b.Severity, b.Title, b.Tag = strings.ToUpper(say.T(string(f.Severity))), f.Severity, located(f.Node, first), f.Rule
-	b.Detail = strings.TrimSpace(f.Message[len(first):])
+	b.Detail, b.Evidence = strings.TrimSpace(f.Message[len(first):]), f.Evidence[:min(len(f.Evidence), maxEvidence)]
 	switch {
 	case r.Verdict.State == report.StateUndetermined && r.Verdict.Incident == report.IncidentOngoing:
 		b.Tag += ", " + say.T("root cause not found")
@@ -87,7 +99,7 @@ func (b *Brief) incident(r *report.Report, say *words.Words) {
 	switch action := r.FirstAction(f); {
 	case r.Recovery != nil:
 		b.Next = say.T("Fix: %s", action)
-	case len(b.Steps) == 1 && b.Steps[0].Command == "":
+	case len(b.Steps) == 1 && b.Steps[0].Command == "" && len(b.Steps[0].Text) <= maxNext:
 		b.Next, b.Steps = say.T("Next: %s", b.Steps[0].Text), nil
 	case action != "":
 		b.Next = say.T("Next: %s", report.Sentence(action))
@@ -111,30 +123,27 @@ func Avoid(r *report.Report, say *words.Words) (out []string) {
 
 // ok says that nothing is failing. An incident that has ended is still explained.
 func (b *Brief) ok(r *report.Report, say *words.Words) {
-	b.Label, b.Title = "OK", say.T("No problems found")
-	if r.Worst().AtLeast(report.Medium) {
-		b.Title = say.T("No ongoing incident")
-	}
-	if slices.ContainsFunc(r.Gaps(), func(g report.GapSummary) bool { return g.Unusable() }) && r.Verdict.Control != report.PlaneUp || r.Outcomes()[report.Pass] == 0 {
-		b.Label, b.Severity, b.Title = strings.ToUpper(say.T("unknown")), report.Low, say.T("No problems found in what could be read")
-	}
-	if where := scope(r, say); where != "" {
-		b.Title += ": " + where
+	where := cmp.Or(scope(r, say), say.T("the input"))
+	unread := slices.ContainsFunc(r.Gaps(), func(g report.GapSummary) bool { return g.Unusable() })
+	switch b.Label = "OK"; {
+	case r.Outcomes()[report.Pass] == 0, unread && r.Verdict.Control != report.PlaneUp:
+		b.Label, b.Severity, b.Title = strings.ToUpper(say.T("unknown")), report.Low, say.T("No incident found in what could be checked of %s", where)
+	case r.Worst().AtLeast(report.Medium):
+		b.Title = say.T("No ongoing incident found on %s", where)
+	default:
+		b.Title = say.T("No problems found on %s", where)
 	}
 	if b.Past = b.Root != nil && b.Root.EndedAt != nil; b.Past {
 		b.Detail = located(b.Root.Node, b.Root.Message) + " [" + b.Root.Rule + "]"
+		b.Evidence = b.Root.Evidence[:min(len(b.Root.Evidence), 1)]
 	} else {
 		b.Root = nil
 	}
 }
 
-// unexplained is for a report that is not well and names no finding as its headline.
+// unexplained is for an incident that no finding explains.
 func (b *Brief) unexplained(r *report.Report, say *words.Words) {
 	b.Label, b.Severity, b.Title = strings.ToUpper(say.T("unknown")), report.High, say.T("The control plane is not healthy, and the cause was not found")
-	if r.Verdict.Control != report.PlaneDown && r.Verdict.Control != report.PlaneDegraded {
-		b.Severity = cmp.Or(r.Worst(), report.High)
-		b.Label, b.Title = strings.ToUpper(say.T(string(b.Severity))), report.Sentence(r.Verdict.Summary)
-	}
 	if len(r.Verdict.Collect) > 0 {
 		c := r.Verdict.Collect[0]
 		b.Next, b.Steps = say.T("Next: Collect more evidence."), []report.Step{{Text: say.T("Collect %s.", c.What), Command: c.Command}}

@@ -33,6 +33,7 @@ type Line struct {
 type lister struct {
 	r        *report.Report
 	say      *words.Words
+	onlyNode string // the node of a report about one, which need not be named again
 	listed   map[string]bool
 	sections []Section
 }
@@ -91,7 +92,7 @@ func (l *lister) line(group []*report.Finding) Line {
 	for _, f := range group {
 		if report.Sentence(f.Message) != text {
 			similar++
-		} else if f.Node != "" && !slices.Contains(nodes, f.Node) {
+		} else if f.Node != "" && f.Node != l.onlyNode && !slices.Contains(nodes, f.Node) {
 			nodes = append(nodes, f.Node)
 		}
 	}

@@ -16,9 +16,6 @@ import (
 func status(r *report.Report, say *words.Words, well bool) []string {
 	v := r.Verdict
 	out := []string{say.T("Control plane: %s", say.T(v.Control))}
-	if v.Control == report.PlaneUnknown {
-		out[0] = say.T("Control plane: state not in the input")
-	}
 	if in, ok := report.Fact[report.Incident](r, report.FactIncident); ok && in.To.After(in.From) {
 		out = append(out, say.T("Since: %s (%s)", Clock(in.From, in.To), say.Say(bundle.FormatDuration(in.To.Sub(in.From)))))
 	}

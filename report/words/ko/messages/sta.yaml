@@ -403,3 +403,4 @@
 "was removed in %s%d": "%s%d에서 제거되었습니다"
 "does not exist in %s%d yet": "%s%d에는 아직 없습니다"
 "does not exist in %s%d": "%s%d에 없습니다"
+"%s is running again.": "%s이(가) 다시 실행 중입니다."

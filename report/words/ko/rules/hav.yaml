@@ -9,7 +9,7 @@ HAV102:
 HAV103:
   title: {of: "0d1c9c89", text: "API를 그 엔드포인트로 쓸 수 없음"}
   why: {of: "644e28bc", text: "열린 포트는 그 뒤의 API에 대해 아무것도 말해 주지 않습니다. TCP, TLS, /livez, /readyz, 인증된 읽기는 서로 다른 다섯 가지 답입니다. 읽기가 실패하면 대개 저장소가 원인입니다. etcd 장애 직후의 Unauthorized나 forbidden은 권한이 틀렸다는 것이 아니라 캐시가 채워지지 않았다는 뜻입니다. 사용자 트래픽은 다른 평면이며 계속될 수 있습니다."}
-  fix: {of: "1517f275", text: "백엔드별 프로브 결과를 비교하십시오. 하나만 실패하면 그 노드를 확인하십시오. 모두 실패하면 etcd(QRM101, CAP101)와 인증서(PKI101)를 확인하십시오. 어떤 컨트롤 플레인 노드도 응답하지 않으면 전원과 네트워크부터 확인하십시오."}
+  fix: {of: "1517f275", text: "백엔드별 프로브 결과를 비교하십시오. 하나만 실패하면 그 노드를 확인하십시오. 모두 실패하면 etcd와 인증서를 확인하십시오. 어떤 컨트롤 플레인 노드도 응답하지 않으면 전원과 네트워크부터 확인하십시오."}
 HAV104:
   title: {of: "2da2a506", text: "kubernetes 서비스에 실제와 다른 API 서버가 등록됨"}
   why: {of: "9f5de5ae", text: "pod는 default/kubernetes에 적힌 주소로 API에 닿습니다. 죽은 주소가 있으면 요청 일부가 시간 초과되고, 빠진 주소가 있으면 멀쩡한 서버가 놀게 됩니다."}
@@ -21,7 +21,7 @@ HAV105:
 HAV201:
   title: {of: "3fba934f", text: "노드와 pod의 상태가 최신이 아님"}
   why: {of: "604b63a2", text: "Ready와 Running은 누군가 마지막에 쓴 것입니다. 더 이상 쓸 수 없으면 모든 것이 그대로 남아, 꺼진 노드가 Ready로, 없어진 pod가 Running으로 보입니다. 오브젝트가 아니라 프로세스와 컨테이너를 믿으십시오."}
-  fix: {of: "7793f11c", text: "쓰기(CAP101, QRM101, 인증서)나 노드 컨트롤러(HAV301)를 멈춘 원인을 찾으십시오. 고친 뒤 낡은 상태가 사라질 때까지 몇 분 기다리십시오."}
+  fix: {of: "7793f11c", text: "etcd에 쿼럼이 있고 알람이 없는지, kube-apiserver와 kube-controller-manager가 실행 중인지 확인하십시오. 고친 뒤 오래된 상태가 갱신될 때까지 몇 분 기다리십시오."}
 HAV202:
   title: {of: "53f7527b", text: "노드 상태와 그 위의 프로세스가 서로 어긋남"}
   why: {of: "2a5425ab", text: "NotReady는 kubelet이 보고하지 않는다는 뜻이지 노드가 죽었다는 뜻이 아닙니다. etcd와 API 서버는 계속 돌고 있을 수 있습니다. 그런 노드의 멤버를 제거하면 살아 있는 표 하나를 없애는 것입니다. 반대로 Ready인데 아무것도 돌지 않는다면, 아무도 갱신하지 않는 상태입니다."}
@@ -29,11 +29,11 @@ HAV202:
 HAV301:
   title: {of: "fa51f981", text: "리더인 controller-manager나 scheduler가 없음"}
   why: {of: "fc748574", text: "리더인 scheduler가 없으면 새 pod는 아무 말 없이 Pending에 머뭅니다. PodScheduled 조건도 이벤트도 없습니다. 리더인 controller-manager가 없으면 아무것도 대체되지 않고, 어떤 노드도 NotReady가 되지 않으며, 토큰도 만들어지지 않습니다. 들어갈 곳이 없는 pod는 다른 경우로, scheduler가 이벤트로 알려 줍니다."}
-  fix: {of: "db736766", text: "모든 인스턴스가 실행 중인지 확인하고 로그의 끝부분을 읽으십시오. kubeconfig의 인증서를 확인하십시오(STA302, PKI101, PKI401). 인스턴스가 lease를 얻으면 작업은 저절로 재개됩니다."}
+  fix: {of: "db736766", text: "모든 인스턴스가 실행 중인지 확인하고 로그의 끝부분을 읽으십시오. kubeconfig의 인증서를 확인하십시오. 인스턴스가 lease를 얻으면 작업은 저절로 재개됩니다."}
 HAV302:
   title: {of: "8e2aa15e", text: "controller-manager나 scheduler의 리더 선출이 꺼져 있거나 자주 바뀜"}
   why: {of: "c5e476b6", text: "선출이 없으면 두 인스턴스가 동시에 움직입니다. 두 번 만들고, 서로 만든 것을 지우고, 상태를 두고 다툽니다. 리스를 되풀이해 잃는다면 API나 etcd가 10초 넘게 멈춘다는 뜻입니다."}
-  fix: {of: "c215362e", text: "모든 인스턴스와 클러스터 설정에 --leader-elect=true를 지정하십시오. 리더가 자주 바뀌면 etcd의 지연을 해결하십시오(QRM105, QRM106)."}
+  fix: {of: "c215362e", text: "모든 인스턴스와 클러스터 설정에 --leader-elect=true를 지정하십시오. 리더가 자주 바뀌면 etcd의 지연을 해결하십시오."}
 HAV401:
   title: {of: "9230b356", text: "클러스터 DNS가 중단되었거나 노드 하나에 의존함"}
   why: {of: "fb84dad2", text: "CoreDNS pod가 모두 있는 노드가 죽으면, 다른 곳에 배치될 때까지 클러스터 전체에서 이름을 찾지 못합니다. 배치에는 동작하는 컨트롤 플레인이 필요합니다. 워커에 있거나 처음 노드로 돌아오지 않는 것은 Deployment로서 정상입니다."}
