@@ -59,6 +59,15 @@ func Visible(s string, max int) string {
 	return b.String()
 }
 
+// VisibleCommand is Visible for a line that is copied into a shell. Its backslashes stay
+// as they are, unless the line has something to escape.
+func VisibleCommand(line string) string {
+	if plain := strings.ReplaceAll(line, `\`, "/"); Visible(plain, 0) == plain {
+		return line
+	}
+	return Visible(line, 0)
+}
+
 // ciCommand reports whether a command of a CI system's log begins at s[i].
 func ciCommand(s string, i int) bool {
 	rest := s[i:]
@@ -94,7 +103,7 @@ func Sentence(s string) string {
 			depth++
 		case c == ')':
 			depth = max(depth-1, 0)
-		case c == ' ' && depth == 0 && strings.HasSuffix(s[:i], ".") && !strings.HasSuffix(s[:i], ".."):
+		case c == ' ' && depth == 0 && strings.HasSuffix(s[:i], ".") && !strings.HasSuffix(s[:i], "..") && !strings.HasSuffix(s[:i], "e.g."):
 			return s[:i]
 		}
 	}

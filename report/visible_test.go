@@ -65,3 +65,11 @@ func TestSentence(t *testing.T) {
 		}
 	}
 }
+
+func TestVisibleCommand(t *testing.T) {
+	for in, want := range map[string]string{`tr '\0' '\n'`: `tr '\0' '\n'`, "echo \x1b '\\n'": `echo \x1b '\\n'`} {
+		if got := report.VisibleCommand(in); got != want {
+			t.Errorf("%q: got %s, want %s", in, got, want)
+		}
+	}
+}

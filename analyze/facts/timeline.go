@@ -15,6 +15,7 @@ import (
 	"coldplane/analyze/provenance"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/component"
 	"coldplane/report"
 )
 
@@ -69,6 +70,14 @@ func (t *teller) add(at time.Time, node, source, text string, ref bundle.Ref) {
 		ev.Ref = &e
 	}
 	t.events = append(t.events, ev)
+}
+
+// addAbout adds an entry about a component other than its source.
+func (t *teller) addAbout(c report.ComponentName, at time.Time, node, source, text string, ref bundle.Ref) {
+	if !at.IsZero() {
+		t.add(at, node, source, text, ref)
+		t.events[len(t.events)-1].Component = c
+	}
 }
 
 // kind says what the entry just added tells of the story.
@@ -154,13 +163,13 @@ func (t *teller) containers(c *analyze.Ctx, n *bundle.Node) {
 		if x.Namespace != "kube-system" && signature.Named(x.Name) == 0 {
 			continue
 		}
-		t.add(x.Began(), n.Name, "runtime", fmt.Sprintf("container %s started, attempt %d", x.Name, max(x.Attempt, 0)), x.Where())
+		t.addAbout(report.ComponentName(x.Name), x.Began(), n.Name, "runtime", fmt.Sprintf("container %s started, attempt %d", x.Name, max(x.Attempt, 0)), x.Where())
 		if !x.FinishedAt.IsZero() && x.State == cri.Exited {
 			code := ""
 			if x.ExitCode != nil {
 				code = fmt.Sprintf(" with code %d", *x.ExitCode)
 			}
-			t.add(x.FinishedAt, n.Name, "runtime", strings.TrimSpace(fmt.Sprintf("container %s exited%s %s", x.Name, code, x.Reason)), x.Where())
+			t.addAbout(report.ComponentName(x.Name), x.FinishedAt, n.Name, "runtime", strings.TrimSpace(fmt.Sprintf("container %s exited%s %s", x.Name, code, x.Reason)), x.Where())
 		}
 	}
 	type reading struct {
@@ -171,7 +180,7 @@ func (t *teller) containers(c *analyze.Ctx, n *bundle.Node) {
 	for _, x := range v.Sandboxes {
 		if r := (reading{x.Pod, x.ConfigSeen}); x.ConfigSource == "file" && !told[r] {
 			told[r] = true
-			t.add(x.ConfigSeen, n.Name, "kubelet", "static pod "+x.Pod+" read from its manifest", x.Ref)
+			t.addAbout(component.Named(x.Pod), x.ConfigSeen, n.Name, "kubelet", "static pod "+x.Pod+" read from its manifest", x.Ref)
 		}
 	}
 }
@@ -187,7 +196,7 @@ func (t *teller) manifests(c *analyze.Ctx, n *bundle.Node) {
 	}
 	for _, e := range d.Entries {
 		if e.Ignored == "" {
-			t.add(e.File.ModTime, n.Name, "files", "manifest "+e.File.Name()+" written", e.File.Ref())
+			t.addAbout(component.Named(e.File.Name()), e.File.ModTime, n.Name, "files", "manifest "+e.File.Name()+" written", e.File.Ref())
 		}
 	}
 }

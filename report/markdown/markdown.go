@@ -195,7 +195,7 @@ func (p *printer) block(language, c, indent string) {
 	p.line("")
 	p.line("%s%s%s", indent, fence, language)
 	for l := range strings.SplitSeq(c, "\n") {
-		p.line("%s%s", indent, report.Visible(l, 4000))
+		p.line("%s%s", indent, report.VisibleCommand(l))
 	}
 	p.line("%s%s", indent, fence)
 }

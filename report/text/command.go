@@ -15,7 +15,7 @@ func (p *printer) command(c string, indent int) {
 	}
 	in := safe(strings.Repeat(" ", indent))
 	for l := range strings.SplitSeq(c, "\n") {
-		l = report.Visible(l, 0)
+		l = report.VisibleCommand(l)
 		if strings.HasPrefix(l, "#") { // a comment beside the command
 			for _, part := range wrap(strings.TrimPrefix(l, "#"), 0, p.o.Width-indent-2) {
 				p.line("%s# %s", in, safe(part))

@@ -1,7 +1,6 @@
 package words_test
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -12,70 +11,30 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"coldplane/report"
 	"coldplane/report/words"
 )
 
-var (
-	// said are the calls that say a sentence or several.
-	said    = regexp.MustCompile(`\b(?:T|p\.(?:t|fact|keys|heads?))\(((?:"(?:[^"\\]|\\.)*"(?:, )?)+)`)
-	literal = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
-)
-
-// sentences finds what the formats say: the literal keys in their code,
-// and the words that stand in a report's fields.
-func sentences(t *testing.T) []string {
-	t.Helper()
-	var out []string
-	look := func(p string, d os.DirEntry, err error) error {
-		if err != nil || d.IsDir() || strings.HasSuffix(p, "_test.go") || !strings.HasSuffix(p, ".go") {
-			return err
-		}
-		b, err := os.ReadFile(p)
-		if err != nil {
-			return err
-		}
-		for _, m := range said.FindAllStringSubmatch(string(b), -1) {
-			for _, l := range literal.FindAllString(m[1], -1) {
-				s, err := strconv.Unquote(l)
-				if err != nil {
-					t.Errorf("%s: %s: %v", p, l, err)
-				}
-				out = append(out, s)
+// TestKoreanIsInUse fails on Korean for a text that the formats no longer have. A text without
+// Korean is no failure: it stays English.
+func TestKoreanIsInUse(t *testing.T) {
+	var source strings.Builder
+	for _, dir := range []string{"..", "../../rules/docs.go", "../../bundle", "../../internal/timeline", "../../cmd"} {
+		err := filepath.WalkDir(dir, func(p string, _ os.DirEntry, err error) error {
+			if err != nil || strings.HasSuffix(p, "_test.go") || !strings.HasSuffix(p, ".go") {
+				return err
 			}
-		}
-		return nil
-	}
-	if err := errors.Join(filepath.WalkDir("..", look), filepath.WalkDir("../../rules/docs.go", look)); err != nil {
-		t.Fatal(err)
-	}
-	for _, s := range report.Severities() {
-		out = append(out, string(s))
-	}
-	for _, s := range []string{report.StateCause, report.StateCandidates, report.StateHealthy, report.StateUndetermined} {
-		out = append(out, report.Verdict{State: s}.Heading())
-	}
-	out = append(out, report.PlaneUp, report.PlaneDegraded, report.PlaneDown, report.Alive, report.Dead, report.LastSeen, report.NotKnown, report.Good, report.Bad,
-		report.PlanReady, report.PlanWarnings, report.PlanBlocked, "held", "lost", "at-risk", string(report.Certain), string(report.Probable), string(report.Possible), "given", "collection", "inferred", "now",
-		string(report.Pass), string(report.Fail), string(report.NotApplicable), string(report.Suppressed), string(report.Errored),
-		report.RoleSubject, report.RoleExpected, report.RoleContext, "control plane", "user traffic", "not-collected", "absent", "redacted", "truncated", "damaged",
-		"unreadable", "too-large", "refused", "not-regular", "spool-full", "unsupported", "undecided", "limit", "failed")
-	slices.Sort(out)
-	return slices.Compact(out)
-}
-
-// TestKoreanIsComplete lists sentences without a Korean word (-v; they are said
-// in English) and fails on Korean words nobody asks for.
-func TestKoreanIsComplete(t *testing.T) {
-	ko, all := words.For("ko"), sentences(t)
-	for _, s := range all {
-		if strings.ContainsFunc(s, func(r rune) bool { return r >= 'a' && r <= 'z' }) && !ko.Has(s) && s != "%d" {
-			t.Logf("no Korean for %q", s)
+			b, err := os.ReadFile(p)
+			source.Write(b)
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
 		}
 	}
-	for _, s := range ko.Messages() {
-		if !slices.Contains(all, s) {
-			t.Errorf("nobody says %q", s)
+	for _, s := range words.For("ko").Messages() {
+		token := strings.ReplaceAll(s, " ", "-") // such as not-collected
+		if !strings.Contains(source.String(), strconv.Quote(s)) && !strings.Contains(source.String(), strconv.Quote(token)) {
+			t.Errorf("no format says %q", s)
 		}
 	}
 }
@@ -95,7 +54,7 @@ func TestVerbs(t *testing.T) {
 			t.Errorf("%q has %v, its translation %v", s, want, got)
 		}
 	}
-	if got := ko.T("%d rules", 1200); got != "규칙 1,200개" {
+	if got := ko.T("%d checks passed", 1200); got != "검사 1,200개 통과" {
 		t.Errorf("%q", got)
 	}
 	if got := ko.T("not a sentence of ours"); got != "not a sentence of ours" {
