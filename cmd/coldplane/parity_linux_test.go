@@ -131,7 +131,7 @@ func verdicts(t *testing.T, now string, in ...string) map[string]string {
 }
 
 // sameVerdicts compares two analyses; except says which rules may differ, and
-// how is in docs/security.md.
+// how is in docs/security-reference.md.
 func sameVerdicts(t *testing.T, what string, a, b map[string]string, except func(id, x, y string) bool) {
 	t.Helper()
 	if len(a) == 0 {
