@@ -1,8 +1,8 @@
-# A bundle of every control-plane node each week, the last four kept. When the
-# control plane dies, the newest says what it was like before.
+# Collects a bundle on every control plane node each week and keeps the last four.
+# After an outage, compare with the newest one to see what changed.
 #
-# A DaemonSet and not a CronJob: its pods go on when the API server is gone. The
-# namespace is that of collect-job.yaml.
+# This is a DaemonSet because, unlike a CronJob, it keeps running when the API
+# server is down. collect-job.yaml defines the namespace.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,17 +1,17 @@
-# One bundle from every control-plane node, while the API server still answers:
+# Collects one bundle on every control plane node. It needs a working API server:
 #
 #   for node in $(kubectl get nodes -l node-role.kubernetes.io/control-plane -o jsonpath='{.items[*].metadata.name}'); do
 #     sed "s/NODE/$node/" collect-job.yaml | kubectl apply -f -
 #     kubectl -n coldplane wait --for=condition=complete "job/collect-$node" --timeout=15m
 #   done
 #
-# One node after the other, because a snapshot costs etcd something. The pod
-# names its node itself, so it starts with the scheduler down. The bundles lie
-# in /var/tmp/coldplane on each node; copy them from there. The collector reads
-# the host as root, because certificates and the etcd directory are root's;
-# private keys and Secrets' values do not enter a bundle.
-# It runs under the host's own root, so that it sees the running system and not
-# a disk.
+# Run one node at a time, because a snapshot puts load on etcd. The pod sets
+# nodeName, so it starts without the scheduler. Copy the bundles from
+# /var/tmp/coldplane on each node.
+#
+# The collector runs as root to read the certificates and etcd's data directory.
+# Private keys and Secret values are left out of the bundle. It uses chroot, so
+# that it sees the running system and not a mounted disk.
 apiVersion: v1
 kind: Namespace
 metadata:

@@ -1,7 +1,7 @@
 # .github/workflows/upgrade-gate.yaml
 #
-# Before an upgrade: put a bundle of every control-plane node where the job can
-# fetch it, and run this with the version you want to go to. The job fails if the
+# Put a bundle of every control plane node where the job can fetch it, and run
+# this workflow with the target Kubernetes version. The job fails if the
 # audit is blocked or incomplete, or has a finding at or above high. All findings
 # appear on the code-scanning page.
 name: upgrade gate
@@ -9,7 +9,7 @@ on:
   workflow_dispatch:
     inputs:
       target:
-        description: Kubernetes version to upgrade to, e.g. v1.38.0
+        description: Kubernetes version to upgrade to, e.g. v1.35.0
         required: true
 permissions:
   contents: read
@@ -19,10 +19,10 @@ jobs:
     runs-on: [self-hosted]
     steps:
       - name: fetch the bundles
-        run: cp /srv/coldplane/*.tar.zst .   # wherever yours are
+        run: cp /srv/coldplane/*.tar.zst .   # change this to where your bundles are
       - name: analyze
         env:
-          TARGET: ${{ inputs.target }}   # never put an input into the script itself
+          TARGET: ${{ inputs.target }}   # a variable prevents script injection
         run: |
           coldplane analyze ./*.tar.zst --target "$TARGET" --fail-on high \
             -o text --report json=report.json \
