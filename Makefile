@@ -9,17 +9,21 @@ LDFLAGS := -s -w $(if $(VERSION),-X main.version=$(VERSION))
 FUZZTIME ?= 20s
 AS_OF   := 2026-05-12T09:30:00Z
 
+# Builds, tests and linters use the same flags, so that the libraries are compiled once.
+export CGO_ENABLED := 0
+export GOFLAGS     := $(shell $(GO) env GOFLAGS) -trimpath -tags=$(TAGS)
+
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: tables defaults oracle build demo test race lint fuzz bench golden docs man picture size release torture damage sample clean supply vulnerable reproducible
 
 build:
-	CGO_ENABLED=0 $(GO) build -trimpath -tags $(TAGS) -ldflags '$(LDFLAGS)' -o $(BIN) ./cmd/coldplane
+	$(GO) build -ldflags '$(LDFLAGS)' -o $(BIN) ./cmd/coldplane
 
-# Analyze the shipped three-node incident: the report on the terminal, the HTML beside it.
+# Analyze an incident that was captured in the lab: the report on the terminal, the HTML beside it.
 demo: build
 	@mkdir -p demo
-	$(BIN) analyze testdata/incident --as-of $(AS_OF) --fail-on none --report html=demo/report.html
+	$(BIN) analyze testdata/demo/*.tar.zst --fail-on none --report html=demo/report.html
 	@echo
 	@echo "HTML report: demo/report.html"
 
@@ -72,10 +76,18 @@ torture:
 # directory to take its programs from; ONLY a pattern of the names in lab/scenarios.
 KUBERNETES ?= new
 JOBS       ?= 1
-.PHONY: lab
-lab: build
-	cd lab && CGO_ENABLED=0 $(GO) build -trimpath -o ../bin/lab .
-	bin/lab run --coldplane $(BIN) --kubernetes '$(KUBERNETES)' --programs '$(PROGRAMS)' --only '$(ONLY)' --jobs $(JOBS)
+LAB        := --coldplane $(BIN) --kubernetes '$(KUBERNETES)' --programs '$(PROGRAMS)' --only '$(ONLY)'
+.PHONY: bin/lab lab campaign
+bin/lab: build
+	cd lab && $(GO) build -o ../bin/lab .
+
+lab: bin/lab
+	bin/lab run $(LAB) --jobs $(JOBS)
+
+# Start the real components with wrong flags and files. SEED=0 takes a random seed.
+SEED ?= 0
+campaign: bin/lab
+	bin/lab campaign $(LAB) --seed $(SEED)
 
 # Damaged stores and logs alone.
 damage:
@@ -106,7 +118,7 @@ man:
 picture: demo
 	scripts/picture demo/report.html docs/report.png
 
-# The demo incident, made anew by real etcd servers (needs root for the addresses).
+# testdata/incident, made again by real etcd servers (needs root for the addresses).
 sample:
 	cd internal/mksample && $(GO) run .
 

@@ -99,13 +99,14 @@ func writeRules(t *testing.T, dir string) {
 func excerpt(t *testing.T, readme string, write bool) {
 	t.Helper()
 	const begin, end = "<!-- excerpt: written by make docs -->\n", "<!-- end of excerpt -->\n"
-	code, out, errs := command(t, "analyze", sampleDir, "--as-of", "2026-05-12T09:30:00Z", "--fail-on", "none")
+	bundles, _ := filepath.Glob("../../testdata/demo/*.tar.zst")
+	code, out, errs := command(t, append([]string{"analyze", "--fail-on", "none"}, bundles...)...)
 	if code != exitOK {
 		t.Fatalf("exit %d: %s", code, errs)
 	}
-	out, _, ok := strings.Cut(out, "\n  3. ")
+	out, _, ok := strings.Cut(out, "\n  2. ")
 	if !ok {
-		t.Fatal("the report has no third step")
+		t.Fatal("the report has no second step")
 	}
 	b, err := os.ReadFile(readme)
 	if err != nil {

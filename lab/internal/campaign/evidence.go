@@ -61,7 +61,7 @@ func analyze(ctx context.Context, coldplane, dir string) (*report, error) {
 	return r, errors.Join(json.Unmarshal([]byte(out), r), os.WriteFile(filepath.Join(dir, "report.json"), []byte(out), 0o644))
 }
 
-// Reanalyze judges anew the trials that a campaign has left in dir, if their names match only.
+// Reanalyze judges again the trials that a campaign has left in dir, if their names match only.
 func Reanalyze(ctx context.Context, coldplane, dir string, only *regexp.Regexp) (Results, error) {
 	saved, err := filepath.Glob(filepath.Join(dir, "*", "trial.json"))
 	if err != nil {

@@ -63,7 +63,8 @@ func (l *lister) section(heading string, ids []string, limit int) {
 			continue
 		}
 		i := slices.IndexFunc(groups, func(g []*report.Finding) bool {
-			return g[0].Rule == f.Rule && g[0].Severity == f.Severity && g[0].Component == f.Component && (g[0].EndedAt == nil) == (f.EndedAt == nil)
+			return g[0].Rule == f.Rule && g[0].Severity == f.Severity && (g[0].EndedAt == nil) == (f.EndedAt == nil) &&
+				(g[0].Component == f.Component || !f.Severity.AtLeast(report.High))
 		})
 		switch {
 		case i >= 0:

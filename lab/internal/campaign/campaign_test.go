@@ -1,0 +1,60 @@
+package campaign
+
+import (
+	"math/rand/v2"
+	"reflect"
+	"testing"
+)
+
+func TestParseHelp(t *testing.T) {
+	const help = `Generic flags:
+      --event-ttl duration   Amount of time to retain events. (default 1h0m0s)
+  -v, --v Level              number for the log level
+      --profiling            Enable profiling
+                             via web interface (default true)
+  --snapshot-count '10000'
+    Number of committed transactions to trigger a snapshot to disk.
+`
+	var got [][3]string
+	for _, f := range parseHelp(help) {
+		got = append(got, [3]string{f.Name, f.Type, f.Default})
+	}
+	want := [][3]string{{"event-ttl", "duration", "1h0m0s"}, {"v", "Level", ""}, {"profiling", "bool", "true"}, {"snapshot-count", "int", "10000"}}
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestSeedDecidesTheMistakes(t *testing.T) {
+	values := func(seed uint64) []value {
+		return generator{rand.New(rand.NewPCG(seed, 0))}.values(Flag{Name: "event-ttl", Type: "duration"}, "")
+	}
+	if a, b := values(1), values(1); !reflect.DeepEqual(a, b) || reflect.DeepEqual(a, values(2)) {
+		t.Errorf("seed 1 gives %v and %v, seed 2 gives %v", a, b, values(2))
+	}
+}
+
+func TestClassify(t *testing.T) {
+	trial := Trial{Component: "etcd", Flag: "key-file", Path: "/pki/server.key"}
+	for _, c := range []struct {
+		name, kind, reason, flag, path, message string
+		outcome                                 Outcome
+		want                                    Class
+	}{
+		{name: "its flag", flag: "key-file", outcome: Refused, want: Named},
+		{name: "its file", path: "/pki/server.key", outcome: Refused, want: Named},
+		{name: "one of a pair", flag: "cert-file", message: "--cert-file=a and --key-file=b are not a key pair.", outcome: Refused, want: Named},
+		{name: "only quoted", flag: "name", message: `etcd exited because of --name=a. It logged "--key-file=b".`, outcome: Refused, want: OtherCause},
+		{name: "a longer flag", message: "etcd exited with --key-file-x", outcome: Refused, want: Unnamed},
+		{name: "another reason", kind: "fault", reason: "DiskFull", outcome: Refused, want: OtherCause},
+		{name: "it serves", flag: "key-file", outcome: Served, want: FalseIncident},
+	} {
+		f := finding{ID: "f", Component: "etcd", Kind: c.kind, Reason: c.reason, Message: c.message}
+		f.Args.Flag, f.Args.Path = c.flag, c.path
+		r := &report{Findings: []finding{f}}
+		r.Verdict.Incident, r.Verdict.Headline = "ongoing", "f"
+		if got := classify(trial, c.outcome, r); got != c.want {
+			t.Errorf("%s: %s, want %s", c.name, got, c.want)
+		}
+	}
+}
