@@ -105,7 +105,7 @@ func answersFalse(p *analyze.Pass, excludesSpace bool) (cause string, auth bool,
 			if !ok || c.id == "health-false-no-leader" && !lasting(n, at) {
 				continue
 			}
-			if c.id == "health-error" && servedSince(n, at) {
+			if (c.id == "health-error" || c.id == "health-false-no-leader") && servedSince(n, at) {
 				continue
 			}
 			if c.id == "health-false-alarm" && disarmed(n, at) {
