@@ -257,8 +257,9 @@ func (j *judgement) restarted(e *ending, run health.Run) {
 	if code := e.run.ExitCode(); code > 0 {
 		over.clause = msg.Sprintf("Its previous run exited (code %d)", code)
 	}
-	// Neither a probe nor the kernel killed it, and it serves again: crictl stop ends like this.
-	repaired := j.status.Repaired || e.reason == reason.Killed && j.node.Serving && !j.status.Broken()
+	// crictl stop kills a slow container, and a restart of the kubelet cancels one that is starting.
+	interrupted := e.reason == reason.Killed || e.run.Container != nil && e.run.Container.Reason == "StartError"
+	repaired := j.status.Repaired || interrupted && j.node.Serving && !j.status.Broken()
 	switch byDesign := e.reason == reason.LeaseLost || e.reason == reason.Stopped; {
 	case j.status.Restarting && !byDesign:
 		j.report(down(j.status.Component), looping, e, time.Time{})
