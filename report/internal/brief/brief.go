@@ -65,6 +65,8 @@ func Of(r *report.Report, say *words.Words) *Brief {
 	b.Status = status(r, say, b.Severity == "")
 	if b.Root != nil {
 		l.listed[b.Root.ID] = true
+	}
+	if b.Root != nil && !b.Past {
 		var caused []string
 		for _, link := range r.Verdict.Chain {
 			caused = append(caused, link.Finding)
