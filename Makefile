@@ -71,7 +71,7 @@ TORTURE ?= full
 torture:
 	COLDPLANE_TORTURE=$(TORTURE) $(GO) run ./internal/torture/run $(ONLY)
 
-# Break real control planes and mend them by the printed plans (needs root, systemd,
+# Break real control planes and fix them by the printed plans (needs root, systemd,
 # containerd, runc and micromamba). KUBERNETES is a version, new or old; PROGRAMS a
 # directory to take its programs from; ONLY a pattern of the names in lab/scenarios.
 KUBERNETES ?= new

@@ -108,7 +108,7 @@ func (b *Brief) incident(r *report.Report, say *words.Words) {
 	}
 	b.Avoid = Avoid(r, say)
 	if r.Plan != nil {
-		b.Warnings = slices.Insert(b.Warnings, 0, say.T("Upgrade: %s.", strings.ToUpper(say.T(r.Plan.Outcome())))+" "+r.Plan.Summary)
+		b.Label, b.Title = strings.ToUpper(say.T(r.Plan.Outcome())), report.Sentence(r.Plan.Summary)+" "+b.Title
 	}
 }
 
@@ -138,8 +138,10 @@ func (b *Brief) ok(r *report.Report, say *words.Words) {
 	if b.Past = b.Root != nil && b.Root.EndedAt != nil; b.Past {
 		b.Detail = located(b.Root.Node, b.Root.Message) + " [" + b.Root.Rule + "]"
 		b.Evidence = b.Root.Evidence[:min(len(b.Root.Evidence), 1)]
-	} else {
-		b.Root = nil
+		return
+	}
+	if b.Root != nil {
+		b.Next, b.Root = next(r, b.Root, say), nil
 	}
 }
 
@@ -169,14 +171,19 @@ func (b *Brief) audit(r *report.Report, say *words.Words) {
 	b.Root, b.Label, b.Title = nil, strings.ToUpper(say.T(p.Outcome())), p.Summary
 	b.Severity = map[string]report.Severity{report.PlanBlocked: report.Critical, report.PlanUnknown: report.Medium}[p.State]
 	for _, id := range slices.Concat(p.Blockers, p.Warnings) {
-		if f := r.Find(id); f != nil && (len(p.Blockers) > 0 || p.State != report.PlanUnknown) {
-			b.Next = say.T("Next: %s", r.FirstAction(f)) + " [" + f.Rule + "]"
+		if f := r.Find(id); f != nil {
+			b.Next = next(r, f, say)
 			return
 		}
 	}
 	if p.State == report.PlanUnknown && len(r.Verdict.Collect) > 0 {
 		b.Next = say.T("Next: %s", say.T("Collect %s.", r.Verdict.Collect[0].What))
 	}
+}
+
+// next is the first step for a finding that is not the headline.
+func next(r *report.Report, f *report.Finding, say *words.Words) string {
+	return say.T("Next, for %s: %s", f.Rule, report.Sentence(r.FirstAction(f)))
 }
 
 func located(nodes, text string) string {

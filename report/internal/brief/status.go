@@ -16,7 +16,7 @@ import (
 func status(r *report.Report, say *words.Words, well bool) []string {
 	v := r.Verdict
 	out := []string{say.T("Control plane: %s", say.T(v.Control))}
-	if in, ok := report.Fact[report.Incident](r, report.FactIncident); ok && in.To.After(in.From) {
+	if in, ok := report.Fact[report.Incident](r, report.FactIncident); ok && in.To.Sub(in.From) >= 10*time.Second {
 		out = append(out, say.T("Since: %s (%s)", Clock(in.From, in.To), say.Say(bundle.FormatDuration(in.To.Sub(in.From)))))
 	}
 	if etcd := etcd(r, say, well); etcd != "" {

@@ -196,7 +196,7 @@
 "root cause not found": "근본 원인 미확인"
 "Fix: %s": "조치: %s"
 "Next: %s": "다음: %s"
-"Upgrade: %s.": "업그레이드: %s."
+"Next, for %s: %s": "%s의 다음 조치: %s"
 "Do not: %s": "하지 말 것: %s"
 "the input": "입력"
 "No incident found in what could be checked of %s": "%s에서 검사할 수 있었던 범위에는 장애가 없습니다"
