@@ -33,7 +33,11 @@ func (r *Report) Against(old *Report) *Baseline {
 	}
 	if len(unasked) > 0 && b.Note == "" {
 		slices.Sort(unasked)
-		b.Note = "the earlier report did not run " + strings.Join(unasked, ", ") + ", so their findings may not be new"
+		whose := "their"
+		if len(unasked) == 1 {
+			whose = "its"
+		}
+		b.Note = "the earlier report did not run " + strings.Join(unasked, ", ") + ", so " + whose + " findings may not be new"
 	}
 	given := r.nodes()
 	left := slices.DeleteFunc(old.nodes(), func(n string) bool { return slices.Contains(given, n) })

@@ -27,7 +27,7 @@ func TestAgainstFewerQuestions(t *testing.T) {
 	old := &Report{Results: []Result{{Rule: "CAP101", Subject: "cluster", Outcome: Pass}}}
 	now := &Report{Findings: []Finding{{ID: "u", Rule: "UPG102"}, {ID: "a", Rule: "CAP101"}, {ID: "v", Rule: "UPG102"}}}
 	b := now.Against(old)
-	if len(b.New) != 3 || b.Note != "the earlier report did not ask UPG102; what that finds may be older" {
+	if len(b.New) != 3 || b.Note != "the earlier report did not run UPG102, so its findings may not be new" {
 		t.Errorf("%v %q", b.New, b.Note)
 	}
 	old.Results = append(old.Results, Result{Rule: "UPG102", Subject: "cluster", Outcome: Pass})
