@@ -59,7 +59,7 @@ func TestAuditReady(t *testing.T) {
 			t.Errorf("%s %s %s %s: %s", f.Rule, f.Severity, f.Node, f.Subject, f.Message)
 		}
 	}
-	if r.Plan.State != report.PlanReady || r.Verdict.Upgrade != "Ready for v1.37.2." || r.Verdict.Headline != nil || r.Plan.Incident != "" {
+	if r.Plan.State != report.PlanReady || r.Verdict.Upgrade != "The cluster can be upgraded to v1.37.2." || r.Verdict.Headline != nil || r.Plan.Incident != "" {
 		t.Errorf("plan %+v\nverdict %+v", r.Plan, r.Verdict)
 	}
 }
@@ -84,7 +84,7 @@ func TestAuditFaults(t *testing.T) {
 	}{
 		{"an object the target cannot decode", func(s *scene) {
 			s.objects = append(s.objects, "put /registry/workloads/shop/a gvk=scheduling.k8s.io/v1alpha2/Workload\n")
-		}, report.PlanBlocked, []string{"UPG201 critical - 1 object of workloads.scheduling.k8s.io is stored as scheduling.k8s.io/v1alpha2 Workload, which Kubernetes 1.37 cannot decode"}, ""},
+		}, report.PlanBlocked, []string{"UPG201 critical - 1 object stored as scheduling.k8s.io/v1alpha2 Workload cannot be decoded by Kubernetes 1.37.* Listing workloads.scheduling.k8s.io"}, ""},
 		{"a definition without a stored version", func(s *scene) {
 			s.objects = append(s.objects, `object key=/registry/apiextensions.k8s.io/customresourcedefinitions/widgets.example.com
 apiVersion: apiextensions.k8s.io/v1
@@ -99,12 +99,12 @@ status: {storedVersions: [v1]}
 end
 put /registry/example.com/widgets/shop/a json=example.com/v1alpha1/Widget
 `)
-		}, report.PlanWarnings, []string{"UPG203 high - 1 object of widgets.example.com is stored as v1alpha1, a version the CustomResourceDefinition does not have any more"}, ""},
+		}, report.PlanWarnings, []string{"UPG203 high - 1 object of widgets.example.com is stored as v1alpha1, which its CRD no longer defines"}, ""},
 		{"etcd below the floor, as kubeadm 1.36 leaves it", func(s *scene) {
 			for _, n := range s.nodes {
 				s.edit(n, "etc/kubernetes/manifests/etcd.yaml", "etcd:3.6.14-0", "etcd:3.6.8-0")
 			}
-		}, report.PlanWarnings, []string{"UPG401 high cp1 etcd 3.6.8 is below 3.6.11, the oldest version from which a member may go to 3.7", "UPG401 high cp2 3.6.8", "UPG401 high cp3 3.6.8"}, ""},
+		}, report.PlanWarnings, []string{"UPG401 high cp1 etcd 3.6.8 is older than 3.6.11, the minimum for a safe upgrade to 3.7", "UPG401 high cp2 3.6.8", "UPG401 high cp3 3.6.8"}, ""},
 		{"a removed flag", func(s *scene) {
 			config(s, "    controllerManager: {}", "    controllerManager:\n      extraArgs:\n      - {name: concurrent-service-syncs, value: \"3\"}")
 			for _, n := range s.nodes {
@@ -123,20 +123,20 @@ put /registry/example.com/widgets/shop/a json=example.com/v1alpha1/Widget
 					s.objects[i] = strings.ReplaceAll(o, "v1.36.3", "v1.33.13")
 				}
 			}
-		}, report.PlanWarnings, []string{"UPG103 high - kubelet of w2 is 1.33.13, 4 minors older than the target 1.37.2"}, ""},
+		}, report.PlanBlocked, []string{"UPG103 high - kubelet 1.33.13 on w2 is too old for the target version 1.37.2. It is 4 minor versions older"}, ""},
 		{"a CA that ends", func(s *scene) {
 			s.files["all!pki"] = []byte("ca to=2026-08-01T00:00:00Z\n")
 		}, report.PlanWarnings, []string{"PKI103 high"}, ""},
 		{"no room for the copy of etcd", func(s *scene) {
 			s.json(s.nodes["cp2"], hostfacts.MountsPath, []hostfacts.Mount{{Device: "/dev/sda1", MountPoint: "/", FSType: "ext4", Size: 100 << 30, Available: 80 << 30, Free: 80 << 30, InodesFree: 1 << 20},
 				{Device: "/dev/sda2", MountPoint: "/etc/kubernetes", FSType: "ext4", Size: 128 << 10, Available: 24 << 10, Free: 24 << 10, InodesFree: 1 << 10}})
-		}, report.PlanWarnings, []string{"UPG502 high cp2 kubeadm copies the data directory"}, ""},
+		}, report.PlanBlocked, []string{"UPG502 high cp2 too little space for kubeadm's etcd backup. The data directory is"}, ""},
 		{"a hand edit", func(s *scene) {
 			for _, n := range s.nodes {
 				s.edit(n, "etc/kubernetes/manifests/etcd.yaml", "    - --snapshot-count", "    - --quota-backend-bytes=8589934592\n    - --snapshot-count")
 			}
-		}, report.PlanWarnings, []string{"STA206 high cp1 quota of the", "STA206 high cp2 quota of the", "STA206 high cp3 quota of the database becomes etcd's default of 2 GiB"}, ""},
-		{"two minors at once", func(*scene) {}, report.PlanBlocked, []string{"UPG102 critical - from 1.36.3 to 1.38.0 leaves out 1.37"}, "v1.38.0"},
+		}, report.PlanWarnings, []string{"STA206 high cp1 database quota", "STA206 high cp2 database quota", "STA206 high cp3 database quota changes to etcd's default of 2 GiB"}, ""},
+		{"two minors at once", func(*scene) {}, report.PlanBlocked, []string{"UPG102 critical - from 1.36.3 to 1.38.0 skips 1.37"}, "v1.38.0"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -155,7 +155,7 @@ put /registry/example.com/widgets/shop/a json=example.com/v1alpha1/Widget
 	}
 	t.Run("no snapshot", func(t *testing.T) {
 		r := audited(t).report("v1.37.2")
-		holds(t, r, []string{"RST106 high cp1 no backup was found in the input"})
+		holds(t, r, []string{"RST106 high cp1 No etcd backup was found in the input"})
 		if r.Plan.State != report.PlanWarnings || !strings.Contains(r.Plan.First[0].Command, "snapshot save") {
 			t.Errorf("plan %+v", r.Plan)
 		}
@@ -183,7 +183,7 @@ put /registry/example.com/widgets/shop/a json=example.com/v1alpha1/Widget
 				got = append(got, f.Message)
 			}
 		}
-		if len(got) != 1 || !regexp.MustCompile(`^cp2 \(a2\): the database says learner, the v2 store voter: etcd 3.6 would take it for a learner`).MatchString(got[0]) || r.Plan.State != report.PlanBlocked {
+		if len(got) != 1 || !regexp.MustCompile(`^etcd member cp2 \(a2\) is a learner in the database but a voter in the v2 store\. etcd 3.6 would treat it as a learner`).MatchString(got[0]) || r.Plan.State != report.PlanBlocked {
 			t.Errorf("%q, plan %s", got, r.Plan.Summary)
 		}
 	})
@@ -229,16 +229,16 @@ func TestAuditOfAnIncident(t *testing.T) {
 				s.nodes[name].ladder = s.down(s.nodes[name], true)
 			}
 			s.nodes["cp3"].ladder = s.probes(s.nodes["cp3"], false)
-		}, `^Do not upgrade to v1.37.2 now: the control plane is down; .*The upgrade waits until that is over\.$`, "NOD106"},
+		}, `^Do not upgrade to v1.37.2 during an incident\. The control plane is down\. The incident began at 2026-05-31 23:50:00Z\.$`, "NOD106"},
 		{"no space", func(s *scene) {
 			s.meta = "alarm NOSPACE a1\n"
 			for _, n := range s.nodes {
 				s.log(n, "etcd", 0, "20m1s "+overQuota)
 			}
-		}, `the control plane is degraded; an incident goes on since 2026-05-31 23:39:59Z`, "CAP101"},
+		}, `The control plane is degraded\. The incident began at 2026-05-31 23:39:59Z`, "CAP101"},
 		{"a kubelet stopped", func(s *scene) {
 			s.nodes["cp2"].kubelet = "inactive"
-		}, `^Do not upgrade to v1.37.2 now: an incident goes on since`, "NOD106"},
+		}, `^Do not upgrade to v1.37.2 during an incident\. The incident began at`, "NOD106"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -253,7 +253,7 @@ func TestAuditOfAnIncident(t *testing.T) {
 			if head != c.headline || r.Plan.State != report.PlanBlocked || !regexp.MustCompile(c.says).MatchString(r.Verdict.Upgrade) {
 				t.Errorf("headline %s, plan %s: %s", head, r.Plan.State, r.Verdict.Upgrade)
 			}
-			if first := r.Plan.First[0].Text; !strings.HasPrefix(first, "Settle the incident first ("+c.headline) || !strings.Contains(first, "It begins with: ") {
+			if first := r.Plan.First[0].Text; !strings.HasPrefix(first, "Resolve the incident first ("+c.headline) || !strings.Contains(first, "Start with this step: ") {
 				t.Errorf("the first step is %q", first)
 			}
 		})

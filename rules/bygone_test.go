@@ -55,7 +55,7 @@ end
 				t.Errorf("%s, logs of %s: not found", c.rule, end)
 				continue
 			}
-			if f := r.Findings[i]; f.Severity != want || strings.Contains(f.Message, "it may be over") != (end == old) {
+			if f := r.Findings[i]; f.Severity != want || (f.EndedAt != nil) != (end == old) || strings.Contains(f.Message, "This may be over") != (end == old) {
 				t.Errorf("%s, logs of %s: %s %q", c.rule, end, f.Severity, f.Message)
 			}
 		}

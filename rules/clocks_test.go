@@ -69,7 +69,7 @@ func TestClockAhead(t *testing.T) {
 		t.Errorf("timeline %q, want %q first", order, want)
 	}
 	b, _ := report.Fact[report.Banner](r, report.FactBanner)
-	if !strings.Contains(b.Text, "the clock of cp2 was 10 min ahead of the right time (±1 s, measured by etcd against cp1 (a1) and cp3 (a3))") {
+	if !strings.Contains(b.Text, "The clock of cp2 was 10 min ahead of the right time (±1 s, measured by etcd against cp1 (a1) and cp3 (a3))") {
 		t.Errorf("banner %q", b.Text)
 	}
 }

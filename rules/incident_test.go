@@ -32,7 +32,7 @@ func TestIncidentNone(t *testing.T) {
 			s := newScene(t, base)
 			s.base(s.now.Add(-2 * time.Second))
 			s.readyNodes()
-			r := s.judge(expect{state: report.StateUndetermined, control: report.PlaneUp, user: report.PlaneUnknown,
+			r := s.judge(expect{state: report.StateHealthy, control: report.PlaneUp, user: report.PlaneUnknown,
 				rows: []string{"cp1|etcd|alive", "cp1|kube-apiserver|alive", "cp1|kubelet|alive", "cp1|etcd member|alive", "cp1|VIP TCP|alive", "cp1|VIP authenticated GET|alive", "cp1|API /readyz|alive",
 					"cluster|kube-scheduler lease|alive", "cluster|etcd quorum|alive", "cluster|control plane|alive", "cluster|user traffic|unknown"}})
 			if in, ok := report.Fact[report.Incident](r, report.FactIncident); ok {
@@ -42,7 +42,7 @@ func TestIncidentNone(t *testing.T) {
 			if len(vs) < 6 {
 				t.Errorf("versions %v", vs)
 			}
-			if q, _ := report.Fact[report.Quorum](r, report.FactQuorum); base == "ha" && (len(q.Nodes) != 3 || len(q.Domains) != 3 || q.Nodes[0].Quorum != "held" || q.Nodes[0].API != "2 of 3 that run" || len(q.Recovery) != 0) {
+			if q, _ := report.Fact[report.Quorum](r, report.FactQuorum); base == "ha" && (len(q.Nodes) != 3 || len(q.Domains) != 3 || q.Nodes[0].Quorum != "held" || q.Nodes[0].API != "2 of 3 running" || len(q.Recovery) != 0) {
 				t.Errorf("loss table %+v", q)
 			}
 		})
@@ -79,7 +79,7 @@ func TestIncidentSilentPending(t *testing.T) {
 		s.pod("shop", "waits", "", nil, "")
 		s.judge(expect{state: report.StateUndetermined, headline: "STA302 cp1", control: report.PlaneDegraded,
 			rows:  []string{"cp1|kube-scheduler|dead", "cp1|kube-apiserver|alive", "cluster|kube-scheduler lease|dead", "cluster|kube-controller-manager lease|alive"},
-			finds: []string{"STA302 high cp1 kube-scheduler", "HAV301 high - pods wait .* nobody has judged them: 1"}})
+			finds: []string{"STA302 high cp1 kube-scheduler", "HAV301 high - 1 pod has been Pending since .* with no scheduling attempt"}})
 	})
 	t.Run("nothing fits", func(t *testing.T) {
 		t.Parallel()
@@ -88,7 +88,7 @@ func TestIncidentSilentPending(t *testing.T) {
 		s.readyNodes()
 		s.pod("shop", "waits", "", nil, "  conditions: [{type: PodScheduled, status: \"False\", reason: Unschedulable, message: \"0/3 nodes are available: 3 Insufficient cpu.\"}]")
 		s.object("apiVersion: v1\nkind: Event\nmetadata: {namespace: shop, name: waits.1}\ninvolvedObject: {kind: Pod, namespace: shop, name: waits}\nreason: FailedScheduling\ntype: Warning\nmessage: 0/3 nodes are available\nlastTimestamp: \"" + s.now.Add(-time.Minute).UTC().Format(time.RFC3339) + "\"")
-		s.judge(expect{state: report.StateUndetermined, control: report.PlaneUp, rows: []string{"cp1|kube-scheduler|alive", "cluster|kube-scheduler lease|alive"}})
+		s.judge(expect{state: report.StateHealthy, control: report.PlaneUp, rows: []string{"cp1|kube-scheduler|alive", "cluster|kube-scheduler lease|alive"}})
 	})
 }
 
@@ -105,7 +105,7 @@ func TestIncidentNoSpace(t *testing.T) {
 	s.log(n, "kube-apiserver", 0, "20m "+noSpace, "10m "+noSpace, "5s "+noSpace)
 	r := s.judge(expect{state: report.StateCause, headline: "CAP101 cp1", chain: "C-03", control: report.PlaneDegraded, user: report.PlaneUnknown,
 		rows:  []string{"cp1|Node object|last-seen|Ready=True", "cluster|writes|dead", "cp1|kube-apiserver|alive", "cp1|etcd member|alive", "cluster|etcd quorum|alive"},
-		finds: []string{"CAP101 critical cp1", "HAV201 critical - nothing has been written since"}})
+		finds: []string{"CAP101 critical cp1", "HAV201 critical - Nothing has been written to etcd since"}})
 	in, ok := report.Fact[report.Incident](r, report.FactIncident)
 	if !ok || in.From.Sub(s.now.Add(-20*time.Minute-time.Second)).Abs() > time.Second || !in.To.Equal(s.now) {
 		t.Errorf("incident %+v", in)
@@ -120,7 +120,7 @@ func TestIncidentKubeletsStopped(t *testing.T) {
 			s := newScene(t, "ha")
 			s.base(s.now.Add(-2 * time.Second))
 			stopped := s.now.Add(-10 * time.Minute)
-			want := expect{state: report.StateCause, headline: "NOD107", chain: "C-19", control: report.PlaneUp, finds: []string{"NOD106 high cp1", "NOD107 critical cp1", "HAV202 medium cp1 not Ready .* run on it"}}
+			want := expect{state: report.StateCause, headline: "NOD107", chain: "C-19", control: report.PlaneUp, finds: []string{"NOD106 high cp1", "NOD107 critical cp1", "HAV202 medium cp1 is NotReady but still runs kube-apiserver, .* and etcd"}}
 			for i, name := range s.names() {
 				n := s.nodes[name]
 				if i < lost {
@@ -199,7 +199,7 @@ func TestIncidentProcessesLost(t *testing.T) {
 			}
 			r := s.judge(want)
 			q, _ := report.Fact[report.Quorum](r, report.FactQuorum)
-			if len(q.Recovery) != lost || !strings.Contains(q.Recovery[0].Text, "the machine answers") {
+			if len(q.Recovery) != lost || !strings.Contains(q.Recovery[0].Text, "The machine is up.") {
 				t.Errorf("recovery %+v", q.Recovery)
 			}
 			for i, x := range q.Recovery {
@@ -298,7 +298,7 @@ func TestIncidentMachinesLost(t *testing.T) {
 			}
 			s.log(n, "etcd", 1, "2m "+fmt.Sprintf(probeFails, s.nodes["cp3"].id), "90s "+fmt.Sprintf(probeFails, s.nodes["cp3"].id), "5s "+fmt.Sprintf(probeFails, s.nodes["cp3"].id))
 		}
-		s.judge(expect{state: report.StateCause, headline: "QRM101", control: report.PlaneUp, finds: []string{"QRM101 high -", "HAV201 medium - cp3 is still called Ready"}, quiet: []string{"QRM107"},
+		s.judge(expect{state: report.StateCause, headline: "QRM101", control: report.PlaneUp, finds: []string{"QRM101 high -", "HAV201 medium - cp3 still appears Ready"}, quiet: []string{"QRM107"},
 			rows: []string{"cp3|etcd member|dead", "cp3|Node object|last-seen|Ready=True", "cluster|etcd quorum|alive", "cluster|control plane|alive"}})
 	})
 	// One is back: its processes run, and still nothing is decided without a second.
@@ -341,7 +341,7 @@ func TestIncidentMachinesLost(t *testing.T) {
 			s.log(n, "etcd", 0, "70m "+noLeader, "40m "+noLeader)
 			s.log(n, "etcd", 1, "19m50s "+fmt.Sprintf(elected, n.id, s.nodes["cp2"].id), "19m48s "+serving)
 		}
-		s.judge(expect{state: report.StateUndetermined, headline: "", control: report.PlaneUp,
+		s.judge(expect{state: report.StateHealthy, headline: "", control: report.PlaneUp,
 			rows: []string{"cp1|etcd|alive", "cp3|etcd member|alive", "cluster|etcd quorum|alive", "cluster|control plane|alive"}})
 	})
 }
@@ -360,10 +360,10 @@ func TestIncidentTwoClusters(t *testing.T) {
 	s.nodes["cp1"].ladder = s.probes(s.nodes["cp1"], false)
 	r := s.judge(expect{state: report.StateCause, headline: "NOD106 cp2", control: report.PlaneDown,
 		quiet: []string{"BUN102", "STA302", "HAV101", "HAV103", "HAV104", "HAV201", "HAV202", "HAV301", "HAV402", "NOD106"},
-		finds: []string{"BUN102 critical - the inputs are of 2 clusters", "QRM101 critical -"},
+		finds: []string{"BUN102 critical - The inputs come from 2 different clusters", "QRM101 critical -"},
 		rows:  []string{"cluster of cp1|etcd quorum|dead", "cluster of cp3|etcd quorum|alive", "cluster of cp1|control plane|dead", "cluster of cp3|control plane|alive", "cluster|control plane|dead", "cp3|etcd member|alive"}})
 	q, _ := report.Fact[report.Quorum](r, report.FactQuorum)
-	if q.State != "lost" || q.Voters != 2 || len(q.Nodes) != 3 || !strings.Contains(q.Text, "Cluster of cp3: the only voter is seen alive") {
+	if q.State != "lost" || q.Voters != 2 || len(q.Nodes) != 3 || !strings.Contains(q.Text, "1 of 1 members up (no fault tolerance). (cluster of cp3)") {
 		t.Errorf("quorum %+v", q)
 	}
 }
@@ -385,7 +385,7 @@ func TestIncidentRestored(t *testing.T) {
 			want := expect{state: report.StateCause, headline: "DIR102 cp1", chain: "C-07", control: report.PlaneUp, finds: []string{"DIR102 critical cp1"}}
 			if fixed {
 				s.edit(n, "kubeadm-config.yaml", "dataDir: /var/lib/etcd", "dataDir: /var/lib/etcd-restored")
-				want = expect{state: report.StateUndetermined, control: report.PlaneUp}
+				want = expect{state: report.StateHealthy, control: report.PlaneUp}
 			}
 			s.judge(want)
 		})
@@ -426,12 +426,12 @@ func TestIncidentLogs(t *testing.T) {
 		dead       bool // the control plane's containers ended and do not come back
 		want       expect
 	}{
-		{"swap is back after a reboot", swap, true, expect{headline: "NOD104 cp1", chain: "C-25", finds: []string{"NOD104 high cp1", "NOD106 critical cp1 swap is on"}}},
+		{"swap is back after a reboot", swap, true, expect{headline: "NOD104 cp1", chain: "C-25", finds: []string{"NOD104 high cp1", "NOD106 critical cp1 swap is enabled"}}},
 		{"the runtime was stopped", noCRI, false, expect{headline: "NOD107 cp1", chain: "C-19", finds: []string{"NOD107 critical cp1 runtime is down"}}},
 		{"no sandbox image", noPause, true, expect{headline: "NOD107 cp1", finds: []string{"NOD107 high cp1 pause:3.10 .* 15 times"}}},
-		{"two cgroup drivers", cgroupfs, true, expect{headline: "NOD105 cp1", chain: "C-25", finds: []string{"NOD105 high cp1 runtime uses systemd, the kubelet cgroupfs"}}},
-		{"the host has another name", renamed, false, expect{headline: "NOD112 cp1", chain: "C-11", finds: []string{"NOD112 high cp1 calls itself ip-10-0-0-11"}}},
-		{"etcd is killed for memory", oom, false, expect{headline: "NOD108 cp1", chain: "C-18", finds: []string{"NOD108 high cp1 etcd was killed"}}},
+		{"two cgroup drivers", cgroupfs, true, expect{headline: "NOD105 cp1", chain: "C-25", finds: []string{"NOD105 high cp1 runtime uses the systemd cgroup driver, but the kubelet uses cgroupfs"}}},
+		{"the host has another name", renamed, false, expect{headline: "NOD112 cp1", chain: "C-11", finds: []string{"NOD112 high cp1 registers as ip-10-0-0-11"}}},
+		{"etcd is killed for memory", oom, false, expect{headline: "NOD108 cp1", chain: "C-18", finds: []string{"NOD108 high cp1 etcd was OOM-killed"}}},
 		{"a tenant is killed for memory", tenant, false, expect{}},
 		{"a tenant crashes", crashes, false, expect{}},
 	} {
@@ -457,7 +457,7 @@ func TestIncidentLogs(t *testing.T) {
 			s.put(n, "var/log/journal.log", []byte(b.String()))
 			c.want.state = report.StateCause
 			if c.want.headline == "" {
-				c.want.state = report.StateUndetermined
+				c.want.state = report.StateHealthy
 			}
 			c.want.quiet = []string{"STA302", "QRM101", "HAV103", "HAV104", "HAV201", "HAV202", "HAV301"}
 			s.judge(c.want)
@@ -473,7 +473,7 @@ func TestIncidentCoreDNSMoved(t *testing.T) {
 	for i, o := range s.objects {
 		s.objects[i] = strings.Replace(o, `nodeName: "w1"`, `nodeName: "cp3"`, 1)
 	}
-	s.judge(expect{state: report.StateUndetermined, control: report.PlaneUp, rows: []string{"cluster|CoreDNS|last-seen|2 of 2 pods Running on cp3, w2"}})
+	s.judge(expect{state: report.StateHealthy, control: report.PlaneUp, rows: []string{"cluster|CoreDNS|last-seen|2 of 2 pods Running on cp3, w2"}})
 }
 
 // TestRecoveryElsewhere: the sample's member that does not answer is not a dead

@@ -17,10 +17,10 @@ import (
 func TestMergeSame(t *testing.T) {
 	at := []report.Evidence{{Path: "etc/kubernetes/manifests/etcd.yaml", Line: 7}}
 	f := func(rule string, sev report.Severity, step string) report.Finding {
-		return report.Finding{ID: rule, Rule: rule, Component: map[string]report.ComponentName{"PKI101": "pki"}[rule], Severity: sev, Message: "says " + rule, Evidence: at, Fix: []report.Step{{Text: "the same"}, {Text: step}}, References: []string{"https://etcd.io/" + step}}
+		return report.Finding{ID: rule, Rule: rule, Component: map[string]report.ComponentName{"PKI101": "pki"}[rule], Severity: sev, Message: "It says " + rule + ".", Evidence: at, Fix: []report.Step{{Text: "the same"}, {Text: step}}, References: []string{"https://etcd.io/" + step}}
 	}
 	got := mergeSame([]report.Finding{f("STA203", report.Medium, "a"), f("STA206", report.High, "b")}, nil)
-	if len(got) != 1 || got[0].Rule != "STA206" || got[0].Message != "says STA206 (also STA203: says STA203)" || len(got[0].Fix) != 3 || len(got[0].References) != 2 {
+	if len(got) != 1 || got[0].Rule != "STA206" || got[0].Message != "It says STA206. Also (STA203): It says STA203." || len(got[0].Fix) != 3 || len(got[0].References) != 2 {
 		t.Errorf("same family: %+v", got)
 	}
 	for _, two := range [][2]string{{"PKI101", "PKI304"}, {"STA203", "UPG301"}} {
@@ -73,7 +73,7 @@ spec:
 		if cause == nil || effect == nil {
 			t.Fatalf("target %q: PKI101 %v, PKI304 %v", target, cause, effect)
 		}
-		if !strings.Contains(effect.Message, "the static pod kube-vip uses /etc/kubernetes/admin.conf, whose certificate") || strings.Contains(cause.Message, "also") ||
+		if !strings.Contains(effect.Message, "The certificate of static pod kube-vip in /etc/kubernetes/admin.conf expired") || strings.Contains(cause.Message, "Also") ||
 			len(effect.ExplainedBy) != 1 || effect.ExplainedBy[0] != cause.ID || len(effect.Fix) == 0 {
 			t.Errorf("target %q:\n%+v\n%+v", target, cause, effect)
 		}

@@ -87,7 +87,7 @@ func TestPassed(t *testing.T) {
 				t.Fatalf("%s not found:\n%s", c.rule, story(r))
 			}
 			f := r.Findings[i]
-			if f.Severity != c.want || strings.Contains(f.Message, "it is over") != (c.want == report.Low) {
+			if over := c.want == report.Low; f.Severity != c.want || (f.EndedAt != nil) != over || strings.Contains(f.Message, "has not recurred") != over {
 				t.Errorf("%s %s, want %s: %s", f.Rule, f.Severity, c.want, f.Message)
 			}
 			if _, incident := r.Facts[report.FactIncident]; incident && c.want == report.Low {

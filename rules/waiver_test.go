@@ -23,7 +23,7 @@ func TestExpiredWaiver(t *testing.T) {
 			t.Fatalf("at %s: %d open, %d waived", c.at, len(open), len(waived))
 		}
 		for _, f := range open {
-			says := strings.HasSuffix(f.Message, "(its waiver expired on 2026-06-01: one node on purpose)")
+			says := strings.HasSuffix(f.Message, " Its waiver expired on 2026-06-01 (one node on purpose).")
 			if says != (f.Rule == "HAV101") {
 				t.Errorf("at %s: %s says %q", c.at, f.Rule, f.Message)
 			}

@@ -88,14 +88,12 @@ func TestCode(t *testing.T) {
 	}
 }
 
-// TestAudit holds what the block says of an upgrade and of an earlier report.
-func TestAudit(t *testing.T) {
-	out := string(write(t, reporttest.Audit(), report.Options{}))
+// inOrder checks that the Markdown of a report has these texts, in this order.
+func inOrder(t *testing.T, r *report.Report, o report.Options, wants ...string) {
+	t.Helper()
+	out := string(write(t, r, o))
 	at := 0
-	for _, want := range []string{"Upgrade: `Do not upgrade to v1.38.0 now: the control plane is down.", "**Since the baseline**", "`the two are of different clusters`", "1 new, 1 fixed, 1 not answered any more, 6 unchanged",
-		"**New**", "`QRM112`", "**Fixed**", "`CAP101` `cp1`", "**Not answered any more**", "`NOD103` `cp3`", "**Upgrade plan**", "`v1.36.3` → `v1.38.0`: **BLOCKED**", "**Stops it**", "`DIR102` `cp1`", "**Settle first**", "`PKI102` `cp2`",
-		"**Do first**", "1. `Take a snapshot of etcd.`", "etcdctl snapshot save", "**Then to** `v1.37.x (its newest patch)` with etcd `3.7.0-0`", "1. `cp1` `Install kubeadm 1.37", "**What kubeadm rewrites**",
-		"`cp1 etcd: --quota-backend-bytes = 8589934592 goes away (edited by hand; the quota of the database becomes etcd's default of 2 GiB)`"} {
+	for _, want := range wants {
 		i := strings.Index(out[at:], want)
 		if i < 0 {
 			t.Fatalf("%q is missing or out of order in:\n%s", want, out)
@@ -104,15 +102,30 @@ func TestAudit(t *testing.T) {
 	}
 }
 
+// TestAudit holds what the block says of an upgrade and of an earlier report.
+func TestAudit(t *testing.T) {
+	brief := []string{"**Blocks the upgrade**", "`DIR102` `cp1: ", "**Fix before the upgrade**", "`PKI102` `cp2: ",
+		"**Since the baseline**", "`the two are of different clusters`", "1 new, 1 fixed, 1 no longer checked, 6 unchanged",
+		"**New**", "`QRM112`", "**Fixed**", "`CAP101` `cp1`", "**No longer checked**", "`NOD103` `cp3`"}
+	const answer = "`Upgrade: BLOCKED. Do not upgrade to v1.38.0 now: the control plane is down."
+	inOrder(t, reporttest.Audit(), report.Options{}, append(brief, answer)...)
+	inOrder(t, reporttest.Audit(), report.Options{Wide: true}, append(brief, "**Upgrade plan**", "`v1.36.3` → `v1.38.0`: **BLOCKED**",
+		"**Before you begin**", "1. `Take a snapshot of etcd.`", "etcdctl snapshot save", "Upgrade to `v1.37.x (its newest patch)` with etcd `3.7.0-0`", "1. `cp1` `Install kubeadm 1.37", "**What kubeadm rewrites**",
+		"`cp1 etcd: --quota-backend-bytes = 8589934592 is removed (manual change; the quota of the database becomes etcd's default of 2 GiB)`", answer)...)
+}
+
 // TestTicket holds what the block must say, in that order.
 func TestTicket(t *testing.T) {
-	out := string(write(t, reporttest.Sample(), report.Options{}))
-	at := 0
-	for _, want := range []string{"CRITICAL", "cp1 was restored from a snapshot", "**How it hangs together**", "**Do, in this order**", "**Do not**", "**State**", "control plane: `down`", "**Findings**", "where:", "fix:", "**Could not be judged**", "**To judge more, collect**", "sha256"} {
-		i := strings.Index(out[at:], want)
-		if i < 0 {
-			t.Fatalf("%q is missing or out of order in:\n%s", want, out)
-		}
-		at += i
-	}
+	brief := []string{"### CRITICAL: `cp1 runs cluster 7a1f0c5d2e9b4c11", "`Control plane: down`", "**Evidence**", "**This also caused**", "`RST101`", "`QRM101`", "`HAV201`", "**Other findings**",
+		"**What to do**", "`Do not start cp3", "`Do not run kubeadm upgrade", "1. `Decide which data is right"}
+	inOrder(t, reporttest.Sample(), report.Options{}, append(brief, "8 skipped for lack of data", "sha256")...)
+	inOrder(t, reporttest.Sample(), report.Options{Wide: true}, append(brief, "**All findings**", "`DIR102` `cp1`", "etc/kubernetes/manifests/etcd.yaml:83`", "Fix: `Do not run kubeadm upgrade on any node",
+		"**Skipped checks**", "**To run more checks, collect**", "sha256")...)
+}
+
+// An earlier version saved its warnings without their first words, and no messages.
+func TestWarningOfAnEarlierVersion(t *testing.T) {
+	r := reporttest.Sample()
+	r.Messages, r.Verdict.DoNot = nil, []string{"start cp3"}
+	inOrder(t, r, report.Options{}, "`Do not: start cp3`")
 }

@@ -65,6 +65,10 @@ func Sample() *report.Report {
 		},
 		DoNot: []string{"Do not start cp3 with its old data directory before the restore.", "Do not run kubeadm upgrade: it would start etcd on /var/lib/etcd again."},
 	}
+	r.Messages = []report.Message{ // without any, it would be read as a report of an earlier version
+		{ID: "Do not start %s with its old data directory before the restore.", Args: []string{"cp3"}},
+		{ID: "Do not run kubeadm upgrade: it would start etcd on %s again.", Args: []string{"/var/lib/etcd"}},
+	}
 	r.Results = sampleResults(r.Findings)
 	r.Tool.Rules = len(sampleRules)
 	r.Facts = sampleFacts(r.Findings)

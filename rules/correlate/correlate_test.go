@@ -150,7 +150,7 @@ func TestStrangeLog(t *testing.T) {
 	r := &report.Report{Facts: map[string]any{}, Results: []report.Result{{Rule: "NOD101", Subject: "a", Outcome: report.Unknown,
 		Gaps: []report.Gap{{Evidence: "logs", Node: "a", Reason: "unsupported", Detail: "no line of a.log was recognised as a log of the control plane"}}}}}
 	Judge(r, nil, Clusters{})
-	if !strings.HasPrefix(r.Verdict.Summary, "Not judged: no line of a.log was recognised") {
+	if !strings.HasPrefix(r.Verdict.Summary, "Not checked: no line of a.log was recognised") {
 		t.Error(r.Verdict.Summary)
 	}
 }
@@ -164,7 +164,7 @@ func TestSameCauseIsNamedOnce(t *testing.T) {
 		cs = append(cs, candidate{f: f})
 	}
 	candidatesVerdict(r, cs)
-	if want := "4 causes explain the same symptoms: STA101 cp1 (2 times); STA102 cp1; STA101 cp2. What decides: "; !strings.HasPrefix(r.Verdict.Summary, want) {
+	if want := "4 possible causes explain the same symptoms: STA101 cp1 (2 times), STA102 cp1, STA101 cp2. Check which of them began first."; !strings.HasPrefix(r.Verdict.Summary, want) {
 		t.Errorf("%q, want %q...", r.Verdict.Summary, want)
 	}
 }

@@ -7,14 +7,17 @@ import (
 	"coldplane/report"
 )
 
-func TestShort(t *testing.T) {
-	for in, want := range map[string]string{
-		"QRM107: peer cp1 (27ab) has been unreachable since noon (failed to dial (refused)); look there": "QRM107: peer cp1 has been unreachable since noon",
-		"no remark; more": "no remark",
-		"left (open":      "left (open",
+// An incident is described by the first sentence of the finding that began it.
+func TestIncidentWhyIsShort(t *testing.T) {
+	at := time.Date(2026, 5, 1, 12, 0, 0, 0, time.UTC)
+	for message, want := range map[string]string{
+		"Peer cp1 (27ab) has been unreachable since noon (failed to dial (refused). Retrying). Look there.": "Peer cp1 (27ab) has been unreachable since noon (failed to dial (refused). Retrying).",
+		"No remark. More.": "No remark.",
+		"left (open":       "left (open",
 	} {
-		if got := short(in); got != want {
-			t.Errorf("short(%q) = %q, want %q", in, got, want)
+		r := &report.Report{Findings: []report.Finding{{Rule: "QRM107", Severity: report.High, ObservedAt: &at, Message: message}}}
+		if in := incident(r); in == nil || in.Why != want {
+			t.Errorf("%q: %+v, want %q", message, in, want)
 		}
 	}
 }
@@ -25,7 +28,7 @@ func TestRiskIsNoIncident(t *testing.T) {
 	asOf := at.Add(5 * time.Minute)
 	r := &report.Report{AsOf: &asOf,
 		Findings: []report.Finding{{Rule: "PKI102", Kind: report.Risk, Severity: report.High}},
-		Timeline: []report.Event{{Time: at, Kind: report.EventMark, Source: "etcd", Text: lastWrite}}}
+		Timeline: []report.Event{{Time: at, Kind: report.EventMark, Source: "etcd", Text: "last write", Benign: true}}}
 	if in := incident(r); in != nil {
 		t.Errorf("%+v", in)
 	}
