@@ -104,14 +104,13 @@ func inOrder(t *testing.T, r *report.Report, o report.Options, wants ...string) 
 
 // TestAudit holds what the block says of an upgrade and of an earlier report.
 func TestAudit(t *testing.T) {
-	brief := []string{"**Blocks the upgrade**", "`DIR102` `cp1: ", "**Fix before the upgrade**", "`PKI102` `cp2: ",
+	brief := []string{"### BLOCKED: `Do not upgrade to v1.38.0 now: the control plane is down.", "**Blocks the upgrade**", "`DIR102` `cp1: ", "**Fix before the upgrade**", "`PKI102` `cp2: ",
 		"**Since the baseline**", "`the two are of different clusters`", "1 new, 1 fixed, 1 no longer checked, 6 unchanged",
 		"**New**", "`QRM112`", "**Fixed**", "`CAP101` `cp1`", "**No longer checked**", "`NOD103` `cp3`"}
-	const answer = "`Upgrade: BLOCKED. Do not upgrade to v1.38.0 now: the control plane is down."
-	inOrder(t, reporttest.Audit(), report.Options{}, append(brief, answer)...)
+	inOrder(t, reporttest.Audit(), report.Options{}, brief...)
 	inOrder(t, reporttest.Audit(), report.Options{Wide: true}, append(brief, "**Upgrade plan**", "`v1.36.3` → `v1.38.0`: **BLOCKED**",
 		"**Before you begin**", "1. `Take a snapshot of etcd.`", "etcdctl snapshot save", "Upgrade to `v1.37.x (its newest patch)` with etcd `3.7.0-0`", "1. `cp1` `Install kubeadm 1.37", "**What kubeadm rewrites**",
-		"`cp1 etcd: --quota-backend-bytes = 8589934592 is removed (manual change; the quota of the database becomes etcd's default of 2 GiB)`", answer)...)
+		"`cp1 etcd: --quota-backend-bytes = 8589934592 is removed (manual change; the quota of the database becomes etcd's default of 2 GiB)`")...)
 }
 
 // TestTicket holds what the block must say, in that order.
