@@ -72,7 +72,7 @@ func TestAdvice(t *testing.T) {
 		{"field/p13-rke2-audit-policy-v1beta1", "STA302", `audit\.k8s\.io/v1beta1.audit\.k8s\.io/v1\b`, `(?i)remove it`},
 		{"field/e01-v2-wal-after-36-upgrade", "", `previous 3\.5 version`, `(?i)rename|--experimental`},
 		{"field/e08-talos-member-removed", "", `talosctl`, `kubeadm|systemctl`},
-		{"foreign/etcd35-three-members.tar.zst", "", `Nothing to do`, `member remove`},
+		{"foreign/etcd35-three-members.tar.zst", "", `No other action is needed`, `member remove`},
 	} {
 		t.Run(c.input+"/"+c.rule, func(t *testing.T) {
 			expectText(t, advice(t, c.rule, sharedInput(t, c.input)), c.want, c.not)

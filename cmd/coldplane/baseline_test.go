@@ -33,28 +33,32 @@ func TestBaselineAndWaivers(t *testing.T) {
 	base, foreign := saved("mine.json", mine), saved("other.json", other)
 	for _, format := range []string{"text", "markdown", "html", "json"} {
 		code, out, errs := command(t, append([]string{"analyze", later, "--baseline", base, "-o", format}, at...)...)
-		if code != exitFindings || errs != "" || !strings.Contains(out, "CAP101") || format != "json" && !strings.Contains(out, "Since the baseline") || strings.Contains(out, "the two are of different clusters") {
+		if code != exitFindings || errs != "" || !strings.Contains(out, "CAP101") || format != "json" && !strings.Contains(out, "Since the baseline") || strings.Contains(out, "these are different clusters") {
 			t.Errorf("%s: exit %d %s\n%.800s", format, code, errs, out)
 		}
 		code, out, _ = command(t, append([]string{"analyze", mine, "--baseline", foreign, "-o", format}, at...)...)
-		if out = strings.Join(strings.Fields(out), " "); code != exitOK || !strings.Contains(out, "the two are of different clusters: the namespace kube-system has uid u-2 in the one and u-1 in the other") {
+		if out = strings.Join(strings.Fields(out), " "); code != exitOK || !strings.Contains(out, "these are different clusters: the namespace kube-system has the UIDs u-2 and u-1") {
 			t.Errorf("%s of another cluster's baseline: exit %d\n%.800s", format, code, out)
 		}
 	}
 	config := filepath.Join(dir, "coldplane.yaml")
 	for expires, want := range map[string]struct {
-		code int
-		says string
-	}{"2026-05-31": {exitFindings, "its waiver expired on 2026-05-31: disk comes on Friday"}, "2026-06-02": {exitOK, "disk comes on Friday"}} {
+		code        int
+		short, full string // what the short formats say, and the full ones
+	}{
+		"2026-05-31": {exitFindings, "Its waiver expired on 2026-05-31 (disk comes on Friday)", "Its waiver expired on 2026-05-31 (disk comes on Friday)"},
+		"2026-06-02": {exitOK, "1 finding waived", "disk comes on Friday"},
+	} {
 		if err := os.WriteFile(config, []byte("waivers:\n- {rule: CAP101, reason: disk comes on Friday, expires: \""+expires+"\"}\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		for _, format := range []string{"text", "markdown", "html"} {
+		for format, says := range map[string]string{"text": want.short, "markdown": want.short, "wide": want.full, "html": want.full} {
 			code, out, errs := command(t, append([]string{"analyze", later, "--config", config, "--rules", "CAP101", "-o", format, "--target", "v1.38.0"}, at...)...)
-			if n := strings.Contains(out, "1 waived finding is not counted."); n != (want.code == exitOK) {
+			out = strings.Join(strings.Fields(out), " ")
+			if n := strings.Contains(out, "1 waived finding is not counted"); n != (want.code == exitOK) {
 				t.Errorf("%s, waived until %s: the plan counts it: %v", format, expires, n)
 			}
-			if out = strings.Join(strings.Fields(out), " "); code != want.code || !strings.Contains(out, want.says) {
+			if code != want.code || !strings.Contains(out, says) {
 				t.Errorf("%s, waived until %s: exit %d, %s\n%.900s", format, expires, code, errs, out)
 			}
 		}

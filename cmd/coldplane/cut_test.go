@@ -28,7 +28,7 @@ func TestCutArchiveAccusesNobody(t *testing.T) {
 	for i := range cuts {
 		at = append(at, whole.Len()*(2*i+1)/(2*cuts))
 	}
-	accusesNobody(t, whole.Bytes(), at, "cp2.tar is damaged or cut off")
+	accusesNobody(t, whole.Bytes(), at, "cp2.tar is damaged or truncated")
 }
 
 // accusesNobody cuts an archive at several places and compares what is found.

@@ -90,7 +90,7 @@ func TestNodeCollectedTwice(t *testing.T) {
 		in = append(in, p)
 	}
 	_, out, errs := coldplane(t, append([]string{"analyze", "--fail-on", "none"}, in...)...)
-	if s := strings.Join(strings.Fields(out), " "); !strings.Contains(s, "2 inputs are of a node cp1 and are told apart as cp1, cp1~2: give the newest alone") {
+	if s := strings.Join(strings.Fields(out), " "); !strings.Contains(s, "2 inputs are from node cp1 and appear as cp1, cp1~2. Analyze only the newest") {
 		t.Errorf("%.1000s\n%s", out, errs)
 	}
 }

@@ -43,7 +43,7 @@ func TestDiffOddInputs(t *testing.T) {
 		t.Errorf("one input twice: %+v", d)
 	}
 	_, d, _ = diffed(t, a, b)
-	if len(d.Notes) != 1 || !strings.Contains(d.Notes[0], "different clusters: the namespace kube-system has uid u-1 in the one and u-2 in the other") || d.Objects == nil {
+	if len(d.Notes) != 1 || !strings.Contains(d.Notes[0], "different clusters: the namespace kube-system has the UIDs u-1 and u-2") || d.Objects == nil {
 		t.Errorf("two clusters: %+v", d)
 	}
 	_, d, _ = diffed(t, incident, incident)

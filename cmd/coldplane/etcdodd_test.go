@@ -61,7 +61,7 @@ func TestStoreOdd(t *testing.T) {
 		{exitIncomplete, "stub.db: no key bucket", []string{"get", "cm", stub}},
 		{exitIncomplete, "data: member/snap/db: the file has 0 bytes", []string{"etcd", "history", data}},
 		{exitIncomplete, "cut.db: incomplete", []string{"verify", cut}},
-		{exitIncomplete, "16 of 32 bytes are there", []string{"verify", cut}},
+		{exitIncomplete, "16 of 32 bytes are present", []string{"verify", cut}},
 		{exitIncomplete, "more.db: ambiguous", []string{"verify", more}},
 		{exitIncomplete, "the file has 0 bytes", []string{"etcd", "top", data}},
 		{exitIncomplete, "the file has 0 bytes", []string{"etcd", "members", data}},

@@ -199,7 +199,7 @@ func TestNothingLeavesUnderAnotherName(t *testing.T) {
 	}
 	c.holds(made, map[string]bool{
 		"of-the-shadow": false, "of-another-encoding": false, strings.Split(mislabelled, "\n")[1]: false, name: false,
-		"of-docker": true, "/var/log/journal/machine is a link": true,
+		"of-docker": true, "/var/log/journal/machine is a symbolic link": true,
 	})
 }
 
@@ -269,7 +269,7 @@ func TestHangingIsNotAlive(t *testing.T) {
 	c.write("probe/ladder.json", `[{"name":"etcd","url":"`+own+`","rungs":[{"step":"tcp","ok":true},{"step":"tls","error":"context deadline exceeded"}]},
 		{"name":"local","rungs":[{"step":"get","status":302}]}]`)
 	_, out, _ := coldplane(t, "analyze", c.root, "-o", "json", "--rules", "STA101")
-	for _, want := range []string{`"state": "dead",\s+"text": "\S+ accepts connections and answers none`, "The control plane is down"} {
+	for _, want := range []string{`"state": "dead",\s+"text": "\S+ accepts connections but does not respond`, "The control plane is down"} {
 		if !regexp.MustCompile(want).MatchString(out) {
 			t.Errorf("the report lacks %s", want)
 		}

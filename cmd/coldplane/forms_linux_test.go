@@ -161,7 +161,7 @@ func TestOneLineSetsNoClock(t *testing.T) {
 	_, out, _ := coldplane(t, "analyze", c.root, "-o", "json", "--rules", "PKI101")
 	var r struct{ AsOf string }
 	c.must(json.Unmarshal([]byte(out), &r))
-	if !strings.HasPrefix(r.AsOf, "2026-05-12") || !strings.Contains(out, "dated after the file was written") {
+	if !strings.HasPrefix(r.AsOf, "2026-05-12") || !strings.Contains(out, "that are newer than the file are ignored") {
 		t.Errorf("%.600s", out)
 	}
 }

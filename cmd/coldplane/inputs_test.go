@@ -21,7 +21,7 @@ func TestOrdinaryInputs(t *testing.T) {
 		{"analyze macos-appledouble.tgz", "k8s-cp1", "._"},
 		{"certs macos-appledouble.tgz", "apiserver", "._"},
 		{"analyze kubelet-nbsp.log", "--container-runtime", "Not read"},
-		{"analyze kubeadm-config-fenced.yaml", "file", "damaged"},
+		{"analyze kubeadm-config-fenced.yaml -o wide", "fenced.yaml, file", "damaged"},
 		{"analyze node.zip --config config-quoted-number.yaml", "STA203", "unmarshal"},
 		{"analyze node.zip --config waiver-wrong-node.yaml", "waiver 1 (STA203 cp1) matches no finding", "unmarshal"},
 		{"verify snapshot.tar.gz", "SHA-256 matches", "not a coldplane bundle"},

@@ -138,7 +138,7 @@ func TestNoSpace(t *testing.T) {
 	r := judged(t, filepath.Dir(filepath.Dir(copied)))
 	f := one(t, r, "CAP101")
 	id := fmt.Sprintf("%x", uint64(m.etcd.Server.MemberID()))
-	for _, want := range []string{"NOSPACE", id, "database of " + bundle.FormatBytes(before.DbSize), "quota 8 MiB", "configmaps fills most of it"} {
+	for _, want := range []string{"NOSPACE", id, "database is " + bundle.FormatBytes(before.DbSize), "quota is 8 MiB", "largest resource type is configmaps"} {
 		if !strings.Contains(f.Message, want) {
 			t.Errorf("no %q in %q", want, f.Message)
 		}
@@ -202,7 +202,7 @@ func restoredAlarm(t *testing.T, snap, id string) {
 		t.Helper()
 		r := judged(t, tree)
 		f := one(t, r, "RST104")
-		for _, want := range []string{"NOSPACE", id, "no member here", "configmaps fills most of it"} {
+		for _, want := range []string{"NOSPACE", id, "which is not in this cluster", "largest share is configmaps"} {
 			if !strings.Contains(f.Message, want) {
 				t.Errorf("%s: no %q in %q", when, want, f.Message)
 			}

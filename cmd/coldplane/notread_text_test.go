@@ -16,7 +16,7 @@ func TestUnrecognizedTextIsListed(t *testing.T) {
 		}
 	}
 	_, out, _ := storeCommand(t, "analyze", dir)
-	if !strings.Contains(out, "Not read\n  notes.txt: content not recognized\n") || strings.Contains(out, "  etcd.log: not") {
+	if !strings.Contains(out, "Not read: notes.txt (content not recognized)\n") || strings.Contains(out, "etcd.log (") {
 		t.Error(out)
 	}
 }

@@ -73,7 +73,7 @@ func TestQuorumFromFiles(t *testing.T) {
 	// All run that ever started: three of four voters, nothing to spare.
 	at := snapshot("before")
 	f := quorumFinding(t, at)
-	want(t, "all nodes", f, report.High, "4 voters, quorum 3: 3 seen alive, 1 not answering; 1 learner beside them", "may lose 0 more", "losing 1 leaves 2 of 4 and nothing is written any more", "never started")
+	want(t, "all nodes", f, report.High, "With 4 voting members, quorum is 3 (3 confirmed up, 1 not responding), not counting 1 learner", "no fault tolerance left", "The next member failure leaves 2 of 4 and stops all writes", "never started")
 
 	// One dies: the member that never started has cost the quorum.
 	id := fmt.Sprintf("%x", uint64(ms["cp3"].etcd.Server.MemberID()))
@@ -81,16 +81,16 @@ func TestQuorumFromFiles(t *testing.T) {
 	waitGone(t, id, ms["cp1"], ms["cp2"])
 	at = snapshot("after")
 	f = quorumFinding(t, filepath.Join(at, "nodes/cp1"), filepath.Join(at, "nodes/cp2"), filepath.Join(at, "nodes/learner"))
-	want(t, "all that run", f, report.Critical, "4 voters, quorum 3: 2 seen alive, 2 not answering; 1 learner beside them", dead+" did not answer and ", "never started: quorum is lost")
+	want(t, "all that run", f, report.Critical, "With 4 voting members, quorum is 3 (2 confirmed up, 2 not responding), not counting 1 learner", "quorum is lost because "+dead+" did not respond and ", "never started.")
 	f = quorumFinding(t, at)
-	want(t, "all nodes, the dead one's disk too", f, report.Critical, "4 voters, quorum 3: 2 seen alive, 2 not answering", "quorum is lost")
+	want(t, "all nodes, the dead one's disk too", f, report.Critical, "With 4 voting members, quorum is 3 (2 confirmed up, 2 not responding)", "quorum is lost")
 	for _, name := range []string{"cp1", "cp2"} {
 		f = quorumFinding(t, filepath.Join(at, "nodes", name))
-		want(t, name+" alone", f, report.Critical, "4 voters, quorum 3: 1 seen alive, 2 not answering, 1 of unknown state; 1 learner", dead, "quorum is lost")
+		want(t, name+" alone", f, report.Critical, "With 4 voting members, quorum is 3 (1 confirmed up, 2 not responding, 1 unknown), not counting 1 learner", dead, "quorum is lost")
 	}
 	for _, m := range ms {
 		f = quorumFinding(t, filepath.Join(at, "nodes", m.name, "var/lib/etcd"))
-		want(t, "data directory of "+m.name, f, report.High, "4 voters, quorum 3: ", "1 not answering", "1 learner beside them", "may lose 0 more if the unknown ones are up", "never started")
+		want(t, "data directory of "+m.name, f, report.High, "With 4 voting members, quorum is 3 (", "1 not responding", "not counting 1 learner", "no fault tolerance left", "all unknown members are up, the next failure leaves 2 of 4", "never started")
 	}
 }
 

@@ -1,0 +1,67 @@
+package main
+
+import (
+	"encoding/json"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// TestDefaultReportFitsTheScreen limits the length of the default text over the
+// recorded clusters, healthy and broken.
+func TestDefaultReportFitsTheScreen(t *testing.T) {
+	const (
+		maxHealthy      = 20
+		maxBroken       = 100
+		maxBrokenMedian = 45
+	)
+	var files []string
+	for _, dir := range []string{"real", "lab"} {
+		found, err := filepath.Glob(filepath.Join(sharedInput(t, dir), "*.expected.json"))
+		if err != nil || len(found) == 0 {
+			t.Fatalf("no cases in ../shared/%s: %v", dir, err)
+		}
+		files = append(files, found...)
+	}
+	var healthy, broken []int
+	for _, file := range files {
+		var expected struct {
+			Now    string   `json:"now"`
+			Target string   `json:"target"`
+			Rules  []string `json:"headline_rules"`
+			Tokens []any    `json:"headline_tokens"`
+		}
+		if err := json.Unmarshal(readFile(t, file), &expected); err != nil {
+			t.Fatalf("%s: %v", file, err)
+		}
+		input := strings.TrimSuffix(file, ".expected.json") + ".tar.zst"
+		args := []string{"analyze", input, "--as-of", expected.Now, "--fail-on", "none"}
+		if expected.Target != "" {
+			args = append(args, "--target", expected.Target)
+		}
+		code, out, errs := command(t, args...)
+		if code != exitOK || out == "" {
+			t.Errorf("%s: exit %d: %s", input, code, errs)
+			continue
+		}
+		lines, limit := strings.Count(out, "\n"), maxBroken
+		if len(expected.Rules)+len(expected.Tokens) == 0 {
+			healthy, limit = append(healthy, lines), maxHealthy
+		} else {
+			broken = append(broken, lines)
+		}
+		if lines > limit {
+			t.Errorf("%s: %d lines, want at most %d:\n%s", input, lines, limit, out)
+		}
+	}
+	if len(healthy) == 0 || len(broken) == 0 {
+		t.Fatalf("%d healthy and %d broken cases, want some of each", len(healthy), len(broken))
+	}
+	slices.Sort(broken)
+	median := float64(broken[(len(broken)-1)/2]+broken[len(broken)/2]) / 2
+	if median > maxBrokenMedian {
+		t.Errorf("broken clusters: the median is %g lines, want at most %d: %v", median, maxBrokenMedian, broken)
+	}
+	t.Logf("%d healthy: at most %d lines; %d broken: median %g, at most %d", len(healthy), slices.Max(healthy), len(broken), median, slices.Max(broken))
+}
