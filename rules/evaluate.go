@@ -134,7 +134,7 @@ func openQuestions(fs []report.Finding, results []report.Result, rules []*analyz
 			continue
 		}
 		slices.Sort(open)
-		fs[i].Message = msg.Sentences(fs[i].Message, msg.Sprintf("These checks were skipped because of it: %s.", msg.List(slices.Compact(open), 8)))
+		fs[i].Message = msg.Sentences(fs[i].Message, msg.Sprintf("Skipped because of it: %s.", msg.List(slices.Compact(open), 8)))
 		if target != "" {
 			fs[i].Severity = report.Medium
 		}

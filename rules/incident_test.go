@@ -88,7 +88,7 @@ func TestIncidentSilentPending(t *testing.T) {
 		s.readyNodes()
 		s.pod("shop", "waits", "", nil, "  conditions: [{type: PodScheduled, status: \"False\", reason: Unschedulable, message: \"0/3 nodes are available: 3 Insufficient cpu.\"}]")
 		s.object("apiVersion: v1\nkind: Event\nmetadata: {namespace: shop, name: waits.1}\ninvolvedObject: {kind: Pod, namespace: shop, name: waits}\nreason: FailedScheduling\ntype: Warning\nmessage: 0/3 nodes are available\nlastTimestamp: \"" + s.now.Add(-time.Minute).UTC().Format(time.RFC3339) + "\"")
-		s.judge(expect{state: report.StateHealthy, control: report.PlaneUp, rows: []string{"cp1|kube-scheduler|alive", "cluster|kube-scheduler lease|alive"}})
+		s.judge(expect{state: report.StateUndetermined, control: report.PlaneUp, rows: []string{"cp1|kube-scheduler|alive", "cluster|kube-scheduler lease|alive"}})
 	})
 }
 

@@ -22,7 +22,7 @@ func TestOpenQuestions(t *testing.T) {
 		if target != "" {
 			want = report.Medium
 		}
-		if fs[0].Severity != want || !strings.HasSuffix(fs[0].Message, " These checks were skipped because of it: QRM116.") {
+		if fs[0].Severity != want || !strings.HasSuffix(fs[0].Message, " Skipped because of it: QRM116.") {
 			t.Errorf("target %q: %s %q", target, fs[0].Severity, fs[0].Message)
 		}
 		if fs[1].Severity != report.Info || fs[1].Message != "m" {

@@ -23,7 +23,7 @@ func TestProbedWorkloads(t *testing.T) {
 		{"serves", probe("a", "12:00", ok), "", report.Alive, "https://a returned HTTP 200 in 7 ms"},
 		{"asks for a login", probe("a", "12:00", `"status": 401`), "", report.Alive, "HTTP 401"},
 		{"no backend", probe("a", "12:00", `"status": 503`), "", report.Dead, "HTTP 503"},
-		{"one of two", probe("a", "12:00", ok) + "," + probe("b", "12:00", refused), "", report.PlaneDegraded, "1 of 2; https://b did not respond (connection refused)"},
+		{"one of two", probe("a", "12:00", ok) + "," + probe("b", "12:00", refused), "", report.PlaneDegraded, "1 of 2 probed URLs respond, https://b did not respond (connection refused)"},
 		{"one node is cut off", probe("a", "12:00", refused), probe("a", "11:59", ok), report.Alive, "HTTP 200"},
 		{"served an hour ago", probe("a", "12:00", refused), probe("a", "11:00", ok), report.Dead, "connection refused"},
 		{"wrong path", probe("a", "12:00", `"status": 404`), "", report.NotKnown, "HTTP 404"},

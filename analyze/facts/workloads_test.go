@@ -38,13 +38,13 @@ func TestWorkloads(t *testing.T) {
 		many += pod("shop", fmt.Sprint("web-", i), "w1", "True")
 	}
 	for _, c := range []struct{ name, objects, state, text string }{
-		{"up", up + now, report.Alive, "workload pods Ready: 1 of 1; Services with ready endpoints: 1 of 1; Nodes Ready: 1 of 1; this status is 60 s old"},
+		{"up", up + now, report.Alive, "workload pods Ready: 1 of 1, Services with ready endpoints: 1 of 1, Nodes Ready: 1 of 1 (60 s old)"},
 		{"one broken pod of many", up + many + pod("shop", "db", "w1", "False") + now, report.Alive, "10 of 11"},
 		{"lost node", up + node("w2", "Unknown") + pod("shop", "db", "w2", "True") + now, report.PlaneDegraded, "workload pods Ready: 1 of 2"},
 		{"down", node("w1", "True") + pod("shop", "web", "w1", "False") + slice(false) + now, report.Dead, "endpoints: 0 of 1"},
 		{"no workloads", node("w1", "False") + pod("kube-system", "coredns", "w1", "False") + now, report.NotKnown, "no long-running workload pods"},
-		{"old database", up + lease("kube-controller-manager", "09:00"), report.LastSeen, "stale (3"},
-		{"no controller manager", up + lease("kube-controller-manager", "10:00") + lease("kube-scheduler", "11:59"), report.LastSeen, "stale (120 min old)"},
+		{"old database", up + lease("kube-controller-manager", "09:00"), report.LastSeen, "(stale, 3 h old)"},
+		{"no controller manager", up + lease("kube-controller-manager", "10:00") + lease("kube-scheduler", "11:59"), report.LastSeen, "(stale, 120 min old)"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			const db = "var/lib/etcd/member/snap/db"

@@ -24,13 +24,13 @@ func TestByState(t *testing.T) {
 		}
 		return &report.MatrixRow{State: states[n]}
 	})
-	if got != "dead n3; unknown n4; alive 17 nodes" {
+	if got != "down n3; unknown n4; up 17 nodes" {
 		t.Error(got)
 	}
 	for _, n := range nodes {
 		states[n] = report.Dead
 	}
-	if got := p.byState(nodes, func(n string) *report.MatrixRow { return &report.MatrixRow{State: states[n]} }); got != "dead n0, n1, n2, n3, n4, n5 and 14 more" {
+	if got := p.byState(nodes, func(n string) *report.MatrixRow { return &report.MatrixRow{State: states[n]} }); got != "down n0, n1, n2, n3, n4, n5 and 14 more" {
 		t.Error(got)
 	}
 }

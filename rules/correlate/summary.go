@@ -119,7 +119,7 @@ func quiet(r *report.Report) {
 		return
 	}
 	v.Summary = msg.Sentences(strange(r), v.Summary, msg.Count(skipped, "%d check was skipped for lack of data.", "%d checks were skipped for lack of data."))
-	if flawed || v.Control != report.PlaneUp {
+	if flawed || v.Control != report.PlaneUp || v.UserPlane == report.PlaneDown || v.UserPlane == report.PlaneDegraded {
 		v.State = report.StateUndetermined
 	}
 }

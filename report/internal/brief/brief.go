@@ -130,6 +130,8 @@ func (b *Brief) ok(r *report.Report, say *words.Words) {
 	switch b.Label = "OK"; {
 	case r.Outcomes()[report.Pass] == 0, unread && r.Verdict.Control != report.PlaneUp:
 		b.Label, b.Severity, b.Title = strings.ToUpper(say.T("unknown")), report.Low, say.T("No incident found in what could be checked of %s", where)
+	case r.Verdict.UserPlane == report.PlaneDown, r.Verdict.UserPlane == report.PlaneDegraded:
+		b.Label, b.Severity, b.Title = strings.ToUpper(say.T("unknown")), report.Low, say.T("Workloads are not ready, but no control plane incident was found on %s", where)
 	case r.Worst().AtLeast(report.Medium):
 		b.Title = say.T("No ongoing incident found on %s", where)
 	default:

@@ -281,3 +281,4 @@
 "Root cause found": "근본 원인을 찾았습니다"
 "No problems found": "문제를 찾지 못했습니다"
 "Put everything in one directory and run: coldplane analyze DIR": "모두 한 디렉터리에 넣고 실행하십시오: coldplane analyze DIR"
+"Workloads are not ready, but no control plane incident was found on %s": "워크로드가 준비되지 않았지만 %s에서 컨트롤 플레인 장애는 찾지 못했습니다"

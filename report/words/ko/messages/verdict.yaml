@@ -101,7 +101,7 @@
 "Not checked: %s. If it is a control plane log, name the file after the program that wrote it, as in etcd.log.": "검사하지 않음: %s. 컨트롤 플레인 로그라면 etcd.log처럼 기록한 프로그램의 이름으로 파일 이름을 지으십시오."
 "The date of these files is unknown. If it is after %s, a certificate in use has expired. Set the date with --as-of.": "이 파일들의 날짜를 알 수 없습니다. %s 이후라면 사용 중인 인증서가 만료된 것입니다. --as-of로 날짜를 지정하십시오."
 "%s This may be over, because the logs stop on %s and etcd was still written to on %s.": "%s 로그는 %s에 끝나고 etcd에는 %s에도 쓰기가 있었으므로 이미 끝났을 수 있습니다."
-"These checks were skipped because of it: %s.": "이 때문에 건너뛴 검사: %s."
+"Skipped because of it: %s.": "이 때문에 건너뛴 검사: %s."
 "%s Also (%s): %s": "%s 또한(%s): %s"
 "Its waiver expired on %s (%s).": "예외 처리가 %s에 만료되었습니다(%s)."
 "%s It was last logged at %s and has not recurred for %s.": "%s %s에 마지막으로 기록되었고 %s 동안 재발하지 않았습니다."
