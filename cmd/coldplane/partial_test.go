@@ -25,7 +25,7 @@ func TestUnusableInputBesideGoodOnes(t *testing.T) {
 			t.Errorf("%v: exit %d, want %d: %s", c.args, code, c.want, errs)
 		}
 		if c.args[len(c.args)-1] == "STA,-STA" {
-			if !strings.Contains(errs, "leaves no rule to ask") {
+			if !strings.Contains(errs, "selects no rule") {
 				t.Errorf("%v: %s", c.args, errs)
 			}
 			continue
