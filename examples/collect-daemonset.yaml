@@ -31,7 +31,7 @@ spec:
             - |
               cp /coldplane /host/var/tmp/coldplane/coldplane || exit 1
               while :; do
-                chroot /host /bin/sh -c 'cd /var/tmp/coldplane && ./coldplane collect --node "$NODE_NAME"' || echo "collect ended with $?"
+                chroot /host /bin/sh -c 'cd /var/tmp/coldplane && ./coldplane collect --node "$NODE_NAME"' || echo "collect exited with $?"
                 ls -1t /host/var/tmp/coldplane/coldplane-*.tar.zst 2>/dev/null | tail -n +5 | xargs -r rm --
                 sleep 604800
               done

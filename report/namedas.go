@@ -41,7 +41,7 @@ func (r *Report) namedAs(other *Report) *Report {
 	}
 	for i, f := range out.Findings {
 		if rest, ok := strings.CutSuffix(f.Subject, filepath.Base(from.Path)); ok && filepath.Ext(from.Path) != "" { // about the file itself
-			f.Subject = rest + filepath.Base(to.Path)
+			f.Subject, f.Message = rest+filepath.Base(to.Path), strings.ReplaceAll(f.Message, filepath.Base(from.Path), filepath.Base(to.Path))
 		}
 		f.ID = FindingID(f.Rule, f.Node, f.Subject)
 		out.Findings[i] = f

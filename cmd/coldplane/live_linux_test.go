@@ -47,7 +47,8 @@ func kubeadmNode(t *testing.T, root string, etcd url.URL) {
 		t.Fatal(err)
 	}
 	for p, b := range files {
-		writeTo(t, filepath.Join(root, p), b)
+		// The collector probes the addresses in these files.
+		writeTo(t, filepath.Join(root, p), []byte(strings.ReplaceAll(string(b), "10.0.0.11", "127.0.0.11")))
 	}
 }
 

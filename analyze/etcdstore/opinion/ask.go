@@ -67,7 +67,7 @@ func (o Opinion) String() string {
 }
 
 // ErrNoTime says that the child reached its limit of time: nothing was learned.
-var ErrNoTime = errors.New("bbolt and etcd were asked and had not answered in time")
+var ErrNoTime = errors.New("bbolt and etcd did not finish reading it in time")
 
 // Ask copies the first size bytes of a database into a private file in dir (the
 // temp directory when empty) and has a child process, started as exe, judge it. A
@@ -107,7 +107,7 @@ func Ask(ctx context.Context, exe, dir string, r io.ReaderAt, size, rev int64) (
 		return Opinion{}, fmt.Errorf("second opinion: %w", err)
 	}
 	first, _, _ := bytes.Cut(msg.buf.Bytes(), []byte{'\n'})
-	o = Opinion{Bolt: fmt.Sprintf("the process that asked bbolt and etcd died: %v: %s", err, first)}
+	o = Opinion{Bolt: fmt.Sprintf("the process that ran bbolt and etcd crashed: %v: %s", err, first)}
 	return o, nil
 }
 
