@@ -9,20 +9,17 @@ import (
 )
 
 // Against compares the report with an earlier one. A finding that could not be looked
-// for as it was then is not fixed.
+// for as it was then is not fixed, and one that has become more severe is new.
 func (r *Report) Against(old *Report) *Baseline {
 	b := &Baseline{Version: old.Tool.Version, Note: OtherCluster(old, r), New: []string{}, Fixed: []Finding{}, Unanswered: []Finding{}}
 	old = old.namedAs(r)
-	had, asked := map[string]bool{}, map[string]bool{}
-	for _, f := range old.Findings {
-		had[f.ID] = true
-	}
+	asked := map[string]bool{}
 	for _, x := range old.Results {
 		asked[x.Rule] = true
 	}
 	var unasked []string
 	for _, f := range r.Findings {
-		if had[f.ID] {
+		if was := old.Find(f.ID); was != nil && f.Severity.Rank() <= was.Severity.Rank() {
 			b.Unchanged++
 			continue
 		}

@@ -118,3 +118,20 @@ func TestAdviceFromLogs(t *testing.T) {
 	}
 	expectText(t, advice(t, "NOD106", file, "--as-of", "2026-06-01T00:00:00Z"), `/var/lib/kubelet/config\.yaml`, `kubeadm upgrade node phase kubelet-config &&`)
 }
+
+// The check of a plan that corrects etcd's certificate must not use the path that was wrong.
+func TestAdviceChecksWithTheCorrectedFlag(t *testing.T) {
+	root := t.TempDir()
+	if err := os.CopyFS(root, os.DirFS("../../testdata/incident/nodes/cp2")); err != nil {
+		t.Fatal(err)
+	}
+	manifest := root + "/etc/kubernetes/manifests/etcd.yaml"
+	b, err := os.ReadFile(manifest)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(manifest, []byte(strings.Replace(string(b), "etcd/server.crt", "etcd/servr.crt", 1)), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	expectText(t, advice(t, "STA202", root), `--cert=/etc/kubernetes/pki/etcd/server\.crt`, `--cert=\S*servr`)
+}

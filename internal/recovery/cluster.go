@@ -43,6 +43,8 @@ type node struct {
 	store   *etcdstore.Store // the database in use; nil when it was not read
 	health  *health.Node
 	member  *quorum.Member // in cluster.etcd; nil when it has none
+	// edited are the flags of its etcd that earlier steps of the plan have set.
+	edited map[string]string
 	// endpoint is the client URL of an external member that only kubeadm-config names.
 	endpoint string
 }
@@ -194,6 +196,9 @@ func (n *node) etcdFlag(name string) (f staticpod.Flag, ok bool) {
 
 // etcdSetting is the value of etcdFlag, "" when it is not known.
 func (n *node) etcdSetting(name string) string {
+	if value, ok := n.edited[name]; ok {
+		return value
+	}
 	if f, ok := n.etcdFlag(name); ok {
 		return f.Value
 	}

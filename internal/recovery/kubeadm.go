@@ -116,7 +116,12 @@ func (s kubeadmScript) editFile(a editFile) bool {
 	text := msg.Sprintf("Edit %s. Then %s restarts.", file, a.component)
 	c := s.probe(n, a.component)
 	if a.component == component.Etcd { // it is not healthy without quorum, or while an alarm is set
-		c = etcdAnswers
+		c, n.edited = etcdAnswers, map[string]string{}
+		for _, change := range a.changes {
+			if change.Op == report.SetFlag {
+				n.edited[change.Flag] = change.Value
+			}
+		}
 	}
 	if manifest && n.is(a.component, health.Up, health.Failing) { // the old process answers until the kubelet replaces it
 		if e.shows != "" {

@@ -72,6 +72,9 @@ func fixLines(c *cluster, root *report.Finding) *plan {
 func titleOf(c report.Change) string {
 	switch file := path.Base(c.Path); c.Op {
 	case report.SetFlag:
+		if path.Ext(file) == ".env" {
+			return msg.Sprintf("Set %s=%s in %s", variable(c.Flag), c.Value, file)
+		}
 		return msg.Sprintf("Set --%s=%s in %s", c.Flag, c.Value, file)
 	case report.RemoveFlag:
 		return msg.Sprintf("Remove --%s from %s", c.Flag, file)

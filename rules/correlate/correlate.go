@@ -9,6 +9,7 @@ package correlate
 import (
 	"cmp"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 
@@ -151,7 +152,7 @@ func cause(r *report.Report, g *graph, cands []candidate, plan func()) {
 func locate(g *graph, root candidate) {
 	for _, a := range g.out[root.i] {
 		if e := g.fs[a.to]; root.f.Args.Flag == "" && a.fit == specific && e.Args.Flag != "" && e.Kind == report.Fault &&
-			len(e.Evidence) > 0 && g.model.level(e) == observed {
+			len(e.Evidence) > 0 && g.model.level(e) == observed && !differ(stem(root.f.Args.Path), stem(e.Args.Path)) {
 			at := e.Evidence[0]
 			at.Role = report.RoleContext
 			root.f.Args.Flag, root.f.Evidence = e.Args.Flag, append(slices.Clip(root.f.Evidence), at)
@@ -159,6 +160,9 @@ func locate(g *graph, root candidate) {
 		}
 	}
 }
+
+// stem is what the paths of a certificate and its key have in common.
+func stem(file string) string { return strings.TrimSuffix(file, path.Ext(file)) }
 
 // contributing lists what made the root or its consequences more likely.
 func contributing(g *graph, best candidate) (out []string) {

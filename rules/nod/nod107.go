@@ -52,7 +52,7 @@ func runtimeDown(p *analyze.Pass) error {
 			if name := strings.TrimSuffix(u.Name, ".service"); (name == "containerd" || name == "crio") && u.ActiveState != "" {
 				looked = true
 				if u.ActiveState != "active" && u.LoadState != "not-found" && !another {
-					f := analyze.Finding{Subject: name, Severity: report.Critical, Message: msg.Sprintf("%s is not running (unit state: %s).", name, strings.TrimSpace(u.ActiveState+" "+u.Result)),
+					f := analyze.Finding{Subject: name, Severity: report.Critical, Message: msg.Sprintf("%s is not running (unit state: %s).", name, strings.TrimSpace(u.ActiveState+" "+strings.TrimSuffix(u.Result, "success"))),
 						Evidence: []analyze.Evidence{analyze.See(l.Refs[i], u.Name+" "+u.ActiveState)}}
 					if u.ActiveState == "inactive" && u.Result == "success" {
 						f.Args.StoppedUnit = u.Name

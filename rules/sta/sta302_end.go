@@ -3,6 +3,7 @@ package sta
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -23,6 +24,7 @@ import (
 // An ending is why a run ended, as far as anything tells.
 type ending struct {
 	run      health.Run
+	of       report.ComponentName
 	reason   report.Reason
 	cause    string   // a clause for what killed it; "" if nothing did
 	words    string   // its last error, in quotes; "" if there is none
@@ -36,7 +38,7 @@ type ending struct {
 // end finds out why a run ended: from the runtime, the kernel, the kubelet's probes
 // and its own last words.
 func (j *judgement) end(run health.Run) *ending {
-	e := &ending{run: run, reason: reason.NotRunning}
+	e := &ending{run: run, of: j.status.Component, reason: reason.NotRunning}
 	if c := run.Container; c != nil {
 		e.evidence = append(e.evidence, analyze.See(c.Where(), state(c)))
 		if !c.InspectRef.IsZero() && c.Ref.Path != c.InspectRef.Path {
@@ -178,10 +180,19 @@ func adviceFor(e *ending) string {
 	case reason.ProbeFailed:
 		return msg.Text("Compare the probe's path and port with what the process listens on. If they match, check for a slow disk.")
 	}
+	if e.lostAPIServer() {
+		return msg.Text("Check that kube-apiserver is running. Then check the server address and the credentials in the component's kubeconfig.")
+	}
 	if e.reason == reason.FileUnreadable && strings.Contains(strings.Join(e.errors, " "), "permission denied") {
 		return msg.Text("Restore the file's owner, mode and SELinux label. Compare them with those on another node.")
 	}
 	return cmp.Or(adviceByClass[logs.ClassOf(e.reason)], msg.Text("Fix what the error names, in the component's flags or in a file that they refer to."))
+}
+
+// lostAPIServer reports a failed connection of a component that talks to the API server and not to etcd.
+func (e *ending) lostAPIServer() bool {
+	class := logs.ClassOf(e.reason)
+	return (class == logs.ClassStore || class == logs.ClassTLS) && slices.Contains([]report.ComponentName{component.ControllerManager, component.Scheduler, component.Endpoint}, e.of)
 }
 
 var checkEtcd = msg.Text("Check that etcd is running. Then check --etcd-servers and the client certificate.")

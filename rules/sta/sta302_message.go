@@ -32,8 +32,10 @@ func (a account) message(e *ending) string {
 		if e.earlier != "" {
 			err = msg.Sprintf("Before that, it logged %s.", e.earlier)
 		}
-	case adviceByClass[class] != "" && class != logs.ClassConfig: // that class covers too many errors
-		head = msg.Sprintf("%s because %s.", a.clause, class)
+	case e.lostAPIServer():
+		head = msg.Sprintf("%s because %s.", a.clause, msg.Text("it cannot reach the API server"))
+	case causeByClass[class] != "" && class != logs.ClassConfig: // that class covers too many errors
+		head = msg.Sprintf("%s because %s.", a.clause, causeByClass[class])
 	}
 	return msg.Sentences(a.before, head, a.details(err))
 }
@@ -97,4 +99,23 @@ func quoted(s string) string {
 // brief reports whether an error fits into the first sentence of a message.
 func brief(err string) bool {
 	return len(err) <= 64 && !strings.Contains(err, ". ") && !strings.Contains(err, "\n")
+}
+
+// causeByClass says why a component exited, as a clause.
+var causeByClass = map[logs.Class]string{
+	logs.ClassFlag:    msg.Text("a flag or feature gate is not accepted"),
+	logs.ClassConfig:  msg.Text("a configuration file has an unsupported version"),
+	logs.ClassNoFlag:  msg.Text("a flag is missing"),
+	logs.ClassFile:    msg.Text("a file is missing or cannot be read"),
+	logs.ClassPort:    msg.Text("a port is already in use"),
+	logs.ClassAddress: msg.Text("an address is not on this host"),
+	logs.ClassDisk:    msg.Text("no space is left on the device"),
+	logs.ClassData:    msg.Text("etcd's data cannot be read"),
+	logs.ClassBehind:  msg.Text("the raft log is shorter than what was acknowledged"),
+	logs.ClassMembers: msg.Text("the member list and the flags disagree"),
+	logs.ClassVersion: msg.Text("the binary is older than the data"),
+	logs.ClassMachine: msg.Text("the binary is not built for this machine"),
+	logs.ClassStore:   msg.Text("etcd does not respond"),
+	logs.ClassTLS:     msg.Text("the TLS connection to etcd fails"),
+	logs.ClassLease:   msg.Text("the leader lease was lost"),
 }

@@ -76,7 +76,7 @@ func Of(r *report.Report, say *words.Words) *Brief {
 	}
 	if r.Plan != nil {
 		l.section(say.T("Blocks the upgrade"), r.Plan.Blockers, len(r.Plan.Blockers))
-		l.section(say.T("Fix before the upgrade"), r.Plan.Warnings, maxOthers)
+		l.section(say.T("Fix before the upgrade"), bySeverity(r, r.Plan.Warnings), maxOthers)
 	}
 	l.rest(b.Root != nil, b.Severity == "")
 	b.Sections, b.Footer = l.sections, footer(r, say, len(r.Findings)-len(l.listed))
@@ -101,7 +101,7 @@ func (b *Brief) incident(r *report.Report, say *words.Words) {
 	switch action := r.FirstAction(f); {
 	case r.Recovery != nil:
 		b.Next = say.T("Fix: %s", action)
-	case len(b.Steps) == 1 && b.Steps[0].Command == "" && len(b.Steps[0].Text) <= maxNext:
+	case len(b.Steps) == 1 && b.Steps[0].Command == "" && len(b.Steps[0].Text) <= maxNext && len(r.Verdict.DoNot) == 0:
 		b.Next, b.Steps = say.T("Next: %s", b.Steps[0].Text), nil
 	case action != "":
 		b.Next = say.T("Next: %s", report.Sentence(action))
@@ -172,7 +172,7 @@ func (b *Brief) audit(r *report.Report, say *words.Words) {
 	p := r.Plan
 	b.Root, b.Label, b.Title = nil, strings.ToUpper(say.T(p.Outcome())), p.Summary
 	b.Severity = map[string]report.Severity{report.PlanBlocked: report.Critical, report.PlanUnknown: report.Medium}[p.State]
-	for _, id := range slices.Concat(p.Blockers, p.Warnings) {
+	for _, id := range slices.Concat(p.Blockers, bySeverity(r, p.Warnings)) {
 		if f := r.Find(id); f != nil {
 			b.Next = next(r, f, say)
 			return

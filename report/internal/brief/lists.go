@@ -40,10 +40,8 @@ type lister struct {
 
 // rest lists what no section has, the most severe first.
 func (l *lister) rest(others, well bool) {
-	findings := slices.Clone(l.r.Findings)
-	slices.SortStableFunc(findings, func(a, b report.Finding) int { return b.Severity.Rank() - a.Severity.Rank() })
 	var ids []string
-	for _, f := range findings {
+	for _, f := range l.r.Findings {
 		if f.Severity.AtLeast(report.Medium) || f.Severity == report.Low && well {
 			ids = append(ids, f.ID)
 		}
@@ -52,7 +50,16 @@ func (l *lister) rest(others, well bool) {
 	if others || len(l.sections) > 0 {
 		heading = l.say.T("Other findings")
 	}
-	l.section(heading, ids, maxOthers)
+	l.section(heading, bySeverity(l.r, ids), maxOthers)
+}
+
+// bySeverity orders the IDs of findings, the most severe first.
+func bySeverity(r *report.Report, ids []string) []string {
+	rank := map[string]int{}
+	for _, f := range r.Findings {
+		rank[f.ID] = f.Severity.Rank()
+	}
+	return slices.SortedStableFunc(slices.Values(ids), func(a, b string) int { return rank[b] - rank[a] })
 }
 
 func (l *lister) section(heading string, ids []string, limit int) {

@@ -207,7 +207,7 @@
 "Collect %s.": "다음을 수집하십시오: %s."
 "Possible causes": "가능한 원인"
 "Other findings": "그 밖의 발견"
-"ended": "종료됨"
+"ended": "해소됨"
 "and %d similar": "비슷한 것 %d건"
 "Control plane: %s": "컨트롤 플레인: %s"
 "Since: %s (%s)": "시작: %s(%s)"

@@ -71,3 +71,4 @@
 "Follow the recovery plan first. Then collect and analyze again.": "먼저 복구 계획을 따르십시오. 그런 다음 다시 수집하고 분석하십시오."
 "Set failurePolicy: Ignore on the webhook %s. Requests then pass without its checks, so set it back to Fail when its pods are ready.": "웹훅 %s에 failurePolicy: Ignore를 설정하십시오. 그러면 요청이 검사 없이 통과하므로 파드가 준비되면 Fail로 되돌리십시오."
 "Delete the Node objects of the lost machines (%s). Wipe each machine before it joins the cluster again.": "잃은 머신(%s)의 Node 오브젝트를 삭제하십시오. 각 머신은 클러스터에 다시 참여하기 전에 초기화하십시오."
+"Set %s=%s in %s": "%[3]s에서 %[1]s=%[2]s(으)로 설정하십시오"
