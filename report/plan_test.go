@@ -70,13 +70,13 @@ func TestOtherCluster(t *testing.T) {
 }
 
 func TestAgainstCountsARiseInSeverityAsNew(t *testing.T) {
-	with := func(s report.Severity) *report.Report {
-		return &report.Report{Findings: []report.Finding{{ID: "a", Rule: "QRM101", Severity: s}}}
+	with := func(s Severity) *Report {
+		return &Report{Findings: []Finding{{ID: "a", Rule: "QRM101", Severity: s}}}
 	}
-	if b := with(report.Critical).Against(with(report.Info)); len(b.New) != 1 || b.Unchanged != 0 {
+	if b := with(Critical).Against(with(Info)); len(b.New) != 1 || b.Unchanged != 0 {
 		t.Errorf("from info to critical: %+v", b)
 	}
-	if b := with(report.Info).Against(with(report.Critical)); len(b.New) != 0 || b.Unchanged != 1 {
+	if b := with(Info).Against(with(Critical)); len(b.New) != 0 || b.Unchanged != 1 {
 		t.Errorf("from critical to info: %+v", b)
 	}
 }

@@ -49,7 +49,7 @@ func TestAsk(t *testing.T) {
 		copy(bad[i*4096:(i+1)*4096], bytes.Repeat([]byte{0xff}, 4096))
 	}
 	o, err = opinion.Ask(t.Context(), os.Args[0], dir, bytes.NewReader(bad), int64(len(bad)), 0)
-	if err != nil || o.Etcd == "starts" || !strings.Contains(o.Bolt, "died") {
+	if err != nil || o.Etcd == "starts" || !strings.Contains(o.Bolt, "crashed") {
 		t.Errorf("damaged: %+v, %v", o, err)
 	}
 	if left, _ := os.ReadDir(dir); len(left) > 0 {
