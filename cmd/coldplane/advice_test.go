@@ -72,6 +72,9 @@ func TestAdvice(t *testing.T) {
 		{"field/p13-rke2-audit-policy-v1beta1", "STA302", `audit\.k8s\.io/v1beta1.audit\.k8s\.io/v1\b`, `(?i)remove it`},
 		{"field/e01-v2-wal-after-36-upgrade", "", `previous 3\.5 version`, `(?i)rename|--experimental`},
 		{"field/e08-talos-member-removed", "", `talosctl`, `kubeadm|systemctl`},
+		{"cases/64-etcd-auth-breaks-probe", "STA208", `--user root:PASSWORD auth disable`, ""},
+		{"cases/01-hostpath-not-in-kubeadm-config", "DIR102", `kubeadm-config`, `--dry-run`},
+		{"real/scheduler-down.tar.zst", "STA203", `sed -i`, `--dry-run`},
 		{"foreign/etcd35-three-members.tar.zst", "", `No other action is needed`, `member remove`},
 	} {
 		t.Run(c.input+"/"+c.rule, func(t *testing.T) {

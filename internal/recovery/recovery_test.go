@@ -11,6 +11,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"coldplane/internal/distro"
+	"coldplane/internal/shell"
+	"coldplane/report"
 )
 
 func TestEveryPlanHasAScenarioAndIsDocumented(t *testing.T) {
@@ -44,6 +46,14 @@ func TestEveryPlanHasAScenarioAndIsDocumented(t *testing.T) {
 		if !strings.Contains(string(page), "| `"+p.name+"` |") {
 			t.Errorf("docs/recovery.md does not list the plan %s", p.name)
 		}
+	}
+}
+
+// kubeadm upgrade node phase kubelet-config fails when the file that it replaces is absent.
+func TestKubeletConfigIsCreatedFirst(t *testing.T) {
+	steps := render(&cluster{Platform: shell.Kubeadm, report: &report.Report{}}, []action{writeKubeletConfig{node: &node{name: "cp1"}}})
+	if len(steps) != 1 || !strings.HasPrefix(steps[0].Command, "touch /var/lib/kubelet/config.yaml &&\nkubeadm upgrade node phase kubelet-config") {
+		t.Errorf("%+v", steps)
 	}
 }
 

@@ -222,6 +222,9 @@ func reportUnknownFlag(p *analyze.Pass, t running.Token, v *running.Version, r r
 		evidence = append(evidence, analyze.Expect(v.Ref, v.Component+" "+v.Text))
 	}
 	f := analyze.Finding{Subject: t.Label(), Severity: sev, Confidence: conf, Message: msg.Sentences(what, why, note), Evidence: evidence}
+	if flag, _, _ := strings.Cut(t.Text, "="); t.Kind != running.FlagToken && strings.HasPrefix(flag, "--") {
+		f.Args.Flag, f.Message = flag[2:], msg.Sentences(f.Message, msg.Sprintf("See --%s.", flag[2:]))
+	}
 	if sev != report.Medium {
 		f.Args.Change = without(p, t, v.Minor)
 	}

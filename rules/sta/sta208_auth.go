@@ -52,4 +52,4 @@ func turnedAway(p *analyze.Pass) {
 	}
 }
 
-var disableAuth = report.Step{Text: "Disable etcd authentication (auth disable, as the etcd user root) if nothing else needs it. Client certificates already limit who can connect."}
+var disableAuth = report.Step{Text: "Disable etcd authentication (etcdctl --user root:PASSWORD auth disable) if nothing else needs it. Client certificates already limit who can connect."}

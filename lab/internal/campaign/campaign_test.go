@@ -35,7 +35,7 @@ func TestSeedDecidesTheMistakes(t *testing.T) {
 }
 
 func TestClassify(t *testing.T) {
-	trial := Trial{Component: "etcd", Flag: "key-file", Path: "/pki/server.key"}
+	trial := Trial{Component: "etcd", Flag: "key-file", Kind: File, Path: "/pki/server.key"}
 	for _, c := range []struct {
 		name, kind, reason, flag, path, message string
 		outcome                                 Outcome
@@ -47,7 +47,8 @@ func TestClassify(t *testing.T) {
 		{name: "only quoted", flag: "name", message: `etcd exited because of --name=a. It logged "--key-file=b".`, outcome: Refused, want: OtherCause},
 		{name: "a longer flag", message: "etcd exited with --key-file-x", outcome: Refused, want: Unnamed},
 		{name: "another reason", kind: "fault", reason: "DiskFull", outcome: Refused, want: OtherCause},
-		{name: "it serves", flag: "key-file", outcome: Served, want: FalseIncident},
+		{name: "it serves", flag: "name", outcome: Served, want: FalseIncident},
+		{name: "it serves with a damaged file", path: "/pki/server.key", outcome: Served, want: Latent},
 	} {
 		f := finding{ID: "f", Component: "etcd", Kind: c.kind, Reason: c.reason, Message: c.message}
 		f.Args.Flag, f.Args.Path = c.flag, c.path

@@ -8,12 +8,13 @@ import (
 // A Class says how well a report fits a trial.
 type Class string
 
-// The classes of a refusal, and then those of a value that is harmless.
+// The classes of a refusal, and then those of a program that serves.
 const (
 	Named         Class = "named"
 	Unnamed       Class = "unnamed"
 	OtherCause    Class = "other cause"
 	Harmless      Class = "harmless"
+	Latent        Class = "latent" // it serves, but the damaged file is a fault all the same, and is named
 	FalseIncident Class = "false incident"
 )
 
@@ -46,12 +47,20 @@ var vague = []string{"", "FatalError", "InvalidFlagValue", "InvalidConfigFile", 
 
 // classify judges the report of a trial that was refused or served.
 func classify(t Trial, outcome Outcome, r *report) Class {
-	if outcome == Served {
-		if r.incident() {
-			return FalseIncident
-		}
+	class := blamed(t, r)
+	switch {
+	case outcome != Served:
+		return class
+	case !r.incident():
 		return Harmless
+	case t.Kind == File && class == Named:
+		return Latent
 	}
+	return FalseIncident
+}
+
+// blamed says whether the headline names the mistake of a trial.
+func blamed(t Trial, r *report) Class {
 	f, ok := r.headline()
 	if !ok || !r.incident() {
 		return Unnamed

@@ -44,11 +44,11 @@ func (rs Results) Print(w io.Writer) error {
 		}
 	}
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintln(table, "\trefused\tnamed\tunnamed\tother cause\tharmless\tfalse incident\tundecided\tcut short\t")
+	fmt.Fprintln(table, "\trefused\tnamed\tunnamed\tother cause\tharmless\tlatent\tfalse incident\tundecided\tcut short\t")
 	row := func(name any, keep func(*Result) bool) {
 		c := rs.count(keep)
-		fmt.Fprintf(table, "%s\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t\n", name, c.outcomes[Refused], c.classes[Named], c.classes[Unnamed], c.classes[OtherCause],
-			c.classes[Harmless], c.classes[FalseIncident], c.outcomes[Undecided], c.outcomes[CutShort])
+		fmt.Fprintf(table, "%s\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t\n", name, c.outcomes[Refused], c.classes[Named], c.classes[Unnamed], c.classes[OtherCause],
+			c.classes[Harmless], c.classes[Latent], c.classes[FalseIncident], c.outcomes[Undecided], c.outcomes[CutShort])
 	}
 	for _, c := range components {
 		row(c.name, func(r *Result) bool { return r.Component == c.name })

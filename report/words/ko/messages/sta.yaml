@@ -234,7 +234,7 @@
 "no leader": "리더 없음"
 "alarm %s is set": "%s 알람이 켜져 있음"
 "etcd rejects kube-apiserver because authentication is enabled. etcd has no user %q, so Kubernetes can neither read nor write.": "인증이 켜져 있어 etcd가 kube-apiserver를 거부합니다. etcd에 사용자 %q이(가) 없어 Kubernetes가 읽지도 쓰지도 못합니다."
-"Disable etcd authentication (auth disable, as the etcd user root) if nothing else needs it. Client certificates already limit who can connect.": "다른 용도가 없으면 etcd 인증을 끄십시오(etcd 사용자 root로 auth disable). 클라이언트 인증서가 이미 접속 대상을 제한합니다."
+"Disable etcd authentication (etcdctl --user root:PASSWORD auth disable) if nothing else needs it. Client certificates already limit who can connect.": "다른 용도가 없으면 etcd 인증을 끄십시오(etcdctl --user root:PASSWORD auth disable). 클라이언트 인증서가 이미 접속 대상을 제한합니다."
 "port %s": "포트 %s"
 "The kubeadm endpoint annotation of %s does not match its flags. The annotation is %s, but the flags specify %s. kubeadm uses the annotation.": "%s의 kubeadm 엔드포인트 어노테이션이 플래그와 다릅니다. 어노테이션은 %s이지만 플래그는 %s입니다. kubeadm은 어노테이션을 사용합니다."
 "Set the annotation %s to %s if the flag is right.": "플래그가 올바르면 어노테이션 %s을(를) %s(으)로 설정하십시오."
