@@ -52,6 +52,8 @@ func TestCulprit(t *testing.T) {
 			"InvalidFlagValue? | --log-flush-frequency=0s | The flag is set in kube-scheduler.yaml, line 18. | kube-scheduler.yaml --log-flush-frequency=0s | In kube-scheduler.yaml, line 18, correct or remove --log-flush-frequency."},
 		{"etcd ignores flags beside its file", "etcd --election-timeout=2500 --config-file=/etc/e.yaml\nfile /etc/e.yaml \"election-timeout: -4\"", "cannot unmarshal number -4 into Go struct field configYAML.election-timeout of type uint",
 			"InvalidConfigFile | /etc/e.yaml, line 1 | The file is loaded through --config-file. | e.yaml election-timeout: -4 | etcd.yaml --config-file=/etc/e.yaml | Correct /etc/e.yaml, line 1. The file is read again when etcd restarts."},
+		{"a file in place of a flag", "kube-apiserver !--authorization-mode --authorization-config=/etc/a.yaml\nfile /etc/a.yaml \"kind: AuthorizationConfiguration\"", "authorizers: Required value: at least one authorization mode must be defined",
+			"InvalidConfigFile? | /etc/a.yaml | The file is loaded through --authorization-config. | a.yaml modified 2026-05-31 22:59:00Z | kube-apiserver.yaml --authorization-config=/etc/a.yaml | Check the last change to /etc/a.yaml, and undo it if it is wrong."},
 		{"two changes and no hint", "etcd --metrics=extensive --log-level=debug", tooLarge, ""},
 		{"corrected since", "kube-apiserver --event-ttl=168h", `invalid argument "7d" for "--event-ttl" flag`, ""},
 		{"file without a known flag", "kubelet\nfile /etc/k.yaml \"kind: K\\nmaxPods: many\"", "failed to load /etc/k.yaml: cannot unmarshal string into Go struct field K.maxPods",

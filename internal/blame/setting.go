@@ -131,8 +131,8 @@ func load(p *analyze.Pass, n *bundle.Node, program string, onset time.Time) []*s
 	}
 	for _, b := range l.baselines(starts, onset) {
 		for _, name := range b.compare(out) {
-			if configured {
-				break
+			if configured || name == "authorization-mode" && given("authorization-config") { // the file takes its place
+				continue
 			}
 			where := out[len(out)-1]
 			out = append(out, &setting{Flag: staticpod.Flag{Name: name, Bare: true, Ref: where.Ref}, loader: l,

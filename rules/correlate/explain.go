@@ -127,6 +127,8 @@ func reasonsFit(a, b *report.Finding, d int) fit {
 	switch {
 	case cause == reason.Clock: // it acts through certificates alone, which is a link
 		return none
+	case a.Reason == reason.ProbeMisconfigured && d == 0 && (b.Reason == reason.FatalError || b.Reason == reason.Panic):
+		return none // the kubelet stops it from outside, which leaves no error of its own
 	case d == 0 && cause == reason.Unclassified && a.Kind == report.Fault && (!named || a.Args.Flag+a.Args.Path == ""):
 		return when(grave, possible) // a fault without a class fits any failure of its component
 	case effect == reason.Unavailable:

@@ -69,7 +69,7 @@ func blamed(t Trial, r *report) Class {
 	const end = `(?:$|[^\w.-]|\.(?:$| ))`
 	flag := regexp.QuoteMeta(t.Flag)
 	switch {
-	case f.Args.Flag == t.Flag && f.Component == t.Component, t.Path != "" && f.Args.Path == t.Path:
+	case f.Args.Flag == t.Flag && (f.Component == t.Component || f.Component == "host"), t.Path != "" && f.Args.Path == t.Path:
 		return Named
 	case says(`^(?:[^"]*because of \S+ and |(?:--\S+ (?:and )?)*)--` + flag + `=`): // one of two flags that conflict
 		return Named
