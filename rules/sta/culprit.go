@@ -13,8 +13,9 @@ import (
 
 // accuse joins the errors of a failing component to the flag or file that they are about.
 // A finding that gets one names what to change, and becomes a fault. Its message
-// is made of the clause what, the culprit, and the sentences in details.
-func accuse(p *analyze.Pass, h *health.Node, f *analyze.Finding, what, details string, errors []string) {
+// is made of the clause what, the culprit, and the sentences in details. It reports whether
+// it found a culprit.
+func accuse(p *analyze.Pass, h *health.Node, f *analyze.Finding, what, details string, errors []string) bool {
 	class := reason.ClassOf(f.Reason)
 	suspects := class != reason.Membership
 	switch class {
@@ -22,15 +23,15 @@ func accuse(p *analyze.Pass, h *health.Node, f *analyze.Finding, what, details s
 	case reason.Unavailable: // what it calls may be down, or have been
 		dep := h.Dependency(f.Component)
 		if dep != nil && (dep.Broken() || dep.Since().After(f.ObservedAt)) {
-			return
+			return false
 		}
 		suspects = dep != nil && dep.Now().State == health.Up
 	default:
-		return
+		return false
 	}
 	c, ok := blame.Find(p, p.Node(), blame.Failure{Component: string(f.Component), Errors: errors, Onset: f.ObservedAt})
 	if !ok || c.Suspect && !suspects {
-		return
+		return false
 	}
 	f.Kind, f.Args.Flag, f.Args.Path, f.Args.Change = report.Fault, c.Args.Flag, c.Args.Path, c.Args.Change
 	if len(c.Fix) > 0 {
@@ -42,10 +43,11 @@ func accuse(p *analyze.Pass, h *health.Node, f *analyze.Finding, what, details s
 	f.Evidence = slices.Concat(c.Evidence, f.Evidence)
 	if c.Suspect {
 		f.Confidence, f.Message = report.Possible, msg.Sentences(msg.Sprintf("%s, possibly because of %s.", what, c.What), c.Where, details)
-		return
+		return true
 	}
 	f.Message = msg.Sentences(msg.Sprintf("%s because of %s.", what, c.What), c.Where, details)
 	if class == reason.Unclassified || class == reason.Config {
 		f.Reason = c.Reason
 	}
+	return true
 }

@@ -317,9 +317,7 @@ func (j *judgement) report(sev report.Severity, what account, e *ending, ended t
 		f.Kind = report.Fault
 		fallthrough
 	case e.run.Failed() && len(e.errors) > 0 && e.reason != reason.LeaseLost && e.reason != reason.ProbeFailed:
-		plain := f.Message
-		accuse(j.p, j.node, &f, what.clause, what.lastRun(e), e.errors)
-		if f.Message != plain {
+		if accuse(j.p, j.node, &f, what.clause, what.lastRun(e), e.errors) {
 			f.Message = msg.Sentences(what.before, f.Message)
 		}
 	}
