@@ -278,7 +278,7 @@ func (b *builder) defaults() {
 		c.Server, c.Client = purpose(role)
 		c.Key = b.key(name + ".key")
 		if !b.layout.Kubeadm {
-			c.Users = []Use{{Process: s.User}}
+			c.Users = []Use{{Process: s.User, Ref: c.Source.Ref}} // no manifest names the file
 		}
 	}
 	for _, s := range b.layout.CAs {

@@ -37,7 +37,7 @@ type fakeNode struct {
 	secrets map[string]string // secret -> where
 	certs   []string
 	cas     map[string]issuer
-	expired string // the certificate that is issued expired
+	expired string // the certificate that is issued expired, or allLeaves
 	db      string // etcd's data directory
 }
 
@@ -45,6 +45,8 @@ type issuer struct {
 	cert *x509.Certificate
 	key  *ecdsa.PrivateKey
 }
+
+const allLeaves = "*"
 
 var fakeNow = time.Date(2026, 6, 1, 0, 0, 0, 0, time.UTC)
 
@@ -75,7 +77,7 @@ func (n *fakeNode) issue(cert, key, ca string) {
 		c.DNSNames = []string{"cp1", "localhost", "kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc.cluster.local"}
 		c.IPAddresses = []net.IP{net.IPv4(127, 0, 0, 1), net.IPv4(10, 0, 0, 11)}
 	}
-	if cert == n.expired {
+	if cert == n.expired || n.expired == allLeaves && !c.IsCA {
 		c.NotAfter = fakeNow.AddDate(0, 0, -2)
 	}
 	der, err := x509.CreateCertificate(rand.Reader, c, by.cert, k.Public(), by.key)
@@ -370,6 +372,18 @@ func TestDistributions(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+// Certificates are issued together, so after a year they expire together.
+func TestAllCertificatesExpired(t *testing.T) {
+	for _, c := range fakeDistributions {
+		t.Run(c.name, func(t *testing.T) {
+			root := newFakeNode(t, c.db, allLeaves, c.build).write("version 3.5")
+			if d := diagnose(t, root); !strings.HasPrefix(d.Headline, "PKI101") {
+				t.Errorf("headline: %q", d.Headline)
+			}
+		})
 	}
 }
 

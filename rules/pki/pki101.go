@@ -1,6 +1,7 @@
 package pki
 
 import (
+	"cmp"
 	"time"
 
 	"coldplane/analyze"
@@ -177,7 +178,7 @@ func expiredFinding(n *creds.Node, c *creds.Credential, b *spki.Block, with []*c
 		for _, w := range with {
 			names = append(names, w.Name())
 			for _, u := range w.Users {
-				ev = append(ev, analyze.Context(u.Ref, u.Flag+" (valid until "+bundle.FormatTime(w.Cert().NotAfter)+")"))
+				ev = append(ev, analyze.Context(u.Ref, cmp.Or(u.Flag, w.Name())+" (valid until "+bundle.FormatTime(w.Cert().NotAfter)+")"))
 			}
 		}
 		text = msg.Sentences(text, msg.Sprintf("The same applies to %s, which the same process uses.", msg.List(names, 0)))
