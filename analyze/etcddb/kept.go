@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"coldplane/analyze"
-	"coldplane/analyze/etcdstore"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/dbcheck"
 	"coldplane/internal/distro"
 	"coldplane/internal/layout"
 )
@@ -79,13 +79,13 @@ func isEtcd(ctx context.Context, f *bundle.File) bool {
 		slices.ContainsFunc(buckets, func(b boltpage.Bucket) bool { return b.Name == "members" })
 }
 
-// A Restorable is a backup on a node's disk that nothing is known to be wrong with.
+// A Restorable is a backup on a node's disk that nothing is known to keep from being restored.
 type Restorable struct {
 	hostfacts.Backup
 	Ref bundle.Ref
 }
 
-// Restorables are the backups that the collector listed, else those of Backups that are whole.
+// Restorables are the backups that the collector listed, else those of Backups that can be restored.
 var Restorables = &analyze.Fact[[]Restorable]{
 	Name:  "etcddb.restorables",
 	Needs: []analyze.Need{Backups},
@@ -101,8 +101,11 @@ var Restorables = &analyze.Fact[[]Restorable]{
 		}
 		dbs, err := Backups.Get(c)
 		for _, db := range dbs {
-			if s := db.Store; s != nil && s.Clean() && !db.Scrubbed() && s.Trailer != etcdstore.TrailerMismatch {
-				out = append(out, Restorable{hostfacts.Backup{Path: db.File.Origin, Size: db.File.Size, ModTime: db.File.ModTime, Sealed: s.Trailer != etcdstore.TrailerNone}, db.Ref()})
+			if db.Store == nil || db.Scrubbed() {
+				continue
+			}
+			if r := dbcheck.Of(db.Store); r.Possible() {
+				out = append(out, Restorable{hostfacts.Backup{Path: db.File.Origin, Size: db.File.Size, ModTime: db.File.ModTime, Sealed: r == dbcheck.Restorable}, db.Ref()})
 			}
 		}
 		return out, err

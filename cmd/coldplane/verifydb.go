@@ -12,6 +12,7 @@ import (
 
 	"coldplane/analyze/etcdstore"
 	"coldplane/bundle"
+	"coldplane/cmd/coldplane/internal/verify/dbfile"
 	"coldplane/internal/dbcheck"
 	"coldplane/internal/recovery"
 	"coldplane/internal/shell"
@@ -36,11 +37,11 @@ func verifyDB(ctx context.Context, e *env, p string, f io.ReaderAt, size int64, 
 	}
 	out := labels{e}
 	if err != nil {
-		fmt.Fprintf(e.out, "%s: %s\n", visible(p), dbcheck.Altered)
+		fmt.Fprintf(e.out, "%s: %s\n", visible(p), dbfile.Altered)
 		out.say("problem", "not readable as an etcd database: %v", err)
 		return false, nil
 	}
-	v := dbcheck.Judge(p, s)
+	v := dbfile.Judge(p, s)
 	out.database(v, size)
 	if h, err := e.helper("on"); err == nil {
 		o, asked := v.AskEtcd(ctx, h)
@@ -77,7 +78,7 @@ func (l labels) command(line string) {
 }
 
 // database prints a file's state, its problems and what it holds.
-func (l labels) database(v *dbcheck.Verdict, size int64) {
+func (l labels) database(v *dbfile.Verdict, size int64) {
 	s := v.Store
 	fmt.Fprintf(l.out, "%s: %s\n", visible(v.Path), v.State)
 	sum := map[etcdstore.Trailer]string{etcdstore.TrailerOK: ", SHA-256 matches", etcdstore.TrailerNone: ", no SHA-256"}[s.Trailer]
@@ -119,7 +120,7 @@ func (l labels) database(v *dbcheck.Verdict, size int64) {
 }
 
 // restorable prints whether a file can be restored or what to do instead, and reports which.
-func (l labels) restorable(v *dbcheck.Verdict) bool {
+func (l labels) restorable(v *dbfile.Verdict) bool {
 	const skip = "yes, with --skip-hash-check. %s"
 	switch r := v.Restorability(); r {
 	case dbcheck.Restorable:
@@ -147,7 +148,7 @@ func (l labels) restorable(v *dbcheck.Verdict) bool {
 
 // restoreSteps prints the distribution's own steps. kubeadm's depend on the manifests and the
 // state of every node, so only a recovery plan has them.
-func (l labels) restoreSteps(v *dbcheck.Verdict) {
+func (l labels) restoreSteps(v *dbfile.Verdict) {
 	if d := v.Distribution(); d != nil && !d.Kubeadm {
 		for i, step := range recovery.RestoreWith(d, v.Path) {
 			l.say(fmt.Sprintf("step %d", i+1), "%s", step.Text)

@@ -1,110 +1,67 @@
-// Package dbcheck judges one etcd snapshot or database file: whether it is intact, and
-// whether it can be restored.
+// Package dbcheck decides whether an etcd snapshot or database file can be restored.
+// The rules, the recovery plans and `coldplane verify` all take their answer from it.
 package dbcheck
 
 import (
-	"context"
-	"fmt"
-
-	"coldplane/analyze"
-	"coldplane/analyze/etcddb"
 	"coldplane/analyze/etcdstore"
-	"coldplane/analyze/etcdstore/opinion"
-	"coldplane/analyze/objects"
-	"coldplane/bundle"
 	"coldplane/bundle/decode/boltpage"
-	"coldplane/internal/plaintext"
 )
 
-// A State is the integrity of a database file.
-type State string
+// A Restorability says whether a file can be restored, and at what risk.
+type Restorability int
 
-// The states of a file.
+// RawCopy, BadTrailer and MetaPageLost restore only with --skip-hash-check.
 const (
-	Intact     State = "intact"     // complete, and its SHA-256 matches
-	Unsealed   State = "unsealed"   // valid pages and no SHA-256, as in a copy of member/snap/db
-	Incomplete State = "incomplete" // truncated
-	Ambiguous  State = "ambiguous"  // valid pages with data behind them
-	Altered    State = "altered"    // damaged, changed or scrubbed
+	Damaged      Restorability = iota // no
+	Scrubbed                          // no: its values were overwritten
+	Modified                          // no: the pages are consistent, but the SHA-256 does not match
+	Restorable                        // yes
+	RawCopy                           // it may lack writes that are only in the write-ahead log
+	BadTrailer                        // all pages are present, and what follows them is no SHA-256
+	MetaPageLost                      // the last transaction may be missing
 )
 
-func (s State) sound() bool { return s == Intact || s == Unsealed }
+// Possible reports whether the file can be restored, if only with --skip-hash-check.
+func (r Restorability) Possible() bool { return r != Damaged && r != Scrubbed && r != Modified }
 
-// A Verdict is what the check of one file found.
-type Verdict struct {
-	Path     string
-	Store    *etcdstore.Store
-	State    State
-	Problems []string
-	Refused  bool // by etcd's own code, see AskEtcd
-}
-
-// Judge checks a store that was read, with its trailer, from the file at path.
-func Judge(path string, s *etcdstore.Store) *Verdict {
-	v := &Verdict{Path: path, Store: s}
-	v.State, v.Problems = judge(s)
-	return v
-}
-
-// OK reports that nothing is wrong with the file.
-func (v *Verdict) OK() bool { return v.State.sound() && !v.Refused }
-
-// AskEtcd has the bbolt and etcd libraries open a file that is OK so far, and records a
-// refusal. It reports false if there is no helper or the file is not fit for them.
-func (v *Verdict) AskEtcd(ctx context.Context, h analyze.Helper) (o opinion.Opinion, asked bool) {
-	s := v.Store
-	if !v.OK() || h.Exe == "" || !opinion.Fit(s) {
-		return o, false
-	}
-	o, err := opinion.Ask(ctx, h.Exe, h.Dir, s.File(), s.File().Size(), 0)
-	if err != nil {
-		return opinion.Opinion{Bolt: "skipped: " + err.Error()}, true
-	}
-	v.Refused = o.Refused() != ""
-	return o, true
-}
-
-// Objects are the Kubernetes objects in the file.
-func (v *Verdict) Objects() *objects.Set {
-	return objects.New(&etcddb.DB{File: &bundle.File{Node: &bundle.Node{}, Input: &bundle.Input{}, Path: v.Path}, Store: v.Store})
-}
-
-// judge names the state of a file and what is wrong with it.
-func judge(s *etcdstore.Store) (state State, problems []string) {
+// Of decides whether the file that a store was read from can be restored.
+func Of(s *etcdstore.Store) Restorability {
 	if s.Scrubbed() {
-		return Altered, []string{"this is a scrubbed copy and must not be restored (values are overwritten; keys, revisions and sizes are unchanged)"}
+		return Scrubbed
 	}
-	state = Intact
-	switch s.Trailer {
-	case etcdstore.TrailerNone:
-		state = Unsealed
-	case etcdstore.TrailerMismatch:
-		state = Altered
-		problems = append(problems, "the SHA-256 at the end does not match the content")
-	case etcdstore.TrailerUnreadable:
-		state = Altered
-		problems = append(problems, "the end of the file cannot be read")
+	return OfOriginal(s)
+}
+
+// OfOriginal is Of for the file that a scrubbed copy was made from. The copy has the same pages
+// and records, and notes whether the SHA-256 matched. For any other file it equals Of.
+func OfOriginal(s *etcdstore.Store) Restorability {
+	mismatch := s.Trailer == etcdstore.TrailerMismatch
+	switch {
+	case !allRecords(s), s.Trailer == etcdstore.TrailerUnreadable:
+		return Damaged
+	case spareMetaLost(s) && !mismatch:
+		return MetaPageLost
+	case !s.Clean():
+		return Damaged
+	case mismatch:
+		return Modified
+	case s.Rest() != "":
+		return BadTrailer
+	case s.Trailer == etcdstore.TrailerNone:
+		return RawCopy
 	}
-	for _, d := range s.Damage {
-		problems = append(problems, d.String())
-		if d.Class == boltpage.Truncated {
-			state = Incomplete
-		}
+	return Restorable
+}
+
+// allRecords reports that no record is malformed and no revision is missing.
+func allRecords(s *etcdstore.Store) bool {
+	return s.Undecoded+s.Strange+s.Malformed+s.MissingTotal == 0
+}
+
+// spareMetaLost reports that the only damaged page is a meta page that bbolt passes over.
+func spareMetaLost(s *etcdstore.Store) bool {
+	if len(s.Damage) != 1 || s.DamageDropped > 0 || s.RootLost() {
+		return false
 	}
-	if n := s.Undecoded + s.Strange + s.Malformed; n > 0 {
-		problems = append(problems, plaintext.Count(n, "malformed record"))
-	}
-	if s.MissingTotal > 0 {
-		problems = append(problems, fmt.Sprintf("%s after the last compaction, starting at %d", plaintext.Count(s.MissingTotal, "missing revision"), s.Missing[0].From))
-	}
-	if rest := s.Rest(); rest != "" && s.Clean() {
-		problems = append(problems, rest)
-		if state = Ambiguous; s.Size%512 > 0 && s.Size%512 < 32 {
-			state = Incomplete
-		}
-	}
-	if len(problems) > 0 && state.sound() {
-		state = Altered
-	}
-	return state, problems
+	return s.Damage[0].Class == boltpage.MetaLost && s.Damage[0].Lost == ""
 }

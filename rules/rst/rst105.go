@@ -10,8 +10,8 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/logs"
 	"coldplane/bundle"
-	"coldplane/bundle/decode/boltpage"
 	"coldplane/internal/component"
+	"coldplane/internal/dbcheck"
 	"coldplane/internal/look"
 	"coldplane/internal/msg"
 	"coldplane/internal/reason"
@@ -98,12 +98,13 @@ func integrity(p *analyze.Pass) error {
 			say(report.Critical, text, analyze.See(r, "sha256 mismatch"))
 			continue
 		}
+		restorability := dbcheck.OfOriginal(m.s)
 		if d := damage(m); len(d) > 0 {
 			sev := report.Medium
-			if m.s.Lossy || m.s.RootLost() || m.s.Undecoded > 0 || m.s.MissingTotal > 0 {
-				sev = report.Critical
-			} else if onlyMeta(m.s) {
+			if restorability.Possible() {
 				sev = report.Low
+			} else if m.s.Lossy || m.s.RootLost() || m.s.Undecoded > 0 || m.s.MissingTotal > 0 {
+				sev = report.Critical
 			}
 			say(sev, msg.Sentences(msg.Sprintf("Snapshot %s is damaged.", file), damageFound(d)), pages(m)...)
 			continue
@@ -112,11 +113,11 @@ func integrity(p *analyze.Pass) error {
 			say(report.Medium, msg.Sprintf("Snapshot %s is not a backup of a Kubernetes cluster. The file is intact, but it has no %s.", file, msg.List(gone, 0)), analyze.See(m.db.Ref(), fmt.Sprintf("%d live keys", m.s.Live)))
 			continue
 		}
-		if rest := m.s.Rest(); rest != "" {
-			say(report.Medium, msg.Sprintf("Snapshot %s can be restored only with --skip-hash-check. All its pages are intact, but %s.", file, rest), analyze.See(m.db.Ref(), fmt.Sprintf("%d bytes", m.s.Size)))
+		if restorability == dbcheck.BadTrailer {
+			say(report.Medium, msg.Sprintf("Snapshot %s can be restored only with --skip-hash-check. All its pages are intact, but %s.", file, m.s.Rest()), analyze.See(m.db.Ref(), fmt.Sprintf("%d bytes", m.s.Size)))
 			continue
 		}
-		if m.s.Trailer == etcdstore.TrailerNone {
+		if restorability == dbcheck.RawCopy {
 			say(report.Low, msg.Sprintf("Snapshot %s is a raw copy without a SHA-256 checksum. It can be restored only with --skip-hash-check, and may lack the last changes from the write-ahead log.", file), analyze.See(m.db.Ref(), fmt.Sprintf("%d bytes", m.s.Size)))
 		}
 	}
@@ -138,7 +139,10 @@ func refusedRestore(p *analyze.Pass) (logs.At, bool) {
 // newestIntact returns the snapshot with the highest revision that restores as it is, or nil.
 func newestIntact(files []member) (newest *member) {
 	for i, m := range files {
-		if m.s != nil && m.s.Trailer == etcdstore.TrailerOK && len(damage(m))+len(required(m.s)) == 0 && (newest == nil || m.s.Current() > newest.s.Current()) {
+		if m.s == nil || dbcheck.Of(m.s) != dbcheck.Restorable || len(required(m.s)) > 0 {
+			continue
+		}
+		if newest == nil || m.s.Current() > newest.s.Current() {
 			newest = &files[i]
 		}
 	}
@@ -159,17 +163,15 @@ func damage(m member) (out []string) {
 	for _, d := range m.s.Damage[:min(len(m.s.Damage), 3)] {
 		out = append(out, d.String())
 	}
+	if n := int(m.s.Malformed); n > 0 {
+		out = append(out, msg.Count(n, "%d record of etcd's own state is malformed", "%d records of etcd's own state are malformed"))
+	}
 	return append(out, m.s.Lacks()...)
 }
 
 // damageFound is a sentence with the first three entries of damage.
 func damageFound(d []string) string {
 	return msg.Sprintf("Damage found: %s.", msg.Join(d[:min(len(d), 3)], "; "))
-}
-
-// onlyMeta reports that the damage is one lost meta page: the other one serves.
-func onlyMeta(s *etcdstore.Store) bool {
-	return !s.RootLost() && !slices.ContainsFunc(s.Damage, func(d boltpage.Damage) bool { return d.Class != boltpage.MetaLost })
 }
 
 // pages points at the damaged pages.

@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/component"
+	"coldplane/internal/dbcheck"
 	"coldplane/internal/msg"
 	"coldplane/internal/reason"
 	"coldplane/report"
@@ -38,17 +39,10 @@ var _ = Rules.Add(&analyze.Rule{
 
 func backupAge(p *analyze.Pass) error {
 	now, dated := p.AsOf(nil)
-	var newest time.Time
-	var at member
-	var ref bundle.Ref
 	files := append(saved(p), backups(p)...)
-	for _, m := range files {
-		if m.s == nil || m.s.Lossy {
-			continue
-		}
-		if last, ok := objects.New(m.db).LastWrite(); ok && last.Time.After(newest) {
-			newest, at, ref = last.Time, m, m.db.AtKey(last.Key, last.Rev)
-		}
+	at, newest, ref := lastWritten(slices.DeleteFunc(slices.Clone(files), func(m member) bool { return !usable(m) }))
+	if newest.IsZero() {
+		at, newest, ref = lastWritten(files)
 	}
 	sev := report.Low
 	if p.Target() != "" {
@@ -74,7 +68,7 @@ func backupAge(p *analyze.Pass) error {
 	}
 	state, flawless := restorable(at.s)
 	text = msg.Sentences(text, state)
-	if !dated || now.Sub(newest).Hours() <= p.Param("age") {
+	if recent := !dated || now.Sub(newest).Hours() <= p.Param("age"); recent && usable(at) {
 		if p.Param("say") == 0 && flawless {
 			return nil
 		}
@@ -87,6 +81,22 @@ func backupAge(p *analyze.Pass) error {
 	}
 	p.Report(analyze.Finding{Node: at.node, Subject: "backup", Severity: sev, Message: text, Evidence: evidence})
 	return nil
+}
+
+// usable reports whether a backup can be restored. A scrubbed copy stands for its original.
+func usable(m member) bool { return m.s != nil && dbcheck.OfOriginal(m.s).Possible() }
+
+// lastWritten returns the file with the newest write, the time of that write and its key.
+func lastWritten(files []member) (at member, newest time.Time, ref bundle.Ref) {
+	for _, m := range files {
+		if m.s == nil || m.s.Lossy {
+			continue
+		}
+		if last, ok := objects.New(m.db).LastWrite(); ok && last.Time.After(newest) {
+			at, newest, ref = m, last.Time, m.db.AtKey(last.Key, last.Rev)
+		}
+	}
+	return at, newest, ref
 }
 
 // changes names the first objects that a restore would lose and bring back.
@@ -110,15 +120,17 @@ func changes(r *objectdiff.Restore) (out []analyze.Evidence) {
 
 // restorable says in a sentence whether a snapshot restores here, and reports whether it does without any problem.
 func restorable(s *etcdstore.Store) (state string, flawless bool) {
-	switch {
-	case s.Trailer == etcdstore.TrailerMismatch:
+	switch r := dbcheck.OfOriginal(s); {
+	case r == dbcheck.Modified:
 		return msg.Text("It is not restorable, because its SHA-256 checksum does not match."), false
-	case !s.Clean():
+	case !r.Possible():
 		return msg.Text("It is damaged."), false
+	case s.Scrubbed():
+		return msg.Text("This copy is scrubbed, so only its original is restorable."), r == dbcheck.Restorable && len(s.Alarms) == 0
+	case r != dbcheck.Restorable:
+		return msg.Text("It is restorable with --skip-hash-check."), false
 	case len(s.Alarms) > 0:
 		return msg.Text("It is restorable, but contains an alarm (RST104)."), false
-	case s.Trailer == etcdstore.TrailerNone:
-		return msg.Text("It is restorable with --skip-hash-check."), false
 	}
 	return msg.Text("It is restorable."), true
 }

@@ -326,6 +326,8 @@
 "modified %s": "%s 수정"
 "%s live, %s reclaimable by compaction, free pages unknown": "현재 데이터 %s, 압축으로 회수 가능 %s, 빈 페이지는 알 수 없음"
 "%s live, %s reclaimable by compaction, %s by defragmentation alone": "현재 데이터 %s, 압축으로 회수 가능 %s, 조각 모음만으로 회수 가능 %s"
+"%d record of etcd's own state is malformed": "etcd 자체 상태의 레코드 %d개의 형식이 잘못됨"
+"%d records of etcd's own state are malformed": "etcd 자체 상태의 레코드 %d개의 형식이 잘못됨"
 "%d record cannot be decoded": "레코드 %d개를 디코딩할 수 없음"
 "%d records cannot be decoded": "레코드 %d개를 디코딩할 수 없음"
 "%d record has a revision that does not match its key": "레코드 %d개의 리비전이 키와 다름"

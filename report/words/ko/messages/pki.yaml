@@ -272,6 +272,7 @@
 "The newest etcd snapshot is %s old, with data up to %s.": "가장 최신 etcd 스냅숏은 %s 전의 것이며 %s까지의 데이터가 들어 있습니다."
 "Restoring %s %s.": "%s을(를) 복원하면 %s."
 "It is not restorable, because its SHA-256 checksum does not match.": "SHA-256 체크섬이 일치하지 않아 복원할 수 없습니다."
+"This copy is scrubbed, so only its original is restorable.": "이 사본은 값이 제거되어 원본만 복원할 수 있습니다."
 "It is damaged.": "손상되었습니다."
 "It is restorable, but contains an alarm (RST104).": "복원할 수 있지만 알람이 들어 있습니다(RST104)."
 "It is restorable with --skip-hash-check.": "--skip-hash-check로 복원할 수 있습니다."

@@ -1,4 +1,4 @@
-package dbcheck
+package dbfile
 
 import (
 	"bytes"
@@ -7,6 +7,7 @@ import (
 
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/etcdstore/storetest"
+	"coldplane/internal/dbcheck"
 )
 
 func judged(t *testing.T, path string, db []byte) *Verdict {
@@ -38,15 +39,15 @@ func TestJudge(t *testing.T) {
 	for name, c := range map[string]struct {
 		file    []byte
 		state   State
-		restore Restorability
+		restore dbcheck.Restorability
 	}{
-		"snapshot":        {db, Intact, Restorable},
-		"raw copy":        {raw, Unsealed, RawCopy},
-		"half a checksum": {db[:len(db)-16], Incomplete, BadTrailer},
-		"trailing data":   {slices.Concat(db, []byte("more")), Ambiguous, BadTrailer},
-		"wrong checksum":  {flipped(db, len(db)-1), Altered, Modified},
-		"one meta page":   {flipped(raw, 16), Altered, MetaPageLost},
-		"truncated":       {db[:3*4096], Incomplete, Damaged},
+		"snapshot":        {db, Intact, dbcheck.Restorable},
+		"raw copy":        {raw, Unsealed, dbcheck.RawCopy},
+		"half a checksum": {db[:len(db)-16], Incomplete, dbcheck.BadTrailer},
+		"trailing data":   {slices.Concat(db, []byte("more")), Ambiguous, dbcheck.BadTrailer},
+		"wrong checksum":  {flipped(db, len(db)-1), Altered, dbcheck.Modified},
+		"one meta page":   {flipped(raw, 16), Altered, dbcheck.MetaPageLost},
+		"truncated":       {db[:3*4096], Incomplete, dbcheck.Damaged},
 	} {
 		v := judged(t, "snapshot.db", c.file)
 		if v.State != c.state || v.Restorability() != c.restore || v.OK() != (len(v.Problems) == 0) {
@@ -57,7 +58,7 @@ func TestJudge(t *testing.T) {
 
 func TestRefusedIsNotRestorable(t *testing.T) {
 	v := judged(t, "snapshot.db", snapshot(t))
-	if v.Refused = true; v.OK() || v.Restorability() != Damaged {
+	if v.Refused = true; v.OK() || v.Restorability() != dbcheck.Damaged {
 		t.Errorf("OK %v, restorability %d", v.OK(), v.Restorability())
 	}
 }
