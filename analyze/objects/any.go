@@ -30,6 +30,7 @@ import (
 	sigsjson "sigs.k8s.io/json"
 
 	"coldplane/analyze/etcdstore"
+	"coldplane/internal/kubetypes"
 )
 
 // A Decoder turns any stored value into a generic object. Make one with
@@ -172,12 +173,6 @@ func hide(o map[string]any, secret bool) {
 	}
 }
 
-// shortNames are kubectl's abbreviations.
-var shortNames = map[string]string{"po": "pods", "no": "nodes", "ns": "namespaces", "cm": "configmaps", "svc": "services", "ep": "endpoints", "deploy": "deployments",
-	"ds": "daemonsets", "rs": "replicasets", "sts": "statefulsets", "sa": "serviceaccounts", "ev": "events", "pvc": "persistentvolumeclaims", "pv": "persistentvolumes",
-	"crd": "customresourcedefinitions", "crds": "customresourcedefinitions", "quota": "resourcequotas", "limits": "limitranges", "csr": "certificatesigningrequests", "ing": "ingresses", "netpol": "networkpolicies", "pdb": "poddisruptionbudgets",
-	"hpa": "horizontalpodautoscalers", "cj": "cronjobs", "pc": "priorityclasses", "sc": "storageclasses", "rc": "replicationcontrollers"}
-
 // plural reports whether a resource's name is a word or its plural.
 func plural(word, res string) bool {
 	return res == word || res == word+"s" || res == word+"es" || strings.TrimSuffix(word, "y")+"ies" == res
@@ -207,9 +202,7 @@ func (s *Set) FindType(name string) (typ string, candidates []string) {
 	if version, rest, ok := strings.Cut(group, "."); len(version) > 1 && version[0] == 'v' && version[1] >= '1' && version[1] <= '9' {
 		group, grouped = rest, ok // deployments.v1.apps
 	}
-	if l, ok := shortNames[plain]; ok {
-		plain = l
-	}
+	plain = kubetypes.Expand(plain)
 	for _, c := range s.CRDs().Items {
 		if n := c.Value.Spec.Names; slices.Contains(n.ShortNames, plain) && (!grouped || c.Value.Spec.Group == group) {
 			plain, group, grouped = n.Plural, c.Value.Spec.Group, true

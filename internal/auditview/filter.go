@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"coldplane/internal/auditlog"
+	"coldplane/internal/kubetypes"
 	"coldplane/internal/lazyregexp"
-	"coldplane/internal/resources"
 )
 
 // Terms are a filter as a user writes it. A request must match one term of each list that
@@ -116,7 +116,7 @@ func resourceTest(term string) (test, error) {
 	if name == "" {
 		return nil, &TermError{fmt.Sprintf("invalid resource %q for --resource", term), "examples: pods, deploy, ingresses.networking.k8s.io, pods/exec"}
 	}
-	plurals := []string{resources.Expand(name), name + "s", name + "es", strings.TrimSuffix(name, "y") + "ies"}
+	plurals := []string{kubetypes.Expand(name), name + "s", name + "es", strings.TrimSuffix(name, "y") + "ies"}
 	return func(e *auditlog.Event) bool {
 		return slices.Contains(plurals, e.Resource) && (sub == "" || e.Subresource == sub) &&
 			(group == "" || e.Group == group || strings.HasPrefix(e.Group, group+"."))
