@@ -12,9 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"coldplane/analyze"
+	"coldplane/cmd/coldplane/internal/audit/auditview"
+	"coldplane/cmd/coldplane/internal/timeline"
 	"coldplane/internal/audittrail"
-	"coldplane/internal/auditview"
-	"coldplane/internal/timeline"
 )
 
 type auditFlags struct {

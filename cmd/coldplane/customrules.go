@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"coldplane/analyze"
-	"coldplane/internal/userrules"
+	"coldplane/cmd/coldplane/internal/rules/userrules"
 	"coldplane/report"
 	"coldplane/rules"
 )

@@ -14,7 +14,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/bundle"
-	"coldplane/internal/statediff"
+	"coldplane/cmd/coldplane/internal/diff/statediff"
 	"coldplane/report"
 	"coldplane/report/formats"
 	"coldplane/rules"

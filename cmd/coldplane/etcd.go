@@ -16,8 +16,8 @@ import (
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/etcdview"
-	"coldplane/internal/plaintext"
+	"coldplane/cmd/coldplane/internal/etcd/etcdview"
+	"coldplane/cmd/coldplane/internal/plaintext"
 	"coldplane/report/columns"
 	"coldplane/report/jsonfmt"
 )

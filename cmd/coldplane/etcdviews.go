@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"coldplane/internal/etcdview"
+	"coldplane/cmd/coldplane/internal/etcd/etcdview"
 )
 
 func newEtcdStatus(e *env, g *globals) *cobra.Command {

@@ -8,7 +8,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/bundle"
-	"coldplane/internal/etcdview"
+	"coldplane/cmd/coldplane/internal/etcd/etcdview"
 )
 
 type walFlags struct {

@@ -11,7 +11,7 @@ import (
 
 	"coldplane/bundle/bundletest"
 	"coldplane/bundle/decode/walframe/walframetest"
-	"coldplane/internal/etcdview"
+	"coldplane/cmd/coldplane/internal/etcd/etcdview"
 )
 
 const walSpec = `

@@ -16,7 +16,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"coldplane/internal/fleet"
+	"coldplane/cmd/coldplane/internal/fleet"
 )
 
 func newFleet(e *env, g *globals) *cobra.Command {

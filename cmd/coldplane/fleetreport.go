@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"coldplane/internal/fleet"
-	"coldplane/internal/fleetreport"
+	"coldplane/cmd/coldplane/internal/fleet"
+	"coldplane/cmd/coldplane/internal/fleet/fleetreport"
 	"coldplane/report"
 	"coldplane/report/jsonfmt"
 	"coldplane/rules"

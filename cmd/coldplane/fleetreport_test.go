@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"coldplane/internal/fleet"
+	"coldplane/cmd/coldplane/internal/fleet"
 	"coldplane/report/jsonfmt"
 	"coldplane/report/reporttest"
 )

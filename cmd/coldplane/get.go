@@ -11,8 +11,8 @@ import (
 
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/kubeget"
-	"coldplane/internal/resources"
+	"coldplane/cmd/coldplane/internal/get/kubeget"
+	"coldplane/cmd/coldplane/internal/get/resources"
 	"coldplane/report/jsonfmt"
 )
 

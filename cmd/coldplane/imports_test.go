@@ -17,12 +17,12 @@ var layers = []struct {
 }{
 	{"coldplane/internal/lazyregexp", -2}, {"coldplane/internal/msg", -1}, {"coldplane/internal/distro", -1}, {"coldplane/bundle/decode", 0}, {"coldplane/bundle/hostfacts", 0}, {"coldplane/internal/kine", 0}, {"coldplane/bundle", 1}, {"coldplane/report", 2},
 	{"coldplane/internal/component", 3}, {"coldplane/internal/reason", 3}, {"coldplane/internal/layout", 3},
-	{"coldplane/internal/kubeadmedit", 3}, {"coldplane/internal/timeline", 3}, {"coldplane/internal/shell", 4}, {"coldplane/internal/look", 5}, {"coldplane/internal/recovery", 6},
+	{"coldplane/cmd/coldplane/internal/kubeadmconfig/kubeadmedit", 3}, {"coldplane/cmd/coldplane/internal/timeline", 3}, {"coldplane/internal/shell", 4}, {"coldplane/internal/look", 5}, {"coldplane/internal/recovery", 6},
 	{"coldplane/collect", 4}, {"coldplane/analyze", 4}, {"coldplane/internal/blame", 6},
-	{"coldplane/internal/kubetable", 0}, {"coldplane/internal/nested", 2}, {"coldplane/internal/auditlog", 2}, {"coldplane/internal/plaintext", 3}, {"coldplane/internal/auditview", 6}, {"coldplane/internal/etcdview", 6}, {"coldplane/internal/statediff", 6}, {"coldplane/internal/dbcheck", 7}, {"coldplane/internal/kubeadmconfig", 6},
-	{"coldplane/internal/resources", 5}, {"coldplane/internal/apiserver", 6}, {"coldplane/internal/kubeget", 6},
+	{"coldplane/cmd/coldplane/internal/get/kubetable", 0}, {"coldplane/cmd/coldplane/internal/inspect/nested", 2}, {"coldplane/internal/auditlog", 2}, {"coldplane/cmd/coldplane/internal/plaintext", 3}, {"coldplane/cmd/coldplane/internal/audit/auditview", 6}, {"coldplane/cmd/coldplane/internal/etcd/etcdview", 6}, {"coldplane/cmd/coldplane/internal/diff/statediff", 6}, {"coldplane/internal/dbcheck", 7}, {"coldplane/cmd/coldplane/internal/kubeadmconfig", 6},
+	{"coldplane/cmd/coldplane/internal/get/resources", 5}, {"coldplane/cmd/coldplane/internal/serve/apiserver", 6}, {"coldplane/cmd/coldplane/internal/get/kubeget", 6},
 	{"coldplane/internal/helm", 2},
-	{"coldplane/internal/fleet", 7}, {"coldplane/internal/fleetreport", 8}, {"coldplane/internal/htmlpage", 1},
+	{"coldplane/cmd/coldplane/internal/fleet", 7}, {"coldplane/cmd/coldplane/internal/fleet/fleetreport", 8}, {"coldplane/internal/htmlpage", 1},
 	{"coldplane/internal/kine/kinetest", 5}, {"coldplane/rules", 7}, {"coldplane/cmd", 9}, {"coldplane/internal", 10},
 }
 
@@ -31,7 +31,7 @@ func height(pkg string) (h int, tree string) {
 	if pkg == "coldplane/internal/health" || pkg == "coldplane/internal/activity" || pkg == "coldplane/internal/kinedb" || pkg == "coldplane/internal/audittrail" { // a fact that is not offered to other programs
 		pkg = "coldplane/analyze"
 	}
-	if pkg == "coldplane/internal/userrules" {
+	if pkg == "coldplane/cmd/coldplane/internal/rules/userrules" {
 		pkg = "coldplane/rules"
 	}
 	for _, l := range layers {

@@ -13,7 +13,7 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/bundle/archive"
-	"coldplane/internal/nested"
+	"coldplane/cmd/coldplane/internal/inspect/nested"
 	"coldplane/report/jsonfmt"
 )
 

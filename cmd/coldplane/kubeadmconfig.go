@@ -14,8 +14,8 @@ import (
 	"coldplane/analyze/facts"
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
-	"coldplane/internal/kubeadmconfig"
-	"coldplane/internal/kubeadmedit"
+	"coldplane/cmd/coldplane/internal/kubeadmconfig"
+	"coldplane/cmd/coldplane/internal/kubeadmconfig/kubeadmedit"
 )
 
 type kubeadmConfigFlags struct {

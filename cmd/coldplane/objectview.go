@@ -12,8 +12,8 @@ import (
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/resources"
-	"coldplane/internal/timeline"
+	"coldplane/cmd/coldplane/internal/get/resources"
+	"coldplane/cmd/coldplane/internal/timeline"
 )
 
 // viewFlags choose a database of the input and a moment in its history.

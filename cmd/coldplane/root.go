@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"coldplane/internal/plaintext"
+	"coldplane/cmd/coldplane/internal/plaintext"
 	"coldplane/report"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"coldplane/internal/apiserver"
+	"coldplane/cmd/coldplane/internal/serve/apiserver"
 	"coldplane/internal/shell"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"coldplane/cmd/coldplane/internal/timeline"
 	"coldplane/cmd/coldplane/value"
-	"coldplane/internal/timeline"
 	"coldplane/report"
 	"coldplane/rules"
 )

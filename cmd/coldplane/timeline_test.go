@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"coldplane/internal/timeline"
+	"coldplane/cmd/coldplane/internal/timeline"
 	"coldplane/report"
 )
 

@@ -13,8 +13,8 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/boltpage"
+	"coldplane/cmd/coldplane/internal/plaintext"
 	"coldplane/internal/dbcheck"
-	"coldplane/internal/plaintext"
 )
 
 // A State is the integrity of a database file.

@@ -1,0 +1,262 @@
+package fleetreport
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"coldplane/bundle"
+	"coldplane/cmd/coldplane/internal/plaintext"
+	"coldplane/report"
+)
+
+// A section is one table of the text and of the page, worst row first.
+type section struct {
+	id, menu, title string
+	note            string // what the table leaves out
+	heads           []string
+	rows            []row
+}
+
+// A row begins with its cluster, if it has one.
+type row struct {
+	cluster  *Cluster
+	severity report.Severity // marks the first of the cells
+	cells    []string
+}
+
+// title returns the label and the sentence that open the summary.
+func (s *Summary) title() (label string, severity report.Severity, text string) {
+	counts := []string{fmt.Sprintf("%d with an ongoing incident", len(s.withStatus(Incident)))}
+	for _, status := range []Status{NoReport, Unknown, Up} {
+		if n := len(s.withStatus(status)); n > 0 {
+			counts = append(counts, fmt.Sprint(n, " ", status.words()))
+		}
+	}
+	text = plaintext.Count(len(s.Clusters), "cluster") + ": " + strings.Join(counts, ", ")
+	switch worst := s.Worst(); {
+	case worst.AtLeast(report.High):
+		return strings.ToUpper(string(worst)), worst, text
+	case s.Incomplete(true):
+		return "INCOMPLETE", report.Medium, text
+	}
+	return "OK", "", text
+}
+
+// overview returns the lines below the title.
+func (s *Summary) overview() []string {
+	lines := []string{s.upgradeLine()}
+	if dated := s.where(func(c *Cluster) bool { return !c.AsOf.IsZero() }); len(dated) > 0 {
+		byTime := func(a, b *Cluster) int { return a.AsOf.Compare(b.AsOf) }
+		span := slices.Compact([]string{date(slices.MinFunc(dated, byTime).AsOf), date(slices.MaxFunc(dated, byTime).AsOf)})
+		lines = append(lines, "Reference times: "+strings.Join(span, " to ")+unknownFor(", ", len(s.Clusters)-len(dated)))
+	}
+	return lines
+}
+
+func (s *Summary) upgradeLine() string {
+	targets := s.Targets()
+	if s.Target != "" {
+		targets = []string{s.Target}
+	}
+	if len(targets) == 0 {
+		return "Upgrade: not checked. To check it, run fleet analyze with --target."
+	}
+	line := "Upgrade to " + targets[0]
+	if len(targets) > 1 {
+		line = "Upgrade to different targets (" + strings.Join(targets, ", ") + ")"
+	}
+	ready := s.withUpgrade(Ready)
+	line += fmt.Sprintf(": %d blocked, %d incomplete, %d ready", len(s.withUpgrade(Blocked)), len(s.withUpgrade(Incomplete)), len(ready))
+	if warned := slices.DeleteFunc(ready, func(c *Cluster) bool { return c.Upgrade.Warnings == 0 }); len(warned) > 0 {
+		line += fmt.Sprintf(" (%d with findings to fix first)", len(warned))
+	}
+	if n := len(s.withUpgrade(NotChecked)); n > 0 {
+		line += fmt.Sprintf(", %d not checked", n)
+	}
+	return line
+}
+
+// sections returns the tables that have something to say.
+func (s *Summary) sections() []section {
+	detail := func(c *Cluster) []string { return []string{c.Detail} }
+	all := []section{
+		s.incidents(),
+		{id: "errors", menu: "Not analyzed", title: "Not analyzed", heads: []string{"Cluster", "Error"}, rows: rowsOf(s.withStatus(NoReport), worstFirst, detail)},
+		{id: "unknown", menu: "Unknown", title: "State unknown", heads: []string{"Cluster", "Why"}, rows: rowsOf(s.withStatus(Unknown), worstFirst, detail)},
+		s.upgrades(Blocked, "Blocked", "Upgrade blocked"),
+		s.upgrades(Incomplete, "Incomplete", "Upgrade audit incomplete"),
+		s.upgrades(NotChecked, "Not checked", "Upgrade not checked"),
+		s.certificates(), s.databases(), s.findings(),
+	}
+	return slices.DeleteFunc(all, func(x section) bool { return len(x.rows) == 0 && x.note == "" })
+}
+
+func rowsOf(clusters []*Cluster, order func(a, b *Cluster) int, cells func(*Cluster) []string) (rows []row) {
+	slices.SortStableFunc(clusters, order)
+	for _, c := range clusters {
+		rows = append(rows, row{cluster: c, cells: cells(c)})
+	}
+	return rows
+}
+
+func (s *Summary) incidents() section {
+	rows := rowsOf(s.withStatus(Incident), worstFirst, func(c *Cluster) []string {
+		return []string{"control plane " + cmp.Or(c.ControlPlane, report.PlaneUnknown), tagged(c.Detail, c.Rule)}
+	})
+	return section{id: "incidents", menu: "Incidents", title: "Ongoing incidents", heads: []string{"Cluster", "State", "Headline"}, rows: rows}
+}
+
+// upgrades lists the clusters with a report whose audit is in a state.
+func (s *Summary) upgrades(state UpgradeState, menu, title string) section {
+	x := section{id: string(state), menu: menu, title: title, heads: []string{"Cluster", "Why"}}
+	targets := s.Targets()
+	if len(targets) == 0 && s.Target == "" {
+		return x
+	}
+	clusters := s.where(func(c *Cluster) bool { return c.Upgrade.State == state && c.Status != NoReport })
+	mostBlockers := func(a, b *Cluster) int { return cmp.Or(b.Upgrade.Blockers-a.Upgrade.Blockers, worstFirst(a, b)) }
+	mixed := len(targets) > 1 && s.Target == "" && state != NotChecked
+	if mixed {
+		x.heads = []string{"Cluster", "Target", "Why"}
+	}
+	x.rows = rowsOf(clusters, mostBlockers, func(c *Cluster) []string {
+		if mixed {
+			return []string{c.Upgrade.Target, c.Upgrade.Why}
+		}
+		return []string{c.Upgrade.Why}
+	})
+	return x
+}
+
+func (s *Summary) certificates() section {
+	known := s.where(func(c *Cluster) bool { return c.Certificate != nil })
+	rows := rowsOf(known, func(a, b *Cluster) int { return a.Certificate.NotAfter.Compare(b.Certificate.NotAfter) }, func(c *Cluster) []string {
+		cert, left := c.Certificate, "no reference time"
+		switch {
+		case cert.DaysLeft == nil:
+		case *cert.DaysLeft < 0:
+			left = "expired"
+		default:
+			left = plaintext.Count(*cert.DaysLeft, "day") + " left"
+		}
+		if cert.DaysLeft != nil && !c.AsOf.IsZero() {
+			left += " as of " + date(c.AsOf)
+		}
+		return []string{date(cert.NotAfter), left, on(cert.Name, cert.Node)}
+	})
+	return section{id: "certificates", menu: "Certificates", title: "Next certificate expiries", note: unknownFor("", len(s.Clusters)-len(known)),
+		heads: []string{"Cluster", "Expires", "Validity", "Certificate"}, rows: rows}
+}
+
+func (s *Summary) databases() section {
+	known := s.where(func(c *Cluster) bool { return c.Database != nil && (c.Database.Quota > 0 || c.Database.NoSpace) })
+	alarmFirst := func(a, b *Cluster) int {
+		return cmp.Or(cmp.Compare(alarm(b.Database), alarm(a.Database)), fullerFirst(a.Database, b.Database))
+	}
+	rows := rowsOf(known, alarmFirst, func(c *Cluster) []string {
+		d := c.Database
+		size := bundle.FormatBytes(d.Size)
+		if d.Quota > 0 {
+			size += " of " + bundle.FormatBytes(d.Quota)
+		}
+		return []string{cmp.Or(used(d), "unknown"), on(size, d.Node) + alarm(d)}
+	})
+	return section{id: "databases", menu: "Databases", title: "etcd databases nearest their quota", note: unknownFor("", len(s.Clusters)-len(known)),
+		heads: []string{"Cluster", "Used", "Size"}, rows: rows}
+}
+
+func alarm(d *Database) string {
+	if d.NoSpace {
+		return ", NOSPACE alarm"
+	}
+	return ""
+}
+
+// used is the used part of the quota, or "" if that is not known.
+func used(d *Database) string {
+	if d == nil || d.Quota == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%.1f%%", d.percent())
+}
+
+func (s *Summary) findings() section {
+	x := section{id: "findings", menu: "Findings", title: "Commonest findings", heads: []string{"Highest severity", "Found in", "Finding"}}
+	for _, f := range s.Findings {
+		x.rows = append(x.rows, row{severity: f.Severity, cells: []string{strings.ToUpper(string(f.Severity)), plaintext.Count(f.Clusters, "cluster"), tagged(f.Title, f.Rule)}})
+	}
+	return x
+}
+
+// A program is Kubernetes or etcd, with its versions in use.
+type program struct {
+	name     string
+	versions []string // oldest first, each with its number of clusters
+	unknown  int
+}
+
+func (s *Summary) programs() []program {
+	count := func(name string, of func(*Cluster) []string) program {
+		p, clusters := program{name: name}, map[string]int{}
+		for i := range s.Clusters {
+			versions := of(&s.Clusters[i])
+			if len(versions) == 0 {
+				p.unknown++
+			}
+			for _, v := range versions {
+				clusters[v]++
+			}
+		}
+		for _, v := range slices.SortedFunc(maps.Keys(clusters), compareVersions) {
+			p.versions = append(p.versions, v+" ("+strconv.Itoa(clusters[v])+")")
+		}
+		return p
+	}
+	return []program{
+		count("Kubernetes", func(c *Cluster) []string { return c.Kubernetes }),
+		count("etcd", func(c *Cluster) []string { return c.Etcd }),
+	}
+}
+
+// line lists the oldest versions; top is 0 for all.
+func (p program) line(top int) string {
+	shown, rest := cut(p.versions, top)
+	if shown = slices.Clone(shown); len(rest) > 0 {
+		shown = append(shown, plaintext.Count(len(rest), "newer version"))
+	}
+	if p.unknown > 0 {
+		shown = append(shown, fmt.Sprintf("unknown (%d)", p.unknown))
+	}
+	return strings.Join(shown, ", ")
+}
+
+const versionsTitle = "Versions in use (clusters)"
+
+// cut splits a list after top items; top is 0 for all.
+func cut[T any](all []T, top int) (shown, rest []T) {
+	if top == 0 || top >= len(all) {
+		return all, nil
+	}
+	return all[:top], all[top:]
+}
+
+func unknownFor(lead string, clusters int) string {
+	if clusters == 0 {
+		return ""
+	}
+	return lead + "unknown for " + plaintext.Count(clusters, "cluster")
+}
+
+func on(what, node string) string {
+	if node == "" {
+		return what
+	}
+	return what + " on " + node
+}
+
+func date(t time.Time) string { return t.Format(time.DateOnly) }

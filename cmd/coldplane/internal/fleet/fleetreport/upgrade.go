@@ -1,0 +1,102 @@
+package fleetreport
+
+import (
+	"strings"
+
+	"coldplane/analyze/releases"
+	"coldplane/cmd/coldplane/internal/plaintext"
+	"coldplane/report"
+)
+
+// An UpgradeState says whether a cluster can take the target.
+type UpgradeState string
+
+// States of an upgrade. All but NotChecked are outcomes of a report.Plan.
+const (
+	Blocked    UpgradeState = "blocked"
+	Incomplete UpgradeState = "incomplete"
+	Ready      UpgradeState = "ready"
+	NotChecked UpgradeState = "not-checked"
+)
+
+// An Upgrade is the result of a cluster's pre-upgrade audit.
+type Upgrade struct {
+	State    UpgradeState `json:"state"`
+	Target   string       `json:"target,omitempty"` // that the cluster was analyzed for
+	Why      string       `json:"why,omitempty"`
+	Blockers int          `json:"blockers,omitempty"` // numbers of findings
+	Warnings int          `json:"warnings,omitempty"`
+}
+
+func upgradeOf(r *report.Report, target string) Upgrade {
+	p := r.Plan
+	if p == nil {
+		return Upgrade{State: NotChecked, Why: "Analyzed without --target."}
+	}
+	audited := short(p.Target)
+	if target != "" && !SameVersion(audited, target) {
+		return Upgrade{State: NotChecked, Target: audited, Why: "Analyzed for " + audited + "."}
+	}
+	u := Upgrade{State: UpgradeState(p.Outcome()), Target: audited, Blockers: len(p.Blockers), Warnings: len(p.Warnings)}
+	switch {
+	case u.State == Blocked:
+		u.Why = whyBlocked(r)
+	case u.State == Incomplete:
+		u.Why = whyIncomplete(r)
+	case u.Warnings > 0:
+		u.Why = "Fix " + plaintext.Count(u.Warnings, "finding") + " first."
+	}
+	return u
+}
+
+// whyBlocked counts what blocks the upgrade, and states the first finding.
+func whyBlocked(r *report.Report) string {
+	var causes []string
+	switch v := r.Verdict; {
+	case r.Plan.Incident == "":
+	case v.Incident != report.IncidentOngoing && !failing(v.Control) && failing(v.UserPlane):
+		causes = append(causes, "Workloads are not ready")
+	default:
+		causes = append(causes, "Ongoing incident")
+	}
+	ids := r.Plan.Blockers
+	if len(ids) > 0 {
+		causes = append(causes, plaintext.Count(len(ids), "finding"))
+	}
+	why := strings.Join(causes, " and ")
+	switch {
+	case why == "":
+		return short(r.Plan.Summary)
+	case len(ids) == 0 || r.Find(ids[0]) == nil:
+		return why + "."
+	case len(ids) > 1:
+		why += ", the first"
+	}
+	f := r.Find(ids[0])
+	return why + ": " + tagged(firstSentence(f), short(f.Rule))
+}
+
+// whyIncomplete says what the audit lacked: release data, or evidence.
+func whyIncomplete(r *report.Report) string {
+	var why []string
+	target, _ := releases.Parse(r.Plan.Target)
+	open := len(r.Plan.Open)
+	if _, known := releases.KubeadmOf(target.Minor); !known || open == 0 {
+		why = append(why, "No release data for "+target.MinorString()+".")
+	}
+	if open > 0 {
+		why = append(why, plaintext.Count(open, "check")+" lacked data.")
+		if collect := r.Verdict.Collect; len(collect) > 0 {
+			why = append(why, clip("Collect "+collect[0].What+".", 90))
+		}
+	}
+	return strings.Join(why, " ")
+}
+
+// tagged is a finding's text with its rule, as a report shows it.
+func tagged(text, rule string) string {
+	if rule == "" {
+		return text
+	}
+	return strings.TrimSuffix(text, ".") + " [" + rule + "]"
+}
