@@ -96,7 +96,7 @@ peers-audit:
 # tries a part in a few minutes, ONLY=Hostile the tests of such a name.
 TORTURE ?= full
 torture:
-	COLDPLANE_TORTURE=$(TORTURE) $(GO) run ./internal/torture/run $(ONLY)
+	COLDPLANE_TORTURE=$(TORTURE) $(GO) run ./internal/tools/torture/run $(ONLY)
 
 # Break real control planes and fix them by the printed plans (needs root, systemd,
 # containerd, runc and micromamba). KUBERNETES is a version, new or old; PROGRAMS a
@@ -143,7 +143,7 @@ docs:
 # The messages that have no Korean yet.
 .PHONY: untranslated
 untranslated:
-	@$(GO) run ./internal/untranslated analyze bundle internal report rules
+	@$(GO) run ./internal/tools/untranslated analyze bundle internal report rules
 
 # Man pages, into dist/man, dated like the commit.
 ARCHIVED = $(shell sed -n 's/^var stamp = "\([0-9a-f]*:[0-9]*\):.*/\1/p' cmd/coldplane/version.go)
@@ -158,7 +158,7 @@ picture: demo
 
 # testdata/incident, made again by real etcd servers (needs root for the addresses).
 sample:
-	cd internal/mksample && $(GO) run .
+	cd internal/tools/mksample && $(GO) run .
 
 size: build
 	@ls -l $(BIN) | awk '{print $$5, "bytes (budget 70000000)"; exit ($$5 > 70000000)}'
@@ -175,8 +175,8 @@ release: build
 	@for t in $(PLATFORMS); do \
 	  os=$${t%/*}; arch=$${t#*/}; b=dist/coldplane-$$os-$$arch; [ $$os = windows ] && b=$$b.exe; echo "building $$b"; \
 	  GOOS=$$os GOARCH=$$arch $(GO) build -buildvcs=false -ldflags '$(LDFLAGS) $(STAMP)' -o $$b ./cmd/coldplane && \
-	  $(GO) run ./internal/mksbom -version "$$($(BIN) --version | cut -d' ' -f2)" $$b > $$b.cdx.json && \
-	  $(GO) run ./internal/mksbom -notices $$b > $$b.notices.txt || exit 1; \
+	  $(GO) run ./internal/tools/mksbom -version "$$($(BIN) --version | cut -d' ' -f2)" $$b > $$b.cdx.json && \
+	  $(GO) run ./internal/tools/mksbom -notices $$b > $$b.notices.txt || exit 1; \
 	  [ $$os != linux ] || GOOS=$$os GOARCH=$$arch $(GO) build -C release -buildvcs=false -ldflags '-s -w' -o ../bin/collect-on-host-$$arch ./collect-on-host || exit 1; \
 	done
 	$(GO) run -C release . -root .. -image "$(IMAGE)" -maintainer "$(MAINTAINER)" -homepage "$(HOMEPAGE)" -url "$(RELEASE_URL)" $(PLATFORMS)
@@ -192,8 +192,8 @@ test-install:
 # and that two builds are the same bytes.
 supply: build reproducible vulnerable
 	$(GO) mod verify
-	$(GO) run ./internal/mksbom -licences $(BIN) > docs/licences.md
-	$(GO) run ./internal/mksbom $(BIN) > $(BIN).cdx.json
+	$(GO) run ./internal/tools/mksbom -licences $(BIN) > docs/licences.md
+	$(GO) run ./internal/tools/mksbom $(BIN) > $(BIN).cdx.json
 
 # VULNDB is a directory with a copy of the Go vulnerability database: nothing here
 # needs a network.
@@ -213,7 +213,7 @@ clean:
 
 # The tables of what each release accepts, from the sources (needs a module proxy).
 tables:
-	$(GO) run ./internal/tablegen -out analyze/releases/data
+	$(GO) run ./internal/tools/tablegen -out analyze/releases/data
 
 # The default values of flags, from programs built of the sources (needs a module
 # proxy and several minutes per version).

@@ -11,7 +11,7 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/bundle/decode/bound"
-	"coldplane/internal/component"
+	"coldplane/internal/model/component"
 	"coldplane/report"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"coldplane/analyze/logs/signature"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 	"coldplane/report"
 )
 

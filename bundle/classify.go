@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"coldplane/bundle/decode/unpack"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // A class is what a file is, told from its name and its first bytes.

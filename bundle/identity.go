@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // identity is what a node root says about itself.

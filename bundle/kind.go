@@ -1,6 +1,6 @@
 package bundle
 
-import "coldplane/internal/msg"
+import "coldplane/internal/text/msg"
 
 // A Kind is a kind of evidence, as rules and gaps name it.
 type Kind string

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"coldplane/bundle/decode/unpack"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // ObjectFiles returns the files that hold Kubernetes objects saved from an API server

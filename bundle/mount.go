@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 
 	"coldplane/bundle/archive"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // tree adds an input that is a directory or an archive: its sites first, then the

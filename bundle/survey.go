@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // FormatTime writes a moment as every text for people does, e.g.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"coldplane/bundle/decode/unpack"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // A savedLog is a log without the tree of the node that wrote it. What it and

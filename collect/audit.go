@@ -16,7 +16,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/archive"
 	"coldplane/bundle/decode/unpack"
-	"coldplane/internal/auditlog"
+	"coldplane/internal/evidence/auditlog"
 )
 
 // An auditFile is one part of an audit log.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"coldplane/bundle/archive"
-	"coldplane/internal/auditlog/audittest"
+	"coldplane/internal/evidence/auditlog/audittest"
 )
 
 // audited returns a node whose API server logs to a path; /logs is the node's /srv/k8s.

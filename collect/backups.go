@@ -9,7 +9,7 @@ import (
 
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/hostfacts"
-	"coldplane/internal/distro"
+	"coldplane/internal/evidence/distro"
 )
 
 // maxBackups is how many of the newest snapshots are listed.

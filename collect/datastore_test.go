@@ -13,8 +13,8 @@ import (
 	"coldplane/analyze/etcdstore/storetest"
 	"coldplane/bundle/archive"
 	"coldplane/bundle/redact"
-	"coldplane/internal/kine"
-	"coldplane/internal/kine/kinetest"
+	"coldplane/internal/evidence/kine"
+	"coldplane/internal/evidence/kine/kinetest"
 )
 
 const (

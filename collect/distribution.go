@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"coldplane/bundle/redact"
-	"coldplane/internal/distro"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/evidence/distro"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // Glob implements distro.FS.

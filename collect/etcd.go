@@ -20,7 +20,7 @@ import (
 
 	"coldplane/bundle/archive"
 	"coldplane/bundle/hostfacts"
-	"coldplane/internal/helm"
+	"coldplane/internal/evidence/helm"
 )
 
 // etcdTLS is the client certificate that the API server or a probe would use.

@@ -28,7 +28,7 @@ import (
 	"go.uber.org/zap"
 
 	"coldplane/bundle/archive"
-	"coldplane/internal/helm/helmtest"
+	"coldplane/internal/evidence/helm/helmtest"
 )
 
 // ca is a certificate authority made for a test.

@@ -16,8 +16,8 @@ import (
 	"coldplane/bundle/decode/spki"
 	"coldplane/bundle/decode/yamldoc"
 	"coldplane/bundle/redact"
-	"coldplane/internal/distro"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/evidence/distro"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // manifests takes every file of the static-pod directories: a backup or an editor's

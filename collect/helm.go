@@ -15,8 +15,8 @@ import (
 	"coldplane/bundle/archive"
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/hostfacts"
-	"coldplane/internal/helm"
-	"coldplane/internal/kine"
+	"coldplane/internal/evidence/helm"
+	"coldplane/internal/evidence/kine"
 )
 
 // boltReleases finds the Helm releases in an etcd database that is not scrubbed yet.

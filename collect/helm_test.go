@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"coldplane/bundle/redact"
-	"coldplane/internal/helm"
-	"coldplane/internal/helm/helmtest"
-	"coldplane/internal/kine/kinetest"
+	"coldplane/internal/evidence/helm"
+	"coldplane/internal/evidence/helm/helmtest"
+	"coldplane/internal/evidence/kine/kinetest"
 )
 
 func releaseManifest(secret string) string {

@@ -10,7 +10,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"coldplane/internal/helm"
+	"coldplane/internal/evidence/helm"
 )
 
 // keysPerPage is small because etcd loads the values of a page even when only keys are asked for.

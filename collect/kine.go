@@ -12,8 +12,8 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/archive"
 	"coldplane/bundle/redact"
-	"coldplane/internal/helm"
-	"coldplane/internal/kine"
+	"coldplane/internal/evidence/helm"
+	"coldplane/internal/evidence/kine"
 )
 
 // kinePath returns the node's kine database, or "".

@@ -16,7 +16,7 @@ import (
 
 	"coldplane/bundle/archive"
 	"coldplane/bundle/hostfacts"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 const (

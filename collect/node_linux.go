@@ -13,7 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"coldplane/bundle/archive"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 type nodeFacts struct{ Kernel, Arch string }

@@ -7,7 +7,7 @@ import (
 
 	"coldplane/bundle/archive"
 	"coldplane/bundle/redact"
-	"coldplane/internal/helm"
+	"coldplane/internal/evidence/helm"
 )
 
 // A PlanItem is one thing that a collection would take, or would see and leave.

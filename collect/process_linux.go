@@ -12,7 +12,7 @@ import (
 
 	"coldplane/bundle/hostfacts"
 	"coldplane/bundle/redact"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // known are programs whose arguments are taken, masked by the flags' list.

@@ -14,8 +14,8 @@ import (
 	"coldplane/bundle/archive"
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/hostfacts"
-	"coldplane/internal/helm"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/evidence/helm"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // Where people put command output beside a copy of a node's files. On a whole disk, the

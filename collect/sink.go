@@ -16,7 +16,7 @@ import (
 
 	"coldplane/bundle/archive"
 	"coldplane/bundle/redact"
-	"coldplane/internal/helm"
+	"coldplane/internal/evidence/helm"
 )
 
 // A sink takes what one source finds. It is closed when the source's time is up;

@@ -9,7 +9,7 @@ import (
 	"io"
 
 	"coldplane/bundle/redact"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // takenUnits are the programs whose lines are taken of a log that all of a machine write to.

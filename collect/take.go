@@ -18,7 +18,7 @@ import (
 	"coldplane/bundle/decode/spki"
 	"coldplane/bundle/decode/yamldoc"
 	"coldplane/bundle/redact"
-	"coldplane/internal/distro"
+	"coldplane/internal/evidence/distro"
 )
 
 const (

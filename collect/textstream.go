@@ -11,7 +11,7 @@ import (
 
 	"coldplane/bundle/archive"
 	"coldplane/bundle/redact"
-	"coldplane/internal/auditlog"
+	"coldplane/internal/evidence/auditlog"
 )
 
 // A textWriter masks a text on its way into the spool.

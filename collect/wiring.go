@@ -10,9 +10,9 @@ import (
 
 	"coldplane/bundle/decode/yamldoc"
 	"coldplane/bundle/redact"
-	"coldplane/internal/auditlog"
-	"coldplane/internal/distro"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/evidence/auditlog"
+	"coldplane/internal/evidence/distro"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // wiring is where a node keeps its things, read from the manifests and the

@@ -3,8 +3,8 @@ package report
 import (
 	"slices"
 
-	"coldplane/internal/lazyregexp"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/msg"
 )
 
 // DiffKind is the kind of a Diff.

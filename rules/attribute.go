@@ -6,9 +6,9 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/facts"
 	"coldplane/bundle"
-	"coldplane/internal/activity"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/activity"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -8,7 +8,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -14,7 +14,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 	"coldplane/report"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"coldplane/bundle"
-	"coldplane/internal/distro"
-	"coldplane/internal/shell"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/evidence/distro"
 	"coldplane/report"
 )
 

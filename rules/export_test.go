@@ -18,7 +18,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/bundletest"
-	"coldplane/internal/health"
+	"coldplane/internal/model/health"
 	"coldplane/report"
 )
 

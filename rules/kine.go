@@ -6,7 +6,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
 	"coldplane/bundle"
-	"coldplane/internal/kinedb"
+	"coldplane/internal/model/kinedb"
 	"coldplane/report"
 )
 

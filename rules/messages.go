@@ -1,7 +1,7 @@
 package rules
 
 import (
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -6,9 +6,9 @@ import (
 	"coldplane/analyze/facts"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/distro"
-	"coldplane/internal/layout"
-	"coldplane/internal/shell"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/evidence/distro"
+	"coldplane/internal/evidence/layout"
 )
 
 // platformOf is how the control plane in the evidence is run. Where nothing shows it, or any

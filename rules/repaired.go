@@ -8,8 +8,8 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle/hostfacts"
-	"coldplane/internal/health"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/health"
+	"coldplane/internal/model/reason"
 	"coldplane/report"
 )
 

@@ -42,7 +42,7 @@ func TestStepsOnlyLook(t *testing.T) {
 		kubeadmOnly[strings.ToLower(r.ID)] = r.Kubeadm
 	}
 	dirs, _ := filepath.Glob("*")
-	for _, dir := range append(dirs, "../internal/blame") {
+	for _, dir := range append(dirs, "../internal/model/blame") {
 		if dir == "recipe" || dir == "plan" {
 			continue
 		}

@@ -13,7 +13,7 @@ import (
 	"coldplane/analyze/analyzetest"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/component"
+	"coldplane/internal/model/component"
 	"coldplane/report"
 	"coldplane/rules/correlate"
 )

@@ -12,7 +12,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/bundle"
-	"coldplane/internal/audittrail"
+	"coldplane/internal/model/audittrail"
 )
 
 // A Log is the audit log of a node's API server. Most have none: it is then empty.

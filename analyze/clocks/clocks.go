@@ -15,7 +15,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // An Offset is by how much a node's clock was wrong.

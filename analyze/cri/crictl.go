@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"coldplane/bundle"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // reader fills a View from the files of one node.

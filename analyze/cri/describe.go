@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"coldplane/bundle"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // described is a line of kubectl describe pod: its depth, a name and a value.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // dockerRow is a row of docker ps: who made it, its state, and the name the

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"strings"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // task is the result of one task as Ansible prints it, which holds a command's output.

@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"coldplane/bundle"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 var (

@@ -9,7 +9,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/bundle"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // A Tally is a table that somebody made of etcd's keys: how many there are, or how

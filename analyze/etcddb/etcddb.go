@@ -20,7 +20,7 @@ import (
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/decode/bound"
 	"coldplane/bundle/hostfacts"
-	"coldplane/internal/kine"
+	"coldplane/internal/evidence/kine"
 )
 
 // MaxFiles bounds the databases read of one node.

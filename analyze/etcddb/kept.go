@@ -11,9 +11,9 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/hostfacts"
-	"coldplane/internal/dbcheck"
-	"coldplane/internal/distro"
-	"coldplane/internal/layout"
+	"coldplane/internal/evidence/distro"
+	"coldplane/internal/evidence/layout"
+	"coldplane/internal/model/dbcheck"
 )
 
 // Backups are the newest backups of etcd that lie on a node's own disk, the newest first.

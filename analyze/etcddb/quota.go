@@ -13,8 +13,8 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/layout"
-	"coldplane/internal/msg"
+	"coldplane/internal/evidence/layout"
+	"coldplane/internal/text/msg"
 )
 
 // DefaultQuota is etcd's quota when the flag is 0 or absent, in bytes

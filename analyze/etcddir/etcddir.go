@@ -16,8 +16,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/bound"
-	"coldplane/internal/distro"
-	"coldplane/internal/layout"
+	"coldplane/internal/evidence/distro"
+	"coldplane/internal/evidence/layout"
 )
 
 // A Dir is one etcd data directory on a node's host.

@@ -9,8 +9,8 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/distro"
-	"coldplane/internal/layout"
+	"coldplane/internal/evidence/distro"
+	"coldplane/internal/evidence/layout"
 )
 
 // A Service is an etcd service as its files configure it.

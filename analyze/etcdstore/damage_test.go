@@ -11,7 +11,7 @@ import (
 
 	"coldplane/analyze/etcdstore/storetest"
 	"coldplane/bundle/decode/boltpage"
-	"coldplane/internal/torture"
+	"coldplane/internal/tools/torture"
 )
 
 const testPage = 4096

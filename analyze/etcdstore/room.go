@@ -3,7 +3,7 @@ package etcdstore
 import (
 	"fmt"
 
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // PagesCounted reports whether the pages in use and free are known: pages

@@ -4,7 +4,7 @@ import (
 	"io"
 
 	"coldplane/bundle/decode/boltpage"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // Options of Read. The zero value reads with two workers.

@@ -7,7 +7,7 @@ import (
 	"io"
 
 	"coldplane/bundle/redact"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // A Trailer is the SHA-256 that `etcdctl snapshot save` appends to the file.

@@ -8,7 +8,7 @@ import (
 	"coldplane/analyze/etcddir"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/objects"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // Witnesses are the sources of an inferred as-of time: what the evidence itself

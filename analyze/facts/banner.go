@@ -10,7 +10,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/bundle/archive"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

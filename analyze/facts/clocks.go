@@ -4,7 +4,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/clocks"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // wrongClocks says which nodes' times were corrected, and which cannot be put in order.

@@ -7,8 +7,8 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/objects"
-	"coldplane/internal/distro"
-	"coldplane/internal/layout"
+	"coldplane/internal/evidence/distro"
+	"coldplane/internal/evidence/layout"
 )
 
 // Kubeadm reports whether a node is laid out by kubeadm or something like it;

@@ -21,7 +21,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

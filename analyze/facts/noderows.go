@@ -16,9 +16,9 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
-	"coldplane/internal/component"
-	"coldplane/internal/health"
-	"coldplane/internal/msg"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"coldplane/analyze"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

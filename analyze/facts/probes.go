@@ -9,7 +9,7 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -7,7 +7,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -9,7 +9,7 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/etcdstore/opinion"
 	"coldplane/analyze/objects"
-	"coldplane/internal/kinedb"
+	"coldplane/internal/model/kinedb"
 	"coldplane/report"
 )
 

@@ -15,7 +15,7 @@ import (
 	"coldplane/analyze/provenance"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/component"
+	"coldplane/internal/model/component"
 	"coldplane/report"
 )
 

@@ -2,7 +2,7 @@ package facts
 
 import (
 	"coldplane/analyze"
-	"coldplane/internal/activity"
+	"coldplane/internal/model/activity"
 )
 
 // maxChanges bounds the entries from audit logs; the newest stay.

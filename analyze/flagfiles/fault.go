@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"coldplane/bundle/decode/yamldoc"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // A Fault is what makes a component refuse a configuration file at its start.

@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
-	"coldplane/internal/lazyregexp"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/msg"
 )
 
 // shownField matches the fields whose values may be printed: none of them holds a secret.

@@ -6,7 +6,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/bundle"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // ContainerdConfig is the part of containerd's configuration that is asked for.

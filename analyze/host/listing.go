@@ -7,7 +7,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/bundle"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // A Listing is the saved listing of one directory, by "ls -l", ls, du, find or tree.

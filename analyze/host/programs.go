@@ -4,7 +4,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/program"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // A Program is a program of Kubernetes as it is installed on a node; what runs may

@@ -9,7 +9,7 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // A saved line of a tool's output.

@@ -8,7 +8,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/bundle"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // An Expiry is a row of "kubeadm certs check-expiration", or what openssl printed of

@@ -13,8 +13,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/bound"
-	"coldplane/internal/distro"
-	"coldplane/internal/layout"
+	"coldplane/internal/evidence/distro"
+	"coldplane/internal/evidence/layout"
 )
 
 // MaxFiles bounds how many kubeconfigs of a node are read.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // A Fault is a reason why client-go makes no client of a kubeconfig, so that the

@@ -11,7 +11,7 @@ import (
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // A Role says what a kubeconfig is for.

@@ -11,7 +11,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
-	"coldplane/internal/layout"
+	"coldplane/internal/evidence/layout"
 )
 
 // Paths kubeadm uses: cmd/kubeadm/app/constants and the kubelet unit of the

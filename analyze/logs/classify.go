@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"coldplane/analyze/logs/signature"
-	"coldplane/internal/lazyregexp"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/lazyregexp"
 	"coldplane/report"
 )
 

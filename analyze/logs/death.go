@@ -7,7 +7,7 @@ import (
 
 	"coldplane/analyze/logs/scan"
 	"coldplane/analyze/logs/signature"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/reason"
 	"coldplane/report"
 )
 

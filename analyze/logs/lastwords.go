@@ -9,8 +9,8 @@ import (
 	"coldplane/analyze/logs/logline"
 	"coldplane/analyze/logs/scan"
 	"coldplane/analyze/logs/signature"
-	"coldplane/internal/lazyregexp"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/lazyregexp"
 	"coldplane/report"
 )
 

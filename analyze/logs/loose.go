@@ -12,9 +12,9 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/unpack"
-	"coldplane/internal/auditlog"
-	"coldplane/internal/layout"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/evidence/auditlog"
+	"coldplane/internal/evidence/layout"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // places are where people put saved logs besides the paths a node or a bundle

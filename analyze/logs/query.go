@@ -9,7 +9,7 @@ import (
 	"coldplane/analyze/logs/scan"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // A Found is one text in one stream.

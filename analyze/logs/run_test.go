@@ -7,7 +7,7 @@ import (
 	"coldplane/analyze/logs/scan"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/reason"
 )
 
 func nodeOfText(t *testing.T, by signature.Emitter, text string) *Node {

@@ -3,7 +3,7 @@ package logs
 import (
 	"coldplane/analyze/logs/logline"
 	"coldplane/analyze/logs/signature"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // apiServerSays finds what among the programs with klog's lines only kube-apiserver

@@ -4,7 +4,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/unpack"
-	"coldplane/internal/auditlog"
+	"coldplane/internal/evidence/auditlog"
 )
 
 // strange says that a node's logs are nobody's: somebody gave a log, and no line of

@@ -6,7 +6,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/bundle"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/bundle"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // Families that are kept. The second name of each line is an older or a newer one.

@@ -30,7 +30,7 @@ import (
 	sigsjson "sigs.k8s.io/json"
 
 	"coldplane/analyze/etcdstore"
-	"coldplane/internal/kubetypes"
+	"coldplane/internal/evidence/kubetypes"
 )
 
 // A Decoder turns any stored value into a generic object. Make one with

@@ -5,7 +5,7 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // A Backend is what stands behind a webhook, a conversion or an aggregated API,

@@ -10,7 +10,7 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/etcdwal"
 	"coldplane/bundle"
-	"coldplane/internal/kinedb"
+	"coldplane/internal/model/kinedb"
 )
 
 // A Set gives the objects of one etcd database or of a Source. Its methods decode when

@@ -14,8 +14,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
-	"coldplane/internal/distro"
-	"coldplane/internal/layout"
+	"coldplane/internal/evidence/distro"
+	"coldplane/internal/evidence/layout"
 )
 
 // PKIDir is kubeadm's certificate directory.

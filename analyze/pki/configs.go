@@ -7,7 +7,7 @@ import (
 	"coldplane/analyze/kubeconfig"
 	"coldplane/analyze/kubelet"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // Places of the kubelet's own certificates: --cert-dir of the kubelet, and

@@ -10,7 +10,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // KeysPath is where a bundle says which private keys were on the node.

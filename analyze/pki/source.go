@@ -9,7 +9,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/bound"
 	"coldplane/bundle/decode/spki"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // MaxFiles bounds how many PEM files of a node are read.

@@ -9,7 +9,7 @@ import (
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // A StoredCA is a CA bundle inside an object of the cluster.

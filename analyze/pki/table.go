@@ -12,7 +12,7 @@ import (
 	"coldplane/analyze/kubeconfig"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
-	"coldplane/internal/layout"
+	"coldplane/internal/evidence/layout"
 	"coldplane/report"
 )
 

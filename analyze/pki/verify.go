@@ -10,7 +10,7 @@ import (
 	"errors"
 
 	"coldplane/bundle/decode/spki"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // Limits of one chain, so that a hostile set of certificates costs no more

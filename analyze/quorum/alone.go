@@ -7,7 +7,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // leaderless returns, for every node whose etcd runs and has found no leader up to the

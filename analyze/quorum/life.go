@@ -12,10 +12,10 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
-	"coldplane/internal/component"
-	"coldplane/internal/health"
-	"coldplane/internal/lazyregexp"
-	"coldplane/internal/msg"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
+	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/msg"
 )
 
 // weakness of a proof: a missing answer says little when nothing answered.

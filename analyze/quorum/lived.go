@@ -8,7 +8,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // recent is how close to the time of the evidence a member's own traces must

@@ -12,7 +12,7 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // serverVersions collects what a node says of etcd's version: the image in the

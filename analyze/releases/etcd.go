@@ -3,7 +3,7 @@ package releases
 import (
 	"time"
 
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // EtcdEnd returns when the support of a series 3.minor ended: the project cares for

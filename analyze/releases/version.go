@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // A Version is a release number of Kubernetes, etcd or a container runtime.

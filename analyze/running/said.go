@@ -6,7 +6,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // What "kubectl version" and "kubeadm upgrade plan" print of running versions.

@@ -7,7 +7,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/releases"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // nodeRow is a row of "kubectl get nodes": name, status, roles, age, version.

@@ -12,7 +12,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // Kinds of tokens.

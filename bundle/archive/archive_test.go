@@ -16,7 +16,7 @@ import (
 
 	"filippo.io/age"
 
-	"coldplane/internal/torture"
+	"coldplane/internal/tools/torture"
 )
 
 var testTime = time.Date(2026, 1, 2, 3, 4, 5, 6, time.UTC)

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // behindAccount matches what follows the @ behind a password: the host, or how a

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // plainParams are parameters of a URL whose values say how something is asked.

@@ -16,7 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"coldplane/bundle/decode/boltpage"
-	"coldplane/internal/torture"
+	"coldplane/internal/tools/torture"
 )
 
 // smallStore returns a database with canaries, and the offsets of the bytes that say

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // keptFlags are flags of the control plane's programs whose values are paths,

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"unicode"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // labelTriggers are parts of what people call a password. The names that

@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"sync"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // Bytes of a password that is looked for where nothing names it. A shorter one is too

@@ -3,7 +3,7 @@ package redact
 import (
 	"bytes"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // spacers stand where a person would type a blank, or nothing: between the arguments in a

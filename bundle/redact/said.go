@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // keyPhrases are keys that have a name of two words in sentences, and what a value

@@ -9,7 +9,7 @@ import (
 	"io"
 	"net"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // ErrLeak is what a Scanner's error wraps when something must not leave the node.

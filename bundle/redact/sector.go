@@ -7,7 +7,7 @@ import (
 	"reflect"
 
 	"coldplane/bundle/decode/kubevalue"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // sectorBytes is the least that a failing disk replaces by something else. A shorter field

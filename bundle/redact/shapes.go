@@ -6,7 +6,7 @@ import (
 	"encoding/base64"
 	"unicode"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // A shape is one kind of secret that can be told from its looks.

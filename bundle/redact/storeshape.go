@@ -7,7 +7,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"coldplane/bundle/decode/kubevalue"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // A database has no checksums. A flipped bit in a length makes a key of the value

@@ -14,7 +14,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/cmd/coldplane/internal/audit/auditview"
 	"coldplane/cmd/coldplane/internal/timeline"
-	"coldplane/internal/audittrail"
+	"coldplane/internal/model/audittrail"
 )
 
 type auditFlags struct {

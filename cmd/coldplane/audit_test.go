@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"coldplane/internal/auditlog/audittest"
+	"coldplane/internal/evidence/auditlog/audittest"
 )
 
 func TestAuditLogInOtherForms(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"coldplane/internal/auditlog/audittest"
+	"coldplane/internal/evidence/auditlog/audittest"
 )
 
 // TestAuditPeers prints the time and memory of `audit --top user` beside jq counting the same,

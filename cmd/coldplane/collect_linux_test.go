@@ -18,7 +18,7 @@ import (
 
 	"coldplane/bundle/archive"
 	"coldplane/collect"
-	"coldplane/internal/torture"
+	"coldplane/internal/tools/torture"
 )
 
 var built struct {

@@ -14,7 +14,7 @@ import (
 	"filippo.io/age"
 
 	"coldplane/cmd/coldplane/confine"
-	"coldplane/internal/torture/hostile"
+	"coldplane/internal/tools/torture/hostile"
 )
 
 // runProgram runs the built program and returns what a user sees.

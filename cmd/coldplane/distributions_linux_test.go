@@ -24,7 +24,7 @@ import (
 
 	"coldplane/analyze/etcdstore/storetest"
 	"coldplane/bundle/bundletest"
-	"coldplane/internal/kine/kinetest"
+	"coldplane/internal/evidence/kine/kinetest"
 	"coldplane/report"
 )
 

@@ -23,8 +23,8 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/confine"
-	"coldplane/internal/torture"
-	"coldplane/internal/torture/hostile"
+	"coldplane/internal/tools/torture"
+	"coldplane/internal/tools/torture/hostile"
 	"coldplane/report"
 	"coldplane/report/formats"
 	"coldplane/report/jsonfmt"

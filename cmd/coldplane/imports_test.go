@@ -15,20 +15,20 @@ var layers = []struct {
 	prefix string
 	height int
 }{
-	{"coldplane/internal/lazyregexp", -2}, {"coldplane/internal/msg", -1}, {"coldplane/internal/distro", -1}, {"coldplane/bundle/decode", 0}, {"coldplane/bundle/hostfacts", 0}, {"coldplane/internal/kine", 0}, {"coldplane/bundle", 1}, {"coldplane/report", 2},
-	{"coldplane/internal/component", 3}, {"coldplane/internal/reason", 3}, {"coldplane/internal/layout", 3},
-	{"coldplane/cmd/coldplane/internal/kubeadmconfig/kubeadmedit", 3}, {"coldplane/cmd/coldplane/internal/timeline", 3}, {"coldplane/internal/shell", 4}, {"coldplane/internal/look", 5}, {"coldplane/internal/recovery", 6},
-	{"coldplane/collect", 4}, {"coldplane/analyze", 4}, {"coldplane/internal/blame", 6},
-	{"coldplane/cmd/coldplane/internal/get/kubetable", 0}, {"coldplane/cmd/coldplane/internal/inspect/nested", 2}, {"coldplane/internal/auditlog", 2}, {"coldplane/cmd/coldplane/internal/plaintext", 3}, {"coldplane/cmd/coldplane/internal/audit/auditview", 6}, {"coldplane/cmd/coldplane/internal/etcd/etcdview", 6}, {"coldplane/cmd/coldplane/internal/diff/statediff", 6}, {"coldplane/internal/dbcheck", 7}, {"coldplane/cmd/coldplane/internal/kubeadmconfig", 6},
+	{"coldplane/internal/text/lazyregexp", -2}, {"coldplane/internal/text/msg", -1}, {"coldplane/internal/evidence/distro", -1}, {"coldplane/bundle/decode", 0}, {"coldplane/bundle/hostfacts", 0}, {"coldplane/internal/evidence/kine", 0}, {"coldplane/bundle", 1}, {"coldplane/report", 2},
+	{"coldplane/internal/model/component", 3}, {"coldplane/internal/model/reason", 3}, {"coldplane/internal/evidence/layout", 3},
+	{"coldplane/cmd/coldplane/internal/kubeadmconfig/kubeadmedit", 3}, {"coldplane/cmd/coldplane/internal/timeline", 3}, {"coldplane/internal/advice/shell", 4}, {"coldplane/internal/advice/look", 5}, {"coldplane/internal/advice/recovery", 6},
+	{"coldplane/collect", 4}, {"coldplane/analyze", 4}, {"coldplane/internal/model/blame", 6},
+	{"coldplane/cmd/coldplane/internal/get/kubetable", 0}, {"coldplane/cmd/coldplane/internal/inspect/nested", 2}, {"coldplane/internal/evidence/auditlog", 2}, {"coldplane/cmd/coldplane/internal/plaintext", 3}, {"coldplane/cmd/coldplane/internal/audit/auditview", 6}, {"coldplane/cmd/coldplane/internal/etcd/etcdview", 6}, {"coldplane/cmd/coldplane/internal/diff/statediff", 6}, {"coldplane/internal/model/dbcheck", 7}, {"coldplane/cmd/coldplane/internal/kubeadmconfig", 6},
 	{"coldplane/cmd/coldplane/internal/get/resources", 5}, {"coldplane/cmd/coldplane/internal/serve/apiserver", 6}, {"coldplane/cmd/coldplane/internal/get/kubeget", 6},
-	{"coldplane/internal/helm", 2},
-	{"coldplane/cmd/coldplane/internal/fleet", 7}, {"coldplane/cmd/coldplane/internal/fleet/fleetreport", 8}, {"coldplane/internal/htmlpage", 1},
-	{"coldplane/internal/kine/kinetest", 5}, {"coldplane/rules", 7}, {"coldplane/cmd", 9}, {"coldplane/internal", 10},
+	{"coldplane/internal/evidence/helm", 2},
+	{"coldplane/cmd/coldplane/internal/fleet", 7}, {"coldplane/cmd/coldplane/internal/fleet/fleetreport", 8}, {"coldplane/internal/text/htmlpage", 1},
+	{"coldplane/internal/evidence/kine/kinetest", 5}, {"coldplane/rules", 7}, {"coldplane/cmd", 9}, {"coldplane/internal", 10},
 }
 
 func height(pkg string) (h int, tree string) {
 	best := ""
-	if pkg == "coldplane/internal/health" || pkg == "coldplane/internal/activity" || pkg == "coldplane/internal/kinedb" || pkg == "coldplane/internal/audittrail" { // a fact that is not offered to other programs
+	if pkg == "coldplane/internal/model/health" || pkg == "coldplane/internal/model/activity" || pkg == "coldplane/internal/model/kinedb" || pkg == "coldplane/internal/model/audittrail" { // a fact that is not offered to other programs
 		pkg = "coldplane/analyze"
 	}
 	if pkg == "coldplane/cmd/coldplane/internal/rules/userrules" {
@@ -85,7 +85,7 @@ func TestImportDirection(t *testing.T) {
 		}
 		if tree == "coldplane/bundle/decode" {
 			for _, imp := range p.Imports {
-				if _, tree := height(imp); strings.HasPrefix(imp, "coldplane/") && tree != "coldplane/bundle/decode" && tree != "coldplane/internal/lazyregexp" {
+				if _, tree := height(imp); strings.HasPrefix(imp, "coldplane/") && tree != "coldplane/bundle/decode" && tree != "coldplane/internal/text/lazyregexp" {
 					t.Errorf("%s imports %s: decoders import nothing of ours", p.ImportPath, imp)
 				}
 			}

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"coldplane/internal/distro"
+	"coldplane/internal/evidence/distro"
 )
 
 // evidenceDirs are where a running system keeps what is evidence. Below its own

@@ -8,7 +8,7 @@ import (
 
 	"coldplane/analyze/etcdstore/storetest"
 	"coldplane/bundle/decode/walframe/walframetest"
-	"coldplane/internal/kine/kinetest"
+	"coldplane/internal/evidence/kine/kinetest"
 )
 
 const bootstrapHash = "3fa9c07be215"

@@ -22,7 +22,7 @@ import (
 	"time"
 
 	"coldplane/bundle/archive"
-	"coldplane/internal/torture"
+	"coldplane/internal/tools/torture"
 	"coldplane/report/formats"
 )
 

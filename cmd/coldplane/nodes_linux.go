@@ -13,7 +13,7 @@ import (
 	"filippo.io/age"
 
 	"coldplane/collect"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 var (

@@ -16,7 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"coldplane/internal/torture"
+	"coldplane/internal/tools/torture"
 	"coldplane/report"
 )
 

@@ -31,7 +31,7 @@ var peerShapes = map[string]string{
 // TestPeers prints the time and memory of coldplane beside etcdutl: medians of whole
 // processes, run in turn, with a warm page cache. It is for `make bench`.
 // COLDPLANE_PEERS lists shapes, database files and "nodes"; without it nothing runs.
-// etcdutl is built from internal/peers.
+// etcdutl is built from internal/tools/peers.
 func TestPeers(t *testing.T) {
 	inputs := strings.Fields(os.Getenv("COLDPLANE_PEERS"))
 	if inputs = slices.DeleteFunc(inputs, servePeer); len(inputs) == 0 {
@@ -40,7 +40,7 @@ func TestPeers(t *testing.T) {
 	bin := t.TempDir() + "/"
 	for _, c := range [][]string{
 		{"build", "-o", bin, "."},
-		{"build", "-C", "../../internal/peers", "-o", bin, "go.etcd.io/etcd/etcdutl/v3"},
+		{"build", "-C", "../../internal/tools/peers", "-o", bin, "go.etcd.io/etcd/etcdutl/v3"},
 	} {
 		if out, err := exec.Command("go", c...).CombinedOutput(); err != nil {
 			t.Fatalf("cannot build the programs: %v: %s", err, out)

@@ -208,13 +208,13 @@ func saveSnapshot(t *testing.T, c *clientv3.Client, p string) {
 	writeTo(t, p, b)
 }
 
-// peerTool builds a tool of the module internal/peers. It skips the test where
+// peerTool builds a tool of the module internal/tools/peers. It skips the test where
 // that cannot be done, without the modules or the go command.
 func peerTool(t testing.TB, name, pkg string) string {
 	t.Helper()
 	bin := filepath.Join(t.TempDir(), name)
 	c := exec.Command("go", "build", "-trimpath", "-o", bin, pkg)
-	c.Dir = "../../internal/peers"
+	c.Dir = "../../internal/tools/peers"
 	if out, err := c.CombinedOutput(); err != nil {
 		t.Skipf("%s cannot be built here: %v\n%s", name, err, out)
 	}

@@ -13,7 +13,7 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
-	"coldplane/internal/kine"
+	"coldplane/internal/evidence/kine"
 )
 
 type scrubFlags struct{ level, out string }

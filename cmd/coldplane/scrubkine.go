@@ -11,7 +11,7 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
-	"coldplane/internal/kine"
+	"coldplane/internal/evidence/kine"
 )
 
 // scrubKine writes a scrubbed copy of the SQLite database src, whose name is in.

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"coldplane/cmd/coldplane/internal/serve/apiserver"
-	"coldplane/internal/shell"
+	"coldplane/internal/advice/shell"
 )
 
 type serveFlags struct {

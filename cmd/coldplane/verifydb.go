@@ -13,9 +13,9 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/verify/dbfile"
-	"coldplane/internal/dbcheck"
-	"coldplane/internal/recovery"
-	"coldplane/internal/shell"
+	"coldplane/internal/advice/recovery"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/dbcheck"
 	"coldplane/report/columns"
 )
 

@@ -3,7 +3,7 @@ package html
 import (
 	"reflect"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 	"coldplane/report"
 )
 

@@ -7,7 +7,7 @@ import (
 	g "maragu.dev/gomponents"
 	h "maragu.dev/gomponents/html"
 
-	"coldplane/internal/htmlpage"
+	"coldplane/internal/text/htmlpage"
 	"coldplane/report"
 	short "coldplane/report/internal/brief"
 	"coldplane/report/words"

@@ -14,7 +14,7 @@ import (
 	g "maragu.dev/gomponents"
 	h "maragu.dev/gomponents/html"
 
-	"coldplane/internal/htmlpage"
+	"coldplane/internal/text/htmlpage"
 	"coldplane/report"
 	"coldplane/report/words"
 )

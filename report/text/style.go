@@ -3,7 +3,7 @@ package text
 import (
 	"strings"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 	"coldplane/report"
 )
 

@@ -1,7 +1,7 @@
 package words
 
 import (
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 	"coldplane/report"
 )
 

@@ -7,9 +7,9 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/objects"
-	"coldplane/internal/component"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

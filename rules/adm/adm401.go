@@ -9,9 +9,9 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
-	"coldplane/internal/blame"
-	"coldplane/internal/component"
-	"coldplane/internal/msg"
+	"coldplane/internal/model/blame"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -10,12 +10,12 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/blame"
-	"coldplane/internal/component"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
-	"coldplane/internal/shell"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/blame"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -10,7 +10,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // A config is one API server's encryption configuration, by names only: the

@@ -15,9 +15,9 @@ import (
 
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
-	"coldplane/internal/shell"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

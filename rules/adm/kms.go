@@ -8,9 +8,9 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
-	"coldplane/internal/shell"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

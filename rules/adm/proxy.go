@@ -10,9 +10,9 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/blame"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/model/blame"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -17,7 +17,7 @@ import (
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -14,12 +14,12 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/kinedb"
-	"coldplane/internal/layout"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/evidence/layout"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/kinedb"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -7,8 +7,8 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/identity"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/msg"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

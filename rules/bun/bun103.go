@@ -9,10 +9,10 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/layout"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/evidence/layout"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -13,9 +13,9 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/activity"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/model/activity"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

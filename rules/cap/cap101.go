@@ -14,9 +14,9 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

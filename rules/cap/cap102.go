@@ -5,10 +5,10 @@ import (
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -5,9 +5,9 @@ import (
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/objects"
-	"coldplane/internal/component"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

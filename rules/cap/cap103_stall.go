@@ -8,9 +8,9 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -7,9 +7,9 @@ import (
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/component"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )

@@ -8,8 +8,8 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
-	"coldplane/internal/component"
-	"coldplane/internal/msg"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

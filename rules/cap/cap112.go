@@ -10,8 +10,8 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/msg"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

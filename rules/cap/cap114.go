@@ -6,8 +6,8 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/msg"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

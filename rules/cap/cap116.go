@@ -9,8 +9,8 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/component"
-	"coldplane/internal/msg"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

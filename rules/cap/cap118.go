@@ -4,9 +4,9 @@ import (
 	"fmt"
 
 	"coldplane/analyze"
-	"coldplane/internal/component"
-	"coldplane/internal/kinedb"
-	"coldplane/internal/msg"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/kinedb"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

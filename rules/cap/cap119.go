@@ -4,10 +4,10 @@ import (
 	"fmt"
 
 	"coldplane/analyze"
-	"coldplane/internal/component"
-	"coldplane/internal/kinedb"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/kinedb"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

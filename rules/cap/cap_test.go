@@ -5,7 +5,7 @@ import (
 
 	"coldplane/analyze/analyzetest"
 	"coldplane/analyze/etcddb"
-	"coldplane/internal/kine/kinetest"
+	"coldplane/internal/evidence/kine/kinetest"
 )
 
 func TestRules(t *testing.T) {

@@ -3,8 +3,8 @@ package cap
 import (
 	"coldplane/analyze"
 	"coldplane/bundle"
-	"coldplane/internal/kinedb"
-	"coldplane/internal/msg"
+	"coldplane/internal/model/kinedb"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -12,8 +12,8 @@ import (
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/metrics"
 	"coldplane/bundle"
-	"coldplane/internal/lazyregexp"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

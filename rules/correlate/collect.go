@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -14,9 +14,9 @@ import (
 	"strings"
 
 	"coldplane/analyze"
-	"coldplane/internal/component"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/internal/catalogue"
 )

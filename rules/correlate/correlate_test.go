@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"coldplane/analyze/logs/signature"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/reason"
 	"coldplane/report"
 	"coldplane/rules/internal/catalogue"
 )

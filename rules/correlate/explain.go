@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"coldplane/internal/component"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
 	"coldplane/report"
 )
 

@@ -3,7 +3,7 @@ package correlate
 import (
 	"slices"
 
-	"coldplane/internal/reason"
+	"coldplane/internal/model/reason"
 	"coldplane/report"
 )
 

@@ -3,8 +3,8 @@ package correlate
 import (
 	"testing"
 
-	"coldplane/internal/component"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
 	"coldplane/report"
 )
 

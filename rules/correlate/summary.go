@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -3,7 +3,7 @@ package correlate
 import (
 	"slices"
 
-	"coldplane/internal/component"
+	"coldplane/internal/model/component"
 	"coldplane/report"
 )
 

@@ -10,7 +10,7 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // A listing is what saved "ls -l" output says of the data directory in use.

@@ -15,8 +15,8 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

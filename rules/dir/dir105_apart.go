@@ -9,7 +9,7 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/etcdwal"
 	"coldplane/bundle/decode/walframe"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

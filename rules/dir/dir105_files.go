@@ -17,8 +17,8 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/decode/walframe"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

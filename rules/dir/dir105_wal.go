@@ -3,7 +3,7 @@ package dir
 import (
 	"coldplane/analyze"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

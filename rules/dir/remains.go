@@ -8,8 +8,8 @@ import (
 	"coldplane/analyze/etcddir"
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/etcdwal"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

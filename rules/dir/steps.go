@@ -1,9 +1,9 @@
 package dir
 
 import (
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
-	"coldplane/internal/shell"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

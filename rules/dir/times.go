@@ -6,7 +6,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/provenance"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 const stamp = "2006-01-02 15:04:05Z"

@@ -8,9 +8,9 @@ import (
 	"coldplane/analyze/endpoint"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -11,8 +11,8 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/msg"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )

@@ -14,8 +14,8 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

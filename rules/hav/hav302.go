@@ -8,8 +8,8 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )

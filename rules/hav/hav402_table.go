@@ -4,8 +4,8 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/running"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -8,8 +8,8 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/component"
-	"coldplane/internal/health"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
 )
 
 // apiState is what the nodes say of their API servers together.

@@ -11,7 +11,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // Rules is the family.

@@ -9,10 +9,10 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/lazyregexp"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

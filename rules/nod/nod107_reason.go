@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"coldplane/internal/component"
-	"coldplane/internal/look"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/model/component"
 	"coldplane/report"
 )
 

@@ -14,11 +14,11 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
-	"coldplane/internal/component"
-	"coldplane/internal/lazyregexp"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -5,9 +5,9 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/logs"
-	"coldplane/internal/component"
-	"coldplane/internal/lazyregexp"
-	"coldplane/internal/msg"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/msg"
 )
 
 var (

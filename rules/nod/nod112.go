@@ -11,9 +11,9 @@ import (
 	"coldplane/analyze/pki"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -9,7 +9,7 @@ import (
 	"coldplane/analyze/kubeadm"
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -14,10 +14,10 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
-	"coldplane/internal/distro"
-	"coldplane/internal/layout"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/evidence/distro"
+	"coldplane/internal/evidence/layout"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -7,9 +7,9 @@ import (
 	creds "coldplane/analyze/pki"
 	"coldplane/analyze/running"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -9,9 +9,9 @@ import (
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
-	"coldplane/internal/component"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

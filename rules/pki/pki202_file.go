@@ -7,8 +7,8 @@ import (
 
 	creds "coldplane/analyze/pki"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/blame"
-	"coldplane/internal/msg"
+	"coldplane/internal/model/blame"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -10,7 +10,7 @@ import (
 	creds "coldplane/analyze/pki"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle/decode/spki"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -11,7 +11,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

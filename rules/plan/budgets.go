@@ -2,7 +2,7 @@ package plan
 
 import (
 	"coldplane/analyze/objects"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // named bounds how many budgets the plan lists.

@@ -6,7 +6,7 @@ import (
 
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/rules/recipe"
 )
 

@@ -16,8 +16,8 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/msg"
-	"coldplane/internal/shell"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/recipe"
 )

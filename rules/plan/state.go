@@ -6,8 +6,8 @@ import (
 
 	"coldplane/analyze/releases"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/upg"
 )

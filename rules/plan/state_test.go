@@ -7,7 +7,7 @@ import (
 
 	"coldplane/analyze/releases"
 	"coldplane/bundle"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/reason"
 	"coldplane/report"
 	"coldplane/rules/upg"
 )

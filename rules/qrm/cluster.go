@@ -4,7 +4,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // live tells clusters of running or stopped members from those that only a

@@ -8,8 +8,8 @@ import (
 	"coldplane/analyze/etcdctl"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -8,8 +8,8 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/metrics"
 	"coldplane/bundle"
-	"coldplane/internal/lazyregexp"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -2,7 +2,7 @@ package qrm
 
 import (
 	"coldplane/analyze/logs/signature"
-	"coldplane/internal/look"
+	"coldplane/internal/advice/look"
 	"coldplane/report"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/quorum"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

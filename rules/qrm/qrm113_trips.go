@@ -11,7 +11,7 @@ import (
 	"coldplane/analyze/metrics"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

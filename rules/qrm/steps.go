@@ -4,8 +4,8 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/look"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/model/component"
 	"coldplane/report"
 )
 

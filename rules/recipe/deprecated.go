@@ -9,11 +9,11 @@ import (
 	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/kubeadm"
 	"coldplane/bundle"
-	"coldplane/internal/distro"
-	"coldplane/internal/layout"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
-	"coldplane/internal/shell"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/evidence/distro"
+	"coldplane/internal/evidence/layout"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -2,7 +2,7 @@ package recipe
 
 import (
 	"coldplane/analyze/releases"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -3,7 +3,7 @@
 // evidence are quoted, and nothing is deleted.
 package recipe
 
-import "coldplane/internal/shell"
+import "coldplane/internal/advice/shell"
 
 // Object is the name of an API object as an argument of kubectl, or NAME for one that no
 // API server accepts.

@@ -10,7 +10,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -10,10 +10,10 @@ import (
 	"coldplane/analyze/objectdiff"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/dbcheck"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/dbcheck"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -9,8 +9,8 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/analyze/yamlfile"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"coldplane/analyze"
-	"coldplane/internal/blame"
-	"coldplane/internal/health"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/blame"
+	"coldplane/internal/model/health"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -7,8 +7,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/yamldoc"
-	"coldplane/internal/blame"
-	"coldplane/internal/msg"
+	"coldplane/internal/model/blame"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

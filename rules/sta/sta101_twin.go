@@ -6,7 +6,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

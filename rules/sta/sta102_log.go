@@ -9,8 +9,8 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

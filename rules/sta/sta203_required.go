@@ -6,8 +6,8 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/blame"
-	"coldplane/internal/msg"
+	"coldplane/internal/model/blame"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -9,7 +9,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/pki"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

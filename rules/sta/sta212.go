@@ -7,10 +7,10 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/blame"
-	"coldplane/internal/component"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/blame"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -14,9 +14,9 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"coldplane/analyze"
-	"coldplane/internal/lazyregexp"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"coldplane/analyze/logs"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 )
 
 // An account is what happened to a component, in the parts that a message is made of.

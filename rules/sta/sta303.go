@@ -9,11 +9,11 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/scan"
 	"coldplane/bundle"
-	"coldplane/internal/blame"
-	"coldplane/internal/component"
-	"coldplane/internal/health"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/blame"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

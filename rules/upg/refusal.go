@@ -7,8 +7,8 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/releases"
-	"coldplane/internal/component"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )

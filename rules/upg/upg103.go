@@ -5,8 +5,8 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/running"
-	"coldplane/internal/component"
-	"coldplane/internal/msg"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )

@@ -9,7 +9,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

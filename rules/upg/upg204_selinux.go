@@ -11,7 +11,7 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -11,12 +11,12 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/helm"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
-	"coldplane/internal/reason"
-	"coldplane/internal/shell"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/evidence/helm"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

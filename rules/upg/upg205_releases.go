@@ -10,7 +10,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/kubevalue"
-	"coldplane/internal/helm"
+	"coldplane/internal/evidence/helm"
 )
 
 // An inventory is the Helm releases of the cluster, and where each was read.

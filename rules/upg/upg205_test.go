@@ -8,8 +8,8 @@ import (
 
 	"coldplane/analyze/etcdstore/storetest"
 	"coldplane/bundle"
-	"coldplane/internal/helm"
-	"coldplane/internal/helm/helmtest"
+	"coldplane/internal/evidence/helm"
+	"coldplane/internal/evidence/helm/helmtest"
 )
 
 var releaseBlock = regexp.MustCompile(`(?ms)^release (\S+) (\S+) (\S+) (\d+) (\S+)\n(.*?)^end\n`)

@@ -13,9 +13,9 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )

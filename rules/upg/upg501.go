@@ -9,9 +9,9 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/running"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/look"
-	"coldplane/internal/msg"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 

@@ -8,8 +8,8 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/analyze/running"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/msg"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )

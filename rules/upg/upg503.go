@@ -8,8 +8,8 @@ import (
 	"coldplane/analyze/kubelet"
 	"coldplane/analyze/releases"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/msg"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )

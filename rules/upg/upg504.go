@@ -9,8 +9,8 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/msg"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
 )

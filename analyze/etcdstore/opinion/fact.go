@@ -7,8 +7,8 @@ import (
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/etcdstore"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/health"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
 )
 
 // MaxSize is the size in bytes up to which a database is shown to etcd's store.

@@ -10,7 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // A Flag is a command-line flag of the manifest with its place in it.

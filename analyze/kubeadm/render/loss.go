@@ -3,7 +3,7 @@ package render
 import (
 	"strings"
 
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // Loss says what is lost when kubeadm undoes a change, and whether it is about

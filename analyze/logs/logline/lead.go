@@ -1,6 +1,6 @@
 package logline
 
-import "coldplane/internal/lazyregexp"
+import "coldplane/internal/text/lazyregexp"
 
 // leads are what stands before a line that somebody copied or a tool passed on:
 // blanks, mail's "> ", zeros of a power cut, and the names that stern, grep,

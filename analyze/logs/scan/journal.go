@@ -6,7 +6,7 @@ import (
 
 	"coldplane/analyze/logs/logline"
 	"coldplane/bundle/decode/journal"
-	"coldplane/internal/msg"
+	"coldplane/internal/text/msg"
 )
 
 // IsJournal reports whether a file begins as journald's own files do.

@@ -3,7 +3,7 @@ package scan
 import (
 	"strings"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // A secret is one kind of secret that programs print.

@@ -3,7 +3,7 @@ package scan
 import (
 	"coldplane/analyze/logs/logline"
 	"coldplane/analyze/logs/signature"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 var (

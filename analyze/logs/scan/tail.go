@@ -7,7 +7,7 @@ import (
 
 	"coldplane/analyze/logs/logline"
 	"coldplane/analyze/logs/signature"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 	"fmt"
 	"io"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 var linked = lazyregexp.New(`v[0-9]{1,3}\.[0-9]{1,3}\.[0-9]{1,3}(?:[-+][0-9A-Za-z.+-]{1,60})?\x00`)

@@ -12,7 +12,7 @@ import (
 
 	"coldplane/bundle/decode/walframe"
 	"coldplane/bundle/decode/walframe/walframetest"
-	"coldplane/internal/torture"
+	"coldplane/internal/tools/torture"
 )
 
 // damageClasses are ways in which a log loses or changes bytes. Each gets the

@@ -19,7 +19,7 @@ import (
 	sigsyaml "sigs.k8s.io/yaml"
 
 	"coldplane/bundle/decode/bound"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // KubeletBytes is the most that the kubelet reads of a manifest (pkg/kubelet/config/file.go

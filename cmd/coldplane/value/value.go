@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 var timeSyntax = lazyregexp.New(`^(\d{4}-\d\d-\d\d)(?:(?:T| +)(\d\d?:\d\d)(:\d\d(?:[.,]\d+)?)?)? *(Z|[+-]\d\d(?::?\d\d)?)? *(?:UTC|GMT)?$`)

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 	"coldplane/report"
 )
 

@@ -15,7 +15,7 @@ import (
 	"syscall"
 	"unicode"
 
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // A cluster is what SOURCE has under one name.

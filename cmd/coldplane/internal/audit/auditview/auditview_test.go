@@ -11,9 +11,9 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/bundle"
-	"coldplane/internal/auditlog"
-	"coldplane/internal/auditlog/audittest"
-	"coldplane/internal/audittrail"
+	"coldplane/internal/evidence/auditlog"
+	"coldplane/internal/evidence/auditlog/audittest"
+	"coldplane/internal/model/audittrail"
 )
 
 type line = audittest.Line

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"coldplane/internal/auditlog"
-	"coldplane/internal/kubetypes"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/evidence/auditlog"
+	"coldplane/internal/evidence/kubetypes"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // Terms are a filter as a user writes it. A request must match one term of each list that

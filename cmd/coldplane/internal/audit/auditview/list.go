@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"coldplane/internal/auditlog"
-	"coldplane/internal/audittrail"
+	"coldplane/internal/evidence/auditlog"
+	"coldplane/internal/model/audittrail"
 )
 
 // sortWindow is the memory in which requests are put in the order of their Time: about

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"coldplane/cmd/coldplane/internal/plaintext"
-	"coldplane/internal/audittrail"
+	"coldplane/internal/model/audittrail"
 )
 
 // A Summary says what a view has read, and what it lacks.

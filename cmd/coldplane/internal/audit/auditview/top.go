@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"coldplane/internal/auditlog"
-	"coldplane/internal/audittrail"
+	"coldplane/internal/evidence/auditlog"
+	"coldplane/internal/model/audittrail"
 )
 
 // maxRanksSize bounds the memory of a ranking: about 80,000 short keys.

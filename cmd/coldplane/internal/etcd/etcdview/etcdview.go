@@ -10,7 +10,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
-	"coldplane/internal/kinedb"
+	"coldplane/internal/model/kinedb"
 )
 
 // Databases reads the etcd and kine databases of every node.

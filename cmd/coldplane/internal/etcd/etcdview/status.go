@@ -10,8 +10,8 @@ import (
 	"coldplane/analyze/etcdstore/opinion"
 	"coldplane/analyze/facts"
 	"coldplane/analyze/objects"
-	"coldplane/internal/kine"
-	"coldplane/internal/kinedb"
+	"coldplane/internal/evidence/kine"
+	"coldplane/internal/model/kinedb"
 	"coldplane/report"
 )
 

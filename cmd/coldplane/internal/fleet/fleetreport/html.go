@@ -14,7 +14,7 @@ import (
 	h "maragu.dev/gomponents/html"
 
 	"coldplane/cmd/coldplane/internal/plaintext"
-	"coldplane/internal/htmlpage"
+	"coldplane/internal/text/htmlpage"
 	"coldplane/report"
 )
 

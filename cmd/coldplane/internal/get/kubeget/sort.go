@@ -10,7 +10,7 @@ import (
 
 	"coldplane/cmd/coldplane/internal/get/kubetable"
 	"coldplane/cmd/coldplane/internal/get/resources"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // A sortKey orders objects as kubectl does: absent values first, numbers and quantities by

@@ -3,7 +3,7 @@ package resources
 import (
 	"strings"
 
-	"coldplane/internal/kubetypes"
+	"coldplane/internal/evidence/kubetypes"
 )
 
 const (

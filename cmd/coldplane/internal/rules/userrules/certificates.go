@@ -7,7 +7,7 @@ import (
 	"coldplane/analyze/pki"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
-	"coldplane/internal/component"
+	"coldplane/internal/model/component"
 )
 
 func certificateList() collection {

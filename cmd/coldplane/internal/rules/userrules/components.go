@@ -11,8 +11,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
-	"coldplane/internal/health"
-	"coldplane/internal/layout"
+	"coldplane/internal/evidence/layout"
+	"coldplane/internal/model/health"
 	"coldplane/report"
 )
 

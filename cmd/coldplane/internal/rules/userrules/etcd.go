@@ -10,8 +10,8 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/health"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
 )
 
 func memberList() collection {

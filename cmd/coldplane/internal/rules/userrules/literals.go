@@ -11,7 +11,7 @@ import (
 	"cel.dev/cel-go/common/types"
 
 	"coldplane/cmd/coldplane/internal/get/resources"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // wholeVersion is stricter than releases.Parse, which ignores what follows a number.

@@ -18,7 +18,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
 	"coldplane/cmd/coldplane/internal/get/resources"
-	"coldplane/internal/component"
+	"coldplane/internal/model/component"
 )
 
 // Bounds of objects[TYPE], which is held in memory. forEach holds one object at a time.

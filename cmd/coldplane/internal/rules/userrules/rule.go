@@ -9,9 +9,9 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"coldplane/analyze"
-	"coldplane/internal/component"
-	"coldplane/internal/lazyregexp"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/lazyregexp"
 	"coldplane/report"
 	"coldplane/rules"
 )

@@ -12,9 +12,9 @@ import (
 	"coldplane/analyze/logs/scan"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
-	"coldplane/internal/component"
-	"coldplane/internal/health"
-	"coldplane/internal/reason"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
+	"coldplane/internal/model/reason"
 	"coldplane/report"
 	"coldplane/rules/said"
 )

@@ -10,7 +10,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"coldplane/bundle/decode/yamldoc"
-	"coldplane/internal/lazyregexp"
+	"coldplane/internal/text/lazyregexp"
 )
 
 var (

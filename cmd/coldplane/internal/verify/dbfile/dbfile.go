@@ -14,7 +14,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/cmd/coldplane/internal/plaintext"
-	"coldplane/internal/dbcheck"
+	"coldplane/internal/model/dbcheck"
 )
 
 // A State is the integrity of a database file.

@@ -7,7 +7,7 @@ import (
 
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/etcdstore/storetest"
-	"coldplane/internal/dbcheck"
+	"coldplane/internal/model/dbcheck"
 )
 
 func judged(t *testing.T, path string, db []byte) *Verdict {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"coldplane/analyze/facts"
-	"coldplane/internal/distro"
+	"coldplane/internal/evidence/distro"
 )
 
 // Distribution is the one that the file's Node objects show, or else the one in whose data

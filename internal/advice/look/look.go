@@ -1,0 +1,128 @@
+// Package look makes the steps with which a rule says what to look at. Their commands change
+// nothing. Commands that change a cluster come from package recovery alone, whose plans are
+// run against real control planes.
+//
+// A step is made for kubeadm. For rewrites it for the distribution of the evidence.
+package look
+
+import (
+	"slices"
+	"strings"
+
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/evidence/distro"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// The verbs of a report.Query.
+const (
+	logs     = "logs"
+	status   = "status"
+	etcdctl  = "etcdctl"
+	anywhere = "anywhere"
+	host     = "host"
+	kubeadm  = "kubeadm"
+)
+
+// Arguments of Etcdctl that every distribution can answer.
+const (
+	Members        = "member list -w table"
+	EndpointStatus = "endpoint status --cluster -w table"
+	EndpointHealth = "endpoint health --cluster"
+	Alarms         = "alarm list"
+)
+
+// Logs shows the end of a component's log.
+func Logs(text string, c report.ComponentName) report.Step { return step(text, logs, string(c)) }
+
+// Status shows whether a component's container or service runs.
+func Status(text string, c report.ComponentName) report.Step { return step(text, status, string(c)) }
+
+// Etcdctl asks etcd, with arguments such as Members.
+func Etcdctl(text, args string) report.Step { return step(text, etcdctl, args) }
+
+// Anywhere is a command that needs no shell on a node: kubectl, coldplane, or a probe over the network.
+func Anywhere(text, command string) report.Step { return step(text, anywhere, command) }
+
+// Host is a command for the shell of any Linux node. It names no path or program of kubeadm's,
+// unless the evidence did.
+func Host(text, command string) report.Step { return step(text, host, command) }
+
+// Kubeadm is a step that makes sense only where kubeadm is in use, and is left out elsewhere.
+// The command may be "".
+func Kubeadm(text, command string) report.Step { return step(text, kubeadm, command) }
+
+func step(text, verb, arg string) report.Step {
+	q := report.Query{Verb: verb, Arg: arg}
+	return report.Step{Text: text, Command: command(shell.Kubeadm, q), Query: q}
+}
+
+// For returns the steps as they are written for a platform. Steps that this package did not
+// make stay as they are.
+func For(p shell.Platform, steps []report.Step) []report.Step {
+	out := make([]report.Step, 0, len(steps))
+	define := p.DefineEtcdctl()
+	for _, s := range steps {
+		q := s.Query
+		if q.Verb == kubeadm && !p.Kubeadm {
+			continue
+		}
+		if s.Query = (report.Query{}); q.Verb != "" {
+			s.Command = command(p, q)
+		}
+		if q.Verb == etcdctl && define != "" {
+			s.Command, define = define+"\n"+s.Command, ""
+		}
+		if !slices.Contains(out, s) {
+			out = append(out, s)
+		}
+	}
+	if len(out) == 0 && len(steps) > 0 {
+		out = append(out, report.Step{Text: msg.Sprintf("Make the change in the configuration of %s.", p.Title)})
+	}
+	return out
+}
+
+func command(p shell.Platform, q report.Query) string {
+	if p.Is(distro.Talos) {
+		return onTalos(p, q)
+	}
+	unit := p.Unit(report.ComponentName(q.Arg))
+	containers := p.Crictl() + " ps -a --name " + shell.Quote("^"+q.Arg+"$")
+	switch {
+	case q.Verb == etcdctl:
+		return "etcdctl " + q.Arg
+	case q.Verb != logs && q.Verb != status:
+		return q.Arg
+	case unit != "" && q.Verb == logs:
+		return "journalctl -u " + unit + " -n 50 --no-pager"
+	case unit != "":
+		return "systemctl status " + unit + " --no-pager"
+	case q.Arg == string(component.Server):
+		return ""
+	case q.Verb == logs:
+		return p.Crictl() + ` logs --tail 50 "$(` + containers + ` -q | head -n 1)"`
+	}
+	return containers
+}
+
+// onTalos is for nodes without a shell. Everything goes through talosctl.
+func onTalos(p shell.Platform, q report.Query) string {
+	service := map[report.ComponentName]string{component.Etcd: "etcd", component.Kubelet: "kubelet", component.Runtime: "cri"}[report.ComponentName(q.Arg)]
+	switch q.Verb {
+	case anywhere:
+		return q.Arg
+	case etcdctl:
+		if args, ok := map[string]string{Members: "members", EndpointStatus: "status", EndpointHealth: "status", Alarms: "alarm list"}[q.Arg]; ok {
+			return p.Talosctl("etcd " + args)
+		}
+	case logs, status:
+		if service == "" {
+			return p.Talosctl("containers -k")
+		}
+		return p.Talosctl(strings.Replace(q.Verb, status, "service", 1) + " " + service)
+	}
+	return ""
+}

@@ -1,0 +1,180 @@
+package recovery
+
+import (
+	"cmp"
+	"path"
+	"strings"
+
+	"coldplane/analyze/endpoint"
+	"coldplane/analyze/quorum"
+	"coldplane/analyze/staticpod"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
+)
+
+// A client is how etcdctl reaches one member.
+type client struct {
+	node   *node  // where it runs
+	define string // the shell function; "" if the node's shell has it already
+}
+
+// etcdctl finds a way to a member: through its own container or host, else over the network
+// from a node whose certificates are known.
+func (s *script) etcdctl(member *node) (c client, ok bool) {
+	c.node = member
+	p := s.Platform
+	switch {
+	case member.service != nil:
+		p.Etcd = shell.AccessOf(member.service.Client(), member.etcdSetting)
+	case p.Etcd != nil:
+		url := member.endpoint
+		if member.member != nil && len(member.member.ClientURLs) > 0 {
+			url = member.member.ClientURLs[0]
+		}
+		if url == "" {
+			return c, false
+		}
+		access := *p.Etcd
+		if c.node = s.first(func(n *node) bool { return n.service != nil }); c.node != nil {
+			access = *shell.AccessOf("", c.node.etcdSetting)
+		} else if c.node = cmp.Or(s.admin(), s.first(func(n *node) bool { return n.files != nil })); c.node == nil {
+			return c, false
+		}
+		access.Endpoint = url
+		p.Etcd = &access
+	case member.pod(component.Etcd) != nil && s.Kubeadm:
+		p.Pod = shell.AccessOf(listens(member), member.etcdSetting)
+	}
+	if define := p.DefineEtcdctl(); define != s.on(c.node).etcdctl {
+		c.define, s.on(c.node).etcdctl = define, define
+	}
+	return c, true
+}
+
+// listens is a client URL of a node's etcd, the loopback one if it has one.
+func listens(n *node) string {
+	urls, _ := endpoint.List(n.etcdSetting("listen-client-urls"))
+	for _, u := range urls {
+		if u.Loopback() || u.Wildcard() {
+			u.Host = "127.0.0.1"
+			return u.String()
+		}
+	}
+	if len(urls) == 0 {
+		return "https://127.0.0.1:2379"
+	}
+	return urls[0].String()
+}
+
+// ask adds a step whose command or check uses etcdctl against a member.
+func (s *script) ask(member *node, text string, c check, commands ...string) bool {
+	to, ok := s.etcdctl(member)
+	return ok && s.add(to.node, text, c, append([]string{to.define}, commands...)...)
+}
+
+var (
+	etcdHealthy = check{"etcdctl endpoint health", "is healthy", kubeletWait}
+	etcdAnswers = check{"etcdctl endpoint status -w table", "://", kubeletWait}
+)
+
+// backedUp stops a command line if the plan's snapshot is not there.
+func (s *script) backedUp(n *node) string {
+	if !s.on(n).snapshot {
+		return ""
+	}
+	return "test -s " + s.kept("snapshot.db")
+}
+
+// renderEtcdctl writes the actions that only talk to etcd.
+func (s *script) renderEtcdctl(a action) bool {
+	switch a := a.(type) {
+	case saveSnapshot:
+		return s.saveSnapshot(a)
+	case compact:
+		return s.ask(a.member, msg.Text("Compact the history of the database. Current objects stay."),
+			check{`etcdctl get / --rev="$((rev - 1))" 2>&1 | grep -o 'has been compacted'`, "has been compacted", soon},
+			s.backedUp(a.member), `rev=$(etcdctl endpoint status -w fields | sed -n 's/^"Revision" : //p')`, `etcdctl --command-timeout=10m compact --physical "$rev"`)
+	case defragment:
+		return s.ask(a.member, msg.Sprintf("Defragment the member on %s. It does not respond until this is done.", a.member.name),
+			etcdAnswers, "etcdctl --command-timeout=10m defrag")
+	case disarm: // disarm clears a CORRUPT alarm too, and with it the only sign that members differ
+		return s.ask(a.member, msg.Text("Disarm the NOSPACE alarm. If there is a CORRUPT alarm, the command fails and you must stop here."), etcdHealthy,
+			"alarms=$(etcdctl alarm list)", `! echo "$alarms" | grep CORRUPT`, "etcdctl alarm disarm")
+	case promote:
+		id := quorum.ID(a.learner.ID)
+		return s.ask(a.via, msg.Sprintf("Promote the learner %s. If it has not caught up, etcd refuses.", a.learner.Label()),
+			check{"etcdctl member list | grep " + id, ", false", soon}, "etcdctl member promote "+id)
+	case setPeerURL:
+		p, ok := a.member.peer()
+		return ok && s.ask(a.member, msg.Text("Set the real peer URL on the member."), check{"etcdctl member list", p.urls[0], soon},
+			"etcdctl member update "+quorum.ID(a.id)+" --peer-urls="+shell.Quote(strings.Join(p.urls, ",")))
+	case removeMember:
+		id := quorum.ID(a.gone.ID)
+		return s.ask(a.via, msg.Sprintf("Remove the member %s.", a.gone.Label()), check{"etcdctl member list | grep " + id + " | wc -l", "0", soon},
+			s.backedUp(a.via), "etcdctl member remove "+id)
+	case confirmGone:
+		return s.confirmGone(a)
+	}
+	return false
+}
+
+func (s *script) saveSnapshot(a saveSnapshot) bool {
+	to, ok := s.etcdctl(a.member)
+	if !ok {
+		return false
+	}
+	text, healthy := msg.Text("Save a snapshot of etcd and copy it to another machine."), ""
+	if a.quorum {
+		text, healthy = msg.Text("Check that etcd has quorum, save a snapshot and copy it to another machine. If this fails, stop here."), etcdHealthy.command
+	}
+	file := s.work + "/snapshot.db"
+	save := []string{to.define, healthy, s.mkdir(to.node), "etcdctl snapshot save " + file}
+	if s.Etcd == nil && s.StaticPods != "" { // etcdctl sees only what the container mounts
+		inside, host := s.mounted(a.member)
+		if host == "" {
+			return false
+		}
+		name := s.stamp + ".db"
+		save = append(save[:3], "etcdctl snapshot save "+shell.Quote(path.Join(inside, name)), "mv "+shell.Quote(path.Join(host, name))+" "+file)
+	}
+	s.on(to.node).snapshot = true
+	return s.add(to.node, text, exists(file), save...)
+}
+
+// mounted is a directory of the host that a member's container can write to, as each sees it.
+func (s *script) mounted(n *node) (inside, host string) {
+	pod := n.pod(component.Etcd)
+	if pod == nil {
+		dir := s.EtcdDir
+		if s.config != nil {
+			dir = s.config.DataDir()
+		}
+		return dir, dir
+	}
+	candidates := []string{n.etcdSetting("data-dir")}
+	for _, m := range pod.Spec.Containers[pod.Main()].VolumeMounts {
+		candidates = append(candidates, m.MountPath)
+	}
+	for _, dir := range candidates {
+		if m := pod.Resolve(pod.Main(), dir); m.Kind == staticpod.Host && !m.ReadOnly {
+			return dir, m.HostPath
+		}
+	}
+	return "", ""
+}
+
+// confirmGone tries the peer port of each member. bash can do that on every node.
+func (s *script) confirmGone(a confirmGone) bool {
+	var addresses, labels []string
+	for _, m := range a.gone {
+		urls, _ := endpoint.List(strings.Join(m.PeerURLs, ","))
+		if len(urls) == 0 || !plain.MatchString(urls[0].Host+urls[0].Port) {
+			return false
+		}
+		addresses, labels = append(addresses, urls[0].Host+"/"+urls[0].Port), append(labels, cmp.Or(m.Name, urls[0].Host))
+	}
+	return s.add(a.node, msg.Sprintf("Make sure that etcd is permanently gone on %s. If it can be started there, do that instead of this plan. "+
+		"If it runs there and only this node is cut off, this plan splits the cluster.", join(labels)),
+		check{command: "for peer in " + quoted(addresses) + `; do timeout 3 bash -c ': < "/dev/tcp/$0"' "$peer" 2>/dev/null && echo "$peer"; done | wc -l`, expect: "0"})
+}

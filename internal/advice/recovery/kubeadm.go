@@ -1,0 +1,261 @@
+package recovery
+
+import (
+	"cmp"
+	"net"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"coldplane/analyze/staticpod"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// kubeadmScript writes steps for nodes of kubeadm, whose etcd is a static pod or a systemd service.
+type kubeadmScript struct{ *script }
+
+func (s kubeadmScript) render(a action) bool {
+	switch a := a.(type) {
+	case editFile:
+		return s.editFile(a)
+	case moveAside:
+		return s.add(a.node, msg.Sprintf("Move %s out of the manifest directory. The kubelet reads every file there, whatever its name.", path.Base(a.file)),
+			exists(s.work+"/"+path.Base(a.file)), s.mkdir(a.node), "mv --backup=numbered "+shell.Quote(a.file)+" "+s.work+"/", restartKubelet)
+	case writeManifest:
+		return s.writeManifest(a)
+	case writeKubeletConfig:
+		return s.writeKubeletConfig(a)
+	case startService:
+		return s.startService(a)
+	case restart:
+		return s.restart(a)
+	case await:
+		return s.serves(a.node, a.component, msg.Sprintf("Wait until %s is healthy.", a.component))
+	case storeConfig:
+		return s.storeConfig(a)
+	case upgradeNode:
+		return s.serves(a.node, component.APIServer, msg.Sprintf("Upgrade the control plane of this node. Install kubeadm %s first, or the command fails.", a.version),
+			`test "$(kubeadm version -o short)" = `+shell.Quote(a.version), s.mkdir(a.node), "cp -a "+shell.Quote(s.manifests(a.node))+" "+s.work+"/", "kubeadm upgrade node")
+	}
+	return s.renderCredentials(a) || s.renderEtcd(a) || s.renderAPI(a)
+}
+
+// restartKubelet also makes it forget the back-off of crashing containers.
+const restartKubelet = "systemctl restart kubelet"
+
+var kubeletHealthy = check{"curl -fs http://127.0.0.1:10248/healthz", "ok", 2 * soon}
+
+func (s kubeadmScript) manifests(n *node) string { return cmp.Or(n.pods.Path, s.StaticPods) }
+
+// serves adds a step whose check is that a component of the node is healthy.
+func (s kubeadmScript) serves(n *node, c report.ComponentName, text string, commands ...string) bool {
+	if c == component.Etcd {
+		return s.ask(n, text, s.probe(n, c), commands...)
+	}
+	return s.add(n, text, s.probe(n, c), commands...)
+}
+
+// probe asks a component of a node for its health.
+func (s kubeadmScript) probe(n *node, c report.ComponentName) check {
+	setting := func(flag, otherwise string) string {
+		if pod := n.pod(c); pod != nil {
+			if f, ok := pod.Flag(flag); ok && !f.Dynamic && (net.ParseIP(f.Value).IsGlobalUnicast() || port(f.Value)) {
+				return f.Value
+			}
+		}
+		return otherwise
+	}
+	local := func(defaultPort string) check {
+		url := "https://" + net.JoinHostPort(setting("bind-address", "127.0.0.1"), setting("secure-port", defaultPort)) + "/healthz"
+		return check{"curl -fsk " + shell.Quote(url), "ok", kubeletWait}
+	}
+	switch c {
+	case component.Etcd:
+		return etcdHealthy
+	case component.Scheduler:
+		return local("10259")
+	case component.ControllerManager:
+		return local("10257")
+	case component.APIServer:
+		server := "" // the kubeconfig may name a load balancer
+		if address := setting("advertise-address", ""); address != "" && len(s.controlPlanes()) > 1 {
+			server = " --server " + shell.Quote("https://"+net.JoinHostPort(address, setting("secure-port", "6443")))
+		}
+		return check{s.Kubectl() + server + " get --raw /readyz", "ok", kubeletWait}
+	}
+	return active(s.Unit(c))
+}
+
+func port(s string) bool {
+	n, err := strconv.ParseUint(s, 10, 16)
+	return err == nil && n > 0
+}
+
+func (s kubeadmScript) editFile(a editFile) bool {
+	n, file := a.node, a.changes[0].Path
+	e, ok := edited(n, file, a.changes...)
+	if !ok || len(e.script) == 0 {
+		return false
+	}
+	commands := []string{s.mkdir(n), s.keep(file), e.sed("-i", file)}
+	manifest := path.Dir(file) == s.manifests(n)
+	switch unit := s.unit(n, a.component); {
+	case manifest:
+	case unit != "":
+		commands = append(commands, "systemctl daemon-reload", "systemctl restart --no-block "+unit)
+	case n.pod(a.component) != nil:
+		commands = append(commands, s.restartPods(a.component)...)
+	default:
+		return false
+	}
+	text := msg.Sprintf("Edit %s. Then %s restarts.", file, a.component)
+	c := s.probe(n, a.component)
+	if a.component == component.Etcd { // it is not healthy without quorum, or while an alarm is set
+		c, n.edited = etcdAnswers, map[string]string{}
+		for _, change := range a.changes {
+			if change.Op == report.SetFlag {
+				n.edited[change.Flag] = change.Value
+			}
+		}
+	}
+	if manifest && n.is(a.component, health.Up, health.Failing) { // the old process answers until the kubelet replaces it
+		if e.shows != "" {
+			c.command = "pgrep -cf " + shell.Quote(regexpOf(e.shows)) + " && " + c.command
+		} else {
+			c.command = "! pgrep -cf " + shell.Quote(regexpOf(e.drops)) + " && " + c.command
+		}
+	}
+	if a.component == component.Etcd {
+		return s.ask(n, text, c, commands...) && s.show(e)
+	}
+	return s.add(n, text, c, commands...) && s.show(e)
+}
+
+// regexpOf is an extended regular expression that matches a flag. It leaves the dashes out,
+// with which shell.Quote would take it for a file.
+func regexpOf(flag string) string {
+	return strings.NewReplacer("[", `\[`, "*", `\*`, "+", `\+`).Replace(strings.TrimLeft(flag, "-"))
+}
+
+// unit is the systemd unit of a component on a node, "" for a static pod.
+func (s kubeadmScript) unit(n *node, c report.ComponentName) string {
+	if c == component.Etcd && n.service == nil {
+		return ""
+	}
+	return s.Unit(c)
+}
+
+func (s kubeadmScript) startService(a startService) bool {
+	unit := s.unit(a.node, a.component)
+	return unit != "" && s.add(a.node, msg.Sprintf("Start the %s service. Check first that it was not stopped on purpose.", unit), active(unit), "systemctl start "+unit)
+}
+
+// restartPods stops the containers of static pods. The kubelet starts them again.
+func (s kubeadmScript) restartPods(components ...report.ComponentName) []string {
+	return []string{"ids=$(" + s.Running(strs(components)...) + ")", "echo $ids | xargs -r crictl stop --timeout 10", restartKubelet}
+}
+
+func (s kubeadmScript) restart(a restart) bool {
+	checked := a.components[0]
+	if slices.Contains(a.components, component.APIServer) {
+		checked = component.APIServer
+	}
+	return s.serves(a.node, checked, msg.Sprintf("Restart %s.", msg.List(strs(a.components), 0)), s.restartPods(a.components...)...)
+}
+
+// configFile is the ClusterConfiguration for kubeadm's --config, which works without an API server.
+// write is the command that makes it, "" if an earlier step on the node has.
+func (s kubeadmScript) configFile(n *node, options string) (file string, write []string) {
+	file = s.kept("kubeadm.yaml")
+	if s.on(n).config && options == "" {
+		return file, nil
+	}
+	s.on(n).config = true
+	return file, []string{s.mkdir(n), "coldplane kubeadm-config /" + options + " --out " + file}
+}
+
+// options are the flags of coldplane kubeadm-config that make an edit.
+func (e configEdit) options() (s string) {
+	if e.dataDir != "" {
+		s += " --etcd-data-dir " + shell.Quote(e.dataDir)
+	}
+	for _, name := range e.names {
+		s += " --add-cert-san " + shell.Quote(name)
+	}
+	for _, c := range e.flags {
+		flag := string(e.component) + ":" + c.Flag
+		if c.Op != report.RemoveFlag {
+			flag += "=" + c.Value
+		}
+		s += " --" + string(c.Op) + "-arg " + shell.Quote(flag)
+	}
+	return s
+}
+
+func (s kubeadmScript) storeConfig(a storeConfig) bool {
+	get := s.Kubectl() + " -n kube-system get configmap kubeadm-config -o "
+	stored := get + "jsonpath='{.data}'"
+	c := check{command: stored, expect: a.dataDir}
+	switch last := len(a.flags) - 1; {
+	case len(a.names) > 0:
+		c.expect = a.names[0]
+	case last >= 0 && a.flags[last].Op != report.RemoveFlag:
+		c.expect = a.flags[last].Value
+	case last >= 0:
+		c = check{command: stored + " | grep -w -- " + shell.Quote(a.flags[last].Flag) + " | wc -l", expect: "0"}
+	}
+	file, write := s.configFile(a.node, a.options())
+	return s.add(a.node, msg.Text("Make the same change in the kubeadm-config ConfigMap, or the next upgrade undoes it."), c,
+		append(write, get+"yaml > "+s.kept("kubeadm-config.before.yaml"), "kubeadm init phase upload-config kubeadm --config "+file)...)
+}
+
+func (s kubeadmScript) writeManifest(a writeManifest) bool {
+	n := a.node
+	if s.manifests(n) != s.StaticPods { // kubeadm writes nowhere else
+		return false
+	}
+	phase := "control-plane " + strings.TrimPrefix(string(a.component), "kube-")
+	if a.component == staticpod.Etcd {
+		phase = "etcd local"
+	}
+	file, commands := s.configFile(n, "")
+	if old := n.pods.Broken(string(a.component)); old != nil {
+		commands = append(commands, s.keep(old.File.Origin))
+	}
+	commands = append(commands, "kubeadm init phase "+phase+" --config "+file)
+	return s.serves(n, a.component, msg.Sprintf("Write the manifest of %s from kubeadm-config. Add back any manual changes that the old file had.", a.component), commands...)
+}
+
+const kubeletConfigFile = "/var/lib/kubelet/config.yaml"
+
+func (s kubeadmScript) writeKubeletConfig(a writeKubeletConfig) bool {
+	n := a.node
+	if a.defaults {
+		_, commands := s.configFile(n, "")
+		commands = append(commands, "test ! -s "+kubeletConfigFile)
+		commands = append(commands, s.staged("kubelet-start", nil, kubeletConfigFile)...)
+		return s.serves(n, component.APIServer, msg.Text("Start the kubelet with kubeadm's default configuration, so that the API server comes back."), append(commands, restartKubelet)...)
+	}
+	return s.add(n, msg.Text("Write the kubelet's configuration from the kubelet-config ConfigMap and restart the kubelet."), kubeletHealthy,
+		"touch "+kubeletConfigFile, "kubeadm upgrade node phase kubelet-config", restartKubelet)
+}
+
+// staged runs a phase of kubeadm init with a scratch directory as its root, so that it neither
+// sees nor changes the node's files, and then copies the results into place. The directory
+// may hold a CA's key, and is removed whether the phase works or not.
+func (s kubeadmScript) staged(phase string, given []string, results ...string) []string {
+	commands := []string{`(d=$(mktemp -d)`, `trap 'rm -r "$d"' EXIT`, "cp " + s.kept("kubeadm.yaml") + ` "$d"`}
+	if len(given) > 0 {
+		commands = append(commands, "cp --parents "+quoted(given)+` "$d"`)
+	}
+	install := "cp"
+	for _, file := range results {
+		install += ` "$d"` + shell.Quote(file)
+	}
+	return append(commands, "kubeadm init phase "+phase+` --rootfs "$d" --config /kubeadm.yaml`, install+" "+shell.Quote(path.Dir(results[0])+"/")+")")
+}

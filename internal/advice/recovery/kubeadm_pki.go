@@ -1,0 +1,86 @@
+package recovery
+
+import (
+	"path"
+	"strings"
+
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+const (
+	kubeDir    = "/etc/kubernetes/"
+	pkiDir     = kubeDir + "pki/"
+	kubeletPKI = "/var/lib/kubelet/pki"
+)
+
+// An issued file is one that kubeadm can write again.
+type issued struct {
+	phase string
+	ca    string               // that signs it, below pkiDir
+	user  report.ComponentName // "" when no component reads it
+}
+
+var issuedFiles = map[string]issued{
+	pkiDir + "apiserver.crt":                {"certs apiserver", "ca", component.APIServer},
+	pkiDir + "apiserver-kubelet-client.crt": {"certs apiserver-kubelet-client", "ca", component.APIServer},
+	pkiDir + "apiserver-etcd-client.crt":    {"certs apiserver-etcd-client", "etcd/ca", component.APIServer},
+	pkiDir + "front-proxy-client.crt":       {"certs front-proxy-client", "front-proxy-ca", component.APIServer},
+	pkiDir + "etcd/server.crt":              {"certs etcd-server", "etcd/ca", component.Etcd},
+	pkiDir + "etcd/peer.crt":                {"certs etcd-peer", "etcd/ca", component.Etcd},
+	pkiDir + "etcd/healthcheck-client.crt":  {"certs etcd-healthcheck-client", "etcd/ca", ""},
+	kubeDir + "admin.conf":                  {"kubeconfig admin", "ca", ""},
+	kubeDir + "super-admin.conf":            {"kubeconfig super-admin", "ca", ""},
+	kubeDir + "controller-manager.conf":     {"kubeconfig controller-manager", "ca", component.ControllerManager},
+	kubeDir + "scheduler.conf":              {"kubeconfig scheduler", "ca", component.Scheduler},
+}
+
+func (s kubeadmScript) renderCredentials(a action) bool {
+	switch a := a.(type) {
+	case renew:
+		config, commands := s.saveCredentials(a.node, "")
+		return s.add(a.node, msg.Text("Back up and renew the certificates. Copies of admin.conf, such as ~/.kube/config, need to be replaced afterwards."),
+			check{command: "kubeadm certs check-expiration --config " + config + " | grep '<invalid>' | wc -l", expect: "0"},
+			append(commands, "kubeadm certs renew all --config "+config)...)
+	case reissue:
+		return s.reissue(a)
+	case reissueKubelet:
+		config, commands := s.saveCredentials(a.node, "")
+		return s.add(a.node, msg.Text("Back up the credentials, issue a new kubelet.conf and restart the kubelet."), kubeletHealthy, append(commands,
+			"kubeadm init phase kubeconfig kubelet --config "+config+" --kubeconfig-dir "+s.kept("new"),
+			"find "+kubeletPKI+" -name 'kubelet-client*' -exec mv -t "+s.work+" {} +",
+			"cp "+s.kept("new")+"/kubelet.conf "+kubeDir, restartKubelet)...)
+	case rotateKubelet:
+		rotated := exists(kubeletPKI + "/kubelet-client-current.pem")
+		rotated.wait = kubeletWait
+		s.add(a.node, msg.Text("Wait until the kubelet has requested a certificate of its own."), rotated)
+		return s.add(a.node, msg.Text("Point kubelet.conf at that certificate, so that it is rotated."),
+			check{command: "grep client-certificate " + kubeDir + "kubelet.conf", expect: "kubelet-client-current.pem"},
+			"kubeadm init phase kubelet-finalize all --config "+s.kept("kubeadm.yaml"))
+	}
+	return false
+}
+
+// saveCredentials writes kubeadm's configuration and copies the node's certificates and kubeconfigs.
+func (s kubeadmScript) saveCredentials(n *node, options string) (config string, commands []string) {
+	config, commands = s.configFile(n, options)
+	if !s.on(n).saved {
+		commands = append(commands, "cp -pRL --backup=numbered "+path.Clean(pkiDir)+" "+kubeDir+"*.conf "+s.work+"/")
+	}
+	s.on(n).saved = true
+	return config, commands
+}
+
+func (s kubeadmScript) reissue(a reissue) bool {
+	x := issuedFiles[a.file]
+	config, commands := s.saveCredentials(a.node, configEdit{names: a.names}.options())
+	if name, ok := strings.CutSuffix(a.file, ".crt"); ok {
+		commands = append(commands, s.staged(x.phase, []string{pkiDir + x.ca + ".crt", pkiDir + x.ca + ".key"}, name+".key", a.file)...)
+	} else { // kubeadm refuses to write beside a broken kubeconfig
+		commands = append(commands, "kubeadm init phase "+x.phase+" --config "+config+" --kubeconfig-dir "+s.kept("new"),
+			"cp "+s.kept("new")+"/"+path.Base(a.file)+" "+kubeDir)
+	}
+	return s.add(a.node, msg.Sprintf("Back up the credentials and issue a new %s.", strings.TrimPrefix(a.file, kubeDir)),
+		check{command: "find " + a.file + " -newer " + config, expect: a.file}, commands...)
+}

@@ -1,0 +1,256 @@
+package recovery
+
+import (
+	"path"
+	"slices"
+
+	"coldplane/analyze/kubeadm"
+	"coldplane/analyze/releases"
+	"coldplane/analyze/running"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+func fixFlag(c *cluster, root *report.Finding) *plan {
+	if root.Args.Change.Flag != "" {
+		return fixLines(c, root)
+	}
+	for _, f := range c.findings() { // another check may know the value of the flag that an error is about
+		if flag := f.Args.Change.Flag; flag != "" && flag == root.Args.Flag && f.Node == root.Node && root.Confidence == report.Possible {
+			return fixLines(c, f)
+		}
+	}
+	return nil
+}
+
+func fixFile(c *cluster, root *report.Finding) *plan {
+	if root.Args.Change.Op != report.ReplaceText {
+		return nil
+	}
+	return fixLines(c, root)
+}
+
+// fixLines makes the root cause's change, on every node that needs it, together with the other
+// changes that the same file needs.
+func fixLines(c *cluster, root *report.Finding) *plan {
+	if c.where(root) == nil {
+		return nil
+	}
+	change := root.Args.Change
+	p := &plan{title: titleOf(change)}
+	var edits []editFile
+	for _, f := range append([]*report.Finding{root}, c.findings()...) {
+		x, n := f.Args.Change, c.where(f)
+		if n == nil || x.Path != change.Path || x.Flag != change.Flag && f.Kind != report.Fault {
+			continue
+		}
+		i := slices.IndexFunc(edits, func(e editFile) bool { return e.node == n })
+		if i < 0 {
+			i, edits = len(edits), append(edits, editFile{node: n, component: reader(n, f)})
+		}
+		if !slices.ContainsFunc(edits[i].changes, func(y report.Change) bool { return x.Flag == y.Flag && (x.Flag != "" || x.Line == y.Line) }) {
+			edits[i].changes = append(edits[i].changes, x)
+		}
+		p.fixes = append(p.fixes, f)
+	}
+	for _, e := range edits {
+		p.actions = append(p.actions, e)
+	}
+	first := edits[0]
+	if first.component == component.Etcd && first.node.pod(component.APIServer) != nil {
+		p.actions = append(p.actions, await{first.node, component.APIServer})
+	}
+	if stored := c.storedFlags(first.component, first.changes); len(stored) > 0 {
+		p.actions = append(p.actions, storeConfig{first.node, configEdit{component: first.component, flags: stored}})
+	}
+	return p
+}
+
+func titleOf(c report.Change) string {
+	switch file := path.Base(c.Path); c.Op {
+	case report.SetFlag:
+		if path.Ext(file) == ".env" {
+			return msg.Sprintf("Set %s=%s in %s", variable(c.Flag), c.Value, file)
+		}
+		return msg.Sprintf("Set --%s=%s in %s", c.Flag, c.Value, file)
+	case report.RemoveFlag:
+		return msg.Sprintf("Remove --%s from %s", c.Flag, file)
+	case report.RenameFlag:
+		return msg.Sprintf("Change --%s to --%s in %s", c.Flag, c.Value, file)
+	default:
+		return msg.Sprintf("Change %s to %s in %s", c.Old, c.Value, file)
+	}
+}
+
+// reader is the component that reads the file which a finding changes.
+func reader(n *node, f *report.Finding) report.ComponentName {
+	for _, c := range n.components() {
+		if n.pod(c).File().Origin == f.Args.Change.Path {
+			return c
+		}
+	}
+	return f.Component
+}
+
+// storedFlags are the changes that kubeadm-config needs too, because its extraArgs have the flag.
+func (c *cluster) storedFlags(of report.ComponentName, changes []report.Change) (out []report.Change) {
+	if c.config == nil || c.config.Source == "file" {
+		return nil
+	}
+	args := map[report.ComponentName]kubeadm.Args{component.APIServer: c.config.APIServer.ExtraArgs,
+		component.ControllerManager: c.config.ControllerManager.ExtraArgs, component.Scheduler: c.config.Scheduler.ExtraArgs}
+	if c.config.Etcd.Local != nil {
+		args[component.Etcd] = c.config.Etcd.Local.ExtraArgs
+	}
+	for _, x := range changes {
+		if arg, ok := args[of].Get(x.Flag); ok && (x.Op != report.SetFlag || arg.Value != x.Value) {
+			out = append(out, x)
+		}
+	}
+	return out
+}
+
+func removeDuplicate(c *cluster, root *report.Finding) *plan {
+	p := &plan{title: msg.Sprintf("Move %s out of the manifest directory", path.Base(root.Args.Path))}
+	var waits []action
+	for _, f := range c.findings(reason.DuplicateManifest) {
+		n := c.where(f)
+		if n == nil {
+			continue
+		}
+		for _, e := range n.pods.Entries {
+			if e.File.Origin != f.Args.Path || e.Pod == nil {
+				continue
+			}
+			// The copy of etcd's manifest may name the data that is in use.
+			name := report.ComponentName(e.Pod.Component())
+			if own := n.pod(name); own != nil && own != e.Pod && (name != component.Etcd || sameData(own, e.Pod)) {
+				p.actions, p.fixes, waits = append(p.actions, moveAside{n, f.Args.Path}), append(p.fixes, f), append(waits, await{n, name})
+			}
+		}
+	}
+	if p.actions = append(p.actions, slices.Compact(waits)...); !slices.Contains(p.fixes, root) {
+		return nil
+	}
+	return p
+}
+
+func writeManifests(c *cluster, root *report.Finding) *plan {
+	n := c.where(root)
+	if n == nil || c.config == nil || root.Kind != report.Fault {
+		return nil
+	}
+	if v := c.version(n); v != c.config.KubernetesVersion && (v != "" || c.config.Source == "file") { // it may be older than the cluster
+		return nil
+	}
+	p := &plan{title: msg.Sprintf("Write the manifest of %s again", root.Component)}
+	for _, name := range []report.ComponentName{component.Etcd, component.APIServer, component.ControllerManager, component.Scheduler} {
+		for _, f := range c.findings(reason.ManifestInvalid) {
+			if f.Component != name || c.where(f) != n || n.pod(name) != nil || slices.Contains(p.actions, action(writeManifest{n, name})) {
+				continue
+			}
+			if name == component.Etcd && !c.onlyDataIsStored(n) {
+				return nil
+			}
+			p.actions, p.fixes = append(p.actions, writeManifest{n, name}), append(p.fixes, f)
+		}
+	}
+	if !slices.Contains(p.fixes, root) {
+		return nil
+	}
+	return p
+}
+
+// onlyDataIsStored reports whether the directory in kubeadm-config is the only one of a node
+// with etcd data. On an empty or an old one, etcd would start another cluster.
+func (c *cluster) onlyDataIsStored(n *node) bool {
+	found := false
+	for _, d := range n.dirs {
+		if d.Member() && d.UsedBy == "" {
+			if found = d.Path == c.config.DataDir(); !found {
+				return false
+			}
+		}
+	}
+	return found && !c.config.External()
+}
+
+// version is the Kubernetes version of a node's control plane, "" when no image names one.
+func (c *cluster) version(n *node) string {
+	for _, name := range n.components() {
+		if name != component.Etcd {
+			return n.pod(name).ImageTag()
+		}
+	}
+	return ""
+}
+
+func kubeletConfiguration(c *cluster, root *report.Finding) *plan {
+	n := c.where(root)
+	if n == nil || root.Args.Path != kubeletConfigFile || !n.pods.ControlPlane() {
+		return nil
+	}
+	p := &plan{title: msg.Text("Write the kubelet's configuration again")}
+	if !slices.ContainsFunc(c.nodes, func(n *node) bool { return n.is(component.APIServer, health.Up) }) {
+		p.actions = append(p.actions, writeKubeletConfig{n, true})
+	}
+	p.actions = append(p.actions, writeKubeletConfig{n, false})
+	return p
+}
+
+func startStopped(c *cluster, root *report.Finding) *plan {
+	n := c.where(root)
+	if n == nil || root.Args.StoppedUnit == "" {
+		return nil
+	}
+	unit := c.Unit(root.Component)
+	if unit == "" {
+		return nil
+	}
+	p := &plan{title: msg.Sprintf("Start %s on %s", unit, n.name), actions: []action{startService{n, root.Component}}}
+	if root.Component == component.Runtime && c.Kubeadm { // it exits while there is no runtime
+		p.actions = append(p.actions, startService{n, component.Kubelet})
+	}
+	if n.pod(component.APIServer) != nil {
+		p.actions = append(p.actions, await{n, component.APIServer})
+	}
+	return p
+}
+
+func disableWebhook(c *cluster, root *report.Finding) *plan {
+	n := c.admin()
+	if n == nil || root.Args.Resource == "" {
+		return nil
+	}
+	p := &plan{title: msg.Sprintf("Let requests pass the webhook %s until it works again", root.Args.Object)}
+	for _, f := range c.findings(reason.WebhookUnavailable) {
+		if f.Args.Resource != "" && (f == root || f.Severity == root.Severity) {
+			p.actions, p.fixes = append(p.actions, ignoreWebhook{n, f.Args.Resource, f.Args.Object}), append(p.fixes, f)
+		}
+	}
+	return p
+}
+
+// finishUpgrade brings the other nodes to the version that kubeadm upgrade apply has stored.
+func finishUpgrade(c *cluster, _ *report.Finding) *plan {
+	if c.config == nil {
+		return nil
+	}
+	target, _ := running.Target(c.config.KubernetesVersion)
+	behind := c.filter(func(n *node) bool {
+		v, ok := releases.Parse(c.version(n))
+		return ok && v.Less(target) && target.Minor-v.Minor <= 1
+	})
+	via := c.healthyMember(nil)
+	if len(behind) == 0 || via == nil {
+		return nil
+	}
+	p := &plan{title: msg.Sprintf("Finish the upgrade to %s on %s", c.config.KubernetesVersion, names(behind)), actions: []action{saveSnapshot{via, true}}}
+	for _, n := range behind {
+		p.actions = append(p.actions, upgradeNode{n, c.config.KubernetesVersion})
+	}
+	return p
+}

@@ -1,0 +1,183 @@
+package recovery
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"coldplane/analyze/pki"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// signs reports whether kubeadm can sign with a CA on a node: its key is there, or nothing shows
+// that it is not, and no finding doubts the CA.
+func (c *cluster) signs(n *node, ca string) bool {
+	if len(c.findings(reason.CAExpired, reason.CADiffers, reason.ClockWrong)) > 0 {
+		return false
+	}
+	if c.config != nil && path.Clean(c.config.CertificatesDir) != path.Clean(pkiDir) && c.config.CertificatesDir != "/etc/kubernetes/ssl" {
+		return false
+	}
+	if n.files == nil {
+		return true
+	}
+	creds := known(pki.Files.Get(c.engine.Ctx(n.files)))
+	return creds != nil && !slices.Contains([]pki.KeyState{pki.KeyAbsent, pki.KeyEncrypted, pki.KeyUseless}, creds.CAKey(pkiDir+ca+".key").State)
+}
+
+// renewable reports whether renewing a node's certificates covers a finding.
+func (c *cluster) renewable(f *report.Finding) bool {
+	n := c.where(f)
+	if asOf := c.report.AsOf; f.Reason == reason.CertificateExpired && asOf != nil && f.Args.Expires.After(*asOf) {
+		return false // not yet valid: the clock is wrong
+	}
+	if !c.Kubeadm {
+		return n != nil && strings.HasPrefix(f.Args.Path, c.DataDir+"/") && !strings.Contains(f.Args.Path, "/kube-")
+	}
+	x, ok := issuedFiles[strings.Replace(f.Args.Path, "/kubernetes/ssl/", "/kubernetes/pki/", 1)]
+	return n != nil && ok && c.signs(n, x.ca)
+}
+
+func ofKubelet(f *report.Finding) bool {
+	return f.Args.Path == kubeDir+"kubelet.conf" || strings.HasPrefix(f.Args.Path, kubeletPKI+"/kubelet-client") || f.Reason == reason.KubeletCredentialBroken
+}
+
+// renewCertificates renews on all nodes before it restarts any, because etcd has no quorum until
+// most members have a valid certificate.
+func renewCertificates(c *cluster, root *report.Finding) *plan {
+	if !c.renewable(root) && !ofKubelet(root) {
+		return nil
+	}
+	p := &plan{}
+	due, kubelets := map[*node]bool{}, map[*node]bool{}
+	for _, f := range c.findings(append(expiry, reason.KubeletCredentialBroken)...) {
+		switch n := c.where(f); {
+		case c.renewable(f):
+			due[n] = true
+		case n != nil && c.Kubeadm && ofKubelet(f) && f.Kind == report.Fault && n.pods.ControlPlane() && c.signs(n, "ca"):
+			kubelets[n] = true
+		default:
+			continue
+		}
+		p.fixes = append(p.fixes, f)
+	}
+	if len(due) == 0 {
+		return nil
+	}
+	// Certificates that were issued together expire together, also on nodes that were not collected.
+	nodes := slices.DeleteFunc(c.controlPlanes(), func(n *node) bool { return !due[n] && n.files != nil })
+	for _, n := range nodes {
+		p.actions = append(p.actions, renew{n})
+	}
+	for _, n := range nodes {
+		if kubelets[n] { // it would not start again
+			p.actions = append(p.actions, reissueKubelet{n})
+		}
+		// kube-apiserver also has a certificate in memory that only a restart renews.
+		p.actions = append(p.actions, restart{n, c.podsOf(n)})
+	}
+	for _, n := range nodes {
+		if kubelets[n] {
+			p.actions = append(p.actions, rotateKubelet{n})
+		}
+	}
+	p.title = msg.Sprintf("Renew the certificates on %s and restart the control plane", names(nodes))
+	return p
+}
+
+// podsOf are the static pods of a node, or those that kubeadm writes if it was not collected.
+func (c *cluster) podsOf(n *node) []report.ComponentName {
+	if own := n.components(); len(own) > 0 {
+		return own
+	}
+	return []report.ComponentName{component.Etcd, component.APIServer, component.ControllerManager, component.Scheduler}
+}
+
+func kubeletCredentials(c *cluster, root *report.Finding) *plan {
+	n := c.where(root)
+	if n == nil || !ofKubelet(root) || !n.pods.ControlPlane() || !c.signs(n, "ca") {
+		return nil
+	}
+	return &plan{title: msg.Sprintf("Issue new credentials for the kubelet on %s", n.name), actions: []action{reissueKubelet{n}, rotateKubelet{n}}}
+}
+
+// reissueFiles replaces the broken certificates and kubeconfigs that kubeadm issues.
+func reissueFiles(c *cluster, root *report.Finding) *plan {
+	p := &plan{}
+	var files []reissue
+	for _, f := range c.findings(badFile...) {
+		n, file := c.where(f), f.Args.Path
+		if name, ok := strings.CutSuffix(file, ".key"); ok {
+			file = name + ".crt"
+		}
+		x, ok := issuedFiles[file]
+		if !ok || n == nil || !c.signs(n, x.ca) || x.user != "" && n.pod(x.user) == nil {
+			continue
+		}
+		i := slices.IndexFunc(files, func(r reissue) bool { return r.node == n && r.file == file })
+		if i < 0 {
+			i, files = len(files), append(files, reissue{node: n, file: file})
+		}
+		if name := f.Args.Address; f.Reason == reason.CertificateNameMismatch && !c.certifies(n, name) {
+			if x.user != component.APIServer || name == "" {
+				return nil
+			}
+			files[i].names = append(files[i].names, name)
+		}
+		if p.fixes = append(p.fixes, f); f == root {
+			p.title = msg.Sprintf("Issue a new %s on %s", strings.TrimPrefix(file, kubeDir), n.name)
+		}
+	}
+	if p.title == "" {
+		return nil
+	}
+	var added []string
+	for _, r := range files {
+		p.actions, added = append(p.actions, r), append(added, r.names...)
+	}
+	for _, n := range c.nodes {
+		users := slices.DeleteFunc(n.components(), func(user report.ComponentName) bool {
+			return !slices.ContainsFunc(files, func(r reissue) bool { return r.node == n && issuedFiles[r.file].user == user })
+		})
+		if len(users) > 0 {
+			p.actions = append(p.actions, restart{n, users})
+		}
+	}
+	if slices.Sort(added); len(added) > 0 {
+		p.actions = append(p.actions, storeConfig{files[0].node, configEdit{names: slices.Compact(added)}})
+	}
+	return p
+}
+
+// certifies reports whether kubeadm puts a name into the certificates of a node by itself.
+func (c *cluster) certifies(n *node, name string) bool {
+	own := []string{n.name, "localhost", "127.0.0.1", "kubernetes", "kubernetes.default", "kubernetes.default.svc"}
+	if pod := n.pod(component.APIServer); pod != nil {
+		f, _ := pod.Flag("advertise-address")
+		own = append(own, f.Value)
+	}
+	if c.config != nil {
+		endpoint, _, _ := strings.Cut(c.config.ControlPlaneEndpoint, ":")
+		own = append(append(own, endpoint), c.config.APIServer.CertSANs...)
+	}
+	return name != "" && slices.Contains(own, name)
+}
+
+// restartStale restarts processes that hold credentials or objects from before a renewal or a restore.
+func restartStale(c *cluster, root *report.Finding) *plan {
+	p := &plan{fixes: c.findings(root.Reason)}
+	nodes := c.filter(func(n *node) bool {
+		return slices.ContainsFunc(p.fixes, func(f *report.Finding) bool { return c.where(f) == n }) && (n.pods.ControlPlane() || !c.Kubeadm)
+	})
+	if len(nodes) == 0 {
+		return nil
+	}
+	for _, n := range nodes {
+		p.actions = append(p.actions, restart{n, c.podsOf(n)})
+	}
+	p.title = msg.Sprintf("Restart the control plane on %s", names(nodes))
+	return p
+}

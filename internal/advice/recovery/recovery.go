@@ -1,0 +1,117 @@
+// Package recovery makes the one plan of a report, from the reason of its root cause and the
+// state of the whole cluster.
+//
+// A plan is a list of typed actions (action.go) that each distribution renders as steps
+// (kubeadm*.go, rancher.go). Where the evidence does not allow a safe plan, or a distribution
+// cannot render an action, there is none, and the finding's own steps say what to look at.
+//
+// Every plan for kubeadm is run by a scenario in lab/scenarios.
+package recovery
+
+import (
+	"slices"
+
+	"coldplane/analyze"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
+	"coldplane/report"
+)
+
+// A plan is what a planner decides on.
+type plan struct {
+	title   string
+	loses   string
+	actions []action
+	fixes   []*report.Finding // besides the root cause
+}
+
+// A planner makes the plan of a name for a root cause, or returns nil.
+type planner struct {
+	name    string
+	reasons []report.Reason // nil: any
+	make    func(*cluster, *report.Finding) *plan
+}
+
+var (
+	// lostData are the reasons for which a member cannot go on with the data that it has.
+	lostData = []report.Reason{reason.DataCorrupt, reason.DataDirEmpty, reason.RaftLogBehind, reason.DataDiverged, reason.CorruptAlarm,
+		reason.RestoredWithDefaultIdentity, reason.ClusterSplit, reason.MemberRemoved}
+	deadMember = []report.Reason{reason.StaleMember, reason.MemberNotStarted, reason.MemberMismatch}
+	expiry     = []report.Reason{reason.CertificateExpired, reason.CertificateExpiresSoon}
+	badFile    = []report.Reason{reason.KeyMismatch, reason.CertificateNameMismatch, reason.CertificateUntrusted, reason.CertificateWrongUsage,
+		reason.KubeconfigInvalid, reason.FileUnreadable}
+)
+
+// planners are tried in this order, the least destructive first.
+var planners = []planner{
+	{"fix-flag", nil, fixFlag},
+	{"fix-file", nil, fixFile},
+	{"remove-duplicate", []report.Reason{reason.DuplicateManifest}, removeDuplicate},
+	{"write-manifest", []report.Reason{reason.ManifestInvalid}, writeManifests},
+	{"kubelet-config", []report.Reason{reason.KubeletDown}, kubeletConfiguration},
+	{"start-service", []report.Reason{reason.KubeletDown, reason.RuntimeDown, reason.Stopped}, startStopped},
+	{"restart", []report.Reason{reason.StaleCredential, reason.StaleAfterRestore}, restartStale},
+	{"renew-certificates", expiry, renewCertificates},
+	{"kubelet-credentials", append(expiry, reason.KubeletCredentialBroken), kubeletCredentials},
+	{"reissue", badFile, reissueFiles},
+	{"disable-webhook", []report.Reason{reason.WebhookUnavailable}, disableWebhook},
+	{"finish-upgrade", []report.Reason{reason.UpgradeUnfinished}, finishUpgrade},
+	{"free-space", []report.Reason{reason.NoSpaceAlarm, reason.QuotaExceeded}, freeSpace},
+	{"align-kubeadm-config", []report.Reason{reason.DataDirMismatch}, alignDataDir},
+	{"use-data-dir", []report.Reason{reason.DataOutsideHostPath}, useDataDir},
+	{"update-peer-url", []report.Reason{reason.RestoredWithDefaultIdentity}, updatePeerURL},
+	{"promote-learner", []report.Reason{reason.MemberNotStarted}, promoteLearner},
+	{"remove-member", deadMember, removeDeadMember},
+	{"replace-member", lostData, replaceMembers},
+	{"force-new-cluster", slices.Concat(lostData, deadMember, []report.Reason{reason.MembersDown}), forceNewCluster},
+	{"restore-snapshot", lostData, restoreSnapshot},
+}
+
+// Plan gives a report whose verdict names a root cause its recovery plan, if there is one.
+// The findings that the plan covers then point to it, so that no advice contradicts it.
+func Plan(e *analyze.Engine, platform shell.Platform, r *report.Report) {
+	root := r.HeadlineFinding()
+	if root == nil || root.EndedAt != nil || !root.Severity.AtLeast(report.Medium) {
+		return
+	}
+	c := gather(e, platform, r)
+	for _, planner := range planners {
+		if planner.reasons != nil && (root.Confidence == report.Possible || !slices.Contains(planner.reasons, root.Reason)) {
+			continue
+		}
+		p := planner.make(c, root)
+		if p == nil {
+			continue
+		}
+		if steps := render(c, p.actions); len(steps) > 0 {
+			adopt(r, root, p, &report.Recovery{Plan: planner.name, Finding: root.ID, Title: p.title, Loses: p.loses, Steps: steps})
+		}
+		return // a more destructive plan is no substitute for one that cannot be rendered
+	}
+}
+
+// adopt makes a plan the advice of the report.
+func adopt(r *report.Report, root *report.Finding, p *plan, recovery *report.Recovery) {
+	r.Recovery, r.Verdict.Do, r.Verdict.DoNot, root.Fix = recovery, recovery.Steps, nil, recovery.Steps
+	changesEtcd := slices.ContainsFunc(p.actions, changesEtcd)
+	for i := range r.Findings {
+		f := &r.Findings[i]
+		follows := slices.ContainsFunc(r.Verdict.Chain, func(l report.ChainLink) bool { return l.Finding == f.ID })
+		switch {
+		case f == root:
+		case follows || slices.Contains(p.fixes, f):
+			f.Fix = []report.Step{{Text: "Follow the recovery plan. This finding needs no other change."}}
+		case changesEtcd && f.Severity.AtLeast(report.Medium) && (f.Component == component.Etcd || f.Component == component.EtcdCluster),
+			f.Reason == reason.ManifestDrift && slices.ContainsFunc(p.actions, func(a action) bool {
+				e, ok := a.(editFile)
+				return ok && e.node.name == f.Node && e.component == f.Component
+			}):
+			f.Fix = []report.Step{{Text: "Follow the recovery plan first. Then collect and analyze again."}}
+		}
+	}
+	if q, ok := report.Fact[report.Quorum](r, report.FactQuorum); ok && root.Reason != reason.MembersDown { // there it says which machine to try first
+		q.Recovery = nil
+		r.Facts[report.FactQuorum] = q
+	}
+}

@@ -1,0 +1,74 @@
+package recovery
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/evidence/distro"
+	"coldplane/report"
+)
+
+func TestEveryPlanHasAScenarioAndIsDocumented(t *testing.T) {
+	files, err := filepath.Glob("../../../lab/scenarios/*.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	page, err := os.ReadFile("../../../docs/recovery.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	run := map[string]bool{}
+	for _, file := range files {
+		var scenario struct{ Expect struct{ Plan string } }
+		b, err := os.ReadFile(file)
+		if err == nil {
+			err = yaml.Unmarshal(b, &scenario)
+		}
+		if err != nil {
+			t.Fatal(file, err)
+		}
+		run[scenario.Expect.Plan] = true
+		if name := scenario.Expect.Plan; name != "" && !slices.ContainsFunc(planners, func(p planner) bool { return p.name == name }) {
+			t.Errorf("%s expects the plan %s, which does not exist", file, name)
+		}
+	}
+	for _, p := range planners {
+		if !run[p.name] {
+			t.Errorf("no scenario in lab/scenarios runs the plan %s", p.name)
+		}
+		if !strings.Contains(string(page), "| `"+p.name+"` |") {
+			t.Errorf("docs/recovery.md does not list the plan %s", p.name)
+		}
+	}
+}
+
+// kubeadm upgrade node phase kubelet-config fails when the file that it replaces is absent.
+func TestKubeletConfigIsCreatedFirst(t *testing.T) {
+	steps := render(&cluster{Platform: shell.Kubeadm, report: &report.Report{}}, []action{writeKubeletConfig{node: &node{name: "cp1"}}})
+	if len(steps) != 1 || !strings.HasPrefix(steps[0].Command, "touch /var/lib/kubelet/config.yaml &&\nkubeadm upgrade node phase kubelet-config") {
+		t.Errorf("%+v", steps)
+	}
+}
+
+func TestRestoreWith(t *testing.T) {
+	for d, want := range map[*distro.Distribution]string{
+		distro.K3s:   `^systemctl stop k3s\n.*cp -a /var/lib/rancher/k3s/server/db .*k3s server --cluster-reset --cluster-reset-restore-path='/a b'.*mv -T /var/lib/rancher/k3s/server/db/etcd `,
+		distro.RKE2:  `^systemctl stop rke2-server &&\nrke2-killall.sh\n.*rke2 server --cluster-reset`,
+		distro.Talos: `^\n$`,
+	} {
+		var commands string
+		for _, s := range RestoreWith(d, "/a b") {
+			commands += s.Command + "\n"
+		}
+		if !regexp.MustCompile("(?s)" + want).MatchString(commands) {
+			t.Errorf("%s:\n%s", d.Name, commands)
+		}
+	}
+}

@@ -1,0 +1,185 @@
+package recovery
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// Seconds that a check may take to succeed.
+const (
+	soon = 30
+	// The kubelet looks at its manifests every 20 seconds, and waits up to five minutes
+	// before it starts a crashing container again.
+	kubeletWait = 300
+)
+
+// A distribution writes an action as steps. It returns false if it cannot do so safely.
+type distribution interface {
+	render(action) bool
+}
+
+// A script collects the steps of a plan, with what each node's shell already has.
+type script struct {
+	*cluster
+	work  string // directory for backups and drafts, on every node
+	stamp string // marks what is set aside
+	steps []report.Step
+	has   map[*node]*session
+}
+
+// A session is the state of one node's shell.
+type session struct {
+	work     bool   // the directory exists
+	etcdctl  string // the function as it is defined
+	snapshot bool   // a snapshot was saved in the directory
+	config   bool   // kubeadm's configuration was written there
+	saved    bool   // the credentials were copied there
+}
+
+func newScript(c *cluster) *script {
+	s := &script{cluster: c, stamp: "recovery", has: map[*node]*session{}}
+	if t := c.report.AsOf; t != nil {
+		s.stamp += t.UTC().Format("-20060102-1504")
+	}
+	s.work = "/root/" + s.stamp
+	return s
+}
+
+// render returns the steps of all actions, or none.
+func render(c *cluster, actions []action) []report.Step {
+	s := newScript(c)
+	var d distribution
+	switch {
+	case c.Kubeadm:
+		d = kubeadmScript{s}
+	case c.Rancher():
+		d = rancherScript{s}
+	default:
+		return nil
+	}
+	for _, a := range actions {
+		if !d.render(a) {
+			return nil
+		}
+	}
+	return s.steps
+}
+
+func (s *script) on(n *node) *session {
+	if s.has[n] == nil {
+		s.has[n] = &session{}
+	}
+	return s.has[n]
+}
+
+// A check is a command that changes nothing, with what it prints once a step has worked.
+type check struct {
+	command, expect string
+	wait            int
+}
+
+// add appends a step. A command that fails stops those after it.
+func (s *script) add(n *node, text string, c check, commands ...string) bool {
+	commands = slices.DeleteFunc(commands, func(c string) bool { return c == "" })
+	s.steps = append(s.steps, report.Step{Node: n.name, Text: text, Command: strings.Join(commands, " &&\n"), Check: c.command, Expect: c.expect, WaitSeconds: c.wait})
+	return true
+}
+
+// show gives the last step the diff of an edit.
+func (s *script) show(e *edit) bool {
+	s.steps[len(s.steps)-1].Diff = strings.Join(e.diff, "\n")
+	return true
+}
+
+// mkdir makes the work directory, if no earlier step on the node has.
+func (s *script) mkdir(n *node) string {
+	if s.on(n).work {
+		return ""
+	}
+	s.on(n).work = true
+	return "mkdir -p -m 700 " + s.work
+}
+
+// kept is the place of a file in the work directory, as a shell word.
+func (s *script) kept(file string) string { return shell.Quote(s.work + "/" + path.Base(file)) }
+
+// keep copies files into the work directory. An earlier copy stays.
+func (s *script) keep(files ...string) string {
+	return "cp -p --backup=numbered " + quoted(files) + " " + s.work + "/"
+}
+
+// exists checks that a file is there and not empty.
+func exists(file string) check {
+	return check{command: "find " + shell.Quote(file) + " -size +0", expect: file}
+}
+
+func active(unit string) check { return check{"systemctl is-active " + unit, "active", soon} }
+
+func quoted[S ~string](list []S) string {
+	var out []string
+	for _, w := range list {
+		out = append(out, shell.Quote(string(w)))
+	}
+	return strings.Join(out, " ")
+}
+
+// braced writes files of one directory as a shell word with braces, where their names allow it.
+func braced(files []string) string {
+	var names []string
+	for _, f := range files {
+		name, ok := strings.CutSuffix(path.Base(f), ".yaml")
+		if !ok || len(files) == 1 || path.Dir(f) != path.Dir(files[0]) || shell.Object(name) != name {
+			return quoted(files)
+		}
+		names = append(names, name)
+	}
+	return shell.Quote(path.Dir(files[0])) + "/{" + strings.Join(names, ",") + "}.yaml"
+}
+
+func join[S ~string](list []S) string { return strings.Join(strs(list), ", ") }
+
+func strs[S ~string](list []S) (out []string) {
+	for _, w := range list {
+		out = append(out, string(w))
+	}
+	return out
+}
+
+// edited works out changes of a file of a node.
+func edited(n *node, file string, changes ...report.Change) (*edit, bool) {
+	text := n.read(file)
+	if text == "" {
+		return nil, false
+	}
+	return newEdit(text, changes...)
+}
+
+// renderAPI writes the actions that only talk to the API server.
+func (s *script) renderAPI(a action) bool {
+	switch a := a.(type) {
+	case ignoreWebhook:
+		kind, name, _ := strings.Cut(a.resource, "/")
+		if shell.Object(kind) != kind || shell.Object(name) != name || shell.Object(a.webhook) != a.webhook {
+			return false
+		}
+		get := s.Kubectl() + " get " + a.resource
+		return s.add(a.node, msg.Sprintf("Set failurePolicy: Ignore on the webhook %s. Requests then pass without its checks, so set it back to Fail when its pods are ready.", a.webhook),
+			check{command: get + ` -o jsonpath='{.webhooks[?(@.name=="` + a.webhook + `")].failurePolicy}'`, expect: "Ignore"},
+			s.mkdir(a.node), get+" -o yaml > "+s.kept("webhook.yaml"),
+			s.Kubectl()+" patch "+a.resource+` -p '{"webhooks":[{"name":"`+a.webhook+`","failurePolicy":"Ignore"}]}'`)
+	case deleteNodes:
+		if slices.ContainsFunc(a.names, func(name string) bool { return shell.Object(name) != name }) {
+			return false
+		}
+		nodes := " node " + quoted(a.names) + " --ignore-not-found"
+		return s.add(a.via, msg.Sprintf("Delete the Node objects of the lost machines (%s). Wipe each machine before it joins the cluster again.", join(a.names)),
+			check{s.Kubectl() + " get" + nodes + " -o name | wc -l", "0", soon},
+			s.mkdir(a.via), s.Kubectl()+" get"+nodes+" -o yaml > "+s.kept("nodes.yaml"), s.Kubectl()+" delete"+nodes)
+	}
+	return s.renderEtcdctl(a)
+}

@@ -1,0 +1,145 @@
+// Package shell writes command lines for the nodes of each distribution.
+package shell
+
+import (
+	"cmp"
+	"strings"
+
+	"coldplane/internal/evidence/distro"
+	"coldplane/internal/model/component"
+	"coldplane/report"
+)
+
+// A Platform is how a cluster's control plane is run, as far as commands depend on it.
+type Platform struct {
+	*distro.Layout
+	// Etcd is set when etcdctl is on the host: systemd runs etcd, or etcd is external.
+	Etcd *EtcdAccess
+	// Pod is set when etcd's static pod is not reached as the distribution has it by default.
+	Pod *EtcdAccess
+	// Node names a control-plane node, for tools that run elsewhere. It may be "".
+	Node string
+}
+
+// An EtcdAccess is how a client reaches one etcd member.
+type EtcdAccess struct {
+	Endpoint      string
+	CA, Cert, Key string // "" without TLS
+}
+
+// AccessOf reaches an endpoint with the certificates that a member's own settings name.
+func AccessOf(endpoint string, setting func(flag string) string) *EtcdAccess {
+	return &EtcdAccess{endpoint, setting("trusted-ca-file"), setting("cert-file"), setting("key-file")}
+}
+
+// Kubeadm is a node of kubeadm with a stacked etcd.
+var Kubeadm = Platform{Layout: distro.Kubeadm.Default()}
+
+// Is reports whether the platform is one of the distributions.
+func (p Platform) Is(ds ...*distro.Distribution) bool {
+	for _, d := range ds {
+		if p.Name == d.Name {
+			return true
+		}
+	}
+	return false
+}
+
+// Rancher reports k3s and RKE2, which share their commands.
+func (p Platform) Rancher() bool { return p.Is(distro.K3s, distro.RKE2) }
+
+// Moved reports whether the data directory is not the distribution's default.
+func (p Platform) Moved() bool { return p.DataDir != distro.Named(p.Name).DataDir }
+
+// Unit is the systemd unit that runs a component, "" if it runs in a pod or is not known.
+func (p Platform) Unit(c report.ComponentName) string {
+	own := !p.Kubeadm && len(p.Units) > 0 // one service runs the node
+	switch {
+	case c == component.Kubelet || c == component.Runtime || c == component.Server:
+		if own {
+			return p.Units[0]
+		}
+		if c == component.Runtime && p.Is(distro.OpenShift) {
+			return "crio"
+		}
+		return map[report.ComponentName]string{component.Kubelet: "kubelet", component.Runtime: "containerd"}[c]
+	case c == component.Etcd && p.Etcd != nil:
+		return "etcd"
+	case own && p.StaticPods == "":
+		return p.Units[0]
+	}
+	return ""
+}
+
+// Crictl is the command that reaches the node's container runtime.
+func (p Platform) Crictl() string {
+	switch {
+	case p.Is(distro.RKE2):
+		return Quote(p.DataDir+"/bin/crictl") + " --config " + Quote(p.DataDir+"/agent/etc/crictl.yaml")
+	case p.Is(distro.K3s):
+		return "k3s crictl"
+	}
+	return "crictl"
+}
+
+// Kubectl is kubectl with the administrator's credentials, on a control-plane node.
+func (p Platform) Kubectl() string {
+	switch {
+	case p.Is(distro.RKE2):
+		return Quote(p.DataDir+"/bin/kubectl") + " --kubeconfig " + Quote(p.Admin)
+	case p.Is(distro.K3s, distro.K0s):
+		return p.Name + " kubectl"
+	case p.Admin == "":
+		return "kubectl"
+	}
+	return "kubectl --kubeconfig " + Quote(p.Admin)
+}
+
+// Running prints the IDs of the running containers of the components.
+func (p Platform) Running(names ...string) string {
+	pattern := strings.Join(names, "|")
+	if len(names) > 1 {
+		pattern = "(" + pattern + ")"
+	}
+	return p.Crictl() + " ps -q --name " + Quote("^"+pattern+"$")
+}
+
+// DefineEtcdctl defines a shell function etcdctl that reaches the node's own etcd member.
+// It is "" when the way to it is not known.
+func (p Platform) DefineEtcdctl() string {
+	run, to := "command", p.Etcd
+	switch {
+	case p.Is(distro.OpenShift):
+		return `etcdctl() { oc -n openshift-etcd exec -c etcdctl "$(oc -n openshift-etcd get pods -l app=etcd -o name | head -n 1)" -- etcdctl "$@"; }`
+	case to != nil:
+	case p.EtcdDir == "":
+		return ""
+	default:
+		to = &EtcdAccess{"https://127.0.0.1:2379", p.EtcdClient[0], p.EtcdClient[1], p.EtcdClient[2]}
+		if p.StaticPods != "" { // the host has no etcdctl
+			run = p.Crictl() + ` exec "$(` + p.Running(string(component.Etcd)) + `)"`
+		}
+		if p.Pod != nil {
+			to = p.Pod
+		} else if p.Is(distro.RKE2) { // its pod mounts the server's pair only
+			to.Cert, to.Key = p.PKIPath("etcd/server-client.crt"), p.PKIPath("etcd/server-client.key")
+		}
+	}
+	return "etcdctl() { " + run + " etcdctl" + to.Flags() + ` "$@"; }`
+}
+
+// Flags are etcdctl's flags for the member, with a space in front. There is one endpoint:
+// snapshot save refuses several, and defrag would go through all of them.
+func (a *EtcdAccess) Flags() (s string) {
+	for _, f := range [][2]string{{"endpoints", a.Endpoint}, {"cacert", a.CA}, {"cert", a.Cert}, {"key", a.Key}} {
+		if f[1] != "" {
+			s += " --" + f[0] + "=" + Quote(f[1])
+		}
+	}
+	return s
+}
+
+// Talosctl is a talosctl command for the platform's node.
+func (p Platform) Talosctl(args string) string {
+	return "talosctl -n " + Quote(cmp.Or(p.Node, "NODE")) + " " + args
+}

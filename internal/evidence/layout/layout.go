@@ -1,0 +1,65 @@
+// Package layout applies the descriptions of package distro to the evidence of a node.
+package layout
+
+import (
+	"runtime"
+	"sync"
+	"weak"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"coldplane/bundle"
+	"coldplane/internal/evidence/distro"
+)
+
+// found holds each node's layout for as long as the node lives. Finding one takes dozens of
+// look-ups, and most checks ask for it.
+var found sync.Map // weak.Pointer[bundle.Node] to *distro.Layout
+
+// Of returns the layout that a node's files show. The caller must not change it.
+func Of(n *bundle.Node) *distro.Layout {
+	key := weak.Make(n)
+	l, ok := found.Load(key)
+	if !ok {
+		if l, ok = found.LoadOrStore(key, distro.Find(files{n})); !ok {
+			runtime.AddCleanup(n, func(k weak.Pointer[bundle.Node]) { found.Delete(k) }, key)
+		}
+	}
+	return l.(*distro.Layout)
+}
+
+// OfNodeObject returns the distribution that a Node object shows, or nil.
+func OfNodeObject(n *corev1.Node) *distro.Distribution {
+	return distro.OfNodeObject(n.Status.NodeInfo.KubeletVersion, n.Status.NodeInfo.OSImage, n.Labels)
+}
+
+// Glob returns the files of a node that match any of the patterns.
+func Glob(n *bundle.Node, patterns ...string) (out []*bundle.File) {
+	for _, p := range patterns {
+		if p != "" {
+			out = append(out, n.Glob(p)...)
+		}
+	}
+	return out
+}
+
+// FS returns a node's files as package distro reads them.
+func FS(n *bundle.Node) distro.FS { return files{n} }
+
+type files struct{ node *bundle.Node }
+
+func (f files) Glob(pattern string) (paths []string) {
+	for _, file := range f.node.Glob(pattern) {
+		paths = append(paths, file.Origin)
+	}
+	return paths
+}
+
+func (f files) Read(p string) []byte {
+	file, err := f.node.Stat(p)
+	if err != nil {
+		return nil
+	}
+	b, _ := file.Bytes(1 << 20) // an unreadable file sets nothing
+	return b
+}

@@ -1,0 +1,231 @@
+package blame
+
+import (
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"coldplane/analyze/drift"
+	"coldplane/analyze/kubeadm"
+	"coldplane/analyze/kubeadm/render"
+	"coldplane/analyze/objects"
+	"coldplane/analyze/releases"
+	"coldplane/analyze/staticpod"
+	"coldplane/analyze/yamlfile"
+	"coldplane/bundle"
+	"coldplane/internal/text/lazyregexp"
+)
+
+// What a difference from a baseline adds to a score.
+const (
+	custom = 2 // somebody set it, perhaps long ago
+	recent = 4 // it differs from how the component last ran
+)
+
+// A baseline is a set of flags that is believed to work.
+type baseline struct {
+	flags  map[string]string
+	ref    bundle.Ref // zero when there is no line to show
+	weight int
+	// foreign baselines are not of this node, so their names and addresses differ anyway.
+	foreign bool
+}
+
+// A change is how a flag differs from a baseline.
+type change struct {
+	weight  int
+	was     string
+	had     bool // the baseline has the flag
+	ref     bundle.Ref
+	foreign bool // see baseline
+}
+
+func (b *baseline) change(name string) *change {
+	was, had := b.flags[name]
+	return &change{weight: b.weight, was: was, had: had, ref: b.ref, foreign: b.foreign}
+}
+
+func valuesOf(flags []staticpod.Flag) map[string]string {
+	out := map[string]string{}
+	for _, f := range flags {
+		out[f.Name] = f.Value
+	}
+	return out
+}
+
+var perNode = lazyregexp.New(`^name$|^initial-|advertise|^listen-(?:client|peer)-urls$|^bind-address$|^etcd-servers$`)
+
+// compare marks the settings that differ from the baseline, and returns the flags that only the baseline has.
+func (b *baseline) compare(settings []*setting) (removed []string) {
+	last := map[string]*setting{}
+	for _, s := range settings {
+		last[s.Name] = s
+	}
+	for name, s := range last {
+		was, had := b.flags[name]
+		switch {
+		case s.Dynamic, s.removed, s.change != nil && s.change.weight >= b.weight:
+		case had && (was == s.Value || b.foreign && perNode.MatchString(name)):
+		case !had && s.Value != "" && s.Value == releases.Default(s.program, name):
+		default:
+			s.change = b.change(name)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(b.flags)) {
+		if last[name] == nil && (b.flags[name] == "" || b.flags[name] != releases.Default(settings[0].program, name)) {
+			removed = append(removed, name)
+		}
+	}
+	return removed
+}
+
+// baselines returns what the component's flags can be compared with: how it ran before,
+// and the best of what says how it would be without manual changes.
+func (l *loader) baselines(starts []start, onset time.Time) []*baseline {
+	var out []*baseline
+	if b := first(l.mirrorPod, func() *baseline { return previousStart(starts, onset) }); b != nil {
+		out = append(out, b)
+	}
+	if l.pod != nil && !l.pod.Scripted() {
+		if b := first(l.backup, l.otherNode, l.kubeadmConfig, l.kubeadmDefaults); b != nil {
+			out = append(out, b)
+		}
+	}
+	return out
+}
+
+func first(sources ...func() *baseline) *baseline {
+	for _, source := range sources {
+		if b := source(); b != nil {
+			return b
+		}
+	}
+	return nil
+}
+
+// previousStart is the last command line that was not the current one, unless the current one
+// was in use long before the onset.
+func previousStart(starts []start, onset time.Time) *baseline {
+	for _, s := range slices.Backward(starts) {
+		if flags := valuesOf(s.flags); len(flags) > 0 && !maps.Equal(flags, valuesOf(starts[len(starts)-1].flags)) {
+			return &baseline{flags: flags, ref: s.flags[0].Ref, weight: recent}
+		}
+		if !s.at.IsZero() && onset.Sub(s.at) > justBefore {
+			break
+		}
+	}
+	return nil
+}
+
+// differing makes a baseline of a pod, unless it has the flags of the manifest.
+func (l *loader) differing(pod *corev1.Pod, ref bundle.Ref, weight int) *baseline {
+	if pod == nil || len(pod.Spec.Containers) == 0 {
+		return nil
+	}
+	c := pod.Spec.Containers[0]
+	flags := valuesOf(parseFlags(slices.Concat(c.Command, c.Args), ref))
+	if len(flags) == 0 || maps.Equal(flags, valuesOf(flagsOf(l.pod))) {
+		return nil
+	}
+	return &baseline{flags: flags, ref: ref, weight: weight}
+}
+
+func (l *loader) mirrorPod() *baseline {
+	if l.pod == nil || l.pod.Scripted() {
+		return nil
+	}
+	set, err := objects.Cluster.Try(l.pass, l.node)
+	if err != nil {
+		return nil
+	}
+	o, err := objects.One[corev1.Pod](set, "/registry/pods/kube-system/"+l.pod.Name+"-"+l.node.Machine())
+	if err != nil {
+		return nil
+	}
+	return l.differing(o.Value, o.Ref, recent)
+}
+
+// backup is the newest copy of the manifest that differs from it.
+func (l *loader) backup() *baseline {
+	var copies []*bundle.File
+	for _, dir := range []string{"/etc/kubernetes", "/etc/kubernetes/*", "/etc/kubernetes/tmp/*", "/root", "/home/*", "/tmp"} {
+		for _, prefix := range []string{"", "."} {
+			copies = append(copies, l.node.Glob(path.Join(dir, prefix+l.program+"*.y*ml*"))...)
+		}
+	}
+	slices.SortStableFunc(copies, func(a, b *bundle.File) int { return b.ModTime.Compare(a.ModTime) })
+	for _, f := range copies {
+		var pod corev1.Pod
+		if y, err := yamlfile.Read(f); err == nil && len(y.Docs) > 0 && y.Docs[0].Decode(&pod) == nil && pod.Name == l.pod.Name {
+			if b := l.differing(&pod, f.Ref(), custom); b != nil {
+				return b
+			}
+		}
+	}
+	return nil
+}
+
+// otherNode is the manifest of another node that differs from this one by more than its addresses.
+func (l *loader) otherNode() *baseline {
+	own := valuesOf(flagsOf(l.pod))
+	maps.DeleteFunc(own, func(name, _ string) bool { return perNode.MatchString(name) })
+	for _, n := range l.pass.Nodes() {
+		d, err := staticpod.Manifests.Try(l.pass, n)
+		if err != nil || d.Component(l.program) == nil || d.Component(l.program).Scripted() {
+			continue
+		}
+		pod := d.Component(l.program)
+		flags := valuesOf(flagsOf(pod))
+		maps.DeleteFunc(flags, func(name, _ string) bool { return perNode.MatchString(name) })
+		if !maps.Equal(flags, own) {
+			for _, f := range flagsOf(l.pod) {
+				if perNode.MatchString(f.Name) {
+					flags[f.Name] = f.Value
+				}
+			}
+			return &baseline{flags: flags, ref: pod.File().Ref(), weight: custom}
+		}
+	}
+	return nil
+}
+
+// kubeadmConfig is what kubeadm would write from the ClusterConfiguration.
+func (l *loader) kubeadmConfig() *baseline {
+	d, err := drift.OnNode.Try(l.pass, l.node)
+	if err != nil || d.Of(l.program) == nil {
+		return nil
+	}
+	b := &baseline{flags: valuesOf(flagsOf(l.pod)), weight: custom}
+	edited := false
+	for _, e := range d.Of(l.program).Edits {
+		if name := strings.TrimPrefix(e.Item, "--"); e.Kind == render.FlagChange {
+			if b.flags[name], edited = e.Want, true; e.Want == "" {
+				delete(b.flags, name)
+			}
+		}
+	}
+	if !edited {
+		return nil
+	}
+	return b
+}
+
+// kubeadmDefaults is what kubeadm writes when it is told nothing.
+func (l *loader) kubeadmDefaults() *baseline {
+	minor := releases.NewestMinor()
+	if v, ok := releases.Parse(l.pod.ImageTag()); ok && v.Major == 1 && render.Known(v.Minor) {
+		minor = v.Minor
+	}
+	cfg := &kubeadm.ClusterConfiguration{CertificatesDir: "/etc/kubernetes/pki", ClusterName: "kubernetes"}
+	cfg.Networking.DNSDomain, cfg.Networking.ServiceSubnet = "cluster.local", "10.96.0.0/12"
+	cfg.Etcd.Local = &kubeadm.LocalEtcd{DataDir: "/var/lib/etcd"}
+	b := l.differing(render.Pods(minor, "", cfg, render.Host{BindPort: 6443})[l.program], bundle.Ref{}, custom)
+	if b != nil {
+		b.foreign = true
+	}
+	return b
+}

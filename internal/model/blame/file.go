@@ -1,0 +1,229 @@
+package blame
+
+import (
+	"bytes"
+	"errors"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"coldplane/bundle"
+	"coldplane/bundle/decode/yamldoc"
+	"coldplane/internal/text/lazyregexp"
+)
+
+// A file is one that a flag names, directly or through another file.
+type file struct {
+	*bundle.File        // nil when it is not in the input
+	path         string // as the component sees it
+	hostPath     string
+	unmounted    bool // no volume of the pod covers it
+	fresh        bool // modified just before the onset
+
+	pem    bool // a key or certificate, by its name
+	config bool // read as YAML
+	text   string
+	fields []*field
+	broken int // the line of a syntax error
+
+	parent  *file
+	namedAt *field // in the parent
+	label   string // the name that the parent has beside the path, such as an admission plugin's
+}
+
+// A field is a key or a list item of a YAML file.
+type field struct {
+	path  []string // keys and indexes
+	value string   // of a scalar
+	line  int
+}
+
+func (f *field) key() string {
+	for _, k := range slices.Backward(f.path) {
+		if !isIndex(k) {
+			return k
+		}
+	}
+	return ""
+}
+
+func isIndex(s string) bool { return s != "" && strings.Trim(s, "0123456789") == "" }
+
+const (
+	maxFile    = 1 << 20
+	maxFiles   = 32 // of one flag
+	maxNesting = 2  // admission configuration, plugin configuration, kubeconfig
+)
+
+// open returns a file and, after it, the files that it names.
+func (l *loader) open(name string, parent *file, depth int) []*file {
+	f := &file{path: name, hostPath: name, parent: parent}
+	if l.pod != nil {
+		m := l.pod.Resolve(l.pod.Main(), name)
+		if f.unmounted = m.MountPath == ""; m.HostPath != "" {
+			f.hostPath = m.HostPath
+		}
+	}
+	f.pem = slices.Contains([]string{".key", ".crt", ".pem", ".pub"}, path.Ext(name))
+	out := []*file{f}
+	source, err := l.node.Stat(f.hostPath)
+	if err != nil || !source.Mode.IsRegular() {
+		return out
+	}
+	f.File, f.fresh = source, l.justModified(source)
+	if f.pem || path.Ext(name) == ".csv" {
+		return out
+	}
+	if b, err := source.Bytes(maxFile); err == nil && !bytes.HasPrefix(b, []byte("-----BEGIN")) {
+		f.parse(b)
+	}
+	for _, at := range f.fields {
+		if depth == maxNesting || len(out) >= maxFiles || !fileKey.MatchString(at.key()) || at.value == "" {
+			continue
+		}
+		target := at.value
+		if !path.IsAbs(target) {
+			target = path.Join(path.Dir(name), target)
+		}
+		more := l.open(target, f, depth+1)
+		more[0].namedAt, more[0].label = at, f.value(append(slices.Clone(at.path[:len(at.path)-1]), "name")...)
+		out = append(out, more...)
+	}
+	return out
+}
+
+var fileKey = lazyregexp.New(`(?i)^(?:path|.*file|kubeconfig|certificate-authority|client-certificate|client-key|caBundle|clientKey|clientCert)$`)
+
+func (f *file) parse(b []byte) {
+	f.config, f.text = true, string(b)
+	y, err := yamldoc.Parse(b)
+	if bad := (*yamldoc.Error)(nil); errors.As(err, &bad) && bad.Class == yamldoc.Syntax {
+		f.broken = max(bad.Line, 1)
+	}
+	if y != nil && len(y.Docs) > 0 && y.Docs[0].Root != nil {
+		f.walk(y.Docs[0].Root, nil)
+	}
+}
+
+func (f *file) walk(n *yaml.Node, at []string) {
+	add := func(key string, line int, value *yaml.Node) {
+		p := append(slices.Clone(at), key)
+		f.fields = append(f.fields, &field{path: p, value: value.Value, line: line})
+		f.walk(value, p)
+	}
+	for i, c := range n.Content {
+		switch {
+		case n.Kind == yaml.SequenceNode:
+			add(strconv.Itoa(i), c.Line, c)
+		case i%2 == 1:
+			add(n.Content[i-1].Value, n.Content[i-1].Line, c)
+		}
+	}
+}
+
+func (f *file) value(path ...string) string {
+	for _, at := range f.fields {
+		if slices.Equal(at.path, path) {
+			return at.value
+		}
+	}
+	return ""
+}
+
+var (
+	fieldPath   = lazyregexp.New(`[A-Za-z][\w-]*(?:\[\d+\]|\.[A-Za-z][\w-]*)+|[A-Za-z]\w*: (?:Invalid value|Required value|Unsupported value|Duplicate value|Forbidden)`)
+	mismatch    = lazyregexp.New(`does not match|must both`)
+	syntaxError = lazyregexp.New(`yaml: |json parse error|converting YAML`)
+)
+
+// mentionedIn scores how clearly a message is about the file, and returns the field that it is about.
+func (f *file) mentionedIn(m *message) (score int, at *field) {
+	if m.has(f.path) {
+		score = byPath
+		if mismatch.MatchString(m.text) {
+			score = byHint // either file of a pair can be the wrong one
+		}
+	}
+	if !f.config {
+		return score, nil
+	}
+	if f.broken > 0 && syntaxError.MatchString(m.text) {
+		return score + byName, &field{line: f.broken}
+	}
+	// client-go begins its complaints about a kubeconfig with these words.
+	if kind := f.value("kind"); kind == "Config" && m.has("invalid configuration:") || len(wordsOf(kind)) > 1 && m.says(wordsOf(kind)) {
+		score += byHint
+	}
+	if first, _, _ := strings.Cut(strings.TrimSpace(f.text), "\n"); len(first) > 10 && strings.Contains(m.text, "'"+first) {
+		score += byWords // the decoder quotes a document that has no kind
+	}
+	var paths [][]string
+	for _, p := range fieldPath.FindAllString(m.text, 16) {
+		p, _, _ = strings.Cut(p, ":")
+		paths = append(paths, strings.FieldsFunc(p, func(r rune) bool { return r == '.' || r == '[' || r == ']' }))
+	}
+	best := 0
+	for _, c := range f.fields {
+		if n := c.mentionedIn(m, paths); n > best {
+			best, at = n, c
+		}
+	}
+	if best < byHint {
+		at = nil
+	}
+	if score += best; score > 0 && f.label != "" && m.has(f.label) {
+		score += byValue
+	}
+	if score < byHint {
+		return 0, nil
+	}
+	return score, at
+}
+
+func (f *field) mentionedIn(m *message, paths [][]string) (score int) {
+	for _, p := range paths {
+		if n := f.matches(p); n > 0 {
+			score = max(score, 2+2*n)
+		}
+	}
+	key := f.path[len(f.path)-1]
+	if score == 0 && !isIndex(key) && (m.quotes(key) || m.has(key+" field") || strings.Contains(m.text, ": "+key+": ") || len(wordsOf(key)) > 1 && m.has(key)) {
+		score = byHint
+	}
+	switch {
+	case key == "kind" && m.quotes(f.value):
+		score += byHint
+	case key != "kind" && !path.IsAbs(f.value) && m.hasValue(f.value):
+		score += byValue
+		if m.quotes(f.value) {
+			score++
+		}
+	}
+	return score
+}
+
+// matches counts the keys and indexes that the end of the field's path shares with the start of a path
+// in an error. That one may begin with the name of a Go type, lack indexes, and go on to a
+// field that the file does not have.
+func (f *field) matches(p []string) (best int) {
+	for skip := range min(2, len(p)) {
+		for from := range f.path {
+			rest := p[skip:]
+			own, n := f.path[from:], 0
+			for ; len(own) > 0 && n < len(rest); own = own[1:] {
+				if strings.EqualFold(own[0], rest[n]) {
+					n++
+				} else if len(own) == 1 || !isIndex(own[0]) || isIndex(rest[n]) {
+					break
+				}
+			}
+			if len(own) == 0 && (n > 1 || n == len(rest)) {
+				best = max(best, n)
+			}
+		}
+	}
+	return best
+}

@@ -1,0 +1,247 @@
+package blame
+
+import (
+	"encoding/json"
+	"net/url"
+	"slices"
+	"strings"
+	"unicode"
+
+	"coldplane/internal/text/lazyregexp"
+)
+
+// A message is an error, prepared for searching.
+type message struct {
+	text  string
+	words []string // see wordsOf; without paths and --flags
+
+	external    bool // it is about a dependency, the host or the data, not about configuration
+	rejectsFlag bool // the flag parser wrote it
+}
+
+// maxMessage bounds the text that is searched.
+const maxMessage = 8 << 10
+
+var (
+	// noise is the log header, advice, and lists of what would have been accepted.
+	noise = lazyregexp.New(`^[IWEF]\d{4} [\d:.]+ +\d+ \S+\] |\S+\.go:\d+|"?command failed"?|bind: cannot assign requested address|\blogger="[\w.-]+"|\b(?:[Ss]et|[Uu]se) --\S+|` +
+		`(?i:(?:supported|allowed|valid|possible) (?:values|options|formats|modes)(?: are|:)|(?:must be|expected) one of)[^\n]*?(?:: from file|\n|$)`)
+	external = lazyregexp.New(`(?i)connection refused|connection reset|deadline exceeded|context canceled|operation was canceled|i/o timeout|timed out|` +
+		`client\.timeout|no route to host|network is unreachable|no such host|leader ?election lost|lost (?:master|lease)|failed to renew lease|no leader|leader changed|` +
+		`dial tcp|connection error|address already in use|x509: cert|backend quota|handshake|poststarthook|is forbidden|unauthorized|certificate has expired|no space left|space exceeded|input/output error|read-only file system|out of memory|too many open files|` +
+		`crc mismatch|bbolt|freepages|tocommit|/member/|\bwal\b|walpb|cluster id mismatch|permanently removed|already been bootstrapped`)
+	untrusted = lazyregexp.New(`signed by unknown authority|bad certificate|certificate required|unknown certificate authority`)
+	// vague errors can come from a dependency as well as from the component's own flags.
+	vague      = lazyregexp.New(`(?i)poststarthook|is forbidden|unauthorized`)
+	fieldError = lazyregexp.New(`unknown field|Go struct field|[\w\]]\.[\w\[\]]+: (?:Invalid|Required|Unsupported|Duplicate) value`)
+	flagParser = lazyregexp.New(`unknown (?:shorthand )?flag|flag provided but not defined|flag needs an argument|bad flag syntax|invalid argument ".*" for ".*" flag|invalid (?:boolean )?value ".*" for (?:flag )?-`)
+	notWords   = lazyregexp.New(`(?:^|[\s"'(\[=])(?:/|--)[\w./-]+`)
+)
+
+func parse(text string) *message {
+	var record struct{ Msg, Error, Err string }
+	if json.Unmarshal([]byte(text), &record) == nil && record.Msg != "" {
+		text = record.Msg + ": " + record.Error + record.Err
+	}
+	text = strings.NewReplacer(`\"`, `"`, `\n`, "\n", `\t`, " ", "cannot set --", "cannot have --").Replace(text[:min(len(text), maxMessage)])
+	text = noise.ReplaceAllString(text, " ")
+	return &message{
+		text:        text,
+		words:       wordsOf(notWords.ReplaceAllString(text, " . ")),
+		external:    external.MatchString(text),
+		rejectsFlag: flagParser.MatchString(text),
+	}
+}
+
+// wordsOf splits prose, flag names and Go names alike into lower-case singular words.
+func wordsOf(s string) []string {
+	var out []string
+	for _, token := range strings.FieldsFunc(s, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
+		start := 0
+		for i := 1; i <= len(token); i++ {
+			if i == len(token) || upper(token, i) && (!upper(token, i-1) || lower(token, i+1) && lower(token, i+2)) {
+				w := strings.ToLower(token[start:i])
+				if len(w) > 3 {
+					w = strings.TrimSuffix(w, "s")
+				}
+				if short, ok := abbreviations[w]; ok {
+					w = short
+				}
+				if n := len(out); w == "authority" && n > 0 && out[n-1] == "cert" {
+					out, w = out[:n-1], "ca"
+				}
+				out, start = append(out, w), i
+			}
+		}
+	}
+	return out
+}
+
+var abbreviations = map[string]string{"configuration": "config", "certificate": "cert", "directory": "dir", "maximum": "max", "minimum": "min"}
+
+func upper(s string, i int) bool { return i < len(s) && 'A' <= s[i] && s[i] <= 'Z' }
+func lower(s string, i int) bool { return i < len(s) && 'a' <= s[i] && s[i] <= 'z' }
+
+// fillers are words of flag names that say nothing about their subject.
+var fillers = []string{"file", "config", "enable", "disable", "etcd", "kube", "api", "apiserver", "server", "to", "of", "use", "allow", "experimental", "name", "path", "cluster", "controller"}
+
+func telling(word string) bool { return !slices.Contains(fillers, word) }
+
+// says reports whether the message has these words in a row, however they are joined.
+func (m *message) says(words []string) bool {
+	for i := range m.words {
+		rest, ok := strings.Join(words, ""), true
+		for j := i; ok && j < len(m.words); j++ {
+			if rest, ok = strings.CutPrefix(rest, m.words[j]); ok && rest == "" {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// has reports whether s is in the message, and not as a part of a longer name, path or address.
+func (m *message) has(s string) bool {
+	continues := func(i, step int) bool {
+		for _, j := range []int{i, i + step} {
+			if j < 0 || j >= len(m.text) {
+				return false
+			}
+			if c := rune(m.text[j]); c != '.' {
+				return unicode.IsLetter(c) || unicode.IsDigit(c) || c == '-' || c == '_' || c == '@' || c == '/' && (step > 0 || !strings.HasSuffix(m.text[:j], "/"))
+			}
+		}
+		return false
+	}
+	for from := 0; s != ""; {
+		i := strings.Index(m.text[from:], s)
+		if i < 0 {
+			break
+		}
+		if i += from; !continues(i-1, -1) && !continues(i+len(s), 1) {
+			return true
+		}
+		from = i + 1
+	}
+	return false
+}
+
+// position returns where s first stands alone in the message, or the message's length.
+func (m *message) position(s string) int {
+	for i, w := range strings.FieldsFunc(m.text, func(r rune) bool { return strings.ContainsRune(` ,="[]`, r) }) {
+		if strings.TrimLeft(w, "-") == s {
+			return i
+		}
+	}
+	return len(m.text)
+}
+
+func (m *message) quotes(s string) bool {
+	return s != "" && (strings.Contains(m.text, `"`+s+`"`) || strings.Contains(m.text, `'`+s+`'`))
+}
+
+// hasValue reports whether the message repeats a value that would not be there by chance.
+func (m *message) hasValue(v string) bool {
+	switch v {
+	case "true", "false", "127.0.0.1", "::1", "localhost", "0.0.0.0", "kubernetes", "default", "kube-system", "v1":
+		return false
+	}
+	plain := !strings.ContainsFunc(v, func(r rune) bool { return !unicode.IsLower(r) })
+	return m.quotes(v) || len(v) >= 4 && !plain && m.has(v)
+}
+
+// mentions scores how clearly the message names a flag or repeats its value.
+func (m *message) mentions(s *setting) int {
+	if s.Name == "" {
+		return 0
+	}
+	score, words := 0, wordsOf(s.Name)
+	written, _, _ := strings.Cut(s.Text(), "=")
+	switch {
+	case m.has(written), m.has("--" + s.Name), m.has("-" + s.Name), len(words) > 1 && m.has(s.Name):
+		score = byName
+	case fieldError.MatchString(m.text): // its words are those of a file's fields
+	case len(words) > 1 && slices.ContainsFunc(words, telling) && m.says(words):
+		score = byWords
+	case m.hints(words):
+		score = byHint
+	}
+	if s.removed {
+		return score
+	}
+	if slices.ContainsFunc(parts(s.Value), m.hasValue) {
+		return max(score, byValue) + score/2
+	}
+	return score
+}
+
+// hints reports whether the message has two neighbouring words of a name.
+func (m *message) hints(words []string) bool {
+	for i, w := range words {
+		if pair := words[max(i-1, 0) : i+1]; i > 0 && slices.ContainsFunc(pair, telling) && m.says(pair) {
+			return true
+		}
+		if telling(w) && !slices.Contains(m.words, w) && m.says([]string{w}) { // certfile as CertFile
+			return true
+		}
+	}
+	return false
+}
+
+var (
+	wantsPositive = lazyregexp.New(`(?i)non-positive|positive|greater than (?:0|zero)|negative|divide by zero|out of range`)
+	notPositive   = lazyregexp.New(`^(?:-\d[\d.]*|0+)[a-zµ]*$`)
+)
+
+// shares counts what a message has in common with a flag: words of its name, its value, and
+// a complaint that fits the value.
+func (m *message) shares(s *setting) (n int) {
+	if len(s.Value) >= 4 && s.Value != "true" && s.Value != "false" && m.has(s.Value) || notPositive.MatchString(s.Value) && wantsPositive.MatchString(m.text) {
+		n += 2
+	}
+	for _, w := range wordsOf(s.Name) {
+		if telling(w) && slices.Contains(m.words, w) {
+			n++
+		}
+	}
+	return n
+}
+
+// connects reports whether a candidate gives the address, the port, a certificate or the object of a
+// failed request. It returns the field that has the address, if a file does.
+func (m *message) connects(c candidate) (*field, bool) {
+	dialed := func(v string) bool {
+		u, err := url.Parse(v)
+		return err == nil && u.Host != "" && m.has(u.Host)
+	}
+	switch {
+	case strings.HasSuffix(c.Name, "port"):
+		return nil, m.has(c.Value)
+	case len(c.files) == 1 && !c.files[0].config:
+		return nil, untrusted.MatchString(m.text)
+	case c.file != nil:
+		if i := slices.IndexFunc(c.file.fields, func(f *field) bool { return dialed(f.value) }); i >= 0 {
+			return c.file.fields[i], true
+		}
+		return nil, false
+	}
+	return nil, c.change != nil && slices.ContainsFunc(c.List(), func(v string) bool { return (dialed(v) || m.quotes(v)) && !strings.Contains(c.change.was, v) })
+}
+
+// parts returns a value, its list items, the two sides of key=value items and the addresses of URLs.
+func parts(value string) []string {
+	if strings.HasPrefix(value, "/") && !strings.ContainsAny(value, "=#") {
+		return nil // a file is a candidate of its own
+	}
+	out := []string{value}
+	for item := range strings.SplitSeq(value, ",") {
+		out = append(out, item)
+		if k, v, ok := strings.Cut(item, "="); ok {
+			out, item = append(out, k, v), v
+		}
+		if u, err := url.Parse(item); err == nil && u.Host != "" {
+			out = append(out, u.Host)
+		}
+	}
+	return out
+}

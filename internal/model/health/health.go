@@ -1,0 +1,190 @@
+// Package health says whether each component of a node works, and since when.
+//
+// It is the one place that weighs the process table, the container runtime, systemd,
+// logs, probes and stored objects against each other. Rules, the state table and the
+// quorum all ask it.
+package health
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"coldplane/analyze"
+	"coldplane/analyze/cri"
+	"coldplane/analyze/host"
+	"coldplane/analyze/logs"
+	"coldplane/analyze/logs/scan"
+	"coldplane/analyze/logs/signature"
+	"coldplane/analyze/objects"
+	"coldplane/analyze/staticpod"
+	"coldplane/bundle"
+	"coldplane/internal/model/component"
+	"coldplane/report"
+)
+
+// A State is how a component is doing.
+type State string
+
+// The states.
+const (
+	Unknown State = "unknown"
+	Up      State = "up"
+	Failing State = "failing" // its process exists, but keeps exiting or does not serve
+	Down    State = "down"
+)
+
+// A Source is the kind of evidence that a state rests on.
+type Source int
+
+// The sources. Those from Processes on observed the process itself when the node was collected.
+const (
+	None Source = iota
+	Objects
+	Logs
+	Processes
+	Runtime
+	Systemd
+	Probe
+)
+
+// An Interval is a stretch of time in one state.
+type Interval struct {
+	State  State
+	From   time.Time // zero when not known; it lasts until the next interval
+	Source Source
+	Text   string
+	Ref    bundle.Ref
+}
+
+// A Status is the health of one component on one node.
+type Status struct {
+	Component report.ComponentName
+	// Expected says that something shows that it is meant to run on this node.
+	Expected bool
+	// Runs are its processes, oldest first.
+	Runs []Run
+	// Intervals are its history, oldest first. The last is its state at the end of the evidence.
+	Intervals []Interval
+	// Restarting says that its latest run has not yet got past what ended the one before.
+	Restarting bool
+	// Repaired says that what ended the run before was seen to be gone.
+	Repaired bool
+	// Errors are those that its latest run keeps logging up to the end of the evidence, the most frequent first.
+	Errors []scan.Template
+	// Paused is the process ID when a signal such as SIGSTOP holds it, else 0.
+	Paused int
+}
+
+// Now is the state at the end of the evidence.
+func (s *Status) Now() Interval { return s.Intervals[len(s.Intervals)-1] }
+
+// Broken reports whether it is down or failing.
+func (s *Status) Broken() bool { return s.Now().State == Down || s.Now().State == Failing }
+
+// Since is when it last changed between working and not working; zero when not known.
+func (s *Status) Since() (t time.Time) {
+	for _, in := range slices.Backward(s.Intervals) {
+		if (in.State == Down || in.State == Failing) != s.Broken() {
+			break
+		}
+		t = cmp.Or(in.From, t)
+	}
+	return t
+}
+
+// A Node is the health of the components of one node.
+type Node struct {
+	// End is when the node's evidence ends; zero when nothing tells.
+	End time.Time
+	// Serving says that its API server was ready when the collector probed it.
+	Serving bool
+	by      map[report.ComponentName]*Status
+}
+
+// Of returns the status of one of Programs.
+func (n *Node) Of(c report.ComponentName) *Status { return n.by[c] }
+
+// Dependency returns the status of what a component calls on its own node; nil if it calls nothing.
+func (n *Node) Dependency(c report.ComponentName) *Status {
+	switch c {
+	case component.APIServer:
+		return n.Of(component.Etcd)
+	case component.ControllerManager, component.Scheduler:
+		return n.Of(component.APIServer)
+	}
+	return nil
+}
+
+// overtakes reports whether a client's error stopped when this dependency came up. s may be nil.
+func (s *Status) overtakes(t scan.Template) bool {
+	const startUp = 10 * time.Second
+	return s != nil && s.Now().State == Up && t.Last.Time.Before(s.Since().Add(startUp))
+}
+
+// Unidentified stands for the program of a log that nothing identifies.
+const Unidentified report.ComponentName = ""
+
+// Programs are the components that run as a process, with the program that writes their log.
+// Each comes after what it depends on.
+var Programs = []struct {
+	Component report.ComponentName
+	By        signature.Emitter
+}{
+	{component.Server, logs.Server},
+	{component.Etcd, signature.Etcd}, {component.APIServer, signature.APIServer},
+	{component.ControllerManager, signature.ControllerManager}, {component.Scheduler, signature.Scheduler},
+	{component.Kubelet, signature.Kubelet}, {component.Endpoint, signature.VIP}, {Unidentified, 0},
+}
+
+// OnNode is the health of a node. It is always there: without evidence every state is unknown.
+var OnNode = &analyze.Fact[*Node]{
+	Name:  "health.node",
+	Needs: []analyze.Need{cri.OnNode, logs.OnNode, host.Processes, host.Units, host.Ladder, staticpod.Manifests, objects.Any},
+	Compute: func(c *analyze.Ctx) (*Node, error) {
+		e := gather(c)
+		n := &Node{End: e.end, Serving: e.probed(Interval{}).State == Up, by: map[report.ComponentName]*Status{}}
+		for _, p := range Programs {
+			n.by[p.Component] = e.status(p.Component, p.By, n)
+		}
+		return n, nil
+	},
+}
+
+// status weighs the evidence about one component: the first source that knows decides
+// whether a process exists, and the runs and probes whether it works.
+func (e *evidence) status(c report.ComponentName, by signature.Emitter, n *Node) *Status {
+	server := n.Of(component.Server)
+	s := &Status{Component: c, Runs: e.runs(string(c), by)}
+	s.Expected = len(s.Runs) > 0 || e.manifests != nil && e.manifests.Component(string(c)) != nil
+	if run, ok := s.Latest(); ok && !run.Ended() {
+		prev, ok := s.LastEnded()
+		if run.Log != nil {
+			s.Errors = slices.DeleteFunc(ongoing(run.Log, e.until(run)), n.Dependency(c).overtakes)
+		}
+		s.Repaired = ok && e.repaired(s, prev)
+		s.Restarting = ok && prev.Crashed() && !e.ready(s) && !s.Repaired && !e.recovered(s, run, prev)
+	}
+	now := Interval{State: Unknown, Text: "no process, container or log of it in the evidence"}
+	for _, source := range []func(*Status) Interval{e.fromProcesses, e.fromExport, e.fromRuntime, e.fromSystemd, e.fromLogs, e.fromObjects} {
+		in := source(s)
+		if in.State == Unknown {
+			now = in // it says what was seen last
+		} else if in.State != "" {
+			now = in
+			break
+		}
+	}
+	if now.State == Unknown && server != nil && slices.Contains(staticpod.Components(), string(c)) && e.embeds(server) {
+		now, s.Expected = server.Now(), true
+	}
+	if now.State == Up {
+		now = cmp.Or(e.failing(s), now)
+	}
+	if c == component.APIServer {
+		now = e.probed(now)
+	}
+	s.Expected = s.Expected || now.State == Up || now.State == Failing || s.Paused != 0
+	s.Intervals = append(e.history(s), now)
+	return s
+}
