@@ -15,6 +15,7 @@ import (
 
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -95,6 +96,8 @@ type Engine struct {
 	opts  Options
 	cache sync.Map // cacheKey -> *cacheEntry
 
+	messages msg.Table
+
 	asOfMu sync.Mutex
 	asOf   map[*bundle.Node]AsOf
 }
@@ -106,6 +109,15 @@ func New(ctx context.Context, set *bundle.Set, o Options) *Engine {
 	}
 	return &Engine{ctx: ctx, set: set, opts: o, asOf: map[*bundle.Node]AsOf{}}
 }
+
+// Render returns the English of a message, for a field of the report. Messages keeps its ID.
+func (e *Engine) Render(t msg.Text) string { return e.messages.Render(t) }
+
+// Render is Engine.Render.
+func (c *Ctx) Render(t msg.Text) string { return c.engine.Render(t) }
+
+// Messages are the IDs of the texts that this analysis has rendered.
+func (e *Engine) Messages() *msg.Table { return &e.messages }
 
 // Set is the evidence.
 func (e *Engine) Set() *bundle.Set { return e.set }

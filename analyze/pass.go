@@ -12,6 +12,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/bound"
 	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -191,6 +192,7 @@ type Finding struct {
 	Severity     report.Severity
 	Confidence   report.Confidence // Certain when empty
 	Message      string
+	Text         msg.Text // used in place of Message, by rules whose messages are translated
 	Evidence     []Evidence
 	Fix          []report.Step // Doc.Fix as one step when empty
 	Refs         []string      // more references than Doc.Links
@@ -266,15 +268,16 @@ func (p *Pass) Report(f Finding) {
 	if f.Confidence == "" {
 		f.Confidence = report.Certain
 	}
+	text := cmp.Or(f.Text, msg.Plain(f.Message))
 	if !slices.Contains(p.rule.Severities, f.Severity) {
 		panic(fmt.Sprintf("rule %s does not declare severity %q", p.rule.ID, f.Severity))
 	}
 	if len(f.Evidence) == 0 {
-		panic(fmt.Sprintf("rule %s: finding without evidence: %s", p.rule.ID, f.Message))
+		panic(fmt.Sprintf("rule %s: finding without evidence: %s", p.rule.ID, text))
 	}
 	out := report.Finding{
 		Rule: p.rule.ID, Name: p.rule.Name, Severity: f.Severity, Confidence: f.Confidence,
-		Node: nodeName(f.Node), Subject: f.Subject, Title: p.rule.Doc.Title, Message: cut(f.Message, maxText), Fix: f.Fix,
+		Node: nodeName(f.Node), Subject: f.Subject, Title: p.rule.Doc.Title, Message: cut(p.engine.Render(text), maxText), Fix: f.Fix,
 		References: slices.Concat(p.rule.Doc.Links, f.Refs), Explains: []string{}, ExplainedBy: []string{},
 		Kind: cmp.Or(f.Kind, p.rule.Kind()), Reason: cmp.Or(f.Reason, p.rule.reason()), Args: f.Args, BeganEarlier: f.BeganEarlier,
 		Component: cmp.Or(f.Component, p.rule.Component, component.Named(f.Subject), component.Cluster), Reported: f.Reported,
@@ -304,7 +307,7 @@ func (p *Pass) Report(f Finding) {
 	}
 	for i, e := range f.Evidence {
 		if e.Ref.IsZero() || e.Ref.Path == "" {
-			panic(fmt.Sprintf("rule %s: evidence %d points nowhere: %s", p.rule.ID, i, f.Message))
+			panic(fmt.Sprintf("rule %s: evidence %d points nowhere: %s", p.rule.ID, i, text))
 		}
 		role := e.Role
 		if role == "" {

@@ -35,35 +35,35 @@ func (k Kind) Info() KindInfo {
 	const collect = "coldplane collect"
 	switch k {
 	case KindManifests:
-		return KindInfo{msg.Text("the static pod manifests (/etc/kubernetes/manifests)"), "tar -C / -cf manifests.tar etc/kubernetes/manifests"}
+		return KindInfo{msg.Const("the static pod manifests (/etc/kubernetes/manifests)"), "tar -C / -cf manifests.tar etc/kubernetes/manifests"}
 	case KindPKI:
-		return KindInfo{msg.Text("certificates under /etc/kubernetes/pki (never the keys)"), "tar -C / -cf pki.tar --exclude='*.key' etc/kubernetes/pki"}
+		return KindInfo{msg.Const("certificates under /etc/kubernetes/pki (never the keys)"), "tar -C / -cf pki.tar --exclude='*.key' etc/kubernetes/pki"}
 	case KindKubeconfig:
-		return KindInfo{msg.Text("the kubeconfigs under /etc/kubernetes"), collect}
+		return KindInfo{msg.Const("the kubeconfigs under /etc/kubernetes"), collect}
 	case KindKubeadmConfig:
-		return KindInfo{msg.Text("the kubeadm-config ConfigMap"), "kubectl -n kube-system get configmap kubeadm-config -o yaml > kubeadm-config.yaml"}
+		return KindInfo{msg.Const("the kubeadm-config ConfigMap"), "kubectl -n kube-system get configmap kubeadm-config -o yaml > kubeadm-config.yaml"}
 	case KindKubelet:
-		return KindInfo{msg.Text("the kubelet's configuration (/var/lib/kubelet/config.yaml, kubeadm-flags.env)"), "tar -C / -cf kubelet.tar var/lib/kubelet/config.yaml var/lib/kubelet/kubeadm-flags.env"}
+		return KindInfo{msg.Const("the kubelet's configuration (/var/lib/kubelet/config.yaml, kubeadm-flags.env)"), "tar -C / -cf kubelet.tar var/lib/kubelet/config.yaml var/lib/kubelet/kubeadm-flags.env"}
 	case KindCRI:
-		return KindInfo{msg.Text("the list of containers (crictl ps -a, inspect)"), "mkdir -p crictl && crictl ps -a -o json > crictl/ps.json"}
+		return KindInfo{msg.Const("the list of containers (crictl ps -a, inspect)"), "mkdir -p crictl && crictl ps -a -o json > crictl/ps.json"}
 	case KindLogs:
-		return KindInfo{msg.Text("the logs of the control plane containers (/var/log/pods)"), "(cd / && tar -czf - var/log/pods/kube-system_*) > logs.tgz"}
+		return KindInfo{msg.Const("the logs of the control plane containers (/var/log/pods)"), "(cd / && tar -czf - var/log/pods/kube-system_*) > logs.tgz"}
 	case KindJournal:
-		return KindInfo{msg.Text("the journal of the kubelet and the container runtime"), "mkdir -p journal && journalctl -u kubelet -u containerd -u crio -o export --since -24h > journal/units.export"}
+		return KindInfo{msg.Const("the journal of the kubelet and the container runtime"), "mkdir -p journal && journalctl -u kubelet -u containerd -u crio -o export --since -24h > journal/units.export"}
 	case KindStore:
-		return KindInfo{msg.Text("the etcd database (a snapshot, or member/snap/db when etcd is down)"), collect}
+		return KindInfo{msg.Const("the etcd database (a snapshot, or member/snap/db when etcd is down)"), collect}
 	case KindWAL:
-		return KindInfo{msg.Text("etcd's write-ahead log and .snap files (member/wal, member/snap)"), collect}
+		return KindInfo{msg.Const("etcd's write-ahead log and .snap files (member/wal, member/snap)"), collect}
 	case KindDataDir:
-		return KindInfo{msg.Text("a listing of the etcd data directory"), "mkdir -p listing && ls -lR --time-style=full-iso /var/lib/etcd > listing/etcd.txt"}
+		return KindInfo{msg.Const("a listing of the etcd data directory"), "mkdir -p listing && ls -lR --time-style=full-iso /var/lib/etcd > listing/etcd.txt"}
 	case KindEtcdctl:
-		return KindInfo{msg.Text("etcdctl member list and endpoint status"), collect}
+		return KindInfo{msg.Const("etcdctl member list and endpoint status"), collect}
 	case KindHost:
-		return KindInfo{msg.Text("host details (processes, ports, file systems, clock)"), collect}
+		return KindInfo{msg.Const("host details (processes, ports, file systems, clock)"), collect}
 	case KindProbe:
-		return KindInfo{msg.Text("connectivity probes of the endpoint, API servers and members"), collect}
+		return KindInfo{msg.Const("connectivity probes of the endpoint, API servers and members"), collect}
 	case KindFiles:
-		return KindInfo{msg.Text("the files that flags refer to"), collect}
+		return KindInfo{msg.Const("the files that flags refer to"), collect}
 	}
 	return KindInfo{string(k), collect}
 }

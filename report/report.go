@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"coldplane/internal/text/msg"
 )
 
 // APIVersion and Kind of a report.
@@ -246,6 +248,8 @@ type Step struct {
 
 	// Query is what Command asks, so that it can be written for another distribution.
 	Query Query `json:"-"`
+	// Message is Text with its message IDs. A finished report has them in Messages instead.
+	Message msg.Text `json:"-"`
 }
 
 // CommandLines are the lines of the command; those that begin with # are remarks.

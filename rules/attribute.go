@@ -35,15 +35,15 @@ func attribute(e *analyze.Engine, parts []facts.Part, fs []report.Finding) {
 			citeLastChange(cluster.Ctx(nil), f)
 		} else if r, sentence := writer(cluster.Ctx(nil), f); r != nil {
 			f.Args.Actor = r.User
-			cite(f, r, sentence)
+			cite(cluster.Ctx(nil), f, r, sentence)
 		}
 	}
 }
 
 // cite adds a request to a finding.
-func cite(f *report.Finding, r *activity.Request, sentence string) {
+func cite(c *analyze.Ctx, f *report.Finding, r *activity.Request, sentence msg.Text) {
 	line := r.Evidence()
-	f.Message = msg.Sentences(f.Message, sentence)
+	f.Message = c.Render(msg.Sentences(msg.Plain(f.Message), sentence))
 	// Second, because the default report shows only the first few.
 	f.Evidence = slices.Insert(slices.Clone(f.Evidence), 1, analyze.ToEvidence(line.Ref, line.Excerpt, line.Role))
 }
@@ -59,9 +59,9 @@ func citeLastChange(c *analyze.Ctx, f *report.Finding) {
 	if !ok {
 		return
 	}
-	for _, c := range []*activity.Change{change.Rival, &change} {
-		if c != nil {
-			cite(f, &c.Request, msg.Sprintf("At %s, %s.", bundle.FormatTime(c.Time), c.Text()))
+	for _, x := range []*activity.Change{change.Rival, &change} {
+		if x != nil {
+			cite(c, f, &x.Request, msg.Sprintf("At %s, %s.", bundle.FormatTime(x.Time), x.Text()))
 		}
 	}
 	if change.Confirmed || change.Rival != nil && change.Rival.User == change.User {
@@ -70,12 +70,12 @@ func citeLastChange(c *analyze.Ctx, f *report.Finding) {
 }
 
 // writer finds who wrote the objects of a finding's resource type.
-func writer(c *analyze.Ctx, f *report.Finding) (*activity.Request, string) {
+func writer(c *analyze.Ctx, f *report.Finding) (*activity.Request, msg.Text) {
 	w, ok := activity.WriterOf(c, f.Args.About.Resource, f.Reason == reason.HotKeys)
 	if !ok || f.Severity == report.Info && w.Count < manyWrites {
 		return nil, ""
 	}
-	what := f.Args.About.Resource
+	what := msg.Plain(f.Args.About.Resource)
 	if w.Namespace != "" {
 		what = msg.Sprintf("%s in namespace %s", what, w.Namespace)
 	}

@@ -37,7 +37,7 @@ func bygones(e *analyze.Engine, fs []report.Finding) {
 			continue
 		}
 		f.Severity, f.Confidence, f.EndedAt = report.Medium, report.Possible, &end
-		f.Message = msg.Sprintf("%s This may be over, because the logs stop on %s and etcd was still written to on %s.", f.Message, end.UTC().Format(time.DateOnly), wrote.UTC().Format(time.DateOnly))
+		f.Message = e.Render(msg.Sprintf("%s This may be over, because the logs stop on %s and etcd was still written to on %s.", f.Message, end.UTC().Format(time.DateOnly), wrote.UTC().Format(time.DateOnly)))
 	}
 }
 

@@ -60,8 +60,6 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 	for _, r := range rules {
 		o.Signatures = append(slices.Clip(o.Signatures), r.Signatures...)
 	}
-	recorded := msg.Record()
-	defer recorded.Close()
 	e := analyze.New(ctx, set, o.Options)
 	findings, results, err := e.Evaluate(rules)
 	if err != nil {
@@ -86,15 +84,15 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 	platform := platformOf(e)
 	dropKubeadmGaps(platform, results)
 	dropEtcdGaps(e, results)
-	openQuestions(findings, results, rules, o.Target)
+	openQuestions(e.Messages(), findings, results, rules, o.Target)
 	passed(e, findings)
 	repaired(e, findings)
 	bygones(e, findings)
 	calmEnded(findings)
 	rightTimes(e, findings)
-	r.Findings, r.Suppressed, r.Results = waive(findings, results, o.Waivers, e.AsOf(nil).Time)
+	r.Findings, r.Suppressed, r.Results = waive(e.Messages(), findings, results, o.Waivers, e.AsOf(nil).Time)
 	traits := correlate.TraitsOf(rules)
-	r.Findings = mergeSame(r.Findings, traits)
+	r.Findings = mergeSame(e.Messages(), r.Findings, traits)
 	for _, fs := range [][]report.Finding{r.Findings, r.Suppressed} {
 		attribute(e, parts, fs)
 		for i := range fs {
@@ -117,14 +115,14 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 	}
 	listNotRead(set, r)
 	addContext(e, r)
-	r.Messages = messagesOf(r, recorded)
+	r.Messages = messagesOf(r, e, parts)
 	return r, e, nil
 }
 
 // openQuestions completes BUN101, which cannot know what other rules answered:
 // it names the grave ones that stay open on its node, and before an upgrade
 // such a question makes the gap itself a finding of weight.
-func openQuestions(fs []report.Finding, results []report.Result, rules []*analyze.Rule, target string) {
+func openQuestions(messages *msg.Table, fs []report.Finding, results []report.Result, rules []*analyze.Rule, target string) {
 	grave := map[string]bool{}
 	for _, r := range rules {
 		grave[r.ID] = !r.Evidence && slices.Contains(r.Severities, report.Critical)
@@ -143,7 +141,7 @@ func openQuestions(fs []report.Finding, results []report.Result, rules []*analyz
 			continue
 		}
 		slices.Sort(open)
-		fs[i].Message = msg.Sentences(fs[i].Message, msg.Sprintf("Skipped because of it: %s.", msg.List(slices.Compact(open), 8)))
+		fs[i].Message = messages.Render(msg.Sentences(msg.Plain(fs[i].Message), msg.Sprintf("Skipped because of it: %s.", msg.List(slices.Compact(open), 8))))
 		if target != "" {
 			fs[i].Severity = report.Medium
 		}
@@ -184,7 +182,7 @@ func FillDigests(set *bundle.Set, r *report.Report) {
 // the graver one stays, says what the other said and what to do about it (guard
 // G9). A cause and what follows from it are two findings, whatever they point
 // at: an expired certificate, and a static pod that lives on it.
-func mergeSame(fs []report.Finding, traits map[string]correlate.Traits) []report.Finding {
+func mergeSame(messages *msg.Table, fs []report.Finding, traits map[string]correlate.Traits) []report.Finding {
 	key := func(f report.Finding) string {
 		var parts []string
 		for _, e := range f.Evidence {
@@ -207,7 +205,7 @@ func mergeSame(fs []report.Finding, traits map[string]correlate.Traits) []report
 		if f.Severity.Rank() > keep.Severity.Rank() {
 			keep, drop = f, keep
 		}
-		keep.Message = msg.Sprintf("%s Also (%s): %s", keep.Message, drop.Rule, drop.Message)
+		keep.Message = messages.Render(msg.Sprintf("%s Also (%s): %s", keep.Message, drop.Rule, drop.Message))
 		for _, s := range drop.Fix {
 			if !slices.Contains(keep.Fix, s) {
 				keep.Fix = append(slices.Clip(keep.Fix), s)
@@ -241,7 +239,7 @@ type Waiver struct {
 
 // expired says in words that a finding was waived and is not any more; "" when
 // it never was.
-func expired(f report.Finding, ws []Waiver, asOf time.Time) string {
+func expired(f report.Finding, ws []Waiver, asOf time.Time) msg.Text {
 	for _, w := range ws {
 		if w.Rule == f.Rule && (w.Node == "" || w.Node == f.Node) && (w.Subject == "" || w.Subject == f.Subject) &&
 			!w.Expires.IsZero() && !asOf.IsZero() && !asOf.Before(w.Expires) {
@@ -253,7 +251,7 @@ func expired(f report.Finding, ws []Waiver, asOf time.Time) string {
 
 // waive takes waived findings out. An expired waiver does not count; the
 // finding says so.
-func waive(fs []report.Finding, rs []report.Result, ws []Waiver, asOf time.Time) (open, waived []report.Finding, results []report.Result) {
+func waive(messages *msg.Table, fs []report.Finding, rs []report.Result, ws []Waiver, asOf time.Time) (open, waived []report.Finding, results []report.Result) {
 	open = []report.Finding{}
 	left := map[string]bool{}
 	gone := map[string]bool{}
@@ -264,7 +262,7 @@ func waive(fs []report.Finding, rs []report.Result, ws []Waiver, asOf time.Time)
 		})
 		key := f.Rule + "\x00" + f.Node
 		if i < 0 {
-			f.Message = msg.Sentences(f.Message, expired(f, ws, asOf))
+			f.Message = messages.Render(msg.Sentences(msg.Plain(f.Message), expired(f, ws, asOf)))
 			open = append(open, f)
 			left[key], left[f.Rule] = true, true
 			continue

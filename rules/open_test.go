@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"coldplane/analyze"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -17,7 +18,7 @@ func TestOpenQuestions(t *testing.T) {
 		{Rule: "BUN102", Subject: "cp1", Outcome: report.Unknown}, {Rule: "QRM116", Subject: "cp2", Outcome: report.Pass}}
 	for _, target := range []string{"", "v1.37.2"} {
 		fs := []report.Finding{{Rule: "BUN101", Node: "cp1", Severity: report.Info, Message: "m"}, {Rule: "BUN101", Node: "cp2", Severity: report.Info, Message: "m"}}
-		openQuestions(fs, results, rules, target)
+		openQuestions(new(msg.Table), fs, results, rules, target)
 		want := report.Info
 		if target != "" {
 			want = report.Medium

@@ -37,13 +37,13 @@ func passed(e *analyze.Engine, fs []report.Finding) {
 			continue
 		}
 		f.Severity, f.EndedAt = cmp.Or(lower[f.Severity], f.Severity), &last
-		f.Message = over(f.Message, last, calm)
+		f.Message = e.Render(over(f.Message, last, calm))
 	}
 }
 
 // over adds to a message when its error was last logged, and for how long it has not recurred.
-func over(message string, last time.Time, calm time.Duration) string {
-	return msg.Sprintf("%s It was last logged at %s and has not recurred for %s.", message, bundle.FormatTime(last), bundle.FormatDuration(calm))
+func over(message string, last time.Time, calm time.Duration) msg.Text {
+	return msg.Sprintf("%s It was last logged at %s and has not recurred for %s.", message, bundle.FormatTime(last), msg.Duration(calm))
 }
 
 // calmEnded ranks every episode that is over below high, and takes its emergency steps away.

@@ -34,7 +34,7 @@ func repaired(e *analyze.Engine, fs []report.Finding) {
 		last, pause, ok := lastComplaint(e, f)
 		if ok && last.Before(restart.Add(30*time.Second)) && end.Sub(last) > max(10*time.Second, 3*pause) {
 			f.EndedAt = &last
-			f.Message = over(f.Message, last, end.Sub(last))
+			f.Message = e.Render(over(f.Message, last, end.Sub(last)))
 		}
 	}
 }

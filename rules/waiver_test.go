@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -18,7 +19,7 @@ func TestExpiredWaiver(t *testing.T) {
 		at   time.Time
 		open int
 	}{{day.Add(-time.Hour), 1}, {day, 2}, {day.Add(240 * time.Hour), 2}} {
-		open, waived, _ := waive(fs, nil, ws, c.at)
+		open, waived, _ := waive(new(msg.Table), fs, nil, ws, c.at)
 		if len(open) != c.open || len(open)+len(waived) != 2 {
 			t.Fatalf("at %s: %d open, %d waived", c.at, len(open), len(waived))
 		}
@@ -36,12 +37,12 @@ func TestExpiredWaiver(t *testing.T) {
 func TestWaivedOutcome(t *testing.T) {
 	rs := []report.Result{{Rule: "CAP101", Subject: "cluster", Outcome: report.Fail}, {Rule: "HAV101", Subject: "cp1", Outcome: report.Fail}, {Rule: "HAV101", Subject: "cp2", Outcome: report.Fail}}
 	fs := []report.Finding{{Rule: "CAP101", Node: "cp1"}, {Rule: "HAV101", Node: "cp1"}, {Rule: "HAV101", Node: "cp2"}}
-	_, _, got := waive(fs, rs, []Waiver{{Rule: "CAP101", Reason: "r"}, {Rule: "HAV101", Node: "cp1", Reason: "r"}}, time.Time{})
+	_, _, got := waive(new(msg.Table), fs, rs, []Waiver{{Rule: "CAP101", Reason: "r"}, {Rule: "HAV101", Node: "cp1", Reason: "r"}}, time.Time{})
 	if got[0].Outcome != report.Suppressed || got[1].Outcome != report.Suppressed || got[2].Outcome != report.Fail {
 		t.Errorf("%v", got)
 	}
 	fs = append(fs, report.Finding{Rule: "CAP101", Node: "cp2"})
-	if _, _, got = waive(fs, rs, []Waiver{{Rule: "CAP101", Node: "cp1", Reason: "r"}}, time.Time{}); got[0].Outcome != report.Fail {
+	if _, _, got = waive(new(msg.Table), fs, rs, []Waiver{{Rule: "CAP101", Node: "cp1", Reason: "r"}}, time.Time{}); got[0].Outcome != report.Fail {
 		t.Errorf("one of two is waived: %v", got[0])
 	}
 }

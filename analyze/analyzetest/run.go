@@ -1,6 +1,8 @@
 package analyzetest
 
 import (
+	"bytes"
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -110,6 +112,9 @@ func runCase(t *testing.T, r *analyze.Rule, c *tcase, gens []Generator) {
 	for _, f := range findings {
 		if !claim(c, dir, f) {
 			t.Errorf("unwanted %s", describe(f))
+		}
+		if fields, _ := json.Marshal(f); bytes.Contains(fields, []byte(`\u0000`)) {
+			t.Errorf("a msg.Text was converted with string(), not String(): %s", fields)
 		}
 		if s := goTime.FindString(f.Message); s != "" && !quoted(f, s) {
 			t.Errorf("%q is not how people are told a time; use bundle.FormatTime and FormatDuration: %s", s, f.Message)

@@ -103,18 +103,21 @@ func Correct(c *analyze.Ctx, n *bundle.Node, t time.Time) time.Time {
 // Way is "ahead of" or "behind".
 func (o *Offset) Way() string {
 	if o.By < 0 {
-		return msg.Text("behind")
+		return msg.Const("behind")
 	}
-	return msg.Text("ahead of")
+	return msg.Const("ahead of")
 }
 
 // String says by how much the clock is wrong, how sure that is, and who measured it.
-func (o *Offset) String() string {
+func (o *Offset) String() string { return o.Message().String() }
+
+// Message is String as a translatable message.
+func (o *Offset) Message() msg.Text {
 	by := msg.Text("its time service")
 	if len(o.Others) > 0 {
 		by = msg.Sprintf("etcd against %s", msg.List(o.Others, 0))
 	}
-	return msg.Sprintf("%s %s the right time (±%s, measured by %s)", bundle.FormatDuration(o.By.Abs()), o.Way(), bundle.FormatDuration(o.Within), by)
+	return msg.Sprintf("%s %s the right time (±%s, measured by %s)", msg.Duration(o.By.Abs()), o.Way(), msg.Duration(o.Within), by)
 }
 
 // slewing is how many seconds chrony takes to correct one.

@@ -61,7 +61,10 @@ func (q *Quota) Refuted(s *etcdstore.Store) bool {
 }
 
 // String is the quota with its source, for messages.
-func (q *Quota) String() string {
+func (q *Quota) String() string { return q.Message().String() }
+
+// Message is String as a translatable message.
+func (q *Quota) Message() msg.Text {
 	switch {
 	case q.Off:
 		return msg.Sprintf("disabled (%s)", q.Source)
@@ -89,7 +92,7 @@ var QuotaOf = &analyze.Fact[*Quota]{
 				// The manifest is there and sets none: etcd takes its default, unless a
 				// configuration file says otherwise.
 				if _, file := pod.Setting("config-file"); !file {
-					q.Bytes, q.Source, q.Ref, q.Text = DefaultQuota, msg.Text("etcd's default, the manifest sets none"), pod.Ref("/spec/containers/0"), "no --"+quotaFlag
+					q.Bytes, q.Source, q.Ref, q.Text = DefaultQuota, msg.Const("etcd's default, the manifest sets none"), pod.Ref("/spec/containers/0"), "no --"+quotaFlag
 					return q, nil
 				}
 			}
@@ -110,13 +113,13 @@ var QuotaOf = &analyze.Fact[*Quota]{
 func fromPod(pod *staticpod.Pod, q *Quota) bool {
 	for _, f := range pod.Flags {
 		if f.Name == quotaFlag && q.set(f.Value) {
-			q.Source, q.Ref, q.Text = msg.Text("manifest"), f.Ref, f.Text()
+			q.Source, q.Ref, q.Text = msg.Const("manifest"), f.Ref, f.Text()
 			return true
 		}
 	}
 	for _, e := range pod.Env {
 		if e.Name == quotaEnv && q.set(e.Value) {
-			q.Source, q.Ref, q.Text = msg.Text("environment variable in the manifest"), e.Ref, e.Name+"="+e.Value
+			q.Source, q.Ref, q.Text = msg.Const("environment variable in the manifest"), e.Ref, e.Name+"="+e.Value
 			return true
 		}
 	}
@@ -153,6 +156,6 @@ func fromLog(c *analyze.Ctx, q *Quota) bool {
 	if !ok || !q.set(hit.Value("quota-size-bytes")) {
 		return false
 	}
-	q.Source, q.Ref, q.Text = msg.Text("etcd's log"), hit.Ref(), hit.Excerpt()
+	q.Source, q.Ref, q.Text = msg.Const("etcd's log"), hit.Ref(), hit.Excerpt()
 	return true
 }

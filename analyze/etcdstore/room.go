@@ -30,7 +30,10 @@ func (r Room) String() string {
 }
 
 // Text is the room in words, with sizes written by format.
-func (r Room) Text(format func(int64) string) string {
+func (r Room) Text(format func(int64) string) string { return r.Message(format).String() }
+
+// Message is Text as a translatable message.
+func (r Room) Message(format func(int64) string) msg.Text {
 	if !r.PagesAreCounts {
 		return msg.Sprintf("%s live, %s reclaimable by compaction, free pages unknown", format(r.Live), format(r.Compaction))
 	}

@@ -109,6 +109,14 @@ func (s *Store) Clean() bool { return len(s.Damage) == 0 && s.DamageDropped == 0
 // Lacks lists in words what is wrong with the records. A page that points to an old
 // copy of another one does this while all pages fit together.
 func (s *Store) Lacks() (out []string) {
+	for _, t := range s.LacksMessage() {
+		out = append(out, t.String())
+	}
+	return out
+}
+
+// LacksMessage is Lacks as a translatable message.
+func (s *Store) LacksMessage() (out []msg.Text) {
 	if s.Undecoded > 0 {
 		out = append(out, msg.Count(int(s.Undecoded), "%d record cannot be decoded", "%d records cannot be decoded"))
 	}

@@ -38,7 +38,10 @@ func trailerOf(size int64) Trailer {
 
 // Rest tells of bytes behind the last page that are no SHA-256; "" without any.
 // It means something only of a file whose pages are all there.
-func (s *Store) Rest() string {
+func (s *Store) Rest() string { return s.RestMessage().String() }
+
+// RestMessage is Rest as a translatable message.
+func (s *Store) RestMessage() msg.Text {
 	switch n := s.Size % 512; {
 	case n == 0 && s.padded():
 		return msg.Text("zeros were appended after the SHA-256 checksum, so a restore cannot verify it")

@@ -48,7 +48,7 @@ func fileTimes(c *analyze.Ctx) (time.Time, string) {
 	if copied(c, t) {
 		return time.Time{}, CopiedTimes
 	}
-	return t, msg.Sprintf("modification time of %s", what)
+	return t, c.Render(msg.Sprintf("modification time of %s", what))
 }
 
 // copied reports whether the times of a node's files are those of a copy that
@@ -88,7 +88,7 @@ func storeTimes(c *analyze.Ctx) (time.Time, string) {
 	if !ok {
 		return time.Time{}, ""
 	}
-	return last.Time, msg.Sprintf("last write in %s", s.DB.File.Path)
+	return last.Time, c.Render(msg.Sprintf("last write in %s", s.DB.File.Path))
 }
 
 // exportTimes is the newest heartbeat among exported objects.
@@ -98,7 +98,7 @@ func exportTimes(c *analyze.Ctx) (time.Time, string) {
 	}
 	if s, err := objects.Any.Get(c); err == nil && s.Exported() {
 		if last, ok := s.LastWrite(); ok {
-			return last.Time, msg.Text("last heartbeat in the exported objects")
+			return last.Time, msg.Const("last heartbeat in the exported objects")
 		}
 	}
 	return time.Time{}, ""
@@ -117,7 +117,7 @@ func logTimes(c *analyze.Ctx) (time.Time, string) {
 	if s == nil {
 		return time.Time{}, ""
 	}
-	return t, msg.Sprintf("last line of %s", s.File.Path)
+	return t, c.Render(msg.Sprintf("last line of %s", s.File.Path))
 }
 
 // misdatedLines names a log with lines that logTimes passes over.
@@ -125,7 +125,7 @@ func misdatedLines(c *analyze.Ctx) (time.Time, string) {
 	if n, err := logs.OnNode.Get(c); err == nil {
 		for _, s := range n.Streams {
 			if s.Result != nil && s.Result.Misdated > 0 {
-				return time.Time{}, msg.Sprintf("lines of %s that are newer than the file are ignored", s.File.Path)
+				return time.Time{}, c.Render(msg.Sprintf("lines of %s that are newer than the file are ignored", s.File.Path))
 			}
 		}
 	}
@@ -142,5 +142,5 @@ func containerTimes(c *analyze.Ctx) (time.Time, string) {
 	if t.IsZero() || at.Path == "" {
 		return time.Time{}, ""
 	}
-	return t, msg.Sprintf("last container in %s", at.Path)
+	return t, c.Render(msg.Sprintf("last container in %s", at.Path))
 }

@@ -25,16 +25,16 @@ func banner(c *analyze.Ctx) *report.Banner {
 		return nil
 	}
 	t := p.Time.UTC()
-	b := &report.Banner{LastWrite: &t, Text: msg.Sprintf("The last write to etcd was at %s.", bundle.FormatTime(t))}
+	b := &report.Banner{LastWrite: &t, Text: c.Render(msg.Sprintf("The last write to etcd was at %s.", bundle.FormatTime(t)))}
 	if a := c.AsOf(); !a.Time.IsZero() {
 		age := int64(a.Time.Sub(t) / time.Second)
 		b.AgeSeconds = &age
 		switch {
 		case a.Source == "inferred", age == 0 && t.After(a.Time): // the second it was taken in
 		case age < 0:
-			b.Text = msg.Sprintf("%s That is %s after the reference time of this report.", b.Text, bundle.FormatDuration(t.Sub(a.Time)))
+			b.Text = c.Render(msg.Sprintf("%s That is %s after the reference time of this report.", b.Text, msg.Duration(t.Sub(a.Time))))
 		default:
-			b.Text = msg.Sprintf("%s That is %s before the evidence was collected.", b.Text, bundle.FormatDuration(a.Time.Sub(t)))
+			b.Text = c.Render(msg.Sprintf("%s That is %s before the evidence was collected.", b.Text, msg.Duration(a.Time.Sub(t))))
 		}
 	}
 	return b
@@ -42,8 +42,8 @@ func banner(c *analyze.Ctx) *report.Banner {
 
 // notWhole names the inputs that are not what they were when they were made and
 // nodes that are there more than once, "" when there are none. Who reads the answer must know before anything else.
-func notWhole(set *bundle.Set) string {
-	var out []string
+func notWhole(set *bundle.Set) msg.Text {
+	var out []msg.Text
 	for _, in := range set.Inputs {
 		switch name := path.Base(filepath.ToSlash(in.Path)); in.State {
 		case "damaged":

@@ -8,18 +8,18 @@ import (
 )
 
 // wrongClocks says which nodes' times were corrected, and which cannot be put in order.
-func wrongClocks(e *analyze.Engine) string {
+func wrongClocks(e *analyze.Engine) msg.Text {
 	v, err := clocks.Measured.Get(e.Ctx(nil))
 	if err != nil {
 		return ""
 	}
-	var out []string
+	var out []msg.Text
 	for i := range v.Offsets {
 		o := &v.Offsets[i]
 		out = append(out, msg.Sprintf("The clock of %s was %s. The timeline shows corrected times.", o.Node.Name, o))
 	}
 	for _, d := range v.Unsettled() {
-		out = append(out, msg.Sprintf("The clocks of %s and %s differed by %s, so the order of their events is unknown.", d.Ahead.Name, d.Behind.Name, bundle.FormatDuration(d.By)))
+		out = append(out, msg.Sprintf("The clocks of %s and %s differed by %s, so the order of their events is unknown.", d.Ahead.Name, d.Behind.Name, msg.Duration(d.By)))
 	}
 	return msg.Sentences(out...)
 }

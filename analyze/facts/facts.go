@@ -87,7 +87,7 @@ func Inventory(e *analyze.Engine, parts []Part) map[string]any {
 	inPresent(parts, out)
 	if warning := msg.Sentences(notWhole(e.Set()), wrongClocks(e)); warning != "" {
 		b, _ := out[report.FactBanner].(report.Banner)
-		b.Text, b.Warning = msg.Sentences(warning, b.Text), warning
+		b.Text, b.Warning = e.Render(msg.Sentences(warning, msg.Plain(b.Text))), e.Render(warning)
 		out[report.FactBanner] = b
 	}
 	if v := versions(e); len(v) > 0 {

@@ -42,7 +42,7 @@ func losses(c *analyze.Ctx, q *report.Quorum) {
 		if o := nodes.Of(m); o != nil {
 			name, zone = o.Name, o.Zone
 		}
-		q.Nodes = append(q.Nodes, report.NodeLoss{Node: name, Domain: zone, State: lifeState(m), Quorum: l.without(m), API: l.apiWithout(name), VIP: l.vipWithout(name), CoreDNS: l.dnsWithout(name)})
+		q.Nodes = append(q.Nodes, report.NodeLoss{Node: name, Domain: zone, State: lifeState(m), Quorum: l.without(m), API: l.apiWithout(name), VIP: c.Render(l.vipWithout(name)), CoreDNS: l.dnsWithout(name)})
 		if zone != "" {
 			zones[zone] = append(zones[zone], m)
 		}
@@ -79,7 +79,7 @@ type loss struct {
 	api    map[string]bool // nodes whose API server was seen: runs or not
 	dns    map[string]int  // Running CoreDNS pods by node
 	vip    string          // node that holds the endpoint's address
-	why    string          // why vip is empty
+	why    msg.Text        // why vip is empty
 }
 
 func (l *loss) look() {
@@ -169,7 +169,7 @@ func (l *loss) apiWithout(names ...string) string {
 	return fmt.Sprintf("%d of %d running", left, runs)
 }
 
-func (l *loss) vipWithout(name string) string {
+func (l *loss) vipWithout(name string) msg.Text {
 	switch l.vip {
 	case "":
 		return l.why
@@ -216,7 +216,7 @@ func (l *loss) recovery(nodes *quorum.NodeObjects) []report.Recover {
 			r.Node = o.Name
 		}
 		if o := l.elsewhere(m, nodes); o != nil {
-			r.Text = msg.Sprintf("Its etcd belongs to another cluster (%s). Decide which data to keep, then add the member again.", quorum.ID(o.ID))
+			r.Text = l.c.Render(msg.Sprintf("Its etcd belongs to another cluster (%s). Decide which data to keep, then add the member again.", quorum.ID(o.ID)))
 		} else if e := l.ended(m, nodes); e != nil && e.Orderly {
 			r.Text = "Its etcd was stopped, or its machine was shut down. Start it."
 		} else if e != nil {
@@ -230,11 +230,11 @@ func (l *loss) recovery(nodes *quorum.NodeObjects) []report.Recover {
 		}
 		switch {
 		case r.Quorum:
-			r.Text = msg.Sprintf("%s Then %d of %d members are up, and quorum is restored.", r.Text, alive, l.sum.Voters)
+			r.Text = l.c.Render(msg.Sprintf("%s Then %d of %d members are up, and quorum is restored.", r.Text, alive, l.sum.Voters))
 		case alive < l.sum.Quorum && unknown > 0:
-			r.Text = msg.Sprintf("%s Then at least %d of %d members are up. Quorum needs %d, and the state of %d is unknown.", r.Text, alive, l.sum.Voters, l.sum.Quorum, unknown)
+			r.Text = l.c.Render(msg.Sprintf("%s Then at least %d of %d members are up. Quorum needs %d, and the state of %d is unknown.", r.Text, alive, l.sum.Voters, l.sum.Quorum, unknown))
 		case alive < l.sum.Quorum:
-			r.Text = msg.Sprintf("%s Then %d of %d members are up, but quorum needs %d.", r.Text, alive, l.sum.Voters, l.sum.Quorum)
+			r.Text = l.c.Render(msg.Sprintf("%s Then %d of %d members are up, but quorum needs %d.", r.Text, alive, l.sum.Voters, l.sum.Quorum))
 		}
 		out = append(out, r)
 	}

@@ -45,8 +45,8 @@ func matrix(e *analyze.Engine, q *report.Quorum) *report.Matrix {
 	return &report.Matrix{Rows: g.rows}
 }
 
-func (g *grid) add(pl, subject, name, state, text string, at time.Time, refs ...bundle.Ref) {
-	row := report.MatrixRow{Plane: pl, Subject: subject, Name: name, State: state, Text: text, Evidence: []report.Evidence{}}
+func (g *grid) add(pl, subject, name, state string, text msg.Text, at time.Time, refs ...bundle.Ref) {
+	row := report.MatrixRow{Plane: pl, Subject: subject, Name: name, State: state, Text: g.c.Render(text), Evidence: []report.Evidence{}}
 	if !at.IsZero() {
 		t := at.UTC()
 		row.Time = &t
@@ -66,7 +66,7 @@ func (g *grid) cluster(q *report.Quorum) {
 		if state == "" {
 			state = report.NotKnown
 		}
-		g.add(report.PlaneOfControl, report.SubjectAll, "etcd quorum", state, q.Text, time.Time{})
+		g.add(report.PlaneOfControl, report.SubjectAll, "etcd quorum", state, msg.Plain(q.Text), time.Time{})
 	}
 	g.alarm()
 	if s, err := objects.Any.Get(g.c); err == nil {
@@ -81,7 +81,7 @@ func (g *grid) cluster(q *report.Quorum) {
 
 // control sums up whether the control plane can be used: what stops it first,
 // then what takes a part of it away.
-func (g *grid) control(q *report.Quorum) (state, text string) {
+func (g *grid) control(q *report.Quorum) (state string, text msg.Text) {
 	total := g.api.alive + g.api.dead + g.api.open
 	tried := g.reads.alive + g.reads.dead
 	switch {
@@ -165,7 +165,7 @@ func (g *grid) leaders(s *objects.Set) {
 		state, text := report.LastSeen, msg.Sprintf("held by %s", holder)
 		switch {
 		case ok && last.Time.Sub(at) > leaseStale:
-			state, text = report.Dead, msg.Sprintf("held by %s, not renewed for %s before the last write", holder, bundle.FormatDuration(last.Time.Sub(at)))
+			state, text = report.Dead, msg.Sprintf("held by %s, not renewed for %s before the last write", holder, msg.Duration(last.Time.Sub(at)))
 			g.orphans = append(g.orphans, l.Value.Name)
 		case asOf.Source != "inferred" && !asOf.Time.IsZero() && asOf.Time.Sub(at).Abs() <= leaseStale:
 			state = report.Alive
@@ -233,7 +233,7 @@ func (g *grid) applications(s *objects.Set) {
 }
 
 // some names up to four of a set.
-func some(set map[string]bool) string {
+func some(set map[string]bool) msg.Text {
 	names := slices.Sorted(maps.Keys(set))
 	switch {
 	case len(names) == 0:
@@ -241,5 +241,5 @@ func some(set map[string]bool) string {
 	case len(names) > 4:
 		return msg.Sprintf("%s and %d more", strings.Join(names[:4], ", "), len(names)-4)
 	}
-	return strings.Join(names, ", ")
+	return msg.Plain(strings.Join(names, ", "))
 }

@@ -3,7 +3,6 @@ package facts
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -143,7 +142,7 @@ func (g *grid) probes(c *analyze.Ctx, n *bundle.Node) {
 		r := t.Rungs[j]
 		state, text := report.Alive, msg.Sprintf("%s responded in %d ms", t.URL, r.LatencyMS)
 		if !r.OK {
-			state, text = report.Dead, msg.Sprintf("%s: %s", t.URL, strings.TrimSpace(msg.Sprintf("%s %s", status(r.Status), r.Error)))
+			state, text = report.Dead, msg.Sprintf("%s: %s", t.URL, msg.Sentences(status(r.Status), msg.Plain(r.Error)))
 		}
 		if want.step == "get" {
 			g.reads.note(state)
@@ -152,7 +151,7 @@ func (g *grid) probes(c *analyze.Ctx, n *bundle.Node) {
 	}
 }
 
-func status(code int) string {
+func status(code int) msg.Text {
 	if code == 0 {
 		return msg.Text("no response")
 	}
@@ -177,9 +176,9 @@ func (g *grid) members() {
 		text, at := msg.Text("the evidence does not show its state"), time.Time{}
 		var ref bundle.Ref
 		if len(m.Proofs) > 0 {
-			text, at, ref = m.Proofs[0].Text, m.Proofs[0].At, m.Proofs[0].Ref
+			text, at, ref = m.Proofs[0].Message, m.Proofs[0].At, m.Proofs[0].Ref
 		} else if !m.Trace.At.IsZero() {
-			text, at, ref = m.Trace.Text, m.Trace.At, m.Trace.Ref
+			text, at, ref = m.Trace.Message, m.Trace.At, m.Trace.Ref
 		}
 		g.add(report.PlaneOfControl, subject, "etcd member", lifeState(m), text, at, ref)
 	}

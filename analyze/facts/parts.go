@@ -31,7 +31,7 @@ func inPresent(parts []Part, out map[string]any) {
 			losses(c, q)
 			list = append(list, rows...)
 			if part.Name != "" {
-				q.Text = msg.Sprintf("%s (%s)", q.Text, part.Name)
+				q.Text = c.Render(msg.Sprintf("%s (%s)", q.Text, part.Name))
 			}
 			quorums = append(quorums, q)
 		}
@@ -67,7 +67,7 @@ func inPresent(parts []Part, out map[string]any) {
 		out[report.FactQuorum] = *joinQuorums(quorums)
 	}
 	if len(banners) > 0 {
-		out[report.FactBanner] = *joinBanners(banners)
+		out[report.FactBanner] = *joinBanners(parts[0].Engine, banners)
 	}
 	if len(m.Rows) > 0 {
 		out[report.FactMatrix] = m
@@ -101,10 +101,10 @@ func joinQuorums(qs []*report.Quorum) *report.Quorum {
 }
 
 // joinBanners tells the age of every cluster's objects, the oldest deciding.
-func joinBanners(bs []*report.Banner) *report.Banner {
+func joinBanners(e *analyze.Engine, bs []*report.Banner) *report.Banner {
 	out := *bs[0]
 	for _, b := range bs[1:] {
-		out.Text = msg.Sentences(out.Text, b.Text)
+		out.Text = e.Render(msg.Sentences(msg.Plain(out.Text), msg.Plain(b.Text)))
 		if at(b).Before(at(&out)) {
 			out.LastWrite, out.AgeSeconds = b.LastWrite, b.AgeSeconds
 		}

@@ -78,9 +78,9 @@ func readProbes(nodes []*bundle.Node) (p probes) {
 }
 
 // state judges the workloads by the probes, whatever their age.
-func (p probes) state() (state, text string) {
+func (p probes) state() (state string, text msg.Text) {
 	counts := map[probeOutcome]int{}
-	var parts []string
+	var parts []msg.Text
 	for i, s := range p.results {
 		counts[outcomeOf(s)]++
 		switch {

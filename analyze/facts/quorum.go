@@ -25,9 +25,9 @@ func members(c *analyze.Ctx) ([]report.Member, *report.Quorum) {
 			rows = append(rows, memberRow(cl, m, nodes))
 		}
 	}
-	q := arithmetic(v.Clusters[0])
+	q := arithmetic(c, v.Clusters[0])
 	if len(v.Clusters) > 1 {
-		q.Text = msg.Sprintf("%s The input has %d etcd clusters. This is the one with the most evidence.", q.Text, len(v.Clusters))
+		q.Text = c.Render(msg.Sprintf("%s The input has %d etcd clusters. This is the one with the most evidence.", q.Text, len(v.Clusters)))
 	}
 	return rows, q
 }
@@ -86,7 +86,7 @@ func orEmpty(s []string) []string {
 }
 
 // arithmetic is the quorum of a cluster and what each further loss would do.
-func arithmetic(cl *quorum.Cluster) *report.Quorum {
+func arithmetic(c *analyze.Ctx, cl *quorum.Cluster) *report.Quorum {
 	s := cl.Sum()
 	worst, best := s.Tolerance()
 	var seen []time.Time
@@ -112,31 +112,31 @@ func arithmetic(cl *quorum.Cluster) *report.Quorum {
 	switch {
 	case len(cl.Unreached) > 0:
 		q.State = "held"
-		q.Text = msg.Sprintf("A linearizable read shows that the %d members have quorum, although only %d responded.", s.Voters, s.Alive)
+		q.Text = c.Render(msg.Sprintf("A linearizable read shows that the %d members have quorum, although only %d responded.", s.Voters, s.Alive))
 	case s.Voters == 1 && s.Alive == 1:
-		q.State, q.Text = "held", msg.Text("1 of 1 members up (no fault tolerance).")
+		q.State, q.Text = "held", msg.Const("1 of 1 members up (no fault tolerance).")
 	case s.Voters == 1 && len(seen) == 1:
-		q.State, q.Text = "unknown", msg.Sprintf("1 member, last seen up at %s.", bundle.FormatTime(seen[0]))
+		q.State, q.Text = "unknown", c.Render(msg.Sprintf("1 member, last seen up at %s.", bundle.FormatTime(seen[0])))
 	case s.Voters == 1 && best >= 0:
-		q.State, q.Text = "unknown", msg.Text("1 member, state unknown.")
+		q.State, q.Text = "unknown", msg.Const("1 member, state unknown.")
 	case best < 0:
 		q.State = "lost"
-		q.Text = msg.Sprintf("%d of %d members down. Quorum needs %d up.", s.Silent, s.Voters, s.Quorum)
+		q.Text = c.Render(msg.Sprintf("%d of %d members down. Quorum needs %d up.", s.Silent, s.Voters, s.Quorum))
 	case worst >= 0 && cl.Leader == 0 && len(cl.NoLeader) > 0: // fewer may be cut off from a majority
-		q.State, q.Text = "lost", msg.Text("etcd has no leader.")
+		q.State, q.Text = "lost", msg.Const("etcd has no leader.")
 	case worst >= 1:
 		q.State = "held"
-		q.Text = msg.Sprintf("%d of %d members up. Quorum needs %d, so %d more may fail.", s.Alive, s.Voters, s.Quorum, worst)
+		q.Text = c.Render(msg.Sprintf("%d of %d members up. Quorum needs %d, so %d more may fail.", s.Alive, s.Voters, s.Quorum, worst))
 	case worst == 0:
 		q.State = "at-risk"
-		q.Text = msg.Sprintf("%d of %d members up. One more failure loses quorum.", s.Alive, s.Voters)
+		q.Text = c.Render(msg.Sprintf("%d of %d members up. One more failure loses quorum.", s.Alive, s.Voters))
 	case s.Alive == 0 && len(seen) == s.Voters:
 		q.State = "unknown"
-		q.Text = msg.Sprintf("%d members, quorum needs %d. All were last seen up at %s.",
-			s.Voters, s.Quorum, bundle.FormatTime(slices.MinFunc(seen, time.Time.Compare)))
+		q.Text = c.Render(msg.Sprintf("%d members, quorum needs %d. All were last seen up at %s.",
+			s.Voters, s.Quorum, bundle.FormatTime(slices.MinFunc(seen, time.Time.Compare))))
 	default:
 		q.State = "unknown"
-		q.Text = msg.Sprintf("%d members, quorum needs %d. %d up, %d unknown.", s.Voters, s.Quorum, s.Alive, s.Unknown)
+		q.Text = c.Render(msg.Sprintf("%d members, quorum needs %d. %d up, %d unknown.", s.Voters, s.Quorum, s.Alive, s.Unknown))
 	}
 	for lost := 1; lost <= s.Voters && lost <= 4; lost++ {
 		left := s.Voters - s.Silent - lost
@@ -146,7 +146,7 @@ func arithmetic(cl *quorum.Cluster) *report.Quorum {
 		l := report.Loss{Lost: lost, Left: left, Quorum: "unknown"}
 		switch {
 		case left < s.Quorum:
-			l.Quorum, l.Text = "lost", msg.Text("no writes, no consistent reads")
+			l.Quorum, l.Text = "lost", msg.Const("no writes, no consistent reads")
 		case s.Alive-lost >= s.Quorum:
 			l.Quorum = "held"
 		default:

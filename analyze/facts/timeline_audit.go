@@ -25,7 +25,7 @@ func (t *teller) changes(c *analyze.Ctx) {
 	}
 	for _, change := range notable[max(0, len(notable)-maxChanges):] {
 		first := len(t.events)
-		t.add(change.Time, change.Ref.Node, "audit", change.Text(), change.Ref)
+		t.add(change.Time, change.Ref.Node, "audit", change.Text().String(), change.Ref)
 		t.right(t.e.Set().Node(change.Ref.Node), first)
 	}
 }

@@ -36,7 +36,7 @@ func (r readiness) degraded() bool { return r.total > 0 && 4*(r.total-r.ready) >
 // collect --probe, or else from the last stored pods, endpoints and Nodes, and never
 // from the state of the control plane.
 func (g *grid) workloads() {
-	add := func(state, text string, at time.Time, refs ...bundle.Ref) {
+	add := func(state string, text msg.Text, at time.Time, refs ...bundle.Ref) {
 		g.add(report.PlaneOfUsers, report.SubjectAll, report.RowUserTraffic, state, text, at, refs...)
 	}
 	asOf := g.c.AsOf().Time
@@ -49,7 +49,7 @@ func (g *grid) workloads() {
 	s, err := objects.Any.Get(g.c)
 	switch {
 	case err != nil && state != report.NotKnown:
-		add(report.LastSeen, msg.Sprintf("%s (stale, %s old)", probeText, bundle.FormatDuration(asOf.Sub(probed.at))), probed.at, probed.refs...)
+		add(report.LastSeen, msg.Sprintf("%s (stale, %s old)", probeText, msg.Duration(asOf.Sub(probed.at))), probed.at, probed.refs...)
 		return
 	case err != nil:
 		add(report.NotKnown, cmp.Or(probeText, msg.Text("the evidence contains no pods, endpoints or Nodes")), probed.at, probed.refs...)
@@ -60,7 +60,7 @@ func (g *grid) workloads() {
 	}
 	state, text := workloadState(s)
 	if probeText != "" {
-		text = msg.Join([]string{probeText, text}, ", ")
+		text = msg.Join([]msg.Text{probeText, text}, ", ")
 	}
 	at := statusTime(s)
 	switch age := asOf.Sub(at); {
@@ -68,15 +68,15 @@ func (g *grid) workloads() {
 	case at.IsZero() || asOf.IsZero():
 		state, text = report.LastSeen, msg.Sprintf("%s (age unknown)", text)
 	case age > workloadsStale:
-		state, text = report.LastSeen, msg.Sprintf("%s (stale, %s old)", text, bundle.FormatDuration(age))
+		state, text = report.LastSeen, msg.Sprintf("%s (stale, %s old)", text, msg.Duration(age))
 	default:
-		text = msg.Sprintf("%s (%s old)", text, bundle.FormatDuration(max(age, 0)))
+		text = msg.Sprintf("%s (%s old)", text, msg.Duration(max(age, 0)))
 	}
 	add(state, text, at, s.Origin())
 }
 
 // workloadState judges the stored status, whatever its age.
-func workloadState(s *objects.Set) (state, text string) {
+func workloadState(s *objects.Set) (state string, text msg.Text) {
 	var pods, services, nodes readiness
 	notReady := map[string]bool{}
 	for _, n := range s.Nodes().Items {
@@ -116,7 +116,7 @@ func workloadState(s *objects.Set) (state, text string) {
 		services.note(ready)
 	}
 
-	parts := []string{msg.Sprintf("workload pods Ready: %d of %d", pods.ready, pods.total)}
+	parts := []msg.Text{msg.Sprintf("workload pods Ready: %d of %d", pods.ready, pods.total)}
 	if services.total > 0 {
 		parts = append(parts, msg.Sprintf("Services with ready endpoints: %d of %d", services.ready, services.total))
 	}

@@ -12,9 +12,12 @@ import (
 
 // A Fault is what makes a component refuse a configuration file at its start.
 type Fault struct {
-	Line int
-	Says string // completes "the file …"
+	Line    int
+	Says    string   // completes "the file …"
+	Message msg.Text // Says, translatable
 }
+
+func fault(line int, says msg.Text) *Fault { return &Fault{line, says.String(), says} }
 
 // kinds are what the files of flags must be; the API server also takes the older name
 // of an EncryptionConfiguration.
@@ -35,11 +38,11 @@ func faultOf(flag string, b []byte) *Fault {
 	}
 	f, err := yamldoc.Parse(b)
 	if bad := (*yamldoc.Error)(nil); errors.As(err, &bad) && bad.Class == yamldoc.Syntax && len(f.Docs) == 0 {
-		return &Fault{bad.Line, msg.Sprintf("is not valid YAML (%s)", bad.Msg)}
+		return fault(bad.Line, msg.Sprintf("is not valid YAML (%s)", bad.Msg))
 	}
 	if f == nil || len(f.Docs) == 0 || f.Docs[0].Root == nil {
 		if err == nil {
-			return &Fault{1, msg.Sprintf("is empty (expected kind %s)", want[0])}
+			return fault(1, msg.Sprintf("is empty (expected kind %s)", want[0]))
 		}
 		return nil
 	}
@@ -49,11 +52,11 @@ func faultOf(flag string, b []byte) *Fault {
 	}
 	switch kind := d.String("/kind"); {
 	case kind == "":
-		return &Fault{max(d.Line("/kind"), 1), msg.Sprintf("has no kind (expected %s)", want[0])}
+		return fault(max(d.Line("/kind"), 1), msg.Sprintf("has no kind (expected %s)", want[0]))
 	case !slices.Contains(want, kind):
-		return &Fault{d.Line("/kind"), msg.Sprintf("has kind %s instead of %s", kind, want[0])}
+		return fault(d.Line("/kind"), msg.Sprintf("has kind %s instead of %s", kind, want[0]))
 	case d.String("/apiVersion") == "":
-		return &Fault{max(d.Line("/apiVersion"), 1), msg.Text("has no apiVersion")}
+		return fault(max(d.Line("/apiVersion"), 1), msg.Text("has no apiVersion"))
 	case kind == "Policy":
 		return policyFault(d)
 	}
@@ -65,15 +68,15 @@ func faultOf(flag string, b []byte) *Fault {
 func policyFault(d *yamldoc.Doc) *Fault {
 	rules := d.At("/rules")
 	if rules == nil || len(rules.Content) == 0 {
-		return &Fault{max(d.Line("/rules"), 1), msg.Text("has no rules")}
+		return fault(max(d.Line("/rules"), 1), msg.Text("has no rules"))
 	}
 	for i := range rules.Content {
 		at := fmt.Sprintf("/rules/%d/level", i)
 		switch level := d.String(at); {
 		case level == "":
-			return &Fault{d.Line(at), msg.Sprintf("has no level in rule %d", i+1)}
+			return fault(d.Line(at), msg.Sprintf("has no level in rule %d", i+1))
 		case !slices.Contains(levels, level) && !placeholder.MatchString(level):
-			return &Fault{d.Line(at), msg.Sprintf("has the invalid level %s in rule %d (expected one of %s)", level, i+1, strings.Join(levels, ", "))}
+			return fault(d.Line(at), msg.Sprintf("has the invalid level %s in rule %d (expected one of %s)", level, i+1, strings.Join(levels, ", ")))
 		}
 	}
 	return nil

@@ -42,7 +42,7 @@ func (c *Content) Difference(other *Content) (field, mine, theirs string, ok boo
 	slices.Sort(names)
 	for _, name := range names {
 		if a, b := c.fields[name], other.fields[name]; a != b {
-			return name, cmp.Or(a, msg.Text("not set")), cmp.Or(b, msg.Text("not set")), true
+			return name, cmp.Or(a, msg.Const("not set")), cmp.Or(b, msg.Const("not set")), true
 		}
 	}
 	return "", "", "", false

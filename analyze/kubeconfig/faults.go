@@ -11,16 +11,19 @@ import (
 // A Fault is a reason why client-go makes no client of a kubeconfig, so that the
 // component that is given the file ends at its start.
 type Fault struct {
-	Text string
-	Ref  bundle.Ref
+	Text    string
+	Message msg.Text // Text, translatable
+	Ref     bundle.Ref
 }
+
+func fault(text msg.Text, at bundle.Ref) Fault { return Fault{text.String(), text, at} }
 
 // faults checks what client-go's clientcmd checks of the current context
 // (tools/clientcmd validation.go and api/v1/conversion.go) as far as the file and
 // those it names tell. An excerpt without any context is not judged.
 func (c *Config) faults(k *file) []Fault {
 	var out []Fault
-	add := func(pointer, text string) { out = append(out, Fault{text, c.Ref(pointer)}) }
+	add := func(pointer string, text msg.Text) { out = append(out, fault(text, c.Ref(pointer))) }
 	twice := func(list string, names []string) {
 		seen := map[string]bool{}
 		for i, n := range names {
@@ -72,12 +75,12 @@ func (c *Config) faults(k *file) []Fault {
 	}{{"certificate-authority", &c.CA}, {"client-certificate", &c.Cert}, {"client-key", &c.Key}} {
 		switch {
 		case m.m.Both:
-			out = append(out, Fault{msg.Sprintf("both %s and %s-data are set", m.what, m.what), m.m.Line})
+			out = append(out, fault(msg.Sprintf("both %s and %s-data are set", m.what, m.what), m.m.Line))
 		case m.what == "client-key": // keys are taken out of evidence in many ways
 		case m.m.NotBase64:
-			out = append(out, Fault{msg.Sprintf("%s-data is not valid base64", m.what), m.m.Line})
+			out = append(out, fault(msg.Sprintf("%s-data is not valid base64", m.what), m.m.Line))
 		case m.m.Set && !m.m.Inline && bundle.IsAbsent(m.m.Err) && c.Role != Kubelet: // the kubelet's: PKI302
-			out = append(out, Fault{msg.Sprintf("%s refers to %s, which does not exist", m.what, m.m.Path), m.m.Line})
+			out = append(out, fault(msg.Sprintf("%s refers to %s, which does not exist", m.what, m.m.Path), m.m.Line))
 		}
 	}
 	return out

@@ -150,7 +150,7 @@ func Read(f *bundle.File) (*Config, error) {
 		return nil, err
 	}
 	if len(y.Docs) == 0 || y.Docs[0].Root == nil {
-		return nil, yamlfile.Fault(f, errors.New(msg.Text("the file is empty")))
+		return nil, yamlfile.Fault(f, errors.New(msg.Const("the file is empty")))
 	}
 	c, err := parse(y.Docs[0], f.Origin, f.Node.Stat)
 	if err != nil {
@@ -167,7 +167,7 @@ func parse(d *yamlfile.Doc, origin string, stat func(string) (*bundle.File, erro
 		return nil, err
 	}
 	if len(k.Clusters) == 0 && len(k.Users) == 0 {
-		return nil, errors.New(msg.Text("it has no clusters and no users, so it is not a kubeconfig"))
+		return nil, errors.New(msg.Const("it has no clusters and no users, so it is not a kubeconfig"))
 	}
 	c := &Config{Doc: d, origin: origin, stat: stat}
 	c.Role, c.Name = role(origin)

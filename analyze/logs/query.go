@@ -227,22 +227,20 @@ func (n *Node) Since(at At) time.Time {
 }
 
 // Times says how often something stands in a log.
-func Times(n int) string {
-	if n == 1 {
-		return msg.Text("once")
-	}
-	return msg.Sprintf("%d times", n)
-}
+func Times(n int) string { return msg.Times(n).String() }
 
 // Seen says how often a text stands in the logs, by the occurrences that were
 // kept of it.
-func Seen(hits []At) string {
+func Seen(hits []At) string { return SeenMessage(hits).String() }
+
+// SeenMessage is Seen as a translatable message.
+func SeenMessage(hits []At) msg.Text {
 	for _, h := range hits {
 		if h.Stat.Dropped > 0 {
-			return msg.Sprintf("more than %s", Times(len(hits)))
+			return msg.Sprintf("more than %s", msg.Times(len(hits)))
 		}
 	}
-	return Times(len(hits))
+	return msg.Times(len(hits))
 }
 
 // End returns the newest time at which the node wrote any line, and the stream

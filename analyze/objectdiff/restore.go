@@ -96,11 +96,14 @@ func clusterUID(s *objects.Set) string {
 }
 
 // String says it in a clause: "would lose 3 objects (pods 2, secrets 1) and …".
-func (r *Restore) String() string {
+func (r *Restore) String() string { return r.Message().String() }
+
+// Message is String as a translatable message.
+func (r *Restore) Message() msg.Text {
 	if len(r.Types) == 0 {
 		return msg.Text("would change only objects that components recreate automatically")
 	}
-	var parts []string
+	var parts []msg.Text
 	most := func(of func(report.ObjectChange) int) string {
 		types := slices.Clone(r.Types)
 		slices.SortStableFunc(types, func(a, b report.ObjectChange) int { return cmp.Compare(of(b), of(a)) })

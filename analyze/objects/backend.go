@@ -13,12 +13,15 @@ import (
 type Backend struct {
 	Service string // "namespace/name"; "" for a URL
 	Dead    bool
-	Why     string // why it is dead
-	Known   bool   // whether liveness can be told from the store
-	Ready   int    // ready addresses
+	Why     string   // why it is dead
+	Message msg.Text // Why, translatable
+	Known   bool     // whether liveness can be told from the store
+	Ready   int      // ready addresses
 	Ref     bundle.Ref
 	Object  *corev1.Service // nil when there is none
 }
+
+func (b *Backend) markDead(why msg.Text) { b.Dead, b.Why, b.Message = true, why.String(), why }
 
 // Backend judges a Service by its endpoints.
 func (s *Set) Backend(namespace, name string) Backend {
@@ -34,7 +37,7 @@ func (s *Set) Backend(namespace, name string) Backend {
 		if !l.Complete() {
 			return Backend{Service: b.Service}
 		}
-		b.Dead, b.Why = true, msg.Sprintf("its Service %s does not exist", b.Service)
+		b.markDead(msg.Sprintf("its Service %s does not exist", b.Service))
 		return b
 	}
 	b.Ref = svc.Ref
@@ -73,7 +76,7 @@ func (s *Set) Backend(namespace, name string) Backend {
 	}
 	b.Ready = ready
 	if ready == 0 {
-		b.Dead, b.Why = true, msg.Sprintf("its Service %s has no ready endpoints", b.Service)
+		b.markDead(msg.Sprintf("its Service %s has no ready endpoints", b.Service))
 	}
 	return b
 }

@@ -22,7 +22,7 @@ const (
 // consumers are who reads kubeadm's kubeconfigs when no flag says so.
 var consumers = map[kubeconfig.Role]string{
 	kubeconfig.ControllerManager: staticpod.ControllerManager, kubeconfig.Scheduler: staticpod.Scheduler, kubeconfig.Kubelet: "kubelet",
-	kubeconfig.Admin: msg.Text("administrators"), kubeconfig.SuperAdmin: msg.Text("administrators"), kubeconfig.Copy: msg.Text("administrators"),
+	kubeconfig.Admin: msg.Const("administrators"), kubeconfig.SuperAdmin: msg.Const("administrators"), kubeconfig.Copy: msg.Const("administrators"),
 }
 
 func (b *builder) kubeconfigs(n *kubeconfig.Node) {

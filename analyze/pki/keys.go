@@ -172,9 +172,9 @@ func (k Key) useless(f spki.File) Key {
 	case b.BrokenKey():
 		k.State, k.Detail = KeyUseless, b.Err.Error()
 	case b.Kind == spki.PublicKey && b.Err == nil:
-		k.State, k.Detail = KeyUseless, msg.Text("it contains a public key")
+		k.State, k.Detail = KeyUseless, msg.Const("it contains a public key")
 	case b.Kind == spki.Certificate && b.Err == nil && strings.HasSuffix(k.Path, ".key"):
-		k.State, k.Detail = KeyUseless, msg.Text("it contains a certificate")
+		k.State, k.Detail = KeyUseless, msg.Const("it contains a certificate")
 	default:
 		return k
 	}

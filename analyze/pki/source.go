@@ -49,7 +49,10 @@ func (s *Source) Certificates() []*spki.Block {
 }
 
 // Nothing says why the source gives no certificate.
-func (s *Source) Nothing() string {
+func (s *Source) Nothing() string { return s.NothingMessage().String() }
+
+// NothingMessage is Nothing as a translatable message.
+func (s *Source) NothingMessage() msg.Text {
 	switch {
 	case s.PEM.Empty:
 		return msg.Text("the file is empty")
@@ -60,7 +63,7 @@ func (s *Source) Nothing() string {
 		b := &s.PEM.Blocks[i]
 		switch {
 		case b.Kind == spki.Certificate && b.Err != nil:
-			return b.Err.Error()
+			return msg.Plain(b.Err.Error())
 		case b.Kind == spki.Certificate && b.Headers:
 			return msg.Text("its block has PEM headers, and such blocks are ignored in CA files")
 		case strings.HasSuffix(b.Label, "CERTIFICATE"):

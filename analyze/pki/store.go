@@ -49,15 +49,15 @@ var Store = &analyze.Fact[*Stored]{
 			return nil, err
 		}
 		out := &Stored{}
-		out.configMap(s, "kube-public", "cluster-info", "kubeconfig", msg.Text("joining nodes"), ClusterCA, clusterInfo)
+		out.configMap(s, "kube-public", "cluster-info", "kubeconfig", msg.Const("joining nodes"), ClusterCA, clusterInfo)
 		for _, ns := range []string{"kube-system", "default"} {
 			if s.Has(s.Prefix() + "/configmaps/" + ns + "/kube-root-ca.crt") {
-				out.configMap(s, ns, "kube-root-ca.crt", "ca.crt", msg.Text("pods"), RootCA, nil)
+				out.configMap(s, ns, "kube-root-ca.crt", "ca.crt", msg.Const("pods"), RootCA, nil)
 				break
 			}
 		}
-		out.configMap(s, "kube-system", "extension-apiserver-authentication", "client-ca-file", msg.Text("extension API servers"), ClusterCA, nil)
-		out.configMap(s, "kube-system", "extension-apiserver-authentication", "requestheader-client-ca-file", msg.Text("extension API servers"), FrontProxyCA, nil)
+		out.configMap(s, "kube-system", "extension-apiserver-authentication", "client-ca-file", msg.Const("extension API servers"), ClusterCA, nil)
+		out.configMap(s, "kube-system", "extension-apiserver-authentication", "requestheader-client-ca-file", msg.Const("extension API servers"), FrontProxyCA, nil)
 		out.bundles(s)
 		out.pairs(s)
 		return out, nil

@@ -25,36 +25,38 @@ const (
 // A Chain is the outcome of looking for a path from a certificate to a
 // verifier's CAs. Dates are not looked at: they are another question.
 type Chain struct {
-	OK     bool
-	Path   []*x509.Certificate // the leaf first, the trust anchor last; only when OK or Weak
-	Why    string              // why there is none
-	Named  *x509.Certificate   // an anchor that bears the issuer's name or key id but did not sign
-	Weak   bool                // it fails because a signature on the path uses an algorithm Go refuses (SHA-1, since Go 1.18)
-	NoCA   bool                // the verifier's file holds no usable certificate
-	checks int
+	OK      bool
+	Path    []*x509.Certificate // the leaf first, the trust anchor last; only when OK or Weak
+	Why     string              // why there is none
+	Message msg.Text            // Why, translatable
+	Named   *x509.Certificate   // an anchor that bears the issuer's name or key id but did not sign
+	Weak    bool                // it fails because a signature on the path uses an algorithm Go refuses (SHA-1, since Go 1.18)
+	NoCA    bool                // the verifier's file holds no usable certificate
+	checks  int
 }
 
 // Verify looks for a chain from leaf through intermediates to one of the
 // roots: by name and key identifiers first, then by signature.
 func Verify(leaf *x509.Certificate, intermediates, roots []*x509.Certificate) *Chain {
 	c := &Chain{}
+	defer func() { c.Why = c.Message.String() }()
 	if len(roots) == 0 {
-		c.NoCA, c.Why = true, msg.Text("the CA file contains no readable certificate")
+		c.NoCA, c.Message = true, msg.Text("the CA file contains no readable certificate")
 		return c
 	}
 	if path := c.build([]*x509.Certificate{leaf}, intermediates, roots); path != nil {
 		c.OK, c.Path = !c.Weak, path
 		if c.Weak {
-			c.Why = msg.Text("it is signed with SHA-1, which Go programs reject")
+			c.Message = msg.Text("it is signed with SHA-1, which Go programs reject")
 		}
 		return c
 	}
-	if c.Why == "" {
-		c.Why = msg.Sprintf("its issuer %q is not among the trusted CAs", leaf.Issuer.String())
+	if c.Message == "" {
+		c.Message = msg.Sprintf("its issuer %q is not among the trusted CAs", leaf.Issuer.String())
 		for _, r := range roots {
 			if r.Subject.String() == leaf.Issuer.String() { // the bytes differ, else it were a candidate
 				c.Named = r
-				c.Why = msg.Sprintf("its issuer %q is encoded with a different ASN.1 string type than the name of the trusted CA", leaf.Issuer.String())
+				c.Message = msg.Sprintf("its issuer %q is encoded with a different ASN.1 string type than the name of the trusted CA", leaf.Issuer.String())
 				break
 			}
 		}
@@ -72,14 +74,14 @@ func (c *Chain) build(path, inter, roots []*x509.Certificate) []*x509.Certificat
 	for i, pool := range [][]*x509.Certificate{roots, inter} {
 		for _, p := range candidates(last, pool) {
 			if c.checks++; c.checks > maxChecks {
-				c.Why = msg.Text("there are too many possible issuers")
+				c.Message = msg.Text("there are too many possible issuers")
 				return nil
 			}
 			weak, err := signed(last, p)
 			if err != nil {
 				if i == 0 && c.Named == nil {
 					c.Named = p
-					c.Why = msg.Sprintf("the trusted CA %q did not sign it (%s)", p.Subject.String(), err.Error())
+					c.Message = msg.Sprintf("the trusted CA %q did not sign it (%s)", p.Subject.String(), err)
 				}
 				continue
 			}
@@ -128,8 +130,8 @@ func candidates(c *x509.Certificate, pool []*x509.Certificate) []*x509.Certifica
 }
 
 var (
-	errOtherKey = errors.New(msg.Text("the signature was made with another key"))
-	errNotCA    = errors.New(msg.Text("the issuer is not a CA certificate"))
+	errOtherKey = errors.New(msg.Const("the signature was made with another key"))
+	errNotCA    = errors.New(msg.Const("the issuer is not a CA certificate"))
 )
 
 // signed reports whether p signed c. Signatures with algorithms Go refuses
@@ -139,7 +141,7 @@ func signed(c, p *x509.Certificate) (weak bool, err error) {
 		return false, errNotCA
 	}
 	if k, ok := p.PublicKey.(*rsa.PublicKey); ok && k.N.BitLen() > maxRSABits {
-		return false, errors.New(msg.Sprintf("the CA key is larger than %d bits and was not checked", maxRSABits))
+		return false, msg.Error(msg.Sprintf("the CA key is larger than %d bits and was not checked", maxRSABits))
 	}
 	err = c.CheckSignatureFrom(p)
 	if err == nil {
@@ -150,7 +152,7 @@ func signed(c, p *x509.Certificate) (weak bool, err error) {
 		return true, sha1Signed(c, p)
 	}
 	if errors.As(err, &x509.ConstraintViolationError{}) {
-		return false, errors.New(msg.Text("the CA's key usage does not allow signing certificates"))
+		return false, errors.New(msg.Const("the CA's key usage does not allow signing certificates"))
 	}
 	return false, errOtherKey
 }

@@ -52,7 +52,7 @@ func (c *Cluster) cutOff(v *View, nodes []*bundle.Node, alone map[*bundle.Node]l
 				continue
 			}
 			m.Life, m.Alone = Silent, true
-			m.Proofs = append([]Proof{{Life: Silent, Ref: since.Begin.Ref(), Text: msg.Sprintf("running without a leader since %s", bundle.FormatTime(since.From)), At: since.From}}, m.Proofs...)
+			m.Proofs = append([]Proof{{Life: Silent, Ref: since.Begin.Ref(), Message: msg.Sprintf("running without a leader since %s", bundle.FormatTime(since.From)), At: since.From}}, m.Proofs...)
 		}
 	}
 }

@@ -171,7 +171,7 @@ func looseCopy(n *bundle.Node, dbs etcddb.DBs) *etcddb.DB {
 		return nil
 	}
 	s := dbs[0].Store
-	if s == nil || s.Trailer != etcdstore.TrailerNone || s.Rest() != "" || !s.Clean() || s.Lossy || s.Undecoded > 0 || len(s.Members) == 0 {
+	if s == nil || s.Trailer != etcdstore.TrailerNone || s.RestMessage() != "" || !s.Clean() || s.Lossy || s.Undecoded > 0 || len(s.Members) == 0 {
 		return nil
 	}
 	return dbs[0]

@@ -6,6 +6,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
+	"coldplane/internal/text/msg"
 )
 
 // A Joiner is a server that asks to be added at the peer address of a listed member. The
@@ -47,7 +48,7 @@ func displaced(v *View, l *logs.Node, note func(*Member, proof)) {
 	}
 	for _, c := range v.Clusters {
 		if i := slices.IndexFunc(c.Members, func(m *Member) bool { return m.Name == j.Holder && has(m.PeerURLs, j.URL) }); i >= 0 {
-			note(c.Members[i], proof{Proof: Proof{Life: Silent, Ref: j.At.Ref(), Text: j.At.Excerpt()}, at: j.At.Time})
+			note(c.Members[i], proof{Proof: Proof{Life: Silent, Ref: j.At.Ref(), Message: msg.Plain(j.At.Excerpt())}, at: j.At.Time})
 		}
 	}
 }

@@ -60,7 +60,7 @@ func observe(c *analyze.Ctx, v *View, g *gathered, alone map[*bundle.Node]logs.P
 			if !ok || m.Ghost {
 				continue
 			}
-			m.Trace = Proof{Life: Alive, Ref: t.ref, Text: t.text, At: t.at}
+			m.Trace = Proof{Life: Alive, Ref: t.ref, Message: t.text, At: t.at}
 			seen[m] = slices.DeleteFunc(seen[m], func(p proof) bool { return !p.at.IsZero() && p.at.Before(t.at) })
 			// Whoever was asked at collection and did not answer is not alive, nor whom
 			// its peers have missed since, however fresh its traces are.
@@ -82,7 +82,7 @@ func observe(c *analyze.Ctx, v *View, g *gathered, alone map[*bundle.Node]logs.P
 				}
 			}
 			if m.NeverStarted() && len(m.Claims) > 0 {
-				m.Proofs = append(m.Proofs, Proof{Life: Silent, Ref: m.Claims[0].Ref, Text: msg.Sprintf("never started: %s", m.Claims[0].Text)})
+				m.Proofs = append(m.Proofs, Proof{Life: Silent, Ref: m.Claims[0].Ref, Message: msg.Sprintf("never started: %s", m.Claims[0].Text)})
 			}
 		}
 	}
@@ -95,7 +95,7 @@ func (c *Cluster) status(g *gathered, note func(*Member, proof)) {
 		if m == nil || s.ClusterID != 0 && c.ID != 0 && s.ClusterID != c.ID {
 			continue
 		}
-		note(m, proof{Proof: Proof{Life: Alive, Ref: s.Ref, Text: s.Text, asked: true, serves: s.Leader != 0}})
+		note(m, proof{Proof: Proof{Life: Alive, Ref: s.Ref, Message: msg.Plain(s.Text), asked: true, serves: s.Leader != 0}})
 		switch {
 		case s.IsLeader:
 			c.Leader, c.LeaderRef = s.ID, s.Ref
@@ -114,11 +114,11 @@ func (v *View) health(g *gathered, note func(*Member, proof)) {
 			s, other := g.elsewhere(h.Endpoint, v.clusterOf(m))
 			switch {
 			case h.Answered() && other:
-				note(m, proof{Proof: Proof{Life: Silent, Ref: s.Ref, Text: msg.Sprintf("%s belongs to a different etcd cluster (%s)", h.Endpoint, ID(s.ClusterID))}})
+				note(m, proof{Proof: Proof{Life: Silent, Ref: s.Ref, Message: msg.Sprintf("%s belongs to a different etcd cluster (%s)", h.Endpoint, ID(s.ClusterID))}})
 			case h.Answered() || h.LearnerOnly():
-				note(m, proof{Proof: Proof{Life: Alive, Ref: h.Ref, Text: h.Text, asked: true, serves: h.Healthy}})
+				note(m, proof{Proof: Proof{Life: Alive, Ref: h.Ref, Message: msg.Plain(h.Text), asked: true, serves: h.Healthy}})
 			case !credentials(h.Error):
-				note(m, proof{Proof: Proof{Life: Silent, Ref: h.Ref, Text: h.Text, asked: true}, weak: !refused(h.Error)})
+				note(m, proof{Proof: Proof{Life: Silent, Ref: h.Ref, Message: msg.Plain(h.Text), asked: true}, weak: !refused(h.Error)})
 			}
 		}
 	}
@@ -151,7 +151,7 @@ func (v *View) failed(f failure, note func(*Member, proof)) {
 		return
 	}
 	for _, m := range v.endpoint(ep) {
-		note(m, proof{Proof: Proof{Life: Silent, Ref: f.Ref, Text: ep + ": " + f.Error}, weak: !refused(f.Error)})
+		note(m, proof{Proof: Proof{Life: Silent, Ref: f.Ref, Message: msg.Plain(ep + ": " + f.Error)}, weak: !refused(f.Error)})
 	}
 }
 
@@ -260,7 +260,7 @@ func process(c *analyze.Ctx, v *View, n *bundle.Node, note func(*Member, proof))
 	h, _ := health.OnNode.Of(c, n) // always there
 	s := h.Of(component.Etcd)
 	now := s.Now()
-	p := Proof{Life: Alive, Ref: now.Ref, Text: msg.Sprintf("etcd on %s: %s", n.Name, now.Text)}
+	p := Proof{Life: Alive, Ref: now.Ref, Message: msg.Sprintf("etcd on %s: %s", n.Name, now.Text)}
 	switch latest, _ := s.Latest(); {
 	case now.Ref.IsZero(), now.State == health.Unknown:
 		return
@@ -282,7 +282,7 @@ func handshakes(v *View, n *bundle.Node, l *host.List[hostfacts.Target], note fu
 	for i, t := range l.Items {
 		for _, m := range v.hosted(n) {
 			if t.Name == "etcd" && slices.ContainsFunc(t.Rungs, mute) && slices.Contains(v.endpoint(t.URL), m) {
-				note(m, proof{Proof: Proof{Life: Silent, Ref: l.Refs[i], Text: msg.Sprintf("%s accepts connections but does not respond", t.URL), asked: true}})
+				note(m, proof{Proof: Proof{Life: Silent, Ref: l.Refs[i], Message: msg.Sprintf("%s accepts connections but does not respond", t.URL), asked: true}})
 			}
 		}
 	}
@@ -347,7 +347,7 @@ func peers(v *View, l *logs.Node, leaderless bool, note func(*Member, proof)) {
 					at = s.begin
 				}
 				if !stopping(l, s.last.Time) {
-					note(m, proof{Proof: Proof{Life: Silent, Ref: s.last.Ref(), Text: s.last.Excerpt()}, at: at})
+					note(m, proof{Proof: Proof{Life: Silent, Ref: s.last.Ref(), Message: msg.Plain(s.last.Excerpt())}, at: at})
 				}
 			}
 		}
@@ -362,7 +362,7 @@ func joins(v *View, n *bundle.Node, l *logs.Node, note func(*Member, proof)) {
 			continue
 		}
 		for _, m := range v.endpoint(ep) {
-			note(m, proof{Proof: Proof{Life: Silent, Ref: h.Ref(), Text: h.Excerpt()}})
+			note(m, proof{Proof: Proof{Life: Silent, Ref: h.Ref(), Message: msg.Plain(h.Excerpt())}})
 		}
 	}
 }
@@ -415,7 +415,7 @@ func (c *Cluster) outvoted(g *gathered, now time.Time) {
 			continue
 		}
 		silent = append(silent, m)
-		if refused(m.Proofs[i].Text) {
+		if refused(m.Proofs[i].Message.String()) {
 			closed++
 		}
 	}
@@ -424,7 +424,7 @@ func (c *Cluster) outvoted(g *gathered, now time.Time) {
 	}
 	if closed == len(silent) {
 		for _, m := range silent {
-			m.Ghost, m.Unsure, m.Why = true, true, msg.Text("it does not respond, and etcd has quorum without it")
+			m.Ghost, m.Unsure, m.Message = true, true, msg.Text("it does not respond, and etcd has quorum without it")
 		}
 		c.Surplus = s.Voters - (2*(s.Voters-s.Silent) - 1)
 		return

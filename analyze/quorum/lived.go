@@ -25,7 +25,7 @@ func (m *Member) WorkedUntil(t time.Time) bool {
 type trace struct {
 	at   time.Time
 	ref  bundle.Ref
-	text string
+	text msg.Text
 }
 
 // traces finds, for every member with a node in the evidence, how far its own

@@ -23,6 +23,7 @@ import (
 	"coldplane/analyze/endpoint"
 	"coldplane/analyze/etcdctl"
 	"coldplane/bundle"
+	"coldplane/internal/text/msg"
 )
 
 // A View is the clusters found; usually one.
@@ -105,10 +106,11 @@ func (l Life) String() string {
 
 // A Proof is one observation about a member's life.
 type Proof struct {
-	Life Life
-	Ref  bundle.Ref
-	Text string
-	At   time.Time // when it was seen; zero: when the evidence was taken
+	Life    Life
+	Ref     bundle.Ref
+	Text    string
+	Message msg.Text  // Text, translatable
+	At      time.Time // when it was seen; zero: when the evidence was taken
 
 	asked  bool // the member itself was asked, and this is its answer or silence
 	serves bool // it answered out of a majority
@@ -124,13 +126,14 @@ type Member struct {
 	Started    bool
 	// Ghost says that the record is there and the member is not: removed, or
 	// replaced by another id at the same address. Ghosts do not vote.
-	Ghost  bool
-	Why    string // why it is taken for a ghost
-	Twin   uint64 // the id that lives at its address, 0 without
-	Unsure bool   // which of the ids at its address lives is not known
-	Life   Life
-	Alone  bool // silent because it runs and finds no leader
-	Proofs []Proof
+	Ghost   bool
+	Why     string   // why it is taken for a ghost
+	Message msg.Text // Why, translatable
+	Twin    uint64   // the id that lives at its address, 0 without
+	Unsure  bool     // which of the ids at its address lives is not known
+	Life    Life
+	Alone   bool // silent because it runs and finds no leader
+	Proofs  []Proof
 	// Trace is the newest sign of work on the member's own node: its log, its
 	// database. At is zero where there is none.
 	Trace  Proof

@@ -41,6 +41,7 @@ var Joined = &analyze.Fact[*View]{
 		slices.SortStableFunc(v.Clusters, func(a, b *Cluster) int {
 			return cmp.Or(cmp.Compare(len(b.Sources), len(a.Sources)), cmp.Compare(a.ID, b.ID))
 		})
+		v.render()
 		return v, nil
 	},
 }
@@ -48,7 +49,20 @@ var Joined = &analyze.Fact[*View]{
 // Listed is Joined without who lives. Nothing in it depends on the present.
 func Listed(c *analyze.Ctx) *View {
 	_, v := listed(c)
+	v.render()
 	return v
+}
+
+// render writes each message of the view into the string field beside it.
+func (v *View) render() {
+	for _, c := range v.Clusters {
+		for _, m := range c.Members {
+			m.Why, m.Trace.Text = m.Message.String(), m.Trace.Message.String()
+			for i, p := range m.Proofs {
+				m.Proofs[i].Text = p.Message.String()
+			}
+		}
+	}
 }
 
 func listed(c *analyze.Ctx) (*gathered, *View) {
@@ -180,7 +194,7 @@ func (c *Cluster) settle(g *gathered) {
 			for _, cl := range s.Members {
 				if c.Member(cl.ID) == nil {
 					m := c.add(cl)
-					m.Ghost, m.Why = true, msg.Sprintf("only the database of %s still lists it", nodeOr(s.Node))
+					m.Ghost, m.Message = true, msg.Sprintf("only the database of %s still lists it", nodeOr(s.Node))
 				}
 			}
 		}
@@ -201,11 +215,11 @@ func (c *Cluster) settle(g *gathered) {
 	c.twins(g)
 }
 
-func nodeOr(n *bundle.Node) string {
+func nodeOr(n *bundle.Node) msg.Text {
 	if n == nil || n.Name == "" {
 		return msg.Text("the cluster")
 	}
-	return n.Name
+	return msg.Plain(n.Name)
 }
 
 func (c *Cluster) add(cl Claim) *Member {
@@ -300,7 +314,7 @@ func (c *Cluster) v2Wins() {
 			case cl != nil:
 				m.Learner = cl.Learner
 			case slices.ContainsFunc(m.Claims, func(x Seen) bool { return x.Source.Kind == Store && x.Source.Node == s.Node && !x.Source.Snapshot }):
-				m.Ghost, m.Why = true, msg.Sprintf("the v2 store of %s does not list it", nodeOr(s.Node))
+				m.Ghost, m.Message = true, msg.Sprintf("the v2 store of %s does not list it", nodeOr(s.Node))
 			}
 		}
 		return // the one with the newest term and index
@@ -339,7 +353,7 @@ func (c *Cluster) twins(g *gathered) {
 			}
 			m.Twin, m.Unsure = live.ID, unsure
 			if !m.Ghost {
-				m.Ghost, m.Why = true, how
+				m.Ghost, m.Message = true, how
 			}
 		}
 	}
@@ -347,7 +361,7 @@ func (c *Cluster) twins(g *gathered) {
 
 // living picks the member of an address that really runs there; nil when
 // nothing says which.
-func (c *Cluster) living(group []*Member, g *gathered) (m *Member, how string) {
+func (c *Cluster) living(group []*Member, g *gathered) (m *Member, how msg.Text) {
 	pick := func(is func(*Member) bool) *Member {
 		var found *Member
 		for _, m := range group {

@@ -44,10 +44,13 @@ type Token struct {
 }
 
 // Label is the token as a message names it.
-func (t Token) Label() string {
+func (t Token) Label() string { return t.LabelMessage().String() }
+
+// LabelMessage is Label as a translatable message.
+func (t Token) LabelMessage() msg.Text {
 	switch t.Kind {
 	case FlagToken:
-		return t.Component + " --" + t.Name
+		return msg.Plain(t.Component + " --" + t.Name)
 	case GateToken:
 		return msg.Sprintf("%s feature gate %s", t.Component, t.Name)
 	}
@@ -56,10 +59,13 @@ func (t Token) Label() string {
 
 // Part is what to take away so that the token is gone: of a flag with several
 // gates or plugins only the one.
-func (t Token) Part() string {
+func (t Token) Part() string { return t.PartMessage().String() }
+
+// PartMessage is Part as a translatable message.
+func (t Token) PartMessage() msg.Text {
 	flag, _, ok := strings.Cut(t.Text, "=")
 	if t.Kind == FlagToken || !ok || !strings.HasPrefix(flag, "--") {
-		return t.Text
+		return msg.Plain(t.Text)
 	}
 	return msg.Sprintf("%s from %s", t.Name, flag)
 }
@@ -165,15 +171,17 @@ func ConfigTokens(c *kubeadm.Config) []Token {
 // A Refusal says why a release does not accept a token.
 type Refusal struct {
 	releases.Presence
-	RemovedIn int    // first minor without it, 0 when not removed
-	Locked    bool   // the gate is there, its value may not be changed
-	Why       string // "was removed in 1.27", "does not exist in 1.37", ...
-	Hint      string // a flag it may have been meant to be
+	RemovedIn int      // first minor without it, 0 when not removed
+	Locked    bool     // the gate is there, its value may not be changed
+	Why       string   // "was removed in 1.27", "does not exist in 1.37", ...
+	Message   msg.Text // Why, translatable
+	Hint      string   // a flag it may have been meant to be
 }
 
 // Refused reports whether a component of a minor (1.N; etcd 3.N) refuses the
 // token. known is false when the release is not in the tables.
 func Refused(t Token, minor int) (r Refusal, refused, known bool) {
+	defer func() { r.Why = r.Message.String() }()
 	series := "1."
 	if t.Component == staticpod.Etcd {
 		series = "3."
@@ -188,7 +196,7 @@ func Refused(t Token, minor int) (r Refusal, refused, known bool) {
 		if r.Presence == releases.Present && g.Locked {
 			if on, err := strconv.ParseBool(t.Value); err == nil && on != g.Default {
 				r.Locked = true
-				r.Why = msg.Sprintf("is locked to %t in %s%d", g.Default, series, minor)
+				r.Message = msg.Sprintf("is locked to %t in %s%d", g.Default, series, minor)
 				return r, true, true
 			}
 		}
@@ -205,11 +213,11 @@ func Refused(t Token, minor int) (r Refusal, refused, known bool) {
 		for r.RemovedIn > minor { // it was gone and came back later
 			r.RemovedIn = minor
 		}
-		r.Why = msg.Sprintf("was removed in %s%d", series, r.RemovedIn)
+		r.Message = msg.Sprintf("was removed in %s%d", series, r.RemovedIn)
 	case releases.NotYet:
-		r.Why = msg.Sprintf("does not exist in %s%d yet", series, minor)
+		r.Message = msg.Sprintf("does not exist in %s%d yet", series, minor)
 	default:
-		r.Why = msg.Sprintf("does not exist in %s%d", series, minor)
+		r.Message = msg.Sprintf("does not exist in %s%d", series, minor)
 		if t.Kind == FlagToken {
 			r.Hint = releases.Nearest(t.Component, t.Name, minor)
 		}

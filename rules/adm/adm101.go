@@ -61,7 +61,7 @@ func deadWebhook(p *analyze.Pass) error {
 		if !b.Dead && (len(said) == 0 || b.Known) {
 			continue
 		}
-		why := b.Why
+		why := b.Message
 		if !b.Dead {
 			why = msg.Text("calls to it fail")
 		}
@@ -83,7 +83,7 @@ func deadWebhook(p *analyze.Pass) error {
 		if n := len(said); n > 0 {
 			text = msg.Sentences(text, msg.Count(n, "The logs show %d failed call.", "The logs show %d failed calls."))
 		}
-		p.Report(analyze.Finding{Subject: "webhook " + h.label(), Severity: sev, Confidence: conf, Message: text, Evidence: ev, Fix: webhookSteps(h), Args: report.Args{Resource: h.resource(), Object: h.name, About: h.about()}})
+		p.Report(analyze.Finding{Subject: "webhook " + h.label(), Severity: sev, Confidence: conf, Text: text, Evidence: ev, Fix: webhookSteps(h), Args: report.Args{Resource: h.resource(), Object: h.name, About: h.about()}})
 	}
 	for _, name := range keys(denied) {
 		known[name] = known[name] || deletedSince(set, denied[name])
@@ -102,7 +102,7 @@ func deletedSince(set *objects.Set, said []logs.At) bool {
 }
 
 // reach says what stops when the webhook cannot be asked.
-func (h *hook) reach(s *objects.Set) (report.Severity, string) {
+func (h *hook) reach(s *objects.Set) (report.Severity, msg.Text) {
 	system := h.selects(s, "kube-system")
 	var what []string
 	for _, r := range []struct {
@@ -162,7 +162,7 @@ func fromLogs(p *analyze.Pass, denied map[string][]logs.At, known map[string]boo
 			Reported: true,
 			Subject:  "webhook " + name, Severity: report.High, Confidence: report.Probable, ObservedAt: said[0].Time,
 			Evidence: []analyze.Evidence{at.See()},
-			Message:  msg.Sprintf("Calls to webhook %s fail, so the requests that it matches are rejected. The error was logged %s.", name, logs.Seen(said)),
+			Text:     msg.Sprintf("Calls to webhook %s fail, so the requests that it matches are rejected. The error was logged %s.", name, logs.SeenMessage(said)),
 		})
 	}
 }

@@ -61,7 +61,8 @@ func lockable(p *analyze.Pass) error {
 			}
 			cond = report.Probable
 		}
-		var why, lacks []string
+		var why []msg.Text
+		var lacks []string
 		sev := report.Medium
 		if len(system) > 0 {
 			sev = report.High
@@ -83,7 +84,7 @@ func lockable(p *analyze.Pass) error {
 			ev = append(ev, analyze.Context(b.Ref, fmt.Sprintf("Service %s, ready endpoints: %d", b.Service, b.Ready)))
 		}
 		p.Report(analyze.Finding{Subject: "webhook " + h.label(), Severity: sev, Confidence: cond, Evidence: ev, Fix: unlockSteps(h, lacks), Args: report.Args{About: h.about()},
-			Message: msg.Sentences(msg.Sprintf("Webhook %s can block its own recovery if its backend goes down. It has failurePolicy: Fail.", h.label()), msg.Sentences(why...))})
+			Text: msg.Sentences(msg.Sprintf("Webhook %s can block its own recovery if its backend goes down. It has failurePolicy: Fail.", h.label()), msg.Sentences(why...))})
 	}
 	return nil
 }

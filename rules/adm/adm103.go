@@ -75,9 +75,9 @@ func leaderHooks(p *analyze.Pass) error {
 		if len(h.conditions) > 0 {
 			conf = report.Probable
 		}
-		f := analyze.Finding{Subject: "webhook " + h.label(), Severity: sev, Confidence: conf, Message: text, Evidence: ev, Args: report.Args{About: h.about()}}
+		f := analyze.Finding{Subject: "webhook " + h.label(), Severity: sev, Confidence: conf, Text: text, Evidence: ev, Args: report.Args{About: h.about()}}
 		if i := slices.IndexFunc(refused, func(l logs.At) bool { return strings.Contains(l.Excerpt(), h.name) }); i >= 0 {
-			f.ObservedAt, f.Message = refused[i].Time, msg.Sentences(text, msg.Text("A renewal failed because of this webhook."))
+			f.ObservedAt, f.Text = refused[i].Time, msg.Sentences(text, msg.Text("A renewal failed because of this webhook."))
 			f.Kind, f.Reason = report.Fault, reason.WebhookFailed
 			f.Evidence = append(f.Evidence, refused[i].See())
 		}

@@ -72,8 +72,8 @@ const settle = 10 * time.Minute
 // A call is what the API server is told about calling something.
 type call struct {
 	subject  string
-	label    string // begins a sentence
-	resource string // of a webhook's configuration, as kubectl names it
+	label    msg.Text // begins a sentence
+	resource string   // of a webhook's configuration, as kubectl names it
 	about    report.ObjectRef
 	ref      bundle.Ref
 	service  *objects.ServiceRef // nil for a URL
@@ -98,8 +98,8 @@ func wiring(p *analyze.Pass) error {
 			sev, kind = report.High, report.Fault
 		}
 		sure := report.Certain
-		say := func(text string, ev ...analyze.Evidence) {
-			p.Report(analyze.Finding{Subject: c.subject, Args: report.Args{Resource: c.resource, About: c.about}, Severity: sev, Kind: kind, Confidence: sure, Message: text, Evidence: append([]analyze.Evidence{analyze.See(c.ref, c.label)}, ev...)})
+		say := func(text msg.Text, ev ...analyze.Evidence) {
+			p.Report(analyze.Finding{Subject: c.subject, Args: report.Args{Resource: c.resource, About: c.about}, Severity: sev, Kind: kind, Confidence: sure, Text: text, Evidence: append([]analyze.Evidence{analyze.See(c.ref, c.label.String())}, ev...)})
 		}
 		young := dated && !c.created.IsZero() && now.Sub(c.created) < settle
 		switch why := badBundle(c, now, dated); {
@@ -138,7 +138,7 @@ func wiring(p *analyze.Pass) error {
 	for _, h := range hooks(set) {
 		if len(h.versions) > 0 && !slices.Contains(h.versions, "v1") {
 			p.Report(analyze.Finding{Subject: "webhook " + h.label() + " versions", Severity: report.Low, Kind: report.Risk,
-				Message:  msg.Sprintf("Webhook %s supports only AdmissionReview %v, not v1.", h.label(), h.versions),
+				Text:     msg.Sprintf("Webhook %s supports only AdmissionReview %v, not v1.", h.label(), h.versions),
 				Evidence: []analyze.Evidence{analyze.See(h.ref, fmt.Sprintf("admissionReviewVersions %v", h.versions))}})
 		}
 	}
@@ -146,7 +146,7 @@ func wiring(p *analyze.Pass) error {
 }
 
 // badBundle says what is wrong with a caBundle; "" when nothing is.
-func badBundle(c call, now time.Time, dated bool) string {
+func badBundle(c call, now time.Time, dated bool) msg.Text {
 	switch {
 	case c.insecure:
 		return ""
@@ -193,7 +193,7 @@ func calls(s *objects.Set) []call {
 			continue
 		}
 		name := "APIService " + v.Metadata.Name
-		out = append(out, call{subject: name, label: name, ref: o.Ref, service: v.Spec.Service, ca: v.Spec.CABundle, insecure: v.Spec.InsecureSkipTLSVerify,
+		out = append(out, call{subject: name, label: msg.Plain(name), ref: o.Ref, service: v.Spec.Service, ca: v.Spec.CABundle, insecure: v.Spec.InsecureSkipTLSVerify,
 			needsCA: true, grave: true, created: v.Metadata.CreationTimestamp})
 	}
 	return out

@@ -71,7 +71,7 @@ func printedAPIs(p *analyze.Pass) (found bool) {
 			}
 			found = true
 			p.Report(analyze.Finding{Node: n, Subject: "APIService " + o.Metadata.Name, Severity: report.Medium, Confidence: report.Probable, ObservedAt: c.LastTransitionTime,
-				Message:  msg.Sprintf("APIService %s is unavailable (%s). Its backend is Service %s/%s. Its Available condition reports \"%s\".", o.Metadata.Name, c.Reason, o.Spec.Service.Namespace, o.Spec.Service.Name, c.Message),
+				Text:     msg.Sprintf("APIService %s is unavailable (%s). Its backend is Service %s/%s. Its Available condition reports \"%s\".", o.Metadata.Name, c.Reason, o.Spec.Service.Namespace, o.Spec.Service.Name, c.Message),
 				Evidence: []analyze.Evidence{analyze.See(o.At("/status/conditions"), "Available=False "+c.Reason)}})
 		}
 	}
@@ -119,11 +119,11 @@ func aggregated(p *analyze.Pass) error {
 		where := v.Spec.Service.Namespace + "/" + v.Spec.Service.Name
 		text := msg.Sprintf("APIService %s is unavailable (%s).", v.Metadata.Name, c.Reason)
 		if dated && !c.LastTransitionTime.IsZero() {
-			text = msg.Sprintf("APIService %s has been unavailable for %s (%s).", v.Metadata.Name, bundle.FormatDuration(age), c.Reason)
+			text = msg.Sprintf("APIService %s has been unavailable for %s (%s).", v.Metadata.Name, msg.Duration(age), c.Reason)
 		}
 		ev := []analyze.Evidence{analyze.See(o.Ref, fmt.Sprintf("Available=False %s: %s", c.Reason, c.Message))}
 		if b := set.Backend(v.Spec.Service.Namespace, v.Spec.Service.Name); b.Dead {
-			text = msg.Sentences(text, msg.Sprintf("It cannot be reached because %s.", b.Why))
+			text = msg.Sentences(text, msg.Sprintf("It cannot be reached because %s.", b.Message))
 			if !b.Ref.IsZero() {
 				ev = append(ev, analyze.Context(b.Ref, "Service "+where))
 			}
@@ -146,9 +146,9 @@ func aggregated(p *analyze.Pass) error {
 				break
 			}
 		}
-		p.Report(analyze.Finding{Subject: "APIService " + v.Metadata.Name, Severity: sev, Message: text, Evidence: ev, ObservedAt: c.LastTransitionTime, Fix: []report.Step{
+		p.Report(analyze.Finding{Subject: "APIService " + v.Metadata.Name, Severity: sev, Text: text, Evidence: ev, ObservedAt: c.LastTransitionTime, Fix: []report.Step{
 			look.Anywhere("Check why the backend does not respond.", fmt.Sprintf("kubectl -n %s get pods,endpointslices && kubectl get apiservice %s -o yaml", shell.Object(v.Spec.Service.Namespace), shell.Object(v.Metadata.Name))),
-			{Text: msg.Sprintf("Delete the APIService %s only if the API is no longer needed.", v.Metadata.Name)},
+			look.Do(msg.Sprintf("Delete the APIService %s only if the API is no longer needed.", v.Metadata.Name)),
 		}})
 	}
 	return nil

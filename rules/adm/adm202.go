@@ -71,7 +71,7 @@ func stuckPrinted(p *analyze.Pass) error {
 			}
 			name := strings.TrimPrefix(o.Metadata.Namespace+"/"+o.Metadata.Name, "/")
 			f := analyze.Finding{Node: n, Subject: strings.ToLower(o.Kind) + " " + name, Severity: report.Medium, Confidence: report.Probable, ObservedAt: since,
-				Message:  msg.Sprintf("%s %s has been Terminating for %s.", o.Kind, name, bundle.FormatDuration(age)),
+				Text:     msg.Sprintf("%s %s has been Terminating for %s.", o.Kind, name, msg.Duration(age)),
 				Evidence: []analyze.Evidence{analyze.See(o.At("/metadata/deletionTimestamp"), "deletionTimestamp "+bundle.FormatTime(since))}}
 			if o.Kind == "Namespace" {
 				f.Args = aboutNamespace(name)
@@ -81,11 +81,11 @@ func stuckPrinted(p *analyze.Pass) error {
 			}
 			for _, c := range o.Status.Conditions {
 				if c.Status == "True" && c.Message != "" && strings.HasPrefix(c.Type, "Namespace") {
-					f.Message = msg.Sentences(f.Message, conditionText(c.Type, c.Message))
+					f.Text = msg.Sentences(f.Text, conditionText(c.Type, c.Message))
 				}
 			}
 			if len(o.Metadata.Finalizers) > 0 {
-				f.Message = msg.Sentences(f.Message, msg.Sprintf("It is waiting for the removal of %s from its finalizers.", msg.List(o.Metadata.Finalizers, 0)))
+				f.Text = msg.Sentences(f.Text, msg.Sprintf("It is waiting for the removal of %s from its finalizers.", msg.List(o.Metadata.Finalizers, 0)))
 			}
 			p.Report(f)
 		}
@@ -93,7 +93,7 @@ func stuckPrinted(p *analyze.Pass) error {
 	return nil
 }
 
-func conditionText(typ, message string) string {
+func conditionText(typ, message string) msg.Text {
 	return msg.Sprintf("Condition %s reports \"%s\".", typ, message)
 }
 
@@ -141,7 +141,7 @@ func stuckNamespaces(p *analyze.Pass, set *objects.Set, now time.Time) {
 		if age.Hours() >= p.Param("high") || float64(len(all)) >= p.Param("many") {
 			sev = report.High
 		}
-		var why []string
+		var why []msg.Text
 		ev := []analyze.Evidence{analyze.See(o.Ref, "deletionTimestamp "+bundle.FormatTime(since))}
 		for _, c := range o.Value.Status.Conditions {
 			if c.Status == corev1.ConditionTrue {
@@ -149,8 +149,8 @@ func stuckNamespaces(p *analyze.Pass, set *objects.Set, now time.Time) {
 				ev = append(ev, analyze.Context(o.Ref, fmt.Sprintf("%s=True %s", c.Type, c.Reason)))
 			}
 		}
-		text := msg.Sentences(msg.Sprintf("Namespace %s has been Terminating for %s.", o.Value.Name, bundle.FormatDuration(age)), msg.Sentences(why...))
-		p.Report(analyze.Finding{Subject: "namespace " + o.Value.Name, Severity: sev, Message: text, Evidence: ev, ObservedAt: since, Args: aboutNamespace(o.Value.Name), Fix: []report.Step{
+		text := msg.Sentences(msg.Sprintf("Namespace %s has been Terminating for %s.", o.Value.Name, msg.Duration(age)), msg.Sentences(why...))
+		p.Report(analyze.Finding{Subject: "namespace " + o.Value.Name, Severity: sev, Text: text, Evidence: ev, ObservedAt: since, Args: aboutNamespace(o.Value.Name), Fix: []report.Step{
 			look.Anywhere("List what is left in the namespace. Fix any API that cannot be listed.", fmt.Sprintf("kubectl api-resources --verbs=list --namespaced -o name | xargs -n1 kubectl get -n %s --ignore-not-found --show-kind", shell.Object(o.Value.Name))),
 			{Text: "Restore the aggregated API or the controller that the condition names. Remove finalizers only as a last resort, one object at a time."},
 		}})
@@ -207,7 +207,7 @@ func stuckObjects(p *analyze.Pass, set *objects.Set, now time.Time) {
 		for _, f := range keys(byFinalizer) {
 			found := byFinalizer[f].finding(p, now)
 			if o, ok := ownersOf(set, t.Type); ok && len(o.running) == 0 {
-				found.Message = msg.Sentences(found.Message, msg.Sprintf("The controller is not running. No running pod uses a ServiceAccount that can update this resource (%s).", strings.Join(o.accounts, ", ")))
+				found.Text = msg.Sentences(found.Text, msg.Sprintf("The controller is not running. No running pod uses a ServiceAccount that can update this resource (%s).", strings.Join(o.accounts, ", ")))
 				found.Evidence = append(found.Evidence, analyze.Context(o.ref, "ServiceAccounts that can update "+etcdstore.Resource(t.Type)+": "+strings.Join(o.accounts, ", ")))
 			}
 			p.Report(found)
@@ -230,7 +230,7 @@ func (w *waiting) finding(p *analyze.Pass, now time.Time) analyze.Finding {
 		names = msg.Sprintf("%s and %d more", strings.Join(w.names, ", "), more)
 	}
 	return analyze.Finding{Subject: resource + " with " + cmp.Or(w.finalizers, "no finalizer"), Severity: sev, ObservedAt: w.oldest,
-		Message: msg.Count(w.count, "%d object of type %s is stuck in deletion on finalizer %s. %s has been waiting for %s.",
-			"%d objects of type %s are stuck in deletion on finalizer %s. They are %s. The oldest has been waiting for %s.", resource, w.finalizers, names, bundle.FormatDuration(age)),
+		Text: msg.Count(w.count, "%d object of type %s is stuck in deletion on finalizer %s. %s has been waiting for %s.",
+			"%d objects of type %s are stuck in deletion on finalizer %s. They are %s. The oldest has been waiting for %s.", resource, w.finalizers, names, msg.Duration(age)),
 		Evidence: []analyze.Evidence{analyze.See(w.first.Ref, fmt.Sprintf("deletionTimestamp %s, finalizers %s", bundle.FormatTime(w.oldest), w.finalizers))}}
 }

@@ -95,17 +95,17 @@ func unreadable(p *analyze.Pass) (looked bool) {
 		}
 		f := analyze.Finding{
 			Node: n, Subject: "kube-apiserver", Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
-			Message:  msg.Sprintf("kube-apiserver cannot decrypt objects in etcd. Their key is not in its encryption configuration, or a value is corrupt. The error was logged %s.", logs.Times(len(hits))),
+			Text:     msg.Sprintf("kube-apiserver cannot decrypt objects in etcd. Their key is not in its encryption configuration, or a value is corrupt. The error was logged %s.", msg.Times(len(hits))),
 			Evidence: []analyze.Evidence{last.See()},
 		}
 		if plugin {
-			f.Message = msg.Sprintf("kube-apiserver cannot reach the KMS plugin, so it cannot decrypt objects in etcd. The error was logged %s.", logs.Times(len(hits)))
+			f.Text = msg.Sprintf("kube-apiserver cannot reach the KMS plugin, so it cannot decrypt objects in etcd. The error was logged %s.", msg.Times(len(hits)))
 			f.Fix = pluginFix()
 		}
 		// A value without any prefix is what was stored before encryption was turned on.
 		if c, err := encryption.Try(p, n); err == nil && strings.Contains(last.Excerpt(), "no matching prefix found") {
 			if r := c.strict(); r != nil {
-				f.Message = msg.Sprintf("kube-apiserver cannot read unencrypted %s in etcd. Its encryption configuration has no identity provider for them. The error was logged %s.", msg.List(r.Resources, 0), logs.Times(len(hits)))
+				f.Text = msg.Sprintf("kube-apiserver cannot read unencrypted %s in etcd. Its encryption configuration has no identity provider for them. The error was logged %s.", msg.List(r.Resources, 0), msg.Times(len(hits)))
 				f.Evidence, f.Fix = append(f.Evidence, analyze.Context(c.Ref, "no identity provider")), identityFix()
 			}
 		}
@@ -140,7 +140,7 @@ func plain(p *analyze.Pass, set *objects.Set) {
 		}
 		if len(types) > 0 {
 			p.Report(analyze.Finding{Node: n, Subject: "identity provider", Severity: report.Critical,
-				Message:  msg.Sprintf("kube-apiserver cannot read unencrypted objects in etcd (%s). Its encryption configuration has no identity provider for them, so list requests fail.", msg.List(types, 5)),
+				Text:     msg.Sprintf("kube-apiserver cannot read unencrypted objects in etcd (%s). Its encryption configuration has no identity provider for them, so list requests fail.", msg.List(types, 5)),
 				Evidence: []analyze.Evidence{analyze.See(c.Ref, "no identity provider"), analyze.Context(set.DB.Ref(), strings.Join(types, ", "))}, Fix: identityFix()})
 		}
 	}
@@ -173,7 +173,7 @@ func missingKey(p *analyze.Pass) error {
 	}
 	type miss struct {
 		count    int64
-		name     string // of the key, as a message
+		name     msg.Text // of the key, as a message
 		types    []string
 		evidence []analyze.Evidence
 	}
@@ -210,12 +210,12 @@ func missingKey(p *analyze.Pass) error {
 			m := lacks[key]
 			has, instead := "no encryption configuration", msg.Text("It has no encryption configuration.")
 			if own := c.Names(); len(own) > 0 {
-				has, instead = "only "+strings.Join(own, ", "), msg.Sprintf("Its encryption configuration has only %s.", msg.List(own, 0))
+				has, instead = "only "+msg.Join(own, ", ").String(), msg.Sprintf("Its encryption configuration has only %s.", msg.List(own, 0))
 			}
 			ev := append([]analyze.Evidence{analyze.See(c.Ref, has)}, m.evidence...)
 			p.Report(analyze.Finding{
 				Node: n, Subject: key, Severity: report.Critical, Evidence: ev,
-				Message: msg.Sentences(msg.Count(int(m.count), "%d object in etcd is encrypted with %s, which kube-apiserver does not have.", "%d objects in etcd are encrypted with %s, which kube-apiserver does not have.", m.name),
+				Text: msg.Sentences(msg.Count(int(m.count), "%d object in etcd is encrypted with %s, which kube-apiserver does not have.", "%d objects in etcd are encrypted with %s, which kube-apiserver does not have.", m.name),
 					instead, msg.Sprintf("List requests for the affected resources fail (%s).", strings.Join(m.types, ", "))),
 			})
 		}

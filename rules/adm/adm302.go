@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -76,7 +77,7 @@ func unevenEncryption(p *analyze.Pass) error {
 }
 
 // order is the provider lists in a line per rule: names only.
-func (c *config) order() string {
+func (c *config) order() msg.Text {
 	var rules []string
 	for _, r := range c.Rules {
 		var ps []string
@@ -88,7 +89,7 @@ func (c *config) order() string {
 	if len(rules) == 0 {
 		return msg.Text("no encryption")
 	}
-	return strings.Join(rules, "; ")
+	return msg.Plain(strings.Join(rules, "; "))
 }
 
 // differing reports API servers whose provider lists are not those of the
@@ -97,7 +98,7 @@ func (c *config) order() string {
 func differing(p *analyze.Pass, all []serverConfig) {
 	for _, c := range all[1:] {
 		a, b := all[0], c
-		if a.order() == b.order() {
+		if a.order().String() == b.order().String() {
 			continue
 		}
 		sev := report.High
@@ -109,8 +110,8 @@ func differing(p *analyze.Pass, all []serverConfig) {
 			sev, what = report.Low, msg.Text("They encrypt with the same key, as during a key rotation. Do not continue until all have the same file.")
 		}
 		p.Report(analyze.Finding{Node: c.node, Subject: "encryption configuration", Severity: sev,
-			Message:  msg.Sprintf("The encryption configuration of kube-apiserver differs from the one on %s. This node has [%s], and %s has [%s]. %s", a.node.Name, b.order(), a.node.Name, a.order(), what),
-			Evidence: []analyze.Evidence{analyze.See(c.Ref, b.order()), analyze.Expect(a.Ref, a.order())}})
+			Text:     msg.Sprintf("The encryption configuration of kube-apiserver differs from the one on %s. This node has [%s], and %s has [%s]. %s", a.node.Name, b.order(), a.node.Name, a.order(), what),
+			Evidence: []analyze.Evidence{analyze.See(c.Ref, b.order().String()), analyze.Expect(a.Ref, a.order().String())}})
 	}
 }
 
@@ -157,7 +158,7 @@ func kmsV1(p *analyze.Pass, all []serverConfig) {
 			for _, x := range r.Providers {
 				if x.Kind == "kms" && x.V1 {
 					p.Report(analyze.Finding{Node: c.node, Subject: "kms v1", Severity: report.Medium,
-						Message:  msg.Sprintf("KMS provider %s uses the KMS v1 API, which is deprecated since 1.28. It is disabled by default since 1.29.", strings.Join(x.Keys, ", ")),
+						Text:     msg.Sprintf("KMS provider %s uses the KMS v1 API, which is deprecated since 1.28. It is disabled by default since 1.29.", strings.Join(x.Keys, ", ")),
 						Evidence: []analyze.Evidence{analyze.See(c.Ref, "kms "+strings.Join(x.Keys, ", "))}})
 					return
 				}
@@ -189,13 +190,13 @@ func leftovers(p *analyze.Pass, c serverConfig, set *objects.Set) {
 		switch {
 		case !identity && clear > 0:
 			p.Report(analyze.Finding{Subject: "stored " + resource, Severity: report.Medium,
-				Message:  msg.Count(int(clear), "%d of %d %s is unencrypted in etcd. It was written before encryption with %s was enabled.", "%d of %d %s are unencrypted in etcd. They were written before encryption with %s was enabled.", clear+enc, resource, r.Providers[0].Kind),
-				Evidence: []analyze.Evidence{analyze.See(set.DB.Ref(), fmt.Sprintf("%s: %d unencrypted, %d encrypted", t.Type, clear, enc)), analyze.Expect(c.Ref, c.order())},
-				Fix:      []report.Step{{Text: msg.Sprintf("Rewrite all %s with kubectl replace. Each is then stored with the first provider.", resource)}}})
+				Text:     msg.Count(int(clear), "%d of %d %s is unencrypted in etcd. It was written before encryption with %s was enabled.", "%d of %d %s are unencrypted in etcd. They were written before encryption with %s was enabled.", clear+enc, resource, r.Providers[0].Kind),
+				Evidence: []analyze.Evidence{analyze.See(set.DB.Ref(), fmt.Sprintf("%s: %d unencrypted, %d encrypted", t.Type, clear, enc)), analyze.Expect(c.Ref, c.order().String())},
+				Fix:      []report.Step{look.Do(msg.Sprintf("Rewrite all %s with kubectl replace. Each is then stored with the first provider.", resource))}})
 		case identity && enc > 0:
 			p.Report(analyze.Finding{Subject: "stored " + resource, Severity: report.Medium,
-				Message:  msg.Count(int(enc), "%d of %d %s is still encrypted, although identity is the first provider. Keep the keys until it is rewritten.", "%d of %d %s are still encrypted, although identity is the first provider. Keep the keys until they are rewritten.", clear+enc, resource),
-				Evidence: []analyze.Evidence{analyze.See(set.DB.Ref(), fmt.Sprintf("%s: %d unencrypted, %d encrypted", t.Type, clear, enc)), analyze.Expect(c.Ref, c.order())}})
+				Text:     msg.Count(int(enc), "%d of %d %s is still encrypted, although identity is the first provider. Keep the keys until it is rewritten.", "%d of %d %s are still encrypted, although identity is the first provider. Keep the keys until they are rewritten.", clear+enc, resource),
+				Evidence: []analyze.Evidence{analyze.See(set.DB.Ref(), fmt.Sprintf("%s: %d unencrypted, %d encrypted", t.Type, clear, enc)), analyze.Expect(c.Ref, c.order().String())}})
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/blame"
 	"coldplane/internal/model/component"
 	"coldplane/internal/text/msg"
@@ -45,7 +46,7 @@ func admission(p *analyze.Pass) error {
 		}
 		return p.NotApplicable("no API server on this node")
 	}
-	say := func(subject string, sev report.Severity, f staticpod.Flag, message, change string) {
+	say := func(subject string, sev report.Severity, f staticpod.Flag, message, change msg.Text) {
 		ref, text := f.Ref, f.Text()
 		if ref.IsZero() {
 			ref, text = pod.Ref(fmt.Sprintf("/spec/containers/%d/command", pod.Main())), "no --"+f.Name
@@ -54,7 +55,7 @@ func admission(p *analyze.Pass) error {
 		if f.Name == "authorization-mode" {
 			args.Change = addAuthorizers(pod, f)
 		}
-		p.Report(analyze.Finding{Subject: "kube-apiserver " + subject, Severity: sev, Message: message, Args: args,
+		p.Report(analyze.Finding{Subject: "kube-apiserver " + subject, Severity: sev, Text: message, Args: args,
 			Evidence: []analyze.Evidence{analyze.See(ref, text)},
 			Fix:      blame.Edit(ref, change)})
 	}
@@ -76,7 +77,7 @@ func admission(p *analyze.Pass) error {
 	return nil
 }
 
-type sayFunc func(subject string, sev report.Severity, f staticpod.Flag, message, change string)
+type sayFunc func(subject string, sev report.Severity, f staticpod.Flag, message, change msg.Text)
 
 type getFunc func(name string) (staticpod.Flag, []string, bool)
 
@@ -97,7 +98,7 @@ func authorization(p *analyze.Pass, say sayFunc, get getFunc) {
 }
 
 // lacking names the authorizers every cluster needs that are not in a list.
-func lacking(modes []string) string {
+func lacking(modes []string) msg.Text {
 	return msg.List(slices.DeleteFunc([]string{"Node", "RBAC"}, func(m string) bool { return slices.Contains(modes, m) }), 0)
 }
 
@@ -146,16 +147,16 @@ func authorizers(p *analyze.Pass, pod *staticpod.Pod, flag staticpod.Flag) {
 	for _, a := range v.Authorizers {
 		modes = append(modes, a.Type)
 	}
-	message := ""
+	message := msg.Text("")
 	if slices.Contains(modes, "AlwaysAllow") {
 		message = msg.Sprintf("The AlwaysAllow authorizer in %s gives every authenticated user full access.", flag.Value)
 	} else if l := lacking(modes); l != "" {
 		message = msg.Sprintf("The authorizers in %s do not include %s.", flag.Value, l)
 	}
 	if message != "" {
-		p.Report(analyze.Finding{Subject: "kube-apiserver --authorization-config", Severity: report.High, Message: message,
+		p.Report(analyze.Finding{Subject: "kube-apiserver --authorization-config", Severity: report.High, Text: message,
 			Evidence: []analyze.Evidence{analyze.See(y.Docs[0].Ref("/authorizers"), "authorizers "+strings.Join(modes, ", ")), analyze.Context(flag.Ref, flag.Text())},
-			Fix:      []report.Step{{Text: msg.Sprintf("List the authorizers Node and RBAC in %s, and remove AlwaysAllow. The API server reloads the file.", flag.Value)}}})
+			Fix:      []report.Step{look.Do(msg.Sprintf("List the authorizers Node and RBAC in %s, and remove AlwaysAllow. The API server reloads the file.", flag.Value))}})
 	}
 }
 

@@ -93,8 +93,8 @@ func bootstrapRBAC(p *analyze.Pass) error {
 		return nil
 	}
 	place := analyze.Context(set.Origin().AtKey(set.Prefix()+"/clusterrolebindings/", 0), fmt.Sprintf("%d ClusterRoleBindings", len(l.Items)))
-	say := func(name string, sev report.Severity, message string, fix []report.Step, ev ...analyze.Evidence) {
-		f := analyze.Finding{Subject: "ClusterRoleBinding " + name, Severity: sev, Message: message, Evidence: append(ev, place), Fix: fix,
+	say := func(name string, sev report.Severity, message msg.Text, fix []report.Step, ev ...analyze.Evidence) {
+		f := analyze.Finding{Subject: "ClusterRoleBinding " + name, Severity: sev, Text: message, Evidence: append(ev, place), Fix: fix,
 			Component: component.RBAC, Reason: reason.Forbidden, Args: rbacName{kind: clusterRoleBinding, name: name}.args()}
 		if sev == report.High { // somebody is locked out now
 			f.Kind = report.Fault
@@ -104,12 +104,12 @@ func bootstrapRBAC(p *analyze.Pass) error {
 	if !have(adminsBinding) {
 		if n, ev, ok := adminOf(p); ok {
 			say(adminsBinding, report.High, msg.Sprintf("ClusterRoleBinding %s does not exist, so admin.conf has no permissions. admin.conf on %s belongs to the group %s.", adminsBinding, n.Name, adminsBinding),
-				[]report.Step{{Text: msg.Sprintf("Create the ClusterRoleBinding %s, which gives cluster-admin to the group of that name. Use super-admin.conf, which bypasses RBAC.", adminsBinding)}}, ev)
+				[]report.Step{look.Do(msg.Sprintf("Create the ClusterRoleBinding %s, which gives cluster-admin to the group of that name. Use super-admin.conf, which bypasses RBAC.", adminsBinding))}, ev)
 		}
 	}
 	config := analyze.Context(cfg.Ref("/kubernetesVersion"), "kubernetesVersion: "+cfg.KubernetesVersion)
 	again := []report.Step{{Text: "Create the binding again. The bootstrap-token phase of kubeadm init creates the bindings for bootstrap tokens and kubelets."}}
-	sev, waiting := report.Low, "" // nobody needs them yet
+	sev, waiting := report.Low, msg.Text("") // nobody needs them yet
 	evidence := []analyze.Evidence{config}
 	if o := pendingKubelet(set); o != nil {
 		sev, waiting = report.High, msg.Sprintf("CertificateSigningRequest %s is waiting for approval.", o.Value.Name)

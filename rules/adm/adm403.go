@@ -58,14 +58,14 @@ func overload(p *analyze.Pass) error {
 		at := logs.At{Stream: f.Stream, Stat: f.Stat, Hit: f.Hits[len(f.Hits)-1]}
 		who, ev := busiest(p, f.Minute.Start)
 		p.Report(analyze.Finding{Subject: "kube-apiserver refused requests", Severity: report.Medium, Confidence: report.Probable, ObservedAt: f.Minute.Start,
-			Message:  msg.Sentences(msg.Count(f.Minute.Count, "kube-apiserver rejected %d request with HTTP 429 in one minute (%d in total).", "kube-apiserver rejected %d requests with HTTP 429 in one minute (%d in total).", f.Count), who),
+			Text:     msg.Sentences(msg.Count(f.Minute.Count, "kube-apiserver rejected %d request with HTTP 429 in one minute (%d in total).", "kube-apiserver rejected %d requests with HTTP 429 in one minute (%d in total).", f.Count), who),
 			Evidence: append([]analyze.Evidence{at.See()}, ev...)})
 		break
 	}
 	if n := l.Count(signature.APIServer, "slow-watcher-closed", "watchers-terminated"); float64(n) >= p.Param("closed") {
 		if at, ok := l.Last(signature.APIServer, "slow-watcher-closed", "watchers-terminated"); ok {
 			p.Report(analyze.Finding{Subject: "kube-apiserver watchers", Severity: report.Medium, Confidence: report.Probable, ObservedAt: l.Since(at),
-				Message:  msg.Sprintf("kube-apiserver closed watches %s because the clients or its watch cache were too slow.", logs.Times(n)),
+				Text:     msg.Sprintf("kube-apiserver closed watches %s because the clients or its watch cache were too slow.", msg.Times(n)),
 				Evidence: []analyze.Evidence{at.See()}})
 		}
 	}
@@ -73,7 +73,7 @@ func overload(p *analyze.Pass) error {
 }
 
 // busiest names the client that asked most around a time, where there is an audit log.
-func busiest(p *analyze.Pass, t time.Time) (text string, ev []analyze.Evidence) {
+func busiest(p *analyze.Pass, t time.Time) (text msg.Text, ev []analyze.Evidence) {
 	s, err := activity.OnNode.Try(p, p.Node())
 	if err != nil || t.IsZero() {
 		return "", nil
@@ -82,8 +82,8 @@ func busiest(p *analyze.Pass, t time.Time) (text string, ev []analyze.Evidence) 
 	if !ok {
 		return "", nil
 	}
-	text = fmt.Sprintf("%s made %d of %d requests", top.UserAgent, top.Requests, top.Total)
-	return msg.Sprintf("Around that time, %s made %d of %d requests.", top.UserAgent, top.Requests, top.Total), []analyze.Evidence{analyze.Context(top.Ref, text)}
+	text = msg.Plain(fmt.Sprintf("%s made %d of %d requests", top.UserAgent, top.Requests, top.Total))
+	return msg.Sprintf("Around that time, %s made %d of %d requests.", top.UserAgent, top.Requests, top.Total), []analyze.Evidence{analyze.Context(top.Ref, text.String())}
 }
 
 // clients are the control plane's own clients of the API.
@@ -101,7 +101,7 @@ func turnedAway(p *analyze.Pass, l *logs.Node) {
 	cut := !p.Node().Complete() && l.Excerpt(last.Stream.Program)
 	if most := logs.Busiest(found); float64(most.Count) >= p.Param("turned-away") || cut && most.Count >= 3 {
 		p.Report(analyze.Finding{Subject: "control-plane clients refused", Severity: report.Medium, Confidence: report.Probable, ObservedAt: l.Since(last),
-			Message:  msg.Sprintf("kube-apiserver rejected requests from %s %s within an hour. The error was \"too many requests\".", last.Stat.Program, logs.Times(most.Count)),
+			Text:     msg.Sprintf("kube-apiserver rejected requests from %s %s within an hour. The error was \"too many requests\".", last.Stat.Program, msg.Times(most.Count)),
 			Evidence: []analyze.Evidence{last.See()}})
 	}
 }

@@ -59,7 +59,7 @@ func defaultRBAC(p *analyze.Pass) error {
 	for i, b := range controllers[:min(len(controllers), shownBreaches)] {
 		f := b.finding(pol, denied)
 		if i == 0 && len(controllers) > shownBreaches {
-			f.Message = msg.Sentences(f.Message, msg.Sprintf("In total, %d controllers have lost permissions.", len(controllers)))
+			f.Text = msg.Sentences(f.Text, msg.Sprintf("In total, %d controllers have lost permissions.", len(controllers)))
 			f.Fix = restoreDefaults
 		}
 		p.Report(f)
@@ -133,9 +133,9 @@ func (b breach) finding(pol *policy, denied []denial) analyze.Finding {
 	f := pol.blame(b.grant, b.lost)
 	f.Severity = b.severity
 	if b.lost.verb != "" {
-		f.Message = msg.Sentences(f.Message, cannot(b.to, b.lost))
+		f.Text = msg.Sentences(f.Text, cannot(b.to, b.lost))
 	}
-	f.Message = msg.Sentences(f.Message, b.effect)
+	f.Text = msg.Sentences(f.Text, b.effect)
 	i := slices.IndexFunc(denied, func(d denial) bool { return b.covers(d.user) })
 	if i >= 0 {
 		f.Evidence = append(f.Evidence, analyze.Context(denied[i].last().Ref(), denied[i].last().Excerpt()))
@@ -150,7 +150,7 @@ func (g grant) covers(user string) bool {
 	return g.to.user == user || g.to.user == "" && slices.Contains(userNamed(user).groups[1:], g.to.groups[0]) && g.to.groups[0] != "system:nodes"
 }
 
-func cannot(id identity, q request) string {
+func cannot(id identity, q request) msg.Text {
 	if id.user == "" {
 		return msg.Sprintf("Group %s cannot %s.", id, q)
 	}
@@ -170,30 +170,30 @@ func (p *policy) blame(g grant, q request) analyze.Finding {
 	switch b := p.binding(g.binding); {
 	case b == nil:
 		ev, rev = p.absent(g.binding)
-		f.Message = msg.Sprintf("%s does not exist.", g.binding)
+		f.Text = msg.Sprintf("%s does not exist.", g.binding)
 		if p.roles[g.role] != nil {
-			repair = []report.Step{{Text: msg.Sentences(msg.Sprintf("Create %s, which binds %s to %s.", g.binding, g.role, g.to), bypass(g))}}
+			repair = []report.Step{look.Do(msg.Sentences(msg.Sprintf("Create %s, which binds %s to %s.", g.binding, g.role, g.to), bypass(g)))}
 		}
 	case !b.includes(g.to):
 		ev, rev = analyze.See(b.ref, fmt.Sprintf("%s has %s", g.binding, msg.Count(len(b.subjects), "%d subject", "%d subjects"))), b.rev
-		f.Message = msg.Sprintf("%s does not list %s as a subject.", g.binding, g.to)
-		repair = []report.Step{{Text: msg.Sentences(msg.Sprintf("Add %s to the subjects of %s.", g.to, g.binding), bypass(g))}}
+		f.Text = msg.Sprintf("%s does not list %s as a subject.", g.binding, g.to)
+		repair = []report.Step{look.Do(msg.Sentences(msg.Sprintf("Add %s to the subjects of %s.", g.to, g.binding), bypass(g)))}
 	case b.role != g.role:
 		ev, rev = analyze.See(b.ref, "roleRef: "+b.role.String()), b.rev
-		f.Message = msg.Sprintf("%s refers to %s instead of %s.", g.binding, b.role, g.role)
+		f.Text = msg.Sprintf("%s refers to %s instead of %s.", g.binding, b.role, g.role)
 	case p.roles[b.role] == nil:
 		culprit = b.role
 		ev, rev = p.absent(b.role)
-		f.Message = msg.Sprintf("%s does not exist.", b.role)
+		f.Text = msg.Sprintf("%s does not exist.", b.role)
 	default:
 		r := p.roles[b.role]
 		culprit, ev, rev = b.role, analyze.See(r.ref, fmt.Sprintf("%s has %s", b.role, msg.Count(len(r.rules), "%d rule", "%d rules"))), r.rev
-		if f.Message = msg.Sprintf("%s has no rules.", b.role); len(r.rules) > 0 {
-			f.Message = msg.Sprintf("%s has no rule that allows %s.", b.role, q)
+		if f.Text = msg.Sprintf("%s has no rules.", b.role); len(r.rules) > 0 {
+			f.Text = msg.Sprintf("%s has no rule that allows %s.", b.role, q)
 		}
 	}
 	if len(repair) > 1 && !createdByAPIServer(culprit.name) {
-		repair = []report.Step{{Text: msg.Sprintf("Restore %s from the manifests that installed it, or from a backup.", culprit)}}
+		repair = []report.Step{look.Do(msg.Sprintf("Restore %s from the manifests that installed it, or from a backup.", culprit))}
 	}
 	f.Subject, f.Evidence, f.Fix = culprit.String(), []analyze.Evidence{ev}, repair
 	f.Args = culprit.args()
@@ -208,7 +208,7 @@ func createdByAPIServer(name string) bool {
 }
 
 // bypass names the credential to use when admin.conf is the one locked out.
-func bypass(g grant) string {
+func bypass(g grant) msg.Text {
 	if g.binding.name == adminsBinding {
 		return msg.Text("Use super-admin.conf, which bypasses RBAC.")
 	}

@@ -106,7 +106,7 @@ func authorizerMissing(p *analyze.Pass, d denial) (analyze.Finding, bool) {
 		return analyze.Finding{}, false
 	}
 	return analyze.Finding{Node: pod.File().Node, Subject: "kube-apiserver --authorization-mode", Component: component.APIServer, Args: report.Args{Flag: flag.Name, Change: addAuthorizers(pod, flag)},
-		Message:  msg.Sprintf("%s does not include %s. User %s cannot %s.", flag.Text(), mode, d.user, requestOf(d.last())),
+		Text:     msg.Sprintf("%s does not include %s. User %s cannot %s.", flag.Text(), mode, d.user, requestOf(d.last())),
 		Evidence: []analyze.Evidence{analyze.See(flag.Ref, flag.Text()), analyze.Context(d.last().Ref(), d.last().Excerpt())},
 		Fix:      blame.Edit(flag.Ref, msg.Sprintf("Add %s to --authorization-mode.", mode))}, true
 }
@@ -115,7 +115,7 @@ func authorizerMissing(p *analyze.Pass, d denial) (analyze.Finding, bool) {
 func unresolved(d denial) analyze.Finding {
 	q := requestOf(d.last())
 	return analyze.Finding{Node: d.node, Subject: "user " + d.user, Confidence: report.Probable, ObservedAt: d.first().Time,
-		Message:  msg.Sprintf("User %s cannot %s.", d.user, q),
+		Text:     msg.Sprintf("User %s cannot %s.", d.user, q),
 		Evidence: []analyze.Evidence{d.last().See()},
 		Fix: []report.Step{look.Anywhere("List the user's bindings and restore the one that is missing.",
 			"kubectl get clusterrolebindings,rolebindings -A -o wide | grep -F "+shell.Quote(d.user[strings.LastIndexByte(d.user, ':')+1:]))}}
@@ -138,11 +138,11 @@ func (p *policy) resolve(d denial) (f analyze.Finding, ok bool) {
 	q := requestOf(hit)
 	if g, found := p.intended(id, q); found {
 		f = p.blame(g, q)
-		f.Message = msg.Sentences(f.Message, cannot(id, q))
+		f.Text = msg.Sentences(f.Text, cannot(id, q))
 	} else {
 		f = unresolved(denial{d.node, d.user, []logs.At{hit}})
 		f.Node, f.ObservedAt = nil, d.first().Time
-		f.Message = msg.Sprintf("No role binding allows %s to %s.", d.user, q)
+		f.Text = msg.Sprintf("No role binding allows %s to %s.", d.user, q)
 		return f, true
 	}
 	f.Confidence = report.Probable

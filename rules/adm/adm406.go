@@ -100,7 +100,7 @@ func deletedBy(deletions []activity.Change) analyze.Finding {
 		}
 	}
 	f.Evidence[0].Role = report.RoleSubject
-	var sentences []string
+	var sentences []msg.Text
 	if len(done) > 0 {
 		sentences = append(sentences, deletionSentence(done))
 	}
@@ -115,12 +115,12 @@ func deletedBy(deletions []activity.Change) analyze.Finding {
 		}
 		sentences = append(sentences, deletionSentence(requested), doubt)
 	}
-	f.Message = msg.Sentences(sentences...)
+	f.Text = msg.Sentences(sentences...)
 	return f
 }
 
 // deletionSentence states one user's deletions, the newest first. All or none are confirmed.
-func deletionSentence(deletions []activity.Change) string {
+func deletionSentence(deletions []activity.Change) msg.Text {
 	var names []string
 	for _, c := range deletions {
 		if !slices.Contains(names, c.Object.Name) {

@@ -173,11 +173,11 @@ func (c *config) reads(resource, kind, key string) bool {
 	})
 }
 
-func keyName(provider, key string) string { return msg.Sprintf("%s key %s", provider, key) }
+func keyName(provider, key string) msg.Text { return msg.Sprintf("%s key %s", provider, key) }
 
 // Names lists the keys by provider and name.
-func (c *config) Names() []string {
-	var out []string
+func (c *config) Names() []msg.Text {
+	var out []msg.Text
 	for _, r := range c.Rules {
 		for _, p := range r.Providers {
 			for _, k := range p.Keys {

@@ -75,10 +75,10 @@ func (h *hook) behind(s *objects.Set) objects.Backend {
 		}
 		u, err := url.Parse(*c.URL)
 		if err != nil {
-			return objects.Backend{Dead: true, Known: true, Why: msg.Text("its URL is invalid")}
+			return objects.Backend{Dead: true, Known: true, Message: msg.Text("its URL is invalid")}
 		}
 		if a, err := netip.ParseAddr(u.Hostname()); err == nil && a.IsUnspecified() {
-			return objects.Backend{Dead: true, Known: true, Why: msg.Text("its URL has no usable host")}
+			return objects.Backend{Dead: true, Known: true, Message: msg.Text("its URL has no usable host")}
 		}
 		return objects.Backend{}
 	}
@@ -192,8 +192,8 @@ func (h *hook) custom() bool {
 }
 
 // ruleText is the rules in a line.
-func (h *hook) ruleText() string {
-	var parts []string
+func (h *hook) ruleText() msg.Text {
+	var parts []msg.Text
 	for _, r := range h.rules {
 		var gs []string
 		for _, g := range r.APIGroups {
@@ -226,6 +226,6 @@ func (h *hook) about() report.ObjectRef {
 }
 
 // show prints the hook's configuration.
-func (h *hook) show(text string) report.Step {
+func (h *hook) show(text msg.Text) report.Step {
 	return look.Anywhere(text, fmt.Sprintf("kubectl get %s %s -o yaml", h.kind, shell.Object(h.config)))
 }

@@ -48,7 +48,7 @@ func unreachable(p *analyze.Pass, n *bundle.Node, c *config) {
 	_, err := host.Machine.Try(p, n)
 	running := err == nil
 	for _, k := range c.Plugins {
-		why := ""
+		why := msg.Text("")
 		switch k.At.Kind {
 		case staticpod.None, staticpod.NoVolume:
 			why = msg.Text("No volume in its pod contains the socket.")
@@ -66,7 +66,7 @@ func unreachable(p *analyze.Pass, n *bundle.Node, c *config) {
 		}
 		p.Report(analyze.Finding{
 			Node: n, Subject: "kms plugin " + k.Name, Severity: report.Critical,
-			Message:  msg.Sprintf("kube-apiserver cannot reach the KMS plugin %s. %s Resources that the plugin encrypts cannot be read or written.", k.Name, why),
+			Text:     msg.Sprintf("kube-apiserver cannot reach the KMS plugin %s. %s Resources that the plugin encrypts cannot be read or written.", k.Name, why),
 			Evidence: []analyze.Evidence{analyze.See(k.Ref, "endpoint: "+k.Endpoint)},
 			Fix:      []report.Step{look.Host("Start the KMS plugin on this node, and check that its socket exists. Mount the socket's directory in the API server's pod.", "ls -l "+shell.Quote(k.socket()))},
 		})

@@ -50,7 +50,7 @@ func proxied(p *analyze.Pass) {
 			continue
 		}
 		f := analyze.Finding{Node: n, Subject: "webhooks through a proxy", Severity: report.Low, Evidence: []analyze.Evidence{analyze.See(proxy.Ref, proxy.Name+" is set")},
-			Message: "kube-apiserver calls webhooks through a proxy because NO_PROXY does not include .svc. A proxy cannot resolve Service names.",
+			Text: "kube-apiserver calls webhooks through a proxy because NO_PROXY does not include .svc. A proxy cannot resolve Service names.",
 			Fix: append(blame.Edit(proxy.Ref, msg.Text("Add .svc and the pod and Service ranges to NO_PROXY of kube-apiserver, or remove its proxy variables.")),
 				look.Kubeadm("Correct the variables in the shell that runs kubeadm too. Every upgrade copies them into the manifests.", ""))}
 		if excepts {

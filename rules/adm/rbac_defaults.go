@@ -14,7 +14,7 @@ type grant struct {
 	binding, role rbacName
 	to            identity
 	needs         []request // allowed by the role in every release; empty: whatever the role allows
-	effect        string    // of its loss
+	effect        msg.Text  // of its loss
 	severity      report.Severity
 	// object is the key, below the prefix, of the workload that needs the grant.
 	object string
@@ -24,7 +24,7 @@ type grant struct {
 
 const controllerPrefix = "system:controller:"
 
-func clusterGrant(name string, to identity, severity report.Severity, effect string, needs ...request) grant {
+func clusterGrant(name string, to identity, severity report.Severity, effect msg.Text, needs ...request) grant {
 	return grant{binding: rbacName{clusterRoleBinding, "", name}, role: rbacName{clusterRole, "", name}, to: to, needs: needs, severity: severity, effect: effect}
 }
 

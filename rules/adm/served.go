@@ -112,7 +112,7 @@ func bare(c *x509.Certificate) bool {
 // unserved compares a caBundle with what is served: when none of the Secrets'
 // certificates is one the API server would accept, it says why of the newest.
 // A Secret younger than settle is a rotation whose bundle is on its way.
-func unserved(c call, found []serving, now time.Time, dated bool) (why string, of *serving) {
+func unserved(c call, found []serving, now time.Time, dated bool) (why msg.Text, of *serving) {
 	roots := x509.NewCertPool()
 	var cas []*x509.Certificate
 	for _, b := range spki.Parse(c.ca).Blocks {
@@ -145,7 +145,7 @@ func unserved(c call, found []serving, now time.Time, dated bool) (why string, o
 }
 
 // refused says why the API server would not accept a certificate; "" when it would.
-func refused(c call, x *serving, roots *x509.CertPool, cas []*x509.Certificate, at time.Time) string {
+func refused(c call, x *serving, roots *x509.CertPool, cas []*x509.Certificate, at time.Time) msg.Text {
 	host := hostOf(c.service)
 	inter := x509.NewCertPool()
 	for _, cert := range x.rest {
@@ -169,7 +169,7 @@ func refused(c call, x *serving, roots *x509.CertPool, cas []*x509.Certificate, 
 	case errors.As(err, &invalid) && invalid.Reason == x509.IncompatibleUsage:
 		return msg.Sprintf("%s serves a certificate that is not valid for server authentication. The certificate is in %s.", c.label, secret)
 	}
-	var ours []string
+	var ours []msg.Text
 	for _, ca := range cas {
 		ours = append(ours, who(ca))
 	}
@@ -177,7 +177,7 @@ func refused(c call, x *serving, roots *x509.CertPool, cas []*x509.Certificate, 
 }
 
 // who names a CA by its subject and the fingerprint of its key.
-func who(c *x509.Certificate) string {
+func who(c *x509.Certificate) msg.Text {
 	return msg.Sprintf("%q (key %s)", c.Subject.String(), spki.OfCertificate(c).Short())
 }
 

@@ -112,7 +112,7 @@ func evidenceMissing(p *analyze.Pass) error {
 	if all := bundle.KindFiles.Info().Command; !slices.ContainsFunc(fix, func(s report.Step) bool { return s.Command == all }) {
 		fix = append(fix, look.Host("Run coldplane collect on the node to collect everything at once.", all))
 	}
-	p.Report(analyze.Finding{Subject: "evidence", Severity: sev, Message: msg.Sprintf("The input is incomplete. It lacks %s.", msg.Join(names, "; ")),
+	p.Report(analyze.Finding{Subject: "evidence", Severity: sev, Text: msg.Sprintf("The input is incomplete. It lacks %s.", msg.Join(names, "; ")),
 		Evidence: []analyze.Evidence{analyze.See(n.Ref("/etc/kubernetes"), "not in the input: "+join(missing))}, Fix: fix})
 	return nil
 }

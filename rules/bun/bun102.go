@@ -2,6 +2,7 @@ package bun
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"coldplane/analyze"
@@ -63,7 +64,7 @@ func mixed(p *analyze.Pass) error {
 	if first != nil && last != nil {
 		if d := last.CollectedAt.Sub(first.CollectedAt); d > time.Duration(p.Param("spread"))*time.Minute {
 			p.Report(analyze.Finding{Subject: "collection times", Severity: report.Medium,
-				Message:  msg.Sprintf("%s was collected %s after %s. The state of the cluster may have changed in between.", last.Name, bundle.FormatDuration(d), first.Name),
+				Text:     msg.Sprintf("%s was collected %s after %s. The state of the cluster may have changed in between.", last.Name, msg.Duration(d), first.Name),
 				Evidence: []analyze.Evidence{analyze.See(last.Ref("/coldplane/HEADER.json"), bundle.FormatTime(last.CollectedAt)), analyze.Expect(first.Ref("/coldplane/HEADER.json"), bundle.FormatTime(first.CollectedAt))}})
 		}
 	}
@@ -75,13 +76,13 @@ func mixed(p *analyze.Pass) error {
 
 // severalClusters tells the clusters apart in one finding.
 func severalClusters(clusters identity.Clusters) analyze.Finding {
-	var said []string
+	var said []msg.Text
 	var ev []analyze.Evidence
 	for _, c := range clusters {
-		var names []string
+		var names []msg.Text
 		by := ""
 		for _, x := range c {
-			name := x.Node.Name
+			name := msg.Plain(x.Node.Name)
 			if name == "" {
 				name = msg.Text("files that belong to no node")
 			}
@@ -96,10 +97,10 @@ func severalClusters(clusters identity.Clusters) analyze.Finding {
 				ev = append(ev, analyze.Context(x.EtcdRef, "cluster ID "+x.Etcd), analyze.Context(x.CARef, "CA key: "+x.CA))
 			}
 		}
-		slices.Sort(names)
+		slices.SortFunc(names, func(a, b msg.Text) int { return strings.Compare(a.String(), b.String()) })
 		said = append(said, msg.Sprintf("%s (%s)", msg.Join(names, ", "), by))
 	}
 	ev[0].Role = report.RoleSubject
 	return analyze.Finding{Subject: "clusters", Severity: report.Critical, Evidence: ev,
-		Message: msg.Sprintf("The inputs come from %d different clusters. Each was analyzed separately: %s.", len(clusters), msg.Join(said, "; "))}
+		Text: msg.Sprintf("The inputs come from %d different clusters. Each was analyzed separately: %s.", len(clusters), msg.Join(said, "; "))}
 }

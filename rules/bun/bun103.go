@@ -72,14 +72,14 @@ func secretsInside(p *analyze.Pass) error {
 		if keys[0].Input != nil && keys[0].Input.Format == bundle.FormatBundle {
 			sev = report.High
 		}
-		f := analyze.Finding{Subject: "private keys", Severity: sev, Message: msg.Count(len(keys), "The input contains %d private key.", "The input contains %d private keys.")}
+		f := analyze.Finding{Subject: "private keys", Severity: sev, Text: msg.Count(len(keys), "The input contains %d private key.", "The input contains %d private keys.")}
 		for _, k := range keys[:min(len(keys), 5)] {
 			f.Evidence = append(f.Evidence, analyze.Context(k.Ref(), "contains a private key"))
 		}
 		f.Evidence[0].Role = report.RoleSubject
 		p.Report(f)
 	case redacted > 0:
-		p.Report(analyze.Finding{Subject: "private keys", Severity: report.Info, Message: msg.Count(redacted, "Private keys were removed from %d file. Key pairs are checked by fingerprint where possible.", "Private keys were removed from %d files. Key pairs are checked by fingerprint where possible."),
+		p.Report(analyze.Finding{Subject: "private keys", Severity: report.Info, Text: msg.Count(redacted, "Private keys were removed from %d file. Key pairs are checked by fingerprint where possible.", "Private keys were removed from %d files. Key pairs are checked by fingerprint where possible."),
 			Evidence: []analyze.Evidence{analyze.See(n.Ref("/etc/kubernetes/pki"), "keys removed")}})
 	}
 	if secrets > 0 {
@@ -87,7 +87,7 @@ func secretsInside(p *analyze.Pass) error {
 		if scrubbed {
 			text = msg.Count(secrets, "The etcd database is a scrubbed copy. The data of %d Secret was overwritten.", "The etcd database is a scrubbed copy. The data of %d Secrets was overwritten.")
 		}
-		p.Report(analyze.Finding{Subject: "Secrets", Severity: report.Info, Message: text,
+		p.Report(analyze.Finding{Subject: "Secrets", Severity: report.Info, Text: text,
 			Evidence: []analyze.Evidence{analyze.See(sref, fmt.Sprintf("Secrets: %d", secrets))}})
 	}
 	return nil

@@ -1,6 +1,7 @@
 package bun
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -36,12 +37,12 @@ var _ = Rules.Add(&analyze.Rule{
 func cutOff(p *analyze.Pass) error {
 	n, _ := logs.OnNode.In(p)
 	if len(n.Unread) > 0 {
-		p.Report(analyze.Finding{Subject: "older journals", Severity: report.Info, Message: msg.Count(len(n.Unread), "%d older journal file was not read.", "%d older journal files were not read."),
+		p.Report(analyze.Finding{Subject: "older journals", Severity: report.Info, Text: msg.Count(len(n.Unread), "%d older journal file was not read.", "%d older journal files were not read."),
 			Evidence: []analyze.Evidence{analyze.See(n.Unread[0].Ref(), "binary journal file")},
 			Fix:      []report.Step{look.Host("If the incident began earlier, export these journals and add the result as journal/units.export.", n.JournalCommand())}})
 	}
 	if len(n.Beyond) > 0 {
-		p.Report(analyze.Finding{Subject: "further log files", Severity: report.Info, Message: msg.Count(len(n.Beyond), "%d old log file was not read (%s).", "%d old log files were not read (%s).", logs.MaxFiles),
+		p.Report(analyze.Finding{Subject: "further log files", Severity: report.Info, Text: msg.Count(len(n.Beyond), "%d old log file was not read (%s).", "%d old log files were not read (%s).", logs.MaxFiles),
 			Evidence: []analyze.Evidence{analyze.See(n.Beyond[0].Ref(), "not read")}})
 	}
 	for _, s := range n.Streams {
@@ -51,15 +52,15 @@ func cutOff(p *analyze.Pass) error {
 			if m := (*bundle.MissingError)(nil); errors.As(s.Err, &m) && m.Detail != "" {
 				what = m.Detail
 			}
-			p.Report(analyze.Finding{Subject: name, Severity: report.Info, Message: msg.Sprintf("The log %s cannot be read (%s).", name, what),
+			p.Report(analyze.Finding{Subject: name, Severity: report.Info, Text: msg.Sprintf("The log %s cannot be read (%s).", name, what),
 				Evidence: []analyze.Evidence{analyze.See(s.File.Ref(), string(bundle.ReasonOf(s.Err)))}})
 			continue
 		}
 		r := s.Result
-		what := ""
+		what := msg.Text("")
 		switch {
 		case r.Broken != "":
-			what = msg.Sprintf("The log %s was only partly read (%s).", name, r.Broken)
+			what = msg.Sprintf("The log %s was only partly read (%s).", name, cmp.Or(r.BrokenMessage, msg.Plain(r.Broken)))
 		case r.Limited:
 			what = msg.Sprintf("Only the first %s of the log %s were read (limit %s).", bundle.FormatBytes(r.Bytes), name, scan.MaxBytes.Name)
 		case r.Cut > r.Bytes/10:
@@ -74,18 +75,18 @@ func cutOff(p *analyze.Pass) error {
 		if what == "" {
 			continue
 		}
-		p.Report(analyze.Finding{Subject: name, Severity: report.Info, Message: what, Evidence: []analyze.Evidence{analyze.See(s.File.Ref(), what)}})
+		p.Report(analyze.Finding{Subject: name, Severity: report.Info, Text: what, Evidence: []analyze.Evidence{analyze.See(s.File.Ref(), what.String())}})
 	}
 	for _, by := range []signature.Emitter{signature.Etcd, signature.APIServer} {
 		if at, ok := inTheMiddle(n, by); ok {
 			p.Report(analyze.Finding{Subject: "beginning of the log of " + by.String(), Severity: report.Info,
-				Message:  msg.Sprintf("The %s log starts at %s, after the errors began. Look for the cause in older logs.", by.String(), bundle.FormatTime(at.Time)),
+				Text:     msg.Sprintf("The %s log starts at %s, after the errors began. Look for the cause in older logs.", by.String(), bundle.FormatTime(at.Time)),
 				Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time})
 		}
 	}
 	if now, ok := p.AsOf(p.Node()); ok {
 		if end, s := n.End(); s != nil && now.Sub(end) > time.Hour {
-			p.Report(analyze.Finding{Subject: "end of the logs", Severity: report.Info, Message: msg.Sprintf("The newest log line was written %s before the data was collected.", bundle.FormatDuration(now.Sub(end))),
+			p.Report(analyze.Finding{Subject: "end of the logs", Severity: report.Info, Text: msg.Sprintf("The newest log line was written %s before the data was collected.", msg.Duration(now.Sub(end))),
 				Evidence: []analyze.Evidence{analyze.See(s.File.Ref(), "last line "+bundle.FormatTime(end))}, ObservedAt: end})
 		}
 	}

@@ -214,7 +214,7 @@ func nospaceFix(filler string) []report.Step {
 	}
 	return []report.Step{
 		saveSnapshot,
-		{Text: stop},
+		look.Do(stop),
 		{Text: "Delete unneeded events, finished objects and custom resources without finalizers. Namespaces cannot be deleted while the alarm is set."},
 		defragment, disarm,
 		{Text: "Raise --quota-backend-bytes only if the data still does not fit. Use the same value on every member, at most 8 GiB."},

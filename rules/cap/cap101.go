@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -59,7 +60,7 @@ func nospace(p *analyze.Pass) error {
 			seen[a.ID] = true
 			p.Report(analyze.Finding{
 				Subject: "member " + etcdstore.MemberID(a.ID), Severity: report.Critical,
-				Message:  msg.Sentences(nospaceAlarm(a.ID), msg.Text("The saved alarm list shows the alarm."), restored(p, a.ID)),
+				Text:     msg.Sentences(nospaceAlarm(a.ID), msg.Text("The saved alarm list shows the alarm."), restored(p, a.ID)),
 				Evidence: []analyze.Evidence{analyze.See(a.Ref, a.Text)}, Fix: nospaceFix(""),
 			})
 		}
@@ -70,7 +71,7 @@ func nospace(p *analyze.Pass) error {
 	return nil
 }
 
-func nospaceAlarm(member uint64) string {
+func nospaceAlarm(member uint64) msg.Text {
 	return msg.Sprintf("etcd rejects all writes because member %s raised the NOSPACE alarm.", etcdstore.MemberID(member))
 }
 
@@ -106,7 +107,7 @@ func savedUntil(ms []member) (last time.Time, ok bool) {
 
 // restored says so when a saved list of members has none of the alarm's id. Answers
 // alone tell only of those who were asked.
-func restored(p *analyze.Pass, id uint64) string {
+func restored(p *analyze.Pass, id uint64) msg.Text {
 	named := false
 	for _, n := range p.All() {
 		s, err := etcdctl.OnNode.Try(p, n)
@@ -161,16 +162,16 @@ func roomier(ms []member, full member) *member {
 
 func reportNospace(p *analyze.Pass, m member, ms []member, a etcdstore.Alarm) {
 	key := "alarm/" + etcdstore.MemberID(a.MemberID)
-	filler, share := "", ""
+	filler, share := "", msg.Text("")
 	if types := byBytes(m.s.Types); len(types) > 0 {
 		filler = types[0].Type
 		share = msg.Sprintf("The largest resource type is %s, with %.0f%% of the stored bytes.", filler, 100*ratio(types[0].RecBytes, m.s.RecBytes))
 	}
-	quota := m.quota.String()
+	quota := m.quota.Message()
 	if m.quota.Refuted(m.s) {
 		quota = msg.Text("unknown")
 	}
-	dbSize, room := size(m.s.Pages.DBSize), m.s.Room().Text(size)
+	dbSize, room := size(m.s.Pages.DBSize), m.s.Room().Message(size)
 	sizes := msg.Sprintf("The database is %s (%s), and the quota is %s.", dbSize, room, quota)
 	f := analyze.Finding{
 		Node: m.node, Subject: "member " + etcdstore.MemberID(a.MemberID), Severity: report.Critical,
@@ -178,15 +179,15 @@ func reportNospace(p *analyze.Pass, m member, ms []member, a etcdstore.Alarm) {
 		Fix:      nospaceFix(filler), Args: m.aboutFiller(),
 	}
 	if o := roomier(ms, m); o != nil {
-		sizes = msg.Sprintf("The database is %s (%s) and the quota is %s, but %s has a sufficient quota of %s.", dbSize, room, quota, o.node.Name, o.quota.String())
+		sizes = msg.Sprintf("The database is %s (%s) and the quota is %s, but %s has a sufficient quota of %s.", dbSize, room, quota, o.node.Name, o.quota.Message())
 		f.Args = report.Args{} // the quota is at fault, not a client
 		f.Fix = []report.Step{
 			saveSnapshot,
-			{Text: msg.Sprintf("Set --quota-backend-bytes on %s to the value of the other members. Wait until its etcd is healthy again.", m.node.Name)},
+			look.Do(msg.Sprintf("Set --quota-backend-bytes on %s to the value of the other members. Wait until its etcd is healthy again.", m.node.Name)),
 			disarm,
 		}
 	}
-	f.Message = msg.Sentences(nospaceAlarm(a.MemberID), sizes, share)
+	f.Text = msg.Sentences(nospaceAlarm(a.MemberID), sizes, share)
 	if !m.quota.Ref.IsZero() {
 		f.Evidence = append(f.Evidence, analyze.Context(m.quota.Ref, m.quota.Text))
 	}
@@ -283,7 +284,7 @@ func nospaceLogs(p *analyze.Pass, since time.Time) error {
 		}
 		p.Report(analyze.Finding{
 			Node: n, Subject: "etcd on " + n.Name, Severity: report.Critical, Confidence: report.Probable, ObservedAt: first.Time,
-			Message:  msg.Sentences(msg.Text("The logs show that etcd rejects writes (NOSPACE alarm)."), why),
+			Text:     msg.Sentences(msg.Text("The logs show that etcd rejects writes (NOSPACE alarm)."), why),
 			Evidence: []analyze.Evidence{hit.See()}, Fix: nospaceFix(""),
 		})
 	}

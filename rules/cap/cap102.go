@@ -37,8 +37,8 @@ var _ = Rules.Add(&analyze.Rule{
 })
 
 // quotaUsage words how full a database is; inUse is negative when it is not known.
-func quotaUsage(dbSize, inUse int64, q *etcddb.Quota) string {
-	text := msg.Sprintf("The etcd database is at %.0f%% of its quota. Its size is %s, and the quota is %s.", 100*fill(dbSize, q), size(dbSize), q.String())
+func quotaUsage(dbSize, inUse int64, q *etcddb.Quota) msg.Text {
+	text := msg.Sprintf("The etcd database is at %.0f%% of its quota. Its size is %s, and the quota is %s.", 100*fill(dbSize, q), size(dbSize), q.Message())
 	if inUse < 0 {
 		return text
 	}
@@ -71,7 +71,7 @@ func nearQuota(p *analyze.Pass) error {
 		}
 		f := analyze.Finding{
 			Node: m.node, Subject: m.name(), Severity: sev, Evidence: m.evidence(),
-			Message: quotaUsage(m.s.Pages.DBSize, m.s.Pages.InUse, m.quota),
+			Text: quotaUsage(m.s.Pages.DBSize, m.s.Pages.InUse, m.quota),
 		}
 		if m.quota.Assumed {
 			f.Confidence = report.Probable

@@ -37,7 +37,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Fallback: &analyze.Fallback{Needs: reportedNeeds, Run: fragmentationSaid},
 })
 
-func fragmented(dbSize, inUse int64) string {
+func fragmented(dbSize, inUse int64) msg.Text {
 	return msg.Sprintf("Only %.0f%% of the etcd database is in use (%s of %s). Defragmentation would free about %s.",
 		100*ratio(inUse, dbSize), size(inUse), size(dbSize), size(dbSize-inUse))
 }
@@ -61,7 +61,7 @@ func fragmentation(p *analyze.Pass) error {
 		}
 		p.Report(analyze.Finding{
 			Node: m.node, Subject: m.name(), Severity: sev, Evidence: []analyze.Evidence{analyze.See(m.db.Ref(), m.sizes())},
-			Message: msg.Sentences(fragmented(m.s.Pages.DBSize, m.s.Pages.InUse), msg.Sprintf("%d of its %d pages are free.", m.s.Pages.Free, m.s.Pages.HWM)),
+			Text: msg.Sentences(fragmented(m.s.Pages.DBSize, m.s.Pages.InUse), msg.Sprintf("%d of its %d pages are free.", m.s.Pages.Free, m.s.Pages.HWM)),
 		})
 	}
 	return nil

@@ -31,7 +31,7 @@ func stalled(p *analyze.Pass) {
 			p.Report(analyze.Finding{
 				Kind: report.Fault, Reason: reason.DefragmentationStall,
 				Node: n, Subject: "defragmentation of etcd", Severity: report.Medium, Confidence: report.Probable, ObservedAt: start.Time,
-				Message: msg.Sentences(msg.Sprintf("etcd stopped responding during a defragmentation that started at %s.", bundle.FormatTime(start.Time)),
+				Text: msg.Sentences(msg.Sprintf("etcd stopped responding during a defragmentation that started at %s.", bundle.FormatTime(start.Time)),
 					cmp.Or(took, msg.Text("The log does not show that it finished.")), what),
 				Evidence: []analyze.Evidence{start.See(), analyze.Context(victim.Ref(), victim.Excerpt())},
 				Fix: []report.Step{
@@ -46,7 +46,7 @@ func stalled(p *analyze.Pass) {
 
 // defragmented is when a defragmentation was over, and how long it took in words; these
 // are "" when its end is not in the log.
-func defragmented(l *logs.Node, start logs.At) (time.Time, string) {
+func defragmented(l *logs.Node, start logs.At) (time.Time, msg.Text) {
 	for _, e := range l.Hits(signature.Etcd, "defrag-finished") {
 		if !e.Time.Before(start.Time) {
 			return e.Time, msg.Sprintf("The defragmentation took %s.", e.Time.Sub(start.Time).Round(time.Second).String())
@@ -57,7 +57,7 @@ func defragmented(l *logs.Node, start logs.At) (time.Time, string) {
 
 // gaveUp finds who could not wait for etcd between two times; open is whether the
 // defragmentation may have gone on until etcd was stopped.
-func gaveUp(p *analyze.Pass, from, to time.Time, open bool) (at logs.At, what string) {
+func gaveUp(p *analyze.Pass, from, to time.Time, open bool) (at logs.At, what msg.Text) {
 	for _, n := range p.All() {
 		l, err := logs.OnNode.Try(p, n)
 		if err != nil {

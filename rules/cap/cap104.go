@@ -62,7 +62,7 @@ func compactionEnded(p *analyze.Pass) error {
 			continue
 		}
 		p.Report(analyze.Finding{Node: n, Subject: "compaction", Severity: report.High, Confidence: report.Probable, ObservedAt: last.Time,
-			Message:  msg.Sprintf("etcd has not been compacted for %s, so it keeps every old revision. It was compacted every %s until %s.", bundle.FormatDuration(quiet), bundle.FormatDuration(rhythm), bundle.FormatTime(last.Time)),
+			Text:     msg.Sprintf("etcd has not been compacted for %s, so it keeps every old revision. It was compacted every %s until %s.", msg.Duration(quiet), msg.Duration(rhythm), bundle.FormatTime(last.Time)),
 			Evidence: []analyze.Evidence{last.See()},
 			Fix: []report.Step{
 				look.Logs("Check that an API server runs and reaches etcd. It normally compacts every five minutes (--etcd-compaction-interval).", component.APIServer),
@@ -91,19 +91,19 @@ func notCompacted(p *analyze.Pass) error {
 	span, dated := s.History()
 	history := st.RecBytes - st.LiveRec
 	var sev report.Severity
-	fault := ""
+	fault := msg.Text("")
 	minutes := span.Minutes()
 	switch {
 	case restored:
 		return nil
 	case dated && minutes > p.Param("high"):
-		sev, fault = report.High, msg.Sprintf("etcd keeps %s of uncompacted history.", bundle.FormatDuration(span))
+		sev, fault = report.High, msg.Sprintf("etcd keeps %s of uncompacted history.", msg.Duration(span))
 	case history > floor(q) && float64(history) > p.Param("times")*float64(st.LiveRec):
 		sev, fault = report.High, msg.Sprintf("Uncompacted history takes %s in etcd, %.1f times the live data.", size(history), ratio(history, st.LiveRec))
 	case st.Scheduled > st.Finished && stuckFor(s) > p.Param("stuck"):
 		sev, fault = report.High, msg.Sprintf("etcd has not finished the compaction at revision %d, scheduled %.0f minutes before the last write.", st.Scheduled, stuckFor(s))
 	case dated && minutes > p.Param("medium"):
-		sev, fault = report.Medium, msg.Sprintf("etcd keeps %s of uncompacted history.", bundle.FormatDuration(span))
+		sev, fault = report.Medium, msg.Sprintf("etcd keeps %s of uncompacted history.", msg.Duration(span))
 	case !dated && st.Compacted() > 0:
 		p.Unknown(bundle.KindStore, s.DB.File.Node, bundle.Undecided, "the time of the last compaction is unknown")
 		return nil
@@ -116,7 +116,7 @@ func notCompacted(p *analyze.Pass) error {
 	}
 	f := analyze.Finding{
 		Node: s.DB.File.Node, Subject: "compaction", Severity: sev,
-		Message:  msg.Sentences(fault, last, msg.Count(int(st.Live), "For %d live key, etcd stores %d records.", "For %d live keys, etcd stores %d records.", st.Records)),
+		Text:     msg.Sentences(fault, last, msg.Count(int(st.Live), "For %d live key, etcd stores %d records.", "For %d live keys, etcd stores %d records.", st.Records)),
 		Evidence: []analyze.Evidence{analyze.See(s.DB.AtKey("meta/finishedCompactRev", max(st.Finished, 0)), fmt.Sprintf("finished %d, scheduled %d, current %d", st.Finished, st.Scheduled, st.MaxRev))},
 	}
 	if v, ok := st.Latest("compact_rev_key"); ok {

@@ -72,7 +72,7 @@ func filledBy(p *analyze.Pass) error {
 	}
 	f := analyze.Finding{
 		Node: s.DB.File.Node, Subject: "etcd content", Severity: sev, Args: about(top.Type),
-		Message: msg.Sentences(
+		Text: msg.Sentences(
 			msg.Sprintf("Resource type %s takes %.0f%% of the data in etcd.", top.Type, 100*share),
 			msg.Count(int(top.Live), "It has %d live object (%s) and %s of history.", "It has %d live objects (%s) and %s of history.", size(top.LiveRec), size(top.History())),
 			msg.Sprintf("The whole database has %s of live data and %s of history.", size(st.LiveRec), size(st.RecBytes-st.LiveRec))),
@@ -105,7 +105,7 @@ func filledBySaid(p *analyze.Pass) error {
 				sev = report.Medium
 			}
 			f := analyze.Finding{Node: n, Subject: "etcd content", Severity: sev, Confidence: report.Probable,
-				Message: msg.Sprintf("%s is the largest entry (%.0f%%) in the saved summary of etcd's keys.", top.Name, 100*share)}
+				Text: msg.Sprintf("%s is the largest entry (%.0f%%) in the saved summary of etcd's keys.", top.Name, 100*share)}
 			for _, r := range t.Rows[:min(len(t.Rows), 10)] {
 				f.Evidence = append(f.Evidence, analyze.Context(r.Ref, r.Text))
 			}
@@ -119,7 +119,7 @@ func filledBySaid(p *analyze.Pass) error {
 		if h, ok := l.Last(0, "response-too-large"); ok {
 			bytes, _ := strconv.ParseInt(h.Value("bytes"), 10, 64)
 			p.Report(analyze.Finding{Node: n, Subject: "etcd content", Severity: report.Medium, Confidence: report.Probable, ObservedAt: h.Time,
-				Message:  msg.Sprintf("A list request fails because its response of %s is too large to send. One resource type has far too many objects.", size(bytes)),
+				Text:     msg.Sprintf("A list request fails because its response of %s is too large to send. One resource type has far too many objects.", size(bytes)),
 				Evidence: []analyze.Evidence{h.See()},
 				Fix: []report.Step{
 					look.Anywhere("Count the objects by type. The API server's log names the list request that failed.",

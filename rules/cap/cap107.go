@@ -64,7 +64,7 @@ func oversized(p *analyze.Pass) error {
 			continue
 		}
 		f := analyze.Finding{Subject: k.Key, Severity: sev,
-			Message:  msg.Sentences(msg.Sprintf("Object %s is very large (%s).", k.Key, size(k.Size)), weight(k.Head, int(k.Records), k.RecBytes), lastWriter(h)),
+			Text:     msg.Sentences(msg.Sprintf("Object %s is very large (%s).", k.Key, size(k.Size)), weight(k.Head, int(k.Records), k.RecBytes), lastWriter(h)),
 			Evidence: []analyze.Evidence{analyze.See(k.Ref, fmt.Sprintf("value of %d bytes", k.Size))}}
 		if s.Exported() {
 			f.Confidence = report.Probable // the size is computed
@@ -86,8 +86,8 @@ func oversized(p *analyze.Pass) error {
 }
 
 // weight says what takes the space of a large object, or nothing.
-func weight(h objects.Head, revisions int, stored int64) string {
-	var parts []string
+func weight(h objects.Head, revisions int, stored int64) msg.Text {
+	var parts []msg.Text
 	if h.Annotations > 10*kib {
 		parts = append(parts, msg.Sprintf("%s of annotations", size(int64(h.Annotations))))
 	}
@@ -103,7 +103,7 @@ func weight(h objects.Head, revisions int, stored int64) string {
 	return msg.Sprintf("The object has %s.", msg.List(parts, 0))
 }
 
-func lastWriter(h objects.Head) string {
+func lastWriter(h objects.Head) msg.Text {
 	if n := len(h.Managers); n > 0 && h.Managers[n-1].Name != "" { // redacted ones have none
 		return msg.Sprintf("It was last written by %s.", h.Managers[n-1].Name)
 	}
@@ -137,7 +137,7 @@ func fewer(s *objects.Set, all []analyze.Finding) (out []analyze.Finding) {
 		} else {
 			out[i].Evidence = append(out[i].Evidence, f.Evidence...)
 		}
-		out[i].Message = msg.Count(len(out[i].Evidence), "%d more object of type %s is very large.", "%d more objects of type %s are very large.", typ)
+		out[i].Text = msg.Count(len(out[i].Evidence), "%d more object of type %s is very large.", "%d more objects of type %s are very large.", typ)
 	}
 	return out
 }
@@ -181,7 +181,7 @@ func tooLarge(p *analyze.Pass) (looked bool) {
 		last := hits[len(hits)-1]
 		f := analyze.Finding{
 			Node: n, Subject: "requests to etcd", Severity: report.Medium, Confidence: report.Probable, ObservedAt: last.Time,
-			Message:  msg.Sprintf("A write was rejected because the object is too large to store. The log shows \"%s\" %s.", said.Words(last), logs.Seen(hits)),
+			Text:     msg.Sprintf("A write was rejected because the object is too large to store. The log shows \"%s\" %s.", said.Words(last), logs.SeenMessage(hits)),
 			Evidence: []analyze.Evidence{last.See()},
 			Fix:      shrinkObject,
 		}

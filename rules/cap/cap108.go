@@ -62,7 +62,7 @@ func quotaWrong(p *analyze.Pass) error {
 		if fl, ok := pod.Setting("max-request-bytes"); ok {
 			if v, err := strconv.ParseInt(fl.Value, 10, 64); err == nil && float64(v) > p.Param("request") {
 				p.Report(analyze.Finding{Node: n, Subject: "max-request-bytes", Severity: report.Low,
-					Message: msg.Sprintf("etcd accepts requests of %s, above the recommended maximum of 10 MiB.", size(v)), Evidence: []analyze.Evidence{analyze.See(fl.Ref, fl.Text())}})
+					Text: msg.Sprintf("etcd accepts requests of %s, above the recommended maximum of 10 MiB.", size(v)), Evidence: []analyze.Evidence{analyze.See(fl.Ref, fl.Text())}})
 			}
 		}
 		q, err := etcddb.QuotaOf.Try(p, n)
@@ -70,7 +70,7 @@ func quotaWrong(p *analyze.Pass) error {
 			continue
 		}
 		qs = append(qs, at{n.Name, q})
-		var text string
+		var text msg.Text
 		switch {
 		case q.Off:
 			text = msg.Text("etcd's quota is disabled, so the database can grow until the disk is full.")
@@ -78,7 +78,7 @@ func quotaWrong(p *analyze.Pass) error {
 			text = msg.Sprintf("etcd's quota is %s, above the recommended maximum of 8 GiB.", size(q.Bytes))
 		}
 		if text != "" {
-			p.Report(analyze.Finding{Node: n, Subject: "quota", Severity: report.Medium, Message: text, Evidence: []analyze.Evidence{analyze.See(q.Ref, q.Text)}})
+			p.Report(analyze.Finding{Node: n, Subject: "quota", Severity: report.Medium, Text: text, Evidence: []analyze.Evidence{analyze.See(q.Ref, q.Text)}})
 		}
 	}
 	if len(qs) == 0 {
@@ -87,7 +87,7 @@ func quotaWrong(p *analyze.Pass) error {
 	for _, x := range qs[1:] {
 		if x.q.Bytes != qs[0].q.Bytes && !x.q.Assumed && !qs[0].q.Assumed {
 			p.Report(analyze.Finding{Subject: "quota", Severity: report.High,
-				Message:  msg.Sprintf("The etcd members on %s and %s have different quotas. The first has %s, and the second has %s.", qs[0].name, x.name, qs[0].q.String(), x.q.String()),
+				Text:     msg.Sprintf("The etcd members on %s and %s have different quotas. The first has %s, and the second has %s.", qs[0].name, x.name, qs[0].q.Message(), x.q.Message()),
 				Evidence: []analyze.Evidence{analyze.See(qs[0].q.Ref, qs[0].q.Text), analyze.Expect(x.q.Ref, x.q.Text)}})
 			break
 		}
@@ -97,7 +97,7 @@ func quotaWrong(p *analyze.Pass) error {
 			continue
 		}
 		var sev report.Severity
-		var text string
+		var text msg.Text
 		switch {
 		case m.fill() > p.Param("overshoot"):
 			sev, text = report.High, msg.Sprintf("etcd's quota (%s) is smaller than its database (%s). The next write will raise the NOSPACE alarm.", size(m.quota.Bytes), size(m.s.Pages.DBSize))
@@ -106,7 +106,7 @@ func quotaWrong(p *analyze.Pass) error {
 		default:
 			continue
 		}
-		p.Report(analyze.Finding{Node: m.node, Subject: "quota", Severity: sev, Message: text,
+		p.Report(analyze.Finding{Node: m.node, Subject: "quota", Severity: sev, Text: text,
 			Evidence: []analyze.Evidence{analyze.See(m.quota.Ref, m.quota.Text), analyze.Expect(m.db.Ref(), m.sizes())}})
 	}
 	return nil

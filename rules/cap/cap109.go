@@ -70,7 +70,7 @@ func exportedHistory(p *analyze.Pass, s *objects.Set) {
 	}
 	f := analyze.Finding{Subject: "Helm releases", Severity: report.Low}
 	for _, name := range most(count, 20) {
-		f.Message = cmp.Or(f.Message, msg.Sprintf("Helm keeps %d revisions of release %s.", count[name], name))
+		f.Text = cmp.Or(f.Text, msg.Sprintf("Helm keeps %d revisions of release %s.", count[name], name))
 		f.Evidence = append(f.Evidence, analyze.Evidence{Ref: by[name][0], Excerpt: fmt.Sprintf("%s: %d revisions", name, count[name])})
 	}
 	if len(count) > 0 {
@@ -133,7 +133,7 @@ func helmHistory(p *analyze.Pass) error {
 	}
 	f := analyze.Finding{
 		Node: s.DB.File.Node, Subject: "Helm releases", Severity: sev,
-		Message: msg.Sentences(
+		Text: msg.Sentences(
 			msg.Sprintf("Helm release history takes %s in etcd, %.0f%% of the live data.", size(total), 100*ratio(total, s.Store.LiveRec)),
 			msg.Count(len(rs), "%d release has %s stored as %s* objects.", "%d releases have %s stored as %s* objects.", revisionCount(revisions), helmPrefix),
 			msg.Sprintf("The largest is %s/%s, with %s (%s).", rs[0].ns, rs[0].name, revisionCount(rs[0].revisions), size(rs[0].bytes))),
@@ -148,6 +148,6 @@ func helmHistory(p *analyze.Pass) error {
 	return nil
 }
 
-func revisionCount(n int) string { return msg.Count(n, "%d revision", "%d revisions") }
+func revisionCount(n int) msg.Text { return msg.Count(n, "%d revision", "%d revisions") }
 
 func ref(s *objects.Set, v etcdstore.Version) bundle.Ref { return s.Ref(v) }

@@ -75,7 +75,7 @@ func managedWeight(p *analyze.Pass) error {
 		}
 		p.Report(analyze.Finding{
 			Node: s.DB.File.Node, Subject: t.Type, Severity: sev,
-			Message: msg.Sentences(
+			Text: msg.Sentences(
 				msg.Sprintf("managedFields and last-applied annotations take %.0f%% of the space of %s.", 100*share, t.Type),
 				msg.Count(n, "This is based on a sample of %d object out of %s of live data.", "This is based on a sample of %d objects out of %s of live data.", size(t.LiveBytes)),
 				writtenBy(most(managers, 5))),
@@ -85,7 +85,7 @@ func managedWeight(p *analyze.Pass) error {
 	return nil
 }
 
-func writtenBy(managers []string) string {
+func writtenBy(managers []string) msg.Text {
 	names := msg.List(slices.DeleteFunc(managers, func(name string) bool { return name == "" }), 0)
 	if names == "" {
 		return ""

@@ -41,11 +41,11 @@ var _ = Rules.Add(&analyze.Rule{
 	Fallback: &analyze.Fallback{Needs: reportedNeeds, Run: floodSaid},
 })
 
-func manyObjects(n int64, typ string) string {
+func manyObjects(n int64, typ string) msg.Text {
 	return msg.Sprintf("The cluster has %d objects of type %s.", n, typ)
 }
 
-func onlyPods(n int64) string {
+func onlyPods(n int64) msg.Text {
 	return msg.Count(int(n), "By comparison, there is %d pod.", "By comparison, there are %d pods.")
 }
 
@@ -59,7 +59,7 @@ func exportedFlood(p *analyze.Pass, s *objects.Set) {
 	for _, t := range s.Types() {
 		if isCustom(t.Type) && float64(t.Live) > max(p.Param("pods")*float64(pods), p.Param("objects")) {
 			p.Report(analyze.Finding{Subject: t.Type, Severity: report.Medium,
-				Message:  msg.Sentences(manyObjects(int64(t.Live), t.Type), onlyPods(int64(pods))),
+				Text:     msg.Sentences(manyObjects(int64(t.Live), t.Type), onlyPods(int64(pods))),
 				Evidence: []analyze.Evidence{analyze.See(s.TypeRef(t.Type), fmt.Sprintf("%d objects of %s", t.Live, t.Type))}})
 		}
 	}
@@ -100,7 +100,7 @@ func flood(p *analyze.Pass) error {
 			space = msg.Sprintf("These objects take %s (%.0f%% of the live data), and their number has grown from %d on %s.", bytes, share, before, g.from.at.Format(time.DateOnly))
 			f.Evidence = append(f.Evidence, analyze.Expect(g.from.db.Ref(), fmt.Sprintf("%d objects of %s", before, t.Type)))
 		}
-		f.Message = msg.Sentences(manyObjects(t.Live, t.Type), space, onlyPods(pods))
+		f.Text = msg.Sentences(manyObjects(t.Live, t.Type), space, onlyPods(pods))
 		p.Report(f)
 	}
 	return nil

@@ -52,8 +52,8 @@ func garbage(p *analyze.Pass) error {
 	if s.DB != nil {
 		node = s.DB.File.Node
 	}
-	say := func(subject string, sev report.Severity, ref bundle.Ref, text string) {
-		p.Report(analyze.Finding{Node: node, Subject: subject, Severity: sev, Message: text,
+	say := func(subject string, sev report.Severity, ref bundle.Ref, text msg.Text) {
+		p.Report(analyze.Finding{Node: node, Subject: subject, Severity: sev, Text: text,
 			Evidence: []analyze.Evidence{analyze.See(ref, "for example")}})
 	}
 	few := int(p.Param("few"))

@@ -11,7 +11,6 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
-	"coldplane/bundle"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -105,7 +104,7 @@ func hotKeys(p *analyze.Pass) error {
 	if span.Minutes() < p.Param("window") {
 		confidence = report.Possible
 	}
-	var words []string
+	var words []msg.Text
 	var args report.Args // about what the first words name
 	enough := float64(base) >= p.Param("floor")*max(1, span.Minutes()/10)
 	for _, t := range types {
@@ -149,18 +148,18 @@ func hotKeys(p *analyze.Pass) error {
 	if len(words) == 0 {
 		words = append(words, msg.Sprintf("%s receives the most writes (%.0f%%)", types[0].Type, 100*ratio(types[0].Writes, all)))
 	}
-	others := ""
+	others := msg.Text("")
 	if len(words) > 1 {
 		others = msg.Sprintf("In addition, %s.", msg.List(words[1:min(len(words), 5)], 0))
 	}
 	total := msg.Sprintf("The stored history has %d writes.", all)
 	if dated {
-		total = msg.Sprintf("The stored history has %d writes in %s.", all, bundle.FormatDuration(span))
+		total = msg.Sprintf("The stored history has %d writes in %s.", all, msg.Duration(span))
 	}
 	ev[0].Role = report.RoleSubject
 	p.Report(analyze.Finding{
 		Node: s.DB.File.Node, Subject: "write rate", Severity: sev, Confidence: confidence, Evidence: ev, Args: args,
-		Message: msg.Sentences(msg.Sprintf("In etcd, %s.", words[0]), others, total),
+		Text: msg.Sentences(msg.Sprintf("In etcd, %s.", words[0]), others, total),
 	})
 	return nil
 }

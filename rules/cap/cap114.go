@@ -68,10 +68,10 @@ func forecast(p *analyze.Pass) error {
 	}
 	p.Report(analyze.Finding{
 		Subject: "database growth", Severity: sev, Confidence: report.Probable,
-		Message: msg.Sentences(
+		Text: msg.Sentences(
 			msg.Count(int(max(days, 0)+0.5), "The etcd database will reach its quota in %d day.", "The etcd database will reach its quota in %d days."),
 			msg.Sprintf("Live data grew from %s to %s between %s and %s, or %s per day. The quota is %s.",
-				size(a), size(b), bundle.FormatTime(g.from.at), bundle.FormatTime(g.to.at), size(int64(perDay)), q.String())),
+				size(a), size(b), bundle.FormatTime(g.from.at), bundle.FormatTime(g.to.at), size(int64(perDay)), q.Message())),
 		Evidence: []analyze.Evidence{analyze.See(g.to.db.Ref(), fmt.Sprintf("%d bytes live", b)), analyze.Expect(g.from.db.Ref(), fmt.Sprintf("%d bytes live", a))},
 	})
 	return nil

@@ -79,10 +79,10 @@ func diskRoom(p *analyze.Pass) error {
 		}
 		p.Report(analyze.Finding{
 			Node: m.node, Subject: "etcd file system", Severity: sev, Evidence: ev,
-			Message: msg.Sentences(
+			Text: msg.Sentences(
 				msg.Sprintf("etcd's file system %s has %s free, and etcd may need %s.", mt.MountPoint, size(free), size(need)),
 				msg.Sprintf("That is %s for database growth, %s for the WAL and %s for a second copy of the database. The quota is %s.",
-					size(max(0, limit-dbSize)), size(wal), size(dbSize), m.quota.String())),
+					size(max(0, limit-dbSize)), size(wal), size(dbSize), m.quota.Message())),
 		})
 	}
 	if asked == 0 {

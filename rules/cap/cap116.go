@@ -46,7 +46,7 @@ func leasesSaid(p *analyze.Pass) error {
 		for _, l := range s.Leases {
 			if float64(l.Count) > p.Param("leases") {
 				p.Report(analyze.Finding{Node: n, Subject: "leases", Severity: report.Medium, Confidence: report.Probable,
-					Message:  msg.Sprintf("etcd has %d leases, far more than Kubernetes needs. The API server shares one lease among up to 1000 objects.", l.Count),
+					Text:     msg.Sprintf("etcd has %d leases, far more than Kubernetes needs. The API server shares one lease among up to 1000 objects.", l.Count),
 					Evidence: []analyze.Evidence{analyze.See(l.Ref, l.Text)}})
 			}
 		}
@@ -63,7 +63,7 @@ func foreignData(p *analyze.Pass) error {
 	if float64(st.LeaseTotal) > p.Param("leases") {
 		p.Report(analyze.Finding{
 			Node: s.DB.File.Node, Subject: "leases", Severity: report.Medium,
-			Message: msg.Sentences(msg.Sprintf("etcd has %d leases, far more than Kubernetes needs.", st.LeaseTotal),
+			Text: msg.Sentences(msg.Sprintf("etcd has %d leases, far more than Kubernetes needs.", st.LeaseTotal),
 				msg.Count(int(st.Leased), "%d key uses a lease.", "%d keys use a lease.")),
 			Evidence: []analyze.Evidence{analyze.See(s.DB.AtKey("lease", 0), fmt.Sprintf("%d leases", st.LeaseTotal))},
 		})
@@ -81,7 +81,7 @@ func foreignData(p *analyze.Pass) error {
 
 // tenants are programs that keep their data in the cluster's etcd on purpose,
 // when they are told to, by the first part of their keys.
-var tenants = map[string]string{
+var tenants = map[string]msg.Text{
 	"calico":       "Calico",
 	"cilium":       "Cilium",
 	"coreos.com":   "flannel",
@@ -95,7 +95,8 @@ var tenants = map[string]string{
 // of those nobody knows count.
 func foreignKeys(p *analyze.Pass, s *objects.Set, t etcdstore.TypeStats) {
 	st := s.Store
-	var rows, exact []string
+	var rows []msg.Text
+	var exact []string
 	var bytes, unknown int64
 	var most etcdstore.NamespaceStats
 	for _, n := range t.Namespaces {
@@ -111,7 +112,7 @@ func foreignKeys(p *analyze.Pass, s *objects.Set, t etcdstore.TypeStats) {
 			most = n
 		}
 		keys := msg.Count(int(n.Live), "%d key", "%d keys")
-		rows = append(rows, msg.Sprintf("%s (%s)", n.Namespace, msg.Join([]string{who, keys, size(n.RecBytes)}, ", ")))
+		rows = append(rows, msg.Sprintf("%s (%s)", n.Namespace, msg.Join([]msg.Text{who, keys, msg.Plain(size(n.RecBytes))}, ", ")))
 		exact = append(exact, fmt.Sprintf("%s: %d keys, %d bytes", n.Namespace, n.Live, n.RecBytes))
 	}
 	if len(rows) == 0 {
@@ -119,7 +120,7 @@ func foreignKeys(p *analyze.Pass, s *objects.Set, t etcdstore.TypeStats) {
 	}
 	f := analyze.Finding{
 		Node: s.DB.File.Node, Subject: "foreign keys", Severity: report.Info,
-		Message:  msg.Sprintf("%s of etcd's data (%.0f%%) is outside the Kubernetes prefix %s. It is under %s.", size(bytes), 100*ratio(bytes, st.RecBytes), st.Prefix, msg.List(rows, 5)),
+		Text:     msg.Sprintf("%s of etcd's data (%.0f%%) is outside the Kubernetes prefix %s. It is under %s.", size(bytes), 100*ratio(bytes, st.RecBytes), st.Prefix, msg.List(rows, 5)),
 		Evidence: []analyze.Evidence{analyze.See(s.DB.AtKey(most.Namespace, 0), strings.Join(exact[:min(len(exact), 10)], "; "))},
 	}
 	switch {

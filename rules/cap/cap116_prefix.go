@@ -15,6 +15,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -112,18 +113,18 @@ func wrongPrefix(p *analyze.Pass, s *objects.Set) bool {
 		return true
 	}
 	p.Report(analyze.Finding{Node: s.DB.File.Node, Subject: "second registry", Severity: report.Medium, Evidence: []analyze.Evidence{at},
-		Message: msg.Sprintf("etcd holds a second set of Kubernetes objects under %s, besides those under %s.", other.prefix, data.prefix),
-		Fix:     []report.Step{{Text: "Check whether another cluster uses that prefix. If none does, it is left over from a change of --etcd-prefix."}}})
+		Text: msg.Sprintf("etcd holds a second set of Kubernetes objects under %s, besides those under %s.", other.prefix, data.prefix),
+		Fix:  []report.Step{{Text: "Check whether another cluster uses that prefix. If none does, it is left over from a change of --etcd-prefix."}}})
 	return true
 }
 
 func prefixFault(s *objects.Set, n *bundle.Node, prefix string, data registry, at analyze.Evidence) analyze.Finding {
 	f := analyze.Finding{Node: n, Subject: "second registry", Severity: report.High,
 		Kind: report.Fault, Component: component.APIServer, Reason: reason.WrongEtcdPrefix, Args: report.Args{Flag: "etcd-prefix"},
-		Message:  msg.Sprintf("kube-apiserver uses --etcd-prefix=%s, but the cluster's data is under %s. The cluster looks empty.", cmp.Or(prefix, "/"), data.prefix),
+		Text:     msg.Sprintf("kube-apiserver uses --etcd-prefix=%s, but the cluster's data is under %s. The cluster looks empty.", cmp.Or(prefix, "/"), data.prefix),
 		Evidence: []analyze.Evidence{at, analyze.Expect(s.Ref(data.system), data.system.Key)},
 		Fix: []report.Step{
-			{Text: msg.Sprintf("Set --etcd-prefix=%s.", data.prefix)},
+			look.Do(msg.Sprintf("Set --etcd-prefix=%s.", data.prefix)),
 			{Text: "Do not delete keys or restore a snapshot. No data is lost."},
 		}}
 	if ns, err := objects.One[corev1.Namespace](s, prefix+systemNamespace); err == nil {

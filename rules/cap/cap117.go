@@ -57,12 +57,12 @@ func kineNotCompacted(p *analyze.Pass, d *kinedb.DB) {
 	}
 	f := analyze.Finding{
 		Node: d.File.Node, Subject: "kine compaction", Severity: report.Medium, Confidence: report.Probable,
-		Message:  msg.Sprintf("kine's compaction is %d revisions behind, and the database has grown to %s.", behind, size(k.Pages*k.PageSize)),
+		Text:     msg.Sprintf("kine's compaction is %d revisions behind, and the database has grown to %s.", behind, size(k.Pages*k.PageSize)),
 		Evidence: []analyze.Evidence{analyze.See(d.AtKey("compact_rev_key", 0), fmt.Sprintf("compacted at revision %d of %d", k.Compacted, k.Revision))},
 		Fix:      offline(report.Step{Text: "Delete the superseded and deleted rows of the kine table with sqlite3. Keep the newest row of each key, the last 1000 revisions and compact_rev_key."}, vacuum(d)),
 	}
 	if dated {
-		f.Message = msg.Sentences(f.Message, msg.Sprintf("It holds %s of history.", bundle.FormatDuration(span)))
+		f.Text = msg.Sentences(f.Text, msg.Sprintf("It holds %s of history.", msg.Duration(span)))
 	}
 	if d.Store != nil && len(d.Store.Fattest) > 0 {
 		key := d.Store.Fattest[0]

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"coldplane/analyze"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/kinedb"
 	"coldplane/internal/text/msg"
@@ -41,8 +42,8 @@ func kineWAL(p *analyze.Pass, d *kinedb.DB) {
 	}
 	p.Report(analyze.Finding{
 		Node: d.File.Node, Subject: "kine write-ahead log", Severity: severity,
-		Message:  msg.Sprintf("The -wal file of the kine database has grown to %s. The database file itself is %s.", size(k.WALSize), size(k.Size)),
+		Text:     msg.Sprintf("The -wal file of the kine database has grown to %s. The database file itself is %s.", size(k.WALSize), size(k.Size)),
 		Evidence: []analyze.Evidence{analyze.See(d.WALRef(), fmt.Sprintf("%d bytes", k.WALSize))},
-		Fix:      offline(report.Step{Text: msg.Sprintf("Open %s with sqlite3 and run PRAGMA wal_checkpoint(TRUNCATE). This moves the -wal file into the database.", d.File.Origin)}),
+		Fix:      offline(look.Do(msg.Sprintf("Open %s with sqlite3 and run PRAGMA wal_checkpoint(TRUNCATE). This moves the -wal file into the database.", d.File.Origin))),
 	})
 }

@@ -37,7 +37,7 @@ func kineFreePages(p *analyze.Pass, d *kinedb.DB) {
 	}
 	p.Report(analyze.Finding{
 		Node: d.File.Node, Subject: "kine database file", Severity: report.Low,
-		Message:  msg.Sprintf("Free pages take %s of the kine database's %s.", size(k.FreePages*k.PageSize), size(k.Pages*k.PageSize)),
+		Text:     msg.Sprintf("Free pages take %s of the kine database's %s.", size(k.FreePages*k.PageSize), size(k.Pages*k.PageSize)),
 		Evidence: []analyze.Evidence{analyze.See(d.Ref(), fmt.Sprintf("%d of %d pages are free", k.FreePages, k.Pages))},
 		Fix:      offline(vacuum(d)),
 	})

@@ -3,6 +3,7 @@ package cap
 import (
 	"coldplane/analyze"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/kinedb"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -43,5 +44,5 @@ func offline(steps ...report.Step) []report.Step {
 }
 
 func vacuum(d *kinedb.DB) report.Step {
-	return report.Step{Text: msg.Sprintf("Open %s with sqlite3 and run VACUUM. This needs free disk space of twice the data that remains.", d.File.Origin)}
+	return look.Do(msg.Sprintf("Open %s with sqlite3 and run VACUUM. This needs free disk space of twice the data that remains.", d.File.Origin))
 }

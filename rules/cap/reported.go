@@ -77,7 +77,7 @@ func sizesSaid(p *analyze.Pass) []reported {
 			}
 			add(r)
 			if q, ok := m.One(metrics.Quota); ok && q.Value > 0 {
-				out[at[r.who]].quota = &etcddb.Quota{Bytes: int64(q.Value), Set: true, Source: msg.Text("etcd's metrics"), Ref: q.Ref, Text: q.Text}
+				out[at[r.who]].quota = &etcddb.Quota{Bytes: int64(q.Value), Set: true, Source: msg.Const("etcd's metrics"), Ref: q.Ref, Text: q.Text}
 			}
 		}
 	}
@@ -98,7 +98,7 @@ func nearQuotaSaid(p *analyze.Pass) error {
 			continue
 		}
 		f := analyze.Finding{Node: r.node, Subject: r.who, Severity: sev, Confidence: report.Probable, Evidence: r.evidence(),
-			Message: quotaUsage(r.size, r.inUse, r.quota)}
+			Text: quotaUsage(r.size, r.inUse, r.quota)}
 		if r.inUse < 0 || 2*r.inUse >= r.size {
 			f.Fix = nospaceFix("")
 		}
@@ -126,7 +126,7 @@ func fragmentationSaid(p *analyze.Pass) error {
 			continue
 		}
 		p.Report(analyze.Finding{Node: r.node, Subject: r.who, Severity: sev, Confidence: report.Probable, Evidence: []analyze.Evidence{r.see},
-			Message: fragmented(r.size, r.inUse)})
+			Text: fragmented(r.size, r.inUse)})
 	}
 	return nil
 }
@@ -194,7 +194,7 @@ func eventStormSaid(p *analyze.Pass) error {
 			sev = report.High
 		}
 		p.Report(analyze.Finding{Node: c.node, Subject: "events", Severity: sev, Confidence: report.Probable, Evidence: []analyze.Evidence{c.see},
-			Message: msg.Sprintf("The cluster has %d Events, %.0f%% of all counted objects.", c.n, 100*ratio(c.n, all))})
+			Text: msg.Sprintf("The cluster has %d Events, %.0f%% of all counted objects.", c.n, 100*ratio(c.n, all))})
 		return nil
 	}
 	eventList(p)
@@ -227,7 +227,7 @@ func eventList(p *analyze.Pass) {
 				continue
 			}
 			p.Report(analyze.Finding{Node: n, Subject: "events", Severity: report.Medium, Confidence: report.Probable,
-				Message:  msg.Sprintf("%s events for %s objects make up %d of the %d events in the saved list. One source is repeating the same event.", top.reason, top.kind, times[top], all),
+				Text:     msg.Sprintf("%s events for %s objects make up %d of the %d events in the saved list. One source is repeating the same event.", top.reason, top.kind, times[top], all),
 				Evidence: []analyze.Evidence{analyze.See(f.Line(last[top]+1), strings.TrimSpace(lines[last[top]]))}})
 		}
 	}
@@ -244,7 +244,7 @@ func floodSaid(p *analyze.Pass) error {
 		if podsKnown {
 			text = msg.Sentences(text, onlyPods(pods.n))
 		}
-		p.Report(analyze.Finding{Node: c.node, Subject: c.typ, Severity: report.Medium, Confidence: report.Probable, Evidence: []analyze.Evidence{c.see}, Message: text})
+		p.Report(analyze.Finding{Node: c.node, Subject: c.typ, Severity: report.Medium, Confidence: report.Probable, Evidence: []analyze.Evidence{c.see}, Text: text})
 	}
 	return nil
 }

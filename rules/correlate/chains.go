@@ -11,11 +11,12 @@ import (
 
 // A chain is a known pattern of failure, with what must not be done about it.
 type chain struct {
-	id, name string
-	roots    reasons              // that begin it
-	holds    func(candidate) bool // what else its name claims; nil if nothing
-	decides  string               // the observation that tells it from its look-alikes
-	doNot    string               // what would make it worse
+	id      string
+	name    msg.Text
+	roots   reasons              // that begin it
+	holds   func(candidate) bool // what else its name claims; nil if nothing
+	decides msg.Text             // the observation that tells it from its look-alikes
+	doNot   msg.Text             // what would make it worse
 }
 
 // chains are the known patterns. The first that fits is named.

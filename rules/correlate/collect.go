@@ -40,7 +40,7 @@ func collect(r *report.Report, traits map[string]Traits) []report.Collect {
 		i := slices.IndexFunc(out, func(c report.Collect) bool { return c.Command == info.Command })
 		switch {
 		case i >= 0:
-			out[i].What = msg.Join([]string{out[i].What, info.What}, ", ")
+			out[i].What = render(r, msg.Join([]string{out[i].What, info.What}, ", "))
 		case len(out) < maxCollect:
 			out = append(out, report.Collect{What: info.What, Command: info.Command})
 		}

@@ -78,9 +78,9 @@ func JudgeAndPlan(r *report.Report, traits map[string]Traits, clusters Clusters,
 	switch cands := g.candidates(); {
 	case len(cands) == 0:
 		quiet(r)
-		v.Summary = msg.Sentences(v.Summary, undated(r))
+		v.Summary = render(r, msg.Sentences(msg.Plain(v.Summary), undated(r)))
 	case reason.ClassOf(cands[0].f.Reason) == reason.Layout: // what a cluster would not survive is named, but is no headline
-		v.State, v.Summary = report.StateUndetermined, summary(r, cands[0], 0)
+		v.State, v.Summary = report.StateUndetermined, render(r, summary(r, cands[0], 0))
 	case len(rivals(cands[0], cands[1:])) > 0:
 		candidatesVerdict(r, append([]candidate{cands[0]}, rivals(cands[0], cands[1:])...))
 	default:
@@ -128,7 +128,7 @@ func cause(r *report.Report, g *graph, cands []candidate, plan func()) {
 		best.f.Kind == report.Risk && t != outage && v.Incident == report.IncidentEnded {
 		v.State = report.StateUndetermined // it is not what made the incident
 	}
-	locate(g, best)
+	locate(r, g, best)
 	alike := 0 // other grave findings with the same cause
 	for _, c := range cands[1:] {
 		if c.f.Rule == best.f.Rule && c.f.Reason == best.f.Reason && c.f.Severity.AtLeast(report.High) &&
@@ -138,25 +138,25 @@ func cause(r *report.Report, g *graph, cands []candidate, plan func()) {
 	}
 	best.several = alike > 0
 	if c := chainOf(best); c != nil {
-		v.ChainName = msg.Sentences(c.id, c.name)
+		v.ChainName = render(r, msg.Sentences(msg.Plain(c.id), c.name))
 		if c.doNot != "" && best.f.Severity.AtLeast(report.High) {
-			v.DoNot = append(v.DoNot, c.doNot)
+			v.DoNot = append(v.DoNot, render(r, c.doNot))
 		}
 	}
 	v.Chain, v.Contributing = chainLinks(g, best), contributing(g, best)
 	plan()
-	v.Summary = summary(r, best, alike)
+	v.Summary = render(r, summary(r, best, alike))
 }
 
 // locate adds to a root that names no flag the one that the failure it explains is about.
-func locate(g *graph, root candidate) {
+func locate(r *report.Report, g *graph, root candidate) {
 	for _, a := range g.out[root.i] {
 		if e := g.fs[a.to]; root.f.Args.Flag == "" && a.fit == specific && e.Args.Flag != "" && e.Kind == report.Fault &&
 			len(e.Evidence) > 0 && g.model.level(e) == observed && !differ(stem(root.f.Args.Path), stem(e.Args.Path)) {
 			at := e.Evidence[0]
 			at.Role = report.RoleContext
 			root.f.Args.Flag, root.f.Evidence = e.Args.Flag, append(slices.Clip(root.f.Evidence), at)
-			root.f.Message = msg.Sentences(root.f.Message, msg.Sprintf("See --%s.", e.Args.Flag))
+			root.f.Message = render(r, msg.Sentences(msg.Plain(root.f.Message), msg.Sprintf("See --%s.", e.Args.Flag)))
 		}
 	}
 }

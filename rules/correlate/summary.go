@@ -11,8 +11,8 @@ import (
 )
 
 // opening states the headline, and how much it claims.
-func opening(v *report.Verdict, best candidate) string {
-	f, what := best.f, best.f.Message
+func opening(v *report.Verdict, best candidate) msg.Text {
+	f, what := best.f, msg.Plain(best.f.Message)
 	if f.Node != "" {
 		what = msg.Sprintf("%s: %s", f.Node, what)
 	}
@@ -38,10 +38,10 @@ func opening(v *report.Verdict, best candidate) string {
 }
 
 // summary is the verdict in a few sentences.
-func summary(r *report.Report, best candidate, alike int) string {
+func summary(r *report.Report, best candidate, alike int) msg.Text {
 	f := best.f
-	parts := []string{opening(&r.Verdict, best)}
-	count := func(n int, text string) {
+	parts := []msg.Text{opening(&r.Verdict, best)}
+	count := func(n int, text msg.Text) {
 		if n > 0 {
 			parts = append(parts, text)
 		}
@@ -79,32 +79,32 @@ func summary(r *report.Report, best candidate, alike int) string {
 func candidatesVerdict(r *report.Report, cs []candidate) {
 	v := &r.Verdict
 	v.State = report.StateCandidates
-	var names []string
+	var names []msg.Text
 	times := map[string]int{}
 	for _, c := range cs {
 		decides := msg.Text("Check which of them began first.")
 		if ch := chainOf(c); ch != nil {
 			decides = ch.decides
 		}
-		v.Candidates = append(v.Candidates, report.Candidate{Finding: c.f.ID, Score: float64(int(c.score*100)) / 100, Decides: decides})
+		v.Candidates = append(v.Candidates, report.Candidate{Finding: c.f.ID, Score: float64(int(c.score*100)) / 100, Decides: render(r, decides)})
 		name := strings.TrimSpace(c.f.Rule + " " + c.f.Node)
 		if times[name]++; times[name] == 1 {
-			names = append(names, name)
+			names = append(names, msg.Plain(name))
 		}
 	}
 	for i, name := range names {
-		if n := times[name]; n > 1 {
+		if n := times[name.String()]; n > 1 {
 			names[i] = msg.Sprintf("%s (%d times)", name, n)
 		}
 	}
-	v.Summary = msg.Sprintf("%d possible causes explain the same symptoms: %s. %s", len(cs), msg.Join(names, ", "), v.Candidates[0].Decides)
+	v.Summary = render(r, msg.Sprintf("%d possible causes explain the same symptoms: %s. %s", len(cs), msg.Join(names, ", "), v.Candidates[0].Decides))
 }
 
 // quiet writes the verdict when no finding needs action.
 func quiet(r *report.Report) {
 	v := &r.Verdict
 	if v.Control == report.PlaneDown {
-		v.State, v.Summary = report.StateUndetermined, msg.Text("The control plane is down, and the cause was not found.")
+		v.State, v.Summary = report.StateUndetermined, msg.Const("The control plane is down, and the cause was not found.")
 		return
 	}
 	skipped, flawed := 0, false
@@ -114,11 +114,11 @@ func quiet(r *report.Report) {
 			skipped++
 		}
 	}
-	v.State, v.Summary = report.StateHealthy, msg.Text("No problems found.")
+	v.State, v.Summary = report.StateHealthy, msg.Const("No problems found.")
 	if skipped == 0 {
 		return
 	}
-	v.Summary = msg.Sentences(strange(r), v.Summary, msg.Count(skipped, "%d check was skipped for lack of data.", "%d checks were skipped for lack of data."))
+	v.Summary = render(r, msg.Sentences(strange(r), msg.Plain(v.Summary), msg.Count(skipped, "%d check was skipped for lack of data.", "%d checks were skipped for lack of data.")))
 	if flawed || v.Control != report.PlaneUp || v.UserPlane == report.PlaneDown || v.UserPlane == report.PlaneDegraded {
 		v.State = report.StateUndetermined
 	}
@@ -126,7 +126,7 @@ func quiet(r *report.Report) {
 
 // strange names a log that was given and is nobody's: that nothing was found in it
 // says nothing.
-func strange(r *report.Report) string {
+func strange(r *report.Report) msg.Text {
 	for _, g := range r.Gaps() {
 		if g.Evidence == string(bundle.KindLogs) && g.Reason == string(bundle.Unsupported) {
 			return msg.Sprintf("Not checked: %s. If it is a control plane log, name the file after the program that wrote it, as in etcd.log.", g.Detail)
@@ -136,7 +136,7 @@ func strange(r *report.Report) string {
 }
 
 // undated says what may be wrong and was not judged for want of a date.
-func undated(r *report.Report) string {
+func undated(r *report.Report) msg.Text {
 	if r.AsOf != nil {
 		return ""
 	}
@@ -161,4 +161,12 @@ func graver(f *report.Finding, explained []*report.Finding) (n int) {
 		}
 	}
 	return n
+}
+
+// render returns the English of a message for a field of the report, and adds its ID to the report.
+func render(r *report.Report, t msg.Text) string {
+	for _, m := range t.Messages() {
+		r.Messages = append(r.Messages, report.Message(m))
+	}
+	return t.String()
 }

@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -71,13 +72,13 @@ func dataOutside(p *analyze.Pass) error {
 	return nil
 }
 
-func outside(p *analyze.Pass, pod *staticpod.Pod, f staticpod.Flag, what string, given bool) {
+func outside(p *analyze.Pass, pod *staticpod.Pod, f staticpod.Flag, what msg.Text, given bool) {
 	if f.Dynamic {
 		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, f.Text()+" contains a variable")
 		return
 	}
 	mount := pod.Resolve(pod.Main(), f.Value)
-	where := ""
+	where := msg.Text("")
 	switch mount.Kind {
 	case staticpod.None:
 		where = msg.Text("No volume is mounted there, so the data is lost when the container is recreated.")
@@ -112,8 +113,8 @@ func outside(p *analyze.Pass, pod *staticpod.Pod, f staticpod.Flag, what string,
 		mounted = msg.Sprintf("The pod mounts only %s from the host.", msg.List(mounts, 0))
 	}
 	p.Report(analyze.Finding{
-		Subject: "etcd " + what, Severity: report.Critical,
-		Message:  msg.Sentences(msg.Sprintf("etcd stores its %s in %s, which is not on the host.", what, f.Value), where, mounted),
+		Subject: "etcd " + what.String(), Severity: report.Critical,
+		Text:     msg.Sentences(msg.Sprintf("etcd stores its %s in %s, which is not on the host.", what, f.Value), where, mounted),
 		Evidence: evidence, Fix: rescue(pod, f),
 	})
 }
@@ -122,17 +123,17 @@ func outside(p *analyze.Pass, pod *staticpod.Pod, f staticpod.Flag, what string,
 var emptied = []string{"/tmp/", "/run/", "/var/run/", "/dev/shm/"}
 
 // fleeting reports data on the host in a place that does not outlive the next boot.
-func fleeting(p *analyze.Pass, f staticpod.Flag, m staticpod.Mount, what string) {
+func fleeting(p *analyze.Pass, f staticpod.Flag, m staticpod.Mount, what msg.Text) {
 	i := slices.IndexFunc(emptied, func(dir string) bool { return strings.HasPrefix(m.HostPath+"/", dir) })
 	if i < 0 {
 		return
 	}
-	p.Report(analyze.Finding{Subject: "etcd " + what, Severity: report.High,
-		Message:  msg.Sprintf("etcd stores its %s in %s, which does not survive a reboot. The host clears %s at boot, so the next reboot will delete this member's data.", what, m.HostPath, strings.TrimSuffix(emptied[i], "/")),
+	p.Report(analyze.Finding{Subject: "etcd " + what.String(), Severity: report.High,
+		Text:     msg.Sprintf("etcd stores its %s in %s, which does not survive a reboot. The host clears %s at boot, so the next reboot will delete this member's data.", what, m.HostPath, strings.TrimSuffix(emptied[i], "/")),
 		Evidence: []analyze.Evidence{analyze.See(m.VolumeRef, "hostPath: "+m.HostPath), analyze.Context(f.Ref, f.Text())},
 		Fix: []report.Step{
 			{Text: "Save a snapshot and copy it off the node. Do not reboot the node."},
-			{Text: msg.Sprintf("Stop etcd, copy %s to persistent storage, and point the volume's hostPath at the copy.", m.HostPath)},
+			look.Do(msg.Sprintf("Stop etcd, copy %s to persistent storage, and point the volume's hostPath at the copy.", m.HostPath)),
 			keepDataDir,
 		}})
 }
@@ -149,8 +150,8 @@ func rescue(pod *staticpod.Pod, f staticpod.Flag) []report.Step {
 	}
 	return []report.Step{
 		{Text: "Do not restart etcd, the kubelet or the node, and do not edit etcd.yaml. This member's data exists only inside the running container."},
-		{Text: save},
-		{Text: msg.Sprintf("Mount a hostPath volume at %s after the snapshot is safe. If the other members have quorum, replace this member. Otherwise restore the snapshot into that volume first.", f.Value)},
+		look.Do(save),
+		look.Do(msg.Sprintf("Mount a hostPath volume at %s after the snapshot is safe. If the other members have quorum, replace this member. Otherwise restore the snapshot into that volume first.", f.Value)),
 		keepDataDir,
 	}
 }

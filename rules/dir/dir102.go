@@ -13,6 +13,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -68,8 +69,8 @@ func dataDirMismatch(p *analyze.Pass) error {
 	}
 	sev, what := report.Medium, msg.Sprintf("The next kubeadm upgrade will start etcd on %s.", want)
 	fix := []report.Step{
-		{Text: msg.Sprintf("Set etcd.local.dataDir to %s in kubeadm-config. The path must be the same on every control plane node. Do not run kubeadm upgrade before that.", live)},
-		{Text: msg.Sprintf("Archive %s off the node, so that etcd cannot be started on it by accident.", want)},
+		look.Do(msg.Sprintf("Set etcd.local.dataDir to %s in kubeadm-config. The path must be the same on every control plane node. Do not run kubeadm upgrade before that.", live)),
+		look.Do(msg.Sprintf("Archive %s off the node, so that etcd cannot be started on it by accident.", want)),
 	}
 	dirs, err := etcddir.OnNode.Try(p, p.Node())
 	remembered := dirs.At(want)
@@ -82,8 +83,8 @@ func dataDirMismatch(p *analyze.Pass) error {
 		if its, used := storeOf(dbs, remembered), storeOf(dbs, dirs.At(live)); ahead(its, used) {
 			what = msg.Sprintf("%s has the newer data (revision %d, compared with %d in use). The manifest is wrong, not kubeadm-config.", want, its.Store.Current(), used.Store.Current())
 			fix = []report.Step{
-				{Text: msg.Sprintf("Stop etcd on this node, and copy both %s and %s off the node. Do not delete either.", want, live)},
-				{Text: msg.Sprintf("Set the hostPath of the volume %s back to %s, unless you need the writes that only %s has.", mount.Volume, want, live)},
+				look.Do(msg.Sprintf("Stop etcd on this node, and copy both %s and %s off the node. Do not delete either.", want, live)),
+				look.Do(msg.Sprintf("Set the hostPath of the volume %s back to %s, unless you need the writes that only %s has.", mount.Volume, want, live)),
 			}
 		}
 	case bundle.IsAbsent(remembered.Err):
@@ -107,7 +108,7 @@ func dataDirMismatch(p *analyze.Pass) error {
 	p.Report(analyze.Finding{
 		Subject:  "etcd data directory",
 		Severity: sev,
-		Message:  msg.Sentences(msg.Sprintf("etcd uses the host directory %s, but kubeadm-config specifies %s.", live, want), what),
+		Text:     msg.Sentences(msg.Sprintf("etcd uses the host directory %s, but kubeadm-config specifies %s.", live, want), what),
 		Evidence: evidence,
 		Fix:      fix,
 	})

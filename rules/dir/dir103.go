@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/provenance"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -64,7 +65,7 @@ func emptyDataDir(p *analyze.Pass) error {
 			return p.NotApplicable("the data directory is not on a hostPath volume")
 		}
 	}
-	what, at := "", bundle.Ref{}
+	what, at := msg.Text(""), bundle.Ref{}
 	if d != nil {
 		what, at, err = lacks(p.Node(), d)
 		if what == "" {
@@ -90,8 +91,8 @@ func emptyDataDir(p *analyze.Pass) error {
 	mount := pod.Resolve(pod.Main(), flag.Value)
 	if r := remains(p, d); r != nil {
 		r.Subject = "etcd data directory"
-		r.Message = msg.Sentences(fault, r.Message)
-		r.Evidence = append([]analyze.Evidence{analyze.See(at, what), analyze.Context(mount.VolumeRef, "hostPath: "+mount.HostPath)}, r.Evidence...)
+		r.Text = msg.Sentences(fault, r.Text)
+		r.Evidence = append([]analyze.Evidence{analyze.See(at, what.String()), analyze.Context(mount.VolumeRef, "hostPath: "+mount.HostPath)}, r.Evidence...)
 		p.Report(*r)
 		return nil
 	}
@@ -103,14 +104,14 @@ func emptyDataDir(p *analyze.Pass) error {
 	}
 	proof, evidence := olderCluster(p, pod, ds, d, made, state)
 	if proof == "" {
-		p.Unknown(bundle.KindDataDir, p.Node(), bundle.Undecided, what+", and there is no evidence that the cluster had data before")
+		p.Unknown(bundle.KindDataDir, p.Node(), bundle.Undecided, what.String()+", and there is no evidence that the cluster had data before")
 		return nil
 	}
 	next := msg.Text("At its next start, etcd will create a new, empty cluster.")
 	if state.Value == "existing" {
 		next = msg.Text("etcd cannot start as the same member.")
 	}
-	evidence = append([]analyze.Evidence{analyze.See(at, what), analyze.Context(mount.VolumeRef, "hostPath: "+mount.HostPath)}, evidence...)
+	evidence = append([]analyze.Evidence{analyze.See(at, what.String()), analyze.Context(mount.VolumeRef, "hostPath: "+mount.HostPath)}, evidence...)
 	if initial, ok := pod.Setting("initial-cluster"); ok {
 		evidence = append(evidence, analyze.Context(initial.Ref, initial.Text()))
 	}
@@ -119,24 +120,24 @@ func emptyDataDir(p *analyze.Pass) error {
 	}
 	p.Report(analyze.Finding{
 		Subject: "etcd data directory", Severity: report.Critical,
-		Message:  msg.Sentences(fault, existedBefore(proof), next),
+		Text:     msg.Sentences(fault, existedBefore(proof), next),
 		Evidence: evidence,
 		Fix: []report.Step{
 			{Text: "Do not let etcd start on this directory."},
 			findData(d.Path),
-			{Text: replaceOrRestore},
+			look.Do(replaceOrRestore),
 		},
 	})
 	return nil
 }
 
-func existedBefore(proof string) string {
+func existedBefore(proof msg.Text) msg.Text {
 	return msg.Sprintf("The cluster existed before, because %s.", proof)
 }
 
 // lacks says, in a clause that begins with the path, what of the member is missing, and where that is
 // seen; "" when it is all there. err is set when it cannot be told.
-func lacks(n *bundle.Node, d *etcddir.Dir) (what string, at bundle.Ref, err error) {
+func lacks(n *bundle.Node, d *etcddir.Dir) (what msg.Text, at bundle.Ref, err error) {
 	at = n.Ref(d.Path)
 	switch {
 	case bundle.IsAbsent(d.Err):
@@ -172,7 +173,7 @@ func lacks(n *bundle.Node, d *etcddir.Dir) (what string, at bundle.Ref, err erro
 
 // lacksIn says what a listing lacks if the listing is whole: an archive may be cut
 // off inside the directory, or hold a few files of it packed by name.
-func lacksIn(n *bundle.Node, dir, what string, at bundle.Ref) (string, bundle.Ref, error) {
+func lacksIn(n *bundle.Node, dir string, what msg.Text, at bundle.Ref) (msg.Text, bundle.Ref, error) {
 	if err := n.Whole(dir); err != nil {
 		return "", at, err
 	}
@@ -190,7 +191,7 @@ func madeAt(p *analyze.Pass, d *etcddir.Dir) time.Time {
 }
 
 // olderCluster looks for a proof that the cluster had data before.
-func olderCluster(p *analyze.Pass, pod *staticpod.Pod, ds etcddir.Dirs, d *etcddir.Dir, made time.Time, state staticpod.Flag) (string, []analyze.Evidence) {
+func olderCluster(p *analyze.Pass, pod *staticpod.Pod, ds etcddir.Dirs, d *etcddir.Dir, made time.Time, state staticpod.Flag) (msg.Text, []analyze.Evidence) {
 	if what, e := elsewhere(ds, d); what != "" {
 		return what, e
 	}
@@ -225,7 +226,7 @@ func olderCluster(p *analyze.Pass, pod *staticpod.Pod, ds etcddir.Dirs, d *etcdd
 }
 
 // elsewhere finds another directory on the node with a member's database.
-func elsewhere(ds etcddir.Dirs, d *etcddir.Dir) (string, []analyze.Evidence) {
+func elsewhere(ds etcddir.Dirs, d *etcddir.Dir) (msg.Text, []analyze.Evidence) {
 	for _, o := range ds {
 		if o != d && o.DB != nil && o.UsedBy == "" {
 			return msg.Sprintf("%s on this node holds etcd data (%s)", o.Path, bundle.FormatBytes(o.Bytes())), []analyze.Evidence{analyze.Context(o.DB.Ref(), bundle.FormatBytes(o.DB.Size))}
@@ -236,7 +237,7 @@ func elsewhere(ds etcddir.Dirs, d *etcddir.Dir) (string, []analyze.Evidence) {
 
 // olderManifest finds that etcd's manifest lay in its place well before a time:
 // by then the kubelet had started etcd, and etcd had filled its directory.
-func olderManifest(p *analyze.Pass, pod *staticpod.Pod, at time.Time) (string, []analyze.Evidence) {
+func olderManifest(p *analyze.Pass, pod *staticpod.Pod, at time.Time) (msg.Text, []analyze.Evidence) {
 	if a, err := provenance.OfNode.Try(p, p.Node()); err != nil || a.Times != "" {
 		return "", nil
 	}
@@ -250,7 +251,7 @@ func olderManifest(p *analyze.Pass, pod *staticpod.Pod, at time.Time) (string, [
 
 // olderFiles finds a certificate or key of the cluster written at least limit
 // before the directory was made.
-func olderFiles(p *analyze.Pass, made time.Time, limit time.Duration) (string, []analyze.Evidence) {
+func olderFiles(p *analyze.Pass, made time.Time, limit time.Duration) (msg.Text, []analyze.Evidence) {
 	if a, err := provenance.OfNode.Try(p, p.Node()); err != nil || a.Times != "" {
 		return "", nil
 	}

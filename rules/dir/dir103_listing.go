@@ -16,7 +16,7 @@ import (
 // A listing is what saved "ls -l" output says of the data directory in use.
 type listing struct {
 	dir  *etcddir.Dir
-	what string // what is not there; "" when nothing lacks
+	what msg.Text // what is not there; "" when nothing lacks
 	at   bundle.Ref
 }
 
@@ -41,8 +41,9 @@ func listed(p *analyze.Pass, pod *staticpod.Pod) *listing {
 	out := &listing{dir: &etcddir.Dir{Path: data, Resolved: data, InUse: true, WALDir: wal}}
 	seen := false
 	for _, q := range []struct {
-		dir, what string
-		has       func(host.Entry) bool
+		dir  string
+		what msg.Text
+		has  func(host.Entry) bool
 	}{
 		{data, "member/", named("member")},
 		{path.Join(data, "member"), "member/snap", named("snap")},

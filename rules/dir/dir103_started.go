@@ -65,7 +65,7 @@ func startedWithout(p *analyze.Pass, pod *staticpod.Pod, ds etcddir.Dirs, d *etc
 		if behind == "" {
 			return nil
 		}
-		f.Message = msg.Sentences(msg.Sprintf("etcd was started on %s without its WAL, and does not apply writes. At %s the directory held only a database at revision %d.", d.Path, at, s.rev), behind)
+		f.Text = msg.Sentences(msg.Sprintf("etcd was started on %s without its WAL, and does not apply writes. At %s the directory held only a database at revision %d.", d.Path, at, s.rev), behind)
 		f.Evidence = append(f.Evidence, e...)
 		f.Fix = half(fromDatabase)
 		return f
@@ -80,7 +80,7 @@ func startedWithout(p *analyze.Pass, pod *staticpod.Pod, ds etcddir.Dirs, d *etc
 		}
 		f.Confidence = report.Probable // it may have been the first start, with images that came late
 	}
-	f.Message = msg.Sentences(msg.Sprintf("etcd created a new, empty cluster because %s was empty at startup. It started at %s.", d.Path, at), existedBefore(proof))
+	f.Text = msg.Sentences(msg.Sprintf("etcd created a new, empty cluster because %s was empty at startup. It started at %s.", d.Path, at), existedBefore(proof))
 	f.Evidence = append(f.Evidence, e...)
 	f.Fix = founded(d.Path)
 	return f
@@ -107,7 +107,7 @@ func rejoined(l *logs.Node, s *founding, f *analyze.Finding, d *etcddir.Dir) *an
 		return nil
 	}
 	f.Severity, f.Confidence = report.High, report.Probable
-	f.Message = msg.Sprintf("etcd member %s rejoined under its old ID with an empty data directory. %s was empty when etcd started at %s. Writes that depended on this member's vote may be lost.",
+	f.Text = msg.Sprintf("etcd member %s rejoined under its old ID with an empty data directory. %s was empty when etcd started at %s. Writes that depended on this member's vote may be lost.",
 		id, d.Path, s.start.Time.UTC().Format(stamp))
 	f.Evidence = append(f.Evidence, analyze.Context(before.Ref(), before.Excerpt()), analyze.Context(after.Ref(), after.Excerpt()))
 	f.Fix = []report.Step{
@@ -120,7 +120,7 @@ func rejoined(l *logs.Node, s *founding, f *analyze.Finding, d *etcddir.Dir) *an
 // behindDatabase says what follows from a log that begins anew beside an old
 // database: etcd applies no entry up to the index the database stands at. ""
 // when the new log has passed it.
-func behindDatabase(p *analyze.Pass, d *etcddir.Dir) (string, []analyze.Evidence) {
+func behindDatabase(p *analyze.Pass, d *etcddir.Dir) (msg.Text, []analyze.Evidence) {
 	dbs, err := etcddb.OnNode.Try(p, p.Node())
 	if err != nil || dbs.Of(d) == nil || dbs.Of(d).Store == nil {
 		return msg.Text("etcd created a new WAL and applies no writes until it passes the database's raft index."), nil
@@ -142,7 +142,7 @@ func behindDatabase(p *analyze.Pass, d *etcddir.Dir) (string, []analyze.Evidence
 
 // hadData looks for a proof that the node's cluster had data before its etcd was
 // started on an empty directory.
-func hadData(p *analyze.Pass, l *logs.Node, s *founding, ds etcddir.Dirs, d *etcddir.Dir) (string, []analyze.Evidence) {
+func hadData(p *analyze.Pass, l *logs.Node, s *founding, ds etcddir.Dirs, d *etcddir.Dir) (msg.Text, []analyze.Evidence) {
 	for _, o := range l.Hits(signature.Etcd, "kvstore-restored") {
 		if rev := o.Value("current-rev"); o.Time.Before(s.start.Time) && !o.Time.IsZero() && rev != "" && rev != "1" {
 			return msg.Sprintf("at %s etcd opened a database at revision %s", o.Time.UTC().Format(stamp), rev), []analyze.Evidence{analyze.Expect(o.Ref(), o.Excerpt())}
@@ -175,6 +175,6 @@ func founded(dir string) []report.Step {
 	return []report.Step{
 		{Text: "Stop kube-apiserver and then etcd on this node. Every write to the empty cluster makes recovery harder."},
 		findData(dir),
-		{Text: replaceOrRestore},
+		look.Do(replaceOrRestore),
 	}
 }

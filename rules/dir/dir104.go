@@ -95,12 +95,12 @@ func other(p *analyze.Pass, pod *staticpod.Pod, used, d *etcddir.Dir, dbs etcddb
 	}
 	flag, _ := pod.Setting("data-dir")
 	mount := pod.Resolve(pod.Main(), flag.Value)
-	evidence := []analyze.Evidence{analyze.See(d.DB.Ref(), about(p, d, its)), analyze.Expect(mount.VolumeRef, "hostPath: "+mount.HostPath)}
+	evidence := []analyze.Evidence{analyze.See(d.DB.Ref(), about(p, d, its).String()), analyze.Expect(mount.VolumeRef, "hostPath: "+mount.HostPath)}
 	if used.DB != nil {
-		evidence = append(evidence, analyze.Context(used.DB.Ref(), about(p, used, mine)))
+		evidence = append(evidence, analyze.Context(used.DB.Ref(), about(p, used, mine).String()))
 	}
 	p.Report(analyze.Finding{
-		Subject: "etcd data directory " + d.Path, Severity: sev, Message: text, Evidence: evidence,
+		Subject: "etcd data directory " + d.Path, Severity: sev, Text: text, Evidence: evidence,
 		Fix: append([]report.Step{look.Host(first, "ls -l --time-style=full-iso "+shell.Quote(snapDir(d))+" "+shell.Quote(snapDir(used)))}, last...),
 	})
 }
@@ -160,8 +160,8 @@ func lately(db *etcddb.DB) bool {
 }
 
 // about describes a directory in a few words.
-func about(p *analyze.Pass, d *etcddir.Dir, db *etcddb.DB) string {
-	var s []string
+func about(p *analyze.Pass, d *etcddir.Dir, db *etcddb.DB) msg.Text {
+	var s []msg.Text
 	if db != nil && db.Store != nil {
 		s = append(s, msg.Sprintf("revision %d", db.Store.Current()))
 		if n := len(db.Store.Members); n == 1 {
@@ -171,7 +171,7 @@ func about(p *analyze.Pass, d *etcddir.Dir, db *etcddb.DB) string {
 		}
 	}
 	if d.DB != nil {
-		s = append(s, bundle.FormatBytes(d.DB.Size))
+		s = append(s, msg.Plain(bundle.FormatBytes(d.DB.Size)))
 	}
 	if t := modified(p, d.Newest()); t != "" {
 		s = append(s, t)

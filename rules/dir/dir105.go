@@ -140,11 +140,11 @@ func (in *inspection) idle() bool {
 func (in *inspection) add(f analyze.Finding, unused bool, torn bool) {
 	if unused && f.Severity.AtLeast(report.High) {
 		f.Severity = report.Medium
-		f.Message = msg.Sentences(f.Message, msg.Text("etcd does not use this directory."))
+		f.Text = msg.Sentences(f.Text, msg.Text("etcd does not use this directory."))
 	}
 	if torn && in.alive && f.Severity.AtLeast(report.Medium) {
 		f.Confidence = report.Possible
-		f.Message = msg.Sentences(f.Message, msg.Text("etcd was running during collection, so only the copy may be damaged."))
+		f.Text = msg.Sentences(f.Text, msg.Text("etcd was running during collection, so only the copy may be damaged."))
 	}
 	if len(f.Fix) == 0 {
 		f.Fix = in.fix(f.Severity)
@@ -163,17 +163,17 @@ func (in *inspection) fix(sev report.Severity) []report.Step {
 	case in.voter == 1:
 		next = msg.Text("Restore the newest good snapshot into a new directory, because this is the only member. A copy of the damaged database restores only the pages that can be read.")
 	}
-	return []report.Step{copyFirst, {Text: next}, findCause}
+	return []report.Step{copyFirst, look.Do(next), findCause}
 }
 
 // keepDatabase is what to do about a log that is not whole. A sound database beside
 // it is newer than any snapshot; nil where there is none.
 func (in *inspection) keepDatabase(db *etcddb.DB) []report.Step {
-	if db == nil || db.Store == nil || !db.Store.Clean() || len(db.Store.Lacks()) > 0 || in.voter > 1 {
+	if db == nil || db.Store == nil || !db.Store.Clean() || len(db.Store.LacksMessage()) > 0 || in.voter > 1 {
 		return nil
 	}
 	steps := in.fix(report.High)
-	steps[1] = report.Step{Text: msg.Sprintf("Restore the copy of the database into a new directory with --skip-hash-check, unless the other members have quorum. It is intact at revision %d and newer than any snapshot.", db.Store.Current())}
+	steps[1] = look.Do(msg.Sprintf("Restore the copy of the database into a new directory with --skip-hash-check, unless the other members have quorum. It is intact at revision %d and newer than any snapshot.", db.Store.Current()))
 	return steps
 }
 
@@ -196,7 +196,7 @@ func (in *inspection) locked(l *logs.Node) {
 		return
 	}
 	in.add(analyze.Finding{Subject: "etcd database lock", Reason: reason.DuplicateManifest, Reported: true, Severity: report.High, Confidence: report.Probable, ObservedAt: h.Time,
-		Message:  "etcd is waiting to open its database. Another process holds the lock on the file, or the file is very slow to open.",
+		Text:     "etcd is waiting to open its database. Another process holds the lock on the file, or the file is very slow to open.",
 		Evidence: []analyze.Evidence{h.See()},
 		Fix:      []report.Step{look.Host("Find the other process that has member/snap/db open, such as an old etcd container or a tool, and stop it. Do not delete the file.", "find /proc/[0-9]*/fd -lname '*/member/snap/db' 2>/dev/null")}}, false, false)
 }
@@ -213,12 +213,12 @@ func (in *inspection) strangers(l *logs.Node) {
 		sev = report.Medium
 	}
 	in.add(analyze.Finding{Subject: "temporary files in member/snap", Reason: reason.LeftoverFiles, Severity: sev, Confidence: report.Probable, ObservedAt: hits[0].Time,
-		Message: msg.Sentences(
+		Text: msg.Sentences(
 			msg.Count(len(hits), "etcd found %d temporary file (tmp*) from an interrupted snapshot in its data directory.",
 				"etcd found %d temporary files (tmp*) from interrupted snapshots in its data directory."),
 			msg.Text("Such files can be as large as the database, and etcd never deletes them.")),
 		Evidence: []analyze.Evidence{hits[len(hits)-1].See()},
-		Fix:      []report.Step{{Text: deleteTemporary}},
+		Fix:      []report.Step{look.Do(deleteTemporary)},
 	}, false, false)
 }
 
@@ -253,17 +253,17 @@ func (in *inspection) logs() bool {
 			return true
 		}
 	}
-	what := h.Stat.Sig.Means
+	what := msg.Plain(h.Stat.Sig.Means)
 	if h.Stat.Sig.Name == "etcd-runtime-panic" {
 		what = msg.Text("It panics on a corrupt database page")
 	}
-	logged := ""
+	logged := msg.Text("")
 	if d := cmp.Or(h.Value("error"), h.Value("detail")); d != "" {
 		logged = msg.Sprintf("etcd logs \"%s\".", d)
 	}
 	in.add(analyze.Finding{
 		Subject: "etcd data directory", Reported: true, Severity: report.Critical, Confidence: report.Probable, ObservedAt: h.Time,
-		Message:  msg.Sentences(msg.Text("etcd cannot start because its data directory is damaged."), cause(h, what), logged),
+		Text:     msg.Sentences(msg.Text("etcd cannot start because its data directory is damaged."), cause(h, what), logged),
 		Evidence: []analyze.Evidence{h.See()},
 	}, false, false)
 	return true
@@ -283,7 +283,7 @@ func lostInPages(l *logs.Node) (out []logs.At) {
 }
 
 // cause makes a sentence of what a log line means.
-func cause(h logs.At, means string) string {
+func cause(h logs.At, means msg.Text) msg.Text {
 	if strings.Contains(h.Excerpt(), "crc mismatch") && !strings.Contains(h.Value("error"), "crc mismatch") {
 		return msg.Sprintf("%s (crc mismatch in the WAL).", means)
 	}
@@ -305,7 +305,7 @@ func (in *inspection) backups(dirs etcdwal.Dirs) {
 	}
 	evidence[0].Role = report.RoleSubject
 	in.add(analyze.Finding{Subject: "kubeadm's etcd backups", Kind: report.Risk, Reason: reason.LeftoverFiles, Severity: report.Low,
-		Message: msg.Count(len(evidence), "/etc/kubernetes/tmp holds %d unencrypted copy of the etcd data directory (%s).",
+		Text: msg.Count(len(evidence), "/etc/kubernetes/tmp holds %d unencrypted copy of the etcd data directory (%s).",
 			"/etc/kubernetes/tmp holds %d unencrypted copies of the etcd data directory (%s).", bundle.FormatBytes(total)),
 		Evidence: evidence,
 		Fix:      []report.Step{{Text: "Move the copies that you need off the node, and delete the others. They hold every Secret."}},

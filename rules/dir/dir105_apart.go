@@ -26,10 +26,10 @@ func apart(d *etcdwal.Dir, db *etcddb.DB) *analyze.Finding {
 	switch {
 	case d.Foreign(db.Store):
 		f.Severity = report.Critical
-		f.Message = msg.Sprintf("The etcd database and its WAL are from different clusters. The WAL belongs to member %s, and the database lists neither that member nor any other member in the WAL.",
+		f.Text = msg.Sprintf("The etcd database and its WAL are from different clusters. The WAL belongs to member %s, and the database lists neither that member nor any other member in the WAL.",
 			etcdstore.MemberID(l.Identity.Node))
 		if slices.ContainsFunc(db.Store.Members, func(m etcdstore.Member) bool { return m.ID == l.Identity.Node }) {
-			f.Message = msg.Text("The etcd database and its WAL are from different clusters. The WAL is complete from its first entry, but the database lists members that the WAL never added.")
+			f.Text = msg.Text("The etcd database and its WAL are from different clusters. The WAL is complete from its first entry, but the database lists members that the WAL never added.")
 		}
 		f.Evidence = append(f.Evidence, analyze.Context(db.Ref(), "members "+memberIDs(db.Store)))
 	case meta.ConsistentIndex <= l.LastIndex:
@@ -37,10 +37,10 @@ func apart(d *etcdwal.Dir, db *etcddb.DB) *analyze.Finding {
 	case meta.HasTerm && l.LastTerm > meta.Term:
 		// Raft never gives a later term to an earlier index: the log was shortened, then went on.
 		f.Severity = report.Critical
-		f.Message = msg.Sprintf("etcd was started on a WAL that lost its newest entries, and does not apply writes. The database is at raft index %d (term %d), but the WAL is only at index %d and already in term %d. Writes resume only after the WAL passes index %d.", meta.ConsistentIndex, meta.Term, l.LastIndex, l.LastTerm, meta.ConsistentIndex)
+		f.Text = msg.Sprintf("etcd was started on a WAL that lost its newest entries, and does not apply writes. The database is at raft index %d (term %d), but the WAL is only at index %d and already in term %d. Writes resume only after the WAL passes index %d.", meta.ConsistentIndex, meta.Term, l.LastIndex, l.LastTerm, meta.ConsistentIndex)
 	case len(l.Damage) == 0 && !db.Changed():
 		f.Severity, f.Confidence = report.High, report.Probable
-		f.Message = msg.Sprintf("The etcd database is at raft index %d, but its WAL ends at index %d. The files are from different times, or the end of the WAL is lost. If etcd starts on them, it applies no writes until the WAL passes the database's index.", meta.ConsistentIndex, l.LastIndex)
+		f.Text = msg.Sprintf("The etcd database is at raft index %d, but its WAL ends at index %d. The files are from different times, or the end of the WAL is lost. If etcd starts on them, it applies no writes until the WAL passes the database's index.", meta.ConsistentIndex, l.LastIndex)
 	default:
 		return nil
 	}

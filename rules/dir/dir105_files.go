@@ -17,6 +17,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/decode/walframe"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -31,19 +32,19 @@ func (in *inspection) database(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 	f := analyze.Finding{Subject: "etcd database in " + d.Path, Severity: report.Critical}
 	switch {
 	case db.Err != nil && db.File.Size == 0 && db.File.Refused == "":
-		f.Message = msg.Text("The etcd database file is empty (0 bytes).")
+		f.Text = msg.Text("The etcd database file is empty (0 bytes).")
 		f.Evidence = []analyze.Evidence{analyze.See(db.Ref(), "0 bytes")}
 		if rebuilds(d) {
 			f.Severity = report.High
-			f.Message = msg.Sentences(f.Message, rebuildsUpTo(d.Log.State.Commit))
+			f.Text = msg.Sentences(f.Text, rebuildsUpTo(d.Log.State.Commit))
 			f.Evidence = append(f.Evidence, analyze.Context(d.LogRef(), fmt.Sprintf("entries 1 to %d, nothing missing", d.Log.LastIndex)))
 			f.Fix = in.fix(f.Severity)
 			if in.voter <= 1 {
-				f.Fix[1] = report.Step{Text: startAnew}
+				f.Fix[1] = look.Do(startAnew)
 			}
 		}
 	case db.Damaged():
-		f.Message = msg.Sprintf("The etcd database file (%s) cannot be read. The error is \"%s\".", bundle.FormatBytes(db.File.Size), missingDetail(db.Err))
+		f.Text = msg.Sprintf("The etcd database file (%s) cannot be read. The error is \"%s\".", bundle.FormatBytes(db.File.Size), missingDetail(db.Err))
 		f.Evidence = []analyze.Evidence{analyze.See(db.Ref(), fmt.Sprintf("%d bytes", db.File.Size))}
 	case db.Store == nil:
 		in.p.UnknownErr(bundle.KindStore, in.p.Node(), db.Err)
@@ -63,21 +64,21 @@ func (in *inspection) database(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 // reports whether anything is.
 func damagedRecords(db *etcddb.DB, o opinion.Opinion, f *analyze.Finding) bool {
 	s, size := db.Store, bundle.FormatBytes(db.File.Size)
-	lacks := s.Lacks()
+	lacks := s.LacksMessage()
 	f.Evidence = []analyze.Evidence{analyze.See(db.Ref(), fmt.Sprintf("%d records, revision %d, compacted at %d", s.Records, s.MaxRev, s.Compacted()))}
 	switch {
 	case o.Refused() != "":
 		if len(lacks) == 0 {
 			f.Severity, f.Confidence = report.High, report.Probable
 		}
-		f.Message = msg.Sprintf("etcd cannot open its database, although the pages are consistent. etcd's own storage code fails with \"%s\".", o.Refused())
+		f.Text = msg.Sprintf("etcd cannot open its database, although the pages are consistent. etcd's own storage code fails with \"%s\".", o.Refused())
 		f.Evidence[0].Excerpt = o.Refused()
 	case len(lacks) == 0:
 		return false
 	case s.Undecoded > 0 && o.Etcd != opinion.Starts: // etcd decodes every record as it starts
-		f.Message = msg.Sprintf("The etcd database (%s) is damaged, and etcd will probably exit at startup. Its pages are consistent, but %s.", size, msg.List(lacks, 0))
+		f.Text = msg.Sprintf("The etcd database (%s) is damaged, and etcd will probably exit at startup. Its pages are consistent, but %s.", size, msg.List(lacks, 0))
 	default:
-		f.Message = msg.Sprintf("The etcd database (%s) has lost data, and etcd will start on it without an error. Its pages are consistent, but %s.", size, msg.List(lacks, 0))
+		f.Text = msg.Sprintf("The etcd database (%s) has lost data, and etcd will start on it without an error. Its pages are consistent, but %s.", size, msg.List(lacks, 0))
 	}
 	return true
 }
@@ -91,11 +92,11 @@ func (in *inspection) halved(d *etcdwal.Dir) {
 		return
 	}
 	f := analyze.Finding{Subject: "etcd database in " + d.Path, Severity: report.Medium, Confidence: report.Possible,
-		Message:  msg.Sprintf("The etcd data directory has a WAL (entries %d to %d) but no member/snap/db. The database is lost, unless it was left out of this copy.", d.Log.FirstIndex, d.Log.LastIndex),
+		Text:     msg.Sprintf("The etcd data directory has a WAL (entries %d to %d) but no member/snap/db. The database is lost, unless it was left out of this copy.", d.Log.FirstIndex, d.Log.LastIndex),
 		Evidence: []analyze.Evidence{analyze.See(d.LogRef(), fmt.Sprintf("entries %d to %d", d.Log.FirstIndex, d.Log.LastIndex))},
 		Fix:      half(replaceOrRestore)}
 	if rebuilds(d) {
-		f.Message = msg.Sentences(f.Message, msg.Text("etcd will rebuild it from the WAL at startup."))
+		f.Text = msg.Sentences(f.Text, msg.Text("etcd will rebuild it from the WAL at startup."))
 		f.Fix = half(startAnew)
 	}
 	in.add(f, false, false)
@@ -109,7 +110,7 @@ func (in *inspection) alone(d *etcdwal.Dir, db *etcddb.DB) {
 		return
 	}
 	in.add(analyze.Finding{Subject: "etcd write-ahead log in " + d.Path, Severity: report.Medium, Confidence: report.Possible,
-		Message:  msg.Sentences(msg.Sprintf("The etcd data directory has a database (revision %d) but no WAL in member/wal. Unless the WAL was left out of this copy, etcd cannot start as the same member.", db.Store.Current()), logless(db.Store)),
+		Text:     msg.Sentences(msg.Sprintf("The etcd data directory has a database (revision %d) but no WAL in member/wal. Unless the WAL was left out of this copy, etcd cannot start as the same member.", db.Store.Current()), logless(db.Store)),
 		Evidence: []analyze.Evidence{analyze.See(db.Ref(), fmt.Sprintf("revision %d", db.Store.Current()))},
 		Fix:      half(fromDatabase)}, false, false)
 }
@@ -126,7 +127,7 @@ func missingDetail(err error) string {
 func (in *inspection) pages(db *etcddb.DB, f *analyze.Finding) {
 	s := db.Store
 	worst := report.Low
-	var what []string
+	var what []msg.Text
 	metas := 0
 	for _, x := range s.Damage {
 		sev := report.High
@@ -159,13 +160,13 @@ func (in *inspection) pages(db *etcddb.DB, f *analyze.Finding) {
 	f.Severity = worst
 	n := len(s.Damage) + s.DamageDropped
 	size := bundle.FormatBytes(db.File.Size)
-	outcome := ""
+	outcome := msg.Text("")
 	switch {
 	case len(s.Damage) == 2 && in.alive && s.Metas[0].State == boltpage.MetaRootWrong && s.Metas[1].State == boltpage.MetaRootWrong:
 		// Nothing but a copy made page by page under a writer reads like this, and no
 		// member runs on such a file.
 		f.Severity = report.Info
-		f.Message = msg.Sprintf("This copy of the etcd database (%s) is inconsistent because etcd was writing during the copy. Both meta pages point to reused pages, and %d records were recovered. This does not mean that the running member's file is damaged.", size, s.Records)
+		f.Text = msg.Sprintf("This copy of the etcd database (%s) is inconsistent because etcd was writing during the copy. Both meta pages point to reused pages, and %d records were recovered. This does not mean that the running member's file is damaged.", size, s.Records)
 		return
 	case metas == 2 && s.Metas[0].State == boltpage.MetaRootWrong && s.Metas[1].State == boltpage.MetaRootWrong:
 		outcome = msg.Text("etcd will crash at startup, because both root pages are lost.")
@@ -187,11 +188,11 @@ func (in *inspection) pages(db *etcddb.DB, f *analyze.Finding) {
 	if s.Lossy || metas == 2 {
 		details = msg.Count(n, "The file has %d error (%s), and %s could be read.", "The file has %d errors (%s), and %s could be read.", list, records(int(s.Records)))
 	}
-	f.Message = msg.Sentences(damagedFile(s, size), outcome, details)
+	f.Text = msg.Sentences(damagedFile(s, size), outcome, details)
 }
 
 // damagedFile is the first sentence about a database with damaged pages.
-func damagedFile(s *etcdstore.Store, size string) string {
+func damagedFile(s *etcdstore.Store, size string) msg.Text {
 	if !slices.ContainsFunc(s.Damage, func(x boltpage.Damage) bool { return x.Class == boltpage.Truncated }) {
 		return msg.Sprintf("The etcd database file (%s) is damaged.", size)
 	}
@@ -202,7 +203,7 @@ func damagedFile(s *etcdstore.Store, size string) string {
 }
 
 // pageDamage words a damage by its class. The reader's own details are in the evidence.
-func pageDamage(s *etcdstore.Store, x boltpage.Damage) string {
+func pageDamage(s *etcdstore.Store, x boltpage.Damage) msg.Text {
 	switch x.Class {
 	case boltpage.MetaLost:
 		return msg.Sprintf("meta page %d is invalid", x.Page)
@@ -225,14 +226,14 @@ func pageDamage(s *etcdstore.Store, x boltpage.Damage) string {
 }
 
 // listOf lists the first items of total.
-func listOf(first []string, total int) string {
+func listOf(first []msg.Text, total int) msg.Text {
 	if total > len(first) {
 		return msg.Sprintf("%s and %d more", msg.Join(first, ", "), total-len(first))
 	}
 	return msg.List(first, 0)
 }
 
-func records(n int) string { return msg.Count(n, "%d record", "%d records") }
+func records(n int) msg.Text { return msg.Count(n, "%d record", "%d records") }
 
 // segmentSize is what etcd gives a segment before it begins the next.
 const segmentSize = 64 << 20
@@ -253,53 +254,53 @@ func (in *inspection) wal(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 		return
 	}
 	f := analyze.Finding{Subject: "etcd write-ahead log in " + d.Path}
-	var what []string
+	var what []msg.Text
 	for _, x := range l.Damage {
 		s := damageText(x)
 		if len(what) < 4 {
 			what = append(what, s)
 		}
 		if len(f.Evidence) < 12 {
-			f.Evidence = append(f.Evidence, analyze.Context(d.Ref(x.Segment, x.Offset), x.Segment+": "+s))
+			f.Evidence = append(f.Evidence, analyze.Context(d.Ref(x.Segment, x.Offset), x.Segment+": "+s.String()))
 		}
 	}
 	switch {
 	case l.Start == walframe.StartRefuses:
 		f.Severity = report.Critical
-		f.Message = msg.Text("etcd cannot start because its write-ahead log (WAL) is corrupt.")
+		f.Text = msg.Text("etcd cannot start because its write-ahead log (WAL) is corrupt.")
 	case l.Start == walframe.StartDrops && onlyEndCut(l) && holds(db, l.LastIndex):
 		f.Severity = report.Low
-		f.Message = msg.Text("etcd's WAL ends in the middle of a record, but no committed data is lost. etcd will repair it at the next start.")
+		f.Text = msg.Text("etcd's WAL ends in the middle of a record, but no committed data is lost. etcd will repair it at the next start.")
 	case l.Start == walframe.StartDrops:
 		f.Severity = report.High
-		f.Message = msg.Text("etcd's WAL is damaged, and etcd will silently drop all entries after the damage.")
+		f.Text = msg.Text("etcd's WAL is damaged, and etcd will silently drop all entries after the damage.")
 		if outruns(db, l) {
 			f.Severity = report.Critical
-			f.Message = msg.Sprintf("etcd's WAL is damaged, and etcd will start but apply no writes. It drops the entries after the damage, and the WAL must first pass the database's index %d.", db.Store.Meta.ConsistentIndex)
+			f.Text = msg.Sprintf("etcd's WAL is damaged, and etcd will start but apply no writes. It drops the entries after the damage, and the WAL must first pass the database's index %d.", db.Store.Meta.ConsistentIndex)
 		}
 	case len(l.Damage) > 0:
 		f.Severity = report.Medium
-		f.Message = msg.Text("etcd's write-ahead log (WAL) is damaged.")
+		f.Text = msg.Text("etcd's write-ahead log (WAL) is damaged.")
 	case l.Torn != nil && outruns(db, l):
 		return // apart says it
 	case l.Torn != nil:
 		f.Severity = report.Info
-		f.Message = msg.Sprintf("The last record in etcd's WAL is incomplete. It is in %s at byte %d. This is normal after a crash or in a copy of a running etcd, and etcd discards the record at the next start.", l.Torn.Segment, l.Torn.Offset)
+		f.Text = msg.Sprintf("The last record in etcd's WAL is incomplete. It is in %s at byte %d. This is normal after a crash or in a copy of a running etcd, and etcd discards the record at the next start.", l.Torn.Segment, l.Torn.Offset)
 		f.Evidence = []analyze.Evidence{analyze.See(d.Ref(l.Torn.Segment, l.Torn.Offset), "incomplete record")}
 		in.add(f, unused, false)
 		return
 	default:
 		if float64(d.Segments()) > in.p.Param("segments") {
 			f.Severity = report.Medium
-			f.Message = msg.Sprintf("etcd has not purged old WAL segments. The WAL has %d segments, and etcd normally keeps five.", d.Segments())
+			f.Text = msg.Sprintf("etcd has not purged old WAL segments. The WAL has %d segments, and etcd normally keeps five.", d.Segments())
 			f.Evidence = []analyze.Evidence{analyze.See(d.LogRef(), fmt.Sprintf("%d segments", d.Segments()))}
-			f.Fix = []report.Step{{Text: unpurged}}
+			f.Fix = []report.Step{look.Do(unpurged)}
 			in.add(f, unused, false)
 		}
 		return
 	}
 	f.Evidence[0].Role = report.RoleSubject
-	f.Message = msg.Sentences(f.Message, msg.Count(l.Breaks,
+	f.Text = msg.Sentences(f.Text, msg.Count(l.Breaks,
 		"The WAL is broken in %d place (%s), and the readable entries run from %d to %d with commit index %d.",
 		"The WAL is broken in %d places (%s), and the readable entries run from %d to %d with commit index %d.",
 		msg.Join(what, "; "), l.FirstIndex, l.LastIndex, l.State.Commit))
@@ -321,9 +322,9 @@ func holds(db *etcddb.DB, index uint64) bool {
 }
 
 // damageText says in words what is wrong at a place of the log.
-func damageText(x walframe.Damage) string {
+func damageText(x walframe.Damage) msg.Text {
 	at := msg.Sprintf("%s at byte %d", x.Segment, x.Offset)
-	var s string
+	var s msg.Text
 	switch x.Kind {
 	case walframe.BadChecksum:
 		s = msg.Sprintf("crc mismatch in %s of %s", records(int(x.Records)), at)
@@ -382,7 +383,7 @@ func (in *inspection) snaps(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 	index := db.Store.Meta.ConsistentIndex
 	if s := d.NewestSnap(); s != nil && s.Index > index && !hasSnapDB(d, s.Index) {
 		in.add(analyze.Finding{Subject: "etcd database in " + d.Path, Severity: report.Critical,
-			Message:  msg.Sprintf("The etcd database (raft index %d) is older than the newest raft snapshot (index %d). It was replaced with an older copy, or its last writes were lost.", index, s.Index),
+			Text:     msg.Sprintf("The etcd database (raft index %d) is older than the newest raft snapshot (index %d). It was replaced with an older copy, or its last writes were lost.", index, s.Index),
 			Evidence: []analyze.Evidence{analyze.See(db.AtKey("meta/consistent_index", 0), fmt.Sprint(index)), analyze.Expect(s.File.Ref(), fmt.Sprintf("index %d, term %d", s.Index, s.Term))},
 		}, unused, true)
 		return
@@ -418,12 +419,12 @@ func (in *inspection) brokenSnaps(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 		return
 	}
 	s := bad[0]
-	f := analyze.Finding{Subject: "etcd snapshot " + s.Name, Severity: report.Low, Message: msg.Sprintf("etcd's raft snapshot %s is unusable.", s.Name)}
+	f := analyze.Finding{Subject: "etcd snapshot " + s.Name, Severity: report.Low, Text: msg.Sprintf("etcd's raft snapshot %s is unusable.", s.Name)}
 	why := msg.Sprintf("The error is \"%s\".", s.Err.Error())
 	if len(bad) > 1 {
 		why = msg.Count(len(bad)-1, "%d more snapshot is also unusable, and the first error is \"%s\".", "%d more snapshots are also unusable, and the first error is \"%s\".", s.Err.Error())
 	}
-	effect := ""
+	effect := msg.Text("")
 	for _, s := range bad[:min(len(bad), 10)] {
 		f.Evidence = append(f.Evidence, analyze.Context(s.File.Ref(), s.Err.Error()))
 	}
@@ -445,7 +446,7 @@ func (in *inspection) brokenSnaps(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 			findCause,
 		}
 	}
-	f.Message = msg.Sentences(f.Message, why, effect)
+	f.Text = msg.Sentences(f.Text, why, effect)
 	in.add(f, unused, true)
 }
 
@@ -493,8 +494,8 @@ func (in *inspection) litter(dir string, items []litter) {
 		sum[l.kind] += max(l.size, 0)
 		count[l.kind]++
 	}
-	one := func(kind etcdwal.LeftoverKind, sev report.Severity, what, fix string) {
-		f := analyze.Finding{Subject: fmt.Sprintf("%s files in %s", kind, dir), Reason: reason.LeftoverFiles, Severity: sev, Message: what, Fix: []report.Step{{Text: fix}}}
+	one := func(kind etcdwal.LeftoverKind, sev report.Severity, what, fix msg.Text) {
+		f := analyze.Finding{Subject: fmt.Sprintf("%s files in %s", kind, dir), Reason: reason.LeftoverFiles, Severity: sev, Text: what, Fix: []report.Step{look.Do(fix)}}
 		for _, l := range items {
 			if l.kind == kind && len(f.Evidence) < 10 {
 				f.Evidence = append(f.Evidence, analyze.Context(l.ref, l.text()))
@@ -504,7 +505,7 @@ func (in *inspection) litter(dir string, items []litter) {
 		in.add(f, false, false)
 	}
 	if count[etcdwal.Broken] > 0 {
-		space := ""
+		space := msg.Text("")
 		if n := sum[etcdwal.Broken]; float64(n) >= in.p.Param("temp") {
 			space = msg.Sprintf("Broken files take %s, and etcd never deletes them.", bundle.FormatBytes(n))
 		}
@@ -555,9 +556,9 @@ func (in *inspection) listings(have bool) bool {
 		seen = true
 		if dir == "wal" && float64(l.Total) > 2*in.p.Param("segments")*segmentSize {
 			in.add(analyze.Finding{Subject: "etcd write-ahead log in " + l.Dir, Severity: report.Medium,
-				Message:  msg.Sprintf("etcd has not purged old WAL segments, and the WAL takes %s. etcd normally keeps five segments of 64 MiB.", bundle.FormatBytes(l.Total)),
+				Text:     msg.Sprintf("etcd has not purged old WAL segments, and the WAL takes %s. etcd normally keeps five segments of 64 MiB.", bundle.FormatBytes(l.Total)),
 				Evidence: []analyze.Evidence{analyze.See(l.Ref, fmt.Sprintf("%s in %s", bundle.FormatBytes(l.Total), l.Dir))},
-				Fix:      []report.Step{{Text: unpurged}}}, false, false)
+				Fix:      []report.Step{look.Do(unpurged)}}, false, false)
 		}
 		var items []litter
 		for _, e := range l.Entries {
@@ -565,7 +566,7 @@ func (in *inspection) listings(have bool) bool {
 				continue
 			}
 			if dir == "snap" && e.Name == "db" && e.Size == 0 {
-				in.add(analyze.Finding{Subject: "etcd database in " + l.Dir, Severity: report.Critical, Message: "The etcd database file is empty (0 bytes), according to the saved listing.",
+				in.add(analyze.Finding{Subject: "etcd database in " + l.Dir, Severity: report.Critical, Text: "The etcd database file is empty (0 bytes), according to the saved listing.",
 					Evidence: []analyze.Evidence{analyze.See(e.Ref, e.Name+", 0 bytes")}}, false, false)
 			}
 			if k := etcdwal.Classify(dir, e.Name); k != "" {

@@ -3,6 +3,7 @@ package dir
 import (
 	"coldplane/analyze"
 	"coldplane/analyze/staticpod"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -29,10 +30,10 @@ func twoLogs(in *inspection) {
 		return
 	}
 	in.found = append(in.found, analyze.Finding{Subject: "etcd write-ahead log", Severity: report.Medium,
-		Message:  msg.Sprintf("etcd reads its WAL from %s, but %s/member/wal holds a second WAL. A restore without --wal-dir writes its WAL there, so etcd starts on a WAL that does not match its database.", own.HostPath, inData.HostPath),
+		Text:     msg.Sprintf("etcd reads its WAL from %s, but %s/member/wal holds a second WAL. A restore without --wal-dir writes its WAL there, so etcd starts on a WAL that does not match its database.", own.HostPath, inData.HostPath),
 		Evidence: []analyze.Evidence{analyze.See(wal.Ref, wal.Text()), analyze.Context(other[0].Ref(), other[0].Name()), analyze.Context(used[0].Ref(), used[0].Name())},
 		Fix: []report.Step{
-			{Text: msg.Sprintf("Stop etcd and replace the log in %s with the one in %s, but only if a snapshot was restored here. Keep the old log.", own.HostPath, inData.HostPath+"/member/wal")},
+			look.Do(msg.Sprintf("Stop etcd and replace the log in %s with the one in %s, but only if a snapshot was restored here. Keep the old log.", own.HostPath, inData.HostPath+"/member/wal")),
 			{Text: "Pass both --data-dir and --wal-dir to the next restore."},
 		}})
 }

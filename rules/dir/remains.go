@@ -24,7 +24,7 @@ func remains(p *analyze.Pass, d *etcddir.Dir) *analyze.Finding {
 		}
 		db := dbs.Of(d)
 		return &analyze.Finding{Severity: report.Critical,
-			Message:  msg.Sentences(msg.Sprintf("The database is at revision %d, but without the WAL etcd cannot start as the same member.", db.Store.Current()), logless(db.Store)),
+			Text:     msg.Sentences(msg.Sprintf("The database is at revision %d, but without the WAL etcd cannot start as the same member.", db.Store.Current()), logless(db.Store)),
 			Evidence: []analyze.Evidence{analyze.Context(db.Ref(), fmt.Sprintf("revision %d", db.Store.Current()))},
 			Fix:      half(fromDatabase)}
 	}
@@ -38,26 +38,26 @@ func remains(p *analyze.Pass, d *etcddir.Dir) *analyze.Finding {
 	}
 	l := w.Log
 	f := &analyze.Finding{Severity: report.Critical,
-		Message:  msg.Sprintf("The database is lost, and the WAL has entries %d to %d. etcd cannot rebuild the database, because the WAL is not complete from its first entry.", l.FirstIndex, l.LastIndex),
+		Text:     msg.Sprintf("The database is lost, and the WAL has entries %d to %d. etcd cannot rebuild the database, because the WAL is not complete from its first entry.", l.FirstIndex, l.LastIndex),
 		Evidence: []analyze.Evidence{analyze.Context(w.LogRef(), fmt.Sprintf("entries %d to %d", l.FirstIndex, l.LastIndex))},
 		Fix:      half(replaceOrRestore)}
 	if rebuilds(w) {
 		f.Severity = report.High
-		f.Message = rebuildsUpTo(l.State.Commit)
+		f.Text = rebuildsUpTo(l.State.Commit)
 		f.Fix = half(startAnew)
 	} else if l.FirstIndex == 1 && l.Whole() {
-		f.Message = msg.Sprintf("The WAL has entries 1 to %d, but the raft snapshot files depend on the lost database. etcd will not start without it.", l.LastIndex)
+		f.Text = msg.Sprintf("The WAL has entries 1 to %d, but the raft snapshot files depend on the lost database. etcd will not start without it.", l.LastIndex)
 	}
 	return f
 }
 
-func rebuildsUpTo(index uint64) string {
+func rebuildsUpTo(index uint64) msg.Text {
 	return msg.Sprintf("The WAL is complete from its first entry, so etcd will rebuild the database up to index %d at startup.", index)
 }
 
 // logless says what becomes of an etcd that is started on a database alone. It makes a
 // new log, and takes its first entries for some that the database has already.
-func logless(s *etcdstore.Store) string {
+func logless(s *etcdstore.Store) msg.Text {
 	if s.Restored() || s.Meta.ConsistentIndex == 0 {
 		return ""
 	}
@@ -75,10 +75,10 @@ func rebuilds(d *etcdwal.Dir) bool {
 	return d.Log != nil && d.Log.FirstIndex == 1 && d.Log.Whole() && len(d.Snaps) == 0
 }
 
-func half(otherwise string) []report.Step {
+func half(otherwise msg.Text) []report.Step {
 	return []report.Step{
 		copyFirst,
 		look.Host("Look for the missing files on an unmounted disk or under another path.", `find / -xdev \( -path '*/member/snap/db' -o -name '*.wal' \) -ls 2>/dev/null`),
-		{Text: otherwise},
+		look.Do(otherwise),
 	}
 }

@@ -13,7 +13,7 @@ const stamp = "2006-01-02 15:04:05Z"
 
 // modified says when a file of the rule's node was written, or nothing where
 // its times are those of a copy.
-func modified(p *analyze.Pass, t time.Time) string {
+func modified(p *analyze.Pass, t time.Time) msg.Text {
 	a, err := provenance.OfNode.Try(p, p.Node())
 	if err != nil || a.Times != "" || t.IsZero() {
 		return ""
@@ -23,7 +23,7 @@ func modified(p *analyze.Pass, t time.Time) string {
 
 func sizeAndTime(p *analyze.Pass, f *bundle.File) string {
 	s := bundle.FormatBytes(f.Size)
-	if m := modified(p, f.ModTime); m != "" {
+	if m := modified(p, f.ModTime).String(); m != "" {
 		s += ", " + m
 	}
 	return s

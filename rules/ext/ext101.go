@@ -94,19 +94,19 @@ func (t *topology) dead(p *analyze.Pass, c *client) bool {
 		sev, why = report.High, msg.Text("etcd is configured at another address")
 	}
 	evidence := []analyze.Evidence{analyze.See(c.flag.Ref, c.flag.Text())}
-	outside := ""
+	outside := msg.Text("")
 	if ref, ok := t.where(); ok && len(want) > 0 {
 		ref.Role = report.RoleExpected
 		evidence = append(evidence, ref)
 		outside = msg.Sprintf("The external etcd is at %s.", msg.List(want, 0))
 	}
-	times := ""
+	times := msg.Text("")
 	if len(c.urls) > 1 && len(c.set()) == 1 {
 		times = msg.Sprintf("--etcd-servers lists that URL %d times.", len(c.urls))
 	}
 	p.Report(analyze.Finding{
 		Node: c.node, Subject: "kube-apiserver --etcd-servers", Severity: sev,
-		Message:  msg.Sentences(msg.Sprintf("kube-apiserver connects to etcd at %s, but %s.", msg.List(c.set(), 0), why), times, outside),
+		Text:     msg.Sentences(msg.Sprintf("kube-apiserver connects to etcd at %s, but %s.", msg.List(c.set(), 0), why), times, outside),
 		Evidence: evidence, Fix: repair(c, want), Args: t.restore(c),
 	})
 	return true
@@ -115,14 +115,14 @@ func (t *topology) dead(p *analyze.Pass, c *client) bool {
 // misdialled reports endpoints that lead to another port than the client port
 // of a member whose manifest is known.
 func (t *topology) misdialled(p *analyze.Pass, c *client) bool {
-	var wrong []string
+	var wrong []msg.Text
 	var at *etcdlisten.Member
 	for _, u := range c.urls {
 		r, m := etcdlisten.Dial(t.members, c.node, u)
 		if r == etcdlisten.ClientPort || r == etcdlisten.NotKnown {
 			continue
 		}
-		what := map[etcdlisten.Reach]string{etcdlisten.PeerPort: msg.Text("etcd's peer port"), etcdlisten.MetricsPort: msg.Text("etcd's metrics port"),
+		what := map[etcdlisten.Reach]msg.Text{etcdlisten.PeerPort: msg.Text("etcd's peer port"), etcdlisten.MetricsPort: msg.Text("etcd's metrics port"),
 			etcdlisten.OtherScheme: msg.Text("wrong scheme"), etcdlisten.OtherAddress: msg.Text("etcd does not listen on that address"), etcdlisten.NothingThere: msg.Text("etcd does not listen on that port")}[r]
 		wrong = append(wrong, msg.Sprintf("%s (%s)", u, what))
 		at = m
@@ -143,7 +143,7 @@ func (t *topology) misdialled(p *analyze.Pass, c *client) bool {
 	}
 	p.Report(analyze.Finding{
 		Node: c.node, Subject: "kube-apiserver --etcd-servers", Severity: sev,
-		Message:  msg.Sprintf("kube-apiserver cannot reach etcd at %s.", msg.List(wrong, 0)),
+		Text:     msg.Sprintf("kube-apiserver cannot reach etcd at %s.", msg.List(wrong, 0)),
 		Evidence: evidence, Fix: repair(c, nil), Args: t.restore(c),
 	})
 	return true
@@ -183,7 +183,7 @@ func (t *topology) strangers(p *analyze.Pass, c *client) bool {
 		slices.Sort(announced)
 		p.Report(analyze.Finding{
 			Node: c.node, Subject: "kube-apiserver --etcd-servers", Severity: report.High,
-			Message: msg.Sprintf("kube-apiserver uses %s, which no external etcd member advertises. The members advertise %s.",
+			Text: msg.Sprintf("kube-apiserver uses %s, which no external etcd member advertises. The members advertise %s.",
 				msg.List(strange, 0), msg.List(announced, 0)),
 			Evidence: []analyze.Evidence{analyze.See(c.flag.Ref, c.flag.Text()), ref}, Fix: repair(c, nil),
 		})
@@ -193,7 +193,7 @@ func (t *topology) strangers(p *analyze.Pass, c *client) bool {
 }
 
 // against compares one API server's endpoints with what they should be.
-func (t *topology) against(p *analyze.Pass, c *client, want []string, other analyze.Evidence, who string) {
+func (t *topology) against(p *analyze.Pass, c *client, want []string, other analyze.Evidence, who msg.Text) {
 	have := c.set()
 	var missing, extra []string
 	for _, u := range want {
@@ -209,7 +209,7 @@ func (t *topology) against(p *analyze.Pass, c *client, want []string, other anal
 	if len(missing)+len(extra) == 0 {
 		return
 	}
-	parts := []string{msg.Sprintf("--etcd-servers of kube-apiserver does not match %s.", who)}
+	parts := []msg.Text{msg.Sprintf("--etcd-servers of kube-apiserver does not match %s.", who)}
 	if len(extra) > 0 {
 		parts = append(parts, msg.Sprintf("Only this flag lists %s.", msg.List(extra, 0)))
 	}
@@ -218,7 +218,7 @@ func (t *topology) against(p *analyze.Pass, c *client, want []string, other anal
 	}
 	p.Report(analyze.Finding{
 		Node: c.node, Subject: "kube-apiserver --etcd-servers", Severity: report.High,
-		Message:  msg.Sentences(parts...),
+		Text:     msg.Sentences(parts...),
 		Evidence: []analyze.Evidence{analyze.See(c.flag.Ref, c.flag.Text()), other}, Fix: repair(c, want),
 	})
 }

@@ -64,17 +64,17 @@ func redundancy(p *analyze.Pass) error {
 	switch {
 	case voters > 0 && voters < members:
 		p.Report(analyze.Finding{Subject: "external etcd", Severity: report.Medium,
-			Message:  msg.Count(voters, "The external etcd has only %d voting member. It needs %d to tolerate a failure.", "The external etcd has only %d voting members. It needs %d to tolerate a failure.", members),
+			Text:     msg.Count(voters, "The external etcd has only %d voting member. It needs %d to tolerate a failure.", "The external etcd has only %d voting members. It needs %d to tolerate a failure.", members),
 			Evidence: []analyze.Evidence{at, analyze.Context(voterRef, fmt.Sprintf("voting members: %d", voters))}, Fix: fix})
 	case len(hosts) == 1 && proxy:
 		p.Unknown(bundle.KindHost, nil, bundle.Undecided, fmt.Sprintf("the input does not show whether the etcd endpoint %s is a load balancer with health checks", urls[0].Host))
 	case len(hosts) == 1:
 		p.Report(analyze.Finding{Subject: "external etcd", Severity: report.Medium, Confidence: report.Probable,
-			Message:  msg.Sprintf("The external etcd has only one configured endpoint, %s.", urls[0]),
+			Text:     msg.Sprintf("The external etcd has only one configured endpoint, %s.", urls[0]),
 			Evidence: []analyze.Evidence{at}, Fix: fix})
 	case len(hosts) < members && voters == 0:
 		p.Report(analyze.Finding{Subject: "external etcd", Severity: report.Medium, Confidence: report.Probable,
-			Message:  msg.Sprintf("The external etcd has only %d configured addresses. It needs %d members to tolerate a failure.", len(hosts), members),
+			Text:     msg.Sprintf("The external etcd has only %d configured addresses. It needs %d members to tolerate a failure.", len(hosts), members),
 			Evidence: []analyze.Evidence{at}, Fix: fix})
 	}
 	return nil

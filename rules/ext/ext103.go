@@ -55,7 +55,7 @@ func mixed(p *analyze.Pass) error {
 		}
 		p.Report(analyze.Finding{
 			Subject: "local etcd", Severity: report.High,
-			Message:  msg.Sprintf("%s runs a local etcd, but kubeadm-config specifies an external etcd. The external endpoints are %s.", etcd.File().Name(), join(cfg.Etcd.External.Endpoints)),
+			Text:     msg.Sprintf("%s runs a local etcd, but kubeadm-config specifies an external etcd. The external endpoints are %s.", etcd.File().Name(), join(cfg.Etcd.External.Endpoints)),
 			Evidence: evidence,
 			Fix: []report.Step{
 				look.Host("Check which etcd the API servers use, and which has the newer data. Do not remove anything before you know.", "grep -H etcd-servers "+shell.Quote(api.File().Origin)),
@@ -70,7 +70,7 @@ func mixed(p *analyze.Pass) error {
 		if ok && own.Value != "" && u.Host == endpoint.Host(own.Value) {
 			p.Report(analyze.Finding{
 				Subject: "external etcd member", Severity: report.Low,
-				Message:  msg.Sprintf("External etcd endpoint %s is on this control-plane node. If the node fails, both the API server and the etcd member are lost.", e),
+				Text:     msg.Sprintf("External etcd endpoint %s is on this control-plane node. If the node fails, both the API server and the etcd member are lost.", e),
 				Evidence: []analyze.Evidence{analyze.See(cfg.Ref(fmt.Sprintf("/etcd/external/endpoints/%d", i)), e), analyze.Context(own.Ref, own.Text())},
 			})
 		}

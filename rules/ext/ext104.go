@@ -65,7 +65,7 @@ func oldOrPlain(p *analyze.Pass) error {
 			if have.Less(floor) {
 				p.Report(analyze.Finding{
 					Node: n, Subject: "external etcd version", Severity: report.High,
-					Message:  msg.Sprintf("etcd %s is older than %s, the oldest external etcd that kubeadm %s accepts.", have, floor, wanted),
+					Text:     msg.Sprintf("etcd %s is older than %s, the oldest external etcd that kubeadm %s accepts.", have, floor, wanted),
 					Evidence: []analyze.Evidence{analyze.See(v.Ref, v.Text)},
 				})
 			}
@@ -85,7 +85,7 @@ func plain(p *analyze.Pass, t *topology) {
 			}
 			p.Report(analyze.Finding{
 				Subject: "external etcd transport", Severity: report.High,
-				Message:  msg.Sprintf("External etcd endpoint %s does not use TLS.", u),
+				Text:     msg.Sprintf("External etcd endpoint %s does not use TLS.", u),
 				Evidence: []analyze.Evidence{analyze.See(t.cfg.Ref(fmt.Sprintf("/etcd/external/endpoints/%d", i)), u.Raw)},
 			})
 		}
@@ -95,7 +95,7 @@ func plain(p *analyze.Pass, t *topology) {
 			if u.Scheme == "http" {
 				p.Report(analyze.Finding{
 					Node: c.node, Subject: "external etcd transport", Severity: report.High,
-					Message:  msg.Sprintf("kube-apiserver connects to the external etcd at %s without TLS.", u),
+					Text:     msg.Sprintf("kube-apiserver connects to the external etcd at %s without TLS.", u),
 					Evidence: []analyze.Evidence{analyze.See(c.flag.Ref, c.flag.Text())},
 				})
 				break

@@ -45,21 +45,21 @@ var _ = Rules.Add(&analyze.Rule{
 type planes struct {
 	names    map[string]bool
 	given    map[*bundle.Node]bool // those whose API server's manifest is in the input, under whatever name
-	address  map[string]string     // address -> name
+	address  map[string]msg.Text   // address -> name
 	evidence []analyze.Evidence
 }
 
 // add counts a node once, whatever it is called: by its address, else by name.
-func (x *planes) add(name string, see analyze.Evidence, addresses ...string) {
+func (x *planes) add(name msg.Text, see analyze.Evidence, addresses ...string) {
 	for _, a := range addresses {
 		if known := x.address[endpoint.Host(a)]; known != "" {
 			name = known
 		}
 	}
-	if !x.names[name] && len(x.evidence) < 6 {
+	if !x.names[name.String()] && len(x.evidence) < 6 {
 		x.evidence = append(x.evidence, see)
 	}
-	x.names[name] = true
+	x.names[name.String()] = true
 	for _, a := range addresses {
 		if a = endpoint.Host(a); a != "" && !endpoint.Loopback(a) {
 			x.address[a] = name
@@ -79,15 +79,15 @@ func stableEndpoint(p *analyze.Pass) error {
 	switch owner := x.address[host]; {
 	case host == "" && len(x.names) >= 2:
 		p.Report(analyze.Finding{Subject: "controlPlaneEndpoint", Severity: report.High,
-			Message:  msg.Sprintf("controlPlaneEndpoint is not set, although there are %d control-plane nodes. Each client depends on the one node in its kubeconfig.", len(x.names)),
+			Text:     msg.Sprintf("controlPlaneEndpoint is not set, although there are %d control-plane nodes. Each client depends on the one node in its kubeconfig.", len(x.names)),
 			Evidence: append([]analyze.Evidence{at}, x.evidence...), Fix: introduce()})
 	case host == "":
 		p.Report(analyze.Finding{Subject: "controlPlaneEndpoint", Severity: report.Medium,
-			Message:  "controlPlaneEndpoint is not set, so a second control-plane node cannot join. Setting it requires new certificates and kubeconfigs.",
+			Text:     "controlPlaneEndpoint is not set, so a second control-plane node cannot join. Setting it requires new certificates and kubeconfigs.",
 			Evidence: append([]analyze.Evidence{at}, x.evidence...), Fix: introduce()})
 	case owner != "" && len(x.names) >= 2:
 		p.Report(analyze.Finding{Subject: "controlPlaneEndpoint", Severity: report.High,
-			Message:  msg.Sprintf("controlPlaneEndpoint %s points only at %s, although there are %d control-plane nodes.", cfg.ControlPlaneEndpoint, owner, len(x.names)),
+			Text:     msg.Sprintf("controlPlaneEndpoint %s points only at %s, although there are %d control-plane nodes.", cfg.ControlPlaneEndpoint, owner, len(x.names)),
 			Evidence: append([]analyze.Evidence{at}, x.evidence...), Fix: introduce()})
 	case len(x.names) == 0:
 		p.Unknown(bundle.KindManifests, nil, bundle.NotCollected, "the input does not show the control-plane nodes and their addresses")
@@ -100,7 +100,7 @@ func stableEndpoint(p *analyze.Pass) error {
 // knownPlanes gathers control-plane nodes from manifests, etcd's members, a
 // join in progress, and Node objects.
 func knownPlanes(p *analyze.Pass, cfg *kubeadm.Config) *planes {
-	x := &planes{names: map[string]bool{}, given: map[*bundle.Node]bool{}, address: map[string]string{}}
+	x := &planes{names: map[string]bool{}, given: map[*bundle.Node]bool{}, address: map[string]msg.Text{}}
 	for _, n := range p.Nodes() {
 		d, err := staticpod.Manifests.Try(p, n)
 		if err != nil {
@@ -113,7 +113,7 @@ func knownPlanes(p *analyze.Pass, cfg *kubeadm.Config) *planes {
 			if !f.Ref.IsZero() {
 				see = analyze.Context(f.Ref, f.Text())
 			}
-			x.add(n.Machine(), see, f.Value)
+			x.add(msg.Plain(n.Machine()), see, f.Value)
 		}
 		etcd := d.Component(staticpod.Etcd)
 		if etcd == nil || cfg.External() {
@@ -124,7 +124,7 @@ func knownPlanes(p *analyze.Pass, cfg *kubeadm.Config) *planes {
 		for _, item := range initial.List() {
 			name, u, _ := strings.Cut(item, "=")
 			if peer, ok := endpoint.Parse(u); ok {
-				x.add(name, see, peer.Host)
+				x.add(msg.Plain(name), see, peer.Host)
 			}
 		}
 	}
@@ -139,20 +139,20 @@ func knownPlanes(p *analyze.Pass, cfg *kubeadm.Config) *planes {
 					hosts = append(hosts, e.Host)
 				}
 			}
-			name := m.Name
+			name := msg.Plain(m.Name)
 			if name == "" {
 				name = msg.Sprintf("the member at %s", strings.Join(hosts, ", "))
 			}
-			what := "etcd member " + name
+			what := "etcd member " + name.String()
 			if m.Learner {
-				what = "etcd learner " + name
+				what = "etcd learner " + name.String()
 			}
 			x.add(name, analyze.Context(m.Claims[0].Ref, what), hosts...)
 		}
 	}
 	if ns, err := quorum.Nodes.Try(p, nil); err == nil {
 		for _, n := range ns.ControlPlanes() {
-			x.add(n.Name, analyze.Context(n.Ref, "Node "+n.Name+" has the control-plane label"), n.Addresses...)
+			x.add(msg.Plain(n.Name), analyze.Context(n.Ref, "Node "+n.Name+" has the control-plane label"), n.Addresses...)
 		}
 	}
 	return x
@@ -178,7 +178,7 @@ func workers(p *analyze.Pass, host string, x *planes) {
 		}
 		p.Report(analyze.Finding{
 			Node: n, Subject: "kubelet API server address", Severity: report.Medium,
-			Message:  msg.Sprintf("The kubelet connects directly to %s instead of the control-plane endpoint %s. Its server address is %s.", x.address[server.Host], host, c.ServerText),
+			Text:     msg.Sprintf("The kubelet connects directly to %s instead of the control-plane endpoint %s. Its server address is %s.", x.address[server.Host], host, c.ServerText),
 			Evidence: []analyze.Evidence{analyze.See(c.ServerRef, "server: "+c.ServerText)},
 			Fix:      []report.Step{{Text: "Set server in kubelet.conf to the control-plane endpoint, then restart the kubelet."}},
 		})

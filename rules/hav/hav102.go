@@ -87,7 +87,7 @@ func haproxy(p *analyze.Pass, f *bundle.File) bool {
 				if s.check {
 					text = msg.Sprintf("haproxy checks the API servers in %s only by opening a TCP connection.", name)
 				}
-				p.Report(analyze.Finding{Subject: "haproxy " + name, Severity: report.Medium, Message: text,
+				p.Report(analyze.Finding{Subject: "haproxy " + name, Severity: report.Medium, Text: text,
 					Evidence: []analyze.Evidence{analyze.See(f.Line(s.line), strings.TrimSpace(s.text))}})
 				break
 			}
@@ -159,7 +159,7 @@ func keepalived(p *analyze.Pass, f *bundle.File) bool {
 	if tracked {
 		how = msg.Text("keepalived tracks a script that does not check /readyz, /livez or /healthz.")
 	}
-	p.Report(analyze.Finding{Subject: "keepalived", Severity: report.Medium, Message: msg.Sentences(how, msg.Text("The VIP stays on a node whose API server is down.")),
+	p.Report(analyze.Finding{Subject: "keepalived", Severity: report.Medium, Text: msg.Sentences(how, msg.Text("The VIP stays on a node whose API server is down.")),
 		Evidence: []analyze.Evidence{analyze.See(f.Line(instance), strings.TrimSpace(ls[instance-1]))}})
 	return true
 }
@@ -178,6 +178,6 @@ func kubeVIP(p *analyze.Pass, pod *staticpod.Pod) {
 	if e, ok := env["vip_leaderelection"]; ok {
 		ref = e.Ref
 	}
-	p.Report(analyze.Finding{Subject: "kube-vip", Severity: report.Medium, Message: "kube-vip announces the control-plane VIP without leader election.",
+	p.Report(analyze.Finding{Subject: "kube-vip", Severity: report.Medium, Text: "kube-vip announces the control-plane VIP without leader election.",
 		Evidence: []analyze.Evidence{analyze.See(ref, "vip_leaderelection is not true")}})
 }

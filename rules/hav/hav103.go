@@ -246,10 +246,10 @@ func apiUnusable(p *analyze.Pass) error {
 	return nil
 }
 
-func unusable(url string, sev report.Severity, from []tried, text string) analyze.Finding {
-	f := analyze.Finding{Subject: "API endpoint", Severity: sev, Message: text}
+func unusable(url string, sev report.Severity, from []tried, text msg.Text) analyze.Finding {
+	f := analyze.Finding{Subject: "API endpoint", Severity: sev, Text: text}
 	for _, t := range from {
-		f.Evidence = append(f.Evidence, analyze.Context(t.ref, t.node.Name+": "+climbed(t.target)))
+		f.Evidence = append(f.Evidence, analyze.Context(t.ref, t.node.Name+": "+climbed(t.target).String()))
 	}
 	f.Evidence[0].Role = report.RoleSubject
 	return f
@@ -265,13 +265,13 @@ func rung(t hostfacts.Target, step string) (hostfacts.Rung, bool) {
 }
 
 // climbed says how far a node got: "tcp ok, tls ok, readyz 500".
-func climbed(t hostfacts.Target) string {
-	var out []string
+func climbed(t hostfacts.Target) msg.Text {
+	var out []msg.Text
 	for _, r := range t.Rungs {
 		s := msg.Sprintf("%s ok", r.Step)
 		switch {
 		case !r.OK && r.Status != 0:
-			s = fmt.Sprintf("%s %d", r.Step, r.Status)
+			s = msg.Plain(fmt.Sprintf("%s %d", r.Step, r.Status))
 		case !r.OK && r.Error != "":
 			s = msg.Sprintf("%s failed: %s", r.Step, r.Error)
 		case !r.OK:

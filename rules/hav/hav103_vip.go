@@ -61,7 +61,7 @@ func ownVIP(p *analyze.Pass, n *bundle.Node) {
 		p.Report(analyze.Finding{
 			Node: n, Subject: "virtual address", Severity: report.High, Confidence: report.Probable, ObservedAt: first.Time,
 			Kind: report.Fault, Component: component.Endpoint, Reason: reason.CircularDependency, Args: report.Args{Address: a.Host},
-			Message:  msg.Sprintf("kube-vip requests its lease through its own VIP %s. It announces the VIP only after it has the lease, so it never gets the lease.", a.Host),
+			Text:     msg.Sprintf("kube-vip requests its lease through its own VIP %s. It announces the VIP only after it has the lease, so it never gets the lease.", a.Host),
 			Evidence: []analyze.Evidence{last.See(), analyze.Expect(a.Ref, a.Text)},
 			Fix:      []report.Step{ownKubeconfig, addVIP},
 		})

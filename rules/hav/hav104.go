@@ -88,7 +88,7 @@ func staleEndpoints(p *analyze.Pass) error {
 	onNoNode(p, listed, ref)
 	// The addresses are those of the last write: who stopped or started after it could not show there yet.
 	last, written := set.LastWrite()
-	wrong, judged := []string{}, 0
+	wrong, judged := []msg.Text{}, 0
 	ev := []analyze.Evidence{analyze.See(ref, "addresses: "+strings.Join(listed, ", "))}
 	for _, n := range p.Nodes() {
 		m, err := staticpod.Manifests.Try(p, n)
@@ -136,7 +136,7 @@ func staleEndpoints(p *analyze.Pass) error {
 	if 2*len(wrong) > max(len(listed), judged) {
 		sev = report.High
 	}
-	p.Report(analyze.Finding{Subject: "endpoints of default/kubernetes", Severity: sev, Confidence: report.Probable, Message: msg.Sentences(wrong...), Evidence: ev})
+	p.Report(analyze.Finding{Subject: "endpoints of default/kubernetes", Severity: sev, Confidence: report.Probable, Text: msg.Sentences(wrong...), Evidence: ev})
 	return nil
 }
 
@@ -157,7 +157,7 @@ func onNoNode(p *analyze.Pass, listed []string, ref bundle.Ref) {
 		return
 	}
 	p.Report(analyze.Finding{Subject: "addresses of removed machines", Severity: report.Medium, Confidence: report.Probable,
-		Message:  msg.Sprintf("Service default/kubernetes lists %s, which no Node has. Requests from pods to %d of its %d endpoints time out.", msg.List(gone, 0), len(gone), len(listed)),
+		Text:     msg.Sprintf("Service default/kubernetes lists %s, which no Node has. Requests from pods to %d of its %d endpoints time out.", msg.List(gone, 0), len(gone), len(listed)),
 		Evidence: []analyze.Evidence{analyze.See(ref, "addresses: "+strings.Join(listed, ", ")), analyze.Context(nodes.Ref, "Nodes: "+strings.Join(nodes.Names(), ", "))},
 		Fix: []report.Step{
 			look.Etcdctl("List the API servers' leases in etcd. A running API server renews its own every ten seconds.", "get --prefix --keys-only /registry/masterleases/"),

@@ -82,14 +82,14 @@ func twoHolders(p *analyze.Pass) error {
 			f.ObservedAt = h.at // with the second holder it begins
 		}
 	}
-	f.Message = msg.Sprintf("%s hold the VIP %s at the same time.", msg.List(names, 0), address)
+	f.Text = msg.Sprintf("%s hold the VIP %s at the same time.", msg.List(names, 0), address)
 	p.Report(f)
 	return nil
 }
 
 // byInterface finds the nodes with one virtual address on an interface: those
 // that keepalived or kube-vip are given, and the control-plane endpoint's.
-func byInterface(p *analyze.Pass) (out []holder, address string, looked bool) {
+func byInterface(p *analyze.Pass) (out []holder, address msg.Text, looked bool) {
 	addresses, _ := vip.Addresses.Try(p, nil)
 	if cfg, err := running.Config.Try(p, nil); err == nil {
 		if host, _ := endpoint.SplitHostPort(cfg.ControlPlaneEndpoint); endpoint.IsIP(host) {
@@ -118,7 +118,7 @@ func byInterface(p *analyze.Pass) (out []holder, address string, looked bool) {
 	}
 	for _, a := range addresses {
 		if len(holders[a]) > len(out) {
-			out, address = holders[a], a
+			out, address = holders[a], msg.Plain(a)
 		}
 	}
 	return out, address, seen > 1 && len(addresses) > 0
@@ -133,7 +133,7 @@ func everywhere(name string) bool {
 // byLogs finds the nodes on which one VRRP instance is master, or one address
 // kube-vip's, by the last word of its log, while all of them went on writing logs. open is an instance of
 // which the logs do not tell whether they did.
-func byLogs(p *analyze.Pass) (out []holder, address string, looked bool, open string) {
+func byLogs(p *analyze.Pass) (out []holder, address msg.Text, looked bool, open string) {
 	masters := map[string][]holder{}
 	var ends []time.Time
 	for _, n := range p.Nodes() {
@@ -163,7 +163,7 @@ func byLogs(p *analyze.Pass) (out []holder, address string, looked bool, open st
 		case ended && len(hs) > 1:
 			open = name
 		case !ended && len(hs) > len(out):
-			if out, address = hs, name; !endpoint.IsIP(name) {
+			if out, address = hs, msg.Plain(name); !endpoint.IsIP(name) {
 				address = msg.Sprintf("of keepalived instance %s", name)
 			}
 		}

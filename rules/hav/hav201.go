@@ -53,7 +53,7 @@ func lastObservation(p *analyze.Pass) error {
 		switch {
 		case age > time.Duration(p.Param("frozen"))*time.Second:
 			// Silence means a frozen store only if something was there to write.
-			sev, more := report.Medium, ""
+			sev, more := report.Medium, msg.Text("")
 			switch apiServers(p, time.Minute) {
 			case apiUp:
 				sev, more = report.Critical, msg.Text("An API server is running.")
@@ -72,15 +72,15 @@ func lastObservation(p *analyze.Pass) error {
 				}
 			}
 			p.Report(analyze.Finding{Subject: "store", Severity: sev, Confidence: report.Probable,
-				Message:  msg.Sprintf("Nothing has been written to etcd since %s, %s before collection. %s Every object's status dates from the last write.", bundle.FormatTime(last.Time), bundle.FormatDuration(age), more),
+				Text:     msg.Sprintf("Nothing has been written to etcd since %s, %s before collection. %s Every object's status dates from the last write.", bundle.FormatTime(last.Time), msg.Duration(age), more),
 				Evidence: []analyze.Evidence{analyze.See(ref, "last write with a timestamp: "+bundle.FormatTime(last.Time))}, ObservedAt: last.Time})
 			return nil
 		case age > 10*time.Second:
-			p.Report(analyze.Finding{Subject: "store", Severity: report.Info, Message: msg.Sprintf("The cluster state dates from %s, %s before collection.", bundle.FormatTime(last.Time), bundle.FormatDuration(age)),
+			p.Report(analyze.Finding{Subject: "store", Severity: report.Info, Text: msg.Sprintf("The cluster state dates from %s, %s before collection.", bundle.FormatTime(last.Time), msg.Duration(age)),
 				Evidence: []analyze.Evidence{analyze.See(ref, "last write with a timestamp: "+bundle.FormatTime(last.Time))}, ObservedAt: last.Time})
 		}
 	} else {
-		p.Report(analyze.Finding{Subject: "store", Severity: report.Info, Message: msg.Sprintf("The cluster state dates from %s, the last write to this database.", bundle.FormatTime(last.Time)),
+		p.Report(analyze.Finding{Subject: "store", Severity: report.Info, Text: msg.Sprintf("The cluster state dates from %s, the last write to this database.", bundle.FormatTime(last.Time)),
 			Evidence: []analyze.Evidence{analyze.See(ref, "last write with a timestamp: "+bundle.FormatTime(last.Time))}, ObservedAt: last.Time})
 	}
 	staleReady(p, set, func(bundle.Ref) time.Time { return last.Time })
@@ -127,7 +127,7 @@ func staleReady(p *analyze.Pass, set *objects.Set, lastWrite func(bundle.Ref) ti
 			continue
 		}
 		p.Report(analyze.Finding{Subject: "node " + n.Value.Name, Severity: report.Medium, Confidence: report.Probable,
-			Message:  msg.Sprintf("Node %s still appears Ready, but its lease has expired. It was last renewed at %s, %s before the last write to etcd.", n.Value.Name, bundle.FormatTime(*l.Value), bundle.FormatDuration(lastWrite(l.Ref).Sub(*l.Value))),
+			Text:     msg.Sprintf("Node %s still appears Ready, but its lease has expired. It was last renewed at %s, %s before the last write to etcd.", n.Value.Name, bundle.FormatTime(*l.Value), msg.Duration(lastWrite(l.Ref).Sub(*l.Value))),
 			Evidence: []analyze.Evidence{analyze.See(n.Ref, "Ready=True"), analyze.Context(l.Ref, "renewTime "+bundle.FormatTime(*l.Value))}, ObservedAt: *l.Value})
 	}
 }

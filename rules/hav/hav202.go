@@ -64,16 +64,16 @@ func contradiction(p *analyze.Pass) error {
 		case isReady == corev1.ConditionFalse && !serviceDown(p, nodes[i]):
 			// The kubelet itself says why it is not ready; nothing contradicts that.
 		case isReady != corev1.ConditionTrue && len(alive) > 0:
-			sev, more := report.Medium, ""
+			sev, more := report.Medium, msg.Text("")
 			if lastVote(p, nodes[i].Name) {
 				sev, more = report.High, msg.Text("Without its etcd member, the cluster would lose quorum.")
 			}
 			p.Report(analyze.Finding{Node: nodes[i], Subject: "node status", Severity: sev,
-				Message:  msg.Sentences(msg.Sprintf("The node is NotReady but still runs %s. Its Ready condition is %s.", msg.List(alive, 0), reasonOf(o.Value)), more),
+				Text:     msg.Sentences(msg.Sprintf("The node is NotReady but still runs %s. Its Ready condition is %s.", msg.List(alive, 0), reasonOf(o.Value)), more),
 				Evidence: append([]analyze.Evidence{analyze.See(o.Ref, "Ready="+string(isReady))}, proof...)})
 		case isReady == corev1.ConditionTrue && len(alive) == 0 && dead:
 			p.Report(analyze.Finding{Node: nodes[i], Subject: "node status", Severity: report.Medium,
-				Message:  "The node appears Ready, but no control-plane component is running on it.",
+				Text:     "The node appears Ready, but no control-plane component is running on it.",
 				Evidence: append([]analyze.Evidence{analyze.See(o.Ref, "Ready=True")}, proof...)})
 		}
 	}
@@ -102,7 +102,7 @@ func listedNotReady(p *analyze.Pass) error {
 	}
 	if len(names) > 0 {
 		p.Report(analyze.Finding{Subject: "nodes", Severity: report.Medium, Confidence: report.Probable, Evidence: ev,
-			Message: msg.Count(len(names), "kubectl lists %d node as NotReady (%s). The input does not show what is running on it.",
+			Text: msg.Count(len(names), "kubectl lists %d node as NotReady (%s). The input does not show what is running on it.",
 				"kubectl lists %d nodes as NotReady (%s). The input does not show what is running on them.", strings.Join(names, ", "))})
 	}
 	return nil
@@ -161,10 +161,10 @@ func serviceDown(p *analyze.Pass, n *bundle.Node) bool {
 	return runtime && !runs
 }
 
-func reasonOf(n *corev1.Node) string {
+func reasonOf(n *corev1.Node) msg.Text {
 	for _, c := range n.Status.Conditions {
 		if c.Type == corev1.NodeReady {
-			return strings.TrimSuffix(fmt.Sprintf("%s (%s)", c.Status, c.Reason), " ()")
+			return msg.Plain(strings.TrimSuffix(fmt.Sprintf("%s (%s)", c.Status, c.Reason), " ()"))
 		}
 	}
 	return msg.Text("missing")

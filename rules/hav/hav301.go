@@ -77,12 +77,12 @@ func noLeader(p *analyze.Pass) error {
 			if last.Time.Sub(renewed) <= stale {
 				if ended != nil && ended.FinishedAt.Sub(last.Time) < stale { // later, and the store is what stands still
 					p.Report(analyze.Finding{Subject: name, Severity: report.Medium, ObservedAt: ended.FinishedAt,
-						Message:  msg.Sprintf("%s on %s has exited but still holds the leader lease. There is no leader until another instance acquires the lease, which takes 15 s if one is running.", name, holder),
+						Text:     msg.Sprintf("%s on %s has exited but still holds the leader lease. There is no leader until another instance acquires the lease, which takes 15 s if one is running.", name, holder),
 						Evidence: []analyze.Evidence{analyze.See(l.Ref, "renewTime "+bundle.FormatTime(renewed)+" holder "+holder), analyze.Context(ended.Where(), name+" "+ended.State)}})
 				}
 				continue
 			}
-			text := msg.Sprintf("%s has no leader. Its lease was last renewed at %s, %s before the last write to etcd.", name, bundle.FormatTime(renewed), bundle.FormatDuration(last.Time.Sub(renewed)))
+			text := msg.Sprintf("%s has no leader. Its lease was last renewed at %s, %s before the last write to etcd.", name, bundle.FormatTime(renewed), msg.Duration(last.Time.Sub(renewed)))
 			switch {
 			case ended != nil:
 				text = msg.Sentences(text, msg.Sprintf("The last leader, on %s, has exited.", holder))
@@ -102,14 +102,14 @@ func noLeader(p *analyze.Pass) error {
 				}
 			}
 			ev = append(ev, lastWords(p, name)...)
-			p.Report(analyze.Finding{Subject: name, Severity: report.High, Message: text, Evidence: ev, ObservedAt: renewed})
+			p.Report(analyze.Finding{Subject: name, Severity: report.High, Text: text, Evidence: ev, ObservedAt: renewed})
 		}
 	}
 	if !told { // a scheduler may hold its lease and judge nothing
 		if n, oldest, refs := unscheduled(p, set, last.Time, stale); n > 0 {
 			refs[0].Role = report.RoleSubject
 			p.Report(analyze.Finding{Subject: "kube-scheduler", Severity: report.High, Confidence: report.Probable,
-				Message: msg.Sentences(msg.Text("kube-scheduler is not processing new pods."), pendingSince(n, oldest)), Evidence: refs, ObservedAt: oldest})
+				Text: msg.Sentences(msg.Text("kube-scheduler is not processing new pods."), pendingSince(n, oldest)), Evidence: refs, ObservedAt: oldest})
 			return nil
 		}
 	}
@@ -119,7 +119,7 @@ func noLeader(p *analyze.Pass) error {
 	return nil
 }
 
-func pendingSince(n int, oldest time.Time) string {
+func pendingSince(n int, oldest time.Time) msg.Text {
 	return msg.Count(n, "%d pod has been Pending since %s with no scheduling attempt.", "%d pods are Pending with no scheduling attempt, the oldest since %s.", bundle.FormatTime(oldest))
 }
 

@@ -62,14 +62,14 @@ func election(p *analyze.Pass) error {
 		}
 		if len(off) > 0 && instances > 1 {
 			off[0].Role = report.RoleSubject
-			p.Report(analyze.Finding{Subject: c, Severity: report.Critical, Kind: report.Fault, Reason: reason.LeaderElectionOff, Message: msg.Sprintf("%s has leader election disabled on %d of %d nodes.", c, len(off), instances), Evidence: off})
+			p.Report(analyze.Finding{Subject: c, Severity: report.Critical, Kind: report.Fault, Reason: reason.LeaderElectionOff, Text: msg.Sprintf("%s has leader election disabled on %d of %d nodes.", c, len(off), instances), Evidence: off})
 		}
 		logs.SortHits(lost)
 		for i := range lost {
 			j := i + int(p.Param("losses"))
 			if j < len(lost) && !lost[i].Time.IsZero() && lost[j].Time.Sub(lost[i].Time) <= time.Hour {
 				p.Report(analyze.Finding{Subject: c + " lease", Severity: report.Medium, Confidence: report.Probable,
-					Message:  msg.Sprintf("%s lost its leader lease %s within an hour. The first loss was at %s.", c, logs.Times(j-i+1), bundle.FormatTime(lost[i].Time)),
+					Text:     msg.Sprintf("%s lost its leader lease %s within an hour. The first loss was at %s.", c, msg.Times(j-i+1), bundle.FormatTime(lost[i].Time)),
 					Evidence: []analyze.Evidence{lost[i].See(), analyze.Context(lost[j].Ref(), lost[j].Excerpt())}, ObservedAt: lost[i].Time, Fix: stallFix()})
 				break
 			}

@@ -64,7 +64,7 @@ func listedDNS(p *analyze.Pass) error {
 		for f, lines := range n.Saved() {
 			for i, line := range lines {
 				if m := dnsRow.FindStringSubmatch(line); m != nil {
-					p.Report(analyze.Finding{Subject: "coredns", Severity: report.Medium, Message: msg.Sprintf("CoreDNS pod %s is not ready. Its status is %s (%s containers ready).", m[1], m[3], m[2]),
+					p.Report(analyze.Finding{Subject: "coredns", Severity: report.Medium, Text: msg.Sprintf("CoreDNS pod %s is not ready. Its status is %s (%s containers ready).", m[1], m[3], m[2]),
 						Evidence: []analyze.Evidence{analyze.See(f.Line(i+1), line)}})
 					return nil
 				}
@@ -106,13 +106,13 @@ func dnsPlacement(p *analyze.Pass) error {
 	f := analyze.Finding{Subject: "coredns", Severity: report.Medium, Evidence: ev}
 	switch {
 	case pods == 1:
-		f.Severity, f.Message = report.Low, msg.Sprintf("CoreDNS has only one replica, on %s.", on[0])
+		f.Severity, f.Text = report.Low, msg.Sprintf("CoreDNS has only one replica, on %s.", on[0])
 	case len(on) == 1 && running < pods:
-		f.Message = msg.Sprintf("CoreDNS runs only on %s, with %d of %d pods Running.", on[0], running, pods)
+		f.Text = msg.Sprintf("CoreDNS runs only on %s, with %d of %d pods Running.", on[0], running, pods)
 	case len(on) == 1 && others:
-		f.Message = msg.Sprintf("All %d CoreDNS pods run on %s.", running, on[0])
+		f.Text = msg.Sprintf("All %d CoreDNS pods run on %s.", running, on[0])
 	case workers && !slices.ContainsFunc(on, func(n string) bool { return !control[n] }):
-		f.Message = msg.Sprintf("All CoreDNS pods run on control-plane nodes (%s), although workers are available.", strings.Join(on, ", "))
+		f.Text = msg.Sprintf("All CoreDNS pods run on control-plane nodes (%s), although workers are available.", strings.Join(on, ", "))
 	default:
 		moved(p, set, on)
 		return nil
@@ -145,7 +145,7 @@ func moved(p *analyze.Pass, set *objects.Set, on []string) {
 			return false
 		}
 		p.Report(analyze.Finding{Subject: "coredns", Severity: report.Info, ObservedAt: since, Evidence: []analyze.Evidence{see},
-			Message: msg.Sprintf("CoreDNS moved from %s to %s, which is normal for a Deployment.", from, msg.List(on, 0))})
+			Text: msg.Sprintf("CoreDNS moved from %s to %s, which is normal for a Deployment.", from, msg.List(on, 0))})
 		return true
 	}
 	for _, o := range set.PodsIn("kube-system").Items {

@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -58,7 +59,8 @@ func membersAndNodes(p *analyze.Pass) error {
 			continue
 		}
 		stacked := false
-		var without, extra []string
+		var without []msg.Text
+		var extra []string
 		var leftover []*quorum.Member
 		var evidence []analyze.Evidence
 		var unlabelled []quorum.NodeObject
@@ -69,7 +71,7 @@ func membersAndNodes(p *analyze.Pass) error {
 				stacked = true
 			case elsewhere(v, c, n): // the nodes run two clusters: QRM112
 			default:
-				without = append(without, n.Name)
+				without = append(without, msg.Plain(n.Name))
 				evidence = append(evidence, analyze.Context(n.Ref, "control-plane Node "+n.Name+" has no etcd member"))
 			}
 		}
@@ -95,9 +97,9 @@ func membersAndNodes(p *analyze.Pass) error {
 		for _, n := range unlabelled {
 			if stacked {
 				p.Report(analyze.Finding{Subject: "label of " + n.Name, Severity: report.Low, Confidence: report.Probable,
-					Message:  msg.Sprintf("Node %s runs an etcd member but lacks the label node-role.kubernetes.io/control-plane.", n.Name),
+					Text:     msg.Sprintf("Node %s runs an etcd member but lacks the label node-role.kubernetes.io/control-plane.", n.Name),
 					Evidence: []analyze.Evidence{analyze.See(n.Ref, "Node "+n.Name+" has no control-plane label")},
-					Fix:      []report.Step{{Text: msg.Sprintf("Add the label node-role.kubernetes.io/control-plane to Node %s. Many tools find control-plane nodes by it.", n.Name)}}})
+					Fix:      []report.Step{look.Do(msg.Sprintf("Add the label node-role.kubernetes.io/control-plane to Node %s. Many tools find control-plane nodes by it.", n.Name))}})
 			}
 		}
 		if !stacked || len(without)+len(extra) == 0 || len(evidence) == 0 {
@@ -105,7 +107,7 @@ func membersAndNodes(p *analyze.Pass) error {
 		}
 		evidence[0].Role = report.RoleSubject
 		p.Report(analyze.Finding{Subject: "control planes and members", Severity: report.High, Confidence: report.Probable,
-			Message:  mismatch(without, extra, len(cps), len(c.Voters())),
+			Text:     mismatch(without, extra, len(cps), len(c.Voters())),
 			Evidence: evidence, Args: onlyMember(leftover)})
 	}
 	return nil
@@ -130,9 +132,9 @@ func openToPods(p *analyze.Pass, nodes *quorum.NodeObjects) {
 	for _, n := range cps {
 		if !n.Reserved {
 			p.Report(analyze.Finding{Subject: "taint of " + n.Name, Severity: report.Low,
-				Message:  msg.Sprintf("Control-plane node %s accepts regular pods because it lacks the taint that %s has.", n.Name, cps[i].Name),
+				Text:     msg.Sprintf("Control-plane node %s accepts regular pods because it lacks the taint that %s has.", n.Name, cps[i].Name),
 				Evidence: []analyze.Evidence{analyze.See(n.Ref, "Node "+n.Name+" has no control-plane taint"), analyze.Expect(cps[i].Ref, "Node "+cps[i].Name+" has the taint")},
-				Fix:      []report.Step{{Text: msg.Sprintf("Add the taint node-role.kubernetes.io/control-plane:NoSchedule to Node %s. Pods that already run there stay until they are deleted.", n.Name)}}})
+				Fix:      []report.Step{look.Do(msg.Sprintf("Add the taint node-role.kubernetes.io/control-plane:NoSchedule to Node %s. Pods that already run there stay until they are deleted.", n.Name))}})
 		}
 	}
 }
@@ -167,8 +169,8 @@ func elsewhere(v *quorum.View, own *quorum.Cluster, n quorum.NodeObject) bool {
 }
 
 // mismatch names the control-plane Nodes without a member and the members without such a Node.
-func mismatch(without, extra []string, nodes, voters int) string {
-	var parts []string
+func mismatch(without []msg.Text, extra []string, nodes, voters int) msg.Text {
+	var parts []msg.Text
 	if len(without) > 0 {
 		parts = append(parts, msg.Count(len(without), "%d control-plane node has no etcd member: %s.", "%d control-plane nodes have no etcd member: %s.", msg.List(without, 0)))
 	}

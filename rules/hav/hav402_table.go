@@ -44,12 +44,12 @@ func leftBehind(p *analyze.Pass, v *quorum.View) bool {
 	}
 	evidence[0].Role = report.RoleSubject
 	p.Report(analyze.Finding{Subject: "control planes and members", Severity: report.High, Confidence: report.Probable,
-		Message:  mismatch(nil, extra, cps, len(v.Clusters[0].Voters())),
+		Text:     mismatch(nil, extra, cps, len(v.Clusters[0].Voters())),
 		Evidence: append(evidence, analyze.Context(nodes[0].Ref, "the Nodes that kubectl lists")),
 		Args:     onlyMember(leftover),
 		Fix: []report.Step{
 			look.Etcdctl("Check that the other members are healthy and have quorum without this one.", look.EndpointHealth),
-			{Text: msg.Sprintf("Remove %s if the machine is gone for good (etcdctl member remove). Until then it counts toward the quorum.", msg.List(extra, 0))},
+			look.Do(msg.Sprintf("Remove %s if the machine is gone for good (etcdctl member remove). Until then it counts toward the quorum.", msg.List(extra, 0))),
 		}})
 	return true
 }

@@ -94,6 +94,6 @@ func single(p *analyze.Pass) error {
 			text = msg.Sentences(text, msg.Text("No etcd snapshot was found."))
 		}
 	}
-	p.Report(analyze.Finding{Subject: "control plane", Severity: sev, Message: text, Evidence: []analyze.Evidence{analyze.See(ref, excerpt)}})
+	p.Report(analyze.Finding{Subject: "control plane", Severity: sev, Text: text, Evidence: []analyze.Evidence{analyze.See(ref, excerpt)}})
 	return nil
 }

@@ -63,7 +63,7 @@ func seeAll(hits []logs.At, n int) []analyze.Evidence {
 func daysAgo(n *logs.Node, last logs.At) bool { return n.Age(last) > 24*time.Hour }
 
 // when is a sentence with the time of a log line, "" if that is unknown.
-func when(t time.Time) string {
+func when(t time.Time) msg.Text {
 	if t.IsZero() {
 		return ""
 	}
@@ -71,8 +71,8 @@ func when(t time.Time) string {
 }
 
 // often is a sentence that says how often, and when last, something was logged.
-func often(hits []logs.At) string {
-	times, last := logs.Seen(hits), hits[len(hits)-1].Time
+func often(hits []logs.At) msg.Text {
+	times, last := logs.SeenMessage(hits), hits[len(hits)-1].Time
 	switch {
 	case last.IsZero():
 		return msg.Sprintf("This was logged %s.", times)
@@ -83,7 +83,7 @@ func often(hits []logs.At) string {
 }
 
 // errorIs is a sentence that quotes an error, "" if there is none.
-func errorIs(err string) string {
+func errorIs(err string) msg.Text {
 	if err == "" {
 		return ""
 	}

@@ -114,13 +114,13 @@ func judgeMount(p *analyze.Pass, l *host.List[mount], point string, paths []stri
 		return
 	}
 	f := analyze.Finding{Subject: point, Severity: sev,
-		Message:  msg.Sentences(what, msg.Sprintf("It holds %s.", msg.List(paths, 0))),
-		Evidence: []analyze.Evidence{analyze.See(ref, what)}}
+		Text:     msg.Sentences(what, msg.Sprintf("It holds %s.", msg.List(paths, 0))),
+		Evidence: []analyze.Evidence{analyze.See(ref, what.String())}}
 	if room && sev == report.Medium { // writes succeed and the kubelet evicts nothing, so it explains no failure
 		f.Kind, f.Reason = report.Risk, reason.DiskNearlyFull
 	}
 	if big := largest(p, point); len(big) > 0 {
-		f.Message = msg.Sentences(f.Message, msg.Sprintf("The largest entry in the du output is %s.", big[0].Excerpt))
+		f.Text = msg.Sentences(f.Text, msg.Sprintf("The largest entry in the du output is %s.", big[0].Excerpt))
 		f.Evidence = append(f.Evidence, big...)
 	}
 	p.Report(f)
@@ -208,7 +208,7 @@ func diskWords(p *analyze.Pass, n *logs.Node) {
 	ev := seeAll(hits, 3)
 	ev[0].Role = report.RoleSubject
 	p.Report(analyze.Finding{Subject: "disk space in the logs", Severity: sev, Confidence: report.Probable,
-		Message: said, Evidence: ev, ObservedAt: hits[0].Time, EndedAt: ended})
+		Text: said, Evidence: ev, ObservedAt: hits[0].Time, EndedAt: ended})
 }
 
 // ofPod reports whether the kubelet tells of a path within a user's pod: its volume
@@ -263,7 +263,7 @@ func leftovers(p *analyze.Pass, ls []*host.Listing) {
 			sev = report.High
 		}
 		p.Report(analyze.Finding{Subject: "leftovers in " + l.Dir, Severity: sev, Confidence: report.Probable,
-			Message: msg.Sprintf("%s holds %s of tmp files next to a database of %s. They are left over from interrupted snapshot transfers, and etcd does not remove them.",
+			Text: msg.Sprintf("%s holds %s of tmp files next to a database of %s. They are left over from interrupted snapshot transfers, and etcd does not remove them.",
 				l.Dir, bundle.FormatBytes(size), bundle.FormatBytes(db)),
 			Evidence: append([]analyze.Evidence{analyze.See(l.Ref, "total "+bundle.FormatBytes(l.Total))}, ev...),
 			Fix: []report.Step{

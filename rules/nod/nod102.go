@@ -65,11 +65,11 @@ func unsuited(dir string, m mount) (analyze.Finding, bool) {
 	f := analyze.Finding{Subject: "etcd storage"}
 	switch {
 	case slices.Contains([]string{"tmpfs", "ramfs", "overlay", "aufs"}, m.FSType):
-		f.Severity, f.Message = report.Critical, msg.Sprintf("The etcd data directory %s is on %s and will be lost at the next reboot.", dir, m.FSType)
+		f.Severity, f.Text = report.Critical, msg.Sprintf("The etcd data directory %s is on %s and will be lost at the next reboot.", dir, m.FSType)
 	case slices.Contains(remote, m.FSType) || strings.HasPrefix(m.FSType, "fuse."):
-		f.Severity, f.Message = report.High, msg.Sprintf("The etcd data directory %s is on %s (%s), which is not safe for etcd.", dir, m.FSType, m.Device)
+		f.Severity, f.Text = report.High, msg.Sprintf("The etcd data directory %s is on %s (%s), which is not safe for etcd.", dir, m.FSType, m.Device)
 	}
-	return f, f.Message != ""
+	return f, f.Text != ""
 }
 
 func storage(p *analyze.Pass) error {
@@ -90,10 +90,10 @@ func storage(p *analyze.Pass) error {
 		img, _, shared := host.Covering(l, "/var/lib/containerd")
 		switch {
 		case ok && b.Rotational != nil && *b.Rotational && (!virtual(b) || slow(p)):
-			f.Severity, f.Message = report.Medium, msg.Sprintf("The etcd data directory %s is on %s, a rotational disk.", dir, b.Name)
+			f.Severity, f.Text = report.Medium, msg.Sprintf("The etcd data directory %s is on %s, a rotational disk.", dir, b.Name)
 			f.Evidence = append(f.Evidence, analyze.Context(bref, b.Name+" rotational"))
 		case shared && img.MountPoint == m.MountPoint && m.MountPoint != "/":
-			f.Severity, f.Message = report.Medium, msg.Sprintf("The etcd data directory %s shares file system %s with container images.", dir, m.MountPoint)
+			f.Severity, f.Text = report.Medium, msg.Sprintf("The etcd data directory %s shares file system %s with container images.", dir, m.MountPoint)
 		default:
 			return nil
 		}

@@ -59,21 +59,21 @@ func clockWrong(p *analyze.Pass) error {
 			if math.Abs(*c.OffsetSeconds) >= p.Param("critical") {
 				sev = report.Critical
 			}
-			by, source := math.Abs(*c.OffsetSeconds), cmp.Or(c.Source, msg.Text("unknown"))
+			by, source := math.Abs(*c.OffsetSeconds), cmp.Or(msg.Plain(c.Source), msg.Text("unknown"))
 			text := msg.Sprintf("The clock is %.1f s ahead of its time source (%s).", by, source)
 			if *c.OffsetSeconds < 0 {
 				text = msg.Sprintf("The clock is %.1f s behind its time source (%s).", by, source)
 			}
-			f := analyze.Finding{Subject: "clock offset", Severity: sev, Message: text,
+			f := analyze.Finding{Subject: "clock offset", Severity: sev, Text: text,
 				Evidence: []analyze.Evidence{analyze.See(c.Ref, fmt.Sprintf("offset %.3f s", *c.OffsetSeconds))}}
 			if cr := misjudged(p, time.Duration(*c.OffsetSeconds*float64(time.Second))); cr != nil {
 				f.Severity = report.Critical
-				f.Message = msg.Sentences(f.Message, msg.Sprintf("As a result, this node rejects the valid certificate %s.", cr.Name()))
+				f.Text = msg.Sentences(f.Text, msg.Sprintf("As a result, this node rejects the valid certificate %s.", cr.Name()))
 				f.Evidence = append(f.Evidence, analyze.Context(cr.Ref(), fmt.Sprintf("valid from %s to %s", bundle.FormatTime(cr.Cert().NotBefore), bundle.FormatTime(cr.Cert().NotAfter))))
 			}
 			p.Report(f)
 		case c.Synchronized != nil && !*c.Synchronized:
-			p.Report(analyze.Finding{Subject: "time service", Reason: reason.ClockNotSynchronized, Severity: report.Medium, Message: "The clock is not synchronized with any time source.",
+			p.Report(analyze.Finding{Subject: "time service", Reason: reason.ClockNotSynchronized, Severity: report.Medium, Text: "The clock is not synchronized with any time source.",
 				Evidence: []analyze.Evidence{analyze.See(c.Ref, "synchronized: no")}})
 		}
 	}
@@ -112,8 +112,8 @@ func peerClocks(p *analyze.Pass) (found bool) {
 	if err != nil {
 		return false
 	}
-	report := func(subject, text string, by time.Duration, ev []analyze.Evidence) {
-		f := analyze.Finding{Subject: subject, Severity: report.High, Confidence: report.Probable, Message: text, Evidence: ev} // no time: the clocks differ until somebody sets them
+	report := func(subject string, text msg.Text, by time.Duration, ev []analyze.Evidence) {
+		f := analyze.Finding{Subject: subject, Severity: report.High, Confidence: report.Probable, Text: text, Evidence: ev} // no time: the clocks differ until somebody sets them
 		if by.Seconds() >= p.Param("critical") {
 			f.Severity = report.Critical
 		}
@@ -121,7 +121,7 @@ func peerClocks(p *analyze.Pass) (found bool) {
 		found = true
 	}
 	if o := v.Of(p.Node()); o != nil && len(o.Others) > 0 {
-		by, others := bundle.FormatDuration(o.By.Abs()), msg.List(o.Others, 0)
+		by, others := msg.Duration(o.By.Abs()), msg.List(o.Others, 0)
 		text := msg.Sprintf("The clock was %s ahead of the clocks of %s.", by, others)
 		if o.By < 0 {
 			text = msg.Sprintf("The clock was %s behind the clocks of %s.", by, others)
@@ -132,7 +132,7 @@ func peerClocks(p *analyze.Pass) (found bool) {
 	members, _ := quorum.Joined.Try(p, nil)
 	for _, d := range v.Drifts {
 		if d.Ahead == p.Node() && d.Behind != p.Node() && d.Least().Seconds() >= p.Param("high") && (d.Behind == nil || v.Of(d.Behind) == nil) {
-			report("clock of peer "+d.Peer, msg.Sprintf("The clock was %s ahead of the clock of etcd peer %s. One of the two is wrong.", bundle.FormatDuration(d.By), members.Label(d.Peer)), d.By, []analyze.Evidence{d.Worst.See()})
+			report("clock of peer "+d.Peer, msg.Sprintf("The clock was %s ahead of the clock of etcd peer %s. One of the two is wrong.", msg.Duration(d.By), members.Label(d.Peer)), d.By, []analyze.Evidence{d.Worst.See()})
 		}
 	}
 	return found
@@ -160,7 +160,7 @@ func stepped(p *analyze.Pass, n *logs.Node) {
 			}
 			ref := s.Ref(b.Line, 0)
 			p.Report(analyze.Finding{Subject: "clock step", Severity: sev, Confidence: report.Possible,
-				Message:  msg.Sprintf("The clock jumped back by %s after %s.", bundle.FormatDuration(b.By), bundle.FormatTime(b.At)),
+				Text:     msg.Sprintf("The clock jumped back by %s after %s.", msg.Duration(b.By), bundle.FormatTime(b.At)),
 				Evidence: []analyze.Evidence{analyze.See(ref, "timestamp is earlier than that of the previous line")}, ObservedAt: b.At})
 			return
 		}
@@ -170,9 +170,9 @@ func stepped(p *analyze.Pass, n *logs.Node) {
 	}
 	at := told[len(told)-1]
 	f := analyze.Finding{Subject: "clock step", Severity: report.Medium, Confidence: report.Probable,
-		Message: msg.Sentences(msg.Text("The clock was stepped."), when(at.Time)), Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time}
+		Text: msg.Sentences(msg.Text("The clock was stepped."), when(at.Time)), Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time}
 	if off := offsetOf(at); off > 0 {
-		f.Message = msg.Sentences(msg.Sprintf("The clock was off by %s and was stepped.", bundle.FormatDuration(off)), when(at.Time))
+		f.Text = msg.Sentences(msg.Sprintf("The clock was off by %s and was stepped.", msg.Duration(off)), when(at.Time))
 		if off.Seconds() >= p.Param("critical") {
 			f.Severity = report.High
 		}
@@ -203,7 +203,7 @@ func seen(n *logs.Node, s *logs.Stream, b scan.Step, told []logs.At) bool {
 func notYetValid(p *analyze.Pass, n *logs.Node) {
 	if at, ok := n.Last(signature.APIServer, "token-not-yet-valid"); ok && at.Kept() && at.Lasts(time.Hour) {
 		p.Report(analyze.Finding{Subject: "clock", Severity: report.High, Confidence: report.Probable, Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time,
-			Message: "kube-apiserver rejects service account tokens as not yet valid. Either the clock of the API server that issued them was ahead, or this node's clock jumped back, for example at a boot without a time source.",
+			Text: "kube-apiserver rejects service account tokens as not yet valid. Either the clock of the API server that issued them was ahead, or this node's clock jumped back, for example at a boot without a time source.",
 			Fix: []report.Step{
 				look.Host("Compare the clock of every control-plane node with a time source. Check the hardware clock too, which sets the time at boot.", showClock),
 				{Text: "Correct the wrong clock and fix its time service. Then restart the pods whose tokens are still rejected."},
@@ -220,7 +220,7 @@ func notYetValid(p *analyze.Pass, n *logs.Node) {
 		}
 		if by := b.Sub(a); by.Seconds() >= p.Param("step") {
 			p.Report(analyze.Finding{Subject: "clock", Severity: report.High, Confidence: report.Probable, Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time,
-				Message: msg.Sprintf("A certificate is rejected as not yet valid because two clocks differ by %s or more. It is valid from %s and was rejected at %s.", bundle.FormatDuration(by), bundle.FormatTime(b), bundle.FormatTime(a)),
+				Text: msg.Sprintf("A certificate is rejected as not yet valid because two clocks differ by %s or more. It is valid from %s and was rejected at %s.", msg.Duration(by), bundle.FormatTime(b), bundle.FormatTime(a)),
 				Fix: []report.Step{
 					look.Host("Compare the clocks of this node and of the node that issued the certificate with a time source.", showClock),
 					{Text: "Correct the wrong clock and fix its time service. Then repeat what failed. The certificate does not need renewal."},

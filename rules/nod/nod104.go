@@ -42,7 +42,7 @@ func swapOn(p *analyze.Pass) error {
 			if at.Stat.Program == signature.Kubeadm {
 				who = msg.Text("kubeadm fails because swap is enabled.")
 			}
-			p.Report(analyze.Finding{Subject: "swap", Severity: report.High, Message: msg.Sentences(who, when(at.Time)),
+			p.Report(analyze.Finding{Subject: "swap", Severity: report.High, Text: msg.Sentences(who, when(at.Time)),
 				Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
 			return nil
 		}
@@ -76,7 +76,7 @@ func swapOn(p *analyze.Pass) error {
 		if !ok {
 			if failing(p) {
 				p.Report(analyze.Finding{Subject: "swap", Severity: report.High, Confidence: report.Possible,
-					Message: msg.Sprintf("%s is enabled, and the kubelet keeps failing. The kubelet exits when swap is enabled, unless failSwapOn: false is set. Its configuration is not in the input.", area), Evidence: ev})
+					Text: msg.Sprintf("%s is enabled, and the kubelet keeps failing. The kubelet exits when swap is enabled, unless failSwapOn: false is set. Its configuration is not in the input.", area), Evidence: ev})
 				return nil
 			}
 			p.Unknown(bundle.KindKubelet, p.Node(), bundle.NotCollected, "the kubelet's failSwapOn setting")
@@ -87,11 +87,11 @@ func swapOn(p *analyze.Pass) error {
 			if !controlPlaneSwap(cfg) || !controlPlane(p) {
 				return nil
 			}
-			p.Report(analyze.Finding{Subject: "swap", Severity: report.Low, Message: msg.Sprintf("%s is enabled, and pods on this control-plane node may use it.", area), Evidence: ev})
+			p.Report(analyze.Finding{Subject: "swap", Severity: report.Low, Text: msg.Sprintf("%s is enabled, and pods on this control-plane node may use it.", area), Evidence: ev})
 			return nil
 		}
 		p.Report(analyze.Finding{Subject: "swap", Severity: report.High,
-			Message:  msg.Sprintf("%s is enabled and failSwapOn is not false, so the kubelet will fail at its next start.", area),
+			Text:     msg.Sprintf("%s is enabled and failSwapOn is not false, so the kubelet will fail at its next start.", area),
 			Evidence: append(ev, analyze.Context(cfg.Ref("/failSwapOn"), "failSwapOn is true by default"))})
 		return nil
 	}

@@ -45,7 +45,7 @@ func cgroupDriver(p *analyze.Pass) error {
 	n, lerr := logs.OnNode.Try(p, p.Node())
 	if lerr == nil {
 		if at, ok := n.Last(0, "cgroup-path-mismatch"); ok && !longOver(n, at) {
-			p.Report(analyze.Finding{Subject: "cgroup driver", Severity: report.High, Message: "The container runtime uses the systemd cgroup driver, but the kubelet uses cgroupfs. runc rejects the kubelet's cgroup paths.",
+			p.Report(analyze.Finding{Subject: "cgroup driver", Severity: report.High, Text: "The container runtime uses the systemd cgroup driver, but the kubelet uses cgroupfs. runc rejects the kubelet's cgroup paths.",
 				Evidence: []analyze.Evidence{at.See()},
 				Fix: []report.Step{
 					{Text: "Set cgroupDriver: systemd in the kubelet's configuration, then restart the kubelet."},
@@ -55,7 +55,7 @@ func cgroupDriver(p *analyze.Pass) error {
 		}
 		if at, ok := n.Last(signature.Kubelet, "cgroup-driver-differs"); ok && !worksSince(n, at) {
 			p.Report(analyze.Finding{Subject: "cgroup driver", Severity: report.High,
-				Message:  msg.Sprintf("The kubelet exits because its cgroup driver is %s and the container runtime's is %s.", orUnknown(at.Value("kubelet")), orUnknown(at.Value("runtime"))),
+				Text:     msg.Sprintf("The kubelet exits because its cgroup driver is %s and the container runtime's is %s.", orUnknown(at.Value("kubelet")), orUnknown(at.Value("runtime"))),
 				Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
 			return nil
 		}
@@ -85,8 +85,8 @@ func cgroupDriver(p *analyze.Pass) error {
 		return nil
 	}
 	p.Report(analyze.Finding{Subject: "cgroup driver", Severity: report.High, Confidence: report.Probable,
-		Message:  msg.Sprintf("The kubelet uses the %s cgroup driver, but containerd uses %s. In containerd's configuration: %s.", want, have, excerpt),
-		Evidence: []analyze.Evidence{analyze.See(ref, excerpt), analyze.Expect(cfg.Ref("/cgroupDriver"), "cgroupDriver: "+want)}})
+		Text:     msg.Sprintf("The kubelet uses the %s cgroup driver, but containerd uses %s. In containerd's configuration: %s.", want, have, excerpt),
+		Evidence: []analyze.Evidence{analyze.See(ref, excerpt.String()), analyze.Expect(cfg.Ref("/cgroupDriver"), "cgroupDriver: "+want)}})
 	return nil
 }
 
@@ -94,15 +94,15 @@ func cgroupDriver(p *analyze.Pass) error {
 // every attempt repeats.
 func longOver(n *logs.Node, at logs.At) bool { return n.Age(at) > time.Hour }
 
-func orUnknown(s string) string { return cmp.Or(s, msg.Text("unknown")) }
+func orUnknown(s string) msg.Text { return cmp.Or(msg.Plain(s), msg.Text("unknown")) }
 
 // runtimeDriver reports whether the runtime lets systemd manage control groups.
-func runtimeDriver(p *analyze.Pass) (systemd bool, ref bundle.Ref, excerpt string, ok bool) {
+func runtimeDriver(p *analyze.Pass) (systemd bool, ref bundle.Ref, excerpt msg.Text, ok bool) {
 	if c, err := host.Containerd.Try(p, p.Node()); err == nil && c.SystemdCgroup != nil {
-		return *c.SystemdCgroup, c.Ref, c.Excerpt, true
+		return *c.SystemdCgroup, c.Ref, msg.Plain(c.Excerpt), true
 	}
 	if v, err := cri.OnNode.Try(p, p.Node()); err == nil && v.SystemdCgroup != nil {
-		return *v.SystemdCgroup, v.InfoRef, fmt.Sprintf("SystemdCgroup: %v", *v.SystemdCgroup), true
+		return *v.SystemdCgroup, v.InfoRef, msg.Plain(fmt.Sprintf("SystemdCgroup: %v", *v.SystemdCgroup)), true
 	}
 	// What containerd does by itself depends on its version: it counts where sandboxes are lost.
 	if c, err := host.Containerd.Try(p, p.Node()); err == nil && c.Default && c.NoCRI == nil && sandboxesLost(p) {

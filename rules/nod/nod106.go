@@ -49,7 +49,7 @@ func kubeletDown(p *analyze.Pass) error {
 	var fix []report.Step
 	var why report.Reason
 	var args report.Args
-	looked, down, what := false, false, ""
+	looked, down, what := false, false, msg.Text("")
 	if l, err := host.Units.Try(p, p.Node()); err == nil {
 		for i, u := range l.Items {
 			if u.Name != "kubelet.service" || u.ActiveState == "" {
@@ -100,7 +100,7 @@ func kubeletDown(p *analyze.Pass) error {
 		sev = report.Critical
 		what = msg.Sentences(what, msg.Sprintf("%s is down and cannot restart without the kubelet.", dead))
 	}
-	p.Report(analyze.Finding{Subject: "kubelet", Severity: sev, Message: what, Evidence: ev, Fix: fix, Reason: why, Reported: why != "", Args: args})
+	p.Report(analyze.Finding{Subject: "kubelet", Severity: sev, Text: what, Evidence: ev, Fix: fix, Reason: why, Reported: why != "", Args: args})
 	return nil
 }
 

@@ -19,8 +19,9 @@ import (
 // fatalKubelet are texts with which the kubelet ends, what they mean, and what to do
 // about those that no other rule is about; the particular before the general.
 var fatalKubelet = []struct {
-	id, what string
-	fix      []report.Step
+	id   string
+	what msg.Text
+	fix  []report.Step
 }{
 	{"unknown-flag", msg.Text("it rejects a flag"), dropWord},
 	{"kubelet-flag-invalid", msg.Text("it rejects a flag"), dropWord},
@@ -76,7 +77,7 @@ func lostConfig(n *bundle.Node, e *end) string {
 func newState(file string) []report.Step {
 	return []report.Step{
 		{Text: "Drain the node if its pods have exclusive CPUs or memory, because these will be assigned again."},
-		{Text: msg.Sprintf("Move %s aside and start the kubelet, which writes a new one. Running containers are not affected.", file)},
+		look.Do(msg.Sprintf("Move %s aside and start the kubelet, which writes a new one. Running containers are not affected.", file)),
 	}
 }
 
@@ -86,9 +87,9 @@ type end struct {
 	stream  *logs.Stream
 	line    int
 	offset  int64
-	rank    int    // how much it explains: the least is best
-	cause   string // whole sentences
-	err     string // the error that cause quotes
+	rank    int      // how much it explains: the least is best
+	cause   msg.Text // whole sentences
+	err     string   // the error that cause quotes
 	excerpt string
 	fix     []report.Step
 	reason  report.Reason // of the text, if it has one
@@ -135,7 +136,7 @@ func ends(n *logs.Node) []end {
 
 // exitCause says why the kubelet exits. name is the flag or feature gate at fault.
 // Any argument may be empty.
-func exitCause(why, name, err string) string {
+func exitCause(why msg.Text, name, err string) msg.Text {
 	switch {
 	case why == "" && err == "":
 		return msg.Text("The kubelet exits with an error.")

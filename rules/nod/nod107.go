@@ -52,7 +52,7 @@ func runtimeDown(p *analyze.Pass) error {
 			if name := strings.TrimSuffix(u.Name, ".service"); (name == "containerd" || name == "crio") && u.ActiveState != "" {
 				looked = true
 				if u.ActiveState != "active" && u.LoadState != "not-found" && !another {
-					f := analyze.Finding{Subject: name, Severity: report.Critical, Message: msg.Sprintf("%s is not running (unit state: %s).", name, strings.TrimSpace(u.ActiveState+" "+strings.TrimSuffix(u.Result, "success"))),
+					f := analyze.Finding{Subject: name, Severity: report.Critical, Text: msg.Sprintf("%s is not running (unit state: %s).", name, strings.TrimSpace(u.ActiveState+" "+strings.TrimSuffix(u.Result, "success"))),
 						Evidence: []analyze.Evidence{analyze.See(l.Refs[i], u.Name+" "+u.ActiveState)}}
 					if u.ActiveState == "inactive" && u.Result == "success" {
 						f.Args.StoppedUnit = u.Name
@@ -76,7 +76,7 @@ func runtimeDown(p *analyze.Pass) error {
 	}
 	if err == nil {
 		if c, ok := v.Conditions["RuntimeReady"]; ok && !c.Status {
-			p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Message: msg.Sentences(msg.Text("The container runtime reports that it is not ready."), errorIs(strings.TrimSpace(c.Reason+" "+c.Message))),
+			p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Text: msg.Sentences(msg.Text("The container runtime reports that it is not ready."), errorIs(strings.TrimSpace(c.Reason+" "+c.Message))),
 				Evidence: []analyze.Evidence{analyze.See(c.Ref, c.Reason)}})
 		}
 	}
@@ -94,26 +94,26 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 		if r.LastTimed-f.Number > 12 || r.Last.Sub(f.Time) > time.Duration(p.Param("recent"))*time.Minute || worksSince(n, logs.At{Hit: scan.Hit{Time: f.Time}}) {
 			continue // it came up again
 		}
-		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: msg.Sentences(msg.Text("The container runtime does not start."), errorIs(f.Message), when(f.Time)),
+		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Text: msg.Sentences(msg.Text("The container runtime does not start."), errorIs(f.Message), when(f.Time)),
 			Evidence: []analyze.Evidence{analyze.See(f.Stream.Ref(f.Number, f.Offset), f.Excerpt)}, ObservedAt: f.Time,
 			Fix: []report.Step{{Text: "Fix the cause of the error, then restart the service that starts the container runtime. Running containers are not affected."}}})
 		return
 	}
 	if at, ok := n.Last(signature.Containerd, "containerd-failed", "containerd-config-unsupported"); ok && fresh(at) && !worksSince(n, at) {
-		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: msg.Sentences(msg.Text("The container runtime does not start."), errorIs(at.Value("error")), when(at.Time)),
+		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Text: msg.Sentences(msg.Text("The container runtime does not start."), errorIs(at.Value("error")), when(at.Time)),
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
 		return
 	}
 	if runs := n.Runs(signature.Containerd); len(runs) > 0 {
 		if r := runs[len(runs)-1]; r.Result != "" && r.Failed() && r.Last.Number > 0 && !worksSince(n, logs.At{Hit: scan.Hit{Time: r.To}}) {
 			p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, ObservedAt: r.To, BeganEarlier: len(runs) > 1,
-				Message:  msg.Sprintf(`%s has failed (%s). Its last log line is "%s".`, r.Unit, r.Result, r.Last.Text()),
+				Text:     msg.Sprintf(`%s has failed (%s). Its last log line is "%s".`, r.Unit, r.Result, r.Last.Text()),
 				Evidence: []analyze.Evidence{analyze.See(r.Stream.Ref(r.Last.Number, r.Last.Offset), r.Last.Excerpt)}})
 			return
 		}
 	}
 	if at, ok := n.Last(signature.Kubelet, "docker-unreachable"); ok && fresh(at) && !worksSince(n, at) {
-		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: msg.Sentences(msg.Text("Docker is not running. The kubelet cannot connect to the Docker daemon."), when(at.Time)),
+		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Text: msg.Sentences(msg.Text("Docker is not running. The kubelet cannot connect to the Docker daemon."), when(at.Time)),
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at),
 			Fix: []report.Step{
 				look.Host("Find out what stopped Docker, then start it. The kubelet recreates the missing containers.", "journalctl -u docker -n 50 --no-pager"),
@@ -122,12 +122,12 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 		return
 	}
 	if at, ok := n.Last(signature.Kubelet|signature.Kubeadm|signature.Events, "cri-validation-failed"); ok && fresh(at) && !worksSince(n, at) {
-		f := analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: msg.Sentences(msg.Text("The kubelet cannot connect to the container runtime."), when(at.Time)),
+		f := analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Text: msg.Sentences(msg.Text("The kubelet cannot connect to the container runtime."), when(at.Time)),
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)}
 		if strings.Contains(at.Excerpt(), "unknown service runtime.v1") {
 			withoutCRI(p, n, &f)
 		} else if at := at.Excerpt(); strings.Contains(at, "dockershim") || strings.Contains(at, "missing address") {
-			f.Message = "The kubelet is configured for dockershim, which was removed in Kubernetes 1.24."
+			f.Text = "The kubelet is configured for dockershim, which was removed in Kubernetes 1.24."
 			f.Fix = []report.Step{
 				look.Host("Find the socket of the installed runtime: containerd with its CRI plugin, or Docker through cri-dockerd.", "ls -l /run/containerd/containerd.sock /run/cri-dockerd.sock"),
 				{Text: "Set the kubelet's --container-runtime-endpoint to that socket, then restart the kubelet. Pods that ran under Docker are recreated, and etcd keeps its data."},
@@ -138,24 +138,24 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 		return
 	}
 	if at, ok := n.Last(0, "preflight-cri"); ok && fresh(at) && !worksSince(n, at) {
-		p.Report(analyze.Finding{Subject: "runtime", Severity: report.High, Confidence: report.Probable, Message: msg.Sentences(msg.Text("kubeadm's preflight check of the container runtime fails."), said.Quote(at, "")),
+		p.Report(analyze.Finding{Subject: "runtime", Severity: report.High, Confidence: report.Probable, Text: msg.Sentences(msg.Text("kubeadm's preflight check of the container runtime fails."), said.QuoteMessage(at, "")),
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time})
 		return
 	}
 	if at, ok := n.Last(signature.Kubelet, "runtime-down"); ok && fresh(at) && !worksSince(n, at) {
-		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Message: msg.Sentences(msg.Text("The kubelet reports that the container runtime is down."), when(at.Time)),
+		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Text: msg.Sentences(msg.Text("The kubelet reports that the container runtime is down."), when(at.Time)),
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
 		return
 	}
 	if at, ok := n.Last(signature.Kubelet, "pleg-unhealthy", "pleg-inactive"); ok && fresh(at) {
-		p.Report(analyze.Finding{Subject: "runtime", Severity: report.High, Confidence: report.Probable, Message: msg.Sentences(msg.Text("The container runtime is too slow to list its containers (PLEG is not healthy)."), when(at.Time)),
+		p.Report(analyze.Finding{Subject: "runtime", Severity: report.High, Confidence: report.Probable, Text: msg.Sentences(msg.Text("The container runtime is too slow to list its containers (PLEG is not healthy)."), when(at.Time)),
 			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
 		return
 	}
 	if hits := n.Hits(0, "sandbox-image-failed"); len(hits) >= 2 && fresh(hits[len(hits)-1]) {
 		at := hits[len(hits)-1]
 		p.Report(analyze.Finding{Subject: "sandbox image", Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
-			Message:  msg.Sentences(msg.Sprintf("No pod can start because the sandbox image %s is not on the node and cannot be pulled.", at.Value("image")), often(hits)),
+			Text:     msg.Sentences(msg.Sprintf("No pod can start because the sandbox image %s is not on the node and cannot be pulled.", at.Value("image")), often(hits)),
 			Evidence: []analyze.Evidence{at.See()},
 			Fix: []report.Step{
 				checkRegistry,
@@ -165,7 +165,7 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 	}
 	if at, ok := n.Last(signature.Kubelet, "network-not-ready-condition", "network-not-ready"); ok && fresh(at) && n.Excerpt(signature.Kubelet) {
 		p.Report(analyze.Finding{Subject: "network plugin", Severity: report.Medium, Confidence: report.Probable, ObservedAt: n.Since(at),
-			Message:  msg.Sentences(msg.Text("The pod network (CNI) is not ready. The Node stays NotReady, and only hostNetwork pods run."), said.Quote(at, "")),
+			Text:     msg.Sentences(msg.Text("The pod network (CNI) is not ready. The Node stays NotReady, and only hostNetwork pods run."), said.QuoteMessage(at, "")),
 			Evidence: []analyze.Evidence{at.See()},
 			Fix: []report.Step{
 				look.Anywhere("Find out why the network plugin's pod does not run on this node. A new cluster has no plugin until you install one. Restarting the kubelet or the runtime does not help.", "kubectl get daemonsets -A"),
@@ -191,7 +191,7 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 		why := because(cmp.Or(last.Value("error"), last.Value("err")))
 		text := msg.Sentences(msg.Text("The container runtime fails to start control-plane containers."), errorIs(why), often(hits))
 		p.Report(analyze.Finding{Subject: "control-plane containers", Severity: report.High, Confidence: report.Probable,
-			Message: text, Evidence: seeAll(hits, 3), ObservedAt: hits[0].Time, Fix: cure(why)})
+			Text: text, Evidence: seeAll(hits, 3), ObservedAt: hits[0].Time, Fix: cure(why)})
 	}
 }
 
@@ -199,16 +199,16 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 // its CRI plugin is switched off, as Docker's packages of containerd do, did not
 // load, or is older than CRI v1.
 func withoutCRI(p *analyze.Pass, n *logs.Node, f *analyze.Finding) {
-	f.Message = "The container runtime does not serve the CRI v1 API, which the kubelet requires."
+	f.Text = "The container runtime does not serve the CRI v1 API, which the kubelet requires."
 	if c, err := host.Containerd.Try(p, p.Node()); err == nil && c.NoCRI != nil {
-		f.Message = msg.Sentences(f.Message, msg.Text("Its configuration disables the CRI plugin."))
+		f.Text = msg.Sentences(f.Text, msg.Text("Its configuration disables the CRI plugin."))
 		f.Evidence = append([]analyze.Evidence{*c.NoCRI}, analyze.Context(f.Evidence[0].Ref, f.Evidence[0].Excerpt))
-		f.Fix = []report.Step{{Text: msg.Sprintf("Remove cri from disabled_plugins in %s.", c.NoCRI.Ref.Origin)}, restartRuntime}
+		f.Fix = []report.Step{look.Do(msg.Sprintf("Remove cri from disabled_plugins in %s.", c.NoCRI.Ref.Origin)), restartRuntime}
 		return
 	}
 	for _, at := range slices.Backward(n.Hits(signature.Containerd, "plugin-load-failed")) {
 		if id := at.Value("id"); strings.Contains(id, ".cri") {
-			f.Message = msg.Sentences(f.Message, msg.Text("Its CRI plugin failed to load."), errorIs(at.Value("error")))
+			f.Text = msg.Sentences(f.Text, msg.Text("Its CRI plugin failed to load."), errorIs(at.Value("error")))
 			f.Evidence = append([]analyze.Evidence{at.See()}, analyze.Context(f.Evidence[0].Ref, f.Evidence[0].Excerpt))
 			f.Fix = []report.Step{
 				{Text: "Back up containerd's config.toml, then correct the setting that the error names."},
@@ -242,7 +242,7 @@ func pulls(p *analyze.Pass, v *cri.View, n *logs.Node) {
 		if len(hits) > 0 && n.Age(hits[len(hits)-1]) <= time.Duration(p.Param("recent"))*time.Minute {
 			at := hits[len(hits)-1]
 			p.Report(analyze.Finding{Subject: "image of a component", Reason: reason.ImagePullFailed, Severity: report.High, Confidence: report.Probable, ObservedAt: n.Since(at),
-				Message: msg.Sentences(msg.Text("The image of a control-plane component cannot be pulled."), said.Quote(at, "")), Evidence: []analyze.Evidence{at.See()}, Fix: bringImage})
+				Text: msg.Sentences(msg.Text("The image of a control-plane component cannot be pulled."), said.QuoteMessage(at, "")), Evidence: []analyze.Evidence{at.See()}, Fix: bringImage})
 		}
 		return
 	}
@@ -261,7 +261,7 @@ func pulls(p *analyze.Pass, v *cri.View, n *logs.Node) {
 				break
 			}
 			p.Report(analyze.Finding{Subject: "image of " + name, Component: report.ComponentName(name), Reason: reason.ImagePullFailed, Severity: report.High, Confidence: report.Probable, ObservedAt: n.Since(at),
-				Message:  msg.Sprintf("The %s image %s cannot be pulled.", name, img),
+				Text:     msg.Sprintf("The %s image %s cannot be pulled.", name, img),
 				Fix:      bringImage,
 				Evidence: []analyze.Evidence{analyze.See(pod.ImageRef(), "image: "+img), analyze.Context(at.Ref(), at.Excerpt())}})
 			break
@@ -304,7 +304,7 @@ func images(p *analyze.Pass, v *cri.View, n *logs.Node) {
 				}
 			}
 		}
-		p.Report(analyze.Finding{Subject: "image of " + name, Component: report.ComponentName(name), Reason: reason.ImagePullFailed, Severity: sev, Message: said, Evidence: ev, Fix: bringImage})
+		p.Report(analyze.Finding{Subject: "image of " + name, Component: report.ComponentName(name), Reason: reason.ImagePullFailed, Severity: sev, Text: said, Evidence: ev, Fix: bringImage})
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/lazyregexp"
@@ -82,7 +83,7 @@ func askedInVain(p *analyze.Pass, n *logs.Node, watched []string) {
 		comm := at.Value("comm")
 		if i := slices.IndexFunc(watched, func(name string) bool { return comm == name[:min(len(name), 15)] }); i >= 0 {
 			p.Report(analyze.Finding{Subject: watched[i], Severity: report.Medium, Confidence: report.Possible, Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time,
-				Message: msg.Sentences(msg.Sprintf("The node ran out of memory when %s requested more. The log does not show which process the kernel killed.", watched[i]), when(at.Time))})
+				Text: msg.Sentences(msg.Sprintf("The node ran out of memory when %s requested more. The log does not show which process the kernel killed.", watched[i]), when(at.Time))})
 			return
 		}
 	}
@@ -147,19 +148,19 @@ func oomKill(p *analyze.Pass) error {
 		if kills == len(hits) && daysAgo(n, hits[len(hits)-1]) {
 			sev = report.Medium
 		}
-		text := msg.Sprintf("%s was OOM-killed (out of memory) %s.", name, logs.Times(kills))
+		text := msg.Sprintf("%s was OOM-killed (out of memory) %s.", name, msg.Times(kills))
 		if !first.IsZero() {
 			text = msg.Sentences(text, msg.Sprintf("The first kill was at %s.", bundle.FormatTime(first)))
 		}
 		if len(hits) > 0 && hits[len(hits)-1].Value("rss") != "" {
 			text = msg.Sentences(text, msg.Sprintf("Its resident memory was %s.", strings.TrimSpace(hits[len(hits)-1].Value("rss"))))
 		}
-		f := analyze.Finding{Subject: name, Severity: sev, Message: text,
+		f := analyze.Finding{Subject: name, Severity: sev, Text: text,
 			Evidence: ev, ObservedAt: first}
 		if pod, limit := memoryLimit(p, name); pod != nil {
-			f.Message = msg.Sentences(f.Message, msg.Sprintf("Its manifest sets a memory limit of %s.", limit))
+			f.Text = msg.Sentences(f.Text, msg.Sprintf("Its manifest sets a memory limit of %s.", limit))
 			f.Evidence = append(f.Evidence, analyze.Expect(pod.Ref(fmt.Sprintf("/spec/containers/%d/resources/limits/memory", pod.Main())), "limits.memory: "+limit))
-			f.Fix = []report.Step{{Text: msg.Sprintf("Remove limits.memory from the pod of %s, or raise it well above what the process needs.", name)}}
+			f.Fix = []report.Step{look.Do(msg.Sprintf("Remove limits.memory from the pod of %s, or raise it well above what the process needs.", name))}
 		}
 		p.Report(f)
 	}

@@ -50,19 +50,19 @@ func undersized(p *analyze.Pass) error {
 		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "CPUs and memory of the machine")
 	}
 	if m.CPUs > 0 && float64(m.CPUs) < p.Param("cpus") {
-		p.Report(analyze.Finding{Subject: "CPUs", Severity: report.Medium, Message: msg.Count(m.CPUs, "The machine has %d CPU, but kubeadm requires %.0f.", "The machine has %d CPUs, but kubeadm requires %.0f.", p.Param("cpus")),
+		p.Report(analyze.Finding{Subject: "CPUs", Severity: report.Medium, Text: msg.Count(m.CPUs, "The machine has %d CPU, but kubeadm requires %.0f.", "The machine has %d CPUs, but kubeadm requires %.0f.", p.Param("cpus")),
 			Evidence: []analyze.Evidence{analyze.See(m.Ref.At(0, "/cpus"), fmt.Sprint(m.CPUs))}})
 	}
 	if m.MemTotal > 0 && float64(m.MemTotal) < p.Param("memory")*1e6 {
-		p.Report(analyze.Finding{Subject: "memory", Severity: report.Medium, Message: msg.Sprintf("The machine has %s of memory, but kubeadm requires %.0f MB.", bundle.FormatBytes(m.MemTotal), p.Param("memory")),
+		p.Report(analyze.Finding{Subject: "memory", Severity: report.Medium, Text: msg.Sprintf("The machine has %s of memory, but kubeadm requires %.0f MB.", bundle.FormatBytes(m.MemTotal), p.Param("memory")),
 			Evidence: []analyze.Evidence{analyze.See(m.Ref.At(0, "/memTotal"), bundle.FormatBytes(m.MemTotal))}})
 	} else if q, ref, ok := quota(p); ok && m.MemTotal > 0 && m.MemTotal < q {
-		p.Report(analyze.Finding{Subject: "memory", Severity: report.Medium, Message: msg.Sprintf("The machine has %s of memory, less than the etcd quota of %s.", bundle.FormatBytes(m.MemTotal), bundle.FormatBytes(q)),
+		p.Report(analyze.Finding{Subject: "memory", Severity: report.Medium, Text: msg.Sprintf("The machine has %s of memory, less than the etcd quota of %s.", bundle.FormatBytes(m.MemTotal), bundle.FormatBytes(q)),
 			Evidence: []analyze.Evidence{analyze.See(m.Ref.At(0, "/memTotal"), bundle.FormatBytes(m.MemTotal)), analyze.Expect(ref, "quota-backend-bytes")}})
 	}
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil {
 		if at, ok := n.Last(signature.Etcd|signature.APIServer|signature.Kubelet, "too-many-open-files"); ok && !daysAgo(n, at) {
-			p.Report(analyze.Finding{Subject: "descriptors", Severity: report.Medium, Confidence: report.Probable, Message: msg.Sentences(msg.Text("A control-plane process ran out of file descriptors (too many open files)."), when(at.Time)),
+			p.Report(analyze.Finding{Subject: "descriptors", Severity: report.Medium, Confidence: report.Probable, Text: msg.Sentences(msg.Text("A control-plane process ran out of file descriptors (too many open files)."), when(at.Time)),
 				Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
 			return nil
 		}
@@ -70,7 +70,7 @@ func undersized(p *analyze.Pass) error {
 	if l, err := host.Processes.Try(p, p.Node()); err == nil {
 		for i, pr := range l.Items {
 			if (pr.Is(staticpod.Etcd) || pr.Is(staticpod.APIServer)) && pr.FileLimit > 0 && float64(pr.FileLimit) < p.Param("files") {
-				p.Report(analyze.Finding{Subject: "descriptors of " + pr.Comm, Severity: report.Low, Message: msg.Sprintf("%s is limited to %d open files.", pr.Comm, pr.FileLimit),
+				p.Report(analyze.Finding{Subject: "descriptors of " + pr.Comm, Severity: report.Low, Text: msg.Sprintf("%s is limited to %d open files.", pr.Comm, pr.FileLimit),
 					Evidence: []analyze.Evidence{analyze.See(l.Refs[i], fmt.Sprintf("fileLimit %d", pr.FileLimit))}})
 			}
 		}

@@ -72,7 +72,7 @@ func portTaken(p *analyze.Pass) error {
 				continue
 			}
 			p.Report(analyze.Finding{Subject: fmt.Sprintf("port %d", s.Port), Severity: report.High,
-				Message:  msg.Sprintf("Port %d, which %s needs, is in use by %s (PID %d).", s.Port, own, s.Comm, s.PID),
+				Text:     msg.Sprintf("Port %d, which %s needs, is in use by %s (PID %d).", s.Port, own, s.Comm, s.PID),
 				Evidence: []analyze.Evidence{analyze.See(l.Refs[i], fmt.Sprintf("%s:%d %s", s.Address, s.Port, s.Comm))}})
 		}
 	}
@@ -97,11 +97,11 @@ func portTaken(p *analyze.Pass) error {
 // taken reports a component that ended because its port is another's: by its own words.
 func taken(p *analyze.Pass, component, addr string, at time.Time, line analyze.Evidence) {
 	f := analyze.Finding{Subject: "port of " + component, Severity: report.High, Confidence: report.Probable, Reported: true, Evidence: []analyze.Evidence{line}, ObservedAt: at,
-		Message: msg.Sentences(msg.Sprintf("%s exited because a port is already in use.", component), when(at))}
+		Text: msg.Sentences(msg.Sprintf("%s exited because a port is already in use.", component), when(at))}
 	if _, port, err := net.SplitHostPort(addr); err == nil {
-		f.Message = msg.Sentences(msg.Sprintf("%s exited because port %s is already in use.", component, port), when(at))
+		f.Text = msg.Sentences(msg.Sprintf("%s exited because port %s is already in use.", component, port), when(at))
 		if bind, ok := proxied(p, port); ok {
-			f.Message = msg.Sentences(f.Message, msg.Text("haproxy on this node is configured to listen on the same port."))
+			f.Text = msg.Sentences(f.Text, msg.Text("haproxy on this node is configured to listen on the same port."))
 			f.Evidence, f.Fix = append(f.Evidence, bind), twoPorts
 		}
 	}

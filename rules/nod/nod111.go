@@ -68,7 +68,7 @@ func kernelErrors(p *analyze.Pass) error {
 	}
 	for _, d := range order {
 		hits := byDevice[d]
-		sev, name := report.High, d
+		sev, name := report.High, msg.Plain(d)
 		if name == "" {
 			name = msg.Text("a device")
 		}
@@ -96,15 +96,15 @@ func kernelErrors(p *analyze.Pass) error {
 		}
 		ev := seeAll(hits, 3)
 		ev[0].Role = report.RoleSubject
-		p.Report(analyze.Finding{Subject: "device " + name, Severity: sev, Confidence: report.Probable,
-			Message: msg.Sentences(text, often(hits)), Evidence: ev, ObservedAt: hits[0].Time})
+		p.Report(analyze.Finding{Subject: "device " + name.String(), Severity: sev, Confidence: report.Probable,
+			Text: msg.Sentences(text, often(hits)), Evidence: ev, ObservedAt: hits[0].Time})
 	}
 	if hits := n.Hits(signature.Kernel, "task-blocked"); len(hits) >= p.Least("hung") {
 		ev := seeAll(hits, 3)
 		ev[0].Role = report.RoleSubject
 		last := hits[len(hits)-1]
 		f := analyze.Finding{Subject: "hung tasks", Severity: report.High, Confidence: report.Probable, Evidence: ev, ObservedAt: hits[0].Time,
-			Message: msg.Sentences(msg.Sprintf("The kernel reports hung tasks (%s).", tasks(hits)), often(hits))}
+			Text: msg.Sentences(msg.Sprintf("The kernel reports hung tasks (%s).", tasks(hits)), often(hits))}
 		if daysAgo(n, last) {
 			f.Severity, f.EndedAt = report.Medium, last.Time
 		}
@@ -140,12 +140,12 @@ func outlived(p *analyze.Pass, n *logs.Node, last logs.At) bool {
 }
 
 // elsewhere tells of errors that etcd outlived.
-func elsewhere(name string, hits []logs.At) analyze.Finding {
+func elsewhere(name msg.Text, hits []logs.At) analyze.Finding {
 	ev := seeAll(hits, 3)
 	ev[0].Role = report.RoleSubject
-	return analyze.Finding{Subject: "device " + name, Severity: report.Medium, Kind: report.Risk, Confidence: report.Possible, Evidence: ev, ObservedAt: hits[0].Time,
-		Message: msg.Sentences(msg.Sprintf("The kernel reports errors on %s.", name), often(hits), msg.Text("etcd kept running, and the input does not show what is on that device.")),
-		Fix:     []report.Step{look.Host("Check what is on the device. If it holds etcd's data, copy the data directory to another disk first.", "lsblk")}}
+	return analyze.Finding{Subject: "device " + name.String(), Severity: report.Medium, Kind: report.Risk, Confidence: report.Possible, Evidence: ev, ObservedAt: hits[0].Time,
+		Text: msg.Sentences(msg.Sprintf("The kernel reports errors on %s.", name), often(hits), msg.Text("etcd kept running, and the input does not show what is on that device.")),
+		Fix:  []report.Step{look.Host("Check what is on the device. If it holds etcd's data, copy the data directory to another disk first.", "lsblk")}}
 }
 
 // refused reports what etcd itself says of a damaged file system.
@@ -161,13 +161,13 @@ func refused(p *analyze.Pass, n *logs.Node) {
 	ev := seeAll(hits, 3)
 	ev[0].Role = report.RoleSubject
 	p.Report(analyze.Finding{Subject: "file system of etcd", Severity: report.Critical, Confidence: report.Probable,
-		Message:  msg.Sentences(msg.Text("The file system that holds the etcd data is corrupt or read-only."), often(hits)),
+		Text:     msg.Sentences(msg.Text("The file system that holds the etcd data is corrupt or read-only."), often(hits)),
 		Evidence: ev, ObservedAt: hits[0].Time})
 }
 
 // tasks names the tasks that hang, the control plane's first: the one that
 // matters, not the one that complained last.
-func tasks(hits []logs.At) string {
+func tasks(hits []logs.At) msg.Text {
 	var out []string
 	for _, h := range hits {
 		if t := h.Value("task"); t != "" && !slices.Contains(out, t) {

@@ -42,11 +42,11 @@ func affected(hits []logs.At) (out []string) {
 }
 
 func onWorkloadVolume(device string, hits []logs.At) analyze.Finding {
-	f := elsewhere(device, hits)
+	f := elsewhere(msg.Plain(device), hits)
 	f.Component = component.Workloads
-	f.Message = msg.Sprintf("The kernel reports errors on %s, which appears to be a workload's volume.", device)
+	f.Text = msg.Sprintf("The kernel reports errors on %s, which appears to be a workload's volume.", device)
 	if users := affected(hits); len(users) > 0 {
-		f.Message = msg.Sentences(f.Message, msg.Sprintf("The errors affect only %s.", msg.List(users, 4)))
+		f.Text = msg.Sentences(f.Text, msg.Sprintf("The errors affect only %s.", msg.List(users, 4)))
 	}
 	return f
 }

@@ -37,7 +37,7 @@ func renamed(p *analyze.Pass) error {
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil {
 		for _, d := range n.Ended(signature.Etcd) {
 			if d.SigName == "local-name-not-found" {
-				p.Report(analyze.Finding{Subject: "node name", Severity: report.High, Message: msg.Sentences(msg.Text("etcd does not find its own name in --initial-cluster."), when(d.Line.Time)),
+				p.Report(analyze.Finding{Subject: "node name", Severity: report.High, Text: msg.Sentences(msg.Text("etcd does not find its own name in --initial-cluster."), when(d.Line.Time)),
 					Evidence: []analyze.Evidence{analyze.See(d.Ref(d.Line.Number, d.Line.Offset), d.Line.Excerpt)}, ObservedAt: d.Line.Time})
 				return nil
 			}
@@ -46,7 +46,7 @@ func renamed(p *analyze.Pass) error {
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil {
 		if at, ok := n.Last(signature.Kubelet, "node-identity-mismatch"); ok && at.Value("name") != "" && !longOver(n, at) {
 			p.Report(analyze.Finding{Subject: "node name", Severity: report.High, ObservedAt: n.Since(at),
-				Message:  msg.Sprintf("The kubelet registers as %s, but its credentials are for node %s. kube-apiserver rejects its requests.", at.Value("name"), at.Value("credential")),
+				Text:     msg.Sprintf("The kubelet registers as %s, but its credentials are for node %s. kube-apiserver rejects its requests.", at.Value("name"), at.Value("credential")),
 				Evidence: []analyze.Evidence{at.See()}})
 			return nil
 		}
@@ -66,7 +66,7 @@ func renamed(p *analyze.Pass) error {
 			}
 			if !sameName(name, was) {
 				p.Report(analyze.Finding{Subject: "node name", Severity: report.High, Confidence: report.Probable,
-					Message:  msg.Sprintf("The node is now named %s, but the kubelet's credentials are for node %s. kube-apiserver rejects its requests.", name, was),
+					Text:     msg.Sprintf("The node is now named %s, but the kubelet's credentials are for node %s. kube-apiserver rejects its requests.", name, was),
 					Evidence: []analyze.Evidence{at, analyze.Expect(c.Ref(), c.Cert().Subject.CommonName)}})
 			}
 			return nil
@@ -83,7 +83,7 @@ func renamed(p *analyze.Pass) error {
 	}
 	if f, ok := pod.Setting("name"); ok && f.Value != "" && !sameName(name, f.Value) {
 		p.Report(analyze.Finding{Subject: "node name", Severity: report.High, Confidence: report.Probable,
-			Message:  msg.Sprintf("The node is now named %s, but the etcd manifest was generated for %s.", name, f.Value),
+			Text:     msg.Sprintf("The node is now named %s, but the etcd manifest was generated for %s.", name, f.Value),
 			Evidence: []analyze.Evidence{at, analyze.Expect(f.Ref, f.Text())}})
 	}
 	return nil

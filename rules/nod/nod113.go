@@ -55,7 +55,7 @@ func addressGone(p *analyze.Pass) error {
 		for _, d := range n.Ended(signature.Etcd | signature.APIServer) {
 			if d.Class == logs.ClassAddress {
 				p.Report(analyze.Finding{Subject: "address of " + d.Component, Severity: report.Critical, Confidence: report.Probable,
-					Message:  msg.Sprintf("%s exited because it cannot listen on %s. No network interface has that address.", d.Component, d.Value),
+					Text:     msg.Sprintf("%s exited because it cannot listen on %s. No network interface has that address.", d.Component, d.Value),
 					Evidence: []analyze.Evidence{analyze.See(d.Ref(d.Line.Number, d.Line.Offset), d.Line.Excerpt)}, ObservedAt: d.Line.Time})
 				return nil
 			}
@@ -116,12 +116,12 @@ func addressGone(p *analyze.Pass) error {
 					continue
 				}
 				found := analyze.Finding{Subject: "address of " + c.pod, Severity: report.Critical,
-					Message:  msg.Sprintf("%s is configured with %s, an address that this host does not have. The host has %s.", c.pod, f.Text(), msg.List(have, 0)),
+					Text:     msg.Sprintf("%s is configured with %s, an address that this host does not have. The host has %s.", c.pod, f.Text(), msg.List(have, 0)),
 					Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text()), analyze.Expect(ref, strings.Join(have, ", "))}}
 				if own, ok := advertised(settings[staticpod.APIServer]); ok && slices.Contains(have, endpoint.Host(own.Value)) {
-					found.Message = msg.Sentences(found.Message, msg.Sprintf("The node still has its own address %s, so the flag is meant for another node.", own.Value))
+					found.Text = msg.Sentences(found.Text, msg.Sprintf("The node still has its own address %s, so the flag is meant for another node.", own.Value))
 					found.Fix = []report.Step{
-						{Text: msg.Sprintf("Replace the address in %s with this node's own, %s.", f.Text(), own.Value)},
+						look.Do(msg.Sprintf("Replace the address in %s with this node's own, %s.", f.Text(), own.Value)),
 						look.Kubeadm("Remove the flag from extraArgs in kubeadm-config if it is there, because every node gets those.", ""),
 					}
 				}

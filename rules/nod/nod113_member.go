@@ -7,6 +7,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/endpoint"
 	"coldplane/analyze/quorum"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -38,11 +39,11 @@ func listedElsewhere(p *analyze.Pass, etcd quorum.Settings) bool {
 			p.Report(analyze.Finding{
 				Subject: "address of etcd", Severity: report.High, Confidence: report.Probable, Component: component.Etcd, Reason: reason.AddressNotAvailable,
 				Args:     report.Args{Member: m.Name, MemberID: quorum.ID(m.ID), Address: listed[0]},
-				Message:  msg.Sprintf("etcd listens for peers on %s, but the member list has %s for it.", listen.Value, strings.Join(m.PeerURLs, ",")),
+				Text:     msg.Sprintf("etcd listens for peers on %s, but the member list has %s for it.", listen.Value, strings.Join(m.PeerURLs, ",")),
 				Evidence: []analyze.Evidence{analyze.See(listen.Ref, listen.Text()), analyze.Expect(m.Claims[0].Ref, m.Claims[0].Text)},
 				Fix: []report.Step{
 					{Text: "If the address was changed by mistake, change it back."},
-					{Text: msg.Sprintf("Otherwise update the peer URL of member %s from a healthy member (etcdctl member update). Its peer certificate must include the new address.", quorum.ID(m.ID))},
+					look.Do(msg.Sprintf("Otherwise update the peer URL of member %s from a healthy member (etcdctl member update). Its peer certificate must include the new address.", quorum.ID(m.ID))),
 				},
 			})
 			return true

@@ -66,13 +66,13 @@ func listed(p *analyze.Pass, n *bundle.Node, rows []kubeadm.Expiry, now time.Tim
 	list, at := msg.List(names, 0), bundle.FormatTime(first)
 	switch expired := first.Before(now); {
 	case len(names) == 1 && expired:
-		f.Message = msg.Sprintf("Certificate %s expired at %s, according to %s.", list, at, tool)
+		f.Text = msg.Sprintf("Certificate %s expired at %s, according to %s.", list, at, tool)
 	case len(names) == 1:
-		f.Message = msg.Sprintf("Certificate %s expires at %s, according to %s.", list, at, tool)
+		f.Text = msg.Sprintf("Certificate %s expires at %s, according to %s.", list, at, tool)
 	case expired:
-		f.Message = msg.Sprintf("%d certificates have expired, the first at %s. %s lists %s.", len(names), at, tool, list)
+		f.Text = msg.Sprintf("%d certificates have expired, the first at %s. %s lists %s.", len(names), at, tool, list)
 	default:
-		f.Message = msg.Sprintf("%d certificates expire soon, the first at %s. %s lists %s.", len(names), at, tool, list)
+		f.Text = msg.Sprintf("%d certificates expire soon, the first at %s. %s lists %s.", len(names), at, tool, list)
 	}
 	p.Report(f)
 	return true

@@ -49,30 +49,30 @@ func users(c *creds.Credential) []analyze.Evidence {
 }
 
 // withUser names a credential in a message: "apiserver.crt (used by kube-apiserver)".
-func withUser(c *creds.Credential) string {
+func withUser(c *creds.Credential) msg.Text {
 	if len(c.Users) == 0 {
-		return c.Name()
+		return msg.Plain(c.Name())
 	}
 	return msg.Sprintf("%s (used by %s)", c.Name(), c.Users[0].Process)
 }
 
 // invalid says that a certificate has expired or is not valid yet, and gives the date.
 // The certificate is named by what, which begins the sentence.
-func invalid(what string, c *x509.Certificate, now time.Time) string {
+func invalid(what msg.Text, c *x509.Certificate, now time.Time) msg.Text {
 	if now.Before(c.NotBefore) {
 		return msg.Sprintf("%s is not valid yet. It becomes valid at %s, %s after the node's current time, so check the clock.",
-			what, bundle.FormatTime(c.NotBefore), bundle.FormatDuration(c.NotBefore.Sub(now)))
+			what, bundle.FormatTime(c.NotBefore), msg.Duration(c.NotBefore.Sub(now)))
 	}
-	return msg.Sprintf("%s expired %s ago. It was valid until %s.", what, bundle.FormatDuration(now.Sub(c.NotAfter)), bundle.FormatTime(c.NotAfter))
+	return msg.Sprintf("%s expired %s ago. It was valid until %s.", what, msg.Duration(now.Sub(c.NotAfter)), bundle.FormatTime(c.NotAfter))
 }
 
 // renewSteps says how a certificate is renewed.
 func renewSteps(n *creds.Node, c *creds.Credential) []report.Step {
 	switch l := layout.Of(n.Node); {
 	case selfIssued(c):
-		return []report.Step{{Text: msg.Sprintf("Move %s and its key away, and restart %s. It creates a new pair at startup and never renews it.", c.Source.Path, c.UsedBy())}}
+		return []report.Step{look.Do(msg.Sprintf("Move %s and its key away, and restart %s. It creates a new pair at startup and never renews it.", c.Source.Path, c.UsedBy()))}
 	case !l.Kubeadm:
-		return []report.Step{{Text: msg.Sprintf("Rotate the certificates as the %s documentation describes, one node at a time.", l.Title)}}
+		return []report.Step{look.Do(msg.Sprintf("Rotate the certificates as the %s documentation describes, one node at a time.", l.Title))}
 	case path.Dir(c.Source.Path) == distro.KubesprayEtcdPKI:
 		return []report.Step{look.Kubeadm("Renew the etcd certificates with kubespray (force_etcd_cert_refresh=true). They are not managed by kubeadm.", "")}
 	}

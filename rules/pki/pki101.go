@@ -184,7 +184,7 @@ func expiredFinding(n *creds.Node, c *creds.Credential, b *spki.Block, with []*c
 		text = msg.Sentences(text, msg.Sprintf("The same applies to %s, which the same process uses.", msg.List(names, 0)))
 	}
 	return analyze.Finding{
-		Node: c.Node, Subject: c.Name(), Severity: sev, Message: text, Evidence: ev,
+		Node: c.Node, Subject: c.Name(), Severity: sev, Text: text, Evidence: ev,
 		Fix: fix, ObservedAt: at, Args: report.Args{Path: c.Source.Path, Expires: c.Cert().NotAfter},
 	}
 }

@@ -78,11 +78,11 @@ func expiresSoon(p *analyze.Pass) error {
 			if sev == "" {
 				continue
 			}
-			until := bundle.FormatTime(cert.NotAfter)
+			until := msg.Plain(bundle.FormatTime(cert.NotAfter))
 			if life := cert.NotAfter.Sub(cert.NotBefore); life < 300*day {
-				until = msg.Sprintf("%s (issued for %s)", until, bundle.FormatDuration(life))
+				until = msg.Sprintf("%s (issued for %s)", until, msg.Duration(life))
 			}
-			validity, renewal := msg.Sprintf("It is valid until %s.", until), ""
+			validity, renewal := msg.Sprintf("It is valid until %s.", until), msg.Text("")
 			if external := externalCA(n); external && sev == report.Low {
 				sev = report.Medium
 				renewal = msg.Text("kubeadm cannot renew it, because the CA key is not on this node.")
@@ -91,7 +91,7 @@ func expiresSoon(p *analyze.Pass) error {
 				sev = sev.Up()
 				validity = msg.Sprintf("It is valid until %s, and the same certificate on %s expires %s.", until, o.Node.Name, within(o.Cert().NotAfter.Sub(cert.NotAfter)))
 			}
-			text := msg.Sentences(msg.Sprintf("Certificate %s expires in %s.", withUser(c), bundle.FormatDuration(left)), validity, renewal)
+			text := msg.Sentences(msg.Sprintf("Certificate %s expires in %s.", withUser(c), msg.Duration(left)), validity, renewal)
 			if p.Target() != "" {
 				sev = sev.Up()
 			}
@@ -99,7 +99,7 @@ func expiresSoon(p *analyze.Pass) error {
 				sev = report.Medium // no probe uses it any more
 			}
 			p.Report(analyze.Finding{
-				Node: n.Node, Subject: c.Name(), Severity: sev, Message: text, ObservedAt: cert.NotAfter, Args: report.Args{Path: c.Source.Path, Expires: cert.NotAfter},
+				Node: n.Node, Subject: c.Name(), Severity: sev, Text: text, ObservedAt: cert.NotAfter, Args: report.Args{Path: c.Source.Path, Expires: cert.NotAfter},
 				Evidence: append([]analyze.Evidence{analyze.See(c.Ref(), lifetime(c.Leaf))}, users(c)...),
 				Fix:      renewSteps(n, c),
 			})
@@ -108,11 +108,11 @@ func expiresSoon(p *analyze.Pass) error {
 	return nil
 }
 
-func within(d time.Duration) string {
+func within(d time.Duration) msg.Text {
 	if d = d.Abs(); d < time.Hour {
 		return msg.Text("within an hour of that")
 	}
-	return msg.Sprintf("within %s of that", bundle.FormatDuration(d))
+	return msg.Sprintf("within %s of that", msg.Duration(d))
 }
 
 // externalCA reports whether the cluster CA is on the node and its key is

@@ -112,7 +112,7 @@ func caFinding(p *analyze.Pass, n *creds.Node, a *creds.CA, b *spki.Block, leave
 	left := c.NotAfter.Sub(now)
 	issuing := len(leaves) > 0 || len(a.Source.Certificates()) == 1
 	what := msg.Sprintf("CA certificate %s (%s)", a.Name(), c.Subject.CommonName)
-	sev, text := report.Severity(""), msg.Sprintf("%s expires in %s. It is valid until %s.", what, bundle.FormatDuration(left), bundle.FormatTime(c.NotAfter))
+	sev, text := report.Severity(""), msg.Sprintf("%s expires in %s. It is valid until %s.", what, msg.Duration(left), bundle.FormatTime(c.NotAfter))
 	switch {
 	case left < 0:
 		sev, text = report.Critical, invalid(what, c, now)
@@ -150,7 +150,7 @@ func caFinding(p *analyze.Pass, n *creds.Node, a *creds.CA, b *spki.Block, leave
 	if !issuing {
 		subject += " (further CA)"
 	}
-	f := analyze.Finding{Node: n.Node, Subject: subject, Severity: sev, Message: text, Evidence: ev, Fix: fix, ObservedAt: c.NotAfter, Args: report.Args{Path: a.Source.Path, Expires: c.NotAfter}}
+	f := analyze.Finding{Node: n.Node, Subject: subject, Severity: sev, Text: text, Evidence: ev, Fix: fix, ObservedAt: c.NotAfter, Args: report.Args{Path: a.Source.Path, Expires: c.NotAfter}}
 	if issuing && (now.Before(c.NotBefore) || now.After(c.NotAfter)) {
 		f.Kind, f.Reason = report.Fault, reason.CAExpired
 	}

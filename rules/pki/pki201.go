@@ -105,7 +105,7 @@ func onePair(p *analyze.Pass, c *creds.Credential) {
 	text := msg.Sprintf("Certificate %s does not match its private key. The certificate has public key %s, but the private key belongs to %s.",
 		withUser(c), c.Leaf.SPKI.Short(), c.Key.SPKI.Short())
 	if a, b := c.Source.ModTime, c.Key.ModTime; !a.IsZero() && !b.IsZero() && a.Sub(b).Abs().Seconds() > 2 && ownTimes(p, c.Node) {
-		by := bundle.FormatDuration(a.Sub(b).Abs())
+		by := msg.Duration(a.Sub(b).Abs())
 		if b.After(a) {
 			text = msg.Sentences(text, msg.Sprintf("The key is %s newer than the certificate.", by))
 		} else {
@@ -116,13 +116,13 @@ func onePair(p *analyze.Pass, c *creds.Credential) {
 	if !c.KeyUse.Ref.IsZero() {
 		ev = append(ev, analyze.Context(c.KeyUse.Ref, c.KeyUse.Flag))
 	}
-	f := analyze.Finding{Subject: c.Name(), Args: keyArgs(c, c.Source.Path), Severity: report.Critical, Message: text, Evidence: ev}
+	f := analyze.Finding{Subject: c.Name(), Args: keyArgs(c, c.Source.Path), Severity: report.Critical, Text: text, Evidence: ev}
 	if f.Args.Path == "" {
 		flags := []string{c.KeyUse.Flag}
 		for _, u := range c.Users {
 			flags = slices.Insert(flags, len(flags)-1, u.Flag)
 		}
-		f.Message = msg.Sentences(msg.Sprintf("%s are not a key pair.", msg.List(flags, 0)), text)
+		f.Text = msg.Sentences(msg.Sprintf("%s are not a key pair.", msg.List(flags, 0)), text)
 		f.Fix = []report.Step{{Text: "Correct the flag that names the wrong file. A certificate and its key normally have the same name."}}
 	}
 	p.Report(f)
@@ -156,7 +156,7 @@ func unparsable(p *analyze.Pass, c *creds.Credential) {
 	if c.Role == creds.EtcdHealthcheck {
 		sev = report.Medium
 	}
-	why, ref := c.Source.Nothing(), c.Source.Ref
+	why, ref := c.Source.NothingMessage(), c.Source.Ref
 	switch {
 	case c.Leaf != nil:
 		why, ref = msg.Sprintf("the certificate cannot be parsed (%s)", c.Leaf.Err.Error()), c.Ref()
@@ -167,8 +167,8 @@ func unparsable(p *analyze.Pass, c *creds.Credential) {
 	}
 	p.Report(analyze.Finding{
 		Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: sev,
-		Message:  msg.Sprintf("%s contains no usable certificate. Reason: %s.", withUser(c), why),
-		Evidence: append([]analyze.Evidence{analyze.See(ref, why)}, users(c)...),
+		Text:     msg.Sprintf("%s contains no usable certificate. Reason: %s.", withUser(c), why),
+		Evidence: append([]analyze.Evidence{analyze.See(ref, why.String())}, users(c)...),
 	})
 }
 
@@ -185,7 +185,7 @@ func brokenChain(p *analyze.Pass, c *creds.Credential) {
 		}
 		p.Report(analyze.Finding{
 			Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: sev,
-			Message:  msg.Sprintf("The certificate chain in %s is broken. Peers reject it, because a certificate after the first cannot be parsed (%s).", withUser(c), b.Err.Error()),
+			Text:     msg.Sprintf("The certificate chain in %s is broken. Peers reject it, because a certificate after the first cannot be parsed (%s).", withUser(c), b.Err.Error()),
 			Evidence: append([]analyze.Evidence{analyze.See(c.Source.Line(b), b.Err.Error())}, users(c)...),
 		})
 		return
@@ -204,7 +204,7 @@ func uselessKey(p *analyze.Pass, c *creds.Credential) {
 	}
 	p.Report(analyze.Finding{
 		Subject: c.Name(), Args: keyArgs(c, c.Key.Path), Severity: sev,
-		Message:  msg.Sprintf("Certificate %s has no usable private key. %s cannot be loaded: %s.", withUser(c), c.Key.Path, c.Key.Detail),
+		Text:     msg.Sprintf("Certificate %s has no usable private key. %s cannot be loaded: %s.", withUser(c), c.Key.Path, c.Key.Detail),
 		Evidence: ev,
 	})
 }

@@ -114,13 +114,13 @@ func untrusted(c *creds.Credential, checks []*creds.Check) analyze.Finding {
 		}
 	}
 	ev = append(ev, users(c)...)
-	first, why := msg.List(who, 0), msg.Sprintf("Verification fails because %s.", ch.Chain.Why)
+	first, why := msg.List(who, 0), msg.Sprintf("Verification fails because %s.", ch.Chain.Message)
 	if len(who) > 2 { // too many for the headline
-		first, why = msg.List(who, 1), msg.Sprintf("%s reject it because %s.", first, ch.Chain.Why)
+		first, why = msg.List(who, 1), msg.Sprintf("%s reject it because %s.", first, ch.Chain.Message)
 	}
 	return analyze.Finding{
 		Node: c.Node, Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: sev, Confidence: conf,
-		Message:  msg.Sentences(msg.Sprintf("Certificate %s is not trusted by %s.", withUser(c), first), why),
+		Text:     msg.Sentences(msg.Sprintf("Certificate %s is not trusted by %s.", withUser(c), first), why),
 		Evidence: ev,
 	}
 }
@@ -147,11 +147,11 @@ func unreadableCA(p *analyze.Pass, a *creds.CA, seen map[string]bool) {
 		return
 	}
 	seen[key] = true
-	why, ref := a.Source.Nothing(), a.Source.Ref
+	why, ref := a.Source.NothingMessage(), a.Source.Ref
 	if bs := a.Source.Certificates(); len(bs) > 0 {
 		ref = a.Source.Line(bs[0])
 	}
-	ev := []analyze.Evidence{analyze.See(ref, why)}
+	ev := []analyze.Evidence{analyze.See(ref, why.String())}
 	if !a.Use.Ref.IsZero() && a.Use.Ref != ref {
 		ev = append(ev, analyze.Context(a.Use.Ref, a.Use.Flag))
 	}
@@ -161,28 +161,28 @@ func unreadableCA(p *analyze.Pass, a *creds.CA, seen map[string]bool) {
 	}
 	p.Report(analyze.Finding{
 		Node: a.Node, Subject: a.Name(), Args: report.Args{Path: a.Source.Path}, Severity: report.Critical,
-		Message:  msg.Sprintf("%s contains no readable certificate. Every certificate that is verified against it is rejected. Reason: %s.", what, why),
+		Text:     msg.Sprintf("%s contains no readable certificate. Every certificate that is verified against it is rejected. Reason: %s.", what, why),
 		Evidence: ev,
 	})
 }
 
 // refusedCA reports a CA file with a block at which its reader gives up.
 func refusedCA(p *analyze.Pass, a *creds.CA, b *spki.Block) {
-	who := a.Use.Process
+	who := msg.Plain(a.Use.Process)
 	if who == "" {
 		who = msg.Text("the process that loads it")
 	}
 	why := msg.Sprintf("a %s block is among the certificates", b.Label)
 	if b.Err != nil {
-		why = b.Err.Error()
+		why = msg.Plain(b.Err.Error())
 	}
-	ev := []analyze.Evidence{analyze.See(a.Source.Line(b), why)}
+	ev := []analyze.Evidence{analyze.See(a.Source.Line(b), why.String())}
 	if !a.Use.Ref.IsZero() {
 		ev = append(ev, analyze.Context(a.Use.Ref, a.Use.Flag))
 	}
 	p.Report(analyze.Finding{
 		Node: a.Node, Subject: a.Name(), Args: report.Args{Path: a.Source.Path}, Severity: report.Critical,
-		Message:  msg.Sprintf("CA file %s has an invalid PEM block, so %s cannot start with it. Reason: %s.", a.Name(), who, why),
+		Text:     msg.Sprintf("CA file %s has an invalid PEM block, so %s cannot start with it. Reason: %s.", a.Name(), who, why),
 		Evidence: ev,
 	})
 }

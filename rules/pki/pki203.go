@@ -41,7 +41,7 @@ var _ = Rules.Add(&analyze.Rule{
 // caPlaces are the trust files that must agree on all nodes.
 var caPlaces = []struct {
 	roles []creds.CARole
-	what  string
+	what  msg.Text
 	sev   report.Severity
 }{
 	{[]creds.CARole{creds.ClusterCA}, msg.Text("cluster CA"), report.Critical},
@@ -103,7 +103,7 @@ func caDiffers(p *analyze.Pass) error {
 	for _, v := range odd {
 		pl := caPlaces[v.place]
 		conf := report.Certain
-		note := ""
+		note := msg.Text("")
 		if apart == compared && compared > 2 && saApart(cl) {
 			conf, note = report.Possible, msg.Text("The nodes share no CA or key, so the input may mix two clusters.")
 		}
@@ -150,8 +150,8 @@ func storedDiffers(p *analyze.Pass, cl *creds.Cluster) bool {
 		text := describe(&creds.CA{Source: s.Source})
 		p.Report(analyze.Finding{
 			Node: odd.Node, Subject: s.Name, Severity: report.Critical,
-			Message:  msg.Sprintf("The CA in %s does not match %s on disk. It makes %s trust %s, but the file contains %s.", s.Name, odd.Name(), s.What, text, describe(odd)),
-			Evidence: []analyze.Evidence{analyze.See(s.Source.Ref, text), analyze.Expect(odd.Source.Ref, describe(odd))},
+			Text:     msg.Sprintf("The CA in %s does not match %s on disk. It makes %s trust %s, but the file contains %s.", s.Name, odd.Name(), s.What, text, describe(odd)),
+			Evidence: []analyze.Evidence{analyze.See(s.Source.Ref, text.String()), analyze.Expect(odd.Source.Ref, describe(odd).String())},
 		})
 	}
 	return compared
@@ -169,7 +169,7 @@ func identity(a *creds.CA) string {
 	return strings.Join(slices.Compact(out), " ")
 }
 
-func differs(what string, sev report.Severity, as []*creds.CA, conf report.Confidence, note string) analyze.Finding {
+func differs(what msg.Text, sev report.Severity, as []*creds.CA, conf report.Confidence, note msg.Text) analyze.Finding {
 	groups := map[string][]*creds.CA{}
 	var order []string
 	for _, a := range as {
@@ -196,7 +196,7 @@ func differs(what string, sev report.Severity, as []*creds.CA, conf report.Confi
 	if common {
 		sev, note = report.Medium, msg.Text("The files have one CA in common, as during a CA rotation.")
 	}
-	var parts []string
+	var parts []msg.Text
 	var ev []analyze.Evidence
 	for i, id := range order {
 		var names []string
@@ -204,22 +204,22 @@ func differs(what string, sev report.Severity, as []*creds.CA, conf report.Confi
 			names = append(names, a.Node.Name)
 		}
 		parts = append(parts, msg.Sprintf("%s on %s", describe(groups[id][0]), msg.List(names, 0)))
-		e := analyze.Expect(groups[id][0].Source.Ref, describe(groups[id][0]))
+		e := analyze.Expect(groups[id][0].Source.Ref, describe(groups[id][0]).String())
 		if i == odd {
-			ev = append([]analyze.Evidence{analyze.See(first.Source.Ref, describe(first))}, ev...)
+			ev = append([]analyze.Evidence{analyze.See(first.Source.Ref, describe(first).String())}, ev...)
 			continue
 		}
 		ev = append(ev, e)
 	}
 	return analyze.Finding{
-		Node: first.Node, Subject: what, Severity: sev, Confidence: conf,
-		Message:  msg.Sentences(msg.Sprintf("The %s differs between nodes. It is %s.", what, msg.Join(parts, ", ")), note),
+		Node: first.Node, Subject: what.String(), Severity: sev, Confidence: conf,
+		Text:     msg.Sentences(msg.Sprintf("The %s differs between nodes. It is %s.", what, msg.Join(parts, ", ")), note),
 		Evidence: ev,
 	}
 }
 
-func describe(a *creds.CA) string {
-	var out []string
+func describe(a *creds.CA) msg.Text {
+	var out []msg.Text
 	for _, b := range a.Source.Certificates() {
 		if b.Cert != nil && len(out) < 3 {
 			out = append(out, msg.Sprintf("%s (key %s, serial %s)", b.Cert.Subject.CommonName, b.SPKI.Short(), b.Cert.SerialNumber.Text(16)))

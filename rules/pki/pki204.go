@@ -140,7 +140,7 @@ func refusedTokens(p *analyze.Pass) {
 		}
 		p.Report(analyze.Finding{
 			Node: n, Subject: "tokens refused", Severity: report.Medium, Confidence: report.Probable, ObservedAt: hits[0].Time,
-			Message:  msg.Sprintf("kube-apiserver rejects service account tokens with an invalid signature. It logged this %s. The tokens were signed with a key that is not in --service-account-key-file.", logs.Seen(hits)),
+			Text:     msg.Sprintf("kube-apiserver rejects service account tokens with an invalid signature. It logged this %s. The tokens were signed with a key that is not in --service-account-key-file.", logs.SeenMessage(hits)),
 			Evidence: []analyze.Evidence{hits[len(hits)-1].See()},
 		})
 	}
@@ -183,7 +183,7 @@ func signerOnOwnNode(p *analyze.Pass, s *saNode, told map[*bundle.Node]bool) {
 		ev = append(ev, uses(k, s.verify[0])...)
 		p.Report(analyze.Finding{
 			Node: s.n.Node, Subject: "service-account key", Severity: report.Critical,
-			Message: msg.Sprintf("kube-apiserver rejects the service account tokens that %s signs. The signing key is %s (public key %s), but %s contains %s.",
+			Text: msg.Sprintf("kube-apiserver rejects the service account tokens that %s signs. The signing key is %s (public key %s), but %s contains %s.",
 				tokenSigner(k), k.Key.Path, k.Key.SPKI.Short(), s.verify[0].Source.Name, short(s.accept)),
 			Evidence: ev,
 		})
@@ -203,7 +203,7 @@ func signsWithCA(p *analyze.Pass, s *saNode, k *creds.SAKey) bool {
 			}
 			p.Report(analyze.Finding{
 				Node: s.n.Node, Subject: "service-account key", Severity: report.Critical, Confidence: report.Probable,
-				Message: msg.Sprintf("kube-apiserver rejects the service account tokens that %s signs. The signing key is %s, which is a CA key, but %s contains %s.",
+				Text: msg.Sprintf("kube-apiserver rejects the service account tokens that %s signs. The signing key is %s, which is a CA key, but %s contains %s.",
 					tokenSigner(k), k.Key.Path, s.verify[0].Source.Name, short(s.accept)),
 				Evidence: append([]analyze.Evidence{analyze.See(s.verify[0].Ref(), "accepts "+short(s.accept)), analyze.Expect(ca.Source.Line(b), "public key "+b.SPKI.Short())}, uses(k, s.verify[0])...),
 			})
@@ -214,11 +214,11 @@ func signsWithCA(p *analyze.Pass, s *saNode, k *creds.SAKey) bool {
 }
 
 // tokenSigner names the process that signs tokens with a key.
-func tokenSigner(k *creds.SAKey) string {
+func tokenSigner(k *creds.SAKey) msg.Text {
 	if k.Use.Process == "" || k.Use.Process == staticpod.APIServer {
 		return msg.Text("this node")
 	}
-	return k.Use.Process
+	return msg.Plain(k.Use.Process)
 }
 
 func uses(ks ...*creds.SAKey) []analyze.Evidence {
@@ -279,7 +279,7 @@ func betweenNodes(p *analyze.Pass, s *saNode, nodes []*saNode, majority *saNode)
 		ev = append(ev, uses(s.verify[0], majority.verify[0])...)
 		p.Report(analyze.Finding{
 			Node: s.n.Node, Subject: "service-account key", Severity: report.Critical,
-			Message: msg.Sprintf("The service account key in %s differs from the one on %s. kube-apiserver accepts only key %s on this node, and %s on %s. Every token is rejected by one of them.",
+			Text: msg.Sprintf("The service account key in %s differs from the one on %s. kube-apiserver accepts only key %s on this node, and %s on %s. Every token is rejected by one of them.",
 				s.verify[0].Source.Name, majority.n.Node.Name, short(s.accept), short(majority.accept), majority.n.Node.Name),
 			Evidence: ev,
 		})
@@ -299,7 +299,7 @@ func betweenNodes(p *analyze.Pass, s *saNode, nodes []*saNode, majority *saNode)
 			}
 			p.Report(analyze.Finding{
 				Node: s.n.Node, Subject: "service-account key", Severity: report.Critical,
-				Message: msg.Sprintf("kube-apiserver on %s rejects the service account tokens that this node signs. The signing key is %s (public key %s).",
+				Text: msg.Sprintf("kube-apiserver on %s rejects the service account tokens that this node signs. The signing key is %s (public key %s).",
 					o.n.Node.Name, k.Key.Path, k.Key.SPKI.Short()),
 				Evidence: append(ev, uses(k, o.verify[0])...),
 			})
@@ -334,7 +334,7 @@ func saIssuers(p *analyze.Pass) {
 			}
 			p.Report(analyze.Finding{
 				Node: b.node, Subject: "service-account issuer", Severity: report.Critical,
-				Message: msg.Sprintf("kube-apiserver rejects the service account tokens issued on %s. Their issuer is %s, but --service-account-issuer on this node is %s.",
+				Text: msg.Sprintf("kube-apiserver rejects the service account tokens issued on %s. Their issuer is %s, but --service-account-issuer on this node is %s.",
 					a.node.Name, a.flags[0].Value, b.flags[0].Value),
 				Evidence: []analyze.Evidence{analyze.See(b.flags[0].Ref, b.flags[0].Text()), analyze.Expect(a.flags[0].Ref, a.flags[0].Text())},
 				Fix:      oneIssuer,

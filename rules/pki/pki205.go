@@ -52,7 +52,7 @@ var _ = Rules.Add(&analyze.Rule{
 // A dialled name is one somebody looks for in a certificate.
 type dialled struct {
 	host string
-	who  string
+	who  msg.Text
 	ref  bundle.Ref
 	text string
 	sev  report.Severity
@@ -120,7 +120,8 @@ var sanField = map[creds.Role]string{creds.APIServer: "apiServer.certSANs", cred
 
 func lacking(p *analyze.Pass, c *creds.Credential, also []*creds.Credential, want []dialled) {
 	sev, gravest := report.Severity(""), ""
-	var names, by []string
+	var names []string
+	var by []msg.Text
 	ev := []analyze.Evidence{analyze.See(c.Ref(), "SANs: "+strings.Join(creds.Names(c.Cert()), ", "))}
 	for _, w := range want {
 		if creds.Covers(c.Cert(), w.host) || slices.ContainsFunc(also, func(o *creds.Credential) bool { return o.Cert() != nil && creds.Covers(o.Cert(), w.host) }) {
@@ -149,10 +150,10 @@ func lacking(p *analyze.Pass, c *creds.Credential, also []*creds.Credential, wan
 	}
 	p.Report(analyze.Finding{
 		Node: c.Node, Subject: c.Name(), Severity: sev,
-		Message:  text,
+		Text:     text,
 		Evidence: append(ev, users(c)...), Args: report.Args{Path: c.Source.Path, Address: gravest},
 		Fix: []report.Step{
-			{Text: msg.Sprintf("Issue %s again with %s among its SANs. Renewing it does not add SANs. If the client uses the wrong address, correct the client instead.", c.Name(), missing)},
+			look.Do(msg.Sprintf("Issue %s again with %s among its SANs. Renewing it does not add SANs. If the client uses the wrong address, correct the client instead.", c.Name(), missing)),
 			look.Kubeadm(msg.Sprintf("Check that %s in kubeadm-config lists every name that is not the node's own.", sanField[c.Role]), ""),
 		},
 	})
@@ -234,7 +235,7 @@ func apiNames(p *analyze.Pass, cl *creds.Cluster, n *creds.Node, api *staticpod.
 			case kubeconfig.Kubelet, kubeconfig.ControllerManager, kubeconfig.Scheduler:
 				sev = report.Critical
 			}
-			out = append(out, dialled{c.VerifiedName(), c.Name, c.ServerRef, "server: " + c.ServerText, sev})
+			out = append(out, dialled{c.VerifiedName(), msg.Plain(c.Name), c.ServerRef, "server: " + c.ServerText, sev})
 		}
 	}
 	return out

@@ -80,8 +80,8 @@ func allows(c *x509.Certificate, u x509.ExtKeyUsage) bool {
 }
 
 func wrongUsage(p *analyze.Pass, c *creds.Credential) {
-	var lacks []string
-	note := ""
+	var lacks []msg.Text
+	note := msg.Text("")
 	if c.Server && !allows(c.Cert(), x509.ExtKeyUsageServerAuth) {
 		lacks = append(lacks, msg.Text("server"))
 	}
@@ -100,7 +100,7 @@ func wrongUsage(p *analyze.Pass, c *creds.Credential) {
 	}
 	p.Report(analyze.Finding{
 		Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: sev,
-		Message: msg.Sentences(msg.Sprintf("%s cannot be used as a %s certificate. Its extended key usage is %s.",
+		Text: msg.Sentences(msg.Sprintf("%s cannot be used as a %s certificate. Its extended key usage is %s.",
 			withUser(c), msg.List(lacks, 0), usages(c.Cert())), note),
 		Evidence: append([]analyze.Evidence{analyze.See(c.Ref(), fmt.Sprintf("subject %q, extended key usage %s", c.Cert().Subject.String(), usages(c.Cert())))}, users(c)...),
 	})
@@ -135,18 +135,18 @@ const (
 
 // unexpected says which subject a certificate has and what it should have. The note is
 // one more sentence, or empty.
-func unexpected(c *creds.Credential, expected, note string) string {
+func unexpected(c *creds.Credential, expected, note msg.Text) msg.Text {
 	return msg.Sentences(msg.Sprintf("Certificate %s has an unexpected subject. The subject is %q, expected %s.",
 		withUser(c), c.Cert().Subject.String(), expected), note)
 }
 
 func wrongIdentity(p *analyze.Pass, c *creds.Credential, d *staticpod.Dir) {
 	cn, org := c.Cert().Subject.CommonName, c.Cert().Subject.Organization
-	bad := func(sev report.Severity, text string, more ...analyze.Evidence) {
+	bad := func(sev report.Severity, text msg.Text, more ...analyze.Evidence) {
 		ev := append([]analyze.Evidence{analyze.See(c.Ref(), fmt.Sprintf("subject %q", c.Cert().Subject.String()))}, more...)
 		p.Report(analyze.Finding{
 			Subject: c.Name() + " identity", Args: report.Args{Path: c.Source.Path}, Severity: sev,
-			Message:  text,
+			Text:     text,
 			Evidence: append(ev, users(c)...),
 		})
 	}
@@ -169,7 +169,7 @@ func wrongIdentity(p *analyze.Pass, c *creds.Credential, d *staticpod.Dir) {
 		case !slices.Contains(org, nodesGroup):
 			bad(report.High, unexpected(c, msg.Sprintf("organization %s", nodesGroup), ""))
 		case sev != "":
-			bad(sev, unexpected(c, "system:node:"+h.name, ""), analyze.Expect(h.ref, h.text))
+			bad(sev, unexpected(c, msg.Plain("system:node:"+h.name), ""), analyze.Expect(h.ref, h.text))
 		}
 	case c.Config == nil:
 	case c.Config.Role == kubeconfig.ControllerManager && cn != "system:kube-controller-manager":
@@ -199,7 +199,7 @@ const apiAtKubelets = "kube-apiserver-kubelet-client"
 
 // atKubelets judges who the API server says it is to the kubelets: they ask it
 // back whether that identity may read logs and run commands.
-func atKubelets(p *analyze.Pass, c *creds.Credential, api *staticpod.Pod) (sev report.Severity, text string) {
+func atKubelets(p *analyze.Pass, c *creds.Credential, api *staticpod.Pod) (sev report.Severity, text msg.Text) {
 	cn, org := c.Cert().Subject.CommonName, c.Cert().Subject.Organization
 	if slices.Contains(org, mastersGroup) {
 		return "", ""

@@ -51,8 +51,8 @@ func weakPKI(p *analyze.Pass) error {
 		if !named && api != nil {
 			p.Report(analyze.Finding{
 				Subject: "front-proxy CA", Severity: report.Medium,
-				Message: msg.Sprintf("Any client certificate can impersonate any user through front-proxy headers. %s and %s share a CA, and --requestheader-allowed-names is not set.", client.Name(), front.Name()),
-				Evidence: []analyze.Evidence{analyze.See(front.Source.Ref, describe(front)), analyze.Expect(client.Source.Ref, describe(client)),
+				Text: msg.Sprintf("Any client certificate can impersonate any user through front-proxy headers. %s and %s share a CA, and --requestheader-allowed-names is not set.", client.Name(), front.Name()),
+				Evidence: []analyze.Evidence{analyze.See(front.Source.Ref, describe(front).String()), analyze.Expect(client.Source.Ref, describe(client).String()),
 					analyze.Context(front.Use.Ref, front.Use.Flag)},
 			})
 		}
@@ -60,8 +60,8 @@ func weakPKI(p *analyze.Pass) error {
 	if client != nil && etcd != nil && client.Shares(etcd) {
 		p.Report(analyze.Finding{
 			Subject: "etcd CA", Severity: report.Low,
-			Message:  msg.Sprintf("etcd trusts the cluster CA (%s). Every client certificate of the cluster has access to etcd.", etcd.Name()),
-			Evidence: []analyze.Evidence{analyze.See(etcd.Source.Ref, describe(etcd)), analyze.Expect(client.Source.Ref, describe(client))},
+			Text:     msg.Sprintf("etcd trusts the cluster CA (%s). Every client certificate of the cluster has access to etcd.", etcd.Name()),
+			Evidence: []analyze.Evidence{analyze.See(etcd.Source.Ref, describe(etcd).String()), analyze.Expect(client.Source.Ref, describe(client).String())},
 		})
 	}
 	judged := 0
@@ -75,7 +75,7 @@ func weakPKI(p *analyze.Pass) error {
 		if why := weak(s.Name, b.Cert, int(p.Param("rsaBits"))); why != "" && !seen[s.Name] {
 			seen[s.Name] = true
 			p.Report(analyze.Finding{
-				Subject: s.Name, Severity: report.Low, Message: why,
+				Subject: s.Name, Severity: report.Low, Text: why,
 				Evidence: []analyze.Evidence{analyze.See(s.Line(b), lifetime(b))},
 			})
 		}
@@ -100,7 +100,7 @@ func weakPKI(p *analyze.Pass) error {
 
 // weak says what is weak about a certificate, or "". The signature of a
 // self-signed CA protects nothing and is not judged.
-func weak(name string, c *x509.Certificate, bits int) string {
+func weak(name string, c *x509.Certificate, bits int) msg.Text {
 	switch k := c.PublicKey.(type) {
 	case *rsa.PublicKey:
 		if k.N.BitLen() < bits {

@@ -7,6 +7,7 @@ import (
 	"coldplane/analyze/kubeconfig"
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/evidence/layout"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
@@ -67,11 +68,11 @@ func staleCopy(p *analyze.Pass) error {
 		if unreadable(p, c) {
 			continue
 		}
-		fix := []report.Step{{Text: msg.Sprintf("Copy %s over %s. Keep the copy's owner and mode.", admin.Source.Path, c.Source.Path)}}
+		fix := []report.Step{look.Do(msg.Sprintf("Copy %s over %s. Keep the copy's owner and mode.", admin.Source.Path, c.Source.Path))}
 		if otherCluster(n, c) {
 			if c.Config.Host() == admin.Config.Host() && n.CA(creds.ClusterCA) != nil { // else it is for another cluster on purpose
 				p.Report(analyze.Finding{Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: report.Medium, Fix: fix,
-					Message:  msg.Sprintf("%s belongs to an earlier cluster at the same address. Its CA differs from the one in admin.conf.", c.Name()),
+					Text:     msg.Sprintf("%s belongs to an earlier cluster at the same address. Its CA differs from the one in admin.conf.", c.Name()),
 					Evidence: []analyze.Evidence{analyze.See(c.Config.ServerRef, "server: "+c.Config.ServerText), analyze.Expect(admin.Config.ServerRef, "server: "+admin.Config.ServerText)}})
 			}
 			continue
@@ -82,16 +83,16 @@ func staleCopy(p *analyze.Pass) error {
 		}
 		left := b.NotAfter.Sub(now)
 		sev := report.Medium
-		what := msg.Sprintf("%s is an outdated copy of admin.conf and expires in %s.", c.Name(), bundle.FormatDuration(left))
+		what := msg.Sprintf("%s is an outdated copy of admin.conf and expires in %s.", c.Name(), msg.Duration(left))
 		switch {
 		case left < 0:
-			what = msg.Sprintf("%s is an outdated copy of admin.conf and expired %s ago.", c.Name(), bundle.FormatDuration(-left))
+			what = msg.Sprintf("%s is an outdated copy of admin.conf and expired %s ago.", c.Name(), msg.Duration(-left))
 		case left > time.Duration(p.Param("low")*float64(day)):
 			sev = report.Low
 		}
 		p.Report(analyze.Finding{
 			Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: sev, ObservedAt: b.NotAfter,
-			Message: msg.Sentences(what, msg.Sprintf("Its certificate has serial %s and expiry date %s. The one in admin.conf has serial %s and expiry date %s.",
+			Text: msg.Sentences(what, msg.Sprintf("Its certificate has serial %s and expiry date %s. The one in admin.conf has serial %s and expiry date %s.",
 				b.SerialNumber.Text(16), bundle.FormatTime(b.NotAfter), a.SerialNumber.Text(16), bundle.FormatTime(a.NotAfter))),
 			Evidence: []analyze.Evidence{analyze.See(c.Ref(), lifetime(c.Leaf)), analyze.Expect(admin.Ref(), lifetime(admin.Leaf))},
 			Fix:      fix,

@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/objects"
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/evidence/layout"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
@@ -126,7 +127,7 @@ func withoutAny(p *analyze.Pass, k *kubeconfig.Node) bool {
 		return false
 	}
 	f := analyze.Finding{Subject: "kubelet.conf", Args: report.Args{Path: file}, Severity: report.High, Evidence: []analyze.Evidence{analyze.See(p.Node().Ref(file), "absent")},
-		Message: "kubelet.conf is missing, so the kubelet cannot start. There is no bootstrap-kubelet.conf to request a new one with."}
+		Text: "kubelet.conf is missing, so the kubelet cannot start. There is no bootstrap-kubelet.conf to request a new one with."}
 	l, err := logs.OnNode.Try(p, p.Node())
 	if err == nil {
 		if at, ok := l.Last(signature.Kubelet, textNoBootstrap); ok {
@@ -148,7 +149,7 @@ func rotation(p *analyze.Pass) {
 	if ok && cfg.RotateCertificates != nil && !*cfg.RotateCertificates {
 		p.Report(analyze.Finding{
 			Subject: "certificate rotation", Severity: report.High,
-			Message:  "The kubelet's client certificate will not be renewed, because rotateCertificates is false.",
+			Text:     "The kubelet's client certificate will not be renewed, because rotateCertificates is false.",
 			Evidence: []analyze.Evidence{analyze.See(cfg.Ref("/rotateCertificates"), "rotateCertificates: false")},
 			Fix:      []report.Step{{Text: "Set rotateCertificates: true in the kubelet's configuration, and restart the kubelet."}},
 		})
@@ -168,7 +169,7 @@ func kubeletConf(p *analyze.Pass, n *creds.Node, c *creds.Credential, boot *kube
 	if c.Source.PEM.Empty {
 		again := bootstrap(p, boot)
 		p.Report(analyze.Finding{Subject: c.Config.Name, Args: report.Args{Path: c.Config.File.Origin}, Severity: again.severity, Evidence: append([]analyze.Evidence{analyze.See(c.Source.Ref, c.Source.Nothing()), analyze.Context(line, "client-certificate: "+c.Config.Cert.Path)}, again.evidence...),
-			Message: msg.Sentences(msg.Sprintf("%s contains no client certificate (%s).", c.Name(), c.Source.Nothing()), again.says)})
+			Text: msg.Sentences(msg.Sprintf("%s contains no client certificate (%s).", c.Name(), c.Source.NothingMessage()), again.says)})
 		return
 	}
 	if c.Cert() == nil || !timed { // an unreadable one is PKI201's
@@ -193,30 +194,30 @@ func kubeletConf(p *analyze.Pass, n *creds.Node, c *creds.Credential, boot *kube
 	switch {
 	case now.After(cert.NotAfter) && inline && rotated != nil:
 		p.Report(analyze.Finding{Subject: name, Args: report.Args{Path: c.Config.File.Origin}, Severity: report.Critical, Evidence: ev, ObservedAt: cert.NotAfter,
-			Message: msg.Sentences(invalid(msg.Sprintf("The client certificate embedded in %s", name), cert, now),
+			Text: msg.Sentences(invalid(msg.Sprintf("The client certificate embedded in %s", name), cert, now),
 				msg.Sprintf("The kubelet cannot start with it, although %s is valid until %s.", rotated.Name(), bundle.FormatTime(rotated.Cert().NotAfter))),
 			Fix: []report.Step{
-				{Text: msg.Sprintf("Replace the inline certificate and key in %s with client-certificate and client-key set to %s. Then restart the kubelet.", name, rotated.Source.Path)},
+				look.Do(msg.Sprintf("Replace the inline certificate and key in %s with client-certificate and client-key set to %s. Then restart the kubelet.", name, rotated.Source.Path)),
 			}})
 	case now.Before(cert.NotBefore):
 		p.Report(analyze.Finding{Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: report.Critical, Evidence: ev, ObservedAt: cert.NotBefore, Fix: setClock,
-			Message: invalid(what, cert, now)})
+			Text: invalid(what, cert, now)})
 	case past:
 		again := bootstrap(p, boot)
 		p.Report(analyze.Finding{Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: again.severity, Evidence: append(ev, again.evidence...), ObservedAt: cert.NotAfter,
-			Message: msg.Sentences(invalid(what, cert, now), again.says)})
+			Text: msg.Sentences(invalid(what, cert, now), again.says)})
 	case inline:
 		sev, why := report.Info, msg.Text("This is normal until the last phase of kubeadm init.")
 		if now.Sub(cert.NotBefore) > time.Duration(p.Param("fresh")*float64(day)) {
 			sev, why, bare = report.High, msg.Text("An embedded certificate is never renewed."), ev
 		}
 		p.Report(analyze.Finding{Subject: name, Args: report.Args{Path: c.Config.File.Origin}, Severity: sev, Evidence: bare, ObservedAt: cert.NotAfter,
-			Message: msg.Sentences(msg.Sprintf("%s embeds its client certificate instead of using kubelet-client-current.pem. The certificate is valid until %s.", name, bundle.FormatTime(cert.NotAfter)), why)})
+			Text: msg.Sentences(msg.Sprintf("%s embeds its client certificate instead of using kubelet-client-current.pem. The certificate is valid until %s.", name, bundle.FormatTime(cert.NotAfter)), why)})
 	default:
 		life, left := cert.NotAfter.Sub(cert.NotBefore), cert.NotAfter.Sub(now)
 		if float64(left) < p.Param("left")*float64(life) {
 			p.Report(analyze.Finding{Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: report.Medium, Evidence: ev, ObservedAt: cert.NotAfter,
-				Message: msg.Sprintf("The kubelet is overdue to rotate %s. The certificate has %s left of its lifetime of %s.", c.Name(), bundle.FormatDuration(left), bundle.FormatDuration(life))})
+				Text: msg.Sprintf("The kubelet is overdue to rotate %s. The certificate has %s left of its lifetime of %s.", c.Name(), msg.Duration(left), msg.Duration(life))})
 		}
 	}
 }
@@ -224,7 +225,7 @@ func kubeletConf(p *analyze.Pass, n *creds.Node, c *creds.Credential, boot *kube
 // A second chance is what a kubelet without a good certificate can do about it.
 type secondChance struct {
 	severity report.Severity
-	says     string
+	says     msg.Text
 	evidence []analyze.Evidence
 }
 
@@ -273,7 +274,7 @@ func dangling(p *analyze.Pass, c *creds.Credential, again secondChance) {
 		ev = append(ev, analyze.Context(m.Ref, "absent"))
 	}
 	p.Report(analyze.Finding{Subject: c.Config.Name, Args: report.Args{Path: c.Config.File.Origin}, Severity: again.severity, Evidence: append(ev, again.evidence...),
-		Message: msg.Sentences(msg.Sprintf("The client certificate that %s refers to is missing.", c.Config.Name), what, again.says)})
+		Text: msg.Sentences(msg.Sprintf("The client certificate that %s refers to is missing.", c.Config.Name), what, again.says)})
 }
 
 // current is the rotated client certificate when it is good, or nil.

@@ -114,7 +114,7 @@ func brokenConfig(p *analyze.Pass, n *bundle.Node, k *kubeconfig.Node, b *kubeco
 	}
 	sev, who, uses := endsAtStart(k, b.Path)
 	p.Report(analyze.Finding{Node: n, Subject: path.Base(b.Path), Args: report.Args{Path: b.Path}, Severity: sev, Fix: newKubeconfig(k, b.Path), Evidence: append([]analyze.Evidence{analyze.See(ref, m.Detail)}, uses...),
-		Message: msg.Sentences(msg.Sprintf("%s is not a valid kubeconfig. Reason: %s.", b.Path, m.Detail), who)})
+		Text: msg.Sentences(msg.Sprintf("%s is not a valid kubeconfig. Reason: %s.", b.Path, m.Detail), who)})
 }
 
 // unusable reports a kubeconfig of which client-go makes no client.
@@ -125,19 +125,19 @@ func unusable(p *analyze.Pass, n *bundle.Node, k *kubeconfig.Node, c *kubeconfig
 	}
 	sev, who, uses := endsAtStart(k, c.File.Origin)
 	p.Report(analyze.Finding{Node: n, Subject: c.Name, Args: report.Args{Path: c.File.Origin}, Severity: sev, Fix: newKubeconfig(k, c.File.Origin), Evidence: append(ev, uses...),
-		Message: msg.Sentences(msg.Sprintf("%s is not a valid kubeconfig. Reason: %s.", c.Name, c.Faults[0].Text), who)})
+		Text: msg.Sentences(msg.Sprintf("%s is not a valid kubeconfig. Reason: %s.", c.Name, c.Faults[0].Message), who)})
 }
 
 func newKubeconfig(k *kubeconfig.Node, file string) []report.Step {
-	steps := []report.Step{{Text: msg.Sprintf("Correct %s, restore it from a backup, or issue it again.", file)}}
+	steps := []report.Step{look.Do(msg.Sprintf("Correct %s, restore it from a backup, or issue it again.", file))}
 	if us := k.UsesOf(file); len(us) > 0 {
-		steps = append(steps, report.Step{Text: msg.Sprintf("Restart %s so that it reads the new file.", us[0].Process)})
+		steps = append(steps, look.Do(msg.Sprintf("Restart %s so that it reads the new file.", us[0].Process)))
 	}
 	return steps
 }
 
 // endsAtStart says what an unusable file at a path stops.
-func endsAtStart(k *kubeconfig.Node, at string) (sev report.Severity, who string, uses []analyze.Evidence) {
+func endsAtStart(k *kubeconfig.Node, at string) (sev report.Severity, who msg.Text, uses []analyze.Evidence) {
 	if us := k.UsesOf(at); len(us) > 0 {
 		return report.Critical, msg.Sprintf("%s cannot start with it.", us[0].Process), []analyze.Evidence{analyze.Expect(us[0].Ref, us[0].Text)}
 	}
@@ -228,8 +228,8 @@ func wrongCA(p *analyze.Pass, cl *creds.Cluster, n *creds.Node, c *kubeconfig.Co
 	}
 	p.Report(analyze.Finding{
 		Node: n.Node, Subject: c.Name + " CA", Args: report.Args{Path: c.File.Origin}, Severity: report.Critical,
-		Message:  msg.Sprintf("%s trusts the wrong CA. It has %s, which signed no API server certificate. The cluster CA is %s.", c.Name, describe(ca), describe(own)),
-		Evidence: []analyze.Evidence{analyze.See(c.CA.Line, describe(ca)), analyze.Expect(own.Source.Ref, describe(own))},
+		Text:     msg.Sprintf("%s trusts the wrong CA. It has %s, which signed no API server certificate. The cluster CA is %s.", c.Name, describe(ca), describe(own)),
+		Evidence: []analyze.Evidence{analyze.See(c.CA.Line, describe(ca).String()), analyze.Expect(own.Source.Ref, describe(own).String())},
 	})
 }
 
@@ -247,8 +247,8 @@ func noCA(p *analyze.Pass, cl *creds.Cluster, n *creds.Node, c *kubeconfig.Confi
 			}
 			p.Report(analyze.Finding{
 				Node: n.Node, Subject: c.Name + " CA", Args: report.Args{Path: c.File.Origin}, Severity: report.Critical, Confidence: report.Probable,
-				Message:  msg.Sprintf("%s specifies no CA. Clients then use the operating system's CAs, but the API server's certificate is signed by the cluster CA.", c.Name),
-				Evidence: []analyze.Evidence{analyze.See(c.ServerRef, "server: "+c.ServerText+", without certificate-authority-data"), analyze.Expect(own.Source.Ref, describe(own))},
+				Text:     msg.Sprintf("%s specifies no CA. Clients then use the operating system's CAs, but the API server's certificate is signed by the cluster CA.", c.Name),
+				Evidence: []analyze.Evidence{analyze.See(c.ServerRef, "server: "+c.ServerText+", without certificate-authority-data"), analyze.Expect(own.Source.Ref, describe(own).String())},
 			})
 			return
 		}
@@ -274,7 +274,7 @@ func unresolved(p *analyze.Pass, n *creds.Node, c *kubeconfig.Config) {
 	}
 	last := hits[len(hits)-1]
 	p.Report(analyze.Finding{Node: n.Node, Subject: c.Name + " server", Args: report.Args{Path: c.File.Origin}, Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
-		Message:  msg.Sprintf("The API server name %s in %s does not resolve. The lookup fails with %q.", c.Host(), c.Name, last.Value("error")),
+		Text:     msg.Sprintf("The API server name %s in %s does not resolve. The lookup fails with %q.", c.Host(), c.Name, last.Value("error")),
 		Evidence: []analyze.Evidence{analyze.See(c.ServerRef, "server: "+c.ServerText), analyze.Context(last.Ref(), last.Excerpt())},
 		Fix:      []report.Step{look.Host("Check that the node can resolve the name. Fix the DNS record or /etc/hosts.", "getent hosts "+shell.Quote(c.Host()))}})
 }
@@ -299,7 +299,7 @@ func wrongPort(p *analyze.Pass, n *creds.Node, c *kubeconfig.Config, endpoint st
 	}
 	if port := cmp.Or(c.Server.Port(), "443"); !slices.Contains(ports, port) {
 		p.Report(analyze.Finding{Node: n.Node, Subject: c.Name + " server", Args: report.Args{Path: c.File.Origin}, Severity: report.High, Confidence: report.Probable,
-			Message:  msg.Sprintf("%s points at port %s of %s, but the API server uses port %s.", c.Name, port, host, ports[0]),
+			Text:     msg.Sprintf("%s points at port %s of %s, but the API server uses port %s.", c.Name, port, host, ports[0]),
 			Evidence: []analyze.Evidence{analyze.See(c.ServerRef, "server: "+c.ServerText)}})
 	}
 }
@@ -330,7 +330,7 @@ func wrongHost(p *analyze.Pass, n *creds.Node, c *kubeconfig.Config, endpoint st
 			ref = c.File.Ref()
 		}
 		p.Report(analyze.Finding{Node: n.Node, Subject: c.Name + " server", Args: report.Args{Path: c.File.Origin}, Severity: sev, Evidence: []analyze.Evidence{analyze.See(ref, "server: "+c.ServerText)},
-			Message: msg.Sprintf("The server in %s is not a valid URL. The current context has %q, so clients cannot reach the API server.", c.Name, c.ServerText)})
+			Text: msg.Sprintf("The server in %s is not a valid URL. The current context has %q, so clients cannot reach the API server.", c.Name, c.ServerText)})
 		return
 	}
 	if own == nil || creds.IsLoopback(host) {
@@ -340,8 +340,8 @@ func wrongHost(p *analyze.Pass, n *creds.Node, c *kubeconfig.Config, endpoint st
 	if !ok || host == mine.Value {
 		return
 	}
-	finding := func(sev report.Severity, conf report.Confidence, text string, ev ...analyze.Evidence) {
-		p.Report(analyze.Finding{Node: n.Node, Subject: c.Name + " server", Args: report.Args{Path: c.File.Origin}, Severity: sev, Confidence: conf, Message: text,
+	finding := func(sev report.Severity, conf report.Confidence, text msg.Text, ev ...analyze.Evidence) {
+		p.Report(analyze.Finding{Node: n.Node, Subject: c.Name + " server", Args: report.Args{Path: c.File.Origin}, Severity: sev, Confidence: conf, Text: text,
 			Evidence: append([]analyze.Evidence{analyze.See(c.ServerRef, "server: "+c.ServerText)}, ev...)})
 	}
 	other := addr[host]

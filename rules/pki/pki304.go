@@ -103,12 +103,12 @@ func onePod(p *analyze.Pass, pod *staticpod.Pod, u podFile, k *kubeconfig.Node, 
 	base := path.Base(file)
 	subject := "static pod " + pod.Name
 	if _, err := p.Node().Stat(file); bundle.IsAbsent(err) {
-		why := ""
+		why := msg.Text("")
 		if base == "super-admin.conf" {
 			why = msg.Text("kubeadm creates this file only on the first control plane node.")
 		}
 		p.Report(analyze.Finding{Subject: subject, Severity: report.High, Evidence: []analyze.Evidence{see},
-			Message: msg.Sentences(msg.Sprintf("Static pod %s mounts %s, which does not exist.", pod.Name, file), why)})
+			Text: msg.Sentences(msg.Sprintf("Static pod %s mounts %s, which does not exist.", pod.Name, file), why)})
 		return
 	}
 	var cred *creds.Credential
@@ -125,7 +125,7 @@ func onePod(p *analyze.Pass, pod *staticpod.Pod, u podFile, k *kubeconfig.Node, 
 		now, ok := asOf(p, p.Node())
 		if ok && now.After(cred.Cert().NotAfter) {
 			p.Report(analyze.Finding{Subject: subject, Severity: report.High, Evidence: ev, ObservedAt: cred.Cert().NotAfter,
-				Message: invalid(msg.Sprintf("The certificate of static pod %s in %s", pod.Name, file), cred.Cert(), now)})
+				Text: invalid(msg.Sprintf("The certificate of static pod %s in %s", pod.Name, file), cred.Cert(), now)})
 			return
 		}
 	}
@@ -138,5 +138,5 @@ func onePod(p *analyze.Pass, pod *staticpod.Pod, u podFile, k *kubeconfig.Node, 
 		what = msg.Text("This credential bypasses RBAC, and kubeadm creates it only on the first control plane node.")
 	}
 	p.Report(analyze.Finding{Subject: subject, Severity: report.Medium, Kind: report.Risk, Reason: reason.VIPUsesAdminKubeconfig, Evidence: ev,
-		Message: msg.Sentences(msg.Sprintf("Static pod %s permanently uses %s.", pod.Name, base), what)})
+		Text: msg.Sentences(msg.Sprintf("Static pod %s permanently uses %s.", pod.Name, base), what)})
 }

@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/provenance"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -76,8 +77,8 @@ func processOlder(p *analyze.Pass) error {
 			}
 			p.Report(analyze.Finding{
 				Subject: u.Process + " " + c.Name(), Severity: sev, ObservedAt: t, Evidence: ev, Fix: restart(sev, u.Process),
-				Args:    report.Args{Path: c.Source.Path, Object: u.Process},
-				Message: msg.Sentences(changedAfter(c.Name(), u.Process, t, s.At, backed), effect),
+				Args: report.Args{Path: c.Source.Path, Object: u.Process},
+				Text: msg.Sentences(changedAfter(c.Name(), u.Process, t, s.At, backed), effect),
 			})
 			break
 		}
@@ -90,8 +91,8 @@ func processOlder(p *analyze.Pass) error {
 
 // changedAfter says that a file changed at t, after a process started. Unless written is
 // set, t is the issue time of the certificate in it.
-func changedAfter(file, process string, t, start time.Time, written bool) string {
-	at, after := bundle.FormatTime(t), bundle.FormatDuration(t.Sub(start))
+func changedAfter(file, process string, t, start time.Time, written bool) msg.Text {
+	at, after := bundle.FormatTime(t), msg.Duration(t.Sub(start))
 	if written {
 		return msg.Sprintf("%s has not been restarted since %s changed. The file was written at %s, %s after the process started.", process, file, at, after)
 	}
@@ -102,12 +103,12 @@ func restart(sev report.Severity, process string) []report.Step {
 	if !sev.AtLeast(report.Medium) {
 		return []report.Step{{Text: "No restart is needed."}}
 	}
-	return []report.Step{{Text: msg.Sprintf("Restart %s on this node. Then restart it on the other nodes, one at a time.", process)}}
+	return []report.Step{look.Do(msg.Sprintf("Restart %s on this node. Then restart it on the other nodes, one at a time.", process))}
 }
 
 // reload says how grave a stale process is for a credential, by whether it
 // reads the file again on its own.
-func reload(c *creds.Credential, s creds.Start, now time.Time) (report.Severity, string) {
+func reload(c *creds.Credential, s creds.Start, now time.Time) (report.Severity, msg.Text) {
 	switch c.Role {
 	case creds.KubeconfigClient:
 		if c.Config.Cert.Inline && (c.Config.Role == kubeconfig.Kubelet) {
@@ -130,7 +131,7 @@ func reload(c *creds.Credential, s creds.Start, now time.Time) (report.Severity,
 
 // readOnce: keys and CA files that are read at start only, by file time.
 func readOnce(p *analyze.Pass, n *creds.Node, starts map[string]creds.Start, now time.Time, slack time.Duration) {
-	late := func(subject, file string, use creds.Use, ref bundle.Ref, mtime time.Time, what string) {
+	late := func(subject, file string, use creds.Use, ref bundle.Ref, mtime time.Time, what msg.Text) {
 		s, ok := starts[use.Process]
 		if !ok || mtime.IsZero() || mtime.After(now) || mtime.Before(s.At.Add(slack)) {
 			return
@@ -138,7 +139,7 @@ func readOnce(p *analyze.Pass, n *creds.Node, starts map[string]creds.Start, now
 		p.Report(analyze.Finding{
 			Subject: use.Process + " " + subject, Severity: report.High, ObservedAt: mtime, Fix: restart(report.High, use.Process),
 			Args:     report.Args{Path: file, Object: use.Process},
-			Message:  msg.Sentences(changedAfter(subject, use.Process, mtime, s.At, true), what),
+			Text:     msg.Sentences(changedAfter(subject, use.Process, mtime, s.At, true), what),
 			Evidence: []analyze.Evidence{analyze.See(ref, "modified "+bundle.FormatTime(mtime)), analyze.Expect(s.Ref, use.Process+": "+s.Text), analyze.Context(use.Ref, use.Flag)},
 		})
 	}

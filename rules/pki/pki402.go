@@ -85,7 +85,7 @@ func kubeletServing(p *analyze.Pass) error {
 				ev = append(ev, analyze.Context(cfg.Ref("/serverTLSBootstrap"), "serverTLSBootstrap: true"))
 			}
 			p.Report(analyze.Finding{Node: n.Node, Subject: c.Name(), Severity: sev, Evidence: ev, ObservedAt: c.Cert().NotAfter,
-				Message: msg.Sentences(invalid(msg.Sprintf("The kubelet's serving certificate %s", c.Name()), c.Cert(), now), what)})
+				Text: msg.Sentences(invalid(msg.Sprintf("The kubelet's serving certificate %s", c.Name()), c.Cert(), now), what)})
 		}
 	}
 	pending(p, asked)
@@ -135,8 +135,8 @@ func pending(p *analyze.Pass, asked bool) {
 	}
 	slices.Sort(nodes)
 	p.Report(analyze.Finding{Subject: "kubelet serving requests", Severity: report.Medium, Evidence: ev, ObservedAt: oldest,
-		Message: msg.Count(count,
+		Text: msg.Count(count,
 			"%d kubelet serving certificate request is waiting for approval. It is from %s and has been Pending for %s. kubeadm does not approve these requests.",
 			"%d kubelet serving certificate requests are waiting for approval. They are from %s, and the oldest has been Pending for %s. kubeadm does not approve these requests.",
-			msg.List(nodes, 10), bundle.FormatDuration(now.Sub(oldest)))})
+			msg.List(nodes, 10), msg.Duration(now.Sub(oldest)))})
 }

@@ -10,7 +10,7 @@ const named = 8
 
 // budgets names the PodDisruptionBudgets that let no pod go by the last stored
 // state: a drain waits for them for ever.
-func (p *planner) budgets() string {
+func (p *planner) budgets() msg.Text {
 	set, err := objects.Any.Get(p.e.Ctx(nil))
 	if err != nil {
 		return ""

@@ -6,7 +6,6 @@ import (
 
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
-	"coldplane/internal/text/msg"
 	"coldplane/rules/recipe"
 )
 
@@ -111,7 +110,7 @@ func legTo(minor int, target releases.Version) leg {
 		v := target.String()
 		return leg{minor, target, v, "v" + v, "v" + v}
 	}
-	return leg{minor, releases.Version{Major: 1, Minor: minor}, fmt.Sprintf("1.%d", minor), `"$(kubeadm version -o short)"`, msg.Sprintf("v1.%d.x (latest patch)", minor)}
+	return leg{minor, releases.Version{Major: 1, Minor: minor}, fmt.Sprintf("1.%d", minor), `"$(kubeadm version -o short)"`, fmt.Sprintf("v1.%d.x (latest patch)", minor)}
 }
 
 // done reports whether something is known to have come this far already.

@@ -4,6 +4,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -16,6 +17,7 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -117,8 +119,8 @@ func ids(fs []report.Finding, rule string) []string {
 
 // first is what to do before anything is touched.
 func (p *planner) first() {
-	add := func(text, command string) {
-		p.plan.First = append(p.plan.First, report.Step{Text: text, Command: command})
+	add := func(text msg.Text, command string) {
+		p.plan.First = append(p.plan.First, look.With(text, report.Step{Command: command}))
 	}
 	if p.plan.Incident != "" {
 		text := msg.Text("Resolve the incident first, then collect and audit again.")
@@ -163,11 +165,11 @@ func (p *planner) stages() {
 		st := report.PlanStage{Version: l.title, Steps: []report.PlanStep{}}
 		if p.local && p.cfg != nil && !p.cfg.External() {
 			st.Etcd = render.EtcdTag(m, fmt.Sprintf("v1.%d.0", m), &p.cfg.ClusterConfiguration)
-			st.Steps, etcd = etcdFirst(etcd, st.Etcd)
+			st.Steps, etcd = p.etcdFirst(etcd, st.Etcd)
 		}
 		st.Steps = append(st.Steps, p.nodeSteps(l)...)
 		if m == last && m < p.target.Minor {
-			st.Steps = append(st.Steps, report.PlanStep{Text: msg.Sprintf("Repeat for each minor version up to %s.", p.plan.Target)})
+			st.Steps = append(st.Steps, report.PlanStep{Text: p.e.Render(msg.Sprintf("Repeat for each minor version up to %s.", p.plan.Target))})
 		}
 		p.plan.Stages = append(p.plan.Stages, st)
 	}
@@ -175,14 +177,14 @@ func (p *planner) stages() {
 
 // etcdFirst brings etcd to a safe patch where a stage would take it to the next
 // minor from one below the floor. It returns the version after the stage.
-func etcdFirst(from releases.Version, tag string) (steps []report.PlanStep, after releases.Version) {
+func (p *planner) etcdFirst(from releases.Version, tag string) (steps []report.PlanStep, after releases.Version) {
 	to, ok := releases.Parse(tag)
 	if !ok || from.IsZero() {
 		return nil, to
 	}
 	if floor, advised, known := releases.EtcdFloor(from.Minor, to.Minor); known && from.Less(floor) {
 		for _, s := range recipe.EtcdPatch(advised, to) {
-			steps = append(steps, report.PlanStep{Text: s.Text, Command: s.Command})
+			steps = append(steps, report.PlanStep{Text: p.e.Render(cmp.Or(s.Message, msg.Plain(s.Text))), Command: s.Command})
 		}
 	}
 	return steps, to
@@ -191,8 +193,8 @@ func etcdFirst(from releases.Version, tag string) (steps []report.PlanStep, afte
 // nodeSteps take every node to one minor: control plane first, one at a time.
 func (p *planner) nodeSteps(l leg) []report.PlanStep {
 	var out []report.PlanStep
-	add := func(node, text, command string) {
-		out = append(out, report.PlanStep{Node: node, Text: text, Command: command})
+	add := func(node string, text msg.Text, command string) {
+		out = append(out, report.PlanStep{Node: node, Text: p.e.Render(text), Command: command})
 	}
 	if c := p.pkgs.source(l.minor); c != "" {
 		add("", msg.Sprintf("Switch every node to the package repository for 1.%d. Each minor version has its own repository.", l.minor), c)

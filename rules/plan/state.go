@@ -74,14 +74,14 @@ func (p *planner) judge() {
 	pl.Incident = p.incident()
 	if p.target.Less(p.from) {
 		pl.State = report.PlanBlocked
-		pl.Summary = msg.Sprintf("%s is older than the current version %s. Choose a newer target version.", pl.Target, pl.From)
+		pl.Summary = p.e.Render(msg.Sprintf("%s is older than the current version %s. Choose a newer target version.", pl.Target, pl.From))
 		pl.Blockers, pl.Warnings = ids(p.r.Findings, "UPG102"), []string{}
 		return
 	}
-	var lead, current string
+	var lead, current msg.Text
 	switch {
 	case pl.Incident != "":
-		pl.State, lead = report.PlanBlocked, msg.Sentences(msg.Sprintf("Do not upgrade to %s during an incident.", pl.Target), pl.Incident)
+		pl.State, lead = report.PlanBlocked, msg.Sentences(msg.Sprintf("Do not upgrade to %s during an incident.", pl.Target), msg.Plain(pl.Incident))
 	case len(pl.Blockers) > 0:
 		pl.State, lead = report.PlanBlocked, msg.Count(len(pl.Blockers), "%d finding blocks the upgrade to %s.", "%d findings block the upgrade to %s.", pl.Target)
 	case gaps != "":
@@ -97,13 +97,13 @@ func (p *planner) judge() {
 	if p.target.Compare(p.from) == 0 {
 		current = msg.Sprintf("The control plane already runs %s.", pl.From)
 	}
-	pl.Summary = msg.Sentences(lead, current, gaps, p.waived())
+	pl.Summary = p.e.Render(msg.Sentences(lead, current, gaps, p.waived()))
 }
 
 // gaps adds the skipped checks to the plan and describes what the audit could not cover.
 // It returns "" for a complete audit.
-func (p *planner) gaps() string {
-	var parts []string
+func (p *planner) gaps() msg.Text {
+	var parts []msg.Text
 	if _, known := releases.KubeadmOf(p.target.Minor); !known {
 		parts = append(parts, msg.Sprintf("This version of coldplane has no release data for Kubernetes 1.%d (its latest is 1.%d).", p.target.Minor, releases.NewestMinor()))
 	}
@@ -119,7 +119,7 @@ func (p *planner) gaps() string {
 }
 
 // waived counts the findings that would have affected the state without their waivers.
-func (p *planner) waived() string {
+func (p *planner) waived() msg.Text {
 	n := 0
 	for _, f := range p.r.Suppressed {
 		if f.Severity.AtLeast(report.Medium) || blocks(f) {
@@ -135,7 +135,7 @@ func (p *planner) waived() string {
 // incident describes the ongoing incident, or returns "". kubeadm's health checks fail
 // during one, and the upgrade restarts an etcd member on every node.
 func (p *planner) incident() string {
-	var parts []string
+	var parts []msg.Text
 	switch p.r.Verdict.Control {
 	case report.PlaneDown:
 		parts = append(parts, msg.Text("The control plane is down."))
@@ -151,5 +151,5 @@ func (p *planner) incident() string {
 	if in, ok := report.Fact[report.Incident](p.r, report.FactIncident); ok {
 		parts = append(parts, msg.Sprintf("The incident began at %s.", bundle.FormatTime(in.From)))
 	}
-	return msg.Sentences(parts...)
+	return p.e.Render(msg.Sentences(parts...))
 }

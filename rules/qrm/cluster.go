@@ -59,11 +59,11 @@ func proofs(m *quorum.Member) []analyze.Evidence {
 }
 
 // nodeName names one of several nodes in a message.
-func nodeName(n *bundle.Node) string {
+func nodeName(n *bundle.Node) msg.Text {
 	if n == nil || n.Name == "" {
 		return msg.Text("an unnamed node")
 	}
-	return n.Name
+	return msg.Plain(n.Name)
 }
 
 // nodeKey names a node in a subject. Baselines match on it.

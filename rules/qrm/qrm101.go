@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -100,7 +101,7 @@ func quorumOf(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 	}
 	absent := absence(mute, never, alone)
 	f := analyze.Finding{Subject: subject(v, c, "etcd quorum"), Severity: report.Info}
-	fault, effect := "", tolerance(s)
+	fault, effect := msg.Text(""), tolerance(s)
 	switch {
 	case best < 0 && c.Leader != 0:
 		f.Severity, f.Confidence = report.High, report.Possible
@@ -146,7 +147,7 @@ func quorumOf(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 			return
 		}
 	}
-	f.Message = msg.Sentences(fault, arithmetic(c, s), effect)
+	f.Text = msg.Sentences(fault, arithmetic(c, s), effect)
 	if f.Severity == report.Info && s.Voters > 1 && s.Alive == s.Voters {
 		return // the arithmetic of a healthy cluster is among the report's facts
 	}
@@ -165,14 +166,14 @@ func quorumOf(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 	f.Evidence[0].Role = report.RoleSubject
 	f.Fix = quorumFix(f.Severity, s, names)
 	if best < 0 && s.Alive == 1 && len(p.Nodes()) == 1 && !slices.ContainsFunc(silent, (*quorum.Member).Asked) { // a member that is cut off sees the same as the last one left
-		f.Fix = append([]report.Step{{Text: msg.Sprintf("Query %s from another machine first. If they have a leader, only this node is cut off. Do not restore in that case.", msg.List(names, 0))}}, f.Fix...)
+		f.Fix = append([]report.Step{look.Do(msg.Sprintf("Query %s from another machine first. If they have a leader, only this node is cut off. Do not restore in that case.", msg.List(names, 0)))}, f.Fix...)
 	}
 	p.Report(f)
 }
 
 // absence says why voters do not count as up.
-func absence(mute, never, alone []string) string {
-	var out []string
+func absence(mute, never, alone []string) msg.Text {
+	var out []msg.Text
 	if len(mute) > 0 {
 		out = append(out, msg.Sprintf("%s did not respond", msg.List(mute, 0)))
 	}
@@ -186,15 +187,15 @@ func absence(mute, never, alone []string) string {
 }
 
 // arithmetic writes down the voters, the majority and what is known alive.
-func arithmetic(c *quorum.Cluster, s quorum.Sum) string {
-	states := []string{msg.Sprintf("%d confirmed up", s.Alive)}
+func arithmetic(c *quorum.Cluster, s quorum.Sum) msg.Text {
+	states := []msg.Text{msg.Sprintf("%d confirmed up", s.Alive)}
 	if s.Silent > 0 {
 		states = append(states, msg.Sprintf("%d not responding", s.Silent))
 	}
 	if s.Unknown > 0 {
 		states = append(states, msg.Sprintf("%d unknown", s.Unknown))
 	}
-	var others []string
+	var others []msg.Text
 	if n := learners(c); n > 0 {
 		others = append(others, msg.Count(n, "%d learner", "%d learners"))
 	}
@@ -209,7 +210,7 @@ func arithmetic(c *quorum.Cluster, s quorum.Sum) string {
 }
 
 // tolerance says how many more members may fail; "" when quorum is lost already.
-func tolerance(s quorum.Sum) string {
+func tolerance(s quorum.Sum) msg.Text {
 	worst, best := s.Tolerance()
 	if best < 0 {
 		return ""
@@ -237,18 +238,18 @@ func tolerance(s quorum.Sum) string {
 }
 
 func quorumFix(sev report.Severity, s quorum.Sum, silent []string) []report.Step {
-	machinesBack := report.Step{Text: msg.Sprintf("Bring machines back until %d of %d members are running. No further action is needed then.", s.Quorum, s.Voters)}
+	machinesBack := look.Do(msg.Sprintf("Bring machines back until %d of %d members are running. No further action is needed then.", s.Quorum, s.Voters))
 	switch {
 	case sev == report.Critical && len(silent) == 0:
 		return []report.Step{machinesBack, copyData, lastResort}
 	case sev == report.Critical:
 		return []report.Step{
-			{Text: msg.Sprintf("Bring back %s until %d of %d members are running. No further action is needed then.", msg.List(silent, 0), s.Quorum, s.Voters)},
+			look.Do(msg.Sprintf("Bring back %s until %d of %d members are running. No further action is needed then.", msg.List(silent, 0), s.Quorum, s.Voters)),
 			copyData, lastResort,
 		}
 	case sev == report.High && len(silent) > 0:
 		return []report.Step{
-			{Text: msg.Sprintf("Repair %s first. Do not restart, upgrade or reboot another member until then.", msg.List(silent, 0))},
+			look.Do(msg.Sprintf("Repair %s first. Do not restart, upgrade or reboot another member until then.", msg.List(silent, 0))),
 			saveSnapshot,
 			{Text: "Remove the member before you join a replacement, if its machine is permanently lost."},
 		}

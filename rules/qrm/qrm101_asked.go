@@ -52,7 +52,7 @@ func answers(p *analyze.Pass) bool {
 		}
 	}
 	if len(order) == 1 && len(silent) == 1 && strings.Contains(last[order[0]].Error, "connection refused") {
-		f.Subject, f.Message = "etcd", msg.Sprintf("etcd is not listening on its client port %s. kube-apiserver cannot run without etcd.", order[0])
+		f.Subject, f.Text = "etcd", msg.Sprintf("etcd is not listening on its client port %s. kube-apiserver cannot run without etcd.", order[0])
 		f.Fix = []report.Step{
 			etcdRuns, etcdLog,
 			look.Etcdctl("Check the other members. The cluster works while a majority is running.", look.EndpointHealth),
@@ -63,18 +63,18 @@ func answers(p *analyze.Pass) bool {
 	if len(order) < 2 || len(silent) == 0 {
 		return false
 	}
-	f.Message = msg.Sprintf("%d of %d etcd endpoints did not respond (%s).", len(silent), len(order), msg.List(silent, 0))
+	f.Text = msg.Sprintf("%d of %d etcd endpoints did not respond (%s).", len(silent), len(order), msg.List(silent, 0))
 	switch left := len(order) - len(silent); {
 	case healthy == 0 && left <= len(order)/2:
 		f.Severity = report.Critical
-		f.Message = msg.Sentences(f.Message, msg.Text("No endpoint is healthy. If the cluster has no other members, quorum is lost and etcd rejects all writes."))
+		f.Text = msg.Sentences(f.Text, msg.Text("No endpoint is healthy. If the cluster has no other members, quorum is lost and etcd rejects all writes."))
 	case left-1 <= len(order)/2:
-		f.Message = msg.Sentences(f.Message, msg.Text("If the cluster has no other members, the next failure stops all writes."))
+		f.Text = msg.Sentences(f.Text, msg.Text("If the cluster has no other members, the next failure stops all writes."))
 	default:
 		f.Severity = report.Medium
 	}
 	f.Fix = []report.Step{
-		{Text: msg.Sprintf("Check power, network and ports 2379 and 2380 on the machines of %s. Then find out why etcd is not running there.", msg.List(silent, 0))},
+		look.Do(msg.Sprintf("Check power, network and ports 2379 and 2380 on the machines of %s. Then find out why etcd is not running there.", msg.List(silent, 0))),
 		look.Etcdctl("List the members to see how many are voting members.", look.Members),
 	}
 	p.Report(f)

@@ -54,8 +54,8 @@ func leaderless(p *analyze.Pass) (looked, told bool) {
 		looked = true
 		if f == nil {
 			f = &analyze.Finding{Subject: "etcd quorum", Severity: report.Critical, Confidence: report.Probable, ObservedAt: first.Time,
-				Message: msg.Sprintf("etcd on %s has had no leader since %s. It started an election %s without winning a majority. etcd rejects all writes.", nodeLabel(n), bundle.FormatTime(first.Time), logs.Times(times)),
-				Fix:     bringBack()}
+				Text: msg.Sprintf("etcd on %s has had no leader since %s. It started an election %s without winning a majority. etcd rejects all writes.", nodeLabel(n), bundle.FormatTime(first.Time), msg.Times(times)),
+				Fix:  bringBack()}
 		}
 		f.Evidence = append(f.Evidence, last.See())
 		for _, h := range []string{"peer-inactive", "peer-unhealthy", "etcd-request-timeout"} {
@@ -94,7 +94,7 @@ func unannounced(n *bundle.Node, l *logs.Node) *analyze.Finding {
 		sev = report.Critical // one silent peer may be all that is missing of three; with two there is no doubt
 	}
 	return &analyze.Finding{Subject: "etcd quorum", Severity: sev, Confidence: report.Probable, ObservedAt: h.Time,
-		Message:  msg.Sprintf("etcd on %s is running but cannot reach quorum. It failed to publish its member information, and member %s does not respond%s.", nodeLabel(n), id, because(peer.Value("error"))),
+		Text:     msg.Sprintf("etcd on %s is running but cannot reach quorum. It failed to publish its member information, and member %s does not respond%s.", nodeLabel(n), id, because(peer.Value("error"))),
 		Evidence: []analyze.Evidence{h.See(), analyze.Context(peer.Ref(), peer.Excerpt())}, Fix: bringBack()}
 }
 
@@ -118,7 +118,7 @@ func farAhead(n *bundle.Node, l *logs.Node) *analyze.Finding {
 		return nil
 	}
 	return &analyze.Finding{Subject: "etcd quorum", Severity: report.Critical, Confidence: report.Probable, ObservedAt: h.Time,
-		Message:  msg.Sprintf("etcd on %s has no leader. It is at term %d and its raft log is at term %d, so about %d elections have failed. Member %s does not respond.", nodeLabel(n), term, own, term-own, h.Value("peer")),
+		Text:     msg.Sprintf("etcd on %s has no leader. It is at term %d and its raft log is at term %d, so about %d elections have failed. Member %s does not respond.", nodeLabel(n), term, own, term-own, h.Value("peer")),
 		Evidence: []analyze.Evidence{h.See()}, Fix: bringBack()}
 }
 
@@ -147,7 +147,7 @@ func noLeader(p *analyze.Pass) *analyze.Finding {
 			continue
 		}
 		return &analyze.Finding{Subject: "etcd quorum", Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
-			Message:  msg.Sprintf("kube-apiserver on %s reports that etcd has no leader. It logged the error %s since %s. etcd rejects all writes.", nodeLabel(n), logs.Seen(hits), bundle.FormatTime(hits[0].Time)),
+			Text:     msg.Sprintf("kube-apiserver on %s reports that etcd has no leader. It logged the error %s since %s. etcd rejects all writes.", nodeLabel(n), logs.SeenMessage(hits), bundle.FormatTime(hits[0].Time)),
 			Evidence: []analyze.Evidence{last.See()},
 			Fix: []report.Step{
 				etcdRuns, etcdLog,
@@ -176,9 +176,9 @@ func inVain(l *logs.Node) (first, last logs.At, times int) {
 	return first, last, times
 }
 
-func nodeLabel(n *bundle.Node) string {
+func nodeLabel(n *bundle.Node) msg.Text {
 	if n.Name == "" {
 		return msg.Text("this node")
 	}
-	return n.Name
+	return msg.Plain(n.Name)
 }

@@ -120,7 +120,7 @@ func joining(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Membe
 	e := claims(m)
 	e[0].Role = report.RoleSubject
 	p.Report(analyze.Finding{Subject: subject(v, c, "etcd member "+quorum.ID(m.ID)), Severity: sev, Confidence: report.Possible, Evidence: e, ObservedAt: at,
-		Message: msg.Sentences(msg.Sprintf("etcd member %s has not started yet and may still be joining.", m.Label()),
+		Text: msg.Sentences(msg.Sprintf("etcd member %s has not started yet and may still be joining.", m.Label()),
 			msg.Sprintf("It was added at %s, just before the data was collected.", bundle.FormatTime(at)), what),
 		Args: named(m.ID, m.Name),
 		Fix:  []report.Step{look.Etcdctl("Check the member list again in two minutes. A join normally finishes within that time.", look.Members)}})
@@ -197,9 +197,9 @@ func refusesAPIServer(p *analyze.Pass, m *quorum.Member) (logs.At, bool) {
 
 func learner(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Member, hits []logs.At) {
 	f := analyze.Finding{Subject: subject(v, c, "etcd member "+quorum.ID(m.ID)), Severity: report.Medium,
-		Message: msg.Sentences(msg.Sprintf("etcd member %s is a learner and has not been promoted.", m.Label()),
+		Text: msg.Sentences(msg.Sprintf("etcd member %s is a learner and has not been promoted.", m.Label()),
 			msg.Count(len(c.Voters()), "It does not vote, so the cluster has %d voting member.", "It does not vote, so the cluster has %d voting members."))}
-	var why []string
+	var why []msg.Text
 	if at := added(p, m); at != "" {
 		why = append(why, msg.Sprintf("was added at %s", at))
 	}
@@ -221,7 +221,7 @@ func learner(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Membe
 	}
 	for _, h := range hits {
 		if h.Stat.Sig.Name != "too-many-learners" {
-			why = append(why, msg.Sprintf("was denied promotion %s", logs.Times(count102(hits))))
+			why = append(why, msg.Sprintf("was denied promotion %s", msg.Times(count102(hits))))
 			f.Evidence = append(f.Evidence, analyze.Context(h.Ref(), h.Excerpt()))
 			break
 		}
@@ -232,18 +232,18 @@ func learner(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Membe
 		f.Evidence = append(f.Evidence, analyze.Context(at.Ref(), at.Excerpt()))
 	}
 	if len(why) > 0 {
-		f.Message = msg.Sentences(f.Message, msg.Sprintf("This learner %s.", msg.List(why, 0)))
+		f.Text = msg.Sentences(f.Text, msg.Sprintf("This learner %s.", msg.List(why, 0)))
 	}
 	f.Evidence[0].Role = report.RoleSubject
 	host := msg.Text("its machine")
 	if len(m.PeerURLs) > 0 {
-		host = quorum.Host(m.PeerURLs[0])
+		host = msg.Plain(quorum.Host(m.PeerURLs[0]))
 	}
 	f.Args = named(m.ID, m.Name)
 	f.Fix = []report.Step{
 		look.Etcdctl("Check whether a join is still in progress. It normally finishes within two minutes.", look.Members),
-		{Text: msg.Sprintf("Check etcd on %s. Port 2380 must be open between it and every member, in both directions.", host)},
-		{Text: msg.Sprintf("Promote member %s when it has caught up (etcdctl member promote). If the machine will not become a member, remove it before any other join.", quorum.ID(m.ID))},
+		look.Do(msg.Sprintf("Check etcd on %s. Port 2380 must be open between it and every member, in both directions.", host)),
+		look.Do(msg.Sprintf("Promote member %s when it has caught up (etcdctl member promote). If the machine will not become a member, remove it before any other join.", quorum.ID(m.ID))),
 	}
 	p.Report(f)
 }
@@ -272,11 +272,11 @@ func unstartedVoter(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quoru
 	}
 	p.Report(analyze.Finding{
 		Subject: subject(v, c, "etcd member "+quorum.ID(m.ID)), Severity: report.High,
-		Message:  text,
+		Text:     text,
 		Evidence: e, Args: idOf(m.ID),
 		Fix: []report.Step{
 			{Text: "If the machine should be a member, start etcd there with --initial-cluster-state=existing and the cluster's member list."},
-			{Text: msg.Sprintf("Otherwise remove member %s before another member fails (etcdctl member remove).", quorum.ID(m.ID))},
+			look.Do(msg.Sprintf("Otherwise remove member %s before another member fails (etcdctl member remove).", quorum.ID(m.ID))),
 		},
 	})
 }

@@ -133,7 +133,7 @@ func removed(p *analyze.Pass) (told bool) {
 		told = true
 		p.Report(analyze.Finding{
 			Node: n, Subject: "etcd of a removed member", Severity: report.High, Confidence: report.Probable, ObservedAt: h.Time,
-			Message:  "etcd exits at startup because its member was removed from the cluster. The data directory belongs to a member that no longer exists.",
+			Text:     "etcd exits at startup because its member was removed from the cluster. The data directory belongs to a member that no longer exists.",
 			Evidence: []analyze.Evidence{h.See()},
 			Args:     report.Args{Member: n.Name},
 			Fix: []report.Step{
@@ -160,12 +160,12 @@ func twins(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 		unsure := false
 		var dead []string
 		f := analyze.Finding{Severity: report.High}
-		why := ""
+		why := msg.Text("")
 		for _, m := range c.Members {
 			if m.Ghost && m.Twin == id {
 				dead = append(dead, quorum.ID(m.ID))
 				f.Evidence = append(f.Evidence, claims(m)...)
-				why = m.Why
+				why = m.Message
 				unsure = unsure || m.Unsure
 			}
 		}
@@ -179,12 +179,12 @@ func twins(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 			who = quorum.Host(live.PeerURLs[0])
 		}
 		f.Subject = subject(v, c, "etcd members at "+quorum.Address(live.PeerURLs[0]))
-		f.Message = msg.Sentences(
+		f.Text = msg.Sentences(
 			msg.Sprintf("etcd lists %s as %d members at %s, but only %s is current.", who, len(dead)+1, live.PeerURLs[0], quorum.ID(id)),
 			msg.Count(len(dead), "%d entry (%s) is stale because %s.", "%d entries (%s) are stale because %s.", msg.List(dead, 0), why),
 			msg.Count(len(c.Voters())+learners(c), "Only %d of the %d listed members exists.", "Only %d of the %d listed members exist.", len(c.Members)))
 		if unsure {
-			f.Message = msg.Sprintf("etcd lists %s as %d members at %s. Only one of the IDs %s can be current, and the input does not show which. The list has %d members in total.",
+			f.Text = msg.Sprintf("etcd lists %s as %d members at %s. Only one of the IDs %s can be current, and the input does not show which. The list has %d members in total.",
 				who, len(dead)+1, live.PeerURLs[0], msg.List(append([]string{quorum.ID(id)}, dead...), 0), len(c.Members))
 			f.Fix = append(f.Fix, look.Etcdctl("Find the ID of the etcd member that is running on that machine. Keep that member and remove every other ID at this address.", look.EndpointStatus))
 			dead = nil
@@ -193,7 +193,7 @@ func twins(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 			f.Args.MemberID = dead[0]
 		}
 		for _, d := range dead {
-			f.Fix = append(f.Fix, report.Step{Text: msg.Sprintf("Remove the stale member %s (etcdctl member remove).", d)})
+			f.Fix = append(f.Fix, look.Do(msg.Sprintf("Remove the stale member %s (etcdctl member remove).", d)))
 		}
 		if c.V2Decides {
 			f.Fix = append([]report.Step{{Text: "Do not upgrade to etcd 3.6 yet, because it would count the stale members as voting members. Update every member to the latest 3.5 patch first. From 3.5.26 on, etcd repairs the list by itself."}}, f.Fix...)
@@ -221,7 +221,7 @@ func outvoted(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 	}
 	f.Evidence = append(f.Evidence, analyze.Context(c.Sources[0].Ref, string(c.Sources[0].Kind)))
 	f.Evidence[0].Role = report.RoleSubject
-	f.Message = msg.Sentences(
+	f.Text = msg.Sentences(
 		msg.Count(c.Surplus, "The etcd member list has at least %d stale member.", "The etcd member list has at least %d stale members."),
 		msg.Sprintf("etcd has quorum although only %d of %d listed members responded. There was no response from %s.", len(c.Members)-len(names), len(c.Members), msg.List(names, 0)))
 	f.Fix = []report.Step{
@@ -243,7 +243,7 @@ func unreached(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 	}
 	f.Evidence = append(f.Evidence, analyze.Context(c.Sources[0].Ref, string(c.Sources[0].Kind)))
 	f.Evidence[0].Role = report.RoleSubject
-	f.Message = msg.Sentences(
+	f.Text = msg.Sentences(
 		msg.Count(len(names), "%d etcd member is stale or unreachable from where etcdctl ran.", "%d etcd members are stale or unreachable from where etcdctl ran."),
 		msg.Sprintf("etcd has quorum although only %d of %d listed members responded. There was no response from %s.", len(c.Members)-len(names), len(c.Members), msg.List(names, 0)))
 	f.Fix = []report.Step{
@@ -257,7 +257,7 @@ func unreached(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 var othersHealthy = look.Etcdctl("Check that the other members are healthy and have quorum without this one.", look.EndpointHealth)
 
 func removeMember(m *quorum.Member) report.Step {
-	return report.Step{Text: msg.Sprintf("Remove the old member %s before you add a replacement (etcdctl member remove).", m.Label())}
+	return look.Do(msg.Sprintf("Remove the old member %s before you add a replacement (etcdctl member remove).", m.Label()))
 }
 
 func learners(c *quorum.Cluster) int {
@@ -321,8 +321,8 @@ func rejoining(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Mem
 	e[0].Role = report.RoleSubject
 	p.Report(analyze.Finding{
 		Subject: subject(v, c, "etcd member "+m.Key()), Severity: severityOf(c), Confidence: report.Probable,
-		Message: msg.Sprintf("The old etcd member %s blocks its machine from joining again. kubeadm checks that member at %s, where etcd is not running.",
-			m.Label(), cmp.Or(msg.List(m.ClientURLs, 0), m.Name)),
+		Text: msg.Sprintf("The old etcd member %s blocks its machine from joining again. kubeadm checks that member at %s, where etcd is not running.",
+			m.Label(), cmp.Or(msg.List(m.ClientURLs, 0), msg.Plain(m.Name))),
 		Evidence: e, Args: idOf(m.ID),
 		Fix: []report.Step{othersHealthy, removeMember(m), rejoin},
 	})
@@ -346,13 +346,13 @@ func withoutNode(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.M
 		return false
 	}
 	f := analyze.Finding{Subject: subject(v, c, "etcd member "+m.Key()), Severity: report.Medium, Confidence: report.Probable,
-		Message: msg.Sprintf("etcd member %s has no matching Node. No Node object has its name or address, so the machine was probably deleted.", m.Label())}
+		Text: msg.Sprintf("etcd member %s has no matching Node. No Node object has its name or address, so the machine was probably deleted.", m.Label())}
 	if m.Life == quorum.Silent {
 		f.Severity = severityOf(c)
-		f.Message = msg.Sentences(f.Message, msg.Text("The member did not respond."))
+		f.Text = msg.Sentences(f.Text, msg.Text("The member did not respond."))
 	}
 	f.Evidence = append(claims(m), proofs(m)...)
-	f.Evidence = append(f.Evidence, analyze.Context(nodes.Ref, "Node objects ("+strconv.Itoa(len(nodes.List))+"): "+msg.List(nodes.Names(), 0)))
+	f.Evidence = append(f.Evidence, analyze.Context(nodes.Ref, "Node objects ("+strconv.Itoa(len(nodes.List))+"): "+msg.List(nodes.Names(), 0).String()))
 	f.Evidence[0].Role = report.RoleSubject
 	f.Args = idOf(m.ID)
 	f.Args.About = report.ObjectRef{Resource: "nodes", Name: m.Name}
@@ -394,11 +394,11 @@ func inTheWay(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Memb
 			}
 			p.Report(analyze.Finding{
 				Subject: subject(v, c, "etcd member "+m.Key()), Severity: report.Medium, Confidence: report.Probable, ObservedAt: h.Time,
-				Message:  msg.Sprintf("etcd member %s does not respond, which blocks kubeadm. If its machine was deleted, the member was not removed from etcd.", m.Label()),
+				Text:     msg.Sprintf("etcd member %s does not respond, which blocks kubeadm. If its machine was deleted, the member was not removed from etcd.", m.Label()),
 				Evidence: append([]analyze.Evidence{h.See()}, claims(m)...),
 				Args:     idOf(m.ID),
 				Fix: []report.Step{
-					{Text: msg.Sprintf("Start etcd on %s again if the machine still exists. No further action is needed then.", m.Label())},
+					look.Do(msg.Sprintf("Start etcd on %s again if the machine still exists. No further action is needed then.", m.Label())),
 					{Text: "Otherwise remove its member (etcdctl member remove). Then repeat the join."},
 				},
 			})

@@ -39,7 +39,7 @@ func addressHeld(p *analyze.Pass, v *quorum.View) {
 		p.Report(analyze.Finding{
 			Node: n, Subject: "etcd members at " + quorum.Address(j.URL), Severity: report.High, Confidence: report.Probable, ObservedAt: l.Since(j.At),
 			Component: component.EtcdCluster, Reason: reason.MemberMismatch, Args: report.Args{Member: j.Holder, MemberID: idOf(holder.ID).MemberID, Address: quorum.Address(j.URL)},
-			Message:  msg.Sprintf("%s cannot join etcd because the old member %s still uses peer URL %s.", j.Name, holder.Label(), j.URL),
+			Text:     msg.Sprintf("%s cannot join etcd because the old member %s still uses peer URL %s.", j.Name, holder.Label(), j.URL),
 			Evidence: []analyze.Evidence{j.At.See()},
 			Fix: []report.Step{
 				look.Etcdctl(msg.Sprintf("On a healthy server, find the ID of %s. Check that no other machine uses its address.", j.Holder), look.Members),

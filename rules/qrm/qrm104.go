@@ -127,7 +127,7 @@ func shared(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, nodes *quorum.No
 		f.Confidence = report.Possible // virtual machines copied from one image can share it
 	} else if len(all) == 1 {
 		f.Severity = report.Low
-		f.Message = msg.Sentences(f.Message, msg.Text("All Nodes are in that zone, so this may be intended."))
+		f.Text = msg.Sentences(f.Text, msg.Text("All Nodes are in that zone, so this may be intended."))
 	}
 	p.Report(f)
 	return true, true
@@ -141,7 +141,7 @@ func together(v *quorum.View, c *quorum.Cluster, what, name string, members []an
 		return f, false
 	}
 	f = analyze.Finding{Subject: subject(v, c, what+" "+name), Severity: report.High, Confidence: report.Probable, Evidence: members,
-		Message: msg.Sprintf("%d of %d etcd voting members are in %s. If it fails, the cluster is left with %d, and quorum is %d.", n, s.Voters, place(what, name), left, s.Quorum)}
+		Text: msg.Sprintf("%d of %d etcd voting members are in %s. If it fails, the cluster is left with %d, and quorum is %d.", n, s.Voters, place(what, name), left, s.Quorum)}
 	if n < s.Quorum || s.Voters == 3 && n == 2 {
 		f.Severity = report.Medium
 	}
@@ -150,7 +150,7 @@ func together(v *quorum.View, c *quorum.Cluster, what, name string, members []an
 }
 
 // place names a domain in a message.
-func place(what, name string) string {
+func place(what, name string) msg.Text {
 	switch what {
 	case "zone":
 		return msg.Sprintf("zone %s", name)
@@ -188,7 +188,7 @@ func given(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, nodes *quorum.Nod
 		}
 	}
 	if open && len(untold) > 0 {
-		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "--domains does not include "+msg.List(untold, 0))
+		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "--domains does not include "+msg.List(untold, 0).String())
 	}
 	return len(told) > 0
 }

@@ -117,12 +117,12 @@ func leaderChurn(p *analyze.Pass) error {
 	hours := max(to.Sub(from).Hours(), 1)
 	switch {
 	case burst >= p.Least("burst"):
-		sev, over := report.High, ""
+		sev, over := report.High, msg.Text("")
 		if last := changes[len(changes)-1].at.Time; to.Sub(last) > time.Duration(p.Param("recent"))*time.Hour {
 			sev, over = report.Medium, msg.Sprintf("The leader has been stable since %s.", bundle.FormatTime(last))
 		}
 		f := churn(sev, msg.Sprintf("The etcd leader changed %d times within 15 minutes, starting at %s.", burst, bundle.FormatTime(changes[start].at.Time)), changes[start:start+burst])
-		f.Message = msg.Sentences(f.Message, over)
+		f.Text = msg.Sentences(f.Text, over)
 		p.Report(f)
 	case len(changes) >= 3 && float64(len(changes))/hours >= p.Param("rate"):
 		p.Report(churn(report.Medium, msg.Sprintf("The etcd leader changed %d times in %.1f hours of logs.", len(changes), hours), changes))
@@ -138,7 +138,7 @@ func leaderChurn(p *analyze.Pass) error {
 func termJump(p *analyze.Pass) {
 	var worst uint64
 	var at *etcdwal.Dir
-	var text string
+	var text msg.Text
 	for _, n := range p.All() {
 		dirs, err := etcdwal.OnNode.Try(p, n)
 		if err != nil || dirs.Live() == nil || dirs.Live().Log == nil {
@@ -163,11 +163,11 @@ func termJump(p *analyze.Pass) {
 		return
 	}
 	p.Report(analyze.Finding{Subject: "etcd terms", Severity: report.Info,
-		Message:  msg.Sprintf("etcd held %d elections in a row without a working leader. The WAL in %s jumps %s. The WAL has no timestamps, so check the etcd log for the time.", worst, at.Path, text),
-		Evidence: []analyze.Evidence{analyze.See(at.LogRef(), text)}})
+		Text:     msg.Sprintf("etcd held %d elections in a row without a working leader. The WAL in %s jumps %s. The WAL has no timestamps, so check the etcd log for the time.", worst, at.Path, text),
+		Evidence: []analyze.Evidence{analyze.See(at.LogRef(), text.String())}})
 }
 
-func churn(sev report.Severity, text string, changes []*change) analyze.Finding {
+func churn(sev report.Severity, text msg.Text, changes []*change) analyze.Finding {
 	disk, net := 0, 0
 	var ev []analyze.Evidence
 	for i, c := range changes {
@@ -195,7 +195,7 @@ func churn(sev report.Severity, text string, changes []*change) analyze.Finding 
 	case net > 0:
 		text = msg.Sentences(text, msg.Sprintf("A lost peer connection preceded %d of the changes.", net))
 	}
-	return analyze.Finding{Subject: "etcd leader", Severity: sev, Message: text, Evidence: ev, ObservedAt: changes[0].at.Time}
+	return analyze.Finding{Subject: "etcd leader", Severity: sev, Text: text, Evidence: ev, ObservedAt: changes[0].at.Time}
 }
 
 func between(d, from, to time.Duration) bool { return d >= from && d <= to }

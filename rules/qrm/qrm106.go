@@ -112,12 +112,12 @@ func slowDisk(p *analyze.Pass) error {
 	f := analyze.Finding{Subject: "etcd disk", Severity: report.High, Confidence: report.Probable}
 	fault := msg.Text("The etcd disk is too slow.")
 	diskOrCPU := msg.Text("etcd is slow because of a slow disk or an overloaded CPU.")
-	var said []string
+	var said []msg.Text
 	for _, s := range head(worst(syncs), 3) {
 		f.Evidence = append(f.Evidence, analyze.Context(s.at.Ref(), s.at.Excerpt()))
 	}
 	if len(syncs) > 0 {
-		said = append(said, msg.Count(len(syncs)+dropped(n, "slow-fdatasync"), "%d slow WAL sync (%s)", "%d slow WAL syncs (the longest took %s)", bundle.FormatDuration(worst(syncs)[0].took)))
+		said = append(said, msg.Count(len(syncs)+dropped(n, "slow-fdatasync"), "%d slow WAL sync (%s)", "%d slow WAL syncs (the longest took %s)", msg.Duration(worst(syncs)[0].took)))
 		if len(syncs) == 1 && len(applies) == 0 && len(lateHits) == 0 {
 			f.Confidence = report.Possible
 		}
@@ -135,7 +135,7 @@ func slowDisk(p *analyze.Pass) error {
 		if h, d := latest(lateHits); d >= electionTimeout {
 			f.Severity, f.Confidence = report.Medium, report.Possible
 			fault = msg.Text("etcd is slow, most likely because of its disk.")
-			said = append(said, msg.Sprintf("a leader heartbeat that was %s late", bundle.FormatDuration(d)))
+			said = append(said, msg.Sprintf("a leader heartbeat that was %s late", msg.Duration(d)))
 			f.Evidence = append(f.Evidence, analyze.Context(h.Ref(), h.Excerpt()))
 		}
 	}
@@ -143,14 +143,14 @@ func slowDisk(p *analyze.Pass) error {
 		if len(said) == 0 { // no sync was slow and no heartbeat late: a busy processor does the same
 			f.Severity, f.Confidence, fault = report.Medium, report.Possible, diskOrCPU
 		}
-		said = append(said, msg.Sprintf("slow requests that took %s at the 95th percentile", bundle.FormatDuration(p95)))
+		said = append(said, msg.Sprintf("slow requests that took %s at the 95th percentile", msg.Duration(p95)))
 	}
 	if len(said) == 0 {
 		if all.Count <= int(p.Param("applies")) {
 			return nil
 		}
 		f.Severity, f.Kind = report.Medium, report.Risk // no slow sync and no late heartbeat
-		said = append(said, msg.Count(all.Count, "%d slow request in the worst hour (95th percentile %s)", "%d slow requests in the worst hour (95th percentile %s)", bundle.FormatDuration(p95)))
+		said = append(said, msg.Count(all.Count, "%d slow request in the worst hour (95th percentile %s)", "%d slow requests in the worst hour (95th percentile %s)", msg.Duration(p95)))
 	}
 	for _, s := range head(worst(applies), 2) {
 		f.Evidence = append(f.Evidence, analyze.Context(s.at.Ref(), s.at.Excerpt()))
@@ -163,12 +163,12 @@ func slowDisk(p *analyze.Pass) error {
 	}
 	f.Evidence[0].Role = report.RoleSubject
 	f.ObservedAt = firstTime(syncs, applies, lateHits)
-	f.Message = msg.Sentences(fault, msg.Sprintf("The log shows %s.", msg.List(said, 0)))
+	f.Text = msg.Sentences(fault, msg.Sprintf("The log shows %s.", msg.List(said, 0)))
 	if now, ok := p.AsOf(p.Node()); ok {
 		newest := lastTime(syncs, applies, lateHits)
 		if !newest.IsZero() && now.Sub(newest) > time.Duration(p.Param("recent"))*time.Hour {
 			f.Severity, f.EndedAt = report.Medium, newest
-			f.Message = msg.Sentences(f.Message, msg.Sprintf("It was last logged at %s.", bundle.FormatTime(newest)))
+			f.Text = msg.Sentences(f.Text, msg.Sprintf("It was last logged at %s.", bundle.FormatTime(newest)))
 		}
 	}
 	p.Report(f)

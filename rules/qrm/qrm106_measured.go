@@ -7,7 +7,6 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/metrics"
-	"coldplane/bundle"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -46,7 +45,7 @@ func measured(p *analyze.Pass) {
 	}
 }
 
-func slowSyncs(p *analyze.Pass, by string, took time.Duration, see analyze.Evidence) {
+func slowSyncs(p *analyze.Pass, by msg.Text, took time.Duration, see analyze.Evidence) {
 	most := ms(p.Param("measured"))
 	if took < most {
 		return
@@ -56,5 +55,5 @@ func slowSyncs(p *analyze.Pass, by string, took time.Duration, see analyze.Evide
 		sev = report.High
 	}
 	p.Report(analyze.Finding{Subject: "etcd disk", Severity: sev, Confidence: report.Probable, Evidence: []analyze.Evidence{see},
-		Message: msg.Sprintf("The disk is too slow for etcd. According to %s, 1 in 100 syncs takes %s or more. etcd recommends less than 10 ms.", by, bundle.FormatDuration(took))})
+		Text: msg.Sprintf("The disk is too slow for etcd. According to %s, 1 in 100 syncs takes %s or more. etcd recommends less than 10 ms.", by, msg.Duration(took))})
 }

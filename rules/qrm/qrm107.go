@@ -86,7 +86,7 @@ func peerLost(p *analyze.Pass) error {
 	for _, q := range peers {
 		switch {
 		case slices.Contains(cut, q):
-			sev, more := report.High, ""
+			sev, more := report.High, msg.Text("")
 			switch connected := size - len(cut); {
 			case connected >= size/2+1, known == 0 && !electing(n):
 			case others != nil:
@@ -113,11 +113,11 @@ func peerLost(p *analyze.Pass) error {
 			if q.unhealthy != nil {
 				ev = append(ev, analyze.Context(q.unhealthy.Ref(), q.unhealthy.Excerpt()))
 			}
-			p.Report(analyze.Finding{Subject: "peer " + q.id, Severity: sev, Confidence: report.Probable, Message: text, Evidence: ev, ObservedAt: at.Time, Fix: fix,
+			p.Report(analyze.Finding{Subject: "peer " + q.id, Severity: sev, Confidence: report.Probable, Text: text, Evidence: ev, ObservedAt: at.Time, Fix: fix,
 				Reason: why, Args: report.Args{Address: logs.Dialed(q.lastError)}})
 		case known == 0 && q.always(n, end):
 			p.Report(analyze.Finding{Subject: "peer " + q.id, Severity: report.Medium, Confidence: report.Possible, ObservedAt: q.first.Time,
-				Message:  msg.Sentences(msg.Sprintf("etcd peer %s did not respond%s.", members.Label(q.id), because(q.lastError)), covered(end.Sub(etcdBegin(n)))),
+				Text:     msg.Sentences(msg.Sprintf("etcd peer %s did not respond%s.", members.Label(q.id), because(q.lastError)), covered(end.Sub(etcdBegin(n)))),
 				Evidence: []analyze.Evidence{q.first.See(), analyze.Context(q.unhealthy.Ref(), q.unhealthy.Excerpt())}})
 		case q.losses >= p.Least("flaps"):
 			sev := report.Medium
@@ -125,7 +125,7 @@ func peerLost(p *analyze.Pass) error {
 				sev = report.Low
 			}
 			p.Report(analyze.Finding{Subject: "peer " + q.id, Severity: sev, Confidence: report.Probable,
-				Message:  msg.Sprintf("etcd lost its connection to peer %s %s within an hour. The last time was at %s%s.", members.Label(q.id), logs.Times(q.losses), bundle.FormatTime(q.lastLoss), because(q.lastError)),
+				Text:     msg.Sprintf("etcd lost its connection to peer %s %s within an hour. The last time was at %s%s.", members.Label(q.id), msg.Times(q.losses), bundle.FormatTime(q.lastLoss), because(q.lastError)),
 				Evidence: []analyze.Evidence{q.firstLoss.See()}, ObservedAt: q.firstLoss.Time})
 		case q.away(end):
 			p.Unknown(bundle.KindLogs, p.Node(), bundle.Undecided, fmt.Sprintf("peer %s had been unreachable for less than %s at the end of the log, which may be a restart",
@@ -243,7 +243,7 @@ func silent(p *analyze.Pass, q *peer, since time.Time) bool {
 	return false
 }
 
-func because(text string) string {
+func because(text string) msg.Text {
 	if text == "" {
 		return ""
 	}
@@ -269,11 +269,11 @@ func (q *peer) away(end time.Time) bool {
 }
 
 // covered says how long a log is, if it is more than a few lines.
-func covered(d time.Duration) string {
+func covered(d time.Duration) msg.Text {
 	if d < pause {
 		return msg.Text("The log is too short to show for how long.")
 	}
-	return msg.Sprintf("It was unreachable for the whole %s that the log covers.", bundle.FormatDuration(d.Round(time.Second)))
+	return msg.Sprintf("It was unreachable for the whole %s that the log covers.", msg.Duration(d.Round(time.Second)))
 }
 
 // pause is twice the time between two probes of a peer.

@@ -50,10 +50,10 @@ func clientPortUnreachable(p *analyze.Pass, n *logs.Node) {
 		f := analyze.Finding{
 			Subject: "etcd at " + addr, Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
 			Kind: report.Fault, Component: component.Host, Reason: reason.NetworkUnreachable, Args: report.Args{Address: addr},
-			Message:  msg.Sprintf("This server cannot reach etcd at %s (%s).", addr, last.Value("problem")),
+			Text:     msg.Sprintf("This server cannot reach etcd at %s (%s).", addr, last.Value("problem")),
 			Evidence: []analyze.Evidence{last.See()},
 			Fix: []report.Step{
-				{Text: msg.Sprintf("Check that %s is up. Allow TCP ports 2379 and 2380 between all servers, in host firewalls and security groups.", host)},
+				look.Do(msg.Sprintf("Check that %s is up. Allow TCP ports 2379 and 2380 between all servers, in host firewalls and security groups.", host)),
 				look.Host("Test the port from this node.", "nc -vz "+shell.Quote(host)+" 2379"),
 			},
 		}
@@ -61,9 +61,9 @@ func clientPortUnreachable(p *analyze.Pass, n *logs.Node) {
 		switch {
 		case signature.ConnError(last.Value("problem")) == signature.ConnRefused:
 			f.Kind, f.Component, f.Reason = report.Symptom, component.Server, reason.ConnectionRefused
-			f.Fix[0].Text = msg.Sprintf("Check that etcd is running on %s and listens on port 2379. A server that uses SQLite has no etcd to join.", host)
+			f.Fix[0] = look.With(msg.Sprintf("Check that etcd is running on %s and listens on port 2379. A server that uses SQLite has no etcd to join.", host), f.Fix[0])
 		case ok && quorum.Host(tunnel.Value("url")) == host && last.Time.Sub(tunnel.Time).Abs() <= stillDialing:
-			f.Message = msg.Sentences(f.Message, msg.Sprintf("%s is reachable, so a firewall blocks the etcd port.", quorum.Address(tunnel.Value("url"))))
+			f.Text = msg.Sentences(f.Text, msg.Sprintf("%s is reachable, so a firewall blocks the etcd port.", quorum.Address(tunnel.Value("url"))))
 			f.Evidence = append(f.Evidence, analyze.Context(tunnel.Ref(), tunnel.Excerpt()))
 		}
 		p.Report(f)

@@ -162,7 +162,7 @@ func (r *refusal) judge(p *analyze.Pass, n *logs.Node, known map[string]bool, li
 	if n.Age(last) > time.Duration(p.Param("recent"))*time.Minute {
 		sev = report.Medium
 	}
-	over := ""
+	over := msg.Text("")
 	if start, ok := letIn(n, last.Time); ok && !peerPort && !slices.ContainsFunc(keys(r.remotes), func(h string) bool { return !endpoint.Loopback(h) }) {
 		sev = report.Low
 		over = msg.Sprintf("kube-apiserver restarted at %s and has not been rejected since.", bundle.FormatTime(start.Time))
@@ -176,12 +176,12 @@ func (r *refusal) judge(p *analyze.Pass, n *logs.Node, known map[string]bool, li
 		ev = append(ev, analyze.Context(last.Ref(), last.Excerpt()))
 	}
 	p.Report(analyze.Finding{Subject: r.subject + ": " + string(r.class), Reason: logs.ConnReason(r.class), Reported: true, Severity: sev, Confidence: report.Probable,
-		Message:  msg.Sentences(r.fault(), r.occurrences(), over),
+		Text:     msg.Sentences(r.fault(), r.occurrences(), over),
 		Evidence: ev, ObservedAt: first.Time, Fix: tlsSteps[r.class]})
 }
 
 // fault is the first sentence of a refusal's message.
-func (r *refusal) fault() string {
+func (r *refusal) fault() msg.Text {
 	why := connText(r.class)
 	switch r.subject {
 	case peerPortSubject:
@@ -197,8 +197,8 @@ func (r *refusal) fault() string {
 }
 
 // occurrences says how often, from where and when connections were refused.
-func (r *refusal) occurrences() string {
-	times := logs.Seen(r.hits)
+func (r *refusal) occurrences() msg.Text {
+	times := logs.SeenMessage(r.hits)
 	if first, last := r.hits[0].Time, r.hits[len(r.hits)-1].Time; first.Equal(last) && !first.IsZero() {
 		times = msg.Sprintf("%s at %s", times, bundle.FormatTime(first))
 	} else if !first.IsZero() {
@@ -211,9 +211,9 @@ func (r *refusal) occurrences() string {
 }
 
 // connText is a class of connection errors in a message. The class itself is part of subjects.
-func connText(c signature.ConnClass) string { return cmp.Or(connTexts[c], string(c)) }
+func connText(c signature.ConnClass) msg.Text { return cmp.Or(connTexts[c], msg.Plain(string(c))) }
 
-var connTexts = map[signature.ConnClass]string{
+var connTexts = map[signature.ConnClass]msg.Text{
 	signature.ConnExpired:       msg.Text("certificate expired"),
 	signature.ConnNotYetValid:   msg.Text("certificate not yet valid"),
 	signature.ConnTime:          msg.Text("certificate expired or not yet valid"),

@@ -96,10 +96,10 @@ func byStatus(p *analyze.Pass) (asked bool) {
 			continue
 		}
 		f := analyze.Finding{Subject: "data of member " + quorum.ID(odd.ID), Severity: report.Critical,
-			Message: msg.Sprintf("The data of etcd member %s (%s) has diverged. It is at revision %d and the others are at %d, with the same applied index %d. This is not replication lag.",
+			Text: msg.Sprintf("The data of etcd member %s (%s) has diverged. It is at revision %d and the others are at %d, with the same applied index %d. This is not replication lag.",
 				quorum.ID(odd.ID), odd.Endpoint, odd.Revision, main.Revision, g.applied)}
 		if counts[odd.Revision] == counts[main.Revision] {
-			f.Message = msg.Sprintf("The data of etcd members %s and %s has diverged. They are at revisions %d and %d with the same applied index %d. There is no majority to show which is correct.",
+			f.Text = msg.Sprintf("The data of etcd members %s and %s has diverged. They are at revisions %d and %d with the same applied index %d. There is no majority to show which is correct.",
 				quorum.ID(odd.ID), quorum.ID(main.ID), odd.Revision, main.Revision, g.applied)
 		} else {
 			f.Args = idOf(odd.ID)
@@ -130,7 +130,7 @@ func byHash(p *analyze.Pass) (asked bool) {
 					continue
 				}
 				p.Report(analyze.Finding{Subject: "hash of " + a.Endpoint + " and " + b.Endpoint, Severity: report.Critical,
-					Message:  msg.Sprintf("etcd members %s and %s have different data. Their hashes are %d and %d at revision %d (compacted at %d).", a.Endpoint, b.Endpoint, a.Hash, b.Hash, a.HashRevision, a.CompactRevision),
+					Text:     msg.Sprintf("etcd members %s and %s have different data. Their hashes are %d and %d at revision %d (compacted at %d).", a.Endpoint, b.Endpoint, a.Hash, b.Hash, a.HashRevision, a.CompactRevision),
 					Evidence: []analyze.Evidence{analyze.See(a.Ref, a.Text), analyze.Expect(b.Ref, b.Text)}})
 			}
 		}
@@ -145,9 +145,9 @@ func byStore(p *analyze.Pass, c quorum.Comparison) {
 		return
 	}
 	f := analyze.Finding{Subject: "data of " + odd.Node, Severity: report.Critical,
-		Message: msg.Sprintf("The etcd database of %s differs from the other members. At revision %d (compacted at %d), its hash is %d and theirs is %d.", odd.Node, c.Rev, c.Compact, odd.Hash, c.Majority())}
+		Text: msg.Sprintf("The etcd database of %s differs from the other members. At revision %d (compacted at %d), its hash is %d and theirs is %d.", odd.Node, c.Rev, c.Compact, odd.Hash, c.Majority())}
 	if len(c.Keys) > 0 {
-		f.Message = msg.Sentences(f.Message, msg.Count(c.Differing, "%d key differs (%s).", "%d keys differ, starting with %s.", msg.Join(head(c.Keys, 5), ", ")))
+		f.Text = msg.Sentences(f.Text, msg.Count(c.Differing, "%d key differs (%s).", "%d keys differ, starting with %s.", msg.Join(head(c.Keys, 5), ", ")))
 	}
 	for _, m := range c.Members {
 		f.Evidence = append(f.Evidence, analyze.Context(m.Ref, fmt.Sprintf("hash %d at revision %d", m.Hash, c.Rev)))

@@ -44,7 +44,7 @@ var _ = Rules.Add(&analyze.Rule{
 func corruptAlarm(p *analyze.Pass) error {
 	looked := false
 	var evidence []analyze.Evidence
-	alarm := ""
+	alarm := msg.Text("")
 	var args report.Args
 	mark := func(id uint64, e analyze.Evidence) {
 		if len(evidence) == 0 {
@@ -84,7 +84,7 @@ func corruptAlarm(p *analyze.Pass) error {
 			looked = l.Heard(p, signature.Etcd) || looked
 		}
 	}
-	text, sev := "", report.Critical
+	text, sev := msg.Text(""), report.Critical
 	switch {
 	case len(evidence) > 0:
 		text = alarm
@@ -112,7 +112,7 @@ func corruptAlarm(p *analyze.Pass) error {
 		evidence = append(evidence, analyze.Context(hits[i].Ref(), hits[i].Excerpt()))
 	}
 	evidence[0].Role = report.RoleSubject
-	p.Report(analyze.Finding{Subject: "etcd data", Severity: sev, Message: text, Evidence: evidence, Args: args})
+	p.Report(analyze.Finding{Subject: "etcd data", Severity: sev, Text: text, Evidence: evidence, Args: args})
 	return nil
 }
 
@@ -165,7 +165,7 @@ func corruptLines(p *analyze.Pass) (hits []logs.At, cleared logs.At, over bool) 
 }
 
 // corruptSign names what one of the corruptLines shows.
-func corruptSign(h logs.At) string {
+func corruptSign(h logs.At) msg.Text {
 	switch h.Stat.Sig.Name {
 	case "initial-hash-mismatch":
 		return msg.Text("hash mismatch at startup")

@@ -129,8 +129,8 @@ func behind(p *analyze.Pass, a, first stored) {
 		return
 	}
 	p.Report(analyze.Finding{Node: n, Subject: "etcd member on " + n.Name + " progress", Severity: report.Medium, Confidence: report.Probable, Args: memberOn(p, n),
-		Message: msg.Sprintf("The etcd member is %d raft entries behind. Its latest revision, %d, was written %s before the database was collected. %s has applied index %d.", lag, mine.MaxRev,
-			bundle.FormatDuration(late), first.set.DB.File.Node.Name, newest.Meta.ConsistentIndex),
+		Text: msg.Sprintf("The etcd member is %d raft entries behind. Its latest revision, %d, was written %s before the database was collected. %s has applied index %d.", lag, mine.MaxRev,
+			msg.Duration(late), first.set.DB.File.Node.Name, newest.Meta.ConsistentIndex),
 		Evidence: []analyze.Evidence{analyze.See(a.set.DB.AtKey("meta/consistent_index", 0), fmt.Sprintf("consistent_index %d, revision %d", mine.Meta.ConsistentIndex, mine.MaxRev)),
 			analyze.Expect(first.set.DB.AtKey("meta/consistent_index", 0), fmt.Sprintf("consistent_index %d, revision %d", newest.Meta.ConsistentIndex, newest.MaxRev))}})
 }
@@ -159,7 +159,7 @@ func sizeOf(p *analyze.Pass, a, b stored) {
 	}
 	name := func(x stored) string { return x.set.DB.File.Node.Name }
 	p.Report(analyze.Finding{Node: a.set.DB.File.Node, Subject: "etcd member on " + name(a) + " size", Severity: report.Low, Args: memberOn(p, a.set.DB.File.Node),
-		Message:  msg.Sprintf("The etcd database is %s, but only %s on %s. It was not defragmented with the other member.", bundle.FormatBytes(big), bundle.FormatBytes(small), name(b)),
+		Text:     msg.Sprintf("The etcd database is %s, but only %s on %s. It was not defragmented with the other member.", bundle.FormatBytes(big), bundle.FormatBytes(small), name(b)),
 		Evidence: []analyze.Evidence{analyze.See(a.set.DB.Ref(), a.set.Store.Room().String()), analyze.Expect(b.set.DB.Ref(), b.set.Store.Room().String())}})
 }
 
@@ -196,13 +196,13 @@ func lagOf(p *analyze.Pass, rows []etcdctl.Status) {
 	for _, s := range rows {
 		if lag := at(first) - at(s); at(s) > 0 && !s.Learner && float64(lag) > p.Param("lag") {
 			p.Report(analyze.Finding{Subject: "etcd member " + quorum.ID(s.ID) + " progress", Severity: report.Medium, Args: idOf(s.ID),
-				Message:  msg.Sprintf("etcd member %s (%s) is %d raft entries behind. Its applied index is %d, and the highest is %d.", quorum.ID(s.ID), s.Endpoint, lag, at(s), at(first)),
+				Text:     msg.Sprintf("etcd member %s (%s) is %d raft entries behind. Its applied index is %d, and the highest is %d.", quorum.ID(s.ID), s.Endpoint, lag, at(s), at(first)),
 				Evidence: []analyze.Evidence{analyze.See(s.Ref, s.Text), analyze.Expect(first.Ref, first.Text)}})
 			continue
 		}
 		if s.Size > 0 && small.Size > 0 && float64(s.Size) > p.Param("floor") && float64(s.Size) > p.Param("ratio")*float64(small.Size) {
 			p.Report(analyze.Finding{Subject: "etcd member " + quorum.ID(s.ID) + " size", Severity: report.Low, Args: idOf(s.ID),
-				Message: msg.Sprintf("etcd member %s (%s) has an oversized database. Its size is %s, while member %s needs only %s. It was not defragmented with the other member.", quorum.ID(s.ID), s.Endpoint,
+				Text: msg.Sprintf("etcd member %s (%s) has an oversized database. Its size is %s, while member %s needs only %s. It was not defragmented with the other member.", quorum.ID(s.ID), s.Endpoint,
 					bundle.FormatBytes(s.Size), quorum.ID(small.ID), bundle.FormatBytes(small.Size)),
 				Evidence: []analyze.Evidence{analyze.See(s.Ref, s.Text), analyze.Expect(small.Ref, small.Text)}})
 		}
@@ -219,7 +219,7 @@ func lagOf(p *analyze.Pass, rows []etcdctl.Status) {
 				continue
 			}
 			p.Report(analyze.Finding{Subject: "pages in use of " + quorum.ID(a.ID) + " and " + quorum.ID(b.ID), Severity: report.High, Confidence: report.Probable,
-				Message: msg.Sprintf("etcd members %s and %s differ in database size in use. They use %s and %s at revision %d. The sizes should match unless only one of them was compacted.",
+				Text: msg.Sprintf("etcd members %s and %s differ in database size in use. They use %s and %s at revision %d. The sizes should match unless only one of them was compacted.",
 					quorum.ID(a.ID), quorum.ID(b.ID), bundle.FormatBytes(a.InUse), bundle.FormatBytes(b.InUse), a.Revision),
 				Evidence: []analyze.Evidence{analyze.See(a.Ref, a.Text), analyze.Expect(b.Ref, b.Text)}})
 		}

@@ -187,7 +187,7 @@ func aloneEach(parties []party) bool {
 }
 
 func reportParties(p *analyze.Pass, parties []party, ids []uint64) {
-	var parts []string
+	var parts []msg.Text
 	f := analyze.Finding{Subject: "etcd cluster", Severity: report.Critical}
 	for _, x := range parties {
 		s := msg.Sprintf("%s is in its own cluster", nodeName(x.node))
@@ -211,7 +211,7 @@ func reportParties(p *analyze.Pass, parties []party, ids []uint64) {
 	if len(ids) < 2 {
 		fault = msg.Text("The nodes belong to several different etcd clusters.")
 	}
-	f.Message = msg.Sentences(fault, msg.Sprintf("According to the collected data, %s.", msg.List(parts, 0)))
+	f.Text = msg.Sentences(fault, msg.Sprintf("According to the collected data, %s.", msg.List(parts, 0)))
 	if hits := foreignHits(p); len(hits) > 0 {
 		f.Evidence = append(f.Evidence, analyze.Context(hits[0].Ref(), hits[0].Excerpt()))
 	}
@@ -225,7 +225,7 @@ func reportParties(p *analyze.Pass, parties []party, ids []uint64) {
 }
 
 // membersListed is the length of a member list.
-func membersListed(n int) string { return msg.Count(n, "%d member listed", "%d members listed") }
+func membersListed(n int) msg.Text { return msg.Count(n, "%d member listed", "%d members listed") }
 
 // count is how many nodes share the cluster an evidence shows.
 func count(parties []party, e analyze.Evidence) int {
@@ -294,7 +294,7 @@ func foreignPeers(p *analyze.Pass) bool {
 	}
 	p.Report(analyze.Finding{
 		Node: last.Stream.File.Node, Subject: "etcd peer", Severity: report.High, Confidence: report.Probable,
-		Message:    msg.Sentences(what, msg.Count(n, "The error appears in %d log line.", "The error appears in %d log lines.")),
+		Text:       msg.Sentences(what, msg.Count(n, "The error appears in %d log line.", "The error appears in %d log lines.")),
 		Evidence:   []analyze.Evidence{last.See(), analyze.Context(hits[0].Ref(), hits[0].Excerpt())},
 		ObservedAt: last.Time,
 		Fix: []report.Step{

@@ -5,6 +5,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/quorum"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -52,18 +53,18 @@ func droppedMajority(p *analyze.Pass) {
 func reportDropped(p *analyze.Pass, keeper *quorum.Source, gone []*quorum.Source, voters int) {
 	var names []string
 	f := analyze.Finding{Subject: "etcd members that were dropped", Severity: report.High,
-		Evidence: []analyze.Evidence{analyze.See(keeper.Ref, membersListed(len(keeper.Members)))}}
+		Evidence: []analyze.Evidence{analyze.See(keeper.Ref, membersListed(len(keeper.Members)).String())}}
 	for _, s := range gone {
 		names = append(names, s.Node.Name)
-		f.Evidence = append(f.Evidence, analyze.Context(s.Ref, membersListed(len(s.Members))))
+		f.Evidence = append(f.Evidence, analyze.Context(s.Ref, membersListed(len(s.Members)).String()))
 	}
 	slices.Sort(names)
 	who := msg.List(names, 0)
-	f.Message = msg.Sprintf("etcd on %s dropped %s from its member list, as --force-new-cluster does. Their own data still lists %d voting members, of which they are a majority. "+
+	f.Text = msg.Sprintf("etcd on %s dropped %s from its member list, as --force-new-cluster does. Their own data still lists %d voting members, of which they are a majority. "+
 		"%s rejects them while it is running, but without it they can elect a leader, and then two clusters with the same ID accept writes.", keeper.Node.Name, who, voters, keeper.Node.Name)
 	f.Fix = []report.Step{
-		{Text: msg.Sprintf("Prevent etcd from starting on %s, even where it is not running now.", who)},
-		{Text: msg.Sprintf("Check that %s has the data to keep, and save a snapshot of it.", keeper.Node.Name)},
+		look.Do(msg.Sprintf("Prevent etcd from starting on %s, even where it is not running now.", who)),
+		look.Do(msg.Sprintf("Check that %s has the data to keep, and save a snapshot of it.", keeper.Node.Name)),
 		{Text: "Archive the data directories of the other nodes. Then join them again with empty data directories, one at a time."},
 	}
 	p.Report(f)

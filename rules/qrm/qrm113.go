@@ -70,12 +70,12 @@ func raftTiming(p *analyze.Pass) error {
 		all = append(all, t)
 		if float64(t.election) < p.Param("ratio")*float64(t.heartbeat) || t.election > 50000 {
 			p.Report(analyze.Finding{Node: n, Subject: "raft timing of " + nodeKey(n), Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(t.ref, t.text)},
-				Message: msg.Sprintf("etcd's --election-timeout of %d ms is out of range. With a --heartbeat-interval of %d ms, it must be at least %g heartbeats and at most 50000 ms.", t.election, t.heartbeat, p.Param("ratio"))})
+				Text: msg.Sprintf("etcd's --election-timeout of %d ms is out of range. With a --heartbeat-interval of %d ms, it must be at least %g heartbeats and at most 50000 ms.", t.election, t.heartbeat, p.Param("ratio"))})
 		}
 		if f, ok := pod.Setting("snapshot-count"); ok {
 			if v, err := strconv.ParseInt(f.Value, 10, 64); err == nil && float64(v) > p.Param("snapshots") {
 				p.Report(analyze.Finding{Node: n, Subject: "snapshot count of " + nodeKey(n), Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text())},
-					Message: msg.Sprintf("etcd's --snapshot-count of %d is too high. That many raft entries stay in memory and are replayed at every start.", v)})
+					Text: msg.Sprintf("etcd's --snapshot-count of %d is too high. That many raft entries stay in memory and are replayed at every start.", v)})
 			}
 		}
 	}
@@ -87,7 +87,7 @@ func raftTiming(p *analyze.Pass) error {
 	for _, t := range all[1:] {
 		if t.heartbeat != all[0].heartbeat || t.election != all[0].election {
 			p.Report(analyze.Finding{Subject: "raft timing", Severity: report.Medium,
-				Message: msg.Sprintf("etcd has different raft timing on %s and %s. The first uses a heartbeat interval of %d ms and an election timeout of %d ms. The second uses %d ms and %d ms.",
+				Text: msg.Sprintf("etcd has different raft timing on %s and %s. The first uses a heartbeat interval of %d ms and an election timeout of %d ms. The second uses %d ms and %d ms.",
 					nodeName(all[0].node), nodeName(t.node), all[0].heartbeat, all[0].election, t.heartbeat, t.election),
 				Evidence: []analyze.Evidence{analyze.See(t.ref, t.text), analyze.Expect(all[0].ref, all[0].text)}})
 			break

@@ -40,8 +40,8 @@ func distantPeers(p *analyze.Pass, all []timing) {
 				continue
 			}
 			p.Report(analyze.Finding{Node: t.node, Subject: "election timeout of " + nodeKey(t.node), Severity: report.Medium, Confidence: report.Probable,
-				Message: msg.Sprintf("etcd's --election-timeout of %d ms is too short for the network latency. A round trip to peer %s takes %s, and the timeout should be at least %g round trips. A short delay can start an election.",
-					t.election, v.Label(x.peer), bundle.FormatDuration(x.time), p.Param("trips")),
+				Text: msg.Sprintf("etcd's --election-timeout of %d ms is too short for the network latency. A round trip to peer %s takes %s, and the timeout should be at least %g round trips. A short delay can start an election.",
+					t.election, v.Label(x.peer), msg.Duration(x.time), p.Param("trips")),
 				Evidence: []analyze.Evidence{analyze.See(t.ref, t.text), x.see}})
 			break
 		}

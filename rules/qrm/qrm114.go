@@ -49,7 +49,7 @@ var _ = Rules.Add(&analyze.Rule{
 // running is one version with those who run it.
 type running struct {
 	v      releases.Version
-	who    []string
+	who    []msg.Text
 	nodes  []*bundle.Node // whose own evidence names it
 	refs   []analyze.Evidence
 	vendor bool
@@ -109,32 +109,32 @@ func etcdVersions(p *analyze.Pass) error {
 func judgeVersion(p *analyze.Pass, r *running) {
 	f := analyze.Finding{Subject: "etcd " + r.v.String(), Evidence: r.refs}
 	bugs := releases.EtcdBugs(r.v)
-	var texts []string
+	var texts []msg.Text
 	for _, b := range bugs {
 		texts = append(texts, msg.Sprintf("%s (fixed in 3.%d.%d)", b.What, b.Minor, b.Fixed))
 	}
 	switch {
 	case slices.ContainsFunc(bugs, func(b releases.KnownBug) bool { return b.Grave }):
 		f.Severity = report.Critical
-		f.Message = msg.Sprintf("etcd %s has a critical bug: %s.", r.v, texts[0])
+		f.Text = msg.Sprintf("etcd %s has a critical bug: %s.", r.v, texts[0])
 	case r.v.Minor == 5 && r.v.Patch < 6:
 		f.Severity = report.High
-		f.Message = msg.Sprintf("etcd %s is older than 3.5.6, the minimum recommended for production. Known bugs: %s.", r.v, msg.Join(head(texts, 2), ", "))
+		f.Text = msg.Sprintf("etcd %s is older than 3.5.6, the minimum recommended for production. Known bugs: %s.", r.v, msg.Join(head(texts, 2), ", "))
 	case r.v.Minor < 4 || r.v.Minor == 4 && r.v.Patch < 22:
 		f.Severity = report.High
-		f.Message = msg.Sprintf("etcd %s is no longer supported. It is older than 3.4.22, the minimum 3.4 release recommended for production.", r.v)
+		f.Text = msg.Sprintf("etcd %s is no longer supported. It is older than 3.4.22, the minimum 3.4 release recommended for production.", r.v)
 		if supported(p, r.v) {
 			f.Severity = report.Medium
-			f.Message = msg.Sprintf("etcd %s is outdated. Its minor version was still supported at the time, but later releases fix many bugs.", r.v)
+			f.Text = msg.Sprintf("etcd %s is outdated. Its minor version was still supported at the time, but later releases fix many bugs.", r.v)
 		}
 	case r.v.Minor == 4 && supported(p, r.v):
 		return
 	case r.v.Minor == 4:
 		f.Severity = report.Medium
-		f.Message = msg.Sprintf("etcd %s is no longer supported. The 3.4 series has reached end of life.", r.v)
+		f.Text = msg.Sprintf("etcd %s is no longer supported. The 3.4 series has reached end of life.", r.v)
 	case len(bugs) > 0:
 		f.Severity = report.Low
-		f.Message = msg.Sprintf("etcd %s is not the latest patch release. Known bugs: %s.", r.v, msg.Join(head(texts, 3), ", "))
+		f.Text = msg.Sprintf("etcd %s is not the latest patch release. Known bugs: %s.", r.v, msg.Join(head(texts, 3), ", "))
 	default:
 		return
 	}
@@ -149,7 +149,7 @@ func judgeVersion(p *analyze.Pass, r *running) {
 		}
 		where = msg.Sprintf("The image on %s is a vendor build, so check with the vendor whether it includes the fixes.", msg.List(r.who, 8))
 	}
-	f.Message = msg.Sentences(f.Message, where)
+	f.Text = msg.Sentences(f.Text, where)
 	f.Evidence[0].Role = report.RoleSubject
 	p.Report(f)
 }
@@ -169,25 +169,25 @@ func mixed(p *analyze.Pass, all []*running) {
 		return
 	}
 	f := analyze.Finding{Subject: "etcd versions of the members", Severity: report.Medium,
-		Message: msg.Sprintf("etcd members run different minor versions, %s (%s) and %s (%s).", lo.v, msg.List(lo.who, 0), hi.v, msg.List(hi.who, 0))}
+		Text: msg.Sprintf("etcd members run different minor versions, %s (%s) and %s (%s).", lo.v, msg.List(lo.who, 0), hi.v, msg.List(hi.who, 0))}
 	if hi.v.Minor-lo.v.Minor > 1 {
 		f.Severity = report.Critical
-		f.Message = msg.Sentences(f.Message, msg.Text("A difference of more than one minor version is not supported."))
+		f.Text = msg.Sentences(f.Text, msg.Text("A difference of more than one minor version is not supported."))
 	} else if at := agreed(p); at > lo.v.Minor {
-		f.Message = msg.Sentences(f.Message, msg.Sprintf("The cluster version is already 3.%d, so the older etcd cannot start.", at))
+		f.Text = msg.Sentences(f.Text, msg.Sprintf("The cluster version is already 3.%d, so the older etcd cannot start.", at))
 	} else {
 		began := firstStart(p, hi)
 		now, ok := p.AsOf(nil)
 		switch {
 		case began.IsZero() || !ok:
 			f.Confidence = report.Possible
-			f.Message = msg.Sentences(f.Message, msg.Text("The input does not show since when."))
+			f.Text = msg.Sentences(f.Text, msg.Text("The input does not show since when."))
 		case now.Sub(began).Hours() < p.Param("upgrade"):
 			p.Unknown(bundle.KindManifests, nil, bundle.Undecided, fmt.Sprintf("an upgrade from etcd %s (%s) to %s (%s) started at %s and may still be in progress",
 				lo.v, msg.List(lo.who, 0), hi.v, msg.List(hi.who, 0), bundle.FormatTime(began)))
 			return
 		}
-		f.Message = msg.Sentences(f.Message, msg.Text("The cluster stays at the older version until you finish the upgrade."))
+		f.Text = msg.Sentences(f.Text, msg.Text("The cluster stays at the older version until you finish the upgrade."))
 	}
 	for _, r := range []*running{lo, hi} {
 		f.Evidence = append(f.Evidence, r.refs[0])

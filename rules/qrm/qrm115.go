@@ -58,7 +58,7 @@ func corruptCheck(p *analyze.Pass) error {
 			if h.Stat.Sig.Name == "descriptor-limit-low" {
 				text = msg.Text("The file descriptor limit of the etcd process is too low.")
 			}
-			p.Report(analyze.Finding{Subject: "etcd file descriptors", Severity: report.Medium, ObservedAt: h.Time, Evidence: []analyze.Evidence{h.See()}, Message: text})
+			p.Report(analyze.Finding{Subject: "etcd file descriptors", Severity: report.Medium, ObservedAt: h.Time, Evidence: []analyze.Evidence{h.See()}, Text: text})
 		}
 	}
 	if !looked {
@@ -93,5 +93,5 @@ func checks(p *analyze.Pass, pod *staticpod.Pod) {
 		flag = "--experimental-initial-corrupt-check=true"
 	}
 	p.Report(analyze.Finding{Subject: "etcd corruption checks", Severity: report.Low, Evidence: []analyze.Evidence{analyze.See(pod.ImageRef(), "etcd "+tag+", no corruption check flag")},
-		Message: msg.Sprintf("etcd %s runs without a data corruption check. Set %s to compare its data with the other members.", tag, flag)})
+		Text: msg.Sprintf("etcd %s runs without a data corruption check. Set %s to compare its data with the other members.", tag, flag)})
 }

@@ -41,7 +41,7 @@ func logBehind(p *analyze.Pass) error {
 		served, _ := l.Last(signature.Etcd, "etcd-serving") // it cannot while this is so
 		if h, ok := l.Last(signature.Etcd, "raft-commit-out-of-range"); ok && !served.Time.After(h.Time) {
 			f = &analyze.Finding{Subject: "etcd member", Severity: report.Critical, ObservedAt: h.Time, Evidence: []analyze.Evidence{h.See()},
-				Message: msg.Sprintf("etcd's raft log is missing committed entries. Entry %s is committed, but the last entry of this member is %s. Its data directory is an old copy, or its WAL was truncated.", h.Value("commit"), h.Value("last"))}
+				Text: msg.Sprintf("etcd's raft log is missing committed entries. Entry %s is committed, but the last entry of this member is %s. Its data directory is an old copy, or its WAL was truncated.", h.Value("commit"), h.Value("last"))}
 		}
 	}
 	if ds, err := etcdwal.OnNode.Try(p, p.Node()); err == nil {
@@ -54,7 +54,7 @@ func logBehind(p *analyze.Pass) error {
 				e := analyze.Context(d.Ref(x.Segment, x.Offset), fmt.Sprintf("last entry %d, commit %d", x.Before, x.After-1))
 				if f == nil {
 					f = &analyze.Finding{Subject: "etcd member", Severity: report.Critical,
-						Message: msg.Sprintf("etcd's raft log is missing committed entries. The WAL in %s records entry %d as committed, but its last entry is %d.", d.WALDir, x.After-1, x.Before)}
+						Text: msg.Sprintf("etcd's raft log is missing committed entries. The WAL in %s records entry %d as committed, but its last entry is %d.", d.WALDir, x.After-1, x.Before)}
 				}
 				f.Evidence = append(f.Evidence, e)
 			}

@@ -54,12 +54,12 @@ func sameMember(p *analyze.Pass) {
 		}
 		p.Report(analyze.Finding{
 			Subject: "etcd member " + who, Severity: report.Critical,
-			Message: msg.Sprintf("The etcd data directory of %s was copied to %s. Both nodes now run as member %s of cluster %s, which breaks raft consensus.",
+			Text: msg.Sprintf("The etcd data directory of %s was copied to %s. Both nodes now run as member %s of cluster %s, which breaks raft consensus.",
 				nodeName(owner.node), nodeName(copied.node), who, quorum.ID(id.cluster)),
 			Evidence: []analyze.Evidence{analyze.See(copied.dir.LogRef(), "member ID "+who+" with --name="+copied.name), analyze.Context(owner.dir.LogRef(), "member ID "+who+" with --name="+owner.name)},
 			Args:     args,
 			Fix: []report.Step{
-				{Text: msg.Sprintf("Stop etcd on %s. Never copy a data directory from one member to another.", nodeName(copied.node))},
+				look.Do(msg.Sprintf("Stop etcd on %s. Never copy a data directory from one member to another.", nodeName(copied.node))),
 				look.Etcdctl("Check that the other members have quorum. If the list has a member with the stopped node's name, remove that member.", look.Members),
 				rejoin,
 			},

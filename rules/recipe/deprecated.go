@@ -45,7 +45,7 @@ func ClearAlarms() []report.Step {
 //
 // Deprecated: set Args.Change of the finding, and the report's Recovery has the commands.
 func Edit(manifest, component, change, keep string) []report.Step {
-	steps := []report.Step{{Text: msg.Sentences(change, msg.Sprintf("The file is %s.", manifest))}, Watch(component)}
+	steps := []report.Step{look.Do(msg.Sentences(msg.Plain(change), msg.Sprintf("The file is %s.", manifest))), Watch(component)}
 	if keep != "" {
 		steps = append(steps, look.Kubeadm(msg.Sprintf("Make the same change in kubeadm-config (%s), or the next upgrade reverts it.", keep), ""), Check(component))
 	}

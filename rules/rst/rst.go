@@ -78,7 +78,7 @@ func fresh(s *etcdstore.Store) bool {
 // restored tells a database that came out of a restore, and by what: fewer
 // entries were applied than revisions exist, or confState still names the voters
 // of the cluster the snapshot was taken from.
-func restored(s *etcdstore.Store) (why string, ok bool) {
+func restored(s *etcdstore.Store) (why msg.Text, ok bool) {
 	if s.Meta.HasConsistentIndex && int64(s.Meta.ConsistentIndex) < s.MaxRev && len(s.Bumps) == 0 && s.MaxRev > 1 {
 		return msg.Sprintf("consistent_index %d is below revision %d", s.Meta.ConsistentIndex, s.MaxRev), true
 	}

@@ -113,7 +113,7 @@ func defaultIdentity(p *analyze.Pass) error {
 			return // a record without a member is QRM103's
 		}
 		ha := several || count > 1
-		var why []string
+		var why []msg.Text
 		local := false
 		for _, u := range peers {
 			local = local || loopback(u)
@@ -138,13 +138,13 @@ func defaultIdentity(p *analyze.Pass) error {
 		sev := report.Medium
 		fix := []report.Step{
 			look.Etcdctl("Check that the member is not a learner. Some etcd versions promote a learner when it is updated.", look.Members),
-			{Text: msg.Sprintf("Set the peer URL of member %s to the node's address (etcdctl member update). It must match etcd's --initial-advertise-peer-urls.", etcdstore.MemberID(id))},
+			look.Do(msg.Sprintf("Set the peer URL of member %s to the node's address (etcdctl member update). It must match etcd's --initial-advertise-peer-urls.", etcdstore.MemberID(id))),
 		}
 		if ha {
 			sev, fix = report.High, restoreAgain
 		}
 		f := analyze.Finding{Node: n, Subject: "member " + etcdstore.MemberID(id), Severity: sev, Fix: fix, Args: report.Args{MemberID: etcdstore.MemberID(id)},
-			Message:  msg.Sprintf("etcd member %s was restored without its own name and addresses. It is named %q and has %s.", etcdstore.MemberID(id), name, msg.List(why, 0)),
+			Text:     msg.Sprintf("etcd member %s was restored without its own name and addresses. It is named %q and has %s.", etcdstore.MemberID(id), name, msg.List(why, 0)),
 			Evidence: []analyze.Evidence{analyze.See(ref, text)}}
 		f.Evidence = append(f.Evidence, identityContext(p, n)...)
 		p.Report(f)
@@ -226,10 +226,10 @@ func announcedElsewhere(p *analyze.Pass, ref bundle.Ref, text string, id uint64,
 			continue
 		}
 		p.Report(analyze.Finding{Node: n, Subject: "member " + name, Severity: report.Medium,
-			Message:  msg.Sprintf("etcd's only member has the loopback peer URL %s. The manifest advertises %s. A second control plane node cannot join.", strings.Join(peers, ","), fl.Value),
+			Text:     msg.Sprintf("etcd's only member has the loopback peer URL %s. The manifest advertises %s. A second control plane node cannot join.", strings.Join(peers, ","), fl.Value),
 			Evidence: []analyze.Evidence{analyze.See(ref, text), analyze.Expect(fl.Ref, fl.Text())},
 			Args:     report.Args{Member: name, MemberID: etcdstore.MemberID(id)},
-			Fix:      []report.Step{{Text: msg.Sprintf("Set the member's peer URL to %s before another node joins (etcdctl member update). The data is not affected.", fl.Value)}}})
+			Fix:      []report.Step{look.Do(msg.Sprintf("Set the member's peer URL to %s before another node joins (etcdctl member update). The data is not affected.", fl.Value))}})
 	}
 }
 

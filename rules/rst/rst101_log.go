@@ -43,7 +43,7 @@ func defaultInLog(p *analyze.Pass, several bool) bool {
 			sev = report.High
 		}
 		p.Report(analyze.Finding{Node: n, Subject: "member " + id, Severity: sev, Fix: restoreAgain, Args: report.Args{MemberID: id}, ObservedAt: at.Time,
-			Message:  msg.Sprintf("etcd runs as member %s, the ID that a restore without options creates. Its manifest advertises the peer URL %s.", id, urls.Value),
+			Text:     msg.Sprintf("etcd runs as member %s, the ID that a restore without options creates. Its manifest advertises the peer URL %s.", id, urls.Value),
 			Evidence: []analyze.Evidence{at.See(), analyze.Expect(urls.Ref, urls.Text())}})
 		return true
 	}

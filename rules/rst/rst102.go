@@ -92,13 +92,13 @@ func wentBack(p *analyze.Pass) error {
 		if before > 0 && float64(rev)+p.Param("margin") < float64(before) && rev > 1 && !bumped {
 			f := analyze.Finding{
 				Subject: "etcd revision", Severity: report.High, ObservedAt: hit.Time,
-				Message: msg.Sprintf("etcd's revision went back from %d to %d without a revision bump. etcd loaded the higher revision at %s and the lower one at %s.",
+				Text: msg.Sprintf("etcd's revision went back from %d to %d without a revision bump. etcd loaded the higher revision at %s and the lower one at %s.",
 					before, rev, bundle.FormatTime(prev.Time), bundle.FormatTime(hit.Time)),
 				Evidence: []analyze.Evidence{hit.See(), analyze.Expect(prev.Ref(), prev.Excerpt())},
 			}
 			if restartedSince(p, hit.Time) {
 				f.Severity = report.Medium
-				f.Message = msg.Sentences(f.Message, msg.Text("The control plane and the kubelets in the input were restarted since then, but other watch clients may not have been."))
+				f.Text = msg.Sentences(f.Text, msg.Text("The control plane and the kubelets in the input were restarted since then, but other watch clients may not have been."))
 			}
 			p.Report(f)
 		}
@@ -151,7 +151,7 @@ func olderRevision(p *analyze.Pass, dbs etcddb.DBs, live *etcddb.DB) {
 		}
 		f := analyze.Finding{
 			Subject: "etcd revision", Severity: report.Medium, Confidence: report.Probable,
-			Message: msg.Sprintf("etcd was restored to an older revision without a revision bump. The current database is at revision %d, but the one in %s was at %d. Evidence of the restore: %s.",
+			Text: msg.Sprintf("etcd was restored to an older revision without a revision bump. The current database is at revision %d, but the one in %s was at %d. Evidence of the restore: %s.",
 				live.Store.MaxRev, db.Dir.Path, db.Store.MaxRev, why),
 			Evidence: []analyze.Evidence{analyze.See(live.Ref(), fmt.Sprintf("revision %d", live.Store.MaxRev)), analyze.Expect(db.Ref(), fmt.Sprintf("revision %d", db.Store.MaxRev))},
 		}
@@ -165,7 +165,7 @@ func olderRevision(p *analyze.Pass, dbs etcddb.DBs, live *etcddb.DB) {
 
 // otherMembers reports two databases of one Kubernetes cluster whose member lists
 // have nothing in common: the newer list was made by a restore.
-func otherMembers(a, b *etcdstore.Store) (string, bool) {
+func otherMembers(a, b *etcdstore.Store) (msg.Text, bool) {
 	if len(a.Members) == 0 || len(b.Members) == 0 {
 		return "", false
 	}

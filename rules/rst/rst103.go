@@ -70,7 +70,7 @@ func notRestarted(p *analyze.Pass) error {
 		}
 		p.Report(analyze.Finding{
 			Subject: c.name, Severity: c.sev, Confidence: report.Probable,
-			Message:  msg.Sentences(msg.Sprintf("%s was not restarted after the etcd restore. It has been running since %s.", c.name, bundle.FormatTime(x.At)), restore),
+			Text:     msg.Sentences(msg.Sprintf("%s was not restarted after the etcd restore. It has been running since %s.", c.name, bundle.FormatTime(x.At)), restore),
 			Evidence: []analyze.Evidence{analyze.See(x.Ref, x.Text), evidence},
 		})
 	}

@@ -68,12 +68,12 @@ func carriesAlarm(p *analyze.Pass) error {
 					text = msg.Sentences(text, usage(s))
 					steps = slices.Concat(makeRoom, steps)
 				}
-				p.Report(analyze.Finding{Node: n, Subject: "alarm of member " + etcdstore.MemberID(a.MemberID), Severity: sev, Message: text, Fix: steps,
+				p.Report(analyze.Finding{Node: n, Subject: "alarm of member " + etcdstore.MemberID(a.MemberID), Severity: sev, Text: text, Fix: steps,
 					Evidence: []analyze.Evidence{analyze.See(db.AtKey("alarm/"+etcdstore.MemberID(a.MemberID), 0), "alarm "+a.Type)}})
 			}
 			if q := quota(p, n); db.Saved() && q != nil && s.Pages.DBSize >= q.Bytes && !q.Outgrown(s.Pages.DBSize) && s.PagesCounted() {
 				f := analyze.Finding{Node: n, Subject: "snapshot size", Severity: report.High,
-					Message:  msg.Sprintf("The etcd snapshot's database (%s) has reached the quota. The quota is %s, so the first write after a restore raises NOSPACE.", bundle.FormatBytes(s.Pages.DBSize), q.String()),
+					Text:     msg.Sprintf("The etcd snapshot's database (%s) has reached the quota. The quota is %s, so the first write after a restore raises NOSPACE.", bundle.FormatBytes(s.Pages.DBSize), q.Message()),
 					Evidence: []analyze.Evidence{analyze.See(db.Ref(), fmt.Sprintf("%d bytes", s.Pages.DBSize))}}
 				if !q.Ref.IsZero() {
 					f.Evidence = append(f.Evidence, analyze.Expect(q.Ref, q.Text))
@@ -114,8 +114,8 @@ func standing(p *analyze.Pass) map[etcdstore.Alarm]bool {
 }
 
 // usage gives a store's size and the type that holds most of its bytes, over all revisions.
-func usage(s *etcdstore.Store) string {
-	size, room := bundle.FormatBytes(s.Pages.DBSize), s.Room().Text(bundle.FormatBytes)
+func usage(s *etcdstore.Store) msg.Text {
+	size, room := bundle.FormatBytes(s.Pages.DBSize), s.Room().Message(bundle.FormatBytes)
 	if len(s.Types) == 0 {
 		return msg.Sprintf("The database size is %s (%s).", size, room)
 	}

@@ -67,10 +67,10 @@ func integrity(p *analyze.Pass) error {
 	}
 	for i, m := range files {
 		file := m.db.File.Name()
-		say := func(sev report.Severity, text string, ev ...analyze.Evidence) {
-			f := analyze.Finding{Node: m.node, Subject: "snapshot " + file, Severity: sev, Message: text, Evidence: ev}
+		say := func(sev report.Severity, text msg.Text, ev ...analyze.Evidence) {
+			f := analyze.Finding{Node: m.node, Subject: "snapshot " + file, Severity: sev, Text: text, Evidence: ev}
 			if other := newestIntact(files); other != nil && sev == report.Critical {
-				f.Fix = []report.Step{{Text: msg.Sprintf("Restore from %s instead. It is the newest intact snapshot in the input.", other.db.File.Path)}}
+				f.Fix = []report.Step{look.Do(msg.Sprintf("Restore from %s instead. It is the newest intact snapshot in the input.", other.db.File.Path))}
 			}
 			if at, ok := refusedRestore(p); ok && sev == report.Critical {
 				f.Kind, f.ObservedAt, f.Evidence = report.Fault, at.Time, append(f.Evidence, at.See())
@@ -114,7 +114,7 @@ func integrity(p *analyze.Pass) error {
 			continue
 		}
 		if restorability == dbcheck.BadTrailer {
-			say(report.Medium, msg.Sprintf("Snapshot %s can be restored only with --skip-hash-check. All its pages are intact, but %s.", file, m.s.Rest()), analyze.See(m.db.Ref(), fmt.Sprintf("%d bytes", m.s.Size)))
+			say(report.Medium, msg.Sprintf("Snapshot %s can be restored only with --skip-hash-check. All its pages are intact, but %s.", file, m.s.RestMessage()), analyze.See(m.db.Ref(), fmt.Sprintf("%d bytes", m.s.Size)))
 			continue
 		}
 		if restorability == dbcheck.RawCopy {
@@ -159,18 +159,18 @@ func detail(err error) string {
 }
 
 // damage lists what is wrong with a file in words.
-func damage(m member) (out []string) {
+func damage(m member) (out []msg.Text) {
 	for _, d := range m.s.Damage[:min(len(m.s.Damage), 3)] {
-		out = append(out, d.String())
+		out = append(out, msg.Plain(d.String()))
 	}
 	if n := int(m.s.Malformed); n > 0 {
 		out = append(out, msg.Count(n, "%d record of etcd's own state is malformed", "%d records of etcd's own state are malformed"))
 	}
-	return append(out, m.s.Lacks()...)
+	return append(out, m.s.LacksMessage()...)
 }
 
 // damageFound is a sentence with the first three entries of damage.
-func damageFound(d []string) string {
+func damageFound(d []msg.Text) msg.Text {
 	return msg.Sprintf("Damage found: %s.", msg.Join(d[:min(len(d), 3)], "; "))
 }
 
@@ -193,7 +193,7 @@ func pages(m member) (out []analyze.Evidence) {
 
 // required names what every Kubernetes store holds and this one does not. Nodes are
 // not among it: a control plane may have none yet.
-func required(s *etcdstore.Store) (gone []string) {
+func required(s *etcdstore.Store) (gone []msg.Text) {
 	has := func(key string) bool { v, ok := s.Latest(s.Prefix + key); return ok && !v.Tombstone }
 	if !has("/namespaces/kube-system") {
 		gone = append(gone, msg.Text("namespace kube-system"))

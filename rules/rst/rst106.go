@@ -51,7 +51,7 @@ func backupAge(p *analyze.Pass) error {
 	if newest.IsZero() {
 		for _, m := range members(p) {
 			p.Report(analyze.Finding{Node: m.node, Subject: "backup", Severity: sev, Confidence: report.Possible,
-				Message:  "No etcd backup was found in the input. Backups that are stored elsewhere were not checked.",
+				Text:     "No etcd backup was found in the input. Backups that are stored elsewhere were not checked.",
 				Evidence: []analyze.Evidence{analyze.See(m.db.Ref(), "the live database, not a backup")}})
 			return nil
 		}
@@ -64,7 +64,7 @@ func backupAge(p *analyze.Pass) error {
 	}
 	text := msg.Sprintf("The newest etcd snapshot contains data up to %s.", bundle.FormatTime(newest))
 	if dated {
-		text = msg.Sprintf("The newest etcd snapshot is %s old, with data up to %s.", bundle.FormatDuration(now.Sub(newest)), bundle.FormatTime(newest))
+		text = msg.Sprintf("The newest etcd snapshot is %s old, with data up to %s.", msg.Duration(now.Sub(newest)), bundle.FormatTime(newest))
 	}
 	state, flawless := restorable(at.s)
 	text = msg.Sentences(text, state)
@@ -76,10 +76,10 @@ func backupAge(p *analyze.Pass) error {
 	}
 	evidence := []analyze.Evidence{analyze.See(ref, "last write "+bundle.FormatTime(newest))}
 	if r, err := objectdiff.OfRestore.Try(p, nil); err == nil && r != nil && r.Snapshot == at.db {
-		text = msg.Sentences(text, msg.Sprintf("Restoring %s %s.", r.Snapshot.File.Path, r.String()))
+		text = msg.Sentences(text, msg.Sprintf("Restoring %s %s.", r.Snapshot.File.Path, r.Message()))
 		evidence = append(evidence, changes(r)...)
 	}
-	p.Report(analyze.Finding{Node: at.node, Subject: "backup", Severity: sev, Message: text, Evidence: evidence})
+	p.Report(analyze.Finding{Node: at.node, Subject: "backup", Severity: sev, Text: text, Evidence: evidence})
 	return nil
 }
 
@@ -119,7 +119,7 @@ func changes(r *objectdiff.Restore) (out []analyze.Evidence) {
 }
 
 // restorable says in a sentence whether a snapshot restores here, and reports whether it does without any problem.
-func restorable(s *etcdstore.Store) (state string, flawless bool) {
+func restorable(s *etcdstore.Store) (state msg.Text, flawless bool) {
 	switch r := dbcheck.OfOriginal(s); {
 	case r == dbcheck.Modified:
 		return msg.Text("It is not restorable, because its SHA-256 checksum does not match."), false

@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -74,9 +75,9 @@ func foreignIdentity(p *analyze.Pass) error {
 		}
 		p.Report(analyze.Finding{
 			Node: n, Subject: admin.Name, Severity: report.High,
-			Message:  msg.Sprintf("%s has no permissions in the restored cluster. It belongs to group %s, but etcd has no ClusterRoleBinding of that name. Evidence of the restore: %s.", admin.Name, adminsBinding, why),
+			Text:     msg.Sprintf("%s has no permissions in the restored cluster. It belongs to group %s, but etcd has no ClusterRoleBinding of that name. Evidence of the restore: %s.", admin.Name, adminsBinding, why),
 			Evidence: []analyze.Evidence{analyze.See(admin.Cert.Ref, "O="+adminsBinding), analyze.Expect(s.Origin().AtKey(s.Prefix()+"/clusterrolebindings/"+adminsBinding, 0), "not in etcd")},
-			Fix:      []report.Step{{Text: msg.Sprintf("Create the ClusterRoleBinding %s, which grants cluster-admin to the group of that name. Use super-admin.conf, which needs no binding.", adminsBinding)}},
+			Fix:      []report.Step{look.Do(msg.Sprintf("Create the ClusterRoleBinding %s, which grants cluster-admin to the group of that name. Use super-admin.conf, which needs no binding.", adminsBinding))},
 		})
 	}
 	if !looked {
@@ -87,7 +88,7 @@ func foreignIdentity(p *analyze.Pass) error {
 
 // restoredObjects says what shows that the objects come from a restore: their database,
 // or for an export the log of an etcd member.
-func restoredObjects(p *analyze.Pass, s *objects.Set) (why string, ok bool) {
+func restoredObjects(p *analyze.Pass, s *objects.Set) (why msg.Text, ok bool) {
 	if !s.Exported() {
 		return restored(s.Store)
 	}
@@ -111,7 +112,7 @@ func hasGroup(c *kubeconfig.Config, group string) bool {
 }
 
 // storedCA compares the CA that the store gives to pods with the one on disk.
-func storedCA(p *analyze.Pass, s *objects.Set, why string) bool {
+func storedCA(p *analyze.Pass, s *objects.Set, why msg.Text) bool {
 	want, from := publishedCA(s)
 	if len(want) == 0 {
 		return false
@@ -136,7 +137,7 @@ func storedCA(p *analyze.Pass, s *objects.Set, why string) bool {
 		}
 		p.Report(analyze.Finding{
 			Node: n, Subject: "cluster CA", Severity: report.Critical,
-			Message:  msg.Sprintf("The CA in the restored etcd data does not match %s. Pods trust the restored CA and will reject the API server. Evidence of the restore: %s.", caPath, why),
+			Text:     msg.Sprintf("The CA in the restored etcd data does not match %s. Pods trust the restored CA and will reject the API server. Evidence of the restore: %s.", caPath, why),
 			Evidence: []analyze.Evidence{analyze.See(f.Ref(), "the CA on disk"), analyze.Expect(from, "the CA in etcd")},
 		})
 	}
@@ -173,7 +174,7 @@ func publishedCA(s *objects.Set) (certs []string, from bundle.Ref) {
 
 // unknownNodes compares the Nodes of the store with the machines of the evidence:
 // when it knows none of them it is a snapshot of another cluster.
-func unknownNodes(p *analyze.Pass, s *objects.Set, why string) bool {
+func unknownNodes(p *analyze.Pass, s *objects.Set, why msg.Text) bool {
 	nodes := s.Nodes()
 	if !nodes.Complete() || len(nodes.Items) == 0 {
 		return false
@@ -199,7 +200,7 @@ func unknownNodes(p *analyze.Pass, s *objects.Set, why string) bool {
 	}
 	p.Report(analyze.Finding{
 		Subject: "nodes", Severity: report.High, Confidence: report.Possible,
-		Message: msg.Sprintf("etcd may have been restored from a snapshot of another cluster. It has Node objects for %s, but none for %s. Evidence of the restore: %s.",
+		Text: msg.Sprintf("etcd may have been restored from a snapshot of another cluster. It has Node objects for %s, but none for %s. Evidence of the restore: %s.",
 			msg.List(names, 5), msg.List(here, 0), why),
 		Evidence: []analyze.Evidence{analyze.See(nodes.Items[0].Ref, fmt.Sprintf("Node objects: %d", len(names)))},
 	})

@@ -19,7 +19,7 @@ const issuerFlag = "service-account-issuer"
 // storedIssuer compares the issuer that the restored kubeadm-config gives the API
 // server with those it accepts now. Tokens themselves are no evidence: old ones of
 // Secrets have an issuer of their own, which every API server accepts.
-func storedIssuer(p *analyze.Pass, s *objects.Set, why string) (looked bool) {
+func storedIssuer(p *analyze.Pass, s *objects.Set, why msg.Text) (looked bool) {
 	cm, err := s.ConfigMap("kube-system", "kubeadm-config")
 	if err != nil {
 		return false
@@ -51,11 +51,11 @@ func storedIssuer(p *analyze.Pass, s *objects.Set, why string) (looked bool) {
 		}
 		p.Report(analyze.Finding{
 			Node: n, Subject: "service-account issuer", Severity: report.High, Confidence: report.Probable,
-			Message: msg.Sprintf("kube-apiserver does not accept the token issuer of the restored cluster. The restored data uses %s, but kube-apiserver accepts only %s and rejects pods until they get new tokens. Evidence of the restore: %s.",
+			Text: msg.Sprintf("kube-apiserver does not accept the token issuer of the restored cluster. The restored data uses %s, but kube-apiserver accepts only %s and rejects pods until they get new tokens. Evidence of the restore: %s.",
 				was, flags[0].Value, why),
 			Evidence: []analyze.Evidence{analyze.See(flags[0].Ref, flags[0].Text()), analyze.Expect(cm.Ref, "kubeadm-config: "+issuerFlag+" "+was)},
 			Fix: []report.Step{
-				{Text: msg.Sprintf("Add --%s=%s after the existing flag, which keeps signing new tokens. Keep both until every pod has restarted.", issuerFlag, was)},
+				look.Do(msg.Sprintf("Add --%s=%s after the existing flag, which keeps signing new tokens. Keep both until every pod has restarted.", issuerFlag, was)),
 				look.Kubeadm("Set the issuer that you keep in kubeadm-config, or the next upgrade brings the old one back.", ""),
 			},
 		})

@@ -94,9 +94,9 @@ func (x *Line) Look(p *analyze.Pass, n *bundle.Node, l *logs.Node) {
 	if len(hits) == 0 {
 		return
 	}
-	times, count := logs.Seen(all), len(all) // of most lines only the count is kept, not the text
+	times, count := logs.SeenMessage(all), len(all) // of most lines only the count is kept, not the text
 	if slices.ContainsFunc(all, func(h logs.At) bool { return h.Kept() && !x.means(h) }) {
-		times, count = msg.Sprintf("at least %s", logs.Times(len(hits))), len(hits)
+		times, count = msg.Sprintf("at least %s", msg.Times(len(hits))), len(hits)
 	}
 	last := hits[len(hits)-1]
 	// A few lines of several days were cut out of a log: what came between is not known.
@@ -118,12 +118,12 @@ func (x *Line) Look(p *analyze.Pass, n *bundle.Node, l *logs.Node) {
 	if x.Over != nil && x.Over(p, n, last.Time) {
 		return
 	}
-	says, subject := x.Says, x.Subject
+	says, subject := msg.Plain(x.Says), x.Subject
 	if x.Named {
 		i := slices.IndexFunc(x.With, func(w string) bool { return strings.Contains(last.Excerpt(), w) })
 		subject = x.With[max(i, 0)]
 		subject = subject[strings.LastIndexAny(subject, "= ")+1:]
-		says = msg.Sprintf(says, subject)
+		says = msg.Sprintf(x.Says, subject)
 	}
 	if peer := last.Value("peer"); peer != "" {
 		says = msg.Sentences(says, msg.Sprintf("The peer is %s.", peer))
@@ -134,13 +134,13 @@ func (x *Line) Look(p *analyze.Pass, n *bundle.Node, l *logs.Node) {
 	f := analyze.Finding{
 		Node: n, Subject: subject, Severity: x.Severity, Confidence: report.Probable, Fix: x.Fix, ObservedAt: hits[0].Time,
 		Kind: x.Kind, Reason: x.Reason, Component: x.Component, Reported: true,
-		Message: msg.Sentences(says, Quote(last, times)), Evidence: []analyze.Evidence{last.See()},
+		Text: msg.Sentences(says, QuoteMessage(last, times)), Evidence: []analyze.Evidence{last.See()},
 	}
 	x.classify(p, &f, hits[0], last)
 	if len(x.Why) > 0 {
 		for _, h := range slices.Backward(l.Hits(0, x.Why...)) {
 			if h.Kept() && strings.Contains(h.Excerpt(), subject) {
-				f.Message = msg.Sentences(f.Message, msg.Sprintf(`The logged cause is "%s".`, cmp.Or(h.Value("output"), Words(h))))
+				f.Text = msg.Sentences(f.Text, msg.Sprintf(`The logged cause is "%s".`, cmp.Or(h.Value("output"), Words(h))))
 				f.Evidence = append(f.Evidence, analyze.Context(h.Ref(), h.Excerpt()))
 				break
 			}
@@ -151,7 +151,7 @@ func (x *Line) Look(p *analyze.Pass, n *bundle.Node, l *logs.Node) {
 	}
 	if !cut && x.Past == 0 && stopped(hits[0], last, count) {
 		f.EndedAt = last.Time
-		f.Message = msg.Sentences(f.Message, msg.Sprintf("It stopped at %s and did not recur in the next %s.", bundle.FormatTime(last.Time), bundle.FormatDuration(last.Quiet())))
+		f.Text = msg.Sentences(f.Text, msg.Sprintf("It stopped at %s and did not recur in the next %s.", bundle.FormatTime(last.Time), msg.Duration(last.Quiet())))
 	}
 	p.Report(f)
 }
@@ -209,7 +209,10 @@ const maxWords = 200
 
 // Quote is a sentence that quotes a log line with its error. If times is not empty, it
 // says how often the line was logged.
-func Quote(h logs.At, times string) string {
+func Quote(h logs.At, times string) string { return QuoteMessage(h, msg.Plain(times)).String() }
+
+// QuoteMessage is Quote as a translatable message.
+func QuoteMessage(h logs.At, times msg.Text) msg.Text {
 	text, literal := words(h)
 	if why := h.Value("error"); why != "" && !strings.Contains(text, why[:min(len(why), 40)]) {
 		text += ": " + why

@@ -15,7 +15,7 @@ import (
 // A finding that gets one names what to change, and becomes a fault. Its message
 // is made of the clause what, the culprit, and the sentences in details. It reports whether
 // it found a culprit.
-func accuse(p *analyze.Pass, h *health.Node, f *analyze.Finding, what, details string, errors []string) bool {
+func accuse(p *analyze.Pass, h *health.Node, f *analyze.Finding, what, details msg.Text, errors []string) bool {
 	class := reason.ClassOf(f.Reason)
 	suspects := class != reason.Membership
 	switch class {
@@ -42,10 +42,10 @@ func accuse(p *analyze.Pass, h *health.Node, f *analyze.Finding, what, details s
 	}
 	f.Evidence = slices.Concat(c.Evidence, f.Evidence)
 	if c.Suspect {
-		f.Confidence, f.Message = report.Possible, msg.Sentences(msg.Sprintf("%s, possibly because of %s.", what, c.What), c.Where, details)
+		f.Confidence, f.Text = report.Possible, msg.Sentences(msg.Sprintf("%s, possibly because of %s.", what, c.What), c.Where, details)
 		return true
 	}
-	f.Message = msg.Sentences(msg.Sprintf("%s because of %s.", what, c.What), c.Where, details)
+	f.Text = msg.Sentences(msg.Sprintf("%s because of %s.", what, c.What), c.Where, details)
 	if class == reason.Unclassified || class == reason.Config {
 		f.Reason = c.Reason
 	}

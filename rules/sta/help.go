@@ -19,7 +19,7 @@ func asMissing(err error, m **bundle.MissingError) bool { return errors.As(err, 
 func pointerEscape(s string) string { return yamldoc.Escape(s) }
 
 // inManifest is the sentence that quotes a flag.
-func inManifest(f staticpod.Flag) string { return msg.Sprintf("The manifest sets %s.", f.Text()) }
+func inManifest(f staticpod.Flag) msg.Text { return msg.Sprintf("The manifest sets %s.", f.Text()) }
 
 // single reports whether a flag stands once in a pod's own arguments, so that an edit of it is unambiguous.
 func single(pod *staticpod.Pod, f staticpod.Flag) bool {

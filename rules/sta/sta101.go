@@ -113,9 +113,9 @@ func duplicates(p *analyze.Pass, d *staticpod.Dir, key string, es []*staticpod.E
 			if len(es) == 1 && backupName.MatchString(e.File.Name()) {
 				p.Report(analyze.Finding{
 					Subject: "static pod file " + name, Severity: report.Medium,
-					Message:  msg.Sprintf("%s is named like a backup copy, but the kubelet runs it as pod %s.", name, key),
+					Text:     msg.Sprintf("%s is named like a backup copy, but the kubelet runs it as pod %s.", name, key),
 					Evidence: []analyze.Evidence{analyze.See(e.Pod.Ref("/metadata/name"), "name: "+e.Pod.Name)},
-					Fix:      []report.Step{{Text: msg.Sprintf("Rename %s if you need the pod. Otherwise move the file out of %s, which stops the pod.", name, d.Path)}},
+					Fix:      []report.Step{look.Do(msg.Sprintf("Rename %s if you need the pod. Otherwise move the file out of %s, which stops the pod.", name, d.Path))},
 					Args:     report.Args{Path: e.File.Origin},
 				})
 			}
@@ -136,7 +136,7 @@ func duplicates(p *analyze.Pass, d *staticpod.Dir, key string, es []*staticpod.E
 		}
 		p.Report(analyze.Finding{
 			Subject: "static pod file " + name, Severity: sev,
-			Message:  msg.Sentences(msg.Sprintf("%s and %s both define the pod %s.", name, told(canon), key), differ, runs),
+			Text:     msg.Sentences(msg.Sprintf("%s and %s both define the pod %s.", name, told(canon), key), differ, runs),
 			Evidence: evidence,
 			Fix:      keepOne(d, e, canon.File), Args: report.Args{Path: e.File.Origin},
 		})
@@ -183,8 +183,8 @@ func runningFrom(p *analyze.Pass, stray, canon *staticpod.Pod) *cri.Container {
 const shown = 4 // differences named in a message
 
 // difference names what differs between two pods.
-func difference(a, b *staticpod.Pod) string {
-	var out []string
+func difference(a, b *staticpod.Pod) msg.Text {
+	var out []msg.Text
 	ca, cb := a.Spec.Containers[a.Main()], b.Spec.Containers[b.Main()]
 	if ca.Image != cb.Image {
 		out = append(out, msg.Sprintf("image (%s vs %s)", ca.Image, cb.Image))
@@ -203,7 +203,7 @@ func difference(a, b *staticpod.Pod) string {
 }
 
 // differingPaths names the hostPath volumes that lead elsewhere, with both ends.
-func differingPaths(a, b *staticpod.Pod) []string {
+func differingPaths(a, b *staticpod.Pod) []msg.Text {
 	paths := func(p *staticpod.Pod) map[string]string {
 		m := map[string]string{}
 		for _, v := range p.Spec.Volumes {
@@ -214,7 +214,7 @@ func differingPaths(a, b *staticpod.Pod) []string {
 		return m
 	}
 	pa, pb := paths(a), paths(b)
-	var out []string
+	var out []msg.Text
 	for _, name := range slices.Sorted(maps.Keys(pa)) {
 		if other, ok := pb[name]; ok && other != pa[name] {
 			out = append(out, msg.Sprintf("hostPath of %s (%s in %s, %s in %s)", name, pa[name], a.File().Name(), other, b.File().Name()))
@@ -232,12 +232,12 @@ func variables(p *staticpod.Pod) []string {
 	return out
 }
 
-func differingFlags(a, b *staticpod.Pod) []string {
+func differingFlags(a, b *staticpod.Pod) []msg.Text {
 	values := func(p *staticpod.Pod) map[string]string {
 		m := map[string]string{}
 		for _, f := range p.Flags {
 			if f.Container == p.Main() {
-				m["--"+f.Name] = strings.TrimSpace(m["--"+f.Name] + " " + cmp.Or(f.Value, msg.Text("set")))
+				m["--"+f.Name] = strings.TrimSpace(m["--"+f.Name] + " " + cmp.Or(f.Value, msg.Const("set")))
 			}
 		}
 		return m
@@ -245,10 +245,10 @@ func differingFlags(a, b *staticpod.Pod) []string {
 	va, vb := values(a), values(b)
 	both := maps.Clone(va)
 	maps.Copy(both, vb)
-	var out []string
+	var out []msg.Text
 	for _, k := range slices.Sorted(maps.Keys(both)) {
 		if va[k] != vb[k] {
-			x, y := render.Contrast(cmp.Or(va[k], msg.Text("not set")), cmp.Or(vb[k], msg.Text("not set")))
+			x, y := render.Contrast(cmp.Or(va[k], msg.Const("not set")), cmp.Or(vb[k], msg.Const("not set")))
 			out = append(out, msg.Sprintf("%s (%s vs %s)", k, x, y))
 		}
 	}
@@ -272,9 +272,9 @@ func ignoredEntry(p *analyze.Pass, d *staticpod.Dir, e *staticpod.Entry) {
 	}
 	p.Report(analyze.Finding{
 		Subject: "static pod directory entry " + told(e), Severity: report.Low,
-		Message:  what,
+		Text:     what,
 		Evidence: []analyze.Evidence{analyze.See(e.File.Ref(), e.Ignored)},
-		Fix:      []report.Step{{Text: msg.Sprintf("Check whether %s contains a pod that should run.", told(e))}, moveOut(d, e)},
+		Fix:      []report.Step{look.Do(msg.Sprintf("Check whether %s contains a pod that should run.", told(e))), moveOut(d, e)},
 		Args:     report.Args{Path: e.File.Origin},
 	})
 }
@@ -291,7 +291,7 @@ func junk(p *analyze.Pass, d *staticpod.Dir, e *staticpod.Entry) {
 		return
 	}
 	name := told(e)
-	why := ""
+	why := msg.Text("")
 	ref := e.File.Ref()
 	if asMissing(e.Err, &m) {
 		why = unparsed(m.Detail)
@@ -309,21 +309,21 @@ func junk(p *analyze.Pass, d *staticpod.Dir, e *staticpod.Entry) {
 		for _, f := range pod.Flags {
 			if mnt := pod.Resolve(f.Container, f.Value); strings.HasPrefix(f.Value, "/") && mnt.Kind == staticpod.Host && mnt.HostPath == e.File.Origin {
 				evidence = append(evidence, analyze.Context(f.Ref, f.Text()))
-				fix = []report.Step{{Text: msg.Sprintf("Copy the file to another directory first, mount it in %s and point %s at the copy.", pod.Name, "--"+f.Name)}, moveOut(d, e)}
+				fix = []report.Step{look.Do(msg.Sprintf("Copy the file to another directory first, mount it in %s and point %s at the copy.", pod.Name, "--"+f.Name)), moveOut(d, e)}
 				args.Path = "" // moving it would break that pod
 			}
 		}
 	}
 	p.Report(analyze.Finding{
 		Subject: "static pod file " + name, Severity: report.Medium,
-		Message:  msg.Sentences(msg.Sprintf("%s in %s is not a Pod manifest.", name, d.Path), why, msg.Text("The kubelet logs an error each time it scans the directory.")),
+		Text:     msg.Sentences(msg.Sprintf("%s in %s is not a Pod manifest.", name, d.Path), why, msg.Text("The kubelet logs an error each time it scans the directory.")),
 		Evidence: evidence,
 		Fix:      fix, Args: args,
 	})
 }
 
 func moveOut(d *staticpod.Dir, e *staticpod.Entry) report.Step {
-	return report.Step{Text: msg.Sprintf("Move %s out of %s. Renaming it inside the directory does not help.", told(e), d.Path)}
+	return look.Do(msg.Sprintf("Move %s out of %s. Renaming it inside the directory does not help.", told(e), d.Path))
 }
 
 // keepOne gives the steps for a file that competes with the one that should stay.

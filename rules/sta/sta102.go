@@ -96,15 +96,15 @@ func keysGivenTwice(p *analyze.Pass, d *staticpod.Dir) {
 		if e.Pod == nil || len(e.Dups) == 0 {
 			continue
 		}
-		var keys []string
+		var keys []msg.Text
 		var ev []analyze.Evidence
 		for _, x := range e.Dups[:min(len(e.Dups), 6)] {
 			keys = append(keys, msg.Sprintf("%s in lines %d and %d", x.Pointer, x.First, x.Line))
 			ev = append(ev, analyze.See(e.File.Ref().At(x.Line, x.Pointer), "duplicate key "+x.Pointer))
 		}
 		p.Report(analyze.Finding{Subject: told(e) + " keys", Severity: report.Low, Evidence: ev,
-			Message: msg.Sprintf("%s has duplicate keys. The kubelet uses the last value of %s.", told(e), msg.Join(keys, ", ")),
-			Fix:     []report.Step{{Text: "Keep the value that you want for each key, and remove the other."}}})
+			Text: msg.Sprintf("%s has duplicate keys. The kubelet uses the last value of %s.", told(e), msg.Join(keys, ", ")),
+			Fix:  []report.Step{{Text: "Keep the value that you want for each key, and remove the other."}}})
 	}
 }
 
@@ -116,7 +116,7 @@ func furtherDocuments(p *analyze.Pass, d *staticpod.Dir) {
 			continue
 		}
 		p.Report(analyze.Finding{Subject: e.File.Name() + " documents", Severity: report.Low,
-			Message:  msg.Sprintf("%s contains more than one YAML document. The kubelet ignores everything from line %d.", e.File.Name(), e.Next),
+			Text:     msg.Sprintf("%s contains more than one YAML document. The kubelet ignores everything from line %d.", e.File.Name(), e.Next),
 			Evidence: []analyze.Evidence{analyze.See(e.File.Line(e.Next), "not read")},
 			Fix:      []report.Step{{Text: "Move each additional document to a file of its own, or remove it."}}})
 	}
@@ -186,19 +186,19 @@ func kubeletReads(p *analyze.Pass, d *staticpod.Dir) bool {
 		sev, text = report.Critical, msg.Sentences(text, msg.Text("No control plane component is running."))
 	}
 	p.Report(analyze.Finding{
-		Subject: "kubelet static-pod directory", Severity: sev, Message: text,
+		Subject: "kubelet static-pod directory", Severity: sev, Text: text,
 		Evidence: []analyze.Evidence{analyze.See(sp.Ref, "staticPodPath: "+sp.Path), analyze.Context(d.Pods()[0].File().Ref(), d.Pods()[0].Name)},
 		Fix:      staticPodPath(d.Path),
 	})
 	return true
 }
 
-func readsElsewhere(reads, manifests string) string {
+func readsElsewhere(reads, manifests string) msg.Text {
 	return msg.Sprintf("The kubelet reads static pods from %s, but the manifests are in %s.", reads, manifests)
 }
 
 // unparsed is the sentence for the error of a manifest.
-func unparsed(err string) string {
+func unparsed(err string) msg.Text {
 	if err == "" {
 		return msg.Text("The file cannot be parsed.")
 	}
@@ -220,7 +220,7 @@ func turnedAside(p *analyze.Pass, d *staticpod.Dir) bool {
 		sev, state, more := weigh(p, c)
 		p.Report(analyze.Finding{
 			Subject: "kubelet static-pod directory", Severity: sev,
-			Message:  msg.Sentences(readsElsewhere(d.Path, kubelet.DefaultStaticPods), msg.Text("It does not start any control plane component."), state),
+			Text:     msg.Sentences(readsElsewhere(d.Path, kubelet.DefaultStaticPods), msg.Text("It does not start any control plane component."), state),
 			Evidence: append([]analyze.Evidence{analyze.See(sp.Ref, "staticPodPath: "+sp.Path), analyze.Context(f.Ref(), f.Name())}, more...),
 			Fix:      staticPodPath(kubelet.DefaultStaticPods),
 		})
@@ -241,7 +241,7 @@ func alive(p *analyze.Pass, component string) (c *cri.Container, none bool) {
 }
 
 // weigh gives the severity of a component whose manifest is no good.
-func weigh(p *analyze.Pass, component string) (report.Severity, string, []analyze.Evidence) {
+func weigh(p *analyze.Pass, component string) (report.Severity, msg.Text, []analyze.Evidence) {
 	switch c, none := alive(p, component); {
 	case c != nil:
 		return report.High, msg.Sprintf("The %s container keeps running until the kubelet or the node restarts.", component), []analyze.Evidence{analyze.Context(c.Where(), "running")}
@@ -270,7 +270,7 @@ func brokenManifest(p *analyze.Pass, d *staticpod.Dir, component string, e *stat
 	}
 	p.Report(analyze.Finding{
 		Subject: component + " manifest", Severity: sev,
-		Message:   msg.Sentences(msg.Sprintf("The kubelet cannot run %s from %s because the manifest is invalid.", component, told(e)), unparsed(m.Detail), state),
+		Text:      msg.Sentences(msg.Sprintf("The kubelet cannot run %s from %s because the manifest is invalid.", component, told(e)), unparsed(m.Detail), state),
 		Evidence:  append([]analyze.Evidence{analyze.See(ref, m.Detail)}, more...),
 		Component: report.ComponentName(component), Args: report.Args{Path: e.File.Origin},
 		Fix: correctManifest(component, e.File.Origin),
@@ -278,12 +278,12 @@ func brokenManifest(p *analyze.Pass, d *staticpod.Dir, component string, e *stat
 }
 
 func correctManifest(component, file string) []report.Step {
-	return append([]report.Step{{Text: msg.Sprintf("Correct %s. Do not leave a backup copy in the manifest directory.", file)}}, regenerate(component)...)
+	return append([]report.Step{look.Do(msg.Sprintf("Correct %s. Do not leave a backup copy in the manifest directory.", file))}, regenerate(component)...)
 }
 
 func staticPodPath(dir string) []report.Step {
 	return []report.Step{
-		{Text: msg.Sprintf("Set staticPodPath: %s in the kubelet's configuration, and restart the kubelet.", dir)},
+		look.Do(msg.Sprintf("Set staticPodPath: %s in the kubelet's configuration, and restart the kubelet.", dir)),
 		look.Kubeadm("Check that the kubelet-config ConfigMap has the same value. An upgrade writes it to every node.", "kubectl -n kube-system get configmap kubelet-config -o yaml"),
 	}
 }
@@ -309,11 +309,11 @@ func missingManifest(p *analyze.Pass, d *staticpod.Dir, component string) {
 	if f := parked(p.Node(), component); f != nil {
 		state = msg.Sentences(state, msg.Sprintf("There is a copy at %s.", f.Origin))
 		evidence = append(evidence, analyze.Context(f.Ref(), "copy of the manifest"))
-		fix = append(fix, report.Step{Text: msg.Sprintf("Check %s and move it back to %s. Do not move it while a restore or other maintenance is in progress.", f.Origin, file)})
+		fix = append(fix, look.Do(msg.Sprintf("Check %s and move it back to %s. Do not move it while a restore or other maintenance is in progress.", f.Origin, file)))
 	}
 	p.Report(analyze.Finding{
 		Subject: component + " manifest", Severity: sev,
-		Message:   msg.Sentences(what, state),
+		Text:      msg.Sentences(what, state),
 		Evidence:  evidence,
 		Component: report.ComponentName(component), Args: report.Args{Path: file},
 		Fix: append(fix, regenerate(component)...),

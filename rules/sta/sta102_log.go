@@ -45,7 +45,7 @@ func toldByKubelet(p *analyze.Pass) {
 			}
 			sev, state, more := weigh(p, c)
 			p.Report(analyze.Finding{Subject: c + " manifest", Severity: sev, Confidence: report.Probable, ObservedAt: h.Time,
-				Message:  msg.Sentences(msg.Sprintf("The kubelet cannot read %s.", file), unparsed(h.Value("err")), state),
+				Text:     msg.Sentences(msg.Sprintf("The kubelet cannot read %s.", file), unparsed(h.Value("err")), state),
 				Evidence: append([]analyze.Evidence{h.See()}, more...), Fix: correctManifest(c, file),
 				Component: report.ComponentName(c), Args: report.Args{Path: file}})
 		}
@@ -55,12 +55,12 @@ func toldByKubelet(p *analyze.Pass) {
 		if !ok || end.Sub(h.Time) > kubeletRepeats {
 			continue
 		}
-		dir := h.Value("path")
+		dir := msg.Plain(h.Value("path"))
 		if dir == "" {
 			dir = msg.Text("its static pod directory")
 		}
 		p.Report(analyze.Finding{Subject: "kubelet static-pod directory", Severity: report.High, Confidence: report.Probable, ObservedAt: h.Time,
-			Message:  msg.Sprintf("The kubelet finds no manifests because it cannot read %s.", dir),
+			Text:     msg.Sprintf("The kubelet finds no manifests because it cannot read %s.", dir),
 			Evidence: []analyze.Evidence{h.See()},
 			Fix:      []report.Step{look.Kubeadm("Check that staticPodPath names the directory with the manifests, and that it exists.", "grep staticPodPath /var/lib/kubelet/config.yaml; ls -la /etc/kubernetes/manifests")}})
 		return

@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -61,7 +62,7 @@ func apiReference(p *analyze.Pass) error {
 		if field == "" {
 			continue
 		}
-		sev, conf, says := report.High, report.Certain, ""
+		sev, conf, says := report.High, report.Certain, msg.Text("")
 		switch {
 		case v == nil:
 			conf, says = report.Possible, msg.Text("Kubelets reject such pods since 1.34, and the version of this kubelet is unknown.")
@@ -82,17 +83,17 @@ func apiReference(p *analyze.Pass) error {
 				sev, says = report.High, msg.Sprintf("After the upgrade to %s, the kubelet will reject the pod by default.", short(t))
 			}
 		}
-		evidence := []analyze.Evidence{analyze.See(pod.Ref(field), what)}
+		evidence := []analyze.Evidence{analyze.See(pod.Ref(field), what.String())}
 		if !from.IsZero() {
 			evidence = append(evidence, analyze.Context(from, "version "+v.String()))
 		}
 		p.Report(analyze.Finding{
 			Subject: "static pod " + pod.Namespace + "/" + pod.Name, Severity: sev, Confidence: conf,
-			Message:  msg.Sentences(msg.Sprintf("Static pod %s references %s, which is not allowed.", pod.Name, what), says),
+			Text:     msg.Sentences(msg.Sprintf("Static pod %s references %s, which is not allowed.", pod.Name, what), says),
 			Evidence: evidence,
 			Fix: []report.Step{
 				{Text: "Put the referenced data into a file on the host that only root can read."},
-				{Text: msg.Sprintf("Replace %s in the pod %s with a hostPath volume for that file.", field, pod.Name)},
+				look.Do(msg.Sprintf("Replace %s in the pod %s with a hostPath volume for that file.", field, pod.Name)),
 			},
 		})
 	}
@@ -134,22 +135,22 @@ func gateOff(p *analyze.Pass) bool {
 
 // reference finds the first reference to an API object that the kubelet would
 // object to (pkg/api/pod HasAPIObjectReference of Kubernetes 1.37).
-func reference(p *staticpod.Pod) (field, what string) {
+func reference(p *staticpod.Pod) (field string, what msg.Text) {
 	s := p.Spec
 	if s.ServiceAccountName != "" {
-		return "/spec/serviceAccountName", "ServiceAccount " + s.ServiceAccountName
+		return "/spec/serviceAccountName", msg.Plain("ServiceAccount " + s.ServiceAccountName)
 	}
 	for i, r := range s.ImagePullSecrets {
-		return fmt.Sprintf("/spec/imagePullSecrets/%d", i), "Secret " + r.Name
+		return fmt.Sprintf("/spec/imagePullSecrets/%d", i), msg.Plain("Secret " + r.Name)
 	}
 	if f, w := environment("containers", s.Containers); f != "" {
-		return f, w
+		return f, msg.Plain(w)
 	}
 	if f, w := environment("initContainers", s.InitContainers); f != "" {
-		return f, w
+		return f, msg.Plain(w)
 	}
 	if len(s.ResourceClaims) > 0 {
-		return "/spec/resourceClaims", "ResourceClaim " + s.ResourceClaims[0].Name
+		return "/spec/resourceClaims", msg.Plain("ResourceClaim " + s.ResourceClaims[0].Name)
 	}
 	for i, v := range s.Volumes {
 		if w := volume(v); w != "" {
@@ -184,31 +185,31 @@ func environment(kind string, list []corev1.Container) (field, what string) {
 	return "", ""
 }
 
-func volume(v corev1.Volume) string {
+func volume(v corev1.Volume) msg.Text {
 	switch {
 	case v.Secret != nil:
-		return "Secret " + v.Secret.SecretName
+		return msg.Plain("Secret " + v.Secret.SecretName)
 	case v.ConfigMap != nil:
-		return "ConfigMap " + v.ConfigMap.Name
+		return msg.Plain("ConfigMap " + v.ConfigMap.Name)
 	case v.PersistentVolumeClaim != nil:
-		return "PersistentVolumeClaim " + v.PersistentVolumeClaim.ClaimName
+		return msg.Plain("PersistentVolumeClaim " + v.PersistentVolumeClaim.ClaimName)
 	case v.Ephemeral != nil:
 		return msg.Text("an ephemeral volume claim")
 	case v.CSI != nil:
-		return "CSIDriver " + v.CSI.Driver
+		return msg.Plain("CSIDriver " + v.CSI.Driver)
 	case v.Glusterfs != nil:
-		return "Endpoints " + v.Glusterfs.EndpointsName
+		return msg.Plain("Endpoints " + v.Glusterfs.EndpointsName)
 	case v.AzureFile != nil:
-		return "Secret " + v.AzureFile.SecretName
+		return msg.Plain("Secret " + v.AzureFile.SecretName)
 	case v.Projected == nil:
 		return ""
 	}
 	for _, s := range v.Projected.Sources {
 		switch {
 		case s.Secret != nil:
-			return "Secret " + s.Secret.Name
+			return msg.Plain("Secret " + s.Secret.Name)
 		case s.ConfigMap != nil:
-			return "ConfigMap " + s.ConfigMap.Name
+			return msg.Plain("ConfigMap " + s.ConfigMap.Name)
 		case s.ServiceAccountToken != nil:
 			return msg.Text("a service account token")
 		case s.ClusterTrustBundle != nil:

@@ -16,6 +16,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
@@ -179,10 +180,10 @@ func tell(p *analyze.Pass, subject string, sev report.Severity, gs []guarded) {
 	text := msg.Sprintf("Permissions are too open on %s. Files should have mode 0600 and owner root, and directories mode 0700.", msg.List(names, shown))
 	var fix []report.Step
 	if len(files) > 0 {
-		fix = append(fix, report.Step{Text: msg.Sprintf("Set mode 0600 and owner root:root on %s.", strings.Join(files, ", "))})
+		fix = append(fix, look.Do(msg.Sprintf("Set mode 0600 and owner root:root on %s.", strings.Join(files, ", "))))
 	}
 	if len(dirs) > 0 {
-		fix = append(fix, report.Step{Text: msg.Sprintf("Set mode 0700 on %s.", strings.Join(dirs, ", "))})
+		fix = append(fix, look.Do(msg.Sprintf("Set mode 0700 on %s.", strings.Join(dirs, ", "))))
 	}
 	if sev == report.Medium {
 		text = msg.Sprintf("Other users of the node can read %s.", msg.List(names, shown))
@@ -190,7 +191,7 @@ func tell(p *analyze.Pass, subject string, sev report.Severity, gs []guarded) {
 	}
 	p.Report(analyze.Finding{
 		Subject: subject, Severity: sev,
-		Message:  text,
+		Text:     text,
 		Evidence: evidence, Fix: fix,
 	})
 }

@@ -48,7 +48,10 @@ var _ = Rules.Add(&analyze.Rule{
 })
 
 // A wrongURL is an entry of --etcd-servers, and what it points at.
-type wrongURL struct{ url, meets string }
+type wrongURL struct {
+	url   string
+	meets msg.Text
+}
 
 func wrongEtcd(p *analyze.Pass) error {
 	d, _ := staticpod.Manifests.In(p)
@@ -83,7 +86,7 @@ func wrongEtcd(p *analyze.Pass) error {
 			args.Change = setFlag(p, pod, f, best(local, p.Node()))
 		}
 		p.Report(analyze.Finding{Subject: "kube-apiserver --etcd-servers", Severity: report.Critical, Args: args, Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text())},
-			Message: "kube-apiserver exits at startup because --etcd-servers is empty."})
+			Text: "kube-apiserver exits at startup because --etcd-servers is empty."})
 		return nil
 	}
 	urls, bad := endpoint.List(f.Value)
@@ -139,7 +142,7 @@ func wrongEtcd(p *analyze.Pass) error {
 	}
 	which := msg.Sprintf("It is set to %s.", wrong[0].url)
 	if total > 1 && !passed {
-		var list []string
+		var list []msg.Text
 		for _, w := range wrong {
 			list = append(list, msg.Sprintf("%s (%s)", w.url, w.meets))
 		}
@@ -148,7 +151,7 @@ func wrongEtcd(p *analyze.Pass) error {
 	at = cmp.Or(at, local)
 	value := cmp.Or(strings.Join(right, ","), "https://127.0.0.1:2379")
 	var args report.Args
-	listens := ""
+	listens := msg.Text("")
 	if at != nil {
 		value = cmp.Or(strings.Join(right, ","), best(at, p.Node()))
 		if !passed { // another etcd, with other data, may be at that address
@@ -168,7 +171,7 @@ func wrongEtcd(p *analyze.Pass) error {
 	}
 	p.Report(analyze.Finding{
 		Subject: "kube-apiserver --etcd-servers", Severity: sev, Confidence: confidence,
-		Message:  msg.Sentences(msg.Sprintf("The --etcd-servers flag of kube-apiserver points at %s.", wrong[0].meets), which, listens),
+		Text:     msg.Sentences(msg.Sprintf("The --etcd-servers flag of kube-apiserver points at %s.", wrong[0].meets), which, listens),
 		Evidence: evidence,
 		Fix:      blame.Edit(f.Ref, msg.Sprintf("Set %s for %s.", "--etcd-servers="+value, staticpod.APIServer)), Args: args,
 	})
@@ -234,7 +237,7 @@ func nobodys(p *analyze.Pass, u endpoint.URL) bool {
 }
 
 // meets says in words what is wrong with a URL.
-func meets(r etcdlisten.Reach, u endpoint.URL, m *etcdlisten.Member) string {
+func meets(r etcdlisten.Reach, u endpoint.URL, m *etcdlisten.Member) msg.Text {
 	switch r {
 	case etcdlisten.PeerPort:
 		return msg.Text("etcd's peer port")

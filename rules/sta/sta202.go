@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/pki"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/evidence/layout"
 	"coldplane/internal/model/blame"
 	"coldplane/internal/model/reason"
@@ -82,7 +83,7 @@ func judgeFile(p *analyze.Pass, pod *staticpod.Pod, u staticpod.FileUse) {
 			evidence = append(evidence, analyze.Context(other.Flag.Ref, other.Flag.Text()))
 		}
 	}
-	what, more, fix := "", "", []report.Step(nil)
+	what, more, fix := msg.Text(""), msg.Text(""), []report.Step(nil)
 	var args report.Args
 	switch m.Kind {
 	case staticpod.None:
@@ -144,7 +145,7 @@ func judgeFile(p *analyze.Pass, pod *staticpod.Pod, u staticpod.FileUse) {
 	}
 	p.Report(analyze.Finding{
 		Subject: pod.Component() + " --" + u.Flag.Name, Severity: sev,
-		Message:  msg.Sentences(effect, inManifest(u.Flag), more),
+		Text:     msg.Sentences(effect, inManifest(u.Flag), more),
 		Evidence: evidence, Fix: fix, Args: args,
 	})
 }
@@ -156,14 +157,14 @@ func hostPathOf(m staticpod.Mount, u staticpod.FileUse) string {
 
 // madeBy says that the kubelet may have made what lies at a volume's own path; what
 // lies below it was made by somebody else.
-func madeBy(m staticpod.Mount, u staticpod.FileUse) string {
+func madeBy(m staticpod.Mount, u staticpod.FileUse) msg.Text {
 	if t := m.HostType; m.MountPath == u.Path && (t == corev1.HostPathFileOrCreate || t == corev1.HostPathDirectoryOrCreate) {
 		return createdFor(t)
 	}
 	return ""
 }
 
-func createdFor(t corev1.HostPathType) string {
+func createdFor(t corev1.HostPathType) msg.Text {
 	return msg.Sprintf("With hostPath type %s, the kubelet creates it if the path is missing.", t)
 }
 
@@ -200,7 +201,7 @@ func keyExists(p *analyze.Pass, file string) (known, exists bool) {
 }
 
 // similar names files beside a missing one whose names begin alike.
-func similar(n *bundle.Node, file string) string {
+func similar(n *bundle.Node, file string) msg.Text {
 	fs, err := n.ReadDir(path.Dir(file))
 	if err != nil {
 		return ""
@@ -226,11 +227,11 @@ func putBack(u staticpod.FileUse) []report.Step {
 	file := u.Mount.HostPath
 	switch {
 	case shared.MatchString(path.Base(file)):
-		return []report.Step{{Text: msg.Sprintf("Copy %s from another control plane node or a backup. Do not generate a new one, because everything that it signed would become invalid.", file)}}
+		return []report.Step{look.Do(msg.Sprintf("Copy %s from another control plane node or a backup. Do not generate a new one, because everything that it signed would become invalid.", file))}
 	case sortOf(file) != "":
-		return []report.Step{{Text: msg.Sprintf("Restore %s from a backup of this node, or issue it again. If the path is wrong, correct %s instead.", file, "--"+u.Flag.Name)}}
+		return []report.Step{look.Do(msg.Sprintf("Restore %s from a backup of this node, or issue it again. If the path is wrong, correct %s instead.", file, "--"+u.Flag.Name))}
 	}
-	return []report.Step{{Text: msg.Sprintf("Restore %s from another control plane node or a backup. If the path is wrong, correct %s instead.", file, "--"+u.Flag.Name)}}
+	return []report.Step{look.Do(msg.Sprintf("Restore %s from another control plane node or a backup. If the path is wrong, correct %s instead.", file, "--"+u.Flag.Name))}
 }
 
 // shared matches the names of CAs and service account keys, which are the same on every control-plane node.
@@ -254,7 +255,7 @@ func volumes(p *analyze.Pass, pod *staticpod.Pod) {
 			}
 			p.Report(analyze.Finding{
 				Subject: name + " volume " + m.Name, Severity: sev,
-				Message:  msg.Sprintf("The kubelet rejects pod %s because volume %s is not declared. Container %s mounts it at %s.", pod.Name, m.Name, c.Name, m.MountPath),
+				Text:     msg.Sprintf("The kubelet rejects pod %s because volume %s is not declared. Container %s mounts it at %s.", pod.Name, m.Name, c.Name, m.MountPath),
 				Evidence: []analyze.Evidence{analyze.See(pod.Ref(fmt.Sprintf("/spec/containers/%d/volumeMounts/%d/name", i, j)), "name: "+m.Name)},
 				Fix:      blame.Edit(pod.File().Ref(), msg.Sprintf("Declare the volume %s under spec.volumes, or remove its mount.", m.Name)),
 			})
@@ -265,7 +266,7 @@ func volumes(p *analyze.Pass, pod *staticpod.Pod) {
 			continue
 		}
 		f, err := p.Node().Stat(v.HostPath.Path)
-		what := ""
+		what := msg.Text("")
 		switch t := *v.HostPath.Type; {
 		case t == corev1.HostPathFile && bundle.IsAbsent(err) && listed(p.Node(), v.HostPath.Path) && !strings.HasSuffix(v.HostPath.Path, ".key") && !leftOut(p, v.HostPath.Path):
 			what = msg.Sprintf("Pod %s cannot start because %s does not exist. It is mounted as a hostPath of type File.", pod.Name, v.HostPath.Path)
@@ -278,9 +279,9 @@ func volumes(p *analyze.Pass, pod *staticpod.Pod) {
 		}
 		p.Report(analyze.Finding{
 			Subject: name + " volume " + v.Name, Severity: sev,
-			Message:  what,
+			Text:     what,
 			Evidence: []analyze.Evidence{analyze.See(pod.Ref(fmt.Sprintf("/spec/volumes/%d/hostPath/path", i)), "path: "+v.HostPath.Path)},
-			Fix:      []report.Step{{Text: msg.Sprintf("Restore %s from a backup.", v.HostPath.Path)}},
+			Fix:      []report.Step{look.Do(msg.Sprintf("Restore %s from a backup.", v.HostPath.Path))},
 			Args:     report.Args{Path: v.HostPath.Path},
 		})
 	}
@@ -305,7 +306,7 @@ func misled(p *analyze.Pass, pod *staticpod.Pod) map[string]bool {
 		out[m.Volume] = true
 		p.Report(analyze.Finding{
 			Subject: pod.Component() + " volume " + m.Volume, Severity: report.Critical,
-			Message: msg.Sprintf("%s cannot find %s because volume %s has the wrong hostPath. The volume mounts %s at %s. On the host, the file is in %s.",
+			Text: msg.Sprintf("%s cannot find %s because volume %s has the wrong hostPath. The volume mounts %s at %s. On the host, the file is in %s.",
 				pod.Component(), path.Base(u.Path), m.Volume, dir, m.MountPath, m.MountPath),
 			Evidence: []analyze.Evidence{analyze.See(m.VolumeRef, "path: "+dir), analyze.Context(u.Flag.Ref, u.Flag.Text()), analyze.Expect(there.Ref(), bundle.FormatBytes(there.Size))},
 			Fix:      blame.Edit(m.VolumeRef, msg.Sprintf("Set the hostPath of the volume %s to %s.", m.Volume, m.MountPath)),
@@ -322,7 +323,7 @@ func readOnlyData(p *analyze.Pass, pod *staticpod.Pod) {
 	}
 	if m := pod.Resolve(pod.Main(), dir.Value); m.ReadOnly {
 		p.Report(analyze.Finding{Subject: "etcd volume " + m.Volume, Severity: report.Critical,
-			Message:  msg.Sprintf("etcd cannot start because its data volume %s is mounted read-only.", m.MountPath),
+			Text:     msg.Sprintf("etcd cannot start because its data volume %s is mounted read-only.", m.MountPath),
 			Evidence: []analyze.Evidence{analyze.See(m.MountRef, "mountPath: "+m.MountPath), analyze.Context(dir.Ref, dir.Text())},
 			Fix:      blame.Edit(m.MountRef, msg.Text("Remove readOnly: true from the volumeMount of the data directory."))})
 	}

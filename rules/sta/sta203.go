@@ -128,7 +128,7 @@ func mistyped(p *analyze.Pass, pod *staticpod.Pod, component string) {
 		return
 	}
 	p.Report(analyze.Finding{Subject: component + " command", Severity: report.Critical, Confidence: report.Probable,
-		Message:  msg.Sprintf("%s cannot start because its image has no command %q.", component, cmd),
+		Text:     msg.Sprintf("%s cannot start because its image has no command %q.", component, cmd),
 		Evidence: []analyze.Evidence{analyze.See(pod.Ref(fmt.Sprintf("/spec/containers/%d/command/0", i)), cmd)}})
 }
 
@@ -139,7 +139,7 @@ func unshelled(p *analyze.Pass, pod *staticpod.Pod, component string) {
 	name, _, several := strings.Cut(c.Command[0], " ")
 	if several && (name == component || strings.HasSuffix(name, "/"+component)) {
 		p.Report(analyze.Finding{Subject: component + " command", Severity: report.Critical,
-			Message:  msg.Sprintf("%s cannot start because its command is one string with spaces. There is no shell to split it into arguments.", component),
+			Text:     msg.Sprintf("%s cannot start because its command is one string with spaces. There is no shell to split it into arguments.", component),
 			Evidence: []analyze.Evidence{analyze.See(pod.Ref(fmt.Sprintf("/spec/containers/%d/command/0", pod.Main())), c.Command[0])},
 			Fix:      blame.Edit(pod.File().Ref(), msg.Text("Split the command into one list item for the program and one for each flag. Remove backslashes, and write $(NAME) instead of ${NAME}."))})
 		return
@@ -148,7 +148,7 @@ func unshelled(p *analyze.Pass, pod *staticpod.Pod, component string) {
 		return
 	}
 	for _, f := range pod.Flags {
-		what, meant := "", ""
+		what, meant := msg.Text(""), ""
 		switch v := f.Value; {
 		case f.Container != pod.Main():
 		case strings.HasSuffix(v, " \\"):
@@ -160,7 +160,7 @@ func unshelled(p *analyze.Pass, pod *staticpod.Pod, component string) {
 			continue
 		}
 		p.Report(analyze.Finding{Subject: component + " --" + f.Name, Severity: report.High,
-			Message:  msg.Sentences(what, msg.Sprintf("No shell processes the command, so %s receives %s unchanged.", component, f.Text())),
+			Text:     msg.Sentences(what, msg.Sprintf("No shell processes the command, so %s receives %s unchanged.", component, f.Text())),
 			Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text())},
 			Args:     report.Args{Change: setFlag(p, pod, f, meant)},
 			Fix:      blame.Edit(f.Ref, msg.Sprintf("Remove the quotes or the backslash from the value of %s.", "--"+f.Name))})
@@ -195,7 +195,7 @@ func reportUnknownFlag(p *analyze.Pass, t running.Token, v *running.Version, r r
 	if v.Vendor && r.Presence != releases.Removed && !r.Locked {
 		sev = report.Medium
 	}
-	who, note := t.Component+" v"+v.Version.String(), ""
+	who, note := t.Component+" v"+v.Version.String(), msg.Text("")
 	if v.How == running.ByAssumed {
 		who, note = t.Component, msg.Sprintf("The kubelet is assumed to be v%s, like the API server.", v.Version)
 		if said == nil {
@@ -221,9 +221,9 @@ func reportUnknownFlag(p *analyze.Pass, t running.Token, v *running.Version, r r
 	if v.Ref != t.Ref && v.How != running.ByAssumed {
 		evidence = append(evidence, analyze.Expect(v.Ref, v.Component+" "+v.Text))
 	}
-	f := analyze.Finding{Subject: t.Label(), Severity: sev, Confidence: conf, Message: msg.Sentences(what, why, note), Evidence: evidence}
+	f := analyze.Finding{Subject: t.Label(), Severity: sev, Confidence: conf, Text: msg.Sentences(what, why, note), Evidence: evidence}
 	if flag, _, _ := strings.Cut(t.Text, "="); t.Kind != running.FlagToken && strings.HasPrefix(flag, "--") {
-		f.Args.Flag, f.Message = flag[2:], msg.Sentences(f.Message, msg.Sprintf("See --%s.", flag[2:]))
+		f.Args.Flag, f.Text = flag[2:], msg.Sentences(f.Text, msg.Sprintf("See --%s.", flag[2:]))
 	}
 	if sev != report.Medium {
 		f.Args.Change = without(p, t, v.Minor)
@@ -236,22 +236,22 @@ func reportUnknownFlag(p *analyze.Pass, t running.Token, v *running.Version, r r
 }
 
 // describeToken returns a noun phrase for a rejected token, and a sentence about the reason.
-func describeToken(t running.Token, r running.Refusal) (token, why string) {
+func describeToken(t running.Token, r running.Refusal) (token, why msg.Text) {
 	switch {
 	case r.Locked:
-		return msg.Sprintf("the feature gate %s", t.Name+"="+t.Value), msg.Sprintf("The feature gate %s.", r.Why)
+		return msg.Sprintf("the feature gate %s", t.Name+"="+t.Value), msg.Sprintf("The feature gate %s.", r.Message)
 	case t.Kind == running.GateToken:
-		return msg.Sprintf("the feature gate %s", t.Name), msg.Sprintf("The feature gate %s.", r.Why)
+		return msg.Sprintf("the feature gate %s", t.Name), msg.Sprintf("The feature gate %s.", r.Message)
 	case t.Kind == running.PluginToken:
-		return msg.Sprintf("the admission plugin %s", t.Name), msg.Sprintf("The plugin %s.", r.Why)
+		return msg.Sprintf("the admission plugin %s", t.Name), msg.Sprintf("The plugin %s.", r.Message)
 	case r.Hint != "":
 		return msg.Sprintf("the flag --%s", t.Name), msg.Sprintf("Did you mean --%s?", r.Hint)
 	}
-	return msg.Sprintf("the flag --%s", t.Name), msg.Sprintf("The flag %s.", r.Why)
+	return msg.Sprintf("the flag --%s", t.Name), msg.Sprintf("The flag %s.", r.Message)
 }
 
 // exitsWith quotes the component's own error if that is short and names the token.
-func exitsWith(who, token string, t running.Token, at logs.At) string {
+func exitsWith(who string, token msg.Text, t running.Token, at logs.At) msg.Text {
 	if words := said.Words(at); brief(words) && strings.Contains(words, t.Name) {
 		return msg.Sprintf("%s exits with \"%s\".", who, words)
 	}
@@ -314,7 +314,7 @@ func removeSteps(t running.Token, r running.Refusal) []report.Step {
 	if t.Component != running.Kubelet {
 		return blame.Edit(t.Ref, text)
 	}
-	return []report.Step{{Text: text},
+	return []report.Step{look.Do(text),
 		look.Kubeadm(msg.Sprintf("Make the change in %s, and restart the kubelet.", t.Ref.Origin), ""),
 		look.Kubeadm("Check the kubelet-config ConfigMap, /etc/default/kubelet and the unit's drop-ins too. They can bring the setting back.", "kubectl -n kube-system get configmap kubelet-config -o yaml")}
 }

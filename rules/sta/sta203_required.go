@@ -50,7 +50,7 @@ func requiredFlags(p *analyze.Pass, versions *running.Node) {
 	}
 	p.Report(analyze.Finding{
 		Subject: "kube-apiserver flags", Severity: report.High,
-		Message: msg.Sentences(msg.Sprintf("kube-apiserver v%s cannot start without %s.", v.Version, msg.List(lacks, 0)),
+		Text: msg.Sentences(msg.Sprintf("kube-apiserver v%s cannot start without %s.", v.Version, msg.List(lacks, 0)),
 			msg.Count(len(lacks), "Its manifest lacks %d flag that is required since 1.%d.", "Its manifest lacks %d flags that are required since 1.%d.", since)),
 		Evidence: []analyze.Evidence{analyze.See(pod.ImageRef(), "image: "+pod.Spec.Containers[pod.Main()].Image)},
 		Args:     args,

@@ -59,8 +59,8 @@ func unsafeEtcd(p *analyze.Pass) error {
 		if s.Unit != nil {
 			ref = s.Unit.Ref()
 		}
-		judgeEtcd(p, s, ref, func(at bundle.Ref, change string) []report.Step {
-			return []report.Step{{Text: change}, {Text: msg.Sprintf("Make the change in %s. Then restart etcd, one member at a time.", at.Origin)}}
+		judgeEtcd(p, s, ref, func(at bundle.Ref, change msg.Text) []report.Step {
+			return []report.Step{look.Do(change), look.Do(msg.Sprintf("Make the change in %s. Then restart etcd, one member at a time.", at.Origin))}
 		})
 		return nil
 	}
@@ -75,20 +75,20 @@ func unsafeEtcd(p *analyze.Pass) error {
 	return p.NotApplicable("no etcd on this node")
 }
 
-func judgeEtcd(p *analyze.Pass, c configured, file bundle.Ref, edit func(bundle.Ref, string) []report.Step) {
-	say := func(subject string, sev report.Severity, f staticpod.Flag, message, change string) {
+func judgeEtcd(p *analyze.Pass, c configured, file bundle.Ref, edit func(bundle.Ref, msg.Text) []report.Step) {
+	say := func(subject string, sev report.Severity, f staticpod.Flag, message, change msg.Text) {
 		ref, text := f.Ref, f.Text()
 		if ref.IsZero() {
 			ref, text = file, "no --"+f.Name
 		}
-		p.Report(analyze.Finding{Subject: "etcd " + subject, Severity: sev, Message: message,
+		p.Report(analyze.Finding{Subject: "etcd " + subject, Severity: sev, Text: message,
 			Evidence: []analyze.Evidence{analyze.See(ref, text)}, Fix: edit(ref, change)})
 	}
-	remove := func(f staticpod.Flag) string {
+	remove := func(f staticpod.Flag) msg.Text {
 		return msg.Sprintf("Remove %s from the configuration of %s.", "--"+f.Name, staticpod.Etcd)
 	}
-	drop := func(sev report.Severity, f staticpod.Flag, message string) {
-		p.Report(analyze.Finding{Subject: "etcd --" + f.Name, Severity: sev, Message: message, Args: report.Args{Change: blame.RemoveFlag(p.Node(), f)},
+	drop := func(sev report.Severity, f staticpod.Flag, message msg.Text) {
+		p.Report(analyze.Finding{Subject: "etcd --" + f.Name, Severity: sev, Text: message, Args: report.Args{Change: blame.RemoveFlag(p.Node(), f)},
 			Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text())}, Fix: edit(f.Ref, remove(f))})
 	}
 	dynamic := false
@@ -105,7 +105,7 @@ func judgeEtcd(p *analyze.Pass, c configured, file bundle.Ref, edit func(bundle.
 	}
 	if f := get("force-new-cluster"); f.True() {
 		p.Report(analyze.Finding{Subject: "etcd --force-new-cluster", Reason: reason.ForceNewCluster, Severity: report.Critical,
-			Message:  msg.Sprintf("etcd is configured with %s. At every start, it forms a new cluster with itself as the only member.", f.Text()),
+			Text:     msg.Sprintf("etcd is configured with %s. At every start, it forms a new cluster with itself as the only member.", f.Text()),
 			Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text())},
 			Args:     report.Args{Change: blame.RemoveFlag(p.Node(), f)},
 			Fix: append([]report.Step{look.Etcdctl("Check the member list. Do not restart etcd or add members while the flag is set. Former members must not rejoin with their old data.", look.Members)},
@@ -139,7 +139,7 @@ func isFalse(f staticpod.Flag) bool {
 }
 
 // access judges who may talk to one of etcd's two ports.
-func access(say func(string, report.Severity, staticpod.Flag, string, string), get func(string) staticpod.Flag, who, listen, auth, ca, auto string) {
+func access(say func(string, report.Severity, staticpod.Flag, msg.Text, msg.Text), get func(string) staticpod.Flag, who msg.Text, listen, auth, ca, auto string) {
 	urls := get(listen)
 	if urls.Value == "\x00" || urls.Dynamic {
 		return // the default is http on localhost

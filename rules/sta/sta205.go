@@ -160,8 +160,8 @@ func compareFlags(p *analyze.Pass, component string, pods []*staticpod.Pod, node
 			}
 		}
 	}
-	var rest []string
-	var last string // the message for the last of rest alone
+	var rest []msg.Text
+	var last msg.Text // the message for the last of rest alone
 	var restEvidence []analyze.Evidence
 	for _, name := range sortedKeys(names) {
 		var all []setting
@@ -186,7 +186,7 @@ func compareFlags(p *analyze.Pass, component string, pods []*staticpod.Pod, node
 			}
 			p.Report(analyze.Finding{
 				Subject: component + " --" + name, Severity: report.High,
-				Message:  text,
+				Text:     text,
 				Evidence: evidence, Fix: align,
 			})
 			continue
@@ -201,7 +201,7 @@ func compareFlags(p *analyze.Pass, component string, pods []*staticpod.Pod, node
 		}
 		p.Report(analyze.Finding{
 			Subject: component + " flags", Severity: report.Medium,
-			Message:  text,
+			Text:     text,
 			Evidence: restEvidence, Fix: align,
 		})
 	}
@@ -220,22 +220,22 @@ func (s setting) evidence(role string) analyze.Evidence {
 }
 
 // table is the value of every node, nodes with one value together.
-func table(all []setting) string {
-	var order []string
+func table(all []setting) msg.Text {
+	var order []msg.Text
 	by := map[string][]string{}
 	for _, s := range all {
-		v := s.show
+		v := msg.Plain(s.show)
 		if v == "" {
 			v = msg.Text("not set")
 		}
-		if by[v] == nil {
+		if by[v.String()] == nil {
 			order = append(order, v)
 		}
-		by[v] = append(by[v], s.node.Name)
+		by[v.String()] = append(by[v.String()], s.node.Name)
 	}
-	var out []string
+	var out []msg.Text
 	for _, v := range order {
-		out = append(out, msg.Sprintf("%s on %s", v, msg.List(by[v], 0)))
+		out = append(out, msg.Sprintf("%s on %s", v, msg.List(by[v.String()], 0)))
 	}
 	return msg.Join(out, ", ")
 }
@@ -413,7 +413,7 @@ func compareFiles(p *analyze.Pass, pods []*staticpod.Pod, nodes map[*staticpod.P
 		}
 		p.Report(analyze.Finding{
 			Subject: staticpod.APIServer + " content of --" + name, Severity: sev,
-			Message:  msg.Sentences(msg.Sprintf("The file for --%s of kube-apiserver differs between nodes.", name), where, consequence(name)),
+			Text:     msg.Sentences(msg.Sprintf("The file for --%s of kube-apiserver differs between nodes.", name), where, consequence(name)),
 			Evidence: evidence,
 			Fix:      copyFile(name),
 		})
@@ -435,7 +435,7 @@ func identity(c *flagfiles.Content) string {
 	return "sha256 " + c.Sum[:min(16, len(c.Sum))]
 }
 
-func consequence(flag string) string {
+func consequence(flag string) msg.Text {
 	switch flag {
 	case "service-account-key-file":
 		return msg.Text("Service account tokens that one API server accepts are rejected by another.")

@@ -67,7 +67,7 @@ func handEdits(p *analyze.Pass) error {
 		}
 		breaks := func(e render.Change) bool { return c.Breaks(e) || overQuota(p, c, e) }
 		if len(c.Patched) > 0 {
-			p.Unknown(bundle.KindFiles, p.Node(), bundle.Undecided, c.Name+": "+msg.Count(len(edits), "%d difference may come from the patch %s", "%d differences may come from the patch %s", c.Patched[0].Origin))
+			p.Unknown(bundle.KindFiles, p.Node(), bundle.Undecided, c.Name+": "+msg.Count(len(edits), "%d difference may come from the patch %s", "%d differences may come from the patch %s", c.Patched[0].Origin).String())
 			if edits = slices.DeleteFunc(edits, func(e render.Change) bool { return !breaks(e) || patched(c, e) }); len(edits) == 0 {
 				continue
 			}
@@ -77,7 +77,7 @@ func handEdits(p *analyze.Pass) error {
 		f := editFinding(c, append(breaking, slices.DeleteFunc(edits, breaks)...), p.Target() != "")
 		if len(breaking) > 0 && p.Target() != "" {
 			f.Severity = report.Critical
-			f.Fix = slices.Insert(f.Fix, 0, report.Step{Text: msg.Sprintf("Do not upgrade until kubeadm keeps %s.", breaking[0].Item)})
+			f.Fix = slices.Insert(f.Fix, 0, look.Do(msg.Sprintf("Do not upgrade until kubeadm keeps %s.", breaking[0].Item)))
 		}
 		p.Report(f)
 	}
@@ -106,18 +106,18 @@ func overQuota(p *analyze.Pass, c *drift.Component, e render.Change) bool {
 
 func editFinding(c *drift.Component, edits []render.Change, audit bool) analyze.Finding {
 	sev := report.Low
-	var parts []string
+	var parts []msg.Text
 	var evidence []analyze.Evidence
 	var fix []report.Step
 	for i, e := range edits {
-		what, grave := render.Loss(c.Name, e)
+		what, grave := render.LossMessage(c.Name, e)
 		switch {
 		case grave && audit:
 			sev = report.High
 		case !harmless(e) && sev == report.Low:
 			sev = report.Medium
 		}
-		text := e.Text()
+		text := e.Message()
 		if what != "" {
 			text = msg.Sprintf("%s, so %s", text, what)
 		}
@@ -126,9 +126,9 @@ func editFinding(c *drift.Component, edits []render.Change, audit bool) analyze.
 		}
 		evidence = append(evidence, analyze.See(c.Pod.Ref(e.Pointer), excerptOf(e)))
 		if p, _ := releases.Flag(c.Name, strings.TrimPrefix(e.Item, "--"), c.Minor); e.Kind == render.FlagChange && e.Have != "" && c.Name != staticpod.Etcd && p == releases.Never {
-			fix = append(fix, report.Step{Text: msg.Sprintf("Correct or remove %s. No release has this flag.", e.Item)})
+			fix = append(fix, look.Do(msg.Sprintf("Correct or remove %s. No release has this flag.", e.Item)))
 		} else if s := keepStep(c.Name, e); s != "" && e.Have != "" {
-			fix = append(fix, report.Step{Text: s})
+			fix = append(fix, look.Do(s))
 		}
 	}
 	if len(edits) > shownEdits {
@@ -143,7 +143,7 @@ func editFinding(c *drift.Component, edits []render.Change, audit bool) analyze.
 	}
 	return analyze.Finding{
 		Subject: c.Name + " manifest", Severity: sev,
-		Message:  msg.Sentences(head, msg.Sprintf("With kubeadm 1.%d, %s.", c.Minor, msg.Join(parts, "; "))),
+		Text:     msg.Sentences(head, msg.Sprintf("With kubeadm 1.%d, %s.", c.Minor, msg.Join(parts, "; "))),
 		Evidence: evidence, Fix: fix,
 	}
 }
@@ -169,7 +169,7 @@ func excerptOf(e render.Change) string {
 }
 
 // keepStep says where an edit belongs so that kubeadm keeps it.
-func keepStep(component string, e render.Change) string {
+func keepStep(component string, e render.Change) msg.Text {
 	section := map[string]string{
 		staticpod.APIServer: "apiServer", staticpod.ControllerManager: "controllerManager", staticpod.Scheduler: "scheduler", staticpod.Etcd: "etcd.local",
 	}[component]

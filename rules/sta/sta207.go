@@ -19,6 +19,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/blame"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -59,9 +60,9 @@ func probeRefused(p *analyze.Pass) error {
 			continue
 		}
 		p.Report(analyze.Finding{Subject: "kube-apiserver", Severity: report.High, Confidence: report.Probable, ObservedAt: n.Since(at),
-			Message:  msg.Sprintf("kube-apiserver rejects the kubelet's probe with HTTP %s, so the kubelet keeps restarting it. Anonymous requests are disabled or not authorized for the health endpoints.", text[i+len("statuscode: "):][:3]),
+			Text:     msg.Sprintf("kube-apiserver rejects the kubelet's probe with HTTP %s, so the kubelet keeps restarting it. Anonymous requests are disabled or not authorized for the health endpoints.", text[i+len("statuscode: "):][:3]),
 			Evidence: []analyze.Evidence{at.See()},
-			Fix:      []report.Step{{Text: allowProbes}}})
+			Fix:      []report.Step{look.Do(allowProbes)}})
 		return nil
 	}
 	return nil
@@ -235,7 +236,7 @@ func judgeProbe(p *analyze.Pass, pod *staticpod.Pod, name, field string, get *co
 	report207(p, pod, name, field, report.High, analyze.See(pod.Ref(pointer), excerpt), expect, what, msg.Text("Set the probe's host, port and scheme to those that the component listens on."))
 }
 
-func report207(p *analyze.Pass, pod *staticpod.Pod, name, field string, sev report.Severity, see analyze.Evidence, more []analyze.Evidence, message, change string) {
+func report207(p *analyze.Pass, pod *staticpod.Pod, name, field string, sev report.Severity, see analyze.Evidence, more []analyze.Evidence, message, change msg.Text) {
 	effect := msg.Text("The kubelet restarts the container when this probe fails.")
 	if field == "readinessProbe" {
 		effect = msg.Text("The pod never becomes Ready.")
@@ -244,13 +245,13 @@ func report207(p *analyze.Pass, pod *staticpod.Pod, name, field string, sev repo
 		effect = ""
 	}
 	p.Report(analyze.Finding{
-		Subject: name + " " + field, Severity: sev, Message: msg.Sentences(message, effect),
+		Subject: name + " " + field, Severity: sev, Text: msg.Sentences(message, effect),
 		Evidence: append([]analyze.Evidence{see}, more...),
 		Fix:      blame.Edit(pod.File().Ref(), change),
 	})
 }
 
-func listing(ls []listener) string {
+func listing(ls []listener) msg.Text {
 	var out []string
 	for _, l := range ls {
 		out = append(out, l.String())

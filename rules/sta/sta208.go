@@ -75,14 +75,14 @@ func strictProbe(p *analyze.Pass) error {
 	case cause == "" && excludes:
 		return nil
 	case cause == "":
-		f.Message = msg.Sprintf("etcd's liveness probe on %s is too strict. It fails while an alarm is set, without a leader, or with authentication enabled.", probe.HTTPGet.Path)
+		f.Text = msg.Sprintf("etcd's liveness probe on %s is too strict. It fails while an alarm is set, without a leader, or with authentication enabled.", probe.HTTPGet.Path)
 	case restarts:
 		f.Severity = report.High
 		f.Evidence = append(f.Evidence, rev...)
-		f.Message = msg.Sprintf("The kubelet restarts etcd because its liveness probe fails. The path %s returns false (%s).", probe.HTTPGet.Path, cause)
+		f.Text = msg.Sprintf("The kubelet restarts etcd because its liveness probe fails. The path %s returns false (%s).", probe.HTTPGet.Path, cause)
 	default:
 		f.Severity = report.Medium
-		f.Message = msg.Sprintf("etcd fails its liveness probe. The path %s returns false (%s).", probe.HTTPGet.Path, cause)
+		f.Text = msg.Sprintf("etcd fails its liveness probe. The path %s returns false (%s).", probe.HTTPGet.Path, cause)
 	}
 	if auth {
 		f.Fix = []report.Step{
@@ -95,9 +95,12 @@ func strictProbe(p *analyze.Pass) error {
 }
 
 // answersFalse finds out why /health answers false, "" if nothing says it does.
-func answersFalse(p *analyze.Pass, excludesSpace bool) (cause string, auth bool, ev []analyze.Evidence) {
+func answersFalse(p *analyze.Pass, excludesSpace bool) (cause msg.Text, auth bool, ev []analyze.Evidence) {
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil {
-		for _, c := range []struct{ id, cause string }{{"auth-user-empty", "auth: user name is empty"}, {"health-error", msg.Text("health check failed")}, {"health-false-alarm", msg.Text("an alarm is set")}, {"health-false-no-leader", msg.Text("no leader")}} {
+		for _, c := range []struct {
+			id    string
+			cause msg.Text
+		}{{"auth-user-empty", "auth: user name is empty"}, {"health-error", msg.Text("health check failed")}, {"health-false-alarm", msg.Text("an alarm is set")}, {"health-false-no-leader", msg.Text("no leader")}} {
 			if c.id == "health-false-alarm" && excludesSpace {
 				continue
 			}
@@ -125,7 +128,7 @@ func answersFalse(p *analyze.Pass, excludesSpace bool) (cause string, auth bool,
 			Reason string `json:"reason"`
 		}
 		if err == nil && json.Unmarshal(b, &body) == nil && body.Health == "false" {
-			cause = body.Reason
+			cause = msg.Plain(body.Reason)
 			auth = auth || strings.Contains(body.Reason, "auth:")
 			ev = append(ev, analyze.Context(f.Line(1), strings.TrimSpace(string(b))))
 		}

@@ -29,8 +29,8 @@ func turnedAway(p *analyze.Pass) {
 		}
 	}
 	f := analyze.Finding{Subject: "etcd authentication", Severity: report.Critical,
-		Message: msg.Sprintf("etcd rejects kube-apiserver because authentication is enabled. etcd has no user %q, so Kubernetes can neither read nor write.", user),
-		Fix:     []report.Step{disableAuth}}
+		Text: msg.Sprintf("etcd rejects kube-apiserver because authentication is enabled. etcd has no user %q, so Kubernetes can neither read nor write.", user),
+		Fix:  []report.Step{disableAuth}}
 	if dbs, err := etcddb.OnNode.Try(p, p.Node()); err == nil && dbs.Live() != nil {
 		db := dbs.Live()
 		if db.Store.Auth.Enabled && !slices.Contains(db.Store.Auth.Users, user) {

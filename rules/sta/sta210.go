@@ -63,7 +63,7 @@ func annotations(p *analyze.Pass) error {
 			if bundle.Obfuscated(a + f.Value) {
 				masked(p)
 			} else if !slices.Equal(endpoint.Set(say), endpoint.Set(is)) {
-				differs(p, pod, etcdAnnotation, a, f.Value, f)
+				differs(p, pod, etcdAnnotation, a, msg.Plain(f.Value), f)
 			}
 		}
 	}
@@ -85,7 +85,7 @@ func annotations(p *analyze.Pass) error {
 					differs(p, pod, apiAnnotation, a, msg.Sprintf("port %s", port), f)
 				}
 			} else if host != endpoint.Host(f.Value) || ap != port {
-				differs(p, pod, apiAnnotation, a, net.JoinHostPort(endpoint.Host(f.Value), port), f)
+				differs(p, pod, apiAnnotation, a, msg.Plain(net.JoinHostPort(endpoint.Host(f.Value), port)), f)
 			}
 		}
 	}
@@ -101,7 +101,7 @@ func annotations(p *analyze.Pass) error {
 	return nil
 }
 
-func differs(p *analyze.Pass, pod *staticpod.Pod, annotation, says, is string, f staticpod.Flag) {
+func differs(p *analyze.Pass, pod *staticpod.Pod, annotation, says string, is msg.Text, f staticpod.Flag) {
 	if f.Dynamic {
 		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, f.Text()+" contains a variable")
 		return
@@ -113,13 +113,13 @@ func differs(p *analyze.Pass, pod *staticpod.Pod, annotation, says, is string, f
 	ref := pod.Ref("/metadata/annotations/" + pointerEscape(annotation))
 	evidence := []analyze.Evidence{analyze.See(ref, annotation+": "+says)}
 	if f.Ref.IsZero() {
-		evidence = append(evidence, analyze.Expect(pod.File().Ref(), is))
+		evidence = append(evidence, analyze.Expect(pod.File().Ref(), is.String()))
 	} else {
 		evidence = append(evidence, analyze.Expect(f.Ref, f.Text()))
 	}
 	p.Report(analyze.Finding{
 		Subject: pod.Component() + " endpoint annotation", Severity: sev,
-		Message:  msg.Sprintf("The kubeadm endpoint annotation of %s does not match its flags. The annotation is %s, but the flags specify %s. kubeadm uses the annotation.", pod.Component(), says, is),
+		Text:     msg.Sprintf("The kubeadm endpoint annotation of %s does not match its flags. The annotation is %s, but the flags specify %s. kubeadm uses the annotation.", pod.Component(), says, is),
 		Evidence: evidence,
 		Fix:      blame.Edit(ref, msg.Sprintf("Set the annotation %s to %s if the flag is right.", annotation, is)),
 	})

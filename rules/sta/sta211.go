@@ -34,7 +34,7 @@ var _ = Rules.Add(&analyze.Rule{
 type controller struct {
 	name, canonical string
 	essential       bool // workloads stop being managed without it
-	effect          string
+	effect          msg.Text
 }
 
 // controllers leaves out those that distributions disable routinely: ttl, node IPAM and
@@ -111,10 +111,10 @@ func disabledControllers(p *analyze.Pass) error {
 		f.Severity, f.Kind = report.Medium, report.Risk
 	}
 	change := msg.Text("Remove the entries that start with a dash from --controllers.")
-	f.Message = msg.Sentences(msg.Sprintf("The --controllers flag of kube-controller-manager disables %s.", msg.List(names, 0)), off[0].effect, inManifest(flag))
+	f.Text = msg.Sentences(msg.Sprintf("The --controllers flag of kube-controller-manager disables %s.", msg.List(names, 0)), off[0].effect, inManifest(flag))
 	if !slices.Contains(list, "*") {
 		change = msg.Text("Add * to the start of --controllers.")
-		f.Message = msg.Sentences(msg.Sprintf("The --controllers flag of kube-controller-manager lacks *. With %s, default controllers such as %s do not run.", flag.Text(), msg.List(names, 0)), off[0].effect)
+		f.Text = msg.Sentences(msg.Sprintf("The --controllers flag of kube-controller-manager lacks *. With %s, default controllers such as %s do not run.", flag.Text(), msg.List(names, 0)), off[0].effect)
 	}
 	f.Fix = blame.Edit(flag.Ref, change)
 	if off[0].essential {

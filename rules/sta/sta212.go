@@ -38,7 +38,7 @@ var neededAPIs = []string{"v1", "apps/v1", "batch/v1", "coordination.k8s.io/v1",
 var neededPlugins = []struct {
 	name      string
 	essential bool
-	effect    string
+	effect    msg.Text
 }{
 	{"ServiceAccount", true, msg.Text("New pods get no service account token.")},
 	{"MutatingAdmissionWebhook", false, msg.Text("Admission webhooks are not called.")},
@@ -69,9 +69,9 @@ func disabledAPIFeatures(p *analyze.Pass) error {
 	if pod == nil {
 		return p.NotApplicable("no kube-apiserver manifest on this node")
 	}
-	say := func(flag staticpod.Flag, names []string, essential bool, effect string, rest []string) {
+	say := func(flag staticpod.Flag, names []string, essential bool, effect msg.Text, rest []string) {
 		f := analyze.Finding{Subject: "kube-apiserver --" + flag.Name, Severity: report.High, Args: report.Args{Flag: flag.Name},
-			Message:  msg.Sentences(msg.Sprintf("The --%s flag of kube-apiserver disables %s.", flag.Name, msg.List(names, shown)), effect, inManifest(flag)),
+			Text:     msg.Sentences(msg.Sprintf("The --%s flag of kube-apiserver disables %s.", flag.Name, msg.List(names, shown)), effect, inManifest(flag)),
 			Evidence: []analyze.Evidence{analyze.See(flag.Ref, flag.Text())},
 			Fix:      blame.Edit(flag.Ref, msg.Sprintf("Remove the entries that disable them from --%s.", flag.Name))}
 		if essential {

@@ -82,21 +82,21 @@ func runsAnother(p *analyze.Pass) error {
 			continue
 		}
 		f := analyze.Finding{Subject: name, Severity: report.High}
-		kubelet := ""
+		kubelet := msg.Text("")
 		if down, at, what := kubeletDown(p); down {
 			f.Severity = report.Critical
 			kubelet = msg.Sprintf("The state of kubelet.service is %s.", what)
 			f.Evidence = append(f.Evidence, analyze.Context(at, "kubelet.service "+what))
 		}
-		items := []string{diff[0].item}
+		items := []msg.Text{diff[0].item}
 		if len(diff) > 1 {
 			items = append(items, msg.Count(len(diff)-1, "%d more setting", "%d more settings"))
 		}
-		f.Message = msg.Sentences(msg.Sprintf("The running %s container differs from its manifest in %s.", name, msg.List(items, 0)),
+		f.Text = msg.Sentences(msg.Sprintf("The running %s container differs from its manifest in %s.", name, msg.List(items, 0)),
 			msg.Sprintf("It has been running since %s with %s, but the manifest, modified at %s, specifies %s.", bundle.FormatTime(run.Began()), diff[0].runs, bundle.FormatTime(changed), diff[0].says), kubelet)
-		ev := []analyze.Evidence{analyze.See(diff[0].ref, diff[0].says), analyze.Expect(run.Where(), diff[0].runs)}
+		ev := []analyze.Evidence{analyze.See(diff[0].ref, diff[0].says.String()), analyze.Expect(run.Where(), diff[0].runs.String())}
 		for _, d := range diff[1:min(len(diff), 6)] {
-			ev = append(ev, analyze.Context(d.ref, d.says+" | running: "+d.runs))
+			ev = append(ev, analyze.Context(d.ref, d.says.String()+" | running: "+d.runs.String()))
 		}
 		f.Evidence = append(ev, f.Evidence...)
 		p.Report(f)
@@ -112,7 +112,7 @@ func runsAnother(p *analyze.Pass) error {
 
 // A mismatch is one thing that the file and the container disagree about.
 type mismatch struct {
-	item, says, runs string
+	item, says, runs msg.Text
 	ref              bundle.Ref
 }
 
@@ -164,7 +164,7 @@ func otherEnv(pod *staticpod.Pod, run *cri.Container) []mismatch {
 		if ok {
 			runs = msg.Sprintf("another value of %s", e.Name)
 		}
-		out = append(out, mismatch{e.Name, msg.Sprintf("environment variable %s", e.Name), runs, pod.Ref(fmt.Sprintf("/spec/containers/%d/env/%d", pod.Main(), i))})
+		out = append(out, mismatch{msg.Plain(e.Name), msg.Sprintf("environment variable %s", e.Name), runs, pod.Ref(fmt.Sprintf("/spec/containers/%d/env/%d", pod.Main(), i))})
 	}
 	return out
 }
@@ -211,14 +211,14 @@ func arguments(pod *staticpod.Pod, want, have []string) []mismatch {
 		name, _, _ := strings.Cut(w, "=")
 		runs := msg.Sprintf("no %s setting", name)
 		if other := flag(rest, w); other != "" {
-			runs = other
+			runs = msg.Plain(other)
 			rest = slices.Delete(rest, slices.Index(rest, other), slices.Index(rest, other)+1)
 		}
-		out = append(out, mismatch{name, w, runs, place(w)})
+		out = append(out, mismatch{msg.Plain(name), msg.Plain(w), runs, place(w)})
 	}
 	for _, r := range rest {
 		name, _, _ := strings.Cut(r, "=")
-		out = append(out, mismatch{name, msg.Sprintf("no %s setting", name), r, place(r)})
+		out = append(out, mismatch{msg.Plain(name), msg.Sprintf("no %s setting", name), msg.Plain(r), place(r)})
 	}
 	return out
 }

@@ -131,14 +131,14 @@ func nameOf(c report.ComponentName, run *logs.Run) string {
 }
 
 // whoIs is nameOf for the beginning of a sentence.
-func whoIs(c report.ComponentName, run *logs.Run) string {
+func whoIs(c report.ComponentName, run *logs.Run) msg.Text {
 	switch {
 	case c == component.Server:
 		return msg.Text("The server process")
 	case c == health.Unidentified && run != nil:
 		return msg.Sprintf("The program that wrote %s", run.Stream.File.Name())
 	}
-	return nameOf(c, run)
+	return msg.Plain(nameOf(c, run))
 }
 
 // ownFixes are the steps for programs that are not among kubeadm's static pods.
@@ -154,7 +154,7 @@ type judgement struct {
 	node   *health.Node
 	status *health.Status
 	name   string
-	who    string        // name, to begin a sentence with
+	who    msg.Text      // name, to begin a sentence with
 	log    *logs.Node    // nil without logs
 	own    []report.Step // the fix, whatever the reason; nil for static pods
 }
@@ -175,9 +175,9 @@ func (j *judgement) judge() {
 	switch {
 	case s.Paused != 0:
 		j.p.Report(analyze.Finding{Subject: j.name, Severity: down(s.Component), Reason: reason.Stopped, Kind: report.Fault,
-			Message:  msg.Sprintf("%s (PID %d) is stopped by a signal and does not respond.", j.who, s.Paused),
+			Text:     msg.Sprintf("%s (PID %d) is stopped by a signal and does not respond.", j.who, s.Paused),
 			Evidence: []analyze.Evidence{analyze.See(now.Ref, "state T")},
-			Fix:      []report.Step{{Text: msg.Sprintf("Find out who stopped process %d. Then send it SIGCONT to resume it.", s.Paused)}}})
+			Fix:      []report.Step{look.Do(msg.Sprintf("Find out who stopped process %d. Then send it SIGCONT to resume it.", s.Paused))}})
 	case now.State == health.Down && now.Source == health.Systemd && j.stoppedUnit(now):
 	case now.State == health.Down && now.Source == health.Processes && (!ok || !latest.Failed()):
 		j.noProcess(now)
@@ -199,7 +199,7 @@ func (j *judgement) stoppedUnit(now health.Interval) bool {
 		return false
 	}
 	j.p.Report(analyze.Finding{Subject: j.name, Severity: down(j.status.Component), Reason: reason.Stopped, Kind: report.Fault, ObservedAt: now.From,
-		Args: report.Args{StoppedUnit: j.name + ".service"}, Message: msg.Sprintf("%s.service is enabled but stopped.", j.name), Evidence: []analyze.Evidence{analyze.See(now.Ref, now.Text)},
+		Args: report.Args{StoppedUnit: j.name + ".service"}, Text: msg.Sprintf("%s.service is enabled but stopped.", j.name), Evidence: []analyze.Evidence{analyze.See(now.Ref, now.Text.String())},
 		Fix: []report.Step{look.Logs("Find out who stopped the service. Then start it.", j.status.Component)}})
 	return true
 }
@@ -210,7 +210,7 @@ func (j *judgement) noProcess(now health.Interval) {
 	if err != nil || d.Component(j.name) == nil {
 		return
 	}
-	j.p.Report(analyze.Finding{Subject: j.name, Severity: down(j.status.Component), Message: msg.Sprintf("%s has a manifest but is not running.", j.name),
+	j.p.Report(analyze.Finding{Subject: j.name, Severity: down(j.status.Component), Text: msg.Sprintf("%s has a manifest but is not running.", j.name),
 		Evidence: []analyze.Evidence{analyze.See(now.Ref, "no such process"), analyze.Expect(d.Component(j.name).File().Ref(), j.name)},
 		Fix:      []report.Step{readKubelet}})
 }
@@ -302,7 +302,7 @@ func (j *judgement) exits(e *ending) account {
 // report makes the finding. ended is when the trouble was over, zero while it lasts.
 func (j *judgement) report(sev report.Severity, what account, e *ending, ended time.Time) {
 	first, earlier := j.status.FirstFailure()
-	f := analyze.Finding{Subject: j.name, Component: cmp.Or(j.status.Component, component.Server), Reason: e.reason, Severity: sev, Message: what.message(e),
+	f := analyze.Finding{Subject: j.name, Component: cmp.Or(j.status.Component, component.Server), Reason: e.reason, Severity: sev, Text: what.message(e),
 		Evidence: e.evidence, Fix: j.fix(e), ObservedAt: first.EndedAt(), BeganEarlier: earlier, EndedAt: ended, Args: report.Args{Address: e.address}}
 	if e.run.Container == nil {
 		f.Confidence = report.Probable
@@ -318,7 +318,7 @@ func (j *judgement) report(sev report.Severity, what account, e *ending, ended t
 		fallthrough
 	case e.run.Failed() && len(e.errors) > 0 && e.reason != reason.LeaseLost && e.reason != reason.ProbeFailed:
 		if accuse(j.p, j.node, &f, what.clause, what.lastRun(e), e.errors) {
-			f.Message = msg.Sentences(what.before, f.Message)
+			f.Text = msg.Sentences(what.before, f.Text)
 		}
 	}
 	j.p.Report(f)

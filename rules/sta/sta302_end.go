@@ -26,7 +26,7 @@ type ending struct {
 	run      health.Run
 	of       report.ComponentName
 	reason   report.Reason
-	cause    string   // a clause for what killed it; "" if nothing did
+	cause    msg.Text // a clause for what killed it; "" if nothing did
 	words    string   // its last error, in quotes; "" if there is none
 	earlier  string   // an error before that, in quotes
 	probe    string   // the output of the probe that failed, in quotes
@@ -134,7 +134,7 @@ func (j *judgement) probeKill(e *ending) bool {
 }
 
 // stops counts how often the component was stopped, by its restarts and by saved events.
-func (j *judgement) stops(e *ending) (count int, how string) {
+func (j *judgement) stops(e *ending) (count int, how msg.Text) {
 	count, how = j.status.Restarts(), restartCount(j.status.Restarts())
 	if j.log == nil {
 		return count, how
@@ -165,13 +165,13 @@ func (j *judgement) fix(e *ending) []report.Step {
 	case advice == "":
 		return []report.Step{read}
 	case e.words == "" && e.cause == "":
-		return []report.Step{read, {Text: advice}}
+		return []report.Step{read, look.Do(advice)}
 	}
-	return []report.Step{{Text: advice}, read}
+	return []report.Step{look.Do(advice), read}
 }
 
 // adviceFor is the first step for a reason; "" if there is none but to read on.
-func adviceFor(e *ending) string {
+func adviceFor(e *ending) msg.Text {
 	switch e.reason {
 	case reason.NotRunning, reason.Killed, reason.Stopped, reason.Panic:
 		return ""
@@ -197,7 +197,7 @@ func (e *ending) lostAPIServer() bool {
 
 var checkEtcd = msg.Text("Check that etcd is running. Then check --etcd-servers and the client certificate.")
 
-var adviceByClass = map[logs.Class]string{
+var adviceByClass = map[logs.Class]msg.Text{
 	logs.ClassFlag:    msg.Text("Correct the flag that the error names."),
 	logs.ClassConfig:  msg.Text("Correct the configuration file that the error names. Check that this release supports its apiVersion."),
 	logs.ClassNoFlag:  msg.Text("Add the missing flag, with the value that another control plane node has."),

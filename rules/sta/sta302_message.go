@@ -10,15 +10,15 @@ import (
 
 // An account is what happened to a component, in the parts that a message is made of.
 type account struct {
-	before string // a sentence that comes first, if the trouble is over
-	clause string // "etcd is in CrashLoopBackOff"
-	tally  string // "3 restarts"; "" for a single exit
-	code   int    // of the last exit; not shown unless it is above 0
+	before msg.Text // a sentence that comes first, if the trouble is over
+	clause msg.Text // "etcd is in CrashLoopBackOff"
+	tally  msg.Text // "3 restarts"; "" for a single exit
+	code   int      // of the last exit; not shown unless it is above 0
 }
 
 // message names the cause in the sentence of the clause: what killed the run, else its
 // error if that is short, else the class of the error.
-func (a account) message(e *ending) string {
+func (a account) message(e *ending) msg.Text {
 	head, err := msg.Sprintf("%s.", a.clause), e.lastError()
 	switch class := logs.ClassOf(e.reason); {
 	case e.reason == reason.Stopped:
@@ -41,7 +41,7 @@ func (a account) message(e *ending) string {
 }
 
 // figures lists the exit code and the restarts, as far as there are any.
-func (a account) figures() (out []string) {
+func (a account) figures() (out []msg.Text) {
 	if a.code > 0 {
 		out = append(out, msg.Sprintf("exit code %d", a.code))
 	}
@@ -52,7 +52,7 @@ func (a account) figures() (out []string) {
 }
 
 // details puts a sentence with the figures before err, the sentence about the error.
-func (a account) details(err string) string {
+func (a account) details(err msg.Text) msg.Text {
 	if len(a.figures()) == 0 {
 		return err
 	}
@@ -60,7 +60,7 @@ func (a account) details(err string) string {
 }
 
 // lastRun is details in one sentence, which leaves room for another about the culprit.
-func (a account) lastRun(e *ending) string {
+func (a account) lastRun(e *ending) msg.Text {
 	if len(a.figures()) == 0 || e.words == "" {
 		return a.details(e.lastError())
 	}
@@ -68,15 +68,15 @@ func (a account) lastRun(e *ending) string {
 }
 
 // errorText quotes the last error, and the one before it.
-func (e *ending) errorText() string {
+func (e *ending) errorText() msg.Text {
 	if e.earlier == "" {
-		return e.words
+		return msg.Plain(e.words)
 	}
 	return msg.Sprintf("%s after %s", e.words, e.earlier)
 }
 
 // lastError is the sentence that quotes why a run ended; "" if there is nothing to quote.
-func (e *ending) lastError() string {
+func (e *ending) lastError() msg.Text {
 	switch {
 	case e.probe != "":
 		return msg.Sprintf("The kubelet killed it after the probe reported %s.", e.probe)
@@ -86,7 +86,7 @@ func (e *ending) lastError() string {
 	return msg.Sprintf("Its last error was %s.", e.errorText())
 }
 
-func restartCount(n int) string { return msg.Count(n, "%d restart", "%d restarts") }
+func restartCount(n int) msg.Text { return msg.Count(n, "%d restart", "%d restarts") }
 
 // quoted puts a program's own words in quotes, without escaping them.
 func quoted(s string) string {
@@ -102,7 +102,7 @@ func brief(err string) bool {
 }
 
 // causeByClass says why a component exited, as a clause.
-var causeByClass = map[logs.Class]string{
+var causeByClass = map[logs.Class]msg.Text{
 	logs.ClassFlag:    msg.Text("a flag or feature gate is not accepted"),
 	logs.ClassConfig:  msg.Text("a configuration file has an unsupported version"),
 	logs.ClassNoFlag:  msg.Text("a flag is missing"),

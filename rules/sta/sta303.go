@@ -69,15 +69,15 @@ func repeatedErrors(p *analyze.Pass) error {
 func reportErrors(p *analyze.Pass, h *health.Node, s *health.Status, run *logs.Run, errs []scan.Template) {
 	top := errs[0]
 	text, name := top.Last.Text(), nameOf(s.Component, run)
-	who, span := whoIs(s.Component, run), bundle.FormatDuration(top.Last.Time.Sub(top.First.Time))
+	who, span := whoIs(s.Component, run), msg.Duration(top.Last.Time.Sub(top.First.Time))
 	logged := msg.Sprintf("It logged %s %d times in %s.", quoted(clip(text)), top.Count, span)
 	what, details := msg.Text("the same error"), logged
 	if brief(text) {
-		what, details = quoted(text), msg.Sprintf("It logged this error %d times in %s.", top.Count, span)
+		what, details = msg.Plain(quoted(text)), msg.Sprintf("It logged this error %d times in %s.", top.Count, span)
 	}
 	f := analyze.Finding{Subject: name, Component: s.Component, Severity: report.Low, Confidence: report.Probable, Reason: logs.Classify(text),
 		ObservedAt: top.First.Time, BeganEarlier: !run.Started, Args: report.Args{Address: logs.Dialed(text)},
-		Message: msg.Sentences(msg.Sprintf("%s keeps logging %s.", who, what), details)}
+		Text: msg.Sentences(msg.Sprintf("%s keeps logging %s.", who, what), details)}
 	var texts []string
 	count := 0
 	for _, t := range errs {
@@ -87,7 +87,7 @@ func reportErrors(p *analyze.Pass, h *health.Node, s *health.Status, run *logs.R
 	switch {
 	case s.Now().State == health.Failing:
 		f.Severity = down(s.Component)
-		f.Message = msg.Sentences(msg.Sprintf("%s is not ready and keeps logging %s.", who, what), details)
+		f.Text = msg.Sentences(msg.Sprintf("%s is not ready and keeps logging %s.", who, what), details)
 		if f.Reason == "" {
 			f.Reason = logs.Classify(strings.Join(texts, " "))
 		}

@@ -103,8 +103,8 @@ type skewCheck struct {
 // upgrade is under way; skews it explains weigh one step less.
 func (s *skewCheck) rolling() bool { return s.newest.Minor-s.oldest.Minor == 1 }
 
-func (s *skewCheck) report(subject, text string, sev report.Severity, node *bundle.Node, ev ...analyze.Evidence) {
-	s.p.Report(analyze.Finding{Node: node, Subject: subject, Severity: sev, Message: text, Evidence: ev})
+func (s *skewCheck) report(subject string, text msg.Text, sev report.Severity, node *bundle.Node, ev ...analyze.Evidence) {
+	s.p.Report(analyze.Finding{Node: node, Subject: subject, Severity: sev, Text: text, Evidence: ev})
 }
 
 func (s *skewCheck) apiServers() {
@@ -128,7 +128,7 @@ func (s *skewCheck) local() {
 			if v == nil || v.Major != 1 {
 				continue
 			}
-			var text string
+			var text msg.Text
 			switch {
 			case v.Minor > a.Minor:
 				text = msg.Sprintf("%s %s is newer than kube-apiserver %s on the same node.", c, v.Version, a.Version)
@@ -237,7 +237,7 @@ func (s *skewCheck) proxy() {
 		if !ok || v.Major != 1 {
 			continue
 		}
-		text, against, sev := "", s.oldest, report.High
+		text, against, sev := msg.Text(""), s.oldest, report.High
 		switch {
 		case v.Minor > s.oldest.Minor && s.bound:
 			continue

@@ -27,7 +27,7 @@ func (s *skewCheck) unfinished() {
 			return
 		}
 		s.p.Report(analyze.Finding{Subject: "control-plane upgrade", Severity: report.Medium, Kind: report.Fault, Reason: reason.UpgradeUnfinished, ObservedAt: f.ModTime,
-			Message: msg.Sprintf("The control-plane upgrade was not finished, and %s still runs %s. %s has run %s since %s.",
+			Text: msg.Sprintf("The control-plane upgrade was not finished, and %s still runs %s. %s has run %s since %s.",
 				s.oldest.Node, s.oldest.Version, s.newest.Node, s.newest.Version, bundle.FormatTime(f.ModTime)),
 			Evidence: []analyze.Evidence{analyze.See(s.oldest.Ref, s.oldest.Text), analyze.Expect(s.newest.Ref, s.newest.Text)},
 			Fix:      []report.Step{{Text: "Upgrade the remaining control-plane nodes, one at a time."}}})

@@ -60,20 +60,20 @@ func upgradePath(p *analyze.Pass) error {
 	switch d := t.Minor - v.Minor; {
 	case d > 1:
 		p.Report(analyze.Finding{Subject: "upgrade path", Severity: report.Critical, Evidence: []analyze.Evidence{see},
-			Message: msg.Sprintf("The upgrade from %s to %s skips %s. kubeadm upgrades only one minor version at a time.", v, t, leftOut(v.Minor+1, t.Minor-1)), Fix: between(v, t)})
+			Text: msg.Sprintf("The upgrade from %s to %s skips %s. kubeadm upgrades only one minor version at a time.", v, t, leftOut(v.Minor+1, t.Minor-1)), Fix: between(v, t)})
 	case d < -1 || d == -1 && t.Patch == 0 && t.Pre != "":
 		p.Report(analyze.Finding{Subject: "upgrade path", Severity: report.Critical, Evidence: []analyze.Evidence{see},
-			Message: msg.Sprintf("kubeadm cannot downgrade from %s to %s. The older release may be unable to read the stored objects and the etcd data.", v, t), Fix: back(v)})
+			Text: msg.Sprintf("kubeadm cannot downgrade from %s to %s. The older release may be unable to read the stored objects and the etcd data.", v, t), Fix: back(v)})
 	case t.Less(v):
 		p.Report(analyze.Finding{Subject: "upgrade path", Severity: report.Medium, Evidence: []analyze.Evidence{see},
-			Message: msg.Sprintf("The target version %s is older than the current version %s. Downgrade only to recover from a failed upgrade.", t, v), Fix: back(v)})
+			Text: msg.Sprintf("The target version %s is older than the current version %s. Downgrade only to recover from a failed upgrade.", t, v), Fix: back(v)})
 	case t.Compare(v) == 0:
 		p.Report(analyze.Finding{Subject: "upgrade path", Severity: report.Info, Evidence: []analyze.Evidence{see},
-			Message: msg.Sprintf("The cluster already runs %s.", v)})
+			Text: msg.Sprintf("The cluster already runs %s.", v)})
 	}
 	if t.Pre != "" && v.Pre == "" { // a cluster for development runs one already
 		p.Report(analyze.Finding{Subject: "target version", Severity: report.Medium, Evidence: []analyze.Evidence{see},
-			Message: msg.Sprintf("The target version %s is a pre-release. kubeadm requires --allow-experimental-upgrades or --allow-release-candidate-upgrades for it.", t)})
+			Text: msg.Sprintf("The target version %s is a pre-release. kubeadm requires --allow-experimental-upgrades or --allow-release-candidate-upgrades for it.", t)})
 	}
 	if v.Less(t) {
 		installedKubeadm(p, v, t)
@@ -107,21 +107,21 @@ func installedKubeadm(p *analyze.Pass, v, t releases.Version) {
 			continue
 		}
 		f := analyze.Finding{Subject: "kubeadm " + text, Severity: report.High, Evidence: byVersion[text],
-			Message: msg.Sprintf("kubeadm %s on %s cannot upgrade the cluster to %s. The next upgrade step requires kubeadm %s.", text, msg.List(nodes[text], 5), want, want),
-			Fix:     steps(look.Kubeadm(msg.Sprintf("Install kubeadm %s on these nodes, then check its version.", want), "kubeadm version -o short"))}
+			Text: msg.Sprintf("kubeadm %s on %s cannot upgrade the cluster to %s. The next upgrade step requires kubeadm %s.", text, msg.List(nodes[text], 5), want, want),
+			Fix:  steps(look.Kubeadm(msg.Sprintf("Install kubeadm %s on these nodes, then check its version.", want), "kubeadm version -o short"))}
 		if k.Minor == v.Minor || k.Minor == next {
 			f.Severity = report.Info
-			f.Message = msg.Sprintf("kubeadm on %s is still %s. The first step of the upgrade is to install kubeadm %s.", msg.List(nodes[text], 5), text, want)
+			f.Text = msg.Sprintf("kubeadm on %s is still %s. The first step of the upgrade is to install kubeadm %s.", msg.List(nodes[text], 5), text, want)
 		}
 		p.Report(f)
 	}
 }
 
 // leftOut names the minors from one to another.
-func leftOut(from, to int) string {
+func leftOut(from, to int) msg.Text {
 	switch to - from {
 	case 0:
-		return fmt.Sprintf("1.%d", from)
+		return msg.Plain(fmt.Sprintf("1.%d", from))
 	case 1:
 		return msg.Sprintf("1.%d and 1.%d", from, to)
 	}
@@ -131,7 +131,7 @@ func leftOut(from, to int) string {
 // back is for a target older than what runs.
 func back(v releases.Version) []report.Step {
 	return steps(
-		report.Step{Text: msg.Sprintf("Choose a target version newer than %s.", v)},
+		look.Do(msg.Sprintf("Choose a target version newer than %s.", v)),
 		report.Step{Text: "If an upgrade stopped halfway, run it again with the same version."},
 	)
 }
@@ -144,13 +144,13 @@ func between(v, t releases.Version) []report.Step {
 	var out []report.Step
 	for m := v.Minor + 1; m <= t.Minor; m++ {
 		if len(out) == maxBetween {
-			return append(out, report.Step{Text: msg.Sprintf("Repeat for each minor version up to v%s.", t)})
+			return append(out, look.Do(msg.Sprintf("Repeat for each minor version up to v%s.", t)))
 		}
 		to := msg.Sprintf("v1.%d.x (latest patch)", m)
 		if m == t.Minor {
-			to = "v" + t.String()
+			to = msg.Plain("v" + t.String())
 		}
-		out = append(out, report.Step{Text: msg.Sprintf("Upgrade every control-plane node, then every worker, to %s.", to)})
+		out = append(out, look.Do(msg.Sprintf("Upgrade every control-plane node, then every worker, to %s.", to)))
 	}
 	return out
 }

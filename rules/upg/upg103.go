@@ -44,13 +44,13 @@ func kubeletsAfter(p *analyze.Pass) error {
 		if o.Kubelet.IsZero() || t.Minor-o.Kubelet.Minor <= limit {
 			continue
 		}
-		sev, more := report.High, ""
+		sev, more := report.High, msg.Text("")
 		if o.Unschedulable && o.Ready != corev1.ConditionTrue {
 			sev, more = report.Low, msg.Text("The node is cordoned and NotReady, so delete it if it no longer exists.")
 		}
 		p.Report(analyze.Finding{
 			Subject: "node " + o.Name, Severity: sev, Evidence: []analyze.Evidence{analyze.See(o.Ref, "kubeletVersion: "+o.KubeletText)},
-			Message: msg.Sentences(msg.Sprintf("kubelet %s on %s is too old for the target version %s.", o.Kubelet, o.Name, t),
+			Text: msg.Sentences(msg.Sprintf("kubelet %s on %s is too old for the target version %s.", o.Kubelet, o.Name, t),
 				msg.Count(t.Minor-o.Kubelet.Minor, "It is %d minor version older, and the limit is %d.", "It is %d minor versions older, and the limit is %d.", limit), more),
 		})
 	}

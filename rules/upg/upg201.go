@@ -79,7 +79,7 @@ func notDecodable(p *analyze.Pass) error {
 			name := shell.Object(resource(typ.Type, f.APIVersion))
 			p.Report(analyze.Finding{
 				Subject: f.APIVersion + " " + f.Kind, Severity: report.Critical, Evidence: ev,
-				Message: msg.Sentences(msg.Count(int(f.Live), "%d object stored as %s %s cannot be decoded by Kubernetes 1.%d.", "%d objects stored as %s %s cannot be decoded by Kubernetes 1.%d.", f.APIVersion, f.Kind, minor),
+				Text: msg.Sentences(msg.Count(int(f.Live), "%d object stored as %s %s cannot be decoded by Kubernetes 1.%d.", "%d objects stored as %s %s cannot be decoded by Kubernetes 1.%d.", f.APIVersion, f.Kind, minor),
 					why, msg.Sprintf("Listing %s, namespace deletion and garbage collection will fail.", resource(typ.Type, f.APIVersion))),
 				Fix: steps(
 					look.Anywhere("Check which of these objects are needed, before the upgrade.", "kubectl get "+name+" -A"),

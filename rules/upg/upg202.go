@@ -153,6 +153,6 @@ func reportUsage(p *analyze.Pass, u *usage, to int) {
 		}
 		affected = msg.Count(u.count, "%d object is affected, last written on %s.", "%d objects are affected, last written on %s.", u.newest.UTC().Format(time.DateOnly))
 	}
-	p.Report(analyze.Finding{Subject: who + " " + u.apiVersion + " " + u.kind, Severity: sev, Confidence: report.Probable, Message: msg.Sentences(text, removed, affected), ObservedAt: u.newest,
+	p.Report(analyze.Finding{Subject: who + " " + u.apiVersion + " " + u.kind, Severity: sev, Confidence: report.Probable, Text: msg.Sentences(text, removed, affected), ObservedAt: u.newest,
 		Evidence: []analyze.Evidence{analyze.See(u.example.Ref, fmt.Sprintf("managed by %s through %s", who, u.apiVersion))}})
 }

@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/releases"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -101,17 +102,17 @@ func judgeCRD(p *analyze.Pass, set *objects.Set, o objects.Object[objects.CRD]) 
 		has, storage = []string{c.Spec.Version}, c.Spec.Version
 	}
 	said := fmt.Sprintf("versions %s, storage version %s, storedVersions %s", strings.Join(has, ","), storage, strings.Join(c.Status.StoredVersions, ","))
-	var old []string
+	var old []msg.Text
 	var oldLive int64
 	for _, v := range sortedKeys(real.version) {
 		f := real.version[v]
 		if !slices.Contains(has, v) {
 			ev := append([]analyze.Evidence{analyze.See(o.Ref, said)}, samples(set, c.Spec.Group+"/"+c.Spec.Names.Plural, f, 3)...)
 			p.Report(analyze.Finding{Subject: name + " " + v, Severity: report.High, Evidence: ev,
-				Message: msg.Sentences(msg.Count(int(f.Live), "%d object of %s is stored as %s, which its CRD no longer defines.", "%d objects of %s are stored as %s, which their CRD no longer defines.", name, v),
+				Text: msg.Sentences(msg.Count(int(f.Live), "%d object of %s is stored as %s, which its CRD no longer defines.", "%d objects of %s are stored as %s, which their CRD no longer defines.", name, v),
 					msg.Sprintf("The CustomResourceDefinition has only %s. Objects in other versions cannot be read, so list requests for the resource fail.", msg.List(has, 0))),
-				Fix: steps(report.Step{Text: msg.Sprintf("Add version %s to the CRD again. Setting served: false is enough to read the stored objects.", v)},
-					report.Step{Text: msg.Sprintf("Rewrite all objects unchanged (kubectl replace), which stores them as %s.", storage)},
+				Fix: steps(look.Do(msg.Sprintf("Add version %s to the CRD again. Setting served: false is enough to read the stored objects.", v)),
+					look.Do(msg.Sprintf("Rewrite all objects unchanged (kubectl replace), which stores them as %s.", storage)),
 					report.Step{Text: "Check that none is left in the old version. Then remove that version from status.storedVersions and from the definition."})})
 			continue
 		}
@@ -127,7 +128,7 @@ func judgeCRD(p *analyze.Pass, set *objects.Set, o objects.Object[objects.CRD]) 
 				ev = append(ev, analyze.Context(b.Ref, "service "+b.Service))
 			}
 			p.Report(analyze.Finding{Subject: name + " conversion", Severity: report.High, Evidence: ev,
-				Message: msg.Sentences(msg.Sprintf("The conversion webhook of %s is unavailable, because %s.", name, b.Why),
+				Text: msg.Sentences(msg.Sprintf("The conversion webhook of %s is unavailable, because %s.", name, b.Message),
 					msg.Count(int(real.live), "%d object can be read only in its stored version.", "%d objects can be read only in their stored version."))})
 			return
 		}
@@ -138,10 +139,10 @@ func judgeCRD(p *analyze.Pass, set *objects.Set, o objects.Object[objects.CRD]) 
 	switch {
 	case oldLive > 0:
 		p.Report(analyze.Finding{Subject: name, Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(o.Ref, said)},
-			Message: msg.Sprintf("Some %s objects are still stored in an old version (%s). The storage version is %s. They will become unreadable if an operator upgrade drops the old version.", name, msg.Join(old, ", "), storage)})
+			Text: msg.Sprintf("Some %s objects are still stored in an old version (%s). The storage version is %s. They will become unreadable if an operator upgrade drops the old version.", name, msg.Join(old, ", "), storage)})
 	case len(c.Status.StoredVersions) > 1 && real.live > 0:
 		p.Report(analyze.Finding{Subject: name, Severity: report.Info, Evidence: []analyze.Evidence{analyze.See(o.Ref, said)},
-			Message: msg.Sprintf("status.storedVersions of %s lists unused versions. It lists %s, but every object is stored as %s. You can remove the other versions from the list.", name, msg.List(c.Status.StoredVersions, 0), storage)})
+			Text: msg.Sprintf("status.storedVersions of %s lists unused versions. It lists %s, but every object is stored as %s. You can remove the other versions from the list.", name, msg.List(c.Status.StoredVersions, 0), storage)})
 	}
 }
 
@@ -192,8 +193,8 @@ func unserved(p *analyze.Pass, set *objects.Set) {
 		}
 	}
 	if n > 0 {
-		p.Report(analyze.Finding{Subject: "built-in objects", Severity: report.Info, Evidence: []analyze.Evidence{analyze.See(set.DB.Ref(), msg.List(what, 5))},
-			Message: msg.Count(int(n), "%d built-in object is stored in an API version that 1.%d no longer serves. It can still be read (%s).",
+		p.Report(analyze.Finding{Subject: "built-in objects", Severity: report.Info, Evidence: []analyze.Evidence{analyze.See(set.DB.Ref(), msg.List(what, 5).String())},
+			Text: msg.Count(int(n), "%d built-in object is stored in an API version that 1.%d no longer serves. It can still be read (%s).",
 				"%d built-in objects are stored in API versions that 1.%d no longer serves. They can still be read (%s).", to, msg.List(what, 5))})
 	}
 }

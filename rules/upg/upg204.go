@@ -104,8 +104,8 @@ func releaseNotes(p *analyze.Pass) error {
 	return nil
 }
 
-func (c *noteCheck) say(subject string, sev report.Severity, text string, fix []report.Step, ev ...analyze.Evidence) {
-	c.p.Report(analyze.Finding{Subject: subject, Severity: sev, Evidence: ev, Fix: fix, Message: text})
+func (c *noteCheck) say(subject string, sev report.Severity, text msg.Text, fix []report.Step, ev ...analyze.Evidence) {
+	c.p.Report(analyze.Finding{Subject: subject, Severity: sev, Evidence: ev, Fix: fix, Text: text})
 }
 
 // oldRegistry: new images come from registry.k8s.io only.
@@ -202,7 +202,7 @@ func (c *noteCheck) staticPodReferences() {
 			}
 			if what, ptr := apiReference(e.Pod.Spec); what != "" {
 				c.say("static pod "+e.Pod.Name+" on "+n.Name, report.High, msg.Sprintf("kubelet 1.%d will reject the static pod %s on %s. The pod references %s, and static pods may no longer reference API objects.", c.minor, e.Pod.Name, n.Name, what),
-					steps(report.Step{Text: "Move the referenced data to files on the node (hostPath), or run the pod as a DaemonSet."}), analyze.See(e.Pod.Ref(ptr), what))
+					steps(report.Step{Text: "Move the referenced data to files on the node (hostPath), or run the pod as a DaemonSet."}), analyze.See(e.Pod.Ref(ptr), what.String()))
 			}
 		}
 	}
@@ -210,7 +210,7 @@ func (c *noteCheck) staticPodReferences() {
 
 // apiReference finds the first API object a pod names, by pkg/api/pod of
 // Kubernetes (what HasAPIObjectReference looks at).
-func apiReference(s corev1.PodSpec) (what, pointer string) {
+func apiReference(s corev1.PodSpec) (what msg.Text, pointer string) {
 	if s.ServiceAccountName != "" {
 		return msg.Sprintf("the ServiceAccount %s", s.ServiceAccountName), "/spec/serviceAccountName"
 	}

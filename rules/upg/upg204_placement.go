@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -64,7 +65,7 @@ func (c *noteCheck) masterLabel() {
 	for _, t := range c.templates() {
 		if selects(t.spec, masterRole) {
 			c.say(t.subject(), report.Medium, msg.Sprintf("%s %s selects nodes by a label that kubeadm 1.%d removes. Without the label %s, its pods cannot be scheduled.", t.kind, t.name, c.minor, masterRole),
-				steps(report.Step{Text: msg.Sprintf("Select %s instead, and tolerate its taint.", controlPlaneRole)}), analyze.See(t.ref, masterRole))
+				steps(look.Do(msg.Sprintf("Select %s instead, and tolerate its taint.", controlPlaneRole))), analyze.See(t.ref, masterRole))
 		}
 	}
 }
@@ -82,7 +83,7 @@ func (c *noteCheck) masterTaint() {
 		there := t.kind == "DaemonSet" || selects(t.spec, controlPlaneRole)
 		if there && !selects(t.spec, masterRole) && tolerates(t.spec, masterRole) && !tolerates(t.spec, controlPlaneRole) {
 			c.say(t.subject()+" taint", report.Medium, msg.Sprintf("%s %s does not tolerate the control-plane taint that kubeadm 1.%d adds. It tolerates %s but not %s. Its new pods will not be scheduled on control-plane nodes.", t.kind, t.name, c.minor, masterRole, controlPlaneRole),
-				steps(report.Step{Text: msg.Sprintf("Add a toleration for %s with effect NoSchedule.", controlPlaneRole)}), analyze.See(t.ref, "toleration of "+masterRole))
+				steps(look.Do(msg.Sprintf("Add a toleration for %s with effect NoSchedule.", controlPlaneRole))), analyze.See(t.ref, "toleration of "+masterRole))
 		}
 	}
 }

@@ -53,10 +53,10 @@ func (c *noteCheck) mixedLabels() {
 		}
 		f := analyze.Finding{
 			Subject: "volume claim " + claim, Severity: report.Medium,
-			Message: msg.Sentences(msg.Sprintf("Pods %s and %s share the PersistentVolumeClaim %s with different SELinux labels. The labels are %s and %s.",
+			Text: msg.Sentences(msg.Sprintf("Pods %s and %s share the PersistentVolumeClaim %s with different SELinux labels. The labels are %s and %s.",
 				a.pod.Value.Name, b.pod.Value.Name, claim, orNone(a.label), orNone(b.label)), effect),
 			Fix:      steps(report.Step{Text: "Give all pods that share the volume the same seLinuxOptions. Alternatively, set securityContext.seLinuxChangePolicy: Recursive in each of them (1.32 and later)."}),
-			Evidence: []analyze.Evidence{analyze.See(a.pod.Ref, "label "+orNone(a.label)), analyze.Expect(b.pod.Ref, "label "+orNone(b.label))},
+			Evidence: []analyze.Evidence{analyze.See(a.pod.Ref, "label "+orNone(a.label).String()), analyze.Expect(b.pod.Ref, "label "+orNone(b.label).String())},
 		}
 		if !known {
 			f.Confidence = report.Probable
@@ -158,9 +158,9 @@ func (c *noteCheck) found(err error) bool {
 	return err == nil
 }
 
-func orNone(label string) string {
+func orNone(label string) msg.Text {
 	if label == "" {
 		return msg.Text("none")
 	}
-	return label
+	return msg.Plain(label)
 }

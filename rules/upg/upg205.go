@@ -82,7 +82,7 @@ func retiredInReleases(p *analyze.Pass) error {
 // noteUnread keeps the rule from passing for releases that were not read.
 func noteUnread(p *analyze.Pass, inv inventory) {
 	if inv.partial {
-		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, msg.Text("the input does not list all Secrets and ConfigMaps, where Helm stores releases"))
+		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, msg.Const("the input does not list all Secrets and ConfigMaps, where Helm stores releases"))
 	}
 	unread := map[helm.Problem][]string{}
 	for _, r := range inv.Releases {
@@ -94,21 +94,21 @@ func noteUnread(p *analyze.Pass, inv inventory) {
 		names := msg.List(unread[problem], 3)
 		switch problem {
 		case helm.Encrypted:
-			p.Unknown(bundle.KindStore, nil, bundle.Redacted, msg.Sprintf("Helm releases are encrypted at rest; check them with helm get manifest (%s)", names))
+			p.Unknown(bundle.KindStore, nil, bundle.Redacted, msg.Sprintf("Helm releases are encrypted at rest; check them with helm get manifest (%s)", names).String())
 		case helm.Redacted:
-			p.Unknown(bundle.KindStore, nil, bundle.Redacted, msg.Sprintf("the contents of Helm releases were removed from the input; collect a new bundle with this version of coldplane (%s)", names))
+			p.Unknown(bundle.KindStore, nil, bundle.Redacted, msg.Sprintf("the contents of Helm releases were removed from the input; collect a new bundle with this version of coldplane (%s)", names).String())
 		case helm.TooLarge:
-			p.Unknown(bundle.KindStore, nil, bundle.TooLarge, msg.Sprintf("Helm releases are too large to check (%s)", names))
+			p.Unknown(bundle.KindStore, nil, bundle.TooLarge, msg.Sprintf("Helm releases are too large to check (%s)", names).String())
 		default:
-			p.Unknown(bundle.KindStore, nil, bundle.Damaged, msg.Sprintf("Helm releases cannot be decoded (%s)", names))
+			p.Unknown(bundle.KindStore, nil, bundle.Damaged, msg.Sprintf("Helm releases cannot be decoded (%s)", names).String())
 		}
 	}
 	switch inv.Problem {
 	case "":
 	case helm.TooLarge:
-		p.Unknown(bundle.KindStore, nil, bundle.TooLarge, msg.Text("there are too many Helm releases to check all of them"))
+		p.Unknown(bundle.KindStore, nil, bundle.TooLarge, msg.Const("there are too many Helm releases to check all of them"))
 	default:
-		p.Unknown(bundle.KindStore, nil, bundle.Damaged, msg.Text("Helm releases may be in the unreadable part of the database"))
+		p.Unknown(bundle.KindStore, nil, bundle.Damaged, msg.Const("Helm releases may be in the unreadable part of the database"))
 	}
 }
 
@@ -147,7 +147,8 @@ func (api retiredAPI) successor(from int) string {
 func releaseFinding(r helm.Release, at bundle.Ref, retired []retiredAPI, from, to int) analyze.Finding {
 	id := r.Namespace + "/" + r.Name
 	f := analyze.Finding{Subject: "Helm release " + id, Severity: report.High}
-	var used, changes []string
+	var used []string
+	var changes []msg.Text
 	for _, api := range retired {
 		used = append(used, api.APIVersion+" "+api.Kind)
 		names := slices.DeleteFunc(slices.Clone(api.Names), func(name string) bool { return name == "" })
@@ -165,10 +166,10 @@ func releaseFinding(r helm.Release, at bundle.Ref, retired []retiredAPI, from, t
 	change := msg.Sentences(slices.Compact(changes)...)
 
 	if retired[0].removed > from {
-		f.Message = msg.Sentences(msg.Sprintf("Helm release %s uses %s, which Kubernetes 1.%d no longer serves.", id, msg.List(used, 2), to),
+		f.Text = msg.Sentences(msg.Sprintf("Helm release %s uses %s, which Kubernetes 1.%d no longer serves.", id, msg.List(used, 2), to),
 			msg.Sprintf("Its workloads will keep running, but helm upgrade fails on 1.%d and later.", retired[0].removed))
 		f.Fix = append(f.Fix,
-			report.Step{Text: msg.Sentences(msg.Sprintf("Upgrade the release to a corrected chart before the cluster reaches 1.%d.", retired[0].removed), change)},
+			look.Do(msg.Sentences(msg.Sprintf("Upgrade the release to a corrected chart before the cluster reaches 1.%d.", retired[0].removed), change)),
 			report.Step{Text: "If the cluster was upgraded first, correct the stored manifest with the helm mapkubeapis plugin. Then upgrade the release."})
 		return f
 	}
@@ -178,11 +179,11 @@ func releaseFinding(r helm.Release, at bundle.Ref, retired []retiredAPI, from, t
 	if already < 0 {
 		already = len(retired)
 	}
-	f.Message = msg.Sentences(msg.Sprintf("Helm release %s uses %s, which this cluster no longer serves.", id, msg.List(used[:already], 2)),
+	f.Text = msg.Sentences(msg.Sprintf("Helm release %s uses %s, which this cluster no longer serves.", id, msg.List(used[:already], 2)),
 		msg.Text("Its workloads keep running, but the next helm upgrade will fail."))
 	if already < len(retired) {
 		f.Severity = report.High
-		f.Message = msg.Sentences(f.Message, msg.Sprintf("Kubernetes 1.%d also no longer serves %s.", to, msg.List(used[already:], 2)))
+		f.Text = msg.Sentences(f.Text, msg.Sprintf("Kubernetes 1.%d also no longer serves %s.", to, msg.List(used[already:], 2)))
 	}
 	if r.Latest > r.Revision {
 		f.Fix = append(f.Fix, look.Anywhere(msg.Sprintf("Back up and delete the Secrets or ConfigMaps of the revisions after %d, which are not deployed. helm mapkubeapis changes only the latest revision.", r.Revision), "helm history "+args))
@@ -190,6 +191,6 @@ func releaseFinding(r helm.Release, at bundle.Ref, retired []retiredAPI, from, t
 	f.Fix = append(f.Fix,
 		look.Anywhere("Preview how the helm mapkubeapis plugin would correct the stored manifest. If it finds nothing, add the API version to its --mapfile.", "helm mapkubeapis "+args+" --dry-run"),
 		report.Step{Text: "Run the same command without --dry-run. It changes only Helm's records."},
-		report.Step{Text: msg.Sentences(msg.Text("Upgrade the release to a corrected chart."), change)})
+		look.Do(msg.Sentences(msg.Text("Upgrade the release to a corrected chart."), change)))
 	return f
 }

@@ -109,7 +109,7 @@ func loggedCalls(p *analyze.Pass, c activity.Calls, life releases.Lifecycle) ana
 	line.Role = report.RoleSubject
 	return analyze.Finding{Subject: c.User + " " + c.APIVersion + " " + c.Resource, Severity: severity, ObservedAt: c.Time,
 		Args: report.Args{Actor: c.User}, Evidence: []analyze.Evidence{line},
-		Message: msg.Sentences(
+		Text: msg.Sentences(
 			msg.Sprintf("%s calls %s %s, which Kubernetes 1.%d removes.", c.Describe(), c.APIVersion, c.Resource, life.Removed),
 			msg.Count(c.Count, "The audit log has %d such request, at %s.", "The audit log has %d such requests, the last at %s.", bundle.FormatTime(c.Last)),
 			replacedBy(life))}
@@ -118,7 +118,7 @@ func loggedCalls(p *analyze.Pass, c activity.Calls, life releases.Lifecycle) ana
 func sampledCalls(s metrics.DeprecatedAPI, api activity.API, life releases.Lifecycle) analyze.Finding {
 	return analyze.Finding{Subject: api.APIVersion + " " + api.Resource, Severity: report.Low, Confidence: report.Possible,
 		Evidence: []analyze.Evidence{analyze.See(s.Ref, s.Text)},
-		Message: msg.Sentences(
+		Text: msg.Sentences(
 			msg.Sprintf("A client has called %s %s, which Kubernetes 1.%d removes.", api.APIVersion, api.Resource, life.Removed),
 			msg.Text("The API server's metrics do not name the client. It may be one of Kubernetes' own controllers, which need no change."),
 			replacedBy(life)),
@@ -128,7 +128,7 @@ func sampledCalls(s metrics.DeprecatedAPI, api activity.API, life releases.Lifec
 		}}
 }
 
-func replacedBy(life releases.Lifecycle) string {
+func replacedBy(life releases.Lifecycle) msg.Text {
 	if life.Replacement == "" {
 		return ""
 	}

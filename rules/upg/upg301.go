@@ -70,7 +70,7 @@ func rejected(p *analyze.Pass) error {
 					continue
 				}
 				for _, tok := range running.PodTokens(pod) {
-					sev, more := report.Critical, ""
+					sev, more := report.Critical, msg.Text("")
 					if cfg != nil {
 						// kubeadm writes the manifest anew; what is not in
 						// extraArgs goes away, what is was reported above.
@@ -133,7 +133,7 @@ func among(have []running.Token, t running.Token) bool {
 
 // reject reports a token that the target does not accept and the running
 // release, where it is known, did. etcd has a rule of its own (UPG403).
-func reject(p *analyze.Pass, n *bundle.Node, t running.Token, minor int, sev report.Severity, more string) {
+func reject(p *analyze.Pass, n *bundle.Node, t running.Token, minor int, sev report.Severity, more msg.Text) {
 	if t.Component == staticpod.Etcd {
 		return
 	}
@@ -147,7 +147,7 @@ func reject(p *analyze.Pass, n *bundle.Node, t running.Token, minor int, sev rep
 	}
 	f := analyze.Finding{
 		Node: n, Subject: t.Label() + " in " + where, Severity: sev,
-		Message:  msg.Sentences(msg.Sprintf("%s (%s) %s.", t.Label(), where, r.Why), more),
+		Text:     msg.Sentences(msg.Sprintf("%s (%s) %s.", t.LabelMessage(), where, r.Message), more),
 		Evidence: []analyze.Evidence{analyze.See(t.Ref, t.Text)},
 		Fix:      rejectSteps(t),
 	}
@@ -184,10 +184,10 @@ func rejectSteps(t running.Token) []report.Step {
 	case running.InKubeadm:
 		return steps(look.Kubeadm(msg.Sprintf("Remove %s from the extraArgs of %s in kubeadm-config. Then check what kubeadm would write.", t.Name, t.Component), "kubeadm upgrade diff"))
 	case running.InKubeletMap:
-		return steps(report.Step{Text: msg.Sprintf("Remove %s from featureGates in the kubelet-config ConfigMap.", t.Name)},
+		return steps(look.Do(msg.Sprintf("Remove %s from featureGates in the kubelet-config ConfigMap.", t.Name)),
 			look.Kubeadm("Remove it from the kubelet's configuration file on every node, then restart the kubelet.", "grep -n "+shell.Quote(t.Name)+" /var/lib/kubelet/config.yaml"))
 	case running.InKubeletFlags, running.InKubeletConfig:
-		return steps(report.Step{Text: msg.Sprintf("Remove %s from %s. Restart the kubelet before you upgrade it.", t.Part(), t.Ref.Origin)},
+		return steps(look.Do(msg.Sprintf("Remove %s from %s. Restart the kubelet before you upgrade it.", t.PartMessage(), t.Ref.Origin)),
 			report.Step{Text: "Do the same on every node before its kubelet is upgraded."})
 	}
 	return nil

@@ -63,7 +63,7 @@ func configUsable(p *analyze.Pass) error {
 	if known && !slices.Contains(k.ConfigAPIs, api) {
 		p.Report(analyze.Finding{
 			Subject: "kubeadm-config apiVersion", Severity: report.High, Evidence: []analyze.Evidence{analyze.See(cfg.Ref("/apiVersion"), "apiVersion: "+cfg.APIVersion)},
-			Message: msg.Sprintf("kubeadm 1.%d cannot read kubeadm-config, which uses %s. It supports only %s. Migrate the configuration with kubeadm of the current minor version.", k.Version.Minor, api, msg.List(k.ConfigAPIs, 0)),
+			Text: msg.Sprintf("kubeadm 1.%d cannot read kubeadm-config, which uses %s. It supports only %s. Migrate the configuration with kubeadm of the current minor version.", k.Version.Minor, api, msg.List(k.ConfigAPIs, 0)),
 		})
 	}
 	var gates []string
@@ -76,15 +76,15 @@ func configUsable(p *analyze.Pass) error {
 	for _, g := range gates {
 		p.Report(analyze.Finding{
 			Subject: "kubeadm feature gate " + g, Severity: report.High, Evidence: []analyze.Evidence{analyze.See(cfg.Ref("/featureGates/"+g), fmt.Sprintf("%s: %t", g, cfg.FeatureGates[g]))},
-			Message: msg.Sprintf("kubeadm 1.%d rejects the feature gate %s in kubeadm-config.", k.Version.Minor, g),
-			Fix:     steps(report.Step{Text: msg.Sprintf("Remove %s from featureGates in kubeadm-config.", g)}),
+			Text: msg.Sprintf("kubeadm 1.%d rejects the feature gate %s in kubeadm-config.", k.Version.Minor, g),
+			Fix:  steps(look.Do(msg.Sprintf("Remove %s from featureGates in kubeadm-config.", g))),
 		})
 	}
 	for _, f := range unknownFields(cfg, api) {
 		name := strings.ReplaceAll(strings.TrimPrefix(f, "/"), "/", ".")
 		p.Report(analyze.Finding{
 			Subject: "kubeadm-config field " + name, Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(cfg.Ref(f), name)},
-			Message: msg.Sprintf("kubeadm-config has the unknown field %s. ClusterConfiguration %s does not define it, so kubeadm prints a warning and ignores it.", name, api),
+			Text: msg.Sprintf("kubeadm-config has the unknown field %s. ClusterConfiguration %s does not define it, so kubeadm prints a warning and ignores it.", name, api),
 		})
 	}
 	twice(p, cfg)
@@ -98,7 +98,7 @@ func twice(p *analyze.Pass, cfg *kubeadm.Config) {
 	for _, d := range cfg.Doc.Duplicates {
 		p.Report(analyze.Finding{
 			Subject: "kubeadm-config key " + d.Pointer, Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(cfg.Ref(d.Pointer), d.Pointer)},
-			Message: msg.Sprintf("ClusterConfiguration has the key %s twice. Only the last value is used.", strings.TrimPrefix(d.Pointer, "/")),
+			Text: msg.Sprintf("ClusterConfiguration has the key %s twice. Only the last value is used.", strings.TrimPrefix(d.Pointer, "/")),
 		})
 	}
 }
@@ -121,7 +121,7 @@ func configVersion(p *analyze.Pass, cfg *kubeadm.Config) {
 		p.Report(analyze.Finding{
 			Subject: "kubernetesVersion", Severity: report.Medium,
 			Evidence: []analyze.Evidence{analyze.See(cfg.Ref("/kubernetesVersion"), "kubernetesVersion: "+cfg.KubernetesVersion), analyze.Expect(a.Ref, a.Text)},
-			Message:  msg.Sprintf("kubeadm-config specifies %s, but kube-apiserver on %s runs %s. An upgrade was not finished, or the image was changed manually.", cfg.KubernetesVersion, n.Name, a.Version),
+			Text:     msg.Sprintf("kubeadm-config specifies %s, but kube-apiserver on %s runs %s. An upgrade was not finished, or the image was changed manually.", cfg.KubernetesVersion, n.Name, a.Version),
 			Fix:      steps(look.Kubeadm("Finish the upgrade of every control-plane node first (kubeadm upgrade apply, then kubeadm upgrade node).", "kubectl get nodes -o wide")),
 		})
 		return
@@ -151,8 +151,8 @@ func podSubnet(p *analyze.Pass, cfg *kubeadm.Config) {
 		}
 		p.Report(analyze.Finding{
 			Subject: "podSubnet", Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text()), analyze.Expect(cfg.Ref("/networking"), "no podSubnet")},
-			Message: msg.Sprintf("kubeadm-config has no networking.podSubnet, so the upgrade will remove --cluster-cidr. kube-controller-manager now runs with --cluster-cidr=%s. Without it, new nodes get no pod CIDR.", f.Value),
-			Fix:     steps(report.Step{Text: msg.Sprintf("Set networking.podSubnet in kubeadm-config to %s.", f.Value)}),
+			Text: msg.Sprintf("kubeadm-config has no networking.podSubnet, so the upgrade will remove --cluster-cidr. kube-controller-manager now runs with --cluster-cidr=%s. Without it, new nodes get no pod CIDR.", f.Value),
+			Fix:  steps(look.Do(msg.Sprintf("Set networking.podSubnet in kubeadm-config to %s.", f.Value))),
 		})
 		return
 	}

@@ -48,7 +48,7 @@ var _ = Rules.Add(&analyze.Rule{
 func patchFirst(safe, to releases.Version) []report.Step {
 	return steps(
 		look.Etcdctl("Check that all members are healthy, and save a snapshot.", look.EndpointHealth),
-		report.Step{Text: msg.Sprintf("Update every member to etcd %s or a later patch, one at a time. Only then upgrade to 3.%d.", safe, to.Minor)},
+		look.Do(msg.Sprintf("Update every member to etcd %s or a later patch, one at a time. Only then upgrade to 3.%d.", safe, to.Minor)),
 		pinEtcd)
 }
 
@@ -88,7 +88,7 @@ func etcdFloor(p *analyze.Pass) error {
 		}
 		if step > 1 {
 			p.Report(analyze.Finding{Node: n, Subject: "etcd", Severity: report.Critical, Evidence: ev,
-				Message: msg.Sprintf("The upgrade from etcd %s to %s would skip 3.%d. etcd does not start on data that is two minor versions older.", v.Version, toText, v.Minor+1)})
+				Text: msg.Sprintf("The upgrade from etcd %s to %s would skip 3.%d. etcd does not start on data that is two minor versions older.", v.Version, toText, v.Minor+1)})
 			continue
 		}
 		floor, advised, known := releases.EtcdFloor(v.Minor, to.Minor)
@@ -98,10 +98,10 @@ func etcdFloor(p *analyze.Pass) error {
 		switch {
 		case v.Less(floor):
 			p.Report(analyze.Finding{Node: n, Subject: "etcd", Severity: report.High, Evidence: ev, Fix: patchFirst(advised, to),
-				Message: msg.Sentences(msg.Sprintf("etcd %s is older than %s, the minimum for a safe upgrade to 3.%d.", v.Version, floor, to.Minor), advice(toText, floor, advised), comparison(p, n))})
+				Text: msg.Sentences(msg.Sprintf("etcd %s is older than %s, the minimum for a safe upgrade to 3.%d.", v.Version, floor, to.Minor), advice(toText, floor, advised), comparison(p, n))})
 		case v.Less(advised):
 			p.Report(analyze.Finding{Node: n, Subject: "etcd", Severity: report.Low, Evidence: ev, Fix: patchFirst(advised, to),
-				Message: msg.Sprintf("etcd %s is older than %s, which the etcd documentation recommends before an upgrade to 3.%d.", v.Version, advised, to.Minor)})
+				Text: msg.Sprintf("etcd %s is older than %s, which the etcd documentation recommends before an upgrade to 3.%d.", v.Version, advised, to.Minor)})
 		}
 	}
 	if !seen {
@@ -113,7 +113,7 @@ func etcdFloor(p *analyze.Pass) error {
 // comparison says what UPG402 found on a node of 3.5: the fault that the floor
 // of 3.6 is about shows there before the step, and a member on its own whose
 // lists agree has little to fear.
-func comparison(p *analyze.Pass, n *bundle.Node) string {
+func comparison(p *analyze.Pass, n *bundle.Node) msg.Text {
 	differ := map[uint64]*difference{}
 	switch s, err := compareNode(p, n, differ); {
 	case err != nil || s != done:
@@ -124,7 +124,7 @@ func comparison(p *analyze.Pass, n *bundle.Node) string {
 	return msg.Text("The member lists in its v2 store and its database still match, which lowers the risk.")
 }
 
-func advice(tag string, floor, advised releases.Version) string {
+func advice(tag string, floor, advised releases.Version) msg.Text {
 	if floor == advised {
 		return msg.Sprintf("The upgrade installs etcd %s.", tag)
 	}

@@ -64,11 +64,11 @@ func emptyV2Store(p *analyze.Pass, n *bundle.Node, _ time.Time) bool {
 type difference struct {
 	id       uint64
 	name     string
-	what     func(member string) string // the finding's first sentence
-	detail   string
+	what     func(member string) msg.Text // the finding's first sentence
+	detail   msg.Text
 	critical bool
 	evidence []analyze.Evidence
-	nodes    []string
+	nodes    []msg.Text
 }
 
 func twoLists(p *analyze.Pass) error {
@@ -179,7 +179,7 @@ func decidesAlone(p *analyze.Pass, n *bundle.Node, db *etcddb.DB) bool {
 }
 
 func lay(n *bundle.Node, d *etcdwal.Dir, db *etcddb.DB, m *etcdwal.Membership, byID map[uint64]*difference) {
-	note := func(id uint64, name string, what func(string) string, detail string, sev bool, e ...analyze.Evidence) {
+	note := func(id uint64, name string, what func(string) msg.Text, detail msg.Text, sev bool, e ...analyze.Evidence) {
 		x := byID[id]
 		if x == nil {
 			x = &difference{id: id, name: name, what: what, detail: detail, critical: sev}
@@ -210,7 +210,7 @@ func lay(n *bundle.Node, d *etcdwal.Dir, db *etcddb.DB, m *etcdwal.Membership, b
 				analyze.See(at, fmt.Sprintf("database: %s name %q peerURLs %v", quorum.ID(s.ID), s.Name, s.PeerURLs)),
 				analyze.Expect(v2Ref, "v2 store: "+memberIDs(m)))
 		case s.Learner != x.IsLearner:
-			what := func(who string) string {
+			what := func(who string) msg.Text {
 				return msg.Sprintf("etcd member %s is a %s in the database but a %s in the v2 store.", who, role(s.Learner), role(x.IsLearner))
 			}
 			note(s.ID, cmp.Or(s.Name, x.Name), what, msg.Sprintf("etcd 3.6 would treat it as a %s.", role(s.Learner)), true,
@@ -232,23 +232,23 @@ func lay(n *bundle.Node, d *etcdwal.Dir, db *etcddb.DB, m *etcdwal.Membership, b
 	}
 }
 
-func onlyInDatabase(who string) string {
+func onlyInDatabase(who string) msg.Text {
 	return msg.Sprintf("etcd member %s is in the database but not in the v2 store.", who)
 }
 
-func onlyInV2Store(who string) string {
+func onlyInV2Store(who string) msg.Text {
 	return msg.Sprintf("etcd member %s is in the v2 store but not in the database.", who)
 }
 
-func activeAndRemoved(who string) string {
+func activeAndRemoved(who string) msg.Text {
 	return msg.Sprintf("etcd member %s is listed as both active and removed in the database.", who)
 }
 
-func disputedRole(who string) string {
+func disputedRole(who string) msg.Text {
 	return msg.Sprintf("etcd member %s is listed as a voter by some members and as a learner by others.", who)
 }
 
-func role(learner bool) string {
+func role(learner bool) msg.Text {
 	if learner {
 		return msg.Text("learner")
 	}
@@ -263,11 +263,11 @@ func memberIDs(m *etcdwal.Membership) string {
 	return strings.Join(out, ", ")
 }
 
-func nodeLabel(n *bundle.Node) string {
+func nodeLabel(n *bundle.Node) msg.Text {
 	if n.Name == "" {
 		return msg.Text("an unnamed node")
 	}
-	return n.Name
+	return msg.Plain(n.Name)
 }
 
 // disagreement adds members whose vote differs from answer to answer, where no
@@ -323,14 +323,14 @@ func reportDifference(p *analyze.Pass, d *difference) {
 	if d.name != "" {
 		who = d.name + " (" + quorum.ID(d.id) + ")"
 	}
-	where := ""
+	where := msg.Text("")
 	if len(d.nodes) > 0 {
 		where = msg.Sprintf("The lists differ on %s.", msg.List(d.nodes, 0))
 	}
 	d.evidence[0].Role = report.RoleSubject
 	p.Report(analyze.Finding{
 		Subject: "etcd member " + quorum.ID(d.id), Severity: sev,
-		Message: msg.Sentences(d.what(who), d.detail, where), Evidence: d.evidence,
+		Text: msg.Sentences(d.what(who), d.detail, where), Evidence: d.evidence,
 		Args: report.Args{MemberID: quorum.ID(d.id)},
 		Fix: []report.Step{
 			{Text: "Do not upgrade any member to etcd 3.6 yet. Do not use member promote or member remove, because neither repairs a 3.5 database."},

@@ -99,7 +99,7 @@ func etcdRejects(p *analyze.Pass) error {
 	return nil
 }
 
-func etcdFlag(p *analyze.Pass, n *bundle.Node, t running.Token, to releases.Version, toText, more string) {
+func etcdFlag(p *analyze.Pass, n *bundle.Node, t running.Token, to releases.Version, toText string, more msg.Text) {
 	if t.Component != staticpod.Etcd || t.Kind != running.FlagToken {
 		return
 	}
@@ -126,9 +126,9 @@ func etcdFlag(p *analyze.Pass, n *bundle.Node, t running.Token, to releases.Vers
 		change = report.Change{}
 	}
 	p.Report(analyze.Finding{Node: n, Subject: t.Label() + " in " + t.Source, Severity: report.High, Args: report.Args{Change: change},
-		Message:  msg.Sentences(msg.Sprintf("%s (%s) %s.", t.Label(), t.Source, r.Why), msg.Sprintf("The upgrade installs etcd %s, which will not start with this flag.", toText), more),
+		Text:     msg.Sentences(msg.Sprintf("%s (%s) %s.", t.LabelMessage(), t.Source, r.Message), msg.Sprintf("The upgrade installs etcd %s, which will not start with this flag.", toText), more),
 		Evidence: []analyze.Evidence{analyze.See(t.Ref, t.Text)},
-		Fix:      steps(report.Step{Text: fix}, look.Kubeadm("Make the change in etcd.local.extraArgs of kubeadm-config.", ""))})
+		Fix:      steps(look.Do(fix), look.Kubeadm("Make the change in etcd.local.extraArgs of kubeadm-config.", ""))})
 }
 
 // v2Data finds keys somebody wrote through the v2 API.
@@ -146,9 +146,9 @@ func v2Data(p *analyze.Pass, n *bundle.Node, to releases.Version) {
 		return
 	}
 	p.Report(analyze.Finding{Node: n, Subject: "etcd v2 data", Severity: report.Critical,
-		Message: msg.Count(int(snap.Store.UserKeys), "%d key written through the v2 API will prevent etcd 3.%d from starting. That version has no v2 API.",
+		Text: msg.Count(int(snap.Store.UserKeys), "%d key written through the v2 API will prevent etcd 3.%d from starting. That version has no v2 API.",
 			"%d keys written through the v2 API will prevent etcd 3.%d from starting. That version has no v2 API.", to.Minor),
 		Evidence: []analyze.Evidence{analyze.See(snap.File.Ref(), fmt.Sprintf("v2 keys other than membership data: %d", snap.Store.UserKeys))},
 		Fix: steps(report.Step{Text: "Save the keys elsewhere and delete them through the v2 API, while etcd 3.5 runs."},
-			report.Step{Text: msg.Sprintf("Run etcdutl check v2store on a copy of %s to confirm that none is left. Use an etcdutl from 3.5.18 to 3.6.", d.Dir.Path)})})
+			look.Do(msg.Sprintf("Run etcdutl check v2store on a copy of %s to confirm that none is left. Use an etcdutl from 3.5.18 to 3.6.", d.Dir.Path)))})
 }

@@ -68,8 +68,8 @@ func betweenVersions(p *analyze.Pass, n *bundle.Node, d *etcddb.DB) {
 		return
 	}
 	at := analyze.See(d.AtKey("cluster/clusterVersion", 0), "clusterVersion: "+d.Store.Meta.ClusterVersion)
-	say := func(subject, text, step string, ev ...analyze.Evidence) {
-		p.Report(analyze.Finding{Node: n, Subject: subject, Kind: report.Fault, Severity: report.High, Message: text, Evidence: ev, Fix: steps(look.Etcdctl(step, look.EndpointStatus))})
+	say := func(subject string, text, step msg.Text, ev ...analyze.Evidence) {
+		p.Report(analyze.Finding{Node: n, Subject: subject, Kind: report.Fault, Severity: report.High, Text: text, Evidence: ev, Fix: steps(look.Etcdctl(step, look.EndpointStatus))})
 	}
 	if s, ok := releases.Parse(d.Store.Meta.StorageVersion); ok && s.Minor != cluster.Minor {
 		say("etcd storage version", msg.Sprintf("etcd has cluster version 3.%d but storage version 3.%d. The version change did not finish.", cluster.Minor, s.Minor),
@@ -81,7 +81,7 @@ func betweenVersions(p *analyze.Pass, n *bundle.Node, d *etcddb.DB) {
 	}
 	if r, err := running.OnNode.Try(p, n); err == nil {
 		if v := r.Of(staticpod.Etcd); v != nil && v.Major == 3 && v.Minor < cluster.Minor {
-			then, still := msg.Text("It does not start."), ""
+			then, still := msg.Text("It does not start."), msg.Text("")
 			if v.Minor < 6 && cluster.Minor > 6 { // 3.7 cannot read requests of the v2 API
 				then = msg.Text("It does not start, or it writes entries that crash the newer members.")
 				still = msg.Text("If members still exit with \"unmarshal should never fail\", back up every data directory and restore a copy of member/snap/db on all nodes (--skip-hash-check).")
@@ -148,8 +148,8 @@ func halfway(p *analyze.Pass) error {
 			if g := d.Store.Meta.Downgrade; g != nil && g.Enabled {
 				p.Report(analyze.Finding{
 					Node: n, Subject: "etcd downgrade", Severity: report.High, Evidence: []analyze.Evidence{analyze.See(d.AtKey("cluster/downgrade", 0), "downgrade to "+g.TargetVersion)},
-					Message: msg.Sprintf("An etcd downgrade to %s is enabled and has not finished. The cluster version is %s.", g.TargetVersion, d.Store.Meta.ClusterVersion),
-					Fix:     steps(report.Step{Text: "Finish the downgrade one member at a time, or cancel it (etcdctl downgrade cancel)."}),
+					Text: msg.Sprintf("An etcd downgrade to %s is enabled and has not finished. The cluster version is %s.", g.TargetVersion, d.Store.Meta.ClusterVersion),
+					Fix:  steps(report.Step{Text: "Finish the downgrade one member at a time, or cancel it (etcdctl downgrade cancel)."}),
 				})
 			} else {
 				betweenVersions(p, n, d)
@@ -183,10 +183,10 @@ func halfway(p *analyze.Pass) error {
 		case !ok:
 		case t.Minor >= 36 && !have.AtLeast(3, 6, 0):
 			p.Report(analyze.Finding{Subject: "etcd imageTag", Severity: report.Critical, Evidence: ev,
-				Message: msg.Sprintf("etcd is pinned to %s and will not start after the upgrade. kubeadm 1.%d sets flags that require etcd 3.6 or later.", l.ImageTag, t.Minor)})
+				Text: msg.Sprintf("etcd is pinned to %s and will not start after the upgrade. kubeadm 1.%d sets flags that require etcd 3.6 or later.", l.ImageTag, t.Minor)})
 		case have.Less(want):
 			p.Report(analyze.Finding{Subject: "etcd imageTag", Severity: report.Medium, Evidence: ev,
-				Message: msg.Sprintf("etcd is pinned to %s and will not be upgraded. Without the pin, kubeadm 1.%d would install %s.", l.ImageTag, k.Version.Minor, tag)})
+				Text: msg.Sprintf("etcd is pinned to %s and will not be upgraded. Without the pin, kubeadm 1.%d would install %s.", l.ImageTag, k.Version.Minor, tag)})
 		}
 	}
 	if tag := cfg.DNS.ImageTag; tag != "" {
@@ -194,7 +194,7 @@ func halfway(p *analyze.Pass) error {
 		want, ok2 := releases.Parse(strings.TrimPrefix(k.CoreDNS, "v"))
 		if ok1 && ok2 && have.Less(want) {
 			p.Report(analyze.Finding{Subject: "dns imageTag", Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(cfg.Ref("/dns/imageTag"), "imageTag: "+tag)},
-				Message: msg.Sprintf("CoreDNS is pinned to %s and will not be upgraded. Without the pin, kubeadm 1.%d would install %s.", tag, k.Version.Minor, k.CoreDNS)})
+				Text: msg.Sprintf("CoreDNS is pinned to %s and will not be upgraded. Without the pin, kubeadm 1.%d would install %s.", tag, k.Version.Minor, k.CoreDNS)})
 		}
 	}
 	return nil

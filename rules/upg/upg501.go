@@ -89,7 +89,7 @@ func upgradeChecks(p *analyze.Pass) error {
 		want = msg.Sprintf("kubeadm 1.%d requires a majority of the members to respond.", t.Minor)
 	}
 	p.Report(analyze.Finding{Subject: "etcd health", Severity: report.Critical, Evidence: ev,
-		Message: msg.Sentences(msg.Count(len(names), "%d of %d etcd members does not respond (%s), so kubeadm upgrade will fail.",
+		Text: msg.Sentences(msg.Count(len(names), "%d of %d etcd members does not respond (%s), so kubeadm upgrade will fail.",
 			"%d of %d etcd members do not respond (%s), so kubeadm upgrade will fail.", s.Voters, msg.List(names, 0)), want)})
 	return nil
 }
@@ -103,7 +103,7 @@ func nodesReady(p *analyze.Pass, nodes running.Objects) {
 		if !o.ControlPlane || o.Ready == corev1.ConditionTrue {
 			continue
 		}
-		state := "NotReady"
+		state := msg.Plain("NotReady")
 		if o.Ready == corev1.ConditionUnknown {
 			state = msg.Text("in state Unknown")
 		}
@@ -111,11 +111,11 @@ func nodesReady(p *analyze.Pass, nodes running.Objects) {
 		if o.ReadyReason != "" {
 			text = msg.Sprintf("Control-plane node %s is %s (%s), so kubeadm upgrade will fail.", o.Name, state, o.ReadyReason)
 		}
-		p.Report(analyze.Finding{Subject: "node " + o.Name, Severity: report.Critical, Message: text,
+		p.Report(analyze.Finding{Subject: "node " + o.Name, Severity: report.Critical, Text: text,
 			Evidence: []analyze.Evidence{analyze.See(o.Ref, "Ready="+string(o.Ready)+" "+o.ReadyReason)}})
 	}
 	if !takes && len(nodes) > 0 {
-		p.Report(analyze.Finding{Subject: "test job", Severity: report.High, Message: "No node is Ready and schedulable, so kubeadm's health check Job cannot run.",
+		p.Report(analyze.Finding{Subject: "test job", Severity: report.High, Text: "No node is Ready and schedulable, so kubeadm's health check Job cannot run.",
 			Evidence: []analyze.Evidence{analyze.See(nodes[0].Ref, fmt.Sprintf("Ready=%s, unschedulable=%t", nodes[0].Ready, nodes[0].Unschedulable))},
 			Fix:      steps(look.Anywhere("Make at least one node Ready and uncordon it.", "kubectl get nodes"))})
 	}

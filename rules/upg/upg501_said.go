@@ -109,7 +109,7 @@ func kubeadmStops(p *analyze.Pass) error {
 		last := hits[len(hits)-1]
 		p.Report(analyze.Finding{Node: n, Subject: "kubeadm", Severity: report.High, Confidence: report.Probable, ObservedAt: last.Time,
 			Kind: report.Symptom, Component: component.Kubeadm, Reason: reason.KubeadmRefused,
-			Message: msg.Sprintf("kubeadm failed with \"%s\".", strings.TrimPrefix(said.Words(last), "] FATAL: ")), Evidence: []analyze.Evidence{last.See()},
+			Text: msg.Sprintf("kubeadm failed with \"%s\".", strings.TrimPrefix(said.Words(last), "] FATAL: ")), Evidence: []analyze.Evidence{last.See()},
 			Fix: []report.Step{
 				{Text: "Fix the reported error, then run the same kubeadm command again. Add --v=5 for more detail."},
 			}})

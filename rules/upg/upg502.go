@@ -78,10 +78,10 @@ func upgradeRoom(p *analyze.Pass) error {
 		if old > 0 {
 			text = msg.Sentences(text, msg.Sprintf("Backups from earlier upgrades use %s there.", bundle.FormatBytes(old)))
 		}
-		p.Report(analyze.Finding{Subject: "room in /etc/kubernetes", Severity: report.High, Message: text, Evidence: ev})
+		p.Report(analyze.Finding{Subject: "room in /etc/kubernetes", Severity: report.High, Text: text, Evidence: ev})
 	case old > 0 && old >= m.Available:
 		p.Report(analyze.Finding{Subject: "room in /etc/kubernetes", Severity: report.Medium, Evidence: ev,
-			Message: msg.Sprintf("Backups from earlier upgrades use %s in /etc/kubernetes/tmp. Only %s is free on %s.", bundle.FormatBytes(old), bundle.FormatBytes(m.Available), m.MountPoint)})
+			Text: msg.Sprintf("Backups from earlier upgrades use %s in /etc/kubernetes/tmp. Only %s is free on %s.", bundle.FormatBytes(old), bundle.FormatBytes(m.Available), m.MountPoint)})
 	}
 	return nil
 }

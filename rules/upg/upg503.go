@@ -63,15 +63,15 @@ func hostReady(p *analyze.Pass) error {
 		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "the cgroup version of the host is unknown")
 	case !*m.CgroupV2 && fails(flags, "fail-cgroupv1", cfg != nil && cfg.FailCgroupV1 != nil && !*cfg.FailCgroupV1):
 		p.Report(analyze.Finding{Subject: "cgroups", Severity: report.Critical, Evidence: []analyze.Evidence{analyze.See(ref("/cgroupV2"), "cgroupV2: false")},
-			Message: msg.Sprintf("The host uses cgroup v1, so kubelet 1.%d will not start unless failCgroupV1 is false.", t.Minor)})
+			Text: msg.Sprintf("The host uses cgroup v1, so kubelet 1.%d will not start unless failCgroupV1 is false.", t.Minor)})
 	}
 	if len(m.Swaps) > 0 && fails(flags, "fail-swap-on", cfg != nil && cfg.FailSwapOn != nil && !*cfg.FailSwapOn) {
 		p.Report(analyze.Finding{Subject: "swap", Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(ref("/swaps/0"), "swap on "+m.Swaps[0].Device)},
-			Message: msg.Sprintf("Swap is enabled (%s), so the kubelet will not restart after the upgrade. failSwapOn is not set to false.", m.Swaps[0].Device)})
+			Text: msg.Sprintf("Swap is enabled (%s), so the kubelet will not restart after the upgrade. failSwapOn is not set to false.", m.Swaps[0].Device)})
 	}
 	if v, ok := releases.Parse(m.Kernel); ok && !supportedKernel(v) && !vendorKernel(m.Kernel, v) {
 		p.Report(analyze.Finding{Subject: "kernel", Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(ref("/kernel"), m.Kernel)},
-			Message: msg.Sprintf("Kernel %s is not validated for Kubernetes. The validated long-term series are 5.4, 5.10, 5.15 and 6.x.", m.Kernel)})
+			Text: msg.Sprintf("Kernel %s is not validated for Kubernetes. The validated long-term series are 5.4, 5.10, 5.15 and 6.x.", m.Kernel)})
 	}
 	return nil
 }

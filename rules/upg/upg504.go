@@ -50,7 +50,7 @@ func oldRuntime(p *analyze.Pass) error {
 	}
 	type group struct {
 		sev   report.Severity
-		why   string
+		why   msg.Text
 		names []string
 		ev    []analyze.Evidence
 	}
@@ -60,7 +60,7 @@ func oldRuntime(p *analyze.Pass) error {
 		v, ok := releases.Parse(text)
 		// Runtimes without RuntimeConfig.
 		silent := ok && (name == "containerd" && !v.AtLeast(2, 0, 0) || name == "cri-o" && !v.AtLeast(1, 28, 0))
-		sev, why := report.Severity(""), ""
+		sev, why := report.Severity(""), msg.Text("")
 		switch {
 		case name == "docker" && o.Kubelet.AtLeast(1, 24, 0):
 			// This kubelet has no dockershim: cri-dockerd stands between. The Node does
@@ -93,7 +93,7 @@ func oldRuntime(p *analyze.Pass) error {
 	}
 	for _, r := range sortedKeys(groups) {
 		g := groups[r]
-		p.Report(analyze.Finding{Subject: r, Severity: g.sev, Evidence: g.ev, Message: msg.Sentences(msg.Sprintf("The container runtime %s on %s is outdated.", r, msg.List(g.names, 8)), g.why)})
+		p.Report(analyze.Finding{Subject: r, Severity: g.sev, Evidence: g.ev, Text: msg.Sentences(msg.Sprintf("The container runtime %s on %s is outdated.", r, msg.List(g.names, 8)), g.why)})
 	}
 	return nil
 }
@@ -113,7 +113,7 @@ func withoutConfig(p *analyze.Pass, t releases.Version) (found bool) {
 		if at, ok := l.Last(signature.Kubelet, "cri-config-unimplemented"); ok {
 			found = true
 			p.Report(analyze.Finding{Node: n, Subject: "container runtime", Severity: sev, Confidence: report.Probable, ObservedAt: at.Time,
-				Message:  "The container runtime does not support RuntimeConfig, which the kubelet requires from 1.38.",
+				Text:     "The container runtime does not support RuntimeConfig, which the kubelet requires from 1.38.",
 				Evidence: []analyze.Evidence{at.See()}})
 		}
 	}

@@ -64,7 +64,7 @@ var OnNode = &analyze.Fact[map[*etcddb.DB]Opinion]{
 // its time: the file is small, its records are damaged, etcd fails on this
 // node, or members are compared.
 func decides(c *analyze.Ctx, dbs etcddb.DBs, d *etcddb.DB) bool {
-	if d.Store.File().Size() < smallSize || len(d.Store.Lacks()) > 0 {
+	if d.Store.File().Size() < smallSize || len(d.Store.LacksMessage()) > 0 {
 		return true
 	}
 	if d != member(dbs) {

@@ -41,7 +41,10 @@ type Change struct {
 }
 
 // Text says the change in a few words.
-func (c Change) Text() string {
+func (c Change) Text() string { return c.Message().String() }
+
+// Message is Text as a translatable message.
+func (c Change) Message() msg.Text {
 	switch {
 	case c.Want == "":
 		return msg.Sprintf("%s (%s) is removed", c.Item, short(c.Have))

@@ -9,12 +9,18 @@ import (
 // Loss says what is lost when kubeadm undoes a change, and whether it is about
 // data, identity or who may do what rather than tuning.
 func Loss(component string, c Change) (what string, grave bool) {
+	text, grave := LossMessage(component, c)
+	return text.String(), grave
+}
+
+// LossMessage is Loss as a translatable message.
+func LossMessage(component string, c Change) (what msg.Text, grave bool) {
 	switch c.Kind {
 	case FlagChange:
 		name := strings.TrimPrefix(c.Item, "--")
 		if l, ok := flagLosses()[component+" "+name]; ok {
 			if name == "quota-backend-bytes" {
-				return quotaLoss(c.Want), l.grave
+				return quotaLoss(msg.Plain(c.Want)), l.grave
 			}
 			return l.what, l.grave
 		}
@@ -42,7 +48,7 @@ func Loss(component string, c Change) (what string, grave bool) {
 	case EnvChange:
 		switch c.Item {
 		case "env ETCD_QUOTA_BACKEND_BYTES":
-			return quotaLoss(c.Want), true
+			return quotaLoss(msg.Plain(c.Want)), true
 		case "env ETCD_DATA_DIR":
 			return msg.Text("etcd starts with a different data directory"), true
 		}
@@ -66,7 +72,7 @@ func Loss(component string, c Change) (what string, grave bool) {
 
 // quotaLoss names the quota that comes back; without a flag etcd's own default
 // holds (server/storage/quota.go, DefaultQuotaBytes).
-func quotaLoss(want string) string {
+func quotaLoss(want msg.Text) msg.Text {
 	if want == "" {
 		want = msg.Text("etcd's default of 2 GiB")
 	}
@@ -74,7 +80,7 @@ func quotaLoss(want string) string {
 }
 
 type loss struct {
-	what  string
+	what  msg.Text
 	grave bool
 }
 

@@ -29,7 +29,8 @@ func (s *Scanner) Journal(ctx context.Context, r io.ReaderAt, size int64, o Opti
 		return nil, err
 	}
 	if n := j.Skipped(); n > 0 {
-		st.res.Broken = msg.Count(int(n), "%d damaged entry was skipped", "%d damaged entries were skipped")
+		st.res.BrokenMessage = msg.Count(int(n), "%d damaged entry was skipped", "%d damaged entries were skipped")
+		st.res.Broken = st.res.BrokenMessage.String()
 	}
 	st.finish()
 	return st.res, nil

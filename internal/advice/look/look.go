@@ -34,29 +34,41 @@ const (
 	Alarms         = "alarm list"
 )
 
+// Do is a step in words alone.
+func Do(text msg.Text) report.Step { return With(text, report.Step{}) }
+
+// With returns a step with another text.
+func With(text msg.Text, s report.Step) report.Step {
+	s.Text, s.Message = text.String(), text
+	if text == msg.Plain(s.Text) {
+		s.Message = "" // it has no arguments, so the step equals one that is written as a literal
+	}
+	return s
+}
+
 // Logs shows the end of a component's log.
-func Logs(text string, c report.ComponentName) report.Step { return step(text, logs, string(c)) }
+func Logs(text msg.Text, c report.ComponentName) report.Step { return step(text, logs, string(c)) }
 
 // Status shows whether a component's container or service runs.
-func Status(text string, c report.ComponentName) report.Step { return step(text, status, string(c)) }
+func Status(text msg.Text, c report.ComponentName) report.Step { return step(text, status, string(c)) }
 
 // Etcdctl asks etcd, with arguments such as Members.
-func Etcdctl(text, args string) report.Step { return step(text, etcdctl, args) }
+func Etcdctl(text msg.Text, args string) report.Step { return step(text, etcdctl, args) }
 
 // Anywhere is a command that needs no shell on a node: kubectl, coldplane, or a probe over the network.
-func Anywhere(text, command string) report.Step { return step(text, anywhere, command) }
+func Anywhere(text msg.Text, command string) report.Step { return step(text, anywhere, command) }
 
 // Host is a command for the shell of any Linux node. It names no path or program of kubeadm's,
 // unless the evidence did.
-func Host(text, command string) report.Step { return step(text, host, command) }
+func Host(text msg.Text, command string) report.Step { return step(text, host, command) }
 
 // Kubeadm is a step that makes sense only where kubeadm is in use, and is left out elsewhere.
 // The command may be "".
-func Kubeadm(text, command string) report.Step { return step(text, kubeadm, command) }
+func Kubeadm(text msg.Text, command string) report.Step { return step(text, kubeadm, command) }
 
-func step(text, verb, arg string) report.Step {
+func step(text msg.Text, verb, arg string) report.Step {
 	q := report.Query{Verb: verb, Arg: arg}
-	return report.Step{Text: text, Command: command(shell.Kubeadm, q), Query: q}
+	return With(text, report.Step{Command: command(shell.Kubeadm, q), Query: q})
 }
 
 // For returns the steps as they are written for a platform. Steps that this package did not
@@ -80,7 +92,7 @@ func For(p shell.Platform, steps []report.Step) []report.Step {
 		}
 	}
 	if len(out) == 0 && len(steps) > 0 {
-		out = append(out, report.Step{Text: msg.Sprintf("Make the change in the configuration of %s.", p.Title)})
+		out = append(out, Do(msg.Sprintf("Make the change in the configuration of %s.", p.Title)))
 	}
 	return out
 }

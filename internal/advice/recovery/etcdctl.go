@@ -68,7 +68,7 @@ func listens(n *node) string {
 }
 
 // ask adds a step whose command or check uses etcdctl against a member.
-func (s *script) ask(member *node, text string, c check, commands ...string) bool {
+func (s *script) ask(member *node, text msg.Text, c check, commands ...string) bool {
 	to, ok := s.etcdctl(member)
 	return ok && s.add(to.node, text, c, append([]string{to.define}, commands...)...)
 }

@@ -53,7 +53,7 @@ var kubeletHealthy = check{"curl -fs http://127.0.0.1:10248/healthz", "ok", 2 * 
 func (s kubeadmScript) manifests(n *node) string { return cmp.Or(n.pods.Path, s.StaticPods) }
 
 // serves adds a step whose check is that a component of the node is healthy.
-func (s kubeadmScript) serves(n *node, c report.ComponentName, text string, commands ...string) bool {
+func (s kubeadmScript) serves(n *node, c report.ComponentName, text msg.Text, commands ...string) bool {
 	if c == component.Etcd {
 		return s.ask(n, text, s.probe(n, c), commands...)
 	}

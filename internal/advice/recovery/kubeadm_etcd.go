@@ -80,7 +80,7 @@ func (s kubeadmScript) setAside(dir string) string {
 }
 
 // startEtcd starts the etcd that stop has stopped, with changes to its configuration as it was then.
-func (s kubeadmScript) startEtcd(n *node, text string, changes []report.Change, before ...string) bool {
+func (s kubeadmScript) startEtcd(n *node, text msg.Text, changes []report.Change, before ...string) bool {
 	file := n.etcdFile()
 	e, ok := edited(n, file, changes...)
 	if !ok {

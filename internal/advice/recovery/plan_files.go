@@ -69,7 +69,7 @@ func fixLines(c *cluster, root *report.Finding) *plan {
 	return p
 }
 
-func titleOf(c report.Change) string {
+func titleOf(c report.Change) msg.Text {
 	switch file := path.Base(c.Path); c.Op {
 	case report.SetFlag:
 		if path.Ext(file) == ".env" {

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/evidence/distro"
 	"coldplane/internal/evidence/layout"
@@ -59,7 +60,7 @@ func (s rancherScript) render(a action) bool {
 func RestoreWith(d *distro.Distribution, snapshot string) []report.Step {
 	s := rancherScript{newScript(&cluster{Platform: shell.Platform{Layout: d.Default()}, report: &report.Report{}})}
 	if !s.Rancher() {
-		return []report.Step{{Text: msg.Sprintf("Restore the snapshot as the documentation of %s describes.", d.Title)}}
+		return []report.Step{look.Do(msg.Sprintf("Restore the snapshot as the documentation of %s describes.", d.Title))}
 	}
 	n := &node{}
 	s.add(n, msg.Text("Stop the service on every server."), check{}, s.stopAll()...)

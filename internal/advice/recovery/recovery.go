@@ -15,13 +15,14 @@ import (
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
 // A plan is what a planner decides on.
 type plan struct {
-	title   string
-	loses   string
+	title   msg.Text
+	loses   msg.Text
 	actions []action
 	fixes   []*report.Finding // besides the root cause
 }
@@ -85,7 +86,7 @@ func Plan(e *analyze.Engine, platform shell.Platform, r *report.Report) {
 			continue
 		}
 		if steps := render(c, p.actions); len(steps) > 0 {
-			adopt(r, root, p, &report.Recovery{Plan: planner.name, Finding: root.ID, Title: p.title, Loses: p.loses, Steps: steps})
+			adopt(r, root, p, &report.Recovery{Plan: planner.name, Finding: root.ID, Title: e.Render(p.title), Loses: e.Render(p.loses), Steps: steps})
 		}
 		return // a more destructive plan is no substitute for one that cannot be rendered
 	}

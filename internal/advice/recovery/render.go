@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -84,9 +85,9 @@ type check struct {
 }
 
 // add appends a step. A command that fails stops those after it.
-func (s *script) add(n *node, text string, c check, commands ...string) bool {
+func (s *script) add(n *node, text msg.Text, c check, commands ...string) bool {
 	commands = slices.DeleteFunc(commands, func(c string) bool { return c == "" })
-	s.steps = append(s.steps, report.Step{Node: n.name, Text: text, Command: strings.Join(commands, " &&\n"), Check: c.command, Expect: c.expect, WaitSeconds: c.wait})
+	s.steps = append(s.steps, look.With(text, report.Step{Node: n.name, Command: strings.Join(commands, " &&\n"), Check: c.command, Expect: c.expect, WaitSeconds: c.wait}))
 	return true
 }
 

@@ -88,7 +88,7 @@ func (c *Change) webhook() bool { return strings.HasSuffix(c.Object.Resource, "w
 func (c *Change) Notable() bool { return c.Operation == Deleted || c.webhook() }
 
 // Text says who did what, or who requested it if the effect is not confirmed.
-func (c *Change) Text() string {
+func (c *Change) Text() msg.Text {
 	object := kinds[c.Object.Resource] + " " + c.name()
 	switch {
 	case c.Operation == Created:

@@ -16,14 +16,14 @@ type Client struct {
 }
 
 // Describe names the user and, in parentheses, what else is known of the client.
-func (c Client) Describe() string {
-	user := cmp.Or(c.User, msg.Text("an unknown user"))
-	var details []string
+func (c Client) Describe() msg.Text {
+	user := cmp.Or(msg.Plain(c.User), msg.Text("an unknown user"))
+	var details []msg.Text
 	if c.Impersonated != "" {
 		details = append(details, msg.Sprintf("as %s", c.Impersonated))
 	}
 	if c.Agent != "" {
-		details = append(details, c.Agent)
+		details = append(details, msg.Plain(c.Agent))
 	}
 	if details == nil {
 		return user

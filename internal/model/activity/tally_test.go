@@ -38,7 +38,7 @@ func TestFrequentChangesKeepRareOnes(t *testing.T) {
 	}
 	kept, shop := 0, false
 	for _, list := range log {
-		kept, shop = kept+len(list), shop || strings.HasSuffix(list[0].Text(), "Namespace shop")
+		kept, shop = kept+len(list), shop || strings.HasSuffix(list[0].Text().String(), "Namespace shop")
 	}
 	if kept > 4*maxChanges+1 || !shop {
 		t.Errorf("kept %d changes, and the rare one: %t", kept, shop)

@@ -21,6 +21,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -39,8 +40,8 @@ type Culprit struct {
 	Suspect  bool // it changed, but the error does not name it
 	Reason   report.Reason
 	Args     report.Args
-	What     string             // a noun phrase for a message: "--event-ttl=7d"
-	Where    string             // a sentence to follow it, or "": "It is set in kube-apiserver.yaml, line 24."
+	What     msg.Text           // a noun phrase for a message: "--event-ttl=7d"
+	Where    msg.Text           // a sentence to follow it, or "": "It is set in kube-apiserver.yaml, line 24."
 	Evidence []analyze.Evidence // the line to edit first
 	Fix      []report.Step
 }

@@ -18,7 +18,7 @@ func describe(t *testing.T, c blame.Culprit, ok bool) string {
 	if !ok {
 		return ""
 	}
-	parts := []string{string(c.Reason), strings.TrimSuffix(c.What+" | "+c.Where, " | ")}
+	parts := []string{string(c.Reason), strings.TrimSuffix(c.What.String()+" | "+c.Where.String(), " | ")}
 	if c.Suspect {
 		parts[0] += "?"
 	}
@@ -116,7 +116,7 @@ func TestServerConfiguration(t *testing.T) {
 		"k3s.log":                     []byte(`time="2026-05-31T10:00:00Z" level=info msg="Running kube-apiserver --event-ttl=7d --secure-port=6444"` + "\n"),
 	})
 	c, ok := find(t, dir, blame.Failure{Component: "server", Errors: []string{`invalid argument "7d" for "--event-ttl" flag`}})
-	if want := "--event-ttl=7d | The flag is set in config.yaml, line 3."; !ok || c.What+" | "+c.Where != want {
+	if want := "--event-ttl=7d | The flag is set in config.yaml, line 3."; !ok || c.What.String()+" | "+c.Where.String() != want {
 		t.Errorf("got %q, want %q", c.What+" | "+c.Where, want)
 	}
 }

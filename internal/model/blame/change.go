@@ -125,8 +125,8 @@ func Editable(n *bundle.Node, at bundle.Ref) bool {
 
 // Edit returns the steps for a change to a component's flags or pod. The sentence must be
 // right on every distribution. Where kubeadm is in use, a second step names the file.
-func Edit(at bundle.Ref, sentence string) []report.Step {
-	steps := []report.Step{{Text: sentence}}
+func Edit(at bundle.Ref, sentence msg.Text) []report.Step {
+	steps := []report.Step{look.Do(sentence)}
 	if at.Key == "" && path.Base(path.Dir(at.Origin)) == "manifests" {
 		steps = append(steps, look.Kubeadm(msg.Sprintf("Make the change in %s, and in kubeadm-config if the setting is there too. Do not leave a backup copy in the manifest directory.", at.Origin), ""))
 	}

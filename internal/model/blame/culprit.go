@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
@@ -38,7 +39,7 @@ func (c candidate) culprit(m *message, suspect bool) Culprit {
 		out.Args.Change = report.Change{}
 	}
 	if s := c.partner; s != nil {
-		out.What = msg.List([]string{out.What, short(s.text())}, 0)
+		out.What = msg.List([]msg.Text{out.What, msg.Plain(short(s.text()))}, 0)
 		out.Evidence = append(out.Evidence, analyze.Context(s.Ref, s.text()))
 	}
 	if ch := c.change; ch != nil && !ch.ref.IsZero() {
@@ -53,7 +54,7 @@ func (c candidate) culprit(m *message, suspect bool) Culprit {
 
 func (c candidate) invalidFlag(out *Culprit, m *message) {
 	flag, where := "--"+c.Name, place(c.Ref)
-	out.Reason, out.What = reason.InvalidFlagValue, short(c.text())
+	out.Reason, out.What = reason.InvalidFlagValue, msg.Plain(short(c.text()))
 	out.Evidence = []analyze.Evidence{analyze.See(c.Ref, c.text())}
 	if c.file != nil {
 		out.Args.Path = c.file.hostPath
@@ -65,33 +66,33 @@ func (c candidate) invalidFlag(out *Culprit, m *message) {
 		where = msg.Sprintf("the configuration of %s", c.program)
 	}
 	out.Args.Change = c.revert()
-	step := report.Step{Text: msg.Sprintf("In %s, correct or remove %s.", where, flag)}
+	step := look.Do(msg.Sprintf("In %s, correct or remove %s.", where, flag))
 	switch ch := c.change; {
 	case c.removed:
 		out.Reason, out.What = reason.MissingFlag, msg.Sprintf("the missing flag %s", flag)
 		out.Where = msg.Sprintf("The flag is not set in %s.", base(c.Ref))
 		out.Evidence[0].Excerpt = "no " + flag
-		step = report.Step{Text: msg.Sprintf("In %s, add %s.", where, flag)}
+		step = look.Do(msg.Sprintf("In %s, add %s.", where, flag))
 		if !perNode.MatchString(c.Name) {
-			step = report.Step{Text: msg.Sprintf("In %s, add %s.", where, masked(flag+"="+ch.was))}
+			step = look.Do(msg.Sprintf("In %s, add %s.", where, masked(flag+"="+ch.was)))
 		}
 	case unknownFlag.MatchString(m.text):
 		out.Reason, out.What = reason.UnknownFlag, msg.Sprintf("the unknown flag %s", out.What)
-		step = report.Step{Text: msg.Sprintf("In %s, remove %s.", where, flag)}
+		step = look.Do(msg.Sprintf("In %s, remove %s.", where, flag))
 		out.Args.Change = UnknownFlag(c.node, c.program, c.minor(), c.Flag)
 		if near := cmp.Or(out.Args.Change.Value, releases.Nearest(c.program, c.Name, c.minor())); near != "" && near != c.Name && out.Args.Change.Op != report.RemoveFlag {
-			step = report.Step{Text: msg.Sprintf("In %s, change %s to %s.", where, flag, "--"+near)}
+			step = look.Do(msg.Sprintf("In %s, change %s to %s.", where, flag, "--"+near))
 		}
 	case inPlainUnits(c.Name, c.Value, m.text) != "":
 		value := inPlainUnits(c.Name, c.Value, m.text)
-		step = report.Step{Text: msg.Sprintf("In %s, change %s to %s.", where, c.Value, value)}
+		step = look.Do(msg.Sprintf("In %s, change %s to %s.", where, c.Value, value))
 		if !c.logged {
 			out.Args.Change = SetFlag(c.node, c.Flag, value)
 		}
 	case ch != nil && ch.had && ch.weight == recent:
-		step = report.Step{Text: msg.Sprintf("In %s, correct %s. It was %s before.", where, flag, masked(flag+"="+ch.was))}
+		step = look.Do(msg.Sprintf("In %s, correct %s. It was %s before.", where, flag, masked(flag+"="+ch.was)))
 	case ch == nil || ch.had:
-		step = report.Step{Text: msg.Sprintf("In %s, correct %s.", where, flag)}
+		step = look.Do(msg.Sprintf("In %s, correct %s.", where, flag))
 	case c.file == nil && !c.repeated && len(c.List()) < 2: // the other items of a list may matter
 		out.Args.Change = RemoveFlag(c.node, c.Flag)
 	}
@@ -100,7 +101,7 @@ func (c candidate) invalidFlag(out *Culprit, m *message) {
 
 func (c candidate) invalidFile(out *Culprit, m *message) {
 	f := c.file
-	where := f.hostPath
+	where := msg.Plain(f.hostPath)
 	switch at := c.field; {
 	case at != nil:
 		where = msg.Sprintf("%s, line %d", f.hostPath, at.line)
@@ -115,13 +116,13 @@ func (c candidate) invalidFile(out *Culprit, m *message) {
 		out.Where = msg.Sprintf("The file is loaded through --%s.", c.Name)
 		out.Evidence = append(out.Evidence, analyze.Evidence{Ref: c.Ref, Excerpt: c.text()})
 	}
-	out.Fix = []report.Step{{Text: msg.Sprintf("Correct %s. The file is read again when %s restarts.", where, c.program)}}
+	out.Fix = []report.Step{look.Do(msg.Sprintf("Correct %s. The file is read again when %s restarts.", where, c.program))}
 	if at := c.field; at != nil && Successor[at.value] != "" {
 		out.Args.Change = report.Change{Op: report.ReplaceText, Path: f.hostPath, Line: at.line, Old: at.value, Value: Successor[at.value]}
-		out.Fix = []report.Step{{Text: msg.Sprintf("In %s, line %d, change %s to %s.", f.hostPath, at.line, at.value, Successor[at.value])}}
+		out.Fix = []report.Step{look.Do(msg.Sprintf("In %s, line %d, change %s to %s.", f.hostPath, at.line, at.value, Successor[at.value]))}
 	}
 	if out.Suspect {
-		out.Fix = []report.Step{{Text: msg.Sprintf("Check the last change to %s, and undo it if it is wrong.", f.hostPath)}}
+		out.Fix = []report.Step{look.Do(msg.Sprintf("Check the last change to %s, and undo it if it is wrong.", f.hostPath))}
 	}
 }
 
@@ -134,15 +135,15 @@ func (c candidate) unreadableFile(out *Culprit) {
 	}
 	out.What = msg.Sprintf("the unreadable file %s", f.path)
 	out.Where = msg.Sprintf("The path is set in %s (--%s).", place(at.Ref), c.Name)
-	out.Fix = []report.Step{{Text: msg.Sprintf("Check that %s exists and is a readable file, or correct the path in %s.", f.hostPath, place(at.Ref))}}
+	out.Fix = []report.Step{look.Do(msg.Sprintf("Check that %s exists and is a readable file, or correct the path in %s.", f.hostPath, place(at.Ref)))}
 	if f.parent == nil {
 		out.Args.Change = c.revert()
 		if !Editable(c.node, c.Ref) {
-			out.Fix[0].Text = msg.Sprintf("Check that %s exists and is a readable file, or correct %s.", f.hostPath, "--"+c.Name)
+			out.Fix[0] = look.With(msg.Sprintf("Check that %s exists and is a readable file, or correct %s.", f.hostPath, "--"+c.Name), out.Fix[0])
 		}
 	}
 	if f.unmounted {
-		out.Fix = append(out.Fix, report.Step{Text: msg.Sprintf("Add a hostPath volume and a volumeMount for %s to the pod. No volume covers it.", f.path)})
+		out.Fix = append(out.Fix, look.Do(msg.Sprintf("Add a hostPath volume and a volumeMount for %s to the pod. No volume covers it.", f.path)))
 	}
 }
 
@@ -176,4 +177,4 @@ func short(s string) string {
 
 func base(r bundle.Ref) string { return path.Base(cmp.Or(r.Origin, r.Path)) }
 
-func place(r bundle.Ref) string { return msg.Sprintf("%s, line %d", base(r), r.Line) }
+func place(r bundle.Ref) msg.Text { return msg.Sprintf("%s, line %d", base(r), r.Line) }

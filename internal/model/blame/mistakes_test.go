@@ -105,7 +105,7 @@ func TestMistakes(t *testing.T) {
 			if len(want) == 2 {
 				want = append(want, s.Component+".yaml:0")
 			}
-			flag := slices.Contains(strings.Split(want[1], "|"), c.Args.Flag) || !timed && strings.Contains(c.What, " and --"+want[1]+"=")
+			flag := slices.Contains(strings.Split(want[1], "|"), c.Args.Flag) || !timed && strings.Contains(c.What.String(), " and --"+want[1]+"=")
 			if !flag || !slices.ContainsFunc(want[2:], func(w string) bool { return w == got || w == path.Base(at.Origin)+":0" }) {
 				t.Errorf("timed %v: got %s at %s (suspect %v):\n%s", timed, c.What, got, c.Suspect, text)
 				continue

@@ -45,7 +45,7 @@ func OfOriginal(s *etcdstore.Store) Restorability {
 		return Damaged
 	case mismatch:
 		return Modified
-	case s.Rest() != "":
+	case s.RestMessage() != "":
 		return BadTrailer
 	case s.Trailer == etcdstore.TrailerNone:
 		return RawCopy

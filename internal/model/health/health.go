@@ -20,6 +20,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -53,7 +54,7 @@ type Interval struct {
 	State  State
 	From   time.Time // zero when not known; it lasts until the next interval
 	Source Source
-	Text   string
+	Text   msg.Text
 	Ref    bundle.Ref
 }
 

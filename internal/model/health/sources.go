@@ -124,7 +124,7 @@ func (e *evidence) fromRuntime(s *Status) Interval {
 	if r, ok := s.Latest(); ok && r.Container != nil {
 		text := msg.Text("container has exited")
 		if code := r.ExitCode(); code >= 0 {
-			text = msg.Sentences(msg.Sprintf("container exited with code %d", code), r.Container.Reason)
+			text = msg.Sentences(msg.Sprintf("container exited with code %d", code), msg.Plain(r.Container.Reason))
 		}
 		return Interval{State: Down, From: r.EndedAt(), Source: Runtime, Text: text, Ref: r.Container.Where()}
 	}

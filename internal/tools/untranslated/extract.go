@@ -58,7 +58,7 @@ func messagesIn(node ast.Node) (out []ast.Expr) {
 			}
 		}
 	case *ast.CallExpr:
-		if f, ok := n.Fun.(*ast.Ident); ok && f.Name == "Sprintf" { // inside package msg
+		if f, ok := n.Fun.(*ast.Ident); ok && slices.Contains([]string{"Sprintf", "Text", "Do"}, f.Name) { // inside packages msg and look
 			return n.Args
 		}
 		f, ok := n.Fun.(*ast.SelectorExpr)
@@ -67,7 +67,7 @@ func messagesIn(node ast.Node) (out []ast.Expr) {
 		}
 		switch pkg, _ := f.X.(*ast.Ident); {
 		case pkg == nil || len(n.Args) == 0:
-		case pkg.Name == "msg" && f.Sel.Name != "Join":
+		case pkg.Name == "msg" && f.Sel.Name != "Join" && f.Sel.Name != "Plain":
 			return n.Args
 		case pkg.Name == "look":
 			return n.Args[:1]

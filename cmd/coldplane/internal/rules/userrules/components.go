@@ -63,7 +63,7 @@ func (v *view) component(n *bundle.Node, name string) *item {
 		if s := h.Of(it.component); s.Expected && s.Now().State != health.Unknown {
 			values["health"] = string(s.Now().State)
 			if it.evidence.Ref.Path == "" {
-				it.evidence = analyze.See(s.Now().Ref, s.Now().Text)
+				it.evidence = analyze.See(s.Now().Ref, s.Now().Text.String())
 			}
 		}
 	}

@@ -22,6 +22,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/releases"
 	"coldplane/bundle"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -290,6 +291,6 @@ func (c *check) finding(r *analyze.Rule, e *evaluation) analyze.Finding {
 	case 1:
 		f.Args = report.Args{Flag: own[0].Name}
 	}
-	f.Message = cmp.Or(c.message.fill(e), r.Doc.Title+": "+it.subject+".")
+	f.Text = msg.Plain(cmp.Or(c.message.fill(e), r.Doc.Title+": "+it.subject+"."))
 	return f
 }

@@ -15,6 +15,7 @@ import (
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/cmd/coldplane/internal/plaintext"
 	"coldplane/internal/model/dbcheck"
+	"coldplane/internal/text/msg"
 )
 
 // A State is the integrity of a database file.
@@ -36,7 +37,7 @@ type Verdict struct {
 	Path     string
 	Store    *etcdstore.Store
 	State    State
-	Problems []string
+	Problems []msg.Text
 	Refused  bool // by etcd's own code, see AskEtcd
 }
 
@@ -79,9 +80,9 @@ func (v *Verdict) Objects() *objects.Set {
 }
 
 // judge names the state of a file and what is wrong with it.
-func judge(s *etcdstore.Store) (state State, problems []string) {
+func judge(s *etcdstore.Store) (state State, problems []msg.Text) {
 	if s.Scrubbed() {
-		return Altered, []string{"this is a scrubbed copy and must not be restored (values are overwritten; keys, revisions and sizes are unchanged)"}
+		return Altered, []msg.Text{"this is a scrubbed copy and must not be restored (values are overwritten; keys, revisions and sizes are unchanged)"}
 	}
 	state = Intact
 	switch s.Trailer {
@@ -95,18 +96,18 @@ func judge(s *etcdstore.Store) (state State, problems []string) {
 		problems = append(problems, "the end of the file cannot be read")
 	}
 	for _, d := range s.Damage {
-		problems = append(problems, d.String())
+		problems = append(problems, msg.Plain(d.String()))
 		if d.Class == boltpage.Truncated {
 			state = Incomplete
 		}
 	}
 	if n := s.Undecoded + s.Strange + s.Malformed; n > 0 {
-		problems = append(problems, plaintext.Count(n, "malformed record"))
+		problems = append(problems, msg.Plain(plaintext.Count(n, "malformed record")))
 	}
 	if s.MissingTotal > 0 {
-		problems = append(problems, fmt.Sprintf("%s after the last compaction, starting at %d", plaintext.Count(s.MissingTotal, "missing revision"), s.Missing[0].From))
+		problems = append(problems, msg.Plain(fmt.Sprintf("%s after the last compaction, starting at %d", plaintext.Count(s.MissingTotal, "missing revision"), s.Missing[0].From)))
 	}
-	if rest := s.Rest(); rest != "" && s.Clean() {
+	if rest := s.RestMessage(); rest != "" && s.Clean() {
 		problems = append(problems, rest)
 		if state = Ambiguous; s.Size%512 > 0 && s.Size%512 < 32 {
 			state = Incomplete
