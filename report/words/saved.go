@@ -11,7 +11,7 @@ import (
 
 // A saying is a sentence of reports whose gaps (in the catalogue %s, and %d for
 // digits) hold what the evidence names. Reports saved without message IDs are translated by
-// recognising these sentences. Nothing is added to their catalogue, ko/saved.
+// recognising these sentences. Their catalogue, ko/saved, holds only what release 000f777 wrote.
 type saying struct {
 	english string
 	parts   []string // the English text between the gaps

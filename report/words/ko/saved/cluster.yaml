@@ -26,7 +26,6 @@
 "%s is listed but no API server runs on %s": "%s이(가) 등록되어 있지만 %s에는 API 서버가 돌지 않습니다"
 "the API server of %s (%s) is not listed": "%s의 API 서버(%s)가 등록되어 있지 않습니다"
 "%s hold the virtual address %s at the same time": "%s이(가) 가상 주소 %s을(를) 동시에 가지고 있습니다"
-
 # How old the cluster's state is, and who leads
 "nothing has been written since %s, %s before collection%s: every status is of that time": "%s 뒤로(수집 %s 전) 아무것도 쓰이지 않았습니다%s. 모든 상태는 그때의 것입니다"
 ", although an API server runs": "(API 서버는 실행 중인데도)"
@@ -48,7 +47,6 @@
 "%s runs on %d nodes with leader election off on %d": "%s이(가) 노드 %d개에서 실행되는데 %d개에서 리더 선출이 꺼져 있습니다"
 "%s lost its lease %d times within an hour from %s": "%s이(가) 한 시간 안에 lease를 %d번 잃었습니다(%s부터)"
 "nothing has been written since %s, %s before collection: every status is of that time": "%s 뒤로(수집 %s 전) 아무것도 쓰이지 않았습니다. 모든 상태는 그때의 것입니다"
-
 # Nodes, members, DNS
 "CoreDNS runs on %s alone: %d of %d pods": "CoreDNS가 %s에서만 실행됩니다(pod %d개, 전체 %d개)"
 "CoreDNS moved from %s to %s, which is normal for a Deployment": "CoreDNS가 %s에서 %s(으)로 옮겨 갔습니다. Deployment에서는 정상입니다"

@@ -21,7 +21,6 @@
 "the quota is switched off: etcd grows until the disk is full (CAP115)": "할당량이 꺼져 있습니다. etcd가 디스크가 찰 때까지 커집니다(CAP115)"
 "the quota is %s, above the advised 8 GiB": "할당량이 %s로, 권장하는 8 GiB보다 큽니다"
 "live data grew from %s to %s between %s and %s, %s a day: the quota of %s is reached in %s days": "현재 데이터가 %s에서 %s로 늘었습니다(%s부터 %s까지, 하루 %s). 할당량 %s에 %s일 뒤 도달합니다"
-
 # Directories and damage
 "etcd uses %s on the host, kubeadm-config says %s": "etcd는 호스트의 %s 디렉터리를 쓰는데 kubeadm-config에는 %s(으)로 적혀 있습니다"
 "%s still holds a member (%s), so the next upgrade starts etcd on that data": "%s에 아직 멤버가 있어(%s) 다음 업그레이드는 그 데이터로 etcd를 시작합니다"
@@ -113,7 +112,6 @@
 "but %s on this node holds a member (%s)": "그런데 이 노드의 %s에 멤버가 있습니다(%s)"
 "but etcd's manifest is from %s": "그런데 etcd의 매니페스트는 %s의 것입니다"
 "but %s is from %s": "그런데 %s은(는) %s의 것입니다"
-
 # The write-ahead log
 "the end of the log was cut off inside a record, where neither the database nor what was committed needs more: etcd repairs it at its next start: %s": "로그의 끝이 레코드 중간에서 잘렸지만 데이터베이스와 커밋된 것에는 그 뒤가 필요 없습니다. etcd가 다음에 시작할 때 고칩니다: %s"
 "the last record of %s, at byte %d, was not written to its end: normal after a crash or in a copy of a running etcd, which cuts it off at the next start": "%s의 마지막 레코드(%d바이트 위치)가 끝까지 쓰이지 않았습니다. 비정상 종료 뒤나 실행 중인 etcd의 사본에서는 정상이며, etcd가 다음에 시작할 때 잘라 냅니다"
@@ -140,7 +138,6 @@
 "%s belongs to another member or cluster": "%s은(는) 다른 멤버나 클러스터의 것임"
 "the log ends at entry %d although %d was committed": "로그가 항목 %d번에서 끝나는데 %d번까지 커밋되었음"
 "%s does not begin as a segment does": "%s이(가) 세그먼트처럼 시작하지 않음"
-
 # Restores and snapshots
 "the SHA-256 appended by snapshot save does not match the content: the file changed after it was taken, and restore refuses it": "snapshot save가 덧붙인 SHA-256이 내용과 맞지 않습니다. 파일이 만들어진 뒤 바뀌었고, 복원이 거부됩니다"
 "peer URL %s is loopback": "피어 URL %s은(는) 루프백 주소입니다"

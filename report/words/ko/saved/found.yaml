@@ -18,7 +18,6 @@
 "%s, last at %s": "%s, 마지막은 %s"
 "%s (%s) and %s (%s)": "%s (%s), %s (%s)"
 "%s (%s), %s (%s) and %s (%s)": "%s (%s), %s (%s), %s (%s)"
-
 # Evidence, host
 "evidence is missing: %s": "없는 근거: %s"
 "open because of it: %s": "그래서 답이 없는 규칙: %s"
@@ -42,7 +41,6 @@
 "the clock is not synchronised with any source": "시계가 어느 기준과도 동기화되어 있지 않습니다"
 "swap is on and allowed on a control-plane node: %s": "컨트롤 플레인 노드에서 swap이 켜져 있고 허용되어 있습니다: %s"
 "the kubelet is %s": "kubelet 상태: %s"
-
 # How it is known
 "no runtime or log evidence": "런타임이나 로그의 근거 없음"
 "no unit state and no log": "유닛 상태도 로그도 없음"
@@ -52,7 +50,6 @@
 "nothing in the evidence says whether it lives": "살아 있는지 알려 주는 근거 없음"
 "no probe of user traffic in the evidence; it is never inferred from the control plane": "사용자 트래픽을 확인한 근거가 없으며, 컨트롤 플레인에서 짐작하지 않음"
 "it is over: the last was at %s, and the logs go on for %s without": "지금은 끝난 일입니다. 마지막은 %s이고, 그 뒤로 %s 동안 로그에 더 나오지 않습니다"
-
 # Errors that are others'
 "etcd runs on, and nothing here tells what is on that device": "etcd는 계속 실행 중이며, 그 장치에 무엇이 있는지 알려 주는 것이 여기 없습니다"
 "somebody shows the API server a certificate that ended long ago, as in a forgotten copy of a kubeconfig": "누군가 API 서버에 오래전에 만료된 인증서를 보여 줍니다(잊힌 kubeconfig 사본 등)"

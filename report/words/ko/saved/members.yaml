@@ -48,7 +48,6 @@
 "%d slow sync": "느린 sync %d번"
 "%d slow syncs": "느린 sync %d번"
 "requests needed %s at the 95th percentile": "요청의 95번째 백분위가 %s입니다"
-
 # Who answers, and what more losses would do
 "%s: the next loss stops all writes": "%s: 하나만 더 잃어도 모든 쓰기가 멈춥니다"
 "%s: quorum is lost, no write is accepted": "%s: 쿼럼을 잃어 쓰기를 받지 않습니다"
@@ -81,7 +80,6 @@
 "%s of %d etcd endpoints asked did not answer, and none is healthy: if these are all members, quorum is lost and nothing can be written": "%s의 응답이 없고(물어본 etcd 엔드포인트 %d개) 정상인 것이 없습니다. 이것이 멤버 전부라면 쿼럼을 잃어 아무것도 쓸 수 없습니다"
 "%s of %d etcd endpoints asked did not answer: if these are all members, the next loss stops all writes": "%s의 응답이 없습니다(물어본 etcd 엔드포인트 %d개). 이것이 멤버 전부라면 하나만 더 잃어도 모든 쓰기가 멈춥니다"
 "%s of %d etcd endpoints asked did not answer": "%s의 응답이 없습니다(물어본 etcd 엔드포인트 %d개)"
-
 # Learners, members that were added, members that are gone
 "%s is a learner beside %s: it has no vote": "%s 멤버는 러너이고(그 밖에 %s) 투표권이 없습니다"
 "%d voters": "투표 멤버 %d개"
@@ -105,7 +103,6 @@
 "it does not answer, and without it etcd has a majority": "응답하지 않으며, 없어도 etcd에 과반이 있음"
 "only the database of %s still lists it": "%s의 데이터베이스에만 아직 있음"
 "the v2 store of %s does not know it": "%s의 v2 저장소에는 없음"
-
 # Leaders, disks, peers
 "etcd changed its leader %d times within 15 minutes from %s": "etcd의 리더가 15분 안에 %d번 바뀌었습니다(%s부터)"
 "etcd changed its leader %d times in %s hours of logs": "etcd의 리더가 %d번 바뀌었습니다(로그 %s시간 동안)"
@@ -124,7 +121,6 @@
 "peer %s did not answer in all of the %s that this log covers (%s)": "피어 %s의 응답이 이 로그의 기간(%s) 내내 없었습니다: %s"
 "peer %s did not answer in all of the %s that this log covers": "피어 %s의 응답이 이 로그의 기간(%s) 내내 없었습니다"
 "peer %s was lost %s within an hour, the last time at %s (%s)": "피어 %s의 연결이 한 시간 안에 %s 끊겼고, 마지막은 %s입니다: %s"
-
 # Refused connections
 "etcd peer port: %s": "etcd 피어 포트: %s"
 "etcd client port: %s": "etcd 클라이언트 포트: %s"
@@ -158,7 +154,6 @@
 "connection reset from %s": "연결 재설정, 상대 %s"
 "no common TLS version or cipher": "공통된 TLS 버전이나 암호 방식이 없음"
 "no common TLS version or cipher from %s": "공통된 TLS 버전이나 암호 방식이 없음, 상대 %s"
-
 # Different data, members that lag
 "member %s (%s) stands at revision %d, the others at %d, at the same applied index %d: it is not behind, it has applied something else": "멤버 %s(%s)의 리비전은 %d, 나머지는 %d인데 적용 인덱스는 %d로 같습니다. 뒤처진 것이 아니라 다른 것을 적용했습니다"
 "members %s and %s stand at revisions %d and %d at the same applied index %d": "멤버 %s, %s의 리비전이 %d, %d로 다른데 적용 인덱스는 %d로 같습니다"
@@ -177,7 +172,6 @@
 "the database of %s has %s, that of %s only %s: it was not defragmented when the other was": "%s의 데이터베이스는 %s인데 %s의 것은 %s뿐입니다. 다른 쪽을 defrag할 때 이쪽은 하지 않았습니다"
 "at revision %d members %s and %s use %s and %s: the same data takes the same room unless one compacted and the other did not": "리비전 %d에서 멤버 %s, %s의 사용량이 %s, %s로 다릅니다. 한쪽만 compact한 것이 아니라면 같은 데이터는 같은 자리를 차지합니다"
 "the log in %s knows that entry %d is committed and ends at %d": "%s의 로그는 항목 %d번이 커밋되었음을 알지만 %d번에서 끝납니다"
-
 # Several clusters, one identity twice
 "%s in a cluster of its own": "%s: 혼자만의 클러스터"
 "%s in a cluster of its own (%d members listed)": "%s: 혼자만의 클러스터(등록된 멤버 %d개)"
@@ -190,7 +184,6 @@
 "%d lines": "%d줄"
 "%d line": "%d줄"
 "%s and %s both hold the data of member %s (cluster %s): the data directory of %s was copied to %s, and two servers of one id break the agreement of the cluster": "%s, %s 둘 다 멤버 %s(클러스터 %s)의 데이터를 가지고 있습니다. %s의 데이터 디렉터리가 %s에 복사되었으며, id가 같은 서버 둘은 클러스터의 합의를 깨뜨립니다"
-
 # Timing, versions, checks
 "election timeout %d ms with heartbeats every %d ms: at least %s heartbeats and at most 50000 ms are allowed": "선출 시간 제한은 %d밀리초, heartbeat 간격은 %d밀리초입니다. 시간 제한은 heartbeat %s번 이상, 50000밀리초 이하여야 합니다"
 "a snapshot every %d entries: that many entries stay in memory and are replayed at every start": "스냅숏이 항목 %d개마다 만들어집니다. 그만큼의 항목이 메모리에 남고, 시작할 때마다 다시 적용됩니다"

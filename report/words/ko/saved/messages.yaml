@@ -244,10 +244,8 @@
 "%s: %s, stored version %s": "%s: %s, 저장 버전 %s"
 "the clock is %s s ahead of its source %s": "시계가 %s초 빠릅니다(시간 원본 %s 기준)"
 "the clock is %s s behind its source %s": "시계가 %s초 느립니다(시간 원본 %s 기준)"
-
 # The clock
 "the clock is %s s %s its source %s": "시계가 %s초 틀립니다(%s, 시간 원본 %s 기준)"
-
 # What an upgrade undoes
 "%s becomes %s: %s": "%s → %s: %s"
 "%s (%s) goes away: %s": "%s(%s)이(가) 없어집니다: %s"
@@ -268,7 +266,6 @@
 "Secrets are written in plain text and encrypted ones cannot be read": "Secret이 암호화되지 않은 채 쓰이고 암호화된 것은 읽을 수 없습니다"
 "metrics are served on loopback only": "메트릭이 루프백에서만 제공됩니다"
 "the directory is mounted again": "그 디렉터리가 다시 마운트됩니다"
-
 # Members, logs and databases
 "%s is %s KiB": "%s의 크기는 %s KiB입니다"
 "%s refused call is in the API server's log": "API 서버의 로그에 거부된 호출이 %s건 있습니다"
@@ -287,7 +284,6 @@
 "the external etcd is %s": "외부 etcd: %s"
 "killed by the kubelet after its liveness probe failed (not for lack of memory): %s": "liveness 프로브가 실패해 kubelet이 죽였습니다(메모리 부족 때문이 아닙니다): %s"
 "killed by the kubelet after its liveness probe failed: %s": "liveness 프로브가 실패해 kubelet이 죽였습니다: %s"
-
 # The state of each part
 "%d of %d pods Running on no node, as last written": "실행 중인 pod %d개(전체 %d개), 마지막 기록 기준"
 "%d of %d pods Running on %s, as last written": "실행 중인 pod %d개(전체 %d개, 위치 %s), 마지막 기록 기준"
@@ -317,13 +313,11 @@
 "The upgrade waits until that is over.": "그것이 끝날 때까지 업그레이드는 기다립니다."
 "an incident goes on since %s (%s)": "%s부터 장애가 진행 중입니다(%s)"
 "remove etcd members: their data is there and starts with the kubelet.": "etcd 멤버를 제거하지 마십시오. 데이터가 거기 있고 kubelet과 함께 시작합니다."
-
 # A database without its log, and what runs nowhere
 "%s runs nowhere": "%s이(가) 어디에서도 실행되지 않습니다"
 "its database is at revision %s: without its log etcd does not go on as the member it was": "데이터베이스는 리비전 %s에 있습니다. 로그가 없으면 etcd는 이전의 그 멤버로 이어 가지 못합니다"
 "there is a database at revision %d, and no log in the member/wal beside it: unless the copy left it out, etcd does not go on as the member it was": "리비전 %d의 데이터베이스가 있는데 옆의 member/wal에 로그가 없습니다. 사본에서 빠진 것이 아니라면 etcd는 이전의 그 멤버로 이어 가지 못합니다"
 "started with --initial-cluster-state=new it answers nothing until its new log has passed entry %d, with existing it ends when no other member answers": "--initial-cluster-state=new로 시작하면 새 로그가 항목 %d을(를) 지날 때까지 아무 요청에도 답하지 않고, existing으로 시작하면 다른 멤버가 응답하지 않을 때 끝납니다"
-
 # What was measured, and what a defragmentation costs
 "the disk is too slow for etcd: one of a hundred syncs takes %s or more by %s, and 10 ms are advised": "디스크가 etcd에 너무 느립니다. 동기화 백 번 가운데 한 번이 %s 이상 걸립니다(%s 기준). 권장은 10밀리초입니다"
 "this API server cannot decrypt values that are stored: it does not reach the KMS plugin that holds their key (%d lines)": "이 API 서버가 저장된 값을 해독하지 못합니다. 그 키를 가진 KMS 플러그인에 닿지 못합니다(%d줄)"

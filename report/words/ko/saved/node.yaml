@@ -11,7 +11,6 @@
 "On the first control-plane node, with the kubeadm of the minor that runs now.": "첫 컨트롤 플레인 노드에서, 지금 실행 중인 마이너 버전의 kubeadm으로 실행하십시오."
 "On each other control-plane node, one after the other.": "나머지 컨트롤 플레인 노드에서 하나씩 차례로 하십시오."
 "Correct what its last words name, in the manifest or in the file they speak of.": "마지막 로그가 가리키는 것을 매니페스트나 해당 파일에서 바로잡으십시오."
-
 # A kubelet's files, ports, limits
 "haproxy of this node is told to listen there too": "이 노드의 haproxy도 그 포트를 쓰도록 설정되어 있습니다"
 "its manifest allows it no more than %s": "매니페스트가 허용하는 메모리는 %s까지입니다"

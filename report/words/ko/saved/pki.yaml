@@ -60,7 +60,6 @@
 "%s has an RSA key of %d bits": "%s 인증서의 RSA 키가 %d비트입니다"
 "%s has a DSA key, which Go's TLS does not support": "%s 인증서의 키가 DSA이며, Go의 TLS는 이를 지원하지 않습니다"
 "%s is signed with %s, which Go refuses since 1.18": "%s 인증서가 %s(으)로 서명되어 있으며, Go는 1.18부터 이를 거부합니다"
-
 # kubeconfigs and the kubelet
 "%s is an old copy: its certificate (serial %s) expired %s ago, at %s": "%s은(는) 오래된 사본입니다. 인증서(일련번호 %s)가 %s 전에 만료되었습니다(%s)"
 "%s is an old copy: its certificate (serial %s) ends in %s, at %s": "%s은(는) 오래된 사본입니다. 인증서(일련번호 %s)가 %s 뒤 끝납니다(%s)"
@@ -97,7 +96,6 @@
 "the static pod %s permanently uses %s: %s": "static pod %s이(가) %s을(를) 계속 씁니다. %s"
 "a cluster administrator's credential": "클러스터 관리자의 인증 자료입니다"
 "a credential that bypasses RBAC and that kubeadm writes on the first node only": "RBAC를 우회하는 인증 자료이며, kubeadm은 첫 노드에만 씁니다"
-
 # Processes older than what they use
 "%s was issued at %s, %s after %s started: %s": "%s 인증서가 %s에 발급되었습니다. %s 전에 이미 시작된 프로세스: %s. %s"
 "%s was written at %s, %s after %s started: %s": "%s 파일이 %s에 쓰였습니다. %s 전에 이미 시작된 프로세스: %s. %s"

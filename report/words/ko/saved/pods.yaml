@@ -49,7 +49,6 @@
 "a kubelet of %s still runs it, without a mirror pod in the API": "%s의 kubelet은 아직 실행하지만 API에 mirror pod를 만들지 않습니다"
 "readable by other users of the node: %s": "노드의 다른 사용자가 읽을 수 있는 파일: %s"
 "looser than mode 0600 (directories 0700) and owner root: %s": "모드 0600(디렉터리는 0700), 소유자 root보다 느슨한 파일: %s"
-
 # Flags and what they name
 "kube-apiserver is given an empty --etcd-servers and ends at once": "kube-apiserver의 --etcd-servers가 비어 있어 곧바로 끝납니다"
 "etcd listens for clients on %s": "etcd가 클라이언트를 받는 곳은 %s입니다"
@@ -98,7 +97,6 @@
 "etcd asks peers for a certificate only because --%s is set": "--%s이(가) 설정되어 있어서만 etcd가 피어에 인증서를 요구합니다"
 "--%s is not true and there is no --%s: etcd lets every client in without a certificate": "--%s 값이 true가 아니고 --%s도 없습니다. etcd가 인증서 없는 클라이언트를 모두 들여보냅니다"
 "--%s is not true and there is no --%s: etcd lets every peer in without a certificate": "--%s 값이 true가 아니고 --%s도 없습니다. etcd가 인증서 없는 피어를 모두 들여보냅니다"
-
 # Differences between nodes
 "--%s of %s differs between the nodes: %s": "--%s 플래그(%s)가 노드마다 다릅니다: %s"
 "flags of %s differ between the nodes: %s": "%s의 플래그가 노드마다 다릅니다: %s"
@@ -109,7 +107,6 @@
 "what one API server encrypts, the other may not be able to read": "한 API 서버가 암호화한 것을 다른 API 서버는 읽지 못할 수 있습니다"
 "the audit log depends on the node": "감사 로그가 노드에 따라 달라집니다"
 "requests are judged differently on each node": "요청이 노드마다 다르게 판단됩니다"
-
 # Probes and etcd's authentication
 "%s asks %s, but %s listens on %s": "%s이(가) %s에 묻는데, %s이(가) 듣는 곳은 %s입니다"
 "%s asks %s, where etcd wants a client certificate, which the kubelet has not": "%s이(가) %s에 묻는데, 거기서 etcd는 kubelet에 없는 클라이언트 인증서를 요구합니다"
@@ -125,7 +122,6 @@
 "etcd's authentication is on": "etcd의 인증이 켜져 있음"
 "alarm %s is set": "%s 알람이 켜져 있음"
 "authentication is on in etcd, and it knows no user %s, which is the API server: Kubernetes can neither read nor write": "etcd의 인증이 켜져 있는데 API 서버의 사용자 %s이(가) 없습니다. Kubernetes가 읽지도 쓰지도 못합니다"
-
 # What runs, and how it ended
 "%s (and 1 more difference)": "%s(그 밖에 다른 점 1개)"
 "%s (and %d more differences)": "%s(그 밖에 다른 점 %d개)"

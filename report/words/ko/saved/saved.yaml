@@ -1,4 +1,4 @@
-# Sentences that only reports saved by earlier versions hold.
+# Sentences that only reports of release 000f777 hold.
 "Look for the role binding that is missing, then restart one API server: it makes its own roles and bindings anew at every start, unless they are marked not to be.": "빠진 역할 바인딩을 찾은 뒤 API 서버 하나를 재시작하십시오. API 서버는 따로 막아 두지 않은 한 시작할 때마다 자기 역할과 바인딩을 새로 만듭니다."
 "Look for what stands between: which node holds the virtual address, and whether keepalived, kube-vip or the balancer runs there.": "그 사이에 있는 것을 살펴보십시오. 어느 노드에 가상 주소가 있는지, 거기에서 keepalived, kube-vip, 로드 밸런서가 실행 중인지 보십시오."
 "Until it is back, reach the API server directly: give kubectl this node's own address.": "돌아올 때까지는 kubectl에 이 노드의 주소를 주어 API 서버에 직접 연결하십시오."

@@ -53,7 +53,6 @@
 "with it at least %d of %d voters run, %d needed": "그것까지 투표 멤버 적어도 %d개(전체 %d개)가 실행됩니다. 필요한 수는 %d개입니다"
 "without it kubeadm takes defaults.": "그것이 없으면 kubeadm은 기본값을 씁니다."
 "writes without a new start since %s": "새로 시작하지 않고 %s부터 쓰고 있습니다"
-
 # What shows that a member lives or does not
 "never started: %s": "시작한 적 없음: %s"
 "%s answers for another etcd cluster, %s": "%s이(가) 다른 etcd 클러스터 %s의 것으로 응답합니다"
@@ -61,7 +60,6 @@
 "process etcd runs on %s": "%s에서 etcd 프로세스가 실행 중입니다"
 "container etcd is %s": "etcd 컨테이너 상태: %s"
 "The evidence shows %d etcd clusters": "근거에 etcd 클러스터가 %d개 보입니다"
-
 # Before and after an upgrade, and what follows a choice
 "Settle the incident first (%s), then collect and audit again": "먼저 장애(%s)를 해결한 다음 다시 수집하고 점검하십시오"
 "It begins with: %s": "첫 단계: %s"
@@ -69,7 +67,6 @@
 "To keep %s, use a patch file %s in the --patches directory.": "%s을(를) 유지하려면 --patches 디렉터리의 패치 파일 %s을(를) 쓰십시오."
 "If the restore is wanted: stop the API servers and etcd on every node, point the hostPath of %s at %s, and write the same into etcd.local.dataDir of kubeadm-config.": "복원이 필요한 것이었다면: 모든 노드에서 API 서버와 etcd를 멈추고, %s의 hostPath가 %s을(를) 가리키게 하고, kubeadm-config의 etcd.local.dataDir에도 같은 것을 적으십시오."
 "see first that the other %d voters have quorum.": "먼저 다른 투표 멤버 %d개가 쿼럼을 이루는지 확인하십시오."
-
 # By what a container's last words say, and where kubeadm writes it again
 "Work on a draft: a copy inside the directory would run as a second pod.": "초안 파일에서 작업하십시오. 디렉터리 안의 사본은 두 번째 pod로 실행됩니다."
 "Move it out": "밖으로 옮기십시오"
@@ -80,9 +77,3 @@
 "Remove %s in %s.": "%s 항목을 %s에서 지우십시오."
 "Make the same change in kubeadm-config (%s), or the next kubeadm upgrade undoes it.": "kubeadm-config에서도 똑같이 바꾸십시오(%s). 그러지 않으면 다음 kubeadm upgrade가 되돌립니다."
 "Start kubeadm again with that socket (--cri-socket, or nodeRegistration.criSocket in its configuration file), or remove the other runtime.": "그 소켓을 알려 주고(--cri-socket, 또는 구성 파일의 nodeRegistration.criSocket) kubeadm을 다시 시작하거나 다른 런타임을 제거하십시오."
-"Save a snapshot of every etcd member that still runs, and copy it to another machine.": "아직 실행 중인 모든 etcd 멤버의 스냅샷을 저장하고 다른 머신에 복사하세요."
-"In the file that the error names, change apiVersion to one that this release supports, such as audit.k8s.io/v1 for an audit policy. Keep the file and its flag.": "오류에 나온 파일에서 apiVersion을 이 릴리스가 지원하는 값으로 바꾸세요. 감사 정책이라면 audit.k8s.io/v1입니다. 파일과 플래그는 그대로 두세요."
-"Remove --max-request-bytes to restore etcd's default of 1.5 MiB.": "--max-request-bytes를 삭제하여 etcd의 기본값 1.5 MiB로 되돌리세요."
-"List the alarms. If one is CORRUPT, stop here.": "알람을 조회하세요. CORRUPT 알람이 있으면 여기서 중단하세요."
-"%s The file is %s.": "%s 파일은 %s입니다."
-"Copy the node's etcd data to another machine. Then reset the node and join it to the cluster again.": "노드의 etcd 데이터를 다른 머신에 복사하세요. 그런 다음 노드를 초기화하고 클러스터에 다시 조인하세요."

@@ -41,7 +41,6 @@
 "the etcd database (a snapshot, or member/snap/db when etcd is down)": "etcd 데이터베이스(스냅숏, etcd가 멈췄으면 member/snap/db)"
 "the kubeconfigs under /etc/kubernetes": "/etc/kubernetes 아래의 kubeconfig"
 "certificates under /etc/kubernetes/pki (never the keys)": "/etc/kubernetes/pki 아래의 인증서(개인 키는 절대 아님)"
-
 # Known patterns
 "an etcd credential expired": "etcd 인증서가 만료됨"
 "all certificates of one year expired together": "같은 해의 인증서가 모두 함께 만료됨"
@@ -69,7 +68,6 @@
 "members hold different data": "멤버들의 데이터가 서로 다름"
 "the kubelet is stopped and what it should restart is gone": "kubelet이 멈췄고 다시 시작할 대상도 없음"
 "a certificate has expired": "인증서가 만료됨"
-
 # What can be collected
 "the static-pod directory (/etc/kubernetes/manifests)": "static pod 디렉터리(/etc/kubernetes/manifests)"
 "the kubeadm-config ConfigMap": "ConfigMap kubeadm-config"
