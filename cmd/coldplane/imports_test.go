@@ -5,41 +5,62 @@ import (
 	"errors"
 	"io"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// layers give every package of ours a height; imports go only downwards or
-// stay within a package's own tree.
-var layers = []struct {
-	prefix string
-	height int
-}{
-	{"coldplane/internal/text/lazyregexp", -2}, {"coldplane/internal/text/msg", -1}, {"coldplane/internal/evidence/distro", -1}, {"coldplane/bundle/decode", 0}, {"coldplane/bundle/hostfacts", 0}, {"coldplane/internal/evidence/kine", 0}, {"coldplane/bundle", 1}, {"coldplane/report", 2},
-	{"coldplane/internal/model/component", 3}, {"coldplane/internal/model/reason", 3}, {"coldplane/internal/evidence/layout", 3},
-	{"coldplane/cmd/coldplane/internal/kubeadmconfig/kubeadmedit", 3}, {"coldplane/cmd/coldplane/internal/timeline", 3}, {"coldplane/internal/advice/shell", 4}, {"coldplane/internal/advice/look", 5}, {"coldplane/internal/advice/recovery", 6},
-	{"coldplane/collect", 4}, {"coldplane/analyze", 4}, {"coldplane/internal/model/blame", 6},
-	{"coldplane/cmd/coldplane/internal/get/kubetable", 0}, {"coldplane/cmd/coldplane/internal/inspect/nested", 2}, {"coldplane/internal/evidence/auditlog", 2}, {"coldplane/cmd/coldplane/internal/plaintext", 3}, {"coldplane/cmd/coldplane/internal/audit/auditview", 6}, {"coldplane/cmd/coldplane/internal/etcd/etcdview", 6}, {"coldplane/cmd/coldplane/internal/diff/statediff", 6}, {"coldplane/internal/model/dbcheck", 7}, {"coldplane/cmd/coldplane/internal/kubeadmconfig", 6},
-	{"coldplane/cmd/coldplane/internal/get/resources", 5}, {"coldplane/cmd/coldplane/internal/serve/apiserver", 6}, {"coldplane/cmd/coldplane/internal/get/kubeget", 6},
-	{"coldplane/internal/evidence/helm", 2},
-	{"coldplane/cmd/coldplane/internal/fleet", 7}, {"coldplane/cmd/coldplane/internal/fleet/fleetreport", 8}, {"coldplane/internal/text/htmlpage", 1},
-	{"coldplane/internal/evidence/kine/kinetest", 5}, {"coldplane/rules", 7}, {"coldplane/cmd", 9}, {"coldplane/internal", 10},
+// A layer is a set of directory trees. Its packages import each other and the layers before it.
+type layer struct {
+	name  string
+	trees []string
 }
 
-func height(pkg string) (h int, tree string) {
-	best := ""
-	if pkg == "coldplane/internal/model/health" || pkg == "coldplane/internal/model/activity" || pkg == "coldplane/internal/model/kinedb" || pkg == "coldplane/internal/model/audittrail" { // a fact that is not offered to other programs
-		pkg = "coldplane/analyze"
+// layers are the picture in docs/architecture.md, from the bottom.
+var layers = []layer{
+	{"text", []string{"internal/text"}},
+	{"decoders", []string{"bundle/decode", "bundle/hostfacts"}},
+	{"bundle", []string{"bundle"}},
+	{"evidence", []string{"internal/evidence"}},
+	{"report", []string{"report"}},
+	{"vocabulary", []string{"internal/model/component", "internal/model/reason"}},
+	{"facts", []string{"analyze", "internal/model"}},
+	{"advice", []string{"internal/advice", "internal/model/blame"}},
+	{"rules", []string{"rules"}},
+	{"collector", []string{"collect"}},
+	{"commands", []string{"cmd"}},
+	{"tools", []string{"internal/tools"}},
+}
+
+// ceilings name the highest other layer that a layer may import, where that is not the one before it.
+var ceilings = map[string]string{"collector": "evidence"}
+
+func named(name string) int {
+	return slices.IndexFunc(layers, func(l layer) bool { return l.name == name })
+}
+
+// layerOf returns the index of the layer with the narrowest tree that holds a package, or -1.
+// A package of helpers for tests, such as storetest, is a tool wherever it is.
+func layerOf(pkg string) (index int) {
+	if strings.HasSuffix(pkg, "test") {
+		return named("tools")
 	}
-	if pkg == "coldplane/cmd/coldplane/internal/rules/userrules" {
-		pkg = "coldplane/rules"
-	}
-	for _, l := range layers {
-		if (pkg == l.prefix || strings.HasPrefix(pkg, l.prefix+"/")) && len(l.prefix) > len(best) {
-			best, h = l.prefix, l.height
+	index, narrowest := -1, ""
+	for i, l := range layers {
+		for _, tree := range l.trees {
+			if strings.HasPrefix(pkg+"/", "coldplane/"+tree+"/") && len(tree) > len(narrowest) {
+				index, narrowest = i, tree
+			}
 		}
 	}
-	return h, best
+	return index
+}
+
+func mayImport(from, to int) bool {
+	if ceiling, ok := ceilings[layers[from].name]; ok {
+		return to == from || to <= named(ceiling)
+	}
+	return to <= from
 }
 
 type listed struct {
@@ -52,7 +73,7 @@ func list(t *testing.T, args ...string) []listed {
 	t.Helper()
 	out, err := exec.Command("go", append([]string{"list", "-json=ImportPath,Imports,Deps"}, args...)...).Output()
 	if err != nil {
-		t.Skipf("the go command cannot list packages here: %v", err)
+		t.Fatalf("go list: %v", err)
 	}
 	var ps []listed
 	dec := json.NewDecoder(strings.NewReader(string(out)))
@@ -69,25 +90,21 @@ func list(t *testing.T, args ...string) []listed {
 
 func TestImportDirection(t *testing.T) {
 	for _, p := range list(t, "coldplane/...") {
-		h, tree := height(p.ImportPath)
-		if tree == "" {
-			t.Errorf("%s is in no layer: add it to the design and to this test", p.ImportPath)
+		from := layerOf(p.ImportPath)
+		if from < 0 {
+			t.Errorf("%s is in no layer: docs/architecture.md says where it belongs", p.ImportPath)
 			continue
 		}
 		for _, imp := range p.Imports {
-			if !strings.HasPrefix(imp, "coldplane/") {
+			to := layerOf(imp)
+			if to < 0 || !strings.HasPrefix(imp, "coldplane/") {
 				continue
 			}
-			ih, itree := height(imp)
-			if ih > h || ih == h && itree != tree {
-				t.Errorf("%s imports %s: against the direction", p.ImportPath, imp)
+			if !mayImport(from, to) {
+				t.Errorf("%s (%s) imports %s (%s)", p.ImportPath, layers[from].name, imp, layers[to].name)
 			}
-		}
-		if tree == "coldplane/bundle/decode" {
-			for _, imp := range p.Imports {
-				if _, tree := height(imp); strings.HasPrefix(imp, "coldplane/") && tree != "coldplane/bundle/decode" && tree != "coldplane/internal/text/lazyregexp" {
-					t.Errorf("%s imports %s: decoders import nothing of ours", p.ImportPath, imp)
-				}
+			if from == named("decoders") && to != from && imp != "coldplane/internal/text/lazyregexp" {
+				t.Errorf("%s imports %s: decoders import nothing of ours", p.ImportPath, imp)
 			}
 		}
 	}
@@ -98,7 +115,7 @@ func TestImportDirection(t *testing.T) {
 func TestCollectorStaysSmall(t *testing.T) {
 	ps := list(t, "coldplane/collect/...")
 	if len(ps) == 0 {
-		t.Skip("there is no collector yet")
+		t.Fatal("no packages")
 	}
 	for _, p := range ps {
 		for _, d := range p.Deps {
