@@ -57,12 +57,12 @@ lint:
 	$(GO) mod tidy -diff
 
 # No importable package has changed in a way that breaks programs written against
-# COMPAT_BASE. Needs that commit in the clone.
-COMPAT_BASE := 000f7772d47b8073d705f1db8ae24eb007c5d489
-APIDIFF     := golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
+# one of RELEASES. Needs those commits in the clone.
+RELEASES := 000f7772d47b8073d705f1db8ae24eb007c5d489 c12b6eab5933fd19b7d132db115ad10bd8a2b906
+APIDIFF  := golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 .PHONY: compat
 compat:
-	@GO=$(GO) TAGS=$(TAGS) scripts/compat $(COMPAT_BASE) $(APIDIFF)
+	@GO=$(GO) TAGS=$(TAGS) scripts/compat $(APIDIFF) $(RELEASES)
 
 # Every fuzz target for FUZZTIME each, with the processor time that it had.
 # ONLY=redact narrows it to packages or targets of such a name.

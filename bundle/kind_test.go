@@ -6,13 +6,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"coldplane/internal/tools/testenv"
 )
 
 // What a report tells people to pack with tar is packed, and opens.
 func TestTarCommandsPack(t *testing.T) {
-	if _, err := exec.LookPath("tar"); err != nil {
-		t.Skip("no tar here")
-	}
+	testenv.Tool(t, "tar")
 	root, err := filepath.Abs("../testdata/incident/nodes/cp1")
 	if err != nil {
 		t.Fatal(err)

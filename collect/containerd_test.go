@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"coldplane/collect/containerdtest"
+	"coldplane/internal/tools/testenv"
 )
 
 // A real containerd with a running and a failed container: it is asked over its
@@ -20,12 +21,12 @@ import (
 func TestRealContainerd(t *testing.T) {
 	c, err := containerdtest.Start(t, "")
 	if err != nil {
-		t.Skip(err)
+		testenv.Missing(t, "%v", err)
 	}
 	n := newTree(t)
 	logs := filepath.Join(n.dir, "var/log/pods/kube-system_kube-apiserver-cp1_0123456789abcdef")
 	if err := c.Pod("kube-apiserver-cp1", logs, map[string][]string{"kube-apiserver": {"--advertise-address=10.0.0.1", "--token=CaNaRy-argument"}, "init": {"fail"}}); err != nil {
-		t.Skip(err)
+		testenv.Missing(t, "%v", err)
 	}
 	if err := c.Ended("init"); err != nil {
 		t.Fatal(err)
@@ -81,9 +82,8 @@ func TestRealContainerd(t *testing.T) {
 // installed: the same fields with the same values, fewer of them.
 func compareWithCrictl(t *testing.T, sock string, got map[string]string) {
 	t.Helper()
-	bin, err := exec.LookPath("crictl")
-	if err != nil {
-		t.Log("not compared with crictl, which is not installed here")
+	bin := testenv.OptionalTool(t, "crictl")
+	if bin == "" {
 		return
 	}
 	for p, text := range got {

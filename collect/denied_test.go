@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"coldplane/bundle/archive"
+	"coldplane/internal/tools/testenv"
 )
 
 // Files and directories that may not be read are noted one by one; what lies
@@ -41,7 +42,7 @@ func TestDeniedFiles(t *testing.T) {
 	defer runtime.UnlockOSThread()
 	if os.Geteuid() == 0 {
 		if err := unix.Setfsuid(65534); err != nil {
-			t.Skipf("cannot become another user: %v", err)
+			testenv.Missing(t, "cannot become another user: %v", err)
 		}
 		defer unix.Setfsuid(0) //nolint:errcheck // back to what it was
 	}

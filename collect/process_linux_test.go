@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"coldplane/internal/tools/testenv"
 )
 
 func TestForeign(t *testing.T) {
@@ -26,7 +28,7 @@ func TestForeign(t *testing.T) {
 
 func TestChildInItsOwnSessionIsKilled(t *testing.T) {
 	if _, err := findProgram("setsid"); err != nil {
-		t.Skip("no setsid here")
+		testenv.Missing(t, "no setsid here")
 	}
 	out, _ := command(t.Context(), 30, 20, "sh", "-c", `setsid sh -c 'printf "%-30s" $$; exec sleep 60' & wait`)
 	for range 500 {

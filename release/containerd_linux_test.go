@@ -19,15 +19,15 @@ type containerd struct{ dir string }
 func startContainerd(t *testing.T) containerd {
 	t.Helper()
 	if os.Geteuid() != 0 {
-		t.Skip("starting containerd needs root")
+		missing(t, "starting containerd needs root")
 	}
 	for _, program := range []string{"containerd", "ctr", "runc"} {
 		if _, err := exec.LookPath(program); err != nil {
-			t.Skipf("%s is not installed here", program)
+			missing(t, "%s is not installed here", program)
 		}
 	}
 	if out, err := exec.Command("unshare", "--mount", "--net", "--pid", "--fork", "true").CombinedOutput(); err != nil {
-		t.Skipf("containers need namespaces: %v: %s", err, out)
+		missing(t, "containers need namespaces: %v: %s", err, out)
 	}
 	c := containerd{must(os.MkdirTemp("", "ctr"))} // a socket's path is short
 	t.Cleanup(func() { os.RemoveAll(c.dir) })

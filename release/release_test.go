@@ -40,11 +40,20 @@ func put(t *testing.T, file string, data []byte) {
 	}
 }
 
-// output runs a program in dir, and skips the test if there is no such program.
+// missing ends a test that cannot run on this machine. In CI that is a failure.
+func missing(t *testing.T, format string, args ...any) {
+	t.Helper()
+	if os.Getenv("COLDPLANE_CI") != "" {
+		t.Fatalf("CI must be able to run this test: "+format, args...)
+	}
+	t.Skipf(format, args...)
+}
+
+// output runs a program in dir.
 func output(t *testing.T, dir, program string, args ...string) string {
 	t.Helper()
 	if _, err := exec.LookPath(program); err != nil && !filepath.IsAbs(program) {
-		t.Skipf("%s is not installed here", program)
+		missing(t, "%s is not installed here", program)
 	}
 	c := exec.Command(program, args...)
 	c.Dir = dir

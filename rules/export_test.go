@@ -19,6 +19,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/bundletest"
 	"coldplane/internal/model/health"
+	"coldplane/internal/tools/testenv"
 	"coldplane/report"
 )
 
@@ -87,10 +88,7 @@ func TestForeignExports(t *testing.T) {
 			"3 etcd up restarts=0", "3 kube-controller-manager up restarts=0", "3 endpoints healthy=true"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			input := "../../shared/foreign/" + name + ".tar.zst"
-			if _, err := os.Stat(input); err != nil {
-				t.Skip(err)
-			}
+			input := testenv.Shared(t, "foreign/"+name+".tar.zst")
 			got := exportSummary(t, input)
 			for _, line := range want {
 				if !slices.Contains(got, line) {

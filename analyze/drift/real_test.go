@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/analyzetest"
 	"coldplane/analyze/drift"
 	"coldplane/bundle"
+	"coldplane/internal/tools/testenv"
 )
 
 // TestOracle: a node with the manifests that kubeadm wrote for a configuration
@@ -66,10 +67,7 @@ func TestOracle(t *testing.T) {
 // TestUntouched: manifests that kubeadm 1.30, 1.35 and 1.37 wrote show no hand
 // edit. The trees lie beside the repository.
 func TestUntouched(t *testing.T) {
-	root := filepath.Join("..", "..", "..", "shared", "real")
-	if _, err := os.Stat(root); err != nil {
-		t.Skip("no real trees beside the repository")
-	}
+	root := testenv.Shared(t, "real")
 	minors := map[int]bool{}
 	for _, name := range []string{"tree-v130", "tree-v135", "tree-single", "tree-ha-merged", "tree-ext-cp1", "tree-pki-ecdsa"} {
 		set, err := bundle.Open(t.Context(), []string{filepath.Join(root, name+".tar.zst")}, bundle.Options{SpoolDir: t.TempDir()})

@@ -9,10 +9,8 @@ import (
 	"testing"
 
 	"coldplane/bundle/bundletest"
+	"coldplane/internal/tools/testenv"
 )
-
-// realDir holds evidence taken from real clusters beside the repository.
-const realDir = "../../../shared/real"
 
 // truth is what an independent program counted in a snapshot.
 type truth struct {
@@ -36,9 +34,10 @@ type truth struct {
 
 // TestTruth compares every figure of the reference counts beside the real cases.
 func TestTruth(t *testing.T) {
+	realDir := testenv.Shared(t, "real")
 	list, _ := filepath.Glob(filepath.Join(realDir, "*.truth.json"))
 	if len(list) == 0 {
-		t.Skip("no real cases here")
+		t.Fatal("no reference counts")
 	}
 	done := 0
 	for _, path := range list {

@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/pki"
 	"coldplane/analyze/pki/pkitest"
 	"coldplane/bundle/decode/spki"
+	"coldplane/internal/tools/testenv"
 )
 
 // tree makes a generated single-node tree.
@@ -43,10 +44,7 @@ const dir = "etc/kubernetes/pki/"
 // for chains right, wrong, of the same name, through intermediates, and with a
 // bundle of CAs.
 func TestVerifyAgainstOpenSSL(t *testing.T) {
-	openssl, err := exec.LookPath("openssl")
-	if err != nil {
-		t.Skip("no openssl on this machine")
-	}
+	openssl := testenv.Tool(t, "openssl")
 	for name, c := range map[string]struct {
 		spec, leaf, ca string
 		want           bool
@@ -99,10 +97,7 @@ func TestVerifyAgainstOpenSSL(t *testing.T) {
 // TestNamesAgainstOpenSSL compares the alternative names and dates we show
 // with those openssl prints.
 func TestNamesAgainstOpenSSL(t *testing.T) {
-	openssl, err := exec.LookPath("openssl")
-	if err != nil {
-		t.Skip("no openssl on this machine")
-	}
+	openssl := testenv.Tool(t, "openssl")
 	files := tree(t, "etcd/server san+=2001:db8::7,*.etcd.example")
 	for _, leaf := range []string{"apiserver", "etcd/server", "etcd/peer"} {
 		data := files[dir+leaf+".crt"]

@@ -9,18 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"coldplane/internal/tools/testenv"
 	"coldplane/report"
 )
-
-// sharedInput is the path of an input below ../shared; the test is skipped without it.
-func sharedInput(t *testing.T, name string) string {
-	t.Helper()
-	p := "../../../shared/" + name
-	if _, err := os.Stat(p); err != nil {
-		t.Skip("no " + name + " in ../shared")
-	}
-	return p
-}
 
 // advice is the text and the commands of the steps of a rule, or of all rules for "".
 func advice(t *testing.T, rule string, args ...string) string {
@@ -78,13 +69,13 @@ func TestAdvice(t *testing.T) {
 		{"foreign/etcd35-three-members.tar.zst", "", `No other action is needed`, `member remove`},
 	} {
 		t.Run(c.input+"/"+c.rule, func(t *testing.T) {
-			expectText(t, advice(t, c.rule, sharedInput(t, c.input)), c.want, c.not)
+			expectText(t, advice(t, c.rule, testenv.Shared(t, c.input)), c.want, c.not)
 		})
 	}
 }
 
 func TestAdviceRenewalRestartsEveryPod(t *testing.T) {
-	got := advice(t, "PKI101", sharedInput(t, "advice/stale.tar.zst"), "--as-of", "2029-01-01T00:00:00Z")
+	got := advice(t, "PKI101", testenv.Shared(t, "advice/stale.tar.zst"), "--as-of", "2029-01-01T00:00:00Z")
 	expectText(t, got, `cp -pRL [^\n]*/etc/kubernetes/pki [^\n]*&&\nkubeadm certs renew all.*\(etcd\|kube-apiserver\|kube-controller-manager\)`, "")
 }
 
@@ -96,7 +87,7 @@ func TestAdviceKubeadmConfig(t *testing.T) {
 		{"datadir", `dataDir: /data/etcd`, "rebuilt from the node's files"},
 	} {
 		t.Run(c.input, func(t *testing.T) {
-			_, out, errs := command(t, "kubeadm-config", sharedInput(t, "advice/"+c.input+".tar.zst"))
+			_, out, errs := command(t, "kubeadm-config", testenv.Shared(t, "advice/"+c.input+".tar.zst"))
 			expectText(t, out, c.want, `v1\.33`)
 			expectText(t, errs, c.warning, "error")
 		})
@@ -105,8 +96,8 @@ func TestAdviceKubeadmConfig(t *testing.T) {
 
 func TestAdviceRestoresK3sWithK3s(t *testing.T) {
 	root := t.TempDir()
-	if out, err := exec.CommandContext(t.Context(), "tar", "-C", root, "-xf", sharedInput(t, "advice/k3s.tar.zst")).CombinedOutput(); err != nil {
-		t.Skipf("needs tar with zstd: %s", out)
+	if out, err := exec.CommandContext(t.Context(), "tar", "-C", root, "-xf", testenv.Shared(t, "advice/k3s.tar.zst")).CombinedOutput(); err != nil {
+		testenv.Missing(t, "needs tar with zstd: %s", out)
 	}
 	_, out, _ := command(t, "verify", filepath.Join(root, "var/lib/rancher/k3s/server/db/snapshots/on-demand-srv1-1"))
 	expectText(t, out, `token.*--cluster-reset-restore-path`, `/var/lib/etcd`)

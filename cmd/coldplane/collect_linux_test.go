@@ -18,6 +18,7 @@ import (
 
 	"coldplane/bundle/archive"
 	"coldplane/collect"
+	"coldplane/internal/tools/testenv"
 	"coldplane/internal/tools/torture"
 )
 
@@ -194,7 +195,7 @@ func TestSmallDisk(t *testing.T) {
 	bin, root := program(t), nodeTree(t, "cp1")
 	dir := t.TempDir()
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=2m"); err != nil {
-		t.Skipf("cannot mount a small tmpfs: %v", err)
+		testenv.Missing(t, "cannot mount a small tmpfs: %v", err)
 	}
 	defer func() {
 		if err := syscall.Unmount(dir, 0); err != nil {
@@ -223,12 +224,10 @@ func TestSmallDisk(t *testing.T) {
 // Three nodes over the system's ssh, one of which fails.
 func TestNodesOverSSH(t *testing.T) {
 	if _, err := exec.LookPath("sudo"); err != nil && os.Geteuid() != 0 {
-		t.Skip("not root, and sudo, with which a collection over ssh becomes root, is not installed here")
+		testenv.Missing(t, "not root, and sudo, with which a collection over ssh becomes root, is not installed here")
 	}
 	bin := program(t)
-	if _, err := exec.LookPath("ssh"); err != nil {
-		t.Skip("no ssh client here")
-	}
+	testenv.Tool(t, "ssh")
 	srv := startSSH(t)
 	roots := t.TempDir()
 	for _, n := range []string{"cp1", "cp2"} {
@@ -282,16 +281,13 @@ var (
 
 // A collection writes nothing but its output and an unlinked spool file.
 func TestWritesNothingElse(t *testing.T) {
-	strace, err := exec.LookPath("strace")
-	if err != nil {
-		t.Skip("no strace here")
-	}
+	strace := testenv.Tool(t, "strace")
 	bin, root, dir := program(t), nodeTree(t, "cp1"), t.TempDir()
 	trace := filepath.Join(t.TempDir(), "trace")
 	out, err := exec.Command(strace, "-f", "-qq", "-o", trace, "-e", "trace=open,openat,openat2,creat,mkdir,mkdirat,rename,renameat,renameat2,unlink,unlinkat,link,linkat,symlink,symlinkat,truncate,chmod,fchmodat,chown,fchownat,mknod,mknodat,utimensat",
 		bin, "collect", "--root", root, "-o", filepath.Join(dir, "b.tar.zst"), "--rate", "0", "--reserve", "0").CombinedOutput()
 	if err != nil {
-		t.Skipf("cannot trace here: %v: %s", err, out)
+		testenv.Missing(t, "cannot trace here: %v: %s", err, out)
 	}
 	b, err := os.ReadFile(trace)
 	if err != nil {

@@ -5,31 +5,52 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"coldplane/internal/tools/testenv"
 	"coldplane/report"
 	"coldplane/report/formats"
 )
 
-// compatFile is the path of something that users stored with commit 000f777.
-func compatFile(t *testing.T, name string) string {
-	t.Helper()
-	const dir = "../../../shared/compat"
-	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
-		t.Skip("no stored files at ../shared/compat")
+// releasedDir has a directory for each of the releases, written by scripts/record-release.
+const releasedDir = "../../testdata/released"
+
+var releases = []string{"000f777", "c12b6eab"}
+
+// forStored runs a test on each directory of files that a release wrote: ours, and those that
+// users stored. file returns the path of a name in it, or "" if that release has none.
+func forStored(t *testing.T, test func(t *testing.T, file func(name string) string)) {
+	run := func(name string, dir func(*testing.T) string) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			dir := dir(t)
+			test(t, func(name string) string {
+				if _, err := os.Stat(filepath.Join(dir, name)); err != nil {
+					return ""
+				}
+				return filepath.Join(dir, name)
+			})
+		})
 	}
-	return filepath.Join(dir, name)
+	for _, release := range releases {
+		run(release, func(*testing.T) string { return filepath.Join(releasedDir, release) })
+	}
+	for _, dir := range []string{"compat", "compat/c12b6eab"} {
+		run("shared/"+dir, func(t *testing.T) string { return testenv.Shared(t, dir) })
+	}
 }
 
-// Every command and flag of 000f777 is still accepted, if only as an alias or hidden.
-func TestCompatFlags(t *testing.T) {
-	list := strings.TrimSpace(string(readFile(t, compatFile(t, "flags.txt"))))
+// Every command and flag of a release is still accepted, if only as an alias or hidden.
+func TestCompatFlags(t *testing.T) { forStored(t, compatFlags) }
+
+func compatFlags(t *testing.T, file func(string) string) {
+	list := strings.TrimSpace(string(readFile(t, file("flags.txt"))))
 	for _, line := range strings.Split(list, "\n") {
 		name, flags, ok := strings.Cut(line, ":")
 		if !ok {
@@ -50,13 +71,49 @@ func TestCompatFlags(t *testing.T) {
 	}
 }
 
-// What users stored with 000f777 opens whole.
-func TestCompatStored(t *testing.T) {
-	saved, full := compatFile(t, "report.json"), compatFile(t, "bundle.tar.zst")
+// CSV columns are only appended, and names are printed as they were.
+func TestCompatScriptOutput(t *testing.T) {
+	for _, release := range releases {
+		dir := filepath.Join(releasedDir, release)
+		for line := range strings.Lines(string(readFile(t, filepath.Join(dir, "script-output.txt")))) {
+			words, want, _ := strings.Cut(strings.TrimSpace(line), " => ")
+			args := strings.Fields(words)
+			for i, arg := range args {
+				if i > 0 && slices.Contains([]string{"report.json", "bundle.tar.zst", "fleet"}, arg) {
+					args[i] = filepath.Join(dir, arg)
+				}
+			}
+			_, out, errs := command(t, args...)
+			got, _, _ := strings.Cut(strings.ReplaceAll(out, "\r", ""), "\n")
+			if got != want && !strings.HasPrefix(got, want+",") {
+				t.Errorf("%s: %s begins with %q, and began with %q: %s", release, words, got, want, errs)
+			}
+		}
+	}
+}
+
+// What users stored with a release opens whole.
+func TestCompatStored(t *testing.T) { forStored(t, compatStored) }
+
+func compatStored(t *testing.T, file func(string) string) {
+	saved, full := file("report.json"), file("bundle.tar.zst")
 	then := parseReport(t, readFile(t, saved))
+	// stored runs a subtest on a file, if this release has it.
+	stored := func(name string, test func(t *testing.T, path string)) {
+		if path := file(name); path != "" {
+			t.Run(name, func(t *testing.T) { test(t, path) })
+		}
+	}
+	var asThen []string
+	if dir := file("rules"); dir != "" {
+		asThen = []string{"--rules-dir", dir}
+	}
+	if then.AsOfSource == "given" {
+		asThen = append(asThen, "--as-of", then.AsOf.Format(time.RFC3339))
+	}
 	analyzed := func(t *testing.T, args ...string) *report.Report {
 		t.Helper()
-		code, out, errs := command(t, append([]string{"analyze", "--fail-on", "none", "-o", "json"}, args...)...)
+		code, out, errs := command(t, slices.Concat([]string{"analyze", "--fail-on", "none", "-o", "json"}, asThen, args)...)
 		if code != exitOK {
 			t.Fatalf("analyze %q: exit %d: %s", args, code, errs)
 		}
@@ -73,8 +130,7 @@ func TestCompatStored(t *testing.T) {
 	}
 
 	for _, name := range []string{"bundle.tar.zst", "summary.tar.gz"} {
-		t.Run(name, func(t *testing.T) {
-			p := compatFile(t, name)
+		stored(name, func(t *testing.T, p string) {
 			if code, out, errs := command(t, "verify", p); code != exitOK || !strings.Contains(out, ": intact") {
 				t.Errorf("verify: exit %d: %s%s", code, out, errs)
 			}
@@ -88,10 +144,10 @@ func TestCompatStored(t *testing.T) {
 		})
 	}
 
-	t.Run("scrubbed.db.zst", func(t *testing.T) {
+	stored("scrubbed.db.zst", func(t *testing.T, p string) {
 		// It is the database of the bundle, with the same keys and revisions.
 		want, _ := report.Fact[[]report.Store](then, report.FactStore)
-		got, _ := report.Fact[[]report.Store](analyzed(t, compatFile(t, "scrubbed.db.zst")), report.FactStore)
+		got, _ := report.Fact[[]report.Store](analyzed(t, p), report.FactStore)
 		if len(got) != 1 || len(want) != 1 {
 			t.Fatalf("%d stores, the stored report has %d", len(got), len(want))
 		}
@@ -101,11 +157,29 @@ func TestCompatStored(t *testing.T) {
 		}
 	})
 
-	t.Run("coldplane.yaml", func(t *testing.T) {
+	stored("coldplane.yaml", func(t *testing.T, p string) {
 		asked := func(x report.Result) bool { return x.Rule == "PKI207" }
-		r := analyzed(t, full, "--config", compatFile(t, "coldplane.yaml"))
+		r := analyzed(t, full, "--config", p)
 		if !slices.ContainsFunc(then.Results, asked) || slices.ContainsFunc(r.Results, asked) {
 			t.Error("the file no longer leaves out PKI207")
+		}
+	})
+
+	stored("rules", func(t *testing.T, p string) {
+		if code, out, errs := command(t, "rules", "test", p); code != exitOK {
+			t.Errorf("rules test: exit %d: %s%s", code, out, errs)
+		}
+	})
+
+	stored("fleet", func(t *testing.T, p string) {
+		results, _ := filepath.Glob(filepath.Join(p, "*.json"))
+		code, out, errs := command(t, "fleet", "report", p, "--exit-zero", "-o", "csv")
+		if code != exitOK || strings.Count(out, "\n") != 1+len(results) || !strings.Contains(out, "nothing recognized") {
+			t.Errorf("fleet report of %d results: exit %d: %s%s", len(results), code, out, errs)
+		}
+		// A release that has fleets also collects audit logs.
+		if code, out, errs := command(t, "audit", full, "-o", "csv"); code != exitOK || strings.Count(out, "\n") < 2 {
+			t.Errorf("audit: exit %d: %s%s", code, out, errs)
 		}
 	})
 

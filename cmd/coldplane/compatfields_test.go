@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"encoding"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -32,6 +33,12 @@ var compatFacts = map[string]reflect.Type{
 // JSON fields are only added. The types are compared, not a sample of output, which
 // would lack the optional fields that happen to be empty in it.
 func TestCompatJSONFields(t *testing.T) {
+	for _, release := range releases {
+		typeShapes().keep(t, filepath.Join(releasedDir, release, "json-fields.txt"))
+	}
+}
+
+func typeShapes() jsonShapes {
 	now := jsonShapes{}
 	now.add("report", reflect.TypeFor[report.Report](), false, nil)
 	now.add("diff", reflect.TypeFor[report.Diff](), false, nil)
@@ -39,7 +46,7 @@ func TestCompatJSONFields(t *testing.T) {
 	for key, typ := range compatFacts {
 		now.add("report.facts."+key, typ, true, nil)
 	}
-	now.keep(t, "testdata/json-fields-000f777.txt")
+	return now
 }
 
 // keep checks that every field in a file of recorded shapes is still there, with no other

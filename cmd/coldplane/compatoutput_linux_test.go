@@ -3,7 +3,10 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"maps"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -13,8 +16,8 @@ import (
 	"coldplane/bundle/decode/walframe/walframetest"
 )
 
-// jsonCommands are the command lines whose output was recorded with commit 000f777, by the
-// name that their fields have in the record. $MADE is the directory of compatInputs.
+// jsonCommands are the command lines whose output is recorded for a release, by the name that
+// their fields have in the record. $MADE is the directory of compatInputs.
 var jsonCommands = map[string][]string{
 	"status": {"etcd status $NODES --second-opinion on", "etcd status $BUNDLE", "etcd status $MADE/a.db $MADE/b.db",
 		"etcd status $MADE/holed.db $MADE/rootless.db $MADE/stub.db"},
@@ -30,16 +33,53 @@ var jsonCommands = map[string][]string{
 	"rules":   {"rules"},
 	"certs":   {"certs $BUNDLE"},
 	"diff":    {"diff $NODES/nodes/cp1 $NODES/nodes/cp2"},
+
+	// Since c12b6eab:
+	"audit":     {"audit $STORED/bundle.tar.zst"},
+	"audit-top": {"audit $STORED/bundle.tar.zst --top user"},
+	"timeline":  {"timeline $NODES"},
+	"fleet":     {"fleet report $STORED/fleet"},
 }
 
 // JSON fields are only added, also by the commands whose output has no exported type.
 func TestCompatJSONOutput(t *testing.T) {
-	printedShapes(t, program(t)).keep(t, "testdata/json-output-000f777.txt")
+	now := printedShapes(t, program(t))
+	for _, release := range releases {
+		now.keep(t, filepath.Join(releasedDir, release, "json-output.txt"))
+	}
+}
+
+// TestRecordJSON is a step of scripts/record-release. The types are those of the working tree.
+func TestRecordJSON(t *testing.T) {
+	dir := os.Getenv("COLDPLANE_RECORD")
+	if dir == "" {
+		t.Skip("only scripts/record-release starts it")
+	}
+	for name, shapes := range map[string]func() jsonShapes{
+		"json-fields.txt": typeShapes,
+		"json-output.txt": func() jsonShapes { return printedShapes(t, os.Getenv("COLDPLANE_RECORD_BINARY")) },
+	} {
+		file := filepath.Join(dir, name)
+		if _, err := os.Stat(file); err == nil {
+			continue
+		}
+		now := shapes()
+		text := "# PATH TYPE... [optional] [null]. No line is ever changed or removed.\n"
+		for _, path := range slices.Sorted(maps.Keys(now)) {
+			if !strings.Contains(path, " ") { // the key of a map, and no field
+				text += path + " " + strings.Join(now[path], " ") + "\n"
+			}
+		}
+		if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		now.keep(t, file)
+	}
 }
 
 // printedShapes runs jsonCommands. A field is optional if some object in its place lacks it.
 func printedShapes(t *testing.T, exe string) jsonShapes {
-	places := strings.NewReplacer("$NODES", incident, "$BUNDLE", "../../testdata/golden/bundle-1.tar.zst", "$MADE", compatInputs(t))
+	places := strings.NewReplacer("$NODES", incident, "$BUNDLE", "../../testdata/golden/bundle-1.tar.zst", "$STORED", releasedDir+"/c12b6eab", "$MADE", compatInputs(t))
 	shapes := jsonShapes{}
 	for name, lines := range jsonCommands {
 		var outputs []any

@@ -14,6 +14,7 @@ import (
 	"filippo.io/age"
 
 	"coldplane/cmd/coldplane/confine"
+	"coldplane/internal/tools/testenv"
 	"coldplane/internal/tools/torture/hostile"
 )
 
@@ -35,7 +36,7 @@ func tarOf(t *testing.T, dir, recipient string) string {
 	t.Helper()
 	name := filepath.Join(t.TempDir(), "node.tar")
 	if out, err := exec.Command("tar", "-C", dir, "-cf", name, ".").CombinedOutput(); err != nil {
-		t.Skipf("no tar here: %v: %s", err, out)
+		testenv.Missing(t, "no tar here: %v: %s", err, out)
 	}
 	if recipient == "" {
 		return name
@@ -175,7 +176,7 @@ func testConfinedLimits(t *testing.T, bin string) {
 		t.Fatal(err)
 	}
 	if err := os.Truncate(big, 60<<30+2048); err != nil {
-		t.Skipf("no sparse files here: %v", err)
+		testenv.Missing(t, "no sparse files here: %v", err)
 	}
 	code, _, errs = runProgram(t, exec.Command(bin, "analyze", big, "--limit", "cpu=1s", "--limit", "entry-bytes=100GiB", "--limit", "archive-bytes=100GiB"))
 	if code != exitFailure || !strings.Contains(errs, "cpu limit is 1s") {
@@ -189,9 +190,7 @@ var opened = regexp.MustCompile(`\b(?:openat|open|creat|mkdirat|mkdir|symlinkat|
 // own scratch directory, under a kernel without any network too.
 func testConfinedTouchesNothingElse(t *testing.T, bin string) {
 	for _, need := range []string{"strace", "unshare"} {
-		if _, err := exec.LookPath(need); err != nil {
-			t.Skipf("%s is missing", need)
-		}
+		testenv.Tool(t, need)
 	}
 	dir, temp := t.TempDir(), t.TempDir()
 	trace := filepath.Join(t.TempDir(), "trace")
@@ -201,7 +200,7 @@ func testConfinedTouchesNothingElse(t *testing.T, bin string) {
 	c.Env = append(os.Environ(), "TMPDIR="+temp)
 	if code, _, errs := runProgram(t, c); code != exitOK {
 		if strings.Contains(errs, "unshare") || strings.Contains(errs, "ptrace") || strings.Contains(errs, "PTRACE") {
-			t.Skipf("namespaces or tracing are missing: %s", errs)
+			testenv.Missing(t, "namespaces or tracing are missing: %s", errs)
 		}
 		t.Fatalf("exit %d: %s", code, errs)
 	}
@@ -239,7 +238,7 @@ func scratchRelative(call string) bool {
 func TestPolicyIsEnforced(t *testing.T) {
 	if os.Getenv("COLDPLANE_ENTER") == "" {
 		if confine.Supported().ABI <= 0 {
-			t.Skip("Landlock is missing in this kernel")
+			testenv.Missing(t, "Landlock is missing in this kernel")
 		}
 		exe, err := os.Executable()
 		if err != nil {

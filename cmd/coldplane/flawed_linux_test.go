@@ -16,6 +16,7 @@ import (
 
 	"coldplane/analyze/etcdstore/storetest"
 	"coldplane/bundle/bundletest"
+	"coldplane/internal/tools/testenv"
 	"coldplane/report"
 )
 
@@ -240,7 +241,7 @@ func TestNothingReadIsOverwritten(t *testing.T) {
 // TestUsersLinks lead root neither to what the user may not read, nor over evidence.
 func TestUsersLinks(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root can make another user's files")
+		testenv.Missing(t, "only root can make another user's files")
 	}
 	c := change(t)
 	c.write("root/private/config", "of-root: 1\n")

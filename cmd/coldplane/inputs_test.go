@@ -5,14 +5,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"coldplane/internal/tools/testenv"
 )
 
 // Inputs as people send them.
 func TestOrdinaryInputs(t *testing.T) {
-	const dir = "../../../shared/inputs/"
-	if _, err := os.Stat(dir); err != nil {
-		t.Skip("no inputs at ../shared/inputs")
-	}
+	dir := testenv.Shared(t, "inputs") + "/"
 	for _, c := range []struct{ args, want, not string }{
 		{"analyze node.zip", "STA203", "Not read"},
 		{"analyze snapshot.tar.gz", "CAP101", "Not read"},

@@ -84,7 +84,7 @@ func TestKoreanRenderEqualsAnalyze(t *testing.T) {
 	}
 }
 
-// TestKoreanSavedReports holds that reports saved by earlier versions, which have no
+// TestKoreanSavedReports holds that reports saved by earlier versions, with or without a
 // table of messages, are still translated.
 func TestKoreanSavedReports(t *testing.T) {
 	render := func(t *testing.T, saved string) {
@@ -96,7 +96,7 @@ func TestKoreanSavedReports(t *testing.T) {
 		expectKoreanHeadline(t, out)
 	}
 	t.Run("golden", func(t *testing.T) { render(t, filepath.Join(goldenDir, "report-v1.json")) })
-	t.Run("000f777", func(t *testing.T) { render(t, compatFile(t, "report.json")) })
+	forStored(t, func(t *testing.T, file func(string) string) { render(t, file("report.json")) })
 }
 
 // expectKoreanHeadline checks the first line of a text report. The severity that

@@ -21,6 +21,7 @@ import (
 	"coldplane/analyze/pki/pkitest"
 	"coldplane/bundle/archive"
 	"coldplane/collect/containerdtest"
+	"coldplane/internal/tools/testenv"
 )
 
 // kubeadmNode writes the files of a node as kubeadm makes them, with fresh
@@ -57,7 +58,7 @@ func kubeadmNode(t *testing.T, root string, etcd url.URL) {
 // what it says is what the node's own files say.
 func TestRunningNode(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("a root of its own for the collection needs root")
+		testenv.Missing(t, "a root of its own for the collection needs root")
 	}
 	bin := program(t)
 	root, err := os.MkdirTemp("", "cp") // a socket's path is short
@@ -134,7 +135,7 @@ func TestRunningNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := syscall.Mount("/proc", filepath.Join(root, "proc"), "", syscall.MS_BIND, ""); err != nil {
-		t.Skipf("cannot mount /proc for the collection: %v", err)
+		testenv.Missing(t, "cannot mount /proc for the collection: %v", err)
 	}
 	run := exec.Command("/coldplane", "collect", "-v", "-o", "/root/b.tar.zst", "--rate", "0", "--low-priority=false", "--reserve", "0")
 	run.SysProcAttr = &syscall.SysProcAttr{Chroot: root}

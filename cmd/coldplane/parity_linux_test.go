@@ -16,6 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"coldplane/internal/tools/testenv"
 	"coldplane/internal/tools/torture"
 	"coldplane/report"
 )
@@ -86,9 +87,9 @@ func unpackFile(full string, h *tar.Header, r io.Reader) error {
 // collection. Some by default, all with COLDPLANE_TORTURE=full.
 func realCases(t *testing.T, some ...string) map[string]string {
 	t.Helper()
-	all, err := filepath.Glob("../../../shared/real/*.tar.zst")
+	all, err := filepath.Glob(testenv.Shared(t, "real") + "/*.tar.zst")
 	if err != nil || len(all) == 0 {
-		t.Skip("no real clusters at ../shared/real")
+		t.Fatal("no real clusters", err)
 	}
 	out := map[string]string{}
 	for _, p := range all {
@@ -216,7 +217,7 @@ func TestStructureSaysLess(t *testing.T) {
 // bundles of several nodes together, what the nodes say together.
 func TestBundlesSayWhatTheirNodesSay(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("unpacking files with their owners, which STA104 judges, needs root")
+		testenv.Missing(t, "unpacking files with their owners, which STA104 judges, needs root")
 	}
 	if testing.Short() {
 		t.Skip("collects real clusters")

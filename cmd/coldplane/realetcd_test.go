@@ -26,6 +26,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
 
+	"coldplane/internal/tools/testenv"
 	"coldplane/report"
 )
 
@@ -216,7 +217,7 @@ func peerTool(t testing.TB, name, pkg string) string {
 	c := exec.Command("go", "build", "-trimpath", "-o", bin, pkg)
 	c.Dir = "../../internal/tools/peers"
 	if out, err := c.CombinedOutput(); err != nil {
-		t.Skipf("%s cannot be built here: %v\n%s", name, err, out)
+		testenv.Missing(t, "%s cannot be built here: %v\n%s", name, err, out)
 	}
 	return bin
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"coldplane/internal/tools/testenv"
 )
 
 // TestDefaultReportFitsTheScreen limits the length of the default text over the
@@ -18,7 +20,7 @@ func TestDefaultReportFitsTheScreen(t *testing.T) {
 	)
 	var files []string
 	for _, dir := range []string{"real", "lab"} {
-		found, err := filepath.Glob(filepath.Join(sharedInput(t, dir), "*.expected.json"))
+		found, err := filepath.Glob(filepath.Join(testenv.Shared(t, dir), "*.expected.json"))
 		if err != nil || len(found) == 0 {
 			t.Fatalf("no cases in ../shared/%s: %v", dir, err)
 		}

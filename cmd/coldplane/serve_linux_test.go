@@ -16,6 +16,7 @@ import (
 
 	"coldplane/analyze/etcdstore/storetest"
 	"coldplane/bundle/bundletest"
+	"coldplane/internal/tools/testenv"
 )
 
 // startServer runs serve until it is ready. stop interrupts it and waits.
@@ -174,10 +175,7 @@ func TestServeRefuses(t *testing.T) {
 }
 
 func TestServeToKubectl(t *testing.T) {
-	kubectl, err := exec.LookPath("kubectl")
-	if err != nil {
-		t.Skip("kubectl is not on the PATH")
-	}
+	kubectl := testenv.Tool(t, "kubectl")
 	home := t.TempDir()
 	kubeconfig := filepath.Join(home, "kubeconfig")
 	stop := startServer(t, exec.Command(program(t), "serve", servedNode(t), "--kubeconfig", kubeconfig))

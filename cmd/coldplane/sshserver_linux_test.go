@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"golang.org/x/crypto/ssh"
+
+	"coldplane/internal/tools/testenv"
 )
 
 // An sshServer runs commands on this machine for whoever has its key.
@@ -66,11 +68,11 @@ func startSSH(t *testing.T) *sshServer {
 // returns its port, "" where it cannot run.
 func startSSHD(t *testing.T, dir string, user ssh.PublicKey) string {
 	t.Helper()
-	bin, err := exec.LookPath("sshd")
-	if err != nil {
-		bin = "/usr/sbin/sshd" // which is not on everybody's PATH
-	}
+	bin := "/usr/sbin/sshd" // which is not on everybody's PATH
 	if _, err := os.Stat(bin); err != nil {
+		bin = testenv.OptionalTool(t, "sshd")
+	}
+	if bin == "" {
 		return ""
 	}
 	if os.Geteuid() == 0 { // what its unit makes at start

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"coldplane/internal/tools/testenv"
 	"coldplane/report"
 	"coldplane/report/reporttest"
 )
@@ -27,7 +28,7 @@ func browser(t *testing.T) string {
 			return p
 		}
 	}
-	t.Skip("no Chromium on this machine (Debian: apt-get install chromium)")
+	testenv.Missing(t, "no Chromium on this machine (Debian: apt-get install chromium)")
 	return ""
 }
 
@@ -42,7 +43,7 @@ func load(t *testing.T, chromium, file, hash string, flags ...string) (dom, comp
 	var out, errs bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &errs
 	if err := cmd.Run(); err != nil || !strings.Contains(out.String(), "<main") {
-		t.Skipf("Chromium does not run here: %v %.300s", err, errs.String())
+		testenv.Missing(t, "Chromium does not run here: %v %.300s", err, errs.String())
 	}
 	for l := range strings.Lines(errs.String()) {
 		if strings.Contains(l, "CONSOLE") {

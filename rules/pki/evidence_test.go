@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/facts"
 	"coldplane/bundle"
+	"coldplane/internal/tools/testenv"
 	"coldplane/report"
 )
 
@@ -18,12 +19,12 @@ import (
 // they lie beside the repository: what the cases expect of PKI rules must be
 // found, and nothing they forbid.
 func TestSharedEvidence(t *testing.T) {
-	root := filepath.Join("..", "..", "..", "shared")
+	root := testenv.Shared(t, ".")
 	names, _ := filepath.Glob(filepath.Join(root, "cases", "*", "expected.json"))
 	more, _ := filepath.Glob(filepath.Join(root, "real", "*.expected.json"))
 	names = append(names, more...)
 	if len(names) == 0 {
-		t.Skip("no acceptance cases beside the repository")
+		t.Fatal("no acceptance cases")
 	}
 	for _, name := range names {
 		in := filepath.Dir(name)

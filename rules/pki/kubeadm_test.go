@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/facts"
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
+	"coldplane/internal/tools/testenv"
 	"coldplane/report"
 )
 
@@ -72,9 +73,9 @@ func TestAgainstKubeadm(t *testing.T) {
 	}
 	switch {
 	case len(bins) == 0:
-		t.Skip("no kubeadm in PATH or COLDPLANE_KUBEADM; oracle/ can build one: go run . -build-only -work DIR VERSION")
+		testenv.Missing(t, "no kubeadm in PATH or COLDPLANE_KUBEADM; oracle/ can build one: go run . -build-only -work DIR VERSION")
 	case os.Getuid() != 0:
-		t.Skip("kubeadm --rootfs needs root")
+		testenv.Missing(t, "kubeadm --rootfs needs root")
 	}
 	for _, bin := range bins {
 		out, err := exec.CommandContext(t.Context(), bin, "version", "-o", "short").Output()

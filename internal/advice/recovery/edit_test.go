@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"coldplane/internal/tools/testenv"
 	"coldplane/report"
 )
 
@@ -29,7 +30,7 @@ const manifest = `spec:
 // TestEdit runs the real sed, and compares what it changes with the diff that the report shows.
 func TestEdit(t *testing.T) {
 	if out, _ := exec.Command("sed", "--version").Output(); !strings.Contains(string(out), "GNU") {
-		t.Skip("needs GNU sed")
+		testenv.Missing(t, "needs GNU sed")
 	}
 	remove := func(flag string) report.Change { return report.Change{Op: report.RemoveFlag, Flag: flag} }
 	for name, c := range map[string]struct {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"coldplane/internal/tools/testenv"
 	"coldplane/report"
 )
 
@@ -16,9 +17,7 @@ func TestQuoteSurvivesTheShell(t *testing.T) {
 }
 
 func quoteSurvives(t *testing.T, shell string) {
-	if _, err := exec.LookPath(shell); err != nil {
-		t.Skip("no " + shell)
-	}
+	testenv.Tool(t, shell)
 	for _, s := range []string{
 		"/etc/kubernetes/manifests/etcd.yaml", "a b", "it's", "$(rm -rf /)", "`id`", "a;b", "a\nb", "a\x1b[31mb", "한글", "", `back\slash`, `\'`, "*", "~root", "a\"b", "!x",
 		"e\t';echo ran;#%s)", `a\x09`, "##[a]",

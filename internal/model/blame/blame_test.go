@@ -3,13 +3,13 @@ package blame_test
 import (
 	"fmt"
 	"maps"
-	"os"
 	"path"
 	"strings"
 	"testing"
 
 	"coldplane/analyze/analyzetest"
 	"coldplane/internal/model/blame"
+	"coldplane/internal/tools/testenv"
 )
 
 // describe puts a culprit on one line, and checks that its steps are translated.
@@ -122,10 +122,7 @@ func TestServerConfiguration(t *testing.T) {
 }
 
 func TestMirrorPod(t *testing.T) {
-	const input = "../../../../shared/lab/etcd-max-request-bytes.tar.zst"
-	if _, err := os.Stat(input); err != nil {
-		t.Skip("the shared cases are not here")
-	}
+	input := testenv.Shared(t, "lab/etcd-max-request-bytes.tar.zst")
 	c, ok := find(t, input, blame.Failure{Component: "etcd", Errors: []string{"an error that names nothing"}})
 	want := "InvalidFlagValue? | --max-request-bytes=10 | The flag is set in etcd.yaml, line 34. | etcd.yaml --max-request-bytes=10 | db no --max-request-bytes |"
 	if got := describe(t, c, ok); !strings.HasPrefix(got, want) {

@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/etcdstore/storetest"
 	"coldplane/bundle/bundletest"
+	"coldplane/internal/tools/testenv"
 )
 
 // compare checks our reader against etcd's at several revisions.
@@ -81,10 +82,9 @@ func TestAgreesWithEtcd(t *testing.T) {
 
 // TestRealVersions reads data directories that servers of several versions made.
 func TestRealVersions(t *testing.T) {
-	const dir = "../../../../shared/real/etcd-versions"
-	list, _ := filepath.Glob(dir + "/*.tar.zst")
+	list, _ := filepath.Glob(testenv.Shared(t, "real/etcd-versions") + "/*.tar.zst")
 	if len(list) == 0 {
-		t.Skip("no real data directories here")
+		t.Fatal("no data directories")
 	}
 	for _, path := range list {
 		t.Run(strings.TrimSuffix(filepath.Base(path), ".tar.zst"), func(t *testing.T) {

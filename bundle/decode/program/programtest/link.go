@@ -6,6 +6,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"coldplane/internal/tools/testenv"
 )
 
 const source = `package main
@@ -24,9 +26,7 @@ func main() { os.Stdout.WriteString(gitVersion + other + "v1.20.3") }
 // paths, and returns its path. Flags of the linker set main.gitVersion and main.other.
 func Link(t testing.TB, flags string) string {
 	t.Helper()
-	if _, err := exec.LookPath("go"); err != nil {
-		t.Skip("no go command")
-	}
+	testenv.Tool(t, "go")
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "main.go"), []byte(source), 0o644); err != nil {
 		t.Fatal(err)

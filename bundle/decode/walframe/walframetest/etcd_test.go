@@ -27,6 +27,7 @@ import (
 
 	"coldplane/bundle/bundletest"
 	"coldplane/bundle/decode/walframe"
+	"coldplane/internal/tools/testenv"
 )
 
 // figures are what both etcd's reader and ours say about a log.
@@ -317,9 +318,9 @@ func compareSnaps(t *testing.T, dir string, want int) {
 // TestRealDataDirs reads data directories made by etcd 3.4 to 3.6 where they
 // are at hand.
 func TestRealDataDirs(t *testing.T) {
-	names, err := filepath.Glob("../../../../../shared/real/etcd-versions/*.tar.zst")
+	names, err := filepath.Glob(testenv.Shared(t, "real/etcd-versions") + "/*.tar.zst")
 	if err != nil || len(names) == 0 {
-		t.Skip("no recorded data directories here")
+		t.Fatal("no data directories", err)
 	}
 	for _, n := range names {
 		t.Run(filepath.Base(n), func(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"coldplane/internal/tools/testenv"
 	"coldplane/report"
 )
 
@@ -46,7 +47,7 @@ func TestRunTellsOfBadInputs(t *testing.T) {
 	dir := t.TempDir()
 	writeFiles(t, dir, map[string]string{"cut": "", "junk": "", "unchecked": ""})
 	if err := os.Symlink("gone", filepath.Join(dir, "link")); err != nil {
-		t.Skipf("this system cannot make symbolic links: %v", err)
+		testenv.Missing(t, "this system cannot make symbolic links: %v", err)
 	}
 	r := Run{Source: dirStore(dir), Dest: dirStore(t.TempDir()), Jobs: 1, TempDir: t.TempDir()}
 	r.Analyze = func(_ context.Context, _, input, _ string) (Analysis, error) {

@@ -16,6 +16,8 @@ import (
 
 	"github.com/minio/minio-go/v7"
 	"golang.org/x/sync/errgroup"
+
+	"coldplane/internal/tools/testenv"
 )
 
 // useEndpoint leaves no S3 setting in the environment but a loopback endpoint.
@@ -71,9 +73,7 @@ func freePorts(t *testing.T, n int) (ports []int) {
 
 // startSeaweedFS starts a server with the bucket "fleet" and points the environment at it.
 func startSeaweedFS(t *testing.T) {
-	if _, err := exec.LookPath("weed"); err != nil {
-		t.Skip("weed is not on the PATH: install seaweedfs from conda-forge")
-	}
+	testenv.Tool(t, "weed")
 	dir := t.TempDir()
 	writeFiles(t, dir, map[string]string{"s3.json": `{"identities": [{"name": "test", "actions": ["Admin", "Read", "Write", "List"],
 		"credentials": [{"accessKey": "test", "secretKey": "test-only"}]}]}`})

@@ -19,6 +19,7 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/etcdstore/storetest"
 	"coldplane/internal/evidence/kine"
+	"coldplane/internal/tools/testenv"
 )
 
 // Path is where k3s keeps its database, relative to the root.
@@ -101,9 +102,7 @@ func Write(t testing.TB, path, spec string) {
 // Run gives a script to the sqlite3 program and returns what it prints, or skips the test.
 func Run(t testing.TB, path, script string) string {
 	t.Helper()
-	if _, err := exec.LookPath("sqlite3"); err != nil {
-		t.Skip("sqlite3 is not installed")
-	}
+	testenv.Tool(t, "sqlite3")
 	c := exec.Command("sqlite3", "-bail", path)
 	c.Stdin = strings.NewReader(script)
 	out, err := c.CombinedOutput()

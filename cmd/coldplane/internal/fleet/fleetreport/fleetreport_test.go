@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"coldplane/cmd/coldplane/internal/fleet"
+	"coldplane/internal/tools/testenv"
 	"coldplane/report"
 	"coldplane/report/reporttest"
 )
@@ -238,7 +239,7 @@ func TestHostileNamesAreEscapedAndLinked(t *testing.T) {
 func TestReportThatCannotBeOpenedIsListed(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.Symlink("gone", filepath.Join(dir, "a.json")); err != nil {
-		t.Skipf("this system cannot make symbolic links: %v", err)
+		testenv.Missing(t, "this system cannot make symbolic links: %v", err)
 	}
 	dest, err := fleet.Open(dir)
 	if err != nil {

@@ -1,0 +1,28 @@
+package main
+
+import (
+	"fmt"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"coldplane/lab/internal/programs"
+)
+
+func programsCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "programs",
+		Short: "Install the new version's kubeadm, kubectl and crictl, and print their paths",
+		Args:  cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			r, err := programs.Get(cmd.Context(), "new", "")
+			if err != nil {
+				return err
+			}
+			for _, path := range []string{filepath.Join(r.Kubernetes, "kubeadm"), filepath.Join(r.Kubernetes, "kubectl"), r.Crictl} {
+				fmt.Fprintln(cmd.OutOrStdout(), path)
+			}
+			return nil
+		},
+	}
+}
