@@ -36,15 +36,20 @@ demo: build
 	@echo
 	@echo "HTML report: demo/report.html"
 
+# A test that is slow by nature, such as one that waits for real servers, is named TestSlow….
 test:
-	$(GO) test -timeout 20m ./...
+	$(GO) test -timeout 20m -skip '^TestSlow' ./...
 	cd lab && $(GO) test ./...
 	cd release && $(GO) test ./...
 
-# The race detector; RACE narrows it to some packages.
+.PHONY: test-slow
+test-slow:
+	$(GO) test -timeout 20m -run '^TestSlow' $$(grep -rl --include='*_test.go' '^func TestSlow' . | xargs -n 1 dirname | sort -u)
+
+# The tests of `make test` under the race detector; RACE narrows it to some packages.
 RACE ?= ./...
 race:
-	CGO_ENABLED=1 $(GO) test -race -timeout 30m $(RACE)
+	CGO_ENABLED=1 $(GO) test -race -timeout 30m -skip '^TestSlow' $(RACE)
 
 lint:
 	@bad=$$(gofmt -l $$(git ls-files '*.go')); test -z "$$bad" || { echo "not gofmt-clean: $$bad"; exit 1; }

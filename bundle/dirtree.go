@@ -8,6 +8,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	"coldplane/bundle/decode/bound"
 	"coldplane/bundle/mountinfo"
@@ -22,6 +23,9 @@ var MaxDirEntries = bound.New("directory-entries", 200_000, "entries in one dire
 type dirTree struct {
 	root   *os.Root
 	remote mountinfo.Mounts // they seem directories of which nothing is known
+	// dirs are the entries of the directories seen so far, by name. Every lookup passes through
+	// the same few, and os.Root opens each of their parents again.
+	dirs *sync.Map
 }
 
 func name(s string) string {
@@ -37,11 +41,17 @@ func (t dirTree) lstat(n string) (entry, error) {
 	} else if t.remote.Hold("/" + n) {
 		return entry{name: path.Base(n), mode: fs.ModeDir, uid: -1, gid: -1}, nil
 	}
+	if e, ok := t.dirs.Load(n); ok {
+		return e.(entry), nil
+	}
 	fi, err := t.root.Lstat(name(n))
 	if err != nil {
 		return entry{}, err
 	}
 	e := infoEntry(fi)
+	if fi.IsDir() {
+		t.dirs.Store(n, e)
+	}
 	if fi.Mode()&fs.ModeSymlink != 0 {
 		e.link, _ = t.root.Readlink(name(n))
 	}

@@ -169,7 +169,7 @@ func (op *opener) dir(src *source) error {
 		return &InputError{src.path, cleanOSError(err), "run as a user with permission to read it"}
 	}
 	op.set.closers = append(op.set.closers, root)
-	t := dirTree{root: root}
+	t := dirTree{root: root, dirs: new(sync.Map)}
 	if cleanAbs(src.path) == "/" {
 		t.remote = mountinfo.Remote()
 	}

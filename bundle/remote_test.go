@@ -3,6 +3,7 @@ package bundle
 import (
 	"errors"
 	"os"
+	"sync"
 	"testing"
 
 	"coldplane/bundle/mountinfo"
@@ -15,7 +16,7 @@ func TestRemoteMountsAreNotEntered(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer root.Close()
-	tree := dirTree{root, mountinfo.Mounts{"/home/a"}}
+	tree := dirTree{root, mountinfo.Mounts{"/home/a"}, new(sync.Map)}
 	if es, err := tree.readdir("home"); err != nil || len(es) != 1 || !es[0].mtime.IsZero() {
 		t.Errorf("the mount point was looked at: %v, %v", es, err)
 	}

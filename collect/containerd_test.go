@@ -116,7 +116,9 @@ func within(t *testing.T, at string, ours, theirs any) {
 	case map[string]any:
 		their, _ := theirs.(map[string]any)
 		for k, v := range o {
-			if _, ok := their[k]; !ok && v != nil {
+			if _, ok := their[k]; !ok && v == "" {
+				continue // of a newer CRI than this crictl knows
+			} else if !ok && v != nil {
 				t.Errorf("%s: crictl has no field %s", at, k)
 				continue
 			}

@@ -17,7 +17,7 @@ import (
 // Where etcd runs on machines of its own, a control-plane node reaches it with
 // what its API server uses: addresses, authority and client certificate stand in
 // the manifest's flags. A certificate of another authority gets nothing.
-func TestExternalEtcd(t *testing.T) {
+func TestSlowExternalEtcd(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a real etcd")
 	}

@@ -31,7 +31,7 @@ func TestTwoAnalysesAtOnce(t *testing.T) {
 			return nil
 		}
 		defer set.Close()
-		own := &analyze.Rule{ID: "TST101", Name: "test", Severities: []report.Severity{report.Low}, Doc: analyze.Doc{Title: "t", Why: "w", Fix: "f", Since: "v0"},
+		own := &analyze.Rule{ID: "TST101", Name: "test-rule", Severities: []report.Severity{report.Low}, Doc: analyze.Doc{Title: "t", Why: "w", Fix: "f", Since: "v0"},
 			Run: func(p *analyze.Pass) error {
 				meet()
 				p.Report(analyze.Finding{Severity: report.Low, Text: texts[i](), Evidence: []analyze.Evidence{analyze.See(p.Node().Ref("/etc/hostname"), "")}})

@@ -66,7 +66,7 @@ func Members(t testing.TB, path string, accept func(name string) bool) map[strin
 			if err != nil {
 				return err
 			}
-			if name := filepath.ToSlash(filepath.Clean(h.Name)); h.Typeflag == tar.TypeReg && accept(name) {
+			if name := filepath.ToSlash(filepath.Clean(h.Name)); h.FileInfo().Mode().IsRegular() && h.Typeflag != tar.TypeLink && accept(name) {
 				if out[name], err = io.ReadAll(tr); err != nil {
 					return err
 				}

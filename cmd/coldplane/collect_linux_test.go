@@ -98,7 +98,7 @@ func stateOf(t *testing.T, p string) *archive.Verification {
 
 // Killed at any moment, a collection leaves no half bundle under a final name;
 // ended by a signal, it leaves a valid one named interrupted, or none.
-func TestKilledCollections(t *testing.T) {
+func TestSlowKilledCollections(t *testing.T) {
 	bin, root := program(t), nodeTree(t, "cp1")
 	r := rand.New(rand.NewPCG(1, 2))
 	interrupted := 0

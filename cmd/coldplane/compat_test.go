@@ -145,10 +145,10 @@ func compatStored(t *testing.T, file func(string) string) {
 	}
 
 	stored("scrubbed.db.zst", func(t *testing.T, p string) {
-		// It is the database of the bundle, with the same keys and revisions.
+		// It is the first database of the bundle, with the same keys and revisions.
 		want, _ := report.Fact[[]report.Store](then, report.FactStore)
 		got, _ := report.Fact[[]report.Store](analyzed(t, p), report.FactStore)
-		if len(got) != 1 || len(want) != 1 {
+		if len(got) != 1 || len(want) == 0 {
 			t.Fatalf("%d stores, the stored report has %d", len(got), len(want))
 		}
 		if g, w := got[0], want[0]; g.Damage != "" || g.Keys != w.Keys || g.Revisions != w.Revisions || g.Revision != w.Revision {

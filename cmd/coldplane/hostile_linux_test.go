@@ -63,10 +63,10 @@ type read struct {
 	Note    string
 }
 
-// TestHostileInputs analyzes archives and node roots that attack their reader. They
+// TestSlowHostileInputs analyzes archives and node roots that attack their reader. They
 // are read by the whole command in worker processes with limits; whatever ends a
 // worker is counted, and the next one goes on.
-func TestHostileInputs(t *testing.T) {
+func TestSlowHostileInputs(t *testing.T) {
 	if v := os.Getenv(batchVar); v != "" {
 		hostileWorker(t, v)
 		return
@@ -125,7 +125,7 @@ func hostileBatch(first, end int, secret string) (reads []read, err error) {
 	if err != nil {
 		return nil, err
 	}
-	c := exec.Command(exe, "-test.run", "^TestHostileInputs$", "-test.timeout", "5h")
+	c := exec.Command(exe, "-test.run", "^TestSlowHostileInputs$", "-test.timeout", "5h")
 	c.Env = append(os.Environ(), fmt.Sprintf("%s=%d,%d,%s", batchVar, first, end, secret), "SECRET="+canary)
 	var errs bytes.Buffer
 	c.Stderr = &errs

@@ -172,7 +172,7 @@ func entries(t *testing.T, p string) map[string]string {
 
 // A secret of every shape in every place where nodes and stores have secrets: none
 // is in the bundle, however it is decoded, in no report of it, and none is printed.
-func TestNoSecretAnywhere(t *testing.T) {
+func TestSlowNoSecretAnywhere(t *testing.T) {
 	tree := t.TempDir()
 	m := newEtcdMember(t, tree, "cp1")
 	g := &garden{t: t, root: m.root, r: rand.New(rand.NewPCG(2026, 1)), buried: map[string]string{}}

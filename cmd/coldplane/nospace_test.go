@@ -85,7 +85,7 @@ func near(t *testing.T, what string, got, want int64) {
 // A real etcd filled until it refuses writes, told from its files; the sizes
 // are held against what etcd's own compaction and defragmentation then do. The
 // same after its snapshot was restored: the alarm is of a member that is gone.
-func TestNoSpace(t *testing.T) {
+func TestSlowNoSpace(t *testing.T) {
 	tree := t.TempDir()
 	m := newEtcdMember(t, tree, "cp1")
 	m.quota = 8 << 20

@@ -110,6 +110,9 @@ func realCases(t *testing.T, some ...string) map[string]string {
 	return out
 }
 
+// aboutOriginal removes the one thing that is said of a scrubbed copy itself.
+var aboutOriginal = strings.NewReplacer("This copy is scrubbed, so only its original is restorable.", "It is restorable.")
+
 // verdicts are an analysis' findings, by rule, subject and severity, and how each
 // rule that could not be answered was not.
 func verdicts(t *testing.T, now string, in ...string) map[string]string {
@@ -126,7 +129,7 @@ func verdicts(t *testing.T, now string, in ...string) map[string]string {
 	}
 	m := map[string]string{}
 	for _, f := range r.Findings {
-		m[f.Rule+f.RuleID+" "+f.Severity+" "+f.Subject] = f.Message
+		m[f.Rule+f.RuleID+" "+f.Severity+" "+f.Subject] = aboutOriginal.Replace(f.Message)
 	}
 	return m
 }
@@ -215,7 +218,7 @@ func TestStructureSaysLess(t *testing.T) {
 
 // What a bundle says is what the node says from which it was collected; the
 // bundles of several nodes together, what the nodes say together.
-func TestBundlesSayWhatTheirNodesSay(t *testing.T) {
+func TestSlowBundlesSayWhatTheirNodesSay(t *testing.T) {
 	if os.Geteuid() != 0 {
 		testenv.Missing(t, "unpacking files with their owners, which STA104 judges, needs root")
 	}

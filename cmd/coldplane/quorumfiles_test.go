@@ -15,7 +15,7 @@ import (
 // Three real members, a fourth voter that was added and never started, and a
 // learner; then one voter dies. What is said of the quorum is right from any
 // member's database, from any node that runs, and from all together.
-func TestQuorumFromFiles(t *testing.T) {
+func TestSlowQuorumFromFiles(t *testing.T) {
 	tree := t.TempDir()
 	ms := map[string]*etcdMember{}
 	var initial []string

@@ -10,9 +10,9 @@ import (
 	"coldplane/internal/tools/testenv"
 )
 
-// TestDefaultReportFitsTheScreen limits the length of the default text over the
+// TestSlowDefaultReportFitsTheScreen limits the length of the default text over the
 // recorded clusters, healthy and broken.
-func TestDefaultReportFitsTheScreen(t *testing.T) {
+func TestSlowDefaultReportFitsTheScreen(t *testing.T) {
 	const (
 		maxHealthy      = 20
 		maxBroken       = 100

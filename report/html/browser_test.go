@@ -20,9 +20,6 @@ import (
 // browser finds a headless Chromium; without one the test is skipped.
 func browser(t *testing.T) string {
 	t.Helper()
-	if os.Getenv("COLDPLANE_BROWSER") == "" {
-		t.Skip("starts a browser several times; set COLDPLANE_BROWSER=1 to run it")
-	}
 	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
 		if p, err := exec.LookPath(name); err == nil {
 			return p
@@ -96,10 +93,10 @@ func brokenHeads(t *testing.T, chromium, file, size string) string {
 
 var hiddenFinding = regexp.MustCompile(`<article class="finding[^>]* hidden=""`)
 
-// TestBrowser opens the pages in a real browser: no console message (a refused
+// TestSlowBrowser opens the pages in a real browser: no console message (a refused
 // style, script or load would be one), the script runs, and search and filters
 // from the address hide what they should.
-func TestBrowser(t *testing.T) {
+func TestSlowBrowser(t *testing.T) {
 	chromium := browser(t)
 	dir := t.TempDir()
 	for name, r := range map[string]*report.Report{"sample": reporttest.Sample(), "hostile": reporttest.Hostile(), "big": reporttest.Big(500, 5000)} {
@@ -151,7 +148,7 @@ check("reset", () => { key("+"); key("0"); }, () => range() === home && document
 document.title = "measured:" + out.join(" ") + ";";
 </script>`
 
-func TestBrowserZoom(t *testing.T) {
+func TestSlowBrowserZoom(t *testing.T) {
 	chromium := browser(t)
 	file := filepath.Join(t.TempDir(), "r.html")
 	if err := os.WriteFile(file, []byte(policy.ReplaceAllString(render(t, reporttest.Sample(), report.Options{}), "")+zoomer), 0o600); err != nil {
@@ -165,10 +162,10 @@ func TestBrowserZoom(t *testing.T) {
 
 var pageCount = regexp.MustCompile(`/Count (\d+)`)
 
-// TestBrowserPrint holds that paper gets the verdict, the findings and the
+// TestSlowBrowserPrint holds that paper gets the verdict, the findings and the
 // pictures, and not the long tables that are folded: 500 findings and 5,000
 // events would fill hundreds of pages.
-func TestBrowserPrint(t *testing.T) {
+func TestSlowBrowserPrint(t *testing.T) {
 	chromium := browser(t)
 	for name, c := range map[string]struct {
 		r    *report.Report

@@ -74,6 +74,16 @@ func Known(lang string) bool { return lang == "" || slices.Contains(Languages(),
 
 // For returns the words of a language; "" and unknown ones are English.
 func For(lang string) *Words {
+	if lang == "ko" {
+		return korean()
+	}
+	return load(lang)
+}
+
+// korean is read once. Words do not change after that.
+var korean = sync.OnceValue(func() *Words { return load("ko") })
+
+func load(lang string) *Words {
 	w := &Words{tag: language.English, says: func() []saying { return nil }}
 	if lang == "ko" {
 		w.tag = language.Korean

@@ -20,8 +20,8 @@ func TestUndecodableRecordKeepsEtcdFromStarting(t *testing.T) {
 		"etcd will start on it":              {Bolt: opinion.Opens, Etcd: opinion.Starts},
 	} {
 		f := analyze.Finding{Severity: report.Critical}
-		if !damagedRecords(db, o, &f) || !strings.Contains(f.Message, want) || f.Severity != report.Critical {
-			t.Errorf("%+v: got %s %q, want %q", o, f.Severity, f.Message, want)
+		if !damagedRecords(db, o, &f) || !strings.Contains(f.Text.String(), want) || f.Severity != report.Critical {
+			t.Errorf("%+v: got %s %q, want %q", o, f.Severity, f.Text, want)
 		}
 	}
 }

@@ -58,13 +58,13 @@ func scenarios() []scenario {
 	}
 }
 
-// TestAgainstKubeadm makes clusters with the real kubeadm and compares: the
+// TestSlowAgainstKubeadm makes clusters with the real kubeadm and compares: the
 // same certificates with the same dates as kubeadm certs check-expiration, and
 // no finding at low or above on what kubeadm has just made.
 //
 // COLDPLANE_KUBEADM names kubeadm programs, separated by colons; the module in
 // oracle/ builds them.
-func TestAgainstKubeadm(t *testing.T) {
+func TestSlowAgainstKubeadm(t *testing.T) {
 	bins := filepath.SplitList(os.Getenv("COLDPLANE_KUBEADM"))
 	if len(bins) == 0 {
 		if p, err := exec.LookPath("kubeadm"); err == nil {

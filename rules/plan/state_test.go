@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"coldplane/analyze"
 	"coldplane/analyze/releases"
 	"coldplane/bundle"
 	"coldplane/internal/model/reason"
@@ -73,7 +74,7 @@ func TestState(t *testing.T) {
 	outcomes := map[string]string{report.PlanReady: "ready", report.PlanWarnings: "ready", report.PlanBlocked: "blocked", report.PlanUnknown: "incomplete"}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			p := &planner{r: &report.Report{}, plan: &report.Plan{Target: "T"}, from: releases.Version{Major: 1, Minor: 36}, target: releases.Version{Major: 1, Minor: 37}}
+			p := &planner{e: analyze.New(t.Context(), &bundle.Set{}, analyze.Options{}), r: &report.Report{}, plan: &report.Plan{Target: "T"}, from: releases.Version{Major: 1, Minor: 36}, target: releases.Version{Major: 1, Minor: 37}}
 			for _, r := range upg.Rules.List() {
 				p.r.Results = append(p.r.Results, report.Result{Rule: r.ID, Outcome: report.Pass})
 			}

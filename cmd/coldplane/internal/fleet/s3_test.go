@@ -110,7 +110,7 @@ func startSeaweedFS(t *testing.T) {
 	}
 }
 
-func TestSeaweedFS(t *testing.T) {
+func TestSlowSeaweedFS(t *testing.T) {
 	startSeaweedFS(t)
 	t.Run("more than one page", func(t *testing.T) {
 		// A page has 1,000 keys. The source, one folder and the destination each have more.

@@ -41,10 +41,10 @@ var programmes = []programme{
 	{pkg: "analyze/etcdstore", tests: "^TestDamage$"},
 	{pkg: "internal/evidence/kine", tests: "^TestDamage$"},
 	{pkg: "bundle/redact", tests: "^TestDamageLeaksNoSecret$"},
-	{pkg: "cmd/coldplane", tests: "^TestHostileInputs$"},
+	{pkg: "cmd/coldplane", tests: "^TestSlowHostileInputs$"},
 	{pkg: "bundle/archive", tests: "^Test(FullDiskAtEveryWrite|DamageIsSeen)$"},
-	{pkg: "cmd/coldplane", tests: "^Test(KilledCollections|SmallDisk|WritesNothingElse)$"},
-	{pkg: "cmd/coldplane", tests: "^Test(NoSecretAnywhere|Confined|PolicyIsEnforced|Limits.*)$"},
+	{pkg: "cmd/coldplane", tests: "^Test(SlowKilledCollections|SmallDisk|WritesNothingElse)$"},
+	{pkg: "cmd/coldplane", tests: "^Test(SlowNoSecretAnywhere|Confined|PolicyIsEnforced|Limits.*)$"},
 	{pkg: "collect", tests: "^TestDeniedFiles$", nobody: true},
 }
 
