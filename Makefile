@@ -36,20 +36,22 @@ demo: build
 	@echo
 	@echo "HTML report: demo/report.html"
 
-# A test that is slow by nature, such as one that waits for real servers, is named TestSlow….
+# A test that is slow by nature, such as one that waits for real servers, is named TestSlow… or FuzzSlow….
+# -count=1 turns off Go's cache of results, whose record of every file opened slows the tests down.
+SLOW := '^(Test|Fuzz)Slow'
 test:
-	$(GO) test -timeout 20m -skip '^TestSlow' ./...
+	$(GO) test -count=1 -timeout 20m -skip $(SLOW) ./...
 	cd lab && $(GO) test ./...
 	cd release && $(GO) test ./...
 
 .PHONY: test-slow
 test-slow:
-	$(GO) test -timeout 20m -run '^TestSlow' $$(grep -rl --include='*_test.go' '^func TestSlow' . | xargs -n 1 dirname | sort -u)
+	$(GO) test -count=1 -timeout 20m -run $(SLOW) $$(grep -rlE --include='*_test.go' '^func (Test|Fuzz)Slow' . | xargs -n 1 dirname | sort -u)
 
 # The tests of `make test` under the race detector; RACE narrows it to some packages.
 RACE ?= ./...
 race:
-	CGO_ENABLED=1 $(GO) test -race -timeout 30m -skip '^TestSlow' $(RACE)
+	CGO_ENABLED=1 $(GO) test -race -count=1 -timeout 30m -skip $(SLOW) $(RACE)
 
 lint:
 	@bad=$$(gofmt -l $$(git ls-files '*.go')); test -z "$$bad" || { echo "not gofmt-clean: $$bad"; exit 1; }

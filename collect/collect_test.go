@@ -467,7 +467,7 @@ func TestHungSourceIsLeftBehind(t *testing.T) {
 }
 
 // Commands that misbehave end at their deadline or limit.
-func TestCommands(t *testing.T) {
+func TestSlowCommands(t *testing.T) {
 	dir := t.TempDir()
 	script := func(name, text string) string {
 		p := filepath.Join(dir, name)

@@ -21,7 +21,7 @@ import (
 
 // Contract: whatever one file of a node holds, every reader of it and every rule
 // answers, and none by a panic.
-func FuzzNodeFile(f *testing.F) {
+func FuzzSlowNodeFile(f *testing.F) {
 	node, err := analyzetest.Base("single")
 	if err != nil {
 		f.Fatal(err)

@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/tools/testenv"
 	"coldplane/report"
 	"coldplane/rules/correlate"
 )
@@ -60,11 +61,19 @@ func rejudge(r *report.Report, change func(*report.Finding)) []string {
 
 // The verdict reads neither messages nor the order of node names.
 func TestVerdictIgnoresProseAndNames(t *testing.T) {
-	inputs := []string{"../testdata/incident"}
+	verdictIgnoresProseAndNames(t, []string{"../testdata/incident", "../testdata/demo", "../testdata/corpus/member-corrupt"})
+}
+
+func TestSlowVerdictIgnoresProseAndNames(t *testing.T) {
+	var inputs []string
 	for _, pattern := range []string{"lab/*.tar.zst", "real/ha-*.tar.zst", "real/nospace-1*.tar.zst", "field/[ep]*", "cases/[0-9]*"} {
-		more, _ := filepath.Glob("../../shared/" + pattern) // none where the cases are absent
+		more, _ := filepath.Glob(filepath.Join(testenv.Shared(t, "."), pattern))
 		inputs = append(inputs, more...)
 	}
+	verdictIgnoresProseAndNames(t, inputs)
+}
+
+func verdictIgnoresProseAndNames(t *testing.T, inputs []string) {
 	for _, in := range inputs {
 		t.Run(filepath.Base(in), func(t *testing.T) {
 			t.Parallel()

@@ -47,7 +47,7 @@ func conclusions(t *testing.T, in string) (lines []string) {
 }
 
 // A missing file or directory is absent from a bundle exactly when it is absent from its root.
-func TestAbsenceSurvivesCollection(t *testing.T) {
+func TestSlowAbsenceSurvivesCollection(t *testing.T) {
 	for _, c := range fakeDistributions {
 		for _, disk := range []string{"part", "whole"} {
 			t.Run(c.name+"/"+disk, func(t *testing.T) {

@@ -162,7 +162,7 @@ func TestSlowKilledCollections(t *testing.T) {
 }
 
 // Every thread of a collection gives way, not only the one that said so.
-func TestGivesWay(t *testing.T) {
+func TestSlowGivesWay(t *testing.T) {
 	bin, root := program(t), nodeTree(t, "cp1")
 	c := exec.Command(bin, "collect", "--root", root, "-o", filepath.Join(t.TempDir(), "b.tar.zst"), "--rate", "1000000", "--reserve", "0")
 	if err := c.Start(); err != nil {

@@ -156,7 +156,7 @@ func sameVerdicts(t *testing.T, what string, a, b map[string]string, except func
 
 // What the rules say of real clusters is the same on their databases and on the
 // scrubbed copies.
-func TestScrubbedVerdicts(t *testing.T) {
+func TestSlowScrubbedVerdicts(t *testing.T) {
 	if testing.Short() {
 		t.Skip("analyzes real clusters twice")
 	}

@@ -15,10 +15,10 @@ import (
 	"coldplane/report"
 )
 
-// TestSharedEvidence asks the family's rules over the acceptance cases, where
+// TestSlowSharedEvidence asks the family's rules over the acceptance cases, where
 // they lie beside the repository: what the cases expect of PKI rules must be
 // found, and nothing they forbid.
-func TestSharedEvidence(t *testing.T) {
+func TestSlowSharedEvidence(t *testing.T) {
 	root := testenv.Shared(t, ".")
 	names, _ := filepath.Glob(filepath.Join(root, "cases", "*", "expected.json"))
 	more, _ := filepath.Glob(filepath.Join(root, "real", "*.expected.json"))
