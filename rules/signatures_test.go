@@ -43,3 +43,30 @@ func TestSignaturesAreRead(t *testing.T) {
 		}
 	}
 }
+
+// A rule that names a signature which does not exist would never fire.
+func TestNamedSignaturesExist(t *testing.T) {
+	known := map[string]bool{}
+	for _, s := range signature.Table() {
+		known[s.Name] = true
+	}
+	list, name := regexp.MustCompile(`\b(?:IDs|Until|Why): +\[\]string\{[^}]*\}`), regexp.MustCompile(`"([^"]*)"`)
+	files, _ := filepath.Glob("*/*.go")
+	found := 0
+	for _, file := range files {
+		source, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, literal := range list.FindAllString(string(source), -1) {
+			for _, m := range name.FindAllStringSubmatch(literal, -1) {
+				if found++; !known[m[1]] {
+					t.Errorf("%s names the signature %q, which does not exist", file, m[1])
+				}
+			}
+		}
+	}
+	if found == 0 {
+		t.Error("no rule names a signature")
+	}
+}

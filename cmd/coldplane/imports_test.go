@@ -40,11 +40,7 @@ func named(name string) int {
 }
 
 // layerOf returns the index of the layer with the narrowest tree that holds a package, or -1.
-// A package of helpers for tests, such as storetest, is a tool wherever it is.
 func layerOf(pkg string) (index int) {
-	if strings.HasSuffix(pkg, "test") {
-		return named("tools")
-	}
 	index, narrowest := -1, ""
 	for i, l := range layers {
 		for _, tree := range l.trees {
@@ -89,11 +85,18 @@ func list(t *testing.T, args ...string) []listed {
 }
 
 func TestImportDirection(t *testing.T) {
+	linked := list(t, "coldplane/cmd/coldplane")[0].Deps
+	if slices.Contains(linked, "testing") {
+		t.Error("the program links a helper for tests")
+	}
 	for _, p := range list(t, "coldplane/...") {
 		from := layerOf(p.ImportPath)
 		if from < 0 {
 			t.Errorf("%s is in no layer: docs/architecture.md says where it belongs", p.ImportPath)
 			continue
+		}
+		if strings.HasSuffix(p.ImportPath, "test") && !slices.Contains(linked, p.ImportPath) {
+			continue // a helper for tests, such as storetest, may import anything
 		}
 		for _, imp := range p.Imports {
 			to := layerOf(imp)
@@ -104,7 +107,7 @@ func TestImportDirection(t *testing.T) {
 				t.Errorf("%s (%s) imports %s (%s)", p.ImportPath, layers[from].name, imp, layers[to].name)
 			}
 			if from == named("decoders") && to != from && imp != "coldplane/internal/text/lazyregexp" {
-				t.Errorf("%s imports %s: decoders import nothing of ours", p.ImportPath, imp)
+				t.Errorf("%s imports %s: decoders import only each other and lazyregexp", p.ImportPath, imp)
 			}
 		}
 	}

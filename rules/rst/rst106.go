@@ -59,7 +59,7 @@ func backupAge(p *analyze.Pass) error {
 			p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "no etcd database in the input")
 			return nil
 		}
-		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "the snapshots contain no timestamp that shows their age")
+		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "the snapshots are damaged, or contain no timestamp that shows their age")
 		return nil
 	}
 	text := msg.Sprintf("The newest etcd snapshot contains data up to %s.", bundle.FormatTime(newest))

@@ -14,7 +14,7 @@ import (
 
 func main() {
 	log.SetFlags(0)
-	korean, err := catalogue(".")
+	korean, err := catalogue(".", "*.yaml")
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -29,9 +29,9 @@ func main() {
 	}
 }
 
-// catalogue reads the Korean messages of the repository at root.
-func catalogue(root string) (map[string]string, error) {
-	files, err := filepath.Glob(filepath.Join(root, "report/words/ko/messages/*.yaml"))
+// catalogue reads the Korean messages in the files of a pattern, from the repository at root.
+func catalogue(root, pattern string) (map[string]string, error) {
+	files, err := filepath.Glob(filepath.Join(root, "report/words/ko/messages", pattern))
 	all := map[string]string{}
 	for _, name := range files {
 		data, err := os.ReadFile(name)

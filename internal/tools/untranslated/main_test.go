@@ -30,9 +30,13 @@ func f() {
 
 // A message without Korean is no failure. Korean that has lost its message, or an argument, is one.
 func TestKoreanFitsTheSource(t *testing.T) {
-	korean, err := catalogue("../../..")
+	korean, err := catalogue("../../..", "*.yaml")
 	if err != nil || len(korean) == 0 {
 		t.Fatalf("%d messages, %v", len(korean), err)
+	}
+	retired, err := catalogue("../../..", "retired.yaml")
+	if err != nil {
+		t.Fatal(err)
 	}
 	ids, err := messageIDs("../../../analyze", "../../../bundle", "../../../internal", "../../../report", "../../../rules")
 	if err != nil {
@@ -41,8 +45,8 @@ func TestKoreanFitsTheSource(t *testing.T) {
 	arguments := func(format string) []int { return slices.Compact(slices.Sorted(slices.Values(msg.Verbs(format)))) }
 	for id, text := range korean {
 		switch {
-		case !slices.Contains(ids, id):
-			t.Errorf("no message has the ID %q: change it in report/words/ko/messages too, or delete it there", id)
+		case !slices.Contains(ids, id) && retired[id] == "":
+			t.Errorf("no message has the ID %q: move its line to report/words/ko/messages/retired.yaml, or delete it if no release wrote it", id)
 		case text == "" || !slices.Equal(arguments(id), arguments(text)):
 			t.Errorf("%q does not take the arguments of %q", text, id)
 		}

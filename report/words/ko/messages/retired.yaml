@@ -1,0 +1,1 @@
+# Messages that a release wrote and the code no longer has. Stored reports still name them.
