@@ -1,6 +1,7 @@
 package analyze
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"runtime"
@@ -22,7 +23,7 @@ import (
 // Options of an analysis.
 type Options struct {
 	AsOf   time.Time                     // judges ages everywhere; zero: each node's own
-	Now    time.Time                     // the present, used only for the running system's root
+	Now    time.Time                     // the present, for the running system's root and for expiry where the input has no time
 	Target string                        // Kubernetes version of a pre-upgrade audit, or ""
 	Params map[string]map[string]float64 // rule -> parameter -> value
 	// Domains are machines that can fail as one, by a name for what they share:
@@ -201,6 +202,12 @@ func (e *Engine) AsOf(n *bundle.Node) AsOf {
 	e.asOf[n] = a
 	e.asOfMu.Unlock()
 	return a
+}
+
+// ExpiryTime is the time against which certificates on n are checked: the node's, else the
+// cluster's, else the present. It is zero only if Options.Now is.
+func (e *Engine) ExpiryTime(n *bundle.Node) time.Time {
+	return cmp.Or(e.AsOf(n).Time, e.AsOf(nil).Time, e.opts.Now.UTC().Truncate(time.Second))
 }
 
 func (e *Engine) nodeAsOf(n *bundle.Node) AsOf {

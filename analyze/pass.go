@@ -62,6 +62,13 @@ func (p *Pass) AsOf(n *bundle.Node) (t time.Time, ok bool) {
 	return a.Time, !a.Time.IsZero()
 }
 
+// ExpiryTime is AsOf for checks of expiry, which fall back on today's date: an expired
+// certificate must not pass because its files were copied without their times.
+func (p *Pass) ExpiryTime(n *bundle.Node) (t time.Time, ok bool) {
+	t = p.engine.ExpiryTime(n)
+	return t, !t.IsZero()
+}
+
 // AsOfSource says where AsOf comes from: "given", "collection", "inferred",
 // "now" or "".
 func (p *Pass) AsOfSource(n *bundle.Node) string { return p.engine.AsOf(n).Source }

@@ -11,3 +11,18 @@ import (
 func (r Result) Flawed() bool {
 	return slices.ContainsFunc(r.Gaps, func(g Gap) bool { return bundle.Reason(g.Reason).Flawed() })
 }
+
+// Complete reports that every check ran, and that all evidence which was given could be read.
+// Evidence that was not collected does not count.
+func (r *Report) Complete() bool {
+	incomplete := func(x Result) bool { return x.Outcome == Errored || x.Outcome != NotApplicable && x.Flawed() }
+	unusable := func(in Input) bool { return in.State == "unusable" }
+	return !slices.ContainsFunc(r.Results, incomplete) && !slices.ContainsFunc(r.Inputs, unusable)
+}
+
+// SeenWorking reports that the control plane was seen working, and that neither the workloads
+// nor a gap in the analysis casts doubt on it. Only then may a report say that all is well.
+func (r *Report) SeenWorking() bool {
+	v := r.Verdict
+	return v.Control == PlaneUp && v.UserPlane != PlaneDown && v.UserPlane != PlaneDegraded && r.Complete()
+}

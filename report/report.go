@@ -24,6 +24,7 @@ type Report struct {
 	AsOf       *time.Time     `json:"asOf"`
 	AsOfSource string         `json:"asOfSource,omitempty"` // "given", "collection", "inferred", "now"; empty when unknown
 	AsOfDetail string         `json:"asOfDetail,omitempty"` // what an inferred time was read from, or why none is known
+	ExpiryAsOf *time.Time     `json:"expiryAsOf,omitempty"` // today, against which certificates were checked because AsOf is nil
 	Target     string         `json:"target,omitempty"`     // Kubernetes version of a pre-upgrade audit
 	Inputs     []Input        `json:"inputs"`
 	Verdict    Verdict        `json:"verdict"`

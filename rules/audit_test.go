@@ -238,7 +238,7 @@ func TestAuditOfAnIncident(t *testing.T) {
 		}, `The control plane is degraded\. The incident began at 2026-05-31 23:39:59Z`, "CAP101"},
 		{"a kubelet stopped", func(s *scene) {
 			s.nodes["cp2"].kubelet = "inactive"
-		}, `^Do not upgrade to v1.37.2 during an incident\. The incident began at`, "NOD106"},
+		}, `^Do not upgrade to v1.37.2 during an incident\. The control plane is degraded\. The incident began at`, "NOD106"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

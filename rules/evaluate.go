@@ -80,6 +80,8 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 	a := e.AsOf(nil)
 	if r.AsOfSource, r.AsOfDetail = a.Source, a.Detail; !a.Time.IsZero() {
 		r.AsOf = &a.Time
+	} else if today := e.ExpiryTime(nil); !today.IsZero() {
+		r.ExpiryAsOf = &today
 	}
 	platform := platformOf(e)
 	dropKubeadmGaps(platform, results)
@@ -90,6 +92,7 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 	bygones(e, findings)
 	calmEnded(findings)
 	rightTimes(e, findings)
+	findings = withoutExplainedFunctions(findings)
 	r.Findings, r.Suppressed, r.Results = waive(e.Messages(), findings, results, o.Waivers, e.AsOf(nil).Time)
 	traits := correlate.TraitsOf(rules)
 	r.Findings = mergeSame(e.Messages(), r.Findings, traits)
@@ -100,6 +103,9 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 		}
 	}
 	r.Facts = facts.Inventory(e, parts)
+	if len(parts) == 0 {
+		addFunctions(e, r)
+	}
 	r.Timeline = facts.Timeline(e)
 	clusters := clustersOf(parts)
 	correlate.JudgeAndPlan(r, traits, clusters, func() {

@@ -120,7 +120,7 @@ func TestIncidentKubeletsStopped(t *testing.T) {
 			s := newScene(t, "ha")
 			s.base(s.now.Add(-2 * time.Second))
 			stopped := s.now.Add(-10 * time.Minute)
-			want := expect{state: report.StateCause, headline: "NOD107", chain: "C-19", control: report.PlaneUp, finds: []string{"NOD106 high cp1", "NOD107 critical cp1", "HAV202 medium cp1 is NotReady but still runs kube-apiserver, .* and etcd"}}
+			want := expect{state: report.StateCause, headline: "NOD107", chain: "C-19", control: report.PlaneDegraded, finds: []string{"NOD106 high cp1", "NOD107 critical cp1", "HAV202 medium cp1 is NotReady but still runs kube-apiserver, .* and etcd"}}
 			for i, name := range s.names() {
 				n := s.nodes[name]
 				if i < lost {
@@ -136,7 +136,7 @@ func TestIncidentKubeletsStopped(t *testing.T) {
 			for range 3 { // the leaders go on renewing their leases every two seconds
 				s.later = append(s.later, s.lease("kube-system", "kube-scheduler", "cp1", s.now.Add(-2*time.Second)), s.lease("kube-system", "kube-controller-manager", "cp1", s.now.Add(-2*time.Second)))
 			}
-			want.rows = append(want.rows, "cluster|etcd quorum|alive", "cluster|control plane|alive")
+			want.rows = append(want.rows, "cluster|etcd quorum|alive", "cluster|API|alive", "cluster|kubelets|dead", "cluster|control plane|degraded")
 			s.judge(want)
 		})
 	}

@@ -72,8 +72,8 @@ func Inventory(e *analyze.Engine, parts []Part) map[string]any {
 		out[report.FactTopology] = topo
 	}
 	certs := pki.Table(e.Ctx(nil), func(n *bundle.Node) (time.Time, bool) {
-		a := e.AsOf(n)
-		return a.Time, !a.Time.IsZero()
+		t := e.ExpiryTime(n)
+		return t, !t.IsZero()
 	})
 	if len(certs) > 0 {
 		out[report.FactCertificates] = certs

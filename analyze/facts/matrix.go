@@ -9,12 +9,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"coldplane/analyze"
-	"coldplane/analyze/etcddb"
-	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
-	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/model/function"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -25,12 +23,6 @@ type grid struct {
 	c    *analyze.Ctx
 	e    *analyze.Engine
 	rows []report.MatrixRow
-
-	api     tally    // API servers by their processes and containers
-	writers [2]tally // the same of controller-manager and scheduler
-	reads   tally    // authenticated reads that were tried
-	full    bool     // an alarm refuses writes
-	orphans []string // components whose lease nobody renews
 }
 
 func matrix(e *analyze.Engine, q *report.Quorum) *report.Matrix {
@@ -66,87 +58,21 @@ func (g *grid) cluster(q *report.Quorum) {
 		if state == "" {
 			state = report.NotKnown
 		}
-		g.add(report.PlaneOfControl, report.SubjectAll, "etcd quorum", state, msg.Plain(q.Text), time.Time{})
+		g.add(report.PlaneOfControl, report.SubjectAll, report.FunctionQuorum, state, msg.Plain(q.Text), time.Time{})
 	}
-	g.alarm()
 	if s, err := objects.Any.Get(g.c); err == nil {
 		g.leaders(s)
 		g.coreDNS(s)
 		g.applications(s)
 	}
-	state, text := g.control(q)
-	g.add(report.PlaneOfControl, report.SubjectAll, report.RowControlPlane, state, text, time.Time{})
+	if functions, err := function.OfCluster.Get(g.c); err == nil {
+		if s := functions.Of(report.FunctionWrites); s.Failing() {
+			g.add(report.PlaneOfControl, report.SubjectAll, s.Name, report.Dead, s.Text, time.Time{}, s.Evidence[0].Ref)
+		}
+		state, text := functions.ControlPlane()
+		g.add(report.PlaneOfControl, report.SubjectAll, report.RowControlPlane, state, text, time.Time{})
+	}
 	g.workloads()
-}
-
-// control sums up whether the control plane can be used: what stops it first,
-// then what takes a part of it away.
-func (g *grid) control(q *report.Quorum) (state string, text msg.Text) {
-	total := g.api.alive + g.api.dead + g.api.open
-	tried := g.reads.alive + g.reads.dead
-	switch {
-	case q != nil && q.State == "lost":
-		return report.Dead, msg.Text("etcd has no quorum")
-	case tried > 0 && g.reads.alive == 0:
-		return report.Dead, msg.Sprintf("0 of %d authenticated reads succeeded", tried)
-	case total > 0 && g.api.dead == total:
-		return report.Dead, msg.Sprintf("0 of %d API servers running", total)
-	case tried == 0 && g.api.alive == 0:
-		return report.NotKnown, msg.Text("no probe results or container states for the API servers")
-	case g.full:
-		return report.PlaneDegraded, msg.Text("reads succeed, but the NOSPACE alarm blocks writes")
-	case len(g.orphans) > 0:
-		return report.PlaneDegraded, msg.Sprintf("no leader for %s", msg.List(g.orphans, 0))
-	case g.idle() != "":
-		return report.PlaneDegraded, msg.Sprintf("%s is not running on any node", g.idle())
-	case g.reads.dead > 0:
-		return report.PlaneDegraded, msg.Sprintf("%d of %d authenticated reads succeeded", g.reads.alive, tried)
-	case g.api.dead > 0:
-		return report.PlaneDegraded, msg.Sprintf("%d of %d API servers running", g.api.alive, total)
-	case g.reads.alive > 0:
-		return report.Alive, msg.Sprintf("%d of %d authenticated reads succeeded", g.reads.alive, tried)
-	case g.api.open > 0:
-		return report.NotKnown, msg.Sprintf("%d of %d API servers running, the others unknown", g.api.alive, total)
-	}
-	return report.Alive, msg.Sprintf("%d of %d API servers running, not probed", g.api.alive, total)
-}
-
-// leading are the components of which one on any node is enough.
-var leading = [2]string{staticpod.ControllerManager, staticpod.Scheduler}
-
-// idle names those of them that are dead on every control-plane node there is.
-func (g *grid) idle() string {
-	known := 1 // control-plane nodes; one of those that are not in the evidence may lead
-	if nodes, err := quorum.Nodes.Get(g.c); err == nil {
-		known = max(known, len(nodes.ControlPlanes()))
-	}
-	if v, err := quorum.Joined.Get(g.c); err == nil && len(v.Clusters) > 0 {
-		known = max(known, len(v.Clusters[0].Voters()))
-	}
-	var out []string
-	for i, t := range g.writers {
-		if t.dead >= known && t.alive+t.open == 0 {
-			out = append(out, leading[i])
-		}
-	}
-	return strings.Join(out, " and ")
-}
-
-// alarm looks whether a member of the cluster refuses writes, in a store that is in use.
-func (g *grid) alarm() {
-	for _, n := range g.e.Set().Nodes {
-		dbs, err := etcddb.OnNode.Get(g.e.Ctx(n))
-		if err != nil || dbs.Live() == nil || dbs.Live().Store == nil {
-			continue
-		}
-		s := dbs.Live().Store
-		for _, a := range s.Alarms {
-			if a.Type == "NOSPACE" && slices.ContainsFunc(s.Members, func(m etcdstore.Member) bool { return m.ID == a.MemberID }) && !g.full {
-				g.full = true
-				g.add(report.PlaneOfControl, report.SubjectAll, "writes", report.Dead, msg.Sprintf("rejected because of the NOSPACE alarm on %s", n.Name), time.Time{}, dbs.Live().Ref())
-			}
-		}
-	}
 }
 
 // leaders compares the renewal of the leader leases with the last write of the store.
@@ -164,19 +90,14 @@ func (g *grid) leaders(s *objects.Set) {
 		at := l.Value.Spec.RenewTime.Time
 		state, text := report.LastSeen, msg.Sprintf("held by %s", holder)
 		switch {
-		case ok && last.Time.Sub(at) > leaseStale:
+		case ok && last.Time.Sub(at) > function.LeaseStale:
 			state, text = report.Dead, msg.Sprintf("held by %s, not renewed for %s before the last write", holder, msg.Duration(last.Time.Sub(at)))
-			g.orphans = append(g.orphans, l.Value.Name)
-		case asOf.Source != "inferred" && !asOf.Time.IsZero() && asOf.Time.Sub(at).Abs() <= leaseStale:
+		case asOf.Source != "inferred" && !asOf.Time.IsZero() && asOf.Time.Sub(at).Abs() <= function.LeaseStale:
 			state = report.Alive
 		}
 		g.add(report.PlaneOfControl, report.SubjectAll, l.Value.Name+" lease", state, text, at, l.Ref)
 	}
 }
-
-// leaseStale is the age at which a leader lease is nobody's: duration 15 s and
-// retry 10 s (component-base/config/options).
-const leaseStale = 25 * time.Second
 
 func coreDNSPod(p *corev1.Pod) bool {
 	return p.Namespace == "kube-system" && p.Labels["k8s-app"] == "kube-dns"

@@ -8,7 +8,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"coldplane/analyze"
-	"coldplane/analyze/cri"
 	"coldplane/analyze/host"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/quorum"
@@ -16,25 +15,11 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/function"
 	"coldplane/internal/model/health"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
-
-// tally counts the states of one component over the nodes.
-type tally struct{ alive, dead, open int }
-
-// note counts a state.
-func (t *tally) note(state string) {
-	switch state {
-	case report.Alive:
-		t.alive++
-	case report.Dead, report.PlaneDegraded:
-		t.dead++
-	default:
-		t.open++
-	}
-}
 
 // nodes adds the rows of every node of the evidence.
 func (g *grid) nodes() {
@@ -44,17 +29,9 @@ func (g *grid) nodes() {
 		}
 		c := g.e.Ctx(n)
 		h, _ := health.OnNode.Get(c) // always there
-		_, noManifests := staticpod.Manifests.Get(c)
 		for _, comp := range staticpod.Components() {
-			s := h.Of(report.ComponentName(comp))
-			if !s.Expected && (noManifests == nil || s.Now().State != health.Unknown || worker(c)) {
-				continue // not meant to run here
-			}
-			state := g.component(n, s)
-			if comp == staticpod.APIServer {
-				g.api.note(state)
-			} else if i := slices.Index(leading[:], comp); i >= 0 {
-				g.writers[i].note(state)
+			if name := report.ComponentName(comp); function.MeantToRun(c, name) {
+				g.component(n, h.Of(name))
 			}
 		}
 		g.component(n, h.Of(component.Kubelet))
@@ -63,16 +40,8 @@ func (g *grid) nodes() {
 	}
 }
 
-// worker reports whether the runtime lists containers, and none of them is or was of
-// the control plane: without manifests nothing says that it should run there.
-func worker(c *analyze.Ctx) bool {
-	v, err := cri.OnNode.Get(c)
-	return err == nil && v.Listed && len(v.Containers) > 0 &&
-		!slices.ContainsFunc(staticpod.Components(), func(comp string) bool { return v.Newest(comp) != nil })
-}
-
-// component adds the row of one component of a node, and returns its state.
-func (g *grid) component(n *bundle.Node, s *health.Status) string {
+// component adds the row of one component of a node.
+func (g *grid) component(n *bundle.Node, s *health.Status) {
 	now := s.Now()
 	state := report.NotKnown
 	switch {
@@ -86,7 +55,6 @@ func (g *grid) component(n *bundle.Node, s *health.Status) string {
 		state = report.LastSeen
 	}
 	g.add(report.PlaneOfControl, n.Name, string(s.Component), state, now.Text, s.Since(), now.Ref)
-	return state
 }
 
 // mirrors counts what the store says of the node's static pods.
@@ -143,9 +111,6 @@ func (g *grid) probes(c *analyze.Ctx, n *bundle.Node) {
 		state, text := report.Alive, msg.Sprintf("%s responded in %d ms", t.URL, r.LatencyMS)
 		if !r.OK {
 			state, text = report.Dead, msg.Sprintf("%s: %s", t.URL, msg.Sentences(status(r.Status), msg.Plain(r.Error)))
-		}
-		if want.step == "get" {
-			g.reads.note(state)
 		}
 		g.add(report.PlaneOfControl, n.Name, want.row, state, text, r.At, l.Refs[i])
 	}

@@ -7,6 +7,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
+	"coldplane/internal/model/function"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -122,7 +123,7 @@ func arithmetic(c *analyze.Ctx, cl *quorum.Cluster) *report.Quorum {
 	case best < 0:
 		q.State = "lost"
 		q.Text = c.Render(msg.Sprintf("%d of %d members down. Quorum needs %d up.", s.Silent, s.Voters, s.Quorum))
-	case worst >= 0 && cl.Leader == 0 && len(cl.NoLeader) > 0: // fewer may be cut off from a majority
+	case function.QuorumOf(cl) == report.FunctionFailing:
 		q.State, q.Text = "lost", msg.Const("etcd has no leader.")
 	case worst >= 1:
 		q.State = "held"

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"coldplane/internal/tools/testenv"
 	"coldplane/report"
@@ -16,7 +17,8 @@ import (
 // advice is the text and the commands of the steps of a rule, or of all rules for "".
 func advice(t *testing.T, rule string, args ...string) string {
 	t.Helper()
-	_, out, errs := command(t, append([]string{"analyze", "-o", "json"}, args...)...)
+	today := time.Date(2026, 12, 26, 0, 0, 0, 0, time.UTC) // the certificates of the inputs without a time are valid then
+	_, out, errs := commandAt(t, today, false, append([]string{"analyze", "-o", "json"}, args...)...)
 	var r report.Report
 	if err := json.Unmarshal([]byte(out), &r); err != nil {
 		t.Fatal(err, errs)

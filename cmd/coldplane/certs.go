@@ -25,7 +25,7 @@ func newCerts(e *env, g *globals) *cobra.Command {
 		Short: "List certificates with their expiry, trust chain, key and usage",
 		Long: `List all certificates in the inputs: control plane and kubelet certificates, CA
 bundles, certificates in kubeconfigs (also in home directories) and unused files.
-Expiry is checked against the collection time, or --as-of.
+Expiry is checked against --as-of, else the time of the input, else today.
 
 CHAIN shows whether the certificate is trusted by the CA that its peer is
 configured with. KEY shows whether the private key matches. ? means unknown.

@@ -20,6 +20,7 @@ var compatFacts = map[string]reflect.Type{
 	report.FactTopology:     reflect.TypeFor[report.Topology](),
 	report.FactBanner:       reflect.TypeFor[report.Banner](),
 	report.FactMatrix:       reflect.TypeFor[report.Matrix](),
+	report.FactFunctions:    reflect.TypeFor[[]report.Function](),
 	report.FactMembers:      reflect.TypeFor[[]report.Member](),
 	report.FactQuorum:       reflect.TypeFor[report.Quorum](),
 	report.FactStore:        reflect.TypeFor[[]report.Store](),

@@ -23,10 +23,15 @@ func command(t *testing.T, args ...string) (code int, out, errs string) {
 
 func commandOn(t *testing.T, tty bool, args ...string) (code int, out, errs string) {
 	t.Helper()
+	return commandAt(t, time.Date(2026, 5, 12, 9, 30, 0, 0, time.UTC), tty, args...)
+}
+
+func commandAt(t *testing.T, now time.Time, tty bool, args ...string) (code int, out, errs string) {
+	t.Helper()
 	var o, e bytes.Buffer
 	ev := &env{
 		in: strings.NewReader(""), out: &o, err: &e, errTTY: tty, getenv: func(string) string { return "" },
-		now: func() time.Time { return time.Date(2026, 5, 12, 9, 30, 0, 0, time.UTC) },
+		now: func() time.Time { return now },
 	}
 	code = run(t.Context(), ev, args)
 	return code, o.String(), e.String()

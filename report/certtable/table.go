@@ -36,6 +36,9 @@ func New(r *report.Report) *Table {
 	cs, _ := report.Fact[[]report.Certificate](r, report.FactCertificates)
 	t := &Table{APIVersion: report.APIVersion, Kind: "CertificateTable", AsOf: r.AsOf, AsOfSource: r.AsOfSource,
 		Certificates: slices.Clone(cs), Findings: r.Findings}
+	if r.ExpiryAsOf != nil {
+		t.AsOf, t.AsOfSource = r.ExpiryAsOf, "today"
+	}
 	if t.Certificates == nil {
 		t.Certificates = []report.Certificate{}
 	}

@@ -48,6 +48,10 @@ func (p *printer) columns(items []string) {
 // brief prints the default report.
 func (p *printer) brief(b *brief.Brief) {
 	p.headline(b)
+	warnFirst := b.Root == nil && !p.r.Complete() // that is why the first word is not OK
+	if warnFirst {
+		p.warnings(b)
+	}
 	if b.Root != nil {
 		p.root(b)
 	}
@@ -62,7 +66,9 @@ func (p *printer) brief(b *brief.Brief) {
 	}
 	p.baseline()
 	p.line("")
-	p.warnings(b)
+	if !warnFirst {
+		p.warnings(b)
+	}
 	p.para(0, "", b.Footer)
 }
 

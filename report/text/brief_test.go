@@ -39,6 +39,10 @@ func TestFirstLines(t *testing.T) {
 	for want, r := range map[string]*report.Report{
 		"OK  No problems found on the input\nControl plane: up\n":                                              {Verdict: up, Results: passed},
 		"OK  No ongoing incident found on the input\n":                                                         with(report.Finding{Severity: report.Medium, Kind: report.Risk}, up),
+		"UNKNOWN  No problems in the files of the input. They do not show":                                     {Verdict: report.Verdict{Control: report.PlaneUnknown}, Results: passed},
+		"UNKNOWN  No incident in the files of the input. They do not show":                                     with(report.Finding{Severity: report.Medium, Kind: report.Risk}, report.Verdict{Control: report.PlaneUnknown}),
+		"UNKNOWN  No incident found in what could be checked of the input\nControl plane: up\n":                {Verdict: up, Results: append(passed, report.Result{Rule: "PKI101", Outcome: report.Errored})},
+		"UNKNOWN  No incident found in what could be checked of the":                                           {Verdict: up, Results: append(passed, report.Result{Rule: "PKI101", Outcome: report.Unknown, Gaps: []report.Gap{{Evidence: "pki", Reason: "unreadable"}}})},
 		"UNKNOWN  No incident found in what could be checked":                                                  {},
 		"UNKNOWN  The control plane is not healthy, and the cause":                                             {Verdict: down, Results: passed},
 		"INCOMPLETE  Not checked\n":                                                                            {Verdict: up, Plan: &report.Plan{State: report.PlanUnknown, Summary: "Not checked."}},

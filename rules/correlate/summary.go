@@ -64,6 +64,8 @@ func summary(r *report.Report, best candidate, alike int) msg.Text {
 			}
 		}
 		count(grave, msg.Sprintf("Other findings at high or above: %d.", grave))
+	}
+	if !f.Severity.AtLeast(report.High) || r.ExpiryAsOf != nil {
 		parts = append(parts, undated(r))
 	}
 	switch x := r.Recovery; {
@@ -107,21 +109,24 @@ func quiet(r *report.Report) {
 		v.State, v.Summary = report.StateUndetermined, msg.Const("The control plane is down, and the cause was not found.")
 		return
 	}
-	skipped, flawed := 0, false
+	skipped := 0
 	for _, x := range r.Results {
-		failed := x.Outcome == report.Errored || x.Outcome != report.NotApplicable && x.Flawed()
-		if flawed = flawed || failed; failed || x.Outcome == report.Unknown {
+		if x.Outcome == report.Errored || x.Outcome == report.Unknown || x.Outcome != report.NotApplicable && x.Flawed() {
 			skipped++
 		}
 	}
-	v.State, v.Summary = report.StateHealthy, msg.Const("No problems found.")
-	if skipped == 0 {
-		return
+	v.State = report.StateUndetermined
+	if r.SeenWorking() {
+		v.State = report.StateHealthy
 	}
-	v.Summary = render(r, msg.Sentences(strange(r), msg.Plain(v.Summary), msg.Count(skipped, "%d check was skipped for lack of data.", "%d checks were skipped for lack of data.")))
-	if flawed || v.Control != report.PlaneUp || v.UserPlane == report.PlaneDown || v.UserPlane == report.PlaneDegraded {
-		v.State = report.StateUndetermined
+	sentences := []msg.Text{strange(r), msg.Text("No problems found.")}
+	if v.Control == report.PlaneUnknown {
+		sentences = append(sentences, msg.Text("The input does not show whether the control plane is running."))
 	}
+	if skipped > 0 {
+		sentences = append(sentences, msg.Count(skipped, "%d check was skipped for lack of data.", "%d checks were skipped for lack of data."))
+	}
+	v.Summary = render(r, msg.Sentences(sentences...))
 }
 
 // strange names a log that was given and is nobody's: that nothing was found in it
@@ -135,7 +140,7 @@ func strange(r *report.Report) msg.Text {
 	return ""
 }
 
-// undated says what may be wrong and was not judged for want of a date.
+// undated says how certificates were checked in an input that has no time.
 func undated(r *report.Report) msg.Text {
 	if r.AsOf != nil {
 		return ""
@@ -149,6 +154,9 @@ func undated(r *report.Report) msg.Text {
 	}
 	if first.IsZero() {
 		return ""
+	}
+	if today := r.ExpiryAsOf; today != nil {
+		return msg.Sprintf("The input has no time, so certificates were checked against today's date, %s. Set another with --as-of.", today.Format(time.DateOnly))
 	}
 	return msg.Sprintf("The date of these files is unknown. If it is after %s, a certificate in use has expired. Set the date with --as-of.", first.UTC().Format(time.DateOnly))
 }

@@ -67,6 +67,9 @@ func distance(from, to name) int {
 	return -1
 }
 
+// Upstream reports whether a component is the same as another, or something that it depends on.
+func Upstream(c, of report.ComponentName) bool { return distance(c, of) >= 0 }
+
 // depth orders components from the host down to the workloads.
 func depth(c name) int {
 	order := []name{component.Host, component.Runtime, component.PKI, component.Kubelet, component.Etcd, component.EtcdCluster, component.APIServer, component.Server,

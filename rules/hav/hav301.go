@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/model/function"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -134,23 +135,15 @@ func endedOn(p *analyze.Pass, component, node string) *cri.Container {
 	return nil
 }
 
-// leaseOf is the name of the lease a component's instances compete for; "" when
-// the manifests say that they do not compete, so that nobody renews any.
+// leaseOf is the name of the lease that a component's instances compete for, or "".
 func leaseOf(p *analyze.Pass, component string) string {
-	name := component
+	var manifests []*staticpod.Dir
 	for _, n := range p.Nodes() {
-		m, err := staticpod.Manifests.Try(p, n)
-		if err != nil || m.Component(component) == nil {
-			continue
-		}
-		if f, ok := m.Component(component).Setting("leader-elect"); ok && f.Value == "false" {
-			return ""
-		}
-		if f, ok := m.Component(component).Setting("leader-elect-resource-name"); ok && f.Value != "" {
-			name = f.Value
+		if m, err := staticpod.Manifests.Try(p, n); err == nil {
+			manifests = append(manifests, m)
 		}
 	}
-	return name
+	return function.LeaseName(component, manifests)
 }
 
 // unscheduled counts Pending pods that no scheduler has judged: no node, no

@@ -28,7 +28,7 @@ func byTable(or *analyze.Fallback, severity func(p *analyze.Pass, left time.Dura
 				break
 			}
 			rows, err := kubeadm.Expirations.Try(p, n)
-			now, ok := p.AsOf(n)
+			now, ok := p.ExpiryTime(n)
 			if err != nil || !ok {
 				continue
 			}

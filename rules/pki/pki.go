@@ -102,9 +102,9 @@ var setClock = []report.Step{
 	{Text: "Correct the wrong clock and fix its time service. Issue the certificate again only if the issuer's clock was ahead."},
 }
 
-// asOf returns the node's time; without one the question stays open.
+// asOf returns the time that expiry is checked against; without one the question stays open.
 func asOf(p *analyze.Pass, n *bundle.Node) (time.Time, bool) {
-	t, ok := p.AsOf(n)
+	t, ok := p.ExpiryTime(n)
 	if !ok {
 		p.Unknown(bundle.KindPKI, n, bundle.Undecided, "no reference time for expiry checks; set --as-of")
 	}

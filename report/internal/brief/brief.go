@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"coldplane/bundle"
 	"coldplane/report"
 	"coldplane/report/words"
 )
@@ -47,6 +48,7 @@ func Of(r *report.Report, say *words.Words) *Brief {
 		l.onlyNode = nodes[0].Node
 	}
 	calm := r.Verdict.Incident != report.IncidentOngoing && r.Verdict.Control != report.PlaneDown && r.Verdict.Control != report.PlaneDegraded
+	quiet := false // no incident heads the report, although not all may be known
 	switch {
 	case r.Plan != nil && (calm || b.Root == nil):
 		b.audit(r, say)
@@ -54,6 +56,7 @@ func Of(r *report.Report, say *words.Words) *Brief {
 		b.candidates(l)
 	case calm && (b.Root == nil || r.Recovery == nil && !r.Worst().AtLeast(report.High) && (b.Root.Kind == report.Risk || b.Root.EndedAt != nil)):
 		b.ok(r, say)
+		quiet = true
 	case b.Root == nil:
 		b.unexplained(r, say)
 	default:
@@ -62,7 +65,8 @@ func Of(r *report.Report, say *words.Words) *Brief {
 			b.Evidence, b.Steps = b.Evidence[:min(len(b.Evidence), 1)], nil // a minor fault of a working cluster
 		}
 	}
-	b.Status = status(r, say, b.Severity == "")
+	quiet = quiet || b.Severity == ""
+	b.Status = status(r, say, quiet)
 	if b.Root != nil {
 		l.listed[b.Root.ID] = true
 	}
@@ -78,7 +82,7 @@ func Of(r *report.Report, say *words.Words) *Brief {
 		l.section(say.T("Blocks the upgrade"), r.Plan.Blockers, len(r.Plan.Blockers))
 		l.section(say.T("Fix before the upgrade"), bySeverity(r, r.Plan.Warnings), maxOthers)
 	}
-	l.rest(b.Root != nil, b.Severity == "")
+	l.rest(b.Root != nil, quiet)
 	l.changes()
 	b.Sections, b.Footer = l.sections, footer(r, say, len(r.Findings)-len(l.listed))
 	return b
@@ -124,19 +128,26 @@ func Avoid(r *report.Report, say *words.Words) (out []string) {
 	return out
 }
 
-// ok says that nothing is failing. An incident that has ended is still explained.
+// ok says that nothing is failing, and begins with OK only if the control plane was seen working.
+// An incident that has ended is still explained.
 func (b *Brief) ok(r *report.Report, say *words.Words) {
 	where := cmp.Or(scope(r, say), say.T("the input"))
-	unread := slices.ContainsFunc(r.Gaps(), func(g report.GapSummary) bool { return g.Unusable() })
-	switch b.Label = "OK"; {
-	case r.Outcomes()[report.Pass] == 0, unread && r.Verdict.Control != report.PlaneUp:
-		b.Label, b.Severity, b.Title = strings.ToUpper(say.T("unknown")), report.Low, say.T("No incident found in what could be checked of %s", where)
+	strangeLog := slices.ContainsFunc(r.Gaps(), func(g report.GapSummary) bool { return g.Unusable() && g.Evidence == string(bundle.KindLogs) })
+	risks := r.Worst().AtLeast(report.Medium)
+	b.Label, b.Severity = strings.ToUpper(say.T("unknown")), report.Low
+	switch {
+	case r.Outcomes()[report.Pass] == 0, !r.Complete(), strangeLog && !r.SeenWorking():
+		b.Title = say.T("No incident found in what could be checked of %s", where)
 	case r.Verdict.UserPlane == report.PlaneDown, r.Verdict.UserPlane == report.PlaneDegraded:
-		b.Label, b.Severity, b.Title = strings.ToUpper(say.T("unknown")), report.Low, say.T("Workloads are not ready, but no control plane incident was found on %s", where)
-	case r.Worst().AtLeast(report.Medium):
-		b.Title = say.T("No ongoing incident found on %s", where)
+		b.Title = say.T("Workloads are not ready, but no control plane incident was found on %s", where)
+	case !r.SeenWorking() && risks:
+		b.Title = say.T("No incident in the files of %s. They do not show whether the control plane is running", where)
+	case !r.SeenWorking():
+		b.Title = say.T("No problems in the files of %s. They do not show whether the control plane is running", where)
+	case risks:
+		b.Label, b.Severity, b.Title = "OK", "", say.T("No ongoing incident found on %s", where)
 	default:
-		b.Title = say.T("No problems found on %s", where)
+		b.Label, b.Severity, b.Title = "OK", "", say.T("No problems found on %s", where)
 	}
 	if b.Past = b.Root != nil && b.Root.EndedAt != nil; b.Past {
 		b.Detail = located(b.Root.Node, b.Root.Message) + " [" + b.Root.Rule + "]"

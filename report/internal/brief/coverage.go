@@ -13,10 +13,19 @@ import (
 // maxWarnings bounds each kind of warning.
 const maxWarnings = 4
 
-// warnings name the input that was given and not read, or not read in full.
+// warnings name the checks that could not run, and the input that was given and not read, or not read in full.
 func warnings(r *report.Report, say *words.Words) (out []string) {
 	if b, ok := report.Fact[report.Banner](r, report.FactBanner); ok && b.Warning != "" {
 		out = append(out, b.Warning)
+	}
+	var broken []string
+	for _, x := range r.Results {
+		if x.Outcome == report.Errored && !slices.Contains(broken, x.Rule) {
+			broken = append(broken, x.Rule)
+		}
+	}
+	if len(broken) > 0 {
+		out = append(out, say.T("Not checked because of an error: %s", names(broken, say)))
 	}
 	var unread, unusable []string
 	more := 0
@@ -108,8 +117,11 @@ func footer(r *report.Report, say *words.Words, hidden int) string {
 	if n := len(r.Suppressed); n > 0 {
 		parts = append(parts, Plural(say, n, "%d finding waived.", "%d findings waived."))
 	}
-	if r.AsOf == nil {
+	if r.AsOf == nil && r.ExpiryAsOf == nil {
 		parts = append(parts, say.T("Expiry checks need --as-of."))
+	}
+	if r.Verdict.Control == report.PlaneUnknown && r.Plan == nil && !r.Worst().AtLeast(report.High) {
+		parts = append(parts, say.T("For the rest, run sudo coldplane collect on the node."))
 	}
 	switch {
 	case r.Plan != nil:

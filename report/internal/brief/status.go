@@ -28,6 +28,9 @@ func status(r *report.Report, say *words.Words, well bool) []string {
 	if days, ok := nextExpiry(r); ok && well {
 		out = append(out, say.T("Certificates: next expiry in %s", Plural(say, days, "%d day", "%d days")))
 	}
+	if certs, _ := report.Fact[[]report.Certificate](r, report.FactCertificates); len(certs) > 0 && r.ExpiryAsOf != nil {
+		out = append(out, say.T("Expiry is as of today, because the input has no time"))
+	}
 	return out
 }
 

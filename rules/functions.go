@@ -1,0 +1,67 @@
+package rules
+
+import (
+	"slices"
+
+	"coldplane/analyze"
+	"coldplane/internal/model/function"
+	"coldplane/report"
+	"coldplane/rules/correlate"
+)
+
+// functionRule reports every function that fails.
+const functionRule = "HAV303"
+
+// withoutExplainedFunctions drops the report of a failing function where a more telling finding
+// already accounts for it. What is left is failing for no known reason.
+func withoutExplainedFunctions(findings []report.Finding) []report.Finding {
+	all := slices.Clone(findings)
+	accountsFor := func(cause, f *report.Finding) bool {
+		grave := cause.Kind != report.Risk && cause.EndedAt == nil && cause.Severity.AtLeast(report.High)
+		if cause.Component == f.Component {
+			return grave && cause.Rule != functionRule
+		}
+		return grave && correlate.Upstream(cause.Component, f.Component)
+	}
+	return slices.DeleteFunc(findings, func(f report.Finding) bool {
+		return f.Rule == functionRule && slices.ContainsFunc(all, func(cause report.Finding) bool { return accountsFor(&cause, &f) })
+	})
+}
+
+// addFunctions writes the state of each function into the facts and the state table, and lets
+// the state of the control plane follow from them.
+func addFunctions(e *analyze.Engine, r *report.Report) {
+	measured, err := function.OfCluster.Get(e.Ctx(nil))
+	if err != nil {
+		return
+	}
+	set := measured.With(slices.Concat(r.Findings, r.Suppressed))
+	matrix, _ := report.Fact[report.Matrix](r, report.FactMatrix)
+	row := func(name string) int {
+		return slices.IndexFunc(matrix.Rows, func(x report.MatrixRow) bool { return x.Subject == report.SubjectAll && x.Name == name })
+	}
+	var all []report.Function
+	for _, s := range set {
+		f := report.Function{Name: s.Name, State: s.State, Text: e.Render(s.Text), Evidence: []report.Evidence{}}
+		if !s.Time.IsZero() {
+			f.Time = new(s.Time.UTC())
+		}
+		for _, x := range s.Evidence {
+			if x.Ref.Path != "" {
+				f.Evidence = append(f.Evidence, analyze.ToEvidence(x.Ref, x.Excerpt, report.RoleContext))
+			}
+		}
+		all = append(all, f)
+		state, known := map[report.FunctionState]string{report.FunctionWorking: report.Alive, report.FunctionFailing: report.Dead}[s.State]
+		if at := row(report.RowControlPlane); known && at >= 0 && row(s.Name) < 0 {
+			matrix.Rows = slices.Insert(matrix.Rows, at, report.MatrixRow{Plane: report.PlaneOfControl, Subject: report.SubjectAll,
+				Name: s.Name, State: state, Time: f.Time, Text: f.Text, Evidence: slices.Clone(f.Evidence)})
+		}
+	}
+	r.Facts[report.FactFunctions] = all
+	if at := row(report.RowControlPlane); at >= 0 {
+		state, text := set.ControlPlane()
+		matrix.Rows[at].State, matrix.Rows[at].Text = state, e.Render(text)
+		r.Facts[report.FactMatrix] = matrix
+	}
+}
