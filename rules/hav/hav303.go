@@ -32,8 +32,7 @@ var _ = Rules.Add(&analyze.Rule{
 
 // firstLook is where to begin for each function.
 var firstLook = map[string][]report.Step{
-	report.FunctionAPI: {
-		look.Status("Check that kube-apiserver runs. If it does, check the name, load balancer or VIP that clients use, and the firewall.", component.APIServer)},
+	report.FunctionAPI:         {look.Status("Check that kube-apiserver runs.", component.APIServer)},
 	report.FunctionWrites:      {look.Etcdctl("List etcd's alarms.", look.Alarms)},
 	report.FunctionQuorum:      {look.Etcdctl("Check that every etcd member is healthy and that there is a leader.", look.EndpointStatus)},
 	report.FunctionControllers: {look.Logs("Read in kube-controller-manager's log why it does not get its lease.", component.ControllerManager)},
@@ -53,6 +52,9 @@ func failingFunctions(p *analyze.Pass) error {
 		}
 		f := analyze.Finding{Node: s.Node, Subject: s.Name, Component: s.Component(), Severity: report.High, ObservedAt: s.Time,
 			Text: msg.Sprintf("The control plane is degraded: %s.", s.Text), Evidence: evidence, Fix: firstLook[s.Name]}
+		if s.Name == report.FunctionAPI && s.Partial {
+			f.Fix = append([]report.Step{{Text: "Check the name, load balancer or VIP that clients use, and any firewall on the way."}}, f.Fix...)
+		}
 		if outage := s.Name == report.FunctionAPI || s.Name == report.FunctionQuorum; outage && !s.Partial {
 			f.Severity, f.Text = report.Critical, msg.Sprintf("The control plane is down: %s.", s.Text)
 		}
