@@ -154,6 +154,10 @@ func nodeOf(c *analyze.Ctx, n *bundle.Node) node {
 type instances struct {
 	up, unknown int
 	broken      []analyze.Evidence // one for each
+	// Of the broken ones: whether any was observed itself and not only in its log, when the last
+	// one broke, and when the evidence of their nodes ends.
+	observed   bool
+	since, end time.Time
 }
 
 func (i instances) total() int { return i.up + i.unknown + len(i.broken) }
@@ -166,11 +170,20 @@ func (e *evidence) instances(c report.ComponentName) (out instances) {
 			out.up++
 		case s.Broken():
 			out.broken = append(out.broken, n.see(s))
+			out.observed = out.observed || s.Now().Source >= health.Processes
+			out.since, out.end = later(out.since, s.Now().From), later(out.end, n.health.End)
 		default:
 			out.unknown++
 		}
 	}
 	return out
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
 }
 
 // see points at what the state of a component rests on, or at its manifest if that is an absence.

@@ -51,6 +51,10 @@ func (e *evidence) leader(function string, api Status) Status {
 	s := Status{Name: function, State: report.FunctionUnknown, Text: "the evidence does not show its state"}
 	name := s.Component()
 	if all := e.instances(name); len(all.broken) >= e.controlPlaneNodes() && all.up+all.unknown == 0 {
+		if !all.observed && !all.since.IsZero() && e.apiReturnedSince(all.since, all.end) {
+			s.Text = waitsForRestart(name)
+			return s
+		}
 		s.State, s.Evidence, s.Text = report.FunctionFailing, all.broken, msg.Sprintf("%s is not running on any node", name)
 		return s
 	}
@@ -67,12 +71,16 @@ func (e *evidence) leader(function string, api Status) Status {
 			s.State, s.Time, s.Text = report.FunctionWorking, renewed, msg.Sprintf("%s renews its lease", name)
 		}
 	case e.apiReturnedSince(renewed, now):
-		s.Text = msg.Sprintf("%s has no leader yet, but the API server has just returned", name)
+		s.Text = waitsForRestart(name)
 	case apiSeen: // old stored state alone says nothing of the present
 		s.State, s.Time, s.Text = report.FunctionFailing, renewed, msg.Sprintf("%s has had no leader since %s", name, bundle.FormatTime(renewed))
 		s.Evidence = []analyze.Evidence{{Ref: lease.Ref, Excerpt: "renewTime " + bundle.FormatTime(renewed)}}
 	}
 	return s
+}
+
+func waitsForRestart(c report.ComponentName) msg.Text {
+	return msg.Sprintf("%s has no leader yet, but the API server has just returned", c)
 }
 
 // controlPlaneNodes counts them, with those that are not in the evidence: one of these may lead.
