@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"coldplane/bundle/archive"
+	"coldplane/internal/tools/testenv"
 )
 
 // TestEtcdThatAnswersBadly: the database on disk is taken in place of a snapshot.
@@ -66,7 +67,7 @@ func takesFromDisk(t *testing.T, answer func(r *run, method string) any) {
 
 // TestSilentMembers: one that is gone is evidence, one behind a firewall is not.
 func TestSilentMembers(t *testing.T) {
-	gone, walled := freeURL(t, "http"), freeURL(t, "http")
+	gone, walled := testenv.URL(t, "http"), testenv.URL(t, "http")
 	own := serve(t, func(method, own string) any {
 		switch method {
 		case "MemberList":

@@ -29,6 +29,7 @@ import (
 
 	"coldplane/bundle/archive"
 	"coldplane/internal/evidence/helm/helmtest"
+	"coldplane/internal/tools/testenv"
 )
 
 // ca is a certificate authority made for a test.
@@ -76,21 +77,11 @@ func (c *ca) issue(t *testing.T, dir, name string, server bool) {
 	}
 }
 
-func freeURL(t *testing.T, scheme string) url.URL {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return url.URL{Scheme: scheme, Host: l.Addr().String()}
-}
-
 func startEtcd(t *testing.T, dir, pki string, client url.URL) *embed.Etcd {
 	t.Helper()
 	cfg := embed.NewConfig()
 	cfg.Dir, cfg.Name = dir, "cp1"
-	peer := freeURL(t, "http")
+	peer := testenv.URL(t, "http")
 	cfg.ListenPeerUrls, cfg.AdvertisePeerUrls = []url.URL{peer}, []url.URL{peer}
 	cfg.ListenClientUrls, cfg.AdvertiseClientUrls = []url.URL{client}, []url.URL{client}
 	cfg.InitialCluster = cfg.InitialClusterFromName(cfg.Name)
@@ -130,7 +121,7 @@ func TestRealEtcd(t *testing.T) {
 	c.issue(t, pki, "ca", false)
 	c.issue(t, pki, "server", true)
 	c.issue(t, pki, "healthcheck-client", false)
-	u := freeURL(t, "https")
+	u := testenv.URL(t, "https")
 	manifest := fmt.Sprintf("apiVersion: v1\nkind: Pod\nmetadata:\n  name: etcd\nspec:\n  containers:\n  - name: etcd\n    command:\n    - etcd\n    - --name=cp1\n    - --data-dir=/var/lib/etcd\n    - --listen-client-urls=%s\n  volumes:\n  - hostPath:\n      path: /var/lib/etcd\n", u.String())
 	if err := os.WriteFile(filepath.Join(root, "etc/kubernetes/manifests/etcd.yaml"), []byte(manifest), 0o600); err != nil {
 		t.Fatal(err)

@@ -21,6 +21,7 @@ import (
 
 	"coldplane/bundle/archive"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/tools/testenv"
 )
 
 // liveBundle collects some sources as on the running system, whose files lie below
@@ -72,7 +73,7 @@ func TestWhoseDatabase(t *testing.T) {
 		if err := os.MkdirAll(data, 0o700); err != nil {
 			t.Fatal(err)
 		}
-		u := freeURL(t, "http")
+		u := testenv.URL(t, "http")
 		e := startEtcd(t, data, "", u)
 		t.Cleanup(e.Close)
 		c, err := clientv3.New(clientv3.Config{Endpoints: []string{u.String()}, Logger: zap.NewNop()})

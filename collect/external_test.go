@@ -12,6 +12,8 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
+
+	"coldplane/internal/tools/testenv"
 )
 
 // Where etcd runs on machines of its own, a control-plane node reaches it with
@@ -27,7 +29,7 @@ func TestSlowExternalEtcd(t *testing.T) {
 	c.issue(t, pki, "ca", false)
 	c.issue(t, pki, "server", true)
 	c.issue(t, pki, "client", false)
-	u := freeURL(t, "https")
+	u := testenv.URL(t, "https")
 	e := startEtcd(t, t.TempDir(), pki, u)
 	t.Cleanup(e.Close)
 	pair, err := tls.LoadX509KeyPair(filepath.Join(pki, "client.crt"), filepath.Join(pki, "client.key"))

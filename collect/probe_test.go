@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/tools/testenv"
 )
 
 // The ladder of an API that answers TCP and TLS and nothing else well: each rung
@@ -29,7 +30,7 @@ func TestLadder(t *testing.T) {
 		_, _ = w.Write([]byte("[-]etcd failed: password=CaNaRy0123456789abcdefX\nreadyz check failed\n"))
 	}))
 	defer srv.Close()
-	dead := freeURL(t, "https")
+	dead := testenv.URL(t, "https")
 	n := newTree(t)
 	n.put("etc/kubernetes/admin.conf", "apiVersion: v1\nkind: Config\nclusters:\n- name: c\n  cluster:\n    server: "+srv.URL+"\n")
 	n.put("etc/kubernetes/manifests/kube-apiserver.yaml", "spec:\n  containers:\n  - command:\n    - kube-apiserver\n    - --advertise-address=127.0.0.1\n    - --secure-port="+dead.Port()+"\n    - --etcd-servers="+srv.URL+"\n")
@@ -93,7 +94,7 @@ func TestRedirectIsNoAnswer(t *testing.T) {
 }
 
 func TestDeadEtcdIsNoTimeout(t *testing.T) {
-	dead := freeURL(t, "http")
+	dead := testenv.URL(t, "http")
 	r := &run{o: Options{}.withDefaults(), paths: wiring{endpoints: []string{dead.String()}}}
 	if res := r.one(t.Context(), t.Context(), &source{run: r.etcdStatus}).res; !strings.Contains(res.Error, "connection refused") {
 		t.Errorf("%+v", res)

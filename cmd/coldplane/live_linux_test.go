@@ -66,13 +66,12 @@ func TestRunningNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(root) }) // scratch
-	client := freeURL(t)
-	client.Scheme = "https"
+	client := testenv.URL(t, "https")
 	kubeadmNode(t, root, client)
 
 	cfg := embed.NewConfig()
 	cfg.Dir, cfg.Name = filepath.Join(root, "var/lib/etcd"), "cp1"
-	peer := freeURL(t)
+	peer := testenv.URL(t, "http")
 	cfg.ListenPeerUrls, cfg.AdvertisePeerUrls = []url.URL{peer}, []url.URL{peer}
 	cfg.ListenClientUrls, cfg.AdvertiseClientUrls = []url.URL{client}, []url.URL{client}
 	cfg.InitialCluster = cfg.InitialClusterFromName(cfg.Name)

@@ -9,6 +9,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"coldplane/internal/tools/testenv"
 	"coldplane/report"
 )
 
@@ -52,7 +53,7 @@ func TestSlowQuorumFromFiles(t *testing.T) {
 	add(func() error { _, err := c.MemberAddAsLearner(t.Context(), []string{l.peer.String()}); return err })
 	l.start(t, strings.Join(append(initial, l.initial()), ","), "existing")
 	l.ready(t)
-	never := freeURL(t)
+	never := testenv.URL(t, "http")
 	add(func() error { _, err := c.MemberAdd(t.Context(), []string{never.String()}); return err })
 	if err := putConfigMap(t.Context(), c, "kube-system", "settings", 101); err != nil {
 		t.Fatal(err)

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"net"
 	"net/url"
 	"os"
 	"os/exec"
@@ -45,17 +44,7 @@ func newEtcdMember(t *testing.T, tree, name string) *etcdMember {
 	if testing.Short() {
 		t.Skip("starts a real etcd")
 	}
-	return &etcdMember{name: name, root: filepath.Join(tree, "nodes", name), log: filepath.Join(t.TempDir(), "etcd.log"), peer: freeURL(t), client: freeURL(t)}
-}
-
-func freeURL(t *testing.T) url.URL {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return url.URL{Scheme: "http", Host: l.Addr().String()}
+	return &etcdMember{name: name, root: filepath.Join(tree, "nodes", name), log: filepath.Join(t.TempDir(), "etcd.log"), peer: testenv.URL(t, "http"), client: testenv.URL(t, "http")}
 }
 
 func (m *etcdMember) dir() string { return filepath.Join(m.root, "var/lib/etcd") }
@@ -95,6 +84,11 @@ func (m *etcdMember) ready(t *testing.T) {
 
 func (m *etcdMember) stop() {
 	if m.etcd != nil {
+		select {
+		case <-m.etcd.Server.ReadyNotify():
+		default: // Close would wait for a quorum that may never come
+			m.etcd.Server.HardStop()
+		}
 		m.etcd.Close()
 		m.etcd = nil
 	}

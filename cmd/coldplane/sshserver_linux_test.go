@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -80,12 +81,7 @@ func startSSHD(t *testing.T, dir string, user ssh.PublicKey) string {
 			t.Cleanup(func() { _ = os.Remove("/run/sshd") }) // somebody else's by now, perhaps
 		}
 	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, port, _ := net.SplitHostPort(l.Addr().String())
-	l.Close()
+	port := strconv.Itoa(testenv.Port(t))
 	text := fmt.Sprintf("ListenAddress 127.0.0.1\nPort %s\nHostKey %s\nAuthorizedKeysFile %s\nStrictModes no\nUsePAM no\nPasswordAuthentication no\nPermitRootLogin yes\nPidFile none\n", port, filepath.Join(dir, "host"), filepath.Join(dir, "authorized"))
 	for name, b := range map[string][]byte{"authorized": ssh.MarshalAuthorizedKey(user), "sshd_config": []byte(text)} {
 		if err := os.WriteFile(filepath.Join(dir, name), b, 0o600); err != nil {

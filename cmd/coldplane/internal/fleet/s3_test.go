@@ -4,7 +4,6 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -58,19 +57,6 @@ func wantLocationError(t *testing.T, err error, text string) {
 	}
 }
 
-// freePorts returns distinct loopback ports that nothing listens on.
-func freePorts(t *testing.T, n int) (ports []int) {
-	for range n {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close()
-		ports = append(ports, l.Addr().(*net.TCPAddr).Port)
-	}
-	return ports
-}
-
 // startSeaweedFS starts a server with the bucket "fleet" and points the environment at it.
 func startSeaweedFS(t *testing.T) {
 	testenv.Tool(t, "weed")
@@ -79,7 +65,10 @@ func startSeaweedFS(t *testing.T) {
 		"credentials": [{"accessKey": "test", "secretKey": "test-only"}]}]}`})
 	args := []string{"server", "-dir=.", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false", "-master.volumeSizeLimitMB=64", "-volume.max=30",
 		"-volume.minFreeSpace=10MiB", "-s3", "-s3.config=s3.json", "-s3.port.iceberg=0", "-s3.localSocket=s3.sock", "-filer.localSocket=filer.sock"}
-	ports := freePorts(t, 8)
+	ports := make([]int, 8)
+	for i := range ports {
+		ports[i] = testenv.Port(t)
+	}
 	for i, server := range []string{"s3", "master", "volume", "filer"} {
 		args = append(args, fmt.Sprintf("-%s.port=%d", server, ports[2*i]), fmt.Sprintf("-%s.port.grpc=%d", server, ports[2*i+1]))
 	}
@@ -154,7 +143,7 @@ func TestSlowSeaweedFS(t *testing.T) {
 }
 
 func TestEndpointDown(t *testing.T) {
-	useEndpoint(t, fmt.Sprint("http://127.0.0.1:", freePorts(t, 1)[0]))
+	useEndpoint(t, fmt.Sprint("http://127.0.0.1:", testenv.Port(t)))
 	if err := listError(t, "s3://fleet/in"); !errors.Is(err, errUnreachable) {
 		t.Error(err)
 	}
