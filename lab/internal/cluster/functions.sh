@@ -85,3 +85,38 @@ settled() {
 		grep -q "^node/$HOSTNAME *Ready" <<<"$objects" &&
 		[ "$(grep -c '^lease[^ ]*/kube-' <<<"$objects")" = 2 ]
 }
+
+# renewed NAMESPACE NAME SECONDS succeeds if a lease was renewed after a time, in seconds since 1970.
+renewed() {
+	local at
+	at=$(kubectl get lease -n "$1" "$2" -o jsonpath='{.spec.renewTime}') && [ "$(date -d "${at:-@0}" +%s)" -gt "$3" ]
+}
+
+# working SECONDS succeeds if the node is healthy, and it and both leaders have written since a time.
+working() {
+	healthy && settled && renewed kube-node-lease "$HOSTNAME" "$1" &&
+		renewed kube-system kube-controller-manager "$1" && renewed kube-system kube-scheduler "$1"
+}
+
+# container_id NAME prints the id of a component's running container.
+container_id() { crictl ps -q --name "^$1\$"; }
+
+# replacing NAME COMMAND... runs a command and waits until a component has a new container.
+replacing() {
+	local name=$1 old i
+	old=$(container_id "$name")
+	"${@:2}"
+	for ((i = 0; i < 120; i++)); do
+		case $(container_id "$name") in "" | "$old") sleep 1 ;; *) return ;; esac
+	done
+	return 1
+}
+
+# shut_down ends the node's programs as a shutdown does: first its services, then all containers at once.
+shut_down() {
+	systemctl stop kubelet containerd
+	local programs='^(etcd|kube-apiserver|kube-controller|kube-scheduler)$' i
+	pkill -TERM "$programs" || true
+	for ((i = 0; i < 30; i++)); do pgrep "$programs" >/dev/null && sleep 1 || break; done
+	journalctl --sync
+}

@@ -16,11 +16,19 @@ import (
 // Analyze collects a bundle on every live node and analyzes them together. It leaves
 // NODE.tar.zst, report.json and report.txt in dir.
 func Analyze(ctx context.Context, c *cluster.Cluster, coldplane, dir string) (*Report, error) {
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+	if err := Collect(ctx, c, dir); err != nil {
 		return nil, err
 	}
+	return AnalyzeBundles(ctx, coldplane, dir)
+}
+
+// Collect leaves the bundle of every live node in dir.
+func Collect(ctx context.Context, c *cluster.Cluster, dir string) error {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return err
+	}
 	bundle := func(n *node.Node) string { return filepath.Join(dir, n.Name+".tar.zst") }
-	err := c.Each(func(n *node.Node) error {
+	return c.Each(func(n *node.Node) error {
 		if !n.On() {
 			return nil
 		}
@@ -31,18 +39,19 @@ func Analyze(ctx context.Context, c *cluster.Cluster, coldplane, dir string) (*R
 		}
 		return errors.Join(n.Save(ctx, file, bundle(n)), os.Remove(n.Path(file)))
 	})
+}
+
+// AnalyzeBundles analyzes the bundles in dir together, and leaves report.json and report.txt beside them.
+func AnalyzeBundles(ctx context.Context, coldplane, dir string) (*Report, error) {
+	bundles, err := filepath.Glob(filepath.Join(dir, "*.tar.zst"))
 	if err != nil {
 		return nil, err
 	}
-
 	jsonFile := filepath.Join(dir, "report.json")
 	if err := os.RemoveAll(jsonFile); err != nil {
 		return nil, err
 	}
-	args := []string{"analyze", "--fail-on", "none", "--report", "json=" + jsonFile}
-	for _, n := range c.Live() {
-		args = append(args, bundle(n))
-	}
+	args := append([]string{"analyze", "--fail-on", "none", "--report", "json=" + jsonFile}, bundles...)
 	r := &Report{}
 	if r.Text, err = command.Output(exec.CommandContext(ctx, coldplane, args...)); err != nil {
 		return nil, err

@@ -26,7 +26,7 @@ type Report struct {
 
 // A Finding is one finding of a report.
 type Finding struct {
-	ID, Rule, Severity, Reason, Node, Subject, Message string
+	ID, Rule, Severity, Kind, Reason, Node, Subject, Message string
 
 	Args    json.RawMessage
 	EndedAt string

@@ -32,11 +32,9 @@ type Runner struct {
 // A run is one scenario under way.
 type run struct {
 	*Runner
-	scenario   *scenario.Scenario
-	cluster    *cluster.Cluster
-	dir        string
-	log        *transcript
-	lateMarker bool
+	*Session
+	scenario *scenario.Scenario
+	dir      string
 }
 
 // Run runs a scenario, and returns why it failed.
@@ -57,7 +55,7 @@ func (r *Runner) Run(ctx context.Context, s *scenario.Scenario) error {
 		log.heading("failed: %v", err)
 		return err
 	}
-	err = (&run{Runner: r, scenario: s, cluster: c, dir: dir, log: log}).play(ctx)
+	err = (&run{Runner: r, Session: &Session{cluster: c, log: log}, scenario: s, dir: dir}).play(ctx)
 	if err != nil {
 		log.heading("failed: %v", err)
 	} else {
@@ -71,13 +69,13 @@ func (r *Runner) Run(ctx context.Context, s *scenario.Scenario) error {
 
 func (r *run) play(ctx context.Context) error {
 	s := r.scenario
-	if err := r.perform(ctx, "marker", scenario.Action{Run: writeMarker("marker")}); err != nil {
+	if err := r.Perform(ctx, "marker", scenario.Action{Run: writeMarker("marker")}); err != nil {
 		return err
 	}
-	if err := r.perform(ctx, "break", s.Break...); err != nil {
+	if err := r.Perform(ctx, "break", s.Break...); err != nil {
 		return err
 	}
-	if err := r.perform(ctx, "wait", s.Wait...); err != nil {
+	if err := r.Perform(ctx, "wait", s.Wait...); err != nil {
 		return err
 	}
 	r.log.heading("first analysis")
@@ -110,7 +108,7 @@ func (r *run) checkRecovered(ctx context.Context, plan *Plan) error {
 	if r.lateMarker && plan.Loses == "" {
 		checks = append(checks, scenario.Action{Node: scenario.All, Run: "kubectl get configmap late-marker"})
 	}
-	if err := r.perform(ctx, "after the plan", append(checks, r.scenario.Expect.Afterwards...)...); err != nil {
+	if err := r.Perform(ctx, "after the plan", append(checks, r.scenario.Expect.Afterwards...)...); err != nil {
 		return err
 	}
 	r.log.heading("second analysis")

@@ -35,9 +35,19 @@ type Action struct {
 	Run      string `json:"run"`   // a script that must succeed
 	Until    string `json:"until"` // a script that is repeated until it succeeds
 	PowerOff bool   `json:"powerOff"`
+	PowerOn  bool   `json:"powerOn"`
 
 	// LateMarker writes a second marker, which a plan may lose only if it says that it loses something.
 	LateMarker bool `json:"lateMarker"`
+}
+
+// Check returns an error unless the action does exactly one thing.
+func (a Action) Check() error {
+	chosen := slices.DeleteFunc([]bool{a.Run != "", a.Until != "", a.PowerOff, a.PowerOn, a.LateMarker}, func(set bool) bool { return !set })
+	if len(chosen) != 1 {
+		return errors.New("an action has exactly one of run, until, powerOff, powerOn and lateMarker")
+	}
+	return nil
 }
 
 // Expect is what the report must say. An empty one expects a cluster that is up, with no incident.
@@ -95,9 +105,8 @@ func Parse(name string, data []byte) (*Scenario, error) {
 		if a.Node != "" && a.Node != All && !slices.Contains(nodes, a.Node) {
 			return nil, fmt.Errorf("the cluster has no node %q", a.Node)
 		}
-		chosen := slices.DeleteFunc([]bool{a.Run != "", a.Until != "", a.PowerOff, a.LateMarker}, func(set bool) bool { return !set })
-		if len(chosen) != 1 {
-			return nil, errors.New("an action has exactly one of run, until, powerOff and lateMarker")
+		if err := a.Check(); err != nil {
+			return nil, err
 		}
 	}
 	return s, nil

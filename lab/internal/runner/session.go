@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -16,8 +17,20 @@ import (
 // untilLimit is how long a condition is waited for.
 const untilLimit = 3 * time.Minute
 
-// perform does actions in order, and each on all of its nodes at once.
-func (r *run) perform(ctx context.Context, title string, actions ...scenario.Action) error {
+// A Session acts on a running cluster and keeps a transcript.
+type Session struct {
+	cluster    *cluster.Cluster
+	log        *transcript
+	lateMarker bool
+}
+
+// NewSession returns a session whose transcript goes to w.
+func NewSession(c *cluster.Cluster, w io.Writer) *Session {
+	return &Session{cluster: c, log: &transcript{w: w, start: time.Now()}}
+}
+
+// Perform does actions in order, and each on all of its nodes at once.
+func (r *Session) Perform(ctx context.Context, title string, actions ...scenario.Action) error {
 	if len(actions) > 0 {
 		r.log.heading("%s", title)
 	}
@@ -37,12 +50,15 @@ func (r *run) perform(ctx context.Context, title string, actions ...scenario.Act
 	return nil
 }
 
-func (r *run) act(ctx context.Context, n *node.Node, a scenario.Action) error {
+func (r *Session) act(ctx context.Context, n *node.Node, a scenario.Action) error {
 	script, limit := a.Run, time.Duration(0)
 	switch {
 	case a.PowerOff:
 		r.log.command(n.Name, "(powered off)", "")
 		return n.PowerOff()
+	case a.PowerOn:
+		r.log.command(n.Name, "(powered on)", "")
+		return n.PowerOn(ctx)
 	case a.LateMarker:
 		script, r.lateMarker = writeMarker("late-marker"), true
 	case a.Until != "":
