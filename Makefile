@@ -123,6 +123,11 @@ SEED ?= 0
 campaign: bin/lab
 	bin/lab campaign $(LAB) --seed $(SEED)
 
+# Restart, upgrade, harden and repair clusters, and expect no alarm (needs nftables too).
+.PHONY: harmless
+harmless: bin/lab
+	bin/lab harmless $(LAB) --seed $(SEED) --jobs $(JOBS)
+
 # Stage an incident; check analyze, audit, get and serve against the real cluster (needs tmux too).
 postmortem: bin/lab
 	bin/lab postmortem --coldplane $(BIN) --kubernetes '$(KUBERNETES)' --programs '$(PROGRAMS)'

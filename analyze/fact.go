@@ -51,6 +51,7 @@ type Fact[T any] struct {
 	Kinds   []bundle.Kind // evidence it reads
 	Needs   []Need        // facts its Compute asks for
 	Holds   []Need        // those of them whose every item is in the value: what they omit is omitted here too
+	Ambient bool          // any rule may ask for it without declaring it
 	Compute func(c *Ctx) (T, error)
 	// View, for a value that decodes evidence when asked, returns the value as one rule
 	// gets it: it tells omit what it could not read for that rule, which then cannot pass.

@@ -107,7 +107,7 @@ func (f *Fact[T]) On(p *Pass, n *bundle.Node) (T, bool) {
 
 // Try is On without recording a gap: for evidence whose absence says nothing.
 func (f *Fact[T]) Try(p *Pass, n *bundle.Node) (T, error) {
-	if !p.declared(f) {
+	if !f.Ambient && !p.declared(f) {
 		panic(fmt.Sprintf("rule %s uses the undeclared fact %s", p.rule.ID, f.Name))
 	}
 	v, err := f.at(p.engine, n)

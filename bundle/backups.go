@@ -32,7 +32,7 @@ func (v *survey) openBackups() {
 			}
 			continue
 		}
-		v.in.expect(f.name, unreadBackup, markUsed)
+		v.in.expect(f.name, unreadBackup)
 	}
 }
 

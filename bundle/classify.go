@@ -46,7 +46,7 @@ func classify(name string, c Content) (class, string) {
 	switch {
 	case mayHoldObjects(name) && isText(head) && holdsObjects(text), isText(head) && bytes.Contains(head[:min(len(head), 64)], []byte(`"kind": "NodeList"`)):
 		return classObjects, ""
-	case isLog(path.Base(name), head):
+	case isLog(path.Base(name), head), format == fileText && isLog(path.Base(name), tailOf(c)): // behind what a wrapper script printed
 		return classLog, ""
 	case len(head) > 0 && sniffHead(head) == fileText:
 		return classText, ""
@@ -64,6 +64,17 @@ func headOf(t tree, name string, n int) []byte {
 	}
 	defer c.Close()
 	return unpack.Head(c, c.Size(), n)
+}
+
+// tailOf returns the last lines of a file that is longer than logHead, or nil.
+func tailOf(c Content) []byte {
+	if c.Size() <= logHead {
+		return nil
+	}
+	tail := make([]byte, logHead)
+	n, _ := c.ReadAt(tail, c.Size()-logHead) // what cannot be read is no log
+	_, lines, _ := bytes.Cut(tail[:n], []byte("\n"))
+	return lines
 }
 
 // Certificates are the endings of files that hold certificates.

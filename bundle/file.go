@@ -47,9 +47,6 @@ func (f *File) Ref() Ref {
 	return f.PeekRef()
 }
 
-// Use records that a check found something in the file: see Input.Unread.
-func (f *File) Use() { f.mark(markUsed) }
-
 // PeekRef is Ref for a parser that may find nothing in the file. If it does, it calls Use.
 func (f *File) PeekRef() Ref {
 	return Ref{Input: f.Input.ID, Node: f.Node.Name, Path: f.Path, Origin: f.Origin}
@@ -66,7 +63,7 @@ func (f *File) fail(err error) *MissingError {
 // *MissingError. A file that its archive holds in part is Truncated: its end
 // would pass for damage on the node.
 func (f *File) Open() (Content, error) {
-	f.mark(markUsed)
+	f.Use()
 	return f.open(false)
 }
 
@@ -77,7 +74,7 @@ func (f *File) Peek() (Content, error) { return f.open(false) }
 // OpenPart is Open for formats whose beginning is of use without the end: it
 // gives of a cut file what there is.
 func (f *File) OpenPart() (Content, error) {
-	f.mark(markUsed)
+	f.Use()
 	return f.open(true)
 }
 
@@ -122,7 +119,7 @@ func (f *File) Fault() error {
 // Bytes reads the whole file if it is not larger than limit bytes. Errors are
 // *MissingError; a larger file is TooLarge and not read.
 func (f *File) Bytes(limit int64) ([]byte, error) {
-	f.mark(markUsed)
+	f.Use()
 	return f.bytes(limit)
 }
 

@@ -1,6 +1,7 @@
 package bundle
 
 import (
+	"bytes"
 	"path"
 	"path/filepath"
 	"slices"
@@ -42,10 +43,24 @@ func laidOut(t tree) bool {
 // hasSavedOutput reports whether a directory holds one of looseFiles.
 func hasSavedOutput(t tree) bool {
 	es, _ := t.readdir("")
-	return slices.ContainsFunc(es, func(e entry) bool {
-		return e.refused == "" && !e.mode.IsDir() && slices.ContainsFunc(looseFiles, func(p string) bool { ok, _ := path.Match(p, e.name); return ok })
+	return slices.ContainsFunc(es, isSavedOutput)
+}
+
+func isSavedOutput(e entry) bool {
+	return e.refused == "" && !e.mode.IsDir() && slices.ContainsFunc(looseFiles, func(p string) bool { ok, _ := path.Match(p, e.name); return ok })
+}
+
+// onlySignedLogs reports a directory whose saved output is only journals that name their host.
+// A tool may make one for each service of a machine.
+func onlySignedLogs(t tree) bool {
+	es, _ := t.readdir("")
+	return !slices.ContainsFunc(es, func(e entry) bool {
+		return isSavedOutput(e) && (!strings.HasPrefix(e.name, "journal") || agreed(syslogHost, headOf(t, e.name, logHead)) == "" && !onlyNotice(headOf(t, e.name, logHead)))
 	})
 }
+
+// onlyNotice reports what journalctl prints of a unit that has logged nothing.
+func onlyNotice(journal []byte) bool { return bytes.Contains(journal, []byte("-- No entries --")) }
 
 func isRoot(t tree) bool { return laidOut(t) || hasSavedOutput(t) }
 

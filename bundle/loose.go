@@ -92,15 +92,11 @@ func (v *survey) expect(f found) {
 	case classBinary:
 		v.in.skip(f.name, Unsupported, "not a supported format")
 	case classLog:
-		enough := markSearched
-		if s := f.site; s != nil && s.layout.covers(s, s.rel(f.name)) == ofSystem { // may be any program's log
-			enough = markUsed
-		}
-		v.in.expect(f.name, "not recognized as a log or command output of the control plane", enough)
+		v.in.expect(f.name, "not recognized as a log or command output of the control plane")
 	case classPlaced:
-		v.in.expect(f.name, "no check reads it as /"+f.at, markUsed)
+		v.in.expect(f.name, "no check reads it as /"+f.at)
 	case classText:
-		v.in.expect(f.name, "content not recognized", markUsed)
+		v.in.expect(f.name, "content not recognized")
 	}
 }
 

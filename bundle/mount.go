@@ -77,7 +77,7 @@ func (v *survey) openNested() (rest []found, first error) {
 		src := v.nested(f)
 		if s := f.site; s != nil && s.node != nil && src.named == "" || s != nil && s.named && s.node != nil {
 			if f.class == classStore && s.layout != (nodePart{}) && readInPlace.MatchString(s.rel(f.name)) {
-				v.in.expect(f.name, "not an etcd database that a check reads", markUsed)
+				v.in.expect(f.name, "not an etcd database that a check reads")
 				continue
 			}
 			if src.named = ""; s.node != v.op.set.Shared {

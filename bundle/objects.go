@@ -91,12 +91,12 @@ func (e *Export) add(f *File) {
 			text = unpack.Head(c, c.Size(), MaxFile.Get()-e.unpacked)
 			in, e.unpacked = bytes.NewReader(text), e.unpacked+len(text)
 		}
-		manifests := false
+		left := ""
 		err = objectlist.Scan(in, yamldoc.MaxBytes.Get(), func(d objectlist.Doc) {
-			manifests = e.addDoc(d, place, objectSource{file: f, text: text, nulls: place.Nulls}) || manifests
+			left = cmp.Or(e.addDoc(d, place, objectSource{file: f, text: text, nulls: place.Nulls}), left)
 		})
-		if manifests {
-			f.Input.skipLate(f.Path, Unsupported, "objects without a uid, resourceVersion or status are treated as manifests, not as cluster state")
+		if left != "" {
+			f.Input.skipLate(f.Path, Unsupported, left)
 		}
 	}
 	if err != nil || f.Cut != "" {
@@ -108,8 +108,8 @@ func placeScope(p objectlist.Place) scope {
 	return scope{objectlist.TypeOf(p.APIVersion, p.Kind.Kind), p.Namespace}
 }
 
-// addDoc indexes one document, and reports whether it left out a manifest.
-func (e *Export) addDoc(d objectlist.Doc, place objectlist.Place, src objectSource) (manifests bool) {
+// addDoc indexes one document, and says why if it left objects out.
+func (e *Export) addDoc(d objectlist.Doc, place objectlist.Place, src objectSource) (left string) {
 	// kubectl prints a plain List, which a selector may have filtered. Other tools save
 	// the API server's own answer, such as a PodList.
 	implied := place.Kind
@@ -140,11 +140,14 @@ func (e *Export) addDoc(d objectlist.Doc, place objectlist.Place, src objectSour
 		if it.Kind != "" {
 			k = objectlist.Kind{APIVersion: it.APIVersion, Kind: it.Kind}
 		}
-		if k.Kind == "" || it.Name == "" {
+		switch {
+		case it.Name == "":
 			continue
-		}
-		if !it.Served && !d.List {
-			manifests = true
+		case k.Kind == "":
+			left = "its objects have no kind; name the file after their type, as in pods.yaml"
+			continue
+		case !it.Served && !d.List:
+			left = "objects without a uid, resourceVersion or status are treated as manifests, not as cluster state"
 			continue
 		}
 		if from == nil || from.Kind != k {
@@ -157,7 +160,7 @@ func (e *Export) addDoc(d objectlist.Doc, place objectlist.Place, src objectSour
 		note(sc)
 		e.objects[sc.typ] = append(e.objects[sc.typ], Object{sc.namespace, it.Name, from, it.Offset, int32(min(it.Size, 1<<30)), int32(it.Line), int32(i)})
 	}
-	return manifests
+	return left
 }
 
 // Types are the types of which there are objects, sorted.

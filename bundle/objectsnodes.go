@@ -3,6 +3,7 @@ package bundle
 import (
 	"bytes"
 	"encoding/json"
+	"net"
 	"slices"
 	"strings"
 	"sync"
@@ -16,6 +17,7 @@ var roleLabels = []string{"node-role.kubernetes.io/control-plane", "node-role.ku
 type objectFields struct {
 	Metadata struct{ Labels, Annotations map[string]string }
 	Spec     struct{ NodeName string }
+	Status   struct{ Addresses []struct{ Address string } }
 }
 
 // mentioning decodes the objects of a type whose text contains one of some words.
@@ -69,16 +71,55 @@ func sameMachine(a, b string) bool {
 	return strings.HasPrefix(a, b) || strings.HasPrefix(b, a)
 }
 
-// addExportedNodes adds a node without files for each control-plane Node that only the
-// export knows. It adds none beside a node whose name is unknown, which may be any of them.
+// addExportedNodes joins the nodes of the input to the exported Nodes, and adds a node without files
+// for each control-plane Node that only the export knows.
 func (s *Set) addExportedNodes() {
-	if slices.ContainsFunc(s.Nodes, func(n *Node) bool { return !n.Named }) || s.Export() == nil {
+	// A disk or a database of an unknown node may be any of them, and would be counted twice.
+	unnamed := slices.DeleteFunc(slices.Clone(s.Nodes), func(n *Node) bool { return n.Named })
+	if slices.ContainsFunc(unnamed, func(n *Node) bool { return n.StoreOnly }) || s.Export() == nil {
 		return
 	}
+	s.nameByAddress()
+	missing := s.exportedOnly()
+	unnamed = slices.DeleteFunc(unnamed, func(n *Node) bool { return n.Named })
+	switch {
+	case len(unnamed) == 1 && len(missing) == 1 && len(s.Nodes) == 1:
+		s.rename(unnamed[0], missing[0].Name)
+	case !slices.ContainsFunc(unnamed, func(n *Node) bool { return n.has("etc/kubernetes/") || n.has("var/lib/") }):
+		s.Nodes = append(s.Nodes, missing...)
+	}
+}
+
+// nameByAddress names the nodes whose directory is called after a Node or one of its addresses.
+func (s *Set) nameByAddress() {
+	for _, n := range s.Nodes {
+		if n.Named && net.ParseIP(n.Name) == nil {
+			continue
+		}
+		s.export.mentioning("minions", []string{n.Name}, func(o Object, v objectFields) {
+			has := slices.ContainsFunc(v.Status.Addresses, func(a struct{ Address string }) bool { return a.Address == n.Name })
+			if name := cleanNodeName(o.Name); name == n.Name || has && name != "" && s.Node(name) == nil {
+				s.rename(n, name)
+			}
+		})
+	}
+}
+
+func (s *Set) rename(n *Node, name string) {
+	for _, in := range n.Inputs() {
+		if in.Node == n.Name {
+			in.Node = name
+		}
+	}
+	n.Name, n.Named = name, true
+}
+
+// exportedOnly returns the control-plane Nodes of the export that the set lacks.
+func (s *Set) exportedOnly() (out []*Node) {
 	add := func(name string, o Object) {
-		if name = cleanNodeName(name); name != "" && !slices.ContainsFunc(s.Nodes, func(n *Node) bool { return sameMachine(n.Machine(), name) }) {
+		if name = cleanNodeName(name); name != "" && !slices.ContainsFunc(slices.Concat(s.Nodes, out), func(n *Node) bool { return sameMachine(n.Machine(), name) }) {
 			f := o.File()
-			s.Nodes = append(s.Nodes, &Node{Name: name, Named: true, layers: []*layer{{input: f.Input, tree: newOnly(f.tree, nil)}}})
+			out = append(out, &Node{Name: name, Named: true, layers: []*layer{{input: f.Input, tree: newOnly(f.tree, nil)}}})
 		}
 	}
 	s.export.mentioning("minions", roleLabels, func(o Object, v objectFields) {
@@ -94,4 +135,5 @@ func (s *Set) addExportedNodes() {
 			}
 		}
 	}
+	return out
 }

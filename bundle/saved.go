@@ -30,7 +30,6 @@ func (n *Node) Saved() iter.Seq2[*File, []string] {
 			if err != nil || sniffHead(b[:min(len(b), 64)]).codec() { // compressed bytes match nothing
 				continue
 			}
-			f.mark(markSearched)
 			if !yield(f, strings.Split(strings.ReplaceAll(string(b), "\r\n", "\n"), "\n")) {
 				return
 			}

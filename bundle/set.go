@@ -63,7 +63,7 @@ type Input struct {
 	database Content
 	unread   []Unread
 	late     []Unread // see skipLate
-	marks    sync.Map // of markKey
+	used     sync.Map // paths
 }
 
 // Whole reports whether the input is what was written: no cut or altered archive.

@@ -110,8 +110,8 @@ func (v *survey) walk(dir string, s *site, inherited coverage) {
 				v.walk(name, s, cover)
 			}
 		case cover == uncovered && !e.mode.IsRegular() && s == nil:
-			v.in.expect(name, "not a regular file; links are followed only inside a node's root", markUsed)
-		case e.mode.IsRegular() && (e.size > 0 || slices.Contains(Certificates, path.Ext(name))): // an empty certificate is a fault
+			v.in.expect(name, "not a regular file; links are followed only inside a node's root")
+		case e.mode.IsRegular() && (e.size > 0 || slices.Contains(Certificates, path.Ext(name)) || etcdBackup.MatchString(name)): // empty, these are a fault
 			v.file(name, e, s, cover)
 		}
 	}
@@ -135,7 +135,7 @@ func (v *survey) dir(name string, e entry, around *site) {
 		return
 	case l == (dataDir{}) && around != nil && around.layout == (nodeRoot{}) && strings.Count(around.rel(dir), "/") < 2:
 		return // the node finds its data directories there
-	case l == nil && around == nil && hasSavedOutput(t):
+	case l == nil && around == nil && hasSavedOutput(t) && !onlySignedLogs(t):
 		l = nodeRoot{}
 	case l == (nodeRoot{}) && around != nil && !named && !hasAny(t, "etc/", "var/", "coldplane/"):
 		l = nil // saved output of the site around it
@@ -150,6 +150,9 @@ func (v *survey) dir(name string, e entry, around *site) {
 }
 
 var backupName = lazyregexp.New(`(?i)\.(?:db|tar|tgz|zip)(?:\.(?:gz|zst|xz|bz2|age))?$|snapshot`)
+
+// etcdBackup are the paths of files that were meant to be a backup of etcd.
+var etcdBackup = lazyregexp.New(`(?i)(?:snapshot|backup|etcd-)[^/]*(?:/[^/]+)?\.db(?:\.\w+)?$`)
 
 // irrelevant are files that hold no evidence wherever they lie.
 var irrelevant = lazyregexp.New(`(?i)^(?:readme|license|sha\d+sums|timestamp|\.gitignore$|must-gather\.logs$|event-filter\.html$)|\.(?:key|pub|srl|csr|sha256|sha512|md5|db-shm)$`)
@@ -193,10 +196,14 @@ func (v *survey) file(name string, e entry, s *site, cover coverage) {
 	case cover == ofSystem && (k == classStore || k == classPacked) && sniffHead(headOf(v.t, name, logHead)) == fileBolt:
 		v.backups = append(v.backups, found{name, e, k, "", s})
 	case cover == ofSystem && (k == classStore || k == classPacked):
-		v.in.expect(name, unreadBackup, markUsed)
+		v.in.expect(name, unreadBackup)
+	case etcdBackup.MatchString(name) && k == classBinary:
+		v.in.skip(name, Unsupported, "named like a backup, but not an etcd database")
 	case cover == uncovered, byHand && k == classLog:
 		v.files = append(v.files, found{name, e, k, at, s})
 	case inHome:
-		v.in.expect(name, "in a home directory on the node; pass it as an input to analyze it", markUsed)
+		v.in.expect(name, "in a home directory on the node; pass it as an input to analyze it")
+	case byHand && k != classBinary:
+		v.in.expect(name, "not in a place that checks read; pass it as an input to analyze it")
 	}
 }

@@ -11,29 +11,15 @@ type Unread struct {
 	Reason Reason
 	Why    string
 
-	unless mark // the use that takes it off the list; 0 when none does
-}
-
-// A mark says what the analysis did with a file.
-type mark int
-
-const (
-	markSearched mark = iota + 1 // searched for saved command output
-	markUsed                     // opened as what it is, or cited
-)
-
-type markKey struct {
-	path string
-	mark mark
+	unlessUsed bool // a check that uses it takes it off the list
 }
 
 // Unread lists, by path, the files of the input that are neither used nor known to be
 // irrelevant. Call it after the analysis: only then is it known which files were used.
 func (in *Input) Unread() []Unread {
 	out := slices.DeleteFunc(slices.Concat(in.unread, in.late), func(u Unread) bool {
-		_, used := in.marks.Load(markKey{u.Path, markUsed})
-		_, enough := in.marks.Load(markKey{u.Path, u.unless})
-		return u.unless != 0 && (used || enough)
+		_, used := in.used.Load(u.Path)
+		return u.unlessUsed && used
 	})
 	slices.SortStableFunc(out, func(a, b Unread) int { return strings.Compare(a.Path, b.Path) })
 	return out
@@ -49,13 +35,14 @@ func (in *Input) skipLate(name string, r Reason, why string) {
 	in.late = append(in.late, Unread{Path: name, Reason: r, Why: why})
 }
 
-// expect records a file that is unread unless the analysis leaves a mark on it.
-func (in *Input) expect(name, why string, unless mark) {
-	in.unread = append(in.unread, Unread{name, Unsupported, why, unless})
+// expect records a file that is unread unless the analysis uses it.
+func (in *Input) expect(name, why string) {
+	in.unread = append(in.unread, Unread{name, Unsupported, why, true})
 }
 
-func (f *File) mark(m mark) {
+// Use records that a check found something in the file: see Input.Unread.
+func (f *File) Use() {
 	if len(f.Input.unread) > 0 {
-		f.Input.marks.Store(markKey{f.Path, m}, true)
+		f.Input.used.Store(f.Path, true)
 	}
 }

@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
-	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/clocks"
@@ -13,6 +11,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/recovery"
+	"coldplane/internal/advice/shell"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/correlate"
@@ -37,9 +36,34 @@ func Evaluate(ctx context.Context, set *bundle.Set, o Options) (*report.Report, 
 // Evaluated is Evaluate for callers that go on asking: the engine holds every
 // fact that was computed.
 func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report, *analyze.Engine, error) {
-	rules := o.Rules
-	if rules == nil {
-		rules = All()
+	a, err := newAnalysis(ctx, set, o)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := a.runRules(); err != nil {
+		return nil, nil, err
+	}
+	a.explainGaps()
+	a.settleFindings()
+	a.describeState()
+	a.decide()
+	a.finish()
+	return a.report, a.engine, nil
+}
+
+// An analysis is a report in the making. Its stages are the methods below, in order.
+type analysis struct {
+	options  Options
+	engine   *analyze.Engine
+	report   *report.Report
+	traits   map[string]correlate.Traits
+	platform shell.Platform
+	parts    []facts.Part // the clusters of an input that has several
+}
+
+func newAnalysis(ctx context.Context, set *bundle.Set, o Options) (*analysis, error) {
+	if o.Rules == nil {
+		o.Rules = All()
 	}
 	if o.Witnesses == nil {
 		o.Witnesses = facts.Witnesses()
@@ -53,76 +77,98 @@ func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report,
 	if o.Mixed == nil {
 		o.Mixed = facts.Mixed
 	}
-	if err := analyze.Validate(rules); err != nil {
-		return nil, nil, err
+	if err := analyze.Validate(o.Rules); err != nil {
+		return nil, err
 	}
-	custom := slices.DeleteFunc(slices.Clone(rules), func(r *analyze.Rule) bool { return r.File == "" })
-	for _, r := range rules {
+	for _, r := range o.Rules {
 		o.Signatures = append(slices.Clip(o.Signatures), r.Signatures...)
-	}
-	e := analyze.New(ctx, set, o.Options)
-	findings, results, err := e.Evaluate(rules)
-	if err != nil {
-		return nil, nil, err
-	}
-	parts, err := apart(e, o, rules, &findings, &results)
-	if err != nil {
-		return nil, nil, err
 	}
 	r := &report.Report{
 		APIVersion: report.APIVersion, Kind: report.Kind,
-		Tool:   report.Tool{Name: "coldplane", Version: o.Version, Rules: len(rules)},
-		Target: o.Target, Inputs: inputs(set), Results: results, Timeline: []report.Event{},
+		Tool:   report.Tool{Name: "coldplane", Version: o.Version, Rules: len(o.Rules)},
+		Target: o.Target, Inputs: inputs(set), Timeline: []report.Event{},
 	}
-	if len(custom) > 0 {
+	if custom := slices.DeleteFunc(slices.Clone(o.Rules), func(r *analyze.Rule) bool { return r.File == "" }); len(custom) > 0 {
 		r.CustomRules = Docs(custom)
 	}
-	a := e.AsOf(nil)
-	if r.AsOfSource, r.AsOfDetail = a.Source, a.Detail; !a.Time.IsZero() {
-		r.AsOf = &a.Time
+	return &analysis{options: o, engine: analyze.New(ctx, set, o.Options), report: r, traits: correlate.TraitsOf(o.Rules)}, nil
+}
+
+// runRules gets the findings and results, and the time that they hold for.
+func (a *analysis) runRules() (err error) {
+	e, r := a.engine, a.report
+	if r.Findings, r.Results, err = e.Evaluate(a.options.Rules); err != nil {
+		return err
+	}
+	if a.parts, err = apart(e, a.options, a.options.Rules, &r.Findings, &r.Results); err != nil {
+		return err
+	}
+	now := e.AsOf(nil)
+	if r.AsOfSource, r.AsOfDetail = now.Source, now.Detail; !now.Time.IsZero() {
+		r.AsOf = &now.Time
 	} else if today := e.ExpiryTime(nil); !today.IsZero() {
 		r.ExpiryAsOf = &today
 	}
-	platform := platformOf(e)
-	dropKubeadmGaps(platform, results)
-	dropEtcdGaps(e, results)
-	openQuestions(e.Messages(), findings, results, rules, o.Target)
-	passed(e, findings)
-	repaired(e, findings)
-	bygones(e, findings)
-	calmEnded(findings)
-	rightTimes(e, findings)
-	findings = withoutExplainedFunctions(findings)
-	r.Findings, r.Suppressed, r.Results = waive(e.Messages(), findings, results, o.Waivers, e.AsOf(nil).Time)
-	traits := correlate.TraitsOf(rules)
-	r.Findings = mergeSame(e.Messages(), r.Findings, traits)
+	a.platform = platformOf(e)
+	return nil
+}
+
+// explainGaps keeps the gaps that this kind of cluster can have, and names the checks that they stop.
+func (a *analysis) explainGaps() {
+	e, r := a.engine, a.report
+	dropKubeadmGaps(a.platform, r.Results)
+	dropEtcdGaps(e, r.Results)
+	openQuestions(e.Messages(), r.Findings, r.Results, a.options.Rules, a.options.Target)
+}
+
+// settleFindings decides which findings are over, waived or said twice, and completes the others.
+func (a *analysis) settleFindings() {
+	e, r := a.engine, a.report
+	endEpisodes(e, r.Findings)
+	rightTimes(e, r.Findings)
+	r.Findings, r.Suppressed, r.Results = waive(e.Messages(), withoutExplainedFunctions(r.Findings), r.Results, a.options.Waivers, e.AsOf(nil).Time)
+	r.Findings = mergeSame(e.Messages(), r.Findings, a.traits)
 	for _, fs := range [][]report.Finding{r.Findings, r.Suppressed} {
-		attribute(e, parts, fs)
+		attribute(e, a.parts, fs)
 		for i := range fs {
-			fs[i].Fix = look.For(platform, fs[i].Fix)
+			fs[i].Fix = look.For(a.platform, fs[i].Fix)
 		}
 	}
-	r.Facts = facts.Inventory(e, parts)
-	if len(parts) == 0 {
+}
+
+// describeState adds the inventory, the functions and the timeline.
+func (a *analysis) describeState() {
+	e, r := a.engine, a.report
+	r.Facts = facts.Inventory(e, a.parts)
+	if len(a.parts) == 0 {
 		addFunctions(e, r)
 	}
 	r.Timeline = facts.Timeline(e)
-	clusters := clustersOf(parts)
-	correlate.JudgeAndPlan(r, traits, clusters, func() {
+}
+
+// decide writes the verdict, the recovery plan and the upgrade plan.
+func (a *analysis) decide() {
+	e, r := a.engine, a.report
+	correlate.JudgeAndPlan(r, a.traits, clustersOf(a.parts), func() {
 		// A plan needs the state of one cluster, and a cause that a built-in rule has checked.
-		if root := r.HeadlineFinding(); len(clusters) == 0 && root != nil && Find(root.Rule) != nil {
-			recovery.Plan(e, platform, r)
+		if root := r.HeadlineFinding(); len(a.parts) == 0 && root != nil && Find(root.Rule) != nil {
+			recovery.Plan(e, a.platform, r)
 		}
 	})
-	r.Verdict.Collect = collectInstead(platform, r.Verdict.Collect)
+	r.Verdict.Collect = collectInstead(a.platform, r.Verdict.Collect)
+	lowerRecovered(e, r.Findings)
 	r.Sort()
 	if r.Plan = plan.Make(e, r); r.Plan != nil {
 		r.Verdict.Upgrade = r.Plan.Summary
 	}
-	listNotRead(set, r)
-	addContext(e, r)
-	r.Messages = messagesOf(r, e, parts)
-	return r, e, nil
+}
+
+// finish adds what is known only after all else: the files that nothing read, the lines around
+// the evidence, and the messages that were rendered.
+func (a *analysis) finish() {
+	listNotRead(a.engine.Set(), a.report)
+	addContext(a.engine, a.report)
+	a.report.Messages = messagesOf(a.report, a.engine, a.parts)
 }
 
 // openQuestions completes BUN101, which cannot know what other rules answered:
@@ -182,113 +228,4 @@ func FillDigests(set *bundle.Set, r *report.Report) {
 	for i, in := range set.Inputs {
 		r.Inputs[i].SHA256 = in.SHA256
 	}
-}
-
-// mergeSame joins findings whose evidence points at the very same places:
-// the graver one stays, says what the other said and what to do about it (guard
-// G9). A cause and what follows from it are two findings, whatever they point
-// at: an expired certificate, and a static pod that lives on it.
-func mergeSame(messages *msg.Table, fs []report.Finding, traits map[string]correlate.Traits) []report.Finding {
-	key := func(f report.Finding) string {
-		var parts []string
-		for _, e := range f.Evidence {
-			parts = append(parts, fmt.Sprintf("%s|%s|%d|%s|%s|%d|%d", e.Input, e.Path, e.Line, e.Pointer, e.Key, e.Revision, e.Offset))
-		}
-		slices.Sort(parts)
-		return strings.Join(slices.Compact(parts), "\n")
-	}
-	at := map[string]int{}
-	out := []report.Finding{}
-	for _, f := range fs {
-		k := key(f)
-		i, ok := at[k]
-		if !ok || !related(&f, &out[i], traits) {
-			at[k] = len(out)
-			out = append(out, f)
-			continue
-		}
-		keep, drop := out[i], f
-		if f.Severity.Rank() > keep.Severity.Rank() {
-			keep, drop = f, keep
-		}
-		keep.Message = messages.Render(msg.Sprintf("%s Also (%s): %s", keep.Message, drop.Rule, drop.Message))
-		for _, s := range drop.Fix {
-			if !slices.Contains(keep.Fix, s) {
-				keep.Fix = append(slices.Clip(keep.Fix), s)
-			}
-		}
-		for _, l := range drop.References {
-			if !slices.Contains(keep.References, l) {
-				keep.References = append(slices.Clip(keep.References), l)
-			}
-		}
-		out[i] = keep
-	}
-	return out
-}
-
-// related reports whether two findings are of one family, node, kind and component and neither
-// follows from the other: only those say the same thing twice. Custom rules are never merged.
-func related(a, b *report.Finding, traits map[string]correlate.Traits) bool {
-	return a.Rule != b.Rule && a.Rule[:3] == b.Rule[:3] && a.Node == b.Node && a.Kind == b.Kind && a.Component == b.Component && Find(a.Rule) != nil &&
-		!correlate.Explains(a, b, traits) && !correlate.Explains(b, a, traits)
-}
-
-// A Waiver accepts a finding, with a reason and a last day.
-type Waiver struct {
-	Rule    string    `json:"rule"`    // id
-	Node    string    `json:"node"`    // "" for any
-	Subject string    `json:"subject"` // "" for any
-	Reason  string    `json:"reason"`
-	Expires time.Time `json:"expires"` // zero: never
-}
-
-// expired says in words that a finding was waived and is not any more; "" when
-// it never was.
-func expired(f report.Finding, ws []Waiver, asOf time.Time) msg.Text {
-	for _, w := range ws {
-		if w.Rule == f.Rule && (w.Node == "" || w.Node == f.Node) && (w.Subject == "" || w.Subject == f.Subject) &&
-			!w.Expires.IsZero() && !asOf.IsZero() && !asOf.Before(w.Expires) {
-			return msg.Sprintf("Its waiver expired on %s (%s).", w.Expires.UTC().Format(time.DateOnly), w.Reason)
-		}
-	}
-	return ""
-}
-
-// waive takes waived findings out. An expired waiver does not count; the
-// finding says so.
-func waive(messages *msg.Table, fs []report.Finding, rs []report.Result, ws []Waiver, asOf time.Time) (open, waived []report.Finding, results []report.Result) {
-	open = []report.Finding{}
-	left := map[string]bool{}
-	gone := map[string]bool{}
-	for _, f := range fs {
-		i := slices.IndexFunc(ws, func(w Waiver) bool {
-			return w.Rule == f.Rule && (w.Node == "" || w.Node == f.Node) && (w.Subject == "" || w.Subject == f.Subject) &&
-				(w.Expires.IsZero() || asOf.IsZero() || asOf.Before(w.Expires))
-		})
-		key := f.Rule + "\x00" + f.Node
-		if i < 0 {
-			f.Message = messages.Render(msg.Sentences(msg.Plain(f.Message), expired(f, ws, asOf)))
-			open = append(open, f)
-			left[key], left[f.Rule] = true, true
-			continue
-		}
-		f.Waiver = &report.Waiver{Reason: ws[i].Reason}
-		if !ws[i].Expires.IsZero() {
-			f.Waiver.Expires = ws[i].Expires.UTC().Format(time.DateOnly)
-		}
-		waived = append(waived, f)
-		gone[key], gone[f.Rule] = true, true
-	}
-	results = slices.Clone(rs)
-	for i, r := range results {
-		key := r.Rule + "\x00" + r.Subject
-		if r.Subject == "cluster" {
-			key = r.Rule // its findings may be about one node
-		}
-		if r.Outcome == report.Fail && gone[key] && !left[key] {
-			results[i].Outcome = report.Suppressed
-		}
-	}
-	return open, waived, results
 }

@@ -26,13 +26,13 @@ func TestRepaired(t *testing.T) {
 	}
 	for _, c := range []struct {
 		name   string
-		last   time.Duration // before the collection; the restart was two minutes before it
+		last   time.Duration // before the collection; the restart was one minute before it
 		status int           // of /readyz
 		ended  bool
 	}{
-		{"stopped with the restart", 2 * time.Minute, 200, true},
+		{"stopped with the restart", time.Minute, 200, true},
 		{"goes on after it", 2 * time.Second, 200, false},
-		{"not ready", 2 * time.Minute, 500, false},
+		{"not ready", time.Minute, 500, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			files := map[string][]byte{
@@ -40,7 +40,7 @@ func TestRepaired(t *testing.T) {
 				"var/log/pods/kube-system_kube-apiserver-cp1_u1/kube-apiserver/0.log": []byte(expired(c.last)),
 				"crictl/ps.json": fmt.Appendf(nil, `{"containers":[{"id":"aaaaaaaaaaaa1","metadata":{"name":"etcd"},"state":"CONTAINER_RUNNING","createdAt":"%d"},
 					{"id":"bbbbbbbbbbbb1","metadata":{"name":"kube-apiserver"},"state":"CONTAINER_RUNNING","createdAt":"%d","labels":{"io.kubernetes.pod.uid":"u1"}}]}`,
-					ago(2*time.Minute).UnixNano(), ago(time.Hour).UnixNano()),
+					ago(time.Minute).UnixNano(), ago(time.Hour).UnixNano()),
 				"probe/ladder.json": fmt.Appendf(nil, `[{"name":"local","url":"https://10.0.0.11:6443","rungs":[{"step":"readyz","ok":%t,"status":%d}]}]`, c.status == 200, c.status),
 			}
 			set, err := bundle.Open(t.Context(), []string{analyzetest.Write(t, files)}, bundle.Options{SpoolDir: t.TempDir()})

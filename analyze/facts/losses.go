@@ -11,7 +11,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"coldplane/analyze"
-	"coldplane/analyze/cri"
 	"coldplane/analyze/host"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
@@ -20,7 +19,8 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/bundle/hostfacts"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -90,10 +90,9 @@ func (l *loss) look() {
 		if d, err := staticpod.Manifests.Of(l.c, n); err != nil || d.Component(staticpod.APIServer) == nil {
 			continue
 		}
-		if ps, err := host.Processes.Of(l.c, n); err == nil && len(ps.Items) > 0 {
-			l.api[n.Name] = hostfacts.Running(ps.Items, staticpod.APIServer) >= 0
-		} else if view, err := cri.OnNode.Of(l.c, n); err == nil && view.Listed {
-			l.api[n.Name] = view.Running(staticpod.APIServer) != nil
+		h, _ := health.OnNode.Of(l.c, n) // always there
+		if s := h.Of(component.APIServer); s.Observed() {
+			l.api[n.Name] = s.Now().State != health.Down
 		}
 	}
 	if s, err := objects.Cluster.Get(l.c); err == nil {

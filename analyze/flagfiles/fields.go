@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"coldplane/internal/evidence/masked"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 )
@@ -41,7 +42,7 @@ func (c *Content) Difference(other *Content) (field, mine, theirs string, ok boo
 	names := slices.AppendSeq(slices.Collect(maps.Keys(c.fields)), maps.Keys(other.fields))
 	slices.Sort(names)
 	for _, name := range names {
-		if a, b := c.fields[name], other.fields[name]; a != b {
+		if a, b := c.fields[name], other.fields[name]; a != b && a != masked.Unknown && b != masked.Unknown {
 			return name, cmp.Or(a, msg.Const("not set")), cmp.Or(b, msg.Const("not set")), true
 		}
 	}

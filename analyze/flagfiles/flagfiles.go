@@ -17,6 +17,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
+	"coldplane/internal/evidence/masked"
 	"coldplane/internal/text/lazyregexp"
 )
 
@@ -103,6 +104,9 @@ func read(n *bundle.Node, p, flag string) *Content {
 	c.Fault = faultOf(flag, b)
 	if doc := map[string]any{}; sigsyaml.Unmarshal(b, &doc) == nil {
 		c.fields = map[string]string{}
+		if masked.In(f) {
+			masked.Document(doc)
+		}
 		fields(doc, "", c.fields)
 	}
 	if m := apiVersion.FindSubmatchIndex(b); m != nil {
@@ -136,7 +140,7 @@ func sum(b []byte) (string, bool) {
 	if err := sigsyaml.Unmarshal(b, &v); err == nil {
 		switch v.(type) {
 		case map[string]any, []any:
-			walk(v, func(s string) { redacted = redacted || placeholder.MatchString(s) })
+			walk(v, func(s string) { redacted = redacted || placeholder.MatchString(s) || masked.Value(s) != s })
 			if canon, err := json.Marshal(v); err == nil {
 				b = canon
 			}

@@ -254,7 +254,7 @@ func savedUnits(n *bundle.Node) *List[hostfacts.Unit] {
 		}
 	}
 	if len(l.Items) == 0 {
-		return nil
+		return talosServices(n)
 	}
 	return l
 }

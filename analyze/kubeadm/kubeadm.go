@@ -6,6 +6,7 @@ import (
 	"errors"
 	"path"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -208,7 +209,11 @@ func Read(f *bundle.File) (*Config, error) {
 			return cfg, nil
 		}
 	}
-	return nil, yamlfile.Fault(f, errors.New("no ClusterConfiguration found"))
+	gap := yamlfile.Fault(f, errors.New("no ClusterConfiguration found"))
+	if slices.ContainsFunc(y.Docs, func(d *yamlfile.Doc) bool { return strings.HasSuffix(d.String("/kind"), "Configuration") }) {
+		gap.Reason = bundle.NotCollected // such as an InitConfiguration alone, which kubeadm accepts
+	}
+	return nil, gap
 }
 
 // FromDoc reads a ClusterConfiguration out of a document, which may be the
@@ -229,7 +234,7 @@ func FromDoc(d *yamlfile.Doc) (*Config, error) {
 		return nil, nil
 	}
 	c := &Config{Doc: d, Source: source}
-	if err := d.Decode(&c.ClusterConfiguration); err != nil {
+	if err := d.DecodeMasked(&c.ClusterConfiguration); err != nil {
 		return nil, err
 	}
 	c.defaults()

@@ -11,6 +11,8 @@ import (
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
+	"coldplane/bundle/redact"
+	"coldplane/internal/evidence/masked"
 	"coldplane/internal/text/msg"
 )
 
@@ -163,7 +165,7 @@ func Read(f *bundle.File) (*Config, error) {
 // parse reads a document; stat finds the files it names on its node.
 func parse(d *yamlfile.Doc, origin string, stat func(string) (*bundle.File, error)) (*Config, error) {
 	var k file
-	if err := d.Decode(&k); err != nil {
+	if err := d.DecodeMasked(&k); err != nil {
 		return nil, err
 	}
 	if len(k.Clusters) == 0 && len(k.Users) == 0 {
@@ -253,6 +255,9 @@ func tokenID(token string) string {
 // material reads inline data, which wins over a file as in client-go, or the
 // file named, relative to the kubeconfig's directory.
 func (c *Config) material(pointer, data, name string) Material {
+	if data == masked.Unknown {
+		data = redact.Marker
+	}
 	switch {
 	case data != "":
 		m := Material{Set: true, Inline: true, Ref: c.Ref(pointer + "-data")}

@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
 	"coldplane/internal/evidence/layout"
+	"coldplane/internal/evidence/masked"
 )
 
 // Paths kubeadm uses: cmd/kubeadm/app/constants and the kubelet unit of the
@@ -146,7 +147,7 @@ func (c *Config) dropIns(n *bundle.Node, dir string, depth int) error {
 	return nil
 }
 
-// A Flag is one flag the kubelet is started with.
+// A Flag is one flag the kubelet is started with. A value that the collector overwrote reads "$(MASKED)".
 type Flag struct {
 	Name, Value string
 	Ref         bundle.Ref
@@ -254,9 +255,12 @@ func parseLine(f *bundle.File, line int, s string) Flags {
 	var out Flags
 	for _, w := range strings.Fields(strings.Trim(s[i:], `"'`)) {
 		w = strings.Trim(w, `"'`)
+		if hidden := masked.Value(w); hidden != w && masked.In(f) {
+			w = hidden
+		}
 		name, ok := strings.CutPrefix(w, "--")
 		if !ok {
-			if len(out) > 0 && out[len(out)-1].Value == "" && !strings.HasPrefix(w, "$") {
+			if len(out) > 0 && out[len(out)-1].Value == "" && (w == masked.Unknown || !strings.HasPrefix(w, "$")) {
 				out[len(out)-1].Value = w
 			}
 			continue

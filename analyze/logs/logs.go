@@ -91,7 +91,7 @@ var OnNode = &analyze.Fact[*Node]{
 	Needs: []analyze.Need{host.Clock, cri.OnNode, scanner},
 	Compute: func(c *analyze.Ctx) (*Node, error) {
 		n := &Node{Node: c.Node()}
-		n.find()
+		n.find(c.Context())
 		n.journals()
 		if len(n.Streams) == 0 {
 			if err := n.strange(); err != nil {
@@ -250,7 +250,7 @@ func (n *Node) journals() {
 }
 
 // find lists the log files of a node.
-func (l *Node) find() {
+func (l *Node) find(ctx context.Context) {
 	n := l.Node
 	var out []*Stream
 	add := func(f *bundle.File, s Stream) {
@@ -287,7 +287,7 @@ func (l *Node) find() {
 	for _, f := range n.Glob("/events.txt") {
 		add(f, Stream{Program: signature.Events, Component: "events", Attempt: -1})
 	}
-	more, beyond := loose(n, out)
+	more, beyond := loose(ctx, n, out)
 	out, l.Beyond = append(out, more...), beyond
 	if most := MaxFiles.Get(); len(out) > most {
 		slices.SortStableFunc(out, func(a, b *Stream) int {

@@ -51,7 +51,7 @@ func TestLoose(t *testing.T) {
 		if err != nil {
 			t.Fatal(x.name, err)
 		}
-		got, _ := loose(s.Nodes[0], nil)
+		got, _ := loose(t.Context(), s.Nodes[0], nil)
 		s.Close()
 		switch {
 		case len(got) == 1 != x.log:

@@ -1,11 +1,13 @@
 package objects
 
 import (
+	"bytes"
 	"fmt"
 
 	"coldplane/analyze"
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
+	"coldplane/bundle/decode/unpack"
 )
 
 // A Printed is an object that kubectl printed into a file of its own, as far as its
@@ -37,13 +39,24 @@ var PrintedOn = &analyze.Fact[[]Printed]{
 		var out []Printed
 		for _, pattern := range patterns {
 			for _, f := range c.Node().Glob(pattern) {
-				if f.Mode.IsRegular() && f.Size <= maxPrinted {
+				if f.Mode.IsRegular() && f.Size <= maxPrinted && namesKind(f) {
 					out = append(out, printed(f)...)
 				}
 			}
 		}
 		return out, nil
 	},
+}
+
+// namesKind keeps a file that holds no object from counting as read.
+func namesKind(f *bundle.File) bool {
+	c, err := f.Peek()
+	if err != nil {
+		return false
+	}
+	defer c.Close()
+	text := unpack.Head(c, c.Size(), int(f.Size))
+	return bytes.Contains(text, []byte("metadata")) && (bytes.Contains(text, []byte("kind:")) || bytes.Contains(text, []byte(`"kind"`)))
 }
 
 func printed(f *bundle.File) (out []Printed) {
@@ -56,7 +69,7 @@ func printed(f *bundle.File) (out []Printed) {
 			Printed
 			Items []Printed `json:"items"`
 		}
-		if d.Decode(&list) != nil {
+		if d.DecodeMasked(&list) != nil {
 			continue
 		}
 		for i := range list.Items {

@@ -134,7 +134,7 @@ func KubeletTokens(flags kubelet.Flags, cfg *kubelet.Config) []Token {
 // MapTokens are the feature gates of the kubelet-config ConfigMap.
 func MapTokens(d *yamlfile.Doc) []Token {
 	var c kubelet.KubeletConfiguration
-	if d == nil || d.Decode(&c) != nil {
+	if d == nil || d.DecodeMasked(&c) != nil {
 		return nil
 	}
 	return gates(Kubelet, InKubeletMap, c.FeatureGates, d.Ref)

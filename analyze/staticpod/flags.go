@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"coldplane/bundle"
-	"coldplane/bundle/redact"
+	"coldplane/internal/evidence/masked"
 )
 
 // A Flag is one command-line flag of a container.
@@ -17,7 +17,7 @@ type Flag struct {
 	Name      string // without dashes
 	Value     string
 	Bare      bool       // given without a value
-	Dynamic   bool       // holds a $(VARIABLE) whose value is not in the manifest
+	Dynamic   bool       // holds a $(VARIABLE) whose value is not in the manifest, or $(MASKED)
 	Ref       bundle.Ref // the line it stands on
 
 	env     string // the environment variable it was taken from, if any
@@ -38,6 +38,7 @@ func (f Flag) Text() string {
 
 // EnvFlag is the setting that an environment variable gives.
 func EnvFlag(name, env, value string, ref bundle.Ref) Flag {
+	value = masked.Value(value)
 	return Flag{Name: name, Value: value, Dynamic: strings.Contains(value, "$("), Ref: ref, env: env}
 }
 
@@ -73,12 +74,11 @@ func (p *Pod) parse() {
 				v.Dynamic = v.Dynamic || p.masked(e.Value)
 			}
 			p.Env = append(p.Env, v)
-			v.Dynamic = v.Dynamic || p.overwritten(e.Value)
 			vars[e.Name] = v
 		}
 		var words []word
 		add := func(s, pointer string) {
-			if strings.HasPrefix(s, "--") && p.overwritten(s) { // any flag may have stood here
+			if s == "--"+masked.Unknown { // any flag may have stood here
 				p.script = p.script || i == p.Main()
 				return
 			}
@@ -92,6 +92,11 @@ func (p *Pod) parse() {
 			add(s, fmt.Sprintf("%s/args/%d", base, j))
 		}
 		own, known := unwrap(words, p.Component())
+		for j := range own {
+			if w := masked.Value(own[j].text); w != own[j].text && masked.In(p.File()) { // a word of a script
+				own[j].text, own[j].dynamic = w, true
+			}
+		}
 		// Operators wrap the component in a script that sets variables and names configuration files.
 		wrapped := p.mirror && slices.Contains(shells, program(c))
 		if (!known || wrapped) && i == p.Main() {
@@ -99,11 +104,6 @@ func (p *Pod) parse() {
 		}
 		p.Flags = append(p.Flags, p.flags(i, own)...)
 	}
-}
-
-// overwritten reports that a text is what the collector left of one.
-func (p *Pod) overwritten(s string) bool {
-	return strings.Contains(s, "xx") && redact.Masked([]byte(s)) && p.File().Input.Format == bundle.FormatBundle
 }
 
 // maxExpanded bounds the bytes that variables put into one pod: with more arguments and
@@ -173,7 +173,7 @@ func (p *Pod) flags(container int, words []word) []Flag {
 			break // everything after "--" is not a flag
 		}
 		name, value, has := strings.Cut(name, "=")
-		f := Flag{Container: container, Name: name, Value: value, Bare: !has, Dynamic: words[i].dynamic || strings.HasPrefix(value, "/") && p.overwritten(value), Ref: p.Ref(words[i].pointer)}
+		f := Flag{Container: container, Name: name, Value: value, Bare: !has, Dynamic: words[i].dynamic, Ref: p.Ref(words[i].pointer)}
 		if !has && i+1 < len(words) && !strings.HasPrefix(words[i+1].text, "-") {
 			i++
 			f.Value, f.Bare, f.Dynamic = words[i].text, false, words[i].dynamic

@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/kubelet"
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
+	"coldplane/internal/evidence/masked"
 )
 
 // mirrored makes a node's static pods from its exported mirror pods; nil when there are none.
@@ -64,8 +65,10 @@ func (p *Pod) MirrorStatusRef() bundle.Ref {
 	return p.Ref("/status/containerStatuses/" + itoa(i))
 }
 
-// masked reports whether the tool that exported a mirror pod replaced a part of a text.
-func (p *Pod) masked(s string) bool { return p.mirror && bundle.Obfuscated(s) }
+// masked reports whether the collector, or the tool that exported a mirror pod, replaced a part of a text.
+func (p *Pod) masked(s string) bool {
+	return strings.Contains(s, masked.Unknown) || p.mirror && bundle.Obfuscated(s)
+}
 
 // Unseen says why the directory may hold a control-plane pod that it does not show; nil
 // when it was read from disk or has a mirror pod of every component.

@@ -163,7 +163,7 @@ func decodePod(f *bundle.File, e *Entry) (*Pod, error) {
 		return nil, fault(e.Doc.Line("/apiVersion"), "apiVersion is "+quoted(e.Doc.String("/apiVersion"))+", not v1")
 	}
 	p := &Pod{entry: e}
-	if err := e.Doc.Decode(&p.Pod); err != nil {
+	if err := e.Doc.DecodeMasked(&p.Pod); err != nil {
 		return nil, yamlfile.Fault(f, err)
 	}
 	switch {

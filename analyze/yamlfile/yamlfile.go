@@ -10,6 +10,7 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/bundle/decode/yamldoc"
+	"coldplane/internal/evidence/masked"
 )
 
 // A File is a parsed YAML file with its origin.
@@ -25,6 +26,16 @@ type Doc struct {
 	ref     bundle.Ref
 	offset  int    // lines to add: the document begins inside another file
 	pointer string // pointer prefix inside the outer document
+
+	collected bool // its file went through the collector
+	masked    bool // and it has values that were overwritten there
+}
+
+func newDoc(d Doc) *Doc {
+	if d.collected {
+		d.hideMasked(d.Root)
+	}
+	return &d
 }
 
 // Read parses a file. The error is a *bundle.MissingError; what was parsed
@@ -41,7 +52,7 @@ func parse(f *bundle.File, b []byte) (*File, error) {
 	y, err := yamldoc.Parse(b)
 	out := &File{Source: f, Duplicates: y.Duplicates}
 	for _, d := range y.Docs {
-		out.Docs = append(out.Docs, &Doc{Doc: d, ref: f.Ref()})
+		out.Docs = append(out.Docs, newDoc(Doc{Doc: d, ref: f.Ref(), collected: masked.In(f)}))
 	}
 	if err != nil {
 		return out, Fault(f, err)
@@ -51,6 +62,9 @@ func parse(f *bundle.File, b []byte) (*File, error) {
 
 // Fault turns an error of yamldoc into a gap with its place.
 func Fault(f *bundle.File, err error) *bundle.MissingError {
+	if m, ok := errors.AsType[*bundle.MissingError](err); ok {
+		return m
+	}
 	m := &bundle.MissingError{Evidence: f.Origin, Node: f.Node.Name, Reason: bundle.Damaged, Detail: err.Error(), Ref: f.Ref()}
 	var e *yamldoc.Error
 	if errors.As(err, &e) {
@@ -77,7 +91,7 @@ func (d *Doc) Inner(pointer string) ([]*Doc, error) {
 	y, err := yamldoc.Parse([]byte(n.Value))
 	var out []*Doc
 	for _, in := range y.Docs {
-		out = append(out, &Doc{Doc: in, ref: d.ref, offset: d.offset + yamldoc.BlockLine(n) - 1, pointer: d.pointer + pointer})
+		out = append(out, newDoc(Doc{Doc: in, ref: d.ref, offset: d.offset + yamldoc.BlockLine(n) - 1, pointer: d.pointer + pointer, collected: d.collected}))
 	}
 	return out, err
 }
@@ -97,11 +111,12 @@ func Part(ref bundle.Ref, b []byte) (*Doc, error) {
 
 // FromBytes parses a document that is not a file of its own, e.g. a value of
 // the store; lines count from its own beginning and ref says where it was read.
+// The store may have been scrubbed.
 func FromBytes(ref bundle.Ref, b []byte) ([]*Doc, error) {
 	y, err := yamldoc.Parse(b)
 	var out []*Doc
 	for _, in := range y.Docs {
-		out = append(out, &Doc{Doc: in, ref: ref})
+		out = append(out, newDoc(Doc{Doc: in, ref: ref, collected: true}))
 	}
 	return out, err
 }

@@ -19,6 +19,9 @@ func Manifest(b []byte) bool {
 		if kept[envName(path)] && !looksRandom([]byte(n.Value)) {
 			return flagValue
 		}
+		if proxySetting(envName(path), n.Value) {
+			return keepChecked
+		}
 		return manifestScalar(path, n)
 	})
 }
@@ -56,22 +59,8 @@ func EncryptionConfig(b []byte) bool {
 	return yamlInPlace(b, encryptionScalar)
 }
 
-// OtherConfig masks an AdmissionConfiguration, a scheduler's configuration, an
-// audit policy or another file that a flag names: only what it is stays.
-func OtherConfig(b []byte) bool {
-	return yamlInPlace(b, otherScalar)
-}
-
-func otherScalar(path []string, _ *yaml.Node) verdict {
-	switch strings.Join(path, ".") {
-	case "apiVersion", "kind", "metadata.name", "metadata.namespace":
-		return keepChecked
-	}
-	return dropScalar
-}
-
 func encryptionScalar(path []string, n *yaml.Node) verdict {
-	if otherScalar(path, n) == keepChecked || len(path) == 2 && path[0] == "resources" && path[1] == "resources" {
+	if identifies(path) || len(path) == 2 && path[0] == "resources" && path[1] == "resources" {
 		return keepChecked
 	}
 	if len(path) >= 4 && path[0] == "resources" && path[1] == "providers" {
@@ -263,7 +252,9 @@ func configScalar(path []string, n *yaml.Node) verdict {
 		switch p {
 		case "extraArgs", "kubeletExtraArgs":
 			return extraArg(path[i+1:])
-		case "extraEnvs", "bootstrapTokens", "certificateKey", "token", "tlsBootstrapToken", "staticPodURLHeader", "bootstrapToken", "password":
+		case "extraEnvs":
+			return extraEnv(path[i+1:], n.Value)
+		case "bootstrapTokens", "certificateKey", "token", "tlsBootstrapToken", "staticPodURLHeader", "bootstrapToken", "password":
 			return dropScalar
 		}
 	}
@@ -283,6 +274,17 @@ func extraArg(path []string) verdict {
 		return byFlag(path[1])
 	case len(path) == 1:
 		return byFlag(path[0])
+	}
+	return dropScalar
+}
+
+// extraEnv judges an entry of extraEnvs like a variable of the manifest that kubeadm makes of it.
+func extraEnv(path []string, value string) verdict {
+	switch {
+	case len(path) == 1 && path[0] == "name" && variable([]byte(value)):
+		return keepChecked
+	case len(path) == 2 && path[0] == "value" && (keptEnv(path[1]) || proxySetting(path[1], value)):
+		return keepChecked
 	}
 	return dropScalar
 }
@@ -322,6 +324,8 @@ func Arguments(b []byte) {
 			Check(value)
 		case keptVariable(trimmed):
 			f.value(value)
+		case proxySetting(string(trimmed), string(bytes.Trim(value, "\"' \r"))):
+			Check(value)
 		case callsSecret(trimmed):
 			mask(value)
 		default:
@@ -370,6 +374,8 @@ func argWords(f *flagSet, b []byte) {
 		default:
 			if name, rest, ok := bytes.Cut(w, []byte("=")); ok && variable(name) && keptVariable(name) {
 				f.value(rest)
+			} else if ok && proxySetting(string(name), string(rest)) {
+				Check(rest)
 			} else if ok && variable(name) && len(rest) > 0 && !callsSecret(name) && (rest[0] == '-' || rest[0] == '/') {
 				f.argument(rest)
 			} else if ok && variable(name) && len(rest) == 0 && i < len(b) && (b[i] == '"' || b[i] == '\'') {

@@ -219,8 +219,13 @@ func peerTool(t testing.TB, name, pkg string) string {
 // judged analyzes inputs as of now, or of the time that etcd's evidence holds.
 func judged(t *testing.T, inputs ...string) *report.Report {
 	t.Helper()
-	args := append([]string{"analyze", "-o", "json", "--fail-on", "none", "--as-of", time.Now().UTC().Format(time.RFC3339)}, inputs...)
-	code, out, errs := coldplane(t, args...)
+	return reportOf(t, append(inputs, "--as-of", time.Now().UTC().Format(time.RFC3339))...)
+}
+
+// reportOf analyzes inputs with their flags.
+func reportOf(t *testing.T, args ...string) *report.Report {
+	t.Helper()
+	code, out, errs := coldplane(t, append([]string{"analyze", "-o", "json", "--fail-on", "none"}, args...)...)
 	if code != exitOK {
 		t.Fatalf("exit %d: %s", code, errs)
 	}

@@ -3,6 +3,7 @@ package adm
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/logs"
@@ -11,6 +12,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -58,7 +60,8 @@ func deadWebhook(p *analyze.Pass) error {
 		if len(said) == 0 && (h.idle(set) || h.reviewsOnly() && exemptsReviews(p)) {
 			continue
 		}
-		if !b.Dead && (len(said) == 0 || b.Known) {
+		// A backend that is ready may be out of the API server's reach.
+		if !b.Dead && (len(said) == 0 || b.Known && !stillRefused(p, said)) {
 			continue
 		}
 		why := b.Message
@@ -90,6 +93,13 @@ func deadWebhook(p *analyze.Pass) error {
 	}
 	fromLogs(p, denied, known)
 	return nil
+}
+
+// stillRefused reports that calls have failed for longer than a restart of the backend takes, and go on failing.
+func stillRefused(p *analyze.Pass, said []logs.At) bool {
+	last := said[len(said)-1]
+	e := episode.Logged(last)
+	return e.Last.Sub(e.First) > 2*time.Minute && episode.Lasts(p, last)
 }
 
 // deletedSince reports a webhook, not in the store, that was last called before

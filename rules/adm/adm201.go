@@ -3,7 +3,6 @@ package adm
 import (
 	"fmt"
 	"strings"
-	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/logs"
@@ -46,7 +45,7 @@ var _ = Rules.Add(&analyze.Rule{
 })
 
 var aggregatedLines = said.Always(
-	said.Line{IDs: []string{"aggregated-api-no-response", "aggregated-api-no-endpoints", "discovery-incomplete", "gc-discovery-failed", "namespace-discovery-failed"}, Until: []string{"aggregated-api-available"}, Past: 10 * time.Minute, Subject: "an aggregated API", Severity: report.Medium,
+	said.Line{IDs: []string{"aggregated-api-no-response", "aggregated-api-no-endpoints", "discovery-incomplete", "gc-discovery-failed", "namespace-discovery-failed"}, Until: []string{"aggregated-api-available"}, Subject: "an aggregated API", Severity: report.Medium,
 		Says: "An aggregated API does not respond."},
 	said.Line{IDs: []string{"apiservice-unavailable"}, Subject: "an aggregated API", Severity: report.Medium, Says: "kubectl reports that an aggregated API is unavailable."},
 )

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcdstore"
@@ -14,6 +13,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -43,7 +43,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Fallback: said.Always(
 		said.Line{IDs: []string{"wrong-encryption-key"}, Subject: "encryption keys", Severity: report.High,
 			Says: "Objects in etcd are encrypted with a key that kube-apiserver does not have."},
-		said.Line{IDs: []string{"kms-unreachable"}, Past: time.Minute, Subject: "KMS plugin", Severity: report.High,
+		said.Line{IDs: []string{"kms-unreachable"}, Subject: "KMS plugin", Severity: report.High,
 			Says: "kube-apiserver cannot reach the KMS plugin, so it cannot read encrypted objects.",
 			Fix:  pluginFix()},
 	),
@@ -90,7 +90,7 @@ func unreadable(p *analyze.Pass) (looked bool) {
 		looked = true
 		last := hits[len(hits)-1]
 		plugin := strings.Contains(last.Excerpt(), "dial unix ") // only a plugin is asked through a socket
-		if k, ok := l.Last(signature.APIServer, "kms-unreachable"); plugin && ok && k.Lasts(time.Minute) {
+		if k, ok := l.Last(signature.APIServer, "kms-unreachable"); plugin && ok && episode.Lasts(p, k) {
 			continue // the Fallback says so
 		}
 		f := analyze.Finding{

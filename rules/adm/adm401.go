@@ -139,6 +139,10 @@ func authorizers(p *analyze.Pass, pod *staticpod.Pod, flag staticpod.Flag) {
 	if err == nil && len(y.Docs) > 0 {
 		err = y.Docs[0].Decode(&v)
 	}
+	if bundle.ReasonOf(err) == bundle.Redacted {
+		p.UnknownErr(bundle.KindFiles, p.Node(), err)
+		return
+	}
 	if err != nil || len(v.Authorizers) == 0 {
 		p.Unknown(bundle.KindFiles, p.Node(), bundle.Damaged, f.Origin+" has no readable authorizers")
 		return

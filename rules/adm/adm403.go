@@ -2,6 +2,7 @@ package adm
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"coldplane/analyze"
@@ -10,6 +11,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/model/activity"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -62,12 +64,14 @@ func overload(p *analyze.Pass) error {
 			Evidence: append([]analyze.Evidence{at.See()}, ev...)})
 		break
 	}
-	if n := l.Count(signature.APIServer, "slow-watcher-closed", "watchers-terminated"); float64(n) >= p.Param("closed") {
-		if at, ok := l.Last(signature.APIServer, "slow-watcher-closed", "watchers-terminated"); ok {
-			p.Report(analyze.Finding{Subject: "kube-apiserver watchers", Severity: report.Medium, Confidence: report.Probable, ObservedAt: l.Since(at),
-				Text:     msg.Sprintf("kube-apiserver closed watches %s because the clients or its watch cache were too slow.", msg.Times(n)),
-				Evidence: []analyze.Evidence{at.See()}})
-		}
+	closed := l.Hits(signature.APIServer, "slow-watcher-closed", "watchers-terminated")
+	n := l.Count(signature.APIServer, "slow-watcher-closed", "watchers-terminated") - len(closed)
+	closed = slices.DeleteFunc(closed, func(at logs.At) bool { return episode.DuringRestart(p, at) })
+	if n += len(closed); len(closed) > 0 && float64(n) >= p.Param("closed") {
+		at := closed[len(closed)-1]
+		p.Report(analyze.Finding{Subject: "kube-apiserver watchers", Severity: report.Medium, Confidence: report.Probable, ObservedAt: l.Since(at),
+			Text:     msg.Sprintf("kube-apiserver closed watches %s because the clients or its watch cache were too slow.", msg.Times(n)),
+			Evidence: []analyze.Evidence{at.See()}})
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
+	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/blame"
 	"coldplane/internal/text/msg"
@@ -46,7 +47,11 @@ func proxied(p *analyze.Pass) {
 		}
 		proxy, ok := variable(pod, "HTTPS_PROXY")
 		direct, excepts := variable(pod, "NO_PROXY")
-		if !ok || proxy.Dynamic || direct.Dynamic || reachesServices(direct.Value) {
+		if !ok || reachesServices(direct.Value) {
+			continue
+		}
+		if proxy.Dynamic || direct.Dynamic {
+			p.Unknown(bundle.KindManifests, n, bundle.Redacted, "the proxy variables of kube-apiserver are masked or set elsewhere")
 			continue
 		}
 		f := analyze.Finding{Node: n, Subject: "webhooks through a proxy", Severity: report.Low, Evidence: []analyze.Evidence{analyze.See(proxy.Ref, proxy.Name+" is set")},

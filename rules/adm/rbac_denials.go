@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
+	"coldplane/internal/model/episode"
 )
 
 const (
@@ -66,7 +67,7 @@ func denials(p *analyze.Pass) (out []denial) {
 			byUser[user] = append(byUser[user], h)
 		}
 		for _, user := range users {
-			if run := ongoing(l, byUser[user]); len(run) > 0 {
+			if run := ongoing(p, l, byUser[user]); len(run) > 0 {
 				out = append(out, denial{n, user, run})
 			}
 		}
@@ -75,12 +76,12 @@ func denials(p *analyze.Pass) (out []denial) {
 }
 
 // ongoing returns the last unbroken run of hits, or nothing if it has ended.
-func ongoing(l *logs.Node, hits []logs.At) []logs.At {
+func ongoing(p *analyze.Pass, l *logs.Node, hits []logs.At) []logs.At {
 	last := hits[len(hits)-1]
 	if last.Time.IsZero() {
 		return hits
 	}
-	if l.Age(last) > retryGap {
+	if !episode.Lasts(p, last) {
 		return nil
 	}
 	// A client that got further, or lost the API server, since a denial was not denied all the time.

@@ -16,6 +16,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -233,13 +234,9 @@ func alarmLists(p *analyze.Pass) (rows []etcdctl.Alarm, listed bool) {
 	return rows, listed
 }
 
-// quietAfter is how long a log without refused writes shows that they are no
-// longer refused: components renew leases every few seconds.
-const quietAfter = 10 * time.Minute
-
 // refused is the newest line that shows the alarm: etcd's own, or a write that
 // a client of etcd was refused for it.
-func refused(l *logs.Node, cleared time.Time) (first, last logs.At, ok bool) {
+func refused(p *analyze.Pass, l *logs.Node, cleared time.Time) (first, last logs.At, ok bool) {
 	hits := slices.DeleteFunc(l.Hits(0, "quota-exceeded", "health-false-alarm", "alarm-nospace"), func(h logs.At) bool { return strings.Contains(h.Excerpt(), "CORRUPT") })
 	for _, h := range l.Hits(signature.Etcd, "alarm-raised") {
 		if h.Value("alarm") == "NOSPACE" {
@@ -248,7 +245,7 @@ func refused(l *logs.Node, cleared time.Time) (first, last logs.At, ok bool) {
 	}
 	for _, h := range l.Hits(0, "database-space-exceeded") {
 		// Writes go on all the time: a log that goes on without a refusal shows that the alarm is gone.
-		if h.Lasts(quietAfter) {
+		if episode.Lasts(p, h) {
 			hits = append(hits, h)
 		}
 	}
@@ -278,7 +275,7 @@ func nospaceLogs(p *analyze.Pass, since time.Time) error {
 			continue
 		}
 		any = l.Heard(p, signature.Etcd) || any
-		first, hit, ok := refused(l, cleared)
+		first, hit, ok := refused(p, l, cleared)
 		if !ok {
 			continue
 		}

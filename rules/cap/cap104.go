@@ -13,6 +13,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -102,7 +103,7 @@ func notCompacted(p *analyze.Pass) error {
 		sev, fault = report.High, msg.Sprintf("Uncompacted history takes %s in etcd, %.1f times the live data.", size(history), ratio(history, st.LiveRec))
 	case st.Scheduled > st.Finished && stuckFor(s) > p.Param("stuck"):
 		sev, fault = report.High, msg.Sprintf("etcd has not finished the compaction at revision %d, scheduled %.0f minutes before the last write.", st.Scheduled, stuckFor(s))
-	case dated && minutes > p.Param("medium"):
+	case dated && minutes > p.Param("medium") && !compactorJustStarted(p):
 		sev, fault = report.Medium, msg.Sprintf("etcd keeps %s of uncompacted history.", msg.Duration(span))
 	case !dated && st.Compacted() > 0:
 		p.Unknown(bundle.KindStore, s.DB.File.Node, bundle.Undecided, "the time of the last compaction is unknown")
@@ -144,6 +145,14 @@ func notCompacted(p *analyze.Pass) error {
 	}
 	p.Report(f)
 	return nil
+}
+
+// compactorJustStarted reports that no API server has run for long enough to compact. Each waits
+// two intervals after its start.
+func compactorJustStarted(p *analyze.Pass) bool {
+	returned := health.APIReturned(health.OfAll(p))
+	now, ok := p.AsOf(nil)
+	return ok && !returned.IsZero() && now.Sub(returned).Minutes() <= p.Param("medium")
 }
 
 // stuckFor is how many minutes before the last write the scheduled compaction's

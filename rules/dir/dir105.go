@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"coldplane/analyze"
-	"coldplane/analyze/cri"
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/etcddir"
 	"coldplane/analyze/etcdstore/opinion"
@@ -19,6 +18,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -113,12 +113,11 @@ func (in *inspection) cluster() {
 // serving reports whether the node's etcd container is running and has begun to serve. It
 // shows that a copy may be torn when no manifest ties the member to one of several directories.
 func (in *inspection) serving() bool {
-	containers, err := cri.OnNode.Try(in.p, in.p.Node())
-	l, lerr := logs.OnNode.Try(in.p, in.p.Node())
-	if err != nil || lerr != nil {
+	l, err := logs.OnNode.Try(in.p, in.p.Node())
+	if err != nil {
 		return false
 	}
-	c := containers.Running(staticpod.Etcd)
+	c := health.Of(in.p, in.p.Node(), component.Etcd).Running()
 	ready, ok := l.Last(signature.Etcd, "etcd-serving")
 	return c != nil && ok && !ready.Time.Before(c.Began()) && !in.idle()
 }

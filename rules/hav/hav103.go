@@ -17,6 +17,7 @@ import (
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -51,17 +52,15 @@ var _ = Rules.Add(&analyze.Rule{
 			Says: "No API server passes the load balancer's health check."},
 		said.Line{IDs: []string{"vrrp-script-failed"}, Until: []string{"vrrp-script-succeeded"}, Past: 30 * 24 * time.Hour, Over: holdsNot, Kind: report.Fault, Reason: reason.HealthCheckBlind, Subject: "virtual address", Severity: report.High, Fix: heavier,
 			Says: "keepalived holds the VIP although its health check fails on this node."},
-		said.Line{IDs: []string{"grpc-transport-failed"}, By: signature.APIServer, With: []string{":2379"}, Without: []string{"context canceled", "operation was canceled"}, Past: time.Minute,
-			Until: []string{"etcd-serving", "serving-securely"}, Over: wroteSince, Subject: "API server", Component: component.APIServer, Severity: report.High,
+		said.Line{IDs: []string{"grpc-transport-failed"}, By: signature.APIServer, With: []string{":2379"}, Without: []string{"context canceled", "operation was canceled"}, Until: []string{"etcd-serving", "serving-securely"}, Over: wroteSince, Subject: "API server", Component: component.APIServer, Severity: report.High,
 			Says: "kube-apiserver cannot reach etcd."},
-		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.Any &^ signature.VIP, With: []string{"in the time allotted", "request timed out", "deadline exceeded", "connection refused", "i/o timeout", "no route to host"}, Lasting: 2 * time.Minute, Past: time.Minute,
-			Over: speaksItself, Subject: "API server", Component: component.APIServer, Severity: report.Medium,
+		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.Any &^ signature.VIP, With: []string{"in the time allotted", "request timed out", "deadline exceeded", "connection refused", "i/o timeout", "no route to host"}, Lasting: 2 * time.Minute, Over: speaksItself, Subject: "API server", Component: component.APIServer, Severity: report.Medium,
 			Says: "Controllers cannot renew their leases because the API server does not respond."},
-		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.VIP, With: silent, Until: []string{"lease-acquired"}, Lasting: 2 * time.Minute, Past: time.Minute, Over: servesNot, Subject: "virtual address", Severity: report.High, Fix: askYourself,
+		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.VIP, With: silent, Until: []string{"lease-acquired"}, Lasting: 2 * time.Minute, Over: servesNot, Subject: "virtual address", Severity: report.High, Fix: askYourself,
 			Says: "kube-vip cannot get its lease or announce the VIP, although the local API server is running."},
-		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.VIP, With: silent, Until: []string{"lease-acquired"}, Lasting: 30 * time.Second, Past: time.Minute, Over: speaksItself, Subject: "virtual address", Severity: report.High, Fix: askYourself,
+		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.VIP, With: silent, Until: []string{"lease-acquired"}, Lasting: 30 * time.Second, Over: speaksItself, Subject: "virtual address", Severity: report.High, Fix: askYourself,
 			Says: "kube-vip cannot reach the API server to get its lease, so the VIP is not announced."},
-		said.Line{IDs: []string{"etcd-request-timeout"}, By: signature.Events | signature.APIServer, Past: 5 * time.Minute, Over: etcdSpeaks, Subject: "API server", Component: component.APIServer, Severity: report.High,
+		said.Line{IDs: []string{"etcd-request-timeout"}, By: signature.Events | signature.APIServer, Over: etcdSpeaks, Subject: "API server", Component: component.APIServer, Severity: report.High,
 			Says: "Requests from kube-apiserver to etcd time out because etcd has no quorum or a slow disk.",
 			Fix: []report.Step{
 				look.Etcdctl("Check that every etcd member is healthy and that there is a leader.", look.EndpointStatus),
@@ -69,13 +68,11 @@ var _ = Rules.Add(&analyze.Rule{
 			}},
 		said.Line{IDs: []string{"kubectl-no-answer"}, Over: speaksItself, Component: component.Client, Subject: "API endpoint", Severity: report.Medium, Fix: nobodyThere,
 			Says: "kubectl reaches the API endpoint, but no working API server responds there."},
-		said.Line{IDs: waiting, With: silent, Lasting: 5 * time.Minute, Past: 5 * time.Minute,
-			Over: speaksItself, Component: component.Client, Subject: "API endpoint", Severity: report.High, Fix: nobodyThere,
+		said.Line{IDs: waiting, With: silent, Lasting: 5 * time.Minute, Over: speaksItself, Component: component.Client, Subject: "API endpoint", Severity: report.High, Fix: nobodyThere,
 			Says: "The kubelet cannot reach the API endpoint."},
-		said.Line{IDs: waiting, With: silent, Without: []string{"//127.0.0.1", "//localhost"}, Lasting: 5 * time.Minute, Past: time.Minute,
-			Over: servesNot, Subject: "API endpoint", Severity: report.High, Fix: between,
+		said.Line{IDs: waiting, With: silent, Without: []string{"//127.0.0.1", "//localhost"}, Lasting: 5 * time.Minute, Over: servesNot, Subject: "API endpoint", Severity: report.High, Fix: between,
 			Says: "The kubelet cannot reach the API endpoint, although the local API server is running."},
-		said.Line{IDs: []string{"service-address-unreachable"}, Past: 2 * time.Minute, Subject: "service address of the API", Severity: report.High, Fix: noService,
+		said.Line{IDs: []string{"service-address-unreachable"}, Subject: "service address of the API", Severity: report.High, Fix: noService,
 			Says: "Pods cannot reach the API server through the kubernetes Service."},
 		said.Line{IDs: []string{"kubectl-refused"}, Without: []string{"localhost:8080"}, Over: speaksItself, Component: component.Client, Subject: "API endpoint", Severity: report.High, Fix: nobodyThere,
 			Says: "The API endpoint refuses connections from kubectl."},
@@ -149,7 +146,7 @@ func serves(p *analyze.Pass, n *bundle.Node, waited time.Time) bool {
 	if err != nil || waited.IsZero() || len(l.Ended(signature.APIServer)) > 0 {
 		return false
 	}
-	if at, ok := l.Last(signature.APIServer, "etcd-check-failed", "grpc-transport-failed", "etcd-request-timeout"); ok && at.Quiet() < 5*time.Minute {
+	if at, ok := l.Last(signature.APIServer, "etcd-check-failed", "grpc-transport-failed", "etcd-request-timeout"); ok && episode.Lasts(p, at) {
 		return false
 	}
 	return slices.ContainsFunc(l.Of(signature.APIServer), func(s *logs.Stream) bool {

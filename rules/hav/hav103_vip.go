@@ -15,6 +15,8 @@ import (
 	"coldplane/analyze/vip"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/episode"
+	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
@@ -55,7 +57,7 @@ func ownVIP(p *analyze.Pass, n *bundle.Node) {
 			continue
 		}
 		first, last := hits[0], hits[len(hits)-1]
-		if last.Time.Sub(first.Time) < 30*time.Second || !last.Lasts(time.Minute) || l.Age(last) > 5*time.Minute || apiServerFails(p, n, l) {
+		if last.Time.Sub(first.Time) < 30*time.Second || !episode.Lasts(p, last) || apiServerFails(p, n, l) {
 			continue
 		}
 		p.Report(analyze.Finding{
@@ -77,11 +79,9 @@ func unanswered(h logs.At, host string) bool {
 
 // apiServerFails reports that kube-vip would get no lease from the local API server either.
 func apiServerFails(p *analyze.Pass, n *bundle.Node, l *logs.Node) bool {
-	if at, ok := l.Last(signature.APIServer, "etcd-check-failed", "etcd-request-timeout"); ok && l.Age(at) < time.Minute {
+	if at, ok := l.Last(signature.APIServer, "etcd-check-failed", "etcd-request-timeout"); ok && episode.Lasts(p, at) {
 		return true
 	}
-	if v, err := cri.OnNode.Try(p, n); err == nil && v.Listed {
-		return v.Running(staticpod.APIServer) == nil
-	}
-	return len(l.Ended(signature.APIServer)) > 0
+	s := health.Of(p, n, component.APIServer)
+	return s.Absent || s.Broken()
 }

@@ -14,6 +14,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -38,9 +39,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants:  []analyze.Need{staticpod.Manifests, cri.OnNode, quorum.Nodes},
 	Run:    staleEndpoints,
 	Fallback: said.In(
-		said.Line{IDs: []string{"kubernetes-service-sync-failed"}, With: []string{"not in the valid range", "not within the service CIDR"}, Past: 2 * time.Minute, Subject: "range of Services", Severity: report.High, Fix: oldRange,
+		said.Line{IDs: []string{"kubernetes-service-sync-failed"}, With: []string{"not in the valid range", "not within the service CIDR"}, Subject: "range of Services", Severity: report.High, Fix: oldRange,
 			Says: "The IP of the kubernetes Service is outside kube-apiserver's --service-cluster-ip-range."},
-		said.Line{IDs: []string{"kubernetes-service-sync-failed"}, With: []string{"is invalid", "Invalid value"}, Without: []string{"valid range"}, Past: 2 * time.Minute, Subject: "address of the API server", Severity: report.High,
+		said.Line{IDs: []string{"kubernetes-service-sync-failed"}, With: []string{"is invalid", "Invalid value"}, Without: []string{"valid range"}, Subject: "address of the API server", Severity: report.High,
 			Says: "kube-apiserver cannot add its address to the kubernetes Service, so pods cannot reach it.",
 			Fix: []report.Step{
 				look.Host("Set --advertise-address to an address of this node that pods can reach. Without the flag, the API server uses the interface with the default route.", "ip -br address; ip route"),
@@ -96,8 +97,9 @@ func staleEndpoints(p *analyze.Pass) error {
 			continue
 		}
 		pod := m.Component(staticpod.APIServer)
-		v, err := cri.OnNode.Try(p, n)
-		if pod == nil || err != nil || !v.Listed || v.Newest(staticpod.APIServer) == nil {
+		s := health.Of(p, n, component.APIServer)
+		run, exited := s.Running(), s.Exited()
+		if pod == nil || m.Mirrored || run == nil && exited == nil {
 			continue
 		}
 		f, ok := pod.Setting("advertise-address")
@@ -109,7 +111,6 @@ func staleEndpoints(p *analyze.Pass) error {
 			continue
 		}
 		judged++
-		run := v.Running(staticpod.APIServer)
 		now, timed := p.AsOf(n)
 		settled := func(t time.Time) bool {
 			settle := time.Duration(p.Param("settle")) * time.Second
@@ -117,9 +118,9 @@ func staleEndpoints(p *analyze.Pass) error {
 		}
 		has := slices.Contains(listed, addr)
 		switch {
-		case run == nil && has && settled(v.Newest(staticpod.APIServer).FinishedAt):
+		case run == nil && has && settled(exited.FinishedAt):
 			wrong = append(wrong, msg.Sprintf("The kubernetes Service lists %s, but kube-apiserver is not running on %s.", addr, n.Name))
-			ev = append(ev, analyze.Context(v.Newest(staticpod.APIServer).Where(), "kube-apiserver exited"))
+			ev = append(ev, analyze.Context(exited.Where(), "kube-apiserver exited"))
 		case run != nil && !has && settled(run.Began()):
 			wrong = append(wrong, msg.Sprintf("The kubernetes Service does not list the running kube-apiserver on %s (%s).", n.Name, addr))
 			ev = append(ev, analyze.Context(run.Where(), "kube-apiserver running"))

@@ -39,7 +39,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{host.Interfaces, running.Config, vip.Addresses, logs.OnNode},
 	Run:   twoHolders,
 	Fallback: said.Always(
-		said.Line{IDs: []string{"vrrp-bogus-packet"}, Past: 10 * time.Minute, Subject: "virtual router id", Severity: report.Medium, Fix: anotherID,
+		said.Line{IDs: []string{"vrrp-bogus-packet"}, Subject: "virtual router id", Severity: report.Medium, Fix: anotherID,
 			Says: "Another keepalived on this network uses the same virtual_router_id with a different VIP or password."},
 	),
 })

@@ -54,7 +54,7 @@ func lastObservation(p *analyze.Pass) error {
 		case age > time.Duration(p.Param("frozen"))*time.Second:
 			// Silence means a frozen store only if something was there to write.
 			sev, more := report.Medium, msg.Text("")
-			switch apiServers(p, time.Minute) {
+			switch apiServers(p) {
 			case apiUp:
 				sev, more = report.Critical, msg.Text("An API server is running.")
 			case apiDown:

@@ -2,6 +2,7 @@ package hav
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -14,8 +15,8 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/bundle/hostfacts"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -108,57 +109,30 @@ func listedNotReady(p *analyze.Pass) error {
 	return nil
 }
 
-// whatRuns names the control-plane components that run on a node: by its process
-// table, which outlives a stopped runtime, else by the runtime's list. dead says
-// that some component is known not to run; ok is false when neither is there.
+// whatRuns names the control-plane components that were seen running on a node. dead says that
+// some component is known not to run; ok is false when nothing was observed.
 func whatRuns(p *analyze.Pass, n *bundle.Node) (alive []string, dead bool, proof []analyze.Evidence, ok bool) {
-	ps, perr := host.Processes.Try(p, n)
-	v, verr := cri.OnNode.Try(p, n)
-	if verr == nil && !v.Listed {
-		v = nil
-	}
-	if (perr != nil || len(ps.Items) == 0) && v == nil {
-		return nil, false, nil, false
-	}
 	for _, c := range staticpod.Components() {
-		if perr == nil {
-			if i := hostfacts.Running(ps.Items, c); i >= 0 {
-				alive = append(alive, c)
-				proof = append(proof, analyze.Context(ps.Refs[i], "process "+c))
-				continue
-			}
-		}
-		if v == nil {
-			continue
-		}
-		if r := v.Running(c); r != nil && perr != nil {
-			alive = append(alive, c)
-			proof = append(proof, analyze.Context(r.Where(), c+" running since "+bundle.FormatTime(r.Began())))
-		} else if x := v.Newest(c); x != nil && !dead {
-			dead = true
-			proof = append(proof, analyze.Context(x.Where(), c+" "+x.State))
+		s := health.Of(p, n, c)
+		now := s.Now()
+		ok = ok || s.Observed() || s.Absent
+		switch {
+		case !s.Observed() || now.Ref.Path == "":
+		case now.State != health.Down:
+			alive, proof = append(alive, c), append(proof, analyze.Context(now.Ref, c+": "+now.Text.String()))
+		case s.Exited() != nil && !dead:
+			dead, proof = true, append(proof, analyze.Context(now.Ref, c+": "+now.Text.String()))
 		}
 	}
-	return alive, dead, proof, true
+	return alive, dead, proof, ok
 }
 
 // serviceDown reports whether kubelet or runtime are known not to run.
 func serviceDown(p *analyze.Pass, n *bundle.Node) bool {
-	l, err := host.Units.Try(p, n)
-	if err != nil {
-		return false
-	}
-	runtime, runs := false, false // one of two installed runtimes is enough
-	for _, u := range l.Items {
-		switch {
-		case u.ActiveState == "":
-		case u.Name == "kubelet.service" && u.ActiveState != "active":
-			return true
-		case u.Name == "containerd.service" || u.Name == "crio.service":
-			runtime, runs = true, runs || u.ActiveState == "active"
-		}
-	}
-	return runtime && !runs
+	return slices.ContainsFunc([]report.ComponentName{component.Kubelet, component.Runtime}, func(c report.ComponentName) bool {
+		u := health.Of(p, n, c).Service
+		return u != nil && !u.Active()
+	})
 }
 
 func reasonOf(n *corev1.Node) msg.Text {

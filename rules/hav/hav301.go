@@ -1,6 +1,7 @@
 package hav
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/function"
+	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -48,10 +50,6 @@ func noLeader(p *analyze.Pass) error {
 		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "no write in the etcd database has a timestamp")
 		return nil
 	}
-	if apiServers(p, time.Minute) == apiYoung {
-		p.Unknown(bundle.KindStore, nil, bundle.Undecided, "the API server started less than a minute before collection, too recently for leases to be renewed")
-		return nil
-	}
 	if now, timed := p.AsOf(nil); timed && last.Time.After(now) {
 		last.Time = now // a writer's clock, or a date of the future in an object
 	}
@@ -70,6 +68,11 @@ func noLeader(p *analyze.Pass) error {
 				told = true // it has just begun to judge
 			}
 			renewed := l.Value.Spec.RenewTime.Time
+			if now, _ := p.AsOf(nil); health.BackingOff(health.OfAll(p), report.ComponentName(name), renewed, cmp.Or(now, last.Time)) {
+				p.Unknown(bundle.KindStore, nil, bundle.Undecided, "the API server started too recently for leases to be renewed")
+				told = told || name == "kube-scheduler"
+				continue
+			}
 			holder := ""
 			if h := l.Value.Spec.HolderIdentity; h != nil {
 				holder, _, _ = strings.Cut(*h, "_")
@@ -128,8 +131,8 @@ func pendingSince(n int, oldest time.Time) msg.Text {
 // there any more; nil when one does, or nobody knows.
 func endedOn(p *analyze.Pass, component, node string) *cri.Container {
 	for _, n := range p.Nodes() {
-		if v, err := cri.OnNode.Try(p, n); n.Machine() == node && err == nil && v.Listed && v.Running(component) == nil {
-			return v.Newest(component)
+		if n.Machine() == node {
+			return health.Of(p, n, component).Exited()
 		}
 	}
 	return nil

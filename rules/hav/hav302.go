@@ -32,7 +32,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants:  []analyze.Need{logs.OnNode},
 	Run:    election,
 	Fallback: said.In(
-		said.Line{IDs: []string{"lease-renewal-failed", "controller-manager-lease-lost", "scheduler-lease-lost"}, Past: 10 * time.Minute, Subject: "leases of controllers", Severity: report.Medium,
+		said.Line{IDs: []string{"lease-renewal-failed", "controller-manager-lease-lost", "scheduler-lease-lost"}, Subject: "leases of controllers", Severity: report.Medium,
 			Says: "A controller lost its leader lease because the API server or etcd did not respond in time.", Fix: stallFix()},
 	),
 })

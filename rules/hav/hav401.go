@@ -43,7 +43,7 @@ var coredns = said.Always(said.Line{IDs: []string{"corefile-invalid"}, Subject: 
 	Fix: []report.Step{
 		{Text: "Correct the Corefile line that the error names, in the CoreDNS ConfigMap. Newer versions replace proxy with forward and have no upstream directive."},
 		{Text: "Restart CoreDNS."},
-	}}, said.Line{IDs: []string{"coredns-loop"}, Past: 10 * time.Minute, Subject: "coredns", Severity: report.Medium,
+	}}, said.Line{IDs: []string{"coredns-loop"}, Subject: "coredns", Severity: report.Medium,
 	Says: "CoreDNS exits because it forwards queries to itself in a loop.",
 	Fix: []report.Step{
 		look.Host("Set the kubelet's resolvConf to a file with the real name servers, then restart the kubelet. A loopback name server makes CoreDNS forward to itself.",

@@ -26,7 +26,7 @@ const (
 var writers = []analyze.Need{cri.OnNode, host.Processes, logs.OnNode, staticpod.Manifests, health.OnNode}
 
 // apiServers tells whether anything was there that writes to the store.
-func apiServers(p *analyze.Pass, young time.Duration) apiState {
+func apiServers(p *analyze.Pass) apiState {
 	state := apiUnseen
 	for _, n := range p.Nodes() {
 		h, _ := health.OnNode.On(p, n)
@@ -37,7 +37,7 @@ func apiServers(p *analyze.Pass, young time.Duration) apiState {
 		case in.State == health.Down, s.Restarting:
 			state = max(state, apiDown)
 		case in.Source == health.Logs && (!timed || now.Sub(h.End) > time.Minute): // it ran when the logs were saved
-		case in.State == health.Up && timed && !in.From.IsZero() && now.Sub(in.From) < young:
+		case in.State == health.Up && timed && health.BackingOff([]*health.Node{h}, component.Kubelet, time.Time{}, now):
 			state = max(state, apiYoung)
 		default:
 			state = apiUp

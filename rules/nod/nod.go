@@ -58,10 +58,6 @@ func seeAll(hits []logs.At, n int) []analyze.Evidence {
 	return out
 }
 
-// daysAgo reports whether the logs went on for more than a day after something
-// passing: it is worth knowing, and not what is wrong now.
-func daysAgo(n *logs.Node, last logs.At) bool { return n.Age(last) > 24*time.Hour }
-
 // when is a sentence with the time of a log line, "" if that is unknown.
 func when(t time.Time) msg.Text {
 	if t.IsZero() {

@@ -196,19 +196,11 @@ func diskWords(p *analyze.Pass, n *logs.Node) {
 		}
 		hits, sev = out, report.High
 	}
-	last := hits[len(hits)-1]
 	said = msg.Sentences(said, often(hits))
-	var ended time.Time
-	if n.Age(last).Hours() > 6 {
-		if ended = last.Time; sev != report.Medium {
-			sev = report.Medium
-			said = msg.Sentences(said, msg.Text("That was hours before the end of the logs."))
-		}
-	}
 	ev := seeAll(hits, 3)
 	ev[0].Role = report.RoleSubject
 	p.Report(analyze.Finding{Subject: "disk space in the logs", Severity: sev, Confidence: report.Probable,
-		Text: said, Evidence: ev, ObservedAt: hits[0].Time, EndedAt: ended})
+		Text: said, Evidence: ev, ObservedAt: hits[0].Time})
 }
 
 // ofPod reports whether the kubelet tells of a path within a user's pod: its volume

@@ -20,6 +20,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -165,7 +166,7 @@ func stepped(p *analyze.Pass, n *logs.Node) {
 			return
 		}
 	}
-	if len(told) == 0 || daysAgo(n, told[len(told)-1]) {
+	if len(told) == 0 || !episode.Lasts(p, told[len(told)-1]) {
 		return
 	}
 	at := told[len(told)-1]
@@ -201,7 +202,7 @@ func seen(n *logs.Node, s *logs.Stream, b scan.Step, told []logs.At) bool {
 // notYetValid reports a fresh certificate or token that somebody refuses as one of the
 // future: who issued it and who looks at it do not agree on the time.
 func notYetValid(p *analyze.Pass, n *logs.Node) {
-	if at, ok := n.Last(signature.APIServer, "token-not-yet-valid"); ok && at.Kept() && at.Lasts(time.Hour) {
+	if at, ok := n.Last(signature.APIServer, "token-not-yet-valid"); ok && at.Kept() && episode.Lasts(p, at) {
 		p.Report(analyze.Finding{Subject: "clock", Severity: report.High, Confidence: report.Probable, Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time,
 			Text: "kube-apiserver rejects service account tokens as not yet valid. Either the clock of the API server that issued them was ahead, or this node's clock jumped back, for example at a boot without a time source.",
 			Fix: []report.Step{
@@ -215,7 +216,7 @@ func notYetValid(p *analyze.Pass, n *logs.Node) {
 		now, from, before := strings.Cut(text, " is before ")
 		a, err := time.Parse(time.RFC3339, now)
 		b, berr := time.Parse(time.RFC3339, from)
-		if !ok || !before || err != nil || berr != nil || longOver(n, at) {
+		if !ok || !before || err != nil || berr != nil || !episode.Lasts(p, at) {
 			continue
 		}
 		if by := b.Sub(a); by.Seconds() >= p.Param("step") {

@@ -1,7 +1,6 @@
 package nod
 
 import (
-	"slices"
 	"strings"
 
 	"coldplane/analyze"
@@ -11,8 +10,8 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/bundle/hostfacts"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -100,10 +99,8 @@ func swapOn(p *analyze.Pass) error {
 
 // failing reports whether the kubelet's unit is known to fail.
 func failing(p *analyze.Pass) bool {
-	l, err := host.Units.Try(p, p.Node())
-	return err == nil && slices.ContainsFunc(l.Items, func(u hostfacts.Unit) bool {
-		return u.Name == "kubelet.service" && u.ActiveState != "active" && u.Result != "" && u.Result != "success"
-	})
+	u := health.Of(p, p.Node(), component.Kubelet).Service
+	return u != nil && u.Failed()
 }
 
 // controlPlaneSwap reports whether pods may use swap.

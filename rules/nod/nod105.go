@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"path"
 	"strings"
-	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/cri"
@@ -18,6 +17,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
@@ -44,7 +44,7 @@ var _ = Rules.Add(&analyze.Rule{
 func cgroupDriver(p *analyze.Pass) error {
 	n, lerr := logs.OnNode.Try(p, p.Node())
 	if lerr == nil {
-		if at, ok := n.Last(0, "cgroup-path-mismatch"); ok && !longOver(n, at) {
+		if at, ok := n.Last(0, "cgroup-path-mismatch"); ok && episode.Lasts(p, at) {
 			p.Report(analyze.Finding{Subject: "cgroup driver", Severity: report.High, Text: "The container runtime uses the systemd cgroup driver, but the kubelet uses cgroupfs. runc rejects the kubelet's cgroup paths.",
 				Evidence: []analyze.Evidence{at.See()},
 				Fix: []report.Step{
@@ -89,10 +89,6 @@ func cgroupDriver(p *analyze.Pass) error {
 		Evidence: []analyze.Evidence{analyze.See(ref, excerpt.String()), analyze.Expect(cfg.Ref("/cgroupDriver"), "cgroupDriver: "+want)}})
 	return nil
 }
-
-// longOver reports whether the logs went on for an hour without a complaint that
-// every attempt repeats.
-func longOver(n *logs.Node, at logs.At) bool { return n.Age(at) > time.Hour }
 
 func orUnknown(s string) msg.Text { return cmp.Or(msg.Plain(s), msg.Text("unknown")) }
 

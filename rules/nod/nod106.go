@@ -14,6 +14,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -50,26 +51,27 @@ func kubeletDown(p *analyze.Pass) error {
 	var why report.Reason
 	var args report.Args
 	looked, down, what := false, false, msg.Text("")
-	if l, err := host.Units.Try(p, p.Node()); err == nil {
-		for i, u := range l.Items {
-			if u.Name != "kubelet.service" || u.ActiveState == "" {
-				continue
-			}
-			looked = true
-			if u.ActiveState == "active" && u.Restarts < p.Least("restarts") {
-				return nil
-			}
-			if u.ActiveState == "active" { // restarted often, running now: only words of a crash count
-				continue
-			}
-			down, what = true, msg.Sprintf("The kubelet is not running (unit state: %s).", u.ActiveState)
-			switch {
-			case u.Result == "success" && u.ActiveState == "inactive":
+	node, _ := health.OnNode.In(p)
+	if node.NotJoined {
+		return p.NotApplicable("the machine has not joined a cluster, so its kubelet waits for kubeadm")
+	}
+	kind := report.Fault
+	if s := node.Of(component.Kubelet); s.Service != nil {
+		u := s.Service
+		if looked = true; u.Active() && u.Restarts < p.Least("restarts") {
+			return nil
+		}
+		if down = !u.Active() && s.Broken(); down { // of one that restarted often and runs now, only words of a crash count
+			switch what = msg.Sprintf("The kubelet is not running (unit state: %s).", u.ActiveState); {
+			case u.Stopped() && u.Result != "":
 				what, args.StoppedUnit = msg.Text("The kubelet is stopped."), u.Name
-			case u.ActiveState == "activating" && u.Result != "" && u.Result != "success":
+			case u.Waiting():
+				what, kind = msg.Sprintf("The kubelet has not been started, because it is %s.", u.SubState), report.Symptom
+				fix = []report.Step{{Text: "Find out in the machine's log why what the kubelet waits for is not ready."}}
+			case u.ActiveState == "activating" && u.Failed():
 				what = msg.Sprintf("systemd keeps restarting the kubelet (result: %s).", u.Result)
 			}
-			ev = append(ev, analyze.See(l.Refs[i], strings.TrimSpace(fmt.Sprintf("kubelet.service %s %s %s", u.ActiveState, u.SubState, u.Result))))
+			ev = append(ev, analyze.See(u.Ref, strings.TrimSpace(fmt.Sprintf("kubelet.service %s %s %s", u.ActiveState, u.SubState, u.Result))))
 		}
 	}
 	n, err := logs.OnNode.Try(p, p.Node())
@@ -100,18 +102,14 @@ func kubeletDown(p *analyze.Pass) error {
 		sev = report.Critical
 		what = msg.Sentences(what, msg.Sprintf("%s is down and cannot restart without the kubelet.", dead))
 	}
-	p.Report(analyze.Finding{Subject: "kubelet", Severity: sev, Text: what, Evidence: ev, Fix: fix, Reason: why, Reported: why != "", Args: args})
+	p.Report(analyze.Finding{Subject: "kubelet", Severity: sev, Kind: kind, Text: what, Evidence: ev, Fix: fix, Reason: why, Reported: why != "", Args: args})
 	return nil
 }
 
 // deadPods names a control-plane component that is known not to run.
 func deadPods(p *analyze.Pass) string {
-	v, err := cri.OnNode.Try(p, p.Node())
-	if err != nil || !v.Listed {
-		return ""
-	}
 	for _, name := range staticpod.Components() {
-		if v.Newest(name) != nil && v.Running(name) == nil {
+		if health.Of(p, p.Node(), name).Exited() != nil {
 			return name
 		}
 	}

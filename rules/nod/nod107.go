@@ -14,9 +14,9 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/bundle/hostfacts"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -42,25 +42,15 @@ var _ = Rules.Add(&analyze.Rule{
 })
 
 func runtimeDown(p *analyze.Pass) error {
-	looked := false
-	if l, err := host.Units.Try(p, p.Node()); err == nil {
-		// A second runtime that is installed and not used may be down.
-		another := slices.ContainsFunc(l.Items, func(u hostfacts.Unit) bool {
-			return (u.Name == "containerd.service" || u.Name == "crio.service") && u.ActiveState == "active"
-		})
-		for i, u := range l.Items {
-			if name := strings.TrimSuffix(u.Name, ".service"); (name == "containerd" || name == "crio") && u.ActiveState != "" {
-				looked = true
-				if u.ActiveState != "active" && u.LoadState != "not-found" && !another {
-					f := analyze.Finding{Subject: name, Severity: report.Critical, Text: msg.Sprintf("%s is not running (unit state: %s).", name, strings.TrimSpace(u.ActiveState+" "+strings.TrimSuffix(u.Result, "success"))),
-						Evidence: []analyze.Evidence{analyze.See(l.Refs[i], u.Name+" "+u.ActiveState)}}
-					if u.ActiveState == "inactive" && u.Result == "success" {
-						f.Args.StoppedUnit = u.Name
-					}
-					p.Report(f)
-				}
-			}
+	s := health.Of(p, p.Node(), component.Runtime)
+	looked := s.Expected
+	if u := s.Service; u != nil && !u.Active() && !u.Waiting() {
+		f := analyze.Finding{Subject: u.Program(), Severity: report.Critical, Evidence: []analyze.Evidence{analyze.See(u.Ref, u.Name+" "+u.ActiveState)},
+			Text: msg.Sprintf("%s is not running (unit state: %s).", u.Program(), strings.TrimSpace(u.ActiveState+" "+strings.TrimSuffix(u.Result, "success")))}
+		if u.Stopped() && u.Result != "" {
+			f.Args.StoppedUnit = u.Name
 		}
+		p.Report(f)
 	}
 	n, lerr := logs.OnNode.Try(p, p.Node())
 	if lerr == nil && n.Heard(p, signature.Kubelet|signature.Containerd|signature.Kubeadm) {
@@ -72,13 +62,11 @@ func runtimeDown(p *analyze.Pass) error {
 		looked = true
 		images(p, v, n)
 	} else if lerr == nil {
-		pulls(p, v, n)
+		pulls(p, n)
 	}
-	if err == nil {
-		if c, ok := v.Conditions["RuntimeReady"]; ok && !c.Status {
-			p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Text: msg.Sentences(msg.Text("The container runtime reports that it is not ready."), errorIs(strings.TrimSpace(c.Reason+" "+c.Message))),
-				Evidence: []analyze.Evidence{analyze.See(c.Ref, c.Reason)}})
-		}
+	if now := s.Now(); now.State == health.Failing {
+		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Text: msg.Sentences(msg.Text("The container runtime reports that it is not ready."), errorIs(now.Text.String())),
+			Evidence: []analyze.Evidence{analyze.See(now.Ref, now.Text.String())}})
 	}
 	if !looked {
 		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "the status or journal of the container runtime, or the kubelet's journal")
@@ -234,7 +222,7 @@ func worksSince(n *logs.Node, at logs.At) bool {
 
 // pulls reports images of manifests that the kubelet says it cannot pull, when
 // nothing lists the images of the node.
-func pulls(p *analyze.Pass, v *cri.View, n *logs.Node) {
+func pulls(p *analyze.Pass, n *logs.Node) {
 	hits := n.Hits(signature.Kubelet|signature.Containerd|signature.Events, "image-pull-failed")
 	m, err := staticpod.Manifests.Try(p, p.Node())
 	if err != nil {
@@ -248,7 +236,7 @@ func pulls(p *analyze.Pass, v *cri.View, n *logs.Node) {
 	}
 	for _, name := range staticpod.Components() {
 		pod := m.Component(name)
-		if pod == nil || pod.Main() < 0 || v != nil && v.Running(name) != nil {
+		if pod == nil || pod.Main() < 0 || health.Of(p, p.Node(), name).Running() != nil {
 			continue
 		}
 		img := pod.Spec.Containers[pod.Main()].Image
@@ -290,7 +278,8 @@ func images(p *analyze.Pass, v *cri.View, n *logs.Node) {
 			continue
 		}
 		img := pod.Spec.Containers[pod.Main()].Image
-		if has, known := v.HasImage(img); has || !known || img == "" || v.Running(name) != nil && v.Running(name).Image == img {
+		running := health.Of(p, p.Node(), name).Running()
+		if has, known := v.HasImage(img); has || !known || img == "" || running != nil && running.Image == img {
 			continue
 		}
 		sev, said := report.Medium, msg.Sprintf("The %s image %s is not on the node.", name, img)

@@ -17,6 +17,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
@@ -59,14 +60,12 @@ func tenants(n *logs.Node) map[string]bool {
 // name. A positive score is none of a static pod that the node needs: the kubelet
 // gives those -997 (pkg/kubelet/qos/policy.go). Elsewhere the component's container
 // must have run on.
-func namesake(p *analyze.Pass, v *cri.View, name string, at logs.At) bool {
+func namesake(p *analyze.Pass, name string, at logs.At) bool {
 	if adj, err := strconv.Atoi(at.Value("adj")); err != nil || adj <= 0 {
 		return false
 	}
-	if v != nil {
-		if c := v.Running(name); c != nil && !c.Began().IsZero() && !at.Stream.Result.ZoneAssumed {
-			return c.Began().Before(at.Time)
-		}
+	if s := health.Of(p, p.Node(), name); s != nil && s.Running() != nil && !s.Running().Began().IsZero() && !at.Stream.Result.ZoneAssumed {
+		return s.Running().Began().Before(at.Time)
 	}
 	m, err := staticpod.Manifests.Try(p, p.Node())
 	if err != nil {
@@ -109,7 +108,7 @@ func oomKill(p *analyze.Pass) error {
 			seen := tenants(n)
 			for _, at := range n.Hits(signature.Kernel|signature.Kubelet|signature.Events, "oom-killed-process", "oom-kill-constraint", "system-oom") {
 				comm := at.Value("comm") // the kernel keeps 15 bytes of a name
-				if comm == "" || comm != name[:min(len(name), 15)] || seen[at.Value("pid")] || namesake(p, v, name, at) {
+				if comm == "" || comm != name[:min(len(name), 15)] || seen[at.Value("pid")] || namesake(p, name, at) {
 					continue
 				}
 				seen[at.Value("pid")] = true
@@ -144,9 +143,6 @@ func oomKill(p *analyze.Pass) error {
 			if j := i + int(p.Param("burst")); j < len(hits) && hits[j].Time.Sub(hits[i].Time) <= time.Hour {
 				sev = report.Critical
 			}
-		}
-		if kills == len(hits) && daysAgo(n, hits[len(hits)-1]) {
-			sev = report.Medium
 		}
 		text := msg.Sprintf("%s was OOM-killed (out of memory) %s.", name, msg.Times(kills))
 		if !first.IsZero() {

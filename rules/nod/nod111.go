@@ -16,6 +16,7 @@ import (
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
@@ -102,12 +103,8 @@ func kernelErrors(p *analyze.Pass) error {
 	if hits := n.Hits(signature.Kernel, "task-blocked"); len(hits) >= p.Least("hung") {
 		ev := seeAll(hits, 3)
 		ev[0].Role = report.RoleSubject
-		last := hits[len(hits)-1]
 		f := analyze.Finding{Subject: "hung tasks", Severity: report.High, Confidence: report.Probable, Evidence: ev, ObservedAt: hits[0].Time,
 			Text: msg.Sentences(msg.Sprintf("The kernel reports hung tasks (%s).", tasks(hits)), often(hits))}
-		if daysAgo(n, last) {
-			f.Severity, f.EndedAt = report.Medium, last.Time
-		}
 		if !slices.ContainsFunc(hits, ours) {
 			f.Severity, f.Kind, f.Fix = report.Medium, report.Risk, waitingFor
 		}
@@ -131,10 +128,8 @@ func ours(at logs.At) bool {
 // outlived reports whether etcd went on after an error of a disk that nobody knows
 // to carry its data: without its disk it ends.
 func outlived(p *analyze.Pass, n *logs.Node, last logs.At) bool {
-	if v, err := cri.OnNode.Try(p, p.Node()); err == nil {
-		if c := v.Running(staticpod.Etcd); c != nil {
-			return c.Began().Before(last.Time)
-		}
+	if c := health.Of(p, p.Node(), component.Etcd).Running(); c != nil {
+		return c.Began().Before(last.Time)
 	}
 	return !last.Stream.Result.ZoneAssumed && slices.ContainsFunc(n.Of(signature.Etcd), func(s *logs.Stream) bool { return s.Result.Last.Sub(last.Time) > time.Minute })
 }
@@ -150,7 +145,10 @@ func elsewhere(name msg.Text, hits []logs.At) analyze.Finding {
 
 // refused reports what etcd itself says of a damaged file system.
 func refused(p *analyze.Pass, n *logs.Node) {
-	hits := n.Hits(signature.Etcd, "file-system-refused")
+	// Any program logs these errors of the system, and a log that nobody signs may be any program's.
+	hits := slices.DeleteFunc(n.Hits(signature.Etcd, "file-system-refused"), func(at logs.At) bool {
+		return !strings.Contains(at.Stream.File.Origin+at.Excerpt(), "etcd") && !strings.Contains(at.Excerpt(), "member/") && at.Stream.Result.Programs&signature.Etcd == 0
+	})
 	if len(hits) == 0 {
 		return
 	}

@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -44,7 +45,7 @@ func renamed(p *analyze.Pass) error {
 		}
 	}
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil {
-		if at, ok := n.Last(signature.Kubelet, "node-identity-mismatch"); ok && at.Value("name") != "" && !longOver(n, at) {
+		if at, ok := n.Last(signature.Kubelet, "node-identity-mismatch"); ok && at.Value("name") != "" && episode.Lasts(p, at) {
 			p.Report(analyze.Finding{Subject: "node name", Severity: report.High, ObservedAt: n.Since(at),
 				Text:     msg.Sprintf("The kubelet registers as %s, but its credentials are for node %s. kube-apiserver rejects its requests.", at.Value("name"), at.Value("credential")),
 				Evidence: []analyze.Evidence{at.See()}})

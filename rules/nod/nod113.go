@@ -3,7 +3,6 @@ package nod
 import (
 	"slices"
 	"strings"
-	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/endpoint"
@@ -38,7 +37,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{staticpod.Manifests, host.Interfaces, vip.Addresses, logs.OnNode, quorum.Configured, quorum.Joined},
 	Run:   addressGone,
 	Fallback: said.In(
-		said.Line{IDs: []string{"node-ip-invalid"}, With: []string{"not found in the host"}, Past: 10 * time.Minute, Subject: "address of the node", Severity: report.High,
+		said.Line{IDs: []string{"node-ip-invalid"}, With: []string{"not found in the host"}, Subject: "address of the node", Severity: report.High,
 			Says: "The kubelet is configured with an address that this host no longer has. The Node status is not updated."},
 		said.Line{IDs: []string{"not-a-member"}, Until: []string{"member-published", "etcd-serving"}, Subject: "address of etcd", Severity: report.Critical,
 			Says: "The etcd member list has a different address for this server than its current one.",

@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/model/episode"
 )
 
 // Signatures of log texts about credentials, by their ids in the catalogue of
@@ -67,7 +68,7 @@ func refused(p *analyze.Pass, component string, since time.Time) (analyze.Eviden
 		if h.Stat.Sig.Name == textNoLease && !strings.Contains(h.Value("err")+h.Excerpt(), "Unauthorized") {
 			continue
 		}
-		if led, ok := l.Last(by, textLeads); ok && led.Time.After(h.Time) || h.Quiet() > 10*time.Minute {
+		if led, ok := l.Last(by, textLeads); ok && led.Time.After(h.Time) || !episode.Lasts(p, h) {
 			break
 		}
 		if h.Time.After(since) {

@@ -2,6 +2,7 @@ package pki
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"coldplane/analyze"
@@ -120,8 +121,27 @@ func expired(p *analyze.Pass) error {
 			p.Report(f)
 		}
 		listed(p, n.Node, unseen(p, n), now, over)
+		if len(n.Credentials)+len(n.CAs) == 0 && !n.Node.Complete() {
+			givenAlone(p, n, now)
+		}
 	}
 	return nil
+}
+
+// givenAlone reports expired certificates in an input that does not show who uses them.
+func givenAlone(p *analyze.Pass, n *creds.Node, now time.Time) {
+	for _, s := range n.Unused {
+		i := slices.IndexFunc(s.PEM.Blocks, func(b spki.Block) bool { return b.Cert != nil })
+		if i < 0 || !now.After(s.PEM.Blocks[i].Cert.NotAfter) {
+			continue
+		}
+		b := &s.PEM.Blocks[i]
+		at := bundle.FormatTime(b.Cert.NotAfter)
+		p.Report(analyze.Finding{Node: n.Node, Subject: s.Name, Severity: report.High, Confidence: report.Probable, ObservedAt: b.Cert.NotAfter,
+			Text:     msg.Sprintf("Certificate %s expired at %s. The input does not show which program uses it.", s.Name, at),
+			Evidence: []analyze.Evidence{analyze.See(s.Line(b), "notAfter "+at)}, Args: report.Args{Expires: b.Cert.NotAfter},
+			Fix: []report.Step{{Text: "Find the program that uses this certificate. Have its CA issue a new one, and restart the program."}}})
+	}
 }
 
 // outside returns the first certificate of a source that a TLS peer would

@@ -38,7 +38,7 @@ var _ = Rules.Add(&analyze.Rule{
 		said.Line{IDs: []string{"key-mismatch", "invalid-serving-cert"}, Without: rereads, Subject: "a certificate and its key", Severity: report.Critical,
 			Says: "A certificate does not match its private key."},
 		// A running server that reads again between the writing of the two files says so once.
-		said.Line{IDs: []string{"key-mismatch", "invalid-serving-cert"}, With: rereads, Past: 5 * time.Minute, Lasting: 2 * time.Minute, Subject: "a certificate and its key", Severity: report.Critical,
+		said.Line{IDs: []string{"key-mismatch", "invalid-serving-cert"}, With: rereads, Lasting: 2 * time.Minute, Subject: "a certificate and its key", Severity: report.Critical,
 			Says: "A certificate does not match its private key."},
 	),
 })

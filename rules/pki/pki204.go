@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/logs"
@@ -41,12 +40,12 @@ var _ = Rules.Add(&analyze.Rule{
 	Fallback: said.Always(
 		said.Line{IDs: []string{"token-signature-invalid"}, Open: true, Subject: "service-account tokens", Severity: report.High,
 			Says: "kube-apiserver rejects tokens signed with another key, because sa.key differs between control plane nodes."},
-		said.Line{IDs: []string{"no-service-account-token"}, Past: 10 * time.Minute, Subject: "signing key", Severity: report.High,
+		said.Line{IDs: []string{"no-service-account-token"}, Subject: "signing key", Severity: report.High,
 			Says: "Pods cannot be created because no service account tokens are issued.",
 			Fix:  []report.Step{{Text: "Set --service-account-private-key-file for kube-controller-manager, and give kube-apiserver the public key. Do not disable the ServiceAccount admission plugin."}}},
-		said.Line{IDs: []string{"token-account-gone"}, Past: 10 * time.Minute, Subject: "tokens of old service accounts", Severity: report.Medium, Fix: tokensAnew,
+		said.Line{IDs: []string{"token-account-gone"}, Subject: "tokens of old service accounts", Severity: report.Medium, Fix: tokensAnew,
 			Says: "Pods still use tokens of a service account that was deleted and recreated."},
-		said.Line{IDs: []string{"pod-token-refused"}, By: signature.Addon, Past: 10 * time.Minute, Subject: "tokens of pods", Severity: report.High, Fix: tokensRefused,
+		said.Line{IDs: []string{"pod-token-refused"}, By: signature.Addon, Subject: "tokens of pods", Severity: report.High, Fix: tokensRefused,
 			Says: "kube-apiserver rejects the service account tokens of pods."},
 	),
 })

@@ -23,6 +23,7 @@ import (
 	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -49,7 +50,7 @@ var _ = Rules.Add(&analyze.Rule{
 		said.Line{IDs: []string{"join-ca-hash-mismatch"}, Subject: "the join command", Severity: report.Medium,
 			Says: "The CA hash in the join command does not match the cluster's CA, as after a new kubeadm init."},
 		said.Line{IDs: []string{"dns-lookup-failed"}, By: signature.Kubelet | signature.ControllerManager | signature.Scheduler, With: []string{":6443/", "/api/v1/", "/apis/"}, Without: []string{".svc", "/v2/"},
-			Past: 5 * time.Minute, Lasting: time.Minute, Subject: "API endpoint", Severity: report.High,
+			Lasting: time.Minute, Subject: "API endpoint", Severity: report.High,
 			Says: "The host name of the API endpoint does not resolve.",
 			Fix:  []report.Step{look.Host("Check that the node can resolve the name in the error. Fix the DNS record, the resolver or /etc/hosts.", "cat /etc/resolv.conf /etc/hosts")}},
 		said.Line{IDs: []string{"kubectl-unknown-authority"}, Subject: "kubectl's kubeconfig", Severity: report.High,
@@ -268,7 +269,7 @@ func unresolved(p *analyze.Pass, n *creds.Node, c *kubeconfig.Config) {
 	if err != nil || c.Host() == "" || !slices.Contains([]kubeconfig.Role{kubeconfig.ControllerManager, kubeconfig.Scheduler, kubeconfig.Kubelet}, c.Role) {
 		return
 	}
-	hits := slices.DeleteFunc(l.Hits(0, "dns-lookup-failed"), func(h logs.At) bool { return h.Value("host") != c.Host() || l.Age(h) > 5*time.Minute })
+	hits := slices.DeleteFunc(l.Hits(0, "dns-lookup-failed"), func(h logs.At) bool { return h.Value("host") != c.Host() || !episode.Lasts(p, h) })
 	if len(hits) < 2 { // one is a name server that starts
 		return
 	}
@@ -391,7 +392,7 @@ func unanswered(p *analyze.Pass, n *bundle.Node, host string) *logs.At {
 			continue
 		}
 		for _, h := range slices.Backward(l.Hits(signature.Kubelet, "node-registration-failed", "node-lease-ensure-failed", "node-status-retry", "kubelet-list-failed")) {
-			if strings.Contains(h.Excerpt(), "dial tcp "+net.JoinHostPort(host, "")) && h.Lasts(5*time.Minute) {
+			if strings.Contains(h.Excerpt(), "dial tcp "+net.JoinHostPort(host, "")) && episode.Lasts(p, h) {
 				return &h
 			}
 		}

@@ -44,7 +44,7 @@ var _ = Rules.Add(&analyze.Rule{
 			Says: "The kubelet's request for a serving certificate has not been signed."},
 		said.Line{IDs: []string{"kubelet-serving-cert-refused"}, Subject: "kubelet serving certificates", Severity: report.Medium,
 			Says: "kubectl logs and exec fail because kube-apiserver rejects a kubelet's serving certificate."},
-		said.Line{IDs: []string{"no-serving-cert"}, Lasting: time.Minute, Past: 10 * time.Minute, Subject: "kubelet serving certificates", Severity: report.Medium,
+		said.Line{IDs: []string{"no-serving-cert"}, Lasting: time.Minute, Subject: "kubelet serving certificates", Severity: report.Medium,
 			Says: "The kubelet rejects connections because it has no serving certificate."},
 	),
 })

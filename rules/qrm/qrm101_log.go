@@ -5,20 +5,17 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
-const (
-	askedInVain = 3               // elections without a leader: one or two happen at every start
-	stillAsking = 2 * time.Minute // the log ends within this of the last election
-)
+const askedInVain = 3 // elections without a leader: one or two happen at every start
 
 // leaderless reports what an etcd log shows without any member list: the member
 // goes on asking for votes and no leader comes of it. A log that ends with a
@@ -31,7 +28,7 @@ func leaderless(p *analyze.Pass) (looked, told bool) {
 		if err != nil || !l.Heard(p, signature.Etcd) {
 			continue
 		}
-		first, last, times := inVain(l)
+		first, last, times := inVain(p, l)
 		enough := askedInVain
 		if !n.Complete() && l.Excerpt(signature.Etcd) { // the others were left out
 			enough--
@@ -41,10 +38,10 @@ func leaderless(p *analyze.Pass) (looked, told bool) {
 				return true, false
 			}
 			if f == nil {
-				f = unannounced(n, l)
+				f = unannounced(p, n, l)
 			}
 			if f == nil {
-				f = farAhead(n, l)
+				f = farAhead(p, n, l)
 			}
 			// A few lines about other things do not tell that there is a leader.
 			_, led := l.Last(signature.Etcd, "peer-active", "compaction-finished", "member-published", "etcd-serving")
@@ -77,9 +74,9 @@ func leaderless(p *analyze.Pass) (looked, told bool) {
 
 // unannounced reports a member that started and could not tell the others so: that
 // takes a majority, and a peer does not answer either.
-func unannounced(n *bundle.Node, l *logs.Node) *analyze.Finding {
+func unannounced(p *analyze.Pass, n *bundle.Node, l *logs.Node) *analyze.Finding {
 	h, ok := l.Last(signature.Etcd, "publish-failed")
-	if !ok || !h.Lasts(stillAsking) || !strings.Contains(h.Excerpt(), "request timed out") {
+	if !ok || !episode.Lasts(p, h) || !strings.Contains(h.Excerpt(), "request timed out") {
 		return nil
 	}
 	if ok, there := l.Last(signature.Etcd, "member-published"); there && ok.Time.After(h.Time) {
@@ -90,7 +87,7 @@ func unannounced(n *bundle.Node, l *logs.Node) *analyze.Finding {
 		return nil
 	}
 	id, sev := peerOf(peer), report.High
-	if slices.ContainsFunc(l.Hits(signature.Etcd, "peer-unhealthy", "peer-inactive"), func(o logs.At) bool { return peerOf(o) != id && o.Lasts(stillAsking) }) {
+	if slices.ContainsFunc(l.Hits(signature.Etcd, "peer-unhealthy", "peer-inactive"), func(o logs.At) bool { return peerOf(o) != id && episode.Lasts(p, o) }) {
 		sev = report.Critical // one silent peer may be all that is missing of three; with two there is no doubt
 	}
 	return &analyze.Finding{Subject: "etcd quorum", Severity: sev, Confidence: report.Probable, ObservedAt: h.Time,
@@ -107,9 +104,9 @@ const manyTerms = 10
 
 // farAhead reads from a single vote request how many elections were lost before
 // it: every one raises the term, and only a leader writes the log.
-func farAhead(n *bundle.Node, l *logs.Node) *analyze.Finding {
+func farAhead(p *analyze.Pass, n *bundle.Node, l *logs.Node) *analyze.Finding {
 	h, ok := l.Last(signature.Etcd, "raft-vote-requested")
-	if !ok || !h.Lasts(stillAsking) {
+	if !ok || !episode.Lasts(p, h) {
 		return nil
 	}
 	term, _ := strconv.Atoi(h.Value("term"))
@@ -143,7 +140,7 @@ func noLeader(p *analyze.Pass) *analyze.Finding {
 			continue
 		}
 		last := hits[len(hits)-1]
-		if !last.Lasts(stillAsking) {
+		if !episode.Lasts(p, last) {
 			continue
 		}
 		return &analyze.Finding{Subject: "etcd quorum", Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
@@ -158,7 +155,7 @@ func noLeader(p *analyze.Pass) *analyze.Finding {
 }
 
 // inVain counts the elections since the last leader up to the end of the log.
-func inVain(l *logs.Node) (first, last logs.At, times int) {
+func inVain(p *analyze.Pass, l *logs.Node) (first, last logs.At, times int) {
 	for _, h := range l.Hits(signature.Etcd, "raft-became-leader", "raft-elected-leader", "raft-changed-leader", "raft-election-started", "etcd-starting") {
 		if h.Stat.Sig.Name != "raft-election-started" {
 			times = 0
@@ -170,7 +167,7 @@ func inVain(l *logs.Node) (first, last logs.At, times int) {
 		times++
 		last = h
 	}
-	if times > 0 && !last.Lasts(stillAsking) {
+	if times > 0 && !episode.Lasts(p, last) {
 		return first, last, 0
 	}
 	return first, last, times

@@ -39,7 +39,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Fallback: said.Always(
 		said.Line{Open: true, IDs: []string{"too-many-learners", "learner-not-in-sync", "learner-promotion-rejected", "learner-not-started"}, Until: []string{"kubeadm-wait-succeeded", "member-promoted"}, Subject: "an etcd learner", Severity: report.Medium,
 			Says: "An etcd learner was never promoted to a voting member."},
-		said.Line{Open: true, IDs: []string{"learner-rpc-unsupported"}, By: signature.APIServer, Past: time.Minute, Subject: "an etcd learner", Severity: report.Medium,
+		said.Line{Open: true, IDs: []string{"learner-rpc-unsupported"}, By: signature.APIServer, Subject: "an etcd learner", Severity: report.Medium,
 			Says: "kube-apiserver is connected to an etcd learner, which rejects its requests."},
 		said.Line{Open: true, IDs: []string{"learner-rpc-unsupported"}, By: signature.Kubeadm | signature.Events, With: []string{"health check failed"}, Until: []string{"kubeadm-wait-succeeded"}, Subject: "an etcd learner", Severity: report.Medium,
 			Says: "The etcd health check fails because the member is still a learner."},
@@ -49,7 +49,7 @@ var _ = Rules.Add(&analyze.Rule{
 				look.Logs("Read etcd's log on the new node. Check that the member was added with that machine's address.", component.Etcd),
 				look.Etcdctl("Check on an existing member whether the new one is already a voting member. If it is and does not start, remove it before another member fails.", look.Members),
 			}},
-		said.Line{Open: true, IDs: []string{"still-a-learner"}, Lasting: 5 * time.Minute, Past: 10 * time.Minute, Subject: "an etcd learner", Severity: report.High,
+		said.Line{Open: true, IDs: []string{"still-a-learner"}, Lasting: 5 * time.Minute, Subject: "an etcd learner", Severity: report.High,
 			Says: "The control plane cannot start because its etcd member is still a learner."},
 		said.Line{IDs: []string{"cluster-info-unavailable"}, Until: []string{"etcd-serving"}, Subject: "an etcd member", Severity: report.High,
 			Says: "etcd has no data and cannot reach any member of the cluster it must join.",

@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -38,7 +39,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants: []analyze.Need{logs.OnNode, etcdwal.OnNode},
 	Run:   leaderChurn,
 	Fallback: said.In(
-		said.Line{IDs: []string{"etcd-leader-changed"}, By: signature.APIServer, Lasting: 2 * time.Minute, Past: 10 * time.Minute, Subject: "etcd leader", Severity: report.Medium,
+		said.Line{IDs: []string{"etcd-leader-changed"}, By: signature.APIServer, Lasting: 2 * time.Minute, Subject: "etcd leader", Severity: report.Medium,
 			Says: "kube-apiserver reports repeated etcd leader changes."},
 	),
 })
@@ -90,7 +91,7 @@ func leaderChurn(p *analyze.Pass) error {
 	var changes []*change
 	for _, c := range byTerm {
 		// A member that starts or stops moves the leader; that is no churn.
-		if !slices.ContainsFunc(excuses, func(x logs.At) bool { return between(c.at.Time.Sub(x.Time), -2*time.Second, 30*time.Second) }) {
+		if !episode.DuringRestart(p, c.at) && !slices.ContainsFunc(excuses, func(x logs.At) bool { return between(c.at.Time.Sub(x.Time), -2*time.Second, 30*time.Second) }) {
 			changes = append(changes, c)
 		}
 	}

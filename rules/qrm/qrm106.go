@@ -13,6 +13,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -84,7 +85,7 @@ func slowDisk(p *analyze.Pass) error {
 		}
 	}
 	for _, at := range n.Hits(signature.Etcd, "slow-apply") {
-		if !largeRead(at) && !excused(at) {
+		if !largeRead(at) && !excused(at) && !episode.DuringRestart(p, at) {
 			applies = append(applies, slow{at, took(at)})
 		}
 	}
@@ -105,7 +106,7 @@ func slowDisk(p *analyze.Pass) error {
 	}
 	var p95 time.Duration
 	excerpt := n.Excerpt(signature.Etcd)
-	if len(applies) >= 10 || excerpt && len(applies) >= 3 {
+	if len(applies) >= 10 && (stalls(applies) >= 3 || len(syncs)+len(lateHits) > 0) || excerpt && len(applies) >= 3 {
 		w := worst(applies)
 		p95 = w[len(w)/20].took
 	}
@@ -173,6 +174,16 @@ func slowDisk(p *analyze.Pass) error {
 	}
 	p.Report(f)
 	return nil
+}
+
+// stalls counts how often etcd was slow. One stall delays every request that is under way.
+func stalls(requests []slow) (n int) {
+	for i, r := range requests {
+		if i == 0 || r.at.Time.IsZero() || r.at.Time.Sub(requests[i-1].at.Time) > time.Second {
+			n++
+		}
+	}
+	return n
 }
 
 // manyLate times the heartbeats allowed in an hour are the disk's also without a slow sync.

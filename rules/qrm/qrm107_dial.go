@@ -13,12 +13,13 @@ import (
 	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
-// stillDialing is how long a log may go on after a failed dial that is still being retried.
+// stillDialing is how long dials must have failed to be more than a restart of the other server.
 const stillDialing = 2 * time.Minute
 
 // clientPortUnreachable reports the etcd members whose client port a server cannot reach.
@@ -44,7 +45,7 @@ func clientPortUnreachable(p *analyze.Pass, n *logs.Node) {
 		hits := failed[addr]
 		last, host := hits[len(hits)-1], quorum.Host(addr)
 		exited := slices.ContainsFunc(last.Stream.Result.Fatal, func(l scan.Line) bool { return l.Number > last.Line })
-		if !last.Lasts(stillDialing) || !exited && last.Time.Sub(hits[0].Time) < stillDialing {
+		if !episode.Lasts(p, last) || !exited && last.Time.Sub(hits[0].Time) < stillDialing {
 			continue // over, or no longer than a restart of the other server
 		}
 		f := analyze.Finding{

@@ -2,7 +2,6 @@ package qrm
 
 import (
 	"slices"
-	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcdctl"
@@ -13,6 +12,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -264,10 +264,6 @@ func anyLog(p *analyze.Pass) bool {
 	return false
 }
 
-// stillCalling is how long a log may go on without a call from a foreign peer, which
-// tries again every second.
-const stillCalling = time.Hour
-
 // foreignPeers reports what logs alone show: a peer of another cluster calls.
 func foreignPeers(p *analyze.Pass) bool {
 	hits := foreignHits(p)
@@ -275,7 +271,7 @@ func foreignPeers(p *analyze.Pass) bool {
 		return false
 	}
 	last := hits[len(hits)-1]
-	if !last.Lasts(stillCalling) {
+	if !episode.Lasts(p, last) {
 		return false
 	}
 	theirs, ours := last.Value("remote-peer-cluster-id"), last.Value("local-member-cluster-id")

@@ -2,7 +2,6 @@ package qrm
 
 import (
 	"strings"
-	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/logs"
@@ -11,6 +10,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -39,10 +39,6 @@ var _ = Rules.Add(&analyze.Rule{
 	),
 })
 
-// stillShort is how long a log may go on after etcd's last warning, which comes every
-// ten minutes.
-const stillShort = time.Hour
-
 func corruptCheck(p *analyze.Pass) error {
 	looked := false
 	if m, err := staticpod.Manifests.Try(p, p.Node()); err == nil {
@@ -53,7 +49,7 @@ func corruptCheck(p *analyze.Pass) error {
 	}
 	if l, err := logs.OnNode.Try(p, p.Node()); err == nil && l.Heard(p, signature.Etcd) {
 		looked = true
-		if h, ok := l.Last(signature.Etcd, "descriptors-nearly-used", "descriptor-limit-low"); ok && h.Lasts(stillShort) {
+		if h, ok := l.Last(signature.Etcd, "descriptors-nearly-used", "descriptor-limit-low"); ok && episode.Lasts(p, h) {
 			text := msg.Text("etcd is low on file descriptors. At least 80 percent of them are in use.")
 			if h.Stat.Sig.Name == "descriptor-limit-low" {
 				text = msg.Text("The file descriptor limit of the etcd process is too low.")

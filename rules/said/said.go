@@ -18,6 +18,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -29,7 +30,7 @@ type Line struct {
 	With    []string           // words of which one must be in the line, if any are given
 	Without []string           // words that make the line be about something else
 	Until   []string           // signatures that show, when written later, that it is over
-	Past    time.Duration      // how long a program must go on without it for it to be over; 0: an hour
+	Past    time.Duration      // for a text that is logged once: how long it stays true; 0 if it is repeated while it lasts
 	Lasting time.Duration      // it counts only when it went on for so long: it also happens in passing
 	Sure    func(logs.At) bool // a line that shows by itself that it is nothing passing, whatever Lasting asks
 	Run     time.Duration      // an unbroken run of it must have been so long: it also happens while a program starts or stops
@@ -50,10 +51,6 @@ type Line struct {
 // An Over reports whether evidence other than the log shows that what a node's
 // program last complained of at a time, zero if it gave none, is over.
 type Over func(p *analyze.Pass, n *bundle.Node, last time.Time) bool
-
-// over is how long a program must go on without repeating a complaint for it to
-// be a thing of the past.
-const over = time.Hour
 
 // Always is In for faults that files in order do not rule out: a program says
 // what it was shown by others, whose files may not be here.
@@ -99,9 +96,7 @@ func (x *Line) Look(p *analyze.Pass, n *bundle.Node, l *logs.Node) {
 		times, count = msg.Sprintf("at least %s", msg.Times(len(hits))), len(hits)
 	}
 	last := hits[len(hits)-1]
-	// A few lines of several days were cut out of a log: what came between is not known.
-	cut := last.Quiet() > 24*time.Hour && !n.Complete() && l.Excerpt(last.Stream.Program)
-	if !cut && !last.Lasts(cmp.Or(x.Past, over)) || last.Time.Sub(hits[0].Time) < x.Lasting && !(hardlyElse(last, count) && !n.Complete()) && !(x.Sure != nil && x.Sure(last)) {
+	if last.Time.Sub(hits[0].Time) < x.Lasting && !(dominates(last, count) && !n.Complete()) && !(x.Sure != nil && x.Sure(last)) {
 		return
 	}
 	if x.Run > 0 && !slices.ContainsFunc(hits, func(h logs.At) bool {
@@ -109,10 +104,8 @@ func (x *Line) Look(p *analyze.Pass, n *bundle.Node, l *logs.Node) {
 	}) {
 		return
 	}
-	if end, ok := l.Last(0, x.Until...); ok && (end.Time.After(last.Time) || (end.Time.IsZero() || end.Time.Equal(last.Time)) && end.Stream == last.Stream && end.Line > last.Line) {
-		return
-	}
-	if outlived(l, last) || last.Stat.Sig.Effect == signature.Fatal && !l.EndedWith(last) {
+	v, worthReporting := x.judge(p, l, last)
+	if !worthReporting || last.Stat.Sig.Effect == signature.Fatal && !l.EndedWith(last) {
 		return
 	}
 	if x.Over != nil && x.Over(p, n, last.Time) {
@@ -149,9 +142,9 @@ func (x *Line) Look(p *analyze.Pass, n *bundle.Node, l *logs.Node) {
 	if first := hits[0]; first.Excerpt() != last.Excerpt() {
 		f.Evidence = append(f.Evidence, analyze.Context(first.Ref(), first.Excerpt()))
 	}
-	if !cut && x.Past == 0 && stopped(hits[0], last, count) {
+	if v.Over() {
 		f.EndedAt = last.Time
-		f.Text = msg.Sentences(f.Text, msg.Sprintf("It stopped at %s and did not recur in the next %s.", bundle.FormatTime(last.Time), msg.Duration(last.Quiet())))
+		f.Text = msg.Sentences(f.Text, msg.Sprintf("It stopped at %s and did not recur in the next %s.", bundle.FormatTime(last.Time), msg.Duration(v.Calm)))
 	}
 	p.Report(f)
 }
@@ -168,33 +161,30 @@ func (x *Line) classify(p *analyze.Pass, f *analyze.Finding, first, last logs.At
 	f.BeganEarlier = first.Time.Sub(first.Stream.Result.First) < time.Minute && first.Stream.Attempt != 0
 }
 
-// stopped reports whether an error has not lasted to the end of its log: the program went
-// on without it for much longer than it took between two occurrences.
-func stopped(first, last logs.At, count int) bool {
-	pause := last.Time.Sub(first.Time) / time.Duration(max(count-1, 1))
-	return last.Stat.Sig.Effect != signature.Fatal && last.Stream.Program != 0 && last.Quiet() > max(calm, 3*pause)
+// judge asks whether the error has ended. One that has is worth reporting if it was grave, was
+// repeated, and stopped within the last hour.
+func (x *Line) judge(p *analyze.Pass, l *logs.Node, last logs.At) (v episode.Verdict, worthReporting bool) {
+	e := episode.Logged(last)
+	e.Reason, e.Component, e.Until = cmp.Or(x.Reason, p.Rule().Reason), cmp.Or(x.Component, p.Rule().Component), x.Until
+	// A few lines of several days were cut out of a log: what came between is not known.
+	excerpt := last.Quiet() > 24*time.Hour && !l.Node.Complete() && l.Excerpt(last.Stream.Program)
+	e.Retried = x.Past == 0
+	judge, _ := episode.OnNode.Try(p, l.Node) // it has logs
+	if v = judge.Of(e); excerpt && v.Proof == episode.Silence {
+		v.Proof = episode.None
+	}
+	if !excerpt && !last.Lasts(cmp.Or(x.Past, episode.Horizon)) {
+		return v, false
+	}
+	ordinary := v.Proof == episode.Phase || v.Proof == episode.Succeeded || e.Count < 3
+	return v, !v.Over() || !ordinary && x.Severity.AtLeast(report.High)
 }
 
-// hardlyElse reports whether a complaint makes up most of a few lines: somebody cut
+// dominates reports whether a complaint makes up most of a few lines: somebody cut
 // them out because it went on.
-func hardlyElse(h logs.At, times int) bool {
+func dominates(h logs.At, times int) bool {
 	lines := h.Stream.Result.Lines
 	return times >= 3 && lines < 30 && 2*times >= lines
-}
-
-// calm is how long a program that was started anew must run without a complaint
-// of the one before it.
-const calm = 5 * time.Minute
-
-// outlived reports whether a container's successor went on without its last complaint.
-func outlived(l *logs.Node, last logs.At) bool {
-	if last.Stream.Component == "" || last.Time.IsZero() {
-		return false
-	}
-	return slices.ContainsFunc(l.Of(last.Stream.Program), func(s *logs.Stream) bool {
-		r := s.Result
-		return s != last.Stream && !s.OnHost && s.Component == last.Stream.Component && r.First.After(last.Time) && r.Last.Sub(r.First) >= calm
-	})
 }
 
 // means reads the values of a line too: its excerpt may end before the reason.

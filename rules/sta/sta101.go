@@ -14,6 +14,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
@@ -162,11 +163,11 @@ func canonical(es []*staticpod.Entry) *staticpod.Entry {
 // runningFrom returns the running container when it has the command of the
 // stray manifest and not that of the canonical one.
 func runningFrom(p *analyze.Pass, stray, canon *staticpod.Pod) *cri.Container {
-	v, err := cri.OnNode.Try(p, p.Node())
-	if err != nil {
+	s := health.Of(p, p.Node(), stray.Component())
+	if s == nil || stray.Component() == "" {
 		return nil
 	}
-	c := v.Running(stray.Spec.Containers[stray.Main()].Name)
+	c := s.Running()
 	if c == nil || !c.Inspected {
 		return nil
 	}

@@ -15,6 +15,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
+	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -182,7 +183,7 @@ func kubeletReads(p *analyze.Pass, d *staticpod.Dir) bool {
 		text = msg.Sprintf("The kubelet has no staticPodPath, so it ignores the manifests in %s.", d.Path)
 	}
 	sev := report.Medium
-	if v, err := cri.OnNode.Try(p, p.Node()); err == nil && v.Listed && !slices.ContainsFunc(staticpod.Components(), func(c string) bool { return v.Running(c) != nil }) {
+	if !slices.ContainsFunc(staticpod.Components(), func(c string) bool { return !health.Of(p, p.Node(), c).Absent }) {
 		sev, text = report.Critical, msg.Sentences(text, msg.Text("No control plane component is running."))
 	}
 	p.Report(analyze.Finding{
@@ -232,12 +233,8 @@ func turnedAside(p *analyze.Pass, d *staticpod.Dir) bool {
 // alive says what the runtime knows of a component: a running container, and
 // whether the list of containers proves that there is none.
 func alive(p *analyze.Pass, component string) (c *cri.Container, none bool) {
-	v, err := cri.OnNode.Try(p, p.Node())
-	if err != nil {
-		return nil, false
-	}
-	c = v.Running(component)
-	return c, c == nil && v.Listed
+	s := health.Of(p, p.Node(), component)
+	return s.Running(), s.Absent
 }
 
 // weigh gives the severity of a component whose manifest is no good.

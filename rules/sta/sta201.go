@@ -6,7 +6,6 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/endpoint"
@@ -41,7 +40,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Needs: []analyze.Need{staticpod.Manifests},
 	Wants: []analyze.Need{running.Config, etcdlisten.Members, quorum.Joined, quorum.Nodes},
 	Fallback: said.In(
-		said.Line{IDs: []string{"grpc-transport-failed"}, By: signature.APIServer, With: []string{"no route to host", "i/o timeout", "no such host"}, Past: 5 * time.Minute, Subject: "kube-apiserver --etcd-servers", Severity: report.Medium,
+		said.Line{IDs: []string{"grpc-transport-failed"}, By: signature.APIServer, With: []string{"no route to host", "i/o timeout", "no such host"}, Subject: "kube-apiserver --etcd-servers", Severity: report.Medium,
 			Says: "kube-apiserver cannot reach an address in --etcd-servers."},
 	),
 	Run: wrongEtcd,

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
@@ -21,6 +20,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/blame"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -56,7 +56,7 @@ func probeRefused(p *analyze.Pass) error {
 	for _, at := range slices.Backward(n.Hits(signature.Kubelet|signature.Events, "probe-failed")) {
 		text := at.Excerpt()
 		i := max(strings.Index(text, "statuscode: 401"), strings.Index(text, "statuscode: 403"))
-		if i < 0 || !at.Kept() || !strings.Contains(text, "kube-apiserver") || n.Age(at) > time.Hour {
+		if i < 0 || !at.Kept() || !strings.Contains(text, "kube-apiserver") || !episode.Lasts(p, at) {
 			continue
 		}
 		p.Report(analyze.Finding{Subject: "kube-apiserver", Severity: report.High, Confidence: report.Probable, ObservedAt: n.Since(at),

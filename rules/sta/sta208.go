@@ -18,6 +18,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -194,7 +195,7 @@ func servedSince(n *logs.Node, failed logs.At) bool {
 // restarting reports whether etcd's container was restarted lately.
 func restarting(p *analyze.Pass) (bool, []analyze.Evidence) {
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil {
-		if at, ok := n.Last(signature.Kubelet, "liveness-restart"); ok && strings.Contains(at.Excerpt(), "etcd") && n.Age(at) <= time.Hour {
+		if at, ok := n.Last(signature.Kubelet, "liveness-restart"); ok && strings.Contains(at.Excerpt(), "etcd") && episode.Lasts(p, at) {
 			return true, []analyze.Evidence{at.See()}
 		}
 	}

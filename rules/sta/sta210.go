@@ -47,7 +47,7 @@ const (
 	apiAnnotation  = "kubeadm.kubernetes.io/kube-apiserver.advertise-address.endpoint"
 )
 
-func masked(p *analyze.Pass) {
+func addressesUnknown(p *analyze.Pass) {
 	p.Unknown(bundle.KindManifests, p.Node(), bundle.Redacted, "addresses are masked")
 }
 
@@ -61,7 +61,7 @@ func annotations(p *analyze.Pass) error {
 			say, _ := endpoint.List(a)
 			is, _ := endpoint.List(f.Value)
 			if bundle.Obfuscated(a + f.Value) {
-				masked(p)
+				addressesUnknown(p)
 			} else if !slices.Equal(endpoint.Set(say), endpoint.Set(is)) {
 				differs(p, pod, etcdAnnotation, a, msg.Plain(f.Value), f)
 			}
@@ -77,7 +77,7 @@ func annotations(p *analyze.Pass) error {
 			}
 			host, ap := endpoint.SplitHostPort(a)
 			if bundle.Obfuscated(a + f.Value) {
-				masked(p)
+				addressesUnknown(p)
 			} else if f.Ref.IsZero() {
 				// The API server picks its address itself; only the port can be compared.
 				f, _ = pod.Flag("secure-port")

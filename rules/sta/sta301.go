@@ -15,6 +15,9 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
 	"coldplane/internal/advice/look"
+	"coldplane/internal/evidence/masked"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -51,13 +54,12 @@ var _ = Rules.Add(&analyze.Rule{
 
 func runsAnother(p *analyze.Pass) error {
 	m, _ := staticpod.Manifests.In(p)
-	v, _ := cri.OnNode.In(p)
 	times, _ := provenance.OfNode.Try(p, p.Node())
 	now, timed := p.AsOf(p.Node())
 	settle := time.Duration(p.Param("settle") * float64(time.Second))
 	compared, running := false, false
 	for _, name := range staticpod.Components() {
-		pod, run := m.Component(name), v.Running(name)
+		pod, run := m.Component(name), health.Of(p, p.Node(), name).Running()
 		if pod == nil || run == nil || pod.Main() < 0 {
 			continue
 		}
@@ -83,10 +85,10 @@ func runsAnother(p *analyze.Pass) error {
 		}
 		f := analyze.Finding{Subject: name, Severity: report.High}
 		kubelet := msg.Text("")
-		if down, at, what := kubeletDown(p); down {
+		if u := health.Of(p, p.Node(), component.Kubelet).Service; u != nil && !u.Active() {
 			f.Severity = report.Critical
-			kubelet = msg.Sprintf("The state of kubelet.service is %s.", what)
-			f.Evidence = append(f.Evidence, analyze.Context(at, "kubelet.service "+what))
+			kubelet = msg.Sprintf("The state of kubelet.service is %s.", u.ActiveState)
+			f.Evidence = append(f.Evidence, analyze.Context(u.Ref, "kubelet.service "+u.ActiveState))
 		}
 		items := []msg.Text{diff[0].item}
 		if len(diff) > 1 {
@@ -157,7 +159,7 @@ func otherEnv(pod *staticpod.Pod, run *cri.Container) []mismatch {
 	var out []mismatch
 	for i, e := range pod.Spec.Containers[pod.Main()].Env {
 		v, ok := run.Env[e.Name]
-		if run.Env == nil || e.ValueFrom != nil || strings.Contains(e.Value, "$(") || ok && (v == nil || *v == e.Value || redact.Masked([]byte(*v)) || redact.Masked([]byte(e.Value))) {
+		if run.Env == nil || e.ValueFrom != nil || strings.Contains(e.Value, "$(") || ok && (v == nil || *v == e.Value || redact.Masked([]byte(*v))) {
 			continue
 		}
 		runs := msg.Sprintf("no %s setting", e.Name)
@@ -203,6 +205,9 @@ func arguments(pod *staticpod.Pod, want, have []string) []mismatch {
 		return ""
 	}
 	rest := slices.Clone(have)
+	for i := 0; i < len(rest) && masked.In(pod.File()); i++ {
+		rest[i] = masked.Value(rest[i])
+	}
 	for _, w := range want {
 		if i := slices.Index(rest, w); i >= 0 {
 			rest = slices.Delete(rest, i, i+1)
@@ -221,18 +226,4 @@ func arguments(pod *staticpod.Pod, want, have []string) []mismatch {
 		out = append(out, mismatch{msg.Plain(name), msg.Sprintf("no %s setting", name), msg.Plain(r), place(r)})
 	}
 	return out
-}
-
-// kubeletDown reports whether the kubelet's unit is known not to run.
-func kubeletDown(p *analyze.Pass) (bool, bundle.Ref, string) {
-	l, err := host.Units.Try(p, p.Node())
-	if err != nil {
-		return false, bundle.Ref{}, ""
-	}
-	for i, u := range l.Items {
-		if u.Name == "kubelet.service" && u.ActiveState != "" && u.ActiveState != "active" {
-			return true, l.Refs[i], u.ActiveState
-		}
-	}
-	return false, bundle.Ref{}, ""
 }

@@ -12,7 +12,6 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/bundle/hostfacts"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/blame"
 	"coldplane/internal/model/component"
@@ -192,14 +191,12 @@ func (j *judgement) judge() {
 
 // stoppedUnit reports a service that is enabled and was stopped without an error.
 func (j *judgement) stoppedUnit(now health.Interval) bool {
-	units, err := host.Units.Try(j.p, j.p.Node())
-	if err != nil || !slices.ContainsFunc(units.Items, func(u hostfacts.Unit) bool {
-		return u.Name == j.name+".service" && u.ActiveState == "inactive" && u.FileState == "enabled"
-	}) {
+	u := j.status.Service
+	if u == nil || !u.Stopped() || u.FileState != "enabled" {
 		return false
 	}
-	j.p.Report(analyze.Finding{Subject: j.name, Severity: down(j.status.Component), Reason: reason.Stopped, Kind: report.Fault, ObservedAt: now.From,
-		Args: report.Args{StoppedUnit: j.name + ".service"}, Text: msg.Sprintf("%s.service is enabled but stopped.", j.name), Evidence: []analyze.Evidence{analyze.See(now.Ref, now.Text.String())},
+	j.p.Report(analyze.Finding{Subject: j.name, Component: j.status.Component, Severity: down(j.status.Component), Reason: reason.Stopped, Kind: report.Fault, ObservedAt: now.From,
+		Args: report.Args{StoppedUnit: u.Name}, Text: msg.Sprintf("%s.service is enabled but stopped.", u.Program()), Evidence: []analyze.Evidence{analyze.See(now.Ref, now.Text.String())},
 		Fix: []report.Step{look.Logs("Find out who stopped the service. Then start it.", j.status.Component)}})
 	return true
 }
@@ -265,7 +262,7 @@ func (j *judgement) restarted(e *ending, run health.Run) {
 		j.report(down(j.status.Component), looping, e, time.Time{})
 	case many && recent && young && !byDesign && !repaired && reason.ClassOf(e.reason) != reason.Config:
 		j.report(report.High, looping, e, time.Time{})
-	case j.status.Broken() && recent && e.reason != reason.Stopped, many && recent && young && e.reason == reason.LeaseLost:
+	case j.status.Broken() && recent && e.reason != reason.Stopped, many && recent && young && e.reason == reason.LeaseLost && !repaired:
 		j.report(report.Medium, looping, e, time.Time{})
 	// Restarts in a pod older than a day say nothing of today.
 	case many && (recent || since(j.podCreated(run)) < 24*time.Hour):

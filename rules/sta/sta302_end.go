@@ -53,7 +53,7 @@ func (j *judgement) end(run health.Run) *ending {
 	switch code := run.ExitCode(); {
 	case run.Container != nil && run.Container.Reason == "OOMKilled" || j.kernelKill(e):
 		e.reason, e.cause, e.words = reason.OutOfMemory, msg.Text("it ran out of memory (OOMKilled)"), ""
-	case (code == 137 || code == 143) && j.probeKill(e):
+	case (code == 137 || code == 143 || run.Terminated()) && j.probeKill(e):
 		e.reason, e.cause, e.words = reason.ProbeFailed, msg.Text("its liveness probe failed"), ""
 	case code == 137:
 		e.reason, e.cause = reason.Killed, msg.Text("it was killed by a signal")

@@ -36,7 +36,7 @@ const goneField = "timeoutForControlPlane"
 // unknownFields are pointers to the fields that an API version does not have, sorted.
 func unknownFields(cfg *kubeadm.Config, api string) []string {
 	m := map[string]any{}
-	if cfg.Doc.Decode(&m) != nil {
+	if cfg.Doc.DecodeMasked(&m) != nil {
 		return nil
 	}
 	old := strings.HasPrefix(api, "v1beta") && api < "v1beta4"

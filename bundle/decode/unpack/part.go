@@ -16,6 +16,9 @@ type Part struct {
 
 	// A section of kubectl cluster-info dump; Pod is NAMESPACE/NAME.
 	Pod, Container string
+
+	// Heading is the text between "==> " and " <==" above a section, as minikube logs and tail write it.
+	Heading string
 }
 
 const (
@@ -46,6 +49,7 @@ type selector struct {
 	start   bool // the next byte begins a line
 	keep    bool
 	inside  bool // the section
+	bullets bool // its lines begin with "* "
 }
 
 func (s *selector) Read(p []byte) (n int, _ error) {
@@ -67,6 +71,13 @@ func (s *selector) next() {
 	if s.start && s.part.Host != "" {
 		if host, _ := hostOf(line); host != nil { // other lines continue the one before
 			s.keep = sameHost(host, s.part.Host)
+		}
+	} else if s.start && s.part.Heading != "" {
+		s.keep = s.inside
+		if heading := headingOf(line); heading != "" {
+			s.keep, s.inside, s.bullets = false, heading == s.part.Heading, line[0] == '*'
+		} else if s.bullets {
+			line = bytes.TrimPrefix(line, bullet)
 		}
 	} else if s.start {
 		if s.keep = s.inside; bytes.HasPrefix(line, []byte("==== ")) {
@@ -195,4 +206,33 @@ func sectionOf(line []byte) Part {
 	}
 	container, pod, _ := strings.Cut(strings.TrimRight(string(rest), "= \r\n"), " of pod ")
 	return Part{Pod: pod, Container: container}
+}
+
+// bullet begins every line that old releases of minikube print.
+var bullet = []byte("* ")
+
+// Headings lists the sections of a file in which a line "==> NAME <==" begins each.
+// It lists none if the file has more than a few lines before the first.
+func Headings(ctx context.Context, r io.Reader) (parts []Part) {
+	const preamble, most = 5, 500
+	lines := 0
+	eachLine(ctx, r, func(line []byte) bool {
+		if p := (Part{Heading: headingOf(line)}); p.Heading != "" && !slices.Contains(parts, p) {
+			parts = append(parts, p)
+		}
+		lines++
+		return len(parts) < most && (parts != nil || lines <= preamble)
+	})
+	return parts
+}
+
+func headingOf(line []byte) string {
+	rest, opens := bytes.CutPrefix(bytes.TrimPrefix(line, bullet), []byte("==> "))
+	if !opens || len(rest) > 512 {
+		return ""
+	}
+	if name, closes := strings.CutSuffix(strings.TrimSpace(string(rest)), " <=="); closes {
+		return name
+	}
+	return ""
 }

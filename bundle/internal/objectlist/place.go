@@ -2,6 +2,7 @@ package objectlist
 
 import (
 	"regexp"
+	"strings"
 	"sync"
 )
 
@@ -32,10 +33,12 @@ var places = sync.OnceValue(func() []layout {
 		{regexp.MustCompile(`/yamls/(?:cluster|namespaced/(?P<ns>[^/]+))/(?:(?P<group>[^/]+)/)?v[^/]+/(?P<type>[a-z]+)\.yaml$`), Place{Listed: true, Nulls: true}},
 		// sosreport
 		{regexp.MustCompile(`/sos_commands/.*_get_-o_json_(?:--namespace_(?P<ns>[^_/]+)_)?(?P<type>[a-z]+)$`), Place{Listed: true}},
+		// talosctl support
+		{regexp.MustCompile(`/kubernetesResources/(?:system)?(?P<type>[A-Za-z]+)\.yaml$`), Place{Listed: true}},
 		// insights-operator, which takes only some objects
 		{regexp.MustCompile(`/config/(?P<type>node|pod|[a-z]+webhookconfigurations)/(?:[^/]+/)?[^/]+\.json$`), Place{}},
 		// kubectl cluster-info dump, and files named by hand
-		{regexp.MustCompile(`/(?P<type>[a-z-]+)\.(?:json|yaml)$`), Place{}},
+		{regexp.MustCompile(`/(?P<type>[\w-]+)\.(?:json|ya?ml)$`), Place{}},
 	}
 })
 
@@ -51,6 +54,9 @@ func PlaceOf(path string) Place {
 			part[name] = m[i]
 		}
 		p.Kind, p.Namespace = kindNamed(part["group"], part["type"]), part["ns"]
+		if i := strings.LastIndexAny(part["type"], "-_"); p.Kind.Kind == "" && !p.Listed && i >= 0 { // kube-system-pods.yaml
+			p.Kind = kindNamed("", part["type"][i+1:])
+		}
 		return p.Place
 	}
 	return Place{}

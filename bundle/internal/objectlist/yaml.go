@@ -87,7 +87,7 @@ func scanYAML(r *reader) (d Doc) {
 			d.Items, item = append(d.Items, item.Item), nil
 		}
 	}
-	inItems, dash := false, -1
+	inItems, closed, dash := false, false, -1
 	for ; len(r.piece) > 0; r.nextLine() {
 		indent := indentOf(r.piece)
 		line := r.piece[indent:]
@@ -101,6 +101,7 @@ func scanYAML(r *reader) (d Doc) {
 				break // "---", other text, or the next output
 			}
 			endItem()
+			closed = closed || inItems && string(key) == "metadata"
 			inItems = string(key) == "items"
 			d.List = d.List || inItems && (len(value) == 0 || string(value) == "[]" || string(value) == "null")
 		}
@@ -118,8 +119,8 @@ func scanYAML(r *reader) (d Doc) {
 		}
 	}
 	d.APIVersion, d.Kind, d.Paged = doc.APIVersion, doc.Kind, doc.paged
-	// The kind of a list is written after its items: without it, the last item may be cut.
-	if d.Cut = d.List && !strings.HasSuffix(doc.Kind, "List"); !d.Cut {
+	// The kind and metadata of a list are written after its items: without them, the last item may be cut.
+	if d.Cut = d.List && !strings.HasSuffix(doc.Kind, "List") && !closed; !d.Cut {
 		endItem()
 	}
 	if doc.Name != "" {

@@ -15,6 +15,7 @@ package audittrail
 import (
 	"context"
 	"errors"
+	"fmt"
 	"iter"
 	"slices"
 	"time"
@@ -184,15 +185,19 @@ func (t *Trail) events(ctx context.Context, i int, cov *Coverage) iter.Seq[*audi
 			return
 		}
 		defer c.Close()
+		stopped := false
 		stats, err := auditlog.Scan(ctx, bundle.Reader(c), func(e *auditlog.Event) bool {
 			e.File = i
-			return yield(e)
+			stopped = !yield(e)
+			return !stopped
 		})
 		cov.Skipped += stats.Skipped + l.skipped
 		if err != nil && ctx.Err() == nil {
 			unread(bundle.Truncated, err.Error())
 		} else if l.file.Cut != "" {
 			unread(bundle.Truncated, l.file.Cut)
+		} else if stats.Skipped > stats.Events && !stopped {
+			unread(bundle.Damaged, fmt.Sprintf("%d of %d lines of the audit log are damaged or in an old format", stats.Skipped, stats.Skipped+stats.Events))
 		}
 	}
 }

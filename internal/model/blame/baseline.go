@@ -160,7 +160,7 @@ func (l *loader) backup() *baseline {
 	slices.SortStableFunc(copies, func(a, b *bundle.File) int { return b.ModTime.Compare(a.ModTime) })
 	for _, f := range copies {
 		var pod corev1.Pod
-		if y, err := yamlfile.Read(f); err == nil && len(y.Docs) > 0 && y.Docs[0].Decode(&pod) == nil && pod.Name == l.pod.Name {
+		if y, err := yamlfile.Read(f); err == nil && len(y.Docs) > 0 && y.Docs[0].DecodeMasked(&pod) == nil && pod.Name == l.pod.Name {
 			if b := l.differing(&pod, f.Ref(), custom); b != nil {
 				return b
 			}

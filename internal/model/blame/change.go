@@ -21,7 +21,7 @@ import (
 
 // SetFlag gives a flag a value. For an absent flag, f.Ref is any place in the file that should have it.
 func SetFlag(n *bundle.Node, f staticpod.Flag, value string) report.Change {
-	if text := "--" + f.Name + "=" + value; value == "" || masked(text) != text || redact.Masked([]byte(value)) || bundle.Obfuscated(value) {
+	if text := "--" + f.Name + "=" + value; value == "" || masked(text) != text || redact.Masked([]byte(value)) || strings.Contains(value, "$(") || bundle.Obfuscated(value) {
 		return report.Change{}
 	}
 	return edit(n, f, report.SetFlag, value)

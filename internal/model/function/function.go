@@ -30,7 +30,9 @@ type Status struct {
 	// Partial says that the state is that of some servers or nodes only.
 	Partial bool
 	// Minor says that it fails, but that nothing is seen to wait for it.
-	Minor    bool
+	Minor bool
+	// Waiting says that it does not work yet, in a phase in which that is normal. Its state is unknown.
+	Waiting  bool
 	Text     msg.Text     // how the state is known, as a clause
 	Time     time.Time    // since when it fails, or when it was seen working; may be zero
 	Node     *bundle.Node // where it fails; nil for the cluster
@@ -66,11 +68,19 @@ var OfCluster = &analyze.Fact[Set]{
 	Compute: func(c *analyze.Ctx) (Set, error) {
 		e := gather(c)
 		api := e.api()
-		return Set{
+		all := Set{
 			api, e.writes(), e.quorum(),
 			e.leader(report.FunctionControllers, api), e.leader(report.FunctionScheduler, api),
 			e.kubelets(), {Name: report.FunctionExtensions, State: report.FunctionUnknown, Text: "no webhook or aggregated API is seen to fail"},
-		}, nil
+		}
+		if len(e.nodes) > 0 && !slices.ContainsFunc(e.nodes, func(n node) bool { return !n.health.Booting() }) {
+			for i, s := range all {
+				if s.Failing() {
+					all[i] = Status{Name: s.Name, State: report.FunctionUnknown, Waiting: true, Text: "the machine has just booted"}
+				}
+			}
+		}
+		return all, nil
 	},
 }
 
@@ -88,6 +98,9 @@ func (s Set) ControlPlane() (state string, text msg.Text) {
 	}
 	if i := slices.IndexFunc(s, func(x Status) bool { return x.Failing() && !x.Minor }); i >= 0 {
 		return report.PlaneDegraded, s[i].Text
+	}
+	if i := slices.IndexFunc(s, func(x Status) bool { return x.Waiting }); i >= 0 {
+		return report.NotKnown, s[i].Text
 	}
 	switch {
 	case api.State == report.FunctionUnknown:
@@ -117,6 +130,13 @@ func (n node) runs(c report.ComponentName) (*health.Status, bool) {
 func MeantToRun(c *analyze.Ctx, name report.ComponentName) bool {
 	_, ok := nodeOf(c, c.Node()).runs(name)
 	return ok
+}
+
+func (e *evidence) health() (all []*health.Node) {
+	for _, n := range e.nodes {
+		all = append(all, n.health)
+	}
+	return all
 }
 
 type evidence struct {
@@ -154,9 +174,7 @@ func nodeOf(c *analyze.Ctx, n *bundle.Node) node {
 type instances struct {
 	up, unknown int
 	broken      []analyze.Evidence // one for each
-	// Of the broken ones: whether any was observed itself and not only in its log, when the last
-	// one broke, and when the evidence of their nodes ends.
-	observed   bool
+	// Of the broken ones: when the last one broke, and when the evidence of their nodes ends.
 	since, end time.Time
 }
 
@@ -170,7 +188,6 @@ func (e *evidence) instances(c report.ComponentName) (out instances) {
 			out.up++
 		case s.Broken():
 			out.broken = append(out.broken, n.see(s))
-			out.observed = out.observed || s.Now().Source >= health.Processes
 			out.since, out.end = later(out.since, s.Now().From), later(out.end, n.health.End)
 		default:
 			out.unknown++
@@ -207,7 +224,7 @@ func (e *evidence) kubelets() Status {
 		switch now := s.Now(); {
 		case now.State == health.Up:
 			up++
-		case s.Broken() && s.Expected && hostsPods && (now.Source >= health.Processes || now.State == health.Failing):
+		case s.Broken() && s.Expected && hostsPods && (s.Observed() || now.State == health.Failing):
 			out.State, out.Node, out.Time, out.Evidence = report.FunctionFailing, n.Node, s.Since(), []analyze.Evidence{n.see(s)}
 			out.Text, out.Partial = msg.Sprintf("the kubelet on %s does not work (%s)", n.Name, now.Text), len(e.nodes) > 1
 			return out

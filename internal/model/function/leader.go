@@ -1,7 +1,6 @@
 package function
 
 import (
-	"slices"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -11,7 +10,6 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/model/component"
 	"coldplane/internal/model/health"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -23,8 +21,6 @@ const (
 	LeaseStale = 25 * time.Second
 	// nodeLeaseInterval is how often a kubelet renews its Lease.
 	nodeLeaseInterval = 10 * time.Second
-	// clientBackOff is how long the kubelet may wait to restart a client that exited with its API server.
-	clientBackOff = 5 * time.Minute
 )
 
 // LeaseName is the name of the Lease that a component's instances compete for. It is "" if a
@@ -51,8 +47,8 @@ func (e *evidence) leader(function string, api Status) Status {
 	s := Status{Name: function, State: report.FunctionUnknown, Text: "the evidence does not show its state"}
 	name := s.Component()
 	if all := e.instances(name); len(all.broken) >= e.controlPlaneNodes() && all.up+all.unknown == 0 {
-		if !all.observed && !all.since.IsZero() && e.apiReturnedSince(all.since, all.end) {
-			s.Text = waitsForRestart(name)
+		if !all.since.IsZero() && health.BackingOff(e.health(), name, all.since, all.end) {
+			s.Waiting, s.Text = true, waitsForRestart(name)
 			return s
 		}
 		s.State, s.Evidence, s.Text = report.FunctionFailing, all.broken, msg.Sprintf("%s is not running on any node", name)
@@ -70,8 +66,8 @@ func (e *evidence) leader(function string, api Status) Status {
 		if e.current(renewed, LeaseStale) {
 			s.State, s.Time, s.Text = report.FunctionWorking, renewed, msg.Sprintf("%s renews its lease", name)
 		}
-	case e.apiReturnedSince(renewed, now):
-		s.Text = waitsForRestart(name)
+	case health.BackingOff(e.health(), name, renewed, now):
+		s.Waiting, s.Text = true, waitsForRestart(name)
 	case apiSeen: // old stored state alone says nothing of the present
 		s.State, s.Time, s.Text = report.FunctionFailing, renewed, msg.Sprintf("%s has had no leader since %s", name, bundle.FormatTime(renewed))
 		s.Evidence = []analyze.Evidence{{Ref: lease.Ref, Excerpt: "renewTime " + bundle.FormatTime(renewed)}}
@@ -128,22 +124,4 @@ func (e *evidence) storedUntil() (time.Time, bool) {
 		}
 	}
 	return last.Time, true
-}
-
-// apiReturnedSince reports that every API server that runs began after a time, and so recently
-// that its clients may still be waiting out their back-off.
-func (e *evidence) apiReturnedSince(t, now time.Time) bool {
-	var starts []time.Time
-	for _, n := range e.nodes {
-		s := n.health.Of(component.APIServer)
-		if s.Now().State != health.Up {
-			continue
-		}
-		began := s.Now().From
-		if run, ok := s.Latest(); ok && began.IsZero() {
-			began = run.Began()
-		}
-		starts = append(starts, began)
-	}
-	return len(starts) > 0 && !slices.ContainsFunc(starts, func(began time.Time) bool { return !began.After(t) || now.Sub(began) > clientBackOff })
 }

@@ -7,6 +7,8 @@ package health
 
 import (
 	"cmp"
+	"iter"
+	"maps"
 	"slices"
 	"time"
 
@@ -75,7 +77,43 @@ type Status struct {
 	Errors []scan.Template
 	// Paused is the process ID when a signal such as SIGSTOP holds it, else 0.
 	Paused int
+	// Service is its unit; nil if it has none, or that is not known.
+	Service *Service
+	// Absent says that the runtime's list of containers has none of it that runs.
+	Absent bool
 }
+
+// Running returns its container that runs, or nil.
+func (s *Status) Running() *cri.Container {
+	for _, r := range slices.Backward(s.Runs) {
+		if c := r.Container; c != nil && c.State == cri.Running {
+			return c
+		}
+	}
+	return nil
+}
+
+// Exited returns its latest container if none runs, or nil.
+func (s *Status) Exited() *cri.Container {
+	if r, ok := s.Latest(); ok && s.Absent {
+		return r.Container
+	}
+	return nil
+}
+
+// Started is when its latest process began; zero when not known.
+func (s *Status) Started() time.Time {
+	r, ok := s.Latest()
+	if now := s.Now(); now.State == Up && !now.From.IsZero() {
+		return now.From
+	} else if !ok {
+		return time.Time{}
+	}
+	return r.Began()
+}
+
+// Observed reports that its state was seen at collection, and not inferred from logs or objects.
+func (s *Status) Observed() bool { return s.Now().Source >= Processes }
 
 // Now is the state at the end of the evidence.
 func (s *Status) Now() Interval { return s.Intervals[len(s.Intervals)-1] }
@@ -100,11 +138,47 @@ type Node struct {
 	End time.Time
 	// Serving says that its API server was ready when the collector probed it.
 	Serving bool
-	by      map[report.ComponentName]*Status
+	// Booted is when the machine was last started; zero when not known.
+	Booted time.Time
+	// NotJoined says that the machine is not part of a cluster yet.
+	NotJoined bool
+
+	collected bool      // End is the time of a collection
+	written   time.Time // see lastWrite
+	by        map[report.ComponentName]*Status
 }
 
-// Of returns the status of one of Programs.
+// Of returns the status of the container runtime or of one of Programs, and nil for any other component.
 func (n *Node) Of(c report.ComponentName) *Status { return n.by[c] }
+
+// All yields every status, in no order.
+func (n *Node) All() iter.Seq[*Status] { return maps.Values(n.by) }
+
+// Writer returns the status of the component that a program's log belongs to, or nil.
+func (n *Node) Writer(by signature.Emitter) *Status {
+	if server := n.Of(component.Server); len(server.Runs) > 0 && by&logs.Server != 0 {
+		return server
+	}
+	if i := slices.IndexFunc(Programs, func(p Program) bool { return p.By == by && by != 0 }); i >= 0 {
+		return n.Of(Programs[i].Component)
+	}
+	return nil
+}
+
+// Of returns the status of a component on a node, for a rule.
+func Of[Name ~string](p *analyze.Pass, n *bundle.Node, c Name) *Status {
+	h, _ := OnNode.Try(p, n) // always there
+	return h.Of(report.ComponentName(c))
+}
+
+// OfAll returns the health of every node, for a rule.
+func OfAll(p *analyze.Pass) (all []*Node) {
+	for _, n := range p.Nodes() {
+		h, _ := OnNode.Try(p, n) // always there
+		all = append(all, h)
+	}
+	return all
+}
 
 // Dependency returns the status of what a component calls on its own node; nil if it calls nothing.
 func (n *Node) Dependency(c report.ComponentName) *Status {
@@ -126,12 +200,14 @@ func (s *Status) overtakes(t scan.Template) bool {
 // Unidentified stands for the program of a log that nothing identifies.
 const Unidentified report.ComponentName = ""
 
-// Programs are the components that run as a process, with the program that writes their log.
-// Each comes after what it depends on.
-var Programs = []struct {
+// A Program is a component that runs as a process, with the writer of its log.
+type Program struct {
 	Component report.ComponentName
 	By        signature.Emitter
-}{
+}
+
+// Programs are those of the control plane. Each comes after what it depends on.
+var Programs = []Program{
 	{component.Server, logs.Server},
 	{component.Etcd, signature.Etcd}, {component.APIServer, signature.APIServer},
 	{component.ControllerManager, signature.ControllerManager}, {component.Scheduler, signature.Scheduler},
@@ -140,11 +216,12 @@ var Programs = []struct {
 
 // OnNode is the health of a node. It is always there: without evidence every state is unknown.
 var OnNode = &analyze.Fact[*Node]{
-	Name:  "health.node",
-	Needs: []analyze.Need{cri.OnNode, logs.OnNode, host.Processes, host.Units, host.Ladder, staticpod.Manifests, objects.Any},
+	Name: "health.node", Ambient: true,
+	Needs: []analyze.Need{cri.OnNode, logs.OnNode, host.Machine, host.Processes, host.Units, host.Ladder, staticpod.Manifests, objects.Any, objects.OnNode},
 	Compute: func(c *analyze.Ctx) (*Node, error) {
 		e := gather(c)
-		n := &Node{End: e.end, Serving: e.probed(Interval{}).State == Up, by: map[report.ComponentName]*Status{}}
+		n := &Node{End: e.end, Serving: e.probed(Interval{}).State == Up, Booted: e.booted(), NotJoined: e.notJoined(),
+			written: e.lastWrite(), collected: c.Node().Live || !c.Node().CollectedAt.IsZero(), by: map[report.ComponentName]*Status{component.Runtime: e.runtimeStatus()}}
 		for _, p := range Programs {
 			n.by[p.Component] = e.status(p.Component, p.By, n)
 		}
@@ -156,8 +233,9 @@ var OnNode = &analyze.Fact[*Node]{
 // whether a process exists, and the runs and probes whether it works.
 func (e *evidence) status(c report.ComponentName, by signature.Emitter, n *Node) *Status {
 	server := n.Of(component.Server)
-	s := &Status{Component: c, Runs: e.runs(string(c), by)}
-	s.Expected = len(s.Runs) > 0 || e.manifests != nil && e.manifests.Component(string(c)) != nil
+	s := &Status{Component: c, Runs: e.runs(string(c), by), Service: e.service(c)}
+	s.Absent = e.runtime != nil && e.runtime.Listed && e.runtime.Running(string(c)) == nil
+	s.Expected = len(s.Runs) > 0 || s.Service != nil || e.manifests != nil && e.manifests.Component(string(c)) != nil
 	if run, ok := s.Latest(); ok && !run.Ended() {
 		prev, ok := s.LastEnded()
 		if run.Log != nil {
@@ -176,7 +254,7 @@ func (e *evidence) status(c report.ComponentName, by signature.Emitter, n *Node)
 			break
 		}
 	}
-	if now.State == Unknown && server != nil && slices.Contains(staticpod.Components(), string(c)) && e.embeds(server) {
+	if server != nil && (now.State == Unknown || now.State == Down && !s.Expected && server.Broken()) && slices.Contains(staticpod.Components(), string(c)) && e.embeds(server) {
 		now, s.Expected = server.Now(), true
 	}
 	if now.State == Up {

@@ -83,7 +83,7 @@ func (r Run) pod() string {
 // Words are its last words; nil if it has not ended or left none.
 func (r Run) Words() *logs.LastWords {
 	switch {
-	case r.Log == nil || !r.Ended():
+	case r.Log == nil || !r.Ended() || r.Terminated():
 		return nil
 	case r.Container != nil && r.ExitCode() != 0 && r.ExitCode() < 128: // not killed by a signal
 		return r.Log.Exit()
@@ -91,9 +91,25 @@ func (r Run) Words() *logs.LastWords {
 	return r.Log.Words
 }
 
+// Terminated reports a container that was ended from outside although its exit code does not say so.
+// A Go program without a handler for SIGTERM, such as kube-controller-manager, exits with 2 as a
+// container's first process; a panic does too, but leaves its stack. After a power cut the runtime
+// gives 255 to what was running.
+func (r Run) Terminated() bool {
+	switch code := r.ExitCode(); {
+	case r.Container == nil:
+		return false
+	case code == 2 && r.Log != nil && r.Log.Started && !r.Log.Stream.Open && r.Log.Program != signature.Etcd:
+		w := r.Log.Words
+		return w == nil || w.Reason != reason.Panic && w.Line.Level != 'F' && w.Line.Level != 0 && !w.Line.Usage
+	default:
+		return code == 255 && r.Container.Reason == "Unknown"
+	}
+}
+
 // Failed reports whether it ended other than on request.
 func (r Run) Failed() bool {
-	if !r.Ended() {
+	if !r.Ended() || r.Terminated() {
 		return false
 	}
 	if code := r.ExitCode(); r.Container != nil && (code == 0 || code == 137 || code == 143 || r.Words() == nil) {
@@ -259,12 +275,26 @@ func (e *evidence) repaired(s *Status, prev Run) bool {
 		return slices.Contains([]reason.Class{reason.Unavailable, reason.Credential, reason.Config}, class)
 	case component.Etcd:
 		return class == reason.Config || class == reason.Data
-	default: // a client that is refused says so within seconds
+	default:
 		run, _ := s.Latest()
-		accepted := class == reason.Credential && run.Log != nil && e.until(run).Sub(run.Began()) > 15*time.Second &&
-			!slices.ContainsFunc(run.Log.Errors, func(t scan.Template) bool { return reason.ClassOf(logs.Classify(t.Last.Text())) == class })
-		return accepted || class == reason.Unavailable && w.Reason != reason.LeaseLost
+		return lostLease(w) && run.Log != nil && e.competes(run) || class == reason.Unavailable && !lostLease(w) ||
+			class == reason.Credential && run.Log != nil && e.until(run).Sub(run.Began()) > 15*time.Second && e.competes(run)
 	}
+}
+
+// lostLease reports the exit of a leader that could not renew its lease, whatever kept it from that.
+func lostLease(w *logs.LastWords) bool {
+	return w.Reason == reason.LeaseLost || w.Signature != nil && w.Signature.Reason == reason.LeaseLost
+}
+
+// competes reports that a client leads, or stands by without an error. One that cannot get at
+// its lease says so every few seconds.
+func (e *evidence) competes(run Run) bool {
+	const retry = 5 * time.Second
+	end := e.until(run)
+	return run.Log.Ready || end.Sub(run.Began()) > retry && !slices.ContainsFunc(run.Log.Errors, func(t scan.Template) bool {
+		return t.Last.Level != 'W' && end.Sub(t.Last.Time) <= retry
+	})
 }
 
 // recovered reports whether a run has got past what ended the one before it.

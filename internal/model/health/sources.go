@@ -15,6 +15,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/evidence/distro"
 	"coldplane/internal/model/component"
 	"coldplane/internal/text/msg"
 )
@@ -78,6 +79,9 @@ func (e *evidence) serverProcess() int {
 // RKE2's run as static pods, which outlive it.
 func (e *evidence) embeds(server *Status) bool {
 	r, logged := server.Latest()
+	if u := server.Service; u != nil && u.Program() == distro.RKE2.Units[0] {
+		return false
+	}
 	return server.Now().State != Unknown && (!logged || r.Log == nil || r.Log.Stream.Result.Server != "rke2" && !slices.ContainsFunc(server.Runs, agent))
 }
 
@@ -130,29 +134,6 @@ func (e *evidence) fromRuntime(s *Status) Interval {
 	}
 	if e.runtime.Listed && e.processes == nil && e.runtime.Newest(name) == nil && e.manifests != nil && e.manifests.Component(name) != nil {
 		return Interval{State: Down, Source: Runtime, Text: "the runtime has no such container"}
-	}
-	return Interval{}
-}
-
-func (e *evidence) fromSystemd(s *Status) Interval {
-	if e.units == nil {
-		return Interval{}
-	}
-	for i, u := range e.units.Items {
-		if strings.TrimSuffix(u.Name, ".service") != string(s.Component) || u.ActiveState == "" || u.LoadState == "not-found" {
-			continue
-		}
-		in := Interval{State: Down, Source: Systemd, Text: msg.Sprintf("unit is %s (%s)", u.ActiveState, u.SubState), Ref: e.units.Refs[i]}
-		if u.ActiveState == "active" {
-			in.State = Up
-		} else if s.Component != component.Kubelet && e.manifests != nil && e.manifests.Component(string(s.Component)) != nil {
-			continue // a static pod has taken its place
-		}
-		if u.StateChangedAt != nil {
-			in.From = *u.StateChangedAt
-		}
-		s.Expected = true
-		return in
 	}
 	return Interval{}
 }

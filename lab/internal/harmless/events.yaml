@@ -38,7 +38,7 @@
   cluster: three
   rolling: true
   do:
-    - run: kubectl drain $HOSTNAME --ignore-daemonsets --force
+    - run: kubectl drain $HOSTNAME --ignore-daemonsets --force --grace-period 0 --disable-eviction --skip-wait-for-delete-timeout 1
     - run: shut_down
     - powerOff: true
     - powerOn: true
@@ -57,7 +57,7 @@
         etcdctl defrag
 - name: drain
   do:
-    - run: kubectl drain $HOSTNAME --ignore-daemonsets --force
+    - run: kubectl drain $HOSTNAME --ignore-daemonsets --force --grace-period 0 --disable-eviction --skip-wait-for-delete-timeout 1
 
 - name: join
   cluster: three
@@ -65,7 +65,7 @@
   do:
     - node: cp3
       run: |
-        kubectl drain cp3 --ignore-daemonsets --force
+        kubectl drain cp3 --ignore-daemonsets --force --grace-period 0 --disable-eviction --skip-wait-for-delete-timeout 1
         kubeadm reset --force
     - node: cp1
       run: |
@@ -136,7 +136,7 @@
         chmod 600 $pki/encryption.yaml
         kubectl create secret generic before --from-literal=a=b
         replacing kube-apiserver add_flag kube-apiserver --encryption-provider-config=$pki/encryption.yaml
-    - until: kubectl get secrets -A -o json | kubectl replace -f -
+    - until: set -o pipefail; kubectl get secrets -A -o json | kubectl replace -f -
 - name: audit
   rolling: true
   risks: [STA206]
@@ -158,13 +158,15 @@
   risks: [STA206]
   do:
     - run: |
-        direct=localhost,127.0.0.1,10.77.0.0/24,10.96.0.0/12,.svc,.cluster.local,api.lab.test,cp1,cp2,cp3
+        echo localhost,127.0.0.1,10.77.0.0/24,10.96.0.0/12,.svc,.cluster.local,api.lab.test,cp1,cp2,cp3 >/run/lab/direct
         mkdir -p /etc/systemd/system/containerd.service.d
-        printf '[Service]\nEnvironment=HTTPS_PROXY=http://10.77.0.1:3128 NO_PROXY=%s\n' $direct >/etc/systemd/system/containerd.service.d/proxy.conf
+        printf '[Service]\nEnvironment=HTTPS_PROXY=http://10.77.0.1:3128 NO_PROXY=%s\n' $(cat /run/lab/direct) >/etc/systemd/system/containerd.service.d/proxy.conf
         systemctl daemon-reload
         systemctl restart containerd
+    - until: running kube-apiserver
+    - run: |
         replacing kube-apiserver edit $manifests/kube-apiserver.yaml \
-          "s|^    image: .*|&\n    env:\n    - {name: HTTPS_PROXY, value: 'http://10.77.0.1:3128'}\n    - {name: NO_PROXY, value: '$direct'}|"
+          "s|^    image: .*|&\n    env:\n    - {name: HTTPS_PROXY, value: 'http://10.77.0.1:3128'}\n    - {name: NO_PROXY, value: '$(cat /run/lab/direct)'}|"
 - name: hardening-flags
   rolling: true
   risks: [STA206]

@@ -108,7 +108,8 @@ func (n *Node) PowerOn(ctx context.Context) error {
 			return err
 		}
 	}
-	cable := fmt.Sprintf("ip link add %[1]s type veth peer name eth0 netns %[2]d && ip link set %[1]s master br0 up", n.Name, n.PID())
+	// The kernel may not have removed the cable of the last start yet.
+	cable := fmt.Sprintf("ip link delete %[1]s 2>/dev/null; ip link add %[1]s type veth peer name eth0 netns %[2]d && ip link set %[1]s master br0 up", n.Name, n.PID())
 	if err := n.site.atBridge(ctx, cable); err != nil {
 		return err
 	}

@@ -196,6 +196,7 @@
   id: E15
   texts:
     - request sent was ignored by remote peer due to cluster ID mismatch
+    - request sent was ignored due to cluster ID mismatch
     - 'request sent was ignored … (cluster ID mismatch: '
   by: [etcd]
   means: 'A peer rejected the stream: cluster ID mismatch'

@@ -13,7 +13,6 @@
 "etcd cannot write because no disk space is left.": "디스크 공간이 없어 etcd가 쓰지 못합니다."
 "The kubelet evicts control-plane pods because of disk pressure.": "디스크 압박으로 kubelet이 컨트롤 플레인 파드를 축출합니다."
 "The kubelet evicts control-plane pods because of disk pressure (%s).": "디스크 압박(%s)으로 kubelet이 컨트롤 플레인 파드를 축출합니다."
-"That was hours before the end of the logs.": "로그가 끝나기 몇 시간 전의 일입니다."
 "%s holds %s of tmp files next to a database of %s. They are left over from interrupted snapshot transfers, and etcd does not remove them.": "%[1]s에 %[3]s 크기의 데이터베이스와 함께 tmp 파일이 %[2]s 있습니다. 중단된 스냅숏 전송이 남긴 파일이며, etcd는 이를 삭제하지 않습니다."
 "Stop etcd on this node and delete the tmp files that no process has open. Keep db and the .snap files.": "이 노드의 etcd를 중지하고 어떤 프로세스도 열고 있지 않은 tmp 파일을 삭제하십시오. db와 .snap 파일은 남겨 두십시오."
 "Find out why snapshot transfers are interrupted. Look for a slow network, or a probe that kills etcd during a transfer.": "스냅숏 전송이 중단되는 이유를 찾으십시오. 네트워크가 느린지, 전송 중에 프로브가 etcd를 종료하는지 확인하십시오."

@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle/redact"
+	"coldplane/internal/evidence/masked"
 	"coldplane/report"
 )
 
@@ -108,7 +109,9 @@ func redactFlags(nodes nodeFlags) {
 	for _, components := range nodes {
 		for _, flags := range components {
 			for name, value := range flags {
-				flags[name] = redact.Args([]string{name + "=" + value})[0][len(name)+1:]
+				if !strings.Contains(value, masked.Unknown) {
+					flags[name] = strings.TrimPrefix(masked.Value(redact.Args([]string{name + "=" + value})[0]), name+"=")
+				}
 			}
 		}
 	}

@@ -1,0 +1,115 @@
+package episode
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"coldplane/analyze"
+	"coldplane/analyze/logs"
+	"coldplane/analyze/quorum"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/function"
+	"coldplane/internal/model/health"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// A Cluster is what was measured of the control plane when it was collected.
+type Cluster struct {
+	// Working says that every node's API server was ready, that no component or etcd member was down,
+	// and that no function failed.
+	Working bool
+
+	nodes     map[string]*health.Node
+	restarted time.Time   // the latest start of any component
+	starts    []time.Time // when an etcd member or an API server was started
+}
+
+// OfCluster is always there: without measurements it is not Working.
+var OfCluster = &analyze.Fact[*Cluster]{
+	Name: "episode.cluster", Scope: analyze.PerCluster, Ambient: true,
+	Needs: []analyze.Need{health.OnNode, function.OfCluster, quorum.Joined},
+	Compute: func(c *analyze.Ctx) (*Cluster, error) {
+		out := &Cluster{Working: len(c.Set().Nodes) > 0, nodes: map[string]*health.Node{}}
+		for _, n := range c.Set().Nodes {
+			h, _ := health.OnNode.Of(c, n) // always there
+			out.nodes[n.Name], out.Working = h, out.Working && h.Serving
+			for s := range h.All() {
+				out.add(s)
+			}
+		}
+		if out.Working {
+			functions, _ := function.OfCluster.Get(c) // always there
+			out.Working = !slices.ContainsFunc(functions, func(s function.Status) bool { return s.Failing() || s.Waiting })
+			if v, err := quorum.Joined.Get(c); err == nil && len(v.Clusters) > 0 {
+				out.Working = out.Working && v.Clusters[0].Sum().Silent == 0
+			}
+		}
+		return out, nil
+	},
+}
+
+func (c *Cluster) add(s *health.Status) {
+	if s.Expected && s.Broken() && s.Component != health.Unidentified {
+		c.Working = false
+	}
+	if began := s.Started(); began.After(c.restarted) {
+		c.restarted = began
+	}
+	for _, r := range s.Runs {
+		if (s.Component == component.Etcd || s.Component == component.APIServer) && (r.Container != nil || r.Log.Started) {
+			c.starts = append(c.starts, r.Began())
+		}
+	}
+}
+
+// DuringRestart reports that a line was logged while an etcd member or an API server was being
+// restarted. Elections, slow requests and closed watches are normal then.
+func DuringRestart(p *analyze.Pass, at logs.At) bool {
+	const down, startUp = 90 * time.Second, time.Minute
+	c, _ := OfCluster.Try(p, nil) // always there
+	return !at.Time.IsZero() && slices.ContainsFunc(c.starts, func(began time.Time) bool {
+		return at.Time.After(began.Add(-down)) && at.Time.Before(began.Add(startUp))
+	})
+}
+
+// Expected says why it is normal for now that something does not work, or returns "".
+func (c *Cluster) Expected(f *report.Finding) msg.Text {
+	class := reason.ClassOf(f.Reason)
+	if class != reason.Unavailable && f.Reason != reason.NotRunning && f.Reason != reason.RepeatedErrors && f.Reason != reason.RuntimeDown {
+		return ""
+	}
+	nodes := slices.Collect(maps.Values(c.nodes))
+	own, ok := c.nodes[f.Node]
+	if ok && own.Booting() || len(nodes) > 0 && !slices.ContainsFunc(nodes, func(n *health.Node) bool { return !n.Booting() }) {
+		return msg.Text("That is normal so soon after a boot. Collect again in a few minutes.")
+	}
+	if !ok || class != reason.Unavailable || f.Component != component.ControllerManager && f.Component != component.Scheduler {
+		return ""
+	}
+	if run, ok := own.Of(f.Component).LastEnded(); ok && health.BackingOff([]*health.Node{own}, f.Component, run.EndedAt(), own.End) {
+		return msg.Text("That is normal so soon after kube-apiserver has returned. The kubelet restarts it within five minutes.")
+	}
+	return ""
+}
+
+// contradicts reports that the control plane works, which it would not with the error, and that
+// the error has stopped. quiet is the time between the error and the measurement.
+func (c *Cluster) contradicts(e Error, quiet time.Duration) bool {
+	if !c.Working || e.sporadic() || e.Component == component.Extensions || e.Component == component.Workloads {
+		return false
+	}
+	// The old process may complain for a moment beside the new one.
+	repaired := e.Last.Before(c.restarted.Add(30 * time.Second))
+	usual := e.Last.Sub(e.First) / time.Duration(max(e.Count-1, 1))
+	stopped := quiet > max(10*time.Second, repeats*usual)
+	switch {
+	case e.blocks():
+		return stopped && (e.Retried || e.Count >= 3) || repaired && quiet > 5*time.Second // one line may announce a state
+	case e.is(reason.Config, reason.Credential, reason.Authorization, reason.Data, reason.Membership, reason.Quota, reason.Port, reason.Unclassified):
+		return stopped && repaired // a restart ends these at once, and nothing else does
+	}
+	return false
+}

@@ -1,0 +1,122 @@
+package episode
+
+import (
+	"slices"
+	"time"
+
+	"coldplane/analyze/logs"
+	"coldplane/analyze/logs/scan"
+	"coldplane/analyze/logs/signature"
+	"coldplane/internal/model/reason"
+	"coldplane/report"
+)
+
+// An Error is the latest streak of one text in one log.
+type Error struct {
+	Stream      *logs.Stream
+	Program     signature.Emitter
+	Effect      signature.Effect
+	Line        int       // of the last occurrence
+	First, Last time.Time // zero if the lines have no time
+	Since       time.Time // of the first occurrence, also in an earlier streak
+	Count       int
+	Pause       time.Duration // the longest between its last occurrences
+
+	// What the caller knows of it:
+	Reason    report.Reason
+	Component report.ComponentName // that it is about
+	Retried   bool                 // the operation is repeated until it succeeds
+	Until     []string             // signatures of the operation succeeding
+}
+
+const (
+	// repeats is how many of its usual pauses an error must stay away.
+	repeats = 3
+	// minCalm is the least silence that ends an error. Clients back off for up to a minute.
+	minCalm = 2 * time.Minute
+	// calm is the silence that ends an error whose rhythm is not known.
+	calm = 5 * time.Minute
+	// LongCalm is the same for one that comes and goes with the load. It also separates two streaks.
+	LongCalm = 20 * time.Minute
+	// Horizon is the longest silence that a steady error can have.
+	Horizon = time.Hour
+)
+
+// Logged returns the error that ends with an occurrence of a known text.
+func Logged(at logs.At) Error {
+	e := Error{Stream: at.Stream, Program: at.Stat.Program, Effect: at.Stat.Sig.Effect, Line: at.Line, First: at.Time, Last: at.Time, Since: at.Stat.First(), Count: 1}
+	const recent = 32
+	for _, h := range slices.Backward(at.Stat.Hits) {
+		if h.Line >= at.Line || h.Time.IsZero() {
+			continue
+		}
+		pause := e.First.Sub(h.Time)
+		if pause > LongCalm && (at.Stat.Dropped == 0 || e.Count < len(at.Stat.Hits)/2) { // else it is the part that was only counted
+			break
+		}
+		if e.Count++; e.Count <= recent {
+			e.Pause = max(e.Pause, pause)
+		}
+		e.First = h.Time
+	}
+	return e
+}
+
+// Repeated returns the error of a group of lines that no signature needs to know.
+func Repeated(s *logs.Stream, t scan.Template) Error {
+	e := Error{Stream: s, Program: s.Program | t.Last.Signer, Line: t.Last.Number, First: t.First.Time, Last: t.Last.Time, Since: t.First.Time, Count: t.Count}
+	e.Pause = e.Last.Sub(e.First) / time.Duration(max(t.Count-1, 1))
+	return e
+}
+
+// precedes reports whether the error's last occurrence comes before a line.
+func (e Error) precedes(at logs.At) bool {
+	if at.Stream == e.Stream && (at.Time.IsZero() || e.Last.IsZero() || at.Time.Equal(e.Last)) {
+		return at.Line > e.Line
+	}
+	return at.Time.After(e.Last)
+}
+
+func (e Error) is(classes ...reason.Class) bool {
+	return slices.Contains(classes, reason.ClassOf(e.Reason))
+}
+
+// damage stays without another word.
+func (e Error) damage() bool { return e.is(reason.Data, reason.Restore) }
+
+// sporadic errors come with the load or with a request, so a restart does not end them.
+func (e Error) sporadic() bool {
+	return e.is(reason.DiskIO, reason.DiskSpace, reason.Memory, reason.Clock) || e.transient() && e.Effect != signature.Routine
+}
+
+func (e Error) transient() bool {
+	return e.Effect == signature.Transient || e.Effect == signature.Event || e.Effect == signature.Routine
+}
+
+// blocks reports an error that keeps its program from becoming ready.
+func (e Error) blocks() bool { return e.is(reason.Unavailable, reason.Container) && !e.sporadic() }
+
+// turnedAway reports a request that was refused. A client that starts may lack its credentials
+// for a moment, and an API server that starts has not loaded its roles.
+func (e Error) turnedAway() bool {
+	return e.is(reason.Credential, reason.Authorization) && !e.sporadic()
+}
+
+// regular reports that the error came often enough to show its rhythm.
+func (e Error) regular() bool { return e.Count >= 3 && e.Last.Sub(e.First) >= 30*time.Second }
+
+// wouldRepeat reports that silence says something about the error.
+func (e Error) wouldRepeat() bool {
+	return !e.damage() && (e.Retried || e.Effect == signature.Fatal || e.transient() || e.regular())
+}
+
+// patience is the silence that ends the error.
+func (e Error) patience() time.Duration {
+	switch {
+	case e.sporadic(), e.transient() && !e.regular():
+		return max(LongCalm, min(e.Last.Sub(e.Since), 24*time.Hour))
+	case e.regular():
+		return max(minCalm, min(repeats*e.Pause, Horizon))
+	}
+	return max(calm, min(repeats*e.Pause, Horizon))
+}

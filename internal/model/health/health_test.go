@@ -1,0 +1,191 @@
+package health_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"coldplane/analyze"
+	"coldplane/analyze/analyzetest"
+	"coldplane/bundle"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
+	"coldplane/report"
+)
+
+var now = analyzetest.DefaultAsOf.UTC()
+
+// A scene is the files of one node.
+type scene struct {
+	files      map[string][]byte
+	containers []string
+}
+
+func newScene() *scene { return &scene{files: map[string][]byte{"etc/hostname": []byte("cp1\n")}} }
+
+func (s *scene) file(path, format string, args ...any) *scene {
+	s.files[path] = fmt.Appendf(nil, format, args...)
+	return s
+}
+
+func (s *scene) unit(name, active, result string) *scene {
+	return s.file("systemctl-"+name+".txt", "Id=%s.service\nActiveState=%s\nResult=%s\n", name, active, result)
+}
+
+func (s *scene) ready() *scene {
+	return s.file("probe/ladder.json", `[{"name":"local","url":"https://10.0.0.11:6443","rungs":[{"step":"readyz","ok":true,"status":200}]}]`)
+}
+
+// A run is a container that began and ended so long before now. It still runs if its exit is "".
+type run struct {
+	began, ended time.Duration
+	exit         string   // the exit code and the runtime's reason
+	lines        []string // each a level's letter and a text; all but the first are logged at its end
+}
+
+func (s *scene) runs(name report.ComponentName, runs ...run) *scene {
+	for attempt, r := range runs {
+		id, state := fmt.Sprintf("%012x%d", len(s.containers)+1<<44, attempt), "CONTAINER_RUNNING"
+		head := fmt.Sprintf(`"id":%q,"metadata":{"name":%q,"attempt":%d},"labels":{"io.kubernetes.pod.uid":"u1"}`, id, name, attempt)
+		if code, why, exited := strings.Cut(r.exit, " "); exited {
+			state = "CONTAINER_EXITED"
+			s.file("crictl/inspect/"+id+".json", `{"status":{%s,"state":%q,"startedAt":%q,"finishedAt":%q,"exitCode":%s,"reason":%q}}`,
+				head, state, now.Add(-r.began).Format(time.RFC3339), now.Add(-r.ended).Format(time.RFC3339), code, why)
+		}
+		s.containers = append(s.containers, fmt.Sprintf(`{%s,"state":%q,"createdAt":"%d"}`, head, state, now.Add(-r.began).UnixNano()))
+		log, at := "", now.Add(-r.began)
+		for _, line := range append([]string{`I "Golang settings" GOGC=""`}, r.lines...) {
+			if level, text, _ := strings.Cut(line, " "); len(level) == 1 {
+				line = fmt.Sprintf("%s%s       1 a.go:1] %s", level, at.Format("0102 15:04:05.000000"), text)
+			}
+			log += at.Format(time.RFC3339Nano) + " stderr F " + line + "\n"
+			at = now.Add(-r.ended)
+		}
+		s.file(fmt.Sprintf("var/log/pods/kube-system_%s-cp1_u1/%[1]s/%d.log", name, attempt), "%s", log)
+	}
+	return s.file("crictl/ps.json", `{"containers":[%s]}`, strings.Join(s.containers, ","))
+}
+
+func (s *scene) health(t *testing.T) *health.Node {
+	t.Helper()
+	set, err := bundle.Open(t.Context(), []string{analyzetest.Write(t, s.files)}, bundle.Options{SpoolDir: t.TempDir()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { set.Close() })
+	set.Nodes[0].CollectedAt = now
+	h, err := health.OnNode.Get(analyze.New(t.Context(), set, analyze.Options{}).Ctx(set.Nodes[0]))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return h
+}
+
+const (
+	standby   = "I attempting to acquire leader lease kube-system/kube-controller-manager..."
+	forbidden = `E error retrieving resource lock: leases.coordination.k8s.io "kube-controller-manager" is forbidden`
+	leaseLost = `E "leaderelection lost"`
+	serving   = "I Serving securely on [::]:6443"
+)
+
+func TestState(t *testing.T) {
+	const second, minute = time.Second, time.Minute
+	controllers := component.ControllerManager
+	restarted := func(exit string, words ...string) *scene {
+		return newScene().ready().runs(controllers, run{9 * minute, minute, exit, words}, run{began: 30 * second, ended: 29 * second, lines: []string{standby}})
+	}
+	for name, c := range map[string]struct {
+		scene *scene
+		of    report.ComponentName
+		want  health.State
+	}{
+		"no evidence":                     {newScene().file("var/log/empty.txt", "x"), component.Kubelet, health.Unknown},
+		"a kubelet that runs":             {newScene().unit("kubelet", "active", "success"), component.Kubelet, health.Up},
+		"a kubelet that keeps exiting":    {newScene().unit("kubelet", "activating", "exit-code"), component.Kubelet, health.Down},
+		"a stopped runtime":               {newScene().unit("containerd", "inactive", "success"), component.Runtime, health.Down},
+		"a second runtime that is unused": {newScene().unit("containerd", "inactive", "success").unit("crio", "active", "success"), component.Runtime, health.Up},
+		"a stopped k3s":                   {newScene().unit("k3s", "inactive", "success"), component.Server, health.Down},
+		"the API server inside it":        {newScene().unit("k3s", "inactive", "success"), component.APIServer, health.Down},
+		"RKE2's static pods outlive it":   {newScene().unit("rke2-server", "inactive", "success"), component.APIServer, health.Unknown},
+		"Talos holds etcd back": {newScene().file("var/log/empty.txt", "x").file("talosctl.txt",
+			"NODE  SERVICE  STATE  HEALTH  LAST CHANGE  LAST EVENT\n192.0.2.1  etcd  Waiting  ?  9m ago  Waiting for time sync\n"), component.Etcd, health.Down},
+
+		"a standby that got SIGTERM":      {restarted("2 Error", standby), controllers, health.Up},
+		"after a power cut":               {restarted("255 Unknown", forbidden), controllers, health.Up},
+		"a leader that is a standby now":  {restarted("1 Error", forbidden, leaseLost), controllers, health.Up},
+		"a panic has the code of SIGTERM": {restarted("2 Error", "panic: runtime error: invalid memory address", "goroutine 1 [running]:"), controllers, health.Failing},
+	} {
+		if now := c.scene.health(t).Of(c.of).Now(); now.State != c.want {
+			t.Errorf("%s: %s is %s (%s), want %s", name, c.of, now.State, now.Text, c.want)
+		}
+	}
+}
+
+func TestLostLeaseIsRepairedOnlyWithoutErrors(t *testing.T) {
+	for last, want := range map[string]bool{standby: true, forbidden: false} {
+		s := newScene().ready().runs(component.ControllerManager, run{time.Hour, time.Minute, "1 Error", []string{forbidden, leaseLost}},
+			run{began: 30 * time.Second, ended: time.Second, lines: []string{standby, last}})
+		if got := s.health(t).Of(component.ControllerManager).Repaired; got != want {
+			t.Errorf("after %q: repaired is %t", last, got)
+		}
+	}
+}
+
+func TestBootPhase(t *testing.T) {
+	booted := func(ago time.Duration) *scene {
+		return newScene().file("host/node.json", `{"bootTime":%q}`, now.Add(-ago).Format(time.RFC3339)).
+			runs(component.Etcd, run{began: time.Hour, ended: 10 * time.Minute, exit: "255 Unknown"})
+	}
+	for name, c := range map[string]struct {
+		scene *scene
+		want  bool
+	}{
+		"nothing runs yet":      {booted(time.Minute), true},
+		"for too long":          {booted(4 * time.Minute), false},
+		"the API has served":    {booted(time.Minute).runs(component.APIServer, run{30 * time.Second, 20 * time.Second, "0 Completed", []string{serving}}), false},
+		"a component crashed":   {booted(time.Minute).runs(component.APIServer, run{30 * time.Second, 29 * time.Second, "1 Error", []string{"Error: unknown flag: --a"}}), false},
+		"the kubelet has fault": {booted(time.Minute).unit("kubelet", "activating", "exit-code"), false},
+	} {
+		if got := c.scene.health(t).Booting(); got != c.want {
+			t.Errorf("%s: booting is %t", name, got)
+		}
+	}
+}
+
+func TestClientsBackOff(t *testing.T) {
+	const minute = time.Minute
+	lost := run{time.Hour, 10 * minute, "1 Error", []string{leaseLost}}
+	for name, c := range map[string]struct {
+		apiAge time.Duration
+		client []run
+		want   bool
+	}{
+		"waits for the kubelet":          {3 * minute, []run{lost}, true},
+		"longer than the kubelet waits":  {6 * minute, []run{lost}, false},
+		"waits for its lease":            {3 * minute, []run{lost, {began: minute / 2}}, true},
+		"has run and got no lease":       {3 * minute, []run{lost, {began: 2 * minute}}, false},
+		"exited again since":             {3 * minute, []run{lost, {2 * minute, minute, "1 Error", []string{leaseLost}}}, false},
+		"the API server was there first": {time.Hour, []run{lost}, false},
+	} {
+		h := newScene().runs(component.APIServer, run{began: c.apiAge, ended: c.apiAge, lines: []string{serving}}).runs(component.ControllerManager, c.client...).health(t)
+		if got := health.BackingOff([]*health.Node{h}, component.ControllerManager, now.Add(-10*minute), now); got != c.want {
+			t.Errorf("%s: backing off is %t", name, got)
+		}
+	}
+}
+
+func TestNotJoined(t *testing.T) {
+	machine := func() *scene {
+		return newScene().file("etc/os-release", "ID=debian\n").file("usr/bin/kubelet", "x").file("var/lib/kubelet/.keep", "x").file("etc/kubernetes/manifests/.kubelet-keep", "x")
+	}
+	if !machine().health(t).NotJoined {
+		t.Error("a machine with only the packages has joined")
+	}
+	if machine().file("etc/kubernetes/kubelet.conf", "kind: Config\n").health(t).NotJoined {
+		t.Error("a node that lost its kubelet's configuration has not joined")
+	}
+	if newScene().file("var/log/kubelet.log", "x").health(t).NotJoined {
+		t.Error("a few files of a node prove that it has not joined")
+	}
+}

@@ -1,0 +1,131 @@
+package health
+
+import (
+	"slices"
+	"time"
+
+	"coldplane/analyze/host"
+	"coldplane/analyze/kubelet"
+	"coldplane/analyze/logs/signature"
+	"coldplane/analyze/objects"
+	"coldplane/bundle"
+	"coldplane/bundle/hostfacts"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
+	"coldplane/report"
+)
+
+// How long each phase may last. In a phase it is normal that a component does not work.
+const (
+	// bootTime is how long a control plane may take to start after its machine has.
+	bootTime = 3 * time.Minute
+	// leaseWait is how long a client that runs takes to get its lease: the last holder's must expire.
+	leaseWait = time.Minute
+	// maxBackOff is the longest that the kubelet waits before it restarts a container.
+	maxBackOff = 5 * time.Minute
+)
+
+// booted is the last start of the machine that the evidence shows.
+func (e *evidence) booted() (t time.Time) {
+	note := func(at *time.Time) {
+		if at != nil && at.After(t) && !at.After(e.end) {
+			t = *at
+		}
+	}
+	if m := optional(host.Machine, e.c); m != nil {
+		note(m.BootTime)
+	}
+	if e.processes != nil { // a node that is a container shares its host's boot time
+		if i := slices.IndexFunc(e.processes.Items, func(p hostfacts.Process) bool { return p.PID == 1 }); i >= 0 {
+			note(e.processes.Items[i].StartedAt)
+		}
+	}
+	if e.logs != nil {
+		if at, ok := e.logs.Last(signature.Kernel, "kernel-booted"); ok && !at.Stream.Result.ZoneAssumed {
+			note(&at.Time)
+		}
+	}
+	return t
+}
+
+// lastWrite is when the node's own database was last written to by an API server.
+func (e *evidence) lastWrite() time.Time {
+	if set := optional(objects.OnNode, e.c); set != nil && e.end.Sub(e.booted()) <= bootTime { // only then is it worth reading
+		last, _ := set.LastWrite()
+		return last.Time
+	}
+	return time.Time{}
+}
+
+// Booting reports that the machine started moments ago, and that its control plane has neither
+// served nor crashed since. A log that merely ends soon after a boot does not show that.
+func (n *Node) Booting() bool {
+	if !n.collected || n.Booted.IsZero() || n.End.Sub(n.Booted) > bootTime || n.Serving || n.written.After(n.Booted) {
+		return false
+	}
+	return !slices.ContainsFunc(Programs, func(p Program) bool {
+		s := n.Of(p.Component)
+		if u := s.Service; u != nil && (u.Failed() || u.Stopped() && u.StateChangedAt != nil && u.StateChangedAt.After(n.Booted)) {
+			return true
+		}
+		return slices.ContainsFunc(s.Runs, func(r Run) bool {
+			served := r.Log != nil && r.Log.Ready && p.Component != component.Etcd
+			return (r.Began().IsZero() || r.Began().After(n.Booted)) && (served || r.Crashed() && !r.lostDependency())
+		})
+	})
+}
+
+// lostDependency reports a run that ended because something that it calls did not answer.
+func (r Run) lostDependency() bool {
+	w := r.Words()
+	return w != nil && (reason.ClassOf(w.Reason) == reason.Unavailable || lostLease(w))
+}
+
+// notJoined reports a machine that has a kubelet and has never been part of a cluster. Its kubelet
+// exits until kubeadm writes its configuration.
+func (e *evidence) notJoined() bool {
+	absent := func(path string) bool {
+		_, err := e.c.Node().Stat(path)
+		return bundle.IsAbsent(err)
+	}
+	for _, path := range []string{kubelet.ConfigPath, "/etc/kubernetes/kubelet.conf", "/etc/kubernetes/bootstrap-kubelet.conf", "/etc/kubernetes/pki/ca.crt"} {
+		if !absent(path) {
+			return false
+		}
+	}
+	return e.manifests == nil || len(e.manifests.Pods()) == 0
+}
+
+// APIReturned is when the first of the API servers that run was started. It is zero if none runs,
+// or if one's start is not known.
+func APIReturned(nodes []*Node) (first time.Time) {
+	for _, n := range nodes {
+		if s := n.Of(component.APIServer); s.Now().State == Up {
+			began := s.Started()
+			if began.IsZero() {
+				return time.Time{}
+			}
+			if first.IsZero() || began.Before(first) {
+				first = began
+			}
+		}
+	}
+	return first
+}
+
+// BackingOff reports that a client of the API, which last worked at a time, cannot be expected to
+// work again by now: the API has returned since, and the client is waiting for its lease or for
+// the kubelet to restart it.
+func BackingOff(nodes []*Node, client report.ComponentName, worked, now time.Time) bool {
+	returned := APIReturned(nodes)
+	if returned.IsZero() || returned.Before(worked) || now.Sub(returned) > maxBackOff {
+		return false
+	}
+	return now.Sub(returned) <= leaseWait || !slices.ContainsFunc(nodes, func(n *Node) bool {
+		s := n.Of(client)
+		if run, ok := s.Latest(); ok && run.Ended() {
+			return run.EndedAt().After(returned) // it has had its chance
+		}
+		return s.Now().State != Unknown && s.Expected && now.Sub(s.Started()) > leaseWait
+	})
+}

@@ -1,0 +1,111 @@
+package health
+
+import (
+	"slices"
+	"strings"
+
+	"coldplane/bundle"
+	"coldplane/bundle/hostfacts"
+	"coldplane/internal/evidence/distro"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// A Service is what systemd, or Talos, says of a component.
+type Service struct {
+	hostfacts.Unit
+	Ref bundle.Ref
+}
+
+// Program is the unit's name without its ending.
+func (u *Service) Program() string { return strings.TrimSuffix(u.Name, ".service") }
+
+// Active reports whether it runs.
+func (u *Service) Active() bool { return u.ActiveState == "active" }
+
+// Stopped reports that it was stopped on request.
+func (u *Service) Stopped() bool { return u.ActiveState == "inactive" && !u.Failed() }
+
+// Failed reports that it does not run, and that its last run ended in an error.
+func (u *Service) Failed() bool { return !u.Active() && u.Result != "" && u.Result != "success" }
+
+// Waiting reports that it is not started until something else is ready. SubState says what.
+func (u *Service) Waiting() bool {
+	return u.ActiveState == "activating" && strings.HasPrefix(u.SubState, "waiting")
+}
+
+// runtimes are the programs that serve the CRI.
+var runtimes = []string{"containerd", "crio"}
+
+// unitsOf names the units that can run a component.
+func unitsOf(c report.ComponentName) (names []string) {
+	switch c {
+	case component.Runtime:
+		return runtimes
+	case component.Server:
+		for _, d := range distro.All {
+			if !d.Kubeadm && len(d.Units) > 0 {
+				names = append(names, d.Units[0])
+			}
+		}
+		return names
+	}
+	return []string{string(c)}
+}
+
+// service returns the unit of a component, or nil. Of several it takes the one that runs:
+// a second runtime may be installed and not used.
+func (e *evidence) service(c report.ComponentName) (found *Service) {
+	if e.units == nil {
+		return nil
+	}
+	for i, unit := range e.units.Items {
+		u := &Service{unit, e.units.Refs[i]}
+		if slices.Contains(unitsOf(c), u.Program()) && u.ActiveState != "" && u.LoadState != "not-found" && (found == nil || u.Active()) {
+			found = u
+		}
+	}
+	switch {
+	case found == nil || found.Active():
+	case e.manifests != nil && e.manifests.Component(string(c)) != nil && c != component.Kubelet:
+		return nil // a static pod has taken its place
+	case c == component.Server && found.Stopped() && found.FileState == "disabled":
+		return nil // RKE2's installer leaves the server's unit on workers too
+	}
+	return found
+}
+
+func (e *evidence) fromSystemd(s *Status) Interval {
+	u := s.Service
+	if u == nil {
+		return Interval{}
+	}
+	in := Interval{State: Down, Source: Systemd, Text: msg.Sprintf("unit is %s (%s)", u.ActiveState, u.SubState), Ref: u.Ref}
+	if u.Active() {
+		in.State = Up
+	}
+	if u.StateChangedAt != nil {
+		in.From = *u.StateChangedAt
+	}
+	return in
+}
+
+// runtimeStatus is the health of the container runtime. Only its unit can show that it is down,
+// because there are runtimes of other names.
+func (e *evidence) runtimeStatus() *Status {
+	s := &Status{Component: component.Runtime, Service: e.service(component.Runtime)}
+	now := e.fromSystemd(s)
+	if e.runtime != nil && e.mirrors == nil {
+		if c, ok := e.runtime.Conditions["RuntimeReady"]; ok && !c.Status {
+			now = Interval{State: Failing, Source: Runtime, Text: msg.Plain(strings.TrimSpace(c.Reason + " " + c.Message)), Ref: c.Ref}
+		} else if ok && now.State == "" {
+			now = Interval{State: Up, Source: Runtime, Text: "reports that it is ready", Ref: c.Ref}
+		}
+	}
+	if s.Expected = now.State != ""; !s.Expected {
+		now = Interval{State: Unknown, Text: "no process, container or log of it in the evidence"}
+	}
+	s.Intervals = []Interval{now}
+	return s
+}
