@@ -26,7 +26,7 @@ func endEpisodes(e *analyze.Engine, fs []report.Finding) {
 			f.Severity, f.Message = report.Info, e.Render(msg.Sentences(msg.Plain(f.Message), why))
 			continue
 		}
-		if f.EndedAt == nil && f.Kind != report.Risk {
+		if f.EndedAt == nil && f.Kind != report.Risk && f.Rule != functionRule {
 			endEpisode(e, f)
 		}
 		if f.EndedAt == nil && f.Severity.AtLeast(report.High) {
@@ -46,9 +46,9 @@ func endEpisode(e *analyze.Engine, f *report.Finding) {
 	for i, x := range f.Evidence {
 		cited, ok := errorAt(e, x)
 		switch {
-		case !ok && x.Role == report.RoleSubject: // a file or a measurement shows the fault
+		case (!ok || slices.Contains(states, cited.Effect)) && x.Role == report.RoleSubject: // a file, a measurement or a state shows the fault
 			return
-		case !ok, i > 0 && slices.Contains(notErrors, cited.Effect):
+		case !ok, slices.Contains(states, cited.Effect), i > 0 && cited.Effect == signature.Routine:
 			continue
 		}
 		cited.Reason, cited.Component = f.Reason, f.Component
@@ -76,8 +76,8 @@ func endEpisode(e *analyze.Engine, f *report.Finding) {
 	f.Message = e.Render(msg.Sprintf("%s It was last logged at %s and has not recurred for %s.", f.Message, bundle.FormatTime(last), msg.Duration(calm)))
 }
 
-// notErrors are the effects of lines that a finding may cite as background.
-var notErrors = []signature.Effect{signature.Routine, signature.Start, signature.Ready, signature.Stop}
+// states are the effects of lines that say where a process stands, until another such line does.
+var states = []signature.Effect{signature.Start, signature.Ready, signature.Stop}
 
 // errorAt returns the error that evidence cites, with its latest occurrence on the node.
 func errorAt(e *analyze.Engine, x report.Evidence) (episode.Error, bool) {

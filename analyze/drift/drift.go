@@ -20,6 +20,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/evidence/masked"
 )
 
 // Annotations by which kubeadm finds its endpoints.
@@ -262,7 +263,8 @@ func compare(pod *staticpod.Pod, name string, minor int, cfg *kubeadm.Config, h 
 // Skip reports whether a change is asked about by a rule of its own, the data
 // directory (DIR102), or changes nothing: a default that is written out.
 func Skip(name string, c render.Change) bool {
-	if c.Kind == render.FlagChange && c.Want == "" && c.Have != "" && c.Have == releases.Default(name, strings.TrimPrefix(c.Item, "--")) {
+	usual := releases.Default(name, strings.TrimPrefix(c.Item, "--"))
+	if c.Kind == render.FlagChange && c.Want == "" && usual != "" && (c.Have == usual || c.Have == masked.Unknown) { // a masked value may be it
 		return true
 	}
 	return name == staticpod.Etcd && (c.Item == "--data-dir" || c.Kind == render.MountChange && !strings.Contains(c.Item, "pki"))

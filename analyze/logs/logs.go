@@ -57,7 +57,7 @@ type Stream struct {
 
 // Ref points at a line of the stream.
 func (s *Stream) Ref(line int, offset int64) bundle.Ref {
-	r := s.File.Line(line)
+	r := s.File.PeekRef().At(line, "")
 	r.Offset = offset
 	return r
 }
@@ -198,7 +198,11 @@ func (s *Stream) ownTexts() {
 }
 
 func (s *Stream) once(ctx context.Context, sc *scan.Scanner, o scan.Options) error {
-	f, err := s.File.OpenPart()
+	open := s.File.Peek // a log in which nothing is recognized does not count as read
+	if s.File.Cut != "" {
+		open = s.File.OpenPart
+	}
+	f, err := open()
 	if err != nil {
 		s.Err = err
 		return nil
@@ -213,6 +217,9 @@ func (s *Stream) once(ctx context.Context, sc *scan.Scanner, o scan.Options) err
 	}
 	if err != nil {
 		return fmt.Errorf("read log %s: %w", s.File.Path, err)
+	}
+	if r := s.Result; s.Program != 0 || s.several || r.Programs != 0 || len(r.Stats)+len(r.Extra)+len(r.Fatal) > 0 {
+		s.File.Use()
 	}
 	if r := s.Result; r.Lines == 0 { // that a text is not in it says nothing
 		s.Result, s.Err = nil, &bundle.MissingError{Evidence: s.File.Origin, Node: s.File.Node.Name, Reason: bundle.NotCollected, Detail: "the file is empty", Ref: s.File.Ref()}

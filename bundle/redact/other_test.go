@@ -48,6 +48,14 @@ func TestProxySettingsStayWithoutCredentials(t *testing.T) {
 	}
 }
 
+func TestProxyPasswordWithoutSchemeLeavesLogs(t *testing.T) {
+	for _, line := range []string{"env HTTPS_PROXY=ana:hunter@proxy.example:3128", `{"http_proxy": "ana:hunter@proxy.example"}`} {
+		if got := String(line); strings.Contains(got, "hunter") || !strings.Contains(got, "@proxy.example") {
+			t.Error(got)
+		}
+	}
+}
+
 func TestOtherConfigKeepsOnlyListedFields(t *testing.T) {
 	b := []byte("kind: AuthorizationConfiguration\nauthorizers:\n- type: Webhook\n  webhook:\n    failurePolicy: Deny\n    matchConditions:\n    - expression: user == 'hunter'\n")
 	OtherConfig(b)

@@ -154,6 +154,7 @@ var shapes = []shape{
 	// The token of k3s and RKE2, its hash in the name of their bootstrap key, and a MySQL datastore.
 	{name: "vendor-token", cased: true, atOnce: true, triggers: []string{"K10"}, re: lazyregexp.New(`^K10[0-9a-f]{64}::([^\s"'\\]+)`), group: 1},
 	{name: "token-hash", atOnce: true, triggers: []string{"/bootstrap/"}, re: lazyregexp.New(`^/bootstrap/([0-9a-f]{12})\b`), group: 1},
+	{name: "account", triggers: []string{"_proxy"}, re: lazyregexp.New(`(?i)_proxy\\?["']?[=:] ?\\?["']?([\w.%-]+:[^\s/]\S*)@`), group: 1}, // Go takes it without a scheme
 	{name: "account", triggers: []string{"@tcp(", "@unix("}, re: lazyregexp.New(`\w:([^\s/]\S*)@(?:tcp|unix)\(`), group: 1},
 	{name: "cookie", triggers: []string{"cookie"}, re: lazyregexp.New(`(?i)cookies?\\*["']?\s*[:=]\s*[\[\\"']*([\w.%-]+=(?:[^"'\n]|["']\w)*)`), group: 1},
 	hook,

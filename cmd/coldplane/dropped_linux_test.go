@@ -104,7 +104,7 @@ func accounted(t *testing.T, seed uint64, dir string, given map[string]sample) *
 		listed := slices.ContainsFunc(r.Inputs, func(in report.Input) bool {
 			return slices.ContainsFunc(in.NotRead, func(f report.NotRead) bool { return f.Path == name })
 		})
-		quietLog := s.rule == "" && strings.HasSuffix(name, ".log") // it is read, and holds nothing
+		quietLog := s.name == "apiserver.log" // it is read, and holds nothing
 		if !listed && !quietLog && len(findings(r, s.rule)) == 0 {
 			t.Errorf("seed %d: %s is neither used nor listed, among %q", seed, name, slices.Sorted(maps.Keys(given)))
 		}

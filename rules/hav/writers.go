@@ -36,7 +36,7 @@ func apiServers(p *analyze.Pass) apiState {
 		case !s.Expected, in.State == health.Unknown:
 		case in.State == health.Down, s.Restarting:
 			state = max(state, apiDown)
-		case in.Source == health.Logs && (!timed || now.Sub(h.End) > time.Minute): // it ran when the logs were saved
+		case !s.Observed() && (!timed || now.Sub(h.End) > time.Minute): // it ran when the logs were saved
 		case in.State == health.Up && timed && health.BackingOff([]*health.Node{h}, component.Kubelet, time.Time{}, now):
 			state = max(state, apiYoung)
 		default:

@@ -156,6 +156,9 @@ func lastWords(n *logs.Node, recent time.Duration) *end {
 		return nil
 	}
 	last := slices.MaxFunc(all, func(a, b end) int { return cmp.Or(a.time.Compare(b.time), cmp.Compare(a.line, b.line)) })
+	if slices.ContainsFunc(runs, func(r *logs.Run) bool { return r.Ready && r.From.After(last.time) }) {
+		return nil // a later run worked, however that one ended
+	}
 	// The kubelet logs much while it runs: minutes of it after the last fatal
 	// line, or a start that stays, mean that it came up again.
 	r := last.stream.Result

@@ -173,7 +173,7 @@ func (x *Line) judge(p *analyze.Pass, l *logs.Node, last logs.At) (v episode.Ver
 	if v = judge.Of(e); excerpt && v.Proof == episode.Silence {
 		v.Proof = episode.None
 	}
-	if !excerpt && !last.Lasts(cmp.Or(x.Past, episode.Horizon)) {
+	if !excerpt && (last.Stream.Open || v.Calm > cmp.Or(x.Past, max(episode.Horizon, 3*e.Period))) {
 		return v, false
 	}
 	ordinary := v.Proof == episode.Phase || v.Proof == episode.Succeeded || e.Count < 3

@@ -51,7 +51,7 @@ func (j *judgement) end(run health.Run) *ending {
 		e.evidence = append(e.evidence, analyze.Context(run.Log.Stream.Ref(max(run.Log.Last.Number, 1), 0), run.Log.Last.Excerpt))
 	}
 	switch code := run.ExitCode(); {
-	case run.Container != nil && run.Container.Reason == "OOMKilled" || j.kernelKill(e):
+	case run.Container != nil && run.Container.Reason == "OOMKilled" || run.Log != nil && run.Log.Result == "oom-kill" || j.kernelKill(e):
 		e.reason, e.cause, e.words = reason.OutOfMemory, msg.Text("it ran out of memory (OOMKilled)"), ""
 	case (code == 137 || code == 143 || run.Terminated()) && j.probeKill(e):
 		e.reason, e.cause, e.words = reason.ProbeFailed, msg.Text("its liveness probe failed"), ""

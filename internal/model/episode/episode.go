@@ -198,18 +198,22 @@ func (j *Judge) succeeded(e Error) bool {
 // gotFurther reports that the program became ready after the error and has not repeated it, or
 // that its next container has run for long without it.
 func (j *Judge) gotFurther(e Error) bool {
-	if e.sporadic() || e.damage() && e.Effect != signature.Fatal {
+	if e.survivesRestart() && e.Effect != signature.Fatal {
 		return false
+	}
+	long := calm
+	if e.sporadic() {
+		long = max(LongCalm, e.patience())
 	}
 	const settled = 30 * time.Second
 	starts := j.marks(e, signature.Start)
-	ready := slices.ContainsFunc(j.marks(e, signature.Ready), func(at logs.At) bool {
+	ready := !e.sporadic() && slices.ContainsFunc(j.marks(e, signature.Ready), func(at logs.At) bool {
 		restarted := at.Stream != e.Stream || slices.ContainsFunc(starts, e.precedes)
 		return e.precedes(at) && (restarted || e.blocks()) && (j.health.Serving && e.Effect == signature.Fatal || j.logs.Age(at) > max(settled, min(e.Pause*repeats, calm)))
 	})
 	return ready || e.Stream.Component != "" && slices.ContainsFunc(j.logs.Of(e.Stream.Program), func(s *logs.Stream) bool {
 		r := s.Result
-		return s != e.Stream && !s.OnHost && s.Component == e.Stream.Component && r.First.After(e.Last) && r.Last.Sub(r.First) >= calm
+		return s != e.Stream && !s.OnHost && s.Component == e.Stream.Component && r.First.After(e.Last) && r.Last.Sub(r.First) >= long
 	})
 }
 
@@ -217,7 +221,7 @@ func (j *Judge) gotFurther(e Error) bool {
 // started again.
 func (j *Judge) rebooted(e Error) bool {
 	h := j.health
-	if e.Stream.Result.ZoneAssumed || !h.Booted.After(e.Last) || e.damage() || h.End.Sub(h.Booted) < minCalm && !h.Serving {
+	if e.Stream.Result.ZoneAssumed || !h.Booted.After(e.Last) || e.survivesRestart() || h.End.Sub(h.Booted) < minCalm && !h.Serving {
 		return false
 	}
 	s := h.Writer(e.Program)

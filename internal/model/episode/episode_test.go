@@ -59,7 +59,10 @@ func TestJudge(t *testing.T) {
 		"a later run became ready":    {log: repeated(runtimeDown, 9*second, 90*second) + kubelet(minute, started) + kubelet(50*second, registered) + kubelet(0, ordinary), want: episode.GotFurther},
 		"a later run has just begun":  {log: repeated(runtimeDown, 9*second, 30*second) + kubelet(5*second, started) + kubelet(0, registered)},
 		"damage outlasts silence":     {log: repeated(runtimeDown, 5*second, 30*minute) + kubelet(0, ordinary), reason: reason.DataCorrupt},
+		"an alarm outlasts a restart": {log: kubelet(90*second, runtimeDown) + kubelet(minute, started) + kubelet(50*second, registered) + kubelet(0, ordinary), reason: reason.NoSpaceAlarm},
+		"bursts on a schedule":        {log: repeated(runtimeDown, 5*second, 137*minute) + repeated(runtimeDown, 5*second, 77*minute) + repeated(runtimeDown, 5*second, 17*minute) + kubelet(0, ordinary)},
 
+		"one failed write long ago":  {log: kubelet(3*time.Hour, diskFull) + kubelet(0, ordinary), reason: reason.DiskFull, want: episode.Silence},
 		"a full disk comes and goes": {log: repeated(diskFull, 5*second, 5*minute) + kubelet(0, ordinary), reason: reason.DiskFull},
 		"df shows room": {log: repeated(diskFull, 5*second, 5*minute) + kubelet(0, ordinary), reason: reason.DiskFull,
 			files: map[string]string{"df-h.txt": roomy}, want: episode.Measured},

@@ -21,6 +21,7 @@ type Error struct {
 	Since       time.Time // of the first occurrence, also in an earlier streak
 	Count       int
 	Pause       time.Duration // the longest between its last occurrences
+	Period      time.Duration // between its streaks, if they come on a schedule
 
 	// What the caller knows of it:
 	Reason    report.Reason
@@ -46,18 +47,26 @@ const (
 func Logged(at logs.At) Error {
 	e := Error{Stream: at.Stream, Program: at.Stat.Program, Effect: at.Stat.Sig.Effect, Line: at.Line, First: at.Time, Last: at.Time, Since: at.Stat.First(), Count: 1}
 	const recent = 32
+	var breaks []time.Duration // between its streaks, the latest first
+	next, seen := at.Time, 1
 	for _, h := range slices.Backward(at.Stat.Hits) {
 		if h.Line >= at.Line || h.Time.IsZero() {
 			continue
 		}
-		pause := e.First.Sub(h.Time)
-		if pause > LongCalm && (at.Stat.Dropped == 0 || e.Count < len(at.Stat.Hits)/2) { // else it is the part that was only counted
-			break
+		pause := next.Sub(h.Time)
+		next, seen = h.Time, seen+1
+		onlyCounted := at.Stat.Dropped > 0 && seen > len(at.Stat.Hits)/2
+		if pause > LongCalm && !onlyCounted {
+			breaks = append(breaks, pause)
 		}
-		if e.Count++; e.Count <= recent {
-			e.Pause = max(e.Pause, pause)
+		if breaks == nil {
+			if e.First, e.Count = h.Time, seen; seen <= recent {
+				e.Pause = max(e.Pause, pause)
+			}
 		}
-		e.First = h.Time
+	}
+	if len(breaks) >= 2 && (breaks[0]-breaks[1]).Abs() < breaks[0]/4 { // it comes on a schedule
+		e.Period = breaks[0]
 	}
 	return e
 }
@@ -84,9 +93,12 @@ func (e Error) is(classes ...reason.Class) bool {
 // damage stays without another word.
 func (e Error) damage() bool { return e.is(reason.Data, reason.Restore) }
 
-// sporadic errors come with the load or with a request, so a restart does not end them.
+// survivesRestart reports a state that is stored: damage, or an alarm of etcd.
+func (e Error) survivesRestart() bool { return e.damage() || e.is(reason.Quota) }
+
+// sporadic errors come with the load or with a request, so a restart alone does not end them.
 func (e Error) sporadic() bool {
-	return e.is(reason.DiskIO, reason.DiskSpace, reason.Memory, reason.Clock) || e.transient() && e.Effect != signature.Routine
+	return e.Period > 0 || e.is(reason.DiskIO, reason.DiskSpace, reason.Memory, reason.Clock) || e.transient() && e.Effect != signature.Routine
 }
 
 func (e Error) transient() bool {
@@ -107,12 +119,14 @@ func (e Error) regular() bool { return e.Count >= 3 && e.Last.Sub(e.First) >= 30
 
 // wouldRepeat reports that silence says something about the error.
 func (e Error) wouldRepeat() bool {
-	return !e.damage() && (e.Retried || e.Effect == signature.Fatal || e.transient() || e.regular())
+	return !e.damage() && (e.Retried || e.Effect == signature.Fatal || e.transient() || e.regular() || e.is(reason.DiskSpace))
 }
 
 // patience is the silence that ends the error.
 func (e Error) patience() time.Duration {
 	switch {
+	case e.Period > 0:
+		return repeats * e.Period
 	case e.sporadic(), e.transient() && !e.regular():
 		return max(LongCalm, min(e.Last.Sub(e.Since), 24*time.Hour))
 	case e.regular():

@@ -184,6 +184,8 @@ func (e *evidence) instances(c report.ComponentName) (out instances) {
 	for _, n := range e.nodes {
 		switch s, meant := n.runs(c); {
 		case !meant:
+		case s.Now().State == health.Up && !s.Observed() && e.outdated(n):
+			out.unknown++
 		case s.Now().State == health.Up:
 			out.up++
 		case s.Broken():
@@ -194,6 +196,12 @@ func (e *evidence) instances(c report.ComponentName) (out instances) {
 		}
 	}
 	return out
+}
+
+// outdated reports that a node's evidence ends well before the reference time.
+func (e *evidence) outdated(n node) bool {
+	now := e.c.AsOf().Time
+	return !now.IsZero() && !n.health.End.IsZero() && now.Sub(n.health.End) > time.Hour
 }
 
 func later(a, b time.Time) time.Time {
@@ -214,17 +222,23 @@ func (n node) see(s *health.Status) analyze.Evidence {
 	return analyze.Evidence{Ref: now.Ref, Excerpt: string(s.Component) + ": " + now.Text.String()}
 }
 
-// kubelets fails if the kubelet of a control plane node was seen stopped or failing at collection.
+// stayedDown reports that the log which shows a component's end goes on for longer than a restart takes.
+func (n node) stayedDown(s *health.Status) bool {
+	run, ok := s.Latest()
+	return ok && run.Log != nil && !s.Now().From.IsZero() && run.Log.Stream.Result.Last.Sub(s.Now().From) > 5*time.Minute
+}
+
+// kubelets fails if the kubelet of a control plane node is stopped or failing.
 func (e *evidence) kubelets() Status {
 	out := Status{Name: report.FunctionKubelets, State: report.FunctionUnknown, Text: "the evidence does not show its state"}
 	up := 0
 	for _, n := range e.nodes {
 		s := n.health.Of(component.Kubelet)
-		hostsPods := n.manifests != nil && n.manifests.ControlPlane()
+		hostsPods := n.manifests != nil && n.manifests.ControlPlane() || n.manifests == nil && n.health.Of(component.APIServer).Expected
 		switch now := s.Now(); {
 		case now.State == health.Up:
 			up++
-		case s.Broken() && s.Expected && hostsPods && (s.Observed() || now.State == health.Failing):
+		case s.Broken() && s.Expected && hostsPods && (s.Observed() || now.State == health.Failing || n.stayedDown(s)):
 			out.State, out.Node, out.Time, out.Evidence = report.FunctionFailing, n.Node, s.Since(), []analyze.Evidence{n.see(s)}
 			out.Text, out.Partial = msg.Sprintf("the kubelet on %s does not work (%s)", n.Name, now.Text), len(e.nodes) > 1
 			return out
