@@ -26,6 +26,7 @@ type Run struct {
 	Last     scan.Line         // its last line, if that was kept
 	Started  bool              // the log shows its start
 	Ready    bool              // it said that it serves or leads
+	ReadyAt  time.Time         // when; zero if not known
 	// Exited says that something else than its own words shows its end: systemd, or the next run.
 	Exited bool
 	// ExitCode and Signal are how systemd saw it end.
@@ -230,7 +231,11 @@ func (r *Run) fill(own func(scan.Line) bool) bool {
 	if i := slices.IndexFunc(res.Fatal, mine); i >= 0 && len(r.tail) == 0 {
 		r.tail = res.Fatal[i : i+1]
 	}
-	r.Ready = slices.ContainsFunc(r.hits(withEffect(signature.Ready)), func(h At) bool { return r.Program.Known() || h.Stat.Sig.By != signature.Kubelet })
+	for _, h := range r.hits(withEffect(signature.Ready)) {
+		if r.Program.Known() || h.Stat.Sig.By != signature.Kubelet {
+			r.Ready, r.ReadyAt = true, h.Time
+		}
+	}
 	if len(r.tail) == 0 {
 		return r.Started && r.Exited || r.Unit != ""
 	}

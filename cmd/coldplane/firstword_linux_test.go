@@ -1,9 +1,11 @@
 package main
 
 import (
+	"path/filepath"
 	"strings"
 	"testing"
 
+	"coldplane/internal/tools/testenv"
 	"coldplane/report"
 )
 
@@ -32,5 +34,29 @@ func TestFilesAlone(t *testing.T) {
 				t.Errorf("exit %d:\n%s", code, out)
 			}
 		})
+	}
+}
+
+// Real inputs on which a release had the first word wrong, in either direction.
+func TestFirstWord(t *testing.T) {
+	plans := t.TempDir()
+	unpack(t, testenv.Shared(t, "plans/roots.tar.zst"), plans)
+	shared := func(name string) string { return testenv.Shared(t, name+".tar.zst") }
+	for _, c := range []struct {
+		args        []string
+		begins, has string
+		code        int
+	}{
+		{[]string{shared("faults/harmless-authorization-config")}, "OK", "", exitOK},
+		{[]string{shared("faults/harmless-three-rolling-restart")}, "OK", "", exitOK},
+		{[]string{shared("threads/e21-talos-ntp-blocked")}, "HIGH", "waiting for time sync", 1},
+		{[]string{shared("threads/e23-k0s-wal-cut-by-full-disk")}, "CRITICAL", "[DIR105", 1},
+		{[]string{filepath.Join(plans, "k3s-stopped"), "--as-of", "2026-12-26T09:35:00Z"}, "HIGH", "k3s.service is enabled but stopped", 1},
+	} {
+		code, out, _ := coldplane(t, append([]string{"analyze"}, c.args...)...)
+		headline, _, _ := strings.Cut(strings.Join(strings.Fields(out), " "), "Control plane:")
+		if code != c.code || !strings.HasPrefix(headline, c.begins) || !strings.Contains(headline, c.has) {
+			t.Errorf("%s: exit %d: %s", c.args[0], code, headline)
+		}
 	}
 }

@@ -264,6 +264,7 @@ func (j *judgement) restarted(e *ending, run health.Run) {
 		j.report(report.High, looping, e, time.Time{})
 	case j.status.Broken() && recent && e.reason != reason.Stopped, many && recent && young && e.reason == reason.LeaseLost && !repaired:
 		j.report(report.Medium, looping, e, time.Time{})
+	case e.reason == reason.Stopped && restarts < j.p.Least("repeats"): // by reboots and maintenance
 	// Restarts in a pod older than a day say nothing of today.
 	case many && (recent || since(j.podCreated(run)) < 24*time.Hour):
 		j.report(report.Medium, over, e, cmp.Or(run.Began(), e.run.EndedAt()))

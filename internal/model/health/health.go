@@ -192,9 +192,17 @@ func (n *Node) Dependency(c report.ComponentName) *Status {
 }
 
 // overtakes reports whether a client's error stopped when this dependency came up. s may be nil.
-func (s *Status) overtakes(t scan.Template) bool {
-	const startUp = 10 * time.Second
-	return s != nil && s.Now().State == Up && t.Last.Time.Before(s.Since().Add(startUp))
+// A dependency that has said it is ready may refuse requests for a while longer.
+func (s *Status) overtakes(t scan.Template, end time.Time) bool {
+	const startUp, warmUp = 10 * time.Second, time.Minute
+	if s == nil || s.Now().State != Up {
+		return false
+	}
+	up := s.Since()
+	if run, ok := s.Latest(); ok && run.Log != nil && run.Log.ReadyAt.After(up) {
+		up = run.Log.ReadyAt
+	}
+	return t.Last.Time.Before(up.Add(startUp)) || t.Last.Time.Before(up.Add(warmUp)) && end.Sub(t.Last.Time) > 2*leaseRetry
 }
 
 // Unidentified stands for the program of a log that nothing identifies.
@@ -239,7 +247,7 @@ func (e *evidence) status(c report.ComponentName, by signature.Emitter, n *Node)
 	if run, ok := s.Latest(); ok && !run.Ended() {
 		prev, ok := s.LastEnded()
 		if run.Log != nil {
-			s.Errors = slices.DeleteFunc(ongoing(run.Log, e.until(run)), n.Dependency(c).overtakes)
+			s.Errors = slices.DeleteFunc(ongoing(run.Log, e.until(run)), func(t scan.Template) bool { return n.Dependency(c).overtakes(t, e.until(run)) })
 		}
 		s.Repaired = ok && e.repaired(s, prev)
 		s.Restarting = ok && prev.Crashed() && !e.ready(s) && !s.Repaired && !e.recovered(s, run, prev)

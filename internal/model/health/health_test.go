@@ -2,6 +2,7 @@ package health_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -128,6 +129,18 @@ func TestLostLeaseIsRepairedOnlyWithoutErrors(t *testing.T) {
 			run{began: 30 * time.Second, ended: time.Second, lines: []string{standby, last}})
 		if got := s.health(t).Of(component.ControllerManager).Repaired; got != want {
 			t.Errorf("after %q: repaired is %t", last, got)
+		}
+	}
+}
+
+// An API server may take half a minute from its start until its clients get through.
+func TestClientIsUpOnceItsErrorsStopWithTheAPIServersStart(t *testing.T) {
+	const refused = "E error retrieving resource lock: dial tcp 10.0.0.11:6443: connect: connection refused"
+	for last, want := range map[time.Duration]health.State{85 * time.Second: health.Up, time.Second: health.Failing} {
+		s := newScene().ready().runs(component.APIServer, run{began: 2 * time.Minute, ended: 90 * time.Second, lines: []string{serving}}).
+			runs(component.ControllerManager, run{began: 5 * time.Minute, ended: last, lines: slices.Repeat([]string{refused}, 60)})
+		if now := s.health(t).Of(component.ControllerManager).Now(); now.State != want {
+			t.Errorf("last error %s ago: %s (%s), want %s", last, now.State, now.Text, want)
 		}
 	}
 }

@@ -272,9 +272,9 @@ func (e *evidence) repaired(s *Status, prev Run) bool {
 	}
 	switch class := reason.ClassOf(w.Reason); s.Component {
 	case component.APIServer:
-		return slices.Contains([]reason.Class{reason.Unavailable, reason.Credential, reason.Config}, class)
+		return class.NamesCause() && class != reason.DiskSpace || class == reason.Unavailable || class == reason.Credential
 	case component.Etcd:
-		return class == reason.Config || class == reason.Data
+		return class.NamesCause() && class != reason.DiskSpace
 	default:
 		run, _ := s.Latest()
 		return lostLease(w) && run.Log != nil && e.competes(run) || class == reason.Unavailable && !lostLease(w) ||
@@ -287,13 +287,14 @@ func lostLease(w *logs.LastWords) bool {
 	return w.Reason == reason.LeaseLost || w.Signature != nil && w.Signature.Reason == reason.LeaseLost
 }
 
-// competes reports that a client leads, or stands by without an error. One that cannot get at
-// its lease says so every few seconds.
+// leaseRetry is how soon a client that cannot get at its lease says so again.
+const leaseRetry = 5 * time.Second
+
+// competes reports that a client leads, or stands by without an error.
 func (e *evidence) competes(run Run) bool {
-	const retry = 5 * time.Second
 	end := e.until(run)
-	return run.Log.Ready || end.Sub(run.Began()) > retry && !slices.ContainsFunc(run.Log.Errors, func(t scan.Template) bool {
-		return t.Last.Level != 'W' && end.Sub(t.Last.Time) <= retry
+	return run.Log.Ready || end.Sub(run.Began()) > leaseRetry && !slices.ContainsFunc(run.Log.Errors, func(t scan.Template) bool {
+		return t.Last.Level != 'W' && end.Sub(t.Last.Time) <= leaseRetry
 	})
 }
 
