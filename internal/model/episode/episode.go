@@ -2,7 +2,7 @@
 //
 // An error is over when something later shows so: the same operation succeeding, a run that got
 // further, a new boot, a measurement that contradicts it, or a log that goes on without it for much
-// longer than it used to repeat. Damage that it left is not over. No other code has a cut-off for this.
+// longer than it used to repeat. Damage that it left is not over.
 package episode
 
 import (
