@@ -201,6 +201,9 @@ func (j *Judge) gotFurther(e Error) bool {
 	if e.survivesRestart() && e.Effect != signature.Fatal {
 		return false
 	}
+	if s := j.health.Writer(e.Program); s != nil && s.Repaired && e.Effect == signature.Fatal && s.Started().After(e.Last) {
+		return true // also a standby, which never says that it is ready
+	}
 	long := calm
 	if e.sporadic() {
 		long = max(LongCalm, e.patience())

@@ -22,6 +22,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -191,11 +192,23 @@ func (n *Node) Dependency(c report.ComponentName) *Status {
 	return nil
 }
 
-// overtakes reports whether a client's error stopped when this dependency came up. s may be nil.
+// outlived reports whether a component's error is from before what it depends on worked again:
+// that came up since, or the API server was ready at collection and the error was not repeated when due.
+func (n *Node) outlived(c report.ComponentName, t scan.Template, end time.Time) bool {
+	for s := n.Dependency(c); s != nil; s = n.Dependency(s.Component) {
+		if s.overtakes(t, end) {
+			return true
+		}
+	}
+	pause := t.Last.Time.Sub(t.First.Time) / time.Duration(max(t.Count-1, 1))
+	return n.Serving && n.Dependency(c) != nil && end.Sub(t.Last.Time) > pause+leaseRetry && reason.ClassOf(logs.Classify(t.Last.Text())) == reason.Unavailable
+}
+
+// overtakes reports whether a client's error stopped when this dependency came up.
 // A dependency that has said it is ready may refuse requests for a while longer.
 func (s *Status) overtakes(t scan.Template, end time.Time) bool {
 	const startUp, warmUp = 10 * time.Second, time.Minute
-	if s == nil || s.Now().State != Up {
+	if s.Now().State != Up {
 		return false
 	}
 	up := s.Since()
@@ -247,7 +260,7 @@ func (e *evidence) status(c report.ComponentName, by signature.Emitter, n *Node)
 	if run, ok := s.Latest(); ok && !run.Ended() {
 		prev, ok := s.LastEnded()
 		if run.Log != nil {
-			s.Errors = slices.DeleteFunc(ongoing(run.Log, e.until(run)), func(t scan.Template) bool { return n.Dependency(c).overtakes(t, e.until(run)) })
+			s.Errors = slices.DeleteFunc(ongoing(run.Log, e.until(run)), func(t scan.Template) bool { return n.outlived(c, t, e.until(run)) })
 		}
 		s.Repaired = ok && e.repaired(s, prev)
 		s.Restarting = ok && prev.Crashed() && !e.ready(s) && !s.Repaired && !e.recovered(s, run, prev)

@@ -115,6 +115,7 @@ func TestState(t *testing.T) {
 		"a standby that got SIGTERM":      {restarted("2 Error", standby), controllers, health.Up},
 		"after a power cut":               {restarted("255 Unknown", forbidden), controllers, health.Up},
 		"a leader that is a standby now":  {restarted("1 Error", forbidden, leaseLost), controllers, health.Up},
+		"its port was still in use":       {restarted("1 Error", `E "command failed" err="listen tcp 127.0.0.1:10257: bind: address already in use"`), controllers, health.Up},
 		"a panic has the code of SIGTERM": {restarted("2 Error", "panic: runtime error: invalid memory address", "goroutine 1 [running]:"), controllers, health.Failing},
 	} {
 		if now := c.scene.health(t).Of(c.of).Now(); now.State != c.want {
@@ -136,7 +137,7 @@ func TestLostLeaseIsRepairedOnlyWithoutErrors(t *testing.T) {
 // An API server may take half a minute from its start until its clients get through.
 func TestClientIsUpOnceItsErrorsStopWithTheAPIServersStart(t *testing.T) {
 	const refused = "E error retrieving resource lock: dial tcp 10.0.0.11:6443: connect: connection refused"
-	for last, want := range map[time.Duration]health.State{85 * time.Second: health.Up, time.Second: health.Failing} {
+	for last, want := range map[time.Duration]health.State{85 * time.Second: health.Up, 9 * time.Second: health.Up, time.Second: health.Failing} {
 		s := newScene().ready().runs(component.APIServer, run{began: 2 * time.Minute, ended: 90 * time.Second, lines: []string{serving}}).
 			runs(component.ControllerManager, run{began: 5 * time.Minute, ended: last, lines: slices.Repeat([]string{refused}, 60)})
 		if now := s.health(t).Of(component.ControllerManager).Now(); now.State != want {

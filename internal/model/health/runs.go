@@ -277,7 +277,7 @@ func (e *evidence) repaired(s *Status, prev Run) bool {
 		return class.NamesCause() && class != reason.DiskSpace
 	default:
 		run, _ := s.Latest()
-		return lostLease(w) && run.Log != nil && e.competes(run) || class == reason.Unavailable && !lostLease(w) ||
+		return (lostLease(w) || class.NamesCause()) && run.Log != nil && e.competes(run) || class == reason.Unavailable && !lostLease(w) ||
 			class == reason.Credential && run.Log != nil && e.until(run).Sub(run.Began()) > 15*time.Second && e.competes(run)
 	}
 }
