@@ -37,8 +37,11 @@ func identifies(path []string) bool {
 	return containsField("apiVersion kind metadata.name metadata.namespace", strings.Join(path, "."))
 }
 
+const proxyHost = `(?:[\w.-]+|\[[0-9a-fA-F:]+\])`
+
 var (
-	proxyAddress = lazyregexp.New(`^(?:(?:https?|socks5h?)://)?(?:[\w.-]+|\[[0-9a-fA-F:]+\])(?::\d+)?/?$`)
+	// A bare word could as well be a secret: an address has a scheme or a port.
+	proxyAddress = lazyregexp.New(`^(?:(?:https?|socks5h?)://` + proxyHost + `(?::\d+)?|` + proxyHost + `:\d+)/?$`)
 	hostList     = lazyregexp.New(`^[\w.:/*\[\]-]*(?:, ?[\w.:/*\[\]-]*)*$`)
 )
 
