@@ -83,6 +83,9 @@ func (c *Cluster) Close() error {
 	return c.site.Close()
 }
 
+// Shared returns where the lab finds a file of the directory that all nodes have as $shared.
+func (c *Cluster) Shared(name string) string { return filepath.Join(c.site.Dir, "shared", name) }
+
 // Node returns the node of that name, or nil.
 func (c *Cluster) Node(name string) *node.Node {
 	for _, n := range c.Nodes {
@@ -122,7 +125,7 @@ func (c *Cluster) assemble(ctx context.Context, store imageStore, disk func(name
 	if err != nil {
 		return err
 	}
-	shared, script := filepath.Join(c.site.Dir, "shared"), filepath.Join(c.site.Dir, "functions.sh")
+	shared, script := c.Shared(""), filepath.Join(c.site.Dir, "functions.sh")
 	if err := errors.Join(os.Mkdir(shared, 0o755), os.WriteFile(script, []byte(functions), 0o644)); err != nil {
 		return err
 	}
@@ -148,7 +151,12 @@ func (c *Cluster) assemble(ctx context.Context, store imageStore, disk func(name
 		if err != nil {
 			return err
 		}
-		n.Mounts = mounts
+		n.Mounts = maps.Clone(mounts)
+		if c.settings.SpareDisk {
+			if n.Mounts["/run/lab/spare"], err = n.AddDisk(ctx); err != nil {
+				return err
+			}
+		}
 		c.Nodes = append(c.Nodes, n)
 	}
 	return nil

@@ -46,6 +46,9 @@ type Options struct {
 	// PreviousMinor creates the cluster one minor version back. Its nodes have the images
 	// of the lab's version too, and its programs in /run/lab/next.
 	PreviousMinor bool `json:"previousMinor"`
+
+	// SpareDisk gives each node a small, empty disk at /run/lab/spare.
+	SpareDisk bool `json:"spareDisk"`
 }
 
 const endpoint = "api.lab.test"

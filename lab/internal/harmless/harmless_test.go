@@ -21,14 +21,14 @@ func TestPlanFollowsTheSeedAndTheEventsLimits(t *testing.T) {
 			t.Fatalf("seed %d gives two plans", seed)
 		}
 		for _, s := range all {
-			for i, st := range s.steps {
+			for i, st := range s.Steps {
 				count, drawn[st.Event] = count+1, true
-				repeated := slices.ContainsFunc(s.steps[:i], func(earlier step) bool { return earlier.Event == st.Event })
-				if repeated || st.First && i > 0 || st.Cluster != "" && st.Cluster != s.kind {
-					t.Errorf("seed %d: %s is step %d on a cluster of %s", seed, st.name(), i, s.kind)
+				repeated := slices.ContainsFunc(s.Steps[:i], func(earlier step) bool { return earlier.Event == st.Event })
+				if repeated || st.First && i > 0 || st.Cluster != "" && st.Cluster != s.Kind {
+					t.Errorf("seed %d: %s is step %d on a cluster of %s", seed, st.Dir(), i, s.Kind)
 				}
-				if st.delay < minDelay || st.delay > 5*time.Minute {
-					t.Errorf("seed %d: %s has a delay of %s", seed, st.name(), st.delay)
+				if st.delay < MinDelay || st.delay > 5*time.Minute {
+					t.Errorf("seed %d: %s has a delay of %s", seed, st.Dir(), st.delay)
 				}
 			}
 		}

@@ -2,25 +2,19 @@ package harmless
 
 import (
 	"fmt"
-	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"time"
 
 	"coldplane/lab/internal/cluster"
+	"coldplane/lab/internal/series"
 )
 
-const (
-	seriesLength = 6
-	minDelay     = 5 * time.Second
-)
+const seriesLength = 6
 
-// A series is the events that follow each other on one cluster.
-type series struct {
-	kind  cluster.Kind
-	steps []step
-}
+// MinDelay is the shortest time between a cluster's recovery and the collection.
+const MinDelay = 5 * time.Second
 
 // A step is one event and the collection after it.
 type step struct {
@@ -30,7 +24,7 @@ type step struct {
 	delay    time.Duration // from the moment when the cluster works again
 }
 
-func (s step) name() string {
+func (s step) Dir() string {
 	name := fmt.Sprintf("%02d-%s", s.number, s.Name)
 	if s.it != "" {
 		name += "-" + strings.ReplaceAll(s.it, "/", "-")
@@ -39,34 +33,33 @@ func (s step) name() string {
 }
 
 // plan draws count steps. Events are dealt from shuffled decks, so that all come up about equally
-// often. Delays are uniform on a logarithmic scale, because the first minute is the hard one.
-func plan(events []*Event, seed uint64, count int, maxDelay time.Duration) []series {
+// often.
+func plan(events []*Event, seed uint64, count int, maxDelay time.Duration) []series.Series[step] {
 	random := rand.New(rand.NewPCG(seed, 0))
-	var all []series
+	var all []series.Series[step]
 	var deck []*Event
 	for number := 1; number <= count; {
-		s := series{kind: []cluster.Kind{cluster.One, cluster.Three}[random.IntN(2)]}
-		for number <= count && len(s.steps) < seriesLength {
-			if s.next(deck) < 0 {
+		s := series.Series[step]{Kind: []cluster.Kind{cluster.One, cluster.Three}[random.IntN(2)]}
+		for number <= count && len(s.Steps) < seriesLength {
+			if next(s, deck) < 0 {
 				for _, i := range random.Perm(len(events)) {
 					deck = append(deck, events[i])
 				}
 			}
-			i := s.next(deck)
+			i := next(s, deck)
 			if i < 0 {
 				break
 			}
-			nodes := s.kind.Nodes()
+			nodes := s.Kind.Nodes()
 			st := step{Event: deck[i], number: number, node: nodes[random.IntN(len(nodes))]}
 			if len(st.For) > 0 {
 				st.it = st.For[random.IntN(len(st.For))]
 			}
-			stretch := math.Pow(float64(maxDelay)/float64(minDelay), random.Float64())
-			st.delay = time.Duration(float64(minDelay) * stretch).Round(time.Second)
-			s.steps, deck = append(s.steps, st), slices.Delete(deck, i, i+1)
+			st.delay = series.Delay(random, MinDelay, maxDelay)
+			s.Steps, deck = append(s.Steps, st), slices.Delete(deck, i, i+1)
 			number++
 		}
-		if len(s.steps) > 0 {
+		if len(s.Steps) > 0 {
 			all = append(all, s)
 		}
 	}
@@ -74,11 +67,11 @@ func plan(events []*Event, seed uint64, count int, maxDelay time.Duration) []ser
 }
 
 // next returns the position in a deck of the event that continues the series, or -1.
-func (s *series) next(deck []*Event) int {
+func next(s series.Series[step], deck []*Event) int {
 	fits := func(e *Event) bool {
-		return (e.Cluster == "" || e.Cluster == s.kind) && !slices.ContainsFunc(s.steps, func(st step) bool { return st.Event == e })
+		return (e.Cluster == "" || e.Cluster == s.Kind) && !slices.ContainsFunc(s.Steps, func(st step) bool { return st.Event == e })
 	}
-	if i := slices.IndexFunc(deck, func(e *Event) bool { return e.First && fits(e) }); i >= 0 && len(s.steps) == 0 {
+	if i := slices.IndexFunc(deck, func(e *Event) bool { return e.First && fits(e) }); i >= 0 && len(s.Steps) == 0 {
 		return i
 	}
 	return slices.IndexFunc(deck, func(e *Event) bool { return !e.First && fits(e) })

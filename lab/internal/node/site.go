@@ -73,14 +73,7 @@ func (s *Site) Close() error {
 // have, and starts as a copy of these directories, each laid over the one before.
 func (s *Site) Add(ctx context.Context, name, address string, contents ...string) (*Node, error) {
 	n := &Node{Name: name, Address: address, site: s, dir: filepath.Join(s.Dir, name)}
-	if err := os.MkdirAll(n.Path("/"), 0o755); err != nil {
-		return nil, err
-	}
-	disk := filepath.Join(n.dir, "disk")
-	if err := command.Run(ctx, "mkfs.ext4", "-q", "-O", "^has_journal", disk, "20G"); err != nil {
-		return nil, err
-	}
-	if err := command.Run(ctx, "mount", "-o", "loop,discard,noinit_itable", disk, n.Path("/")); err != nil {
+	if err := mountDisk(ctx, n.Path("/"), "20G"); err != nil {
 		return nil, err
 	}
 	for _, dir := range contents {
@@ -90,6 +83,24 @@ func (s *Site) Add(ctx context.Context, name, address string, contents ...string
 	}
 	s.nodes = append(s.nodes, n)
 	return n, nil
+}
+
+// AddDisk makes a disk that is small enough to be filled with files, and returns where it is mounted.
+func (n *Node) AddDisk(ctx context.Context) (string, error) {
+	dir := filepath.Join(n.dir, "spare")
+	return dir, mountDisk(ctx, dir, "1G", "-N", "2048")
+}
+
+// mountDisk makes a file system in a file beside dir, and mounts it there.
+func mountDisk(ctx context.Context, dir, size string, options ...string) error {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return err
+	}
+	disk := dir + ".disk"
+	if err := command.Run(ctx, "mkfs.ext4", append(options, "-q", "-O", "^has_journal", disk, size)...); err != nil {
+		return err
+	}
+	return command.Run(ctx, "mount", "-o", "loop,discard,noinit_itable", disk, dir)
 }
 
 func copyTree(ctx context.Context, from, to string) error {

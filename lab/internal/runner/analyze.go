@@ -3,7 +3,6 @@ package runner
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -27,17 +26,17 @@ func Collect(ctx context.Context, c *cluster.Cluster, dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	bundle := func(n *node.Node) string { return filepath.Join(dir, n.Name+".tar.zst") }
 	return c.Each(func(n *node.Node) error {
 		if !n.On() {
 			return nil
 		}
 		// At its usual priority, collecting would starve on a busy host.
-		const file = "/tmp/bundle.tar.zst"
-		if _, err := n.Run(ctx, "coldplane collect --quiet --low-priority=false -o "+file); err != nil {
+		// The node's disk may be full, so the bundle goes to the directory that the nodes share.
+		name := n.Name + ".tar.zst"
+		if _, err := n.Run(ctx, cluster.Script("TMPDIR=/run coldplane collect --quiet --low-priority=false -o $shared/"+name)); err != nil {
 			return err
 		}
-		return errors.Join(n.Save(ctx, file, bundle(n)), os.Remove(n.Path(file)))
+		return command.Run(ctx, "mv", c.Shared(name), filepath.Join(dir, name))
 	})
 }
 

@@ -14,6 +14,7 @@ import (
 // A Report is what the lab reads of coldplane's JSON report, and the text report beside it.
 type Report struct {
 	Verdict struct {
+		State    string
 		Incident string
 		Control  string
 		Headline string
@@ -26,7 +27,7 @@ type Report struct {
 
 // A Finding is one finding of a report.
 type Finding struct {
-	ID, Rule, Severity, Kind, Reason, Node, Subject, Message string
+	ID, Rule, Severity, Kind, Reason, Component, Node, Subject, Message string
 
 	Args    json.RawMessage
 	EndedAt string

@@ -1,0 +1,131 @@
+# What the ways of breaking use. Each change notes how it is undone, and repair undoes all in reverse.
+undo_dir=/run/lab/undo
+address=$(hostname -I | cut -d' ' -f1)
+api() { kubectl --kubeconfig $shared/super-admin.conf --server https://$address:6443 --request-timeout 20s "$@"; }
+
+undo() { mkdir -p $undo_dir && echo "$*" >>$undo_dir/steps; }
+repair() {
+	[ -e $undo_dir/steps ] || return 0
+	local step
+	while step=$(tail -n 1 $undo_dir/steps) && [ -n "$step" ]; do
+		(eval "$step") || return
+		sed -i '$d' $undo_dir/steps
+	done
+	rm -r $undo_dir
+}
+
+# keep FILE notes the content, owner and mode of a file, or that there is none.
+keep() {
+	if [ ! -e "$1" ]; then undo "rm -f $1" && return; fi
+	mkdir -p $undo_dir
+	local copy
+	copy=$(mktemp -p $undo_dir) && cat "$1" >"$copy"
+	undo "cat $copy >$1 && chown $(stat -Lc %u:%g "$1") $1 && chmod $(stat -Lc %a "$1") $1"
+}
+change() { keep "$1" && edit "$1" "$2"; }
+
+# restart PROGRAM ends a program, and does not wait until it is back.
+restart() {
+	if ! is_pod "$1"; then systemctl daemon-reload && { systemctl reset-failed "$1" || true; } && systemctl restart --no-block "$1" && return; fi
+	pkill -x "${1:0:15}" || return 0
+	timeout 8 pidwait -x "${1:0:15}" || pkill -KILL -x "${1:0:15}" || true
+}
+
+# restarting PROGRAM COMMAND... makes a change that the program notices only when it starts.
+restarting() { undo "restart $1" && "${@:2}" && restart "$1"; }
+
+# reconfigure PROGRAM FILE EXPRESSION edits a program's manifest or another of its files.
+reconfigure() { if [[ $2 = $manifests/* ]]; then change "$2" "$3"; else restarting "$1" change "$2" "$3"; fi; }
+
+# in_container PROGRAM YAML adds a field to the container of a static pod.
+in_container() { change "$manifests/$1.yaml" "s|^    image: .*|&\n    $2|"; }
+
+# drop_in UNIT NAME SETTING adds a drop-in and restarts the unit.
+drop_in() {
+	local file=/etc/systemd/system/$1.service.d/$2.conf
+	mkdir -p "${file%/*}"
+	undo "restart $1" && keep "$file"
+	printf '[Service]\n%s\n' "$3" >"$file"
+	restart "$1"
+}
+
+# in_runtime TOML adds to containerd's configuration.
+in_runtime() { undo restart containerd && keep /etc/containerd/config.toml && printf '%b\n' "$1" >>/etc/containerd/config.toml && restart containerd; }
+
+# recreate PROGRAM removes a pod's sandbox, as a reboot does.
+recreate() {
+	sleep 5
+	undo "restart $1"
+	timeout 30 crictl pods -q --name "^$1-" | xargs -r timeout 30 crictl rmp --force || true
+	restart "$1"
+}
+
+# filter TABLE HOOKS RULE adds a packet filter rule.
+filter() {
+	local hook
+	nft add table inet "$1" && undo "nft delete table inet $1 2>/dev/null || true"
+	for hook in ${2//,/ }; do
+		nft add chain inet "$1" "$hook" "{ type filter hook $hook priority 0; }"
+		nft add rule inet "$1" "$hook" "$3"
+	done
+}
+
+# haproxy_at PORT LINES starts a proxy on this node, in place of an earlier one at that port.
+haproxy_at() {
+	systemctl stop "haproxy-$1" 2>/dev/null || true
+	printf 'global\n maxconn 500\ndefaults\n timeout connect 2s\n timeout client 1h\n timeout server 1h\nlisten front\n bind :%s\n %b\n' "$1" "$2" >"/run/haproxy-$1.cfg"
+	systemd-run --quiet --collect --unit "haproxy-$1" /usr/sbin/haproxy -db -f "/run/haproxy-$1.cfg"
+	undo "systemctl stop haproxy-$1 2>/dev/null || true"
+}
+
+# create reads objects, and creates them until the repair.
+create() {
+	mkdir -p $undo_dir
+	local file
+	file=$(mktemp -p $undo_dir) && cat >"$file"
+	api create -f "$file" && undo "api delete --ignore-not-found -f $file"
+}
+
+# remove KIND NAME deletes an object until the repair.
+remove() {
+	mkdir -p $undo_dir
+	local file
+	file=$(mktemp -p $undo_dir) && api get "$1" "$2" -o yaml | sed '/^  resourceVersion:/d; /^  uid:/d' >"$file"
+	api delete "$1" "$2" && undo "api delete --ignore-not-found -f $file && api create -f $file"
+}
+
+# own_disk PROGRAM DIRECTORY moves a directory to the spare disk.
+own_disk() {
+	undo "restart $1; paused $1 from_own_disk $2"
+	paused "$1" to_own_disk "$2"
+	restart "$1"
+}
+to_own_disk() { cp -a "$1/." /run/lab/spare && mount --bind /run/lab/spare "$1" && umount /run/lab/spare; }
+from_own_disk() { mount --bind "$1" /run/lab/spare && umount --lazy "$1" && find "$1" -mindepth 1 -delete && cp -a /run/lab/spare/. "$1" && find /run/lab/spare -mindepth 1 -delete; }
+
+# paused PROGRAM COMMAND... runs a command while a program does not run.
+paused() {
+	if is_pod "$1"; then systemctl kill --signal STOP kubelet && restart "$1"; else systemctl stop "$1"; fi
+	local status=0
+	"${@:2}" || status=$?
+	if is_pod "$1"; then systemctl kill --signal CONT kubelet; else systemctl start --no-block "$1"; fi
+	return $status
+}
+
+# fill DIRECTORY takes every free block of its file system.
+fill() {
+	undo "rm -f $1/.filler*"
+	local size n=0
+	for size in 1G 64M 4M 256K 16K 4K; do while fallocate -l $size "$1/.filler$((n += 1))" 2>/dev/null; do :; done; done
+}
+
+# functions_work succeeds if all works that users of the cluster would notice, as seen from this node.
+functions_work() {
+	kubectl() { timeout 10 /usr/bin/kubectl "$@"; }
+	local now
+	now=$(date +%s)
+	healthy && settled && renewed kube-node-lease "$HOSTNAME" $((now - 25)) &&
+		renewed kube-system kube-controller-manager $((now - 12)) && renewed kube-system kube-scheduler $((now - 12)) &&
+		kubectl get --raw "/api/v1/nodes/$HOSTNAME/proxy/healthz" && kubectl api-resources >/dev/null &&
+		kubectl create configmap check --dry-run=server
+}

@@ -1,0 +1,89 @@
+package faults
+
+import (
+	"os/exec"
+	"reflect"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"coldplane/lab/internal/runner"
+)
+
+func mustLoad(t *testing.T) (ways, decoys []*Way) {
+	t.Helper()
+	ways, decoys, err := loadWays()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return ways, decoys
+}
+
+func TestWaysAreValid(t *testing.T) {
+	ways, decoys := mustLoad(t)
+	scripts := []string{inventory, breaking}
+	for _, w := range append(decoys, ways...) {
+		scripts = append(scripts, w.Each, w.Prepare, w.Break)
+		answers := []Answer{w.Answer}
+		if w.Cases != nil || w.Decoy {
+			answers = nil
+		}
+		for _, a := range w.Cases {
+			answers = append(answers, a)
+		}
+		for _, a := range answers {
+			if _, err := regexp.Compile(a.How + strings.Join(a.Thing, "")); err != nil || a.How == "" || len(a.Thing) == 0 {
+				t.Errorf("%s has no usable answer: %v", w.Name, err)
+			}
+		}
+	}
+	if out, err := exec.Command("bash", "-nc", strings.Join(scripts, "\n")).CombinedOutput(); err != nil {
+		t.Errorf("%v: %s", err, out)
+	}
+}
+
+func TestPlanDrawsEveryWayEquallyOften(t *testing.T) {
+	ways, decoys := mustLoad(t)
+	all := plan(ways, decoys, 7, 2*len(ways), 5*time.Minute)
+	if !reflect.DeepEqual(all, plan(ways, decoys, 7, 2*len(ways), 5*time.Minute)) {
+		t.Fatal("one seed gives two plans")
+	}
+	drawn := map[string]int{}
+	for _, s := range all {
+		for _, st := range s.Steps {
+			drawn[st.faults[0].Name]++
+			if st.delay < MinDelay || st.delay > 5*time.Minute {
+				t.Errorf("%s has a delay of %s", st.Dir(), st.delay)
+			}
+		}
+	}
+	for _, w := range ways {
+		if drawn[w.Name] != 2 {
+			t.Errorf("%s was drawn %d times", w.Name, drawn[w.Name])
+		}
+	}
+}
+
+func TestJudge(t *testing.T) {
+	ways, _ := mustLoad(t)
+	dropped := record{Broken: true, Faults: []change{{Way: "dropped", Dependency: "program=etcd port=2379"}}}
+	for _, c := range []struct {
+		text, state string
+		want        Outcome
+	}{
+		{"CRITICAL  A firewall drops packets to\n  127.0.0.1:2379 [NED101]\nControl plane: down", "cause", Right},
+		{"CRITICAL  A firewall drops packets\nEvidence\n  port 2379", "cause", Wrong},
+		{"CRITICAL  A firewall drops packets to port 23790", "cause", Wrong},
+		{"CRITICAL  Nothing listens on port 2379", "cause", Wrong},
+		{"CRITICAL  etcd quorum is lost", "symptoms", NotFound},
+		{"OK  No problems found", "healthy", Missed},
+	} {
+		r := &runner.Report{Text: c.text}
+		r.Verdict.State, r.Verdict.Incident = c.state, "ongoing"
+		got := judge("", dropped, r, ways)
+		if got.Outcome != c.want || (Results{got}.Check() == nil) != (c.want == Right) {
+			t.Errorf("%q is %s, want %s", c.text, got.Outcome, c.want)
+		}
+	}
+}

@@ -1,0 +1,84 @@
+// Package faults is a campaign that breaks what a control plane depends on. It lists the
+// dependencies from the running system, and knows nothing of coldplane's model.
+package faults
+
+import (
+	_ "embed"
+	"maps"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/yaml"
+)
+
+var (
+	//go:embed ways.yaml
+	waysFile []byte
+	//go:embed inventory.sh
+	inventory string
+	//go:embed breaking.sh
+	breaking string
+)
+
+// A Way is one way to break something.
+type Way struct {
+	Name    string `json:"name"`
+	Decoy   bool   `json:"decoy"`   // it changes something and breaks nothing
+	Each    string `json:"each"`    // prints the dependencies that it fits
+	Prepare string `json:"prepare"` // leaves the cluster working
+	Break   string `json:"break"`
+	Answer
+	// Cases replace the answer for a dependency that has the key among its values.
+	Cases map[string]Answer `json:"cases"`
+}
+
+// An Answer is what a headline must say, as regular expressions that ignore case.
+// ${name} is a value of the dependency, and ${base} the last element of its path or file.
+type Answer struct {
+	Thing []string `json:"thing"` // all of them name what is broken
+	How   string   `json:"how"`
+}
+
+func loadWays() (ways, decoys []*Way, err error) {
+	var all []*Way
+	err = yaml.UnmarshalStrict(waysFile, &all)
+	for _, w := range all {
+		if w.Decoy {
+			decoys = append(decoys, w)
+		} else {
+			ways = append(ways, w)
+		}
+	}
+	return ways, decoys, err
+}
+
+// A dependency is a line of the inventory, such as "program=etcd path=/var/lib/etcd".
+type dependency string
+
+func (d dependency) values() map[string]string {
+	values := map[string]string{}
+	for field := range strings.FieldsSeq(string(d)) {
+		name, value, _ := strings.Cut(field, "=")
+		values[name] = value
+	}
+	values["base"] = path.Base(values["path"] + values["file"])
+	return values
+}
+
+// answer returns what a headline must say when the dependency is broken in this way.
+func (w *Way) answer(d dependency) Answer {
+	values, a := d.values(), w.Answer
+	for key, other := range w.Cases {
+		if slices.Contains(slices.Collect(maps.Values(values)), key) {
+			a = other
+		}
+	}
+	a.Thing = slices.Clone(a.Thing)
+	for i, pattern := range a.Thing {
+		a.Thing[i] = os.Expand(pattern, func(name string) string { return regexp.QuoteMeta(values[name]) })
+	}
+	return a
+}
