@@ -4,10 +4,13 @@ package collect
 
 import (
 	"context"
+	"encoding/base64"
+	"fmt"
 	"path"
 	"slices"
 	"strings"
 
+	"coldplane/bundle/archive"
 	"coldplane/bundle/redact"
 	"coldplane/internal/evidence/distro"
 	"coldplane/internal/text/lazyregexp"
@@ -146,4 +149,13 @@ func (r *run) secret(ctx context.Context, s *sink, p string) {
 		return
 	}
 	list(p)
+}
+
+// asDynamicCert keeps the certificates of the Secret that k3s and RKE2 cache, and nothing else of it.
+func asDynamicCert(b []byte) ([]byte, archive.Treatment, string) {
+	certs := publicBlocks(distro.DynamicCertPEM(b))
+	if len(certs) == 0 {
+		return nil, archive.Dropped, "not-pem"
+	}
+	return fmt.Appendf(nil, `{"data":{"tls.crt":%q}}`, base64.StdEncoding.EncodeToString(certs)), archive.Redacted, "public-part"
 }

@@ -136,6 +136,8 @@ var pemName = lazyregexp.New(`\.(crt|cer|cert|der|pem|key|pub|csr|ca|ca-bundle)$
 func asPKI(s *sink, abs string, fi fs.FileInfo, b []byte) ([]byte, archive.Treatment, string) {
 	head := b[:min(len(b), 8192)]
 	switch {
+	case path.Base(abs) == distro.DynamicCert:
+		return asDynamicCert(b)
 	case bytes.Contains(head, []byte("-----BEGIN ")):
 		return asPEM(s, abs, fi, b)
 	case kindLine.Match(head):
@@ -147,7 +149,7 @@ func asPKI(s *sink, abs string, fi fs.FileInfo, b []byte) ([]byte, archive.Treat
 }
 
 var (
-	kindLine       = lazyregexp.New(`(?m)^kind:|"kind"\s*:`)
+	kindLine       = lazyregexp.New(`(?m)(?:^|[{,] ?)kind:|"kind"\s*:`)
 	encryptionKind = lazyregexp.New(`kind"?\s*:\s*"?EncryptionConfig`)
 )
 

@@ -28,7 +28,7 @@ import (
 
 const probeTimeout = 3 * time.Second
 
-// probe tries the endpoint, each API server and each etcd member.
+// probe tries the endpoint, each API server, each etcd member and what else the components dial.
 func (r *run) probe(ctx context.Context, s *sink) error {
 	ts := r.targets()
 	if len(ts) == 0 {
@@ -47,7 +47,9 @@ func (r *run) probe(ctx context.Context, s *sink) error {
 					s.fail(ts[i].URL, fmt.Errorf("internal error: %v", p))
 				}
 			}()
-			if ts[i].Name == "etcd" {
+			if addr, ok := strings.CutPrefix(ts[i].URL, "tcp://"); ok {
+				ts[i].Rungs = append(ts[i].Rungs, l.tcp(ctx, addr))
+			} else if ts[i].Name == "etcd" {
 				l.etcd(ctx, &ts[i], etcdTLS)
 			} else {
 				l.api(ctx, &ts[i], r.apiTLS(apiCert, strings.TrimPrefix(ts[i].URL, "https://")))
@@ -84,6 +86,11 @@ func (r *run) targets() (ts []hostfacts.Target) {
 	}
 	for _, e := range r.etcdPeers() {
 		try("etcd", e)
+	}
+	for _, d := range r.paths.dialed {
+		if len(ts) < 64 {
+			ts = append(ts, hostfacts.Target{Name: d.name, URL: "tcp://" + d.address})
+		}
 	}
 	return ts
 }

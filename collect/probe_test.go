@@ -78,7 +78,10 @@ func TestLadder(t *testing.T) {
 	if got["local"] != "tcp" {
 		t.Errorf("a port nobody listens on: %s", got["local"])
 	}
-	if len(ts) != 2 { // the member has the endpoint's address here: tried once
+	if !strings.HasPrefix(got["kubelet"], "tcp") || strings.Contains(got["kubelet"], ",") {
+		t.Errorf("the kubelet gets more than a TCP connection: %s", got["kubelet"])
+	}
+	if len(ts) != 3 { // the member has the endpoint's address here: tried once
 		t.Errorf("%d targets", len(ts))
 	}
 }

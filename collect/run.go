@@ -280,7 +280,9 @@ func (r *run) writeKeys(w *archive.Writer) error {
 func (r *run) sources() []source {
 	return []source{
 		{name: "host", what: "processes, sockets, mounts, devices, clock", live: true, run: r.host},
-		{name: "probe", what: "reachability of the endpoint, API servers and etcd members", live: true, deadline: time.Minute, run: r.probe},
+		{name: "probe", what: "reachability of the endpoint, API servers, etcd members, the kubelet and webhooks", live: true, deadline: time.Minute, run: r.probe},
+		{name: "filters", what: "packet filter rules that drop or reject", live: true, run: r.filters},
+		{name: "denials", what: "what SELinux and AppArmor denied to the control plane", run: r.denials},
 		{name: "services", what: "whether the URLs of --probe respond", deadline: time.Minute, run: r.services},
 		{name: "cri", what: "the container runtime's containers, sandboxes and images", live: true, run: r.cri},
 		{name: "etcd-status", what: "etcd's members, status and alarms", live: true, run: r.etcdStatus},

@@ -32,7 +32,8 @@ type wiring struct {
 	endpoint    string              // host:port of the API's endpoint, as admin.conf or the kubelet has it
 	local       []string            // host:port of this node's API server
 	api         []string            // host:port of other API servers that kubeconfigs name
-	sockets     []string            // CRI
+	dialed      []dialed
+	sockets     []string // CRI
 	audit       auditlog.Places
 	external    bool // etcd runs elsewhere
 }
@@ -138,6 +139,7 @@ func findWiring(r *nodeRoot) wiring {
 			}
 			isEtcd := strings.Contains(string(b), "--data-dir=")
 			etcd = etcd || isEtcd
+			w.addProbes(b)
 			for _, m := range flagLine.FindAllSubmatch(b, -1) {
 				w.flags[string(m[1])] = add(w.flags[string(m[1])], string(m[2]))
 				if strings.HasPrefix(string(m[2]), "/") && !redact.SecretFlag("--"+string(m[1])) {
@@ -159,6 +161,7 @@ func findWiring(r *nodeRoot) wiring {
 		}
 	}
 	w.addEtcdService(r)
+	w.addDialed(r, r.small(kubeletDir+"/config.yaml"))
 	w.dataDirs = add(w.dataDirs, distro.Kubeadm.EtcdDir)
 	for _, d := range w.flags["data-dir"] {
 		w.dataDirs = add(w.dataDirs, path.Clean(d))

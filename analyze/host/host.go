@@ -173,6 +173,8 @@ var (
 	Blocks     = list[hostfacts.Block]("host.blocks", hostfacts.BlocksPath, nil)
 	Interfaces = list("host.interfaces", hostfacts.InterfacesPath, savedInterfaces)
 	Units      = list("host.units", hostfacts.UnitsPath, savedUnits)
+	Filters    = list[hostfacts.Filter]("host.filters", hostfacts.FiltersPath, nil)
+	Denials    = list[hostfacts.Denial]("host.denials", hostfacts.DenialsPath, nil)
 )
 
 // Covering returns the mount that holds a path of the host: the one with the

@@ -5,8 +5,16 @@ import "time"
 // LadderPath is the connectivity ladder: []Target.
 const LadderPath = "/probe/ladder.json"
 
+// The names of targets that get a TCP connection and nothing else. Their URL is tcp://HOST:PORT.
+const (
+	TargetPeer    = "peer"    // an etcd member's peer port
+	TargetKubelet = "kubelet" // this node's
+	TargetProbe   = "probe"   // of a static pod's liveness probe
+	TargetWebhook = "webhook" // in the API server's own configuration
+)
+
 // A Target is one address as the node tried it: the API's endpoint, an API
-// server, or an etcd member.
+// server, an etcd member, or one of those above.
 type Target struct {
 	Name  string `json:"name"` // "endpoint" for the cluster's own endpoint, "local" for this node's API server, "apiserver" for another, "etcd" for a member
 	URL   string `json:"url"`  // "https://10.0.0.100:6443"
