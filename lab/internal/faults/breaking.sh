@@ -127,5 +127,6 @@ functions_work() {
 	healthy && settled && renewed kube-node-lease "$HOSTNAME" $((now - 25)) &&
 		renewed kube-system kube-controller-manager $((now - 12)) && renewed kube-system kube-scheduler $((now - 12)) &&
 		kubectl get --raw "/api/v1/nodes/$HOSTNAME/proxy/healthz" && kubectl api-resources >/dev/null &&
-		kubectl create configmap check --dry-run=server
+		kubectl create configmap check --dry-run=server && timeout 10 crictl info >/dev/null &&
+		! kubectl get apiservices --no-headers | grep -w False
 }
