@@ -128,6 +128,16 @@ campaign: bin/lab
 harmless: bin/lab
 	bin/lab harmless $(LAB) --seed $(SEED) --jobs $(JOBS)
 
+# Break what a control plane depends on, and expect the cause (needs nftables and haproxy too).
+.PHONY: faults faults-unsigned
+faults: bin/lab
+	bin/lab faults $(LAB) --seed $(SEED) --jobs $(JOBS)
+
+# Judge the collections in RESULTS again, with a coldplane in which no signature matches.
+faults-unsigned: bin/lab
+	$(GO) build -tags '$(TAGS),nosignatures' -o bin/coldplane-unsigned ./cmd/coldplane
+	bin/lab faults --coldplane bin/coldplane-unsigned --reanalyze '$(RESULTS)'
+
 # Stage an incident; check analyze, audit, get and serve against the real cluster (needs tmux too).
 postmortem: bin/lab
 	bin/lab postmortem --coldplane $(BIN) --kubernetes '$(KUBERNETES)' --programs '$(PROGRAMS)'

@@ -371,7 +371,7 @@ func (e *Engine) run(p *Pass) {
 	default:
 		p.unknown = true
 	}
-	if f := p.rule.Fallback; f != nil && p.err == nil && (attempted || (p.unknown || f.Always) && p.na == "" && len(p.findings) == 0) {
+	if f := p.rule.Fallback; f != nil && p.err == nil && (attempted || (p.unknown || f.Always) && p.na == "" && !p.answered()) {
 		p.err = f.Run(p)
 	}
 	p.crop()
@@ -381,6 +381,14 @@ func (e *Engine) run(p *Pass) {
 			p.gap(report.Gap{Evidence: in.Path, Reason: string(bundle.Truncated), Detail: in.Detail})
 		}
 	}
+}
+
+// answered reports whether the rule has found what its Fallback could only repeat. A note or a
+// risk does not keep the logs from showing a fault.
+func (p *Pass) answered() bool {
+	return slices.ContainsFunc(p.findings, func(f report.Finding) bool {
+		return f.Severity.AtLeast(report.High) || f.Severity == report.Medium && (f.Kind != report.Risk || p.rule.Latent) && f.EndedAt == nil
+	})
 }
 
 // attempt reports whether the evidence shows a failed upgrade that the rule checks for.

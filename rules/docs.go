@@ -69,7 +69,8 @@ var families = []struct{ id, name string }{
 	{"STA", "Static pods, manifests and flags"}, {"DIR", "etcd data directory"}, {"PKI", "Certificates, keys, kubeconfigs"},
 	{"CAP", "etcd capacity and bloat"}, {"QRM", "etcd membership, quorum, health"}, {"RST", "Backup and restore"},
 	{"HAV", "API availability, stale status"}, {"EXT", "External etcd"}, {"UPG", "Version skew and pre-upgrade"},
-	{"ADM", "Admission, aggregation, encryption, authorization"}, {"NOD", "Node, kernel, runtime"}, {"BUN", "Missing or damaged evidence"},
+	{"ADM", "Admission, aggregation, encryption, authorization"}, {"NOD", "Node, kernel, runtime"}, {"DEP", "Connections, requests, files and limits that a component needs"},
+	{"BUN", "Missing or damaged evidence"},
 }
 
 // Markdown writes the whole catalogue as one page.

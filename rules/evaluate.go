@@ -3,6 +3,7 @@ package rules
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"coldplane/analyze"
@@ -86,7 +87,7 @@ func newAnalysis(ctx context.Context, set *bundle.Set, o Options) (*analysis, er
 	r := &report.Report{
 		APIVersion: report.APIVersion, Kind: report.Kind,
 		Tool:   report.Tool{Name: "coldplane", Version: o.Version, Rules: len(o.Rules)},
-		Target: o.Target, Inputs: inputs(set), Timeline: []report.Event{},
+		Target: o.Target, Inputs: inputs(set), Timeline: []report.Event{}, Facts: map[string]any{},
 	}
 	if custom := slices.DeleteFunc(slices.Clone(o.Rules), func(r *analyze.Rule) bool { return r.File == "" }); len(custom) > 0 {
 		r.CustomRules = Docs(custom)
@@ -125,6 +126,10 @@ func (a *analysis) explainGaps() {
 func (a *analysis) settleFindings() {
 	e, r := a.engine, a.report
 	endEpisodes(e, r.Findings)
+	if len(a.parts) == 0 {
+		settleNeeds(e, r, a.traits)
+		nameSuspects(e, r)
+	}
 	rightTimes(e, r.Findings)
 	r.Findings, r.Suppressed, r.Results = waive(e.Messages(), withoutExplainedFunctions(r.Findings), r.Results, a.options.Waivers, e.AsOf(nil).Time)
 	r.Findings = mergeSame(e.Messages(), r.Findings, a.traits)
@@ -139,7 +144,7 @@ func (a *analysis) settleFindings() {
 // describeState adds the inventory, the functions and the timeline.
 func (a *analysis) describeState() {
 	e, r := a.engine, a.report
-	r.Facts = facts.Inventory(e, a.parts)
+	maps.Copy(r.Facts, facts.Inventory(e, a.parts))
 	if len(a.parts) == 0 {
 		addFunctions(e, r)
 	}

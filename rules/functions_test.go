@@ -37,7 +37,7 @@ func TestFailingFunctionStaysUnlessAccountedFor(t *testing.T) {
 	}
 }
 
-// No rule knows the cause of these incidents. They are reported all the same.
+// The functions that fail in these incidents are known without their causes.
 func TestUnexplainedFailuresAreIncidents(t *testing.T) {
 	for input, name := range map[string]string{
 		"faults/endpoint-name-lost.tar.zst":            report.FunctionAPI,

@@ -5,10 +5,12 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"coldplane/analyze/logs/signature"
+	"coldplane/internal/model/reason"
 )
 
 // TestSignaturesAreRead: a signature that names rules is read by some code, and
@@ -38,35 +40,45 @@ func TestSignaturesAreRead(t *testing.T) {
 		}
 	}
 	for _, s := range signature.Table() {
+		for _, r := range s.Reports {
+			for _, name := range slices.Concat([]string{s.Name}, r.Also, r.Until, r.Why) {
+				read[name] = true
+			}
+		}
+	}
+	for _, s := range signature.Table() {
 		if len(s.Rules) > 0 && !read[s.Name] && s.Reason == "" && s.Effect == "" && s.Timeline == "" {
 			t.Errorf("%s (%s) names %v, and nothing reads it: wire it, or take the rules out", s.Name, s.Texts[0], s.Rules)
 		}
 	}
 }
 
-// A rule that names a signature which does not exist would never fire.
-func TestNamedSignaturesExist(t *testing.T) {
-	known := map[string]bool{}
+// A report that names a signature or a rule which does not exist would never be made.
+func TestReportsOfSignaturesAreWhole(t *testing.T) {
+	known, found := map[string]bool{}, 0
 	for _, s := range signature.Table() {
 		known[s.Name] = true
 	}
-	list, name := regexp.MustCompile(`\b(?:IDs|Until|Why): +\[\]string\{[^}]*\}`), regexp.MustCompile(`"([^"]*)"`)
-	files, _ := filepath.Glob("*/*.go")
-	found := 0
-	for _, file := range files {
-		source, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, literal := range list.FindAllString(string(source), -1) {
-			for _, m := range name.FindAllStringSubmatch(literal, -1) {
-				if found++; !known[m[1]] {
-					t.Errorf("%s names the signature %q, which does not exist", file, m[1])
+	for _, s := range signature.Table() {
+		for _, r := range s.Reports {
+			found++
+			for _, name := range slices.Concat(r.Also, r.Until, r.Why) {
+				if !known[name] {
+					t.Errorf("%s names the signature %q, which does not exist", s.Name, name)
 				}
+			}
+			if rule := Find(r.Rule); rule == nil || rule.Fallback == nil || !slices.Contains(rule.Severities, r.Severity) {
+				t.Errorf("%s: no rule %s has a Fallback and the severity %q", s.Name, r.Rule, r.Severity)
+			}
+			if r.Says == "" || r.Subject == "" && !r.Named || r.Reason != "" && !reason.Known(r.Reason) {
+				t.Errorf("%s: its report for %s lacks words, a subject or a known reason", s.Name, r.Rule)
+			}
+			if slices.ContainsFunc(r.By, func(program string) bool { return signature.Named(program) == 0 }) {
+				t.Errorf("%s: %v has a program that does not exist", s.Name, r.By)
 			}
 		}
 	}
 	if found == 0 {
-		t.Error("no rule names a signature")
+		t.Error("no signature has a report")
 	}
 }

@@ -7,9 +7,13 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
+
+	"coldplane/analyze/logs/signature"
+	"coldplane/internal/model/component"
 )
 
 // changing matches a program or subcommand that changes a node or a cluster.
@@ -42,7 +46,7 @@ func TestStepsOnlyLook(t *testing.T) {
 		kubeadmOnly[strings.ToLower(r.ID)] = r.Kubeadm
 	}
 	dirs, _ := filepath.Glob("*")
-	for _, dir := range append(dirs, "../internal/model/blame") {
+	for _, dir := range append(dirs, "../internal/model/blame", "../internal/model/need") {
 		if dir == "recipe" || dir == "plan" {
 			continue
 		}
@@ -95,6 +99,24 @@ func TestStepsOnlyLook(t *testing.T) {
 				}
 				return true
 			})
+		}
+	}
+}
+
+func TestStepsOfSignaturesOnlyLook(t *testing.T) {
+	for _, s := range signature.Table() {
+		for _, r := range s.Reports {
+			for _, step := range r.Fix {
+				if !slices.Contains([]string{"", "logs", "status", "etcdctl", "anywhere", "host", "kubeadm"}, step.Look) {
+					t.Errorf("%s: package look has no verb %q", s.Name, step.Look)
+				}
+				if changing.MatchString(step.Look+" "+step.At) && step.Look == "etcdctl" || changing.MatchString(step.At) {
+					t.Errorf("%s: this command changes something: %s", s.Name, step.At)
+				}
+				if step.Look != "kubeadm" && !Find(r.Rule).Kubeadm && r.Component != component.Kubeadm && strings.Contains(step.Text, "kubeadm") {
+					t.Errorf("%s: reword this step or give it look: kubeadm: %s", s.Name, step.Text)
+				}
+			}
 		}
 	}
 }

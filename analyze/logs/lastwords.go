@@ -142,6 +142,9 @@ func (r *Run) named(fatalLine scan.Line, fatal bool) *LastWords {
 		w.Value = cmp.Or(w.Value, v)
 	}
 	w.Text = w.Line.Text()
+	if errno := Classify(w.Text); sig.Reason == reason.FileUnreadable && (errno == reason.ReadOnly || errno == reason.DiskFull) {
+		w.Reason = errno
+	}
 	if sig.Reason == reason.FatalError && w.Line.Error != "" { // the message says only that it failed
 		w.Text, w.Value = w.Line.Error, ""
 	}

@@ -17,9 +17,13 @@ type Event struct {
 	Type, Reason           string
 	Kind, Object, ObjectNS string // what it is about
 	Component, Host        string
+	Probe                  string // the message of an Unhealthy event: "Liveness probe failed: …"
 	Count                  int32
 	First, Last            time.Time
 }
+
+// unhealthy is the reason of the kubelet's events about a failed probe.
+const unhealthy = "Unhealthy"
 
 // EventsIn are the stored Events of a namespace, slimmed: those about its objects,
 // and in "default" those about nodes. Of more than 20,000 they are the newest.
@@ -77,7 +81,7 @@ func (w words) of(b []byte) string {
 func eventOf(b []byte, known words) (*Event, error) {
 	e := &Event{}
 	var created, first, last, seen time.Time
-	var reporter, series []byte
+	var reporter, series, message []byte
 	ok := eachField(b, func(num protowire.Number, v []byte, n uint64) {
 		switch num {
 		case 1:
@@ -97,6 +101,8 @@ func eventOf(b []byte, known words) (*Event, error) {
 			})
 		case 3:
 			e.Reason = known.of(v)
+		case 4:
+			message = v
 		case 5: // source
 			who, _ := field(v, 1)
 			host, _ := field(v, 2)
@@ -123,6 +129,9 @@ func eventOf(b []byte, known words) (*Event, error) {
 	if e.Component == "" {
 		e.Component = known.of(reporter)
 	}
+	if e.Reason == unhealthy {
+		e.Probe = string(message)
+	}
 	if series != nil {
 		_, n, _ := peek(series, 1)
 		at, _ := field(series, 2)
@@ -137,6 +146,9 @@ func slim(e *corev1.Event) *Event {
 		ObjectNS: e.InvolvedObject.Namespace, Component: e.Source.Component, Host: e.Source.Host, Count: e.Count}
 	if o.Component == "" {
 		o.Component = e.ReportingController
+	}
+	if e.Reason == unhealthy {
+		o.Probe = e.Message
 	}
 	last := e.LastTimestamp.Time
 	if e.Series != nil {

@@ -21,6 +21,7 @@ func clean(r *report.Report) *report.Report {
 	// Facts of a saved report are maps; give the known ones their types first.
 	fact[report.Banner](&typed, report.FactBanner)
 	fact[report.Matrix](&typed, report.FactMatrix)
+	fact[[]report.Need](&typed, report.FactNeeds)
 	fact[[]report.Member](&typed, report.FactMembers)
 	fact[report.Quorum](&typed, report.FactQuorum)
 	fact[[]report.Store](&typed, report.FactStore)

@@ -22,6 +22,7 @@ type view struct {
 	Matrix    []planeView
 	Upgrade   *planView
 	Since     *baselineView
+	Needs     []report.Need
 	Quorum    *quorumView
 	Story     *timelineView
 	Stores    []storeView
@@ -115,6 +116,7 @@ func newView(r *report.Report, o report.Options, say *words.Words) *view {
 		v.Matrix = planes(m)
 	}
 	v.Quorum, v.Story, v.Stores, v.Certs = newQuorum(r, say), newTimeline(r, say), newStores(r, say), newCerts(r, say)
+	v.Needs, _ = report.Fact[[]report.Need](r, report.FactNeeds)
 	v.Versions, _ = report.Fact[[]report.Version](r, report.FactVersions)
 	v.Inventory, _ = report.Fact[[]report.NodeInventory](r, report.FactInventory)
 	if t, ok := report.Fact[report.Topology](r, report.FactTopology); ok {

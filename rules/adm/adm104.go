@@ -10,7 +10,6 @@ import (
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -37,34 +36,11 @@ var _ = Rules.Add(&analyze.Rule{
 	Needs: []analyze.Need{objects.Any},
 	Wants: []analyze.Need{creds.Store},
 	Run:   wiring,
-	Fallback: orProxied(said.Always(
-		said.Line{IDs: []string{"x509-expired"}, With: []string{"webhook"}, Without: []string{"failing open"}, Over: allFailOpen("x509-expired"), Subject: "a webhook certificate", Severity: report.High,
-			Says: "kube-apiserver rejects a webhook's certificate.", Fix: endedHook},
-		said.Line{IDs: []string{"x509-expired", "x509-name-mismatch", "x509-unknown-authority"}, With: []string{"failing open"}, Subject: "an optional webhook", Severity: report.Low, Kind: report.Risk,
-			Says: "kube-apiserver rejects a webhook's certificate and admits requests without the webhook.", Fix: endedHook},
-		said.Line{IDs: []string{"x509-name-mismatch", "x509-unknown-authority"}, With: []string{"webhook"}, Without: []string{"failing open"}, Over: allFailOpen("x509-name-mismatch", "x509-unknown-authority"), Subject: "a webhook certificate", Severity: report.High,
-			Says: "kube-apiserver rejects a webhook's certificate."},
-		said.Line{IDs: []string{"conversion-webhook-failed"}, Subject: "a conversion webhook", Severity: report.High,
-			Says: "A conversion webhook fails, which blocks custom resource reads, garbage collection and namespace deletion.",
-			Fix: []report.Step{look.Anywhere("Restore the Service that the error names. If all versions have the same schema, you can remove the conversion from the CustomResourceDefinition instead.",
-				"kubectl get crd -o custom-columns=NAME:.metadata.name,STRATEGY:.spec.conversion.strategy,SERVICE:.spec.conversion.webhook.clientConfig.service.name")}},
-		said.Line{IDs: []string{"gc-sync-timeout"}, Lasting: 2 * time.Minute, Subject: "garbage collector", Severity: report.High,
-			Says: "The garbage collector does not start because it cannot list every resource type.",
-			Fix: []report.Step{look.Anywhere("Find the resource that cannot be listed, and fix its conversion webhook or APIService. Until then, the dependents of deleted objects are not removed.",
-				"kubectl api-resources --verbs=list -o name | while read r; do kubectl get $r -A --chunk-size=1 >/dev/null || echo $r; done")}},
-		said.Line{IDs: []string{"webhook-failing-open"}, Without: append([]string{"x509"}, timedOut...), Subject: "a webhook", Severity: report.Medium, Kind: report.Risk,
-			Says: "A webhook with failurePolicy: Ignore fails, so requests are admitted without it.", Fix: []report.Step{checkBackend}},
-		said.Line{IDs: []string{"webhook-failing-open"}, With: timedOut, Without: []string{"x509"}, Subject: "a webhook", Severity: report.Medium,
-			Says: "A webhook times out, so requests are delayed and then admitted without it.", Fix: []report.Step{
-				checkBackend,
-				{Text: "Save the webhook configuration and delete it until the backend responds again. Every matching request waits for its timeout."}}},
+	Fallback: orProxied(said.Reports(
+		said.Condition{Name: "expired-fail-open", Over: allFailOpen("x509-expired")},
+		said.Condition{Name: "untrusted-fail-open", Over: allFailOpen("x509-name-mismatch", "x509-unknown-authority")},
 	)),
 })
-
-var checkBackend = look.Anywhere("Check the webhook's Service and pods.", "kubectl get mutatingwebhookconfigurations,validatingwebhookconfigurations; kubectl get endpointslices -A")
-
-// endedHook renews what no CA bundle can cure.
-var endedHook = []report.Step{{Text: "Renew the webhook server's certificate and restart the server if the certificate has expired. If its issuer is unknown, put its CA into the caBundle."}}
 
 // settle is how long an injector may take to fill in a new bundle.
 const settle = 10 * time.Minute

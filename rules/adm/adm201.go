@@ -2,7 +2,11 @@ package adm
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"coldplane/analyze"
 	"coldplane/analyze/logs"
@@ -44,11 +48,7 @@ var _ = Rules.Add(&analyze.Rule{
 	}},
 })
 
-var aggregatedLines = said.Always(
-	said.Line{IDs: []string{"aggregated-api-no-response", "aggregated-api-no-endpoints", "discovery-incomplete", "gc-discovery-failed", "namespace-discovery-failed"}, Until: []string{"aggregated-api-available"}, Subject: "an aggregated API", Severity: report.Medium,
-		Says: "An aggregated API does not respond."},
-	said.Line{IDs: []string{"apiservice-unavailable"}, Subject: "an aggregated API", Severity: report.Medium, Says: "kubectl reports that an aggregated API is unavailable."},
-)
+var aggregatedLines = said.Reports()
 
 // exportsAPIs reports whether the rule has already seen the saved APIServices.
 func exportsAPIs(p *analyze.Pass) bool {
@@ -112,8 +112,10 @@ func aggregated(p *analyze.Pass) error {
 		}
 		now, dated := p.AsOf(nil)
 		age := now.Sub(c.LastTransitionTime)
-		if dated && !c.LastTransitionTime.IsZero() && age < minutes(p.Param("since")) && c.Reason != "ServiceNotFound" {
-			continue // a rollout of the backend; that leaves its Service alone
+		// The rollout of a backend leaves its Service alone, and has pods.
+		rollout := c.Reason != "ServiceNotFound" && (len(waiting) == 0 && len(said) == 0 || hasPods(set, v.Spec.Service.Namespace, v.Spec.Service.Name))
+		if dated && !c.LastTransitionTime.IsZero() && age < minutes(p.Param("since")) && rollout {
+			continue
 		}
 		where := v.Spec.Service.Namespace + "/" + v.Spec.Service.Name
 		text := msg.Sprintf("APIService %s is unavailable (%s).", v.Metadata.Name, c.Reason)
@@ -160,4 +162,14 @@ func condition(cs []objects.Condition, typ string) *objects.Condition {
 		}
 	}
 	return nil
+}
+
+// hasPods reports whether a Service selects any pod, ready or not.
+func hasPods(set *objects.Set, namespace, name string) bool {
+	s, err := set.Service(namespace, name)
+	if err != nil || len(s.Value.Spec.Selector) == 0 {
+		return false
+	}
+	selector := labels.SelectorFromValidatedSet(s.Value.Spec.Selector)
+	return slices.ContainsFunc(set.PodsIn(namespace).Items, func(pod objects.Object[corev1.Pod]) bool { return selector.Matches(labels.Set(pod.Value.Labels)) })
 }

@@ -38,15 +38,9 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Wants: []analyze.Need{objects.Cluster, encryption, logs.OnNode, host.Machine},
-	Run:   missingKey,
-	Fallback: said.Always(
-		said.Line{IDs: []string{"wrong-encryption-key"}, Subject: "encryption keys", Severity: report.High,
-			Says: "Objects in etcd are encrypted with a key that kube-apiserver does not have."},
-		said.Line{IDs: []string{"kms-unreachable"}, Subject: "KMS plugin", Severity: report.High,
-			Says: "kube-apiserver cannot reach the KMS plugin, so it cannot read encrypted objects.",
-			Fix:  pluginFix()},
-	),
+	Wants:    []analyze.Need{objects.Cluster, encryption, logs.OnNode, host.Machine},
+	Run:      missingKey,
+	Fallback: said.Reports(),
 })
 
 func pluginFix() []report.Step {

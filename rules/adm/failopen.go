@@ -12,9 +12,6 @@ import (
 	"coldplane/rules/said"
 )
 
-// timedOut marks the failures that delay a request even when the webhook fails open.
-var timedOut = []string{"deadline exceeded", "i/o timeout", "Timeout exceeded", "handshake timeout", "Gateway Timeout", "timed out"}
-
 // allFailOpen reports whether every webhook that the given signatures are about fails
 // open. The API server logs each such call twice, and only one line says "failing open".
 func allFailOpen(signatures ...string) said.Over {

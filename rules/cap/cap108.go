@@ -33,15 +33,10 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "default-full", Default: 1.5 * gib, Unit: "bytes", Source: "three quarters of the default quota"},
 		{Name: "request", Default: 10 * mib, Unit: "bytes", Source: "etcd warns above 10 MiB"},
 	},
-	Needs: []analyze.Need{staticpod.Manifests},
-	Wants: []analyze.Need{etcddb.QuotaOf, etcddb.OnNode, objects.OnNode},
-	Run:   quotaWrong,
-	Fallback: said.In(
-		said.Line{IDs: []string{"quota-above-maximum"}, Subject: "etcd quota", Severity: report.Medium,
-			Says: "etcd's quota (--quota-backend-bytes) is above the recommended maximum."},
-		said.Line{IDs: []string{"request-limit-high"}, Subject: "etcd request size", Severity: report.Low,
-			Says: "etcd's request size limit (--max-request-bytes) is above the recommended maximum."},
-	),
+	Needs:    []analyze.Need{staticpod.Manifests},
+	Wants:    []analyze.Need{etcddb.QuotaOf, etcddb.OnNode, objects.OnNode},
+	Run:      quotaWrong,
+	Fallback: said.Doubted(),
 })
 
 func quotaWrong(p *analyze.Pass) error {

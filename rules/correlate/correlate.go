@@ -73,7 +73,8 @@ func JudgeAndPlan(r *report.Report, traits map[string]Traits, clusters Clusters,
 	if in := incident(r); in != nil {
 		r.Facts[report.FactIncident] = *in
 	}
-	g := build(model{traits, clusters}, fs)
+	needs, _ := report.Fact[[]report.Need](r, report.FactNeeds)
+	g := build(model{traits, clusters, needs}, fs)
 	g.mark()
 	switch cands := g.candidates(); {
 	case len(cands) == 0:

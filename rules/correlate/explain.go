@@ -27,19 +27,25 @@ const clockSlack = 5 * time.Minute
 type model struct {
 	traits   map[string]Traits
 	clusters Clusters
+	walk     walk
 }
 
 // explains says whether a can have caused b: it is upstream, began no later, and the reasons fit.
 func (m model) explains(a, b *report.Finding) fit {
 	switch {
 	case a == b, !a.Severity.AtLeast(report.Medium), m.clusters.apart(a, b),
-		a.EndedAt != nil && b.EndedAt == nil,
-		a.ObservedAt != nil && b.ObservedAt != nil && !a.BeganEarlier && a.ObservedAt.Sub(*b.ObservedAt) > clockSlack,
+		a.EndedAt != nil && b.EndedAt == nil:
+		return none
+	case m.walk.repeats(a, b):
+		return specific
+	case a.ObservedAt != nil && b.ObservedAt != nil && !a.BeganEarlier && a.ObservedAt.Sub(*b.ObservedAt) > clockSlack,
 		// One hint does not explain what is known and far graver.
 		a.Confidence == report.Possible && b.Confidence != report.Possible && b.Severity.Rank() > a.Severity.Rank()+1:
 		return none
 	case linked(links, a, b):
 		return specific
+	case m.walk.causes(b):
+		return none
 	// Of two findings about one line, the one that knows more is nearer to the cause.
 	case m.level(b) == observed && m.level(a) < observed && sameLine(a, b):
 		return when(!pinpoints(b), specific)
@@ -50,11 +56,25 @@ func (m model) explains(a, b *report.Finding) fit {
 	case m.level(a) < m.level(b) && sameSetting(a, b):
 		return specific
 	}
+	if m.waitsFor(a, b) {
+		return possible
+	}
 	d := distance(a.Component, b.Component)
 	if d < 0 || d == 0 && !m.closer(a, b) || !reaches(a, b) || differ(a.Args.Member, b.Args.Member) {
 		return none
 	}
 	return reasonsFit(a, b, d)
+}
+
+// waitsFor reports whether b only says that its component fails or waits, and unmet needs lead from there to a.
+func (m model) waitsFor(a, b *report.Finding) bool {
+	class := reason.ClassOf(b.Reason)
+	vague := class == reason.Unavailable || b.Kind == report.Symptom && (class == reason.Unclassified || class == reason.Container)
+	if m.walk.causes(a) {
+		return a.Severity.AtLeast(report.High) && (vague || b.Kind == report.Symptom || class == reason.ClassOf(a.Reason) || class == reason.Container) &&
+			(m.walk.leads(a, b) || partyOf(a).is(partyOf(b)))
+	}
+	return vague && m.walk.leads(a, b) && stops(a, b, 1) && a.Severity.AtLeast(report.High) && distance(a.Component, b.Component) > 0
 }
 
 // A level is how far a finding is from the thing to change.
@@ -68,6 +88,7 @@ const (
 
 func (m model) level(f *report.Finding) level {
 	switch class := reason.ClassOf(f.Reason); {
+	case m.walk.causes(f):
 	case f.Kind == report.Symptom, m.traits[f.Rule].Symptom:
 		return observed
 	case f.Reported, class == reason.Unavailable, class == reason.Container:
@@ -161,7 +182,7 @@ func stops(a, b *report.Finding, d int) bool {
 	case a.Component == component.EtcdCluster: // short of critical, etcd still serves
 		return b.Component == component.Kubeadm || b.Component == component.Server
 	}
-	return d == 1
+	return d == 1 // without needs that show the way, a lesser fault is trusted to stop only its own clients
 }
 
 func when(ok bool, f fit) fit {

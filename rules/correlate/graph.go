@@ -93,6 +93,7 @@ type candidate struct {
 	rank      int       // the gravest thing that it is or explains
 	onset     time.Time // of the earliest of these; zero when not known
 	several   bool      // other candidates have the same cause
+	walked    bool      // it is the cause of an unmet need
 	confirmed bool      // a failure says the same in its own words
 }
 
@@ -103,7 +104,7 @@ func (g *graph) candidates() (out []candidate) {
 		if g.in[i] > 0 || !f.Severity.AtLeast(report.Medium) {
 			continue
 		}
-		c := candidate{f: f, i: i, from: g.reach(i), rank: f.Severity.Rank(), confirmed: m.level(f) != diagnosed}
+		c := candidate{f: f, i: i, from: g.reach(i), rank: f.Severity.Rank(), confirmed: m.level(f) != diagnosed || m.walk.causes(f), walked: m.walk.causes(f)}
 		if f.Confidence == report.Possible && m.level(f) != observed { // of a failure only the cause is in doubt
 			c.rank = min(c.rank, report.Medium.Rank())
 		}
@@ -128,7 +129,7 @@ func (g *graph) candidates() (out []candidate) {
 	}
 	slices.SortStableFunc(out, func(a, b candidate) int {
 		return cmp.Or(cmp.Compare(a.tier(), b.tier()), cmp.Compare(b.rank, a.rank), first(!a.pointsUpstream(), !b.pointsUpstream()),
-			first(a.confirmed, b.confirmed), first(a.confirmed || a.explained != nil, b.confirmed || b.explained != nil), first(a.located(), b.located()),
+			first(a.walked, b.walked), first(a.confirmed, b.confirmed), first(a.confirmed || a.explained != nil, b.confirmed || b.explained != nil), first(a.located(), b.located()),
 			first(!a.onset.IsZero(), !b.onset.IsZero()), a.onset.Compare(b.onset),
 			cmp.Compare(b.score, a.score), cmp.Compare(depth(a.f.Component), depth(b.f.Component)),
 			cmp.Compare(a.f.Rule, b.f.Rule), cmp.Compare(a.f.Subject, b.f.Subject))

@@ -2,6 +2,7 @@ package correlate
 
 import (
 	"slices"
+	"strings"
 
 	"coldplane/internal/model/reason"
 	"coldplane/report"
@@ -19,6 +20,7 @@ const (
 	object        // the subject
 	file          // the node and the file of the first evidence
 	member        // the cause is about the etcd member on the effect's node
+	group         // the cause is the binding of the group that the effect's certificate is of
 	expiry        // the time at which both expire
 )
 
@@ -33,7 +35,7 @@ var links = []link{
 	// The host
 	{reasons{reason.ClockWrong}, reasons{reason.CertificateExpired, reason.CAExpired, reason.KubeletCredentialBroken}, node},
 	{reasons{reason.DiskError, reason.UnsuitableStorage}, reasons{reason.SlowDisk}, node},
-	{reasons{reason.DiskError}, reasons{reason.DataCorrupt, reason.DataWriteFailed, reason.Panic}, node},
+	{reasons{reason.DiskError}, reasons{reason.ReadOnly, reason.DataCorrupt, reason.DataWriteFailed, reason.Panic}, node},
 	{reasons{reason.DiskFull}, reasons{reason.DataCorrupt, reason.DataWriteFailed, reason.LeftoverFiles}, node},
 	{reasons{reason.AddressChanged, reason.NodeRenamed}, reasons{reason.CertificateNameMismatch, reason.MemberMismatch}, node},
 	{reasons{reason.AddressChanged}, reasons{reason.StaleMember}, cluster},
@@ -59,7 +61,7 @@ var links = []link{
 	{reasons{reason.NoSpaceAlarm}, reasons{reason.NearQuota, reason.HistoryNotCompacted, reason.SnapshotOverQuota}, cluster},
 	{reasons{reason.EventStorm, reason.OversizedObjects, reason.HelmHistory, reason.CustomResourceFlood, reason.HotKeys}, reasons{reason.FilledByType}, cluster},
 	{reasons{reason.DataOutsideHostPath}, reasons{reason.DataDirEmpty}, node},
-	{reasons{reason.DataDirEmpty, reason.DataOutsideHostPath}, reasons{reason.MemberMismatch, reason.ClusterSplit, reason.RevisionWentBack}, node}, // to etcd an empty directory is a new member
+	{reasons{reason.DataDirEmpty, reason.DataOutsideHostPath}, reasons{reason.RaftLogBehind, reason.MemberMismatch, reason.ClusterSplit, reason.RevisionWentBack}, node}, // to etcd an empty directory is a new member
 	{reasons{reason.DataDirMismatch, reason.SeveralDataDirs, reason.StaleAfterRestore}, reasons{reason.RevisionWentBack}, node},
 	{reasons{reason.RestoredWithDefaultIdentity}, reasons{reason.ClusterSplit, reason.MembersDown, reason.MembersAndNodesDisagree, reason.StaleMember, reason.MemberNotStarted, reason.RevisionWentBack, reason.StaleAfterRestore, reason.DataDirMismatch}, node},
 	{reasons{reason.RestoredForeignData}, reasons{reason.EncryptionKeyMissing}, cluster},
@@ -71,6 +73,7 @@ var links = []link{
 	{reasons{reason.MembersDown}, reasons{reason.PeerSilent}, cluster}, // a lost member, not a lost connection
 
 	// The API
+	{reasons{reason.Forbidden}, reasons{reason.CertificateWrongUsage}, group},
 	{reasons{reason.WebhookMisconfigured}, reasons{reason.WebhookUnavailable, reason.APIServiceUnavailable}, object},
 	{reasons{reason.APIServiceUnavailable}, reasons{reason.StuckTerminating}, cluster},
 	{reasons{reason.HealthCheckBlind}, reasons{reason.EndpointUnusable}, cluster},
@@ -111,6 +114,8 @@ func (s scope) holds(a, b *report.Finding) bool {
 		return sameNode(a, b) && len(a.Evidence) > 0 && len(b.Evidence) > 0 && a.Evidence[0].Path == b.Evidence[0].Path
 	case member:
 		return a.Args.Member != "" && a.Args.Member == b.Node
+	case group:
+		return b.Args.Object != "" && strings.HasSuffix(a.Subject, b.Args.Object)
 	case expiry:
 		return !a.Args.Expires.IsZero() && a.Args.Expires.Equal(b.Args.Expires)
 	}

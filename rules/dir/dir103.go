@@ -42,14 +42,11 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "manifest", Default: 30, Unit: "minutes", Source: "the kubelet starts etcd within seconds of its manifest; pulling an image can take minutes"},
 		{Name: "founded", Default: 24, Unit: "hours", Source: "like older, for a directory that etcd has used since; certificates are sometimes created before the first start"},
 	},
-	Needs: []analyze.Need{staticpod.Manifests},
-	Wants: []analyze.Need{etcddir.OnNode, etcdwal.OnNode, etcddb.OnNode, provenance.OfNode, host.Listings, logs.OnNode, objects.LastWrites},
-	Uses:  []analyze.Need{etcddb.Restorables},
-	Run:   emptyDataDir,
-	Fallback: said.In(
-		said.Line{IDs: []string{"member-already-bootstrapped"}, Until: []string{"etcd-serving"}, Subject: "etcd data directory", Severity: report.Critical,
-			Says: "This etcd member has an empty data directory, but it is still in the cluster's member list."},
-	),
+	Needs:    []analyze.Need{staticpod.Manifests},
+	Wants:    []analyze.Need{etcddir.OnNode, etcdwal.OnNode, etcddb.OnNode, provenance.OfNode, host.Listings, logs.OnNode, objects.LastWrites},
+	Uses:     []analyze.Need{etcddb.Restorables},
+	Run:      emptyDataDir,
+	Fallback: said.Doubted(),
 })
 
 func emptyDataDir(p *analyze.Pass) error {

@@ -260,6 +260,9 @@ func (in *inspection) logs() bool {
 	if d := cmp.Or(h.Value("error"), h.Value("detail")); d != "" {
 		logged = msg.Sprintf("etcd logs \"%s\".", d)
 	}
+	if h.Stream.Result.Server != "" {
+		logged = msg.Sentences(logged, msg.Text("A restore with --cluster-reset opens the old data first, so it fails too until the directory is moved aside."))
+	}
 	in.add(analyze.Finding{
 		Subject: "etcd data directory", Reported: true, Severity: report.Critical, Confidence: report.Probable, ObservedAt: h.Time,
 		Text:     msg.Sentences(msg.Text("etcd cannot start because its data directory is damaged."), cause(h, what), logged),

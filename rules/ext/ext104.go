@@ -28,15 +28,10 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://etcd.io/docs/latest/upgrades/", "https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/"},
 		Since: "v0.1",
 	},
-	Needs: needs[:1],
-	Wants: append(slices.Clone(needs[1:]), quorum.Servers),
-	Run:   oldOrPlain,
-	Fallback: said.Always(
-		said.Line{IDs: []string{"external-etcd-too-old"}, Subject: "external etcd version", Severity: report.High,
-			Says: "kubeadm rejects the external etcd because its version is too old."},
-		said.Line{IDs: []string{"external-etcd-version-unknown"}, Subject: "external etcd", Severity: report.High,
-			Says: "kubeadm cannot reach the external etcd with the configured endpoints and certificates."},
-	),
+	Needs:    needs[:1],
+	Wants:    append(slices.Clone(needs[1:]), quorum.Servers),
+	Run:      oldOrPlain,
+	Fallback: said.Reports(),
 })
 
 func oldOrPlain(p *analyze.Pass) error {

@@ -32,13 +32,10 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/"},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{running.Config},
-	Wants: []analyze.Need{staticpod.Manifests, quorum.Joined, quorum.Nodes, kubeconfig.Files},
-	Run:   stableEndpoint,
-	Fallback: said.Always(
-		said.Line{IDs: []string{"join-no-endpoint"}, Subject: "controlPlaneEndpoint", Severity: report.High,
-			Says: "A second control-plane node cannot join because controlPlaneEndpoint is not set."},
-	),
+	Needs:    []analyze.Need{running.Config},
+	Wants:    []analyze.Need{staticpod.Manifests, quorum.Joined, quorum.Nodes, kubeconfig.Files},
+	Run:      stableEndpoint,
+	Fallback: said.Reports(),
 })
 
 // planes are the control-plane nodes as far as anything names them.

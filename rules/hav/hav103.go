@@ -15,7 +15,6 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/health"
@@ -45,52 +44,21 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants:  []analyze.Need{objects.Any},
 	Uses:   []analyze.Need{health.OnNode},
 	Run:    apiUnusable,
-	Fallback: withOwnVIP(said.In(
-		said.Line{IDs: []string{"etcd-check-failed"}, Over: readySince, Subject: "API server", Component: component.APIServer, Severity: report.High,
-			Says: "kube-apiserver is running, but its etcd health check fails."},
-		said.Line{IDs: []string{"backend-down"}, With: []string{"api", "kube", "k8s", "master", "control", "6443"}, Until: []string{"backend-up"}, Subject: "balancer", Severity: report.High,
-			Says: "No API server passes the load balancer's health check."},
-		said.Line{IDs: []string{"vrrp-script-failed"}, Until: []string{"vrrp-script-succeeded"}, Past: 30 * 24 * time.Hour, Over: holdsNot, Kind: report.Fault, Reason: reason.HealthCheckBlind, Subject: "virtual address", Severity: report.High, Fix: heavier,
-			Says: "keepalived holds the VIP although its health check fails on this node."},
-		said.Line{IDs: []string{"grpc-transport-failed"}, By: signature.APIServer, With: []string{":2379"}, Without: []string{"context canceled", "operation was canceled"}, Until: []string{"etcd-serving", "serving-securely"}, Over: wroteSince, Subject: "API server", Component: component.APIServer, Severity: report.High,
-			Says: "kube-apiserver cannot reach etcd."},
-		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.Any &^ signature.VIP, With: []string{"in the time allotted", "request timed out", "deadline exceeded", "connection refused", "i/o timeout", "no route to host"}, Lasting: 2 * time.Minute, Over: speaksItself, Subject: "API server", Component: component.APIServer, Severity: report.Medium,
-			Says: "Controllers cannot renew their leases because the API server does not respond."},
-		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.VIP, With: silent, Until: []string{"lease-acquired"}, Lasting: 2 * time.Minute, Over: servesNot, Subject: "virtual address", Severity: report.High, Fix: askYourself,
-			Says: "kube-vip cannot get its lease or announce the VIP, although the local API server is running."},
-		said.Line{IDs: []string{"lease-read-failed", "lease-update-failed"}, By: signature.VIP, With: silent, Until: []string{"lease-acquired"}, Lasting: 30 * time.Second, Over: speaksItself, Subject: "virtual address", Severity: report.High, Fix: askYourself,
-			Says: "kube-vip cannot reach the API server to get its lease, so the VIP is not announced."},
-		said.Line{IDs: []string{"etcd-request-timeout"}, By: signature.Events | signature.APIServer, Over: etcdSpeaks, Subject: "API server", Component: component.APIServer, Severity: report.High,
-			Says: "Requests from kube-apiserver to etcd time out because etcd has no quorum or a slow disk.",
-			Fix: []report.Step{
-				look.Etcdctl("Check that every etcd member is healthy and that there is a leader.", look.EndpointStatus),
-				look.Logs("Look for lost peers, elections and slow writes in etcd's log.", component.Etcd),
-			}},
-		said.Line{IDs: []string{"kubectl-no-answer"}, Over: speaksItself, Component: component.Client, Subject: "API endpoint", Severity: report.Medium, Fix: nobodyThere,
-			Says: "kubectl reaches the API endpoint, but no working API server responds there."},
-		said.Line{IDs: waiting, With: silent, Lasting: 5 * time.Minute, Over: speaksItself, Component: component.Client, Subject: "API endpoint", Severity: report.High, Fix: nobodyThere,
-			Says: "The kubelet cannot reach the API endpoint."},
-		said.Line{IDs: waiting, With: silent, Without: []string{"//127.0.0.1", "//localhost"}, Lasting: 5 * time.Minute, Over: servesNot, Subject: "API endpoint", Severity: report.High, Fix: between,
-			Says: "The kubelet cannot reach the API endpoint, although the local API server is running."},
-		said.Line{IDs: []string{"service-address-unreachable"}, Subject: "service address of the API", Severity: report.High, Fix: noService,
-			Says: "Pods cannot reach the API server through the kubernetes Service."},
-		said.Line{IDs: []string{"kubectl-refused"}, Without: []string{"localhost:8080"}, Over: speaksItself, Component: component.Client, Subject: "API endpoint", Severity: report.High, Fix: nobodyThere,
-			Says: "The API endpoint refuses connections from kubectl."},
+	Fallback: withOwnVIP(said.Doubted(
+		said.Condition{Name: "ready-since", Over: readySince},
+		said.Condition{Name: "holds-not", Over: holdsNot},
+		said.Condition{Name: "wrote-since", Over: wroteSince},
+		said.Condition{Name: "speaks-itself", Over: speaksItself},
+		said.Condition{Name: "serves-not", Over: servesNot},
+		said.Condition{Name: "etcd-speaks", Over: etcdSpeaks},
 	)),
 })
 
 // waiting are texts with which a kubelet waits for the API; silent is what they say
 // when nobody answers.
 var (
-	waiting = []string{"node-registration-failed", "node-lease-ensure-failed", "node-status-retry", "kubelet-list-failed"}
-	silent  = []string{"no route to host", "network is unreachable", "connection refused", "i/o timeout", "deadline exceeded", "Client.Timeout"}
+	silent = []string{"no route to host", "network is unreachable", "connection refused", "i/o timeout", "deadline exceeded", "Client.Timeout"}
 )
-
-// heavier is for a check that does not count enough.
-var heavier = []report.Step{
-	look.Status("Stop keepalived on this node, so that the VIP moves to a working API server. Then find out why the one here does not respond.", component.APIServer),
-	look.Host("Make the check's weight larger than the difference between the nodes' priorities, or remove weight. A failing node then releases the VIP.", "grep -n -e weight -e priority /etc/keepalived/keepalived.conf"),
-}
 
 // holdsNot reports that keepalived of a node does not hold its address by the last word
 // of its log.
@@ -103,28 +71,10 @@ func holdsNot(p *analyze.Pass, n *bundle.Node, _ time.Time) bool {
 	return !ok || at.Value("state") != "MASTER"
 }
 
-// between is what to do where the API server runs and its endpoint does not answer.
-var between = []report.Step{
-	look.Host("Check which node holds the VIP, and whether keepalived, kube-vip or the load balancer runs there.", "ip -brief address; systemctl status keepalived haproxy --no-pager"),
-	{Text: "Until the endpoint is back, pass this node's own address to kubectl with --server."},
-}
-
-// askYourself is for a kube-vip that looks for the API at the address it has yet to announce.
-var askYourself = []report.Step{
-	{Text: "Check the server address in the kubeconfig that kube-vip mounts. If it is the VIP, kube-vip waits for itself."},
-	ownKubeconfig, addVIP,
-}
-
 var (
 	ownKubeconfig = report.Step{Text: "Give kube-vip its own kubeconfig with the address of the local API server. Mount it in the kube-vip manifest on every control-plane node."}
 	addVIP        = report.Step{Text: "To restore access now, add the VIP on one node whose API server runs. Remove it there if another node gets the lease."}
 )
-
-// nobodyThere is what to do where only those who wait for the API speak.
-var nobodyThere = []report.Step{
-	{Text: "Check from outside that the control-plane machines are up and reachable: power, network, address and load balancer."},
-	look.Status("Check on a control-plane node whether the API server runs. Then run coldplane collect there.", component.APIServer),
-}
 
 // etcdSpeaks reports that etcd left a log: it knows why it was late.
 func etcdSpeaks(p *analyze.Pass, n *bundle.Node, _ time.Time) bool {
@@ -277,13 +227,6 @@ func climbed(t hostfacts.Target) msg.Text {
 		out = append(out, s)
 	}
 	return msg.Join(out, ", ")
-}
-
-// noService is for pods that do not reach the kubernetes Service while the API server works.
-var noService = []report.Step{
-	look.Anywhere("Check that the kubernetes Service lists the running API servers.", "kubectl get endpointslices -l kubernetes.io/service-name=kubernetes"),
-	look.Host("Test the Service address from the node. If that fails too, read kube-proxy's log. If only pods fail, check the firewall's forwarding rules and the network plugin.",
-		"curl -k https://$(kubectl get service kubernetes -o jsonpath='{.spec.clusterIP}')/livez; iptables -S FORWARD | head"),
 }
 
 // readySince reports that the node's API server was seen to work minutes after a failed check.

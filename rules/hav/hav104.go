@@ -34,27 +34,12 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://github.com/kubernetes/kubernetes/blob/master/pkg/controlplane/reconcilers/lease.go"},
 		Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "settle", Default: 60, Unit: "seconds", Source: "four times the TTL of masterleases (15 s)"}},
-	Needs:  []analyze.Need{objects.Any},
-	Wants:  []analyze.Need{staticpod.Manifests, cri.OnNode, quorum.Nodes},
-	Run:    staleEndpoints,
-	Fallback: said.In(
-		said.Line{IDs: []string{"kubernetes-service-sync-failed"}, With: []string{"not in the valid range", "not within the service CIDR"}, Subject: "range of Services", Severity: report.High, Fix: oldRange,
-			Says: "The IP of the kubernetes Service is outside kube-apiserver's --service-cluster-ip-range."},
-		said.Line{IDs: []string{"kubernetes-service-sync-failed"}, With: []string{"is invalid", "Invalid value"}, Without: []string{"valid range"}, Subject: "address of the API server", Severity: report.High,
-			Says: "kube-apiserver cannot add its address to the kubernetes Service, so pods cannot reach it.",
-			Fix: []report.Step{
-				look.Host("Set --advertise-address to an address of this node that pods can reach. Without the flag, the API server uses the interface with the default route.", "ip -br address; ip route"),
-				look.Kubeadm("Use the same address as localAPIEndpoint.advertiseAddress in kubeadm's configuration.", ""),
-			}},
-	),
+	Params:   []analyze.Param{{Name: "settle", Default: 60, Unit: "seconds", Source: "four times the TTL of masterleases (15 s)"}},
+	Needs:    []analyze.Need{objects.Any},
+	Wants:    []analyze.Need{staticpod.Manifests, cri.OnNode, quorum.Nodes},
+	Run:      staleEndpoints,
+	Fallback: said.Doubted(),
 })
-
-// oldRange is for an API server whose range of Services was changed under them.
-var oldRange = []report.Step{
-	{Text: "Set --service-cluster-ip-range back to the range in which the Services were created. Existing Services keep their addresses."},
-	look.Kubeadm("Compare the flag with networking.serviceSubnet in kubeadm-config.", "grep service-cluster-ip-range /etc/kubernetes/manifests/*.yaml; coldplane kubeadm-config / | grep serviceSubnet"),
-}
 
 func staleEndpoints(p *analyze.Pass) error {
 	set, _ := objects.Any.In(p)

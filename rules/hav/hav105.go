@@ -14,7 +14,6 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/vip"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -36,19 +35,10 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://github.com/kubernetes/kubeadm/blob/main/docs/ha-considerations.md"},
 		Since: "v0.2",
 	},
-	Wants: []analyze.Need{host.Interfaces, running.Config, vip.Addresses, logs.OnNode},
-	Run:   twoHolders,
-	Fallback: said.Always(
-		said.Line{IDs: []string{"vrrp-bogus-packet"}, Subject: "virtual router id", Severity: report.Medium, Fix: anotherID,
-			Says: "Another keepalived on this network uses the same virtual_router_id with a different VIP or password."},
-	),
+	Wants:    []analyze.Need{host.Interfaces, running.Config, vip.Addresses, logs.OnNode},
+	Run:      twoHolders,
+	Fallback: said.Reports(),
 })
-
-// anotherID is for two pairs of keepalived that share a network and an id.
-var anotherID = []report.Step{
-	look.Host("Check who else sends VRRP packets and which router IDs are taken.", "tcpdump -c 20 -nn -i any ip proto 112"),
-	look.Host("Set an unused virtual_router_id (1 to 255) on all nodes of this cluster. Reload keepalived on the backup nodes first.", "grep -n virtual_router_id /etc/keepalived/keepalived.conf"),
-}
 
 // A holder is a node that has the address, as far as one place shows.
 type holder struct {

@@ -27,14 +27,11 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/leases/"},
 		Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "losses", Default: 3, Unit: "per hour"}},
-	Needs:  []analyze.Need{staticpod.Manifests},
-	Wants:  []analyze.Need{logs.OnNode},
-	Run:    election,
-	Fallback: said.In(
-		said.Line{IDs: []string{"lease-renewal-failed", "controller-manager-lease-lost", "scheduler-lease-lost"}, Subject: "leases of controllers", Severity: report.Medium,
-			Says: "A controller lost its leader lease because the API server or etcd did not respond in time.", Fix: stallFix()},
-	),
+	Params:   []analyze.Param{{Name: "losses", Default: 3, Unit: "per hour"}},
+	Needs:    []analyze.Need{staticpod.Manifests},
+	Wants:    []analyze.Need{logs.OnNode},
+	Run:      election,
+	Fallback: said.Doubted(),
 })
 
 // stallFix is for leases that were lost: election is on, and works.

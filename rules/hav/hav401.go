@@ -10,7 +10,6 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
@@ -38,18 +37,7 @@ var _ = Rules.Add(&analyze.Rule{
 
 // coredns is what CoreDNS says when it ends: of a configuration it cannot read,
 // and of questions that come back to it.
-var coredns = said.Always(said.Line{IDs: []string{"corefile-invalid"}, Subject: "coredns", Severity: report.High,
-	Says: "CoreDNS does not start because its Corefile is invalid.",
-	Fix: []report.Step{
-		{Text: "Correct the Corefile line that the error names, in the CoreDNS ConfigMap. Newer versions replace proxy with forward and have no upstream directive."},
-		{Text: "Restart CoreDNS."},
-	}}, said.Line{IDs: []string{"coredns-loop"}, Subject: "coredns", Severity: report.Medium,
-	Says: "CoreDNS exits because it forwards queries to itself in a loop.",
-	Fix: []report.Step{
-		look.Host("Set the kubelet's resolvConf to a file with the real name servers, then restart the kubelet. A loopback name server makes CoreDNS forward to itself.",
-			"grep nameserver /etc/resolv.conf /run/systemd/resolve/resolv.conf"),
-		{Text: "Restart CoreDNS."},
-	}})
+var coredns = said.Reports()
 
 // dnsRow is a CoreDNS pod without a ready container in "kubectl get pods", older
 // than a cluster without a network plugin is on purpose.

@@ -85,7 +85,7 @@ func diskFull(p *analyze.Pass) error {
 
 func judgeMount(p *analyze.Pass, l *host.List[mount], point string, paths []string, etcd string) {
 	m, ref, _ := host.Covering(l, point)
-	if m.Size == 0 && m.Inodes == 0 || slices.Contains([]string{"squashfs", "iso9660", "tmpfs", "overlay", "devtmpfs"}, m.FSType) && point != stateDir || strings.HasPrefix(m.Device, "/dev/loop") {
+	if m.Size == 0 && m.Inodes == 0 || slices.Contains([]string{"squashfs", "iso9660", "tmpfs", "overlay", "devtmpfs"}, m.FSType) && point != stateDir || strings.HasPrefix(m.Device, "/dev/loop") && m.ReadOnly {
 		return
 	}
 	used := full(m)
@@ -113,7 +113,7 @@ func judgeMount(p *analyze.Pass, l *host.List[mount], point string, paths []stri
 	if sev == "" {
 		return
 	}
-	f := analyze.Finding{Subject: point, Severity: sev,
+	f := analyze.Finding{Subject: point, Severity: sev, Args: report.Args{Path: point},
 		Text:     msg.Sentences(what, msg.Sprintf("It holds %s.", msg.List(paths, 0))),
 		Evidence: []analyze.Evidence{analyze.See(ref, what.String())}}
 	if room && sev == report.Medium { // writes succeed and the kubelet evicts nothing, so it explains no failure
@@ -199,7 +199,7 @@ func diskWords(p *analyze.Pass, n *logs.Node) {
 	said = msg.Sentences(said, often(hits))
 	ev := seeAll(hits, 3)
 	ev[0].Role = report.RoleSubject
-	p.Report(analyze.Finding{Subject: "disk space in the logs", Severity: sev, Confidence: report.Probable,
+	p.Report(analyze.Finding{Subject: "disk space in the logs", Severity: sev, Confidence: report.Probable, Reported: true,
 		Text: said, Evidence: ev, ObservedAt: hits[0].Time})
 }
 

@@ -12,7 +12,6 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
@@ -33,16 +32,10 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/troubleshooting-kubeadm/"},
 		Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "restarts", Default: 3, Unit: "restarts"}, {Name: "recent", Default: 15, Unit: "minutes before collection"}},
-	Wants:  []analyze.Need{host.Units, logs.OnNode, cri.OnNode},
-	Run:    kubeletDown,
-	Fallback: said.In(
-		said.Line{IDs: []string{"talos-service-failed"}, With: []string{"service[kubelet]"}, Until: []string{"talos-service-running"}, Subject: "kubelet", Severity: report.High,
-			Says: "Talos keeps restarting the kubelet.", Fix: []report.Step{look.Logs("Fix the cause of the error. Check the kubelet's log for details.", component.Kubelet)}},
-		said.Line{IDs: []string{"kubelet-not-healthy"}, Until: []string{"kubeadm-wait-succeeded"}, Subject: "kubelet", Severity: report.High,
-			Says: "kubeadm timed out waiting for the kubelet to become healthy.", Fix: []report.Step{
-				look.Logs("Read the end of the kubelet's log to see why it does not run.", component.Kubelet)}},
-	),
+	Params:   []analyze.Param{{Name: "restarts", Default: 3, Unit: "restarts"}, {Name: "recent", Default: 15, Unit: "minutes before collection"}},
+	Wants:    []analyze.Need{host.Units, logs.OnNode, cri.OnNode},
+	Run:      kubeletDown,
+	Fallback: said.Doubted(),
 })
 
 func kubeletDown(p *analyze.Pass) error {

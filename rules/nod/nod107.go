@@ -18,6 +18,7 @@ import (
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
+	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -55,7 +56,7 @@ func runtimeDown(p *analyze.Pass) error {
 	n, lerr := logs.OnNode.Try(p, p.Node())
 	if lerr == nil && n.Heard(p, signature.Kubelet|signature.Containerd|signature.Kubeadm) {
 		looked = true
-		runtimeWords(p, n)
+		runtimeWords(p, n, s)
 	}
 	v, err := cri.OnNode.Try(p, p.Node())
 	if err == nil && v.Images != nil {
@@ -75,11 +76,20 @@ func runtimeDown(p *analyze.Pass) error {
 }
 
 // runtimeWords judges what kubelet and runtime said last.
-func runtimeWords(p *analyze.Pass, n *logs.Node) {
-	fresh := func(at logs.At) bool { return n.Age(at) <= time.Duration(p.Param("recent"))*time.Minute }
+func runtimeWords(p *analyze.Pass, n *logs.Node, s *health.Status) {
+	if s.Paused != 0 || s.Service != nil && s.Service.Stopped() && s.Service.Result != "" {
+		return // its state says more
+	}
+	// What was said before the runtime that runs had started is about the one before it.
+	outlived := func(t time.Time) bool {
+		return s.Now().State == health.Up && !t.IsZero() && s.Started().Add(5*time.Second).After(t)
+	}
+	fresh := func(at logs.At) bool {
+		return n.Age(at) <= time.Duration(p.Param("recent"))*time.Minute && !outlived(at.Time)
+	}
 	for _, f := range slices.Backward(n.Fatal(signature.Containerd)) {
 		r := f.Stream.Result
-		if r.LastTimed-f.Number > 12 || r.Last.Sub(f.Time) > time.Duration(p.Param("recent"))*time.Minute || worksSince(n, logs.At{Hit: scan.Hit{Time: f.Time}}) {
+		if outlived(f.Time) || r.LastTimed-f.Number > 12 || r.Last.Sub(f.Time) > time.Duration(p.Param("recent"))*time.Minute || worksSince(n, logs.At{Hit: scan.Hit{Time: f.Time}}) {
 			continue // it came up again
 		}
 		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Text: msg.Sentences(msg.Text("The container runtime does not start."), errorIs(f.Message), when(f.Time)),
@@ -93,7 +103,7 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 		return
 	}
 	if runs := n.Runs(signature.Containerd); len(runs) > 0 {
-		if r := runs[len(runs)-1]; r.Result != "" && r.Failed() && r.Last.Number > 0 && !worksSince(n, logs.At{Hit: scan.Hit{Time: r.To}}) {
+		if r := runs[len(runs)-1]; r.Result != "" && r.Failed() && r.Last.Number > 0 && !outlived(r.To) && !worksSince(n, logs.At{Hit: scan.Hit{Time: r.To}}) {
 			p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, ObservedAt: r.To, BeganEarlier: len(runs) > 1,
 				Text:     msg.Sprintf(`%s has failed (%s). Its last log line is "%s".`, r.Unit, r.Result, r.Last.Text()),
 				Evidence: []analyze.Evidence{analyze.See(r.Stream.Ref(r.Last.Number, r.Last.Offset), r.Last.Excerpt)}})
@@ -170,13 +180,13 @@ func runtimeWords(p *analyze.Pass, n *logs.Node) {
 			about = at.Excerpt()
 		}
 		same := len(hits) > 0 && at.Time.Sub(hits[len(hits)-1].Time).Abs() < 500*time.Millisecond // one failure, told by every caller
-		if fresh(at) && aboutControlPlane(about) && !strings.Contains(at.Value("error")+at.Value("err"), "cni") && !same {
+		if fresh(at) && aboutControlPlane(about) && !ofWorkload(at) && !strings.Contains(at.Value("error")+at.Value("err"), "cni") && !same {
 			hits = append(hits, at)
 		}
 	}
 	if len(hits) >= 3 || len(hits) > 0 && n.Excerpt(signature.Containerd|signature.Kubelet) {
 		last := hits[len(hits)-1]
-		why := because(cmp.Or(last.Value("error"), last.Value("err")))
+		why := syserr.Gist(cmp.Or(last.Value("error"), last.Value("err")))
 		text := msg.Sentences(msg.Text("The container runtime fails to start control-plane containers."), errorIs(why), often(hits))
 		p.Report(analyze.Finding{Subject: "control-plane containers", Severity: report.High, Confidence: report.Probable,
 			Text: text, Evidence: seeAll(hits, 3), ObservedAt: hits[0].Time, Fix: cure(why)})
@@ -226,7 +236,10 @@ func pulls(p *analyze.Pass, n *logs.Node) {
 	hits := n.Hits(signature.Kubelet|signature.Containerd|signature.Events, "image-pull-failed")
 	m, err := staticpod.Manifests.Try(p, p.Node())
 	if err != nil {
-		hits = slices.DeleteFunc(hits, func(at logs.At) bool { return !aboutControlPlane(at.Excerpt()) })
+		namesake := slices.ContainsFunc(hits, func(at logs.At) bool { return aboutControlPlane(at.Excerpt()) && ofWorkload(at) })
+		hits = slices.DeleteFunc(hits, func(at logs.At) bool {
+			return !aboutControlPlane(at.Excerpt()) || ofWorkload(at) || namesake && at.Value("pod") == ""
+		})
 		if len(hits) > 0 && n.Age(hits[len(hits)-1]) <= time.Duration(p.Param("recent"))*time.Minute {
 			at := hits[len(hits)-1]
 			p.Report(analyze.Finding{Subject: "image of a component", Reason: reason.ImagePullFailed, Severity: report.High, Confidence: report.Probable, ObservedAt: n.Since(at),
@@ -255,6 +268,12 @@ func pulls(p *analyze.Pass, n *logs.Node) {
 			break
 		}
 	}
+}
+
+// ofWorkload reports a line about a pod outside kube-system, whatever its containers are called.
+func ofWorkload(at logs.At) bool {
+	namespace, _, ok := strings.Cut(at.Value("pod"), "/")
+	return ok && namespace != "kube-system"
 }
 
 func aboutControlPlane(text string) bool {

@@ -34,12 +34,10 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "memory", Default: 1700, Unit: "MB", Source: "kubeadm, cmd/kubeadm/app/constants ControlPlaneMem"},
 		{Name: "files", Default: 65536, Unit: "descriptors", Source: "etcd hardware guide"},
 	},
-	Needs: []analyze.Need{host.Machine},
-	Wants: []analyze.Need{staticpod.Manifests, host.Processes, logs.OnNode},
-	Run:   undersized,
-	Fallback: said.In(
-		said.Line{IDs: []string{"preflight-resources"}, Subject: "host", Severity: report.Medium, Says: "The machine has less CPU or memory than kubeadm requires."},
-	),
+	Needs:    []analyze.Need{host.Machine},
+	Wants:    []analyze.Need{staticpod.Manifests, host.Processes, logs.OnNode},
+	Run:      undersized,
+	Fallback: said.Doubted(),
 })
 
 func undersized(p *analyze.Pass) error {

@@ -36,12 +36,9 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/reference/networking/ports-and-protocols/"},
 		Since: "v0.1",
 	},
-	Wants: []analyze.Need{host.Sockets, logs.OnNode, staticpod.Manifests},
-	Run:   portTaken,
-	Fallback: said.Always(
-		said.Line{IDs: []string{"preflight-port-in-use"}, By: signature.Kubeadm, Subject: "a port of the control plane", Severity: report.Medium,
-			Says: "A port that kubeadm needs is already in use."},
-	),
+	Wants:    []analyze.Need{host.Sockets, logs.OnNode, staticpod.Manifests},
+	Run:      portTaken,
+	Fallback: said.Reports(),
 })
 
 // owners are the ports of a kubeadm control plane and who listens there:

@@ -34,19 +34,9 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://github.com/kubernetes/kubeadm/issues/338"},
 		Since: "v0.1",
 	},
-	Wants: []analyze.Need{staticpod.Manifests, host.Interfaces, vip.Addresses, logs.OnNode, quorum.Configured, quorum.Joined},
-	Run:   addressGone,
-	Fallback: said.In(
-		said.Line{IDs: []string{"node-ip-invalid"}, With: []string{"not found in the host"}, Subject: "address of the node", Severity: report.High,
-			Says: "The kubelet is configured with an address that this host no longer has. The Node status is not updated."},
-		said.Line{IDs: []string{"not-a-member"}, Until: []string{"member-published", "etcd-serving"}, Subject: "address of etcd", Severity: report.Critical,
-			Says: "The etcd member list has a different address for this server than its current one.",
-			Fix: []report.Step{
-				{Text: "Restore the address that the member list has for this machine. Do not delete anything, because its data is intact."},
-				{Text: "If that is impossible and the other members have quorum, remove this member. Move its data directory aside and join it again."},
-				{Text: "If it is the only server, or no server has its old address, reset the cluster to this member (--cluster-reset). This keeps its data."},
-			}},
-	),
+	Wants:    []analyze.Need{staticpod.Manifests, host.Interfaces, vip.Addresses, logs.OnNode, quorum.Configured, quorum.Joined},
+	Run:      addressGone,
+	Fallback: said.Doubted(),
 })
 
 func addressGone(p *analyze.Pass) error {

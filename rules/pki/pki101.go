@@ -13,7 +13,6 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -37,39 +36,11 @@ var _ = Rules.Add(&analyze.Rule{
 	Needs: []analyze.Need{creds.Joined},
 	Wants: append([]analyze.Need{running.Config, logs.OnNode, kubeadm.Expirations}, membership...),
 	Run:   expired,
-	Fallback: byTable(said.Always(
-		said.Line{IDs: []string{"x509-expired"}, By: signature.APIServer, With: []string{"authenticate the request"}, Over: forgotten, Subject: "a client of the API server", Severity: report.High,
-			Says: "kube-apiserver rejects a client certificate that has expired or is not yet valid.", Fix: staleClient},
-		said.Line{IDs: []string{"x509-expired"}, By: signature.APIServer, With: []string{"authenticate the request"}, Subject: "a client of the API server", Severity: report.Medium,
-			Over: func(p *analyze.Pass, n *bundle.Node, last time.Time) bool { return !forgotten(p, n, last) },
-			Says: "A client outside the control plane uses a certificate that expired long ago, such as an old kubeconfig copy.", Fix: oldCopy},
-		said.Line{IDs: []string{"x509-expired"}, By: signature.APIServer, With: toItself, Subject: "kube-apiserver's own loopback certificate", Severity: report.High,
-			Says: "kube-apiserver's in-memory loopback certificate, valid for about a year from startup, has expired.", Fix: restartAPI},
-		said.Line{IDs: []string{"x509-expired"}, Without: append([]string{"pull", "/v2/", "webhook", "authenticate the request"}, toItself...), Subject: "a certificate in use", Severity: report.High,
-			Says: "A certificate is rejected because it has expired or is not yet valid."},
-		said.Line{IDs: []string{"kubectl-cert-expired"}, Subject: "the API server's certificate", Severity: report.High,
-			Says: "kubectl rejects kube-apiserver's certificate because it has expired or is not yet valid."},
+	Fallback: byTable(said.Reports(
+		said.Condition{Name: "forgotten", Over: forgotten},
+		said.Condition{Name: "not-forgotten", Over: notForgotten},
 	), over),
 })
-
-// toItself is how the API server's log names a call that it makes to itself: its
-// informers make no others.
-var toItself = []string{"apiserver-loopback-client", "https://[::1]:6443/api", "client-go/informers/factory.go"}
-
-// restartAPI makes the certificate anew that no file holds.
-var restartAPI = []report.Step{
-	{Text: "Restart kube-apiserver on every control plane node, one at a time. Renewing certificates does not help, because this one exists only in memory."},
-}
-
-// staleClient finds who shows an ended certificate: nothing in the API server's log names it.
-var staleClient = []report.Step{
-	look.Kubeadm("Check every control plane node for expired certificates, and renew them.", "kubeadm certs check-expiration"),
-	{Text: "Restart kube-controller-manager and kube-scheduler if their certificates were renewed after they started."},
-	{Text: "Check the kubelets' client certificates, and the copies of the admin kubeconfig in backup jobs, monitoring and CI."},
-}
-
-// oldCopy finds the owner of a certificate that ended long ago.
-var oldCopy = []report.Step{{Text: "Find the client that still uses the old certificate. Backup jobs, monitoring and CI often have copies of the admin kubeconfig. The audit log shows the client's address."}}
 
 // forgotten reports whether the last certificate that an API server refused for its
 // dates ended more than a month before, while those given here are good: a program
@@ -119,6 +90,9 @@ func expired(p *analyze.Pass) error {
 				f.Evidence = append(f.Evidence, line)
 			}
 			p.Report(f)
+		}
+		if !slices.ContainsFunc(n.Credentials, func(c *creds.Credential) bool { return c.Leaf != nil && outside(c, now) != nil }) {
+			expiredCache(p, n.Node, now)
 		}
 		listed(p, n.Node, unseen(p, n), now, over)
 		if len(n.Credentials)+len(n.CAs) == 0 && !n.Node.Complete() {
@@ -207,4 +181,8 @@ func expiredFinding(n *creds.Node, c *creds.Credential, b *spki.Block, with []*c
 		Node: c.Node, Subject: c.Name(), Severity: sev, Text: text, Evidence: ev,
 		Fix: fix, ObservedAt: at, Args: report.Args{Path: c.Source.Path, Expires: c.Cert().NotAfter},
 	}
+}
+
+func notForgotten(p *analyze.Pass, n *bundle.Node, last time.Time) bool {
+	return !forgotten(p, n, last)
 }

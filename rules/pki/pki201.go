@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/kubeconfig"
@@ -31,20 +30,11 @@ var _ = Rules.Add(&analyze.Rule{
 		Fix:   "Restore the matching certificate or key, or issue the pair again. Keep the old files. Never delete or regenerate the certificate or key of a CA.",
 		Links: []string{docPKI}, Since: "v0.1",
 	},
-	Needs: []analyze.Need{creds.Files},
-	Wants: []analyze.Need{provenance.OfNode},
-	Run:   pairMismatch,
-	Fallback: said.In(
-		said.Line{IDs: []string{"key-mismatch", "invalid-serving-cert"}, Without: rereads, Subject: "a certificate and its key", Severity: report.Critical,
-			Says: "A certificate does not match its private key."},
-		// A running server that reads again between the writing of the two files says so once.
-		said.Line{IDs: []string{"key-mismatch", "invalid-serving-cert"}, With: rereads, Lasting: 2 * time.Minute, Subject: "a certificate and its key", Severity: report.Critical,
-			Says: "A certificate does not match its private key."},
-	),
+	Needs:    []analyze.Need{creds.Files},
+	Wants:    []analyze.Need{provenance.OfNode},
+	Run:      pairMismatch,
+	Fallback: said.Doubted(),
 })
-
-// rereads is how a server tells that it could not read a changed pair.
-var rereads = []string{"key failed with", "dynamic_serving_content", "invalid serving cert"}
 
 func pairMismatch(p *analyze.Pass) error {
 	n, _ := creds.Files.In(p)

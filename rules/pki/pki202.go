@@ -9,7 +9,6 @@ import (
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -30,14 +29,9 @@ var _ = Rules.Add(&analyze.Rule{
 			"certificate again from it. Keep the old files.",
 		Links: []string{docPKI}, Since: "v0.1",
 	},
-	Needs: []analyze.Need{creds.Joined},
-	Run:   notTrusted,
-	Fallback: said.Always(
-		said.Line{IDs: []string{"x509-unknown-authority", "tls-unknown-ca"}, Without: []string{"pull", "/v2/", "webhook", "candidate authority"}, Subject: "a certificate in use", Severity: report.High,
-			Says: "A certificate is rejected because its issuer is not trusted.", Fix: strangeIssuer},
-		said.Line{IDs: []string{"signer-ca-is-bundle"}, Subject: "the CA to sign with", Severity: report.Critical,
-			Says: "kube-controller-manager exits because its signing CA file contains several certificates."},
-	),
+	Needs:    []analyze.Need{creds.Joined},
+	Run:      notTrusted,
+	Fallback: said.Reports(),
 })
 
 func notTrusted(p *analyze.Pass) error {
@@ -185,10 +179,4 @@ func refusedCA(p *analyze.Pass, a *creds.CA, b *spki.Block) {
 		Text:     msg.Sprintf("CA file %s has an invalid PEM block, so %s cannot start with it. Reason: %s.", a.Name(), who, why),
 		Evidence: ev,
 	})
-}
-
-// strangeIssuer is what to do about an issuer of which only a log tells.
-var strangeIssuer = []report.Step{
-	look.Anywhere("Check who issued the certificate at the address in the error.", "openssl s_client -connect HOST:PORT </dev/null 2>/dev/null | openssl x509 -noout -subject -issuer -dates"),
-	{Text: "Configure TLS passthrough (mode tcp) if a load balancer presents its own certificate. Otherwise compare the CA files and kubeconfigs of the nodes. One may be from another cluster."},
 }

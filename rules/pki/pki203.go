@@ -29,13 +29,10 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://github.com/kubernetes/kubernetes/issues/110035", "https://github.com/kubernetes/kubernetes/issues/25063"},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{creds.Joined},
-	Wants: []analyze.Need{creds.Store},
-	Run:   caDiffers,
-	Fallback: said.Always(
-		said.Line{IDs: []string{"x509-unknown-authority"}, With: []string{"candidate authority"}, Without: []string{"pull", "/v2/", "webhook"}, Subject: "certificate authorities", Severity: report.High,
-			Says: "Two different CAs with the same name are in use, because one was created again."},
-	),
+	Needs:    []analyze.Need{creds.Joined},
+	Wants:    []analyze.Need{creds.Store},
+	Run:      caDiffers,
+	Fallback: said.Reports(),
 })
 
 // caPlaces are the trust files that must agree on all nodes.

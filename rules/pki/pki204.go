@@ -34,33 +34,11 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://github.com/kubernetes/kubernetes/issues/110035", "https://github.com/kubernetes/kubernetes/issues/35849"},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{creds.Joined, staticpod.Manifests},
-	Wants: []analyze.Need{logs.OnNode},
-	Run:   saKeys,
-	Fallback: said.Always(
-		said.Line{IDs: []string{"token-signature-invalid"}, Open: true, Subject: "service-account tokens", Severity: report.High,
-			Says: "kube-apiserver rejects tokens signed with another key, because sa.key differs between control plane nodes."},
-		said.Line{IDs: []string{"no-service-account-token"}, Subject: "signing key", Severity: report.High,
-			Says: "Pods cannot be created because no service account tokens are issued.",
-			Fix:  []report.Step{{Text: "Set --service-account-private-key-file for kube-controller-manager, and give kube-apiserver the public key. Do not disable the ServiceAccount admission plugin."}}},
-		said.Line{IDs: []string{"token-account-gone"}, Subject: "tokens of old service accounts", Severity: report.Medium, Fix: tokensAnew,
-			Says: "Pods still use tokens of a service account that was deleted and recreated."},
-		said.Line{IDs: []string{"pod-token-refused"}, By: signature.Addon, Subject: "tokens of pods", Severity: report.High, Fix: tokensRefused,
-			Says: "kube-apiserver rejects the service account tokens of pods."},
-	),
+	Needs:    []analyze.Need{creds.Joined, staticpod.Manifests},
+	Wants:    []analyze.Need{logs.OnNode},
+	Run:      saKeys,
+	Fallback: said.Reports(),
 })
-
-// tokensAnew is for tokens whose service account is another one by now.
-var tokensAnew = []report.Step{
-	look.Anywhere("Restart the pods of the service account that the error names. A new pod gets a new token.", "kubectl get serviceaccounts -A -o custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name,UID:.metadata.uid"),
-	{Text: "Find out what recreated the service account, such as an installer, an operator or a restore."},
-}
-
-// tokensRefused is for pods that are turned away with tokens of the right account.
-var tokensRefused = []report.Step{
-	{Text: "Compare --service-account-key-file and --service-account-issuer on all API servers. After a change, keep the old values too until the last old token has expired."},
-	{Text: "Restart the rejected pods if the values match. They get new tokens."},
-}
 
 // oneIssuer is for API servers that write different issuers into tokens.
 var oneIssuer = []report.Step{

@@ -36,17 +36,10 @@ var _ = Rules.Add(&analyze.Rule{
 			"uses the wrong address, correct the client instead.",
 		Links: []string{docCerts}, Since: "v0.1",
 	},
-	Needs: []analyze.Need{creds.Joined},
-	Wants: append([]analyze.Need{running.Config, kubeconfig.Files, objects.Any}, membership...),
-	Run:   namesMissing,
-	Fallback: said.Always(
-		said.Line{IDs: []string{"x509-name-mismatch"}, Without: []string{"pull", "/v2/", "webhook"}, Subject: "a certificate in use", Severity: report.High,
-			Says: "A server's certificate has no SAN for the name or address that this node connects to."},
-		said.Line{IDs: []string{"componentstatus-name-mismatch"}, Subject: "an etcd certificate", Severity: report.High,
-			Says: "An etcd member's certificate has no SAN for the address that kube-apiserver uses for health checks."},
-		said.Line{IDs: []string{"kubectl-name-mismatch"}, Subject: "the API server's certificate", Severity: report.High,
-			Says: "kube-apiserver's certificate has no SAN for the name or address that kubectl uses."},
-	),
+	Needs:    []analyze.Need{creds.Joined},
+	Wants:    append([]analyze.Need{running.Config, kubeconfig.Files, objects.Any}, membership...),
+	Run:      namesMissing,
+	Fallback: said.Reports(),
 })
 
 // A dialled name is one somebody looks for in a certificate.

@@ -37,18 +37,10 @@ var _ = Rules.Add(&analyze.Rule{
 			"instead.",
 		Links: []string{docPKI, "https://github.com/etcd-io/etcd/issues/9785"}, Since: "v0.1",
 	},
-	Needs: []analyze.Need{creds.Files},
-	Wants: []analyze.Need{staticpod.Manifests, kubelet.CommandLine, host.Hostname, objects.Any, running.Config},
-	Run:   identityWrong,
-	Fallback: said.Always(
-		said.Line{IDs: []string{"x509-key-usage"}, Subject: "a certificate in use", Severity: report.High,
-			Says: "A certificate is rejected because of its key usage."},
-		said.Line{IDs: []string{"subject-not-allowed"}, Subject: "the aggregator's certificate", Severity: report.Medium, Fix: []report.Step{
-			{Text: "Add the common name of the certificate in --proxy-client-cert-file to --requestheader-allowed-names, or use a certificate with an allowed name."}},
-			Says: "An extension API server rejects kube-apiserver's certificate, because its common name is not allowed."},
-		said.Line{IDs: []string{"kubectl-as-node"}, Subject: "admin kubeconfig", Severity: report.Medium,
-			Says: "kubectl is using a kubelet's credential, which has few permissions."},
-	),
+	Needs:    []analyze.Need{creds.Files},
+	Wants:    []analyze.Need{staticpod.Manifests, kubelet.CommandLine, host.Hostname, objects.Any, running.Config},
+	Run:      identityWrong,
+	Fallback: said.Reports(),
 })
 
 func identityWrong(p *analyze.Pass) error {
@@ -145,7 +137,7 @@ func wrongIdentity(p *analyze.Pass, c *creds.Credential, d *staticpod.Dir) {
 	bad := func(sev report.Severity, text msg.Text, more ...analyze.Evidence) {
 		ev := append([]analyze.Evidence{analyze.See(c.Ref(), fmt.Sprintf("subject %q", c.Cert().Subject.String()))}, more...)
 		p.Report(analyze.Finding{
-			Subject: c.Name() + " identity", Args: report.Args{Path: c.Source.Path}, Severity: sev,
+			Subject: c.Name() + " identity", Args: report.Args{Path: c.Source.Path, Object: strings.Join(org, ",")}, Severity: sev,
 			Text:     text,
 			Evidence: append(ev, users(c)...),
 		})

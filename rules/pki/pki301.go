@@ -27,13 +27,10 @@ var _ = Rules.Add(&analyze.Rule{
 		Fix:   "Replace the copy with the cluster's current admin kubeconfig. Keep the copy's owner and mode.",
 		Links: []string{docCerts}, Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "low", Default: 30, Unit: "days", Source: "a copy that is valid for longer is not urgent"}},
-	Needs:  []analyze.Need{creds.Files},
-	Run:    staleCopy,
-	Fallback: said.Always(
-		said.Line{IDs: []string{"kubectl-unauthorized"}, Subject: "kubectl's kubeconfig", Severity: report.Medium,
-			Says: "kube-apiserver rejects kubectl's credential, which may be an outdated copy of admin.conf."},
-	),
+	Params:   []analyze.Param{{Name: "low", Default: 30, Unit: "days", Source: "a copy that is valid for longer is not urgent"}},
+	Needs:    []analyze.Need{creds.Files},
+	Run:      staleCopy,
+	Fallback: said.Reports(),
 })
 
 func staleCopy(p *analyze.Pass) error {

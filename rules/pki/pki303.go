@@ -9,7 +9,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/kubeconfig"
@@ -43,19 +42,10 @@ var _ = Rules.Add(&analyze.Rule{
 		Fix:   "Correct the server or the CA in the kubeconfig, or issue the file again. Then restart the component that uses it.",
 		Links: []string{docCerts}, Since: "v0.1",
 	},
-	Needs: []analyze.Need{creds.Joined, kubeconfig.Files},
-	Wants: []analyze.Need{staticpod.Manifests, running.Config},
-	Run:   wrongEndpoint,
-	Fallback: said.Always(
-		said.Line{IDs: []string{"join-ca-hash-mismatch"}, Subject: "the join command", Severity: report.Medium,
-			Says: "The CA hash in the join command does not match the cluster's CA, as after a new kubeadm init."},
-		said.Line{IDs: []string{"dns-lookup-failed"}, By: signature.Kubelet | signature.ControllerManager | signature.Scheduler, With: []string{":6443/", "/api/v1/", "/apis/"}, Without: []string{".svc", "/v2/"},
-			Lasting: time.Minute, Subject: "API endpoint", Severity: report.High,
-			Says: "The host name of the API endpoint does not resolve.",
-			Fix:  []report.Step{look.Host("Check that the node can resolve the name in the error. Fix the DNS record, the resolver or /etc/hosts.", "cat /etc/resolv.conf /etc/hosts")}},
-		said.Line{IDs: []string{"kubectl-unknown-authority"}, Subject: "kubectl's kubeconfig", Severity: report.High,
-			Says: "kubectl's kubeconfig has the CA of another cluster, as after a new kubeadm init."},
-	),
+	Needs:    []analyze.Need{creds.Joined, kubeconfig.Files},
+	Wants:    []analyze.Need{staticpod.Manifests, running.Config},
+	Run:      wrongEndpoint,
+	Fallback: said.Reports(),
 })
 
 func wrongEndpoint(p *analyze.Pass) error {

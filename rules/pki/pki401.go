@@ -31,16 +31,11 @@ var _ = Rules.Add(&analyze.Rule{
 		Fix:   "Restart the component so that it reads the new credential, one node at a time.",
 		Links: []string{"https://github.com/kubernetes/kubernetes/issues/131298", "https://github.com/kubernetes/kubeadm/issues/2409"}, Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "slack", Default: 60, Unit: "seconds", Source: "tolerance between file times and process start times on one node"}},
-	Needs:  []analyze.Need{creds.Files, creds.Starts},
-	Wants:  []analyze.Need{logs.OnNode, provenance.OfNode},
-	Run:    processOlder,
-	Fallback: said.Always(
-		said.Line{IDs: []string{"lease-read-failed"}, With: []string{"Unauthorized"}, Until: []string{"lease-acquired"}, Subject: "credential of a controller", Severity: report.High,
-			Says: "A controller cannot become the leader because its credential is rejected, as after a renewal without a restart."},
-		said.Line{IDs: []string{"kubelet-unauthorized"}, Subject: "apiserver-kubelet-client", Severity: report.Medium,
-			Says: "Kubelets reject kube-apiserver's client certificate, as after a renewal without a restart."},
-	),
+	Params:   []analyze.Param{{Name: "slack", Default: 60, Unit: "seconds", Source: "tolerance between file times and process start times on one node"}},
+	Needs:    []analyze.Need{creds.Files, creds.Starts},
+	Wants:    []analyze.Need{logs.OnNode, provenance.OfNode},
+	Run:      processOlder,
+	Fallback: said.Reports(),
 })
 
 func processOlder(p *analyze.Pass) error {

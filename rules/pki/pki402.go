@@ -33,20 +33,11 @@ var _ = Rules.Add(&analyze.Rule{
 			"kubelet.key away and restart the kubelet, which creates new ones.",
 		Links: []string{docCerts}, Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "pending", Default: 1, Unit: "hours", Source: "an automatic approver takes seconds"}},
-	Needs:  []analyze.Need{creds.Joined},
-	Wants:  []analyze.Need{kubelet.File, objects.Any},
-	Run:    kubeletServing,
-	Fallback: said.Always(
-		said.Line{IDs: []string{"serving-csr-pending"}, Subject: "kubelet serving certificates", Severity: report.Medium,
-			Says: "Kubelet serving certificate requests are waiting for approval."},
-		said.Line{IDs: []string{"csr-not-signed"}, Without: []string{"apiserver-client-kubelet"}, Subject: "kubelet serving certificates", Severity: report.Medium,
-			Says: "The kubelet's request for a serving certificate has not been signed."},
-		said.Line{IDs: []string{"kubelet-serving-cert-refused"}, Subject: "kubelet serving certificates", Severity: report.Medium,
-			Says: "kubectl logs and exec fail because kube-apiserver rejects a kubelet's serving certificate."},
-		said.Line{IDs: []string{"no-serving-cert"}, Lasting: time.Minute, Subject: "kubelet serving certificates", Severity: report.Medium,
-			Says: "The kubelet rejects connections because it has no serving certificate."},
-	),
+	Params:   []analyze.Param{{Name: "pending", Default: 1, Unit: "hours", Source: "an automatic approver takes seconds"}},
+	Needs:    []analyze.Need{creds.Joined},
+	Wants:    []analyze.Need{kubelet.File, objects.Any},
+	Run:      kubeletServing,
+	Fallback: said.Reports(),
 })
 
 func kubeletServing(p *analyze.Pass) error {

@@ -30,14 +30,9 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://etcd.io/docs/v3.6/faq/", "https://etcd.io/docs/v3.6/op-guide/failures/"},
 		Since: "v0.1",
 	},
-	Wants: []analyze.Need{quorum.Joined, logs.OnNode, etcdctl.OnNode},
-	Run:   quorumState,
-	Fallback: said.In(
-		said.Line{IDs: []string{"health-raft-no-leader"}, Subject: "etcd quorum", Severity: report.Critical,
-			Says: "etcd reports that it has no leader."},
-		said.Line{IDs: []string{"member-add-rejected", "member-remove-rejected"}, Until: []string{"kubeadm-wait-succeeded", "member-added", "member-promoted"}, Over: heldAddress, Subject: "etcd quorum", Severity: report.High,
-			Says: "etcd rejects membership changes because too few members are healthy."},
-	),
+	Wants:    []analyze.Need{quorum.Joined, logs.OnNode, etcdctl.OnNode},
+	Run:      quorumState,
+	Fallback: said.Doubted(said.Condition{Name: "held-address", Over: heldAddress}),
 })
 
 func quorumState(p *analyze.Pass) error {

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/kubeadm"
@@ -34,48 +33,10 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://github.com/kubernetes/kubernetes/issues/81071", "https://github.com/etcd-io/etcd/issues/13196", "https://etcd.io/docs/v3.6/faq/"},
 		Since: "v0.1",
 	},
-	Wants: []analyze.Need{quorum.Joined, logs.OnNode, quorum.Nodes, kubeadm.Cluster},
-	Run:   staleMembers,
-	Fallback: said.In(
-		said.Line{IDs: []string{"kubeadm-etcd-unhealthy"}, Subject: "an etcd member", Severity: report.High,
-			Says: "An etcd member does not respond, which blocks every kubeadm join and upgrade."},
-		said.Line{IDs: []string{"peer-urls-exist"}, Subject: "an etcd member", Severity: report.High,
-			Says: "The join fails because etcd already lists this machine from an earlier attempt.",
-			Fix: []report.Step{
-				look.Etcdctl("On a healthy control-plane node, find the member with this machine's address. Remove it unless its etcd is running.", look.Members),
-				{Text: "Clean up what the failed attempt left on this machine, then join again."},
-			}},
-		said.Line{IDs: []string{"duplicate-node-name"}, Until: []string{"member-published", "etcd-serving"}, Subject: "an etcd member", Severity: report.High,
-			Says: "etcd already has a member with this server's name (lost data or duplicate name).",
-			Fix: []report.Step{
-				look.Anywhere("Check whether another machine has this node name. If so, give this one a unique name.", "kubectl get nodes -o wide"),
-				{Text: "If this machine was a member before, delete its Node on a healthy server (kubectl delete node). That also removes the etcd member."},
-				rejoin,
-			}},
-		disagree(said.Line{IDs: []string{"stream-id-mismatch"}}),
-		// A member that starts or stops knows its peers later, or no longer, than they know it.
-		disagree(said.Line{IDs: []string{"unknown-remote-peer"}, Run: 10 * time.Second}),
-		said.Line{IDs: []string{"peer-urls-invalid", "member-count-unequal"}, Subject: "etcd members", Severity: report.Medium,
-			Says: "The etcd member list does not match --initial-cluster.",
-			Fix: []report.Step{
-				look.Etcdctl("Compare the member list with --initial-cluster of the member that does not start. The flag must list every member with its name and peer URL.", look.Members),
-				{Text: "Look for a member without a name, which was added and never started. If an abandoned join left it, remove it and add the member again."},
-				{Text: "Start the new member with --initial-cluster-state=existing and an empty data directory."},
-			}},
-	),
+	Wants:    []analyze.Need{quorum.Joined, logs.OnNode, quorum.Nodes, kubeadm.Cluster},
+	Run:      staleMembers,
+	Fallback: said.Doubted(),
 })
-
-func disagree(l said.Line) said.Line {
-	l.Until, l.Subject, l.Severity = []string{"member-permanently-removed"}, "etcd members", report.Medium
-	l.Says = "etcd members disagree on the ID of a peer that was removed or added again."
-	l.Fix = []report.Step{
-		look.Etcdctl("Compare the member lists of all members.", look.Members),
-		look.Etcdctl("Compare each member's own ID with the ID listed for its address.", look.EndpointStatus),
-		{Text: "Stop etcd on the machine whose ID is not listed. Do not delete single files from its data directory."},
-		rejoin,
-	}
-	return l
-}
 
 func staleMembers(p *analyze.Pass) error {
 	told := removed(p)

@@ -36,12 +36,9 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "rate", Default: 2, Unit: "changes per hour"},
 		{Name: "recent", Default: 24, Unit: "hours"},
 	},
-	Wants: []analyze.Need{logs.OnNode, etcdwal.OnNode},
-	Run:   leaderChurn,
-	Fallback: said.In(
-		said.Line{IDs: []string{"etcd-leader-changed"}, By: signature.APIServer, Lasting: 2 * time.Minute, Subject: "etcd leader", Severity: report.Medium,
-			Says: "kube-apiserver reports repeated etcd leader changes."},
-	),
+	Wants:    []analyze.Need{logs.OnNode, etcdwal.OnNode},
+	Run:      leaderChurn,
+	Fallback: said.Doubted(),
 })
 
 // A change is one election as all members' logs together show it.

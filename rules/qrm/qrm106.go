@@ -11,7 +11,6 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/metrics"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
@@ -49,21 +48,7 @@ var _ = Rules.Add(&analyze.Rule{
 	}},
 })
 
-var sqlSaid = said.Always(
-	sqlSlow(said.Line{With: []string{"database is locked"}}),
-	sqlSlow(said.Line{With: []string{"slow sql"}, Without: []string{"database is locked"}, Lasting: 10 * time.Minute}),
-)
-
-// sqlSlow is about the database that k3s has without etcd.
-func sqlSlow(l said.Line) said.Line {
-	l.IDs, l.Subject, l.Severity = []string{"sql-database-locked"}, "the SQL database", report.Medium
-	l.Says = "The SQL datastore is too slow, so components lose their leases."
-	l.Fix = []report.Step{
-		look.Host("Check the size of the database and the load on its disk. An SD card or a shared volume is too slow. A database that was never compacted slows every query.", "iostat -x 1 5"),
-		{Text: "Move the database to a local SSD. For several servers or many writes, switch to embedded etcd (--cluster-init on k3s)."},
-	}
-	return l
-}
+var sqlSaid = said.Reports()
 
 func slowDisk(p *analyze.Pass) error {
 	n, _ := logs.OnNode.In(p)

@@ -40,12 +40,10 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "noise", Default: 10, Unit: "per minute", Source: "more connections than probes and scanners open"},
 		{Name: "recent", Default: 60, Unit: "minutes before the end of the log"},
 	},
-	Needs: []analyze.Need{logs.OnNode},
-	Wants: []analyze.Need{staticpod.Manifests, quorum.Joined},
-	Run:   tlsRejected,
-	Fallback: said.In(
-		said.Line{IDs: []string{"componentstatus-tls"}, Subject: "etcd client port", Severity: report.Medium, Says: "The etcd health check fails with a TLS certificate error."},
-	),
+	Needs:    []analyze.Need{logs.OnNode},
+	Wants:    []analyze.Need{staticpod.Manifests, quorum.Joined},
+	Run:      tlsRejected,
+	Fallback: said.Doubted(),
 })
 
 // The connections that are refused, as subjects name them.

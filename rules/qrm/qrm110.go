@@ -33,12 +33,9 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/data_corruption/"},
 		Since: "v0.1",
 	},
-	Wants: []analyze.Need{etcddb.OnNode, etcdctl.OnNode, logs.OnNode, quorum.Compared, objects.OnNode},
-	Run:   corruptAlarm,
-	Fallback: said.In(
-		said.Line{IDs: []string{"alarm-corrupt"}, Subject: "etcd data", Severity: report.Critical,
-			Says: "etcd reports data corruption (CORRUPT alarm)."},
-	),
+	Wants:    []analyze.Need{etcddb.OnNode, etcdctl.OnNode, logs.OnNode, quorum.Compared, objects.OnNode},
+	Run:      corruptAlarm,
+	Fallback: said.Doubted(),
 })
 
 func corruptAlarm(p *analyze.Pass) error {

@@ -37,13 +37,10 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://github.com/etcd-io/etcd/blob/main/CHANGELOG/README.md", "https://etcd.io/docs/v3.6/op-guide/versioning/"},
 		Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "upgrade", Default: 24, Unit: "hours", Source: "a rolling upgrade normally finishes within this time"}},
-	Wants:  []analyze.Need{quorum.Servers, etcddb.OnNode, logs.OnNode, cri.OnNode, staticpod.Manifests, provenance.OfNode},
-	Run:    etcdVersions,
-	Fallback: said.In(
-		said.Line{IDs: []string{"peer-version-incompatible"}, Subject: "etcd versions", Severity: report.High,
-			Says: "etcd rejects a member whose version is too old, as after a skipped minor version."},
-	),
+	Params:   []analyze.Param{{Name: "upgrade", Default: 24, Unit: "hours", Source: "a rolling upgrade normally finishes within this time"}},
+	Wants:    []analyze.Need{quorum.Servers, etcddb.OnNode, logs.OnNode, cri.OnNode, staticpod.Manifests, provenance.OfNode},
+	Run:      etcdVersions,
+	Fallback: said.Doubted(),
 })
 
 // running is one version with those who run it.

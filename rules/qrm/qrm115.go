@@ -31,12 +31,9 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/data_corruption/"},
 		Since: "v0.1",
 	},
-	Wants: []analyze.Need{staticpod.Manifests, logs.OnNode},
-	Run:   corruptCheck,
-	Fallback: said.Always(
-		said.Line{IDs: []string{"too-many-open-files"}, By: signature.Etcd, Subject: "file descriptors", Severity: report.Medium,
-			Says: "etcd has run out of file descriptors."},
-	),
+	Wants:    []analyze.Need{staticpod.Manifests, logs.OnNode},
+	Run:      corruptCheck,
+	Fallback: said.Reports(),
 })
 
 func corruptCheck(p *analyze.Pass) error {

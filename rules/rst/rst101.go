@@ -38,12 +38,9 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/recovery/"},
 		Since: "v0.1",
 	},
-	Wants: []analyze.Need{etcddb.OnNode, etcdctl.OnNode, staticpod.Manifests, objects.Cluster, running.Config, logs.OnNode, quorum.Joined},
-	Run:   defaultIdentity,
-	Fallback: said.In(
-		said.Line{IDs: []string{"member-added"}, With: []string{"8e9e05c52164694d"}, Past: 30 * 24 * time.Hour, Over: addedAtStart, Subject: "a restored member", Severity: report.Medium,
-			Says: "An etcd snapshot was restored without the member's own name and addresses."},
-	),
+	Wants:    []analyze.Need{etcddb.OnNode, etcdctl.OnNode, staticpod.Manifests, objects.Cluster, running.Config, logs.OnNode, quorum.Joined},
+	Run:      defaultIdentity,
+	Fallback: said.Doubted(said.Condition{Name: "added-at-start", Over: addedAtStart}),
 })
 
 // oneMachine reports members that all live on one machine and know each other by

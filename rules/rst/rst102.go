@@ -14,7 +14,6 @@ import (
 	"coldplane/analyze/pki"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -35,21 +34,10 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://github.com/kubernetes/kubernetes/issues/118501", "https://github.com/etcd-io/etcd/issues/16028"},
 		Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "margin", Default: 100, Unit: "revisions", Source: "a restarted member may be slightly behind the revision that it logged"}},
-	Wants:  []analyze.Need{etcddb.OnNode, logs.OnNode, pki.Starts},
-	Run:    wentBack,
-	Fallback: said.In(
-		said.Line{IDs: []string{"cache-inconsistent"}, Subject: "watch cache", Severity: report.Medium,
-			Says: "kube-apiserver's watch cache differs from etcd, as after a restore to a lower revision."},
-		said.Line{IDs: []string{"future-revision"}, Subject: "revisions", Severity: report.Medium,
-			Says: "Clients request a future revision from an etcd member that is behind, has different data or was restored.",
-			Fix: []report.Step{
-				look.Etcdctl("Compare the revision and raft index of all members several times. A member with a lower revision at the same index has different data.", "endpoint status --cluster -w json"),
-				{Text: "If all agree and a snapshot was restored, restart the API servers. Then restart kube-controller-manager, kube-scheduler and the kubelets."},
-			}},
-		said.Line{IDs: []string{"resource-version-too-large"}, Lasting: 2 * time.Minute, Sure: farApart, Subject: "a client's cache", Severity: report.High,
-			Says: "Clients request a newer revision than etcd has, as after a restore without a revision bump."},
-	),
+	Params:   []analyze.Param{{Name: "margin", Default: 100, Unit: "revisions", Source: "a restarted member may be slightly behind the revision that it logged"}},
+	Wants:    []analyze.Need{etcddb.OnNode, logs.OnNode, pki.Starts},
+	Run:      wentBack,
+	Fallback: said.Doubted(said.Condition{Name: "far-apart", Sure: farApart}),
 })
 
 // farApart reports a client that knows more than a busy cluster writes while one API

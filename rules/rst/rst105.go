@@ -33,26 +33,9 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://etcd.io/docs/v3.6/op-guide/recovery/"},
 		Since: "v0.1",
 	},
-	Wants: []analyze.Need{etcddb.OnNode, etcddb.Backups, logs.OnNode},
-	Run:   integrity,
-	Fallback: said.In(
-		said.Line{IDs: []string{"restore-dir-not-empty"}, Subject: "restore", Severity: report.High,
-			Says: "The etcd restore failed because the data directory is not empty.",
-			Fix: []report.Step{
-				{Text: "Restore into a new, empty directory. Keep the old one, because it may hold the last good data."},
-				{Text: "Stop etcd. Move the old member directory aside and put the restored one in its place. Do not move a mount point."},
-			}},
-		said.Line{IDs: []string{"restore-name-not-found"}, Subject: "restore", Severity: report.High,
-			Says: "The etcd restore failed because --name is not listed in --initial-cluster.",
-			Fix: []report.Step{
-				{Text: "Restore with the --name, --initial-cluster and --initial-advertise-peer-urls that etcd on this node is configured with. The name must appear in --initial-cluster."},
-				look.Kubeadm("Show these flags in etcd's manifest.", "grep -E 'name=|initial' /etc/kubernetes/manifests/etcd.yaml"),
-			}},
-		said.Line{IDs: []string{"snapshot-hash-wrong"}, Subject: "snapshot", Severity: report.Critical,
-			Says: "An etcd snapshot was rejected because its checksum does not match."},
-		said.Line{IDs: []string{"snapshot-hash-missing"}, Subject: "snapshot", Severity: report.Medium,
-			Says: "An etcd snapshot without a checksum was rejected, so it is truncated or a raw copy of the database file."},
-	),
+	Wants:    []analyze.Need{etcddb.OnNode, etcddb.Backups, logs.OnNode},
+	Run:      integrity,
+	Fallback: said.Doubted(),
 })
 
 func integrity(p *analyze.Pass) error {

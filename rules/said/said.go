@@ -46,6 +46,8 @@ type Line struct {
 	Severity  report.Severity
 	Says      string // a whole sentence that states the fault; one that quotes the log follows
 	Fix       []report.Step
+
+	doubted bool // see Doubted
 }
 
 // An Over reports whether evidence other than the log shows that what a node's
@@ -108,6 +110,9 @@ func (x *Line) Look(p *analyze.Pass, n *bundle.Node, l *logs.Node) {
 	if !worthReporting || last.Stat.Sig.Effect == signature.Fatal && !l.EndedWith(last) {
 		return
 	}
+	if x.doubted && (v.Over() || !l.EndedWith(last) && (count < 3 || last.Time.Sub(hits[0].Time) < 30*time.Second)) {
+		return
+	}
 	if x.Over != nil && x.Over(p, n, last.Time) {
 		return
 	}
@@ -117,9 +122,16 @@ func (x *Line) Look(p *analyze.Pass, n *bundle.Node, l *logs.Node) {
 		subject = x.With[max(i, 0)]
 		subject = subject[strings.LastIndexAny(subject, "= ")+1:]
 		says = msg.Sprintf(x.Says, subject)
+	} else if strings.Contains(x.Says, "%s") {
+		if says = msg.Sprintf(x.Says, msg.Text("this machine")); n.Named {
+			says = msg.Sprintf(x.Says, n.Machine())
+		}
 	}
 	if peer := last.Value("peer"); peer != "" {
 		says = msg.Sentences(says, msg.Sprintf("The peer is %s.", peer))
+	}
+	if files := last.Value("files"); files != "" {
+		says = msg.Sentences(says, msg.Sprintf("This is about %s.", files))
 	}
 	if len(hits) == 1 {
 		times = ""

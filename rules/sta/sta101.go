@@ -41,18 +41,10 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{staticpod.Manifests},
-	Wants: []analyze.Need{cri.OnNode},
-	Run:   strayFile,
-	Fallback: said.In(
-		said.Line{IDs: []string{"manifest-invalid"}, Without: []string{"no such file or directory", "manifests/etcd.yaml", "manifests/kube-apiserver.yaml", "manifests/kube-controller-manager.yaml", "manifests/kube-scheduler.yaml"}, Subject: "a file in the static-pod directory", Severity: report.Medium,
-			Says: "A file in the static pod directory is not a Pod manifest."},
-		said.Line{IDs: []string{"manifest-subdir-ignored"}, Subject: "a directory in the static-pod directory", Severity: report.Low,
-			Says: "The kubelet ignores a subdirectory of the static pod directory."},
-		said.Line{IDs: []string{"database-locked"}, Until: []string{"kvstore-restored", "member-published", "etcd-serving"}, Subject: "etcd database lock", Severity: report.High,
-			Says: "A second etcd process, from another manifest or a service, has locked the etcd database.",
-			Fix:  []report.Step{look.Host("Find the second etcd process, and stop the one that does not belong on this node.", "pgrep -a etcd")}},
-	),
+	Needs:    []analyze.Need{staticpod.Manifests},
+	Wants:    []analyze.Need{cri.OnNode},
+	Run:      strayFile,
+	Fallback: said.Doubted(),
 })
 
 // backupName matches names that editors, packages and people give to copies.

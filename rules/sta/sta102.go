@@ -292,7 +292,7 @@ func missingManifest(p *analyze.Pass, d *staticpod.Dir, component string) {
 		p.UnknownErr(bundle.KindManifests, p.Node(), err)
 		return
 	}
-	what := msg.Sprintf("The control plane manifest %s does not exist.", file)
+	what := msg.Sprintf("The control plane manifest %s is missing.", file)
 	for _, e := range d.Entries {
 		if e.File.Origin == file && e.Ignored == "directory" {
 			what = msg.Sprintf("%s is a directory, not a manifest.", file)

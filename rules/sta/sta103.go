@@ -35,13 +35,10 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{staticpod.Manifests},
-	Wants: []analyze.Need{running.Config, kubelet.File},
-	Run:   apiReference,
-	Fallback: said.In(
-		said.Line{IDs: []string{"static-pod-api-reference"}, Subject: "a static pod", Severity: report.High,
-			Says: "The kubelet rejects a static pod that references API objects."},
-	),
+	Needs:    []analyze.Need{staticpod.Manifests},
+	Wants:    []analyze.Need{running.Config, kubelet.File},
+	Run:      apiReference,
+	Fallback: said.Doubted(),
 })
 
 // Minor versions of pkg/features: the gate is on by default from the first,

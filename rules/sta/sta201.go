@@ -10,7 +10,6 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/endpoint"
 	"coldplane/analyze/etcdlisten"
-	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
@@ -37,13 +36,10 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{staticpod.Manifests},
-	Wants: []analyze.Need{running.Config, etcdlisten.Members, quorum.Joined, quorum.Nodes},
-	Fallback: said.In(
-		said.Line{IDs: []string{"grpc-transport-failed"}, By: signature.APIServer, With: []string{"no route to host", "i/o timeout", "no such host"}, Subject: "kube-apiserver --etcd-servers", Severity: report.Medium,
-			Says: "kube-apiserver cannot reach an address in --etcd-servers."},
-	),
-	Run: wrongEtcd,
+	Needs:    []analyze.Need{staticpod.Manifests},
+	Wants:    []analyze.Need{running.Config, etcdlisten.Members, quorum.Joined, quorum.Nodes},
+	Fallback: said.Doubted(),
+	Run:      wrongEtcd,
 })
 
 // A wrongURL is an entry of --etcd-servers, and what it points at.
@@ -247,7 +243,7 @@ func meets(r etcdlisten.Reach, u endpoint.URL, m *etcdlisten.Member) msg.Text {
 	case etcdlisten.OtherAddress:
 		return msg.Text("an address that etcd does not listen on")
 	}
-	return msg.Text("a port that etcd does not listen on")
+	return msg.Sprintf("port %s, which etcd does not listen on", u.Port)
 }
 
 func other(scheme string) string {

@@ -38,18 +38,11 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/setup/best-practices/certificates/"},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{staticpod.Manifests},
-	Wants: []analyze.Need{pki.KeyIndex, logs.OnNode},
-	Uses:  blame.Needs,
-	Run:   missingFiles,
-	Fallback: said.In(
-		said.Line{IDs: []string{"etcd-flags-invalid"}, With: []string{"permission denied", "no such file"}, Subject: "a file a flag names", Severity: report.Critical,
-			Says: "etcd exits at startup because it cannot read a file."},
-		said.Line{IDs: []string{"hostpath-check-failed"}, With: staticpod.Components(), Subject: "a path a volume names", Severity: report.Critical,
-			Says: "A control plane pod cannot start because a hostPath is missing or has the wrong type."},
-		said.Line{IDs: []string{"client-ca-unreadable", "client-ca-reload-failed", "data-dir-inaccessible", "peer-certs-missing"}, Subject: "a file a flag names", Severity: report.Critical,
-			Says: "A control plane component exits at startup because it cannot read a file."},
-	),
+	Needs:    []analyze.Need{staticpod.Manifests},
+	Wants:    []analyze.Need{pki.KeyIndex, logs.OnNode},
+	Uses:     blame.Needs,
+	Run:      missingFiles,
+	Fallback: said.Doubted(),
 })
 
 func missingFiles(p *analyze.Pass) error {

@@ -41,20 +41,11 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{running.OnNode},
-	Wants: []analyze.Need{staticpod.Manifests, kubelet.CommandLine, kubelet.File, cri.OnNode, logs.OnNode, flagfiles.OnNode},
-	Uses:  blame.Needs,
-	Run:   unknownFlags,
-	Fallback: said.In(
-		said.Line{IDs: []string{"unknown-flag", "unknown-feature-gate", "locked-feature-gate", "unknown-admission-plugin", "unknown-api-group", "etcd-flags-invalid", "kubelet-flag-invalid"}, Without: []string{"permission denied", "no such file"}, Subject: "a flag or feature gate", Severity: report.Critical,
-			Says: "A component exits at startup because of an invalid flag or feature gate."},
-		said.Line{IDs: []string{"config-version-not-registered"}, Subject: "a flag or feature gate", Severity: report.Critical,
-			Says: "A component exits at startup because a configuration file has an unsupported apiVersion.",
-			Fix:  []report.Step{{Text: "In the file that the error names, change apiVersion to one that this release supports, such as audit.k8s.io/v1 for an audit policy. Keep the file and its flag."}}},
-		said.Line{IDs: []string{"kube-proxy-config-invalid"}, Subject: "kube-proxy", Severity: report.High,
-			Says: "kube-proxy exits at startup because of its configuration, so Services do not work on its node.",
-			Fix:  []report.Step{look.Anywhere("Remove the setting that the error names from the kube-proxy configuration. Then restart kube-proxy.", "kubectl -n kube-system get configmap kube-proxy -o yaml")}},
-	),
+	Needs:    []analyze.Need{running.OnNode},
+	Wants:    []analyze.Need{staticpod.Manifests, kubelet.CommandLine, kubelet.File, cri.OnNode, logs.OnNode, flagfiles.OnNode},
+	Uses:     blame.Needs,
+	Run:      unknownFlags,
+	Fallback: said.Doubted(),
 })
 
 func unknownFlags(p *analyze.Pass) error {

@@ -14,7 +14,6 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/evidence/masked"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/health"
@@ -38,18 +37,11 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/tasks/configure-pod-container/static-pod/"},
 		Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "settle", Default: 90, Unit: "seconds", Source: "two times fileCheckFrequency (20 s) and the grace period (30 s)"}},
-	Needs:  []analyze.Need{staticpod.Manifests, cri.OnNode},
-	Wants:  []analyze.Need{provenance.OfNode, host.Units},
-	Run:    runsAnother,
-	Fallback: said.In(
-		said.Line{IDs: []string{"mirror-pod-failed"}, With: []string{"forbidden", "denied the request"}, Subject: "mirror pods", Severity: report.High,
-			Says: "The API server rejects a mirror pod, so kubectl and kubeadm cannot see the static pod.",
-			Fix: []report.Step{
-				{Text: "Allow kubelets to create pods in kube-system in the policy, quota or webhook that the error names. The static pod itself keeps running."},
-				look.Kubeadm("Run the upgrade again if this interrupted it.", ""),
-			}},
-	),
+	Params:   []analyze.Param{{Name: "settle", Default: 90, Unit: "seconds", Source: "two times fileCheckFrequency (20 s) and the grace period (30 s)"}},
+	Needs:    []analyze.Need{staticpod.Manifests, cri.OnNode},
+	Wants:    []analyze.Need{provenance.OfNode, host.Units},
+	Run:      runsAnother,
+	Fallback: said.Doubted(),
 })
 
 func runsAnother(p *analyze.Pass) error {

@@ -55,37 +55,7 @@ var readExit = msg.Text("Read the end of the log to see why it exits.")
 var readKubelet = look.Logs("Check that the kubelet is running, and read its last errors.", component.Kubelet)
 
 // saidOfEnds is what others than the container itself say of its end.
-var saidOfEnds = said.In(
-	said.Line{IDs: []string{"crash-loop-back-off"}, Named: true, With: []string{"container=etcd", "container=kube-apiserver", "container=kube-controller-manager", "container=kube-scheduler",
-		"container etcd", "container kube-apiserver", "container kube-controller-manager", "container kube-scheduler"},
-		Severity: report.High, Says: "%s is in CrashLoopBackOff."},
-	said.Line{IDs: []string{"pod-resources-insufficient"}, With: staticpod.Components(), Subject: "a control-plane pod", Severity: report.High, Kind: report.Fault, Component: component.Kubelet,
-		Says: "The kubelet rejects a control plane pod that requests more resources than the node has left.",
-		Fix:  []report.Step{{Text: "Lower the resources.requests of the pod, or free resources on the node."}}},
-	said.Line{IDs: []string{"pod-admission-denied"}, With: staticpod.Components(), Without: []string{"enough resource: cpu", "enough resource: memory"}, Subject: "a control-plane pod", Severity: report.High, Kind: report.Fault, Component: component.Kubelet,
-		Says: "The kubelet refuses to admit a control plane pod.",
-		Fix:  []report.Step{{Text: "Fix the conflict that the error names. If it is a port, look for another hostNetwork pod or a second manifest of the same component."}}},
-	said.Line{IDs: []string{"liveness-restart"}, Named: true, With: []string{"Container etcd", "Container kube-apiserver", "Container kube-controller-manager", "Container kube-scheduler"},
-		Why: []string{"probe-failed"}, Reason: reason.ProbeFailed, Severity: report.Medium, Says: "The kubelet restarts %s because its liveness probe fails.",
-		Fix: []report.Step{
-			{Text: "Check in the component's log whether it finished starting. If it did, fix the last error that it logged."},
-			{Text: "Raise the failureThreshold of its startupProbe or livenessProbe if it was still starting. A large etcd database on a slow disk takes minutes to load."},
-		}},
-	said.Line{IDs: []string{"unit-restarted"}, With: []string{"etcd.service", "etcd2.service", "etcd-member.service"}, Subject: "the service of etcd", Severity: report.High,
-		Says: "systemd keeps restarting etcd.",
-		Fix:  []report.Step{look.Host(readExit, "journalctl -u 'etcd*' -u '*daemon-etcd*' -n 200 --no-pager")}},
-	said.Line{IDs: []string{"talos-service-failed"}, With: []string{"service[etcd]"}, Until: []string{"talos-service-running"}, Subject: "etcd", Severity: report.High, Says: "Talos keeps restarting etcd.",
-		Fix: []report.Step{look.Anywhere(readExit, "talosctl -n NODE logs etcd")}},
-	said.Line{IDs: []string{"talos-etcd-restart"}, Subject: "etcd", Severity: report.High, Says: "Talos keeps restarting etcd.",
-		Fix: []report.Step{look.Anywhere(readExit, "talosctl -n NODE logs etcd")}},
-	said.Line{IDs: []string{"control-plane-not-healthy"}, Until: []string{"kubeadm-wait-succeeded"}, Subject: "a control-plane container", Component: component.Kubeadm, Severity: report.High, Says: "kubeadm reports that a control plane component did not become healthy."},
-	said.Line{IDs: []string{"init-failed"}, Over: accused, Subject: "the new control plane", Component: component.Kubeadm, Severity: report.High, Says: "kubeadm failed while waiting for the new control plane to start.",
-		Fix: []report.Step{
-			readKubelet,
-			look.Kubeadm("Read the logs of the containers that exited.", "crictl ps -a; ls -ltr /var/log/pods/kube-system_*/*/"),
-			look.Kubeadm("Fix the error before you run kubeadm again. Do not reset a node that holds etcd data that you need.", ""),
-		}},
-)
+var saidOfEnds = said.Reports(said.Condition{Name: "accused", Over: accused})
 
 // accused reports that kubeadm, or the kubelet itself, named who did not come up.
 func accused(p *analyze.Pass, n *bundle.Node, _ time.Time) bool {

@@ -7,28 +7,10 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/releases"
-	"coldplane/internal/model/component"
-	"coldplane/internal/model/reason"
-	"coldplane/report"
-	"coldplane/rules/said"
 )
 
 // rollbacks are the messages of an upgrade whose new component did not come up.
 var rollbacks = []string{"upgrade-rolled-back", "static-pod-hash-unchanged", "etcd-rollback"}
-
-// refusal makes a line a refusal by kubeadm: a symptom of what its check found.
-func refusal(l said.Line) said.Line {
-	l.Kind, l.Component, l.Reason = report.Symptom, component.Kubeadm, reason.KubeadmRefused
-	l.Until = append(l.Until, "kubeadm-upgrade-succeeded")
-	return l
-}
-
-// fault makes a line the report of something that has already failed. The rules of this
-// family report risks by default.
-func fault(c report.ComponentName, l said.Line) said.Line {
-	l.Kind, l.Component, l.Reason = report.Fault, c, reason.VersionMismatch
-	return l
-}
 
 // behind runs the rule of a Fallback without --target when kubeadm printed one of the
 // messages and no later upgrade succeeded.

@@ -36,13 +36,10 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "kubelet", Default: 3, Unit: "minors", Source: "version skew policy: kubelet and kube-proxy may be up to three minor versions older than the API server"},
 		{Name: "oldkubelet", Default: 2, Unit: "minors", Source: "version skew policy for kubelets before 1.25"},
 	},
-	Wants: []analyze.Need{running.OnNode, running.Nodes, objects.Any},
-	Uses:  []analyze.Need{provenance.OfNode},
-	Run:   skew,
-	Fallback: said.Always(
-		refusal(said.Line{IDs: []string{"kubelet-newer"}, Subject: "kubelet version", Severity: report.High,
-			Says: "kubeadm refuses to continue because the kubelet is newer than the control plane."}),
-	),
+	Wants:    []analyze.Need{running.OnNode, running.Nodes, objects.Any},
+	Uses:     []analyze.Need{provenance.OfNode},
+	Run:      skew,
+	Fallback: said.Reports(),
 })
 
 func skew(p *analyze.Pass) error {

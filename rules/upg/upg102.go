@@ -29,17 +29,9 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-upgrade/"},
 		Since: "v0.1",
 	},
-	Wants: []analyze.Need{running.OnNode, running.Config, host.Kubeadm},
-	Run:   upgradePath,
-	Fallback: behind([]string{"kubeadm-version-unsupported", "upgrade-skips-minor"}, said.In(
-		refusal(said.Line{IDs: []string{"kubeadm-version-unsupported"}, Subject: "kubeadm version", Severity: report.Critical,
-			Says: "The installed kubeadm does not support this Kubernetes version.",
-			Fix: []report.Step{
-				look.Kubeadm("Install the kubeadm of the target version, at most one minor version above the cluster.", "kubeadm version -o short; kubectl version"),
-			}}),
-		refusal(said.Line{IDs: []string{"upgrade-skips-minor"}, Subject: "target version", Severity: report.Critical,
-			Says: "kubeadm refuses the upgrade because it skips a minor version."}),
-	)),
+	Wants:    []analyze.Need{running.OnNode, running.Config, host.Kubeadm},
+	Run:      upgradePath,
+	Fallback: behind([]string{"kubeadm-version-unsupported", "upgrade-skips-minor"}, said.Doubted()),
 })
 
 func upgradePath(p *analyze.Pass) error {

@@ -24,13 +24,10 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/releases/version-skew-policy/#kubelet"},
 		Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "kubelet", Default: 3, Unit: "minors", Source: "version skew policy"}},
-	Needs:  []analyze.Need{running.Nodes},
-	Run:    kubeletsAfter,
-	Fallback: behind([]string{"kubelets-too-old"}, said.In(
-		refusal(said.Line{IDs: []string{"kubelets-too-old"}, Subject: "kubelet versions", Severity: report.High,
-			Says: "kubeadm refuses the upgrade because some kubelets are too old."}),
-	)),
+	Params:   []analyze.Param{{Name: "kubelet", Default: 3, Unit: "minors", Source: "version skew policy"}},
+	Needs:    []analyze.Need{running.Nodes},
+	Run:      kubeletsAfter,
+	Fallback: behind([]string{"kubelets-too-old"}, said.Doubted()),
 })
 
 func kubeletsAfter(p *analyze.Pass) error {

@@ -6,7 +6,6 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcdstore"
-	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
@@ -36,13 +35,10 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{objects.Cluster},
-	Wants: []analyze.Need{running.OnNode, running.Config},
-	Run:   notDecodable,
-	Fallback: said.In(
-		fault(component.APIServer, said.Line{IDs: []string{"kind-not-registered"}, By: signature.APIServer, Without: []string{".config.k8s.io/", "audit.k8s.io/", "apiserver.k8s.io/", "componentconfig/", "provider config"}, Subject: "stored objects", Severity: report.Critical,
-			Says: "kube-apiserver cannot decode objects that are stored in a removed API version."}),
-	),
+	Needs:    []analyze.Need{objects.Cluster},
+	Wants:    []analyze.Need{running.OnNode, running.Config},
+	Run:      notDecodable,
+	Fallback: said.Doubted(),
 })
 
 func notDecodable(p *analyze.Pass) error {

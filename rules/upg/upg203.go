@@ -36,14 +36,9 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{objects.Any},
-	Run:   crdVersions,
-	Fallback: said.Always(
-		fault(component.APIServer, said.Line{IDs: []string{"invalid-stored-version"}, Subject: "custom resources", Severity: report.High,
-			Says: "Custom resources cannot be read because their CRD no longer defines the stored version."}),
-		fault(component.APIServer, said.Line{IDs: []string{"stored-version-required"}, Subject: "custom resources", Severity: report.High,
-			Says: "kube-apiserver rejects a CRD update that drops a version in which objects may still be stored."}),
-	),
+	Needs:    []analyze.Need{objects.Any},
+	Run:      crdVersions,
+	Fallback: said.Reports(),
 })
 
 func crdVersions(p *analyze.Pass) error {

@@ -31,25 +31,10 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/", "https://kubernetes.io/docs/reference/setup-tools/kubeadm/kubeadm-config/"},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{running.Config},
-	Wants: []analyze.Need{running.OnNode, staticpod.Manifests},
-	Run:   configUsable,
-	Fallback: behind([]string{"kubeadm-config-invalid"}, said.In(
-		said.Line{IDs: []string{"kubeadm-config-invalid"}, With: []string{"strict decoding error"}, Subject: "kubeadm configuration field", Severity: report.Medium,
-			Says: "kubeadm ignores an unknown field in its configuration.",
-			Fix:  []report.Step{{Text: "Remove the field, or write it as the file's API version requires. Check the file with kubeadm config validate."}}},
-		refusal(said.Line{IDs: []string{"kubeadm-config-invalid"}, Without: []string{"strict decoding error"}, Subject: "kubeadm configuration", Severity: report.High,
-			Says: "kubeadm cannot read the configuration in its file or ConfigMap.",
-			Fix: []report.Step{
-				{Text: "Convert the file with kubeadm config migrate. Use a kubeadm that still reads the old version."},
-				look.Kubeadm("Check the kubeadm-config and kubelet-config ConfigMaps. Each needs apiVersion and kind, and no field of another version.", "kubectl -n kube-system get configmap kubeadm-config kubelet-config -o yaml"),
-			}}),
-		refusal(said.Line{IDs: []string{"kubeadm-config-missing"}, Subject: "kubeadm-config", Severity: report.High,
-			Says: "kubeadm cannot upgrade or join because its configuration is missing from the cluster.",
-			Fix: []report.Step{
-				look.Kubeadm("Rebuild the ClusterConfiguration and compare it with the manifests. Upload it (kubeadm init phase upload-config), then start the upgrade again.", "coldplane kubeadm-config /"),
-			}}),
-	)),
+	Needs:    []analyze.Need{running.Config},
+	Wants:    []analyze.Need{running.OnNode, staticpod.Manifests},
+	Run:      configUsable,
+	Fallback: behind([]string{"kubeadm-config-invalid"}, said.Doubted()),
 })
 
 func configUsable(p *analyze.Pass) error {

@@ -37,14 +37,9 @@ var _ = Rules.Add(&analyze.Rule{
 			"https://github.com/etcd-io/etcd/issues/19557", "https://github.com/etcd-io/etcd/issues/20967"},
 		Since: "v0.1",
 	},
-	Wants: []analyze.Need{quorum.Joined, etcdwal.OnNode, etcddb.OnNode, logs.OnNode},
-	Run:   twoLists,
-	Fallback: said.In(
-		fault(component.Etcd, said.Line{IDs: []string{"too-many-learners"}, By: signature.Etcd, Without: []string{"failed to add", "join"}, Subject: "etcd member list", Severity: report.High,
-			Says: "etcd does not start because members that were promoted under 3.5 are learners again."}),
-		said.Line{IDs: []string{"member-only-in-v3store"}, Until: []string{"etcd-serving"}, Over: emptyV2Store, Subject: "etcd member list", Severity: report.Critical,
-			Says: "The etcd member lists in the v2 store and the database differ."},
-	),
+	Wants:    []analyze.Need{quorum.Joined, etcdwal.OnNode, etcddb.OnNode, logs.OnNode},
+	Run:      twoLists,
+	Fallback: said.Doubted(said.Condition{Name: "empty-v2-store", Over: emptyV2Store}),
 })
 
 // emptyV2Store reports whether etcd missed its own member in the v2 store. It does so at

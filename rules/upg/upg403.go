@@ -32,26 +32,9 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Wants: []analyze.Need{running.Config, running.OnNode, staticpod.Manifests, etcdwal.OnNode},
-	Run:   etcdRejects,
-	Fallback: behind(rollbacks, said.In(
-		fault(component.Etcd, said.Line{IDs: []string{"v2-request-disallowed"}, With: []string{"v2 WAL"}, Until: []string{"etcd-serving"}, Subject: "etcd v2 data", Severity: report.Critical,
-			Says: "etcd cannot replay v2 API requests that are in its WAL after the last snapshot.",
-			Fix: []report.Step{
-				{Text: "Copy the data directory to another machine. Do not delete WAL files. The data is not damaged."},
-				{Text: "Start etcd with the previous 3.5 version, and stop all clients of the v2 API."},
-				{Text: "Restart it with --snapshot-count=1 and write a key, so that a new snapshot covers the v2 entries."},
-				{Text: "Remove that flag and upgrade again, one member at a time."},
-			}}),
-		fault(component.Etcd, said.Line{IDs: []string{"v2-request-disallowed", "v2store-content"}, Without: []string{"v2 WAL"}, Until: []string{"etcd-serving"}, Subject: "etcd v2 data", Severity: report.Critical,
-			Says: "etcd found v2 API data that this version does not support.",
-			Fix: []report.Step{
-				{Text: "Copy the data directory to another machine. Do not delete WAL files. The data is not damaged."},
-				{Text: "Start etcd with the previous 3.5 version and --enable-v2. Save the v2 keys elsewhere and delete them."},
-				{Text: "Restart it with --snapshot-count=1 and write a key, so that a new snapshot covers the v2 entries."},
-				{Text: "Remove both flags and upgrade again, one member at a time."},
-			}}),
-	)),
+	Wants:    []analyze.Need{running.Config, running.OnNode, staticpod.Manifests, etcdwal.OnNode},
+	Run:      etcdRejects,
+	Fallback: behind(rollbacks, said.Doubted()),
 })
 
 // kubeadmWrote are flags that kubeadm up to 1.35 wrote for etcd 3.5 by itself

@@ -37,26 +37,10 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://etcd.io/docs/v3.6/downgrades/"},
 		Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "settle", Default: 60, Unit: "seconds", Source: "etcd checks its members' versions every 4 s"}},
-	Wants:  []analyze.Need{etcddb.OnNode, running.Config, running.OnNode, logs.OnNode, objects.Any},
-	Run:    halfway,
-	Fallback: said.In(
-		said.Line{IDs: []string{"no-supported-etcd"}, Subject: "etcd version", Severity: report.Medium,
-			Says: "kubeadm is older than the requested Kubernetes version and has no etcd version for it."},
-		fault(component.Etcd, said.Line{IDs: []string{"invalid-downgrade"}, Subject: "etcd version", Severity: report.High,
-			Says: "etcd does not start because its data was written by a newer minor version.",
-			Fix: []report.Step{
-				{Text: "Run the etcd version that wrote the data again. Never delete data to go back to an older version."},
-				{Text: "Find out what selected the older version: a pinned imageTag, an old manifest, or a node that the upgrade skipped."},
-			}}),
-		fault(component.Etcd, said.Line{IDs: []string{"unmarshal-failed"}, Subject: "etcd version", Severity: report.High,
-			Says: "etcd cannot decode its data directory, possibly because an upgrade skipped a minor version.",
-			Fix: []report.Step{
-				{Text: "Copy the data directory to another machine. Do not delete anything."},
-				{Text: "Compare the starting version with the cluster version in the same log. If they are more than one minor version apart, go back to the earlier image. Then upgrade one minor version at a time."},
-				{Text: "Otherwise treat the data as damaged. Replace this member if the others have quorum, or restore a snapshot if they do not."},
-			}}),
-	),
+	Params:   []analyze.Param{{Name: "settle", Default: 60, Unit: "seconds", Source: "etcd checks its members' versions every 4 s"}},
+	Wants:    []analyze.Need{etcddb.OnNode, running.Config, running.OnNode, logs.OnNode, objects.Any},
+	Run:      halfway,
+	Fallback: said.Doubted(),
 })
 
 // betweenVersions compares the versions a database remembers with each other and with

@@ -29,14 +29,11 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "factor", Default: 1.2, Unit: "times the data directory", Source: "the size of the copy, plus a margin for growth"}},
-	Needs:  []analyze.Need{etcddir.OnNode},
-	Wants:  []analyze.Need{host.Mounts, running.Config},
-	Run:    upgradeRoom,
-	Fallback: behind([]string{"etcd-backup-failed"}, said.In(
-		refusal(said.Line{IDs: []string{"etcd-backup-failed"}, Subject: "backup of the etcd directory", Severity: report.High,
-			Says: "kubeadm could not back up the etcd data directory."}),
-	)),
+	Params:   []analyze.Param{{Name: "factor", Default: 1.2, Unit: "times the data directory", Source: "the size of the copy, plus a margin for growth"}},
+	Needs:    []analyze.Need{etcddir.OnNode},
+	Wants:    []analyze.Need{host.Mounts, running.Config},
+	Run:      upgradeRoom,
+	Fallback: behind([]string{"etcd-backup-failed"}, said.Doubted()),
 })
 
 func upgradeRoom(p *analyze.Pass) error {

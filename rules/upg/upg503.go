@@ -28,18 +28,10 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/cgroups/"},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{host.Machine},
-	Wants: []analyze.Need{kubelet.File},
-	Run:   hostReady,
-	Fallback: behind([]string{"preflight-system"}, said.In(
-		fault(component.Kubelet, said.Line{IDs: []string{"cgroup-v1-refused"}, Subject: "cgroup version", Severity: report.Critical,
-			Says: "The kubelet does not start because the host uses cgroup v1.", Fix: []report.Step{
-				{Text: "To bring the node back now, set failCgroupV1: false in the kubelet's configuration and restart the kubelet. A later release removes this option."},
-				{Text: "Then boot the host with cgroup v2 (systemd.unified_cgroup_hierarchy=1, or a newer distribution), one node at a time."}}}),
-		refusal(said.Line{IDs: []string{"preflight-system"}, Subject: "machine", Severity: report.Critical,
-			Says: "The host failed kubeadm's SystemVerification preflight check.",
-			Fix:  []report.Step{{Text: "Upgrade the part that failed the check: the kernel, its options, cgroups or the runtime. Skip SystemVerification only if it is wrong about a vendor's kernel."}}}),
-	)),
+	Needs:    []analyze.Need{host.Machine},
+	Wants:    []analyze.Need{kubelet.File},
+	Run:      hostReady,
+	Fallback: behind([]string{"preflight-system"}, said.Doubted()),
 })
 
 func hostReady(p *analyze.Pass) error {

@@ -28,12 +28,9 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/setup/production-environment/container-runtimes/"},
 		Since: "v0.1",
 	},
-	Wants: []analyze.Need{running.Nodes, logs.OnNode},
-	Run:   oldRuntime,
-	Fallback: said.In(
-		said.Line{IDs: []string{"runtime-update-required"}, Subject: "container runtime", Severity: report.Medium,
-			Says: "kubeadm warns that the container runtime is too old for a future Kubernetes version."},
-	),
+	Wants:    []analyze.Need{running.Nodes, logs.OnNode},
+	Run:      oldRuntime,
+	Fallback: said.Doubted(),
 })
 
 func oldRuntime(p *analyze.Pass) error {

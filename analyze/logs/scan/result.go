@@ -88,6 +88,7 @@ type Line struct {
 	Signer signature.Emitter // the program that the wrapping names, 0 if none
 	Error  string            // the error in its fields and continuation lines, secrets removed
 	Usage  bool              // the program's usage text follows it
+	Pod    string            // in Errors: NAMESPACE/NAME of the pod that the kubelet speaks of
 }
 
 // Text is the message with its error.

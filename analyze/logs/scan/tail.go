@@ -3,6 +3,7 @@ package scan
 import (
 	"bytes"
 	"slices"
+	"strings"
 	"time"
 
 	"coldplane/analyze/logs/logline"
@@ -133,8 +134,12 @@ func errorOf(l *logline.Line, more []byte) string {
 	if string(text) == "<" { // klog opens a value of several lines
 		text = nil
 	}
-	text = bytes.TrimSpace(slices.Concat(text[:min(len(text), 2*maxError)], more))
-	return cut(Redact(string(text)), maxError)
+	text = bytes.TrimSpace(slices.Concat(text[:min(len(text), 4*maxError)], more))
+	whole := Redact(string(text))
+	if len(whole) <= maxError {
+		return whole
+	}
+	return cut(whole, maxError/2) + strings.ToValidUTF8(whole[len(whole)-maxError/2:], "") // the innermost error is at the end
 }
 
 // joinPartial joins the CRI records that come in parts.

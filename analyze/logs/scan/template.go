@@ -134,11 +134,21 @@ func mask(dst, text []byte) []byte {
 			break
 		}
 		if bytes.ContainsAny(word, "0123456789/") {
-			word = []byte("#")
+			word = staticPod(word)
 		}
 		dst = append(append(dst, word[:min(len(word), templateKey)]...), ' ')
 	}
 	return dst
+}
+
+// staticPod masks a word, but keeps apart the pods of the control plane that the kubelet names.
+func staticPod(word []byte) []byte {
+	for _, name := range []string{`"etcd-`, `"kube-apiserver-`, `"kube-controller-manager-`, `"kube-scheduler-`} {
+		if bytes.HasPrefix(word, []byte(name)) {
+			return word[:len(name)]
+		}
+	}
+	return []byte("#")
 }
 
 // shape hashes a line with its digits masked, eight bytes at a time. A program in a loop
@@ -180,7 +190,7 @@ func (s *state) errorTemplates() {
 	line := func(m rawLine) Line {
 		l := parseWith(m.raw, m.ident)
 		k := keep(&l, m.raw, nil, m.number, m.offset, m.at, nil)
-		k.Signer, k.Error = Signer(&l), errorOf(&l, nil)
+		k.Signer, k.Error, k.Pod = Signer(&l), errorOf(&l, nil), cut(Redact(string(l.Field("pod"))), maxError)
 		return k
 	}
 	for _, g := range all[:min(len(all), keepTemplates)] {

@@ -179,6 +179,7 @@ type Signature struct {
 	Versions string   // the versions in whose source the text was read
 	Source   string   // where it was read: repository and file
 	Rules    []string // rules that read it; none: it is only counted, see report.FactTexts
+	Reports  []Report // the findings that rules make of it
 }
 
 // Is reports whether the signature has this name or ID.

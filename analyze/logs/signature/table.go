@@ -32,6 +32,7 @@ type record struct {
 	Pattern, Measure, Sample string
 	Versions, Source         string
 	Rules                    []string
+	Reports                  []Report
 }
 
 // parse reads a list of records.
@@ -51,7 +52,10 @@ func parse(text []byte) ([]Signature, error) {
 		out[i] = Signature{
 			Name: r.Name, ID: cmp.Or(r.ID, r.Name), Texts: r.Texts, In: in, Start: r.Start, Own: r.Own, Context: r.Context,
 			Means: r.Means, Reason: r.Reason, Effect: r.Effect, Timeline: r.Timeline, Keys: r.Keys, Pattern: r.Pattern,
-			Measure: r.Measure, Sample: r.Sample, Versions: r.Versions, Source: r.Source, Rules: r.Rules,
+			Measure: r.Measure, Sample: r.Sample, Versions: r.Versions, Source: r.Source, Rules: r.Rules, Reports: r.Reports,
+		}
+		if switchedOff {
+			out[i].Texts = []string{"switched off: " + r.Name}
 		}
 		for _, name := range r.By {
 			bit := slices.Index(emitterNames[:], name)

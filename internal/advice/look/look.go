@@ -66,6 +66,9 @@ func Host(text msg.Text, command string) report.Step { return step(text, host, c
 // The command may be "".
 func Kubeadm(text msg.Text, command string) report.Step { return step(text, kubeadm, command) }
 
+// At is the step for a query that is given as data.
+func At(text msg.Text, q report.Query) report.Step { return step(text, q.Verb, q.Arg) }
+
 func step(text msg.Text, verb, arg string) report.Step {
 	q := report.Query{Verb: verb, Arg: arg}
 	return With(text, report.Step{Command: command(shell.Kubeadm, q), Query: q})

@@ -200,16 +200,18 @@ func (l *loader) kubeadmConfig() *baseline {
 		return nil
 	}
 	b := &baseline{flags: valuesOf(flagsOf(l.pod)), weight: custom}
-	edited := false
 	for _, e := range d.Of(l.program).Edits {
 		if name := strings.TrimPrefix(e.Item, "--"); e.Kind == render.FlagChange {
-			if b.flags[name], edited = e.Want, true; e.Want == "" {
+			if b.flags[name] = e.Want; e.Want == "" {
 				delete(b.flags, name)
 			}
 		}
 	}
-	if !edited {
-		return nil
+	if want := d.Of(l.program).Want; want != nil && len(want.Spec.Containers) > 0 { // what a join adds is no edit, but may be wrong
+		written := valuesOf(parseFlags(want.Spec.Containers[0].Command, bundle.Ref{}))
+		if _, ok := written["initial-cluster-state"]; !ok {
+			delete(b.flags, "initial-cluster-state")
+		}
 	}
 	return b
 }

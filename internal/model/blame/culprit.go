@@ -104,8 +104,8 @@ func (c candidate) invalidFile(out *Culprit, m *message) {
 	where := msg.Plain(f.hostPath)
 	switch at := c.field; {
 	case at != nil:
-		where = msg.Sprintf("%s, line %d", f.hostPath, at.line)
-		out.Evidence = []analyze.Evidence{analyze.See(f.Line(at.line), at.excerpt(m))}
+		where = msg.Sprintf("%s, line %d", f.hostPath, at.Line)
+		out.Evidence = []analyze.Evidence{analyze.See(f.Line(at.Line), excerpt(at, m))}
 	case f.fresh:
 		out.Evidence = []analyze.Evidence{analyze.See(f.Ref(), "modified "+bundle.FormatTime(f.ModTime))}
 	case f.File != nil:
@@ -117,9 +117,9 @@ func (c candidate) invalidFile(out *Culprit, m *message) {
 		out.Evidence = append(out.Evidence, analyze.Evidence{Ref: c.Ref, Excerpt: c.text()})
 	}
 	out.Fix = []report.Step{look.Do(msg.Sprintf("Correct %s. The file is read again when %s restarts.", where, c.program))}
-	if at := c.field; at != nil && Successor[at.value] != "" {
-		out.Args.Change = report.Change{Op: report.ReplaceText, Path: f.hostPath, Line: at.line, Old: at.value, Value: Successor[at.value]}
-		out.Fix = []report.Step{look.Do(msg.Sprintf("In %s, line %d, change %s to %s.", f.hostPath, at.line, at.value, Successor[at.value]))}
+	if at := c.field; at != nil && Successor[at.Value] != "" {
+		out.Args.Change = report.Change{Op: report.ReplaceText, Path: f.hostPath, Line: at.Line, Old: at.Value, Value: Successor[at.Value]}
+		out.Fix = []report.Step{look.Do(msg.Sprintf("In %s, line %d, change %s to %s.", f.hostPath, at.Line, at.Value, Successor[at.Value]))}
 	}
 	if out.Suspect {
 		out.Fix = []report.Step{look.Do(msg.Sprintf("Check the last change to %s, and undo it if it is wrong.", f.hostPath))}
@@ -130,7 +130,7 @@ func (c candidate) unreadableFile(out *Culprit) {
 	f, at := c.file, analyze.See(c.Ref, c.text())
 	out.Reason, out.Args.Path, out.Evidence = reason.FileUnreadable, f.hostPath, []analyze.Evidence{at}
 	if f.parent != nil {
-		at = analyze.See(f.parent.Line(f.namedAt.line), f.namedAt.key()+": "+f.namedAt.value)
+		at = analyze.See(f.parent.Line(f.namedAt.Line), f.namedAt.Key()+": "+f.namedAt.Value)
 		out.Evidence = []analyze.Evidence{at, analyze.Context(c.Ref, c.text())}
 	}
 	out.What = msg.Sprintf("the unreadable file %s", f.path)
@@ -148,13 +148,13 @@ func (c candidate) unreadableFile(out *Culprit) {
 }
 
 // excerpt shows a field. It shows only a value that the component has logged itself, and never a secret.
-func (f *field) excerpt(m *message) string {
-	if key := f.key(); key == "" {
+func excerpt(f *field, m *message) string {
+	if key := f.Key(); key == "" {
 		return ""
-	} else if secretKey.MatchString(key) || !m.has(f.value) {
+	} else if secretKey.MatchString(key) || !m.has(f.Value) {
 		return key + ":"
 	}
-	return short(scan.Redact(f.key() + ": " + f.value))
+	return short(scan.Redact(f.Key() + ": " + f.Value))
 }
 
 func (s *setting) text() string { return masked(s.Text()) }

@@ -2,16 +2,12 @@ package blame
 
 import (
 	"bytes"
-	"errors"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
-
 	"coldplane/bundle"
-	"coldplane/bundle/decode/yamldoc"
+	"coldplane/internal/evidence/yamlfields"
 	"coldplane/internal/text/lazyregexp"
 )
 
@@ -26,7 +22,7 @@ type file struct {
 	pem    bool // a key or certificate, by its name
 	config bool // read as YAML
 	text   string
-	fields []*field
+	fields yamlfields.Fields
 	broken int // the line of a syntax error
 
 	parent  *file
@@ -34,23 +30,7 @@ type file struct {
 	label   string // the name that the parent has beside the path, such as an admission plugin's
 }
 
-// A field is a key or a list item of a YAML file.
-type field struct {
-	path  []string // keys and indexes
-	value string   // of a scalar
-	line  int
-}
-
-func (f *field) key() string {
-	for _, k := range slices.Backward(f.path) {
-		if !isIndex(k) {
-			return k
-		}
-	}
-	return ""
-}
-
-func isIndex(s string) bool { return s != "" && strings.Trim(s, "0123456789") == "" }
+type field = yamlfields.Field
 
 const (
 	maxFile    = 1 << 20
@@ -81,56 +61,23 @@ func (l *loader) open(name string, parent *file, depth int) []*file {
 		f.parse(b)
 	}
 	for _, at := range f.fields {
-		if depth == maxNesting || len(out) >= maxFiles || !fileKey.MatchString(at.key()) || at.value == "" {
+		if depth == maxNesting || len(out) >= maxFiles || !at.NamesFile() {
 			continue
 		}
-		target := at.value
+		target := at.Value
 		if !path.IsAbs(target) {
 			target = path.Join(path.Dir(name), target)
 		}
 		more := l.open(target, f, depth+1)
-		more[0].namedAt, more[0].label = at, f.value(append(slices.Clone(at.path[:len(at.path)-1]), "name")...)
+		more[0].namedAt, more[0].label = at, f.fields.Value(append(slices.Clone(at.Path[:len(at.Path)-1]), "name")...)
 		out = append(out, more...)
 	}
 	return out
 }
 
-var fileKey = lazyregexp.New(`(?i)^(?:path|.*file|kubeconfig|certificate-authority|client-certificate|client-key|caBundle|clientKey|clientCert)$`)
-
 func (f *file) parse(b []byte) {
 	f.config, f.text = true, string(b)
-	y, err := yamldoc.Parse(b)
-	if bad := (*yamldoc.Error)(nil); errors.As(err, &bad) && bad.Class == yamldoc.Syntax {
-		f.broken = max(bad.Line, 1)
-	}
-	if y != nil && len(y.Docs) > 0 && y.Docs[0].Root != nil {
-		f.walk(y.Docs[0].Root, nil)
-	}
-}
-
-func (f *file) walk(n *yaml.Node, at []string) {
-	add := func(key string, line int, value *yaml.Node) {
-		p := append(slices.Clone(at), key)
-		f.fields = append(f.fields, &field{path: p, value: value.Value, line: line})
-		f.walk(value, p)
-	}
-	for i, c := range n.Content {
-		switch {
-		case n.Kind == yaml.SequenceNode:
-			add(strconv.Itoa(i), c.Line, c)
-		case i%2 == 1:
-			add(n.Content[i-1].Value, n.Content[i-1].Line, c)
-		}
-	}
-}
-
-func (f *file) value(path ...string) string {
-	for _, at := range f.fields {
-		if slices.Equal(at.path, path) {
-			return at.value
-		}
-	}
-	return ""
+	f.fields, f.broken = yamlfields.Parse(b)
 }
 
 var (
@@ -151,10 +98,10 @@ func (f *file) mentionedIn(m *message) (score int, at *field) {
 		return score, nil
 	}
 	if f.broken > 0 && syntaxError.MatchString(m.text) {
-		return score + byName, &field{line: f.broken}
+		return score + byName, &field{Line: f.broken}
 	}
 	// client-go begins its complaints about a kubeconfig with these words.
-	if kind := f.value("kind"); kind == "Config" && m.has("invalid configuration:") || len(wordsOf(kind)) > 1 && m.says(wordsOf(kind)) {
+	if kind := f.fields.Value("kind"); kind == "Config" && m.has("invalid configuration:") || len(wordsOf(kind)) > 1 && m.says(wordsOf(kind)) {
 		score += byHint
 	}
 	if first, _, _ := strings.Cut(strings.TrimSpace(f.text), "\n"); len(first) > 10 && strings.Contains(m.text, "'"+first) {
@@ -167,7 +114,7 @@ func (f *file) mentionedIn(m *message) (score int, at *field) {
 	}
 	best := 0
 	for _, c := range f.fields {
-		if n := c.mentionedIn(m, paths); n > best {
+		if n := fieldMentioned(c, m, paths); n > best {
 			best, at = n, c
 		}
 	}
@@ -183,22 +130,22 @@ func (f *file) mentionedIn(m *message) (score int, at *field) {
 	return score, at
 }
 
-func (f *field) mentionedIn(m *message, paths [][]string) (score int) {
+func fieldMentioned(f *field, m *message, paths [][]string) (score int) {
 	for _, p := range paths {
-		if n := f.matches(p); n > 0 {
+		if n := matches(f, p); n > 0 {
 			score = max(score, 2+2*n)
 		}
 	}
-	key := f.path[len(f.path)-1]
-	if score == 0 && !isIndex(key) && (m.quotes(key) || m.has(key+" field") || strings.Contains(m.text, ": "+key+": ") || len(wordsOf(key)) > 1 && m.has(key)) {
+	key := f.Path[len(f.Path)-1]
+	if score == 0 && !yamlfields.IsIndex(key) && (m.quotes(key) || m.has(key+" field") || strings.Contains(m.text, ": "+key+": ") || len(wordsOf(key)) > 1 && m.has(key)) {
 		score = byHint
 	}
 	switch {
-	case key == "kind" && m.quotes(f.value):
+	case key == "kind" && m.quotes(f.Value):
 		score += byHint
-	case key != "kind" && !path.IsAbs(f.value) && m.hasValue(f.value):
+	case key != "kind" && !path.IsAbs(f.Value) && m.hasValue(f.Value):
 		score += byValue
-		if m.quotes(f.value) {
+		if m.quotes(f.Value) {
 			score++
 		}
 	}
@@ -208,15 +155,15 @@ func (f *field) mentionedIn(m *message, paths [][]string) (score int) {
 // matches counts the keys and indexes that the end of the field's path shares with the start of a path
 // in an error. That one may begin with the name of a Go type, lack indexes, and go on to a
 // field that the file does not have.
-func (f *field) matches(p []string) (best int) {
+func matches(f *field, p []string) (best int) {
 	for skip := range min(2, len(p)) {
-		for from := range f.path {
+		for from := range f.Path {
 			rest := p[skip:]
-			own, n := f.path[from:], 0
+			own, n := f.Path[from:], 0
 			for ; len(own) > 0 && n < len(rest); own = own[1:] {
 				if strings.EqualFold(own[0], rest[n]) {
 					n++
-				} else if len(own) == 1 || !isIndex(own[0]) || isIndex(rest[n]) {
+				} else if len(own) == 1 || !yamlfields.IsIndex(own[0]) || yamlfields.IsIndex(rest[n]) {
 					break
 				}
 			}

@@ -220,7 +220,7 @@ func (m *message) connects(c candidate) (*field, bool) {
 	case len(c.files) == 1 && !c.files[0].config:
 		return nil, untrusted.MatchString(m.text)
 	case c.file != nil:
-		if i := slices.IndexFunc(c.file.fields, func(f *field) bool { return dialed(f.value) }); i >= 0 {
+		if i := slices.IndexFunc(c.file.fields, func(f *field) bool { return dialed(f.Value) }); i >= 0 {
 			return c.file.fields[i], true
 		}
 		return nil, false

@@ -21,16 +21,16 @@ func (l *loader) serverArgs() iter.Seq2[staticpod.Flag, *bundle.File] {
 			var config file
 			config.parse(b)
 			for _, at := range config.fields {
-				arg := strings.TrimLeft(at.value, "-")
-				switch key := strings.TrimSuffix(at.path[0], "+"); {
+				arg := strings.TrimLeft(at.Value, "-")
+				switch key := strings.TrimSuffix(at.Path[0], "+"); {
 				case arg == "":
 					continue
 				case key == "audit-policy-file" && l.program == staticpod.APIServer:
-					arg = key + "=" + at.value
+					arg = key + "=" + at.Value
 				case key != l.program+"-arg":
 					continue
 				}
-				if !yield(parseFlags([]string{"--" + arg}, source.Line(at.line))[0], source) {
+				if !yield(parseFlags([]string{"--" + arg}, source.Line(at.Line))[0], source) {
 					return
 				}
 			}

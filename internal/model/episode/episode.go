@@ -233,7 +233,7 @@ func (j *Judge) rebooted(e Error) bool {
 
 // hasSpace reports that a full disk has stopped causing errors, and that df shows room everywhere.
 func (j *Judge) hasSpace(e Error) bool {
-	if reason.ClassOf(e.Reason) != reason.DiskSpace || j.mounts == nil || j.since(e) <= max(minCalm, e.Pause*repeats) {
+	if reason.ClassOf(e.Reason) != reason.DiskSpace || j.mounts == nil || j.since(e) <= max(20*time.Second, e.Pause*repeats) {
 		return false
 	}
 	_, _, root := host.Covering(j.mounts, "/var/lib")

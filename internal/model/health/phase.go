@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/evidence/layout"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/report"
@@ -84,12 +85,10 @@ func (r Run) lostDependency() bool {
 // notJoined reports a machine that has a kubelet and has never been part of a cluster. Its kubelet
 // exits until kubeadm writes its configuration.
 func (e *evidence) notJoined() bool {
-	absent := func(path string) bool {
-		_, err := e.c.Node().Stat(path)
-		return bundle.IsAbsent(err)
-	}
-	for _, path := range []string{kubelet.ConfigPath, "/etc/kubernetes/kubelet.conf", "/etc/kubernetes/bootstrap-kubelet.conf", "/etc/kubernetes/pki/ca.crt"} {
-		if !absent(path) {
+	n := e.c.Node()
+	for path, mayBeUncollected := range map[string]bool{kubelet.ConfigPath: true, "/etc/kubernetes/pki/ca.crt": true,
+		"/etc/kubernetes/kubelet.conf": false, "/etc/kubernetes/bootstrap-kubelet.conf": false, "/etc/kubernetes/admin.conf": false} {
+		if _, err := n.Stat(path); err == nil || !bundle.IsAbsent(err) && !mayBeUncollected || !layout.Of(n).Kubeadm {
 			return false
 		}
 	}

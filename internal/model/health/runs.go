@@ -267,6 +267,9 @@ func (s *Status) awaited(r *logs.Run) bool {
 // before the latest one ended with: a dependency that did not answer, or its own settings or certificates.
 func (e *evidence) repaired(s *Status, prev Run) bool {
 	w := prev.Words()
+	if w != nil && s.Component == component.APIServer && !prev.Log.Ready && w.Reason != reason.DiskFull && e.probed(Interval{}).State == Up {
+		return true // it has got further than that run, whatever stopped it
+	}
 	if w == nil || len(s.Errors) > 0 || e.probed(Interval{}).State != Up {
 		return false
 	}

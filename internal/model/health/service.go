@@ -103,6 +103,12 @@ func (e *evidence) runtimeStatus() *Status {
 			now = Interval{State: Up, Source: Runtime, Text: "reports that it is ready", Ref: c.Ref}
 		}
 	}
+	for _, name := range runtimes {
+		if ps := e.processes; ps != nil && hostfacts.Running(ps.Items, name) < 0 && hostfacts.Stopped(ps.Items, name) >= 0 {
+			i := hostfacts.Stopped(ps.Items, name)
+			s.Paused, now = max(ps.Items[i].PID, 1), Interval{State: Down, Source: Processes, Text: "process is stopped by a signal", Ref: ps.Refs[i]}
+		}
+	}
 	if s.Expected = now.State != ""; !s.Expected {
 		now = Interval{State: Unknown, Text: "no process, container or log of it in the evidence"}
 	}

@@ -36,6 +36,8 @@ const (
 	Restore       Class = "restore"     // a restore or a move of etcd's data that was not finished
 	Membership    Class = "membership"  // etcd's member list
 	Container     Class = "container"   // the runtime or kubelet does not keep a container running
+	Network       Class = "network"     // what lies between a client and a server that both work
+	Limit         Class = "limit"       // open files, processes and watches
 	Unavailable   Class = "unavailable" // a dependency does not answer
 	Posture       Class = "posture"     // how the cluster is maintained: versions, backups, drift
 	Layout        Class = "layout"      // what the cluster is not built to survive
@@ -69,7 +71,7 @@ var general = func() map[Class]report.Reason {
 		Config: "Config", Version: "Version", Port: "Port", Identity: "Identity", Credential: "Credential", Authorization: "Authorization",
 		Admission: "Admission", Encryption: "Encryption", Clock: "Clock", Memory: "Memory", DiskSpace: "DiskSpace", DiskIO: "DiskIO",
 		Quota: "Quota", Data: "Data", Capacity: "Capacity", Restore: "Restore", Membership: "Membership", Container: "Container",
-		Unavailable: "Availability", Posture: "Posture", Layout: "Layout",
+		Network: "Network", Limit: "Limit", Unavailable: "Availability", Posture: "Posture", Layout: "Layout",
 	} {
 		m[c] = c.reason(name + "Problem")
 	}
@@ -95,6 +97,7 @@ var (
 	MissingFlag          = Config.reason("MissingFlag")
 	InvalidConfigFile    = Config.reason("InvalidConfigFile")
 	FileUnreadable       = Config.reason("FileUnreadable")
+	ReadOnly             = Config.reason("ReadOnly")
 	WrongEndpoint        = Config.reason("WrongEndpoint")
 	ExternalEtcdMismatch = Config.reason("ExternalEtcdMismatch")
 	FlagsDiffer          = Config.reason("FlagsDiffer")
@@ -122,6 +125,7 @@ var (
 	AddressChanged      = Identity.reason("AddressChanged")
 	NodeRenamed         = Identity.reason("NodeRenamed")
 
+	CachedCertificateExpired = Credential.reason("CachedCertificateExpired")
 	CertificateExpired       = Credential.reason("CertificateExpired")
 	CertificateExpiresSoon   = Credential.reason("CertificateExpiresSoon")
 	CAExpired                = Credential.reason("CAExpired")
@@ -148,6 +152,8 @@ var (
 	WebhookFailed         = Admission.reason("WebhookFailed")
 	WebhookUnavailable    = Admission.reason("WebhookUnavailable")
 	WebhookMisconfigured  = Admission.reason("WebhookMisconfigured")
+	RequestDenied         = Admission.reason("RequestDenied")
+	Throttled             = Admission.reason("Throttled")
 	APIServiceUnavailable = Admission.reason("APIServiceUnavailable")
 
 	EncryptionKeyMissing = Encryption.reason("EncryptionKeyMissing")
@@ -155,6 +161,7 @@ var (
 	ClockWrong = Clock.reason("ClockWrong")
 
 	OutOfMemory = Memory.reason("OutOfMemory")
+	MemoryLimit = Memory.reason("MemoryLimit")
 	Overloaded  = Memory.reason("Overloaded")
 
 	DiskFull = DiskSpace.reason("DiskFull")
@@ -210,7 +217,17 @@ var (
 	KubeletDown     = Container.reason("KubeletDown")
 	RuntimeDown     = Container.reason("RuntimeDown")
 	ImagePullFailed = Container.reason("ImagePullFailed")
+	StartFailed     = Container.reason("StartFailed")
 	StaleContainer  = Container.reason("StaleContainer")
+
+	NameNotResolved = Network.reason("NameNotResolved")
+	ProxyFails      = Network.reason("ProxyFails")
+	PacketsFiltered = Network.reason("PacketsFiltered")
+	NoBackend       = Network.reason("NoBackend")
+
+	OpenFilesLimit = Limit.reason("OpenFilesLimit")
+	ProcessLimit   = Limit.reason("ProcessLimit")
+	InotifyLimit   = Limit.reason("InotifyLimit")
 
 	ConnectionRefused     = Unavailable.reason("ConnectionRefused")
 	HostUnreachable       = Unavailable.reason("HostUnreachable")

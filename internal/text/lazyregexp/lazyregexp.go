@@ -56,3 +56,4 @@ func (r *Regexp) ReplaceAllLiteralString(src, repl string) string {
 }
 func (r *Regexp) ReplaceAllString(src, repl string) string { return r.re().ReplaceAllString(src, repl) }
 func (r *Regexp) Split(s string, n int) []string           { return r.re().Split(s, n) }
+func (r *Regexp) SubexpNames() []string                    { return r.re().SubexpNames() }

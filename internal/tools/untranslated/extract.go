@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"coldplane/analyze/logs/signature"
 	"coldplane/internal/text/msg"
 )
 
@@ -21,6 +22,13 @@ func messageIDs(dirs ...string) (ids []string, err error) {
 	seen := map[string]bool{}
 	for _, dir := range dirs {
 		err := filepath.WalkDir(dir, func(name string, _ fs.DirEntry, err error) error {
+			if err == nil && filepath.Base(name) == "signature" {
+				for _, id := range signatureMessages() {
+					if !seen[id] {
+						seen[id], ids = true, append(ids, id)
+					}
+				}
+			}
 			if err != nil || filepath.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") || strings.HasSuffix(filepath.Dir(name), "test") {
 				return err
 			}
@@ -88,4 +96,17 @@ func constant(e ast.Expr) (string, bool) {
 		return x + y, okX && okY
 	}
 	return "", false
+}
+
+// signatureMessages returns the messages that the records of signatures hold.
+func signatureMessages() (ids []string) {
+	for _, s := range signature.Table() {
+		for _, r := range s.Reports {
+			ids = append(ids, r.Says)
+			for _, step := range r.Fix {
+				ids = append(ids, step.Text)
+			}
+		}
+	}
+	return ids
 }

@@ -9,6 +9,7 @@ import (
 	"coldplane/rules/adm"
 	"coldplane/rules/bun"
 	"coldplane/rules/cap"
+	"coldplane/rules/dep"
 	"coldplane/rules/dir"
 	"coldplane/rules/ext"
 	"coldplane/rules/hav"
@@ -26,6 +27,7 @@ func All() []*analyze.Rule {
 		adm.Rules.List(),
 		bun.Rules.List(),
 		cap.Rules.List(),
+		dep.Rules.List(),
 		dir.Rules.List(),
 		ext.Rules.List(),
 		hav.Rules.List(),

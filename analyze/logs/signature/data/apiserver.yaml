@@ -31,6 +31,28 @@
   sample: 'W0531 23:57:27.611324       1 dispatcher.go:170] Failed calling webhook, failing open mutate.example.com: failed calling webhook "mutate.example.com": Post "https://mutate.ops.svc:443/mutate?timeout=10s": context deadline exceeded'
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/admission/plugin/webhook/validating/dispatcher.go
+  reports:
+    - rule: ADM104
+      without: [x509, deadline exceeded, i/o timeout, Timeout exceeded, handshake timeout, Gateway Timeout, timed out]
+      subject: a webhook
+      severity: medium
+      kind: risk
+      says: 'A webhook with failurePolicy: Ignore fails, so requests are admitted without it.'
+      fix:
+        - text: Check the webhook's Service and pods.
+          look: anywhere
+          at: kubectl get mutatingwebhookconfigurations,validatingwebhookconfigurations; kubectl get endpointslices -A
+    - rule: ADM104
+      with: [deadline exceeded, i/o timeout, Timeout exceeded, handshake timeout, Gateway Timeout, timed out]
+      without: [x509]
+      subject: a webhook
+      severity: medium
+      says: A webhook times out, so requests are delayed and then admitted without it.
+      fix:
+        - text: Check the webhook's Service and pods.
+          look: anywhere
+          at: kubectl get mutatingwebhookconfigurations,validatingwebhookconfigurations; kubectl get endpointslices -A
+        - text: Save the webhook configuration and delete it until the backend responds again. Every matching request waits for its timeout.
 
 - name: webhook-failing-closed
   id: A04
@@ -92,6 +114,15 @@
   versions: '1.11 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiextensions-apiserver/pkg/apiserver/conversion/converter.go
   rules: [UPG203]
+  reports:
+    - rule: UPG203
+      rank: 1
+      subject: custom resources
+      severity: high
+      kind: fault
+      reason: VersionMismatch
+      component: kube-apiserver
+      says: Custom resources cannot be read because their CRD no longer defines the stored version.
 
 - name: wrong-encryption-key
   id: A83
@@ -106,6 +137,11 @@
   versions: '1.7 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/value/encrypt/aes/aes.go
   rules: [ADM301]
+  reports:
+    - rule: ADM301
+      subject: encryption keys
+      severity: high
+      says: Objects in etcd are encrypted with a key that kube-apiserver does not have.
 
 - name: cacher-list-failed
   id: A08
@@ -140,6 +176,14 @@
   versions: '1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kube-aggregator/pkg/controllers/status/remote/remote_available_controller.go
   rules: [ADM201]
+  reports:
+    - rule: ADM201
+      rank: 1
+      also: [aggregated-api-no-endpoints, discovery-incomplete, gc-discovery-failed, namespace-discovery-failed]
+      until: [aggregated-api-available]
+      subject: an aggregated API
+      severity: medium
+      says: An aggregated API does not respond.
 
 - name: post-timeout-activity
   id: A11
@@ -241,6 +285,16 @@
   versions: '1.30,1.34–1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apimachinery/pkg/runtime/error.go
   rules: [UPG201, UPG203]
+  reports:
+    - rule: UPG201
+      by: [kube-apiserver]
+      without: ['.config.k8s.io/', audit.k8s.io/, apiserver.k8s.io/, componentconfig/, provider config]
+      subject: stored objects
+      severity: critical
+      kind: fault
+      reason: VersionMismatch
+      component: kube-apiserver
+      says: kube-apiserver cannot decode objects that are stored in a removed API version.
 
 - name: unknown-api-group
   id: A60
@@ -275,6 +329,14 @@
   versions: '1.14 to 1.37'
   source: kubernetes/apimachinery pkg/runtime/error.go
   rules: [STA203]
+  reports:
+    - rule: STA203
+      rank: 2
+      subject: a flag or feature gate
+      severity: critical
+      says: A component exits at startup because a configuration file has an unsupported apiVersion.
+      fix:
+        - text: In the file that the error names, change apiVersion to one that this release supports, such as audit.k8s.io/v1 for an audit policy. Keep the file and its flag.
 
 - name: invalid-bearer-token
   id: A20
@@ -298,6 +360,12 @@
   versions: '1.27,1.37'
   source: go-jose/go-jose shared.go
   rules: [PKI204]
+  reports:
+    - rule: PKI204
+      open: true
+      subject: service-account tokens
+      severity: high
+      says: kube-apiserver rejects tokens signed with another key, because sa.key differs between control plane nodes.
 
 - name: token-not-yet-valid
   id: A89
@@ -325,6 +393,16 @@
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes pkg/serviceaccount/claims.go
   rules: [PKI204]
+  reports:
+    - rule: PKI204
+      subject: tokens of old service accounts
+      severity: medium
+      says: Pods still use tokens of a service account that was deleted and recreated.
+      fix:
+        - text: Restart the pods of the service account that the error names. A new pod gets a new token.
+          look: anywhere
+          at: kubectl get serviceaccounts -A -o custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name,UID:.metadata.uid
+        - text: Find out what recreated the service account, such as an installer, an operator or a restore.
 
 - name: resource-version-too-large
   id: A80
@@ -337,6 +415,13 @@
   versions: '1.18 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/errors.go
   rules: [RST102]
+  reports:
+    - rule: RST102
+      lasting: 2m
+      sure: far-apart
+      subject: a client's cache
+      severity: high
+      says: Clients request a newer revision than etcd has, as after a restore without a revision bump.
 
 - name: kms-unreachable
   id: A81
@@ -351,6 +436,14 @@
   versions: '1.10 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/value/encrypt/envelope
   rules: [ADM301]
+  reports:
+    - rule: ADM301
+      subject: KMS plugin
+      severity: high
+      says: kube-apiserver cannot reach the KMS plugin, so it cannot read encrypted objects.
+      fix:
+        - text: Check that the KMS plugin is running on this node, and that the socket in the encryption configuration exists.
+        - text: Mount the socket's directory in the API server's pod if the plugin is running.
 
 - name: conversion-webhook-failed
   id: A82
@@ -362,6 +455,15 @@
   versions: '1.15 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiextensions-apiserver/pkg/apiserver/conversion/webhook_converter.go
   rules: [ADM104]
+  reports:
+    - rule: ADM104
+      subject: a conversion webhook
+      severity: high
+      says: A conversion webhook fails, which blocks custom resource reads, garbage collection and namespace deletion.
+      fix:
+        - text: Restore the Service that the error names. If all versions have the same schema, you can remove the conversion from the CustomResourceDefinition instead.
+          look: anywhere
+          at: kubectl get crd -o custom-columns=NAME:.metadata.name,STRATEGY:.spec.conversion.strategy,SERVICE:.spec.conversion.webhook.clientConfig.service.name
 
 - name: etcd-check-failed
   id: A52
@@ -375,6 +477,14 @@
   versions: '1.27,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/healthz/healthz.go
   rules: [HAV103]
+  reports:
+    - rule: HAV103
+      rank: 1
+      unless: ready-since
+      subject: API server
+      severity: high
+      component: kube-apiserver
+      says: kube-apiserver is running, but its etcd health check fails.
 
 - name: serving-securely
   id: A85
@@ -417,6 +527,11 @@
   versions: '1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/cacher/consistency/checker.go
   rules: [RST102, QRM109]
+  reports:
+    - rule: RST102
+      subject: watch cache
+      severity: medium
+      says: kube-apiserver's watch cache differs from etcd, as after a restore to a lower revision.
 
 - name: client-ca-unreadable
   id: A25
@@ -428,6 +543,13 @@
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/options/authentication.go
   rules: [STA202]
+  reports:
+    - rule: STA202
+      rank: 3
+      also: [client-ca-reload-failed, data-dir-inaccessible, peer-certs-missing]
+      subject: a file a flag names
+      severity: critical
+      says: A control plane component exits at startup because it cannot read a file.
 
 - name: openapi-load-failed
   id: A29
@@ -466,6 +588,29 @@
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes pkg/controlplane/controller/kubernetesservice/controller.go
   rules: [HAV104]
+  reports:
+    - rule: HAV104
+      with: [not in the valid range, not within the service CIDR]
+      subject: range of Services
+      severity: high
+      says: The IP of the kubernetes Service is outside kube-apiserver's --service-cluster-ip-range.
+      fix:
+        - text: Set --service-cluster-ip-range back to the range in which the Services were created. Existing Services keep their addresses.
+        - text: Compare the flag with networking.serviceSubnet in kubeadm-config.
+          look: kubeadm
+          at: grep service-cluster-ip-range /etc/kubernetes/manifests/*.yaml; coldplane kubeadm-config / | grep serviceSubnet
+    - rule: HAV104
+      with: [is invalid, Invalid value]
+      without: [valid range]
+      subject: address of the API server
+      severity: high
+      says: kube-apiserver cannot add its address to the kubernetes Service, so pods cannot reach it.
+      fix:
+        - text: Set --advertise-address to an address of this node that pods can reach. Without the flag, the API server uses the interface with the default route.
+          look: host
+          at: ip -br address; ip route
+        - text: Use the same address as localAPIEndpoint.advertiseAddress in kubeadm's configuration.
+          look: kubeadm
 
 - name: storage-backend-unsupported
   id: A35

@@ -25,6 +25,54 @@
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/leaderelection/leaderelection.go
   rules: [HAV301, PKI401]
+  reports:
+    - rule: HAV103
+      rank: 5
+      also: [lease-update-failed]
+      by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm, kernel, systemd, timesync, addon, events]
+      with: [in the time allotted, request timed out, deadline exceeded, connection refused, i/o timeout, no route to host]
+      lasting: 2m
+      unless: speaks-itself
+      subject: API server
+      severity: medium
+      component: kube-apiserver
+      says: Controllers cannot renew their leases because the API server does not respond.
+    - rule: HAV103
+      rank: 6
+      also: [lease-update-failed]
+      by: [vip]
+      with: [no route to host, network is unreachable, connection refused, i/o timeout, deadline exceeded, Client.Timeout]
+      until: [lease-acquired]
+      lasting: 2m
+      unless: serves-not
+      subject: virtual address
+      severity: high
+      says: kube-vip cannot get its lease or announce the VIP, although the local API server is running.
+      fix:
+        - text: Check the server address in the kubeconfig that kube-vip mounts. If it is the VIP, kube-vip waits for itself.
+        - text: Give kube-vip its own kubeconfig with the address of the local API server. Mount it in the kube-vip manifest on every control-plane node.
+        - text: To restore access now, add the VIP on one node whose API server runs. Remove it there if another node gets the lease.
+    - rule: HAV103
+      rank: 7
+      also: [lease-update-failed]
+      by: [vip]
+      with: [no route to host, network is unreachable, connection refused, i/o timeout, deadline exceeded, Client.Timeout]
+      until: [lease-acquired]
+      lasting: 30s
+      unless: speaks-itself
+      subject: virtual address
+      severity: high
+      says: kube-vip cannot reach the API server to get its lease, so the VIP is not announced.
+      fix:
+        - text: Check the server address in the kubeconfig that kube-vip mounts. If it is the VIP, kube-vip waits for itself.
+        - text: Give kube-vip its own kubeconfig with the address of the local API server. Mount it in the kube-vip manifest on every control-plane node.
+        - text: To restore access now, add the VIP on one node whose API server runs. Remove it there if another node gets the lease.
+    - rule: PKI401
+      with: [Unauthorized]
+      until: [lease-acquired]
+      subject: credential of a controller
+      severity: high
+      says: A controller cannot become the leader because its credential is rejected, as after a renewal without a restart.
 
 - name: lease-update-failed
   id: C03
@@ -129,6 +177,14 @@
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/leaderelection/leaderelection.go
   rules: [HAV302]
+  reports:
+    - rule: HAV302
+      also: [controller-manager-lease-lost, scheduler-lease-lost]
+      subject: leases of controllers
+      severity: medium
+      says: A controller lost its leader lease because the API server or etcd did not respond in time.
+      fix:
+        - text: Check the API server and etcd at that time. The process exits on purpose when it cannot renew its lease.
 
 - name: gc-discovery-failed
   id: C13
@@ -184,6 +240,15 @@
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/cache/reflector.go
   rules: [PKI204]
+  reports:
+    - rule: PKI204
+      by: [addon]
+      subject: tokens of pods
+      severity: high
+      says: kube-apiserver rejects the service account tokens of pods.
+      fix:
+        - text: Compare --service-account-key-file and --service-account-issuer on all API servers. After a change, keep the old values too until the last old token has expired.
+        - text: Restart the rejected pods if the values match. They get new tokens.
 
 - name: coredns-loop
   id: C25
@@ -197,6 +262,17 @@
   versions: '1.2 to 1.12'
   source: coredns/coredns plugin/loop/loop.go
   rules: [HAV401]
+  reports:
+    - rule: HAV401
+      rank: 2
+      subject: coredns
+      severity: medium
+      says: CoreDNS exits because it forwards queries to itself in a loop.
+      fix:
+        - text: Set the kubelet's resolvConf to a file with the real name servers, then restart the kubelet. A loopback name server makes CoreDNS forward to itself.
+          look: host
+          at: grep nameserver /etc/resolv.conf /run/systemd/resolve/resolv.conf
+        - text: Restart CoreDNS.
 
 - name: gc-sync-timeout
   id: C26
@@ -208,6 +284,16 @@
   versions: '1.14 to 1.37'
   source: kubernetes/kubernetes pkg/controller/garbagecollector/garbagecollector.go
   rules: [ADM104]
+  reports:
+    - rule: ADM104
+      lasting: 2m
+      subject: garbage collector
+      severity: high
+      says: The garbage collector does not start because it cannot list every resource type.
+      fix:
+        - text: Find the resource that cannot be listed, and fix its conversion webhook or APIService. Until then, the dependents of deleted objects are not removed.
+          look: anywhere
+          at: kubectl api-resources --verbs=list -o name | while read r; do kubectl get $r -A --chunk-size=1 >/dev/null || echo $r; done
 
 - name: no-service-account-token
   id: C27
@@ -219,6 +305,13 @@
   versions: before 1.24
   source: kubernetes/kubernetes plugin/pkg/admission/serviceaccount/admission.go
   rules: [PKI204]
+  reports:
+    - rule: PKI204
+      subject: signing key
+      severity: high
+      says: Pods cannot be created because no service account tokens are issued.
+      fix:
+        - text: Set --service-account-private-key-file for kube-controller-manager, and give kube-apiserver the public key. Do not disable the ServiceAccount admission plugin.
 
 - name: request-forbidden
   id: C28
@@ -244,6 +337,11 @@
   versions: '1.28,1.37'
   source: kubernetes/kubernetes pkg/controller/certificates/signer/ca_provider.go
   rules: [PKI202]
+  reports:
+    - rule: PKI202
+      subject: the CA to sign with
+      severity: critical
+      says: kube-controller-manager exits because its signing CA file contains several certificates.
 
 - name: controllers-not-started
   texts:

@@ -247,6 +247,12 @@
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/bootstrap.go
   rules: [DIR103, QRM103]
+  reports:
+    - rule: DIR103
+      until: [etcd-serving]
+      subject: etcd data directory
+      severity: critical
+      says: This etcd member has an empty data directory, but it is still in the cluster's member list.
 
 - name: peer-urls-invalid
   id: E19
@@ -260,6 +266,19 @@
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/bootstrap.go
   rules: [RST101, QRM103]
+  reports:
+    - rule: QRM103
+      rank: 6
+      also: [member-count-unequal]
+      subject: etcd members
+      severity: medium
+      says: The etcd member list does not match --initial-cluster.
+      fix:
+        - text: Compare the member list with --initial-cluster of the member that does not start. The flag must list every member with its name and peer URL.
+          look: etcdctl
+          at: member list -w table
+        - text: Look for a member without a name, which was added and never started. If an abandoned join left it, remove it and add the member again.
+        - text: Start the new member with --initial-cluster-state=existing and an empty data directory.
 
 - name: local-name-not-found
   id: E20
@@ -372,6 +391,16 @@
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/storage/backend.go
   rules: [STA101, DIR105]
+  reports:
+    - rule: STA101
+      until: [kvstore-restored, member-published, etcd-serving]
+      subject: etcd database lock
+      severity: high
+      says: A second etcd process, from another manifest or a service, has locked the etcd database.
+      fix:
+        - text: Find the second etcd process, and stop the one that does not belong on this node.
+          look: host
+          at: pgrep -a etcd
 
 - name: data-dir-inaccessible
   id: E27
@@ -422,6 +451,25 @@
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/api/membership/errors.go
   rules: [QRM102, UPG402]
+  reports:
+    - rule: QRM102
+      rank: 1
+      also: [learner-not-in-sync, learner-promotion-rejected, learner-not-started]
+      until: [kubeadm-wait-succeeded, member-promoted]
+      open: true
+      subject: an etcd learner
+      severity: medium
+      says: An etcd learner was never promoted to a voting member.
+    - rule: UPG402
+      rank: 1
+      by: [etcd]
+      without: [failed to add, join]
+      subject: etcd member list
+      severity: high
+      kind: fault
+      reason: VersionMismatch
+      component: etcd
+      says: etcd does not start because members that were promoted under 3.5 are learners again.
 
 - name: learner-not-in-sync
   id: E31
@@ -448,6 +496,15 @@
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/server.go
   rules: [QRM101, QRM103]
+  reports:
+    - rule: QRM101
+      rank: 2
+      also: [member-remove-rejected]
+      until: [kubeadm-wait-succeeded, member-added, member-promoted]
+      unless: held-address
+      subject: etcd quorum
+      severity: high
+      says: etcd rejects membership changes because too few members are healthy.
 
 - name: learner-promotion-rejected
   id: E33
@@ -467,6 +524,14 @@
   versions: '3.5.33,3.6.14'
   source: etcd-io/etcd server/etcdserver/api/membership/cluster.go
   rules: [UPG402]
+  reports:
+    - rule: UPG402
+      rank: 2
+      until: [etcd-serving]
+      unless: empty-v2-store
+      subject: etcd member list
+      severity: critical
+      says: The etcd member lists in the v2 store and the database differ.
 
 - name: learner-rpc-unsupported
   id: E35
@@ -478,6 +543,23 @@
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd api/v3rpc/rpctypes/error.go
   rules: [QRM102]
+  reports:
+    - rule: QRM102
+      rank: 2
+      by: [kube-apiserver]
+      open: true
+      subject: an etcd learner
+      severity: medium
+      says: kube-apiserver is connected to an etcd learner, which rejects its requests.
+    - rule: QRM102
+      rank: 3
+      by: [kubeadm, events]
+      with: [health check failed]
+      until: [kubeadm-wait-succeeded]
+      open: true
+      subject: an etcd learner
+      severity: medium
+      says: The etcd health check fails because the member is still a learner.
 
 - name: initial-hash-mismatch
   id: E36
@@ -521,6 +603,22 @@
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/errors/errors.go
   rules: [QRM101, QRM106]
+  reports:
+    - rule: HAV103
+      rank: 8
+      by: [kube-apiserver, events]
+      unless: etcd-speaks
+      subject: API server
+      severity: high
+      component: kube-apiserver
+      says: Requests from kube-apiserver to etcd time out because etcd has no quorum or a slow disk.
+      fix:
+        - text: Check that every etcd member is healthy and that there is a leader.
+          look: etcdctl
+          at: endpoint status --cluster -w table
+        - text: Look for lost peers, elections and slow writes in etcd's log.
+          look: logs
+          at: etcd
 
 - name: etcd-no-leader
   id: E40
@@ -543,6 +641,13 @@
   sample: 'E0531 23:50:11.101011       1 status.go:71] apiserver received an error that is not an metav1.Status: rpctypes.EtcdError{code:0xe, desc:"etcdserver: leader changed"}'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/errors/errors.go
+  reports:
+    - rule: QRM105
+      by: [kube-apiserver]
+      lasting: 2m
+      subject: etcd leader
+      severity: medium
+      says: kube-apiserver reports repeated etcd leader changes.
 
 - name: etcd-too-many-requests
   id: E42
@@ -603,6 +708,11 @@
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/cluster_util.go
   rules: [QRM114, UPG401]
+  reports:
+    - rule: QRM114
+      subject: etcd versions
+      severity: high
+      says: etcd rejects a member whose version is too old, as after a skipped minor version.
 
 - name: higher-versioned-member
   id: E47
@@ -629,6 +739,18 @@
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/version/downgrade.go
   rules: [UPG404, QRM114]
+  reports:
+    - rule: UPG404
+      rank: 2
+      subject: etcd version
+      severity: high
+      kind: fault
+      reason: VersionMismatch
+      component: etcd
+      says: etcd does not start because its data was written by a newer minor version.
+      fix:
+        - text: Run the etcd version that wrote the data again. Never delete data to go back to an older version.
+        - text: 'Find out what selected the older version: a pinned imageTag, an old manifest, or a node that the upgrade skipped.'
 
 - name: unmarshal-failed
   id: E119
@@ -642,6 +764,19 @@
   versions: '3.0 to 3.7'
   source: etcd-io/etcd pkg/pbutil/pbutil.go
   rules: [UPG404]
+  reports:
+    - rule: UPG404
+      rank: 3
+      subject: etcd version
+      severity: high
+      kind: fault
+      reason: VersionMismatch
+      component: etcd
+      says: etcd cannot decode its data directory, possibly because an upgrade skipped a minor version.
+      fix:
+        - text: Copy the data directory to another machine. Do not delete anything.
+        - text: Compare the starting version with the cluster version in the same log. If they are more than one minor version apart, go back to the earlier image. Then upgrade one minor version at a time.
+        - text: Otherwise treat the data as damaged. Replace this member if the others have quorum, or restore a snapshot if they do not.
 
 - name: publish-failed
   id: E49
@@ -720,6 +855,11 @@
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/storage/quota.go
   rules: [CAP108]
+  reports:
+    - rule: CAP108
+      subject: etcd quota
+      severity: medium
+      says: etcd's quota (--quota-backend-bytes) is above the recommended maximum.
 
 - name: compaction-finished
   id: E55
@@ -773,6 +913,36 @@
   versions: '3.5.33,3.6.14'
   source: etcd-io/etcd server/etcdserver/apply_v2.go
   rules: [UPG403]
+  reports:
+    - rule: UPG403
+      with: [v2 WAL]
+      until: [etcd-serving]
+      subject: etcd v2 data
+      severity: critical
+      kind: fault
+      reason: VersionMismatch
+      component: etcd
+      says: etcd cannot replay v2 API requests that are in its WAL after the last snapshot.
+      fix:
+        - text: Copy the data directory to another machine. Do not delete WAL files. The data is not damaged.
+        - text: Start etcd with the previous 3.5 version, and stop all clients of the v2 API.
+        - text: Restart it with --snapshot-count=1 and write a key, so that a new snapshot covers the v2 entries.
+        - text: Remove that flag and upgrade again, one member at a time.
+    - rule: UPG403
+      also: [v2store-content]
+      without: [v2 WAL]
+      until: [etcd-serving]
+      subject: etcd v2 data
+      severity: critical
+      kind: fault
+      reason: VersionMismatch
+      component: etcd
+      says: etcd found v2 API data that this version does not support.
+      fix:
+        - text: Copy the data directory to another machine. Do not delete WAL files. The data is not damaged.
+        - text: Start etcd with the previous 3.5 version and --enable-v2. Save the v2 keys elsewhere and delete them.
+        - text: Restart it with --snapshot-count=1 and write a key, so that a new snapshot covers the v2 entries.
+        - text: Remove both flags and upgrade again, one member at a time.
 
 - name: v2store-content
   id: E60
@@ -847,6 +1017,11 @@
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/api/etcdhttp/health.go
   rules: [QRM110]
+  reports:
+    - rule: QRM110
+      subject: etcd data
+      severity: critical
+      says: etcd reports data corruption (CORRUPT alarm).
 
 - name: health-raft-no-leader
   id: E108
@@ -857,6 +1032,12 @@
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/api/etcdhttp/health.go
   rules: [QRM101]
+  reports:
+    - rule: QRM101
+      rank: 1
+      subject: etcd quorum
+      severity: critical
+      says: etcd reports that it has no leader.
 
 - name: snapshot-hash-missing
   id: E104
@@ -867,6 +1048,12 @@
   versions: '3.4.37,3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd etcdutl/snapshot/v3_snapshot.go
   rules: [RST105]
+  reports:
+    - rule: RST105
+      rank: 4
+      subject: snapshot
+      severity: medium
+      says: An etcd snapshot without a checksum was rejected, so it is truncated or a raw copy of the database file.
 
 - name: snapshot-hash-wrong
   id: E105
@@ -877,6 +1064,12 @@
   versions: '3.4.37,3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd etcdutl/snapshot/v3_snapshot.go
   rules: [RST105]
+  reports:
+    - rule: RST105
+      rank: 3
+      subject: snapshot
+      severity: critical
+      says: An etcd snapshot was rejected because its checksum does not match.
 
 - name: peer-urls-exist
   id: E118
@@ -890,6 +1083,17 @@
   versions: '3.2 to 3.7'
   source: etcd-io/etcd api/v3rpc/rpctypes/error.go
   rules: [QRM103]
+  reports:
+    - rule: QRM103
+      rank: 2
+      subject: an etcd member
+      severity: high
+      says: The join fails because etcd already lists this machine from an earlier attempt.
+      fix:
+        - text: On a healthy control-plane node, find the member with this machine's address. Remove it unless its etcd is running.
+          look: etcdctl
+          at: member list -w table
+        - text: Clean up what the failed attempt left on this machine, then join again.
 
 - name: restore-dir-not-empty
   id: E115
@@ -903,6 +1107,15 @@
   versions: '3.2 to 3.7'
   source: etcd-io/etcd etcdutl/snapshot/v3_snapshot.go
   rules: [RST105]
+  reports:
+    - rule: RST105
+      rank: 1
+      subject: restore
+      severity: high
+      says: The etcd restore failed because the data directory is not empty.
+      fix:
+        - text: Restore into a new, empty directory. Keep the old one, because it may hold the last good data.
+        - text: Stop etcd. Move the old member directory aside and put the restored one in its place. Do not move a mount point.
 
 - name: restore-name-not-found
   id: E116
@@ -913,6 +1126,17 @@
   versions: '3.2 to 3.7'
   source: etcd-io/etcd server/config/config.go
   rules: [RST105]
+  reports:
+    - rule: RST105
+      rank: 2
+      subject: restore
+      severity: high
+      says: The etcd restore failed because --name is not listed in --initial-cluster.
+      fix:
+        - text: Restore with the --name, --initial-cluster and --initial-advertise-peer-urls that etcd on this node is configured with. The name must appear in --initial-cluster.
+        - text: Show these flags in etcd's manifest.
+          look: kubeadm
+          at: grep -E 'name=|initial' /etc/kubernetes/manifests/etcd.yaml
 
 - name: member-starting
   id: E117
@@ -970,6 +1194,16 @@
   versions: k3s 1.19 to 1.34
   source: k3s-io/k3s pkg/etcd/etcd.go
   rules: [NOD113]
+  reports:
+    - rule: NOD113
+      until: [member-published, etcd-serving]
+      subject: address of etcd
+      severity: critical
+      says: The etcd member list has a different address for this server than its current one.
+      fix:
+        - text: Restore the address that the member list has for this machine. Do not delete anything, because its data is intact.
+        - text: If that is impossible and the other members have quorum, remove this member. Move its data directory aside and join it again.
+        - text: If it is the only server, or no server has its old address, reset the cluster to this member (--cluster-reset). This keeps its data.
 
 - name: duplicate-node-name
   id: E153
@@ -982,6 +1216,19 @@
   versions: k3s 1.19 to 1.34
   source: k3s-io/k3s pkg/etcd/etcd.go
   rules: [QRM103]
+  reports:
+    - rule: QRM103
+      rank: 3
+      until: [member-published, etcd-serving]
+      subject: an etcd member
+      severity: high
+      says: etcd already has a member with the name of %s (lost data or duplicate name).
+      fix:
+        - text: Check whether another machine has this node name. If so, give this one a unique name.
+          look: anywhere
+          at: kubectl get nodes -o wide
+        - text: If this machine was a member before, delete its Node on a healthy server (kubectl delete node). That also removes the etcd member.
+        - text: Archive the node's etcd data directory on another machine. Then join the node again with an empty data directory.
 
 - name: stream-id-mismatch
   id: E154
@@ -996,6 +1243,22 @@
   versions: '3.1 to 3.7'
   source: etcd-io/etcd server/etcdserver/api/rafthttp/http.go
   rules: [QRM103]
+  reports:
+    - rule: QRM103
+      rank: 4
+      until: [member-permanently-removed]
+      subject: etcd members
+      severity: medium
+      says: etcd members disagree on the ID of a peer that was removed or added again.
+      fix:
+        - text: Compare the member lists of all members.
+          look: etcdctl
+          at: member list -w table
+        - text: Compare each member's own ID with the ID listed for its address.
+          look: etcdctl
+          at: endpoint status --cluster -w table
+        - text: Stop etcd on the machine whose ID is not listed. Do not delete single files from its data directory.
+        - text: Archive the node's etcd data directory on another machine. Then join the node again with an empty data directory.
 
 - name: unknown-remote-peer
   id: E155
@@ -1009,6 +1272,23 @@
   versions: '3.1 to 3.7'
   source: etcd-io/etcd server/etcdserver/api/rafthttp/http.go
   rules: [QRM103]
+  reports:
+    - rule: QRM103
+      rank: 5
+      until: [member-permanently-removed]
+      run: 10s # a member that starts or stops knows its peers later, or no longer, than they know it
+      subject: etcd members
+      severity: medium
+      says: etcd members disagree on the ID of a peer that was removed or added again.
+      fix:
+        - text: Compare the member lists of all members.
+          look: etcdctl
+          at: member list -w table
+        - text: Compare each member's own ID with the ID listed for its address.
+          look: etcdctl
+          at: endpoint status --cluster -w table
+        - text: Stop etcd on the machine whose ID is not listed. Do not delete single files from its data directory.
+        - text: Archive the node's etcd data directory on another machine. Then join the node again with an empty data directory.
 
 - name: rke-member-add-failed
   id: E156
@@ -1019,6 +1299,13 @@
   versions: RKE 1.0 to 1.8
   source: rancher/rke services/etcd.go, cluster/reconcile.go
   rules: [QRM102]
+  reports:
+    - rule: QRM102
+      rank: 7
+      open: true
+      subject: an etcd member
+      severity: high
+      says: The installer timed out waiting for a new etcd member.
 
 - name: cluster-info-unavailable
   id: E157
@@ -1030,6 +1317,16 @@
   versions: '3.2 to 3.7'
   source: etcd-io/etcd server/etcdserver/bootstrap.go
   rules: [QRM102]
+  reports:
+    - rule: QRM102
+      rank: 6
+      until: [etcd-serving]
+      subject: an etcd member
+      severity: high
+      says: etcd has no data and cannot reach any member of the cluster it must join.
+      fix:
+        - text: Check that etcd is running on the machines in --initial-cluster. Check that this node reaches them on port 2380.
+        - text: Restore a snapshot if none of them has data. Never start a member with --initial-cluster-state=new while others have data.
 
 - name: still-a-learner
   id: E159
@@ -1041,6 +1338,14 @@
   versions: k3s 1.19 to 1.35
   source: k3s-io/k3s pkg/etcd/etcd.go
   rules: [QRM102]
+  reports:
+    - rule: QRM102
+      rank: 5
+      lasting: 5m
+      open: true
+      subject: an etcd learner
+      severity: high
+      says: The control plane cannot start because its etcd member is still a learner.
 
 - name: future-revision
   id: E160
@@ -1052,6 +1357,16 @@
   versions: '3.2 to 3.7'
   source: etcd-io/etcd server/storage/mvcc/kv.go
   rules: [RST102]
+  reports:
+    - rule: RST102
+      subject: revisions
+      severity: medium
+      says: Clients request a future revision from an etcd member that is behind, has different data or was restored.
+      fix:
+        - text: Compare the revision and raft index of all members several times. A member with a lower revision at the same index has different data.
+          look: etcdctl
+          at: endpoint status --cluster -w json
+        - text: If all agree and a snapshot was restored, restart the API servers. Then restart kube-controller-manager, kube-scheduler and the kubelets.
 
 - name: sql-database-locked
   id: E158
@@ -1065,6 +1380,29 @@
   versions: k3s 0.8 to 1.34
   source: k3s-io/kine pkg/drivers/generic/generic.go
   rules: [QRM106]
+  reports:
+    - rule: QRM106
+      with: [database is locked]
+      subject: the SQL database
+      severity: medium
+      says: The SQL datastore is too slow, so components lose their leases.
+      fix:
+        - text: Check the size of the database and the load on its disk. An SD card or a shared volume is too slow. A database that was never compacted slows every query.
+          look: host
+          at: iostat -x 1 5
+        - text: Move the database to a local SSD. For several servers or many writes, switch to embedded etcd (--cluster-init on k3s).
+    - rule: QRM106
+      with: [slow sql]
+      without: [database is locked]
+      lasting: 10m
+      subject: the SQL database
+      severity: medium
+      says: The SQL datastore is too slow, so components lose their leases.
+      fix:
+        - text: Check the size of the database and the load on its disk. An SD card or a shared volume is too slow. A database that was never compacted slows every query.
+          look: host
+          at: iostat -x 1 5
+        - text: Move the database to a local SSD. For several servers or many writes, switch to embedded etcd (--cluster-init on k3s).
 
 - name: reconfiguration-refused
   id: E64
@@ -1078,6 +1416,15 @@
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/errors/errors.go
   rules: [QRM102]
+  reports:
+    - rule: QRM102
+      rank: 8
+      until: [kubeadm-wait-succeeded]
+      unless: leaving
+      open: true
+      subject: an etcd member
+      severity: high
+      says: etcd rejects new members because a previously added member never started.
 
 - name: etcd-flags-invalid
   id: E65
@@ -1092,6 +1439,13 @@
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdmain/etcd.go
   rules: [STA203, UPG301]
+  reports:
+    - rule: STA202
+      rank: 1
+      with: [permission denied, no such file]
+      subject: a file a flag names
+      severity: critical
+      says: etcd exits at startup because it cannot read a file.
 
 - name: listener-failed
   id: E66
@@ -1253,6 +1607,14 @@
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/api/membership/cluster.go
   rules: [QRM102]
+  reports:
+    - rule: RST101
+      with: ['8e9e05c52164694d']
+      past: 720h
+      unless: added-at-start
+      subject: a restored member
+      severity: medium
+      says: An etcd snapshot was restored without the member's own name and addresses.
 
 - name: member-removed
   id: E80
@@ -1373,6 +1735,11 @@
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/bootstrap.go
   rules: [CAP108]
+  reports:
+    - rule: CAP108
+      subject: etcd request size
+      severity: low
+      says: etcd's request size limit (--max-request-bytes) is above the recommended maximum.
 
 - name: descriptor-limit-low
   id: E91

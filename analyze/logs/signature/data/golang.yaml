@@ -11,6 +11,19 @@
   versions: go1.26
   source: golang/go src/net/net.go
   rules: [PKI303]
+  reports:
+    - rule: PKI303
+      by: [kube-controller-manager, kube-scheduler, kubelet]
+      with: [':6443/', '/api/v1/', '/apis/']
+      without: ['.svc', '/v2/']
+      lasting: 1m
+      subject: API endpoint
+      severity: high
+      says: The host name of the API endpoint does not resolve.
+      fix:
+        - text: Check that the node can resolve the name in the error. Fix the DNS record, the resolver or /etc/hosts.
+          look: host
+          at: cat /etc/resolv.conf /etc/hosts
 
 - name: x509-expired
   id: S01
@@ -24,6 +37,61 @@
   versions: go1.26
   source: golang/go src/crypto/x509/verify.go
   rules: [PKI101, NOD103]
+  reports:
+    - rule: ADM104
+      rank: 1
+      with: [webhook]
+      without: [failing open]
+      unless: expired-fail-open
+      subject: a webhook certificate
+      severity: high
+      says: kube-apiserver rejects a webhook's certificate.
+      fix:
+        - text: Renew the webhook server's certificate and restart the server if the certificate has expired. If its issuer is unknown, put its CA into the caBundle.
+    - rule: ADM104
+      also: [x509-name-mismatch, x509-unknown-authority]
+      with: [failing open]
+      subject: an optional webhook
+      severity: low
+      kind: risk
+      says: kube-apiserver rejects a webhook's certificate and admits requests without the webhook.
+      fix:
+        - text: Renew the webhook server's certificate and restart the server if the certificate has expired. If its issuer is unknown, put its CA into the caBundle.
+    - rule: PKI101
+      by: [kube-apiserver]
+      with: [authenticate the request]
+      unless: forgotten
+      subject: a client of the API server
+      severity: high
+      says: kube-apiserver rejects a client certificate that has expired or is not yet valid.
+      fix:
+        - text: Check every control plane node for expired certificates, and renew them.
+          look: kubeadm
+          at: kubeadm certs check-expiration
+        - text: Restart kube-controller-manager and kube-scheduler if their certificates were renewed after they started.
+        - text: Check the kubelets' client certificates, and the copies of the admin kubeconfig in backup jobs, monitoring and CI.
+    - rule: PKI101
+      by: [kube-apiserver]
+      with: [authenticate the request]
+      unless: not-forgotten
+      subject: a client of the API server
+      severity: medium
+      says: A client outside the control plane uses a certificate that expired long ago, such as an old kubeconfig copy.
+      fix:
+        - text: Find the client that still uses the old certificate. Backup jobs, monitoring and CI often have copies of the admin kubeconfig. The audit log shows the client's address.
+    - rule: PKI101
+      by: [kube-apiserver]
+      with: [apiserver-loopback-client, 'https://[::1]:6443/api', client-go/informers/factory.go]
+      subject: kube-apiserver's own loopback certificate
+      severity: high
+      says: kube-apiserver's in-memory loopback certificate, valid for about a year from startup, has expired.
+      fix:
+        - text: Restart kube-apiserver on every control plane node, one at a time. Renewing certificates does not help, because this one exists only in memory.
+    - rule: PKI101
+      without: [pull, '/v2/', webhook, authenticate the request, apiserver-loopback-client, 'https://[::1]:6443/api', client-go/informers/factory.go]
+      subject: a certificate in use
+      severity: high
+      says: A certificate is rejected because it has expired or is not yet valid.
 
 - name: x509-name-mismatch
   id: S02
@@ -38,6 +106,21 @@
   versions: go1.26
   source: golang/go src/crypto/x509/verify.go
   rules: [PKI205]
+  reports:
+    - rule: ADM104
+      rank: 3
+      also: [x509-unknown-authority]
+      with: [webhook]
+      without: [failing open]
+      unless: untrusted-fail-open
+      subject: a webhook certificate
+      severity: high
+      says: kube-apiserver rejects a webhook's certificate.
+    - rule: PKI205
+      without: [pull, '/v2/', webhook]
+      subject: a certificate in use
+      severity: high
+      says: A server's certificate has no SAN for the name or address that this node connects to.
 
 - name: x509-unknown-authority
   id: S03
@@ -50,6 +133,24 @@
   versions: go1.26
   source: golang/go src/crypto/x509/verify.go
   rules: [PKI202, PKI203]
+  reports:
+    - rule: PKI202
+      also: [tls-unknown-ca]
+      without: [pull, '/v2/', webhook, candidate authority]
+      subject: a certificate in use
+      severity: high
+      says: A certificate is rejected because its issuer is not trusted.
+      fix:
+        - text: Check who issued the certificate at the address in the error.
+          look: anywhere
+          at: openssl s_client -connect HOST:PORT </dev/null 2>/dev/null | openssl x509 -noout -subject -issuer -dates
+        - text: Configure TLS passthrough (mode tcp) if a load balancer presents its own certificate. Otherwise compare the CA files and kubeconfigs of the nodes. One may be from another cluster.
+    - rule: PKI203
+      with: [candidate authority]
+      without: [pull, '/v2/', webhook]
+      subject: certificate authorities
+      severity: high
+      says: Two different CAs with the same name are in use, because one was created again.
 
 - name: tls-unknown-ca
   id: S04
@@ -88,6 +189,14 @@
   versions: go1.26
   source: spf13/pflag errors.go
   rules: [STA203, UPG301]
+  reports:
+    - rule: STA203
+      rank: 1
+      also: [unknown-feature-gate, locked-feature-gate, unknown-admission-plugin, unknown-api-group, etcd-flags-invalid, kubelet-flag-invalid]
+      without: [permission denied, no such file]
+      subject: a flag or feature gate
+      severity: critical
+      says: A component exits at startup because of an invalid flag or feature gate.
 
 - name: key-mismatch
   id: S07
@@ -99,6 +208,20 @@
   versions: go1.26
   source: golang/go src/crypto/tls/tls.go
   rules: [PKI201]
+  reports:
+    - rule: PKI201
+      also: [invalid-serving-cert]
+      without: [key failed with, dynamic_serving_content, invalid serving cert]
+      subject: a certificate and its key
+      severity: critical
+      says: A certificate does not match its private key.
+    - rule: PKI201
+      also: [invalid-serving-cert]
+      with: [key failed with, dynamic_serving_content, invalid serving cert]
+      lasting: 2m # a running server that reads between the writing of the two files says so once
+      subject: a certificate and its key
+      severity: critical
+      says: A certificate does not match its private key.
 
 - name: subject-not-allowed
   id: S10
@@ -110,6 +233,13 @@
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/authentication/request/x509/x509.go
   rules: [PKI206]
+  reports:
+    - rule: PKI206
+      subject: the aggregator's certificate
+      severity: medium
+      says: An extension API server rejects kube-apiserver's certificate, because its common name is not allowed.
+      fix:
+        - text: Add the common name of the certificate in --proxy-client-cert-file to --requestheader-allowed-names, or use a certificate with an allowed name.
 
 - name: service-address-unreachable
   id: G21
@@ -124,6 +254,18 @@
   versions: go1.26
   source: golang/go src/net/net.go
   rules: [HAV103]
+  reports:
+    - rule: HAV103
+      subject: service address of the API
+      severity: high
+      says: Pods cannot reach the API server through the kubernetes Service.
+      fix:
+        - text: Check that the kubernetes Service lists the running API servers.
+          look: anywhere
+          at: kubectl get endpointslices -l kubernetes.io/service-name=kubernetes
+        - text: Test the Service address from the node. If that fails too, read kube-proxy's log. If only pods fail, check the firewall's forwarding rules and the network plugin.
+          look: host
+          at: curl -k https://$(kubectl get service kubernetes -o jsonpath='{.spec.clusterIP}')/livez; iptables -S FORWARD | head
 
 - name: x509-key-usage
   id: S08
@@ -134,3 +276,19 @@
   versions: go1.26
   source: golang/go src/crypto/x509/verify.go
   rules: [PKI206]
+  reports:
+    - rule: PKI206
+      subject: a certificate in use
+      severity: high
+      says: A certificate is rejected because of its key usage.
+
+- name: thread-limit
+  texts: ['runtime/cgo: pthread_create failed: ', 'runtime: failed to create new OS thread']
+  by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd]
+  start: true
+  means: The Go runtime cannot create a thread
+  reason: ProcessLimit
+  effect: fatal
+  sample: 'runtime/cgo: pthread_create failed: Resource temporarily unavailable'
+  versions: go1.26
+  source: golang/go src/runtime/cgo/gcc_linux_amd64.c, src/runtime/os_linux.go

@@ -167,6 +167,12 @@
   versions: errno text
   source: golang/go src/syscall/zerrors_linux_amd64.go
   rules: [QRM115, NOD109]
+  reports:
+    - rule: QRM115
+      by: [etcd]
+      subject: file descriptors
+      severity: medium
+      says: etcd has run out of file descriptors.
 
 - name: address-in-use
   id: X10
@@ -219,6 +225,16 @@
   versions: known form
   source: systemd/systemd src/core/service.c
   rules: [NOD106, NOD107]
+  reports:
+    - rule: STA302
+      with: [etcd.service, etcd2.service, etcd-member.service]
+      subject: the service of etcd
+      severity: high
+      says: systemd keeps restarting etcd.
+      fix:
+        - text: Read the end of the log to see why it exits.
+          look: host
+          at: journalctl -u 'etcd*' -u '*daemon-etcd*' -n 200 --no-pager
 
 - name: time-changed
   id: X14
@@ -365,6 +381,12 @@
   versions: '1.10 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kube-aggregator/pkg/controllers/status
   rules: [ADM201]
+  reports:
+    - rule: ADM201
+      rank: 2
+      subject: an aggregated API
+      severity: medium
+      says: kubectl reports that an aggregated API is unavailable.
 
 - name: kubectl-name-mismatch
   id: X41
@@ -378,6 +400,11 @@
   versions: '1.2 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
   rules: [PKI205]
+  reports:
+    - rule: PKI205
+      subject: the API server's certificate
+      severity: high
+      says: kube-apiserver's certificate has no SAN for the name or address that kubectl uses.
 
 - name: kubectl-cert-expired
   id: X42
@@ -390,6 +417,11 @@
   versions: '1.2 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
   rules: [PKI101]
+  reports:
+    - rule: PKI101
+      subject: the API server's certificate
+      severity: high
+      says: kubectl rejects kube-apiserver's certificate because it has expired or is not yet valid.
 
 - name: kubectl-unknown-authority
   id: X43
@@ -403,6 +435,11 @@
   versions: '1.2 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
   rules: [PKI303]
+  reports:
+    - rule: PKI303
+      subject: kubectl's kubeconfig
+      severity: high
+      says: kubectl's kubeconfig has the CA of another cluster, as after a new kubeadm init.
 
 - name: kubectl-refused
   id: X48
@@ -413,6 +450,20 @@
   versions: '1.2 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
   rules: [HAV103]
+  reports:
+    - rule: HAV103
+      rank: 13
+      without: ['localhost:8080']
+      unless: speaks-itself
+      subject: API endpoint
+      severity: high
+      component: client
+      says: The API endpoint refuses connections from kubectl.
+      fix:
+        - text: 'Check from outside that the control-plane machines are up and reachable: power, network, address and load balancer.'
+        - text: Check on a control-plane node whether the API server runs. Then run coldplane collect there.
+          look: status
+          at: kube-apiserver
 
 - name: kubectl-no-answer
   id: X49
@@ -427,6 +478,19 @@
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
   rules: [HAV103]
+  reports:
+    - rule: HAV103
+      rank: 9
+      unless: speaks-itself
+      subject: API endpoint
+      severity: medium
+      component: client
+      says: kubectl reaches the API endpoint, but no working API server responds there.
+      fix:
+        - text: 'Check from outside that the control-plane machines are up and reachable: power, network, address and load balancer.'
+        - text: Check on a control-plane node whether the API server runs. Then run coldplane collect there.
+          look: status
+          at: kube-apiserver
 
 - name: kubectl-unauthorized
   id: X44
@@ -437,6 +501,11 @@
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
   rules: [PKI301]
+  reports:
+    - rule: PKI301
+      subject: kubectl's kubeconfig
+      severity: medium
+      says: kube-apiserver rejects kubectl's credential, which may be an outdated copy of admin.conf.
 
 - name: stored-version-required
   id: X45
@@ -450,6 +519,15 @@
   versions: '1.11 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/validation/validation.go
   rules: [UPG203]
+  reports:
+    - rule: UPG203
+      rank: 2
+      subject: custom resources
+      severity: high
+      kind: fault
+      reason: VersionMismatch
+      component: kube-apiserver
+      says: kube-apiserver rejects a CRD update that drops a version in which objects may still be stored.
 
 - name: kubelet-serving-cert-refused
   id: X46
@@ -464,6 +542,12 @@
   versions: '1.1 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/util/proxy
   rules: [PKI402]
+  reports:
+    - rule: PKI402
+      rank: 3
+      subject: kubelet serving certificates
+      severity: medium
+      says: kubectl logs and exec fail because kube-apiserver rejects a kubelet's serving certificate.
 
 - name: componentstatus-name-mismatch
   id: X60
@@ -475,6 +559,11 @@
   versions: '1.2 to 1.18'
   source: kubernetes/kubernetes pkg/registry/core/componentstatus
   rules: [PKI205]
+  reports:
+    - rule: PKI205
+      subject: an etcd certificate
+      severity: high
+      says: An etcd member's certificate has no SAN for the address that kube-apiserver uses for health checks.
 
 - name: componentstatus-tls
   id: X61
@@ -490,6 +579,11 @@
   versions: '1.2 to 1.18'
   source: kubernetes/kubernetes pkg/registry/core/componentstatus
   rules: [QRM108]
+  reports:
+    - rule: QRM108
+      subject: etcd client port
+      severity: medium
+      says: The etcd health check fails with a TLS certificate error.
 
 - name: node-pressure
   id: X62
@@ -517,6 +611,11 @@
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apimachinery/pkg/util/httpstream/spdy/connection.go
   rules: [PKI401]
+  reports:
+    - rule: PKI401
+      subject: apiserver-kubelet-client
+      severity: medium
+      says: Kubelets reject kube-apiserver's client certificate, as after a renewal without a restart.
 
 - name: kubectl-as-node
   id: X64
@@ -530,6 +629,11 @@
   versions: '1.7 to 1.37'
   source: kubernetes/kubernetes plugin/pkg/admission/noderestriction/admission.go
   rules: [PKI206]
+  reports:
+    - rule: PKI206
+      subject: admin kubeconfig
+      severity: medium
+      says: kubectl is using a kubelet's credential, which has few permissions.
 
 - name: csr-approved
   id: X65
@@ -543,6 +647,13 @@
   versions: '1.4 to 1.37'
   source: kubernetes/kubernetes pkg/printers/internalversion/printers.go
   rules: [PKI302]
+  reports:
+    - rule: PKI302
+      rank: 8
+      without: [Issued, Denied, Failed]
+      subject: kubelet client certificate
+      severity: medium
+      says: Kubelet certificate requests are approved, but kube-controller-manager does not sign them.
 
 - name: serving-csr-pending
   id: X40
@@ -555,6 +666,12 @@
   versions: '1.19 to 1.37'
   source: kubernetes/kubernetes pkg/printers/internalversion/printers.go
   rules: [PKI402]
+  reports:
+    - rule: PKI402
+      rank: 1
+      subject: kubelet serving certificates
+      severity: medium
+      says: Kubelet serving certificate requests are waiting for approval.
 
 - name: container-stopping
   id: X24
@@ -647,6 +764,15 @@
   versions: all
   source: coredns/caddy caddyfile/parse.go
   rules: [HAV401]
+  reports:
+    - rule: HAV401
+      rank: 1
+      subject: coredns
+      severity: high
+      says: CoreDNS does not start because its Corefile is invalid.
+      fix:
+        - text: Correct the Corefile line that the error names, in the CoreDNS ConfigMap. Newer versions replace proxy with forward and have no upstream directive.
+        - text: Restart CoreDNS.
 
 - name: kube-proxy-config-invalid
   id: X71
@@ -658,6 +784,15 @@
   versions: '1.10 to 1.37'
   source: kubernetes/kubernetes cmd/kube-proxy/app/server.go
   rules: [STA203]
+  reports:
+    - rule: STA203
+      subject: kube-proxy
+      severity: high
+      says: kube-proxy exits at startup because of its configuration, so Services do not work on its node.
+      fix:
+        - text: Remove the setting that the error names from the kube-proxy configuration. Then restart kube-proxy.
+          look: anywhere
+          at: kubectl -n kube-system get configmap kube-proxy -o yaml
 
 - name: kernel-booted
   id: X32
@@ -725,6 +860,29 @@
   sample: '[talos] service[etcd](Waiting): Error running Containerd(etcd), going to restart forever: task "etcd" failed: exit code 1'
   source: siderolabs/talos internal/app/machined/pkg/system/runner/restart/restart.go
   rules: [STA302, NOD106]
+  reports:
+    - rule: NOD106
+      rank: 1
+      with: ['service[kubelet]']
+      until: [talos-service-running]
+      subject: kubelet
+      severity: high
+      says: Talos keeps restarting the kubelet.
+      fix:
+        - text: Fix the cause of the error. Check the kubelet's log for details.
+          look: logs
+          at: kubelet
+    - rule: STA302
+      rank: 6
+      with: ['service[etcd]']
+      until: [talos-service-running]
+      subject: etcd
+      severity: high
+      says: Talos keeps restarting etcd.
+      fix:
+        - text: Read the end of the log to see why it exits.
+          look: anywhere
+          at: talosctl -n NODE logs etcd
 
 - name: talos-service-running
   texts: ['(Running): Health check successful']

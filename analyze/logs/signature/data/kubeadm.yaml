@@ -10,6 +10,11 @@
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/cmd/phases/join/preflight.go
   rules: [HAV101]
+  reports:
+    - rule: HAV101
+      subject: controlPlaneEndpoint
+      severity: high
+      says: A second control-plane node cannot join because controlPlaneEndpoint is not set.
 
 - name: kubeadm-etcd-unhealthy
   id: Q03
@@ -22,6 +27,13 @@
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/etcd/local.go
   rules: [QRM103, QRM102]
+  reports:
+    - rule: QRM103
+      rank: 1
+      open: true
+      subject: an etcd member
+      severity: high
+      says: An etcd member does not respond, which blocks every kubeadm join and upgrade.
 
 - name: multiple-cri-endpoints
   id: Q64
@@ -33,6 +45,20 @@
   versions: '1.24 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/runtime/runtime.go
   rules: [UPG501]
+  reports:
+    - rule: UPG501
+      until: [kubeadm-upgrade-succeeded]
+      subject: container runtimes
+      severity: high
+      kind: symptom
+      reason: KubeadmRefused
+      component: kubeadm
+      says: kubeadm found multiple container runtimes, and no CRI socket is configured.
+      fix:
+        - text: Check which runtime socket the kubelet uses. On a new node, choose the one that the other nodes use.
+          look: kubeadm
+          at: cat /var/lib/kubelet/kubeadm-flags.env /var/lib/kubelet/instance-config.yaml; ls /run/*/*.sock
+        - text: Start kubeadm again with that socket (--cri-socket, or nodeRegistration.criSocket in its configuration file), or remove the other runtime.
 
 - name: kubeadm-etcd-status-failed
   id: Q60
@@ -47,6 +73,21 @@
   versions: '1.18 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/etcd/etcd.go
   rules: [QRM102]
+  reports:
+    - rule: QRM102
+      rank: 4
+      until: [kubeadm-wait-succeeded]
+      open: true
+      subject: an etcd member
+      severity: high
+      says: kubeadm join is waiting for a new etcd member that does not respond.
+      fix:
+        - text: Read etcd's log on the new node. Check that the member was added with that machine's address.
+          look: logs
+          at: etcd
+        - text: Check on an existing member whether the new one is already a voting member. If it is and does not start, remove it before another member fails.
+          look: etcdctl
+          at: member list -w table
 
 - name: reset-removes-member
   id: Q61
@@ -68,6 +109,15 @@
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/staticpods.go
   rules: [UPG502, DIR102]
+  reports:
+    - rule: UPG502
+      until: [kubeadm-upgrade-succeeded]
+      subject: backup of the etcd directory
+      severity: high
+      kind: symptom
+      reason: KubeadmRefused
+      component: kubeadm
+      says: kubeadm could not back up the etcd data directory.
 
 - name: static-pod-hash-unchanged
   id: Q05
@@ -79,6 +129,24 @@
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/apiclient/wait.go
   rules: [UPG501]
+  reports:
+    - rule: UPG501
+      set: not-taken
+      until: [kubeadm-upgrade-succeeded]
+      subject: kubeadm upgrade
+      severity: high
+      kind: symptom
+      reason: KubeadmRefused
+      component: kubeadm
+      says: kubeadm aborted the upgrade because the kubelet did not start the new static pod in time.
+      fix:
+        - text: Read the kubelet log on that node. Look for a failed image pull, a stray copy of the manifest or a rejected mirror pod.
+          look: logs
+          at: kubelet
+        - text: Check whether the new container started and exited.
+          look: kubeadm
+          at: crictl ps -a; ls -ltr /var/log/pods/kube-system_*/*/ | tail
+        - text: Run the same upgrade again. It is safe to repeat.
 
 - name: etcd-rollback
   id: Q06
@@ -100,6 +168,12 @@
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/constants/constants.go
   rules: [UPG404]
+  reports:
+    - rule: UPG404
+      rank: 1
+      subject: etcd version
+      severity: medium
+      says: kubeadm is older than the requested Kubernetes version and has no etcd version for it.
 
 - name: control-planes-not-ready
   id: Q08
@@ -110,6 +184,16 @@
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/health.go
   rules: [UPG501]
+  reports:
+    - rule: UPG501
+      also: [manifests-not-found, preflight-create-job]
+      until: [kubeadm-upgrade-succeeded]
+      subject: kubeadm upgrade checks
+      severity: high
+      kind: symptom
+      reason: KubeadmRefused
+      component: kubeadm
+      says: kubeadm refuses the upgrade because a cluster health check failed.
 
 - name: external-etcd-too-old
   id: Q09
@@ -120,6 +204,11 @@
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
   rules: [EXT104]
+  reports:
+    - rule: EXT104
+      subject: external etcd version
+      severity: high
+      says: kubeadm rejects the external etcd because its version is too old.
 
 - name: join-ca-hash-mismatch
   id: Q37
@@ -131,6 +220,11 @@
   versions: '1.14 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/discovery/token/token.go
   rules: [PKI303]
+  reports:
+    - rule: PKI303
+      subject: the join command
+      severity: medium
+      says: The CA hash in the join command does not match the cluster's CA, as after a new kubeadm init.
 
 - name: external-etcd-version-unknown
   id: Q36
@@ -144,6 +238,11 @@
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
   rules: [EXT104]
+  reports:
+    - rule: EXT104
+      subject: external etcd
+      severity: high
+      says: kubeadm cannot reach the external etcd with the configured endpoints and certificates.
 
 - name: manifests-not-found
   id: Q10
@@ -164,6 +263,11 @@
   versions: '1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
   rules: [UPG504]
+  reports:
+    - rule: UPG504
+      subject: container runtime
+      severity: medium
+      says: kubeadm warns that the container runtime is too old for a future Kubernetes version.
 
 - name: kubelet-newer
   id: Q12
@@ -174,6 +278,15 @@
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
   rules: [UPG101]
+  reports:
+    - rule: UPG101
+      until: [kubeadm-upgrade-succeeded]
+      subject: kubelet version
+      severity: high
+      kind: symptom
+      reason: KubeadmRefused
+      component: kubeadm
+      says: kubeadm refuses to continue because the kubelet is newer than the control plane.
 
 - name: kubelets-too-old
   id: Q13
@@ -184,6 +297,15 @@
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/policy.go
   rules: [UPG103]
+  reports:
+    - rule: UPG103
+      until: [kubeadm-upgrade-succeeded]
+      subject: kubelet versions
+      severity: high
+      kind: symptom
+      reason: KubeadmRefused
+      component: kubeadm
+      says: kubeadm refuses the upgrade because some kubelets are too old.
 
 - name: etcd-upgrade-skipped
   id: Q14
@@ -217,6 +339,12 @@
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
   rules: [NOD110]
+  reports:
+    - rule: NOD110
+      by: [kubeadm]
+      subject: a port of the control plane
+      severity: medium
+      says: A port that kubeadm needs is already in use.
 
 - name: kubeadm-config-missing
   id: Q19
@@ -230,6 +358,19 @@
   versions: '1.12 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/cmd/upgrade/common.go
   rules: [UPG302]
+  reports:
+    - rule: UPG302
+      until: [kubeadm-upgrade-succeeded]
+      subject: kubeadm-config
+      severity: high
+      kind: symptom
+      reason: KubeadmRefused
+      component: kubeadm
+      says: kubeadm cannot upgrade or join because its configuration is missing from the cluster.
+      fix:
+        - text: Rebuild the ClusterConfiguration and compare it with the manifests. Upload it (kubeadm init phase upload-config), then start the upgrade again.
+          look: kubeadm
+          at: coldplane kubeadm-config /
 
 - name: kubelet-not-healthy
   id: Q30
@@ -244,6 +385,17 @@
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/apiclient/wait.go
   rules: [NOD106]
+  reports:
+    - rule: NOD106
+      rank: 2
+      until: [kubeadm-wait-succeeded]
+      subject: kubelet
+      severity: high
+      says: kubeadm timed out waiting for the kubelet to become healthy.
+      fix:
+        - text: Read the end of the kubelet's log to see why it does not run.
+          look: logs
+          at: kubelet
 
 - name: control-plane-not-healthy
   id: Q31
@@ -257,6 +409,13 @@
   versions: '1.31 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/apiclient/wait.go
   rules: [STA302]
+  reports:
+    - rule: STA302
+      until: [kubeadm-wait-succeeded]
+      subject: a control-plane container
+      severity: high
+      component: kubeadm
+      says: kubeadm reports that a control plane component did not become healthy.
 
 - name: init-failed
   id: Q62
@@ -268,6 +427,22 @@
   versions: '1.8 to 1.30'
   source: kubernetes/kubernetes cmd/kubeadm/app/cmd/phases/init/waitcontrolplane.go
   rules: [STA302]
+  reports:
+    - rule: STA302
+      unless: accused
+      subject: the new control plane
+      severity: high
+      component: kubeadm
+      says: kubeadm failed while waiting for the new control plane to start.
+      fix:
+        - text: Check that the kubelet is running, and read its last errors.
+          look: logs
+          at: kubelet
+        - text: Read the logs of the containers that exited.
+          look: kubeadm
+          at: crictl ps -a; ls -ltr /var/log/pods/kube-system_*/*/
+        - text: Fix the error before you run kubeadm again. Do not reset a node that holds etcd data that you need.
+          look: kubeadm
 
 - name: talos-message
   texts: ['[talos] service[', '[talos] controller ', '[talos] task ']
@@ -290,6 +465,16 @@
   versions: Talos 0.14 to 1.11
   source: siderolabs/talos internal/app/machined/pkg/system/runner/restart/restart.go
   rules: [STA302]
+  reports:
+    - rule: STA302
+      rank: 7
+      subject: etcd
+      severity: high
+      says: Talos keeps restarting etcd.
+      fix:
+        - text: Read the end of the log to see why it exits.
+          look: anywhere
+          at: talosctl -n NODE logs etcd
 
 - name: kubeadm-target-version
   texts:
@@ -382,6 +567,11 @@
   versions: '1.12 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
   rules: [NOD109]
+  reports:
+    - rule: NOD109
+      subject: host
+      severity: medium
+      says: The machine has less CPU or memory than kubeadm requires.
 
 - name: preflight-coredns
   id: Q40
@@ -395,6 +585,23 @@
   versions: '1.16 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/preflight.go
   rules: [UPG501]
+  reports:
+    - rule: UPG501
+      until: [kubeadm-upgrade-succeeded]
+      subject: Corefile
+      severity: high
+      kind: symptom
+      reason: KubeadmRefused
+      component: kubeadm
+      says: kubeadm refuses the upgrade because it cannot migrate the CoreDNS configuration.
+      fix:
+        - text: Remove the directives that the target's CoreDNS does not support from the Corefile. Check the image tag too.
+          look: anywhere
+          at: kubectl -n kube-system get configmap coredns -o yaml
+        - text: Repeat the upgrade with --ignore-preflight-errors=CoreDNSUnsupportedPlugins,CoreDNSMigration. Do not skip any other check.
+        - text: Check that the new CoreDNS pods become ready.
+          look: anywhere
+          at: kubectl -n kube-system get pods -l k8s-app=kube-dns
 
 - name: preflight-files-exist
   id: Q41
@@ -408,6 +615,23 @@
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
   rules: [UPG501]
+  reports:
+    - rule: UPG501
+      until: [kubeadm-upgrade-succeeded]
+      subject: files of a control plane
+      severity: high
+      kind: symptom
+      reason: KubeadmRefused
+      component: kubeadm
+      says: kubeadm refuses to set up a control plane because files from an existing one are present.
+      fix:
+        - text: Check whether a control plane runs here. If so, the command was wrong for this node. Do not remove anything in that case.
+          look: kubeadm
+          at: crictl ps --name 'kube-apiserver|etcd'; ls -lA /etc/kubernetes/manifests /var/lib/etcd
+        - text: Otherwise an earlier attempt left these files. On a healthy control-plane node, remove this machine's etcd member if it is still listed.
+          look: etcdctl
+          at: member list -w table
+        - text: Back up /var/lib/etcd, because kubeadm reset empties it. Then reset the node and join again.
 
 - name: preflight-system
   id: Q42
@@ -419,6 +643,17 @@
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
   rules: [UPG503]
+  reports:
+    - rule: UPG503
+      until: [kubeadm-upgrade-succeeded]
+      subject: machine
+      severity: critical
+      kind: symptom
+      reason: KubeadmRefused
+      component: kubeadm
+      says: The host failed kubeadm's SystemVerification preflight check.
+      fix:
+        - text: "Upgrade the part that failed the check: the kernel, its options, cgroups or the runtime. Skip SystemVerification only if it is wrong about a vendor's kernel."
 
 - name: preflight-host
   id: Q43
@@ -439,6 +674,17 @@
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
   rules: [UPG501]
+  reports:
+    - rule: UPG501
+      until: [kubeadm-upgrade-succeeded]
+      subject: kubeadm preflight checks
+      severity: high
+      kind: symptom
+      reason: KubeadmRefused
+      component: kubeadm
+      says: A kubeadm preflight check failed.
+      fix:
+        - text: Fix the problem that the preflight check reports, then run kubeadm again.
 
 - name: upgrade-rolled-back
   id: Q44
@@ -452,6 +698,24 @@
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/staticpods.go
   rules: [UPG501]
+  reports:
+    - rule: UPG501
+      set: rolled-back
+      until: [kubeadm-upgrade-succeeded]
+      subject: kubeadm upgrade
+      severity: high
+      kind: symptom
+      reason: KubeadmRefused
+      component: kubeadm
+      says: kubeadm rolled back the upgrade because an upgraded component did not start.
+      fix:
+        - text: Read the log of the new version's container, which is still on the node.
+          look: kubeadm
+          at: ls -ltr /var/log/pods/kube-system_*/*/ | tail; crictl ps -a
+        - text: Compare the old and new manifests to find the rejected setting.
+          look: kubeadm
+          at: ls -d /etc/kubernetes/tmp/*; kubeadm upgrade diff
+        - text: Correct that setting in kubeadm-config, then run the same upgrade again.
 
 - name: kubeadm-config-invalid
   id: Q45
@@ -468,6 +732,28 @@
   versions: '1.13 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/config/common.go, util/marshal.go
   rules: [UPG302]
+  reports:
+    - rule: UPG302
+      with: [strict decoding error]
+      subject: kubeadm configuration field
+      severity: medium
+      says: kubeadm ignores an unknown field in its configuration.
+      fix:
+        - text: Remove the field, or write it as the file's API version requires. Check the file with kubeadm config validate.
+    - rule: UPG302
+      without: [strict decoding error]
+      until: [kubeadm-upgrade-succeeded]
+      subject: kubeadm configuration
+      severity: high
+      kind: symptom
+      reason: KubeadmRefused
+      component: kubeadm
+      says: kubeadm cannot read the configuration in its file or ConfigMap.
+      fix:
+        - text: Convert the file with kubeadm config migrate. Use a kubeadm that still reads the old version.
+        - text: Check the kubeadm-config and kubelet-config ConfigMaps. Each needs apiVersion and kind, and no field of another version.
+          look: kubeadm
+          at: kubectl -n kube-system get configmap kubeadm-config kubelet-config -o yaml
 
 - name: kubeadm-version-unsupported
   id: Q46
@@ -482,6 +768,19 @@
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/policy.go
   rules: [UPG102]
+  reports:
+    - rule: UPG102
+      until: [kubeadm-upgrade-succeeded]
+      subject: kubeadm version
+      severity: critical
+      kind: symptom
+      reason: KubeadmRefused
+      component: kubeadm
+      says: The installed kubeadm does not support this Kubernetes version.
+      fix:
+        - text: Install the kubeadm of the target version, at most one minor version above the cluster.
+          look: kubeadm
+          at: kubeadm version -o short; kubectl version
 
 - name: kubeadm-node-not-found
   id: Q47
@@ -495,6 +794,12 @@
   versions: '1.12 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/config/cluster.go
   rules: [PKI302]
+  reports:
+    - rule: PKI302
+      rank: 3
+      subject: kubelet client certificate
+      severity: high
+      says: kubeadm looks up the wrong Node, because the credential in kubelet.conf is not this node's.
 
 - name: ca-key-missing
   id: Q49
@@ -508,6 +813,21 @@
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/pkiutil/pki_helpers.go
   rules: [UPG501]
+  reports:
+    - rule: UPG501
+      until: [kubeadm-upgrade-succeeded]
+      subject: CA key
+      severity: high
+      kind: symptom
+      reason: KubeadmRefused
+      component: kubeadm
+      says: kubeadm cannot sign certificates because the CA private key is not on this node.
+      fix:
+        - text: Check which CA keys are present. Do not let kubeadm create a new CA, because every certificate depends on the old one.
+          look: kubeadm
+          at: ls -l /etc/kubernetes/pki/*.key /etc/kubernetes/pki/etcd/*.key
+        - text: If the key belongs here, copy it from another control-plane node or a backup. Then try again.
+        - text: With an external CA, sign the new certificates there and upgrade with --certificate-renewal=false.
 
 - name: kubeadm-phase-failed
   id: Q48
@@ -533,3 +853,33 @@
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/policy.go
   rules: [UPG102]
+  reports:
+    - rule: UPG102
+      until: [kubeadm-upgrade-succeeded]
+      subject: target version
+      severity: critical
+      kind: symptom
+      reason: KubeadmRefused
+      component: kubeadm
+      says: kubeadm refuses the upgrade because it skips a minor version.
+
+- name: uploaded-certs-expired
+  texts: ['Secret "kubeadm-certs" was not found']
+  by: [kubeadm]
+  in: text
+  means: The certificates that were uploaded for a join are gone
+  sample: 'error execution phase control-plane-prepare/download-certs: error downloading certs: error downloading the secret: Secret "kubeadm-certs" was not found in the "kube-system" Namespace.'
+  versions: '1.34'
+  source: kubernetes/kubernetes cmd/kubeadm/app/phases/copycerts/copycerts.go
+  rules: [UPG501]
+  reports:
+    - rule: UPG501
+      subject: uploaded certificates
+      severity: high
+      kind: fault
+      reason: KubeadmRefused
+      component: kubeadm
+      says: kubeadm join fails because the Secret kubeadm-certs is missing. It is deleted two hours after the upload.
+      fix:
+        - text: On a working control plane node, upload the certificates again (kubeadm init phase upload-certs --upload-certs). It prints a new certificate key.
+        - text: Run kubeadm join again with that key in --certificate-key.

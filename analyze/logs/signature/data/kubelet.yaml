@@ -15,6 +15,12 @@
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/config/file.go
   rules: [STA102]
+  reports:
+    - rule: STA101
+      without: [no such file or directory, manifests/etcd.yaml, manifests/kube-apiserver.yaml, manifests/kube-controller-manager.yaml, manifests/kube-scheduler.yaml]
+      subject: a file in the static-pod directory
+      severity: medium
+      says: A file in the static pod directory is not a Pod manifest.
 
 - name: manifest-dir-unreadable
   id: K02
@@ -45,6 +51,11 @@
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/config/file.go
   rules: [STA101]
+  reports:
+    - rule: STA101
+      subject: a directory in the static-pod directory
+      severity: low
+      says: The kubelet ignores a subdirectory of the static pod directory.
 
 - name: static-pod-api-reference
   id: K05
@@ -55,6 +66,11 @@
   versions: '1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/config/common.go
   rules: [STA103]
+  reports:
+    - rule: STA103
+      subject: a static pod
+      severity: high
+      says: The kubelet rejects a static pod that references API objects.
 
 - name: mirror-pod-failed
   id: K06
@@ -66,6 +82,16 @@
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/kubelet.go
   rules: [STA301]
+  reports:
+    - rule: STA301
+      with: [forbidden, denied the request]
+      subject: mirror pods
+      severity: high
+      says: The API server rejects a mirror pod, so kubectl and kubeadm cannot see the static pod.
+      fix:
+        - text: Allow kubelets to create pods in kube-system in the policy, quota or webhook that the error names. The static pod itself keeps running.
+        - text: Run the upgrade again if this interrupted it.
+          look: kubeadm
 
 - name: mirror-pod-replaced
   id: K07
@@ -91,6 +117,43 @@
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/kubelet_node_status.go
   rules: [HAV202, PKI302]
+  reports:
+    - rule: HAV103
+      rank: 10
+      also: [node-lease-ensure-failed, node-status-retry, kubelet-list-failed]
+      with: [no route to host, network is unreachable, connection refused, i/o timeout, deadline exceeded, Client.Timeout]
+      lasting: 5m
+      unless: speaks-itself
+      subject: API endpoint
+      severity: high
+      component: client
+      says: The kubelet cannot reach the API endpoint.
+      fix:
+        - text: 'Check from outside that the control-plane machines are up and reachable: power, network, address and load balancer.'
+        - text: Check on a control-plane node whether the API server runs. Then run coldplane collect there.
+          look: status
+          at: kube-apiserver
+    - rule: HAV103
+      rank: 11
+      also: [node-lease-ensure-failed, node-status-retry, kubelet-list-failed]
+      with: [no route to host, network is unreachable, connection refused, i/o timeout, deadline exceeded, Client.Timeout]
+      without: ['//127.0.0.1', '//localhost']
+      lasting: 5m
+      unless: serves-not
+      subject: API endpoint
+      severity: high
+      says: The kubelet cannot reach the API endpoint, although the local API server is running.
+      fix:
+        - text: Check which node holds the VIP, and whether keepalived, kube-vip or the load balancer runs there.
+          look: host
+          at: ip -brief address; systemctl status keepalived haproxy --no-pager
+        - text: Until the endpoint is back, pass this node's own address to kubectl with --server.
+    - rule: PKI302
+      rank: 5
+      with: ['err="Unauthorized"', ': Unauthorized']
+      subject: kubelet client certificate
+      severity: high
+      says: kube-apiserver rejects the kubelet's credential.
 
 - name: node-lease-ensure-failed
   id: K09
@@ -144,6 +207,13 @@
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/certificate/transport.go
   rules: [PKI302]
+  reports:
+    - rule: PKI302
+      rank: 1
+      also: [bootstrap-cert-expired]
+      subject: kubelet client certificate
+      severity: critical
+      says: The kubelet exited because its client certificate has expired.
 
 - name: client-cert-expired-offline
   id: K13
@@ -154,6 +224,13 @@
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/certificate/transport.go
   rules: [PKI302]
+  reports:
+    - rule: PKI302
+      rank: 4
+      also: [no-client-cert]
+      subject: kubelet client certificate
+      severity: high
+      says: The kubelet has no valid client certificate.
 
 - name: client-cert-rotated
   id: K14
@@ -207,6 +284,17 @@
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/apis/config/validation/validation_linux.go
   rules: [UPG503]
+  reports:
+    - rule: UPG503
+      subject: cgroup version
+      severity: critical
+      kind: fault
+      reason: VersionMismatch
+      component: kubelet
+      says: The kubelet does not start because the host uses cgroup v1.
+      fix:
+        - text: "To bring the node back now, set failCgroupV1: false in the kubelet's configuration and restart the kubelet. A later release removes this option."
+        - text: Then boot the host with cgroup v2 (systemd.unified_cgroup_hierarchy=1, or a newer distribution), one node at a time.
 
 - name: kubelet-config-unreadable
   id: K18
@@ -427,6 +515,12 @@
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/certificate/bootstrap/bootstrap.go
   rules: [PKI302]
+  reports:
+    - rule: PKI302
+      unless: names-certificate
+      subject: kubelet.conf
+      severity: critical
+      says: The kubelet exited because kubelet.conf is missing or unusable and there is no bootstrap kubeconfig.
 
 - name: no-client-cert
   id: K36
@@ -479,6 +573,13 @@
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/kuberuntime/kuberuntime_manager.go
   rules: [STA302]
+  reports:
+    - rule: STA302
+      rank: 1
+      with: [container=etcd, container=kube-apiserver, container=kube-controller-manager, container=kube-scheduler, container etcd, container kube-apiserver, container kube-controller-manager, container kube-scheduler]
+      named: true
+      severity: high
+      says: '%s is in CrashLoopBackOff.'
 
 - name: free-disk-space-failed
   id: K41
@@ -561,6 +662,12 @@
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/endpoints/handlers/responsewriters/errors.go
   rules: [PKI302]
+  reports:
+    - rule: PKI302
+      rank: 7
+      subject: kubelet client certificate
+      severity: high
+      says: kube-apiserver treats the kubelet as anonymous, because its client certificate is missing or from another CA.
 
 - name: csr-not-signed
   id: K81
@@ -571,6 +678,19 @@
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/client-go/util/certificate/certificate_manager.go
   rules: [PKI402, PKI302]
+  reports:
+    - rule: PKI302
+      rank: 6
+      with: [apiserver-client-kubelet]
+      subject: kubelet client certificate
+      severity: medium
+      says: The kubelet's request for a new client certificate has not been signed.
+    - rule: PKI402
+      rank: 2
+      without: [apiserver-client-kubelet]
+      subject: kubelet serving certificates
+      severity: medium
+      says: The kubelet's request for a serving certificate has not been signed.
 
 - name: node-lease-retry
   id: K54
@@ -686,6 +806,12 @@
   versions: '1.20 to 1.37'
   source: 'kubernetes/kubernetes pkg/volume/hostpath/host_path.go; opencontainers/runc libcontainer/rootfs_linux.go'
   rules: [STA202]
+  reports:
+    - rule: STA202
+      with: [kube-apiserver, kube-controller-manager, kube-scheduler, etcd]
+      subject: a path a volume names
+      severity: critical
+      says: A control plane pod cannot start because a hostPath is missing or has the wrong type.
 
 - name: pod-admission-denied
   id: K67
@@ -699,6 +825,18 @@
   versions: '1.27 to 1.37'
   source: kubernetes/kubernetes pkg/kubelet/kubelet.go
   rules: [STA302]
+  reports:
+    - rule: STA302
+      rank: 3
+      with: [kube-apiserver, kube-controller-manager, kube-scheduler, etcd]
+      without: ['enough resource: cpu', 'enough resource: memory']
+      subject: a control-plane pod
+      severity: high
+      kind: fault
+      component: kubelet
+      says: The kubelet refuses to admit a control plane pod.
+      fix:
+        - text: Fix the conflict that the error names. If it is a port, look for another hostNetwork pod or a second manifest of the same component.
 
 - name: pod-resources-insufficient
   id: K68
@@ -713,6 +851,17 @@
   versions: '1.20 to 1.37'
   source: kubernetes/kubernetes pkg/kubelet/lifecycle/predicate.go
   rules: [STA302]
+  reports:
+    - rule: STA302
+      rank: 2
+      with: [kube-apiserver, kube-controller-manager, kube-scheduler, etcd]
+      subject: a control-plane pod
+      severity: high
+      kind: fault
+      component: kubelet
+      says: The kubelet rejects a control plane pod that requests more resources than the node has left.
+      fix:
+        - text: Lower the resources.requests of the pod, or free resources on the node.
 
 - name: node-ip-invalid
   id: K69
@@ -725,6 +874,12 @@
   versions: '1.12 to 1.37'
   source: kubernetes/kubernetes pkg/kubelet/nodestatus/setters.go
   rules: [NOD113]
+  reports:
+    - rule: NOD113
+      with: [not found in the host]
+      subject: address of the node
+      severity: high
+      says: The kubelet is configured with an address that this host no longer has. The Node status is not updated.
 
 - name: runtime-down
   id: K63
@@ -747,6 +902,18 @@
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/kuberuntime/kuberuntime_manager.go
   rules: [STA302]
+  reports:
+    - rule: STA302
+      rank: 4
+      with: [Container etcd, Container kube-apiserver, Container kube-controller-manager, Container kube-scheduler]
+      named: true
+      severity: medium
+      reason: ProbeFailed
+      says: The kubelet restarts %s because its liveness probe fails.
+      why: [probe-failed]
+      fix:
+        - text: Check in the component's log whether it finished starting. If it did, fix the last error that it logged.
+        - text: Raise the failureThreshold of its startupProbe or livenessProbe if it was still starting. A large etcd database on a slow disk takes minutes to load.
 
 - name: no-serving-cert
   id: K80
@@ -759,6 +926,13 @@
   versions: '1.20 to 1.37'
   source: kubernetes/kubernetes pkg/kubelet/certificate/kubelet.go
   rules: [PKI402]
+  reports:
+    - rule: PKI402
+      rank: 4
+      lasting: 1m
+      subject: kubelet serving certificates
+      severity: medium
+      says: The kubelet rejects connections because it has no serving certificate.
 
 - name: pod-evicted
   id: K65

@@ -45,3 +45,25 @@
   versions: k3s 1.29
   source: k3s-io/k3s pkg/agent/tunnel/tunnel.go
   rules: [QRM107]
+
+- name: bootstrap-files-newer
+  texts: [newer than datastore and could cause a cluster outage]
+  by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
+  in: text
+  means: Files of the server differ from the bootstrap data in its datastore
+  reason: CADiffers
+  sample: 'time="2024-10-08T18:32:13Z" level=fatal msg="/var/lib/rancher/k3s/server/cred/passwd newer than datastore and could cause a cluster outage. Remove the file(s) from disk and restart to be recreated from datastore."'
+  pattern: '(?P<files>/.*) newer than datastore'
+  versions: k3s 1.31.1
+  source: k3s-io/k3s pkg/cluster/bootstrap.go
+  rules: [DEP103]
+  reports:
+    - rule: DEP103
+      subject: bootstrap data
+      severity: critical
+      reason: CADiffers
+      component: server
+      says: The server refuses to start because some of its files are newer than their copies in the datastore.
+      fix:
+        - text: Put the cluster's token into the server's configuration first. Without it, a start without the passwd file fails.
+        - text: Move the files that the error names to a directory outside the data directory, and restart the server. It writes them again from the datastore.

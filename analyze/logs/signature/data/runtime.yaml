@@ -199,6 +199,24 @@
   versions: '1.85'
   source: grpc/grpc-go clientconn.go
   rules: [STA201, QRM108, PKI101]
+  reports:
+    - rule: HAV103
+      rank: 4
+      by: [kube-apiserver]
+      with: [':2379']
+      without: [context canceled, operation was canceled]
+      until: [etcd-serving, serving-securely]
+      unless: wrote-since
+      subject: API server
+      severity: high
+      component: kube-apiserver
+      says: kube-apiserver cannot reach etcd.
+    - rule: STA201
+      by: [kube-apiserver]
+      with: [no route to host, i/o timeout, no such host]
+      subject: kube-apiserver --etcd-servers
+      severity: medium
+      says: kube-apiserver cannot reach an address in --etcd-servers.
 
 - name: cgroup-path-mismatch
   id: Q01

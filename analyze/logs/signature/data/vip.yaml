@@ -67,6 +67,24 @@
   versions: '1.3 to 2.3'
   source: acassen/keepalived keepalived/vrrp/vrrp_scheduler.c
   rules: [HAV103]
+  reports:
+    - rule: HAV103
+      rank: 3
+      until: [vrrp-script-succeeded]
+      past: 720h
+      unless: holds-not
+      subject: virtual address
+      severity: high
+      kind: fault
+      reason: HealthCheckBlind
+      says: keepalived holds the VIP although its health check fails on this node.
+      fix:
+        - text: Stop keepalived on this node, so that the VIP moves to a working API server. Then find out why the one here does not respond.
+          look: status
+          at: kube-apiserver
+        - text: Make the check's weight larger than the difference between the nodes' priorities, or remove weight. A failing node then releases the VIP.
+          look: host
+          at: grep -n -e weight -e priority /etc/keepalived/keepalived.conf
 
 - name: vrrp-script-succeeded
   id: V06
@@ -92,6 +110,18 @@
   versions: '1.2 to 2.3'
   source: acassen/keepalived keepalived/vrrp/vrrp.c
   rules: [HAV105]
+  reports:
+    - rule: HAV105
+      subject: virtual router id
+      severity: medium
+      says: Another keepalived on this network uses the same virtual_router_id with a different VIP or password.
+      fix:
+        - text: Check who else sends VRRP packets and which router IDs are taken.
+          look: host
+          at: tcpdump -c 20 -nn -i any ip proto 112
+        - text: Set an unused virtual_router_id (1 to 255) on all nodes of this cluster. Reload keepalived on the backup nodes first.
+          look: host
+          at: grep -n virtual_router_id /etc/keepalived/keepalived.conf
 
 - name: backend-down
   id: V10
@@ -104,6 +134,13 @@
   versions: '1.5 to 3.0'
   source: haproxy/haproxy src/server.c
   rules: [HAV103]
+  reports:
+    - rule: HAV103
+      with: [api, kube, k8s, master, control, '6443']
+      until: [backend-up]
+      subject: balancer
+      severity: high
+      says: No API server passes the load balancer's health check.
 
 - name: backend-up
   id: V11

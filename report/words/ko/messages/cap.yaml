@@ -137,7 +137,7 @@
 "An emptyDir is mounted there, so the data is lost when the pod is deleted.": "그 경로에 emptyDir이 마운트되어 있어 파드가 삭제되면 데이터가 사라집니다."
 "Nothing is mounted from the host.": "호스트에서 마운트한 경로가 없습니다."
 "The pod mounts only %s from the host.": "파드가 호스트에서 마운트한 경로는 %s뿐입니다."
-"etcd stores its %s in %s, which is not on the host.": "etcd가 %s을(를) 호스트에 있지 않은 %s에 저장합니다."
+"etcd stores its %s in %s, which is not mounted from the host.": "etcd가 %s을(를) 호스트에서 마운트되지 않은 %s에 저장합니다."
 "etcd stores its %s in %s, which does not survive a reboot. The host clears %s at boot, so the next reboot will delete this member's data.": "etcd가 %s을(를) 재부팅하면 사라지는 %s에 저장합니다. 호스트는 부팅할 때 %s을(를) 비우므로 다음 재부팅에서 이 멤버의 데이터가 삭제됩니다."
 "Save a snapshot and copy it off the node. Do not reboot the node.": "스냅샷을 저장해 노드 밖으로 복사하십시오. 노드를 재부팅하지 마십시오."
 "Stop etcd, copy %s to persistent storage, and point the volume's hostPath at the copy.": "etcd를 중지하고 %s을(를) 영구 스토리지에 복사한 뒤 볼륨의 hostPath가 사본을 가리키게 하십시오."

@@ -9,24 +9,13 @@ import (
 	"coldplane/report"
 )
 
-// because is the innermost of the errors that the kubelet and the runtime wrap
-// into one another.
-func because(err string) string {
-	for _, wrapped := range []string{"Error: \"", "desc = "} {
-		if i := strings.LastIndex(err, wrapped); i >= 0 {
-			err = err[i+len(wrapped):]
-		}
-	}
-	return strings.Trim(strings.ReplaceAll(err, "\\", ""), "\" ")
-}
-
 // cures are what to do about reasons for which a runtime starts nothing, by
 // words of which one is in its error.
 var cures = []struct {
 	words []string
 	step  report.Step
 }{
-	{[]string{"failed to reserve", "is already in use by", "is reserved", "pod sandbox with name"},
+	{[]string{"failed to reserve", "is already in use by", "is reserved", "already exists"},
 		report.Step{Text: "Remove the dead container or sandbox that still holds the name. Its ID is at the end of the error. Static pods keep their data on the host."}},
 	{[]string{"resolv.conf"},
 		look.Host("Set resolvConf in the kubelet's configuration to a file that exists, then restart the kubelet. Check whether systemd-resolved is off.", "ls -lL /etc/resolv.conf /run/systemd/resolve/resolv.conf")},

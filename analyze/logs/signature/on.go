@@ -1,0 +1,5 @@
+//go:build !nosignatures
+
+package signature
+
+const switchedOff = false

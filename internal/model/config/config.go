@@ -1,0 +1,194 @@
+// Package config lists what each component of a node is configured with, and where: its flags,
+// its environment, its unit, and the files that those name.
+package config
+
+import (
+	"cmp"
+	"path"
+	"slices"
+
+	"coldplane/analyze"
+	"coldplane/analyze/etcdservice"
+	"coldplane/analyze/kubeconfig"
+	"coldplane/analyze/kubelet"
+	"coldplane/analyze/staticpod"
+	"coldplane/bundle"
+	"coldplane/bundle/redact"
+	"coldplane/internal/evidence/layout"
+	"coldplane/internal/evidence/masked"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// A Source is the form in which a setting is written.
+type Source int
+
+// The sources.
+const (
+	Flag      Source = iota
+	Field            // of a YAML or TOML file
+	Variable         // of the environment
+	Directive        // of a systemd unit
+)
+
+// A Setting is one value of a component's configuration.
+type Setting struct {
+	Source Source
+	Name   string
+	Value  string // masked.Unknown if it is not known
+	Ref    bundle.Ref
+	Parent *Setting // names the file that it is in; nil for a file that the component reads by itself
+	Label  string   // the name of the entry that it belongs to, such as a webhook's
+}
+
+// Known reports whether the value is.
+func (s *Setting) Known() bool { return s.Value != masked.Unknown }
+
+// Root is the setting through which it is reached: itself, or the outermost one that names its file.
+func (s *Setting) Root() *Setting {
+	for s.Parent != nil {
+		s = s.Parent
+	}
+	return s
+}
+
+// Key is its name as it is written.
+func (s *Setting) Key() string {
+	if s.Source == Flag {
+		return "--" + s.Name
+	}
+	return s.Name
+}
+
+// Text shows it, without secrets.
+func (s *Setting) Text() string {
+	switch {
+	case !s.Known():
+		return s.Key()
+	case s.Source == Field:
+		return redact.String(s.Name + ": " + s.Value)
+	}
+	return redact.String(s.Key() + "=" + s.Value)
+}
+
+// Place is its file and line.
+func (s *Setting) Place() msg.Text {
+	if file := cmp.Or(s.Ref.Origin, s.Ref.Path); s.Ref.Line == 0 {
+		return msg.Plain(file)
+	} else {
+		return msg.Sprintf("%s, line %d", file, s.Ref.Line)
+	}
+}
+
+// A Component is the configuration of one program on one node.
+type Component struct {
+	Pod      *staticpod.Pod // nil unless it is a static pod
+	Settings []*Setting     // a later one overrides an earlier one of its name
+
+	node *bundle.Node
+}
+
+// Last returns the setting that counts among those of some names, or nil.
+func (c *Component) Last(names ...string) *Setting {
+	for _, s := range slices.Backward(c.Settings) {
+		if slices.Contains(names, s.Name) {
+			return s
+		}
+	}
+	return nil
+}
+
+// Mount returns where a path that the component sees lies on the host.
+func (c *Component) Mount(name string) staticpod.Mount {
+	if c.Pod == nil {
+		return staticpod.Mount{Kind: staticpod.Host, HostPath: name}
+	}
+	return c.Pod.Resolve(c.Pod.Main(), name)
+}
+
+// A Node is the configuration of a node's components.
+type Node map[report.ComponentName]*Component
+
+// Of returns that of a component, which is empty if the input has none.
+func (n Node) Of(c report.ComponentName) *Component { return cmp.Or(n[c], &Component{}) }
+
+// OnNode is always there.
+var OnNode = &analyze.Fact[Node]{
+	Name: "config.node", Ambient: true,
+	Needs: []analyze.Need{staticpod.Manifests, etcdservice.OnNode, kubelet.CommandLine, kubeconfig.Files},
+	Compute: func(c *analyze.Ctx) (Node, error) {
+		out, n := Node{}, c.Node()
+		add := func(name report.ComponentName) *Component {
+			out[name] = &Component{node: n}
+			return out[name]
+		}
+		if service, _ := etcdservice.OnNode.Get(c); service != nil {
+			add(component.Etcd).readUnit("etcd")
+			out[component.Etcd].addFlags(service.Settings())
+		}
+		if dir, err := staticpod.Manifests.Get(c); err == nil {
+			for _, name := range staticpod.Components() {
+				if pod := dir.Component(name); pod != nil && pod.Main() >= 0 {
+					add(report.ComponentName(name)).readPod(pod)
+				}
+			}
+		}
+		flags, _ := kubelet.CommandLine.Get(c)
+		add(component.Kubelet).readKubelet(flags)
+		add(component.Runtime).readRuntime()
+		add(component.Server).readServer(layout.Of(n))
+		if files, err := kubeconfig.Files.Get(c); err == nil {
+			if k := files.Role(kubeconfig.Admin); k != nil {
+				add(component.Client).addKubeconfig(k, nil)
+			}
+			if k := files.Role(kubeconfig.Kubelet); k != nil && out[component.Kubelet].Last("kubeconfig") == nil {
+				out[component.Kubelet].addKubeconfig(k, nil)
+			}
+		}
+		return out, nil
+	},
+}
+
+func (c *Component) readPod(pod *staticpod.Pod) {
+	c.Pod = pod
+	for _, e := range pod.Env {
+		if e.Container == pod.Main() {
+			c.Settings = append(c.Settings, &Setting{Source: Variable, Name: e.Name, Value: unless(e.Dynamic, e.Value), Ref: e.Ref})
+		}
+	}
+	c.addFlags(slices.DeleteFunc(slices.Clone(pod.Flags), func(f staticpod.Flag) bool { return f.Container != pod.Main() }))
+}
+
+func unless(unknown bool, value string) string {
+	if unknown {
+		return masked.Unknown
+	}
+	return value
+}
+
+// addFlags adds the last flag of each name.
+func (c *Component) addFlags(flags []staticpod.Flag) {
+	for i, f := range flags {
+		if !slices.ContainsFunc(flags[i+1:], func(later staticpod.Flag) bool { return later.Name == f.Name }) {
+			c.add(&Setting{Source: Flag, Name: f.Name, Value: unless(f.Dynamic, f.Value), Ref: f.Ref}, path.IsAbs(f.Value))
+		}
+	}
+}
+
+func (c *Component) readKubelet(flags kubelet.Flags) {
+	c.readUnit("kubelet")
+	var all []staticpod.Flag
+	for _, f := range flags {
+		if f.Name != "bootstrap-kubeconfig" { // it is deleted once the node has joined
+			all = append(all, staticpod.Flag{Name: f.Name, Value: f.Value, Ref: f.Ref})
+		}
+	}
+	c.addFlags(all)
+	if c.Last("config") == nil {
+		c.readFile(kubelet.ConfigPath, nil)
+	}
+	c.readFile(kubelet.InstanceConfigPath, nil)
+	// A flag overrides the files.
+	slices.SortStableFunc(c.Settings, func(a, b *Setting) int { return cmp.Compare(b.Source, a.Source) })
+}

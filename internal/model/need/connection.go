@@ -1,0 +1,431 @@
+package need
+
+import (
+	"cmp"
+	"net"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"golang.org/x/net/http/httpproxy"
+
+	"coldplane/analyze"
+	"coldplane/bundle/hostfacts"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/config"
+	"coldplane/internal/model/health"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/model/syserr"
+	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// providers are the components behind the settings that hold an address to dial.
+var providers = map[string]report.ComponentName{
+	"etcd-servers": component.Etcd, "etcd-servers-overrides": component.Etcd, "datastore-endpoint": component.Etcd, "initial-cluster": component.Etcd,
+	"container-runtime-endpoint": component.Runtime, "containerRuntimeEndpoint": component.Runtime,
+	"server": component.APIServer, "master": component.APIServer,
+}
+
+// supervisor is the part of an RKE2 server that other nodes register with.
+const supervisor report.ComponentName = "rke2-supervisor"
+
+// wellKnown are the providers of addresses that no setting holds, by port.
+var wellKnown = map[string]report.ComponentName{"2379": component.Etcd, "2380": component.Etcd, "10250": component.Kubelet}
+
+// settingFor returns the setting that tells the client to dial an address or a name, or nil.
+func (c client) settingFor(address string) *config.Setting {
+	for _, s := range slices.Backward(c.settings.Settings) {
+		if providers[s.Name] == "" {
+			continue
+		}
+		for item := range strings.SplitSeq(s.Value, ",") {
+			a := addressOf(item[strings.LastIndexAny(item, "=#")+1:])
+			if host, _ := split(a); a != "" && (a == address || host == address) {
+				return s
+			}
+		}
+	}
+	return nil
+}
+
+var apiPath = lazyregexp.New(`^https://[^/]+/(?:apis?/|readyz|livez|healthz|version|cacerts|v1-)`)
+
+func (c client) connectionNeed(f Failure) *Need {
+	if f.Step == syserr.CRI && c.name == component.Kubelet {
+		f.Server = c.runtimeSocket()
+	}
+	address := socketPath(f.Server)
+	if address == "" || f.Relayed || f.starting || !slices.Contains([]syserr.Step{syserr.Resolve, syserr.Proxy, syserr.Route, syserr.Listen, syserr.CRI, syserr.TLS, syserr.Answer}, f.Step) {
+		return nil
+	}
+	if strings.Contains(f.Text, "context canceled") || strings.Contains(f.Text, "operation was canceled") { // the client gave up by itself
+		return nil
+	}
+	host, port := split(address)
+	n := &Need{Kind: report.NeedConnection, Target: address, Setting: c.settingFor(address)}
+	at := c.owner(c.resolve(host))
+	switch s := n.Setting; {
+	case s != nil && c.name == component.APIServer && s.Name == "server":
+		n.Provider.Component = component.Extensions
+	case s != nil:
+		n.Provider.Component = providers[s.Name]
+	case isSocket(address) && c.name == component.Kubelet && criSocket.MatchString(address):
+		n.Provider.Component = component.Runtime
+	case c.name == component.Kubelet && at == c.node && c.probedBy(address) != "":
+		n.Provider.Component = c.probedBy(address)
+	case c.name == component.APIServer && strings.HasPrefix(f.Text, "Failed to make webhook authorizer request"):
+		n.Provider.Component = component.Extensions
+	case c.name == component.APIServer && (port == "2379" || at != nil && (port == "10250" || f.measured)), c.name == component.Etcd && port == "2380":
+		n.Provider.Component = cmp.Or(wellKnown[port], component.Kubelet)
+	case c.name != component.APIServer && c.name != component.Runtime && apiPath.MatchString(f.URL) && c.settings.Last("server") == nil:
+		n.Provider.Component = component.APIServer
+	case f.Step == syserr.Resolve && c.name == component.Etcd:
+		n.Provider.Component = component.Etcd
+	case f.Step == syserr.Resolve && f.fatal: // it exits without that name, whatever is behind it
+	default:
+		return nil
+	}
+	if port == "9345" {
+		n.Provider.Component = supervisor
+	}
+	n.Redundant = !c.broken() && (c.name == component.Etcd || n.Setting != nil && strings.Contains(n.Setting.Value, ","))
+	if isSocket(address) {
+		at = c.node
+	}
+	if at != nil {
+		n.Provider.Node = at.Node
+	}
+	if c.overtaken(f, address, at, n.Provider.Component) {
+		return nil
+	}
+	return n
+}
+
+var criSocket = lazyregexp.New(`containerd|crio|cri-dockerd|dockershim`)
+
+// runtimeSocket is where the kubelet looks for the runtime.
+func (c client) runtimeSocket() string {
+	if s := c.settings.Last("container-runtime-endpoint", "containerRuntimeEndpoint"); s != nil && addressOf(s.Value) != "" {
+		return addressOf(s.Value)
+	}
+	return "/run/containerd/containerd.sock"
+}
+
+// probedBy returns the static pod whose probe has an address, or "".
+func (c client) probedBy(address string) report.ComponentName {
+	for _, o := range c.staticPods() {
+		if host, _ := split(address); o.probeAddress() == address && loopback(host) {
+			return o.name
+		}
+	}
+	return ""
+}
+
+// overtaken reports that something later shows the connection to work, or its provider to have come up.
+func (c client) overtaken(f Failure, address string, at *node, provider report.ComponentName) bool {
+	if f.measured || f.Last.IsZero() {
+		return false
+	}
+	if at != nil && (f.Step == syserr.Listen || f.Step == syserr.Answer || f.Step == syserr.CRI) && at.listens(address) {
+		const startUp = 10 * time.Second
+		if s := at.health.Of(provider); s != nil && s.Now().State == health.Up && s.Started().Add(startUp).After(f.Last) {
+			return true
+		}
+	}
+	t := c.probed(address)
+	if t == nil || slices.ContainsFunc(t.Rungs, func(r hostfacts.Rung) bool { return !r.OK && r.Status/100 != 4 }) {
+		return false
+	}
+	if f.Step == syserr.TLS || c.proxyFor(address) != nil { // the probe went another way
+		return false
+	}
+	return f.fatal || t.Rungs[0].At.Sub(f.Last) > max(5*time.Second, 2*f.pause)
+}
+
+// proxyFor returns the variable that sends the client's connections to an address through a proxy, or nil.
+func (c client) proxyFor(address string) *config.Setting {
+	proxy, direct := c.settings.Last("HTTPS_PROXY", "https_proxy"), cmp.Or(c.settings.Last("NO_PROXY", "no_proxy"), &config.Setting{})
+	if proxy == nil || proxy.Value == "" || !direct.Known() || isSocket(address) {
+		return nil
+	}
+	route := (&httpproxy.Config{HTTPSProxy: "http://proxy", NoProxy: direct.Value}).ProxyFunc()
+	if through, err := route(&url.URL{Scheme: "https", Host: address}); err != nil || through == nil {
+		return nil
+	}
+	return proxy
+}
+
+// connectionCause looks at both ends of a connection.
+func (c client) connectionCause(n *Need) *Cause {
+	var out *Cause
+	for _, look := range []func(*Need) *Cause{c.webhookDown, c.proxyInTheWay, c.nameLost, c.withoutCRI, c.filtered, c.listensElsewhere, c.endpointFails} {
+		if out = look(n); out != nil {
+			break
+		}
+	}
+	if out != nil && n.Redundant && c.name == component.APIServer && out.Reason != reason.ProxyFails {
+		out.Minor, out.Text = true, msg.Sentences(out.Text, msg.Text("kube-apiserver has other etcd endpoints."))
+	}
+	if out != nil && !isSocket(n.Target) {
+		out.Args.Address = n.Target
+	}
+	if out != nil && out.Component == component.Kubelet && n.Provider.Component == component.APIServer && !c.broken() {
+		out.Component = component.Node // its static pods go on running
+	}
+	return out
+}
+
+// webhookDown is a server in the API server's own configuration that cannot be used.
+func (c client) webhookDown(n *Need) *Cause {
+	if n.Provider.Component != component.Extensions || n.Failure.measured && len(n.others) == 0 {
+		return nil
+	}
+	root, name := "authorization", msg.Plain(n.Target)
+	if s := n.Setting; s != nil {
+		if root = s.Root().Name; s.Label != "" {
+			name = msg.Sprintf("%s at %s", s.Label, n.Target)
+		}
+	}
+	text := msg.Sprintf("The authorization webhook %s cannot be used, so kube-apiserver fails the requests that it should decide.", name)
+	switch {
+	case strings.HasPrefix(root, "authentication"):
+		text = msg.Sprintf("The authentication webhook %s cannot be used, so kube-apiserver rejects the tokens that it should check.", name)
+	case strings.HasPrefix(root, "admission"):
+		text = msg.Sprintf("The admission webhook %s of kube-apiserver's own configuration cannot be used.", name)
+	case strings.HasPrefix(root, "audit"):
+		text = msg.Sprintf("The audit webhook %s cannot be used, so kube-apiserver loses audit events.", name)
+	}
+	out := c.cause(n, reason.WebhookUnavailable, msg.Sentences(text, errorIs(n.Failure), setIn(n.Setting)),
+		look.Do(msg.Sprintf("Start the webhook's server at %s, or correct its address.", n.Target)),
+		look.Do(msg.Text("If it cannot be brought back, take the webhook out of kube-apiserver's configuration. Check first what it denies, because that is then allowed.")))
+	mode := c.settings.Last("audit-webhook-mode")
+	out.Minor = strings.HasPrefix(root, "audit") && (mode == nil || mode.Value == "batch")
+	return out
+}
+
+func (c client) proxyInTheWay(n *Need) *Cause {
+	f, proxy := n.Failure, c.proxyFor(n.Target)
+	if f.measured {
+		return nil
+	}
+	certain := f.Step == syserr.Proxy && (proxy != nil || strings.Contains(f.Text, "proxyconnect")) || proxy != nil && f.Dialed != "" && f.Dialed == addressOf(proxy.Value)
+	if t := c.probed(n.Target); !certain && (proxy == nil || t == nil || slices.ContainsFunc(t.Rungs, func(r hostfacts.Rung) bool { return !r.OK && r.Status/100 != 4 }) || f.Step != syserr.Answer) {
+		return nil
+	}
+	host, _ := split(n.Target)
+	through := msg.Text("in HTTPS_PROXY")
+	if m := proxyName.FindStringSubmatch(f.Text); m != nil {
+		through = msg.Plain(m[1])
+	}
+	if proxy = cmp.Or(proxy, c.settings.Last("HTTPS_PROXY", "https_proxy")); proxy != nil && addressOf(proxy.Value) != "" {
+		through = msg.Plain(addressOf(proxy.Value))
+	}
+	out := c.cause(&Need{Target: "proxy", Setting: proxy}, reason.ProxyFails, msg.Sentences(
+		msg.Sprintf("%s connects to %s at %s through the proxy %s, which does not pass the connection on.", c.who(), called(n.Provider.Component), n.Target, through),
+		errorIs(f), setIn(proxy)),
+		look.Do(msg.Sprintf("Add %s to NO_PROXY of %s, or remove its proxy variables. Then restart it; a changed unit needs systemctl daemon-reload first.", host, called(c.name))))
+	if n.Setting = cmp.Or(proxy, n.Setting); !certain {
+		out.Confidence = report.Probable
+	}
+	return out
+}
+
+var (
+	deadResolver = lazyregexp.New(`lookup \S+ on (\S+): (?:read|write|dial) `)
+	proxyName    = lazyregexp.New(`proxyconnect tcp: dial tcp:? (?:lookup )?([^\s]+?):? `)
+)
+
+func (c client) nameLost(n *Need) *Cause {
+	name, _ := split(n.Target)
+	if n.Failure.Step != syserr.Resolve || net.ParseIP(name) != nil {
+		return nil
+	}
+	text := msg.Sprintf("The name %s does not resolve, so %s cannot reach %s.", name, called(c.name), called(n.Provider.Component))
+	if n.Provider.Component == "" || n.Redundant {
+		text = msg.Sprintf("The name %s does not resolve, so %s cannot connect to it.", name, called(c.name))
+	}
+	fix := msg.Sprintf("Restore the DNS record of %s, or its line in /etc/hosts. If other names fail too, check the servers in /etc/resolv.conf.", name)
+	if m := deadResolver.FindStringSubmatch(n.Failure.Text); m != nil {
+		text = msg.Sentences(text, msg.Sprintf("The DNS server %s does not answer.", m[1]))
+		fix = msg.Sprintf("Bring the DNS server %s back, or name another one in /etc/resolv.conf.", m[1])
+	}
+	out := c.cause(n, reason.NameNotResolved, msg.Sentences(text, errorIs(n.Failure), setIn(n.Setting)),
+		look.Host(fix, "getent hosts "+shell.Quote(name)+"; cat /etc/resolv.conf"),
+		look.Do(msg.Text("A pod copies /etc/hosts and /etc/resolv.conf when it starts. If you change them, restart the pods that use the name.")))
+	out.Subject = name
+	if n.Provider.Component == component.APIServer && c.sharedEndpoint(n.Target) {
+		out.Component = component.Endpoint
+	}
+	return out
+}
+
+// sharedEndpoint reports an address that the administrator uses too.
+func (c client) sharedEndpoint(address string) bool {
+	s := c.config.Of(component.Client).Last("server")
+	return s != nil && addressOf(s.Value) == address
+}
+
+// provider returns the node and the health of a need's provider; either may be nil.
+func (c client) provider(n *Need) (*node, *health.Status) {
+	for _, o := range c.all.nodes {
+		if o.Node == n.Provider.Node {
+			return o, o.health.Of(n.Provider.Component)
+		}
+	}
+	return nil, nil
+}
+
+// dialed is the address that the client's packets go to.
+func (c client) dialed(n *Need) string {
+	host, port := split(n.Target)
+	return cmp.Or(n.Failure.Dialed, net.JoinHostPort(c.resolve(host), port))
+}
+
+// filtered is a port that listens, and that connections do not reach.
+func (c client) filtered(n *Need) *Cause {
+	f := n.Failure
+	_, port := split(n.Target)
+	if f.Step != syserr.Route && f.Step != syserr.Listen || port == "" {
+		return nil
+	}
+	at, provider := c.provider(n)
+	socket := -1
+	if at != nil {
+		socket = at.listener(c.dialed(n))
+	}
+	where, rule := c.node, c.filter(port)
+	if at != nil && at.filter(port) >= 0 {
+		where, rule = at, at.filter(port)
+	}
+	// Without a rule, the other end must have been seen at about the same time. A machine that is up
+	// answers every packet, unless its provider is too stuck to accept connections. A refusal says
+	// something only if the provider listened all along.
+	seen := provider != nil && provider.Paused == 0 && len(at.links.Items) > 0 && at.health.End.Sub(f.Last).Abs() < 2*time.Minute
+	if f.Step == syserr.Listen || f.Reason == reason.HostUnreachable {
+		seen = seen && socket >= 0 && programOf(at.sockets.Items[socket]) == n.Provider.Component && !provider.Started().IsZero() &&
+			f.Last.Sub(provider.Started()) > lastMoments && (f.measured || c.health.End.Sub(f.Last) < lastMoments)
+	}
+	if f.Step == syserr.Listen && at == c.node && !c.mayReject() { // the provider ended between two measurements
+		seen = false
+	}
+	if rule < 0 && (!seen || c.reached(n) || at != c.node && (socket < 0 || at.health.Booted.After(f.First) && !f.measured)) {
+		return nil
+	}
+	if rule < 0 {
+		where = at
+	}
+	text := msg.Sprintf("A firewall drops connections to port %s of %s.", port, called(n.Provider.Component))
+	if rule >= 0 && where.filters.Items[rule].Verdict == "reject" || rule < 0 && (f.Step == syserr.Listen || f.Reason == reason.HostUnreachable) {
+		text = msg.Sprintf("A firewall rejects connections to port %s of %s.", port, called(n.Provider.Component))
+	}
+	out := &Cause{Party: Party{where.Node, n.Provider.Component}, Subject: "port " + port, Reason: reason.PacketsFiltered, Confidence: report.Certain}
+	proof := msg.Sprintf(`The node is up, but %s gets "%s".`, called(c.name), f.Gist())
+	fix := msg.Sprintf("Find the rule that stops TCP port %s, and allow the port. Check the node's own rules first, then security groups and routes between the nodes.", port)
+	if rule >= 0 {
+		r := where.filters.Items[rule]
+		out.Evidence, proof = []analyze.Evidence{where.seeFilter(rule)}, msg.Sprintf(`The rule is "%s" in chain %s of table %s.`, r.Rule, r.Chain, r.Table)
+		fix = msg.Sprintf("Remove that rule, or allow TCP port %s before it. Change the configuration that loads the rule too, or it returns at the next boot.", port)
+	} else if at != c.node {
+		out.Confidence, proof = report.Probable, msg.Sentences(proof, msg.Text("A wrong route or a broken link between the nodes looks the same."))
+	}
+	if socket >= 0 {
+		out.Evidence = append(out.Evidence, at.seeSocket(socket))
+	}
+	if n.Provider.Component == component.Kubelet {
+		out.Component, proof = component.Node, msg.Sentences(proof, msg.Text("kubectl logs, exec and port-forward fail for this node."))
+	}
+	out.Text, out.Fix = msg.Sentences(text, proof), []report.Step{look.Host(fix, "nft list ruleset; iptables-save -c")}
+	return out
+}
+
+// reached reports that the collector could connect where the client could not.
+func (c client) reached(n *Need) bool {
+	t := c.probed(n.Target)
+	return t != nil && t.Rungs[0].OK
+}
+
+// listensElsewhere is an address at which nothing listens, while its provider runs at another.
+func (c client) listensElsewhere(n *Need) *Cause {
+	at, provider := c.provider(n)
+	if n.Failure.Step != syserr.Listen || provider == nil || provider.Now().State != health.Up {
+		return nil
+	}
+	if isSocket(n.Target) {
+		return c.otherSocket(n)
+	}
+	if n.Setting == nil || n.Setting.Name == "initial-cluster" || at.listens(c.dialed(n)) {
+		return nil
+	}
+	if front := at.health.Of(component.Endpoint); n.Provider.Component == component.APIServer && front.Expected && front.Broken() {
+		n.Provider.Component = component.Endpoint
+		return nil
+	}
+	other := at.config.Of(n.Provider.Component).Last("listen-client-urls", "secure-port")
+	i := slices.IndexFunc(at.sockets.Items, func(s hostfacts.Socket) bool {
+		return programOf(s) == n.Provider.Component && (other == nil || strings.Contains(other.Value, strconv.Itoa(s.Port)))
+	})
+	if i < 0 {
+		return nil
+	}
+	actual := msg.Plain(socketAddress(at.sockets.Items[i]))
+	if s := at.sockets.Items[i]; net.ParseIP(s.Address).IsUnspecified() {
+		actual = msg.Sprintf("port %d", s.Port)
+	}
+	out := c.mismatch(n, actual, other, msg.Sprintf("Correct whichever of the two was changed, and restart that component. If a load balancer should listen at %s, start it.", n.Target))
+	out.Evidence = append(out.Evidence, at.seeSocket(i))
+	return out
+}
+
+// otherSocket is a kubelet that looks for the runtime at another socket than the runtime's.
+func (c client) otherSocket(n *Need) *Cause {
+	actual, other := c.runtimeListens()
+	if c.listens(n.Target) || strings.Contains(n.Target, "docker") { // Docker has a containerd of its own
+		return nil
+	}
+	return c.mismatch(n, msg.Plain(actual), other, msg.Text("Correct whichever of the two was changed, and restart that service. Running containers are not affected."))
+}
+
+// mismatch names both ends. other is the provider's setting, and may be nil.
+func (c client) mismatch(n *Need, actual msg.Text, other *config.Setting, fix msg.Text) *Cause {
+	out := c.cause(n, reason.WrongEndpoint, msg.Sentences(
+		msg.Sprintf("%s connects to %s, where nothing listens, while %s listens on %s.", c.who(), n.Target, called(n.Provider.Component), actual), setIn(n.Setting), setIn(other)), look.Do(fix))
+	if out.Subject = n.Target; other != nil {
+		out.Evidence = append(out.Evidence, see(other))
+	}
+	return out
+}
+
+// endpointFails is an address in front of the API servers that fails while one of them is ready.
+func (c client) endpointFails(n *Need) *Cause {
+	f := n.Failure
+	at, _ := c.provider(n)
+	ready := slices.IndexFunc(c.all.nodes, func(o *node) bool { return o.health.Serving })
+	closes := f.Step == syserr.Answer && f.Reason == ""
+	if n.Provider.Component != component.APIServer || f.Step != syserr.Route && f.Step != syserr.Listen && !closes || !f.measured && f.Last.Sub(f.First) < lastMoments {
+		return nil
+	}
+	if at != nil { // a node's own address, unless another program has the port
+		if i := at.listener(c.dialed(n)); i < 0 || programOf(at.sockets.Items[i]) != "" || at.sockets.Items[i].Comm == "" || len(at.config.Of(component.Server).Settings) > 0 {
+			return nil
+		}
+	}
+	if n.Provider = (Party{Component: component.APIServer}); ready < 0 || at == nil && !closes && !c.sharedEndpoint(n.Target) {
+		return nil
+	}
+	text := msg.Sprintf("The load balancer or virtual IP at %s does not answer, although kube-apiserver on %s is ready.", n.Target, c.all.nodes[ready].Name)
+	why := reason.EndpointUnusable
+	if closes {
+		why, text = reason.NoBackend, msg.Sprintf("The load balancer at %s has no working backend, although kube-apiserver on %s is ready. It accepts connections and closes them.", n.Target, c.all.nodes[ready].Name)
+	}
+	out := c.cause(n, why, msg.Sentences(text, errorIs(f)),
+		look.Do(msg.Text("Check that the load balancer runs, that its backends are the addresses and ports of the API servers, and that its health check passes.")),
+		look.Do(msg.Text("If only the control plane nodes cannot use it, it may not support connections from its own backends (hairpin).")))
+	out.Party, out.Subject, out.Confidence = Party{Component: component.Endpoint}, n.Target, report.Probable
+	return out
+}

@@ -1,0 +1,255 @@
+package need
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"coldplane/analyze"
+	"coldplane/analyze/host"
+	"coldplane/analyze/staticpod"
+	"coldplane/bundle"
+	"coldplane/bundle/hostfacts"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/config"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/model/syserr"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+func within(name, dir string) bool {
+	return name == dir || strings.HasPrefix(name, strings.TrimSuffix(dir, "/")+"/")
+}
+
+// settingOf returns the setting that names a file, or else the directory that it is in; nil if none does.
+func (c client) settingOf(name string) (found *config.Setting) {
+	for _, s := range c.settings.Settings {
+		if s.Source != config.Directive && strings.Count(s.Value, "/") > 1 && within(name, s.Value) && (found == nil || len(s.Value) > len(found.Value)) {
+			found = s
+		}
+	}
+	return found
+}
+
+// fileNeed is a file without which the component does not start or go on.
+func (c client) fileNeed(f Failure) *Need {
+	if !f.fatal && !f.starting && (!c.broken() || f.Step != syserr.Writable && f.Step != syserr.Space) {
+		return nil
+	}
+	name := f.Path
+	if !slices.Contains([]syserr.Step{syserr.Exists, syserr.Permission, syserr.Writable, syserr.Space, syserr.Device}, f.Step) || name == "" {
+		name = c.emptyFile(f)
+	}
+	if name == "" || f.starting && f.Step == syserr.Exists && !strings.Contains(f.Text, "hostPath") && c.kubelet().settingOf(name) == nil {
+		return nil
+	}
+	n := &Need{Kind: report.NeedFile, Target: name}
+	if f.starting {
+		n.Setting = c.kubelet().settingOf(name)
+		return n
+	}
+	if n.Setting = c.settingOf(name); n.Setting != nil && f.Step != syserr.Exists {
+		n.Target = n.Setting.Value
+	}
+	return n
+}
+
+// emptyFile returns the empty file of the configuration that last words name, or else the only empty one.
+func (c client) emptyFile(f Failure) string {
+	class := reason.ClassOf(f.Reason)
+	if !f.fatal || class != reason.Unclassified && class != reason.Credential && f.Reason != reason.FileUnreadable {
+		return ""
+	}
+	var found []string
+	for _, s := range c.settings.Settings {
+		if s.Source == config.Directive || !path.IsAbs(s.Value) || strings.Contains(s.Name, "log") || slices.Contains(found, s.Value) {
+			continue
+		}
+		if file, err := c.Stat(c.settings.Mount(s.Value).HostPath); err == nil && empty(file) {
+			if found = append(found, s.Value); strings.Contains(f.Text, s.Value) {
+				return s.Value
+			}
+		}
+	}
+	if len(found) == 1 && !strings.Contains(f.Text, " /") {
+		return found[0]
+	}
+	return ""
+}
+
+// empty reports a file that holds at most a line break.
+func empty(f *bundle.File) bool {
+	return f != nil && f.Mode.IsRegular() && f.Size <= 1 && f.Fault() == nil
+}
+
+// A file is a path as a component sees it, and what the host has there.
+type file struct {
+	staticpod.Mount
+	name   string
+	stat   *bundle.File // nil if it is absent or not known
+	absent bool
+}
+
+func (c client) file(n *Need) file {
+	f := file{name: n.Target, Mount: staticpod.Mount{Kind: staticpod.Host, HostPath: n.Target}}
+	if !n.Failure.starting {
+		f.Mount = c.settings.Mount(n.Target)
+	}
+	stat, err := c.Stat(cmp.Or(f.HostPath, f.name))
+	if f.absent = bundle.IsAbsent(err); err == nil {
+		f.stat = stat
+	}
+	return f
+}
+
+func (f file) see() analyze.Evidence {
+	return analyze.Evidence{Ref: f.stat.Ref(), Excerpt: fmt.Sprintf("%s, owner %d, %d bytes", f.stat.Mode, f.stat.UID, f.stat.Size)}
+}
+
+// fileCause compares the error with the file, its mount and its file system. A file that has been repaired since gives none.
+func (c client) fileCause(n *Need) (out *Cause) {
+	f := c.file(n)
+	switch n.Failure.Step {
+	case syserr.Permission:
+		out = c.forbiddenFile(n, f)
+	case syserr.Writable:
+		out = c.readOnly(n, f)
+	case syserr.Space:
+		out = c.noSpace(n, f)
+	case syserr.Device:
+	default:
+		out = c.missingFile(n, f)
+	}
+	if out != nil {
+		out.Args.Path = cmp.Or(out.Args.Path, f.HostPath, f.name)
+		if n.Failure.starting && n.Setting != nil {
+			out.Component, out.Subject = component.Kubelet, string(component.Kubelet)+" "+n.Target
+		}
+	}
+	return out
+}
+
+func (c client) missingFile(n *Need, f file) *Cause {
+	onHost := cmp.Or(f.HostPath, f.name)
+	restore := look.Host(msg.Sprintf("Restore %s from a backup, or create it again. If the file is at another path, correct the setting.", onHost), "ls -l "+shell.Quote(path.Dir(onHost)))
+	var text msg.Text
+	switch created := f.HostType == corev1.HostPathFileOrCreate; {
+	case f.Kind == staticpod.None && f.stat != nil:
+		return c.cause(n, reason.FileUnreadable, msg.Sentences(msg.Sprintf("%s cannot open %s, because no volume mounts it into the pod.", c.who(), f.name), msg.Text("The file exists on the host."), setIn(n.Setting)),
+			look.Do(msg.Sprintf("Add a hostPath volume and a volumeMount for %s to the pod, or correct the mountPath of the one that it has.", f.name)))
+	case f.stat != nil && f.stat.Mode.IsDir() && strings.Contains(n.Failure.Text, "is a directory"):
+		text = msg.Sentences(msg.Sprintf("%s cannot start, because the file %s is missing and a directory is in its place.", c.who(), onHost),
+			msg.Text("The container runtime creates a directory where a mounted file does not exist."))
+		restore = look.With(msg.Sprintf("Remove the empty directory %s, and put the file back.", onHost), restore)
+	case empty(f.stat) && created:
+		text = msg.Sentences(msg.Sprintf("%s cannot start, because %s is empty or was missing.", c.who(), onHost), msg.Text("The kubelet creates an empty file where a mounted one does not exist."))
+	case empty(f.stat):
+		text = msg.Sprintf("%s cannot start, because %s is empty.", c.who(), onHost)
+	case f.stat != nil && !f.stat.Mode.IsDir() || n.Failure.Step != syserr.Exists || f.Kind != staticpod.Host && !f.absent || !f.absent && n.Setting == nil && !n.Failure.starting:
+		return nil
+	case n.Failure.starting && n.Setting != nil:
+		text = msg.Sprintf("No pod can start, because %s does not exist.", onHost)
+	case n.Setting != nil && n.Setting.Value == f.name || n.Failure.starting:
+		text = msg.Sprintf("%s cannot start, because %s does not exist.", c.who(), onHost)
+	default:
+		return nil
+	}
+	return c.cause(n, reason.FileUnreadable, msg.Sentences(text, setIn(n.Setting), errorIs(n.Failure)), restore)
+}
+
+// runAsUser returns the user that the manifest gives a static pod; nil if it gives none.
+func (c client) runAsUser() *config.Setting {
+	pod := c.settings.Pod
+	if pod == nil {
+		return nil
+	}
+	var uid *int64
+	at := "/spec"
+	if s := pod.Spec.SecurityContext; s != nil {
+		uid = s.RunAsUser
+	}
+	if s := pod.Spec.Containers[pod.Main()].SecurityContext; s != nil && s.RunAsUser != nil {
+		uid, at = s.RunAsUser, fmt.Sprintf("/spec/containers/%d", pod.Main())
+	}
+	if uid == nil {
+		return nil
+	}
+	return &config.Setting{Source: config.Field, Name: "runAsUser", Value: fmt.Sprint(*uid), Ref: pod.Ref(at + "/securityContext/runAsUser")}
+}
+
+func (c client) forbiddenFile(n *Need, f file) *Cause {
+	onHost := cmp.Or(f.HostPath, f.name)
+	list := "ls -ldZ " + shell.Quote(onHost) + " " + shell.Quote(path.Dir(onHost))
+	for i, d := range slices.Backward(c.denials.Items) {
+		if d.Name != "" && path.Base(d.Name) == path.Base(n.Failure.Path) || within(d.Name, f.name) || d.Name == path.Base(f.name) {
+			out := c.cause(n, reason.FileUnreadable, msg.Sentences(msg.Sprintf("%s denies %s the permission to use %s.", d.Module, called(c.name), onHost), msg.Sprintf("The label or profile is %s.", d.Label), errorIs(n.Failure)),
+				look.Host(msg.Sprintf("Restore the file's label, or correct the %s policy. Do not switch it off.", d.Module), list))
+			out.Evidence = append([]analyze.Evidence{{Ref: c.denials.Refs[i], Excerpt: d.Comm + " " + d.Operation + " " + d.Name + " " + d.Label}}, out.Evidence...)
+			return out
+		}
+	}
+	text, user := msg.Sprintf("%s has no permission to use %s.", c.who(), onHost), c.runAsUser()
+	fix := msg.Sprintf("Give %s back its owner and mode. If they are right, check its parent directories and its SELinux label.", onHost)
+	if user != nil && user.Value != "0" {
+		text = msg.Sentences(msg.Sprintf("%s runs as user %s, which has no permission to use %s.", c.who(), user.Value, onHost), setIn(user))
+		fix = msg.Sprintf("Remove runAsUser from the pod, or give user %s access to every file that the pod uses. Do not make keys readable for all.", user.Value)
+	}
+	out := c.cause(n, reason.FileUnreadable, text, look.Host(fix, list))
+	if user != nil && user.Value != "0" {
+		out.Evidence = append([]analyze.Evidence{see(user)}, out.Evidence...)
+	}
+	if f.stat != nil && f.stat.UID >= 0 {
+		out.Text = msg.Sentences(out.Text, msg.Sprintf("It is owned by user %d and has mode %s.", f.stat.UID, fmt.Sprintf("%04o", f.stat.Mode.Perm())))
+		out.Evidence = append(out.Evidence, f.see())
+	}
+	out.Text = msg.Sentences(out.Text, errorIs(n.Failure))
+	return out
+}
+
+// fileSystem returns the mount of the host that holds a file.
+func (c client) fileSystem(f file) (m hostfacts.Mount, seen analyze.Evidence, ok bool) {
+	m, ref, ok := host.Covering(&c.mounts, f.HostPath)
+	return m, analyze.Evidence{Ref: ref, Excerpt: fmt.Sprintf("%s on %s (%s): %d bytes and %d inodes free", m.Device, m.MountPoint, m.Options, m.Available, m.InodesFree)}, ok && f.HostPath != ""
+}
+
+func (c client) readOnly(n *Need, f file) *Cause {
+	if f.ReadOnly {
+		out := c.cause(n, reason.ReadOnly, msg.Sentences(msg.Sprintf("%s cannot write to %s, because its manifest mounts %s read-only.", c.who(), f.name, f.MountPath), errorIs(n.Failure)),
+			look.Do(msg.Sprintf("Remove readOnly: true from the volumeMount of %s in %s. The data is not damaged by this.", f.MountPath, f.MountRef.Origin)))
+		out.Evidence = append([]analyze.Evidence{{Ref: f.MountRef, Excerpt: "mountPath: " + f.MountPath + ", readOnly: true"}}, out.Evidence...)
+		return out
+	}
+	m, seen, known := c.fileSystem(f)
+	if known && !m.ReadOnly {
+		return nil
+	}
+	out := c.cause(n, reason.ReadOnly, msg.Sentences(msg.Sprintf("%s cannot write to %s, because its file system is read-only.", c.who(), cmp.Or(f.HostPath, f.name)), errorIs(n.Failure)),
+		look.Host(msg.Text("Check whether the kernel made the file system read-only after a disk error. If so, check the disk and run fsck before you mount it for writing."), "findmnt -T "+shell.Quote(cmp.Or(f.HostPath, f.name))+"; journalctl -k -p warning -n 50 --no-pager"))
+	if known {
+		out.Evidence = append([]analyze.Evidence{seen}, out.Evidence...)
+	}
+	return out
+}
+
+func (c client) noSpace(n *Need, f file) *Cause {
+	m, seen, known := c.fileSystem(f)
+	noInodes := m.Inodes > 0 && m.InodesFree < max(10, m.Inodes/1000)
+	if !known || m.Size == 0 || !noInodes && m.Available > min(m.Size/10, 1<<30) {
+		return nil
+	}
+	text := msg.Sprintf("%s cannot write to %s, because the file system %s is full.", c.who(), f.HostPath, m.MountPoint)
+	if noInodes {
+		text = msg.Sprintf("%s cannot write to %s, because the file system %s has no free inodes.", c.who(), f.HostPath, m.MountPoint)
+	}
+	out := c.cause(n, reason.DiskFull, msg.Sentences(text, errorIs(n.Failure)),
+		look.Host(msg.Text("Free space or inodes on that file system. Do not delete anything in etcd's member directory."), "df -h "+shell.Quote(m.MountPoint)+"; df -i "+shell.Quote(m.MountPoint)))
+	out.Component, out.Subject, out.Args.Path, out.Evidence = component.Host, m.MountPoint, m.MountPoint, []analyze.Evidence{seen}
+	return out
+}

@@ -1,0 +1,180 @@
+package need
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	flowv1 "k8s.io/api/flowcontrol/v1"
+
+	"coldplane/analyze"
+	"coldplane/analyze/objects"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/config"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/model/syserr"
+	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+var (
+	ownLease  = lazyregexp.New(`(?i)\bleases?\b|\block\b|leader election`)
+	ownNode   = lazyregexp.New(`(?i)regist\w+ node|node status|nodes "`)
+	quotedPod = lazyregexp.New(`pods "([^"]+)"`)
+)
+
+// mirrorPod reports an error about the object that shows a static pod in the API. The kubelet tries again only when the pod changes or is synced.
+func mirrorPod(text string) bool { return strings.Contains(text, "creating a mirror pod") }
+
+// requestNeed is a request without which a component cannot do its work: for its Lease, its Node or a mirror pod.
+func (c client) requestNeed(f Failure) *Need {
+	refused := slices.Contains([]syserr.Step{syserr.Authentication, syserr.Fairness, syserr.Authorization, syserr.Admission, syserr.Storage}, f.Step)
+	if !refused && !f.Relayed || f.starting || c.name == component.APIServer || c.name == component.Etcd || c.name == component.Runtime {
+		return nil
+	}
+	n := &Need{Kind: report.NeedRequest, Setting: c.settings.Last("server"), Provider: Party{Component: component.APIServer}}
+	switch {
+	case mirrorPod(f.Text):
+		n.Target = "mirror pods"
+	case ownLease.MatchString(f.Text):
+		n.Target = "leases"
+	case c.name == component.Kubelet && ownNode.MatchString(syserr.Unquote(f.Text)):
+		n.Target = "nodes"
+	default:
+		return nil
+	}
+	if c.succeeded(n.Target, f) {
+		return nil
+	}
+	return n
+}
+
+// succeeded reports that the stored objects show a write that was refused to have been made since.
+func (c client) succeeded(target string, f Failure) bool {
+	set := c.all.objects()
+	if set == nil {
+		return target == "mirror pods" && c.health.End.Sub(f.Last) > lastMoments
+	}
+	if target == "mirror pods" {
+		missing := func(o client) bool {
+			name := string(o.name) + "-" + c.Name
+			m := quotedPod.FindStringSubmatch(syserr.Unquote(f.Text))
+			return (m == nil || m[1] == name) && !set.Has(set.Prefix()+"/pods/kube-system/"+name)
+		}
+		return !slices.ContainsFunc(c.staticPods(), missing)
+	}
+	name := cmp.Or(map[report.ComponentName]string{component.Kubelet: c.Name}[c.name], string(c.name))
+	for _, l := range set.Leases().Items {
+		if spec := l.Value.Spec; target == "leases" && l.Value.Name == name && spec.RenewTime != nil && spec.RenewTime.After(f.Last) {
+			return c.name == component.Kubelet || f.Step == syserr.Admission || spec.HolderIdentity != nil && strings.HasPrefix(*spec.HolderIdentity, c.Name+"_")
+		}
+	}
+	return false
+}
+
+// requestCause names the object that refuses a request. Certificates and RBAC have rules of their own.
+func (c client) requestCause(n *Need) *Cause {
+	f := n.Failure
+	what := map[string]msg.Text{"leases": msg.Sprintf("the Lease of %s", called(c.name)), "nodes": msg.Sprintf("the Node %s", c.Name), "mirror pods": msg.Text("the mirror pods of the control plane")}[n.Target]
+	var out *Cause
+	switch {
+	case f.Step == syserr.Admission && f.Name != "":
+		out = c.refusedBy(f, what)
+	case f.Step == syserr.Authorization:
+		out = c.deniedByWebhook(f)
+	case f.Step == syserr.Fairness:
+		out = c.throttled(f)
+	}
+	if out != nil {
+		out.Minor = n.Target == "mirror pods"
+		out.Confidence = cmp.Or(out.Confidence, report.Certain)
+	}
+	return out
+}
+
+// refusedBy is the policy, quota or admission webhook that an error names.
+func (c client) refusedBy(f Failure, what msg.Text) *Cause {
+	out := &Cause{Party: Party{Component: component.Extensions}, Subject: f.Name, Reason: f.Reason, Args: report.Args{Object: f.Name}}
+	name := shell.Quote(f.Name)
+	switch {
+	case f.Type == "policy":
+		out.Text, out.Args.About = msg.Sprintf("The ValidatingAdmissionPolicy %s denies writes of %s.", f.Name, what), report.ObjectRef{Resource: "validatingadmissionpolicies", Name: f.Name}
+		out.Fix = []report.Step{look.Anywhere(msg.Text("Exclude the namespaces kube-system and kube-node-lease from the policy, or set the validationActions of its binding to Audit. The policy cannot block that edit."),
+			"kubectl get validatingadmissionpolicy "+name+" -o yaml")}
+	case f.Type == "quota":
+		namespace := "kube-system"
+		if c.name == component.Kubelet && !mirrorPod(f.Text) {
+			namespace = "kube-node-lease"
+		}
+		out.Text, out.Args.About = msg.Sprintf("The ResourceQuota %s in %s leaves no room for %s.", f.Name, namespace, what), report.ObjectRef{Resource: "resourcequotas", Namespace: namespace, Name: f.Name}
+		out.Fix = []report.Step{look.Anywhere(msg.Text("Raise the quota, or remove it from this namespace."), "kubectl describe resourcequota -n "+namespace+" "+name)}
+	default:
+		if out.Text = msg.Sprintf("The admission webhook %s denies writes of %s.", f.Name, what); f.Reason == reason.WebhookFailed {
+			out.Text, out.Reason = msg.Sprintf("The admission webhook %s cannot be called, and blocks writes of %s.", f.Name, what), reason.WebhookUnavailable
+		}
+		out.Fix = []report.Step{look.Anywhere(msg.Text("Repair the webhook, or exclude the namespaces kube-system and kube-node-lease from it."), "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations")}
+	}
+	out.Text = msg.Sentences(out.Text, errorIs(f))
+	return out
+}
+
+// denialReason is what an authorizer adds to the API server's own words. RBAC and the node authorizer sign theirs.
+var denialReason = lazyregexp.New(`(?:in the namespace "[^"]*"|at the cluster scope): (.+)`)
+
+// deniedByWebhook is a denial for a reason that only an authorization webhook can have given.
+func (c client) deniedByWebhook(f Failure) *Cause {
+	m := denialReason.FindStringSubmatch(syserr.Unquote(f.Text))
+	if m == nil || strings.Contains(m[1], "RBAC: ") || strings.Contains(m[1], "node") || strings.HasPrefix(m[1], "can only") {
+		return nil
+	}
+	for _, o := range c.all.nodes {
+		settings := o.config.Of(component.APIServer).Settings
+		i := slices.IndexFunc(settings, func(s *config.Setting) bool {
+			return strings.HasPrefix(s.Root().Name, "authorization-") && (s.Name == "kubeConfigFile" || s.Name == "authorization-webhook-config-file")
+		})
+		if i < 0 {
+			continue
+		}
+		name := cmp.Or(settings[i].Label, settings[i].Value)
+		return &Cause{Party: Party{o.Node, component.APIServer}, Subject: name, Reason: reason.RequestDenied, Confidence: report.Probable, Evidence: []analyze.Evidence{see(settings[i])},
+			Text: msg.Sentences(msg.Sprintf("The authorization webhook %s denies the requests of %s.", name, f.Name), msg.Sprintf(`Its reason is "%s".`, m[1]), setIn(settings[i])),
+			Fix:  []report.Step{look.Do(msg.Text("Change the webhook's policy so that it allows the control plane's users, or exclude them from it with matchConditions."))}}
+	}
+	return nil
+}
+
+// throttled is a FlowSchema that somebody added, and that sends the client to a priority level without capacity of its own.
+func (c client) throttled(f Failure) *Cause {
+	set := c.all.objects()
+	if set == nil {
+		return nil
+	}
+	user, group := "system:"+string(c.name), "system:authenticated"
+	if c.name == component.Kubelet {
+		user, group = "system:node:"+c.Name, "system:nodes"
+	}
+	matches := func(s flowv1.Subject) bool {
+		return s.User != nil && (s.User.Name == user || s.User.Name == "*") || s.Group != nil && slices.Contains([]string{group, "system:authenticated", "*"}, s.Group.Name)
+	}
+	var first *objects.Object[flowv1.FlowSchema]
+	for _, head := range set.Heads("flowschemas", "").Items {
+		s, err := objects.One[flowv1.FlowSchema](set, head.Key)
+		if err == nil && slices.ContainsFunc(s.Value.Spec.Rules, func(r flowv1.PolicyRulesWithSubjects) bool {
+			return len(r.ResourceRules) > 0 && slices.ContainsFunc(r.Subjects, matches)
+		}) &&
+			(first == nil || s.Value.Spec.MatchingPrecedence < first.Value.Spec.MatchingPrecedence) {
+			first = &s
+		}
+	}
+	if first == nil || slices.Contains([]string{"system", "leader-election", "node-high", "workload-high", "global-default", "catch-all", "exempt"}, first.Value.Spec.PriorityLevelConfiguration.Name) {
+		return nil
+	}
+	name, level := first.Value.Name, first.Value.Spec.PriorityLevelConfiguration.Name
+	return &Cause{Party: Party{Component: component.Extensions}, Subject: name, Reason: reason.Throttled, Confidence: report.Probable,
+		Args: report.Args{Object: name, About: report.ObjectRef{Resource: "flowschemas", Name: name}}, Evidence: []analyze.Evidence{{Ref: first.Ref, Excerpt: "priorityLevelConfiguration: " + level}},
+		Text: msg.Sentences(msg.Sprintf("The FlowSchema %s sends the requests of %s to the priority level %s, which rejects them.", name, called(c.name), level), errorIs(f)),
+		Fix:  []report.Step{look.Anywhere(msg.Text("Take the control plane's users out of the FlowSchema, or give it a matchingPrecedence above 1000."), "kubectl get flowschema "+shell.Quote(name)+" -o yaml")}}
+}

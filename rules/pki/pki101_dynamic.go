@@ -1,0 +1,39 @@
+package pki
+
+import (
+	"time"
+
+	"coldplane/analyze"
+	"coldplane/bundle"
+	"coldplane/bundle/decode/spki"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/evidence/distro"
+	"coldplane/internal/evidence/layout"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// expiredCache reports the supervisor's serving certificate of k3s or RKE2. The server renews its
+// other certificates when it starts, and some releases leave this one out.
+func expiredCache(p *analyze.Pass, n *bundle.Node, now time.Time) {
+	l := layout.Of(n)
+	f, err := n.Stat(l.PKIPath(distro.DynamicCert))
+	if l.Kubeadm || err != nil {
+		return
+	}
+	text, _ := f.Within(bundle.MaxFile) // an unreadable file has no certificates
+	blocks := spki.Parse(distro.DynamicCertPEM(text)).Blocks
+	if len(blocks) == 0 || blocks[0].Cert == nil || !now.After(blocks[0].Cert.NotAfter) {
+		return
+	}
+	end := blocks[0].Cert.NotAfter
+	p.Report(analyze.Finding{Node: n, Subject: distro.DynamicCert, Severity: report.High, Reason: reason.CachedCertificateExpired, ObservedAt: end,
+		Args:     report.Args{Path: f.Origin, Expires: end},
+		Text:     msg.Sprintf("The supervisor's serving certificate in %s expired at %s.", distro.DynamicCert, bundle.FormatTime(end)),
+		Evidence: []analyze.Evidence{analyze.See(f.Ref(), "notAfter "+bundle.FormatTime(end))},
+		Fix: []report.Step{
+			look.Do(msg.Sprintf("Move %s aside and restart the server, which issues a new certificate. A restart alone may not renew it.", f.Origin)),
+			look.Do(msg.Sprintf("When the API answers, delete the Secret %s-serving in kube-system, so that the old certificate does not return.", l.Name)),
+		}})
+}

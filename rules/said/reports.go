@@ -1,0 +1,95 @@
+package said
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"sync"
+
+	"coldplane/analyze"
+	"coldplane/analyze/logs"
+	"coldplane/analyze/logs/signature"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// A Condition is a question about other evidence that a signature's report may name.
+type Condition struct {
+	Name string
+	Over Over               // for Report.Unless
+	Sure func(logs.At) bool // for Report.Sure
+}
+
+// Reports makes a rule's Fallback of the reports that signatures hold for it. It is asked
+// whatever the files have shown, unless the rule has found a fault in them.
+func Reports(conditions ...Condition) *analyze.Fallback { return Set("", conditions...) }
+
+// Set is Reports for those of a named set.
+func Set(name string, conditions ...Condition) *analyze.Fallback {
+	return fallback(name, false, conditions)
+}
+
+// Doubted is Reports for a rule whose files are good evidence against the fault. Where they show
+// none, an error counts only if a process ended with it, or if it is repeated and goes on.
+func Doubted(conditions ...Condition) *analyze.Fallback { return fallback("", true, conditions) }
+
+func fallback(name string, doubted bool, conditions []Condition) *analyze.Fallback {
+	return &analyze.Fallback{Needs: []analyze.Need{logs.OnNode}, Always: true, Run: func(p *analyze.Pass) error {
+		var lines []Line
+		for _, r := range reports()[p.Rule().ID] {
+			if r.Set == name {
+				l, err := r.line(conditions)
+				if err != nil {
+					return err
+				}
+				l.doubted = doubted && !p.Open()
+				lines = append(lines, l)
+			}
+		}
+		return In(lines...).Run(p)
+	}}
+}
+
+// A signed report knows the signature whose record holds it.
+type signed struct {
+	signature.Report
+	signature string
+}
+
+// reports are those of all signatures, by rule.
+var reports = sync.OnceValue(func() map[string][]signed {
+	all := map[string][]signed{}
+	for _, s := range signature.Table() {
+		for _, r := range s.Reports {
+			all[r.Rule] = append(all[r.Rule], signed{r, s.Name})
+		}
+	}
+	for _, rs := range all {
+		slices.SortStableFunc(rs, func(a, b signed) int { return cmp.Compare(a.Rank, b.Rank) })
+	}
+	return all
+})
+
+func (r signed) line(conditions []Condition) (Line, error) {
+	l := Line{IDs: append([]string{r.signature}, r.Also...), With: r.With, Without: r.Without, Until: r.Until, Past: r.Past, Lasting: r.Lasting, Run: r.Run,
+		Open: r.Open, Named: r.Named, Why: r.Why, Subject: r.Subject, Kind: r.Kind, Reason: r.Reason, Component: r.Component, Severity: r.Severity, Says: r.Says}
+	for _, program := range r.By {
+		l.By |= signature.Named(program)
+	}
+	for _, a := range r.Fix {
+		step := report.Step{Text: a.Text}
+		if a.Look != "" {
+			step = look.At(msg.Plain(a.Text), report.Query{Verb: a.Look, Arg: a.At})
+		}
+		l.Fix = append(l.Fix, step)
+	}
+	if name := r.Unless + r.Sure; name != "" {
+		i := slices.IndexFunc(conditions, func(c Condition) bool { return c.Name == name })
+		if i < 0 {
+			return l, fmt.Errorf("signature %s names the condition %q, which the rule does not have", r.signature, name)
+		}
+		l.Over, l.Sure = conditions[i].Over, conditions[i].Sure
+	}
+	return l, nil
+}
