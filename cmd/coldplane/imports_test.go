@@ -25,7 +25,7 @@ var layers = []layer{
 	{"report", []string{"report"}},
 	{"vocabulary", []string{"internal/model/component", "internal/model/reason"}},
 	{"facts", []string{"analyze", "internal/model"}},
-	{"advice", []string{"internal/advice", "internal/model/blame"}},
+	{"advice", []string{"internal/advice", "internal/model/blame", "internal/model/need"}},
 	{"rules", []string{"rules"}},
 	{"collector", []string{"collect"}},
 	{"commands", []string{"cmd"}},

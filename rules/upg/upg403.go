@@ -34,7 +34,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Wants:    []analyze.Need{running.Config, running.OnNode, staticpod.Manifests, etcdwal.OnNode},
 	Run:      etcdRejects,
-	Fallback: behind(rollbacks, said.Doubted()),
+	Fallback: behind(rollbacks, said.Reports()),
 })
 
 // kubeadmWrote are flags that kubeadm up to 1.35 wrote for etcd 3.5 by itself

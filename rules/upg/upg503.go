@@ -31,7 +31,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Needs:    []analyze.Need{host.Machine},
 	Wants:    []analyze.Need{kubelet.File},
 	Run:      hostReady,
-	Fallback: behind([]string{"preflight-system"}, said.Doubted()),
+	Fallback: behind([]string{"preflight-system"}, said.Reports()),
 })
 
 func hostReady(p *analyze.Pass) error {

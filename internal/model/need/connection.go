@@ -330,7 +330,7 @@ func (c client) filtered(n *Need) *Cause {
 	if rule >= 0 {
 		r := where.filters.Items[rule]
 		out.Evidence, proof = []analyze.Evidence{where.seeFilter(rule)}, msg.Sprintf(`The rule is "%s" in chain %s of table %s.`, r.Rule, r.Chain, r.Table)
-		fix = msg.Sprintf("Remove that rule, or allow TCP port %s before it. Change the configuration that loads the rule too, or it returns at the next boot.", port)
+		fix = msg.Sprintf("Allow TCP port %s in chain %s, ahead of the rule that stops it. Change the configuration that loads the rules too, or the next boot undoes it.", port, r.Chain)
 	} else if at != c.node {
 		out.Confidence, proof = report.Probable, msg.Sentences(proof, msg.Text("A wrong route or a broken link between the nodes looks the same."))
 	}
