@@ -401,11 +401,15 @@ func (c client) mismatch(n *Need, actual msg.Text, other *config.Setting, fix ms
 	return out
 }
 
-// endpointFails is an address in front of the API servers that fails while one of them is ready.
+// endpointFails is an address in front of the API servers that fails while one of them is up.
 func (c client) endpointFails(n *Need) *Cause {
 	f := n.Failure
 	at, _ := c.provider(n)
-	ready := slices.IndexFunc(c.all.nodes, func(o *node) bool { return o.health.Serving })
+	ready := slices.IndexFunc(c.all.nodes, func(o *node) bool {
+		api := o.health.Of(component.APIServer)
+		unprobed := len(o.probes.Items) == 0 && api.Now().State == health.Up && api.Observed() && len(api.Errors) == 0 && f.Last.Sub(api.Started()) > time.Minute
+		return o.health.Serving || unprobed
+	})
 	closes := f.Step == syserr.Answer && f.Reason == ""
 	if n.Provider.Component != component.APIServer || f.Step != syserr.Route && f.Step != syserr.Listen && !closes || !f.measured && f.Last.Sub(f.First) < lastMoments {
 		return nil
@@ -418,10 +422,10 @@ func (c client) endpointFails(n *Need) *Cause {
 	if n.Provider = (Party{Component: component.APIServer}); ready < 0 || at == nil && !closes && !c.sharedEndpoint(n.Target) {
 		return nil
 	}
-	text := msg.Sprintf("The load balancer or virtual IP at %s does not answer, although kube-apiserver on %s is ready.", n.Target, c.all.nodes[ready].Name)
+	text := msg.Sprintf("The load balancer or virtual IP at %s does not answer, although kube-apiserver on %s is up.", n.Target, c.all.nodes[ready].Name)
 	why := reason.EndpointUnusable
 	if closes {
-		why, text = reason.NoBackend, msg.Sprintf("The load balancer at %s has no working backend, although kube-apiserver on %s is ready. It accepts connections and closes them.", n.Target, c.all.nodes[ready].Name)
+		why, text = reason.NoBackend, msg.Sprintf("The load balancer at %s has no working backend, although kube-apiserver on %s is up. It accepts connections and closes them.", n.Target, c.all.nodes[ready].Name)
 	}
 	out := c.cause(n, why, msg.Sentences(text, errorIs(f)),
 		look.Do(msg.Text("Check that the load balancer runs, that its backends are the addresses and ports of the API servers, and that its health check passes.")),
