@@ -44,8 +44,8 @@ func (m model) explains(a, b *report.Finding) fit {
 		return none
 	case linked(links, a, b):
 		return specific
-	case m.walk.causes(b):
-		return none
+	case m.walk.causes(b): // but that an endpoint does not answer is seen from outside, and its own faults say why
+		return when(fromOutside(b) && !fromOutside(a) && a.Component == component.Endpoint && a.Kind != report.Risk && a.Severity.AtLeast(report.High), specific)
 	// Of two findings about one line, the one that knows more is nearer to the cause.
 	case m.level(b) == observed && m.level(a) < observed && sameLine(a, b):
 		return when(!pinpoints(b), specific)
@@ -66,11 +66,18 @@ func (m model) explains(a, b *report.Finding) fit {
 	return reasonsFit(a, b, d)
 }
 
+func fromOutside(f *report.Finding) bool {
+	return f.Reason == reason.EndpointUnusable || f.Reason == reason.NoBackend
+}
+
 // waitsFor reports whether b only says that its component fails or waits, and unmet needs lead from there to a.
 func (m model) waitsFor(a, b *report.Finding) bool {
 	class := reason.ClassOf(b.Reason)
 	vague := class == reason.Unavailable || b.Kind == report.Symptom && (class == reason.Unclassified || class == reason.Container)
 	if m.walk.causes(a) {
+		if fromOutside(a) && !fromOutside(b) && b.Component == component.Endpoint {
+			return false
+		}
 		return a.Severity.AtLeast(report.High) && (vague || b.Kind == report.Symptom || class == reason.ClassOf(a.Reason) || class == reason.Container) &&
 			(m.walk.leads(a, b) || partyOf(a).is(partyOf(b)))
 	}
