@@ -16,8 +16,15 @@ type party struct {
 func partyOf(f *report.Finding) party { return party{f.Node, f.Component} }
 
 func (p party) is(o party) bool {
-	kubelet := func(c name) name { return map[bool]name{true: component.Kubelet, false: c}[c == component.Node] }
-	return kubelet(p.component) == kubelet(o.component) && !differ(p.node, o.node)
+	return programOf(p.component) == programOf(o.component) && !differ(p.node, o.node)
+}
+
+// programOf is the component itself, except that a Node stands for its kubelet.
+func programOf(c name) name {
+	if c == component.Node {
+		return component.Kubelet
+	}
+	return c
 }
 
 // A walk follows the unmet needs of a report from a cause to everything that waits for it.
@@ -48,6 +55,5 @@ func (w walk) leads(a, b *report.Finding) bool {
 			}
 		}
 	}
-	// A kubelet that cannot use the API still runs.
 	return slices.ContainsFunc(reached[1:], func(p party) bool { return p.is(partyOf(b)) })
 }

@@ -86,7 +86,11 @@ func (c client) memoryLimit() (*config.Setting, int64) {
 	if s == nil {
 		return nil, 0
 	}
-	q, err := resource.ParseQuantity(s.Value + map[bool]string{true: "i"}[strings.ContainsAny(s.Value, "KMGT")])
+	size := s.Value
+	if strings.ContainsAny(size, "KMGT") { // systemd's units are powers of 1024
+		size += "i"
+	}
+	q, err := resource.ParseQuantity(size)
 	if err != nil { // infinity, or a share of the machine's
 		return nil, 0
 	}

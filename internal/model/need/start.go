@@ -141,7 +141,10 @@ func (c client) startCause(n *Need) *Cause {
 	default:
 		return nil
 	}
-	out.Component, out.Subject = component.Runtime, cmp.Or(map[bool]string{true: "sandbox image"}[n.Target != "container"], "control-plane containers")
+	out.Component, out.Subject = component.Runtime, "sandbox image"
+	if n.Target == "container" {
+		out.Subject = "control-plane containers"
+	}
 	return out
 }
 
