@@ -5,6 +5,7 @@ package collect
 import (
 	"cmp"
 	"context"
+	"errors"
 	"io"
 	"slices"
 	"strconv"
@@ -32,7 +33,10 @@ func (r *run) denials(ctx context.Context, s *sink) error {
 		}
 	} else if r.o.Root == "/" && !r.dry {
 		// Without auditd the records go to the journal. A node without a journal has none.
-		text, _ = command(ctx, 10, auditdTail, "journalctl", "--no-pager", "-o", "short-unix", "-n", "5000", "_TRANSPORT=audit", "_TRANSPORT=kernel")
+		text, err = command(ctx, 10, auditdTail, "journalctl", "--no-pager", "-o", "short-unix", "-n", "5000", "_TRANSPORT=audit", "_TRANSPORT=kernel")
+		if err != nil && !errors.Is(err, errNoProgram) {
+			s.note("journalctl: %v", err)
+		}
 	}
 	all := parseDenials(string(text))
 	switch {

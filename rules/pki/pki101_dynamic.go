@@ -22,7 +22,13 @@ func expiredCache(p *analyze.Pass, n *bundle.Node, now time.Time) {
 	if l.Kubeadm || err != nil {
 		return
 	}
-	text, _ := f.Within(bundle.MaxFile) // an unreadable file has no certificates
+	text, err := f.Within(bundle.MaxFile)
+	if err != nil {
+		if bundle.ReasonOf(err).Flawed() { // older bundles only list the file
+			p.UnknownErr(bundle.KindPKI, n, err)
+		}
+		return
+	}
 	blocks := spki.Parse(distro.DynamicCertPEM(text)).Blocks
 	if len(blocks) == 0 || blocks[0].Cert == nil || !now.After(blocks[0].Cert.NotAfter) {
 		return
