@@ -15,11 +15,11 @@ import (
 	"coldplane/rules/dep"
 )
 
-// settleNeeds lists the unmet needs in the report. Where another rule has reported the same need,
+// settleNeeds lists the needs in the report. Where another rule has reported the same need,
 // the two findings become one under that rule's ID, which baselines and waivers match on.
 func settleNeeds(e *analyze.Engine, r *report.Report, traits map[string]correlate.Traits) {
-	needs, err := need.Unmet.Get(e.Ctx(nil))
-	if err != nil || len(needs) == 0 {
+	needs, err := need.OfCluster.Get(e.Ctx(nil))
+	if err != nil {
 		return
 	}
 	about := map[*need.Cause][]string{}
@@ -28,17 +28,47 @@ func settleNeeds(e *analyze.Engine, r *report.Report, traits map[string]correlat
 		if _, done := about[n.Cause]; n.Cause != nil && !done {
 			about[n.Cause] = joinFindings(r, n, traits, about)
 		}
-		x := report.Need{Node: n.Node.Name, Component: n.Component, Kind: n.Kind, Target: n.Target, Step: string(n.Failure.Step), Error: n.Failure.Gist(),
-			Provider: n.Provider.Component, ProviderNode: nameOf(n.Provider.Node), Findings: about[n.Cause], Evidence: []report.Evidence{}}
+		x := report.Need{Node: n.Node.Name, Component: n.Component, Kind: n.Kind, Target: n.Target, State: n.State, Step: string(n.Failure.Step), Error: n.Failure.Gist(),
+			Provider: n.Provider.Component, ProviderNode: nameOf(n.Provider.Node)}
+		if ids := about[n.Cause]; ids != nil {
+			x.Cause, x.Findings = ids[0], ids[1:]
+		}
 		if seen := n.Failure.Evidence; seen.Ref.Path != "" {
 			x.Evidence = append(x.Evidence, analyze.ToEvidence(seen.Ref, seen.Excerpt, report.RoleContext))
 		}
 		if s := n.Setting; s != nil {
 			x.Setting = new(analyze.ToEvidence(s.Ref, s.Text(), report.RoleContext))
 		}
-		out = append(out, x)
+		for i := range r.Findings {
+			if f := &r.Findings[i]; n.Cause == nil && shownUnmet(n, f) {
+				x.State, x.Error, x.Findings = report.NeedUnmet, cmp.Or(x.Error, f.Message), append(x.Findings, f.ID)
+			}
+		}
+		if x.State == report.NeedUnmet || x.Provider != "" {
+			out = append(out, x)
+		}
 	}
-	r.Facts[report.FactNeeds] = out
+	if out != nil {
+		r.Facts[report.FactNeeds] = out
+	}
+}
+
+// shownUnmet reports whether a rule's finding is the state of a need.
+func shownUnmet(n *need.Need, f *report.Finding) bool {
+	if f.Node != n.Node.Name || f.Kind != report.Fault || f.EndedAt != nil || !f.Severity.AtLeast(report.High) {
+		return false
+	}
+	switch class := reason.ClassOf(f.Reason); n.Kind {
+	case report.NeedFile:
+		return f.Args.Path == n.Target
+	case report.NeedPort:
+		return n.State == report.NeedUnmet && (class == reason.Port || class == reason.Identity)
+	case report.NeedClock:
+		return class == reason.Clock
+	case report.NeedSpeed:
+		return class == reason.DiskIO
+	}
+	return false
 }
 
 func nameOf(n *bundle.Node) string {

@@ -12,7 +12,7 @@ import (
 
 // nameSuspects adds what changed just before a component failed, where no finding about it knows why.
 func nameSuspects(e *analyze.Engine, r *report.Report) {
-	needs, _ := report.Fact[[]report.Need](r, report.FactNeeds)
+	needs := r.UnmetNeeds()
 	for i := range r.Findings {
 		f := &r.Findings[i]
 		class := reason.ClassOf(f.Reason)

@@ -116,7 +116,7 @@ func newView(r *report.Report, o report.Options, say *words.Words) *view {
 		v.Matrix = planes(m)
 	}
 	v.Quorum, v.Story, v.Stores, v.Certs = newQuorum(r, say), newTimeline(r, say), newStores(r, say), newCerts(r, say)
-	v.Needs, _ = report.Fact[[]report.Need](r, report.FactNeeds)
+	v.Needs = r.UnmetNeeds()
 	v.Versions, _ = report.Fact[[]report.Version](r, report.FactVersions)
 	v.Inventory, _ = report.Fact[[]report.NodeInventory](r, report.FactInventory)
 	if t, ok := report.Fact[report.Topology](r, report.FactTopology); ok {

@@ -1,10 +1,8 @@
 package text
 
-import "coldplane/report"
-
 // needs prints what each component needs and does not get, and where that is configured.
 func (p *printer) needs() {
-	all, _ := report.Fact[[]report.Need](p.r, report.FactNeeds)
+	all := p.r.UnmetNeeds()
 	if len(all) == 0 {
 		return
 	}

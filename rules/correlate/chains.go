@@ -92,7 +92,7 @@ func reachesEtcd(c candidate) bool {
 // stopsPods reports whether a static pod is down because of the root.
 func stopsPods(c candidate) bool {
 	return slices.ContainsFunc(c.explained, func(f *report.Finding) bool {
-		return slices.Contains(staticPods, f.Component) && f.Reason != reason.StaleContainer && f.Severity.AtLeast(report.High)
+		return slices.Contains(component.StaticPods, f.Component) && f.Reason != reason.StaleContainer && f.Severity.AtLeast(report.High)
 	})
 }
 

@@ -1,8 +1,8 @@
 // Package correlate makes the verdict from the typed fields of findings. It never reads a message.
 //
-// A finding is explained by another that is upstream of it (topology.go), began no
-// later, and has a reason that fits (explain.go). The few steps that do not follow the
-// topology are data (links.go). The gravest and earliest finding that nothing explains
+// A finding is explained by another that its needs lead to (walk.go), began no
+// later, and has a reason that fits (explain.go). The few steps that do not follow
+// needs are data (links.go). The gravest and earliest finding that nothing explains
 // heads the report (graph.go).
 package correlate
 
@@ -113,7 +113,7 @@ func Explains(cause, effect *report.Finding, traits map[string]Traits) bool {
 // Deprecated: that depends on the findings; use Explains.
 func Leads(cause, effect string) bool {
 	traits := TraitsOf(catalogue.All())
-	return slices.ContainsFunc(staticPods, func(c name) bool {
+	return slices.ContainsFunc(component.StaticPods, func(c report.ComponentName) bool {
 		a, b := report.Finding{Rule: cause, Subject: string(c), Severity: traits[cause].Gravest}, report.Finding{Rule: effect, Subject: string(c), Reported: true}
 		complete(&a, Traits{})
 		complete(&b, Traits{})
@@ -128,6 +128,9 @@ func cause(r *report.Report, g *graph, cands []candidate, plan func()) {
 	if t := best.tier(); best.f.Kind == report.Symptom || t != outage && v.Incident == report.IncidentOngoing ||
 		best.f.Kind == report.Risk && t != outage && v.Incident == report.IncidentEnded {
 		v.State = report.StateUndetermined // it is not what made the incident
+	}
+	if v.State == report.StateCause && best.tier() == outage && best.f.Confidence != report.Possible {
+		best.f.Severity = worstBroken(r, best)
 	}
 	locate(r, g, best)
 	alike := 0 // other grave findings with the same cause
@@ -147,6 +150,23 @@ func cause(r *report.Report, g *graph, cands []candidate, plan func()) {
 	v.Chain, v.Contributing = chainLinks(g, best), contributing(g, best)
 	plan()
 	v.Summary = render(r, summary(r, best, alike))
+}
+
+// worstBroken is the severity of the worst that a cause breaks: a finding that it explains, or the
+// whole control plane, if that is down and needs what the cause is about. A certificate may
+// be the administrator's, so it counts by what it explains.
+func worstBroken(r *report.Report, c candidate) report.Severity {
+	worst, vital := c.f.Severity, false
+	for _, f := range append([]*report.Finding{c.f}, c.explained...) {
+		if f.Kind != report.Risk && f.Severity.Rank() > worst.Rank() {
+			worst = f.Severity
+		}
+		vital = vital || f.Kind != report.Risk && f.Component != component.PKI && Upstream(f.Component, component.APIServer)
+	}
+	if vital && r.Verdict.Control == report.PlaneDown {
+		return report.Critical
+	}
+	return worst
 }
 
 // locate adds to a root that names no flag the one that the failure it explains is about.
@@ -191,7 +211,7 @@ func chainLinks(g *graph, best candidate) []report.ChainLink {
 		return n
 	}
 	order := slices.SortedFunc(maps.Keys(best.from), func(a, b int) int {
-		return cmp.Or(cmp.Compare(steps(a), steps(b)), cmp.Compare(depth(g.fs[a].Component), depth(g.fs[b].Component)),
+		return cmp.Or(cmp.Compare(steps(a), steps(b)), cmp.Compare(component.Depth(g.fs[a].Component), component.Depth(g.fs[b].Component)),
 			cmp.Compare(g.fs[b].Severity.Rank(), g.fs[a].Severity.Rank()), cmp.Compare(a, b))
 	})
 	for _, i := range order {

@@ -1,7 +1,6 @@
 package correlate
 
 import (
-	"net"
 	"slices"
 	"time"
 
@@ -59,11 +58,12 @@ func (m model) explains(a, b *report.Finding) fit {
 	if m.waitsFor(a, b) {
 		return possible
 	}
-	d := distance(a.Component, b.Component)
-	if d < 0 || d == 0 && !m.closer(a, b) || !reaches(a, b) || differ(a.Args.Member, b.Args.Member) {
+	same := a.Component == b.Component
+	if same && !(m.closer(a, b) && (sameNode(a, b) || component.Shared(a.Component) || component.SeesAllNodes(a.Component))) ||
+		!same && !m.walk.leads(a, b, anyNeed) || differ(a.Args.Member, b.Args.Member) {
 		return none
 	}
-	return reasonsFit(a, b, d)
+	return m.reasonsFit(a, b)
 }
 
 func fromOutside(f *report.Finding) bool {
@@ -79,9 +79,9 @@ func (m model) waitsFor(a, b *report.Finding) bool {
 			return false
 		}
 		return a.Severity.AtLeast(report.High) && (vague || b.Kind == report.Symptom || class == reason.ClassOf(a.Reason) || class == reason.Container) &&
-			(m.walk.leads(a, b) || partyOf(a).is(partyOf(b)))
+			(m.walk.waits(a, b) || partyOf(a).is(partyOf(b)))
 	}
-	return vague && m.walk.leads(a, b) && stops(a, b, 1) && a.Severity.AtLeast(report.High) && distance(a.Component, b.Component) > 0
+	return vague && a.Severity.AtLeast(report.High) && a.Component != b.Component && Upstream(a.Component, b.Component) && m.walk.waits(a, b) && canStop(a, b)
 }
 
 // A level is how far a finding is from the thing to change.
@@ -137,59 +137,47 @@ func sameSetting(a, b *report.Finding) bool {
 	return b.Args.Path != "" && (a.Args.Path == b.Args.Path || len(a.Evidence) > 0 && len(b.Evidence) > 0 && a.Args.Flag == "" && a.Evidence[0].Path == b.Evidence[0].Path)
 }
 
-// reaches reports whether a failure on a's node can be felt on b's.
-func reaches(a, b *report.Finding) bool {
-	if sameNode(a, b) || slices.Contains(shared, a.Component) || slices.Contains(observers, b.Component) {
-		return true
-	}
-	host, _, _ := net.SplitHostPort(b.Args.Address) // it calls another machine
-	return host != "" && host != "localhost" && !net.ParseIP(host).IsLoopback() && slices.Contains(serves[a.Component], b.Component)
-}
-
-// reasonsFit says whether what a is can lead to what b says, d dependencies downstream.
-func reasonsFit(a, b *report.Finding, d int) fit {
+// reasonsFit says whether what a is can lead to what b says, whose component is a's or depends on it.
+func (m model) reasonsFit(a, b *report.Finding) fit {
 	cause, effect := reason.ClassOf(a.Reason), reason.ClassOf(b.Reason)
 	grave := a.Severity.AtLeast(report.High)
-	runsOn := slices.Contains(hosts[a.Component], b.Component) && sameNode(a, b)
+	same, runsOn := a.Component == b.Component, sameNode(a, b) && m.walk.leads(a, b, toStart)
+	stops := canStop(a, b) && (same || b.EndedAt != nil || m.walk.leads(a, b, notMet))
 	named := b.Confidence != report.Possible && (b.Args.Flag != "" || b.Args.Path != "")
 	switch {
 	case cause == reason.Clock: // it acts through certificates alone, which is a link
 		return none
-	case a.Reason == reason.ProbeMisconfigured && d == 0 && (b.Reason == reason.FatalError || b.Reason == reason.Panic):
+	case a.Reason == reason.ProbeMisconfigured && same && (b.Reason == reason.FatalError || b.Reason == reason.Panic):
 		return none // the kubelet stops it from outside, which leaves no error of its own
-	case d == 0 && cause == reason.Unclassified && a.Kind == report.Fault && (!named || a.Args.Flag+a.Args.Path == ""):
+	case same && cause == reason.Unclassified && a.Kind == report.Fault && (!named || a.Args.Flag+a.Args.Path == ""):
 		return when(grave, possible) // a fault without a class fits any failure of its component
 	case effect == reason.Unavailable:
-		return when(stops(a, b, d), possible)
+		return when(stops, possible)
 	case effect == reason.Container, b.Reason == reason.NotRunning, b.Reason == reason.ProbeFailed: // it left no words
 		waits := effect != reason.Container && b.Component != component.Kubelet || b.Component == component.Kubeadm
 		waits = waits && (cause != reason.Admission && cause != reason.Authorization || b.Component == component.Kubeadm) // being refused ends no process
-		return when(grave && (d == 0 || runsOn || waits && stops(a, b, d)), possible)
+		return when(grave && (same || runsOn || waits && stops), possible)
 	case effect == reason.Unclassified: // its words fit no class, so neither does a cause that has telling words
-		return when(grave && !named && (d == 0 && cause != reason.Credential || b.Component == component.Server || b.Component == component.Kubeadm), possible)
-	case effect == reason.Config && (named || d > 0 && b.Component != component.Server && b.Component != component.Kubeadm):
+		return when(grave && !named && (same && cause != reason.Credential || b.Component == component.Server || b.Component == component.Kubeadm), possible)
+	case effect == reason.Config && (named || !same && b.Component != component.Server && b.Component != component.Kubeadm):
 		return none // a wrong flag is explained by nothing upstream
 	}
 	return when(cause == effect, specific)
 }
 
-// stops reports whether a can make b's dependency unavailable.
-func stops(a, b *report.Finding, d int) bool {
+// canStop reports whether a is of a kind that makes b's dependency unavailable.
+func canStop(a, b *report.Finding) bool {
 	cause := reason.ClassOf(a.Reason)
 	refuses := slices.Contains([]reason.Class{reason.Credential, reason.Authorization, reason.Admission, reason.Encryption, reason.Quota, reason.DiskIO}, cause)
 	switch {
 	case refuses && a.Kind == report.Fault && !a.Reported && (b.Reason == reason.ConnectionRefused || b.Reason == reason.HostUnreachable):
 		return false // what refuses requests, or is slow, still accepts connections
-	case a.Kind == report.Symptom && d == 0:
+	case a.Kind == report.Symptom && a.Component == b.Component:
 		return true
-	case !a.Severity.AtLeast(report.High):
-		return false
-	case a.Severity == report.Critical, d == 0, refuses, a.Kind == report.Symptom:
-		return true
-	case a.Component == component.EtcdCluster: // short of critical, etcd still serves
-		return b.Component == component.Kubeadm || b.Component == component.Server
+	case a.Component == component.EtcdCluster && a.Severity == report.High && a.Kind == report.Fault && !refuses: // short of critical, etcd still serves
+		return b.Component == a.Component || b.Component == component.Kubeadm || b.Component == component.Server
 	}
-	return d == 1 // without needs that show the way, a lesser fault is trusted to stop only its own clients
+	return a.Severity.AtLeast(report.High)
 }
 
 func when(ok bool, f fit) fit {

@@ -65,7 +65,7 @@ func (g *graph) mark() {
 }
 
 // reach maps a root, and every finding that it explains, to the one before it (-1 for the
-// root). Of several, that is the one nearest in the topology.
+// root). Of several, that is the one nearest to it.
 func (g *graph) reach(root int) map[int]int {
 	from := map[int]int{root: -1}
 	for todo := []int{root}; len(todo) > 0; todo = todo[1:] {
@@ -75,7 +75,7 @@ func (g *graph) reach(root int) map[int]int {
 			if !seen {
 				todo = append(todo, a.to)
 			}
-			if !seen || before >= 0 && (from[i] == before && g.model.level(g.fs[i]) == observed || depth(g.fs[i].Component) > depth(g.fs[before].Component)) {
+			if !seen || before >= 0 && (from[i] == before && g.model.level(g.fs[i]) == observed || component.Depth(g.fs[i].Component) > component.Depth(g.fs[before].Component)) {
 				from[a.to] = i
 			}
 		}
@@ -131,7 +131,7 @@ func (g *graph) candidates() (out []candidate) {
 		return cmp.Or(cmp.Compare(a.tier(), b.tier()), cmp.Compare(b.rank, a.rank), first(!a.pointsUpstream(), !b.pointsUpstream()),
 			first(a.walked, b.walked), first(a.confirmed, b.confirmed), first(a.confirmed || a.explained != nil, b.confirmed || b.explained != nil), first(a.located(), b.located()),
 			first(!a.onset.IsZero(), !b.onset.IsZero()), a.onset.Compare(b.onset),
-			cmp.Compare(b.score, a.score), cmp.Compare(depth(a.f.Component), depth(b.f.Component)),
+			cmp.Compare(b.score, a.score), cmp.Compare(component.Depth(a.f.Component), component.Depth(b.f.Component)),
 			cmp.Compare(a.f.Rule, b.f.Rule), cmp.Compare(a.f.Subject, b.f.Subject))
 	})
 	return out

@@ -24,7 +24,7 @@ const (
 	expiry        // the time at which both expire
 )
 
-// A link is a causal step that does not follow the topology. It is the only way in which a
+// A link is a causal step that does not follow needs. It is the only way in which a
 // risk explains anything: the effect is the symptom specific to it.
 type link struct {
 	causes, effects reasons

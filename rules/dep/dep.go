@@ -62,14 +62,14 @@ func add(kind report.NeedKind, id, name string, why report.Reason, doc analyze.D
 	Rules.Add(&analyze.Rule{
 		ID: id, Name: name, Scope: analyze.PerCluster, Doc: doc, Reason: why,
 		Severities: []report.Severity{report.Critical, report.High, report.Medium},
-		Needs:      []analyze.Need{need.Unmet}, Uses: []analyze.Need{logs.OnNode, host.Ladder},
+		Needs:      []analyze.Need{need.OfCluster}, Uses: []analyze.Need{logs.OnNode, host.Ladder},
 		Run: func(p *analyze.Pass) error { return reportCauses(p, kind) }, Fallback: said.Reports(),
 	})
 	return id
 }
 
 func reportCauses(p *analyze.Pass, kind report.NeedKind) error {
-	needs, _ := need.Unmet.In(p)
+	needs, _ := need.OfCluster.In(p)
 	var reported []*need.Cause
 	for _, n := range needs {
 		if c := n.Cause; c != nil && n.Kind == kind && !slices.Contains(reported, c) {

@@ -3,6 +3,7 @@ package hav
 import (
 	"slices"
 
+	"coldplane/internal/model/need"
 	"coldplane/analyze"
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
@@ -26,7 +27,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/tasks/debug/debug-cluster/"},
 		Since: "v0.3",
 	},
-	Needs: []analyze.Need{function.OfCluster},
+	Needs: []analyze.Need{function.OfCluster}, Uses: []analyze.Need{need.OfCluster},
 	Run:   failingFunctions,
 })
 
@@ -42,7 +43,7 @@ var firstLook = map[string][]report.Step{
 
 func failingFunctions(p *analyze.Pass) error {
 	set, _ := function.OfCluster.In(p)
-	if !slices.ContainsFunc(set, func(s function.Status) bool { return s.State != report.FunctionUnknown }) {
+	if !failingInLogs(p, set) && !slices.ContainsFunc(set, func(s function.Status) bool { return s.State != report.FunctionUnknown }) {
 		p.Unknown(bundle.KindProbe, nil, bundle.NotCollected, "the input does not show whether the control plane is running")
 	}
 	for _, s := range set {

@@ -41,12 +41,8 @@ var wellKnown = map[string]report.ComponentName{"2379": component.Etcd, "2380": 
 // settingFor returns the setting that tells the client to dial an address or a name, or nil.
 func (c client) settingFor(address string) *config.Setting {
 	for _, s := range slices.Backward(c.settings.Settings) {
-		if providers[s.Name] == "" {
-			continue
-		}
-		for item := range strings.SplitSeq(s.Value, ",") {
-			a := addressOf(item[strings.LastIndexAny(item, "=#")+1:])
-			if host, _ := split(a); a != "" && (a == address || host == address) {
+		for _, a := range dialsAt(s) {
+			if host, _ := split(a); a == address || host == address {
 				return s
 			}
 		}
@@ -55,6 +51,29 @@ func (c client) settingFor(address string) *config.Setting {
 }
 
 var apiPath = lazyregexp.New(`^https://[^/]+/(?:apis?/|readyz|livez|healthz|version|cacerts|v1-)`)
+
+// connection is the need to connect to an address. Its provider is known as far as a setting has the address.
+func (c client) connection(address string) *Need {
+	n := &Need{Kind: report.NeedConnection, Target: address, Setting: c.settingFor(address)}
+	host, _ := split(address)
+	if at := c.owner(c.resolve(host)); isSocket(address) {
+		n.Provider.Node = c.Node
+	} else if at != nil {
+		n.Provider.Node = at.Node
+	}
+	if s := n.Setting; s != nil && c.name == component.APIServer && s.Name == "server" {
+		n.Provider.Component = component.Extensions
+	} else if s != nil {
+		n.Provider.Component = providers[s.Name]
+	}
+	return n
+}
+
+// answers reports that the collector got an answer at an address, if only a refusal of its credentials.
+func (c client) answers(address string) bool {
+	t := c.probed(address)
+	return t != nil && !slices.ContainsFunc(t.Rungs, func(r hostfacts.Rung) bool { return !r.OK && r.Status/100 != 4 })
+}
 
 func (c client) connectionNeed(f Failure) *Need {
 	if f.Step == syserr.CRI && c.name == component.Kubelet {
@@ -67,14 +86,11 @@ func (c client) connectionNeed(f Failure) *Need {
 	if strings.Contains(f.Text, "context canceled") || strings.Contains(f.Text, "operation was canceled") { // the client gave up by itself
 		return nil
 	}
-	host, port := split(address)
-	n := &Need{Kind: report.NeedConnection, Target: address, Setting: c.settingFor(address)}
-	at := c.owner(c.resolve(host))
-	switch s := n.Setting; {
-	case s != nil && c.name == component.APIServer && s.Name == "server":
-		n.Provider.Component = component.Extensions
-	case s != nil:
-		n.Provider.Component = providers[s.Name]
+	_, port := split(address)
+	n := c.connection(address)
+	at, _ := c.provider(n)
+	switch {
+	case n.Setting != nil:
 	case isSocket(address) && c.name == component.Kubelet && criSocket.MatchString(address):
 		n.Provider.Component = component.Runtime
 	case c.name == component.Kubelet && at == c.node && c.probedBy(address) != "":
@@ -95,12 +111,6 @@ func (c client) connectionNeed(f Failure) *Need {
 		n.Provider.Component = supervisor
 	}
 	n.Redundant = !c.broken() && (c.name == component.Etcd || n.Setting != nil && strings.Contains(n.Setting.Value, ","))
-	if isSocket(address) {
-		at = c.node
-	}
-	if at != nil {
-		n.Provider.Node = at.Node
-	}
 	if c.overtaken(f, address, at, n.Provider.Component) {
 		return nil
 	}
@@ -138,14 +148,10 @@ func (c client) overtaken(f Failure, address string, at *node, provider report.C
 			return true
 		}
 	}
-	t := c.probed(address)
-	if t == nil || slices.ContainsFunc(t.Rungs, func(r hostfacts.Rung) bool { return !r.OK && r.Status/100 != 4 }) {
+	if !c.answers(address) || f.Step == syserr.TLS || c.proxyFor(address) != nil { // the probe went another way
 		return false
 	}
-	if f.Step == syserr.TLS || c.proxyFor(address) != nil { // the probe went another way
-		return false
-	}
-	return f.fatal || t.Rungs[0].At.Sub(f.Last) > max(5*time.Second, 2*f.pause)
+	return f.fatal || c.probed(address).Rungs[0].At.Sub(f.Last) > max(5*time.Second, 2*f.pause)
 }
 
 // proxyFor returns the variable that sends the client's connections to an address through a proxy, or nil.
@@ -215,7 +221,7 @@ func (c client) proxyInTheWay(n *Need) *Cause {
 		return nil
 	}
 	certain := f.Step == syserr.Proxy && (proxy != nil || strings.Contains(f.Text, "proxyconnect")) || proxy != nil && f.Dialed != "" && f.Dialed == addressOf(proxy.Value)
-	if t := c.probed(n.Target); !certain && (proxy == nil || t == nil || slices.ContainsFunc(t.Rungs, func(r hostfacts.Rung) bool { return !r.OK && r.Status/100 != 4 }) || f.Step != syserr.Answer) {
+	if !certain && (proxy == nil || !c.answers(n.Target) || f.Step != syserr.Answer) {
 		return nil
 	}
 	host, _ := split(n.Target)

@@ -1,4 +1,4 @@
-// Package need finds what each component needs and does not get, and why.
+// Package need lists what each component needs, and finds out why it does not get it.
 //
 // A failure is an error in a log or a failed measurement. It belongs to the need whose address,
 // path or object it names, whatever its wording. A look at both ends of the need then finds either
@@ -31,18 +31,36 @@ type Party struct {
 	Component report.ComponentName
 }
 
-// A Need is something that a component depends on and does not get.
+// A Need is something that a component depends on.
 type Need struct {
 	Party
 	Kind      report.NeedKind
-	Target    string          // an address, a path on the host, an image, an object or a limit
+	Target    string // an address, a path on the host, an image, an object or a limit
+	State     report.NeedState
 	Setting   *config.Setting // where it is configured; nil if only a log names it
 	Provider  Party           // zero if no component provides it
 	Redundant bool            // the component works, and has other addresses of the provider
-	Failure   Failure         // the most telling one
+	Failure   Failure         // the most telling one; zero unless it is unmet
 	Cause     *Cause          // nil if it lies with the provider, or was not found
 
 	others []Failure
+}
+
+func (n *Need) same(o *Need) bool { return o.Kind == n.Kind && o.Target == n.Target }
+
+// Lasts reports that the need has been unmet for longer than a restart of its provider takes to be noticed.
+func (n *Need) Lasts() bool {
+	const least = 30 * time.Second
+	lasts := func(f Failure) bool { return !f.First.IsZero() && n.Failure.Last.Sub(f.First) >= least }
+	return n.State == report.NeedUnmet && (lasts(n.Failure) || slices.ContainsFunc(n.others, lasts))
+}
+
+// Symptom says what the component does not get of a connection or a request.
+func (n *Need) Symptom() msg.Text {
+	if n.Kind == report.NeedRequest {
+		return msg.Sentences(msg.Sprintf("The API does not accept writes of %s.", n.requested()), errorIs(n.Failure))
+	}
+	return msg.Sentences(msg.Sprintf("Connections of %s to %s at %s keep failing.", called(n.Component), called(n.Provider.Component), n.Target), errorIs(n.Failure))
 }
 
 // A Cause is the thing to change. Several needs may share one.
@@ -59,9 +77,9 @@ type Cause struct {
 	Since      time.Time
 }
 
-// Unmet are the unmet needs of all nodes. The fact is always there.
-var Unmet = &analyze.Fact[[]*Need]{
-	Name: "need.unmet", Scope: analyze.PerCluster, Ambient: true,
+// OfCluster are the needs of all components of all nodes. The fact is always there.
+var OfCluster = &analyze.Fact[[]*Need]{
+	Name: "need.cluster", Scope: analyze.PerCluster, Ambient: true,
 	Needs: []analyze.Need{health.OnNode, config.OnNode, episode.OnNode, logs.OnNode, cri.OnNode, objects.Any,
 		host.Ladder, host.Sockets, host.Interfaces, host.Mounts, host.Processes, host.Filters, host.Denials},
 	Compute: func(c *analyze.Ctx) ([]*Need, error) {
@@ -177,8 +195,17 @@ func (c client) party() Party { return Party{c.Node, c.name} }
 
 func (c client) broken() bool { return c.status != nil && (c.status.Broken() || c.status.Restarting) }
 
-// needs attaches each failure to a need, and then looks for each need's cause.
-func (c client) needs() (out []*Need) {
+// needs are the unmet ones, and then the others of the configuration.
+func (c client) needs() []*Need {
+	out := c.unmetNeeds()
+	for _, n := range out {
+		n.State = report.NeedUnmet
+	}
+	return append(out, slices.DeleteFunc(c.configured(), func(n *Need) bool { return slices.ContainsFunc(out, n.same) })...)
+}
+
+// unmetNeeds attaches each failure to a need, and then looks for each need's cause.
+func (c client) unmetNeeds() (out []*Need) {
 	if c.health.Booting() || c.health.NotJoined {
 		return nil
 	}
@@ -188,7 +215,7 @@ func (c client) needs() (out []*Need) {
 		if n == nil {
 			continue
 		}
-		if i := slices.IndexFunc(out, func(o *Need) bool { return o.Kind == n.Kind && o.Target == n.Target }); i < 0 {
+		if i := slices.IndexFunc(out, n.same); i < 0 {
 			out = append(out, n)
 		} else if o := out[i]; f.tellsMore(o.Failure) {
 			o.Failure, o.others = f, slices.Insert(o.others, 0, o.Failure)
@@ -213,7 +240,7 @@ func (c client) needs() (out []*Need) {
 
 // attach returns the need that a failure is about; nil if the control plane can do without it.
 func (c client) attach(f Failure) *Need {
-	for _, of := range []func(Failure) *Need{c.fileNeed, c.startNeed, c.requestNeed, c.connectionNeed} {
+	for _, of := range []func(Failure) *Need{c.fileNeed, c.portNeed, c.startNeed, c.requestNeed, c.connectionNeed} {
 		if n := of(f); n != nil {
 			n.Party, n.Failure = c.party(), f
 			return n

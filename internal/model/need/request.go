@@ -26,6 +26,9 @@ var (
 	quotedPod = lazyregexp.New(`pods "([^"]+)"`)
 )
 
+// MirrorPods is the target of the kubelet's requests for the objects that show its static pods.
+const MirrorPods = "mirror pods"
+
 // mirrorPod reports an error about the object that shows a static pod in the API. The kubelet tries again only when the pod changes or is synced.
 func mirrorPod(text string) bool { return strings.Contains(text, "creating a mirror pod") }
 
@@ -38,7 +41,7 @@ func (c client) requestNeed(f Failure) *Need {
 	n := &Need{Kind: report.NeedRequest, Setting: c.settings.Last("server"), Provider: Party{Component: component.APIServer}}
 	switch {
 	case mirrorPod(f.Text):
-		n.Target = "mirror pods"
+		n.Target = MirrorPods
 	case ownLease.MatchString(f.Text):
 		n.Target = "leases"
 	case c.name == component.Kubelet && ownNode.MatchString(syserr.Unquote(f.Text)):
@@ -56,9 +59,9 @@ func (c client) requestNeed(f Failure) *Need {
 func (c client) succeeded(target string, f Failure) bool {
 	set := c.all.objects()
 	if set == nil {
-		return target == "mirror pods" && c.health.End.Sub(f.Last) > lastMoments
+		return target == MirrorPods && c.health.End.Sub(f.Last) > lastMoments
 	}
-	if target == "mirror pods" {
+	if target == MirrorPods {
 		missing := func(o client) bool {
 			name := string(o.name) + "-" + c.Name
 			m := quotedPod.FindStringSubmatch(syserr.Unquote(f.Text))
@@ -78,21 +81,31 @@ func (c client) succeeded(target string, f Failure) bool {
 // requestCause names the object that refuses a request. Certificates and RBAC have rules of their own.
 func (c client) requestCause(n *Need) *Cause {
 	f := n.Failure
-	what := map[string]msg.Text{"leases": msg.Sprintf("the Lease of %s", called(c.name)), "nodes": msg.Sprintf("the Node %s", c.Name), "mirror pods": msg.Text("the mirror pods of the control plane")}[n.Target]
 	var out *Cause
 	switch {
 	case f.Step == syserr.Admission && f.Name != "":
-		out = c.refusedBy(f, what)
+		out = c.refusedBy(f, n.requested())
 	case f.Step == syserr.Authorization:
 		out = c.deniedByWebhook(f)
 	case f.Step == syserr.Fairness:
 		out = c.throttled(f)
 	}
 	if out != nil {
-		out.Minor = n.Target == "mirror pods"
+		out.Minor = n.Target == MirrorPods
 		out.Confidence = cmp.Or(out.Confidence, report.Certain)
 	}
 	return out
+}
+
+// requested is what a sentence calls the target of a request.
+func (n *Need) requested() msg.Text {
+	switch n.Target {
+	case "leases":
+		return msg.Sprintf("the Lease of %s", called(n.Component))
+	case "nodes":
+		return msg.Sprintf("the Node %s", n.Node.Name)
+	}
+	return msg.Text("the mirror pods of the control plane")
 }
 
 // refusedBy is the policy, quota or admission webhook that an error names.

@@ -102,6 +102,7 @@ type Error struct {
 	URL    string // that was requested, without its query
 	Server string // host:port as the client was told it, or a Unix socket's path
 	Dialed string // host:port that was dialed: the server's address, or a proxy's
+	Bound  string // host:port that could not be listened on
 	Path   string // of a file
 	// Type and Name are the object that refused a request: a "webhook", "policy" or "quota", or the "user" who was refused.
 	Type, Name string
@@ -115,6 +116,7 @@ var (
 	requested = lazyregexp.New(`(?:Get|Head|Post|Put|Patch|Delete) "?(https?://(?:[^/@" ]*@)?(` + hostPort + `)[^"? ]*)`)
 	channel   = lazyregexp.New(`(?:Addr: "|etcd-endpoints://\w*/)(` + hostPort + `)`)
 	dialed    = lazyregexp.New(`(?:dial tcp[46]? |Addr: "|\d->)(\[[0-9a-fA-F:.]+\]:\d+|[\w.-]+:\d+)`)
+	bound     = lazyregexp.New(`listen tcp[46]? (\S*:\d+)`)
 	lookedUp  = lazyregexp.New(`(?:lookup|dial tcp: address) ([\w.-]+)`)
 	socket    = lazyregexp.New(`(?:dial unix |unix://)(/[^\s":]+)`)
 	operand   = lazyregexp.New(`(/[^\s":,]+)"?: (?:no such file|permission denied|is a directory|read-only file|no space left|input/output)|hostPath type check failed: (/\S+)`)
@@ -129,7 +131,7 @@ func Parse(text string) Error {
 		e.URL, e.Server = m[1], WithPort(m[2], m[1])
 	}
 	e.Server = cmp.Or(e.Server, group(socket, text), group(channel, text), e.Dialed, group(lookedUp, text))
-	e.Path = group(operand, text)
+	e.Path, e.Bound = group(operand, text), group(bound, text)
 	if e.text != nil {
 		for i, name := range e.text.FindStringSubmatch(text) {
 			if i > 0 && name != "" {
