@@ -426,10 +426,10 @@ func TestIncidentLogs(t *testing.T) {
 		dead       bool // the control plane's containers ended and do not come back
 		want       expect
 	}{
-		{"swap is back after a reboot", swap, true, expect{headline: "NOD104 cp1", chain: "C-25", finds: []string{"NOD104 high cp1", "NOD106 critical cp1 swap is enabled"}}},
+		{"swap is back after a reboot", swap, true, expect{headline: "NOD104 cp1", chain: "C-25", finds: []string{"NOD104 critical cp1", "NOD106 critical cp1 swap is enabled"}}},
 		{"the runtime was stopped", noCRI, false, expect{headline: "NOD107 cp1", chain: "C-19", finds: []string{"NOD107 critical cp1 runtime is down"}}},
-		{"no sandbox image", noPause, true, expect{headline: "NOD107 cp1", finds: []string{"NOD107 high cp1 pause:3.10 .* 15 times"}}},
-		{"two cgroup drivers", cgroupfs, true, expect{headline: "NOD105 cp1", chain: "C-25", finds: []string{"NOD105 high cp1 runtime uses the systemd cgroup driver, but the kubelet uses cgroupfs"}}},
+		{"no sandbox image", noPause, true, expect{headline: "NOD107 cp1", finds: []string{"NOD107 critical cp1 pause:3.10 .* 15 times"}}},
+		{"two cgroup drivers", cgroupfs, true, expect{headline: "NOD105 cp1", chain: "C-25", finds: []string{"NOD105 critical cp1 runtime uses the systemd cgroup driver, but the kubelet uses cgroupfs"}}},
 		{"the host has another name", renamed, false, expect{headline: "NOD112 cp1", chain: "C-11", finds: []string{"NOD112 high cp1 registers as ip-10-0-0-11"}}},
 		{"etcd is killed for memory", oom, false, expect{headline: "NOD108 cp1", chain: "C-18", finds: []string{"NOD108 high cp1 etcd was OOM-killed"}}},
 		{"a tenant is killed for memory", tenant, false, expect{}},

@@ -27,9 +27,9 @@ func TestCauseOfANeedIsTheHeadline(t *testing.T) {
 			t.Errorf("%s: %+v", input, root)
 			continue
 		}
-		needs, _ := report.Fact[[]report.Need](r, report.FactNeeds)
+		needs := r.UnmetNeeds()
 		if !slices.ContainsFunc(needs, func(n report.Need) bool {
-			return n.Findings != nil && n.Findings[0] == root.ID && n.Setting != nil && n.Setting.Path == want.setting
+			return n.Cause == root.ID && n.Setting != nil && n.Setting.Path == want.setting
 		}) {
 			t.Errorf("%s: no need is set in %s: %+v", input, want.setting, needs)
 		}
@@ -44,9 +44,9 @@ func TestCauseOfANeedIsTheHeadline(t *testing.T) {
 // A client whose server is down has an unmet need without a cause of its own.
 func TestNeedsLeadToTheProvider(t *testing.T) {
 	r := evaluateInput(t, testenv.Shared(t, "faults/etcd-volume-read-only.tar.zst"))
-	needs, _ := report.Fact[[]report.Need](r, report.FactNeeds)
+	needs := r.UnmetNeeds()
 	i := slices.IndexFunc(needs, func(n report.Need) bool { return n.Component == component.APIServer })
-	if i < 0 || needs[i].Provider != component.Etcd || needs[i].Findings != nil || needs[i].Target != "127.0.0.1:2379" {
+	if i < 0 || needs[i].Provider != component.Etcd || needs[i].Cause != "" || needs[i].Target != "127.0.0.1:2379" {
 		t.Errorf("needs: %+v", needs)
 	}
 }

@@ -67,7 +67,10 @@ func TestReportsOfSignaturesAreWhole(t *testing.T) {
 					t.Errorf("%s names the signature %q, which does not exist", s.Name, name)
 				}
 			}
-			if rule := Find(r.Rule); rule == nil || rule.Fallback == nil || !slices.Contains(rule.Severities, r.Severity) {
+			if r.Set == "exit" && r.Says != "" && s.Reason != "" { // only the words for a run that ends with it
+				continue
+			}
+			if rule := Find(r.Rule); rule == nil || rule.Fallback == nil && r.Set == "" || !slices.Contains(rule.Severities, r.Severity) {
 				t.Errorf("%s: no rule %s has a Fallback and the severity %q", s.Name, r.Rule, r.Severity)
 			}
 			if r.Says == "" || r.Subject == "" && !r.Named || r.Reason != "" && !reason.Known(r.Reason) {

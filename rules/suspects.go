@@ -17,7 +17,7 @@ func nameSuspects(e *analyze.Engine, r *report.Report) {
 		f := &r.Findings[i]
 		class := reason.ClassOf(f.Reason)
 		if f.Node == "" || f.ObservedAt == nil || f.EndedAt != nil || f.Kind == report.Risk || !f.Severity.AtLeast(report.High) || f.Args != (report.Args{Member: f.Args.Member}) ||
-			class != reason.Unclassified && class != reason.Container || slices.ContainsFunc(needs, func(n report.Need) bool { return n.Node == f.Node && n.Component == f.Component }) {
+			class != reason.Unclassified && class != reason.Container || slices.ContainsFunc(needs, func(n report.Need) bool { return n.Node == f.Node && n.Component == f.Component && n.Evidence != nil }) {
 			continue
 		}
 		if text, seen, ok := blame.LastChange(e.Ctx(e.Set().Node(f.Node)), f.Component, *f.ObservedAt); ok {

@@ -122,7 +122,7 @@ func (r *Run) named(fatalLine scan.Line, fatal bool) *LastWords {
 		case h.Stat.Sig.Effect == signature.Fatal:
 			return !r.final(h.Line, h.Time)
 		}
-		return h.Line < r.Last.Number-1 || !r.Exited && (r.Ready || r.Program == 0)
+		return h.Line < r.Last.Number-1 || !h.Time.IsZero() && r.Last.Time.Sub(h.Time) > time.Minute || !r.Exited && (r.Ready || r.Program == 0)
 	})
 	// What stands in the line of a fatal text is part of it.
 	for _, h := range r.hits(withEffect(signature.Fatal)) {

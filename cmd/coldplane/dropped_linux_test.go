@@ -118,7 +118,7 @@ func TestMisreadInputs(t *testing.T) {
 	unpack(t, testenv.Shared(t, "misread/inputs.tar.zst"), dir)
 	for input, want := range map[string]struct{ begins, has, lacks string }{
 		"export-beside-log/with-log":           {"HIGH", "kube-scheduler is in CrashLoopBackOff", "Not read"},
-		"long-preamble/node":                   {"HIGH", "bootstrap certificate expired", "kubelet.log ("},
+		"long-preamble/node":                   {"CRITICAL", "client certificate has expired", "kubelet.log ("},
 		"minikube-slow-disk/minikube-logs.txt": {"HIGH", "QRM106", "Not read"},
 		"audit-exports/old-timestamp.log":      {"UNKNOWN", "lines of the audit log", "No problems"},
 		"talos-objects/support":                {"HIGH", "cp1: kube-scheduler", "damaged"},

@@ -51,7 +51,7 @@ func TestFirstWord(t *testing.T) {
 		{[]string{shared("faults/harmless-three-rolling-restart")}, "OK", "", exitOK},
 		{[]string{shared("threads/e21-talos-ntp-blocked")}, "HIGH", "waiting for time sync", 1},
 		{[]string{shared("threads/e23-k0s-wal-cut-by-full-disk")}, "CRITICAL", "[DIR105", 1},
-		{[]string{filepath.Join(plans, "k3s-stopped"), "--as-of", "2026-12-26T09:35:00Z"}, "HIGH", "k3s.service is enabled but stopped", 1},
+		{[]string{filepath.Join(plans, "k3s-stopped"), "--as-of", "2026-12-26T09:35:00Z"}, "CRITICAL", "k3s.service is enabled but stopped", 1},
 	} {
 		code, out, _ := coldplane(t, append([]string{"analyze"}, c.args...)...)
 		headline, _, _ := strings.Cut(strings.Join(strings.Fields(out), " "), "Control plane:")

@@ -129,7 +129,7 @@ func cause(r *report.Report, g *graph, cands []candidate, plan func()) {
 		best.f.Kind == report.Risk && t != outage && v.Incident == report.IncidentEnded {
 		v.State = report.StateUndetermined // it is not what made the incident
 	}
-	if v.State == report.StateCause && best.tier() == outage && best.f.Confidence != report.Possible {
+	if v.State == report.StateCause && best.tier() == outage && best.f.Confidence != report.Possible && v.Control != report.PlaneUp {
 		best.f.Severity = worstBroken(r, best)
 	}
 	locate(r, g, best)

@@ -20,7 +20,7 @@ func failingInLogs(p *analyze.Pass, set function.Set) bool {
 	reported := map[string]bool{}
 	for _, n := range needs {
 		name := functionOf(n)
-		if name == "" || n.Cause != nil || !n.Lasts() || reported[name] || set.Of(name).State != report.FunctionUnknown || set.Of(name).Waiting {
+		if name == "" || n.Cause != nil || !n.Persists() || reported[name] || set.Of(name).State != report.FunctionUnknown || set.Of(name).Waiting {
 			continue
 		}
 		reported[name] = true

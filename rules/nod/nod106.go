@@ -43,6 +43,7 @@ func kubeletDown(p *analyze.Pass) error {
 	var fix []report.Step
 	var why report.Reason
 	var args report.Args
+	var since time.Time
 	looked, down, what := false, false, msg.Text("")
 	node, _ := health.OnNode.In(p)
 	if node.NotJoined {
@@ -70,16 +71,9 @@ func kubeletDown(p *analyze.Pass) error {
 	n, err := logs.OnNode.Try(p, p.Node())
 	if err == nil && n.Heard(p, signature.Kubelet) {
 		looked = true
-		if e := lastWords(n, time.Duration(p.Param("recent"))*time.Minute); e != nil {
-			down, what = true, msg.Sentences(e.cause, what)
-			args = report.Args{Path: lostConfig(p.Node(), e)}
-			if fix = e.fix; reason.ClassOf(e.reason) == reason.Credential { // a certificate can explain that, and no other exit
-				why = e.reason
-			}
-			ev = append(ev, analyze.Context(e.stream.Ref(e.line, e.offset), e.excerpt))
-			if u, ok := n.Last(signature.Systemd, "unit-process-exited", "unit-restarted"); ok && strings.HasPrefix(u.Value("unit"), "kubelet") {
-				ev = append(ev, analyze.Context(u.Ref(), u.Excerpt()))
-			}
+		if exit, ok := kubeletExit(p, n); ok {
+			down, what, fix, why, args, since = true, msg.Sentences(exit.Text, what), exit.Fix, exit.Reason, exit.Args, exit.ObservedAt
+			ev = append(ev, analyze.Context(exit.Evidence[0].Ref, exit.Evidence[0].Excerpt))
 		}
 	}
 	if !looked {
@@ -95,7 +89,7 @@ func kubeletDown(p *analyze.Pass) error {
 		sev = report.Critical
 		what = msg.Sentences(what, msg.Sprintf("%s is down and cannot restart without the kubelet.", dead))
 	}
-	p.Report(analyze.Finding{Subject: "kubelet", Severity: sev, Kind: kind, Text: what, Evidence: ev, Fix: fix, Reason: why, Reported: why != "", Args: args})
+	p.Report(analyze.Finding{Subject: "kubelet", Severity: sev, Kind: kind, Text: what, Evidence: ev, Fix: fix, Reason: why, Reported: why != "", Args: args, ObservedAt: since})
 	return nil
 }
 

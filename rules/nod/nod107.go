@@ -17,6 +17,7 @@ import (
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/health"
+	"coldplane/internal/model/need"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/msg"
@@ -56,7 +57,9 @@ func runtimeDown(p *analyze.Pass) error {
 	n, lerr := logs.OnNode.Try(p, p.Node())
 	if lerr == nil && n.Heard(p, signature.Kubelet|signature.Containerd|signature.Kubeadm) {
 		looked = true
-		runtimeWords(p, n, s)
+		if err := runtimeWords(p, n, s); err != nil {
+			return err
+		}
 	}
 	v, err := cri.OnNode.Try(p, p.Node())
 	if err == nil && v.Images != nil {
@@ -76,9 +79,9 @@ func runtimeDown(p *analyze.Pass) error {
 }
 
 // runtimeWords judges what kubelet and runtime said last.
-func runtimeWords(p *analyze.Pass, n *logs.Node, s *health.Status) {
+func runtimeWords(p *analyze.Pass, n *logs.Node, s *health.Status) error {
 	if s.Paused != 0 || s.Service != nil && s.Service.Stopped() && s.Service.Result != "" {
-		return // its state says more
+		return nil // its state says more
 	}
 	// What was said before the runtime that runs had started is about the one before it.
 	outlived := func(t time.Time) bool {
@@ -95,61 +98,31 @@ func runtimeWords(p *analyze.Pass, n *logs.Node, s *health.Status) {
 		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Text: msg.Sentences(msg.Text("The container runtime does not start."), errorIs(f.Message), when(f.Time)),
 			Evidence: []analyze.Evidence{analyze.See(f.Stream.Ref(f.Number, f.Offset), f.Excerpt)}, ObservedAt: f.Time,
 			Fix: []report.Step{{Text: "Fix the cause of the error, then restart the service that starts the container runtime. Running containers are not affected."}}})
-		return
-	}
-	if at, ok := n.Last(signature.Containerd, "containerd-failed", "containerd-config-unsupported"); ok && fresh(at) && !worksSince(n, at) {
-		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Text: msg.Sentences(msg.Text("The container runtime does not start."), errorIs(at.Value("error")), when(at.Time)),
-			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
-		return
+		return nil
 	}
 	if runs := n.Runs(signature.Containerd); len(runs) > 0 {
 		if r := runs[len(runs)-1]; r.Result != "" && r.Failed() && r.Last.Number > 0 && !outlived(r.To) && !worksSince(n, logs.At{Hit: scan.Hit{Time: r.To}}) {
 			p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, ObservedAt: r.To, BeganEarlier: len(runs) > 1,
 				Text:     msg.Sprintf(`%s has failed (%s). Its last log line is "%s".`, r.Unit, r.Result, r.Last.Text()),
 				Evidence: []analyze.Evidence{analyze.See(r.Stream.Ref(r.Last.Number, r.Last.Offset), r.Last.Excerpt)}})
-			return
+			return nil
 		}
 	}
-	if at, ok := n.Last(signature.Kubelet, "docker-unreachable"); ok && fresh(at) && !worksSince(n, at) {
-		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Text: msg.Sentences(msg.Text("Docker is not running. The kubelet cannot connect to the Docker daemon."), when(at.Time)),
-			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at),
-			Fix: []report.Step{
-				look.Host("Find out what stopped Docker, then start it. The kubelet recreates the missing containers.", "journalctl -u docker -n 50 --no-pager"),
-				{Text: "Exclude Docker and containerd from unattended upgrades. An upgrade of containerd stops Docker and may not start it again."},
-			}})
-		return
+	over := func(_ *analyze.Pass, _ *bundle.Node, last time.Time) bool {
+		streams := n.Of(signature.Kubelet | signature.Containerd)
+		return outlived(last) || len(streams) > 0 && !last.IsZero() && n.EndLike(streams[0]).Sub(last) > time.Duration(p.Param("recent"))*time.Minute
 	}
-	if at, ok := n.Last(signature.Kubelet|signature.Kubeadm|signature.Events, "cri-validation-failed"); ok && fresh(at) && !worksSince(n, at) {
-		f := analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Text: msg.Sentences(msg.Text("The kubelet cannot connect to the container runtime."), when(at.Time)),
-			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)}
-		if strings.Contains(at.Excerpt(), "unknown service runtime.v1") {
-			withoutCRI(p, n, &f)
-		} else if at := at.Excerpt(); strings.Contains(at, "dockershim") || strings.Contains(at, "missing address") {
-			f.Text = "The kubelet is configured for dockershim, which was removed in Kubernetes 1.24."
-			f.Fix = []report.Step{
-				look.Host("Find the socket of the installed runtime: containerd with its CRI plugin, or Docker through cri-dockerd.", "ls -l /run/containerd/containerd.sock /run/cri-dockerd.sock"),
-				{Text: "Set the kubelet's --container-runtime-endpoint to that socket, then restart the kubelet. Pods that ran under Docker are recreated, and etcd keeps its data."},
-				look.Kubeadm("Change the flag in kubeadm-flags.env. Update the Node's annotation kubeadm.alpha.kubernetes.io/cri-socket too, or the next upgrade uses the old socket.", "cat /var/lib/kubelet/kubeadm-flags.env"),
-			}
+	whole := func(p *analyze.Pass, node *bundle.Node, last time.Time) bool {
+		return !n.Excerpt(signature.Kubelet) || over(p, node, last)
+	}
+	if c, err := host.Containerd.Try(p, p.Node()); err == nil && c.NoCRI != nil {
+		if at, ok := n.Last(0, "cri-validation-failed"); ok && fresh(at) && !worksSince(n, at) && syserr.Parse(at.Excerpt()).Step == syserr.CRI {
+			p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Text: need.CRIDisabled, Fix: need.EnableCRI(c.NoCRI.Ref.Origin), ObservedAt: n.Since(at),
+				Evidence: []analyze.Evidence{*c.NoCRI, analyze.Context(at.Ref(), at.Excerpt())}})
+			return nil
 		}
-		p.Report(f)
-		return
 	}
-	if at, ok := n.Last(0, "preflight-cri"); ok && fresh(at) && !worksSince(n, at) {
-		p.Report(analyze.Finding{Subject: "runtime", Severity: report.High, Confidence: report.Probable, Text: msg.Sentences(msg.Text("kubeadm's preflight check of the container runtime fails."), said.QuoteMessage(at, "")),
-			Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time})
-		return
-	}
-	if at, ok := n.Last(signature.Kubelet, "runtime-down"); ok && fresh(at) && !worksSince(n, at) {
-		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Text: msg.Sentences(msg.Text("The kubelet reports that the container runtime is down."), when(at.Time)),
-			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
-		return
-	}
-	if at, ok := n.Last(signature.Kubelet, "pleg-unhealthy", "pleg-inactive"); ok && fresh(at) {
-		p.Report(analyze.Finding{Subject: "runtime", Severity: report.High, Confidence: report.Probable, Text: msg.Sentences(msg.Text("The container runtime is too slow to list its containers (PLEG is not healthy)."), when(at.Time)),
-			Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
-		return
-	}
+	err := said.Set("words", said.Condition{Name: "outlived", Over: over}, said.Condition{Name: "whole-log", Over: whole}).Run(p)
 	if hits := n.Hits(0, "sandbox-image-failed"); len(hits) >= 2 && fresh(hits[len(hits)-1]) {
 		at := hits[len(hits)-1]
 		p.Report(analyze.Finding{Subject: "sandbox image", Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
@@ -159,17 +132,7 @@ func runtimeWords(p *analyze.Pass, n *logs.Node, s *health.Status) {
 				checkRegistry,
 				{Text: "If the registry is not reachable, set the runtime's sandbox image (sandbox_image in containerd) to one that the node has or can pull. Then restart the runtime."},
 			}})
-		return
-	}
-	if at, ok := n.Last(signature.Kubelet, "network-not-ready-condition", "network-not-ready"); ok && fresh(at) && n.Excerpt(signature.Kubelet) {
-		p.Report(analyze.Finding{Subject: "network plugin", Severity: report.Medium, Confidence: report.Probable, ObservedAt: n.Since(at),
-			Text:     msg.Sentences(msg.Text("The pod network (CNI) is not ready. The Node stays NotReady, and only hostNetwork pods run."), said.QuoteMessage(at, "")),
-			Evidence: []analyze.Evidence{at.See()},
-			Fix: []report.Step{
-				look.Anywhere("Find out why the network plugin's pod does not run on this node. A new cluster has no plugin until you install one. Restarting the kubelet or the runtime does not help.", "kubectl get daemonsets -A"),
-				look.Kubeadm("Check that the plugin has installed its configuration and binaries on the node.", "ls -l /etc/cni/net.d /opt/cni/bin"),
-			}})
-		return
+		return err
 	}
 	// Failures to start count only for the control plane's own pods: others
 	// wait for CNI or a registry without harm to it.
@@ -189,38 +152,9 @@ func runtimeWords(p *analyze.Pass, n *logs.Node, s *health.Status) {
 		why := syserr.Gist(cmp.Or(last.Value("error"), last.Value("err")))
 		text := msg.Sentences(msg.Text("The container runtime fails to start control-plane containers."), errorIs(why), often(hits))
 		p.Report(analyze.Finding{Subject: "control-plane containers", Severity: report.High, Confidence: report.Probable,
-			Text: text, Evidence: seeAll(hits, 3), ObservedAt: hits[0].Time, Fix: cure(why)})
+			Text: text, Evidence: seeAll(hits, 3), ObservedAt: hits[0].Time, Fix: need.StartAdvice(why)})
 	}
-}
-
-// withoutCRI tells of a runtime that runs and answers, but not as a kubelet asks:
-// its CRI plugin is switched off, as Docker's packages of containerd do, did not
-// load, or is older than CRI v1.
-func withoutCRI(p *analyze.Pass, n *logs.Node, f *analyze.Finding) {
-	f.Text = "The container runtime does not serve the CRI v1 API, which the kubelet requires."
-	if c, err := host.Containerd.Try(p, p.Node()); err == nil && c.NoCRI != nil {
-		f.Text = msg.Sentences(f.Text, msg.Text("Its configuration disables the CRI plugin."))
-		f.Evidence = append([]analyze.Evidence{*c.NoCRI}, analyze.Context(f.Evidence[0].Ref, f.Evidence[0].Excerpt))
-		f.Fix = []report.Step{look.Do(msg.Sprintf("Remove cri from disabled_plugins in %s.", c.NoCRI.Ref.Origin)), restartRuntime}
-		return
-	}
-	for _, at := range slices.Backward(n.Hits(signature.Containerd, "plugin-load-failed")) {
-		if id := at.Value("id"); strings.Contains(id, ".cri") {
-			f.Text = msg.Sentences(f.Text, msg.Text("Its CRI plugin failed to load."), errorIs(at.Value("error")))
-			f.Evidence = append([]analyze.Evidence{at.See()}, analyze.Context(f.Evidence[0].Ref, f.Evidence[0].Excerpt))
-			f.Fix = []report.Step{
-				{Text: "Back up containerd's config.toml, then correct the setting that the error names."},
-				look.Kubeadm("Compare the file with the defaults of this containerd version.", "containerd config default | diff - /etc/containerd/config.toml"),
-				restartRuntime,
-			}
-			return
-		}
-	}
-	f.Fix = []report.Step{
-		look.Logs("Check whether the CRI plugin is disabled, failed to load or is too old. Kubernetes 1.26 and later need containerd 1.6 or CRI-O 1.26.", component.Runtime),
-		{Text: "Remove cri from disabled_plugins, fix the plugin's error, or upgrade the runtime."},
-		restartRuntime,
-	}
+	return err
 }
 
 // worksSince reports whether the kubelet took up its work after a complaint
@@ -317,8 +251,7 @@ func images(p *analyze.Pass, v *cri.View, n *logs.Node) {
 }
 
 var (
-	restartRuntime = report.Step{Text: "Restart the container runtime. Running containers are not affected."}
-	checkRegistry  = look.Logs("Check the image name and that the node reaches the registry: DNS, the runtime's proxy settings, firewall and credentials.", component.Runtime)
+	checkRegistry = look.Logs("Check the image name and that the node reaches the registry: DNS, the runtime's proxy settings, firewall and credentials.", component.Runtime)
 	// bringImage is how an image gets onto a node without its registry.
 	bringImage = []report.Step{
 		checkRegistry,

@@ -93,3 +93,14 @@ func (r signed) line(conditions []Condition) (Line, error) {
 	}
 	return l, nil
 }
+
+// Of returns the report that a set of a rule holds for a signature, for a rule that has found the line itself.
+func Of(rule, set string, s *signature.Signature) (l Line, ok bool) {
+	for _, r := range reports()[rule] {
+		if r.Set == set && s != nil && slices.ContainsFunc(append([]string{r.signature}, r.Also...), s.Is) {
+			l, err := r.line(nil)
+			return l, err == nil
+		}
+	}
+	return l, false
+}

@@ -131,7 +131,7 @@ func (x *Line) Look(p *analyze.Pass, n *bundle.Node, l *logs.Node) {
 		says = msg.Sentences(says, msg.Sprintf("The peer is %s.", peer))
 	}
 	if files := last.Value("files"); files != "" {
-		says = msg.Sentences(says, msg.Sprintf("This is about %s.", files))
+		says = msg.Sentences(says, msg.Sprintf("The error names %s.", files))
 	}
 	if len(hits) == 1 {
 		times = ""

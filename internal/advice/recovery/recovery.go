@@ -50,7 +50,7 @@ var planners = []planner{
 	{"fix-file", nil, fixFile},
 	{"remove-duplicate", []report.Reason{reason.DuplicateManifest}, removeDuplicate},
 	{"write-manifest", []report.Reason{reason.ManifestInvalid}, writeManifests},
-	{"kubelet-config", []report.Reason{reason.KubeletDown}, kubeletConfiguration},
+	{"kubelet-config", []report.Reason{reason.KubeletDown, reason.FileUnreadable}, kubeletConfiguration},
 	{"start-service", []report.Reason{reason.KubeletDown, reason.RuntimeDown, reason.Stopped}, startStopped},
 	{"restart", []report.Reason{reason.StaleCredential, reason.StaleAfterRestore}, restartStale},
 	{"renew-certificates", expiry, renewCertificates},

@@ -218,16 +218,21 @@ func (l *loader) kubeadmConfig() *baseline {
 
 // kubeadmDefaults is what kubeadm writes when it is told nothing.
 func (l *loader) kubeadmDefaults() *baseline {
+	b := l.differing(defaultPod(l.pod, l.program, render.Host{BindPort: 6443}), bundle.Ref{}, custom)
+	if b != nil {
+		b.foreign = true
+	}
+	return b
+}
+
+// defaultPod is the pod that the kubeadm of a manifest's release writes without any configuration.
+func defaultPod(pod *staticpod.Pod, program string, h render.Host) *corev1.Pod {
 	minor := releases.NewestMinor()
-	if v, ok := releases.Parse(l.pod.ImageTag()); ok && v.Major == 1 && render.Known(v.Minor) {
+	if v, ok := releases.Parse(pod.ImageTag()); ok && v.Major == 1 && render.Known(v.Minor) {
 		minor = v.Minor
 	}
 	cfg := &kubeadm.ClusterConfiguration{CertificatesDir: "/etc/kubernetes/pki", ClusterName: "kubernetes"}
 	cfg.Networking.DNSDomain, cfg.Networking.ServiceSubnet = "cluster.local", "10.96.0.0/12"
 	cfg.Etcd.Local = &kubeadm.LocalEtcd{DataDir: "/var/lib/etcd"}
-	b := l.differing(render.Pods(minor, "", cfg, render.Host{BindPort: 6443})[l.program], bundle.Ref{}, custom)
-	if b != nil {
-		b.foreign = true
-	}
-	return b
+	return render.Pods(minor, "", cfg, h)[program]
 }

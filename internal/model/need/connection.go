@@ -225,7 +225,7 @@ func (c client) proxyInTheWay(n *Need) *Cause {
 		return nil
 	}
 	host, _ := split(n.Target)
-	through := msg.Text("in HTTPS_PROXY")
+	through := msg.Text("that HTTPS_PROXY names")
 	if m := proxyName.FindStringSubmatch(f.Text); m != nil {
 		through = msg.Plain(m[1])
 	}

@@ -8,6 +8,7 @@ package need
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"coldplane/analyze"
@@ -48,8 +49,8 @@ type Need struct {
 
 func (n *Need) same(o *Need) bool { return o.Kind == n.Kind && o.Target == n.Target }
 
-// Lasts reports that the need has been unmet for longer than a restart of its provider takes to be noticed.
-func (n *Need) Lasts() bool {
+// Persists reports that the need has been unmet for longer than a restart of its provider takes to be noticed.
+func (n *Need) Persists() bool {
 	const least = 30 * time.Second
 	lasts := func(f Failure) bool { return !f.First.IsZero() && n.Failure.Last.Sub(f.First) >= least }
 	return n.State == report.NeedUnmet && (lasts(n.Failure) || slices.ContainsFunc(n.others, lasts))
@@ -267,6 +268,9 @@ func see(s *config.Setting) analyze.Evidence { return analyze.Evidence{Ref: s.Re
 func setIn(s *config.Setting) msg.Text {
 	if s == nil {
 		return ""
+	}
+	if strings.HasSuffix(s.Name, "Probe") {
+		return msg.Sprintf("The probe is in %s.", s.Place())
 	}
 	return msg.Sprintf("%s is set in %s.", s.Key(), s.Place())
 }

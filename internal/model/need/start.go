@@ -2,6 +2,7 @@ package need
 
 import (
 	"cmp"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -148,6 +149,14 @@ func (c client) startCause(n *Need) *Cause {
 	return out
 }
 
+// CRIDisabled says that containerd is configured as Docker's packages leave it.
+const CRIDisabled = msg.Text("The container runtime's configuration disables the CRI plugin, which the kubelet requires.")
+
+// EnableCRI is the fix for CRIDisabled.
+func EnableCRI(file string) []report.Step {
+	return []report.Step{look.Do(msg.Sprintf("Remove cri from disabled_plugins in %s.", file)), restartRuntime}
+}
+
 // withoutCRI is a runtime that answers at its socket, but not as the kubelet asks.
 func (c client) withoutCRI(n *Need) *Cause {
 	if n.Failure.Step != syserr.CRI {
@@ -156,8 +165,7 @@ func (c client) withoutCRI(n *Need) *Cause {
 	runtime := c.as(component.Runtime)
 	var out *Cause
 	if s := runtime.settings.Last("disabled_plugins"); s != nil && strings.Contains(s.Value, `cri"`) {
-		out = runtime.cause(&Need{Setting: s}, reason.RuntimeDown, msg.Sentences(msg.Text("The container runtime's configuration disables the CRI plugin, which the kubelet requires."), setIn(s)),
-			look.Do(msg.Sprintf("Remove cri from disabled_plugins in %s.", s.Ref.Origin)), restartRuntime)
+		out = runtime.cause(&Need{Setting: s}, reason.RuntimeDown, msg.Sentences(CRIDisabled, setIn(s)), EnableCRI(s.Ref.Origin)...)
 	} else if run, _ := runtime.runs(); run != nil {
 		for _, t := range run.Errors {
 			if !strings.Contains(t.Last.Excerpt, ".cri") && !strings.Contains(t.Last.Text(), "CRI") {
@@ -176,4 +184,19 @@ func (c client) withoutCRI(n *Need) *Cause {
 		out.Subject = "runtime"
 	}
 	return out
+}
+
+// StartAdvice is what to do about the error with which the runtime does not start a pod.
+func StartAdvice(text string) []report.Step {
+	read := look.Logs(msg.Text("Read the runtime's error and fix its cause. The kubelet then starts the pods by itself."), component.Runtime)
+	switch e := syserr.Parse(text); {
+	case e.Reason == reason.NameReserved:
+		return []report.Step{look.Do(msg.Text("Remove the dead container or sandbox that still holds the name. Its ID is at the end of the error. Static pods keep their data on the host.")), read}
+	case e.Reason == reason.AppArmorUnusable:
+		return []report.Step{look.Host(msg.Text("Install the AppArmor tools, or disable AppArmor in the runtime's configuration. Then restart the runtime."), "command -v apparmor_parser; aa-status"), read}
+	case path.Base(e.Path) == "resolv.conf":
+		return []report.Step{look.Host(msg.Text("Set resolvConf in the kubelet's configuration to a file that exists, then restart the kubelet. Check whether systemd-resolved is off."),
+			"ls -lL /etc/resolv.conf /run/systemd/resolve/resolv.conf"), read}
+	}
+	return []report.Step{read}
 }

@@ -119,7 +119,7 @@ var (
 	bound     = lazyregexp.New(`listen tcp[46]? (\S*:\d+)`)
 	lookedUp  = lazyregexp.New(`(?:lookup|dial tcp: address) ([\w.-]+)`)
 	socket    = lazyregexp.New(`(?:dial unix |unix://)(/[^\s":]+)`)
-	operand   = lazyregexp.New(`(/[^\s":,]+)"?: (?:no such file|permission denied|is a directory|read-only file|no space left|input/output)|hostPath type check failed: (/\S+)`)
+	operand   = lazyregexp.New(`(/[^\s":,]+)"?: (?:no such file|permission denied|is a directory|read-only file|no space left|input/output)|hostPath type check failed: (/\S+)|file "(/[^"]+)" was empty`)
 	relayed   = lazyregexp.New(`an error on the server \("[^"]|Internal error occurred`)
 )
 

@@ -29,11 +29,13 @@ var table = []Kind{
 	is(Admission, reason.RequestDenied, `admission webhook "(?P<webhook>[^"]+)" denied the request|ValidatingAdmissionPolicy '(?P<policy>[^']+)'.* denied request|`+
 		`(?:exceeded quota|failed quota|status unknown for quota): (?P<quota>[\w.-]+)`),
 	is(Fairness, reason.Throttled, `(?:received|has) too many requests|Too many requests, please try again`),
+	is(Sandbox, reason.NameReserved, `failed to reserve (?:sandbox|container) name|is already in use by|name is reserved|is reserved for|sandbox.* already exists`),
+	is(Container, reason.AppArmorUnusable, `apparmor_parser|apparmor failed|apparmor profile`),
 	is(CRI, reason.RuntimeDown, `unknown service runtime\.v1`),
 
 	is(Listen, reason.ConnectionRefused, `dial unix .*: connect: `),
 	is(Permission, reason.FileUnreadable, `: permission denied`),
-	is(Exists, reason.FileUnreadable, `no such file or directory|is a directory|executable file not found|hostPath type check failed`),
+	is(Exists, reason.FileUnreadable, `no such file or directory|is a directory|executable file not found|file "/[^"]+" was empty|hostPath type check failed`),
 	is(Content, reason.FileUnreadable, `could not load|unable to load client CA`),
 	is(Flags, reason.InvalidFlagValue, `(?:for "|specified |^|[ :"])--[a-z][a-z0-9-]{3,}"?(?: flag|.* (?:must|is too|is not|cannot|should|invalid))`),
 	is(Authorization, reason.Forbidden, `is forbidden: User "?(?P<user>[^" ]*)`),

@@ -283,6 +283,17 @@
   source: systemd/systemd src/core/unit.c
   rules: [NOD106, NOD107]
 
+- name: unit-deactivated
+  texts: ['.service: Deactivated successfully', '.service: Succeeded.']
+  by: [systemd]
+  in: text
+  means: A unit ended without an error
+  effect: exit
+  pattern: '(?P<unit>\S+\.service): (?:Deactivated|Succeeded)'
+  sample: 'kubelet.service: Deactivated successfully.'
+  versions: known form
+  source: systemd/systemd src/core/unit.c
+
 - name: unit-stopped
   id: X18
   texts:

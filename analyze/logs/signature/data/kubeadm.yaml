@@ -554,6 +554,15 @@
   versions: '1.11 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
   rules: [NOD107]
+  reports:
+    - rule: NOD107
+      rank: 6
+      set: words
+      until: [pod-added, pod-updated]
+      unless: outlived
+      subject: runtime
+      severity: high
+      says: kubeadm's preflight check of the container runtime fails.
 
 - name: preflight-resources
   id: Q35

@@ -214,6 +214,10 @@
       subject: kubelet client certificate
       severity: critical
       says: The kubelet exited because its client certificate has expired.
+    - rule: NOD106
+      set: exit
+      also: [bootstrap-cert-expired]
+      says: The kubelet exits because its client certificate has expired.
 
 - name: client-cert-expired-offline
   id: K13
@@ -266,12 +270,17 @@
   in: text
   own: true
   means: Swap is enabled but not allowed
+  reason: SwapEnabled
   effect: transient
   timeline: entry
   sample: "\t[ERROR Swap]: running with swap on is not supported. Please disable swap"
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/cm/container_manager_linux.go
   rules: [NOD104]
+  reports:
+    - rule: NOD106
+      set: exit
+      says: The kubelet exits because swap is enabled.
 
 - name: cgroup-v1-refused
   id: K17
@@ -280,6 +289,7 @@
   in: text
   own: true
   means: cgroup v1 is not accepted
+  reason: VersionMismatch
   timeline: entry
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/apis/config/validation/validation_linux.go
@@ -295,6 +305,9 @@
       fix:
         - text: "To bring the node back now, set failCgroupV1: false in the kubelet's configuration and restart the kubelet. A later release removes this option."
         - text: Then boot the host with cgroup v2 (systemd.unified_cgroup_hierarchy=1, or a newer distribution), one node at a time.
+    - rule: NOD106
+      set: exit
+      says: The kubelet exits because the host uses cgroup v1.
 
 - name: kubelet-config-unreadable
   id: K18
@@ -306,12 +319,26 @@
   in: text
   own: true
   means: kubelet configuration could not be read
+  reason: InvalidConfigFile
+  effect: fatal
   timeline: entry
   pattern: '.*(?:error:?|err:) (?P<err>.+)'
   sample: 'E0531 23:59:22.504393   18203 run.go:74] "command failed" err="failed to load kubelet config file, path: /var/lib/kubelet/config.yaml, error: failed to load Kubelet config file /var/lib/kubelet/config.yaml, error: strict decoding error: unknown field \"cgroupDriverr\""'
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubelet/app/server.go
   rules: [NOD106]
+  reports:
+    - rule: NOD106
+      set: exit
+      also: [kubelet-config-invalid]
+      says: The kubelet exits because its configuration file is missing or not valid.
+      fix:
+        - text: Correct the reported error in the kubelet's configuration file. If the file is lost, restore it or copy it from another node. Then start the kubelet.
+          look: logs
+          at: kubelet
+        - text: Check whether this machine has joined a cluster. Before kubeadm init or kubeadm join, the file is missing and nothing is broken.
+          look: kubeadm
+          at: ls -l /var/lib/kubelet/config.yaml /etc/kubernetes/kubelet.conf
 
 - name: kubelet-config-invalid
   id: K19
@@ -320,7 +347,10 @@
   in: text
   own: true
   means: kubelet configuration is not valid
+  reason: InvalidConfigFile
+  effect: fatal
   pattern: 'failed to validate kubelet configuration, error: (?P<err>.+?)(?:, path: |$)'
+  sample: 'E0531 23:59:21.000000     700 run.go:72] "command failed" err="failed to validate kubelet configuration, error: invalid configuration: maxPods (--max-pods) -1 must not be a negative number, path: &TypeMeta{}"'
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubelet/app/server.go
   rules: [NOD106, UPG301]
@@ -341,6 +371,47 @@
   versions: '1.28,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/cri-client/pkg/remote_runtime.go
   rules: [NOD107, UPG504]
+  reports:
+    - rule: NOD107
+      rank: 3
+      set: words
+      until: [pod-added, pod-updated]
+      unless: outlived
+      with: [unknown service runtime.v1]
+      subject: runtime
+      severity: critical
+      says: The container runtime does not serve the CRI v1 API, which the kubelet requires.
+      fix:
+        - text: Check whether the CRI plugin is disabled, failed to load or is too old. Kubernetes 1.26 and later need containerd 1.6 or CRI-O 1.26.
+          look: logs
+          at: container-runtime
+        - text: Remove cri from disabled_plugins, fix the plugin's error, or upgrade the runtime.
+        - text: Restart the container runtime. Running containers are not affected.
+    - rule: NOD107
+      rank: 4
+      set: words
+      until: [pod-added, pod-updated]
+      unless: outlived
+      with: [dockershim, missing address]
+      subject: runtime
+      severity: critical
+      says: The kubelet is configured for dockershim, which was removed in Kubernetes 1.24.
+      fix:
+        - text: 'Find the socket of the installed runtime: containerd with its CRI plugin, or Docker through cri-dockerd.'
+          look: host
+          at: ls -l /run/containerd/containerd.sock /run/cri-dockerd.sock
+        - text: Set the kubelet's --container-runtime-endpoint to that socket, then restart the kubelet. Pods that ran under Docker are recreated, and etcd keeps its data.
+        - text: Change the flag in kubeadm-flags.env. Update the Node's annotation kubeadm.alpha.kubernetes.io/cri-socket too, or the next upgrade uses the old socket.
+          look: kubeadm
+          at: cat /var/lib/kubelet/kubeadm-flags.env
+    - rule: NOD107
+      rank: 5
+      set: words
+      until: [pod-added, pod-updated]
+      unless: outlived
+      subject: runtime
+      severity: critical
+      says: The kubelet cannot connect to the container runtime.
 
 - name: checkpoint-invalid
   id: K98
@@ -348,11 +419,19 @@
   by: [kubelet]
   in: text
   means: A kubelet state file is corrupt or does not match the configuration
+  reason: InvalidConfigFile
   pattern: 'checkpoint file \\?"(?P<err>[^"\\]+)'
   sample: 'E0531 23:59:16.571404   14083 kubelet.go:1480] "Failed to start ContainerManager" err="start cpu manager error: could not restore state from checkpoint: configured policy \"static\" differs from state checkpoint policy \"none\", please drain this node and delete the CPU manager checkpoint file \"/var/lib/kubelet/cpu_manager_state\" before restarting Kubelet"'
   versions: '1.13 to 1.37'
   source: kubernetes/kubernetes pkg/kubelet/cm, pkg/kubelet/status
   rules: [NOD106]
+  reports:
+    - rule: NOD106
+      set: exit
+      says: The kubelet exits because a state file is corrupt or does not match its configuration.
+      fix:
+        - text: Drain the node if its pods have exclusive CPUs or memory, because these will be assigned again.
+        - text: Move the checkpoint file that the error names aside and start the kubelet, which writes a new one. Running containers are not affected.
 
 - name: docker-unreachable
   id: K99
@@ -364,6 +443,21 @@
   versions: docker 1.13 to 27
   source: moby/moby client/errors.go
   rules: [NOD107]
+  reports:
+    - rule: NOD107
+      rank: 2
+      set: words
+      until: [pod-added, pod-updated]
+      unless: outlived
+      by: [kubelet]
+      subject: runtime
+      severity: critical
+      says: Docker is not running. The kubelet cannot connect to the Docker daemon.
+      fix:
+        - text: Find out what stopped Docker, then start it. The kubelet recreates the missing containers.
+          look: host
+          at: journalctl -u docker -n 50 --no-pager
+        - text: Exclude Docker and containerd from unattended upgrades. An upgrade of containerd stops Docker and may not start it again.
 
 - name: network-not-ready
   id: K21
@@ -373,6 +467,24 @@
   means: Runtime network is not ready
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/kubelet.go
+  rules: [NOD107]
+  reports:
+    - rule: NOD107
+      rank: 9
+      set: words
+      also: [network-not-ready-condition]
+      by: [kubelet]
+      unless: whole-log
+      subject: network plugin
+      severity: medium
+      says: The pod network (CNI) is not ready. The Node stays NotReady, and only hostNetwork pods run.
+      fix:
+        - text: Find out why the network plugin's pod does not run on this node. A new cluster has no plugin until you install one. Restarting the kubelet or the runtime does not help.
+          look: anywhere
+          at: kubectl get daemonsets -A
+        - text: Check that the plugin has installed its configuration and binaries on the node.
+          look: kubeadm
+          at: ls -l /etc/cni/net.d /opt/cni/bin
 
 - name: pleg-unhealthy
   id: K22
@@ -384,6 +496,15 @@
   versions: 'built at run time (1.28–1.37)'
   source: kubernetes/kubernetes pkg/kubelet/runtime.go + pleg/generic.go
   rules: [NOD107, NOD111]
+  reports:
+    - rule: NOD107
+      rank: 8
+      set: words
+      also: [pleg-inactive]
+      unless: outlived
+      subject: runtime
+      severity: high
+      says: The container runtime is too slow to list its containers (PLEG is not healthy).
 
 - name: eviction-started
   id: K23
@@ -429,6 +550,8 @@
     - Failed to start cAdvisor
   by: [kubelet]
   means: A kubelet subsystem failed to start
+  reason: FatalError
+  effect: fatal
   timeline: entry
   keys: [err]
   pattern: 'Failed to start (?:ContainerManager|cAdvisor):? (?P<err>[^"].*)'
@@ -436,6 +559,10 @@
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/kubelet.go
   rules: [NOD105, NOD106]
+  reports:
+    - rule: NOD106
+      set: exit
+      says: The kubelet exits because one of its subsystems fails to start.
 
 - name: node-not-ready
   id: K28
@@ -493,6 +620,18 @@
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubelet/app/server.go
   rules: [NOD106, UPG301]
+  reports:
+    - rule: NOD106
+      set: exit
+      also: [unknown-flag, unknown-feature-gate, locked-feature-gate]
+      says: The kubelet exits because it rejects a flag or feature gate.
+      fix:
+        - text: Find where this flag or feature gate is set for the kubelet, and remove it. Then start the kubelet.
+          look: status
+          at: kubelet
+        - text: Check these files. Remove it from the kubelet-config and kubeadm-config ConfigMaps too, or the next upgrade brings it back.
+          look: kubeadm
+          at: "grep -n -e '--' /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet /etc/sysconfig/kubelet; grep -n -A9 featureGates /var/lib/kubelet/config.yaml; systemctl cat kubelet"
 
 - name: cri-config-unimplemented
   id: K33
@@ -521,6 +660,9 @@
       subject: kubelet.conf
       severity: critical
       says: The kubelet exited because kubelet.conf is missing or unusable and there is no bootstrap kubeconfig.
+    - rule: NOD106
+      set: exit
+      says: The kubelet exits because kubelet.conf is missing or unusable and there is no bootstrap kubeconfig.
 
 - name: no-client-cert
   id: K36
@@ -736,6 +878,8 @@
   in: text
   own: true
   means: The kubelet failed to run
+  reason: FatalError
+  effect: fatal
   timeline: failure
   pattern: 'failed to run Kubelet: (?P<err>.+)'
   sample: 'E0531 22:42:30.344597   44914 run.go:74] "command failed" err="failed to run Kubelet: x"'
@@ -891,6 +1035,16 @@
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/runtime.go
   rules: [NOD107]
+  reports:
+    - rule: NOD107
+      rank: 7
+      set: words
+      until: [pod-added, pod-updated]
+      unless: outlived
+      by: [kubelet]
+      subject: runtime
+      severity: critical
+      says: The kubelet reports that the container runtime is down.
 
 - name: liveness-restart
   id: K64

@@ -116,6 +116,16 @@
   versions: '1.6.20,2.4.2; docker 20.10'
   source: 'containerd/containerd cmd/containerd/main.go; moby/moby cmd/dockerd'
   rules: [NOD107]
+  reports:
+    - rule: NOD107
+      rank: 1
+      set: words
+      until: [pod-added, pod-updated]
+      unless: outlived
+      also: [containerd-config-unsupported]
+      subject: runtime
+      severity: critical
+      says: The container runtime does not start.
 
 - name: plugin-load-failed
   id: D13
@@ -127,7 +137,6 @@
   sample: 'time="2026-06-01T00:00:00.105411Z" level=warning msg="failed to load plugin io.containerd.snapshotter.v1.zfs" error="path must be a zfs filesystem: skip plugin"'
   versions: '1.3,1.7.29,2.4.2'
   source: containerd/containerd cmd/containerd/server/server.go
-  rules: [NOD107]
 
 - name: containerd-config-unsupported
   id: D15
@@ -213,7 +222,7 @@
       says: kube-apiserver cannot reach etcd.
     - rule: STA201
       by: [kube-apiserver]
-      with: [no route to host, i/o timeout, no such host]
+      with: [no route to host, no such host]
       subject: kube-apiserver --etcd-servers
       severity: medium
       says: kube-apiserver cannot reach an address in --etcd-servers.

@@ -1,0 +1,75 @@
+package nod
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"coldplane/analyze"
+	"coldplane/analyze/logs"
+	"coldplane/analyze/logs/signature"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/model/syserr"
+	"coldplane/internal/text/msg"
+	"coldplane/rules/said"
+)
+
+// kubeletExit says how the kubelet's last run failed. ok is false if it did not, or if the kubelet has come up since.
+func kubeletExit(p *analyze.Pass, n *logs.Node) (f analyze.Finding, ok bool) {
+	runs := n.Runs(signature.Kubelet)
+	i := len(runs) - 1
+	for i >= 0 && !runs[i].Failed() && !runs[i].Ready && runs[i].To.Sub(runs[i].From) < 10*time.Second {
+		i-- // it is still starting, or was stopped between two attempts
+	}
+	if i < 0 || !runs[i].Failed() || runs[i].Stream.Result.Last.Sub(runs[i].To) > time.Duration(p.Param("recent"))*time.Minute && runs[i].Stream.Program != 0 {
+		return f, false
+	}
+	run := runs[i]
+	w := run.Exit()
+	if w == nil {
+		exits := slices.DeleteFunc(n.Hits(signature.Systemd, "unit-process-exited"), func(h logs.At) bool {
+			return !strings.HasSuffix(h.Value("unit"), "kubelet.service") || h.Value("code") == "killed" || strings.HasPrefix(h.Value("status"), "0")
+		})
+		if len(exits) < 2 { // one is what a restart by hand can look like
+			return f, false
+		}
+		last := exits[len(exits)-1]
+		return analyze.Finding{Text: msg.Sprintf("The kubelet keeps exiting with status %s.", last.Value("status")), Evidence: []analyze.Evidence{last.See()}}, true
+	}
+	for f.ObservedAt = w.Line.Time; i > 0 && runs[i-1].Failed() && !runs[i].Ready; i-- {
+		f.ObservedAt = runs[i-1].To
+	}
+	f.Evidence = []analyze.Evidence{analyze.See(run.Stream.Ref(w.Line.Number, w.Line.Offset), w.Line.Excerpt)}
+	gist := syserr.Gist(cmp.Or(w.Line.Error, w.Text))
+	if strings.Contains(w.Value, " ") { // the signature has taken the error out of its wrappers
+		gist = w.Value
+	}
+	switch line, known := said.Of(p.Rule().ID, "exit", w.Signature); {
+	case known:
+		f.Text, f.Fix = msg.Sentences(msg.Plain(line.Says), errorIs(gist)), line.Fix
+	case w.Reason == reason.Panic:
+		f.Text = msg.Sentences(msg.Text("The kubelet crashed."), errorIs(gist))
+	default:
+		f.Text = msg.Sprintf(`The kubelet exits with "%s".`, gist)
+	}
+	if reason.ClassOf(w.Reason) == reason.Credential { // a certificate can explain that, and no other exit
+		f.Reason = w.Reason
+	}
+	if w.Reason == reason.InvalidConfigFile {
+		f.Args.Path = lostFile(p, w.Text)
+	}
+	return f, true
+}
+
+// lostFile returns the file that an error finds missing or empty, unless it has been put back since.
+func lostFile(p *analyze.Pass, text string) string {
+	e := syserr.Parse(text)
+	if e.Step != syserr.Exists {
+		return ""
+	}
+	if f, err := p.Node().Stat(e.Path); err == nil && f.Size > 0 {
+		return ""
+	}
+	return e.Path
+}
