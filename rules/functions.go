@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"coldplane/analyze"
+	"coldplane/internal/model/component"
 	"coldplane/internal/model/function"
 	"coldplane/report"
 	"coldplane/rules/correlate"
@@ -18,6 +19,9 @@ func withoutExplainedFunctions(findings []report.Finding) []report.Finding {
 	all := slices.Clone(findings)
 	accountsFor := func(cause, f *report.Finding) bool {
 		grave := cause.Kind != report.Risk && cause.EndedAt == nil && cause.Severity.AtLeast(report.High)
+		if f.Args.Address != "" { // any finding about the way to the API says as much as a client's errors do
+			return grave && cause.Rule != functionRule && correlate.Upstream(cause.Component, component.Client)
+		}
 		if cause.Component == f.Component {
 			return grave && cause.Rule != functionRule
 		}

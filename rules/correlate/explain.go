@@ -105,9 +105,10 @@ func (m model) level(f *report.Finding) level {
 }
 
 // closer reports whether, of two findings about one component, a is closer to the cause:
-// by its level, or because it is about a process and b about the cluster's view of it.
+// by its level, because it has the words of an exit that b only states, or because it is about a process and b about the cluster's view of it.
 func (m model) closer(a, b *report.Finding) bool {
-	return m.level(a) < m.level(b) || m.level(a) == observed && a.Node != "" && b.Node == ""
+	states := func(f *report.Finding) bool { return reason.ClassOf(f.Reason) == reason.Container }
+	return m.level(a) < m.level(b) || states(b) && !states(a) && sameLine(a, b) || m.level(a) == observed && a.Node != "" && b.Node == ""
 }
 
 func differ(a, b string) bool { return a != "" && b != "" && a != b }

@@ -27,7 +27,7 @@ func failingInLogs(p *analyze.Pass, set function.Set) bool {
 		f := analyze.Finding{Node: n.Node, Subject: name, Component: set.Of(name).Component(), Reason: cmp.Or(n.Failure.Reason, reason.DependencyUnavailable),
 			Severity: report.High, Confidence: report.Probable, ObservedAt: n.Failure.First, Text: n.Symptom(), Evidence: []analyze.Evidence{n.Failure.Evidence}, Fix: firstLook[name]}
 		if n.Kind == report.NeedConnection {
-			f.Args.Address = n.Target
+			f.Args.Address, f.Component = n.Target, n.Provider.Component
 			f.Fix = append([]report.Step{look.Do(msg.Sprintf("Run coldplane collect on the machine behind %s, and analyze that bundle together with this input.", n.Target))}, f.Fix...)
 		}
 		p.Report(f)

@@ -1,7 +1,9 @@
 package nod
 
 import (
+	"slices"
 	"strings"
+	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/host"
@@ -36,7 +38,7 @@ func swapOn(p *analyze.Pass) error {
 	looked := false
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil && n.Heard(p, signature.Kubelet|signature.Kubeadm) {
 		looked = true
-		if at, ok := n.Last(0, "swap-not-supported"); ok && !worksSince(n, at) {
+		if at, ok := n.Last(0, "swap-not-supported"); ok && !worksSince(n, at) && !endsOtherwise(n, at) {
 			who := msg.Text("The kubelet exited because swap is enabled.")
 			if at.Stat.Program == signature.Kubeadm {
 				who = msg.Text("kubeadm fails because swap is enabled.")
@@ -95,6 +97,13 @@ func swapOn(p *analyze.Pass) error {
 		return nil
 	}
 	return nil
+}
+
+// endsOtherwise reports that a later run of the kubelet has failed with another error.
+func endsOtherwise(n *logs.Node, at logs.At) bool {
+	return slices.ContainsFunc(n.Ended(signature.Kubelet), func(e logs.Ended) bool {
+		return !e.Orderly && e.Line.Time.After(at.Time.Add(time.Second)) && e.Reason != at.Stat.Sig.Reason
+	})
 }
 
 // failing reports whether the kubelet's unit is known to fail.

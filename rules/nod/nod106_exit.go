@@ -2,7 +2,6 @@ package nod
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 	"time"
 
@@ -22,20 +21,12 @@ func kubeletExit(p *analyze.Pass, n *logs.Node) (f analyze.Finding, ok bool) {
 	for i >= 0 && !runs[i].Failed() && !runs[i].Ready && runs[i].To.Sub(runs[i].From) < 10*time.Second {
 		i-- // it is still starting, or was stopped between two attempts
 	}
-	if i < 0 || !runs[i].Failed() || runs[i].Stream.Result.Last.Sub(runs[i].To) > time.Duration(p.Param("recent"))*time.Minute && runs[i].Stream.Program != 0 {
-		return f, false
+	if i < 0 || !runs[i].Failed() || runs[i].Exit() == nil {
+		return restartLoop(p, n, signature.Kubelet, msg.Text("The kubelet"))
 	}
-	run := runs[i]
-	w := run.Exit()
-	if w == nil {
-		exits := slices.DeleteFunc(n.Hits(signature.Systemd, "unit-process-exited"), func(h logs.At) bool {
-			return !strings.HasSuffix(h.Value("unit"), "kubelet.service") || h.Value("code") == "killed" || strings.HasPrefix(h.Value("status"), "0")
-		})
-		if len(exits) < 2 { // one is what a restart by hand can look like
-			return f, false
-		}
-		last := exits[len(exits)-1]
-		return analyze.Finding{Text: msg.Sprintf("The kubelet keeps exiting with status %s.", last.Value("status")), Evidence: []analyze.Evidence{last.See()}}, true
+	run, w := runs[i], runs[i].Exit()
+	if run.Stream.Program != 0 && run.Stream.Result.Last.Sub(run.To) > time.Duration(p.Param("recent"))*time.Minute {
+		return f, false
 	}
 	for f.ObservedAt = w.Line.Time; i > 0 && runs[i-1].Failed() && !runs[i].Ready; i-- {
 		f.ObservedAt = runs[i-1].To

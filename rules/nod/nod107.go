@@ -100,13 +100,19 @@ func runtimeWords(p *analyze.Pass, n *logs.Node, s *health.Status) error {
 			Fix: []report.Step{{Text: "Fix the cause of the error, then restart the service that starts the container runtime. Running containers are not affected."}}})
 		return nil
 	}
-	if runs := n.Runs(signature.Containerd); len(runs) > 0 {
+	_, spoke := n.Last(signature.Containerd, "containerd-failed", "containerd-config-unsupported")
+	if runs := n.Runs(signature.Containerd); len(runs) > 0 && !spoke {
 		if r := runs[len(runs)-1]; r.Result != "" && r.Failed() && r.Last.Number > 0 && !outlived(r.To) && !worksSince(n, logs.At{Hit: scan.Hit{Time: r.To}}) {
 			p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, ObservedAt: r.To, BeganEarlier: len(runs) > 1,
 				Text:     msg.Sprintf(`%s has failed (%s). Its last log line is "%s".`, r.Unit, r.Result, r.Last.Text()),
 				Evidence: []analyze.Evidence{analyze.See(r.Stream.Ref(r.Last.Number, r.Last.Offset), r.Last.Excerpt)}})
 			return nil
 		}
+	}
+	if f, ok := restartLoop(p, n, signature.Containerd, msg.Text("The container runtime")); ok && !spoke && !outlived(f.ObservedAt) {
+		f.Subject, f.Severity, f.Confidence = "runtime", report.Critical, report.Probable
+		p.Report(f)
+		return nil
 	}
 	over := func(_ *analyze.Pass, _ *bundle.Node, last time.Time) bool {
 		streams := n.Of(signature.Kubelet | signature.Containerd)

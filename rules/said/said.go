@@ -88,7 +88,7 @@ func (x *Line) Look(p *analyze.Pass, n *bundle.Node, l *logs.Node) {
 	if x.Open && !p.Open() {
 		return
 	}
-	all := l.Hits(x.By, x.IDs...)
+	all := countedOnce(l.Hits(x.By, x.IDs...))
 	hits := slices.DeleteFunc(slices.Clone(all), func(h logs.At) bool { return !h.Kept() || !x.means(h) })
 	if len(hits) == 0 {
 		return
@@ -159,6 +159,23 @@ func (x *Line) Look(p *analyze.Pass, n *bundle.Node, l *logs.Node) {
 		f.Text = msg.Sentences(f.Text, msg.Sprintf("It stopped at %s and did not recur in the next %s.", bundle.FormatTime(last.Time), msg.Duration(v.Calm)))
 	}
 	p.Report(f)
+}
+
+// countedOnce drops the hits of a signature that matches the same lines as another.
+func countedOnce(hits []logs.At) []logs.At {
+	type place struct {
+		stream *logs.Stream
+		line   int
+	}
+	first, again := map[place]*scan.Stat{}, map[*scan.Stat]int{}
+	for _, h := range hits {
+		if at := (place{h.Stream, h.Line}); first[at] == nil {
+			first[at] = h.Stat
+		} else if first[at] != h.Stat {
+			again[h.Stat]++
+		}
+	}
+	return slices.DeleteFunc(hits, func(h logs.At) bool { return again[h.Stat] == len(h.Stat.Hits) })
 }
 
 // classify fills in the typed fields that the line itself gives.
