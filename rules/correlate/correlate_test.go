@@ -16,7 +16,7 @@ import (
 )
 
 // finding reads "RULE severity node subject | key=value ...". Typed fields that are not
-// given are the rule's; a severity with "?" is of confidence possible.
+// given are the rule's; a severity with "?" is of confidence possible, one with "~" probable.
 func finding(t *testing.T, s string) report.Finding {
 	t.Helper()
 	head, options, _ := strings.Cut(s, "|")
@@ -25,6 +25,9 @@ func finding(t *testing.T, s string) report.Finding {
 		Message: "it happened", Explains: []string{}, ExplainedBy: []string{}}
 	if c, ok := strings.CutSuffix(f[1], "?"); ok {
 		x.Severity, x.Confidence = report.Severity(c), report.Possible
+	}
+	if c, ok := strings.CutSuffix(f[1], "~"); ok {
+		x.Severity, x.Confidence = report.Severity(c), report.Probable
 	}
 	complete(&x, Traits{})
 	minute := func(v string) *time.Time {

@@ -38,6 +38,7 @@ func (m model) explains(a, b *report.Finding) fit {
 	case m.walk.repeats(a, b):
 		return specific
 	case a.ObservedAt != nil && b.ObservedAt != nil && !a.BeganEarlier && a.ObservedAt.Sub(*b.ObservedAt) > clockSlack,
+		a.ObservedAt != nil && b.EndedAt != nil && a.EndedAt == nil && !a.BeganEarlier && a.ObservedAt.After(*b.EndedAt),
 		// One hint does not explain what is known and far graver.
 		a.Confidence == report.Possible && b.Confidence != report.Possible && b.Severity.Rank() > a.Severity.Rank()+1:
 		return none

@@ -130,7 +130,7 @@ func (g *graph) candidates() (out []candidate) {
 	slices.SortStableFunc(out, func(a, b candidate) int {
 		return cmp.Or(cmp.Compare(a.tier(), b.tier()), cmp.Compare(b.rank, a.rank), first(!a.pointsUpstream(), !b.pointsUpstream()),
 			first(a.walked, b.walked), first(a.confirmed, b.confirmed), first(a.confirmed || a.explained != nil, b.confirmed || b.explained != nil), first(a.located(), b.located()),
-			first(!a.onset.IsZero(), !b.onset.IsZero()), a.onset.Compare(b.onset),
+			first(!a.guessed(), !b.guessed()), first(!a.onset.IsZero(), !b.onset.IsZero()), a.onset.Compare(b.onset),
 			cmp.Compare(b.score, a.score), cmp.Compare(component.Depth(a.f.Component), component.Depth(b.f.Component)),
 			cmp.Compare(a.f.Rule, b.f.Rule), cmp.Compare(a.f.Subject, b.f.Subject))
 	})
@@ -187,6 +187,11 @@ func (c candidate) tier() tier {
 // pointsUpstream reports a symptom that only says that something else does not answer.
 func (c candidate) pointsUpstream() bool {
 	return c.f.Kind == report.Symptom && reason.ClassOf(c.f.Reason) == reason.Unavailable
+}
+
+// guessed reports a fault that is neither certain nor borne out by any failure.
+func (c candidate) guessed() bool {
+	return !c.confirmed && c.explained == nil && c.f.Confidence != report.Certain
 }
 
 // located reports whether it names the flag or file to change.

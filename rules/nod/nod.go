@@ -18,7 +18,7 @@ import (
 var Rules analyze.Catalogue
 
 // neededPaths are the directories the control plane needs besides etcd's.
-var neededPaths = []string{"/", "/etc/kubernetes", "/var/lib/containerd", "/var/lib/kubelet", "/var/log", stateDir}
+var neededPaths = []string{"/", "/etc/kubernetes", "/var/lib/containerd", "/var/lib/kubelet", "/var/log", "/var/log/pods", stateDir}
 
 // stateDir is where runtimes keep what they run: in memory, and full all the same.
 const stateDir = "/run"
