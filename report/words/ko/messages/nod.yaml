@@ -63,7 +63,6 @@
 "Correct the reported error in the kubelet's configuration file. If the file is lost, restore it or copy it from another node. Then start the kubelet.": "kubelet 구성 파일에서 보고된 오류를 고치십시오. 파일이 없어졌다면 복원하거나 다른 노드에서 복사하십시오. 그런 다음 kubelet을 시작하십시오."
 "Check whether this machine has joined a cluster. Before kubeadm init or kubeadm join, the file is missing and nothing is broken.": "이 머신이 클러스터에 조인했는지 확인하십시오. kubeadm init이나 kubeadm join 전에는 이 파일이 없는 것이 정상입니다."
 "Drain the node if its pods have exclusive CPUs or memory, because these will be assigned again.": "파드에 전용 CPU나 메모리가 있다면 다시 할당되므로 노드를 drain하십시오."
-"The kubelet keeps exiting with status %s.": "kubelet이 상태 %s(으)로 계속 종료됩니다."
 "The kubelet crashed.": "kubelet이 비정상 종료되었습니다."
 "The kubelet exits with \"%s\".": "kubelet이 \"%s\" 오류로 종료됩니다."
 "%s is not running (unit state: %s).": "%s이(가) 실행 중이 아닙니다(유닛 상태: %s)."
@@ -207,3 +206,5 @@
 "The kubelet exits because kubelet.conf is missing or unusable and there is no bootstrap kubeconfig.": "kubelet.conf가 없거나 사용할 수 없고 부트스트랩 kubeconfig도 없어 kubelet이 종료됩니다."
 "The kubelet exits because a state file is corrupt or does not match its configuration.": "상태 파일이 손상되었거나 설정과 맞지 않아 kubelet이 종료됩니다."
 "The kubelet exits because one of its subsystems fails to start.": "하위 시스템 하나가 시작되지 않아 kubelet이 종료됩니다."
+"%s keeps exiting with status %s.": "%s이(가) 상태 %s(으)로 계속 종료됩니다."
+"%s keeps being killed for lack of memory.": "%s이(가) 메모리 부족으로 계속 강제 종료됩니다."

@@ -26,3 +26,4 @@
 "The kubelet exits because %s.": "%s kubelet이 종료됩니다."
 "Its configuration disables the CRI plugin.": "구성에서 CRI 플러그인이 비활성화되어 있습니다."
 "Its CRI plugin failed to load.": "CRI 플러그인을 로드하지 못했습니다."
+"The kubelet keeps exiting with status %s.": "kubelet이 상태 %s(으)로 계속 종료됩니다."
