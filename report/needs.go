@@ -1,8 +1,8 @@
 package report
 
 import (
-"slices"
-"strconv"
+	"slices"
+	"strconv"
 )
 
 // FactNeeds is the key of a report's []Need: those that are unmet, and those that another component provides.
@@ -38,8 +38,8 @@ type Need struct {
 	Node      string        `json:"node"`
 	Component ComponentName `json:"component"`
 	Kind      NeedKind      `json:"kind"`
-	Target    string        `json:"target"`         // an address, a path, an image, a resource or a limit
-	State NeedState `json:"state"`
+	Target    string        `json:"target"` // an address, a path, an image, a resource or a limit
+	State     NeedState     `json:"state"`
 	Step      string        `json:"step,omitempty"` // at which it fails, such as "name resolution"
 	Error     string        `json:"error,omitempty"`
 	Setting   *Evidence     `json:"setting,omitempty"` // where it is configured, if the input shows that
@@ -49,7 +49,7 @@ type Need struct {
 	ProviderNode string        `json:"providerNode,omitempty"`
 	// Cause is the ID of the finding that explains every failure that waits for this need. Without one,
 	// the cause lies with the provider or among Findings, or was not found.
-	Cause string `json:"cause,omitempty"`
+	Cause    string   `json:"cause,omitempty"`
 	Findings []string `json:"findings,omitempty"` // the IDs of other findings about this need
 }
 

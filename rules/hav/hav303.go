@@ -3,12 +3,12 @@ package hav
 import (
 	"slices"
 
-	"coldplane/internal/model/need"
 	"coldplane/analyze"
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/function"
+	"coldplane/internal/model/need"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -28,7 +28,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.3",
 	},
 	Needs: []analyze.Need{function.OfCluster}, Uses: []analyze.Need{need.OfCluster},
-	Run:   failingFunctions,
+	Run: failingFunctions,
 })
 
 // firstLook is where to begin for each function.

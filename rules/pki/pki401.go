@@ -134,9 +134,9 @@ func readOnce(p *analyze.Pass, n *creds.Node, starts map[string]creds.Start, now
 		p.Report(analyze.Finding{
 			Subject: use.Process + " " + subject, Severity: report.High, ObservedAt: mtime, Fix: restart(report.High, use.Process),
 			Confidence: report.Probable, // the file may have been written again with the same content
-			Args:     report.Args{Path: file, Object: use.Process},
-			Text:     msg.Sentences(changedAfter(subject, use.Process, mtime, s.At, true), what),
-			Evidence: []analyze.Evidence{analyze.See(ref, "modified "+bundle.FormatTime(mtime)), analyze.Expect(s.Ref, use.Process+": "+s.Text), analyze.Context(use.Ref, use.Flag)},
+			Args:       report.Args{Path: file, Object: use.Process},
+			Text:       msg.Sentences(changedAfter(subject, use.Process, mtime, s.At, true), what),
+			Evidence:   []analyze.Evidence{analyze.See(ref, "modified "+bundle.FormatTime(mtime)), analyze.Expect(s.Ref, use.Process+": "+s.Text), analyze.Context(use.Ref, use.Flag)},
 		})
 	}
 	keys := msg.Text("Service account keys are read only at startup.")
