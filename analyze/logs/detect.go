@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"coldplane/analyze/logs/signature"
+	"coldplane/internal/model/reason"
 )
 
 // A Period is a stretch in which something was wrong, with the lines that show
@@ -27,7 +28,8 @@ const electionPatience = 10 * time.Second
 // electionPatience) without a leader, or "no leader" answers for longer than 30
 // seconds. An election of a second is no such period.
 func (n *Node) NoQuorum() []Period {
-	hits := n.Hits(0, "raft-became-leader", "raft-elected-leader", "raft-changed-leader", "raft-lost-leader", "raft-election-started", "raft-pre-candidate", "health-false-no-leader", "read-index-timeout", "etcd-no-leader", "publish-failed", "member-published")
+	hits := append(n.Reporting(0, reason.NoLeader), n.Hits(0, "raft-became-leader", "raft-elected-leader", "raft-changed-leader", "member-published")...)
+	SortHits(hits)
 	var out []Period
 	var cur *Period
 	attempts := 0
@@ -53,11 +55,11 @@ func (n *Node) NoQuorum() []Period {
 		if h.Time.IsZero() {
 			continue
 		}
-		switch h.Stat.Sig.Name {
-		case "raft-became-leader", "raft-elected-leader", "raft-changed-leader", "member-published":
+		if h.Stat.Sig.Reason != reason.NoLeader {
 			end(h)
 			continue
-		case "raft-election-started":
+		}
+		if h.Stat.Sig.Is("raft-election-started") {
 			attempts++
 		}
 		if cur == nil {

@@ -107,7 +107,7 @@ var precedence = []report.Reason{reason.RaftLogBehind, reason.DataCorrupt, reaso
 // named finds last words that a signature knows. A text that running processes print too
 // counts only beside a fatal line or as the very last.
 func (r *Run) named(fatalLine scan.Line, fatal bool) *LastWords {
-	hits := r.hits(func(s *signature.Signature) bool { return s.Reason != "" })
+	hits := r.hits((*signature.Signature).Ends)
 	hits = slices.DeleteFunc(hits, func(h At) bool {
 		l := r.lineOf(h)
 		switch {
@@ -127,7 +127,7 @@ func (r *Run) named(fatalLine scan.Line, fatal bool) *LastWords {
 	// What stands in the line of a fatal text is part of it.
 	for _, h := range r.hits(withEffect(signature.Fatal)) {
 		if slices.ContainsFunc(hits, func(k At) bool { return k.Stat == h.Stat }) {
-			hits = append(hits, slices.DeleteFunc(r.hits(func(s *signature.Signature) bool { return s.Reason != "" }), func(k At) bool { return k.Line != h.Line })...)
+			hits = append(hits, slices.DeleteFunc(r.hits((*signature.Signature).Ends), func(k At) bool { return k.Line != h.Line })...)
 		}
 	}
 	if len(hits) == 0 {
@@ -159,9 +159,21 @@ func (r *Run) named(fatalLine scan.Line, fatal bool) *LastWords {
 // observes reports whether a signature knows a line as one that a running process prints.
 func (r *Run) observes(line int) bool {
 	return slices.ContainsFunc(r.hits(func(s *signature.Signature) bool {
-		return s.Reason == "" && (s.In == signature.Message || r.Program == signature.Kubelet)
+		return !s.Ends() && (s.In == signature.Message || r.Program == signature.Kubelet)
 	}),
 		func(h At) bool { return h.Line == line })
+}
+
+// reasonAt is what the signature of a line says is wrong; "" if it has none, or one that is routine or names no kind of fault.
+func (r *Run) reasonAt(line int) report.Reason {
+	for _, h := range r.hits(func(s *signature.Signature) bool {
+		return s.Effect != signature.Routine && reason.ClassOf(s.Reason) != reason.Unclassified
+	}) {
+		if h.Line == line {
+			return h.Stat.Sig.Reason
+		}
+	}
+	return ""
 }
 
 // lineOf returns the kept line of an occurrence, or what is known of it.
@@ -291,7 +303,7 @@ func (r *Run) refine(w *LastWords) {
 			w.Reason = reason.DataCorrupt
 		}
 	case reason.FatalError:
-		w.Reason = cmp.Or(found, w.Reason)
+		w.Reason = cmp.Or(found, r.reasonAt(w.Line.Number), w.Reason)
 	}
 	if w.Reason != reason.DependencyUnavailable && w.Reason != reason.LeaseLost && !exitStatus.MatchString(w.Text) {
 		return

@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
 	"coldplane/internal/text/msg"
+	"coldplane/report"
 )
 
 // A Found is one text in one stream.
@@ -168,9 +169,18 @@ func (n *Node) Excerpt(by signature.Emitter) bool {
 
 // Hits returns the kept occurrences of texts in order of time; those without a
 // time come first.
-func (n *Node) Hits(by signature.Emitter, ids ...string) []At {
+func (n *Node) Hits(by signature.Emitter, ids ...string) []At { return hitsOf(n.Find(by, ids...)) }
+
+// Reporting is Hits for all texts with a reason, except those that healthy clusters log too.
+func (n *Node) Reporting(by signature.Emitter, r report.Reason) []At {
+	return hitsOf(n.Where(func(st *scan.Stat) bool {
+		return st.Sig.Reason == r && st.Sig.Effect != signature.Routine && (by == 0 || st.Program&by != 0)
+	}))
+}
+
+func hitsOf(found []Found) []At {
 	var out []At
-	for _, f := range n.Find(by, ids...) {
+	for _, f := range found {
 		for _, h := range f.Stat.Hits {
 			out = append(out, At{f.Stream, f.Stat, h})
 		}

@@ -1,6 +1,7 @@
 package logs
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -68,5 +69,26 @@ func TestWhatJournalctlSaysIsNoRun(t *testing.T) {
 	n := nodeOfText(t, signature.Scheduler, "-- Logs begin at Fri 2026-05-01 10:00:00 UTC. --\n-- No entries --\n")
 	if runs := n.Runs(signature.Scheduler); len(runs) != 0 {
 		t.Errorf("%+v", runs[0])
+	}
+}
+
+// Rules ask by reason, so that a new record needs no change to them. What healthy clusters log too is left out.
+func TestReporting(t *testing.T) {
+	for _, s := range signature.Table() {
+		if s.Sample == "" || s.Reason == "" {
+			continue
+		}
+		hits := nodeOfText(t, s.By&-s.By, s.Sample+"\n").Reporting(0, s.Reason)
+		found := slices.ContainsFunc(hits, func(h At) bool { return h.Stat.Sig.Is(s.Name) })
+		if found == (s.Effect == signature.Routine) {
+			t.Errorf("%s, effect %q: reported for %s: %v", s.Name, s.Effect, s.Reason, found)
+		}
+	}
+}
+
+func TestLastWordsTakeTheReasonOfTheirText(t *testing.T) {
+	n := nodeOfText(t, signature.APIServer, "F0531 23:59:00.000000       1 hooks.go:1] cannot store: etcdserver: request is too large\n")
+	if w := n.Runs(signature.APIServer)[0].Words; w == nil || w.Reason != reason.OversizedObjects {
+		t.Errorf("last words %+v", w)
 	}
 }

@@ -38,12 +38,13 @@ const copyTakes = 5 * time.Minute
 // minFiles is how many files a judgement needs.
 const minFiles = 3
 
-// patterns are files that kubeadm, the kubelet and etcd write, never the
+// patterns are files that kubeadm, the kubelet, etcd and administrators write, never the
 // collection. kubeadm gives them at least two modes and etcd several times.
 var patterns = []string{
 	"/etc/kubernetes/*", "/etc/kubernetes/manifests/*", "/etc/kubernetes/pki/*", "/etc/kubernetes/pki/etcd/*",
 	"/etc/ssl/etcd/*", "/etc/ssl/etcd/ssl/*", "/var/lib/kubelet/*", "/var/lib/kubelet/pki/*",
 	"/var/lib/etcd/member/snap/*", "/var/lib/etcd/member/wal/*", "/etc/containerd/*",
+	"/etc/systemd/system/*.service.d/*",
 }
 
 // OfNode judges a node's files. It never fails.

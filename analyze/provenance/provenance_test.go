@@ -93,3 +93,15 @@ func TestTooFew(t *testing.T) {
 		t.Errorf("one file decides: %+v", a)
 	}
 }
+
+// In a few files that somebody picked, a drop-in may be the only one with another time.
+func TestDropInCounts(t *testing.T) {
+	a := attributes(t, tree{
+		"etc/kubernetes/kubelet.conf":                       {0o600, 60 * 24 * time.Hour},
+		"var/lib/kubelet/config.yaml":                       {0o644, 60 * 24 * time.Hour},
+		"etc/systemd/system/kubelet.service.d/20-site.conf": {0o644, time.Hour},
+	}, now)
+	if a.Times != "" {
+		t.Errorf("the times are doubted: %+v", a)
+	}
+}

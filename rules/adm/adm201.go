@@ -85,7 +85,7 @@ func aggregatedSaid(p *analyze.Pass) []logs.At {
 		if err != nil {
 			continue
 		}
-		out = append(out, l.Hits(signature.APIServer, "aggregated-api-no-response", "aggregated-api-no-endpoints")...)
+		out = append(out, l.Reporting(signature.APIServer, reason.APIServiceUnavailable)...)
 		out = append(out, l.Hits(signature.ControllerManager, "discovery-incomplete", "gc-discovery-failed", "namespace-discovery-failed")...)
 	}
 	logs.SortHits(out)

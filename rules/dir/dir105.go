@@ -230,7 +230,7 @@ func (in *inspection) logs() bool {
 	}
 	in.strangers(l)
 	in.locked(l)
-	hits := append(l.Hits(signature.Etcd, "snapshot-index-mismatch", "backend-recovery-failed", "snapshot-db-missing", "wal-unrepairable", "backend-file-missing", "database-open-failed", "wal-open-failed", "freepages-failed", "page-already-freed"), lostInPages(l)...)
+	hits := append(slices.DeleteFunc(l.Reporting(signature.Etcd, reason.DataCorrupt), func(h logs.At) bool { return !h.Stat.Sig.Ends() }), lostInPages(l)...)
 	if len(hits) == 0 || slices.ContainsFunc(hits, func(h logs.At) bool { // that is no damage: STA302, NOD101
 		return strings.Contains(h.Excerpt(), "permission denied") || strings.Contains(h.Excerpt(), "no space left on device")
 	}) {

@@ -54,7 +54,7 @@ func kernelErrors(p *analyze.Pass) error {
 	all, needed := neededMounts(p)
 	byDevice := map[string][]logs.At{}
 	var order []string
-	for _, at := range n.Hits(signature.Kernel, "ext4-error", "xfs-error", "remounted-read-only", "block-io-error") {
+	for _, at := range n.Reporting(signature.Kernel, reason.DiskError) {
 		d := at.Value("device")
 		if strings.HasPrefix(d, "loop") || strings.HasPrefix(d, "sr") || strings.HasPrefix(d, "fd") {
 			continue // images and empty drives
@@ -100,7 +100,7 @@ func kernelErrors(p *analyze.Pass) error {
 		p.Report(analyze.Finding{Subject: "device " + name.String(), Severity: sev, Confidence: report.Probable,
 			Text: msg.Sentences(text, often(hits)), Evidence: ev, ObservedAt: hits[0].Time})
 	}
-	if hits := n.Hits(signature.Kernel, "task-blocked"); len(hits) >= p.Least("hung") {
+	if hits := n.Reporting(signature.Kernel, reason.SlowDisk); len(hits) >= p.Least("hung") {
 		ev := seeAll(hits, 3)
 		ev[0].Role = report.RoleSubject
 		f := analyze.Finding{Subject: "hung tasks", Severity: report.High, Confidence: report.Probable, Evidence: ev, ObservedAt: hits[0].Time,
@@ -146,7 +146,7 @@ func elsewhere(name msg.Text, hits []logs.At) analyze.Finding {
 // refused reports what etcd itself says of a damaged file system.
 func refused(p *analyze.Pass, n *logs.Node) {
 	// Any program logs these errors of the system, and a log that nobody signs may be any program's.
-	hits := slices.DeleteFunc(n.Hits(signature.Etcd, "file-system-refused"), func(at logs.At) bool {
+	hits := slices.DeleteFunc(n.Reporting(signature.Etcd, reason.DiskError), func(at logs.At) bool {
 		return !strings.Contains(at.Stream.File.Origin+at.Excerpt(), "etcd") && !strings.Contains(at.Excerpt(), "member/") && at.Stream.Result.Programs&signature.Etcd == 0
 	})
 	if len(hits) == 0 {

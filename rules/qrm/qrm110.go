@@ -145,7 +145,7 @@ func corruptLines(p *analyze.Pass) (hits []logs.At, cleared logs.At, over bool) 
 		if err != nil {
 			continue
 		}
-		hits = append(hits, l.Hits(signature.Etcd, "initial-hash-mismatch", "compaction-hash-mismatch", "hash-mismatch")...)
+		hits = append(hits, l.Reporting(signature.Etcd, reason.DataDiverged)...)
 		hits = append(hits, l.Hits(0, "corrupt-cluster")...)
 		for _, h := range l.Hits(signature.Etcd, "alarm-raised") {
 			if h.Value("alarm") == "CORRUPT" {

@@ -248,7 +248,7 @@ func foreignHits(p *analyze.Pass) []logs.At {
 	var out []logs.At
 	for _, n := range p.All() {
 		if l, err := logs.OnNode.Try(p, n); err == nil {
-			out = append(out, l.Hits(signature.Etcd, "cluster-id-mismatch", "cluster-id-refused")...)
+			out = append(out, l.Reporting(signature.Etcd, reason.ClusterSplit)...)
 		}
 	}
 	logs.SortHits(out)

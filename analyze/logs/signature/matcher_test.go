@@ -3,6 +3,7 @@ package signature
 import (
 	"bytes"
 	"math/rand/v2"
+	"slices"
 	"sort"
 	"strings"
 	"testing"
@@ -17,6 +18,12 @@ func TestTable(t *testing.T) {
 	}
 	if len(table) < 240 {
 		t.Errorf("%d signatures, want at least 240", len(table))
+	}
+	for _, s := range table {
+		harmless := slices.Contains([]Effect{Start, Ready, Stop, Exit, Event, Note}, s.Effect)
+		if harmless == (s.Reason != "") {
+			t.Errorf("%s: a text has a reason, or else an effect that says that nothing is wrong", s.Name)
+		}
 	}
 	if _, err := NewMatcher(table); err != nil {
 		t.Fatal(err)

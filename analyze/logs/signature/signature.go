@@ -2,8 +2,8 @@
 //
 // A Signature says which program prints a text, in which part of the line it
 // counts, and which rules read it. The records in data/*.yaml are the only place
-// where log texts live; rules refer to them by name. The package knows nothing of
-// files, nodes or times: package logs reads those.
+// where log texts live; rules ask for them by reason, or by name to read their
+// fields. The package knows nothing of files, nodes or times: package logs reads those.
 package signature
 
 import (
@@ -136,7 +136,7 @@ const Gap = "…"
 // An Effect is what a text says about the process that prints it.
 type Effect string
 
-// The effects. A text without one is an observation that rules interpret.
+// The effects. A text with a reason and no effect is an error that may or may not end the process.
 const (
 	Fatal     Effect = "fatal"     // the process exits with it; it counts only where the run does end
 	Start     Effect = "start"     // a new run begins
@@ -146,6 +146,8 @@ const (
 	Transient Effect = "transient" // trouble that is over once the program goes on without it
 	Event     Effect = "event"     // transient, and normal when it happens once: an election
 	Routine   Effect = "routine"   // transient, and seen now and then in healthy clusters
+	Lasting   Effect = "lasting"   // a fault that a running process reports
+	Note      Effect = "note"      // nothing is wrong: a state, a setting or a success that rules read
 )
 
 // A TimelineKind is how the timeline shows a text. Texts without one are left out.
@@ -169,7 +171,7 @@ type Signature struct {
 	Own      bool          // it counts where the program speaks of itself: not in a kubelet's line about a pod, which quotes others
 	Context  bool          // keep the two lines before a hit with its excerpt
 	Means    string        // what it says, in our words
-	Reason   report.Reason // why a run ended, when the text is among its last words
+	Reason   report.Reason // what it says is wrong
 	Effect   Effect
 	Timeline TimelineKind
 	Keys     []string // structured fields worth keeping
@@ -185,6 +187,9 @@ type Signature struct {
 // Is reports whether the signature has this name or ID.
 func (s *Signature) Is(name string) bool { return s.Name == name || s.ID == name }
 
+// Ends reports whether the text can be the error that a run ends with.
+func (s *Signature) Ends() bool { return s.Reason != "" && (s.Effect == "" || s.Effect == Fatal) }
+
 // Validate reports the first defect of a table: a duplicate or empty ID, no
 // text, no emitter, no source, or a text too short to be searched for.
 func Validate(table []Signature) error {
@@ -195,7 +200,7 @@ func Validate(table []Signature) error {
 			return fmt.Errorf("signature %q: name or ID empty or used twice", s.ID)
 		case s.Effect == Fatal && (s.Reason == "" || s.Sample == ""):
 			return fmt.Errorf("signature %s: a fatal text needs a reason and a sample", s.ID)
-		case !slices.Contains([]Effect{"", Fatal, Start, Ready, Stop, Exit, Transient, Event, Routine}, s.Effect):
+		case !slices.Contains([]Effect{"", Fatal, Start, Ready, Stop, Exit, Transient, Event, Routine, Lasting, Note}, s.Effect):
 			return fmt.Errorf("signature %s: unknown effect %q", s.ID, s.Effect)
 		case !slices.Contains([]TimelineKind{"", TimelineEntry, TimelineFailure, TimelineRecovery}, s.Timeline):
 			return fmt.Errorf("signature %s: unknown timeline kind %q", s.ID, s.Timeline)

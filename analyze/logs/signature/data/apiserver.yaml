@@ -5,6 +5,8 @@
   texts: [compact failed]
   by: [kube-apiserver]
   means: Compaction by the API server failed
+  reason: HistoryNotCompacted
+  effect: lasting
   timeline: entry
   keys: [endpoint, err]
   versions: '1.31,1.37'
@@ -16,6 +18,8 @@
   texts: [Unable to authenticate the request]
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, addon]
   means: A request could not be authenticated
+  reason: Unauthorized
+  effect: routine
   keys: [err]
   sample: 'E0531 23:52:50.114892       7 handlers.go:37] Unable to authenticate the request due to an error: crypto/rsa: verification error'
   versions: '1.31,1.37'
@@ -26,6 +30,8 @@
   texts: ['Failed calling webhook, failing open']
   by: [kube-apiserver]
   means: Webhook failed, request allowed
+  reason: WebhookFailed
+  effect: lasting
   keys: [webhook]
   pattern: 'failing open (?P<webhook>[^\s:"]+)'
   sample: 'W0531 23:57:27.611324       1 dispatcher.go:170] Failed calling webhook, failing open mutate.example.com: failed calling webhook "mutate.example.com": Post "https://mutate.ops.svc:443/mutate?timeout=10s": context deadline exceeded'
@@ -59,6 +65,7 @@
   texts: ['Failed calling webhook, failing closed']
   by: [kube-apiserver]
   means: Webhook failed, request rejected
+  reason: WebhookFailed
   effect: transient
   keys: [webhook]
   pattern: 'failing closed (?P<webhook>[^\s:"]+)'
@@ -73,6 +80,7 @@
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, events]
   in: text
   means: Webhook call failed
+  reason: WebhookFailed
   effect: transient
   pattern: 'failed calling webhook \\?"(?P<webhook>[^"\\]+)'
   sample: 'E0531 23:58:20.000000       1 leaderelection.go:367] Failed to update lock: Internal error occurred: failed calling webhook "slow.example": Post "https://web.guard.svc:443/?timeout=30s": context deadline exceeded'
@@ -86,6 +94,8 @@
   by: [kube-apiserver, events]
   in: text
   means: Stored value could not be decoded
+  reason: EncryptionKeyMissing
+  effect: lasting
   sample: 'Error from server (InternalError): Internal error occurred: unable to transform key "/registry/secrets/cattle-system/cattle-credentials-67fb659": no matching prefix found'
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/etcd3/store.go
@@ -97,6 +107,8 @@
   by: [kube-apiserver, events]
   in: text
   means: No encryption provider matches the prefix of a stored value
+  reason: EncryptionKeyMissing
+  effect: lasting
   sample: 'Error from server (InternalError): Internal error occurred: unable to transform key "/registry/secrets/cattle-system/cattle-credentials-67fb659": no matching prefix found'
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/options/encryptionconfig/config.go
@@ -110,6 +122,8 @@
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, events]
   in: text
   means: Objects are stored in a version that their CRD no longer defines
+  reason: VersionMismatch
+  effect: lasting
   sample: 'E0531 23:58:33.101090       1 cacher.go:440] cacher (widgets.example.com): unexpected ListAndWatch error: failed to list example.com/v1alpha1, Kind=Widget: request to convert CR from an invalid group/version: example.com/v1alpha1; reinitializing...'
   versions: '1.11 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiextensions-apiserver/pkg/apiserver/conversion/converter.go
@@ -133,6 +147,8 @@
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, events]
   in: text
   means: A stored value is encrypted with another key
+  reason: EncryptionKeyMissing
+  effect: lasting
   sample: 'Warning  FailedMount  10m (x23 over 40m)  kubelet  MountVolume.SetUp failed for volume "default-token-x" : Internal error occurred: invalid padding on input'
   versions: '1.7 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/value/encrypt/aes/aes.go
@@ -148,6 +164,8 @@
   texts: [unexpected ListAndWatch error]
   by: [kube-apiserver]
   means: Watch cache could not list or watch a type
+  reason: DependencyUnavailable
+  effect: lasting
   sample: 'E0531 23:58:33.101090       1 cacher.go:440] cacher (widgets.example.com): unexpected ListAndWatch error: failed to list example.com/v1alpha1, Kind=Widget: request to convert CR from an invalid group/version: example.com/v1alpha1; reinitializing...'
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/cacher/cacher.go
@@ -158,6 +176,8 @@
   texts: ['PostStartHook … failed']
   by: [kube-apiserver]
   means: A post-start hook failed and the process exits
+  reason: DependencyUnavailable
+  effect: lasting
   timeline: entry
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/hooks.go
@@ -171,6 +191,8 @@
   by: [kube-apiserver, events]
   in: text
   means: Aggregated API does not respond
+  reason: APIServiceUnavailable
+  effect: lasting
   pattern: '(?:(?P<api>[\w.-]+) failed with: )?(?:failing or missing|no) response from (?P<backend>https?://[^\s:]+(?::\d+)?[^\s:]*)'
   sample: '    Message:               no response from https://10.96.7.7:443: Get https://10.96.7.7:443: dial tcp 10.96.7.7:443: connect: connection refused'
   versions: '1.37'
@@ -190,6 +212,8 @@
   texts: [post-timeout activity]
   by: [kube-apiserver]
   means: A request finished after its timeout
+  reason: Overloaded
+  effect: routine
   keys: [timeElapsed]
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/endpoints/handlers/finisher/finisher.go
@@ -199,6 +223,8 @@
   texts: [watcher close due to unresponsiveness]
   by: [kube-apiserver]
   means: A slow watcher was closed
+  reason: Overloaded
+  effect: lasting
   sample: 'I0531 23:59:00.000000       1 cache_watcher.go:180] Forcing *core.Pod watcher close due to unresponsiveness: key: "/pods/"'
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/cacher/cache_watcher.go
@@ -209,6 +235,7 @@
   texts: [Loaded serving cert]
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   means: Serving certificate loaded
+  effect: note
   timeline: entry
   keys: [certDetail]
   versions: '1.31,1.37'
@@ -282,6 +309,8 @@
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   in: text
   means: Kind is not registered in this binary
+  reason: VersionMismatch
+  effect: lasting
   versions: '1.30,1.34–1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apimachinery/pkg/runtime/error.go
   rules: [UPG201, UPG203]
@@ -344,6 +373,8 @@
   by: [kube-apiserver]
   in: text
   means: Bearer token was not accepted
+  reason: Unauthorized
+  effect: routine
   sample: 'E0531 08:59:11.100120       1 authentication.go:70] "Unable to authenticate the request" err="[invalid bearer token, service account token is not valid yet]"'
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/authentication/request/bearertoken/bearertoken.go
@@ -356,6 +387,8 @@
   by: [kube-apiserver]
   in: text
   means: The signature of a token is invalid
+  reason: ServiceAccountKeyDiffers
+  effect: lasting
   sample: 'E0531 23:52:50.114892       7 handlers.go:37] Unable to authenticate the request due to an error: crypto/rsa: verification error'
   versions: '1.27,1.37'
   source: go-jose/go-jose shared.go
@@ -375,6 +408,8 @@
   by: [kube-apiserver]
   in: text
   means: A token is dated in the future
+  reason: ClockWrong
+  effect: lasting
   sample: 'E0531 08:59:11.100120       1 authentication.go:70] "Unable to authenticate the request" err="[invalid bearer token, service account token is not valid yet]"'
   versions: '1.20 to 1.37'
   source: kubernetes/kubernetes pkg/serviceaccount/claims.go
@@ -389,6 +424,8 @@
   by: [kube-apiserver]
   in: text
   means: A token belongs to a service account that was deleted or recreated
+  reason: Unauthorized
+  effect: lasting
   sample: 'E0531 23:59:41.000001       1 authentication.go:74] "Unable to authenticate the request" err="[invalid bearer token, service account UID (a18739c8) does not match claim (b3f471c7)]"'
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes pkg/serviceaccount/claims.go
@@ -410,6 +447,8 @@
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   in: text
   means: A client requested a resource version newer than etcd's revision
+  reason: RevisionWentBack
+  effect: lasting
   pattern: 'Too large resource version: (?P<known>\d+),? current: (?P<current>\d+)'
   sample: 'E0531 23:59:33.663221   21312 reflector.go:150] Failed to watch *v1.Service: failed to list *v1.Service: Timeout: Too large resource version: 60181, current: 60171'
   versions: '1.18 to 1.37'
@@ -432,6 +471,8 @@
   by: [kube-apiserver]
   in: text
   means: The API server cannot reach the KMS plugin
+  reason: EncryptionKeyMissing
+  effect: lasting
   sample: 'E0531 23:49:24.415034       1 grpc_service.go:76] failed to create connection to unix socket: /var/run/kmsplugin/socket.sock, error: dial unix /var/run/kmsplugin/socket.sock: connect: no such file or directory'
   versions: '1.10 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/value/encrypt/envelope
@@ -451,6 +492,8 @@
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, events]
   in: text
   means: Custom resources cannot be converted
+  reason: WebhookFailed
+  effect: lasting
   sample: 'E0531 23:59:15.830604       1 namespace_controller.go:159] deletion of namespace shop failed: conversion webhook for stable.example.com/v1, Kind=Crd failed: Post "https://convert.shop.svc:9443/": service "convert" not found'
   versions: '1.15 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiextensions-apiserver/pkg/apiserver/conversion/webhook_converter.go
@@ -473,6 +516,8 @@
   by: [kube-apiserver, kubelet, events]
   in: text
   means: The API server's etcd health check fails
+  reason: DependencyUnavailable
+  effect: lasting
   sample: '[-]etcd failed: reason withheld'
   versions: '1.27,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/healthz/healthz.go
@@ -515,6 +560,8 @@
   texts: [apiserver panic'd]
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   means: A request handler panicked
+  reason: Panic
+  effect: lasting
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/filters/wrap.go
 
@@ -523,6 +570,8 @@
   texts: [Cache consistency check failed]
   by: [kube-apiserver]
   means: Watch cache differs from etcd
+  reason: RevisionWentBack
+  effect: lasting
   timeline: entry
   versions: '1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/cacher/consistency/checker.go
@@ -556,6 +605,8 @@
   texts: [loading OpenAPI spec for]
   by: [kube-apiserver]
   means: OpenAPI of an aggregated API failed
+  reason: APIServiceUnavailable
+  effect: routine
   versions: '1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kube-aggregator/pkg/controllers/openapiv3/controller.go
 
@@ -564,6 +615,8 @@
   texts: [KMSv1 is deprecated]
   by: [kube-apiserver]
   means: KMS v1 is in use
+  reason: UpgradeNote
+  effect: lasting
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/options/encryptionconfig/config.go
 
@@ -572,6 +625,8 @@
   texts: [Unable to remove endpoints from kubernetes service]
   by: [kube-apiserver]
   means: The API server could not remove its address from the kubernetes Service
+  reason: DependencyUnavailable
+  effect: routine
   versions: '1.31,1.37'
   source: kubernetes/kubernetes pkg/controlplane/controller/kubernetesservice/controller.go
   rules: [HAV104]
@@ -584,6 +639,8 @@
   by: [kube-apiserver]
   in: text
   means: The API server cannot add its address to the kubernetes Service
+  reason: EndpointsDiffer
+  effect: lasting
   sample: 'E0531 23:59:56.332223       1 controller.go:159] unable to sync kubernetes service: etcdserver: request timed out'
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes pkg/controlplane/controller/kubernetesservice/controller.go
@@ -633,6 +690,8 @@
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   in: text
   means: 'Request rejected: too many requests'
+  reason: Throttled
+  effect: lasting
   sample: 'E0531 23:58:00.000000       1 status.go:71] "Unhandled Error" err="Too many requests, please try again later."'
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/filters/priority-and-fairness.go
@@ -643,6 +702,8 @@
   texts: ['s) 429 [[']
   by: [kube-apiserver]
   means: Request rejected with status 429 (too many requests)
+  reason: Throttled
+  effect: lasting
   sample: 'I0531 23:59:17.822744      18 wrap.go:42] GET /api/v1/services?limit=500&resourceVersion=0: (445.541µs) 429 [[kube-proxy/v1.9.10 (linux/amd64) kubernetes/1e57adb] 192.0.2.109:52472]'
   versions: '1.8 to 1.18'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/httplog/httplog.go
@@ -654,6 +715,8 @@
   by: [kube-apiserver]
   in: text
   means: Service of an aggregated API has no endpoints
+  reason: APIServiceUnavailable
+  effect: lasting
   pattern: 'service/(?P<service>[\w.-]+) in "?(?P<namespace>[\w-]+)'
   versions: '1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kube-aggregator/pkg/controllers/status/remote/remote_available_controller.go
@@ -664,6 +727,7 @@
   by: [kube-apiserver]
   in: text
   means: An aggregated API is available again
+  effect: note
   sample: 'I0531 23:59:15.725564       1 available_controller.go:474] "changing APIService availability" name="v1beta1.metrics.k8s.io" oldStatus=False newStatus=True message="all checks passed" reason="Passed"'
   versions: '1.23'
   source: kubernetes/kubernetes staging/src/k8s.io/kube-aggregator/pkg/controllers/status/available_controller.go
@@ -684,6 +748,8 @@
   texts: [invalid serving cert]
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   means: Serving certificate or key on disk is not valid
+  reason: InvalidCertificate
+  effect: lasting
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/dynamiccertificates/tlsconfig.go
   rules: [PKI201]
@@ -693,6 +759,7 @@
   texts: [Loaded client CA]
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   means: Client CA loaded
+  effect: note
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/server/dynamiccertificates/tlsconfig.go
 
@@ -701,6 +768,8 @@
   texts: [Terminating all watchers from cacher]
   by: [kube-apiserver]
   means: All watchers of a resource were terminated
+  reason: Overloaded
+  effect: lasting
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/cacher/cacher.go
   rules: [ADM403]
@@ -710,6 +779,8 @@
   texts: [failed to sync with latest state]
   by: [kube-apiserver]
   means: Storage watch could not read the current state
+  reason: DependencyUnavailable
+  effect: lasting
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/etcd3/watcher.go
   rules: [QRM101]
@@ -719,6 +790,8 @@
   texts: [watch chan error]
   by: [kube-apiserver]
   means: Storage watch failed
+  reason: DependencyUnavailable
+  effect: lasting
   keys: [err]
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/storage/etcd3/watcher.go

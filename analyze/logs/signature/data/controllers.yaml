@@ -20,6 +20,8 @@
     - rror retrieving lease lock
   by: [kube-controller-manager, kube-scheduler, vip]
   means: Lease could not be read
+  reason: DependencyUnavailable
+  effect: lasting
   keys: [err]
   sample: 'E0525 10:00:02.000000       1 leaderelection.go:332] error retrieving resource lock kube-system/kube-controller-manager: Unauthorized'
   versions: '1.31,1.37'
@@ -79,6 +81,8 @@
   texts: [Failed to update lock]
   by: [kube-controller-manager, kube-scheduler, vip]
   means: Lease could not be updated
+  reason: DependencyUnavailable
+  effect: lasting
   keys: [err]
   sample: 'E0531 23:59:11.953410    8976 leaderelection.go:356] Failed to update lock: Put https://127.0.0.1:6444/api/v1/namespaces/kube-system/endpoints/kube-controller-manager?timeout=10s: context deadline exceeded'
   versions: '1.31,1.37'
@@ -103,6 +107,7 @@
   texts: [ttempting to acquire leader lease]
   by: [kube-controller-manager, kube-scheduler, vip]
   means: Waiting for the lease
+  effect: note
   keys: [lock]
   sample: 'I0531 23:50:41.101011       1 leaderelection.go:257] attempting to acquire leader lease kube-system/kube-scheduler...'
   versions: '1.31,1.37'
@@ -114,6 +119,8 @@
   texts: [Entering master disruption mode]
   by: [kube-controller-manager]
   means: All nodes NotReady, eviction suspended
+  reason: NodeStatusStale
+  effect: lasting
   timeline: entry
   versions: '1.31,1.37'
   source: kubernetes/kubernetes pkg/controller/nodelifecycle/node_lifecycle_controller.go
@@ -125,6 +132,8 @@
   by: [kube-controller-manager, events]
   in: text
   means: Node status is no longer posted
+  reason: NodeStatusStale
+  effect: lasting
   timeline: entry
   versions: '1.31,1.37'
   source: kubernetes/kubernetes pkg/controller/nodelifecycle/node_lifecycle_controller.go
@@ -135,6 +144,8 @@
   texts: [unable to retrieve the complete list of server APIs]
   by: [kube-apiserver, kube-controller-manager, kubelet, events]
   means: API discovery is incomplete
+  reason: APIServiceUnavailable
+  effect: lasting
   keys: [err]
   pattern: 'list of server APIs: (?P<groups>.+)'
   sample: 'error: unable to retrieve the complete list of server APIs: metrics.k8s.io/v1beta1: the server is currently unable to handle the request'
@@ -162,6 +173,7 @@
   texts: [became leader]
   by: [kube-controller-manager, kube-scheduler, vip]
   means: New leader elected
+  effect: note
   sample: '{"level":"info","ts":"2026-05-28T21:00:00.000000Z","caller":"a/b.go:1","msg":"a1 became leader at term 11"}'
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/leaderelection/leaderelection.go
@@ -172,6 +184,8 @@
   texts: [ailed to renew lease]
   by: [kube-controller-manager, kube-scheduler, vip]
   means: Lease could not be renewed
+  reason: LeaseLost
+  effect: lasting
   keys: [lock, err]
   sample: 'I0531 23:59:12.153410    8976 leaderelection.go:277] failed to renew lease kube-system/kube-controller-manager: timed out waiting for the condition'
   versions: '1.31,1.37'
@@ -191,6 +205,8 @@
   texts: [failed to discover some groups]
   by: [kube-controller-manager]
   means: Garbage collector skips groups it cannot discover
+  reason: APIServiceUnavailable
+  effect: lasting
   keys: [err, groups]
   pattern: 'discover some groups: (?P<groups>.+)'
   versions: '1.31,1.37'
@@ -203,6 +219,8 @@
   by: [kube-controller-manager, kube-scheduler, vip]
   in: text
   means: Namespace deletion waits for discovery
+  reason: APIServiceUnavailable
+  effect: lasting
   pattern: 'for some groups, (?P<groups>.+)'
   versions: '1.31,1.37'
   source: kubernetes/kubernetes pkg/controller/namespace/deletion/status_condition_utils.go
@@ -213,6 +231,7 @@
   texts: [Missing timestamp for Node. Assuming now as a timestamp]
   by: [kube-controller-manager]
   means: No timestamp for a node yet
+  effect: note
   keys: [node]
   versions: '1.31,1.37'
   source: kubernetes/kubernetes pkg/controller/nodelifecycle/node_lifecycle_controller.go
@@ -222,6 +241,7 @@
   texts: [Exiting master disruption mode]
   by: [kube-controller-manager]
   means: Eviction resumed
+  effect: note
   timeline: entry
   versions: '1.31,1.37'
   source: kubernetes/kubernetes pkg/controller/nodelifecycle/node_lifecycle_controller.go
@@ -236,6 +256,8 @@
   by: [addon]
   in: text
   means: The API server rejects the token of a pod
+  reason: Unauthorized
+  effect: lasting
   sample: '2026-05-31 23:59:23.897 [ERROR][1127] felix/daemon.go 245: Failed to get config from datastore error=connection is unauthorized: Unauthorized'
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/cache/reflector.go
@@ -258,6 +280,8 @@
   by: [addon]
   in: text
   means: CoreDNS detects a forwarding loop and exits
+  reason: NetworkProblem
+  effect: lasting
   sample: '2026/05/31 23:59:22 [FATAL] plugin/loop: Seen "HINFO IN 4849932600568443392.1730530029506169038." more than twice, loop detected'
   versions: '1.2 to 1.12'
   source: coredns/coredns plugin/loop/loop.go
@@ -280,6 +304,8 @@
   by: [kube-controller-manager]
   in: text
   means: The garbage collector cannot list every type
+  reason: APIServiceUnavailable
+  effect: lasting
   sample: 'E0531 23:50:06.546663       1 garbagecollector.go:268] timed out waiting for dependency graph builder sync during GC sync (attempt 1)'
   versions: '1.14 to 1.37'
   source: kubernetes/kubernetes pkg/controller/garbagecollector/garbagecollector.go
@@ -301,6 +327,8 @@
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, events]
   in: text
   means: No tokens are created for service accounts
+  reason: ServiceAccountKeyDiffers
+  effect: lasting
   sample: 'E0531 23:59:03.300315    8514 replication_controller.go:324] unable to create pod replica: Pod "redis-master-" is forbidden: no API token found for service account default/default, retry after the token is automatically created and added to the service account'
   versions: before 1.24
   source: kubernetes/kubernetes plugin/pkg/admission/serviceaccount/admission.go
@@ -319,6 +347,8 @@
   by: [kube-controller-manager, kube-scheduler, kubelet, kubeadm, vip, addon, events]
   in: text
   means: A request was rejected as forbidden
+  reason: Forbidden
+  effect: lasting
   pattern: '(?:"(?P<name>[^"\\]+)\\*" is )?forbidden: User \\*"(?P<user>[^"\\]+)\\*" cannot (?P<verb>[a-z]+) (?:resource \\*")?(?P<resource>[a-z][\w./-]*)(?:\\*" in API group \\*"(?P<group>[^"\\]*)\\*")?(?: in the namespace \\*"(?P<namespace>[^"\\]+))?'
   sample: 'W0531 23:50:39.253370       1 reflector.go:535] k8s.io/client-go/informers/factory.go:150: failed to list *v1.Pod: pods is forbidden: User "system:kube-scheduler" cannot list resource "pods" in API group "" at the cluster scope'
   versions: '1.6 to 1.37'

@@ -5,6 +5,8 @@
   texts: ['message exceeded backend quota; raising alarm']
   by: [etcd]
   means: The database reached its quota and this member raises NOSPACE
+  reason: NoSpaceAlarm
+  effect: lasting
   timeline: failure
   keys: [quota-size-bytes, error]
   sample: '{"level":"warn","ts":"2026-05-31T23:50:00.000000Z","caller":"etcdserver/server.go:1","msg":"message exceeded backend quota; raising alarm","quota-size-bytes":2147483648}'
@@ -20,6 +22,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm, events]
   in: text
   means: A write was rejected because the NOSPACE alarm is active
+  reason: NoSpaceAlarm
+  effect: lasting
   timeline: failure
   sample: '{"level":"warn","ts":"2026-05-31T23:59:00.000000Z","caller":"a/b.go:1","msg":"failed to apply request","error":"etcdserver: mvcc: database space exceeded"}'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -31,6 +35,8 @@
   texts: [serving /health false due to an alarm]
   by: [etcd]
   means: 'Health check fails: an alarm is active'
+  reason: ProbeFailed
+  effect: lasting
   timeline: entry
   sample: '{"level":"warn","ts":"2026-05-31T23:43:56.974Z","caller":"etcdhttp/health.go:78","msg":"serving /health false due to an alarm","alarm":"NOSPACE"}'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -42,6 +48,8 @@
   texts: ['serving /health false; no leader']
   by: [etcd]
   means: 'Health check fails: no leader'
+  reason: NoLeader
+  effect: lasting
   sample: '{"level":"warn","ts":"2026-05-31T23:43:56.974Z","caller":"etcdhttp/health.go:78","msg":"serving /health false; no leader"}'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/api/etcdhttp/health.go
@@ -54,6 +62,7 @@
     - 'sync duration of … expected less than'
   by: [etcd]
   means: WAL sync took longer than a second
+  reason: SlowDisk
   effect: transient
   timeline: entry
   keys: [took, expected-duration]
@@ -71,6 +80,7 @@
     - failed to send out heartbeat on time
   by: [etcd]
   means: Leader sent heartbeats late
+  reason: SlowDisk
   effect: transient
   timeline: entry
   keys: [to, heartbeat-interval, expected-duration, exceeded-duration]
@@ -89,6 +99,7 @@
     - 'apply entries took too long ['
   by: [etcd]
   means: A request took too long to apply
+  reason: Overloaded
   effect: routine
   keys: [took, prefix, response, error]
   pattern: 'took too long [\[(](?P<took>[0-9][^ )\]]*)'
@@ -103,6 +114,8 @@
   texts: ['waiting for ReadIndex response took too long, retrying']
   by: [etcd]
   means: Linearizable read waits for the leader's confirmation
+  reason: Overloaded
+  effect: routine
   keys: [sent-request-id]
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/read/read.go
@@ -112,6 +125,8 @@
   texts: [timed out waiting for read index response (local node might have slow network)]
   by: [etcd]
   means: Linearizable read timed out
+  reason: NoLeader
+  effect: lasting
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/read/read.go
   rules: [QRM101, QRM107]
@@ -125,6 +140,8 @@
     - 'failed to reach the peerURL('
   by: [etcd]
   means: Peer fails its health probe
+  reason: PeerUnreachable
+  effect: lasting
   timeline: entry
   keys: [round-tripper-name, remote-peer-id, rtt, error]
   pattern: '(?:for peer |of member )(?P<remote_peer_id>[0-9a-f]+) (?:could not connect: |\()(?P<error>.*)'
@@ -140,6 +157,7 @@
     - 'the clock difference against peer … is too high'
   by: [etcd]
   means: Peer clock differs by more than a second
+  reason: ClockWrong
   effect: transient
   keys: [remote-peer-id, clock-drift, rtt]
   pattern: 'against peer (?P<remote_peer_id>[0-9a-f]+) is too high \[(?P<clock_drift>[^ ]+) >'
@@ -156,6 +174,7 @@
     - lost the TCP streaming connection with peer
   by: [etcd]
   means: Stream to a peer was lost
+  reason: PeerUnreachable
   effect: routine
   keys: [stream-writer-type, local-member-id, remote-peer-id]
   pattern: 'connection with peer (?P<remote_peer_id>[0-9a-f]+)'
@@ -171,6 +190,7 @@
     - 'peer … became inactive (message send to peer failed)'
   by: [etcd]
   means: Peer became inactive
+  reason: PeerUnreachable
   effect: routine
   keys: [peer-id, error]
   pattern: 'peer (?P<peer_id>[0-9a-f]+) became inactive'
@@ -184,6 +204,8 @@
   texts: [request cluster ID mismatch]
   by: [etcd]
   means: A request carries another cluster's ID
+  reason: ClusterSplit
+  effect: lasting
   timeline: failure
   keys: [local-member-id, remote-peer-id, remote-peer-cluster-id, local-member-cluster-id]
   pattern: '\(got (?P<remote_peer_cluster_id>[0-9a-f]+) want (?P<local_member_cluster_id>[0-9a-f]+)\)'
@@ -200,6 +222,8 @@
     - 'request sent was ignored … (cluster ID mismatch: '
   by: [etcd]
   means: 'A peer rejected the stream: cluster ID mismatch'
+  reason: ClusterSplit
+  effect: lasting
   timeline: failure
   keys: [remote-peer-id, remote-peer-cluster-id, local-member-cluster-id, error]
   pattern: 'cluster ID mismatch: \w+\[(?P<remote_peer_id>[0-9a-f]+)\]=(?P<remote_peer_cluster_id>[0-9a-f]+), local=(?P<local_member_cluster_id>[0-9a-f]+)'
@@ -215,6 +239,8 @@
     - 'rejected the stream from peer … since it was removed'
   by: [etcd]
   means: Stream from a removed member rejected
+  reason: MemberRemoved
+  effect: lasting
   timeline: entry
   keys: [remote-peer-id, local-member-id]
   pattern: 'stream from peer (?P<remote_peer_id>[0-9a-f]+) since'
@@ -385,6 +411,8 @@
   texts: ['db file is flocked by another process, or taking too long']
   by: [etcd]
   means: Another process holds the database lock
+  reason: DuplicateManifest
+  effect: lasting
   timeline: entry
   keys: [path]
   sample: '{"level":"info","ts":"2026-05-31T23:59:11.105Z","caller":"etcdserver/backend.go:94","msg":"db file is flocked by another process, or taking too long","path":"/var/lib/etcd/member/snap/db","took":"10.0s"}'
@@ -448,6 +476,8 @@
   by: [etcd, kubeadm]
   in: text
   means: Cluster already has the maximum number of learners
+  reason: MemberNotStarted
+  effect: lasting
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/api/membership/errors.go
   rules: [QRM102, UPG402]
@@ -477,6 +507,8 @@
   by: [etcd, kubeadm]
   in: text
   means: Learner is not in sync yet
+  reason: MemberNotStarted
+  effect: lasting
   sample: '{"level":"warn","ts":"2026-01-17T13:37:11.110625+0100","logger":"etcd-client","msg":"retrying of unary invoker failed","error":"rpc error: code = FailedPrecondition desc = etcdserver: can only promote a learner member which is in sync with leader"}'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/errors/errors.go
@@ -492,6 +524,8 @@
   by: [etcd, kubeadm]
   in: text
   means: 'Member add rejected: too few healthy members'
+  reason: MembersDown
+  effect: lasting
   sample: '2019-02-25 09:58:14.201233 W | etcdserver: not healthy for reconfigure, rejecting member add {ID:d672771146958876 RaftAttributes:{PeerURLs:[http://192.0.2.221:2380]} Attributes:{Name: ClientURLs:[]}}'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/server.go
@@ -511,6 +545,8 @@
   texts: ['rejecting promote learner: learner is not ready']
   by: [etcd]
   means: 'Promotion rejected: learner not ready'
+  reason: MemberNotStarted
+  effect: lasting
   versions: '3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/server.go
   rules: [QRM102]
@@ -520,6 +556,8 @@
   texts: [etected member only in v3store but missing in v2store]
   by: [etcd]
   means: Member record exists in v3store only
+  reason: MemberStoresDiffer
+  effect: lasting
   keys: [member-id, member]
   versions: '3.5.33,3.6.14'
   source: etcd-io/etcd server/etcdserver/api/membership/cluster.go
@@ -539,6 +577,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm, events]
   in: text
   means: A client sent a request to a learner
+  reason: MemberNotStarted
+  effect: lasting
   sample: 'cp1          etcd         Running   Fail     13m24s ago    Health check failed: etcdserver: rpc not supported for learner'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd api/v3rpc/rpctypes/error.go
@@ -566,6 +606,8 @@
   texts: [found different hash values from remote peer]
   by: [etcd]
   means: Initial corruption check found a different hash at the same revision
+  reason: DataDiverged
+  effect: lasting
   timeline: failure
   keys: [local-member-id, remote-peer-id, local-member-hash, remote-peer-hash]
   sample: '{"level":"warn","ts":"2026-05-23T18:06:11.755Z","caller":"etcdserver/corrupt.go:90","msg":"found different hash values from remote peer","local-member-id":"1","remote-peer-id":"2"}'
@@ -578,6 +620,8 @@
   texts: [Detected compaction hash mismatch]
   by: [etcd]
   means: Compaction hashes of members differ
+  reason: DataDiverged
+  effect: lasting
   timeline: failure
   versions: '3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/corrupt.go
@@ -589,6 +633,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm]
   in: text
   means: Requests rejected because the CORRUPT alarm is active
+  reason: CorruptAlarm
+  effect: lasting
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/errors/errors.go
   rules: [QRM110]
@@ -599,6 +645,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm, events]
   in: text
   means: etcd request timed out
+  reason: DependencyUnavailable
+  effect: lasting
   sample: 'Error from server: etcdserver: request timed out'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/errors/errors.go
@@ -626,6 +674,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm]
   in: text
   means: etcd has no leader
+  reason: NoLeader
+  effect: lasting
   timeline: failure
   sample: 'E0531 23:59:00.000000       1 status.go:71] apiserver received an error that is not an metav1.Status: etcdserver: no leader'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -638,6 +688,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm]
   in: text
   means: Leader changed while a request ran
+  reason: LeaderChurn
+  effect: lasting
   sample: 'E0531 23:50:11.101011       1 status.go:71] apiserver received an error that is not an metav1.Status: rpctypes.EtcdError{code:0xe, desc:"etcdserver: leader changed"}'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/errors/errors.go
@@ -655,6 +707,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm]
   in: text
   means: Apply backlog too long, request rejected
+  reason: Overloaded
+  effect: lasting
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/errors/errors.go
 
@@ -669,6 +723,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm, events]
   in: text
   means: Request above the size limit
+  reason: OversizedObjects
+  effect: lasting
   sample: 'E0531 23:59:00.000000       1 status.go:71] apiserver received an error that is not an metav1.Status: etcdserver: request is too large'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/errors/errors.go
@@ -681,6 +737,8 @@
     - rejected connection from
   by: [etcd]
   means: A connection was rejected during its handshake
+  reason: TLSHandshakeFailed
+  effect: lasting
   keys: [remote-addr, error]
   pattern: 'rejected connection from "?(?P<remote_addr>[^ "]+)"? \(error "(?P<error>.*?)", ServerName'
   sample: '2026-05-31 23:58:50.000000 I | embed: rejected connection from "192.0.2.12:53482" (error "remote error: tls: bad certificate", ServerName "")'
@@ -693,6 +751,8 @@
   texts: ['80% of file descriptors are used']
   by: [etcd]
   means: Most file descriptors are in use
+  reason: OpenFilesLimit
+  effect: lasting
   sample: '{"level":"warn","ts":"2026-05-23T18:06:11.755Z","caller":"etcdserver/metrics.go:90","msg":"80% of file descriptors are used","used":900,"limit":1024}'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/metrics.go
@@ -703,6 +763,8 @@
   texts: ['cluster version of remote member is not compatible; too low']
   by: [etcd]
   means: Peer version is too old for this cluster
+  reason: VersionMismatch
+  effect: lasting
   timeline: entry
   keys: [remote-member-id, remote-member-version]
   versions: '3.5.33,3.6.14,3.7.1'
@@ -719,6 +781,8 @@
   texts: [leader found higher-versioned member]
   by: [etcd]
   means: Leader found a member with a newer version
+  reason: VersionMismatch
+  effect: lasting
   timeline: entry
   keys: [remote-member-version]
   versions: '3.5.33,3.6.14,3.7.1'
@@ -760,6 +824,8 @@
   by: [etcd]
   in: text
   means: etcd cannot decode the contents of its data directory
+  reason: VersionMismatch
+  effect: lasting
   sample: 'panic: unmarshal should never fail (proto: cannot parse invalid wire-format data)'
   versions: '3.0 to 3.7'
   source: etcd-io/etcd pkg/pbutil/pbutil.go
@@ -785,6 +851,8 @@
     - 'publish error: etcdserver: '
   by: [etcd]
   means: Member cannot publish its attributes to the cluster
+  reason: NoLeader
+  effect: lasting
   keys: [error]
   sample: '{"level":"warn","ts":"2024-02-12T12:18:56.818575Z","caller":"etcdserver/server.go:2085","msg":"failed to publish local member to cluster through raft","local-member-id":"56c279675ce0ee85","publish-timeout":"15s","error":"etcdserver: request timed out"}'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -796,6 +864,7 @@
   texts: [kvstore restored]
   by: [etcd]
   means: Key-value store opened
+  effect: note
   timeline: entry
   keys: [current-rev]
   sample: '{"level":"info","ts":"2026-05-10T09:29:58.071948Z","caller":"mvcc/kvstore.go:419","msg":"kvstore restored","current-rev":1}'
@@ -810,6 +879,7 @@
     - 'peer … became active'
   by: [etcd]
   means: Peer became active
+  effect: note
   keys: [peer-id]
   pattern: 'peer (?P<peer_id>[0-9a-f]+) became active'
   sample: '{"level":"info","ts":"2026-05-28T22:00:09.000000Z","caller":"a/b.go:1","msg":"peer became active","peer-id":"15309eb48fb80c71"}'
@@ -839,6 +909,8 @@
   texts: [snapshotting taking too long to transfer]
   by: [etcd]
   means: Sending the database to a follower is slow
+  reason: MemberLagging
+  effect: lasting
   timeline: entry
   keys: [taking, bytes, size]
   measure: taking
@@ -851,6 +923,8 @@
   texts: [quota exceeds the maximum value]
   by: [etcd]
   means: Quota flag exceeds the recommended maximum
+  reason: QuotaMisconfigured
+  effect: lasting
   keys: [quota-name, quota-size-bytes]
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/storage/quota.go
@@ -866,6 +940,7 @@
   texts: [finished scheduled compaction]
   by: [etcd]
   means: Compaction finished
+  effect: note
   keys: [compact-revision, took, current-db-size-bytes, current-db-size-in-use-bytes]
   measure: took
   sample: '2017-05-14 16:07:28.319813 I | mvcc: finished scheduled compaction at 1815026 (took 1.573214ms)'
@@ -877,6 +952,7 @@
   texts: [starting defragment]
   by: [etcd]
   means: Defragmentation starts
+  effect: note
   timeline: entry
   sample: '{"level":"info","ts":"2026-05-31T22:00:00.000000Z","caller":"a/b.go:1","msg":"starting defragment"}'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -888,6 +964,8 @@
   texts: [sending buffer is full]
   by: [etcd]
   means: 'A raft message was dropped: send buffer full'
+  reason: Overloaded
+  effect: routine
   keys: [remote-peer-id, message-type]
   sample: '{"level":"info","ts":"2026-05-31T23:30:00.000000Z","caller":"a/b.go:1","msg":"sending buffer is full"}'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -898,6 +976,8 @@
   texts: [failed to revoke lease]
   by: [etcd]
   means: A lease could not be revoked
+  reason: DependencyUnavailable
+  effect: routine
   keys: [lease-id, error]
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/server.go
@@ -988,6 +1068,8 @@
   texts: ['rejecting member remove request; not enough healthy members']
   by: [etcd, kubeadm]
   means: 'Member removal rejected: too few healthy members'
+  reason: MembersDown
+  effect: lasting
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/server.go
   rules: [QRM101, QRM103]
@@ -1000,6 +1082,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, events]
   in: text
   means: etcd reports an active NOSPACE alarm
+  reason: NoSpaceAlarm
+  effect: lasting
   sample: 'memberID:31 alarm:NOSPACE'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/api/etcdhttp/health.go
@@ -1013,6 +1097,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, events]
   in: text
   means: etcd reports an active CORRUPT alarm
+  reason: CorruptAlarm
+  effect: lasting
   sample: 'memberID:0 alarm:CORRUPT'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/api/etcdhttp/health.go
@@ -1029,6 +1115,8 @@
   by: [events]
   in: text
   means: 'Health check fails: no leader'
+  reason: NoLeader
+  effect: lasting
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/api/etcdhttp/health.go
   rules: [QRM101]
@@ -1045,6 +1133,8 @@
   by: [etcd]
   in: text
   means: The snapshot has no checksum
+  reason: SnapshotDamaged
+  effect: lasting
   versions: '3.4.37,3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd etcdutl/snapshot/v3_snapshot.go
   rules: [RST105]
@@ -1061,6 +1151,8 @@
   by: [etcd]
   in: text
   means: The snapshot does not match its checksum
+  reason: SnapshotDamaged
+  effect: lasting
   versions: '3.4.37,3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd etcdutl/snapshot/v3_snapshot.go
   rules: [RST105]
@@ -1079,6 +1171,8 @@
   by: [etcd, kubeadm, events]
   in: text
   means: A member with these peer URLs already exists
+  reason: StaleMember
+  effect: lasting
   sample: 'error execution phase control-plane-join/etcd: error creating local etcd static pod manifest file: etcdserver: Peer URLs already exists'
   versions: '3.2 to 3.7'
   source: etcd-io/etcd api/v3rpc/rpctypes/error.go
@@ -1103,6 +1197,8 @@
   by: [etcd]
   in: text
   means: Restore failed because the data directory is not empty
+  reason: RestoreProblem
+  effect: lasting
   sample: 'Error: data-dir "/var/lib/etcd" not empty or could not be read'
   versions: '3.2 to 3.7'
   source: etcd-io/etcd etcdutl/snapshot/v3_snapshot.go
@@ -1123,6 +1219,8 @@
   by: [etcd]
   in: text
   means: Restore failed because --name is not in --initial-cluster
+  reason: RestoreProblem
+  effect: lasting
   versions: '3.2 to 3.7'
   source: etcd-io/etcd server/config/config.go
   rules: [RST105]
@@ -1149,6 +1247,7 @@
     - recovered/added member from store
   by: [etcd]
   means: The member logs its member ID and cluster ID
+  effect: note
   keys: [local-member-id, cluster-id, recovered-remote-peer-id, recovered-remote-peer-urls, recovered-remote-peer-is-learner]
   pattern: 'starting member (?P<member>[0-9a-f]+) in cluster'
   sample: 'panic: failed to update; member unknown'
@@ -1163,6 +1262,8 @@
     - 'found unexpected non-snap file; skipping'
   by: [etcd]
   means: Unexpected file in the snapshot directory
+  reason: LeftoverFiles
+  effect: lasting
   keys: [path]
   sample: '2017-12-02 20:42:39.630064 W | snap: skipped unexpected non snapshot file tmp807356670'
   versions: '3.1 to 3.7'
@@ -1175,6 +1276,8 @@
   by: [etcd, kube-apiserver]
   in: text
   means: A list response is too large to send
+  reason: OversizedObjects
+  effect: lasting
   pattern: 'message too large \((?P<bytes>\d+) bytes\)'
   sample: 'ERROR: 2019/09/12 10:45:27 grpc: server failed to encode response:  rpc error: code = ResourceExhausted desc = grpc: message too large (4316856106 bytes)'
   versions: '3.2 to 3.7'
@@ -1189,6 +1292,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   in: text
   means: The member list has a different address for this server
+  reason: MemberMismatch
+  effect: lasting
   pattern: '(?:Found (?P<members>\[.*\]), )?(?P<expected>expect: \S+=[0-9a-fA-F.:]+)'
   sample: 'time="2022-03-29T09:43:01Z" level=info msg="Failed to test data store connection: this server is a not a member of the etcd cluster. Found [cp1-7f8ec0db=https://192.0.2.84:2380], expect: cp1-7f8ec0db=192.0.2.99"'
   versions: k3s 1.19 to 1.34
@@ -1237,6 +1342,8 @@
     - 'streaming request ignored (ID mismatch '
   by: [etcd]
   means: A peer expects a different member at this address
+  reason: MemberMismatch
+  effect: lasting
   keys: [local-member-id, remote-peer-id-header, remote-peer-id-from]
   pattern: '\(ID mismatch got (?P<got>[0-9a-f]+) want (?P<want>[0-9a-f]+)\)'
   sample: '2020-12-09 08:29:20.515462 E | rafthttp: streaming request ignored (ID mismatch got 337b0a7af77f96a8 want 602bdb4eb8dcac7f)'
@@ -1267,6 +1374,8 @@
     - 'rafthttp: failed to find member '
   by: [etcd]
   means: Connection from a peer that is not in the member list
+  reason: MemberMismatch
+  effect: lasting
   keys: [remote-peer-id-from]
   sample: '{"level":"warn","ts":"2026-05-31T23:58:05.000Z","caller":"rafthttp/http.go:413","msg":"failed to find remote peer in cluster","local-member-id":"a","remote-peer-id-from":"c","cluster-id":"f"}'
   versions: '3.1 to 3.7'
@@ -1296,6 +1405,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm, events]
   in: text
   means: RKE could not add an etcd member
+  reason: MemberNotStarted
+  effect: lasting
   versions: RKE 1.0 to 1.8
   source: rancher/rke services/etcd.go, cluster/reconcile.go
   rules: [QRM102]
@@ -1313,6 +1424,8 @@
   by: [etcd]
   in: text
   means: No member of the cluster to join responds
+  reason: DependencyUnavailable
+  effect: lasting
   sample: '{"level":"fatal","ts":"2026-05-31T23:40:12.101Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs"}'
   versions: '3.2 to 3.7'
   source: etcd-io/etcd server/etcdserver/bootstrap.go
@@ -1334,6 +1447,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   in: text
   means: This server is still a learner
+  reason: MemberNotStarted
+  effect: lasting
   sample: 'time="2026-05-31T23:40:11Z" level=error msg="Failed to test etcd connection: this server has not yet been promoted from learner to voting member"'
   versions: k3s 1.19 to 1.35
   source: k3s-io/k3s pkg/etcd/etcd.go
@@ -1353,6 +1468,8 @@
   by: [etcd, kube-apiserver, events]
   in: text
   means: A client requested a future revision
+  reason: RevisionWentBack
+  effect: lasting
   sample: 'Error from server: etcdserver: mvcc: required revision is a future revision'
   versions: '3.2 to 3.7'
   source: etcd-io/etcd server/storage/mvcc/kv.go
@@ -1376,6 +1493,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   in: text
   means: The SQL database that replaces etcd is overloaded
+  reason: Overloaded
+  effect: lasting
   sample: 'E0531 23:51:20.956373     612 controller.go:159] failed to update node lease, error: database is locked'
   versions: k3s 0.8 to 1.34
   source: k3s-io/kine pkg/drivers/generic/generic.go
@@ -1412,6 +1531,8 @@
   by: [etcd, kubeadm]
   in: text
   means: 'Membership change rejected: too few started members'
+  reason: MemberNotStarted
+  effect: lasting
   sample: '{"level":"warn","ts":"2020-05-15T04:22:38.022Z","logger":"etcd-client","msg":"retrying of unary invoker failed","attempt":0,"error":"rpc error: code = Unknown desc = etcdserver: re-configuration failed due to not enough started members"}'
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/errors/errors.go
@@ -1491,6 +1612,7 @@
   texts: [enabled backend quota]
   by: [etcd]
   means: Quota in effect
+  effect: note
   keys: [quota-name, quota-size-bytes, quota-size]
   sample: '{"level":"info","ts":"2026-05-10T09:29:58.087421Z","caller":"storage/quota.go:93","msg":"enabled backend quota with default value","quota-name":"v3-applier","quota-size-bytes":2147483648,"quota-size":"2.1 GB"}'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -1502,6 +1624,8 @@
   texts: [renamed to a broken snap file]
   by: [etcd]
   means: A snapshot file was renamed as broken
+  reason: DataCorrupt
+  effect: lasting
   timeline: entry
   keys: [path]
   versions: '3.5.33,3.6.14,3.7.1'
@@ -1513,6 +1637,8 @@
   texts: ['skipped revision in compaction hash check; was not able to check all peers']
   by: [etcd]
   means: Compaction hash check could not reach every peer
+  reason: PeerUnreachable
+  effect: routine
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/corrupt.go
 
@@ -1521,6 +1647,7 @@
   texts: [restored last compact revision]
   by: [etcd]
   means: Compaction revision restored at startup
+  effect: note
   keys: [restored-compact-revision]
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/storage/mvcc/kvstore.go
@@ -1530,6 +1657,8 @@
   texts: [found invalid file under data directory]
   by: [etcd]
   means: Unexpected file in the data directory
+  reason: LeftoverFiles
+  effect: lasting
   keys: [filename]
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdmain/etcd.go
@@ -1552,6 +1681,8 @@
   texts: [found different compact revision values from remote peer]
   by: [etcd]
   means: Peers compacted at different revisions, hashes not comparable
+  reason: MemberLagging
+  effect: routine
   timeline: entry
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/corrupt.go
@@ -1562,6 +1693,8 @@
   texts: [rejected connection on peer endpoint]
   by: [etcd]
   means: Connection rejected on the peer port
+  reason: TLSHandshakeFailed
+  effect: lasting
   keys: [remote-addr, server-name, error]
   sample: '{"level":"warn","ts":"2026-05-31T23:59:00.000000Z","caller":"a/b.go:1","msg":"rejected connection on peer endpoint","remote-addr":"10.9.9.9:4040","server-name":"","error":"remote error: tls: bad certificate"}'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -1573,6 +1706,8 @@
   texts: [rejected connection on client endpoint]
   by: [etcd]
   means: Connection rejected on the client port
+  reason: TLSHandshakeFailed
+  effect: lasting
   keys: [remote-addr, server-name, error]
   sample: '{"level":"warn","ts":"2026-05-31T23:00:00.000000Z","caller":"a/b.go:1","msg":"rejected connection on client endpoint","remote-addr":"10.9.9.9:4040","server-name":"","error":"EOF"}'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -1584,6 +1719,7 @@
   texts: [finished defragmenting directory]
   by: [etcd]
   means: Defragmentation finished
+  effect: note
   timeline: entry
   keys: [current-db-size-bytes, current-db-size-in-use-bytes, took]
   measure: took
@@ -1600,6 +1736,7 @@
   by: [etcd]
   start: true
   means: Member added
+  effect: note
   timeline: entry
   keys: [added-peer-id, added-peer-peer-urls, added-peer-is-learner, local-member-id, cluster-id]
   pattern: 'added member (?P<added_peer_id>[0-9a-f]+) \[(?P<added_peer_peer_urls>[^\]]*)\]'
@@ -1624,6 +1761,7 @@
   by: [etcd]
   start: true
   means: Member removed
+  effect: note
   timeline: entry
   keys: [removed-remote-peer-id, removed-remote-peer-urls]
   pattern: 'removed member (?P<removed_remote_peer_id>[0-9a-f]+) from'
@@ -1638,6 +1776,7 @@
   by: [etcd]
   start: true
   means: Learner promoted
+  effect: note
   timeline: entry
   keys: [promoted-member-id]
   versions: '3.5.33,3.6.14,3.7.1'
@@ -1649,6 +1788,7 @@
   texts: [updated cluster version]
   by: [etcd]
   means: Cluster version changed
+  effect: note
   timeline: entry
   keys: [from, to]
   versions: '3.5.33,3.6.14,3.7.1'
@@ -1660,6 +1800,7 @@
   texts: [updated storage version]
   by: [etcd]
   means: Storage version changed
+  effect: note
   timeline: entry
   keys: [new-storage-version]
   sample: '{"level":"info","ts":"2026-05-10T09:29:58.395445Z","caller":"schema/migration.go:65","msg":"updated storage version","new-storage-version":"3.6.0"}'
@@ -1672,6 +1813,7 @@
   texts: [published local member to cluster through raft]
   by: [etcd]
   means: Member published its attributes to the cluster
+  effect: note
   timeline: recovery
   keys: [local-member-id, local-member-attributes]
   sample: '{"level":"info","ts":"2026-05-30T10:00:03.000000Z","caller":"etcdserver/server.go:1828","msg":"published local member to cluster through raft","local-member-id":"1","local-member-attributes":"{Name:cp1}"}'
@@ -1684,6 +1826,8 @@
   texts: [remotes server has mismatching etcd version]
   by: [etcd]
   means: A member has the wrong version for a downgrade
+  reason: VersionMismatch
+  effect: lasting
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/version/monitor.go
 
@@ -1692,6 +1836,7 @@
   texts: [failed to apply request]
   by: [etcd]
   means: An applied request returned an error
+  effect: note
   keys: [took, error]
   sample: '{"level":"warn","ts":"2026-05-31T23:59:00.000000Z","caller":"a/b.go:1","msg":"failed to apply request","error":"etcdserver: mvcc: database space exceeded"}'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -1702,6 +1847,7 @@
   texts: [request stats]
   by: [etcd]
   means: Statistics of a slow request
+  effect: note
   keys: [time spent, remote, response size]
   measure: time spent
   versions: '3.5.33,3.6.14,3.7.1'
@@ -1712,6 +1858,8 @@
   texts: [it isn't recommended to use default name]
   by: [etcd]
   means: Default member name in a cluster of several
+  reason: RestoredWithDefaultIdentity
+  effect: lasting
   versions: '3.6.14,3.7.1'
   source: etcd-io/etcd server/embed/config.go
   rules: [RST101]
@@ -1732,6 +1880,8 @@
   texts: [exceeded recommended request limit]
   by: [etcd]
   means: Request size flag exceeds the recommended maximum
+  reason: QuotaMisconfigured
+  effect: lasting
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/bootstrap.go
   rules: [CAP108]
@@ -1746,6 +1896,8 @@
   texts: [file descriptor limit of etcd process is too low]
   by: [etcd]
   means: File descriptor limit of the process is low
+  reason: OpenFilesLimit
+  effect: lasting
   keys: [limit]
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/embed/etcd.go
@@ -1758,6 +1910,8 @@
     - same compact revision then hashes must match
   by: [etcd]
   means: Hashes of members differ
+  reason: DataDiverged
+  effect: lasting
   timeline: failure
   versions: '3.5.33,3.6.14,3.7.1'
   source: etcd-io/etcd server/etcdserver/corrupt.go
@@ -1768,6 +1922,7 @@
   texts: [Constructed a new raft snapshot from v3 state]
   by: [etcd]
   means: Raft snapshot built from the v3 state
+  effect: note
   timeline: entry
   sample: '{"level":"info","ts":"2026-05-12T08:40:01.540717Z","caller":"etcdserver/bootstrap.go:117","msg":"Constructed a new raft snapshot from v3 state","index":1,"term":1,"confState":"voters:10276657743932975437"}'
   versions: '3.7.1'
@@ -1779,6 +1934,7 @@
   texts: [set cluster version from store]
   by: [etcd]
   means: Cluster version read from the database
+  effect: note
   keys: [cluster-version]
   sample: '{"level":"info","ts":"2026-09-01T08:00:00.200Z","caller":"membership/cluster.go:278","msg":"set cluster version from store","cluster-version":"3.5"}'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -1815,6 +1971,7 @@
   texts: [sending database snapshot to client]
   by: [etcd]
   means: A client takes a database snapshot
+  effect: note
   timeline: entry
   sample: '{"level":"info","ts":"2026-05-10T09:29:59.523735Z","caller":"v3rpc/maintenance.go:163","msg":"sending database snapshot to client","total-bytes":102400,"size":"102 kB","storage-version":"3.7.0"}'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -1826,6 +1983,7 @@
   texts: [Skipping snapshot backend]
   by: [etcd]
   means: Backend older than the snapshot was skipped
+  effect: note
   sample: '{"level":"info","ts":"2026-05-12T08:40:01.049399Z","caller":"storage/backend.go:108","msg":"Skipping snapshot backend","consistent-index":1,"snapshot-index":1}'
   versions: '3.6.14,3.7.1'
   source: etcd-io/etcd server/storage/backend.go
@@ -1835,6 +1993,7 @@
   texts: [leadership transfer finished]
   by: [etcd]
   means: Leadership transfer finished
+  effect: note
   timeline: entry
   sample: '{"level":"info","ts":"2026-05-31T21:00:00.000000Z","caller":"a/b.go:1","msg":"leadership transfer finished"}'
   versions: '3.5.33,3.6.14,3.7.1'
@@ -1888,6 +2047,8 @@
   by: [etcd]
   in: text
   means: etcd crashed with a runtime error
+  reason: Panic
+  effect: lasting
   pattern: 'panic: (?P<detail>.+)'
   sample: 'panic: runtime error: index out of range'
   versions: go1.26
@@ -1907,6 +2068,8 @@
   by: [etcd]
   in: text
   means: A stack trace shows a crash while reading database pages
+  reason: DataCorrupt
+  effect: lasting
   sample: 'github.com/coreos/etcd/cmd/vendor/github.com/coreos/bbolt.(*Bucket).pageNode(0xc420053f40, 0x613123d463333321, 0x7f78d93d7000, 0x0)'
   versions: bbolt, all
   source: etcd-io/bbolt bucket.go, cursor.go, node.go
@@ -1917,6 +2080,7 @@
   texts: [restore consistentIndex]
   by: [etcd]
   means: Consistent index of the database at startup
+  effect: note
   keys: [index]
   sample: '{"level":"info","ts":"2026-05-10T09:29:56.027676Z","caller":"etcdserver/bootstrap.go:249","msg":"restore consistentIndex","index":0}'
   versions: '3.7.3'
@@ -1928,6 +2092,8 @@
   texts: [cannot find a user for permission check]
   by: [etcd]
   means: Authentication is enabled and the client's user does not exist
+  reason: Unauthorized
+  effect: lasting
   keys: [user-name]
   sample: '{"level":"error","ts":"2026-05-31T23:43:56.974Z","caller":"auth/store.go:885","msg":"cannot find a user for permission check","user-name":"kube-apiserver-etcd-client"}'
   versions: '3.4.37,3.5.33,3.6.14,3.7.3'
@@ -1939,6 +2105,8 @@
   texts: ['/health error']
   by: [etcd]
   means: Health endpoint returns an error
+  reason: ProbeFailed
+  effect: lasting
   keys: [output, status-code]
   sample: '{"level":"warn","ts":"2026-05-31T23:43:56.974Z","caller":"etcdhttp/metrics.go:78","msg":"/health error","output":"{\"health\":\"false\",\"reason\":\"RANGE ERROR:auth: user name is empty\"}","status-code":503}'
   versions: '3.5.0'
@@ -1952,6 +2120,7 @@
     - 'alarm … raised by peer'
   by: [etcd]
   means: An alarm was raised in the cluster
+  effect: note
   timeline: entry
   keys: [alarm, from]
   pattern: 'alarm (?P<alarm>[A-Z]+) raised by peer (?P<from>[0-9a-f]+)'
@@ -1965,6 +2134,7 @@
   texts: [alarm disarmed]
   by: [etcd]
   means: An alarm was disarmed
+  effect: note
   timeline: recovery
   keys: [alarm, from]
   pattern: 'alarm:(?P<alarm>[A-Z]+)'
@@ -1979,6 +2149,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm]
   in: text
   means: A request without a user was rejected because authentication is enabled
+  reason: Unauthorized
+  effect: lasting
   sample: '{"health":"false","reason":"RANGE ERROR:auth: user name is empty"}'
   versions: '3.4 and later'
   source: etcd-io/etcd server/auth/store.go

@@ -6,6 +6,8 @@
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm, vip, events]
   in: text
   means: A name could not be resolved
+  reason: NameNotResolved
+  effect: lasting
   pattern: 'dial tcp: lookup (?P<host>[^ :]+)(?: on (?P<server>\S+))?: (?P<error>.+)'
   sample: 'E0531 23:58:28.344597    4521 controller.go:193] "Failed to update lease" err="Put \"https://api.k8s.example:6443/apis/coordination.k8s.io/v1\": dial tcp: lookup api.k8s.example on 192.0.2.2:53: no such host"'
   versions: go1.26
@@ -31,6 +33,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm, vip, addon]
   in: text
   means: Certificate is expired or not yet valid
+  reason: CertificateExpired
+  effect: lasting
   timeline: failure
   pattern: '(?:(?P<peer>https?://[^/"\\\s]+)\S* )?x509: certificate has expired or is not yet valid:? ?(?P<when>current time \S+ is (?:after|before) [0-9TZ:+-]+)?'
   sample: 'E0531 21:00:00.000001       1 x.go:63] "Unable to authenticate the request" err="x509: certificate has expired or is not yet valid"'
@@ -101,6 +105,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm, vip, addon]
   in: text
   means: Name missing from the certificate's SANs
+  reason: CertificateNameMismatch
+  effect: lasting
   pattern: '(?:(?P<peer>https?://[^/"\\\s]+)\S* )?x509: certificate is'
   sample: 'Unable to connect to the server: x509: certificate is valid for 10.96.0.1, 192.0.2.220, not 192.0.2.219'
   versions: go1.26
@@ -128,6 +134,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm, vip, addon]
   in: text
   means: Certificate issuer not trusted
+  reason: CertificateUntrusted
+  effect: lasting
   pattern: '(?:(?P<peer>https?://[^/"\\\s]+)\S* )?x509: certificate signed'
   sample: 'Error from server: Get "https://worker2:10250/containerLogs/default/web-0/web": x509: certificate signed by unknown authority'
   versions: go1.26
@@ -158,6 +166,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm, vip]
   in: text
   means: Peer does not trust this CA
+  reason: CertificateUntrusted
+  effect: lasting
   versions: go1.26
   source: golang/go src/crypto/tls/alert.go
   rules: [PKI202]
@@ -168,6 +178,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   in: text
   means: TLS handshake with a client failed
+  reason: TLSHandshakeFailed
+  effect: routine
   pattern: 'TLS handshake error from (?P<remote>\S+?): (?P<error>.+)'
   versions: go1.26
   source: golang/go src/net/http/server.go
@@ -204,6 +216,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, vip]
   in: text
   means: Certificate and key do not match
+  reason: KeyMismatch
+  effect: lasting
   sample: 'E0531 23:50:00.000000       1 dynamic_serving_content.go:218] key failed with : tls: private key does not match public key'
   versions: go1.26
   source: golang/go src/crypto/tls/tls.go
@@ -229,6 +243,8 @@
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, addon]
   in: text
   means: The name in a certificate is not allowed
+  reason: CertificateWrongUsage
+  effect: lasting
   sample: 'E0531 23:59:20.914963       1 authentication.go:65] Unable to authenticate the request due to an error: x509: subject with cn=aggregator is not in the allowed list: [front-proxy-client]'
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/authentication/request/x509/x509.go
@@ -249,6 +265,8 @@
   by: [addon]
   in: text
   means: A pod cannot reach the kubernetes Service
+  reason: NetworkProblem
+  effect: lasting
   pattern: 'dial tcp (?P<peer>\S+:443): (?P<error>.+)'
   sample: '    Message:               no response from https://10.96.7.7:443: Get https://10.96.7.7:443: dial tcp 10.96.7.7:443: connect: connection refused'
   versions: go1.26
@@ -273,6 +291,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubeadm, vip, addon]
   in: text
   means: Certificate has an incompatible key usage
+  reason: CertificateWrongUsage
+  effect: lasting
   versions: go1.26
   source: golang/go src/crypto/x509/verify.go
   rules: [PKI206]

@@ -9,6 +9,7 @@
   by: [kernel]
   in: text
   means: The kernel OOM-killed a process
+  reason: OutOfMemory
   effect: transient
   timeline: entry
   pattern: 'Kill(?:ed)? process (?P<pid>\d+) \((?P<comm>[^)]*)\)(?:.*anon-rss:(?P<rss>\d+kB))?(?:.*oom_score_adj:(?P<adj>-?\d+))?'
@@ -23,6 +24,7 @@
   by: [kernel]
   in: text
   means: The kernel reports the cgroup and victim of an OOM kill
+  reason: OutOfMemory
   effect: transient
   pattern: 'task_memcg=(?P<cgroup>[^,]*),task=(?P<comm>[^,]*),pid=(?P<pid>\d+)'
   sample: 'oom-kill:constraint=CONSTRAINT_MEMCG,nodemask=(null),cpuset=cri-containerd-1.scope,mems_allowed=0,oom_memcg=/kubepods.slice/kubepods-pod0a1b2c3d_0a1b_4c2d_8e3f_0a1b2c3d4e5f.slice,task_memcg=/kubepods.slice/kubepods-pod0a1b2c3d_0a1b_4c2d_8e3f_0a1b2c3d4e5f.slice/cri-containerd-1.scope,task=etcd,pid=77,uid=0'
@@ -36,6 +38,7 @@
   by: [kubelet, events]
   in: text
   means: The kubelet reports a system OOM kill
+  reason: OutOfMemory
   effect: transient
   pattern: 'victim process: (?P<comm>[^,]+), pid: (?P<pid>\d+)'
   sample: '12m         Warning   SystemOOM   node/cp1   System OOM encountered, victim process: etcd, pid: 2711'
@@ -49,6 +52,8 @@
   by: [kernel]
   in: text
   means: A process invoked the OOM killer
+  reason: OutOfMemory
+  effect: lasting
   pattern: '(?P<comm>\S+) invoked oom-killer'
   sample: 'etcd invoked oom-killer: gfp_mask=0x14000c0(GFP_KERNEL), nodemask=(null),  order=0, oom_score_adj=0'
   versions: known form
@@ -61,6 +66,7 @@
   by: [kernel]
   in: text
   means: A task hangs in the kernel
+  reason: SlowDisk
   effect: transient
   pattern: 'task (?P<task>\S+?):\d+ blocked for more than (?P<seconds>\d+) seconds'
   sample: 'INFO: task etcd:77 blocked for more than 120 seconds.'
@@ -74,6 +80,8 @@
   by: [kernel]
   in: text
   means: ext4 found an error
+  reason: DiskError
+  effect: lasting
   timeline: failure
   pattern: 'EXT4-fs error \(device (?P<device>[^)]+)\)(?:.*? comm (?P<task>[^\s:]+))?'
   sample: 'E0531 23:59:00.000000 1 a.go:1] "EXT4-fs error in a message of a container"'
@@ -91,6 +99,8 @@
   by: [kernel]
   in: text
   means: XFS stopped or found an error
+  reason: DiskError
+  effect: lasting
   timeline: failure
   pattern: 'XFS \((?P<device>[^)]+)\)'
   sample: 'XFS (dm-2): Filesystem has been shut down due to log error (0x2).'
@@ -106,6 +116,8 @@
   by: [kernel]
   in: text
   means: A file system was remounted read-only after an error
+  reason: DiskError
+  effect: lasting
   timeline: failure
   pattern: '(?:EXT4-fs|F2FS-fs|BTRFS) ?\(?(?:device )?(?P<device>[a-z0-9-]+)\)?'
   sample: 'EXT4-fs (sdb1): Remounting filesystem read-only'
@@ -119,6 +131,8 @@
   by: [kernel]
   in: text
   means: A block device returned an I/O error
+  reason: DiskError
+  effect: lasting
   timeline: failure
   pattern: 'I/O error, dev (?P<device>[^, ]+)'
   sample: 'blk_update_request: I/O error, dev fd0, sector 0'
@@ -152,6 +166,8 @@
   by: [etcd]
   in: text
   means: A file system is corrupt or read-only
+  reason: DiskError
+  effect: lasting
   sample: '2026-05-31 23:50:00.100000 C | etcdserver: create wal error: structure needs cleaning'
   versions: errno text
   source: golang/go src/syscall/zerrors_linux_amd64.go
@@ -163,6 +179,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm, vip, kernel, systemd, timesync, addon, events]
   in: text
   means: Too many open files
+  reason: OpenFilesLimit
+  effect: lasting
   sample: '{"level":"warn","ts":"2026-05-31T23:58:10.1Z","caller":"embed/serve.go:160","msg":"http: Accept error: accept tcp 10.0.0.11:2379: accept4: too many open files; retrying in 1s"}'
   versions: errno text
   source: golang/go src/syscall/zerrors_linux_amd64.go
@@ -220,6 +238,8 @@
   by: [systemd]
   in: text
   means: systemd restarts a unit
+  reason: NotRunning
+  effect: lasting
   pattern: '(?P<unit>\S+\.service): Scheduled restart job, restart counter is at (?P<count>\d+)'
   sample: 'etcd.service: Scheduled restart job, restart counter is at 6.'
   versions: known form
@@ -245,6 +265,8 @@
   by: [kernel, systemd, timesync]
   in: text
   means: The clock was stepped
+  reason: ClockWrong
+  effect: lasting
   timeline: entry
   pattern: 'System clock wrong by (?P<offset>-?[0-9.]+) seconds'
   sample: Time has been changed
@@ -258,6 +280,8 @@
   by: [timesync]
   in: text
   means: Time service has no usable source
+  reason: ClockNotSynchronized
+  effect: lasting
   versions: known form
   source: chrony sources.c
 
@@ -267,6 +291,8 @@
   by: [kubelet, containerd, events]
   in: text
   means: CNI plugin not loaded
+  reason: NetworkProblem
+  effect: routine
   versions: known form
   source: containerd/go-cni errors.go
 
@@ -305,6 +331,7 @@
   by: [systemd]
   in: text
   means: A unit was stopped
+  effect: note
   timeline: entry
   pattern: '(?:(?P<unit>\S+\.service): )?(?:Deactivated|Stopped|Stopping)'
   versions: known form
@@ -319,6 +346,7 @@
   by: [systemd]
   in: text
   means: A unit was started
+  effect: note
   timeline: entry
   versions: known form
   source: systemd/systemd src/core/unit.c
@@ -331,6 +359,8 @@
   in: text
   context: true
   means: A Go program crashed and printed its stack
+  reason: Panic
+  effect: lasting
   timeline: entry
   sample: 'goroutine 1 [running]:'
   versions: go1.26
@@ -357,6 +387,8 @@
   by: [kubelet, events]
   in: text
   means: The runtime reports an OOM kill
+  reason: OutOfMemory
+  effect: lasting
   sample: '      Reason:       OOMKilled'
   versions: '1.28 to 1.37'
   source: kubernetes/kubernetes pkg/kubelet/kuberuntime
@@ -369,6 +401,8 @@
   by: [kubelet, events]
   in: text
   means: A pod sandbox changed and is recreated
+  reason: Killed
+  effect: lasting
   pattern: '\(x(?P<times>\d+) over (?P<span>[0-9a-z]+)\)'
   sample: '2m11s       Normal    SandboxChanged   pod/etcd-cp1                 Pod sandbox changed, it will be killed and re-created.'
   versions: '1.28 to 1.37'
@@ -387,6 +421,8 @@
     - 'unable to handle the request (get …metrics.k8s.io)'
   by: [events]
   means: kubectl reports an unavailable APIService
+  reason: APIServiceUnavailable
+  effect: lasting
   pattern: '^(?P<peer>v\d\w*\.[a-z0-9.-]+) '
   sample: '    Reason:                FailedDiscoveryCheck'
   versions: '1.10 to 1.37'
@@ -407,6 +443,8 @@
   by: [events]
   start: true
   means: kubectl connects to a name that is not in the API server's certificate
+  reason: CertificateNameMismatch
+  effect: lasting
   sample: 'Unable to connect to the server: x509: certificate is valid for 10.96.0.1, 192.0.2.220, not 192.0.2.219'
   versions: '1.2 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
@@ -425,6 +463,8 @@
   by: [events]
   start: true
   means: kubectl reports that the API server's certificate is expired or not yet valid
+  reason: CertificateExpired
+  effect: lasting
   versions: '1.2 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
   rules: [PKI101]
@@ -442,6 +482,8 @@
   by: [events]
   start: true
   means: kubectl does not trust the API server's CA
+  reason: CertificateUntrusted
+  effect: lasting
   sample: 'Unable to connect to the server: x509: certificate signed by unknown authority (possibly because of "crypto/rsa: verification error" while trying to verify candidate authority certificate "kubernetes")'
   versions: '1.2 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
@@ -458,6 +500,8 @@
   by: [events]
   start: true
   means: kubectl's connection to the API server is refused
+  reason: ConnectionRefused
+  effect: lasting
   versions: '1.2 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
   rules: [HAV103]
@@ -485,6 +529,8 @@
   by: [events]
   start: true
   means: kubectl connects but gets no response
+  reason: DependencyUnavailable
+  effect: lasting
   sample: 'Unable to connect to the server: EOF'
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
@@ -508,6 +554,8 @@
   texts: [You must be logged in to the server (Unauthorized)]
   by: [events]
   means: The API server does not accept kubectl's credential
+  reason: Unauthorized
+  effect: lasting
   sample: 'error: You must be logged in to the server (Unauthorized)'
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go
@@ -526,6 +574,8 @@
   by: [kube-apiserver, events]
   in: text
   means: A CRD is rejected because it lacks a stored version
+  reason: VersionMismatch
+  effect: lasting
   sample: 'The CustomResourceDefinition "clusters.example.com" is invalid: status.storedVersions[0]: Invalid value: "v1alpha1": missing from spec.versions; v1alpha1 was previously a storage version'
   versions: '1.11 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/validation/validation.go
@@ -549,6 +599,8 @@
   by: [kube-apiserver, events]
   in: text
   means: A kubelet's serving certificate is missing or rejected by the API server
+  reason: InvalidCertificate
+  effect: lasting
   sample: 'Error from server: Get "https://worker2:10250/containerLogs/default/web-0/web": x509: certificate signed by unknown authority'
   versions: '1.1 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/util/proxy
@@ -566,6 +618,8 @@
   by: [events]
   start: true
   means: An etcd certificate lacks the address that the API server connects to
+  reason: CertificateNameMismatch
+  effect: lasting
   sample: 'etcd-0   Unhealthy   Get https://192.0.2.21:2379/health: x509: certificate is valid for 127.0.0.1, 192.0.2.11, not 192.0.2.21'
   versions: '1.2 to 1.18'
   source: kubernetes/kubernetes pkg/registry/core/componentstatus
@@ -586,6 +640,8 @@
   by: [events]
   start: true
   means: An etcd health check fails with a TLS error
+  reason: TLSHandshakeFailed
+  effect: lasting
   sample: 'etcd-0   Unhealthy   Get https://192.0.2.11:2379/health: remote error: tls: bad certificate'
   versions: '1.2 to 1.18'
   source: kubernetes/kubernetes pkg/registry/core/componentstatus
@@ -606,6 +662,8 @@
   by: [kubelet, events]
   in: text
   means: A node evicts or rejects pods because of disk pressure
+  reason: DiskFull
+  effect: lasting
   sample: 'Message:        The node was low on resource: memory.'
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes pkg/kubelet/eviction/helpers.go, pkg/kubelet/nodestatus/setters.go
@@ -618,6 +676,8 @@
     - 'asked for the client to provide credentials ( pods/'
   by: [events]
   means: A kubelet does not accept the API server's credential
+  reason: Unauthorized
+  effect: lasting
   sample: 'error: unable to upgrade connection: Unauthorized'
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apimachinery/pkg/util/httpstream/spdy/connection.go
@@ -636,6 +696,8 @@
     - 'Forbidden): …node "…cannot '
   by: [events]
   means: kubectl is used with a kubelet's credential
+  reason: Forbidden
+  effect: lasting
   sample: 'Error from server (Forbidden): configmaps is forbidden: User "system:node:cp1" cannot list resource "configmaps" in API group "" in the namespace "default"'
   versions: '1.7 to 1.37'
   source: kubernetes/kubernetes plugin/pkg/admission/noderestriction/admission.go
@@ -654,6 +716,7 @@
     - 'kubelet-bootstrap …Approved'
   by: [events]
   means: kubectl lists an approved CSR
+  effect: note
   sample: node-csr-a8f3d   42m   kubelet-bootstrap   Approved
   versions: '1.4 to 1.37'
   source: kubernetes/kubernetes pkg/printers/internalversion/printers.go
@@ -673,6 +736,8 @@
     - 'csr-…system:node:…Pending'
   by: [events]
   means: kubectl lists a pending CSR for a kubelet serving certificate
+  reason: InvalidCertificate
+  effect: lasting
   sample: 'csr-2pbxl   13m       system:node:cp1   Pending'
   versions: '1.19 to 1.37'
   source: kubernetes/kubernetes pkg/printers/internalversion/printers.go
@@ -690,6 +755,7 @@
   by: [events]
   in: text
   means: A container is stopped by the kubelet
+  effect: note
   pattern: '\(x(?P<times>\d+) over (?P<span>[0-9a-z]+)\).*Stopping container (?P<container>\S+)'
   sample: 'message: Stopping container coredns'
   versions: '1.28 to 1.37'
@@ -708,6 +774,8 @@
   by: [kubelet, events]
   in: text
   means: An image cannot be pulled
+  reason: ImagePullFailed
+  effect: lasting
   keys: [pod, err]
   sample: 'E0531 23:59:01.000001       9 x.go:1] start failed: ErrImagePull: Get "https://images.example/v2/": x509: certificate signed by unknown authority'
   versions: '1.28 to 1.37'
@@ -759,6 +827,8 @@
   by: [timesync]
   in: text
   means: Time service detected a clock jump
+  reason: ClockWrong
+  effect: lasting
   pattern: 'System clock was stepped by (?P<offset>-?[0-9.]+) seconds'
   sample: System clock was stepped by 1.345678 seconds
   versions: known form
@@ -771,6 +841,8 @@
   by: [addon, events]
   in: text
   means: CoreDNS cannot read its Corefile and exits
+  reason: InvalidConfigFile
+  effect: lasting
   sample: '/etc/coredns/Corefile:10 - Error during parsing: Unknown directive ''proxy'''
   versions: all
   source: coredns/caddy caddyfile/parse.go
@@ -791,6 +863,8 @@
   by: [addon]
   in: text
   means: kube-proxy exits because its configuration is not valid
+  reason: InvalidConfigFile
+  effect: lasting
   sample: 'F0409 09:41:04.965443       1 server.go:463] failed complete: unrecognized feature gate: MountPropagation'
   versions: '1.10 to 1.37'
   source: kubernetes/kubernetes cmd/kube-proxy/app/server.go
@@ -810,6 +884,7 @@
   texts: ['Linux version ']
   by: [kernel]
   means: The machine booted
+  effect: note
   timeline: entry
   pattern: 'Linux version (?P<kernel>\S+)'
   sample: 'Linux version 6.8.0-60-generic (buildd@lcy02) (gcc 13.3.0) #63-Ubuntu SMP'
@@ -867,6 +942,8 @@
   by: [kubeadm, kernel, events]
   in: text
   means: A Talos service failed and is restarted
+  reason: NotRunning
+  effect: lasting
   pattern: 'service\[(?P<service>[\w-]+)\].*going to restart forever: (?P<error>.+)'
   sample: '[talos] service[etcd](Waiting): Error running Containerd(etcd), going to restart forever: task "etcd" failed: exit code 1'
   source: siderolabs/talos internal/app/machined/pkg/system/runner/restart/restart.go
@@ -900,6 +977,7 @@
   by: [kubeadm, kernel, events]
   in: text
   means: A Talos service is healthy
+  effect: note
   sample: '[talos] service[etcd](Running): Health check successful'
   source: siderolabs/talos internal/app/machined/pkg/system/service_runner.go
   rules: [STA302, NOD106]

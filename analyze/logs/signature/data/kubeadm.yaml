@@ -6,6 +6,8 @@
   by: [kubeadm]
   in: text
   means: 'Join failed: no control-plane endpoint set'
+  reason: KubeadmRefused
+  effect: lasting
   sample: unable to add a new control plane instance to a cluster that doesn't have a stable controlPlaneEndpoint address
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/cmd/phases/join/preflight.go
@@ -22,6 +24,8 @@
   by: [kubeadm]
   in: text
   means: etcd health check before join or upgrade failed
+  reason: DependencyUnavailable
+  effect: lasting
   timeline: entry
   sample: 'error execution phase check-etcd: etcd cluster is not healthy: dial tcp 10.0.0.12:2379: connect: connection refused'
   versions: '1.31,1.34,1.37'
@@ -41,6 +45,8 @@
   by: [kubeadm, events]
   in: text
   means: kubeadm found several container runtimes and none is selected
+  reason: KubeadmRefused
+  effect: lasting
   sample: 'Found multiple CRI endpoints on the host. Please define which one do you wish to use by setting the ''criSocket'' field in the kubeadm configuration file: unix:///var/run/containerd/containerd.sock, unix:///var/run/cri-dockerd.sock'
   versions: '1.24 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/runtime/runtime.go
@@ -68,6 +74,8 @@
   by: [kubeadm, events]
   in: text
   means: An etcd member does not respond during a join
+  reason: DependencyUnavailable
+  effect: lasting
   pattern: 'status for (?P<peer>https?://[^ ]+): '
   sample: 'I0406 01:48:03.272059    1126 etcd.go:468] Failed to get etcd status for https://192.0.2.128:2379: failed to dial endpoint https://192.0.2.128:2379 with maintenance client: context deadline exceeded'
   versions: '1.18 to 1.37'
@@ -95,6 +103,7 @@
   by: [kubeadm]
   in: text
   means: kubeadm reset removes this node's etcd member
+  effect: note
   sample: 'I0515 04:22:38.013476    2780 local.go:115] [etcd] removing etcd member: https://192.168.10.12:2380, id: 11188237867079222133'
   versions: '1.13 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/etcd/local.go
@@ -106,6 +115,8 @@
   by: [kubeadm]
   in: text
   means: Backup of the etcd directory failed
+  reason: KubeadmRefused
+  effect: lasting
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/staticpods.go
   rules: [UPG502, DIR102]
@@ -125,6 +136,8 @@
   by: [kubeadm]
   in: text
   means: Static pod did not change after its manifest was replaced
+  reason: KubeadmRefused
+  effect: lasting
   sample: 'static Pod hash for component etcd on Node cp1 did not change after 5m0s: timed out waiting for the condition'
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/apiclient/wait.go
@@ -154,6 +167,8 @@
   by: [kubeadm]
   in: text
   means: The upgrade rolls back the etcd data
+  reason: KubeadmRefused
+  effect: lasting
   timeline: entry
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/staticpods.go
@@ -165,6 +180,8 @@
   by: [kubeadm]
   in: text
   means: No etcd version known for this Kubernetes version
+  reason: VersionMismatch
+  effect: lasting
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/constants/constants.go
   rules: [UPG404]
@@ -181,6 +198,8 @@
   by: [kubeadm]
   in: text
   means: NotReady control-plane nodes block the upgrade
+  reason: KubeadmRefused
+  effect: lasting
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/health.go
   rules: [UPG501]
@@ -201,6 +220,8 @@
   by: [kubeadm]
   in: text
   means: External etcd is too old
+  reason: VersionMismatch
+  effect: lasting
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
   rules: [EXT104]
@@ -216,6 +237,8 @@
   by: [kubeadm, events]
   in: text
   means: The join command pins another CA
+  reason: CertificateUntrusted
+  effect: lasting
   sample: 'error execution phase preflight: couldn''t validate the identity of the API Server: cluster CA found in cluster-info ConfigMap is invalid: none of the public keys "sha256:0d5e" are pinned'
   versions: '1.14 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/discovery/token/token.go
@@ -234,6 +257,8 @@
   by: [kubeadm, events]
   in: text
   means: kubeadm cannot get the version of the external etcd
+  reason: KubeadmRefused
+  effect: lasting
   sample: "\t[ERROR ExternalEtcdVersion]: couldn't parse external etcd version \"\": Version string empty"
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
@@ -250,6 +275,8 @@
   by: [kubeadm]
   in: text
   means: Manifest files are missing
+  reason: ManifestInvalid
+  effect: lasting
   versions: '1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/health.go
   rules: [UPG501, STA102]
@@ -260,6 +287,8 @@
   by: [kubeadm]
   in: text
   means: 'Runtime must be updated: RuntimeConfig missing'
+  reason: UpgradeNote
+  effect: lasting
   versions: '1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
   rules: [UPG504]
@@ -275,6 +304,8 @@
   by: [kubeadm]
   in: text
   means: kubelet is newer than the control plane
+  reason: KubeadmRefused
+  effect: lasting
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
   rules: [UPG101]
@@ -294,6 +325,8 @@
   by: [kubeadm]
   in: text
   means: kubelets are too old for the target
+  reason: KubeadmRefused
+  effect: lasting
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/policy.go
   rules: [UPG103]
@@ -313,6 +346,7 @@
   by: [kubeadm]
   in: text
   means: etcd upgrade skipped
+  effect: note
   timeline: entry
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/staticpods.go
@@ -324,6 +358,8 @@
   by: [kubeadm]
   in: text
   means: Learner did not start in time
+  reason: MemberNotStarted
+  effect: lasting
   timeline: entry
   versions: '1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/etcd/etcd.go
@@ -335,6 +371,8 @@
   by: [kubeadm]
   in: text
   means: A port kubeadm needs is in use
+  reason: PortInUse
+  effect: lasting
   sample: "\t[ERROR Port-6443]: Port 6443 is in use"
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
@@ -354,6 +392,8 @@
   by: [kubeadm]
   in: text
   means: kubeadm does not find its own configuration
+  reason: KubeadmRefused
+  effect: lasting
   sample: '[upgrade/config] FATAL: the ConfigMap "kubeadm-config" in the kube-system namespace used for getting configuration information was not found'
   versions: '1.12 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/cmd/upgrade/common.go
@@ -381,6 +421,8 @@
   by: [kubeadm, events]
   in: text
   means: kubeadm timed out waiting for the kubelet
+  reason: KubeletDown
+  effect: lasting
   sample: '[kubelet-check] The kubelet is not healthy after 4m0.000484217s'
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/apiclient/wait.go
@@ -405,6 +447,8 @@
   by: [kubeadm, events]
   in: text
   means: kubeadm timed out waiting for a control-plane component
+  reason: NotRunning
+  effect: lasting
   sample: '[control-plane-check] kube-scheduler is not healthy after 4m0.00021s'
   versions: '1.31 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/apiclient/wait.go
@@ -423,6 +467,8 @@
   by: [kubeadm, events]
   in: text
   means: The control plane that kubeadm init started did not come up
+  reason: NotRunning
+  effect: lasting
   sample: couldn't initialize a Kubernetes cluster
   versions: '1.8 to 1.30'
   source: kubernetes/kubernetes cmd/kubeadm/app/cmd/phases/init/waitcontrolplane.go
@@ -449,6 +495,7 @@
   by: [kubeadm, kernel, events]
   in: text
   means: The node runs Talos
+  effect: note
   sample: '192.0.2.8: user: warning: [2026-05-31T23:58:55.923270999Z]: [talos] service[etcd](Running): Health check successful'
   versions: Talos 1.8
   source: siderolabs/talos internal/app/machined
@@ -461,6 +508,8 @@
   by: [kubeadm, kernel, events]
   in: text
   means: Talos restarts etcd because it exited
+  reason: NotRunning
+  effect: lasting
   sample: '192.0.2.8: user: warning: [2026-05-31T23:58:55.923270999Z]: [talos] service[etcd](Waiting): Runner Containerd(etcd) exited without error, going to restart it'
   versions: Talos 0.14 to 1.11
   source: siderolabs/talos internal/app/machined/pkg/system/runner/restart/restart.go
@@ -487,6 +536,7 @@
   by: [kubeadm, events]
   in: text
   means: kubeadm logs the target version
+  effect: note
   pattern: '(?:version to|Target version:|to version|upgrade to|Kubernetes version:|upgrade apply) "?(?P<version>v1\.\d+\.\d+[\w.-]*)'
   sample: '[upgrade/preflight] You have chosen to upgrade the cluster version to "v1.35.0"'
   versions: '1.20 to 1.37'
@@ -497,6 +547,7 @@
   by: [kubeadm, events]
   in: text
   means: kubeadm logs its own version
+  effect: note
   pattern: 'kubeadm version: (?P<version>v1\.\d+\.\d+[\w.-]*)'
   sample: '[upgrade/versions] kubeadm version: v1.35.0'
   versions: '1.20 to 1.37'
@@ -507,6 +558,7 @@
   by: [kubeadm, events]
   in: text
   means: kubeadm finished an upgrade
+  effect: note
   sample: '[upgrade] SUCCESS! A control plane node of your cluster was upgraded to "v1.37.2".'
   versions: '1.20 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/cmd/upgrade/apply.go
@@ -521,6 +573,7 @@
   by: [kubeadm, events]
   in: text
   means: The component that kubeadm waited for is healthy
+  effect: note
   sample: '[apiclient] All control plane components are healthy after 51.501752 seconds'
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/cmd/init.go
@@ -536,6 +589,8 @@
   by: [kubeadm, events]
   in: text
   means: kubeadm's cluster health check before the upgrade fails
+  reason: KubeadmRefused
+  effect: lasting
   sample: "\t[ERROR CreateJob]: Job \"upgrade-health-check-x\" in the namespace \"kube-system\" did not complete in 15s: no condition of type Complete"
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/health.go
@@ -550,6 +605,8 @@
   by: [kubeadm, events]
   in: text
   means: kubeadm cannot reach the container runtime or pull images
+  reason: RuntimeDown
+  effect: lasting
   sample: "\t[ERROR CRI]: container runtime is not running: output: time=\"2026-06-01T00:00:00Z\" level=fatal msg=\"connect: connect endpoint\""
   versions: '1.11 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
@@ -572,6 +629,8 @@
   by: [kubeadm, events]
   in: text
   means: The machine has less CPU or memory than kubeadm requires
+  reason: UndersizedHost
+  effect: lasting
   sample: "\t[ERROR NumCPU]: the number of available CPUs 1 is less than the required 2"
   versions: '1.12 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
@@ -590,6 +649,8 @@
   by: [kubeadm, events]
   in: text
   means: kubeadm cannot migrate the Corefile
+  reason: KubeadmRefused
+  effect: lasting
   sample: '    [ERROR CoreDNSMigration]: start version ''v1.6.2-100'' not supported'
   versions: '1.16 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/preflight.go
@@ -620,6 +681,8 @@
   by: [kubeadm, events]
   in: text
   means: Control-plane files already exist on the machine
+  reason: KubeadmRefused
+  effect: lasting
   sample: "\t[ERROR DirAvailable--var-lib-etcd]: /var/lib/etcd is not empty"
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
@@ -648,6 +711,8 @@
   by: [kubeadm, events]
   in: text
   means: kubeadm rejects the kernel, its cgroups or the runtime's version
+  reason: KubeadmRefused
+  effect: lasting
   sample: "\t[ERROR SystemVerification]: unsupported kernel release: 3.10.0-1160"
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
@@ -680,6 +745,8 @@
   by: [kubeadm, events]
   in: text
   means: The machine does not meet a kubeadm requirement
+  reason: KubeadmRefused
+  effect: lasting
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/preflight/checks.go
   rules: [UPG501]
@@ -703,6 +770,8 @@
   by: [kubeadm, events]
   in: text
   means: An upgraded component did not start, and kubeadm rolled it back
+  reason: KubeadmRefused
+  effect: lasting
   sample: couldn't upgrade control plane. kubeadm has tried to recover everything into the earlier state. Errors faced
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/staticpods.go
@@ -737,6 +806,8 @@
   by: [kubeadm, events]
   in: text
   means: kubeadm cannot read its configuration
+  reason: KubeadmRefused
+  effect: lasting
   sample: 'your configuration file uses an old API spec: "kubeadm.k8s.io/v1beta2" (kind: "ClusterConfiguration"). Please use kubeadm v1.26 instead and run ''kubeadm config migrate'''
   versions: '1.13 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/config/common.go, util/marshal.go
@@ -773,6 +844,8 @@
   by: [kubeadm, events]
   in: text
   means: This kubeadm version does not support the cluster's version
+  reason: KubeadmRefused
+  effect: lasting
   sample: "\t- Specified version to upgrade to \"v1.26.0\" is higher than the kubeadm version \"v1.25.4\". Upgrade kubeadm first using the tool you used to install kubeadm"
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/policy.go
@@ -799,6 +872,8 @@
   by: [kubeadm, events]
   in: text
   means: The node name in kubelet.conf matches no Node
+  reason: NodeRenamed
+  effect: lasting
   sample: '[upgrade/config] FATAL: failed to get node registration: failed to get corresponding node: nodes "kube-apiserver-kubelet-client" not found'
   versions: '1.12 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/config/cluster.go
@@ -818,6 +893,8 @@
   by: [kubeadm, events]
   in: text
   means: A CA private key that kubeadm needs is missing
+  reason: KubeadmRefused
+  effect: lasting
   sample: 'failure loading ca certificate authority: failed to load key: couldn''t load the private key file /etc/kubernetes/pki/ca.key: open /etc/kubernetes/pki/ca.key: no such file or directory'
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/pkiutil/pki_helpers.go
@@ -847,6 +924,8 @@
   by: [kubeadm, events]
   in: text
   means: A kubeadm phase failed
+  reason: KubeadmRefused
+  effect: lasting
   sample: '[upgrade/config] FATAL: failed to get config map: Unauthorized'
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/cmd/phases/workflow/runner.go
@@ -858,6 +937,8 @@
   by: [kubeadm]
   in: text
   means: Upgrade would skip a minor version
+  reason: KubeadmRefused
+  effect: lasting
   sample: "\t- Specified version to upgrade to \"v1.32.0\" is too high; kubeadm can upgrade only 1 minor version at a time"
   versions: '1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/upgrade/policy.go
@@ -877,6 +958,8 @@
   by: [kubeadm]
   in: text
   means: The certificates that were uploaded for a join are gone
+  reason: KubeadmRefused
+  effect: lasting
   sample: 'error execution phase control-plane-prepare/download-certs: error downloading certs: error downloading the secret: Secret "kubeadm-certs" was not found in the "kube-system" Namespace.'
   versions: '1.34'
   source: kubernetes/kubernetes cmd/kubeadm/app/phases/copycerts/copycerts.go

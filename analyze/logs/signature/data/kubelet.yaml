@@ -9,6 +9,8 @@
     - can't process config file
   by: [kubelet]
   means: Manifest file could not be decoded
+  reason: ManifestInvalid
+  effect: lasting
   timeline: entry
   keys: [path, err]
   sample: 'E0531 23:59:21.000000     700 file.go:187] "Could not process manifest file" err="no kind" path="/etc/kubernetes/manifests/notes.txt"'
@@ -27,6 +29,8 @@
   texts: [Unable to read config path]
   by: [kubelet]
   means: Manifest directory could not be read
+  reason: ManifestInvalid
+  effect: lasting
   keys: [path, err]
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/config/file_linux.go
@@ -37,6 +41,8 @@
   texts: ['path does not exist, ignoring']
   by: [kubelet]
   means: Manifest directory does not exist
+  reason: ManifestInvalid
+  effect: lasting
   keys: [path]
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/config/file_linux.go
@@ -47,6 +53,8 @@
   texts: [not recursing into manifest path]
   by: [kubelet]
   means: Sub-directory of the manifest directory ignored
+  reason: ManifestInvalid
+  effect: lasting
   keys: [path]
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/config/file.go
@@ -63,6 +71,8 @@
   by: [kubelet]
   in: text
   means: Static pod references API objects
+  reason: ManifestInvalid
+  effect: lasting
   versions: '1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/config/common.go
   rules: [STA103]
@@ -77,6 +87,8 @@
   texts: [Failed creating a mirror pod]
   by: [kubelet]
   means: Mirror pod could not be created
+  reason: DependencyUnavailable
+  effect: lasting
   keys: [pod, err]
   sample: 'E0531 23:59:00.000000 1 kubelet.go:1683] "Failed creating a mirror pod for" err="pods \"kube-apiserver-cp1\" is forbidden: PodSecurityPolicy: unable to admit pod" pod="kube-system/kube-apiserver-cp1"'
   versions: '1.28,1.31,1.34,1.37'
@@ -98,6 +110,7 @@
   texts: [Deleted mirror pod as it didn't match the static Pod]
   by: [kubelet]
   means: Mirror pod replaced after a manifest change
+  effect: note
   timeline: entry
   keys: [pod]
   versions: '1.34,1.37'
@@ -111,6 +124,8 @@
     - 'Unable to register node …with API server'
   by: [kubelet]
   means: Node could not be registered
+  reason: DependencyUnavailable
+  effect: lasting
   timeline: entry
   keys: [node, err]
   sample: 'E0531 23:58:46.000000     208 kubelet_node_status.go:92] "Unable to register node with API server" err="Unauthorized" node="cp1"'
@@ -160,6 +175,8 @@
   texts: ['Failed to ensure lease exists, will retry']
   by: [kubelet]
   means: Node lease could not be ensured
+  reason: DependencyUnavailable
+  effect: lasting
   keys: [err]
   sample: 'E0531 23:40:00.000000    1201 controller.go:145] "Failed to ensure lease exists, will retry" err="the server has received too many requests and has asked us to try again later (get leases.coordination.k8s.io cp1)" interval="7s"'
   versions: '1.35,1.37'
@@ -173,6 +190,8 @@
   by: [kubelet]
   in: text
   means: The kubelet cannot list objects from the API server
+  reason: DependencyUnavailable
+  effect: lasting
   sample: 'E0531 23:59:29.616270       1 reflector.go:125] plugin/kubernetes/controller.go:260: Failed to list *v1.Service: Get https://10.96.0.1:443/api/v1/services: dial tcp 10.96.0.1:443: connect: no route to host'
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/cache/reflector.go
@@ -183,6 +202,8 @@
   texts: ['Error updating node status, will retry']
   by: [kubelet]
   means: Node status could not be updated, retrying
+  reason: DependencyUnavailable
+  effect: lasting
   keys: [err]
   sample: 'E0531 23:58:20.000000    1201 kubelet_node_status.go:540] "Error updating node status, will retry" err="error getting node \"cp2\": Get \"https://10.0.0.99:6443/api/v1/nodes/cp2?timeout=10s\": dial tcp 10.0.0.99:6443: connect: no route to host"'
   versions: '1.28,1.31,1.34,1.37'
@@ -193,6 +214,8 @@
   texts: [Unable to update node status]
   by: [kubelet]
   means: Node status not updated in this period
+  reason: DependencyUnavailable
+  effect: lasting
   keys: [err]
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/kubelet_node_status.go
@@ -224,6 +247,8 @@
   texts: ['The currently active client certificate has expired, but the server is not responsive']
   by: [kubelet]
   means: Client certificate expired and the API server does not respond
+  reason: KubeletCredentialBroken
+  effect: lasting
   timeline: failure
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/certificate/transport.go
@@ -241,6 +266,7 @@
   texts: ['Certificate rotation detected, shutting down client connections to start using new credentials']
   by: [kubelet]
   means: Client certificate was rotated
+  effect: note
   timeline: entry
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/certificate/transport.go
@@ -271,7 +297,6 @@
   own: true
   means: Swap is enabled but not allowed
   reason: SwapEnabled
-  effect: transient
   timeline: entry
   sample: "\t[ERROR Swap]: running with swap on is not supported. Please disable swap"
   versions: '1.28,1.31,1.34,1.37'
@@ -367,6 +392,8 @@
   by: [kubelet, kubeadm, events]
   in: text
   means: Container runtime does not serve CRI v1
+  reason: RuntimeDown
+  effect: lasting
   sample: 'F0601 00:00:01.445512    3391 server.go:233] failed to run Kubelet: failed to create kubelet: rpc error: code = Unimplemented desc = unknown service runtime.v1alpha2.RuntimeService'
   versions: '1.28,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/cri-client/pkg/remote_runtime.go
@@ -439,6 +466,8 @@
   by: [kubelet, kubeadm, events]
   in: text
   means: Docker is not running
+  reason: RuntimeDown
+  effect: lasting
   sample: 'E0531 23:59:30.123456    1301 remote_runtime.go:332] ListContainers with filter &ContainerFilter{Id:,State:nil} from runtime service failed: rpc error: code = Unknown desc = Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?'
   versions: docker 1.13 to 27
   source: moby/moby client/errors.go
@@ -465,6 +494,8 @@
   by: [kubelet, events]
   in: text
   means: Runtime network is not ready
+  reason: NetworkProblem
+  effect: lasting
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/kubelet.go
   rules: [NOD107]
@@ -492,6 +523,8 @@
   by: [kubelet]
   in: text
   means: PLEG is not healthy
+  reason: RuntimeDown
+  effect: lasting
   sample: 'E0528 23:50:00.000000    1234 generic.go:1] "Skipping pod synchronization" err="PLEG is not healthy: pleg was last seen active 4m2.3s ago; threshold is 3m0s"'
   versions: 'built at run time (1.28–1.37)'
   source: kubernetes/kubernetes pkg/kubelet/runtime.go + pleg/generic.go
@@ -513,6 +546,8 @@
     - 'eviction manager: must evict pod(s) to reclaim'
   by: [kubelet, events]
   means: Eviction starts
+  reason: DiskFull
+  effect: lasting
   timeline: failure
   keys: [resourceName]
   pattern: 'reclaim (?P<resourceName>[a-z-]+)'
@@ -528,6 +563,7 @@
     - 'eviction manager: cannot evict a critical pod'
   by: [kubelet]
   means: A critical pod was not evicted
+  effect: note
   keys: [pod]
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/eviction/eviction_manager.go
@@ -538,6 +574,8 @@
   by: [kubelet, events]
   in: text
   means: Back-off restarting a failed container
+  reason: NotRunning
+  effect: lasting
   sample: '3m (x9 over 2h)   Warning   BackOff     pod/web                Back-off restarting failed container'
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/kuberuntime/kuberuntime_manager.go
@@ -569,6 +607,8 @@
   texts: [Node became not ready]
   by: [kubelet]
   means: Node became NotReady
+  reason: NodeStatusStale
+  effect: lasting
   timeline: failure
   keys: [node, condition]
   versions: '1.28,1.31,1.34,1.37'
@@ -580,6 +620,8 @@
   texts: [Image garbage collection failed]
   by: [kubelet]
   means: Image garbage collection failed
+  reason: DiskFull
+  effect: lasting
   keys: [err]
   pattern: 'failed (?P<how>once)'
   sample: 'E0531 23:59:00.000000 1 kubelet.go:1] "Image garbage collection failed once. Stats initialization may not have completed yet" err="invalid capacity 0"'
@@ -592,6 +634,8 @@
   texts: [Unable to write event (may retry after sleeping)]
   by: [kubelet]
   means: An event could not be written
+  reason: DependencyUnavailable
+  effect: routine
   keys: [err]
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/record/event.go
@@ -601,6 +645,8 @@
   texts: [Failed to update lease]
   by: [kubelet]
   means: Node lease could not be updated
+  reason: DependencyUnavailable
+  effect: lasting
   keys: [err]
   sample: 'E0531 23:58:28.344597    4521 controller.go:193] "Failed to update lease" err="Put \"https://api.k8s.example:6443/apis/coordination.k8s.io/v1\": dial tcp: lookup api.k8s.example on 192.0.2.2:53: no such host"'
   versions: '1.35,1.37'
@@ -638,6 +684,8 @@
   texts: [CRI implementation should be updated to support RuntimeConfig]
   by: [kubelet]
   means: Container runtime does not implement RuntimeConfig
+  reason: UpgradeNote
+  effect: lasting
   sample: 'I0531 23:50:00.100000    1234 server.go:1400] "CRI implementation should be updated to support RuntimeConfig. Falling back to using cgroupDriver from kubelet config."'
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes cmd/kubelet/app/server.go
@@ -669,6 +717,8 @@
   texts: [No valid client certificate is found]
   by: [kubelet]
   means: No valid client certificate
+  reason: KubeletCredentialBroken
+  effect: lasting
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/certificate/transport.go
   rules: [PKI302]
@@ -678,6 +728,7 @@
   texts: [Using cgroup driver setting received from the CRI runtime]
   by: [kubelet]
   means: cgroup driver taken from the runtime
+  effect: note
   keys: [cgroupDriver]
   sample: 'I0531 23:59:00.000000 1 a.go:1] "Using cgroup driver setting received from the CRI runtime" cgroupDriver="cgroupfs"'
   versions: '1.28,1.31,1.34,1.37'
@@ -689,6 +740,8 @@
   texts: [cgroup v1 detected]
   by: [kubelet]
   means: Host uses cgroup v1
+  reason: UpgradeNote
+  effect: lasting
   versions: '1.37'
   source: kubernetes/kubernetes pkg/kubelet/cm/container_manager.go
 
@@ -697,6 +750,8 @@
   texts: [Node not becoming ready in time after startup]
   by: [kubelet]
   means: Node not ready in time after start
+  reason: NodeStatusStale
+  effect: lasting
   timeline: entry
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/kubelet_node_status.go
@@ -710,6 +765,8 @@
   by: [kubelet, events]
   in: text
   means: A container is in CrashLoopBackOff
+  reason: NotRunning
+  effect: lasting
   pattern: 'ack-off (?P<delay>[0-9hms.]*) ?restarting failed container[= ]?(?P<container>[^ "\\]*)'
   sample: '3m (x9 over 2h)   Warning   BackOff     pod/web                Back-off restarting failed container'
   versions: '1.28,1.31,1.34,1.37'
@@ -729,6 +786,8 @@
   by: [kubelet, events]
   in: text
   means: Image garbage collection could not free enough space
+  reason: DiskFull
+  effect: lasting
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/images/image_gc_manager.go
   rules: [NOD101]
@@ -738,6 +797,7 @@
   texts: [SyncLoop ADD]
   by: [kubelet]
   means: Pod added
+  effect: note
   keys: [source, pods]
   sample: 'I0531 23:52:30.344597   44915 a.go:74] "SyncLoop ADD" source="file"'
   versions: '1.28,1.31,1.34,1.37'
@@ -749,6 +809,7 @@
   texts: [SyncLoop UPDATE]
   by: [kubelet]
   means: Pod changed
+  effect: note
   timeline: entry
   keys: [source, pods]
   sample: 'I0531 23:56:00.000000 1 kubelet.go:2100] "SyncLoop UPDATE" source="api" pods=["default/a"]'
@@ -762,6 +823,8 @@
   by: [kubelet]
   in: text
   means: PLEG has been inactive for too long
+  reason: RuntimeDown
+  effect: lasting
   sample: 'E0528 23:50:00.000000    1234 generic.go:1] "Skipping pod synchronization" err="PLEG is not healthy: pleg was last seen active 4m2.3s ago; threshold is 3m0s"'
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/pleg/generic.go
@@ -778,6 +841,8 @@
     - 'Startup probe failed: '
   by: [kubelet, events]
   means: A probe failed
+  reason: ProbeFailed
+  effect: lasting
   keys: [probeType, pod, containerName, probeResult, output]
   sample: 'Warning  Unhealthy  10s (x27 over 4m30s) kubelet  Startup probe failed: HTTP probe failed with statuscode: 401'
   versions: '1.28,1.31,1.34,1.37'
@@ -789,6 +854,8 @@
   texts: [Failed while requesting a signed certificate from the control plane]
   by: [kubelet]
   means: Certificate signing request failed
+  reason: DependencyUnavailable
+  effect: lasting
   keys: [err]
   versions: '1.31,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/client-go/util/certificate/certificate_manager.go
@@ -800,6 +867,8 @@
   by: [kubelet]
   in: text
   means: The API server treats the kubelet as anonymous
+  reason: KubeletCredentialBroken
+  effect: lasting
   sample: 'E0531 23:59:18.852805     970 reflector.go:125] informer: Failed to list *v1.Node: nodes "cp1" is forbidden: User "system:anonymous" cannot list resource "nodes" in API group "" at the cluster scope'
   versions: '1.6 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/endpoints/handlers/responsewriters/errors.go
@@ -816,6 +885,8 @@
   texts: [ertificate request was not signed]
   by: [kubelet]
   means: The kubelet's CSR was not approved or signed
+  reason: KubeletCredentialBroken
+  effect: lasting
   sample: 'E0531 23:41:56.794752   25170 certificate_manager.go:378] Certificate request was not signed: timed out waiting for the condition'
   versions: '1.8 to 1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/client-go/util/certificate/certificate_manager.go
@@ -839,6 +910,8 @@
   texts: [Will retry updating lease]
   by: [kubelet]
   means: Node lease update will be tried again
+  reason: DependencyUnavailable
+  effect: routine
   keys: [err]
   versions: '1.35,1.37'
   source: kubernetes/kubernetes staging/src/k8s.io/component-helpers/apimachinery/lease/controller.go
@@ -848,6 +921,8 @@
   texts: ['Unable to attach or mount volumes for pod; skipping pod']
   by: [kubelet]
   means: Volumes of a pod were not mounted
+  reason: StartFailed
+  effect: lasting
   keys: [pod, err]
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/kubelet.go
@@ -857,6 +932,7 @@
   texts: [Static pod has]
   by: [kubelet]
   means: Static pod has an unexpected priority
+  effect: note
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/config/common.go
 
@@ -865,6 +941,8 @@
   texts: [Container runtime network not ready]
   by: [kubelet, events]
   means: Node condition reports that the network is not ready
+  reason: NetworkProblem
+  effect: routine
   sample: 'E0531 23:59:52.125000     911 kubelet.go:2855] "Container runtime network not ready" networkReady="NetworkReady=false reason:NetworkPluginNotReady message:Network plugin returns error: cni plugin not initialized"'
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/kubelet.go
@@ -894,6 +972,8 @@
   in: text
   own: true
   means: kubelet and runtime use different cgroup drivers
+  reason: CgroupDriverMismatch
+  effect: lasting
   pattern: 'kubelet cgroup driver: \\?"(?P<kubelet>\w+)\\?" is different from docker cgroup driver: \\?"(?P<runtime>\w+)'
   sample: 'F0601 00:00:00.000000    1234 server.go:269] failed to run Kubelet: misconfiguration: kubelet cgroup driver: "systemd" is different from docker cgroup driver: "cgroupfs"'
   versions: '1.20'
@@ -909,6 +989,8 @@
   by: [kubelet]
   in: text
   means: The kubelet's credentials are for another node
+  reason: NodeRenamed
+  effect: lasting
   pattern: '\\?"(?P<name>[^"\\]+)\\?" is forbidden: (?:node|User) \\?"(?:system:node:)?(?P<credential>[^"\\]+)'
   sample: 'E0601 00:00:00.000000    1234 kubelet_node_status.go:92] "Unable to register node with API server" err="nodes \"newname\" is forbidden: node \"cp1\" is not allowed to modify node \"newname\"" node="newname"'
   versions: '1.14,1.27,1.37'
@@ -930,6 +1012,8 @@
   by: [kubelet, events]
   in: text
   means: The runtime could not start a container of a pod
+  reason: StartFailed
+  effect: lasting
   keys: [pod, err]
   pattern: 'failed: (?P<err>rpc error: .+)'
   sample: 'E0531 23:59:05.213763     130 kuberuntime_sandbox.go:45] "Failed to generate sandbox config for pod" err="no such file" pod="shop/web-1"'
@@ -945,6 +1029,8 @@
   by: [kubelet, containerd, events]
   in: text
   means: A hostPath is missing or has the wrong type
+  reason: FileUnreadable
+  effect: lasting
   keys: [pod, err]
   sample: 'E0531 23:59:00.000000 1 nestedpendingoperations.go:348] Operation failed. Error: MountVolume.SetUp failed for volume "audit" pod "kube-apiserver-cp1" (UID: "x") : hostPath type check failed: /etc/kubernetes/audit-policy.yaml is not a file'
   versions: '1.20 to 1.37'
@@ -964,6 +1050,8 @@
     - 'Pod was rejected: '
   by: [kubelet, events]
   means: The kubelet denied admission to a pod
+  reason: StartFailed
+  effect: lasting
   keys: [pod, reason, message]
   sample: 'I0531 23:58:10.866810     782 kubelet.go:2337] "Pod admission denied" podUID="0a1b" pod="shop/cart-1" reason="OutOfcpu" message="Node didn''t have enough resource: cpu, requested: 8000, used: 750, capacity: 4000"'
   versions: '1.27 to 1.37'
@@ -990,6 +1078,8 @@
   by: [kubelet, events]
   in: text
   means: A pod requests more resources than the node has left
+  reason: StartFailed
+  effect: lasting
   keys: [pod, message]
   sample: 'I0531 23:58:10.866810     782 kubelet.go:2337] "Pod admission denied" podUID="0a1b" pod="shop/cart-1" reason="OutOfcpu" message="Node didn''t have enough resource: cpu, requested: 8000, used: 750, capacity: 4000"'
   versions: '1.20 to 1.37'
@@ -1013,6 +1103,8 @@
   by: [kubelet]
   in: text
   means: The kubelet is configured with an address that the host does not have
+  reason: AddressNotAvailable
+  effect: lasting
   pattern: 'node IP: \\?"(?P<address>[^"\\]+)\\?" not found'
   sample: 'E0531 23:58:12.221234    2211 kubelet_node_status.go:711] "Failed to set some node status fields" err="failed to validate nodeIP: node IP: \"192.0.2.10\" not found in the host''s network interfaces" node="node01"'
   versions: '1.12 to 1.37'
@@ -1031,6 +1123,8 @@
   by: [kubelet, events]
   in: text
   means: The kubelet reports that the container runtime is down
+  reason: RuntimeDown
+  effect: lasting
   sample: 'E0531 23:55:00.000000 1 kubelet.go:2451] "Skipping pod synchronization" err="container runtime is down"'
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/runtime.go
@@ -1052,6 +1146,8 @@
   by: [kubelet, events]
   in: text
   means: The kubelet restarts a container whose liveness probe fails
+  reason: ProbeFailed
+  effect: lasting
   sample: 'I0531 23:58:41.136187    2388 kuberuntime_manager.go:640] Container kube-apiserver failed liveness probe, will be restarted'
   versions: '1.28,1.31,1.34,1.37'
   source: kubernetes/kubernetes pkg/kubelet/kuberuntime/kuberuntime_manager.go
@@ -1077,6 +1173,8 @@
   by: [kubelet]
   in: text
   means: The kubelet waits for its serving certificate
+  reason: InvalidCertificate
+  effect: lasting
   versions: '1.20 to 1.37'
   source: kubernetes/kubernetes pkg/kubelet/certificate/kubelet.go
   rules: [PKI402]
@@ -1096,6 +1194,8 @@
   by: [kubelet]
   in: text
   means: A pod was evicted or rejected because of resource pressure
+  reason: DiskFull
+  effect: lasting
   keys: [pod, nodeCondition]
   pattern: '(?:pod|admit pod) (?P<pod>[^ "]+) (?:is evicted|- node has conditions: \[(?P<nodeCondition>[^]]*))'
   sample: 'I0531 23:58:59.402399    1390 eviction_manager.go:372] "Eviction manager: pod is evicted successfully" pod="shop/web-0"'
@@ -1108,6 +1208,8 @@
   texts: [Skipping pod synchronization]
   by: [kubelet]
   means: Pod synchronization is skipped
+  reason: RuntimeDown
+  effect: routine
   keys: [err]
   sample: 'E0531 23:55:00.000000 1 kubelet.go:2451] "Skipping pod synchronization" err="container runtime is down"'
   versions: '1.28,1.31,1.34,1.37'

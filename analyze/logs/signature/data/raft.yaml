@@ -42,6 +42,8 @@
   texts: [lost leader]
   by: [etcd]
   means: Leader lost
+  reason: NoLeader
+  effect: lasting
   timeline: failure
   pattern: 'lost leader (?P<old>[0-9a-f]+) at term (?P<term>\d+)'
   versions: '3.6.0,3.7.0'
@@ -53,6 +55,8 @@
   texts: [is starting a new election at term]
   by: [etcd]
   means: Election started
+  reason: NoLeader
+  effect: lasting
   pattern: '(?P<member>[0-9a-f]+) is starting a new election at term (?P<term>\d+)'
   sample: '2026-05-31 23:50:12.100000 I | raft: 8211f1d0f64f3269 is starting a new election at term 31'
   versions: '3.6.0,3.7.0'
@@ -64,6 +68,7 @@
   texts: ['[logterm: … sent Msg…Vote request to ']
   by: [etcd]
   means: Vote requested
+  effect: note
   pattern: '\[logterm: (?P<logterm>\d+), index: \d+\] sent Msg\w+ request to (?P<peer>[0-9a-f]+) at term (?P<term>\d+)'
   sample: 'raft2021/01/24 12:50:57 INFO: fbc1bfbaa1d27662 [logterm: 1, index: 3] sent MsgVote request to 548d40eee1c4f858 at term 1247'
   versions: all
@@ -75,6 +80,8 @@
   texts: [became pre-candidate at term]
   by: [etcd]
   means: Pre-vote started
+  reason: NoLeader
+  effect: lasting
   pattern: '(?P<member>[0-9a-f]+) became pre-candidate at term (?P<term>\d+)'
   sample: '{"level":"info","ts":"2026-05-10T09:29:58.354513Z","logger":"raft","caller":"v3@v3.7.0/raft.go:930","msg":"de4d8f404d32b5b7 became pre-candidate at term 1"}'
   versions: '3.6.0,3.7.0'
@@ -86,6 +93,7 @@
   texts: ['restored snapshot [index']
   by: [etcd]
   means: Member restored a snapshot from the leader
+  effect: note
   timeline: entry
   versions: '3.6.0,3.7.0'
   source: etcd-io/raft raft.go

@@ -5,6 +5,8 @@
   texts: [failed to load cni during init]
   by: [containerd]
   means: No CNI configuration at start
+  reason: NetworkProblem
+  effect: routine
   keys: [error]
   versions: '1.7.29,2.4.2'
   source: containerd/containerd internal/cri/server/cni_conf_syncer.go
@@ -14,6 +16,8 @@
   texts: ['RunPodSandbox for … failed, error']
   by: [containerd]
   means: Sandbox could not be created
+  reason: StartFailed
+  effect: lasting
   keys: [error]
   pattern: 'Name:(?P<name>[^,}]+)'
   sample: 'time="2026-05-31T23:59:00.1Z" level=error msg="RunPodSandbox for &PodSandboxMetadata{Name:coredns-1,} failed, error" error="cni config not initialized"'
@@ -26,6 +30,8 @@
   texts: ['StartContainer for … failed']
   by: [containerd]
   means: Container could not be started
+  reason: StartFailed
+  effect: lasting
   keys: [error]
   versions: '1.7.29,2.4.2'
   source: containerd/containerd internal/cri/instrument/instrumented_service.go
@@ -36,6 +42,8 @@
   by: [kubelet, containerd]
   in: text
   means: Container name still reserved
+  reason: NameReserved
+  effect: routine
   versions: '1.7.29,2.4.2'
   source: containerd/containerd internal/cri/server/container_create.go
 
@@ -45,6 +53,8 @@
   by: [kubelet, containerd]
   in: text
   means: Container task could not be created
+  reason: StartFailed
+  effect: lasting
   keys: [error]
   sample: 'E0531 23:50:00.000000       1 pod_workers.go:1324] "Error syncing pod, skipping" err="failed to \"StartContainer\" for \"db\" with RunContainerError: \"failed to create containerd task: write /data/pg.pid: no space left on device\"" pod="tenant/db-0" podUID="12345678-1234-1234-1234-123456789abc"'
   versions: '1.7.29,2.4.2'
@@ -56,6 +66,8 @@
   by: [containerd]
   in: text
   means: Deprecated runtime configuration in use
+  reason: UpgradeNote
+  effect: lasting
   versions: '1.7.29,2.4.2'
   source: containerd/containerd internal/cri/config/config.go
 
@@ -64,6 +76,8 @@
   texts: [failed to reserve sandbox name]
   by: [kubelet, containerd]
   means: Sandbox name still reserved
+  reason: NameReserved
+  effect: routine
   versions: '1.7.29,2.4.2'
   source: containerd/containerd internal/cri/server/sandbox_run.go
 
@@ -72,6 +86,8 @@
   texts: ['cancel pulling image … because of no progress in']
   by: [containerd]
   means: Image pull without progress cancelled
+  reason: ImagePullFailed
+  effect: lasting
   versions: '1.7.29,2.4.2'
   source: containerd/containerd internal/cri/server/images/image_pull.go
   rules: [NOD107]
@@ -81,6 +97,8 @@
   texts: ['CreateContainer within sandbox … failed']
   by: [containerd]
   means: Container could not be created
+  reason: StartFailed
+  effect: lasting
   keys: [error]
   pattern: 'Name:(?P<name>[^,}]+)'
   versions: '1.7.29,2.4.2'
@@ -95,6 +113,8 @@
   by: [kubelet, containerd, events]
   in: text
   means: The sandbox image cannot be pulled
+  reason: ImagePullFailed
+  effect: lasting
   pattern: '(?:failed to get sandbox|failed pulling) image \\?"(?P<image>[^"\\]+)'
   sample: 'level=error msg="RunPodSandbox for &PodSandboxMetadata{Name:etcd-cp1,Uid:98a4,Namespace:kube-system,Attempt:0,} failed, error" error="failed to get sandbox image \"k8s.gcr.io/pause:3.2\": failed to pull image"'
   versions: '1.6.20,1.7.29'
@@ -111,6 +131,8 @@
   by: [containerd]
   start: true
   means: The runtime does not start
+  reason: RuntimeDown
+  effect: lasting
   pattern: '^(?:containerd: |failed to start daemon: |Error starting daemon: )?(?P<error>.+)'
   sample: 'containerd: failed to load TOML: /etc/containerd/config.toml: (125, 11): duplicated tables'
   versions: '1.6.20,2.4.2; docker 20.10'
@@ -132,6 +154,8 @@
   texts: [failed to load plugin]
   by: [containerd]
   means: A plugin of the runtime did not load
+  reason: InvalidConfigFile
+  effect: routine
   keys: [error, id]
   pattern: 'failed to load plugin (?P<id>[\w.]+)'
   sample: 'time="2026-06-01T00:00:00.105411Z" level=warning msg="failed to load plugin io.containerd.snapshotter.v1.zfs" error="path must be a zfs filesystem: skip plugin"'
@@ -148,6 +172,8 @@
   by: [containerd]
   in: text
   means: containerd does not support its configuration
+  reason: InvalidConfigFile
+  effect: lasting
   pattern: '(?P<error>(?:invalid|unsupported|failed to load) .+)'
   sample: 'containerd: failed to load TOML: /etc/containerd/config.toml: (125, 11): duplicated tables'
   versions: '1.3 to 2.4'
@@ -161,6 +187,8 @@
     - 'Error reserving ctr name '
   by: [containerd]
   means: CRI-O reports that a pod or container name is reserved
+  reason: NameReserved
+  effect: lasting
   pattern: 'Error reserving (?:pod|ctr) name (?P<name>\S+) .*: (?P<error>name is reserved)'
   sample: 'time="2026-06-01 00:00:00.759109234Z" level=warning msg="Error reserving pod name k8s_kube-apiserver-cp1_kube-system_2abe_0 for id 4375088761: name is reserved"'
   versions: '1.18'
@@ -173,6 +201,8 @@
   by: [kubelet, containerd, events]
   in: text
   means: CNI configuration not loaded
+  reason: NetworkProblem
+  effect: routine
   sample: 'time="2026-05-31T23:59:00.1Z" level=error msg="RunPodSandbox for &PodSandboxMetadata{Name:coredns-1,} failed, error" error="cni config not initialized"'
   versions: '1.7.29,2.4.2'
   source: containerd/containerd internal/cri/server/sandbox_run.go
@@ -182,6 +212,8 @@
   texts: [failed to connect to]
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm]
   means: gRPC connection failed
+  reason: DependencyUnavailable
+  effect: routine
   sample: 'W0531 23:00:04.382233       1 logging.go:55] [core] grpc: addrConn.createTransport failed to connect to {Addr: "127.0.0.1:2379"}. Err: connection error: desc = "transport: Error while dialing: dial tcp 127.0.0.1:2379: connect: connection refused"'
   versions: '1.85'
   source: grpc/grpc-go clientconn.go
@@ -192,6 +224,8 @@
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm]
   in: text
   means: Dial failed
+  reason: DependencyUnavailable
+  effect: lasting
   pattern: 'dial tcp (?P<addr>\S+:\d+): (?:connect: )?(?P<problem>[a-z/ ]+)'
   sample: 'W0531 23:00:04.382233       1 logging.go:55] [core] grpc: addrConn.createTransport failed to connect to {Addr: "127.0.0.1:2379"}. Err: connection error: desc = "transport: Error while dialing: dial tcp 127.0.0.1:2379: connect: connection refused"'
   versions: '1.85'
@@ -203,6 +237,8 @@
   texts: ['grpc: addrConn.createTransport failed to connect to']
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, kubeadm]
   means: gRPC connection failed, with address and reason
+  reason: DependencyUnavailable
+  effect: lasting
   pattern: 'connect to \{(?:Addr: "?)?(?P<addr>[^",} {]+)(?:.*?Err ?: ?(?P<err>.+))?'
   sample: 'W0531 23:00:04.382233       1 logging.go:55] [core] grpc: addrConn.createTransport failed to connect to {Addr: "127.0.0.1:2379"}. Err: connection error: desc = "transport: Error while dialing: dial tcp 127.0.0.1:2379: connect: connection refused"'
   versions: '1.85'
@@ -235,6 +271,8 @@
   by: [kubelet, containerd, events]
   in: text
   means: runc got a cgroupfs path while the runtime uses systemd
+  reason: CgroupDriverMismatch
+  effect: lasting
   sample: 'E0531 23:59:00.000000 1 a.go:1] "x" err="expected cgroupsPath to be of format \"slice:prefix:name\" for systemd cgroups, got \"/kubepods/x\" instead"'
   versions: '1.3.3'
   source: opencontainers/runc libcontainer/specconv/spec_linux.go

@@ -9,6 +9,7 @@
   by: [vip]
   in: text
   means: A VRRP instance acquired or released the address
+  effect: note
   pattern: '\((?P<instance>[^)]+)\) Entering (?P<state>[A-Z]+) STATE'
   sample: '(VI_1) Entering MASTER STATE'
   versions: known form, 1.2 to 2.2
@@ -23,6 +24,7 @@
   by: [vip]
   in: text
   means: keepalived stopped or handed over the address
+  effect: note
   sample: 'Stopped Keepalived v2.2.8 (04/04,2023), git commit v2.2.7-154-g292b299e+'
   versions: known form, 1.2 to 2.2
   source: acassen/keepalived keepalived/core/main.c, keepalived/vrrp/vrrp.c
@@ -36,6 +38,7 @@
   by: [vip]
   in: text
   means: kube-vip announces an address
+  effect: note
   pattern: '(?:for \[|IP=)(?P<instance>[^/\s\]]+)'
   sample: 'time="2026-05-31T23:10:56Z" level=info msg="Gratuitous Arp broadcast will repeat every 3 seconds for [192.0.2.10/eth0]"'
   versions: '0.3 to 1.0'
@@ -51,6 +54,7 @@
   by: [vip]
   in: text
   means: kube-vip released its addresses or restarted
+  effect: note
   sample: 'time="2026-05-31T23:20:50Z" level=info msg="This node is becoming a follower within the cluster"'
   versions: '0.1 to 1.0'
   source: kube-vip/kube-vip pkg/cluster/clusterLeaderElection.go
@@ -62,6 +66,8 @@
   by: [vip]
   in: text
   means: A check that keepalived tracks fails
+  reason: ProbeFailed
+  effect: lasting
   pattern: 'VRRP_Script\((?P<script>[^)]+)\)'
   sample: VRRP_Script(chk_apiserver) failed (exited with status 1)
   versions: '1.3 to 2.3'
@@ -92,6 +98,7 @@
   by: [vip]
   in: text
   means: A check that keepalived tracks succeeds
+  effect: note
   sample: VRRP_Script(chk_apiserver) succeeded
   versions: '1.3 to 2.3'
   source: acassen/keepalived keepalived/vrrp/vrrp_scheduler.c
@@ -106,6 +113,8 @@
   by: [vip]
   in: text
   means: keepalived receives packets from another virtual router with the same ID
+  reason: DuplicateVIP
+  effect: lasting
   sample: 'bogus VRRP packet received on eth0 !!!'
   versions: '1.2 to 2.3'
   source: acassen/keepalived keepalived/vrrp/vrrp.c
@@ -129,6 +138,8 @@
   by: [vip]
   in: text
   means: A load balancer has no healthy backend
+  reason: NoBackend
+  effect: lasting
   pattern: '(?:backend|proxy) (?P<backend>\S+) has no server available'
   sample: 'backend web has no server available!'
   versions: '1.5 to 3.0'
@@ -148,6 +159,7 @@
   by: [vip]
   in: text
   means: A load balancer backend is up again
+  effect: note
   sample: 'Server apiserver/cp1 is UP, reason: Layer7 check passed, code: 200, check duration: 3ms. 1 active and 0 backup servers online. 0 sessions requeued, 0 total in queue.'
   versions: '1.5 to 3.0'
   source: haproxy/haproxy src/server.c
