@@ -1,8 +1,8 @@
 // Package correlate makes the verdict from the typed fields of findings. It never reads a message.
 //
 // A finding is explained by another that its needs lead to (walk.go), began no
-// later, and has a reason that fits (explain.go). The few steps that do not follow
-// needs are data (links.go). The gravest and earliest finding that nothing explains
+// later, and has a reason that fits (explain.go). Within one need, an earlier step explains a later one
+// (steps.go), and a few links lead from one need to another (links.go). The gravest and earliest finding that nothing explains
 // heads the report (graph.go).
 package correlate
 
@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"coldplane/analyze"
+	"coldplane/internal/advice/caution"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -143,9 +144,9 @@ func cause(r *report.Report, g *graph, cands []candidate, plan func()) {
 	best.several = alike > 0
 	if c := chainOf(best); c != nil {
 		v.ChainName = render(r, msg.Sentences(msg.Plain(c.id), c.name))
-		if c.doNot != "" && best.f.Severity.AtLeast(report.High) {
-			v.DoNot = append(v.DoNot, render(r, c.doNot))
-		}
+	}
+	if text := caution.For(best.f, best.explained); text != "" {
+		v.DoNot = append(v.DoNot, render(r, text))
 	}
 	v.Chain, v.Contributing = chainLinks(g, best), contributing(g, best)
 	plan()

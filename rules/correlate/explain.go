@@ -42,7 +42,7 @@ func (m model) explains(a, b *report.Finding) fit {
 		// One hint does not explain what is known and far graver.
 		a.Confidence == report.Possible && b.Confidence != report.Possible && b.Severity.Rank() > a.Severity.Rank()+1:
 		return none
-	case linked(links, a, b):
+	case follows(a, b):
 		return specific
 	case m.walk.causes(b): // but that an endpoint does not answer is seen from outside, and its own faults say why
 		return when(fromOutside(b) && !fromOutside(a) && a.Component == component.Endpoint && a.Kind != report.Risk && a.Severity.AtLeast(report.High), specific)
@@ -89,7 +89,7 @@ func (m model) waitsFor(a, b *report.Finding) bool {
 type level int
 
 const (
-	diagnosed level = iota // found in files or data; only a link explains it
+	diagnosed level = iota // found in files or data; only an earlier step or a link explains it
 	reported               // a program's own report of a fault, or something that is down
 	observed               // a symptom rule's
 )

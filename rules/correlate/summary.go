@@ -84,11 +84,7 @@ func candidatesVerdict(r *report.Report, cs []candidate) {
 	var names []msg.Text
 	times := map[string]int{}
 	for _, c := range cs {
-		decides := msg.Text("Check which of them began first.")
-		if ch := chainOf(c); ch != nil {
-			decides = ch.decides
-		}
-		v.Candidates = append(v.Candidates, report.Candidate{Finding: c.f.ID, Score: float64(int(c.score*100)) / 100, Decides: render(r, decides)})
+		v.Candidates = append(v.Candidates, report.Candidate{Finding: c.f.ID, Score: float64(int(c.score*100)) / 100, Decides: render(r, msg.Text("Check which of them began first."))})
 		name := strings.TrimSpace(c.f.Rule + " " + c.f.Node)
 		if times[name]++; times[name] == 1 {
 			names = append(names, msg.Plain(name))

@@ -1,0 +1,66 @@
+// Package caution says what would make an incident worse. A recovery plan takes its place.
+package caution
+
+import (
+	"slices"
+
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// For returns what must not be done about a root cause, given the findings that it explains; "" if nothing.
+func For(root *report.Finding, explained []*report.Finding) msg.Text {
+	if root.EndedAt != nil || !root.Severity.AtLeast(report.High) {
+		return ""
+	}
+	hitsEtcd := component.Named(root.Subject) == component.Etcd || slices.ContainsFunc(explained, func(f *report.Finding) bool {
+		return f.Component == component.Etcd || f.Component == component.EtcdCluster
+	})
+	switch root.Reason {
+	case reason.CertificateExpired:
+		if hitsEtcd {
+			return msg.Text("Do not restart the remaining etcd members before you renew the certificate. Their open connections still work.")
+		}
+	case reason.DiskFull:
+		if hitsEtcd {
+			return msg.Text("Do not delete anything under member/, except tmp files of snapshots that no process has open.")
+		}
+	case reason.ClockWrong:
+		return msg.Text("Do not renew certificates before you correct the clock.")
+	case reason.NoSpaceAlarm:
+		return msg.Text("Do not disarm the alarm before you compact and defragment each member. It would return with the next write.")
+	case reason.WrongEndpoint, reason.FileUnreadable, reason.UnknownFlag, reason.InvalidFlagValue, reason.MissingFlag, reason.ProbeMisconfigured, reason.ExternalEtcdMismatch, reason.ManifestInvalid:
+		return msg.Text("Do not use an editor that leaves a backup file in the manifest directory.")
+	case reason.SlowDisk:
+		return msg.Text("Do not raise the election timeout before you fix the disk.")
+	case reason.DataOutsideHostPath, reason.DataDirEmpty, reason.DataDirMismatch, reason.SeveralDataDirs:
+		return msg.Text("Do not restart etcd or run kubeadm upgrade until you know the right directory.")
+	case reason.RestoredWithDefaultIdentity, reason.StaleAfterRestore, reason.SnapshotOverQuota, reason.RestoredForeignData, reason.ClusterSplit:
+		return msg.Text("Do not let API servers write to both clusters, and do not delete either data directory.")
+	case reason.StaleMember, reason.MemberNotStarted:
+		return msg.Text("Do not add a member before you remove the stale one.")
+	case reason.AddressChanged, reason.NodeRenamed:
+		return msg.Text("Do not issue new certificates before you decide whether the old address can be restored.")
+	case reason.FlagRemovedInTarget, reason.VersionMismatch, reason.MemberStoresDiffer:
+		return msg.Text("Do not continue the upgrade on the other nodes.")
+	case reason.MembersDown:
+		return msg.Text("Do not remove members or use --force-new-cluster while a lost machine may come back.")
+	case reason.CADiffers, reason.ServiceAccountKeyDiffers:
+		return msg.Text("Do not regenerate the key on the healthy nodes.")
+	case reason.EncryptionKeyMissing:
+		return msg.Text("Do not rewrite or delete Secrets before you restore the key.")
+	case reason.RuntimeDown:
+		return msg.Text("Do not remove the etcd member of this node. It is running, or starts again with the runtime.")
+	case reason.DuplicateManifest, reason.StaleContainer:
+		return msg.Text("Do not rename the copy inside the manifest directory. Move it out.")
+	case reason.DataCorrupt, reason.RaftLogBehind:
+		return msg.Text("Do not copy files between members, and do not edit the write-ahead log.")
+	case reason.DataDiverged, reason.CorruptAlarm:
+		return msg.Text("Do not restart or defragment members before you back up each one separately.")
+	case reason.KubeletDown, reason.CgroupDriverMismatch, reason.SwapEnabled, reason.KubeletCredentialBroken:
+		return msg.Text("Do not remove etcd members. Their data is intact, and they start with the kubelet.")
+	}
+	return ""
+}
