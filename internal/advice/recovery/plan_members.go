@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"coldplane/analyze/quorum"
-	"coldplane/bundle"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
@@ -120,98 +119,6 @@ func replaceMembers(c *cluster, _ *report.Finding) *plan {
 			join.replaces = n.member.ID
 		}
 		p.actions = append(p.actions, stop{n}, join, resume{n})
-	}
-	return p
-}
-
-// forceNewCluster keeps the newest data of a cluster that has lost its majority for good.
-func forceNewCluster(c *cluster, root *report.Finding) *plan {
-	broken, findings := c.broken()
-	if c.etcd == nil || c.healthyMember(broken) != nil || root.Reason == reason.ClusterSplit {
-		return nil
-	}
-	survivors := c.filter(func(n *node) bool {
-		return n.member != nil && n.member.Voter() && n.member.Home() == n.files && !slices.Contains(broken, n) && n.store != nil && n.store.Clean()
-	})
-	gone := c.gone()
-	if len(survivors) == 0 || len(survivors) >= c.etcd.Sum().Quorum || // they only need to run again
-		slices.ContainsFunc(gone, func(m *quorum.Member) bool { return m.Life != quorum.Silent }) ||
-		len(survivors)+len(gone)+len(broken) < c.etcd.Sum().Voters { // a member is here, and nothing is known to be wrong with its data
-		return nil
-	}
-	seed := slices.MaxFunc(survivors, func(a, b *node) int { return cmp.Compare(a.store.Current(), b.store.Current()) })
-	p := &plan{title: msg.Sprintf("If the lost members cannot come back, rebuild etcd from the data on %s", seed.name), fixes: findings,
-		loses: msg.Sprintf("Writes that had not reached %s before the loss of quorum are lost.", seed.name)}
-	return c.rebuild(p, seed, nil, forceNew{seed})
-}
-
-// restoreSnapshot is the last resort, when no member has usable data.
-func restoreSnapshot(c *cluster, root *report.Finding) *plan {
-	n := c.where(root)
-	b, ok := c.newestBackup()
-	if n == nil || !ok || root.Reason == reason.ClusterSplit || root.Reason == reason.RestoredWithDefaultIdentity {
-		return nil
-	}
-	findings := c.findings(lostData...)
-	for _, x := range c.nodes {
-		hasEtcd := x.member != nil || x.etcdFile() != "" || c.Etcd == nil && slices.Contains(c.controlPlanes(), x)
-		if hasEtcd && !slices.ContainsFunc(findings, func(f *report.Finding) bool { return c.where(f) == x }) {
-			return nil // it may have the data
-		}
-	}
-	p := &plan{title: msg.Sprintf("Restore etcd from %s", b.path), fixes: findings,
-		loses: msg.Sprintf("Every change since the snapshot of %s is lost.", bundle.FormatTime(b.time))}
-	return c.rebuild(p, b.node, unpack{b.node, b}, restore{b.node, b})
-}
-
-// gone are the voters whose machines are not in the evidence.
-func (c *cluster) gone() (out []*quorum.Member) {
-	if c.etcd == nil {
-		return nil
-	}
-	return slices.DeleteFunc(c.etcd.Voters(), func(m *quorum.Member) bool {
-		return c.first(func(n *node) bool { return n.member == m && n.files != nil }) != nil
-	})
-}
-
-// rebuild starts a cluster of one member on seed, and adds the other nodes to it one at a time.
-// No data has to be copied between machines by hand.
-func (c *cluster) rebuild(p *plan, seed *node, prepare, start action) *plan {
-	own, ok := seed.peer()
-	if !ok && c.Kubeadm {
-		return nil
-	}
-	gone := c.gone()
-	if len(gone) > 0 {
-		p.actions = append(p.actions, confirmGone{seed, gone})
-	}
-	if prepare != nil {
-		p.actions = append(p.actions, prepare)
-	}
-	others := c.filter(func(n *node) bool { return n != seed && n.files != nil && (n.member != nil || n.etcdFile() != "") })
-	for _, n := range others {
-		p.actions = append(p.actions, stop{n})
-	}
-	p.actions = append(p.actions, stop{seed}, start)
-	peers := []peer{own}
-	for _, n := range others {
-		if own, ok = n.peer(); !ok && c.Kubeadm {
-			return nil
-		}
-		peers = append(slices.Clip(peers), own)
-		p.actions = append(p.actions, rejoin{node: n, via: seed, peers: peers})
-	}
-	for _, n := range append([]*node{seed}, others...) {
-		p.actions = append(p.actions, resume{n})
-	}
-	var lost []string
-	for _, m := range gone {
-		if o := c.objects.Of(m); o != nil {
-			lost = append(lost, o.Name)
-		}
-	}
-	if len(lost) > 0 && slices.Contains(c.controlPlanes(), seed) {
-		p.actions = append(p.actions, deleteNodes{seed, lost})
 	}
 	return p
 }
