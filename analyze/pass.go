@@ -213,6 +213,8 @@ type Finding struct {
 	Component report.ComponentName
 	Args      report.Args // Flag is the subject's, where that is "COMPONENT --FLAG"
 	Reported  bool        // it rests on a program's own report of the fault, which a finding from files may explain
+
+	Defect any // of a built-in rule: what is broken, from which Fix is chosen
 }
 
 // Evidence is a Ref with the value seen there.
@@ -287,7 +289,7 @@ func (p *Pass) Report(f Finding) {
 		Node: nodeName(f.Node), Subject: f.Subject, Title: p.rule.Doc.Title, Message: cut(p.engine.Render(text), maxText), Fix: f.Fix,
 		References: slices.Concat(p.rule.Doc.Links, f.Refs), Explains: []string{}, ExplainedBy: []string{},
 		Kind: cmp.Or(f.Kind, p.rule.Kind()), Reason: cmp.Or(f.Reason, p.rule.reason()), Args: f.Args, BeganEarlier: f.BeganEarlier,
-		Component: cmp.Or(f.Component, p.rule.Component, component.Named(f.Subject), component.Cluster), Reported: f.Reported,
+		Component: cmp.Or(f.Component, p.rule.Component, component.Named(f.Subject), component.Cluster), Reported: f.Reported, Defect: f.Defect,
 	}
 	if _, flag, ok := strings.Cut(f.Subject, " --"); ok && out.Args.Flag == "" {
 		out.Args.Flag, _, _ = strings.Cut(flag, " ")

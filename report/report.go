@@ -176,6 +176,7 @@ type Finding struct {
 	EndedAt      *time.Time    `json:"endedAt,omitempty"`      // set when it is over
 	NodeTime     *time.Time    `json:"nodeTime,omitempty"`     // ObservedAt by the node's own clock, where that is known to be wrong
 	Waiver       *Waiver       `json:"waiver,omitempty"`       // only in Report.Suppressed
+	Defect       any           `json:"-"`                      // from which a built-in rule's Fix is chosen; nil in a finished report
 }
 
 // A Waiver says who accepted a finding and why.
@@ -240,7 +241,7 @@ type Step struct {
 	Text    string `json:"text"`
 	Command string `json:"command,omitempty"`
 
-	// A step of a recovery plan has these too.
+	// A step of a recovery plan has these too. Another step may have Check and Expect.
 	Node        string `json:"node,omitempty"`        // where Command and Check run, as root
 	Diff        string `json:"diff,omitempty"`        // what Command changes in a file
 	Check       string `json:"check,omitempty"`       // a command that changes nothing

@@ -12,6 +12,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/recovery"
+	"coldplane/internal/advice/remedy"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -130,6 +131,13 @@ func (a *analysis) settleFindings() {
 		settleNeeds(e, r, a.traits)
 		nameSuspects(e, r)
 	}
+	for i := range r.Findings {
+		if f := &r.Findings[i]; f.EndedAt == nil && f.Args.Change == (report.Change{}) {
+			if steps := remedy.For(a.platform, f.Defect); steps != nil {
+				f.Fix = steps
+			}
+		}
+	}
 	rightTimes(e, r.Findings)
 	r.Findings, r.Suppressed, r.Results = waive(e.Messages(), withoutExplainedFunctions(r.Findings), r.Results, a.options.Waivers, e.AsOf(nil).Time)
 	r.Findings = mergeSame(e.Messages(), r.Findings, a.traits)
@@ -160,6 +168,11 @@ func (a *analysis) decide() {
 			recovery.Plan(e, a.platform, r)
 		}
 	})
+	for _, fs := range [][]report.Finding{r.Findings, r.Suppressed} {
+		for i := range fs {
+			fs[i].Defect = nil
+		}
+	}
 	r.Verdict.Collect = collectInstead(a.platform, r.Verdict.Collect)
 	lowerRecovered(e, r.Findings)
 	r.Sort()

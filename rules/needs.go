@@ -176,7 +176,7 @@ func pointsAt(f *report.Finding, x report.Evidence) bool {
 }
 
 // adopt lets a finding name the cause of its need. One that was diagnosed from the files keeps its
-// reason and its fix, and its words too if they are about the same reason.
+// reason, and its words too if they are about the same reason.
 func adopt(f, cause *report.Finding, diagnosed bool) {
 	first, second := cause, f
 	if diagnosed && (f.Reason == cause.Reason || f.Reason == reason.CgroupDriverMismatch) {
@@ -189,16 +189,13 @@ func adopt(f, cause *report.Finding, diagnosed bool) {
 		}
 	}
 	if first == cause {
-		switch {
-		case diagnosed:
-			f.Fix = slices.Concat(cause.Fix[:1], f.Fix)
-		case f.Args.Change == (report.Change{}):
-			f.Fix = cause.Fix
-			fallthrough
-		default:
+		if !diagnosed {
 			f.Reason, f.Component = cause.Reason, cause.Component
 		}
 		f.Message, f.Confidence = cause.Message, cause.Confidence
+	}
+	if f.Args.Change == (report.Change{}) && (first == cause || f.Defect == nil) {
+		f.Defect = cause.Defect
 	}
 	if cause.Severity.Rank() > f.Severity.Rank() {
 		f.Severity = cause.Severity

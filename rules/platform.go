@@ -9,6 +9,8 @@ import (
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/evidence/distro"
 	"coldplane/internal/evidence/layout"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
 )
 
 // platformOf is how the control plane in the evidence is run. Where nothing shows it, or any
@@ -28,7 +30,7 @@ func platformOf(e *analyze.Engine) shell.Platform {
 		}
 	}
 	if p.Kubeadm {
-		p.Etcd = etcdOnHost(e)
+		p.Etcd, p.Runtime = etcdOnHost(e), runtimeUnit(e)
 	}
 	return p
 }
@@ -48,4 +50,14 @@ func etcdOnHost(e *analyze.Engine) (a *shell.EtcdAccess) {
 		}
 	}
 	return a
+}
+
+// runtimeUnit is the service of the container runtime, "" if no node shows one.
+func runtimeUnit(e *analyze.Engine) string {
+	for _, n := range e.Set().Nodes {
+		if h, err := health.OnNode.Get(e.Ctx(n)); err == nil && h.Of(component.Runtime) != nil && h.Of(component.Runtime).Service != nil {
+			return shell.Quote(h.Of(component.Runtime).Service.Program())
+		}
+	}
+	return ""
 }

@@ -13,9 +13,8 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
-	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -147,10 +146,8 @@ func aggregated(p *analyze.Pass) error {
 				break
 			}
 		}
-		p.Report(analyze.Finding{Subject: "APIService " + v.Metadata.Name, Severity: sev, Text: text, Evidence: ev, ObservedAt: c.LastTransitionTime, Fix: []report.Step{
-			look.Anywhere("Check why the backend does not respond.", fmt.Sprintf("kubectl -n %s get pods,endpointslices && kubectl get apiservice %s -o yaml", shell.Object(v.Spec.Service.Namespace), shell.Object(v.Metadata.Name))),
-			look.Do(msg.Sprintf("Delete the APIService %s only if the API is no longer needed.", v.Metadata.Name)),
-		}})
+		p.Report(analyze.Finding{Subject: "APIService " + v.Metadata.Name, Severity: sev, Text: text, Evidence: ev, ObservedAt: c.LastTransitionTime,
+			Defect: defect.APIService{Name: v.Metadata.Name, Namespace: v.Spec.Service.Namespace, ServiceGone: c.Reason == "ServiceNotFound"}})
 	}
 	return nil
 }

@@ -17,6 +17,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -67,7 +68,7 @@ var rolesAgain = []report.Step{look.Anywhere("Find the missing role binding, and
 
 // Names of cmd/kubeadm/app/constants.
 const (
-	adminsBinding  = "kubeadm:cluster-admins" // binding and group, since 1.29
+	adminsBinding  = defect.AdminsBinding
 	renewBinding   = "kubeadm:node-autoapprove-certificate-rotation"
 	approveBinding = "kubeadm:node-autoapprove-bootstrap"
 	joinBinding    = "kubeadm:kubelet-bootstrap"
@@ -93,9 +94,12 @@ func bootstrapRBAC(p *analyze.Pass) error {
 		return nil
 	}
 	place := analyze.Context(set.Origin().AtKey(set.Prefix()+"/clusterrolebindings/", 0), fmt.Sprintf("%d ClusterRoleBindings", len(l.Items)))
-	say := func(name string, sev report.Severity, message msg.Text, fix []report.Step, ev ...analyze.Evidence) {
-		f := analyze.Finding{Subject: "ClusterRoleBinding " + name, Severity: sev, Text: message, Evidence: append(ev, place), Fix: fix,
+	say := func(name string, sev report.Severity, message msg.Text, ev ...analyze.Evidence) {
+		f := analyze.Finding{Subject: "ClusterRoleBinding " + name, Severity: sev, Text: message, Evidence: append(ev, place),
 			Component: component.RBAC, Reason: reason.Forbidden, Args: rbacName{kind: clusterRoleBinding, name: name}.args()}
+		if _, known := defect.KubeadmBindings[name]; known {
+			f.Defect = defect.BindingLost{Name: name}
+		}
 		if sev == report.High { // somebody is locked out now
 			f.Kind = report.Fault
 		}
@@ -103,12 +107,10 @@ func bootstrapRBAC(p *analyze.Pass) error {
 	}
 	if !have(adminsBinding) {
 		if n, ev, ok := adminOf(p); ok {
-			say(adminsBinding, report.High, msg.Sprintf("ClusterRoleBinding %s does not exist, so admin.conf has no permissions. admin.conf on %s belongs to the group %s.", adminsBinding, n.Name, adminsBinding),
-				[]report.Step{look.Do(msg.Sprintf("Create the ClusterRoleBinding %s, which gives cluster-admin to the group of that name. Use super-admin.conf, which bypasses RBAC.", adminsBinding))}, ev)
+			say(adminsBinding, report.High, msg.Sprintf("ClusterRoleBinding %s does not exist, so admin.conf has no permissions. admin.conf on %s belongs to the group %s.", adminsBinding, n.Name, adminsBinding), ev)
 		}
 	}
 	config := analyze.Context(cfg.Ref("/kubernetesVersion"), "kubernetesVersion: "+cfg.KubernetesVersion)
-	again := []report.Step{{Text: "Create the binding again. The bootstrap-token phase of kubeadm init creates the bindings for bootstrap tokens and kubelets."}}
 	sev, waiting := report.Low, msg.Text("") // nobody needs them yet
 	evidence := []analyze.Evidence{config}
 	if o := pendingKubelet(set); o != nil {
@@ -116,18 +118,18 @@ func bootstrapRBAC(p *analyze.Pass) error {
 		evidence = append([]analyze.Evidence{analyze.See(o.Ref, o.Value.Spec.SignerName+", not approved")}, evidence...)
 	}
 	if !have(renewBinding) {
-		say(renewBinding, sev, msg.Sentences(msg.Sprintf("ClusterRoleBinding %s does not exist. Kubelet client certificates will expire because their renewal requests are not approved.", renewBinding), waiting), again, evidence...)
+		say(renewBinding, sev, msg.Sentences(msg.Sprintf("ClusterRoleBinding %s does not exist. Kubelet client certificates will expire because their renewal requests are not approved.", renewBinding), waiting), evidence...)
 	}
 	if sev == report.High {
 		sev = report.Medium
 	}
 	for _, name := range []string{approveBinding, joinBinding} {
 		if !have(name) {
-			say(name, sev, msg.Sprintf("ClusterRoleBinding %s does not exist. New nodes cannot join with a bootstrap token.", name), again, config)
+			say(name, sev, msg.Sprintf("ClusterRoleBinding %s does not exist. New nodes cannot join with a bootstrap token.", name), config)
 		}
 	}
 	if v, ok := releases.Parse(cfg.KubernetesVersion); ok && v.Minor >= 37 && !have("kubeadm:apiserver-kubelet-client") {
-		say("kubeadm:apiserver-kubelet-client", report.Medium, msg.Text("ClusterRoleBinding kubeadm:apiserver-kubelet-client does not exist. With a client certificate from kubeadm 1.37, kube-apiserver cannot read logs or run commands through the kubelets."), again, config)
+		say("kubeadm:apiserver-kubelet-client", report.Medium, msg.Text("ClusterRoleBinding kubeadm:apiserver-kubelet-client does not exist. With a client certificate from kubeadm 1.37, kube-apiserver cannot read logs or run commands through the kubelets."), config)
 	}
 	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -197,6 +198,12 @@ func (p *policy) blame(g grant, q request) analyze.Finding {
 	}
 	f.Subject, f.Evidence, f.Fix = culprit.String(), []analyze.Evidence{ev}, repair
 	f.Args = culprit.args()
+	_, ofKubeadm := defect.KubeadmBindings[culprit.name]
+	if absent := p.binding(culprit) == nil && p.roles[culprit] == nil; absent && ofKubeadm {
+		f.Defect = defect.BindingLost{Name: culprit.name}
+	} else if absent && createdByAPIServer(culprit.name) {
+		f.Defect = defect.DefaultLost{Name: culprit.name}
+	}
 	if rev != 0 {
 		f.ObservedAt, _ = p.set.Clock().At(rev)
 	}

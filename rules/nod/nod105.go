@@ -15,8 +15,8 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/lazyregexp"
@@ -47,16 +47,14 @@ func cgroupDriver(p *analyze.Pass) error {
 		if at, ok := n.Last(0, "cgroup-path-mismatch"); ok && episode.Lasts(p, at) {
 			p.Report(analyze.Finding{Subject: "cgroup driver", Severity: report.High, Text: "The container runtime uses the systemd cgroup driver, but the kubelet uses cgroupfs. runc rejects the kubelet's cgroup paths.",
 				Evidence: []analyze.Evidence{at.See()},
-				Fix: []report.Step{
-					{Text: "Set cgroupDriver: systemd in the kubelet's configuration, then restart the kubelet."},
-					look.Kubeadm("Set it in the kubelet-config ConfigMap too. The next upgrade writes /var/lib/kubelet/config.yaml from it.", ""),
-				}, ObservedAt: n.Since(at)})
+				Defect:   defect.CgroupDrivers{Runtime: "systemd"}, ObservedAt: n.Since(at)})
 			return nil
 		}
 		if at, ok := n.Last(signature.Kubelet, "cgroup-driver-differs"); ok && !worksSince(n, at) {
 			p.Report(analyze.Finding{Subject: "cgroup driver", Severity: report.High,
 				Text:     msg.Sprintf("The kubelet exits because its cgroup driver is %s and the container runtime's is %s.", orUnknown(at.Value("kubelet")), orUnknown(at.Value("runtime"))),
-				Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at)})
+				Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at),
+				Defect: defect.CgroupDrivers{Runtime: at.Value("runtime"), Docker: strings.Contains(at.Excerpt(), "docker")}})
 			return nil
 		}
 		if n.Count(signature.Kubelet, "cgroup-driver-from-runtime") > 0 {
@@ -86,7 +84,8 @@ func cgroupDriver(p *analyze.Pass) error {
 	}
 	p.Report(analyze.Finding{Subject: "cgroup driver", Severity: report.High, Confidence: report.Probable,
 		Text:     msg.Sprintf("The kubelet uses the %s cgroup driver, but containerd uses %s. In containerd's configuration: %s.", want, have, excerpt),
-		Evidence: []analyze.Evidence{analyze.See(ref, excerpt.String()), analyze.Expect(cfg.Ref("/cgroupDriver"), "cgroupDriver: "+want)}})
+		Evidence: []analyze.Evidence{analyze.See(ref, excerpt.String()), analyze.Expect(cfg.Ref("/cgroupDriver"), "cgroupDriver: "+want)},
+		Defect:   defect.CgroupDrivers{Runtime: have}})
 	return nil
 }
 

@@ -14,8 +14,8 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/need"
 	"coldplane/internal/model/reason"
@@ -123,7 +123,7 @@ func runtimeWords(p *analyze.Pass, n *logs.Node, s *health.Status) error {
 	}
 	if c, err := host.Containerd.Try(p, p.Node()); err == nil && c.NoCRI != nil {
 		if at, ok := n.Last(0, "cri-validation-failed"); ok && fresh(at) && !worksSince(n, at) && syserr.Parse(at.Excerpt()).Step == syserr.CRI {
-			p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Text: need.CRIDisabled, Fix: need.EnableCRI(c.NoCRI.Ref.Origin), ObservedAt: n.Since(at),
+			p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Text: need.CRIDisabled, Defect: defect.CRIDisabled{File: c.NoCRI.Ref}, ObservedAt: n.Since(at),
 				Evidence: []analyze.Evidence{*c.NoCRI, analyze.Context(at.Ref(), at.Excerpt())}})
 			return nil
 		}
@@ -134,10 +134,7 @@ func runtimeWords(p *analyze.Pass, n *logs.Node, s *health.Status) error {
 		p.Report(analyze.Finding{Subject: "sandbox image", Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
 			Text:     msg.Sentences(msg.Sprintf("No pod can start because the sandbox image %s is not on the node and cannot be pulled.", at.Value("image")), often(hits)),
 			Evidence: []analyze.Evidence{at.See()},
-			Fix: []report.Step{
-				checkRegistry,
-				{Text: "If the registry is not reachable, set the runtime's sandbox image (sandbox_image in containerd) to one that the node has or can pull. Then restart the runtime."},
-			}})
+			Defect:   defect.SandboxImage{}})
 		return err
 	}
 	// Failures to start count only for the control plane's own pods: others
@@ -158,7 +155,7 @@ func runtimeWords(p *analyze.Pass, n *logs.Node, s *health.Status) error {
 		why := syserr.Gist(cmp.Or(last.Value("error"), last.Value("err")))
 		text := msg.Sentences(msg.Text("The container runtime fails to start control-plane containers."), errorIs(why), often(hits))
 		p.Report(analyze.Finding{Subject: "control-plane containers", Severity: report.High, Confidence: report.Probable,
-			Text: text, Evidence: seeAll(hits, 3), ObservedAt: hits[0].Time, Fix: need.StartAdvice(why)})
+			Text: text, Evidence: seeAll(hits, 3), ObservedAt: hits[0].Time, Defect: defect.StartFails{Error: syserr.Parse(why)}})
 	}
 	return err
 }
@@ -183,7 +180,7 @@ func pulls(p *analyze.Pass, n *logs.Node) {
 		if len(hits) > 0 && n.Age(hits[len(hits)-1]) <= time.Duration(p.Param("recent"))*time.Minute {
 			at := hits[len(hits)-1]
 			p.Report(analyze.Finding{Subject: "image of a component", Reason: reason.ImagePullFailed, Severity: report.High, Confidence: report.Probable, ObservedAt: n.Since(at),
-				Text: msg.Sentences(msg.Text("The image of a control-plane component cannot be pulled."), said.QuoteMessage(at, "")), Evidence: []analyze.Evidence{at.See()}, Fix: bringImage})
+				Text: msg.Sentences(msg.Text("The image of a control-plane component cannot be pulled."), said.QuoteMessage(at, "")), Evidence: []analyze.Evidence{at.See()}, Defect: defect.Image{}})
 		}
 		return
 	}
@@ -203,7 +200,7 @@ func pulls(p *analyze.Pass, n *logs.Node) {
 			}
 			p.Report(analyze.Finding{Subject: "image of " + name, Component: report.ComponentName(name), Reason: reason.ImagePullFailed, Severity: report.High, Confidence: report.Probable, ObservedAt: n.Since(at),
 				Text:     msg.Sprintf("The %s image %s cannot be pulled.", name, img),
-				Fix:      bringImage,
+				Defect:   defect.Image{Of: report.ComponentName(name), Manifest: pod.ImageRef()},
 				Evidence: []analyze.Evidence{analyze.See(pod.ImageRef(), "image: "+img), analyze.Context(at.Ref(), at.Excerpt())}})
 			break
 		}
@@ -252,15 +249,7 @@ func images(p *analyze.Pass, v *cri.View, n *logs.Node) {
 				}
 			}
 		}
-		p.Report(analyze.Finding{Subject: "image of " + name, Component: report.ComponentName(name), Reason: reason.ImagePullFailed, Severity: sev, Text: said, Evidence: ev, Fix: bringImage})
+		p.Report(analyze.Finding{Subject: "image of " + name, Component: report.ComponentName(name), Reason: reason.ImagePullFailed, Severity: sev, Text: said, Evidence: ev,
+			Defect: defect.Image{Of: report.ComponentName(name), Manifest: pod.ImageRef()}})
 	}
 }
-
-var (
-	checkRegistry = look.Logs("Check the image name and that the node reaches the registry: DNS, the runtime's proxy settings, firewall and credentials.", component.Runtime)
-	// bringImage is how an image gets onto a node without its registry.
-	bringImage = []report.Step{
-		checkRegistry,
-		{Text: "If the registry is not reachable, export the image on a node that has it and import it here. The kubelet then starts the pod."},
-	}
-)

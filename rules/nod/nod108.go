@@ -15,10 +15,12 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/config"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
+	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -155,8 +157,9 @@ func oomKill(p *analyze.Pass) error {
 			Evidence: ev, ObservedAt: first}
 		if pod, limit := memoryLimit(p, name); pod != nil {
 			f.Text = msg.Sentences(f.Text, msg.Sprintf("Its manifest sets a memory limit of %s.", limit))
-			f.Evidence = append(f.Evidence, analyze.Expect(pod.Ref(fmt.Sprintf("/spec/containers/%d/resources/limits/memory", pod.Main())), "limits.memory: "+limit))
-			f.Fix = []report.Step{look.Do(msg.Sprintf("Remove limits.memory from the pod of %s, or raise it well above what the process needs.", name))}
+			s := &config.Setting{Source: config.Field, Name: "limits.memory", Value: limit, Ref: pod.Ref(fmt.Sprintf("/spec/containers/%d/resources/limits/memory", pod.Main()))}
+			f.Evidence = append(f.Evidence, analyze.Expect(s.Ref, "limits.memory: "+limit))
+			f.Defect = defect.Limit{Of: report.ComponentName(name), Resource: syserr.Memory, Setting: s}
 		}
 		p.Report(f)
 	}

@@ -12,6 +12,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -155,8 +156,12 @@ func unparsable(p *analyze.Pass, c *creds.Credential) {
 				c.Leaf.Err.Error(), bundle.FormatTime(q.NotBefore), bundle.FormatTime(q.NotAfter), c.Leaf.SPKI.Short())
 		}
 	}
+	var lost any
+	if f, err := p.Node().Stat(c.Source.Path); err == nil && f.Size == 0 {
+		lost = defect.FileLost{Path: c.Source.Path}
+	}
 	p.Report(analyze.Finding{
-		Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: sev,
+		Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: sev, Defect: lost,
 		Text:     msg.Sprintf("%s contains no usable certificate. Reason: %s.", withUser(c), why),
 		Evidence: append([]analyze.Evidence{analyze.See(ref, why.String())}, users(c)...),
 	})

@@ -14,6 +14,7 @@ import (
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -162,9 +163,17 @@ func signerOnOwnNode(p *analyze.Pass, s *saNode, told map[*bundle.Node]bool) {
 			Node: s.n.Node, Subject: "service-account key", Severity: report.Critical,
 			Text: msg.Sprintf("kube-apiserver rejects the service account tokens that %s signs. The signing key is %s (public key %s), but %s contains %s.",
 				tokenSigner(k), k.Key.Path, k.Key.SPKI.Short(), s.verify[0].Source.Name, short(s.accept)),
-			Evidence: ev,
+			Evidence: ev, Defect: s.stray(),
 		})
 	}
+}
+
+// stray is the defect of a node with one pair of key files, and nil for any other.
+func (s *saNode) stray() any {
+	if len(s.verify) != 1 || len(s.sign) == 0 || slices.ContainsFunc(s.sign, func(k *creds.SAKey) bool { return k.Key.Path != s.sign[0].Key.Path }) {
+		return nil
+	}
+	return defect.StrayKey{Private: s.sign[0].Key.Path, Public: s.verify[0].Source.Path}
 }
 
 // signsWithCA finds a redacted key that lies beside its certificate: it is a CA's, whose
@@ -258,7 +267,7 @@ func betweenNodes(p *analyze.Pass, s *saNode, nodes []*saNode, majority *saNode)
 			Node: s.n.Node, Subject: "service-account key", Severity: report.Critical,
 			Text: msg.Sprintf("The service account key in %s differs from the one on %s. kube-apiserver accepts only key %s on this node, and %s on %s. Every token is rejected by one of them.",
 				s.verify[0].Source.Name, majority.n.Node.Name, short(s.accept), short(majority.accept), majority.n.Node.Name),
-			Evidence: ev,
+			Evidence: ev, Defect: s.stray(),
 		})
 		return
 	}

@@ -10,10 +10,13 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/kubelet"
+	"coldplane/analyze/logs"
+	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -99,21 +102,24 @@ func pending(p *analyze.Pass, asked bool) {
 		p.Unknown(bundle.KindStore, nil, bundle.Undecided, l.Unread("CertificateSigningRequests"))
 	}
 	var ev []analyze.Evidence
-	var nodes []string
+	var nodes, names []string
 	count := 0
 	oldest := now
 	for _, o := range l.Items {
 		r := o.Value
 		made := r.CreationTimestamp.Time
+		node, patience := strings.TrimPrefix(r.Spec.Username, "system:node:"), time.Duration(p.Param("pending")*float64(time.Hour))
+		if lacksCertificate(p, node) {
+			patience = min(patience, 30*time.Second)
+		}
 		if r.Spec.SignerName != certificatesv1.KubeletServingSignerName || len(r.Status.Conditions) > 0 || len(r.Status.Certificate) > 0 ||
-			now.Sub(made) < time.Duration(p.Param("pending")*float64(time.Hour)) {
+			now.Sub(made) < patience {
 			continue
 		}
-		count++
+		count, names = count+1, append(names, r.Name)
 		if made.Before(oldest) {
 			oldest = made
 		}
-		node := strings.TrimPrefix(r.Spec.Username, "system:node:")
 		if !slices.Contains(nodes, node) {
 			nodes = append(nodes, node)
 		}
@@ -125,9 +131,17 @@ func pending(p *analyze.Pass, asked bool) {
 		return
 	}
 	slices.Sort(nodes)
-	p.Report(analyze.Finding{Subject: "kubelet serving requests", Severity: report.Medium, Evidence: ev, ObservedAt: oldest,
+	p.Report(analyze.Finding{Subject: "kubelet serving requests", Severity: report.Medium, Evidence: ev, ObservedAt: oldest, Defect: defect.PendingCSRs{Names: names},
 		Text: msg.Count(count,
 			"%d kubelet serving certificate request is waiting for approval. It is from %s and has been Pending for %s. kubeadm does not approve these requests.",
 			"%d kubelet serving certificate requests are waiting for approval. They are from %s, and the oldest has been Pending for %s. kubeadm does not approve these requests.",
 			msg.List(nodes, 10), msg.Duration(now.Sub(oldest)))})
+}
+
+// lacksCertificate reports a node whose kubelet has rejected connections for want of a serving certificate.
+func lacksCertificate(p *analyze.Pass, name string) bool {
+	return slices.ContainsFunc(p.Nodes(), func(n *bundle.Node) bool {
+		l, err := logs.OnNode.Try(p, n)
+		return n.Name == name && err == nil && l.Count(signature.Kubelet, "no-serving-cert") > 0
+	})
 }

@@ -14,11 +14,10 @@ import (
 	"coldplane/analyze/pki"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/evidence/layout"
 	"coldplane/internal/model/blame"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
-	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -76,8 +75,12 @@ func judgeFile(p *analyze.Pass, pod *staticpod.Pod, u staticpod.FileUse) {
 			evidence = append(evidence, analyze.Context(other.Flag.Ref, other.Flag.Text()))
 		}
 	}
-	what, more, fix := msg.Text(""), msg.Text(""), []report.Step(nil)
-	var args report.Args
+	var (
+		what, more msg.Text
+		fix        []report.Step
+		args       report.Args
+		broken     any
+	)
 	switch m.Kind {
 	case staticpod.None:
 		if len(pod.Spec.Volumes) == 0 { // somebody cut the manifest off: none of kubeadm's is without
@@ -89,7 +92,7 @@ func judgeFile(p *analyze.Pass, pod *staticpod.Pod, u staticpod.FileUse) {
 			more = msg.Text("The file exists on the host.")
 			evidence = append(evidence, analyze.Context(f.Ref(), bundle.FormatBytes(f.Size)))
 		}
-		fix = blame.Edit(u.Flag.Ref, msg.Sprintf("Mount %s in the pod as a read-only hostPath volume, or correct %s.", path.Dir(u.Path), "--"+u.Flag.Name))
+		broken = defect.NotMounted{Path: u.Path, Manifest: u.Flag.Ref}
 	case staticpod.NoVolume:
 		return // volumes says it
 	case staticpod.Host:
@@ -125,7 +128,7 @@ func judgeFile(p *analyze.Pass, pod *staticpod.Pod, u staticpod.FileUse) {
 			p.UnknownErr(bundle.KindFiles, n, err)
 			return
 		}
-		fix, args.Path = putBack(u), m.HostPath
+		broken, args.Path = defect.FileLost{Path: m.HostPath, Directory: err == nil && f.Mode.IsDir()}, m.HostPath
 	default:
 		return // made inside the pod
 	}
@@ -139,7 +142,7 @@ func judgeFile(p *analyze.Pass, pod *staticpod.Pod, u staticpod.FileUse) {
 	p.Report(analyze.Finding{
 		Subject: pod.Component() + " --" + u.Flag.Name, Severity: sev,
 		Text:     msg.Sentences(effect, inManifest(u.Flag), more),
-		Evidence: evidence, Fix: fix, Args: args,
+		Evidence: evidence, Fix: fix, Args: args, Defect: broken,
 	})
 }
 
@@ -215,21 +218,6 @@ func similar(n *bundle.Node, file string) msg.Text {
 	return msg.List(out, 0)
 }
 
-// putBack tells where a missing file comes from.
-func putBack(u staticpod.FileUse) []report.Step {
-	file := u.Mount.HostPath
-	switch {
-	case shared.MatchString(path.Base(file)):
-		return []report.Step{look.Do(msg.Sprintf("Copy %s from another control plane node or a backup. Do not generate a new one, because everything that it signed would become invalid.", file))}
-	case sortOf(file) != "":
-		return []report.Step{look.Do(msg.Sprintf("Restore %s from a backup of this node, or issue it again. If the path is wrong, correct %s instead.", file, "--"+u.Flag.Name))}
-	}
-	return []report.Step{look.Do(msg.Sprintf("Restore %s from another control plane node or a backup. If the path is wrong, correct %s instead.", file, "--"+u.Flag.Name))}
-}
-
-// shared matches the names of CAs and service account keys, which are the same on every control-plane node.
-var shared = lazyregexp.New(`(?:^|-)ca(?:-key)?\.|^(?:sa|service)\.`)
-
 // volumes looks at what keeps the kubelet from starting the pod at all.
 func volumes(p *analyze.Pass, pod *staticpod.Pod) {
 	sev := report.High
@@ -274,7 +262,7 @@ func volumes(p *analyze.Pass, pod *staticpod.Pod) {
 			Subject: name + " volume " + v.Name, Severity: sev,
 			Text:     what,
 			Evidence: []analyze.Evidence{analyze.See(pod.Ref(fmt.Sprintf("/spec/volumes/%d/hostPath/path", i)), "path: "+v.HostPath.Path)},
-			Fix:      []report.Step{look.Do(msg.Sprintf("Restore %s from a backup.", v.HostPath.Path))},
+			Defect:   defect.FileLost{Path: v.HostPath.Path, Directory: err == nil && f.Mode.IsDir()},
 			Args:     report.Args{Path: v.HostPath.Path},
 		})
 	}
@@ -302,7 +290,7 @@ func misled(p *analyze.Pass, pod *staticpod.Pod) map[string]bool {
 			Text: msg.Sprintf("%s cannot find %s because volume %s has the wrong hostPath. The volume mounts %s at %s. On the host, the file is in %s.",
 				pod.Component(), path.Base(u.Path), m.Volume, dir, m.MountPath, m.MountPath),
 			Evidence: []analyze.Evidence{analyze.See(m.VolumeRef, "path: "+dir), analyze.Context(u.Flag.Ref, u.Flag.Text()), analyze.Expect(there.Ref(), bundle.FormatBytes(there.Size))},
-			Fix:      blame.Edit(m.VolumeRef, msg.Sprintf("Set the hostPath of the volume %s to %s.", m.Volume, m.MountPath)),
+			Defect:   defect.WrongHostPath{Volume: m.Volume, MountPath: m.MountPath, Manifest: m.VolumeRef},
 		})
 	}
 	return out
@@ -318,7 +306,7 @@ func readOnlyData(p *analyze.Pass, pod *staticpod.Pod) {
 		p.Report(analyze.Finding{Subject: "etcd volume " + m.Volume, Severity: report.Critical,
 			Text:     msg.Sprintf("etcd cannot start because its data volume %s is mounted read-only.", m.MountPath),
 			Evidence: []analyze.Evidence{analyze.See(m.MountRef, "mountPath: "+m.MountPath), analyze.Context(dir.Ref, dir.Text())},
-			Fix:      blame.Edit(m.MountRef, msg.Text("Remove readOnly: true from the volumeMount of the data directory."))})
+			Defect:   defect.ReadOnlyMount{MountPath: m.MountPath, Manifest: m.MountRef}})
 	}
 }
 

@@ -222,7 +222,7 @@ func reportUnknownFlag(p *analyze.Pass, t running.Token, v *running.Version, r r
 	if f.Args.Change.Op == report.RenameFlag {
 		r.Hint = f.Args.Change.Value
 	}
-	f.Fix = removeSteps(t, r)
+	f.Fix = removeSteps(t, cmp.Or(meantItem(t, r, v.Minor), r.Hint))
 	p.Report(f)
 }
 
@@ -261,7 +261,7 @@ func accepts(c *cri.Container, t running.Token, v *running.Version) bool {
 	})
 }
 
-// without is the edit after which a static pod no longer has a token that its release refuses.
+// without is the edit after which a static pod no longer has a token that its release refuses. A misspelled one is corrected.
 func without(p *analyze.Pass, t running.Token, minor int) (none report.Change) {
 	d, err := staticpod.Manifests.Try(p, p.Node())
 	if err != nil || t.Source != running.InManifest {
@@ -282,6 +282,14 @@ func without(p *analyze.Pass, t running.Token, minor int) (none report.Change) {
 		if !refused || item.Kind != t.Kind || item.Text != t.Text {
 			continue
 		}
+		if meant := meantItem(item, r, minor); meant != "" {
+			for i, entry := range rest {
+				if name, _, _ := strings.Cut(entry, "="); name[strings.LastIndexByte(name, ':')+1:] == item.Name {
+					rest[i] = strings.Replace(entry, item.Name, meant, 1)
+				}
+			}
+			continue
+		}
 		if flag.Name == "enable-admission-plugins" && r.Presence != releases.Removed && !slices.Contains(rest, "NodeRestriction") {
 			return none // it may be that plugin, misspelled
 		}
@@ -293,14 +301,27 @@ func without(p *analyze.Pass, t running.Token, minor int) (none report.Change) {
 	return setFlag(p, pod, flag, rest...)
 }
 
-func removeSteps(t running.Token, r running.Refusal) []report.Step {
-	what := t.Name
+// meantItem is the admission plugin or feature gate of which one that never existed is a misspelling, or "".
+func meantItem(t running.Token, r running.Refusal, minor int) string {
+	switch {
+	case r.Locked || r.Presence == releases.Removed || r.Presence == releases.NotYet:
+	case t.Kind == running.PluginToken:
+		return releases.MeantPlugin(t.Name, minor)
+	case t.Kind == running.GateToken:
+		return releases.MeantGate(t.Name, minor)
+	}
+	return ""
+}
+
+// removeSteps say to remove a token, or to change it to the name that was meant, if that is not "".
+func removeSteps(t running.Token, meant string) []report.Step {
+	what, dashes := t.Name, ""
 	if t.Kind == running.FlagToken {
-		what = "--" + t.Name
+		what, dashes = "--"+t.Name, "--"
 	}
 	text := msg.Sprintf("Remove %s from the configuration of %s.", what, t.Component)
-	if r.Hint != "" {
-		text = msg.Sprintf("In the configuration of %s, change %s to %s.", t.Component, what, "--"+r.Hint)
+	if meant != "" {
+		text = msg.Sprintf("In the configuration of %s, change %s to %s.", t.Component, what, dashes+meant)
 	}
 	if t.Component != running.Kubelet {
 		return blame.Edit(t.Ref, text)

@@ -20,6 +20,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/blame"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -175,8 +176,8 @@ func judgeProbe(p *analyze.Pass, pod *staticpod.Pod, name, field string, get *co
 	base := fmt.Sprintf("/spec/containers/%d/%s/httpGet", pod.Main(), field)
 	port, declared, ok := probePort(pod, get.Port)
 	if !ok {
-		report207(p, pod, name, field, report.High, analyze.See(pod.Ref(base+"/port"), "port: "+get.Port.String()), nil,
-			msg.Sprintf("The %s of %s uses the port %s, which the container does not declare.", field, name, get.Port.String()), msg.Text("Declare the port under ports, or use its number in the probe."))
+		p.Report(finding207(pod, name, field, report.High, analyze.See(pod.Ref(base+"/port"), "port: "+get.Port.String()), nil,
+			msg.Sprintf("The %s of %s uses the port %s, which the container does not declare.", field, name, get.Port.String()), msg.Text("Declare the port under ports, or use its number in the probe.")))
 		return
 	}
 	u := endpoint.URL{Scheme: strings.ToLower(string(get.Scheme)), Host: endpoint.Host(get.Host), Port: port}
@@ -197,19 +198,19 @@ func judgeProbe(p *analyze.Pass, pod *staticpod.Pod, name, field string, get *co
 			near = &ls[i]
 		default:
 			if own, ok := anothers(p, pod, u.Host); ok {
-				report207(p, pod, name, field, report.High, analyze.See(pod.Ref(base+"/host"), "host: "+get.Host), []analyze.Evidence{analyze.Expect(own.Ref, own.Text())},
-					msg.Sprintf("The %s of %s targets %s, which is not this node's address. The API server advertises %s.", field, name, host, own.Value), msg.Sprintf("Set the probe's host to %s.", own.Value))
+				p.Report(finding207(pod, name, field, report.High, analyze.See(pod.Ref(base+"/host"), "host: "+get.Host), []analyze.Evidence{analyze.Expect(own.Ref, own.Text())},
+					msg.Sprintf("The %s of %s targets %s, which is not this node's address. The API server advertises %s.", field, name, host, own.Value), msg.Sprintf("Set the probe's host to %s.", own.Value)))
 				return
 			}
 			if closed, ok := pod.Flag("anonymous-auth"); ok && name == staticpod.APIServer && l.Scheme == "https" && closed.Value == "false" && !signed(get) {
-				report207(p, pod, name, field, report.High, analyze.See(closed.Ref, closed.Text()), []analyze.Evidence{analyze.Context(pod.Ref(base+"/path"), "path: "+get.Path)},
+				p.Report(finding207(pod, name, field, report.High, analyze.See(closed.Ref, closed.Text()), []analyze.Evidence{analyze.Context(pod.Ref(base+"/path"), "path: "+get.Path)},
 					msg.Sprintf("The %s of kube-apiserver fails because of --anonymous-auth=false. The probe has no credentials and gets HTTP 401.", field),
-					allowProbes)
+					allowProbes))
 				return
 			}
 			if declared != "" && declared != port {
-				report207(p, pod, name, field, report.Low, analyze.See(pod.Ref(fmt.Sprintf("/spec/containers/%d/ports", pod.Main())), "containerPort: "+declared), nil,
-					msg.Sprintf("The %s container declares port %s for its probes, but they correctly use %s.", name, declared, port), msg.Sprintf("Set containerPort to %s.", port))
+				p.Report(finding207(pod, name, field, report.Low, analyze.See(pod.Ref(fmt.Sprintf("/spec/containers/%d/ports", pod.Main())), "containerPort: "+declared), nil,
+					msg.Sprintf("The %s container declares port %s for its probes, but they correctly use %s.", name, declared, port), msg.Sprintf("Set containerPort to %s.", port)))
 			}
 			return
 		}
@@ -233,10 +234,14 @@ func judgeProbe(p *analyze.Pass, pod *staticpod.Pod, name, field string, get *co
 	if near != nil && !near.flag.Ref.IsZero() {
 		expect = append(expect, analyze.Expect(near.flag.Ref, near.flag.Text()))
 	}
-	report207(p, pod, name, field, report.High, analyze.See(pod.Ref(pointer), excerpt), expect, what, msg.Text("Set the probe's host, port and scheme to those that the component listens on."))
+	f := finding207(pod, name, field, report.High, analyze.See(pod.Ref(pointer), excerpt), expect, what, msg.Text("Set the probe's host, port and scheme to those that the component listens on."))
+	if i := slices.IndexFunc(ls, func(l listener) bool { return !l.Unix() && !l.mutual }); i >= 0 {
+		f.Defect = defect.Probe{Of: report.ComponentName(name), Name: field, Listener: ls[i].URL, Manifest: pod.File().Ref()}
+	}
+	p.Report(f)
 }
 
-func report207(p *analyze.Pass, pod *staticpod.Pod, name, field string, sev report.Severity, see analyze.Evidence, more []analyze.Evidence, message, change msg.Text) {
+func finding207(pod *staticpod.Pod, name, field string, sev report.Severity, see analyze.Evidence, more []analyze.Evidence, message, change msg.Text) analyze.Finding {
 	effect := msg.Text("The kubelet restarts the container when this probe fails.")
 	if field == "readinessProbe" {
 		effect = msg.Text("The pod never becomes Ready.")
@@ -244,11 +249,11 @@ func report207(p *analyze.Pass, pod *staticpod.Pod, name, field string, sev repo
 	if sev == report.Low {
 		effect = ""
 	}
-	p.Report(analyze.Finding{
+	return analyze.Finding{
 		Subject: name + " " + field, Severity: sev, Text: msg.Sentences(message, effect),
 		Evidence: append([]analyze.Evidence{see}, more...),
 		Fix:      blame.Edit(pod.File().Ref(), change),
-	})
+	}
 }
 
 func listing(ls []listener) msg.Text {

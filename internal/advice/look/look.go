@@ -87,6 +87,9 @@ func For(p shell.Platform, steps []report.Step) []report.Step {
 		if s.Query = (report.Query{}); q.Verb != "" {
 			s.Command = command(p, q)
 		}
+		if q.Verb == host && p.Is(distro.Talos) {
+			s.Check, s.Expect = "", ""
+		}
 		if q.Verb == etcdctl && define != "" {
 			s.Command, define = define+"\n"+s.Command, ""
 		}

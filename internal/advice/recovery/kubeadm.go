@@ -42,7 +42,7 @@ func (s kubeadmScript) render(a action) bool {
 		return s.serves(a.node, component.APIServer, msg.Sprintf("Upgrade the control plane of this node. Install kubeadm %s first, or the command fails.", a.version),
 			`test "$(kubeadm version -o short)" = `+shell.Quote(a.version), s.mkdir(a.node), "cp -a "+shell.Quote(s.manifests(a.node))+" "+s.work+"/", "kubeadm upgrade node")
 	}
-	return s.renderCredentials(a) || s.renderEtcd(a) || s.renderAPI(a)
+	return s.renderNeeds(a) || s.renderCredentials(a) || s.renderEtcd(a) || s.renderAPI(a)
 }
 
 // restartKubelet also makes it forget the back-off of crashing containers.
@@ -77,6 +77,10 @@ func (s kubeadmScript) probe(n *node, c report.ComponentName) check {
 	switch c {
 	case component.Etcd:
 		return etcdHealthy
+	case component.Kubelet:
+		return kubeletHealthy
+	case component.Runtime:
+		return check{s.Crictl() + " version", "RuntimeName", 2 * soon}
 	case component.Scheduler:
 		return local("10259")
 	case component.ControllerManager:
@@ -102,18 +106,12 @@ func (s kubeadmScript) editFile(a editFile) bool {
 	if !ok || len(e.script) == 0 {
 		return false
 	}
-	commands := []string{s.mkdir(n), s.keep(file), e.sed("-i", file)}
-	manifest := path.Dir(file) == s.manifests(n)
-	switch unit := s.unit(n, a.component); {
-	case manifest:
-	case unit != "":
-		commands = append(commands, "systemctl daemon-reload", "systemctl restart --no-block "+unit)
-	case n.pod(a.component) != nil:
-		commands = append(commands, s.restartPods(a.component)...)
-	default:
+	reload, ok := s.reload(n, a.component, file)
+	if !ok {
 		return false
 	}
-	text := msg.Sprintf("Edit %s. Then %s restarts.", file, a.component)
+	commands, manifest := append([]string{s.mkdir(n), s.keep(file), e.sed("-i", file)}, reload...), len(reload) == 0
+	text := msg.Sentences(msg.Sprintf("Edit %s. Then %s restarts.", file, a.component), a.lost())
 	c := s.probe(n, a.component)
 	if a.component == component.Etcd { // it is not healthy without quorum, or while an alarm is set
 		c, n.edited = etcdAnswers, map[string]string{}

@@ -3,6 +3,7 @@ package recovery
 import (
 	"path"
 	"slices"
+	"strings"
 
 	"coldplane/analyze/kubeadm"
 	"coldplane/analyze/releases"
@@ -83,6 +84,28 @@ func titleOf(c report.Change) msg.Text {
 	default:
 		return msg.Sprintf("Change %s to %s in %s", c.Old, c.Value, file)
 	}
+}
+
+// lost says which settings an edit gives up.
+func (a editFile) lost() (text msg.Text) {
+	for _, c := range a.changes {
+		var dropped []string
+		if pod := a.node.pod(a.component); pod != nil && c.Op == report.SetFlag {
+			f, _ := pod.Flag(c.Flag)
+			if kept := strings.Split(c.Value, ","); len(kept) < len(f.List()) {
+				dropped = slices.DeleteFunc(f.List(), func(item string) bool { return slices.Contains(kept, item) })
+			}
+		}
+		switch usual := releases.Default(string(a.component), c.Flag); {
+		case c.Op == report.RemoveFlag && usual != "":
+			text = msg.Sentences(text, msg.Sprintf("What --%s was meant to set is lost, and its default %s applies.", c.Flag, usual))
+		case c.Op == report.RemoveFlag:
+			text = msg.Sentences(text, msg.Sprintf("What --%s was meant to set is lost.", c.Flag))
+		case len(dropped) > 0:
+			text = msg.Sentences(text, msg.Sprintf("--%s loses %s.", c.Flag, msg.List(dropped, 3)))
+		}
+	}
+	return text
 }
 
 // reader is the component that reads the file which a finding changes.
@@ -231,7 +254,7 @@ func disableWebhook(c *cluster, root *report.Finding) *plan {
 			p.actions, p.fixes = append(p.actions, ignoreWebhook{n, f.Args.Resource, f.Args.Object}), append(p.fixes, f)
 		}
 	}
-	return p
+	return c.thenWake(p)
 }
 
 // finishUpgrade brings the other nodes to the version that kubeadm upgrade apply has stored.

@@ -7,6 +7,7 @@ import (
 
 	"coldplane/analyze/pki"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -110,6 +111,9 @@ func reissueFiles(c *cluster, root *report.Finding) *plan {
 	var files []reissue
 	for _, f := range c.findings(badFile...) {
 		n, file := c.where(f), f.Args.Path
+		if _, lost := f.Defect.(defect.FileLost); !lost && (f.Defect != nil || f.Reason == reason.FileUnreadable) {
+			continue // a new file would be as unreadable as this one
+		}
 		if name, ok := strings.CutSuffix(file, ".key"); ok {
 			file = name + ".crt"
 		}

@@ -48,13 +48,29 @@ var (
 var planners = []planner{
 	{"fix-flag", nil, fixFlag},
 	{"fix-file", nil, fixFile},
+	{"fix-mount", nil, anyOf(forDefect(mountFiles), forDefect(correctHostPath), forDefect(mountForWriting))},
+	{"fix-probe", nil, forDefect(fixProbes)},
+	{"fix-address", nil, forDefect(correctAddress)},
+	{"bypass-proxy", nil, forDefect(bypassProxy)},
+	{"resume-process", nil, forDefect(resumePaused)},
+	{"lift-limit", nil, forDefect(liftLimit)},
+	{"use-local-image", nil, anyOf(forDefect(useLocalImage), forDefect(useLocalSandboxImage))},
+	{"fix-runtime", nil, anyOf(forDefect(enableCRI), forDefect(undoRuntimeSetting))},
+	{"align-cgroup-driver", nil, forDefect(alignCgroupDriver)},
+	{"restore-access", nil, forDefect(restoreAccess)},
+	{"restore-file", nil, forDefect(restoreFile)},
+	{"align-key", nil, forDefect(alignKey)},
+	{"restore-binding", nil, anyOf(forObject(recreateBindings), forObject(recreateDefaults))},
+	{"admit-requests", nil, anyOf(forObject(auditPolicy), forObject(liftQuota), forObject(demoteFlowSchema))},
+	{"remove-api-service", nil, forObject(removeAPIService)},
+	{"approve-csrs", nil, forObject(approveRequests)},
 	{"remove-duplicate", []report.Reason{reason.DuplicateManifest}, removeDuplicate},
 	{"write-manifest", []report.Reason{reason.ManifestInvalid}, writeManifests},
 	{"kubelet-config", []report.Reason{reason.KubeletDown, reason.FileUnreadable}, kubeletConfiguration},
 	{"start-service", []report.Reason{reason.KubeletDown, reason.RuntimeDown, reason.Stopped}, startStopped},
 	{"restart", []report.Reason{reason.StaleCredential, reason.StaleAfterRestore}, restartStale},
 	{"renew-certificates", expiry, renewCertificates},
-	{"kubelet-credentials", append(expiry, reason.KubeletCredentialBroken), kubeletCredentials},
+	{"kubelet-credentials", append(expiry, reason.KubeletCredentialBroken, reason.CertificateUntrusted), kubeletCredentials},
 	{"reissue", badFile, reissueFiles},
 	{"disable-webhook", []report.Reason{reason.WebhookUnavailable}, disableWebhook},
 	{"finish-upgrade", []report.Reason{reason.UpgradeUnfinished}, finishUpgrade},
@@ -105,8 +121,9 @@ func adopt(r *report.Report, root *report.Finding, p *plan, recovery *report.Rec
 			f.Fix = []report.Step{{Text: "Follow the recovery plan. This finding needs no other change."}}
 		case changesEtcd && f.Severity.AtLeast(report.Medium) && (f.Component == component.Etcd || f.Component == component.EtcdCluster),
 			f.Reason == reason.ManifestDrift && slices.ContainsFunc(p.actions, func(a action) bool {
-				e, ok := a.(editFile)
-				return ok && e.node.name == f.Node && e.component == f.Component
+				e, isFlag := a.(editFile)
+				w, isField := a.(rewrite)
+				return isFlag && e.node.name == f.Node && e.component == f.Component || isField && w.node.name == f.Node && w.component == f.Component
 			}):
 			f.Fix = []report.Step{{Text: "Follow the recovery plan first. Then collect and analyze again."}}
 		}

@@ -182,5 +182,5 @@ func (s *script) renderAPI(a action) bool {
 			check{s.Kubectl() + " get" + nodes + " -o name | wc -l", "0", soon},
 			s.mkdir(a.via), s.Kubectl()+" get"+nodes+" -o yaml > "+s.kept("nodes.yaml"), s.Kubectl()+" delete"+nodes)
 	}
-	return s.renderEtcdctl(a)
+	return s.renderObjects(a) || s.renderEtcdctl(a)
 }

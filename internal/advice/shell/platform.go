@@ -17,6 +17,8 @@ type Platform struct {
 	Etcd *EtcdAccess
 	// Pod is set when etcd's static pod is not reached as the distribution has it by default.
 	Pod *EtcdAccess
+	// Runtime is the container runtime's unit, if that is known.
+	Runtime string
 	// Node names a control-plane node, for tools that run elsewhere. It may be "".
 	Node string
 }
@@ -62,7 +64,7 @@ func (p Platform) Unit(c report.ComponentName) string {
 		if c == component.Runtime && p.Is(distro.OpenShift) {
 			return "crio"
 		}
-		return map[report.ComponentName]string{component.Kubelet: "kubelet", component.Runtime: "containerd"}[c]
+		return map[report.ComponentName]string{component.Kubelet: "kubelet", component.Runtime: cmp.Or(p.Runtime, "containerd")}[c]
 	case c == component.Etcd && p.Etcd != nil:
 		return "etcd"
 	case own && p.StaticPods == "":

@@ -83,8 +83,8 @@ func (c candidate) invalidFlag(out *Culprit, m *message) {
 		if near := cmp.Or(out.Args.Change.Value, releases.Nearest(c.program, c.Name, c.minor())); near != "" && near != c.Name && out.Args.Change.Op != report.RemoveFlag {
 			step = look.Do(msg.Sprintf("In %s, change %s to %s.", where, flag, "--"+near))
 		}
-	case inPlainUnits(c.Name, c.Value, m.text) != "":
-		value := inPlainUnits(c.Name, c.Value, m.text)
+	case meant(c.Name, c.Value, m.text) != "":
+		value := meant(c.Name, c.Value, m.text)
 		step = look.Do(msg.Sprintf("In %s, change %s to %s.", where, c.Value, value))
 		if !c.logged {
 			out.Args.Change = SetFlag(c.node, c.Flag, value)

@@ -13,10 +13,9 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/bundle/hostfacts"
-	"coldplane/internal/advice/look"
-	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/model/syserr"
@@ -207,9 +206,7 @@ func (c client) webhookDown(n *Need) *Cause {
 	case strings.HasPrefix(root, "audit"):
 		text = msg.Sprintf("The audit webhook %s cannot be used, so kube-apiserver loses audit events.", name)
 	}
-	out := c.cause(n, reason.WebhookUnavailable, msg.Sentences(text, errorIs(n.Failure), setIn(n.Setting)),
-		look.Do(msg.Sprintf("Start the webhook's server at %s, or correct its address.", n.Target)),
-		look.Do(msg.Text("If it cannot be brought back, take the webhook out of kube-apiserver's configuration. Check first what it denies, because that is then allowed.")))
+	out := c.cause(n, reason.WebhookUnavailable, msg.Sentences(text, errorIs(n.Failure), setIn(n.Setting)), defect.WebhookDown{Address: n.Target})
 	mode := c.settings.Last("audit-webhook-mode")
 	out.Minor = strings.HasPrefix(root, "audit") && (mode == nil || mode.Value == "batch")
 	return out
@@ -233,9 +230,8 @@ func (c client) proxyInTheWay(n *Need) *Cause {
 		through = msg.Plain(addressOf(proxy.Value))
 	}
 	out := c.cause(&Need{Target: "proxy", Setting: proxy}, reason.ProxyFails, msg.Sentences(
-		msg.Sprintf("%s connects to %s at %s through the proxy %s, which does not pass the connection on.", c.who(), called(n.Provider.Component), n.Target, through),
-		errorIs(f), setIn(proxy)),
-		look.Do(msg.Sprintf("Add %s to NO_PROXY of %s, or remove its proxy variables. Then restart it; a changed unit needs systemctl daemon-reload first.", host, called(c.name))))
+		msg.Sprintf("%s connects to %s at %s through the proxy %s, which does not pass the connection on.", c.who(), component.Called(n.Provider.Component), n.Target, through),
+		errorIs(f), setIn(proxy)), defect.Proxied{Of: c.name, Host: host})
 	if n.Setting = cmp.Or(proxy, n.Setting); !certain {
 		out.Confidence = report.Probable
 	}
@@ -252,18 +248,16 @@ func (c client) nameLost(n *Need) *Cause {
 	if n.Failure.Step != syserr.Resolve || net.ParseIP(name) != nil {
 		return nil
 	}
-	text := msg.Sprintf("The name %s does not resolve, so %s cannot reach %s.", name, called(c.name), called(n.Provider.Component))
+	text := msg.Sprintf("The name %s does not resolve, so %s cannot reach %s.", name, component.Called(c.name), component.Called(n.Provider.Component))
 	if n.Provider.Component == "" || n.Redundant {
-		text = msg.Sprintf("The name %s does not resolve, so %s cannot connect to it.", name, called(c.name))
+		text = msg.Sprintf("The name %s does not resolve, so %s cannot connect to it.", name, component.Called(c.name))
 	}
-	fix := msg.Sprintf("Restore the DNS record of %s, or its line in /etc/hosts. If other names fail too, check the servers in /etc/resolv.conf.", name)
+	lost := defect.NameLost{Name: name}
 	if m := deadResolver.FindStringSubmatch(n.Failure.Text); m != nil {
 		text = msg.Sentences(text, msg.Sprintf("The DNS server %s does not answer.", m[1]))
-		fix = msg.Sprintf("Bring the DNS server %s back, or name another one in /etc/resolv.conf.", m[1])
+		lost.Resolver = m[1]
 	}
-	out := c.cause(n, reason.NameNotResolved, msg.Sentences(text, errorIs(n.Failure), setIn(n.Setting)),
-		look.Host(fix, "getent hosts "+shell.Quote(name)+"; cat /etc/resolv.conf"),
-		look.Do(msg.Text("A pod copies /etc/hosts and /etc/resolv.conf when it starts. If you change them, restart the pods that use the name.")))
+	out := c.cause(n, reason.NameNotResolved, msg.Sentences(text, errorIs(n.Failure), setIn(n.Setting)), lost)
 	out.Subject = name
 	if n.Provider.Component == component.APIServer && c.sharedEndpoint(n.Target) {
 		out.Component = component.Endpoint
@@ -326,17 +320,17 @@ func (c client) filtered(n *Need) *Cause {
 	if rule < 0 {
 		where = at
 	}
-	text := msg.Sprintf("A firewall drops connections to port %s of %s.", port, called(n.Provider.Component))
+	text := msg.Sprintf("A firewall drops connections to port %s of %s.", port, component.Called(n.Provider.Component))
 	if rule >= 0 && where.filters.Items[rule].Verdict == "reject" || rule < 0 && (f.Step == syserr.Listen || f.Reason == reason.HostUnreachable) {
-		text = msg.Sprintf("A firewall rejects connections to port %s of %s.", port, called(n.Provider.Component))
+		text = msg.Sprintf("A firewall rejects connections to port %s of %s.", port, component.Called(n.Provider.Component))
 	}
 	out := &Cause{Party: Party{where.Node, n.Provider.Component}, Subject: "port " + port, Reason: reason.PacketsFiltered, Confidence: report.Certain}
-	proof := msg.Sprintf(`The node is up, but %s gets "%s".`, called(c.name), f.Gist())
-	fix := msg.Sprintf("Find the rule that stops TCP port %s, and allow the port. Check the node's own rules first, then security groups and routes between the nodes.", port)
+	proof := msg.Sprintf(`The node is up, but %s gets "%s".`, component.Called(c.name), f.Gist())
+	filter := defect.Filtered{Address: c.dialed(n)}
 	if rule >= 0 {
 		r := where.filters.Items[rule]
 		out.Evidence, proof = []analyze.Evidence{where.seeFilter(rule)}, msg.Sprintf(`The rule is "%s" in chain %s of table %s.`, r.Rule, r.Chain, r.Table)
-		fix = msg.Sprintf("Allow TCP port %s in chain %s, ahead of the rule that stops it. Change the configuration that loads the rules too, or the next boot undoes it.", port, r.Chain)
+		filter.Chain = r.Chain
 	} else if at != c.node {
 		out.Confidence, proof = report.Probable, msg.Sentences(proof, msg.Text("A wrong route or a broken link between the nodes looks the same."))
 	}
@@ -346,7 +340,7 @@ func (c client) filtered(n *Need) *Cause {
 	if n.Provider.Component == component.Kubelet {
 		out.Component, proof = component.Node, msg.Sentences(proof, msg.Text("kubectl logs, exec and port-forward fail for this node."))
 	}
-	out.Text, out.Fix = msg.Sentences(text, proof), []report.Step{look.Host(fix, "nft list ruleset; iptables-save -c")}
+	out.Text, out.Defect = msg.Sentences(text, proof), filter
 	return out
 }
 
@@ -379,11 +373,13 @@ func (c client) listensElsewhere(n *Need) *Cause {
 	if i < 0 {
 		return nil
 	}
-	actual := msg.Plain(socketAddress(at.sockets.Items[i]))
+	listens := socketAddress(at.sockets.Items[i])
+	actual := msg.Plain(listens)
 	if s := at.sockets.Items[i]; net.ParseIP(s.Address).IsUnspecified() {
-		actual = msg.Sprintf("port %d", s.Port)
+		host, _ := split(n.Target)
+		actual, listens = msg.Sprintf("port %d", s.Port), net.JoinHostPort(host, strconv.Itoa(s.Port))
 	}
-	out := c.mismatch(n, actual, other, msg.Sprintf("Correct whichever of the two was changed, and restart that component. If a load balancer should listen at %s, start it.", n.Target))
+	out := c.mismatch(n, listens, actual, other)
 	out.Evidence = append(out.Evidence, at.seeSocket(i))
 	return out
 }
@@ -394,13 +390,14 @@ func (c client) otherSocket(n *Need) *Cause {
 	if c.listens(n.Target) || strings.Contains(n.Target, "docker") { // Docker has a containerd of its own
 		return nil
 	}
-	return c.mismatch(n, msg.Plain(actual), other, msg.Text("Correct whichever of the two was changed, and restart that service. Running containers are not affected."))
+	return c.mismatch(n, actual, msg.Plain(actual), other)
 }
 
 // mismatch names both ends. other is the provider's setting, and may be nil.
-func (c client) mismatch(n *Need, actual msg.Text, other *config.Setting, fix msg.Text) *Cause {
+func (c client) mismatch(n *Need, listens string, actual msg.Text, other *config.Setting) *Cause {
 	out := c.cause(n, reason.WrongEndpoint, msg.Sentences(
-		msg.Sprintf("%s connects to %s, where nothing listens, while %s listens on %s.", c.who(), n.Target, called(n.Provider.Component), actual), setIn(n.Setting), setIn(other)), look.Do(fix))
+		msg.Sprintf("%s connects to %s, where nothing listens, while %s listens on %s.", c.who(), n.Target, component.Called(n.Provider.Component), actual), setIn(n.Setting), setIn(other)),
+		defect.WrongAddress{Client: c.name, Dialed: n.Target, Listens: listens, Provider: other})
 	if out.Subject = n.Target; other != nil {
 		out.Evidence = append(out.Evidence, see(other))
 	}
@@ -433,9 +430,7 @@ func (c client) endpointFails(n *Need) *Cause {
 	if closes {
 		why, text = reason.NoBackend, msg.Sprintf("The load balancer at %s has no working backend, although kube-apiserver on %s is up. It accepts connections and closes them.", n.Target, c.all.nodes[ready].Name)
 	}
-	out := c.cause(n, why, msg.Sentences(text, errorIs(f)),
-		look.Do(msg.Text("Check that the load balancer runs, that its backends are the addresses and ports of the API servers, and that its health check passes.")),
-		look.Do(msg.Text("If only the control plane nodes cannot use it, it may not support connections from its own backends (hairpin).")))
+	out := c.cause(n, why, msg.Sentences(text, errorIs(f)), defect.FrontDown{Address: n.Target})
 	out.Party, out.Subject, out.Confidence = Party{Component: component.Endpoint}, n.Target, report.Probable
 	return out
 }

@@ -14,10 +14,9 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
-	"coldplane/internal/advice/look"
-	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/msg"
@@ -138,16 +137,16 @@ func (c client) fileCause(n *Need) (out *Cause) {
 
 func (c client) missingFile(n *Need, f file) *Cause {
 	onHost := cmp.Or(f.HostPath, f.name)
-	restore := look.Host(msg.Sprintf("Restore %s from a backup, or create it again. If the file is at another path, correct the setting.", onHost), "ls -l "+shell.Quote(path.Dir(onHost)))
+	lost := defect.FileLost{Path: onHost}
 	var text msg.Text
 	switch created := f.HostType == corev1.HostPathFileOrCreate; {
 	case f.Kind == staticpod.None && f.stat != nil:
 		return c.cause(n, reason.FileUnreadable, msg.Sentences(msg.Sprintf("%s cannot open %s, because no volume mounts it into the pod.", c.who(), f.name), msg.Text("The file exists on the host."), setIn(n.Setting)),
-			look.Do(msg.Sprintf("Add a hostPath volume and a volumeMount for %s to the pod, or correct the mountPath of the one that it has.", f.name)))
+			defect.NotMounted{Path: f.name, Manifest: c.settings.Pod.File().Ref()})
 	case f.stat != nil && f.stat.Mode.IsDir() && strings.Contains(n.Failure.Text, "is a directory"):
 		text = msg.Sentences(msg.Sprintf("%s cannot start, because the file %s is missing and a directory is in its place.", c.who(), onHost),
 			msg.Text("The container runtime creates a directory where a mounted file does not exist."))
-		restore = look.With(msg.Sprintf("Remove the empty directory %s, and put the file back.", onHost), restore)
+		lost.Directory = true
 	case empty(f.stat) && created:
 		text = msg.Sentences(msg.Sprintf("%s cannot start, because %s is empty or was missing.", c.who(), onHost), msg.Text("The kubelet creates an empty file where a mounted one does not exist."))
 	case empty(f.stat):
@@ -161,7 +160,7 @@ func (c client) missingFile(n *Need, f file) *Cause {
 	default:
 		return nil
 	}
-	return c.cause(n, reason.FileUnreadable, msg.Sentences(text, setIn(n.Setting), errorIs(n.Failure)), restore)
+	return c.cause(n, reason.FileUnreadable, msg.Sentences(text, setIn(n.Setting), errorIs(n.Failure)), lost)
 }
 
 // runAsUser returns the user that the manifest gives a static pod; nil if it gives none.
@@ -184,24 +183,33 @@ func (c client) runAsUser() *config.Setting {
 	return &config.Setting{Source: config.Field, Name: "runAsUser", Value: fmt.Sprint(*uid), Ref: pod.Ref(at + "/securityContext/runAsUser")}
 }
 
+// user returns the setting that has the client run as another user than root, or nil.
+func (c client) user() *config.Setting {
+	s := c.runAsUser()
+	if c.settings.Pod == nil {
+		s = c.settings.Last("User")
+	}
+	if s == nil || s.Value == "0" || s.Value == "root" {
+		return nil
+	}
+	return s
+}
+
 func (c client) forbiddenFile(n *Need, f file) *Cause {
 	onHost := cmp.Or(f.HostPath, f.name)
-	list := "ls -ldZ " + shell.Quote(onHost) + " " + shell.Quote(path.Dir(onHost))
 	for i, d := range slices.Backward(c.denials.Items) {
 		if d.Name != "" && path.Base(d.Name) == path.Base(n.Failure.Path) || within(d.Name, f.name) || d.Name == path.Base(f.name) {
-			out := c.cause(n, reason.FileUnreadable, msg.Sentences(msg.Sprintf("%s denies %s the permission to use %s.", d.Module, called(c.name), onHost), msg.Sprintf("The label or profile is %s.", d.Label), errorIs(n.Failure)),
-				look.Host(msg.Sprintf("Restore the file's label, or correct the %s policy. Do not switch it off.", d.Module), list))
+			out := c.cause(n, reason.FileUnreadable, msg.Sentences(msg.Sprintf("%s denies %s the permission to use %s.", d.Module, component.Called(c.name), onHost), msg.Sprintf("The label or profile is %s.", d.Label), errorIs(n.Failure)),
+				defect.Denied{Path: onHost, Module: d.Module})
 			out.Evidence = append([]analyze.Evidence{{Ref: c.denials.Refs[i], Excerpt: d.Comm + " " + d.Operation + " " + d.Name + " " + d.Label}}, out.Evidence...)
 			return out
 		}
 	}
 	text, user := msg.Sprintf("%s has no permission to use %s.", c.who(), onHost), c.runAsUser()
-	fix := msg.Sprintf("Give %s back its owner and mode. If they are right, check its parent directories and its SELinux label.", onHost)
 	if user != nil && user.Value != "0" {
 		text = msg.Sentences(msg.Sprintf("%s runs as user %s, which has no permission to use %s.", c.who(), user.Value, onHost), setIn(user))
-		fix = msg.Sprintf("Remove runAsUser from the pod, or give user %s access to every file that the pod uses. Do not make keys readable for all.", user.Value)
 	}
-	out := c.cause(n, reason.FileUnreadable, text, look.Host(fix, list))
+	out := c.cause(n, reason.FileUnreadable, text, defect.Forbidden{Path: onHost, By: c.name, User: c.user()})
 	if user != nil && user.Value != "0" {
 		out.Evidence = append([]analyze.Evidence{see(user)}, out.Evidence...)
 	}
@@ -222,7 +230,7 @@ func (c client) fileSystem(f file) (m hostfacts.Mount, seen analyze.Evidence, ok
 func (c client) readOnly(n *Need, f file) *Cause {
 	if f.ReadOnly {
 		out := c.cause(n, reason.ReadOnly, msg.Sentences(msg.Sprintf("%s cannot write to %s, because its manifest mounts %s read-only.", c.who(), f.name, f.MountPath), errorIs(n.Failure)),
-			look.Do(msg.Sprintf("Remove readOnly: true from the volumeMount of %s in %s. The data is not damaged by this.", f.MountPath, f.MountRef.Origin)))
+			defect.ReadOnlyMount{MountPath: f.MountPath, Manifest: f.MountRef})
 		out.Evidence = append([]analyze.Evidence{{Ref: f.MountRef, Excerpt: "mountPath: " + f.MountPath + ", readOnly: true"}}, out.Evidence...)
 		return out
 	}
@@ -231,7 +239,7 @@ func (c client) readOnly(n *Need, f file) *Cause {
 		return nil
 	}
 	out := c.cause(n, reason.ReadOnly, msg.Sentences(msg.Sprintf("%s cannot write to %s, because its file system is read-only.", c.who(), cmp.Or(f.HostPath, f.name)), errorIs(n.Failure)),
-		look.Host(msg.Text("Check whether the kernel made the file system read-only after a disk error. If so, check the disk and run fsck before you mount it for writing."), "findmnt -T "+shell.Quote(cmp.Or(f.HostPath, f.name))+"; journalctl -k -p warning -n 50 --no-pager"))
+		defect.ReadOnlyFileSystem{Path: cmp.Or(f.HostPath, f.name)})
 	if known {
 		out.Evidence = append([]analyze.Evidence{seen}, out.Evidence...)
 	}
@@ -248,8 +256,7 @@ func (c client) noSpace(n *Need, f file) *Cause {
 	if noInodes {
 		text = msg.Sprintf("%s cannot write to %s, because the file system %s has no free inodes.", c.who(), f.HostPath, m.MountPoint)
 	}
-	out := c.cause(n, reason.DiskFull, msg.Sentences(text, errorIs(n.Failure)),
-		look.Host(msg.Text("Free space or inodes on that file system. Do not delete anything in etcd's member directory."), "df -h "+shell.Quote(m.MountPoint)+"; df -i "+shell.Quote(m.MountPoint)))
+	out := c.cause(n, reason.DiskFull, msg.Sentences(text, errorIs(n.Failure)), defect.Full{MountPoint: m.MountPoint, Inodes: noInodes})
 	out.Component, out.Subject, out.Args.Path, out.Evidence = component.Host, m.MountPoint, m.MountPoint, []analyze.Evidence{seen}
 	return out
 }

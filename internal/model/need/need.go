@@ -61,7 +61,7 @@ func (n *Need) Symptom() msg.Text {
 	if n.Kind == report.NeedRequest {
 		return msg.Sentences(msg.Sprintf("The API does not accept writes of %s.", n.requested()), errorIs(n.Failure))
 	}
-	return msg.Sentences(msg.Sprintf("Connections of %s to %s at %s keep failing.", called(n.Component), called(n.Provider.Component), n.Target), errorIs(n.Failure))
+	return msg.Sentences(msg.Sprintf("Connections of %s to %s at %s keep failing.", component.Called(n.Component), component.Called(n.Provider.Component), n.Target), errorIs(n.Failure))
 }
 
 // A Cause is the thing to change. Several needs may share one.
@@ -74,7 +74,7 @@ type Cause struct {
 	Text       msg.Text
 	Evidence   []analyze.Evidence
 	Args       report.Args
-	Fix        []report.Step
+	Defect     any // a type of package defect
 	Since      time.Time
 }
 
@@ -251,8 +251,8 @@ func (c client) attach(f Failure) *Need {
 }
 
 // cause begins the cause of one of the client's own needs. The line that configures it comes first.
-func (c client) cause(n *Need, why report.Reason, text msg.Text, fix ...report.Step) *Cause {
-	out := &Cause{Party: c.party(), Subject: string(c.name) + " " + n.Target, Reason: why, Confidence: report.Certain, Text: text, Fix: fix}
+func (c client) cause(n *Need, why report.Reason, text msg.Text, broken any) *Cause {
+	out := &Cause{Party: c.party(), Subject: string(c.name) + " " + n.Target, Reason: why, Confidence: report.Certain, Text: text, Defect: broken}
 	if s := n.Setting; s != nil {
 		out.Evidence = []analyze.Evidence{see(s)}
 		if s.Source == config.Flag {
@@ -280,23 +280,6 @@ func errorIs(f Failure) msg.Text {
 	return msg.Sprintf(`The error is "%s".`, f.Gist())
 }
 
-// called is what a sentence calls a component.
-func called(c report.ComponentName) msg.Text {
-	switch c {
-	case component.Runtime:
-		return msg.Text("the container runtime")
-	case component.Server:
-		return msg.Text("the server process")
-	case component.Kubelet:
-		return msg.Text("the kubelet")
-	case component.Endpoint:
-		return msg.Plain("kube-vip")
-	case component.Client:
-		return msg.Plain("kubectl")
-	}
-	return msg.Plain(string(c))
-}
-
 // who is what a sentence that begins with the client calls it.
 func (c client) who() msg.Text {
 	switch u := c.status; {
@@ -309,5 +292,5 @@ func (c client) who() msg.Text {
 	case c.name == component.Kubelet:
 		return msg.Text("The kubelet")
 	}
-	return called(c.name)
+	return component.Called(c.name)
 }

@@ -7,24 +7,13 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/config"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/model/syserr"
-	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
-
-// leastStartUp is the time that a component may need to answer its probe. kubeadm allows four minutes.
-const leastStartUp = 15 * time.Second
-
-var healthPath = lazyregexp.New(`^/?(?:healthz?|livez|readyz|version|metrics)(?:$|[/?])`)
-
-// patience is how long after a start a probe that always fails has the kubelet stop the container.
-func patience(p *corev1.Probe) time.Duration {
-	return time.Duration(p.InitialDelaySeconds+cmp.Or(p.PeriodSeconds, 10)*cmp.Or(p.FailureThreshold, 3)) * time.Second
-}
 
 // stoppedWithin reports that the last run was stopped from outside within some time, and that the
 // one after it has not outlived that.
@@ -50,9 +39,9 @@ func (c client) fatalProbe() *Need {
 		return nil
 	}
 	main := pod.Spec.Containers[pod.Main()]
-	unmet := func(name, field, value string, text, fix msg.Text) *Need {
+	unmet := func(name, field, value string, text msg.Text) *Need {
 		s := &config.Setting{Source: config.Field, Name: name, Value: value, Ref: pod.Ref(fmt.Sprintf("/spec/containers/%d/%s%s", pod.Main(), name, field))}
-		n := c.unmet(syserr.Probe, s, c.state(), reason.ProbeMisconfigured, text, look.Do(fix))
+		n := c.unmet(syserr.Probe, s, c.state(), reason.ProbeMisconfigured, text, defect.Probe{Of: c.name, Name: name, Astray: field != "", Manifest: s.Ref})
 		n.Cause.Confidence = report.Probable
 		return n
 	}
@@ -61,14 +50,12 @@ func (c client) fatalProbe() *Need {
 		name := []string{"startupProbe", "livenessProbe"}[i]
 		switch {
 		case probe == nil:
-		case probe.HTTPGet != nil && !healthPath.MatchString(probe.HTTPGet.Path) && c.status.Restarts() > 0 && c.stoppedWithin(patience(probe)):
+		case defect.Astray(probe) && c.status.Restarts() > 0 && c.stoppedWithin(defect.Patience(probe)):
 			return unmet(name, "/httpGet/path", probe.HTTPGet.Path,
-				msg.Sprintf("The kubelet keeps stopping %s, because its %s asks for %s, which is no health endpoint.", c.name, name, probe.HTTPGet.Path),
-				msg.Text("Set the probe's path to /livez, or to /healthz for kube-controller-manager."))
-		case probe == first && patience(probe) < leastStartUp && c.status.Restarts() > 1 && c.stoppedWithin(patience(probe)):
+				msg.Sprintf("The kubelet keeps stopping %s, because its %s asks for %s, which is no health endpoint.", c.name, name, probe.HTTPGet.Path))
+		case probe == first && defect.Hasty(probe) && c.status.Restarts() > 1 && c.stoppedWithin(defect.Patience(probe)):
 			return unmet(name, "", fmt.Sprintf("failureThreshold %d, periodSeconds %d", probe.FailureThreshold, probe.PeriodSeconds),
-				msg.Sprintf("The kubelet keeps stopping %s, because its %s allows only %s for a start.", c.name, name, msg.Duration(patience(probe))),
-				msg.Text("Give the pod a startupProbe that allows some minutes, such as failureThreshold: 24 with periodSeconds: 10."))
+				msg.Sprintf("The kubelet keeps stopping %s, because its %s allows only %s for a start.", c.name, name, msg.Duration(defect.Patience(probe))))
 		}
 	}
 	return nil

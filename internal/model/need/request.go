@@ -9,10 +9,9 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/objects"
-	"coldplane/internal/advice/look"
-	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/lazyregexp"
@@ -101,7 +100,7 @@ func (c client) requestCause(n *Need) *Cause {
 func (n *Need) requested() msg.Text {
 	switch n.Target {
 	case "leases":
-		return msg.Sprintf("the Lease of %s", called(n.Component))
+		return msg.Sprintf("the Lease of %s", component.Called(n.Component))
 	case "nodes":
 		return msg.Sprintf("the Node %s", n.Node.Name)
 	}
@@ -111,27 +110,49 @@ func (n *Need) requested() msg.Text {
 // refusedBy is the policy, quota or admission webhook that an error names.
 func (c client) refusedBy(f Failure, what msg.Text) *Cause {
 	out := &Cause{Party: Party{Component: component.Extensions}, Subject: f.Name, Reason: f.Reason, Args: report.Args{Object: f.Name}}
-	name := shell.Quote(f.Name)
 	switch {
 	case f.Type == "policy":
 		out.Text, out.Args.About = msg.Sprintf("The ValidatingAdmissionPolicy %s denies writes of %s.", f.Name, what), report.ObjectRef{Resource: "validatingadmissionpolicies", Name: f.Name}
-		out.Fix = []report.Step{look.Anywhere(msg.Text("Exclude the namespaces kube-system and kube-node-lease from the policy, or set the validationActions of its binding to Audit. The policy cannot block that edit."),
-			"kubectl get validatingadmissionpolicy "+name+" -o yaml")}
+		policy := defect.Policy{Name: f.Name}
+		if m := policyBinding.FindStringSubmatch(f.Text); m != nil {
+			policy.Binding = m[1]
+		}
+		out.Defect = policy
 	case f.Type == "quota":
 		namespace := "kube-system"
 		if c.name == component.Kubelet && !mirrorPod(f.Text) {
 			namespace = "kube-node-lease"
 		}
 		out.Text, out.Args.About = msg.Sprintf("The ResourceQuota %s in %s leaves no room for %s.", f.Name, namespace, what), report.ObjectRef{Resource: "resourcequotas", Namespace: namespace, Name: f.Name}
-		out.Fix = []report.Step{look.Anywhere(msg.Text("Raise the quota, or remove it from this namespace."), "kubectl describe resourcequota -n "+namespace+" "+name)}
+		out.Defect = defect.Quota{Namespace: namespace, Name: f.Name, Limits: exceeded(f.Text)}
 	default:
 		if out.Text = msg.Sprintf("The admission webhook %s denies writes of %s.", f.Name, what); f.Reason == reason.WebhookFailed {
 			out.Text, out.Reason = msg.Sprintf("The admission webhook %s cannot be called, and blocks writes of %s.", f.Name, what), reason.WebhookUnavailable
 		}
-		out.Fix = []report.Step{look.Anywhere(msg.Text("Repair the webhook, or exclude the namespaces kube-system and kube-node-lease from it."), "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations")}
+		out.Defect = defect.AdmissionWebhook{Name: f.Name}
 	}
 	out.Text = msg.Sentences(out.Text, errorIs(f))
 	return out
+}
+
+var (
+	policyBinding = lazyregexp.New(`with binding '([\w.-]+)'`)
+	requested     = lazyregexp.New(`requested: (\S+), used: `)
+	unspecified   = lazyregexp.New(`(?:must specify|;) ([\w./-]+) for: `)
+)
+
+// exceeded returns the limits of a ResourceQuota that an error names.
+func exceeded(text string) (limits []string) {
+	if m := requested.FindStringSubmatch(text); m != nil {
+		for item := range strings.SplitSeq(m[1], ",") {
+			name, _, _ := strings.Cut(item, "=")
+			limits = append(limits, name)
+		}
+	}
+	for _, m := range unspecified.FindAllStringSubmatch(text, -1) {
+		limits = append(limits, m[1])
+	}
+	return limits
 }
 
 // denialReason is what an authorizer adds to the API server's own words. RBAC and the node authorizer sign theirs.
@@ -153,8 +174,8 @@ func (c client) deniedByWebhook(f Failure) *Cause {
 		}
 		name := cmp.Or(settings[i].Label, settings[i].Value)
 		return &Cause{Party: Party{o.Node, component.APIServer}, Subject: name, Reason: reason.RequestDenied, Confidence: report.Probable, Evidence: []analyze.Evidence{see(settings[i])},
-			Text: msg.Sentences(msg.Sprintf("The authorization webhook %s denies the requests of %s.", name, f.Name), msg.Sprintf(`Its reason is "%s".`, m[1]), setIn(settings[i])),
-			Fix:  []report.Step{look.Do(msg.Text("Change the webhook's policy so that it allows the control plane's users, or exclude them from it with matchConditions."))}}
+			Text:   msg.Sentences(msg.Sprintf("The authorization webhook %s denies the requests of %s.", name, f.Name), msg.Sprintf(`Its reason is "%s".`, m[1]), setIn(settings[i])),
+			Defect: defect.AuthorizationWebhook{File: settings[i].Value}}
 	}
 	return nil
 }
@@ -188,6 +209,6 @@ func (c client) throttled(f Failure) *Cause {
 	name, level := first.Value.Name, first.Value.Spec.PriorityLevelConfiguration.Name
 	return &Cause{Party: Party{Component: component.Extensions}, Subject: name, Reason: reason.Throttled, Confidence: report.Probable,
 		Args: report.Args{Object: name, About: report.ObjectRef{Resource: "flowschemas", Name: name}}, Evidence: []analyze.Evidence{{Ref: first.Ref, Excerpt: "priorityLevelConfiguration: " + level}},
-		Text: msg.Sentences(msg.Sprintf("The FlowSchema %s sends the requests of %s to the priority level %s, which rejects them.", name, called(c.name), level), errorIs(f)),
-		Fix:  []report.Step{look.Anywhere(msg.Text("Take the control plane's users out of the FlowSchema, or give it a matchingPrecedence above 1000."), "kubectl get flowschema "+shell.Quote(name)+" -o yaml")}}
+		Text:   msg.Sentences(msg.Sprintf("The FlowSchema %s sends the requests of %s to the priority level %s, which rejects them.", name, component.Called(c.name), level), errorIs(f)),
+		Defect: defect.FlowSchema{Name: name}}
 }

@@ -11,9 +11,9 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/bundle/hostfacts"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/msg"
@@ -42,11 +42,21 @@ func (c client) explainsExit(n *Need) bool {
 	return n.Cause != nil || provider == nil || provider.Broken()
 }
 
-func (c client) unmet(step syserr.Step, s *config.Setting, f Failure, why report.Reason, text msg.Text, fix ...report.Step) *Need {
+func (c client) unmet(step syserr.Step, s *config.Setting, f Failure, why report.Reason, text msg.Text, broken any) *Need {
 	f.Step = step
 	n := &Need{Party: c.party(), Kind: report.NeedRun, Target: string(step), Setting: s, Failure: f}
-	n.Cause = c.cause(n, why, msg.Sentences(text, setIn(s)), fix...)
+	n.Cause = c.cause(n, why, msg.Sentences(text, setIn(s)), broken)
 	return n
+}
+
+// limited is a need for a resource that has run out.
+func (c client) limited(resource syserr.Step, limit *config.Setting, f Failure, why report.Reason, text msg.Text) *Need {
+	d := defect.Limit{Of: c.name, Resource: resource, Setting: limit}
+	if own, ok := c.process(); ok && resource == syserr.OpenFiles && limit == nil && c.settings.Pod != nil {
+		parent, ok := c.as(component.Runtime).process()
+		d.Lowered = ok && own.FileLimit > 0 && own.FileLimit < min(parent.FileLimit, usualOpenFiles)
+	}
+	return c.unmet(resource, limit, f, why, text, d)
 }
 
 // state is the failure that the component's health rests on.
@@ -69,7 +79,7 @@ func (c client) paused() *Need {
 	}
 	f := Failure{Text: "state T", Evidence: analyze.Evidence{Ref: c.status.Now().Ref, Excerpt: "state T"}}
 	n := c.unmet(syserr.Signal, nil, f, reason.Stopped, msg.Sprintf("%s (PID %d) is stopped by a signal and does not respond.", c.who(), pid),
-		look.Do(msg.Sprintf("Find out who stopped process %d. Then send it SIGCONT to resume it.", pid)))
+		defect.Paused{Of: c.name, PID: pid})
 	return n
 }
 
@@ -116,8 +126,7 @@ func (c client) memory(failures []Failure) *Need {
 	if !killed {
 		text = msg.Sprintf("%s cannot work within its memory limit of %s.", c.who(), limit.Value)
 	}
-	return c.unmet(syserr.Memory, limit, c.state(), reason.MemoryLimit, text,
-		look.Do(msg.Sprintf("Raise the memory limit in %s, or remove it. Check that the node has that much memory free.", limit.Place())))
+	return c.limited(syserr.Memory, limit, c.state(), reason.MemoryLimit, text)
 }
 
 // nodeOutOfMemory reports that the kernel's last kill was for the whole machine's memory, not for a limit.
@@ -144,8 +153,7 @@ func (c client) exhausted(failures []Failure) *Need {
 	case syserr.OpenFiles:
 		n = owner.outOfFiles(f)
 	case syserr.Watches:
-		n = owner.unmet(f.Step, nil, f, reason.InotifyLimit, msg.Sentences(msg.Sprintf("%s has reached the node's limit of inotify watches or instances.", owner.who()), errorIs(f)),
-			look.Host(msg.Text("Raise fs.inotify.max_user_watches and fs.inotify.max_user_instances, and keep the values in /etc/sysctl.d."), "sysctl fs.inotify.max_user_watches fs.inotify.max_user_instances"))
+		n = owner.limited(f.Step, nil, f, reason.InotifyLimit, msg.Sentences(msg.Sprintf("%s has reached the node's limit of inotify watches or instances.", owner.who()), errorIs(f)))
 		n.Cause.Minor = !c.broken()
 	default:
 		n = owner.outOfPIDs(f)
@@ -181,8 +189,7 @@ func (c client) outOfPIDs(f Failure) *Need {
 	if !f.measured {
 		text = msg.Sentences(text, errorIs(f))
 	}
-	return c.unmet(syserr.Processes, limit, f, reason.ProcessLimit, text,
-		look.Host(msg.Text("Raise the limit: TasksMax of a unit, podPidsLimit of the kubelet, or kernel.pid_max. Check first whether a program leaks processes."), "ps -eo nlwp,pid,comm --sort=-nlwp | head"))
+	return c.limited(syserr.Processes, limit, f, reason.ProcessLimit, text)
 }
 
 // Fewer threads and open files than any of the components can run with.
@@ -190,6 +197,9 @@ const (
 	leastPIDs      = 8
 	leastOpenFiles = 32
 )
+
+// usualOpenFiles is the least that a runtime gives its containers.
+const usualOpenFiles = 1024
 
 // starved is a component that does not work and has a limit that no start survives, whatever it logs.
 func (c client) starved() *Need {
@@ -218,8 +228,7 @@ func (c client) outOfFiles(f Failure) *Need {
 	if !f.measured {
 		text = msg.Sentences(text, errorIs(f))
 	}
-	return c.unmet(syserr.OpenFiles, limit, f, reason.OpenFilesLimit, text,
-		look.Do(msg.Text("Raise LimitNOFILE in its unit, and restart it. A static pod inherits the limit of the container runtime when it starts.")))
+	return c.limited(syserr.OpenFiles, limit, f, reason.OpenFilesLimit, text)
 }
 
 func (c client) process() (hostfacts.Process, bool) {

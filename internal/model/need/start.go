@@ -2,7 +2,6 @@ package need
 
 import (
 	"cmp"
-	"path"
 	"slices"
 	"strings"
 	"time"
@@ -10,9 +9,9 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/model/syserr"
@@ -111,11 +110,6 @@ func mentioned(c *config.Component, text string) *config.Setting {
 
 var nameParts = lazyregexp.New(`[A-Z]?[a-z]+`)
 
-var (
-	checkRegistry  = look.Logs(msg.Text("Check the image name and that the node reaches the registry: DNS, the runtime's proxy settings, firewall and credentials."), component.Runtime)
-	restartRuntime = look.Do(msg.Text("Restart the container runtime. Running containers are not affected."))
-)
-
 func (c client) startCause(n *Need) *Cause {
 	f := n.Failure
 	if i := slices.IndexFunc(n.others, func(o Failure) bool { return !strings.Contains(o.Text, "BackOff") }); i >= 0 && strings.Contains(f.Text, "BackOff") {
@@ -124,21 +118,20 @@ func (c client) startCause(n *Need) *Cause {
 	var out *Cause
 	switch s := n.Setting; {
 	case sandboxImage.MatchString(syserr.Unquote(f.Text)):
-		out = c.cause(n, reason.ImagePullFailed, msg.Sentences(msg.Sprintf("No pod can start because the sandbox image %s is not on the node and cannot be pulled.", n.Target), errorIs(f), setIn(s)), checkRegistry,
-			look.Do(msg.Text("If the registry is not reachable, set the runtime's sandbox image (sandbox_image in containerd, pause_image in CRI-O) to one that the node has or can pull. Then restart the runtime.")))
+		out = c.cause(n, reason.ImagePullFailed, msg.Sentences(msg.Sprintf("No pod can start because the sandbox image %s is not on the node and cannot be pulled.", n.Target), errorIs(f), setIn(s)),
+			defect.SandboxImage{Setting: s})
 	case n.Target != "container":
-		out = c.cause(n, reason.ImagePullFailed, msg.Sentences(msg.Sprintf("The %s image %s cannot be pulled.", c.name, n.Target), errorIs(f)), checkRegistry,
-			look.Do(msg.Text("If the registry is not reachable, export the image on a node that has it and import it here. The kubelet then starts the pod.")))
-		if pod := c.settings.Pod; pod != nil && pod.Spec.Containers[pod.Main()].ImagePullPolicy == "Always" {
-			out.Fix = slices.Insert(out.Fix, 0, look.Do(msg.Sprintf("Set imagePullPolicy to IfNotPresent in %s. With Always, the pod does not start without the registry.", s.Ref.Origin)))
+		image := defect.Image{Of: c.name}
+		if pod := c.settings.Pod; pod != nil {
+			image.AlwaysPull, image.Manifest = pod.Spec.Containers[pod.Main()].ImagePullPolicy == "Always", s.Ref
 		}
-		return out
+		return c.cause(n, reason.ImagePullFailed, msg.Sentences(msg.Sprintf("The %s image %s cannot be pulled.", c.name, n.Target), errorIs(f)), image)
 	case s != nil:
 		text := msg.Sprintf("The container runtime cannot start %s with its setting %s = %s.", c.name, s.Name, s.Value)
 		if f.Step == syserr.Exists && strings.HasPrefix(s.Value, "/") {
 			text = msg.Sprintf("The container runtime cannot start %s, because its %s %s does not exist.", c.name, s.Name, s.Value)
 		}
-		out = c.cause(n, reason.StartFailed, msg.Sentences(text, errorIs(f), setIn(s)), look.Do(msg.Sprintf("Correct %s in %s.", s.Name, s.Place())), restartRuntime)
+		out = c.cause(n, reason.StartFailed, msg.Sentences(text, errorIs(f), setIn(s)), defect.RuntimeSetting{Setting: s})
 	default:
 		return nil
 	}
@@ -152,11 +145,6 @@ func (c client) startCause(n *Need) *Cause {
 // CRIDisabled says that containerd is configured as Docker's packages leave it.
 const CRIDisabled = msg.Text("The container runtime's configuration disables the CRI plugin, which the kubelet requires.")
 
-// EnableCRI is the fix for CRIDisabled.
-func EnableCRI(file string) []report.Step {
-	return []report.Step{look.Do(msg.Sprintf("Remove cri from disabled_plugins in %s.", file)), restartRuntime}
-}
-
 // withoutCRI is a runtime that answers at its socket, but not as the kubelet asks.
 func (c client) withoutCRI(n *Need) *Cause {
 	if n.Failure.Step != syserr.CRI {
@@ -165,7 +153,7 @@ func (c client) withoutCRI(n *Need) *Cause {
 	runtime := c.as(component.Runtime)
 	var out *Cause
 	if s := runtime.settings.Last("disabled_plugins"); s != nil && strings.Contains(s.Value, `cri"`) {
-		out = runtime.cause(&Need{Setting: s}, reason.RuntimeDown, msg.Sentences(CRIDisabled, setIn(s)), EnableCRI(s.Ref.Origin)...)
+		out = runtime.cause(&Need{Setting: s}, reason.RuntimeDown, msg.Sentences(CRIDisabled, setIn(s)), defect.CRIDisabled{File: s.Ref})
 	} else if run, _ := runtime.runs(); run != nil {
 		for _, t := range run.Errors {
 			if !strings.Contains(t.Last.Excerpt, ".cri") && !strings.Contains(t.Last.Text(), "CRI") {
@@ -174,8 +162,7 @@ func (c client) withoutCRI(n *Need) *Cause {
 			f := logged(run.Stream, t.Last, cmp.Or(t.Last.Error, t.Last.Message))
 			s := mentioned(runtime.settings, f.Text)
 			out = runtime.cause(&Need{Setting: s}, reason.RuntimeDown, msg.Sentences(msg.Sprintf(`The CRI plugin of the container runtime fails to load with "%s".`, f.Gist()), setIn(s)),
-				look.Do(msg.Text("Back up containerd's config.toml, then correct the setting that the error names.")),
-				look.Kubeadm(msg.Text("Compare the file with the defaults of this containerd version."), "containerd config default | diff - /etc/containerd/config.toml"), restartRuntime)
+				defect.RuntimeSetting{Setting: s})
 			out.Evidence = append(out.Evidence, f.Evidence)
 			break
 		}
@@ -184,19 +171,4 @@ func (c client) withoutCRI(n *Need) *Cause {
 		out.Subject = "runtime"
 	}
 	return out
-}
-
-// StartAdvice is what to do about the error with which the runtime does not start a pod.
-func StartAdvice(text string) []report.Step {
-	read := look.Logs(msg.Text("Read the runtime's error and fix its cause. The kubelet then starts the pods by itself."), component.Runtime)
-	switch e := syserr.Parse(text); {
-	case e.Reason == reason.NameReserved:
-		return []report.Step{look.Do(msg.Text("Remove the dead container or sandbox that still holds the name. Its ID is at the end of the error. Static pods keep their data on the host.")), read}
-	case e.Reason == reason.AppArmorUnusable:
-		return []report.Step{look.Host(msg.Text("Install the AppArmor tools, or disable AppArmor in the runtime's configuration. Then restart the runtime."), "command -v apparmor_parser; aa-status"), read}
-	case path.Base(e.Path) == "resolv.conf":
-		return []report.Step{look.Host(msg.Text("Set resolvConf in the kubelet's configuration to a file that exists, then restart the kubelet. Check whether systemd-resolved is off."),
-			"ls -lL /etc/resolv.conf /run/systemd/resolve/resolv.conf"), read}
-	}
-	return []report.Step{read}
 }

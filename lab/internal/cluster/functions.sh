@@ -15,6 +15,17 @@ etcdctl() {
 # member_id TEXT prints the id of the etcd member whose name or address has TEXT.
 member_id() { etcdctl member list | grep -F "$1" | cut -d, -f1; }
 
+# allow_ssh lets root of every node log in to this one, once make_ssh_key has run on any.
+make_ssh_key() { ssh-keygen -q -t ed25519 -N '' -f $shared/ssh-key; }
+allow_ssh() {
+	mkdir -p -m 700 /root/.ssh /run/sshd
+	install -m 600 $shared/ssh-key /root/.ssh/id_ed25519
+	cp $shared/ssh-key.pub /root/.ssh/authorized_keys
+	echo "* $(cat $shared/ssh-key.pub)" >/root/.ssh/known_hosts
+	grep -q ^sshd: /etc/passwd || echo sshd:x:990:65534::/run/sshd:/usr/sbin/nologin >>/etc/passwd
+	systemd-run --quiet --unit sshd /usr/sbin/sshd -D -f /dev/null -h /root/.ssh/id_ed25519 -o 'Subsystem sftp internal-sftp'
+}
+
 # running NAME and stopped NAME ask about a component's container.
 running() { [ -n "$(crictl ps -q --name "^$1\$")" ]; }
 stopped() { ! running "$1"; }

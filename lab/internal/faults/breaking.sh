@@ -1,5 +1,4 @@
 # What the ways of breaking use. Each change notes how it is undone, and repair undoes all in reverse.
-undo_dir=/run/lab/undo
 address=$(hostname -I | cut -d' ' -f1)
 api() { kubectl --kubeconfig $shared/super-admin.conf --server https://$address:6443 --request-timeout 20s "$@"; }
 
@@ -13,6 +12,7 @@ repair() {
 	done
 	rm -r $undo_dir
 }
+repair_all() { local undo_dir && for undo_dir in /run/lab/undo/{2,1,0}; do repair || return; done; }
 
 # keep FILE notes the content, owner and mode of a file, or that there is none.
 keep() {

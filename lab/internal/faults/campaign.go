@@ -25,7 +25,8 @@ type record struct {
 	Decoy   change       `json:"decoy"`
 	Faults  []change     `json:"faults"`
 	Delay   string       `json:"delay"`
-	Broken  bool         `json:"broken"` // a function failed, both before and after the collection
+	Broken  bool         `json:"broken"`           // a function failed, both before and after the collection
+	Repair  *repair      `json:"repair,omitempty"` // nil unless a plan was printed
 }
 
 // A change is a way, applied to a dependency.
@@ -87,7 +88,7 @@ func (c campaign) start(ctx context.Context, kind cluster.Kind) (*cluster.Cluste
 	err = errors.Join(os.WriteFile(running.Shared("faults.sh"), []byte(inventory+breaking), 0o644),
 		first.Save(ctx, "/etc/kubernetes/super-admin.conf", running.Shared("super-admin.conf")))
 	if err == nil {
-		err = runner.NewSession(running, io.Discard).Perform(ctx, "start", allWork)
+		err = runner.NewSession(running, io.Discard).Perform(ctx, "start", scenario.Action{Node: "cp1", Run: "make_ssh_key"}, scenario.Action{Node: scenario.All, Run: "allow_ssh"}, allWork)
 	}
 	if err != nil {
 		return nil, errors.Join(err, running.Close())
@@ -150,17 +151,25 @@ func (c campaign) take(ctx context.Context, running *cluster.Cluster, kind clust
 		return false, err
 	}
 	r.Broken = r.Broken && session.Perform(ctx, "after the collection", check) != nil
+	if r.Broken {
+		if r.Repair, err = c.followPlan(ctx, session, dir, r); err != nil {
+			return false, err
+		}
+	}
 	if err := errors.Join(ctx.Err(), series.Finish(dir, r)); err != nil {
 		return false, err
 	}
-	fmt.Fprintf(c.Progress, "collected %-26s %-7s delay %-6s %4.0fs\n", st.Dir(), kind, st.delay, time.Since(began).Seconds())
+	fmt.Fprintf(c.Progress, "collected %-26s %-7s delay %-6s %4.0fs %s\n", st.Dir(), kind, st.delay, time.Since(began).Seconds(), r.Repair)
 	if !again {
 		return false, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, repairLimit)
 	defer cancel()
-	return session.Perform(ctx, "repair", scenario.Action{Node: scenario.All, Until: script("", "repair")}, allWork) == nil, nil
+	return session.Perform(ctx, "repair", scenario.Action{Node: scenario.All, Until: script("", "repair_all")}, allWork) == nil, nil
 }
+
+// undoDir gives the changes of a step their own notes on how to undo them. The decoy is number 0.
+func undoDir(change int) string { return fmt.Sprintf("undo_dir=/run/lab/undo/%d\n", change) }
 
 // repairLimit is how long a repair may take before a new cluster is faster.
 const repairLimit = 80 * time.Second
@@ -177,7 +186,7 @@ func inject(ctx context.Context, running *cluster.Cluster, session *runner.Sessi
 		changes = append(changes, change{d.Name, d.node, all[d.pick%len(all)]})
 	}
 	run := func(i int, lines string) scenario.Action {
-		return scenario.Action{Node: draws[i].node, Run: script(changes[i].Dependency, lines)}
+		return scenario.Action{Node: draws[i].node, Run: script(changes[i].Dependency, undoDir(i)+lines)}
 	}
 	actions := []scenario.Action{run(0, st.decoy.Break), allWork}
 	if prepare := draws[1].Prepare; prepare != "" {

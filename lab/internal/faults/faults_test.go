@@ -82,8 +82,24 @@ func TestJudge(t *testing.T) {
 		r := &runner.Report{Text: c.text}
 		r.Verdict.State, r.Verdict.Incident = c.state, "ongoing"
 		got := judge("", dropped, r, ways)
-		if got.Outcome != c.want || (Results{got}.Check() == nil) != (c.want == Right) {
+		if got.Repair = (&repair{}); got.Outcome != c.want || (Results{got}.Check() == nil) != (c.want == Right) {
 			t.Errorf("%q is %s, want %s", c.text, got.Outcome, c.want)
+		}
+	}
+}
+
+func TestRepairTargets(t *testing.T) {
+	none, repaired, failed := Result{Outcome: Right}, Result{Outcome: Right, Repair: &repair{}}, Result{Outcome: Right, Repair: &repair{Error: "step 1"}}
+	for name, c := range map[string]struct {
+		results Results
+		pass    bool
+	}{
+		"half get a plan":   {Results{repaired, none, {Outcome: Harmless}}, true},
+		"a third get one":   {Results{repaired, none, none}, false},
+		"one of them fails": {Results{repaired, repaired, failed}, false},
+	} {
+		if err := c.results.Check(); (err == nil) != c.pass {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }

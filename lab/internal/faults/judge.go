@@ -36,7 +36,9 @@ type Result struct {
 	Faults   []change
 	Headline string
 	Outcome  Outcome
-	Located  bool // the headline names the broken thing, whatever it says of it
+	Located  bool    // the headline names the broken thing, whatever it says of it
+	Named    int     // index of the fault that the headline is right about; -1 for none
+	Repair   *repair // what became of the plan when it was collected
 }
 
 // Judge analyzes the collections of a campaign.
@@ -59,14 +61,15 @@ func Judge(ctx context.Context, coldplane, campaign string) (results Results, er
 var headline = regexp.MustCompile(`^.*(\n  .*)*`)
 
 func judge(name string, r record, report *runner.Report, ways []*Way) Result {
-	result := Result{Name: name, Faults: r.Faults, Headline: strings.Join(strings.Fields(headline.FindString(report.Text)), " ")}
+	result := Result{Name: name, Faults: r.Faults, Named: -1, Repair: r.Repair, Headline: strings.Join(strings.Fields(headline.FindString(report.Text)), " ")}
 	says := func(pattern string) bool { return regexp.MustCompile("(?i)" + pattern).MatchString(result.Headline) }
-	right := false
-	for _, f := range r.Faults {
+	for i, f := range r.Faults {
 		for _, w := range ways {
 			a := w.answer(f.Dependency)
 			if w.Name == f.Way && !slices.ContainsFunc(a.Thing, func(pattern string) bool { return !says(pattern) }) {
-				result.Located, right = true, right || says(a.How)
+				if result.Located = true; says(a.How) && result.Named < 0 {
+					result.Named = i
+				}
 			}
 		}
 	}
@@ -76,7 +79,7 @@ func judge(name string, r record, report *runner.Report, ways []*Way) Result {
 		result.Outcome = Harmless
 	case strings.HasPrefix(result.Headline, "OK "):
 		result.Outcome = Missed
-	case right:
+	case result.Named >= 0:
 		result.Outcome = Right
 	case cause:
 		result.Outcome = Wrong
@@ -118,6 +121,7 @@ func (rs Results) Print(w io.Writer) {
 		fmt.Fprintf(w, "%-22s %s\n", way, byWay[way])
 	}
 	fmt.Fprintf(w, "%s; %d name the broken thing; %d more faults broke no function\n", rs, located, rs.count(Harmless))
+	rs.printRepairs(w)
 }
 
 // Check returns an error unless the results meet the campaign's targets.
@@ -128,5 +132,5 @@ func (rs Results) Check() error {
 	case rs.count(Wrong)+rs.count(Missed) > 0 || float64(rs.count(Right)) < minRight*float64(counted):
 		return fmt.Errorf("the target is %.0f %% right, no wrong cause and never OK", 100*minRight)
 	}
-	return nil
+	return rs.checkRepairs()
 }

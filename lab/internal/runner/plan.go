@@ -13,8 +13,9 @@ import (
 // commandLimit is how long one command of a plan or a scenario may take.
 const commandLimit = 8 * time.Minute
 
-// follow runs a plan as it is printed, in one shell for each node.
-func (r *run) follow(ctx context.Context, plan *Plan) error {
+// Follow runs a plan as it is printed, in one shell for each node. If a check fails, help may
+// change something and return true, and the check is then tried once more. help may be nil.
+func (r *Session) Follow(ctx context.Context, plan *Plan, help func() bool) error {
 	shells := map[string]*node.Shell{}
 	for i, step := range plan.Steps {
 		r.log.heading("step %d: %s", i+1, step.Text)
@@ -32,14 +33,20 @@ func (r *run) follow(ctx context.Context, plan *Plan) error {
 			}
 			shells[n.Name] = shell
 		}
-		if err := r.step(ctx, shells[n.Name], step); err != nil {
+		err := r.step(ctx, shells[n.Name], Step{Node: step.Node, Command: step.Command})
+		if step.Command = ""; err == nil {
+			if err = r.step(ctx, shells[n.Name], step); err != nil && help != nil && help() {
+				err = r.step(ctx, shells[n.Name], step)
+			}
+		}
+		if err != nil {
 			return fmt.Errorf("step %d on %s: %w", i+1, n.Name, err)
 		}
 	}
 	return nil
 }
 
-func (r *run) step(ctx context.Context, shell *node.Shell, step Step) error {
+func (r *Session) step(ctx context.Context, shell *node.Shell, step Step) error {
 	wait := time.Duration(step.WaitSeconds) * time.Second
 	ctx, cancel := context.WithTimeout(ctx, commandLimit+wait)
 	defer cancel()

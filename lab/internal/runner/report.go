@@ -76,8 +76,7 @@ func (r *Report) checkCause(want scenario.Expect) error {
 	return nil
 }
 
-// printedPlan returns the plan with its commands as the text report prints them, indented and
-// wrapped. It must be the expected one.
+// printedPlan is PrintedPlan for a plan that must be the expected one.
 func (r *Report) printedPlan(want string) (*Plan, error) {
 	if r.Recovery == nil {
 		return nil, fmt.Errorf("no plan, want %s", want)
@@ -85,6 +84,11 @@ func (r *Report) printedPlan(want string) (*Plan, error) {
 	if r.Recovery.Plan != want {
 		return nil, fmt.Errorf("the plan is %s, want %s", r.Recovery.Plan, want)
 	}
+	return r.PrintedPlan()
+}
+
+// PrintedPlan returns the report's plan with its commands as the text report prints them, indented and wrapped.
+func (r *Report) PrintedPlan() (*Plan, error) {
 	plan, rest := *r.Recovery, r.Text
 	plan.Steps = slices.Clone(plan.Steps)
 	for i := range plan.Steps {

@@ -93,7 +93,7 @@ func (r *run) play(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := r.follow(ctx, plan); err != nil {
+	if err := r.Follow(ctx, plan, nil); err != nil {
 		return err
 	}
 	return r.checkRecovered(ctx, plan)

@@ -103,8 +103,6 @@
 "Add NodeRestriction to --enable-admission-plugins.": "--enable-admission-plugins에 NodeRestriction을 추가하십시오."
 "Find the missing role binding, and restart one API server. It restores its default roles and bindings at startup, unless autoupdate is disabled for them.": "없어진 롤 바인딩을 찾고 API 서버 하나를 재시작하십시오. autoupdate가 꺼져 있지 않으면 시작할 때 기본 롤과 바인딩을 복구합니다."
 "ClusterRoleBinding %s does not exist, so admin.conf has no permissions. admin.conf on %s belongs to the group %s.": "ClusterRoleBinding %s이(가) 없어 admin.conf에 권한이 없습니다. %s의 admin.conf는 %s 그룹에 속합니다."
-"Create the ClusterRoleBinding %s, which gives cluster-admin to the group of that name. Use super-admin.conf, which bypasses RBAC.": "같은 이름의 그룹에 cluster-admin을 부여하는 ClusterRoleBinding %s을(를) 만드십시오. RBAC를 우회하는 super-admin.conf를 사용하십시오."
-"Create the binding again. The bootstrap-token phase of kubeadm init creates the bindings for bootstrap tokens and kubelets.": "바인딩을 다시 만드십시오. kubeadm init의 bootstrap-token 단계가 부트스트랩 토큰과 kubelet의 바인딩을 만듭니다."
 "CertificateSigningRequest %s is waiting for approval.": "CertificateSigningRequest %s이(가) 승인을 기다리고 있습니다."
 "ClusterRoleBinding %s does not exist. Kubelet client certificates will expire because their renewal requests are not approved.": "ClusterRoleBinding %s이(가) 없습니다. 갱신 요청이 승인되지 않아 kubelet 클라이언트 인증서가 만료됩니다."
 "ClusterRoleBinding %s does not exist. New nodes cannot join with a bootstrap token.": "ClusterRoleBinding %s이(가) 없습니다. 새 노드가 부트스트랩 토큰으로 조인할 수 없습니다."

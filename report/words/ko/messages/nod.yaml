@@ -82,7 +82,6 @@
 "The kubelet reports that the container runtime is down.": "kubelet이 컨테이너 런타임이 중단되었다고 보고합니다."
 "The container runtime is too slow to list its containers (PLEG is not healthy).": "컨테이너 런타임의 컨테이너 목록 조회가 너무 느립니다(PLEG is not healthy)."
 "No pod can start because the sandbox image %s is not on the node and cannot be pulled.": "샌드박스 이미지 %s이(가) 노드에 없고 pull할 수도 없어 어떤 파드도 시작할 수 없습니다."
-"If the registry is not reachable, set the runtime's sandbox image (sandbox_image in containerd) to one that the node has or can pull. Then restart the runtime.": "레지스트리에 연결할 수 없다면 런타임의 샌드박스 이미지(containerd의 sandbox_image)를 노드에 있거나 pull할 수 있는 것으로 바꾸십시오. 그런 다음 런타임을 재시작하십시오."
 "The pod network (CNI) is not ready. The Node stays NotReady, and only hostNetwork pods run.": "파드 네트워크(CNI)가 준비되지 않았습니다. Node는 NotReady 상태로 남고 hostNetwork 파드만 실행됩니다."
 "Find out why the network plugin's pod does not run on this node. A new cluster has no plugin until you install one. Restarting the kubelet or the runtime does not help.": "네트워크 플러그인 파드가 이 노드에서 실행되지 않는 이유를 찾으십시오. 새 클러스터에는 설치하기 전까지 플러그인이 없습니다. kubelet이나 런타임을 재시작해도 해결되지 않습니다."
 "Check that the plugin has installed its configuration and binaries on the node.": "플러그인이 노드에 구성과 바이너리를 설치했는지 확인하십시오."

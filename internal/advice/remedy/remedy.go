@@ -1,0 +1,165 @@
+// Package remedy says in words what to do about a defect, on each distribution. Its commands only
+// read. Where a person must decide, a step shows the object and has the check that tells when it is fixed.
+package remedy
+
+import (
+	"cmp"
+	"net"
+	"path"
+	"strings"
+
+	"coldplane/bundle"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+type steps = []report.Step
+
+// For returns the steps for one of the types of package defect, and nil for anything else.
+func For(p shell.Platform, d any) []report.Step {
+	for _, of := range []func(shell.Platform, any) steps{ofFile, ofProcess, ofStart, ofConnection, ofRequest} {
+		if out := of(p, d); out != nil {
+			return out
+		}
+	}
+	return nil
+}
+
+func do(text msg.Text) steps { return steps{look.Do(text)} }
+
+// until gives a step the command that tells when its object is repaired.
+func until(s report.Step, check, prints string) report.Step {
+	s.Check, s.Expect = check, prints
+	return s
+}
+
+// inPod is a change of a static pod, which only kubeadm leaves to the administrator.
+func inPod(p shell.Platform, manifest bundle.Ref, change msg.Text) steps {
+	switch {
+	case !p.Kubeadm:
+		return append(do(change), look.Do(msg.Sprintf("Make the change in the configuration of %s.", p.Title)))
+	case manifest.Key != "" || manifest.Origin == "":
+		return do(change)
+	}
+	return append(do(change), look.Do(msg.Sprintf("Make the change in %s, and in kubeadm-config if the setting is there too. Do not leave a backup copy in the manifest directory.", manifest.Origin)))
+}
+
+func ofFile(p shell.Platform, d any) steps {
+	list := func(file string) string { return "ls -ldZ " + shell.Quote(file) + " " + shell.Quote(path.Dir(file)) }
+	switch d := d.(type) {
+	case defect.FileLost:
+		text := msg.Sprintf("Restore %s from a backup, or create it again. If the file is at another path, correct the setting.", d.Path)
+		if defect.Shared(d.Path) {
+			text = msg.Sprintf("Copy %s from another control plane node or a backup. Do not generate a new one, because everything that it signed would become invalid.", d.Path)
+		} else if d.Directory {
+			text = msg.Sprintf("Remove the empty directory %s, and put the file back.", d.Path)
+		}
+		return steps{look.Host(text, "ls -l "+shell.Quote(path.Dir(d.Path)))}
+	case defect.NotMounted:
+		return inPod(p, d.Manifest, msg.Sprintf("Add a hostPath volume and a volumeMount for %s to the pod, or correct the mountPath of the one that it has.", d.Path))
+	case defect.WrongHostPath:
+		return inPod(p, d.Manifest, msg.Sprintf("Set the hostPath of the volume %s to %s.", d.Volume, d.MountPath))
+	case defect.ReadOnlyMount:
+		return inPod(p, d.Manifest, msg.Sprintf("Remove readOnly: true from the volumeMount of %s. The data is not damaged by this.", d.MountPath))
+	case defect.ReadOnlyFileSystem:
+		mount := "findmnt -T " + shell.Quote(d.Path)
+		return steps{until(look.Host(msg.Text("Check whether the kernel made the file system read-only after a disk error. If so, check the disk and run fsck before you mount it for writing."),
+			mount+"; journalctl -k -p warning -n 50 --no-pager"), mount+" -n -o OPTIONS | tail -n 1 | cut -d, -f1", "rw")}
+	case defect.Full:
+		at, unit, free := shell.Quote(d.MountPoint), "-h", "avail"
+		text := msg.Sprintf("Free space on %s, beginning with rotated logs and old backups. Do not delete anything in etcd's member directory, and do not prune images while a control plane container is down.", d.MountPoint)
+		if d.Inodes {
+			unit, free = "--inodes", "iavail"
+			text = msg.Sprintf("Free inodes on %s by deleting small files that are not needed. Do not delete anything in etcd's member directory.", d.MountPoint)
+		}
+		least := map[bool]string{false: "262144", true: "1000"}[d.Inodes] // KiB for some of etcd's log segments, or files
+		return steps{until(look.Host(text, "du -x -d 3 "+unit+" "+at+" | sort -h | tail"), `test "$(df --output=`+free+" "+at+` | tail -n 1)" -gt `+least+" && echo free", "free")}
+	case defect.Forbidden:
+		if u := d.User; u != nil && u.Name == "runAsUser" {
+			return steps{look.Host(msg.Sprintf("Remove runAsUser from the pod, or give user %s access to every file that the pod uses. Do not make keys readable for all.", u.Value), list(d.Path))}
+		}
+		return steps{look.Host(msg.Sprintf("Give %s back its owner and mode. If they are right, check its parent directories and its SELinux label.", d.Path), list(d.Path))}
+	case defect.Denied:
+		return steps{look.Host(msg.Sprintf("Restore the file's label, or correct the %s policy. Do not switch it off.", d.Module), list(d.Path))}
+	}
+	return nil
+}
+
+func ofConnection(_ shell.Platform, d any) steps {
+	connects := func(address string) (check, prints string) {
+		host, port, _ := net.SplitHostPort(address)
+		return `timeout 3 bash -c ': < "/dev/tcp/$0"' ` + shell.Quote(host+"/"+port) + " && echo open", "open"
+	}
+	switch d := d.(type) {
+	case defect.Proxied:
+		return do(msg.Sprintf("Add %s to NO_PROXY of %s, or remove its proxy variables. Then restart it; a changed unit needs systemctl daemon-reload first.", d.Host, component.Called(d.Of)))
+	case defect.NameLost:
+		text, lookUp := msg.Sprintf("Restore the DNS record of %s, or its line in /etc/hosts. If other names fail too, check the servers in /etc/resolv.conf.", d.Name), "getent hosts "+shell.Quote(d.Name)
+		if d.Resolver != "" {
+			text = msg.Sprintf("Bring the DNS server %s back, or name another one in /etc/resolv.conf.", d.Resolver)
+		}
+		return steps{until(look.Host(text, "cat /etc/hosts /etc/resolv.conf"), lookUp+" && echo resolves", "resolves"),
+			look.Do(msg.Text("A pod copies /etc/hosts and /etc/resolv.conf when it starts. If you change them, restart the pods that use the name."))}
+	case defect.Filtered:
+		_, port, _ := net.SplitHostPort(d.Address)
+		text, show := msg.Sprintf("Find the rule that stops TCP port %s, and allow the port. Check the node's own rules first, then security groups and routes between the nodes.", port), "nft -a list ruleset; iptables-save -c"
+		if d.Chain != "" {
+			text = msg.Sprintf("Allow TCP port %s in chain %s, ahead of the rule that stops it. Change the configuration that loads the rules too, or the next boot undoes it.", port, d.Chain)
+			show = "{ " + show + "; } | grep -w -e table -e chain -e " + shell.Quote(port)
+		}
+		check, prints := connects(d.Address)
+		return steps{until(look.Host(text, show), check, prints)}
+	case defect.WrongAddress:
+		if strings.HasPrefix(d.Dialed, "/") {
+			return do(msg.Text("Correct whichever of the two was changed, and restart that service. Running containers are not affected."))
+		}
+		return do(msg.Sprintf("Correct whichever of the two was changed, and restart that component. If a load balancer should listen at %s, start it.", d.Dialed))
+	case defect.FrontDown:
+		url := shell.Quote("https://" + d.Address + "/livez")
+		return steps{until(look.Anywhere(msg.Text("Check that the load balancer runs, that its backends are the addresses and ports of the API servers, and that its health check passes."), "curl -kv -m 5 "+url),
+			"curl -ks -m 5 -o /dev/null "+url+" && echo answers", "answers"),
+			look.Do(msg.Text("If only the control plane nodes cannot use it, it may not support connections from its own backends (hairpin)."))}
+	case defect.WebhookDown:
+		check, prints := connects(d.Address)
+		return steps{until(look.Host(msg.Sprintf("Start the webhook's server at %s, or correct its address.", d.Address), ""), check, prints),
+			look.Do(msg.Text("If it cannot be brought back, take the webhook out of kube-apiserver's configuration. Check first what it denies, because that is then allowed."))}
+	}
+	return nil
+}
+
+func ofRequest(_ shell.Platform, d any) steps {
+	switch d := d.(type) {
+	case defect.Policy:
+		return steps{look.Anywhere(msg.Text("Exclude the namespaces kube-system and kube-node-lease from the policy, or set the validationActions of its binding to Audit. The policy cannot block that edit."),
+			"kubectl get validatingadmissionpolicy "+shell.Object(d.Name)+" -o yaml")}
+	case defect.Quota:
+		return steps{look.Anywhere(msg.Text("Raise the quota, or remove it from this namespace."), "kubectl describe resourcequota -n "+d.Namespace+" "+shell.Object(d.Name))}
+	case defect.AdmissionWebhook:
+		return steps{look.Anywhere(msg.Text("Repair the webhook, or exclude the namespaces kube-system and kube-node-lease from it."), "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations")}
+	case defect.AuthorizationWebhook:
+		return steps{look.Host(msg.Text("Change the webhook's policy so that it allows the control plane's users, or exclude them from it with matchConditions."), "grep server: "+shell.Quote(d.File))}
+	case defect.FlowSchema:
+		return steps{look.Anywhere(msg.Text("Take the control plane's users out of the FlowSchema, or give it a matchingPrecedence above 1000."), "kubectl get flowschema "+shell.Object(d.Name)+" -o yaml")}
+	case defect.BindingLost:
+		b := defect.KubeadmBindings[d.Name]
+		text := msg.Sprintf("Create the ClusterRoleBinding %s, which gives %s to the group %s.", d.Name, b.Role, b.Group)
+		if d.Name == defect.AdminsBinding {
+			text = msg.Sentences(text, msg.Text("Use super-admin.conf, which bypasses RBAC."))
+		}
+		return do(text)
+	case defect.DefaultLost:
+		return do(msg.Text("Restart one kube-apiserver. It restores the default roles and bindings at startup."))
+	case defect.APIService:
+		name := shell.Object(d.Name)
+		return steps{until(look.Anywhere(msg.Text("Check why the backend does not respond."), "kubectl -n "+shell.Object(cmp.Or(d.Namespace, "default"))+" get pods,endpointslices && kubectl get apiservice "+name+" -o yaml"),
+			"kubectl get apiservice "+name, "True"),
+			look.Do(msg.Sprintf("Delete the APIService %s only if the API is no longer needed.", d.Name))}
+	case defect.PendingCSRs:
+		return steps{look.Anywhere(msg.Text("Approve the requests that come from your own nodes, or install an approver."), "kubectl get csr")}
+	}
+	return nil
+}

@@ -1,0 +1,50 @@
+package remedy
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"coldplane/bundle"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/evidence/distro"
+	"coldplane/internal/model/config"
+	"coldplane/internal/model/defect"
+	"coldplane/internal/model/syserr"
+)
+
+func TestFor(t *testing.T) {
+	crio, rke2, talos := shell.Kubeadm, shell.Platform{Layout: distro.RKE2.Default()}, shell.Platform{Layout: distro.Talos.Default()}
+	crio.Runtime = "crio"
+	manifest := bundle.Ref{Origin: "/m/etcd.yaml", Line: 7, Pointer: "/spec"}
+	memory := defect.Limit{Of: "etcd", Resource: syserr.Memory, Setting: &config.Setting{Ref: manifest}}
+	for _, c := range []struct {
+		on        shell.Platform
+		defect    any
+		want, not string
+	}{
+		{shell.Kubeadm, memory, "limit in /m/etcd.yaml, line 7", ""},
+		{rke2, memory, "configuration of RKE2", "/m/etcd.yaml"},
+		{shell.Kubeadm, defect.ReadOnlyMount{MountPath: "/data", Manifest: manifest}, "Remove readOnly", "backup,"},
+		{shell.Kubeadm, defect.FileLost{Path: "/pki/sa.key"}, "Do not generate a new one", "create it again"},
+		{crio, defect.SandboxImage{}, "pause_image", "containerd"},
+		{rke2, defect.SandboxImage{}, "pause-image", "sandbox_image"},
+		{crio, defect.CgroupDrivers{Runtime: "cgroupfs"}, "cgroup_manager", "containerd"},
+		{shell.Kubeadm, defect.CgroupDrivers{Runtime: "cgroupfs", Docker: true}, "daemon.json", "containerd"},
+		{shell.Kubeadm, defect.Filtered{Address: "10.0.0.1:2380", Chain: "input"}, "10.0.0.1/2380 && echo open", ""},
+		{shell.Kubeadm, defect.Full{MountPoint: "/var", Inodes: true}, "df --output=iavail /var", ""},
+		{talos, defect.Full{MountPoint: "/var"}, "Free space on /var", "df "},
+	} {
+		var all strings.Builder
+		for _, s := range look.For(c.on, For(c.on, c.defect)) {
+			fmt.Fprintln(&all, s.Text, s.Command, s.Check)
+		}
+		if got := all.String(); !strings.Contains(got, c.want) || c.not != "" && strings.Contains(got, c.not) {
+			t.Errorf("%T on %s: want %q and not %q in\n%s", c.defect, c.on.Name, c.want, c.not, got)
+		}
+	}
+	if steps := For(shell.Kubeadm, nil); steps != nil {
+		t.Errorf("no defect has the steps %v", steps)
+	}
+}

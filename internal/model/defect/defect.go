@@ -1,0 +1,140 @@
+// Package defect describes how something that a component needs is broken. A defect holds facts
+// and no advice: package remedy puts it into words, and package recovery into a plan.
+//
+// A finding has at most one, in its field Defect.
+package defect
+
+import (
+	"coldplane/analyze/endpoint"
+	"coldplane/bundle"
+	"coldplane/internal/model/config"
+	"coldplane/internal/model/syserr"
+	"coldplane/report"
+)
+
+// Defects of files and directories. A Path is on the host.
+type (
+	// FileLost is a file that is absent or empty, or has a directory in its place.
+	FileLost struct {
+		Path      string
+		Directory bool
+	}
+	// NotMounted is a path that a pod names and no volume provides.
+	NotMounted struct {
+		Path     string
+		Manifest bundle.Ref
+	}
+	// WrongHostPath is a volume that brings another directory of the host into a pod than MountPath.
+	WrongHostPath struct {
+		Volume, MountPath string
+		Manifest          bundle.Ref
+	}
+	ReadOnlyMount struct {
+		MountPath string
+		Manifest  bundle.Ref
+	}
+	ReadOnlyFileSystem struct{ Path string }
+	// Full is a file system without free blocks or inodes.
+	Full struct {
+		MountPoint string
+		Inodes     bool
+	}
+	// Forbidden is a path whose owner or mode keeps a component out.
+	Forbidden struct {
+		Path string
+		By   report.ComponentName
+		User *config.Setting // runAsUser or a unit's User; nil for root
+	}
+	// Denied is a path that SELinux or AppArmor keeps from a component.
+	Denied struct{ Path, Module string }
+	// StrayKey is a service account key that some API server does not accept.
+	StrayKey struct{ Private, Public string }
+)
+
+// Defects of a process and its start.
+type (
+	Paused struct {
+		Of  report.ComponentName
+		PID int
+	}
+	// Limit is a resource that a component has run out of.
+	Limit struct {
+		Of       report.ComponentName
+		Resource syserr.Step     // Memory, OpenFiles, Processes or Watches
+		Setting  *config.Setting // nil if none is known
+		Lowered  bool            // the process has a lower limit than it was started with
+	}
+	// Probe is one that fails although its component works.
+	Probe struct {
+		Of       report.ComponentName
+		Name     string       // such as livenessProbe
+		Listener endpoint.URL // that it should ask; zero if it does
+		Astray   bool         // it asks for a page that is no health endpoint
+		Manifest bundle.Ref
+	}
+	// Image is a static pod's that cannot be pulled.
+	Image struct {
+		Of         report.ComponentName // "" if it is not known
+		AlwaysPull bool
+		Manifest   bundle.Ref
+	}
+	SandboxImage struct{ Setting *config.Setting } // nil for the runtime's default
+	// RuntimeSetting is one with which the runtime starts no container, or does not load its CRI plugin.
+	RuntimeSetting struct{ Setting *config.Setting } // nil if the error names none
+	CRIDisabled    struct{ File bundle.Ref }
+	// CgroupDrivers are two that differ.
+	CgroupDrivers struct {
+		Runtime string // its driver; the kubelet has the other
+		Docker  bool
+	}
+	// StartFails is any other error with which the runtime does not start a pod.
+	StartFails struct{ Error syserr.Error }
+)
+
+// Defects of connections.
+type (
+	// Proxied is a connection that goes through a proxy which does not pass it on.
+	Proxied struct {
+		Of   report.ComponentName
+		Host string
+	}
+	// NameLost is a name that does not resolve. Resolver is the DNS server that does not answer, or "".
+	NameLost struct{ Name, Resolver string }
+	// Filtered is an address that packets do not reach. Chain is "" if no rule was found.
+	Filtered struct{ Address, Chain string }
+	// WrongAddress is a client that dials one address while its provider listens at another.
+	WrongAddress struct {
+		Client          report.ComponentName
+		Dialed, Listens string
+		Provider        *config.Setting // that sets Listens; nil for a default
+	}
+	// FrontDown is a load balancer or virtual IP that fails in front of an API server that works.
+	FrontDown struct{ Address string }
+	// WebhookDown is a server in kube-apiserver's own configuration that does not answer.
+	WebhookDown struct{ Address string }
+)
+
+// Defects of requests.
+type (
+	// Policy is a ValidatingAdmissionPolicy that denies the control plane's writes. Binding is "" if it is not known.
+	Policy struct{ Name, Binding string }
+	// Quota is a ResourceQuota, with those of its limits that refuse the request.
+	Quota struct {
+		Namespace, Name string
+		Limits          []string
+	}
+	AdmissionWebhook     struct{ Name string }
+	AuthorizationWebhook struct{ File string }
+	FlowSchema           struct{ Name string }
+	// BindingLost is a ClusterRoleBinding that kubeadm creates.
+	BindingLost struct{ Name string }
+	// DefaultLost is a role or a binding that kube-apiserver creates when it starts.
+	DefaultLost struct{ Name string }
+	// APIService is an aggregated API without a backend.
+	APIService struct {
+		Name, Namespace string
+		ServiceGone     bool
+	}
+	// PendingCSRs are kubelets' requests for certificates that nobody approves.
+	PendingCSRs struct{ Names []string }
+)
