@@ -203,6 +203,8 @@ func (op *opener) file(src *source) error {
 	}
 	switch {
 	case err != nil:
+	case u.archive != nil && src.backup != "":
+		err = op.zippedBackup(src, in, u.archive)
 	case u.archive != nil:
 		err = op.tree(src, in, u.archive)
 	default:

@@ -61,6 +61,7 @@ type Input struct {
 	Verification *archive.Verification
 
 	database Content
+	packed   string // of a compressed backup, its path on the node
 	unread   []Unread
 	late     []Unread // see skipLate
 	used     sync.Map // paths

@@ -41,6 +41,7 @@ func (op *opener) single(src *source, in *Input, u unwrapped) error {
 		}
 		if n := src.node; src.backup != "" {
 			at = strings.TrimSuffix(src.backup, path.Ext(src.backup))
+			in.packed = "/" + src.backup
 			in.Node, n.layers, n.backups = n.Name, append(n.layers, show(map[string]string{at: src.name})), append(n.backups, "/"+at)
 			return nil
 		}

@@ -193,7 +193,7 @@ func (v *survey) file(name string, e entry, s *site, cover coverage) {
 	case k == classObjects && cover != ofSystem:
 		v.objects = true
 		v.op.addObjects(v.in, v.t, name)
-	case cover == ofSystem && (k == classStore || k == classPacked) && sniffHead(headOf(v.t, name, logHead)) == fileBolt:
+	case cover == ofSystem && (k == classStore || k == classPacked) && holdsBolt(v.t, name):
 		v.backups = append(v.backups, found{name, e, k, "", s})
 	case cover == ofSystem && (k == classStore || k == classPacked):
 		v.in.expect(name, unreadBackup)

@@ -3,38 +3,114 @@
 package collect
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
+	"errors"
+	"io"
+	"path"
 	"slices"
 
 	"coldplane/bundle/decode/boltpage"
+	"coldplane/bundle/decode/unpack"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/evidence/distro"
 )
 
-// maxBackups is how many of the newest snapshots are listed.
-const maxBackups = 16
+const (
+	// maxBackups is how many of the newest snapshots are listed. Older ones are listed only
+	// in search of one with a valid checksum.
+	maxBackups = 16
+	// backupHead holds both meta pages of a database, whatever its page size.
+	backupHead = 128 << 10
+)
 
-// backups lists the etcd snapshots on the node's disk, so that a recovery plan can name one.
-// Only their first pages are read.
+// backups lists the etcd snapshots on the node's disk, the newest first, so that a recovery plan
+// can name one. Files are read whole until one has a valid checksum. Of older ones, and when the
+// time is short, only the first pages are read.
 func (r *run) backups(ctx context.Context) (out []hostfacts.Backup) {
-	paths := r.root.globAll(slices.Concat(distro.Backups, r.paths.layout.Snapshots)...)
+	patterns := slices.Concat(distro.Backups, r.paths.layout.Snapshots)
+	for _, p := range distro.Backups {
+		patterns = append(patterns, p+".*")
+	}
+	paths := r.root.globAll(patterns...)
 	slices.Sort(paths)
+	var found []hostfacts.Backup
 	for _, p := range slices.Compact(paths) {
-		f, fi, err := r.root.open(p)
+		if fi, err := r.root.stat(p); err == nil {
+			found = append(found, hostfacts.Backup{Path: p, Size: fi.Size(), ModTime: fi.ModTime().UTC(), Compressed: slices.Contains(unpack.Endings, path.Ext(p))})
+		}
+	}
+	slices.SortStableFunc(found, func(a, b hostfacts.Backup) int { return b.ModTime.Compare(a.ModTime) })
+	hashing, cancel := context.WithTimeout(ctx, r.o.Deadline*2/3)
+	defer cancel()
+	verified := false
+	for _, b := range found {
+		if len(out) >= maxBackups && (verified || hashing.Err() != nil) {
+			break
+		}
+		f, _, err := r.root.open(b.Path)
 		if err != nil {
 			continue
 		}
-		if db, err := boltpage.Open(f, fi.Size()); err == nil && isEtcd(ctx, db) {
-			out = append(out, hostfacts.Backup{Path: p, Size: fi.Size(), ModTime: fi.ModTime().UTC(), Sealed: fi.Size()%512 == sha256.Size})
+		ok := describeBackup(ctx, f, &b)
+		if ok && b.Sealed && !verified && !r.dry {
+			b.Verified, err = checksumMatches(hashing, f, b.Size)
+			ok = b.Verified || err != nil && hashing.Err() != nil
 		}
 		f.Close()
+		if ok && (len(out) < maxBackups || b.Verified) {
+			out, verified = append(out, b), verified || b.Verified
+		}
 	}
-	slices.SortStableFunc(out, func(a, b hostfacts.Backup) int { return b.ModTime.Compare(a.ModTime) })
-	return out[:min(len(out), maxBackups)]
+	return out
+}
+
+// describeBackup sets Sealed, and reports whether a file looks like a whole etcd database. A compressed
+// one counts as sealed until it is read: nothing else would show that it is whole.
+func describeBackup(ctx context.Context, f io.ReaderAt, b *hostfacts.Backup) bool {
+	if !b.Compressed {
+		b.Sealed = b.Size%512 == sha256.Size
+		db, err := boltpage.Open(f, b.Size)
+		return err == nil && int64(db.Meta().HWM)*db.PageSize() <= b.Size && isEtcd(ctx, db)
+	}
+	content, done, err := unpack.Single(f, b.Size)
+	if err != nil {
+		return false
+	}
+	defer done()
+	head := make([]byte, backupHead)
+	n, _ := io.ReadFull(content, head) // a small database is shorter
+	_, err = boltpage.Open(bytes.NewReader(head[:n]), int64(n))
+	b.Sealed = true
+	return err == nil
 }
 
 func isEtcd(ctx context.Context, db *boltpage.File) bool {
 	buckets, err := db.NewWalk(boltpage.Limits{}).Buckets(ctx)
 	return err == nil && slices.ContainsFunc(buckets, func(b boltpage.Bucket) bool { return b.Name == "members" })
+}
+
+// checksumMatches reports whether a file's content ends in the SHA-256 of what comes before.
+func checksumMatches(ctx context.Context, f io.ReaderAt, size int64) (bool, error) {
+	content, done, err := unpack.Single(f, size)
+	if err != nil {
+		return false, err
+	}
+	defer done()
+	h, buf, held := sha256.New(), make([]byte, 1<<20), 0
+	for ctx.Err() == nil {
+		n, err := content.Read(buf[held:])
+		held += n
+		if body := held - sha256.Size; body > 0 {
+			h.Write(buf[:body])
+			held = copy(buf, buf[body:held])
+		}
+		if errors.Is(err, io.EOF) {
+			return bytes.Equal(h.Sum(nil), buf[:held]), nil
+		} else if err != nil {
+			return false, err
+		}
+	}
+	return false, ctx.Err()
 }

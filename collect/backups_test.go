@@ -3,9 +3,16 @@
 package collect
 
 import (
+	"archive/zip"
+	"cmp"
+	"compress/gzip"
+	"crypto/sha256"
 	"encoding/json"
+	"fmt"
+	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -21,7 +28,7 @@ func TestBackupsAreListedAndNotTaken(t *testing.T) {
 	}
 	n := newTree(t)
 	n.put("var/backups/old.db", string(db))
-	n.put("backup/etcd/new.db", string(db)+strings.Repeat("x", 32))
+	n.put("backup/etcd/new.db", withChecksum(db))
 	n.put("var/backups/other.db", "SQLite format 3")
 	if err := os.Chtimes(filepath.Join(n.dir, "var/backups/old.db"), time.Time{}, time.Now().Add(-time.Hour)); err != nil {
 		t.Fatal(err)
@@ -40,5 +47,76 @@ func TestBackupsAreListedAndNotTaken(t *testing.T) {
 	}
 	if len(got) != 2 || got[0].Path != "/backup/etcd/new.db" || !got[0].Sealed || got[1].Path != "/var/backups/old.db" || got[1].Sealed {
 		t.Errorf("want the sealed new.db, then old.db: %+v", got)
+	}
+}
+
+func withChecksum(db []byte) string {
+	sum := sha256.Sum256(db)
+	return string(db) + string(sum[:])
+}
+
+func TestBackupsAreVerified(t *testing.T) {
+	db, err := storetest.Build("member 1 name=cp1 peer=https://10.0.0.11:2380\nput /registry/namespaces/default gvk=v1/Namespace size=40000")
+	if err != nil {
+		t.Fatal(err)
+	}
+	good := withChecksum(db)
+	zipped := func(content string) string {
+		var b strings.Builder
+		z := zip.NewWriter(&b)
+		w, _ := z.Create("snapshot")
+		if _, err := io.WriteString(w, content); err != nil || z.Close() != nil {
+			t.Fatal(err)
+		}
+		return b.String()
+	}
+	var gz strings.Builder
+	w := gzip.NewWriter(&gz)
+	if _, err := io.WriteString(w, good); err != nil || w.Close() != nil {
+		t.Fatal(err)
+	}
+	wrong := string(db) + strings.Repeat("x", sha256.Size)
+	for name, c := range map[string]struct {
+		files [][2]string // the newest first
+		want  string
+	}{
+		"zip":                  {[][2]string{{"a.db.zip", zipped(good)}, {"b.db", good}}, "a.db.zip verified, b.db"},
+		"gzip":                 {[][2]string{{"a.db.gz", gz.String()}}, "a.db.gz verified"},
+		"wrong checksum":       {[][2]string{{"a.db", wrong}, {"b.db.zip", zipped(wrong)}, {"c.db", good}}, "c.db verified"},
+		"unfinished downloads": {[][2]string{{"a.db", good[:len(db)-8192]}, {"b.db.gz", gz.String()[:gz.Len()-20]}, {"c.db.zip", zipped(good)[:300]}, {"d.db", good}}, "d.db verified"},
+		"not a database":       {[][2]string{{"a.db.zip", zipped("text")}, {"b.db", good}}, "b.db verified"},
+		"behind many copies":   {append(slices.Repeat([][2]string{{"", string(db)}}, maxBackups+2), [2]string{"z.db", good}), "z.db verified"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newTree(t)
+			for i, f := range c.files {
+				p := "var/backups/" + cmp.Or(f[0], fmt.Sprintf("copy%d.db", i))
+				n.put(p, f[1])
+				if err := os.Chtimes(filepath.Join(n.dir, p), time.Time{}, time.Now().Add(-time.Duration(i)*time.Hour)); err != nil {
+					t.Fatal(err)
+				}
+			}
+			files, _ := n.collected(func(*Options) {})
+			var listed []hostfacts.Backup
+			for name, content := range files {
+				if strings.HasSuffix("/"+name, hostfacts.BackupsPath) {
+					if err := json.Unmarshal([]byte(content), &listed); err != nil {
+						t.Fatal(err)
+					}
+				}
+			}
+			var got []string
+			for _, b := range listed {
+				if b.Verified {
+					b.Path += " verified"
+				}
+				if b.Sealed {
+					got = append(got, filepath.Base(b.Path))
+				}
+			}
+			if strings.Join(got, ", ") != c.want {
+				t.Errorf("got %q, want %s", got, c.want)
+			}
+		})
 	}
 }

@@ -3,11 +3,13 @@ package etcddb
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"slices"
 	"strings"
 
 	"coldplane/analyze"
+	"coldplane/analyze/etcdstore"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/hostfacts"
@@ -16,7 +18,11 @@ import (
 	"coldplane/internal/model/dbcheck"
 )
 
-// Backups are the newest backups of etcd that lie on a node's own disk, the newest first.
+// maxTried bounds the backups that are read in search of one with a valid checksum.
+const maxTried = 16
+
+// Backups are the newest backups of etcd that lie on a node's own disk, the newest first. If none
+// of them has a valid checksum, older ones follow up to the first that has.
 // They are nobody's database: only questions about backups read them.
 var Backups = &analyze.Fact[DBs]{
 	Name:  "etcddb.backups",
@@ -33,7 +39,8 @@ var Backups = &analyze.Fact[DBs]{
 		})
 		var out DBs
 		for _, f := range slices.CompactFunc(found, func(a, b *bundle.File) bool { return a.Origin == b.Origin }) {
-			if len(out) < bundle.MaxBackups && f.Mode.IsRegular() && isEtcd(c.Context(), f) {
+			wanted := len(out) < bundle.MaxBackups || len(out) < maxTried && f.Size%512 == sha256.Size && !slices.ContainsFunc(out, (*DB).verified)
+			if wanted && f.Mode.IsRegular() && isEtcd(c.Context(), f) {
 				db := &DB{File: f}
 				if err := db.read(c); err != nil {
 					return nil, err
@@ -43,6 +50,11 @@ var Backups = &analyze.Fact[DBs]{
 		}
 		return out, nil
 	},
+}
+
+// verified reports whether the file is a snapshot that restores, with a checksum that matches.
+func (d *DB) verified() bool {
+	return d.Store != nil && d.Store.Trailer == etcdstore.TrailerOK && dbcheck.Of(d.Store) == dbcheck.Restorable
 }
 
 // Kept is the newest of Backups; nil without one.
@@ -94,7 +106,9 @@ var Restorables = &analyze.Fact[[]Restorable]{
 			var listed []hostfacts.Backup
 			if b, err := f.Within(bundle.MaxFile); err == nil && json.Unmarshal(b, &listed) == nil {
 				for _, x := range listed {
-					out = append(out, Restorable{x, f.Ref()})
+					if x.Sealed || x.Size%512 < sha256.Size { // earlier collectors also list files that end inside a page
+						out = append(out, Restorable{x, f.Ref()})
+					}
 				}
 				return out, nil
 			}
@@ -105,7 +119,9 @@ var Restorables = &analyze.Fact[[]Restorable]{
 				continue
 			}
 			if r := dbcheck.Of(db.Store); r.Possible() {
-				out = append(out, Restorable{hostfacts.Backup{Path: db.File.Origin, Size: db.File.Size, ModTime: db.File.ModTime, Sealed: r == dbcheck.Restorable}, db.Ref()})
+				f := db.File
+				out = append(out, Restorable{hostfacts.Backup{Path: cmp.Or(f.Compressed(), f.Origin), Size: f.Size, ModTime: f.ModTime,
+					Sealed: r == dbcheck.Restorable, Verified: db.verified(), Compressed: f.Compressed() != ""}, db.Ref()})
 			}
 		}
 		return out, err
