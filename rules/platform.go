@@ -22,7 +22,9 @@ func platformOf(e *analyze.Engine) shell.Platform {
 			break
 		}
 		if l := layout.Of(n); d != nil && l.Recognised { // with its data directory
-			p = shell.Platform{Layout: l, Node: n.Name}
+			if agent := shell.IsAgent(n); !agent || p.Node == "" { // a server stands for the cluster
+				p = shell.Platform{Layout: l, Node: n.Name, Agent: agent}
+			}
 		} else if d != nil && p.Kubeadm {
 			p = shell.Platform{Layout: d.Default()}
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path"
 	"runtime"
 	"strings"
 	"sync/atomic"
@@ -13,13 +14,10 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/verify/dbfile"
-	"coldplane/internal/advice/recovery"
 	"coldplane/internal/advice/shell"
+	"coldplane/internal/evidence/distro"
 	"coldplane/internal/model/dbcheck"
-	"coldplane/report/columns"
 )
-
-const labelled = 15 // columns before what a label's line says
 
 // verifyDB checks a snapshot or a raw database: its sum, its pages, its records,
 // and says whether and how it restores.
@@ -71,12 +69,6 @@ func (l labels) say(name, format string, a ...any) {
 	_ = w.Flush() // as every other print to stdout
 }
 
-func (l labels) command(line string) {
-	for _, part := range columns.Fold(visible(line), l.width-labelled) {
-		fmt.Fprintf(l.out, "%*s%s\n", labelled, "", part)
-	}
-}
-
 // database prints a file's state, its problems and what it holds.
 func (l labels) database(v *dbfile.Verdict, size int64) {
 	s := v.Store
@@ -122,7 +114,12 @@ func (l labels) database(v *dbfile.Verdict, size int64) {
 // restorable prints whether a file can be restored or what to do instead, and reports which.
 func (l labels) restorable(v *dbfile.Verdict) bool {
 	const skip = "yes, with --skip-hash-check. %s"
-	switch r := v.Restorability(); r {
+	r := v.Restorability()
+	if p := platformOfSnapshot(v); p.Rancher() && r.Possible() && r != dbcheck.Restorable {
+		l.say("restorable", "not by %s, which needs a snapshot with a valid checksum. Use one that the server saved itself. See %s", p.Title, p.RestoreGuide())
+		return false
+	}
+	switch r {
 	case dbcheck.Restorable:
 		l.say("restorable", "yes")
 	case dbcheck.RawCopy:
@@ -146,21 +143,26 @@ func (l labels) restorable(v *dbfile.Verdict) bool {
 	return true
 }
 
-// restoreSteps prints the distribution's own steps. kubeadm's depend on the manifests and the
-// state of every node, so only a recovery plan has them.
+// restoreSteps says how to get the commands of a restore. They depend on the configuration and
+// the state of every node, so only a recovery plan has them.
 func (l labels) restoreSteps(v *dbfile.Verdict) {
-	if d := v.Distribution(); d != nil && !d.Kubeadm {
-		for i, step := range recovery.RestoreWith(d, v.Path) {
-			l.say(fmt.Sprintf("step %d", i+1), "%s", step.Text)
-			for _, line := range step.CommandLines() {
-				l.command(line)
-			}
-		}
+	switch p := platformOfSnapshot(v); {
+	case p.Rancher():
+		l.say("tool", "%s server --cluster-reset, with the token that the cluster had at the time and this file as --cluster-reset-restore-path. The other flags, and what each other server needs before it starts, depend on their configuration.", p.Name)
+		l.say("to recover", "Keep this file in %s on a server, or in its snapshot directory if that was moved. Then run coldplane collect on every server, and coldplane analyze on the bundles. If no member has usable data, the recovery plan restores the newest snapshot.", path.Dir(p.Snapshots[0]))
+		l.say("to roll back", "coldplane has no plan that replaces usable data. Follow %s", p.RestoreGuide())
+		return
+	case !p.Kubeadm:
+		l.say("to recover", "Restore the snapshot as the documentation of %s describes.", p.Title)
 		return
 	}
 	l.say("tool", "%s", restoreTool(v.EtcdVersion()))
 	l.say("to recover", "Copy this file into /var/backups on a control plane node, with a name that ends in .db. Then run coldplane collect on every control plane node, and coldplane analyze on the bundles. If no member has usable data, the recovery plan restores the newest snapshot.")
 	l.say("to roll back", "coldplane has no plan that replaces usable data. Follow https://etcd.io/docs/latest/op-guide/recovery/")
+}
+
+func platformOfSnapshot(v *dbfile.Verdict) shell.Platform {
+	return shell.Platform{Layout: cmp.Or(v.Distribution(), distro.Kubeadm).Default()}
 }
 
 // restoreTool says which program fits a minor version of etcd: a newer one writes files that

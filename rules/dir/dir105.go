@@ -17,6 +17,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/evidence/layout"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
@@ -156,7 +158,10 @@ func (in *inspection) fix(sev report.Severity) []report.Step {
 		return nil
 	}
 	next := replaceOrRestore
-	switch {
+	switch p := (shell.Platform{Layout: layout.Of(in.p.Node())}); {
+	case p.Rancher(): // rancher/rke2 issue 3719
+		next = msg.Sprintf("Replace this member if the other members have quorum. Otherwise move %s aside, and only then restore a snapshot with --cluster-reset. "+
+			"The restore can fail while the damaged directory is in place. Do not start the server without data, because it may found a new cluster. See %s", p.EtcdDir, p.RestoreGuide())
 	case in.voter > 1:
 		next = replaceMember
 	case in.voter == 1:

@@ -160,6 +160,8 @@ func (j *judgement) fix(e *ending) []report.Step {
 	}
 	advice := adviceFor(e)
 	switch {
+	case j.status.Component == component.Server && e.reason == reason.CADiffers: // k3s-io/k3s issue 11014
+		return []report.Step{{Text: "Do not remove the files that the error names before the server's configuration has the cluster's token. Without it, the server starts once and fails at every later start."}}
 	case j.own != nil:
 		return j.own
 	case advice == "":

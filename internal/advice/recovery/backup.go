@@ -1,30 +1,77 @@
 package recovery
 
 import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
 	"time"
 
 	"coldplane/analyze/etcddb"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/evidence/layout"
+	"coldplane/internal/text/msg"
 )
 
 // A backup is an etcd snapshot on the disk of a member.
 type backup struct {
-	node   *node
-	path   string
-	time   time.Time
-	sealed bool // it ends in a checksum; a copy of a database file does not
+	node       *node
+	path       string
+	time       time.Time
+	sealed     bool // it ends in a checksum; a copy of a database file does not
+	verified   bool // the checksum is known to match
+	compressed bool
 }
 
-// newestBackup is the newest snapshot on a node that can restore it.
-func (c *cluster) newestBackup() (newest backup, ok bool) {
+// sameRound is how far apart the servers of k3s and RKE2 may finish one scheduled snapshot.
+const sameRound = 5 * time.Minute
+
+// bestBackup is the newest snapshot with a valid checksum on a node that can restore it. Without
+// one it is the newest with a checksum that was not checked, and then the newest without any.
+func (c *cluster) bestBackup() (best backup, ok bool) {
+	var all []backup
 	for _, n := range c.nodes {
-		if n.files == nil || c.Kubeadm && n.etcdFile() == "" {
+		if n.files == nil || c.Kubeadm && n.etcdFile() == "" || c.isAgent(n) {
 			continue
 		}
 		for _, b := range known(etcddb.Restorables.Get(c.engine.Ctx(n.files))) {
-			if !ok || b.ModTime.After(newest.time) {
-				newest, ok = backup{n, b.Path, b.ModTime, b.Sealed}, true
+			setAside := c.Rancher() && strings.HasPrefix(b.Path, c.at(n).EtcdDir+"/")
+			if !setAside && (!b.Compressed || decompressors[path.Ext(b.Path)] != "") {
+				all = append(all, backup{n, b.Path, b.ModTime, b.Sealed, b.Verified, b.Compressed})
 			}
 		}
 	}
-	return newest, ok
+	if len(all) == 0 {
+		return best, false
+	}
+	trust := func(b backup) int { return rank(b.sealed) + rank(b.verified) }
+	slices.SortStableFunc(all, func(a, b backup) int { return cmp.Or(trust(b)-trust(a), b.time.Compare(a.time)) })
+	for _, b := range all { // the other servers already join through the first one
+		if c.Rancher() && trust(b) == trust(all[0]) && all[0].time.Sub(b.time) <= sameRound && layout.Of(b.node.files).Setting("server") == "" {
+			return b, true
+		}
+	}
+	return all[0], true
+}
+
+// decompress is an action that writes the content of a compressed backup to a file in the work directory.
+type decompress struct {
+	node     *node
+	from, to string
+}
+
+// decompressors write the content of a file to standard output.
+var decompressors = map[string]string{".zip": "unzip -p", ".gz": "gzip -dc", ".zst": "zstd -dc", ".xz": "xz -dc", ".bz2": "bzip2 -dc"}
+
+func (a decompress) command() string {
+	from := shell.Quote(a.from)
+	read := decompressors[path.Ext(a.from)] + " " + from
+	if path.Ext(a.from) == ".zip" { // many hosts lack unzip, and gzip reads a zip that holds one file
+		read = "if type -P unzip >/dev/null; then " + read + "; else gzip -dc < " + from + "; fi"
+	}
+	return read + " > " + shell.Quote(a.to)
+}
+
+func (s *script) decompress(a decompress) bool {
+	return s.add(a.node, msg.Text("Decompress the snapshot."), exists(a.to), s.mkdir(a.node), a.command())
 }

@@ -148,7 +148,7 @@ func (c *cluster) findings(reasons ...report.Reason) (out []*report.Finding) {
 // controlPlanes are the nodes that run an API server.
 func (c *cluster) controlPlanes() []*node {
 	return c.filter(func(n *node) bool {
-		if n.pods.ControlPlane() || n.files != nil && !c.Kubeadm {
+		if n.pods.ControlPlane() || n.files != nil && !c.Kubeadm && !c.isAgent(n) {
 			return true
 		}
 		return c.objects != nil && slices.ContainsFunc(c.objects.ControlPlanes(), func(o quorum.NodeObject) bool { return o.Name == n.name })

@@ -206,6 +206,9 @@ func startStopped(c *cluster, root *report.Finding) *plan {
 	if n == nil || root.Args.StoppedUnit == "" {
 		return nil
 	}
+	if c.Rancher() {
+		return startOnRancher(c, root)
+	}
 	unit := c.Unit(root.Component)
 	if unit == "" {
 		return nil

@@ -34,9 +34,6 @@ func (c *cluster) renewable(f *report.Finding) bool {
 	if asOf := c.report.AsOf; f.Reason == reason.CertificateExpired && asOf != nil && f.Args.Expires.After(*asOf) {
 		return false // not yet valid: the clock is wrong
 	}
-	if !c.Kubeadm {
-		return n != nil && strings.HasPrefix(f.Args.Path, c.DataDir+"/") && !strings.Contains(f.Args.Path, "/kube-")
-	}
 	x, ok := issuedFiles[strings.Replace(f.Args.Path, "/kubernetes/ssl/", "/kubernetes/pki/", 1)]
 	return n != nil && ok && c.signs(n, x.ca)
 }
@@ -48,6 +45,9 @@ func ofKubelet(f *report.Finding) bool {
 // renewCertificates renews on all nodes before it restarts any, because etcd has no quorum until
 // most members have a valid certificate.
 func renewCertificates(c *cluster, root *report.Finding) *plan {
+	if c.Rancher() {
+		return renewOnRancher(c, root)
+	}
 	if !c.renewable(root) && !ofKubelet(root) {
 		return nil
 	}

@@ -35,7 +35,7 @@ func forceNewCluster(c *cluster, root *report.Finding) *plan {
 // restoreSnapshot is the last resort, when no member has usable data.
 func restoreSnapshot(c *cluster, root *report.Finding) *plan {
 	n := c.where(root)
-	b, ok := c.newestBackup()
+	b, ok := c.bestBackup()
 	if n == nil || !ok || root.Reason == reason.ClusterSplit || root.Reason == reason.RestoredWithDefaultIdentity {
 		return nil
 	}
@@ -48,6 +48,10 @@ func restoreSnapshot(c *cluster, root *report.Finding) *plan {
 	}
 	p := &plan{title: msg.Sprintf("Restore etcd from %s", b.path), fixes: findings,
 		loses: msg.Sprintf("Every change since the snapshot of %s is lost.", bundle.FormatTime(b.time))}
+	if b.compressed {
+		to := newScript(c).work + "/restore.db"
+		p.actions, b.path = append(p.actions, decompress{b.node, b.path, to}), to
+	}
 	return c.rebuild(p, b.node, unpack{b.node, b}, restore{b.node, b})
 }
 
@@ -75,7 +79,13 @@ func (c *cluster) rebuild(p *plan, seed *node, prepare, start action) *plan {
 	if prepare != nil {
 		p.actions = append(p.actions, prepare)
 	}
-	others := c.filter(func(n *node) bool { return n != seed && n.files != nil && (n.member != nil || n.etcdFile() != "") })
+	others := c.filter(func(n *node) bool {
+		return n != seed && n.files != nil && (n.member != nil || n.etcdFile() != "" || c.Rancher() && !c.isAgent(n))
+	})
+	if c.Rancher() { // the first server first, because the others may join through it
+		joins := func(n *node) int { return rank(c.at(n).Setting("server") != "") }
+		slices.SortStableFunc(others, func(a, b *node) int { return joins(a) - joins(b) })
+	}
 	for _, n := range others {
 		p.actions = append(p.actions, stop{n})
 	}

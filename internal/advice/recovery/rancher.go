@@ -1,114 +1,211 @@
 package recovery
 
 import (
+	"slices"
+
+	"coldplane/analyze/quorum"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/evidence/distro"
 	"coldplane/internal/evidence/layout"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
-// rancherScript writes steps for k3s and RKE2, after their documentation. The lab cannot run them.
-type rancherScript struct{ *script }
+// rancherScript writes steps for k3s and RKE2. The lab cannot run them, so each command cites
+// its source. "k3s" is the repository k3s-io/k3s, which RKE2 embeds, and "rke2" is rancher/rke2.
+type rancherScript struct {
+	*script
+	needs   []*preconditions // in the order in which the plan first uses each node
+	down    map[*node]bool   // servers whose etcd does not count for quorum at this point of the plan
+	pending []*node          // servers that were started without quorum, and not yet waited for
+	dropIns map[*node]string // configuration files that the plan has added
+	reset   bool             // an earlier step has reset the cluster to one member
+	refusal msg.Text         // why the documented procedure does not fit
+}
 
-func (s rancherScript) render(a action) bool {
-	unit := s.Unit(component.Server)
-	start, ready := "systemctl start "+unit, check{s.Kubectl() + " get --raw /readyz", "ok", kubeletWait}
+// renderRancher returns the steps of all actions behind those that check their preconditions, or none.
+func renderRancher(base *script, actions []action) []report.Step {
+	s := &rancherScript{script: base, down: map[*node]bool{}, dropIns: map[*node]string{}}
+	for _, n := range s.controlPlanes() {
+		s.down[n] = s.etcdIsDown(n, actions)
+	}
+	for _, a := range actions {
+		if !s.render(a) {
+			s.refer()
+			return nil
+		}
+	}
+	for _, n := range s.pending {
+		if s.hasQuorum() {
+			s.add(n, msg.Text("Wait until the server is ready."), s.ready(n))
+		}
+	}
+	return append(s.checks(), s.steps...)
+}
+
+func (s *rancherScript) render(a action) bool {
 	switch a := a.(type) {
 	case editFile:
-		return s.editFile(a, ready)
+		return s.editFile(a)
 	case startService:
-		return s.add(a.node, msg.Sprintf("Start the %s service. Check first that it was not stopped on purpose.", unit), ready, start)
+		return s.start(a.node, msg.Sprintf("Start the %s service. Check first that it was not stopped on purpose.", s.unit(a.node)))
 	case renew:
-		s.on(a.node).saved = true
-		return s.add(a.node, msg.Text("Back up and rotate the certificates. Restart the agents when every server is done."), ready,
-			s.mkdir(a.node), "cp -a "+shell.Quote(s.PKIDir)+" "+s.work+"/", "systemctl stop "+unit, s.program("certificate rotate"), start)
+		return s.renew(a.node)
 	case restart:
-		if s.on(a.node).saved { // renew has restarted it
-			return true
+		// RKE2's static pods outlive the service. With this file it replaces them at its next
+		// start (rke2 pkg/rke2/rke2.go, ForceRestartFile).
+		force := ""
+		if p := s.at(a.node); p.StaticPods != "" && !p.Agent {
+			force = "touch " + shell.Quote(p.DataDir+"/force-restart")
 		}
-		return s.add(a.node, msg.Sprintf("Restart %s.", unit), ready, append(s.stopAll(), start)...)
-	case await, storeConfig, unpack, resume:
-		return true // the server has one check and one configuration, and restores in one step
-	case stop:
-		return s.add(a.node, msg.Sprintf("Stop the %s service.", unit), check{"systemctl show -p MainPID " + unit, "MainPID=0", soon}, s.stopAll()...)
-	case restore:
-		return s.add(a.node, msg.Text("Restore the snapshot. The server needs the token that the cluster had when the snapshot was taken."), ready,
-			append(s.backUp(a.node), s.program("server")+" --cluster-reset --cluster-reset-restore-path="+shell.Quote(a.backup.path), start)...)
-	case forceNew:
-		return s.add(a.node, msg.Text("Back up the data directory and start etcd as a cluster of one member."), ready,
-			append(s.backUp(a.node), s.program("server")+" --cluster-reset", start)...)
-	case rejoin:
-		if layout.Of(a.node.files).Setting("server") == "" { // without data it would start a new cluster
-			return false
+		return s.start(a.node, msg.Sprintf("Restart %s.", s.unit(a.node)), "systemctl stop "+s.unit(a.node), force)
+	case await, storeConfig:
+		return true // every start is waited for, and the server has one configuration
+	case ignoreWebhook:
+		s.need(a.node, s.at(a.node).Kubectl()+" get --raw /readyz >/dev/null", "the API server is not ready")
+		return s.shared(a.node, a)
+	case deleteNodes:
+		return s.shared(a.via, a)
+	}
+	return s.renderEtcd(a)
+}
+
+// with runs f with the paths of one node, for the steps that all distributions share.
+func (s *rancherScript) with(n *node, f func() bool) bool {
+	s.preconditions(n)
+	defer func(p shell.Platform) { s.Platform = p }(s.Platform)
+	s.Platform = s.at(n)
+	return f()
+}
+
+// shared writes an action that only talks to the API server or to etcd.
+func (s *rancherScript) shared(n *node, a action) bool {
+	return s.with(n, func() bool { return s.renderAPI(a) })
+}
+
+// at is the platform as one node has it. Data directory and role differ between nodes.
+func (c *cluster) at(n *node) shell.Platform {
+	p := c.Platform
+	p.Agent = false
+	if n.files != nil && layout.Of(n.files).Name == p.Name {
+		p.Layout, p.Agent = layout.Of(n.files), shell.IsAgent(n.files)
+	}
+	return p
+}
+
+// isAgent reports a node of k3s or RKE2 that is no server.
+func (c *cluster) isAgent(n *node) bool { return c.Rancher() && c.at(n).Agent }
+
+func (s *rancherScript) unit(n *node) string { return s.at(n).Unit(component.Server) }
+
+// etcdIsDown reports whether a server's etcd cannot take part in a quorum when the plan begins.
+func (s *rancherScript) etcdIsDown(n *node, actions []action) bool {
+	embedded := s.Is(distro.K3s) // etcd ends with the server
+	if n.is(component.Etcd, health.Down) || embedded && n.is(component.Server, health.Down) || n.member != nil && n.member.Life == quorum.Silent {
+		return true
+	}
+	return slices.ContainsFunc(actions, func(a action) bool {
+		switch a := a.(type) {
+		case renew:
+			return a.node == n && s.etcdCertificateExpired(n)
+		case startService:
+			return a.node == n && !n.is(component.Etcd, health.Up)
+		case editFile:
+			root := s.report.HeadlineFinding()
+			return a.node == n && root.Kind == report.Fault && root.Args.Change.Path != "" && (embedded || a.component == component.Etcd) && !n.is(component.Etcd, health.Up)
 		}
-		if a.replaces != 0 && !s.renderEtcdctl(removeMember{a.via, a.node.member}) {
-			return false
-		}
-		return s.add(a.node, msg.Text("Set the old etcd data aside and start the server. It joins the cluster by itself."), ready, s.rejoin()...)
-	case saveSnapshot: // the server can do this without etcdctl
-		return s.add(a.member, msg.Text("Save a snapshot of etcd and copy it to another machine."), check{command: "ls " + s.work, expect: "snapshot-"},
-			s.mkdir(a.member), s.program("etcd-snapshot save")+" --name snapshot --dir "+s.work)
+		return false
+	})
+}
+
+// hasQuorum reports whether enough members run at this point of the plan.
+func (s *rancherScript) hasQuorum() bool {
+	voters := s.filter(func(n *node) bool { return n.member != nil && n.member.Voter() })
+	if len(voters) == 0 {
+		voters = s.controlPlanes()
 	}
-	return s.renderAPI(a)
+	all := len(voters)
+	return s.reset || len(slices.DeleteFunc(voters, func(n *node) bool { return s.down[n] })) > all/2
 }
 
-// RestoreWith is how a distribution other than kubeadm restores a snapshot, when nothing
-// else is known of the cluster.
-func RestoreWith(d *distro.Distribution, snapshot string) []report.Step {
-	s := rancherScript{newScript(&cluster{Platform: shell.Platform{Layout: d.Default()}, report: &report.Report{}})}
-	if !s.Rancher() {
-		return []report.Step{look.Do(msg.Sprintf("Restore the snapshot as the documentation of %s describes.", d.Title))}
+// start adds a step that ends by starting a node's service. The units have Type=notify and
+// TimeoutStartSec=0 (k3s k3s.service, rke2 bundle/lib/systemd/system), and a server notifies only
+// when etcd and the API server are ready (k3s pkg/cli/server/server.go). So the start never
+// blocks, and the step waits only where there is a quorum.
+func (s *rancherScript) start(n *node, text msg.Text, commands ...string) bool {
+	s.preconditions(n)
+	s.down[n] = false
+	done := s.ready(n)
+	if !s.isAgent(n) && !s.hasQuorum() {
+		text = msg.Sentences(text, msg.Text("The server becomes ready only when most servers run."))
+		done = check{"systemctl show -p MainPID " + s.unit(n) + " | grep -qvx MainPID=0 && echo started", "started", soon}
+		s.pending = append(s.pending, n)
 	}
-	n := &node{}
-	s.add(n, msg.Text("Stop the service on every server."), check{}, s.stopAll()...)
-	s.render(restore{n, backup{path: snapshot}})
-	s.add(n, msg.Text("On each other server, set the old etcd data aside and start the service."), check{}, s.rejoin()...)
-	return s.steps
+	return s.add(n, text, done, append(commands, "systemctl start --no-block "+s.unit(n))...)
 }
 
-func (s rancherScript) rejoin() []string {
-	return []string{"mv -T " + shell.Quote(s.EtcdDir) + " " + shell.Quote(s.EtcdDir+".before-"+s.stamp), "systemctl start " + s.Unit(component.Server)}
-}
-
-// program is the server's command with a subcommand, and with the data directory if it was moved.
-func (s rancherScript) program(subcommand string) string {
-	if s.Moved() {
-		subcommand += " --data-dir " + shell.Quote(s.DataDir)
+// ready asks systemd first, because the API server of RKE2 answers while its service is down.
+func (s *rancherScript) ready(n *node) check {
+	active := "systemctl is-active -q " + s.unit(n)
+	if s.isAgent(n) {
+		return check{active + " && echo ok", "ok", kubeletWait}
 	}
-	return s.Name + " " + subcommand
+	return check{active + " && " + s.at(n).Kubectl() + " get --raw /readyz", "ok", kubeletWait}
 }
 
-// stopAll stops the server, and the static pods that outlive it.
-func (s rancherScript) stopAll() []string {
-	commands := []string{"systemctl stop " + s.Unit(component.Server)}
-	if s.StaticPods != "" {
-		commands = append(commands, s.Name+"-killall.sh")
+// renew follows k3s-io/docs docs/cli/certificate.md and rancher/rke2-docs docs/security/certificates.md.
+// rotate backs up and deletes the certificates, and the next start issues them (k3s
+// pkg/cli/cert/cert.go). On RKE2 that start also replaces the static pods (rke2 pkg/cli/cmds/cert.go).
+func (s *rancherScript) renew(n *node) bool {
+	p, stop := s.at(n), "systemctl stop "+s.unit(n)
+	if p.Agent {
+		return s.start(n, msg.Sprintf("Restart %s. It gets new certificates from a server, so one must be ready.", s.unit(n)), stop)
 	}
-	return commands
-}
-
-func (s rancherScript) backUp(n *node) []string {
-	return []string{s.mkdir(n), "cp -a " + shell.Quote(s.DataDir+"/server/db") + " " + s.work + "/"}
+	rotate := s.program(n) + " certificate rotate"
+	if p.Moved() {
+		rotate += " --data-dir " + shell.Quote(p.DataDir)
+	}
+	s.need(n, "ls "+shell.Quote(p.PKIDir)+"/{server-ca,client-ca,etcd/server-ca,etcd/peer-ca}.key >/dev/null", "the key of a CA is missing")
+	return s.start(n, msg.Text("Back up and rotate the certificates. Restart the agents when every server is done."),
+		s.mkdir(n), "cp -a "+shell.Quote(p.PKIDir)+" "+s.work+"/", stop, rotate)
 }
 
 // editFile changes a flag in the server's configuration: it writes its manifests again at every start.
-func (s rancherScript) editFile(a editFile, ready check) bool {
+func (s *rancherScript) editFile(a editFile) bool {
 	n, files := a.node, []string{a.changes[0].Path}
+	if n.files == nil {
+		return false
+	}
 	if a.changes[0].Op != report.ReplaceText {
-		files = nil
-		for _, f := range layout.Glob(n.files, layout.Of(n.files).ConfigFiles...) {
-			files = append(files, f.Origin)
-		}
+		files = slices.Clone(layout.Of(n.files).ConfigFiles)
+		slices.Reverse(files) // the last file wins (k3s pkg/configfilearg/parser.go)
 	}
 	for _, file := range files {
 		e, ok := edited(n, file, a.changes...)
 		if ok && len(e.script) > 0 && !e.added { // a new flag would need the key of its component
-			unit := s.Unit(component.Server)
-			return s.add(n, msg.Sprintf("Edit %s. Then %s restarts.", file, unit), ready, s.mkdir(n), s.keep(file), e.sed("-i", file), "systemctl restart "+unit) && s.show(e)
+			s.need(n, "test -w "+shell.Quote(file), "the file to edit is missing or read-only")
+			return s.start(n, msg.Sprintf("Edit %s. Then %s restarts.", file, s.unit(n)), s.mkdir(n), s.keep(file), e.sed("-i", file), "systemctl stop "+s.unit(n)) && s.show(e)
 		}
 	}
 	return false
+}
+
+// refuse ends a plan whose commands the documentation and the source do not confirm for this cluster.
+func (s *rancherScript) refuse(why msg.Text) bool {
+	s.refusal = why
+	return false
+}
+
+// refer tells why there is no plan, and where the official procedure is.
+func (s *rancherScript) refer() {
+	root := s.report.HeadlineFinding()
+	if s.refusal == "" || root == nil {
+		return
+	}
+	step := look.Do(msg.Sentences(msg.Text("There are no commands for this case."), s.refusal, msg.Sprintf("Follow %s", s.RestoreGuide())))
+	root.Fix = append(slices.Clip(root.Fix), step)
+	s.report.Verdict.Do = append(slices.Clip(s.report.Verdict.Do), step)
 }

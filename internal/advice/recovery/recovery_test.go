@@ -3,7 +3,6 @@ package recovery
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -11,7 +10,6 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"coldplane/internal/advice/shell"
-	"coldplane/internal/evidence/distro"
 	"coldplane/report"
 )
 
@@ -54,21 +52,5 @@ func TestKubeletConfigIsCreatedFirst(t *testing.T) {
 	steps := render(&cluster{Platform: shell.Kubeadm, report: &report.Report{}}, []action{writeKubeletConfig{node: &node{name: "cp1"}}})
 	if len(steps) != 1 || !strings.HasPrefix(steps[0].Command, "touch /var/lib/kubelet/config.yaml &&\nkubeadm upgrade node phase kubelet-config") {
 		t.Errorf("%+v", steps)
-	}
-}
-
-func TestRestoreWith(t *testing.T) {
-	for d, want := range map[*distro.Distribution]string{
-		distro.K3s:   `^systemctl stop k3s\n.*cp -a /var/lib/rancher/k3s/server/db .*k3s server --cluster-reset --cluster-reset-restore-path='/a b'.*mv -T /var/lib/rancher/k3s/server/db/etcd `,
-		distro.RKE2:  `^systemctl stop rke2-server &&\nrke2-killall.sh\n.*rke2 server --cluster-reset`,
-		distro.Talos: `^\n$`,
-	} {
-		var commands string
-		for _, s := range RestoreWith(d, "/a b") {
-			commands += s.Command + "\n"
-		}
-		if !regexp.MustCompile("(?s)" + want).MatchString(commands) {
-			t.Errorf("%s:\n%s", d.Name, commands)
-		}
 	}
 }

@@ -59,7 +59,7 @@ func render(c *cluster, actions []action) []report.Step {
 	case c.Kubeadm:
 		d = kubeadmScript{s}
 	case c.Rancher():
-		d = rancherScript{s}
+		return renderRancher(s, actions)
 	default:
 		return nil
 	}
@@ -173,6 +173,8 @@ func (s *script) renderAPI(a action) bool {
 			check{command: get + ` -o jsonpath='{.webhooks[?(@.name=="` + a.webhook + `")].failurePolicy}'`, expect: "Ignore"},
 			s.mkdir(a.node), get+" -o yaml > "+s.kept("webhook.yaml"),
 			s.Kubectl()+" patch "+a.resource+` -p '{"webhooks":[{"name":"`+a.webhook+`","failurePolicy":"Ignore"}]}'`)
+	case decompress:
+		return s.decompress(a)
 	case deleteNodes:
 		if slices.ContainsFunc(a.names, func(name string) bool { return shell.Object(name) != name }) {
 			return false

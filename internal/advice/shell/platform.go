@@ -5,7 +5,9 @@ import (
 	"cmp"
 	"strings"
 
+	"coldplane/bundle"
 	"coldplane/internal/evidence/distro"
+	"coldplane/internal/evidence/layout"
 	"coldplane/internal/model/component"
 	"coldplane/report"
 )
@@ -19,6 +21,8 @@ type Platform struct {
 	Pod *EtcdAccess
 	// Node names a control-plane node, for tools that run elsewhere. It may be "".
 	Node string
+	// Agent is set for a node of k3s or RKE2 that is no server.
+	Agent bool
 }
 
 // An EtcdAccess is how a client reaches one etcd member.
@@ -48,6 +52,30 @@ func (p Platform) Is(ds ...*distro.Distribution) bool {
 // Rancher reports k3s and RKE2, which share their commands.
 func (p Platform) Rancher() bool { return p.Is(distro.K3s, distro.RKE2) }
 
+// IsAgent reports a node of k3s or RKE2 that is no server. The units that are installed do not
+// tell, because the tarball of RKE2 has both.
+func IsAgent(n *bundle.Node) bool {
+	l := layout.Of(n)
+	if !(Platform{Layout: l}).Rancher() {
+		return false
+	}
+	has := func(patterns ...string) bool { return len(layout.Glob(n, patterns...)) > 0 }
+	enabled := func(unit string) bool { return has("/etc/systemd/system/*.wants/" + unit + ".service") }
+	if server, agent := enabled(l.Units[0]), enabled(l.Units[1]); server != agent {
+		return agent
+	}
+	return !has(l.PKIDir+"/*", l.DataDir+"/server/db/*", l.DataDir+"/agent/pod-manifests/kube-apiserver.yaml", l.DataDir+"/agent/pod-manifests/etcd.yaml") &&
+		has(l.DataDir+"/agent/*.crt") && l.Setting("server") != ""
+}
+
+// RestoreGuide is the page on which k3s or RKE2 describes a restore and a reset.
+func (p Platform) RestoreGuide() string {
+	if p.Is(distro.RKE2) {
+		return "https://docs.rke2.io/datastore/backup_restore"
+	}
+	return "https://docs.k3s.io/cli/etcd-snapshot"
+}
+
 // Moved reports whether the data directory is not the distribution's default.
 func (p Platform) Moved() bool { return p.DataDir != distro.Named(p.Name).DataDir }
 
@@ -56,6 +84,9 @@ func (p Platform) Unit(c report.ComponentName) string {
 	own := !p.Kubeadm && len(p.Units) > 0 // one service runs the node
 	switch {
 	case c == component.Kubelet || c == component.Runtime || c == component.Server:
+		if p.Agent {
+			return p.Units[1]
+		}
 		if own {
 			return p.Units[0]
 		}

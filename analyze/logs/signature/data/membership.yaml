@@ -59,7 +59,7 @@
   sample: 'time="2024-10-08T18:32:13Z" level=fatal msg="/var/lib/rancher/k3s/server/cred/passwd newer than datastore and could cause a cluster outage. Remove the file(s) from disk and restart to be recreated from datastore."'
   pattern: '(?P<files>/.*) newer than datastore'
   versions: k3s 1.31.1
-  source: k3s-io/k3s pkg/cluster/bootstrap.go
+  source: k3s-io/k3s pkg/cluster/bootstrap.go # the token: getServerPass in pkg/daemons/control/deps/deps.go
   rules: [DEP103]
   reports:
     - rule: DEP103
@@ -69,5 +69,5 @@
       component: server
       says: The server refuses to start because some of its files are newer than their copies in the datastore.
       fix:
-        - text: Put the cluster's token into the server's configuration first. Without it, a start without the passwd file fails.
+        - text: Put the cluster's token into the server's configuration first. Copy it from server/token in the data directory to the key token of config.yaml. Without it, the server makes up a new token when cred/passwd is missing. It then starts once and fails at every later start.
         - text: Move the files that the error names to a directory outside the data directory, and restart the server. It writes them again from the datastore.
