@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
-	"errors"
 	"io"
 	"path"
 	"slices"
@@ -29,11 +28,7 @@ const (
 // can name one. Files are read whole until one has a valid checksum. Of older ones, and when the
 // time is short, only the first pages are read.
 func (r *run) backups(ctx context.Context) (out []hostfacts.Backup) {
-	patterns := slices.Concat(distro.Backups, r.paths.layout.Snapshots)
-	for _, p := range distro.Backups {
-		patterns = append(patterns, p+".*")
-	}
-	paths := r.root.globAll(patterns...)
+	paths := r.root.globAll(slices.Concat(distro.Backups, distro.CompressedBackups, r.paths.layout.Snapshots)...)
 	slices.Sort(paths)
 	var found []hostfacts.Backup
 	for _, p := range slices.Compact(paths) {
@@ -55,7 +50,7 @@ func (r *run) backups(ctx context.Context) (out []hostfacts.Backup) {
 		}
 		ok := describeBackup(ctx, f, &b)
 		if ok && b.Sealed && !verified && !r.dry {
-			b.Verified, err = checksumMatches(hashing, f, b.Size)
+			b.Verified, err = unpack.ChecksumMatches(hashing, f, b.Size)
 			ok = b.Verified || err != nil && hashing.Err() != nil
 		}
 		f.Close()
@@ -89,28 +84,4 @@ func describeBackup(ctx context.Context, f io.ReaderAt, b *hostfacts.Backup) boo
 func isEtcd(ctx context.Context, db *boltpage.File) bool {
 	buckets, err := db.NewWalk(boltpage.Limits{}).Buckets(ctx)
 	return err == nil && slices.ContainsFunc(buckets, func(b boltpage.Bucket) bool { return b.Name == "members" })
-}
-
-// checksumMatches reports whether a file's content ends in the SHA-256 of what comes before.
-func checksumMatches(ctx context.Context, f io.ReaderAt, size int64) (bool, error) {
-	content, done, err := unpack.Single(f, size)
-	if err != nil {
-		return false, err
-	}
-	defer done()
-	h, buf, held := sha256.New(), make([]byte, 1<<20), 0
-	for ctx.Err() == nil {
-		n, err := content.Read(buf[held:])
-		held += n
-		if body := held - sha256.Size; body > 0 {
-			h.Write(buf[:body])
-			held = copy(buf, buf[body:held])
-		}
-		if errors.Is(err, io.EOF) {
-			return bytes.Equal(h.Sum(nil), buf[:held]), nil
-		} else if err != nil {
-			return false, err
-		}
-	}
-	return false, ctx.Err()
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
+	"path"
 	"slices"
 	"strings"
 
@@ -12,6 +13,7 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/boltpage"
+	"coldplane/bundle/decode/unpack"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/evidence/distro"
 	"coldplane/internal/evidence/layout"
@@ -124,6 +126,30 @@ var Restorables = &analyze.Fact[[]Restorable]{
 					Sealed: r == dbcheck.Restorable, Verified: db.verified(), Compressed: f.Compressed() != ""}, db.Ref()})
 			}
 		}
-		return out, err
+		return append(out, stillCompressed(c, out)...), err
 	},
+}
+
+// stillCompressed returns the newest compressed snapshot with a valid checksum, unless a known
+// one is as new. Opening the input unpacks only a few, and none of a whole root file system.
+func stillCompressed(c *analyze.Ctx, known []Restorable) []Restorable {
+	n := c.Node()
+	found := slices.DeleteFunc(layout.Glob(n, slices.Concat(layout.Of(n).Snapshots, distro.CompressedBackups)...), func(f *bundle.File) bool {
+		return !f.Mode.IsRegular() || !slices.Contains(unpack.Endings, path.Ext(f.Origin)) ||
+			slices.ContainsFunc(known, func(r Restorable) bool { return r.Verified && !r.ModTime.Before(f.ModTime) }) ||
+			slices.ContainsFunc(n.Backups(), func(b *bundle.File) bool { return b.Compressed() == f.Origin })
+	})
+	slices.SortStableFunc(found, func(a, b *bundle.File) int { return b.ModTime.Compare(a.ModTime) })
+	for _, f := range found[:min(len(found), maxTried)] {
+		content, err := f.Peek()
+		if err != nil {
+			continue
+		}
+		ok, _ := unpack.ChecksumMatches(c.Context(), content, content.Size()) // what cannot be read is no backup
+		content.Close()
+		if ok {
+			return []Restorable{{hostfacts.Backup{Path: f.Origin, Size: f.Size, ModTime: f.ModTime, Sealed: true, Verified: true, Compressed: true}, f.Ref()}}
+		}
+	}
+	return nil
 }

@@ -58,7 +58,7 @@ func TestAdvice(t *testing.T) {
 		{"advice/no-db.tar.zst", "STA102", `Do not start etcd unless`, `kubeadm init`},
 		{"advice/external.tar.zst", "CAP101", `--endpoints=https://192\.0\.2\.1:2379 .*snapshot save /root/.*defrag.*--endpoints=https://192\.0\.2\.2:2379 .*defrag`, `2379,https`},
 		{"advice/datadir.tar.zst", "CAP101", `snapshot save /data/etcd/`, `/var/lib/etcd`},
-		{"advice/k3s.tar.zst", "", `k3s etcd-snapshot save`, `kubeadm|systemctl status containerd`},
+		{"advice/k3s.tar.zst", "", `type -P etcdctl.*etcdctl snapshot save`, `kubeadm|systemctl status containerd`},
 		{"lab/kubeconfig-sched-context.tar.zst", "PKI303", `phase kubeconfig scheduler [^\n]*--kubeconfig-dir /root/.*crictl stop`, ""},
 		{"lab/etcd-max-request-bytes.tar.zst", "", `sed -i -e '\\\|--max-request-bytes=\|d'`, `postpones|To keep --max-request-bytes|--dry-run`},
 		{"field/e05-rke2-old-member-same-address", "", `etcdctl member remove`, `(?i)do not remove members|kubeadm`},

@@ -2,6 +2,9 @@ package unpack
 
 import (
 	"archive/zip"
+	"bytes"
+	"context"
+	"crypto/sha256"
 	"errors"
 	"io"
 	"strings"
@@ -9,6 +12,9 @@ import (
 
 // Endings are those of the files that Single unpacks.
 var Endings = []string{".zip", ".gz", ".zst", ".xz", ".bz2"}
+
+// maxSnapshot bounds what a compression bomb costs. It is twice the largest quota that etcd advises.
+const maxSnapshot = 16 << 30
 
 // zipEnd is the size of the record that ends a zip file without a comment.
 const zipEnd = 22
@@ -40,3 +46,29 @@ func Single(r io.ReaderAt, size int64) (content io.Reader, done func(), err erro
 }
 
 var errNotOne = errors.New("the zip file does not hold exactly one file")
+
+// ChecksumMatches reports whether a file's content ends in the SHA-256 of what comes before,
+// as an etcd snapshot does.
+func ChecksumMatches(ctx context.Context, f io.ReaderAt, size int64) (bool, error) {
+	content, done, err := Single(f, size)
+	if err != nil {
+		return false, err
+	}
+	defer done()
+	content = io.LimitReader(content, maxSnapshot)
+	h, buf, held := sha256.New(), make([]byte, 1<<20), 0
+	for ctx.Err() == nil {
+		n, err := content.Read(buf[held:])
+		held += n
+		if body := held - sha256.Size; body > 0 {
+			h.Write(buf[:body])
+			held = copy(buf, buf[body:held])
+		}
+		if errors.Is(err, io.EOF) {
+			return bytes.Equal(h.Sum(nil), buf[:held]), nil
+		} else if err != nil {
+			return false, err
+		}
+	}
+	return false, ctx.Err()
+}

@@ -56,6 +56,14 @@ var Backups = func() (patterns []string) {
 	return patterns
 }()
 
+// CompressedBackups are Backups with a further ending.
+var CompressedBackups = func() (patterns []string) {
+	for _, p := range Backups {
+		patterns = append(patterns, p+".*")
+	}
+	return patterns
+}()
+
 // KubesprayEtcdPKI holds the certificates that kubespray issues for etcd, without kubeadm.
 const KubesprayEtcdPKI = "/etc/ssl/etcd/ssl"
 

@@ -53,3 +53,7 @@
 "Compare the hash of each member at the same revision.": "같은 리비전에서 각 멤버의 해시를 비교하십시오."
 "Check whether the containers start when the kubelet runs.": "kubelet이 실행되면 컨테이너가 시작되는지 확인하십시오."
 "Check whether the clock of the node is correct.": "노드의 시계가 맞는지 확인하십시오."
+"Restore the snapshot. The server needs the token that the cluster had when the snapshot was taken.": "스냅샷을 복원하십시오. 서버에는 스냅샷을 만들 당시의 클러스터 토큰이 필요합니다."
+"Restore the snapshot as the documentation of %s describes.": "%s 문서에 설명된 대로 스냅샷을 복원하십시오."
+"Stop the service on every server.": "모든 서버에서 서비스를 중지하십시오."
+"On each other server, set the old etcd data aside and start the service.": "나머지 각 서버에서 이전 etcd 데이터를 옮겨 두고 서비스를 시작하십시오."
