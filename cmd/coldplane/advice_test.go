@@ -58,7 +58,7 @@ func TestAdvice(t *testing.T) {
 		{"advice/no-db.tar.zst", "STA102", `Do not start etcd unless`, `kubeadm init`},
 		{"advice/external.tar.zst", "CAP101", `--endpoints=https://192\.0\.2\.1:2379 .*snapshot save /root/.*defrag.*--endpoints=https://192\.0\.2\.2:2379 .*defrag`, `2379,https`},
 		{"advice/datadir.tar.zst", "CAP101", `snapshot save /data/etcd/`, `/var/lib/etcd`},
-		{"advice/k3s.tar.zst", "", `k3s etcd-snapshot save`, `kubeadm|systemctl status containerd`},
+		{"advice/k3s.tar.zst", "", `type -P etcdctl.*etcdctl snapshot save`, `kubeadm|systemctl status containerd`},
 		{"lab/kubeconfig-sched-context.tar.zst", "PKI303", `phase kubeconfig scheduler [^\n]*--kubeconfig-dir /root/.*crictl stop`, ""},
 		{"lab/etcd-max-request-bytes.tar.zst", "", `sed -i -e '\\\|--max-request-bytes=\|d'`, `postpones|To keep --max-request-bytes|--dry-run`},
 		{"field/e05-rke2-old-member-same-address", "", `etcdctl member remove`, `(?i)do not remove members|kubeadm`},
@@ -130,4 +130,20 @@ func TestAdviceChecksWithTheCorrectedFlag(t *testing.T) {
 		t.Fatal(err)
 	}
 	expectText(t, advice(t, "STA202", root), `--cert=/etc/kubernetes/pki/etcd/server\.crt`, `--cert=\S*servr`)
+}
+
+// TestAdviceForNeeds takes faults that were made in the lab by other means than its scenarios.
+func TestAdviceForNeeds(t *testing.T) {
+	for input, c := range map[string]struct{ want, not string }{
+		"etcd-volume-read-only":         {`readOnly: true\|d}' /etc/kubernetes/manifests/etcd\.yaml`, `Restore|reissue`},
+		"kubelet-drop-in-other-runtime": {`containerd\.sock\|' /etc/systemd/system/kubelet\.service\.d/.*daemon-reload`, ""},
+		"liveness-too-strict":           {`periodSeconds: 10\|`, ""},
+		"policy-blocks-leases":          {`To undo this, run: kubectl patch validatingadmissionpolicybinding.*"validationActions":\["Audit"\]`, `delete`},
+		"firewall-6443":                 {`prints: open\n[^\n]*/6443`, `nft (delete|flush)|iptables -[DF]`},
+		"endpoint-name-lost":            {`prints: resolves\ngetent hosts `, ""},
+	} {
+		t.Run(input, func(t *testing.T) {
+			expectText(t, advice(t, "", testenv.Shared(t, "faults/"+input+".tar.zst")), c.want, c.not)
+		})
+	}
 }

@@ -61,3 +61,7 @@
 "Remove readOnly: true from the volumeMount of the data directory.": "데이터 디렉터리의 volumeMount에서 readOnly: true를 삭제하십시오."
 "Create the ClusterRoleBinding %s, which gives cluster-admin to the group of that name. Use super-admin.conf, which bypasses RBAC.": "같은 이름의 그룹에 cluster-admin을 부여하는 ClusterRoleBinding %s을(를) 만드십시오. RBAC를 우회하는 super-admin.conf를 사용하십시오."
 "Create the binding again. The bootstrap-token phase of kubeadm init creates the bindings for bootstrap tokens and kubelets.": "바인딩을 다시 만드십시오. kubeadm init의 bootstrap-token 단계가 부트스트랩 토큰과 kubelet의 바인딩을 만듭니다."
+"Restore the snapshot. The server needs the token that the cluster had when the snapshot was taken.": "스냅샷을 복원하십시오. 서버에는 스냅샷을 만들 당시의 클러스터 토큰이 필요합니다."
+"Restore the snapshot as the documentation of %s describes.": "%s 문서에 설명된 대로 스냅샷을 복원하십시오."
+"Stop the service on every server.": "모든 서버에서 서비스를 중지하십시오."
+"On each other server, set the old etcd data aside and start the service.": "나머지 각 서버에서 이전 etcd 데이터를 옮겨 두고 서비스를 시작하십시오."
