@@ -167,7 +167,7 @@ func (c rancherNodes) rehearse(r *report.Report, node, execStart string) (log st
 	}
 	server := `[ "$1" = kubectl ] && echo ok && exit
 printf 'server:'; printf ' [%s]' "$@"; echo " name=$K3S_NODE_NAME"
-for db in "$ROOT"/var/lib/rancher/*/server/db; do [ ! -e "$db/etcd" ] && touch "$db/reset-flag"; done`
+for db in "$ROOT"/var/lib/rancher/*/server/db; do touch "$db/reset-flag"; done`
 	for name, script := range map[string]string{"mountpoint": "exit 1", "pkill": `echo "pkill $*"; exit 1`, "k3s": server,
 		"systemctl": `case $1 in show) echo "ExecStart={ path=x ; argv[]=$START ; ignore_errors=no }";; is-active) [ "${3%agent}" = "$3" ];;
 start) echo "systemctl $*"; cat "$ROOT"/etc/rancher/*/config.yaml.d/* 2>/dev/null; true;; *) echo "systemctl $*";; esac`} {
@@ -191,7 +191,7 @@ start) echo "systemctl $*"; cat "$ROOT"/etc/rancher/*/config.yaml.d/* 2>/dev/nul
 
 func TestRancherRestoreOnAJoinedServer(t *testing.T) {
 	c := rancherCluster(t, "rke2-restore")
-	expectText(t, c.plan(c.analyze()), `# on cp2\n[^#]*mv -T \S+/db/etcd [^#]*rke2 server --cluster-reset --cluster-reset-restore-path=\S+cp2-\d+ --etcd-s3=false --server=\n`+
+	expectText(t, c.plan(c.analyze()), `# on cp2\n[^#]*mv -T \S+/db/etcd [^#]*rke2 server --cluster-reset --cluster-reset-restore-path=\S+cp2-\d+ --etcd-s3=false --server= &&\n`+
 		`.*# on cp1\n[^#]*server: https://10\.0\.0\.12:9345[^#]*mv -T.*# on cp3\n[^#]*server: https://10\.0\.0\.12:9345`, "")
 }
 
@@ -236,6 +236,7 @@ func TestRancherCompressedSnapshot(t *testing.T) {
 // The first step stops the plan for whatever the restore would find out too late.
 func TestRancherRestorePreconditions(t *testing.T) {
 	const snapshot = "cp1/" + rke2Server + "db/snapshots/etcd-snapshot-new.zip"
+	const config = "cp1/etc/rancher/rke2/config.yaml"
 	for want, change := range map[string]func(rancherNodes){
 		`server: \[server\] \[--cluster-reset\].*start --no-block`: func(rancherNodes) {},
 		"STOP: server/token":                  func(c rancherNodes) { c.put("cp1/"+rke2Server+"token", "K10abc::server:other\n", 0) },
@@ -243,11 +244,13 @@ func TestRancherRestorePreconditions(t *testing.T) {
 		"STOP: this node is not a server":     func(c rancherNodes) { c.remove("cp1/" + rke2Server) },
 		"STOP: this plan has already run":     func(c rancherNodes) { c.put("cp1/"+rke2Server+"db/etcd.before-recovery-20261226-0935/name", "", 0) },
 		"etcd-snapshot-new.zip: No such file": func(c rancherNodes) { c.remove(snapshot) },
+		"STOP: the configured token":          func(c rancherNodes) { c.put(config, "token: other\n", 0) },
 	} {
 		t.Run(want, func(t *testing.T) {
 			c := rancherCluster(t, "zip")
 			c.put(snapshot, c.zipped(c.snapshotOf("se:cret")), time.Minute)
 			c.put("cp1/"+rke2Server+"token", "K10abc::server:se:cret\n", 0)
+			c.put(config, "token: se:cret\n", 0)
 			r := c.analyze()
 			change(c)
 			log, ok := c.rehearse(r, "cp1", "")
@@ -277,7 +280,7 @@ func TestRancherPrefersAValidChecksum(t *testing.T) {
 
 func TestRancherResetKeepsTheUnitsArguments(t *testing.T) {
 	c := rancherCluster(t, "rawcopy")
-	expectText(t, c.plan(c.analyze()), `k3s server --cluster-reset [^\n]* --node-ip 10\.0\.0\.11 --node-name cp1 --secrets-encryption\n`, "")
+	expectText(t, c.plan(c.analyze()), `k3s server --cluster-reset [^\n]* --node-ip 10\.0\.0\.11 --node-name cp1 --secrets-encryption &&\n`, "")
 
 	// As the installer writes it, with secrets that no report may hold.
 	args := []string{"--node-ip=10.0.0.11", "--node-name", "first", "--agent-token", "agent-secret", "-s", "https://lb.example:6443", "--etcd-snapshot-schedule-cron", "0 * * * *", "--disable-network-policy=true"}
@@ -296,6 +299,34 @@ func TestRancherResetKeepsTheUnitsArguments(t *testing.T) {
 		}
 		c.remove("cp1/" + k3sServer + "db/etcd.before-*")
 	}
+}
+
+func TestRancherResetWithoutTheConfiguration(t *testing.T) {
+	c := rancherCluster(t, "rke2-restore")
+	c.remove("*/etc/rancher")
+	expectText(t, c.plan(c.analyze()), ` --server= `, "")
+}
+
+func TestRancherFailedRestoreCanBeRepeated(t *testing.T) {
+	c := rancherCluster(t, "zip")
+	r := c.analyze()
+	r.Recovery.Steps = slices.DeleteFunc(r.Recovery.Steps, func(s report.Step) bool { return s.Expect != "done" })
+	c.put("cp1/"+rke2Server+"db/etcd.before-recovery-20261226-0935/member/snap/db", "old", 0)
+	if log, ok := c.rehearse(r, "cp1", ""); !ok || string(readFile(t, c.glob("cp1/" + rke2Server + "db/etcd.before-*/member/snap/db")[0])) != "old" {
+		t.Errorf("it fails, or overwrites the old data:\n%s", log)
+	}
+}
+
+func TestRancherTriesTheUnitsURLFirst(t *testing.T) {
+	c := rancherCluster(t, "k3s-replace")
+	c.put("cp3/"+k3sUnit, "[Service]\nExecStart=/usr/local/bin/k3s server --server https://10.0.0.99:6443\n", 0)
+	expectText(t, c.plan(c.analyze()), `/cacerts.*checked=passed.*member remove.*/cacerts[^#]*mv -T`, "")
+}
+
+func TestRancherRotatesOnlyServersOfOneRole(t *testing.T) {
+	c := rancherCluster(t, "k3s-expired")
+	c.put("cp3/etc/rancher/k3s/config.yaml.d/role.yaml", "disable-etcd: true\n", 0)
+	c.refused("separate roles")
 }
 
 func TestRancherRefusesWhatItCannotConfirm(t *testing.T) {
@@ -361,7 +392,7 @@ func TestRancherResetsToTheSurvivor(t *testing.T) {
 	c := rancherCluster(t, "k3s-replace")
 	const db = k3sServer + "db/etcd/member/snap/db"
 	c.put("cp1/"+db, string(readFile(t, filepath.Join(c.dir, "cp3", db))), time.Minute)
-	expectText(t, c.plan(c.analyze()), `^If the lost members[^\n]*cp2\n.*test ! -e \S+/reset-flag.*cp -aT \S+/etcd \S+/etcd\.before-\S+ &&\n\S+ server --cluster-reset --server=\n`+
+	expectText(t, c.plan(c.analyze()), `^If the lost members[^\n]*cp2\n.*test ! -e \S+/reset-flag.*cp -aT \S+/etcd \S+/etcd\.before-\S+ } &&\n\S+ server --cluster-reset --server= &&\n`+
 		`.*# on cp1\n[^#]*server: https://10\.0\.0\.12:6443`, `etcdctl|restore-path`)
 }
 

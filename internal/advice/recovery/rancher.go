@@ -173,6 +173,9 @@ func (s *rancherScript) renew(n *node) bool {
 	if p.Agent {
 		return s.start(n, msg.Sprintf("Restart %s. It gets new certificates from a server, so one must be ready.", s.unit(n)), stop)
 	}
+	if !s.sameRoles() {
+		return false
+	}
 	rotate := s.program(n) + " certificate rotate"
 	if p.Moved() {
 		rotate += " --data-dir " + shell.Quote(p.DataDir)

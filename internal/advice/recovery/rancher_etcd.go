@@ -13,6 +13,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/evidence/distro"
+	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 )
 
@@ -80,7 +81,12 @@ func (s *rancherScript) etcdctlOn(n *node) bool {
 		s.need(n, "type -P etcdctl >/dev/null", "k3s has no etcdctl: install it as https://docs.k3s.io/advanced#using-etcdctl describes")
 	}
 	s.prepare(n, to.define)
-	s.need(n, "etcdctl endpoint status >/dev/null", "etcd does not answer on this node")
+	otherwise := "etcd does not answer on this node"
+	if s.Is(distro.K3s) && len(s.findings(reason.NoSpaceAlarm, reason.QuotaExceeded)) > 0 {
+		// The server ends with its API server, and clears alarms when it starts (k3s pull request 5158; pkg/etcd/etcd.go, Test).
+		otherwise += ": if k3s keeps exiting, add a larger quota-backend-bytes to etcd-arg on every server, restart them all, and begin again"
+	}
+	s.need(n, "etcdctl endpoint status >/dev/null", otherwise)
 	return ok
 }
 
@@ -114,10 +120,31 @@ func (s *rancherScript) checkSnapshot(n *node, b backup) bool {
 	file, token := shell.Quote(b.path), shell.Quote(s.tokenFile(n))
 	s.need(n, `test "$(head -c -32 `+file+` | sha256sum | cut -c 1-64)" = "$(tail -c 32 `+file+` | od -An -v -tx1 | tr -d ' \n')"`, "the snapshot is missing or its checksum does not match")
 	// The key of the bootstrap data is named after the token's password (k3s pkg/cluster/encrypt.go).
-	s.need(n, `grep -qaF "/bootstrap/$(sed 's/^K10[^:]*::[^:]*://' `+token+` | tr -d '\n' | sha256sum | cut -c 1-12)" `+file+" && test -s "+token,
+	s.need(n, `grep -qaF "/bootstrap/$(`+s.password(n)+` | tr -d '\n' | sha256sum | cut -c 1-12)" `+file+" && test -s "+token,
 		"server/token and the configuration need the token that the cluster had when the snapshot was taken")
+	s.needConfiguredToken(n)
 	s.needRoom(n, "3", b.path)
 	return true
+}
+
+// password prints the secret part of server/token.
+func (s *rancherScript) password(n *node) string {
+	return `sed 's/^K10[^:]*::[^:]*://' ` + shell.Quote(s.tokenFile(n))
+}
+
+// needConfiguredToken compares server/token with a token in the configuration, which takes its
+// place (k3s pkg/cluster/bootstrap.go, ReconcileBootstrapData).
+func (s *rancherScript) needConfiguredToken(n *node) {
+	p, u := s.at(n), s.readUnit(n)
+	files := slices.Concat(p.ConfigFiles, u.envFiles)
+	file, _ := u.flag("token-file")
+	if named := cmp.Or(file.value, p.Setting("token-file")); path.IsAbs(named) {
+		files = append(files, named)
+	} else if _, inUnit := u.flag("token"); !inUnit && !u.token && p.Setting("token") == "" {
+		return
+	}
+	s.need(n, "{ cat /dev/null "+quoted(files)+"; systemctl show -p ExecStart -p Environment "+s.unit(n)+"; } 2>/dev/null | grep -qFf <("+s.password(n)+")",
+		"the configured token differs from server/token")
 }
 
 func (s *rancherScript) tokenFile(n *node) string { return s.at(n).DataDir + "/server/token" }
@@ -139,12 +166,8 @@ func (s *rancherScript) stop(n *node) bool {
 	if p.Setting("datastore-endpoint") != "" || p.Agent {
 		return s.refuse(msg.Sprintf("%s does not use the embedded etcd.", n.name))
 	}
-	for _, x := range s.controlPlanes() { // such servers start only while another one runs (k3s pkg/cli/server/server.go)
-		for _, flag := range []string{"disable-etcd", "disable-apiserver"} {
-			if v := s.at(x).Setting(flag); x.files != nil && v != "" && v != "false" {
-				return s.refuse(msg.Sprintf("%s has %s set, and servers with separate roles must start in a different order.", x.name, flag))
-			}
-		}
+	if !s.sameRoles() {
+		return false
 	}
 	s.down[n] = true
 	text, commands := msg.Sprintf("Stop the %s service.", s.unit(n)), []string{"systemctl stop " + s.unit(n)}
@@ -159,6 +182,19 @@ func (s *rancherScript) stop(n *node) bool {
 	return s.add(n, text, check{s.closed(n) + " && echo stopped", "stopped", 2 * soon}, commands...)
 }
 
+// sameRoles refuses a cluster whose servers have separate roles. Each kind starts only while the
+// other one runs (k3s pkg/cli/server/server.go).
+func (s *rancherScript) sameRoles() bool {
+	for _, x := range s.controlPlanes() {
+		for _, flag := range []string{"disable-etcd", "disable-apiserver"} {
+			if v := s.at(x).Setting(flag); x.files != nil && v != "" && v != "false" {
+				return s.refuse(msg.Sprintf("%s has %s set, and servers with separate roles must start in a different order.", x.name, flag))
+			}
+		}
+	}
+	return true
+}
+
 // setAside renames etcd's directory. The documentation deletes all of server/db, with the
 // snapshots in it, but a server looks only for etcd/member/wal (k3s pkg/etcd/etcd.go, IsInitialized).
 func (s *rancherScript) setAside(n *node) string {
@@ -170,7 +206,8 @@ func (s *rancherScript) setAside(n *node) string {
 // resetCluster runs --cluster-reset after a command that keeps the old data, and starts the server.
 func (s *rancherScript) resetCluster(n *node, text msg.Text, keep, flags string) bool {
 	p := s.at(n)
-	if p.Setting("server") != "" || slices.ContainsFunc(s.readUnit(n).flags, func(f unitFlag) bool { return f.name() == "server" }) {
+	unknown := !slices.ContainsFunc(p.ConfigFiles, func(file string) bool { return n.read(file) != "" })
+	if unknown || p.Setting("server") != "" || slices.ContainsFunc(s.readUnit(n).flags, func(f unitFlag) bool { return f.name() == "server" }) {
 		// A reset is refused while the URL is not empty (k3s pkg/cli/server/server.go). A flag
 		// overrides the configuration (pkg/configfilearg/parser.go), and with data on the disk
 		// the next start ignores the URL (pkg/cluster/bootstrap.go).
@@ -184,7 +221,9 @@ func (s *rancherScript) resetCluster(n *node, text msg.Text, keep, flags string)
 	if p.StaticPods == "" { // k3s pkg/etcd/etcd.go, migrateFromSQLite
 		s.need(n, "test ! -e "+shell.Quote(p.SQLite), "the reset may copy state.db over the data of etcd: find out why it exists")
 	}
-	s.add(n, msg.Sentences(text, msg.Text("The command exits when it has reset the cluster. If it fails, do not start the service.")), check{command: "ls " + shell.Quote(s.resetFlag(n)), expect: "reset-flag"}, s.closed(n), keep, command)
+	// reset-flag shows no success: it is written before etcd starts and the token is checked (k3s pkg/etcd/etcd.go, Reset).
+	s.add(n, msg.Sentences(text, msg.Sprintf("The old data is then in %s. If the command fails, do not start the service: fix the error and repeat this step.", s.aside(n))),
+		check{command: `echo "$reset"`, expect: "done"}, "reset=", s.closed(n), "{ test -e "+s.aside(n)+" || "+keep+"; }", command, "reset=done")
 	s.reset = true
 	for _, x := range s.nodes {
 		s.down[x] = x != n
@@ -204,7 +243,11 @@ func (s *rancherScript) rejoin(a rejoin) bool {
 	}
 	s.need(n, "test ! -e "+s.aside(n), "this plan has already run here: collect and analyze again")
 	s.needRoom(n, "1", s.at(n).EtcdDir)
-	return s.start(n, msg.Text("Set the old etcd data aside and start the server. It joins the cluster by itself."), slices.Concat([]string{s.closed(n)}, point, []string{s.setAside(n)})...)
+	text := msg.Text("Set the old etcd data aside and start the server. It joins the cluster by itself.")
+	if s.reset { // only a reset overwrites such files (k3s pkg/cluster/bootstrap.go, ReconcileBootstrapData)
+		text = msg.Sentences(text, msg.Text(`If its log says that files are "newer than datastore", move them out of the data directory and start it again.`))
+	}
+	return s.start(n, text, slices.Concat([]string{s.closed(n)}, point, []string{s.setAside(n)})...)
 }
 
 // needOthers checks that every other voter is healthy. etcd accepts no new member, not even a
@@ -270,6 +313,13 @@ func (s *rancherScript) pointAt(n, via *node) (commands []string, ok bool) {
 		if len(stopped) > 0 { // a bundle masks the URL
 			s.need(n, "! systemctl show -p ExecStart "+s.unit(n)+" | grep -qF "+strings.Join(stopped, " "), "the unit joins through a server that will be stopped: set its --server to "+via.name)
 		}
+		// A server with data ignores a URL that leads nowhere, so nobody has noticed one.
+		answers := `curl -fsk -m 10 "$(systemctl show -p ExecStart ` + s.unit(n) + ` | grep -oE ' (--server|-s)[= ][^ ]+' | grep -oE 'https://[^/ ]+')/cacerts" >/dev/null`
+		otherwise := "the --server of the unit leads to no running server: set it to " + via.name
+		if s.needProgram(n, "curl"); !s.reset {
+			s.need(n, answers, otherwise)
+		}
+		commands = append(commands, "{ "+answers+" || fail "+shell.Quote(otherwise)+"; }")
 	} else if host == "" {
 		return nil, s.refuse(msg.Sprintf("The address of %s is not known, and %s must join through it.", via.name, n.name))
 	} else if hostOf([]string{p.Setting("server")}) != host {
@@ -287,7 +337,7 @@ func (s *rancherScript) pointAt(n, via *node) (commands []string, ok bool) {
 		settings = append(settings, shell.Quote("token-file: "+s.tokenFile(n)))
 	}
 	if len(settings) == 0 {
-		return nil, true
+		return commands, true
 	}
 	// Drop-ins apply in the order of their names, and override variables. Older releases read
 	// them only if the main file exists (k3s pkg/configfilearg/parser.go).
@@ -297,5 +347,5 @@ func (s *rancherScript) pointAt(n, via *node) (commands []string, ok bool) {
 		return nil, s.refuse(msg.Sprintf("The configuration on %s cannot be overridden to join through %s.", n.name, via.name))
 	}
 	s.dropIns[n] = file
-	return []string{"mkdir -p " + shell.Quote(path.Dir(file)), "touch " + shell.Quote(config), `printf '%s\n' ` + strings.Join(settings, " ") + " > " + shell.Quote(file)}, true
+	return append(commands, "mkdir -p "+shell.Quote(path.Dir(file)), "touch "+shell.Quote(config), `printf '%s\n' `+strings.Join(settings, " ")+" > "+shell.Quote(file)), true
 }
