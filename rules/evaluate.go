@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/facts"
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
+	"coldplane/internal/advice/caution"
 	"coldplane/internal/advice/recovery"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/text/msg"
@@ -162,6 +163,9 @@ func (a *analysis) decide() {
 	})
 	r.Verdict.Collect = collectInstead(a.platform, r.Verdict.Collect)
 	lowerRecovered(e, r.Findings)
+	if len(a.parts) == 0 {
+		caution.Settle(r)
+	}
 	r.Sort()
 	if r.Plan = plan.Make(e, r); r.Plan != nil {
 		r.Verdict.Upgrade = r.Plan.Summary

@@ -67,7 +67,7 @@ func startedWithout(p *analyze.Pass, pod *staticpod.Pod, ds etcddir.Dirs, d *etc
 		}
 		f.Text = msg.Sentences(msg.Sprintf("etcd was started on %s without its WAL, and does not apply writes. At %s the directory held only a database at revision %d.", d.Path, at, s.rev), behind)
 		f.Evidence = append(f.Evidence, e...)
-		f.Fix = half(fromDatabase)
+		f.Args, f.Fix = restorable(d), half(fromDatabase)
 		return f
 	}
 	if s.start.Value("initial-cluster-state") == "existing" {

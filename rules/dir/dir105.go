@@ -165,15 +165,14 @@ func (in *inspection) fix(sev report.Severity) []report.Step {
 	return []report.Step{copyFirst, look.Do(next), findCause}
 }
 
-// keepDatabase is what to do about a log that is not whole. A sound database beside
-// it is newer than any snapshot; nil where there is none.
-func (in *inspection) keepDatabase(db *etcddb.DB) []report.Step {
+// keepDatabase points the finding about a log that is not whole to a sound database beside
+// it, which is newer than any snapshot.
+func (in *inspection) keepDatabase(f *analyze.Finding, db *etcddb.DB) {
 	if db == nil || db.Store == nil || !db.Store.Clean() || len(db.Store.LacksMessage()) > 0 || in.voter > 1 {
-		return nil
+		return
 	}
-	steps := in.fix(report.High)
-	steps[1] = look.Do(msg.Sprintf("Restore the copy of the database into a new directory with --skip-hash-check, unless the other members have quorum. It is intact at revision %d and newer than any snapshot.", db.Store.Current()))
-	return steps
+	f.Args, f.Fix = restorable(db.Dir), in.fix(report.High)
+	f.Fix[1] = look.Do(msg.Sprintf("Restore the copy of the database into a new directory with --skip-hash-check, unless the other members have quorum. It is intact at revision %d and newer than any snapshot.", db.Store.Current()))
 }
 
 // dir judges one data directory.

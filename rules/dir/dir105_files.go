@@ -305,7 +305,7 @@ func (in *inspection) wal(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 		"The WAL is broken in %d places (%s), and the readable entries run from %d to %d with commit index %d.",
 		msg.Join(what, "; "), l.FirstIndex, l.LastIndex, l.State.Commit))
 	if f.Severity.AtLeast(report.Medium) {
-		f.Fix = in.keepDatabase(db)
+		in.keepDatabase(&f, db)
 	}
 	in.add(f, unused, true)
 }
@@ -391,7 +391,7 @@ func (in *inspection) snaps(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 	if f := apart(d, db); f != nil && (!in.alive || f.Confidence == report.Certain) {
 		switch foreign := d.Foreign(db.Store); {
 		case !foreign:
-			f.Fix = in.keepDatabase(db)
+			in.keepDatabase(f, db)
 		case rebuilds(d) && in.voter <= 1:
 			f.Fix = in.fix(report.High)
 			f.Fix[1] = report.Step{Text: "Look for the member's own database first. If there is none and no other member has quorum, move the foreign one out of member/snap and start etcd. It rebuilds the database from the log."}

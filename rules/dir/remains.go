@@ -2,6 +2,7 @@ package dir
 
 import (
 	"fmt"
+	"path"
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
@@ -26,6 +27,7 @@ func remains(p *analyze.Pass, d *etcddir.Dir) *analyze.Finding {
 		return &analyze.Finding{Severity: report.Critical,
 			Text:     msg.Sentences(msg.Sprintf("The database is at revision %d, but without the WAL etcd cannot start as the same member.", db.Store.Current()), logless(db.Store)),
 			Evidence: []analyze.Evidence{analyze.Context(db.Ref(), fmt.Sprintf("revision %d", db.Store.Current()))},
+			Args:     restorable(d),
 			Fix:      half(fromDatabase)}
 	}
 	dirs, err := etcdwal.OnNode.Try(p, p.Node())
@@ -62,6 +64,14 @@ func logless(s *etcdstore.Store) msg.Text {
 		return ""
 	}
 	return msg.Sprintf("With --initial-cluster-state=new it serves no requests until its new WAL passes entry %d, and with --initial-cluster-state=existing it exits if no other member responds.", s.Meta.ConsistentIndex)
+}
+
+// restorable names, for the planner, the database of a directory whose write-ahead log is of no use.
+func restorable(d *etcddir.Dir) report.Args {
+	if d == nil {
+		return report.Args{}
+	}
+	return report.Args{Path: path.Join(d.Path, "member/snap/db")}
 }
 
 var fromDatabase = msg.Text("Replace this member if the other members have quorum. If it is the only member, restore the remaining database as a snapshot, with --skip-hash-check. It is newer than any saved snapshot.")

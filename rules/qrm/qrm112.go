@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
@@ -221,7 +222,41 @@ func reportParties(p *analyze.Pass, parties []party, ids []uint64) {
 		{Text: "Choose the part to keep by its newest writes and revision. Writes that only the other parts accepted will be lost."},
 		{Text: "Keep that part running and join the other nodes to it with empty data directories. Alternatively, restore one snapshot on all nodes with the full --initial-cluster and a new token."},
 	}
+	if keep, others := majority(parties); len(keep) > 0 {
+		f.Fix = []report.Step{
+			look.Do(msg.Sprintf("Stop kube-apiserver and etcd on %s only. Keep %s running, because they are a majority of their cluster.", msg.List(others, 0), msg.List(keep, 0))),
+			saveSnapshot,
+			look.Do(msg.Sprintf("Archive the etcd data directory on %s, and join it to the majority with an empty one. Writes that the majority lacks will be lost.", msg.List(others, 0))),
+		}
+	}
 	p.Report(f)
+}
+
+// majority splits the nodes into those of the one part that has most of the members it lists, and
+// the others. keep is nil without such a part. A cluster of one member is no majority.
+func majority(parties []party) (keep, others []string) {
+	nodes := func(ok func(party) bool) (names []string) {
+		for _, x := range parties {
+			if ok(x) && x.node.Name != "" && !slices.Contains(names, x.node.Name) {
+				names = append(names, x.node.Name)
+			}
+		}
+		return names
+	}
+	for _, x := range parties {
+		names := nodes(func(o party) bool { return o.cluster == x.cluster && o.members > 0 })
+		switch {
+		case x.cluster == 0 || x.members < 2 || 2*len(names) <= x.members:
+		case keep != nil && !slices.Equal(keep, names):
+			return nil, nil
+		default:
+			keep = names
+		}
+	}
+	if others = nodes(func(x party) bool { return !slices.Contains(keep, x.node.Name) }); len(others) == 0 {
+		return nil, nil
+	}
+	return keep, others
 }
 
 // membersListed is the length of a member list.

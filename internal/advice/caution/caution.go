@@ -1,4 +1,5 @@
 // Package caution says what would make an incident worse. A recovery plan takes its place.
+// It also keeps the findings of a report from contradicting each other.
 package caution
 
 import (
@@ -15,9 +16,7 @@ func For(root *report.Finding, explained []*report.Finding) msg.Text {
 	if root.EndedAt != nil || !root.Severity.AtLeast(report.High) {
 		return ""
 	}
-	hitsEtcd := component.Named(root.Subject) == component.Etcd || slices.ContainsFunc(explained, func(f *report.Finding) bool {
-		return f.Component == component.Etcd || f.Component == component.EtcdCluster
-	})
+	hitsEtcd := component.Named(root.Subject) == component.Etcd || slices.ContainsFunc(explained, ofEtcd)
 	switch root.Reason {
 	case reason.CertificateExpired:
 		if hitsEtcd {
@@ -43,8 +42,10 @@ func For(root *report.Finding, explained []*report.Finding) msg.Text {
 		return msg.Text("Do not add a member before you remove the stale one.")
 	case reason.AddressChanged, reason.NodeRenamed:
 		return msg.Text("Do not issue new certificates before you decide whether the old address can be restored.")
-	case reason.FlagRemovedInTarget, reason.VersionMismatch, reason.MemberStoresDiffer:
+	case reason.FlagRemovedInTarget, reason.VersionMismatch:
 		return msg.Text("Do not continue the upgrade on the other nodes.")
+	case reason.MemberStoresDiffer:
+		return msg.Text("Do not move a member to etcd 3.6 before its two member lists agree.")
 	case reason.MembersDown:
 		return msg.Text("Do not remove members or use --force-new-cluster while a lost machine may come back.")
 	case reason.CADiffers, reason.ServiceAccountKeyDiffers:

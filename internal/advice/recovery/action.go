@@ -95,7 +95,9 @@ type (
 	compact    struct{ member *node }
 	defragment struct{ member *node }
 	disarm     struct{ member *node }
-	promote    struct {
+	// disarmCorrupt follows the stop of the members whose data differs.
+	disarmCorrupt struct{ via *node }
+	promote       struct {
 		via     *node
 		learner *quorum.Member
 	}
@@ -136,6 +138,8 @@ type (
 		node   *node
 		backup backup
 	}
+	// restoreOwn is unpack and restore for the member's own database, which can be read only after stop.
+	restoreOwn restore
 	// forceNew starts a new cluster of one member from the member's own data.
 	forceNew struct{ node *node }
 	// rejoin adds a node to a cluster as a new member without data.
@@ -155,7 +159,7 @@ type peer struct {
 // changesEtcd reports whether an action changes etcd's data or members.
 func changesEtcd(a action) bool {
 	switch a.(type) {
-	case compact, defragment, promote, setPeerURL, removeMember, useData, restore, forceNew, rejoin:
+	case compact, defragment, promote, setPeerURL, removeMember, useData, restore, restoreOwn, forceNew, rejoin:
 		return true
 	}
 	return false

@@ -66,7 +66,7 @@ func gather(e *analyze.Engine, platform shell.Platform, r *report.Report) *clust
 		}
 	}
 	if v := known(quorum.Joined.Get(e.Ctx(nil))); v != nil {
-		c.etcd = slices.MaxFunc(v.Clusters, func(a, b *quorum.Cluster) int { return len(a.Voters()) - len(b.Voters()) })
+		c.etcd = slices.MaxFunc(v.Clusters, byWeight)
 		for _, m := range c.etcd.Members {
 			if name := c.nodeName(m); name != "" && !m.Ghost {
 				c.node(name).member = m

@@ -101,6 +101,8 @@ func (s *script) renderEtcdctl(a action) bool {
 	case disarm: // disarm clears a CORRUPT alarm too, and with it the only sign that members differ
 		return s.ask(a.member, msg.Text("Disarm the NOSPACE alarm. If there is a CORRUPT alarm, the command fails and you must stop here."), etcdHealthy,
 			"alarms=$(etcdctl alarm list)", `! echo "$alarms" | grep CORRUPT`, "etcdctl alarm disarm")
+	case disarmCorrupt:
+		return s.ask(a.via, msg.Text("Disarm the CORRUPT alarm. The members that still run have the same data."), etcdHealthy, "etcdctl alarm disarm")
 	case promote:
 		id := quorum.ID(a.learner.ID)
 		return s.ask(a.via, msg.Sprintf("Promote the learner %s. If it has not caught up, etcd refuses.", a.learner.Label()),
@@ -143,12 +145,12 @@ func (s *script) saveSnapshot(a saveSnapshot) bool {
 }
 
 // mounted is a directory of the host that a member's container can write to, as each sees it.
-func (s *script) mounted(n *node) (inside, host string) {
+func (c *cluster) mounted(n *node) (inside, host string) {
 	pod := n.pod(component.Etcd)
 	if pod == nil {
-		dir := s.EtcdDir
-		if s.config != nil {
-			dir = s.config.DataDir()
+		dir := c.EtcdDir
+		if c.config != nil {
+			dir = c.config.DataDir()
 		}
 		return dir, dir
 	}

@@ -28,10 +28,12 @@ func (s kubeadmScript) renderEtcd(a action) bool {
 	case unpack:
 		return s.unpack(a)
 	case restore:
-		dir := a.node.dataDir()
+		dir, changes := s.home(a.node)
 		restored := shell.Quote(path.Join(dir, s.stamp))
-		return s.startEtcd(a.node, msg.Text("Set the old data aside and start etcd on the restored data."), nil,
+		return s.startEtcd(a.node, msg.Text("Set the old data aside and start etcd on the restored data."), changes,
 			"test -d "+restored+"/member", s.stopped(a.node), s.setAside(dir), "mv -T "+restored+"/member "+shell.Quote(dir+"/member"), "rmdir "+restored)
+	case restoreOwn:
+		return s.unpack(unpack(a)) && s.renderEtcd(restore(a))
 	case forceNew:
 		return s.forceNew(a.node)
 	case rejoin:
@@ -112,6 +114,21 @@ func (s kubeadmScript) resume(n *node) bool {
 	return s.serves(n, component.APIServer, msg.Text("Start the rest of the control plane."), "mv "+braced(back)+" "+shell.Quote(s.manifests(n)+"/"), restartKubelet)
 }
 
+// home is the directory of the host for a member's data, "" when it is not known. For an etcd that
+// writes into its container, that is the one which the pod mounts, with the change that makes etcd use it.
+func (s kubeadmScript) home(n *node) (dir string, changes []report.Change) {
+	if !inContainer(n) {
+		return n.dataDir(), nil
+	}
+	pod := n.pod(component.Etcd)
+	for _, m := range pod.Spec.Containers[pod.Main()].VolumeMounts {
+		if at := pod.Resolve(pod.Main(), m.MountPath); m.Name == "etcd-data" && at.Kind == staticpod.Host {
+			return at.HostPath, []report.Change{set("data-dir", m.MountPath)}
+		}
+	}
+	return "", nil
+}
+
 // moveTo are the changes that make the etcd pod of a node use a directory of the host, under the same name.
 func moveTo(n *node, dir string) (changes []report.Change, ok bool) {
 	pod := n.pod(component.Etcd)
@@ -147,7 +164,8 @@ func (s kubeadmScript) useData(a useData) bool {
 }
 
 func (s kubeadmScript) unpack(a unpack) bool {
-	n, dir := a.node, a.node.dataDir()
+	n := a.node
+	dir, _ := s.home(n)
 	p, ok := n.peer()
 	if !ok || dir == "" {
 		return false
@@ -182,8 +200,11 @@ func (s kubeadmScript) unpack(a unpack) bool {
 	if n.service != nil {
 		commands = append(commands, "chown -R --reference="+shell.Quote(dir)+" "+shell.Quote(restored))
 	}
-	return s.add(n, msg.Sprintf("Restore the snapshot of %s into a new directory. Nothing that is in use changes yet.", bundle.FormatTime(a.backup.time)),
-		exists(restored+"/member/snap/db"), commands...)
+	text := msg.Sprintf("Restore the snapshot of %s into a new directory. Nothing that is in use changes yet.", bundle.FormatTime(a.backup.time))
+	if a.backup.time.IsZero() {
+		text = msg.Sprintf("Restore %s into a new directory. The file itself does not change.", a.backup.path)
+	}
+	return s.add(n, text, exists(restored+"/member/snap/db"), commands...)
 }
 
 // etcdVersion is the release of etcd on a node, "" when nothing tells.
@@ -235,7 +256,8 @@ func (s kubeadmScript) forceNew(n *node) bool {
 }
 
 func (s kubeadmScript) rejoin(a rejoin) bool {
-	n, dir := a.node, a.node.dataDir()
+	n := a.node
+	dir, move := s.home(n)
 	own := a.peers[len(a.peers)-1]
 	changes := []report.Change{set("initial-cluster", initialCluster(a.peers)), set("initial-cluster-state", "existing")}
 	if _, forced := n.etcdFlag("force-new-cluster"); forced {
@@ -247,11 +269,11 @@ func (s kubeadmScript) rejoin(a rejoin) bool {
 	}
 	if n.service == nil && s.config != nil && dir != s.config.DataDir() { // back to where the other members and the next upgrade have it
 		dir = s.config.DataDir()
-		move, ok := moveTo(n, dir)
-		if !ok {
+		var ok bool
+		if move, ok = moveTo(n, dir); !ok {
 			return false
 		}
-		changes, aside = append(move, changes...), append(aside, s.setAside(dir))
+		aside = append(aside, s.setAside(dir))
 	}
 	if dir == "" {
 		return false
@@ -267,5 +289,5 @@ func (s kubeadmScript) rejoin(a rejoin) bool {
 	return s.ask(a.via, msg.Sprintf("Add %s as a new member. Continue at once, because it already counts toward quorum.", own.name),
 		check{command: "cat " + added, expect: "added to cluster"}, "mkdir -p -m 700 "+s.work, "sleep 5",
 		"etcdctl member add "+shell.Quote(own.name)+" --peer-urls="+shell.Quote(strings.Join(own.urls, ","))+" > "+added) &&
-		s.startEtcd(n, msg.Text("Start etcd. It copies the data from the other members."), changes, empty)
+		s.startEtcd(n, msg.Text("Start etcd. It copies the data from the other members."), append(move, changes...), empty)
 }

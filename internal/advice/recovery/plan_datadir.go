@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/health"
+	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -35,6 +36,12 @@ func alignDataDir(c *cluster, root *report.Finding) *plan {
 	return &plan{title: msg.Sprintf("Set etcd.local.dataDir to %s in kubeadm-config", dir), fixes: c.findings(root.Reason), actions: []action{storeConfig{n, configEdit{dataDir: dir}}}}
 }
 
+// inContainer reports whether a node's etcd pod has its data directory on no volume of the host.
+func inContainer(n *node) bool {
+	pod := n.pod(component.Etcd)
+	return pod != nil && n.etcdSetting("data-dir") != "" && pod.Resolve(pod.Main(), n.etcdSetting("data-dir")).Kind == staticpod.None
+}
+
 // useDataDir finishes a restore whose directory --data-dir names and no volume mounts.
 func useDataDir(c *cluster, root *report.Finding) *plan {
 	n := c.where(root)
@@ -55,4 +62,40 @@ func useDataDir(c *cluster, root *report.Finding) *plan {
 		p.actions = append(p.actions, storeConfig{n, configEdit{dataDir: dir}})
 	}
 	return p
+}
+
+// endangered returns the finding about data that only a running container holds, if a plan for
+// another cause would end that container.
+func (c *cluster) endangered(p *plan, root *report.Finding) *report.Finding {
+	for _, f := range c.findings(reason.DataOutsideHostPath) {
+		n := c.where(f)
+		if n == nil || !inContainer(n) || n.is(component.Etcd, health.Down) || f.Reason == root.Reason || slices.Contains(p.fixes, f) {
+			continue
+		}
+		if slices.ContainsFunc(p.actions, func(a action) bool { return endsEtcd(a, n) }) {
+			return f
+		}
+	}
+	return nil
+}
+
+// endsEtcd reports whether an action replaces or stops the etcd container of a node.
+func endsEtcd(a action, n *node) bool {
+	switch a := a.(type) {
+	case editFile:
+		return a.node == n && a.component == component.Etcd
+	case restart:
+		return a.node == n && slices.Contains(a.components, component.Etcd)
+	case upgradeNode:
+		return a.node == n
+	case stop:
+		return a.node == n
+	}
+	return false
+}
+
+// rescueFirst puts the steps that save endangered data in the place of the root cause's.
+func rescueFirst(r *report.Report, root, endangered *report.Finding) {
+	root.Fix = slices.Concat(endangered.Fix, []report.Step{{Text: "Collect and analyze again to get the plan for the root cause."}})
+	r.Verdict.Do, r.Verdict.DoNot = root.Fix, nil
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/quorum"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/health"
@@ -69,56 +70,142 @@ func updatePeerURL(c *cluster, root *report.Finding) *plan {
 	return &plan{title: msg.Text("Set the real peer URL on the restored etcd member"), actions: []action{saveSnapshot{n, true}, setPeerURL{n, n.member.ID}}}
 }
 
+// byWeight orders the parts of a split cluster by their voters, and then by how many of these
+// are known to be with them. A member that was restored alone may list all the others.
+func byWeight(a, b *quorum.Cluster) int {
+	present := func(c *quorum.Cluster) (n int) {
+		for _, m := range c.Voters() {
+			n += rank(m.Home() != nil || m.Life == quorum.Alive)
+		}
+		return n
+	}
+	return cmp.Or(len(a.Voters())-len(b.Voters()), present(a)-present(b), rank(a.Leader != 0)-rank(b.Leader != 0))
+}
+
+// replaceable are the reasons of a root cause for which a member may have to be replaced.
+var replaceable = slices.Concat(lostData, []report.Reason{reason.DataOutsideHostPath, reason.MemberMismatch})
+
 // broken are the nodes whose etcd cannot go on with its data, with the findings that say so.
 func (c *cluster) broken() (nodes []*node, findings []*report.Finding) {
 	if c.etcd == nil {
 		return nil, nil
 	}
-	findings = slices.DeleteFunc(c.findings(lostData...), func(f *report.Finding) bool { return !f.Severity.AtLeast(report.High) })
+	findings = slices.DeleteFunc(c.findings(append(lostData, reason.DataOutsideHostPath)...), func(f *report.Finding) bool { return !f.Severity.AtLeast(report.High) })
 	return c.filter(func(n *node) bool {
 		return n.files != nil && slices.ContainsFunc(findings, func(f *report.Finding) bool {
 			switch f.Reason {
 			case reason.ClusterSplit: // its member of the larger part has no data here
 				return n.member != nil && n.member.Home() == nil && n.store != nil
-			case reason.DataDiverged, reason.CorruptAlarm:
-				return n.member != nil && n.member == c.memberOf(f)
+			case reason.DataDiverged:
+				return n.member != nil && n.member == c.memberOf(f) || c.outvoted(n)
+			case reason.CorruptAlarm: // a leader whose own data differs raises it for the others
+				return false
+			case reason.DataOutsideHostPath:
+				return c.where(f) == n && inContainer(n)
 			}
 			return c.where(f) == n
 		})
 	}), findings
 }
 
+// outvoted reports whether a majority of the voters have one database, and the node has another.
+func (c *cluster) outvoted(n *node) bool {
+	for _, x := range known(quorum.Compared.Get(c.engine.Ctx(nil))) {
+		agreeing, differs := 0, false
+		for _, m := range x.Members {
+			agreeing += rank(m.Hash == x.Majority())
+			differs = differs || m.Node == n.name && m.Hash != x.Majority()
+		}
+		if differs && agreeing >= c.etcd.Sum().Quorum {
+			return true
+		}
+	}
+	return false
+}
+
+// undecided returns what is missing to tell which members to keep, or nil.
+func (c *cluster) undecided(root *report.Finding, broken []*node, via *node) *plan {
+	uncollected := c.uncollected()
+	switch root.Reason {
+	case reason.DataDiverged, reason.CorruptAlarm:
+		unread := c.filter(func(n *node) bool {
+			return n.member != nil && n.member.Voter() && n.store == nil || n.member == c.memberOf(root) && slices.Contains(uncollected, n)
+		})
+		if len(broken) == 0 && len(unread) > 0 {
+			return withoutDatabases(unread, msg.Text("Only a comparison with the majority shows which member has the wrong data."))
+		}
+	case reason.ClusterSplit:
+		if len(uncollected) > 0 && (len(broken) == 0 || via == nil || via.member.Life != quorum.Alive) {
+			return withoutNodes(uncollected, msg.Text("The plan depends on which cluster has the majority."))
+		}
+	case reason.DataOutsideHostPath:
+		if len(uncollected) > 0 {
+			return withoutNodes(uncollected, msg.Text("The plan depends on which members still have their data."))
+		}
+	}
+	return nil
+}
+
 // replaceMembers rebuilds members from a majority that works. It never stops one of that majority.
-func replaceMembers(c *cluster, _ *report.Finding) *plan {
+func replaceMembers(c *cluster, root *report.Finding) *plan {
 	broken, findings := c.broken()
 	via := c.healthyMember(broken)
-	if len(broken) == 0 || via == nil || broken[0].member == nil && c.etcd.Sum().Voters == 1 { // two clusters of one: neither is a majority
+	if p := c.undecided(root, broken, via); p != nil {
+		return p
+	}
+	if len(broken) == 0 || via == nil || broken[0].member == nil && c.etcd.Sum().Voters == 1 || // two clusters of one: neither is a majority
+		root.Reason == reason.MemberMismatch && !slices.Contains(broken, c.where(root)) {
 		return nil
 	}
-	p := &plan{title: msg.Sprintf("Replace the etcd member on %s with a copy from the other members", names(broken)), fixes: findings, actions: []action{saveSnapshot{via, true}}}
+	var old []*quorum.Member
+	for _, n := range broken {
+		if old = append(old, n.member); n.member != nil && n.member.ID == 0 {
+			return nil
+		}
+	}
+	peers, named := c.peersWithout(old...)
+	// etcd adds no member while it cannot reach one of its voters.
+	if !named || slices.ContainsFunc(c.etcd.Voters(), func(m *quorum.Member) bool { return m.Life == quorum.Silent && !slices.Contains(old, m) }) {
+		return nil
+	}
+	alarm := c.corruptAlarm(via)
+	p := &plan{title: msg.Sprintf("Replace the etcd member on %s with a copy from the other members", names(broken)), fixes: findings, actions: []action{saveSnapshot{via, !alarm}}}
 	if len(c.findings(reason.ClusterSplit, reason.RestoredWithDefaultIdentity, reason.DataDiverged)) > 0 {
 		p.loses = msg.Sprintf("Data that only %s has is lost to the cluster. A copy stays on the disk.", names(broken))
 	}
+	if slices.ContainsFunc(broken, inContainer) {
+		p.loses = msg.Sprintf("Data that only %s has is lost. The cluster keeps the data of the other members.", names(broken))
+	}
 	for _, n := range broken {
-		var peers []peer
-		for _, m := range c.etcd.Members {
-			if m.Ghost || m == n.member {
-				continue
-			}
-			if m.Name == "" {
-				return nil
-			}
-			peers = append(peers, peer{m.Name, m.PeerURLs})
+		p.actions = append(p.actions, stop{n})
+	}
+	if alarm {
+		p.actions = append(p.actions, disarmCorrupt{via})
+	}
+	for _, m := range old[1:] { // as stopped voters they would keep the first from being added
+		if m != nil {
+			p.actions = append(p.actions, removeMember{via, m})
 		}
+	}
+	for i, n := range broken {
 		own, ok := n.peer()
-		if !ok || n.member != nil && n.member.ID == 0 {
+		if listed := n.member != nil && own.name != "" && slices.Equal(own.urls, n.member.PeerURLs); !ok && !listed { // the others reach it where they list it
 			return nil
 		}
-		join := rejoin{node: n, via: via, peers: append(peers, own)}
-		if n.member != nil {
+		peers = append(slices.Clip(peers), own)
+		join := rejoin{node: n, via: via, peers: peers}
+		if i == 0 && n.member != nil {
 			join.replaces = n.member.ID
 		}
-		p.actions = append(p.actions, stop{n}, join, resume{n})
+		p.actions = append(p.actions, join, resume{n})
 	}
 	return p
+}
+
+// corruptAlarm reports whether the alarm is set that makes every member refuse requests.
+func (c *cluster) corruptAlarm(via *node) bool {
+	if via.store == nil {
+		return len(c.findings(reason.CorruptAlarm)) > 0
+	}
+	return slices.ContainsFunc(via.store.Alarms, func(a etcdstore.Alarm) bool { return a.Type == "CORRUPT" })
 }

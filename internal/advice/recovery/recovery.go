@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"coldplane/analyze"
+	"coldplane/internal/advice/caution"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
@@ -25,6 +26,7 @@ type plan struct {
 	loses   msg.Text
 	actions []action
 	fixes   []*report.Finding // besides the root cause
+	missing *missing          // set in the place of all else
 }
 
 // A planner makes the plan of a name for a root cause, or returns nil.
@@ -62,10 +64,12 @@ var planners = []planner{
 	{"align-kubeadm-config", []report.Reason{reason.DataDirMismatch}, alignDataDir},
 	{"use-data-dir", []report.Reason{reason.DataOutsideHostPath}, useDataDir},
 	{"update-peer-url", []report.Reason{reason.RestoredWithDefaultIdentity}, updatePeerURL},
+	{"join-member", joining, joinMember},
 	{"promote-learner", []report.Reason{reason.MemberNotStarted}, promoteLearner},
 	{"remove-member", deadMember, removeDeadMember},
-	{"replace-member", lostData, replaceMembers},
+	{"replace-member", replaceable, replaceMembers},
 	{"force-new-cluster", slices.Concat(lostData, deadMember, []report.Reason{reason.MembersDown}), forceNewCluster},
+	{"restore-database", append(lostData, reason.DataOutsideHostPath), restoreDatabase},
 	{"restore-snapshot", lostData, restoreSnapshot},
 }
 
@@ -85,7 +89,11 @@ func Plan(e *analyze.Engine, platform shell.Platform, r *report.Report) {
 		if p == nil {
 			continue
 		}
-		if steps := render(c, p.actions); len(steps) > 0 {
+		if p.missing != nil {
+			c.askFor(p.missing, root)
+		} else if f := c.endangered(p, root); f != nil {
+			rescueFirst(r, root, f)
+		} else if steps := render(c, p.actions); len(steps) > 0 {
 			adopt(r, root, p, &report.Recovery{Plan: planner.name, Finding: root.ID, Title: e.Render(p.title), Loses: e.Render(p.loses), Steps: steps})
 		}
 		return // a more destructive plan is no substitute for one that cannot be rendered
@@ -102,13 +110,13 @@ func adopt(r *report.Report, root *report.Finding, p *plan, recovery *report.Rec
 		switch {
 		case f == root:
 		case follows || slices.Contains(p.fixes, f):
-			f.Fix = []report.Step{{Text: "Follow the recovery plan. This finding needs no other change."}}
+			f.Fix = []report.Step{caution.FixedByPlan}
 		case changesEtcd && f.Severity.AtLeast(report.Medium) && (f.Component == component.Etcd || f.Component == component.EtcdCluster),
 			f.Reason == reason.ManifestDrift && slices.ContainsFunc(p.actions, func(a action) bool {
 				e, ok := a.(editFile)
 				return ok && e.node.name == f.Node && e.component == f.Component
 			}):
-			f.Fix = []report.Step{{Text: "Follow the recovery plan first. Then collect and analyze again."}}
+			f.Fix = []report.Step{caution.AfterPlan}
 		}
 	}
 	if q, ok := report.Fact[report.Quorum](r, report.FactQuorum); ok && root.Reason != reason.MembersDown { // there it says which machine to try first

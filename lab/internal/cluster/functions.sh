@@ -55,6 +55,14 @@ start_etcd() {
 # corrupt_database overwrites the start of a stopped etcd's database.
 corrupt_database() { dd if=/dev/urandom of=/var/lib/etcd/member/snap/db bs=4096 count=64 conv=notrunc status=none; }
 
+# overwrite_in_database OLD NEW replaces a text in etcd's database with one of the same length.
+overwrite_in_database() {
+	local db=/var/lib/etcd/member/snap/db at
+	for at in $(grep -abo -- "$1" $db | cut -d: -f1); do
+		printf %s "$2" | dd of=$db bs=1 seek="$at" conv=notrunc status=none
+	done
+}
+
 # fill_quota history|live writes until etcd raises its alarm: one ConfigMap again and again, or many.
 fill_quota() {
 	local i

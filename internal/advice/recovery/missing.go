@@ -1,0 +1,48 @@
+package recovery
+
+import (
+	"slices"
+
+	"coldplane/internal/advice/look"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// A missing fact keeps a planner from deciding. The planner returns it in the place of a plan,
+// and no other plan is tried: the fact may show that the gentler one fits.
+type missing struct {
+	what msg.Text // what to collect
+	why  msg.Text // what the plan needs it for, as a sentence
+}
+
+// collectAll takes all that a plan needs of a node, the database included.
+const collectAll = "sudo coldplane collect"
+
+// withoutNodes is the answer of a planner that needs the evidence of some nodes.
+func withoutNodes(nodes []*node, why msg.Text) *plan {
+	return &plan{missing: &missing{msg.Plain(names(nodes)), why}}
+}
+
+// withoutDatabases is the answer of a planner that needs the etcd databases of some nodes.
+func withoutDatabases(nodes []*node, why msg.Text) *plan {
+	return &plan{missing: &missing{msg.Sprintf("the etcd database of %s", names(nodes)), why}}
+}
+
+// askFor makes collecting a missing fact the first thing to do. The root cause's own steps follow.
+func (c *cluster) askFor(m *missing, root *report.Finding) {
+	text := msg.Sentences(msg.Sprintf("Collect %s to get a recovery plan.", m.what), m.why, msg.Text("Run this on each node, then analyze the bundles of all nodes together."))
+	root.Fix = slices.Concat([]report.Step{look.With(text, report.Step{Command: collectAll})}, root.Fix)
+	root.Fix[0].Text = c.engine.Render(text)
+	v := &c.report.Verdict
+	v.Do, v.Collect = root.Fix, slices.Insert(v.Collect, 0, report.Collect{What: c.engine.Render(m.what), Command: collectAll})
+}
+
+// hasEtcd reports whether a node runs a member, or should.
+func (c *cluster) hasEtcd(n *node) bool {
+	return n.member != nil || n.etcdFile() != "" || c.Etcd == nil && slices.Contains(c.controlPlanes(), n)
+}
+
+// uncollected are the nodes with etcd whose files are not in the evidence.
+func (c *cluster) uncollected() []*node {
+	return c.filter(func(n *node) bool { return n.files == nil && c.hasEtcd(n) })
+}

@@ -1,0 +1,143 @@
+package recovery
+
+import (
+	"cmp"
+	"errors"
+	"path"
+	"slices"
+	"time"
+
+	"coldplane/analyze/etcdctl"
+	"coldplane/analyze/etcddb"
+	"coldplane/analyze/etcddir"
+	"coldplane/analyze/etcdstore"
+	"coldplane/analyze/objects"
+	"coldplane/bundle"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// A database is that of a data directory on a node.
+type database struct {
+	node  *node
+	dir   *etcddir.Dir
+	store *etcdstore.Store // nil when it was not read
+}
+
+// database returns the database of a directory of a node's host, if it has one that is not known to be unreadable.
+func (c *cluster) database(n *node, dir string) []database {
+	d := n.dirs.At(dir)
+	if dir == "" || d == nil || d.DB == nil {
+		return nil
+	}
+	db := known(etcddb.OnNode.Get(c.engine.Ctx(n.files))).Of(d)
+	if db == nil {
+		return []database{{n, d, nil}}
+	}
+	if e, ok := errors.AsType[*bundle.MissingError](db.Err); ok && (e.Reason == bundle.Damaged || e.Reason == bundle.Truncated) {
+		return nil
+	}
+	return []database{{n, d, db.Store}}
+}
+
+// restoreDatabase starts the cluster again from a database on which no member can start as it is:
+// one without its write-ahead log, or one in a directory that etcd does not see.
+func restoreDatabase(c *cluster, root *report.Finding) *plan {
+	broken, findings := c.broken()
+	if !c.Kubeadm || c.where(root) == nil || c.etcd != nil && len(broken) > 0 && c.healthyMember(broken) != nil {
+		return nil
+	}
+	if nodes := c.uncollected(); len(nodes) > 0 {
+		return withoutNodes(nodes, msg.Text("The plan depends on which members still have their data."))
+	}
+	candidates := c.withoutLog()
+	if root.Reason == reason.DataOutsideHostPath {
+		candidates = c.unmounted()
+	}
+	if len(candidates) == 0 {
+		return nil
+	}
+	var unread []*node
+	for _, d := range candidates {
+		if d.store == nil {
+			unread = append(unread, d.node)
+		}
+	}
+	if len(unread) > 0 {
+		return withoutDatabases(unread, msg.Text("If it is intact, it can be restored, and it may be newer than any snapshot."))
+	}
+	candidates = slices.DeleteFunc(candidates, func(d database) bool { return !d.store.Clean() || d.store.Lossy || len(d.store.Lacks()) > 0 })
+	if len(candidates) == 0 {
+		return nil
+	}
+	from := slices.MaxFunc(candidates, func(a, b database) int { return cmp.Compare(a.store.Current(), b.store.Current()) })
+	written, dated := known(objects.LastWrites.Get(c.engine.Ctx(from.node.files)))[from.dir.Path]
+	// A running cluster renews its leases every few seconds.
+	if b, ok := c.newestBackup(); ok && dated && root.Reason != reason.DataOutsideHostPath && b.time.Sub(written) > time.Minute {
+		return nil
+	}
+	p := &plan{title: msg.Sprintf("Restore etcd from the database in %s on %s", from.dir.Path, from.node.name), fixes: findings,
+		loses: msg.Sprintf("Changes that are not in this database are lost. It is at revision %d.", from.store.Current())}
+	if dated {
+		p.loses = msg.Sprintf("Changes that are not in this database are lost. Its last write is from %s.", bundle.FormatTime(written))
+	}
+	for _, n := range c.filter(inContainer) {
+		if c.revision(n) > 0 && !n.is(component.Etcd, health.Down) { // stopping the container deletes its data
+			p.actions = append(p.actions, saveSnapshot{n, false})
+		}
+	}
+	b := backup{node: from.node, path: from.dir.DB.Origin}
+	if from.dir.InUse {
+		return c.rebuild(p, from.node, nil, restoreOwn{from.node, b})
+	}
+	return c.rebuild(p, from.node, unpack{from.node, b}, restore{from.node, b})
+}
+
+// withoutLog are the databases that have lost their write-ahead log, if no member has all of its data.
+func (c *cluster) withoutLog() (out []database) {
+	findings := c.findings(lostData...)
+	for _, n := range c.filter(c.hasEtcd) {
+		own := slices.DeleteFunc(slices.Clone(findings), func(f *report.Finding) bool { return c.where(f) != n })
+		if len(own) == 0 {
+			return nil
+		}
+		for _, d := range c.database(n, n.dataDir()) {
+			if slices.ContainsFunc(own, func(f *report.Finding) bool {
+				return f.Args.Path == path.Join(d.dir.Path, "member/snap/db") || f.Reason == reason.DataDirEmpty && d.store == nil && d.dir.Segments() == 0
+			}) {
+				out = append(out, d)
+			}
+		}
+	}
+	return out
+}
+
+// unmounted are the databases on the hosts of a cluster whose members write into their containers:
+// those that --data-dir was meant to name, else those that the members used before.
+// A database that is older than what a container holds is left out.
+func (c *cluster) unmounted() (out []database) {
+	var running int64
+	for _, n := range c.filter(inContainer) {
+		out, running = append(out, c.database(n, n.etcdSetting("data-dir"))...), max(running, c.revision(n))
+	}
+	if len(out) == 0 {
+		for _, n := range c.filter(c.hasEtcd) {
+			_, dir := c.mounted(n)
+			out = append(out, c.database(n, dir)...)
+		}
+	}
+	return slices.DeleteFunc(out, func(d database) bool { return d.store != nil && d.store.Current() < running })
+}
+
+// revision is the highest that etcd reported when it was asked on a node, 0 without an answer.
+func (c *cluster) revision(n *node) (rev int64) {
+	if s := known(etcdctl.OnNode.Get(c.engine.Ctx(n.files))); s != nil {
+		for _, x := range s.Status {
+			rev = max(rev, x.Revision)
+		}
+	}
+	return rev
+}
