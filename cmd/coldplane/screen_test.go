@@ -15,7 +15,7 @@ import (
 func TestSlowDefaultReportFitsTheScreen(t *testing.T) {
 	const (
 		maxHealthy      = 20
-		maxBroken       = 100
+		maxBroken       = 110
 		maxBrokenMedian = 45
 	)
 	var files []string

@@ -146,6 +146,7 @@ func rescue(pod *staticpod.Pod, f staticpod.Flag) []report.Step {
 		if r := pod.Resolve(pod.Main(), vm.MountPath); r.Kind == staticpod.Host && !vm.ReadOnly {
 			save = msg.Sprintf("Save a snapshot to %s in the container, which is %s on the host. Move it off the node, because it holds every Secret.",
 				path.Join(vm.MountPath, "rescue.db"), path.Join(r.HostPath, "rescue.db"))
+			break
 		}
 	}
 	return []report.Step{

@@ -15,7 +15,7 @@ var acts = map[string]*regexp.Regexp{
 	"add a member":        regexp.MustCompile(`(?i)\badd (a|the) member|member add`),
 	"promote a member":    regexp.MustCompile(`(?i)member promote|^promote `),
 	"restart etcd":        regexp.MustCompile(`(?i)\brestart\b[^.]*\b(etcd|members?)\b|etcd restarts|^stop\b[^.]*\betcd\b`),
-	"start etcd":          regexp.MustCompile(`(?i)\bstart (etcd|it)\b|let etcd start`),
+	"start etcd":          regexp.MustCompile(`(?i)\bstart (etcd|it)($|[.,]| again| unless)|let etcd start`), // not on another directory
 	"upgrade":             regexp.MustCompile(`(?i)(^|not |or |, |then )(continue the |run kubeadm )?upgrade (etcd|any|the|or|on|until|before)\b|kubeadm upgrade node$`),
 	"restore etcd":        regexp.MustCompile(`(?i)\brestore (or force|in that case|(a|one|the|the newest) snapshot)|snapshot restore`),
 	"force a new cluster": regexp.MustCompile(`(?i)force.(a.)?new.cluster`),

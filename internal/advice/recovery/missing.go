@@ -28,6 +28,15 @@ func withoutDatabases(nodes []*node, why msg.Text) *plan {
 	return &plan{missing: &missing{msg.Sprintf("the etcd database of %s", names(nodes)), why}}
 }
 
+// withoutMemberList is the answer of a planner that knows the members only from flags or logs.
+func (c *cluster) withoutMemberList() *plan {
+	why := msg.Text("The plan needs the member list, which a working member has.")
+	if nodes := c.uncollected(); len(nodes) > 0 {
+		return withoutNodes(nodes, why)
+	}
+	return &plan{missing: &missing{msg.Text("every node that runs etcd, with its database"), why}}
+}
+
 // askFor makes collecting a missing fact the first thing to do. The root cause's own steps follow.
 func (c *cluster) askFor(m *missing, root *report.Finding) {
 	text := msg.Sentences(msg.Sprintf("Collect %s to get a recovery plan.", m.what), m.why, msg.Text("Run this on each node, then analyze the bundles of all nodes together."))

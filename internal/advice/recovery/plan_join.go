@@ -47,7 +47,13 @@ func (c *cluster) peersWithout(except ...*quorum.Member) (peers []peer, ok bool)
 // A member that did start and has lost its data cannot be corrected: the leader counts on entries
 // that it no longer has.
 func joinMember(c *cluster, root *report.Finding) *plan {
-	if c.etcd == nil || !c.Kubeadm {
+	if !c.Kubeadm {
+		return nil
+	}
+	if c.etcd == nil || !slices.ContainsFunc(c.etcd.Members, func(m *quorum.Member) bool { return m.ID != 0 }) {
+		if n := c.where(root); n != nil && n.etcdFile() != "" && root.Reason == reason.MemberMismatch {
+			return c.withoutMemberList()
+		}
 		return nil
 	}
 	i := slices.IndexFunc(c.etcd.Members, func(m *quorum.Member) bool { return !m.Ghost && m.NeverStarted() && m.Life != quorum.Alive })

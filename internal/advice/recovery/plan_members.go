@@ -160,7 +160,7 @@ func replaceMembers(c *cluster, root *report.Finding) *plan {
 	var old []*quorum.Member
 	for _, n := range broken {
 		if old = append(old, n.member); n.member != nil && n.member.ID == 0 {
-			return nil
+			return c.withoutMemberList()
 		}
 	}
 	peers, named := c.peersWithout(old...)

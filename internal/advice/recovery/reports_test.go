@@ -3,7 +3,6 @@ package recovery_test
 import (
 	"encoding/json"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -95,10 +94,7 @@ func TestAdviceOnSharedCases(t *testing.T) {
 }
 
 func TestAdviceOnSharedRoots(t *testing.T) {
-	root := t.TempDir()
-	if out, err := exec.CommandContext(t.Context(), "tar", "-C", root, "-xf", testenv.Shared(t, "plans/roots.tar.zst")).CombinedOutput(); err != nil {
-		testenv.Missing(t, "needs tar with zstd: %s", out)
-	}
+	root := unpacked(t, testenv.Shared(t, "plans/roots.tar.zst"))
 	for _, dir := range glob(t, root+"/*") {
 		checkAdvice(t, filepath.Base(dir), time.Date(2026, 12, 26, 9, 35, 0, 0, time.UTC), glob(t, dir+"/*")...)
 	}

@@ -297,6 +297,7 @@
       rank: 6
       also: [member-count-unequal]
       subject: etcd members
+      reason: MemberMismatch
       severity: medium
       says: The etcd member list does not match --initial-cluster.
       fix:

@@ -1,0 +1,77 @@
+package recovery_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"coldplane/internal/tools/testenv"
+	"coldplane/report"
+)
+
+// expectAdvice checks a report's plan, "" for none, and its steps as "NODE: TEXT COMMAND".
+func expectAdvice(t *testing.T, r *report.Report, plan, want, not string) {
+	t.Helper()
+	var got, steps string
+	if r.Recovery != nil {
+		got = r.Recovery.Plan
+	}
+	for _, s := range r.Verdict.Do {
+		steps += s.Node + ": " + s.Text + " " + s.Command + "\n"
+	}
+	if got != plan || !regexp.MustCompile("(?s)"+want).MatchString(steps) || not != "" && regexp.MustCompile(not).MatchString(steps) {
+		t.Errorf("want the plan %q with %q and without %q, got %q:\n%s", plan, want, not, got, steps)
+	}
+}
+
+func TestMemberPlans(t *testing.T) {
+	for _, c := range []struct{ input, plan, want, not string }{
+		{"member-initial-cluster/cp?", "join-member", `^cp3: .*--initial-cluster=cp1=\S+,cp2=\S+,cp3=`, `member (remove|add)`},
+		{"member-initial-cluster/cp[12]", "", `^: Collect cp3 .*coldplane collect`, ""},
+		{"member-initial-cluster/cp3", "", `^: Collect .* member list`, ""},
+		{"wal-lost/cp1", "restore-database", `^cp1: Stop etcd.*snapshot restore /var/lib/etcd/member/snap/db .*--skip-hash-check`, `/var/backups`},
+		{"restored-outside-volume-three/cp?", "restore-database", `^cp1: Save a snapshot.*restore /var/lib/etcd-restored/member/snap/db .*member add cp2 .*member add cp3 `, ""},
+		{"restored-outside-volume-three/cp[23]", "", `^: Collect cp1 `, ""},
+	} {
+		t.Run(c.input, func(t *testing.T) {
+			t.Parallel()
+			expectAdvice(t, analyzed(t, time.Time{}, glob(t, testdata+"corpus/"+c.input+".tar.zst")...), c.plan, c.want, c.not)
+		})
+	}
+}
+
+// unpacked returns a directory with the content of an archive.
+func unpacked(t *testing.T, archive string) string {
+	t.Helper()
+	dir := t.TempDir()
+	if out, err := exec.CommandContext(t.Context(), "tar", "-C", dir, "-xf", archive).CombinedOutput(); err != nil {
+		testenv.Missing(t, "needs tar with zstd: %s", out)
+	}
+	return dir
+}
+
+func replaceIn(t *testing.T, file, old, new string) {
+	t.Helper()
+	b, err := os.ReadFile(file)
+	if err != nil || !strings.Contains(string(b), old) {
+		t.Fatalf("%s lacks %q (%v)", file, old, err)
+	}
+	if err := os.WriteFile(file, []byte(strings.Replace(string(b), old, new, 1)), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestTheMajorityKeepsRunning(t *testing.T) {
+	root := unpacked(t, testenv.Shared(t, "real/ha-restored-one-member-only.tar.zst"))
+	const stopsMajority = `k8s-cp[23]: Stop|on all nodes`
+	expectAdvice(t, analyzed(t, time.Time{}, root), "replace-member", `k8s-cp1: Stop.*member remove 15309eb48fb80c71`, stopsMajority)
+	expectAdvice(t, analyzed(t, time.Time{}, filepath.Join(root, "nodes/k8s-cp1")), "", `^: Collect k8s-cp2, k8s-cp3 `, stopsMajority)
+
+	// No plan moves a separate write-ahead log. The steps in words keep the majority too.
+	replaceIn(t, filepath.Join(root, "nodes/k8s-cp1/etc/kubernetes/manifests/etcd.yaml"), "    - --name=", "    - --wal-dir=/var/lib/etcd-restore/member/wal\n    - --name=")
+	expectAdvice(t, analyzed(t, time.Time{}, root), "", `on k8s-cp1 only\. Keep k8s-cp2 and k8s-cp3 running`, stopsMajority)
+}
