@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
 	"coldplane/internal/text/msg"
 )
 
@@ -69,6 +70,10 @@ func listens(n *node) string {
 
 // ask adds a step whose command or check uses etcdctl against a member.
 func (s *script) ask(member *node, text msg.Text, c check, commands ...string) bool {
+	if c == etcdAnswers && member.is(component.Etcd, health.Down) && !s.mayHaveQuorum(member) {
+		c, ok := listening(member)
+		return ok && s.add(member, text, c, commands...)
+	}
 	to, ok := s.etcdctl(member)
 	return ok && s.add(to.node, text, c, append([]string{to.define}, commands...)...)
 }
@@ -166,15 +171,24 @@ func (c *cluster) mounted(n *node) (inside, host string) {
 	return "", ""
 }
 
+// tcpPath is the first of some URLs as bash names it below /dev/tcp.
+func tcpPath(list []string) (address string, ok bool) {
+	urls, _ := endpoint.List(strings.Join(list, ","))
+	if len(urls) == 0 || !plain.MatchString(urls[0].Host+urls[0].Port) {
+		return "", false
+	}
+	return urls[0].Host + "/" + urls[0].Port, true
+}
+
 // confirmGone tries the peer port of each member. bash can do that on every node.
 func (s *script) confirmGone(a confirmGone) bool {
 	var addresses, labels []string
 	for _, m := range a.gone {
-		urls, _ := endpoint.List(strings.Join(m.PeerURLs, ","))
-		if len(urls) == 0 || !plain.MatchString(urls[0].Host+urls[0].Port) {
+		address, ok := tcpPath(m.PeerURLs)
+		if !ok {
 			return false
 		}
-		addresses, labels = append(addresses, urls[0].Host+"/"+urls[0].Port), append(labels, cmp.Or(m.Name, urls[0].Host))
+		addresses, labels = append(addresses, address), append(labels, cmp.Or(m.Name, path.Dir(address)))
 	}
 	return s.add(a.node, msg.Sprintf("Make sure that etcd is permanently gone on %s. If it can be started there, do that instead of this plan. "+
 		"If it runs there and only this node is cut off, this plan splits the cluster.", join(labels)),

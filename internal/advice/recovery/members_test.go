@@ -75,3 +75,24 @@ func TestTheMajorityKeepsRunning(t *testing.T) {
 	replaceIn(t, filepath.Join(root, "nodes/k8s-cp1/etc/kubernetes/manifests/etcd.yaml"), "    - --name=", "    - --wal-dir=/var/lib/etcd-restore/member/wal\n    - --name=")
 	expectAdvice(t, analyzed(t, time.Time{}, root), "", `on k8s-cp1 only\. Keep k8s-cp2 and k8s-cp3 running`, stopsMajority)
 }
+
+// An older snapshot is no substitute for a database that is only missing from the input.
+func TestAnUnreadDatabaseIsAskedFor(t *testing.T) {
+	root := unpacked(t, testdata+"corpus/wal-lost/cp1.tar.zst")
+	if err := os.Remove(filepath.Join(root, "var/lib/etcd/member/snap/db")); err != nil {
+		t.Fatal(err)
+	}
+	r := analyzed(t, time.Time{}, root)
+	expectAdvice(t, r, "", `^: Collect the etcd database of cp1 .*coldplane collect`, "")
+	if len(r.Verdict.Collect) == 0 || r.Verdict.Collect[0].What != "the etcd database of cp1" {
+		t.Errorf("to collect: %+v", r.Verdict.Collect)
+	}
+}
+
+// The data of a running etcd is only in its container, and its certificates have expired.
+func TestNoPlanEndsTheOnlyCopy(t *testing.T) {
+	root := unpacked(t, testdata+"corpus/certificates-expired/cp1.tar.zst")
+	expectAdvice(t, analyzed(t, time.Time{}, root), "renew-certificates", `crictl stop`, "")
+	replaceIn(t, filepath.Join(root, "etc/kubernetes/manifests/etcd.yaml"), "--data-dir=/var/lib/etcd", "--data-dir=/data")
+	expectAdvice(t, analyzed(t, time.Time{}, root), "", `Do not restart etcd`, `crictl stop`)
+}

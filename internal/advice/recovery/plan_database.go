@@ -104,10 +104,17 @@ func (c *cluster) withoutLog() (out []database) {
 		if len(own) == 0 {
 			return nil
 		}
-		for _, d := range c.database(n, n.dataDir()) {
-			if slices.ContainsFunc(own, func(f *report.Finding) bool {
-				return f.Args.Path == path.Join(d.dir.Path, "member/snap/db") || f.Reason == reason.DataDirEmpty && d.store == nil && d.dir.Segments() == 0
-			}) {
+		dir := n.dirs.At(n.dataDir())
+		if dir == nil {
+			continue
+		}
+		// A finding names the database that it knows to be left, also from a log alone.
+		named := slices.ContainsFunc(own, func(f *report.Finding) bool { return f.Args.Path == path.Join(dir.Path, "member/snap/db") })
+		if named && dir.DB == nil {
+			out = append(out, database{n, dir, nil})
+		}
+		for _, d := range c.database(n, dir.Path) {
+			if named || d.store == nil && dir.Segments() == 0 && slices.ContainsFunc(own, func(f *report.Finding) bool { return f.Reason == reason.DataDirEmpty }) {
 				out = append(out, d)
 			}
 		}

@@ -64,7 +64,7 @@ func render(c *cluster, actions []action) []report.Step {
 		return nil
 	}
 	for _, a := range actions {
-		if !d.render(a) {
+		if !s.futile(a) && !d.render(a) {
 			return nil
 		}
 	}

@@ -25,6 +25,7 @@ type etcd struct {
 	voters  map[string]bool // by node
 	down    map[string]bool // found so, or stopped
 	stopped map[string]bool // by a step
+	started map[string]bool // by a step; it answers no client before it has had quorum
 	inPod   map[string]bool // the node's etcdctl is crictl exec
 }
 
@@ -48,14 +49,14 @@ func (e *etcd) run(s report.Step, line string) (fault string) {
 	switch {
 	case e.inPod[n] && e.down[n] && callsEtcd.MatchString(line) && !strings.HasPrefix(line, "ctr "):
 		fault = "runs etcdctl in a container that is down"
-	case !e.quorum() && needsQuorum.MatchString(line):
+	case !e.quorum() && (needsQuorum.MatchString(line) || e.started[n] && callsEtcd.MatchString(line)):
 		fault = "needs quorum"
 	}
 	switch {
 	case stops.MatchString(line):
 		e.down[n], e.stopped[n] = true, true
 	case starts.MatchString(line), wakes.MatchString(line) && !e.stopped[n]:
-		e.down[n], e.stopped[n] = false, false
+		e.started[n], e.down[n], e.stopped[n] = e.started[n] || e.down[n], false, false
 	case founds.MatchString(line):
 		e.voters = map[string]bool{n: true}
 	case adds.MatchString(line):
@@ -76,7 +77,7 @@ func impossibleSteps(r *report.Report) (faults []string) {
 	if r.Recovery == nil {
 		return nil
 	}
-	e := &etcd{map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]bool{}}
+	e := &etcd{map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]bool{}}
 	q, _ := report.Fact[report.Quorum](r, report.FactQuorum)
 	for _, n := range q.Nodes {
 		e.voters[n.Node], e.down[n.Node] = true, n.State == report.Dead
@@ -107,6 +108,7 @@ func TestImpossibleStepsAreFound(t *testing.T) {
 		"with quorum":         {[]report.Step{on("cp1", define, "etcdctl member list")}, ""},
 		"after a stop":        {[]report.Step{on("cp2", stop), on("cp1", define, "etcdctl member list")}, "needs quorum"},
 		"after a start":       {[]report.Step{on("cp2", stop, start), on("cp1", define, "etcdctl member list")}, ""},
+		"the first to start":  {[]report.Step{on("cp1", stop), on("cp2", stop), on("cp3", start, define, "etcdctl endpoint status")}, "needs quorum"},
 		"after an addition":   {[]report.Step{on("cp1", define, "etcdctl member add cp4", "kubectl get nodes")}, "needs quorum"},
 		"in a stopped pod":    {[]report.Step{on("cp1", stop, "systemctl restart kubelet", define, "etcdctl snapshot save a")}, "container that is down"},
 		"in a pod that fails": {[]report.Step{on("cp3", define, "etcdctl defrag")}, "container that is down"},
