@@ -96,3 +96,24 @@ func TestNoPlanEndsTheOnlyCopy(t *testing.T) {
 	replaceIn(t, filepath.Join(root, "etc/kubernetes/manifests/etcd.yaml"), "--data-dir=/var/lib/etcd", "--data-dir=/data")
 	expectAdvice(t, analyzed(t, time.Time{}, root), "", `Do not restart etcd`, `crictl stop`)
 }
+
+func TestDataOutsideTheVolumeIsNotGivenUpBlindly(t *testing.T) {
+	const manifest = "etc/kubernetes/manifests/etcd.yaml"
+	node := func(t *testing.T) string {
+		root := unpacked(t, testdata+"corpus/untouched-one/cp1.tar.zst")
+		if err := os.Remove(filepath.Join(root, "etcd/status.json")); err != nil {
+			t.Fatal(err)
+		}
+		return root
+	}
+	t.Run("what the container holds is not known", func(t *testing.T) {
+		root := node(t)
+		replaceIn(t, filepath.Join(root, manifest), "--data-dir=/var/lib/etcd", "--data-dir=/data")
+		expectAdvice(t, analyzed(t, time.Time{}, root), "", `Do not restart etcd`, "")
+	})
+	t.Run("an emptyDir", func(t *testing.T) {
+		root := node(t)
+		replaceIn(t, filepath.Join(root, manifest), "hostPath:\n      path: /var/lib/etcd\n      type: DirectoryOrCreate", "emptyDir: {}")
+		expectAdvice(t, analyzed(t, time.Time{}, root), "", `Do not restart etcd`, "Collect")
+	})
+}

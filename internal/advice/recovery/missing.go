@@ -39,6 +39,9 @@ func (c *cluster) withoutMemberList() *plan {
 
 // askFor makes collecting a missing fact the first thing to do. The root cause's own steps follow.
 func (c *cluster) askFor(m *missing, root *report.Finding) {
+	if !c.Kubeadm && !c.Rancher() { // no plan would follow
+		return
+	}
 	text := msg.Sentences(msg.Sprintf("Collect %s to get a recovery plan.", m.what), m.why, msg.Text("Run this on each node, then analyze the bundles of all nodes together."))
 	root.Fix = slices.Concat([]report.Step{look.With(text, report.Step{Command: collectAll})}, root.Fix)
 	root.Fix[0].Text = c.engine.Render(text)

@@ -47,18 +47,24 @@ func (c *cluster) database(n *node, dir string) []database {
 // one without its write-ahead log, or one in a directory that etcd does not see.
 func restoreDatabase(c *cluster, root *report.Finding) *plan {
 	broken, findings := c.broken()
-	if !c.Kubeadm || c.where(root) == nil || c.etcd != nil && len(broken) > 0 && c.healthyMember(broken) != nil {
+	n, unmounted := c.where(root), root.Reason == reason.DataOutsideHostPath
+	if !c.Kubeadm || n == nil || unmounted && !inContainer(n) || c.etcd != nil && len(broken) > 0 && c.healthyMember(broken) != nil {
 		return nil
 	}
 	if nodes := c.uncollected(); len(nodes) > 0 {
 		return withoutNodes(nodes, msg.Text("The plan depends on which members still have their data."))
 	}
 	candidates := c.withoutLog()
-	if root.Reason == reason.DataOutsideHostPath {
+	if unmounted {
 		candidates = c.unmounted()
 	}
 	if len(candidates) == 0 {
 		return nil
+	}
+	if nodes := c.filter(func(n *node) bool {
+		return inContainer(n) && c.revision(n) == 0 && !n.is(component.Etcd, health.Down, health.Failing)
+	}); len(nodes) > 0 {
+		return withoutNodes(nodes, msg.Text("Only the running etcd can tell whether its container holds newer data than the host."))
 	}
 	var unread []*node
 	for _, d := range candidates {
@@ -74,9 +80,12 @@ func restoreDatabase(c *cluster, root *report.Finding) *plan {
 		return nil
 	}
 	from := slices.MaxFunc(candidates, func(a, b database) int { return cmp.Compare(a.store.Current(), b.store.Current()) })
+	if unmounted && from.dir.InUse && c.etcd != nil && from.node.is(component.Etcd, health.Up) && c.etcd.Sum().Alive >= max(2, c.etcd.Sum().Quorum) {
+		return nil // the cluster works on this data
+	}
 	written, dated := known(objects.LastWrites.Get(c.engine.Ctx(from.node.files)))[from.dir.Path]
 	// A running cluster renews its leases every few seconds.
-	if b, ok := c.newestBackup(); ok && dated && root.Reason != reason.DataOutsideHostPath && b.time.Sub(written) > time.Minute {
+	if b, ok := c.newestBackup(); ok && dated && !unmounted && b.time.Sub(written) > time.Minute {
 		return nil
 	}
 	p := &plan{title: msg.Sprintf("Restore etcd from the database in %s on %s", from.dir.Path, from.node.name), fixes: findings,
@@ -109,7 +118,9 @@ func (c *cluster) withoutLog() (out []database) {
 			continue
 		}
 		// A finding names the database that it knows to be left, also from a log alone.
-		named := slices.ContainsFunc(own, func(f *report.Finding) bool { return f.Args.Path == path.Join(dir.Path, "member/snap/db") })
+		named := slices.ContainsFunc(own, func(f *report.Finding) bool {
+			return f.Severity.AtLeast(report.High) && f.Args.Path == path.Join(dir.Path, "member/snap/db")
+		})
 		if named && dir.DB == nil {
 			out = append(out, database{n, dir, nil})
 		}

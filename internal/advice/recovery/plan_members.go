@@ -139,7 +139,7 @@ func (c *cluster) undecided(root *report.Finding, broken []*node, via *node) *pl
 			return withoutNodes(uncollected, msg.Text("The plan depends on which cluster has the majority."))
 		}
 	case reason.DataOutsideHostPath:
-		if len(uncollected) > 0 {
+		if n := c.where(root); n != nil && inContainer(n) && len(uncollected) > 0 {
 			return withoutNodes(uncollected, msg.Text("The plan depends on which members still have their data."))
 		}
 	}
