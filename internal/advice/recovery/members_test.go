@@ -33,6 +33,7 @@ func TestMemberPlans(t *testing.T) {
 		{"member-initial-cluster/cp?", "join-member", `^cp3: .*--initial-cluster=cp1=\S+,cp2=\S+,cp3=`, `member (remove|add)`},
 		{"member-initial-cluster/cp[12]", "", `^: Collect cp3 .*coldplane collect`, ""},
 		{"member-initial-cluster/cp3", "", `^: Collect .* member list`, ""},
+		{"member-wiped-first/cp1", "", `^: Collect every node .* member list`, ""},
 		{"wal-lost/cp1", "restore-database", `^cp1: Stop etcd.*snapshot restore /var/lib/etcd/member/snap/db .*--skip-hash-check`, `/var/backups`},
 		{"restored-outside-volume-three/cp?", "restore-database", `^cp1: Save a snapshot.*restore /var/lib/etcd-restored/member/snap/db .*member add cp2 .*member add cp3 `, ""},
 		{"restored-outside-volume-three/cp[23]", "", `^: Collect cp1 `, ""},

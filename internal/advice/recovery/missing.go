@@ -34,7 +34,7 @@ func (c *cluster) withoutMemberList() *plan {
 	if nodes := c.uncollected(); len(nodes) > 0 {
 		return withoutNodes(nodes, why)
 	}
-	return &plan{missing: &missing{msg.Text("every node that runs etcd, with its database"), why}}
+	return &plan{missing: &missing{msg.Text("every node that runs etcd"), why}}
 }
 
 // askFor makes collecting a missing fact the first thing to do. The root cause's own steps follow.

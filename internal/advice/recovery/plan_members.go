@@ -3,6 +3,7 @@ package recovery
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/quorum"
@@ -137,6 +138,10 @@ func (c *cluster) undecided(root *report.Finding, broken []*node, via *node) *pl
 	case reason.ClusterSplit:
 		if len(uncollected) > 0 && (len(broken) == 0 || via == nil || via.member.Life != quorum.Alive) {
 			return withoutNodes(uncollected, msg.Text("The plan depends on which cluster has the majority."))
+		}
+	case reason.RaftLogBehind: // raft fails with "tocommit" only on a leader's message, so this member is not the only one
+		if len(c.filter(c.hasEtcd)) == 1 && slices.ContainsFunc(root.Evidence, func(e report.Evidence) bool { return strings.Contains(e.Excerpt, "tocommit(") }) {
+			return c.withoutMemberList()
 		}
 	case reason.DataOutsideHostPath:
 		if n := c.where(root); n != nil && inContainer(n) && len(uncollected) > 0 {
