@@ -128,7 +128,7 @@ campaign: bin/lab
 harmless: bin/lab
 	bin/lab harmless $(LAB) --seed $(SEED) --jobs $(JOBS)
 
-# Break what a control plane depends on, and expect the cause (needs nftables and haproxy too).
+# Break what a control plane depends on, and expect the cause (needs nftables, haproxy and openssh-server too).
 .PHONY: faults faults-unsigned
 faults: bin/lab
 	bin/lab faults $(LAB) --seed $(SEED) --jobs $(JOBS)

@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/clocks"
 	"coldplane/analyze/facts"
 	"coldplane/bundle"
+	"coldplane/internal/advice/caution"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/recovery"
 	"coldplane/internal/advice/remedy"
@@ -175,6 +176,9 @@ func (a *analysis) decide() {
 	}
 	r.Verdict.Collect = collectInstead(a.platform, r.Verdict.Collect)
 	lowerRecovered(e, r.Findings)
+	if len(a.parts) == 0 {
+		caution.Settle(r)
+	}
 	r.Sort()
 	if r.Plan = plan.Make(e, r); r.Plan != nil {
 		r.Verdict.Upgrade = r.Plan.Summary

@@ -451,3 +451,15 @@ func TestKubeadmRestoresTheVerifiedSnapshot(t *testing.T) {
 	c.put(node+"/var/backups/etcd.db.gz", gz.String(), 0)
 	expectText(t, plan(), `gzip -dc /var/backups/etcd\.db\.gz > .*snapshot restore /root/recovery\S+/restore\.db`, "")
 }
+
+// The first server has no URL that shows the others.
+func TestRancherRestoresNoServerAlone(t *testing.T) {
+	c := rancherCluster(t, "rke2-first")
+	c.remove("cp1/" + rke2Server + "db/etcd/member/wal")
+	c.put("cp1/"+rke2Server+"db/etcd/member/snap/db", strings.Repeat("\x00", 1<<16), time.Minute)
+	if r := c.analyze(c.glob("cp1")...); r.Recovery != nil {
+		expectText(t, r.Recovery.Loses, "Go on only if etcd ran on no node but cp1", "")
+	} else {
+		expectText(t, r.Verdict.Do[0].Text, "^Collect every node that runs etcd", "")
+	}
+}

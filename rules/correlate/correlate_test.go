@@ -47,6 +47,8 @@ func finding(t *testing.T, s string) report.Finding {
 			x.Args.Expires = *minute(v)
 		case "flag":
 			x.Args.Flag = v
+		case "stopped":
+			x.Args.StoppedUnit = v
 		case "member":
 			x.Args.Member = v
 		case "file":

@@ -51,6 +51,8 @@ func (m model) explains(a, b *report.Finding) fit {
 		return when(!pinpoints(b), specific)
 	case m.level(a) == observed && m.level(b) < observed && sameLine(b, a):
 		return when(pinpoints(a), specific)
+	case b.Args.StoppedUnit != "" && a.Args.StoppedUnit == "": // somebody stopped it
+		return none
 	case a.Kind == report.Risk, b.Kind == report.Risk, m.level(b) == diagnosed:
 		return none
 	case m.level(a) < m.level(b) && sameSetting(a, b):

@@ -3,10 +3,12 @@ package nod
 
 import (
 	"fmt"
+	"path"
 	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcddir"
+	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
@@ -35,6 +37,11 @@ func etcdPath(p *analyze.Pass) (string, bundle.Ref) {
 				}
 				return dir, ref
 			}
+		}
+	}
+	if s, err := etcdservice.OnNode.Try(p, p.Node()); err == nil && s != nil {
+		if f, ok := s.Setting("data-dir"); ok && !f.Dynamic && path.IsAbs(f.Value) {
+			return path.Clean(f.Value), f.Ref
 		}
 	}
 	return "", bundle.Ref{}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"coldplane/analyze"
+	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/host"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
@@ -41,6 +42,7 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "leftovers", Default: 10 << 30, Unit: "bytes of leftover files"},
 	},
 	Wants: []analyze.Need{host.Mounts, host.Listings, logs.OnNode, staticpod.Manifests},
+	Uses:  []analyze.Need{etcdservice.OnNode},
 	Run:   diskFull,
 })
 
@@ -116,7 +118,8 @@ func judgeMount(p *analyze.Pass, l *host.List[mount], point string, paths []stri
 	f := analyze.Finding{Subject: point, Severity: sev, Args: report.Args{Path: point},
 		Text:     msg.Sentences(what, msg.Sprintf("It holds %s.", msg.List(paths, 0))),
 		Evidence: []analyze.Evidence{analyze.See(ref, what.String())}}
-	if room && sev == report.Medium { // writes succeed and the kubelet evicts nothing, so it explains no failure
+	watched := slices.ContainsFunc(paths, func(path string) bool { return path != etcd }) // by the kubelet
+	if room && (sev == report.Medium || !watched) {                                       // writes succeed and nothing is evicted, so it explains no failure
 		f.Kind, f.Reason = report.Risk, reason.DiskNearlyFull
 	}
 	if big := largest(p, point); len(big) > 0 {

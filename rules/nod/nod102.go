@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"coldplane/analyze"
+	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/host"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
@@ -36,6 +37,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Needs: []analyze.Need{host.Mounts, staticpod.Manifests},
 	Wants: []analyze.Need{host.Blocks, logs.OnNode},
+	Uses:  []analyze.Need{etcdservice.OnNode},
 	Run:   storage,
 	// Without manifests a file system of etcd's own in the usual place is known to be etcd's.
 	Fallback: &analyze.Fallback{Needs: []analyze.Need{host.Mounts}, Run: func(p *analyze.Pass) error {

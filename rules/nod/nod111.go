@@ -8,6 +8,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/cri"
+	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/host"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
@@ -41,6 +42,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Params: []analyze.Param{{Name: "hung", Default: 1, Unit: "tasks"}},
 	Needs:  []analyze.Need{logs.OnNode},
 	Wants:  []analyze.Need{host.Mounts, staticpod.Manifests, cri.OnNode},
+	Uses:   []analyze.Need{etcdservice.OnNode},
 	Run:    kernelErrors,
 })
 

@@ -39,6 +39,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Params:   []analyze.Param{{Name: "pending", Default: 1, Unit: "hours", Source: "an automatic approver takes seconds"}},
 	Needs:    []analyze.Need{creds.Joined},
 	Wants:    []analyze.Need{kubelet.File, objects.Any},
+	Uses:     []analyze.Need{logs.OnNode},
 	Run:      kubeletServing,
 	Fallback: said.Reports(),
 })

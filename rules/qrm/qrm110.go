@@ -2,6 +2,7 @@ package qrm
 
 import (
 	"slices"
+	"strconv"
 	"time"
 
 	"coldplane/analyze"
@@ -13,6 +14,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -34,6 +36,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Wants:    []analyze.Need{etcddb.OnNode, etcdctl.OnNode, logs.OnNode, quorum.Compared, objects.OnNode},
+	Uses:     []analyze.Need{health.OnNode, quorum.Joined},
 	Run:      corruptAlarm,
 	Fallback: said.Doubted(),
 })
@@ -82,7 +85,11 @@ func corruptAlarm(p *analyze.Pass) error {
 		}
 	}
 	text, sev := msg.Text(""), report.Critical
-	switch {
+	f := analyze.Finding{Subject: "etcd data", Args: args}
+	switch odd, id := outvotedAtStart(p); {
+	case odd != nil:
+		f.Node, f.Component, f.Reason, f.Args = odd, component.Etcd, reason.DataDiverged, idOf(id)
+		text = msg.Text("etcd exits at startup, because its data differs from that of the other members. They agree with each other.")
 	case len(evidence) > 0:
 		text = alarm
 	case over && len(hits) > 0:
@@ -109,8 +116,39 @@ func corruptAlarm(p *analyze.Pass) error {
 		evidence = append(evidence, analyze.Context(hits[i].Ref(), hits[i].Excerpt()))
 	}
 	evidence[0].Role = report.RoleSubject
-	p.Report(analyze.Finding{Subject: "etcd data", Severity: sev, Text: text, Evidence: evidence, Args: args})
+	f.Severity, f.Text, f.Evidence = sev, text, evidence
+	p.Report(f)
 	return nil
+}
+
+// outvotedAtStart returns the node and the ID of a member that is down, and whose last start found
+// one other hash on most of the members. etcd exits if any peer differs, even a single damaged one.
+func outvotedAtStart(p *analyze.Pass) (*bundle.Node, uint64) {
+	voters := 3
+	if v, err := quorum.Joined.Try(p, nil); err == nil {
+		for _, c := range v.Clusters {
+			voters = max(voters, len(c.Voters()))
+		}
+	}
+	for _, n := range p.Nodes() {
+		s := health.Of(p, n, string(component.Etcd))
+		run, ok := s.LastEnded()
+		if !ok || run.Log == nil || !s.Broken() {
+			continue
+		}
+		l, _ := logs.OnNode.Try(p, n) // the run is from it
+		peers := map[string]int{}
+		for _, h := range l.Hits(signature.Etcd, "initial-hash-mismatch") {
+			if h.Stream != run.Log.Stream || h.Time.Before(run.Began()) || h.Value("remote-peer-hash") == "" {
+				continue
+			}
+			peers[h.Value("remote-peer-hash")]++
+			if id, err := strconv.ParseUint(h.Value("local-member-id"), 16, 64); err == nil && peers[h.Value("remote-peer-hash")] > voters/2 {
+				return n, id
+			}
+		}
+	}
+	return nil, 0
 }
 
 // agree reports whether the databases of several members, each written after a time,
@@ -164,7 +202,7 @@ func corruptLines(p *analyze.Pass) (hits []logs.At, cleared logs.At, over bool) 
 // corruptSign names what one of the corruptLines shows.
 func corruptSign(h logs.At) msg.Text {
 	switch h.Stat.Sig.Name {
-	case "initial-hash-mismatch":
+	case "initial-hash-mismatch", "initial-check-failed":
 		return msg.Text("hash mismatch at startup")
 	case "compaction-hash-mismatch":
 		return msg.Text("compaction hash mismatch")

@@ -75,3 +75,13 @@ func (a decompress) command() string {
 func (s *script) decompress(a decompress) bool {
 	return s.add(a.node, msg.Text("Decompress the snapshot."), exists(a.to), s.mkdir(a.node), a.command())
 }
+
+// membersIn is how many members the cluster of a backup had, 0 if the backup is not in the evidence.
+func (c *cluster) membersIn(b backup) int {
+	for _, db := range known(etcddb.Backups.Get(c.engine.Ctx(b.node.files))) {
+		if db.Store != nil && cmp.Or(db.File.Compressed(), db.File.Origin) == b.path {
+			return len(db.Store.Members)
+		}
+	}
+	return 0
+}

@@ -150,7 +150,11 @@ func (s kubeadmScript) unit(n *node, c report.ComponentName) string {
 
 func (s kubeadmScript) startService(a startService) bool {
 	unit := s.unit(a.node, a.component)
-	return unit != "" && s.add(a.node, msg.Sprintf("Start the %s service. Check first that it was not stopped on purpose.", unit), active(unit), "systemctl start "+unit)
+	text := msg.Sprintf("Start the %s service. Check first that it was not stopped on purpose.", unit)
+	if unit != "" && a.component == component.Etcd { // systemd would wait until there is quorum
+		return s.ask(a.node, text, etcdAnswers, "systemctl start --no-block "+unit)
+	}
+	return unit != "" && s.add(a.node, text, active(unit), "systemctl start "+unit)
 }
 
 // restartPods stops the containers of static pods. The kubelet starts them again.

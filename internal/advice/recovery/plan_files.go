@@ -237,6 +237,11 @@ func startStopped(c *cluster, root *report.Finding) *plan {
 		return nil
 	}
 	p := &plan{title: msg.Sprintf("Start %s on %s", unit, n.name), actions: []action{startService{n, root.Component}}}
+	for _, f := range c.findings(root.Reason) { // one etcd alone may have no quorum
+		if o := c.where(f); o != nil && o != n && f.Args.StoppedUnit == root.Args.StoppedUnit && root.Component == component.Etcd {
+			p.actions, p.fixes = append(p.actions, startService{o, root.Component}), append(p.fixes, f)
+		}
+	}
 	if root.Component == component.Runtime && c.Kubeadm { // it exits while there is no runtime
 		p.actions = append(p.actions, startService{n, component.Kubelet})
 	}

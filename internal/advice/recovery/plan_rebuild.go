@@ -41,13 +41,19 @@ func restoreSnapshot(c *cluster, root *report.Finding) *plan {
 	}
 	findings := c.findings(lostData...)
 	for _, x := range c.nodes {
-		hasEtcd := x.member != nil || x.etcdFile() != "" || c.Etcd == nil && slices.Contains(c.controlPlanes(), x)
-		if hasEtcd && !slices.ContainsFunc(findings, func(f *report.Finding) bool { return c.where(f) == x }) {
+		if c.hasEtcd(x) && !slices.ContainsFunc(findings, func(f *report.Finding) bool { return c.where(f) == x }) {
 			return nil // it may have the data
 		}
 	}
 	p := &plan{title: msg.Sprintf("Restore etcd from %s", b.path), fixes: findings,
 		loses: msg.Sprintf("Every change since the snapshot of %s is lost.", bundle.FormatTime(b.time))}
+	if c.etcd == nil { // servers that were not collected may have quorum, and a restore would split the cluster
+		collected := c.filter(c.hasEtcd)
+		if c.membersIn(b) > len(collected) {
+			return c.withoutMemberList()
+		}
+		p.loses = msg.Sentences(p.loses, msg.Sprintf("The members are not known. Go on only if etcd ran on no node but %s. Otherwise collect the others too.", names(collected)))
+	}
 	if b.compressed {
 		to := newScript(c).work + "/restore.db"
 		p.actions, b.path = append(p.actions, decompress{b.node, b.path, to}), to

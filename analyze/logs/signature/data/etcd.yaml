@@ -297,6 +297,7 @@
       rank: 6
       also: [member-count-unequal]
       subject: etcd members
+      reason: MemberMismatch
       severity: medium
       says: The etcd member list does not match --initial-cluster.
       fix:
@@ -612,6 +613,18 @@
   keys: [local-member-id, remote-peer-id, local-member-hash, remote-peer-hash]
   sample: '{"level":"warn","ts":"2026-05-23T18:06:11.755Z","caller":"etcdserver/corrupt.go:90","msg":"found different hash values from remote peer","local-member-id":"1","remote-peer-id":"2"}'
   versions: '3.5.33,3.6.14,3.7.1'
+  source: etcd-io/etcd server/etcdserver/corrupt.go
+  rules: [QRM110]
+
+- name: initial-check-failed
+  texts: [found data inconsistency with peers]
+  by: [etcd]
+  in: text
+  means: The member exits because its hash differs from that of a peer
+  reason: DataDiverged
+  effect: fatal
+  sample: '{"level":"fatal","ts":"2026-05-23T18:06:11.755Z","caller":"etcdmain/etcd.go:183","msg":"discovery failed","error":"7c7837c4592b417 found data inconsistency with peers"}'
+  versions: '3.5 to 3.6'
   source: etcd-io/etcd server/etcdserver/corrupt.go
   rules: [QRM110]
 
