@@ -176,6 +176,8 @@ func canStop(a, b *report.Finding) bool {
 	switch {
 	case refuses && a.Kind == report.Fault && !a.Reported && (b.Reason == reason.ConnectionRefused || b.Reason == reason.HostUnreachable):
 		return false // what refuses requests, or is slow, still accepts connections
+	case b.Reason == reason.EndpointRefuses && (a.Component == component.Etcd || a.Component == component.EtcdCluster || a.Component == component.Host):
+		return false // the API server refuses a credential before it asks etcd
 	case a.Kind == report.Symptom && a.Component == b.Component:
 		return true
 	case a.Component == component.EtcdCluster && a.Severity == report.High && a.Kind == report.Fault && !refuses: // short of critical, etcd still serves

@@ -184,7 +184,11 @@ func apiUnusable(p *analyze.Pass) error {
 			if len(bad) == open {
 				sev = report.Critical
 			}
-			p.Report(unusable(u, sev, bad, msg.Sprintf("%s accepts connections, but API requests fail. The probe failed on %d of %s (%s).", u, len(bad), msg.Count(len(byURL[u]), "%d node", "%d nodes"), climbed(bad[0].target))))
+			f := unusable(u, sev, bad, msg.Sprintf("%s accepts connections, but API requests fail. The probe failed on %d of %s (%s).", u, len(bad), msg.Count(len(byURL[u]), "%d node", "%d nodes"), climbed(bad[0].target)))
+			if !slices.ContainsFunc(bad, func(t tried) bool { return !refused(t.target) }) {
+				f.Reason = reason.EndpointRefuses
+			}
+			p.Report(f)
 		case len(slow) > 0:
 			g, _ := rung(slow[0].target, "get")
 			p.Report(unusable(u, report.Medium, slow, msg.Sprintf("The API at %s is slow. A small read took %d ms.", u, g.LatencyMS)))
@@ -200,6 +204,12 @@ func unusable(url string, sev report.Severity, from []tried, text msg.Text) anal
 	}
 	f.Evidence[0].Role = report.RoleSubject
 	return f
+}
+
+// refused reports an API server that has turned the probe's credential away.
+func refused(t hostfacts.Target) bool {
+	get, _ := rung(t, "get")
+	return get.Status == 401 || get.Status == 403
 }
 
 func rung(t hostfacts.Target, step string) (hostfacts.Rung, bool) {

@@ -42,7 +42,7 @@ func brokenBy(f *report.Finding) string {
 		return report.FunctionControllers
 	case idle && f.Component == component.Scheduler:
 		return report.FunctionScheduler
-	case f.Component == component.Endpoint && (f.Reason == reason.EndpointUnusable || f.Reason == reason.CircularDependency):
+	case f.Component == component.Endpoint && (f.Reason == reason.EndpointUnusable || f.Reason == reason.EndpointRefuses || f.Reason == reason.CircularDependency):
 		return report.FunctionAPI
 	case class == reason.Quota:
 		return report.FunctionWrites

@@ -243,6 +243,7 @@ var (
 	LeaderChurn           = Unavailable.reason("LeaderChurn")
 	MemberLagging         = Unavailable.reason("MemberLagging")
 	EndpointUnusable      = Unavailable.reason("EndpointUnusable")
+	EndpointRefuses       = Unavailable.reason("EndpointRefuses")
 	EndpointsDiffer       = Unavailable.reason("EndpointsDiffer")
 	StatusStale           = Unavailable.reason("StatusStale")
 	NodeStatusStale       = Unavailable.reason("NodeStatusStale")
