@@ -122,6 +122,11 @@ func joinFindings(r *report.Report, n *need.Need, traits map[string]correlate.Tr
 		ids = append(ids, f.ID)
 	}
 	adopt(same[0], &cause, diagnosed(same[0]))
+	for _, f := range same[1:] { // its own rule would advise on a guess
+		if f.Defect == nil {
+			f.Defect = same[0].Defect
+		}
+	}
 	r.Findings = slices.Delete(r.Findings, own, own+1)
 	if !slices.ContainsFunc(r.Findings, func(f report.Finding) bool { return f.Rule == cause.Rule }) {
 		for i := range r.Results {

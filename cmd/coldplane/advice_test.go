@@ -135,8 +135,8 @@ func TestAdviceChecksWithTheCorrectedFlag(t *testing.T) {
 // TestAdviceForNeeds takes faults that were made in the lab by other means than its scenarios.
 func TestAdviceForNeeds(t *testing.T) {
 	for input, c := range map[string]struct{ want, not string }{
-		"etcd-volume-read-only":         {`readOnly: true\|d}' /etc/kubernetes/manifests/etcd\.yaml`, `Restore|reissue`},
-		"kubelet-drop-in-other-runtime": {`containerd\.sock\|' /etc/systemd/system/kubelet\.service\.d/.*daemon-reload`, ""},
+		"etcd-volume-read-only":         {`prints: rw\nfindmnt -T /var/lib/etcd `, `Restore the file`},
+		"kubelet-drop-in-other-runtime": {`containerd\.sock"\|' /etc/systemd/system/kubelet\.service\.d/.*daemon-reload`, ""},
 		"liveness-too-strict":           {`periodSeconds: 10\|`, ""},
 		"policy-blocks-leases":          {`To undo this, run: kubectl patch validatingadmissionpolicybinding.*"validationActions":\["Audit"\]`, `delete`},
 		"firewall-6443":                 {`prints: open\n[^\n]*/6443`, `nft (delete|flush)|iptables -[DF]`},
