@@ -72,10 +72,13 @@ func restoreDatabase(c *cluster, root *report.Finding) *plan {
 			unread = append(unread, d.node)
 		}
 	}
-	if len(unread) > 0 {
+	// Every committed write is on most members. On a node whose etcd runs, collect takes that one's database and no other.
+	if 2*len(unread) >= len(candidates) {
 		return withoutDatabases(unread, msg.Text("If it is intact, it can be restored, and it may be newer than any snapshot."))
 	}
-	candidates = slices.DeleteFunc(candidates, func(d database) bool { return !d.store.Clean() || d.store.Lossy || len(d.store.Lacks()) > 0 })
+	candidates = slices.DeleteFunc(candidates, func(d database) bool {
+		return d.store == nil || !d.store.Clean() || d.store.Lossy || len(d.store.Lacks()) > 0
+	})
 	if len(candidates) == 0 {
 		return nil
 	}
