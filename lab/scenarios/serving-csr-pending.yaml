@@ -8,6 +8,7 @@ break:
 wait:
   - until: |
       kubectl get csr | grep Pending
+  - until: kubectl get --raw /api/v1/nodes/cp1/proxy/healthz 2>&1 | grep tls
   - run: sleep 40
 expect:
   reason: InvalidCertificate
