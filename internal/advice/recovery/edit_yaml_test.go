@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"coldplane/internal/tools/testenv"
 )
 
 const pod = `# kept
@@ -74,7 +76,7 @@ func runSed(t *testing.T, e *edit, text string) string {
 		t.Fatal(err)
 	}
 	if version, _ := exec.Command("sed", "--version").Output(); !strings.Contains(string(version), "GNU") {
-		t.Skip("plans are written for GNU sed")
+		testenv.Missing(t, "needs GNU sed")
 	}
 	out, err := exec.Command("sh", "-c", e.sed("", file)).CombinedOutput()
 	if err != nil {
