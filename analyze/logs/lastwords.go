@@ -164,18 +164,6 @@ func (r *Run) observes(line int) bool {
 		func(h At) bool { return h.Line == line })
 }
 
-// reasonAt is what the signature of a line says is wrong; "" if it has none, or one that is routine or names no kind of fault.
-func (r *Run) reasonAt(line int) report.Reason {
-	for _, h := range r.hits(func(s *signature.Signature) bool {
-		return s.Effect != signature.Routine && reason.ClassOf(s.Reason) != reason.Unclassified
-	}) {
-		if h.Line == line {
-			return h.Stat.Sig.Reason
-		}
-	}
-	return ""
-}
-
 // lineOf returns the kept line of an occurrence, or what is known of it.
 func (r *Run) lineOf(h At) scan.Line {
 	for _, l := range slices.Concat(r.tail, h.Stat.Samples) {
@@ -303,7 +291,7 @@ func (r *Run) refine(w *LastWords) {
 			w.Reason = reason.DataCorrupt
 		}
 	case reason.FatalError:
-		w.Reason = cmp.Or(found, r.reasonAt(w.Line.Number), w.Reason)
+		w.Reason = cmp.Or(found, w.Reason)
 	}
 	if w.Reason != reason.DependencyUnavailable && w.Reason != reason.LeaseLost && !exitStatus.MatchString(w.Text) {
 		return

@@ -86,9 +86,10 @@ func TestReporting(t *testing.T) {
 	}
 }
 
-func TestLastWordsTakeTheReasonOfTheirText(t *testing.T) {
-	n := nodeOfText(t, signature.APIServer, "F0531 23:59:00.000000       1 hooks.go:1] cannot store: etcdserver: request is too large\n")
-	if w := n.Runs(signature.APIServer)[0].Words; w == nil || w.Reason != reason.OversizedObjects {
+// What a running process may log does not say why one exits: a wrong file gives the same words as old stored objects.
+func TestLastWordsTakeNoReasonFromALastingText(t *testing.T) {
+	n := nodeOfText(t, signature.APIServer, `F0531 23:59:00.000000       1 run.go:1] no kind "Policy" is registered for version "v2" in scheme "pkg/apis/abac/register.go:33"`+"\n")
+	if w := n.Runs(signature.APIServer)[0].Words; w == nil || w.Reason == reason.VersionMismatch {
 		t.Errorf("last words %+v", w)
 	}
 }
