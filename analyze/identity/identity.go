@@ -5,10 +5,14 @@
 // clusters only when both etcd's cluster id and the key of the cluster's CA
 // differ; one of them alone is a fault inside one cluster (a split after a
 // restore, a foreign CA) and must not be hidden by refusing to look.
+//
+// A member that starts without its data makes a new kube-system. So nodes with one
+// CA are of one cluster whatever that id is, if one has the other as an etcd peer.
 package identity
 
 import (
 	"slices"
+	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/objects"
@@ -27,6 +31,9 @@ type Node struct {
 	CA   string // SHA-256 of the cluster CA's public key
 
 	UIDRef, EtcdRef, CARef bundle.Ref
+
+	self  string // the address at which its etcd's peers reach it
+	peers string // its --initial-cluster
 }
 
 // Clusters are the clusters of the input, each with its nodes. Nodes nothing is
@@ -41,7 +48,7 @@ var OfSet = &analyze.Fact[Clusters]{
 	Name:  "identity.clusters",
 	Scope: analyze.PerCluster,
 	Kinds: []bundle.Kind{bundle.KindStore, bundle.KindPKI},
-	Needs: []analyze.Need{objects.OnNode, pki.Files, quorum.Joined},
+	Needs: []analyze.Need{objects.OnNode, pki.Files, quorum.Joined, quorum.Configured},
 	Compute: func(c *analyze.Ctx) (Clusters, error) {
 		var out Clusters
 		for _, n := range c.Nodes() {
@@ -61,10 +68,20 @@ var OfSet = &analyze.Fact[Clusters]{
 
 // Differ reports whether two nodes are known to be of different clusters.
 func Differ(a, b Node) bool {
+	if a.CA != "" && a.CA == b.CA && (a.hasPeer(b) || b.hasPeer(a)) {
+		return false
+	}
 	if a.UID != "" && b.UID != "" {
 		return a.UID != b.UID
 	}
 	return known(a.Etcd, b.Etcd) && known(a.CA, b.CA)
+}
+
+func (n Node) hasPeer(other Node) bool {
+	return other.self != "" && other.self != n.self && slices.ContainsFunc(strings.Split(n.peers, ","), func(entry string) bool {
+		_, url, _ := strings.Cut(entry, "=")
+		return quorum.Address(url) == other.self
+	})
 }
 
 // known reports whether two values are there and differ.
@@ -84,6 +101,13 @@ func of(c *analyze.Ctx, n *bundle.Node) Node {
 					x.Etcd, x.EtcdRef = quorum.ID(s.Cluster), s.Ref
 				}
 			}
+		}
+	}
+	if s, err := quorum.Configured.Of(c, n); err == nil {
+		own, _ := s.Setting("initial-advertise-peer-urls")
+		all, _ := s.Setting("initial-cluster")
+		if url, _, _ := strings.Cut(own.Value, ","); url != "" && !own.Dynamic {
+			x.self, x.peers = quorum.Address(url), all.Value
 		}
 	}
 	if f, err := pki.Files.Of(c, n); err == nil {
