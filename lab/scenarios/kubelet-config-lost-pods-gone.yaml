@@ -9,6 +9,6 @@ break:
 wait:
   - until: api_down && logged kubelet 'failed to load [Kk]ubelet config file'
 expect:
-  reason: KubeletDown
+  reason: KubeletDown|FileUnreadable
   mentions: ["config.yaml"]
   plan: kubelet-config

@@ -24,7 +24,7 @@ func incidentState(r *report.Report) report.IncidentState {
 		if failing(&r.Findings[i]) {
 			return report.IncidentOngoing
 		}
-		ended = ended || r.Findings[i].EndedAt != nil
+		ended = ended || r.Findings[i].EndedAt != nil && r.Findings[i].Severity != report.Info
 	}
 	switch control := r.Verdict.Control; {
 	case control == report.PlaneDown, control == report.PlaneDegraded:

@@ -190,6 +190,12 @@ func (j *Judge) inPhase(e Error) bool {
 		slices.ContainsFunc(j.marks(e, signature.Stop), func(at logs.At) bool { return sameRun(at) && at.Line < e.Line && !at.Time.After(e.First) }))
 }
 
+// AtBoot reports an error that came and went while the machine's programs were waiting for each other.
+func (j *Judge) AtBoot(e Error) bool {
+	booted := j.health.Booted
+	return !booted.IsZero() && e.Effect != signature.Fatal && !e.First.Before(booted) && e.Last.Sub(booted) < 90*time.Second
+}
+
 func (j *Judge) succeeded(e Error) bool {
 	at, ok := j.logs.Last(0, e.Until...)
 	return ok && e.precedes(at)

@@ -267,7 +267,7 @@ func (s *Status) awaited(r *logs.Run) bool {
 // before the latest one ended with: a dependency that did not answer, or its own settings or certificates.
 func (e *evidence) repaired(s *Status, prev Run) bool {
 	w := prev.Words()
-	if w != nil && s.Component == component.APIServer && !prev.Log.Ready && w.Reason != reason.DiskFull && e.probed(Interval{}).State == Up {
+	if w != nil && s.Component == component.APIServer && (!prev.Log.Ready || e.outlived(s, prev)) && w.Reason != reason.DiskFull && e.probed(Interval{}).State == Up {
 		return true // it has got further than that run, whatever stopped it
 	}
 	if w == nil || len(s.Errors) > 0 || e.probed(Interval{}).State != Up {
@@ -283,6 +283,15 @@ func (e *evidence) repaired(s *Status, prev Run) bool {
 		return (lostLease(w) || class.NamesCause()) && run.Log != nil && e.competes(run) || class == reason.Unavailable && !lostLease(w) ||
 			class == reason.Credential && run.Log != nil && e.until(run).Sub(run.Began()) > 15*time.Second && e.competes(run)
 	}
+}
+
+// outlived reports a run that ended within its start, and that the latest one has lasted well beyond.
+// An API server logs that it serves before its post-start hooks have run.
+func (e *evidence) outlived(s *Status, prev Run) bool {
+	const start = 30 * time.Second
+	run, _ := s.Latest()
+	lasted := prev.EndedAt().Sub(prev.Began())
+	return !prev.Began().IsZero() && !run.Began().IsZero() && lasted < start && e.until(run).Sub(run.Began()) > lasted+start
 }
 
 // lostLease reports the exit of a leader that could not renew its lease, whatever kept it from that.
