@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -33,8 +34,7 @@ func endEpisodes(e *analyze.Engine, fs []report.Finding) {
 			doubtOutdated(e, f)
 		}
 		if f.EndedAt != nil && f.Severity.AtLeast(report.High) {
-			f.Severity = report.Medium
-			f.Fix = []report.Step{{Text: "No action is needed now. If it happens again, see what the rule advises.", Command: "coldplane explain " + f.Rule}}
+			f.Severity, f.Defect = report.Medium, defect.Over{Rule: f.Rule}
 		}
 	}
 }
@@ -43,6 +43,7 @@ func endEpisodes(e *analyze.Engine, fs []report.Finding) {
 func endEpisode(e *analyze.Engine, f *report.Finding) {
 	var last time.Time
 	var calm time.Duration
+	normal := true
 	for i, x := range f.Evidence {
 		cited, ok := errorAt(e, x)
 		switch {
@@ -63,7 +64,7 @@ func endEpisode(e *analyze.Engine, f *report.Finding) {
 		if !v.Over() || cited.Last.IsZero() {
 			return
 		}
-		if cited.Last.After(last) {
+		if normal = normal && judge.AtBoot(cited); cited.Last.After(last) {
 			last, calm = cited.Last, v.Calm
 		}
 	}
@@ -72,6 +73,8 @@ func endEpisode(e *analyze.Engine, f *report.Finding) {
 	}
 	if f.EndedAt = &last; f.Severity == report.High && calm > episode.LongCalm {
 		f.Severity = report.Low
+	} else if normal && !f.Severity.AtLeast(report.High) { // the errors of a boot are no incident
+		f.Severity = report.Info
 	}
 	f.Message = e.Render(msg.Sprintf("%s It was last logged at %s and has not recurred for %s.", f.Message, bundle.FormatTime(last), msg.Duration(calm)))
 }

@@ -133,10 +133,8 @@ func (a *analysis) settleFindings() {
 		nameSuspects(e, r)
 	}
 	for i := range r.Findings {
-		if f := &r.Findings[i]; f.EndedAt == nil && f.Args.Change == (report.Change{}) {
-			if steps := remedy.For(a.platform, f.Defect); steps != nil {
-				f.Fix = steps
-			}
+		if steps := remedy.For(a.platform, r.Findings[i].Defect); steps != nil {
+			r.Findings[i].Fix = steps
 		}
 	}
 	rightTimes(e, r.Findings)

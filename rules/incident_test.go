@@ -354,6 +354,9 @@ func TestIncidentTwoClusters(t *testing.T) {
 	s.readyNodes()
 	s.later = s.later[:2]
 	s.nodes["cp3"].alien = true
+	for name, others := range map[string]string{"cp1": ",cp3=https://10.0.0.13:2380", "cp2": ",cp3=https://10.0.0.13:2380", "cp3": "cp1=https://10.0.0.11:2380,cp2=https://10.0.0.12:2380,"} {
+		s.edit(s.nodes[name], "etc/kubernetes/manifests/etcd.yaml", others, "")
+	}
 	s.members = strings.Join(strings.SplitAfter(s.members, "\n")[:2], "")
 	s.loseProcesses(10*time.Minute, "cp2")
 	s.nodes["cp2"].ladder = s.down(s.nodes["cp2"], true)

@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/need"
 	"coldplane/internal/model/reason"
 	"coldplane/report"
@@ -123,7 +124,7 @@ func joinFindings(r *report.Report, n *need.Need, traits map[string]correlate.Tr
 	}
 	adopt(same[0], &cause, diagnosed(same[0]))
 	for _, f := range same[1:] { // its own rule would advise on a guess
-		if f.Defect == nil {
+		if !defect.OfNeed(f.Defect) && f.Args.Change == (report.Change{}) && same[0].Defect != nil {
 			f.Defect = same[0].Defect
 		}
 	}
@@ -199,7 +200,7 @@ func adopt(f, cause *report.Finding, diagnosed bool) {
 		}
 		f.Message, f.Confidence = cause.Message, cause.Confidence
 	}
-	if f.Args.Change == (report.Change{}) && (first == cause || f.Defect == nil) {
+	if f.Args.Change == (report.Change{}) && cause.Defect != nil && (first == cause || !defect.OfNeed(f.Defect)) {
 		f.Defect = cause.Defect
 	}
 	if cause.Severity.Rank() > f.Severity.Rank() {

@@ -46,7 +46,7 @@ func TestStepsOnlyLook(t *testing.T) {
 		kubeadmOnly[strings.ToLower(r.ID)] = r.Kubeadm
 	}
 	dirs, _ := filepath.Glob("*")
-	for _, dir := range append(dirs, "../internal/model/blame", "../internal/model/need") {
+	for _, dir := range append(dirs, "../internal/advice/remedy") {
 		if dir == "recipe" || dir == "plan" {
 			continue
 		}
@@ -99,6 +99,31 @@ func TestStepsOnlyLook(t *testing.T) {
 				}
 				return true
 			})
+		}
+	}
+}
+
+// Advice on what is broken comes from package remedy. A rule has steps of its own only for a risk.
+func TestOnlyRisksHaveOwnSteps(t *testing.T) {
+	ofRisks := []string{"kine"} // what CAP117 to CAP119 share
+	for _, r := range All() {
+		if r.Latent {
+			ofRisks = append(ofRisks, strings.ToLower(r.ID))
+		}
+	}
+	for _, dir := range strings.Fields(". adm cap dep dir ext hav nod pki qrm rst sta ../analyze/facts ../internal/model/blame ../internal/model/need") {
+		fset, files := parseDir(t, dir)
+		for name, f := range files {
+			if rule, _, _ := strings.Cut(strings.TrimSuffix(name, ".go"), "_"); slices.Contains(ofRisks, rule) {
+				continue
+			}
+			for n := range ast.Preorder(f) {
+				lit, isLiteral := n.(*ast.CompositeLit)
+				call, isCall := n.(*ast.CallExpr)
+				if isLiteral && stepFields(lit) != nil || isCall && !slices.Contains([]string{"", "For"}, selected(call.Fun, "look")) {
+					t.Errorf("%s: state a defect, and word its steps in internal/advice/remedy", fset.Position(n.Pos()))
+				}
+			}
 		}
 	}
 }

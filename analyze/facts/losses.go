@@ -215,25 +215,25 @@ func (l *loss) recovery(nodes *quorum.NodeObjects) []report.Recover {
 			r.Node = o.Name
 		}
 		if o := l.elsewhere(m, nodes); o != nil {
-			r.Text = l.c.Render(msg.Sprintf("Its etcd belongs to another cluster (%s). Decide which data to keep, then add the member again.", quorum.ID(o.ID)))
+			r.Text = l.c.Render(msg.Sprintf("Its etcd belongs to another cluster (%s).", quorum.ID(o.ID)))
 		} else if e := l.ended(m, nodes); e != nil && e.Orderly {
-			r.Text = "Its etcd was stopped, or its machine was shut down. Start it."
+			r.Text = "Its etcd was stopped, or its machine was shut down."
 		} else if e != nil {
-			r.Text = "Its etcd crashed. Fix the error in its log first."
+			r.Text = "Its etcd crashed."
 		} else if l.talks(m, nodes) {
-			r.Text = "Its etcd runs but is unreachable. Check its log for peer and certificate errors."
+			r.Text = "Its etcd runs but is unreachable."
 		} else if slices.Contains(here, m) {
-			r.Text = "The machine is up. Find out why the kubelet and etcd do not run there, and start them."
+			r.Text = "The machine is up. Its etcd does not run."
 		} else {
-			r.Text = "Check first that the machine is up (power, network, operating system)."
+			r.Text = "Nothing shows that the machine is up (power, network, operating system)."
 		}
 		switch {
 		case r.Quorum:
-			r.Text = l.c.Render(msg.Sprintf("%s Then %d of %d members are up, and quorum is restored.", r.Text, alive, l.sum.Voters))
+			r.Text = l.c.Render(msg.Sprintf("%s Once it is back, %d of %d members are up, and quorum is restored.", r.Text, alive, l.sum.Voters))
 		case alive < l.sum.Quorum && unknown > 0:
-			r.Text = l.c.Render(msg.Sprintf("%s Then at least %d of %d members are up. Quorum needs %d, and the state of %d is unknown.", r.Text, alive, l.sum.Voters, l.sum.Quorum, unknown))
+			r.Text = l.c.Render(msg.Sprintf("%s Once it is back, at least %d of %d members are up. Quorum needs %d, and the state of %d is unknown.", r.Text, alive, l.sum.Voters, l.sum.Quorum, unknown))
 		case alive < l.sum.Quorum:
-			r.Text = l.c.Render(msg.Sprintf("%s Then %d of %d members are up, but quorum needs %d.", r.Text, alive, l.sum.Voters, l.sum.Quorum))
+			r.Text = l.c.Render(msg.Sprintf("%s Once it is back, %d of %d members are up, but quorum needs %d.", r.Text, alive, l.sum.Voters, l.sum.Quorum))
 		}
 		out = append(out, r)
 	}

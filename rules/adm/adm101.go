@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -86,7 +87,7 @@ func deadWebhook(p *analyze.Pass) error {
 		if n := len(said); n > 0 {
 			text = msg.Sentences(text, msg.Count(n, "The logs show %d failed call.", "The logs show %d failed calls."))
 		}
-		p.Report(analyze.Finding{Subject: "webhook " + h.label(), Severity: sev, Confidence: conf, Text: text, Evidence: ev, Fix: webhookSteps(h), Args: report.Args{Resource: h.resource(), Object: h.name, About: h.about()}})
+		p.Report(analyze.Finding{Subject: "webhook " + h.label(), Severity: sev, Confidence: conf, Text: text, Evidence: ev, Defect: defect.NoEndpoints{Kind: h.kind, Configuration: h.config}, Args: report.Args{Resource: h.resource(), Object: h.name, About: h.about()}})
 	}
 	for _, name := range keys(denied) {
 		known[name] = known[name] || deletedSince(set, denied[name])
@@ -174,13 +175,5 @@ func fromLogs(p *analyze.Pass, denied map[string][]logs.At, known map[string]boo
 			Evidence: []analyze.Evidence{at.See()},
 			Text:     msg.Sprintf("Calls to webhook %s fail, so the requests that it matches are rejected. The error was logged %s.", name, logs.SeenMessage(said)),
 		})
-	}
-}
-
-func webhookSteps(h *hook) []report.Step {
-	return []report.Step{
-		h.show(msg.Text("Save the webhook configuration. Then set failurePolicy: Ignore or delete it, so that requests succeed while the backend is down.")),
-		{Text: "Start the backend's pods, and wait until its Service has a ready endpoint."},
-		{Text: "Restore the configuration with a namespaceSelector that excludes kube-system and the backend's namespace."},
 	}
 }

@@ -7,6 +7,8 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/objects"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -116,7 +118,8 @@ func (h *hook) conditionNames(names ...string) bool {
 func unlockSteps(h *hook, namespaces []string) []report.Step {
 	var out []report.Step
 	if len(namespaces) > 0 {
-		out = append(out, h.show(msg.Sprintf("Exclude %s with a namespaceSelector (kubernetes.io/metadata.name, NotIn). If an operator or a chart manages the configuration, change it there.", msg.List(namespaces, 0))))
+		out = append(out, look.Anywhere(msg.Sprintf("Exclude %s with a namespaceSelector (kubernetes.io/metadata.name, NotIn). If an operator or a chart manages the configuration, change it there.", msg.List(namespaces, 0)),
+			"kubectl get "+h.kind+" "+shell.Object(h.config)+" -o yaml"))
 	}
 	return append(out, report.Step{Text: "Run at least two replicas of the backend on different nodes, with a PodDisruptionBudget."})
 }

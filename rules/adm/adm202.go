@@ -13,9 +13,8 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
-	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -150,10 +149,7 @@ func stuckNamespaces(p *analyze.Pass, set *objects.Set, now time.Time) {
 			}
 		}
 		text := msg.Sentences(msg.Sprintf("Namespace %s has been Terminating for %s.", o.Value.Name, msg.Duration(age)), msg.Sentences(why...))
-		p.Report(analyze.Finding{Subject: "namespace " + o.Value.Name, Severity: sev, Text: text, Evidence: ev, ObservedAt: since, Args: aboutNamespace(o.Value.Name), Fix: []report.Step{
-			look.Anywhere("List what is left in the namespace. Fix any API that cannot be listed.", fmt.Sprintf("kubectl api-resources --verbs=list --namespaced -o name | xargs -n1 kubectl get -n %s --ignore-not-found --show-kind", shell.Object(o.Value.Name))),
-			{Text: "Restore the aggregated API or the controller that the condition names. Remove finalizers only as a last resort, one object at a time."},
-		}})
+		p.Report(analyze.Finding{Subject: "namespace " + o.Value.Name, Severity: sev, Text: text, Evidence: ev, ObservedAt: since, Args: aboutNamespace(o.Value.Name), Defect: defect.StuckNamespace{Name: o.Value.Name}})
 	}
 }
 

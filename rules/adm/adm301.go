@@ -13,6 +13,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -42,13 +43,6 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:      missingKey,
 	Fallback: said.Reports(),
 })
-
-func pluginFix() []report.Step {
-	return []report.Step{
-		{Text: "Check that the KMS plugin is running on this node, and that the socket in the encryption configuration exists."},
-		{Text: "Mount the socket's directory in the API server's pod if the plugin is running."},
-	}
-}
 
 // stored is one way in which values of a type are encrypted.
 type stored struct {
@@ -94,13 +88,13 @@ func unreadable(p *analyze.Pass) (looked bool) {
 		}
 		if plugin {
 			f.Text = msg.Sprintf("kube-apiserver cannot reach the KMS plugin, so it cannot decrypt objects in etcd. The error was logged %s.", msg.Times(len(hits)))
-			f.Fix = pluginFix()
+			f.Defect = defect.KMSDown{}
 		}
 		// A value without any prefix is what was stored before encryption was turned on.
 		if c, err := encryption.Try(p, n); err == nil && strings.Contains(last.Excerpt(), "no matching prefix found") {
 			if r := c.strict(); r != nil {
 				f.Text = msg.Sprintf("kube-apiserver cannot read unencrypted %s in etcd. Its encryption configuration has no identity provider for them. The error was logged %s.", msg.List(r.Resources, 0), msg.Times(len(hits)))
-				f.Evidence, f.Fix = append(f.Evidence, analyze.Context(c.Ref, "no identity provider")), identityFix()
+				f.Evidence, f.Defect = append(f.Evidence, analyze.Context(c.Ref, "no identity provider")), defect.NoIdentityProvider
 			}
 		}
 		p.Report(f)
@@ -135,15 +129,8 @@ func plain(p *analyze.Pass, set *objects.Set) {
 		if len(types) > 0 {
 			p.Report(analyze.Finding{Node: n, Subject: "identity provider", Severity: report.Critical,
 				Text:     msg.Sprintf("kube-apiserver cannot read unencrypted objects in etcd (%s). Its encryption configuration has no identity provider for them, so list requests fail.", msg.List(types, 5)),
-				Evidence: []analyze.Evidence{analyze.See(c.Ref, "no identity provider"), analyze.Context(set.DB.Ref(), strings.Join(types, ", "))}, Fix: identityFix()})
+				Evidence: []analyze.Evidence{analyze.See(c.Ref, "no identity provider"), analyze.Context(set.DB.Ref(), strings.Join(types, ", "))}, Defect: defect.NoIdentityProvider})
 		}
-	}
-}
-
-func identityFix() []report.Step {
-	return []report.Step{
-		{Text: "Add \"identity: {}\" as the last provider of the resource on every API server. Restart them one at a time."},
-		{Text: "Rewrite the objects so that they are encrypted. Do not remove identity while any are unencrypted."},
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/blame"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -57,7 +58,7 @@ func admission(p *analyze.Pass) error {
 		}
 		p.Report(analyze.Finding{Subject: "kube-apiserver " + subject, Severity: sev, Text: message, Args: args,
 			Evidence: []analyze.Evidence{analyze.See(ref, text)},
-			Fix:      blame.Edit(ref, change)})
+			Defect:   defect.Misconfigured{At: ref, Edit: change}})
 	}
 	get := func(name string) (staticpod.Flag, []string, bool) {
 		var all []string

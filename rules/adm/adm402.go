@@ -15,7 +15,6 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
@@ -54,17 +53,13 @@ func leadersDenied(p *analyze.Pass) error {
 	for _, d := range denials(p) {
 		if isLeader(d.user) && d.lasting() {
 			f := unresolved(d)
-			f.Subject, f.Severity, f.Fix = "roles of the control plane", report.High, rolesAgain
+			f.Subject, f.Severity, f.Defect = "roles of the control plane", report.High, defect.DefaultsChanged
 			f.Kind, f.Component, f.Reason = report.Fault, component.RBAC, reason.Forbidden
 			p.Report(f)
 		}
 	}
 	return nil
 }
-
-// rolesAgain brings back what the API server grants the rest of the control plane.
-var rolesAgain = []report.Step{look.Anywhere("Find the missing role binding, and restart one API server. It restores its default roles and bindings at startup, unless autoupdate is disabled for them.",
-	"kubectl get clusterrolebinding system:kube-controller-manager system:kube-scheduler; kubectl -n kube-system get rolebinding system::leader-locking-kube-controller-manager system::leader-locking-kube-scheduler")}
 
 // Names of cmd/kubeadm/app/constants.
 const (

@@ -10,7 +10,6 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
@@ -61,7 +60,7 @@ func defaultRBAC(p *analyze.Pass) error {
 		f := b.finding(pol, denied)
 		if i == 0 && len(controllers) > shownBreaches {
 			f.Text = msg.Sentences(f.Text, msg.Sprintf("In total, %d controllers have lost permissions.", len(controllers)))
-			f.Fix = restoreDefaults
+			f.Defect = defect.DefaultsChanged
 		}
 		p.Report(f)
 	}
@@ -123,12 +122,6 @@ func (p *policy) inUse(g grant) bool {
 	return p.set.Has(p.set.Prefix()+g.object) && p.set.Has(p.set.Prefix()+"/serviceaccounts/"+namespace+"/"+name)
 }
 
-var restoreDefaults = []report.Step{
-	look.Anywhere("List the roles and bindings that are excluded from automatic repair. Set their autoupdate annotation to true.",
-		`kubectl get clusterroles,clusterrolebindings -o custom-columns='KIND:.kind,NAME:.metadata.name,AUTOUPDATE:.metadata.annotations.rbac\.authorization\.kubernetes\.io/autoupdate' | grep ' false$'`),
-	{Text: "Restart one kube-apiserver. It restores the default roles and bindings at startup."},
-}
-
 // finding names the object to repair.
 func (b breach) finding(pol *policy, denied []denial) analyze.Finding {
 	f := pol.blame(b.grant, b.lost)
@@ -167,18 +160,20 @@ func (p *policy) blame(g grant, q request) analyze.Finding {
 		ev      analyze.Evidence
 		rev     int64
 	)
-	repair := restoreDefaults
+	f.Defect = defect.DefaultsChanged
+	unbound := defect.Unbound{Binding: g.binding.String(), Subject: g.to.String(), Admins: g.binding.name == adminsBinding}
 	switch b := p.binding(g.binding); {
 	case b == nil:
 		ev, rev = p.absent(g.binding)
 		f.Text = msg.Sprintf("%s does not exist.", g.binding)
 		if p.roles[g.role] != nil {
-			repair = []report.Step{look.Do(msg.Sentences(msg.Sprintf("Create %s, which binds %s to %s.", g.binding, g.role, g.to), bypass(g)))}
+			unbound.Role = g.role.String()
+			f.Defect = unbound
 		}
 	case !b.includes(g.to):
 		ev, rev = analyze.See(b.ref, fmt.Sprintf("%s has %s", g.binding, msg.Count(len(b.subjects), "%d subject", "%d subjects"))), b.rev
 		f.Text = msg.Sprintf("%s does not list %s as a subject.", g.binding, g.to)
-		repair = []report.Step{look.Do(msg.Sentences(msg.Sprintf("Add %s to the subjects of %s.", g.to, g.binding), bypass(g)))}
+		f.Defect = unbound
 	case b.role != g.role:
 		ev, rev = analyze.See(b.ref, "roleRef: "+b.role.String()), b.rev
 		f.Text = msg.Sprintf("%s refers to %s instead of %s.", g.binding, b.role, g.role)
@@ -193,10 +188,10 @@ func (p *policy) blame(g grant, q request) analyze.Finding {
 			f.Text = msg.Sprintf("%s has no rule that allows %s.", b.role, q)
 		}
 	}
-	if len(repair) > 1 && !createdByAPIServer(culprit.name) {
-		repair = []report.Step{look.Do(msg.Sprintf("Restore %s from the manifests that installed it, or from a backup.", culprit))}
+	if f.Defect == defect.DefaultsChanged && !createdByAPIServer(culprit.name) {
+		f.Defect = defect.RBACChanged{Object: culprit.String()}
 	}
-	f.Subject, f.Evidence, f.Fix = culprit.String(), []analyze.Evidence{ev}, repair
+	f.Subject, f.Evidence = culprit.String(), []analyze.Evidence{ev}
 	f.Args = culprit.args()
 	_, ofKubeadm := defect.KubeadmBindings[culprit.name]
 	if absent := p.binding(culprit) == nil && p.roles[culprit] == nil; absent && ofKubeadm {
@@ -212,12 +207,4 @@ func (p *policy) blame(g grant, q request) analyze.Finding {
 
 func createdByAPIServer(name string) bool {
 	return name == builtinBinding || strings.HasPrefix(name, "system:") && name != "system:coredns"
-}
-
-// bypass names the credential to use when admin.conf is the one locked out.
-func bypass(g grant) msg.Text {
-	if g.binding.name == adminsBinding {
-		return msg.Text("Use super-admin.conf, which bypasses RBAC.")
-	}
-	return ""
 }

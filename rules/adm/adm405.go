@@ -10,10 +10,8 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
-	"coldplane/internal/advice/shell"
-	"coldplane/internal/model/blame"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -108,7 +106,7 @@ func authorizerMissing(p *analyze.Pass, d denial) (analyze.Finding, bool) {
 	return analyze.Finding{Node: pod.File().Node, Subject: "kube-apiserver --authorization-mode", Component: component.APIServer, Args: report.Args{Flag: flag.Name, Change: addAuthorizers(pod, flag)},
 		Text:     msg.Sprintf("%s does not include %s. User %s cannot %s.", flag.Text(), mode, d.user, requestOf(d.last())),
 		Evidence: []analyze.Evidence{analyze.See(flag.Ref, flag.Text()), analyze.Context(d.last().Ref(), d.last().Excerpt())},
-		Fix:      blame.Edit(flag.Ref, msg.Sprintf("Add %s to --authorization-mode.", mode))}, true
+		Defect:   defect.Misconfigured{At: flag.Ref, Edit: msg.Sprintf("Add %s to --authorization-mode.", mode)}}, true
 }
 
 // unresolved reports a denial for which the RBAC objects are not known.
@@ -117,8 +115,7 @@ func unresolved(d denial) analyze.Finding {
 	return analyze.Finding{Node: d.node, Subject: "user " + d.user, Confidence: report.Probable, ObservedAt: d.first().Time,
 		Text:     msg.Sprintf("User %s cannot %s.", d.user, q),
 		Evidence: []analyze.Evidence{d.last().See()},
-		Fix: []report.Step{look.Anywhere("List the user's bindings and restore the one that is missing.",
-			"kubectl get clusterrolebindings,rolebindings -A -o wide | grep -F "+shell.Quote(d.user[strings.LastIndexByte(d.user, ':')+1:]))}}
+		Defect:   defect.UserDenied{User: d.user}}
 }
 
 // resolve names the RBAC object behind a denial; ok is false if the policy allows the

@@ -1,7 +1,6 @@
 package adm
 
 import (
-	"fmt"
 	"net/netip"
 	"net/url"
 	"slices"
@@ -15,8 +14,6 @@ import (
 
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
-	"coldplane/internal/advice/shell"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -223,9 +220,4 @@ func (h *hook) resource() string { return h.kind + "/" + h.config }
 // about refers to the hook's configuration.
 func (h *hook) about() report.ObjectRef {
 	return report.ObjectRef{Resource: h.kind + "s", Name: h.config}
-}
-
-// show prints the hook's configuration.
-func (h *hook) show(text msg.Text) report.Step {
-	return look.Anywhere(text, fmt.Sprintf("kubectl get %s %s -o yaml", h.kind, shell.Object(h.config)))
 }

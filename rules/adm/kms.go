@@ -8,8 +8,7 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
-	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -68,7 +67,7 @@ func unreachable(p *analyze.Pass, n *bundle.Node, c *config) {
 			Node: n, Subject: "kms plugin " + k.Name, Severity: report.Critical,
 			Text:     msg.Sprintf("kube-apiserver cannot reach the KMS plugin %s. %s Resources that the plugin encrypts cannot be read or written.", k.Name, why),
 			Evidence: []analyze.Evidence{analyze.See(k.Ref, "endpoint: "+k.Endpoint)},
-			Fix:      []report.Step{look.Host("Start the KMS plugin on this node, and check that its socket exists. Mount the socket's directory in the API server's pod.", "ls -l "+shell.Quote(k.socket()))},
+			Defect:   defect.KMSDown{Socket: k.socket()},
 		})
 	}
 }

@@ -11,9 +11,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
-	"coldplane/internal/model/blame"
-	"coldplane/internal/text/msg"
+	"coldplane/internal/model/defect"
 	"coldplane/report"
 )
 
@@ -55,9 +53,8 @@ func proxied(p *analyze.Pass) {
 			continue
 		}
 		f := analyze.Finding{Node: n, Subject: "webhooks through a proxy", Severity: report.Low, Evidence: []analyze.Evidence{analyze.See(proxy.Ref, proxy.Name+" is set")},
-			Text: "kube-apiserver calls webhooks through a proxy because NO_PROXY does not include .svc. A proxy cannot resolve Service names.",
-			Fix: append(blame.Edit(proxy.Ref, msg.Text("Add .svc and the pod and Service ranges to NO_PROXY of kube-apiserver, or remove its proxy variables.")),
-				look.Kubeadm("Correct the variables in the shell that runs kubeadm too. Every upgrade copies them into the manifests.", ""))}
+			Text:   "kube-apiserver calls webhooks through a proxy because NO_PROXY does not include .svc. A proxy cannot resolve Service names.",
+			Defect: defect.ProxiedWebhooks{At: proxy.Ref}}
 		if excepts {
 			f.Evidence = append(f.Evidence, analyze.Expect(direct.Ref, fmt.Sprintf("%s is %s", direct.Name, direct.Value)))
 		}

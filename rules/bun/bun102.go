@@ -23,7 +23,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The inputs come from different clusters or different times",
 		Why: "Checks that compare nodes (quorum, keys, versions) run only within one cluster. Clusters are identified by the UID of the kube-system namespace. " +
 			"The UID survives a restore, so nodes that a bad restore has split still count as one cluster (QRM112). Without the UID, nodes count as different clusters " +
-			"only if both the etcd cluster ID and the CA differ. Inputs that were collected far apart show different states.",
+			"only if both the etcd cluster ID and the CA differ. Nodes with one CA that are etcd peers are always one cluster. Inputs that were collected far apart show different states.",
 		Fix:   "Analyze each cluster's inputs separately. Collect all nodes within a few minutes.",
 		Links: []string{"https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#uids"},
 		Since: "v0.1",

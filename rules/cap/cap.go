@@ -13,9 +13,7 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/activity"
-	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -204,29 +202,6 @@ func byBytes(types []etcdstore.TypeStats) []etcdstore.TypeStats {
 	slices.SortStableFunc(out, func(a, b etcdstore.TypeStats) int { return cmp.Compare(b.RecBytes, a.RecBytes) })
 	return out
 }
-
-// nospaceFix is the order in which a full store is repaired; another order fails
-// or loses the alarm's protection.
-func nospaceFix(filler string) []report.Step {
-	stop := msg.Text("Scale down or suspend the controller that writes the largest resource type.")
-	if filler != "" {
-		stop = msg.Sprintf("Scale down or suspend the controller that writes %s.", filler)
-	}
-	return []report.Step{
-		saveSnapshot,
-		look.Do(stop),
-		{Text: "Delete unneeded events, finished objects and custom resources without finalizers. Namespaces cannot be deleted while the alarm is set."},
-		defragment, disarm,
-		{Text: "Raise --quota-backend-bytes only if the data still does not fit. Use the same value on every member, at most 8 GiB."},
-	}
-}
-
-var (
-	saveSnapshot = report.Step{Text: "Save a snapshot from a running member and copy it to another machine."}
-	defragment   = report.Step{Text: "Compact etcd to the current revision. Then defragment one member at a time, the leader last."}
-	// Disarming clears a CORRUPT alarm too, and with it the only sign that members differ.
-	disarm = look.Etcdctl("List the alarms. If one is CORRUPT, stop here and rebuild that member. Otherwise disarm them (etcdctl alarm disarm).", look.Alarms)
-)
 
 // size writes bytes for people.
 func size(n int64) string { return bundle.FormatBytes(n) }

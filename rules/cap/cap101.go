@@ -14,8 +14,8 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -62,7 +62,7 @@ func nospace(p *analyze.Pass) error {
 			p.Report(analyze.Finding{
 				Subject: "member " + etcdstore.MemberID(a.ID), Severity: report.Critical,
 				Text:     msg.Sentences(nospaceAlarm(a.ID), msg.Text("The saved alarm list shows the alarm."), restored(p, a.ID)),
-				Evidence: []analyze.Evidence{analyze.See(a.Ref, a.Text)}, Fix: nospaceFix(""),
+				Evidence: []analyze.Evidence{analyze.See(a.Ref, a.Text)}, Defect: defect.NoSpace{},
 			})
 		}
 	}
@@ -177,16 +177,12 @@ func reportNospace(p *analyze.Pass, m member, ms []member, a etcdstore.Alarm) {
 	f := analyze.Finding{
 		Node: m.node, Subject: "member " + etcdstore.MemberID(a.MemberID), Severity: report.Critical,
 		Evidence: []analyze.Evidence{analyze.See(m.db.AtKey(key, 0), "alarm NOSPACE, "+m.sizes())},
-		Fix:      nospaceFix(filler), Args: m.aboutFiller(),
+		Defect:   defect.NoSpace{Filler: filler}, Args: m.aboutFiller(),
 	}
 	if o := roomier(ms, m); o != nil {
 		sizes = msg.Sprintf("The database is %s (%s) and the quota is %s, but %s has a sufficient quota of %s.", dbSize, room, quota, o.node.Name, o.quota.Message())
 		f.Args = report.Args{} // the quota is at fault, not a client
-		f.Fix = []report.Step{
-			saveSnapshot,
-			look.Do(msg.Sprintf("Set --quota-backend-bytes on %s to the value of the other members. Wait until its etcd is healthy again.", m.node.Name)),
-			disarm,
-		}
+		f.Defect = defect.NoSpace{LowQuotaOn: m.node.Name}
 	}
 	f.Text = msg.Sentences(nospaceAlarm(a.MemberID), sizes, share)
 	if !m.quota.Ref.IsZero() {
@@ -282,7 +278,7 @@ func nospaceLogs(p *analyze.Pass, since time.Time) error {
 		p.Report(analyze.Finding{
 			Node: n, Subject: "etcd on " + n.Name, Severity: report.Critical, Confidence: report.Probable, ObservedAt: first.Time,
 			Text:     msg.Sentences(msg.Text("The logs show that etcd rejects writes (NOSPACE alarm)."), why),
-			Evidence: []analyze.Evidence{hit.See()}, Fix: nospaceFix(""),
+			Evidence: []analyze.Evidence{hit.See()}, Defect: defect.NoSpace{},
 		})
 	}
 	if !any {

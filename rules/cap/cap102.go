@@ -5,8 +5,8 @@ import (
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -77,12 +77,9 @@ func nearQuota(p *analyze.Pass) error {
 			f.Confidence = report.Probable
 		}
 		if 2*m.s.Pages.InUse < m.s.Pages.DBSize {
-			f.Fix = []report.Step{
-				defragment,
-				look.Etcdctl("Check the size again before you change the quota. Most of the file is free pages.", look.EndpointStatus),
-			}
+			f.Defect = defect.NoSpace{Fragmented: true}
 		} else {
-			f.Fix, f.Args = nospaceFix(""), m.aboutFiller()
+			f.Defect, f.Args = defect.NoSpace{}, m.aboutFiller()
 		}
 		p.Report(f)
 	}

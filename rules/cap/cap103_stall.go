@@ -8,7 +8,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -34,10 +34,7 @@ func stalled(p *analyze.Pass) {
 				Text: msg.Sentences(msg.Sprintf("etcd stopped responding during a defragmentation that started at %s.", bundle.FormatTime(start.Time)),
 					cmp.Or(took, msg.Text("The log does not show that it finished.")), what),
 				Evidence: []analyze.Evidence{start.See(), analyze.Context(victim.Ref(), victim.Excerpt())},
-				Fix: []report.Step{
-					look.Etcdctl("Check that every member is back. A member serves requests again when its defragmentation ends.", look.EndpointStatus),
-					{Text: "Delete unneeded objects before the next defragmentation. Then defragment one member at a time, the leader last, at a quiet time."},
-				},
+				Defect:   defect.Defragmenting,
 			})
 			return
 		}

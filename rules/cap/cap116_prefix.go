@@ -15,8 +15,8 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -123,10 +123,7 @@ func prefixFault(s *objects.Set, n *bundle.Node, prefix string, data registry, a
 		Kind: report.Fault, Component: component.APIServer, Reason: reason.WrongEtcdPrefix, Args: report.Args{Flag: "etcd-prefix"},
 		Text:     msg.Sprintf("kube-apiserver uses --etcd-prefix=%s, but the cluster's data is under %s. The cluster looks empty.", cmp.Or(prefix, "/"), data.prefix),
 		Evidence: []analyze.Evidence{at, analyze.Expect(s.Ref(data.system), data.system.Key)},
-		Fix: []report.Step{
-			look.Do(msg.Sprintf("Set --etcd-prefix=%s.", data.prefix)),
-			{Text: "Do not delete keys or restore a snapshot. No data is lost."},
-		}}
+		Defect:   defect.WrongPrefix{Data: data.prefix}}
 	if ns, err := objects.One[corev1.Namespace](s, prefix+systemNamespace); err == nil {
 		f.ObservedAt = ns.Value.CreationTimestamp.Time
 	}

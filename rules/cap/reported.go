@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/metrics"
 	"coldplane/bundle"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -100,7 +101,7 @@ func nearQuotaSaid(p *analyze.Pass) error {
 		f := analyze.Finding{Node: r.node, Subject: r.who, Severity: sev, Confidence: report.Probable, Evidence: r.evidence(),
 			Text: quotaUsage(r.size, r.inUse, r.quota)}
 		if r.inUse < 0 || 2*r.inUse >= r.size {
-			f.Fix = nospaceFix("")
+			f.Defect = defect.NoSpace{}
 		}
 		p.Report(f)
 	}

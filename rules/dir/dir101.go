@@ -9,8 +9,8 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -115,7 +115,7 @@ func outside(p *analyze.Pass, pod *staticpod.Pod, f staticpod.Flag, what msg.Tex
 	p.Report(analyze.Finding{
 		Subject: "etcd " + what.String(), Severity: report.Critical,
 		Text:     msg.Sentences(msg.Sprintf("etcd stores its %s in %s, which is not mounted from the host.", what, f.Value), where, mounted),
-		Evidence: evidence, Fix: rescue(pod, f),
+		Evidence: evidence, Defect: unmounted(pod, f),
 	})
 }
 
@@ -131,28 +131,15 @@ func fleeting(p *analyze.Pass, f staticpod.Flag, m staticpod.Mount, what msg.Tex
 	p.Report(analyze.Finding{Subject: "etcd " + what.String(), Severity: report.High,
 		Text:     msg.Sprintf("etcd stores its %s in %s, which does not survive a reboot. The host clears %s at boot, so the next reboot will delete this member's data.", what, m.HostPath, strings.TrimSuffix(emptied[i], "/")),
 		Evidence: []analyze.Evidence{analyze.See(m.VolumeRef, "hostPath: "+m.HostPath), analyze.Context(f.Ref, f.Text())},
-		Fix: []report.Step{
-			{Text: "Save a snapshot and copy it off the node. Do not reboot the node."},
-			look.Do(msg.Sprintf("Stop etcd, copy %s to persistent storage, and point the volume's hostPath at the copy.", m.HostPath)),
-			keepDataDir,
-		}})
+		Defect:   defect.VolatileData{Dir: m.HostPath}})
 }
 
-// rescue gets the data out before anything is restarted. Inside the container
-// only what is mounted from the host and writable survives it.
-func rescue(pod *staticpod.Pod, f staticpod.Flag) []report.Step {
-	save := msg.Text("Save a snapshot with an etcdctl on the host, and copy it off the node.")
+// unmounted finds a volume through which the data can leave the container.
+func unmounted(pod *staticpod.Pod, f staticpod.Flag) defect.DataInContainer {
 	for _, vm := range pod.Spec.Containers[pod.Main()].VolumeMounts {
 		if r := pod.Resolve(pod.Main(), vm.MountPath); r.Kind == staticpod.Host && !vm.ReadOnly {
-			save = msg.Sprintf("Save a snapshot to %s in the container, which is %s on the host. Move it off the node, because it holds every Secret.",
-				path.Join(vm.MountPath, "rescue.db"), path.Join(r.HostPath, "rescue.db"))
-			break
+			return defect.DataInContainer{Dir: f.Value, MountPath: vm.MountPath, HostPath: r.HostPath}
 		}
 	}
-	return []report.Step{
-		{Text: "Do not restart etcd, the kubelet or the node, and do not edit etcd.yaml. This member's data exists only inside the running container."},
-		look.Do(save),
-		look.Do(msg.Sprintf("Mount a hostPath volume at %s after the snapshot is safe. If the other members have quorum, replace this member. Otherwise restore the snapshot into that volume first.", f.Value)),
-		keepDataDir,
-	}
+	return defect.DataInContainer{Dir: f.Value}
 }

@@ -2,6 +2,7 @@ package dir
 
 import (
 	"path"
+	"slices"
 	"strings"
 
 	"coldplane/analyze"
@@ -14,6 +15,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/advice/look"
+	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -86,6 +88,9 @@ func dataDirMismatch(p *analyze.Pass) error {
 				look.Do(msg.Sprintf("Stop etcd on this node, and copy both %s and %s off the node. Do not delete either.", want, live)),
 				look.Do(msg.Sprintf("Set the hostPath of the volume %s back to %s, unless you need the writes that only %s has.", mount.Volume, want, live)),
 			}
+		} else if d := dirs.At(live); d == nil || d.DB == nil {
+			fix = slices.Insert(fix, 0, look.Host(msg.Sprintf("Check that %s has etcd's data. If it has none, set the hostPath of the volume %s back to %s, and skip the other steps.", live, mount.Volume, want),
+				"ls -l "+shell.Quote(live+"/member/snap/db")))
 		}
 	case bundle.IsAbsent(remembered.Err):
 		sev = report.Critical

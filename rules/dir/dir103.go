@@ -2,6 +2,7 @@ package dir
 
 import (
 	"path"
+	"slices"
 	"time"
 
 	"coldplane/analyze"
@@ -12,10 +13,11 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/provenance"
+	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -44,7 +46,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Needs:    []analyze.Need{staticpod.Manifests},
 	Wants:    []analyze.Need{etcddir.OnNode, etcdwal.OnNode, etcddb.OnNode, provenance.OfNode, host.Listings, logs.OnNode, objects.LastWrites},
-	Uses:     []analyze.Need{etcddb.Restorables},
+	Uses:     []analyze.Need{etcddb.Restorables, quorum.Joined},
 	Run:      emptyDataDir,
 	Fallback: said.Doubted(),
 })
@@ -95,11 +97,19 @@ func emptyDataDir(p *analyze.Pass) error {
 	}
 	state, _ := pod.Setting("initial-cluster-state")
 	made := madeAt(p, d)
-	if asOf, ok := p.AsOf(p.Node()); ok && state.Value == "existing" && !made.IsZero() && !made.After(asOf) && asOf.Sub(made) < time.Duration(p.Param("join")*float64(time.Minute)) {
+	member := listedMember(p, pod)
+	if member != nil && member.NeverStarted() && state.Value == "existing" {
+		return nil // a member that was added has no data before it has joined
+	}
+	hadData := member != nil && member.Started && member.Life == quorum.Silent
+	if asOf, ok := p.AsOf(p.Node()); ok && !hadData && state.Value == "existing" && !made.IsZero() && !made.After(asOf) && asOf.Sub(made) < time.Duration(p.Param("join")*float64(time.Minute)) {
 		p.Unknown(bundle.KindDataDir, p.Node(), bundle.Undecided, d.Path+" was just created, so the member may still be joining")
 		return nil
 	}
 	proof, evidence := olderCluster(p, pod, ds, d, made, state)
+	if proof == "" && hadData {
+		proof = msg.Sprintf("the member list shows that %s has run", member.Label())
+	}
 	if proof == "" {
 		p.Unknown(bundle.KindDataDir, p.Node(), bundle.Undecided, what.String()+", and there is no evidence that the cluster had data before")
 		return nil
@@ -119,11 +129,7 @@ func emptyDataDir(p *analyze.Pass) error {
 		Subject: "etcd data directory", Severity: report.Critical,
 		Text:     msg.Sentences(fault, existedBefore(proof), next),
 		Evidence: evidence,
-		Fix: []report.Step{
-			{Text: "Do not let etcd start on this directory."},
-			findData(d.Path),
-			look.Do(replaceOrRestore),
-		},
+		Defect:   defect.DataDirEmpty{Dir: d.Path},
 	})
 	return nil
 }
@@ -261,4 +267,21 @@ func olderFiles(p *analyze.Pass, made time.Time, limit time.Duration) (msg.Text,
 			[]analyze.Evidence{analyze.Context(f.Ref(), "modified "+bundle.FormatTime(f.ModTime))}
 	}
 	return "", nil
+}
+
+// listedMember returns the member that the cluster has at a pod's peer URL, or nil.
+func listedMember(p *analyze.Pass, pod *staticpod.Pod) *quorum.Member {
+	v, err := quorum.Joined.Try(p, p.Node())
+	if err != nil {
+		return nil
+	}
+	own, _ := pod.Setting("initial-advertise-peer-urls")
+	for _, c := range v.Clusters {
+		for _, m := range c.Members {
+			if m.ID != 0 && !m.Ghost && slices.ContainsFunc(own.List(), func(u string) bool { return slices.Contains(m.PeerURLs, u) }) {
+				return m
+			}
+		}
+	}
+	return nil
 }

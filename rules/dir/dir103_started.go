@@ -15,7 +15,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -67,7 +67,7 @@ func startedWithout(p *analyze.Pass, pod *staticpod.Pod, ds etcddir.Dirs, d *etc
 		}
 		f.Text = msg.Sentences(msg.Sprintf("etcd was started on %s without its WAL, and does not apply writes. At %s the directory held only a database at revision %d.", d.Path, at, s.rev), behind)
 		f.Evidence = append(f.Evidence, e...)
-		f.Args, f.Fix = restorable(d), half(fromDatabase)
+		f.Args, f.Defect = restorable(d), defect.DataLost{Left: defect.Database, Missing: true}
 		return f
 	}
 	if s.start.Value("initial-cluster-state") == "existing" {
@@ -82,7 +82,7 @@ func startedWithout(p *analyze.Pass, pod *staticpod.Pod, ds etcddir.Dirs, d *etc
 	}
 	f.Text = msg.Sentences(msg.Sprintf("etcd created a new, empty cluster because %s was empty at startup. It started at %s.", d.Path, at), existedBefore(proof))
 	f.Evidence = append(f.Evidence, e...)
-	f.Fix = founded(d.Path)
+	f.Defect = defect.DataDirEmpty{Dir: d.Path, Started: true}
 	return f
 }
 
@@ -110,10 +110,7 @@ func rejoined(l *logs.Node, s *founding, f *analyze.Finding, d *etcddir.Dir) *an
 	f.Text = msg.Sprintf("etcd member %s rejoined under its old ID with an empty data directory. %s was empty when etcd started at %s. Writes that depended on this member's vote may be lost.",
 		id, d.Path, s.start.Time.UTC().Format(stamp))
 	f.Evidence = append(f.Evidence, analyze.Context(before.Ref(), before.Excerpt()), analyze.Context(after.Ref(), after.Excerpt()))
-	f.Fix = []report.Step{
-		look.Etcdctl("Check that all members respond and have the same revision.", look.EndpointStatus),
-		{Text: "Find out what emptied the directory before it affects a second member. Look for an unmounted disk, a cleanup job or a node reset."},
-	}
+	f.Defect = defect.DataRefilled
 	return f
 }
 
@@ -168,13 +165,4 @@ func hadData(p *analyze.Pass, l *logs.Node, s *founding, ds etcddir.Dirs, d *etc
 func copied(p *analyze.Pass, s *founding, o *etcddir.Dir) bool {
 	last, err := objects.LastWrites.Try(p, p.Node())
 	return err == nil && last[o.Path].After(s.start.Time)
-}
-
-// founded is what to do about a new cluster that nobody wanted.
-func founded(dir string) []report.Step {
-	return []report.Step{
-		{Text: "Stop kube-apiserver and then etcd on this node. Every write to the empty cluster makes recovery harder."},
-		findData(dir),
-		look.Do(replaceOrRestore),
-	}
 }

@@ -13,9 +13,8 @@ import (
 	"coldplane/analyze/provenance"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
-	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -75,13 +74,12 @@ func other(p *analyze.Pass, pod *staticpod.Pod, used, d *etcddir.Dir, dbs etcddb
 	mine, its := storeOf(dbs, used), storeOf(dbs, d)
 	sev := report.Info
 	text := msg.Sprintf("%s is an unused etcd data directory. It holds another copy of etcd's data (%s), while etcd uses %s.", d.Path, about(p, d, its), used.Path)
-	first := msg.Sprintf("Find out what %s holds. Do not start etcd on it before you know.", d.Path)
-	last := []report.Step{{Text: "Archive the unused directory off the node. It holds every Secret."}}
+	unused := defect.UnusedData{Dir: d.Path, Used: used.Path}
 	switch {
 	case its != nil && its.Store != nil && fresh(its):
 		sev = report.Medium
 		text = msg.Sprintf("A snapshot was restored into %s, but etcd does not use it. The manifest mounts %s (%s) instead of the restored data (%s).", d.Path, used.Path, about(p, used, mine), about(p, d, its))
-		first = msg.Sprintf("Stop the API servers and etcd on every node if you want to use the restored data. Then set the hostPath of etcd-data, and etcd.local.dataDir in kubeadm-config, to %s.", d.Path)
+		unused.Restored = true
 	case ahead(its, mine):
 		text = msg.Sprintf("etcd uses %s, but the unused directory %s has a higher revision. The unused data (%s) is ahead of the data in use (%s).", used.Path, d.Path, about(p, d, its), about(p, used, mine))
 		if wrote, ended, ok := later(p, used, d); ok {
@@ -90,8 +88,7 @@ func other(p *analyze.Pass, pod *staticpod.Pod, used, d *etcddir.Dir, dbs etcddb
 			break
 		}
 		sev = report.High
-		first = msg.Text("Do not restart etcd or delete anything. The unused directory has the newer data.")
-		last = []report.Step{{Text: "Copy both directories off the node. Then point etcd at the one that holds the cluster's data."}, keepDataDir}
+		unused.Newer = true
 	}
 	flag, _ := pod.Setting("data-dir")
 	mount := pod.Resolve(pod.Main(), flag.Value)
@@ -101,7 +98,7 @@ func other(p *analyze.Pass, pod *staticpod.Pod, used, d *etcddir.Dir, dbs etcddb
 	}
 	p.Report(analyze.Finding{
 		Subject: "etcd data directory " + d.Path, Severity: sev, Text: text, Evidence: evidence,
-		Fix: append([]report.Step{look.Host(first, "ls -l --time-style=full-iso "+shell.Quote(snapDir(d))+" "+shell.Quote(snapDir(used)))}, last...),
+		Defect: unused,
 	})
 }
 

@@ -16,10 +16,8 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
-	"coldplane/internal/advice/shell"
-	"coldplane/internal/evidence/layout"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -147,27 +145,10 @@ func (in *inspection) add(f analyze.Finding, unused bool, torn bool) {
 		f.Confidence = report.Possible
 		f.Text = msg.Sentences(f.Text, msg.Text("etcd was running during collection, so only the copy may be damaged."))
 	}
-	if len(f.Fix) == 0 {
-		f.Fix = in.fix(f.Severity)
+	if f.Defect == nil && f.Severity.AtLeast(report.Medium) {
+		f.Defect = defect.DataLost{Voters: in.voter}
 	}
 	in.found = append(in.found, f)
-}
-
-func (in *inspection) fix(sev report.Severity) []report.Step {
-	if !sev.AtLeast(report.Medium) {
-		return nil
-	}
-	next := replaceOrRestore
-	switch p := (shell.Platform{Layout: layout.Of(in.p.Node())}); {
-	case p.Rancher(): // rancher/rke2 issue 3719
-		next = msg.Sprintf("Replace this member if the other members have quorum. Otherwise move %s aside, and only then restore a snapshot with --cluster-reset. "+
-			"The restore can fail while the damaged directory is in place. Do not start the server without data, because it may found a new cluster. See %s", p.EtcdDir, p.RestoreGuide())
-	case in.voter > 1:
-		next = replaceMember
-	case in.voter == 1:
-		next = msg.Text("Restore the newest good snapshot into a new directory, because this is the only member. A copy of the damaged database restores only the pages that can be read.")
-	}
-	return []report.Step{copyFirst, look.Do(next), findCause}
 }
 
 // keepDatabase points the finding about a log that is not whole to a sound database beside
@@ -176,8 +157,7 @@ func (in *inspection) keepDatabase(f *analyze.Finding, db *etcddb.DB) {
 	if db == nil || db.Store == nil || !db.Store.Clean() || len(db.Store.LacksMessage()) > 0 || in.voter > 1 {
 		return
 	}
-	f.Args, f.Fix = restorable(db.Dir), in.fix(report.High)
-	f.Fix[1] = look.Do(msg.Sprintf("Restore the copy of the database into a new directory with --skip-hash-check, unless the other members have quorum. It is intact at revision %d and newer than any snapshot.", db.Store.Current()))
+	f.Args, f.Defect = restorable(db.Dir), defect.DataLost{Left: defect.Database, Revision: db.Store.Current()}
 }
 
 // dir judges one data directory.
@@ -201,7 +181,7 @@ func (in *inspection) locked(l *logs.Node) {
 	in.add(analyze.Finding{Subject: "etcd database lock", Reason: reason.DuplicateManifest, Reported: true, Severity: report.High, Confidence: report.Probable, ObservedAt: h.Time,
 		Text:     "etcd is waiting to open its database. Another process holds the lock on the file, or the file is very slow to open.",
 		Evidence: []analyze.Evidence{h.See()},
-		Fix:      []report.Step{look.Host("Find the other process that has member/snap/db open, such as an old etcd container or a tool, and stop it. Do not delete the file.", "find /proc/[0-9]*/fd -lname '*/member/snap/db' 2>/dev/null")}}, false, false)
+		Defect:   defect.DatabaseLocked}, false, false)
 }
 
 // strangers are temporary files that etcd met among its snapshots when it started,
@@ -221,7 +201,7 @@ func (in *inspection) strangers(l *logs.Node) {
 				"etcd found %d temporary files (tmp*) from interrupted snapshots in its data directory."),
 			msg.Text("Such files can be as large as the database, and etcd never deletes them.")),
 		Evidence: []analyze.Evidence{hits[len(hits)-1].See()},
-		Fix:      []report.Step{look.Do(deleteTemporary)},
+		Defect:   defect.TemporaryFiles,
 	}, false, false)
 }
 
@@ -314,6 +294,6 @@ func (in *inspection) backups(dirs etcdwal.Dirs) {
 		Text: msg.Count(len(evidence), "/etc/kubernetes/tmp holds %d unencrypted copy of the etcd data directory (%s).",
 			"/etc/kubernetes/tmp holds %d unencrypted copies of the etcd data directory (%s).", bundle.FormatBytes(total)),
 		Evidence: evidence,
-		Fix:      []report.Step{{Text: "Move the copies that you need off the node, and delete the others. They hold every Secret."}},
+		Defect:   defect.UpgradeBackups,
 	}, false, false)
 }

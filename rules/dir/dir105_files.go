@@ -17,7 +17,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/decode/walframe"
-	"coldplane/internal/advice/look"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -38,10 +38,7 @@ func (in *inspection) database(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 			f.Severity = report.High
 			f.Text = msg.Sentences(f.Text, rebuildsUpTo(d.Log.State.Commit))
 			f.Evidence = append(f.Evidence, analyze.Context(d.LogRef(), fmt.Sprintf("entries 1 to %d, nothing missing", d.Log.LastIndex)))
-			f.Fix = in.fix(f.Severity)
-			if in.voter <= 1 {
-				f.Fix[1] = look.Do(startAnew)
-			}
+			f.Defect = defect.DataLost{Left: defect.WholeLog, Voters: in.voter}
 		}
 	case db.Damaged():
 		f.Text = msg.Sprintf("The etcd database file (%s) cannot be read. The error is \"%s\".", bundle.FormatBytes(db.File.Size), missingDetail(db.Err))
@@ -94,10 +91,10 @@ func (in *inspection) halved(d *etcdwal.Dir) {
 	f := analyze.Finding{Subject: "etcd database in " + d.Path, Severity: report.Medium, Confidence: report.Possible,
 		Text:     msg.Sprintf("The etcd data directory has a WAL (entries %d to %d) but no member/snap/db. The database is lost, unless it was left out of this copy.", d.Log.FirstIndex, d.Log.LastIndex),
 		Evidence: []analyze.Evidence{analyze.See(d.LogRef(), fmt.Sprintf("entries %d to %d", d.Log.FirstIndex, d.Log.LastIndex))},
-		Fix:      half(replaceOrRestore)}
+		Defect:   defect.DataLost{Missing: true}}
 	if rebuilds(d) {
 		f.Text = msg.Sentences(f.Text, msg.Text("etcd will rebuild it from the WAL at startup."))
-		f.Fix = half(startAnew)
+		f.Defect = defect.DataLost{Left: defect.WholeLog, Missing: true}
 	}
 	in.add(f, false, false)
 }
@@ -112,7 +109,7 @@ func (in *inspection) alone(d *etcdwal.Dir, db *etcddb.DB) {
 	in.add(analyze.Finding{Subject: "etcd write-ahead log in " + d.Path, Severity: report.Medium, Confidence: report.Possible,
 		Text:     msg.Sentences(msg.Sprintf("The etcd data directory has a database (revision %d) but no WAL in member/wal. Unless the WAL was left out of this copy, etcd cannot start as the same member.", db.Store.Current()), logless(db.Store)),
 		Evidence: []analyze.Evidence{analyze.See(db.Ref(), fmt.Sprintf("revision %d", db.Store.Current()))},
-		Fix:      half(fromDatabase)}, false, false)
+		Defect:   defect.DataLost{Left: defect.Database, Missing: true}}, false, false)
 }
 
 func missingDetail(err error) string {
@@ -177,10 +174,7 @@ func (in *inspection) pages(db *etcddb.DB, f *analyze.Finding) {
 	case !worst.AtLeast(report.High):
 		outcome = msg.Text("etcd can still start, and no data is lost.")
 		if metas == 1 {
-			f.Fix = []report.Step{
-				{Text: "Save a snapshot, and keep etcd running. Its next write recreates the lost meta page."},
-				findCause,
-			}
+			f.Defect = defect.MetaPageLost
 		}
 	}
 	list := listOf(what, n)
@@ -238,10 +232,6 @@ func records(n int) msg.Text { return msg.Count(n, "%d record", "%d records") }
 // segmentSize is what etcd gives a segment before it begins the next.
 const segmentSize = 64 << 20
 
-var unpurged = msg.Text("Check etcd's log for why segments are not purged, such as --max-wals=0 or a slow follower. Do not delete segments while etcd is running.")
-
-var deleteTemporary = msg.Text("Find out why snapshot transfers are interrupted, such as a full or slow disk or a probe that kills etcd. Delete tmp* and db.tmp* in member/snap while etcd is stopped. Never delete db, *.snap or anything in member/wal.")
-
 // wal judges the write-ahead log.
 func (in *inspection) wal(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 	l := d.Log
@@ -294,7 +284,7 @@ func (in *inspection) wal(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 			f.Severity = report.Medium
 			f.Text = msg.Sprintf("etcd has not purged old WAL segments. The WAL has %d segments, and etcd normally keeps five.", d.Segments())
 			f.Evidence = []analyze.Evidence{analyze.See(d.LogRef(), fmt.Sprintf("%d segments", d.Segments()))}
-			f.Fix = []report.Step{look.Do(unpurged)}
+			f.Defect = defect.UnpurgedLog
 			in.add(f, unused, false)
 		}
 		return
@@ -393,8 +383,7 @@ func (in *inspection) snaps(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 		case !foreign:
 			in.keepDatabase(f, db)
 		case rebuilds(d) && in.voter <= 1:
-			f.Fix = in.fix(report.High)
-			f.Fix[1] = report.Step{Text: "Look for the member's own database first. If there is none and no other member has quorum, move the foreign one out of member/snap and start etcd. It rebuilds the database from the log."}
+			f.Defect = defect.DataLost{Left: defect.ForeignDatabase}
 		}
 		if in.voter == 1 && in.idle() { // it hangs already
 			f.Severity, f.Confidence = report.Critical, report.Certain
@@ -441,10 +430,7 @@ func (in *inspection) brokenSnaps(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
 			effect = msg.Text("It is the newest snapshot, and etcd 3.6 and older have no previous one to fall back to.")
 			break
 		}
-		f.Fix = []report.Step{
-			{Text: "Do not restore anything for this. A new file is written after --snapshot-count changes. If etcd does not start, copy the data directory first."},
-			findCause,
-		}
+		f.Defect = defect.RaftSnapshotLost
 	}
 	f.Text = msg.Sentences(f.Text, why, effect)
 	in.add(f, unused, true)
@@ -494,8 +480,8 @@ func (in *inspection) litter(dir string, items []litter) {
 		sum[l.kind] += max(l.size, 0)
 		count[l.kind]++
 	}
-	one := func(kind etcdwal.LeftoverKind, sev report.Severity, what, fix msg.Text) {
-		f := analyze.Finding{Subject: fmt.Sprintf("%s files in %s", kind, dir), Reason: reason.LeftoverFiles, Severity: sev, Text: what, Fix: []report.Step{look.Do(fix)}}
+	one := func(kind etcdwal.LeftoverKind, sev report.Severity, what msg.Text, left defect.Plain) {
+		f := analyze.Finding{Subject: fmt.Sprintf("%s files in %s", kind, dir), Reason: reason.LeftoverFiles, Severity: sev, Text: what, Defect: left}
 		for _, l := range items {
 			if l.kind == kind && len(f.Evidence) < 10 {
 				f.Evidence = append(f.Evidence, analyze.Context(l.ref, l.text()))
@@ -512,7 +498,7 @@ func (in *inspection) litter(dir string, items []litter) {
 		one(etcdwal.Broken, report.Medium, msg.Sentences(
 			msg.Count(count[etcdwal.Broken], "etcd marked %d file in %s as broken.", "etcd marked %d files in %s as broken.", dir),
 			msg.Text("It found a damaged WAL or snapshot earlier."), space),
-			msg.Text("Check etcd's log for the time and the cause. Keep the files until you know that the member is in sync with the others."))
+			defect.BrokenFiles)
 	}
 	if big := sum[etcdwal.Temp] + sum[etcdwal.Defrag]; big >= int64(in.p.Least("temp")) {
 		kind := etcdwal.Temp
@@ -522,16 +508,16 @@ func (in *inspection) litter(dir string, items []litter) {
 		one(kind, report.Medium, msg.Count(count[etcdwal.Temp]+count[etcdwal.Defrag],
 			"%d leftover temporary file takes %s in %s. It is from an interrupted snapshot transfer or defragmentation.",
 			"%d leftover temporary files take %s in %s. They are from interrupted snapshot transfers or defragmentations.", bundle.FormatBytes(big), dir),
-			deleteTemporary)
+			defect.TemporaryFiles)
 	} else if count[etcdwal.Defrag] > 0 {
 		one(etcdwal.Defrag, report.Low, msg.Count(count[etcdwal.Defrag],
 			"An interrupted defragmentation left %d file in %s. etcd will delete it at the next start.",
 			"An interrupted defragmentation left %d files in %s. etcd will delete them at the next start.", dir),
-			msg.Text("Defragment again when the member is healthy."))
+			defect.DefragmentationLeftover)
 	}
 	if n := count[etcdwal.SnapDB]; float64(n) > in.p.Param("snapdbs") {
 		one(etcdwal.SnapDB, report.Medium, msg.Sprintf("etcd never applied %d database snapshots that it received from the leader. They are in %s.", n, dir),
-			msg.Text("Check the member's log for why it does not apply the snapshot. Replace the member if this continues."))
+			defect.UnappliedSnapshots)
 	}
 }
 
@@ -558,7 +544,7 @@ func (in *inspection) listings(have bool) bool {
 			in.add(analyze.Finding{Subject: "etcd write-ahead log in " + l.Dir, Severity: report.Medium,
 				Text:     msg.Sprintf("etcd has not purged old WAL segments, and the WAL takes %s. etcd normally keeps five segments of 64 MiB.", bundle.FormatBytes(l.Total)),
 				Evidence: []analyze.Evidence{analyze.See(l.Ref, fmt.Sprintf("%s in %s", bundle.FormatBytes(l.Total), l.Dir))},
-				Fix:      []report.Step{look.Do(unpurged)}}, false, false)
+				Defect:   defect.UnpurgedLog}, false, false)
 		}
 		var items []litter
 		for _, e := range l.Entries {

@@ -3,7 +3,7 @@ package dir
 import (
 	"coldplane/analyze"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/advice/look"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -32,8 +32,5 @@ func twoLogs(in *inspection) {
 	in.found = append(in.found, analyze.Finding{Subject: "etcd write-ahead log", Severity: report.Medium,
 		Text:     msg.Sprintf("etcd reads its WAL from %s, but %s/member/wal holds a second WAL. A restore without --wal-dir writes its WAL there, so etcd starts on a WAL that does not match its database.", own.HostPath, inData.HostPath),
 		Evidence: []analyze.Evidence{analyze.See(wal.Ref, wal.Text()), analyze.Context(other[0].Ref(), other[0].Name()), analyze.Context(used[0].Ref(), used[0].Name())},
-		Fix: []report.Step{
-			look.Do(msg.Sprintf("Stop etcd and replace the log in %s with the one in %s, but only if a snapshot was restored here. Keep the old log.", own.HostPath, inData.HostPath+"/member/wal")),
-			{Text: "Pass both --data-dir and --wal-dir to the next restore."},
-		}})
+		Defect:   defect.TwoLogs{Used: own.HostPath, Unused: inData.HostPath + "/member/wal"}})
 }

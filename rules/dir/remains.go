@@ -9,7 +9,7 @@ import (
 	"coldplane/analyze/etcddir"
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/etcdwal"
-	"coldplane/internal/advice/look"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -28,7 +28,7 @@ func remains(p *analyze.Pass, d *etcddir.Dir) *analyze.Finding {
 			Text:     msg.Sentences(msg.Sprintf("The database is at revision %d, but without the WAL etcd cannot start as the same member.", db.Store.Current()), logless(db.Store)),
 			Evidence: []analyze.Evidence{analyze.Context(db.Ref(), fmt.Sprintf("revision %d", db.Store.Current()))},
 			Args:     restorable(d),
-			Fix:      half(fromDatabase)}
+			Defect:   defect.DataLost{Left: defect.Database, Missing: true}}
 	}
 	dirs, err := etcdwal.OnNode.Try(p, p.Node())
 	if err != nil {
@@ -42,11 +42,11 @@ func remains(p *analyze.Pass, d *etcddir.Dir) *analyze.Finding {
 	f := &analyze.Finding{Severity: report.Critical,
 		Text:     msg.Sprintf("The database is lost, and the WAL has entries %d to %d. etcd cannot rebuild the database, because the WAL is not complete from its first entry.", l.FirstIndex, l.LastIndex),
 		Evidence: []analyze.Evidence{analyze.Context(w.LogRef(), fmt.Sprintf("entries %d to %d", l.FirstIndex, l.LastIndex))},
-		Fix:      half(replaceOrRestore)}
+		Defect:   defect.DataLost{Missing: true}}
 	if rebuilds(w) {
 		f.Severity = report.High
 		f.Text = rebuildsUpTo(l.State.Commit)
-		f.Fix = half(startAnew)
+		f.Defect = defect.DataLost{Left: defect.WholeLog, Missing: true}
 	} else if l.FirstIndex == 1 && l.Whole() {
 		f.Text = msg.Sprintf("The WAL has entries 1 to %d, but the raft snapshot files depend on the lost database. etcd will not start without it.", l.LastIndex)
 	}
@@ -74,21 +74,9 @@ func restorable(d *etcddir.Dir) report.Args {
 	return report.Args{Path: path.Join(d.Path, "member/snap/db")}
 }
 
-var fromDatabase = msg.Text("Replace this member if the other members have quorum. If it is the only member, restore the remaining database as a snapshot, with --skip-hash-check. It is newer than any saved snapshot.")
-
-var startAnew = msg.Text("Replace this member if the other members have quorum. If it is the only member, start etcd, which rebuilds the database from the log. Check the number of objects before you start the API servers.")
-
 // rebuilds reports whether a start makes a lost database anew from the log. Beside a
 // .snap file etcd asks for the database that belongs to it, and what was restored
 // from a snapshot never was in the log.
 func rebuilds(d *etcdwal.Dir) bool {
 	return d.Log != nil && d.Log.FirstIndex == 1 && d.Log.Whole() && len(d.Snaps) == 0
-}
-
-func half(otherwise msg.Text) []report.Step {
-	return []report.Step{
-		copyFirst,
-		look.Host("Look for the missing files on an unmounted disk or under another path.", `find / -xdev \( -path '*/member/snap/db' -o -name '*.wal' \) -ls 2>/dev/null`),
-		look.Do(otherwise),
-	}
 }

@@ -11,9 +11,9 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/blame"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -107,7 +107,7 @@ func (t *topology) dead(p *analyze.Pass, c *client) bool {
 	p.Report(analyze.Finding{
 		Node: c.node, Subject: "kube-apiserver --etcd-servers", Severity: sev,
 		Text:     msg.Sentences(msg.Sprintf("kube-apiserver connects to etcd at %s, but %s.", msg.List(c.set(), 0), why), times, outside),
-		Evidence: evidence, Fix: repair(c, want), Args: t.restore(c),
+		Evidence: evidence, Defect: defect.WrongEtcdServers{At: c.flag.Ref, Want: want}, Args: t.restore(c),
 	})
 	return true
 }
@@ -144,7 +144,7 @@ func (t *topology) misdialled(p *analyze.Pass, c *client) bool {
 	p.Report(analyze.Finding{
 		Node: c.node, Subject: "kube-apiserver --etcd-servers", Severity: sev,
 		Text:     msg.Sprintf("kube-apiserver cannot reach etcd at %s.", msg.List(wrong, 0)),
-		Evidence: evidence, Fix: repair(c, nil), Args: t.restore(c),
+		Evidence: evidence, Defect: defect.WrongEtcdServers{At: c.flag.Ref}, Args: t.restore(c),
 	})
 	return true
 }
@@ -185,7 +185,7 @@ func (t *topology) strangers(p *analyze.Pass, c *client) bool {
 			Node: c.node, Subject: "kube-apiserver --etcd-servers", Severity: report.High,
 			Text: msg.Sprintf("kube-apiserver uses %s, which no external etcd member advertises. The members advertise %s.",
 				msg.List(strange, 0), msg.List(announced, 0)),
-			Evidence: []analyze.Evidence{analyze.See(c.flag.Ref, c.flag.Text()), ref}, Fix: repair(c, nil),
+			Evidence: []analyze.Evidence{analyze.See(c.flag.Ref, c.flag.Text()), ref}, Defect: defect.WrongEtcdServers{At: c.flag.Ref},
 		})
 		return true
 	}
@@ -219,7 +219,7 @@ func (t *topology) against(p *analyze.Pass, c *client, want []string, other anal
 	p.Report(analyze.Finding{
 		Node: c.node, Subject: "kube-apiserver --etcd-servers", Severity: report.High,
 		Text:     msg.Sentences(parts...),
-		Evidence: []analyze.Evidence{analyze.See(c.flag.Ref, c.flag.Text()), other}, Fix: repair(c, want),
+		Evidence: []analyze.Evidence{analyze.See(c.flag.Ref, c.flag.Text()), other}, Defect: defect.WrongEtcdServers{At: c.flag.Ref, Want: want},
 	})
 }
 
@@ -235,15 +235,4 @@ func (t *topology) restore(c *client) report.Args {
 		return report.Args{}
 	}
 	return report.Args{Change: blame.SetFlag(c.node, c.flag, strings.Join(want, ","))}
-}
-
-var listMembers = look.Etcdctl("List the members of the external etcd and their client URLs.", look.Members)
-
-// repair gives the steps; want is what kubeadm-config says, nil when it does not.
-func repair(c *client, want []string) []report.Step {
-	change := msg.Text("Set --etcd-servers to the client URLs of the external etcd.")
-	if len(want) > 0 {
-		change = msg.Sprintf("Set --etcd-servers=%s if those members hold this cluster's data.", strings.Join(want, ","))
-	}
-	return append([]report.Step{listMembers}, blame.Edit(c.flag.Ref, change)...)
 }

@@ -56,7 +56,7 @@ func redundancy(p *analyze.Pass) error {
 		proxy = proxy || !endpoint.IsIP(u.Host) || u.Loopback()
 	}
 	fix := []report.Step{
-		listMembers,
+		look.Etcdctl("List the members of the external etcd and their client URLs.", look.Members),
 		{Text: "Run three or five members, and list all their client URLs in --etcd-servers of every API server. Change one node at a time."},
 		look.Kubeadm("List the same URLs in etcd.external.endpoints of kubeadm-config.", ""),
 	}

@@ -71,11 +71,6 @@ func holdsNot(p *analyze.Pass, n *bundle.Node, _ time.Time) bool {
 	return !ok || at.Value("state") != "MASTER"
 }
 
-var (
-	ownKubeconfig = report.Step{Text: "Give kube-vip its own kubeconfig with the address of the local API server. Mount it in the kube-vip manifest on every control-plane node."}
-	addVIP        = report.Step{Text: "To restore access now, add the VIP on one node whose API server runs. Remove it there if another node gets the lease."}
-)
-
 // etcdSpeaks reports that etcd left a log: it knows why it was late.
 func etcdSpeaks(p *analyze.Pass, n *bundle.Node, _ time.Time) bool {
 	l, err := logs.OnNode.Try(p, n)

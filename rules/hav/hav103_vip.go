@@ -15,6 +15,7 @@ import (
 	"coldplane/analyze/vip"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
@@ -65,7 +66,7 @@ func ownVIP(p *analyze.Pass, n *bundle.Node) {
 			Kind: report.Fault, Component: component.Endpoint, Reason: reason.CircularDependency, Args: report.Args{Address: a.Host},
 			Text:     msg.Sprintf("kube-vip requests its lease through its own VIP %s. It announces the VIP only after it has the lease, so it never gets the lease.", a.Host),
 			Evidence: []analyze.Evidence{last.See(), analyze.Expect(a.Ref, a.Text)},
-			Fix:      []report.Step{ownKubeconfig, addVIP},
+			Defect:   defect.VIPNeedsItself,
 		})
 	}
 }

@@ -12,8 +12,8 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -145,9 +145,5 @@ func onNoNode(p *analyze.Pass, listed []string, ref bundle.Ref) {
 	p.Report(analyze.Finding{Subject: "addresses of removed machines", Severity: report.Medium, Confidence: report.Probable,
 		Text:     msg.Sprintf("Service default/kubernetes lists %s, which no Node has. Requests from pods to %d of its %d endpoints time out.", msg.List(gone, 0), len(gone), len(listed)),
 		Evidence: []analyze.Evidence{analyze.See(ref, "addresses: "+strings.Join(listed, ", ")), analyze.Context(nodes.Ref, "Nodes: "+strings.Join(nodes.Names(), ", "))},
-		Fix: []report.Step{
-			look.Etcdctl("List the API servers' leases in etcd. A running API server renews its own every ten seconds.", "get --prefix --keys-only /registry/masterleases/"),
-			{Text: "Delete the key of each machine that is gone from /registry/masterleases/. The API servers then remove its address."},
-			{Text: "Remove --endpoint-reconciler-type=master-count if it is set, because it keeps stale addresses."},
-		}})
+		Defect:   defect.StaleEndpoints})
 }

@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -33,11 +34,6 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:      election,
 	Fallback: said.Doubted(),
 })
-
-// stallFix is for leases that were lost: election is on, and works.
-func stallFix() []report.Step {
-	return []report.Step{{Text: "Check the API server and etcd at that time. The process exits on purpose when it cannot renew its lease."}}
-}
 
 func election(p *analyze.Pass) error {
 	any := false
@@ -67,7 +63,7 @@ func election(p *analyze.Pass) error {
 			if j < len(lost) && !lost[i].Time.IsZero() && lost[j].Time.Sub(lost[i].Time) <= time.Hour {
 				p.Report(analyze.Finding{Subject: c + " lease", Severity: report.Medium, Confidence: report.Probable,
 					Text:     msg.Sprintf("%s lost its leader lease %s within an hour. The first loss was at %s.", c, msg.Times(j-i+1), bundle.FormatTime(lost[i].Time)),
-					Evidence: []analyze.Evidence{lost[i].See(), analyze.Context(lost[j].Ref(), lost[j].Excerpt())}, ObservedAt: lost[i].Time, Fix: stallFix()})
+					Evidence: []analyze.Evidence{lost[i].See(), analyze.Context(lost[j].Ref(), lost[j].Excerpt())}, ObservedAt: lost[i].Time, Defect: defect.LeaseLost})
 				break
 			}
 		}

@@ -5,8 +5,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
-	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/function"
 	"coldplane/internal/model/need"
 	"coldplane/internal/model/reason"
@@ -31,16 +30,6 @@ var _ = Rules.Add(&analyze.Rule{
 	Run: failingFunctions,
 })
 
-// firstLook is where to begin for each function.
-var firstLook = map[string][]report.Step{
-	report.FunctionAPI:         {look.Status("Check that kube-apiserver runs.", component.APIServer)},
-	report.FunctionWrites:      {look.Etcdctl("List etcd's alarms.", look.Alarms)},
-	report.FunctionQuorum:      {look.Etcdctl("Check that every etcd member is healthy and that there is a leader.", look.EndpointStatus)},
-	report.FunctionControllers: {look.Logs("Read in kube-controller-manager's log why it does not get its lease.", component.ControllerManager)},
-	report.FunctionScheduler:   {look.Logs("Read in kube-scheduler's log why it does not get its lease.", component.Scheduler)},
-	report.FunctionKubelets:    {look.Logs("Read the end of the kubelet's log.", component.Kubelet)},
-}
-
 func failingFunctions(p *analyze.Pass) error {
 	set, _ := function.OfCluster.In(p)
 	if !failingInLogs(p, set) && !slices.ContainsFunc(set, func(s function.Status) bool { return s.State != report.FunctionUnknown }) {
@@ -52,10 +41,7 @@ func failingFunctions(p *analyze.Pass) error {
 			continue
 		}
 		f := analyze.Finding{Node: s.Node, Subject: s.Name, Component: s.Component(), Severity: report.High, ObservedAt: s.Time,
-			Text: msg.Sprintf("The control plane is degraded: %s.", s.Text), Evidence: evidence, Fix: firstLook[s.Name]}
-		if s.Name == report.FunctionAPI && s.Partial {
-			f.Fix = append([]report.Step{{Text: "Check the name, load balancer or VIP that clients use, and any firewall on the way."}}, f.Fix...)
-		}
+			Text: msg.Sprintf("The control plane is degraded: %s.", s.Text), Evidence: evidence, Defect: defect.FunctionFails{Name: s.Name, Partial: s.Partial}}
 		if outage := s.Name == report.FunctionAPI || s.Name == report.FunctionQuorum; outage && !s.Partial {
 			f.Severity, f.Text = report.Critical, msg.Sprintf("The control plane is down: %s.", s.Text)
 		}

@@ -4,12 +4,11 @@ import (
 	"cmp"
 
 	"coldplane/analyze"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/function"
 	"coldplane/internal/model/need"
 	"coldplane/internal/model/reason"
-	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -25,10 +24,10 @@ func failingInLogs(p *analyze.Pass, set function.Set) bool {
 		}
 		reported[name] = true
 		f := analyze.Finding{Node: n.Node, Subject: name, Component: set.Of(name).Component(), Reason: cmp.Or(n.Failure.Reason, reason.DependencyUnavailable),
-			Severity: report.High, Confidence: report.Probable, ObservedAt: n.Failure.First, Text: n.Symptom(), Evidence: []analyze.Evidence{n.Failure.Evidence}, Fix: firstLook[name]}
+			Severity: report.High, Confidence: report.Probable, ObservedAt: n.Failure.First, Text: n.Symptom(), Evidence: []analyze.Evidence{n.Failure.Evidence}, Defect: defect.FunctionFails{Name: name}}
 		if n.Kind == report.NeedConnection {
 			f.Args.Address, f.Component = n.Target, n.Provider.Component
-			f.Fix = append([]report.Step{look.Do(msg.Sprintf("Run coldplane collect on the machine behind %s, and analyze that bundle together with this input.", n.Target))}, f.Fix...)
+			f.Defect = defect.FunctionFails{Name: name, Behind: n.Target}
 		}
 		p.Report(f)
 	}

@@ -8,8 +8,8 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -99,7 +99,7 @@ func membersAndNodes(p *analyze.Pass) error {
 				p.Report(analyze.Finding{Subject: "label of " + n.Name, Severity: report.Low, Confidence: report.Probable,
 					Text:     msg.Sprintf("Node %s runs an etcd member but lacks the label node-role.kubernetes.io/control-plane.", n.Name),
 					Evidence: []analyze.Evidence{analyze.See(n.Ref, "Node "+n.Name+" has no control-plane label")},
-					Fix:      []report.Step{look.Do(msg.Sprintf("Add the label node-role.kubernetes.io/control-plane to Node %s. Many tools find control-plane nodes by it.", n.Name))}})
+					Defect:   defect.UnmarkedNode{Name: n.Name}})
 			}
 		}
 		if !stacked || len(without)+len(extra) == 0 || len(evidence) == 0 {
@@ -134,7 +134,7 @@ func openToPods(p *analyze.Pass, nodes *quorum.NodeObjects) {
 			p.Report(analyze.Finding{Subject: "taint of " + n.Name, Severity: report.Low,
 				Text:     msg.Sprintf("Control-plane node %s accepts regular pods because it lacks the taint that %s has.", n.Name, cps[i].Name),
 				Evidence: []analyze.Evidence{analyze.See(n.Ref, "Node "+n.Name+" has no control-plane taint"), analyze.Expect(cps[i].Ref, "Node "+cps[i].Name+" has the taint")},
-				Fix:      []report.Step{look.Do(msg.Sprintf("Add the taint node-role.kubernetes.io/control-plane:NoSchedule to Node %s. Pods that already run there stay until they are deleted.", n.Name))}})
+				Defect:   defect.UnmarkedNode{Name: n.Name, Taint: true}})
 		}
 	}
 }

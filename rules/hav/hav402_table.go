@@ -4,8 +4,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/running"
-	"coldplane/internal/advice/look"
-	"coldplane/internal/text/msg"
+	"coldplane/internal/model/defect"
 	"coldplane/report"
 )
 
@@ -47,9 +46,6 @@ func leftBehind(p *analyze.Pass, v *quorum.View) bool {
 		Text:     mismatch(nil, extra, cps, len(v.Clusters[0].Voters())),
 		Evidence: append(evidence, analyze.Context(nodes[0].Ref, "the Nodes that kubectl lists")),
 		Args:     onlyMember(leftover),
-		Fix: []report.Step{
-			look.Etcdctl("Check that the other members are healthy and have quorum without this one.", look.EndpointHealth),
-			look.Do(msg.Sprintf("Remove %s if the machine is gone for good (etcdctl member remove). Until then it counts toward the quorum.", msg.List(extra, 0))),
-		}})
+		Defect:   defect.StaleMembers{Members: extra}})
 	return true
 }

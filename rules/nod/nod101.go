@@ -15,6 +15,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
@@ -261,9 +262,6 @@ func leftovers(p *analyze.Pass, ls []*host.Listing) {
 			Text: msg.Sprintf("%s holds %s of tmp files next to a database of %s. They are left over from interrupted snapshot transfers, and etcd does not remove them.",
 				l.Dir, bundle.FormatBytes(size), bundle.FormatBytes(db)),
 			Evidence: append([]analyze.Evidence{analyze.See(l.Ref, "total "+bundle.FormatBytes(l.Total))}, ev...),
-			Fix: []report.Step{
-				{Text: "Stop etcd on this node and delete the tmp files that no process has open. Keep db and the .snap files."},
-				{Text: "Find out why snapshot transfers are interrupted. Look for a slow network, or a probe that kills etcd during a transfer."},
-			}})
+			Defect:   defect.TemporaryFiles})
 	}
 }

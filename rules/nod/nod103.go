@@ -18,15 +18,13 @@ import (
 	"coldplane/analyze/pki"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
-
-const showClock = "date -u; timedatectl; chronyc tracking"
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "NOD103", Name: "clock-wrong", Scope: analyze.PerNode,
@@ -204,11 +202,8 @@ func seen(n *logs.Node, s *logs.Stream, b scan.Step, told []logs.At) bool {
 func notYetValid(p *analyze.Pass, n *logs.Node) {
 	if at, ok := n.Last(signature.APIServer, "token-not-yet-valid"); ok && at.Kept() && episode.Lasts(p, at) {
 		p.Report(analyze.Finding{Subject: "clock", Severity: report.High, Confidence: report.Probable, Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time,
-			Text: "kube-apiserver rejects service account tokens as not yet valid. Either the clock of the API server that issued them was ahead, or this node's clock jumped back, for example at a boot without a time source.",
-			Fix: []report.Step{
-				look.Host("Compare the clock of every control-plane node with a time source. Check the hardware clock too, which sets the time at boot.", showClock),
-				{Text: "Correct the wrong clock and fix its time service. Then restart the pods whose tokens are still rejected."},
-			}})
+			Text:   "kube-apiserver rejects service account tokens as not yet valid. Either the clock of the API server that issued them was ahead, or this node's clock jumped back, for example at a boot without a time source.",
+			Defect: defect.ClockWrong})
 		return
 	}
 	for _, at := range slices.Backward(n.Hits(0, "x509-expired")) {
@@ -221,11 +216,8 @@ func notYetValid(p *analyze.Pass, n *logs.Node) {
 		}
 		if by := b.Sub(a); by.Seconds() >= p.Param("step") {
 			p.Report(analyze.Finding{Subject: "clock", Severity: report.High, Confidence: report.Probable, Evidence: []analyze.Evidence{at.See()}, ObservedAt: at.Time,
-				Text: msg.Sprintf("A certificate is rejected as not yet valid because two clocks differ by %s or more. It is valid from %s and was rejected at %s.", msg.Duration(by), bundle.FormatTime(b), bundle.FormatTime(a)),
-				Fix: []report.Step{
-					look.Host("Compare the clocks of this node and of the node that issued the certificate with a time source.", showClock),
-					{Text: "Correct the wrong clock and fix its time service. Then repeat what failed. The certificate does not need renewal."},
-				}})
+				Text:   msg.Sprintf("A certificate is rejected as not yet valid because two clocks differ by %s or more. It is valid from %s and was rejected at %s.", msg.Duration(by), bundle.FormatTime(b), bundle.FormatTime(a)),
+				Defect: defect.ClockWrong})
 			return
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -40,7 +41,8 @@ var _ = Rules.Add(&analyze.Rule{
 
 func kubeletDown(p *analyze.Pass) error {
 	var ev []analyze.Evidence
-	var fix []report.Step
+	var fix []report.Step // of a signature
+	var broken any
 	var why report.Reason
 	var args report.Args
 	var since time.Time
@@ -61,7 +63,7 @@ func kubeletDown(p *analyze.Pass) error {
 				what, args.StoppedUnit = msg.Text("The kubelet is stopped."), u.Name
 			case u.Waiting():
 				what, kind = msg.Sprintf("The kubelet has not been started, because it is %s.", u.SubState), report.Symptom
-				fix = []report.Step{{Text: "Find out in the machine's log why what the kubelet waits for is not ready."}}
+				broken = defect.KubeletWaits
 			case u.ActiveState == "activating" && u.Failed():
 				what = msg.Sprintf("systemd keeps restarting the kubelet (result: %s).", u.Result)
 			}
@@ -73,7 +75,7 @@ func kubeletDown(p *analyze.Pass) error {
 		looked = true
 		if exit, ok := kubeletExit(p, n); ok {
 			down, what, fix, why, args, since = true, msg.Sentences(exit.Text, what), exit.Fix, exit.Reason, exit.Args, exit.ObservedAt
-			ev = append(ev, analyze.Context(exit.Evidence[0].Ref, exit.Evidence[0].Excerpt))
+			ev, broken = append(ev, analyze.Context(exit.Evidence[0].Ref, exit.Evidence[0].Excerpt)), nil
 		}
 	}
 	if !looked {
@@ -89,7 +91,7 @@ func kubeletDown(p *analyze.Pass) error {
 		sev = report.Critical
 		what = msg.Sentences(what, msg.Sprintf("%s is down and cannot restart without the kubelet.", dead))
 	}
-	p.Report(analyze.Finding{Subject: "kubelet", Severity: sev, Kind: kind, Text: what, Evidence: ev, Fix: fix, Reason: why, Reported: why != "", Args: args, ObservedAt: since})
+	p.Report(analyze.Finding{Subject: "kubelet", Severity: sev, Kind: kind, Text: what, Evidence: ev, Fix: fix, Defect: broken, Reason: why, Reported: why != "", Args: args, ObservedAt: since})
 	return nil
 }
 

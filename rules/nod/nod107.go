@@ -97,7 +97,7 @@ func runtimeWords(p *analyze.Pass, n *logs.Node, s *health.Status) error {
 		}
 		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Text: msg.Sentences(msg.Text("The container runtime does not start."), errorIs(f.Message), when(f.Time)),
 			Evidence: []analyze.Evidence{analyze.See(f.Stream.Ref(f.Number, f.Offset), f.Excerpt)}, ObservedAt: f.Time,
-			Fix: []report.Step{{Text: "Fix the cause of the error, then restart the service that starts the container runtime. Running containers are not affected."}}})
+			Defect: defect.RuntimeExits})
 		return nil
 	}
 	_, spoke := n.Last(signature.Containerd, "containerd-failed", "containerd-config-unsupported")

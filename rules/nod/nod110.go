@@ -16,8 +16,8 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
@@ -99,16 +99,10 @@ func taken(p *analyze.Pass, component, addr string, at time.Time, line analyze.E
 		f.Text = msg.Sentences(msg.Sprintf("%s exited because port %s is already in use.", component, port), when(at))
 		if bind, ok := proxied(p, port); ok {
 			f.Text = msg.Sentences(f.Text, msg.Text("haproxy on this node is configured to listen on the same port."))
-			f.Evidence, f.Fix = append(f.Evidence, bind), twoPorts
+			f.Evidence, f.Defect = append(f.Evidence, bind), defect.BalancerOnAPIPort
 		}
 	}
 	p.Report(f)
-}
-
-// twoPorts is for a balancer beside the API server it leads to.
-var twoPorts = []report.Step{
-	look.Host("Bind haproxy to another port, such as 8443, and use that port in the control-plane endpoint.", "ss -ltnp; grep -n bind /etc/haproxy/haproxy.cfg"),
-	look.Status("Check that the API server starts once its port is free.", component.APIServer),
 }
 
 var bindLine = lazyregexp.New(`^\s*bind\s+\S*:(\d+)\b`)

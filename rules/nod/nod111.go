@@ -15,8 +15,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/lazyregexp"
@@ -108,15 +108,12 @@ func kernelErrors(p *analyze.Pass) error {
 		f := analyze.Finding{Subject: "hung tasks", Severity: report.High, Confidence: report.Probable, Evidence: ev, ObservedAt: hits[0].Time,
 			Text: msg.Sentences(msg.Sprintf("The kernel reports hung tasks (%s).", tasks(hits)), often(hits))}
 		if !slices.ContainsFunc(hits, ours) {
-			f.Severity, f.Kind, f.Fix = report.Medium, report.Risk, waitingFor
+			f.Severity, f.Kind, f.Defect = report.Medium, report.Risk, defect.OthersHang
 		}
 		p.Report(f)
 	}
 	return nil
 }
-
-// waitingFor finds what a task of others hangs on.
-var waitingFor = []report.Step{look.Host("Find the disk or network mount that these processes wait for. The control plane is affected only if it uses the same one.", "ps -eo pid,stat,wchan:32,comm | awk '$2 ~ /D/'; findmnt --real")}
 
 // ours reports whether a task that hangs is one of the node's own: of the control
 // plane, or a thread with which the kernel writes its file systems.
@@ -141,8 +138,8 @@ func elsewhere(name msg.Text, hits []logs.At) analyze.Finding {
 	ev := seeAll(hits, 3)
 	ev[0].Role = report.RoleSubject
 	return analyze.Finding{Subject: "device " + name.String(), Severity: report.Medium, Kind: report.Risk, Confidence: report.Possible, Evidence: ev, ObservedAt: hits[0].Time,
-		Text: msg.Sentences(msg.Sprintf("The kernel reports errors on %s.", name), often(hits), msg.Text("etcd kept running, and the input does not show what is on that device.")),
-		Fix:  []report.Step{look.Host("Check what is on the device. If it holds etcd's data, copy the data directory to another disk first.", "lsblk")}}
+		Text:   msg.Sentences(msg.Sprintf("The kernel reports errors on %s.", name), often(hits), msg.Text("etcd kept running, and the input does not show what is on that device.")),
+		Defect: defect.UnknownDevice}
 }
 
 // refused reports what etcd itself says of a damaged file system.

@@ -13,8 +13,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/analyze/vip"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -109,10 +109,7 @@ func addressGone(p *analyze.Pass) error {
 					Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text()), analyze.Expect(ref, strings.Join(have, ", "))}}
 				if own, ok := advertised(settings[staticpod.APIServer]); ok && slices.Contains(have, endpoint.Host(own.Value)) {
 					found.Text = msg.Sentences(found.Text, msg.Sprintf("The node still has its own address %s, so the flag is meant for another node.", own.Value))
-					found.Fix = []report.Step{
-						look.Do(msg.Sprintf("Replace the address in %s with this node's own, %s.", f.Text(), own.Value)),
-						look.Kubeadm("Remove the flag from extraArgs in kubeadm-config if it is there, because every node gets those.", ""),
-					}
+					found.Defect = defect.ForeignAddress{Flag: f.Text(), Own: own.Value}
 				}
 				p.Report(found)
 				return nil

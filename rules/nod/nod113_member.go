@@ -7,8 +7,8 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/endpoint"
 	"coldplane/analyze/quorum"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -41,10 +41,7 @@ func listedElsewhere(p *analyze.Pass, etcd quorum.Settings) bool {
 				Args:     report.Args{Member: m.Name, MemberID: quorum.ID(m.ID), Address: listed[0]},
 				Text:     msg.Sprintf("etcd listens for peers on %s, but the member list has %s for it.", listen.Value, strings.Join(m.PeerURLs, ",")),
 				Evidence: []analyze.Evidence{analyze.See(listen.Ref, listen.Text()), analyze.Expect(m.Claims[0].Ref, m.Claims[0].Text)},
-				Fix: []report.Step{
-					{Text: "If the address was changed by mistake, change it back."},
-					look.Do(msg.Sprintf("Otherwise update the peer URL of member %s from a healthy member (etcdctl member update). Its peer certificate must include the new address.", quorum.ID(m.ID))),
-				},
+				Defect:   defect.WrongPeerURL{Member: quorum.ID(m.ID), Moved: true},
 			})
 			return true
 		}

@@ -4,7 +4,6 @@ package pki
 import (
 	"crypto/x509"
 	"fmt"
-	"path"
 	"strings"
 	"time"
 
@@ -14,9 +13,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
-	"coldplane/internal/advice/look"
-	"coldplane/internal/evidence/distro"
-	"coldplane/internal/evidence/layout"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -66,40 +63,19 @@ func invalid(what msg.Text, c *x509.Certificate, now time.Time) msg.Text {
 	return msg.Sprintf("%s expired %s ago. It was valid until %s.", what, msg.Duration(now.Sub(c.NotAfter)), bundle.FormatTime(c.NotAfter))
 }
 
-// renewSteps says how a certificate is renewed.
-func renewSteps(n *creds.Node, c *creds.Credential) []report.Step {
-	switch l := layout.Of(n.Node); {
-	case selfIssued(c):
-		return []report.Step{look.Do(msg.Sprintf("Move %s and its key away, and restart %s. It creates a new pair at startup and never renews it.", c.Source.Path, c.UsedBy()))}
-	case !l.Kubeadm:
-		return []report.Step{look.Do(msg.Sprintf("Rotate the certificates as the %s documentation describes, one node at a time.", l.Title))}
-	case path.Dir(c.Source.Path) == distro.KubesprayEtcdPKI:
-		return []report.Step{look.Kubeadm("Renew the etcd certificates with kubespray (force_etcd_cert_refresh=true). They are not managed by kubeadm.", "")}
+// expiryOf says who issues a certificate, which decides how it is renewed.
+func expiryOf(n *creds.Node, c *creds.Credential) defect.Expiry {
+	d := defect.Expiry{Path: c.Source.Path, ExternalCA: externalCA(n), Admin: c.Role == creds.KubeconfigClient && c.Config != nil && c.Config.Role == kubeconfig.Admin}
+	if selfIssued(c) {
+		d.SelfIssuedBy = c.UsedBy()
 	}
-	steps := []report.Step{
-		look.Kubeadm("Back up /etc/kubernetes and renew the certificates with kubeadm certs renew, on every control plane node.", ""),
-		{Text: "Restart all control plane pods, one node at a time. The API server also holds a certificate in memory that only a restart renews."},
-	}
-	if externalCA(n) {
-		steps[0].Text = "Create signing requests with kubeadm certs generate-csr, and have your CA sign them. The CA key is not on this node, so kubeadm cannot renew the certificates."
-	}
-	if c.Role == creds.KubeconfigClient && c.Config != nil && c.Config.Role == kubeconfig.Admin {
-		steps = append(steps, report.Step{Text: "Replace every copy of admin.conf, such as ~/.kube/config."})
-	}
-	return steps
+	return d
 }
 
 // selfIssued reports a serving certificate that kube-controller-manager or kube-scheduler made
 // for itself in its --cert-dir. client-go names such a certificate HOST@TIME.
 func selfIssued(c *creds.Credential) bool {
 	return (c.Role == creds.ControllerServing || c.Role == creds.SchedulerServing) && c.Cert() != nil && strings.Contains(c.Cert().Subject.CommonName, "@")
-}
-
-// setClock is what to do about a certificate that is not valid yet: it is good, and a
-// new one made by the wrong clock would be as wrong.
-var setClock = []report.Step{
-	look.Host("Compare the clocks of this node and of the machine that issued the certificate with a time source. Do not renew anything yet.", "date -u; timedatectl"),
-	{Text: "Correct the wrong clock and fix its time service. Issue the certificate again only if the issuer's clock was ahead."},
 }
 
 // asOf returns the time that expiry is checked against; without one the question stays open.

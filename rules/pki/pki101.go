@@ -14,6 +14,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -114,7 +115,7 @@ func givenAlone(p *analyze.Pass, n *creds.Node, now time.Time) {
 		p.Report(analyze.Finding{Node: n.Node, Subject: s.Name, Severity: report.High, Confidence: report.Probable, ObservedAt: b.Cert.NotAfter,
 			Text:     msg.Sprintf("Certificate %s expired at %s. The input does not show which program uses it.", s.Name, at),
 			Evidence: []analyze.Evidence{analyze.See(s.Line(b), "notAfter "+at)}, Args: report.Args{Expires: b.Cert.NotAfter},
-			Fix: []report.Step{{Text: "Find the program that uses this certificate. Have its CA issue a new one, and restart the program."}}})
+			Defect: defect.Expiry{}})
 	}
 }
 
@@ -162,9 +163,9 @@ func expiredFinding(n *creds.Node, c *creds.Credential, b *spki.Block, with []*c
 		what = msg.Sprintf("Intermediate certificate %s in %s", b.Cert.Subject.CommonName, withUser(c))
 	}
 	text := invalid(what, b.Cert, now)
-	at, fix := b.Cert.NotAfter, renewSteps(n, c)
+	at, broken := b.Cert.NotAfter, any(expiryOf(n, c))
 	if now.Before(b.Cert.NotBefore) {
-		at, fix = b.Cert.NotBefore, setClock
+		at, broken = b.Cert.NotBefore, defect.ClockWrong
 	}
 	ev := append([]analyze.Evidence{analyze.See(c.Source.Line(b), lifetime(b))}, users(c)...)
 	if len(with) > 0 {
@@ -179,7 +180,7 @@ func expiredFinding(n *creds.Node, c *creds.Credential, b *spki.Block, with []*c
 	}
 	return analyze.Finding{
 		Node: c.Node, Subject: c.Name(), Severity: sev, Text: text, Evidence: ev,
-		Fix: fix, ObservedAt: at, Args: report.Args{Path: c.Source.Path, Expires: c.Cert().NotAfter},
+		Defect: broken, ObservedAt: at, Args: report.Args{Path: c.Source.Path, Expires: c.Cert().NotAfter},
 	}
 }
 

@@ -6,9 +6,9 @@ import (
 	"coldplane/analyze"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/evidence/distro"
 	"coldplane/internal/evidence/layout"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -38,8 +38,5 @@ func expiredCache(p *analyze.Pass, n *bundle.Node, now time.Time) {
 		Args:     report.Args{Path: f.Origin, Expires: end},
 		Text:     msg.Sprintf("The supervisor's serving certificate in %s expired at %s.", distro.DynamicCert, bundle.FormatTime(end)),
 		Evidence: []analyze.Evidence{analyze.See(f.Ref(), "notAfter "+bundle.FormatTime(end))},
-		Fix: []report.Step{
-			look.Do(msg.Sprintf("Move %s aside and restart the server, which issues a new certificate. A restart alone may not renew it.", f.Origin)),
-			look.Do(msg.Sprintf("When the API answers, delete the Secret %s-serving in kube-system, so that the old certificate does not return.", l.Name)),
-		}})
+		Defect:   defect.CachedExpiry{Path: f.Origin}})
 }

@@ -101,7 +101,7 @@ func expiresSoon(p *analyze.Pass) error {
 			p.Report(analyze.Finding{
 				Node: n.Node, Subject: c.Name(), Severity: sev, Text: text, ObservedAt: cert.NotAfter, Args: report.Args{Path: c.Source.Path, Expires: cert.NotAfter},
 				Evidence: append([]analyze.Evidence{analyze.See(c.Ref(), lifetime(c.Leaf))}, users(c)...),
-				Fix:      renewSteps(n, c),
+				Defect:   expiryOf(n, c),
 			})
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -108,7 +109,7 @@ func has(cs []*creds.Credential, c *creds.Credential) bool {
 }
 
 func caFinding(p *analyze.Pass, n *creds.Node, a *creds.CA, b *spki.Block, leaves []*creds.Credential, now time.Time, high, medium time.Duration) {
-	c, fix := b.Cert, []report.Step(nil)
+	c, broken := b.Cert, any(nil)
 	left := c.NotAfter.Sub(now)
 	issuing := len(leaves) > 0 || len(a.Source.Certificates()) == 1
 	what := msg.Sprintf("CA certificate %s (%s)", a.Name(), c.Subject.CommonName)
@@ -117,7 +118,7 @@ func caFinding(p *analyze.Pass, n *creds.Node, a *creds.CA, b *spki.Block, leave
 	case left < 0:
 		sev, text = report.Critical, invalid(what, c, now)
 	case now.Before(c.NotBefore):
-		sev, text, fix = report.Critical, invalid(what, c, now), setClock
+		sev, text, broken = report.Critical, invalid(what, c, now), defect.ClockWrong
 	case left < high:
 		sev = report.High
 	case left < medium:
@@ -150,7 +151,7 @@ func caFinding(p *analyze.Pass, n *creds.Node, a *creds.CA, b *spki.Block, leave
 	if !issuing {
 		subject += " (further CA)"
 	}
-	f := analyze.Finding{Node: n.Node, Subject: subject, Severity: sev, Text: text, Evidence: ev, Fix: fix, ObservedAt: c.NotAfter, Args: report.Args{Path: a.Source.Path, Expires: c.NotAfter}}
+	f := analyze.Finding{Node: n.Node, Subject: subject, Severity: sev, Text: text, Evidence: ev, Defect: broken, ObservedAt: c.NotAfter, Args: report.Args{Path: a.Source.Path, Expires: c.NotAfter}}
 	if issuing && (now.Before(c.NotBefore) || now.After(c.NotAfter)) {
 		f.Kind, f.Reason = report.Fault, reason.CAExpired
 	}

@@ -114,7 +114,7 @@ func onePair(p *analyze.Pass, c *creds.Credential) {
 			flags = slices.Insert(flags, len(flags)-1, u.Flag)
 		}
 		f.Text = msg.Sentences(msg.Sprintf("%s are not a key pair.", msg.List(flags, 0)), text)
-		f.Fix = []report.Step{{Text: "Correct the flag that names the wrong file. A certificate and its key normally have the same name."}}
+		f.Defect = defect.NotAKeyPair
 	}
 	p.Report(f)
 }

@@ -56,7 +56,7 @@ func notTrusted(p *analyze.Pass) error {
 	}
 	for _, c := range order {
 		f := untrusted(c, failed[c])
-		f.Fix, f.Args.Change = otherFile(cl, failed[c][0])
+		f.Defect, f.Args.Change = otherFile(cl, failed[c][0])
 		p.Report(f)
 	}
 	for _, c := range cl.Without {

@@ -8,7 +8,7 @@ import (
 	creds "coldplane/analyze/pki"
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/model/blame"
-	"coldplane/internal/text/msg"
+	"coldplane/internal/model/defect"
 	"coldplane/report"
 )
 
@@ -19,9 +19,9 @@ var usualCA = map[string]string{
 	"--client-ca-file": "ca.crt", "--root-ca-file": "ca.crt", "--requestheader-client-ca-file": "front-proxy-ca.crt",
 }
 
-// otherFile is the cure where a verifier is given another file than kubeadm's, and
+// otherFile is the defect and its edit where a verifier is given another file than kubeadm's, and
 // kubeadm's holds the issuer; nil where both CAs have to be looked at.
-func otherFile(cl *creds.Cluster, ch *creds.Check) ([]report.Step, report.Change) {
+func otherFile(cl *creds.Cluster, ch *creds.Check) (any, report.Change) {
 	flag, given, _ := strings.Cut(ch.CA.Use.Flag, "=")
 	usual := usualCA[flag]
 	if usual == "" || ch.CA.Use.Ref.Origin == "" || strings.HasSuffix(given, "/pki/"+usual) {
@@ -37,7 +37,7 @@ func otherFile(cl *creds.Cluster, ch *creds.Check) ([]report.Step, report.Change
 		if i >= 0 {
 			right := n.CAs[i].Source.Path
 			use := ch.CA.Use
-			return blame.Edit(use.Ref, msg.Sprintf("Set %s for %s.", flag+"="+right, use.Process)),
+			return defect.Flag{Of: use.Process, Name: flag, At: blame.EditableAt(n.Node, use.Ref), Right: right},
 				blame.SetFlag(n.Node, staticpod.Flag{Name: flag[2:], Ref: use.Ref}, right)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	creds "coldplane/analyze/pki"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle/decode/spki"
-	"coldplane/internal/advice/look"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -50,10 +50,7 @@ func signers(p *analyze.Pass, n *creds.Node) {
 			Text: msg.Sprintf("kube-controller-manager cannot sign with %s, which contains %d certificates. %s must name a file with exactly one. kube-controller-manager exits as soon as it becomes the leader.",
 				c.Name(), count, c.Users[0].Flag),
 			Evidence: append([]analyze.Evidence{analyze.See(c.Source.Line(second), "certificate 2 of "+fmt.Sprint(count))}, users(c)...),
-			Fix: []report.Step{
-				look.Do(msg.Sprintf("Copy certificate %d of %s, the one that matches the CA key, to %s.", max(own, 1), c.Source.Path, single)),
-				{Text: "Point --cluster-signing-cert-file of kube-controller-manager at that file, on every control plane node. Keep the bundle in the other flags."},
-			},
+			Defect:   defect.SignerBundle{Path: c.Source.Path, Single: single, Position: max(own, 1)},
 		})
 	}
 }

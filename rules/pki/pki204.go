@@ -12,7 +12,6 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
@@ -40,12 +39,6 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:      saKeys,
 	Fallback: said.Reports(),
 })
-
-// oneIssuer is for API servers that write different issuers into tokens.
-var oneIssuer = []report.Step{
-	{Text: "Give --service-account-issuer the same values, in the same order, on every control plane node. After a change, keep the old issuer as a second flag until the last old token has expired."},
-	look.Kubeadm("Add the values to apiServer.extraArgs in kubeadm-config too, or the next upgrade removes them.", ""),
-}
 
 // saNode is the service-account keys of one node.
 type saNode struct {
@@ -323,7 +316,7 @@ func saIssuers(p *analyze.Pass) {
 				Text: msg.Sprintf("kube-apiserver rejects the service account tokens issued on %s. Their issuer is %s, but --service-account-issuer on this node is %s.",
 					a.node.Name, a.flags[0].Value, b.flags[0].Value),
 				Evidence: []analyze.Evidence{analyze.See(b.flags[0].Ref, b.flags[0].Text()), analyze.Expect(a.flags[0].Ref, a.flags[0].Text())},
-				Fix:      oneIssuer,
+				Defect:   defect.IssuersDiffer,
 			})
 			return
 		}

@@ -15,8 +15,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/analyze/vip"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -145,10 +145,7 @@ func lacking(p *analyze.Pass, c *creds.Credential, also []*creds.Credential, wan
 		Node: c.Node, Subject: c.Name(), Severity: sev,
 		Text:     text,
 		Evidence: append(ev, users(c)...), Args: report.Args{Path: c.Source.Path, Address: gravest},
-		Fix: []report.Step{
-			look.Do(msg.Sprintf("Issue %s again with %s among its SANs. Renewing it does not add SANs. If the client uses the wrong address, correct the client instead.", c.Name(), missing)),
-			look.Kubeadm(msg.Sprintf("Check that %s in kubeadm-config lists every name that is not the node's own.", sanField[c.Role]), ""),
-		},
+		Defect: defect.MissingSANs{Certificate: c.Name(), Field: sanField[c.Role], Names: names},
 	})
 }
 

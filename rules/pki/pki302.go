@@ -14,9 +14,9 @@ import (
 	"coldplane/analyze/objects"
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/evidence/layout"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -134,7 +134,7 @@ func rotation(p *analyze.Pass) {
 			Subject: "certificate rotation", Severity: report.High,
 			Text:     "The kubelet's client certificate will not be renewed, because rotateCertificates is false.",
 			Evidence: []analyze.Evidence{analyze.See(cfg.Ref("/rotateCertificates"), "rotateCertificates: false")},
-			Fix:      []report.Step{{Text: "Set rotateCertificates: true in the kubelet's configuration, and restart the kubelet."}},
+			Defect:   defect.RotationOff,
 		})
 	}
 }
@@ -179,11 +179,9 @@ func kubeletConf(p *analyze.Pass, n *creds.Node, c *creds.Credential, boot *kube
 		p.Report(analyze.Finding{Subject: name, Args: report.Args{Path: c.Config.File.Origin}, Severity: report.Critical, Evidence: ev, ObservedAt: cert.NotAfter,
 			Text: msg.Sentences(invalid(msg.Sprintf("The client certificate embedded in %s", name), cert, now),
 				msg.Sprintf("The kubelet cannot start with it, although %s is valid until %s.", rotated.Name(), bundle.FormatTime(rotated.Cert().NotAfter))),
-			Fix: []report.Step{
-				look.Do(msg.Sprintf("Replace the inline certificate and key in %s with client-certificate and client-key set to %s. Then restart the kubelet.", name, rotated.Source.Path)),
-			}})
+			Defect: defect.InlineExpiry{Kubeconfig: name, Rotated: rotated.Source.Path}})
 	case now.Before(cert.NotBefore):
-		p.Report(analyze.Finding{Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: report.Critical, Evidence: ev, ObservedAt: cert.NotBefore, Fix: setClock,
+		p.Report(analyze.Finding{Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: report.Critical, Evidence: ev, ObservedAt: cert.NotBefore, Defect: defect.ClockWrong,
 			Text: invalid(what, cert, now)})
 	case past:
 		again := bootstrap(p, boot)

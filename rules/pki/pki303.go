@@ -19,9 +19,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
-	"coldplane/internal/advice/look"
-	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -104,7 +103,7 @@ func brokenConfig(p *analyze.Pass, n *bundle.Node, k *kubeconfig.Node, b *kubeco
 		ref = n.Ref(b.Path)
 	}
 	sev, who, uses := endsAtStart(k, b.Path)
-	p.Report(analyze.Finding{Node: n, Subject: path.Base(b.Path), Args: report.Args{Path: b.Path}, Severity: sev, Fix: newKubeconfig(k, b.Path), Evidence: append([]analyze.Evidence{analyze.See(ref, m.Detail)}, uses...),
+	p.Report(analyze.Finding{Node: n, Subject: path.Base(b.Path), Args: report.Args{Path: b.Path}, Severity: sev, Defect: badKubeconfig(k, b.Path), Evidence: append([]analyze.Evidence{analyze.See(ref, m.Detail)}, uses...),
 		Text: msg.Sentences(msg.Sprintf("%s is not a valid kubeconfig. Reason: %s.", b.Path, m.Detail), who)})
 }
 
@@ -115,16 +114,16 @@ func unusable(p *analyze.Pass, n *bundle.Node, k *kubeconfig.Node, c *kubeconfig
 		ev = append(ev, analyze.See(f.Ref, f.Text))
 	}
 	sev, who, uses := endsAtStart(k, c.File.Origin)
-	p.Report(analyze.Finding{Node: n, Subject: c.Name, Args: report.Args{Path: c.File.Origin}, Severity: sev, Fix: newKubeconfig(k, c.File.Origin), Evidence: append(ev, uses...),
+	p.Report(analyze.Finding{Node: n, Subject: c.Name, Args: report.Args{Path: c.File.Origin}, Severity: sev, Defect: badKubeconfig(k, c.File.Origin), Evidence: append(ev, uses...),
 		Text: msg.Sentences(msg.Sprintf("%s is not a valid kubeconfig. Reason: %s.", c.Name, c.Faults[0].Message), who)})
 }
 
-func newKubeconfig(k *kubeconfig.Node, file string) []report.Step {
-	steps := []report.Step{look.Do(msg.Sprintf("Correct %s, restore it from a backup, or issue it again.", file))}
+func badKubeconfig(k *kubeconfig.Node, file string) defect.BadKubeconfig {
+	d := defect.BadKubeconfig{Path: file}
 	if us := k.UsesOf(file); len(us) > 0 {
-		steps = append(steps, look.Do(msg.Sprintf("Restart %s so that it reads the new file.", us[0].Process)))
+		d.Of = us[0].Process
 	}
-	return steps
+	return d
 }
 
 // endsAtStart says what an unusable file at a path stops.
@@ -267,7 +266,7 @@ func unresolved(p *analyze.Pass, n *creds.Node, c *kubeconfig.Config) {
 	p.Report(analyze.Finding{Node: n.Node, Subject: c.Name + " server", Args: report.Args{Path: c.File.Origin}, Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
 		Text:     msg.Sprintf("The API server name %s in %s does not resolve. The lookup fails with %q.", c.Host(), c.Name, last.Value("error")),
 		Evidence: []analyze.Evidence{analyze.See(c.ServerRef, "server: "+c.ServerText), analyze.Context(last.Ref(), last.Excerpt())},
-		Fix:      []report.Step{look.Host("Check that the node can resolve the name. Fix the DNS record or /etc/hosts.", "getent hosts "+shell.Quote(c.Host()))}})
+		Defect:   defect.NameLost{Name: c.Host()}})
 }
 
 // wrongPort reports a kubeconfig that calls the right host where no API server listens.

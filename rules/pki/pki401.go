@@ -11,8 +11,8 @@ import (
 	"coldplane/analyze/provenance"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -71,7 +71,7 @@ func processOlder(p *analyze.Pass) error {
 				}
 			}
 			p.Report(analyze.Finding{
-				Subject: u.Process + " " + c.Name(), Severity: sev, ObservedAt: t, Evidence: ev, Fix: restart(sev, u.Process),
+				Subject: u.Process + " " + c.Name(), Severity: sev, ObservedAt: t, Evidence: ev, Defect: defect.StaleProcess{Of: u.Process, Harmless: !sev.AtLeast(report.Medium)},
 				Args: report.Args{Path: c.Source.Path, Object: u.Process},
 				Text: msg.Sentences(changedAfter(c.Name(), u.Process, t, s.At, backed), effect),
 			})
@@ -92,13 +92,6 @@ func changedAfter(file, process string, t, start time.Time, written bool) msg.Te
 		return msg.Sprintf("%s has not been restarted since %s changed. The file was written at %s, %s after the process started.", process, file, at, after)
 	}
 	return msg.Sprintf("%s has not been restarted since %s was renewed. The certificate was issued at %s, %s after the process started.", process, file, at, after)
-}
-
-func restart(sev report.Severity, process string) []report.Step {
-	if !sev.AtLeast(report.Medium) {
-		return []report.Step{{Text: "No restart is needed."}}
-	}
-	return []report.Step{look.Do(msg.Sprintf("Restart %s on this node. Then restart it on the other nodes, one at a time.", process))}
 }
 
 // reload says how grave a stale process is for a credential, by whether it
@@ -132,7 +125,7 @@ func readOnce(p *analyze.Pass, n *creds.Node, starts map[string]creds.Start, now
 			return
 		}
 		p.Report(analyze.Finding{
-			Subject: use.Process + " " + subject, Severity: report.High, ObservedAt: mtime, Fix: restart(report.High, use.Process),
+			Subject: use.Process + " " + subject, Severity: report.High, ObservedAt: mtime, Defect: defect.StaleProcess{Of: use.Process},
 			Confidence: report.Probable, // the file may have been written again with the same content
 			Args:       report.Args{Path: file, Object: use.Process},
 			Text:       msg.Sentences(changedAfter(subject, use.Process, mtime, s.At, true), what),

@@ -8,8 +8,8 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -159,9 +159,11 @@ func quorumOf(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 		}
 	}
 	f.Evidence[0].Role = report.RoleSubject
-	f.Fix = quorumFix(f.Severity, s, names)
-	if best < 0 && s.Alive == 1 && len(p.Nodes()) == 1 && !slices.ContainsFunc(silent, (*quorum.Member).Asked) { // a member that is cut off sees the same as the last one left
-		f.Fix = append([]report.Step{look.Do(msg.Sprintf("Query %s from another machine first. If they have a leader, only this node is cut off. Do not restore in that case.", msg.List(names, 0)))}, f.Fix...)
+	f.Defect = defect.FewVoters{Voters: s.Voters}
+	if lost := f.Severity == report.Critical; lost || f.Severity == report.High && (len(names) > 0 || s.Voters == 1 || s.Alive < s.Quorum) {
+		// A member that is cut off sees the same as the last one left.
+		cutOff := best < 0 && s.Alive == 1 && len(p.Nodes()) == 1 && !slices.ContainsFunc(silent, (*quorum.Member).Asked)
+		f.Defect = defect.MembersDown{Silent: names, Quorum: s.Quorum, Voters: s.Voters, Lost: lost, MaybeCutOff: cutOff}
 	}
 	p.Report(f)
 }
@@ -230,39 +232,4 @@ func tolerance(s quorum.Sum) msg.Text {
 		return msg.Sprintf("If all unknown members are up, etcd can lose %d more (%s), but it has no quorum if they are down.", best, limit)
 	}
 	return msg.Sprintf("If all unknown members are up, etcd can lose %d more (%s), or %d more if they are down.", best, limit, worst)
-}
-
-func quorumFix(sev report.Severity, s quorum.Sum, silent []string) []report.Step {
-	machinesBack := look.Do(msg.Sprintf("Bring machines back until %d of %d members are running. No further action is needed then.", s.Quorum, s.Voters))
-	switch {
-	case sev == report.Critical && len(silent) == 0:
-		return []report.Step{machinesBack, copyData, lastResort}
-	case sev == report.Critical:
-		return []report.Step{
-			look.Do(msg.Sprintf("Bring back %s until %d of %d members are running. No further action is needed then.", msg.List(silent, 0), s.Quorum, s.Voters)),
-			copyData, lastResort,
-		}
-	case sev == report.High && len(silent) > 0:
-		return []report.Step{
-			look.Do(msg.Sprintf("Repair %s first. Do not restart, upgrade or reboot another member until then.", msg.List(silent, 0))),
-			saveSnapshot,
-			{Text: "Remove the member before you join a replacement, if its machine is permanently lost."},
-		}
-	case sev == report.High && s.Voters == 1:
-		return []report.Step{
-			etcdRuns, etcdLog,
-			{Text: "Copy the data directory to another machine before any irreversible step. It is the only copy."},
-		}
-	case sev == report.High && s.Alive < s.Quorum:
-		return []report.Step{
-			{Text: "Check that these machines are up and reach each other: power, console, network and operating system."},
-			etcdRuns, etcdLog,
-			machinesBack, copyData,
-		}
-	case s.Voters%2 == 0:
-		return []report.Step{{Text: "Add a control-plane node, or remove one while all other members are healthy. An even number of voting members adds no fault tolerance."}}
-	case s.Voters == 1:
-		return []report.Step{{Text: "Keep snapshots off the node, or join two more control-plane nodes. One member has no fault tolerance."}}
-	}
-	return []report.Step{{Text: "Restart or upgrade only one member at a time, and wait until it is healthy again. No other action is needed."}}
 }

@@ -8,7 +8,7 @@ import (
 	"coldplane/analyze/etcdctl"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -53,10 +53,7 @@ func answers(p *analyze.Pass) bool {
 	}
 	if len(order) == 1 && len(silent) == 1 && strings.Contains(last[order[0]].Error, "connection refused") {
 		f.Subject, f.Text = "etcd", msg.Sprintf("etcd is not listening on its client port %s. kube-apiserver cannot run without etcd.", order[0])
-		f.Fix = []report.Step{
-			etcdRuns, etcdLog,
-			look.Etcdctl("Check the other members. The cluster works while a majority is running.", look.EndpointHealth),
-		}
+		f.Defect = defect.MembersDown{}
 		p.Report(f)
 		return true
 	}
@@ -73,10 +70,7 @@ func answers(p *analyze.Pass) bool {
 	default:
 		f.Severity = report.Medium
 	}
-	f.Fix = []report.Step{
-		look.Do(msg.Sprintf("Check power, network and ports 2379 and 2380 on the machines of %s. Then find out why etcd is not running there.", msg.List(silent, 0))),
-		look.Etcdctl("List the members to see how many are voting members.", look.Members),
-	}
+	f.Defect = defect.MembersDown{Silent: silent}
 	p.Report(f)
 	return true
 }

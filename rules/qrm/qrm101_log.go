@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -51,8 +52,8 @@ func leaderless(p *analyze.Pass) (looked, told bool) {
 		looked = true
 		if f == nil {
 			f = &analyze.Finding{Subject: "etcd quorum", Severity: report.Critical, Confidence: report.Probable, ObservedAt: first.Time,
-				Text: msg.Sprintf("etcd on %s has had no leader since %s. It started an election %s without winning a majority. etcd rejects all writes.", nodeLabel(n), bundle.FormatTime(first.Time), msg.Times(times)),
-				Fix:  bringBack()}
+				Text:   msg.Sprintf("etcd on %s has had no leader since %s. It started an election %s without winning a majority. etcd rejects all writes.", nodeLabel(n), bundle.FormatTime(first.Time), msg.Times(times)),
+				Defect: defect.MembersDown{Lost: true}}
 		}
 		f.Evidence = append(f.Evidence, last.See())
 		for _, h := range []string{"peer-inactive", "peer-unhealthy", "etcd-request-timeout"} {
@@ -92,7 +93,7 @@ func unannounced(p *analyze.Pass, n *bundle.Node, l *logs.Node) *analyze.Finding
 	}
 	return &analyze.Finding{Subject: "etcd quorum", Severity: sev, Confidence: report.Probable, ObservedAt: h.Time,
 		Text:     msg.Sprintf("etcd on %s is running but cannot reach quorum. It failed to publish its member information, and member %s does not respond%s.", nodeLabel(n), id, because(peer.Value("error"))),
-		Evidence: []analyze.Evidence{h.See(), analyze.Context(peer.Ref(), peer.Excerpt())}, Fix: bringBack()}
+		Evidence: []analyze.Evidence{h.See(), analyze.Context(peer.Ref(), peer.Excerpt())}, Defect: defect.MembersDown{Lost: true}}
 }
 
 // peerOf is the member that a complaint about a connection is about.
@@ -116,15 +117,7 @@ func farAhead(p *analyze.Pass, n *bundle.Node, l *logs.Node) *analyze.Finding {
 	}
 	return &analyze.Finding{Subject: "etcd quorum", Severity: report.Critical, Confidence: report.Probable, ObservedAt: h.Time,
 		Text:     msg.Sprintf("etcd on %s has no leader. It is at term %d and its raft log is at term %d, so about %d elections have failed. Member %s does not respond.", nodeLabel(n), term, own, term-own, h.Value("peer")),
-		Evidence: []analyze.Evidence{h.See()}, Fix: bringBack()}
-}
-
-// bringBack is what to do for a member without a majority.
-func bringBack() []report.Step {
-	return []report.Step{
-		{Text: "Check power, network and port 2380 on the machines of the other members. No further action is needed once a majority responds."},
-		copyData, lastResort,
-	}
+		Evidence: []analyze.Evidence{h.See()}, Defect: defect.MembersDown{Lost: true}}
 }
 
 // noLeader takes the API servers' word, when there is no log of etcd: their
@@ -146,10 +139,7 @@ func noLeader(p *analyze.Pass) *analyze.Finding {
 		return &analyze.Finding{Subject: "etcd quorum", Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
 			Text:     msg.Sprintf("kube-apiserver on %s reports that etcd has no leader. It logged the error %s since %s. etcd rejects all writes.", nodeLabel(n), logs.SeenMessage(hits), bundle.FormatTime(hits[0].Time)),
 			Evidence: []analyze.Evidence{last.See()},
-			Fix: []report.Step{
-				etcdRuns, etcdLog,
-				{Text: "Bring machines back until a majority of the members is running. Do nothing irreversible before that."},
-			}}
+			Defect:   defect.MembersDown{}}
 	}
 	return nil
 }

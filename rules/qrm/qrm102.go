@@ -10,8 +10,8 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -97,8 +97,8 @@ func joining(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Membe
 	p.Report(analyze.Finding{Subject: subject(v, c, "etcd member "+quorum.ID(m.ID)), Severity: sev, Confidence: report.Possible, Evidence: e, ObservedAt: at,
 		Text: msg.Sentences(msg.Sprintf("etcd member %s has not started yet and may still be joining.", m.Label()),
 			msg.Sprintf("It was added at %s, just before the data was collected.", bundle.FormatTime(at)), what),
-		Args: named(m.ID, m.Name),
-		Fix:  []report.Step{look.Etcdctl("Check the member list again in two minutes. A join normally finishes within that time.", look.Members)}})
+		Args:   named(m.ID, m.Name),
+		Defect: defect.Joining})
 	return true
 }
 
@@ -210,16 +210,12 @@ func learner(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Membe
 		f.Text = msg.Sentences(f.Text, msg.Sprintf("This learner %s.", msg.List(why, 0)))
 	}
 	f.Evidence[0].Role = report.RoleSubject
-	host := msg.Text("its machine")
+	host := ""
 	if len(m.PeerURLs) > 0 {
-		host = msg.Plain(quorum.Host(m.PeerURLs[0]))
+		host = quorum.Host(m.PeerURLs[0])
 	}
 	f.Args = named(m.ID, m.Name)
-	f.Fix = []report.Step{
-		look.Etcdctl("Check whether a join is still in progress. It normally finishes within two minutes.", look.Members),
-		look.Do(msg.Sprintf("Check etcd on %s. Port 2380 must be open between it and every member, in both directions.", host)),
-		look.Do(msg.Sprintf("Promote member %s when it has caught up (etcdctl member promote). If the machine will not become a member, remove it before any other join.", quorum.ID(m.ID))),
-	}
+	f.Defect = defect.StuckLearner{Member: quorum.ID(m.ID), Host: host}
 	p.Report(f)
 }
 
@@ -249,9 +245,6 @@ func unstartedVoter(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quoru
 		Subject: subject(v, c, "etcd member "+quorum.ID(m.ID)), Severity: report.High,
 		Text:     text,
 		Evidence: e, Args: idOf(m.ID),
-		Fix: []report.Step{
-			{Text: "If the machine should be a member, start etcd there with --initial-cluster-state=existing and the cluster's member list."},
-			look.Do(msg.Sprintf("Otherwise remove member %s before another member fails (etcdctl member remove).", quorum.ID(m.ID))),
-		},
+		Defect: defect.UnstartedMember{Member: quorum.ID(m.ID)},
 	})
 }

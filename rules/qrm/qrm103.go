@@ -13,8 +13,8 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -97,11 +97,7 @@ func removed(p *analyze.Pass) (told bool) {
 			Text:     "etcd exits at startup because its member was removed from the cluster. The data directory belongs to a member that no longer exists.",
 			Evidence: []analyze.Evidence{h.See()},
 			Args:     report.Args{Member: n.Name},
-			Fix: []report.Step{
-				look.Etcdctl("Check on a healthy member that this node is not listed and that the others have quorum.", look.Members),
-				{Text: "Stop etcd on this node. Its old data cannot be used again."},
-				rejoin,
-			},
+			Defect:   defect.UnusableMember{},
 		})
 	}
 	return told
@@ -147,18 +143,12 @@ func twins(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 		if unsure {
 			f.Text = msg.Sprintf("etcd lists %s as %d members at %s. Only one of the IDs %s can be current, and the input does not show which. The list has %d members in total.",
 				who, len(dead)+1, live.PeerURLs[0], msg.List(append([]string{quorum.ID(id)}, dead...), 0), len(c.Members))
-			f.Fix = append(f.Fix, look.Etcdctl("Find the ID of the etcd member that is running on that machine. Keep that member and remove every other ID at this address.", look.EndpointStatus))
 			dead = nil
 		}
 		if len(dead) == 1 {
 			f.Args.MemberID = dead[0]
 		}
-		for _, d := range dead {
-			f.Fix = append(f.Fix, look.Do(msg.Sprintf("Remove the stale member %s (etcdctl member remove).", d)))
-		}
-		if c.V2Decides {
-			f.Fix = append([]report.Step{{Text: "Do not upgrade to etcd 3.6 yet, because it would count the stale members as voting members. Update every member to the latest 3.5 patch first. From 3.5.26 on, etcd repairs the list by itself."}}, f.Fix...)
-		}
+		f.Defect = defect.TwinMembers{Stale: dead, V2Decides: c.V2Decides}
 		p.Report(f)
 	}
 }
@@ -185,11 +175,7 @@ func outvoted(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 	f.Text = msg.Sentences(
 		msg.Count(c.Surplus, "The etcd member list has at least %d stale member.", "The etcd member list has at least %d stale members."),
 		msg.Sprintf("etcd has quorum although only %d of %d listed members responded. There was no response from %s.", len(c.Members)-len(names), len(c.Members), msg.List(names, 0)))
-	f.Fix = []report.Step{
-		look.Etcdctl("Find out which of the listed machines still exist. Do not restore or force a new cluster, because etcd is working.", look.Members),
-		{Text: "Update every member to the latest patch of its minor release, one at a time. Versions 3.5.0 and 3.6.0 bring removed members back and cannot remove them."},
-		{Text: "Remove each member whose machine no longer exists (etcdctl member remove)."},
-	}
+	f.Defect = defect.SurplusMembers
 	p.Report(f)
 }
 
@@ -207,18 +193,8 @@ func unreached(p *analyze.Pass, v *quorum.View, c *quorum.Cluster) {
 	f.Text = msg.Sentences(
 		msg.Count(len(names), "%d etcd member is stale or unreachable from where etcdctl ran.", "%d etcd members are stale or unreachable from where etcdctl ran."),
 		msg.Sprintf("etcd has quorum although only %d of %d listed members responded. There was no response from %s.", len(c.Members)-len(names), len(c.Members), msg.List(names, 0)))
-	f.Fix = []report.Step{
-		look.Status("Check whether etcd is running on each of these machines. Do not restore or force a new cluster, because etcd is working.", component.Etcd),
-		{Text: "Open port 2379 between the control-plane nodes if etcd is running there. Keep the member, because quorum depends on it."},
-		{Text: "Remove a member only if its machine is permanently lost (etcdctl member remove)."},
-	}
+	f.Defect = defect.UnreachedMembers
 	p.Report(f)
-}
-
-var othersHealthy = look.Etcdctl("Check that the other members are healthy and have quorum without this one.", look.EndpointHealth)
-
-func removeMember(m *quorum.Member) report.Step {
-	return look.Do(msg.Sprintf("Remove the old member %s before you add a replacement (etcdctl member remove).", m.Label()))
 }
 
 func learners(c *quorum.Cluster) int {
@@ -285,7 +261,7 @@ func rejoining(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Mem
 		Text: msg.Sprintf("The old etcd member %s blocks its machine from joining again. kubeadm checks that member at %s, where etcd is not running.",
 			m.Label(), cmp.Or(msg.List(m.ClientURLs, 0), msg.Plain(m.Name))),
 		Evidence: e, Args: idOf(m.ID),
-		Fix: []report.Step{othersHealthy, removeMember(m), rejoin},
+		Defect: defect.UnusableMember{Member: m.Label(), Node: m.Name},
 	})
 }
 
@@ -317,10 +293,7 @@ func withoutNode(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.M
 	f.Evidence[0].Role = report.RoleSubject
 	f.Args = idOf(m.ID)
 	f.Args.About = report.ObjectRef{Resource: "nodes", Name: m.Name}
-	f.Fix = []report.Step{
-		{Text: "Confirm that the machine no longer exists."},
-		othersHealthy, removeMember(m),
-	}
+	f.Defect = defect.StaleMembers{Members: []string{m.Label()}}
 	p.Report(f)
 	return true
 }
@@ -358,10 +331,7 @@ func inTheWay(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Memb
 				Text:     msg.Sprintf("etcd member %s does not respond, which blocks kubeadm. If its machine was deleted, the member was not removed from etcd.", m.Label()),
 				Evidence: append([]analyze.Evidence{h.See()}, claims(m)...),
 				Args:     idOf(m.ID),
-				Fix: []report.Step{
-					look.Do(msg.Sprintf("Start etcd on %s again if the machine still exists. No further action is needed then.", m.Label())),
-					{Text: "Otherwise remove its member (etcdctl member remove). Then repeat the join."},
-				},
+				Defect:   defect.StaleMembers{Members: []string{m.Label()}, BlocksJoin: true},
 			})
 			return
 		}

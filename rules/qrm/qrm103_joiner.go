@@ -8,8 +8,8 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -41,10 +41,7 @@ func addressHeld(p *analyze.Pass, v *quorum.View) {
 			Component: component.EtcdCluster, Reason: reason.MemberMismatch, Args: report.Args{Member: j.Holder, MemberID: idOf(holder.ID).MemberID, Address: quorum.Address(j.URL)},
 			Text:     msg.Sprintf("%s cannot join etcd because the old member %s still uses peer URL %s.", j.Name, holder.Label(), j.URL),
 			Evidence: []analyze.Evidence{j.At.See()},
-			Fix: []report.Step{
-				look.Etcdctl(msg.Sprintf("On a healthy server, find the ID of %s. Check that no other machine uses its address.", j.Holder), look.Members),
-				{Text: "Remove the old member (etcdctl member remove). The new server retries the join by itself."},
-			},
+			Defect:   defect.AddressTaken{Holder: j.Holder},
 		})
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -99,21 +99,18 @@ func peerLost(p *analyze.Pass) error {
 				at = q.first
 			}
 			text := msg.Sentences(msg.Sprintf("etcd peer %s has been unreachable since %s%s.", members.Label(q.id), bundle.FormatTime(at.Time), because(q.lastError)), more)
-			var fix []report.Step
+			var broken any
 			why := reason.PeerUnreachable
 			if silent(p, q, at.Time) {
 				why = reason.PeerSilent
 				text = msg.Sentences(text, msg.Text("Nothing in the input shows that the peer is up, so its machine or its etcd may be down."))
-				fix = []report.Step{
-					look.Status("Check that the peer's machine is up and that its etcd is running.", component.Etcd),
-					{Text: "If it is running, check port 2380 between the two hosts in both directions: firewall, routes and MTU."},
-				}
+				broken = defect.PeerSilent
 			}
 			ev := []analyze.Evidence{at.See()}
 			if q.unhealthy != nil {
 				ev = append(ev, analyze.Context(q.unhealthy.Ref(), q.unhealthy.Excerpt()))
 			}
-			p.Report(analyze.Finding{Subject: "peer " + q.id, Severity: sev, Confidence: report.Probable, Text: text, Evidence: ev, ObservedAt: at.Time, Fix: fix,
+			p.Report(analyze.Finding{Subject: "peer " + q.id, Severity: sev, Confidence: report.Probable, Text: text, Evidence: ev, ObservedAt: at.Time, Defect: broken,
 				Reason: why, Args: report.Args{Address: logs.Dialed(q.lastError)}})
 		case known == 0 && q.always(n, end):
 			p.Report(analyze.Finding{Subject: "peer " + q.id, Severity: report.Medium, Confidence: report.Possible, ObservedAt: q.first.Time,

@@ -10,9 +10,8 @@ import (
 	"coldplane/analyze/logs/scan"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/quorum"
-	"coldplane/internal/advice/look"
-	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -53,16 +52,13 @@ func clientPortUnreachable(p *analyze.Pass, n *logs.Node) {
 			Kind: report.Fault, Component: component.Host, Reason: reason.NetworkUnreachable, Args: report.Args{Address: addr},
 			Text:     msg.Sprintf("This server cannot reach etcd at %s (%s).", addr, last.Value("problem")),
 			Evidence: []analyze.Evidence{last.See()},
-			Fix: []report.Step{
-				look.Do(msg.Sprintf("Check that %s is up. Allow TCP ports 2379 and 2380 between all servers, in host firewalls and security groups.", host)),
-				look.Host("Test the port from this node.", "nc -vz "+shell.Quote(host)+" 2379"),
-			},
+			Defect:   defect.ClientPortClosed{Host: host},
 		}
 		tunnel, ok := n.Last(0, "server-tunnel-connected")
 		switch {
 		case signature.ConnError(last.Value("problem")) == signature.ConnRefused:
 			f.Kind, f.Component, f.Reason = report.Symptom, component.Server, reason.ConnectionRefused
-			f.Fix[0] = look.With(msg.Sprintf("Check that etcd is running on %s and listens on port 2379. A server that uses SQLite has no etcd to join.", host), f.Fix[0])
+			f.Defect = defect.ClientPortClosed{Host: host, Refused: true}
 		case ok && quorum.Host(tunnel.Value("url")) == host && last.Time.Sub(tunnel.Time).Abs() <= stillDialing:
 			f.Text = msg.Sentences(f.Text, msg.Sprintf("%s is reachable, so a firewall blocks the etcd port.", quorum.Address(tunnel.Value("url"))))
 			f.Evidence = append(f.Evidence, analyze.Context(tunnel.Ref(), tunnel.Excerpt()))

@@ -16,6 +16,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -175,7 +176,7 @@ func (r *refusal) judge(p *analyze.Pass, n *logs.Node, known map[string]bool, li
 	}
 	p.Report(analyze.Finding{Subject: r.subject + ": " + string(r.class), Reason: logs.ConnReason(r.class), Reported: true, Severity: sev, Confidence: report.Probable,
 		Text:     msg.Sentences(r.fault(), r.occurrences(), over),
-		Evidence: ev, ObservedAt: first.Time, Fix: tlsSteps[r.class]})
+		Evidence: ev, ObservedAt: first.Time, Defect: defect.HandshakeFails{Class: r.class}})
 }
 
 // fault is the first sentence of a refusal's message.

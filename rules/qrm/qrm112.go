@@ -11,8 +11,8 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -216,18 +216,9 @@ func reportParties(p *analyze.Pass, parties []party, ids []uint64) {
 	if hits := foreignHits(p); len(hits) > 0 {
 		f.Evidence = append(f.Evidence, analyze.Context(hits[0].Ref(), hits[0].Excerpt()))
 	}
-	f.Fix = []report.Step{
-		{Text: "Stop the API servers on all nodes, so that the parts do not diverge further."},
-		copyData,
-		{Text: "Choose the part to keep by its newest writes and revision. Writes that only the other parts accepted will be lost."},
-		{Text: "Keep that part running and join the other nodes to it with empty data directories. Alternatively, restore one snapshot on all nodes with the full --initial-cluster and a new token."},
-	}
+	f.Defect = defect.Split{}
 	if keep, others := majority(parties); len(keep) > 0 {
-		f.Fix = []report.Step{
-			look.Do(msg.Sprintf("Stop kube-apiserver and etcd on %s only. Keep %s running, because they are a majority of their cluster.", msg.List(others, 0), msg.List(keep, 0))),
-			saveSnapshot,
-			look.Do(msg.Sprintf("Archive the etcd data directory on %s, and join it to the majority with an empty one. Writes that the majority lacks will be lost.", msg.List(others, 0))),
-		}
+		f.Defect = defect.Split{Keep: keep, Others: others}
 	}
 	p.Report(f)
 }
@@ -328,11 +319,7 @@ func foreignPeers(p *analyze.Pass) bool {
 		Text:       msg.Sentences(what, msg.Count(n, "The error appears in %d log line.", "The error appears in %d log lines.")),
 		Evidence:   []analyze.Evidence{last.See(), analyze.Context(hits[0].Ref(), hits[0].Excerpt())},
 		ObservedAt: last.Time,
-		Fix: []report.Step{
-			{Text: "Find the machine with the other cluster ID. It kept its old data during a restore, or it was started with --force-new-cluster."},
-			{Text: "Stop etcd there and archive its data directory."},
-			{Text: "If it should be a member, join it again with an empty data directory."},
-		},
+		Defect:     defect.ForeignPeer,
 	})
 	return true
 }

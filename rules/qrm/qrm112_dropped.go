@@ -5,7 +5,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/quorum"
-	"coldplane/internal/advice/look"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -62,10 +62,6 @@ func reportDropped(p *analyze.Pass, keeper *quorum.Source, gone []*quorum.Source
 	who := msg.List(names, 0)
 	f.Text = msg.Sprintf("etcd on %s dropped %s from its member list, as --force-new-cluster does. Their own data still lists %d voting members, of which they are a majority. "+
 		"%s rejects them while it is running, but without it they can elect a leader, and then two clusters with the same ID accept writes.", keeper.Node.Name, who, voters, keeper.Node.Name)
-	f.Fix = []report.Step{
-		look.Do(msg.Sprintf("Prevent etcd from starting on %s, even where it is not running now.", who)),
-		look.Do(msg.Sprintf("Check that %s has the data to keep, and save a snapshot of it.", keeper.Node.Name)),
-		{Text: "Archive the data directories of the other nodes. Then join them again with empty data directories, one at a time."},
-	}
+	f.Defect = defect.Dropped{Keeper: keeper.Node.Name, Others: names}
 	p.Report(f)
 }

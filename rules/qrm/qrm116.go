@@ -11,6 +11,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/walframe"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -64,12 +65,7 @@ func logBehind(p *analyze.Pass) error {
 	case f != nil:
 		f.Evidence[0].Role = report.RoleSubject
 		f.Args = memberOn(p, p.Node())
-		f.Fix = []report.Step{
-			{Text: "Stop etcd on this node. Do not edit or delete single files in its data directory."},
-			othersHealthy,
-			{Text: "Remove this member from the cluster (etcdctl member remove)."},
-			rejoin,
-		}
+		f.Defect = defect.UnusableMember{}
 		p.Report(*f)
 	case !looked:
 		p.Unknown(bundle.KindLogs, p.Node(), bundle.NotCollected, "no etcd log and no WAL")

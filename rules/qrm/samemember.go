@@ -6,7 +6,7 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -58,11 +58,7 @@ func sameMember(p *analyze.Pass) {
 				nodeName(owner.node), nodeName(copied.node), who, quorum.ID(id.cluster)),
 			Evidence: []analyze.Evidence{analyze.See(copied.dir.LogRef(), "member ID "+who+" with --name="+copied.name), analyze.Context(owner.dir.LogRef(), "member ID "+who+" with --name="+owner.name)},
 			Args:     args,
-			Fix: []report.Step{
-				look.Do(msg.Sprintf("Stop etcd on %s. Never copy a data directory from one member to another.", nodeName(copied.node))),
-				look.Etcdctl("Check that the other members have quorum. If the list has a member with the stopped node's name, remove that member.", look.Members),
-				rejoin,
-			},
+			Defect:   defect.UnusableMember{Node: copied.node.Name},
 		})
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
 	"coldplane/internal/text/msg"
-	"coldplane/report"
 )
 
 // Rules is the family.
@@ -93,14 +92,6 @@ func restored(s *etcdstore.Store) (why msg.Text, ok bool) {
 		}
 	}
 	return "", false
-}
-
-// restoreFix is the whole way of a restore, with the commands of every node
-// restoreAgain is for a cluster of several members that was restored wrongly.
-var restoreAgain = []report.Step{
-	{Text: "Save a snapshot of every etcd member that still runs, and copy it to another machine."},
-	{Text: "If a majority of the original members still has quorum, do not restore. Remove this member and join it again with an empty data directory."},
-	{Text: "Otherwise stop the control plane and restore the same snapshot on every node. Give each node its own --name and --initial-advertise-peer-urls, and the full --initial-cluster. Keep the old data directories."},
 }
 
 // loopback reports a URL whose host is this machine by its usual names, as a restore

@@ -17,8 +17,8 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -133,14 +133,11 @@ func defaultIdentity(p *analyze.Pass) error {
 			return
 		}
 		sev := report.Medium
-		fix := []report.Step{
-			look.Etcdctl("Check that the member is not a learner. Some etcd versions promote a learner when it is updated.", look.Members),
-			look.Do(msg.Sprintf("Set the peer URL of member %s to the node's address (etcdctl member update). It must match etcd's --initial-advertise-peer-urls.", etcdstore.MemberID(id))),
-		}
+		var broken any = defect.WrongPeerURL{Member: etcdstore.MemberID(id)}
 		if ha {
-			sev, fix = report.High, restoreAgain
+			sev, broken = report.High, defect.RestoredAlone
 		}
-		f := analyze.Finding{Node: n, Subject: "member " + etcdstore.MemberID(id), Severity: sev, Fix: fix, Args: report.Args{MemberID: etcdstore.MemberID(id)},
+		f := analyze.Finding{Node: n, Subject: "member " + etcdstore.MemberID(id), Severity: sev, Defect: broken, Args: report.Args{MemberID: etcdstore.MemberID(id)},
 			Text:     msg.Sprintf("etcd member %s was restored without its own name and addresses. It is named %q and has %s.", etcdstore.MemberID(id), name, msg.List(why, 0)),
 			Evidence: []analyze.Evidence{analyze.See(ref, text)}}
 		f.Evidence = append(f.Evidence, identityContext(p, n)...)
@@ -226,7 +223,7 @@ func announcedElsewhere(p *analyze.Pass, ref bundle.Ref, text string, id uint64,
 			Text:     msg.Sprintf("etcd's only member has the loopback peer URL %s. The manifest advertises %s. A second control plane node cannot join.", strings.Join(peers, ","), fl.Value),
 			Evidence: []analyze.Evidence{analyze.See(ref, text), analyze.Expect(fl.Ref, fl.Text())},
 			Args:     report.Args{Member: name, MemberID: etcdstore.MemberID(id)},
-			Fix:      []report.Step{look.Do(msg.Sprintf("Set the member's peer URL to %s before another node joins (etcdctl member update). The data is not affected.", fl.Value))}})
+			Defect:   defect.WrongPeerURL{URL: fl.Value}})
 	}
 }
 

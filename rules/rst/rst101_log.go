@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -42,7 +43,7 @@ func defaultInLog(p *analyze.Pass, several bool) bool {
 		if several || slices.ContainsFunc(hits, func(h logs.At) bool { return strings.Contains(h.Excerpt(), "member unknown") }) {
 			sev = report.High
 		}
-		p.Report(analyze.Finding{Node: n, Subject: "member " + id, Severity: sev, Fix: restoreAgain, Args: report.Args{MemberID: id}, ObservedAt: at.Time,
+		p.Report(analyze.Finding{Node: n, Subject: "member " + id, Severity: sev, Defect: defect.RestoredAlone, Args: report.Args{MemberID: id}, ObservedAt: at.Time,
 			Text:     msg.Sprintf("etcd runs as member %s, the ID that a restore without options creates. Its manifest advertises the peer URL %s.", id, urls.Value),
 			Evidence: []analyze.Evidence{at.See(), analyze.Expect(urls.Ref, urls.Text())}})
 		return true

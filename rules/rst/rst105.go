@@ -10,9 +10,9 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/logs"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/dbcheck"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -53,7 +53,7 @@ func integrity(p *analyze.Pass) error {
 		say := func(sev report.Severity, text msg.Text, ev ...analyze.Evidence) {
 			f := analyze.Finding{Node: m.node, Subject: "snapshot " + file, Severity: sev, Text: text, Evidence: ev}
 			if other := newestIntact(files); other != nil && sev == report.Critical {
-				f.Fix = []report.Step{look.Do(msg.Sprintf("Restore from %s instead. It is the newest intact snapshot in the input.", other.db.File.Path))}
+				f.Defect = defect.SnapshotDamaged{Intact: other.db.File.Path}
 			}
 			if at, ok := refusedRestore(p); ok && sev == report.Critical {
 				f.Kind, f.ObservedAt, f.Evidence = report.Fault, at.Time, append(f.Evidence, at.See())

@@ -14,8 +14,8 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -77,7 +77,7 @@ func foreignIdentity(p *analyze.Pass) error {
 			Node: n, Subject: admin.Name, Severity: report.High,
 			Text:     msg.Sprintf("%s has no permissions in the restored cluster. It belongs to group %s, but etcd has no ClusterRoleBinding of that name. Evidence of the restore: %s.", admin.Name, adminsBinding, why),
 			Evidence: []analyze.Evidence{analyze.See(admin.Cert.Ref, "O="+adminsBinding), analyze.Expect(s.Origin().AtKey(s.Prefix()+"/clusterrolebindings/"+adminsBinding, 0), "not in etcd")},
-			Fix:      []report.Step{look.Do(msg.Sprintf("Create the ClusterRoleBinding %s, which grants cluster-admin to the group of that name. Use super-admin.conf, which needs no binding.", adminsBinding))},
+			Defect:   defect.BindingLost{Name: adminsBinding},
 		})
 	}
 	if !looked {

@@ -9,7 +9,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/analyze/yamlfile"
-	"coldplane/internal/advice/look"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -54,10 +54,7 @@ func storedIssuer(p *analyze.Pass, s *objects.Set, why msg.Text) (looked bool) {
 			Text: msg.Sprintf("kube-apiserver does not accept the token issuer of the restored cluster. The restored data uses %s, but kube-apiserver accepts only %s and rejects pods until they get new tokens. Evidence of the restore: %s.",
 				was, flags[0].Value, why),
 			Evidence: []analyze.Evidence{analyze.See(flags[0].Ref, flags[0].Text()), analyze.Expect(cm.Ref, "kubeadm-config: "+issuerFlag+" "+was)},
-			Fix: []report.Step{
-				look.Do(msg.Sprintf("Add --%s=%s after the existing flag, which keeps signing new tokens. Keep both until every pod has restarted.", issuerFlag, was)),
-				look.Kubeadm("Set the issuer that you keep in kubeadm-config, or the next upgrade brings the old one back.", ""),
-			},
+			Defect:   defect.IssuerChanged{Was: was},
 		})
 	}
 	return looked

@@ -34,8 +34,8 @@ func accuse(p *analyze.Pass, h *health.Node, f *analyze.Finding, what, details m
 		return false
 	}
 	f.Kind, f.Args.Flag, f.Args.Path, f.Args.Change = report.Fault, c.Args.Flag, c.Args.Path, c.Args.Change
-	if len(c.Fix) > 0 {
-		f.Fix = c.Fix
+	if c.Defect != nil {
+		f.Defect = c.Defect
 	}
 	for i := range f.Evidence {
 		f.Evidence[i].Role = report.RoleContext

@@ -12,8 +12,8 @@ import (
 	"coldplane/analyze/kubeadm/render"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/lazyregexp"
@@ -108,7 +108,7 @@ func duplicates(p *analyze.Pass, d *staticpod.Dir, key string, es []*staticpod.E
 					Subject: "static pod file " + name, Severity: report.Medium,
 					Text:     msg.Sprintf("%s is named like a backup copy, but the kubelet runs it as pod %s.", name, key),
 					Evidence: []analyze.Evidence{analyze.See(e.Pod.Ref("/metadata/name"), "name: "+e.Pod.Name)},
-					Fix:      []report.Step{look.Do(msg.Sprintf("Rename %s if you need the pod. Otherwise move the file out of %s, which stops the pod.", name, d.Path))},
+					Defect:   defect.StrayManifest{Name: name, Dir: d.Path, Runs: true},
 					Args:     report.Args{Path: e.File.Origin},
 				})
 			}
@@ -131,7 +131,7 @@ func duplicates(p *analyze.Pass, d *staticpod.Dir, key string, es []*staticpod.E
 			Subject: "static pod file " + name, Severity: sev,
 			Text:     msg.Sentences(msg.Sprintf("%s and %s both define the pod %s.", name, told(canon), key), differ, runs),
 			Evidence: evidence,
-			Fix:      keepOne(d, e, canon.File), Args: report.Args{Path: e.File.Origin},
+			Defect:   rivalOf(d, e, canon.File), Args: report.Args{Path: e.File.Origin},
 		})
 	}
 }
@@ -267,7 +267,7 @@ func ignoredEntry(p *analyze.Pass, d *staticpod.Dir, e *staticpod.Entry) {
 		Subject: "static pod directory entry " + told(e), Severity: report.Low,
 		Text:     what,
 		Evidence: []analyze.Evidence{analyze.See(e.File.Ref(), e.Ignored)},
-		Fix:      []report.Step{look.Do(msg.Sprintf("Check whether %s contains a pod that should run.", told(e))), moveOut(d, e)},
+		Defect:   defect.StrayManifest{Name: told(e), Dir: d.Path, Ignored: true},
 		Args:     report.Args{Path: e.File.Origin},
 	})
 }
@@ -297,12 +297,12 @@ func junk(p *analyze.Pass, d *staticpod.Dir, e *staticpod.Entry) {
 		excerpt = e.Kind
 	}
 	evidence := []analyze.Evidence{analyze.See(ref, excerpt)}
-	fix, args := []report.Step{moveOut(d, e)}, report.Args{Path: e.File.Origin}
+	stray, args := defect.StrayManifest{Name: told(e), Dir: d.Path}, report.Args{Path: e.File.Origin}
 	for _, pod := range d.Pods() {
 		for _, f := range pod.Flags {
 			if mnt := pod.Resolve(f.Container, f.Value); strings.HasPrefix(f.Value, "/") && mnt.Kind == staticpod.Host && mnt.HostPath == e.File.Origin {
 				evidence = append(evidence, analyze.Context(f.Ref, f.Text()))
-				fix = []report.Step{look.Do(msg.Sprintf("Copy the file to another directory first, mount it in %s and point %s at the copy.", pod.Name, "--"+f.Name)), moveOut(d, e)}
+				stray.Pod, stray.Flag = pod.Name, "--"+f.Name
 				args.Path = "" // moving it would break that pod
 			}
 		}
@@ -311,18 +311,11 @@ func junk(p *analyze.Pass, d *staticpod.Dir, e *staticpod.Entry) {
 		Subject: "static pod file " + name, Severity: report.Medium,
 		Text:     msg.Sentences(msg.Sprintf("%s in %s is not a Pod manifest.", name, d.Path), why, msg.Text("The kubelet logs an error each time it scans the directory.")),
 		Evidence: evidence,
-		Fix:      fix, Args: args,
+		Defect:   stray, Args: args,
 	})
 }
 
-func moveOut(d *staticpod.Dir, e *staticpod.Entry) report.Step {
-	return look.Do(msg.Sprintf("Move %s out of %s. Renaming it inside the directory does not help.", told(e), d.Path))
-}
-
-// keepOne gives the steps for a file that competes with the one that should stay.
-func keepOne(d *staticpod.Dir, e *staticpod.Entry, stays *bundle.File) []report.Step {
-	return []report.Step{
-		look.Host(msg.Sprintf("Compare the two files, and keep the right settings in %s.", shell.Quote(stays.Name())), "diff "+shell.Quote(stays.Origin)+" "+shell.Quote(e.File.Origin)),
-		moveOut(d, e),
-	}
+// rivalOf is a file that competes with the one that should stay.
+func rivalOf(d *staticpod.Dir, e *staticpod.Entry, stays *bundle.File) defect.StrayManifest {
+	return defect.StrayManifest{Name: told(e), Path: e.File.Origin, Dir: d.Path, Rival: stays.Origin}
 }

@@ -33,7 +33,7 @@ func twin(p *analyze.Pass, d *staticpod.Dir, e *staticpod.Entry) {
 			Subject: "static pod file " + told(e), Severity: report.High,
 			Text:     msg.Sprintf("%s starts a second %s on the same ports as %s. Only one of them can run.", told(e), name, first.File().Name()),
 			Evidence: []analyze.Evidence{analyze.See(e.Pod.Ref("/metadata/name"), "name: "+e.Pod.Name), analyze.Expect(first.Ref("/metadata/name"), "name: "+first.Name)},
-			Fix:      keepOne(d, e, first.File()), Args: report.Args{Path: e.File.Origin},
+			Defect:   rivalOf(d, e, first.File()), Args: report.Args{Path: e.File.Origin},
 		})
 		return
 	}

@@ -14,7 +14,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -104,8 +104,8 @@ func keysGivenTwice(p *analyze.Pass, d *staticpod.Dir) {
 			ev = append(ev, analyze.See(e.File.Ref().At(x.Line, x.Pointer), "duplicate key "+x.Pointer))
 		}
 		p.Report(analyze.Finding{Subject: told(e) + " keys", Severity: report.Low, Evidence: ev,
-			Text: msg.Sprintf("%s has duplicate keys. The kubelet uses the last value of %s.", told(e), msg.Join(keys, ", ")),
-			Fix:  []report.Step{{Text: "Keep the value that you want for each key, and remove the other."}}})
+			Text:   msg.Sprintf("%s has duplicate keys. The kubelet uses the last value of %s.", told(e), msg.Join(keys, ", ")),
+			Defect: defect.DuplicateKeys})
 	}
 }
 
@@ -119,7 +119,7 @@ func furtherDocuments(p *analyze.Pass, d *staticpod.Dir) {
 		p.Report(analyze.Finding{Subject: e.File.Name() + " documents", Severity: report.Low,
 			Text:     msg.Sprintf("%s contains more than one YAML document. The kubelet ignores everything from line %d.", e.File.Name(), e.Next),
 			Evidence: []analyze.Evidence{analyze.See(e.File.Line(e.Next), "not read")},
-			Fix:      []report.Step{{Text: "Move each additional document to a file of its own, or remove it."}}})
+			Defect:   defect.SeveralDocuments})
 	}
 }
 
@@ -189,7 +189,7 @@ func kubeletReads(p *analyze.Pass, d *staticpod.Dir) bool {
 	p.Report(analyze.Finding{
 		Subject: "kubelet static-pod directory", Severity: sev, Text: text,
 		Evidence: []analyze.Evidence{analyze.See(sp.Ref, "staticPodPath: "+sp.Path), analyze.Context(d.Pods()[0].File().Ref(), d.Pods()[0].Name)},
-		Fix:      staticPodPath(d.Path),
+		Defect:   defect.StaticPodPath{Dir: d.Path},
 	})
 	return true
 }
@@ -223,7 +223,7 @@ func turnedAside(p *analyze.Pass, d *staticpod.Dir) bool {
 			Subject: "kubelet static-pod directory", Severity: sev,
 			Text:     msg.Sentences(readsElsewhere(d.Path, kubelet.DefaultStaticPods), msg.Text("It does not start any control plane component."), state),
 			Evidence: append([]analyze.Evidence{analyze.See(sp.Ref, "staticPodPath: "+sp.Path), analyze.Context(f.Ref(), f.Name())}, more...),
-			Fix:      staticPodPath(kubelet.DefaultStaticPods),
+			Defect:   defect.StaticPodPath{Dir: kubelet.DefaultStaticPods},
 		})
 		return true
 	}
@@ -270,19 +270,8 @@ func brokenManifest(p *analyze.Pass, d *staticpod.Dir, component string, e *stat
 		Text:      msg.Sentences(msg.Sprintf("The kubelet cannot run %s from %s because the manifest is invalid.", component, told(e)), unparsed(m.Detail), state),
 		Evidence:  append([]analyze.Evidence{analyze.See(ref, m.Detail)}, more...),
 		Component: report.ComponentName(component), Args: report.Args{Path: e.File.Origin},
-		Fix: correctManifest(component, e.File.Origin),
+		Defect: defect.ManifestLost{Of: component, Path: e.File.Origin, Broken: true},
 	})
-}
-
-func correctManifest(component, file string) []report.Step {
-	return append([]report.Step{look.Do(msg.Sprintf("Correct %s. Do not leave a backup copy in the manifest directory.", file))}, regenerate(component)...)
-}
-
-func staticPodPath(dir string) []report.Step {
-	return []report.Step{
-		look.Do(msg.Sprintf("Set staticPodPath: %s in the kubelet's configuration, and restart the kubelet.", dir)),
-		look.Kubeadm("Check that the kubelet-config ConfigMap has the same value. An upgrade writes it to every node.", "kubectl -n kube-system get configmap kubelet-config -o yaml"),
-	}
 }
 
 func missingManifest(p *analyze.Pass, d *staticpod.Dir, component string) {
@@ -302,18 +291,18 @@ func missingManifest(p *analyze.Pass, d *staticpod.Dir, component string) {
 	}
 	ref := p.Node().Ref(d.Path)
 	evidence := append([]analyze.Evidence{analyze.See(ref, "no "+component+".yaml among "+names(d))}, more...)
-	fix := []report.Step{}
+	lost := defect.ManifestLost{Of: component, Path: file}
 	if f := parked(p.Node(), component); f != nil {
 		state = msg.Sentences(state, msg.Sprintf("There is a copy at %s.", f.Origin))
 		evidence = append(evidence, analyze.Context(f.Ref(), "copy of the manifest"))
-		fix = append(fix, look.Do(msg.Sprintf("Check %s and move it back to %s. Do not move it while a restore or other maintenance is in progress.", f.Origin, file)))
+		lost.Copy = f.Origin
 	}
 	p.Report(analyze.Finding{
 		Subject: component + " manifest", Severity: sev,
 		Text:      msg.Sentences(what, state),
 		Evidence:  evidence,
 		Component: report.ComponentName(component), Args: report.Args{Path: file},
-		Fix: append(fix, regenerate(component)...),
+		Defect: lost,
 	})
 }
 
@@ -340,13 +329,4 @@ func parked(n *bundle.Node, component string) *bundle.File {
 		}
 	}
 	return nil
-}
-
-// regenerate says where a manifest comes from when it is lost.
-func regenerate(component string) []report.Step {
-	steps := []report.Step{look.Kubeadm("Restore the manifest from a backup if you have one. Otherwise generate it again with kubeadm, from the cluster's full configuration.", "")}
-	if component == staticpod.Etcd {
-		steps = append(steps, report.Step{Text: "Do not start etcd unless member/wal and member/snap/db are intact. With an empty data directory, it starts a new, empty cluster."})
-	}
-	return steps
 }

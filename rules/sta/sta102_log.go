@@ -9,7 +9,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/advice/look"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -46,7 +46,7 @@ func toldByKubelet(p *analyze.Pass) {
 			sev, state, more := weigh(p, c)
 			p.Report(analyze.Finding{Subject: c + " manifest", Severity: sev, Confidence: report.Probable, ObservedAt: h.Time,
 				Text:     msg.Sentences(msg.Sprintf("The kubelet cannot read %s.", file), unparsed(h.Value("err")), state),
-				Evidence: append([]analyze.Evidence{h.See()}, more...), Fix: correctManifest(c, file),
+				Evidence: append([]analyze.Evidence{h.See()}, more...), Defect: defect.ManifestLost{Of: c, Path: file, Broken: true},
 				Component: report.ComponentName(c), Args: report.Args{Path: file}})
 		}
 	}
@@ -62,7 +62,7 @@ func toldByKubelet(p *analyze.Pass) {
 		p.Report(analyze.Finding{Subject: "kubelet static-pod directory", Severity: report.High, Confidence: report.Probable, ObservedAt: h.Time,
 			Text:     msg.Sprintf("The kubelet finds no manifests because it cannot read %s.", dir),
 			Evidence: []analyze.Evidence{h.See()},
-			Fix:      []report.Step{look.Kubeadm("Check that staticPodPath names the directory with the manifests, and that it exists.", "grep staticPodPath /var/lib/kubelet/config.yaml; ls -la /etc/kubernetes/manifests")}})
+			Defect:   defect.StaticPodPath{}})
 		return
 	}
 }

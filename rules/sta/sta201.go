@@ -16,6 +16,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/model/blame"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -168,7 +169,7 @@ func wrongEtcd(p *analyze.Pass) error {
 		Subject: "kube-apiserver --etcd-servers", Severity: sev, Confidence: confidence,
 		Text:     msg.Sentences(msg.Sprintf("The --etcd-servers flag of kube-apiserver points at %s.", wrong[0].meets), which, listens),
 		Evidence: evidence,
-		Fix:      blame.Edit(f.Ref, msg.Sprintf("Set %s for %s.", "--etcd-servers="+value, staticpod.APIServer)), Args: args,
+		Defect:   defect.Flag{Of: staticpod.APIServer, Name: "--etcd-servers", At: blame.EditableAt(p.Node(), f.Ref), Right: value}, Args: args,
 	})
 	return nil
 }

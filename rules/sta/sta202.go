@@ -77,7 +77,6 @@ func judgeFile(p *analyze.Pass, pod *staticpod.Pod, u staticpod.FileUse) {
 	}
 	var (
 		what, more msg.Text
-		fix        []report.Step
 		args       report.Args
 		broken     any
 	)
@@ -133,7 +132,7 @@ func judgeFile(p *analyze.Pass, pod *staticpod.Pod, u staticpod.FileUse) {
 		return // made inside the pod
 	}
 	if args.Change = blame.Revert(p, n, pod.Component(), u.Flag.Name); args.Change.Op != "" {
-		fix = blame.Edit(u.Flag.Ref, msg.Sprintf("Set %s for %s.", "--"+u.Flag.Name+"="+args.Change.Value, pod.Component()))
+		broken = defect.Flag{Of: pod.Component(), Name: "--" + u.Flag.Name, At: u.Flag.Ref, Right: args.Change.Value}
 	}
 	sev, effect := report.High, msg.Sprintf("%s cannot read a file because %s.", pod.Component(), what)
 	if u.Start {
@@ -142,7 +141,7 @@ func judgeFile(p *analyze.Pass, pod *staticpod.Pod, u staticpod.FileUse) {
 	p.Report(analyze.Finding{
 		Subject: pod.Component() + " --" + u.Flag.Name, Severity: sev,
 		Text:     msg.Sentences(effect, inManifest(u.Flag), more),
-		Evidence: evidence, Fix: fix, Args: args, Defect: broken,
+		Evidence: evidence, Args: args, Defect: broken,
 	})
 }
 
@@ -238,7 +237,7 @@ func volumes(p *analyze.Pass, pod *staticpod.Pod) {
 				Subject: name + " volume " + m.Name, Severity: sev,
 				Text:     msg.Sprintf("The kubelet rejects pod %s because volume %s is not declared. Container %s mounts it at %s.", pod.Name, m.Name, c.Name, m.MountPath),
 				Evidence: []analyze.Evidence{analyze.See(pod.Ref(fmt.Sprintf("/spec/containers/%d/volumeMounts/%d/name", i, j)), "name: "+m.Name)},
-				Fix:      blame.Edit(pod.File().Ref(), msg.Sprintf("Declare the volume %s under spec.volumes, or remove its mount.", m.Name)),
+				Defect:   defect.Misconfigured{At: pod.File().Ref(), Edit: msg.Sprintf("Declare the volume %s under spec.volumes, or remove its mount.", m.Name)},
 			})
 		}
 	}

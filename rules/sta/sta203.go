@@ -16,8 +16,8 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/blame"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -132,7 +132,7 @@ func unshelled(p *analyze.Pass, pod *staticpod.Pod, component string) {
 		p.Report(analyze.Finding{Subject: component + " command", Severity: report.Critical,
 			Text:     msg.Sprintf("%s cannot start because its command is one string with spaces. There is no shell to split it into arguments.", component),
 			Evidence: []analyze.Evidence{analyze.See(pod.Ref(fmt.Sprintf("/spec/containers/%d/command/0", pod.Main())), c.Command[0])},
-			Fix:      blame.Edit(pod.File().Ref(), msg.Text("Split the command into one list item for the program and one for each flag. Remove backslashes, and write $(NAME) instead of ${NAME}."))})
+			Defect:   defect.Misconfigured{At: pod.File().Ref(), Edit: msg.Text("Split the command into one list item for the program and one for each flag. Remove backslashes, and write $(NAME) instead of ${NAME}.")}})
 		return
 	}
 	if strings.Contains(c.Command[0], "sh") { // a shell's script is its own affair
@@ -154,7 +154,7 @@ func unshelled(p *analyze.Pass, pod *staticpod.Pod, component string) {
 			Text:     msg.Sentences(what, msg.Sprintf("No shell processes the command, so %s receives %s unchanged.", component, f.Text())),
 			Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text())},
 			Args:     report.Args{Change: setFlag(p, pod, f, meant)},
-			Fix:      blame.Edit(f.Ref, msg.Sprintf("Remove the quotes or the backslash from the value of %s.", "--"+f.Name))})
+			Defect:   defect.Misconfigured{At: f.Ref, Edit: msg.Sprintf("Remove the quotes or the backslash from the value of %s.", "--"+f.Name)}})
 	}
 }
 
@@ -222,7 +222,11 @@ func reportUnknownFlag(p *analyze.Pass, t running.Token, v *running.Version, r r
 	if f.Args.Change.Op == report.RenameFlag {
 		r.Hint = f.Args.Change.Value
 	}
-	f.Fix = removeSteps(t, cmp.Or(meantItem(t, r, v.Minor), r.Hint))
+	d := unwanted(p.Node(), t, cmp.Or(meantItem(t, r, v.Minor), r.Hint))
+	if f.Args.Change.Op == "" && !r.Locked && r.Presence != releases.Removed {
+		d.State = defect.Unknown
+	}
+	f.Defect = d
 	p.Report(f)
 }
 
@@ -274,7 +278,7 @@ func without(p *analyze.Pass, t running.Token, minor int) (none report.Change) {
 	}
 	flag := pod.Flags[i]
 	if t.Kind == running.FlagToken {
-		return blame.UnknownFlag(p.Node(), t.Component, minor, flag)
+		return blame.UnknownFlag(p, p.Node(), t.Component, minor, flag)
 	}
 	rest := flag.List()
 	for _, item := range running.PodTokens(pod) {
@@ -306,27 +310,29 @@ func meantItem(t running.Token, r running.Refusal, minor int) string {
 	switch {
 	case r.Locked || r.Presence == releases.Removed || r.Presence == releases.NotYet:
 	case t.Kind == running.PluginToken:
-		return releases.MeantPlugin(t.Name, minor)
+		plugins := strings.Fields(strings.ReplaceAll(t.Name, ";", " ")) // several, with the wrong separator
+		for i, name := range plugins {
+			t.Name = name
+			if _, refused, _ := running.Refused(t, minor); refused {
+				if plugins[i] = releases.MeantPlugin(name, minor); plugins[i] == "" {
+					return ""
+				}
+			}
+		}
+		return strings.Join(plugins, ",")
 	case t.Kind == running.GateToken:
 		return releases.MeantGate(t.Name, minor)
 	}
 	return ""
 }
 
-// removeSteps say to remove a token, or to change it to the name that was meant, if that is not "".
-func removeSteps(t running.Token, meant string) []report.Step {
-	what, dashes := t.Name, ""
+// unwanted is a token to remove, or to change to the name that was meant, if that is not "".
+func unwanted(n *bundle.Node, t running.Token, meant string) defect.Flag {
+	d := defect.Flag{Of: t.Component, Name: t.Name, At: blame.EditableAt(n, t.Ref), State: defect.Unwanted, Right: meant}
 	if t.Kind == running.FlagToken {
-		what, dashes = "--"+t.Name, "--"
+		if d.Name = "--" + t.Name; meant != "" {
+			d.Right = "--" + meant
+		}
 	}
-	text := msg.Sprintf("Remove %s from the configuration of %s.", what, t.Component)
-	if meant != "" {
-		text = msg.Sprintf("In the configuration of %s, change %s to %s.", t.Component, what, dashes+meant)
-	}
-	if t.Component != running.Kubelet {
-		return blame.Edit(t.Ref, text)
-	}
-	return []report.Step{look.Do(text),
-		look.Kubeadm(msg.Sprintf("Make the change in %s, and restart the kubelet.", t.Ref.Origin), ""),
-		look.Kubeadm("Check the kubelet-config ConfigMap, /etc/default/kubelet and the unit's drop-ins too. They can bring the setting back.", "kubectl -n kube-system get configmap kubelet-config -o yaml")}
+	return d
 }

@@ -7,6 +7,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/model/blame"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -54,6 +55,6 @@ func requiredFlags(p *analyze.Pass, versions *running.Node) {
 			msg.Count(len(lacks), "Its manifest lacks %d flag that is required since 1.%d.", "Its manifest lacks %d flags that are required since 1.%d.", since)),
 		Evidence: []analyze.Evidence{analyze.See(pod.ImageRef(), "image: "+pod.Spec.Containers[pod.Main()].Image)},
 		Args:     args,
-		Fix:      blame.Edit(pod.File().Ref(), msg.Sprintf("Add %s to kube-apiserver. Use the same values on every control plane node.", msg.List(lacks, 0))),
+		Defect:   defect.Misconfigured{At: pod.File().Ref(), Edit: msg.Sprintf("Add %s to kube-apiserver. Use the same values on every control plane node.", msg.List(lacks, 0))},
 	})
 }

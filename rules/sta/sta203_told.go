@@ -9,8 +9,8 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/blame"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -39,7 +39,7 @@ func badConfigs(p *analyze.Pass, versions *running.Node) (named []string) {
 				p.Report(analyze.Finding{Subject: name + " --" + u.Flag.Name, Severity: report.Critical, Reason: reason.InvalidConfigFile, Args: report.Args{Flag: u.Flag.Name, Path: c.File.Origin},
 					Text:     msg.Sprintf("%s cannot start because %s is invalid. The file %s.", name, c.File.Origin, c.Fault.Message),
 					Evidence: []analyze.Evidence{analyze.See(c.File.Line(c.Fault.Line), c.Fault.Says), analyze.Context(u.Flag.Ref, u.Flag.Text())},
-					Fix:      []report.Step{look.Do(msg.Sprintf("Correct %s, line %d. The file is read again when %s restarts.", c.File.Origin, c.Fault.Line, name))}})
+					Defect:   defect.BadConfigFile{Of: name, Place: msg.Sprintf("%s, line %d", c.File.Origin, c.Fault.Line)}})
 				continue
 			}
 			if c == nil || c.Err != nil || c.Removed() == 0 || v.Minor < c.Removed() {
@@ -47,15 +47,13 @@ func badConfigs(p *analyze.Pass, versions *running.Node) (named []string) {
 			}
 			named = append(named, name)
 			args := report.Args{Flag: u.Flag.Name, Path: c.File.Origin}
-			fix := look.Do(msg.Sprintf("Convert %s to an apiVersion that this release supports. Some of its fields have changed too.", c.File.Origin))
 			if next := blame.Successor[c.APIVersion]; next != "" {
 				args.Change = report.Change{Op: report.ReplaceText, Path: c.File.Origin, Line: c.Line, Old: c.APIVersion, Value: next}
-				fix = look.With(msg.Sprintf("In %s, line %d, change %s to %s.", c.File.Origin, c.Line, c.APIVersion, next), fix)
 			}
 			p.Report(analyze.Finding{Subject: name + " --" + u.Flag.Name, Severity: report.Critical, Reason: reason.InvalidConfigFile, Args: args,
 				Text:     msg.Sprintf("%s v%s cannot start because %s has a removed apiVersion. %s was removed in 1.%d.", name, v.Version, c.File.Origin, c.APIVersion, c.Removed()),
 				Evidence: []analyze.Evidence{analyze.See(c.File.Line(c.Line), "apiVersion: "+c.APIVersion), analyze.Context(u.Flag.Ref, u.Flag.Text())},
-				Fix:      []report.Step{fix}})
+				Defect:   defect.BadConfigFile{Path: c.File.Origin, Line: c.Line, Version: c.APIVersion, Successor: blame.Successor[c.APIVersion]}})
 		}
 	}
 	return named

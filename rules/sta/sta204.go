@@ -6,9 +6,9 @@ import (
 	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/blame"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -45,7 +45,7 @@ func unsafeEtcd(p *analyze.Pass) error {
 	if err == nil {
 		if pod := d.Component(staticpod.Etcd); pod != nil {
 			d.JudgesOne(p, staticpod.Etcd)
-			judgeEtcd(p, pod, pod.File().Ref(), blame.Edit)
+			judgeEtcd(p, pod, pod.File().Ref())
 			return nil
 		}
 		if e := d.Broken(staticpod.Etcd); e != nil {
@@ -59,9 +59,7 @@ func unsafeEtcd(p *analyze.Pass) error {
 		if s.Unit != nil {
 			ref = s.Unit.Ref()
 		}
-		judgeEtcd(p, s, ref, func(at bundle.Ref, change msg.Text) []report.Step {
-			return []report.Step{look.Do(change), look.Do(msg.Sprintf("Make the change in %s. Then restart etcd, one member at a time.", at.Origin))}
-		})
+		judgeEtcd(p, s, ref)
 		return nil
 	}
 	if err != nil {
@@ -75,21 +73,21 @@ func unsafeEtcd(p *analyze.Pass) error {
 	return p.NotApplicable("no etcd on this node")
 }
 
-func judgeEtcd(p *analyze.Pass, c configured, file bundle.Ref, edit func(bundle.Ref, msg.Text) []report.Step) {
+func judgeEtcd(p *analyze.Pass, c configured, file bundle.Ref) {
 	say := func(subject string, sev report.Severity, f staticpod.Flag, message, change msg.Text) {
 		ref, text := f.Ref, f.Text()
 		if ref.IsZero() {
 			ref, text = file, "no --"+f.Name
 		}
 		p.Report(analyze.Finding{Subject: "etcd " + subject, Severity: sev, Text: message,
-			Evidence: []analyze.Evidence{analyze.See(ref, text)}, Fix: edit(ref, change)})
+			Evidence: []analyze.Evidence{analyze.See(ref, text)}, Defect: defect.Misconfigured{At: ref, Edit: change}})
 	}
-	remove := func(f staticpod.Flag) msg.Text {
-		return msg.Sprintf("Remove %s from the configuration of %s.", "--"+f.Name, staticpod.Etcd)
+	remove := func(f staticpod.Flag) defect.Flag {
+		return defect.Flag{Of: staticpod.Etcd, Name: "--" + f.Name, At: blame.EditableAt(p.Node(), f.Ref), State: defect.Unwanted}
 	}
 	drop := func(sev report.Severity, f staticpod.Flag, message msg.Text) {
 		p.Report(analyze.Finding{Subject: "etcd --" + f.Name, Severity: sev, Text: message, Args: report.Args{Change: blame.RemoveFlag(p.Node(), f)},
-			Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text())}, Fix: edit(f.Ref, remove(f))})
+			Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text())}, Defect: remove(f)})
 	}
 	dynamic := false
 	get := func(name string) staticpod.Flag {
@@ -108,8 +106,7 @@ func judgeEtcd(p *analyze.Pass, c configured, file bundle.Ref, edit func(bundle.
 			Text:     msg.Sprintf("etcd is configured with %s. At every start, it forms a new cluster with itself as the only member.", f.Text()),
 			Evidence: []analyze.Evidence{analyze.See(f.Ref, f.Text())},
 			Args:     report.Args{Change: blame.RemoveFlag(p.Node(), f)},
-			Fix: append([]report.Step{look.Etcdctl("Check the member list. Do not restart etcd or add members while the flag is set. Former members must not rejoin with their old data.", look.Members)},
-				edit(f.Ref, remove(f))...),
+			Defect:   remove(f),
 		})
 	}
 	if f := get("unsafe-no-fsync"); f.True() {

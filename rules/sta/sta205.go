@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -187,7 +188,7 @@ func compareFlags(p *analyze.Pass, component string, pods []*staticpod.Pod, node
 			p.Report(analyze.Finding{
 				Subject: component + " --" + name, Severity: report.High,
 				Text:     text,
-				Evidence: evidence, Fix: align,
+				Evidence: evidence, Defect: defect.FlagsDiffer,
 			})
 			continue
 		}
@@ -202,14 +203,9 @@ func compareFlags(p *analyze.Pass, component string, pods []*staticpod.Pod, node
 		p.Report(analyze.Finding{
 			Subject: component + " flags", Severity: report.Medium,
 			Text:     text,
-			Evidence: restEvidence, Fix: align,
+			Evidence: restEvidence, Defect: defect.FlagsDiffer,
 		})
 	}
-}
-
-var align = []report.Step{
-	{Text: "Decide which value is right for the whole cluster. For encryption and keys, data that was written with the other value must stay readable."},
-	{Text: "Set that value in kubeadm-config and in the manifests, one node at a time."},
 }
 
 func (s setting) evidence(role string) analyze.Evidence {
@@ -415,7 +411,7 @@ func compareFiles(p *analyze.Pass, pods []*staticpod.Pod, nodes map[*staticpod.P
 			Subject: staticpod.APIServer + " content of --" + name, Severity: sev,
 			Text:     msg.Sentences(msg.Sprintf("The file for --%s of kube-apiserver differs between nodes.", name), where, consequence(name)),
 			Evidence: evidence,
-			Fix:      copyFile(name),
+			Defect:   defect.FilesDiffer{Flag: name},
 		})
 	}
 }
@@ -447,17 +443,6 @@ func consequence(flag string) msg.Text {
 		return msg.Text("The audit log depends on the node that serves a request.")
 	}
 	return msg.Text("Requests are handled differently on each node.")
-}
-
-func copyFile(flag string) []report.Step {
-	steps := []report.Step{
-		{Text: "Find out which file is right, and back up both."},
-		{Text: "Copy the right file to the other nodes, and restart kube-apiserver on one node at a time."},
-	}
-	if flag == "service-account-key-file" {
-		steps = append(steps, report.Step{Text: "Copy the matching sa.key too. Then restart the pods whose tokens were signed with the other key."})
-	}
-	return steps
 }
 
 func sortedKeys(m map[string]bool) []string {

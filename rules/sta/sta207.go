@@ -18,8 +18,6 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
-	"coldplane/internal/model/blame"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
@@ -63,7 +61,7 @@ func probeRefused(p *analyze.Pass) error {
 		p.Report(analyze.Finding{Subject: "kube-apiserver", Severity: report.High, Confidence: report.Probable, ObservedAt: n.Since(at),
 			Text:     msg.Sprintf("kube-apiserver rejects the kubelet's probe with HTTP %s, so the kubelet keeps restarting it. Anonymous requests are disabled or not authorized for the health endpoints.", text[i+len("statuscode: "):][:3]),
 			Evidence: []analyze.Evidence{at.See()},
-			Fix:      []report.Step{look.Do(allowProbes)}})
+			Defect:   defect.Misconfigured{Edit: allowProbes}})
 		return nil
 	}
 	return nil
@@ -252,7 +250,7 @@ func finding207(pod *staticpod.Pod, name, field string, sev report.Severity, see
 	return analyze.Finding{
 		Subject: name + " " + field, Severity: sev, Text: msg.Sentences(message, effect),
 		Evidence: append([]analyze.Evidence{see}, more...),
-		Fix:      blame.Edit(pod.File().Ref(), change),
+		Defect:   defect.Misconfigured{At: pod.File().Ref(), Edit: change},
 	}
 }
 

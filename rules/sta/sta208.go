@@ -18,6 +18,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -86,10 +87,7 @@ func strictProbe(p *analyze.Pass) error {
 		f.Text = msg.Sprintf("etcd fails its liveness probe. The path %s returns false (%s).", probe.HTTPGet.Path, cause)
 	}
 	if auth {
-		f.Fix = []report.Step{
-			{Text: "Replace the HTTP probe with a tcpSocket probe on the client port, or with an exec probe that has a user. Make the change in etcd.yaml and in a kubeadm patch."},
-			disableAuth,
-		}
+		f.Defect = defect.EtcdAuthRejectsProbe
 	}
 	p.Report(f)
 	return nil

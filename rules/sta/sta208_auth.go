@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/pki"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -29,8 +30,8 @@ func turnedAway(p *analyze.Pass) {
 		}
 	}
 	f := analyze.Finding{Subject: "etcd authentication", Severity: report.Critical,
-		Text: msg.Sprintf("etcd rejects kube-apiserver because authentication is enabled. etcd has no user %q, so Kubernetes can neither read nor write.", user),
-		Fix:  []report.Step{disableAuth}}
+		Text:   msg.Sprintf("etcd rejects kube-apiserver because authentication is enabled. etcd has no user %q, so Kubernetes can neither read nor write.", user),
+		Defect: defect.EtcdAuthEnabled}
 	if dbs, err := etcddb.OnNode.Try(p, p.Node()); err == nil && dbs.Live() != nil {
 		db := dbs.Live()
 		if db.Store.Auth.Enabled && !slices.Contains(db.Store.Auth.Users, user) {
@@ -51,5 +52,3 @@ func turnedAway(p *analyze.Pass) {
 		}
 	}
 }
-
-var disableAuth = report.Step{Text: "Disable etcd authentication (etcdctl --user root:PASSWORD auth disable) if nothing else needs it. Client certificates already limit who can connect."}

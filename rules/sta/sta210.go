@@ -11,7 +11,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/model/blame"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -121,6 +121,6 @@ func differs(p *analyze.Pass, pod *staticpod.Pod, annotation, says string, is ms
 		Subject: pod.Component() + " endpoint annotation", Severity: sev,
 		Text:     msg.Sprintf("The kubeadm endpoint annotation of %s does not match its flags. The annotation is %s, but the flags specify %s. kubeadm uses the annotation.", pod.Component(), says, is),
 		Evidence: evidence,
-		Fix:      blame.Edit(ref, msg.Sprintf("Set the annotation %s to %s if the flag is right.", annotation, is)),
+		Defect:   defect.Misconfigured{At: ref, Edit: msg.Sprintf("Set the annotation %s to %s if the flag is right.", annotation, is)},
 	})
 }

@@ -7,8 +7,8 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/model/blame"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -116,7 +116,7 @@ func disabledControllers(p *analyze.Pass) error {
 		change = msg.Text("Add * to the start of --controllers.")
 		f.Text = msg.Sentences(msg.Sprintf("The --controllers flag of kube-controller-manager lacks *. With %s, default controllers such as %s do not run.", flag.Text(), msg.List(names, 0)), off[0].effect)
 	}
-	f.Fix = blame.Edit(flag.Ref, change)
+	f.Defect = defect.Misconfigured{At: flag.Ref, Edit: change}
 	if off[0].essential {
 		want := slices.DeleteFunc(slices.Clone(list), func(entry string) bool {
 			return entry == "*" || slices.ContainsFunc(off, func(c controller) bool { return entry == "-"+c.name || entry == "-"+c.canonical })

@@ -7,8 +7,8 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/model/blame"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -73,7 +73,7 @@ func disabledAPIFeatures(p *analyze.Pass) error {
 		f := analyze.Finding{Subject: "kube-apiserver --" + flag.Name, Severity: report.High, Args: report.Args{Flag: flag.Name},
 			Text:     msg.Sentences(msg.Sprintf("The --%s flag of kube-apiserver disables %s.", flag.Name, msg.List(names, shown)), effect, inManifest(flag)),
 			Evidence: []analyze.Evidence{analyze.See(flag.Ref, flag.Text())},
-			Fix:      blame.Edit(flag.Ref, msg.Sprintf("Remove the entries that disable them from --%s.", flag.Name))}
+			Defect:   defect.Misconfigured{At: flag.Ref, Edit: msg.Sprintf("Remove the entries that disable them from --%s.", flag.Name)}}
 		if essential {
 			f.Args.Change = setFlag(p, pod, flag, rest...)
 		} else {

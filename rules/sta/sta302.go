@@ -12,9 +12,9 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/blame"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -50,10 +50,6 @@ var _ = Rules.Add(&analyze.Rule{
 	}},
 })
 
-var readExit = msg.Text("Read the end of the log to see why it exits.")
-
-var readKubelet = look.Logs("Check that the kubelet is running, and read its last errors.", component.Kubelet)
-
 // saidOfEnds is what others than the container itself say of its end.
 var saidOfEnds = said.Reports(said.Condition{Name: "accused", Over: accused})
 
@@ -75,7 +71,7 @@ func containerDead(p *analyze.Pass) error {
 		}
 		run, ok := s.Latest()
 		seen = seen || ok && slices.Contains(staticpod.Components(), string(s.Component)) && (run.Container != nil || !run.Log.Stream.Open)
-		j := judgement{p: p, node: h, status: s, name: nameOf(s.Component, run.Log), who: whoIs(s.Component, run.Log), log: log, own: ownFixes[s.Component]}
+		j := judgement{p: p, node: h, status: s, name: nameOf(s.Component, run.Log), who: whoIs(s.Component, run.Log), log: log}
 		j.judge()
 	}
 	if viewErr != nil && logErr != nil && !seen {
@@ -110,22 +106,14 @@ func whoIs(c report.ComponentName, run *logs.Run) msg.Text {
 	return msg.Plain(nameOf(c, run))
 }
 
-// ownFixes are the steps for programs that are not among kubeadm's static pods.
-var ownFixes = map[report.ComponentName][]report.Step{
-	component.Server:    {look.Host("Fix what the error names. systemd restarts the service by itself.", "journalctl -u 'k3s*' -u 'rke2*' -u 'k0s*' -n 200 --no-pager")},
-	component.Endpoint:  {look.Logs("Fix what the error names. Until kube-vip runs, connect to the API server at a node's own address.", "kube-vip")},
-	health.Unidentified: {{Text: "Fix what the error names. Name the file after the program that wrote it, as in etcd.log, to get more checks."}},
-}
-
 // A judgement is about one component of one node.
 type judgement struct {
 	p      *analyze.Pass
 	node   *health.Node
 	status *health.Status
 	name   string
-	who    msg.Text      // name, to begin a sentence with
-	log    *logs.Node    // nil without logs
-	own    []report.Step // the fix, whatever the reason; nil for static pods
+	who    msg.Text   // name, to begin a sentence with
+	log    *logs.Node // nil without logs
 }
 
 // down is the severity of a component that does not run.
@@ -146,7 +134,7 @@ func (j *judgement) judge() {
 		j.p.Report(analyze.Finding{Subject: j.name, Severity: down(s.Component), Reason: reason.Stopped, Kind: report.Fault,
 			Text:     msg.Sprintf("%s (PID %d) is stopped by a signal and does not respond.", j.who, s.Paused),
 			Evidence: []analyze.Evidence{analyze.See(now.Ref, "state T")},
-			Fix:      []report.Step{look.Do(msg.Sprintf("Find out who stopped process %d. Then send it SIGCONT to resume it.", s.Paused))}})
+			Defect:   defect.Paused{Of: j.status.Component, PID: s.Paused}})
 	case now.State == health.Down && now.Source == health.Systemd && j.stoppedUnit(now):
 	case now.State == health.Down && now.Source == health.Processes && (!ok || !latest.Failed()):
 		j.noProcess(now)
@@ -167,7 +155,7 @@ func (j *judgement) stoppedUnit(now health.Interval) bool {
 	}
 	j.p.Report(analyze.Finding{Subject: j.name, Component: j.status.Component, Severity: down(j.status.Component), Reason: reason.Stopped, Kind: report.Fault, ObservedAt: now.From,
 		Args: report.Args{StoppedUnit: u.Name}, Text: msg.Sprintf("%s.service is enabled but stopped.", u.Program()), Evidence: []analyze.Evidence{analyze.See(now.Ref, now.Text.String())},
-		Fix: []report.Step{look.Logs("Find out who stopped the service. Then start it.", j.status.Component)}})
+		Defect: defect.StoppedService{Of: j.status.Component}})
 	return true
 }
 
@@ -179,7 +167,7 @@ func (j *judgement) noProcess(now health.Interval) {
 	}
 	j.p.Report(analyze.Finding{Subject: j.name, Severity: down(j.status.Component), Text: msg.Sprintf("%s has a manifest but is not running.", j.name),
 		Evidence: []analyze.Evidence{analyze.See(now.Ref, "no such process"), analyze.Expect(d.Component(j.name).File().Ref(), j.name)},
-		Fix:      []report.Step{readKubelet}})
+		Defect:   defect.NeverStarted})
 }
 
 // exited reports a component whose latest run has ended.
@@ -271,7 +259,7 @@ func (j *judgement) exits(e *ending) account {
 func (j *judgement) report(sev report.Severity, what account, e *ending, ended time.Time) {
 	first, earlier := j.status.FirstFailure()
 	f := analyze.Finding{Subject: j.name, Component: cmp.Or(j.status.Component, component.Server), Reason: e.reason, Severity: sev, Text: what.message(e),
-		Evidence: e.evidence, Fix: j.fix(e), ObservedAt: first.EndedAt(), BeganEarlier: earlier, EndedAt: ended, Args: report.Args{Address: e.address}}
+		Evidence: e.evidence, Defect: j.exit(e), ObservedAt: first.EndedAt(), BeganEarlier: earlier, EndedAt: ended, Args: report.Args{Address: e.address}}
 	if e.run.Container == nil {
 		f.Confidence = report.Probable
 	}
@@ -280,7 +268,7 @@ func (j *judgement) report(sev report.Severity, what account, e *ending, ended t
 	}
 	switch {
 	case !ended.IsZero():
-		f.Fix = []report.Step{{Text: "No action is needed now. If it exits again, read the log of the run that failed."}}
+		f.Defect = defect.Recovered
 	case reason.ClassOf(e.reason).NamesCause():
 		f.Kind = report.Fault
 		fallthrough

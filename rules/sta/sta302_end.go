@@ -1,7 +1,6 @@
 package sta
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -12,8 +11,8 @@ import (
 	"coldplane/analyze/cri"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -152,69 +151,15 @@ func (j *judgement) stops(e *ending) (count int, how msg.Text) {
 	return count, how
 }
 
-// fix is what to do about the reason.
-func (j *judgement) fix(e *ending) []report.Step {
-	read := look.Logs(readExit, j.status.Component)
-	if e.run.Container == nil && e.run.Log.Stream.OnHost && j.status.Component == component.Etcd {
-		read = look.Host(readExit, "journalctl -u etcd -n 100 --no-pager")
-	}
-	advice := adviceFor(e)
-	switch {
-	case j.status.Component == component.Server && e.reason == reason.CADiffers: // k3s-io/k3s issue 11014
-		return []report.Step{{Text: "Do not remove the files that the error names before the server's configuration has the cluster's token. Without it, the server starts once and fails at every later start."}}
-	case j.own != nil:
-		return j.own
-	case advice == "":
-		return []report.Step{read}
-	case e.words == "" && e.cause == "":
-		return []report.Step{read, look.Do(advice)}
-	}
-	return []report.Step{look.Do(advice), read}
-}
-
-// adviceFor is the first step for a reason; "" if there is none but to read on.
-func adviceFor(e *ending) msg.Text {
-	switch e.reason {
-	case reason.NotRunning, reason.Killed, reason.Stopped, reason.Panic:
-		return ""
-	case reason.OutOfMemory:
-		return msg.Text("Find out what makes the process grow, such as large list requests or many objects, before you give it more memory.")
-	case reason.ProbeFailed:
-		return msg.Text("Compare the probe's path and port with what the process listens on. If they match, check for a slow disk.")
-	}
-	if e.lostAPIServer() {
-		return msg.Text("Check that kube-apiserver is running. Then check the server address and the credentials in the component's kubeconfig.")
-	}
-	if e.reason == reason.FileUnreadable && strings.Contains(strings.Join(e.errors, " "), "permission denied") {
-		return msg.Text("Restore the file's owner, mode and SELinux label. Compare them with those on another node.")
-	}
-	return cmp.Or(adviceByClass[logs.ClassOf(e.reason)], msg.Text("Fix what the error names, in the component's flags or in a file that they refer to."))
+func (j *judgement) exit(e *ending) defect.Exit {
+	return defect.Exit{Of: j.status.Component, Reason: e.reason, Silent: e.words == "" && e.cause == "",
+		Forbidden: strings.Contains(strings.Join(e.errors, " "), "permission denied"), OnHost: e.run.Container == nil && e.run.Log.Stream.OnHost}
 }
 
 // lostAPIServer reports a failed connection of a component that talks to the API server and not to etcd.
 func (e *ending) lostAPIServer() bool {
 	class := logs.ClassOf(e.reason)
 	return (class == logs.ClassStore || class == logs.ClassTLS) && slices.Contains([]report.ComponentName{component.ControllerManager, component.Scheduler, component.Endpoint}, e.of)
-}
-
-var checkEtcd = msg.Text("Check that etcd is running. Then check --etcd-servers and the client certificate.")
-
-var adviceByClass = map[logs.Class]msg.Text{
-	logs.ClassFlag:    msg.Text("Correct the flag that the error names."),
-	logs.ClassConfig:  msg.Text("Correct the configuration file that the error names. Check that this release supports its apiVersion."),
-	logs.ClassNoFlag:  msg.Text("Add the missing flag, with the value that another control plane node has."),
-	logs.ClassFile:    msg.Text("Restore the missing file, or mount its directory."),
-	logs.ClassMachine: msg.Text("Use an image that is built for this node's architecture, or set the variable that the error names."),
-	logs.ClassPort:    msg.Text("Find the process that holds the port with ss -ltnp."),
-	logs.ClassAddress: msg.Text("Restore the node's IP address, or correct the URLs that the component listens on."),
-	logs.ClassDisk:    msg.Text("Free space on the file system of the data directory."),
-	logs.ClassData:    msg.Text("Copy the whole data directory, and do not delete anything. If the other members have quorum, replace this member. Otherwise restore a snapshot."),
-	logs.ClassBehind:  msg.Text("Remove this member from the cluster and add it again with an empty data directory. Do not restore one member from a copy of its files."),
-	logs.ClassStore:   checkEtcd,
-	logs.ClassTLS:     checkEtcd,
-	logs.ClassLease:   msg.Text("Check the API server and etcd at the time of the exit. The process exits by design when it cannot renew its lease."),
-	logs.ClassMembers: msg.Text("Compare --name, --initial-cluster and the peer URLs of this member with the member list."),
-	logs.ClassVersion: msg.Text("Run the etcd version that wrote the data. Do not delete data in order to downgrade."),
 }
 
 func state(c *cri.Container) string {

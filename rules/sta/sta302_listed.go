@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"coldplane/analyze"
-	"coldplane/internal/advice/look"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -43,7 +43,7 @@ func listedPods(p *analyze.Pass) bool {
 			p.Report(analyze.Finding{Subject: "pod " + m[2], Severity: report.High, Confidence: report.Probable,
 				Text:     msg.Sprintf("Pod %s is not ready, with status %s. kubectl shows %s.", m[2], m[3], restartCount(n)),
 				Evidence: []analyze.Evidence{analyze.See(f.Line(i+1), line)},
-				Fix:      []report.Step{look.Logs("Read the container's log on the node that runs the pod.", report.ComponentName(component))}})
+				Defect:   defect.PodNotReady{Of: report.ComponentName(component)}})
 		}
 	}
 	return found

@@ -4,6 +4,7 @@ package caution
 
 import (
 	"slices"
+	"strings"
 
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
@@ -31,7 +32,9 @@ func For(root *report.Finding, explained []*report.Finding) msg.Text {
 	case reason.NoSpaceAlarm:
 		return msg.Text("Do not disarm the alarm before you compact and defragment each member. It would return with the next write.")
 	case reason.WrongEndpoint, reason.FileUnreadable, reason.UnknownFlag, reason.InvalidFlagValue, reason.MissingFlag, reason.ProbeMisconfigured, reason.ExternalEtcdMismatch, reason.ManifestInvalid:
-		return msg.Text("Do not use an editor that leaves a backup file in the manifest directory.")
+		if !slices.ContainsFunc(root.Evidence, func(e report.Evidence) bool { return strings.Contains(e.Path, "/rancher/") }) {
+			return msg.Text("Do not use an editor that leaves a backup file in the manifest directory.")
+		}
 	case reason.SlowDisk:
 		return msg.Text("Do not raise the election timeout before you fix the disk.")
 	case reason.DataOutsideHostPath, reason.DataDirEmpty, reason.DataDirMismatch, reason.SeveralDataDirs:

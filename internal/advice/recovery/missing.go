@@ -1,9 +1,12 @@
 package recovery
 
 import (
+	"cmp"
 	"slices"
 
+	"coldplane/analyze/quorum"
 	"coldplane/internal/advice/look"
+	"coldplane/internal/model/component"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -47,6 +50,18 @@ func (c *cluster) askFor(m *missing, root *report.Finding) {
 	root.Fix[0].Text = c.engine.Render(text)
 	v := &c.report.Verdict
 	v.Do, v.Collect = root.Fix, slices.Insert(v.Collect, 0, report.Collect{What: c.engine.Render(m.what), Command: collectAll})
+}
+
+// stateAssumption says in the first step of a plan for etcd which members it takes to work without having seen them.
+func (c *cluster) stateAssumption(root *report.Finding, first *report.Step) {
+	unseen := c.filter(func(n *node) bool { return n.files == nil && n.member != nil && n.member.Life == quorum.Unknown })
+	if root.Component != component.Etcd || len(unseen) == 0 {
+		return
+	}
+	text := msg.Sentences(cmp.Or(first.Message, msg.Plain(first.Text)),
+		msg.Sprintf("The plan assumes that etcd works on %s. If a step fails, run %s there and analyze all bundles together.", names(unseen), collectAll))
+	*first = look.With(text, *first)
+	first.Text = c.engine.Render(text)
 }
 
 // hasEtcd reports whether a node runs a member, or should.

@@ -30,7 +30,7 @@ func alignDataDir(c *cluster, root *report.Finding) *plan {
 		return nil
 	}
 	dbs := known(etcddb.OnNode.Get(c.engine.Ctx(n.files)))
-	if old := n.dirs.At(c.config.DataDir()); old != nil && dbs.Store(old) != nil && dbs.Store(old).Current() > n.store.Current() {
+	if old := n.dirs.At(c.config.DataDir()); old != nil && dbs.Store(old) != nil && (dbs.Store(old) == n.store || dbs.Store(old).Current() > n.store.Current()) {
 		return nil // the manifest may be what is wrong
 	}
 	return &plan{title: msg.Sprintf("Set etcd.local.dataDir to %s in kubeadm-config", dir), fixes: c.findings(root.Reason), actions: []action{storeConfig{n, configEdit{dataDir: dir}}}}

@@ -111,7 +111,7 @@ func reissueFiles(c *cluster, root *report.Finding) *plan {
 	var files []reissue
 	for _, f := range c.findings(badFile...) {
 		n, file := c.where(f), f.Args.Path
-		if _, lost := f.Defect.(defect.FileLost); !lost && (f.Defect != nil || f.Reason == reason.FileUnreadable) {
+		if _, lost := f.Defect.(defect.FileLost); !lost && (defect.OfNeed(f.Defect) || f.Reason == reason.FileUnreadable) {
 			continue // a new file would be as unreadable as this one
 		}
 		if name, ok := strings.CutSuffix(file, ".key"); ok {

@@ -36,7 +36,13 @@ func forceNewCluster(c *cluster, root *report.Finding) *plan {
 func restoreSnapshot(c *cluster, root *report.Finding) *plan {
 	n := c.where(root)
 	b, ok := c.bestBackup()
-	if n == nil || !ok || root.Reason == reason.ClusterSplit || root.Reason == reason.RestoredWithDefaultIdentity {
+	if n == nil || root.Reason == reason.ClusterSplit || root.Reason == reason.RestoredWithDefaultIdentity {
+		return nil
+	}
+	if broken, _ := c.broken(); len(c.uncollected()) > 0 && c.healthyMember(broken) == nil {
+		return withoutNodes(c.uncollected(), msg.Text("The plan depends on which members still have their data."))
+	}
+	if !ok {
 		return nil
 	}
 	findings := c.findings(lostData...)

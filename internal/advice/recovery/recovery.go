@@ -110,6 +110,7 @@ func Plan(e *analyze.Engine, platform shell.Platform, r *report.Report) {
 		} else if f := c.endangered(p, root); f != nil {
 			rescueFirst(r, root, f)
 		} else if steps := render(c, p.actions); len(steps) > 0 {
+			c.stateAssumption(root, &steps[0])
 			adopt(r, root, p, &report.Recovery{Plan: planner.name, Finding: root.ID, Title: e.Render(p.title), Loses: e.Render(p.loses), Steps: steps})
 		}
 		return // a more destructive plan is no substitute for one that cannot be rendered

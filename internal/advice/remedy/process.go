@@ -21,11 +21,11 @@ func ofProcess(p shell.Platform, d any) steps {
 	case defect.Probe:
 		switch {
 		case d.Listener.Port != "":
-			return inPod(p, d.Manifest, msg.Sprintf("Point the %s at %s, where %s listens.", d.Name, d.Listener.String(), d.Of))
+			return edit(p, d.Manifest, msg.Sprintf("Point the %s at %s, where %s listens.", d.Name, d.Listener.String(), d.Of))
 		case d.Astray:
-			return inPod(p, d.Manifest, msg.Text("Set the probe's path to /livez, or to /healthz for kube-controller-manager."))
+			return edit(p, d.Manifest, msg.Text("Set the probe's path to /livez, or to /healthz for kube-controller-manager."))
 		}
-		return inPod(p, d.Manifest, msg.Text("Give the pod a startupProbe that allows some minutes, such as failureThreshold: 24 with periodSeconds: 10."))
+		return edit(p, d.Manifest, msg.Text("Give the pod a startupProbe that allows some minutes, such as failureThreshold: 24 with periodSeconds: 10."))
 	}
 	return nil
 }
@@ -41,7 +41,7 @@ func ofLimit(p shell.Platform, d defect.Limit) steps {
 	case d.Resource == syserr.OpenFiles:
 		return do(msg.Text("Raise LimitNOFILE in its unit, and restart it. A static pod inherits the limit of the container runtime when it starts."))
 	case s.Ref.Pointer != "" && !p.Kubeadm:
-		return inPod(p, s.Ref, msg.Sprintf("Remove limits.memory from the pod of %s, or raise it well above what the process needs.", d.Of))
+		return edit(p, s.Ref, msg.Sprintf("Remove limits.memory from the pod of %s, or raise it well above what the process needs.", d.Of))
 	}
 	return do(msg.Sprintf("Raise the memory limit in %s, or remove it. Check that the node has that much memory free.", d.Setting.Place()))
 }

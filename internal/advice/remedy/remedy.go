@@ -8,7 +8,6 @@ import (
 	"path"
 	"strings"
 
-	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
@@ -21,7 +20,8 @@ type steps = []report.Step
 
 // For returns the steps for one of the types of package defect, and nil for anything else.
 func For(p shell.Platform, d any) []report.Step {
-	for _, of := range []func(shell.Platform, any) steps{ofFile, ofProcess, ofStart, ofConnection, ofRequest} {
+	for _, of := range []func(shell.Platform, any) steps{ofFile, ofProcess, ofStart, ofConnection, ofRequest,
+		ofSettings, ofManifests, ofCredentials, ofData, ofMembers, ofSymptoms, ofPlain} {
 		if out := of(p, d); out != nil {
 			return out
 		}
@@ -37,17 +37,6 @@ func until(s report.Step, check, prints string) report.Step {
 	return s
 }
 
-// inPod is a change of a static pod, which only kubeadm leaves to the administrator.
-func inPod(p shell.Platform, manifest bundle.Ref, change msg.Text) steps {
-	switch {
-	case !p.Kubeadm:
-		return append(do(change), look.Do(msg.Sprintf("Make the change in the configuration of %s.", p.Title)))
-	case manifest.Key != "" || manifest.Origin == "":
-		return do(change)
-	}
-	return append(do(change), look.Do(msg.Sprintf("Make the change in %s, and in kubeadm-config if the setting is there too. Do not leave a backup copy in the manifest directory.", manifest.Origin)))
-}
-
 func ofFile(p shell.Platform, d any) steps {
 	list := func(file string) string { return "ls -ldZ " + shell.Quote(file) + " " + shell.Quote(path.Dir(file)) }
 	switch d := d.(type) {
@@ -60,11 +49,11 @@ func ofFile(p shell.Platform, d any) steps {
 		}
 		return steps{look.Host(text, "ls -l "+shell.Quote(path.Dir(d.Path)))}
 	case defect.NotMounted:
-		return inPod(p, d.Manifest, msg.Sprintf("Add a hostPath volume and a volumeMount for %s to the pod, or correct the mountPath of the one that it has.", d.Path))
+		return edit(p, d.Manifest, msg.Sprintf("Add a hostPath volume and a volumeMount for %s to the pod, or correct the mountPath of the one that it has.", d.Path))
 	case defect.WrongHostPath:
-		return inPod(p, d.Manifest, msg.Sprintf("Set the hostPath of the volume %s to %s.", d.Volume, d.MountPath))
+		return edit(p, d.Manifest, msg.Sprintf("Set the hostPath of the volume %s to %s.", d.Volume, d.MountPath))
 	case defect.ReadOnlyMount:
-		return inPod(p, d.Manifest, msg.Sprintf("Remove readOnly: true from the volumeMount of %s. The data is not damaged by this.", d.MountPath))
+		return edit(p, d.Manifest, msg.Sprintf("Remove readOnly: true from the volumeMount of %s. The data is not damaged by this.", d.MountPath))
 	case defect.ReadOnlyFileSystem:
 		mount := "findmnt -T " + shell.Quote(d.Path)
 		return steps{until(look.Host(msg.Text("Check whether the kernel made the file system read-only after a disk error. If so, check the disk and run fsck before you mount it for writing."),

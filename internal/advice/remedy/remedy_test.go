@@ -35,6 +35,14 @@ func TestFor(t *testing.T) {
 		{shell.Kubeadm, defect.Filtered{Address: "10.0.0.1:2380", Chain: "input"}, "10.0.0.1/2380 && echo open", ""},
 		{shell.Kubeadm, defect.Full{MountPoint: "/var", Inodes: true}, "df --output=iavail /var", ""},
 		{talos, defect.Full{MountPoint: "/var"}, "Free space on /var", "df "},
+		{talos, defect.StaleMembers{Members: []string{"cp3"}}, "talosctl etcd remove-member", "etcdctl"},
+		{rke2, defect.UnusableMember{}, "kubectl delete node", ""},
+		{rke2, defect.TwinMembers{Stale: []string{"1f"}}, "stale member 1f", "delete node"},
+		{rke2, defect.DataLost{Left: defect.Database, Revision: 7}, "docs.rke2.io", "--skip-hash-check"},
+		{shell.Kubeadm, defect.DataLost{Left: defect.Database, Revision: 7}, "--skip-hash-check", ""},
+		{rke2, defect.Expiry{Path: "/a.crt"}, "RKE2 documentation", "kubeadm"},
+		{shell.Kubeadm, defect.Flag{Of: "etcd", Name: "--nmae", At: manifest, State: defect.Unwanted, Right: "--name"}, "etcd.yaml, line 7, change --nmae to --name", "remove"},
+		{rke2, defect.Flag{Of: "etcd", Name: "--a", State: defect.Unwanted}, "configuration of RKE2", "kubeadm"},
 	} {
 		var all strings.Builder
 		for _, s := range look.For(c.on, For(c.on, c.defect)) {
@@ -46,5 +54,13 @@ func TestFor(t *testing.T) {
 	}
 	if steps := For(shell.Kubeadm, nil); steps != nil {
 		t.Errorf("no defect has the steps %v", steps)
+	}
+}
+
+func TestEveryPlainDefectHasSteps(t *testing.T) {
+	for d := range defect.Plains {
+		if len(For(shell.Kubeadm, d)) == 0 {
+			t.Errorf("defect %d has none", d)
+		}
 	}
 }

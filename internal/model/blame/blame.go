@@ -43,7 +43,7 @@ type Culprit struct {
 	What     msg.Text           // a noun phrase for a message: "--event-ttl=7d"
 	Where    msg.Text           // a sentence to follow it, or "": "It is set in kube-apiserver.yaml, line 24."
 	Evidence []analyze.Evidence // the line to edit first
-	Fix      []report.Step
+	Defect   any                // nil if there is nothing to edit
 }
 
 // What a mention in the error is worth. A candidate needs enough in total,

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"coldplane/analyze/analyzetest"
+	"coldplane/internal/advice/remedy"
+	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/blame"
 	"coldplane/internal/tools/testenv"
 )
@@ -25,7 +27,10 @@ func describe(t *testing.T, c blame.Culprit, ok bool) string {
 	for _, e := range c.Evidence {
 		parts = append(parts, strings.TrimSpace(path.Base(e.Ref.Path)+" "+e.Excerpt))
 	}
-	for _, s := range c.Fix {
+	for _, s := range remedy.For(shell.Kubeadm, c.Defect) {
+		if strings.HasPrefix(s.Text, "Make the change in") {
+			break
+		}
 		parts = append(parts, s.Text)
 	}
 	return strings.Join(parts, " | ")
@@ -45,7 +50,7 @@ func TestCulprit(t *testing.T) {
 			"InvalidConfigFile | /etc/e.yaml, line 2 | The file is loaded through --encryption-provider-config. | e.yaml secret: | kube-apiserver.yaml --encryption-provider-config=/etc/e.yaml | " +
 				"Correct /etc/e.yaml, line 2. The file is read again when kube-apiserver restarts."},
 		{"secret in a flag", "kube-scheduler --db-password=hunter22", "unknown flag: --db-password",
-			"UnknownFlag | the unknown flag --db-password=REDACTED | The flag is set in kube-scheduler.yaml, line 18. | kube-scheduler.yaml --db-password=REDACTED | In kube-scheduler.yaml, line 18, remove --db-password."},
+			"UnknownFlag | the unknown flag --db-password=REDACTED | The flag is set in kube-scheduler.yaml, line 18. | kube-scheduler.yaml --db-password=REDACTED | In kube-scheduler.yaml, line 18, correct --db-password. If you remove it, what it was meant to set is lost. Check first that no security setting or stored data depends on that."},
 		{"the change that shares a word", "etcd --max-request-bytes=10 --metrics=extensive", tooLarge,
 			"InvalidFlagValue? | --max-request-bytes=10 | The flag is set in etcd.yaml, line 34. | etcd.yaml --max-request-bytes=10 | In etcd.yaml, line 34, correct or remove --max-request-bytes."},
 		{"the change that is not positive", "kube-scheduler --log-flush-frequency=0s --v=2", "panic: non-positive interval for NewTicker",

@@ -2,6 +2,7 @@ package blame
 
 import (
 	"path"
+	"strconv"
 	"strings"
 	"time"
 
@@ -10,10 +11,8 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/evidence/layout"
 	"coldplane/internal/text/lazyregexp"
-	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -50,9 +49,16 @@ func SetList(n *bundle.Node, f staticpod.Flag, items []string) report.Change {
 	return SetFlag(n, f, strings.Join(items, ","))
 }
 
-// UnknownFlag fixes a flag that a minor release of a program does not have. It renames
-// a flag that lost its experimental- prefix or has one near name, and removes any other.
-func UnknownFlag(n *bundle.Node, program string, minor int, f staticpod.Flag) report.Change {
+// UnknownFlag fixes a flag that a minor release of a program does not have. It renames a flag that
+// lost its experimental- prefix, has one near name, or has the value of a flag that is now absent.
+// It removes any other, unless that may stand for a vital one. The rule must use Needs.
+func UnknownFlag(pass *analyze.Pass, n *bundle.Node, program string, minor int, f staticpod.Flag) report.Change {
+	if joined := withEquals(f); joined != "" {
+		if !Editable(n, f.Ref) || masked(joined) != joined {
+			return report.Change{}
+		}
+		return report.Change{Op: report.ReplaceText, Path: f.Ref.Origin, Line: f.Ref.Line, Old: f.Text(), Value: joined}
+	}
 	if stable, ok := strings.CutPrefix(f.Name, "experimental-"); ok {
 		if p, _ := releases.Flag(program, stable, minor); p == releases.Present {
 			return edit(n, f, report.RenameFlag, stable)
@@ -61,12 +67,43 @@ func UnknownFlag(n *bundle.Node, program string, minor int, f staticpod.Flag) re
 	p, _ := releases.Flag(program, f.Name, minor)
 	switch near := releases.Closest(program, f.Name, minor); {
 	case p == releases.Present, p == releases.NoTable:
-	case p == releases.Removed, len(near) == 0:
+	case p == releases.Removed:
 		return RemoveFlag(n, f)
 	case len(near) == 1:
 		return edit(n, f, report.RenameFlag, near[0])
+	default:
+		if same, anyVital := displaced(load(pass, n, program, time.Time{}), f); len(same) == 1 {
+			return edit(n, f, report.RenameFlag, same[0])
+		} else if len(near) == 0 && !anyVital {
+			return RemoveFlag(n, f)
+		}
 	}
 	return report.Change{}
+}
+
+// withEquals corrects one argument that has a space between a flag and its value. It is "" for any other.
+func withEquals(f staticpod.Flag) string {
+	if !strings.Contains(f.Name, " ") {
+		return ""
+	}
+	name, value, _ := strings.Cut(f.Text(), " ")
+	return name + "=" + strings.TrimLeft(value, " =")
+}
+
+// displaced returns the absent flags that had the value of f, and whether this node has lost any vital flag.
+func displaced(settings []*setting, f staticpod.Flag) (same []string, anyVital bool) {
+	_, err := strconv.ParseBool(f.Value)
+	telling := err != nil && f.Value != ""
+	for _, s := range settings {
+		if !s.removed {
+			continue
+		}
+		if telling && s.change.was == f.Value {
+			same = append(same, s.Name)
+		}
+		anyVital = anyVital || vital.MatchString(s.Name) && (s.change.weight == recent || s.directory())
+	}
+	return same, anyVital
 }
 
 // Revert gives a flag of a component the value that it had before, or that kubeadm writes.
@@ -99,7 +136,7 @@ func (s *setting) revert() report.Change {
 }
 
 func edit(n *bundle.Node, f staticpod.Flag, op report.ChangeOp, value string) report.Change {
-	if f.Dynamic || !Editable(n, f.Ref) {
+	if f.Dynamic && op != report.RenameFlag || !Editable(n, f.Ref) { // a new name keeps the value, whatever it is
 		return report.Change{}
 	}
 	return report.Change{Op: op, Path: f.Ref.Origin, Flag: f.Name, Value: value}
@@ -123,18 +160,16 @@ func Editable(n *bundle.Node, at bundle.Ref) bool {
 	return l.Kubeadm
 }
 
-// Edit returns the steps for a change to a component's flags or pod. The sentence must be
-// right on every distribution. Where kubeadm is in use, a second step names the file.
-func Edit(at bundle.Ref, sentence msg.Text) []report.Step {
-	steps := []report.Step{look.Do(sentence)}
-	if at.Key == "" && path.Base(path.Dir(at.Origin)) == "manifests" {
-		steps = append(steps, look.Kubeadm(msg.Sprintf("Make the change in %s, and in kubeadm-config if the setting is there too. Do not leave a backup copy in the manifest directory.", at.Origin), ""))
-	}
-	return steps
-}
-
 // Successor is the apiVersion that has the fields of a removed one.
 var Successor = map[string]string{
 	"audit.k8s.io/v1alpha1": "audit.k8s.io/v1", "audit.k8s.io/v1beta1": "audit.k8s.io/v1",
 	"kubescheduler.config.k8s.io/v1beta2": "kubescheduler.config.k8s.io/v1", "kubescheduler.config.k8s.io/v1beta3": "kubescheduler.config.k8s.io/v1",
+}
+
+// EditableAt returns a place if it is Editable, and else the zero Ref.
+func EditableAt(n *bundle.Node, at bundle.Ref) bundle.Ref {
+	if !Editable(n, at) {
+		return bundle.Ref{}
+	}
+	return at
 }

@@ -10,7 +10,7 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
-	"coldplane/internal/advice/look"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
@@ -53,50 +53,49 @@ func (c candidate) culprit(m *message, suspect bool) Culprit {
 }
 
 func (c candidate) invalidFlag(out *Culprit, m *message) {
-	flag, where := "--"+c.Name, place(c.Ref)
+	flag := "--" + c.Name
+	d := defect.Flag{Of: c.program, Name: flag}
 	out.Reason, out.What = reason.InvalidFlagValue, msg.Plain(short(c.text()))
 	out.Evidence = []analyze.Evidence{analyze.See(c.Ref, c.text())}
 	if c.file != nil {
 		out.Args.Path = c.file.hostPath
 	}
 	if !c.logged {
-		out.Where = msg.Sprintf("The flag is set in %s.", where)
-	}
-	if c.logged || !Editable(c.node, c.Ref) {
-		where = msg.Sprintf("the configuration of %s", c.program)
+		out.Where, d.At = msg.Sprintf("The flag is set in %s.", place(c.Ref)), EditableAt(c.node, c.Ref)
 	}
 	out.Args.Change = c.revert()
-	step := look.Do(msg.Sprintf("In %s, correct or remove %s.", where, flag))
 	switch ch := c.change; {
 	case c.removed:
 		out.Reason, out.What = reason.MissingFlag, msg.Sprintf("the missing flag %s", flag)
 		out.Where = msg.Sprintf("The flag is not set in %s.", base(c.Ref))
 		out.Evidence[0].Excerpt = "no " + flag
-		step = look.Do(msg.Sprintf("In %s, add %s.", where, flag))
-		if !perNode.MatchString(c.Name) {
-			step = look.Do(msg.Sprintf("In %s, add %s.", where, masked(flag+"="+ch.was)))
+		if d.State = defect.Absent; !perNode.MatchString(c.Name) {
+			d.Was = masked(flag + "=" + ch.was)
 		}
 	case unknownFlag.MatchString(m.text):
 		out.Reason, out.What = reason.UnknownFlag, msg.Sprintf("the unknown flag %s", out.What)
-		step = look.Do(msg.Sprintf("In %s, remove %s.", where, flag))
-		out.Args.Change = UnknownFlag(c.node, c.program, c.minor(), c.Flag)
-		if near := cmp.Or(out.Args.Change.Value, releases.Nearest(c.program, c.Name, c.minor())); near != "" && near != c.Name && out.Args.Change.Op != report.RemoveFlag {
-			step = look.Do(msg.Sprintf("In %s, change %s to %s.", where, flag, "--"+near))
+		out.Args.Change = UnknownFlag(c.pass, c.node, c.program, c.minor(), c.Flag)
+		if d.State = defect.Unknown; out.Args.Change.Op == report.RemoveFlag {
+			d.State = defect.Unwanted
+		} else if joined := withEquals(c.Flag); joined != "" {
+			d.Name, d.Right = c.text(), masked(joined)
+		} else if near := cmp.Or(out.Args.Change.Value, releases.Nearest(c.program, c.Name, c.minor())); near != "" && near != c.Name {
+			d.Right = "--" + near
 		}
 	case meant(c.Name, c.Value, m.text) != "":
-		value := meant(c.Name, c.Value, m.text)
-		step = look.Do(msg.Sprintf("In %s, change %s to %s.", where, c.Value, value))
+		d.Value, d.Right = c.Value, meant(c.Name, c.Value, m.text)
 		if !c.logged {
-			out.Args.Change = SetFlag(c.node, c.Flag, value)
+			out.Args.Change = SetFlag(c.node, c.Flag, d.Right)
 		}
 	case ch != nil && ch.had && ch.weight == recent:
-		step = look.Do(msg.Sprintf("In %s, correct %s. It was %s before.", where, flag, masked(flag+"="+ch.was)))
-	case ch == nil || ch.had:
-		step = look.Do(msg.Sprintf("In %s, correct %s.", where, flag))
-	case c.file == nil && !c.repeated && len(c.List()) < 2: // the other items of a list may matter
-		out.Args.Change = RemoveFlag(c.node, c.Flag)
+		d.Was = masked(flag + "=" + ch.was)
+	case ch != nil && !ch.had:
+		d.State = defect.Optional
+		if c.file == nil && !c.repeated && len(c.List()) < 2 { // the other items of a list may matter
+			out.Args.Change = RemoveFlag(c.node, c.Flag)
+		}
 	}
-	out.Fix = []report.Step{step}
+	out.Defect = d
 }
 
 func (c candidate) invalidFile(out *Culprit, m *message) {
@@ -116,14 +115,12 @@ func (c candidate) invalidFile(out *Culprit, m *message) {
 		out.Where = msg.Sprintf("The file is loaded through --%s.", c.Name)
 		out.Evidence = append(out.Evidence, analyze.Evidence{Ref: c.Ref, Excerpt: c.text()})
 	}
-	out.Fix = []report.Step{look.Do(msg.Sprintf("Correct %s. The file is read again when %s restarts.", where, c.program))}
+	d := defect.BadConfigFile{Of: c.program, Path: f.hostPath, Place: where, Suspect: out.Suspect}
 	if at := c.field; at != nil && Successor[at.Value] != "" {
 		out.Args.Change = report.Change{Op: report.ReplaceText, Path: f.hostPath, Line: at.Line, Old: at.Value, Value: Successor[at.Value]}
-		out.Fix = []report.Step{look.Do(msg.Sprintf("In %s, line %d, change %s to %s.", f.hostPath, at.Line, at.Value, Successor[at.Value]))}
+		d.Line, d.Version, d.Successor = at.Line, at.Value, Successor[at.Value]
 	}
-	if out.Suspect {
-		out.Fix = []report.Step{look.Do(msg.Sprintf("Check the last change to %s, and undo it if it is wrong.", f.hostPath))}
-	}
+	out.Defect = d
 }
 
 func (c candidate) unreadableFile(out *Culprit) {
@@ -135,16 +132,14 @@ func (c candidate) unreadableFile(out *Culprit) {
 	}
 	out.What = msg.Sprintf("the unreadable file %s", f.path)
 	out.Where = msg.Sprintf("The path is set in %s (--%s).", place(at.Ref), c.Name)
-	out.Fix = []report.Step{look.Do(msg.Sprintf("Check that %s exists and is a readable file, or correct the path in %s.", f.hostPath, place(at.Ref)))}
+	d := defect.Unreadable{Path: f.hostPath, Flag: "--" + c.Name, At: at.Ref}
 	if f.parent == nil {
-		out.Args.Change = c.revert()
-		if !Editable(c.node, c.Ref) {
-			out.Fix[0] = look.With(msg.Sprintf("Check that %s exists and is a readable file, or correct %s.", f.hostPath, "--"+c.Name), out.Fix[0])
-		}
+		out.Args.Change, d.At = c.revert(), EditableAt(c.node, c.Ref)
 	}
 	if f.unmounted {
-		out.Fix = append(out.Fix, look.Do(msg.Sprintf("Add a hostPath volume and a volumeMount for %s to the pod. No volume covers it.", f.path)))
+		d.Unmounted = f.path
 	}
+	out.Defect = d
 }
 
 // excerpt shows a field. It shows only a value that the component has logged itself, and never a secret.

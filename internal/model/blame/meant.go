@@ -28,6 +28,8 @@ var (
 	fraction  = lazyregexp.New(`^(\d{1,3})(?:%|,(\d+))$`)
 	dayOrBare = lazyregexp.New(`^(\d{1,6})(d?)$`)
 	portRange = lazyregexp.New(`^(\d{1,5})(?::|,|~|\.\.|–)(\d{1,5})$`)
+	// withUnit matches a number that is followed by the unit in which its flag counts.
+	withUnit = lazyregexp.New(`-maxage=(\d+) ?d(?:ays)?$|-max-?size=(\d+) ?M(?:i?B?)$`)
 	// timeFlag matches those of etcd's flags that take a duration, since it only says "parse error".
 	timeFlag = lazyregexp.New(`(?:time|timeout|interval|duration)$`)
 )
@@ -57,6 +59,9 @@ func asNumber(flag, value, refusal string) string {
 		} else if strings.HasSuffix(flag, "-seconds") && d%time.Second == 0 {
 			return strconv.Itoa(int(d.Seconds()))
 		}
+	}
+	if m := withUnit.FindStringSubmatch(flag + "=" + value); m != nil && integer {
+		return m[1] + m[2]
 	}
 	if integer && grouped.MatchString(value) {
 		return strings.ReplaceAll(value, ",", "")
@@ -126,7 +131,7 @@ func asChoices(flag, value, refusal string) string {
 			words = append(words, suite.Name)
 		}
 	}
-	items := strings.Split(value, ",")
+	items := strings.FieldsFunc(value, func(r rune) bool { return r == ',' || r == ';' })
 	for i, item := range items {
 		if slices.Contains(words, item) || words != nil && !strings.Contains(refusal, item) {
 			continue

@@ -1,13 +1,20 @@
 package blame
 
-import "testing"
+import (
+	"testing"
+
+	"coldplane/bundle"
+)
 
 func TestMeant(t *testing.T) {
 	for _, c := range [][4]string{ // flag, value, refusal, what was meant
 		{"quota-backend-bytes", "8GB", "parse error", "8589934592"},
 		{"quota-backend-bytes", "8,000,000", "parse error", "8000000"},
 		{"event-ttl", "2d", `time: unknown unit "d" in duration "2d"`, "48h"},
-		{"audit-log-maxage", "30d", "strconv.ParseInt", ""},
+		{"audit-log-maxage", "30d", "strconv.ParseInt", "30"},
+		{"audit-log-maxage", "30h", "strconv.ParseInt", ""},
+		{"audit-log-maxsize", "100MB", "strconv.ParseInt", "100"},
+		{"authorization-mode", "Node;RBAC", `authorization-mode "Node;RBAC" is not a valid mode`, "Node,RBAC"},
 		{"request-timeout", "60", `time: missing unit in duration "60"`, "60s"},
 		{"compact-hash-check-time", "1d", "parse error", "24h"},
 		{"election-timeout", "5s", "parse error", "5000"},
@@ -29,6 +36,16 @@ func TestMeant(t *testing.T) {
 	} {
 		if got := meant(c[0], c[1], c[2]); got != c[3] {
 			t.Errorf("--%s=%s: %q, want %q", c[0], c[1], got, c[3])
+		}
+	}
+}
+
+func TestWithEquals(t *testing.T) {
+	for argument, want := range map[string]string{
+		"--data-dir /d": "--data-dir=/d", "--data-dir = /d": "--data-dir=/d", "--feature-gates A=true": "--feature-gates=A=true", "--name=a b": "",
+	} {
+		if got := withEquals(parseFlags([]string{argument}, bundle.Ref{})[0]); got != want {
+			t.Errorf("%s: %q, want %q", argument, got, want)
 		}
 	}
 }

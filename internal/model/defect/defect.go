@@ -138,3 +138,16 @@ type (
 	// PendingCSRs are kubelets' requests for certificates that nobody approves.
 	PendingCSRs struct{ Names []string }
 )
+
+// OfNeed reports whether a defect is one of those above: the step at which a need fails. Any other
+// is a rule's view from farther away, and gives way to the cause of the need.
+func OfNeed(d any) bool {
+	switch d.(type) {
+	case FileLost, NotMounted, WrongHostPath, ReadOnlyMount, ReadOnlyFileSystem, Full, Forbidden, Denied, StrayKey,
+		Paused, Limit, Probe, Image, SandboxImage, RuntimeSetting, CRIDisabled, CgroupDrivers, StartFails,
+		Proxied, NameLost, Filtered, WrongAddress, FrontDown, WebhookDown,
+		Policy, Quota, AdmissionWebhook, AuthorizationWebhook, FlowSchema, BindingLost, DefaultLost, APIService, PendingCSRs:
+		return true
+	}
+	return false
+}

@@ -317,7 +317,6 @@
 "Replace this member if the other members have quorum. If it is the only member, restore the remaining database as a snapshot, with --skip-hash-check. It is newer than any saved snapshot.": "다른 멤버에 쿼럼이 있으면 이 멤버를 교체하십시오. 유일한 멤버라면 남아 있는 데이터베이스를 --skip-hash-check로 스냅샷처럼 복원하십시오. 저장된 어떤 스냅샷보다 최신입니다."
 "Replace this member if the other members have quorum. If it is the only member, start etcd, which rebuilds the database from the log. Check the number of objects before you start the API servers.": "다른 멤버에 쿼럼이 있으면 이 멤버를 교체하십시오. 유일한 멤버라면 etcd를 시작하십시오. 로그에서 데이터베이스를 다시 만듭니다. API 서버를 시작하기 전에 오브젝트 수를 확인하십시오."
 "Look for the missing files on an unmounted disk or under another path.": "마운트되지 않은 디스크나 다른 경로에서 없어진 파일을 찾으십시오."
-"Remove this member and add it again with an empty data directory, while the other members have quorum.": "다른 멤버에 쿼럼이 있는 동안 이 멤버를 제거하고 빈 데이터 디렉터리로 다시 추가하십시오."
 "Replace this member if its data is lost and the other members have quorum. If it is the only member, restore the newest snapshot while the API servers are stopped.": "데이터를 잃었고 다른 멤버에 쿼럼이 있으면 이 멤버를 교체하십시오. 유일한 멤버라면 API 서버를 중지한 상태에서 최신 스냅샷을 복원하십시오."
 "Stop etcd on this node, and copy the whole data directory to another machine. Do not delete or edit anything in it.": "이 노드의 etcd를 중지하고 데이터 디렉터리 전체를 다른 머신에 복사하십시오. 그 안의 어떤 것도 삭제하거나 편집하지 마십시오."
 "Look for the cause, such as a power loss, a full or failing disk, or a disk that acknowledges writes early.": "정전, 가득 찼거나 고장 나는 디스크, 쓰기 완료를 미리 알리는 디스크 등 원인을 찾으십시오."

@@ -1,0 +1,108 @@
+package remedy
+
+import (
+	"path"
+
+	"coldplane/internal/advice/look"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/defect"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+var (
+	saveSnapshot = report.Step{Text: "Save a snapshot from a running member and copy it to another machine."}
+	copyFirst    = report.Step{Text: "Stop etcd on this node, and copy the whole data directory to another machine. Do not delete or edit anything in it."}
+	findCause    = report.Step{Text: "Look for the cause, such as a power loss, a full or failing disk, or a disk that acknowledges writes early."}
+	keepDataDir  = look.Kubeadm("Set etcd.local.dataDir in kubeadm-config to the directory that etcd uses.", "")
+)
+
+func ofData(p shell.Platform, d any) steps {
+	switch d := d.(type) {
+	case defect.DataLost:
+		if d.Missing {
+			return steps{copyFirst, look.Host("Look for the missing files on an unmounted disk or under another path.", `find / -xdev \( -path '*/member/snap/db' -o -name '*.wal' \) -ls 2>/dev/null`), look.Do(wayBack(p, d))}
+		}
+		return steps{copyFirst, look.Do(wayBack(p, d)), findCause}
+	case defect.DataDirEmpty:
+		stop := msg.Text("Do not let etcd start on this directory.")
+		if d.Started {
+			stop = msg.Text("Stop kube-apiserver and then etcd on this node. Every write to the empty cluster makes recovery harder.")
+		}
+		return steps{look.Do(stop),
+			look.Host("Look for the real data on an unmounted disk or under another path. If you find it, mount it or point etcd at it.", "lsblk -f; findmnt "+shell.Quote(d.Dir)+"; find / -xdev -path '*/member/snap/db' -ls 2>/dev/null"),
+			look.Do(wayBack(p, defect.DataLost{Missing: true}))}
+	case defect.DataInContainer:
+		save := msg.Text("Save a snapshot with an etcdctl on the host, and copy it off the node.")
+		if d.MountPath != "" {
+			save = msg.Sprintf("Save a snapshot to %s in the container, which is %s on the host. Move it off the node, because it holds every Secret.", path.Join(d.MountPath, "rescue.db"), path.Join(d.HostPath, "rescue.db"))
+		}
+		return steps{{Text: "Do not restart etcd, the kubelet or the node, and do not edit etcd.yaml. This member's data exists only inside the running container."}, look.Do(save),
+			look.Do(msg.Sprintf("Mount a hostPath volume at %s after the snapshot is safe. If the other members have quorum, replace this member. Otherwise restore the snapshot into that volume first.", d.Dir)), keepDataDir}
+	case defect.VolatileData:
+		return steps{{Text: "Save a snapshot and copy it off the node. Do not reboot the node."},
+			look.Do(msg.Sprintf("Stop etcd, copy %s to persistent storage, and point the volume's hostPath at the copy.", d.Dir)), keepDataDir}
+	case defect.UnusedData:
+		list := "ls -l --time-style=full-iso " + shell.Quote(path.Join(d.Dir, "member/snap")) + " " + shell.Quote(path.Join(d.Used, "member/snap"))
+		first := msg.Sprintf("Find out what %s holds. Do not start etcd on it before you know.", d.Dir)
+		if d.Newer {
+			return steps{look.Host("Do not restart etcd or delete anything. The unused directory has the newer data.", list),
+				{Text: "Copy both directories off the node. Then point etcd at the one that holds the cluster's data."}, keepDataDir}
+		} else if d.Restored {
+			first = msg.Sprintf("Stop the API servers and etcd on every node if you want to use the restored data. Then set the hostPath of etcd-data, and etcd.local.dataDir in kubeadm-config, to %s.", d.Dir)
+		}
+		return steps{look.Host(first, list), {Text: "Archive the unused directory off the node. It holds every Secret."}}
+	case defect.TwoLogs:
+		return steps{look.Do(msg.Sprintf("Stop etcd and replace the log in %s with the one in %s, but only if a snapshot was restored here. Keep the old log.", d.Used, d.Unused)),
+			{Text: "Pass both --data-dir and --wal-dir to the next restore."}}
+	case defect.NoSpace:
+		return ofNoSpace(d)
+	case defect.SnapshotDamaged:
+		return do(msg.Sprintf("Restore from %s instead. It is the newest intact snapshot in the input.", d.Intact))
+	case defect.WrongPrefix:
+		return steps{look.Do(msg.Sprintf("Set --etcd-prefix=%s.", d.Data)), {Text: "Do not delete keys or restore a snapshot. No data is lost."}}
+	}
+	return nil
+}
+
+// wayBack says where a member gets its data from.
+func wayBack(p shell.Platform, d defect.DataLost) msg.Text {
+	switch {
+	case p.Rancher() && (d.Left == defect.Nothing || d.Left == defect.Database): // they restore no bare database; rancher/rke2 issue 3719
+		return msg.Sprintf("Replace this member if the other members have quorum. Otherwise move %s aside, and only then restore a snapshot with --cluster-reset. "+
+			"The restore can fail while the damaged directory is in place. Do not start the server without data, because it may found a new cluster. See %s", p.EtcdDir, p.RestoreGuide())
+	case d.Left == defect.Database && d.Revision > 0:
+		return msg.Sprintf("Restore the copy of the database into a new directory with --skip-hash-check, unless the other members have quorum. It is intact at revision %d and newer than any snapshot.", d.Revision)
+	case d.Voters > 1:
+		return msg.Text("Check that the other members have quorum. Only if they do, remove this member and add it again with an empty data directory.")
+	case d.Left == defect.Database:
+		return msg.Text("Replace this member if the other members have quorum. If it is the only member, restore the remaining database as a snapshot, with --skip-hash-check. It is newer than any saved snapshot.")
+	case d.Left == defect.WholeLog:
+		return msg.Text("Replace this member if the other members have quorum. If it is the only member, start etcd, which rebuilds the database from the log. Check the number of objects before you start the API servers.")
+	case d.Left == defect.ForeignDatabase:
+		return msg.Text("Look for the member's own database first. If there is none and no other member has quorum, move the foreign one out of member/snap and start etcd. It rebuilds the database from the log.")
+	case d.Voters == 1:
+		return msg.Text("Restore the newest good snapshot into a new directory, because this is the only member. A copy of the damaged database restores only the pages that can be read.")
+	}
+	return msg.Text("Replace this member if its data is lost and the other members have quorum. If it is the only member, restore the newest snapshot while the API servers are stopped.")
+}
+
+// ofNoSpace has the one order that works and keeps the alarm's protection.
+func ofNoSpace(d defect.NoSpace) steps {
+	defragment := report.Step{Text: "Compact etcd to the current revision. Then defragment one member at a time, the leader last."}
+	// Disarming clears a CORRUPT alarm too, and with it the only sign that members differ.
+	disarm := look.Etcdctl("List the alarms. If one is CORRUPT, stop here and rebuild that member. Otherwise disarm them (etcdctl alarm disarm).", look.Alarms)
+	stop := msg.Text("Scale down or suspend the controller that writes the largest resource type.")
+	switch {
+	case d.LowQuotaOn != "":
+		return steps{saveSnapshot, look.Do(msg.Sprintf("Set --quota-backend-bytes on %s to the value of the other members. Wait until its etcd is healthy again.", d.LowQuotaOn)), disarm}
+	case d.Fragmented:
+		return steps{defragment, look.Etcdctl("Check the size again before you change the quota. Most of the file is free pages.", look.EndpointStatus)}
+	case d.Filler != "":
+		stop = msg.Sprintf("Scale down or suspend the controller that writes %s.", d.Filler)
+	}
+	return steps{saveSnapshot, look.Do(stop),
+		{Text: "Delete unneeded events, finished objects and custom resources without finalizers. Namespaces cannot be deleted while the alarm is set."},
+		defragment, disarm,
+		{Text: "Raise --quota-backend-bytes only if the data still does not fit. Use the same value on every member, at most 8 GiB."}}
+}

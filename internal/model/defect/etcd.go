@@ -1,0 +1,95 @@
+package defect
+
+// A Survivor is what is left of a member's data.
+type Survivor int
+
+// The survivors.
+const (
+	Nothing         Survivor = iota
+	Database                 // without a write-ahead log that fits it
+	WholeLog                 // from the first entry on, so that etcd can rebuild the database
+	ForeignDatabase          // a whole log, beside another member's database
+)
+
+// Defects of etcd's data. Directories are on the host.
+type (
+	// DataLost is a data directory on which its member cannot start.
+	DataLost struct {
+		Left     Survivor
+		Revision int64 // of a Database that is known to be intact
+		Voters   int   // 0 if not known
+		Missing  bool  // the files are absent and not damaged, so they may be elsewhere
+	}
+	// DataDirEmpty is one that had data. If Started, etcd has made a new cluster in it.
+	DataDirEmpty struct {
+		Dir     string
+		Started bool
+	}
+	// DataInContainer is a directory that no volume mounts. Another volume, if one is writable, brings HostPath to MountPath.
+	DataInContainer struct{ Dir, MountPath, HostPath string }
+	// VolatileData is a directory that a reboot empties.
+	VolatileData struct{ Dir string }
+	// UnusedData is a data directory beside the one in use.
+	UnusedData struct {
+		Dir, Used       string
+		Restored, Newer bool
+	}
+	// TwoLogs are write-ahead logs both in --wal-dir and in the data directory.
+	TwoLogs struct{ Used, Unused string }
+	// NoSpace is a database at or near its quota. Filler is what fills it, if that is known.
+	NoSpace struct {
+		Filler     string
+		Fragmented bool   // most of it is free pages
+		LowQuotaOn string // the node whose quota is below that of the others
+	}
+	// SnapshotDamaged is one beside a newer or older one that is Intact.
+	SnapshotDamaged struct{ Intact string }
+	// WrongPrefix is an API server that does not look under the prefix that has the Data.
+	WrongPrefix struct{ Data string }
+)
+
+// Defects of etcd's members. A Member is an ID, or a name with an ID.
+type (
+	// MembersDown are voters that do not answer. The numbers are 0 without a member list.
+	MembersDown struct {
+		Silent         []string
+		Quorum, Voters int
+		Lost           bool // there is no quorum
+		MaybeCutOff    bool // only one member says so
+	}
+	// FewVoters is a working cluster that tolerates few failures.
+	FewVoters struct{ Voters int }
+	// ClientPortClosed is a host whose etcd a joining server does not reach.
+	ClientPortClosed struct {
+		Host    string
+		Refused bool
+	}
+	StuckLearner    struct{ Member, Host string }
+	UnstartedMember struct{ Member string }
+	// StaleMembers are listed although their machines seem to be gone.
+	StaleMembers struct {
+		Members    []string
+		BlocksJoin bool
+	}
+	// AddressTaken is a server that cannot join, because the old member Holder has its address.
+	AddressTaken struct{ Holder string }
+	// TwinMembers share one address. Stale is nil if it is not known which of them runs.
+	TwinMembers struct {
+		Stale     []string
+		V2Decides bool // etcd 3.5, which does not count them yet
+	}
+	// UnusableMember cannot go on with its data, although the files are whole. Member is "" if it may not be listed.
+	UnusableMember struct{ Member, Node string }
+	// WrongPeerURL is one in the member list. URL is the right one, if that is known.
+	WrongPeerURL struct {
+		Member, URL string
+		Moved       bool // the node's address has changed
+	}
+	// Split is a cluster whose nodes have different data. Keep is nil if no part is a majority.
+	Split struct{ Keep, Others []string }
+	// Dropped are the members that Keeper left behind with --force-new-cluster.
+	Dropped struct {
+		Keeper string
+		Others []string
+	}
+)

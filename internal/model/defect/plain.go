@@ -1,0 +1,57 @@
+package defect
+
+// A Plain defect has no details.
+type Plain int
+
+// Plain defects.
+const (
+	// etcd's data.
+	DataRefilled Plain = iota // an emptied directory that the leader has filled again
+	DatabaseLocked
+	MetaPageLost
+	RaftSnapshotLost
+	BrokenFiles
+	TemporaryFiles
+	DefragmentationLeftover
+	UnappliedSnapshots
+	UnpurgedLog
+	UpgradeBackups
+	Defragmenting
+
+	// etcd's members.
+	Joining
+	SurplusMembers
+	UnreachedMembers
+	PeerSilent
+	ForeignPeer
+	RestoredAlone
+
+	// Credentials.
+	ClockWrong
+	NotAKeyPair
+	IssuersDiffer
+	RotationOff
+	NoIdentityProvider
+	DefaultsChanged // of RBAC
+	EtcdAuthEnabled
+	EtcdAuthRejectsProbe
+
+	// Settings.
+	FlagsDiffer
+	DuplicateKeys
+	SeveralDocuments
+	VIPNeedsItself
+	BalancerOnAPIPort
+	StaleEndpoints
+
+	// Processes and the host.
+	LeaseLost
+	KubeletWaits
+	RuntimeExits
+	NeverStarted
+	Recovered
+	OthersHang    // tasks that are not the control plane's
+	UnknownDevice // with errors
+
+	Plains // their number
+)

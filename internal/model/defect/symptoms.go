@@ -1,0 +1,35 @@
+package defect
+
+import "coldplane/report"
+
+// Failures whose cause is known only by its kind, or not at all.
+type (
+	// Exit is the end of a process.
+	Exit struct {
+		Of        report.ComponentName
+		Reason    report.Reason
+		Silent    bool // it logged no error
+		Forbidden bool // its error is "permission denied"
+		OnHost    bool // it is in no container
+	}
+	// Over is a grave failure that has ended.
+	Over           struct{ Rule string }
+	StoppedService struct{ Of report.ComponentName }
+	// PodNotReady is a static pod that only kubectl's output shows.
+	PodNotReady struct{ Of report.ComponentName }
+	// FunctionFails is one of the report.Function constants.
+	FunctionFails struct {
+		Name    string
+		Partial bool   // for some clients
+		Behind  string // the address of a provider that is not in the input
+	}
+	// NoEndpoints is an admission webhook without a backend.
+	NoEndpoints struct{ Kind, Configuration string }
+	// StuckNamespace stays Terminating.
+	StuckNamespace struct{ Name string }
+	// UnmarkedNode is a control plane Node without its label, or without its Taint.
+	UnmarkedNode struct {
+		Name  string
+		Taint bool
+	}
+)
