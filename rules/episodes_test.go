@@ -96,3 +96,19 @@ func TestPassed(t *testing.T) {
 		})
 	}
 }
+
+func TestErrorsOfABootAreNoIncident(t *testing.T) {
+	set, err := bundle.Open(t.Context(), []string{"../testdata/corpus/slow-boot/cp2.tar.zst"}, bundle.Options{SpoolDir: t.TempDir()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer set.Close()
+	r, err := Evaluate(t.Context(), set, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	noted := slices.ContainsFunc(r.Findings, func(f report.Finding) bool { return f.EndedAt != nil && f.Severity == report.Info })
+	if !noted || r.Verdict.Incident != report.IncidentNone {
+		t.Errorf("want a note and no incident, got the incident %q:\n%s", r.Verdict.Incident, story(r))
+	}
+}
