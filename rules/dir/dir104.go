@@ -2,7 +2,6 @@ package dir
 
 import (
 	"fmt"
-	"path"
 	"strings"
 	"time"
 
@@ -112,13 +111,6 @@ func later(p *analyze.Pass, used, d *etcddir.Dir) (wrote, ended time.Time, ok bo
 	wrote, ok1 := last[used.Path]
 	ended, ok2 := last[d.Path]
 	return wrote.UTC(), ended.UTC(), ok1 && ok2 && wrote.After(ended)
-}
-
-func snapDir(d *etcddir.Dir) string {
-	if d.DB != nil {
-		return path.Dir(d.DB.Origin)
-	}
-	return d.Path + "/member/snap"
 }
 
 func storeOf(dbs etcddb.DBs, d *etcddir.Dir) *etcddb.DB {
