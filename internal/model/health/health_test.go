@@ -124,6 +124,17 @@ func TestState(t *testing.T) {
 	}
 }
 
+// The collector reads the process table first, so a process in it may have exited since.
+func TestProcessThatCrashedDuringCollection(t *testing.T) {
+	for started, want := range map[time.Duration]health.State{11 * time.Second: health.Down, time.Second: health.Up, time.Hour: health.Up} {
+		s := newScene().runs(component.Etcd, run{10 * time.Second, 9 * time.Second, "2 Error", []string{"panic: failed to open database", "goroutine 1 [running]:"}}).
+			file("host/processes.json", `[{"pid":546,"ppid":1,"comm":"etcd","state":"S","startedAt":%q}]`, now.Add(-started).Format(time.RFC3339))
+		if now := s.health(t).Of(component.Etcd).Now(); now.State != want {
+			t.Errorf("a process that started %s ago is %s (%s), want %s", started, now.State, now.Text, want)
+		}
+	}
+}
+
 func TestLostLeaseIsRepairedOnlyWithoutErrors(t *testing.T) {
 	for last, want := range map[string]bool{standby: true, forbidden: false} {
 		s := newScene().ready().runs(component.ControllerManager, run{time.Hour, time.Minute, "1 Error", []string{forbidden, leaseLost}},

@@ -103,6 +103,9 @@ func (e *evidence) fromProcesses(s *Status) Interval {
 		if at := ps.Items[i].StartedAt; at != nil {
 			in.From = *at
 		}
+		if s.crashedSince(in.From) {
+			return Interval{}
+		}
 		return in
 	}
 	if i := hostfacts.Stopped(ps.Items, name); i >= 0 {
@@ -115,6 +118,16 @@ func (e *evidence) fromProcesses(s *Status) Interval {
 		return Interval{}
 	}
 	return Interval{State: Down, Source: Processes, Text: "no such process", Ref: ps.Refs[0].At(0, "")}
+}
+
+// crashedSince reports that the process which started at a time has crashed, and that none runs in its
+// place. The process table is read before the logs, and can catch a crash loop between two exits.
+func (s *Status) crashedSince(started time.Time) bool {
+	const skew = 2 * time.Second // of a start time in /proc, which counts from the second of the boot
+	latest, ok := s.Latest()
+	return ok && latest.Ended() && slices.ContainsFunc(s.Runs, func(r Run) bool {
+		return r.Crashed() && r.Began().Sub(started).Abs() <= skew && r.EndedAt().After(started)
+	})
 }
 
 func (e *evidence) fromRuntime(s *Status) Interval {
