@@ -146,6 +146,9 @@ func (d *DB) OmitLost(c *analyze.Ctx) {
 	}
 }
 
+// Unread lists the databases of a node as OnNode does, without reading them.
+func Unread(c *analyze.Ctx) DBs { return find(c) }
+
 // find lists the databases of a node. Of more than may be read the oldest are
 // left out.
 func find(c *analyze.Ctx) DBs {

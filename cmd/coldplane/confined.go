@@ -125,6 +125,9 @@ func (e *env) enter(g *globals, inputs []string, outs ...*target) {
 		if t != nil && t.tmp != "" {
 			p.Renew = append(p.Renew, dirOf(t.name))
 		}
+		if t != nil && t.secret { // bbolt opens it by its name
+			p.Write = append(p.Write, t.tmp)
+		}
 	}
 	level := confine.Enter(p)
 	g.logger(e).Info("confined", "level", level.String(), "memory", size.format(g.limits.of("memory")), "cpu", duration.format(g.limits.of("cpu")))

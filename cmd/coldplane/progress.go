@@ -21,6 +21,8 @@ type progress struct {
 	n     int    // inputs begun
 	file  string // the large file that is being read, and the last that was
 	read  string
+
+	percent int64 // that share has shown last
 }
 
 func newProgress(e *env, g *globals) *progress {
@@ -110,6 +112,24 @@ func (p *progress) count(what string, done, total int) {
 	}
 	if int64(done) > int64(p.bar.State().CurrentNum) {
 		_ = p.bar.Set(done)
+	}
+}
+
+// share shows how much of a step is done, in percent.
+func (p *progress) share(what string, done, total int64) {
+	if !p.on || total <= 0 {
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.bar == nil || p.file != what {
+		p.clear()
+		p.file = what
+		p.start(100, what)
+	}
+	if percent := min(99, 100*done/total); percent != p.percent {
+		p.percent = percent
+		_ = p.bar.Set64(percent)
 	}
 }
 

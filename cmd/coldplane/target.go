@@ -16,6 +16,36 @@ type target struct {
 	name string // "" is stdout
 	f    *os.File
 	tmp  string // what f is called until it is whole; "" when it is written in place
+	// secret says that the file holds Secrets: it replaces nothing, and is on the disk before it has its name.
+	secret bool
+}
+
+// newSecretTarget opens a new file that only its owner can read.
+func newSecretTarget(name string) (*target, error) {
+	if _, err := os.Lstat(name); err == nil {
+		return nil, existsError(name)
+	}
+	t, err := newTarget(name)
+	t.secret = true
+	return t, err
+}
+
+func existsError(name string) error {
+	return usagef("remove it or choose another name. Existing files are never overwritten", "%s exists", name)
+}
+
+// publish gives the file its name.
+func (t *target) publish() error {
+	if !t.secret {
+		return os.Rename(t.tmp, t.name)
+	}
+	switch err := os.Link(t.tmp, t.name); {
+	case errors.Is(err, fs.ErrExist):
+		return existsError(t.name)
+	case err != nil: // the file system has no hard links
+		return os.Rename(t.tmp, t.name)
+	}
+	return os.Remove(t.tmp)
 }
 
 // newTarget opens a target. A place that cannot be written to is the command line's
@@ -53,6 +83,9 @@ func (t *target) write(stdout io.Writer, fill func(io.Writer) error) error {
 	f := t.f
 	t.f = nil
 	err := fill(f)
+	if err == nil && t.secret {
+		err = f.Sync()
+	}
 	if cerr := f.Close(); err == nil {
 		err = cerr
 	}
@@ -60,7 +93,7 @@ func (t *target) write(stdout io.Writer, fill func(io.Writer) error) error {
 		return err
 	}
 	if err == nil {
-		err = os.Rename(t.tmp, t.name)
+		err = t.publish()
 	}
 	if err != nil {
 		os.Remove(t.tmp)

@@ -196,7 +196,7 @@ func (s *scanner) elements(p *leafPage) {
 	used := prevEnd
 	var prev, before []byte
 	x := &s.elem
-	x.Page, x.Salvaged = p.id, s.salvage
+	x.Page, x.Salvaged, x.Lo, x.Hi = p.id, s.salvage, p.lo, p.hi
 	head := pageHeader + elemSize*n
 	x.Head, x.Base, x.Extent = t[:head:head], p.base, p.ext
 	rangeOK, judged := len(p.lo)+len(p.hi) == 0, false

@@ -25,6 +25,10 @@ type Elem struct {
 	// inline bucket, all three are those of the page inside its parent's.
 	Head         []byte
 	Base, Extent int64
+
+	// Lo and Hi are the keys that the branch pages have for this page and for the next
+	// one, cut to 64 bytes; empty where there is none. bbolt keeps Lo equal to the first key.
+	Lo, Hi []byte
 }
 
 // ScanOptions say how leaf pages are read. The zero value gives keys with the

@@ -34,6 +34,7 @@ type frame struct {
 	typ     recordType
 	crc     uint32
 	data    []byte // nil without data; the first bytes only when cut
+	dataAt  int64  // where data begins in the record
 	dataLen int64
 	sum     uint32 // chain value after data, given the chain value before
 	cut     bool   // data is longer than maxBuffered
@@ -230,7 +231,7 @@ func parseRecord(b []byte, length int64, f *frame) bool {
 	if dl > 1<<56 || used+int64(dl) != length {
 		return false
 	}
-	f.dataLen = int64(dl)
+	f.dataAt, f.dataLen = used, int64(dl)
 	f.data = rest[:min(int64(len(rest)), f.dataLen)]
 	return true
 }

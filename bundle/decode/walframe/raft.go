@@ -167,6 +167,7 @@ type rawEntry struct {
 	typ         uint64
 	term, index uint64
 	data        []byte
+	dataAt      int64 // where data begins in the entry
 	dataLen     int64
 }
 
@@ -198,7 +199,7 @@ func parseEntry(b []byte, length int64, cut bool) (e rawEntry, ok bool) {
 			if l > 1<<56 || int64(l) > length-used || !cut && int64(l) > int64(len(b)) {
 				return e, false
 			}
-			e.dataLen = int64(l)
+			e.dataAt, e.dataLen = used, int64(l)
 			have := min(int64(len(b)), e.dataLen)
 			e.data = b[:have]
 			b, used = b[have:], used+e.dataLen

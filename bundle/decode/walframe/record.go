@@ -51,6 +51,9 @@ func (wk *walker) state(f *frame) {
 	}
 	l.State = s
 	l.States++
+	if v := wk.verified(); v != nil {
+		v.State(s)
+	}
 }
 
 func (wk *walker) mark(f *frame) {
@@ -61,6 +64,9 @@ func (wk *walker) mark(f *frame) {
 	}
 	m.Segment, m.Offset = wk.info.Name, f.off
 	wk.log.Marks.add(m)
+	if v := wk.verified(); v != nil {
+		v.Snapshot(m)
+	}
 	// A member that was sent a snapshot goes on behind it: the entries up to
 	// it were never in its log.
 	if m.Index > wk.index {
@@ -106,7 +112,11 @@ func (wk *walker) entry(f *frame) {
 	wk.info.LastIndex = e.index
 	wk.span(e)
 	wk.term = e.term
-	wk.request(e, f)
+	kind := wk.request(e, f)
+	if v := wk.verified(); v != nil {
+		v.Entry(Entry{Index: e.index, Term: e.term, Kind: kind, Segment: wk.info.Name,
+			Offset: f.off + frameHeader + f.dataAt + e.dataAt, Length: e.dataLen, Data: e.data})
+	}
 }
 
 // seen gives the damage before it its After.
@@ -128,31 +138,34 @@ func (wk *walker) span(e rawEntry) {
 }
 
 // request counts what the entry asks for.
-func (wk *walker) request(e rawEntry, f *frame) {
+func (wk *walker) request(e rawEntry, f *frame) (kind Kind) {
 	switch e.typ {
 	case entryNormal:
-		kind := wk.tally.request(e.data, f.cut, e.index)
-		wk.tally.kind(kind, e.dataLen)
+		kind = wk.tally.request(e.data, f.cut, e.index)
 	case entryConfChange:
 		c, ok := parseConfChange(e.data)
 		if !ok || len(e.data) == 0 {
 			wk.content(BadContent, f)
-			return
+			return Undecodable
 		}
 		wk.conf(c, e, f)
-		wk.tally.kind(Conf, e.dataLen)
+		kind = Conf
 	case entryConfChangeV2:
 		// An empty one would leave a joint configuration; etcd never makes one.
 		list, ok := parseConfChangeV2(e.data)
 		if !ok || len(list) == 0 {
 			wk.content(BadContent, f)
-			return
+			return Undecodable
 		}
 		for _, c := range list {
 			wk.conf(c, e, f)
 		}
-		wk.tally.kind(ConfV2, e.dataLen)
+		kind = ConfV2
+	default:
+		return Undecodable
 	}
+	wk.tally.kind(kind, e.dataLen)
+	return kind
 }
 
 func (wk *walker) conf(c ConfChange, e rawEntry, f *frame) {

@@ -7,10 +7,13 @@ const maxDamage = 256
 // sequence numbers whatever the order given. It never fails: what could not be
 // read is in the Log's Damage. It reads every byte once, searched stretches a
 // few times, and keeps one record of at most a few MiB in memory.
-func Walk(segments []Segment) *Log {
+func Walk(segments []Segment) *Log { return Visit(segments, nil) }
+
+// Visit is Walk that also hands the records to a visitor, which may be nil.
+func Visit(segments []Segment, v Visitor) *Log {
 	segs, odd := order(segments)
 	l := &Log{OddNames: odd}
-	wk := &walker{log: l, tally: newTally(l)}
+	wk := &walker{log: l, tally: newTally(l), visitor: v}
 	for i, s := range segs {
 		l.Segments = append(l.Segments, SegmentInfo{Name: s.Name, Seq: s.seq, Index: s.index, Size: s.Size})
 		wk.info = &l.Segments[i]
@@ -42,6 +45,9 @@ type walker struct {
 	probe window // for looking ahead while searching
 	buf   []byte
 	spare []byte // the record probe reads
+
+	visitor Visitor
+	told    int // of log.Breaks
 
 	searchEnd int64 // value of probe.read at which searching in this segment ends
 

@@ -1,0 +1,216 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"coldplane/analyze"
+	"coldplane/analyze/etcddb"
+	"coldplane/analyze/etcddir"
+	"coldplane/analyze/etcdwal"
+	"coldplane/analyze/objects"
+	"coldplane/bundle"
+	"coldplane/bundle/decode/walframe"
+	"coldplane/cmd/coldplane/internal/get/resources"
+	"coldplane/cmd/coldplane/internal/rescue/history"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/kinedb"
+)
+
+const defaultDataDir = "/var/lib/etcd"
+
+// historyInputs are the files of a set that a history is read from.
+type historyInputs struct {
+	sources []history.Source
+	files   []openedFile
+	skipped []string // what was found and is not used, and why
+}
+
+type openedFile struct {
+	bundle.Content
+	stamp bundle.Stamp
+	dir   string // as the user can name it
+}
+
+// readHistory combines the databases and logs of all inputs. The set must stay open.
+func readHistory(ctx context.Context, e *env, g *globals, set *bundle.Set, eng *analyze.Engine) (*history.History, error) {
+	in := &historyInputs{}
+	for _, n := range set.Nodes {
+		if err := in.addNode(eng.Ctx(n)); err != nil {
+			return nil, err
+		}
+	}
+	var paths []string
+	for _, input := range set.Inputs {
+		paths = append(paths, input.Path)
+	}
+	if len(in.sources) == 0 && redacted(set) {
+		return nil, scrubbedError(strings.Join(paths, " ")+" is a bundle, which holds no values of etcd", defaultDataDir)
+	} else if len(in.sources) == 0 {
+		return nil, &bundle.InputError{Path: strings.Join(paths, " "), What: "no etcd database or write-ahead log found", Hint: "use a data directory such as " + defaultDataDir + ", a snapshot, a node root or an archive of them"}
+	} else if len(in.sources) > history.MaxSources {
+		return nil, usagef("give the data directory of each member and the newest snapshots", "the inputs hold %d databases, and at most %d can be combined", len(in.sources), history.MaxSources)
+	}
+	for _, s := range in.skipped {
+		if !g.quiet {
+			fmt.Fprintln(e.err, "coldplane: "+visible(s))
+		}
+	}
+	show := newProgress(e, g)
+	defer show.done()
+	h, err := history.Read(ctx, in.sources, show.share)
+	if i := slices.IndexFunc(in.files, func(f openedFile) bool { return bundle.StampOf(f.Content) != f.stamp }); i >= 0 {
+		return nil, runningError(in.files[i].dir)
+	}
+	return h, historyError(err, paths)
+}
+
+// addNode adds a node's data directory and saved snapshots. The other directories of a node root
+// are often from before a restore, so they are only named.
+func (in *historyInputs) addNode(c *analyze.Ctx) error {
+	n := c.Node()
+	all, _ := etcddir.OnNode.Get(c) // a snapshot has none
+	all = slices.DeleteFunc(slices.Clone(all), func(d *etcddir.Dir) bool { return d.DB == nil && d.Segments() == 0 })
+	dbs, before := etcddb.Unread(c), len(in.sources)
+	for _, d := range all {
+		if used := all.InUse(); used != nil && d != used || d.UsedBy != "" || etcdwal.Backup(d.Path) && len(all) > 1 {
+			in.skipped = append(in.skipped, fmt.Sprintf("%s was not read, because etcd does not use it. Give it as an input to add it", placeOf(n, d.Path)))
+		} else if err := in.addDir(n, d, dbs.Of(d)); err != nil {
+			return err
+		}
+	}
+	for _, db := range dbs {
+		if db.Saved() {
+			if err := in.addSnapshot(db, len(in.sources) > before && !n.StoreOnly); err != nil {
+				return err
+			}
+		}
+	}
+	if k, err := kinedb.OnNode.Get(c); err == nil && len(all) == 0 {
+		return usagef("copy the file with its -wal file, and try the .recover command of sqlite3 on the copy", "%s is a kine (SQLite) database, which is not supported", placeOf(n, k.File.Origin))
+	}
+	backups, _ := etcddb.Backups.Get(c)
+	if i := slices.IndexFunc(backups, func(db *etcddb.DB) bool { return db.Store != nil && !db.Scrubbed() }); i >= 0 {
+		return in.addSnapshot(backups[i], true)
+	}
+	return nil
+}
+
+// placeOf names a path of a node for messages.
+func placeOf(n *bundle.Node, p string) string {
+	if inputs := n.Inputs(); len(inputs) == 1 && n.StoreOnly && (p == "/" || inputs[0].Format != bundle.FormatDataDir) {
+		return inputs[0].Path
+	} else if n.Live {
+		return p
+	}
+	return n.Name + ":" + p
+}
+
+func (in *historyInputs) addDir(n *bundle.Node, d *etcddir.Dir, db *etcddb.DB) (err error) {
+	s := history.Source{Name: placeOf(n, d.Path)}
+	onNode := d.Path
+	if n.StoreOnly {
+		onNode = defaultDataDir
+	}
+	if db != nil {
+		if s.Database, err = in.open(db.File, s.Name); db.Scrubbed() || bundle.ReasonOf(err) == bundle.Redacted {
+			return scrubbedError(s.Name+" is from a bundle, which holds no values of etcd", onNode)
+		} else if err != nil {
+			return err
+		}
+	}
+	for _, f := range d.WAL {
+		if path.Ext(f.Name()) != ".wal" || f.Mode.IsDir() {
+			continue
+		}
+		c, err := in.open(f, s.Name)
+		if bundle.ReasonOf(err) == bundle.Redacted && db != nil { // a bundle never holds the log
+			continue
+		} else if bundle.ReasonOf(err) == bundle.Redacted {
+			return scrubbedError(s.Name+" is from a bundle, which holds no write-ahead log", onNode)
+		} else if err != nil {
+			return err
+		}
+		s.Log = append(s.Log, walframe.Segment{Name: f.Name(), Size: c.Size(), R: c})
+	}
+	in.sources = append(in.sources, s)
+	return nil
+}
+
+func (in *historyInputs) addSnapshot(db *etcddb.DB, optional bool) (err error) {
+	s := history.Source{Name: placeOf(db.File.Node, db.File.Origin), Optional: optional}
+	if db.Scrubbed() {
+		return scrubbedError(s.Name+" is from a bundle, which holds no values of etcd", defaultDataDir)
+	}
+	s.Database, err = in.open(db.File, s.Name)
+	in.sources = append(in.sources, s)
+	return err
+}
+
+// open opens as much of a file as there is, unless etcd has it in use.
+func (in *historyInputs) open(f *bundle.File, dir string) (bundle.Content, error) {
+	open := f.Open
+	if f.Cut != "" {
+		open = f.OpenPart
+	}
+	c, err := open()
+	switch reason := bundle.ReasonOf(err); {
+	case reason == bundle.Redacted:
+		return nil, err
+	case err != nil:
+		return nil, &bundle.InputError{Path: dir, What: err.Error(), Hint: "etcd's files can be read only by root. In an archive, check the limits and the space of --spool"}
+	case lockedByEtcd(c):
+		return nil, runningError(dir)
+	}
+	in.files = append(in.files, openedFile{c, bundle.StampOf(c), dir})
+	return c, nil
+}
+
+func scrubbedError(what, dataDir string) error {
+	return usagef(fmt.Sprintf("run this on the node: sudo cp -a %s /root/etcd-copy, then the same command with /root/etcd-copy as its input", shell.Quote(dataDir)), "%s", what)
+}
+
+func runningError(dir string) error {
+	return usagef(fmt.Sprintf("copy it and use the copy: cp -a %s /root/etcd-copy. The copy is consistent if etcd is stopped. Otherwise its log repairs what changed meanwhile", shell.Quote(dir)),
+		"etcd is running on %s", dir)
+}
+
+// historyError gives an error of package history its exit code and hint.
+func historyError(err error, inputs []string) error {
+	if e, ok := errors.AsType[*history.ScrubbedError](err); ok {
+		return scrubbedError(e.Error(), defaultDataDir)
+	}
+	if e, ok := errors.AsType[*history.ForkError](err); ok && e.A == e.B {
+		return usagef("give member/snap/db alone, or a copy of the directory without that file", "%v", e)
+	} else if ok {
+		return usagef("they are from different clusters, or from before and after a restore. Leave one of them out", "%v", e)
+	}
+	switch {
+	case errors.Is(err, history.ErrNothing):
+		return &damagedError{strings.Join(inputs, " ") + ": " + err.Error(), "add the data directories of the other members, or a snapshot"}
+	case errors.Is(err, history.ErrChanged):
+		return usagef("stop etcd, or copy its data directory with cp -a and use the copy", "%v", err)
+	}
+	return err
+}
+
+// historyView shows all versions of some keys as a database. Namespaces, CRDs and the Leases that
+// date revisions are always among them. keep may be nil.
+func historyView(ctx context.Context, h *history.History, set *bundle.Set, keep func(key string) bool) (*resources.View, error) {
+	f, err := set.TempFile()
+	if err != nil {
+		return nil, err
+	}
+	store, err := h.Store(ctx, f, func(key string) bool {
+		return strings.Contains(key, "/leases/kube-") || strings.Contains(key, "/namespaces/") || strings.Contains(key, "/customresourcedefinitions/") || keep != nil && keep(key)
+	})
+	if err != nil {
+		return nil, err
+	}
+	file := &bundle.File{Node: set.Nodes[0], Input: set.Inputs[0]}
+	return resources.New(objects.New(&etcddb.DB{File: file, Store: store})), nil
+}

@@ -1,0 +1,161 @@
+package history
+
+import (
+	"bytes"
+	"cmp"
+	"maps"
+	"slices"
+	"sync"
+
+	"go.etcd.io/etcd/api/v3/authpb"
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/server/v3/lease/leasepb"
+	"go.etcd.io/etcd/server/v3/storage/backend"
+	"go.etcd.io/etcd/server/v3/storage/schema"
+	"google.golang.org/protobuf/proto"
+)
+
+// buckets are the contents of etcd's small buckets, by name and key.
+type buckets map[string]map[string][]byte
+
+var (
+	authBuckets  = []backend.Bucket{schema.Auth, schema.AuthUsers, schema.AuthRoles}
+	adminBuckets = append([]backend.Bucket{schema.Lease, schema.Alarm, schema.Cluster, schema.Members, schema.MembersRemoved}, authBuckets...)
+)
+
+// decodes reports whether etcd can read an element of a small bucket. It panics on one that it cannot.
+func decodes(bucket string, key, value []byte) bool {
+	switch bucket {
+	case schema.Lease.String():
+		var l leasepb.Lease
+		return proto.Unmarshal(value, &l) == nil && bytes.Equal(key, leaseKey(l.ID))
+	case schema.Alarm.String():
+		return proto.Unmarshal(key, &etcdserverpb.AlarmMember{}) == nil
+	case schema.AuthUsers.String():
+		return proto.Unmarshal(value, &authpb.User{}) == nil
+	case schema.AuthRoles.String():
+		return proto.Unmarshal(value, &authpb.Role{}) == nil
+	case schema.Auth.String():
+		return !bytes.Equal(key, schema.AuthRevisionKeyName) || len(value) == 8
+	}
+	return true
+}
+
+// A journal is the changes of the small buckets, which have no revisions of their own.
+type journal []change
+
+type change struct {
+	rev         int64 // that was current after it
+	op          operation
+	bucket, key string
+	value       []byte
+}
+
+type operation uint8
+
+const (
+	put    operation = iota
+	remove           // a key
+	reset            // the bucket: its whole content follows
+	doubt            // changes of the bucket may be missing from here on
+)
+
+func (j *journal) reset(rev int64, from buckets, which ...backend.Bucket) {
+	for _, b := range which {
+		*j = append(*j, change{rev: rev, op: reset, bucket: b.String()})
+		for key, value := range from[b.String()] {
+			*j = append(*j, change{rev, put, b.String(), key, value})
+		}
+	}
+}
+
+// at returns a bucket as it was at a revision, and whether that is sure. If the journal does not begin
+// that early, the first known content stands for it.
+func (j journal) at(rev int64, bucket backend.Bucket) (content map[string][]byte, sure bool) {
+	changes := slices.DeleteFunc(slices.Clone(j), func(c change) bool { return c.bucket != bucket.String() })
+	slices.SortStableFunc(changes, func(a, b change) int { return cmp.Compare(a.rev, b.rev) })
+	until := rev
+	if i := slices.IndexFunc(changes, func(c change) bool { return c.op == reset }); i >= 0 && bucket != schema.Lease {
+		until = max(rev, changes[i].rev)
+	}
+	content = map[string][]byte{}
+	for _, c := range changes {
+		switch {
+		case c.rev > until:
+		case c.op == put:
+			content[c.key] = c.value
+		case c.op == remove:
+			delete(content, c.key)
+		case c.op == reset:
+			clear(content)
+			sure = until == rev
+		default:
+			sure = false
+		}
+	}
+	return content, sure
+}
+
+// A memoryBackend keeps the small buckets for etcd's lessor, alarm store and auth store. It is its own
+// transaction, and only one goroutine writes.
+type memoryBackend struct {
+	backend.Backend // nil: they call nothing else
+	sync.Mutex
+	content buckets
+	changes []change // since they were last taken
+}
+
+func (m *memoryBackend) BatchTx() backend.BatchTx { return m }
+func (m *memoryBackend) ReadTx() backend.ReadTx   { return m }
+func (m *memoryBackend) LockInsideApply()         { m.Lock() }
+func (m *memoryBackend) LockOutsideApply()        { m.Lock() }
+func (*memoryBackend) RLock()                     {}
+func (*memoryBackend) RUnlock()                   {}
+func (*memoryBackend) Commit()                    {}
+func (*memoryBackend) CommitAndStop()             {}
+func (*memoryBackend) ForceCommit()               {}
+
+func (*memoryBackend) UnsafeCreateBucket(backend.Bucket)     {}
+func (m *memoryBackend) UnsafeDeleteBucket(b backend.Bucket) { delete(m.content, b.String()) }
+
+func (m *memoryBackend) UnsafePut(b backend.Bucket, key, value []byte) {
+	if m.content[b.String()] == nil {
+		m.content[b.String()] = map[string][]byte{}
+	}
+	value = bytes.Clone(value)
+	m.content[b.String()][string(key)] = value
+	m.changes = append(m.changes, change{op: put, bucket: b.String(), key: string(key), value: value})
+}
+
+func (m *memoryBackend) UnsafeSeqPut(b backend.Bucket, key, value []byte) { m.UnsafePut(b, key, value) }
+
+func (m *memoryBackend) UnsafeDelete(b backend.Bucket, key []byte) {
+	delete(m.content[b.String()], string(key))
+	m.changes = append(m.changes, change{op: remove, bucket: b.String(), key: string(key)})
+}
+
+func (m *memoryBackend) UnsafeRange(b backend.Bucket, key, end []byte, _ int64) (keys, values [][]byte) {
+	content := m.content[b.String()]
+	if len(end) == 0 {
+		if v, ok := content[string(key)]; ok {
+			return [][]byte{key}, [][]byte{v}
+		}
+		return nil, nil
+	}
+	for _, k := range slices.Sorted(maps.Keys(content)) {
+		if k >= string(key) && k < string(end) {
+			keys, values = append(keys, []byte(k)), append(values, content[k])
+		}
+	}
+	return keys, values
+}
+
+func (m *memoryBackend) UnsafeForEach(b backend.Bucket, visit func(key, value []byte) error) error {
+	content := m.content[b.String()]
+	for _, k := range slices.Sorted(maps.Keys(content)) {
+		if err := visit([]byte(k), content[k]); err != nil {
+			return err
+		}
+	}
+	return nil
+}

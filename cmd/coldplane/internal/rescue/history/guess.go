@@ -1,0 +1,204 @@
+package history
+
+import (
+	"cmp"
+	"slices"
+
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/server/v3/lease"
+)
+
+// current returns the version that a key is taken to have, or nil, and whether that is known.
+func (p *replay) current(key keyID) (r *record, known bool) {
+	s := &p.stretch
+	if i, ok := s.pending[key]; ok {
+		if r = &s.records[i].record; r.is(tombstone) {
+			r = nil
+		}
+		return r, s.records[i].sure
+	}
+	k := p.judge(key, s.from)
+	if !k.exists {
+		return nil, k.known
+	}
+	return k.record, k.known
+}
+
+// prepare guesses what a request depends on and is not known, so that it succeeds if it can have.
+// force says that it is taken to make a revision even if it finds no key to delete.
+func (p *replay) prepare(req *pb.InternalRaftRequest) (force bool) {
+	s := &p.stretch
+	p.withValues = false
+	if r := req.LeaseRevoke; r != nil {
+		return p.prepareRevoke(r.ID)
+	}
+	branches := req.Txn != nil && (hasWrite(req.Txn.Failure) || slices.ContainsFunc(req.Txn.Success, func(op *pb.RequestOp) bool { return op.GetRequestTxn() != nil }))
+	conditional, unknownKeys := req.Txn != nil && len(req.Txn.Compare) > 0, false
+	sureWrite := false
+	for w := range writes(req) {
+		if w.put != nil {
+			s.touched, sureWrite = append(s.touched, p.id(w.put.Key)), true
+			p.preparePut(w.put)
+			continue
+		}
+		keys := p.inRange(w.delete.Key, w.delete.RangeEnd)
+		unknownKeys = unknownKeys || len(w.delete.RangeEnd) > 0 && p.lastGap(s.from) > 0
+		for _, key := range keys {
+			r, known := p.current(key)
+			if r != nil || !known {
+				s.touched = append(s.touched, key)
+			}
+			sureWrite, unknownKeys = sureWrite || r != nil && known, unknownKeys || !known
+		}
+	}
+	if !sureWrite && !unknownKeys {
+		return false
+	}
+	passes := true
+	if req.Txn != nil {
+		passes = p.prepareTxn(req.Txn, true)
+	}
+	if unknownKeys && (branches || !sureWrite && passes) {
+		p.guess()
+		force = !branches
+	}
+	// A revision does not show which branch made it.
+	s.spoiled = s.spoiled || branches && s.entryGuessed
+	return force && (!conditional || passes)
+}
+
+// prepareTxn removes the comparisons whose result is not known. It reports false if a known one fails.
+func (p *replay) prepareTxn(t *pb.TxnRequest, outer bool) (passes bool) {
+	s := &p.stretch
+	for _, op := range slices.Concat(t.Success, t.Failure) {
+		if inner := op.GetRequestTxn(); inner != nil {
+			p.prepareTxn(inner, false)
+		}
+	}
+	if slices.ContainsFunc(t.Compare, p.fails) {
+		t.Compare = slices.DeleteFunc(t.Compare, func(c *pb.Compare) bool { return !p.fails(c) })
+		return false
+	}
+	t.Compare = slices.DeleteFunc(t.Compare, func(c *pb.Compare) bool {
+		p.withValues = p.withValues || c.Target == pb.Compare_VALUE
+		if p.decides(c) {
+			return false
+		}
+		p.guess()
+		_, written := s.pending[p.id(c.Key)]
+		if rev, ok := expects(c); ok && rev > 0 && outer && !written {
+			s.expected = append(s.expected, expectation{p.id(c.Key), rev, p.rev})
+		}
+		return true
+	})
+	return true
+}
+
+// fails reports that a key is known not to have the revision that a comparison expects.
+func (p *replay) fails(c *pb.Compare) bool {
+	s := &p.stretch
+	rev, ok := expects(c)
+	if !ok {
+		return false
+	}
+	key := p.id(c.Key)
+	r, known := p.current(key)
+	if p.decides(c) {
+		return r == nil && rev != 0 || r != nil && r.main != rev
+	}
+	if _, written := s.pending[key]; written && known {
+		return rev <= s.from && (r != nil || rev != 0)
+	}
+	// Whatever happened since, it cannot have gone back to an older version.
+	last := p.newest(key, s.from)
+	return s.numbered && rev > 0 && last != nil && !last.is(doubtful|disputed) && last.main > rev
+}
+
+// decides reports whether the result of a comparison follows from what is known.
+func (p *replay) decides(c *pb.Compare) bool {
+	if len(c.RangeEnd) > 0 && p.lastGap(p.stretch.from) > 0 {
+		return false
+	}
+	for _, key := range p.inRange(c.Key, c.RangeEnd) {
+		r, known := p.current(key)
+		_, written := p.stretch.pending[key]
+		switch {
+		case !known:
+			return false
+		case r == nil:
+		case c.Target == pb.Compare_MOD && written && !p.deduced(), // its revision may be lower
+			c.Target == pb.Compare_CREATE && (r.is(inferred) || written && !p.deduced()),
+			c.Target == pb.Compare_VERSION && r.is(inferred),
+			(c.Target == pb.Compare_VALUE || c.Target == pb.Compare_LEASE) && r.is(damaged|disputed):
+			return false
+		}
+	}
+	return true
+}
+
+func (p *replay) preparePut(put *pb.PutRequest) {
+	if put.IgnoreValue || put.IgnoreLease {
+		r, known := p.current(p.id(put.Key))
+		p.withValues = p.withValues || put.IgnoreValue
+		p.stretch.spoiled = p.stretch.spoiled || !known || r != nil && r.is(damaged|disputed)
+	}
+	if put.Lease != 0 && p.assumeLease(put.Lease) && p.auth.IsAuthEnabled() {
+		p.attach(put.Lease) // a user needs the permission for all its keys
+	}
+}
+
+// assumeLease grants a lease that may be older than the run, and reports whether the lease exists.
+func (p *replay) assumeLease(id int64) bool {
+	if p.lessor.Lookup(lease.LeaseID(id)) == nil {
+		if _, revoked := p.revoked[id]; revoked || p.leasesKnown {
+			return false
+		}
+		if _, err := p.lessor.Grant(lease.LeaseID(id), cmp.Or(p.ttls[id], eventTTL)); err != nil {
+			return false
+		}
+		p.assumed[id] = true
+	}
+	if p.assumed[id] {
+		p.guess()
+	}
+	return true
+}
+
+// attach gives the lessor the keys that are taken to have a lease. all says that no other key can have it.
+func (p *replay) attach(id int64) (sure int, all bool) {
+	l := p.lessor.Lookup(lease.LeaseID(id))
+	var items []lease.LeaseItem
+	for _, key := range l.Keys() {
+		items = append(items, lease.LeaseItem{Key: key})
+	}
+	_ = p.lessor.Detach(l.ID, items) // fails only for a lease that does not exist
+	items, all = items[:0], p.granted[id] || p.lastGap(p.stretch.from) == 0
+	for _, key := range p.leased[id] {
+		r, known := p.current(key)
+		_, written := p.stretch.pending[key]
+		if all = all && known; r == nil || r.lease != id || !known && !written {
+			continue
+		}
+		if items = append(items, lease.LeaseItem{Key: p.names[key]}); known {
+			sure++
+		}
+	}
+	_ = p.lessor.Attach(l.ID, items)
+	return sure, all
+}
+
+func (p *replay) prepareRevoke(id int64) (force bool) {
+	if !p.assumeLease(id) {
+		return false
+	}
+	for _, key := range p.leased[id] {
+		if r, known := p.current(key); !known || r != nil && r.lease == id {
+			p.stretch.touched = append(p.stretch.touched, key)
+		}
+	}
+	sure, all := p.attach(id)
+	if sure == 0 && !all {
+		p.guess()
+	}
+	return sure == 0 && !all
+}

@@ -1,0 +1,174 @@
+package history
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sort"
+
+	"github.com/cespare/xxhash/v2"
+
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+)
+
+// A pin says which revision an entry made. The log itself has no revisions.
+type pin struct {
+	at  int // in the run
+	rev int64
+	// stored says that a database has the entry's value at that revision. Otherwise a later entry expects it.
+	stored bool
+	record recordID
+}
+
+// A survey is what a first pass over a run finds.
+type survey struct {
+	pins []pin // in order of both entry and revision
+	// mayWrite counts, for each entry, those before it that can make a revision. It has one more for the end.
+	mayWrite []int64
+}
+
+type content struct {
+	key  keyID
+	hash uint64
+}
+
+// A chain follows the updates of one key.
+type chain struct {
+	expected int64 // the highest revision that an entry has expected
+	puts     int   // since the first such entry, that one included
+	last     int   // where the last of them is
+}
+
+func (h *History) survey(ctx context.Context, r *run, progress func(int)) (*survey, error) {
+	s := &survey{mayWrite: make([]int64, len(r.entries)+1)}
+	const several = -1
+	wrote, chains := map[content]int{}, map[keyID]chain{}
+	var buf []byte
+	for i := range r.entries {
+		s.mayWrite[i+1] = s.mayWrite[i]
+		req, err := h.request(&r.entries[i], &buf)
+		if err = cmp.Or(err, ctx.Err()); err != nil {
+			return nil, err
+		}
+		if progress(i); req == nil {
+			continue
+		}
+		if req.LeaseGrant != nil {
+			h.ttls[req.LeaseGrant.ID] = req.LeaseGrant.TTL
+		}
+		for _, c := range req.GetTxn().GetCompare() {
+			s.expect(h, chains, c)
+		}
+		writing := req.LeaseRevoke != nil
+		for w := range writes(req) {
+			if writing = true; w.put == nil {
+				continue
+			}
+			c := content{h.id(w.put.Key), xxhash.Sum64(w.put.Value)}
+			if at, ok := wrote[c]; ok && at != i {
+				wrote[c] = several
+			} else {
+				wrote[c] = i
+			}
+			chains[c.key] = chain{chains[c.key].expected, chains[c.key].puts + 1, i}
+		}
+		if writing {
+			s.mayWrite[i+1]++
+		}
+	}
+	for i := range h.records[:h.sorted] {
+		if rec := &h.records[i]; !rec.is(tombstone | lost | dropped) {
+			if at, ok := wrote[content{rec.key, rec.hash}]; ok && at != several {
+				s.pins = append(s.pins, pin{at, rec.main, true, recordID(i)})
+			}
+		}
+	}
+	s.pins = longestRising(s.pins)
+	for _, p := range s.pins {
+		if p.stored {
+			h.records[p.record].flags |= pinned
+		}
+	}
+	return s, nil
+}
+
+// expect pins a put if it is the only one that can have made the revision that a comparison expects.
+func (s *survey) expect(h *History, chains map[keyID]chain, c *pb.Compare) {
+	key := h.id(c.Key)
+	rev, ok := expects(c)
+	if ch := chains[key]; ok && rev > ch.expected {
+		if ch.puts == 1 {
+			s.pins = append(s.pins, pin{at: ch.last, rev: rev})
+		}
+		chains[key] = chain{expected: rev}
+	}
+}
+
+// longestRising keeps the most pins that rise in both entry and revision. The others mistook a put that
+// failed, or one that repeats a value, for the one that made an older revision.
+func longestRising(pins []pin) []pin {
+	slices.SortFunc(pins, func(a, b pin) int {
+		if a.at == b.at && a.rev == b.rev && a.stored != b.stored {
+			return map[bool]int{true: -1, false: 1}[a.stored]
+		}
+		return cmp.Or(a.at-b.at, cmp.Compare(b.rev, a.rev))
+	})
+	pins = slices.CompactFunc(pins, func(a, b pin) bool { return a.at == b.at && a.rev == b.rev })
+	var ends []int // of the series of each length that ends lowest
+	before := make([]int, len(pins))
+	for i, p := range pins {
+		n := sort.Search(len(ends), func(j int) bool { return pins[ends[j]].rev >= p.rev })
+		if n < len(ends) && pins[ends[n]].rev == p.rev && pins[ends[n]].stored {
+			continue
+		}
+		if n == len(ends) {
+			ends = append(ends, i)
+		}
+		if ends[n] = i; n > 0 {
+			before[i] = ends[n-1]
+		}
+	}
+	out := make([]pin, len(ends))
+	for n := len(ends) - 1; n >= 0; n-- {
+		if out[n] = pins[ends[n]]; n > 0 {
+			ends[n-1] = before[ends[n]]
+		}
+	}
+	return out
+}
+
+// A checkpoint is a tree that has applied a part of a run.
+type checkpoint struct {
+	*tree
+	after int // so many entries of the run
+	// numbered says that its revision is known to be the one after these entries.
+	numbered bool
+	// From these entries on, its users and its alarms were as it has them.
+	authFrom, alarmsFrom int
+}
+
+// checkpoints returns the trees that stand in a run. A snapshot from before a restore has an index of another log.
+func (h *History) checkpoints(r *run, s *survey) (out []checkpoint) {
+	for _, t := range h.trees {
+		if t.applied+1 < r.first() || t.applied > r.last() {
+			continue
+		}
+		c := checkpoint{tree: t, after: int(t.applied + 1 - r.first())}
+		rev := t.revision()
+		next := sort.Search(len(s.pins), func(i int) bool { return s.pins[i].at >= c.after })
+		fits := (next == 0 || s.pins[next-1].rev <= rev) && (next == len(s.pins) || s.pins[next].rev > rev)
+		c.numbered = fits && t.trusted && t.holes.last() < rev
+		if !fits && !slices.Contains(r.members, t.member) {
+			continue
+		}
+		for i, e := range r.entries[:c.after] {
+			if e.changesAuth() {
+				c.authFrom = i + 1
+			} else if e.isAlarm() {
+				c.alarmsFrom = i + 1
+			}
+		}
+		out = append(out, c)
+	}
+	return out
+}

@@ -1,0 +1,190 @@
+package history
+
+import (
+	"fmt"
+	"math/bits"
+	"slices"
+)
+
+// A stretch is the entries since the last one whose outcome is settled.
+type stretch struct {
+	from int64 // the revision before it
+	// numbered says that from is a pin's, and exact that it is proven. Otherwise it is an estimate.
+	numbered, exact bool
+
+	records []pending
+	pending map[keyID]int // the last of each key
+	touched []keyID       // all that an entry may have written, whatever its outcome
+	// expected are the versions that comparisons were taken to have found.
+	expected []expectation
+
+	guessed, entryGuessed bool
+	// spoiled says that the right count of revisions would not prove its outcome.
+	spoiled bool
+	// put says that it holds a put, which no alarm refused. withoutAuth says so of authorization.
+	put, withoutAuth bool
+}
+
+// A pending record is not yet in the table.
+type pending struct {
+	record
+	sure bool // its entry had this outcome, whatever its revision
+}
+
+// An expectation is that a key had the version of one revision until another.
+type expectation struct {
+	key        keyID
+	rev, until int64
+}
+
+// deduced reports whether all outcomes in the stretch follow from what is known.
+func (p *replay) deduced() bool {
+	s := &p.stretch
+	return s.exact && !s.guessed && !s.spoiled && (p.authKnown && p.alarmsKnown || len(s.touched) == 0)
+}
+
+func (p *replay) guess() { p.stretch.guessed, p.stretch.entryGuessed = true, true }
+
+// begin starts the next stretch after a revision.
+func (p *replay) begin(rev int64, exact bool) {
+	s := &p.stretch
+	for i := range s.records {
+		delete(s.pending, s.records[i].key)
+	}
+	p.rev, *s = rev, stretch{from: rev, numbered: true, exact: exact, records: s.records[:0], pending: s.pending, touched: s.touched[:0], expected: s.expected[:0]}
+}
+
+// wrote reports whether the stretch has a record of a key at a revision.
+func (s *stretch) wrote(key keyID, main int64) bool {
+	i, ok := s.pending[key]
+	return ok && (s.records[i].main == main || slices.ContainsFunc(s.records[:i], func(r pending) bool { return r.key == key && r.main == main }))
+}
+
+// displaces reports whether the stretch has made a revision that a database has of another entry.
+func (p *replay) displaces() bool {
+	for main := p.stretch.from + 1; main <= p.rev; main++ {
+		stored, _ := p.storedAt(main)
+		if slices.ContainsFunc(stored, func(r record) bool { return r.is(pinned) && !p.stretch.wrote(r.key, main) }) {
+			return true
+		}
+	}
+	return false
+}
+
+// accept adds the records of the stretch as facts. The log has checksums, so it wins over a page.
+func (p *replay) accept() error {
+	s := &p.stretch
+	for main := s.from + 1; main <= p.rev; main++ {
+		stored, id := p.storedAt(main)
+		for i := range stored {
+			if r := &stored[i]; !r.is(tombstone|dropped) && !s.wrote(r.key, main) {
+				p.compareWithLog(r, false, true)
+				p.versions[r.key] = slices.DeleteFunc(p.versions[r.key], func(v recordID) bool { return v == id+recordID(i) })
+				r.flags |= dropped
+			}
+		}
+	}
+	for i := range s.records {
+		p.add(s.records[i].record)
+	}
+	for _, e := range s.expected {
+		if r := p.placeholder(e); r != nil {
+			r.until = max(r.until, e.until)
+		}
+	}
+	p.complete.add(s.from+1, p.rev)
+	p.alarmsKnown = p.alarmsKnown || s.put
+	if s.put && s.withoutAuth && !p.authKnown {
+		p.authKnown = true
+		p.journal.reset(p.rev, nil, authBuckets...)
+	}
+	p.begin(p.rev, true)
+	for m, a := range p.against {
+		if a.streak > 4 && a.unrelated > 1 {
+			log := p.run.members[max(0, slices.Index(p.run.members, m))]
+			return &ForkError{m.Name, log.Name, fmt.Sprintf("they hold different writes at revision %d", a.first)}
+		}
+	}
+	return nil
+}
+
+// add puts a record of the log into the table, or into the place of a database's.
+func (p *replay) add(r record) {
+	old := p.newest(r.key, r.main)
+	if old == nil || old.main != r.main {
+		p.insert(r)
+		return
+	}
+	agrees := old.agrees(&r) && !old.is(lost)
+	if !old.is(tombstone) || !agrees {
+		p.compareWithLog(old, agrees, old.unrelated(&r))
+	}
+	if r.is(inferred) && !old.is(inferred) {
+		r.created, r.version, r.flags = old.created, old.version, r.flags&^inferred
+	}
+	if agrees && !old.is(carved) {
+		r.file, r.offset, r.flags = old.file, old.offset, r.flags&^logged
+	}
+	r.sub, r.trees, r.until, r.flags = old.sub, old.trees, old.until, r.flags|old.flags&pinned
+	*old = r
+}
+
+// compareWithLog counts how a tree's record compares with the log.
+func (p *replay) compareWithLog(r *record, agrees, unrelated bool) {
+	if r.trees == 0 {
+		return
+	}
+	if !agrees {
+		p.Corrected++
+	}
+	m := p.trees[bits.TrailingZeros64(r.trees)].member
+	if p.against[m] == nil {
+		p.against[m] = &agreement{}
+	}
+	if !r.is(damaged) {
+		p.against[m].add(r.main, agrees, unrelated)
+	}
+}
+
+// placeholder returns the record that a client has seen, and adds one without a value if it is not known.
+func (p *replay) placeholder(e expectation) *record {
+	if r := p.newest(e.key, e.rev); r != nil && r.main == e.rev {
+		return r
+	}
+	if e.rev > p.stretch.from || p.complete.covers(e.rev, e.rev) {
+		return nil
+	}
+	p.insert(record{main: e.rev, created: e.rev, version: 1, key: e.key, flags: lost | inferred | logged})
+	return &p.records[len(p.records)-1]
+}
+
+// distrust ends a stretch whose outcome is not known at a revision.
+func (p *replay) distrust(end int64) {
+	s := &p.stretch
+	if end > s.from && !p.stored.covers(s.from+1, end) {
+		span := Span{s.from + 1, end}
+		for _, e := range s.expected {
+			p.placeholder(e)
+		}
+		for _, key := range s.touched {
+			if d := p.doubts[key]; len(d) == 0 || d[len(d)-1] != span {
+				p.doubts[key] = append(d, span)
+			}
+		}
+		for i := range s.records {
+			r := s.records[i].record
+			r.main, r.flags = min(r.main, end), r.flags|doubtful
+			switch old := p.newest(r.key, end); {
+			case old != nil && old.main == r.main && old.is(doubtful):
+				*old = r
+			case old == nil || old.is(doubtful) || old.main <= s.from && p.unchangedUntil(old) < end:
+				p.insert(r)
+			}
+		}
+		if s.numbered && p.rev >= end { // no revision is missing, and no other key has changed
+			p.complete.add(span.From, span.To)
+		}
+	}
+	// A stretch that wrote nothing leaves the count as sure as it was.
+	p.begin(end, s.exact && end == s.from && p.rev == end)
+}

@@ -1,0 +1,241 @@
+// Package rescue decides which keys of a history go into a snapshot, writes it, and reports what is lost.
+package rescue
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"coldplane/analyze/etcdstore"
+	"coldplane/bundle/decode/kubevalue"
+	"coldplane/cmd/coldplane/internal/rescue/history"
+)
+
+// A Level says which uncertain keys are written. Each includes those before it.
+type Level string
+
+// The levels.
+const (
+	None   Level = "none"
+	Safe   Level = "safe"
+	Likely Level = "likely" // also Secrets and RBAC objects from free pages, which may have been revoked
+	All    Level = "all"    // also values that are known to be outdated or malformed
+)
+
+// Levels are all levels, the lowest first.
+var Levels = []string{string(None), string(Safe), string(Likely), string(All)}
+
+func (l Level) includes(other Level) bool {
+	return slices.Index(Levels, string(l)) >= slices.Index(Levels, string(other))
+}
+
+// Options say what goes into a snapshot.
+type Options struct {
+	Revision  int64
+	Exclude   []string // prefixes of keys
+	Uncertain Level
+	AllKeys   bool // list the certain keys too
+}
+
+// A Result is the report of a rescue.
+type Result struct {
+	Output string `json:"output,omitempty"` // "" if nothing was written
+	Bytes  int64  `json:"bytes"`            // an estimate if nothing was written
+	// Complete says that nothing is uncertain, lost or possibly lost.
+	Complete bool `json:"complete"`
+
+	Revision       int64     `json:"revision"`
+	Time           time.Time `json:"time,omitzero"` // of the last renewal of a Lease by then
+	LatestRevision int64     `json:"latestRevision"`
+	// OpenEnd says why writes after LatestRevision may have existed.
+	OpenEnd              string         `json:"laterWritesReason,omitempty"`
+	LaterWritesMayBeLost bool           `json:"laterWritesMayBeLost"`
+	Gaps                 []history.Span `json:"gaps"`
+
+	Sources   []history.Finding `json:"sources"`
+	Corrected int               `json:"corrected"`
+	Counts    Counts            `json:"counts"`
+	Groups    []Group           `json:"groups"`
+	Leases    int               `json:"leases"`
+	Auth      history.Auth      `json:"auth"`
+
+	LaterWrites         []LaterWrite `json:"laterWrites"`
+	ControllerDeletions []Deletion   `json:"controllerDeletions"`
+	Keys                []Key        `json:"keys"`
+
+	prefix   string
+	withheld map[Level]int // uncertain keys that only a higher level writes
+}
+
+// Counts are numbers of keys. Excluded ones count nowhere else.
+type Counts struct {
+	Certain   int `json:"certain"`
+	Uncertain int `json:"uncertain"`
+	Lost      int `json:"lost"`
+	Excluded  int `json:"excluded"`
+	Written   int `json:"written"`
+	// Unconfirmed are the written ones whose value no checksum and no second copy covers.
+	Unconfirmed int `json:"unconfirmed"`
+}
+
+// A Group is the keys of one type in one namespace.
+type Group struct {
+	Type      string `json:"type"`
+	Namespace string `json:"namespace,omitempty"`
+	Counts
+}
+
+// A Key is the outcome for one key.
+type Key struct {
+	Key       string         `json:"key"`
+	State     history.State  `json:"state"`
+	Reason    history.Reason `json:"reason,omitempty"`
+	Written   bool           `json:"written"`
+	Excluded  bool           `json:"excluded,omitempty"`
+	Revision  int64          `json:"revision"`
+	Origin    history.Origin `json:"origin"`
+	Confirmed bool           `json:"confirmed"`
+}
+
+func (c *Counts) add(k Key) {
+	switch {
+	case k.Excluded:
+		c.Excluded++
+	case k.State == history.Certain:
+		c.Certain++
+	case k.State == history.Uncertain:
+		c.Uncertain++
+	default:
+		c.Lost++
+	}
+	if k.Written {
+		if c.Written++; !k.Confirmed {
+			c.Unconfirmed++
+		}
+	}
+}
+
+// A RefusalError says why no snapshot is made of what was asked for.
+type RefusalError struct{ What, Hint string }
+
+func (e *RefusalError) Error() string { return e.What }
+
+// A planner makes a result.
+type planner struct {
+	Options
+	h      *history.History
+	prefix string
+}
+
+func newPlanner(h *history.History, o Options) *planner {
+	p := &planner{Options: o, h: h, prefix: etcdstore.DefaultPrefix}
+	if len(h.Versions(p.prefix+"/namespaces/kube-system")) > 0 {
+		return p
+	}
+	for key := range h.Keys() {
+		if prefix, ok := strings.CutSuffix(key, "/namespaces/kube-system"); ok {
+			p.prefix = prefix
+			break
+		}
+	}
+	return p
+}
+
+func (p *planner) name(key string) etcdstore.Name { return etcdstore.Classify(p.prefix, []byte(key)) }
+
+func (p *planner) excluded(key string) bool {
+	return slices.ContainsFunc(p.Exclude, func(prefix string) bool { return strings.HasPrefix(key, prefix) })
+}
+
+// grantsAccess are the types of which a deleted object must not come back unnoticed.
+var grantsAccess = []string{"secrets", "roles", "rolebindings", "clusterroles", "clusterrolebindings"}
+
+// level is the lowest that writes a key with a value.
+func (p *planner) level(k history.Key) Level {
+	switch {
+	case k.State == history.Certain:
+		return None
+	case k.Reason == history.Outdated || k.Lost:
+		return All
+	case k.Origin == history.FreePage && slices.Contains(grantsAccess, p.name(k.Key).Type):
+		return Likely
+	}
+	return Safe
+}
+
+func (p *planner) writes(k history.Key) bool {
+	return k.State != history.Lost && !p.excluded(k.Key) && p.Uncertain.includes(p.level(k))
+}
+
+// written yields what goes into the snapshot.
+func (p *planner) written(yield func(history.Version) bool) {
+	for k := range p.h.At(p.Revision) {
+		if p.writes(k) && !yield(k.Version) {
+			return
+		}
+	}
+}
+
+// Plan decides what a snapshot holds. It fails with a *RefusalError.
+func Plan(h *history.History, o Options) (*Result, *history.Snapshot, error) {
+	p := newPlanner(h, o)
+	if err := p.checkRevision(); err != nil {
+		return nil, nil, err
+	}
+	r := &Result{Revision: o.Revision, LatestRevision: h.Latest(), Gaps: append([]history.Span{}, h.Gaps(o.Revision)...), Sources: h.Findings, Corrected: h.Corrected,
+		Time: p.timeAt(o.Revision), LaterWrites: p.laterWrites(), ControllerDeletions: []Deletion{}, Keys: []Key{}, prefix: p.prefix, withheld: map[Level]int{}}
+	if o.Revision == h.Latest() {
+		r.OpenEnd, r.LaterWritesMayBeLost = h.OpenEnd, h.OpenEnd != ""
+	}
+	if err := p.count(r); err != nil {
+		return nil, nil, err
+	}
+	s := h.Snapshot(o.Revision, p.written)
+	r.Bytes, r.Leases, r.Auth = s.Bytes(), s.Leases, s.Auth
+	certain := r.Counts.Uncertain+r.Counts.Lost+len(r.Gaps) == 0
+	r.Complete = certain && !r.LaterWritesMayBeLost && (r.Auth == history.AuthNone || r.Auth == history.AuthKept)
+	if certain && r.Counts.Excluded == 0 {
+		return r, s, nil
+	}
+	var err error
+	r.ControllerDeletions, err = p.controllerDeletions()
+	return r, s, err
+}
+
+func (p *planner) count(r *Result) error {
+	groups, matched := map[etcdstore.Name]*Group{}, map[string]bool{}
+	for k := range p.h.At(p.Revision) {
+		key := Key{Key: kubevalue.PrintableKey([]byte(k.Key)), State: k.State, Reason: k.Reason, Written: p.writes(k), Excluded: p.excluded(k.Key),
+			Revision: k.Revision, Origin: k.Origin, Confirmed: k.Confirmed}
+		n := p.name(k.Key)
+		if n.Object = ""; groups[n] == nil {
+			groups[n] = &Group{Type: n.Type, Namespace: n.Namespace}
+		}
+		groups[n].add(key)
+		r.Counts.add(key)
+		if p.AllKeys || k.State != history.Certain && !key.Excluded {
+			r.Keys = append(r.Keys, key)
+		}
+		if k.State == history.Uncertain && !key.Written && !key.Excluded {
+			r.withheld[p.level(k)]++
+		}
+		for _, prefix := range p.Exclude {
+			matched[prefix] = matched[prefix] || strings.HasPrefix(k.Key, prefix)
+		}
+	}
+	for _, prefix := range p.Exclude {
+		if !matched[prefix] || strings.HasPrefix(p.prefix+"/", prefix) {
+			return &RefusalError{fmt.Sprintf("--exclude %q must match some keys, and not all", prefix), "give the beginning of the keys, such as " + p.prefix + "/events/. coldplane etcd top lists the types"}
+		}
+	}
+	r.Groups = []Group{}
+	for _, n := range slices.SortedFunc(maps.Keys(groups), func(a, b etcdstore.Name) int {
+		return cmp.Or(cmp.Compare(a.Type, b.Type), cmp.Compare(a.Namespace, b.Namespace))
+	}) {
+		r.Groups = append(r.Groups, *groups[n])
+	}
+	return nil
+}
