@@ -75,7 +75,7 @@ func (j journal) at(rev int64, bucket backend.Bucket) (content map[string][]byte
 	changes := slices.DeleteFunc(slices.Clone(j), func(c change) bool { return c.bucket != bucket.String() })
 	slices.SortStableFunc(changes, func(a, b change) int { return cmp.Compare(a.rev, b.rev) })
 	until := rev
-	if i := slices.IndexFunc(changes, func(c change) bool { return c.op == reset }); i >= 0 && bucket != schema.Lease {
+	if i := slices.IndexFunc(changes, func(c change) bool { return c.op == reset }); i >= 0 && bucket.ID() != schema.Lease.ID() {
 		until = max(rev, changes[i].rev)
 	}
 	content = map[string][]byte{}

@@ -54,6 +54,13 @@ func (h *History) Snapshot(rev int64, keys func(yield func(Version) bool)) *Snap
 			leases[id], _ = proto.Marshal(&leasepb.Lease{ID: v.Lease, TTL: cmp.Or(h.ttls[v.Lease], eventTTL)})
 		}
 	}
+	// As etcd's own compaction does, keep a deletion at the revision itself: its tools take the last record's for the snapshot's.
+	for i := range h.records {
+		if r := &h.records[i]; r.main == rev && r.is(tombstone) && !r.is(doubtful) && !slices.ContainsFunc(s.records, func(o *record) bool { return o.key == r.key }) {
+			s.records = append(s.records, r)
+			break
+		}
+	}
 	s.admin[schema.Lease.String()], s.Leases = leases, len(leases)
 	_, sure := h.journal.at(rev, schema.Auth)
 	for _, b := range authBuckets {
@@ -88,7 +95,7 @@ func (h *History) identity() buckets {
 	if newest != nil {
 		out := buckets{}
 		for _, b := range []backend.Bucket{schema.Meta, schema.Cluster, schema.Members, schema.MembersRemoved} {
-			if newest.adminWhole || b == schema.Meta {
+			if newest.adminWhole || b.ID() == schema.Meta.ID() {
 				out[b.String()] = maps.Clone(newest.admin[b.String()])
 			}
 		}
@@ -192,8 +199,10 @@ func (w *recordWriter) fill(tx *bolt.Tx, records []*record) ([]*record, error) {
 		if err != nil {
 			return nil, err
 		}
-		w.sum.Write(key)
-		w.sum.Write(value)
+		if !r.is(tombstone) { // etcd leaves out those at the compaction
+			w.sum.Write(key)
+			w.sum.Write(value)
+		}
 		if err := b.Put(key, value); err != nil {
 			return nil, err
 		}
