@@ -1,17 +1,20 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/semaphore"
 
 	"coldplane/lab/internal/cluster"
 	"coldplane/lab/internal/node"
@@ -65,7 +68,7 @@ func runCommand() *cobra.Command {
 	f.StringVar(&programDir, "programs", "", "take kubeadm, kubelet, kubectl and the three components from this directory")
 	f.StringVar(&scenarioDir, "scenarios", "lab/scenarios", "directory of the scenarios")
 	f.StringVar(&only, "only", "", "run the scenarios whose names match this regular expression")
-	f.IntVar(&jobs, "jobs", 1, "scenarios that run at once")
+	f.IntVar(&jobs, "jobs", 1, "scenarios that run at once, with at most twice as many nodes")
 	f.StringVar(&r.Coldplane, "coldplane", "bin/coldplane", "the program under test")
 	f.StringVar(&r.Out, "out", "bin/lab-results", "bundles, reports and transcripts go to VERSION/NAME in this directory")
 	f.BoolVar(&r.Capture, "capture", false, "stop after the first analysis")
@@ -78,11 +81,16 @@ func runAll(ctx context.Context, r *runner.Runner, scenarios []*scenario.Scenari
 	var failed atomic.Int32
 	var g errgroup.Group
 	g.SetLimit(max(jobs, 1))
+	// Too many nodes at once make etcd and the API servers slow, which the reports then rightly say.
+	nodes := semaphore.NewWeighted(int64(max(2*jobs, 3)))
+	size := func(s *scenario.Scenario) int64 { return int64(len(s.Cluster.Nodes())) }
+	slices.SortStableFunc(scenarios, func(a, b *scenario.Scenario) int { return cmp.Compare(size(a), size(b)) })
 	for _, s := range scenarios {
 		g.Go(func() error {
-			if ctx.Err() != nil {
+			if nodes.Acquire(ctx, size(s)) != nil {
 				return errors.New("interrupted")
 			}
+			defer nodes.Release(size(s))
 			start := time.Now()
 			result, why := "ok", ""
 			if err := r.Run(ctx, s); err != nil {
