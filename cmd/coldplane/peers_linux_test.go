@@ -24,6 +24,7 @@ var peerShapes = map[string]string{
 	"node":      peerSpec(10, 1),
 	"256MiB":    peerSpec(256, 1),
 	"key-dense": peerSpec(48, 64),
+	"205MiB":    peerSpec(205, 1),
 	"2GiB":      peerSpec(2048, 1),
 	"serve":     serveSpec(),
 }
@@ -63,6 +64,26 @@ func TestPeers(t *testing.T) {
 				analyze("coldplane analyze --no-digest", "--no-digest", db),
 				analyze("coldplane analyze --second-opinion on", "--second-opinion", "on", db),
 				&peer{name: "coldplane etcd top", args: []string{bin + "coldplane", "etcd", "top", "-q", db}})
+		})
+	}
+}
+
+// TestPeersRescue prints the time and memory of rescue beside etcdutl defrag, which also rewrites
+// every record. COLDPLANE_PEERS_RESCUE lists shapes and database files.
+func TestPeersRescue(t *testing.T) {
+	inputs := strings.Fields(os.Getenv("COLDPLANE_PEERS_RESCUE"))
+	if len(inputs) == 0 {
+		t.Skip("COLDPLANE_PEERS_RESCUE names no input")
+	}
+	bin, etcdutl := program(t), peerTool(t, "etcdutl", "go.etcd.io/etcd/etcdutl/v3")
+	for _, in := range inputs {
+		t.Run(filepath.Base(in), func(t *testing.T) {
+			db, dir := peerFile(t, in), t.TempDir()
+			out := filepath.Join(dir, "rescued.db")
+			fresh := exec.Command("sh", "-c", `rm -f "$1/rescued.db" && mkdir -p "$1/member/snap" && cp "$0" "$1/member/snap/db" && sync`, db, dir).Args
+			timePeers(t, db,
+				&peer{name: "etcdutl defrag", before: fresh, args: []string{etcdutl, "defrag", "--data-dir", dir}},
+				&peer{name: "coldplane rescue", args: []string{"sh", "-c", `"$@" || test $? = 1`, "sh", bin, "rescue", "-q", db, "--out", out}})
 		})
 	}
 }
@@ -134,12 +155,18 @@ func peerNodes(t *testing.T, db string, n int) string {
 type peer struct {
 	name      string
 	args      []string
+	before    []string // prepares each run, and is not timed
 	wall, cpu []time.Duration
 	rss       int64 // KiB, the most of all runs
 }
 
 func (p *peer) run(t *testing.T) {
 	t.Helper()
+	if p.before != nil {
+		if out, err := exec.Command(p.before[0], p.before[1:]...).CombinedOutput(); err != nil {
+			t.Fatalf("before %s: %v: %s", p.name, err, out)
+		}
+	}
 	c := exec.Command(p.args[0], p.args[1:]...)
 	begin := time.Now()
 	if err := c.Run(); err != nil {

@@ -1,0 +1,233 @@
+package history
+
+import (
+	"bytes"
+	"errors"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"coldplane/bundle/decode/walframe"
+	"coldplane/bundle/decode/walframe/walframetest"
+)
+
+var seeds = flag.Uint64("seeds", 3, "simulated members of TestNothingWrongIsCertain")
+
+const page = 4096
+
+// damages change a database. Those of pages take single pages: a long value whose later pages are
+// replaced by those of another is what no single copy can reveal.
+var damages = []func(db []byte, s *simulation, r *rand.Rand) []byte{
+	func(db []byte, _ *simulation, _ *rand.Rand) []byte { return db },
+	func([]byte, *simulation, *rand.Rand) []byte { return nil },
+	func(db []byte, _ *simulation, r *rand.Rand) []byte { return db[:r.IntN(len(db))] },
+	func(db []byte, _ *simulation, r *rand.Rand) []byte {
+		from := r.IntN(2)
+		clear(db[from*page : (from+1+r.IntN(2))*page])
+		return db
+	},
+	func(db []byte, _ *simulation, r *rand.Rand) []byte {
+		for range 1 + r.IntN(6) {
+			clear(db[r.IntN(len(db)/page)*page:][:page])
+		}
+		return db
+	},
+	func(db []byte, _ *simulation, r *rand.Rand) []byte {
+		a, b := firstPage(db, r), firstPage(db, r)
+		for i := range page {
+			db[a+i], db[b+i] = db[b+i], db[a+i]
+		}
+		return db
+	},
+	func(db []byte, s *simulation, r *rand.Rand) []byte { // a write that never reached the disk
+		old := s.copies[r.IntN(len(s.copies))]
+		for range 3 {
+			if at := firstPage(db, r); at < len(old) && (old[at+12] == 0 || db[at+12] == 0 || bytes.Equal(old[at:at+64], db[at:at+64])) {
+				copy(db[at:at+page], old[at:])
+			}
+		}
+		return db
+	},
+}
+
+// firstPage returns the offset of a page that has a header.
+func firstPage(db []byte, r *rand.Rand) int {
+	for {
+		if at := r.IntN(len(db)/page) * page; overwritten(db[at:], 1, int64(at), page) {
+			return at
+		}
+	}
+}
+
+func source(name string, db []byte, log []walframe.Segment) Source {
+	s := Source{Name: name, Log: log}
+	if db != nil {
+		s.Database = bytes.NewReader(db)
+	}
+	return s
+}
+
+func TestNothingWrongIsCertain(t *testing.T) {
+	for seed := range *seeds {
+		s := simulate(t, seed, 500)
+		files, sure, live := len(s.log.Files()), 0, 0
+		for trial := range 10 * len(damages) {
+			r := rand.New(rand.NewPCG(seed, uint64(trial)))
+			purged := r.IntN(files + 1)
+			sources := []Source{source("member", damages[trial%len(damages)](s.database(), s, r), s.segments(purged))}
+			if r.IntN(4) == 0 {
+				sources = append(sources, source("backup", s.copies[r.IntN(len(s.copies))], nil))
+			}
+			name := fmt.Sprintf("seed %d, trial %d, %d of %d segments purged, %d sources", seed, trial, purged, files, len(sources))
+			h, err := Read(t.Context(), sources, quiet)
+			if errors.Is(err, ErrNothing) && purged == files {
+				continue
+			} else if err != nil {
+				t.Errorf("%s: %v", name, err)
+				continue
+			}
+			if h.Latest() < s.latest() && h.OpenEnd == "" && len(h.Gaps(h.Latest())) == 0 {
+				t.Errorf("%s: ends at revision %d of %d without notice", name, h.Latest(), s.latest())
+			}
+			wrong, certain := s.judge(h, h.Latest())
+			want := len(s.truth[s.latest()])
+			if sure, live = sure+certain, live+want; (purged == 0 || trial%len(damages) == 0 && purged < files) && (certain != want || len(h.Gaps(h.Latest())) > 0) {
+				t.Errorf("%s: %d of %d keys are certain, gaps %v", name, certain, want, h.Gaps(h.Latest()))
+			}
+			for _, span := range h.Reachable() {
+				rev := span.From + r.Int64N(span.To-span.From+1)
+				earlier, certain := s.judge(h, rev)
+				if purged == 0 && certain != len(s.truth[rev]) {
+					t.Errorf("%s: %d of %d keys are certain at revision %d", name, certain, len(s.truth[rev]), rev)
+				}
+				for _, w := range earlier {
+					wrong = append(wrong, fmt.Sprintf("at revision %d, %s", rev, w))
+				}
+			}
+			if len(wrong) > 0 {
+				t.Errorf("%s: %d wrong claims: %s", name, len(wrong), wrong[0])
+			}
+		}
+		if 2*sure < live {
+			t.Errorf("seed %d: only %d of %d keys are certain", seed, sure, live)
+		}
+	}
+}
+
+func TestAnotherHistoryIsRefused(t *testing.T) {
+	a, b := simulate(t, 1, 300), simulate(t, 2, 300)
+	for name, sources := range map[string][]Source{
+		"two databases":        {source("a", a.database(), nil), source("b", b.database(), nil)},
+		"two logs":             {source("a", nil, a.segments(0)), source("b", nil, b.segments(0))},
+		"a database and a log": {source("a", a.database(), b.segments(0))},
+	} {
+		if _, err := Read(t.Context(), sources, quiet); !errors.As(err, new(*ForkError)) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+	backup := source("b", b.database(), nil)
+	backup.Optional = true
+	h, err := Read(t.Context(), []Source{source("a", a.database(), a.segments(0)), backup}, quiet)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if wrong, _ := a.judge(h, h.Latest()); len(wrong) > 0 || len(h.Findings) != 2 {
+		t.Errorf("with a backup of another cluster: %v, %v", wrong, h.Findings)
+	}
+}
+
+func TestChangedBitIsOutvoted(t *testing.T) {
+	s := simulate(t, 1, 300)
+	const key = "/cold/03"
+	value := s.truth[s.latest()][key].Value
+	flipped := bytes.ReplaceAll(s.database(), value[:8], append(bytes.Clone(value[:7]), value[7]^1))
+	bad, good := source("bad", flipped, nil), source("good", s.database(), nil)
+	for name, c := range map[string]struct {
+		sources []Source
+		want    State
+	}{
+		"the log":       {[]Source{source("bad", flipped, s.segments(0))}, Certain},
+		"two members":   {[]Source{bad, good, source("other", s.database(), nil)}, Certain},
+		"one against 1": {[]Source{bad, good}, Uncertain},
+	} {
+		h, err := Read(t.Context(), c.sources, quiet)
+		if err != nil {
+			t.Fatal(err)
+		}
+		k, _ := h.KeyAt(key, h.Latest())
+		if got, _ := h.Value(k.Version); k.State != c.want || k.State == Certain && !bytes.Equal(got, value) {
+			t.Errorf("%s: %s with %.20q", name, k.State, got)
+		}
+	}
+}
+
+// Three members have committed /a. What follows is in the logs of some.
+func TestOnlyCommittedEntriesAreCertain(t *testing.T) {
+	member := func(id uint64, more func(*walframetest.Writer)) Source {
+		w := walframetest.New(id, 9, 1<<16)
+		for peer := range uint64(3) {
+			w.Conf(1, walframe.AddNode, peer+1, &walframe.MemberInfo{ID: peer + 1}, false)
+		}
+		w.Put(2, "/a", 10)
+		w.State(2, 1, w.Index())
+		more(w)
+		f := w.Files()[0]
+		return source(fmt.Sprint(id), nil, []walframe.Segment{{Name: f.Name, Size: int64(len(f.Data)), R: bytes.NewReader(f.Data)}})
+	}
+	nothing, holds := func(*walframetest.Writer) {}, func(w *walframetest.Writer) { w.Put(2, "/b", 10) }
+	replaced := func(w *walframetest.Writer) { w.Leader(3); w.State(3, 2, w.Index()) }
+	for name, c := range map[string]struct {
+		sources []Source
+		want    State
+		open    bool
+	}{
+		"one member":              {[]Source{member(1, holds)}, Uncertain, true},
+		"the same member twice":   {[]Source{member(1, holds), member(1, holds)}, Uncertain, true},
+		"a minority":              {[]Source{member(1, holds), member(2, nothing)}, Uncertain, false},
+		"a majority":              {[]Source{member(1, holds), member(2, holds)}, Certain, false},
+		"replaced by a new term":  {[]Source{member(1, holds), member(2, replaced)}, "", false},
+		"replaced in its own log": {[]Source{member(1, func(w *walframetest.Writer) { holds(w); w.Entry(3, w.Index(), 0, nil) })}, "", true},
+	} {
+		h, err := Read(t.Context(), c.sources, quiet)
+		if err != nil {
+			t.Fatal(err)
+		}
+		a, _ := h.KeyAt("/a", h.Latest())
+		if b, _ := h.KeyAt("/b", h.Latest()); a.State != Certain || b.State != c.want || (h.OpenEnd != "") != c.open {
+			t.Errorf("%s: /a is %s, /b is %q, open end %q", name, a.State, b.State, h.OpenEnd)
+		}
+	}
+}
+
+func TestSpans(t *testing.T) {
+	var s spans
+	for _, a := range []Span{{10, 12}, {20, 25}, {13, 14}, {5, 4}, {30, 30}, {24, 29}} {
+		s.add(a.From, a.To)
+	}
+	if !slices.Equal(s, spans{{10, 14}, {20, 30}}) || !slices.Equal(s.outside(2, 40), spans{{2, 9}, {15, 19}, {31, 40}}) || !slices.Equal(s.outside(12, 17), spans{{15, 17}}) {
+		t.Errorf("%v, outside %v", s, s.outside(2, 40))
+	}
+	if !s.covers(20, 30) || s.covers(14, 20) || !s.covers(7, 6) {
+		t.Error("covers")
+	}
+}
+
+// Contract: whatever a database and a log hold, reading them and walking the result neither panics nor hangs.
+func FuzzRead(f *testing.F) {
+	s := simulate(f, 1, 60)
+	log := s.log.Files()[0]
+	f.Add(s.database(), bytes.TrimRight(log.Data, "\x00"))
+	f.Fuzz(func(t *testing.T, db, segment []byte) {
+		h, err := Read(t.Context(), []Source{source("m", db, []walframe.Segment{{Name: log.Name, Size: int64(len(segment)), R: bytes.NewReader(segment)}})}, quiet)
+		if err != nil {
+			return
+		}
+		for k := range h.At(h.Latest()) {
+			if _, err := h.Value(k.Version); err != nil {
+				t.Errorf("%q: %v", k.Key, err)
+			}
+		}
+	})
+}
