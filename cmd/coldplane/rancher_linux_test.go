@@ -431,7 +431,8 @@ func TestKubeadmRestoresTheVerifiedSnapshot(t *testing.T) {
 	if out, err := exec.CommandContext(t.Context(), "tar", "-C", filepath.Join(c.dir, node), "-xf", "../../testdata/corpus/corrupt-database/cp1.tar.zst").CombinedOutput(); err != nil {
 		testenv.Missing(t, "needs tar with zstd: %s", out)
 	}
-	c.remove(node + "/coldplane") // a root, not an altered bundle
+	c.remove(node + "/coldplane")                                                // a root, not an altered bundle
+	c.put(node+"/var/lib/etcd/member/snap/db", strings.Repeat("\x00", 1<<16), 0) // nothing to rescue
 	plan := func() string { return advice(t, "", c.dir) }
 
 	c.put(node+"/host/backups.json", `[{"path":"/root/copy.db","size":8192,"modTime":"2026-05-04T00:00:00Z"},

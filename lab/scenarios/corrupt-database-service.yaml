@@ -1,4 +1,4 @@
-about: The database of etcd as a service is corrupt, and there is a snapshot.
+about: The database of etcd as a service is corrupt, and there is an older snapshot.
 cluster: service
 break:
   - run: etcdctl snapshot save /var/backups/etcd-snapshot.db
@@ -11,4 +11,6 @@ wait:
   - until: logged etcd 'Failed with result' && api_down
 expect:
   reason: DataCorrupt
-  plan: restore-snapshot
+  plan: rescue
+  afterwards:
+    - run: kubectl get configmap late-marker

@@ -1,4 +1,4 @@
-about: The only member's database is corrupt, and there is a snapshot.
+about: The only member's database is corrupt, and there is an older snapshot.
 cluster: one
 break:
   - run: etcdctl snapshot save /var/backups/etcd-snapshot.db
@@ -11,4 +11,6 @@ wait:
   - until: crashed etcd && api_down
 expect:
   reason: DataCorrupt
-  plan: restore-snapshot
+  plan: rescue
+  afterwards:
+    - run: kubectl get configmap late-marker

@@ -1,13 +1,21 @@
 package adm
 
 import (
+	"cmp"
+	"fmt"
+	"math"
+	"path"
 	"slices"
 
 	"coldplane/analyze"
+	"coldplane/analyze/etcddir"
+	"coldplane/analyze/etcdstore"
+	"coldplane/analyze/objects"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/activity"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -20,13 +28,13 @@ var _ = Rules.Add(&analyze.Rule{
 	Doc: analyze.Doc{
 		Title: "A namespace was deleted",
 		Why: "Deleting a namespace deletes every object in it. The control plane stays healthy, so no other check shows it. " +
-			"The audit log records who sent the request. Deletions by Kubernetes' own controllers are not reported.",
-		Fix: "If the deletion was a mistake, save a snapshot of etcd now, because the next compaction removes the deleted objects. " +
-			"List them with coldplane get --deleted, or restore them from a backup.",
+			"The audit log records who sent the request, unless it was one of Kubernetes' own controllers. Without that record, the etcd database shows a deletion until the next compaction.",
+		Fix: "If the deletion was a mistake, copy the data directory now, because the deleted objects are being overwritten. " +
+			"List them with coldplane get --deleted, or restore them from a backup. With etcd, coldplane undelete exports them, and coldplane rescue makes a snapshot from before the deletion.",
 		Links: []string{"https://kubernetes.io/docs/tasks/debug/debug-cluster/audit/"},
 		Since: "v0.2",
 	},
-	Uses: []analyze.Need{activity.Changes, staticpod.Manifests},
+	Uses: []analyze.Need{activity.Changes, staticpod.Manifests, objects.Cluster, etcddir.OnNode},
 	Run:  deletedNamespaces,
 })
 
@@ -34,6 +42,31 @@ var _ = Rules.Add(&analyze.Rule{
 const shownDeletions = 5
 
 func deletedNamespaces(p *analyze.Pass) error {
+	byUser, logged := map[string][]activity.Change{}, map[string]bool{}
+	for _, c := range slices.Backward(auditedChanges(p)) {
+		if c.Object.Resource == "namespaces" && c.Object.Name != "" {
+			byUser[c.User], logged[c.Object.Name] = append(byUser[c.User], c), true
+		}
+	}
+	var found []analyze.Finding
+	for _, user := range keys(byUser) {
+		found = append(found, deletedBy(byUser[user]))
+	}
+	set, err := objects.Cluster.Try(p, nil)
+	if err == nil {
+		found = append(found, tombstones(set, logged)...)
+	}
+	for _, f := range found {
+		if err != nil || !set.DB.Kine { // undelete and rescue read only etcd's files
+			f.Defect = deletion(p, f.Args.About.Name)
+		}
+		p.Report(f)
+	}
+	return nil
+}
+
+// auditedChanges are those in the audit logs, the oldest first.
+func auditedChanges(p *analyze.Pass) []activity.Change {
 	if !auditLogsRead(p) {
 		return nil
 	}
@@ -42,16 +75,53 @@ func deletedNamespaces(p *analyze.Pass) error {
 		p.Undecided()
 		return nil
 	}
-	byUser := map[string][]activity.Change{}
-	for _, c := range slices.Backward(history.Changes) {
-		if c.Object.Resource == "namespaces" && c.Object.Name != "" {
-			byUser[c.User] = append(byUser[c.User], c)
+	return history.Changes
+}
+
+// tombstones is one finding for the deleted namespaces that the database has and no audit log, or none.
+func tombstones(set *objects.Set, logged map[string]bool) []analyze.Finding {
+	db := set.Store
+	// The counts are there already, and spare most clusters the search through all keys.
+	if !slices.ContainsFunc(db.Types, func(t etcdstore.TypeStats) bool { return t.Type == "namespaces" && t.Keys > t.Live }) {
+		return nil
+	}
+	dead, _ := db.Dead(math.MaxInt, db.MatchType("namespaces", ""))
+	slices.SortStableFunc(dead, func(a, b etcdstore.Version) int { return cmp.Compare(b.Rev.Main, a.Rev.Main) })
+	f := analyze.Finding{Subject: "namespaces", Severity: report.Info}
+	var names []string
+	for _, v := range dead {
+		name := etcdstore.Classify(db.Prefix, []byte(v.Key)).Object
+		if logged[name] {
+			continue
+		}
+		if names = append(names, name); len(names) <= shownDeletions {
+			f.Evidence = append(f.Evidence, analyze.Context(set.Ref(v), fmt.Sprintf("deleted at revision %d", v.Rev.Main)))
 		}
 	}
-	for _, user := range keys(byUser) {
-		p.Report(deletedBy(byUser[user]))
+	if len(names) == 0 {
+		return nil
 	}
-	return nil
+	f.Evidence[0].Role, f.Args.About = report.RoleSubject, report.ObjectRef{Resource: "namespaces", Name: names[0]}
+	f.Text = msg.Sprintf("Namespace %s was deleted.", names[0])
+	if len(names) > 1 {
+		f.Text = msg.Sprintf("The namespaces %s were deleted.", msg.List(names, shownDeletions))
+	}
+	return []analyze.Finding{f}
+}
+
+// deletion says where a member has the files that may still hold the objects of a namespace.
+func deletion(p *analyze.Pass, namespace string) defect.NamespaceDeleted {
+	d := defect.NamespaceDeleted{Name: namespace}
+	for _, n := range p.Nodes() {
+		dirs, _ := etcddir.OnNode.Try(p, n)
+		if dir := dirs.InUse(); dir != nil {
+			if d.Dir = dir.Path; dir.WALDir != path.Join(dir.Path, "member/wal") {
+				d.WALDir = dir.WALDir
+			}
+			break
+		}
+	}
+	return d
 }
 
 // auditLogsRead reports whether there is an audit log. One that an API server writes and the

@@ -34,7 +34,8 @@ var _ = Rules.Add(&analyze.Rule{
 			"its snapshot. A gap in the newest WAL segment is worse, because etcd starts and silently drops everything after the gap. Temporary files from " +
 			"interrupted transfers and defragmentations fill the disk. Files that etcd renamed to *.broken show earlier corruption.",
 		Fix: "Copy the whole data directory to another machine first. Do not delete or edit the write-ahead log or the .snap files. If the other members have " +
-			"quorum, replace this member. If it is the only member, restore a snapshot. Delete leftover files only when etcd does not use them.",
+			"quorum, replace this member. If no member has usable data, restore a snapshot. If none is newer than the data, make one with coldplane rescue. " +
+			"Delete leftover files only when etcd does not use them.",
 		Links: []string{"https://etcd.io/docs/v3.6/learning/persistent-storage-files/", "https://etcd.io/docs/v3.6/op-guide/recovery/"},
 		Since: "v0.1",
 	},
@@ -157,7 +158,7 @@ func (in *inspection) keepDatabase(f *analyze.Finding, db *etcddb.DB) {
 	if db == nil || db.Store == nil || !db.Store.Clean() || len(db.Store.LacksMessage()) > 0 || in.voter > 1 {
 		return
 	}
-	f.Args, f.Defect = restorable(db.Dir), defect.DataLost{Left: defect.Database, Revision: db.Store.Current()}
+	f.Args, f.Defect = restorable(db.Dir), defect.DataLost{Left: defect.Database}
 }
 
 // dir judges one data directory.

@@ -1,11 +1,12 @@
 // Package look makes the steps with which a rule says what to look at. Their commands change
-// nothing. Commands that change a cluster come from package recovery alone, whose plans are
+// nothing that is in use. Commands that change a cluster come from package recovery alone, whose plans are
 // run against real control planes.
 //
 // A step is made for kubeadm. For rewrites it for the distribution of the evidence.
 package look
 
 import (
+	"path"
 	"slices"
 	"strings"
 
@@ -61,6 +62,16 @@ func Anywhere(text msg.Text, command string) report.Step { return step(text, any
 // Host is a command for the shell of any Linux node. It names no path or program of kubeadm's,
 // unless the evidence did.
 func Host(text msg.Text, command string) report.Step { return step(text, host, command) }
+
+// CopyData copies the files of an etcd member to a path in a new directory that only root can read.
+// It fails rather than replace an earlier copy. walDir is "" unless the log is kept apart.
+func CopyData(text msg.Text, dataDir, walDir, to string) report.Step {
+	command := "mkdir -m 700 " + shell.Quote(path.Dir(to)) + " &&\ncp -a " + shell.Quote(path.Join(dataDir, "member")) + " " + shell.Quote(to)
+	if walDir != "" {
+		command += " &&\ncp -aT " + shell.Quote(walDir) + " " + shell.Quote(path.Join(to, "wal"))
+	}
+	return Host(text, command)
+}
 
 // Kubeadm is a step that makes sense only where kubeadm is in use, and is left out elsewhere.
 // The command may be "".

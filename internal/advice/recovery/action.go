@@ -150,6 +150,24 @@ type (
 	}
 )
 
+// Actions of a rescue.
+type (
+	// rescue is restoreOwn for a snapshot that is made of the data of the sources, and of a backup if there is one.
+	rescue struct {
+		node    *node
+		sources []*node
+		backup  backup
+	}
+	// checkRescue stops the plan if a node lacks what rescue needs.
+	checkRescue rescue
+	// stopClients is stop for a node without etcd.
+	stopClients struct{ node *node }
+	// resumeAPIServer is the part of resume that starts no controller.
+	resumeAPIServer struct{ node *node }
+	// reviewDeletions stops the plan if controllers would delete objects because others are lost.
+	reviewDeletions struct{ node *node }
+)
+
 // A peer is an entry of --initial-cluster.
 type peer struct {
 	name string
@@ -159,7 +177,7 @@ type peer struct {
 // changesEtcd reports whether an action changes etcd's data or members.
 func changesEtcd(a action) bool {
 	switch a.(type) {
-	case compact, defragment, promote, setPeerURL, removeMember, useData, restore, restoreOwn, forceNew, rejoin:
+	case compact, defragment, promote, setPeerURL, removeMember, useData, restore, restoreOwn, rescue, forceNew, rejoin:
 		return true
 	}
 	return false

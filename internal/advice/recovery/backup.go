@@ -26,10 +26,8 @@ type backup struct {
 // sameRound is how far apart the servers of k3s and RKE2 may finish one scheduled snapshot.
 const sameRound = 5 * time.Minute
 
-// bestBackup is the newest snapshot with a valid checksum on a node that can restore it. Without
-// one it is the newest with a checksum that was not checked, and then the newest without any.
-func (c *cluster) bestBackup() (best backup, ok bool) {
-	var all []backup
+// backups are the snapshots on the nodes that can restore one.
+func (c *cluster) backups() (all []backup) {
 	for _, n := range c.nodes {
 		if n.files == nil || c.Kubeadm && n.etcdFile() == "" || c.isAgent(n) {
 			continue
@@ -41,6 +39,13 @@ func (c *cluster) bestBackup() (best backup, ok bool) {
 			}
 		}
 	}
+	return all
+}
+
+// bestBackup is the newest snapshot with a valid checksum. Without one it is the newest with a
+// checksum that was not checked, and then the newest without any.
+func (c *cluster) bestBackup() (best backup, ok bool) {
+	all := c.backups()
 	if len(all) == 0 {
 		return best, false
 	}
@@ -58,6 +63,15 @@ func (c *cluster) bestBackup() (best backup, ok bool) {
 type decompress struct {
 	node     *node
 	from, to string
+}
+
+// decompressed returns a backup as etcd's tools can read it, and adds to a plan what that takes.
+func (c *cluster) decompressed(p *plan, b backup) backup {
+	if b.compressed {
+		to := newScript(c).work + "/restore.db"
+		p.actions, b.path = append(p.actions, decompress{b.node, b.path, to}), to
+	}
+	return b
 }
 
 // decompressors write the content of a file to standard output.
@@ -78,6 +92,9 @@ func (s *script) decompress(a decompress) bool {
 
 // membersIn is how many members the cluster of a backup had, 0 if the backup is not in the evidence.
 func (c *cluster) membersIn(b backup) int {
+	if b.node == nil {
+		return 0
+	}
 	for _, db := range known(etcddb.Backups.Get(c.engine.Ctx(b.node.files))) {
 		if db.Store != nil && cmp.Or(db.File.Compressed(), db.File.Origin) == b.path {
 			return len(db.Store.Members)

@@ -52,15 +52,21 @@ func parked(n *node) (files []string) {
 	return files
 }
 
-func (s kubeadmScript) stop(n *node) bool {
-	if n.etcdFile() == "" || n.etcdSetting("wal-dir") != "" { // a write-ahead log elsewhere would stay behind
-		return false
-	}
-	commands, c := []string{s.mkdir(n)}, check{"systemctl show -p ActiveState etcd", "inactive", soon}
+// park takes out the manifests of a node. The check of a node without any is for its etcd service.
+func (s kubeadmScript) park(n *node) (commands []string, c check) {
+	commands, c = []string{s.mkdir(n)}, check{"systemctl show -p ActiveState etcd", "inactive", soon}
 	if files := parked(n); len(files) > 0 {
 		commands = append(commands, "mv --backup=numbered "+braced(files)+" "+s.work+"/")
 		c = check{s.Running(strs(n.components())...) + " | wc -l", "0", kubeletWait}
 	}
+	return commands, c
+}
+
+func (s kubeadmScript) stop(n *node) bool {
+	if n.etcdFile() == "" || n.etcdSetting("wal-dir") != "" { // a write-ahead log elsewhere would stay behind
+		return false
+	}
+	commands, c := s.park(n)
 	if n.service != nil {
 		commands = append(commands, s.keep(n.etcdFile()), "systemctl stop etcd")
 	}
@@ -102,16 +108,21 @@ func (s kubeadmScript) startEtcd(n *node, text msg.Text, changes []report.Change
 }
 
 func (s kubeadmScript) resume(n *node) bool {
-	var back []string
-	for _, c := range n.components() {
-		if c != component.Etcd {
-			back = append(back, s.work+"/"+n.pod(c).File().Name())
-		}
-	}
-	if len(back) == 0 {
+	stopped := slices.DeleteFunc(n.components(), func(c report.ComponentName) bool {
+		return c == component.Etcd || c == component.APIServer && s.on(n).apiServer
+	})
+	if len(stopped) == 0 {
 		return true
 	}
-	return s.serves(n, component.APIServer, msg.Text("Start the rest of the control plane."), "mv "+braced(back)+" "+shell.Quote(s.manifests(n)+"/"), restartKubelet)
+	var back []string
+	for _, c := range stopped {
+		back = append(back, s.work+"/"+n.pod(c).File().Name())
+	}
+	text, move := msg.Text("Start the rest of the control plane."), "mv "+braced(back)+" "+shell.Quote(s.manifests(n)+"/")
+	if s.on(n).apiServer {
+		return s.serves(n, stopped[0], text, move)
+	}
+	return s.serves(n, component.APIServer, text, move, restartKubelet)
 }
 
 // home is the directory of the host for a member's data, "" when it is not known. For an etcd that

@@ -34,36 +34,53 @@ func forceNewCluster(c *cluster, root *report.Finding) *plan {
 
 // restoreSnapshot is the last resort, when no member has usable data.
 func restoreSnapshot(c *cluster, root *report.Finding) *plan {
-	n := c.where(root)
 	b, ok := c.bestBackup()
-	if n == nil || root.Reason == reason.ClusterSplit || root.Reason == reason.RestoredWithDefaultIdentity {
+	p := c.withoutUsableData(root, msg.Sprintf("Every change since the snapshot of %s is lost.", bundle.FormatTime(b.time)), b)
+	if p == nil || p.missing != nil {
+		return p
+	}
+	if !ok {
+		return nil
+	}
+	p.title = msg.Sprintf("Restore etcd from %s", b.path)
+	return c.restoreBackup(p, b)
+}
+
+// withoutUsableData begins a plan for a cluster in which no member has usable data, and returns
+// nil for any other. b is zero without a backup.
+func (c *cluster) withoutUsableData(root *report.Finding, loses msg.Text, b backup) *plan {
+	if c.where(root) == nil || root.Reason == reason.ClusterSplit || root.Reason == reason.RestoredWithDefaultIdentity {
 		return nil
 	}
 	if broken, _ := c.broken(); len(c.uncollected()) > 0 && c.healthyMember(broken) == nil {
 		return withoutNodes(c.uncollected(), msg.Text("The plan depends on which members still have their data."))
 	}
-	if !ok {
-		return nil
-	}
 	findings := c.findings(lostData...)
-	for _, x := range c.nodes {
-		if c.hasEtcd(x) && !slices.ContainsFunc(findings, func(f *report.Finding) bool { return c.where(f) == x }) {
+	for _, n := range c.filter(c.hasEtcd) {
+		if !slices.ContainsFunc(findings, func(f *report.Finding) bool { return c.where(f) == n && f.Severity.AtLeast(report.High) }) {
 			return nil // it may have the data
 		}
 	}
-	p := &plan{title: msg.Sprintf("Restore etcd from %s", b.path), fixes: findings,
-		loses: msg.Sprintf("Every change since the snapshot of %s is lost.", bundle.FormatTime(b.time))}
-	if c.etcd == nil { // servers that were not collected may have quorum, and a restore would split the cluster
-		collected := c.filter(c.hasEtcd)
-		if c.membersIn(b) > len(collected) {
-			return c.withoutMemberList()
-		}
-		p.loses = msg.Sentences(p.loses, msg.Sprintf("The members are not known. Go on only if etcd ran on no node but %s. Otherwise collect the others too.", names(collected)))
+	return c.assumingMembers(&plan{fixes: findings, loses: loses}, b)
+}
+
+// assumingMembers adds a warning to a plan if the members are not known. Servers that were not
+// collected may have quorum, and a restore would split the cluster.
+func (c *cluster) assumingMembers(p *plan, b backup) *plan {
+	if c.etcd != nil {
+		return p
 	}
-	if b.compressed {
-		to := newScript(c).work + "/restore.db"
-		p.actions, b.path = append(p.actions, decompress{b.node, b.path, to}), to
+	collected := c.filter(c.hasEtcd)
+	if c.membersIn(b) > len(collected) {
+		return c.withoutMemberList()
 	}
+	p.loses = msg.Sentences(p.loses, msg.Sprintf("The members are not known. Go on only if etcd ran on no node but %s. Otherwise collect the others too.", names(collected)))
+	return p
+}
+
+// restoreBackup completes a plan with the restore of a backup on its node.
+func (c *cluster) restoreBackup(p *plan, b backup) *plan {
+	b = c.decompressed(p, b)
 	return c.rebuild(p, b.node, unpack{b.node, b}, restore{b.node, b})
 }
 
@@ -78,8 +95,8 @@ func (c *cluster) gone() (out []*quorum.Member) {
 }
 
 // rebuild starts a cluster of one member on seed, and adds the other nodes to it one at a time.
-// No data has to be copied between machines by hand.
-func (c *cluster) rebuild(p *plan, seed *node, prepare, start action) *plan {
+// No data has to be copied between machines by hand. beforeResume is done once all have joined.
+func (c *cluster) rebuild(p *plan, seed *node, prepare, start action, beforeResume ...action) *plan {
 	own, ok := seed.peer()
 	if !ok && c.Kubeadm {
 		return nil
@@ -110,6 +127,7 @@ func (c *cluster) rebuild(p *plan, seed *node, prepare, start action) *plan {
 		peers = append(slices.Clip(peers), own)
 		p.actions = append(p.actions, rejoin{node: n, via: seed, peers: peers})
 	}
+	p.actions = append(p.actions, beforeResume...)
 	for _, n := range append([]*node{seed}, others...) {
 		p.actions = append(p.actions, resume{n})
 	}

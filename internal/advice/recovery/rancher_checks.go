@@ -35,7 +35,7 @@ func (s *rancherScript) preconditions(n *node) *preconditions {
 
 // need adds a condition, and what to print if it does not hold.
 func (s *rancherScript) need(n *node, condition, otherwise string) {
-	s.prepare(n, "{ "+condition+" || fail "+shell.Quote(otherwise)+"; }")
+	s.prepare(n, precondition(condition, otherwise))
 }
 
 func (s *rancherScript) needProgram(n *node, program string) {
@@ -64,8 +64,7 @@ func (s *rancherScript) checks() []report.Step {
 		if i == 0 {
 			text = msg.Sentences(text, msg.Sprintf("This plan follows the documentation and source code of %s. The coldplane project has not run it.", s.Title))
 		}
-		first.add(p.node, text, check{command: `echo "$checked"`, expect: "passed"},
-			slices.Concat([]string{"checked=", `fail() { echo "STOP: $1" >&2; false; }`}, p.commands, []string{"checked=passed"})...)
+		first.addChecks(p.node, text, p.commands...)
 	}
 	return first.steps
 }

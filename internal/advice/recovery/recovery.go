@@ -86,6 +86,7 @@ var planners = []planner{
 	{"replace-member", replaceable, replaceMembers},
 	{"force-new-cluster", slices.Concat(lostData, deadMember, []report.Reason{reason.MembersDown}), forceNewCluster},
 	{"restore-database", append(lostData, reason.DataOutsideHostPath), restoreDatabase},
+	{"rescue", lostData, rescueData},
 	{"restore-snapshot", lostData, restoreSnapshot},
 }
 

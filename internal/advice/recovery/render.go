@@ -40,6 +40,8 @@ type session struct {
 	snapshot bool   // a snapshot was saved in the directory
 	config   bool   // kubeadm's configuration was written there
 	saved    bool   // the credentials were copied there
+
+	apiServer bool // it runs again, ahead of the controllers
 }
 
 func newScript(c *cluster) *script {
@@ -89,6 +91,17 @@ func (s *script) add(n *node, text msg.Text, c check, commands ...string) bool {
 	commands = slices.DeleteFunc(commands, func(c string) bool { return c == "" })
 	s.steps = append(s.steps, look.With(text, report.Step{Node: n.name, Command: strings.Join(commands, " &&\n"), Check: c.command, Expect: c.expect, WaitSeconds: c.wait}))
 	return true
+}
+
+// addChecks appends a step that is made of preconditions, and of commands that they depend on.
+func (s *script) addChecks(n *node, text msg.Text, commands ...string) bool {
+	return s.add(n, text, check{command: `echo "$checked"`, expect: "passed"},
+		slices.Concat([]string{"checked=", `fail() { echo "STOP: $1" >&2; false; }`}, commands, []string{"checked=passed"})...)
+}
+
+// precondition is a condition for addChecks, with what to print if it does not hold.
+func precondition(condition, otherwise string) string {
+	return "{ " + condition + " || fail " + shell.Quote(otherwise) + "; }"
 }
 
 // show gives the last step the diff of an edit.

@@ -1,7 +1,9 @@
 package remedy
 
 import (
+	"cmp"
 	"path"
+	"slices"
 
 	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/shell"
@@ -13,6 +15,7 @@ import (
 var (
 	saveSnapshot = report.Step{Text: "Save a snapshot from a running member and copy it to another machine."}
 	copyFirst    = report.Step{Text: "Stop etcd on this node, and copy the whole data directory to another machine. Do not delete or edit anything in it."}
+	rescue       = report.Step{Text: "Run coldplane rescue on copies of all members' data directories if no member has usable data and no snapshot is newer. It writes a snapshot of all that can still be read."}
 	findCause    = report.Step{Text: "Look for the cause, such as a power loss, a full or failing disk, or a disk that acknowledges writes early."}
 	keepDataDir  = look.Kubeadm("Set etcd.local.dataDir in kubeadm-config to the directory that etcd uses.", "")
 )
@@ -20,10 +23,14 @@ var (
 func ofData(p shell.Platform, d any) steps {
 	switch d := d.(type) {
 	case defect.DataLost:
-		if d.Missing {
-			return steps{copyFirst, look.Host("Look for the missing files on an unmounted disk or under another path.", `find / -xdev \( -path '*/member/snap/db' -o -name '*.wal' \) -ls 2>/dev/null`), look.Do(wayBack(p, d))}
+		back := steps{look.Do(wayBack(p, d))}
+		if d.Left == defect.Nothing || d.Left == defect.Database { // from a whole log, etcd rebuilds the database itself
+			back = append(steps{rescue}, back...)
 		}
-		return steps{copyFirst, look.Do(wayBack(p, d)), findCause}
+		if d.Missing {
+			return slices.Concat(steps{copyFirst, look.Host("Look for the missing files on an unmounted disk or under another path.", `find / -xdev \( -path '*/member/snap/db' -o -name '*.wal' \) -ls 2>/dev/null`)}, back)
+		}
+		return slices.Concat(steps{copyFirst}, back, steps{findCause})
 	case defect.DataDirEmpty:
 		stop := msg.Text("Do not let etcd start on this directory.")
 		if d.Started {
@@ -59,6 +66,8 @@ func ofData(p shell.Platform, d any) steps {
 		return ofNoSpace(d)
 	case defect.SnapshotDamaged:
 		return do(msg.Sprintf("Restore from %s instead. It is the newest intact snapshot in the input.", d.Intact))
+	case defect.NamespaceDeleted:
+		return ofDeletion(p, d)
 	case defect.WrongPrefix:
 		return steps{look.Do(msg.Sprintf("Set --etcd-prefix=%s.", d.Data)), {Text: "Do not delete keys or restore a snapshot. No data is lost."}}
 	}
@@ -71,20 +80,32 @@ func wayBack(p shell.Platform, d defect.DataLost) msg.Text {
 	case p.Rancher() && (d.Left == defect.Nothing || d.Left == defect.Database): // they restore no bare database; rancher/rke2 issue 3719
 		return msg.Sprintf("Replace this member if the other members have quorum. Otherwise move %s aside, and only then restore a snapshot with --cluster-reset. "+
 			"The restore can fail while the damaged directory is in place. Do not start the server without data, because it may found a new cluster. See %s", p.EtcdDir, p.RestoreGuide())
-	case d.Left == defect.Database && d.Revision > 0:
-		return msg.Sprintf("Restore the copy of the database into a new directory with --skip-hash-check, unless the other members have quorum. It is intact at revision %d and newer than any snapshot.", d.Revision)
 	case d.Voters > 1:
 		return msg.Text("Check that the other members have quorum. Only if they do, remove this member and add it again with an empty data directory.")
-	case d.Left == defect.Database:
-		return msg.Text("Replace this member if the other members have quorum. If it is the only member, restore the remaining database as a snapshot, with --skip-hash-check. It is newer than any saved snapshot.")
 	case d.Left == defect.WholeLog:
 		return msg.Text("Replace this member if the other members have quorum. If it is the only member, start etcd, which rebuilds the database from the log. Check the number of objects before you start the API servers.")
 	case d.Left == defect.ForeignDatabase:
 		return msg.Text("Look for the member's own database first. If there is none and no other member has quorum, move the foreign one out of member/snap and start etcd. It rebuilds the database from the log.")
 	case d.Voters == 1:
-		return msg.Text("Restore the newest good snapshot into a new directory, because this is the only member. A copy of the damaged database restores only the pages that can be read.")
+		return msg.Text("Restore the newest good snapshot into a new directory, because this is the only member.")
 	}
 	return msg.Text("Replace this member if its data is lost and the other members have quorum. If it is the only member, restore the newest snapshot while the API servers are stopped.")
+}
+
+// ofDeletion offers both ways back. Its commands write only into a new directory.
+func ofDeletion(p shell.Platform, d defect.NamespaceDeleted) steps {
+	name := shell.Object(d.Name)
+	work := "/root/deleted-" + name
+	data, snapshot := work+"/copy", work+"/rollback.db"
+	return steps{
+		look.CopyData(msg.Sprintf("Copy etcd's data on one member now if %s was deleted by mistake. etcd is overwriting the write-ahead log and the free pages that still hold the objects. "+
+			"The copy holds every Secret.", d.Name), cmp.Or(d.Dir, p.EtcdDir, "/var/lib/etcd"), d.WALDir, data),
+		look.Host(msg.Text("Either export the deleted objects, review the file and run kubectl create -f on it. Later writes stay. "+
+			"The objects get new UIDs, and the data of deleted volumes does not come back."),
+			"coldplane undelete "+data+" -n "+name+" --include-secrets --out "+work+"/objects.yaml"),
+		look.Host(msg.Text("Or roll the whole cluster back to before the deletion. The objects keep their UIDs, but every later write in the cluster is lost, "+
+			"and the data of deleted volumes does not come back. These commands only make the snapshot, and say how to restore it."),
+			"coldplane rescue "+data+" --before-deletion "+name+" --out "+snapshot+"\ncoldplane verify "+snapshot)}
 }
 
 // ofNoSpace has the one order that works and keeps the alarm's protection.

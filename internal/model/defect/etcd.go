@@ -15,10 +15,9 @@ const (
 type (
 	// DataLost is a data directory on which its member cannot start.
 	DataLost struct {
-		Left     Survivor
-		Revision int64 // of a Database that is known to be intact
-		Voters   int   // 0 if not known
-		Missing  bool  // the files are absent and not damaged, so they may be elsewhere
+		Left    Survivor
+		Voters  int  // 0 if not known
+		Missing bool // the files are absent and not damaged, so they may be elsewhere
 	}
 	// DataDirEmpty is one that had data. If Started, etcd has made a new cluster in it.
 	DataDirEmpty struct {
@@ -44,6 +43,9 @@ type (
 	}
 	// SnapshotDamaged is one beside a newer or older one that is Intact.
 	SnapshotDamaged struct{ Intact string }
+	// NamespaceDeleted is one whose objects etcd's files may still hold. Dir is "" if it is not
+	// known, and WALDir unless the write-ahead log is kept apart.
+	NamespaceDeleted struct{ Name, Dir, WALDir string }
 	// WrongPrefix is an API server that does not look under the prefix that has the Data.
 	WrongPrefix struct{ Data string }
 )

@@ -66,12 +66,84 @@ start_etcd() {
 # corrupt_database overwrites the start of a stopped etcd's database.
 corrupt_database() { dd if=/dev/urandom of=/var/lib/etcd/member/snap/db bs=4096 count=64 conv=notrunc status=none; }
 
-# overwrite_in_database OLD NEW replaces a text in etcd's database with one of the same length.
-overwrite_in_database() {
-	local db=/var/lib/etcd/member/snap/db at
-	for at in $(grep -abo -- "$1" $db | cut -d: -f1); do
-		printf %s "$2" | dd of=$db bs=1 seek="$at" conv=notrunc status=none
+# destroy_data overwrites all of a stopped etcd's database and write-ahead log.
+destroy_data() { shred --iterations 1 --exact /var/lib/etcd/member/{snap/db,wal/*.wal}; }
+
+# overwrite_in FILE OLD NEW replaces a text with one of the same length.
+overwrite_in() {
+	local at
+	for at in $(grep -abo -- "$2" "$1" | cut -d: -f1); do
+		printf %s "$3" | dd of="$1" bs=1 seek="$at" conv=notrunc status=none
 	done
+}
+overwrite_in_database() { overwrite_in /var/lib/etcd/member/snap/db "$@"; }
+
+# compact drops all of etcd's history.
+compact() { etcdctl compact --physical "$(etcdctl endpoint status -w fields | sed -n 's/^"Revision" : //p')"; }
+
+# create_shop makes the namespace shop with objects of five types, and shop_uids prints their UIDs.
+create_shop() {
+	kubectl create -f - <<-'END'
+		{"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition", "metadata": {"name": "widgets.example.com"},
+		 "spec": {"group": "example.com", "scope": "Namespaced", "names": {"plural": "widgets", "kind": "Widget"},
+		  "versions": [{"name": "v1", "served": true, "storage": true,
+		   "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}]}}
+	END
+	kubectl wait --for condition=Established --timeout 1m crd/widgets.example.com
+	kubectl create namespace shop
+	kubectl -n shop create deployment web --image registry.example/web:1 --replicas 0
+	kubectl -n shop create service clusterip web --tcp 80:8080
+	kubectl -n shop create secret generic web --from-literal motto=undeleted
+	kubectl create -f - <<-'END'
+		{"apiVersion": "v1", "kind": "PersistentVolume", "metadata": {"name": "web"},
+		 "spec": {"capacity": {"storage": "1Gi"}, "accessModes": ["ReadWriteOnce"], "hostPath": {"path": "/srv/web"}}}
+		{"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"namespace": "shop", "name": "web"},
+		 "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}
+		{"apiVersion": "example.com/v1", "kind": "Widget", "metadata": {"namespace": "shop", "name": "web"}, "spec": {"color": "green"}}
+	END
+	kubectl -n shop wait --for 'jsonpath={.status.phase}=Bound' --timeout 1m pvc/web
+}
+shop_uids() { kubectl -n shop get namespace/shop {deployment,service,secret,pvc,widget}/web -o 'jsonpath={range .items[*]}{.metadata.uid}{"\n"}{end}'; }
+
+# shop_is_back succeeds if the objects of create_shop have their content.
+shop_is_back() {
+	local values='{.items[0].spec.template.spec.containers[0].image} {.items[1].spec.ports[0].targetPort} {.items[2].data.motto} {.items[3].spec.resources.requests.storage} {.items[4].spec.color}'
+	kubectl -n shop get {deployment,service,secret,pvc,widget}/web -o "jsonpath=$values" | grep -Fx "registry.example/web:1 8080 $(printf undeleted | base64) 1Gi green"
+}
+
+# create_configmaps NAMESPACE NAME makes NAME-1 to NAME-100, each with 2 KiB that begin with "value-of-" and its name.
+create_configmaps() {
+	local i
+	for i in {1..100}; do
+		printf '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"%s"},"data":{"value":"value-of-%s:%s"}}\n' "$2-$i" "$2-$i" "$(head -c 1536 /dev/urandom | base64 -w0)"
+	done | kubectl -n "$1" create -f - >/dev/null
+}
+
+# churn THOUSANDS writes 4 KiB to the ConfigMaps default/busy-N so many thousand times, and compacts after each thousand.
+churn() {
+	local i
+	for ((i = 1; i <= $1 * 10; i++)); do
+		curl -fsS --fail-early --cacert $pki/ca.crt --cert $pki/apiserver-kubelet-client.crt --key $pki/apiserver-kubelet-client.key \
+			-X PATCH -H 'Content-Type: application/merge-patch+json' -d "{\"data\":{\"value\":\"$(head -c 3072 /dev/urandom | base64 -w0)\"}}" \
+			'https://api.lab.test:6443/api/v1/namespaces/default/configmaps/busy-[1-100]' >/dev/null
+		((i % 10)) || compact >/dev/null
+	done
+}
+
+# recoverable LABEL prints how many values of the ConfigMaps shop/lost-N coldplane undelete finds, with and without the log.
+recoverable() {
+	local copy input status found=()
+	copy=$(mktemp -d)
+	cp -a /var/lib/etcd/member "$copy"
+	cp "$copy/member/snap/db" "$copy.db"
+	for input in "$copy" "$copy.db"; do
+		status=0
+		coldplane undelete configmaps "$input" -n shop >/run/lab/found 2>/run/lab/said || status=$?
+		case $status in 0 | 1 | 3) ;; *) cat /run/lab/said && return 1 ;; esac
+		found+=("$(grep -oE 'value-of-lost-[0-9]+:' /run/lab/found | sort -u | wc -l)")
+	done
+	rm -r "$copy" "$copy.db"
+	echo "recoverable after $1: ${found[0]} of 100 with the log, ${found[1]} from the database alone"
 }
 
 # fill_quota history|live writes until etcd raises its alarm: one ConfigMap again and again, or many.

@@ -1,0 +1,102 @@
+package recovery
+
+import (
+	"fmt"
+	"path"
+	"strings"
+
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
+)
+
+// The files of a rescue in the work directory.
+const (
+	rescuedFile  = "rescued.db"
+	rescueReport = "rescue.txt"
+)
+
+// renderRescue writes the actions that only a rescue has.
+func (s kubeadmScript) renderRescue(a action) bool {
+	switch a := a.(type) {
+	case checkRescue:
+		return s.checkRescue(a)
+	case rescue:
+		return s.rescue(a)
+	case stopClients:
+		commands, c := s.park(a.node)
+		return len(parked(a.node)) > 0 && s.add(a.node, msg.Text("Stop the control plane on this node. Running workloads are not affected."), c, commands...)
+	case resumeAPIServer:
+		pod := a.node.pod(component.APIServer)
+		if pod == nil {
+			return true
+		}
+		s.on(a.node).apiServer = true
+		return s.serves(a.node, component.APIServer, msg.Text("Start kube-apiserver alone. The controllers stay off."),
+			"mv "+s.kept(pod.File().Name())+" "+shell.Quote(s.manifests(a.node)+"/"), restartKubelet)
+	case reviewDeletions:
+		const nothing = "Controllers would delete nothing."
+		return s.add(a.node, msg.Sprintf("Check that the controllers would delete nothing. If the check fails, protect each object under \"Controllers would delete\" in %s before you go on. "+
+			"Set persistentVolumeReclaimPolicy: Retain on a PersistentVolume. Remove the ownerReferences of an object whose owner is lost. "+
+			"Restart the kubelet of a lost Node, so that it registers again.", s.work+"/"+rescueReport),
+			check{command: "grep -F " + shell.Quote(nothing) + " " + s.kept(rescueReport), expect: nothing})
+	}
+	return false
+}
+
+func (s kubeadmScript) checkRescue(a checkRescue) bool {
+	var all, largest int64
+	for _, n := range a.sources {
+		size := s.remains(n).Bytes()
+		all, largest = all+size, max(largest, size)
+	}
+	room := func(dir string, bytes int64) string {
+		mib := bytes>>20 + 1
+		return precondition(fmt.Sprintf(`test "$(df -m --output=avail %s | tail -n 1)" -ge %d`, shell.Quote(dir), mib), fmt.Sprintf("%s needs %d MiB of free space", dir, mib))
+	}
+	dir, _ := s.home(a.node)
+	if dir == "" {
+		return false
+	}
+	if d := a.node.dirs.At(dir); d == nil || d.Err != nil { // the restore creates it
+		dir = path.Dir(dir)
+	}
+	// The work directory takes the copies and the snapshot, and may share its disk with the restored data.
+	return s.addChecks(a.node, msg.Text("Check that this node has coldplane rescue and enough disk space. This stops nothing."),
+		precondition("coldplane rescue --help | grep -q 'coldplane rescue'", "put a coldplane that has the command rescue on the PATH"),
+		room(path.Dir(s.work), all+2*largest), room(dir, largest))
+}
+
+func (s kubeadmScript) rescue(a rescue) bool {
+	n := a.node
+	var inputs []string
+	for _, from := range a.sources {
+		// One level down, where the next collection does not take it for a data directory of the node.
+		to, member := s.work+"/data/"+from.name, path.Join(from.dataDir(), "member")
+		if shell.Object(from.name) != from.name || from != n && shell.Quote(member) != member { // scp gives the path to a second shell
+			return false
+		}
+		text, fetch := msg.Text("Copy the data of this member. The original does not change."), "cp -a "+shell.Quote(member)
+		if from != n {
+			text = msg.Sprintf("Fetch the data of %s, which holds every Secret. If root cannot log in there, copy %s by other means into %s, and go on.", from.name, member, to)
+			fetch = "scp -rp " + from.name + ":" + member
+		}
+		s.add(n, text, check{command: "ls -d " + to + "/member", expect: to + "/member"}, "mkdir -p -m 700 "+to, fetch+" "+to+"/")
+		inputs = append(inputs, to)
+	}
+
+	out, report := s.kept(rescuedFile), s.kept(rescueReport)
+	// Exit code 1 says that the snapshot is written, and that something is uncertain or lost.
+	define := "rescue() { rm -f " + out + `; coldplane rescue "$@" --out ` + out + " > " + report + "; test $? -le 1 && cat " + report + "; }"
+	run := "rescue " + strings.Join(inputs, " ")
+	text := msg.Text("Make a snapshot of all that can be read. Read the report before you go on, because it lists what is lost or uncertain.")
+	if len(inputs) > 1 {
+		text = msg.Sentences(text, msg.Text("If a directory is refused, repeat the last command without it."))
+	}
+	if file := a.backup.path; file != "" {
+		run = "{ " + run + " " + shell.Quote(file) + " || " + run + "; }"
+		text = msg.Sentences(text, msg.Sprintf("%s fills gaps, and is left out if it is refused. To go on with that file alone, run: %s", file, "rescue "+shell.Quote(file)))
+	}
+	s.add(n, text, exists(s.work+"/"+rescuedFile), define, run)
+	return s.renderEtcd(restoreOwn{n, backup{node: n, path: s.work + "/" + rescuedFile, sealed: true}})
+}

@@ -1,0 +1,115 @@
+package recovery
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"coldplane/analyze/etcddb"
+	"coldplane/analyze/etcddir"
+	"coldplane/analyze/etcdwal"
+	"coldplane/bundle/hostfacts"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// rescueData starts the cluster again from what coldplane rescue can read of all members' files.
+func rescueData(c *cluster, root *report.Finding) *plan {
+	if !c.Kubeadm {
+		return nil
+	}
+	b, saved := c.bestBackup()
+	sources := c.filter(func(n *node) bool { return c.remains(n) != nil })
+	if len(sources) == 0 {
+		return nil
+	}
+	var written time.Time
+	for _, n := range sources {
+		if t := lastModified(c.remains(n)); t.After(written) {
+			written = t
+		}
+	}
+	if saved && !written.IsZero() && b.time.After(written) {
+		return nil
+	}
+	p := c.withoutUsableData(root, msg.Text("Writes that no member's files still hold are lost. An object may come back in an older version, or although it was deleted. "+
+		"The plan shows what is affected before it restores anything."), b)
+	if p == nil || p.missing != nil {
+		return p
+	}
+	// An external etcd has its clients on other nodes, where the controllers must wait too.
+	clients := slices.DeleteFunc(c.controlPlanes(), c.hasEtcd)
+	why := msg.Text("The plan keeps the controllers from deleting objects whose owners are lost.")
+	if len(c.controlPlanes()) == 0 {
+		return &plan{missing: &missing{msg.Text("every control plane node"), why}}
+	} else if unseen := slices.DeleteFunc(slices.Clone(clients), func(n *node) bool { return n.files != nil }); len(unseen) > 0 {
+		return withoutNodes(unseen, why)
+	}
+
+	r := rescue{node: sources[0], sources: sources}
+	if saved {
+		r.node, r.backup = b.node, b
+	}
+	p.title, p.actions = msg.Sprintf("Rescue the data from the damaged etcd files on %s", names(sources)), []action{checkRescue(r)}
+	if saved {
+		r.backup = c.decompressed(p, b)
+	}
+	for _, n := range clients {
+		p.actions = append(p.actions, stopClients{n})
+	}
+	var hold []action
+	for _, n := range c.controlPlanes() {
+		hold = append(hold, resumeAPIServer{n})
+	}
+	if c.rebuild(p, r.node, nil, r, append(hold, reviewDeletions{r.node})...) == nil {
+		return nil
+	}
+	for _, n := range clients {
+		p.actions = append(p.actions, resume{n})
+	}
+	return p
+}
+
+// remains returns the data directory of a node if it is damaged and may still hold some of the
+// cluster's data. A file that is listed and was not read may.
+func (c *cluster) remains(n *node) *etcddir.Dir {
+	d := n.dirs.At(n.dataDir())
+	if n.dataDir() == "" || d == nil || !slices.ContainsFunc(c.findings(reason.DataCorrupt, reason.RaftLogBehind, reason.DataDirEmpty), func(f *report.Finding) bool {
+		// An emptied directory that is complete again belongs to a new cluster.
+		return c.where(f) == n && f.Severity.AtLeast(report.High) && (f.Reason != reason.DataDirEmpty || !d.Member())
+	}) {
+		return nil
+	}
+	for _, w := range known(etcdwal.OnNode.Get(c.engine.Ctx(n.files))) {
+		if w.Dir == d && d.Segments() > 0 && (w.Log == nil || w.Log.Entries > 0) {
+			return d
+		}
+	}
+	for _, db := range c.database(n, d.Path) {
+		if d.DB.Size > 0 && (db.store == nil && !c.collectedEmpty(n, d) || db.store != nil && db.store.Records > 0) {
+			return d
+		}
+	}
+	return nil
+}
+
+// collectedEmpty reports whether collect found no record in the database of a directory. Such a file may not be in the bundle.
+func (c *cluster) collectedEmpty(n *node, d *etcddir.Dir) bool {
+	seen := known(etcddb.CollectedOn.Get(c.engine.Ctx(n.files)))
+	return seen != nil && slices.ContainsFunc(seen.Files, func(f hostfacts.EtcdFacts) bool { return f.Origin == d.Path && f.Records == 0 })
+}
+
+// lastModified is no earlier than the last write that a directory holds, and zero if it is not known.
+// It ignores the temporary files that every failed start leaves.
+func lastModified(d *etcddir.Dir) (t time.Time) {
+	if d.DB != nil {
+		t = d.DB.ModTime
+	}
+	for _, f := range d.WAL {
+		if strings.HasSuffix(f.Name(), ".wal") && f.ModTime.After(t) {
+			t = f.ModTime
+		}
+	}
+	return t
+}

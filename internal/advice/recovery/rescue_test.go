@@ -1,0 +1,81 @@
+package recovery_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"coldplane/report"
+)
+
+const damagedNode = testdata + "corpus/corrupt-database/cp1.tar.zst"
+
+func TestRescueHoldsBackTheControllers(t *testing.T) {
+	expectAdvice(t, analyzed(t, time.Time{}, damagedNode), "rescue",
+		`^cp1: Check [^\n]*checked=.*coldplane rescue --help.*df -m.*cp1: Stop etcd.*cp -a /var/lib/etcd/member .*coldplane rescue .*/var/backups/etcd-snapshot\.db.*`+
+			`snapshot restore \S+/rescued\.db .*--bump-revision.*Start kube-apiserver alone.*Controllers would delete.*mv \S+/\{kube-controller-manager,kube-scheduler\}`, "skip-hash-check")
+}
+
+// damagedRoot returns that node as a root with a partly readable database, and a snapshot of some time after its last write.
+func damagedRoot(t *testing.T, later time.Duration) (root, db string) {
+	t.Helper()
+	root = unpacked(t, damagedNode)
+	db = filepath.Join(root, "var/lib/etcd/member/snap/db")
+	written := time.Date(2026, 12, 26, 11, 2, 50, 566935846, time.UTC).Add(-later)
+	if err := os.RemoveAll(filepath.Join(root, "coldplane")); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Chtimes(db, written, written); err != nil {
+		t.Fatal(err)
+	}
+	return root, db
+}
+
+func TestRescueOrRestore(t *testing.T) {
+	t.Run("no snapshot", func(t *testing.T) {
+		root, _ := damagedRoot(t, 0)
+		if err := os.Remove(filepath.Join(root, "host/backups.json")); err != nil {
+			t.Fatal(err)
+		}
+		expectAdvice(t, analyzed(t, time.Time{}, root), "rescue", `\nrescue \S+/data/cp1\n`, "/var/backups")
+	})
+	t.Run("an older snapshot", func(t *testing.T) {
+		root, _ := damagedRoot(t, -time.Hour)
+		expectAdvice(t, analyzed(t, time.Time{}, root), "rescue", `rescue \S+/data/cp1 /var/backups/`, "")
+	})
+	t.Run("a newer snapshot", func(t *testing.T) {
+		root, _ := damagedRoot(t, time.Hour)
+		expectAdvice(t, analyzed(t, time.Time{}, root), "restore-snapshot", `snapshot restore /var/backups/`, "rescue")
+	})
+	t.Run("nothing to read", func(t *testing.T) {
+		root, db := damagedRoot(t, 0)
+		if err := os.WriteFile(db, make([]byte, 1<<16), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		expectAdvice(t, analyzed(t, time.Time{}, root), "restore-snapshot", `snapshot restore /var/backups/`, "rescue")
+	})
+	t.Run("a new cluster in an emptied directory", func(t *testing.T) {
+		expectAdvice(t, analyzed(t, time.Time{}, testdata+"corpus/data-dir-emptied/cp1.tar.zst"), "restore-snapshot", "", "rescue")
+	})
+}
+
+// The step goes on after a rescue with losses and after a refused snapshot, and stops at any other failure.
+func TestRescueStepAndExitCodes(t *testing.T) {
+	steps := analyzed(t, time.Time{}, damagedNode).Recovery.Steps
+	step := steps[slices.IndexFunc(steps, func(s report.Step) bool { return strings.HasPrefix(s.Command, "rescue()") })]
+	for _, c := range []struct{ withSnapshot, without, want string }{
+		{"0", "4", "with the snapshot"}, {"1", "4", "with the snapshot"}, {"2", "1", "without it"}, {"2", "2", ""}, {"3", "3", ""},
+	} {
+		program := `coldplane() { case "$*" in *etcd-snapshot.db*) echo with the snapshot; return ` + c.withSnapshot + ";; esac; echo without it; return " + c.without + "; }\n"
+		command := regexp.MustCompile(`/root/recovery[-0-9]*`).ReplaceAllLiteralString(step.Command, t.TempDir())
+		out, err := exec.CommandContext(t.Context(), "bash", "-c", program+command).CombinedOutput()
+		if strings.TrimSpace(string(out)) != c.want || (err == nil) != (c.want != "") {
+			t.Errorf("exit %s, then %s: got %q (%v), want %q", c.withSnapshot, c.without, out, err, c.want)
+		}
+	}
+}
