@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 
 	"filippo.io/age"
 	"github.com/spf13/cobra"
@@ -25,7 +26,7 @@ const verifyExitHelp = `Exit codes:
   130  interrupted`
 
 func newVerify(e *env, g *globals) *cobra.Command {
-	var identity []string
+	var identity, cluster []string
 	var jobs int
 	c := &cobra.Command{
 		Use:   "verify BUNDLE|SNAPSHOT...",
@@ -46,6 +47,7 @@ compare its fingerprint with the one that collect printed.
 
 ` + verifyExitHelp,
 		Example: `  coldplane verify cp1.tar.zst
+  coldplane verify /var/backups/etcd.db --cluster cp1.tar.zst,cp2.tar.zst,cp3.tar.zst
   coldplane verify --identity key.txt cp1.tar.zst.age
   ssh cp1 coldplane collect -o - | tee cp1.tar.zst | coldplane verify -`,
 		Args: cobra.MinimumNArgs(1),
@@ -57,7 +59,10 @@ compare its fingerprint with the one that collect printed.
 			if err != nil {
 				return err
 			}
-			e.enter(g, args)
+			if len(cluster) > 0 && len(args) > 1 {
+				return usagef("give one snapshot, and separate the bundles with commas", "--cluster takes one snapshot, and %d files are given", len(args))
+			}
+			e.enter(g, slices.Concat(args, cluster))
 			show := newProgress(e, g)
 			defer show.done()
 			worst := error(nil)
@@ -70,10 +75,14 @@ compare its fingerprint with the one that collect printed.
 					worst = exitError(exitIncomplete)
 				}
 			}
+			if worst == nil && len(cluster) > 0 {
+				return printRollBack(c.Context(), e, g, args[0], cluster, &source{ids: ids})
+			}
 			return worst
 		},
 	}
 	identityFlag(c, &identity)
+	c.Flags().StringSliceVar(&cluster, "cluster", nil, "bundles of all nodes of a cluster: also print the steps that replace its data with the snapshot")
 	c.Flags().IntVar(&jobs, "jobs", 0, "number of parallel workers for a snapshot (default: number of CPUs)")
 	return c
 }

@@ -117,6 +117,7 @@ func (l labels) restorable(v *dbfile.Verdict) bool {
 	r := v.Restorability()
 	if p := platformOfSnapshot(v); p.Rancher() && r.Possible() && r != dbcheck.Restorable {
 		l.say("restorable", "not by %s, which needs a snapshot with a valid checksum. Use one that the server saved itself. See %s", p.Title, p.RestoreGuide())
+		l.rescue(v)
 		return false
 	}
 	switch r {
@@ -128,29 +129,35 @@ func (l labels) restorable(v *dbfile.Verdict) bool {
 		l.say("restorable", skip, "All pages are present, but there is no checksum to confirm their content.")
 	case dbcheck.MetaPageLost:
 		l.say("restorable", skip, "etcd uses the remaining meta page, so the last transaction may be missing.")
+		l.rescue(v)
 	case dbcheck.Scrubbed:
 		l.say("restorable", "no. Restore the original instead.")
 		return false
 	default:
 		l.say("restorable", "no")
 		l.say("instead", "Take a snapshot from a running member with etcdctl snapshot save FILE. If no member is running, verify an older snapshot and the member/snap/db of every other node.")
-		if r == dbcheck.Modified {
-			l.say("last resort", "The pages are consistent, so --skip-hash-check would restore it, including the unknown changes.")
-		}
+		l.rescue(v)
 		l.say("objects", "Export the readable objects one type at a time: coldplane get TYPE %s -A -o yaml", shell.Quote(v.Path))
 		return false
 	}
 	return true
 }
 
+// rescue prints how to get a snapshot from a file that is none, or is damaged.
+func (l labels) rescue(v *dbfile.Verdict) {
+	l.say("rescue", "Make a snapshot of all that can be read. Add the data directory of every member, whose write-ahead log fills gaps: coldplane rescue %s --out rescued.db", shell.Quote(v.Path))
+}
+
 // restoreSteps says how to get the commands of a restore. They depend on the configuration and
 // the state of every node, so only a recovery plan has them.
 func (l labels) restoreSteps(v *dbfile.Verdict) {
+	const rollBack = "Run coldplane collect on every control plane node, and copy the bundles to the node that has this file. " +
+		"There, coldplane verify %s --cluster BUNDLE,... prints the steps that replace the cluster's data with it."
 	switch p := platformOfSnapshot(v); {
 	case p.Rancher():
 		l.say("tool", "%s server --cluster-reset, with the token that the cluster had at the time and this file as --cluster-reset-restore-path. The other flags, and what each other server needs before it starts, depend on their configuration.", p.Name)
 		l.say("to recover", "Keep this file in %s on a server, or in its snapshot directory if that was moved. Then run coldplane collect on every server, and coldplane analyze on the bundles. If no member has usable data, the recovery plan restores the newest snapshot.", path.Dir(p.Snapshots[0]))
-		l.say("to roll back", "coldplane has no plan that replaces usable data. Follow %s", p.RestoreGuide())
+		l.say("to roll back", rollBack+" See also %s", shell.Quote(v.Path), p.RestoreGuide())
 		return
 	case !p.Kubeadm:
 		l.say("to recover", "Restore the snapshot as the documentation of %s describes.", p.Title)
@@ -158,7 +165,7 @@ func (l labels) restoreSteps(v *dbfile.Verdict) {
 	}
 	l.say("tool", "%s", restoreTool(v.EtcdVersion()))
 	l.say("to recover", "Copy this file into /var/backups on a control plane node, with a name that ends in .db. Then run coldplane collect on every control plane node, and coldplane analyze on the bundles. If no member has usable data, the recovery plan restores the newest snapshot.")
-	l.say("to roll back", "coldplane has no plan that replaces usable data. Follow https://etcd.io/docs/latest/op-guide/recovery/")
+	l.say("to roll back", rollBack, shell.Quote(v.Path))
 }
 
 func platformOfSnapshot(v *dbfile.Verdict) shell.Platform {

@@ -1,0 +1,40 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+
+	"coldplane/analyze"
+	"coldplane/report"
+	"coldplane/report/words"
+	"coldplane/rules"
+)
+
+// printRollBack prints the steps that replace the data of a cluster with a snapshot.
+func printRollBack(ctx context.Context, e *env, g *globals, snapshot string, cluster []string, from *source) error {
+	file, err := filepath.Abs(snapshot)
+	if err != nil {
+		return err
+	}
+	set, err := from.open(ctx, e, g, cluster)
+	if err != nil {
+		return err
+	}
+	defer set.Close()
+	plan, err := rules.RollBack(ctx, set, rules.Options{Options: analyze.Options{Now: e.now()}}, file)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	} else if err != nil {
+		return usagef("give --cluster a new bundle of every control plane and etcd node", "%s", err.Error())
+	}
+	say := words.For("")
+	fmt.Fprintf(e.out, "\n# %s.\n# %s\n", visible(plan.Title), visible(say.Caution(&report.Report{Recovery: plan})))
+	for i, s := range plan.Steps {
+		fmt.Fprintf(e.out, "\n# %d. %s\n", i+1, report.Visible(say.StepText(s), 0))
+		for _, line := range say.Script(s) {
+			fmt.Fprintln(e.out, report.VisibleCommand(line))
+		}
+	}
+	return nil
+}

@@ -1,0 +1,44 @@
+package recovery
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"coldplane/analyze"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// RollBack returns the plan that replaces a cluster's data, usable or not, with the snapshot at a
+// path of one of its nodes. No report has this plan, because only a person can decide on it.
+func RollBack(e *analyze.Engine, platform shell.Platform, r *report.Report, file string) (*report.Recovery, error) {
+	c := gather(e, platform, r)
+	if !c.Kubeadm && !c.Rancher() {
+		return nil, fmt.Errorf("coldplane has no plans for %s", c.Title)
+	}
+	if nodes := c.uncollected(); len(nodes) > 0 {
+		return nil, fmt.Errorf("the plan also needs the bundles of %s", names(nodes))
+	}
+	found := slices.DeleteFunc(c.backups(), func(b backup) bool { return b.path != file })
+	switch {
+	case len(found) == 0:
+		return nil, fmt.Errorf("no bundle lists %s as a snapshot on a node with etcd. Put it into /var/backups there, with a name that ends in .db, and collect again", file)
+	case len(found) > 1:
+		return nil, fmt.Errorf("%s and %s both have a file %s. Rename the one to restore, and collect again", found[0].node.name, found[1].node.name, file)
+	}
+	b := found[0]
+	p := c.assumingMembers(&plan{title: msg.Sprintf("Restore etcd from %s", file), loses: msg.Text("Every change in the whole cluster that is not in this snapshot is lost.")}, b)
+	if p.missing != nil {
+		return nil, fmt.Errorf("the plan also needs the bundles of %s", p.missing.what.String())
+	}
+	var steps []report.Step
+	if c.restoreBackup(p, b) != nil {
+		steps = render(c, p.actions)
+	}
+	if len(steps) == 0 {
+		return nil, errors.New("there is no safe plan for the way that etcd is configured on these nodes")
+	}
+	return &report.Recovery{Plan: "roll-back", Title: e.Render(p.title), Loses: e.Render(p.loses), Steps: steps}, nil
+}
