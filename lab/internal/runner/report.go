@@ -31,6 +31,7 @@ type Finding struct {
 
 	Args    json.RawMessage
 	EndedAt string
+	Fix     []Step
 }
 
 // A Plan is a report's way to recovery.

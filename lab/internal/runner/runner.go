@@ -83,6 +83,9 @@ func (r *run) play(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if s.Expect.Advice != nil {
+		return r.takeAdvice(ctx, report)
+	}
 	if s.Expect.Plan == "" {
 		return report.checkUntouched()
 	}

@@ -50,11 +50,31 @@ func (a Action) Check() error {
 	return nil
 }
 
+// An Advice is an action, or one that runs what coldplane prints.
+type Advice struct {
+	Action
+	Printed string `json:"printed"` // runs the command that has this text, from the steps of the expected finding
+	Follow  string `json:"follow"`  // a script that prints a plan as coldplane verify does, which is then run
+}
+
+// Check returns an error unless the advice does exactly one thing.
+func (a Advice) Check() error {
+	switch {
+	case a.Printed == "" && a.Follow == "":
+		return a.Action.Check()
+	case a.Printed != "" && a.Follow != "", a.Action != Action{Node: a.Node}, a.Node == All:
+		return errors.New("printed and follow each stand alone, on one node")
+	}
+	return nil
+}
+
 // Expect is what the report must say. An empty one expects a cluster that is up, with no incident.
 type Expect struct {
-	Reason     string   `json:"reason"`   // of the headline finding; alternatives are separated by |
-	Mentions   []string `json:"mentions"` // texts that the headline finding has
-	Plan       string   `json:"plan"`
+	Reason   string   `json:"reason"`   // of the headline finding; alternatives are separated by |
+	Mentions []string `json:"mentions"` // texts that the headline finding has
+	Plan     string   `json:"plan"`
+	// Advice takes the place of Plan for a finding that raises no alarm.
+	Advice     []Advice `json:"advice"`
 	Afterwards []Action `json:"afterwards"` // further checks of the recovered cluster
 	// Remains is the reason of a finding that is still true after the plan.
 	Remains string `json:"remains"`
@@ -98,8 +118,11 @@ func Parse(name string, data []byte) (*Scenario, error) {
 	if nodes == nil {
 		return nil, fmt.Errorf("there is no kind of cluster named %q", s.Cluster)
 	}
-	if broken := len(s.Break) > 0; broken != (s.Expect.Reason != "") || broken != (s.Expect.Plan != "") {
-		return nil, errors.New("break, expect.reason and expect.plan go together")
+	if broken := len(s.Break) > 0; broken != (s.Expect.Reason != "") || broken != (s.Expect.Plan != "" || s.Expect.Advice != nil) {
+		return nil, errors.New("break, expect.reason and expect.plan or expect.advice go together")
+	}
+	if s.Expect.Plan != "" && s.Expect.Advice != nil {
+		return nil, errors.New("expect.plan and expect.advice exclude each other")
 	}
 	for _, a := range s.Actions() {
 		if a.Node != "" && a.Node != All && !slices.Contains(nodes, a.Node) {
@@ -113,4 +136,10 @@ func Parse(name string, data []byte) (*Scenario, error) {
 }
 
 // Actions returns all of the scenario's actions.
-func (s *Scenario) Actions() []Action { return slices.Concat(s.Break, s.Wait, s.Expect.Afterwards) }
+func (s *Scenario) Actions() []Advice {
+	all := slices.Clone(s.Expect.Advice)
+	for _, a := range slices.Concat(s.Break, s.Wait, s.Expect.Afterwards) {
+		all = append(all, Advice{Action: a})
+	}
+	return all
+}

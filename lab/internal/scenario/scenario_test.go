@@ -16,7 +16,7 @@ func TestShippedScenariosParse(t *testing.T) {
 			t.Errorf("%s does not say what it is about", s.Name)
 		}
 		for _, a := range s.Actions() {
-			if out, err := exec.Command("bash", "-n", "-c", a.Run+a.Until).CombinedOutput(); err != nil || len(out) > 0 {
+			if out, err := exec.Command("bash", "-n", "-c", a.Run+a.Until+a.Follow).CombinedOutput(); err != nil || len(out) > 0 {
 				t.Errorf("%s: %v: %s", s.Name, err, out)
 			}
 		}
@@ -32,6 +32,8 @@ func TestParseRefuses(t *testing.T) {
 		"two verbs":        "cluster: one\nbreak: [{run: ls, powerOff: true}]" + expect,
 		"no verb":          "cluster: one\nbreak: [{node: cp1}]" + expect,
 		"nothing expected": "cluster: one\nbreak: [{run: ls}]",
+		"plan and advice":  "cluster: one\nbreak: [{run: ls}]\nexpect: {reason: Stopped, plan: restart, advice: [{printed: cp}]}",
+		"printed and run":  "cluster: one\nbreak: [{run: ls}]\nexpect: {reason: Stopped, advice: [{printed: cp, run: ls}]}",
 		"nothing broken":   "cluster: one" + expect,
 	} {
 		if _, err := Parse(name, []byte(text)); err == nil {
