@@ -10,11 +10,19 @@ import (
 )
 
 func programsCommand() *cobra.Command {
-	return &cobra.Command{
+	var etcd bool
+	cmd := &cobra.Command{
 		Use:   "programs",
 		Short: "Install the new version's kubeadm, kubectl and crictl, and print their paths",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if etcd {
+				dirs, err := programs.Etcds(cmd.Context())
+				for _, dir := range dirs {
+					fmt.Fprintln(cmd.OutOrStdout(), dir)
+				}
+				return err
+			}
 			r, err := programs.Get(cmd.Context(), "new", "")
 			if err != nil {
 				return err
@@ -25,4 +33,6 @@ func programsCommand() *cobra.Command {
 			return nil
 		},
 	}
+	cmd.Flags().BoolVar(&etcd, "etcd", false, "install each minor version of etcd instead, and print their directories")
+	return cmd
 }

@@ -24,19 +24,22 @@ var pauseSource []byte
 // buildEtcd builds etcd in the minor version of an image.
 func buildEtcd(ctx context.Context, image string) (string, error) {
 	for minor, version := range etcdVersions {
-		if !strings.Contains(image, ":"+minor+".") {
-			continue
+		if strings.Contains(image, ":"+minor+".") {
+			return buildEtcdRelease(ctx, version)
 		}
-		dir, err := cache.Dir(ctx, "programs/etcd-"+version, func(dir string) error {
-			err := buildPackages(ctx, dir, version, "go.etcd.io/etcd/server/v3", "go.etcd.io/etcd/etcdctl/v3", "go.etcd.io/etcd/etcdutl/v3")
-			if err != nil {
-				return err
-			}
-			return os.Rename(filepath.Join(dir, "bin/server"), filepath.Join(dir, "bin/etcd"))
-		})
-		return filepath.Join(dir, "bin"), err
 	}
 	return "", fmt.Errorf("the lab builds no etcd for the image %q", image)
+}
+
+func buildEtcdRelease(ctx context.Context, version string) (string, error) {
+	dir, err := cache.Dir(ctx, "programs/etcd-"+version, func(dir string) error {
+		err := buildPackages(ctx, dir, version, "go.etcd.io/etcd/server/v3", "go.etcd.io/etcd/etcdctl/v3", "go.etcd.io/etcd/etcdutl/v3")
+		if err != nil {
+			return err
+		}
+		return os.Rename(filepath.Join(dir, "bin/server"), filepath.Join(dir, "bin/etcd"))
+	})
+	return filepath.Join(dir, "bin"), err
 }
 
 func buildCrictl(ctx context.Context) (string, error) {
