@@ -147,6 +147,14 @@ lab-examples: bin/lab
 	$(MAKE) release PLATFORMS=linux/$$($(GO) env GOARCH)
 	bin/lab examples --coldplane $(BIN) --kubernetes '$(KUBERNETES)' --programs '$(PROGRAMS)'
 
+# Damage the files of real etcd 3.4, 3.5 and 3.6, and judge each `coldplane rescue` (needs micromamba).
+# KEEP is a directory for the recordings, ONLY the name of one trial.
+COUNT ?= 500
+.PHONY: rescue-campaign
+rescue-campaign: bin/lab
+	etcd=$$(bin/lab programs --etcd) && $(GO) run ./internal/tools/rescuecampaign/run \
+	  --coldplane $(BIN) --seed $(SEED) --count $(COUNT) --keep '$(KEEP)' --only '$(ONLY)' $$etcd
+
 # Damaged stores and logs alone.
 damage:
 	$(MAKE) torture ONLY=Damage
