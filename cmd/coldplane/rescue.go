@@ -170,7 +170,7 @@ func runRescue(ctx context.Context, e *env, g *globals, f *rescueFlags, inputs [
 	return exitError(exitFindings)
 }
 
-// revision is the one that the flags ask for.
+// revision is the one that the flags ask for, or 0 for the latest.
 func (f *rescueFlags) revision(ctx context.Context, e *env, g *globals, h *history.History, set *bundle.Set) (int64, error) {
 	switch {
 	case f.rev > 0:
@@ -178,7 +178,7 @@ func (f *rescueFlags) revision(ctx context.Context, e *env, g *globals, h *histo
 	case f.namespace != "":
 		return rescue.BeforeDeletion(h, f.namespace)
 	case f.bound == nil:
-		return h.Latest(), nil
+		return 0, nil
 	}
 	v, err := historyView(ctx, h, set, nil)
 	if err != nil {
@@ -194,6 +194,9 @@ func (f *rescueFlags) revision(ctx context.Context, e *env, g *globals, h *histo
 	}
 	if !g.quiet {
 		fmt.Fprintf(e.err, "coldplane: %s is %s\n", bundle.FormatTime(t), r)
+	}
+	if r.Revision >= h.Proven() {
+		return 0, nil
 	}
 	return r.Revision, nil
 }

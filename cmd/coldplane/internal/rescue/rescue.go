@@ -34,7 +34,7 @@ func (l Level) includes(other Level) bool {
 
 // Options say what goes into a snapshot.
 type Options struct {
-	Revision  int64
+	Revision  int64    // 0 for the latest
 	Exclude   []string // prefixes of keys
 	Uncertain Level
 	AllKeys   bool // list the certain keys too
@@ -130,19 +130,7 @@ type planner struct {
 	prefix string
 }
 
-func newPlanner(h *history.History, o Options) *planner {
-	p := &planner{Options: o, h: h, prefix: etcdstore.DefaultPrefix}
-	if len(h.Versions(p.prefix+"/namespaces/kube-system")) > 0 {
-		return p
-	}
-	for key := range h.Keys() {
-		if prefix, ok := strings.CutSuffix(key, "/namespaces/kube-system"); ok {
-			p.prefix = prefix
-			break
-		}
-	}
-	return p
-}
+func newPlanner(h *history.History, o Options) *planner { return &planner{o, h, h.Prefix()} }
 
 func (p *planner) name(key string) etcdstore.Name { return etcdstore.Classify(p.prefix, []byte(key)) }
 
@@ -182,21 +170,23 @@ func (p *planner) written(yield func(history.Version) bool) {
 // Plan decides what a snapshot holds. It fails with a *RefusalError.
 func Plan(h *history.History, o Options) (*Result, *history.Snapshot, error) {
 	p := newPlanner(h, o)
-	if err := p.checkRevision(); err != nil {
+	if o.Revision == 0 {
+		p.Revision = h.Latest()
+	} else if err := p.checkRevision(); err != nil {
 		return nil, nil, err
 	}
-	r := &Result{Revision: o.Revision, LatestRevision: h.Latest(), Gaps: append([]history.Span{}, h.Gaps(o.Revision)...), Sources: h.Findings, Corrected: h.Corrected,
-		Time: p.timeAt(o.Revision), LaterWrites: p.laterWrites(), ControllerDeletions: []Deletion{}, Keys: []Key{}, prefix: p.prefix, withheld: map[Level]int{}}
-	if o.Revision == h.Latest() {
+	r := &Result{Revision: min(p.Revision, h.Proven()), LatestRevision: h.Proven(), Gaps: append([]history.Span{}, h.Gaps(p.Revision)...), Sources: h.Findings, Corrected: h.Corrected,
+		Time: p.timeAt(p.Revision), LaterWrites: p.laterWrites(), ControllerDeletions: []Deletion{}, Keys: []Key{}, prefix: p.prefix, withheld: map[Level]int{}}
+	if o.Revision == 0 {
 		r.OpenEnd, r.LaterWritesMayBeLost = h.OpenEnd, h.OpenEnd != ""
 	}
 	if err := p.count(r); err != nil {
 		return nil, nil, err
 	}
-	s := h.Snapshot(o.Revision, p.written)
+	s := h.Snapshot(p.Revision, p.written)
 	r.Bytes, r.Leases, r.Auth = s.Bytes(), s.Leases, s.Auth
 	certain := r.Counts.Uncertain+r.Counts.Lost+len(r.Gaps) == 0
-	r.Complete = certain && !r.LaterWritesMayBeLost && (r.Auth == history.AuthNone || r.Auth == history.AuthKept)
+	r.Complete = certain && !r.LaterWritesMayBeLost && r.Auth != history.AuthLost
 	if certain && r.Counts.Excluded == 0 {
 		return r, s, nil
 	}

@@ -69,7 +69,7 @@ func (p *planner) checkRevision() error {
 	reachable := p.h.Reachable()
 	if !slices.ContainsFunc(reachable, func(s history.Span) bool { return s.From <= p.Revision && p.Revision <= s.To }) {
 		hint := "these revisions can be reached: " + p.describe(reachable)
-		if p.Revision < p.h.Latest() {
+		if p.Revision < p.h.Proven() {
 			hint += ". For others, add an older snapshot or the logs of the other members"
 		}
 		return &RefusalError{fmt.Sprintf("the inputs do not show the state at revision %d", p.Revision), hint}

@@ -90,7 +90,7 @@ func (r *Result) writeSummary(w io.Writer) {
 	if r.LaterWritesMayBeLost {
 		fmt.Fprintf(w, "! Writes after revision %d may be lost, because %s.\n", r.Revision, r.OpenEnd)
 	}
-	if r.Auth == history.AuthLost || r.Auth == history.AuthUncertain {
+	if r.Auth == history.AuthLost {
 		fmt.Fprintln(w, "! If etcd's own authentication was enabled, check its users and roles after the restore. Kubernetes does not use it.")
 	}
 	if r.Corrected > 0 {

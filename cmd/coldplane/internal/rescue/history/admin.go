@@ -3,6 +3,7 @@ package history
 import (
 	"bytes"
 	"cmp"
+	"encoding/binary"
 	"maps"
 	"slices"
 	"sync"
@@ -92,6 +93,12 @@ func (j journal) at(rev int64, bucket backend.Bucket) (content map[string][]byte
 		default:
 			sure = false
 		}
+	}
+	// Every change of a user or role raises the revision of authorization, so at 1 there never was one.
+	if i := slices.IndexFunc(changes, func(c change) bool { return c.op == reset && c.rev >= rev }); !sure && i >= 0 && bucket.ID() == schema.Auth.ID() {
+		sure = !slices.ContainsFunc(changes, func(c change) bool {
+			return c.rev <= changes[i].rev && c.key == string(schema.AuthRevisionKeyName) && binary.BigEndian.Uint64(c.value) > 1
+		})
 	}
 	return content, sure
 }

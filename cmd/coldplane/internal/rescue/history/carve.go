@@ -3,6 +3,7 @@ package history
 import (
 	"bytes"
 	"context"
+	"encoding/binary"
 	"io"
 )
 
@@ -92,11 +93,22 @@ func (c *carver) record(b []byte, offset, end int64) int {
 	r.flags |= carved | inspect(kv.key, kv.value, r.offset, c.pageSize)
 	// A lease that begins on the next page is lost with that page.
 	leaseGone := !deleted && kv.lease == 0 && kv.end < len(b) && b[kv.end] != 0
-	if kv.end > len(b) || leaseGone || overwritten(b, kv.end, offset, c.pageSize) {
+	if kv.end > len(b) || leaseGone || c.misplaced(offset-int64(head), offset+int64(kv.end)) || overwritten(b, kv.end, offset, c.pageSize) {
 		r.flags, kv.end = r.flags|lost, -head
 	}
 	c.h.records = append(c.h.records, r)
 	c.filler.add(kv.key, kv.value)
 	c.carved++
 	return head + kv.end
+}
+
+// misplaced reports a record that begins on a page with another page's ID, and goes on behind it.
+func (c *carver) misplaced(from, to int64) bool {
+	page := from / c.pageSize
+	if (to-1)/c.pageSize == page {
+		return false
+	}
+	var header [16]byte
+	n, _ := c.Database.ReadAt(header[:], page*c.pageSize)
+	return overwritten(header[:n], 1, page*c.pageSize, c.pageSize) && binary.LittleEndian.Uint64(header[:]) != uint64(page)
 }

@@ -137,6 +137,7 @@ func (p *replay) decides(c *pb.Compare) bool {
 }
 
 func (p *replay) preparePut(put *pb.PutRequest) {
+	p.noteLease(p.id(put.Key), put.Lease) // whatever the outcome is taken to be
 	if put.IgnoreValue || put.IgnoreLease {
 		r, known := p.current(p.id(put.Key))
 		p.withValues = p.withValues || put.IgnoreValue

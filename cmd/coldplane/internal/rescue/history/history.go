@@ -53,7 +53,9 @@ type History struct {
 	trees    []*tree
 	stored   spans // revisions that are complete in a tree
 	complete spans // those, and the replayed ones
-	latest   int64
+	latest   int64 // the newest that is known to exist
+	proven   int64 // the same, of the replayed ones
+	guessed  int64 // the highest that entries with an unknown outcome may have made
 	// doubts are the revisions in which an entry with an unknown outcome may have written a key.
 	doubts  map[keyID][]Span
 	revoked map[int64]int64 // lease → the revision by which it was revoked
@@ -133,7 +135,9 @@ func read(ctx context.Context, sources []Source, progress Progress) (*History, e
 		return nil, ErrNothing
 	}
 	h.findLatest()
-	h.OpenEnd = openEnd(members, connected)
+	if h.OpenEnd = openEnd(members, connected); h.OpenEnd == "" && h.guessed > h.latest {
+		h.OpenEnd = "the outcome of the last entries of the log is not known"
+	}
 	for _, m := range members {
 		h.Findings = append(h.Findings, Finding{m.Name, m.describeDatabase(), m.describeLog()})
 	}
@@ -152,7 +156,7 @@ type member struct {
 // findLatest raises the latest revision to that of the newest record. A tombstone does not repeat its
 // revision, so it counts only next to others.
 func (h *History) findLatest() {
-	h.latest = max(h.latest, h.complete.last(), 1)
+	h.latest = max(h.latest, h.stored.last(), h.proven, 1)
 	for _, t := range h.trees {
 		h.latest = max(h.latest, t.compacted)
 	}
@@ -163,5 +167,9 @@ func (h *History) findLatest() {
 	}
 }
 
-// Latest is the newest revision that anything is known of.
-func (h *History) Latest() int64 { return h.latest }
+// Latest is the revision whose state has all that is known. It is above Proven if the log ends in
+// entries with an unknown outcome. The keys that are certain are then the same at both.
+func (h *History) Latest() int64 { return max(h.latest, h.guessed) }
+
+// Proven is the newest revision that is known to have existed.
+func (h *History) Proven() int64 { return h.latest }

@@ -76,30 +76,34 @@ func TestNothingWrongIsCertain(t *testing.T) {
 		for trial := range 10 * len(damages) {
 			r := rand.New(rand.NewPCG(seed, uint64(trial)))
 			purged := r.IntN(files + 1)
-			sources := []Source{source("member", damages[trial%len(damages)](s.database(), s, r), s.segments(purged))}
+			log, cut := s.segments(purged), trial%len(damages) > 0 && purged < files && r.IntN(4) == 0
+			if cut {
+				log[r.IntN(len(log))].Size = r.Int64N(100_000)
+			}
+			sources := []Source{source("member", damages[trial%len(damages)](s.database(), s, r), log)}
 			if r.IntN(4) == 0 {
 				sources = append(sources, source("backup", s.copies[r.IntN(len(s.copies))], nil))
 			}
 			name := fmt.Sprintf("seed %d, trial %d, %d of %d segments purged, %d sources", seed, trial, purged, files, len(sources))
 			h, err := Read(t.Context(), sources, quiet)
-			if errors.Is(err, ErrNothing) && purged == files {
+			if errors.Is(err, ErrNothing) && (purged == files || cut) {
 				continue
 			} else if err != nil {
 				t.Errorf("%s: %v", name, err)
 				continue
 			}
-			if h.Latest() < s.latest() && h.OpenEnd == "" && len(h.Gaps(h.Latest())) == 0 {
-				t.Errorf("%s: ends at revision %d of %d without notice", name, h.Latest(), s.latest())
+			if h.Proven() > s.latest() || h.Proven() < s.latest() && h.OpenEnd == "" {
+				t.Errorf("%s: ends at revision %d of %d without notice", name, h.Proven(), s.latest())
 			}
 			wrong, certain := s.judge(h, h.Latest())
 			want := len(s.truth[s.latest()])
-			if sure, live = sure+certain, live+want; (purged == 0 || trial%len(damages) == 0 && purged < files) && (certain != want || len(h.Gaps(h.Latest())) > 0) {
+			if sure, live = sure+certain, live+want; (purged == 0 && !cut || trial%len(damages) == 0 && purged < files) && (certain != want || len(h.Gaps(h.Latest())) > 0) {
 				t.Errorf("%s: %d of %d keys are certain, gaps %v", name, certain, want, h.Gaps(h.Latest()))
 			}
 			for _, span := range h.Reachable() {
 				rev := span.From + r.Int64N(span.To-span.From+1)
 				earlier, certain := s.judge(h, rev)
-				if purged == 0 && certain != len(s.truth[rev]) {
+				if purged == 0 && !cut && certain != len(s.truth[rev]) {
 					t.Errorf("%s: %d of %d keys are certain at revision %d", name, certain, len(s.truth[rev]), rev)
 				}
 				for _, w := range earlier {
@@ -185,7 +189,7 @@ func TestOnlyCommittedEntriesAreCertain(t *testing.T) {
 	}{
 		"one member":              {[]Source{member(1, holds)}, Uncertain, true},
 		"the same member twice":   {[]Source{member(1, holds), member(1, holds)}, Uncertain, true},
-		"a minority":              {[]Source{member(1, holds), member(2, nothing)}, Uncertain, false},
+		"a minority":              {[]Source{member(1, holds), member(2, nothing)}, Uncertain, true},
 		"a majority":              {[]Source{member(1, holds), member(2, holds)}, Certain, false},
 		"replaced by a new term":  {[]Source{member(1, holds), member(2, replaced)}, "", false},
 		"replaced in its own log": {[]Source{member(1, func(w *walframetest.Writer) { holds(w); w.Entry(3, w.Index(), 0, nil) })}, "", true},

@@ -96,7 +96,6 @@ func (t *transaction) Put(key, value []byte, id lease.LeaseID) int64 {
 	} else if old != nil {
 		r.file, r.offset, r.flags = old.file, old.offset, r.flags&inferred|old.flags&^(pinned|inferred)
 	}
-	t.noteLease(&r)
 	t.change(r)
 	return t.rev + 1
 }

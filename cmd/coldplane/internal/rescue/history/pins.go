@@ -22,7 +22,8 @@ type pin struct {
 
 // A survey is what a first pass over a run finds.
 type survey struct {
-	pins []pin // in order of both entry and revision
+	pins     []pin // in order of both entry and revision
+	expected []pin // candidates
 	// mayWrite counts, for each entry, those before it that can make a revision. It has one more for the end.
 	mayWrite []int64
 }
@@ -37,6 +38,7 @@ type chain struct {
 	expected int64 // the highest revision that an entry has expected
 	puts     int   // since the first such entry, that one included
 	last     int   // where the last of them is
+	pin      int   // the number of the candidate that expected gave, or 0
 }
 
 func (h *History) survey(ctx context.Context, r *run, progress func(int)) (*survey, error) {
@@ -70,7 +72,9 @@ func (h *History) survey(ctx context.Context, r *run, progress func(int)) (*surv
 			} else {
 				wrote[c] = i
 			}
-			chains[c.key] = chain{chains[c.key].expected, chains[c.key].puts + 1, i}
+			ch := chains[c.key]
+			ch.puts, ch.last = ch.puts+1, i
+			chains[c.key] = ch
 		}
 		if writing {
 			s.mayWrite[i+1]++
@@ -85,11 +89,33 @@ func (h *History) survey(ctx context.Context, r *run, progress func(int)) (*surv
 	}
 	s.pins = longestRising(s.pins)
 	for _, p := range s.pins {
-		if p.stored {
-			h.records[p.record].flags |= pinned
+		h.records[p.record].flags |= pinned
+	}
+	s.addExpected()
+	return s, nil
+}
+
+// addExpected adds the pins from comparisons that others bear out. A client may expect a revision
+// that its key never had, and a pin that is too low would make up for a wrong guess.
+func (s *survey) addExpected() {
+	// Two pins have the same offset if every entry between them that can make a revision did.
+	offset := func(p pin) int64 { return p.rev - s.mayWrite[p.at+1] }
+	stored, candidates := s.pins, longestRising(slices.DeleteFunc(s.expected, func(p pin) bool { return p.rev == 0 }))
+	s.pins, s.expected = nil, nil
+	for i, c := range candidates {
+		for len(stored) > 0 && stored[0].at <= c.at {
+			s.pins, stored = append(s.pins, stored[0]), stored[1:]
+		}
+		n := len(s.pins)
+		if n > 0 && (s.pins[n-1].at == c.at || s.pins[n-1].rev >= c.rev) || len(stored) > 0 && stored[0].rev <= c.rev {
+			continue
+		}
+		same := func(j int) bool { return j >= 0 && offset(candidates[j]) == offset(c) }
+		if n > 0 && offset(s.pins[n-1]) == offset(c) || same(i-1) && same(i-2) {
+			s.pins = append(s.pins, c)
 		}
 	}
-	return s, nil
+	s.pins = append(s.pins, stored...)
 }
 
 // expect pins a put if it is the only one that can have made the revision that a comparison expects.
@@ -97,30 +123,26 @@ func (s *survey) expect(h *History, chains map[keyID]chain, c *pb.Compare) {
 	key := h.id(c.Key)
 	rev, ok := expects(c)
 	if ch := chains[key]; ok && rev > ch.expected {
-		if ch.puts == 1 {
-			s.pins = append(s.pins, pin{at: ch.last, rev: rev})
+		next := chain{expected: rev}
+		if rev == ch.expected+1 && ch.pin > 0 { // also what one write and a client that is off by one look like
+			s.expected[ch.pin-1].rev = 0
+		} else if ch.puts == 1 && rev > ch.expected+1 {
+			s.expected = append(s.expected, pin{at: ch.last, rev: rev})
+			next.pin = len(s.expected)
 		}
-		chains[key] = chain{expected: rev}
+		chains[key] = next
 	}
 }
 
 // longestRising keeps the most pins that rise in both entry and revision. The others mistook a put that
 // failed, or one that repeats a value, for the one that made an older revision.
 func longestRising(pins []pin) []pin {
-	slices.SortFunc(pins, func(a, b pin) int {
-		if a.at == b.at && a.rev == b.rev && a.stored != b.stored {
-			return map[bool]int{true: -1, false: 1}[a.stored]
-		}
-		return cmp.Or(a.at-b.at, cmp.Compare(b.rev, a.rev))
-	})
+	slices.SortFunc(pins, func(a, b pin) int { return cmp.Or(a.at-b.at, cmp.Compare(b.rev, a.rev)) })
 	pins = slices.CompactFunc(pins, func(a, b pin) bool { return a.at == b.at && a.rev == b.rev })
 	var ends []int // of the series of each length that ends lowest
 	before := make([]int, len(pins))
 	for i, p := range pins {
 		n := sort.Search(len(ends), func(j int) bool { return pins[ends[j]].rev >= p.rev })
-		if n < len(ends) && pins[ends[n]].rev == p.rev && pins[ends[n]].stored {
-			continue
-		}
 		if n == len(ends) {
 			ends = append(ends, i)
 		}

@@ -30,7 +30,7 @@ type replay struct {
 	// What of the state besides the keys is known. The rest is assumed to refuse nothing.
 	authKnown, alarmsKnown, leasesKnown bool
 	granted, assumed                    map[int64]bool    // leases: in this run, or before it by a guess
-	leased                              map[int64][]keyID // the keys that ever had a lease
+	leased                              map[int64][]keyID // the keys that may ever have had a lease
 
 	entry      *entry
 	data       []byte // of the entry
@@ -69,16 +69,16 @@ func (h *History) replayAll(ctx context.Context, runs []*run, progress Progress)
 				continue
 			}
 			h.findLatest()
-			from = max(end, h.latest) + 1
+			from = max(h.guessed, h.latest) + 1
 		}
-		if err := p.play(ctx, max(from, end), checkpoints, tell); err != nil {
+		if err := p.play(ctx, max(from, end), i == len(runs)-1, checkpoints, tell); err != nil {
 			return false, err
 		}
 		for _, c := range checkpoints {
 			passed[c.tree] = true
 		}
-		done, end, connected = done+int64(len(r.entries)), p.rev, placed
-		h.latest = max(h.latest, end)
+		done, end, connected = done+int64(len(r.entries)), max(end, h.proven), placed
+		h.guessed = max(h.guessed, p.rev)
 	}
 	var others journal
 	for _, t := range slices.Backward(h.trees) {
@@ -107,7 +107,7 @@ func (p *replay) start(checkpoints []checkpoint) (rev int64, ok bool) {
 	return rev - p.mayWrite[at], true
 }
 
-func (p *replay) play(ctx context.Context, from int64, checkpoints []checkpoint, progress func(int)) (err error) {
+func (p *replay) play(ctx context.Context, from int64, last bool, checkpoints []checkpoint, progress func(int)) (err error) {
 	defer func() {
 		if r := recover(); r != nil { // etcd's way to refuse what no server would have logged
 			err = fmt.Errorf("entry %d of the log cannot be applied: %v", p.entry.index, r)
@@ -117,7 +117,7 @@ func (p *replay) play(ctx context.Context, from int64, checkpoints []checkpoint,
 	p.rev, p.entry, p.kv, p.backend.content = from, &p.run.entries[0], store{replay: p}, buckets{}
 	p.granted, p.assumed, p.leased, p.against = map[int64]bool{}, map[int64]bool{}, map[int64][]keyID{}, map[*member]*agreement{}
 	for i := range p.records {
-		p.noteLease(&p.records[i])
+		p.noteLease(p.records[i].key, p.records[i].lease)
 	}
 	if err := p.load(nil); err != nil {
 		return err
@@ -140,6 +140,7 @@ func (p *replay) play(ctx context.Context, from int64, checkpoints []checkpoint,
 			break
 		}
 		before := p.rev
+		p.stretch.mayWrite += p.mayWrite[i+1] - p.mayWrite[i]
 		if err := cmp.Or(p.apply(&p.run.entries[i]), ctx.Err()); err != nil {
 			return err
 		}
@@ -152,7 +153,10 @@ func (p *replay) play(ctx context.Context, from int64, checkpoints []checkpoint,
 		}
 		progress(i)
 	}
-	p.distrust(p.rev)
+	// Nothing tells how many revisions the last entries made. They are all that followed only if no later one is known.
+	p.proven = max(p.proven, p.stretch.proven())
+	p.findLatest()
+	p.distrust(p.rev, last && p.latest <= p.stretch.from)
 	return p.err
 }
 
@@ -214,10 +218,10 @@ func (p *replay) check(at *pin, wrote bool) error {
 	}
 	switch {
 	case at == nil:
-	case s.numbered && !s.spoiled && wrote && p.rev == at.rev:
+	case s.numbered && !s.spoiled && wrote && p.rev == at.rev && !p.displaces():
 		return p.accept()
 	case at.rev > s.from || !s.numbered:
-		p.distrust(at.rev)
+		p.distrust(at.rev, true)
 	}
 	return nil
 }
@@ -234,7 +238,7 @@ func (p *replay) reach(c checkpoint, after int) error {
 		case s.numbered && p.rev > rev && !c.whole(): // its last leaf may be an old one too
 			s.spoiled = true
 		default:
-			p.distrust(rev)
+			p.distrust(rev, true)
 			s.exact = true
 		}
 	}
@@ -260,8 +264,8 @@ func (p *replay) reach(c checkpoint, after int) error {
 	return err
 }
 
-func (p *replay) noteLease(r *record) {
-	if keys := p.leased[r.lease]; r.lease != 0 && (len(keys) == 0 || keys[len(keys)-1] != r.key) {
-		p.leased[r.lease] = append(keys, r.key)
+func (p *replay) noteLease(key keyID, lease int64) {
+	if keys := p.leased[lease]; lease != 0 && (len(keys) == 0 || keys[len(keys)-1] != key) {
+		p.leased[lease] = append(keys, key)
 	}
 }

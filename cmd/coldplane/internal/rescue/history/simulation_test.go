@@ -62,7 +62,7 @@ func simulate(t testing.TB, seed uint64, requests int) *simulation {
 			s.must(err)
 			<-done
 			s.log.Cut()
-		case s.random.IntN(5) == 0:
+		case s.random.IntN(5) == 0 || left == 6:
 			s.commit(left < 40 || s.random.IntN(10) == 0)
 		}
 	}
@@ -107,6 +107,9 @@ func (s *simulation) request(i int) *pb.InternalRaftRequest {
 		seen = max(1, seen-int64(r.IntN(60)))
 	}
 	compare := []*pb.Compare{{Key: key, Target: pb.Compare_MOD, TargetUnion: &pb.Compare_ModRevision{ModRevision: s.truth[seen][string(key)].GetModRevision()}}}
+	if mod := compare[0].GetModRevision(); mod > 2 && r.IntN(25) == 0 { // a revision that the key never had
+		compare[0].TargetUnion = &pb.Compare_ModRevision{ModRevision: mod - 1}
+	}
 	putOp := []*pb.RequestOp{{Request: &pb.RequestOp_RequestPut{RequestPut: put}}}
 	deleteOp := []*pb.RequestOp{{Request: &pb.RequestOp_RequestDeleteRange{RequestDeleteRange: &pb.DeleteRangeRequest{Key: key}}}}
 	switch n := r.IntN(100); {
@@ -176,7 +179,7 @@ func quiet(string, int64, int64) {}
 
 // judge returns what a history claims about a revision that is not so, and how many keys are certain.
 func (s *simulation) judge(h *History, rev int64) (wrong []string, certain int) {
-	truth := maps.Clone(s.truth[min(rev, s.latest())])
+	truth := maps.Clone(s.truth[min(rev, h.Proven())])
 	for k := range h.At(rev) {
 		kv := truth[k.Key]
 		if delete(truth, k.Key); k.State != Certain {

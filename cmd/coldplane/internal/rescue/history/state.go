@@ -3,6 +3,9 @@ package history
 import (
 	"iter"
 	"slices"
+	"strings"
+
+	"coldplane/analyze/etcdstore"
 )
 
 // A State says how well a key is known at a revision.
@@ -95,7 +98,7 @@ func (h *History) Gaps(rev int64) []Span {
 			known.addAll(t.survivors)
 		}
 	}
-	return known.outside(2, rev)
+	return known.outside(2, min(rev, h.latest))
 }
 
 // doubted reports whether an entry with an unknown outcome may have written a key between two revisions.
@@ -107,14 +110,32 @@ func (h *History) doubted(key keyID, after, rev int64) (touched, stands bool) {
 		}
 		if s.From <= rev {
 			touched = true
-			stands = stands || !slices.ContainsFunc(h.trees, func(t *tree) bool { return t.compacted <= rev && t.survivors.covers(s.From, s.To) })
+			stands = stands || !h.accountedFor(s, rev)
 		}
 	}
 	return touched, stands
 }
 
+// accountedFor reports whether a tree has all that was left of some revisions by another one.
+func (h *History) accountedFor(s Span, rev int64) bool {
+	return slices.ContainsFunc(h.trees, func(t *tree) bool {
+		return t.compacted <= rev && t.survivors.covers(s.From, min(s.To, t.compacted)) && h.stored.covers(max(s.From, t.compacted+1), s.To)
+	})
+}
+
+// standing returns the newest record of a key by a revision, but no doubtful one that a tree would have if it still counted.
+func (h *History) standing(key keyID, rev int64) *record {
+	for _, id := range slices.Backward(h.upTo(key, rev)) {
+		r := &h.records[id]
+		if !r.is(doubtful) || !slices.ContainsFunc(h.doubts[key], func(s Span) bool { return s.From <= r.main && r.main <= s.To && h.accountedFor(s, rev) }) {
+			return r
+		}
+	}
+	return nil
+}
+
 func (h *History) judge(key keyID, rev int64) verdict {
-	r := h.newest(key, rev)
+	r := h.standing(key, rev)
 	v, since := verdict{record: r}, int64(0)
 	if r != nil {
 		since = r.main
@@ -125,6 +146,9 @@ func (h *History) judge(key keyID, rev int64) verdict {
 	touched, stands := h.doubted(key, since, rev)
 	if r != nil && !r.is(tombstone) {
 		until, gone := h.unchangedUntil(r), h.compactedAway(r, rev)
+		if r.is(doubtful) { // its revision may be one that the tree has lost
+			gone = 0
+		}
 		if gone != 0 && gone <= until && r.trees != 0 && !h.complete.covers(r.main+1, rev) { // two trees disagree
 			return verdict{r, true, false, CopiesDiffer}
 		}
@@ -214,11 +238,11 @@ func (h *History) Versions(key string) (out []Version) {
 	if !ok {
 		return nil
 	}
-	for _, r := range h.upTo(id, h.latest) {
+	for _, r := range h.upTo(id, h.Latest()) {
 		out = append(out, h.version(&h.records[r]))
 	}
-	if v := h.judge(id, h.latest); !v.exists && v.record != nil && !v.record.is(tombstone) {
-		by := max(h.compactedAway(v.record, h.latest), v.record.main+1)
+	if v := h.judge(id, h.Latest()); !v.exists && v.record != nil && !v.record.is(tombstone) {
+		by := max(h.compactedAway(v.record, h.Latest()), v.record.main+1)
 		if revoked, ok := h.revoked[v.record.lease]; ok && revoked > v.record.main {
 			by = revoked
 		}
@@ -309,4 +333,17 @@ func (h *History) Reachable() []Span {
 		}
 	}
 	return out
+}
+
+// Prefix returns the API server's --etcd-prefix: what stands before the namespace kube-system.
+func (h *History) Prefix() string {
+	const mark = "/namespaces/kube-system"
+	if len(h.Versions(etcdstore.DefaultPrefix+mark)) == 0 {
+		for key := range h.Keys() {
+			if prefix, ok := strings.CutSuffix(key, mark); ok {
+				return prefix
+			}
+		}
+	}
+	return etcdstore.DefaultPrefix
 }

@@ -12,9 +12,10 @@ type stretch struct {
 	// numbered says that from is a pin's, and exact that it is proven. Otherwise it is an estimate.
 	numbered, exact bool
 
-	records []pending
-	pending map[keyID]int // the last of each key
-	touched []keyID       // all that an entry may have written, whatever its outcome
+	mayWrite int64 // its entries that can make a revision
+	records  []pending
+	pending  map[keyID]int // the last of each key
+	touched  []keyID       // all that an entry may have written, whatever its outcome
 	// expected are the versions that comparisons were taken to have found.
 	expected []expectation
 
@@ -41,6 +42,14 @@ type expectation struct {
 func (p *replay) deduced() bool {
 	s := &p.stretch
 	return s.exact && !s.guessed && !s.spoiled && (p.authKnown && p.alarmsKnown || len(s.touched) == 0)
+}
+
+// proven is the last revision that is known to exist, or 0.
+func (s *stretch) proven() int64 {
+	if !s.numbered {
+		return 0
+	}
+	return s.from
 }
 
 func (p *replay) guess() { p.stretch.guessed, p.stretch.entryGuessed = true, true }
@@ -158,11 +167,11 @@ func (p *replay) placeholder(e expectation) *record {
 	return &p.records[len(p.records)-1]
 }
 
-// distrust ends a stretch whose outcome is not known at a revision.
-func (p *replay) distrust(end int64) {
+// distrust ends a stretch whose outcome is not known at a revision. whole says that no other entries made revisions up to it.
+func (p *replay) distrust(end int64, whole bool) {
 	s := &p.stretch
-	if end > s.from && !p.stored.covers(s.from+1, end) {
-		span := Span{s.from + 1, end}
+	if open := p.stored.outside(s.from+1, end); len(open) > 0 {
+		span := Span{open[0].From, open.last()}
 		for _, e := range s.expected {
 			p.placeholder(e)
 		}
@@ -173,15 +182,15 @@ func (p *replay) distrust(end int64) {
 		}
 		for i := range s.records {
 			r := s.records[i].record
-			r.main, r.flags = min(r.main, end), r.flags|doubtful
+			r.main, r.flags = min(max(r.main, span.From), span.To), r.flags|doubtful
 			switch old := p.newest(r.key, end); {
 			case old != nil && old.main == r.main && old.is(doubtful):
 				*old = r
-			case old == nil || old.is(doubtful) || old.main <= s.from && p.unchangedUntil(old) < end:
+			case old == nil || old.is(doubtful) && old.main < r.main || old.main <= s.from && p.unchangedUntil(old) < span.To:
 				p.insert(r)
 			}
 		}
-		if s.numbered && p.rev >= end { // no revision is missing, and no other key has changed
+		if s.numbered && whole && end-s.from <= s.mayWrite { // no other key has changed
 			p.complete.add(span.From, span.To)
 		}
 	}

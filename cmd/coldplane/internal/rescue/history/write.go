@@ -27,10 +27,9 @@ type Auth string
 
 // The states of users and roles.
 const (
-	AuthNone      Auth = "none"      // etcd had none
-	AuthKept      Auth = "kept"      // as they were
-	AuthUncertain Auth = "uncertain" // they are from another revision
-	AuthLost      Auth = "lost"      // nothing shows whether there were any
+	AuthNone Auth = "none" // etcd had none
+	AuthKept Auth = "kept" // as they were
+	AuthLost Auth = "lost" // they are from another revision, or nothing shows whether there were any
 )
 
 // A Snapshot is the content of a database that is compacted at a revision.
@@ -66,16 +65,13 @@ func (h *History) Snapshot(rev int64, keys func(yield func(Version) bool)) *Snap
 	for _, b := range authBuckets {
 		s.admin[b.String()], _ = h.journal.at(rev, b)
 	}
-	users := len(s.admin[schema.AuthUsers.String()])+len(s.admin[schema.AuthRoles.String()]) > 0
 	switch {
-	case users && sure:
-		s.Auth = AuthKept
-	case users:
-		s.Auth = AuthUncertain
-	case slices.ContainsFunc(h.journal, func(c change) bool { return c.op == reset && c.bucket == schema.Auth.String() && c.rev >= rev }) || sure:
-		s.Auth = AuthNone
-	default:
+	case !sure:
 		s.Auth = AuthLost
+	case len(s.admin[schema.AuthUsers.String()])+len(s.admin[schema.AuthRoles.String()]) > 0:
+		s.Auth = AuthKept
+	default:
+		s.Auth = AuthNone
 	}
 	compacted := appendRevision(nil, rev, 0)
 	s.admin[schema.Meta.String()][string(schema.FinishedCompactKeyName)] = compacted
@@ -243,7 +239,7 @@ func (h *History) Store(ctx context.Context, f *os.File, keep func(key string) b
 		}
 		for _, v := range h.Versions(key) {
 			if v.record == nil {
-				v.record = &record{main: min(v.Revision, h.latest), key: h.ids[key], sub: 1 << 30, flags: tombstone}
+				v.record = &record{main: min(v.Revision, h.Latest()), key: h.ids[key], sub: 1 << 30, flags: tombstone}
 			}
 			if !v.Lost {
 				s.records = append(s.records, v.record)
@@ -258,6 +254,6 @@ func (h *History) Store(ctx context.Context, f *os.File, keep func(key string) b
 	if err != nil {
 		return nil, err
 	}
-	store.Missing, store.MissingTotal, store.Strange, store.MaxRev = nil, 0, 0, h.latest
+	store.Missing, store.MissingTotal, store.Strange, store.MaxRev = nil, 0, 0, h.Latest()
 	return store, nil
 }
