@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -37,6 +38,9 @@ func WriteYAML(w io.Writer, v any) error {
 	return err
 }
 
+// oldBooleans are strings in YAML 1.2, but not in YAML 1.1, which kubectl reads.
+var oldBooleans = strings.Fields("y Y yes Yes YES n N no No NO on On ON off Off OFF")
+
 // style drops JSON's flow style, and its quotes where plain text reads back as
 // the same string.
 func style(n *yaml.Node) {
@@ -50,7 +54,7 @@ func style(n *yaml.Node) {
 			break
 		}
 		n.Style = 0
-		if acts(n.Value) {
+		if acts(n.Value) || slices.Contains(oldBooleans, n.Value) {
 			n.Style = yaml.DoubleQuotedStyle
 		}
 	}
