@@ -56,6 +56,18 @@ func NewDecoder() (*Decoder, error) {
 // by their length: they are never shown. Numbers are float64, except that an integer beyond
 // 2^53, which that would round, is an int64.
 func (d *Decoder) Object(typ string, v []byte) (map[string]any, error) {
+	o, err := d.Unmasked(v)
+	if err != nil {
+		return nil, err
+	}
+	floats(o)
+	hide(o, typ == "secrets" || etcdstore.FormatOf(v).Kind == "Secret" || o["kind"] == "Secret")
+	return o, nil
+}
+
+// Unmasked decodes a stored value with nothing replaced, for a caller that hands the object
+// back to its owner. Integers are int64.
+func (d *Decoder) Unmasked(v []byte) (map[string]any, error) {
 	if len(v) > MaxObject.Get() {
 		return nil, tooLarge()
 	}
@@ -80,8 +92,6 @@ func (d *Decoder) Object(typ string, v []byte) (map[string]any, error) {
 	if indents(o, 0) > maxIndents {
 		return nil, errors.New("the object is nested too deeply to print")
 	}
-	floats(o)
-	hide(o, typ == "secrets" || f.Kind == "Secret" || o["kind"] == "Secret")
 	return o, nil
 }
 

@@ -6,5 +6,5 @@
 // objects kept of a type, the bytes decoded for one question. What a limit, an
 // encryption or a damaged record leaves out is counted in the answer.
 //
-// Values of Secrets are never decoded.
+// Values of Secrets are never decoded, except by Decoder.Unmasked.
 package objects

@@ -13,6 +13,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/get/kubeget"
 	"coldplane/cmd/coldplane/internal/get/resources"
+	"coldplane/cmd/coldplane/internal/rescue/history"
 	"coldplane/report/jsonfmt"
 )
 
@@ -23,6 +24,8 @@ type getFlags struct {
 	table   kubeget.Table
 	sortBy  string
 	history bool
+
+	combined *history.History // set by recovered
 }
 
 const maxGetRows = 100000
@@ -47,7 +50,7 @@ Formats:
   jsonpath-as-json=TEMPLATE
   custom-columns=HEADER:PATH,...
 
-The past, back to the last compaction:
+The past:
   --rev N      the objects as they were at a revision. Ages count from then
   --at TIME    the same for a time, or a duration before the reference time. etcd
                stores no times, so this is the last revision that a Lease renewal
@@ -56,6 +59,11 @@ The past, back to the last compaction:
   --history    each revision of one object: its time, its field manager and a diff
                of its YAML without managedFields. A time is "about" if it is
                estimated from other writes. Deletions record no manager
+
+--rev and --at reach back to the last compaction. --deleted and --history also read
+the write-ahead log, free pages and snapshots, except with --database and for kine,
+a scrubbed database, a running etcd or databases of different histories. To create
+deleted objects again, use coldplane undelete.
 
 Of several databases in the input, get reads the one in use with the highest
 revision and lists the others on stderr. --database chooses another.
@@ -98,8 +106,8 @@ func newGet(e *env, g *globals) *cobra.Command {
 	fs.BoolVar(&f.table.ShowLabels, "show-labels", false, "add a column with all labels")
 	fs.StringSliceVarP(&f.table.LabelColumns, "label-columns", "L", nil, "add a column for each of these labels (repeatable or comma-separated)")
 	fs.BoolVar(&f.table.ShowStorage, "show-storage", false, "show how objects are stored: revision, size, last writer and key")
-	fs.BoolVar(&f.deleted, "deleted", false, "show objects deleted since the last compaction")
-	fs.BoolVar(&f.history, "history", false, "show each retained revision of one object, with its time, field manager and diff")
+	fs.BoolVar(&f.deleted, "deleted", false, "show deleted objects, also from the write-ahead log, free pages and snapshots")
+	fs.BoolVar(&f.history, "history", false, "show each known revision of one object, with its time, field manager and diff")
 	return c
 }
 
@@ -174,7 +182,16 @@ func runGet(ctx context.Context, e *env, g *globals, f *getFlags, args []string,
 		return err
 	}
 	defer s.close()
-	sources, err := f.sources(e, g, s, input)
+	recovered, err := f.recovered(ctx, e, g, s)
+	if err != nil {
+		return err
+	}
+	var sources []kubeget.Source
+	if recovered != nil {
+		sources, err = f.recoveredSources(e, g, s, input, recovered)
+	} else {
+		sources, err = f.sources(e, g, s, input)
+	}
 	if err != nil {
 		return err
 	}
@@ -227,6 +244,7 @@ func (f *getFlags) printObjects(ctx context.Context, e *env, g *globals, sources
 	if err != nil {
 		return err
 	}
+	f.warnOfGaps(e, res.Keys)
 	for _, warning := range res.Warnings {
 		fmt.Fprintln(e.err, "coldplane: warning: "+warning)
 	}
@@ -249,6 +267,7 @@ func (f *getFlags) printHistory(ctx context.Context, e *env, g *globals, v *reso
 	if err != nil {
 		return err
 	}
+	f.warnOfGaps(e, func() []string { return []string{h.Key} })
 	if h.Omitted > 0 {
 		fmt.Fprintf(e.err, "coldplane: warning: only the newest %d of %d revisions are shown. Use --rev %d for those before\n",
 			len(h.Revisions), len(h.Revisions)+h.Omitted, h.Revisions[0].Revision)

@@ -19,10 +19,13 @@ var evidenceDirs = []string{"/etc/kubernetes", "/var/lib/etcd", "/var/lib/kubele
 
 // keepInputs refuses a command line that has something written into what it reads.
 func keepInputs(c *cobra.Command, args []string) error {
-	if c.Name() == "get" { // types and names come first
+	switch c.Name() { // types and names come first
+	case "get":
 		args = args[len(args)-1:]
+	case "undelete":
+		_, args = splitUndeleteArgs(args)
 	}
-	reads := slices.Concat(args, strings.Split(strings.Join(args, ","), ","), flagValues(c, "identity", "config", "domains"))
+	reads := slices.Concat(args, strings.Split(strings.Join(args, ","), ","), flagValues(c, "identity", "config", "domains", "encryption-config"))
 	writes := flagValues(c, "out", "spool", "kubeconfig")
 	for _, o := range flagValues(c, "output") {
 		if endings[strings.ToLower(filepath.Ext(o))] != "" { // see checkFormat

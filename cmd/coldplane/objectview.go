@@ -118,7 +118,11 @@ func (f *viewFlags) chooseDatabase(e *env, s *stores) (*objects.Set, error) {
 
 // moment returns the view of a database that the flags ask for, and what --at was taken to mean.
 func (f *viewFlags) moment(s *stores, set *objects.Set) (v *resources.View, note string, err error) {
-	v = resources.New(set).WithReference(s.eng.AsOf(set.DB.File.Node).Time)
+	return f.momentOf(resources.New(set).WithReference(s.eng.AsOf(set.DB.File.Node).Time))
+}
+
+// momentOf is moment for the view of a latest state.
+func (f *viewFlags) momentOf(v *resources.View) (_ *resources.View, note string, err error) {
 	if f.bound == nil {
 		v, err = v.At(resources.Moment{Revision: f.rev, Deleted: f.deleted})
 		return v, "", momentError(err)

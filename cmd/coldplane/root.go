@@ -78,7 +78,7 @@ server and never modifies its inputs.
 		}
 		return usagef("see "+c.CommandPath()+" --help", "%s", err.Error())
 	})
-	root.AddCommand(newAnalyze(e, g), newAudit(e, g), newDiff(e, g), newCerts(e, g), newCollect(e, g), newEtcd(e, g), newFleet(e, g), newGet(e, g), newInspect(e, g), newKubeadmConfig(e, g), newLimits(e), newOpinion(e), newRender(e, g), newRescue(e, g), newScrub(e, g), newServe(e, g), newTimeline(e, g), newVerify(e, g), newRules(e, g), newExplain(e), newVersion(e, g))
+	root.AddCommand(newAnalyze(e, g), newAudit(e, g), newDiff(e, g), newCerts(e, g), newCollect(e, g), newEtcd(e, g), newFleet(e, g), newGet(e, g), newInspect(e, g), newKubeadmConfig(e, g), newLimits(e), newOpinion(e), newRender(e, g), newRescue(e, g), newScrub(e, g), newServe(e, g), newTimeline(e, g), newUndelete(e, g), newVerify(e, g), newRules(e, g), newExplain(e), newVersion(e, g))
 	for _, c := range root.Commands() {
 		wrapArgs(c)
 	}
@@ -93,7 +93,7 @@ server and never modifies its inputs.
 	}
 	for _, c := range root.Commands() {
 		switch c.Name() {
-		case "analyze", "audit", "diff", "certs", "etcd", "get", "inspect", "kubeadm-config", "render", "rescue", "serve", "timeline", "verify":
+		case "analyze", "audit", "diff", "certs", "etcd", "get", "inspect", "kubeadm-config", "render", "rescue", "serve", "timeline", "undelete", "verify":
 			confined(c)
 		}
 	}

@@ -108,7 +108,7 @@ func TestDeletedInSeveralDatabases(t *testing.T) {
 	const deletion = "delete /registry/pods/shop/web-9\n"
 	var sources []Source
 	for i, more := range []string{deletion + "compact 9\n", deletion + "delete /registry/pods/shop/web-10\n", ""} {
-		sources = append(sources, Source{must(open(t, cluster+more).At(resources.Moment{Deleted: true})), fmt.Sprint("db", i)})
+		sources = append(sources, Source{View: must(open(t, cluster+more).At(resources.Moment{Deleted: true})), Name: fmt.Sprint("db", i)})
 	}
 	got := must(get(t, sources, "po", Request{}, &Table{NoHeaders: true}))
 	lines := strings.Split(strings.Join(strings.Fields(got), " "), "shop ")

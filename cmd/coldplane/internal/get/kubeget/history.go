@@ -26,6 +26,7 @@ type History struct {
 	Revisions []Revision `json:"revisions"`
 
 	Notice string `json:"-"` // why there are no revisions, escaped for a terminal
+	Key    string `json:"-"` // in etcd
 }
 
 // A Revision is one write to an object.
@@ -55,7 +56,7 @@ const (
 // FindHistory returns the history, up to the view's revision, of the object that a request
 // names. Its errors are those of Search.
 func FindHistory(ctx context.Context, v *resources.View, r Request) (*History, error) {
-	queries, category, err := r.queries(v, r.Targets[0])
+	queries, category, err := r.Queries(v, r.Targets[0])
 	if err != nil {
 		return nil, err
 	}
@@ -72,7 +73,7 @@ func FindHistory(ctx context.Context, v *resources.View, r Request) (*History, e
 		h.Notice = v.Notice(q, resources.List{})
 		return h, nil
 	}
-	h.Namespace = entries[0].Namespace
+	h.Namespace, h.Key = entries[0].Namespace, entries[0].Key
 	var last state
 	for value := range v.Read(entries) {
 		if ctx.Err() != nil {

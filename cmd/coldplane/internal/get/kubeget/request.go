@@ -65,7 +65,7 @@ func (r Request) NamesOne() bool { return len(r.Targets) == 1 && r.Targets[0].Na
 func (r Request) severalTypes(v *resources.View) bool {
 	keys := map[string]bool{}
 	for _, target := range r.Targets {
-		queries, _, err := r.queries(v, target)
+		queries, _, err := r.Queries(v, target)
 		if err != nil { // another database may have it
 			keys[target.Type] = true
 		}
@@ -76,8 +76,8 @@ func (r Request) severalTypes(v *resources.View) bool {
 	return len(keys) > 1
 }
 
-// queries returns what a target means in a view: one query, or one for each type of a category.
-func (r Request) queries(v *resources.View, target Target) (queries []resources.Query, category bool, err error) {
+// Queries returns what a target means in a view: one query, or one for each type of a category.
+func (r Request) Queries(v *resources.View, target Target) (queries []resources.Query, category bool, err error) {
 	name := strings.ToLower(target.Type)
 	t, err := v.Lookup(name)
 	if err == nil && name != "all" {

@@ -18,6 +18,8 @@ import (
 type Source struct {
 	View *resources.View
 	Name string // of its database, if the output is to say where objects were found
+	// Fallback marks a last source that is named only for what no other has.
+	Fallback bool
 }
 
 // A Result is the objects that were found, ready to be written in one format.
@@ -109,7 +111,7 @@ func (res *Result) search(ctx context.Context, sources []Source, target Target) 
 	var notices, partial []string
 	from, found := len(res.groups), false
 	for _, s := range sources {
-		queries, category, err := res.request.queries(s.View, target)
+		queries, category, err := res.request.Queries(s.View, target)
 		if err != nil {
 			failures = append(failures, err)
 		}
@@ -182,7 +184,9 @@ func (res *Result) add(ctx context.Context, g *group, s Source, entries []resour
 		id := record{value.Key, value.Tombstone}
 		it := g.byRecord[id]
 		if it != nil && s.Name != "" {
-			it.sources = appendNew(it.sources, s.Name)
+			if !s.Fallback || it.Revision == 0 && value.Revision > 0 {
+				it.sources = appendNew(it.sources, s.Name)
+			}
 			if it.Revision > 0 { // otherwise this database may still have the value
 				continue
 			}
@@ -302,6 +306,14 @@ func (res *Result) items() (items []*item) {
 		sortItems(items)
 	}
 	return items
+}
+
+// Keys returns the etcd keys of the objects that were found.
+func (res *Result) Keys() (keys []string) {
+	for _, it := range res.items() {
+		keys = append(keys, it.Key)
+	}
+	return keys
 }
 
 // Empty reports that no object was found.

@@ -101,6 +101,8 @@ func (d database) notice(q Query, m Moment, l List) string {
 	return report.Visible(d.whyEmpty(q, m), 0)
 }
 
+const sinceCompaction = " since the last compaction"
+
 func (d database) whyEmpty(q Query, m Moment) string {
 	what := q.Type.Resource
 	if q.Name != "" {
@@ -108,7 +110,7 @@ func (d database) whyEmpty(q Query, m Moment) string {
 	}
 	what = inNamespace(what, q.Namespace)
 	if m.Deleted {
-		return "no deleted " + what + " since the last compaction"
+		return "no deleted " + what + sinceCompaction
 	}
 	if m.Revision > 0 {
 		return fmt.Sprintf("no %s at revision %d", what, m.Revision)

@@ -1,6 +1,7 @@
 package resources
 
 import (
+	"slices"
 	"strings"
 
 	"coldplane/internal/evidence/kubetypes"
@@ -20,6 +21,11 @@ var builtinKeys = map[string]string{
 
 // internalKeys are where the API server keeps records of its own, which it does not serve.
 var internalKeys = []string{"ranges", "masterleases", "peerserverleases", "health"}
+
+// IsBuiltin reports whether a name stands for a built-in type.
+func IsBuiltin(name string) bool {
+	return slices.ContainsFunc(builtinTypes(), func(t Type) bool { return t.named(strings.ToLower(name)) })
+}
 
 func builtinTypes() []Type {
 	var types []Type

@@ -19,7 +19,15 @@ func (v *View) Compacted() int64 {
 	if !v.HasHistory() {
 		return 0
 	}
-	return v.set.Store.Compacted()
+	return max(v.set.Store.Compacted(), v.recoveredBelow)
+}
+
+// Recovered returns the same view for a database that was put together from what a
+// compaction at a revision has left.
+func (v *View) Recovered(compacted int64) *View {
+	with := *v
+	with.recoveredBelow = compacted
+	return &with
 }
 
 // History returns the retained revisions of the objects of a name, up to the view's revision

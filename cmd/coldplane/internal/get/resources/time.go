@@ -47,6 +47,9 @@ func (v *View) Now() time.Time {
 // TimeOf estimates when a revision was written, from the dated writes around it.
 func (v *View) TimeOf(revision int64) (time.Time, bool) { return v.set.Clock().At(revision) }
 
+// NotAfter returns a time by which a revision had been written, if a later write is dated.
+func (v *View) NotAfter(revision int64) (time.Time, bool) { return v.set.Clock().NotAfter(revision) }
+
 // findLastWrite also reads the newest object of each type, which may have been written
 // after the last renewal of a Lease.
 func (v *View) findLastWrite() time.Time {

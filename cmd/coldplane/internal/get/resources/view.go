@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"strings"
 	"sync"
 	"time"
 
@@ -29,6 +30,8 @@ type View struct {
 	reference time.Time        // when the input was collected, if it says so
 	lastWrite func() time.Time // zero if no write carries a time
 	at        time.Time        // what the moment was asked for by, if by a time
+
+	recoveredBelow int64 // see Recovered
 }
 
 // A backend is where the objects lie.
@@ -149,7 +152,13 @@ func (v *View) List(ctx context.Context, q Query) (List, error) {
 // Notice says why a list is empty or may be incomplete, and where the objects are if that
 // is known. It is "" if there is no more to say than that a listing is empty.
 // It is escaped for a terminal.
-func (v *View) Notice(q Query, l List) string { return v.backend.notice(q, v.moment, l) }
+func (v *View) Notice(q Query, l List) string {
+	notice := v.backend.notice(q, v.moment, l)
+	if rest, ok := strings.CutSuffix(notice, sinceCompaction); ok && v.recoveredBelow > 0 {
+		return rest + " in the database, its free pages or its log"
+	}
+	return notice
+}
 
 func inNamespace(what, namespace string) string {
 	if namespace == "" {

@@ -1,0 +1,33 @@
+package undelete
+
+import (
+	"strings"
+
+	"coldplane/analyze/etcdstore"
+)
+
+// Prefix returns the API server's --etcd-prefix: what stands before the namespace kube-system.
+func Prefix(h History) string {
+	const mark = "/namespaces/kube-system"
+	if len(h.Versions(etcdstore.DefaultPrefix+mark)) == 0 {
+		for key := range h.Keys() {
+			if prefix, ok := strings.CutSuffix(key, mark); ok {
+				return prefix
+			}
+		}
+	}
+	return etcdstore.DefaultPrefix
+}
+
+// Samples chooses the keys that Cluster.View needs to know every type: a few of each.
+func Samples(h History, prefix string) (keep func(key string) bool) {
+	const perType = 8 // some may be unreadable
+	chosen, counts := map[string]bool{}, map[string]int{}
+	for key := range h.Keys() {
+		if typ := etcdstore.Classify(prefix, []byte(key)).Type; counts[typ] < perType {
+			chosen[key] = true
+			counts[typ]++
+		}
+	}
+	return func(key string) bool { return chosen[key] }
+}

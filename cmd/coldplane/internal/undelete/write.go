@@ -1,0 +1,132 @@
+package undelete
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"coldplane/cmd/coldplane/internal/plaintext"
+	"coldplane/report"
+)
+
+// WriteYAML writes the objects in the order of creation, below a comment with the whole summary.
+func (x *Export) WriteYAML(w io.Writer) error {
+	b := bufio.NewWriter(w)
+	comment := func(lines []string) {
+		for _, line := range lines {
+			fmt.Fprintln(b, "# "+line)
+		}
+	}
+	comment(escape(slices.Concat(x.outcome(), x.secretsLeftOut(), x.losses(), x.warnings)))
+	for _, d := range x.documents {
+		fmt.Fprintln(b, "---")
+		comment(escape(d.comments))
+		b.Write(d.yaml) // Flush reports the error
+	}
+	return b.Flush()
+}
+
+// maxListed bounds each list of a summary on a terminal.
+const maxListed = 20
+
+// Notices say what was exported, or why nothing was. They are escaped for a terminal.
+func (x *Export) Notices() []string { return escape(x.outcome()) }
+
+// Warnings say what the export lacks and what to do besides creating it. They are escaped for
+// a terminal. A line that begins with a space is a command.
+func (x *Export) Warnings() []string {
+	return escape(slices.Concat(x.secretsLeftOut(), shorten(x.losses()), shorten(x.warnings)))
+}
+
+func shorten(lines []string) []string {
+	end := maxListed
+	for end < len(lines) && strings.HasPrefix(lines[end], indent) {
+		end++
+	}
+	if end >= len(lines) {
+		return lines
+	}
+	return append(lines[:end:end], "The comment at the top of the YAML has the rest of this list.")
+}
+
+func escape(lines []string) (escaped []string) {
+	for _, line := range lines {
+		if strings.HasPrefix(line, indent) {
+			escaped = append(escaped, report.VisibleCommand(line))
+		} else {
+			escaped = append(escaped, report.Visible(line, 0))
+		}
+	}
+	return escaped
+}
+
+func (x *Export) outcome() []string {
+	lines := []string{"Exported " + plaintext.Count(len(x.documents), "object") + "."}
+	if x.Empty() {
+		lines = x.whyEmpty()
+	}
+	for _, o := range []struct {
+		why        omission
+		noun, text string
+	}{
+		{recreated, "object", "that the cluster or an owner manages"},
+		{deletedEarlier, "object", "deleted before the deletion of the namespace or CRD began. Use --since or a name to export them"},
+		{beforeSince, "object", "deleted before --since"},
+		{stillTerminating, "object", "of namespaces that are still terminating. Use -n NAMESPACE to export them"},
+		{erasedVolume, "volume", "with the policy Delete. The data does not come back"},
+	} {
+		if n := x.leftOut[o.why]; n > 0 {
+			lines = append(lines, fmt.Sprintf("Left out: %s %s.", plaintext.Count(n, o.noun), o.text))
+		}
+	}
+	if slices.ContainsFunc(x.documents, func(d document) bool { return d.typ.Key == crdKey }) {
+		lines = append(lines, "Custom resources need their CRD to be established. If kubectl create finds no match for a kind, run it again.")
+	}
+	return lines
+}
+
+func (x *Export) whyEmpty() []string {
+	if len(x.leftOut) > 0 {
+		return []string{"Nothing to export."}
+	}
+	const elsewhere = "If the deletion is older than the write-ahead log, add a snapshot from before it. If it is newer than the input, copy the data directory again."
+	if x.existing > 0 {
+		return []string{fmt.Sprintf("No deleted objects found. The input has %s that matched, and none is deleted.", plaintext.Count(x.existing, "object")), elsewhere}
+	}
+	return []string{"No deleted objects found, and no existing ones match. Check the namespace and the names, or use -A.", elsewhere}
+}
+
+func (x *Export) secretsLeftOut() []string {
+	n := x.leftOut[secret]
+	if n == 0 {
+		return nil
+	}
+	what, flags := plaintext.Count(n, "Secret"), "--include-secrets --out FILE"
+	if x.encrypted > 0 {
+		what, flags = fmt.Sprintf("%s (%d encrypted at rest)", what, x.encrypted), flags+" --encryption-config FILE"
+	}
+	return []string{fmt.Sprintf("Left out: %s. To export Secrets, use %s.", what, flags)}
+}
+
+func (x *Export) losses() (lines []string) {
+	if x.needsKeys {
+		lines = append(lines, "To decrypt objects, pass the API server's --encryption-provider-config file with --encryption-config.")
+	}
+	if n := x.count(isOutdated); n > 0 {
+		lines = append(lines, fmt.Sprintf("Outdated: %s, whose last version is lost. Search the YAML for OUTDATED.", plaintext.Count(n, "object")))
+	}
+	if n := x.count(isUndated); n > 0 {
+		lines = append(lines, fmt.Sprintf("Uncertain: %s, whose deletion is compacted. Check for later changes, and for objects that were deleted on purpose.", plaintext.Count(n, "object")))
+	}
+	for _, p := range x.missing {
+		if errors.Is(p.err, errLost) {
+			lines = append(lines, fmt.Sprintf("Lost: %s. Only its name is in the input.", p.identity))
+		} else {
+			lines = append(lines, fmt.Sprintf("Not readable: %s: %v.", p.identity, p.err))
+		}
+	}
+	return lines
+}
