@@ -23,7 +23,7 @@ func (f *getFlags) recovered(ctx context.Context, e *env, g *globals, s *stores)
 	if !f.deleted && !f.history || f.database != "" || len(s.dbs) == 0 {
 		return nil, nil
 	}
-	h, err := readHistory(ctx, e, g, s.set, s.eng)
+	h, err := readHistory(ctx, e, g, s.set, s.eng, nil) // get searches the other databases itself
 	var v *resources.View
 	if err == nil {
 		v, err = historyView(ctx, h, s.set, f.wantedKeys(h, s))
@@ -38,7 +38,7 @@ func (f *getFlags) recovered(ctx context.Context, e *env, g *globals, s *stores)
 
 // wantedKeys chooses the keys that the request can match, and those that describe the cluster.
 func (f *getFlags) wantedKeys(h *history.History, s *stores) func(key string) bool {
-	prefix := undelete.Prefix(h)
+	prefix := h.Prefix()
 	sample, wantsType := undelete.Samples(h, prefix), f.wantedTypes(s)
 	return func(key string) bool {
 		n := etcdstore.Classify(prefix, []byte(key))

@@ -39,7 +39,8 @@ type openedFile struct {
 }
 
 // readHistory combines the databases and logs of all inputs. The set must stay open.
-func readHistory(ctx context.Context, e *env, g *globals, set *bundle.Set, eng *analyze.Engine) (*history.History, error) {
+// skipped, unless it is nil, is told of the directories that are not read.
+func readHistory(ctx context.Context, e *env, g *globals, set *bundle.Set, eng *analyze.Engine, skipped func(string)) (*history.History, error) {
 	in := &historyInputs{}
 	for _, n := range set.Nodes {
 		if err := in.addNode(eng.Ctx(n)); err != nil {
@@ -60,8 +61,8 @@ func readHistory(ctx context.Context, e *env, g *globals, set *bundle.Set, eng *
 		return nil, usagef("give the data directory of each member and the newest snapshots", "the inputs hold %d databases, and at most %d can be combined", len(in.sources), history.MaxSources)
 	}
 	for _, s := range in.skipped {
-		if !g.quiet {
-			fmt.Fprintln(e.err, "coldplane: "+visible(s))
+		if skipped != nil {
+			skipped(visible(s))
 		}
 	}
 	show := newProgress(e, g)

@@ -140,7 +140,7 @@ func runRescue(ctx context.Context, e *env, g *globals, f *rescueFlags, inputs [
 		p := set.Problems[0]
 		return &bundle.InputError{Path: p.Evidence, What: p.Detail, Hint: "correct this input or leave it out"}
 	}
-	h, err := readHistory(ctx, e, g, set, analyze.New(ctx, set, analyze.Options{Now: e.now()}))
+	h, err := readHistory(ctx, e, g, set, analyze.New(ctx, set, analyze.Options{Now: e.now()}), e.warn)
 	if err != nil {
 		return err
 	}

@@ -164,12 +164,12 @@ func (f *undeleteFlags) find(ctx context.Context, e *env, g *globals, set *bundl
 	show := newProgress(e, g)
 	defer show.done()
 	eng := analyze.New(ctx, set, analyze.Options{Now: e.now(), Reading: show.reading})
-	h, err := readHistory(ctx, e, g, set, eng)
+	h, err := readHistory(ctx, e, g, set, eng, e.warn)
 	if err != nil {
 		return nil, err
 	}
 	show.step("finding deleted objects")
-	prefix := undelete.Prefix(h)
+	prefix := h.Prefix()
 	view, err := historyView(ctx, h, set, undelete.Samples(h, prefix))
 	if err != nil {
 		return nil, err

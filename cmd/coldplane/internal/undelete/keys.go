@@ -1,23 +1,6 @@
 package undelete
 
-import (
-	"strings"
-
-	"coldplane/analyze/etcdstore"
-)
-
-// Prefix returns the API server's --etcd-prefix: what stands before the namespace kube-system.
-func Prefix(h History) string {
-	const mark = "/namespaces/kube-system"
-	if len(h.Versions(etcdstore.DefaultPrefix+mark)) == 0 {
-		for key := range h.Keys() {
-			if prefix, ok := strings.CutSuffix(key, mark); ok {
-				return prefix
-			}
-		}
-	}
-	return etcdstore.DefaultPrefix
-}
+import "coldplane/analyze/etcdstore"
 
 // Samples chooses the keys that Cluster.View needs to know every type: a few of each.
 func Samples(h History, prefix string) (keep func(key string) bool) {
