@@ -93,3 +93,13 @@ func TestLastWordsTakeNoReasonFromALastingText(t *testing.T) {
 		t.Errorf("last words %+v", w)
 	}
 }
+
+// A leader that is told to stop may still fail to record an event about it.
+func TestSchedulerThatWasToldToStop(t *testing.T) {
+	n := nodeOfText(t, signature.Scheduler, `E0531 23:59:00.450398       1 event.go:464] "Unable to record event (will not retry!)" err="broadcaster already stopped"
+I0531 23:59:00.453585       1 server.go:315] "Requested to terminate, exiting"
+`)
+	if r := n.Runs(signature.Scheduler)[0]; !r.Ended() || r.Failed() {
+		t.Errorf("last words %+v", r.Words)
+	}
+}

@@ -102,6 +102,15 @@
   source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/leaderelection/leaderelection.go
   rules: [HAV302]
 
+- name: scheduler-terminated
+  texts: ['Requested to terminate, exiting']
+  by: [kube-scheduler]
+  means: Graceful shutdown step
+  effect: stop
+  sample: 'I1227 13:48:18.453585       1 server.go:315] "Requested to terminate, exiting"'
+  versions: '1.34'
+  source: kubernetes/kubernetes cmd/kube-scheduler/app/server.go
+
 - name: lease-awaited
   id: C05
   texts: [ttempting to acquire leader lease]
