@@ -28,8 +28,6 @@ type historyInputs struct {
 	sources []history.Source
 	files   []openedFile
 	skipped []string // what was found and is not used, and why
-	// emptyDir says that a data directory has neither a database nor a log.
-	emptyDir bool
 }
 
 type openedFile struct {
@@ -51,10 +49,8 @@ func readHistory(ctx context.Context, e *env, g *globals, set *bundle.Set, eng *
 	for _, input := range set.Inputs {
 		paths = append(paths, input.Path)
 	}
-	if len(in.sources) == 0 && redacted(set) {
+	if !slices.ContainsFunc(in.sources, func(s history.Source) bool { return s.Database != nil || s.Log != nil }) && redacted(set) {
 		return nil, scrubbedError(strings.Join(paths, " ")+" is a bundle, which holds no values of etcd", defaultDataDir)
-	} else if len(in.sources) == 0 && in.emptyDir {
-		return nil, historyError(history.ErrNothing, paths)
 	} else if len(in.sources) == 0 {
 		return nil, &bundle.InputError{Path: strings.Join(paths, " "), What: "no etcd database or write-ahead log found", Hint: "use a data directory such as " + defaultDataDir + ", a snapshot, a node root or an archive of them"}
 	} else if len(in.sources) > history.MaxSources {
@@ -79,8 +75,11 @@ func readHistory(ctx context.Context, e *env, g *globals, set *bundle.Set, eng *
 func (in *historyInputs) addNode(c *analyze.Ctx) error {
 	n := c.Node()
 	all, _ := etcddir.OnNode.Get(c) // a snapshot has none
-	in.emptyDir = in.emptyDir || slices.ContainsFunc(all, func(d *etcddir.Dir) bool { return d.SnapErr == nil || d.WALErr == nil })
-	all = slices.DeleteFunc(slices.Clone(all), func(d *etcddir.Dir) bool { return d.DB == nil && d.Segments() == 0 })
+	empty := func(d *etcddir.Dir) bool { return d.DB == nil && d.Segments() == 0 }
+	if i := slices.IndexFunc(all, func(d *etcddir.Dir) bool { return empty(d) && (d.SnapErr == nil || d.WALErr == nil) }); i >= 0 {
+		in.sources = append(in.sources, history.Source{Name: placeOf(n, all[i].Path)}) // it may have had later writes
+	}
+	all = slices.DeleteFunc(slices.Clone(all), empty)
 	dbs, before := etcddb.Unread(c), len(in.sources)
 	for _, d := range all {
 		if used := all.InUse(); used != nil && d != used || d.UsedBy != "" || etcdwal.Backup(d.Path) && len(all) > 1 {

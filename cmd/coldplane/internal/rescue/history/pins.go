@@ -179,7 +179,8 @@ func (h *History) checkpoints(r *run, s *survey) (out []checkpoint) {
 		rev := t.revision()
 		next := sort.Search(len(s.pins), func(i int) bool { return s.pins[i].at >= c.after })
 		fits := (next == 0 || s.pins[next-1].rev <= rev) && (next == len(s.pins) || s.pins[next].rev > rev)
-		c.numbered = fits && t.trusted && t.holes.last() < rev
+		// The pages under an older root may have been used again for later revisions.
+		c.numbered = fits && t.trusted && t.holes.last() < rev && t == t.member.trees[0]
 		if !fits && !slices.Contains(r.members, t.member) {
 			continue
 		}

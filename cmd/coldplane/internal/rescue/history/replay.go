@@ -174,10 +174,14 @@ func (p *replay) apply(e *entry) error {
 	s, before := &p.stretch, p.rev
 	s.spoiled = s.spoiled || !e.committed
 	s.entryGuessed = false
+	expected := len(s.expected)
 	force := p.prepare(req)
 	result := p.Apply(&apply.InternalRaftRequestWrapper{InternalRaftRequest: req, SkipRangeExecution: true}, true)
 	if result.Err == nil {
 		p.applied(req, force, before)
+	}
+	if p.rev == before { // the count proves nothing about its comparisons
+		s.expected = s.expected[:expected]
 	}
 	for _, c := range p.backend.changes {
 		if c.rev = p.rev; c.bucket != schema.Alarm.String() {
@@ -218,7 +222,7 @@ func (p *replay) check(at *pin, wrote bool) error {
 	}
 	switch {
 	case at == nil:
-	case s.numbered && !s.spoiled && wrote && p.rev == at.rev && !p.displaces():
+	case wrote && p.reaches(at.rev):
 		return p.accept()
 	case at.rev > s.from || !s.numbered:
 		p.distrust(at.rev, true)
@@ -231,7 +235,7 @@ func (p *replay) reach(c checkpoint, after int) error {
 	s := &p.stretch
 	if c.after == after && c.numbered && (!p.deduced() || p.rev < c.revision()) {
 		switch rev := c.revision(); {
-		case s.numbered && !s.spoiled && p.rev == rev:
+		case p.reaches(rev):
 			if err := p.accept(); err != nil {
 				return err
 			}

@@ -69,6 +69,22 @@ func (s *stretch) wrote(key keyID, main int64) bool {
 	return ok && (s.records[i].main == main || slices.ContainsFunc(s.records[:i], func(r pending) bool { return r.key == key && r.main == main }))
 }
 
+// reaches reports whether the count of revisions proves the guesses of the stretch. The records that
+// databases have must agree, because an entry that was wrongly taken to fail would make up for a guess.
+func (p *replay) reaches(rev int64) bool {
+	s := &p.stretch
+	if !s.numbered || s.spoiled || p.rev != rev {
+		return false
+	}
+	for main := s.from + 1; main <= rev; main++ {
+		stored, _ := p.storedAt(main)
+		if len(stored) > 0 && !slices.ContainsFunc(stored, func(r record) bool { return s.wrote(r.key, main) }) && slices.ContainsFunc(s.records, func(r pending) bool { return r.main == main }) {
+			return false
+		}
+	}
+	return !p.displaces()
+}
+
 // displaces reports whether the stretch has made a revision that a database has of another entry.
 func (p *replay) displaces() bool {
 	for main := p.stretch.from + 1; main <= p.rev; main++ {
