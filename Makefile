@@ -86,6 +86,12 @@ bench: peers
 peers:
 	COLDPLANE_PEERS='$(PEERS)' $(GO) test -count=1 -timeout 30m -v -run '^TestPeers(Serve)?$$' ./cmd/coldplane
 
+# `coldplane rescue` beside etcdutl defrag.
+RESCUE_PEERS ?= 205MiB 2GiB
+.PHONY: peers-rescue
+peers-rescue:
+	COLDPLANE_PEERS_RESCUE='$(RESCUE_PEERS)' $(GO) test -count=1 -timeout 30m -v -run '^TestPeersRescue$$' ./cmd/coldplane
+
 # `coldplane fleet analyze` on generated fleets of these sizes.
 FLEET ?= 100 1000
 .PHONY: bench-fleet

@@ -53,8 +53,7 @@ func (r *Result) WriteText(w io.Writer) {
 		fmt.Fprintln(w, "  the ownerReferences of what must stay, before you start kube-controller-manager.")
 	}
 	if r.Output != "" {
-		fmt.Fprintln(w, "\nThe file holds every Secret. Restore it with --bump-revision 1000000000 --mark-compacted, so")
-		fmt.Fprintln(w, "that no client trusts its cache. To see how: coldplane verify "+plaintext.Cell(shell.Quote(r.Output)))
+		fmt.Fprintln(w, "\nThe file holds every Secret. To see how to restore it: coldplane verify "+plaintext.Cell(shell.Quote(r.Output)))
 	}
 }
 
