@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path"
 	"path/filepath"
+	"slices"
 
 	"coldplane/bundle/archive"
 	"coldplane/internal/text/lazyregexp"
@@ -129,6 +130,13 @@ func nothingIn(src *source, in *Input, t tree) error {
 		return &InputError{src.path, fmt.Sprintf("all usable entries in the archive were rejected (%.100q: %s)", in.Refusals[0].Name, in.Refusals[0].Why), "extract the entries that you trust and pass the directory"}
 	case len(es) == 0:
 		return &InputError{src.path, "the archive is empty", packNode}
+	case !src.nested && (hasSegments(t, "") || hasSegments(t, "wal")):
+		return &InputError{src.path, "etcd's write-ahead log is read only in a data directory", "copy the .wal files to DIR/member/wal, the database to DIR/member/snap/db if there is one, and give DIR"}
 	}
 	return &InputError{src.path, "no node root, etcd database, logs or Kubernetes objects found", packNode}
+}
+
+func hasSegments(t tree, dir string) bool {
+	es, _ := t.readdir(dir)
+	return slices.ContainsFunc(es, func(e entry) bool { return path.Ext(e.name) == ".wal" })
 }

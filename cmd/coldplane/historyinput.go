@@ -37,7 +37,7 @@ type openedFile struct {
 }
 
 // readHistory combines the databases and logs of all inputs. The set must stay open.
-// skipped, unless it is nil, is told of the directories that are not read.
+// skipped, unless it is nil, is told of the directories that are not read or not found.
 func readHistory(ctx context.Context, e *env, g *globals, set *bundle.Set, eng *analyze.Engine, skipped func(string)) (*history.History, error) {
 	in := &historyInputs{}
 	for _, n := range set.Nodes {
@@ -67,7 +67,15 @@ func readHistory(ctx context.Context, e *env, g *globals, set *bundle.Set, eng *
 	if i := slices.IndexFunc(in.files, func(f openedFile) bool { return bundle.StampOf(f.Content) != f.stamp }); i >= 0 {
 		return nil, runningError(in.files[i].dir)
 	}
-	return h, historyError(err, paths)
+	if err != nil {
+		return nil, historyError(err, paths)
+	}
+	for _, f := range h.Findings {
+		if f.Log == history.Missing && skipped != nil {
+			skipped(visible(f.Source) + " has no write-ahead log. If it is elsewhere or behind a symbolic link, give a data directory with a copy of it in member/wal")
+		}
+	}
+	return h, nil
 }
 
 // addNode adds a node's data directory and saved snapshots. The other directories of a node root

@@ -177,7 +177,10 @@ func TestRescueRefuses(t *testing.T) {
 		}
 		return filepath.Join(dir, name)
 	}
-	out := filepath.Join(dir, "out.db")
+	out, logAlone := filepath.Join(dir, "out.db"), t.TempDir()
+	if err := os.WriteFile(filepath.Join(logAlone, "0000000000000000-0000000000000000.wal"), make([]byte, 512), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	for name, c := range map[string]struct {
 		args []string
 		says string
@@ -187,12 +190,13 @@ func TestRescueRefuses(t *testing.T) {
 		"a future revision":        {[]string{deleted, "--rev", "99"}, "can be reached: 1 to 26"},
 		"a time before all":        {[]string{deleted, "--at", "2020-01-01"}, "outside the history"},
 		"a namespace that is not":  {[]string{deleted, "--before-deletion", "shoq"}, "nothing of a namespace"},
-		"a prefix that fits none":  {[]string{deleted, "--exclude", "events"}, "/registry/events/"},
-		"a prefix that fits all":   {[]string{deleted, "--exclude", "/reg"}, "and not all"},
+		"a prefix that fits none":  {[]string{deleted, "--exclude", "events"}, `no key begins with "events"`},
+		"a prefix that fits all":   {[]string{deleted, "--exclude", "/reg"}, "every object"},
 		"another cluster":          {[]string{deleted, specFile(t, "put /registry/pods/a/b count=30 size=200 gvk=v1/Pod\ntrailer\n")}, "different histories"},
 		"a scrubbed snapshot":      {[]string{scrubbed("a.db", secret+"trailer\n")}, "run this on the node"},
 		"a scrubbed raw copy":      {[]string{scrubbed("b.db", secret)}, "run this on the node"},
 		"a bundle":                 {[]string{"../../testdata/demo/cp1.tar.zst"}, "run this on the node"},
+		"a log without its place":  {[]string{logAlone}, "DIR/member/wal"},
 		"one of two inputs absent": {[]string{deleted, filepath.Join(dir, "absent")}, "absent"},
 		"an existing file":         {[]string{deleted, "--out", compacted}, "never overwritten"},
 		"inside an input":          {[]string{dir}, "never modifies"},

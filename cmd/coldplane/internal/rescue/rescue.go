@@ -217,8 +217,11 @@ func (p *planner) count(r *Result) error {
 		}
 	}
 	for _, prefix := range p.Exclude {
-		if !matched[prefix] || strings.HasPrefix(p.prefix+"/", prefix) {
-			return &RefusalError{fmt.Sprintf("--exclude %q must match some keys, and not all", prefix), "give the beginning of the keys, such as " + p.prefix + "/events/. coldplane etcd top lists the types"}
+		hint := "omit it, or give the beginning of a type's keys, as in " + p.prefix + "/TYPE/. coldplane etcd top lists the types"
+		if !matched[prefix] {
+			return &RefusalError{fmt.Sprintf("no key begins with %q of --exclude", prefix), hint}
+		} else if strings.HasPrefix(p.prefix+"/", prefix) {
+			return &RefusalError{fmt.Sprintf("--exclude %q would leave out every object", prefix), hint}
 		}
 	}
 	r.Groups = []Group{}

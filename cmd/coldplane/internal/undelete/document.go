@@ -33,7 +33,11 @@ func (f *finder) render(o *object) (document, error) {
 	convert(o, all)
 	meta := all.object("metadata")
 	owners := f.liveOwners(o, meta.objects("ownerReferences"))
+	status := all["status"]
 	d.comments = slices.Concat(d.comments, clean(o.typ.Key, all), advice)
+	if status != nil && f.createsStatus(o, all.text("apiVersion")) {
+		all["status"] = status
+	}
 	if len(owners) > 0 {
 		meta["ownerReferences"] = owners
 	}
@@ -44,6 +48,19 @@ func (f *finder) render(o *object) (document, error) {
 	d.yaml = text.Bytes()
 	f.warn(o, advice)
 	return d, nil
+}
+
+// createsStatus reports that the status of a custom resource is an ordinary field, because its version has no such subresource.
+func (f *finder) createsStatus(o *object, apiVersion string) bool {
+	for _, id := range f.containers(o.identity) {
+		if crd := f.object(id); id.typ.Key == crdKey && crd.err == nil {
+			all, _ := f.decode(crd, crd.version) // an unreadable one has no versions
+			return slices.ContainsFunc(all.object("spec").objects("versions"), func(v fields) bool {
+				return o.typ.Group+"/"+v.text("name") == apiVersion && v.object("subresources", "status") == nil
+			})
+		}
+	}
+	return false
 }
 
 // convert gives an object a version that is served. One that is stays, because a conversion

@@ -110,7 +110,7 @@ func (f *finder) consider(key string) {
 		f.export.existing++
 		return
 	}
-	if isEphemeral(id.typ) { // most deleted keys: not worth a read
+	if isEphemeral(id.typ) && !f.asksByName(id) { // most deleted keys: not worth a read
 		f.export.leftOut[recreated]++
 		return
 	}

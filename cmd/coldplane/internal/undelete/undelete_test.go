@@ -368,6 +368,18 @@ func TestWhatTheClusterRecreatesIsLeftOut(t *testing.T) {
 		t.Errorf("a reference to a deleted owner is left:\n%s", r.text)
 	}
 	s.export(query("replicasets", "")).has("Namespace/shop ReplicaSet/web-1")
+	s.export(query("leases", "l")).complete(false).says("Lost: Lease shop/l")
+}
+
+func TestStatusWithoutASubresourceIsKept(t *testing.T) {
+	for subresources, kept := range map[string]bool{"{}": true, "{status: {}}": false} {
+		s := newScript(t)
+		s.put(crdKey+"/widgets.example.com", "spec: {versions: [{name: v1, subresources: "+subresources+"}]}")
+		s.putDeleted("example.com/widgets/shop/a", "status: {phase: old}")
+		if r := s.export(query("example.com/widgets", "a")); (r.objects["Widget/a"].object("status").text("phase") == "old") != kept {
+			t.Errorf("with the subresources %s:\n%s", subresources, r.text)
+		}
+	}
 }
 
 func TestOwnersThatExist(t *testing.T) {

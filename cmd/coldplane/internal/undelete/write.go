@@ -89,14 +89,20 @@ func (x *Export) outcome() []string {
 }
 
 func (x *Export) whyEmpty() []string {
-	if len(x.leftOut) > 0 {
+	if len(x.leftOut) > 0 && x.existing > 0 {
+		return []string{fmt.Sprintf("Nothing to export. Never deleted, or created again: %s.", plaintext.Count(x.existing, "object"))}
+	} else if len(x.leftOut) > 0 {
 		return []string{"Nothing to export."}
 	}
 	const elsewhere = "If the deletion is older than the write-ahead log, add a snapshot from before it. If it is newer than the input, copy the data directory again."
 	if x.existing > 0 {
 		return []string{fmt.Sprintf("No deleted objects found. The input has %s that matched, and none is deleted.", plaintext.Count(x.existing, "object")), elsewhere}
 	}
-	return []string{"No deleted objects found, and no existing ones match. Check the namespace and the names, or use -A.", elsewhere}
+	check := "Check the namespace and the names, or use -A."
+	if x.request.Namespace == "" {
+		check = "Check the names, and that the input is the etcd of a Kubernetes cluster."
+	}
+	return []string{"No deleted objects found, and no existing ones match. " + check, elsewhere}
 }
 
 func (x *Export) secretsLeftOut() []string {

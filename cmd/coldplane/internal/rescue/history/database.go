@@ -149,7 +149,7 @@ func (d *database) otherRoots(ctx context.Context, f *boltpage.File, w *boltpage
 func (m *member) describeDatabase() string {
 	switch {
 	case m.Database == nil:
-		return "missing"
+		return Missing
 	case m.Database.Size() == 0:
 		return "empty"
 	case len(m.trees) == 0:

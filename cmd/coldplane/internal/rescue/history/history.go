@@ -71,6 +71,9 @@ type Finding struct {
 	Log      string `json:"log,omitempty"`
 }
 
+// Missing is the finding for a database or log that a data directory lacks.
+const Missing = "missing"
+
 // ErrNothing means that no source holds a record.
 var ErrNothing = errors.New("no etcd record was found")
 

@@ -126,6 +126,7 @@ func TestAnotherHistoryIsRefused(t *testing.T) {
 		"two databases":        {source("a", a.database(), nil), source("b", b.database(), nil)},
 		"two logs":             {source("a", nil, a.segments(0)), source("b", nil, b.segments(0))},
 		"a database and a log": {source("a", a.database(), b.segments(0))},
+		"a backup and a log":   {source("a", a.copies[len(a.copies)-3], nil), source("b", nil, b.segments(len(b.log.Files())-2))},
 	} {
 		if _, err := Read(t.Context(), sources, quiet); !errors.As(err, new(*ForkError)) {
 			t.Errorf("%s: %v", name, err)
@@ -139,6 +140,30 @@ func TestAnotherHistoryIsRefused(t *testing.T) {
 	}
 	if wrong, _ := a.judge(h, h.Latest()); len(wrong) > 0 || len(h.Findings) != 2 {
 		t.Errorf("with a backup of another cluster: %v, %v", wrong, h.Findings)
+	}
+}
+
+// The index of a snapshot from before a restore may be below, within or above the new log.
+func TestLogAfterRestoreIsNotTakenAsApplied(t *testing.T) {
+	s := simulate(t, 1, 100)
+	for _, puts := range []int{1, 60, 200} {
+		w := walframetest.New(1, 2, 1<<20)
+		w.Conf(1, walframe.AddNode, 1, &walframe.MemberInfo{ID: 1}, false)
+		w.Mark(1, 1, 1)
+		for i := range puts {
+			w.Put(2, fmt.Sprint("/new/", i), 10)
+		}
+		w.State(2, 1, w.Index())
+		f := w.Files()[0]
+		log := []walframe.Segment{{Name: f.Name, Size: int64(len(f.Data)), R: bytes.NewReader(f.Data)}}
+		h, err := Read(t.Context(), []Source{source("member", nil, log), source("backup", s.database(), nil)}, quiet)
+		if err != nil {
+			t.Fatal(err)
+		}
+		old, _ := h.KeyAt("/cold/03", h.Latest())
+		if k, _ := h.KeyAt("/new/0", h.Latest()); k.State != Uncertain || old.State != Uncertain || h.OpenEnd == "" {
+			t.Errorf("%d puts: the first is %q, a key of the backup is %q, open end %q", puts, k.State, old.State, h.OpenEnd)
+		}
 	}
 }
 

@@ -26,6 +26,8 @@ type survey struct {
 	expected []pin // candidates
 	// mayWrite counts, for each entry, those before it that can make a revision. It has one more for the end.
 	mayWrite []int64
+	puts     []int          // the entries with a put
+	holders  map[*tree]bool // the trees whose newest values are those of such entries
 }
 
 type content struct {
@@ -66,6 +68,9 @@ func (h *History) survey(ctx context.Context, r *run, progress func(int)) (*surv
 			if writing = true; w.put == nil {
 				continue
 			}
+			if n := len(s.puts); n == 0 || s.puts[n-1] != i {
+				s.puts = append(s.puts, i)
+			}
 			c := content{h.id(w.put.Key), xxhash.Sum64(w.put.Value)}
 			if at, ok := wrote[c]; ok && at != i {
 				wrote[c] = several
@@ -87,7 +92,7 @@ func (h *History) survey(ctx context.Context, r *run, progress func(int)) (*surv
 			}
 		}
 	}
-	s.pins = longestRising(s.pins)
+	s.pins, s.holders = longestRising(s.pins), h.holders(wrote)
 	for _, p := range s.pins {
 		h.records[p.record].flags |= pinned
 	}
@@ -155,43 +160,6 @@ func longestRising(pins []pin) []pin {
 		if out[n] = pins[ends[n]]; n > 0 {
 			ends[n-1] = before[ends[n]]
 		}
-	}
-	return out
-}
-
-// A checkpoint is a tree that has applied a part of a run.
-type checkpoint struct {
-	*tree
-	after int // so many entries of the run
-	// numbered says that its revision is known to be the one after these entries.
-	numbered bool
-	// From these entries on, its users and its alarms were as it has them.
-	authFrom, alarmsFrom int
-}
-
-// checkpoints returns the trees that stand in a run. A snapshot from before a restore has an index of another log.
-func (h *History) checkpoints(r *run, s *survey) (out []checkpoint) {
-	for _, t := range h.trees {
-		if t.applied+1 < r.first() || t.applied > r.last() {
-			continue
-		}
-		c := checkpoint{tree: t, after: int(t.applied + 1 - r.first())}
-		rev := t.revision()
-		next := sort.Search(len(s.pins), func(i int) bool { return s.pins[i].at >= c.after })
-		fits := (next == 0 || s.pins[next-1].rev <= rev) && (next == len(s.pins) || s.pins[next].rev > rev)
-		// The pages under an older root may have been used again for later revisions.
-		c.numbered = fits && t.trusted && t.holes.last() < rev && t == t.member.trees[0]
-		if !fits && !slices.Contains(r.members, t.member) {
-			continue
-		}
-		for i, e := range r.entries[:c.after] {
-			if e.changesAuth() {
-				c.authFrom = i + 1
-			} else if e.isAlarm() {
-				c.alarmsFrom = i + 1
-			}
-		}
-		out = append(out, c)
 	}
 	return out
 }

@@ -133,7 +133,7 @@ func (m *member) describeLog() string {
 	case l == nil && m.hasChecksum():
 		return ""
 	case l == nil:
-		return "missing"
+		return Missing
 	case len(l.entries) == 0:
 		return "no entries"
 	}

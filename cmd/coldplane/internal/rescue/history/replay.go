@@ -61,11 +61,17 @@ func (h *History) replayAll(ctx context.Context, runs []*run, progress Progress)
 			return false, err
 		}
 		done += int64(len(r.entries))
-		checkpoints := h.checkpoints(r, s)
+		checkpoints, err := h.checkpoints(r, s)
+		if err != nil {
+			return false, err
+		}
 		p := &replay{History: h, run: r, survey: s}
 		from, placed := p.start(checkpoints)
 		if !placed { // unless a tree has applied it, it is all that is known of the end
-			if connected = slices.ContainsFunc(h.trees, func(t *tree) bool { return t.applied >= r.last() }); connected || i < len(runs)-1 {
+			beyond := slices.DeleteFunc(slices.Clone(h.trees), func(t *tree) bool { return t.applied < r.last() })
+			connected = slices.ContainsFunc(beyond, func(t *tree) bool { return s.shares(r, t) })
+			// An unrelated tree may be the newer one, unless the log begins with a restore.
+			if connected || i < len(runs)-1 || len(beyond) > 0 && !r.restored() {
 				continue
 			}
 			h.findLatest()

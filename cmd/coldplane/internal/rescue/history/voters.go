@@ -95,8 +95,10 @@ func openEnd(members []*member, connected bool) string {
 		return "there is no write-ahead log"
 	case logs == 0:
 		return ""
-	case len(whole) == 0 || !connected:
+	case len(whole) == 0:
 		return "the end of the write-ahead log is damaged or missing"
+	case !connected:
+		return "no database shows the state on which the end of the write-ahead log builds"
 	case voters == 0:
 		return "nothing shows whether the cluster had other members"
 	case len(whole) < voters-voters/2: // every majority must include one of them
