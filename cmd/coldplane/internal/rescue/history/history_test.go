@@ -192,6 +192,25 @@ func TestChangedBitIsOutvoted(t *testing.T) {
 	}
 }
 
+func TestChangedKeyIsDisputedByAFreePage(t *testing.T) {
+	s := simulate(t, 1, 300)
+	db, key := s.database(), []byte("/cold/03")
+	h, err := Read(t.Context(), []Source{source("m", db, nil)}, quiet)
+	if err != nil {
+		t.Fatal(err)
+	}
+	k, _ := h.KeyAt(string(key), h.Latest())
+	at := bytes.LastIndex(db[:k.record.offset], key)
+	free := append(bytes.Clone(db[at-revisionBytes-2:int(k.record.offset)+k.Size]), make([]byte, 2*page)...)
+	db = append(bytes.ReplaceAll(db, key, []byte("/cold/x3")), free[:2*page]...)
+	if h, err = Read(t.Context(), []Source{source("m", db, nil)}, quiet); err != nil {
+		t.Fatal(err)
+	}
+	if k, _ := h.KeyAt(string(key), h.Latest()); k.Reason != CopiesDiffer {
+		t.Errorf("%s is %q, %q", key, k.State, k.Reason)
+	}
+}
+
 // Three members have committed /a. What follows is in the logs of some.
 func TestOnlyCommittedEntriesAreCertain(t *testing.T) {
 	member := func(id uint64, more func(*walframetest.Writer)) Source {

@@ -108,6 +108,9 @@ func vote(ballot []variant, copies []record) []variant {
 	rival := ballot[1]
 	best.flags, rival.flags = best.flags&^confirmed|disputed, rival.flags&^confirmed|disputed
 	if ballot = append(ballot[:0], best); rival.key != best.key {
+		if trees != 0 { // the trees have kept this position, whichever key is right
+			rival.trees, rival.flags = trees, rival.flags&^carved
+		}
 		ballot = append(ballot, rival)
 	}
 	return ballot
