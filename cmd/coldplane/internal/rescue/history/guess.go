@@ -1,9 +1,11 @@
 package history
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 
+	"github.com/cespare/xxhash/v2"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/server/v3/lease"
 )
@@ -138,6 +140,10 @@ func (p *replay) decides(c *pb.Compare) bool {
 
 func (p *replay) preparePut(put *pb.PutRequest) {
 	p.noteLease(p.id(put.Key), put.Lease) // whatever the outcome is taken to be
+	if at := bytes.LastIndex(p.data, put.Value); at >= 0 && !put.IgnoreValue {
+		p.stretch.offered = append(p.stretch.offered, record{key: p.id(put.Key), size: uint32(len(put.Value)), hash: xxhash.Sum64(put.Value),
+			file: p.entry.file, offset: p.entry.offset + int64(at)})
+	}
 	if put.IgnoreValue || put.IgnoreLease {
 		r, known := p.current(p.id(put.Key))
 		p.withValues = p.withValues || put.IgnoreValue

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"testing"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"coldplane/bundle/decode/walframe"
 	"coldplane/bundle/decode/walframe/walframetest"
 )
@@ -188,6 +190,29 @@ func TestChangedBitIsOutvoted(t *testing.T) {
 		k, _ := h.KeyAt(key, h.Latest())
 		if got, _ := h.Value(k.Version); k.State != c.want || k.State == Certain && !bytes.Equal(got, value) {
 			t.Errorf("%s: %s with %.20q", name, k.State, got)
+		}
+	}
+}
+
+// A purged log has entries whose outcome is never settled. Their values count all the same.
+func TestChangedBitIsFoundInAPurgedLog(t *testing.T) {
+	for seed := range *seeds {
+		s := simulate(t, seed, 300)
+		for purged := 1; purged < len(s.log.Files()); purged++ {
+			for key, kv := range s.truth[s.latest()] {
+				start := protowire.AppendBytes(nil, kv.Value)[:12]
+				if !slices.ContainsFunc(s.log.Files()[purged:], func(f walframetest.File) bool { return bytes.Contains(f.Data, start) }) {
+					continue
+				}
+				flipped := bytes.ReplaceAll(s.database(), start, append(bytes.Clone(start[:11]), start[11]^1))
+				h, err := Read(t.Context(), []Source{source("m", flipped, s.segments(purged))}, quiet)
+				if err != nil {
+					t.Fatal(err)
+				}
+				if wrong, _ := s.judge(h, h.Latest()); len(wrong) > 0 {
+					t.Errorf("seed %d, %d segments purged, a bit of %s: %s", seed, purged, key, wrong[0])
+				}
+			}
 		}
 	}
 }

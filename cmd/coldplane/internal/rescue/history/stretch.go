@@ -16,6 +16,7 @@ type stretch struct {
 	records  []pending
 	pending  map[keyID]int // the last of each key
 	touched  []keyID       // all that an entry may have written, whatever its outcome
+	offered  []record      // the values of all its puts, whatever their outcome
 	// expected are the versions that comparisons were taken to have found.
 	expected []expectation
 
@@ -60,7 +61,7 @@ func (p *replay) begin(rev int64, exact bool) {
 	for i := range s.records {
 		delete(s.pending, s.records[i].key)
 	}
-	p.rev, *s = rev, stretch{from: rev, numbered: true, exact: exact, records: s.records[:0], pending: s.pending, touched: s.touched[:0], expected: s.expected[:0]}
+	p.rev, *s = rev, stretch{from: rev, numbered: true, exact: exact, records: s.records[:0], pending: s.pending, touched: s.touched[:0], offered: s.offered[:0], expected: s.expected[:0]}
 }
 
 // wrote reports whether the stretch has a record of a key at a revision.
@@ -210,6 +211,7 @@ func (p *replay) distrust(end int64, whole bool) {
 			p.complete.add(span.From, span.To)
 		}
 	}
+	p.crossCheck(end)
 	// A stretch that wrote nothing leaves the count as sure as it was.
 	p.begin(end, s.exact && end == s.from && p.rev == end)
 }

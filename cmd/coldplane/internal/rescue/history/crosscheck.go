@@ -1,0 +1,52 @@
+package history
+
+import (
+	"cmp"
+	"slices"
+)
+
+// crossCheck compares the stored records up to a revision with the values of a stretch whose outcome is not
+// known. A record that no entry wrote, beside an entry whose value no database has, is a damaged copy of it.
+func (p *replay) crossCheck(end int64) {
+	s := &p.stretch
+	_, from := p.storedAt(s.from + 1)
+	_, to := p.storedAt(max(s.from, end) + 1)
+	stored := p.records[from:to]
+	if !slices.ContainsFunc(stored, unchecked) {
+		return
+	}
+	written, kept := map[content]bool{}, map[content]bool{}
+	for _, o := range s.offered {
+		written[content{o.key, o.hash}] = true
+	}
+	for i := range stored {
+		kept[content{stored[i].key, stored[i].hash}] = true
+	}
+	for i := range stored {
+		r := &stored[i]
+		if !unchecked(*r) || written[content{r.key, r.hash}] {
+			continue
+		}
+		var originals []*record
+		for j := range s.offered {
+			if o := &s.offered[j]; !r.unrelated(o) && !kept[content{o.key, o.hash}] {
+				originals = append(originals, o)
+			}
+		}
+		if len(originals) == 1 && originals[0].key == r.key && s.numbered && !s.spoiled && r.trees != 0 {
+			o := originals[0]
+			r.file, r.offset, r.hash, r.flags = o.file, o.offset, o.hash, r.flags&^(damaged|disputed)|logged|confirmed
+			p.Corrected++
+			continue
+		}
+		for _, o := range originals {
+			if r.flags |= disputed; o.key != r.key {
+				p.doubts[o.key] = append(p.doubts[o.key], Span{r.main, r.main})
+				slices.SortFunc(p.doubts[o.key], func(a, b Span) int { return cmp.Compare(a.To, b.To) })
+			}
+		}
+	}
+}
+
+// unchecked reports a stored value that nothing has borne out.
+func unchecked(r record) bool { return !r.is(tombstone | lost | dropped | confirmed | pinned) }
