@@ -156,8 +156,27 @@ func (s *Stream) boundaries(program signature.Emitter) (out []At) {
 			}
 		}
 	}
-	slices.SortFunc(out, func(a, b At) int { return a.Line - b.Line })
+	byLine := func(a, b At) int { return a.Line - b.Line }
+	slices.SortFunc(out, byLine)
+	for i, at := range out {
+		if at.Stat.Sig.Effect == signature.Exit {
+			out[i].Line = s.behindLateLines(at, program)
+		}
+	}
+	slices.SortStableFunc(out, byLine)
 	return out
+}
+
+// behindLateLines is the line at which an exit belongs. journald may store systemd's
+// message before the last lines of the process, which their own times give away.
+func (s *Stream) behindLateLines(exit At, program signature.Emitter) int {
+	line := exit.Line
+	for _, l := range s.Result.Tail {
+		if before := exit.Time.Sub(l.Time); l.Number >= line && before > 0 && before < time.Second && s.writer(l) == program && l.Signer != 0 {
+			line = l.Number + 1
+		}
+	}
+	return line
 }
 
 // unitProgram is the program that a systemd unit runs, by its name or description.

@@ -65,6 +65,29 @@ func TestRunsOfAJournal(t *testing.T) {
 	}
 }
 
+// journald reads systemd and the process from different sockets.
+func TestExitStoredBeforeTheLastLines(t *testing.T) {
+	own := []string{
+		`2026-05-31T23:50:00.992+0000 cp1 etcd[1]: {"level":"info","ts":"2026-05-31T23:50:00.987Z","caller":"flags/flag.go:1","msg":"recognized and used environment variable"}`,
+		`2026-05-31T23:50:00.992+0000 cp1 etcd[1]: {"level":"info","ts":"2026-05-31T23:50:00.988Z","caller":"etcdmain/etcd.go:1","msg":"Running: ","args":["etcd"]}`,
+		`2026-05-31T23:50:00.992+0000 cp1 etcd[1]: {"level":"warn","ts":"2026-05-31T23:50:00.989Z","caller":"etcdmain/etcd.go:2","msg":"failed to verify flags","error":"invalid value"}`}
+	exit := []string{
+		`2026-05-31T23:50:00.990+0000 cp1 systemd[1]: etcd.service: Main process exited, code=exited, status=1/FAILURE`,
+		`2026-05-31T23:50:00.991+0000 cp1 systemd[1]: etcd.service: Failed with result 'exit-code'.`}
+	next := []string{
+		`2026-05-31T23:50:01.500+0000 cp1 etcd[2]: {"level":"info","ts":"2026-05-31T23:50:01.500Z","caller":"etcdmain/etcd.go:1","msg":"Running: ","args":["etcd"]}`,
+		`2026-05-31T23:50:02.000+0000 cp1 etcd[2]: {"level":"info","ts":"2026-05-31T23:50:02.000Z","caller":"embed/serve.go:1","msg":"ready to serve client requests"}`}
+	for first := range len(own) + 1 {
+		for second := first; second <= len(own); second++ {
+			lines := slices.Concat(own[:first], exit[:1], own[first:second], exit[1:], own[second:], next)
+			runs := nodeOfText(t, 0, strings.Join(lines, "\n")+"\n").Runs(signature.Etcd)
+			if len(runs) != 2 || runs[0].Words == nil || !strings.Contains(runs[0].Words.Text, "invalid value") || runs[1].Ended() {
+				t.Errorf("exit after %d lines and result after %d: %d runs, last words %+v", first, second, len(runs), runs[0].Words)
+			}
+		}
+	}
+}
+
 func TestWhatJournalctlSaysIsNoRun(t *testing.T) {
 	n := nodeOfText(t, signature.Scheduler, "-- Logs begin at Fri 2026-05-01 10:00:00 UTC. --\n-- No entries --\n")
 	if runs := n.Runs(signature.Scheduler); len(runs) != 0 {

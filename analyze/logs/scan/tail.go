@@ -92,8 +92,11 @@ func (s *state) lastLines() {
 func (s *state) boundaries() []int {
 	out := []int{s.line + 1}
 	for _, st := range s.res.Stats {
-		if st.Sig.Effect == signature.Start || st.Sig.Effect == signature.Exit {
-			out = append(out, st.Hits[len(st.Hits)-1].Line)
+		switch last := st.Hits[len(st.Hits)-1].Line; st.Sig.Effect {
+		case signature.Start:
+			out = append(out, last)
+		case signature.Exit: // the last lines of the process may be stored after it
+			out = append(out, last, last+tailLines)
 		}
 	}
 	return out
