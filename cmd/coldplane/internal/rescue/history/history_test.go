@@ -259,6 +259,8 @@ func TestOnlyCommittedEntriesAreCertain(t *testing.T) {
 		"one member":              {[]Source{member(1, holds)}, Uncertain, true},
 		"the same member twice":   {[]Source{member(1, holds), member(1, holds)}, Uncertain, true},
 		"a minority":              {[]Source{member(1, holds), member(2, nothing)}, Uncertain, true},
+		"a minority of all three": {[]Source{member(1, holds), member(2, nothing), member(3, nothing)}, "", false},
+		"an older copy of it":     {[]Source{member(1, holds), member(1, nothing), member(3, nothing)}, Uncertain, true},
 		"a majority":              {[]Source{member(1, holds), member(2, holds)}, Certain, false},
 		"replaced by a new term":  {[]Source{member(1, holds), member(2, replaced)}, "", false},
 		"replaced in its own log": {[]Source{member(1, func(w *walframetest.Writer) { holds(w); w.Entry(3, w.Index(), 0, nil) })}, "", true},

@@ -172,7 +172,8 @@ func committed(all []*member) ([]*run, error) {
 		x, y := a.log.entries[len(a.log.entries)-1], b.log.entries[len(b.log.entries)-1]
 		return cmp.Or(cmp.Compare(x.term, y.term), cmp.Compare(x.index, y.index))
 	})
-	markCommitted(members, newest, len(voters(all)))
+	ids := voters(all)
+	markCommitted(members, newest, len(ids))
 	var entries []entry
 	for i, m := range members {
 		if err := sameEntries(m, members[:i]); err != nil {
@@ -184,7 +185,9 @@ func committed(all []*member) ([]*run, error) {
 		entries = slices.CompactFunc(entries, func(a, b entry) bool { return a.index == b.index })
 	}
 	for _, e := range newest.log.entries {
-		if n := len(entries); n == 0 || e.index > entries[n-1].index && e.term >= entries[n-1].term {
+		if n := len(entries); n > 0 && e.index == entries[n-1].index+1 && entries[n-1].committed && majorityEndsBy(entries[n-1], members, ids) {
+			break
+		} else if n == 0 || e.index > entries[n-1].index && e.term >= entries[n-1].term {
 			entries = append(entries, e)
 		}
 	}

@@ -106,3 +106,20 @@ func openEnd(members []*member, connected bool) string {
 	}
 	return ""
 }
+
+// majorityEndsBy reports that no entry after a committed one can have been acknowledged, because too many
+// voters have whole logs without it. One of them must reach that entry, or else they were copied earlier.
+func majorityEndsBy(last entry, members []*member, voters map[uint64]bool) bool {
+	ended, reached := map[uint64]bool{}, false
+	for _, m := range members {
+		if l := m.log; voters[l.Identity.Node] && m.endsWhole() && l.LastIndex <= last.index {
+			ended[l.Identity.Node], reached = true, reached || l.LastIndex == last.index
+		}
+	}
+	for _, m := range members { // the same member may have been copied again later
+		if m.log.LastIndex > last.index {
+			delete(ended, m.log.Identity.Node)
+		}
+	}
+	return reached && len(ended) >= len(voters)-len(voters)/2
+}
