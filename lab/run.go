@@ -84,7 +84,7 @@ func runAll(ctx context.Context, r *runner.Runner, scenarios []*scenario.Scenari
 	// Too many nodes at once make etcd and the API servers slow, which the reports then rightly say.
 	nodes := semaphore.NewWeighted(int64(max(2*jobs, 3)))
 	size := func(s *scenario.Scenario) int64 { return int64(len(s.Cluster.Nodes())) }
-	slices.SortStableFunc(scenarios, func(a, b *scenario.Scenario) int { return cmp.Compare(size(a), size(b)) })
+	slices.SortStableFunc(scenarios, func(a, b *scenario.Scenario) int { return cmp.Compare(size(b), size(a)) })
 	for _, s := range scenarios {
 		g.Go(func() error {
 			if nodes.Acquire(ctx, size(s)) != nil {
