@@ -176,6 +176,13 @@ type instances struct {
 	broken      []analyze.Evidence // one for each
 	// Of the broken ones: when the last one broke, and when the evidence of their nodes ends.
 	since, end time.Time
+	// shutDown counts those of which nothing is known but that their log ends with an orderly shutdown.
+	shutDown int
+}
+
+// mayBeRestarting reports that all broken instances were shut down too recently for a new log to be expected.
+func (all instances) mayBeRestarting() bool {
+	return all.shutDown == len(all.broken) && !all.since.IsZero() && all.end.Sub(all.since) <= LeaseStale
 }
 
 func (i instances) total() int { return i.up + i.unknown + len(i.broken) }
@@ -191,6 +198,9 @@ func (e *evidence) instances(c report.ComponentName) (out instances) {
 		case s.Broken():
 			out.broken = append(out.broken, n.see(s))
 			out.since, out.end = later(out.since, s.Now().From), later(out.end, n.health.End)
+			if run, ok := s.Latest(); ok && s.Now().Source == health.Logs && run.Ended() && !run.Failed() {
+				out.shutDown++
+			}
 		default:
 			out.unknown++
 		}

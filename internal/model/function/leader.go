@@ -46,7 +46,7 @@ func LeaseName(name string, manifests []*staticpod.Dir) string {
 func (e *evidence) leader(function string, api Status) Status {
 	s := Status{Name: function, State: report.FunctionUnknown, Text: "the evidence does not show its state"}
 	name := s.Component()
-	if all := e.instances(name); len(all.broken) >= e.controlPlaneNodes() && all.up+all.unknown == 0 {
+	if all := e.instances(name); len(all.broken) >= e.controlPlaneNodes() && all.up+all.unknown == 0 && !all.mayBeRestarting() {
 		if !all.since.IsZero() && health.BackingOff(e.health(), name, all.since, all.end) {
 			s.Waiting, s.Text = true, waitsForRestart(name)
 			return s
