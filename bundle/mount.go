@@ -131,9 +131,13 @@ func nothingIn(src *source, in *Input, t tree) error {
 	case len(es) == 0:
 		return &InputError{src.path, "the archive is empty", packNode}
 	case !src.nested && (hasSegments(t, "") || hasSegments(t, "wal")):
-		return &InputError{src.path, "etcd's write-ahead log is read only in a data directory", "copy the .wal files to DIR/member/wal, the database to DIR/member/snap/db if there is one, and give DIR"}
+		return misplacedWAL(src.path)
 	}
 	return &InputError{src.path, "no node root, etcd database, logs or Kubernetes objects found", packNode}
+}
+
+func misplacedWAL(input string) error {
+	return &InputError{input, "etcd's write-ahead log is read only in a data directory", "copy the .wal files to DIR/member/wal, the database to DIR/member/snap/db if there is one, and give DIR"}
 }
 
 func hasSegments(t tree, dir string) bool {

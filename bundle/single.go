@@ -77,6 +77,8 @@ func (op *opener) single(src *source, in *Input, u unwrapped) error {
 		op.logs = append(op.logs, loneLog{in, t, src.name, readSaved(cleanAbs(src.path), c), op.hostsIn(c)})
 	case k == classText:
 		return &InputError{src.path, "text file not recognized as a log", "pass the node's root directory, so that files can be identified by their paths"}
+	case path.Ext(u.name) == ".wal":
+		return misplacedWAL(src.path)
 	default:
 		return &InputError{src.path, "not a bundle, archive, etcd database or node root", "supported archives: tar and zip, optionally compressed with gzip, zstd, xz or bzip2"}
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -27,6 +28,9 @@ func (f *getFlags) recovered(ctx context.Context, e *env, g *globals, s *stores)
 	var v *resources.View
 	if err == nil {
 		v, err = historyView(ctx, h, s.set, f.wantedKeys(h, s))
+	}
+	if errors.As(err, new(runningError)) && !g.quiet {
+		e.warn("etcd is running, so its log and free pages are not searched. Copy the data directory with cp -a, and use the copy")
 	}
 	if err != nil {
 		g.logger(e).Info("the log and free pages are not read", "reason", err.Error())

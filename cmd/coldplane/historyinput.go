@@ -65,7 +65,7 @@ func readHistory(ctx context.Context, e *env, g *globals, set *bundle.Set, eng *
 	defer show.done()
 	h, err := history.Read(ctx, in.sources, show.share)
 	if i := slices.IndexFunc(in.files, func(f openedFile) bool { return bundle.StampOf(f.Content) != f.stamp }); i >= 0 {
-		return nil, runningError(in.files[i].dir)
+		return nil, etcdIsRunning(in.files[i].dir)
 	}
 	if err != nil {
 		return nil, historyError(err, paths)
@@ -177,7 +177,7 @@ func (in *historyInputs) open(f *bundle.File, dir string) (bundle.Content, error
 	case err != nil:
 		return nil, &bundle.InputError{Path: dir, What: err.Error(), Hint: "etcd's files can be read only by root. In an archive, check the limits and the space of --spool"}
 	case lockedByEtcd(c):
-		return nil, runningError(dir)
+		return nil, etcdIsRunning(dir)
 	}
 	in.files = append(in.files, openedFile{c, bundle.StampOf(c), dir})
 	return c, nil
@@ -187,9 +187,14 @@ func scrubbedError(what, dataDir string) error {
 	return usagef(fmt.Sprintf("run this on the node: sudo cp -a %s /root/etcd-copy, then the same command with /root/etcd-copy as its input", shell.Quote(dataDir)), "%s", what)
 }
 
-func runningError(dir string) error {
-	return usagef(fmt.Sprintf("copy it and use the copy: cp -a %s /root/etcd-copy. The copy is consistent if etcd is stopped. Otherwise its log repairs what changed meanwhile", shell.Quote(dir)),
-		"etcd is running on %s", dir)
+// A runningError is a usage error about a data directory that is in use.
+type runningError struct{ error }
+
+func (e runningError) Unwrap() error { return e.error }
+
+func etcdIsRunning(dir string) error {
+	return runningError{usagef(fmt.Sprintf("copy it and use the copy: cp -a %s /root/etcd-copy. The copy is consistent if etcd is stopped. Otherwise its log repairs what changed meanwhile", shell.Quote(dir)),
+		"etcd is running on %s", dir)}
 }
 
 // historyError gives an error of package history its exit code and hint.

@@ -197,6 +197,7 @@ func TestRescueRefuses(t *testing.T) {
 		"a scrubbed raw copy":      {[]string{scrubbed("b.db", secret)}, "run this on the node"},
 		"a bundle":                 {[]string{"../../testdata/demo/cp1.tar.zst"}, "run this on the node"},
 		"a log without its place":  {[]string{logAlone}, "DIR/member/wal"},
+		"one segment of a log":     {[]string{filepath.Join(logAlone, "0000000000000000-0000000000000000.wal")}, "DIR/member/wal"},
 		"one of two inputs absent": {[]string{deleted, filepath.Join(dir, "absent")}, "absent"},
 		"an existing file":         {[]string{deleted, "--out", compacted}, "never overwritten"},
 		"inside an input":          {[]string{dir}, "never modifies"},
@@ -257,6 +258,9 @@ func TestRescueOfRealEtcdOverItsQuota(t *testing.T) {
 	}
 	if code, _, stderr := coldplane(t, "rescue", m.dir(), "--dry-run"); runtime.GOOS == "linux" && (code != exitUsage || !strings.Contains(stderr, "cp -a")) {
 		t.Errorf("while etcd runs: exit %d: %s", code, stderr)
+	}
+	if _, _, stderr := coldplane(t, "get", "configmaps", m.dir(), "-A", "--deleted"); runtime.GOOS == "linux" && !strings.Contains(stderr, "etcd is running") {
+		t.Errorf("get --deleted while etcd runs: %s", stderr)
 	}
 	m.stop()
 	unchanged(t, m.dir())

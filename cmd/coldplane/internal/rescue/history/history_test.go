@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"path/filepath"
 	"slices"
 	"testing"
 
@@ -273,6 +274,22 @@ func TestOnlyCommittedEntriesAreCertain(t *testing.T) {
 		if b, _ := h.KeyAt("/b", h.Latest()); a.State != Certain || b.State != c.want || (h.OpenEnd != "") != c.open {
 			t.Errorf("%s: /a is %s, /b is %q, open end %q", name, a.State, b.State, h.OpenEnd)
 		}
+	}
+}
+
+func TestSizeIsEstimated(t *testing.T) {
+	h, err := Read(t.Context(), []Source{source("m", simulate(t, 1, 300).database(), nil)}, quiet)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := h.Snapshot(h.Latest(), func(yield func(Version) bool) {
+		for k := range h.At(h.Latest()) {
+			yield(k.Version)
+		}
+	})
+	size, _, err := s.Write(t.Context(), filepath.Join(t.TempDir(), "db"), quiet)
+	if off := float64(s.Bytes()) / float64(size); err != nil || off < 0.9 || off > 1.1 {
+		t.Errorf("estimated %d bytes, wrote %d: %v", s.Bytes(), size, err)
 	}
 }
 

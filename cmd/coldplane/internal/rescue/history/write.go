@@ -60,6 +60,7 @@ func (h *History) Snapshot(rev int64, keys func(yield func(Version) bool)) *Snap
 			break
 		}
 	}
+	slices.SortFunc(s.records, byRevision)
 	s.admin[schema.Lease.String()], s.Leases = leases, len(leases)
 	_, sure := h.journal.at(rev, schema.Auth)
 	for _, b := range authBuckets {
@@ -106,12 +107,34 @@ func (h *History) identity() buckets {
 	return buckets{schema.Meta.String(): meta}
 }
 
+// byRevision is the order in which a Snapshot must hold its records.
+func byRevision(a, b *record) int {
+	return cmp.Or(cmp.Compare(a.main, b.main), cmp.Compare(a.sub, b.sub), cmp.Compare(a.key, b.key))
+}
+
+const (
+	outputPage  = 4096
+	fillPercent = 0.9 // as etcd appends
+)
+
 // Bytes is about how large the snapshot is.
-func (s *Snapshot) Bytes() (n int64) {
+func (s *Snapshot) Bytes() int64 {
+	_, file := s.sizes()
+	return file
+}
+
+// sizes estimates the bytes of the records, and of the file. bbolt gives each leaf at least two records, and whole pages.
+func (s *Snapshot) sizes() (records, file int64) {
+	const overhead, otherPages = 56, 8
+	var leaf, inLeaf, pages int64
 	for _, r := range s.records {
-		n += int64(r.size) + int64(len(s.h.names[r.key])) + 64
+		size := int64(r.size) + int64(len(s.h.names[r.key])) + overhead
+		if inLeaf >= 2 && float64(leaf+size) > fillPercent*outputPage {
+			pages, leaf, inLeaf = pages+leaf/outputPage+1, 0, 0
+		}
+		records, leaf, inLeaf = records+size, leaf+size, inLeaf+1
 	}
-	return n
+	return records, (pages + pages/100 + leaf/outputPage + otherPages) * outputPage
 }
 
 // Write writes the database to an empty file. It returns its size, and the hash that etcd will compute of its keys.
@@ -123,17 +146,14 @@ func (s *Snapshot) Write(ctx context.Context, path string, progress Progress) (s
 const batchBytes = 8 << 20
 
 func (s *Snapshot) write(ctx context.Context, path string, open func(string, int, os.FileMode) (*os.File, error), progress Progress) (size int64, _ uint32, err error) {
-	total := s.Bytes()
+	total, file := s.sizes()
 	// The caller syncs the file once. A map that is large from the start is never made again.
 	db, err := bolt.Open(path, 0o600, &bolt.Options{NoSync: true, NoGrowSync: true, NoFreelistSync: true, FreelistType: bolt.FreelistMapType,
-		PageSize: 4096, InitialMmapSize: int(total + total/4), OpenFile: open})
+		PageSize: outputPage, InitialMmapSize: int(file + file/16), OpenFile: open})
 	if err != nil {
 		return 0, 0, err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
-	slices.SortFunc(s.records, func(a, b *record) int {
-		return cmp.Or(cmp.Compare(a.main, b.main), cmp.Compare(a.sub, b.sub), cmp.Compare(a.key, b.key))
-	})
 	w := recordWriter{table: &s.h.table, sum: crc32.New(crc32.MakeTable(crc32.Castagnoli))}
 	w.sum.Write(schema.Key.Name())
 	for rest, done := s.records, int64(0); len(rest) > 0; done += int64(len(w.batch)) {
@@ -179,7 +199,7 @@ func (w *recordWriter) fill(tx *bolt.Tx, records []*record) ([]*record, error) {
 	if err != nil {
 		return nil, err
 	}
-	b.FillPercent = 0.9 // as etcd appends
+	b.FillPercent = fillPercent
 	w.batch = slices.Grow(w.batch[:0], batchBytes+2<<20)
 	for ; len(records) > 0 && len(w.batch) < batchBytes; records = records[1:] {
 		r := records[0]
@@ -246,6 +266,7 @@ func (h *History) Store(ctx context.Context, f *os.File, keep func(key string) b
 			}
 		}
 	}
+	slices.SortFunc(s.records, byRevision)
 	size, _, err := s.write(ctx, f.Name(), func(string, int, os.FileMode) (*os.File, error) { return duplicate(f) }, func(string, int64, int64) {})
 	if err != nil {
 		return nil, err
