@@ -42,7 +42,9 @@ func (r *Run) final(number int, at time.Time) bool {
 	if len(after) == 0 || !slices.ContainsFunc(after, formatted) { // a terminal's next command
 		return true
 	}
-	if !at.IsZero() && r.Last.Time.Sub(at) > time.Minute || slices.ContainsFunc(r.hits(withEffect(signature.Ready)), func(h At) bool { return h.Line > number }) {
+	// klog flushes for a moment after a fatal line, and the other goroutines go on starting meanwhile.
+	dying := slices.ContainsFunc(r.Stream.Result.Fatal, func(l scan.Line) bool { return l.Number == number }) && !at.IsZero() && r.Last.Time.Sub(at) <= time.Second
+	if !at.IsZero() && r.Last.Time.Sub(at) > time.Minute || !dying && slices.ContainsFunc(r.hits(withEffect(signature.Ready)), func(h At) bool { return h.Line > number }) {
 		return false
 	}
 	return len(after) <= deathSpan || r.Last.Number-number <= shutdownSpan && !at.IsZero() && r.Last.Time.Sub(at) <= shutdownTime

@@ -126,3 +126,13 @@ I0531 23:59:00.453585       1 server.go:315] "Requested to terminate, exiting"
 		t.Errorf("last words %+v", r.Words)
 	}
 }
+
+func TestNoProgressUndoesAFatalLine(t *testing.T) {
+	n := nodeOfText(t, signature.APIServer, `2026-05-31T23:59:00.500000Z stderr F F0531 23:59:00.500000       1 hooks.go:204] PostStartHook "crd-informer-synced" failed: context canceled
+2026-05-31T23:59:00.600000Z stderr F I0531 23:59:00.600000       1 shared_informer.go:356] "Caches are synced" controller="ipallocator-repair-controller"
+2026-05-31T23:59:00.700000Z stderr F I0531 23:59:00.700000       1 controller.go:84] Shutting down OpenAPI AggregationController
+`)
+	if w := n.Runs(signature.APIServer)[0].Words; w == nil || w.Line.Number != 1 {
+		t.Errorf("last words %+v", w)
+	}
+}

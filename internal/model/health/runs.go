@@ -85,10 +85,16 @@ func (r Run) Words() *logs.LastWords {
 	switch {
 	case r.Log == nil || !r.Ended() || r.Terminated():
 		return nil
-	case r.Container != nil && r.ExitCode() != 0 && r.ExitCode() < 128: // not killed by a signal
+	case r.gaveUp():
 		return r.Log.Exit()
 	}
 	return r.Log.Words
+}
+
+// gaveUp reports a container that exited with an error and was not killed by a signal. klog.Fatal exits with 255.
+func (r Run) gaveUp() bool {
+	code := r.ExitCode()
+	return r.Container != nil && code != 0 && (code < 128 || code == 255) && !r.Terminated()
 }
 
 // Terminated reports a container that was ended from outside although its exit code does not say so.
@@ -267,7 +273,8 @@ func (s *Status) awaited(r *logs.Run) bool {
 // before the latest one ended with: a dependency that did not answer, or its own settings or certificates.
 func (e *evidence) repaired(s *Status, prev Run) bool {
 	w := prev.Words()
-	if w != nil && s.Component == component.APIServer && (!prev.Log.Ready || e.outlived(s, prev)) && w.Reason != reason.DiskFull && e.probed(Interval{}).State == Up {
+	byItself := w != nil && w.Reason != reason.DiskFull || w == nil && prev.Log != nil && prev.gaveUp()
+	if byItself && s.Component == component.APIServer && (!prev.Log.Ready || e.outlived(s, prev)) && e.probed(Interval{}).State == Up {
 		return true // it has got further than that run, whatever stopped it
 	}
 	if w == nil || len(s.Errors) > 0 || e.probed(Interval{}).State != Up {
