@@ -89,7 +89,7 @@ func newGet(e *env, g *globals) *cobra.Command {
   coldplane get cm kubeadm-config snapshot.db -n kube-system -o yaml
   coldplane get deploy web snapshot.db -n shop --history
   coldplane get deploy snapshot.db -n shop --deleted`,
-		Args: cobra.MinimumNArgs(2),
+		Args: cobra.MinimumNArgs(2), ValidArgsFunction: completeTypes,
 		RunE: func(c *cobra.Command, args []string) error {
 			return runGet(c.Context(), e, g, f, args[:len(args)-1], args[len(args)-1])
 		},

@@ -72,12 +72,7 @@ server and never modifies its inputs.
 	root.SetErr(e.err)
 	root.PersistentFlags().CountVarP(&g.verbose, "verbose", "v", "log to stderr (repeat for more detail)")
 	root.PersistentFlags().BoolVarP(&g.quiet, "quiet", "q", false, "do not print progress or hints")
-	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
-		if args := c.Flags().Args(); c.HasSubCommands() && len(args) > 0 { // the flag is the mistyped command's
-			return unknownCommand(c, args)
-		}
-		return usagef("see "+c.CommandPath()+" --help", "%s", err.Error())
-	})
+	root.SetFlagErrorFunc(flagError)
 	root.AddCommand(newAnalyze(e, g), newAudit(e, g), newDiff(e, g), newCerts(e, g), newCollect(e, g), newEtcd(e, g), newFleet(e, g), newGet(e, g), newInspect(e, g), newKubeadmConfig(e, g), newLimits(e), newOpinion(e), newRender(e, g), newRescue(e, g), newScrub(e, g), newServe(e, g), newTimeline(e, g), newUndelete(e, g), newVerify(e, g), newRules(e, g), newExplain(e), newVersion(e, g))
 	for _, c := range root.Commands() {
 		wrapArgs(c)
@@ -99,6 +94,7 @@ server and never modifies its inputs.
 	}
 	inConfinement(root, e, g)
 	plainBools(root)
+	completeFlags(root)
 	help := root.HelpFunc()
 	root.SetHelpFunc(func(c *cobra.Command, args []string) {
 		plainBools(c) // cobra adds help and completion later
