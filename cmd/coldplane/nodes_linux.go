@@ -34,8 +34,8 @@ func collectNodes(ctx context.Context, e *env, g *globals, f *collectFlags) erro
 	if dir == "" {
 		dir = "."
 	}
-	if fi, err := os.Stat(dir); err != nil || !fi.IsDir() {
-		return usagef("create the directory first", "-o %s: not a directory", dir)
+	if fi, err := os.Stat(dir); err == nil && !fi.IsDir() {
+		return usagef("--nodes writes one file per node, so -o names a directory", "-o %s: not a directory", dir)
 	}
 	for _, n := range f.nodes {
 		if len(n) > 253 || !nodeArg.MatchString(n) || strings.HasPrefix(n, "-") {
@@ -53,6 +53,11 @@ func collectNodes(ctx context.Context, e *env, g *globals, f *collectFlags) erro
 	key, err := f.ownRecipient()
 	if err != nil {
 		return err
+	}
+	if !f.dryRun && !f.estimate {
+		if err := os.MkdirAll(dir, 0o700); err != nil {
+			return usagef("choose a directory that you can write to", "-o %s: %v", dir, err)
+		}
 	}
 	var mu sync.Mutex
 	tell := func(w io.Writer, node, line string) {

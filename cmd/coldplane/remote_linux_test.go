@@ -40,7 +40,7 @@ func TestHostileFarSide(t *testing.T) {
 		{"exec cat /dev/zero", []string{"--reserve", "1000000000000000"}, exitFailure, 0, "nearly full"},
 	} {
 		c.must(os.WriteFile(filepath.Join(bin, "ssh"), []byte("#!/bin/sh\n"+x.far+"\n"), 0o700))
-		dir := t.TempDir()
+		dir := t.TempDir() + "/new/bundles/" // collect creates it
 		code, out, errs := coldplane(t, append([]string{"collect", "--nodes", "a", "-o", dir, "--root", c.root, "--rate", "0", "--low-priority=false", "--reserve", "0"}, x.flags...)...)
 		if files, _ := os.ReadDir(dir); code != x.code || len(files) != x.files || !strings.Contains(out+errs, x.says) || strings.Contains(errs, "forged") {
 			t.Errorf("%s %.40s: exit %d, %v: %.500s", x.far, x.flags, code, files, errs)
