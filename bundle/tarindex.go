@@ -54,6 +54,11 @@ func (e errArchive) Unwrap() error { return e.err }
 // index reads r to its end. A returned error says where reading stopped; the
 // tree holds everything before.
 func (x *indexer) index(r io.Reader) error {
+	if x.at == nil { // decompress beside hashing and spooling
+		ahead := newReadAhead(r)
+		defer ahead.stop()
+		r = ahead
+	}
 	trailing, err := x.read(r)
 	if x.check != nil {
 		var cause error

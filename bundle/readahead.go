@@ -1,0 +1,65 @@
+package bundle
+
+import "io"
+
+const (
+	aheadChunks = 8
+	aheadBytes  = 256 << 10 // of a chunk
+)
+
+// A readAhead reads a stream in a goroutine of its own, a few chunks before they are asked for.
+type readAhead struct {
+	filled, free chan []byte
+	err          error // of the stream; valid once filled is closed
+	chunk, rest  []byte
+}
+
+func newReadAhead(r io.Reader) *readAhead {
+	a := &readAhead{filled: make(chan []byte, aheadChunks), free: make(chan []byte, aheadChunks)}
+	for range aheadChunks - 1 { // the first Read frees one more
+		a.free <- nil
+	}
+	go a.fill(r)
+	return a
+}
+
+func (a *readAhead) fill(r io.Reader) {
+	defer close(a.filled)
+	for b := range a.free {
+		if b = b[:0]; b == nil {
+			b = make([]byte, 0, aheadBytes)
+		}
+		for len(b) < cap(b) && a.err == nil { // io.ReadFull would report every end as a truncation
+			var n int
+			n, a.err = r.Read(b[len(b):cap(b)])
+			b = b[:len(b)+n]
+		}
+		if len(b) > 0 {
+			a.filled <- b
+		}
+		if a.err != nil {
+			return
+		}
+	}
+}
+
+func (a *readAhead) Read(p []byte) (int, error) {
+	if len(a.rest) == 0 {
+		next, ok := <-a.filled
+		if !ok {
+			return 0, a.err
+		}
+		a.free <- a.chunk
+		a.chunk, a.rest = next, next
+	}
+	n := copy(p, a.rest)
+	a.rest = a.rest[n:]
+	return n, nil
+}
+
+// stop returns when the stream is no longer read.
+func (a *readAhead) stop() {
+	close(a.free)
+	for range a.filled {
+	}
+}
