@@ -6,14 +6,12 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"coldplane/analyze"
 	"coldplane/cmd/coldplane/internal/audit/auditview"
-	"coldplane/cmd/coldplane/internal/timeline"
 	"coldplane/internal/model/audittrail"
 )
 
@@ -62,7 +60,7 @@ Exit codes:
 	fs.StringSliceVarP(&f.terms.Namespaces, "namespace", "n", nil, "show only these namespaces")
 	fs.StringSliceVar(&f.terms.Users, "user", nil, "show only requests by these users, or impersonating them")
 	fs.StringSliceVar(&f.terms.Codes, "code", nil, "show only these HTTP statuses, e.g. 403,5xx")
-	fs.StringVar(&f.since, "since", "", `show requests from this time on, e.g. 2h, 2d or "2026-01-31 08:00"`)
+	fs.StringVar(&f.since, "since", "", `show requests from this time on, e.g. 2h, 2d, 03:24 or "2026-01-31 08:00"`)
 	fs.StringVar(&f.until, "until", "", "show requests up to this time, in the same forms as --since")
 	fs.StringVar(&f.asOf, "as-of", "", `reference time, e.g. "2026-01-31 08:00" or now`)
 	fs.StringVar(&f.top, "top", "", "count the requests by: "+strings.Join(auditview.Rankings(), ", "))
@@ -95,17 +93,7 @@ func runAudit(ctx context.Context, e *env, g *globals, f *auditFlags, inputs []s
 	if te := (*auditview.TermError)(nil); errors.As(err, &te) {
 		return usagef(te.Hint, "%s", te.Problem)
 	}
-	var asOf time.Time
-	if f.asOf != "" {
-		if asOf, err = parseAsOf(f.asOf, e.now()); err != nil {
-			return err
-		}
-	}
-	since, err := parseBound("--since", f.since, e.now())
-	if err != nil {
-		return err
-	}
-	until, err := parseBound("--until", f.until, e.now())
+	within, err := parsePeriod(f.asOf, f.since, f.until, e.now())
 	if err != nil {
 		return err
 	}
@@ -129,14 +117,8 @@ func runAudit(ctx context.Context, e *env, g *globals, f *auditFlags, inputs []s
 		return usagef("to write one, start kube-apiserver with --audit-policy-file and --audit-log-path, and mount the log's directory from the host. "+
 			"If the node has one, collect again as root without --skip audit and with a long enough --since, or pass the log itself", "%s", err.Error())
 	}
-	reference := sync.OnceValue(func() time.Time {
-		if !asOf.IsZero() {
-			return asOf
-		}
-		return trail.AsOf(ctx, e.now())
-	})
-	if filter.Since, filter.Until = boundTime(since, reference), boundTime(until, reference); until != nil && filter.Until.Before(filter.Since) {
-		return usagef("a duration counts back, so --since takes the longer one", "--since is later than --until")
+	if filter.Since, filter.Until, err = within.resolve(func() time.Time { return trail.AsOf(ctx, e.now()) }); err != nil {
+		return err
 	}
 	var sum auditview.Summary
 	o := auditview.Output{Format: f.output, Width: to.columns(e, f.output)}
@@ -161,15 +143,4 @@ func runAudit(ctx context.Context, e *env, g *globals, f *auditFlags, inputs []s
 		return exitError(exitIncomplete)
 	}
 	return allInputs(set, nil)
-}
-
-// boundTime resolves --since or --until; it returns the zero time for nil.
-func boundTime(b *timeline.Bound, reference func() time.Time) time.Time {
-	switch {
-	case b == nil:
-		return time.Time{}
-	case b.Time.IsZero():
-		return reference().Add(-b.Ago)
-	}
-	return b.Time
 }

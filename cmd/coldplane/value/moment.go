@@ -1,0 +1,63 @@
+package value
+
+import (
+	"strings"
+	"time"
+)
+
+// A Moment is a time, or else a time of day or a duration that is relative to a reference time.
+type Moment struct {
+	Time time.Time
+	Ago  time.Duration
+
+	clock time.Time // a time of day, on any date
+}
+
+// ParseMoment parses what Time and Duration do, and a time of day such as "03:24" or "12:24:05+09:00".
+func ParseMoment(s string, now time.Time) (Moment, bool) {
+	if t, ok := Time(s, now); ok {
+		return Moment{Time: t}, true
+	}
+	if t, ok := Time("2000-01-01T"+strings.TrimSpace(s), now); ok {
+		return Moment{clock: t}, true
+	}
+	d, ok := Duration(strings.TrimSuffix(strings.TrimPrefix(s, "-"), " ago")) // as journalctl takes them
+	return Moment{Ago: d.Abs()}, ok
+}
+
+// Relative reports whether m needs a reference time. A nil Moment does not.
+func (m *Moment) Relative() bool { return m != nil && m.Time.IsZero() }
+
+// At returns the time that m means, or the zero time for nil. A time of day is the latest one up
+// to an hour after the reference: of an input from 03:27, 03:30 does not mean yesterday.
+func (m *Moment) At(reference time.Time) time.Time {
+	switch {
+	case m == nil:
+		return time.Time{}
+	case !m.Time.IsZero():
+		return m.Time
+	case m.clock.IsZero():
+		return reference.Add(-m.Ago)
+	}
+	return m.latest(reference.Add(time.Hour))
+}
+
+// latest returns the last time up to limit that has m's time of day.
+func (m *Moment) latest(limit time.Time) time.Time {
+	sinceMidnight := m.clock.Sub(m.clock.Truncate(day))
+	return limit.Add(-sinceMidnight).Truncate(day).Add(sinceMidnight).UTC()
+}
+
+// Range is At for both ends of a period. A time of day stays within a day of the other end,
+// unless that is a duration.
+func Range(since, until *Moment, reference time.Time) (from, to time.Time) {
+	from, to = since.At(reference), until.At(reference)
+	switch {
+	case since == nil || until == nil:
+	case !until.clock.IsZero() && since.Ago == 0:
+		to = until.latest(from.Add(day - 1))
+	case !since.clock.IsZero() && !until.Relative():
+		from = since.latest(to)
+	}
+	return from, to
+}
