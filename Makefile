@@ -104,6 +104,12 @@ AUDIT_MIB ?= 2048
 peers-audit:
 	COLDPLANE_AUDIT_MIB=$(AUDIT_MIB) $(GO) test -count=1 -timeout 60m -v -run '^TestAuditPeers$$' ./cmd/coldplane
 
+# `coldplane logs` beside zstd and grep, on a bundle with LOGS_MIB of logs.
+LOGS_MIB ?= 1024
+.PHONY: peers-logs
+peers-logs:
+	COLDPLANE_LOGS_MIB=$(LOGS_MIB) $(GO) test -count=1 -timeout 60m -v -run '^TestLogsPeers$$' ./cmd/coldplane
+
 # Every class of bad input, in one table: hostile archives and node roots, damaged
 # stores and logs, killed collections, full disks, planted secrets. TORTURE=short
 # tries a part in a few minutes, ONLY=Hostile the tests of such a name.

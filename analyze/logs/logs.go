@@ -90,9 +90,7 @@ var OnNode = &analyze.Fact[*Node]{
 	Kinds: []bundle.Kind{bundle.KindLogs, bundle.KindJournal},
 	Needs: []analyze.Need{host.Clock, cri.OnNode, scanner},
 	Compute: func(c *analyze.Ctx) (*Node, error) {
-		n := &Node{Node: c.Node()}
-		n.find(c.Context())
-		n.journals()
+		n := List(c)
 		if len(n.Streams) == 0 {
 			if err := n.strange(); err != nil {
 				return nil, err
@@ -100,11 +98,7 @@ var OnNode = &analyze.Fact[*Node]{
 			return nil, analyze.Missing(bundle.KindLogs, c.Node().Name, bundle.NotCollected, "")
 		}
 		o := scan.Options{Ref: c.StatedAsOf()}
-		if clk, err := host.Clock.Get(c); err == nil && clk.UTCOffset != nil {
-			o.Zone, o.ZoneKnown = time.Duration(*clk.UTCOffset)*time.Second, true
-		} else if zone, ok := n.zone(); ok {
-			o.Zone, o.ZoneKnown = zone, true
-		}
+		o.Zone, o.ZoneKnown = n.Zone(c)
 		sc, err := scanner.Get(c)
 		if err != nil {
 			return nil, err
@@ -125,6 +119,14 @@ var OnNode = &analyze.Fact[*Node]{
 		n.copies()
 		return n, nil
 	},
+}
+
+// List finds the logs of a node without scanning them, so no Stream has a Result.
+func List(c *analyze.Ctx) *Node {
+	n := &Node{Node: c.Node()}
+	n.find(c.Context())
+	n.journals()
+	return n
 }
 
 // builtIn is built once: the table does not change.

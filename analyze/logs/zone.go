@@ -5,13 +5,18 @@ import (
 	"io"
 	"time"
 
+	"coldplane/analyze"
+	"coldplane/analyze/host"
 	"coldplane/bundle"
 )
 
-// zone is the node's offset from UTC by the lines of its containers: containerd and
+// Zone is the node's offset from UTC by its clock, or else by the lines of its containers: containerd and
 // CRI-O write their times with it. ok is false where none has an offset; a runtime
 // that always writes UTC proves nothing.
-func (n *Node) zone() (offset time.Duration, ok bool) {
+func (n *Node) Zone(c *analyze.Ctx) (offset time.Duration, ok bool) {
+	if clk, err := host.Clock.Get(c); err == nil && clk.UTCOffset != nil {
+		return time.Duration(*clk.UTCOffset) * time.Second, true
+	}
 	for _, s := range n.Streams {
 		if s.OnHost {
 			continue

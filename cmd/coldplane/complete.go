@@ -70,6 +70,17 @@ func completeTypes(_ *cobra.Command, args []string, typed string) (out []cobra.C
 	return withPrefix(slices.Compact(out), typed), cobra.ShellCompDirectiveNoFileComp
 }
 
+// completeList offers names for the last item of a comma-separated list.
+func completeList(names ...string) cobra.CompletionFunc {
+	return func(_ *cobra.Command, _ []string, typed string) (out []cobra.Completion, _ cobra.ShellCompDirective) {
+		before := typed[:strings.LastIndexByte(typed, ',')+1]
+		for _, name := range names {
+			out = append(out, before+name)
+		}
+		return withPrefix(out, typed), cobra.ShellCompDirectiveNoFileComp
+	}
+}
+
 func withPrefix(names []string, prefix string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(s string) bool { return !strings.HasPrefix(s, prefix) })
 }

@@ -73,7 +73,7 @@ server and never modifies its inputs.
 	root.PersistentFlags().CountVarP(&g.verbose, "verbose", "v", "log to stderr (repeat for more detail)")
 	root.PersistentFlags().BoolVarP(&g.quiet, "quiet", "q", false, "do not print progress or hints")
 	root.SetFlagErrorFunc(flagError)
-	root.AddCommand(newAnalyze(e, g), newAudit(e, g), newDiff(e, g), newCerts(e, g), newCollect(e, g), newEtcd(e, g), newFleet(e, g), newGet(e, g), newInspect(e, g), newKubeadmConfig(e, g), newLimits(e), newOpinion(e), newRender(e, g), newRescue(e, g), newScrub(e, g), newServe(e, g), newTimeline(e, g), newUndelete(e, g), newVerify(e, g), newRules(e, g), newExplain(e), newVersion(e, g))
+	root.AddCommand(newAnalyze(e, g), newAudit(e, g), newDiff(e, g), newCerts(e, g), newCollect(e, g), newEtcd(e, g), newFleet(e, g), newGet(e, g), newInspect(e, g), newKubeadmConfig(e, g), newLimits(e), newLogs(e, g), newOpinion(e), newRender(e, g), newRescue(e, g), newScrub(e, g), newServe(e, g), newTimeline(e, g), newUndelete(e, g), newVerify(e, g), newRules(e, g), newExplain(e), newVersion(e, g))
 	for _, c := range root.Commands() {
 		wrapArgs(c)
 	}
@@ -88,7 +88,7 @@ server and never modifies its inputs.
 	}
 	for _, c := range root.Commands() {
 		switch c.Name() {
-		case "analyze", "audit", "diff", "certs", "etcd", "get", "inspect", "kubeadm-config", "render", "rescue", "serve", "timeline", "undelete", "verify":
+		case "analyze", "audit", "diff", "certs", "etcd", "get", "inspect", "kubeadm-config", "logs", "render", "rescue", "serve", "timeline", "undelete", "verify":
 			confined(c)
 		}
 	}

@@ -1,0 +1,144 @@
+package logs
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"coldplane/cmd/coldplane/internal/plaintext"
+	"coldplane/report"
+)
+
+// WriteErrors prints the first distinct errors that match, or all if most is 0, and returns notes for the user.
+func (s *Set) WriteErrors(ctx context.Context, w io.Writer, q *Query, format string, most int) (notes []string, err error) {
+	files, err := q.choose(s.files)
+	if err != nil {
+		return nil, err
+	}
+	t, err := s.tally(ctx, q, files)
+	if err != nil {
+		return nil, err
+	}
+	rows, notes := t.rank(), gaps(files)
+	if len(rows) == 0 {
+		why, err := q.whyEmpty(s.files, files)
+		if err != nil {
+			return nil, err
+		}
+		notes = append(notes, "no errors or warnings: "+why)
+	}
+	if t.dropped > 0 {
+		notes = append(notes, fmt.Sprintf("more than %d distinct errors: %s of the rarest not counted. Use --since or --component", maxGroups, plaintext.Count(t.dropped, "entry")))
+	}
+	if most > 0 && len(rows) > most {
+		rows, notes = rows[:most], append(notes, fmt.Sprintf("showing %d of %d errors. For all, with the similar ones: -o wide", most, len(rows)))
+	}
+	out := newOutput(w, format, "LogErrors")
+	for i, r := range rows {
+		var b []byte
+		if format == "json" {
+			b = appendJSON(nil, r.item())
+		} else {
+			if i == 0 || r.status != rows[i-1].status {
+				b = fmt.Appendf(b, "%s%s\n", strings.Repeat("\n", min(i, 1)), headings[r.status])
+			}
+			b = r.item().appendText(append(b, '\n'), "  ", format == "wide")
+		}
+		if err := out.item(b); err != nil {
+			return nil, err
+		}
+	}
+	return notes, out.close()
+}
+
+// tally reads the errors of all files, because those that do not match tell which are new.
+func (s *Set) tally(ctx context.Context, q *Query, chosen []*file) (*tally, error) {
+	t := &tally{groups: map[string]*group{}, programs: map[programKey]*program{}}
+	err := merge(ctx, s.files, func(ctx context.Context, f *file, emit func(*entry)) {
+		isChosen, matches := slices.Contains(chosen, f), q.matcher(f)
+		var templates templater
+		f.read(ctx, seekLine(mayBeError), func(e *entry) bool {
+			if (e.level >= levelWarning || admitsFailure(e.body)) && (q.Until.IsZero() || !e.time.After(q.Until)) {
+				e.matched, e.text = isChosen && matches(e), templates.appendTemplate(e.text, e)
+				emit(e)
+			}
+			return true
+		})
+	}, func(e *entry) error {
+		t.add(e)
+		return nil
+	})
+	t.close(s.files, q.Until)
+	return t, err
+}
+
+var headings = [...]string{
+	statusNew:     "New errors, at the end of the logs or when a program exited",
+	statusBack:    "Errors that passed earlier and now continue",
+	statusStopped: "New errors that have stopped",
+	statusKnown:   "Errors that good runs or healthy nodes log too",
+}
+
+// An errorItem is a row as it is printed. Its message and place are those of its last entry.
+type errorItem struct {
+	Message   string      `json:"message"`
+	Status    string      `json:"status"`
+	New       bool        `json:"new"`
+	Level     string      `json:"level"`
+	Component string      `json:"component"`
+	Count     int         `json:"count"`
+	First     time.Time   `json:"first,omitzero"`
+	Last      time.Time   `json:"last,omitzero"`
+	Nodes     []string    `json:"nodes"`
+	Place     string      `json:"place"`
+	Similar   []errorItem `json:"similar,omitempty"`
+}
+
+func (r *row) item() errorItem {
+	it := errorItem{
+		Message: r.message, Status: statusNames[r.status], New: r.status == statusNew || r.status == statusStopped,
+		Level: Levels[r.level], Component: r.sample.component, Count: r.count, First: r.first, Last: r.last, Place: r.sample.file.place(r.sample.line),
+	}
+	for _, h := range r.history {
+		if h.count > 0 {
+			it.Nodes = append(it.Nodes, h.program.node)
+		}
+	}
+	slices.Sort(it.Nodes)
+	for _, s := range r.similar {
+		it.Similar = append(it.Similar, s.item())
+	}
+	return it
+}
+
+func (it errorItem) appendText(b []byte, indent string, wide bool) []byte {
+	line := func(format string, args ...any) {
+		b = fmt.Appendf(b, "%s%s\n", indent, report.Visible(fmt.Sprintf(format, args...), 0))
+	}
+	line("%s: %s", strings.TrimSuffix(it.Component+" on "+list(it.Nodes), " on "), it.Message)
+	line("  %s, %s%s  %s", it.Level, plaintext.Count(it.Count, "time"), during(it.First, it.Last), it.Place)
+	var components []string
+	for _, s := range it.Similar {
+		if components = append(components, s.Component); wide {
+			b = s.appendText(b, indent+"    ", wide)
+		}
+	}
+	if !wide && components != nil {
+		line("  and %s from %s", plaintext.Count(len(components), "similar error"), list(components))
+	}
+	return b
+}
+
+func during(first, last time.Time) string {
+	from, to := first.Format(time.DateTime), last.Format(time.DateTime)
+	switch {
+	case first.IsZero():
+		return ""
+	case from == to:
+		return ", " + from
+	}
+	return ", " + from + " to " + strings.TrimPrefix(to, first.Format(time.DateOnly+" "))
+}

@@ -1,0 +1,119 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"coldplane/bundle/archive"
+	"coldplane/bundle/bundletest"
+)
+
+// TestLogsPeers prints the time and memory of `logs` beside zstd and grep, for `make peers-logs`.
+// COLDPLANE_LOGS_MIB is the size of the logs; without it nothing runs.
+func TestLogsPeers(t *testing.T) {
+	mib, err := strconv.Atoi(os.Getenv("COLDPLANE_LOGS_MIB"))
+	if err != nil {
+		t.Skip("COLDPLANE_LOGS_MIB names no size")
+	}
+	if name := os.Getenv("COLDPLANE_LOGS_FILE"); name != "" {
+		writeLogBundle(t, name, mib<<20)
+		return
+	}
+	dir := t.TempDir()
+	bin, input := filepath.Join(dir, "coldplane"), filepath.Join(dir, "cp1.tar.zst")
+	// Another process makes the bundle: what this one needs would count as every program's peak.
+	generate := exec.Command(os.Args[0], "-test.run=^TestLogsPeers$")
+	generate.Env = append(os.Environ(), "COLDPLANE_LOGS_FILE="+input)
+	for _, c := range []*exec.Cmd{exec.Command("go", "build", "-o", bin, "."), generate} {
+		if out, err := c.CombinedOutput(); err != nil {
+			t.Fatalf("%s: %v: %s", c, err, out)
+		}
+	}
+	// grep stops at the first match if it writes to /dev/null.
+	shell := func(name, line string) *peer {
+		return &peer{name: name, args: []string{"sh", "-c", line + ` >"$3" && test -s "$3"`, bin, input, "leader election", filepath.Join(dir, "out")}}
+	}
+	timePeers(t, input,
+		shell("zstd -dc | grep -F", `zstd -dc "$1" | grep -aF "$2"`),
+		shell("coldplane logs --grep", `"$0" logs -q "$1" --grep "$2"`),
+		shell("coldplane logs --errors", `"$0" logs -q "$1" --errors`))
+}
+
+// writeLogBundle writes a bundle with a day of logs. Their lines are drawn from those of the demo's
+// incident, with new times and IDs. Containers' logs are rotated at 10 MiB, as the kubelet does.
+func writeLogBundle(t *testing.T, name string, size int) {
+	const rotateAt = 10 << 20
+	real := bundletest.Members(t, "../../testdata/demo/cp1.tar.zst", func(name string) bool { return path.Ext(name) == ".log" })
+	total := 0
+	for _, b := range real {
+		total += len(b)
+	}
+	f, err := os.Create(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w, err := archive.NewWriter(f, archive.Header{}, archive.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	random := rand.New(rand.NewPCG(1, 2))
+	for _, log := range slices.Sorted(maps.Keys(real)) {
+		lines, share := samplesOf(real[log]), len(real[log])*size/total
+		var b []byte
+		for done := 0; done+len(b) < share; {
+			at := time.Date(2026, 5, 12, 0, 0, 0, 0, time.UTC).Add(24*time.Hour/time.Duration(share)*time.Duration(done+len(b)) + time.Duration(random.IntN(1000)))
+			if b = lines[random.IntN(len(lines))].appendAt(b, at, random); len(b) >= rotateAt && strings.Contains(log, "/pods/") {
+				err = cmp.Or(err, w.AddBytes(archive.Entry{Path: log + at.Format(".20060102-150405")}, b))
+				done, b = done+len(b), b[:0]
+			}
+		}
+		err = cmp.Or(err, w.AddBytes(archive.Entry{Path: log}, b))
+	}
+	_, closed := w.Close(w.Status(), archive.Clock{})
+	if err := errors.Join(err, closed, f.Close()); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// A sampleLine is a real line, and where it has times and IDs.
+type sampleLine struct {
+	text    []byte
+	varying [][]int
+}
+
+func samplesOf(log []byte) (lines []sampleLine) {
+	varying := regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]{8,18}|\d{4} \d\d:[\d:.]{12}|\b[0-9a-f]{64}\b`)
+	for line := range bytes.Lines(log) {
+		lines = append(lines, sampleLine{line, varying.FindAllIndex(line, -1)})
+	}
+	return lines
+}
+
+func (l sampleLine) appendAt(b []byte, at time.Time, random *rand.Rand) []byte {
+	b = append(b, l.text...)
+	for _, m := range l.varying {
+		switch part := b[len(b)-len(l.text):][m[0]:m[1]]; part[4] {
+		case '-':
+			copy(part, at.Format("2006-01-02T15:04:05.000000000"))
+		case ' ':
+			copy(part, at.Format("0102 15:04:05.000000"))
+		default:
+			copy(part, fmt.Sprintf("%016x", random.Uint64()))
+		}
+	}
+	return b
+}
