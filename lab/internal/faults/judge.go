@@ -36,8 +36,9 @@ type Result struct {
 	Faults   []change
 	Headline string
 	Outcome  Outcome
-	Located  bool    // the headline names the broken thing, whatever it says of it
-	Named    int     // index of the fault that the headline is right about; -1 for none
+	Located  bool // the headline names the broken thing, whatever it says of it
+	Named    int  // index of the fault that the headline is right about; -1 for none
+	Logs     logResult
 	Repair   *repair // what became of the plan when it was collected
 }
 
@@ -49,9 +50,14 @@ func Judge(ctx context.Context, coldplane, campaign string) (results Results, er
 	}
 	err = series.Each(campaign, func(dir string, r record) error {
 		report, err := runner.AnalyzeBundles(ctx, coldplane, dir)
-		if err == nil {
-			results = append(results, judge(filepath.Base(dir), r, report, ways))
+		if err != nil {
+			return err
 		}
+		result := judge(filepath.Base(dir), r, report, ways)
+		if r.Broken {
+			result.Logs, err = judgeLogs(ctx, coldplane, dir, r, ways)
+		}
+		results = append(results, result)
 		return err
 	})
 	return results, err
@@ -122,6 +128,7 @@ func (rs Results) Print(w io.Writer) {
 	}
 	fmt.Fprintf(w, "%s; %d name the broken thing; %d more faults broke no function\n", rs, located, rs.count(Harmless))
 	rs.printRepairs(w)
+	rs.printLogs(w)
 }
 
 // Check returns an error unless the results meet the campaign's targets.
@@ -132,5 +139,5 @@ func (rs Results) Check() error {
 	case rs.count(Wrong)+rs.count(Missed) > 0 || float64(rs.count(Right)) < minRight*float64(counted):
 		return fmt.Errorf("the target is %.0f %% right, no wrong cause and never OK", 100*minRight)
 	}
-	return rs.checkRepairs()
+	return errors.Join(rs.checkRepairs(), rs.checkLogs())
 }

@@ -3,6 +3,7 @@
 package faults
 
 import (
+	"cmp"
 	_ "embed"
 	"maps"
 	"os"
@@ -40,6 +41,10 @@ type Way struct {
 type Answer struct {
 	Thing []string `json:"thing"` // all of them name what is broken
 	How   string   `json:"how"`
+	// Line defines a log line about the fault: all of these match "COMPONENT: MESSAGE". It must give
+	// the error that the fault causes directly, so "leader election lost" and CrashLoopBackOff do not count.
+	// ${address} is how clients name the program.
+	Line []string `json:"line"`
 }
 
 func loadWays() (ways, decoys []*Way, err error) {
@@ -76,9 +81,24 @@ func (w *Way) answer(d dependency) Answer {
 			a = other
 		}
 	}
-	a.Thing = slices.Clone(a.Thing)
-	for i, pattern := range a.Thing {
-		a.Thing[i] = os.Expand(pattern, func(name string) string { return regexp.QuoteMeta(values[name]) })
+	expand := func(patterns []string) (out []string) {
+		for _, pattern := range patterns {
+			out = append(out, os.Expand(pattern, func(name string) string {
+				if name == "address" {
+					return cmp.Or(addresses[values["program"]], values["program"])
+				}
+				return regexp.QuoteMeta(values[name])
+			}))
+		}
+		return out
 	}
+	a.Thing, a.Line = expand(a.Thing), expand(a.Line)
 	return a
+}
+
+var addresses = map[string]string{
+	"etcd":           `:23(79|80)\b`,
+	"kube-apiserver": `:6443\b`,
+	"kubelet":        `:10250\b`,
+	"containerd":     `containerd\.sock|(runtime|image) service|container runtime`,
 }

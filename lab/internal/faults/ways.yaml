@@ -6,16 +6,19 @@
   break: filter hardening $hooks "tcp dport $port counter drop"
   thing: ['\b${port}\b']
   how: firewall|packet filter|drop
+  line: [':${port}\b', 'i/o timeout|handshake timeout|Client.Timeout|timed out|deadline exceeded|not permitted']
 - name: rejected
   each: ports | each 'values hooks input,output' | each 'values with tcp-reset icmp'
   break: filter edge $hooks "tcp dport $port counter reject $([ $with = icmp ] || echo with tcp reset)"
   thing: ['\b${port}\b']
   how: firewall|packet filter|reject
+  line: [':${port}\b', 'refused|reset by peer|unreachable|not permitted|i/o timeout|handshake timeout|Client.Timeout|timed out|deadline exceeded']
 - name: wrong-port
   each: settings | each 'values wrong $((port + 5)) 8443' | where '[ $host = 127.0.0.1 ] || is_local $host'
   break: reconfigure $program $file "/etcd-servers|server:/s|:$port|:$wrong|g"
   thing: ['\b${wrong}\b']
   how: listen|\bport\b
+  line: [':${wrong}\b', 'refused|fail|error']
 - name: wrong-socket
   each: sockets | each 'values wrong /run/crio/crio.sock /run/k3s/containerd/containerd.sock' | each 'values end client provider'
   break: |
@@ -25,12 +28,14 @@
     esac
   thing: ['${wrong}']
   how: not exist|no such|missing|listen
+  line: ['${wrong}|${base}', 'no such file|refused']
 - name: name-lost
   each: settings | where 'is_local $host' | each 'values name $HOSTNAME $([ $port != 6443 ] || echo api.lab.test)'
   prepare: reconfigure $program $file "s|(etcd-servers=\|server. )https://.*|\1https://$name:$port|"
   break: restarting $program change /etc/hosts "/ $name\$/d"
   thing: ['\b${name}\b']
   how: resolv|no such host
+  line: ['(lookup|address) ${name}\b']
 - name: proxy
   each: connections | where '[ $host != 127.0.0.1 ]' | cut -d' ' -f1 | sort -u | where '[ $program != kube-apiserver ]' | each 'values proxy dead denying'
   break: |
@@ -43,6 +48,7 @@
     fi
   thing: ['\b3128\b|HTTPS_PROXY']
   how: proxy
+  line: ['proxyconnect|:3128\b|": Forbidden']
 - name: stopped
   each: '{ connections; sockets; } | cut -d" " -f2 | sed s/provider/program/ | sort -u'
   break: |
@@ -53,11 +59,13 @@
     fi
   thing: ['\b${program}\b']
   how: stopped|not running|inactive|missing|no (static pod )?manifest
+  line: ['${address}', 'refused|no such file']
 - name: frozen
   each: '{ connections; sockets; } | cut -d" " -f2 | sed s/provider/program/ | sort -u'
   break: undo "pkill -CONT -x ${program:0:15} || true"; pkill -STOP -x ${program:0:15}
   thing: ['\b${program}\b']
   how: frozen|suspended|SIGSTOP|does not (answer|respond)
+  line: ['${address}', 'i/o timeout|handshake timeout|Client.Timeout|timed out|deadline exceeded|DeadlineExceeded']
 - name: no-backend
   each: settings | where '[ $port = 6443 ]' | each 'values front 16443 7443'
   prepare: |
@@ -67,6 +75,7 @@
   break: haproxy_at $front 'server api 127.0.0.1:6444 check'
   thing: ['\b${front}\b']
   how: load balancer|backend
+  line: [':${front}\b', 'EOF|reset by peer|refused|i/o timeout|handshake timeout|Client.Timeout|timed out|deadline exceeded']
 
 # Files and directories
 - name: missing
@@ -74,11 +83,13 @@
   break: undo "restart $program"; keep $(realpath $path); rm $(realpath $path); restart $program; undo "rmdir $path 2>/dev/null || true"
   thing: ['${base}']
   how: missing|not exist|no such file
+  line: ['${base}', 'no such file|not exist|is a directory|not found|type check failed']
 - name: empty
   each: files
   break: undo "restart $program"; keep $path; truncate -s 0 $path; restart $program
   thing: ['${base}']
   how: empty|\b0 bytes|(has|holds|contains) no
+  line: ['${base}.*(empty|invalid|not contain|no valid)|(error|fail|unable|invalid).*${base}|PEM data|no configuration has been provided|not contain any valid']
 - name: owner
   each: '{ files; directories; } | where "is_pod \$program"'
   prepare: 'in_container $program "securityContext: {capabilities: {drop: [ALL]}}"'
@@ -88,16 +99,19 @@
     restart $program
   thing: ['${base}']
   how: permission|owner|owned
+  line: ['${base}', 'permission denied']
 - name: user
   each: pods | each 'values uid 1000 65534'
   break: 'in_container $program "securityContext: {runAsUser: $uid}"'
   thing: ['\b${program}\b', 'runAsUser|\b${uid}\b']
   how: permission|owner|owned
+  line: ['^${program}: ', 'permission denied']
 - name: not-mounted
   each: mounts
   break: 'change $manifests/$program.yaml "\|^    - mountPath: $path\$|{s|$path|/mnt/data|}"'
   thing: ['${path}']
   how: mount
+  line: ['${path}', 'no such file|not exist']
 - name: read-only
   each: directories | each 'values by host $(mounts | grep -qx "program=$program path=$path" && echo manifest)'
   break: |
@@ -111,6 +125,7 @@
     fi
   thing: ['${path}']
   how: read-?only|read only
+  line: ['read-only file system']
 - name: disk-full
   each: directories | where '[[ $path = */etcd || $path = */pods ]]' | each 'values disk own root'
   prepare: '[ $disk = root ] || own_disk $program $path'
@@ -120,6 +135,7 @@
     [ $path != /var/log/pods ] || restart kube-scheduler
   thing: ['${path}|root file system|(^| )/[ ,:.]']
   how: full|no (free )?space
+  line: ['no space left|disk.?pressure|ephemeral-storage']
 - name: no-inodes
   each: directories | where '[[ $path = */etcd || $path = */pods ]]'
   prepare: own_disk $program $path
@@ -129,6 +145,7 @@
     [ $path != /var/log/pods ] || restart kube-scheduler
   thing: ['${path}']
   how: inode
+  line: ['no space left|disk.?pressure|reclaim.*inodes']
 
 # Processes
 - name: memory
@@ -141,6 +158,7 @@
     fi
   thing: ['\b${program}\b', 'limit|MemoryMax']
   how: memory|OOM
+  line: ['OOM.?kill|TaskOOM|out of memory|cannot allocate memory|memory limit']
 - name: open-files
   each: programs | each 'values limit 9 12'
   break: |
@@ -151,6 +169,7 @@
     fi
   thing: ['\b${program}\b']
   how: open files|file descriptors|NOFILE
+  line: ['too many open files']
 - name: pids
   each: programs | each 'values limit 2 3'
   break: |
@@ -161,6 +180,7 @@
     fi
   thing: ['\b${program}\b|podPidsLimit']
   how: PID|TasksMax|thread|processes
+  line: ['new OS thread|newosproc|pthread_create|resource temporarily unavailable|max user processes']
 - name: image
   each: pods | each 'values wrong tag registry policy'
   break: |
@@ -171,11 +191,13 @@
     esac
   thing: ['/${program}:']
   how: pull
+  line: ['/${program}[:/]', 'pull|resolve|request', 'fail|error|back-off']
 - name: sandbox
   each: pods | each 'values image mirror.lab.test/pause:3.9'
   break: reconfigure containerd /etc/containerd/config.toml "s|sandbox_image = .*|sandbox_image = \"$image\"|"; recreate $program
   thing: ['${image}']
   how: pull
+  line: ['mirror\.lab\.test.*pause', 'fail|error']
 - name: runtime-configuration
   each: pods | each 'values setting disabled_plugins SystemdCgroup BinaryName snapshotter'
   break: |
@@ -189,10 +211,10 @@
     esac
     recreate $program
   cases:
-    disabled_plugins: {thing: ['\bCRI\b'], how: disable}
-    SystemdCgroup: {thing: [cgroup], how: driver|SystemdCgroup}
-    BinaryName: {thing: [/opt/bin/crun], how: not exist|no such file|missing}
-    snapshotter: {thing: [zfs], how: snapshotter}
+    disabled_plugins: {thing: ['\bCRI\b'], how: disable, line: ['unknown service runtime\.v1']}
+    SystemdCgroup: {thing: [cgroup], how: driver|SystemdCgroup, line: ['cgroupsPath|cgroup driver', 'fail|error']}
+    BinaryName: {thing: [/opt/bin/crun], how: not exist|no such file|missing, line: ['/opt/bin/crun', 'no such file']}
+    snapshotter: {thing: [zfs], how: snapshotter, line: ['snapshotter "?zfs|unknown service runtime\.v1']}
 - name: probe
   each: pods | each 'values wrong port path scheme'
   break: |
@@ -204,6 +226,7 @@
     change $manifests/$program.yaml "/^    (liveness|startup)Probe:/,/timeoutSeconds/{$to; s/(failureThreshold|periodSeconds|initialDelaySeconds): .*/\1: 3/}"
   thing: ['\b${program}\b']
   how: (liveness|startup) ?probe
+  line: ['(liveness|startup) probe failed|probe failed.*(liveness|startup)|failed (liveness|startup) probe|/healthcheck|:10099\b|HTTP request to an HTTPS server|HTTP response to HTTPS']
 
 # Requests
 - name: foreign-certificate
@@ -220,11 +243,13 @@
     fi
   thing: ['${base}|kubelet-client']
   how: signed by|unknown authority|another CA|not trusted|different CA|issued by
+  line: ['unknown authority|Unauthorized|provide credentials']
 - name: expired-certificate
   each: identities | where '[ $program != kubelet ]'
   break: '[ $program = kubectl ] || undo "restart $program"; keep $file; lab expire $file; [ $program = kubectl ] || restart $program'
   thing: ['${base}']
   how: expired
+  line: ['certificate has expired|Unauthorized|provide credentials']
 - name: flow-schema
   each: identities
   break: |
@@ -238,11 +263,13 @@
     END
   thing: [noisy-clients|jail]
   how: FlowSchema|priority
+  line: ['too many requests']
 - name: binding
   each: bindings | each 'values object binding role' | where '[ $object = binding -o $role != cluster-admin ]'
   break: if [ $object = binding ]; then remove clusterrolebinding $binding; else remove clusterrole $role; fi
   thing: ['${binding}|${role}']
   how: (binding|role).*(missing|not exist|deleted)|(missing|no|deleted) (cluster)?(role)?(binding|role)
+  line: ['forbidden: User "${user}"|"${role}" not found']
 - name: authorization-webhook
   each: values port 9099 8181 | each 'values state stopped denying'
   prepare: |
@@ -274,6 +301,7 @@
     if [ $state = stopped ]; then systemctl stop haproxy-$port; else answer '"allowed":false,"denied":true,"reason":"not-on-the-list"'; fi
   thing: ['gatekeeper|\b${port}\b']
   how: authoriz.*webhook|webhook.*authoriz
+  line: ['webhook authorizer|:${port}\b|not-on-the-list']
 - name: admission-policy
   each: writes | each 'values policy require-team'
   break: |
@@ -288,6 +316,7 @@
     [ $resource != pods ] || { sleep 3; undo restart kubelet; api delete -n $namespace pod kube-scheduler-$HOSTNAME --force; }
   thing: ['${policy}']
   how: policy
+  line: ['${policy}', 'denied']
 - name: admission-webhook
   each: writes | each 'values kind Validating Mutating' | each 'values target url service'
   break: |
@@ -301,6 +330,7 @@
     [ $resource != pods ] || { sleep 3; api delete -n $namespace pod kube-scheduler-$HOSTNAME --force; }
   thing: [inspector]
   how: webhook
+  line: ['inspector\.lab\.test']
 - name: quota
   each: writes
   break: |
@@ -314,6 +344,7 @@
     api delete -n $namespace $resource $object --force
   thing: [budget]
   how: quota
+  line: ['quota: budget']
 - name: aggregated-api
   each: values group metrics.k8s.io custom.metrics.k8s.io | each 'values service absent empty'
   break: |
@@ -325,6 +356,7 @@
     undo "api delete apiservice v1beta1.$group --ignore-not-found"
   thing: ['${group}']
   how: unavailable|not available|endpoints|not exist|missing|not found
+  line: ['${group}', 'fail|error|unable|stale|unavailable']
 
 # Decoys are changes that break nothing.
 - name: flag
