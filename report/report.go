@@ -38,6 +38,9 @@ type Report struct {
 	Suppressed []Finding      `json:"suppressed,omitempty"` // findings a waiver covers
 	Messages   []Message      `json:"messages,omitempty"`   // for translation; absent from reports saved by earlier versions
 
+	// ChangeGaps says which changes the timeline lacks for want of evidence.
+	ChangeGaps []Gap `json:"changeGaps,omitempty"`
+
 	// CustomRules documents the rules that were run and are not built in.
 	CustomRules []RuleDoc `json:"customRules,omitempty"`
 }
@@ -110,6 +113,9 @@ type Verdict struct {
 	Contributing []string `json:"contributing,omitempty"`
 	Do           []Step   `json:"do,omitempty"`    // first actions, in order
 	DoNot        []string `json:"doNot,omitempty"` // what would make it worse
+
+	// Suspects are the last changes before an incident whose cause was not found, the latest first.
+	Suspects []Suspect `json:"suspects,omitempty"`
 
 	Upgrade string `json:"upgrade,omitempty"` // what a pre-upgrade audit answers, Plan.Summary
 }
@@ -292,7 +298,10 @@ type Event struct {
 	// that the runtime started, or the static pod of a manifest.
 	Component ComponentName `json:"component,omitempty"`
 
-	Kind string `json:"kind,omitempty"` // EventMark, EventGap, EventSpan, EventOver; "" is an ordinary entry
+	// Change is set if the entry is a change of a node or of an object.
+	Change *Changed `json:"change,omitempty"`
+
+	Kind string `json:"kind,omitempty"` // one of the kinds below; "" is an ordinary entry
 	// Benign is set on a mark that is no sign of a failure, such as the last write.
 	Benign bool       `json:"benign,omitempty"`
 	Until  *time.Time `json:"until,omitempty"` // end of a gap or a span
@@ -307,6 +316,9 @@ const (
 	EventGap  = "gap"  // nothing was logged from Time to Until
 	EventSpan = "span" // something lasted from Time to Until
 	EventOver = "over" // something works again: a leader, a store that takes writes
+
+	EventCrash = "crash" // a component exited with an error
+	EventOnset = "onset" // Finding began
 )
 
 // FindingID makes the stable id of a finding: a hash of rule, node and

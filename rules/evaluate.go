@@ -15,6 +15,7 @@ import (
 	"coldplane/internal/advice/recovery"
 	"coldplane/internal/advice/remedy"
 	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/change"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/correlate"
@@ -155,7 +156,7 @@ func (a *analysis) describeState() {
 	if len(a.parts) == 0 {
 		addFunctions(e, r)
 	}
-	r.Timeline = facts.Timeline(e)
+	r.Timeline, r.ChangeGaps = facts.Timeline(e), change.Gaps(e.Ctx(nil))
 }
 
 // decide writes the verdict, the recovery plan and the upgrade plan.
@@ -176,7 +177,9 @@ func (a *analysis) decide() {
 	lowerRecovered(e, r.Findings)
 	if len(a.parts) == 0 {
 		caution.Settle(r)
+		r.Verdict.Suspects = lastChanges(r)
 	}
+	addOnsets(r)
 	r.Sort()
 	if r.Plan = plan.Make(e, r); r.Plan != nil {
 		r.Verdict.Upgrade = r.Plan.Summary

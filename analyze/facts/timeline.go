@@ -12,15 +12,13 @@ import (
 	"coldplane/analyze/logs/scan"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/pki"
-	"coldplane/analyze/provenance"
-	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
 	"coldplane/report"
 )
 
-// maxEvents bounds the timeline; the incident's end matters more than its
-// beginning, so the oldest go first.
+// maxEvents bounds the entries other than changes and crashes. The incident's end matters
+// more than its beginning, so the oldest go first.
 const maxEvents = 5000
 
 // perText is how many occurrences of one text of one stream become entries:
@@ -36,8 +34,8 @@ func Timeline(e *analyze.Engine) []report.Event {
 	for _, n := range e.Set().All() {
 		c, first := e.Ctx(n), len(t.events)
 		t.logs(c, n)
-		t.containers(c, n)
-		t.manifests(c, n)
+		t.containers(c, n, t.crashes(c))
+		t.nodeChanges(c)
 		if !n.CollectedAt.IsZero() {
 			t.add(n.CollectedAt, n.Name, "collection", "evidence collected", n.Ref("/"))
 		}
@@ -45,11 +43,22 @@ func Timeline(e *analyze.Engine) []report.Event {
 	}
 	t.certificates(e.Ctx(nil))
 	t.store(e.Ctx(nil))
-	t.changes(e.Ctx(nil))
+	t.objectChanges(e.Ctx(nil))
 	slices.SortStableFunc(t.events, func(a, b report.Event) int { return a.Time.Compare(b.Time) })
-	if len(t.events) > maxEvents {
-		t.events = t.events[len(t.events)-maxEvents:]
+	lasting := func(e report.Event) bool { return e.Change != nil || e.Kind == report.EventCrash }
+	excess := -maxEvents
+	for _, e := range t.events {
+		if !lasting(e) {
+			excess++
+		}
 	}
+	t.events = slices.DeleteFunc(t.events, func(e report.Event) bool {
+		if lasting(e) {
+			return false
+		}
+		excess--
+		return excess >= 0
+	})
 	if t.events == nil {
 		t.events = []report.Event{}
 	}
@@ -155,7 +164,7 @@ func values(at logs.At) string {
 	return strings.Join(out, ", ")
 }
 
-func (t *teller) containers(c *analyze.Ctx, n *bundle.Node) {
+func (t *teller) containers(c *analyze.Ctx, n *bundle.Node, crashed map[*cri.Container]bool) {
 	v, err := cri.OnNode.Get(c)
 	if err != nil {
 		return
@@ -165,12 +174,8 @@ func (t *teller) containers(c *analyze.Ctx, n *bundle.Node) {
 			continue
 		}
 		t.addAbout(report.ComponentName(x.Name), x.Began(), n.Name, "runtime", fmt.Sprintf("container %s started, attempt %d", x.Name, max(x.Attempt, 0)), x.Where())
-		if !x.FinishedAt.IsZero() && x.State == cri.Exited {
-			code := ""
-			if x.ExitCode != nil {
-				code = fmt.Sprintf(" with code %d", *x.ExitCode)
-			}
-			t.addAbout(report.ComponentName(x.Name), x.FinishedAt, n.Name, "runtime", strings.TrimSpace(fmt.Sprintf("container %s exited%s %s", x.Name, code, x.Reason)), x.Where())
+		if x.State == cri.Exited && !crashed[x] {
+			t.addAbout(report.ComponentName(x.Name), x.FinishedAt, n.Name, "runtime", containerExit(x), x.Where())
 		}
 	}
 	type reading struct {
@@ -182,22 +187,6 @@ func (t *teller) containers(c *analyze.Ctx, n *bundle.Node) {
 		if r := (reading{x.Pod, x.ConfigSeen}); x.ConfigSource == "file" && !told[r] {
 			told[r] = true
 			t.addAbout(component.Named(x.Pod), x.ConfigSeen, n.Name, "kubelet", "static pod "+x.Pod+" read from its manifest", x.Ref)
-		}
-	}
-}
-
-// manifests are changes of static pods, where the files' times are the node's own.
-func (t *teller) manifests(c *analyze.Ctx, n *bundle.Node) {
-	if a, err := provenance.OfNode.Get(c); err != nil || a.Times != "" {
-		return
-	}
-	d, err := staticpod.Manifests.Get(c)
-	if err != nil {
-		return
-	}
-	for _, e := range d.Entries {
-		if e.Ignored == "" {
-			t.addAbout(component.Named(e.File.Name()), e.File.ModTime, n.Name, "files", "manifest "+e.File.Name()+" written", e.File.Ref())
 		}
 	}
 }

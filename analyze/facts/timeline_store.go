@@ -13,8 +13,8 @@ import (
 	"coldplane/report"
 )
 
-// store is what the database says about time: last write, leases, deletions
-// still remembered, warnings about the control plane.
+// store is what the database says about time: last write, leases,
+// warnings about the control plane.
 func (t *teller) store(c *analyze.Ctx) {
 	s, err := objects.Cluster.Get(c)
 	if err != nil {
@@ -32,7 +32,6 @@ func (t *teller) store(c *analyze.Ctx) {
 		}
 	}
 	t.leaders(s)
-	t.settings(s)
 	for _, n := range s.Nodes().Items {
 		for _, cond := range n.Value.Status.Conditions {
 			if cond.Type == corev1.NodeReady {
@@ -51,11 +50,6 @@ func (t *teller) store(c *analyze.Ctx) {
 		}
 		t.add(v.Last, "", "event", fmt.Sprintf("%s %s: %s", v.Kind, v.Object, v.Reason), ev.Ref)
 	}
-	for _, ns := range s.Namespaces().Items {
-		if d := ns.Value.DeletionTimestamp; d != nil {
-			t.add(d.Time, "", "etcd", "deletion of namespace "+ns.Value.Name+" began", ns.Ref)
-		}
-	}
 }
 
 // leaders are the changes of those who lead by a lease.
@@ -69,20 +63,5 @@ func (t *teller) leaders(s *objects.Set) {
 		first := len(t.events)
 		t.add(h.Since, "", "etcd", text, h.Ref)
 		t.right(t.e.Set().Node(who), first) // who takes a lease writes the time
-	}
-}
-
-// settings are the last changes each program made to what kubeadm goes by.
-func (t *teller) settings(s *objects.Set) {
-	for _, name := range []string{"kubeadm-config", "kubelet-config"} {
-		m, err := s.ConfigMap("kube-system", name)
-		if err != nil {
-			continue
-		}
-		for _, f := range m.Value.ManagedFields {
-			if f.Time != nil {
-				t.add(f.Time.Time, "", "etcd", "ConfigMap "+name+" last changed by "+f.Manager, m.Ref)
-			}
-		}
 	}
 }

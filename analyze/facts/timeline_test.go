@@ -65,9 +65,9 @@ end
 		}
 	}
 	want := []string{
-		"01-01 00:00 ConfigMap kubeadm-config last changed by kubeadm",
+		"01-01 00:00 ConfigMap kube-system/kubeadm-config written by kubeadm",
 		"05-01 08:00 lease kube-scheduler acquired by cp1",
-		"05-01 09:00 ConfigMap kubeadm-config last changed by kubectl-edit",
+		"05-01 09:00 ConfigMap kube-system/kubeadm-config written by kubectl-edit",
 		"05-01 09:31 lease kube-scheduler acquired by cp2",
 		"05-01 09:59 static pod kube-apiserver-cp1 read from its manifest",
 	}

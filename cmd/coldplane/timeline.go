@@ -21,6 +21,7 @@ type timelineFlags struct {
 	output, out, asOf, since, until string
 	nodes, components               []string
 	jobs                            int
+	changes                         bool
 	source
 }
 
@@ -30,8 +31,13 @@ func newTimeline(e *env, g *globals) *cobra.Command {
 		Use:   "timeline INPUT...",
 		Short: "Show events from all nodes in time order",
 		Long: `Show events from all inputs in time order: known log messages, container starts and
-exits, manifest changes, certificate expiry and changes in etcd. Times are in UTC.
-Repeated log messages are summarized, and only the latest 5000 events are kept.
+exits, crashes with their last error, the start of each finding, and changes. Times
+are in UTC. Repeated log messages are summarized. Crashes, findings and changes are
+always kept, and of the other events the latest 5000.
+
+--changes shows only what changed: manifests with the fields that differ, units,
+configuration files, certificates, boots, versions, and the objects that the control
+plane depends on. A row with >>> marks the start of the failure.
 
 Inputs are the same as for analyze, or one report saved with -o json (- for stdin).
 
@@ -46,6 +52,7 @@ Exit codes:
   4    coldplane failed
   130  interrupted`,
 		Example: `  coldplane timeline cp1.tar.zst cp2.tar.zst cp3.tar.zst --since 2h
+  coldplane timeline cp1.tar.zst --changes
   coldplane timeline / --component etcd,apiserver
   coldplane timeline report.json --node cp1 --until "2026-01-31 08:00" -o markdown`,
 		Args: cobra.MinimumNArgs(1),
@@ -54,6 +61,7 @@ Exit codes:
 	fs := c.Flags()
 	fs.StringVarP(&f.output, "output", "o", "text", "output format: "+strings.Join(timeline.Formats(), ", "))
 	fs.StringVar(&f.out, "out", "", "write the output to this file instead of stdout")
+	fs.BoolVar(&f.changes, "changes", false, "show only what changed on the nodes and in the cluster")
 	fs.StringVar(&f.since, "since", "", `show events from this time on, e.g. 2h, 2d or "2026-01-31 08:00"`)
 	fs.StringVar(&f.until, "until", "", "show events up to this time, in the same forms as --since")
 	fs.StringSliceVar(&f.nodes, "node", nil, "show only these nodes (repeatable or comma-separated)")
@@ -72,7 +80,7 @@ func runTimeline(ctx context.Context, e *env, g *globals, f *timelineFlags, inpu
 	if err != nil {
 		return err
 	}
-	filter := timeline.Filter{AsOf: o.AsOf, Nodes: f.nodes, Components: f.components}
+	filter := timeline.Filter{AsOf: o.AsOf, Nodes: f.nodes, Components: f.components, Changes: f.changes}
 	if filter.Since, err = parseBound("--since", f.since, e.now()); err != nil {
 		return err
 	}
@@ -96,6 +104,11 @@ func runTimeline(ctx context.Context, e *env, g *globals, f *timelineFlags, inpu
 		}
 		if len(t.Events) == 0 && !g.quiet && (to.name != "" || f.output != "text" && f.output != "markdown") {
 			fmt.Fprintln(e.err, "coldplane: "+t.WhyEmpty())
+		}
+		if !g.quiet {
+			for _, text := range t.Caveats() {
+				fmt.Fprintln(e.err, "coldplane: "+text)
+			}
 		}
 		return to.write(e.out, func(w io.Writer) error { return t.Write(w, f.output, to.columns(e, f.output)) })
 	}

@@ -130,7 +130,7 @@ func marks(es []report.Event) []markView {
 	var out []markView
 	at := map[[2]string]int{}
 	for _, e := range es {
-		if e.Kind != report.EventMark {
+		if e.Kind != report.EventMark && e.Kind != report.EventCrash {
 			continue
 		}
 		key := [2]string{e.Node, e.Text}
@@ -203,6 +203,9 @@ func afterLull(es []report.Event, from, to time.Time) time.Time {
 func (v *timelineView) draw(es []report.Event, say *words.Words) {
 	from, to := v.span(es)
 	v.From, v.To = from, to
+	es = slices.DeleteFunc(slices.Clone(es), func(e report.Event) bool { // so that no lane is empty
+		return e.Time.After(to) || e.Time.Before(from) && (e.Until == nil || e.Until.Before(from))
+	})
 	const left, right, high, bins = 190.0, 950.0, 22.0, 250
 	p := &picture{W: 960, ID: "lanes", Label: say.T("Events over time, one row per node and source")}
 	x := func(t time.Time) float64 {
@@ -247,9 +250,6 @@ func (v *timelineView) draw(es []report.Event, say *words.Words) {
 	counts := map[[2]int]int{}
 	for _, e := range es {
 		i, ok := row[lane{e.Node, e.Source}]
-		if e.Time.After(to) || e.Time.Before(from) && (e.Until == nil || e.Until.Before(from)) {
-			continue
-		}
 		y := top + high*float64(i)
 		switch {
 		case !ok:

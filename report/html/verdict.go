@@ -33,7 +33,7 @@ func (p pen) verdict(v *view) g.Node {
 		h.Ul(h.Class("status"), g.Map(b.Status, func(s string) g.Node { return h.Li(g.Text(s)) })),
 		g.If(b.Next != "", h.P(h.Class("summary first"), g.Text(b.Next))),
 		g.Map(b.Warnings, func(s string) g.Node { return h.P(h.Class("warn"), g.Text(strings.TrimSuffix(s, " (-o wide)"))) }),
-		h.Div(h.Class("two"), h.Div(p.root(v), p.chain(v, tree), p.candidates(v.Maybe), p.lists(v, lists)), p.advice(v)),
+		h.Div(h.Class("two"), h.Div(p.root(v), p.suspects(v.Report), p.chain(v, tree), p.candidates(v.Maybe), p.lists(v, lists)), p.advice(v)),
 		h.P(h.Class("note checks"), p.counts(v.Counts), g.Text(brief.Checks(v.Report, p.say))),
 		h.P(h.Class("note"), p.asOf(v.Report)),
 		g.If(v.Banner != "", h.P(h.Class("note"), g.Text(v.Banner))),
@@ -61,6 +61,11 @@ func (p pen) root(v *view) g.Node {
 	return p.part("root", name, g.If(b.Detail != "", h.P(g.Text(b.Detail))), p.usage(f.Store),
 		p.evidenceList(f.Evidence[:min(len(f.Evidence), maxPlaces)], f.Node),
 		g.If(len(f.Evidence) > maxPlaces, h.P(h.A(h.Href("#"+f.Anchor), p.t("and %d more", len(f.Evidence)-maxPlaces)))))
+}
+
+func (p pen) suspects(r *report.Report) g.Node {
+	heading, lines := brief.Suspects(r, p.say)
+	return g.If(len(lines) > 0, p.part("suspects", heading, h.Ul(g.Map(lines, func(s string) g.Node { return h.Li(g.Text(s)) }))))
 }
 
 func (p pen) advice(v *view) g.Node {

@@ -87,9 +87,12 @@ func (c *Change) webhook() bool { return strings.HasSuffix(c.Object.Resource, "w
 // Notable reports whether a change matters on its own: a deletion, or any change of a webhook.
 func (c *Change) Notable() bool { return c.Operation == Deleted || c.webhook() }
 
+// Kind is the kind of the object.
+func (c *Change) Kind() string { return kinds[c.Object.Resource] }
+
 // Text says who did what, or who requested it if the effect is not confirmed.
 func (c *Change) Text() msg.Text {
-	object := kinds[c.Object.Resource] + " " + c.name()
+	object := c.Kind() + " " + c.name()
 	switch {
 	case c.Operation == Created:
 		return msg.Sprintf("%s created %s", c.Describe(), strings.TrimSpace(object))

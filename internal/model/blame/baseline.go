@@ -2,7 +2,6 @@ package blame
 
 import (
 	"maps"
-	"path"
 	"slices"
 	"strings"
 	"time"
@@ -10,13 +9,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"coldplane/analyze/drift"
-	"coldplane/analyze/kubeadm"
 	"coldplane/analyze/kubeadm/render"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
-	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
+	"coldplane/internal/model/change"
 	"coldplane/internal/text/lazyregexp"
 )
 
@@ -35,8 +33,8 @@ type baseline struct {
 	foreign bool
 }
 
-// A change is how a flag differs from a baseline.
-type change struct {
+// A difference is how a flag differs from a baseline.
+type difference struct {
 	weight  int
 	was     string
 	had     bool // the baseline has the flag
@@ -44,17 +42,9 @@ type change struct {
 	foreign bool // see baseline
 }
 
-func (b *baseline) change(name string) *change {
+func (b *baseline) change(name string) *difference {
 	was, had := b.flags[name]
-	return &change{weight: b.weight, was: was, had: had, ref: b.ref, foreign: b.foreign}
-}
-
-func valuesOf(flags []staticpod.Flag) map[string]string {
-	out := map[string]string{}
-	for _, f := range flags {
-		out[f.Name] = f.Value
-	}
-	return out
+	return &difference{weight: b.weight, was: was, had: had, ref: b.ref, foreign: b.foreign}
 }
 
 var perNode = lazyregexp.New(`^name$|^initial-|advertise|^listen-(?:client|peer)-urls$|^bind-address$|^etcd-servers$`)
@@ -111,10 +101,10 @@ func first(sources ...func() *baseline) *baseline {
 // was in use long before the onset.
 func previousStart(starts []start, onset time.Time) *baseline {
 	for _, s := range slices.Backward(starts) {
-		if flags := valuesOf(s.flags); len(flags) > 0 && !maps.Equal(flags, valuesOf(starts[len(starts)-1].flags)) {
+		if flags := change.Values(s.flags); len(flags) > 0 && !maps.Equal(flags, change.Values(starts[len(starts)-1].flags)) {
 			return &baseline{flags: flags, ref: s.flags[0].Ref, weight: recent}
 		}
-		if !s.at.IsZero() && onset.Sub(s.at) > justBefore {
+		if !s.at.IsZero() && onset.Sub(s.at) > change.Recent {
 			break
 		}
 	}
@@ -126,9 +116,8 @@ func (l *loader) differing(pod *corev1.Pod, ref bundle.Ref, weight int) *baselin
 	if pod == nil || len(pod.Spec.Containers) == 0 {
 		return nil
 	}
-	c := pod.Spec.Containers[0]
-	flags := valuesOf(parseFlags(slices.Concat(c.Command, c.Args), ref))
-	if len(flags) == 0 || maps.Equal(flags, valuesOf(flagsOf(l.pod))) {
+	flags := change.FlagsOf(&pod.Spec.Containers[0])
+	if len(flags) == 0 || maps.Equal(flags, change.Values(flagsOf(l.pod))) {
 		return nil
 	}
 	return &baseline{flags: flags, ref: ref, weight: weight}
@@ -142,7 +131,7 @@ func (l *loader) mirrorPod() *baseline {
 	if err != nil {
 		return nil
 	}
-	o, err := objects.One[corev1.Pod](set, "/registry/pods/kube-system/"+l.pod.Name+"-"+l.node.Machine())
+	o, err := objects.One[corev1.Pod](set, change.MirrorKey(set, l.node, l.pod.Name))
 	if err != nil {
 		return nil
 	}
@@ -151,19 +140,9 @@ func (l *loader) mirrorPod() *baseline {
 
 // backup is the newest copy of the manifest that differs from it.
 func (l *loader) backup() *baseline {
-	var copies []*bundle.File
-	for _, dir := range []string{"/etc/kubernetes", "/etc/kubernetes/*", "/etc/kubernetes/tmp/*", "/root", "/home/*", "/tmp"} {
-		for _, prefix := range []string{"", "."} {
-			copies = append(copies, l.node.Glob(path.Join(dir, prefix+l.program+"*.y*ml*"))...)
-		}
-	}
-	slices.SortStableFunc(copies, func(a, b *bundle.File) int { return b.ModTime.Compare(a.ModTime) })
-	for _, f := range copies {
-		var pod corev1.Pod
-		if y, err := yamlfile.Read(f); err == nil && len(y.Docs) > 0 && y.Docs[0].DecodeMasked(&pod) == nil && pod.Name == l.pod.Name {
-			if b := l.differing(&pod, f.Ref(), custom); b != nil {
-				return b
-			}
+	for _, old := range change.Backups(l.node, l.pod) {
+		if b := l.differing(old.Pod, old.File.Ref(), custom); b != nil {
+			return b
 		}
 	}
 	return nil
@@ -171,7 +150,7 @@ func (l *loader) backup() *baseline {
 
 // otherNode is the manifest of another node that differs from this one by more than its addresses.
 func (l *loader) otherNode() *baseline {
-	own := valuesOf(flagsOf(l.pod))
+	own := change.Values(flagsOf(l.pod))
 	maps.DeleteFunc(own, func(name, _ string) bool { return perNode.MatchString(name) })
 	for _, n := range l.pass.Nodes() {
 		d, err := staticpod.Manifests.Try(l.pass, n)
@@ -179,7 +158,7 @@ func (l *loader) otherNode() *baseline {
 			continue
 		}
 		pod := d.Component(l.program)
-		flags := valuesOf(flagsOf(pod))
+		flags := change.Values(flagsOf(pod))
 		maps.DeleteFunc(flags, func(name, _ string) bool { return perNode.MatchString(name) })
 		if !maps.Equal(flags, own) {
 			for _, f := range flagsOf(l.pod) {
@@ -199,7 +178,7 @@ func (l *loader) kubeadmConfig() *baseline {
 	if err != nil || d.Of(l.program) == nil {
 		return nil
 	}
-	b := &baseline{flags: valuesOf(flagsOf(l.pod)), weight: custom}
+	b := &baseline{flags: change.Values(flagsOf(l.pod)), weight: custom}
 	for _, e := range d.Of(l.program).Edits {
 		if name := strings.TrimPrefix(e.Item, "--"); e.Kind == render.FlagChange {
 			if b.flags[name] = e.Want; e.Want == "" {
@@ -208,7 +187,7 @@ func (l *loader) kubeadmConfig() *baseline {
 		}
 	}
 	if want := d.Of(l.program).Want; want != nil && len(want.Spec.Containers) > 0 { // what a join adds is no edit, but may be wrong
-		written := valuesOf(parseFlags(want.Spec.Containers[0].Command, bundle.Ref{}))
+		written := change.Values(change.ParseFlags(want.Spec.Containers[0].Command, bundle.Ref{}))
 		if _, ok := written["initial-cluster-state"]; !ok {
 			delete(b.flags, "initial-cluster-state")
 		}
@@ -218,21 +197,9 @@ func (l *loader) kubeadmConfig() *baseline {
 
 // kubeadmDefaults is what kubeadm writes when it is told nothing.
 func (l *loader) kubeadmDefaults() *baseline {
-	b := l.differing(defaultPod(l.pod, l.program, render.Host{BindPort: 6443}), bundle.Ref{}, custom)
+	b := l.differing(change.DefaultPod(l.pod, l.program), bundle.Ref{}, custom)
 	if b != nil {
 		b.foreign = true
 	}
 	return b
-}
-
-// defaultPod is the pod that the kubeadm of a manifest's release writes without any configuration.
-func defaultPod(pod *staticpod.Pod, program string, h render.Host) *corev1.Pod {
-	minor := releases.NewestMinor()
-	if v, ok := releases.Parse(pod.ImageTag()); ok && v.Major == 1 && render.Known(v.Minor) {
-		minor = v.Minor
-	}
-	cfg := &kubeadm.ClusterConfiguration{CertificatesDir: "/etc/kubernetes/pki", ClusterName: "kubernetes"}
-	cfg.Networking.DNSDomain, cfg.Networking.ServiceSubnet = "cluster.local", "10.96.0.0/12"
-	cfg.Etcd.Local = &kubeadm.LocalEtcd{DataDir: "/var/lib/etcd"}
-	return render.Pods(minor, "", cfg, h)[program]
 }

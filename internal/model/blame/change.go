@@ -12,6 +12,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
 	"coldplane/internal/evidence/layout"
+	"coldplane/internal/model/change"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/report"
 )
@@ -20,7 +21,7 @@ import (
 
 // SetFlag gives a flag a value. For an absent flag, f.Ref is any place in the file that should have it.
 func SetFlag(n *bundle.Node, f staticpod.Flag, value string) report.Change {
-	if text := "--" + f.Name + "=" + value; value == "" || masked(text) != text || redact.Masked([]byte(value)) || strings.Contains(value, "$(") || bundle.Obfuscated(value) {
+	if text := "--" + f.Name + "=" + value; value == "" || change.Masked(text) != text || redact.Masked([]byte(value)) || strings.Contains(value, "$(") || bundle.Obfuscated(value) {
 		return report.Change{}
 	}
 	return edit(n, f, report.SetFlag, value)
@@ -54,7 +55,7 @@ func SetList(n *bundle.Node, f staticpod.Flag, items []string) report.Change {
 // It removes any other, unless that may stand for a vital one. The rule must use Needs.
 func UnknownFlag(pass *analyze.Pass, n *bundle.Node, program string, minor int, f staticpod.Flag) report.Change {
 	if joined := withEquals(f); joined != "" {
-		if !Editable(n, f.Ref) || masked(joined) != joined {
+		if !Editable(n, f.Ref) || change.Masked(joined) != joined {
 			return report.Change{}
 		}
 		return report.Change{Op: report.ReplaceText, Path: f.Ref.Origin, Line: f.Ref.Line, Old: f.Text(), Value: joined}

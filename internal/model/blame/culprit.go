@@ -9,7 +9,7 @@ import (
 	"coldplane/analyze/logs/scan"
 	"coldplane/analyze/releases"
 	"coldplane/bundle"
-	"coldplane/bundle/redact"
+	"coldplane/internal/model/change"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/lazyregexp"
@@ -45,7 +45,7 @@ func (c candidate) culprit(m *message, suspect bool) Culprit {
 	if ch := c.change; ch != nil && !ch.ref.IsZero() {
 		was := "no --" + c.Name
 		if ch.had {
-			was = masked("--" + c.Name + "=" + ch.was)
+			was = change.Masked("--" + c.Name + "=" + ch.was)
 		}
 		out.Evidence = append(out.Evidence, analyze.Expect(ch.ref, was))
 	}
@@ -70,7 +70,7 @@ func (c candidate) invalidFlag(out *Culprit, m *message) {
 		out.Where = msg.Sprintf("The flag is not set in %s.", base(c.Ref))
 		out.Evidence[0].Excerpt = "no " + flag
 		if d.State = defect.Absent; !perNode.MatchString(c.Name) {
-			d.Was = masked(flag + "=" + ch.was)
+			d.Was = change.Masked(flag + "=" + ch.was)
 		}
 	case unknownFlag.MatchString(m.text):
 		out.Reason, out.What = reason.UnknownFlag, msg.Sprintf("the unknown flag %s", out.What)
@@ -78,7 +78,7 @@ func (c candidate) invalidFlag(out *Culprit, m *message) {
 		if d.State = defect.Unknown; out.Args.Change.Op == report.RemoveFlag {
 			d.State = defect.Unwanted
 		} else if joined := withEquals(c.Flag); joined != "" {
-			d.Name, d.Right = c.text(), masked(joined)
+			d.Name, d.Right = c.text(), change.Masked(joined)
 		} else if near := cmp.Or(out.Args.Change.Value, releases.Nearest(c.program, c.Name, c.minor())); near != "" && near != c.Name {
 			d.Right = "--" + near
 		}
@@ -88,7 +88,7 @@ func (c candidate) invalidFlag(out *Culprit, m *message) {
 			out.Args.Change = SetFlag(c.node, c.Flag, d.Right)
 		}
 	case ch != nil && ch.had && ch.weight == recent:
-		d.Was = masked(flag + "=" + ch.was)
+		d.Was = change.Masked(flag + "=" + ch.was)
 	case ch != nil && !ch.had:
 		d.State = defect.Optional
 		if c.file == nil && !c.repeated && len(c.List()) < 2 { // the other items of a list may matter
@@ -152,15 +152,7 @@ func excerpt(f *field, m *message) string {
 	return short(scan.Redact(f.Key() + ": " + f.Value))
 }
 
-func (s *setting) text() string { return masked(s.Text()) }
-
-// masked hides the value of a flag that holds a secret.
-func masked(flag string) string {
-	if name, value, _ := strings.Cut(flag, "="); redact.SecretFlag(name) && !path.IsAbs(value) {
-		return name + "=" + redact.Marker
-	}
-	return scan.Redact(flag)
-}
+func (s *setting) text() string { return change.Masked(s.Text()) }
 
 func short(s string) string {
 	const most = 100

@@ -7,6 +7,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/evidence/layout"
+	"coldplane/internal/model/change"
 )
 
 // serverArgs returns the flags that the configuration of k3s or RKE2 passes to the component,
@@ -30,7 +31,7 @@ func (l *loader) serverArgs() iter.Seq2[staticpod.Flag, *bundle.File] {
 				case key != l.program+"-arg":
 					continue
 				}
-				if !yield(parseFlags([]string{"--" + arg}, source.Line(at.Line))[0], source) {
+				if !yield(change.ParseFlags([]string{"--" + arg}, source.Line(at.Line))[0], source) {
 					return
 				}
 			}

@@ -8,10 +8,10 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcdservice"
-	"coldplane/analyze/provenance"
 	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/model/change"
 	"coldplane/internal/text/lazyregexp"
 )
 
@@ -20,9 +20,9 @@ type setting struct {
 	staticpod.Flag
 	*loader
 	files   []*file
-	change  *change // nil when no baseline differs
-	removed bool    // only the baseline has it; Ref is where it belongs
-	logged  bool    // Ref is a log line, not a place to edit
+	change  *difference // nil when no baseline differs
+	removed bool        // only the baseline has it; Ref is where it belongs
+	logged  bool        // Ref is a log line, not a place to edit
 
 	repeated bool // the flag is given more than once
 
@@ -39,6 +39,7 @@ type loader struct {
 	node    *bundle.Node
 	program string
 	onset   time.Time // zero when it, or the times of files, are not known
+	times   change.Times
 	pod     *staticpod.Pod
 }
 
@@ -52,25 +53,13 @@ func (l *loader) minor() int {
 	return releases.NewestMinor()
 }
 
-// justBefore is how long before a failure an edit can have caused it: the kubelet's
-// longest restart delay, and time for the logs of the first attempts to be removed.
-const justBefore = 30 * time.Minute
-
-func (l *loader) justModified(f *bundle.File) bool {
-	age := l.onset.Sub(f.ModTime)
-	if l.onset.IsZero() || age > justBefore || age < -time.Minute {
-		return false
-	}
-	// What was written with the cluster's CA is the installation, not an edit.
-	ca, err := l.node.Stat("/etc/kubernetes/pki/ca.crt")
-	return err != nil || f.ModTime.Sub(ca.ModTime).Abs() > time.Minute
-}
+func (l *loader) justModified(f *bundle.File) bool { return l.times.JustEdited(f, l.onset) }
 
 // load returns the flags of a component: those of its manifest or of the k3s or RKE2
 // configuration, else those that its log states.
 func load(p *analyze.Pass, n *bundle.Node, program string, onset time.Time) []*setting {
 	l := &loader{pass: p, node: n, program: program}
-	if a, err := provenance.OfNode.Try(p, n); err == nil && a.Times == "" {
+	if l.times, _ = change.FileTimes.Try(p, n); l.times.Known {
 		l.onset = onset
 	}
 	var out []*setting
@@ -87,7 +76,7 @@ func load(p *analyze.Pass, n *bundle.Node, program string, onset time.Time) []*s
 		return slices.ContainsFunc(out, func(s *setting) bool { return s.Name == name })
 	}
 	for f, in := range l.serverArgs() {
-		add(f, in).change = &change{weight: custom}
+		add(f, in).change = &difference{weight: custom}
 	}
 	starts := l.starts()
 	if d, err := staticpod.Manifests.Try(p, n); err == nil {
@@ -120,7 +109,7 @@ func load(p *analyze.Pass, n *bundle.Node, program string, onset time.Time) []*s
 				s.files = append(s.files, l.open(name, nil, 0)...)
 			}
 		}
-		if writes(s.Name) {
+		if change.WritesTo(s.Name) {
 			for _, f := range s.files {
 				f.fresh = false
 			}
@@ -162,9 +151,6 @@ func unclaimed(n *bundle.Node, program string, known []*setting, m *message) (ou
 	return out
 }
 
-// writes reports whether a flag names a file that the component itself writes.
-func writes(flag string) bool { return strings.Contains(flag, "log-") }
-
 // flagsOf returns the flags of a pod's component, and etcd's settings in the environment.
 func flagsOf(pod *staticpod.Pod) []staticpod.Flag {
 	out := slices.DeleteFunc(slices.Clone(pod.Flags), func(f staticpod.Flag) bool { return f.Container != pod.Main() })
@@ -172,23 +158,6 @@ func flagsOf(pod *staticpod.Pod) []staticpod.Flag {
 		if name, ok := strings.CutPrefix(e.Name, "ETCD_"); ok && e.Container == pod.Main() {
 			out = append(out, staticpod.EnvFlag(strings.ToLower(strings.ReplaceAll(name, "_", "-")), e.Name, e.Value, e.Ref))
 		}
-	}
-	return out
-}
-
-// parseFlags reads the --name=value words of a command line.
-func parseFlags(words []string, ref bundle.Ref) []staticpod.Flag {
-	var out []staticpod.Flag
-	for i, w := range words {
-		w, ok := strings.CutPrefix(w, "--")
-		if !ok {
-			continue
-		}
-		name, value, has := strings.Cut(w, "=")
-		if !has && i+1 < len(words) && !strings.HasPrefix(words[i+1], "-") {
-			value, has = words[i+1], true
-		}
-		out = append(out, staticpod.Flag{Name: name, Value: value, Bare: !has, Ref: ref})
 	}
 	return out
 }

@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
+	"coldplane/internal/model/change"
 	"coldplane/internal/text/lazyregexp"
 )
 
@@ -73,7 +74,7 @@ func (l *loader) startsIn(s *logs.Stream) (out []start) {
 		} else if _, rest, ok := bytes.Cut(lines.Bytes(), byEtcd); !ok || json.NewDecoder(bytes.NewReader(rest)).Decode(&words) != nil {
 			continue
 		}
-		next := start{flags: parseFlags(words, s.Ref(n, 0))}
+		next := start{flags: change.ParseFlags(words, s.Ref(n, 0))}
 		next.at, _ = time.Parse(time.RFC3339, timestamp.FindString(lines.Text()))
 		out = append(out[max(0, len(out)-maxStarts):], next)
 	}

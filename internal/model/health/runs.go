@@ -72,8 +72,8 @@ func (r Run) Attempt() int {
 	return r.Log.Stream.Attempt
 }
 
-// pod is the UID of its pod, or "".
-func (r Run) pod() string {
+// Pod is the UID of its pod, or "".
+func (r Run) Pod() string {
 	if r.Container != nil {
 		return cmp.Or(r.Container.PodUID, r.Container.Sandbox)
 	}
@@ -325,7 +325,7 @@ func (e *evidence) recovered(s *Status, run, prev Run) bool {
 	age, lasted := e.until(run).Sub(run.Began()), prev.EndedAt().Sub(prev.Began())
 	w := prev.Words()
 	switch {
-	case age > starting, run.pod() != prev.pod(): // a changed manifest makes another pod
+	case age > starting, run.Pod() != prev.Pod(): // a changed manifest makes another pod
 		return true
 	case run.Log != nil && run.Log.Ready:
 		return prev.Log == nil || !prev.Log.Ready || w != nil && w.Reason == reason.LeaseLost || lasted > starting || age > lasted+10*time.Second

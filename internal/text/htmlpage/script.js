@@ -164,8 +164,7 @@
       whole = { from: Math.min(whole.from, e.from), to: Math.max(whole.to, e.to) };
       return e;
     });
-    var lanes = Array.from(new Set(events.map(function (e) { return e.lane; }))).slice(0, 40).sort();
-    var marks = all(".story > li"), top = 72, high = 22, bottom = top + high * lanes.length, left, right;
+    var marks = all(".story > li"), top = 72, high = 22, lanes, bottom, left, right;
     var steps = [1, 5, 15, 60, 300, 900, 3600, 10800, 21600, 86400, 172800, 604800, 2592000, 7776000, 31536000];
     function clock(t) { return new Date(t).toISOString().replace("T", " "); }
     function x(t) { return left + (right - left) * Math.min(Math.max((t - view.from) / (view.to - view.from), 0), 1); }
@@ -214,6 +213,8 @@
       var width = Math.max(frame.clientWidth, 280);
       left = Math.min(190, width / 3);
       right = width - 12;
+      lanes = Array.from(new Set(events.filter(seen).map(function (e) { return e.lane; }))).slice(0, 40).sort();
+      bottom = top + high * lanes.length;
       svg.replaceChildren(defs);
       svg.setAttribute("viewBox", "0 0 " + width + " " + (bottom + 22));
       lanes.forEach(function (name, i) {

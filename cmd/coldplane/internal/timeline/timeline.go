@@ -3,6 +3,7 @@ package timeline
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -20,7 +21,12 @@ type Timeline struct {
 	Until      *time.Time     `json:"until,omitempty"`
 	Events     []report.Event `json:"events"`
 
-	all []report.Event // before filtering
+	// A list of changes also has the start of the report's headline, and what the input cannot show.
+	Onset *report.Event `json:"onset,omitempty"`
+	Gaps  []report.Gap  `json:"gaps,omitempty"`
+
+	all     []report.Event // before filtering by time, node and component
+	changes bool
 }
 
 // A Filter selects events. The zero Filter selects all.
@@ -29,6 +35,7 @@ type Filter struct {
 	AsOf         time.Time // replaces the report's reference time unless zero
 	Nodes        []string
 	Components   []string // matched against an event's Component and Source; "kube-" is optional
+	Changes      bool     // select only changes
 }
 
 // A Bound is a time or, if that is zero, a duration before the reference time.
@@ -48,6 +55,9 @@ func (f Filter) Apply(r *report.Report) (*Timeline, error) {
 	t := &Timeline{APIVersion: report.APIVersion, Kind: "Timeline", AsOf: r.AsOf, Events: []report.Event{}, all: r.Timeline}
 	if !f.AsOf.IsZero() {
 		t.AsOf = &f.AsOf
+	}
+	if f.Changes {
+		t.keepChanges(r)
 	}
 	var err error
 	if t.Since, err = f.Since.resolve(t.AsOf); err != nil {
@@ -75,13 +85,49 @@ func (f Filter) Apply(r *report.Report) (*Timeline, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, e := range r.Timeline {
-		inTime := (t.Since == nil || !end(e).Before(*t.Since)) && (t.Until == nil || !e.Time.After(*t.Until))
-		if inTime && node(e.Node) && (component(e.Source) || component(string(e.Component))) {
+	t.Gaps = slices.DeleteFunc(t.Gaps, func(g report.Gap) bool { return !node(g.Node) })
+	if t.Onset != nil && !t.covers(*t.Onset) {
+		t.Onset = nil
+	}
+	for _, e := range t.all {
+		if t.covers(e) && node(e.Node) && (component(e.Source) || component(string(e.Component))) {
 			t.Events = append(t.Events, e)
 		}
 	}
 	return t, nil
+}
+
+func (t *Timeline) covers(e report.Event) bool {
+	return (t.Since == nil || !end(e).Before(*t.Since)) && (t.Until == nil || !e.Time.After(*t.Until))
+}
+
+func (t *Timeline) keepChanges(r *report.Report) {
+	t.changes, t.all, t.Gaps = true, nil, slices.Clone(r.ChangeGaps)
+	headline := r.HeadlineFinding()
+	for _, e := range r.Timeline {
+		if e.Change != nil {
+			t.all = append(t.all, e)
+		}
+		if e.Kind != report.EventOnset || headline == nil || headline.Kind == report.Risk && r.Verdict.Incident != report.IncidentOngoing {
+			continue
+		}
+		// A fault in a file has no time of its own, so its first effect stands in.
+		if e.Finding == headline.ID || t.Onset == nil && slices.ContainsFunc(r.Verdict.Chain, func(l report.ChainLink) bool { return l.Finding == e.Finding }) {
+			t.Onset = &e
+		}
+	}
+}
+
+// Caveats says each gap once, with its nodes.
+func (t *Timeline) Caveats() (out []string) {
+	nodes := map[string][]string{}
+	for _, g := range t.Gaps {
+		nodes[g.Detail] = append(nodes[g.Detail], g.Node)
+	}
+	for _, detail := range slices.Sorted(maps.Keys(nodes)) {
+		out = append(out, report.Visible(strings.TrimPrefix(strings.Join(nodes[detail], ", ")+": "+detail, ": "), 0))
+	}
+	return out
 }
 
 func end(e report.Event) time.Time {
@@ -127,9 +173,13 @@ func matcher(what string, wanted, present []string, key func(string) string) (fu
 
 // WhyEmpty explains a timeline without events.
 func (t *Timeline) WhyEmpty() string {
+	what, whole := "events", "timeline"
+	if t.changes {
+		what, whole = "changes", "list"
+	}
 	if len(t.all) == 0 {
-		return "No events found in the input."
+		return "No " + what + " found in the input."
 	}
 	last := slices.MaxFunc(t.all, func(a, b report.Event) int { return end(a).Compare(end(b)) })
-	return fmt.Sprintf("No events match the filters. The full timeline is from %s to %s.", bundle.FormatTime(t.all[0].Time), bundle.FormatTime(end(last)))
+	return fmt.Sprintf("No %s match the filters. The full %s is from %s to %s.", what, whole, bundle.FormatTime(t.all[0].Time), bundle.FormatTime(end(last)))
 }

@@ -133,3 +133,26 @@ func TestUntrustedText(t *testing.T) {
 		}
 	}
 }
+
+func TestChanges(t *testing.T) {
+	r, f := sample(), Filter{Changes: true}
+	if got := written(t, f, r, "text", 0); got != "No changes found in the input.\n" {
+		t.Errorf("without changes: %q", got)
+	}
+	r.Findings, r.Verdict.Headline = []report.Finding{{ID: "f"}}, new("f")
+	r.Timeline[0].Change, r.Timeline[4].Change = &report.Changed{}, &report.Changed{}
+	r.Timeline[2].Kind, r.Timeline[2].Finding = report.EventOnset, "f"
+	r.ChangeGaps = []report.Gap{{Node: "cp1", Detail: "No times."}, {Node: "cp2", Detail: "No times."}}
+	const want = `TIME (UTC)           NODE  COMPONENT       EVENT
+2026-05-12 01:00:00  cp1   etcd            a
+2026-05-12 08:00:00  cp1   kube-apiserver  >>> c
+2026-05-12 11:00:00  -     etcd            e
+`
+	if got := written(t, f, r, "text", 0); got != want {
+		t.Errorf("got\n%s", got)
+	}
+	f.Since = &Bound{Time: at(9)}
+	if tl, err := f.Apply(r); err != nil || len(tl.Events) != 1 || tl.Onset != nil || strings.Join(tl.Caveats(), "|") != "cp1, cp2: No times." {
+		t.Errorf("since 9:00: %+v, %v", tl, err)
+	}
+}

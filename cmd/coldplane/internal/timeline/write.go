@@ -5,6 +5,8 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
+	"sort"
 	"strings"
 
 	"coldplane/bundle"
@@ -38,6 +40,17 @@ func (t *Timeline) Write(w io.Writer, format string, width int) error {
 	return t.text(w, width)
 }
 
+// rows are the events, with the onset marked among them.
+func (t *Timeline) rows() []report.Event {
+	if t.Onset == nil {
+		return t.Events
+	}
+	onset := *t.Onset
+	onset.Text = ">>> " + onset.Text
+	i := sort.Search(len(t.Events), func(i int) bool { return t.Events[i].Time.Unix() > onset.Time.Unix() })
+	return slices.Insert(slices.Clone(t.Events), i, onset)
+}
+
 const timeLayout = "2006-01-02 15:04:05"
 
 // cells are an event's time, node, component and text.
@@ -54,7 +67,7 @@ func cells(e report.Event) [4]string {
 
 func (t *Timeline) text(w io.Writer, width int) error {
 	rows := [][4]string{{"TIME (UTC)", "NODE", "COMPONENT", "EVENT"}}
-	for _, e := range t.Events {
+	for _, e := range t.rows() {
 		row := cells(e)
 		for i, c := range row {
 			row[i] = strings.ReplaceAll(report.Visible(c, 0), "\t", " ")
@@ -83,7 +96,7 @@ func (t *Timeline) markdown(w io.Writer) error {
 	code := func(s string) string { return pipes.Replace(markdown.Code(s, 0)) }
 	b := bufio.NewWriter(w)
 	fmt.Fprint(b, "| Time (UTC) | Node | Component | Event |\n|---|---|---|---|\n")
-	for _, e := range t.Events {
+	for _, e := range t.rows() {
 		c := cells(e)
 		fmt.Fprintf(b, "| %s | %s | %s | %s |\n", c[0], code(c[1]), code(c[2]), code(c[3]))
 	}

@@ -1,0 +1,69 @@
+package facts
+
+import (
+	"cmp"
+	"fmt"
+
+	"coldplane/analyze"
+	"coldplane/analyze/cri"
+	"coldplane/analyze/logs/scan"
+	"coldplane/bundle"
+	"coldplane/internal/model/health"
+	"coldplane/internal/text/gist"
+	"coldplane/report"
+)
+
+// crashes adds the runs that ended in an error, with their last words, and returns their containers.
+func (t *teller) crashes(c *analyze.Ctx) map[*cri.Container]bool {
+	h, err := health.OnNode.Get(c)
+	if err != nil {
+		return nil
+	}
+	told := map[*cri.Container]bool{}
+	for _, p := range health.Programs {
+		for _, r := range h.Of(p.Component).Runs {
+			if !r.Crashed() || r.EndedAt().IsZero() {
+				continue
+			}
+			source, text, ref := exitOf(p, r)
+			if w := r.Words(); w != nil && !w.Orderly {
+				text, ref = text+": "+gist.Of(scan.Redact(w.Text)), r.Log.Stream.Ref(w.Line.Number, w.Line.Offset)
+				if w.Earlier != nil {
+					text += " (after: " + gist.Of(scan.Redact(w.Earlier.Text())) + ")"
+				}
+			}
+			t.addAbout(p.Component, r.EndedAt(), c.Node().Name, source, text, ref)
+			t.kind(report.EventCrash)
+			told[r.Container] = true
+		}
+	}
+	return told
+}
+
+// exitOf says how a run ended, as the runtime or else its log shows it.
+func exitOf(p health.Program, r health.Run) (source, text string, ref bundle.Ref) {
+	if r.Container != nil {
+		return "runtime", containerExit(r.Container), r.Container.Where()
+	}
+	source, text = string(p.Component), string(p.Component)+" exited"
+	if p.Component == health.Unidentified {
+		source, text = r.Log.Stream.File.Name(), "the program exited"
+	}
+	if code := r.ExitCode(); code >= 0 {
+		text += fmt.Sprintf(" with code %d", code)
+	} else if how := cmp.Or(r.Log.Signal, r.Log.Result); how != "" {
+		text += " (" + how + ")"
+	}
+	return source, text, r.Log.Stream.Ref(r.Log.Last.Number, r.Log.Last.Offset)
+}
+
+func containerExit(x *cri.Container) string {
+	text := "container " + x.Name + " exited"
+	if x.ExitCode != nil {
+		text += fmt.Sprintf(" with code %d", *x.ExitCode)
+	}
+	if x.Reason != "" && x.Reason != "Error" {
+		text += " " + x.Reason
+	}
+	return text
+}
