@@ -55,3 +55,33 @@ func TestTimeline(t *testing.T) {
 		t.Error("timeline is not confined")
 	}
 }
+
+func TestTimelineChanges(t *testing.T) {
+	for name, want := range map[string]string{
+		"wrong-etcd-port":            "Since its last good run: --etcd-servers changed from https://127.0.0.1:2379 to https://127.0.0.1:2397",
+		"apiserver-manifest-missing": "manifest kube-apiserver.yaml deleted",
+		"lease-quota":                "ResourceQuota kube-system/budget created by kubectl-create",
+		"duplicate-manifest":         "machine booted", // an old copy does not move the installation
+	} {
+		code, out, errs := command(t, "timeline", "--changes", "-o", "json", "../../testdata/corpus/"+name+"/cp1.tar.zst")
+		var tl timeline.Timeline
+		if err := json.Unmarshal([]byte(out), &tl); code != exitOK || err != nil {
+			t.Fatalf("%s: exit %d, %v: %s", name, code, err, errs)
+		}
+		// The node's installation, the cluster's and a boot come first.
+		if n := len(tl.Events); n < 3 || n > 4 || !strings.Contains(tl.Events[n-1].Text, want) {
+			t.Errorf("%s: %s", name, out)
+		}
+	}
+}
+
+// Without the rule that knows the cause, the change that made it is a suspect.
+func TestSuspectsAreShown(t *testing.T) {
+	for _, format := range []string{"json", "html"} {
+		_, out, errs := command(t, "analyze", "../../testdata/corpus/lease-quota/cp1.tar.zst", "--rules", "HAV303,STA302", "-o", format)
+		_, after, _ := strings.Cut(strings.ToLower(out), "suspects")
+		if !strings.Contains(after[:min(len(after), 400)], "kube-system/budget") {
+			t.Errorf("%s does not suspect the quota: %.400s%s", format, after, errs)
+		}
+	}
+}
