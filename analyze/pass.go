@@ -12,6 +12,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/bound"
 	"coldplane/internal/model/component"
+	"coldplane/internal/text/gist"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -233,9 +234,9 @@ func Expect(r bundle.Ref, excerpt string) Evidence { return Evidence{r, excerpt,
 // Context makes further evidence.
 func Context(r bundle.Ref, excerpt string) Evidence { return Evidence{r, excerpt, report.RoleContext} }
 
-// Runes kept of texts that quote evidence.
+// Bytes kept of texts that quote evidence.
 const (
-	maxExcerpt = 400
+	maxExcerpt = 2000
 	maxText    = 4000 // of a message or a step
 )
 
@@ -286,7 +287,7 @@ func (p *Pass) Report(f Finding) {
 	}
 	out := report.Finding{
 		Rule: p.rule.ID, Name: p.rule.Name, Severity: f.Severity, Confidence: f.Confidence,
-		Node: nodeName(f.Node), Subject: f.Subject, Title: p.rule.Doc.Title, Message: cut(p.engine.Render(text), maxText), Fix: f.Fix,
+		Node: nodeName(f.Node), Subject: f.Subject, Title: p.rule.Doc.Title, Message: gist.Elide(p.engine.Render(text), maxText), Fix: f.Fix,
 		References: slices.Concat(p.rule.Doc.Links, f.Refs), Explains: []string{}, ExplainedBy: []string{},
 		Kind: cmp.Or(f.Kind, p.rule.Kind()), Reason: cmp.Or(f.Reason, p.rule.reason()), Args: f.Args, BeganEarlier: f.BeganEarlier,
 		Component: cmp.Or(f.Component, p.rule.Component, component.Named(f.Subject), component.Cluster), Reported: f.Reported, Defect: f.Defect,
@@ -303,7 +304,7 @@ func (p *Pass) Report(f Finding) {
 	for i, s := range out.Fix {
 		if len(s.Text) > maxText {
 			out.Fix = slices.Clone(out.Fix)
-			out.Fix[i].Text = cut(s.Text, maxText)
+			out.Fix[i].Text = gist.Elide(s.Text, maxText)
 		}
 	}
 	if out.References == nil {
@@ -335,19 +336,8 @@ func (p *Pass) Report(f Finding) {
 func ToEvidence(r bundle.Ref, excerpt, role string) report.Evidence {
 	return report.Evidence{
 		Input: r.Input, Node: r.Node, Path: r.Path, Line: r.Line, Pointer: r.Pointer,
-		Offset: r.Offset, Key: r.Key, Revision: r.Rev, Excerpt: cut(excerpt, maxExcerpt), Role: role,
+		Offset: r.Offset, Key: r.Key, Revision: r.Rev, Excerpt: gist.Elide(excerpt, maxExcerpt), Role: role,
 	}
-}
-
-func cut(s string, n int) string {
-	i := 0
-	for j := range s {
-		if i == n {
-			return s[:j] + "…"
-		}
-		i++
-	}
-	return s
 }
 
 // result settles the outcome.

@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
+	"coldplane/internal/text/gist"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/report"
 )
@@ -29,7 +30,7 @@ const (
 	contextSeekBytes = 1 << 20   // how far into a log a line without an offset is looked for
 )
 
-// omitted replaces a line, or the end of one.
+// omitted replaces a line.
 const omitted = "…"
 
 // addContext adds the surrounding lines to the evidence of the findings, the timeline's key events
@@ -237,10 +238,7 @@ func around(text []byte, i, number int) *report.Context {
 	out := &report.Context{FirstLine: number - before}
 	for _, b := range lines[i-before : min(i+contextLines+1, len(lines))] {
 		line := scan.Redact(strings.TrimRight(string(b), "\r\n"))
-		if len(line) > contextWidth {
-			line = line[:contextWidth] + omitted
-		}
-		out.Lines = append(out.Lines, strings.ToValidUTF8(line, ""))
+		out.Lines = append(out.Lines, strings.ToValidUTF8(gist.Elide(line, contextWidth), ""))
 	}
 	return out
 }

@@ -36,6 +36,7 @@ func TestCorpus(t *testing.T) {
 			if code != exitOK && code != exitFindings {
 				t.Fatalf("exit %d: %s", code, errs)
 			}
+			checkWholeLines(t, file, out)
 			opening, _, _ := strings.Cut(out, "\n\n")
 			got := fmt.Sprintf("%s\nexit %d\n", strings.TrimSpace(opening), code)
 			if *update {

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -47,6 +48,7 @@ func TestSlowDefaultReportFitsTheScreen(t *testing.T) {
 			t.Errorf("%s: exit %d: %s", input, code, errs)
 			continue
 		}
+		checkWholeLines(t, input, out)
 		lines, limit := strings.Count(out, "\n"), maxBroken
 		if len(expected.Rules)+len(expected.Tokens) == 0 {
 			healthy, limit = append(healthy, lines), maxHealthy
@@ -66,4 +68,31 @@ func TestSlowDefaultReportFitsTheScreen(t *testing.T) {
 		t.Errorf("broken clusters: the median is %g lines, want at most %d: %v", median, maxBrokenMedian, broken)
 	}
 	t.Logf("%d healthy: at most %d lines; %d broken: median %g, at most %d", len(healthy), slices.Max(healthy), len(broken), median, slices.Max(broken))
+}
+
+// The logs of these cases have the longest errors and the most wrappers.
+func TestSlowDefaultReportCutsNoLine(t *testing.T) {
+	for dir, pattern := range map[string]string{"faults": "*.tar.zst", "threads": "*.tar.zst", "field": "*-*"} {
+		inputs, err := filepath.Glob(filepath.Join(testenv.Shared(t, dir), pattern))
+		if err != nil || len(inputs) == 0 {
+			t.Fatalf("no cases in ../shared/%s: %v", dir, err)
+		}
+		for _, input := range inputs {
+			code, out, errs := command(t, "analyze", input, "--fail-on", "none")
+			if code != exitOK {
+				t.Errorf("%s: exit %d: %s", input, code, errs)
+			}
+			checkWholeLines(t, input, out)
+		}
+	}
+}
+
+var cutOrWrapper = regexp.MustCompile(`.*(?:…|SubChannel #|Unhandled ?Error|rpc error: code|"level\\?":).*`)
+
+// checkWholeLines fails if a default report cuts a line, or shows the wrapper of one.
+func checkWholeLines(t *testing.T, name, report string) {
+	t.Helper()
+	for _, line := range cutOrWrapper.FindAllString(strings.ReplaceAll(report, "… and", "and"), -1) {
+		t.Errorf("%s: a line is cut or has a wrapper: %s", name, line)
+	}
 }

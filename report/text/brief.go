@@ -27,7 +27,7 @@ func (p *printer) headline(b *brief.Brief) {
 func (p *printer) columns(items []string) {
 	line := ""
 	for _, item := range items {
-		item = report.Visible(item, maxCell)
+		item = visible(item)
 		if line != "" && cells.StringWidth(line+"   "+item) <= p.o.Width {
 			line += "   " + item
 			continue
@@ -88,17 +88,36 @@ func (p *printer) root(b *brief.Brief) {
 	if b.Detail != "" {
 		p.para(2, "  ", b.Detail)
 	}
-	for _, e := range b.Evidence {
-		place, quote := report.Visible(brief.Place(e, b.Root.Node), 400), report.Visible(brief.Quote(e.Excerpt), 400)
-		switch room := p.o.Width - 4 - cells.StringWidth(place); {
+	for _, c := range b.Citations() {
+		place, quote := strings.Join(c.Places, ", "), c.Quote
+		switch {
 		case quote == "":
-			p.para(4, "  ", brief.Place(e, b.Root.Node))
-		case room >= cells.StringWidth(quote), room >= p.o.Width*2/3:
-			p.line("  %s  %s", p.s.faint(place), safe(cut(quote, room)))
+			p.para(4, "  ", place)
+		case cells.StringWidth(visible(place)+visible(quote))+4 <= p.o.Width:
+			p.line("  %s  %s", p.s.faint(visible(place)), quote)
 		default:
-			p.line("  %s", p.s.faint(place))
-			p.line("    %s", safe(cut(quote, p.o.Width-4)))
+			for _, l := range wrap(visible(place), 0, p.o.Width-2) {
+				p.line("  %s", p.s.faint(l))
+			}
+			p.quote(quote)
 		}
+	}
+}
+
+// quote prints a line from the input below its place. The kernel separates fields
+// by commas alone, so it also breaks there, but not before what a CI system reads as "::command::".
+func (p *printer) quote(s string) {
+	width := min(p.o.Width, maxLine) - 4
+	for _, wrapped := range wrap(visible(s), 0, width) {
+		line := ""
+		for part := range strings.SplitAfterSeq(wrapped, ",") {
+			if line != "" && part != "" && part[0] != ':' && cells.StringWidth(line+part) > width {
+				p.line("    %s", safe(line))
+				line = ""
+			}
+			line += part
+		}
+		p.line("    %s", safe(line))
 	}
 }
 
@@ -117,21 +136,13 @@ func (p *printer) advice(steps []report.Step, avoid []string) {
 	p.steps(steps, 2)
 }
 
-// section prints findings a line each. Only severe ones may take more.
+// section prints a list of findings.
 func (p *printer) section(s brief.Section) {
 	p.head(s.Heading)
 	for _, l := range s.Lines {
-		f, note := l.Finding, ""
-		if l.Note != "" {
-			note = " (" + l.Note + ")"
-		}
+		f := l.Finding
 		severity := p.severity(f.Severity)
 		lead := "  " + severity + safe(strings.Repeat(" ", max(1, 10-severity.width()))) + p.s.bold(f.Rule) + "  "
-		text := strings.TrimSuffix(report.Visible(l.Text, maxMessage), ".")
-		room := max(min(p.o.Width, maxLine)-lead.width(), 20)
-		if f.Severity.AtLeast(report.High) || f.Args.Actor != "" { // names of users are long
-			room *= 2
-		}
-		p.para(min(lead.width(), p.o.Width/2), lead, cut(text, max(room-cells.StringWidth(note), 20))+note)
+		p.para(min(lead.width(), p.o.Width/2), lead, strings.TrimSuffix(l.Noted(), "."))
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"coldplane/report"
 	"coldplane/report/reporttest"
@@ -51,6 +52,29 @@ func TestFirstLines(t *testing.T) {
 	} {
 		if got := write(t, r, false); !strings.HasPrefix(got, want) {
 			t.Errorf("want %q at the top of:\n%s", want, got)
+		}
+	}
+}
+
+func TestDateUnlessToday(t *testing.T) {
+	asOf := time.Date(2026, 3, 14, 9, 26, 0, 0, time.UTC)
+	for _, c := range []struct {
+		source string
+		lasted time.Duration
+		want   string
+	}{
+		{"collection", time.Hour, "Since: 2026-03-14 08:26 UTC"},
+		{"given", time.Hour, "Since: 2026-03-14 08:26 UTC"},
+		{"collection", 0, "As of: 2026-03-14 09:26 UTC"},
+		{"now", time.Hour, "Since: 08:26 UTC"},
+		{"now", 10 * time.Hour, "Since: 2026-03-13 23:26 UTC"},
+		{"now", 0, "Control plane: unknown\n"},
+	} {
+		r := reporttest.Empty()
+		r.AsOf, r.AsOfSource = &asOf, c.source
+		r.Facts[report.FactIncident] = report.Incident{From: asOf.Add(-c.lasted), To: asOf}
+		if got := write(t, r, false); !strings.Contains(got, c.want) {
+			t.Errorf("%s: no %q in:\n%s", c.source, c.want, got)
 		}
 	}
 }

@@ -3,7 +3,6 @@ package text
 import (
 	"bufio"
 	"io"
-	"strings"
 
 	"coldplane/report"
 	"coldplane/report/internal/brief"
@@ -18,23 +17,19 @@ func Diff(w io.Writer, d *report.Diff, o report.Options) error {
 	o.Width = max(o.Width, minWidth)
 	p := &printer{w: bufio.NewWriter(w), o: o, s: style{o.Color}, say: words.For(o.Lang)}
 	b := brief.OfDiff(d, p.say, o.Wide)
-	for _, l := range wrap(report.Visible(b.Title, maxMessage), 0, min(o.Width, maxLine)) {
+	for _, l := range wrap(visible(b.Title), 0, min(o.Width, maxLine)) {
 		p.line("%s", p.s.bold(l))
 	}
 	p.columns(b.Sides)
 	for _, s := range b.Sections {
-		if o.Wide {
-			p.wholeSection(s)
-		} else {
-			p.section(s)
-		}
+		p.section(s)
 	}
 	for _, l := range b.Lists {
 		p.head(l.Heading)
 		for _, item := range l.Items {
 			p.para(4, "  ", item.Text)
 			for _, below := range item.Below {
-				p.line("      %s", report.Visible(below, maxMessage))
+				p.line("      %s", brief.Bounded(below))
 			}
 		}
 	}
@@ -48,14 +43,4 @@ func Diff(w io.Writer, d *report.Diff, o report.Options) error {
 		p.line("%s", b.Footer)
 	}
 	return p.w.Flush()
-}
-
-// wholeSection prints findings without cutting them to a line.
-func (p *printer) wholeSection(s brief.Section) {
-	p.head(s.Heading)
-	for _, l := range s.Lines {
-		severity := p.severity(l.Finding.Severity)
-		lead := "  " + severity + safe(strings.Repeat(" ", max(1, 10-severity.width()))) + p.s.bold(l.Finding.Rule) + "  "
-		p.para(min(lead.width(), p.o.Width/2), lead, l.Noted())
-	}
 }

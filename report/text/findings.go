@@ -51,7 +51,7 @@ func (p *printer) evidence(e report.Evidence) {
 	if e.Line > 0 {
 		e.Offset = 0
 	}
-	place, seen := report.Visible(e.Place(), 400), report.Visible(e.Excerpt, 400)
+	place, seen := visible(e.Place()), visible(e.Excerpt)
 	if seen != "" && cells.StringWidth(place+seen)+6 <= p.o.Width {
 		p.line("    %s  %s", safe(place), p.s.faint(seen))
 		return

@@ -13,11 +13,12 @@ import (
 	"github.com/olekukonko/tablewriter/tw"
 
 	"coldplane/bundle"
+	"coldplane/internal/text/gist"
 	"coldplane/report"
 	"coldplane/report/internal/brief"
 )
 
-const maxCell = 120 // runes of a cell before the table's own limits
+const maxCell = 360 // bytes of a cell before the table's own limits
 
 // table prints rows with aligned columns, no wider than the page. Cells are
 // made visible first: the library passes control characters through.
@@ -28,7 +29,7 @@ func (p *printer) table(indent int, head []string, rows [][]string) {
 	clean := func(row []string) []string {
 		out := make([]string, len(row))
 		for i, c := range row {
-			out[i] = report.Visible(c, maxCell)
+			out[i] = report.Visible(gist.Elide(c, maxCell), 0)
 		}
 		return out
 	}

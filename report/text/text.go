@@ -7,13 +7,13 @@ import (
 	"io"
 	"strings"
 
+	"coldplane/internal/text/gist"
 	"coldplane/report"
 	"coldplane/report/internal/brief"
 	"coldplane/report/words"
 )
 
 const (
-	maxMessage = 700 // runes
 	minWidth   = 40
 	maxLine    = 120 // columns of a paragraph; tables and paths may use the whole width
 	manyInputs = 8   // from here inputs are a table
@@ -96,6 +96,9 @@ func (p *printer) line(format string, args ...any) {
 	p.w.WriteByte('\n')
 }
 
+// visible makes a text from the input safe to print, and bounds it.
+func visible(s string) string { return report.Visible(brief.Bounded(s), 0) }
+
 // head prints a heading after a blank line.
 func (p *printer) head(s string) {
 	p.line("")
@@ -105,7 +108,7 @@ func (p *printer) head(s string) {
 // para prints wrapped text; the first line begins with first, the others with
 // as many blanks as indent says.
 func (p *printer) para(indent int, first safe, s string) {
-	for i, l := range wrap(report.Visible(s, maxMessage), max(0, first.width()-indent), min(p.o.Width, maxLine)-indent) {
+	for i, l := range wrap(visible(s), max(0, first.width()-indent), min(p.o.Width, maxLine)-indent) {
 		if i == 0 && first != "" {
 			p.line("%s%s", first, safe(l))
 			continue
@@ -123,7 +126,7 @@ func (p *printer) on(node string) string {
 	if node == "" {
 		return ""
 	}
-	return " " + p.say.T("on %s", cut(node, 60))
+	return " " + p.say.T("on %s", gist.Elide(node, maxCell))
 }
 
 // steps prints what to do, numbered when there is more than one.

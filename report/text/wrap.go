@@ -35,8 +35,5 @@ func wrap(s string, lead, width int) []string {
 	return lines
 }
 
-// cut shortens to a number of columns.
-func cut(s string, width int) string { return cells.Truncate(s, width, "…") }
-
 // pad fills up to a number of columns.
 func pad(s string, width int) string { return cells.FillRight(s, width) }

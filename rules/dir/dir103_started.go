@@ -59,7 +59,7 @@ func startedWithout(p *analyze.Pass, pod *staticpod.Pod, ds etcddir.Dirs, d *etc
 	}
 	at := s.start.Time.UTC().Format(stamp)
 	f := &analyze.Finding{Subject: "etcd data directory", Severity: report.Critical, ObservedAt: s.start.Time,
-		Evidence: []analyze.Evidence{s.start.See(), analyze.Context(s.opened.Ref(), s.opened.Excerpt())}}
+		Evidence: []analyze.Evidence{analyze.See(s.start.Ref(), "starting an etcd server member-initialized=false"), analyze.Context(s.opened.Ref(), s.opened.Excerpt())}}
 	if s.rev > 1 {
 		behind, e := behindDatabase(p, d)
 		if behind == "" {

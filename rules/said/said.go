@@ -19,6 +19,8 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/episode"
+	"coldplane/internal/text/gist"
+	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -223,9 +225,6 @@ func (x *Line) means(h logs.At) bool {
 	return (len(x.With) == 0 || slices.ContainsFunc(x.With, in)) && !slices.ContainsFunc(x.Without, in)
 }
 
-// maxWords is how much of a program's sentence a message quotes, in bytes.
-const maxWords = 200
-
 // Quote is a sentence that quotes a log line with its error. If times is not empty, it
 // says how often the line was logged.
 func Quote(h logs.At, times string) string { return QuoteMessage(h, msg.Plain(times)).String() }
@@ -233,7 +232,7 @@ func Quote(h logs.At, times string) string { return QuoteMessage(h, msg.Plain(ti
 // QuoteMessage is Quote as a translatable message.
 func QuoteMessage(h logs.At, times msg.Text) msg.Text {
 	text, literal := words(h)
-	if why := h.Value("error"); why != "" && !strings.Contains(text, why[:min(len(why), 40)]) {
+	if why := gist.Of(h.Value("error")); why != "" && !strings.Contains(text, why[:min(len(why), 40)]) {
 		text += ": " + why
 	}
 	switch {
@@ -271,18 +270,19 @@ func words(h logs.At) (text string, literal bool) {
 	if !found { // it stands where the excerpt was cut off already
 		return strings.ToLower(h.Stat.Sig.Means[:1]) + h.Stat.Sig.Means[1:], false
 	}
-	if strings.Contains(s, ", BalancerAttributes: ") { // gRPC prints its own insides before the reason
-		s = "failed to connect to " + h.Value("addr") + ": " + h.Value("err")
+	if m := nextField.FindStringSubmatch(s); m != nil {
+		s = m[1]
 	}
-	for _, end := range []string{`","`, `" `} { // the next field of a JSON line, and of logfmt
-		if i := strings.Index(s, end); i > 0 && (end != `" ` || strings.Contains(s[i:], "=")) {
-			s = s[:i]
-		}
+	s = strings.TrimSpace(gist.Of(strings.TrimSuffix(s, `\n`))) // Docker keeps the end of a line
+	// The text may have begun inside quotes or a list.
+	if strings.Count(s, `"`)%2 == 1 {
+		s = strings.TrimSuffix(s, `"`)
 	}
-	if len(s) > maxWords {
-		cut := strings.LastIndexByte(s[:maxWords], ' ')
-		s = s[:max(cut, 1)] + "…"
+	if strings.Count(s, "]") > strings.Count(s, "[") {
+		s = strings.TrimSuffix(s, "]")
 	}
-	s = strings.TrimSuffix(s, `\n`) // Docker keeps the end of a line
-	return strings.TrimRight(strings.ReplaceAll(s, `\"`, `"`), `"\}] `), true
+	return s, true
 }
+
+// nextField captures a text up to the end of its value in a line of JSON, escaped JSON or logfmt.
+var nextField = lazyregexp.New(`^(.+?)(?:\\?",\\?"[\w-]+\\?":|\\?"\}(?:$|" )|" [\w.-]+=)`)

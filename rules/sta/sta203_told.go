@@ -12,6 +12,7 @@ import (
 	"coldplane/internal/model/blame"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
+	"coldplane/internal/text/gist"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -68,7 +69,7 @@ func toldAtStart(p *analyze.Pass, log *logs.Node, named []string) {
 		}
 		text := msg.Sprintf("%s exits with \"%s\".", e.Component, e.Line.Message)
 		if !brief(e.Line.Message) {
-			text = msg.Sentences(msg.Sprintf("%s exits at startup because %s.", e.Component, causeByClass[e.Class]), msg.Sprintf("Its last error was %s.", quoted(clip(e.Line.Message))))
+			text = msg.Sentences(msg.Sprintf("%s exits at startup because %s.", e.Component, causeByClass[e.Class]), msg.Sprintf("Its last error was %s.", quoted(gist.Of(e.Line.Message))))
 		}
 		p.Report(analyze.Finding{Subject: e.Component + " arguments", Severity: report.Critical, Confidence: report.Probable, ObservedAt: e.Line.Time,
 			Reason: e.Reason, Reported: true, BeganEarlier: e.Attempt > 0,

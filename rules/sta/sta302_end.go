@@ -15,6 +15,7 @@ import (
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
+	"coldplane/internal/text/gist"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -64,27 +65,27 @@ func (j *judgement) end(run health.Run) *ending {
 
 // quote takes over a run's last words.
 func (e *ending) quote(w *logs.LastWords, s *logs.Stream) {
-	e.reason, e.words, e.errors = w.Reason, quoted(clip(strings.TrimSpace(w.Text))), []string{w.Text}
-	if w.Value != "" && !strings.Contains(e.words, w.Value[:min(len(w.Value), 60)]) {
-		e.words += " (" + clip(w.Value) + ")"
+	e.reason, e.words, e.errors = w.Reason, quoted(gist.Of(strings.TrimSpace(w.Text))), []string{w.Text}
+	if value := gist.Of(w.Value); !strings.Contains(e.words, value[:min(len(value), 60)]) {
+		e.words += " (" + value + ")"
 	}
 	e.evidence = append(e.evidence, analyze.See(s.Ref(w.Line.Number, w.Line.Offset), w.Line.Excerpt))
 	if l := w.Earlier; l != nil {
 		e.errors = append(e.errors, l.Text())
-		e.earlier = quoted(gist(l.Text()))
+		e.earlier = quoted(rootError(l.Text()))
 		e.evidence = append(e.evidence, analyze.Context(s.Ref(l.Number, l.Offset), l.Excerpt))
 	}
 	e.address = logs.Dialed(strings.Join(e.errors, " "))
 }
 
-// gist shortens an error to its cause, which gRPC and client-go put behind much else.
-func gist(text string) string {
+// rootError shortens an error to its cause, which gRPC and client-go put behind much else.
+func rootError(text string) string {
 	for _, from := range []string{"dial tcp", "x509: ", "tls: ", "error reading server preface"} {
 		if i := strings.LastIndex(text, from); i >= 0 {
-			return clip(strings.TrimRight(text[i:], `"\ `))
+			return gist.Of(strings.TrimRight(text[i:], `"\ `))
 		}
 	}
-	return clip(text)
+	return gist.Of(text)
 }
 
 // kernelKill looks for a kill of the component by the kernel near its end.
@@ -126,7 +127,7 @@ func (j *judgement) probeKill(e *ending) bool {
 		if found == "" && !strings.HasPrefix(said.Words(at), "Probe failed") {
 			found = said.Words(at)
 		}
-		e.probe = quoted(clip(found))
+		e.probe = quoted(gist.Of(found))
 		return true
 	}
 	return false
@@ -166,14 +167,6 @@ func state(c *cri.Container) string {
 	s := fmt.Sprintf("%s attempt %d %s", c.Name, c.Attempt, c.State)
 	if c.ExitCode != nil {
 		s += fmt.Sprintf(" exitCode %d reason %s", *c.ExitCode, c.Reason)
-	}
-	return s
-}
-
-func clip(s string) string {
-	const most = 260
-	if len(s) > most {
-		return strings.ToValidUTF8(s[:most], "") + "…"
 	}
 	return s
 }

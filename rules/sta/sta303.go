@@ -13,6 +13,7 @@ import (
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
+	"coldplane/internal/text/gist"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -70,11 +71,9 @@ func reportErrors(p *analyze.Pass, h *health.Node, s *health.Status, run *logs.R
 	top := errs[0]
 	text, name := top.Last.Text(), nameOf(s.Component, run)
 	who, span := whoIs(s.Component, run), msg.Duration(top.Last.Time.Sub(top.First.Time))
-	logged := msg.Sprintf("It logged %s %d times in %s.", quoted(clip(text)), top.Count, span)
-	what, details := msg.Text("the same error"), logged
-	if brief(text) {
-		what, details = msg.Plain(quoted(text)), msg.Sprintf("It logged this error %d times in %s.", top.Count, span)
-	}
+	what := quoted(gist.Of(text))
+	logged := msg.Sprintf("It logged %s %d times in %s.", what, top.Count, span)
+	details := msg.Sprintf("It logged this error %d times in %s.", top.Count, span)
 	f := analyze.Finding{Subject: name, Component: s.Component, Severity: report.Low, Confidence: report.Probable, Reason: logs.Classify(text),
 		ObservedAt: top.First.Time, BeganEarlier: !run.Started, Args: report.Args{Address: logs.Dialed(text)},
 		Text: msg.Sentences(msg.Sprintf("%s keeps logging %s.", who, what), details)}

@@ -77,8 +77,8 @@ type Line struct {
 	Time    time.Time
 	Level   byte // 'I', 'W', 'E', 'F', 'D' or 0
 	Caller  string
-	Message string // at most 512 bytes, secrets removed
-	Excerpt string // the line, at most 400 bytes, secrets removed
+	Message string // elided if very long, secrets removed
+	Excerpt string // the line, elided if very long, secrets removed
 
 	Format logline.Format
 

@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle/decode/bound"
 	"coldplane/bundle/decode/unpack"
+	"coldplane/internal/text/gist"
 )
 
 const (
@@ -315,7 +316,7 @@ func (s *state) block(b []byte) {
 		pos = next
 	}
 	for i := range s.prev { // the block is about to be overwritten
-		s.prevBuf[i] = append(s.prevBuf[i][:0], s.prev[i][:min(len(s.prev[i]), maxExcerpt)]...)
+		s.prevBuf[i] = append(s.prevBuf[i][:0], s.prev[i][:min(len(s.prev[i]), maxContext)]...)
 		s.prev[i] = s.prevBuf[i]
 	}
 }
@@ -387,7 +388,7 @@ func (s *state) lastWords(l *logline.Line, line []byte, number int, offset int64
 		err = l.Field("panic") // of a job etcd ran
 	}
 	if len(err) > 0 {
-		k.Message += ": " + cut(Redact(string(err[:min(len(err), maxMessage)])), maxMessage)
+		k.Message += ": " + keepText(err)
 	}
 	if s.res.Fatal = append(s.res.Fatal, k); len(s.res.Fatal) > keepFatal {
 		s.res.Fatal = slices.Delete(s.res.Fatal, 0, 1)
@@ -643,11 +644,11 @@ func (s *state) count(sig int, by signature.Emitter, l *logline.Line, raw, area 
 	if c.stat.Sig.Context {
 		for _, p := range s.prev {
 			if len(p) > 0 {
-				context = append(context, p[:min(len(p), 200)]...)
-				context = append(context, " ⏎ "...)
+				context = append(context, p[:min(len(p), maxContext)]...)
+				context = append(context, gist.LineBreak...)
 			}
 		}
-		context = bytes.TrimSuffix(context, []byte(" ⏎ "))
+		context = bytes.TrimSuffix(context, []byte(gist.LineBreak))
 	}
 	c.add(at, number, offset, l, raw, context)
 }

@@ -1,7 +1,6 @@
 package scan
 
 import (
-	"bytes"
 	"slices"
 	"strings"
 	"time"
@@ -18,9 +17,7 @@ const (
 	keepSlots    = 3000 // quarter hours: a month
 	slotLen      = 15 * time.Minute
 	episodeGap   = 15 * time.Second
-	maxValue     = 256 // bytes of a field's value
-	maxExcerpt   = 400
-	maxMessage   = 512
+	maxValue     = 1024 // bytes of a field's value
 )
 
 func fieldsOf(s *signature.Signature) []string {
@@ -302,50 +299,6 @@ func (c *counter) finish() *Stat {
 		st.Samples = append(st.Samples, keep(&l, s.raw, s.context, s.number, s.offset, s.at, st.Sig))
 	}
 	return st
-}
-
-// keep makes the part of a line that a report may show. sig is what was found in it, if anything.
-func keep(l *logline.Line, raw, context []byte, number int, offset int64, at time.Time, sig *signature.Signature) Line {
-	excerpt := window(raw, sig)
-	if len(context) > 0 {
-		excerpt = string(context) + " ⏎ " + excerpt
-	}
-	return Line{Number: number, Offset: offset, Time: at, Level: l.Level, Format: l.Format, Caller: string(l.Caller),
-		Message: cut(Redact(string(l.Message[:min(len(l.Message), 2*maxMessage)])), maxMessage),
-		Excerpt: cut(Redact(excerpt), maxExcerpt)}
-}
-
-// window is the beginning of a line. Where the known text stands further on than a
-// report shows, the middle is left out for what stands around that text.
-func window(raw []byte, sig *signature.Signature) string {
-	if len(raw) > maxExcerpt && sig != nil {
-		line := ""
-		for _, t := range sig.Texts {
-			first, _, _ := strings.Cut(t, signature.Gap)
-			if i := bytes.Index(raw, []byte(first)); i < 0 || i+len(first) <= maxExcerpt {
-				continue
-			}
-			if line == "" { // a secret is known by what stands before it: redact before cutting
-				line = Redact(string(raw[:min(len(raw), keepRaw)]))
-			}
-			const head, before = 100, 150
-			if i := strings.Index(line, first); i > maxExcerpt-len(first) {
-				return strings.ToValidUTF8(line[:head]+" … "+line[i-before:min(len(line), i+maxExcerpt)], "")
-			}
-		}
-	}
-	return string(raw[:min(len(raw), 4*maxExcerpt)])
-}
-
-// cut shortens s to at most n bytes at a rune border.
-func cut(s string, n int) string {
-	if len(s) <= n {
-		return s
-	}
-	for n > 0 && s[n]&0xC0 == 0x80 {
-		n--
-	}
-	return s[:n] + "…"
 }
 
 // duration reads a Go duration, or seconds as a bare number.

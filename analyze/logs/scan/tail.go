@@ -3,7 +3,6 @@ package scan
 import (
 	"bytes"
 	"slices"
-	"strings"
 	"time"
 
 	"coldplane/analyze/logs/logline"
@@ -14,7 +13,6 @@ import (
 const (
 	tailSize    = 128 << 10 // bytes kept of a stream's end; a program's usage text fits
 	tailRecords = 600       // the same for a journal that is read record by record
-	maxError    = 1024      // bytes kept of a line's error
 	tailLines   = 24        // lines kept per program before each point at which a run may have ended
 )
 
@@ -137,12 +135,7 @@ func errorOf(l *logline.Line, more []byte) string {
 	if string(text) == "<" { // klog opens a value of several lines
 		text = nil
 	}
-	text = bytes.TrimSpace(slices.Concat(text[:min(len(text), 4*maxError)], more))
-	whole := Redact(string(text))
-	if len(whole) <= maxError {
-		return whole
-	}
-	return cut(whole, maxError/2) + strings.ToValidUTF8(whole[len(whole)-maxError/2:], "") // the innermost error is at the end
+	return keepText(bytes.TrimSpace(slices.Concat(text, more)))
 }
 
 // joinPartial joins the CRI records that come in parts.
@@ -200,7 +193,7 @@ func joinContinued(es []entry) (out []entry) {
 				continue
 			}
 		case prev != nil && continues(prev, text):
-			if text = bytes.TrimSpace(bytes.TrimPrefix(text, []byte("#011"))); !bytes.HasPrefix(text, []byte(">")) && len(prev.more) < 2*maxError {
+			if text = bytes.TrimSpace(bytes.TrimPrefix(text, []byte("#011"))); !bytes.HasPrefix(text, []byte(">")) && len(prev.more) < 2*maxMessage {
 				prev.more = append(append(slices.Clip(prev.more), ' '), text...)
 			}
 			continue

@@ -190,7 +190,7 @@ func (s *state) errorTemplates() {
 	line := func(m rawLine) Line {
 		l := parseWith(m.raw, m.ident)
 		k := keep(&l, m.raw, nil, m.number, m.offset, m.at, nil)
-		k.Signer, k.Error, k.Pod = Signer(&l), errorOf(&l, nil), cut(Redact(string(l.Field("pod"))), maxError)
+		k.Signer, k.Error, k.Pod = Signer(&l), errorOf(&l, nil), keepText(l.Field("pod"))
 		return k
 	}
 	for _, g := range all[:min(len(all), keepTemplates)] {

@@ -12,6 +12,7 @@ import (
 	"coldplane/internal/model/change"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
+	"coldplane/internal/text/gist"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -154,13 +155,8 @@ func excerpt(f *field, m *message) string {
 
 func (s *setting) text() string { return change.Masked(s.Text()) }
 
-func short(s string) string {
-	const most = 100
-	if len(s) > most {
-		return strings.ToValidUTF8(s[:most], "") + "…"
-	}
-	return s
-}
+// short bounds a setting that a headline names.
+func short(s string) string { return gist.Elide(s, 200) }
 
 func base(r bundle.Ref) string { return path.Base(cmp.Or(r.Origin, r.Path)) }
 

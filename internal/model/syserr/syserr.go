@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"coldplane/internal/text/gist"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/report"
 )
@@ -179,15 +180,11 @@ var wrapper = lazyregexp.New(`^.*(?:desc = |Error: "|Error while dialing:? |runc
 
 // Gist returns the innermost part of an error, without the wrappers of gRPC, the kubelet and the runtime.
 func Gist(text string) string {
-	const most = 300
 	text = strings.TrimSuffix(strings.Trim(wrapper.ReplaceAllString(Unquote(text), ""), " "), `: unknown"`)
 	for strings.Count(text, `"`)%2 == 1 && strings.HasSuffix(text, `"`) || strings.HasSuffix(text, `""`) {
 		text = text[:len(text)-1]
 	}
-	if len(text) > most {
-		return "…" + strings.ToValidUTF8(text[len(text)-most:], "")
-	}
-	return text
+	return gist.Of(text)
 }
 
 // Exhausted reports whether a text says that a limit of open files, watches or processes is reached.

@@ -21,7 +21,13 @@ const (
 // header matches what a container runtime, the journal and a logger put before a message.
 var header = lazyregexp.New(`^(?:\d{4}-\d\d-\d\dT\S+ std(?:out|err) [FP] )?` +
 	`(?:(?:\d{4}-\d\d-\d\dT\S+|[A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d\S*) \S+ [\w.@-]+(?:\[\d+\])?: )?` +
-	`(?:[IWEF]\d{4} \d\d:\d\d:\d\d\.\d+ +\d+ \S+\] |\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d+ [A-Z] \| |\d{4}/\d\d/\d\d \d\d:\d\d:\d\d(?:\.\d+)? )?`)
+	`(?:[IWEF]\d{4} \d\d:\d\d:\d\d\.\d+ +\d+ \S+\] |\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d+ [A-Z] \| |\d{4}/\d\d/\d\d \d\d:\d\d:\d\d(?:\.\d+)? |[A-Z]{4}\[\d{4}\] )?`)
+
+// talosNode captures the address that talosctl puts before a line of JSON or klog.
+var talosNode = lazyregexp.New(`^([\w.:-]+: )(?:\{"|[IWEF]\d{4} \d)`)
+
+// structDump matches a whole Go object, such as the Event that the kubelet could not write.
+var structDump = lazyregexp.New(`^&[A-Z]\w*\{`)
 
 // Of returns a log line, or an error from one, as "message: error key=value". It drops timestamps,
 // the syntax of JSON, logfmt and klog, stack traces, and the boilerplate of gRPC and client-go.
@@ -39,6 +45,9 @@ func unwrap(line string, depth int) string {
 	if depth == 0 {
 		return line
 	}
+	if m := talosNode.FindStringSubmatch(line); m != nil {
+		return m[1] + unwrap(line[len(m[1]):], depth-1)
+	}
 	var message, details []string
 	fields, rest := parse(line)
 	for _, f := range fields {
@@ -50,9 +59,11 @@ func unwrap(line string, depth int) string {
 			message = slices.Insert(message, 0, unwrap(f.value, depth-1))
 		case "error", "err", "panic":
 			message = append(message, f.value)
-		case "level", "ts", "time", "stream", "caller", "logger", "reflector", "stacktrace":
+		case "level", "ts", "time", "stream", "caller", "logger", "reflector", "podUID", "stacktrace":
 		default:
-			details = append(details, f.String())
+			if !structDump.MatchString(f.value) {
+				details = append(details, f.String())
+			}
 		}
 	}
 	if len(message) == 0 {

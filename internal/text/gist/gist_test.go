@@ -23,6 +23,8 @@ var lines = []struct{ name, line, want string }{
 	{"old gRPC", `grpc: addrConn.createTransport failed to connect to {https://etcd:2379  <nil> 0 <nil>}. Err :connection error: desc = "transport: authentication handshake failed: x509: signed by \"ca\" only". Reconnecting...`,
 		`failed to connect to https://etcd:2379: authentication handshake failed: x509: signed by "ca" only`},
 	{"status", `"List failed" err="rpc error: code = Unavailable desc = connection error: desc = \"no socket\"" why="a b"`, `List failed: no socket why="a b"`},
+	{"talosctl", `10.0.0.1: {"level":"warn","msg":"server error"}`, "10.0.0.1: server error"},
+	{"object dump", `"Unable to write event" err="EOF" event="&Event{Name:a, Count:1}"`, "Unable to write event: EOF"},
 	{"two lines", `I0531 23:59:01.5 1 a.go:7] one ⏎ I0531 23:59:01.6 1 a.go:8] two`, "one ⏎ two"},
 	{"text after the fields", `level=error msg=failed and more`, "failed and more"},
 	{"status alone", `rpc error: code = Unimplemented desc = `, ""},

@@ -206,7 +206,7 @@ func (l Line) Noted() string {
 	if l.Note == "" {
 		return l.Text
 	}
-	return l.Text + " (" + l.Note + ")"
+	return strings.TrimSuffix(l.Text, ".") + " (" + l.Note + ")"
 }
 
 // limited cuts a list, unless everything is wanted.

@@ -5,46 +5,56 @@ import (
 	"strconv"
 	"strings"
 
+	"coldplane/internal/text/gist"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/report"
 )
 
-var (
-	// wrapper matches what a container runtime, the journal and klog put before a message.
-	wrapper = lazyregexp.New(`^(?:\d{4}-\d\d-\d\dT\S+ std(?:out|err) [FP] )?` +
-		`(?:(?:\d{4}-\d\d-\d\dT\S+|[A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d\S*) \S+ [\w.@-]+(?:\[\d+\])?: )?` +
-		`(?:[IWEF]\d{4} \d\d:\d\d:\d\d\.\d+ +\d+ \S+\] |\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d+ [A-Z] \| |time="[^"]*" level=\w+ msg=)?`)
-	// jsonField matches a string field of a JSON line, which may be cut off.
-	jsonField = lazyregexp.New(`"([\w-]+)":"((?:[^"\\]|\\.)*)`)
-	podLog    = lazyregexp.New(`var/log/pods/[^/]+/([^/]+/[^/]+)$`)
+// maxText bounds a paragraph, in bytes. Only hostile input reaches it.
+const maxText = 2000
+
+var podLog = lazyregexp.New(`var/log/pods/[^/]+/([^/]+/[^/]+)$`)
+
+// Bounded elides a text that is too long to be shown whole.
+func Bounded(s string) string { return gist.Elide(s, maxText) }
+
+// Quote is gist.Of for an excerpt that is already visible. Unquoting would otherwise
+// turn its escapes back into control characters.
+func Quote(excerpt string) string { return report.VisibleCommand(gist.Of(excerpt)) }
+
+// A Citation is what was seen, and where.
+type Citation struct {
+	Places   []string
+	Quote    string // "" if there is none, or the finding's message has it
+	Verbatim bool   // the quote is a line of a file, and no description
+}
+
+// Lengths of a quote, in bytes.
+const (
+	shortQuote = 60  // fits beside its place, so that repeating it costs no line
+	longQuote  = 200 // takes more than two lines
 )
 
-// Quote returns the message of a log line without its timestamp and JSON wrapper, and any other
-// excerpt as it is.
-func Quote(excerpt string) string {
-	line := excerpt[len(wrapper.FindString(excerpt)):]
-	if !strings.HasPrefix(line, `{"`) {
-		return line
-	}
-	var message, fields []string
-	for _, m := range jsonField.FindAllStringSubmatch(line, -1) {
-		value := strings.NewReplacer(`\"`, `"`, `\\`, `\`).Replace(m[2])
-		switch m[1] {
-		case "log": // Docker's wrapper
-			return Quote(strings.TrimSuffix(value, `\n`))
-		case "msg":
-			message = slices.Insert(message, 0, value)
-		case "error", "err":
-			message = append(message, value)
-		case "level", "ts", "caller", "logger", "stacktrace":
-		default:
-			fields = append(fields, m[1]+"="+value)
+// Citations returns the evidence without wrappers, and says each thing once. Of several
+// long lines of one file, only the first is cited.
+func (b *Brief) Citations() (out []Citation) {
+	citedLong := map[[2]string]bool{}
+	for _, e := range b.Evidence {
+		place, quote, file := Place(e, b.Root.Node), gist.Of(e.Excerpt), [2]string{e.Node, e.Path}
+		long := e.Line > 0 && len(quote) > longQuote
+		if len(quote) > shortQuote && strings.Contains(b.Root.Message, quote) {
+			quote = ""
+		}
+		switch same := slices.IndexFunc(out, func(c Citation) bool { return c.Quote == quote }); {
+		case same >= 0 && slices.Contains(out[same].Places, place):
+		case same >= 0 && len(quote) > shortQuote:
+			out[same].Places = append(out[same].Places, place)
+		case !long || !citedLong[file]:
+			out = append(out, Citation{[]string{place}, quote, e.Line > 0})
+			citedLong[file] = citedLong[file] || long
 		}
 	}
-	if len(message) == 0 {
-		return line
-	}
-	return strings.TrimSpace(strings.Join(message, ": ") + " " + strings.Join(fields, " "))
+	return out
 }
 
 // Place is a short form of where evidence is: without offsets, the directory of its node in the

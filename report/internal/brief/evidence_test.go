@@ -1,23 +1,29 @@
 package brief
 
 import (
+	"reflect"
+	"strings"
 	"testing"
 
 	"coldplane/report"
 )
 
-func TestQuote(t *testing.T) {
-	for excerpt, want := range map[string]string{
-		`2026-05-12T08:40:21.096956Z stderr F {"level":"warn","ts":"x","caller":"a.go:1","msg":"dial failed","peer":"a1","error":"no \"route\""}`: `dial failed: no "route" peer=a1`,
-		`{"level":"fatal","msg":"the line was cu…`:                                                               "the line was cu…",
-		`May 31 23:59:01 cp1 kubelet[915]: E0531 23:59:01.533999     915 run.go:72] "command failed" err="swap"`: `"command failed" err="swap"`,
-		`{"log":"I0531 23:59:01.533999       1 a.go:7] ready\n","stream":"stderr"}`:                              "ready",
-		`{"health":"false"}`:                    `{"health":"false"}`,
-		`--etcd-servers=https://127.0.0.1:2380`: `--etcd-servers=https://127.0.0.1:2380`,
-	} {
-		if got := Quote(excerpt); got != want {
-			t.Errorf("%s\ngot  %s\nwant %s", excerpt, got, want)
-		}
+func TestQuoteStaysVisible(t *testing.T) {
+	excerpt := report.Visible("{\"msg\":\"a\u202eb\"}", 0)
+	if got, want := Quote(excerpt), `a\u202eb`; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestCitationsSayEachThingOnce(t *testing.T) {
+	said, repeated, long := strings.Repeat("a", 80), strings.Repeat("b", 80), strings.Repeat("c", 300)
+	b := &Brief{Root: &report.Finding{Message: "The error is " + said}}
+	for i, excerpt := range []string{said, repeated, repeated, long, long + "d", "short"} {
+		b.Evidence = append(b.Evidence, report.Evidence{Path: "log", Line: i + 1, Excerpt: `{"msg":"` + excerpt + `"}`})
+	}
+	want := []Citation{{[]string{"log:1"}, "", true}, {[]string{"log:2", "log:3"}, repeated, true}, {[]string{"log:4"}, long, true}, {[]string{"log:6"}, "short", true}}
+	if got := b.Citations(); !reflect.DeepEqual(got, want) {
+		t.Errorf("got  %v\nwant %v", got, want)
 	}
 }
 

@@ -17,7 +17,9 @@ func status(r *report.Report, say *words.Words, well bool) []string {
 	v := r.Verdict
 	out := []string{say.T("Control plane: %s", say.T(v.Control))}
 	if in, ok := report.Fact[report.Incident](r, report.FactIncident); ok && in.To.Sub(in.From) >= 10*time.Second {
-		out = append(out, say.T("Since: %s (%s)", Clock(in.From, in.To), say.Say(bundle.FormatDuration(in.To.Sub(in.From)))))
+		out = append(out, say.T("Since: %s (%s)", clock(r, in.From), say.Say(bundle.FormatDuration(in.To.Sub(in.From)))))
+	} else if r.AsOf != nil && !today(r, *r.AsOf) {
+		out = append(out, say.T("As of: %s", clock(r, *r.AsOf)))
 	}
 	if etcd := etcd(r, say, well); etcd != "" {
 		out = append(out, "etcd: "+etcd)
@@ -94,9 +96,15 @@ func scope(r *report.Report, say *words.Words) string {
 	return names(what, say) + " (" + strings.Join(versions, ", ") + ")"
 }
 
-// Clock writes a time in UTC, with its date unless that is the date of now.
-func Clock(t, now time.Time) string {
-	if t.UTC().Format(time.DateOnly) == now.UTC().Format(time.DateOnly) {
+// today reports whether t is known to be today. A report does not depend on when it is
+// read, so only that of the running system knows.
+func today(r *report.Report, t time.Time) bool {
+	return r.AsOfSource == "now" && r.AsOf != nil && t.UTC().Format(time.DateOnly) == r.AsOf.UTC().Format(time.DateOnly)
+}
+
+// clock writes a time in UTC, with its date unless that is today.
+func clock(r *report.Report, t time.Time) string {
+	if today(r, t) {
 		return t.UTC().Format("15:04 UTC")
 	}
 	return t.UTC().Format("2006-01-02 15:04 UTC")

@@ -232,6 +232,7 @@
 "ended": "해소됨"
 "and %d similar": "비슷한 것 %d건"
 "Control plane: %s": "컨트롤 플레인: %s"
+"As of: %s": "기준 시각: %s"
 "Since: %s (%s)": "시작: %s(%s)"
 "Workloads: %s": "워크로드: %s"
 "Certificates: next expiry in %s": "인증서: %s 뒤 첫 만료"

@@ -108,3 +108,4 @@
 "Restore the newest good snapshot into a new directory, because this is the only member. A copy of the damaged database restores only the pages that can be read.": "유일한 멤버이므로 최신의 정상 스냅샷을 새 디렉터리에 복원하십시오. 손상된 데이터베이스의 사본으로는 읽을 수 있는 페이지만 복원됩니다."
 "Restore the copy of the database into a new directory with --skip-hash-check, unless the other members have quorum. It is intact at revision %d and newer than any snapshot.": "다른 멤버에 쿼럼이 없으면 데이터베이스 사본을 --skip-hash-check로 새 디렉터리에 복원하십시오. 리비전 %d까지 온전하며 어떤 스냅샷보다 최신입니다."
 "Replace this member if the other members have quorum. If it is the only member, restore the remaining database as a snapshot, with --skip-hash-check. It is newer than any saved snapshot.": "다른 멤버에 쿼럼이 있으면 이 멤버를 교체하십시오. 유일한 멤버라면 남아 있는 데이터베이스를 --skip-hash-check로 스냅샷처럼 복원하십시오. 저장된 어떤 스냅샷보다 최신입니다."
+"the same error": "같은 오류"

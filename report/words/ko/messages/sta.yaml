@@ -351,7 +351,6 @@
 "%d restart": "재시작 %d회"
 "%d restarts": "재시작 %d회"
 "It logged %s %d times in %s.": "%[3]s 동안 %[1]s을(를) %[2]d회 기록했습니다."
-"the same error": "같은 오류"
 "It logged this error %d times in %s.": "%[2]s 동안 이 오류를 %[1]d회 기록했습니다."
 "%s keeps logging %s.": "%s이(가) %s을(를) 계속 기록합니다."
 "%s is not ready and keeps logging %s.": "%s이(가) 준비되지 않았으며 %s을(를) 계속 기록합니다."
