@@ -1,7 +1,7 @@
 // Package markdown writes a report as the block somebody pastes into a ticket.
 //
-// Whatever comes from evidence stands in code spans or fenced blocks, so that
-// no ticket system makes a link, an image, a mention or markup of it.
+// It is prose. Text from the input goes through prose or code, so that it cannot become a link,
+// an image, a mention or markup.
 package markdown
 
 import (
@@ -16,11 +16,7 @@ import (
 	"coldplane/report/words"
 )
 
-const (
-	maxText   = 700 // runes of a sentence
-	maxValue  = 240
-	maxInputs = 5
-)
+const maxInputs = 5
 
 // Write writes the report: what fits a ticket, and everything with Wide.
 func Write(w io.Writer, r *report.Report, o report.Options) error {
@@ -36,11 +32,8 @@ func Write(w io.Writer, r *report.Report, o report.Options) error {
 		p.plan()
 		p.versions()
 	}
-	p.line("")
-	for _, text := range b.Warnings {
-		p.line("**!** %s\n", Code(text, maxText))
-	}
-	p.line("%s", escape(b.Footer))
+	p.warnings(b.Warnings)
+	p.line("\n%s", prose(b.Footer))
 	p.inputs()
 	return p.w.Flush() // bufio keeps the first write error
 }
@@ -58,19 +51,16 @@ func (p *printer) line(format string, args ...any) { fmt.Fprintf(p.w, format+"\n
 func (p *printer) head(s string) { p.line("\n**%s**\n", s) }
 
 func (p *printer) brief(b *brief.Brief) {
-	tag := ""
+	title := b.Label + ": " + strings.TrimSuffix(b.Title, ".")
 	if b.Tag != "" {
-		tag = " " + Code(b.Tag, 80)
+		title += " (" + b.Tag + ")"
 	}
-	label := escape(b.Label)
-	if b.Severity != "" && b.Severity.Rank() < 0 {
-		label = Code(b.Label, 20)
+	p.line("### %s\n", prose(title))
+	for _, text := range b.Status {
+		p.line("- %s", prose(text))
 	}
-	p.line("### %s: %s%s\n", label, Code(b.Title, maxText), tag)
-	for _, text := range append(b.Status, b.Next) {
-		if text != "" {
-			p.line("- %s", Code(text, maxText))
-		}
+	if b.Next != "" {
+		p.line("\n%s", prose(b.Next))
 	}
 	if b.Root != nil {
 		if b.Past {
@@ -79,32 +69,49 @@ func (p *printer) brief(b *brief.Brief) {
 			p.head(p.say.T("Evidence"))
 		}
 		if b.Detail != "" {
-			p.line("%s\n", Code(b.Detail, maxText))
+			p.line("%s\n", prose(b.Detail))
 		}
-		for _, e := range b.Evidence {
-			p.line("- %s %s", Code(brief.Place(e, b.Root.Node), maxText), excerpt(brief.Quote(e.Excerpt)))
-		}
-	}
-	for _, s := range b.Sections {
-		p.head(s.Heading)
-		for _, l := range s.Lines {
-			note := escape(l.Note)
-			if l.Note != "" && l.Finding.Args.Actor != "" { // a user's name is from the input
-				note = Code(l.Note, maxValue)
-			}
-			p.line("%s", strings.TrimSpace("- "+p.severity(l.Finding.Severity)+" "+Code(l.Finding.Rule, 12)+" "+Code(l.Text, maxValue)+" "+note))
+		for _, c := range b.Citations() {
+			p.line("- %s", citation(c))
 		}
 	}
+	p.sections(b.Sections)
 	if len(b.Steps)+len(b.Avoid) == 0 {
 		return
 	}
 	p.head(p.say.T("What to do"))
 	for _, text := range append(b.Avoid, p.say.Caution(p.r)) {
 		if text != "" {
-			p.line("%s\n", Code(text, maxText))
+			p.line("%s\n", prose(text))
 		}
 	}
 	p.steps(b.Steps)
+}
+
+func citation(c brief.Citation) string {
+	places := code(strings.Join(c.Places, ", "))
+	switch {
+	case c.Quote == "":
+		return places
+	case c.Verbatim:
+		return places + ": " + code(c.Quote)
+	}
+	return places + ": " + prose(c.Quote)
+}
+
+func (p *printer) sections(sections []brief.Section) {
+	for _, s := range sections {
+		p.head(s.Heading)
+		for _, l := range s.Lines {
+			p.line("- %s (%s): %s", p.severity(l.Finding.Severity), prose(l.Finding.Rule), prose(l.Noted()))
+		}
+	}
+}
+
+func (p *printer) warnings(texts []string) {
+	for _, text := range texts {
+		p.line("\n%s", p.say.T("Warning: %s", prose(text)))
+	}
 }
 
 func (p *printer) findings() {
@@ -115,13 +122,13 @@ func (p *printer) findings() {
 		}
 		p.line("- %s", p.short(f))
 		for _, e := range f.Evidence {
-			p.line("  - %s %s", Code(e.Place(), maxText), excerpt(e.Excerpt))
+			p.line("  - %s", citation(brief.Citation{Places: []string{e.Place()}, Quote: e.Excerpt, Verbatim: e.Line > 0}))
 		}
 		if slices.Equal(f.Fix, p.r.Verdict.Do) && f == p.r.HeadlineFinding() {
 			continue
 		}
 		for _, s := range f.Fix {
-			p.line("  - %s: %s", p.say.T("Fix"), Code(s.Text, maxText))
+			p.line("  - %s: %s", p.say.T("Fix"), prose(s.Text))
 			p.command(s.Command, "    ")
 		}
 	}
@@ -134,27 +141,24 @@ func (p *printer) inputs() {
 			p.line("- %s", p.say.T("and %d more", len(p.r.Inputs)-i))
 			break
 		}
-		s := Code(in.Path, 200)
+		s := code(in.Path)
 		if in.SHA256 != "" {
-			s += " sha256 " + Code(in.SHA256, 64)
+			s += " sha256 " + code(in.SHA256)
 		}
 		p.line("- %s", s)
 	}
-	p.line("\n%s %s", p.say.T("Made by"), Code(p.r.Tool.Name+" "+p.r.Tool.Version, 80))
+	p.line("\n%s %s", p.say.T("Made by"), prose(p.r.Tool.Name+" "+p.r.Tool.Version))
 }
 
 func (p *printer) severity(s report.Severity) string {
-	if s.Rank() < 0 {
-		return Code(string(s), 20)
-	}
-	return strings.ToUpper(p.say.T(string(s)))
+	return prose(strings.ToUpper(p.say.T(string(s))))
 }
 
 func (p *printer) on(node string) string {
 	if node == "" {
 		return ""
 	}
-	return " " + Code(node, 80)
+	return " " + p.say.T("on %s", prose(node))
 }
 
 func (p *printer) waived() {
@@ -167,21 +171,14 @@ func (p *printer) waived() {
 		if f.Waiver != nil {
 			reason = f.Waiver.Reason
 		}
-		p.line("- %s%s %s: %s", Code(f.Rule, 12), p.on(f.Node), Code(f.Subject, 120), Code(reason, maxText))
+		p.line("- %s%s, %s: %s", prose(f.Rule), p.on(f.Node), prose(f.Subject), prose(reason))
 	}
-}
-
-func excerpt(s string) string {
-	if s == "" {
-		return ""
-	}
-	return Code(s, maxValue)
 }
 
 func (p *printer) steps(steps []report.Step) {
 	for i, s := range steps {
 		lead := fmt.Sprintf("%d. ", i+1)
-		p.line("%s%s", lead, Code(p.say.StepText(s), maxText))
+		p.line("%s%s", lead, prose(p.say.StepText(s)))
 		indent := strings.Repeat(" ", len(lead))
 		p.block("diff", s.Diff, indent)
 		p.command(strings.Join(p.say.Script(s), "\n"), indent)
@@ -211,16 +208,16 @@ func (p *printer) gaps() {
 	}
 	p.head(p.say.T("Skipped checks"))
 	for _, g := range gaps {
-		p.line("- %s %s", Code(brief.Gap(&g, p.say), maxText), Code(strings.Join(g.Rules, " "), maxText))
+		p.line("- %s (%s)", prose(brief.Gap(&g, p.say)), prose(strings.Join(g.Rules, " ")))
 	}
 	if len(p.r.Verdict.Collect) > 0 {
 		p.head(p.say.T("To run more checks, collect"))
 		for _, c := range p.r.Verdict.Collect {
-			p.line("- %s", Code(c.What, maxText))
+			p.line("- %s", prose(c.What))
 			p.command(c.Command, "  ")
 		}
 		p.line("")
-		p.line("%s", p.say.T(report.HandIn))
+		p.line("%s", prose(p.say.T(report.HandIn)))
 	}
 }
 
@@ -232,51 +229,10 @@ func (p *printer) versions() {
 	}
 	p.head(p.say.T("Versions"))
 	for _, v := range vs {
-		s := Code(v.Component, 120) + " " + Code(v.Version, 120) + p.on(v.Node)
+		s := prose(v.Component) + " " + prose(v.Version) + p.on(v.Node)
 		if v.Note != "" {
-			s += ": " + Code(v.Note, maxValue)
+			s += ": " + prose(v.Note)
 		}
 		p.line("- %s", s)
 	}
-}
-
-// Code puts a string into a code span that it cannot leave. Line breaks and
-// characters that do not show become escapes.
-func Code(s string, max int) string {
-	s = report.Visible(s, max)
-	if strings.TrimSpace(s) == "" {
-		return "`-`"
-	}
-	fence := strings.Repeat("`", longest(s, '`')+1)
-	pad := ""
-	if s[0] == '`' || s[len(s)-1] == '`' || s[0] == ' ' && s[len(s)-1] == ' ' {
-		pad = " "
-	}
-	return fence + pad + s + pad + fence
-}
-
-// longest is the length of the longest run of c.
-func longest(s string, c byte) int {
-	n, run := 0, 0
-	for i := range len(s) {
-		if s[i] != c {
-			run = 0
-			continue
-		}
-		run++
-		n = max(n, run)
-	}
-	return n
-}
-
-// escape makes our own words safe as Markdown text.
-func escape(s string) string {
-	var b strings.Builder
-	for _, r := range report.Visible(s, maxText) {
-		if strings.ContainsRune("\\`*_{}[]<>#|~!&$^", r) {
-			b.WriteByte('\\')
-		}
-		b.WriteRune(r)
-	}
-	return b.String()
 }

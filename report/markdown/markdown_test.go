@@ -104,21 +104,21 @@ func inOrder(t *testing.T, r *report.Report, o report.Options, wants ...string) 
 
 // TestAudit holds what the block says of an upgrade and of an earlier report.
 func TestAudit(t *testing.T) {
-	brief := []string{"### BLOCKED: `Do not upgrade to v1.38.0 now: the control plane is down.", "**Blocks the upgrade**", "`DIR102` `cp1: ", "**Fix before the upgrade**", "`PKI102` `cp2: ",
-		"**Since the baseline**", "`the two are of different clusters`", "1 new, 1 fixed, 1 no longer checked, 6 unchanged",
-		"**New**", "`QRM112`", "**Fixed**", "`CAP101` `cp1`", "**No longer checked**", "`NOD103` `cp3`"}
+	brief := []string{"### BLOCKED: Do not upgrade to v1.38.0 now: the control plane is down.", "**Blocks the upgrade**", "(DIR102): cp1: ", "**Fix before the upgrade**", "(PKI102): cp2: ",
+		"**Since the baseline**", "the two are of different clusters", "1 new, 1 fixed, 1 no longer checked, 6 unchanged",
+		"**New**", "QRM112", "**Fixed**", "(CAP101) on cp1", "**No longer checked**", "(NOD103) on cp3"}
 	inOrder(t, reporttest.Audit(), report.Options{}, brief...)
-	inOrder(t, reporttest.Audit(), report.Options{Wide: true}, append(brief, "**Upgrade plan**", "`v1.36.3` → `v1.38.0`: **BLOCKED**",
-		"**Before you begin**", "1. `Take a snapshot of etcd.`", "etcdctl snapshot save", "Upgrade to `v1.37.x (its newest patch)` with etcd `3.7.0-0`", "1. `cp1` `Install kubeadm 1.37", "**What kubeadm rewrites**",
-		"`cp1 etcd: --quota-backend-bytes = 8589934592 is removed (manual change; the quota of the database becomes etcd's default of 2 GiB)`")...)
+	inOrder(t, reporttest.Audit(), report.Options{Wide: true}, append(brief, "**Upgrade plan**", "v1.36.3 → v1.38.0: **BLOCKED**",
+		"**Before you begin**", "1. Take a snapshot of etcd.", "etcdctl snapshot save", "Upgrade to v1.37.x (its newest patch) with etcd 3.7.0-0", "1. On cp1: Install kubeadm 1.37", "**What kubeadm rewrites**",
+		"cp1 etcd: `--quota-backend-bytes` = 8589934592 is removed (manual change; the quota of the database becomes etcd's default of 2 GiB)")...)
 }
 
 // TestTicket holds what the block must say, in that order.
 func TestTicket(t *testing.T) {
-	brief := []string{"### CRITICAL: `cp1 runs cluster 7a1f0c5d2e9b4c11", "`Control plane: down`", "**Evidence**", "**This also caused**", "`RST101`", "`QRM101`", "`HAV201`", "**Other findings**",
-		"**What to do**", "`Do not start cp3", "`Do not run kubeadm upgrade", "1. `Decide which data is right"}
+	brief := []string{"### CRITICAL: cp1 runs cluster 7a1f0c5d2e9b4c11", "Control plane: down", "**Evidence**", "**This also caused**", "RST101", "QRM101", "HAV201", "**Other findings**",
+		"**What to do**", "Do not start cp3", "Do not run kubeadm upgrade", "1. Decide which data is right"}
 	inOrder(t, reporttest.Sample(), report.Options{}, append(brief, "8 skipped for lack of data", "sha256")...)
-	inOrder(t, reporttest.Sample(), report.Options{Wide: true}, append(brief, "**All findings**", "`DIR102` `cp1`", "etc/kubernetes/manifests/etcd.yaml:83`", "Fix: `Do not run kubeadm upgrade on any node",
+	inOrder(t, reporttest.Sample(), report.Options{Wide: true}, append(brief, "**All findings**", "(DIR102) on cp1", "etc/kubernetes/manifests/etcd.yaml:83`", "Fix: Do not run kubeadm upgrade on any node",
 		"**Skipped checks**", "**To run more checks, collect**", "sha256")...)
 }
 
@@ -126,5 +126,5 @@ func TestTicket(t *testing.T) {
 func TestWarningOfAnEarlierVersion(t *testing.T) {
 	r := reporttest.Sample()
 	r.Messages, r.Verdict.DoNot = nil, []string{"start cp3"}
-	inOrder(t, r, report.Options{}, "`Do not: start cp3`")
+	inOrder(t, r, report.Options{}, "Do not: start cp3")
 }

@@ -18,24 +18,24 @@ func (p *printer) plan() {
 	if from == "" {
 		from = "?"
 	}
-	p.line("%s → %s: **%s**. %s", Code(from, 40), Code(pl.Target, 40), escape(strings.ToUpper(p.say.T(pl.Outcome()))), Code(pl.Summary, maxText))
+	p.line("%s → %s: **%s**. %s", prose(from), prose(pl.Target), prose(strings.ToUpper(p.say.T(pl.Outcome()))), prose(pl.Summary))
 	if len(pl.First) > 0 {
 		p.head(p.say.T("Before you begin"))
 		p.steps(pl.First)
 	}
 	for _, st := range pl.Stages {
-		to := Code(st.Version, 80)
+		to := prose(st.Version)
 		if st.Etcd != "" {
-			to += " " + p.say.T("with etcd %s", Code(st.Etcd, 80))
+			to += " " + p.say.T("with etcd %s", prose(st.Etcd))
 		}
 		p.line("\n%s\n", p.say.T("Upgrade to %s", to))
 		for i, s := range st.Steps {
 			lead := fmt.Sprintf("%d. ", i+1)
 			node := ""
 			if s.Node != "" {
-				node = Code(s.Node, 80) + " "
+				node = prose(p.say.T("On %s:", s.Node)) + " "
 			}
-			p.line("%s%s%s", lead, node, Code(s.Text, maxText))
+			p.line("%s%s%s", lead, node, prose(s.Text))
 			p.command(s.Command, strings.Repeat(" ", len(lead)))
 		}
 	}
@@ -44,7 +44,7 @@ func (p *printer) plan() {
 	}
 	p.head(p.say.T("What kubeadm rewrites"))
 	for _, w := range pl.Rewrites {
-		p.line("- %s", Code(w.Text(), maxText))
+		p.line("- %s", prose(w.Text()))
 	}
 }
 
@@ -63,7 +63,7 @@ func (p *printer) named(head string, ids []string) {
 
 // short is a finding in a line.
 func (p *printer) short(f *report.Finding) string {
-	return fmt.Sprintf("%s %s%s %s", p.severity(f.Severity), Code(f.Rule, 12), p.on(f.Node), Code(f.Message, maxText))
+	return fmt.Sprintf("%s (%s)%s: %s", p.severity(f.Severity), prose(f.Rule), p.on(f.Node), prose(f.Message))
 }
 
 // baseline writes what changed since an earlier report.
@@ -74,7 +74,7 @@ func (p *printer) baseline() {
 	}
 	p.head(p.say.T("Since the baseline"))
 	if b.Note != "" {
-		p.line("%s\n", Code(b.Note, maxText))
+		p.line("%s\n", prose(b.Note))
 	}
 	p.line("%s", p.say.T("%d new, %d fixed, %d no longer checked, %d unchanged", len(b.New), len(b.Fixed), len(b.Unanswered), b.Unchanged))
 	p.named(p.say.T("New"), b.New)
