@@ -3,6 +3,7 @@ package markdown
 import (
 	"bytes"
 	"html"
+	"math/rand/v2"
 	"regexp"
 	"strings"
 	"testing"

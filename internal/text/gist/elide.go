@@ -8,7 +8,10 @@ import (
 	"coldplane/internal/text/lazyregexp"
 )
 
-const gap = " … "
+const (
+	gap       = " … "
+	maxSearch = 16 << 10 // bytes in which Elide looks for essentials
+)
 
 // essentials match what Elide keeps of the middle of a text, the most important first: errors of
 // the system, addresses, paths and NAMESPACE/NAME, and quoted names.
@@ -38,7 +41,7 @@ func Elide(text string, limit int) string {
 	shown := head + gap + tail
 	var kept [][]int
 	for _, pattern := range essentials {
-		for _, m := range pattern.FindAllStringSubmatchIndex(text, limit) {
+		for _, m := range pattern.FindAllStringSubmatchIndex(text[:min(len(text), maxSearch)], limit) {
 			if word := text[m[0]:m[1]]; len(gap)+len(word) <= room && !strings.Contains(shown, word) {
 				kept, shown, room = append(kept, m), shown+gap+word, room-len(gap)-len(word)
 			}

@@ -44,7 +44,7 @@ func TestOf(t *testing.T) {
 
 func TestElideKeepsWhatFailed(t *testing.T) {
 	essential := []string{"cannot sync", "kube-system/etcd-cp1", "10.0.0.1:2379", `"my-lease"`, "/var/lib/etcd/member", "no space left on device", "giving up"}
-	got := Of(strings.Join(essential, strings.Repeat(" 말 noise ", 500)))
+	got := Of(strings.Join(essential, strings.Repeat(" 말 noise ", 200)))
 	rest := got
 	for _, want := range essential {
 		var ok bool

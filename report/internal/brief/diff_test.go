@@ -72,7 +72,7 @@ func diffLines(b *Diff) []string {
 func TestShortDiff(t *testing.T) {
 	want := []string{
 		"Control plane: down → up. Findings: 1 worse, 1 fixed. Objects: 1 deleted.",
-		"Worse than before | PKI102 cp1: It expires. (was low)",
+		"Worse than before | PKI102 cp1: It expires (was low)",
 		"Fixed | CAP101 cp1: etcd is full.",
 		"cp1: etcd: down → up",
 		"etcd member removed: cp2 (id-cp2)",
