@@ -23,7 +23,7 @@ var (
 		`|^/.|/.*[/.-]|[.-].*/` + // a path or a URL, but not "i/o"
 		`|\.[A-Za-z][\w-]|\d\.\d+\.\d+\.\d|(?i:www\b)` + // a file or a host
 		`|@|[!%]\w|(?i:\bgh-\d)` + // a mention or a reference
-		`|:[\w+-]*[A-Za-z+-]`) // a user, an image or an emoji
+		`|:[A-Za-z+-]`) // a user, an image or an emoji
 	emoji      = lazyregexp.New(`\B:[\w+-]+:`)
 	listMarker = lazyregexp.New(`^(?:(\d+)([.)])|([-+]))( |$)`)
 )

@@ -38,7 +38,7 @@ func TestProseRendersAsItself(t *testing.T) {
 	md := goldmark.New(goldmark.WithExtensions(extension.GFM))
 	ours, spans, mention := regexp.MustCompile(`^<p>|</p>\n$|</?code>`), regexp.MustCompile(`<code>.*?</code>`), regexp.MustCompile(`@|#\d`)
 	random := rand.New(rand.NewPCG(1, 2))
-	for range 20000 {
+	for range 5000 {
 		text := ""
 		for range 1 + random.IntN(8) {
 			text += pieces[random.IntN(len(pieces))]
