@@ -24,16 +24,22 @@ var (
 		`|\.[A-Za-z][\w-]|\d\.\d+\.\d+\.\d|(?i:www\b)` + // a file or a host
 		`|@|[!%]\w|(?i:\bgh-\d)` + // a mention or a reference
 		`|:[A-Za-z+-]`) // a user, an image or an emoji
-	emoji      = lazyregexp.New(`\B:[\w+-]+:`)
-	listMarker = lazyregexp.New(`^(?:(\d+)([.)])|([-+]))( |$)`)
+	// lastCommand captures a command line that ends a text. It is one span, so that it can be copied.
+	lastCommand = lazyregexp.New(`: ((?:sudo|kubectl|kubeadm|etcdctl|systemctl|coldplane) (?:[ -~]* )?-[ -~]*[^.)])$`)
+	emoji       = lazyregexp.New(`\B:[\w+-]+:`)
+	listMarker  = lazyregexp.New(`^(?:(\d+)([.)])|([-+]))( |$)`)
 )
 
 // prose makes a text safe at any place in a line. Flags, paths, addresses and words with
 // markup in them become code spans, which read better than backslashes where nothing is rendered.
 func prose(s string) string {
 	s = strings.TrimSpace(report.Visible(brief.Bounded(s), 0))
+	command := ""
+	if m := lastCommand.FindStringSubmatch(s); m != nil {
+		s, command = strings.TrimSuffix(s, m[1]), span(m[1])
+	}
 	s = string(word.ReplaceAllFunc([]byte(s), func(w []byte) []byte { return []byte(inert(string(w))) }))
-	return listMarker.ReplaceAllString(s, `$1\$2$3$4`)
+	return listMarker.ReplaceAllString(s, `$1\$2$3$4`) + command
 }
 
 // inert returns a word in a form that renders as itself.

@@ -22,6 +22,7 @@ func TestProse(t *testing.T) {
 		"Get \"`https://lb:6443/api`\": dial tcp `10.0.0.1:6443`: refused",
 		"`@all` see `#12`, `GH-3`, `!4`, `a@example.com` and `<b>`",
 		"(`pod=\"a\"`) by `system:admin`",
+		"To undo this, run: `kubectl patch -n a quota b --patch-file /root/undo.json`",
 		"`/etc/hosts`를 확인하세요",
 		`\# 2 \> 1`, `1\. one`, `\- one`,
 	} {
