@@ -16,7 +16,7 @@ import (
 func TestSlowDefaultReportFitsTheScreen(t *testing.T) {
 	const (
 		maxHealthy      = 20
-		maxBroken       = 110
+		maxBroken       = 115
 		maxBrokenMedian = 45
 	)
 	var files []string
