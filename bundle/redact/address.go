@@ -163,3 +163,20 @@ func secretParam(b []byte, at int, yield func(start, end int, name string)) {
 		yield(from, to, "query")
 	}
 }
+
+// routeWord matches a word, a version or a short number: login, oauth2, v1beta1, healthCheck.
+var routeWord = lazyregexp.New(`^(?:[A-Za-z]?[a-z]{0,14}(?:[A-Z][a-z]{2,10})?\d{0,2}|v\d(?:alpha|beta)\d|k[038]s)$`)
+
+// maskRoute overwrites the query of an HTTP path, and each segment that is more than words:
+// the path of a webhook is often its only password.
+func maskRoute(b []byte) {
+	Text(b)
+	if i := bytes.IndexByte(b, '='); i >= 0 {
+		mask(b[i:])
+	}
+	for segment := range bytes.SplitSeq(b, []byte("/")) {
+		if slices.ContainsFunc(bytes.FieldsFunc(segment, notAlnum), func(w []byte) bool { return !routeWord.Match(w) && !Masked(w) }) {
+			mask(segment)
+		}
+	}
+}

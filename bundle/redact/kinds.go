@@ -64,7 +64,7 @@ var podPaths = join(podSpec("spec"),
 
 // systemPodPaths are what pods of kube-system keep more than others: what they
 // were started with, by the flags' allow-list, and why they do not run.
-var systemPodPaths = join(podPaths,
+var systemPodPaths = join(
 	[]string{"spec.containers.command|flags", "spec.containers.args|flags", "spec.initContainers.command|flags", "spec.initContainers.args|flags",
 		"spec.volumes.hostPath",
 		"status.message|text", "status.conditions.message|text",
@@ -96,9 +96,9 @@ var crdPaths = join(under("spec", "group", "names", "scope", "preserveUnknownFie
 
 func typ[T any]() reflect.Type { return reflect.TypeFor[T]() }
 
-// kinds are the lists, by apiVersion and kind. Kinds that are not here keep their
-// metadata and the numbers and booleans at the top of their message.
-func kinds() map[string]kindPolicy {
+// baseKinds are what the rules need. Bundles of earlier releases hold no more than this, and
+// RemainsOf knows them by it.
+func baseKinds() map[string]kindPolicy {
 	return map[string]kindPolicy{
 		"v1/Secret":    {typ[corev1.Secret](), []string{"type", "data{}", "stringData{}", "immutable"}},
 		"v1/ConfigMap": {typ[corev1.ConfigMap](), []string{"data{}", "binaryData{}", "immutable"}},

@@ -24,6 +24,7 @@ type Remains struct {
 
 var (
 	valuesLevel    = sync.OnceValue(func() *Values { return NewValues(LevelValues, nil) })
+	baseLevel      = sync.OnceValue(func() *Values { return newValues(LevelValues, baseKinds(), nil) })
 	structureLevel = sync.OnceValue(func() *Values { return NewValues(LevelStructure, nil) })
 	listedKinds    = sync.OnceValue(kinds)
 )
@@ -40,11 +41,16 @@ func RemainsOf(key string, value []byte, scrubbed bool) *Remains {
 		v.Scrub([]byte(key), again)
 		return bytes.Equal(again, value)
 	}
-	v := structureLevel()
-	if !unchanged(v) {
-		if v = valuesLevel(); !scrubbed && !unchanged(v) {
-			return nil
-		}
+	var v *Values // the strictest that can have left this value
+	switch {
+	case unchanged(structureLevel()):
+		v = structureLevel()
+	case unchanged(baseLevel()):
+		v = baseLevel()
+	case scrubbed || unchanged(valuesLevel()):
+		v = valuesLevel()
+	default:
+		return nil
 	}
 	e, ok := kubevalue.Unwrap(value)
 	if !ok {

@@ -34,21 +34,27 @@ type Values struct {
 // NewValues prepares the policies of a level. secret, if not nil, sees every
 // entry of a Secret's data before it is overwritten.
 func NewValues(l Level, secret func(name, value []byte)) *Values {
+	return newValues(l, kinds(), secret)
+}
+
+func newValues(l Level, lists map[string]kindPolicy, secret func(name, value []byte)) *Values {
 	v := &Values{level: l, kinds: map[string]compiled{}, flags: harmlessFlags(), secret: secret}
 	e := edits{
 		"flags": func(b []byte) { v.flags.argument(b) },
 		"text":  func(b []byte) { Text(b) },
 		"url":   maskURL,
 		"pem":   soundPEM,
+		"route": maskRoute,
+		"event": maskEventMessage,
 	}
 	v.meta = metadata(l)
-	for name, k := range kinds() {
+	for name, k := range lists {
 		v.kinds[name] = compile(k, e).withMeta(v.meta)
 	}
 	v.any = compile(kindPolicy{}, nil).withMeta(v.meta)
 	v.bare = compile(kindPolicy{}, nil).withMeta(metadata(LevelStructure))
-	v.system = compile(kindPolicy{kinds()["v1/Pod"].typ, systemPodPaths}, e).withMeta(v.meta)
-	v.sysEvent = compile(kindPolicy{kinds()["v1/Event"].typ, append([]string{"message|text"}, eventPaths...)}, e).withMeta(v.meta)
+	v.system = compile(kindPolicy{lists["v1/Pod"].typ, join(lists["v1/Pod"].paths, systemPodPaths)}, e).withMeta(v.meta)
+	v.sysEvent = compile(kindPolicy{lists["v1/Event"].typ, append([]string{"message|text"}, eventPaths...)}, e).withMeta(v.meta)
 	v.kinds["v1/Secret"] = v.mapValues("v1/Secret", "data", e, publicPart)
 	v.token = v.mapValues("v1/Secret", "data", e, tokenPart)
 	v.cm = v.mapValues("v1/ConfigMap", "data", e, configMapEdit)
@@ -66,7 +72,7 @@ func NewValues(l Level, secret func(name, value []byte)) *Values {
 
 // mapValues is a kind's policy with some values of one map kept, after an edit.
 func (v *Values) mapValues(kind, field string, e edits, keep func(key []byte) (bool, func([]byte))) compiled {
-	k := kinds()[kind]
+	k := baseKinds()[kind]
 	c := compile(k, e).withMeta(v.meta)
 	c.proto.SetField(number(k.typ, field), &kubevalue.Policy{Action: kubevalue.MapKeys, MapValue: func(key []byte) *kubevalue.Policy {
 		if ok, edit := keep(key); ok {

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"strings"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -102,6 +103,7 @@ var kindOf = map[string]schema.GroupVersionKind{
 	"cronjobs": {Group: "batch", Version: "v1", Kind: "CronJob"}, "storageclasses": {Group: "storage.k8s.io", Version: "v1", Kind: "StorageClass"}, "ingress": {Group: "networking.k8s.io", Version: "v1", Kind: "Ingress"},
 	"mutatingwebhookconfigurations": {Group: "admissionregistration.k8s.io", Version: "v1", Kind: "MutatingWebhookConfiguration"}, "secrets": {Version: "v1", Kind: "Secret"}, "configmaps": {Version: "v1", Kind: "ConfigMap"},
 	"pods": {Version: "v1", Kind: "Pod"}, "podtemplates": {Version: "v1", Kind: "PodTemplate"}, "events": {Version: "v1", Kind: "Event"}, "persistentvolumes": {Version: "v1", Kind: "PersistentVolume"},
+	"horizontalpodautoscalers": {Group: "autoscaling", Version: "v2", Kind: "HorizontalPodAutoscaler"},
 }
 
 // store fills a running etcd: two revisions of every object, of which a
@@ -114,7 +116,10 @@ func (g *garden) store(c *clientv3.Client) {
 		}
 	}
 	for _, round := range []string{", compacted", ", old revision", ""} {
-		for key, o := range g.objects(round) {
+		objects := g.objects(round)
+		maps.Copy(objects, g.besideStructure())
+		put("/registry/apiextensions.k8s.io/customresourcedefinitions/things.x.example", string(g.planted(crdBesideStructure)))
+		for key, o := range objects {
 			kind, _, _ := strings.Cut(key, "/")
 			o.GetObjectKind().SetGroupVersionKind(kindOf[kind])
 			var b strings.Builder

@@ -1,5 +1,7 @@
 package kubevalue
 
+import "google.golang.org/protobuf/encoding/protowire"
+
 // A filler takes the place of a field's content. It is a protobuf message with
 // one unknown field that spans the rest, so that it decodes whatever the field's
 // type was: message, string or bytes. Its number is above every number in use;
@@ -53,6 +55,15 @@ func IsFiller(b []byte) bool {
 		return len(b) > 0 && b[0] == fillByte && b[len(b)-1] == fillByte
 	}
 	return b[0] == filler0 && b[1] == filler1
+}
+
+// wasFilled reports whether a content is a whole filler, as from an earlier and stricter scrub.
+func wasFilled(b []byte) bool {
+	if len(b) < 3 || !IsFiller(b) {
+		return false
+	}
+	_, _, n := protowire.ConsumeField(b)
+	return n == len(b)
 }
 
 // FillText overwrites text with x, keeping its length.

@@ -119,7 +119,7 @@ func (o *Options) message(b []byte, p *Policy, depth int) error {
 }
 
 func (o *Options) field(content []byte, p *Policy, depth int) error {
-	if p == nil {
+	if p == nil || wasFilled(content) {
 		Fill(content)
 		return nil
 	}
