@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -93,6 +94,11 @@ func (d *Decoder) Unmasked(v []byte) (map[string]any, error) {
 		return nil, errors.New("the object is nested too deeply to print")
 	}
 	return o, nil
+}
+
+// GoType returns the struct that a kind in protobuf is decoded into, or nil.
+func (d *Decoder) GoType(apiVersion, kind string) reflect.Type {
+	return d.scheme.AllKnownTypes()[schema.FromAPIVersionAndKind(apiVersion, kind)]
 }
 
 func (d *Decoder) typed(v []byte, f etcdstore.Format) (map[string]any, error) {

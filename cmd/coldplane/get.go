@@ -31,7 +31,8 @@ type getFlags struct {
 const maxGetRows = 100000
 
 const getHelp = `Read Kubernetes objects from an etcd or kine database, with the arguments, columns
-and formats of kubectl get. The input is the last argument.
+and formats of kubectl get. The inputs come last, and must be of one cluster. Before
+the last one, write a directory with a slash (cp1/), or it is taken for a name.
 
 TYPE is as in kubectl: pods, po, applications.argoproj.io, several (pods,svc) or a
 category (all). Custom resources have the columns of their CRD. Events are in time
@@ -66,7 +67,8 @@ a scrubbed database, a running etcd or databases of different histories. To crea
 deleted objects again, use coldplane undelete.
 
 Of several databases in the input, get reads the one in use with the highest
-revision and lists the others on stderr. --database chooses another.
+revision and lists the others on stderr. --database chooses another. What collect or
+scrub has overwritten shows as <redacted>.
 
 Without a database, objects are read from the YAML and JSON in the input: a support
 bundle, a must-gather, a cluster-info dump or the output of kubectl get. These
@@ -79,10 +81,11 @@ Finding no object is not an error.
 func newGet(e *env, g *globals) *cobra.Command {
 	f := &getFlags{request: kubeget.Request{Limit: maxGetRows}}
 	c := &cobra.Command{
-		Use:   "get TYPE[,TYPE...] [NAME...] INPUT | get TYPE/NAME... INPUT",
+		Use:   "get TYPE[,TYPE...] [NAME...] INPUT... | get TYPE/NAME... INPUT...",
 		Short: "Read Kubernetes objects from a snapshot, a data directory or a support bundle",
 		Long:  getHelp + etcdExitHelp,
 		Example: `  coldplane get pods snapshot.db -A -o wide
+  coldplane get events bundles/*.tar.zst -n shop
   coldplane get all snapshot.db -n shop -l app=web --at "2026-01-31 08:00"
   coldplane get pods snapshot.db -A --field-selector status.phase!=Running
   coldplane get nodes snapshot.db -o jsonpath='{.items[*].metadata.name}'
@@ -91,7 +94,8 @@ func newGet(e *env, g *globals) *cobra.Command {
   coldplane get deploy snapshot.db -n shop --deleted`,
 		Args: cobra.MinimumNArgs(2), ValidArgsFunction: completeTypes,
 		RunE: func(c *cobra.Command, args []string) error {
-			return runGet(c.Context(), e, g, f, args[:len(args)-1], args[len(args)-1])
+			targets, inputs := splitGetArgs(args)
+			return runGet(c.Context(), e, g, f, targets, inputs)
 		},
 	}
 	f.storeFlags.register(c, "text, wide, name, json, yaml, jsonpath=TEMPLATE, jsonpath-as-json=TEMPLATE, custom-columns=SPEC")
@@ -171,13 +175,13 @@ func (f *getFlags) format(e *env) (kubeget.Format, error) {
 	return &f.table, nil
 }
 
-func runGet(ctx context.Context, e *env, g *globals, f *getFlags, args []string, input string) error {
+func runGet(ctx context.Context, e *env, g *globals, f *getFlags, args, inputs []string) error {
+	input := strings.Join(inputs, " ")
 	format, err := f.parse(e, args)
 	if err != nil {
 		return getError(err, input, false)
 	}
-	f.anySource = true
-	s, err := openStores(ctx, e, g, &f.storeFlags, []string{input})
+	s, err := f.openCluster(ctx, e, g, &f.storeFlags, inputs)
 	if err != nil {
 		return err
 	}
@@ -200,7 +204,10 @@ func runGet(ctx context.Context, e *env, g *globals, f *getFlags, args []string,
 	} else {
 		err = f.printObjects(ctx, e, g, sources, format)
 	}
-	return getError(err, input, len(s.dbs) > 0)
+	if err = getError(err, input, len(s.dbs) > 0); len(inputs) > 1 {
+		return allInputs(s.set, err)
+	}
+	return err
 }
 
 // sources returns the chosen view or, for --deleted, that of each database which has the moment.

@@ -21,7 +21,7 @@ var evidenceDirs = []string{"/etc/kubernetes", "/var/lib/etcd", "/var/lib/kubele
 func keepInputs(c *cobra.Command, args []string) error {
 	switch c.Name() { // types and names come first
 	case "get":
-		args = args[len(args)-1:]
+		_, args = splitGetArgs(args)
 	case "undelete":
 		_, args = splitUndeleteArgs(args)
 	}

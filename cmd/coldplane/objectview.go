@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"coldplane/analyze/etcddb"
+	"coldplane/analyze/identity"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/get/resources"
@@ -43,8 +45,38 @@ func (f *viewFlags) check(e *env) (err error) {
 	return err
 }
 
+// openCluster opens inputs that need not have a database. Revisions of different clusters cannot
+// be compared, so those are refused. One input may still hold the snapshots of any clusters.
+func (f *viewFlags) openCluster(ctx context.Context, e *env, g *globals, store *storeFlags, inputs []string) (*stores, error) {
+	store.anySource = true
+	s, err := openStores(ctx, e, g, store, inputs)
+	if err != nil || len(s.set.Nodes) < 2 || len(inputs) == 1 && (f.database != "" || !redacted(s.set)) {
+		return s, err
+	}
+	clusters, _ := identity.OfSet.Get(s.eng.Ctx(nil)) // without it, none are known to differ
+	if !clusters.Several() {
+		return s, nil
+	}
+	defer s.close()
+	var groups []string
+	for _, cluster := range clusters {
+		var names []string
+		for _, n := range cluster {
+			for _, in := range n.Node.Inputs() {
+				names = append(names, fmt.Sprintf("%s (%s)", n.Node.Machine(), in.Path))
+			}
+		}
+		groups = append(groups, strings.Join(names, ", "))
+	}
+	hint := "give the inputs of one cluster"
+	if len(inputs) == 1 {
+		hint += ", or choose a database with --database"
+	}
+	return nil, usagef(hint, "the inputs are from %d different clusters: %s", len(clusters), strings.Join(groups, "; "))
+}
+
 // openView returns the objects of the chosen database, or else those saved in the input,
-// at the chosen moment. It says on stderr what it chose. The stores are opened with anySource.
+// at the chosen moment. It says on stderr what it chose.
 func (f *viewFlags) openView(e *env, g *globals, s *stores, input string) (*resources.View, error) {
 	if len(s.dbs) == 0 {
 		return f.savedView(s, input)
@@ -62,7 +94,7 @@ func (f *viewFlags) openView(e *env, g *globals, s *stores, input string) (*reso
 		fmt.Fprintf(e.err, "coldplane: read from %s\n", visible(dbName(set.DB)))
 	}
 	if !g.quiet && set.DB.Scrubbed() {
-		e.warn("the database is scrubbed, so fields that are not known to be harmless show as <redacted>, empty or 0")
+		e.warn("the database is scrubbed, so fields that are not known to be harmless show as <redacted>")
 	}
 	v, note, err := f.moment(s, set)
 	if note != "" && !g.quiet {

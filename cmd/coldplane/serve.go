@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"math"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -25,11 +26,12 @@ type serveFlags struct {
 func newServe(e *env, g *globals) *cobra.Command {
 	f := &serveFlags{}
 	c := &cobra.Command{
-		Use:   "serve INPUT --kubeconfig FILE",
+		Use:   "serve INPUT... --kubeconfig FILE",
 		Short: "Browse a snapshot or a bundle with kubectl and k9s",
 		Long: `Serve the objects of an input as a read-only Kubernetes API, so that kubectl get,
 describe, logs and events, and k9s, work on a cluster that no longer runs. INPUT is
-anything that coldplane get reads. --rev and --at serve an earlier state.
+anything that coldplane get reads. --rev and --at serve an earlier state. Given the
+bundles of all nodes, it serves the newest database and the pod logs of every node.
 
 The server listens on 127.0.0.1, with TLS and a random token. It writes both to a
 new kubeconfig that only you can read, and removes that file when you stop it with
@@ -47,9 +49,9 @@ Exit codes:
   3    the database is too damaged to read
   4    coldplane failed
   130  interrupted`,
-		Example: "  coldplane serve snapshot.db --kubeconfig snapshot.kubeconfig\n  coldplane serve cp1.tar.zst --kubeconfig before.kubeconfig --at 10m",
-		Args:    cobra.ExactArgs(1),
-		RunE:    func(c *cobra.Command, args []string) error { return f.run(c.Context(), e, g, args[0]) },
+		Example: "  coldplane serve snapshot.db --kubeconfig snapshot.kubeconfig\n  coldplane serve bundles/*.tar.zst --kubeconfig before.kubeconfig --at 10m",
+		Args:    cobra.MinimumNArgs(1),
+		RunE:    func(c *cobra.Command, args []string) error { return f.run(c.Context(), e, g, args) },
 	}
 	c.Flags().StringVar(&f.kubeconfig, "kubeconfig", "", "the kubeconfig to create (required)")
 	c.Flags().IntVar(&f.port, "port", 0, "port on 127.0.0.1 (default: any free one)")
@@ -68,7 +70,8 @@ Exit codes:
 	return c
 }
 
-func (f *serveFlags) run(ctx context.Context, e *env, g *globals, input string) error {
+func (f *serveFlags) run(ctx context.Context, e *env, g *globals, inputs []string) error {
+	input := strings.Join(inputs, " ")
 	switch {
 	case f.kubeconfig == "" || f.kubeconfig == "-":
 		return usagef("name a file to create, such as --kubeconfig coldplane.kubeconfig", "--kubeconfig FILE is required")
@@ -78,7 +81,7 @@ func (f *serveFlags) run(ctx context.Context, e *env, g *globals, input string) 
 	if err := f.view.check(e); err != nil {
 		return err
 	}
-	// openStores enters the sandbox, in which no port or file can be opened.
+	// openCluster enters the sandbox, in which no port or file can be opened.
 	l, err := apiserver.Listen(f.port)
 	if err != nil && f.port != 0 {
 		return usagef("choose another port, or omit --port", "%v", err)
@@ -89,7 +92,7 @@ func (f *serveFlags) run(ctx context.Context, e *env, g *globals, input string) 
 	if err := f.writeKubeconfig(e, l); err != nil {
 		return err
 	}
-	s, err := openStores(ctx, e, g, &storeFlags{source: f.source, anySource: true, output: "text", formats: "text"}, []string{input})
+	s, err := f.view.openCluster(ctx, e, g, &storeFlags{source: f.source, output: "text", formats: "text"}, inputs)
 	if err != nil {
 		return err
 	}

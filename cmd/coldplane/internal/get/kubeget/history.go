@@ -96,7 +96,7 @@ type state struct {
 }
 
 func readState(t resources.Type, value resources.Value) (state, error) {
-	o, err := value.Object()
+	o, err := value.Marked()
 	if err != nil {
 		return state{}, err
 	}

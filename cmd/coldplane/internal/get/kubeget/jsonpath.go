@@ -16,6 +16,7 @@ const jsonpathHint = "see https://kubernetes.io/docs/reference/kubectl/jsonpath/
 type Path struct {
 	text   string
 	parsed *jsonpath.JSONPath
+	routes [][]jsonpath.Node
 }
 
 // ParsePath parses an expression, in which the braces and the first dot are optional.
@@ -31,8 +32,13 @@ func ParsePath(text string) (*Path, error) {
 }
 
 func parseTemplate(text, template string) (*Path, error) {
-	p := &Path{text, jsonpath.New("").AllowMissingKeys(true)}
-	return p, p.try(func() error { return p.parsed.Parse(template) })
+	p := &Path{text: text, parsed: jsonpath.New("").AllowMissingKeys(true)}
+	return p, p.try(func() error {
+		if tree, err := jsonpath.Parse("", template); err == nil {
+			p.routes = routesOf(tree.Root)
+		}
+		return p.parsed.Parse(template)
+	})
 }
 
 // try calls the library, which panics on some expressions, such as one with a huge step.
@@ -87,7 +93,9 @@ func (template) render(_ *Result, _ *group, it *item, o object) error {
 
 func (t template) write(w io.Writer, res *Result) error {
 	var out strings.Builder
-	if err := t.path.try(func() error { return t.path.parsed.Execute(&out, res.document(res.request.NamesOne())) }); err != nil {
+	document := res.document(res.request.NamesOne())
+	t.path.markWay(document)
+	if err := t.path.try(func() error { return t.path.parsed.Execute(&out, document) }); err != nil {
 		return err
 	}
 	text := out.String()
@@ -139,6 +147,7 @@ func CustomColumns(spec string, noHeaders bool) (Format, error) {
 func (c customColumns) render(_ *Result, _ *group, it *item, o object) error {
 	it.cells = nil
 	for _, p := range c.paths {
+		p.markWay(o.fields)
 		values, err := p.find(o.fields)
 		if err != nil {
 			return err

@@ -31,7 +31,7 @@ func (e *RequestError) Error() string { return e.Problem }
 
 // ParseTargets parses the arguments TYPE[,TYPE...] [NAME...] or TYPE/NAME...
 func ParseTargets(args []string) ([]Target, error) {
-	const forms = "use TYPE[,TYPE...] [NAME...] or TYPE/NAME..., and then one input"
+	const forms = "use TYPE[,TYPE...] [NAME...] or TYPE/NAME..., and then the inputs"
 	var targets []Target
 	if strings.Contains(args[0], "/") {
 		for _, arg := range args {

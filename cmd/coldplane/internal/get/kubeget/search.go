@@ -236,7 +236,7 @@ func (res *Result) selected(g *group, selector *kubetable.Selector, value resour
 			}
 		}
 	}
-	if o.fields, o.err = value.Object(); o.err == nil {
+	if o.fields, o.err = value.Marked(); o.err == nil {
 		if !r.AsStored {
 			g.typ.Convert(o.fields, g.typ.Version)
 		}

@@ -10,6 +10,8 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/jsonpath"
+
+	"coldplane/cmd/coldplane/internal/get/resources"
 )
 
 // Limits on what a damaged definition can cost for each object.
@@ -27,7 +29,7 @@ func customKind(crd object, version string) kind {
 			break
 		}
 	}
-	k := kind{columns: []column{name}, fields: map[string]field{}}
+	k := kind{columns: []column{name}, fields: map[string]field{}, custom: true}
 	for _, path := range spec.each("selectableFields", "jsonPath") {
 		if q, ok := parseQuery(path); ok && validPath(path) {
 			k.fields[strings.TrimPrefix(path, ".")] = func(o object) string {
@@ -155,6 +157,9 @@ func (q *query) cell(o object, typ string, s scope) any {
 	v, found := q.first(o)
 	if !found {
 		return nil
+	}
+	if hasRedacted(v) {
+		return resources.Redacted
 	}
 	if typ == "string" {
 		var b strings.Builder

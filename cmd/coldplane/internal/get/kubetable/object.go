@@ -14,9 +14,9 @@ func (o object) get(path string) any {
 	for {
 		key, rest, nested := strings.Cut(path, ".")
 		if !nested {
-			return o[key]
+			return o.field(key)
 		}
-		o, _ = o[key].(map[string]any)
+		o, _ = o.field(key).(map[string]any)
 		path = rest
 	}
 }
@@ -41,6 +41,8 @@ func scalar(v any) string {
 		return strconv.FormatInt(v, 10)
 	case float64:
 		return strconv.FormatFloat(v, 'f', -1, 64)
+	case map[string]any:
+		object(v).trip()
 	}
 	return ""
 }

@@ -13,6 +13,8 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"coldplane/cmd/coldplane/internal/get/resources"
 )
 
 // A kind is how the objects of one type are printed and selected.
@@ -21,6 +23,7 @@ type kind struct {
 	fields     map[string]field // other than the name and namespace
 	conditions func(object) []metav1.TableRowCondition
 	order      func(a, b map[string]any) int
+	custom     bool // its columns are JSONPath queries
 }
 
 // A scope is what a cell depends on besides its object.
@@ -97,8 +100,15 @@ func (p *Printer) Columns() []metav1.TableColumnDefinition {
 // int64, float64, bool or nil. A field of the wrong type counts as absent.
 func (p *Printer) Row(object map[string]any, now time.Time) metav1.TableRow {
 	row := metav1.TableRow{Cells: make([]any, len(p.shown))}
+	var t tripwire
+	if !p.kind.custom && hasRedacted(object) {
+		object = t.wire(object).(map[string]any)
+	}
 	for i, c := range p.shown {
-		row.Cells[i] = c.cell(object, scope{now, p.minor})
+		t.tripped = false
+		if row.Cells[i] = c.cell(object, scope{now, p.minor}); t.tripped && c.Format != "name" {
+			row.Cells[i] = resources.Redacted
+		}
 	}
 	if p.kind.conditions != nil {
 		row.Conditions = p.kind.conditions(object)

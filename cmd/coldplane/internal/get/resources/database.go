@@ -81,8 +81,9 @@ func (d database) list(ctx context.Context, q Query, p *past) (List, error) {
 
 func (d database) read(entries []Entry, _ bool) iter.Seq[Value] {
 	return func(yield func(Value) bool) {
+		scrubbed := d.DB.Scrubbed()
 		for _, e := range entries {
-			value := Value{Entry: e, err: ErrCompacted}
+			value := Value{Entry: e, err: ErrCompacted, scrubbed: scrubbed}
 			if e.Size > 0 {
 				r, err := d.Store.Load(e.version, objects.MaxObject.Get())
 				value.data, value.err, value.first = r.Value, err, r.CreateRev == e.Revision

@@ -21,6 +21,9 @@ func (v Value) Brief() Value {
 	if kubevalue.FormOf(v.data) != kubevalue.Protobuf {
 		return v
 	}
+	if v.mayBeScrubbed() { // with an unknown field it would not look scrubbed
+		return v.WithoutManagedFields()
+	}
 	data := bytes.Clone(v.data)
 	envelope, ok := kubevalue.Unwrap(data)
 	if !ok {

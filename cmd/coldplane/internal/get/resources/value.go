@@ -26,6 +26,8 @@ type Value struct {
 	data  []byte
 	err   error // why there is no data
 	first bool
+
+	scrubbed bool // its database is known to be
 }
 
 // Read reads the values of entries. They are all or some of one List, in its order.
@@ -112,7 +114,7 @@ func (v *View) Remains(value Value) *redact.Remains {
 	return redact.RemainsOf(value.Key, value.data, scrubbed)
 }
 
-// Redacted stands for a string that a scrub has overwritten.
+// Redacted stands for what a scrub has overwritten.
 const Redacted = "<redacted>"
 
 // fillerPrefix is how a string that kubevalue.Fill has overwritten begins after a round trip

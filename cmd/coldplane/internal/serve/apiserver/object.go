@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 
 	"coldplane/cmd/coldplane/internal/get/resources"
 )
@@ -12,16 +13,32 @@ import (
 // unreadableAnnotation says why an object has nothing but its name.
 const unreadableAnnotation = "coldplane/unreadable"
 
+// redactedAnnotation lists the overwritten fields that kubectl describe shows as empty or 0.
+const redactedAnnotation = "coldplane/redacted"
+
+func annotateRedacted(meta map[string]any, paths []string) {
+	if len(paths) == 0 {
+		return
+	}
+	annotations, ok := meta["annotations"].(map[string]any)
+	if !ok {
+		annotations = map[string]any{}
+		meta["annotations"] = annotations
+	}
+	annotations[redactedAnnotation] = strings.Join(paths, "\n") // describe cuts a long line
+}
+
 // An item is a decoded object, in the version that its printer takes.
 type item struct {
 	object     map[string]any
 	name, key  string
-	unreadable error // why the object is a placeholder
+	redacted   []string // see redactedAnnotation
+	unreadable error    // why the object is a placeholder
 }
 
 // decode never fails, so that one encrypted or damaged object does not hide the others.
 func (res *resource) decode(v resources.Value) item {
-	o, err := v.Object()
+	o, redacted, err := v.MarkedTyped()
 	if _, ok := o["metadata"].(map[string]any); err == nil && !ok {
 		err = errors.New("the object has no metadata")
 	}
@@ -32,6 +49,7 @@ func (res *resource) decode(v resources.Value) item {
 		}
 		o = map[string]any{"metadata": meta}
 	}
+	annotateRedacted(o["metadata"].(map[string]any), redacted)
 	if res.Key == "secrets" || o["kind"] == "Secret" {
 		encodeMasks(o)
 	}
@@ -43,7 +61,7 @@ func (res *resource) decode(v resources.Value) item {
 	if res.IsEvent() {
 		resources.ConvertEvent(o, "")
 	}
-	return item{object: o, name: v.Name, key: v.Key, unreadable: err}
+	return item{object: o, name: v.Name, key: v.Key, redacted: redacted, unreadable: err}
 }
 
 func (res *resource) warnIfUnreadable(w http.ResponseWriter, it item) {
@@ -109,6 +127,9 @@ func (s *server) get(w http.ResponseWriter, r *http.Request, res *resource, q re
 	it, err := s.find(w, r, res, q)
 	if err != nil {
 		return err
+	}
+	if len(it.redacted) > 0 && f.shape == asObject {
+		warn(w, "redacted in the input, even if shown as empty or 0: %s", strings.Join(it.redacted, ", "))
 	}
 	return writeJSON(w, f.single(it))
 }
