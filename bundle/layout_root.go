@@ -98,7 +98,9 @@ func (nodeRoot) covers(s *site, name string) coverage {
 }
 
 func (nodeRoot) mount(op *opener, s *site) {
-	s.node = op.root(s, &layer{input: s.in, tree: s.tree, prefix: s.dir})
+	if l := (&layer{input: s.in, tree: s.tree, prefix: s.dir}); !op.unreachable(l) {
+		s.node = op.root(s, l)
+	}
 }
 
 // live reports whether a site is that directory of the running system.

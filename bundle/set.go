@@ -24,6 +24,9 @@ type Set struct {
 	// others could.
 	Problems []*MissingError
 
+	// Unreachable are the headers of bundles that only record a failed connection. They make no node.
+	Unreachable []archive.Header
+
 	objects  []*File
 	export   *Export
 	indexed  sync.Once

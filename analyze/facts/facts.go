@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/model/unreachable"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -85,7 +86,7 @@ func Inventory(e *analyze.Engine, parts []Part) map[string]any {
 		parts = []Part{{Engine: e}}
 	}
 	inPresent(parts, out)
-	if warning := msg.Sentences(notWhole(e.Set()), wrongClocks(e)); warning != "" {
+	if warning := msg.Sentences(unreachable.Warning(unreachable.Nodes(e)), notWhole(e.Set()), wrongClocks(e)); warning != "" {
 		b, _ := out[report.FactBanner].(report.Banner)
 		b.Text, b.Warning = e.Render(msg.Sentences(warning, msg.Plain(b.Text))), e.Render(warning)
 		out[report.FactBanner] = b

@@ -31,6 +31,9 @@ type Header struct {
 	UID         int       `json:"uid"`               // effective user of the collector
 	Kernel      string    `json:"kernel,omitempty"`
 	Arch        string    `json:"arch,omitempty"`
+
+	// Unreachable is set if the bundle has nothing of the node. Its times are then those of the collecting machine.
+	Unreachable *Unreachable `json:"unreachable,omitempty"`
 }
 
 // A Tool names the program that wrote something.

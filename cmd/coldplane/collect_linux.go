@@ -75,6 +75,9 @@ left out. Run coldplane inspect to see what a bundle contains.
 collect takes no locks and writes only the output and unlinked temporary files.
 A source that hangs is abandoned after its timeout.
 
+For a node that --nodes cannot reach, a small bundle records how the connection
+failed. Analyze it with the others, and the report says what to check first.
+
 Exit codes:
   0    the bundle was written (stderr reports any missing data)
   2    invalid usage

@@ -99,6 +99,9 @@ func collectNodes(ctx context.Context, e *env, g *globals, f *collectFlags) erro
 			failed++
 		}
 	}
+	if failed == len(errs) {
+		return fmt.Errorf("%d of %d nodes failed, so nothing was collected", failed, len(errs))
+	}
 	if failed > 0 {
 		return fmt.Errorf("%d of %d nodes failed. Bundles from the other nodes are in %s", failed, len(errs), dir)
 	}

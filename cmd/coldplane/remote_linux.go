@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -61,6 +62,13 @@ func (r *remoteRun) run(ctx context.Context, read func(io.Reader) error) error {
 	if r.flags.sshConfig != "" {
 		args = append(args, "-F", r.flags.sshConfig)
 	}
+	settings := r.settings(ctx, args)
+	if settings["connecttimeout"] == "none" { // the kernel would try for two minutes
+		args = append(args, "-o", "ConnectTimeout=30")
+	}
+	if level := settings["loglevel"]; level == "SILENT" || level == "QUIET" || level == "FATAL" || level == "ERROR" { // these hide why it fails
+		args = append(args, "-o", "LogLevel=INFO")
+	}
 	args = append(args, "--", r.node, "sh -c "+shellQuote([]string{remote})+" coldplane "+shellQuote(r.flags.remoteArgs(r.node)))
 	most := r.flags.timeout + transferTime
 	ctx, cancel := context.WithTimeout(ctx, most)
@@ -73,6 +81,7 @@ func (r *remoteRun) run(ctx context.Context, read func(io.Reader) error) error {
 	messages, toMessages := io.Pipe()
 	c.Stdin, c.Stdout, c.Stderr = bin, toOut, toMessages
 	var refused error
+	var failure archive.SSHFailure // the first: the others follow from it
 	var wg sync.WaitGroup
 	wg.Go(func() {
 		if refused = read(out); refused != nil {
@@ -82,6 +91,7 @@ func (r *remoteRun) run(ctx context.Context, read func(io.Reader) error) error {
 	})
 	wg.Go(func() {
 		_ = eachLine(messages, func(line string) { // a pipe does not fail
+			failure = cmp.Or(failure, sshFailure(line, settings))
 			if !strings.Contains(line, "fingerprint ") { // that of what arrived counts
 				r.say(redact.String(line))
 			}
@@ -93,6 +103,8 @@ func (r *remoteRun) run(ctx context.Context, read func(io.Reader) error) error {
 	toMessages.Close()
 	wg.Wait()
 	switch {
+	case err != nil && failure != "":
+		return &unreachableError{archive.Unreachable{Failure: failure, Address: settings["hostname"]}}
 	case errors.Is(ended, context.DeadlineExceeded):
 		return fmt.Errorf("timed out after %s", bundle.FormatDuration(most))
 	case err != nil && (ended == nil || refused == nil):
@@ -123,10 +135,15 @@ func eachLine(r io.Reader, yield func(string)) error {
 	return err
 }
 
+// create begins a file in dir that is named after the node, with a suffix.
+func (r *remoteRun) create(dir, suffix string, now time.Time) (*archive.File, error) {
+	name := bundleName(unsafeInName.ReplaceAllString(r.node, "_")+suffix, now, archive.Compression(r.flags.compress), r.key != nil)
+	return archive.Create(filepath.Join(dirOf(dir+"/"), name))
+}
+
 // fetch writes the node's bundle into dir, under its final name only when it is intact.
 func (r *remoteRun) fetch(ctx context.Context, dir string, now time.Time) (err error) {
-	name := bundleName(unsafeInName.ReplaceAllString(r.node, "_"), now, archive.Compression(r.flags.compress), r.key != nil)
-	file, err := archive.Create(filepath.Join(dirOf(dir+"/"), name))
+	file, err := r.create(dir, "", now)
 	if err != nil {
 		return err
 	}
@@ -141,10 +158,14 @@ func (r *remoteRun) fetch(ctx context.Context, dir string, now time.Time) (err e
 		}
 		return err
 	})
+	if e, ok := errors.AsType[*unreachableError](err); ok && ctx.Err() == nil {
+		return errors.Join(err, r.record(dir, now, e.Unreachable))
+	}
 	if err != nil {
 		return err
 	}
-	if name, err = file.Publish(false); err == nil {
+	name, err := file.Publish(false)
+	if err == nil {
 		r.say("written to " + name)
 		r.say("fingerprint " + fingerprint)
 	}

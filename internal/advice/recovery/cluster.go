@@ -19,6 +19,7 @@ import (
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/health"
+	"coldplane/internal/model/unreachable"
 	"coldplane/report"
 )
 
@@ -31,6 +32,8 @@ type cluster struct {
 	objects *quorum.NodeObjects // nil when not known
 	etcd    *quorum.Cluster     // nil when not known; of a split cluster, the larger part
 	nodes   []*node             // those in the evidence first
+
+	unreachable []unreachable.Node
 }
 
 // A node is a machine of the control plane. Only its name is known when it is not in the evidence.
@@ -51,6 +54,7 @@ type node struct {
 
 func gather(e *analyze.Engine, platform shell.Platform, r *report.Report) *cluster {
 	c := &cluster{Platform: platform, engine: e, report: r, config: known(running.Config.Get(e.Ctx(nil))), objects: known(quorum.Nodes.Get(e.Ctx(nil)))}
+	c.unreachable = unreachable.Nodes(e)
 	for _, in := range e.Set().Nodes {
 		ctx := e.Ctx(in)
 		n := c.node(in.Name)

@@ -14,8 +14,10 @@ import (
 // A missing fact keeps a planner from deciding. The planner returns it in the place of a plan,
 // and no other plan is tried: the fact may show that the gentler one fits.
 type missing struct {
-	what msg.Text // what to collect
-	why  msg.Text // what the plan needs it for, as a sentence
+	what  msg.Text // what to collect
+	why   msg.Text // what the plan needs it for, as a sentence
+	nodes []*node  // set if what is their names
+	all   bool     // what is all nodes of a kind, whose names are not known
 }
 
 // collectAll takes all that a plan needs of a node, the database included.
@@ -23,12 +25,12 @@ const collectAll = "sudo coldplane collect"
 
 // withoutNodes is the answer of a planner that needs the evidence of some nodes.
 func withoutNodes(nodes []*node, why msg.Text) *plan {
-	return &plan{missing: &missing{msg.Plain(names(nodes)), why}}
+	return &plan{missing: &missing{what: msg.Plain(names(nodes)), why: why, nodes: nodes}}
 }
 
 // withoutDatabases is the answer of a planner that needs the etcd databases of some nodes.
 func withoutDatabases(nodes []*node, why msg.Text) *plan {
-	return &plan{missing: &missing{msg.Sprintf("the etcd database of %s", names(nodes)), why}}
+	return &plan{missing: &missing{what: msg.Sprintf("the etcd database of %s", names(nodes)), why: why}}
 }
 
 // withoutMemberList is the answer of a planner that knows the members only from flags or logs.
@@ -37,13 +39,20 @@ func (c *cluster) withoutMemberList() *plan {
 	if nodes := c.uncollected(); len(nodes) > 0 {
 		return withoutNodes(nodes, why)
 	}
-	return &plan{missing: &missing{msg.Text("every node that runs etcd"), why}}
+	return &plan{missing: &missing{what: msg.Text("every node that runs etcd"), why: why, all: true}}
 }
 
 // askFor makes collecting a missing fact the first thing to do. The root cause's own steps follow.
 func (c *cluster) askFor(m *missing, root *report.Finding) {
 	if !c.Kubeadm && !c.Rancher() { // no plan would follow
 		return
+	}
+	if m.all && len(c.unreachable) > 0 || slices.ContainsFunc(m.nodes, c.unreached) { // checkMachinesFirst advises on those
+		rest := slices.DeleteFunc(slices.Clone(m.nodes), c.unreached)
+		if len(rest) == 0 {
+			return
+		}
+		m = withoutNodes(rest, m.why).missing
 	}
 	text := msg.Sentences(msg.Sprintf("Collect %s to get a recovery plan.", m.what), m.why, msg.Text("Run this on each node, then analyze the bundles of all nodes together."))
 	root.Fix = slices.Concat([]report.Step{look.With(text, report.Step{Command: collectAll})}, root.Fix)

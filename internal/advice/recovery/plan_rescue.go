@@ -42,7 +42,7 @@ func rescueData(c *cluster, root *report.Finding) *plan {
 	clients := slices.DeleteFunc(c.controlPlanes(), c.hasEtcd)
 	why := msg.Text("The plan keeps the controllers from deleting objects whose owners are lost.")
 	if len(c.controlPlanes()) == 0 {
-		return &plan{missing: &missing{msg.Text("every control plane node"), why}}
+		return &plan{missing: &missing{what: msg.Text("every control plane node"), why: why, all: true}}
 	} else if unseen := slices.DeleteFunc(slices.Clone(clients), func(n *node) bool { return n.files != nil }); len(unseen) > 0 {
 		return withoutNodes(unseen, why)
 	}

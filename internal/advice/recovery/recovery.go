@@ -98,6 +98,12 @@ func Plan(e *analyze.Engine, platform shell.Platform, r *report.Report) {
 		return
 	}
 	c := gather(e, platform, r)
+	c.checkMachinesFirst(root, c.advise(root))
+}
+
+// advise applies the first plan that fits and returns it, or nil.
+func (c *cluster) advise(root *report.Finding) *plan {
+	e, r := c.engine, c.report
 	for _, planner := range planners {
 		if planner.reasons != nil && (root.Confidence == report.Possible || !slices.Contains(planner.reasons, root.Reason)) {
 			continue
@@ -114,8 +120,9 @@ func Plan(e *analyze.Engine, platform shell.Platform, r *report.Report) {
 			c.stateAssumption(root, &steps[0])
 			adopt(r, root, p, &report.Recovery{Plan: planner.name, Finding: root.ID, Title: e.Render(p.title), Loses: e.Render(p.loses), Steps: steps})
 		}
-		return // a more destructive plan is no substitute for one that cannot be rendered
+		return p // a more destructive plan is no substitute for one that cannot be rendered
 	}
+	return nil
 }
 
 // adopt makes a plan the advice of the report.
