@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"strings"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -115,10 +116,11 @@ func (g *garden) store(c *clientv3.Client) {
 			g.t.Fatal(err)
 		}
 	}
+	beside := &garden{t: g.t, r: rand.New(rand.NewPCG(2026, 2)), buried: g.buried} // leaves the secrets of other places as they are
 	for _, round := range []string{", compacted", ", old revision", ""} {
 		objects := g.objects(round)
-		maps.Copy(objects, g.besideStructure())
-		put("/registry/apiextensions.k8s.io/customresourcedefinitions/things.x.example", string(g.planted(crdBesideStructure)))
+		maps.Copy(objects, beside.besideStructure())
+		put("/registry/apiextensions.k8s.io/customresourcedefinitions/things.x.example", string(beside.planted(crdBesideStructure)))
 		for key, o := range objects {
 			kind, _, _ := strings.Cut(key, "/")
 			o.GetObjectKind().SetGroupVersionKind(kindOf[kind])
