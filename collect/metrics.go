@@ -23,9 +23,9 @@ const (
 	deprecatedAPIsMetric = "apiserver_requested_deprecated_apis"
 	deprecatedAPIsPath   = "probe/metrics-apiserver.txt"
 
-	metricsTimeout    = 20 * time.Second
-	maxMetricsBytes   = 256 << 20 // a busy API server's page has about 20 MB
-	maxDeprecatedAPIs = 2000
+	metricsTimeout  = 20 * time.Second
+	maxMetricsBytes = 256 << 20 // a busy API server's page has about 20 MB
+	maxKeptMetrics  = 4 << 20
 )
 
 // deprecatedAPISample allows only the family's own labels, and only names as their values.
@@ -52,41 +52,55 @@ func (r *run) deprecatedAPIs(ctx context.Context, s *sink, probed []hostfacts.Ta
 // fetchDeprecatedAPIs returns one family of a server's metrics. The result has the family's TYPE
 // line even without a sample, which says that no deprecated API was requested.
 func fetchDeprecatedAPIs(ctx context.Context, server string, auth *tls.Config) ([]byte, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, server+"/metrics", nil)
-	if err != nil {
-		return nil, err
-	}
 	client := httpClient(auth)
 	client.Timeout = metricsTimeout
-	res, err := client.Do(req)
+	samples, err := fetchMetrics(ctx, client, server, "apiserver_", func(line []byte) bool {
+		return bytes.HasPrefix(line, []byte(deprecatedAPIsMetric)) && deprecatedAPISample.Match(line)
+	})
+	return append([]byte("# TYPE "+deprecatedAPIsMetric+" gauge\n"), samples...), err
+}
+
+// fetchMetrics returns some lines of a server's metrics. prefix is that of the families which the expected program has.
+func fetchMetrics(ctx context.Context, client *http.Client, server, prefix string, keep func(line []byte) bool) (page []byte, err error) {
+	response, err := fetch(ctx, client, server+"/metrics")
 	if err != nil {
 		return nil, err
 	}
-	defer res.Body.Close()
-	if res.StatusCode != http.StatusOK {
-		return nil, errors.New(res.Status)
-	}
-	page := []byte("# TYPE " + deprecatedAPIsMetric + " gauge\n")
-	body := &io.LimitedReader{R: res.Body, N: maxMetricsBytes}
-	samples, apiServer := 0, false
+	defer response.Close()
+	body := &io.LimitedReader{R: response, N: maxMetricsBytes}
+	expected := false
 	lines := bufio.NewScanner(body)
-	for lines.Scan() {
+	for lines.Scan() && len(page) <= maxKeptMetrics {
 		line := lines.Bytes()
-		apiServer = apiServer || bytes.HasPrefix(line, []byte("apiserver_"))
-		if bytes.HasPrefix(line, []byte(deprecatedAPIsMetric)) && deprecatedAPISample.Match(line) {
-			if samples++; samples > maxDeprecatedAPIs {
-				return nil, errors.New("too many deprecated APIs")
-			}
+		expected = expected || bytes.HasPrefix(line, []byte(prefix))
+		if keep(line) {
 			page = append(append(page, line...), '\n')
 		}
 	}
 	switch {
 	case lines.Err() != nil:
 		return nil, lines.Err()
-	case body.N == 0:
+	case body.N == 0, len(page) > maxKeptMetrics:
 		return nil, errors.New("the response is too large")
-	case !apiServer:
-		return nil, errors.New("the response has no metrics of an API server")
+	case !expected:
+		return nil, errors.New("the response is from another program")
 	}
 	return page, nil
+}
+
+// fetch returns the body of a successful GET.
+func fetch(ctx context.Context, client *http.Client, url string) (io.ReadCloser, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	if err != nil {
+		return nil, err
+	}
+	res, err := client.Do(req)
+	if err != nil {
+		return nil, err
+	}
+	if res.StatusCode != http.StatusOK {
+		res.Body.Close()
+		return nil, errors.New(res.Status)
+	}
+	return res.Body, nil
 }

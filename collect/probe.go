@@ -34,7 +34,7 @@ func (r *run) probe(ctx context.Context, s *sink) error {
 	if len(ts) == 0 {
 		return errNothing
 	}
-	apiCert := r.kubeconfigTLS(r.paths.layout.Admin, "/etc/kubernetes/super-admin.conf", "/etc/kubernetes/kubelet.conf")
+	apiCert := r.apiCredentials()
 	etcdTLS, _ := r.etcdTLS()
 	l := ladder{now: r.o.Now}
 	var wg sync.WaitGroup
@@ -271,6 +271,10 @@ func (l ladder) etcd(ctx context.Context, t *hostfacts.Target, cfg *tls.Config) 
 	if cfg != nil || scheme == "http" {
 		t.Rungs = append(t.Rungs, l.get(ctx, "health", t.URL+"/health", cfg, 5))
 	}
+}
+
+func (r *run) apiCredentials() *tls.Config {
+	return r.kubeconfigTLS(r.paths.layout.Admin, "/etc/kubernetes/super-admin.conf", "/etc/kubernetes/kubelet.conf")
 }
 
 // kubeconfigTLS takes CA and client certificate of the first kubeconfig that has

@@ -73,6 +73,11 @@ func Run(ctx context.Context, w io.Writer, o Options) (Report, error) {
 		r.o.Node = o.Node
 	}
 	r.paths = findWiring(root)
+	budget, cancel := context.WithTimeout(ctx, o.Budget)
+	defer cancel()
+	// The first source takes seconds. The collection time follows it, and so stays close to all that is compared with it.
+	first := r.next(ctx, budget, 0)
+	defer first.spool.close()
 	h := r.header()
 	ao := archive.Options{Compression: o.Compression, Recipients: o.Recipients}
 	if o.Etcd != EtcdFull {
@@ -83,9 +88,7 @@ func Run(ctx context.Context, w io.Writer, o Options) (Report, error) {
 		return Report{}, err
 	}
 	rep := Report{Node: o.Node}
-	budget, cancel := context.WithTimeout(ctx, o.Budget)
-	defer cancel()
-	if err := r.all(ctx, budget, aw, &rep); err != nil {
+	if err := r.all(ctx, budget, first, aw, &rep); err != nil {
 		aw.Abort()
 		return rep, err
 	}
@@ -105,16 +108,22 @@ func Run(ctx context.Context, w io.Writer, o Options) (Report, error) {
 	return rep, err
 }
 
-// all asks the sources and stores what they find, in their order.
-func (r *run) all(ctx, budget context.Context, w *archive.Writer, rep *Report) error {
+// next announces and asks the source with an index.
+func (r *run) next(ctx, budget context.Context, i int) *sink {
 	sources := r.sources()
-	var asked []*sink
-	for i := range sources {
-		s := &sources[i]
-		r.o.Progress(Event{Source: s.name, Index: i + 1, Total: len(sources)})
-		k := r.one(ctx, budget, s)
-		defer k.spool.close()
-		asked = append(asked, k)
+	r.o.Progress(Event{Source: sources[i].name, Index: i + 1, Total: len(sources)})
+	return r.one(ctx, budget, &sources[i])
+}
+
+// all asks the sources after the first, and stores what all of them find, in their order.
+func (r *run) all(ctx, budget context.Context, first *sink, w *archive.Writer, rep *Report) error {
+	sources := r.sources()
+	asked := []*sink{first}
+	for i, s := range sources {
+		if i > 0 {
+			asked = append(asked, r.next(ctx, budget, i))
+			defer asked[i].spool.close()
+		}
 		stopped := ctx.Err() != nil
 		if (s.text || s.database) && !stopped {
 			continue
@@ -276,9 +285,10 @@ func (r *run) writeKeys(w *archive.Writer) error {
 	return w.AddBytes(archive.Entry{Path: archive.KeysPath, Treatment: archive.Derived}, b)
 }
 
-// sources in the order they run: what changes fastest first, the store last.
+// sources in the order they run: speed before the collection adds its own load, then what changes fastest, the store last.
 func (r *run) sources() []source {
 	return []source{
+		{name: "speed", what: "metrics of etcd and the API server, and counters of CPU, disks and connections, sampled twice", live: true, run: r.speed},
 		{name: "host", what: "processes, sockets, mounts, devices, clock", live: true, run: r.host},
 		{name: "probe", what: "reachability of the endpoint, API servers, etcd members, the kubelet and webhooks", live: true, deadline: time.Minute, run: r.probe},
 		{name: "filters", what: "packet filter rules that drop or reject", live: true, run: r.filters},

@@ -36,12 +36,13 @@ type Distribution struct {
 	Kubeconfigs []string
 	Admin       string // the administrator's kubeconfig
 
-	StaticPods string // "" when the control plane does not run in static pods
-	EtcdDir    string
-	EtcdConfig string    // the file in which the server passes etcd its settings
-	EtcdClient [3]string // CA, certificate and key that reach the local etcd
-	SQLite     string    // kine's database
-	Snapshots  []string
+	StaticPods  string // "" when the control plane does not run in static pods
+	EtcdDir     string
+	EtcdConfig  string    // the file in which the server passes etcd its settings
+	EtcdClient  [3]string // CA, certificate and key that reach the local etcd
+	EtcdMetrics string    // the URL at which the local etcd serves metrics, if no flag says so
+	SQLite      string    // kine's database
+	Snapshots   []string
 
 	CRISocket     string
 	RuntimeConfig string

@@ -136,6 +136,7 @@ func rancher(name, title string, units ...string) *Distribution {
 		EtcdDir:       "$D/server/db/etcd",
 		EtcdConfig:    "$D/server/db/etcd/config",
 		EtcdClient:    [3]string{"$D/server/tls/etcd/server-ca.crt", "$D/server/tls/etcd/client.crt", "$D/server/tls/etcd/client.key"},
+		EtcdMetrics:   "http://127.0.0.1:2381",
 		SQLite:        "$D/server/db/state.db",
 		Snapshots:     []string{"$D/server/db/snapshots/*"},
 		CRISocket:     "/run/k3s/containerd/containerd.sock",
