@@ -19,6 +19,7 @@ import (
 	"coldplane/lab/internal/node"
 	"coldplane/lab/internal/programs"
 	"coldplane/lab/internal/series"
+	"coldplane/lab/internal/slow"
 )
 
 func harmlessCommand() *cobra.Command {
@@ -38,6 +39,11 @@ func faultsCommand() *cobra.Command {
 	seriesCommand(cmd, 66, faults.MinDelay, run, faults.Judge)
 	cmd.Flags().BoolVar(&list, "list", false, "print the faults that a seed can draw, and break nothing")
 	return cmd
+}
+
+func slowCommand() *cobra.Command {
+	cmd := &cobra.Command{Use: "slow", Short: "Slow a control plane down, and check that coldplane names the device, quota, peer or client"}
+	return seriesCommand(cmd, 20, slow.MinDelay, slow.Run, slow.Judge)
 }
 
 type results interface {
