@@ -69,6 +69,9 @@ func measure(l *logs.Node, n *bundle.Node, hits []logs.At) *Drift {
 			continue
 		}
 		rtt, _ := time.ParseDuration(at.Value("rtt"))
+		if by <= 4*rtt { // a late answer looks the same: the logged round trip is smoothed, and the last may be 8 times as long
+			continue
+		}
 		if most == 0 || by < least {
 			least = by
 		}
