@@ -49,6 +49,11 @@ func settleNeeds(e *analyze.Engine, r *report.Report, traits map[string]correlat
 			out = append(out, x)
 		}
 	}
+	for _, f := range r.Findings {
+		if defect.Bottleneck(f.Defect) && f.Severity.AtLeast(report.High) {
+			out = append(out, report.Need{Node: f.Node, Component: f.Component, Kind: report.NeedSpeed, Target: f.Subject, State: report.NeedUnmet, Error: f.Message, Cause: f.ID})
+		}
+	}
 	if out != nil {
 		r.Facts[report.FactNeeds] = out
 	}
@@ -67,7 +72,7 @@ func shownUnmet(n *need.Need, f *report.Finding) bool {
 	case report.NeedClock:
 		return class == reason.Clock
 	case report.NeedSpeed:
-		return class == reason.DiskIO
+		return class == reason.DiskIO && !defect.Bottleneck(f.Defect)
 	}
 	return false
 }

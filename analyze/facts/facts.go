@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/model/speed"
 	"coldplane/internal/model/unreachable"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -96,6 +97,9 @@ func Inventory(e *analyze.Engine, parts []Part) map[string]any {
 	}
 	if t := texts(e); len(t) > 0 {
 		out[report.FactTexts] = t
+	}
+	if s := speed.Series(e.Ctx(nil)); s != nil {
+		out[report.FactSeries] = s
 	}
 	if cl := clusterOf(e); len(cl.UIDs)+len(cl.Etcd)+len(cl.CAs) > 0 {
 		out[report.FactCluster] = cl

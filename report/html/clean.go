@@ -22,6 +22,7 @@ func clean(r *report.Report) *report.Report {
 	fact[report.Banner](&typed, report.FactBanner)
 	fact[report.Matrix](&typed, report.FactMatrix)
 	fact[[]report.Need](&typed, report.FactNeeds)
+	fact[[]report.Series](&typed, report.FactSeries)
 	fact[[]report.Member](&typed, report.FactMembers)
 	fact[report.Quorum](&typed, report.FactQuorum)
 	fact[[]report.Store](&typed, report.FactStore)

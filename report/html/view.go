@@ -25,6 +25,7 @@ type view struct {
 	Needs     []report.Need
 	Quorum    *quorumView
 	Story     *timelineView
+	Series    *picture
 	Stores    []storeView
 	Certs     *certsView
 	Versions  []report.Version
@@ -116,7 +117,7 @@ func newView(r *report.Report, o report.Options, say *words.Words) *view {
 		v.Matrix = planes(m)
 	}
 	v.Quorum, v.Story, v.Stores, v.Certs = newQuorum(r, say), newTimeline(r, say), newStores(r, say), newCerts(r, say)
-	v.Needs = r.UnmetNeeds()
+	v.Needs, v.Series = r.UnmetNeeds(), newSeries(r, say)
 	v.Versions, _ = report.Fact[[]report.Version](r, report.FactVersions)
 	v.Inventory, _ = report.Fact[[]report.NodeInventory](r, report.FactInventory)
 	if t, ok := report.Fact[report.Topology](r, report.FactTopology); ok {

@@ -172,7 +172,7 @@ func (m model) reasonsFit(a, b *report.Finding) fit {
 // canStop reports whether a is of a kind that makes b's dependency unavailable.
 func canStop(a, b *report.Finding) bool {
 	cause := reason.ClassOf(a.Reason)
-	refuses := slices.Contains([]reason.Class{reason.Credential, reason.Authorization, reason.Admission, reason.Encryption, reason.Quota, reason.DiskIO}, cause)
+	refuses := slices.Contains([]reason.Class{reason.Credential, reason.Authorization, reason.Admission, reason.Encryption, reason.Quota, reason.DiskIO, reason.Speed}, cause)
 	switch {
 	case refuses && a.Kind == report.Fault && !a.Reported && (b.Reason == reason.ConnectionRefused || b.Reason == reason.HostUnreachable):
 		return false // what refuses requests, or is slow, still accepts connections

@@ -32,6 +32,9 @@ type link struct {
 
 var links = []link{
 	{reasons{reason.UnsuitableStorage}, reasons{reason.SlowDisk}, node},
+	{reasons{reason.SlowDisk, reason.CPUThrottled, reason.CPUStarved, reason.SlowNetwork, reason.ClientLoad}, reasons{reason.SlowRequests}, cluster},
+	{reasons{reason.SlowNetwork}, reasons{reason.LeaderChurn, reason.MemberLagging, reason.PeerUnreachable, reason.PeerSilent}, cluster},
+	{reasons{reason.ClientLoad}, reasons{reason.OutOfMemory, reason.Overloaded, reason.CPUThrottled}, node},
 	{reasons{reason.AddressChanged}, reasons{reason.StaleMember}, cluster},
 	{reasons{reason.DuplicateManifest}, reasons{reason.PortInUse}, node},
 	{reasons{reason.VersionMismatch, reason.FlagRemovedInTarget}, reasons{reason.UnknownFlag}, process},

@@ -14,6 +14,7 @@ import (
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
+	"coldplane/internal/model/speed"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -40,7 +41,8 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "recent", Default: 24, Unit: "hours"},
 		{Name: "measured", Default: 50, Unit: "milliseconds, 99th percentile", Source: "five times etcd's recommendation (severity is high at ten times this value, as in the etcd mixin)"},
 	},
-	Needs: []analyze.Need{logs.OnNode},
+	Wants: []analyze.Need{logs.OnNode},
+	Uses:  []analyze.Need{speed.OfCluster},
 	Run:   slowDisk,
 	Fallback: &analyze.Fallback{Needs: []analyze.Need{logs.OnNode, metrics.OnNode}, Always: true, Run: func(p *analyze.Pass) error {
 		measured(p)
@@ -51,11 +53,23 @@ var _ = Rules.Add(&analyze.Rule{
 var sqlSaid = said.Reports()
 
 func slowDisk(p *analyze.Pass) error {
-	n, _ := logs.OnNode.In(p)
-	if !n.Heard(p, signature.Etcd) {
+	causes, _ := speed.OfCluster.Try(p, nil) // always there
+	disks := causes.Of(p.Node(), reason.SlowDisk)
+	if n, err := logs.OnNode.Try(p, p.Node()); err != nil {
+		p.UnknownErr(bundle.KindLogs, p.Node(), err)
+	} else if !n.Heard(p, signature.Etcd) {
 		p.Unknown(bundle.KindLogs, p.Node(), bundle.NotCollected, "no etcd log")
-		return nil
+	} else if f := loggedSlowness(p, n); f != nil && (len(disks) == 0 || !disks.Ongoing() && f.Severity == report.High) {
+		disks = speed.Causes{*f}
 	}
+	for _, f := range disks {
+		p.Report(f)
+	}
+	return nil
+}
+
+// loggedSlowness returns what etcd's log shows, or nil.
+func loggedSlowness(p *analyze.Pass, n *logs.Node) *analyze.Finding {
 	quiet := n.Silences(30 * time.Second)
 	busy := append(busyWindows(n), without(n)...)
 	// What follows a silence of the whole node was suspended; what a
@@ -149,6 +163,7 @@ func slowDisk(p *analyze.Pass) error {
 	}
 	f.Evidence[0].Role = report.RoleSubject
 	f.ObservedAt = firstTime(syncs, applies, lateHits)
+	fault = weigh(p, &f, fault, syncs, lastTime(syncs, applies, lateHits))
 	f.Text = msg.Sentences(fault, msg.Sprintf("The log shows %s.", msg.List(said, 0)))
 	if now, ok := p.AsOf(p.Node()); ok {
 		newest := lastTime(syncs, applies, lateHits)
@@ -157,8 +172,7 @@ func slowDisk(p *analyze.Pass) error {
 			f.Text = msg.Sentences(f.Text, msg.Sprintf("It was last logged at %s.", bundle.FormatTime(newest)))
 		}
 	}
-	p.Report(f)
-	return nil
+	return &f
 }
 
 // stalls counts how often etcd was slow. One stall delays every request that is under way.

@@ -114,6 +114,9 @@ type Stat struct {
 	Values   map[string]map[string]int // field -> value -> count, at most 24 values per field
 	Measured Measure                   // of the field named by Sig.Measure
 	Episodes []Episode                 // runs of occurrences no more than 15 s apart, at most 64
+
+	Peaks     []Peak // Measured over time, sorted
+	PeakWidth time.Duration
 }
 
 // A Hit is one occurrence.

@@ -157,7 +157,9 @@ func (c *counter) add(at time.Time, number int, offset int64, line *logline.Line
 		if i != c.measure {
 			c.tallies[i].add(v)
 		} else if d, ok := duration(string(v)); ok {
-			st.Measured.Add(d)
+			if st.Measured.Add(d); !at.IsZero() {
+				st.addPeak(Peak{at, 1, d})
+			}
 		}
 	}
 	if len(st.Hits) < keepHits {

@@ -20,6 +20,7 @@ type Summary struct {
 	calls   tally[callKey]
 	changes changeLog
 	load    load
+	slow    []Slow
 }
 
 // OnNode summarizes the audit logs of a node. It is missing if there are none.
@@ -43,6 +44,7 @@ var OnNode = &analyze.Fact[*Summary]{
 
 func (s *Summary) add(logged *audittrail.Request) {
 	s.load.add(logged)
+	s.addSlow(logged)
 	op, deprecated := operationOf(&logged.Event), mayBeDeprecated(&logged.Event)
 	if op == none && !deprecated {
 		return

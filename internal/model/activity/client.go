@@ -52,6 +52,12 @@ func (c Client) builtin() bool {
 		strings.HasPrefix(c.User, systemAccounts) && strings.HasPrefix(c.Agent, "kube-controller-manager/")
 }
 
+// OfKubernetes is builtin for evidence that may have only the user agent.
+func (c Client) OfKubernetes() bool {
+	program, _, _ := strings.Cut(c.Agent, "/")
+	return c.builtin() || c.User == "" && slices.Contains([]string{"kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy", "kubelet", "k3s", "rke2"}, program)
+}
+
 // Parts of the names of service accounts whose job is to delete Nodes, and to write CA
 // certificates into webhook configurations.
 var (

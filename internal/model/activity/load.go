@@ -2,6 +2,7 @@ package activity
 
 import (
 	"cmp"
+	"iter"
 	"strings"
 	"time"
 
@@ -19,9 +20,10 @@ const (
 type load map[int64]*minute
 
 type minute struct {
-	total  int
-	agents map[string]*int
-	log    bundle.Ref
+	total   int
+	slowest time.Duration
+	agents  map[string]*int
+	log     bundle.Ref
 }
 
 func minuteOf(t time.Time) int64 { return t.Unix() / 60 }
@@ -40,8 +42,25 @@ func (l load) add(r *audittrail.Request) {
 		n = new(0)
 		m.agents[strings.Clone(agent)] = n
 	}
-	m.total++
+	m.total, m.slowest = m.total+1, max(m.slowest, took(r))
 	*n++
+}
+
+// A Minute is the requests that arrived in one.
+type Minute struct {
+	Requests int
+	Slowest  time.Duration
+}
+
+// Minutes yields the minutes with a request, in any order.
+func (s *Summary) Minutes() iter.Seq2[time.Time, Minute] {
+	return func(yield func(time.Time, Minute) bool) {
+		for at, m := range s.load {
+			if !yield(time.Unix(60*at, 0).UTC(), Minute{m.total, m.slowest}) {
+				return
+			}
+		}
+	}
 }
 
 // A Share is one user agent's part of the requests in some minutes.

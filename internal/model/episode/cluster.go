@@ -68,10 +68,15 @@ func (c *Cluster) add(s *health.Status) {
 // DuringRestart reports that a line was logged while an etcd member or an API server was being
 // restarted. Elections, slow requests and closed watches are normal then.
 func DuringRestart(p *analyze.Pass, at logs.At) bool {
-	const down, startUp = 90 * time.Second, time.Minute
 	c, _ := OfCluster.Try(p, nil) // always there
-	return !at.Time.IsZero() && slices.ContainsFunc(c.starts, func(began time.Time) bool {
-		return at.Time.After(began.Add(-down)) && at.Time.Before(began.Add(startUp))
+	return c.Restarting(at.Time)
+}
+
+// Restarting reports that an etcd member or an API server was being restarted at a time.
+func (c *Cluster) Restarting(t time.Time) bool {
+	const down, startUp = 90 * time.Second, time.Minute
+	return !t.IsZero() && slices.ContainsFunc(c.starts, func(began time.Time) bool {
+		return t.After(began.Add(-down)) && t.Before(began.Add(startUp))
 	})
 }
 

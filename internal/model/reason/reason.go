@@ -30,6 +30,7 @@ const (
 	Memory        Class = "memory"
 	DiskSpace     Class = "disk-space"
 	DiskIO        Class = "disk-io"     // a slow or failing disk
+	Speed         Class = "speed"       // a bottleneck other than the disk
 	Quota         Class = "quota"       // etcd's space quota
 	Data          Class = "data"        // damaged, lost or diverged etcd data
 	Capacity      Class = "capacity"    // what makes the database or its directory grow
@@ -71,7 +72,7 @@ var general = func() map[Class]report.Reason {
 		Config: "Config", Version: "Version", Port: "Port", Identity: "Identity", Credential: "Credential", Authorization: "Authorization",
 		Admission: "Admission", Encryption: "Encryption", Clock: "Clock", Memory: "Memory", DiskSpace: "DiskSpace", DiskIO: "DiskIO",
 		Quota: "Quota", Data: "Data", Capacity: "Capacity", Restore: "Restore", Membership: "Membership", Container: "Container",
-		Network: "Network", Limit: "Limit", Unavailable: "Availability", Posture: "Posture", Layout: "Layout",
+		Network: "Network", Limit: "Limit", Speed: "Speed", Unavailable: "Availability", Posture: "Posture", Layout: "Layout",
 	} {
 		m[c] = c.reason(name + "Problem")
 	}
@@ -171,6 +172,11 @@ var (
 	UnsuitableStorage    = DiskIO.reason("UnsuitableStorage")
 	DefragmentationStall = DiskIO.reason("DefragmentationStall")
 
+	CPUThrottled = Speed.reason("CPUThrottled")
+	CPUStarved   = Speed.reason("CPUStarved")
+	SlowNetwork  = Speed.reason("SlowNetwork")
+	ClientLoad   = Speed.reason("ClientLoad")
+
 	NoSpaceAlarm  = Quota.reason("NoSpaceAlarm")
 	QuotaExceeded = Quota.reason("QuotaExceeded")
 
@@ -241,6 +247,7 @@ var (
 	PeerUnreachable       = Unavailable.reason("PeerUnreachable")
 	PeerSilent            = Unavailable.reason("PeerSilent")
 	LeaderChurn           = Unavailable.reason("LeaderChurn")
+	SlowRequests          = Unavailable.reason("SlowRequests")
 	MemberLagging         = Unavailable.reason("MemberLagging")
 	EndpointUnusable      = Unavailable.reason("EndpointUnusable")
 	EndpointRefuses       = Unavailable.reason("EndpointRefuses")

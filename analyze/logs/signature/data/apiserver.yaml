@@ -811,3 +811,14 @@
   versions: before 1.22
   source: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/registry/generic/registry/storage_factory.go
   rules: [EXT101, STA201]
+
+- name: request-trace
+  texts: ['Trace[…,user-agent:']
+  by: [kube-apiserver]
+  means: A request took longer than 500 ms
+  effect: note
+  pattern: '^Trace\[\d+\]: "(?P<verb>\w+)" (?:.*?client:(?P<client>[^, ]+),.*?)?url:(?P<url>[^, ]+),user-agent:(?P<agent>[^, ]*)(?:.*?,client:(?P<client>[^, ]+))?.*\(total time: (?P<took>[^)]+)\)'
+  measure: took
+  sample: 'I0531 23:59:00.000000       1 trace.go:236] Trace[7]: "List" accept:*/*,client:10.0.0.9,protocol:HTTP/2.0,resource:pods,scope:cluster,url:/api/v1/pods,user-agent:agent/v1 (linux/amd64),verb:LIST (31-May-2026 23:58:58.000) (total time: 2000ms):'
+  source: kubernetes/utils trace/trace.go
+  rules: [ADM407]
