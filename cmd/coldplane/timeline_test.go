@@ -77,7 +77,7 @@ func TestTimelineChanges(t *testing.T) {
 
 // Without the rule that knows the cause, the change that made it is a suspect.
 func TestSuspectsAreShown(t *testing.T) {
-	for _, format := range []string{"json", "html"} {
+	for _, format := range []string{"json", "html", "text", "wide", "markdown"} {
 		_, out, errs := command(t, "analyze", "../../testdata/corpus/lease-quota/cp1.tar.zst", "--rules", "HAV303,STA302", "-o", format)
 		_, after, _ := strings.Cut(strings.ToLower(out), "suspects")
 		if !strings.Contains(after[:min(len(after), 400)], "kube-system/budget") {

@@ -75,6 +75,7 @@ func (p *printer) brief(b *brief.Brief) {
 			p.line("- %s", citation(c))
 		}
 	}
+	p.suspects()
 	p.sections(b.Sections)
 	if len(b.Steps)+len(b.Avoid) == 0 {
 		return

@@ -55,6 +55,7 @@ func (p *printer) brief(b *brief.Brief) {
 	if b.Root != nil {
 		p.root(b)
 	}
+	p.suspects()
 	sections := b.Sections
 	if len(sections) > 0 && len(b.Steps) > 0 && len(p.r.Verdict.Chain) > 1 { // what it caused
 		p.section(sections[0])

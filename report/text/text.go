@@ -45,6 +45,7 @@ func (p *printer) wide(b *brief.Brief) {
 	p.warnings(b)
 	p.chain()
 	p.candidates()
+	p.suspects()
 	p.advice(p.r.Verdict.Do, brief.Avoid(p.r, p.say))
 	p.state()
 	p.needs()
