@@ -150,6 +150,11 @@ faults-unsigned: bin/lab
 	$(GO) build -tags '$(TAGS),nosignatures' -o bin/coldplane-unsigned ./cmd/coldplane
 	bin/lab faults --coldplane bin/coldplane-unsigned --reanalyze '$(RESULTS)'
 
+# Throttle a disk, a CPU or a link, or start a greedy client, and expect it named (needs nftables and cgroup v1 too).
+.PHONY: slow
+slow: bin/lab
+	bin/lab slow $(LAB) --seed $(SEED) --jobs $(JOBS) --max-delay 1m
+
 # Stage an incident; check analyze, audit, get and serve against the real cluster (needs tmux too).
 postmortem: bin/lab
 	bin/lab postmortem --coldplane $(BIN) --kubernetes '$(KUBERNETES)' --programs '$(PROGRAMS)'
