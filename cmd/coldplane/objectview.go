@@ -15,15 +15,15 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/get/resources"
-	"coldplane/cmd/coldplane/internal/timeline"
+	"coldplane/cmd/coldplane/value"
 )
 
 // viewFlags choose a database of the input and a moment in its history.
 type viewFlags struct {
 	rev          int64
 	at, database string
-	deleted      bool            // a flag of get alone
-	bound        *timeline.Bound // at, parsed by check
+	deleted      bool          // a flag of get alone
+	bound        *value.Moment // at, parsed by check
 }
 
 func (f *viewFlags) register(c *cobra.Command) {
@@ -41,7 +41,7 @@ func (f *viewFlags) check(e *env) (err error) {
 	case f.rev > 0 && f.at != "":
 		return usagef("use only one of them", "--rev and --at cannot be used together")
 	}
-	f.bound, err = parseBound("--at", f.at, e.now())
+	f.bound, err = parseMoment("--at", f.at, e.now())
 	return err
 }
 
@@ -159,10 +159,7 @@ func (f *viewFlags) momentOf(v *resources.View) (_ *resources.View, note string,
 		v, err = v.At(resources.Moment{Revision: f.rev, Deleted: f.deleted})
 		return v, "", momentError(err)
 	}
-	t := f.bound.Time
-	if t.IsZero() {
-		t = v.Reference().Add(-f.bound.Ago)
-	}
+	t := f.bound.At(v.Reference())
 	v, r, err := v.AtTime(t, f.deleted)
 	if err != nil {
 		return nil, "", momentError(err)

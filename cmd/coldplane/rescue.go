@@ -15,7 +15,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/rescue"
 	"coldplane/cmd/coldplane/internal/rescue/history"
-	"coldplane/cmd/coldplane/internal/timeline"
+	"coldplane/cmd/coldplane/value"
 )
 
 type rescueFlags struct {
@@ -27,7 +27,7 @@ type rescueFlags struct {
 	namespace   string // --before-deletion
 	uncertain   string
 	exclude     []string
-	bound       *timeline.Bound // at, parsed by check
+	bound       *value.Moment // at, parsed by check
 }
 
 const rescueHelp = `Write a snapshot that etcd can restore from what is left of its data.
@@ -110,7 +110,7 @@ func (f *rescueFlags) check(e *env) (err error) {
 	case points > 1:
 		return usagef("use only one of them", "--rev, --at and --before-deletion cannot be used together")
 	}
-	if f.bound, err = parseBound("--at", f.at, e.now()); err != nil {
+	if f.bound, err = parseMoment("--at", f.at, e.now()); err != nil {
 		return err
 	}
 	return choose("--uncertain", &f.uncertain, rescue.Levels...)
@@ -184,10 +184,7 @@ func (f *rescueFlags) revision(ctx context.Context, e *env, g *globals, h *histo
 	if err != nil {
 		return 0, err
 	}
-	t := f.bound.Time
-	if t.IsZero() {
-		t = v.Reference().Add(-f.bound.Ago)
-	}
+	t := f.bound.At(v.Reference())
 	r, err := v.Resolve(t)
 	if err != nil {
 		return 0, momentError(err)

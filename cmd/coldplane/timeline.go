@@ -7,12 +7,10 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"coldplane/cmd/coldplane/internal/timeline"
-	"coldplane/cmd/coldplane/value"
 	"coldplane/report"
 	"coldplane/rules"
 )
@@ -41,9 +39,9 @@ plane depends on. A row with >>> marks the start of the failure.
 
 Inputs are the same as for analyze, or one report saved with -o json (- for stdin).
 
---since and --until take a time, or a duration before the reference time, which is
-the collection time unless you set --as-of. A date alone means 00:00 UTC. --node
-excludes events that belong to the whole cluster.
+--since and --until take a time, a time of day, or a duration before the reference
+time, which is the collection time unless you set --as-of. A date alone means 00:00
+UTC. --node excludes events that belong to the whole cluster.
 
 Exit codes:
   0    success, even if no events match
@@ -62,7 +60,7 @@ Exit codes:
 	fs.StringVarP(&f.output, "output", "o", "text", "output format: "+strings.Join(timeline.Formats(), ", "))
 	fs.StringVar(&f.out, "out", "", "write the output to this file instead of stdout")
 	fs.BoolVar(&f.changes, "changes", false, "show only what changed on the nodes and in the cluster")
-	fs.StringVar(&f.since, "since", "", `show events from this time on, e.g. 2h, 2d or "2026-01-31 08:00"`)
+	fs.StringVar(&f.since, "since", "", `show events from this time on, e.g. 2h, 03:24 or "2026-01-31 08:00"`)
 	fs.StringVar(&f.until, "until", "", "show events up to this time, in the same forms as --since")
 	fs.StringSliceVar(&f.nodes, "node", nil, "show only these nodes (repeatable or comma-separated)")
 	fs.StringSliceVar(&f.components, "component", nil, "show only these components, e.g. etcd,apiserver,kubelet (repeatable or comma-separated)")
@@ -81,10 +79,10 @@ func runTimeline(ctx context.Context, e *env, g *globals, f *timelineFlags, inpu
 		return err
 	}
 	filter := timeline.Filter{AsOf: o.AsOf, Nodes: f.nodes, Components: f.components, Changes: f.changes}
-	if filter.Since, err = parseBound("--since", f.since, e.now()); err != nil {
+	if filter.Since, err = parseMoment("--since", f.since, e.now()); err != nil {
 		return err
 	}
-	if filter.Until, err = parseBound("--until", f.until, e.now()); err != nil {
+	if filter.Until, err = parseMoment("--until", f.until, e.now()); err != nil {
 		return err
 	}
 	to, err := newTarget(f.out)
@@ -133,20 +131,6 @@ func runTimeline(ctx context.Context, e *env, g *globals, f *timelineFlags, inpu
 	}
 	e.denied(g, r)
 	return allInputs(set, write(r))
-}
-
-// parseBound parses --since or --until; it returns nil for "".
-func parseBound(flag, s string, now time.Time) (*timeline.Bound, error) {
-	if s == "" {
-		return nil, nil
-	}
-	if t, ok := value.Time(s, now); ok {
-		return &timeline.Bound{Time: t}, nil
-	}
-	if d, ok := value.Duration(strings.TrimSuffix(strings.TrimPrefix(s, "-"), " ago")); ok { // as journalctl takes them
-		return &timeline.Bound{Ago: d.Abs()}, nil
-	}
-	return nil, usagef("examples: 2h, 2d, "+timeExamples, "invalid time or duration %q for %s", s, flag)
 }
 
 // isSavedReport tells a report from other JSON, such as kubectl's, by its first bytes.

@@ -14,9 +14,9 @@ import (
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/get/kubeget"
 	"coldplane/cmd/coldplane/internal/get/resources"
-	"coldplane/cmd/coldplane/internal/timeline"
 	"coldplane/cmd/coldplane/internal/undelete"
 	"coldplane/cmd/coldplane/internal/undelete/atrest"
+	"coldplane/cmd/coldplane/value"
 )
 
 type undeleteFlags struct {
@@ -121,7 +121,7 @@ func runUndelete(ctx context.Context, e *env, g *globals, f *undeleteFlags, args
 	if err != nil {
 		return err
 	}
-	since, err := parseBound("--since", f.since, e.now())
+	since, err := parseMoment("--since", f.since, e.now())
 	if err != nil {
 		return err
 	}
@@ -160,7 +160,7 @@ func runUndelete(ctx context.Context, e *env, g *globals, f *undeleteFlags, args
 	return allInputs(set, nil)
 }
 
-func (f *undeleteFlags) find(ctx context.Context, e *env, g *globals, set *bundle.Set, keys *atrest.Keys, since *timeline.Bound) (*undelete.Export, error) {
+func (f *undeleteFlags) find(ctx context.Context, e *env, g *globals, set *bundle.Set, keys *atrest.Keys, since *value.Moment) (*undelete.Export, error) {
 	show := newProgress(e, g)
 	defer show.done()
 	eng := analyze.New(ctx, set, analyze.Options{Now: e.now(), Reading: show.reading})
@@ -205,7 +205,7 @@ func (f *undeleteFlags) queries(v *resources.View) (all []resources.Query, err e
 }
 
 // sinceTime returns the time that --since means, or the zero time without the flag.
-func sinceTime(since *timeline.Bound, v *resources.View) (time.Time, error) {
+func sinceTime(since *value.Moment, v *resources.View) (time.Time, error) {
 	// The last writes may carry no time, so the input can be a little newer than it shows.
 	const undated = time.Minute
 	switch reference := v.Reference(); {
@@ -214,7 +214,7 @@ func sinceTime(since *timeline.Bound, v *resources.View) (time.Time, error) {
 	case reference.IsZero():
 		return time.Time{}, usagef("omit --since, and choose objects by type and name", "%v", resources.ErrNoClock)
 	case since.Time.IsZero():
-		return reference.Add(-since.Ago), nil
+		return since.At(reference), nil
 	case since.Time.After(reference.Add(undated)):
 		return time.Time{}, usagef("use an earlier time, or a newer copy of the data directory",
 			"--since %s is after the end of the input, %s", bundle.FormatTime(since.Time), bundle.FormatTime(reference))

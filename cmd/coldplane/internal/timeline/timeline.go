@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"coldplane/bundle"
+	"coldplane/cmd/coldplane/value"
 	"coldplane/report"
 )
 
@@ -31,17 +32,11 @@ type Timeline struct {
 
 // A Filter selects events. The zero Filter selects all.
 type Filter struct {
-	Since, Until *Bound    // inclusive; nil is no bound
-	AsOf         time.Time // replaces the report's reference time unless zero
+	Since, Until *value.Moment // inclusive; nil is no bound
+	AsOf         time.Time     // replaces the report's reference time unless zero
 	Nodes        []string
 	Components   []string // matched against an event's Component and Source; "kube-" is optional
 	Changes      bool     // select only changes
-}
-
-// A Bound is a time or, if that is zero, a duration before the reference time.
-type Bound struct {
-	Time time.Time
-	Ago  time.Duration
 }
 
 // A FilterError means that a filter does not fit the report.
@@ -59,11 +54,7 @@ func (f Filter) Apply(r *report.Report) (*Timeline, error) {
 	if f.Changes {
 		t.keepChanges(r)
 	}
-	var err error
-	if t.Since, err = f.Since.resolve(t.AsOf); err != nil {
-		return nil, err
-	}
-	if t.Until, err = f.Until.resolve(t.AsOf); err != nil {
+	if err := t.setBounds(f.Since, f.Until); err != nil {
 		return nil, err
 	}
 	if t.Since != nil && t.Until != nil && t.Since.After(*t.Until) {
@@ -137,17 +128,21 @@ func end(e report.Event) time.Time {
 	return e.Time
 }
 
-func (b *Bound) resolve(asOf *time.Time) (*time.Time, error) {
-	switch {
-	case b == nil:
-		return nil, nil
-	case !b.Time.IsZero():
-		return &b.Time, nil
-	case asOf == nil:
-		return nil, &FilterError{"a duration needs a reference time, and the input has none", "set --as-of, or use a time instead of a duration"}
+func (t *Timeline) setBounds(since, until *value.Moment) error {
+	var reference time.Time
+	if t.AsOf != nil {
+		reference = *t.AsOf
+	} else if since.Relative() || until.Relative() {
+		return &FilterError{"a duration or a time of day needs a reference time, and the input has none", "set --as-of, or use a time with a date"}
 	}
-	t := asOf.Add(-b.Ago)
-	return &t, nil
+	from, to := value.Range(since, until, reference)
+	if since != nil {
+		t.Since = &from
+	}
+	if until != nil {
+		t.Until = &to
+	}
+	return nil
 }
 
 // matcher returns a test for the wanted names, all of which must be present. Names are

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"coldplane/cmd/coldplane/value"
 	"coldplane/report"
 )
 
@@ -31,10 +32,10 @@ func TestFilter(t *testing.T) {
 		want   string
 	}{
 		"none":                {Filter{}, "abcde"},
-		"since a duration":    {Filter{Since: &Bound{Ago: 2 * time.Hour}}, "de"},
-		"since, with as-of":   {Filter{Since: &Bound{Ago: 2 * time.Hour}, AsOf: at(13)}, "e"},
-		"until a time":        {Filter{Until: &Bound{Time: at(8)}}, "abc"},
-		"inside a gap":        {Filter{Since: &Bound{Time: at(3)}, Until: &Bound{Time: at(4)}}, "b"},
+		"since a duration":    {Filter{Since: &value.Moment{Ago: 2 * time.Hour}}, "de"},
+		"since, with as-of":   {Filter{Since: &value.Moment{Ago: 2 * time.Hour}, AsOf: at(13)}, "e"},
+		"until a time":        {Filter{Until: &value.Moment{Time: at(8)}}, "abc"},
+		"inside a gap":        {Filter{Since: &value.Moment{Time: at(3)}, Until: &value.Moment{Time: at(4)}}, "b"},
 		"node":                {Filter{Nodes: []string{"CP1"}}, "ac"},
 		"node without events": {Filter{Nodes: []string{"idle"}}, ""},
 		"short component":     {Filter{Components: []string{"apiserver"}}, "cd"},
@@ -64,8 +65,8 @@ func TestFilterErrors(t *testing.T) {
 		{Filter{Nodes: []string{"cp9"}}, sample(), `node "cp9" not found: nodes in the timeline: cp1, cp2, idle`},
 		{Filter{Components: []string{"dns"}}, sample(), `component "dns" not found: components in the timeline: etcd, kube-apiserver, logs, runtime`},
 		{Filter{Nodes: []string{"cp1"}}, &report.Report{}, "the timeline has no nodes"},
-		{Filter{Since: &Bound{Ago: time.Hour}, Until: &Bound{Ago: 2 * time.Hour}}, sample(), "is later than --until"},
-		{Filter{Since: &Bound{Ago: time.Hour}}, &report.Report{}, "set --as-of"},
+		{Filter{Since: &value.Moment{Ago: time.Hour}, Until: &value.Moment{Ago: 2 * time.Hour}}, sample(), "is later than --until"},
+		{Filter{Since: &value.Moment{Ago: time.Hour}}, &report.Report{}, "set --as-of"},
 	} {
 		var fe *FilterError
 		if _, err := c.filter.Apply(c.r); !errors.As(err, &fe) || !strings.Contains(fe.Problem+": "+fe.Hint, c.want) {
@@ -151,7 +152,7 @@ func TestChanges(t *testing.T) {
 	if got := written(t, f, r, "text", 0); got != want {
 		t.Errorf("got\n%s", got)
 	}
-	f.Since = &Bound{Time: at(9)}
+	f.Since = &value.Moment{Time: at(9)}
 	if tl, err := f.Apply(r); err != nil || len(tl.Events) != 1 || tl.Onset != nil || strings.Join(tl.Caveats(), "|") != "cp1, cp2: No times." {
 		t.Errorf("since 9:00: %+v, %v", tl, err)
 	}
