@@ -110,7 +110,7 @@ var plain = lazyregexp.New(`^(?:[\pL\pM_*/.:'’-]*` +
 	`|[0-9]{1,3}|[0-9.]+(?:ns|µs|ms|s|m|h|%|[kKMGT]i?B?)|[0-9]{4}-[0-9]{2}-[0-9]{2}.*|[0-9]{2}:[0-9]{2}.*` +
 	`|[0-9]+(?:\.[0-9]+){2,}(?:[:/][0-9]+)?|\[?[0-9a-f]*:[0-9a-f:]*:[0-9a-f:]*\]?(?::[0-9]+)?` +
 	`|[a-z][a-z0-9+.-]*://.*|/.*|--[a-z].*|%.{1,4}|[a-z0-9.-]+\.[a-z]{2,}(?::[0-9]+)?|[a-z][a-z0-9-]*/[a-z][a-z0-9.-]*` +
-	`|\*?v[0-9]\w*(?:\.\w+)*|(?i:x509|sha-?[0-9]+|md5|base64|bcrypt|pbkdf2|pkcs#?[0-9]+|oauth2?|http2|ssh2|k8s|utf-?8|aes-?[0-9]*))$`)
+	`|\*?v[0-9]{1,3}(?:(?:alpha|beta|rc)[0-9]{0,2})?(?:\.\w+)*|(?i:x509|sha-?[0-9]+|md5|base64|bcrypt|pbkdf2|pkcs#?[0-9]+|oauth2?|http2|ssh2|k8s|utf-?8|aes-?[0-9]*))$`)
 
 // secretLike reports whether the value at a place of a line is no word, nor
 // anything else that belongs into a sentence.
