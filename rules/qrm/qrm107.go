@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"coldplane/analyze"
@@ -16,6 +15,7 @@ import (
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
+	"coldplane/internal/text/gist"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -247,7 +247,7 @@ func because(text string) msg.Text {
 	if c := signature.ConnError(text); c != signature.ConnUnknown {
 		return msg.Sprintf(" (%s)", connText(c))
 	}
-	return msg.Sprintf(" (%s)", strings.ToValidUTF8(text[:min(len(text), 120)], ""))
+	return msg.Sprintf(" (%s)", gist.Of(text))
 }
 
 // gone reports whether the peer is lost at the end of the log, and has been for
