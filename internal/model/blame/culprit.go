@@ -3,7 +3,6 @@ package blame
 import (
 	"cmp"
 	"path"
-	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/logs/scan"
