@@ -45,7 +45,7 @@ func TestLogsPeers(t *testing.T) {
 	}
 	// grep stops at the first match if it writes to /dev/null.
 	shell := func(name, line string) *peer {
-		return &peer{name: name, args: []string{"sh", "-c", line + ` >"$3" && test -s "$3"`, bin, input, "leader election", filepath.Join(dir, "out")}}
+		return &peer{name: name, args: []string{"sh", "-c", line + ` >"$3" && test -s "$3"`, bin, input, "elected leader", filepath.Join(dir, "out")}}
 	}
 	timePeers(t, input,
 		shell("zstd -dc | grep -F", `zstd -dc "$1" | grep -aF "$2"`),
