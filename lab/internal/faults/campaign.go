@@ -156,7 +156,10 @@ func (c campaign) take(ctx context.Context, running *cluster.Cluster, kind clust
 			return false, err
 		}
 	}
-	if err := errors.Join(ctx.Err(), series.Finish(dir, r)); err != nil {
+	if err := ctx.Err(); err != nil { // an interrupted plan has not failed
+		return false, err
+	}
+	if err := series.Finish(dir, r); err != nil {
 		return false, err
 	}
 	fmt.Fprintf(c.Progress, "collected %-26s %-7s delay %-6s %4.0fs %s\n", st.Dir(), kind, st.delay, time.Since(began).Seconds(), r.Repair)
