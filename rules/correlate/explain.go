@@ -81,6 +81,9 @@ func (m model) waitsFor(a, b *report.Finding) bool {
 		if fromOutside(a) && !fromOutside(b) && b.Component == component.Endpoint {
 			return false
 		}
+		if slices.Contains(reasons{reason.RepeatedErrors, reason.ProbeFailed, reason.DependencyUnavailable, reason.LeaseLost}, b.Reason) && m.walk.slows(a, b) {
+			return true
+		}
 		return a.Severity.AtLeast(report.High) && (vague || b.Kind == report.Symptom || class == reason.ClassOf(a.Reason) || class == reason.Container) &&
 			(m.walk.waits(a, b) || partyOf(a).is(partyOf(b)))
 	}

@@ -31,6 +31,11 @@ func (w walk) causes(f *report.Finding) bool {
 	return f.ID != "" && slices.ContainsFunc(w, func(n report.Need) bool { return n.Cause == f.ID })
 }
 
+// slows reports whether a is a bottleneck of something that b's component needs. A connection to it is met all the same.
+func (w walk) slows(a, b *report.Finding) bool {
+	return slices.ContainsFunc(w, func(n report.Need) bool { return n.Kind == report.NeedSpeed && n.Cause == a.ID }) && w.leads(a, b, anyNeed)
+}
+
 // repeats reports whether b is about a need whose cause a names.
 func (w walk) repeats(a, b *report.Finding) bool {
 	return slices.ContainsFunc(w, func(n report.Need) bool { return n.Cause == a.ID && slices.Contains(n.Findings, b.ID) })
