@@ -88,7 +88,7 @@ func (l *load) finding(n *bundle.Node) analyze.Finding {
 	}
 	text := msg.Sprintf("%s overloads kube-apiserver with requests to %s %s.", who, l.verb, l.resource)
 	if l.count > 0 {
-		text = msg.Sentences(text, msg.Sprintf("%d of them in %s took %s each.", int(l.count), msg.Duration(duration(l.span)), msg.Duration(duration(l.seconds/l.count))))
+		text = msg.Sentences(text, msg.Sprintf("The server answered %d such requests in %s, and each took %s.", int(l.count), msg.Duration(duration(l.span)), msg.Duration(duration(l.seconds/l.count))))
 	}
 	if l.sources > 1 {
 		text = msg.Sentences(text, msg.Sprintf("They come from %d addresses, such as %s.", l.sources, l.address))

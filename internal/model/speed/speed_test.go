@@ -68,10 +68,10 @@ func TestLoggedClient(t *testing.T) {
 		line      func(int, time.Time) string
 		want      string
 	}{
-		{"traces", serverLog, traces(listPods, 4000), "The client agent/v1 overloads kube-apiserver with requests to list pods. 60 of them in 63 s took 4 s each. They come from 3 addresses, such as 10.1.0.2."},
+		{"traces", serverLog, traces(listPods, 4000), "The client agent/v1 overloads kube-apiserver with requests to list pods. The server answered 60 such requests in 63 s, and each took 4 s. They come from 3 addresses, such as 10.1.0.2."},
 		{"traces before 1.26", serverLog, traces(`"List" url:/apis/batch/v1/namespaces/ci/jobs,user-agent:ci/3,audit-id:1,client:10.1.0.9,accept:*/*`, 4000),
-			"The client ci/3 overloads kube-apiserver with requests to list jobs. 60 of them in 63 s took 4 s each. They come from 10.1.0.9."},
-		{"audit log", auditLog, audited("list", 200), "The client scanner (scan/2) overloads kube-apiserver with requests to list secrets. 60 of them in 63 s took 4 s each. They come from 10.1.0.4."},
+			"The client ci/3 overloads kube-apiserver with requests to list jobs. The server answered 60 such requests in 63 s, and each took 4 s. They come from 10.1.0.9."},
+		{"audit log", auditLog, audited("list", 200), "The client scanner (scan/2) overloads kube-apiserver with requests to list secrets. The server answered 60 such requests in 63 s, and each took 4 s. They come from 10.1.0.4."},
 		{"one request at a time", serverLog, traces(listPods, 900), ""},
 		{"all clients wait", serverLog, traces(strings.Replace(listPods, "v1 ", "v# ", 1), 9000), ""},
 		{"kubelets", serverLog, traces(strings.Replace(listPods, ":agent/", ":kubelet/", 1), 4000), ""},
