@@ -50,7 +50,11 @@ func completeFormats(list string) cobra.CompletionFunc {
 func completeRules(_ *cobra.Command, _ []string, typed string) (out []cobra.Completion, _ cobra.ShellCompDirective) {
 	before := typed[:strings.LastIndexAny(typed, ",-")+1]
 	for _, r := range rules.All() {
-		out = append(out, cobra.CompletionWithDesc(before+r.ID, r.Doc.Title))
+		if strings.Contains(before, ",") { // cobra's script for bash drops a value with both a comma and a description
+			out = append(out, before+r.ID)
+		} else {
+			out = append(out, cobra.CompletionWithDesc(before+r.ID, r.Doc.Title))
+		}
 	}
 	return withPrefix(out, typed), cobra.ShellCompDirectiveNoFileComp
 }

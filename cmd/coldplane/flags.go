@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"coldplane/bundle"
 	"coldplane/cmd/coldplane/value"
 )
 
@@ -104,6 +105,17 @@ func (p period) resolve(inferred func() time.Time) (since, until time.Time, err 
 		err = usagef("swap the two values. A duration counts back, so --since takes the longer one", "--since is later than --until")
 	}
 	return since, until, err
+}
+
+// notes says which day a time of day was taken to be on.
+func (p period) notes(since, until time.Time) (out []string) {
+	if p.since.TimeOfDay() {
+		out = append(out, "--since is "+bundle.FormatTime(since))
+	}
+	if p.until.TimeOfDay() {
+		out = append(out, "--until is "+bundle.FormatTime(until))
+	}
+	return out
 }
 
 // A plainBool hides a flag's IsBoolFlag method, for which pflag's help would print

@@ -308,6 +308,8 @@ func getError(err error, input string, database bool) error {
 		return err
 	case e.Damaged:
 		return &damagedError{fmt.Sprintf("%s: no readable objects of type %q (the database is damaged, so some may have existed)", input, e.Name), "run coldplane etcd status to see the damage"}
+	case database && resources.Misspelled(e.Name) != "":
+		return &bundle.InputError{Path: input, What: "the etcd database has " + e.Error(), Hint: "did you mean " + resources.Misspelled(e.Name) + "?"}
 	case database:
 		return &bundle.InputError{Path: input, What: "the etcd database has " + e.Error(), Hint: "run coldplane etcd top to list the types"}
 	}

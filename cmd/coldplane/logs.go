@@ -151,6 +151,9 @@ func runLogs(ctx context.Context, e *env, g *globals, f *logsFlags, inputs []str
 	if q.Since, q.Until, err = within.resolve(func() time.Time { return all.AsOf(ctx) }); err != nil {
 		return err
 	}
+	if within.since != nil && q.Since.Year() <= 1 || within.until != nil && q.Until.Year() <= 1 { // counted from the zero time
+		return usagef("omit --since and --until", "the logs have no times")
+	}
 	var notes []string
 	err = to.write(e.out, func(w io.Writer) (err error) {
 		if f.errors {
@@ -164,7 +167,7 @@ func runLogs(ctx context.Context, e *env, g *globals, f *logsFlags, inputs []str
 		return err
 	}
 	if !g.quiet {
-		for _, n := range notes {
+		for _, n := range append(within.notes(q.Since, q.Until), notes...) {
 			fmt.Fprintln(e.err, "coldplane: "+visible(n))
 		}
 	}

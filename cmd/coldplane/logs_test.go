@@ -16,6 +16,8 @@ func TestLogsFlags(t *testing.T) {
 	}{
 		{"--grep elcet --level error --component scheduler --node cp1 --since 1h", exitOK, "cp1 kube-scheduler E Error: unknown flag: --leader-elcet"},
 		{"--grep elcet --as-of 2030-01-01 --since 03:24", exitOK, "nothing matches"},
+		{"--as-of 2030-01-01 --since 03:24", exitOK, "--since is 2029-12-31 03:24"},
+		{"audit/audit.log:7", exitUsage, "coldplane audit"},
 		{"--grep nowhere -o json", exitOK, `"items":[`},
 		{"--node cp9", exitUsage, "nodes with logs: cp1"},
 		{"--component ectd", exitUsage, "etcd, kube-apiserver"},

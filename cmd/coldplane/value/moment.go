@@ -28,6 +28,9 @@ func ParseMoment(s string, now time.Time) (Moment, bool) {
 // Relative reports whether m needs a reference time. A nil Moment does not.
 func (m *Moment) Relative() bool { return m != nil && m.Time.IsZero() }
 
+// TimeOfDay reports whether m is a time without a date.
+func (m *Moment) TimeOfDay() bool { return m != nil && !m.clock.IsZero() }
+
 // At returns the time that m means, or the zero time for nil. A time of day is the latest one up
 // to an hour after the reference: of an input from 03:27, 03:30 does not mean yesterday.
 func (m *Moment) At(reference time.Time) time.Time {

@@ -56,6 +56,9 @@ func (c *copies) has(e *entry) bool {
 		c.recent, c.older, c.since = c.older, c.recent, e.time
 	}
 	key := xxhash.Sum64(e.body) ^ xxhash.Sum64String(e.file.node)
+	if e.matched { // a copy that a filter has left out does not stand for it
+		key++
+	}
 	s, ok := c.recent[key]
 	if !ok {
 		s, ok = c.older[key]

@@ -66,7 +66,9 @@ func Find(e *analyze.Engine, now time.Time) (*Set, error) {
 	if len(s.files) == 0 {
 		return nil, &QueryError{"the input has no logs", "pass a bundle, a node's root directory (as root) or log files. For audit logs, use coldplane audit"}
 	}
-	slices.SortStableFunc(s.files, func(a, b *file) int { return a.first.Compare(b.first) })
+	slices.SortStableFunc(s.files, func(a, b *file) int { // of two copies, the one with a known program is shown
+		return cmp.Or(a.first.Compare(b.first), min(len(b.Component), 1)-min(len(a.Component), 1))
+	})
 	return s, nil
 }
 

@@ -72,7 +72,7 @@ func (q *Query) choose(all []*file) ([]*file, error) {
 	}
 	for _, c := range q.Cited {
 		if !slices.ContainsFunc(all, c.names) {
-			return nil, &QueryError{fmt.Sprintf("%s is neither a file nor a log in the input", c.name), fmt.Sprintf("logs of %s: %s", list(nodes), list(names))}
+			return nil, &QueryError{fmt.Sprintf("%s is neither a file nor a log in the input", c.name), fmt.Sprintf("for audit logs use coldplane audit, and for any other file coldplane inspect BUNDLE --cat FILE. Logs of %s: %s", list(nodes), list(names))}
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(all), func(f *file) bool {

@@ -81,6 +81,9 @@ func newRow(g *group, verdicts map[*history]verdict, troubled map[string]bool) *
 			r.status = statusKnown
 		}
 	}
+	if r.always && !r.lastWords && canceled.MatchString(r.message) { // the run has lived with it from its start
+		r.status = statusKnown
+	}
 	e := syserr.Parse(r.message)
 	r.cause, r.score = causeOf(r.message, e), r.weigh(e)
 	return r
