@@ -288,7 +288,7 @@ func (r *run) writeKeys(w *archive.Writer) error {
 // sources in the order they run: speed before the collection adds its own load, then what changes fastest, the store last.
 func (r *run) sources() []source {
 	return []source{
-		{name: "speed", what: "metrics of etcd and the API server, and counters of CPU, disks and connections, sampled twice", live: true, run: r.speed},
+		{name: "speed", what: "metrics of etcd and the API server, and counters of CPU, disks and connections, sampled twice", live: true, deadline: speedDeadline, run: r.speed},
 		{name: "host", what: "processes, sockets, mounts, devices, clock", live: true, run: r.host},
 		{name: "probe", what: "reachability of the endpoint, API servers, etcd members, the kubelet and webhooks", live: true, deadline: time.Minute, run: r.probe},
 		{name: "filters", what: "packet filter rules that drop or reject", live: true, run: r.filters},

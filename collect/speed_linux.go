@@ -19,6 +19,7 @@ import (
 const (
 	sampleInterval = 5 * time.Second
 	scrapeTimeout  = 6 * time.Second
+	speedDeadline  = 30 * time.Second
 )
 
 // speed samples the counters of the kernel, etcd and the API server twice.
@@ -27,8 +28,10 @@ func (r *run) speed(ctx context.Context, s *sink) error {
 	if len(servers) == 0 || len(r.paths.endpoints)+len(r.paths.local) == 0 && r.paths.endpoint == "" {
 		return errNothing
 	}
-	ctx, stop := context.WithTimeout(ctx, r.o.Budget/3) // the other sources matter more
-	defer stop()
+	if r.o.Budget < 2*speedDeadline { // the other sources matter more
+		s.note("not sampled, because the collection has less than a minute")
+		return nil
+	}
 	out := sampled.Speed{Scraped: map[string][2]time.Time{}}
 	out.DataDir, out.DataDevice = dataDevice(servers)
 	exporters := r.exporters()
