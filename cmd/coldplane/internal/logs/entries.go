@@ -36,7 +36,7 @@ func (s *Set) WriteEntries(ctx context.Context, w io.Writer, q *Query, format st
 	if err != nil {
 		return nil, err
 	}
-	if notes = gaps(files); len(shown) == 0 {
+	if notes = q.gaps(files); len(shown) == 0 {
 		why, err := q.whyEmpty(s.files, files)
 		if err != nil {
 			return nil, err

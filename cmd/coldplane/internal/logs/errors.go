@@ -22,7 +22,7 @@ func (s *Set) WriteErrors(ctx context.Context, w io.Writer, q *Query, format str
 	if err != nil {
 		return nil, err
 	}
-	rows, notes := t.rank(), gaps(files)
+	rows, notes := t.rank(), q.gaps(files)
 	if len(rows) == 0 {
 		why, err := q.whyEmpty(s.files, files)
 		if err != nil {

@@ -168,11 +168,14 @@ func (s *Set) Unread() []string {
 	return out
 }
 
-// gaps says what the collector left out of the files.
-func gaps(files []*file) (notes []string) {
+// gaps says what the collector left out of the files, and which of them a period leaves out.
+func (q *Query) gaps(files []*file) (notes []string) {
 	for _, f := range files {
 		if f.File.Elided || f.File.Short {
 			notes = append(notes, "only a part of "+f.place(0)+" was collected")
+		}
+		if f.first.IsZero() && f.lines > 0 && !q.covers(f.first) {
+			notes = append(notes, f.place(0)+" has no times, so --since and --until leave it out")
 		}
 	}
 	return notes
