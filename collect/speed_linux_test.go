@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/procfs"
 
 	"coldplane/internal/evidence/sampled"
+	"coldplane/internal/tools/testenv"
 )
 
 func TestCgroupLimits(t *testing.T) {
@@ -63,7 +64,7 @@ func TestConnections(t *testing.T) {
 	}
 	got, err := connections(nil, portOf(listener.Addr().String()))
 	if err != nil {
-		t.Skip(err)
+		testenv.Missing(t, "the kernel's TCP statistics (tcp_diag): %v", err)
 	}
 	if len(got) != 1 || got[0].Remote != client.LocalAddr().String() || got[0].AckedBytes != 1000 || got[0].Segments-got[0].Retransmitted != 1 || got[0].Peer {
 		t.Errorf("got %+v, want one client that has received 1000 bytes", got)
