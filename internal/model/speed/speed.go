@@ -19,6 +19,7 @@ import (
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/health"
+	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -89,6 +90,17 @@ func (cs Causes) Of(n *bundle.Node, reasons ...report.Reason) Causes {
 	return slices.DeleteFunc(slices.Clone(cs), func(f analyze.Finding) bool { return n != nil && f.Node != n || !slices.Contains(reasons, f.Reason) })
 }
 
+// canShow reports whether the samples have the counters that show a cause.
+func (m *Measurement) canShow(why report.Reason) bool {
+	switch why {
+	case reason.SlowNetwork:
+		return len(m.after.Connections) > 0
+	case reason.ClientLoad:
+		return len(m.api.counters) > 0 || m.Looks > 0
+	}
+	return len(m.servers()) > 0
+}
+
 // Report reports the causes that have one of some reasons. Without one, a rule passes only if a node was sampled.
 func Report(p *analyze.Pass, reasons ...report.Reason) error {
 	causes, _ := OfCluster.In(p)
@@ -97,8 +109,8 @@ func Report(p *analyze.Pass, reasons ...report.Reason) error {
 	}
 	measured := false
 	for _, n := range p.All() {
-		_, err := OnNode.Try(p, n)
-		if measured = measured || err == nil; err != nil && bundle.ReasonOf(err).Flawed() {
+		m, err := OnNode.Try(p, n)
+		if measured = measured || err == nil && slices.ContainsFunc(reasons, m.canShow); err != nil && bundle.ReasonOf(err).Flawed() {
 			p.UnknownErr(bundle.KindProbe, n, err)
 		}
 	}
