@@ -2,6 +2,7 @@ package releases
 
 import (
 	"embed"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -289,8 +290,21 @@ func Decodable(apiVersion, kind string, minor int) (p Presence, ok bool) {
 	return presence(ms, known, minor, t.span), true
 }
 
+// GroupVersion says whether the API server of 1.minor knows an API version, served or not, and the
+// newest minor that knows it.
+func GroupVersion(apiVersion string, minor int) (p Presence, last int) {
+	t, all := loadKinds(), minors{}
+	for name, ms := range t.names {
+		if strings.HasPrefix(name, apiVersion+" ") {
+			maps.Copy(all, ms)
+		}
+	}
+	return presence(all, len(all) > 0, minor, t.span), all.last()
+}
+
 // A Lifecycle is the announced life of one API version of a kind. Versions
-// are minors of 1.N; 0 means not announced.
+// are minors of 1.N; 0 means not announced. Removed is earlier than announced
+// if a release has dropped the API before its time.
 type Lifecycle struct {
 	APIVersion, Kind                string
 	Introduced, Deprecated, Removed int
@@ -330,7 +344,7 @@ func ResourceLife(apiVersion, resource string) (Lifecycle, bool) {
 		if l.APIVersion != apiVersion {
 			continue
 		}
-		if kind := strings.ToLower(l.Kind); resource == kind+"s" || resource == kind+"es" || resource == strings.TrimSuffix(kind, "y")+"ies" {
+		if kind := strings.ToLower(l.Kind); resource == kind || resource == kind+"s" || resource == kind+"es" || resource == strings.TrimSuffix(kind, "y")+"ies" {
 			return l, true
 		}
 	}

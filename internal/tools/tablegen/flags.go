@@ -2,6 +2,7 @@ package main
 
 import (
 	"go/ast"
+	"go/types"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -21,8 +22,13 @@ type source struct {
 
 var common = []source{
 	{"component-base", "cli/globalflag", nil}, {"component-base", "cli/flag", nil}, {"component-base", "logs", nil}, {"component-base", "logs/api/v1", nil},
-	{"component-base", "metrics", nil}, {"component-base", "version/verflag", nil}, {"component-base", "featuregate", nil}, {"component-base", "compatibility", nil},
-	{"component-base", "version", nil}, {"apiserver", "pkg/util/compatibility", nil}, {"component-base", "logs/klogflags", nil}, {"component-base", "zpages/flagz", nil},
+	{"component-base", "version/verflag", nil}, {"component-base", "logs/klogflags", nil}, {"component-base", "zpages/flagz", nil},
+}
+
+// controlPlane are the sources of all components but the kubelet: metrics, and emulated versions.
+var controlPlane = []source{
+	{"component-base", "metrics", nil}, {"component-base", "featuregate", nil}, {"component-base", "compatibility", nil}, {"component-base", "version", nil},
+	{"apiserver", "pkg/util/compatibility", nil}, {"apiserver", "pkg/util/version", nil},
 }
 
 var components = map[string][]source{
@@ -36,7 +42,7 @@ var components = map[string][]source{
 	},
 	"kube-controller-manager": {
 		{"", "cmd/kube-controller-manager/app/options", nil}, {"", "cmd/controller-manager/app/options", nil}, {"controller-manager", "options", nil},
-		{"controller-manager", "pkg/leadermigration/options", nil}, {"controller-manager", "app", nil}, {"cloud-provider", "options", nil}, {"cloud-provider", "controllers/service/config", nil},
+		{"controller-manager", "pkg/leadermigration/options", nil}, {"controller-manager", "app", nil}, {"cloud-provider", "options", []string{"cloudprovider.go", "kubecloudshared.go", "servicecontroller.go", "nodelifecycle.go"}}, {"cloud-provider", "controllers/service/config", nil},
 		{"component-base", "config/options", nil}, {"apiserver", "pkg/server/options", serving}, {"component-base", "config", nil},
 	},
 	"kube-scheduler": {
@@ -72,6 +78,9 @@ var always = []string{"v", "vmodule", "version", "help", "feature-gates", "log-f
 func (t *tables) flags(r *release) error {
 	for name, srcs := range components {
 		found := map[string]bool{}
+		if name != "kubelet" {
+			srcs = slices.Concat(srcs, controlPlane)
+		}
 		for _, s := range slices.Concat(srcs, common) {
 			base := r.k8s
 			if s.module != "" {
@@ -80,6 +89,9 @@ func (t *tables) flags(r *release) error {
 			p, err := parseDir(filepath.Join(base, s.dir), s.files...)
 			if err != nil {
 				return err
+			}
+			if name == "kube-apiserver" {
+				p.dropMethods("DelegatingAuthenticationOptions", "DelegatingAuthorizationOptions", "CoreAPIOptions") // of aggregated API servers
 			}
 			p.flags(found)
 		}
@@ -151,6 +163,9 @@ func (p *pkg) flags(found map[string]bool) {
 		name, sel := "", false
 		switch f := c.Fun.(type) {
 		case *ast.SelectorExpr:
+			if on := strings.ToLower(types.ExprString(f.X)); on == "zap" || strings.HasSuffix(on, "registry") {
+				return // a field of a log entry, or a log format
+			}
 			name, sel = f.Sel.Name, true
 		case *ast.Ident:
 			name = f.Name

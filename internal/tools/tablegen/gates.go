@@ -9,7 +9,7 @@ import (
 // gateDirs hold the definitions of feature gates that Kubernetes components register.
 var gateDirs = []source{
 	{"", "pkg/features", nil}, {"apiserver", "pkg/features", nil}, {"client-go", "features", nil}, {"apiextensions-apiserver", "pkg/features", nil},
-	{"component-base", "metrics/features", nil}, {"component-base", "logs/api/v1", nil}, {"component-base", "zpages/features", nil},
+	{"component-base", "metrics/features", nil}, {"component-base", "logs", nil}, {"component-base", "zpages/features", nil},
 	{"controller-manager", "pkg/features", nil}, {"cloud-provider", "features", nil}, {"kube-aggregator", "pkg/features", nil},
 }
 
@@ -35,7 +35,7 @@ func (t *tables) gates(r *release) error {
 				if !ok {
 					return
 				}
-				spec, ok := specOf(kv.Value, r.minor)
+				spec, ok := p.specOf(kv.Value, r.minor)
 				if !ok {
 					return
 				}
@@ -74,12 +74,12 @@ func (t *tables) gates(r *release) error {
 
 // specOf reads a FeatureSpec or VersionedSpecs; of the latter the newest entry
 // at or below the release counts.
-func specOf(e ast.Expr, minor int) (gateSpec, bool) {
+func (p *pkg) specOf(e ast.Expr, minor int) (gateSpec, bool) {
 	l, ok := e.(*ast.CompositeLit)
 	if !ok || len(l.Elts) == 0 {
 		return gateSpec{}, false
 	}
-	if s, _, ok := oneSpec(l); ok {
+	if s, _, ok := p.oneSpec(l); ok {
 		return s, true
 	}
 	var best gateSpec
@@ -89,7 +89,7 @@ func specOf(e ast.Expr, minor int) (gateSpec, bool) {
 		if !ok {
 			return gateSpec{}, false
 		}
-		s, v, ok := oneSpec(in)
+		s, v, ok := p.oneSpec(in)
 		if !ok {
 			return gateSpec{}, false
 		}
@@ -101,7 +101,7 @@ func specOf(e ast.Expr, minor int) (gateSpec, bool) {
 }
 
 // oneSpec reads {Version: ..., Default: true, PreRelease: featuregate.Beta, LockToDefault: true}.
-func oneSpec(l *ast.CompositeLit) (g gateSpec, minor int, ok bool) {
+func (p *pkg) oneSpec(l *ast.CompositeLit) (g gateSpec, minor int, ok bool) {
 	for _, x := range l.Elts {
 		kv, is := x.(*ast.KeyValueExpr)
 		if !is {
@@ -114,13 +114,13 @@ func oneSpec(l *ast.CompositeLit) (g gateSpec, minor int, ok bool) {
 		switch key.Name {
 		case "Version":
 			if c, is := kv.Value.(*ast.CallExpr); is && len(c.Args) == 1 {
-				if s, is := (&pkg{}).str(c.Args[0]); is {
+				if s, is := p.str(c.Args[0]); is {
 					minor, _ = minorOf("v" + s + ".0")
 				}
 			}
 		case "Default":
-			id, is := kv.Value.(*ast.Ident)
-			g.on = is && id.Name == "true"
+			value, _ := p.str(kv.Value)
+			g.on = value == "true"
 		case "LockToDefault":
 			id, is := kv.Value.(*ast.Ident)
 			g.locked = is && id.Name == "true"

@@ -44,6 +44,15 @@ func main() {
 
 func run(out string) error {
 	t := newTables()
+	for _, v := range lifecycles { // first, because later releases win
+		dir, err := download("k8s.io/api", v)
+		if err != nil {
+			return err
+		}
+		if err := t.lifecycleDir(dir); err != nil {
+			return err
+		}
+	}
 	for _, v := range kubernetes {
 		minor, err := minorOf(v)
 		if err != nil {
@@ -62,19 +71,10 @@ func run(out string) error {
 			}
 			r.dirs[m] = dir
 		}
-		for _, f := range []func(*release) error{t.flags, t.gates, t.plugins, t.kinds, t.lifecycle, t.kubeadm} {
+		for _, f := range []func(*release) error{t.flags, t.gates, t.plugins, t.kinds, t.storage, t.lifecycle, t.kubeadm} {
 			if err := f(r); err != nil {
 				return fmt.Errorf("%s: %w", v, err)
 			}
-		}
-	}
-	for _, v := range lifecycles {
-		dir, err := download("k8s.io/api", v)
-		if err != nil {
-			return err
-		}
-		if err := t.lifecycleDir(dir); err != nil {
-			return err
 		}
 	}
 	for _, v := range etcds {
@@ -140,7 +140,7 @@ func (t *tables) write(out string) error {
 		"gates.txt":     {"Feature gates. MINORS:STAGE:DEFAULT[:locked]", k8s},
 		"admission.txt": {"Admission plugins kube-apiserver knows, by minors of 1.N.", k8s},
 		"kinds.txt":     {"Kinds the API server of a minor can decode out of the store (registered types, served or not).", k8s},
-		"removed.txt":   {"API versions with their lifecycle: introduced, deprecated, removed, replacement.", k8s + "; k8s.io/api " + strings.Join(lifecycles, " ")},
+		"removed.txt":   {"API versions with their lifecycle: introduced, deprecated, removed (as announced, or earlier), replacement.", k8s + "; k8s.io/api " + strings.Join(lifecycles, " ")},
 		"kubeadm.txt":   {"What kubeadm of a release installs and reads.", k8s},
 	}
 	for name, head := range files {

@@ -5,8 +5,10 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -94,7 +96,7 @@ func (p *pkg) collectConsts(f *ast.File) {
 }
 
 // str evaluates a string expression: a literal, a constant of the package, a
-// sum of them.
+// sum of them. It takes true for a string too.
 func (p *pkg) str(e ast.Expr) (string, bool) {
 	switch x := e.(type) {
 	case *ast.BasicLit:
@@ -103,6 +105,9 @@ func (p *pkg) str(e ast.Expr) (string, bool) {
 			return s, err == nil
 		}
 	case *ast.Ident:
+		if x.Name == "true" {
+			return x.Name, true
+		}
 		s, ok := p.consts[x.Name]
 		return s, ok
 	case *ast.ParenExpr:
@@ -119,6 +124,16 @@ func (p *pkg) str(e ast.Expr) (string, bool) {
 		}
 	}
 	return "", false
+}
+
+// dropMethods removes the methods of some types.
+func (p *pkg) dropMethods(of ...string) {
+	for _, f := range p.files {
+		f.Decls = slices.DeleteFunc(f.Decls, func(d ast.Decl) bool {
+			fn, ok := d.(*ast.FuncDecl)
+			return ok && fn.Recv != nil && slices.Contains(of, strings.TrimPrefix(types.ExprString(fn.Recv.List[0].Type), "*"))
+		})
+	}
 }
 
 func (p *pkg) inspect(f func(ast.Node)) {

@@ -13,7 +13,8 @@ type tables struct {
 	gate     map[string]map[int]gateSpec
 	plugin   map[string][]int
 	kind     map[string][]int // "group/version kind"
-	life     map[string]string
+	stored   map[string]int   // "group/version" and "group/version resource": the last minor that has storage for it
+	life     map[string]life
 	kubeadms []string
 }
 
@@ -35,7 +36,7 @@ func (g gateSpec) String() string {
 }
 
 func newTables() *tables {
-	return &tables{flag: map[[2]string][]int{}, gate: map[string]map[int]gateSpec{}, plugin: map[string][]int{}, kind: map[string][]int{}, life: map[string]string{}}
+	return &tables{flag: map[[2]string][]int{}, gate: map[string]map[int]gateSpec{}, plugin: map[string][]int{}, kind: map[string][]int{}, stored: map[string]int{}, life: map[string]life{}}
 }
 
 func (t *tables) lines(name string) []string {
@@ -54,8 +55,8 @@ func (t *tables) lines(name string) []string {
 			out = append(out, k+" "+ranges(ms))
 		}
 	case "removed.txt":
-		for k, v := range t.life {
-			out = append(out, k+" "+v)
+		for k, l := range t.lives() {
+			out = append(out, strings.Join([]string{k, l.introduced, l.deprecated, l.removed, l.repl}, " "))
 		}
 	case "kubeadm.txt":
 		out = slices.Clone(t.kubeadms)
