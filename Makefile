@@ -155,6 +155,22 @@ faults-unsigned: bin/lab
 slow: bin/lab
 	bin/lab slow $(LAB) --seed $(SEED) --jobs $(JOBS) --max-delay 1m
 
+# Customize, audit and upgrade clusters, and expect the audit to be right (needs containernetworking-plugins too).
+.PHONY: upgrades
+upgrades: bin/lab
+	bin/lab upgrades $(LAB) --seed $(SEED) --jobs $(JOBS) --max-delay 30s
+
+# Record what the real programs accept and serve, for the tests of the release tables (needs root and micromamba).
+SURVEY ?= 1.22.4 1.23.6 1.24.3 1.25.3 1.29.4 1.30.3 1.31.4 1.32.3 1.33.4 1.34.3 3.5.33 3.6.8
+.PHONY: survey
+survey: bin/lab
+	bin/lab survey $(SURVEY)
+
+# Run a kube-apiserver on kine, and check get, etcd top, the scrub and the rules on its files (needs sqlite3, jq and zstd).
+.PHONY: kine
+kine: bin/lab
+	bin/lab kine --coldplane $(BIN)
+
 # Stage an incident; check analyze, audit, get and serve against the real cluster (needs tmux too).
 postmortem: bin/lab
 	bin/lab postmortem --coldplane $(BIN) --kubernetes '$(KUBERNETES)' --programs '$(PROGRAMS)'

@@ -20,6 +20,7 @@ import (
 	"coldplane/lab/internal/programs"
 	"coldplane/lab/internal/series"
 	"coldplane/lab/internal/slow"
+	"coldplane/lab/internal/upgrades"
 )
 
 func harmlessCommand() *cobra.Command {
@@ -44,6 +45,11 @@ func faultsCommand() *cobra.Command {
 func slowCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "slow", Short: "Slow a control plane down, and check that coldplane names the device, quota, peer or client"}
 	return seriesCommand(cmd, 20, slow.MinDelay, slow.Run, slow.Judge)
+}
+
+func upgradesCommand() *cobra.Command {
+	cmd := &cobra.Command{Use: "upgrades", Short: "Customize, audit and upgrade clusters, and check that the audit foretold the outcome"}
+	return seriesCommand(cmd, 40, upgrades.MinDelay, upgrades.Run, upgrades.Judge)
 }
 
 type results interface {

@@ -71,9 +71,9 @@ func pack(title string, files []string) (v1.Image, error) {
 		Architecture: runtime.GOARCH,
 		RootFS:       v1.RootFS{Type: "layers"},
 		Config: v1.Config{
-			Env:    []string{"PATH=/usr/local/bin", "LD_LIBRARY_PATH=/lib64"},
-			Cmd:    []string{"/usr/local/bin/" + filepath.Base(files[0])},
-			Labels: map[string]string{"org.opencontainers.image.title": title},
+			Env:        []string{"PATH=/usr/local/bin", "LD_LIBRARY_PATH=/lib64"},
+			Entrypoint: []string{"/usr/local/bin/" + filepath.Base(files[0])},
+			Labels:     map[string]string{"org.opencontainers.image.title": title},
 		},
 	})
 	if err != nil {

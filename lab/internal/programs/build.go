@@ -3,7 +3,6 @@ package programs
 import (
 	"context"
 	_ "embed"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -21,17 +20,18 @@ var etcdVersions = map[string]string{"3.5": "3.5.33", "3.6": "3.6.8"}
 //go:embed pause/main.go
 var pauseSource []byte
 
-// buildEtcd builds etcd in the minor version of an image.
-func buildEtcd(ctx context.Context, image string) (string, error) {
+// EtcdVersion returns the release that stands in for the etcd image of r, or "".
+func (r *Release) EtcdVersion() string {
 	for minor, version := range etcdVersions {
-		if strings.Contains(image, ":"+minor+".") {
-			return buildEtcdRelease(ctx, version)
+		if strings.Contains(r.Images["etcd"], ":"+minor+".") {
+			return version
 		}
 	}
-	return "", fmt.Errorf("the lab builds no etcd for the image %q", image)
+	return ""
 }
 
-func buildEtcdRelease(ctx context.Context, version string) (string, error) {
+// BuildEtcd returns the directory of etcd, etcdctl and etcdutl in a version.
+func BuildEtcd(ctx context.Context, version string) (string, error) {
 	dir, err := cache.Dir(ctx, "programs/etcd-"+version, func(dir string) error {
 		err := buildPackages(ctx, dir, version, "go.etcd.io/etcd/server/v3", "go.etcd.io/etcd/etcdctl/v3", "go.etcd.io/etcd/etcdutl/v3")
 		if err != nil {
@@ -47,6 +47,17 @@ func buildCrictl(ctx context.Context) (string, error) {
 		return buildPackages(ctx, dir, crictlVersion, "sigs.k8s.io/cri-tools/cmd/crictl")
 	})
 	return filepath.Join(dir, "bin/crictl"), err
+}
+
+// KineVersion is the release that Kine builds.
+const KineVersion = "0.17.8"
+
+// Kine returns the directory of kine, which keeps the state of k3s and k0s in SQLite.
+func Kine(ctx context.Context) (string, error) {
+	dir, err := cache.Dir(ctx, "programs/kine-"+KineVersion, func(dir string) error {
+		return buildPackages(ctx, dir, KineVersion, "github.com/k3s-io/kine")
+	})
+	return filepath.Join(dir, "bin"), err
 }
 
 func buildPause(ctx context.Context) (string, error) {

@@ -17,7 +17,7 @@ func Etcds(ctx context.Context) ([]string, error) {
 	}
 	dirs := []string{dir}
 	for _, minor := range slices.Sorted(maps.Keys(etcdVersions)) {
-		if dir, err = buildEtcdRelease(ctx, etcdVersions[minor]); err != nil {
+		if dir, err = BuildEtcd(ctx, etcdVersions[minor]); err != nil {
 			return nil, err
 		}
 		dirs = append(dirs, dir)

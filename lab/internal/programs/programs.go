@@ -49,7 +49,7 @@ type Release struct {
 func Get(ctx context.Context, version, dir string) (*Release, error) {
 	var err error
 	if dir == "" {
-		dir, err = install(ctx, version)
+		dir, err = Install(ctx, version)
 	} else {
 		dir, err = filepath.Abs(dir)
 	}
@@ -65,7 +65,10 @@ func Get(ctx context.Context, version, dir string) (*Release, error) {
 	if err := r.askKubeadm(ctx); err != nil {
 		return nil, err
 	}
-	if r.Etcd, err = buildEtcd(ctx, r.Images["etcd"]); err != nil {
+	if r.EtcdVersion() == "" {
+		return nil, fmt.Errorf("the lab builds no etcd for the image %q", r.Images["etcd"])
+	}
+	if r.Etcd, err = BuildEtcd(ctx, r.EtcdVersion()); err != nil {
 		return nil, err
 	}
 	if r.Crictl, err = buildCrictl(ctx); err != nil {
@@ -103,8 +106,8 @@ func (r *Release) askKubeadm(ctx context.Context) error {
 	return err
 }
 
-// install takes Kubernetes from conda-forge.
-func install(ctx context.Context, version string) (string, error) {
+// Install takes Kubernetes from conda-forge, and returns the directory of its programs.
+func Install(ctx context.Context, version string) (string, error) {
 	switch version = strings.TrimPrefix(version, "v"); version {
 	case "new":
 		version = New

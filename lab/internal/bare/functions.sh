@@ -1,0 +1,25 @@
+set -o pipefail
+ip link set lo up
+token=$(openssl rand -hex 16)
+
+api() { curl -fsSk -H "Authorization: Bearer $token" "https://127.0.0.1:6443$1" "${@:2}"; }
+kubectl() { command kubectl --server https://127.0.0.1:6443 --insecure-skip-tls-verify --token "$token" "$@"; }
+
+# await COMMAND... repeats a command until it succeeds, for five minutes at most.
+await() {
+	local end=$((SECONDS + 300))
+	until "$@" >/dev/null 2>&1; do
+		((SECONDS < end)) || { tail -n 3 ./*.log >&2 && echo "gave up on: $*" >&2 && return 1; }
+		sleep 1
+	done
+}
+
+# start_apiserver FLAG... starts an API server on the store at 127.0.0.1:2379.
+start_apiserver() {
+	echo "$token,admin,admin,system:masters" >tokens
+	openssl genrsa -out sa.key 2048
+	kube-apiserver --etcd-servers http://127.0.0.1:2379 --cert-dir certs --token-auth-file tokens --authorization-mode RBAC \
+		--advertise-address 192.0.2.1 --service-cluster-ip-range 10.96.0.0/16 --service-account-issuer https://lab.test \
+		--service-account-key-file sa.key --service-account-signing-key-file sa.key "$@" >kube-apiserver.log 2>&1 &
+	await api /readyz
+}

@@ -1,0 +1,55 @@
+package main
+
+import (
+	"fmt"
+	"log"
+
+	"github.com/spf13/cobra"
+
+	"coldplane/lab/internal/programs"
+	"coldplane/lab/internal/survey"
+)
+
+func surveyCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "survey VERSION...",
+		Short: "Record the flags, feature gates and APIs of real releases of Kubernetes and etcd",
+		Args:  cobra.MinimumNArgs(1),
+		RunE: func(cmd *cobra.Command, versions []string) error {
+			ctx := cmd.Context()
+			newest, err := programs.Get(ctx, "new", "")
+			if err != nil {
+				return err
+			}
+			ask := func(version string) (survey.Answers, error) {
+				var major, minor int
+				if _, err := fmt.Sscanf(version, "%d.%d", &major, &minor); err != nil {
+					return nil, fmt.Errorf("want a version like 1.34.3: %w", err)
+				}
+				if major == 3 {
+					dir, err := programs.BuildEtcd(ctx, version)
+					if err != nil {
+						return nil, err
+					}
+					return survey.Etcd(ctx, dir, minor)
+				}
+				dir, err := programs.Install(ctx, version)
+				if err != nil {
+					return nil, err
+				}
+				return survey.Kubernetes(ctx, dir, newest.Etcd, minor)
+			}
+			for _, version := range versions {
+				log.Printf("asking %s", version)
+				answers, err := ask(version)
+				if err == nil {
+					err = answers.Write(version)
+				}
+				if err != nil {
+					return fmt.Errorf("%s: %w", version, err)
+				}
+			}
+			return nil
+		},
+	}
+}
