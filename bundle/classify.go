@@ -44,6 +44,8 @@ func classify(name string, c Content) (class, string) {
 		return classPlaced, at
 	}
 	switch {
+	case MayBeLog(path.Base(name)) && isText(head) && bytes.Contains(head, []byte(`"audit.k8s.io/`)) && bytes.Contains(head, []byte(`"auditID"`)):
+		return classLog, "" // audit events have a kind too
 	case mayHoldObjects(name) && isText(head) && holdsObjects(text), isText(head) && bytes.Contains(head[:min(len(head), 64)], []byte(`"kind": "NodeList"`)):
 		return classObjects, ""
 	case isLog(path.Base(name), head), format == fileText && isLog(path.Base(name), tailOf(c)): // behind what a wrapper script printed
@@ -163,8 +165,8 @@ var saysWhen = lazyregexp.New(`(?m)(?:\b|T)\d\d:\d\d:\d\d(?:\b|Z)|^(?:[Ee]rror|c
 
 // isOutput finds a terminal with the tools of a control plane, or what they print.
 var isOutput = lazyregexp.New(`(?m)\b(?:etcdctl|crictl|docker|kubectl|kubeadm|journalctl|systemctl|talosctl|oc|k3s|rke2) [a-z-]|/member/(?:snap|wal)\b|\betcdserver: ` +
-	`|^(?:NAME|NAMESPACE|CONTAINER(?: ID)?|Filesystem) +[A-Z]|^\+-{3,}\+|, (?:un)?started, |^\S+ is (?:un)?healthy: |^memberID:\d|^\{"health":` +
-	`|^(?:etcd|apiserver)_[a-z_]+[{ ]|\b[0-9a-f]{16}-[0-9a-f]{16}\.(?:snap|wal)\b|^ *[0-9][0-9., KMGTB]* (?:/?registry/\S+|events|secrets|configmaps|pods|leases)\s*$|^/registry/\S+ +\d`)
+	`|^(?:NAME|NAMESPACE|CONTAINER(?: ID)?|Filesystem) +[A-Z]|^\+-{3,}\+|, (?:un)?started, |^\S+ is (?:un)?healthy: |^Status: +Pending|^memberID:\d|^\{"health":` +
+	`|^# TYPE \w+ (?:counter|gauge|histogram)|^(?:etcd|apiserver)_[a-z_]+[{ ]|\b[0-9a-f]{16}-[0-9a-f]{16}\.(?:snap|wal)\b|^ *[0-9][0-9., KMGTB]* (?:/?registry/\S+|events|secrets|configmaps|pods|leases)\s*$|^/registry/\S+ +\d`)
 
 // journalMagic begins journald's own files.
 const journalMagic = "LPKSHHRH"

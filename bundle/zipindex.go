@@ -19,20 +19,33 @@ const (
 	zipUnix       = 3   // creator of an entry whose mode is a Unix mode
 )
 
-// indexZip reads a zip file into the tree. Sizes are checked against the limits before
-// anything is decompressed, and archive/zip reads no more than an entry declares.
+var errNoZipDirectory = errors.New("the zip file is truncated")
+
+// indexZip reads a zip file into the tree, and of a truncated one the entries that are whole.
 func (x *indexer) indexZip(c Content) error {
-	dir := &meteredReader{r: c, left: int64(x.limits.Entries)*zipEntryBytes + 1<<20}
-	z, err := zip.NewReader(dir, c.Size())
+	limit := int64(x.limits.Entries)*zipEntryBytes + 1<<20
+	err := x.zipEntries(c, c.Size(), limit)
+	if err == errNoZipDirectory {
+		m := mendZip(c, limit)
+		return cmp.Or(x.zipEntries(m, m.size(), limit), err)
+	}
+	return err
+}
+
+// zipEntries reads a zip file whose directory has at most limit bytes. Sizes are checked against the limits before
+// anything is decompressed, and archive/zip reads no more than an entry declares.
+func (x *indexer) zipEntries(r io.ReaderAt, size, limit int64) error {
+	dir := &meteredReader{r: r, left: limit}
+	z, _ := zip.NewReader(dir, size) // it comes with an error for unsafe names, which zipEntry refuses
 	if dir.left < 0 || z != nil && x.spent.entries+len(z.File) > x.limits.Entries {
 		return fmt.Errorf("more than %d entries (limit entries)", x.limits.Entries)
 	}
 	if z == nil {
-		return fmt.Errorf("the zip file is truncated or has no directory: %w", err)
+		return errNoZipDirectory
 	}
 	dir.left = 1 << 62
 	x.spent.entries += len(z.File)
-	room, packed := uint64(max(0, x.limits.TotalBytes-x.spent.bytes)), uint64(c.Size())
+	room, packed := uint64(max(0, x.limits.TotalBytes-x.spent.bytes)), uint64(size)
 	for _, f := range z.File {
 		switch {
 		case f.UncompressedSize64 > room:

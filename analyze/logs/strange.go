@@ -2,6 +2,7 @@ package logs
 
 import (
 	"coldplane/analyze"
+	"coldplane/analyze/metrics"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/unpack"
 	"coldplane/internal/evidence/auditlog"
@@ -21,7 +22,7 @@ func (n *Node) strange() error {
 		for _, f = range n.Node.Glob("/*") {
 		}
 	}
-	if f == nil || isAuditLog(f) {
+	if f == nil || isAuditLog(f) || metrics.IsPage(f) {
 		return nil
 	}
 	return analyze.Missing(bundle.KindLogs, n.Node.Name, bundle.Unsupported, f.Path+" contains no recognized control-plane log lines")
@@ -34,5 +35,5 @@ func isAuditLog(f *bundle.File) bool {
 		return false
 	}
 	defer c.Close()
-	return auditlog.Is(unpack.Head(c, c.Size(), auditlog.HeadSize))
+	return auditlog.Holds(unpack.Head(c, c.Size(), auditlog.HeadSize))
 }

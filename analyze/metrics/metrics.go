@@ -5,6 +5,7 @@ package metrics
 
 import (
 	"bytes"
+	"io"
 	"iter"
 	"math"
 	"slices"
@@ -12,6 +13,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/bundle"
+	"coldplane/bundle/decode/unpack"
 	"coldplane/internal/text/lazyregexp"
 )
 
@@ -79,22 +81,57 @@ var OnNode = &analyze.Fact[*Saved]{
 	},
 }
 
-// pages yields the saved pages of a node with their content.
+// exposition matches what a page of metrics has near its top, also after grep.
+var exposition = lazyregexp.New(`(?m)^# TYPE \w+ (?:counter|gauge|histogram)|^(?:etcd|apiserver)_\w+(?:\{.*\})? +\d`)
+
+// IsPage reports whether a file begins like a page of metrics.
+func IsPage(f *bundle.File) bool { return exposition.Match(textOf(f, 16<<10)) }
+
+// pages yields the saved pages of a node with their text: those in the usual places, and any
+// other file that begins like one.
 func pages(n *bundle.Node) iter.Seq2[*bundle.File, []byte] {
 	return func(yield func(*bundle.File, []byte) bool) {
-		seen := map[string]bool{}
+		var files []*bundle.File
 		for _, p := range []string{"/metrics*", "/*metrics*.txt", "/metrics/*", "/probe/metrics*"} {
-			for _, f := range n.Glob(p) {
-				if !f.Mode.IsRegular() || seen[f.Path] {
-					continue
-				}
-				seen[f.Path] = true
-				if b, err := f.Bytes(maxFile); err == nil && !yield(f, b) {
+			files = append(files, n.Glob(p)...)
+		}
+		for _, f := range n.LooseLogs() {
+			if IsPage(f) {
+				files = append(files, f)
+			}
+		}
+		seen := map[string]bool{}
+		for _, f := range files {
+			if !f.Mode.IsRegular() || seen[f.Path] {
+				continue
+			}
+			seen[f.Path] = true
+			if b := textOf(f, maxFile+1); b != nil && len(b) <= maxFile {
+				if f.Use(); !yield(f, b) {
 					return
 				}
 			}
 		}
 	}
+}
+
+// textOf returns up to limit bytes of a file, decompressed and as UTF-8, or nil.
+func textOf(f *bundle.File, limit int64) []byte {
+	c, err := f.Peek()
+	if err != nil {
+		return nil
+	}
+	defer c.Close()
+	text, done, err := unpack.Text(bundle.Reader(c))
+	if err != nil {
+		return nil
+	}
+	defer done()
+	b, err := io.ReadAll(io.LimitReader(text, limit))
+	if err != nil {
+		return nil
+	}
+	return b
 }
 
 var (

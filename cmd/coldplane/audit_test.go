@@ -23,11 +23,18 @@ func TestAuditLogInOtherForms(t *testing.T) {
 	}
 	for name, text := range map[string]string{
 		"indented.log": strings.ReplaceAll(strings.Replace(line, "{", "{\n  ", 1), `,"`, ",\n  \""),
-		"events.log":   `{"kind":"EventList","apiVersion":"audit.k8s.io/v1","items":[` + strings.TrimSpace(line) + "]}\n",
+		"events.json":  `{"kind":"EventList","apiVersion":"audit.k8s.io/v1","items":[` + strings.TrimSpace(line) + "]}\n",
 	} {
-		if code, _, errs := command(t, "audit", write(name, text)); code != exitUsage || !strings.Contains(errs, name+" has audit events") || !strings.Contains(errs, "jq -c") {
-			t.Errorf("%s: exit %d: %s", name, code, errs)
+		if code, out, errs := command(t, "audit", write(name, text), "--verb", "delete"); code != exitOK || !strings.Contains(out, "o1") {
+			t.Errorf("%s: exit %d: %s%s", name, code, out, errs)
 		}
+	}
+	if code, _, errs := command(t, "audit", write("gke.txt", "protoPayload:\n  methodName: io.k8s.core.v1.pods.get\n")); code != exitUsage || !strings.Contains(errs, "gke.txt has audit events") || !strings.Contains(errs, "--format json") {
+		t.Errorf("exit %d: %s", code, errs)
+	}
+	drain := audittest.Log(audittest.Line{ID: 1, Verb: "create", Resource: "pods"}, audittest.Line{ID: 2, Verb: "create", Resource: "pods", More: `,"objectRef":{"subresource":"eviction"}`})
+	if _, out, _ := command(t, "audit", write("drain.log", drain), "--verb", "delete", "--resource", "pods"); !strings.Contains(out, "pods/eviction") || strings.Contains(out, "o1") {
+		t.Errorf("want the eviction alone: %s", out)
 	}
 	if _, out, _ := command(t, "analyze", write("audit.log", line), "-o", "wide"); !strings.Contains(out, "ADM406") || strings.Contains(out, "no recognized") {
 		t.Error(out)

@@ -61,7 +61,7 @@ func TestScanDamage(t *testing.T) {
 		"cut start":       {good[300:] + good, Stats{1, 1}},
 		"appended to cut": {good[:300] + good, Stats{1, 1}},
 		"zeros":           {strings.Repeat("\x00", 2*maxLine) + good, Stats{1, 1}},
-		"other JSON":      {"{}\n[]\nnull\n" + good, Stats{1, 3}},
+		"other JSON":      {"{}\n[]\n" + good + "null\n", Stats{1, 3}},
 		"no last newline": {strings.TrimSpace(good), Stats{1, 0}},
 		"huge body":       {huge + good, Stats{2, 0}},
 		"huge and cut":    {huge[:len(huge)/2] + "\n" + good, Stats{1, 1}},
@@ -86,7 +86,6 @@ func TestRequests(t *testing.T) {
 		line{ID: 5, At: time.Hour, Stage: RequestReceived},
 		line{ID: 6, At: time.Hour, Stage: Panic}))
 	again := events[len(events)-1]
-	again.File = 1
 	var got []string
 	r := NewRequests(func(e *Event) bool {
 		got = append(got, e.Name+" "+e.Stage)
@@ -164,6 +163,10 @@ func TestBlanker(t *testing.T) {
 func FuzzScan(f *testing.F) {
 	f.Add(line{URI: `/api/v1/pods?watch=true\u0026limit=1`, More: `,"requestObject":{"a":["\\",{}]}`}.String())
 	f.Add(inContainer(line{Stage: RequestReceived}.String()) + "\x00\x00{\"cut")
+	for _, text := range exports(line{}.String()) {
+		f.Add(text)
+	}
+	f.Add(gkeEviction)
 	f.Fuzz(func(t *testing.T, text string) {
 		w := NewRewriter()
 		r := NewRequests(func(e *Event) bool {

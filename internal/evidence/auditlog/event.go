@@ -50,6 +50,11 @@ type Event struct {
 // Succeeded reports whether the server answered with a 2xx status.
 func (e *Event) Succeeded() bool { return e.Code/100 == 2 }
 
+// Deletes reports whether the request is for a deletion. kubectl drain deletes a pod by creating its eviction.
+func (e *Event) Deletes() bool {
+	return e.Verb == "delete" || e.Verb == "deletecollection" || e.Verb == "create" && e.Resource == "pods" && e.Subresource == "eviction"
+}
+
 // Size estimates the memory that keeping the event takes, in bytes.
 func (e *Event) Size() int {
 	n := 400

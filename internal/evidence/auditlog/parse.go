@@ -20,13 +20,14 @@ const (
 type parser struct {
 	cursor
 	raws  [numTexts][]byte
+	body  []byte
 	text  []byte
 	lists map[string][]string
 }
 
 // parse decodes a line into e and reports whether it is a whole audit event.
 func (p *parser) parse(line []byte, e *Event) bool {
-	p.cursor, p.raws, *e = cursor{b: line}, [numTexts][]byte{}, Event{}
+	p.cursor, p.raws, p.body, *e = cursor{b: line}, [numTexts][]byte{}, nil, Event{}
 	for key, ok := p.object(); ok; key, ok = p.next() {
 		p.field(key, e)
 	}
@@ -51,6 +52,7 @@ func (p *parser) parse(line []byte, e *Event) bool {
 	for i, field := range e.texts() {
 		*field, start = text[start:ends[i]], ends[i]
 	}
+	e.DryRun = e.DryRun || e.Deletes() && bytes.Contains(bytes.ReplaceAll(p.body, []byte(" "), nil), []byte(`"dryRun":["All"]`))
 	switch e.Stage {
 	case RequestReceived, ResponseStarted, ResponseComplete, Panic:
 		return !p.bad
@@ -86,8 +88,7 @@ func (p *parser) field(key []byte, e *Event) {
 	case "responseStatus":
 		e.Code = p.code()
 	case "requestObject": // a delete has its options here, not in the query
-		body := p.skip()
-		e.DryRun = bytes.HasPrefix(p.raws[fVerb], []byte("delete")) && bytes.Contains(body, []byte(`"dryRun":["All"]`))
+		p.body = p.skip()
 	case "annotations":
 		p.annotations(e)
 	default:
@@ -130,7 +131,7 @@ func (p *parser) objectRef() {
 
 func (p *parser) code() (code int) {
 	for key, ok := p.object(); ok; key, ok = p.next() {
-		if value := p.skip(); string(key) == "code" && len(value) == 3 {
+		if value := bytes.Trim(p.skip(), `"`); string(key) == "code" && len(value) == 3 {
 			code, _ = strconv.Atoi(string(value))
 		}
 	}
@@ -152,10 +153,24 @@ func (p *parser) annotations(e *Event) {
 
 func (p *parser) time() time.Time {
 	var t time.Time
-	if t.UnmarshalText(p.raw()) != nil || t.Year() < 1970 || t.Year() > 9998 {
+	if text := p.raw(); t.UnmarshalText(text) != nil {
+		t = exportedTime(string(p.unescape(text)))
+	}
+	if t.Year() < 1970 || t.Year() > 9998 {
 		return time.Time{}
 	}
 	return t.UTC()
+}
+
+// exportedTime reads a time as databases print it. Without a zone it is UTC, as the API server logged it.
+func exportedTime(text string) time.Time {
+	text = strings.ReplaceAll(strings.Replace(strings.TrimSuffix(text, " UTC"), " ", "T", 1), " ", "")
+	for _, zone := range []string{"Z07:00", "Z0700", "Z07", ""} {
+		if t, err := time.Parse("2006-01-02T15:04:05"+zone, text); err == nil {
+			return t
+		}
+	}
+	return time.Time{}
 }
 
 // list decodes an array of strings. A log repeats a few of them on every line.

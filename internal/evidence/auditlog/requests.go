@@ -10,12 +10,13 @@ const (
 	maxWait        = 5 * time.Minute // for a response; the server's default timeout is one
 	maxWaitingSize = 8 << 20
 	maxOpen        = 1 << 17 // long-running requests in each of two generations
+	maxDone        = 1 << 15 // complete requests, likewise
 )
 
 // Requests reduces the events of a log, in the log's order, to one for each request: the
 // first that has a response, which for a watch is ResponseStarted. A request that got none
-// is given as its RequestReceived, a few minutes of the log later. A request that two files
-// hold is given once, if they are read side by side. Memory is bounded: beyond 131,072
+// is given as its RequestReceived, a few minutes of the log later. A request that is logged
+// again soon, in the same file or in another, is given once. Memory is bounded: beyond 131,072
 // requests that are open at once, one may be given twice.
 type Requests struct {
 	yield func(*Event) bool
@@ -25,11 +26,8 @@ type Requests struct {
 	byKey   map[uint64]*list.Element
 	size    int
 
-	open, older map[uint64]bool // given, and a later stage may follow
-	recent      [1 << 14]struct {
-		key  uint64
-		file int
-	}
+	open, older      map[uint64]bool // given, and a later stage may follow
+	done, doneBefore map[uint64]bool // given, and complete
 }
 
 type waiter struct {
@@ -39,7 +37,8 @@ type waiter struct {
 
 // NewRequests returns a Requests that calls yield until it returns false.
 func NewRequests(yield func(*Event) bool) *Requests {
-	return &Requests{yield: yield, seed: maphash.MakeSeed(), byKey: map[uint64]*list.Element{}, open: map[uint64]bool{}}
+	return &Requests{yield: yield, seed: maphash.MakeSeed(), byKey: map[uint64]*list.Element{}, open: map[uint64]bool{},
+		done: map[uint64]bool{}, doneBefore: map[uint64]bool{}}
 }
 
 // Add takes the next event. It returns false when yield did.
@@ -55,13 +54,16 @@ func (r *Requests) Add(e *Event) bool {
 	}
 	// A client can send the same ID with every request.
 	key := maphash.String(r.seed, e.ID) ^ uint64(e.Time.UnixMicro())
-	seen := &r.recent[key%uint64(len(r.recent))]
-	// The server may log the start of a short watch again after its end.
-	if seen.key == key && (seen.file != e.File || e.Stage == ResponseStarted) {
+	// Log shippers repeat lines, and the server may log the start of a short watch again after its end.
+	if r.done[key] || r.doneBefore[key] {
 		return true
 	}
 	if last {
-		seen.key, seen.file = key, e.File
+		if len(r.done) >= maxDone {
+			r.done, r.doneBefore = r.doneBefore, r.done
+			clear(r.done)
+		}
+		r.done[key] = true
 	}
 	if r.open[key] || r.older[key] {
 		if last {

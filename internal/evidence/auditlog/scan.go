@@ -20,7 +20,7 @@ type Stats struct {
 }
 
 // Scan calls yield for each event of a log until it returns false. The Event is reused, so
-// copy it to keep it. The log may be compressed, or be a container's log in the CRI format.
+// copy it to keep it. The log may be compressed, be a container's log in the CRI format, or be an export.
 // A cut or damaged line is counted and skipped. The error is the context's or the reader's:
 // the events before it were given.
 func Scan(ctx context.Context, r io.Reader, yield func(*Event) bool) (Stats, error) {
@@ -34,7 +34,12 @@ func Scan(ctx context.Context, r io.Reader, yield func(*Event) bool) (Stats, err
 		p     parser
 		e     Event
 	)
-	lines := lineReader{ctx: ctx, r: bufio.NewReaderSize(text, maxLine)}
+	lines := lineReader{ctx: ctx, r: bufio.NewReaderSize(unpack.Sticky(text), maxLine)}
+	if head, _ := lines.r.Peek(HeadSize); isExport(head) { // an error comes again
+		x := export{yield: yield}
+		err := x.scan(ctx, lines.r)
+		return x.Stats, err
+	}
 	for {
 		line, err := lines.next()
 		// A power cut leaves zeros in place of what was being written.
@@ -65,34 +70,6 @@ func Scan(ctx context.Context, r io.Reader, yield func(*Event) bool) (Stats, err
 	}
 }
 
-// eventStart is how the API server begins each line.
-const eventStart = `{"kind":"Event","apiVersion":"audit.k8s.io/`
-
-// Is reports whether the first bytes of a file's text are those of an audit log. The first
-// line may be cut, as by tail -c.
-func Is(head []byte) bool {
-	for range 3 {
-		var line []byte
-		line, head, _ = bytes.Cut(head, []byte("\n"))
-		line = bytes.TrimLeft(line, "\x00\ufeff \t")
-		if bytes.HasPrefix(line, []byte(eventStart)) || bytes.HasPrefix(line, []byte("{")) && new(parser).parse(line, new(Event)) {
-			return true
-		}
-	}
-	return false
-}
-
-// IsDocument reports whether the first bytes of a file's text are audit events in a form that
-// Scan does not read: indented, or in an EventList or an array.
-func IsDocument(head []byte) bool {
-	text := bytes.TrimLeft(head, "\ufeff \t\r\n")
-	return len(text) > 0 && (text[0] == '{' || text[0] == '[') && !Is(head) &&
-		bytes.Contains(text, []byte(`"audit.k8s.io/`)) && bytes.Contains(text, []byte(`"auditID"`))
-}
-
-// HeadSize is how much of a file's text Is and First need.
-const HeadSize = 64 << 10
-
 // First returns when the first event in the head of a log was logged, or the zero time.
 func First(head []byte) (t time.Time) {
 	_, _ = Scan(context.Background(), bytes.NewReader(head), func(e *Event) bool { // an error leaves t zero
@@ -109,7 +86,9 @@ func Last(ctx context.Context, r io.ReaderAt, size int64) (t time.Time) {
 		from = 0
 	}
 	_, _ = Scan(ctx, io.NewSectionReader(r, from, size-from), func(e *Event) bool { // an error ends the log
-		t = e.StageTime
+		if e.StageTime.After(t) { // an export may begin with the newest
+			t = e.StageTime
+		}
 		return true
 	})
 	return t

@@ -64,7 +64,7 @@ func (f *finder) add(origin string, named bool) {
 		return
 	}
 	head := headOf(file)
-	if !named && !auditlog.Is(head) {
+	if !named && !auditlog.Holds(head) {
 		return
 	}
 	file.Use()
@@ -90,11 +90,11 @@ func headOf(file *bundle.File) []byte {
 	return unpack.Head(c, c.Size(), auditlog.HeadSize)
 }
 
-// A FormatError means that a file has audit events, but not as JSON lines.
+// A FormatError means that a file has audit events, but in a form that is not read.
 type FormatError struct{ Path string }
 
 func (e *FormatError) Error() string {
-	return e.Path + " has audit events, but not one event per line"
+	return e.Path + " has audit events, but none in JSON with a readable auditID, stage, verb and requestReceivedTimestamp"
 }
 
 // Of returns the audit logs of all nodes of an analysis. If there are none, the error is a
@@ -111,7 +111,7 @@ func Of(e *analyze.Engine) (*Trail, error) {
 	}
 	for _, n := range e.Set().All() {
 		for _, file := range append(n.LooseLogs(), n.Glob("/*")...) {
-			if file.Mode.IsRegular() && auditlog.IsDocument(headOf(file)) {
+			if file.Mode.IsRegular() && auditlog.Resembles(headOf(file)) {
 				return nil, &FormatError{file.Path}
 			}
 		}

@@ -86,14 +86,14 @@ func (f *Filter) Match(e *auditlog.Event) bool {
 // verbs are those of resources, then the HTTP methods that other paths log.
 var verbs = strings.Fields("get list watch create update patch delete deletecollection proxy post put head options connect")
 
-// verbTest takes delete for deletecollection too: who asks for one wants both.
+// verbTest takes delete for deletecollection and evictions too: who asks for one wants all.
 func verbTest(term string) (test, error) {
 	verb := strings.ToLower(strings.TrimSpace(term))
 	if !slices.Contains(verbs, verb) {
 		return nil, &TermError{fmt.Sprintf("unknown verb %q for --verb", term), "valid verbs: " + strings.Join(verbs, ", ")}
 	}
 	return func(e *auditlog.Event) bool {
-		return e.Verb == verb || verb == "delete" && e.Verb == "deletecollection"
+		return e.Verb == verb || verb == "delete" && e.Deletes()
 	}, nil
 }
 
