@@ -19,6 +19,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/bundle/decode/yamldoc"
+	"coldplane/cmd/coldplane/internal/pasted"
 	"coldplane/cmd/coldplane/value"
 	"coldplane/report"
 	"coldplane/rules"
@@ -59,7 +60,7 @@ func readConfig(path string, rulesDirs ...string) (*config, error) {
 		doc = y.Docs[0]
 	}
 	if err := yaml.UnmarshalStrict(b, c); err != nil {
-		return nil, usagef("valid keys: params, rules, rulesDir, domains, waivers (each with rule, node, subject, reason, expires)", "%s: %s", path, configFault(doc, b, err))
+		return nil, explainPaste(path, usagef("valid keys: params, rules, rulesDir, domains, waivers (each with rule, node, subject, reason, expires)", "%s: %s", path, configFault(doc, b, err)))
 	}
 	if err := checkDomains(path, c.Domains); err != nil {
 		return nil, err
@@ -76,11 +77,19 @@ func readConfig(path string, rulesDirs ...string) (*config, error) {
 				return nil, usagef("write a number without a unit, for example 45 or 0.85", "%s: line %d: params.%s.%s: %q is not a number", path, doc.Line("/params/"+rule+"/"+name), rule, name, text)
 			}
 			if err := c.setParam(rule, name, v); err != nil {
-				return nil, err
+				return nil, explainPaste(path, err)
 			}
 		}
 	}
 	return c, nil
+}
+
+// explainPaste replaces the error of a file with what was pasted into it, if anything.
+func explainPaste(path string, err error) error {
+	if a, ok := pasted.Find(path); ok {
+		return usagef(a.Hint, "%s: line %d: %s", path, a.Line, a.What)
+	}
+	return err
 }
 
 // configFault names the key and line of a value of the wrong type.
@@ -133,7 +142,7 @@ func readSmall(path, flag string) ([]byte, error) {
 	}
 	switch y, err := yamldoc.Parse(b); {
 	case err != nil:
-		return nil, usagef("use plain YAML without aliases", "%s: %s", path, err.Error())
+		return nil, explainPaste(path, usagef("use plain YAML without aliases", "%s: %s", path, err.Error()))
 	case len(y.Docs) > 1 && slices.ContainsFunc(y.Docs[1:], func(d *yamldoc.Doc) bool { return d.Root != nil && d.Root.Tag != "!!null" }):
 		return nil, usagef("merge the documents into one", "%s: more than one YAML document", path)
 	}
@@ -148,7 +157,7 @@ func readDomains(path string) (map[string][]string, error) {
 	}
 	var out map[string][]string
 	if err := yaml.UnmarshalStrict(b, &out); err != nil || len(out) == 0 {
-		return nil, usagef(domainsHint, "%s: expected a map of failure domains to lists of nodes", path)
+		return nil, explainPaste(path, usagef(domainsHint, "%s: expected a map of failure domains to lists of nodes", path))
 	}
 	return out, checkDomains(path, out)
 }

@@ -2,13 +2,16 @@ package fleet
 
 import (
 	"cmp"
+	"fmt"
 	"net/http"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/minio/minio-go/v7/pkg/credentials"
+	"gopkg.in/ini.v1"
 )
 
 const credentialsHint = "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE"
@@ -56,9 +59,25 @@ func findCredentials(transport http.RoundTripper) (*credentials.Credentials, err
 			return nil, &credentialsError{source.chosenBy, err}
 		case err == nil && v.AccessKeyID != "" && v.SecretAccessKey != "":
 			return creds, nil
+		case source.chosenBy == "AWS_PROFILE":
+			if err := refuseRole(cmp.Or(os.Getenv("AWS_PROFILE"), "default")); err != nil {
+				return nil, &credentialsError{source.chosenBy, err}
+			}
 		}
 	}
 	return nil, nil
+}
+
+// refuseRole is the error for a profile that asks for a role: any other identity would be the wrong one.
+func refuseRole(profile string) error {
+	home, _ := os.UserHomeDir() // without one, only the variables name files
+	files, err := ini.LoadSources(ini.LoadOptions{Loose: true, SkipUnrecognizableLines: true},
+		cmp.Or(os.Getenv("AWS_CONFIG_FILE"), filepath.Join(home, ".aws", "config")),
+		cmp.Or(os.Getenv("AWS_SHARED_CREDENTIALS_FILE"), filepath.Join(home, ".aws", "credentials")))
+	if err != nil || !files.Section(profile).HasKey("role_arn") && !files.Section("profile "+profile).HasKey("role_arn") {
+		return nil
+	}
+	return fmt.Errorf(`the profile %s has a role_arn, and coldplane does not assume roles. Take the role's keys from: aws configure export-credentials --format env`, profile)
 }
 
 // withoutCredentials is an environment without the settings of S3.

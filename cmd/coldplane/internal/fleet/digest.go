@@ -29,7 +29,7 @@ func Digest(w io.Writer, path string) error {
 	}
 	entries, err := os.ReadDir(path)
 	for _, e := range entries {
-		ext := filepath.Ext(e.Name())
+		ext := strings.ToLower(filepath.Ext(e.Name()))
 		if err == nil && !e.IsDir() && !strings.HasPrefix(e.Name(), ".") && (ext == ".yaml" || ext == ".yml") {
 			fmt.Fprintf(w, "%q\n", e.Name())
 			err = Digest(w, filepath.Join(path, e.Name()))

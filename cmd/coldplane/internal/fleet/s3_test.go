@@ -169,11 +169,15 @@ func TestCredentials(t *testing.T) {
 		"ca":          string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})),
 		"credentials": "[default]\naws_access_key_id=default\naws_secret_access_key=x\n[ops]\naws_access_key_id=ops\naws_secret_access_key=x\n",
 		"token":       "token",
+		"config":      "[profile audit]\nrole_arn=arn:aws:iam::1:role/audit\nsource_profile=ops\n",
 	})
 	wantLocationError(t, listError(t, "s3://fleet"), "certificate")
 	t.Setenv("AWS_CA_BUNDLE", filepath.Join(dir, "ca"))
 	t.Setenv("AWS_PROFILE", "typo")
 	wantLocationError(t, listError(t, "s3://fleet"), "AWS_PROFILE")
+	t.Setenv("AWS_CONFIG_FILE", filepath.Join(dir, "config"))
+	t.Setenv("AWS_PROFILE", "audit")
+	wantLocationError(t, listError(t, "s3://fleet"), "the profile audit has a role_arn")
 	t.Setenv("AWS_PROFILE", "")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "x")
 	t.Setenv("MINIO_SECRET_KEY", "x")

@@ -31,8 +31,14 @@ const caseNode = "node1"
 
 // casesFile returns where the cases of a rule are.
 func casesFile(rule string) string {
-	ext := filepath.Ext(rule)
-	return strings.TrimSuffix(rule, ext) + casesSuffix + ext
+	own := filepath.Ext(rule)
+	name := strings.TrimSuffix(rule, own) + casesSuffix
+	for _, ext := range []string{own, strings.ToLower(own), strings.ToUpper(own)} {
+		if _, err := os.Stat(name + ext); err == nil {
+			return name + ext
+		}
+	}
+	return name + own
 }
 
 // CasesFile returns where the rule's cases are.

@@ -26,12 +26,6 @@ import (
 	"coldplane/report"
 )
 
-// Limits in CEL's units of cost. The first is that of the API server for one expression.
-const (
-	itemCost = 1_000_000
-	ruleCost = 50 * itemCost
-)
-
 const (
 	maxGaps         = 5 // items that are named as unknown
 	maxFlagEvidence = 4
@@ -147,7 +141,7 @@ func (c *compiler) compile(key, source, before string) cel.Program {
 	for _, reference := range ast.NativeRep().ReferenceMap() {
 		c.named[reference.Name] = true
 	}
-	program, err := c.env.Program(ast, cel.CostLimit(itemCost))
+	program, err := c.env.Program(ast, cel.CostLimit(itemCost), cel.CostTracking(patternCost{}))
 	if err != nil {
 		c.file.fail("/"+key, c.hint(), "%s: %v", key, err)
 	}

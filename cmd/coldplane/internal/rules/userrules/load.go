@@ -14,6 +14,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/bundle/archive"
+	"coldplane/cmd/coldplane/internal/pasted"
 )
 
 // maxRules keeps the signatures within what the matcher of logs can index.
@@ -47,6 +48,9 @@ func Load(dirs ...string) (rules []*Rule, errs []*Error) {
 				return nil, append(errs, &Error{File: dir, Msg: "more than 1000 custom rules", Hint: "load fewer directories"})
 			}
 			if r, err := readRule(path, rules); err != nil {
+				if a, ok := pasted.Find(path); ok {
+					err = &Error{path, a.Line, a.What, a.Hint}
+				}
 				errs = append(errs, err)
 			} else {
 				rules = append(rules, r)
@@ -68,8 +72,9 @@ func ruleFiles(dir string) (files []string, _ *Error) {
 	}
 	var cases []string
 	for _, e := range entries {
-		name, ext := e.Name(), filepath.Ext(e.Name())
-		switch path := filepath.Join(dir, name); {
+		name := strings.ToLower(e.Name())
+		ext := filepath.Ext(name)
+		switch path := filepath.Join(dir, e.Name()); {
 		case e.IsDir(), name[0] == '.', ext != ".yaml" && ext != ".yml":
 		case strings.HasSuffix(name, casesSuffix+ext):
 			cases = append(cases, path)
