@@ -112,7 +112,7 @@ func runAudit(ctx context.Context, e *env, g *globals, f *auditFlags, inputs []s
 	defer set.Close()
 	trail, err := audittrail.Of(analyze.New(ctx, set, analyze.Options{}))
 	if fe := (*audittrail.FormatError)(nil); errors.As(err, &fe) {
-		return usagef("export the events as JSON with their own field names, as gcloud logging read --format json does", "%s", fe.Error())
+		return usagef("export the events as JSON with their own field names: on GKE with --format json, on AKS from the kube-audit category of a storage account", "%s", fe.Error())
 	} else if err != nil {
 		return usagef("to write one, start kube-apiserver with --audit-policy-file and --audit-log-path, and mount the log's directory from the host. "+
 			"If the node has one, collect again as root without --skip audit and with a long enough --since, or pass the log itself", "%s", err.Error())

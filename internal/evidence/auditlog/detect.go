@@ -16,6 +16,7 @@ const eventStart = `{"kind":"Event","apiVersion":"audit.k8s.io/`
 
 var (
 	criLine     = lazyregexp.New(`(?m)^\d\S+ std(?:out|err) [FP] `)
+	nextEvent   = lazyregexp.New(`\}\s*\{"kind":"Event",`)
 	klogLine    = lazyregexp.New(`[IWEF]\d{4} \d\d:\d\d:\d\d\.\d{6} `)
 	otherFormat = lazyregexp.New(`(?i)\bauditID\b|methodName\W+io\.k8s\.`)
 )
@@ -26,8 +27,8 @@ func isPlain(head []byte) bool {
 	for range 3 {
 		var line []byte
 		line, head, _ = bytes.Cut(head, []byte("\n"))
-		if line = bytes.Trim(line, "\x00\ufeff \t\r"); bytes.HasSuffix(line, []byte("[")) || bytes.HasSuffix(line, []byte("}},")) || klogLine.Match(line[:min(len(line), 32)]) {
-			return false // a JSON array, or the API server's own log
+		if line = bytes.Trim(line, "\x00\ufeff \t\r"); bytes.HasSuffix(line, []byte("[")) || bytes.HasSuffix(line, []byte("}},")) || nextEvent.Match(line) || klogLine.Match(line[:min(len(line), 32)]) {
+			return false // a JSON array, several events in a line, or the API server's own log
 		}
 		if bytes.HasPrefix(line, []byte(eventStart)) || bytes.HasPrefix(line, []byte("{")) && new(parser).parse(line, new(Event)) {
 			return true

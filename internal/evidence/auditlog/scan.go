@@ -82,7 +82,7 @@ func First(head []byte) (t time.Time) {
 // Last returns when the last event of a log was logged, or the zero time.
 func Last(ctx context.Context, r io.ReaderAt, size int64) (t time.Time) {
 	from := max(size-4<<20, 0)
-	if unpack.Encoded(r) {
+	if unpack.Encoded(r) || isExport(unpack.Head(r, size, HeadSize)) {
 		from = 0
 	}
 	_, _ = Scan(ctx, io.NewSectionReader(r, from, size-from), func(e *Event) bool { // an error ends the log

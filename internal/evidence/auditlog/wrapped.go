@@ -42,7 +42,7 @@ func (x *export) scan(ctx context.Context, r *bufio.Reader) (err error) {
 	defer d.abandon()
 	x.line = 1
 	if head, _ := r.Peek(HeadSize); bytes.Contains(head, []byte(`""`+eventKey+`""`)) {
-		return x.scanCSV(ctx, r, d)
+		return x.scanCSV(ctx, r, separator(head), d)
 	}
 	for err == nil && !x.stopped {
 		var piece []byte
@@ -57,10 +57,10 @@ func (x *export) scan(ctx context.Context, r *bufio.Reader) (err error) {
 	return unlessEOF(err)
 }
 
-func (x *export) scanCSV(ctx context.Context, r io.Reader, d *digger) error {
+func (x *export) scanCSV(ctx context.Context, r io.Reader, comma rune, d *digger) error {
 	limited := &io.LimitedReader{R: r}
 	rows := csv.NewReader(limited)
-	rows.LazyQuotes, rows.FieldsPerRecord = true, -1
+	rows.Comma, rows.LazyQuotes, rows.FieldsPerRecord = comma, true, -1
 	for !x.stopped && ctx.Err() == nil {
 		limited.N = maxWrapped
 		row, err := rows.Read()
@@ -74,6 +74,16 @@ func (x *export) scanCSV(ctx context.Context, r io.Reader, d *digger) error {
 		}
 	}
 	return ctx.Err()
+}
+
+// separator returns what stands beside the fields that hold JSON.
+func separator(head []byte) rune {
+	for _, c := range ";\t" {
+		if bytes.Contains(head, []byte(string(c)+`"{""`)) || bytes.Contains(head, []byte(`}"`+string(c))) {
+			return c
+		}
+	}
+	return ','
 }
 
 func unlessEOF(err error) error {

@@ -31,16 +31,18 @@ func exports(log string) map[string]string {
 		return b.String()
 	}
 	return map[string]string{
-		"prefix":           each("\r\n", func(e string) string { return "2026-05-12T09:30:00+00:00 audit-0 " + e }),
-		"indented":         each("\n", func(e string) string { return "2026-05-12T09:30:00+00:00 audit-0\n" + indented(e) }),
-		"array":            "[\n" + each(",\n", same) + "]",
-		"EventList":        `{"kind":"EventList","items":[` + each(",", same) + "]}",
-		"object in object": each("\n", func(e string) string { return `{"_id":"1","_source":` + e + "}" }),
-		"string":           indented(`{"events":[` + each(",", func(e string) string { return `{"message":` + strconv.Quote(e) + `,"eventId":"1"}` }) + "]}"),
-		"string in string": each("\n", func(e string) string { return `{"properties":` + strconv.Quote(`{"log":`+strconv.Quote(e)+"}") + "}" }),
-		"CSV":              "@timestamp,@message\n" + each("\n", func(e string) string { return `2026-05-12 09:30:00,"` + strings.ReplaceAll(e, `"`, `""`) + `"` }),
-		"time with space":  strings.NewReplacer("12T09", "12 09", `0Z"`, `0"`).Replace(log),
-		"code as text":     strings.ReplaceAll(log, `"code":200`, `"code":"200"`),
+		"prefix":              each("\r\n", func(e string) string { return "2026-05-12T09:30:00+00:00 audit-0 " + e }),
+		"indented":            each("\n", func(e string) string { return "2026-05-12T09:30:00+00:00 audit-0\n" + indented(e) }),
+		"array":               "[\n" + each(",\n", same) + "]",
+		"one line":            each("\t", same),
+		"CSV with semicolons": each("\n", func(e string) string { return `1;"` + strings.ReplaceAll(e, `"`, `""`) + `";2` }),
+		"EventList":           `{"kind":"EventList","items":[` + each(",", same) + "]}",
+		"object in object":    each("\n", func(e string) string { return `{"_id":"1","_source":` + e + "}" }),
+		"string":              indented(`{"events":[` + each(",", func(e string) string { return `{"message":` + strconv.Quote(e) + `,"eventId":"1"}` }) + "]}"),
+		"string in string":    each("\n", func(e string) string { return `{"properties":` + strconv.Quote(`{"log":`+strconv.Quote(e)+"}") + "}" }),
+		"CSV":                 "@timestamp,@message\n" + each("\n", func(e string) string { return `2026-05-12 09:30:00,"` + strings.ReplaceAll(e, `"`, `""`) + `"` }),
+		"time with space":     strings.NewReplacer("12T09", "12 09", `0Z"`, `0"`).Replace(log),
+		"code as text":        strings.ReplaceAll(log, `"code":200`, `"code":"200"`),
 		"Docker": each("", func(e string) (entries string) {
 			for part := range slices.Chunk([]byte(e+"\n"), 16<<10) {
 				entries += `{"log":` + strconv.Quote(string(part)) + `,"stream":"stdout"}` + "\n"
