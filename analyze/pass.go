@@ -366,3 +366,6 @@ func (p *Pass) result() report.Result {
 	}
 	return r
 }
+
+// Settled is for a Fallback whose evidence answers the whole question: without a finding, the rule passes.
+func (p *Pass) Settled() { p.unknown = false }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -104,5 +105,21 @@ func TestBootstrapHashOfEtcdIsNotShown(t *testing.T) {
 	prints(t, "inspect --cat etcd/wal-index.jsonl "+bundle, `"/bootstrap"`)
 	if b, _ := os.ReadFile(bundle); strings.Contains(string(b), bootstrapHash) {
 		t.Error("the bundle holds the token hash")
+	}
+}
+
+func TestFailingCompactionExplainsSlowSQL(t *testing.T) {
+	log := filepath.Join(t.TempDir(), "k3s.log")
+	var text []byte
+	for minute := 10; minute < 30; minute++ {
+		line := fmt.Sprintf(`May 12 09:%d:00 pi k3s[612]: time="2026-05-12T09:%[1]d:00Z" level=`, minute)
+		if minute%5 == 0 {
+			text = append(text, line+`error msg="Compact failed: failed to compact to revision 2000: context deadline exceeded"`+"\n"...)
+		}
+		text = append(text, line+`info msg="Slow SQL: SELECT id FROM kine"`+"\n"...)
+	}
+	writeTo(t, log, text)
+	if r := reportOf(t, log); r.HeadlineFinding().ID != one(t, r, "CAP117").ID || len(r.Verdict.Chain) == 0 || r.Verdict.Chain[len(r.Verdict.Chain)-1].Finding != one(t, r, "QRM106").ID {
+		t.Errorf("%+v", r.Verdict)
 	}
 }

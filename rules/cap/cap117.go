@@ -5,13 +5,16 @@ import (
 	"time"
 
 	"coldplane/analyze"
+	"coldplane/analyze/logs"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/model/kinedb"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
+	"coldplane/rules/said"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -32,9 +35,32 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "undated", Default: 200000, Unit: "revisions", Source: "over 300 writes per second for two intervals"},
 		{Name: "high", Default: gib, Unit: "bytes", Source: "a healthy small cluster needs tens of MiB"},
 	},
-	Uses: []analyze.Need{kinedb.OnNode},
-	Run:  eachKine(kineNotCompacted),
+	Uses: []analyze.Need{kinedb.OnNode, logs.OnNode},
+	Run:  kineCompaction,
 })
+
+const compactionSubject = "kine compaction"
+
+var deleteSuperseded = report.Step{Text: "Delete the superseded and deleted rows of the kine table with sqlite3. Keep the newest row of each key, the last 1000 revisions and compact_rev_key."}
+
+// kineCompaction asks the log and the database. A compaction that fails twice in a row has stalled, and
+// is an incident once queries are slow.
+func kineCompaction(p *analyze.Pass) error {
+	for _, n := range p.All() {
+		l, err := logs.OnNode.Try(p, n)
+		if err != nil {
+			continue
+		}
+		failing := said.Line{IDs: []string{"kine-compaction-failed"}, Until: []string{"kine-compacted"}, Lasting: 4 * time.Minute,
+			Subject: compactionSubject, Kind: report.Fault, Severity: report.Medium, Says: "kine's compaction keeps failing, so its table grows.",
+			Fix: offline(deleteSuperseded, report.Step{Text: "Run VACUUM. This needs free disk space of twice the data that remains."})}
+		if slow, ok := l.Last(0, "sql-database-locked"); ok && episode.Lasts(p, slow) {
+			failing.Severity, failing.Says = report.High, "kine's compaction keeps failing, so its table grows and SQL queries are slow."
+		}
+		failing.Look(p, n, l)
+	}
+	return eachKine(kineNotCompacted)(p)
+}
 
 func kineNotCompacted(p *analyze.Pass, d *kinedb.DB) {
 	k := d.Info
@@ -56,10 +82,10 @@ func kineNotCompacted(p *analyze.Pass, d *kinedb.DB) {
 		return
 	}
 	f := analyze.Finding{
-		Node: d.File.Node, Subject: "kine compaction", Severity: report.Medium, Confidence: report.Probable,
+		Node: d.File.Node, Subject: compactionSubject, Severity: report.Medium, Confidence: report.Probable,
 		Text:     msg.Sprintf("kine's compaction is %d revisions behind, and the database has grown to %s.", behind, size(k.Pages*k.PageSize)),
 		Evidence: []analyze.Evidence{analyze.See(d.AtKey("compact_rev_key", 0), fmt.Sprintf("compacted at revision %d of %d", k.Compacted, k.Revision))},
-		Fix:      offline(report.Step{Text: "Delete the superseded and deleted rows of the kine table with sqlite3. Keep the newest row of each key, the last 1000 revisions and compact_rev_key."}, vacuum(d)),
+		Fix:      offline(deleteSuperseded, vacuum(d)),
 	}
 	if dated {
 		f.Text = msg.Sentences(f.Text, msg.Sprintf("It holds %s of history.", msg.Duration(span)))

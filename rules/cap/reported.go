@@ -85,8 +85,20 @@ func sizesSaid(p *analyze.Pass) []reported {
 	return out
 }
 
+// settledSizes is sizesSaid for a rule that needs nothing else, if every node has stated all of them.
+func settledSizes(p *analyze.Pass) []reported {
+	sizes := sizesSaid(p)
+	silent := func(n *bundle.Node) bool {
+		return !slices.ContainsFunc(sizes, func(r reported) bool { return r.node == n && r.inUse >= 0 && r.quota.Set })
+	}
+	if len(p.Nodes()) > 0 && !slices.ContainsFunc(p.Nodes(), silent) {
+		p.Settled()
+	}
+	return sizes
+}
+
 func nearQuotaSaid(p *analyze.Pass) error {
-	for _, r := range sizesSaid(p) {
+	for _, r := range settledSizes(p) {
 		var sev report.Severity
 		switch fill := r.fill(); {
 		case fill >= p.Param("critical"):
@@ -110,7 +122,7 @@ func nearQuotaSaid(p *analyze.Pass) error {
 
 func fragmentationSaid(p *analyze.Pass) error {
 	stalled(p)
-	for _, r := range sizesSaid(p) {
+	for _, r := range settledSizes(p) {
 		if r.inUse < 0 {
 			continue
 		}

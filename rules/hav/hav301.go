@@ -37,10 +37,11 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/leases/"},
 		Since: "v0.1",
 	},
-	Params: []analyze.Param{{Name: "stale", Default: 25, Unit: "seconds", Source: "leader election: lease 15 s, renewal deadline 10 s (component-base/config/options)"}},
-	Needs:  []analyze.Need{objects.Any},
-	Wants:  writers,
-	Run:    noLeader,
+	Params:   []analyze.Param{{Name: "stale", Default: 25, Unit: "seconds", Source: "leader election: lease 15 s, renewal deadline 10 s (component-base/config/options)"}},
+	Needs:    []analyze.Need{objects.Any},
+	Wants:    writers,
+	Run:      noLeader,
+	Fallback: &analyze.Fallback{Run: describedPending},
 })
 
 func noLeader(p *analyze.Pass) error {

@@ -149,15 +149,23 @@ func (l *Line) logfmt(b []byte) {
 
 var logrusLevels = []byte("TRAC DEBU INFO WARN ERRO FATA PANI")
 
+// coloredLevel splits a line of logrus whose level is in color, as kine writes it even to a file.
+func coloredLevel(b []byte) (level, rest []byte) {
+	if len(b) < 14 || string(b[9:14]) != "\x1b[0m[" || !bytes.Contains(logrusLevels, b[5:9]) {
+		return nil, nil
+	}
+	return b[5:9], b[13:]
+}
+
 // logrus reads what its programs (crictl, docker, k3s) write to a terminal:
 // "FATA[time or seconds since the start] message".
-func (l *Line) logrus(b []byte) {
+func (l *Line) logrus(level, b []byte) {
 	end := bytes.IndexByte(b[:min(len(b), 50)], ']')
 	if end < 0 {
 		return
 	}
-	l.Format, l.Level = Logrus, levelOf(b[:4])
-	l.Inner, _ = stamp(b[5:end])
+	l.Format, l.Level = Logrus, levelOf(level)
+	l.Inner, _ = stamp(b[1:end])
 	l.Message = bytes.TrimPrefix(b[end+1:], []byte(" "))
 }
 

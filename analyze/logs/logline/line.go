@@ -195,7 +195,9 @@ func (l *Line) inner(b []byte) {
 	case c == '{':
 		l.json(b)
 	case len(b) > 6 && b[4] == '[' && bytes.Contains(logrusLevels, b[:4]):
-		l.logrus(b)
+		l.logrus(b[:4], b[4:])
+	case c == '\x1b':
+		l.logrus(coloredLevel(b))
 	case (c == 'I' || c == 'W' || c == 'E' || c == 'F') && len(b) > 20:
 		l.klog(b)
 	case c == 't' && bytes.HasPrefix(b, []byte(`time="`)), c == 'l' && bytes.HasPrefix(b, []byte(`level=`)):

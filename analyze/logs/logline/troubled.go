@@ -20,6 +20,9 @@ func Troubled(b []byte) bool {
 		case c == 't' && bytes.HasPrefix(b, []byte(`time="`)):
 			_, rest, _ := bytes.Cut(b[:min(len(b), 64)], []byte(" level="))
 			return grave(rest)
+		case c == '\x1b':
+			level, _ := coloredLevel(b)
+			return grave(bytes.ToLower(level))
 		case b[4] == '[' && c >= 'A' && c <= 'Z': // logrus
 			return c == 'E' || c == 'W' || c == 'F' || c == 'P'
 		case c >= '0' && c <= '9' && b[4] == '-' && len(b) > 32:

@@ -26,6 +26,11 @@ func ofSymptoms(p shell.Platform, d any) steps {
 		return steps{look.Logs("Find out who stopped the service. Then start it.", d.Of)}
 	case defect.PodNotReady:
 		return steps{look.Logs("Read the container's log on the node that runs the pod.", d.Of)}
+	case defect.Unscheduled:
+		return steps{
+			look.Anywhere("Check that kube-scheduler has renewed its lease in the last seconds. If it has not, read the end of its log.", "kubectl -n kube-system get lease kube-scheduler -o yaml"),
+			look.Anywhere("Check that the pods do not ask for another scheduler, which kubectl describe does not show.",
+				"kubectl get pods -A --field-selector status.phase=Pending -o custom-columns=NAME:.metadata.name,SCHEDULER:.spec.schedulerName")}
 	case defect.FunctionFails:
 		var out steps
 		if d.Behind != "" {

@@ -1503,6 +1503,7 @@
   texts:
     - database is locked
     - 'Slow SQL '
+    - 'Slow SQL: '
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
   in: text
   means: The SQL database that replaces etcd is overloaded
@@ -1535,6 +1536,29 @@
           look: host
           at: iostat -x 1 5
         - text: Move the database to a local SSD. For several servers or many writes, switch to embedded etcd (--cluster-init on k3s).
+
+- name: kine-compaction-failed
+  texts:
+    - 'Compact failed: '
+  by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
+  in: text
+  means: kine could not delete old revisions
+  reason: HistoryNotCompacted
+  effect: lasting
+  sample: 'time="2026-05-31T23:51:10Z" level=error msg="Compact failed: failed to compact to revision 2000: context deadline exceeded"'
+  source: k3s-io/kine pkg/logstructured/sqllog/sql.go
+  rules: [CAP117]
+
+- name: kine-compacted
+  texts:
+    - 'COMPACT deleted '
+  by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
+  in: text
+  means: kine deleted old revisions
+  effect: note
+  sample: 'time="2026-05-31T23:59:10Z" level=info msg="COMPACT deleted 0 rows from 2 revisions in 1.4ms - compacted to 2/17811"'
+  source: k3s-io/kine pkg/logstructured/sqllog/sql.go
+  rules: [CAP117]
 
 - name: reconfiguration-refused
   id: E64
