@@ -120,6 +120,9 @@ func (c *Ctx) Render(t msg.Text) string { return c.engine.Render(t) }
 // Messages are the IDs of the texts that this analysis has rendered.
 func (e *Engine) Messages() *msg.Table { return &e.messages }
 
+// SetTarget replaces Options.Target with one that follows from facts. Call it before Evaluate.
+func (e *Engine) SetTarget(version string) { e.opts.Target = version }
+
 // Set is the evidence.
 func (e *Engine) Set() *bundle.Set { return e.set }
 

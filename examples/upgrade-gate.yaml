@@ -2,21 +2,21 @@
 #
 # Put a bundle of every control plane node where the job can fetch it, and run
 # this workflow with the target Kubernetes version. The job fails if the
-# audit is blocked or incomplete, or has a finding at or above high. All findings
-# appear on the code-scanning page.
+# audit is blocked or incomplete. All findings appear on the code-scanning page.
 name: upgrade gate
 on:
   workflow_dispatch:
     inputs:
       target:
-        description: Kubernetes version to upgrade to, e.g. v1.35.0
+        description: Kubernetes version to upgrade to, e.g. v1.35.0, or next
+        default: next
         required: true
 permissions:
   contents: read
   security-events: write
 jobs:
   gate:
-    runs-on: [self-hosted]   # with jq and the coldplane package installed
+    runs-on: [self-hosted]   # with the coldplane package installed
     steps:
       - name: fetch the bundles
         run: cp /srv/coldplane/*.tar.zst .   # change this to where your bundles are
@@ -24,12 +24,8 @@ jobs:
         env:
           TARGET: ${{ inputs.target }}   # a variable prevents script injection
         run: |
-          coldplane analyze ./*.tar.zst --target "$TARGET" --fail-on high \
-            -o text --report json=report.json \
+          coldplane analyze ./*.tar.zst --target "$TARGET" --gate \
             --report sarif=coldplane.sarif --report html=report.html --report markdown=summary.md
-      - name: require a complete audit without blockers
-        # The other states are "blocked" and "unknown" (shown as incomplete).
-        run: jq -e '.plan.state == "ready" or .plan.state == "warnings"' report.json
       - name: show the summary
         if: always()
         run: test ! -f summary.md || cat summary.md >> "$GITHUB_STEP_SUMMARY"

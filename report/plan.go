@@ -8,6 +8,10 @@ const (
 	PlanUnknown  = "unknown"  // no blocker was found, but checks were skipped or the target is unknown
 )
 
+// NextMinor is the target that stands for the minor version after the cluster's. A report keeps
+// it only if the cluster's version is unknown.
+const NextMinor = "next"
+
 // A Plan is the ordered checklist of an upgrade to a target.
 type Plan struct {
 	From     string      `json:"from"` // Kubernetes version that runs; "" when unknown
@@ -15,6 +19,7 @@ type Plan struct {
 	State    string      `json:"state"`
 	Summary  string      `json:"summary"`
 	Incident string      `json:"incident,omitempty"` // what goes on in the cluster and must end first
+	Reached  bool        `json:"reached,omitempty"`  // every node runs the target or a later version
 	Blockers []string    `json:"blockers"`           // ids of findings
 	Warnings []string    `json:"warnings"`
 	Open     []string    `json:"open"`  // ids of skipped upgrade checks, and of findings about missing input

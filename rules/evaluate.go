@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -95,7 +96,13 @@ func newAnalysis(ctx context.Context, set *bundle.Set, o Options) (*analysis, er
 	if custom := slices.DeleteFunc(slices.Clone(o.Rules), func(r *analyze.Rule) bool { return r.File == "" }); len(custom) > 0 {
 		r.CustomRules = Docs(custom)
 	}
-	return &analysis{options: o, engine: analyze.New(ctx, set, o.Options), report: r, traits: correlate.TraitsOf(o.Rules)}, nil
+	e := analyze.New(ctx, set, o.Options)
+	if o.Target == report.NextMinor {
+		o.Target = plan.NextMinor(e)
+		e.SetTarget(o.Target)
+		r.Target = cmp.Or(o.Target, r.Target)
+	}
+	return &analysis{options: o, engine: e, report: r, traits: correlate.TraitsOf(o.Rules)}, nil
 }
 
 // runRules gets the findings and results, and the time that they hold for.

@@ -67,6 +67,14 @@ var patchDirs = []string{
 	"/etc/kubernetes/patch", "/var/lib/kubeadm/patches", "/root/patches", "/root/kubeadm-patches",
 }
 
+// patchesOf returns the files in patchDirs for a target of kubeadm's patches.
+func patchesOf(n *bundle.Node, target string) (files []*bundle.File) {
+	for _, dir := range patchDirs {
+		files = append(files, n.Glob(path.Join(dir, target+"*"))...)
+	}
+	return slices.DeleteFunc(files, func(f *bundle.File) bool { return !f.Mode.IsRegular() })
+}
+
 // OnNode compares a node's manifests.
 var OnNode = &analyze.Fact[*Node]{
 	Name:  "drift.node",
@@ -108,13 +116,7 @@ var OnNode = &analyze.Fact[*Node]{
 			}
 			h := host(c.Node(), m)
 			d := compare(pod, name, own, cfg, h)
-			for _, dir := range patchDirs {
-				for _, f := range c.Node().Glob(path.Join(dir, name+"*")) {
-					if f.Mode.IsRegular() {
-						d.Patched = append(d.Patched, f)
-					}
-				}
-			}
+			d.Patched = patchesOf(c.Node(), name)
 			if t, ok := releases.Parse(c.Target()); ok && t.Major == 1 && render.Known(t.Minor) {
 				d.Target = render.Pods(t.Minor, "v"+t.String(), &cfg.ClusterConfiguration, h)[name]
 				if d.Target != nil {

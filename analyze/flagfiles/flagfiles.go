@@ -67,7 +67,7 @@ var OnNode = &analyze.Fact[map[Key]*Content]{
 			}
 			for _, u := range pod.Files() {
 				if flags[u.Flag.Name] && u.Mount.Kind == staticpod.Host {
-					out[Key{component, u.Path}] = read(c.Node(), u.Mount.HostPath, u.Flag.Name)
+					out[Key{component, u.Path}] = Read(c.Node(), u.Mount.HostPath, u.Flag.Name)
 				}
 			}
 		}
@@ -75,7 +75,8 @@ var OnNode = &analyze.Fact[map[Key]*Content]{
 	},
 }
 
-func read(n *bundle.Node, p, flag string) *Content {
+// Read returns what a file of the node holds that a flag names.
+func Read(n *bundle.Node, p, flag string) *Content {
 	f, err := n.Stat(p)
 	if err != nil {
 		return &Content{Err: err}

@@ -41,6 +41,20 @@ func (c *Config) Ref(pointer string) bundle.Ref {
 	return c.docs[0].Ref(pointer)
 }
 
+// Main is the file that --config names, without the drop-ins.
+func (c *Config) Main() *yamlfile.Doc { return c.docs[0] }
+
+// WithMain returns the configuration that another main file would give.
+func (c *Config) WithMain(main *yamlfile.Doc) (*Config, error) {
+	out := &Config{docs: append([]*yamlfile.Doc{main}, c.docs[1:]...)}
+	for _, d := range out.docs {
+		if err := d.Decode(&out.KubeletConfiguration); err != nil {
+			return nil, err
+		}
+	}
+	return out, nil
+}
+
 // KubeletConfiguration is the part of kubelet.config.k8s.io/v1beta1 that rules ask for.
 type KubeletConfiguration struct {
 	APIVersion                string            `json:"apiVersion"`

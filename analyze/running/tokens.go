@@ -20,6 +20,7 @@ const (
 	FlagToken   = "flag"
 	GateToken   = "feature gate"
 	PluginToken = "admission plugin"
+	APIToken    = "API version" // in --runtime-config
 )
 
 // Sources of tokens.
@@ -53,6 +54,8 @@ func (t Token) LabelMessage() msg.Text {
 		return msg.Plain(t.Component + " --" + t.Name)
 	case GateToken:
 		return msg.Sprintf("%s feature gate %s", t.Component, t.Name)
+	case APIToken:
+		return msg.Plain(t.Component + " --runtime-config=" + t.Name)
 	}
 	return msg.Sprintf("%s admission plugin %s", t.Component, t.Name)
 }
@@ -90,6 +93,15 @@ func expand(t Token) []Token {
 			g := t
 			g.Kind, g.Name, g.Value = GateToken, name, strings.TrimSpace(val)
 			out = append(out, g)
+		}
+	case "runtime-config":
+		for p := range strings.SplitSeq(t.Value, ",") {
+			key, _, _ := strings.Cut(strings.TrimSpace(p), "=")
+			if parts := strings.Split(key, "/"); len(parts) > 1 {
+				g := t
+				g.Kind, g.Name, g.Value = APIToken, parts[0]+"/"+parts[1], ""
+				out = append(out, g)
+			}
 		}
 	case "enable-admission-plugins", "disable-admission-plugins", "admission-control":
 		for p := range strings.SplitSeq(t.Value, ",") {
@@ -202,6 +214,10 @@ func Refused(t Token, minor int) (r Refusal, refused, known bool) {
 		}
 	case PluginToken:
 		r.Presence, last = releases.AdmissionPlugin(t.Name, minor)
+	case APIToken:
+		if r.Presence, last = releases.GroupVersion(t.Name, minor); r.Presence == releases.Never { // such as api/all
+			r.Presence = releases.Present
+		}
 	}
 	switch r.Presence {
 	case releases.NoTable:

@@ -29,6 +29,14 @@ func (p *Pod) File() *bundle.File { return p.entry.File }
 // Ref points at a value of the manifest.
 func (p *Pod) Ref(pointer string) bundle.Ref { return p.entry.Doc.Ref(pointer) }
 
+// Rewritten returns the pod that the manifest would hold with other content. Its references
+// point into the file as it is.
+func (p *Pod) Rewritten(content *corev1.Pod) *Pod {
+	out := &Pod{Pod: *content, entry: p.entry}
+	out.parse()
+	return out
+}
+
 // Component names the control-plane component the pod runs, from its name,
 // label or command; "" for any other pod.
 func (p *Pod) Component() string {

@@ -19,15 +19,16 @@ import (
 
 // analyzeFlags are the flags of analyze.
 type analyzeFlags struct {
-	output, out, config  string
-	reports, rules, sets []string
-	rulesDirs            []string
-	narrowed             bool // options has left out some rules
-	asOf, target, failOn string
-	strict, noDigest     bool
-	baseline, domains    string
-	lang                 string
-	second               string
+	output, out, config    string
+	reports, rules, sets   []string
+	rulesDirs              []string
+	narrowed               bool // options has left out some rules
+	asOf, target, failOn   string
+	strict, noDigest, gate bool
+	given                  func(flag string) bool
+	baseline, domains      string
+	lang                   string
+	second                 string
 	source
 	jobs int
 }
@@ -39,7 +40,9 @@ func (f *analyzeFlags) add(fs *pflag.FlagSet) {
 	langFlag(fs, &f.lang)
 	fs.StringVar(&f.asOf, "as-of", "", asOfHelp)
 	fs.StringVar(&f.baseline, "baseline", "", "compare with an earlier JSON report, and exit 1 only on new findings")
-	fs.StringVar(&f.target, "target", "", "check readiness for an upgrade to this Kubernetes version, e.g. v1.37")
+	fs.StringVar(&f.target, "target", "", "check readiness for an upgrade to this Kubernetes version, e.g. v1.37, or next for the next minor version")
+	fs.BoolVar(&f.gate, "gate", false, "with --target, exit by the result of the audit: 0 for READY, 1 for BLOCKED, 3 for INCOMPLETE")
+	f.given = fs.Changed
 	fs.StringSliceVar(&f.rules, "rules", nil, "rules to run, by ID prefix (a leading - excludes), e.g. CAP,PKI1,-PKI207")
 	rulesDirFlag(fs, &f.rulesDirs)
 	fs.StringVar(&f.failOn, "fail-on", "high", "exit 1 on a finding at or above this severity: critical, high, medium, low, info, none")
@@ -68,11 +71,12 @@ func newAnalyze(e *env, g *globals) *cobra.Command {
 
 Inputs are never modified.
 
-` + exitHelp,
+` + exitHelp + gateHelp,
 		Example: `  coldplane analyze /
   coldplane analyze cp1.tar.zst cp2.tar.zst cp3.tar.zst
   coldplane analyze /mnt/dead-disk --report html=report.html
-  coldplane analyze snapshot.db -o json`,
+  coldplane analyze snapshot.db -o json
+  coldplane analyze cp*.tar.zst --target next --gate`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error { return runAnalyze(c.Context(), e, g, f, args) },
 	}
@@ -143,6 +147,12 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 	e.denied(g, r)
 	e.failedCustomRules(r)
 	e.unusedWaivers(g, o.Waivers, r)
+	switch {
+	case f.gate && r.Plan.State == report.PlanBlocked:
+		return exitError(exitFindings)
+	case f.gate && r.Plan.State == report.PlanUnknown:
+		return exitError(exitIncomplete)
+	}
 	return allInputs(set, exitCode(r, fail, f.strict))
 }
 
@@ -214,7 +224,7 @@ func (f *analyzeFlags) options(e *env, g *globals) (o rules.Options, fail report
 	if err := choose("--fail-on", &f.failOn, "critical", "high", "medium", "low", "info", "none"); err != nil {
 		return o, "", err
 	}
-	if f.failOn != "none" {
+	if f.failOn != "none" && (!f.gate || f.given("fail-on")) {
 		fail = report.Severity(f.failOn)
 	}
 	cfg, err := readConfig(f.config, f.rulesDirs...)
@@ -240,16 +250,26 @@ func (f *analyzeFlags) options(e *env, g *globals) (o rules.Options, fail report
 		return o, "", usagef(rulesHint, "--rules: %s", err.Error())
 	}
 	f.narrowed = len(o.Rules) < len(cfg.catalogue)
+	for _, r := range cfg.catalogue {
+		if f.gate && r.File == "" && slices.Contains(r.Severities, report.Critical) && !slices.Contains(o.Rules, r) {
+			return o, "", usagef("run all rules, and accept a finding with a waiver in --config", "--gate: the selection of rules leaves out %s, which can block an upgrade", r.ID)
+		}
+	}
 	if f.asOf != "" {
 		if o.AsOf, err = parseAsOf(f.asOf, e.now()); err != nil {
 			return o, "", err
 		}
 	}
-	if f.target != "" {
+	if strings.EqualFold(strings.TrimSpace(f.target), report.NextMinor) {
+		o.Target = report.NextMinor
+	} else if f.target != "" {
 		var ok bool
 		if o.Target, ok = value.Version(f.target); !ok {
-			return o, "", usagef("examples: 1.38, v1.38.2", "invalid Kubernetes version %q for --target", f.target)
+			return o, "", usagef("examples: 1.38, v1.38.2, next", "invalid Kubernetes version %q for --target", f.target)
 		}
+	}
+	if f.gate && o.Target != report.NextMinor && !strings.HasPrefix(o.Target, "v1.") {
+		return o, "", usagef("example: --target next --gate", "--gate needs --target, with a 1.x version or next")
 	}
 	if f.jobs < 0 {
 		return o, "", usagef("use 1 or more, or omit the flag", "invalid --jobs %d: must not be negative", f.jobs)

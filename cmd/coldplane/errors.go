@@ -29,6 +29,11 @@ const exitHelp = `Exit codes:
   4    coldplane failed
   130  interrupted`
 
+const gateHelp = `
+
+With --gate, the exit code is 0 for READY, 1 for BLOCKED and 3 for INCOMPLETE.
+Other findings then count only if --fail-on is given.`
+
 // A usageError means the command line is wrong; hint says what to try.
 type usageError struct {
 	msg, hint string

@@ -71,7 +71,7 @@ Exit codes, which also count skipped clusters (the highest applies):
   2    invalid usage, a missing directory or bucket, or refused credentials
   3    a cluster could not be analyzed, or is incomplete with --strict
   4    a transfer failed, or coldplane did: run it again
-  130  interrupted`,
+  130  interrupted` + gateHelp,
 		Example: `  coldplane fleet analyze bundles --out reports --target v1.37
   coldplane fleet analyze s3://support/bundles --out s3://support/reports --shard 0/3`,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -129,7 +129,7 @@ func (f *fleetFlags) run(ctx context.Context, e *env, g *globals, source string)
 	if r.Dest, err = fleet.Open(f.out); err != nil {
 		return err
 	}
-	t := &fleetTally{e: e, show: newProgress(e, g), quiet: g.quiet}
+	t := &fleetTally{e: e, show: newProgress(e, g), quiet: g.quiet, gate: f.analyze.gate}
 	r.Done = t.add
 	t.show.step("analyzing clusters")
 	err = r.Do(ctx)
@@ -137,7 +137,11 @@ func (f *fleetFlags) run(ctx context.Context, e *env, g *globals, source string)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(e.out, "%s: %d analyzed, %d already done; %d with findings, %d with errors\n", counted(t.clusters, "cluster"), t.clusters-t.skipped, t.skipped, t.findings, t.errors)
+	totals := fmt.Sprintf("%d with findings, %d with errors", t.findings, t.errors)
+	if t.gate {
+		totals = fmt.Sprintf("%d blocked, %d incomplete or with errors", t.findings, t.errors)
+	}
+	fmt.Fprintf(e.out, "%s: %d analyzed, %d already done; %s\n", counted(t.clusters, "cluster"), t.clusters-t.skipped, t.skipped, totals)
 	switch {
 	case t.notFetched > 0:
 		return fmt.Errorf("%s could not be fetched. Run the command again", counted(t.notFetched, "cluster"))
@@ -203,6 +207,7 @@ type fleetTally struct {
 	e     *env
 	show  *progress
 	quiet bool
+	gate  bool // the exit codes are those of the audits
 
 	clusters, skipped, findings, errors, notFetched int
 }
@@ -217,6 +222,9 @@ func (t *fleetTally) add(r fleet.Result, total int) {
 	case r.ExitCode == exitFindings:
 		t.findings++
 		outcome = "analyzed, with findings"
+	}
+	if result := map[int]string{exitOK: "ready", exitFindings: "blocked", exitIncomplete: "incomplete"}[r.ExitCode]; t.gate && r.Error == "" && result != "" {
+		outcome, failed = result, false
 	}
 	if r.Flaws != "" && !failed {
 		outcome += "; warning: " + r.Flaws

@@ -4,7 +4,6 @@ import (
 	"context"
 	"io"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -23,7 +22,8 @@ type fleetReportFlags struct {
 	format, out, target, failOn string
 	reports                     []string
 	top                         int
-	strict, exitZero            bool
+	strict, exitZero, gate      bool
+	given                       func(flag string) bool
 }
 
 func newFleetReport(e *env, g *globals) *cobra.Command {
@@ -43,7 +43,7 @@ Exit codes (the highest applies):
   2    invalid usage, no reports in DEST, or none for --target
   3    a cluster has no report, or none for --target; see also --strict
   4    a transfer failed, or coldplane did
-  130  interrupted`,
+  130  interrupted` + gateHelp,
 		Example: `  coldplane fleet report reports --target v1.37
   coldplane fleet report s3://support/reports --report html=fleet.html --report csv=fleet.csv`,
 		RunE: func(c *cobra.Command, args []string) error { return storeError(f.run(c.Context(), e, g, args[0])) },
@@ -52,7 +52,9 @@ Exit codes (the highest applies):
 	flags.StringVarP(&f.format, "output", "o", "text", "output format: "+strings.Join(fleetFormats, ", "))
 	flags.StringVar(&f.out, "out", "", "write the output to this file instead of stdout")
 	flags.StringArrayVar(&f.reports, "report", nil, "also write the summary to a file, as FORMAT=FILE (repeatable)")
-	flags.StringVar(&f.target, "target", "", "require that the clusters were analyzed with this --target, e.g. v1.37")
+	flags.StringVar(&f.target, "target", "", "require that the clusters were analyzed with this --target, e.g. v1.37 or next")
+	flags.BoolVar(&f.gate, "gate", false, "with --target, exit by the audits: 0 if all are READY, 3 if one is INCOMPLETE, else 1")
+	f.given = flags.Changed
 	flags.IntVar(&f.top, "top", 3, "rows in each section of the text; 0 shows all")
 	flags.StringVar(&f.failOn, "fail-on", "high", "exit 1 on a finding at or above this severity: critical, high, medium, low, info, none")
 	flags.BoolVar(&f.strict, "strict", false, "exit 3 if a cluster's state is unknown or its upgrade audit is incomplete")
@@ -64,7 +66,7 @@ func (f *fleetReportFlags) run(ctx context.Context, e *env, g *globals, dest str
 	if f.top < 0 {
 		return usagef("use 0 to show all rows", "invalid --top %d: must not be negative", f.top)
 	}
-	o, fail, err := (&analyzeFlags{target: f.target, failOn: f.failOn}).options(e, g)
+	o, fail, err := (&analyzeFlags{target: f.target, failOn: f.failOn, gate: f.gate, given: f.given}).options(e, g)
 	if err != nil {
 		return err
 	}
@@ -107,9 +109,9 @@ func (f *fleetReportFlags) run(ctx context.Context, e *env, g *globals, dest str
 	}
 	switch {
 	case f.exitZero:
-	case s.Incomplete(f.strict):
+	case s.Incomplete(f.strict), f.gate && s.Has(fleetreport.Incomplete):
 		return exitError(exitIncomplete)
-	case fail != "" && s.Worst().AtLeast(fail):
+	case fail != "" && s.Worst().AtLeast(fail), f.gate && s.Has(fleetreport.Blocked):
 		return exitError(exitFindings)
 	}
 	return nil
@@ -156,7 +158,7 @@ func summarizeFleet(ctx context.Context, show *progress, dest, target string, pa
 		return nil, usagef("create them with: coldplane fleet analyze SOURCE --out DEST", "%s: no reports found", dest)
 	}
 	audited := s.Targets()
-	if target == "" || slices.ContainsFunc(audited, func(t string) bool { return fleetreport.SameVersion(t, target) }) {
+	if target == "" || s.Has(fleetreport.Ready, fleetreport.Blocked, fleetreport.Incomplete) {
 		return s, nil
 	}
 	hint := "run fleet analyze with --target " + target + " first"

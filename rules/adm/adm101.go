@@ -70,6 +70,9 @@ func deadWebhook(p *analyze.Pass) error {
 			why = msg.Text("calls to it fail")
 		}
 		sev, reach := h.reach(set)
+		if p.Target() != "" && sev == report.High && h.stopsUpgrade(set) {
+			sev, reach = report.Critical, msg.Sentences(reach, msg.Text("An upgrade has to write such objects."))
+		}
 		conf := report.Certain
 		if len(h.conditions) > 0 {
 			conf = report.Probable
@@ -110,6 +113,26 @@ func deletedSince(set *objects.Set, said []logs.At) bool {
 	last, ok := set.LastWrite()
 	return ok && set.Lists("validatingwebhookconfigurations", "") && set.Lists("mutatingwebhookconfigurations", "") &&
 		!called.IsZero() && last.Time.After(called)
+}
+
+// upgradeWrites has the resources, by group, that kubeadm upgrade writes in kube-system or for the whole cluster.
+var upgradeWrites = map[string][]string{
+	"":                          {"configmaps", "services", "serviceaccounts"},
+	"apps":                      {"deployments", "daemonsets", "replicasets"},
+	"batch":                     {"jobs"},
+	"rbac.authorization.k8s.io": {"roles", "rolebindings", "clusterroles", "clusterrolebindings"},
+}
+
+// stopsUpgrade reports whether the webhook matches what kubeadm writes, or the pods that a drain moves.
+func (h *hook) stopsUpgrade(s *objects.Set) bool {
+	for group, resources := range upgradeWrites {
+		for _, r := range resources {
+			if h.matches(group, r) && (strings.HasPrefix(r, "cluster") || h.selects(s, "kube-system")) {
+				return true
+			}
+		}
+	}
+	return h.matches("", "pods")
 }
 
 // reach says what stops when the webhook cannot be asked.

@@ -27,18 +27,45 @@ import (
 // maxMinors bounds the stages of a target far away.
 const maxMinors = 12
 
-// Make builds the plan of a report whose findings are settled; nil without a
-// target that is a Kubernetes 1.x version.
-func Make(e *analyze.Engine, r *report.Report) *report.Plan {
-	t, ok := releases.Parse(r.Target)
-	if !ok || t.Major != 1 {
-		return nil
+// NextMinor returns the minor version after that of the oldest API server, or "" if that is unknown.
+func NextMinor(e *analyze.Engine) string {
+	if from := newPlanner(e).from; from.Major == 1 {
+		return fmt.Sprintf("v1.%d.0", from.Minor+1)
 	}
-	p := &planner{e: e, r: r, target: t, plan: &report.Plan{Target: "v" + t.String(), Blockers: []string{}, Warnings: []string{}, Open: []string{}, First: []report.Step{}, Stages: []report.PlanStage{}, Rewrites: []report.Rewrite{}}}
+	return ""
+}
+
+func newPlanner(e *analyze.Engine) *planner {
+	p := &planner{e: e, plan: &report.Plan{Blockers: []string{}, Warnings: []string{}, Open: []string{}, First: []report.Step{}, Stages: []report.PlanStage{}, Rewrites: []report.Rewrite{}}}
 	p.cfg, _ = running.Config.Get(e.Ctx(nil))
 	p.nodes()
-	p.judge()
-	if p.target.Less(p.from) {
+	return p
+}
+
+// Make builds the plan of a report whose findings are settled; nil without a
+// target that is a Kubernetes 1.x version or report.NextMinor.
+func Make(e *analyze.Engine, r *report.Report) *report.Plan {
+	t, _ := releases.Parse(r.Target)
+	if t.Major != 1 && r.Target != report.NextMinor {
+		return nil
+	}
+	p := newPlanner(e)
+	if r.Target == report.NextMinor {
+		p.plan.Target, p.plan.State, p.plan.Open = r.Target, report.PlanUnknown, skippedChecks(r.Results)
+		p.plan.Summary = e.Render(msg.Text("The input does not show the cluster's version, so the next one is unknown. Pass the bundles of the control plane, or name a version with --target."))
+		return p.plan
+	}
+	p.r, p.target, p.plan.Target = r, t, "v"+t.String()
+	if _, known := releases.KubeadmOf(t.Minor); !known && t.Minor < p.from.Minor { // such as 1.3, which YAML makes of 1.30
+		p.plan.State, p.plan.Blockers = report.PlanBlocked, ids(r.Findings, "UPG102")
+		p.plan.Summary = e.Render(msg.Sprintf("%s is older than the current version %s. Choose a newer target version.", p.plan.Target, p.plan.From))
+		return p.plan
+	}
+	if !p.from.Less(t) {
+		p.plan.Reached = !slices.ContainsFunc(slices.Concat(p.control, p.workers), func(m *machine) bool { return !m.kubelet.IsZero() && m.kubelet.Less(t) })
+		p.target = p.from // for the kubelets that have yet to follow
+	}
+	if p.judge(); p.plan.Reached && p.plan.Incident == "" {
 		return p.plan
 	}
 	p.stages()
@@ -58,7 +85,6 @@ type planner struct {
 	plan    *report.Plan
 	control []*machine
 	workers []*machine
-	behind  bool // a node's kubelet is older than the API servers
 	pkgs    packages
 	local   bool             // a stacked etcd
 	etcd    releases.Version // its oldest member; zero when unknown
@@ -92,7 +118,6 @@ func (p *planner) nodes() {
 	if os, err := running.Nodes.Get(p.e.Ctx(nil)); err == nil {
 		p.pkgs = packagesOf(os)
 		for _, o := range os {
-			p.behind = p.behind || !o.Kubelet.IsZero() && o.Kubelet.Less(p.from)
 			i := slices.IndexFunc(p.control, func(m *machine) bool { return m.name == o.Name })
 			switch {
 			case i >= 0:
@@ -152,7 +177,7 @@ func (p *planner) first() {
 
 // stages are the minors on the way, none left out.
 func (p *planner) stages() {
-	if p.from.IsZero() || p.target.Compare(p.from) == 0 && !p.behind {
+	if p.from.IsZero() || p.plan.Reached {
 		return
 	}
 	m := p.from.Minor
@@ -235,6 +260,11 @@ func (p *planner) nodeSteps(l leg) []report.PlanStep {
 // rewrites lists what kubeadm of the target writes differently.
 func (p *planner) rewrites() {
 	for _, n := range p.e.Set().Nodes {
+		if k, err := drift.Kubelet.Get(p.e.Ctx(n)); err == nil {
+			for _, ch := range k.Changes {
+				p.plan.Rewrites = append(p.plan.Rewrites, report.Rewrite{Node: n.Name, Component: running.Kubelet, Item: ch.Item, Have: ch.Have, Want: ch.Want, HandEdit: ch.Have != ""})
+			}
+		}
 		d, err := drift.OnNode.Get(p.e.Ctx(n))
 		if err != nil {
 			continue

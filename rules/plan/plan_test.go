@@ -126,20 +126,24 @@ func TestBeyondTheTables(t *testing.T) {
 // TestNotAsked: a selection of rules without those of the upgrade finds nothing
 // against it, and answers nothing either.
 func TestNotAsked(t *testing.T) {
-	p := auditBy(t, bun.Rules.List(), "ha", "v1.37.2", nil).Plan
+	p := auditBy(t, bun.Rules.List(), "ha", "v1.37.3", nil).Plan
 	if p.State != report.PlanUnknown || !slices.Contains(p.Open, "UPG101") {
 		t.Errorf("%s: %s %v", p.State, p.Summary, p.Open)
 	}
 }
 
-// TestNoWayForward: a target that is older, or runs already, has no stages.
-func TestNoWayForward(t *testing.T) {
-	p := audit(t, "ha", "v1.36.0", nil).Plan
-	if p.State != report.PlanBlocked || !strings.Contains(p.Summary, "is older than the current version") || len(p.Blockers) != 1 || len(p.Stages)+len(p.First)+len(p.Warnings) != 0 {
-		t.Errorf("%+v", p)
+// TestReached: a cluster that runs the target, or a later version, has nothing to do.
+func TestReached(t *testing.T) {
+	for _, target := range []string{"v1.36.0", "v1.37.0", "v1.37.2"} {
+		p := audit(t, "ha", target, nil).Plan
+		if p.State != report.PlanReady || !p.Reached || !strings.Contains(p.Summary, "already runs v1.37.2") || len(p.Stages)+len(p.First)+len(p.Blockers) != 0 {
+			t.Errorf("%+v", p)
+		}
 	}
-	p = audit(t, "ha", "v1.37.2", nil).Plan
-	if !strings.Contains(p.Summary, "The control plane already runs v1.37.2.") || len(p.Stages) != 0 {
-		t.Errorf("%+v", p)
+}
+
+func TestNextMinor(t *testing.T) {
+	if r := audit(t, "ha", report.NextMinor, func(f map[string][]byte) { clean(t, f) }); r.Target != "v1.37.0" || r.Plan.State != report.PlanReady || r.Plan.Reached {
+		t.Errorf("%s: %+v", r.Target, r.Plan)
 	}
 }

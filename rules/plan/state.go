@@ -6,6 +6,7 @@ import (
 
 	"coldplane/analyze/releases"
 	"coldplane/bundle"
+	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -22,9 +23,15 @@ func blocks(f report.Finding) bool {
 	switch f.Rule {
 	case "UPG103": // kubeadm counts the kubelet of a cordoned node too, which is a low finding
 		return true
+	case "EXT104": // kubeadm refuses an old etcd, but not one without TLS
+		return f.Subject == "external etcd version"
+	case "UPG503": // the upgrade restarts the kubelet
+		return f.Subject == "swap"
 	case "UPG102", "UPG302", "UPG501", "UPG502", "UPG504": // kubeadm refuses or aborts
 		return high
-	case "UPG301", "UPG402", "UPG403", "UPG404": // an upgraded component does not start
+	case "UPG301", "UPG402", "UPG403", "UPG404", "STA103": // an upgraded component does not start
+		return high
+	case "DIR102", "STA101", "STA102": // kubeadm takes other data or another manifest than the one in use
 		return high
 	}
 	return high && f.Reason == reason.KubeadmRefused
@@ -51,12 +58,25 @@ func skippedChecks(results []report.Result) []string {
 			out = append(out, r.ID)
 		}
 	}
+	for _, x := range results {
+		if x.Outcome == report.Errored && !slices.Contains(out, x.Rule) { // any rule can find a blocker
+			out = append(out, x.Rule)
+		}
+	}
 	return out
 }
 
 // judge sorts the findings into blockers and warnings, and sets the state and the summary.
 func (p *planner) judge() {
 	pl := p.plan
+	if pl.Incident = p.incident(); pl.Reached && pl.Incident == "" && !p.lacksInput() {
+		text := msg.Sprintf("The cluster already runs %s, so there is nothing to upgrade.", pl.From)
+		if asked, _ := releases.Parse(pl.Target); asked.Minor < p.from.Minor {
+			text = msg.Sentences(text, msg.Sprintf("The UPG findings are about a downgrade to %s.", pl.Target))
+		}
+		pl.State, pl.Summary = report.PlanReady, p.e.Render(text)
+		return
+	}
 	for _, f := range p.r.Findings {
 		switch {
 		case strings.HasPrefix(f.Rule, "BUN"):
@@ -71,14 +91,10 @@ func (p *planner) judge() {
 		}
 	}
 	gaps := p.gaps()
-	pl.Incident = p.incident()
-	if p.target.Less(p.from) {
-		pl.State = report.PlanBlocked
-		pl.Summary = p.e.Render(msg.Sprintf("%s is older than the current version %s. Choose a newer target version.", pl.Target, pl.From))
-		pl.Blockers, pl.Warnings = ids(p.r.Findings, "UPG102"), []string{}
-		return
+	var lead, current, workloads msg.Text
+	if state := p.r.Verdict.UserPlane; state == report.PlaneDown || state == report.PlaneDegraded {
+		workloads = msg.Text("Some workloads are not ready, and draining a node may take more of them down.")
 	}
-	var lead, current msg.Text
 	switch {
 	case pl.Incident != "":
 		pl.State, lead = report.PlanBlocked, msg.Sentences(msg.Sprintf("Do not upgrade to %s during an incident.", pl.Target), msg.Plain(pl.Incident))
@@ -91,13 +107,15 @@ func (p *planner) judge() {
 		}
 	case len(pl.Warnings) > 0:
 		pl.State, lead = report.PlanWarnings, msg.Count(len(pl.Warnings), "Fix %d finding first, then upgrade to %s.", "Fix %d findings first, then upgrade to %s.", pl.Target)
+	case workloads != "":
+		pl.State, lead = report.PlanWarnings, msg.Sprintf("The cluster can be upgraded to %s.", pl.Target)
 	default:
 		pl.State, lead = report.PlanReady, msg.Sprintf("The cluster can be upgraded to %s.", pl.Target)
 	}
 	if p.target.Compare(p.from) == 0 {
 		current = msg.Sprintf("The control plane already runs %s.", pl.From)
 	}
-	pl.Summary = p.e.Render(msg.Sentences(lead, current, gaps, p.waived()))
+	pl.Summary = p.e.Render(msg.Sentences(lead, current, gaps, workloads, p.waived()))
 }
 
 // gaps adds the skipped checks to the plan and describes what the audit could not cover.
@@ -111,11 +129,18 @@ func (p *planner) gaps() msg.Text {
 	switch {
 	case len(skipped) > 0:
 		parts = append(parts, msg.Count(len(skipped), "%d upgrade check was skipped.", "%d upgrade checks were skipped."))
-	case len(p.plan.Open) > 0:
+	case slices.Contains(p.plan.Open, "BUN102"):
+		parts = append(parts, msg.Text("The inputs are not those of one cluster at one time."))
+	case len(p.plan.Open) > 0, p.lacksInput():
 		parts = append(parts, msg.Text("Some input is missing or unreadable."))
 	}
 	p.plan.Open = append(p.plan.Open, skipped...)
 	return msg.Sentences(parts...)
+}
+
+// lacksInput reports whether an input was named and could not be used.
+func (p *planner) lacksInput() bool {
+	return slices.ContainsFunc(p.r.Inputs, func(in report.Input) bool { return in.State == "unusable" })
 }
 
 // waived counts the findings that would have affected the state without their waivers.
@@ -132,21 +157,33 @@ func (p *planner) waived() msg.Text {
 	return msg.Count(n, "%d waived finding is not counted.", "%d waived findings are not counted.")
 }
 
+// onlyAside reports whether something is failing, but nothing that an upgrade depends on: workloads, or
+// a webhook whose rules are known. ADM101 is critical for one that is in the way.
+func (p *planner) onlyAside() (failing bool) {
+	for _, f := range p.r.Findings {
+		if f.Kind == report.Risk || f.EndedAt != nil || !f.Severity.AtLeast(report.High) {
+			continue
+		}
+		if aside := f.Component == component.Workloads || f.Rule == "ADM101" && f.Args.Resource != ""; !aside || blocks(f) {
+			return false
+		}
+		failing = true
+	}
+	return failing && p.r.Verdict.Control != report.PlaneDown
+}
+
 // incident describes the ongoing incident, or returns "". kubeadm's health checks fail
 // during one, and the upgrade restarts an etcd member on every node.
 func (p *planner) incident() string {
+	if p.onlyAside() {
+		return ""
+	}
 	var parts []msg.Text
 	switch p.r.Verdict.Control {
 	case report.PlaneDown:
 		parts = append(parts, msg.Text("The control plane is down."))
 	case report.PlaneDegraded:
 		parts = append(parts, msg.Text("The control plane is degraded."))
-	}
-	switch p.r.Verdict.UserPlane {
-	case report.PlaneDown:
-		parts = append(parts, msg.Text("Workloads are down."))
-	case report.PlaneDegraded:
-		parts = append(parts, msg.Text("Workloads are degraded."))
 	}
 	if in, ok := report.Fact[report.Incident](p.r, report.FactIncident); ok {
 		parts = append(parts, msg.Sprintf("The incident began at %s.", bundle.FormatTime(in.From)))

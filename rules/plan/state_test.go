@@ -30,6 +30,7 @@ func TestState(t *testing.T) {
 		future   = func(p *planner) { p.target.Minor = 99 }
 		incident = func(p *planner) { p.r.Verdict.Control = report.PlaneDown }
 		refused  = func(p *planner) { p.r.Findings[0].Reason = reason.KubeadmRefused }
+		webhook  = func(p *planner) { p.r.Verdict.Control, p.r.Findings[0].Args.Resource = report.PlaneDegraded, "policy" }
 		waive    = func(p *planner) { p.r.Findings, p.r.Suppressed = nil, p.r.Findings }
 	)
 	const (
@@ -66,9 +67,15 @@ func TestState(t *testing.T) {
 		{"critical and skipped", []change{finding("UPG201", report.Critical), skipped}, report.PlanBlocked, blocked + " " + oneSkipped},
 		{"old kubelet on a cordoned node", []change{finding("UPG103", report.Low)}, report.PlanBlocked, blocked},
 		{"kubeadm refused", []change{finding("UPG101", report.High), refused}, report.PlanBlocked, blocked},
+		{"unready workloads", []change{func(p *planner) { p.r.Verdict.UserPlane = report.PlaneDown }}, report.PlanWarnings, `The cluster can be upgraded to T\. Some workloads are not ready.*`},
+		{"another check crashed", []change{func(p *planner) {
+			p.r.Results = append(p.r.Results, report.Result{Rule: "STA206", Outcome: report.Errored})
+		}}, report.PlanUnknown, incomplete + oneSkipped},
+		{"a webhook that is not in the way", []change{finding("ADM101", report.High), webhook}, report.PlanWarnings, fixFirst},
+		{"a webhook in the way", []change{finding("ADM101", report.Critical), webhook}, report.PlanBlocked, `Do not upgrade .*`},
 		{"incident", []change{incident}, report.PlanBlocked, `Do not upgrade to T during an incident\. The control plane is down\.`},
 	}
-	for _, id := range []string{"UPG102", "UPG103", "UPG301", "UPG302", "UPG402", "UPG403", "UPG404", "UPG501", "UPG502", "UPG504"} {
+	for _, id := range []string{"UPG102", "UPG103", "UPG301", "UPG302", "UPG402", "UPG403", "UPG404", "UPG501", "UPG502", "UPG504", "DIR102"} {
 		cases = append(cases, testCase{"high " + id, []change{finding(id, report.High)}, report.PlanBlocked, blocked})
 	}
 	outcomes := map[string]string{report.PlanReady: "ready", report.PlanWarnings: "ready", report.PlanBlocked: "blocked", report.PlanUnknown: "incomplete"}

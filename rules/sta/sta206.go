@@ -1,7 +1,6 @@
 package sta
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -84,13 +83,9 @@ func handEdits(p *analyze.Pass) error {
 	return nil
 }
 
-// patched reports whether a patch file may keep a change: it names the flag or the path, or cannot be read.
+// patched reports whether a patch file may keep a change: it names the flag or the path.
 func patched(c *drift.Component, e render.Change) bool {
-	name := e.Item[strings.LastIndexByte(e.Item, ' ')+1:]
-	return slices.ContainsFunc(c.Patched, func(f *bundle.File) bool {
-		b, err := f.Within(bundle.MaxFile)
-		return err != nil || bytes.Contains(b, []byte(name))
-	})
+	return drift.Names(c.Patched, e.Item[strings.LastIndexByte(e.Item, ' ')+1:])
 }
 
 // overQuota reports whether the database is already larger than the quota that the upgrade restores.

@@ -56,10 +56,10 @@ func upgradePath(p *analyze.Pass) error {
 	case d < -1 || d == -1 && t.Patch == 0 && t.Pre != "":
 		p.Report(analyze.Finding{Subject: "upgrade path", Severity: report.Critical, Evidence: []analyze.Evidence{see},
 			Text: msg.Sprintf("kubeadm cannot downgrade from %s to %s. The older release may be unable to read the stored objects and the etcd data.", v, t), Fix: back(v)})
-	case t.Less(v):
+	case t.Less(v) && (d < 0 || t.Patch > 0): // v1.34 stands for any of its patch releases
 		p.Report(analyze.Finding{Subject: "upgrade path", Severity: report.Medium, Evidence: []analyze.Evidence{see},
 			Text: msg.Sprintf("The target version %s is older than the current version %s. Downgrade only to recover from a failed upgrade.", t, v), Fix: back(v)})
-	case t.Compare(v) == 0:
+	case !v.Less(t):
 		p.Report(analyze.Finding{Subject: "upgrade path", Severity: report.Info, Evidence: []analyze.Evidence{see},
 			Text: msg.Sprintf("The cluster already runs %s.", v)})
 	}

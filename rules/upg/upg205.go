@@ -100,7 +100,7 @@ func noteUnread(p *analyze.Pass, inv inventory) {
 		case helm.TooLarge:
 			p.Unknown(bundle.KindStore, nil, bundle.TooLarge, msg.Sprintf("Helm releases are too large to check (%s)", names).String())
 		default:
-			p.Unknown(bundle.KindStore, nil, bundle.Damaged, msg.Sprintf("Helm releases cannot be decoded (%s)", names).String())
+			p.Unknown(bundle.KindStore, nil, bundle.Undecided, msg.Sprintf("Helm releases cannot be decoded; check them with helm get manifest (%s)", names).String())
 		}
 	}
 	switch inv.Problem {
@@ -112,16 +112,10 @@ func noteUnread(p *analyze.Pass, inv inventory) {
 	}
 }
 
-// removedBy returns the minor version that removed an API, if that is 1.to or an older one.
-// The types of an alpha API are often deleted before the announced version, or without one.
+// removedBy returns the minor version that removed an API, and whether that is 1.to or an older one.
 func removedBy(apiVersion, kind string, to int) (minor int, gone bool) {
-	life, announced := releases.APILife(apiVersion, kind)
-	for minor = 1; minor <= to; minor++ {
-		if presence, _ := releases.Decodable(apiVersion, kind, minor); presence == releases.Removed || announced && life.Removed == minor {
-			return minor, true
-		}
-	}
-	return 0, false
+	life, ends := releases.APILife(apiVersion, kind)
+	return life.Removed, ends && life.Removed <= to
 }
 
 // successor returns the API version to change to, or "". The cluster must serve it both when the

@@ -4,6 +4,7 @@ import (
 	"path"
 
 	"coldplane/analyze"
+	"coldplane/analyze/drift"
 	"coldplane/analyze/kubelet"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
@@ -33,6 +34,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Wants:    []analyze.Need{running.Config, running.KubeletConfig, running.OnNode, staticpod.Manifests, kubelet.CommandLine, kubelet.File},
+	Uses:     []analyze.Need{drift.Kubelet},
 	Run:      rejected,
 	Fallback: behind(rollbacks, said.In()),
 })
@@ -48,6 +50,7 @@ func rejected(p *analyze.Pass) error {
 	if err == nil {
 		seen = true
 		live := liveTokens(p)
+		untriedValues(p, running.ConfigTokens(cfg), live)
 		for _, tok := range running.ConfigTokens(cfg) {
 			if among(live, tok) {
 				reject(p, nil, tok, minor, report.Critical, msg.Text("It is in use, and the component will not start with it after the upgrade."))
@@ -89,10 +92,11 @@ func rejected(p *analyze.Pass) error {
 			conf = nil
 		}
 		seen = seen || ferr == nil || cerr == nil
+		kept := running.KubeletTokens(flags, kubeletAfter(p, n))
 		for _, tok := range running.KubeletTokens(flags, conf) {
 			sev, more := report.Critical, msg.Text("The kubelet will not start with it after the upgrade.")
-			if tok.Name == "pod-infra-container-image" && tok.Ref.Origin == kubelet.FlagsEnvPath && minor >= 35 {
-				// kubeadm 1.35 takes it out of this file itself.
+			if !among(kept, tok) || tok.Name == "pod-infra-container-image" && tok.Ref.Origin == kubelet.FlagsEnvPath && minor >= 35 {
+				// kubeadm replaces config.yaml, and from 1.35 takes that flag out of its own file.
 				sev, more = report.Low, msg.Text("kubeadm upgrade node will remove it from this file.")
 			}
 			reject(p, n, tok, minor, sev, more)
@@ -124,7 +128,7 @@ func liveTokens(p *analyze.Pass) []running.Token {
 // among reports whether a token is among others, wherever it stands.
 func among(have []running.Token, t running.Token) bool {
 	for _, h := range have {
-		if h.Component == t.Component && h.Kind == t.Kind && h.Name == t.Name {
+		if h.Component == t.Component && h.Kind == t.Kind && h.Name == t.Name && (t.Kind != running.GateToken || h.Value == t.Value) {
 			return true
 		}
 	}

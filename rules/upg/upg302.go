@@ -24,7 +24,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Latent:     true, Kubeadm: true,
 	Doc: analyze.Doc{
 		Title: "The kubeadm configuration does not work with the target version",
-		Why: "kubeadm refuses to upgrade if its configuration has an unsupported API version or an unknown feature gate. For an unknown or duplicate field, " +
+		Why: "kubeadm refuses to upgrade if its configuration has an unsupported API version or a value of the wrong type. For an unknown or duplicate field, " +
 			"it prints a warning and ignores the setting. If the configuration differs from the running cluster, the upgrade applies the configuration, which can change the version or remove the pod network.",
 		Fix: "Convert the configuration with kubeadm config migrate, using the kubeadm of the running minor version. Check the result with kubeadm config validate. " +
 			"Then upload it to the kubeadm-config ConfigMap.",
@@ -60,8 +60,8 @@ func configUsable(p *analyze.Pass) error {
 	slices.Sort(gates)
 	for _, g := range gates {
 		p.Report(analyze.Finding{
-			Subject: "kubeadm feature gate " + g, Severity: report.High, Evidence: []analyze.Evidence{analyze.See(cfg.Ref("/featureGates/"+g), fmt.Sprintf("%s: %t", g, cfg.FeatureGates[g]))},
-			Text: msg.Sprintf("kubeadm 1.%d rejects the feature gate %s in kubeadm-config.", k.Version.Minor, g),
+			Subject: "kubeadm feature gate " + g, Severity: report.Medium, Evidence: []analyze.Evidence{analyze.See(cfg.Ref("/featureGates/"+g), fmt.Sprintf("%s: %t", g, cfg.FeatureGates[g]))},
+			Text: msg.Sprintf("kubeadm 1.%d no longer has the feature gate %s in kubeadm-config. The upgrade ignores it, but commands that take the configuration with --config reject it.", k.Version.Minor, g),
 			Fix:  steps(look.Do(msg.Sprintf("Remove %s from featureGates in kubeadm-config.", g))),
 		})
 	}
@@ -72,10 +72,26 @@ func configUsable(p *analyze.Pass) error {
 			Text: msg.Sprintf("kubeadm-config has the unknown field %s. ClusterConfiguration %s does not define it, so kubeadm prints a warning and ignores it.", name, api),
 		})
 	}
+	undecodable(p, cfg, api)
 	twice(p, cfg)
 	configVersion(p, cfg)
 	podSubnet(p, cfg)
 	return nil
+}
+
+func undecodable(p *analyze.Pass, cfg *kubeadm.Config, api string) {
+	form := `- {name: FLAG, value: "VALUE"}`
+	if beforeV1beta4(api) {
+		form = `FLAG: "VALUE"`
+	}
+	for _, at := range mistypedArgs(cfg, beforeV1beta4(api)) {
+		name := strings.ReplaceAll(at[1:], "/", ".")
+		p.Report(analyze.Finding{
+			Subject: "kubeadm-config field " + name, Severity: report.High, Evidence: []analyze.Evidence{analyze.See(cfg.Ref(at), name)},
+			Text: msg.Sprintf("kubeadm cannot decode %s in kubeadm-config. Its form is not that of %s.", name, api),
+			Fix:  steps(look.Do(msg.Sprintf("Write each entry of %s as %s, with the quotes.", name, form))),
+		})
+	}
 }
 
 // twice reports keys that are written more than once.

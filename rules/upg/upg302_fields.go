@@ -5,7 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"go.yaml.in/yaml/v3"
+
 	"coldplane/analyze/kubeadm"
+	"coldplane/analyze/staticpod"
 )
 
 // fields are those of ClusterConfiguration by the place of their parent, as kubeadm's
@@ -30,6 +33,27 @@ var fields = map[string]string{
 
 const volumeFields = "name hostPath mountPath readOnly pathType"
 
+// sections are the places of the static pods in a ClusterConfiguration.
+var sections = map[string]string{staticpod.APIServer: "/apiServer", staticpod.ControllerManager: "/controllerManager", staticpod.Scheduler: "/scheduler", staticpod.Etcd: "/etcd/local"}
+
+// mistypedArgs returns the pointers to the extraArgs that kubeadm cannot decode. They are a map up
+// to v1beta3 and a list since, and their values are strings.
+func mistypedArgs(cfg *kubeadm.Config, asMap bool) (out []string) {
+	var unquoted func(n *yaml.Node) bool
+	unquoted = func(n *yaml.Node) bool {
+		return n.Tag == "!!int" || n.Tag == "!!bool" || n.Tag == "!!float" || slices.ContainsFunc(n.Content, unquoted)
+	}
+	for _, name := range sortedKeys(sections) {
+		at := sections[name] + "/extraArgs"
+		if n := cfg.Doc.At(at); n != nil && n.Tag != "!!null" && ((n.Kind == yaml.MappingNode) != asMap || unquoted(n)) {
+			out = append(out, at)
+		}
+	}
+	return out
+}
+
+func beforeV1beta4(api string) bool { return strings.HasPrefix(api, "v1beta") && api < "v1beta4" }
+
 // goneField is in v1beta3 only.
 const goneField = "timeoutForControlPlane"
 
@@ -39,7 +63,7 @@ func unknownFields(cfg *kubeadm.Config, api string) []string {
 	if cfg.Doc.DecodeMasked(&m) != nil {
 		return nil
 	}
-	old := strings.HasPrefix(api, "v1beta") && api < "v1beta4"
+	old := beforeV1beta4(api)
 	var out []string
 	var walk func(at, pointer string, v any)
 	walk = func(at, pointer string, v any) {

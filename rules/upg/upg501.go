@@ -1,15 +1,13 @@
 package upg
 
 import (
-	"fmt"
-
 	corev1 "k8s.io/api/core/v1"
 
 	"coldplane/analyze"
+	"coldplane/analyze/objects"
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/running"
 	"coldplane/bundle"
-	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -23,6 +21,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Doc: analyze.Doc{
 		Title: "kubeadm refuses or aborts an upgrade or a join",
 		Why: "kubeadm upgrade stops if a control-plane node is NotReady, an etcd member does not respond, or its health check Job does not finish. " +
+			"It also stops if one of its ConfigMaps or the node's CRI socket annotation is missing, or if CoreDNS is newer than its own. " +
 			"Up to 1.36 it requires every etcd member to respond, and from 1.37 a majority. Upgrading despite these failures can cause an outage.",
 		Fix: "Fix the reported problem, then analyze again. Do not pass --ignore-preflight-errors. For a missing manifest, see STA102. For a webhook that rejects the Job, see ADM101.",
 		Links: []string{
@@ -31,6 +30,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Wants:    []analyze.Need{running.Nodes, running.Config, quorum.Joined},
+	Uses:     []analyze.Need{objects.Any},
 	Run:      upgradeChecks,
 	Fallback: behind([]string{"control-planes-not-ready", "preflight-create-job"}, &analyze.Fallback{Needs: kubeadmSays.Needs, Run: kubeadmStops}),
 })
@@ -49,6 +49,8 @@ func upgradeChecks(p *analyze.Pass) error {
 		p.UnknownErr(bundle.KindStore, nil, err)
 	} else {
 		nodesReady(p, nodes)
+		healthJob(p, nodes, t.Minor)
+		kubeadmObjects(p, nodes, t.Minor)
 	}
 	cfg, err := running.Config.Try(p, nil)
 	if !ok || err == nil && cfg.External() {
@@ -94,12 +96,9 @@ func upgradeChecks(p *analyze.Pass) error {
 	return nil
 }
 
-// nodesReady mirrors the checks of nodes and of the test Job, which tolerates
-// the taint of the control plane and needs any node that takes pods.
+// nodesReady mirrors kubeadm's check of the control plane's nodes.
 func nodesReady(p *analyze.Pass, nodes running.Objects) {
-	takes := false
 	for _, o := range nodes {
-		takes = takes || o.Ready == corev1.ConditionTrue && !o.Unschedulable
 		if !o.ControlPlane || o.Ready == corev1.ConditionTrue {
 			continue
 		}
@@ -113,10 +112,5 @@ func nodesReady(p *analyze.Pass, nodes running.Objects) {
 		}
 		p.Report(analyze.Finding{Subject: "node " + o.Name, Severity: report.Critical, Text: text,
 			Evidence: []analyze.Evidence{analyze.See(o.Ref, "Ready="+string(o.Ready)+" "+o.ReadyReason)}})
-	}
-	if !takes && len(nodes) > 0 {
-		p.Report(analyze.Finding{Subject: "test job", Severity: report.High, Text: "No node is Ready and schedulable, so kubeadm's health check Job cannot run.",
-			Evidence: []analyze.Evidence{analyze.See(nodes[0].Ref, fmt.Sprintf("Ready=%s, unschedulable=%t", nodes[0].Ready, nodes[0].Unschedulable))},
-			Fix:      steps(look.Anywhere("Make at least one node Ready and uncordon it.", "kubectl get nodes"))})
 	}
 }

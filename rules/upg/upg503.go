@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"coldplane/analyze"
+	"coldplane/analyze/drift"
 	"coldplane/analyze/host"
 	"coldplane/analyze/kubelet"
 	"coldplane/analyze/releases"
@@ -30,6 +31,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Needs:    []analyze.Need{host.Machine},
 	Wants:    []analyze.Need{kubelet.File},
+	Uses:     []analyze.Need{drift.Kubelet},
 	Run:      hostReady,
 	Fallback: behind([]string{"preflight-system"}, said.Reports()),
 })
@@ -40,10 +42,7 @@ func hostReady(p *analyze.Pass) error {
 		return p.NotApplicable("the target is not a Kubernetes 1.x version")
 	}
 	m, _ := host.Machine.In(p)
-	cfg, err := kubelet.File.Try(p, p.Node())
-	if err != nil {
-		cfg = nil
-	}
+	cfg := kubeletAfter(p, p.Node())
 	flags, err := kubelet.CommandLine.Try(p, p.Node())
 	if err != nil {
 		flags = nil

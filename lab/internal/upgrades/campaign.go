@@ -19,8 +19,9 @@ import (
 //go:embed functions.sh
 var functions []byte
 
-// patience is how long a cluster may take to work after a change.
-const patience = 150 * time.Second
+// patience is how long a cluster may take to work after a change. A kubelet of another minor
+// version starts all static pods anew, which takes up to three minutes on a busy host.
+const patience = 5 * time.Minute
 
 // A record says what was done to a cluster, and how its upgrade went.
 type record struct {
@@ -100,7 +101,7 @@ func inOrder(steps ...func() error) error {
 func (t trial) until(ctx context.Context, limit time.Duration, script string) error {
 	var out string
 	began := time.Now()
-	err := node.Retry(ctx, limit, 4*time.Second, func() (err error) {
+	err := node.Retry(ctx, limit, 8*time.Second, func() (err error) {
 		out, err = t.cluster.Nodes[0].Run(ctx, cluster.Script(". $shared/upgrades.sh\n"+script))
 		return err
 	})

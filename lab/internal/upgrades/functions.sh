@@ -63,11 +63,11 @@ dead_webhook() {
 # configuration, which SystemVerification asks for. The health check Job has only 15 seconds, so it gets three tries.
 upgrade() {
 	cat >/run/lab/upgrade.yaml <<-END
-		{"apiVersion": "kubeadm.k8s.io/v1beta4", "kind": "UpgradeConfiguration", "timeouts": {"upgradeManifests": "150s"},
+		{"apiVersion": "kubeadm.k8s.io/v1beta4", "kind": "UpgradeConfiguration", "timeouts": {"upgradeManifests": "200s"},
 		 "apply": {"kubernetesVersion": "$1", "ignorePreflightErrors": ["SystemVerification"]}}
 	END
 	local try=0
-	until echo y | timeout 8m /run/lab/next/kubeadm upgrade apply "$1" --config /run/lab/upgrade.yaml >$shared/said 2>&1; do
+	until echo y | timeout 10m /run/lab/next/kubeadm upgrade apply "$1" --config /run/lab/upgrade.yaml >$shared/said 2>&1; do
 		grep -q 'ERROR CreateJob.*did not complete' $shared/said && ((++try < 3)) || return
 	done
 	edit /etc/systemd/system/kubelet.service.d/10-kubeadm.conf 's|/usr/bin/kubelet|/run/lab/next/kubelet|'

@@ -50,7 +50,7 @@ func Of(r *report.Report, say *words.Words) *Brief {
 	calm := r.Verdict.Incident != report.IncidentOngoing && r.Verdict.Control != report.PlaneDown && r.Verdict.Control != report.PlaneDegraded
 	quiet := false // no incident heads the report, although not all may be known
 	switch {
-	case r.Plan != nil && (calm || b.Root == nil):
+	case r.Plan != nil && (calm || b.Root == nil || r.Plan.Incident == "" && r.Verdict.Control == report.PlaneDegraded): // not in the upgrade's way
 		b.audit(r, say)
 	case len(r.Verdict.Candidates) > 0:
 		b.candidates(l)

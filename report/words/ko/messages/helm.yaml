@@ -3,7 +3,6 @@
 "Helm releases are encrypted at rest; check them with helm get manifest (%s)": "Helm 릴리스가 암호화되어 저장되어 있습니다. helm get manifest로 확인하십시오(%s)"
 "the contents of Helm releases were removed from the input; collect a new bundle with this version of coldplane (%s)": "입력에서 Helm 릴리스의 내용이 지워져 있습니다. 이 버전의 coldplane으로 번들을 다시 수집하십시오(%s)"
 "Helm releases are too large to check (%s)": "Helm 릴리스가 너무 커서 검사할 수 없습니다(%s)"
-"Helm releases cannot be decoded (%s)": "Helm 릴리스를 디코딩할 수 없습니다(%s)"
 "there are too many Helm releases to check all of them": "Helm 릴리스가 너무 많아 모두 검사할 수 없습니다"
 "Helm releases may be in the unreadable part of the database": "데이터베이스의 읽을 수 없는 부분에 Helm 릴리스가 있을 수 있습니다"
 "Use %s for %s.": "%[2]s에는 %[1]s을(를) 사용하십시오."

@@ -109,3 +109,7 @@
 "Restore the copy of the database into a new directory with --skip-hash-check, unless the other members have quorum. It is intact at revision %d and newer than any snapshot.": "다른 멤버에 쿼럼이 없으면 데이터베이스 사본을 --skip-hash-check로 새 디렉터리에 복원하십시오. 리비전 %d까지 온전하며 어떤 스냅샷보다 최신입니다."
 "Replace this member if the other members have quorum. If it is the only member, restore the remaining database as a snapshot, with --skip-hash-check. It is newer than any saved snapshot.": "다른 멤버에 쿼럼이 있으면 이 멤버를 교체하십시오. 유일한 멤버라면 남아 있는 데이터베이스를 --skip-hash-check로 스냅샷처럼 복원하십시오. 저장된 어떤 스냅샷보다 최신입니다."
 "the same error": "같은 오류"
+"Workloads are down.": "워크로드가 중단되었습니다."
+"Workloads are degraded.": "워크로드가 저하된 상태입니다."
+"Helm releases cannot be decoded (%s)": "Helm 릴리스를 디코딩할 수 없습니다(%s)"
+"kubeadm 1.%d rejects the feature gate %s in kubeadm-config.": "kubeadm 1.%d은(는) kubeadm-config의 기능 게이트 %s을(를) 거부합니다."

@@ -40,7 +40,7 @@ UPG206:
   fix: {of: "6170011a", text: "새 API 버전을 쓰도록 클라이언트를 업그레이드하거나 설정을 바꾸세요. 감사 로그에 요청이 남아 있는 동안에는 계속 보고됩니다."}
 UPG302:
   title: {of: "7aa9706c", text: "대상 버전의 kubeadm이 쓸 수 없는 kubeadm 설정"}
-  why: {of: "39997d21", text: "kubeadm이 더는 읽지 않는 API 버전이나 모르는 기능 게이트가 있으면 업그레이드가 시작도 하기 전에 끝납니다. 모르는 필드나 두 번 적힌 필드는 경고만 하고 빼므로, 그 필드로 정하려던 것은 정해지지 않습니다. 설정이 실제로 도는 것과 다르면 업그레이드가 설정의 값을 되살립니다. 다른 버전이 되거나 pod 네트워크가 없어지기도 합니다."}
+  why: {of: "c8a83618", text: "kubeadm이 더는 읽지 않는 API 버전이나 타입이 잘못된 값이 있으면 업그레이드가 시작도 하기 전에 끝납니다. 모르는 필드나 두 번 적힌 필드는 경고만 하고 빼므로, 그 필드로 정하려던 것은 정해지지 않습니다. 설정이 실제로 도는 것과 다르면 업그레이드가 설정의 값을 되살립니다. 다른 버전이 되거나 pod 네트워크가 없어지기도 합니다."}
   fix: {of: "925095bb", text: "실행 중인 마이너 버전의 kubeadm에서 kubeadm config migrate로 설정을 변환하십시오. kubeadm config validate로 결과를 검사하십시오. 그런 다음 kubeadm-config ConfigMap에 올리십시오."}
 UPG401:
   title: {of: "82917b23", text: "이 etcd 패치 버전에서 다음 마이너로 가면 안 됨"}
@@ -60,7 +60,7 @@ UPG404:
   fix: {of: "ed2e642c", text: "먼저 etcd의 버전 변경을 끝내거나 취소하십시오(etcdctl downgrade cancel). etcd 이미지가 고정되어 있으면(imageTag) 고정을 풀거나 대상이 지원하는 버전으로 설정하십시오."}
 UPG501:
   title: {of: "8ba338b6", text: "kubeadm이 업그레이드나 합류를 거부하거나 중단함"}
-  why: {of: "d58ce320", text: "kubeadm upgrade는 컨트롤 플레인 노드가 Ready가 아니거나, etcd 멤버가 응답하지 않거나, 시험용 Job이 끝나지 않으면 멈춥니다. 1.36까지는 모든 멤버의 응답이, 1.37부터는 과반의 응답이 필요합니다. 멈추는 것이 옳습니다. 점검이 찾은 것은 업그레이드를 장애로 만듭니다."}
+  why: {of: "d77abc08", text: "kubeadm upgrade는 컨트롤 플레인 노드가 Ready가 아니거나, etcd 멤버가 응답하지 않거나, 시험용 Job이 끝나지 않으면 멈춥니다. kubeadm의 ConfigMap이나 노드의 CRI 소켓 어노테이션이 없을 때, CoreDNS가 kubeadm의 것보다 새로울 때도 멈춥니다. 1.36까지는 모든 멤버의 응답이, 1.37부터는 과반의 응답이 필요합니다. 멈추는 것이 옳습니다. 점검이 찾은 것은 업그레이드를 장애로 만듭니다."}
   fix: {of: "164beda9", text: "메시지에 나온 것을 고친 뒤 다시 분석하십시오. --ignore-preflight-errors는 쓰지 마십시오. 매니페스트가 없으면 STA102를 보십시오. 웹훅이 Job을 거부하면 ADM101을 보십시오."}
 UPG502:
   title: {of: "3da4041d", text: "kubeadm이 업그레이드 전에 만드는 etcd 사본을 둘 공간이 없음"}

@@ -104,10 +104,3 @@ func compareVersions(a, b string) int {
 	y, _ := releases.Parse(b)
 	return cmp.Or(x.Compare(y), cmp.Compare(a, b))
 }
-
-// SameVersion reports whether a and b name the same release.
-func SameVersion(a, b string) bool {
-	x, ok := releases.Parse(a)
-	y, _ := releases.Parse(b)
-	return ok && x == y
-}

@@ -119,7 +119,7 @@ func (p page) clusters(s *Summary) g.Node {
 		db, _ := known(c.Database)
 		return h.Tr(p.name(c), state(string(c.Status), c.Status.words()),
 			h.Td(h.Data("sort", strconv.Itoa(-c.Worst.Rank())), g.If(c.Worst != "", badge(c.Worst, strings.ToUpper(string(c.Worst))))),
-			state(string(c.Upgrade.State), strings.ReplaceAll(string(c.Upgrade.State), "-", " ")),
+			state(string(c.Upgrade.State), c.Upgrade.label()),
 			value(expires), value(used(c.Database), h.Data("sort", fmt.Sprintf("%.4f", db.percent()))),
 			value(strings.Join(c.Kubernetes, ", ")), value(strings.Join(c.Etcd, ", ")), value(asOf))
 	})

@@ -67,13 +67,18 @@ func (s *Summary) upgradeLine() string {
 		return "Upgrade: not checked. To check it, run fleet analyze with --target."
 	}
 	line := "Upgrade to " + targets[0]
-	if len(targets) > 1 {
+	if s.Target == report.NextMinor {
+		line = "Upgrade to the next minor version"
+	} else if len(targets) > 1 {
 		line = "Upgrade to different targets (" + strings.Join(targets, ", ") + ")"
 	}
-	ready := s.withUpgrade(Ready)
+	ready := s.where(func(c *Cluster) bool { return c.Upgrade.State == Ready && !c.Upgrade.Reached })
 	line += fmt.Sprintf(": %d blocked, %d incomplete, %d ready", len(s.withUpgrade(Blocked)), len(s.withUpgrade(Incomplete)), len(ready))
 	if warned := slices.DeleteFunc(ready, func(c *Cluster) bool { return c.Upgrade.Warnings == 0 }); len(warned) > 0 {
 		line += fmt.Sprintf(" (%d with findings to fix first)", len(warned))
+	}
+	if n := len(s.withUpgrade(Ready)) - len(ready); n > 0 {
+		line += fmt.Sprintf(", %d already upgraded", n)
 	}
 	if n := len(s.withUpgrade(NotChecked)); n > 0 {
 		line += fmt.Sprintf(", %d not checked", n)
@@ -120,7 +125,7 @@ func (s *Summary) upgrades(state UpgradeState, menu, title string) section {
 	}
 	clusters := s.where(func(c *Cluster) bool { return c.Upgrade.State == state && c.Status != NoReport })
 	mostBlockers := func(a, b *Cluster) int { return cmp.Or(b.Upgrade.Blockers-a.Upgrade.Blockers, worstFirst(a, b)) }
-	mixed := len(targets) > 1 && s.Target == "" && state != NotChecked
+	mixed := len(targets) > 1 && (s.Target == "" || s.Target == report.NextMinor) && state != NotChecked
 	if mixed {
 		x.heads = []string{"Cluster", "Target", "Why"}
 	}

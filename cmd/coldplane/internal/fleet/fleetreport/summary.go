@@ -117,6 +117,11 @@ func (s *Summary) Worst() (worst report.Severity) {
 	return worst
 }
 
+// Has reports whether a cluster's upgrade is in one of the states.
+func (s *Summary) Has(states ...UpgradeState) bool {
+	return slices.ContainsFunc(s.Clusters, func(c Cluster) bool { return slices.Contains(states, c.Upgrade.State) })
+}
+
 // Incomplete reports whether a cluster has no report, or none for the target that was
 // asked for. If strict, an unknown cluster and an incomplete audit count too.
 func (s *Summary) Incomplete(strict bool) bool {

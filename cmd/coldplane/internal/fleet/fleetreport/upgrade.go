@@ -22,10 +22,18 @@ const (
 // An Upgrade is the result of a cluster's pre-upgrade audit.
 type Upgrade struct {
 	State    UpgradeState `json:"state"`
-	Target   string       `json:"target,omitempty"` // that the cluster was analyzed for
+	Target   string       `json:"target,omitempty"`  // that the cluster was analyzed for
+	Reached  bool         `json:"reached,omitempty"` // ready, because it runs the target already
 	Why      string       `json:"why,omitempty"`
 	Blockers int          `json:"blockers,omitempty"` // numbers of findings
 	Warnings int          `json:"warnings,omitempty"`
+}
+
+func (u Upgrade) label() string {
+	if u.Reached {
+		return "already upgraded"
+	}
+	return strings.ReplaceAll(string(u.State), "-", " ")
 }
 
 func upgradeOf(r *report.Report, target string) Upgrade {
@@ -34,7 +42,7 @@ func upgradeOf(r *report.Report, target string) Upgrade {
 		return Upgrade{State: NotChecked, Why: "Analyzed without --target."}
 	}
 	audited := short(p.Target)
-	if target != "" && !SameVersion(audited, target) {
+	if target != "" && !isFor(p, target) {
 		return Upgrade{State: NotChecked, Target: audited, Why: "Analyzed for " + audited + "."}
 	}
 	u := Upgrade{State: UpgradeState(p.Outcome()), Target: audited, Blockers: len(p.Blockers), Warnings: len(p.Warnings)}
@@ -43,10 +51,20 @@ func upgradeOf(r *report.Report, target string) Upgrade {
 		u.Why = whyBlocked(r)
 	case u.State == Incomplete:
 		u.Why = whyIncomplete(r)
+	case p.Reached:
+		u.Reached, u.Why = true, "Already runs "+short(p.From)+"."
 	case u.Warnings > 0:
 		u.Why = "Fix " + plaintext.Count(u.Warnings, "finding") + " first."
 	}
 	return u
+}
+
+// isFor reports whether a plan is that for a target.
+func isFor(p *report.Plan, target string) bool {
+	from, _ := releases.Parse(p.From)
+	to, _ := releases.Parse(p.Target)
+	asked, isVersion := releases.Parse(target)
+	return p.Target == target || isVersion && to == asked || target == report.NextMinor && to.Minor == from.Minor+1
 }
 
 // whyBlocked counts what blocks the upgrade, and states the first finding.
@@ -54,7 +72,7 @@ func whyBlocked(r *report.Report) string {
 	var causes []string
 	switch v := r.Verdict; {
 	case r.Plan.Incident == "":
-	case v.Incident != report.IncidentOngoing && !failing(v.Control) && failing(v.UserPlane):
+	case v.Incident != report.IncidentOngoing && !failing(v.Control) && failing(v.UserPlane): // in the reports of earlier versions
 		causes = append(causes, "Workloads are not ready")
 	default:
 		causes = append(causes, "Ongoing incident")
@@ -79,7 +97,10 @@ func whyBlocked(r *report.Report) string {
 // whyIncomplete says what the audit lacked: release data, or evidence.
 func whyIncomplete(r *report.Report) string {
 	var why []string
-	target, _ := releases.Parse(r.Plan.Target)
+	target, isVersion := releases.Parse(r.Plan.Target)
+	if !isVersion {
+		return "The cluster's version is unknown."
+	}
 	open := len(r.Plan.Open)
 	if _, known := releases.KubeadmOf(target.Minor); !known || open == 0 {
 		why = append(why, "No release data for "+target.MinorString()+".")

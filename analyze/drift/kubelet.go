@@ -1,0 +1,118 @@
+package drift
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"coldplane/analyze"
+	"coldplane/analyze/kubeadm/render"
+	"coldplane/analyze/kubelet"
+	"coldplane/analyze/running"
+	"coldplane/analyze/yamlfile"
+	"coldplane/bundle"
+	"coldplane/internal/evidence/masked"
+)
+
+// A KubeletChange is what kubeadm upgrade does to a kubelet's configuration file, which it
+// replaces with the kubelet-config ConfigMap.
+type KubeletChange struct {
+	Now, After *kubelet.Config
+	Changes    []render.Change // by field, such as evictionHard.memory.available
+}
+
+// Kubelet compares a node's kubelet configuration with the ConfigMap. A field that a patch names counts as kept.
+var Kubelet = &analyze.Fact[*KubeletChange]{
+	Name:  "drift.kubelet",
+	Kinds: []bundle.Kind{bundle.KindKubelet, bundle.KindStore},
+	Needs: []analyze.Need{kubelet.File, running.KubeletConfig},
+	Compute: func(c *analyze.Ctx) (*KubeletChange, error) {
+		stored, err := running.KubeletConfig.Get(c)
+		if err != nil {
+			return nil, err
+		}
+		now, err := kubelet.File.Get(c)
+		if err != nil {
+			return nil, err
+		}
+		out := &KubeletChange{Now: now, After: now}
+		if now.Main().Ref("").Origin != kubelet.ConfigPath { // the only file that kubeadm writes
+			return out, nil
+		}
+		after, err := now.WithMain(stored)
+		if err != nil {
+			return nil, analyze.Missing(bundle.KindStore, "", bundle.Undecided, "the kubelet-config ConfigMap: "+err.Error())
+		}
+		patches := patchesOf(c.Node(), "kubeletconfiguration")
+		if len(patches) == 0 {
+			out.After = after
+		}
+		out.Changes = slices.DeleteFunc(compareFields(now.Main(), stored), func(ch render.Change) bool {
+			return ownOfNode(c.Node(), ch) || Names(patches, path.Base(ch.Pointer))
+		})
+		return out, nil
+	},
+}
+
+// Names reports whether one of some patch files has a text, or cannot be read.
+func Names(patches []*bundle.File, text string) bool {
+	return slices.ContainsFunc(patches, func(f *bundle.File) bool {
+		b, err := f.Within(bundle.MaxFile)
+		return err != nil || bytes.Contains(b, []byte(text))
+	})
+}
+
+// ownOfNode reports whether kubeadm sets a field on each node by itself.
+func ownOfNode(n *bundle.Node, ch render.Change) bool {
+	if ch.Item == "containerRuntimeEndpoint" {
+		_, err := n.Stat(kubelet.InstanceConfigPath)
+		return !bundle.IsAbsent(err)
+	}
+	return ch.Item == "resolvConf" && ch.Want == "" && ch.Have == "/run/systemd/resolve/resolv.conf"
+}
+
+func compareFields(file, stored *yamlfile.Doc) (changes []render.Change) {
+	have, want := fieldsOf(file), fieldsOf(stored)
+	all := maps.Clone(have)
+	maps.Copy(all, want)
+	for _, pointer := range slices.Sorted(maps.Keys(all)) {
+		h, w := have[pointer], want[pointer]
+		if hidden := h != "" && w != "" && strings.Contains(h+w, masked.Unknown); h != w && !hidden {
+			changes = append(changes, render.Change{Kind: render.OtherChange, Item: strings.ReplaceAll(pointer[1:], "/", "."), Have: h, Want: w, Pointer: pointer})
+		}
+	}
+	return changes
+}
+
+// fieldsOf returns the values by their pointers, without the zeros that kubeadm writes for what is not set.
+func fieldsOf(doc *yamlfile.Doc) map[string]string {
+	fields := map[string]string{}
+	var walk func(pointer string, value any)
+	walk = func(pointer string, value any) {
+		if children, ok := value.(map[string]any); ok || value == nil {
+			for key, child := range children {
+				walk(pointer+"/"+key, child)
+			}
+			return
+		}
+		text, ok := value.(string)
+		if !ok {
+			b, _ := json.Marshal(value) // it was read from JSON
+			text = string(b)
+		} else if d, err := time.ParseDuration(text); err == nil && text != "0" && strings.Count(pointer, "/") == 1 { // further in, 100m is CPU
+			text = d.String()
+		}
+		if text != "0s" && (text != "0" || !strings.HasPrefix(pointer, "/logging/")) {
+			fields[pointer] = text
+		}
+	}
+	var root map[string]any
+	if doc.DecodeMasked(&root) == nil {
+		walk("", root)
+	}
+	return fields
+}

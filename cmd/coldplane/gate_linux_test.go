@@ -1,0 +1,65 @@
+package main
+
+import (
+	"bytes"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"coldplane/analyze/analyzetest"
+)
+
+// gatedFleet has the manifests of three clusters, named for their versions, and a lone log.
+func gatedFleet(t *testing.T) string {
+	base, err := analyzetest.Base("single")
+	if err != nil {
+		t.Fatal(err)
+	}
+	files := map[string][]byte{"log/apiserver.log": []byte("I0512 09:29:00.100000       1 secure_serving.go:211] Serving securely on [::]:6443\n")}
+	for _, version := range []string{"v1.35.4", "v1.36.3", "v1.37.2"} {
+		for name, b := range base {
+			if strings.Contains(name, "manifests/") {
+				files[version+"/"+name] = bytes.ReplaceAll(b, []byte("v1.37.2"), []byte(version))
+			}
+		}
+	}
+	return analyzetest.Write(t, files)
+}
+
+func TestGate(t *testing.T) {
+	t.Chdir(gatedFleet(t))
+	for args, want := range map[string]struct {
+		code int
+		says string
+	}{
+		"v1.37.2 --target 1.37 --gate":                {exitOK, "READY  The cluster already runs v1.37.2"},
+		"v1.37.2 --target 1.37 --gate --fail-on info": {exitFindings, "READY"},
+		"v1.35.4 --target 1.37 --gate --fail-on none": {exitFindings, "BLOCKED"},
+		"v1.35.4 --target 1.37 --fail-on none":        {exitOK, "BLOCKED"},
+		"v1.36.3 --target Next --gate":                {exitIncomplete, "INCOMPLETE  The upgrade to v1.37.0"},
+		"v1.36.3 --target next --fail-on critical":    {exitOK, "INCOMPLETE"},
+		"log --target next --gate":                    {exitIncomplete, "does not show the cluster's version"},
+		"v1.37.2 --target 1.3 --gate":                 {exitFindings, "Choose a newer target"},
+		"v1.37.2 missing --target 1.37 --gate":        {exitIncomplete, "INCOMPLETE"},
+		"v1.37.2 --target 1.37 --gate --rules UPG":    {exitUsage, "which can block an upgrade"},
+		"v1.36.3 --gate":                              {exitUsage, "--gate needs --target"},
+	} {
+		if code, out, errs := command(t, strings.Fields("analyze "+args)...); code != want.code || !strings.Contains(out+errs, want.says) {
+			t.Errorf("%s: exit %d, want %+v:\n%s%s", args, code, want, out, errs)
+		}
+	}
+}
+
+func TestFleetGate(t *testing.T) {
+	source := gatedFleet(t)
+	for target, want := range map[string]struct{ line, summary string }{
+		"1.37": {"v1.35.4: blocked", "1 blocked, 1 incomplete, 0 ready, 1 already upgraded"},
+		"next": {"v1.35.4: incomplete", "Upgrade to the next minor version: 0 blocked, 3 incomplete"},
+	} {
+		dest := filepath.Join(t.TempDir(), "reports")
+		wantFleet(t, fleetCommand(t, source, dest, "--target", target, "--gate"), exitIncomplete, want.line)
+		if code, out, errs := command(t, "fleet", "report", dest, "--target", target, "--gate"); code != exitIncomplete || !strings.Contains(out, want.summary) {
+			t.Errorf("%s: exit %d:\n%s%s", target, code, out, errs)
+		}
+	}
+}

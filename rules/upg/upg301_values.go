@@ -1,0 +1,63 @@
+package upg
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"coldplane/analyze"
+	"coldplane/analyze/releases"
+	"coldplane/analyze/running"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// untriedValues checks the values in kubeadm-config with which no component has started yet.
+func untriedValues(p *analyze.Pass, configured, live []running.Token) {
+	for _, t := range configured {
+		tried := slices.ContainsFunc(live, func(l running.Token) bool {
+			return l.Component == t.Component && l.Name == t.Name && l.Value == t.Value
+		})
+		if tried || t.Kind != running.FlagToken || strings.Contains(t.Value, "$(") {
+			continue
+		}
+		value := func(flag string) string {
+			for _, c := range slices.Backward(configured) {
+				if c.Component == t.Component && c.Name == flag {
+					return c.Value
+				}
+			}
+			return releases.Default(t.Component, flag)
+		}
+		if why := invalidValue(t, value); why != "" {
+			p.Report(analyze.Finding{Subject: t.Label() + " in " + t.Source, Severity: report.High, Evidence: []analyze.Evidence{analyze.See(t.Ref, t.Text)},
+				Text: msg.Sentences(msg.Sprintf("%s will not start with --%s=%s from kubeadm-config.", t.Component, t.Name, t.Value), why),
+				Fix:  steps(look.Do(msg.Sprintf("Correct %s in the extraArgs of %s in kubeadm-config.", t.Name, t.Component)))})
+		}
+	}
+}
+
+// invalidValue says why a component refuses a value, or returns "". A flag's default shows its type.
+func invalidValue(t running.Token, value func(flag string) string) msg.Text {
+	duration := func(text string) time.Duration { d, _ := time.ParseDuration(text); return d } // 0 if it is none
+	usual := releases.Default(t.Component, t.Name)
+	if _, err := time.ParseDuration(t.Value); err != nil && (duration(usual) != 0 || usual == "0s") {
+		return msg.Sprintf("It must be a duration with a unit, such as %s.", usual)
+	}
+	if _, err := strconv.ParseBool(t.Value); err != nil && (usual == "true" || usual == "false") {
+		return "It must be true or false."
+	}
+	switch t.Name {
+	case "leader-elect-lease-duration", "leader-elect-renew-deadline":
+		if lease := duration(value("leader-elect-lease-duration")); lease > 0 && lease <= duration(value("leader-elect-renew-deadline")) && value("leader-elect") != "false" {
+			return "The lease must last longer than the deadline for its renewal."
+		}
+	case "election-timeout", "heartbeat-interval":
+		if election := duration(value("election-timeout") + "ms"); election > 0 && election < 5*duration(value("heartbeat-interval")+"ms") {
+			return "The election timeout must be at least five heartbeat intervals."
+		}
+	}
+	return ""
+}
