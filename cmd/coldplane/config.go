@@ -142,7 +142,7 @@ func readSmall(path, flag string) ([]byte, error) {
 	}
 	switch y, err := yamldoc.Parse(b); {
 	case err != nil:
-		return nil, explainPaste(path, usagef("use plain YAML without aliases", "%s: %s", path, err.Error()))
+		return nil, explainPaste(path, usagef("use plain YAML, indented with spaces and without aliases", "%s: %s", path, err.Error()))
 	case len(y.Docs) > 1 && slices.ContainsFunc(y.Docs[1:], func(d *yamldoc.Doc) bool { return d.Root != nil && d.Root.Tag != "!!null" }):
 		return nil, usagef("merge the documents into one", "%s: more than one YAML document", path)
 	}

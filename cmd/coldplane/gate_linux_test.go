@@ -53,8 +53,8 @@ func TestGate(t *testing.T) {
 func TestFleetGate(t *testing.T) {
 	source := gatedFleet(t)
 	for target, want := range map[string]struct{ line, summary string }{
-		"1.37": {"v1.35.4: blocked", "1 blocked, 1 incomplete, 0 ready, 1 already upgraded"},
-		"next": {"v1.35.4: incomplete", "Upgrade to the next minor version: 0 blocked, 3 incomplete"},
+		"1.37": {"v1.35.4: blocked", "1 blocked, 2 incomplete, 0 ready, 1 already upgraded"},
+		"next": {"v1.35.4: incomplete", "Upgrade to the next minor version: 0 blocked, 4 incomplete"},
 	} {
 		dest := filepath.Join(t.TempDir(), "reports")
 		wantFleet(t, fleetCommand(t, source, dest, "--target", target, "--gate"), exitIncomplete, want.line)

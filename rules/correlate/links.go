@@ -22,7 +22,7 @@ const (
 	member        // the cause is about the etcd member on the effect's node
 	group         // the cause is the binding of the group that the effect's certificate is of
 	expiry        // the time at which both expire
-	kine          // the node, and the cause is in the compaction of kine, not of etcd
+	kine          // the node, and the cause is in the compaction of kine, and the effect is logged, not measured
 )
 
 // A link is a causal step from one need to another.
@@ -36,7 +36,7 @@ var links = []link{
 	{reasons{reason.SlowDisk, reason.CPUThrottled, reason.CPUStarved, reason.SlowNetwork, reason.ClientLoad}, reasons{reason.SlowRequests}, cluster},
 	{reasons{reason.SlowNetwork}, reasons{reason.LeaderChurn, reason.MemberLagging, reason.PeerUnreachable, reason.PeerSilent}, cluster},
 	{reasons{reason.ClientLoad}, reasons{reason.OutOfMemory, reason.Overloaded, reason.CPUThrottled}, node},
-	{reasons{reason.HistoryNotCompacted}, reasons{reason.Overloaded}, kine}, // each query of kine passes over the history
+	{reasons{reason.HistoryNotCompacted}, reasons{reason.SlowDisk}, kine}, // each query of kine passes over the history
 	{reasons{reason.AddressChanged}, reasons{reason.StaleMember}, cluster},
 	{reasons{reason.DuplicateManifest}, reasons{reason.PortInUse}, node},
 	{reasons{reason.VersionMismatch, reason.FlagRemovedInTarget}, reasons{reason.UnknownFlag}, process},
@@ -87,7 +87,7 @@ func (s scope) holds(a, b *report.Finding) bool {
 	case process:
 		return sameNode(a, b) && a.Component == b.Component
 	case kine:
-		return sameNode(a, b) && a.Rule == "CAP117"
+		return sameNode(a, b) && a.Rule == "CAP117" && b.Reported
 	case object:
 		return a.Subject == b.Subject
 	case file:

@@ -44,7 +44,7 @@ func invalidValue(t running.Token, value func(flag string) string) msg.Text {
 	duration := func(text string) time.Duration { d, _ := time.ParseDuration(text); return d } // 0 if it is none
 	usual := releases.Default(t.Component, t.Name)
 	if _, err := time.ParseDuration(t.Value); err != nil && (duration(usual) != 0 || usual == "0s") {
-		return msg.Sprintf("It must be a duration with a unit, such as %s.", usual)
+		return "It must be a duration with a unit: s, m or h."
 	}
 	if _, err := strconv.ParseBool(t.Value); err != nil && (usual == "true" || usual == "false") {
 		return "It must be true or false."

@@ -131,7 +131,7 @@ func (p *parser) objectRef() {
 
 func (p *parser) code() (code int) {
 	for key, ok := p.object(); ok; key, ok = p.next() {
-		if value := bytes.Trim(p.skip(), `"`); string(key) == "code" && len(value) == 3 {
+		if value := bytes.TrimSuffix(bytes.Trim(p.skip(), `"`), []byte(".0")); string(key) == "code" && len(value) == 3 {
 			code, _ = strconv.Atoi(string(value))
 		}
 	}

@@ -42,6 +42,7 @@ func exports(log string) map[string]string {
 		"string in string":    each("\n", func(e string) string { return `{"properties":` + strconv.Quote(`{"log":`+strconv.Quote(e)+"}") + "}" }),
 		"CSV":                 "@timestamp,@message\n" + each("\n", func(e string) string { return `2026-05-12 09:30:00,"` + strings.ReplaceAll(e, `"`, `""`) + `"` }),
 		"time with space":     strings.NewReplacer("12T09", "12 09", `0Z"`, `0"`).Replace(log),
+		"code as float":       strings.ReplaceAll(log, `"code":200`, `"code":200.0`),
 		"code as text":        strings.ReplaceAll(log, `"code":200`, `"code":"200"`),
 		"Docker": each("", func(e string) (entries string) {
 			for part := range slices.Chunk([]byte(e+"\n"), 16<<10) {
