@@ -99,6 +99,8 @@ func (u upgraded) file(f staticpod.FileUse, minor int) {
 		return
 	}
 	switch c := flagfiles.Read(u.p.Node(), f.Mount.HostPath, f.Flag.Name); {
+	case c.Err != nil && (!inUse || flag == "--audit-policy-file" || flag == "--config"): // the two whose versions have been removed
+		u.p.UnknownErr(bundle.KindFiles, u.p.Node(), c.Err)
 	case c.Removed() > 0 && c.Removed() <= minor:
 		fix := msg.Sprintf("Convert %s to a current apiVersion on every control plane node.", c.File.Origin)
 		if next := blame.Successor[c.APIVersion]; next != "" {
