@@ -19,7 +19,8 @@ import (
 type Writer struct {
 	out   io.Writer
 	width int
-	buf   bytes.Buffer
+	buf   bytes.Buffer // not laid out yet
+	ready bytes.Buffer
 }
 
 // New returns a writer for a terminal of width columns.
@@ -43,6 +44,12 @@ func (c *Writer) Write(p []byte) (int, error) { return c.buf.Write(p) }
 
 // Flush writes everything that was collected.
 func (c *Writer) Flush() error {
+	c.layOut()
+	_, err := c.ready.WriteTo(c.out)
+	return err
+}
+
+func (c *Writer) layOut() {
 	var rows [][]string
 	for l := range strings.Lines(c.buf.String()) {
 		rows = append(rows, strings.Split(strings.TrimSuffix(l, "\n"), "\t"))
@@ -61,8 +68,7 @@ func (c *Writer) Flush() error {
 		}
 		rows = rows[n:]
 	}
-	_, err := io.WriteString(c.out, out.String())
-	return err
+	c.ready.WriteString(out.String())
 }
 
 // table writes rows whose columns stand below one another. Where they do not fit,

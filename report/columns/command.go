@@ -1,6 +1,20 @@
 package columns
 
-import "strings"
+import (
+	"fmt"
+	"io"
+	"strings"
+)
+
+// Command writes a line of a shell command. A Writer folds it, so that it can still be pasted.
+func Command(w io.Writer, indent, line string) {
+	width := 0
+	if c, ok := w.(*Writer); ok {
+		c.layOut()
+		w, width = &c.ready, c.width-Width(indent)
+	}
+	fmt.Fprintln(w, indent+strings.Join(Fold(line, width), "\n  "+indent))
+}
 
 // Fold breaks a shell command between its words where it is wider than width.
 // Width 0 breaks nothing. Quoted text is never broken, and a line that the shell would read otherwise

@@ -8,18 +8,21 @@ import (
 	"strings"
 
 	"coldplane/analyze/etcdstore"
+	"coldplane/internal/advice/bump"
 )
 
 // A Restore is what the commands that bring one snapshot back on every node
 // have in common.
-//
-// Deprecated: commands come from a report's Recovery.
 type Restore struct {
 	File    string // as a shell word
 	Flags   string // further flags, with a space in front
 	DataDir string
 	Token   string // of the new cluster; no other cluster had it
 	Program string // "" is etcdutl, which etcd has since 3.5
+
+	// Revision is the snapshot's, and Highest the highest that a client may have seen. They
+	// decide the revision bump, and are 0 if unknown.
+	Revision, Highest int64
 }
 
 // A NodeCommand is a command with the node it runs on.
@@ -44,8 +47,8 @@ func (r Restore) Commands(members []etcdstore.Member) []NodeCommand {
 }
 
 func (r Restore) command(name, cluster, peers string) string {
-	return fmt.Sprintf("%s snapshot restore %s%s --name %s --initial-cluster %s --initial-cluster-token %s --initial-advertise-peer-urls %s --data-dir %s --bump-revision 1000000000 --mark-compacted",
-		cmp.Or(r.Program, "etcdutl"), r.File, r.Flags, name, cluster, Quote(r.Token), peers, Quote(r.DataDir))
+	return fmt.Sprintf("%s snapshot restore %s%s --name %s --initial-cluster %s --initial-cluster-token %s --initial-advertise-peer-urls %s --data-dir %s --bump-revision %d --mark-compacted",
+		cmp.Or(r.Program, "etcdutl"), r.File, r.Flags, name, cluster, Quote(r.Token), peers, Quote(r.DataDir), bump.Past(r.Revision, r.Highest))
 }
 
 // initialCluster is the list of voters as --initial-cluster wants it; ok is

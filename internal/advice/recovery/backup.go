@@ -21,6 +21,7 @@ type backup struct {
 	sealed     bool // it ends in a checksum; a copy of a database file does not
 	verified   bool // the checksum is known to match
 	compressed bool
+	report     string // the file with the report of the rescue that writes it, as a shell word
 }
 
 // sameRound is how far apart the servers of k3s and RKE2 may finish one scheduled snapshot.
@@ -35,7 +36,7 @@ func (c *cluster) backups() (all []backup) {
 		for _, b := range known(etcddb.Restorables.Get(c.engine.Ctx(n.files))) {
 			setAside := c.Rancher() && strings.HasPrefix(b.Path, c.at(n).EtcdDir+"/")
 			if !setAside && (!b.Compressed || decompressors[path.Ext(b.Path)] != "") {
-				all = append(all, backup{n, b.Path, b.ModTime, b.Sealed, b.Verified, b.Compressed})
+				all = append(all, backup{node: n, path: b.Path, time: b.ModTime, sealed: b.Sealed, verified: b.Verified, compressed: b.Compressed})
 			}
 		}
 	}

@@ -190,7 +190,7 @@ func (s kubeadmScript) unpack(a unpack) bool {
 		program = "etcdctl"
 	}
 	if minor > 5 || minor == 5 && patch >= 10 || minor == 4 && patch >= 27 { // clients must not take the old revisions for those in their caches
-		options = " --bump-revision 1000000000 --mark-compacted"
+		options = " --bump-revision " + s.bumpFor(a.backup) + " --mark-compacted"
 	}
 	if !a.backup.sealed {
 		options += " --skip-hash-check"

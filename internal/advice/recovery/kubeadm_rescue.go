@@ -90,13 +90,12 @@ func (s kubeadmScript) rescue(a rescue) bool {
 	define := "rescue() { rm -f " + out + `; coldplane rescue "$@" --out ` + out + " > " + report + "; test $? -le 1 && cat " + report + "; }"
 	run := "rescue " + strings.Join(inputs, " ")
 	text := msg.Text("Make a snapshot of all that can be read. Read the report before you go on, because it lists what is lost or uncertain.")
-	if len(inputs) > 1 {
-		text = msg.Sentences(text, msg.Text("If a directory is refused, repeat the last command without it."))
-	}
+	text = msg.Sentences(text, msg.Text("Skip the restore steps at the end of the report, because this plan has its own."),
+		msg.Sprintf("If a directory is refused as another history, the refusal prints a command with --history N for each side. Choose one, and run it as \"%s\".", run+" --history N"))
 	if file := a.backup.path; file != "" {
 		run = "{ " + run + " " + shell.Quote(file) + " || " + run + "; }"
 		text = msg.Sentences(text, msg.Sprintf("%s fills gaps, and is left out if it is refused. To go on with that file alone, run: %s", file, "rescue "+shell.Quote(file)))
 	}
 	s.add(n, text, exists(s.work+"/"+rescuedFile), define, run)
-	return s.renderEtcd(restoreOwn{n, backup{node: n, path: s.work + "/" + rescuedFile, sealed: true}})
+	return s.renderEtcd(restoreOwn{n, backup{node: n, path: s.work + "/" + rescuedFile, sealed: true, report: report}})
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"coldplane/analyze/etcdstore/storetest"
 	"coldplane/report"
 )
 
@@ -76,6 +77,33 @@ func TestRescueStepAndExitCodes(t *testing.T) {
 		out, err := exec.CommandContext(t.Context(), "bash", "-c", program+command).CombinedOutput()
 		if strings.TrimSpace(string(out)) != c.want || (err == nil) != (c.want != "") {
 			t.Errorf("exit %s, then %s: got %q (%v), want %q", c.withSnapshot, c.without, out, err, c.want)
+		}
+	}
+}
+
+func TestBumpPassesAnAbandonedHistory(t *testing.T) {
+	root, _ := damagedRoot(t, time.Hour)
+	expectAdvice(t, analyzed(t, time.Time{}, root), "restore-snapshot", `--bump-revision 1000000000 `, "")
+	old := filepath.Join(root, "var/backups/abandoned.db")
+	if err := os.MkdirAll(filepath.Dir(old), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := storetest.Write(old, "put /a\nbump 3000000000\nput /z\n"); err != nil {
+		t.Fatal(err)
+	}
+	expectAdvice(t, analyzed(t, time.Time{}, root), "restore-snapshot", `--bump-revision 4000000000 `, "")
+}
+
+func TestBumpPassesWhatTheRescueRead(t *testing.T) {
+	steps := analyzed(t, time.Time{}, damagedNode).Recovery.Steps
+	option := regexp.MustCompile(`--bump-revision (.*) --mark-compacted`)
+	step := steps[slices.IndexFunc(steps, func(s report.Step) bool { return option.MatchString(s.Command) })]
+	word := regexp.MustCompile(`/root/[-\w]+/rescue\.txt`).ReplaceAllString(option.FindStringSubmatch(step.Command)[1], "")
+	for text, want := range map[string]string{"COMPLETE\nRevision bump: 12000000000\n": "12000000000", "  /key Revision bump: 9000000000\n": "1000000000"} {
+		sh := exec.CommandContext(t.Context(), "bash", "-c", "printf %s "+word)
+		sh.Stdin = strings.NewReader(text)
+		if got, err := sh.CombinedOutput(); err != nil || string(got) != want {
+			t.Errorf("%q: got %q (%v), want %s", text, got, err, want)
 		}
 	}
 }

@@ -1,0 +1,127 @@
+package rescue
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+
+	"coldplane/analyze/etcdstore"
+	"coldplane/cmd/coldplane/internal/plaintext"
+	"coldplane/internal/advice/bump"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/text/lazyregexp"
+	"coldplane/report/columns"
+	"coldplane/rules/recipe"
+)
+
+// A Restore is the steps that start all members of a cluster on one snapshot.
+type Restore struct {
+	File              string
+	Revision          int64              // of the snapshot
+	Highest           int64              // revision in any input, also of a history that is left out
+	Members           []etcdstore.Member // none if they are unknown; learners are ignored
+	ClusterVersion    string             // such as "3.5.0", or ""
+	ControllersDelete bool
+	DataDir           string // "" is kubeadm's
+}
+
+// Bump is the value of --bump-revision.
+func (r Restore) Bump() int64 { return bump.Past(r.Revision, r.Highest) }
+
+// WriteText prints the steps.
+func (r Restore) WriteText(w io.Writer) {
+	steps := 0
+	step := func(format string, args ...any) {
+		steps++
+		fmt.Fprintf(w, "  %d.  %s\n", steps, plaintext.Cell(fmt.Sprintf(format, args...)))
+	}
+	say := func(text string) { fmt.Fprintln(w, "      "+text) }
+	run := func(lines ...string) {
+		for _, line := range lines {
+			columns.Command(w, "        ", line)
+		}
+	}
+	file, dir := shell.Quote(r.File), cmp.Or(r.DataDir, "/var/lib/etcd")
+	token := fmt.Sprintf("rescued-%d", r.Revision+r.Bump())
+	fresh := path.Join(dir, token) // inside, because the data directory may be a mount point
+	program, release := r.tool()
+
+	fmt.Fprintf(w, "\n%s%d\n", bump.Label, r.Bump())
+	fmt.Fprintf(w, "To restore, work as root. If etcd's --data-dir is not %s, change it in the commands.\n", plaintext.Cell(dir))
+	step("Copy %s to every member. All must restore this same file. It holds every Secret.", file)
+	step("Restore it into a new directory, with %s of %s.", program, release)
+	restore := recipe.Restore{File: file, DataDir: fresh, Token: token, Program: program, Revision: r.Revision, Highest: r.Highest}
+	commands := restore.Commands(r.voters())
+	if commands[0].Node == "" {
+		say("The inputs have no usable list of members. Take each NODE and IP from etcd's configuration.")
+	} else {
+		say("Check first that these are the names and addresses of your members.")
+	}
+	for _, c := range commands {
+		say("On " + cmp.Or(c.Node, "every member") + ":")
+		run(c.Command)
+	}
+	step("Stop kube-apiserver, kube-controller-manager, kube-scheduler and etcd on all nodes.")
+	say("With kubeadm, move their manifests out of /etc/kubernetes/manifests and wait until they exit.")
+	step("On every member, put the restored data in place. The old data stays as member.~N~.")
+	run(replaceData(dir, fresh)...)
+	say("If etcd has a --wal-dir, rename that directory and move the new member/wal to its place.")
+	step("Start etcd on all members, without --force-new-cluster.")
+	if r.ControllersDelete {
+		step("Start kube-apiserver alone. Protect the objects that controllers would delete, as described above.")
+		step("Start kube-controller-manager and kube-scheduler, and restart the kubelets.")
+	} else {
+		step("Start kube-apiserver, kube-controller-manager and kube-scheduler, and restart the kubelets.")
+	}
+	fmt.Fprintln(w, "k3s, RKE2, k0s and Talos restore with their own commands. For those, or for a plan with checks:")
+	columns.Command(w, "  ", "coldplane verify "+file)
+}
+
+// replaceData is a command that changes nothing if the restore failed, or while etcd has its database locked.
+func replaceData(dir, fresh string) []string {
+	db := shell.Quote(path.Join(dir, "member/snap/db"))
+	dir, fresh = shell.Quote(dir), shell.Quote(fresh)
+	return []string{
+		"ls " + fresh + "/member/snap/*.snap &&",
+		"{ test ! -e " + db + " || flock --verbose -n " + db + " true; } &&",
+		"chown -R --reference=" + dir + " " + fresh + " &&",
+		"mv -vT --backup=numbered " + fresh + "/member " + dir + "/member &&",
+		"rmdir " + fresh,
+	}
+}
+
+var (
+	minorVersion = lazyregexp.New(`^3\.\d\d?\b`)
+	plainPeerURL = lazyregexp.New(`^https?://[\w.:\[\]-]+$`)
+)
+
+// tool returns the program that restores for this cluster, and its releases that have --bump-revision.
+func (r Restore) tool() (program, release string) {
+	switch minor := minorVersion.FindString(r.ClusterVersion); minor {
+	case "", "3.0", "3.1", "3.2", "3.3": // a new cluster of any version begins as 3.0
+		return "etcdutl", "the cluster's etcd version (3.5.10 or later, or etcdctl of 3.4.27 or later)"
+	case "3.4":
+		return "etcdctl", "etcd 3.4.27 or a later 3.4 patch"
+	case "3.5":
+		return "etcdutl", "etcd 3.5.10 or a later 3.5 patch"
+	default:
+		return "etcdutl", "etcd " + minor
+	}
+}
+
+// voters returns none if a name or URL is unusual. Quoting protects the shell, but a comma would
+// still add a member to --initial-cluster.
+func (r Restore) voters() (voters []etcdstore.Member) {
+	for _, m := range r.Members {
+		if m.Learner {
+			continue
+		}
+		if shell.Object(m.Name) != m.Name || slices.ContainsFunc(m.PeerURLs, func(u string) bool { return !plainPeerURL.MatchString(u) }) {
+			return nil
+		}
+		voters = append(voters, m)
+	}
+	return voters
+}
