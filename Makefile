@@ -194,6 +194,12 @@ rescue-campaign: bin/lab
 	etcd=$$(bin/lab programs --etcd) && $(GO) run ./internal/tools/rescuecampaign/run \
 	  --coldplane $(BIN) --seed $(SEED) --count $(COUNT) --keep '$(KEEP)' --only '$(ONLY)' $$etcd
 
+# Take the same releases through restores and other events, and judge rescues from any mix of their files.
+.PHONY: rescue-histories
+rescue-histories: bin/lab
+	etcd=$$(bin/lab programs --etcd) && $(GO) run ./internal/tools/rescuecampaign/run --lives 12 \
+	  --coldplane $(BIN) --seed $(SEED) --count $(COUNT) --keep '$(KEEP)' --only '$(ONLY)' $$etcd
+
 # Damaged stores and logs alone.
 damage:
 	$(MAKE) torture ONLY=Damage

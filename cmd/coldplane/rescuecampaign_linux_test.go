@@ -1,7 +1,6 @@
 package main
 
 import (
-	"strings"
 	"testing"
 
 	"coldplane/internal/tools/rescuecampaign"
@@ -17,24 +16,37 @@ func TestSlowRescueCampaign(t *testing.T) {
 	rescueCampaign(t, rescuecampaign.Campaign{Seed: 2, Count: 14, Members: []int{1, 3}})
 }
 
-// rescueCampaign uses the release of etcd that internal/tools/peers pins. make rescue-campaign has the older ones.
+// The trials are too few to judge the share that is COMPLETE.
+func TestSlowRescueHistories(t *testing.T) {
+	result, err := withPinnedEtcd(t, rescuecampaign.Campaign{Seed: 1, Count: 24, Lives: 2, Members: []int{1, 3}}).RunHistories(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if failed := result.Failed(); len(failed) > 0 {
+		result.WriteViolations(t.Output())
+		t.Fatalf("violations in the trials %v", failed)
+	}
+}
+
 func rescueCampaign(t *testing.T, c rescuecampaign.Campaign) {
+	t.Helper()
+	result, err := withPinnedEtcd(t, c).Run(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if failed := result.Failed(); len(failed) > 0 {
+		result.WriteViolations(t.Output())
+		t.Fatalf("violations in the trials %v", failed)
+	}
+}
+
+// withPinnedEtcd uses the release of etcd that internal/tools/peers pins. The Makefile's targets have the older ones.
+func withPinnedEtcd(t *testing.T, c rescuecampaign.Campaign) rescuecampaign.Campaign {
 	t.Helper()
 	c.Coldplane, c.Dir, c.Jobs, c.Logf = program(t), t.TempDir(), 2, t.Logf
 	c.Etcd = []rescuecampaign.Programs{{
 		Server:  peerTool(t, "etcd", "go.etcd.io/etcd/server/v3"),
 		Restore: peerTool(t, "etcdutl", "go.etcd.io/etcd/etcdutl/v3"),
 	}}
-	result, err := c.Run(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	var details strings.Builder
-	result.WriteViolations(&details)
-	for line := range strings.Lines(details.String()) {
-		// One intact copy against one that is damaged without a trace is a tie. The campaign counts that, and no rescue can decide it.
-		if tie := strings.HasPrefix(line, "  ! incomplete:") && strings.Contains(line, "copies-differ"); strings.HasPrefix(line, "  ! ") && !tie {
-			t.Fatalf("violations in the trials %v:\n%s", result.Failed(), &details)
-		}
-	}
+	return c
 }

@@ -24,6 +24,7 @@ type Campaign struct {
 	Members   []int // the sizes of the clusters
 	Seed      uint64
 	Count     int    // of damages; a fourth as many trials of --rev are added
+	Lives     int    // of the campaign of histories, in which Count is the number of trials
 	Only      string // the name of the one trial to run
 	Jobs      int
 	// Dir takes the recordings, and the files of the trials that fail or are named by Only.

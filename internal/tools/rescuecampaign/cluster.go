@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -15,6 +16,7 @@ import (
 type cluster struct {
 	servers []*server
 	flags   []string // for the next start
+	always  []string // for every start
 	client  *clientv3.Client
 }
 
@@ -33,18 +35,31 @@ func newCluster(program, dir string, members int) (*cluster, error) {
 	return c, nil
 }
 
-// start starts some of the servers, and waits for all.
-func (c *cluster) start(ctx context.Context, servers ...*server) error {
+// initial is the value of --initial-cluster.
+func (c *cluster) initial() string {
 	var initial []string
 	for _, s := range c.servers {
 		initial = append(initial, s.initial())
 	}
+	return strings.Join(initial, ",")
+}
+
+// launch starts some of the servers, and does not wait.
+func (c *cluster) launch(ctx context.Context, servers ...*server) error {
 	// Raft snapshots are frequent, because etcd purges only the segments before the last one.
-	flags := append([]string{"--snapshot-count=150", "--heartbeat-interval=50", "--election-timeout=500"}, c.flags...)
+	flags := slices.Concat([]string{"--snapshot-count=150", "--heartbeat-interval=50", "--election-timeout=500"}, c.always, c.flags)
 	for _, s := range servers {
-		if err := s.start(ctx, strings.Join(initial, ","), flags...); err != nil {
+		if err := s.start(ctx, c.initial(), flags...); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// start starts some of the servers, and waits for all.
+func (c *cluster) start(ctx context.Context, servers ...*server) error {
+	if err := c.launch(ctx, servers...); err != nil {
+		return err
 	}
 	if err := c.settle(ctx); err != nil {
 		return err

@@ -9,6 +9,9 @@ import (
 // A violation is a broken promise.
 type violation struct{ rule, detail string }
 
+// incomplete is the rule that inputs which leave no doubt give every key, and as certain.
+const incomplete = "incomplete"
+
 // A verdict is the outcome of a trial.
 type verdict struct {
 	live         int // keys in the truth that the trial aims at
@@ -34,12 +37,18 @@ type hearing struct {
 	truth  map[string]version // at the reported revision
 }
 
-func (t *trial) judge(code int, rep *report, served state) (*verdict, error) {
-	h := &hearing{trial: t, report: rep, listed: map[string]reportedKey{}, served: served, truth: t.recording.History.at(rep.Revision)}
+func newHearing(rep *report, served state) *hearing {
+	h := &hearing{report: rep, listed: map[string]reportedKey{}, served: served}
 	h.served.Keys = map[string]version{}
 	for key, v := range served.Keys {
 		h.served.Keys[asInJSON(key)] = v
 	}
+	return h
+}
+
+func (t *trial) judge(code int, rep *report, served state) (*verdict, error) {
+	h := newHearing(rep, served)
+	h.trial, h.truth = t, t.recording.History.at(rep.Revision)
 	h.checkOutput()
 	h.checkRevision()
 	if err := h.checkKeys(); err != nil {
@@ -49,7 +58,7 @@ func (t *trial) judge(code int, rep *report, served state) (*verdict, error) {
 		h.checkExitZero()
 	}
 	if t.determined() {
-		h.checkComplete("incomplete")
+		h.checkComplete(incomplete)
 	}
 	if t.rev == 0 && rep.Auth != "lost" && rep.Revision >= t.goal() && !served.sameAuth(t.recording.Final) {
 		h.violate("unreported loss", "auth is %q, but etcd has %q", rep.Auth, served.Auth)
@@ -146,7 +155,7 @@ func (h *hearing) checkComplete(rule string) {
 		h.violate(rule, "the revision is %d, not %d", h.report.Revision, h.goal())
 	}
 	for _, k := range h.report.Keys {
-		if k.State != certain {
+		if k.State != certain && (rule != incomplete || !h.tie(k)) {
 			h.violate(rule, "%+v", k)
 		}
 	}

@@ -94,6 +94,12 @@ func (r *rescued) rename() {
 
 func (r *rescued) wholeLog() { r.recording.LogFrom, r.members[0].logDamaged = 0, false }
 
+// differ adds an intact member, and has key-d reported as differing between the two.
+func (r *rescued) differ() {
+	r.members = append(r.members, &member{layout: r.members[0].layout})
+	r.report.Keys[1].State, r.report.Keys[1].Reason = "uncertain", "copies-differ"
+}
+
 func TestJudge(t *testing.T) {
 	for _, c := range []struct {
 		name         string
@@ -119,6 +125,9 @@ func TestJudge(t *testing.T) {
 		{name: "not written", spoil: func(_ *testing.T, r *rescued) { delete(r.served.Keys, "key-d") }, want: []string{"report differs from output"}},
 		{name: "lost lease", spoil: func(_ *testing.T, r *rescued) { r.served.Leases = nil; r.wholeLog() }, want: []string{"incomplete"}},
 		{name: "lost role", spoil: func(_ *testing.T, r *rescued) { r.served.Auth = nil }, want: []string{"unreported loss"}},
+		{name: "copies differ", spoil: func(t *testing.T, r *rescued) { r.flip(t, "of key-d."); r.differ() }},
+		{name: "copies differ in another record", spoil: func(t *testing.T, r *rescued) { r.flip(t, "of key-a."); r.differ() }, want: []string{"incomplete"}},
+		{name: "copies differ and a log decides", spoil: func(t *testing.T, r *rescued) { r.flip(t, "of key-d."); r.differ(); r.wholeLog() }, want: []string{"incomplete"}},
 		{name: "bit in the value", spoil: func(t *testing.T, r *rescued) { r.flip(t, "of key-d."); r.wrongValue() }, undetectable: 1},
 		{name: "bit in the key", spoil: func(t *testing.T, r *rescued) { r.flip(t, "key-d"); r.rename() }, undetectable: 2},
 		{name: "bit in another record", spoil: func(t *testing.T, r *rescued) { r.flip(t, "of key-a."); r.wrongValue() }, want: []string{"certain and wrong"}},

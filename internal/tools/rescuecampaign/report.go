@@ -19,6 +19,12 @@ type report struct {
 	Gaps                 []gap         `json:"gaps"`
 	Auth                 string        `json:"auth"`
 	Keys                 []reportedKey `json:"keys"`
+	BumpRevision         *int64        `json:"bumpRevision"`
+	Sources              []source      `json:"sources"`
+}
+
+type source struct {
+	Name string `json:"name"`
 }
 
 type gap struct {

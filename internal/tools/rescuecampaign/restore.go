@@ -16,10 +16,8 @@ func restore(ctx context.Context, etcd Programs, snapshot, dir string) (state, e
 		return state{}, err
 	}
 	defer s.close()
-	cmd := exec.CommandContext(ctx, etcd.Restore, append([]string{"snapshot", "restore", snapshot}, s.identity(s.initial())...)...)
-	cmd.Env = []string{"ETCDCTL_API=3"}
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return state{}, fmt.Errorf("%s: %w: %s", cmd, err, out[max(0, len(out)-600):])
+	if err := etcd.restore(ctx, snapshot, s.identity(s.initial())); err != nil {
+		return state{}, err
 	}
 	if err := s.start(ctx, s.initial(), "--heartbeat-interval=5", "--election-timeout=25"); err != nil {
 		return state{}, err
@@ -37,4 +35,14 @@ func restore(ctx context.Context, etcd Programs, snapshot, dir string) (state, e
 		return state{}, fmt.Errorf("writing to etcd: %w", err)
 	}
 	return served, nil
+}
+
+// restore runs the restore tool.
+func (p Programs) restore(ctx context.Context, snapshot string, flags []string) error {
+	cmd := exec.CommandContext(ctx, p.Restore, append([]string{"snapshot", "restore", snapshot}, flags...)...)
+	cmd.Env = []string{"ETCDCTL_API=3"}
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("%s: %w: %s", cmd, err, out[max(0, len(out)-600):])
+	}
+	return nil
 }

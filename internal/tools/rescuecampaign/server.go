@@ -28,6 +28,8 @@ type server struct {
 	name, dir    string
 	peer, client string // host:port
 	release      []func()
+	// noLogin makes every client anonymous. etcd 3.4 puts a login into its log even without authentication.
+	noLogin bool
 
 	process *os.Process
 	exited  chan struct{}
@@ -142,9 +144,9 @@ func (s *server) close() {
 
 // dial logs in as a user if the servers ask for that. The empty user is anonymous.
 func dial(user string, servers ...*server) (*clientv3.Client, error) {
-	config := clientv3.Config{Username: user, DialTimeout: 10 * time.Second, Logger: zap.NewNop()}
-	if user != "" {
-		config.Password = password
+	config := clientv3.Config{DialTimeout: 10 * time.Second, Logger: zap.NewNop()}
+	if user != "" && !servers[0].noLogin {
+		config.Username, config.Password = user, password
 	}
 	for _, s := range servers {
 		config.Endpoints = append(config.Endpoints, "http://"+s.client)

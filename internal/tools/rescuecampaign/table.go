@@ -32,18 +32,22 @@ func (r *Result) WriteViolations(w io.Writer) {
 			continue
 		}
 		t := r.trials[i]
-		fmt.Fprintf(w, "Trial %s (%s), violations: %d\n", t.name, t.kind.name, len(v.violations))
-		for _, line := range t.story {
-			fmt.Fprintf(w, "  %s\n", line)
-		}
-		shown := map[string]int{}
-		for _, x := range v.violations {
-			if shown[x.rule]++; shown[x.rule] <= examplesPerRule {
-				fmt.Fprintf(w, "  ! %s: %s\n", x.rule, x.detail)
-			}
-		}
-		fmt.Fprintln(w)
+		v.describe(w, t.name, t.kind.name, t.story)
 	}
+}
+
+func (v *verdict) describe(w io.Writer, trial, kind string, story []string) {
+	fmt.Fprintf(w, "Trial %s (%s), violations: %d\n", trial, kind, len(v.violations))
+	for _, line := range story {
+		fmt.Fprintf(w, "  %s\n", line)
+	}
+	shown := map[string]int{}
+	for _, x := range v.violations {
+		if shown[x.rule]++; shown[x.rule] <= examplesPerRule {
+			fmt.Fprintf(w, "  ! %s: %s\n", x.rule, x.detail)
+		}
+	}
+	fmt.Fprintln(w)
 }
 
 // A tally sums verdicts.

@@ -108,20 +108,25 @@ func (t *trial) run(ctx context.Context, coldplane string) (*verdict, error) {
 }
 
 func (t *trial) rescue(ctx context.Context, coldplane string, paths []string) (code int, stdout, stderr []byte, err error) {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
-	defer cancel()
 	args := slices.Concat([]string{"rescue"}, paths, []string{"--out", t.output(), "-o", "json"})
 	if t.rev > 0 {
 		args = append(args, "--rev", fmt.Sprint(t.rev))
 	}
-	cmd := exec.CommandContext(ctx, coldplane, args...)
-	t.story = append(t.story, cmd.String())
+	t.story = append(t.story, coldplane+" "+strings.Join(args, " "))
+	return execute(ctx, coldplane, args, filepath.Join(t.dir, "report.json"), filepath.Join(t.dir, "stderr"))
+}
+
+// execute runs a program, and also keeps what it prints in two files.
+func execute(ctx context.Context, program string, args []string, outFile, errFile string) (code int, stdout, stderr []byte, err error) {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, program, args...)
 	var out, errs bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &errs
 	if err := cmd.Run(); cmd.ProcessState == nil {
 		return 0, nil, nil, err
 	}
-	err = errors.Join(writeFile(filepath.Join(t.dir, "report.json"), out.Bytes()), writeFile(filepath.Join(t.dir, "stderr"), errs.Bytes()))
+	err = errors.Join(writeFile(outFile, out.Bytes()), writeFile(errFile, errs.Bytes()))
 	return cmd.ProcessState.ExitCode(), out.Bytes(), errs.Bytes(), err
 }
 

@@ -34,6 +34,7 @@ type event struct {
 	Key     string
 	Deleted bool `json:",omitempty"`
 	Version version
+	Label   label `json:",omitzero"`
 }
 
 // A history has every event since the first revision, in order.
@@ -76,7 +77,7 @@ func (h *history) catchUp(ctx context.Context, c *clientv3.Client) error {
 				if e.Kv.ModRevision > h.latest()+1 {
 					return fmt.Errorf("the watch skipped revision %d", h.latest()+1)
 				}
-				*h = append(*h, event{Key: string(e.Kv.Key), Deleted: e.Type == clientv3.EventTypeDelete, Version: versionOf(e.Kv)})
+				*h = append(*h, event{Key: string(e.Kv.Key), Deleted: e.Type == clientv3.EventTypeDelete, Version: versionOf(e.Kv), Label: labelOf(e.Kv.Value)})
 			}
 			if h.latest() >= now {
 				return nil
@@ -97,8 +98,8 @@ type state struct {
 func (s state) sameLeases(o state) bool { return maps.Equal(s.Leases, o.Leases) }
 func (s state) sameAuth(o state) bool   { return slices.Equal(s.Auth, o.Auth) }
 
-// readState asks a server for all that it holds. The client is root's.
-func readState(ctx context.Context, s *server, c *clientv3.Client) (state, error) {
+// readKeys returns a state with only the keys and the revision.
+func readKeys(ctx context.Context, c *clientv3.Client) (state, error) {
 	all, err := c.Get(ctx, "", clientv3.WithPrefix())
 	if err != nil {
 		return state{}, err
@@ -106,6 +107,15 @@ func readState(ctx context.Context, s *server, c *clientv3.Client) (state, error
 	st := state{Revision: all.Header.Revision, Keys: map[string]version{}, Leases: map[int64]int64{}}
 	for _, kv := range all.Kvs {
 		st.Keys[string(kv.Key)] = versionOf(kv)
+	}
+	return st, nil
+}
+
+// readState asks a server for all that it holds. The client is root's.
+func readState(ctx context.Context, s *server, c *clientv3.Client) (state, error) {
+	st, err := readKeys(ctx, c)
+	if err != nil {
+		return state{}, err
 	}
 	leases, err := c.Leases(ctx)
 	if err != nil {

@@ -24,6 +24,24 @@ func (h *hearing) excuse(key string) (excused bool, secondCopy string, err error
 	return false, "", nil
 }
 
+// tie reports whether a key is rightly uncertain: one copy of its record is damaged, and no
+// undamaged log holds its write. Copies do not vote.
+func (h *hearing) tie(k reportedKey) bool {
+	if k.State != "uncertain" || k.Reason != "copies-differ" {
+		return false
+	}
+	hasLog := slices.ContainsFunc(h.members, func(m *member) bool { return !m.logDamaged })
+	for _, m := range h.members {
+		for _, r := range m.layout.records {
+			damaged := r.key == k.Key && r.revision == h.truth[k.Key].Revision && slices.ContainsFunc(m.changed, r.entry.overlaps)
+			if (damaged || h.renamed(m, r, k.Key)) && (!hasLog || r.revision <= h.recording.LogFrom) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // changedInside reports whether r is the key's true record and is served with only its content changed.
 func (h *hearing) changedInside(m *member, r storedRecord, key string) bool {
 	want := h.truth[key]

@@ -1,11 +1,12 @@
-// Command run is `make rescue-campaign`. Its arguments are directories that each hold
-// the programs of one release of etcd. It fails if any trial has a violation.
+// Command run is `make rescue-campaign` and `make rescue-histories`. Its arguments are directories that
+// each hold the programs of one release of etcd, oldest first. It fails if any trial has a violation.
 package main
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log"
 	"math/rand/v2"
 	"os"
@@ -23,11 +24,12 @@ func main() {
 	c := rescuecampaign.Campaign{Logf: log.Printf}
 	pflag.StringVar(&c.Coldplane, "coldplane", "bin/coldplane", "the program to test")
 	pflag.Uint64Var(&c.Seed, "seed", 0, "the seed; 0 takes a random one")
-	pflag.IntVar(&c.Count, "count", 500, "the number of damages")
+	pflag.IntVar(&c.Count, "count", 500, "the number of damages, or of trials with --lives")
 	pflag.IntSliceVar(&c.Members, "members", []int{1, 3}, "the sizes of the clusters")
 	pflag.IntVar(&c.Jobs, "jobs", 2, "how many trials run at once")
 	pflag.StringVar(&c.Dir, "keep", "", "keep the recordings in this directory, and use those that are there")
 	pflag.StringVar(&c.Only, "only", "", "run only this trial, such as 17 or r3, and keep its files")
+	pflag.IntVar(&c.Lives, "lives", 0, "run the campaign of histories, on this many clusters")
 	pflag.Parse()
 	for _, dir := range pflag.Args() {
 		c.Etcd = append(c.Etcd, rescuecampaign.ProgramsIn(dir))
@@ -35,6 +37,13 @@ func main() {
 	if err := run(c); err != nil {
 		log.Fatal(err)
 	}
+}
+
+// An outcome is the result of either campaign.
+type outcome interface {
+	Failed() []string
+	WriteViolations(io.Writer)
+	WriteTable(io.Writer) error
 }
 
 func run(c rescuecampaign.Campaign) (err error) {
@@ -53,7 +62,14 @@ func run(c rescuecampaign.Campaign) (err error) {
 		}
 	}
 	log.Printf("seed %d, files in %s", c.Seed, c.Dir)
-	result, err := c.Run(ctx)
+	var result outcome
+	target := "rescue-campaign"
+	if c.Lives > 0 {
+		target = "rescue-histories"
+		result, err = c.RunHistories(ctx)
+	} else {
+		result, err = c.Run(ctx)
+	}
 	if err != nil {
 		return err
 	}
@@ -62,8 +78,11 @@ func run(c rescuecampaign.Campaign) (err error) {
 		return err
 	}
 	if failed := result.Failed(); len(failed) > 0 {
-		return fmt.Errorf("violations in the trials %s. Repeat one with: make rescue-campaign SEED=%d COUNT=%d KEEP=%s ONLY=%s",
-			strings.Join(failed, ", "), c.Seed, c.Count, c.Dir, failed[0])
+		return fmt.Errorf("violations in the trials %s. Repeat one with: make %s SEED=%d COUNT=%d KEEP=%s ONLY=%s",
+			strings.Join(failed, ", "), target, c.Seed, c.Count, c.Dir, failed[0])
+	}
+	if h, ok := result.(*rescuecampaign.HistoryResult); ok && c.Only == "" && !h.CompleteEnough() {
+		return errors.New("too few of the provable trials are COMPLETE")
 	}
 	if keep {
 		return nil
