@@ -24,7 +24,7 @@ type cleaner func(o fields, set clientFields) (comments []string)
 
 var cleaners = map[string]cleaner{
 	namespaceKey: cleanNamespace, serviceKey: cleanService, secretKey: cleanSecret, claimKey: cleanClaim, volumeKey: cleanVolume,
-	"pods": cleanPod, "jobs": cleanJob, "statefulsets": cleanStatefulSet, "clusterroles": cleanClusterRole,
+	podKey: cleanPod, jobKey: cleanJob, "statefulsets": cleanStatefulSet, "clusterroles": cleanClusterRole,
 	"deployments":              dropAnnotations("deployment.kubernetes.io/revision"),
 	"daemonsets":               dropAnnotations("deprecated.daemonset.template.generation"),
 	"horizontalpodautoscalers": dropAnnotations("autoscaling.alpha.kubernetes.io/conditions", "autoscaling.alpha.kubernetes.io/current-metrics"),

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/rescue/history"
 	"coldplane/internal/advice/shell"
@@ -16,17 +18,23 @@ import (
 // indent begins a line that is a command.
 const indent = "  "
 
-// render makes the document of an object.
-func (f *finder) render(o *object) (document, error) {
+// content returns the fields of the version to export, or why it cannot be exported.
+func (f *finder) content(o *object) (fields, error) {
 	if o.err != nil {
-		return document{}, o.err
+		return nil, o.err
 	}
 	all, err := f.decode(o, o.version)
+	if err == nil && (all.text("kind") == "" || o.typ.Kind != "" && all.text("kind") != o.typ.Kind) {
+		return nil, errUnreadable
+	}
+	return all, err
+}
+
+// render makes the document of an object.
+func (f *finder) render(o *object) (document, error) {
+	all, err := f.content(o)
 	if err != nil {
 		return document{}, err
-	}
-	if all.text("kind") == "" || o.typ.Kind != "" && all.text("kind") != o.typ.Kind {
-		return document{}, errUnreadable
 	}
 	d := document{object: o, comments: f.provenance(o, all)}
 	advice := f.advice(o, all)
@@ -40,6 +48,8 @@ func (f *finder) render(o *object) (document, error) {
 	}
 	if len(owners) > 0 {
 		meta["ownerReferences"] = owners
+	} else if ref := metav1.GetControllerOfNoCopy(&o.meta); ref != nil {
+		d.comments = append(d.comments, fmt.Sprintf("It belonged to %s %s, whose UID is gone. Check that a new owner adopts it.", ref.Kind, ref.Name))
 	}
 	var text bytes.Buffer
 	if err := jsonfmt.WriteYAML(&text, all); err != nil {
@@ -88,6 +98,8 @@ func (f *finder) provenance(o *object, all fields) []string {
 	v := o.version
 	lines := []string{fmt.Sprintf("%s: revision %d, written %s, found %s.", o, v.Revision, f.written(o, all), origins[v.Origin])}
 	switch end := o.versions[len(o.versions)-1]; {
+	case !end.Deleted && f.mayBeDeleted[o.key]:
+		lines = append(lines, "The record of its deletion is lost, so it may have been changed later, or deleted on purpose.")
 	case !end.Deleted:
 		lines = append(lines, "Its deletion was not finished when the input was copied.")
 	case end.Estimated:
@@ -130,10 +142,6 @@ func about(t time.Time, known bool) string {
 
 // advice says what creating an object does or needs. It may change the object to match.
 func (f *finder) advice(o *object, all fields) []string {
-	status := all.object("status")
-	finished := func(c fields) bool {
-		return (c["type"] == "Complete" || c["type"] == "Failed") && c["status"] == "True"
-	}
 	switch o.typ.Key {
 	case claimKey:
 		return f.rebind(o, all.object("spec"))
@@ -141,10 +149,8 @@ func (f *finder) advice(o *object, all fields) []string {
 		if !deleted(o.versions) {
 			return []string{"It is still terminating. Wait until it is gone before you create the objects."}
 		}
-	case "jobs", "pods":
-		if status["phase"] == "Succeeded" || status["phase"] == "Failed" || slices.ContainsFunc(status.objects("conditions"), finished) {
-			return []string{"It had finished. Creating it runs it again."}
-		}
+	case jobKey, podKey:
+		return f.hold(o, all)
 	}
 	return nil
 }

@@ -17,7 +17,9 @@ const (
 	claimKey     = "persistentvolumeclaims"
 	crdKey       = "apiextensions.k8s.io/customresourcedefinitions"
 	endpointsKey = "services/endpoints"
+	jobKey       = "jobs"
 	namespaceKey = "namespaces"
+	podKey       = "pods"
 	secretKey    = "secrets"
 	serviceKey   = "services/specs"
 	volumeKey    = "persistentvolumes"
@@ -46,8 +48,17 @@ type identity struct {
 // identify fails for keys that are no objects, such as the API server's own records.
 func (f *finder) identify(key string) (identity, bool) {
 	n := etcdstore.Classify(f.Prefix, []byte(key))
-	t := f.byKey[n.Type]
-	return identity{t, n.Namespace, n.Object, key}, t != nil && n.Object != ""
+	if n.Object == "" || !resources.HoldsObjects(n.Type) {
+		return identity{}, false
+	}
+	if f.byKey[n.Type] == nil { // no value and no CRD describes it
+		t := &resources.Type{Key: n.Type, Resource: etcdstore.Resource(n.Type), Namespaced: n.Namespace != ""}
+		if group, _, ok := strings.Cut(n.Type, "/"); ok {
+			t.Group = group
+		}
+		f.byKey[n.Type] = t
+	}
+	return identity{f.byKey[n.Type], n.Namespace, n.Object, key}, true
 }
 
 // named returns the identity of an object. The namespace is ignored for a cluster-scoped type.

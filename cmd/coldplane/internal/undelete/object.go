@@ -15,6 +15,7 @@ import (
 
 var (
 	errLost       = errors.New("its value is not in the input")
+	errUndecided  = errors.New("the input does not show whether it was deleted")
 	errUnreadable = errors.New("its value is damaged or in an unsupported format")
 )
 
@@ -60,9 +61,12 @@ func (f *finder) gone(id identity) bool {
 	if id.typ.Key == namespaceKey || id.typ.Key == crdKey {
 		doomed = append(doomed, id)
 	}
-	return slices.ContainsFunc(doomed, func(id identity) bool {
-		c := f.object(id)
-		return !deleted(c.versions) && !c.exists()
+	return slices.ContainsFunc(doomed, func(container identity) bool {
+		c := f.object(container)
+		if deleted(c.versions) { // objects do outlast a namespace whose finalizer was removed
+			return len(c.versions) > 0 && f.mayBeDeleted[id.key]
+		}
+		return !c.exists()
 	})
 }
 

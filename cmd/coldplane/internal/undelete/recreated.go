@@ -48,38 +48,58 @@ func (f *finder) owner(of *object, ref metav1.OwnerReference) (*object, bool) {
 	return f.object(f.named(t, of.namespace, ref.Name)), true
 }
 
-// recreatedByOwner reports that an object is its controller's business: that controller
-// exists, is exported, or is itself left out.
-func (f *finder) recreatedByOwner(o *object) bool {
+// creates has the types that the built-in controller of each type makes from its spec. An operator
+// may make empty or different objects, and so does a StatefulSet with its claims.
+var creates = map[string][]string{
+	"deployments":  {"replicasets"},
+	"replicasets":  {podKey},
+	"controllers":  {podKey},
+	"statefulsets": {podKey, "controllerrevisions"},
+	"daemonsets":   {podKey, "controllerrevisions"},
+	"cronjobs":     {jobKey},
+	jobKey:         {podKey},
+	podKey:         {"resourceclaims"},
+}
+
+// omissionByOwner says whether an object is left to a built-in controller.
+func (f *finder) omissionByOwner(o *object) omission {
 	ref := metav1.GetControllerOfNoCopy(&o.meta)
 	if ref == nil {
-		return false
-	}
-	// A StatefulSet adopts a claim of the right name. The one it would create is empty.
-	if o.typ.Key == claimKey && ref.Kind == "StatefulSet" {
-		return false
+		return none
 	}
 	// A mirror pod shows a file on its node.
-	if o.typ.Key == "pods" && ref.Kind == "Node" {
-		return true
+	if o.typ.Key == podKey && ref.APIVersion == "v1" && ref.Kind == "Node" {
+		return recreated
 	}
-	owner, ok := f.owner(o, *ref)
-	return ok && f.manages(owner)
+	if owner, ok := f.owner(o, *ref); ok && slices.Contains(creates[owner.typ.Key], o.typ.Key) {
+		return f.omissionOfDependents(owner)
+	}
+	return none
 }
 
 // generatedBy has the types whose names are that of their controller and a suffix.
-var generatedBy = map[string]string{"replicasets": "deployments", "jobs": "cronjobs"}
+var generatedBy = map[string]string{"replicasets": "deployments", jobKey: "cronjobs"}
 
-func (f *finder) manages(owner *object) bool {
+// omissionOfDependents is none for an owner that is lost or not asked for.
+func (f *finder) omissionOfDependents(owner *object) omission {
 	if !f.gone(owner.identity) {
-		return true
+		return recreated
 	}
-	if owner.err != nil {
+	if _, err := f.content(owner); err != nil {
 		// Pods outlast their ReplicaSet or Job on free pages.
 		parent, end := f.byKey[generatedBy[owner.typ.Key]], strings.LastIndexByte(owner.name, '-')
-		return parent != nil && end > 0 && f.manages(f.object(f.named(parent, owner.namespace, owner.name[:end])))
+		if parent == nil || end <= 0 {
+			return none
+		}
+		return f.omissionOfDependents(f.object(f.named(parent, owner.namespace, owner.name[:end])))
 	}
-	return f.omission(owner) != none || f.selects(owner.identity)
+	switch why := f.omission(owner); {
+	case why == recreated, why == none && f.selects(owner.identity):
+		return recreated
+	case why != none:
+		return ownerLeftOut
+	}
+	return none
 }
 
 // liveOwners returns the owner references whose UIDs still exist. The garbage collector

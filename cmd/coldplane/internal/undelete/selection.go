@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"coldplane/cmd/coldplane/internal/get/resources"
+	"coldplane/cmd/coldplane/internal/rescue/history"
 )
 
 // An omission is why a deleted object is left out on purpose.
@@ -14,6 +15,8 @@ type omission int
 const (
 	none omission = iota
 	recreated
+	ownerLeftOut
+	finished
 	deletedEarlier
 	beforeSince
 	stillTerminating
@@ -41,14 +44,13 @@ func (id identity) matches(q resources.Query) bool {
 // omission decides about a deleted object, once. Whether the request selects it plays no part.
 func (f *finder) omission(o *object) omission {
 	if o.omitted == nil {
-		o.omitted = new(none) // owners may form a cycle
-		*o.omitted = f.decide(o)
+		o.omitted = new(f.decide(o))
 	}
 	return *o.omitted
 }
 
 func (f *finder) decide(o *object) omission {
-	named := f.asksByName(o.identity)
+	named, byOwner := f.asksByName(o.identity), f.omissionByOwner(o)
 	switch {
 	case f.publishedByCluster(o):
 		return recreated
@@ -56,8 +58,12 @@ func (f *finder) decide(o *object) omission {
 		return beforeSince
 	case f.Since.IsZero() && !named && f.deletedBeforeContainer(o):
 		return deletedEarlier
-	case !named && (o.typ.Kind == "Node" && o.typ.Group == "" || f.recreatedByOwner(o)):
+	case !named && o.typ.Kind == "Node" && o.typ.Group == "":
 		return recreated
+	case !named && byOwner != none:
+		return byOwner
+	case !named && f.hasFinished(o):
+		return finished
 	case !named && f.Namespace == "" && f.inTerminatingNamespace(o):
 		return stillTerminating
 	case !named && o.typ.Key == volumeKey && f.erased(o):
@@ -89,7 +95,8 @@ func (f *finder) deletedBeforeSince(o *object) bool {
 // deletedBy returns a revision by which a deleted object was gone.
 func (f *finder) deletedBy(o *object) int64 {
 	end := o.versions[len(o.versions)-1]
-	if end.Estimated && o.version.Revision < f.completeAfter { // a later deletion would be known
+	compacted := end.Estimated && end.Origin != history.Log && len(o.versions) > 1
+	if compacted && o.versions[len(o.versions)-2].Revision < f.completeAfter { // a later deletion would be known
 		return min(end.Revision, f.completeAfter)
 	}
 	return end.Revision

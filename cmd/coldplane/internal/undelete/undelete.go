@@ -23,6 +23,8 @@ type History interface {
 	Value(history.Version) ([]byte, error)
 	// Reachable returns the revisions whose state is known, in order. The latest is among them.
 	Reachable() []history.Span
+	Latest() int64
+	At(revision int64) iter.Seq[history.Key]
 }
 
 // A Cluster is what objects are recovered from.
@@ -46,7 +48,7 @@ type Export struct {
 	request   Request
 	documents []document // in the order of creation
 	missing   []problem
-	leftOut   map[omission]int
+	leftOut   map[omission][]identity
 	warnings  []string // what to know before creating the objects
 	existing  int      // objects that the request selects and that are not deleted
 	encrypted int      // of the Secrets that are left out
@@ -62,7 +64,7 @@ type document struct {
 
 // A problem is an object that is wanted and cannot be exported.
 type problem struct {
-	*object
+	identity
 	err error
 }
 
@@ -75,7 +77,8 @@ type finder struct {
 	objects map[string]*object // by key
 	export  *Export
 
-	completeAfter int64 // all writes after this revision are known
+	completeAfter int64           // all writes after this revision are known
+	mayBeDeleted  map[string]bool // keys whose tombstone may be lost
 }
 
 // Find collects the deleted objects that a request asks for.
@@ -85,9 +88,16 @@ func Find(ctx context.Context, c Cluster, r Request) (*Export, error) {
 		return nil, err
 	}
 	f := &finder{Cluster: c, Request: r, catalog: newCatalog(c.View.Types()), decoder: decoder,
-		objects: map[string]*object{}, export: &Export{request: r, leftOut: map[omission]int{}}}
+		objects: map[string]*object{}, export: &Export{request: r, leftOut: map[omission][]identity{}}}
 	reachable := c.History.Reachable()
 	f.completeAfter = reachable[len(reachable)-1].From
+	f.mayBeDeleted = map[string]bool{}
+	for k := range c.History.At(c.History.Latest()) {
+		switch k.Reason {
+		case history.MayHaveChanged, history.OnFreePage, history.UnknownOutcome, history.Outdated:
+			f.mayBeDeleted[k.Key] = true
+		}
+	}
 	for key := range c.History.Keys() {
 		if err := ctx.Err(); err != nil {
 			return nil, err
@@ -100,18 +110,22 @@ func Find(ctx context.Context, c Cluster, r Request) (*Export, error) {
 	return f.export, nil
 }
 
-// consider exports the object of a key, or counts why not.
+// consider exports the object of a key, or records why not.
 func (f *finder) consider(key string) {
 	id, ok := f.identify(key)
 	if !ok || !f.selects(id) {
 		return
 	}
 	if !f.gone(id) {
-		f.export.existing++
+		if f.mayBeDeleted[key] && !isEphemeral(id.typ) {
+			f.export.missing = append(f.export.missing, problem{id, errUndecided})
+		} else {
+			f.export.existing++
+		}
 		return
 	}
 	if isEphemeral(id.typ) && !f.asksByName(id) { // most deleted keys: not worth a read
-		f.export.leftOut[recreated]++
+		f.export.leaveOut(id, recreated)
 		return
 	}
 	o := f.object(id)
@@ -120,7 +134,7 @@ func (f *finder) consider(key string) {
 		f.add(o)
 		return
 	}
-	f.export.leftOut[why]++
+	f.export.leaveOut(id, why)
 	if why == secret && o.encrypted {
 		f.export.encrypted++
 	}
@@ -137,7 +151,7 @@ func (f *finder) add(o *object) {
 	o.added = true
 	d, err := f.render(o)
 	if err != nil {
-		f.export.missing = append(f.export.missing, problem{o, err})
+		f.export.missing = append(f.export.missing, problem{o.identity, err})
 		if e, ok := errors.AsType[*atrest.Error](err); ok && e.Cause == atrest.NoConfiguration {
 			f.export.needsKeys = true
 		}
@@ -160,7 +174,7 @@ func (x *Export) Empty() bool { return len(x.documents)+len(x.missing) == 0 }
 // Complete reports that all that was asked for and found is exported, in its last version.
 func (x *Export) Complete() bool {
 	wantsSecrets := slices.ContainsFunc(x.request.Queries, func(q resources.Query) bool { return q.Type.Key == secretKey })
-	return len(x.missing) == 0 && x.count(isOutdated) == 0 && !(wantsSecrets && x.leftOut[secret] > 0)
+	return len(x.missing) == 0 && x.count(isOutdated) == 0 && !(wantsSecrets && len(x.leftOut[secret]) > 0)
 }
 
 func isOutdated(o *object) bool { return o.newer != nil }

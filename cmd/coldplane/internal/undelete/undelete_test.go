@@ -33,6 +33,7 @@ type script struct {
 	revision  int64
 	logBegins int64
 	versions  map[string][]history.Version
+	uncertain []history.Key
 	keys      *atrest.Keys
 	values    map[int64][]byte
 }
@@ -53,9 +54,16 @@ func (s *script) Reachable() []history.Span {
 	return []history.Span{{From: s.logBegins, To: s.revision}}
 }
 
+func (s *script) Latest() int64 { return s.revision }
+
+func (s *script) At(int64) iter.Seq[history.Key] { return slices.Values(s.uncertain) }
+
 func (s *script) add(key string, v history.Version, value []byte) {
 	s.revision++
 	v.Key, v.Revision, v.Created, v.Origin = "/registry/"+key, s.revision, s.revision, history.Log
+	if v.Estimated {
+		v.Origin = history.Database
+	}
 	if before := s.versions[v.Key]; !deleted(before) {
 		v.Created = before[len(before)-1].Created
 	}
@@ -385,20 +393,20 @@ func TestStatusWithoutASubresourceIsKept(t *testing.T) {
 func TestOwnersThatExist(t *testing.T) {
 	s := newScript(t)
 	s.put("deployments/shop/web", "")
-	s.putDeleted("configmaps/shop/managed", controlledBy("apps/v1", "Deployment", "web"))
+	s.putDeleted("replicasets/shop/managed", controlledBy("apps/v1", "Deployment", "web"))
 	s.putDeleted("configmaps/shop/owned", "metadata: {ownerReferences: [{apiVersion: apps/v1, kind: Deployment, name: web, uid: web}, {apiVersion: apps/v1, kind: Deployment, name: web, uid: earlier}]}")
 	refs := s.export(shop).has("ConfigMap/owned").objects["ConfigMap/owned"].object("metadata").objects("ownerReferences")
 	if len(refs) != 1 || refs[0]["uid"] != "web" {
 		t.Errorf("owners: %v", refs)
 	}
-	s.export(query("configmaps", "managed")).has("ConfigMap/managed")
+	s.export(query("replicasets", "managed")).has("ReplicaSet/managed")
 }
 
 func TestOwnersInACycle(t *testing.T) {
 	s := newScript(t)
 	s.putDeleted("configmaps/shop/a", controlledBy("v1", "ConfigMap", "b"))
 	s.putDeleted("configmaps/shop/b", controlledBy("v1", "ConfigMap", "a"))
-	s.export(shop).says("2 objects that the cluster or an owner manages")
+	s.export(shop).has("ConfigMap/a ConfigMap/b")
 }
 
 func TestSecretsNeedAsking(t *testing.T) {

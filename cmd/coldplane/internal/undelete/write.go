@@ -26,6 +26,7 @@ func (x *Export) WriteYAML(w io.Writer) error {
 		comment(escape(d.comments))
 		b.Write(d.yaml) // Flush reports the error
 	}
+	comment(escape(x.longLists()))
 	return b.Flush()
 }
 
@@ -68,20 +69,7 @@ func (x *Export) outcome() []string {
 	if x.Empty() {
 		lines = x.whyEmpty()
 	}
-	for _, o := range []struct {
-		why        omission
-		noun, text string
-	}{
-		{recreated, "object", "that the cluster or an owner manages"},
-		{deletedEarlier, "object", "deleted before the deletion of the namespace or CRD began. Use --since or a name to export them"},
-		{beforeSince, "object", "deleted before --since"},
-		{stillTerminating, "object", "of namespaces that are still terminating. Use -n NAMESPACE to export them"},
-		{erasedVolume, "volume", "with the policy Delete. The data does not come back"},
-	} {
-		if n := x.leftOut[o.why]; n > 0 {
-			lines = append(lines, fmt.Sprintf("Left out: %s %s.", plaintext.Count(n, o.noun), o.text))
-		}
-	}
+	lines = append(lines, x.omitted()...)
 	if slices.ContainsFunc(x.documents, func(d document) bool { return d.typ.Key == crdKey }) {
 		lines = append(lines, "Custom resources need their CRD to be established. If kubectl create finds no match for a kind, run it again.")
 	}
@@ -105,18 +93,6 @@ func (x *Export) whyEmpty() []string {
 	return []string{"No deleted objects found, and no existing ones match. " + check, elsewhere}
 }
 
-func (x *Export) secretsLeftOut() []string {
-	n := x.leftOut[secret]
-	if n == 0 {
-		return nil
-	}
-	what, flags := plaintext.Count(n, "Secret"), "--include-secrets --out FILE"
-	if x.encrypted > 0 {
-		what, flags = fmt.Sprintf("%s (%d encrypted at rest)", what, x.encrypted), flags+" --encryption-config FILE"
-	}
-	return []string{fmt.Sprintf("Left out: %s. To export Secrets, use %s.", what, flags)}
-}
-
 func (x *Export) losses() (lines []string) {
 	if x.needsKeys {
 		lines = append(lines, "To decrypt objects, pass the API server's --encryption-provider-config file with --encryption-config.")
@@ -130,6 +106,8 @@ func (x *Export) losses() (lines []string) {
 	for _, p := range x.missing {
 		if errors.Is(p.err, errLost) {
 			lines = append(lines, fmt.Sprintf("Lost: %s. Only its name is in the input.", p.identity))
+		} else if errors.Is(p.err, errUndecided) {
+			lines = append(lines, fmt.Sprintf("Not exported: %s: %v.", p.identity, p.err))
 		} else {
 			lines = append(lines, fmt.Sprintf("Not readable: %s: %v.", p.identity, p.err))
 		}

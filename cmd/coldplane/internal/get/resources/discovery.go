@@ -13,6 +13,11 @@ import (
 	"coldplane/analyze/etcdstore"
 )
 
+// HoldsObjects reports whether the keys of a type are API objects.
+func HoldsObjects(typeKey string) bool {
+	return typeKey != etcdstore.Foreign && !slices.Contains(internalKeys, typeKey)
+}
+
 // findTypes merges the built-in types, those of CRDs and those that keys name.
 func (v *View) findTypes() []Type {
 	types := builtinTypes()
@@ -23,7 +28,7 @@ func (v *View) findTypes() []Type {
 		byKey[t.Key], byKind[t.GVK().GroupKind()] = i, i
 	}
 	for _, s := range v.set.Types() {
-		if s.Type == etcdstore.Foreign || slices.Contains(internalKeys, s.Type) {
+		if !HoldsObjects(s.Type) {
 			continue
 		}
 		stored := v.storedType(s)
