@@ -12,10 +12,11 @@ import (
 // An input is a trial's copy of something saved.
 type input struct {
 	*saved
-	files  *member
-	path   string
-	damage string
-	counts int // the newest branch of which it holds a whole write, or -1
+	files   *member
+	path    string
+	damage  string
+	counts  int   // the newest branch of which it holds a whole write, or -1
+	applied int64 // the last write of its branch that is whole in a database, if it is damaged
 }
 
 func (in *input) undamaged() bool { return !in.files.databaseDamaged && !in.files.logDamaged }
@@ -64,25 +65,31 @@ func (l *life) newInput(s *saved, dir string, harm damage, rng *rand.Rand) (in *
 			return nil, err
 		}
 	}
-	in.counts, err = l.countsFor(in)
-	return in, err
+	return in, l.findWrites(in)
 }
 
-func (l *life) countsFor(in *input) (int, error) {
+// findWrites sets counts and applied.
+func (l *life) findWrites(in *input) error {
 	if in.undamaged() {
-		return l.origin(in.position).Branch, nil
+		in.counts = l.origin(in.position).Branch
+		return nil
 	}
-	newest, lineage := -1, l.lineage(in.Branch)
-	err := eachFile(in.path, func(path string) error {
+	in.counts, in.applied = -1, 0
+	lineage := l.lineage(in.Branch)
+	return eachFile(in.path, func(path string) error {
 		content, err := readWritten(path)
 		for _, found := range labels(content) {
-			if w := l.writes[found.ID]; w != nil && w.branch > newest && slices.Contains(lineage, w.branch) && w.wholeIn(content, found) {
-				newest = w.branch
+			w := l.writes[found.ID]
+			if w == nil || !slices.Contains(lineage, w.branch) || !w.wholeIn(content, found) {
+				continue
+			}
+			in.counts = max(in.counts, w.branch)
+			if w.branch == in.Branch && w.Version.Revision <= in.Revision && filepath.Ext(path) != ".wal" {
+				in.applied = max(in.applied, w.Version.Revision)
 			}
 		}
 		return err
 	})
-	return newest, err
 }
 
 // oneHistory reports whether all inputs were saved in the same history.

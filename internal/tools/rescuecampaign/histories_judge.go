@@ -43,7 +43,7 @@ func refusal(code int, stderr string) bool {
 type historyJudge struct {
 	verdict
 	life    *life
-	lostEnd bool // an output was COMPLETE before writes that no undamaged file mentions
+	lostEnd bool // an output was COMPLETE before writes that nothing else mentions
 }
 
 func (j *historyJudge) checkExit(inputs []*input, code int, stderr string) {
@@ -160,9 +160,9 @@ func shown(inputs []*input, in *input) int64 {
 	case in.undamaged(), own && in.hasLog():
 		return in.Revision
 	case !in.files.databaseDamaged:
-		return max(in.databaseRevision, in.snapRevision)
+		return max(in.databaseRevision, in.applied, in.snapRevision)
 	case own:
-		return in.snapRevision
+		return max(in.applied, in.snapRevision)
 	}
 	return 0
 }

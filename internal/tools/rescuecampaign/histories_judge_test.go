@@ -114,6 +114,7 @@ func TestHistoryJudge(t *testing.T) {
 		"openly early":                {answerAt(0, 4, old).with(open), ""},
 		"earlier than the database":   {answerAt(0, 4, copyAt(0, 5, badLog)), ruleOld},
 		"earlier than a .snap file":   {answerAt(0, 4, copyAt(0, 5, badLog, badRecord, func(in *input) { in.snapRevision = 5 })), ruleOld},
+		"earlier than a record":       {answerAt(0, 4, copyAt(0, 5, badLog, badRecord, func(in *input) { in.applied = 5 })), ruleOld},
 		"lost end":                    {answerAt(0, 4, copyAt(0, 5, badLog, badRecord)), "lost end"},
 		"invented revision":           {answerAt(0, 6, old), ruleComplete},
 		"wrong value":                 {answerAt(0, 5, old).with(changedValue), ruleComplete},
@@ -169,7 +170,7 @@ func TestExport(t *testing.T) {
 		{"b", "flipped", "changed bytes"},
 	} {
 		j := &historyJudge{life: forkedLife()}
-		export := fmt.Appendf(nil, "---\n# comment\n---\nmetadata: {name: %s, namespace: ns, labels: {write: %s}}\n", c.name, c.id)
+		export := fmt.Appendf(nil, "---\n# comment\n---\nkind: Namespace\n---\nmetadata: {name: %s, namespace: ns, labels: {write: %s}}\n", c.name, c.id)
 		if n := j.checkExport([]*input{copyAt(0, 5, badRecord)}, export); n != 1 || j.findings() != c.want {
 			t.Errorf("%+v: %d objects, %q", c, n, j.findings())
 		}
@@ -211,8 +212,8 @@ func TestCountsForWholeWrites(t *testing.T) {
 	in.path = filepath.Join(t.TempDir(), "file")
 	for length, want := range map[int]int{len(content): 1, len(content) - 1: 0, 10: -1} {
 		check(t, writeFile(in.path, content[:length]))
-		if got, err := l.countsFor(in); got != want || err != nil {
-			t.Errorf("%d bytes count for %d, want %d (%v)", length, got, want, err)
+		if err := l.findWrites(in); in.counts != want || (in.applied == 4) != (want == 1) || err != nil {
+			t.Errorf("%d bytes count for %d, want %d (%v)", length, in.counts, want, err)
 		}
 	}
 }

@@ -32,6 +32,9 @@ func (j *historyJudge) checkExport(inputs []*input, export []byte) (objects int)
 		if o == nil {
 			continue // only comments
 		}
+		if o.Kind == "Namespace" && len(o.Metadata.Labels) == 0 {
+			continue // only a name, which the objects in it need
+		}
 		objects++
 		id, suffix := o.Metadata.Labels["write"], path.Join("/", o.Metadata.Namespace, o.Metadata.Name)
 		switch w := j.life.writes[id]; {
