@@ -11,11 +11,11 @@ import (
 var written = []string{"/", "/etc/kubernetes", "/run", "/var/lib/etcd", "/var/lib/containerd", "/var/lib/kubelet", "/var/lib/rancher", "/var/log/pods"}
 
 // HasRoom reports that df shows room for a path, which may be "", and wherever else the control plane writes.
-// Other file systems may be as full as they like.
+// Other file systems may be as full as they like. A mount that was not measured, such as NFS, shows nothing.
 func HasRoom(mounts *host.List[hostfacts.Mount], path string) bool {
 	return !slices.ContainsFunc(append([]string{path}, written...), func(path string) bool {
 		m, _, known := host.Covering(mounts, path)
-		return path != "" && (!known || full(m))
+		return path != "" && (!known || m.Size == 0 || full(m))
 	})
 }
 
