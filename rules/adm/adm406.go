@@ -94,6 +94,9 @@ func tombstones(set *objects.Set, logged map[string]bool) []analyze.Finding {
 		if logged[name] {
 			continue
 		}
+		if by, dated := set.Clock().NotAfter(v.Rev.Main); dated && len(names) == 0 {
+			f.ObservedAt = by
+		}
 		if names = append(names, name); len(names) <= shownDeletions {
 			f.Evidence = append(f.Evidence, analyze.Context(set.Ref(v), fmt.Sprintf("deleted at revision %d", v.Rev.Main)))
 		}

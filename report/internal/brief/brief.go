@@ -93,6 +93,7 @@ func Of(r *report.Report, say *words.Words) *Brief {
 		l.section(say.T("Fix before the upgrade"), bySeverity(r, r.Plan.Warnings), maxOthers)
 	}
 	l.rest(b.Root != nil, quiet)
+	l.deletions()
 	l.changes()
 	b.Sections, b.Footer = l.sections, footer(r, say, len(r.Findings)-len(l.listed))
 	return b

@@ -63,7 +63,7 @@ func (l *lister) rest(others, well bool) {
 func (l *lister) changes() {
 	var found []*report.Finding
 	for i := range l.r.Findings {
-		if f := &l.r.Findings[i]; f.Severity == report.Info && f.Args.Actor != "" && f.Args.About.Name != "" && f.ObservedAt != nil {
+		if f := &l.r.Findings[i]; f.Severity == report.Info && f.Args.Actor != "" && f.Args.About.Name != "" && f.ObservedAt != nil && !l.listed[f.ID] {
 			found = append(found, f)
 		}
 	}
@@ -71,11 +71,16 @@ func (l *lister) changes() {
 		return
 	}
 	slices.SortStableFunc(found, func(a, b *report.Finding) int { return b.ObservedAt.Compare(*a.ObservedAt) })
-	s := Section{Heading: l.say.T("From the audit log")}
+	l.sections = append(l.sections, l.singly(l.say.T("From the audit log"), found))
+}
+
+// singly gives each of the first findings a line of its own.
+func (l *lister) singly(heading string, found []*report.Finding) Section {
+	s := Section{Heading: heading}
 	for _, f := range found[:min(len(found), maxChanges)] {
 		s.Lines, l.listed[f.ID] = append(s.Lines, l.line([]*report.Finding{f})), true
 	}
-	l.sections = append(l.sections, s)
+	return s
 }
 
 // bySeverity orders the IDs of findings, the most severe first.
