@@ -146,6 +146,39 @@ recoverable() {
 	echo "recoverable after $1: ${found[0]} of 100 with the log, ${found[1]} from the database alone"
 }
 
+# purge_log makes an etcd service purge the first segment of its log. The writes that fill it are
+# conflicts, which leave the database as it is.
+purge_log() {
+	local value
+	value=$(head -c 750000 /dev/urandom | base64 -w0)
+	cp /etc/etcd.env /run/lab/etcd.env
+	printf '\nETCD_SNAPSHOT_COUNT=10\nETCD_MAX_WALS=1\n' >>/etc/etcd.env
+	systemctl restart etcd
+	until compgen -G '/var/lib/etcd/member/wal/0000000000000002-*.wal'; do
+		etcdctl txn <<<$'mod("filler") = "1"\n\nput filler '"$value"$'\n\n' >/dev/null
+	done
+	while compgen -G '/var/lib/etcd/member/wal/0000000000000000-*.wal' >/dev/null; do sleep 1; done
+	cp /run/lab/etcd.env /etc/etcd.env
+	systemctl restart etcd
+}
+
+# accounted_for LABEL prints how many of the ConfigMaps shop/lost-N coldplane undelete exports, without and with the backup.
+# It fails unless the rest are named as lost, with exit code 1.
+accounted_for() {
+	local copy backup status found named
+	copy=$(mktemp -d)
+	cp -a /var/lib/etcd/member "$copy"
+	for backup in "" /var/backups/etcd-snapshot.db; do
+		status=0
+		coldplane undelete configmaps "$copy" $backup -n shop >/run/lab/found 2>/run/lab/said || status=$?
+		found=$(grep -cE 'value-of-lost-[0-9]+:' /run/lab/found || true)
+		named=$(grep -cE '^# (Lost|Not readable): ConfigMap shop/lost-' /run/lab/found || true)
+		echo "recoverable after $1${backup:+, with the backup}: $found of 100, $named named as lost, exit code $status"
+		((found + named == 100 && status <= 1 && (named == 0 || status == 1))) || { cat /run/lab/said && return 1; }
+	done
+	rm -r "$copy"
+}
+
 # fill_quota history|live writes until etcd raises its alarm: one ConfigMap again and again, or many.
 fill_quota() {
 	local i
