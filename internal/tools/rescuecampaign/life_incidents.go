@@ -79,8 +79,8 @@ func (r *lifeRecorder) restore(ctx context.Context, otherID bool, bump int64) er
 // removeLog starts a single member on its database alone. etcd then skips the entries up to
 // its old consistent index, so these requests are in the log and are never answered.
 func (r *lifeRecorder) removeLog(ctx context.Context) error {
-	// etcd 3.6.8 also skips the request that announces the member, and so does not serve.
-	if version, err := r.etcd().version(ctx); err != nil || strings.HasPrefix(version, "3.6.") {
+	// From 3.6 on, etcd also skips the request that announces the member, and so does not serve.
+	if version, err := r.etcd().version(ctx); err != nil || !strings.HasPrefix(version, "3.4.") && !strings.HasPrefix(version, "3.5.") {
 		return err
 	}
 	// The old .snap files have higher terms, so etcd would purge the new ones.
