@@ -93,7 +93,7 @@ peers:
 	COLDPLANE_PEERS='$(PEERS)' $(GO) test -count=1 -timeout 30m -v -run '^TestPeers(Serve)?$$' ./cmd/coldplane
 
 # `coldplane rescue` beside etcdutl defrag.
-RESCUE_PEERS ?= 205MiB 2GiB
+RESCUE_PEERS ?= with-log 205MiB 2GiB
 .PHONY: peers-rescue
 peers-rescue:
 	COLDPLANE_PEERS_RESCUE='$(RESCUE_PEERS)' $(GO) test -count=1 -timeout 30m -v -run '^TestPeersRescue$$' ./cmd/coldplane

@@ -75,7 +75,12 @@ func finish(e *env, err error) int {
 	var ue *usageError
 	var ie *bundle.InputError
 	var de *damagedError
+	var se *sidesError
 	switch {
+	case errors.As(err, &se):
+		fmt.Fprintf(e.err, "coldplane: error: %s\n", line(se.Error()))
+		se.writeSides(e.err, e)
+		return exitUsage
 	case errors.As(err, &ue):
 		fmt.Fprintf(e.err, "coldplane: error: %s\n", line(ue.msg))
 		if ue.hint != "" {

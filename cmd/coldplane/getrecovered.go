@@ -24,7 +24,7 @@ func (f *getFlags) recovered(ctx context.Context, e *env, g *globals, s *stores)
 	if !f.deleted && !f.history || f.database != "" || len(s.dbs) == 0 {
 		return nil, nil
 	}
-	h, err := readHistory(ctx, e, g, s.set, s.eng, nil) // get searches the other databases itself
+	h, err := readHistory(ctx, e, g, s.set, s.eng, history.Options{}, nil) // get searches the other databases itself
 	var v *resources.View
 	if err == nil {
 		v, err = historyView(ctx, h, s.set, f.wantedKeys(h, s))

@@ -27,7 +27,7 @@ const defaultDataDir = "/var/lib/etcd"
 type historyInputs struct {
 	sources []history.Source
 	files   []openedFile
-	skipped []string // what was found and is not used, and why
+	skipped []history.Finding // what was found and is not used, and why
 }
 
 type openedFile struct {
@@ -38,7 +38,7 @@ type openedFile struct {
 
 // readHistory combines the databases and logs of all inputs. The set must stay open.
 // skipped, unless it is nil, is told of the directories that are not read or not found.
-func readHistory(ctx context.Context, e *env, g *globals, set *bundle.Set, eng *analyze.Engine, skipped func(string)) (*history.History, error) {
+func readHistory(ctx context.Context, e *env, g *globals, set *bundle.Set, eng *analyze.Engine, o history.Options, skipped func(string)) (*history.History, error) {
 	in := &historyInputs{}
 	for _, n := range set.Nodes {
 		if err := in.addNode(eng.Ctx(n)); err != nil {
@@ -58,16 +58,19 @@ func readHistory(ctx context.Context, e *env, g *globals, set *bundle.Set, eng *
 	}
 	for _, s := range in.skipped {
 		if skipped != nil {
-			skipped(visible(s))
+			skipped(visible(s.Source + " was " + s.Database))
 		}
 	}
 	show := newProgress(e, g)
 	defer show.done()
-	h, err := history.Read(ctx, in.sources, show.share)
+	o.Progress = show.share
+	h, err := history.Read(ctx, in.sources, o)
 	if i := slices.IndexFunc(in.files, func(f openedFile) bool { return bundle.StampOf(f.Content) != f.stamp }); i >= 0 {
 		return nil, etcdIsRunning(in.files[i].dir)
 	}
-	if err != nil {
+	if fork, ok := errors.AsType[*history.ForkError](err); ok {
+		return nil, &sidesError{fork, o.Side}
+	} else if err != nil {
 		return nil, historyError(err, paths)
 	}
 	for _, f := range h.Findings {
@@ -75,6 +78,7 @@ func readHistory(ctx context.Context, e *env, g *globals, set *bundle.Set, eng *
 			skipped(visible(f.Source) + " has no write-ahead log. If it is elsewhere or behind a symbolic link, give a data directory with a copy of it in member/wal")
 		}
 	}
+	h.Findings = append(h.Findings, in.skipped...)
 	return h, nil
 }
 
@@ -83,15 +87,17 @@ func readHistory(ctx context.Context, e *env, g *globals, set *bundle.Set, eng *
 func (in *historyInputs) addNode(c *analyze.Ctx) error {
 	n := c.Node()
 	all, _ := etcddir.OnNode.Get(c) // a snapshot has none
-	empty := func(d *etcddir.Dir) bool { return d.DB == nil && d.Segments() == 0 }
+	empty := func(d *etcddir.Dir) bool {
+		return d.DB == nil && d.Segments() == 0 && !slices.ContainsFunc(d.Snap, isSnap)
+	}
 	if i := slices.IndexFunc(all, func(d *etcddir.Dir) bool { return empty(d) && (d.SnapErr == nil || d.WALErr == nil) }); i >= 0 {
-		in.sources = append(in.sources, history.Source{Name: placeOf(n, all[i].Path)}) // it may have had later writes
+		in.sources = append(in.sources, history.Source{Name: placeOf(n, all[i].Path), Unread: leftovers(all[i])}) // it may have had later writes
 	}
 	all = slices.DeleteFunc(slices.Clone(all), empty)
 	dbs, before := etcddb.Unread(c), len(in.sources)
 	for _, d := range all {
 		if used := all.InUse(); used != nil && d != used || d.UsedBy != "" || etcdwal.Backup(d.Path) && len(all) > 1 {
-			in.skipped = append(in.skipped, fmt.Sprintf("%s was not read, because etcd does not use it. Give it as an input to add it", placeOf(n, d.Path)))
+			in.skip(placeOf(n, d.Path), "etcd does not use it")
 		} else if err := in.addDir(n, d, dbs.Of(d)); err != nil {
 			return err
 		}
@@ -107,10 +113,43 @@ func (in *historyInputs) addNode(c *analyze.Ctx) error {
 		return usagef("copy the file with its -wal file, and try the .recover command of sqlite3 on the copy", "%s is a kine (SQLite) database, which is not supported", placeOf(n, k.File.Origin))
 	}
 	backups, _ := etcddb.Backups.Get(c)
-	if i := slices.IndexFunc(backups, func(db *etcddb.DB) bool { return db.Store != nil && !db.Scrubbed() }); i >= 0 {
-		return in.addSnapshot(backups[i], true)
+	backups = slices.DeleteFunc(slices.Clone(backups), func(db *etcddb.DB) bool { return db.Store == nil || db.Scrubbed() })
+	if len(backups) == 0 {
+		return nil
 	}
-	return nil
+	for _, db := range backups[1:] {
+		in.skip(placeOf(n, db.File.Origin), "the node has a newer backup")
+	}
+	return in.addSnapshot(backups[0], true)
+}
+
+func (in *historyInputs) skip(place, why string) {
+	in.skipped = append(in.skipped, history.Finding{Source: place, Database: "not read, because " + why + ". Give it as an input to add it"})
+}
+
+func isSnap(f *bundle.File) bool {
+	kind := etcdwal.Classify("snap", f.Name())
+	return !f.Mode.IsDir() && (kind == etcdwal.SnapDB || kind == "" && f.Name() != "db")
+}
+
+var leftoverReasons = map[etcdwal.LeftoverKind]string{
+	etcdwal.Broken:  "etcd has set it aside",
+	etcdwal.Defrag:  "it is from an interrupted defragmentation",
+	etcdwal.Temp:    "it is from an interrupted transfer",
+	etcdwal.BadName: "etcd does not use it. If it is a database, give it as an input",
+}
+
+// leftovers names the files of a data directory that are not read.
+func leftovers(d *etcddir.Dir) (notes []string) {
+	for dir, files := range map[string][]*bundle.File{"snap": d.Snap, "wal": d.WAL} {
+		for _, f := range files {
+			if why := leftoverReasons[etcdwal.Classify(dir, f.Name())]; why != "" {
+				notes = append(notes, fmt.Sprintf("%s/%s: not read, because %s", dir, f.Name(), why))
+			}
+		}
+	}
+	slices.Sort(notes)
+	return notes
 }
 
 // placeOf names a path of a node for messages.
@@ -124,7 +163,7 @@ func placeOf(n *bundle.Node, p string) string {
 }
 
 func (in *historyInputs) addDir(n *bundle.Node, d *etcddir.Dir, db *etcddb.DB) (err error) {
-	s := history.Source{Name: placeOf(n, d.Path)}
+	s := history.Source{Name: placeOf(n, d.Path), Unread: leftovers(d)}
 	onNode := d.Path
 	if n.StoreOnly {
 		onNode = defaultDataDir
@@ -149,6 +188,16 @@ func (in *historyInputs) addDir(n *bundle.Node, d *etcddir.Dir, db *etcddb.DB) (
 			return err
 		}
 		s.Log = append(s.Log, walframe.Segment{Name: f.Name(), Size: c.Size(), R: c})
+	}
+	for _, f := range d.Snap {
+		if !isSnap(f) {
+			continue
+		}
+		if c, err := in.open(f, s.Name); err == nil {
+			s.Snaps = append(s.Snaps, history.NamedFile{Name: f.Name(), File: c})
+		} else if bundle.ReasonOf(err) != bundle.Redacted {
+			return err
+		}
 	}
 	in.sources = append(in.sources, s)
 	return nil
@@ -201,11 +250,6 @@ func etcdIsRunning(dir string) error {
 func historyError(err error, inputs []string) error {
 	if e, ok := errors.AsType[*history.ScrubbedError](err); ok {
 		return scrubbedError(e.Error(), defaultDataDir)
-	}
-	if e, ok := errors.AsType[*history.ForkError](err); ok && e.A == e.B {
-		return usagef("give member/snap/db alone, or a copy of the directory without that file", "%v", e)
-	} else if ok {
-		return usagef("they are from different clusters, or from before and after a restore. Leave one of them out", "%v", e)
 	}
 	switch {
 	case errors.Is(err, history.ErrNothing):

@@ -27,7 +27,8 @@ type env struct {
 	width    int // columns of stdout; 0 when not a terminal
 	height   int // lines of it
 	root     bool
-	plugin   bool // started as kubectl coldplane
+	args     []string // the command line
+	plugin   bool     // started as kubectl coldplane
 
 	// child is set in a confined child; spawn starts one and is nil where commands
 	// run in this process.

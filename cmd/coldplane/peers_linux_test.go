@@ -71,7 +71,7 @@ func TestPeers(t *testing.T) {
 }
 
 // TestPeersRescue prints the time and memory of rescue beside etcdutl defrag, which also rewrites
-// every record. COLDPLANE_PEERS_RESCUE lists shapes and database files.
+// every record. COLDPLANE_PEERS_RESCUE lists shapes, database files and data directories.
 func TestPeersRescue(t *testing.T) {
 	inputs := strings.Fields(os.Getenv("COLDPLANE_PEERS_RESCUE"))
 	if len(inputs) == 0 {
@@ -80,12 +80,15 @@ func TestPeersRescue(t *testing.T) {
 	bin, etcdutl := program(t), peerTool(t, "etcdutl", "go.etcd.io/etcd/etcdutl/v3")
 	for _, in := range inputs {
 		t.Run(filepath.Base(in), func(t *testing.T) {
-			db, dir := peerFile(t, in), t.TempDir()
-			out := filepath.Join(dir, "rescued.db")
+			input, dir := peerFile(t, in), t.TempDir()
+			db, out := input, filepath.Join(dir, "rescued.db")
+			if info, err := os.Stat(input); err == nil && info.IsDir() {
+				db = filepath.Join(input, "member/snap/db")
+			}
 			fresh := exec.Command("sh", "-c", `rm -f "$1/rescued.db" && mkdir -p "$1/member/snap" && cp "$0" "$1/member/snap/db" && sync`, db, dir).Args
 			timePeers(t, db,
 				&peer{name: "etcdutl defrag", before: fresh, args: []string{etcdutl, "defrag", "--data-dir", dir}},
-				&peer{name: "coldplane rescue", before: []string{"rm", "-f", out}, args: []string{"sh", "-c", `"$@" || test $? = 1`, "sh", bin, "rescue", "-q", db, "--out", out}})
+				&peer{name: "coldplane rescue", before: []string{"rm", "-f", out}, args: []string{"sh", "-c", `"$@" || test $? = 1`, "sh", bin, "rescue", "-q", input, "--out", out}})
 		})
 	}
 }
@@ -119,7 +122,7 @@ func timePeers(t *testing.T, db string, peers ...*peer) {
 
 // peerFile returns the path of a database: a generated one, or else the file of that name.
 func peerFile(t *testing.T, name string) string {
-	if _, generated := peerShapes[name]; !generated {
+	if _, generated := peerShapes[name]; !generated && name != withLog {
 		return name
 	}
 	// Another process makes the file: what this one needs would count as every
@@ -139,7 +142,9 @@ func TestPeerFile(t *testing.T) {
 	if db == "" {
 		t.Skip("only TestPeers starts it")
 	}
-	if err := storetest.Write(db, peerShapes[filepath.Base(db)]); err != nil {
+	if filepath.Base(db) == withLog {
+		writeWithLog(t, db)
+	} else if err := storetest.Write(db, peerShapes[filepath.Base(db)]); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -63,7 +63,7 @@ func (m *etcdMember) start(t *testing.T, initial, state string) {
 	cfg.ListenPeerUrls, cfg.AdvertisePeerUrls = []url.URL{m.peer}, []url.URL{m.peer}
 	cfg.ListenClientUrls, cfg.AdvertiseClientUrls = []url.URL{m.client}, []url.URL{m.client}
 	cfg.InitialCluster, cfg.ClusterState = initial, state
-	cfg.QuotaBackendBytes = m.quota
+	cfg.QuotaBackendBytes, cfg.MaxWalFiles = m.quota, 0 // no purge at a time that a test cannot know
 	cfg.LogOutputs, cfg.LogLevel = []string{m.log}, "info"
 	e, err := embed.StartEtcd(cfg)
 	if err != nil {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,23 +21,25 @@ import (
 
 type rescueFlags struct {
 	source
-	output, out string
-	dryRun      bool
-	rev         int64
-	at          string
-	namespace   string // --before-deletion
-	uncertain   string
-	exclude     []string
-	bound       *value.Moment // at, parsed by check
+	history              historyFlags
+	output, out          string
+	dryRun               bool
+	rev                  int64
+	at                   string
+	namespace            string // --before-deletion
+	uncertain            string
+	exclude, excludeKeys []string
+	bound                *value.Moment // at, parsed by check
 }
 
 const rescueHelp = `Write a snapshot that etcd can restore from what is left of its data.
 
 Copy the data directory first, before anything else: etcd overwrites its log and
 its free pages. Inputs are data directories, node roots, snapshots and archives
-of them, all from one cluster. rescue combines their database pages, write-ahead
-logs and free pages, and never modifies them. Give it every member and the newest
-backup.
+of them. rescue combines their database pages, write-ahead logs and free pages,
+and never modifies them. Give it every member and the newest backup. It combines
+only what it can show to belong together. If the inputs are from different
+histories, as after a restore, it lists them, and --history takes one.
 
 The snapshot is compacted and has no alarms. It keeps leases, users and roles.
 It holds every Secret, so it is a new file that only you can read.
@@ -45,7 +48,9 @@ The report on stdout says which keys are
   certain     as they were at the revision that was reached
   uncertain   possibly stale, or deleted long ago
   lost        known by name, without a value
-and what Kubernetes' controllers would delete because of the losses.
+and what Kubernetes' controllers would delete because of the losses. It ends with
+the restore for each member. With encryption at rest, these checks need
+--encryption-config. The snapshot stays encrypted.
 
 --uncertain chooses which uncertain keys are written:
   none     only certain keys
@@ -54,7 +59,7 @@ and what Kubernetes' controllers would delete because of the losses.
   all      also values that are known to be outdated or malformed
 
 Exit codes:
-  0    everything is certain
+  0    COMPLETE: proven up to the revision and time in the report
   1    the snapshot was written, and something is uncertain or may be lost
   2    invalid usage, or an input is refused
   3    nothing could be recovered
@@ -89,6 +94,8 @@ func newRescue(e *env, g *globals) *cobra.Command {
 	fs.StringVar(&f.namespace, "before-deletion", "", "write the state from just before this namespace was deleted")
 	fs.StringVar(&f.uncertain, "uncertain", string(rescue.Safe), "which uncertain keys to write: "+strings.Join(rescue.Levels, ", "))
 	fs.StringArrayVar(&f.exclude, "exclude", nil, "leave out the keys with this prefix, e.g. /registry/events/ (repeatable)")
+	fs.StringArrayVar(&f.excludeKeys, "exclude-key", nil, "leave out exactly this key (repeatable)")
+	f.history.register(fs)
 	f.source.register(c)
 	return c
 }
@@ -113,7 +120,7 @@ func (f *rescueFlags) check(e *env) (err error) {
 	if f.bound, err = parseMoment("--at", f.at, e.now()); err != nil {
 		return err
 	}
-	return choose("--uncertain", &f.uncertain, rescue.Levels...)
+	return cmp.Or(choose("--uncertain", &f.uncertain, rescue.Levels...), f.history.load())
 }
 
 func runRescue(ctx context.Context, e *env, g *globals, f *rescueFlags, inputs []string) (err error) {
@@ -140,7 +147,7 @@ func runRescue(ctx context.Context, e *env, g *globals, f *rescueFlags, inputs [
 		p := set.Problems[0]
 		return &bundle.InputError{Path: p.Evidence, What: p.Detail, Hint: "correct this input or leave it out"}
 	}
-	h, err := readHistory(ctx, e, g, set, analyze.New(ctx, set, analyze.Options{Now: e.now()}), e.warn)
+	h, err := readHistory(ctx, e, g, set, analyze.New(ctx, set, analyze.Options{Now: e.now()}), f.history.options(), e.warn)
 	if err != nil {
 		return err
 	}
@@ -148,7 +155,8 @@ func runRescue(ctx context.Context, e *env, g *globals, f *rescueFlags, inputs [
 	if err != nil {
 		return rescueError(err, inputs)
 	}
-	result, snapshot, err := rescue.Plan(h, rescue.Options{Revision: rev, Exclude: f.exclude, Uncertain: rescue.Level(f.uncertain), AllKeys: f.output == "json"})
+	result, snapshot, err := rescue.Plan(h, rescue.Options{Revision: rev, Exclude: f.exclude, ExcludeKeys: f.excludeKeys, Keys: f.history.keys,
+		Uncertain: rescue.Level(f.uncertain), AllKeys: f.output == "json"})
 	if err != nil {
 		return rescueError(err, inputs)
 	}
@@ -176,9 +184,12 @@ func (f *rescueFlags) revision(ctx context.Context, e *env, g *globals, h *histo
 	case f.rev > 0:
 		return f.rev, nil
 	case f.namespace != "":
-		return rescue.BeforeDeletion(h, f.namespace)
+		return rescue.BeforeDeletion(h, f.namespace, f.history.keys)
 	case f.bound == nil:
 		return 0, nil
+	}
+	if err := rescue.CheckClock(h, f.history.keys); err != nil {
+		return 0, err
 	}
 	v, err := historyView(ctx, h, set, nil)
 	if err != nil {

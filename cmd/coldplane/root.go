@@ -42,6 +42,7 @@ func run(ctx context.Context, e *env, args []string) int {
 	if e.plugin {
 		nameAsPlugin(root)
 	}
+	e.args = args
 	root.SetArgs(args)
 	err := root.ExecuteContext(ctx)
 	if e.atExit != nil {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 	"time"
 
@@ -15,15 +14,15 @@ import (
 	"coldplane/cmd/coldplane/internal/get/kubeget"
 	"coldplane/cmd/coldplane/internal/get/resources"
 	"coldplane/cmd/coldplane/internal/undelete"
-	"coldplane/cmd/coldplane/internal/undelete/atrest"
 	"coldplane/cmd/coldplane/value"
 )
 
 type undeleteFlags struct {
 	source
-	request                      kubeget.Request
-	since, out, encryptionConfig string
-	secrets                      bool
+	history    historyFlags
+	request    kubeget.Request
+	since, out string
+	secrets    bool
 }
 
 const undeleteHelp = `Print deleted Kubernetes objects as YAML for kubectl create -f. They are read from
@@ -37,8 +36,9 @@ arguments that are not paths are types and names, as in get.
 Each object is its last version from before the deletion, without the fields that
 the cluster sets. A comment says how old it is and where it was found. Namespaces
 and CRDs come first, also those that were not asked for and are needed. Quotas and
-webhooks come last. Left out and counted are:
+webhooks come last. Left out and named are:
   - objects that the cluster recreates, such as the pods of a Deployment
+  - Jobs and Pods that had finished, unless a name asks for them
   - objects that were already deleted when the deletion of their namespace or CRD
     began, unless --since or a name asks for them
   - with -A, namespaces that are still terminating
@@ -49,7 +49,7 @@ volume. The data of a deleted volume does not come back.
 
 Exit codes:
   0    all that was asked for and found is exported, or nothing was found
-  1    an object is lost, outdated or not readable
+  1    an object is lost, outdated or not readable, or may have been deleted
   2    invalid usage, or an input is missing or refused
   3    the inputs are too damaged to read
   4    coldplane failed
@@ -74,7 +74,7 @@ func newUndelete(e *env, g *globals) *cobra.Command {
 	fs.StringVar(&f.since, "since", "", `only objects deleted since this time, e.g. "2026-01-31 08:00", or 2h before the input's reference time`)
 	fs.StringVar(&f.out, "out", "", "write the YAML to this new file (mode 0600) instead of stdout")
 	fs.BoolVar(&f.secrets, "include-secrets", false, "export Secrets too (needs --out)")
-	fs.StringVar(&f.encryptionConfig, "encryption-config", "", "the API server's EncryptionConfiguration, to decrypt aescbc, aesgcm and secretbox")
+	f.history.register(fs)
 	f.source.register(c)
 	return c
 }
@@ -99,23 +99,6 @@ func (f *undeleteFlags) parse(args []string) (inputs []string, err error) {
 	return inputs, nil
 }
 
-// readKeys reads --encryption-config, which the sandbox puts out of reach.
-func (f *undeleteFlags) readKeys() (*atrest.Keys, error) {
-	if f.encryptionConfig == "" {
-		return nil, nil
-	}
-	const hint = "use the file that kube-apiserver's --encryption-provider-config names"
-	text, err := os.ReadFile(f.encryptionConfig)
-	if err != nil {
-		return nil, usagef(hint, "--encryption-config %s: %s", f.encryptionConfig, pathError(err))
-	}
-	keys, err := atrest.Parse(text)
-	if err != nil {
-		return nil, usagef(hint, "--encryption-config %s: %v", f.encryptionConfig, err)
-	}
-	return keys, nil
-}
-
 func runUndelete(ctx context.Context, e *env, g *globals, f *undeleteFlags, args []string) error {
 	inputs, err := f.parse(args)
 	if err != nil {
@@ -125,8 +108,7 @@ func runUndelete(ctx context.Context, e *env, g *globals, f *undeleteFlags, args
 	if err != nil {
 		return err
 	}
-	keys, err := f.readKeys()
-	if err != nil {
+	if err := f.history.load(); err != nil {
 		return err
 	}
 	to := &target{}
@@ -144,7 +126,7 @@ func runUndelete(ctx context.Context, e *env, g *globals, f *undeleteFlags, args
 		return err
 	}
 	defer set.Close()
-	export, err := f.find(ctx, e, g, set, keys, since)
+	export, err := f.find(ctx, e, g, set, since)
 	if err != nil {
 		return err
 	}
@@ -160,11 +142,11 @@ func runUndelete(ctx context.Context, e *env, g *globals, f *undeleteFlags, args
 	return allInputs(set, nil)
 }
 
-func (f *undeleteFlags) find(ctx context.Context, e *env, g *globals, set *bundle.Set, keys *atrest.Keys, since *value.Moment) (*undelete.Export, error) {
+func (f *undeleteFlags) find(ctx context.Context, e *env, g *globals, set *bundle.Set, since *value.Moment) (*undelete.Export, error) {
 	show := newProgress(e, g)
 	defer show.done()
 	eng := analyze.New(ctx, set, analyze.Options{Now: e.now(), Reading: show.reading})
-	h, err := readHistory(ctx, e, g, set, eng, e.warn)
+	h, err := readHistory(ctx, e, g, set, eng, f.history.options(), e.warn)
 	if err != nil {
 		return nil, err
 	}
@@ -182,7 +164,7 @@ func (f *undeleteFlags) find(ctx context.Context, e *env, g *globals, set *bundl
 	if request.Since, err = sinceTime(since, view); err != nil {
 		return nil, err
 	}
-	return undelete.Find(ctx, undelete.Cluster{History: h, Prefix: prefix, View: view, Keys: keys}, request)
+	return undelete.Find(ctx, undelete.Cluster{History: h, Prefix: prefix, View: view, Keys: f.history.keys}, request)
 }
 
 // queries resolves the types and names of the command line.

@@ -23,6 +23,8 @@ type Restore struct {
 	// Revision is the snapshot's, and Highest the highest that a client may have seen. They
 	// decide the revision bump, and are 0 if unknown.
 	Revision, Highest int64
+	// Local accepts peer URLs on loopback, for members that are known to have run with them.
+	Local bool
 }
 
 // A NodeCommand is a command with the node it runs on.
@@ -33,7 +35,7 @@ type NodeCommand struct{ Node, Command string }
 // without options, or when a member never started.
 func (r Restore) Commands(members []etcdstore.Member) []NodeCommand {
 	members = slices.SortedStableFunc(slices.Values(members), func(a, b etcdstore.Member) int { return strings.Compare(a.Name, b.Name) })
-	cluster, ok := initialCluster(members)
+	cluster, ok := r.initialCluster(members)
 	if !ok {
 		return []NodeCommand{{"", r.command("NODE", "NODE1=https://IP1:2380,NODE2=https://IP2:2380", "https://IP:2380")}}
 	}
@@ -53,14 +55,14 @@ func (r Restore) command(name, cluster, peers string) string {
 
 // initialCluster is the list of voters as --initial-cluster wants it; ok is
 // false when one has no name, no address that others reach, or another's name.
-func initialCluster(members []etcdstore.Member) (s string, ok bool) {
+func (r Restore) initialCluster(members []etcdstore.Member) (s string, ok bool) {
 	var all []string
 	seen := map[string]bool{}
 	for _, m := range members {
 		if m.Learner {
 			continue
 		}
-		if m.Name == "" || seen[m.Name] || len(m.PeerURLs) == 0 || slices.ContainsFunc(m.PeerURLs, unusable) {
+		if m.Name == "" || seen[m.Name] || len(m.PeerURLs) == 0 || slices.ContainsFunc(m.PeerURLs, r.unusable) {
 			return "", false
 		}
 		seen[m.Name] = true
@@ -72,9 +74,9 @@ func initialCluster(members []etcdstore.Member) (s string, ok bool) {
 }
 
 // unusable reports a peer URL that says nothing to other members.
-func unusable(raw string) bool {
+func (r Restore) unusable(raw string) bool {
 	u, err := url.Parse(raw)
-	return err != nil || u.Host == "" || Loopback(raw)
+	return err != nil || u.Host == "" || Loopback(raw) && !r.Local
 }
 
 // Loopback reports a URL whose host is this machine by its usual names: what a

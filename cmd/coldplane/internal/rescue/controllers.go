@@ -3,6 +3,7 @@ package rescue
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -13,6 +14,7 @@ import (
 
 	"coldplane/bundle/decode/kubevalue"
 	"coldplane/cmd/coldplane/internal/rescue/history"
+	"coldplane/cmd/coldplane/internal/undelete/atrest"
 )
 
 // A Deletion is an object of the snapshot that a controller would delete, because another is missing.
@@ -39,11 +41,12 @@ type census struct {
 	deleted    map[objectName]bool // by the cluster itself, so that their dependents are no loss
 	dependents []dependent
 	deletions  []Deletion
+	encrypted  int
 }
 
 // controllerDeletions lists what the garbage collector, the pod garbage collector and the volume
-// controller would delete.
-func (p *planner) controllerDeletions() ([]Deletion, error) {
+// controller would delete. It also counts the objects that it cannot check, because they stay encrypted.
+func (p *planner) controllerDeletions() (_ []Deletion, encrypted int, _ error) {
 	c := &census{planner: p, uids: map[types.UID]bool{}, opaque: map[objectName]bool{}, deleted: map[objectName]bool{}, deletions: []Deletion{}}
 	for key := range p.h.Keys() {
 		if _, exists := p.h.KeyAt(key, p.Revision); !exists && slices.ContainsFunc(p.h.Versions(key), func(v history.Version) bool {
@@ -61,22 +64,22 @@ func (p *planner) controllerDeletions() ([]Deletion, error) {
 			continue
 		}
 		if err := c.add(v); err != nil {
-			return nil, err
+			return nil, 0, err
 		}
 	}
 	c.collectGarbage()
 	for _, v := range volumes { // after the claims that the garbage collector takes
-		if err := c.release(v); err != nil {
-			return nil, err
-		}
+		c.release(v)
 	}
 	slices.SortStableFunc(c.deletions, func(a, b Deletion) int { return cmp.Compare(a.Key, b.Key) })
-	return slices.CompactFunc(c.deletions, func(a, b Deletion) bool { return a.Key == b.Key }), nil
+	return slices.CompactFunc(c.deletions, func(a, b Deletion) bool { return a.Key == b.Key }), c.encrypted, nil
 }
 
 func (c *census) add(v history.Version) error {
-	value, err := c.h.Value(v)
-	if err != nil {
+	value, err := c.value(v)
+	if errors.As(err, new(*atrest.Error)) {
+		c.encrypted++
+	} else if err != nil {
 		return err
 	}
 	n := c.name(v.Key)
@@ -131,18 +134,17 @@ func (c *census) collectGarbage() {
 }
 
 // release deletes a bound volume whose claim is missing, if its policy says so.
-func (c *census) release(v history.Version) error {
-	value, err := c.h.Value(v)
+func (c *census) release(v history.Version) {
+	value, _ := c.value(v) // add has seen the error
 	var pv corev1.PersistentVolume
 	if e, ok := kubevalue.Unwrap(value); !ok || pv.Unmarshal(e.Object) != nil {
-		return err
+		return
 	}
 	claim, policy := pv.Spec.ClaimRef, pv.Spec.PersistentVolumeReclaimPolicy
 	if claim == nil || claim.UID == "" || c.uids[claim.UID] || policy != corev1.PersistentVolumeReclaimDelete && policy != corev1.PersistentVolumeReclaimRecycle {
-		return nil
+		return
 	}
 	if n := (objectName{claim.Namespace, claim.Name}); !c.opaque[n] && !c.deleted[n] {
 		c.deletions = append(c.deletions, Deletion{v.Key, fmt.Sprintf("its claim %s/%s is missing, and the reclaim policy %s erases its data", claim.Namespace, claim.Name, policy)})
 	}
-	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/bundle/decode/kubevalue"
 	"coldplane/cmd/coldplane/internal/rescue/history"
+	"coldplane/cmd/coldplane/internal/undelete/atrest"
 )
 
 // A Level says which uncertain keys are written. Each includes those before it.
@@ -34,40 +35,53 @@ func (l Level) includes(other Level) bool {
 
 // Options say what goes into a snapshot.
 type Options struct {
-	Revision  int64    // 0 for the latest
-	Exclude   []string // prefixes of keys
-	Uncertain Level
-	AllKeys   bool // list the certain keys too
+	Revision    int64    // 0 for the latest
+	Exclude     []string // prefixes of keys
+	ExcludeKeys []string
+	Uncertain   Level
+	Keys        *atrest.Keys // or nil; the snapshot stays encrypted
+	AllKeys     bool         // list the certain keys too
 }
 
 // A Result is the report of a rescue.
 type Result struct {
 	Output string `json:"output,omitempty"` // "" if nothing was written
 	Bytes  int64  `json:"bytes"`            // an estimate if nothing was written
-	// Complete says that nothing is uncertain, lost or possibly lost.
-	Complete bool `json:"complete"`
+	// Complete says that no condition is unmet.
+	Complete bool    `json:"complete"`
+	Unmet    []Unmet `json:"unmet"`
 
 	Revision       int64     `json:"revision"`
 	Time           time.Time `json:"time,omitzero"` // of the last renewal of a Lease by then
 	LatestRevision int64     `json:"latestRevision"`
+	BumpRevision   int64     `json:"bumpRevision"` // for the restore
 	// OpenEnd says why writes after LatestRevision may have existed.
 	OpenEnd              string         `json:"laterWritesReason,omitempty"`
 	LaterWritesMayBeLost bool           `json:"laterWritesMayBeLost"`
 	Gaps                 []history.Span `json:"gaps"`
 
-	Sources   []history.Finding `json:"sources"`
-	Corrected int               `json:"corrected"`
-	Counts    Counts            `json:"counts"`
-	Groups    []Group           `json:"groups"`
-	Leases    int               `json:"leases"`
-	Auth      history.Auth      `json:"auth"`
+	Sources   []Source     `json:"sources"`
+	Corrected int          `json:"corrected"`
+	Counts    Counts       `json:"counts"`
+	Groups    []Group      `json:"groups"`
+	Leases    int          `json:"leases"`
+	Auth      history.Auth `json:"auth"`
 
 	LaterWrites         []LaterWrite `json:"laterWrites"`
 	ControllerDeletions []Deletion   `json:"controllerDeletions"`
-	Keys                []Key        `json:"keys"`
+	// Encrypted counts the objects that could not be checked for ControllerDeletions.
+	Encrypted int   `json:"uncheckedEncrypted"`
+	Keys      []Key `json:"keys"`
 
+	restore  Restore
 	prefix   string
 	withheld map[Level]int // uncertain keys that only a higher level writes
+}
+
+// A Source is what one input gave.
+type Source struct {
+	history.Finding
+	Values int `json:"values"` // of the snapshot that were read from it
 }
 
 // Counts are numbers of keys. Excluded ones count nowhere else.
@@ -98,6 +112,8 @@ type Key struct {
 	Revision  int64          `json:"revision"`
 	Origin    history.Origin `json:"origin"`
 	Confirmed bool           `json:"confirmed"`
+	// GrantsAccess marks an uncertain RBAC object or token.
+	GrantsAccess bool `json:"grantsAccess,omitempty"`
 }
 
 func (c *Counts) add(k Key) {
@@ -135,11 +151,17 @@ func newPlanner(h *history.History, o Options) *planner { return &planner{o, h, 
 func (p *planner) name(key string) etcdstore.Name { return etcdstore.Classify(p.prefix, []byte(key)) }
 
 func (p *planner) excluded(key string) bool {
-	return slices.ContainsFunc(p.Exclude, func(prefix string) bool { return strings.HasPrefix(key, prefix) })
+	return slices.Contains(p.ExcludeKeys, key) || slices.ContainsFunc(p.Exclude, func(prefix string) bool { return strings.HasPrefix(key, prefix) })
 }
 
-// grantsAccess are the types of which a deleted object must not come back unnoticed.
-var grantsAccess = []string{"secrets", "roles", "rolebindings", "clusterroles", "clusterrolebindings"}
+// value returns a version decrypted, or fails with an *atrest.Error.
+func (p *planner) value(v history.Version) ([]byte, error) {
+	stored, err := p.h.Value(v)
+	if err != nil {
+		return nil, err
+	}
+	return p.Keys.Decrypt(v.Key, stored)
+}
 
 // level is the lowest that writes a key with a value.
 func (p *planner) level(k history.Key) Level {
@@ -148,7 +170,7 @@ func (p *planner) level(k history.Key) Level {
 		return None
 	case k.Reason == history.Outdated || k.Lost:
 		return All
-	case k.Origin == history.FreePage && slices.Contains(grantsAccess, p.name(k.Key).Type):
+	case k.Origin == history.FreePage && slices.Contains(accessTypes, p.name(k.Key).Type):
 		return Likely
 	}
 	return Safe
@@ -175,23 +197,28 @@ func Plan(h *history.History, o Options) (*Result, *history.Snapshot, error) {
 	} else if err := p.checkRevision(); err != nil {
 		return nil, nil, err
 	}
-	r := &Result{Revision: min(p.Revision, h.Proven()), LatestRevision: h.Proven(), Gaps: append([]history.Span{}, h.Gaps(p.Revision)...), Sources: h.Findings, Corrected: h.Corrected,
-		Time: p.timeAt(p.Revision), LaterWrites: p.laterWrites(), ControllerDeletions: []Deletion{}, Keys: []Key{}, prefix: p.prefix, withheld: map[Level]int{}}
+	r := &Result{Revision: min(p.Revision, h.Proven()), LatestRevision: h.Proven(), Gaps: append([]history.Span{}, h.Gaps(p.Revision)...), Corrected: h.Corrected,
+		Time: h.TimeAt(p.Revision), LaterWrites: p.laterWrites(), ControllerDeletions: []Deletion{}, Keys: []Key{}, prefix: p.prefix, withheld: map[Level]int{}}
 	if o.Revision == 0 {
-		r.OpenEnd, r.LaterWritesMayBeLost = h.OpenEnd, h.OpenEnd != ""
+		r.OpenEnd = h.Doubts.OpenEnd()
+		r.LaterWritesMayBeLost = r.OpenEnd != ""
+	}
+	for _, f := range h.Findings {
+		r.Sources = append(r.Sources, Source{Finding: f})
 	}
 	if err := p.count(r); err != nil {
 		return nil, nil, err
 	}
 	s := h.Snapshot(p.Revision, p.written)
 	r.Bytes, r.Leases, r.Auth = s.Bytes(), s.Leases, s.Auth
-	certain := r.Counts.Uncertain+r.Counts.Lost+len(r.Gaps) == 0
-	r.Complete = certain && !r.LaterWritesMayBeLost && r.Auth != history.AuthLost
-	if certain && r.Counts.Excluded == 0 {
-		return r, s, nil
-	}
+	r.Unmet = r.unmet(h.Doubts, o.Revision != 0, p.mayBeTerminating())
+	r.Complete = len(r.Unmet) == 0
 	var err error
-	r.ControllerDeletions, err = p.controllerDeletions()
+	if r.Counts.Uncertain+r.Counts.Lost+r.Counts.Excluded+len(r.Gaps) > 0 {
+		r.ControllerDeletions, r.Encrypted, err = p.controllerDeletions()
+	}
+	r.restore = Restore{Revision: r.Revision, Highest: h.Highest, Members: h.Members, ClusterVersion: h.Release, ControllersDelete: len(r.ControllerDeletions)+r.Encrypted > 0}
+	r.BumpRevision = r.restore.Bump()
 	return r, s, err
 }
 
@@ -199,7 +226,10 @@ func (p *planner) count(r *Result) error {
 	groups, matched := map[etcdstore.Name]*Group{}, map[string]bool{}
 	for k := range p.h.At(p.Revision) {
 		key := Key{Key: kubevalue.PrintableKey([]byte(k.Key)), State: k.State, Reason: k.Reason, Written: p.writes(k), Excluded: p.excluded(k.Key),
-			Revision: k.Revision, Origin: k.Origin, Confirmed: k.Confirmed}
+			Revision: k.Revision, Origin: k.Origin, Confirmed: k.Confirmed, GrantsAccess: k.State == history.Uncertain && p.grantsAccess(k.Version)}
+		if key.Written {
+			r.Sources[k.Source].Values++
+		}
 		n := p.name(k.Key)
 		if n.Object = ""; groups[n] == nil {
 			groups[n] = &Group{Type: n.Type, Namespace: n.Namespace}
@@ -222,6 +252,11 @@ func (p *planner) count(r *Result) error {
 			return &RefusalError{fmt.Sprintf("no key begins with %q of --exclude", prefix), hint}
 		} else if strings.HasPrefix(p.prefix+"/", prefix) {
 			return &RefusalError{fmt.Sprintf("--exclude %q would leave out every object", prefix), hint}
+		}
+	}
+	for _, key := range p.ExcludeKeys {
+		if _, ok := p.h.KeyAt(key, p.Revision); !ok {
+			return &RefusalError{fmt.Sprintf("there is no key %q of --exclude-key", key), "copy the whole key from the report of -o json, or use --exclude for a prefix"}
 		}
 	}
 	r.Groups = []Group{}

@@ -53,6 +53,8 @@ func (r Restore) WriteText(w io.Writer) {
 	step("Copy %s to every member. All must restore this same file. It holds every Secret.", file)
 	step("Restore it into a new directory, with %s of %s.", program, release)
 	restore := recipe.Restore{File: file, DataDir: fresh, Token: token, Program: program, Revision: r.Revision, Highest: r.Highest}
+	// A restore without its flags leaves this member in the place of the real ones.
+	restore.Local = !slices.ContainsFunc(r.Members, func(m etcdstore.Member) bool { return slices.Contains(m.PeerURLs, "http://localhost:2380") })
 	commands := restore.Commands(r.voters())
 	if commands[0].Node == "" {
 		say("The inputs have no usable list of members. Take each NODE and IP from etcd's configuration.")

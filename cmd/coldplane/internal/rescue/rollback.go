@@ -1,17 +1,17 @@
 package rescue
 
 import (
+	"errors"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
-	"time"
-
-	coordinationv1 "k8s.io/api/coordination/v1"
 
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/kubevalue"
 	"coldplane/cmd/coldplane/internal/rescue/history"
+	"coldplane/cmd/coldplane/internal/undelete/atrest"
 )
 
 // A LaterWrite is how a key has changed since the revision of the snapshot.
@@ -46,24 +46,6 @@ func (p *planner) laterWrites() []LaterWrite {
 	return out
 }
 
-// timeAt returns the time of the last renewal of a control plane's or node's Lease by a revision, or zero.
-func (p *planner) timeAt(rev int64) time.Time {
-	var last history.Key
-	for key := range p.h.Keys() {
-		if strings.HasPrefix(key, p.prefix+"/leases/kube-") {
-			if k, ok := p.h.KeyAt(key, rev); ok && !k.Lost && k.Revision > last.Revision {
-				last = k
-			}
-		}
-	}
-	value, _ := p.h.Value(last.Version) // the time is only for display
-	var l coordinationv1.Lease
-	if e, ok := kubevalue.Unwrap(value); !ok || l.Unmarshal(e.Object) != nil || l.Spec.RenewTime == nil {
-		return time.Time{}
-	}
-	return l.Spec.RenewTime.UTC().Truncate(time.Second)
-}
-
 // checkRevision refuses a revision that the sources do not show, or at which a deletion would go on.
 func (p *planner) checkRevision() error {
 	reachable := p.h.Reachable()
@@ -91,7 +73,7 @@ func (p *planner) describe(all []history.Span) string {
 	var parts []string
 	for _, s := range all[max(0, len(all)-shown):] {
 		text := s.String()
-		switch from, to := p.timeAt(s.From), p.timeAt(s.To); {
+		switch from, to := p.h.TimeAt(s.From), p.h.TimeAt(s.To); {
 		case to.IsZero():
 		case from.IsZero() || from.Equal(to):
 			text += fmt.Sprintf(" (until %s)", bundle.FormatTime(to))
@@ -109,33 +91,78 @@ func (p *planner) describe(all []history.Span) string {
 // takesContentAlong names the types whose deletion deletes other objects.
 var takesContentAlong = map[string]string{"namespaces": "namespace", "apiextensions.k8s.io/customresourcedefinitions": "CRD"}
 
+// goneLater yields each namespace and CRD that is deleted after a revision, with its versions up to that.
+func (p *planner) goneLater(rev int64) iter.Seq2[string, []history.Version] {
+	return func(yield func(string, []history.Version) bool) {
+		if rev == p.h.Latest() {
+			return
+		}
+		for key := range p.h.Keys() {
+			n := p.name(key)
+			if takesContentAlong[n.Type] == "" {
+				continue
+			}
+			versions := p.h.Versions(key)
+			next := slices.IndexFunc(versions, func(v history.Version) bool { return v.Revision > rev })
+			if next > 0 && slices.ContainsFunc(versions[next:], func(v history.Version) bool { return v.Deleted }) && !yield(takesContentAlong[n.Type]+" "+n.Object, versions[:next]) {
+				return
+			}
+		}
+	}
+}
+
 // deletionAt returns the namespace or CRD that is terminating at a revision and gone later, and the
 // revision before its deletion began. Of several it returns the first to begin.
 func (p *planner) deletionAt(rev int64) (what string, before int64) {
-	if rev == p.h.Latest() {
-		return "", 0
-	}
-	for key := range p.h.Keys() {
-		n := p.name(key)
-		if takesContentAlong[n.Type] == "" {
-			continue
-		}
-		versions := p.h.Versions(key)
-		next := slices.IndexFunc(versions, func(v history.Version) bool { return v.Revision > rev })
-		if next <= 0 || !slices.ContainsFunc(versions[next:], func(v history.Version) bool { return v.Deleted }) {
-			continue
-		}
-		if began := p.terminatingSince(versions[:next]); began > 0 && (what == "" || began <= before) {
-			what, before = takesContentAlong[n.Type]+" "+n.Object, began-1
+	for name, versions := range p.goneLater(rev) {
+		if began := p.terminatingSince(versions); began > 0 && (what == "" || began <= before) {
+			what, before = name, began-1
 		}
 	}
 	return what, before
 }
 
+const keysHint = "give the file of kube-apiserver's --encryption-provider-config with --encryption-config"
+
+// mayBeTerminating names what deletionAt cannot check, because it stays encrypted. No object is created as terminating.
+func (p *planner) mayBeTerminating() (all []string) {
+	for name, versions := range p.goneLater(p.Revision) {
+		v := versions[len(versions)-1]
+		if e := p.encrypted(v); e != nil && v.Revision != v.Created {
+			all = append(all, fmt.Sprintf("%s is deleted later, and is %v. To check it, %s", name, e, keysHint))
+		}
+	}
+	return all
+}
+
+// encrypted says why a version cannot be decrypted, or returns nil.
+func (p *planner) encrypted(v history.Version) *atrest.Error {
+	_, err := p.value(v)
+	e, _ := errors.AsType[*atrest.Error](err)
+	return e
+}
+
+// CheckClock fails with a *RefusalError if the Leases that date revisions stay encrypted.
+func CheckClock(h *history.History, keys *atrest.Keys) error {
+	p := newPlanner(h, Options{Keys: keys})
+	if !h.TimeAt(h.Latest()).IsZero() {
+		return nil
+	}
+	for k := range h.At(h.Latest()) {
+		if p.name(k.Key).Type != "leases" {
+			continue
+		}
+		if e := p.encrypted(k.Version); e != nil {
+			return &RefusalError{fmt.Sprintf("the Leases that date revisions are %v", e), keysHint + ", or use --rev"}
+		}
+	}
+	return nil
+}
+
 // terminatingSince returns the first revision of those at the end that have a deletionTimestamp, or 0.
 func (p *planner) terminatingSince(versions []history.Version) (rev int64) {
 	for _, v := range slices.Backward(versions) {
-		value, _ := p.h.Value(v)
+		value, _ := p.value(v)
 		if head, err := objects.ReadHead(value); err != nil || head.Deleted == nil {
 			break
 		}
@@ -145,13 +172,16 @@ func (p *planner) terminatingSince(versions []history.Version) (rev int64) {
 }
 
 // BeforeDeletion returns the last revision before a namespace last began to terminate. It fails with a *RefusalError.
-func BeforeDeletion(h *history.History, namespace string) (int64, error) {
-	p := newPlanner(h, Options{})
+func BeforeDeletion(h *history.History, namespace string, keys *atrest.Keys) (int64, error) {
+	p := newPlanner(h, Options{Keys: keys})
 	versions := h.Versions(p.prefix + "/namespaces/" + namespace)
 	if len(versions) == 0 {
 		return 0, &RefusalError{fmt.Sprintf("the inputs hold nothing of a namespace %q", namespace), "coldplane get namespaces INPUT --deleted lists the deleted ones"}
 	}
 	for n := len(versions); n > 0; n-- {
+		if e := p.encrypted(versions[n-1]); e != nil {
+			return 0, &RefusalError{fmt.Sprintf("namespace %s is %v", namespace, e), "to find when its deletion began, " + keysHint}
+		}
 		if began := p.terminatingSince(versions[:n]); began > 0 {
 			return began - 1, nil
 		}

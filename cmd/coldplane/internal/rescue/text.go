@@ -11,7 +11,6 @@ import (
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/plaintext"
 	"coldplane/cmd/coldplane/internal/rescue/history"
-	"coldplane/internal/advice/shell"
 )
 
 // shownRows bounds each list of the text report.
@@ -33,29 +32,58 @@ var reasons = map[history.Reason]string{
 func (r *Result) WriteText(w io.Writer) {
 	r.writeSummary(w)
 	r.writeLaterWrites(w)
+	r.writeAccess(w)
+	r.writeSources(w)
+	r.writeKeys(w)
+	r.writeDeletions(w)
+	if r.Output != "" {
+		restore := r.restore
+		restore.File = r.Output
+		restore.WriteText(w)
+	}
+}
+
+func (r *Result) writeSources(w io.Writer) {
 	fmt.Fprintln(w, "\nSources")
 	for _, s := range r.Sources {
+		gave := "not used"
+		if s.Values > 0 {
+			gave = "gave " + plaintext.Count(s.Values, "value")
+		} else if s.Used {
+			gave = "compared, and has no value that the others lack"
+		}
 		text := "database: " + s.Database
 		if s.Log != "" {
 			text += "; log: " + s.Log
 		}
-		fmt.Fprintf(w, "  %s\n    %s\n", plaintext.Cell(s.Source), text)
-	}
-	r.writeKeys(w)
-	if len(r.ControllerDeletions) == 0 {
-		fmt.Fprintln(w, "\nControllers would delete nothing.")
-	} else {
-		fmt.Fprintf(w, "\nControllers would delete %s\n", plaintext.Count(len(r.ControllerDeletions), "object"))
-		list := slices.Clone(r.ControllerDeletions)
-		slices.SortStableFunc(list, func(a, b Deletion) int { return r.rank(a.Key) - r.rank(b.Key) })
-		rows(w, list, func(d Deletion) []any { return []any{d.Key, d.Reason} })
-		fmt.Fprintln(w, "  After the restore, start kube-apiserver alone. Set such volumes to Retain, and remove")
-		fmt.Fprintln(w, "  the ownerReferences of what must stay, before you start kube-controller-manager.")
-	}
-	if r.Output != "" {
-		fmt.Fprintln(w, "\nThe file holds every Secret. To see how to restore it: coldplane verify "+plaintext.Cell(shell.Quote(r.Output)))
+		fmt.Fprintf(w, "  %s: %s\n", plaintext.Cell(s.Source), gave)
+		for _, line := range append([]string{text}, s.Notes...) {
+			fmt.Fprintln(w, "    "+plaintext.Cell(line))
+		}
 	}
 }
+
+func (r *Result) writeDeletions(w io.Writer) {
+	switch n := len(r.ControllerDeletions); {
+	case n+r.Encrypted == 0:
+		fmt.Fprintln(w, "\nControllers would delete nothing.")
+		return
+	case n == 0:
+		fmt.Fprintln(w, "\nControllers would delete none of the objects that could be read")
+	default:
+		fmt.Fprintf(w, "\nControllers would delete %s\n", plaintext.Count(n, "object"))
+	}
+	list := slices.Clone(r.ControllerDeletions)
+	slices.SortStableFunc(list, func(a, b Deletion) int { return r.rank(a.Key) - r.rank(b.Key) })
+	rows(w, list, func(d Deletion) []any { return []any{d.Key, d.Reason} })
+	if r.Encrypted > 0 {
+		fmt.Fprintf(w, "  Not checked: %s. To check them, %s.\n", plaintext.Count(r.Encrypted, "encrypted object"), keysHint)
+	}
+	fmt.Fprintln(w, "  After the restore, start kube-apiserver alone. Set such volumes to Retain, and remove")
+	fmt.Fprintln(w, "  the ownerReferences of what must stay, before you start kube-controller-manager.")
+}
+
+func (r *Result) name(key string) etcdstore.Name { return etcdstore.Classify(r.prefix, []byte(key)) }
 
 func (r *Result) writeSummary(w io.Writer) {
 	word, did := "COMPLETE", "Wrote "+plaintext.Cell(r.Output)+" ("+bundle.FormatBytes(r.Bytes)+")"
@@ -68,6 +96,8 @@ func (r *Result) writeSummary(w io.Writer) {
 	at := fmt.Sprintf("revision %d", r.Revision)
 	if !r.Time.IsZero() {
 		at += ", about " + bundle.FormatTime(r.Time)
+	} else {
+		at += " (time unknown)"
 	}
 	c := r.Counts
 	fmt.Fprintf(w, "%s  %s with %s at %s\n", word, did, plaintext.Count(c.Written, "key"), at)
@@ -76,21 +106,8 @@ func (r *Result) writeSummary(w io.Writer) {
 		fmt.Fprintf(w, ", %d excluded", c.Excluded)
 	}
 	fmt.Fprintf(w, "   Leases: %d   etcd users and roles: %s\n", r.Leases, r.Auth)
-	if len(r.Gaps) > 0 {
-		var ranges []string
-		for _, g := range r.Gaps[max(0, len(r.Gaps)-5):] {
-			ranges = append(ranges, g.String())
-		}
-		if n := len(r.Gaps) - len(ranges); n > 0 {
-			ranges = append(ranges, "and "+plaintext.Count(n, "older range"))
-		}
-		fmt.Fprintf(w, "! Keys that were last written in these revisions may be missing, even by name: %s.\n", strings.Join(ranges, ", "))
-	}
-	if r.LaterWritesMayBeLost {
-		fmt.Fprintf(w, "! Writes after revision %d may be lost, because %s.\n", r.Revision, r.OpenEnd)
-	}
-	if r.Auth == history.AuthLost {
-		fmt.Fprintln(w, "! If etcd's own authentication was enabled, check its users and roles after the restore. Kubernetes does not use it.")
+	for _, u := range r.Unmet {
+		fmt.Fprintln(w, "! "+plaintext.Cell(u.Reason))
 	}
 	if r.Corrected > 0 {
 		fmt.Fprintf(w, "The log corrected %s of the database.\n", plaintext.Count(r.Corrected, "record"))
@@ -102,7 +119,7 @@ func (r *Result) writeSummary(w io.Writer) {
 
 // rank orders keys by how much they matter to a reader: volumes first, and last what changes all the time.
 func (r *Result) rank(key string) int {
-	switch etcdstore.Classify(r.prefix, []byte(key)).Type {
+	switch r.name(key).Type {
 	case "persistentvolumes":
 		return -1
 	case "events", "leases", "masterleases", "peerserverleases", etcdstore.Foreign:
@@ -138,12 +155,14 @@ func (r *Result) writeKeys(w io.Writer) {
 		return []any{g.Type, cmp.Or(g.Namespace, "-"), g.Certain, g.Uncertain, g.Lost, g.Written}
 	})
 
-	keys := slices.Clone(r.Keys)
+	keys := slices.DeleteFunc(slices.Clone(r.Keys), Key.restoresAccess)
 	order := func(k Key) int { // what the cluster will lack, then what it may have wrong, then what is probably deleted
 		return slices.Index([]bool{!k.Written && k.Reason != history.Outdated, k.Written, true}, true)
 	}
 	slices.SortStableFunc(keys, func(a, b Key) int { return cmp.Or(max(r.rank(a.Key), 0)-max(r.rank(b.Key), 0), order(a)-order(b)) })
-	fmt.Fprintln(w, "\nUncertain and lost keys")
+	if len(keys) > 0 {
+		fmt.Fprintln(w, "\nUncertain and lost keys")
+	}
 	rows(w, keys, func(k Key) []any {
 		did := map[bool]string{true: "written", false: "left out"}[k.Written]
 		if k.State == history.Lost {

@@ -16,6 +16,7 @@ import (
 var (
 	errLost       = errors.New("its value is not in the input")
 	errUndecided  = errors.New("the input does not show whether it was deleted")
+	errUnproven   = errors.New("nothing shows that etcd stored the value that was found")
 	errUnreadable = errors.New("its value is damaged or in an unsupported format")
 )
 
@@ -130,6 +131,8 @@ func recreatedAfter(versions []history.Version) bool {
 func (f *finder) value(o *object, v history.Version) ([]byte, error) {
 	if v.Lost {
 		return nil, errLost
+	} else if v.Unproven {
+		return nil, errUnproven
 	}
 	stored, err := f.History.Value(v)
 	if err != nil {

@@ -70,6 +70,37 @@ func (j *journal) reset(rev int64, from buckets, which ...backend.Bucket) {
 	}
 }
 
+// prepend adds the changes of an older journal, which ends at a revision, up to where this one knows a bucket.
+func (j *journal) prepend(older journal, end int64) {
+	known := map[string]int64{}
+	for _, c := range *j {
+		if from, ok := known[c.bucket]; c.op == reset && (!ok || c.rev < from) {
+			known[c.bucket] = c.rev
+		}
+	}
+	older = append(slices.Clone(older), change{rev: end + 1, op: doubt, bucket: schema.Auth.String()})
+	*j = append(slices.DeleteFunc(older, func(c change) bool { from, ok := known[c.bucket]; return ok && c.rev >= from }), *j...)
+}
+
+// journalTrees adds the small buckets of the trees that no replay has passed.
+func (h *History) journalTrees(passed map[*tree]bool) {
+	var others journal
+	for _, t := range slices.Backward(h.trees) {
+		if !passed[t] && t.adminWhole {
+			others.reset(t.revision(), t.admin, append(authBuckets, schema.Lease)...)
+		}
+	}
+	h.journal = append(others, h.journal...)
+}
+
+func (t *tree) leaseTTLs(ttls map[int64]int64) {
+	for _, v := range t.admin[schema.Lease.String()] {
+		if l := (&leasepb.Lease{}); proto.Unmarshal(v, l) == nil {
+			ttls[l.ID] = l.TTL
+		}
+	}
+}
+
 // at returns a bucket as it was at a revision, and whether that is sure. If the journal does not begin
 // that early, the first known content stands for it.
 func (j journal) at(rev int64, bucket backend.Bucket) (content map[string][]byte, sure bool) {

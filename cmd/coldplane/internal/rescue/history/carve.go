@@ -31,7 +31,7 @@ func (d *database) carve(ctx context.Context) error {
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
-			d.progress("searching free pages", at, d.size)
+			d.in.progress("searching free pages", at, d.size)
 			at = c.search(at, min(to, d.size))
 		}
 		from = to
@@ -49,7 +49,7 @@ func (c *carver) read(buf *[]byte, from, to int64) []byte {
 	if int64(cap(*buf)) < to-from {
 		*buf = make([]byte, to-from)
 	}
-	n, _ := io.NewSectionReader(c.Database, from, to-from).ReadAt((*buf)[:to-from], 0)
+	n, _ := io.NewSectionReader(c.File, from, to-from).ReadAt((*buf)[:to-from], 0)
 	return (*buf)[:n]
 }
 
@@ -89,14 +89,14 @@ func (c *carver) record(b []byte, offset, end int64) int {
 	if !ok || overwritten(b, min(kv.end, len(kv.key)+4), offset, c.pageSize) || deleted && bytes.IndexByte(kv.key, 0) >= 0 {
 		return 0
 	}
-	r := c.h.newRecord(kv, main, sub, deleted, c.file, offset)
+	r := c.newRecord(kv, main, sub, deleted, c.file, offset)
 	r.flags |= carved | inspect(kv.key, kv.value, r.offset, c.pageSize)
 	// A lease that begins on the next page is lost with that page.
 	leaseGone := !deleted && kv.lease == 0 && kv.end < len(b) && b[kv.end] != 0
 	if kv.end > len(b) || leaseGone || c.misplaced(offset-int64(head), offset+int64(kv.end)) || overwritten(b, kv.end, offset, c.pageSize) {
 		r.flags, kv.end = r.flags|lost, -head
 	}
-	c.h.records = append(c.h.records, r)
+	c.records = append(c.records, r)
 	c.filler.add(kv.key, kv.value)
 	c.carved++
 	return head + kv.end
@@ -109,6 +109,6 @@ func (c *carver) misplaced(from, to int64) bool {
 		return false
 	}
 	var header [16]byte
-	n, _ := c.Database.ReadAt(header[:], page*c.pageSize)
+	n, _ := c.File.ReadAt(header[:], page*c.pageSize)
 	return overwritten(header[:n], 1, page*c.pageSize, c.pageSize) && binary.LittleEndian.Uint64(header[:]) != uint64(page)
 }

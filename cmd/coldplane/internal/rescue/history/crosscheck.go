@@ -7,7 +7,8 @@ import (
 
 // crossCheck compares the stored records up to a revision with the values of a stretch whose outcome is not
 // known. A record that no entry wrote, beside an entry whose value no database has, is a damaged copy of it.
-func (p *replay) crossCheck(end int64) {
+// all says that no other entries made these revisions.
+func (p *replay) crossCheck(end int64, all bool) {
 	s := &p.stretch
 	_, from := p.storedAt(s.from + 1)
 	_, to := p.storedAt(max(s.from, end) + 1)
@@ -29,13 +30,18 @@ func (p *replay) crossCheck(end int64) {
 		}
 		var originals []*record
 		for j := range s.offered {
-			if o := &s.offered[j]; !r.unrelated(o) && !kept[content{o.key, o.hash}] {
+			if o := &s.offered[j]; !r.unrelated(o) && !kept[content{o.key, o.hash}] && p.damagedCopy(r, o) {
 				originals = append(originals, o)
 			}
 		}
+		if all && len(originals) == 0 && r.trees != 0 && !r.is(damaged|disputed) && !slices.Contains(s.touched, r.key) {
+			t := p.trees[slices.IndexFunc(p.trees, func(t *tree) bool { return r.trees&t.bit != 0 })]
+			p.err = differentWrites(t.db, r.main)
+			return
+		}
 		if len(originals) == 1 && originals[0].key == r.key && s.numbered && !s.spoiled && r.trees != 0 {
 			o := originals[0]
-			r.file, r.offset, r.hash, r.flags = o.file, o.offset, o.hash, r.flags&^(damaged|disputed)|logged|confirmed
+			r.file, r.offset, r.hash, r.flags = o.file, o.offset, o.hash, r.flags&^(damaged|disputed)|logged|confirmed|replayed
 			p.Corrected++
 			continue
 		}
@@ -48,5 +54,13 @@ func (p *replay) crossCheck(end int64) {
 	}
 }
 
-// unchecked reports a stored value that nothing has borne out.
-func unchecked(r record) bool { return !r.is(tombstone | lost | dropped | confirmed | pinned) }
+// damagedCopy tells damage from another write of the same size, which the log may lack.
+func (p *replay) damagedCopy(r, original *record) bool {
+	if r.key != original.key {
+		return oneByteApart(p.names[r.key], p.names[original.key])
+	}
+	return r.is(damaged) || p.differByDamage(r, original)
+}
+
+// unchecked reports a stored value that the log has not borne out.
+func unchecked(r record) bool { return !r.is(tombstone | lost | dropped | replayed | pinned) }

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"fmt"
 	"io"
 	"slices"
 	"sync"
@@ -18,49 +17,96 @@ const (
 	maxRoots = 4096            // former root pages that are looked at
 )
 
-// A database is a bbolt file that is being read.
+// A database is a bbolt file. Its name is "" unless a leader has sent it.
 type database struct {
-	*member
-	h        *History
-	file     uint16
+	NamedFile
+	*catalog
+	member  *member
+	file    uint16
+	trees   []*tree // the newest first
+	records []record
+	sealed  bool // it is a snapshot whose checksum matches
+	carved  int  // records on pages that no tree reaches
+	// alone is what it shows without any other source.
+	alone *History
+
+	apart         distance
+	contradiction string // that has set it apart
+
+	// These serve while it is read.
+	in       *inputs
 	size     int64 // without a checksum
 	pageSize int64
 	used     []bool // the pages of leaves that a tree vouches for
 	filler   fillerCount
-	progress Progress
 }
 
-// readDatabase adds the records of a member's database: those of its trees, and those on all other pages.
-func (h *History) readDatabase(ctx context.Context, m *member, progress Progress) error {
-	if m.Database == nil {
-		return nil
+// A distance says with which parts a database is no longer combined.
+type distance int
+
+const (
+	together distance = iota
+	fromLogs
+	fromAll
+)
+
+func (d *database) setApart(why string) { d.apart, d.contradiction = d.apart+1, why }
+
+func (d *database) source() *member { return d.member }
+
+func (d *database) label() string {
+	if d.Name != "" {
+		return "file " + d.Name
 	}
-	d := &database{member: m, h: h, file: h.addFile(m.Database), size: m.Database.Size(), pageSize: 4096, progress: progress}
-	var sum sync.WaitGroup
-	if m.hasChecksum() {
+	return "database"
+}
+
+// readDatabase reads the records of a database: those of its trees, and those on all other pages.
+func (in *inputs) readDatabase(ctx context.Context, m *member, f NamedFile) error {
+	d := &database{NamedFile: f, catalog: in.catalog, in: in, member: m, file: in.addFile(f, m), size: f.Size(), pageSize: 4096}
+	sealed := func() bool { return false }
+	if hasChecksum(f.File) {
 		d.size -= sha256.Size
-		sum.Go(func() { m.sealed = checksumMatches(ctx, m.Database, d.size) })
+		sealed = sync.OnceValue(func() bool { return checksumMatches(ctx, f, d.size) })
+		go sealed()
 	}
-	first := len(h.records)
-	err := d.readTrees(ctx)
+	err := d.readTrees(ctx, sealed)
 	if err == nil {
 		err = d.carve(ctx)
 	}
-	if sum.Wait(); d.scrubbed() {
+	if d.sealed = sealed(); d.scrubbed() {
 		return &ScrubbedError{m.Name}
 	}
-	for i := first; i < len(h.records); i++ {
-		if r := &h.records[i]; m.sealed && !r.is(carved) {
-			r.flags = r.flags&^damaged | confirmed
-		}
+	if d.sealed {
+		in.sealed |= 1 << d.file
+		d.trustChecksum()
+	} else if hasChecksum(f.File) {
+		in.altered |= 1 << d.file
 	}
+	d.alone = merge(in.catalog, d.records, d.trees)
+	d.alone.journalTrees(nil)
+	d.alone.findLatest()
+	if in.reach[d.file] = d.alone.latest; len(d.trees) == 0 || !d.alone.trees[0].whole() || hasChecksum(f.File) && !d.sealed {
+		in.flawed |= 1 << d.file
+	}
+	d.records, d.used, m.databases = d.alone.records, nil, append(m.databases, d)
 	return cmp.Or(err, ctx.Err())
 }
 
-// hasChecksum tells a snapshot by its length, as etcdutl does.
-func (m *member) hasChecksum() bool {
-	return m.Database != nil && m.Database.Size()%sectorBytes == sha256.Size
+// trustChecksum confirms the records of a snapshot. It drops the later ones that etcd wrote to its free pages while it was sent.
+func (d *database) trustChecksum() {
+	if len(d.trees) > 0 && d.trees[0].whole() {
+		d.records = slices.DeleteFunc(d.records, func(r record) bool { return r.main > d.trees[0].revision() })
+	}
+	for i := range d.records {
+		if r := &d.records[i]; !r.is(carved) {
+			r.flags = r.flags&^lost | confirmed
+		}
+	}
 }
+
+// hasChecksum tells a snapshot by its length, as etcdutl does.
+func hasChecksum(f File) bool { return f != nil && f.Size()%sectorBytes == sha256.Size }
 
 func checksumMatches(ctx context.Context, f File, size int64) bool {
 	const step = 64 << 20
@@ -76,8 +122,8 @@ func checksumMatches(ctx context.Context, f File, size int64) bool {
 
 // readTrees reads the tree of the meta page. Where that may not be all, it goes on with the trees of
 // other root pages, the newest first: bbolt leaves those of the last transactions as they are.
-func (d *database) readTrees(ctx context.Context) error {
-	f, err := boltpage.Open(d.Database, d.size)
+func (d *database) readTrees(ctx context.Context, sealed func() bool) error {
+	f, err := boltpage.Open(d.File, d.size)
 	if err != nil {
 		return nil // carve needs no structure
 	}
@@ -88,26 +134,42 @@ func (d *database) readTrees(ctx context.Context) error {
 	if current != nil {
 		metas, _ := f.Metas()
 		root, current.former = f.Meta().Root, metas[0].State != boltpage.MetaValid || metas[1].State != boltpage.MetaValid
-		if err := d.readTree(ctx, current); err != nil {
+		if err := d.readTree(ctx, current); err != nil || current.whole() && !current.former && sealed() {
 			return err
 		}
 	}
+	leftovers := 0
 	for _, o := range d.otherRoots(ctx, f, w, root) {
 		t := d.openTree(ctx, f.NewWalkAt(o, walkLimits))
 		if t == nil {
 			break
 		}
 		t.former = true
-		if current != nil && t.applied > current.applied {
-			current.former = true
-		} else if n := len(d.trees); n == maxTrees || n > 0 && d.trees[n-1].settles(t) {
+		newer := current != nil && t.applied > current.applied
+		if n := len(d.trees); n == maxTrees || !newer && n > 0 && d.trees[n-1].settles(t) {
 			break
 		}
-		if err := d.readTree(ctx, t); err != nil || len(d.trees) == maxTrees {
+		if newer && t.compacted < current.compacted {
+			continue
+		}
+		records, used := len(d.records), slices.Clone(d.used)
+		if err := d.readTree(ctx, t); err != nil {
 			return err
 		}
+		// A restore lowers the index, and leaves the roots from before it on free pages.
+		if newer && t.revision() <= current.revision() && t.compacted == current.compacted && current.holes.last() < current.revision() {
+			d.records, d.used, d.trees = d.records[:records], used, d.trees[:len(d.trees)-1]
+			d.in.trees--
+			if leftovers++; leftovers == maxTrees {
+				break
+			}
+		} else if newer {
+			current.former = true
+		}
 	}
-	slices.SortStableFunc(d.trees, func(a, b *tree) int { return cmp.Compare(b.applied, a.applied) })
+	slices.SortStableFunc(d.trees, func(a, b *tree) int {
+		return cmp.Or(cmp.Compare(b.compacted, a.compacted), cmp.Compare(b.applied, a.applied))
+	})
 	return nil
 }
 
@@ -144,29 +206,4 @@ func (d *database) otherRoots(ctx context.Context, f *boltpage.File, w *boltpage
 	})
 	slices.SortStableFunc(roots, func(a, b uint64) int { return cmp.Compare(applied[b], applied[a]) })
 	return roots
-}
-
-func (m *member) describeDatabase() string {
-	switch {
-	case m.Database == nil:
-		return Missing
-	case m.Database.Size() == 0:
-		return "empty"
-	case len(m.trees) == 0:
-		return fmt.Sprintf("no usable root page, %d records found on its pages", m.carved)
-	}
-	t, state := m.trees[0], "no damage found"
-	switch {
-	case m.sealed && t.whole():
-		state = "checksum matches"
-	case !t.trusted:
-		state = "some pages are out of date"
-	case !t.whole() || !t.adminWhole:
-		state = "damaged pages"
-	case t.former:
-		state = "damaged meta page or root page"
-	case m.hasChecksum():
-		state = "wrong checksum"
-	}
-	return fmt.Sprintf("revision %d, %s", t.revision(), state)
 }

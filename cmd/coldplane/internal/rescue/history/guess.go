@@ -1,7 +1,6 @@
 package history
 
 import (
-	"bytes"
 	"cmp"
 	"slices"
 
@@ -34,7 +33,7 @@ func (p *replay) prepare(req *pb.InternalRaftRequest) (force bool) {
 	if r := req.LeaseRevoke; r != nil {
 		return p.prepareRevoke(r.ID)
 	}
-	branches := req.Txn != nil && (hasWrite(req.Txn.Failure) || slices.ContainsFunc(req.Txn.Success, func(op *pb.RequestOp) bool { return op.GetRequestTxn() != nil }))
+	branches := req.Txn != nil && branches(req.Txn)
 	conditional, unknownKeys := req.Txn != nil && len(req.Txn.Compare) > 0, false
 	sureWrite := false
 	for w := range writes(req) {
@@ -71,7 +70,6 @@ func (p *replay) prepare(req *pb.InternalRaftRequest) (force bool) {
 
 // prepareTxn removes the comparisons whose result is not known. It reports false if a known one fails.
 func (p *replay) prepareTxn(t *pb.TxnRequest, outer bool) (passes bool) {
-	s := &p.stretch
 	for _, op := range slices.Concat(t.Success, t.Failure) {
 		if inner := op.GetRequestTxn(); inner != nil {
 			p.prepareTxn(inner, false)
@@ -86,27 +84,46 @@ func (p *replay) prepareTxn(t *pb.TxnRequest, outer bool) (passes bool) {
 		if p.decides(c) {
 			return false
 		}
-		p.guess()
-		_, written := s.pending[p.id(c.Key)]
-		if rev, ok := expects(c); ok && rev > 0 && outer && !written {
-			s.expected = append(s.expected, expectation{p.id(c.Key), rev, p.rev})
+		if rev, ok := expects(c); ok && outer {
+			p.guessRevision(p.id(c.Key), rev)
+		} else {
+			p.guess()
 		}
 		return true
 	})
 	return true
 }
 
-// fails reports that a key is known not to have the revision that a comparison expects.
-func (p *replay) fails(c *pb.Compare) bool {
+// guessRevision takes a key to have the revision that a comparison expects.
+func (p *replay) guessRevision(key keyID, rev int64) {
 	s := &p.stretch
-	rev, ok := expects(c)
-	if !ok {
-		return false
+	p.guess()
+	if _, written := s.pending[key]; rev > 0 && !written {
+		s.expected = append(s.expected, expectation{key, rev, p.rev})
 	}
-	key := p.id(c.Key)
+}
+
+// knowsRevision reports whether the revision of a key is known. After a guess in the stretch, it may be lower.
+func (p *replay) knowsRevision(key keyID) bool {
 	r, known := p.current(key)
-	if p.decides(c) {
+	_, written := p.stretch.pending[key]
+	return known && (r == nil || !written || p.deduced())
+}
+
+func (p *replay) fails(c *pb.Compare) bool {
+	rev, ok := expects(c)
+	return ok && p.lacksRevision(p.id(c.Key), rev)
+}
+
+// lacksRevision reports that a key is known not to have the revision that a comparison expects.
+func (p *replay) lacksRevision(key keyID, rev int64) bool {
+	s := &p.stretch
+	r, known := p.current(key)
+	if p.knowsRevision(key) {
 		return r == nil && rev != 0 || r != nil && r.main != rev
+	}
+	if p.lostRace() {
+		return true
 	}
 	if _, written := s.pending[key]; written && known {
 		return rev <= s.from && (r != nil || rev != 0)
@@ -114,6 +131,21 @@ func (p *replay) fails(c *pb.Compare) bool {
 	// Whatever happened since, it cannot have gone back to an older version.
 	last := p.newest(key, s.from)
 	return s.numbered && rev > 0 && last != nil && !last.is(doubtful|disputed) && last.main > rev
+}
+
+// lostRace reports that the entry expects the same version as the last write of its key in the stretch.
+// If that one succeeded, the version is gone. If it failed, so does this one.
+func (p *replay) lostRace() bool {
+	s := &p.stretch
+	o, single := p.single(p.entry)
+	i, written := s.pending[o.key]
+	if !single || !written || i < s.sameRules || o.expects <= 0 || o.expects > s.from {
+		return false
+	}
+	winner := s.records[i].entry
+	w, single := p.single(winner)
+	// An alarm refuses puts, and lets deletions pass.
+	return single && w.expects == o.expects && w.lease == 0 && winner.user == p.entry.user && (w.kind == opDelete || o.kind == opPut || p.alarmsKnown)
 }
 
 // decides reports whether the result of a comparison follows from what is known.
@@ -128,7 +160,7 @@ func (p *replay) decides(c *pb.Compare) bool {
 		case !known:
 			return false
 		case r == nil:
-		case c.Target == pb.Compare_MOD && written && !p.deduced(), // its revision may be lower
+		case c.Target == pb.Compare_MOD && !p.knowsRevision(key),
 			c.Target == pb.Compare_CREATE && (r.is(inferred) || written && !p.deduced()),
 			c.Target == pb.Compare_VERSION && r.is(inferred),
 			(c.Target == pb.Compare_VALUE || c.Target == pb.Compare_LEASE) && r.is(damaged|disputed):
@@ -140,9 +172,9 @@ func (p *replay) decides(c *pb.Compare) bool {
 
 func (p *replay) preparePut(put *pb.PutRequest) {
 	p.noteLease(p.id(put.Key), put.Lease) // whatever the outcome is taken to be
-	if at := bytes.LastIndex(p.data, put.Value); at >= 0 && !put.IgnoreValue {
+	if at := p.decoder.find(put.Value); at >= 0 && !put.IgnoreValue {
 		p.stretch.offered = append(p.stretch.offered, record{key: p.id(put.Key), size: uint32(len(put.Value)), hash: xxhash.Sum64(put.Value),
-			file: p.entry.file, offset: p.entry.offset + int64(at)})
+			flags: logged, file: p.entry.file, offset: p.entry.offset + int64(at)})
 	}
 	if put.IgnoreValue || put.IgnoreLease {
 		r, known := p.current(p.id(put.Key))

@@ -89,14 +89,14 @@ func TestNothingWrongIsCertain(t *testing.T) {
 				sources = append(sources, source("backup", s.copies[r.IntN(len(s.copies))], nil))
 			}
 			name := fmt.Sprintf("seed %d, trial %d, %d of %d segments purged, %d sources", seed, trial, purged, files, len(sources))
-			h, err := Read(t.Context(), sources, quiet)
+			h, err := Read(t.Context(), sources, Options{Progress: quiet})
 			if errors.Is(err, ErrNothing) && (purged == files || cut) {
 				continue
 			} else if err != nil {
 				t.Errorf("%s: %v", name, err)
 				continue
 			}
-			if h.Proven() > s.latest() || h.Proven() < s.latest() && h.OpenEnd == "" {
+			if h.Proven() > s.latest() || h.Proven() < s.latest() && h.Doubts.OpenEnd() == "" {
 				t.Errorf("%s: ends at revision %d of %d without notice", name, h.Proven(), s.latest())
 			}
 			wrong, certain := s.judge(h, h.Latest())
@@ -134,12 +134,12 @@ func TestOnlyAChecksumProvesASnapshot(t *testing.T) {
 		"a snapshot": {sum[:], false},
 		"a database that was cut off in its unused end": {make([]byte, sha256.Size), true},
 	} {
-		h, err := Read(t.Context(), []Source{source("m", slices.Concat(db, c.end), nil)}, quiet)
+		h, err := Read(t.Context(), []Source{source("m", slices.Concat(db, c.end), nil)}, Options{Progress: quiet})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if (h.OpenEnd != "") != c.open {
-			t.Errorf("%s: open end %q", name, h.OpenEnd)
+		if (h.Doubts.OpenEnd() != "") != c.open {
+			t.Errorf("%s: open end %q", name, h.Doubts.OpenEnd())
 		}
 	}
 }
@@ -152,13 +152,13 @@ func TestAnotherHistoryIsRefused(t *testing.T) {
 		"a database and a log": {source("a", a.database(), b.segments(0))},
 		"a backup and a log":   {source("a", a.copies[len(a.copies)-3], nil), source("b", nil, b.segments(len(b.log.Files())-2))},
 	} {
-		if _, err := Read(t.Context(), sources, quiet); !errors.As(err, new(*ForkError)) {
+		if _, err := Read(t.Context(), sources, Options{Progress: quiet}); !errors.As(err, new(*ForkError)) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
 	backup := source("b", b.database(), nil)
 	backup.Optional = true
-	h, err := Read(t.Context(), []Source{source("a", a.database(), a.segments(0)), backup}, quiet)
+	h, err := Read(t.Context(), []Source{source("a", a.database(), a.segments(0)), backup}, Options{Progress: quiet})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -180,18 +180,18 @@ func TestLogAfterRestoreIsNotTakenAsApplied(t *testing.T) {
 		w.State(2, 1, w.Index())
 		f := w.Files()[0]
 		log := []walframe.Segment{{Name: f.Name, Size: int64(len(f.Data)), R: bytes.NewReader(f.Data)}}
-		h, err := Read(t.Context(), []Source{source("member", nil, log), source("backup", s.database(), nil)}, quiet)
+		h, err := Read(t.Context(), []Source{source("member", nil, log), source("backup", s.database(), nil)}, Options{Progress: quiet})
 		if err != nil {
 			t.Fatal(err)
 		}
 		old, _ := h.KeyAt("/cold/03", h.Latest())
-		if k, _ := h.KeyAt("/new/0", h.Latest()); k.State != Uncertain || old.State != Uncertain || h.OpenEnd == "" {
-			t.Errorf("%d puts: the first is %q, a key of the backup is %q, open end %q", puts, k.State, old.State, h.OpenEnd)
+		if k, _ := h.KeyAt("/new/0", h.Latest()); k.State != Uncertain || old.State != Uncertain || h.Doubts.OpenEnd() == "" {
+			t.Errorf("%d puts: the first is %q, a key of the backup is %q, open end %q", puts, k.State, old.State, h.Doubts.OpenEnd())
 		}
 	}
 }
 
-func TestChangedBitIsOutvoted(t *testing.T) {
+func TestOnlyTheLogDecidesBetweenCopies(t *testing.T) {
 	s := simulate(t, 1, 300)
 	const key = "/cold/03"
 	value := s.truth[s.latest()][key].Value
@@ -202,15 +202,15 @@ func TestChangedBitIsOutvoted(t *testing.T) {
 		want    State
 	}{
 		"the log":       {[]Source{source("bad", flipped, s.segments(0))}, Certain},
-		"two members":   {[]Source{bad, good, source("other", s.database(), nil)}, Certain},
+		"two members":   {[]Source{bad, good, source("other", s.database(), nil)}, Uncertain},
 		"one against 1": {[]Source{bad, good}, Uncertain},
 	} {
-		h, err := Read(t.Context(), c.sources, quiet)
+		h, err := Read(t.Context(), c.sources, Options{Progress: quiet})
 		if err != nil {
 			t.Fatal(err)
 		}
 		k, _ := h.KeyAt(key, h.Latest())
-		if got, _ := h.Value(k.Version); k.State != c.want || k.State == Certain && !bytes.Equal(got, value) {
+		if got, _ := h.Value(k.Version); k.State != c.want || len(c.sources) != 2 && !bytes.Equal(got, value) {
 			t.Errorf("%s: %s with %.20q", name, k.State, got)
 		}
 	}
@@ -227,7 +227,7 @@ func TestChangedBitIsFoundInAPurgedLog(t *testing.T) {
 					continue
 				}
 				flipped := bytes.ReplaceAll(s.database(), start, append(bytes.Clone(start[:11]), start[11]^1))
-				h, err := Read(t.Context(), []Source{source("m", flipped, s.segments(purged))}, quiet)
+				h, err := Read(t.Context(), []Source{source("m", flipped, s.segments(purged))}, Options{Progress: quiet})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -242,7 +242,7 @@ func TestChangedBitIsFoundInAPurgedLog(t *testing.T) {
 func TestChangedKeyIsDisputedByAFreePage(t *testing.T) {
 	s := simulate(t, 1, 300)
 	db, key := s.database(), []byte("/cold/03")
-	h, err := Read(t.Context(), []Source{source("m", db, nil)}, quiet)
+	h, err := Read(t.Context(), []Source{source("m", db, nil)}, Options{Progress: quiet})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -250,7 +250,7 @@ func TestChangedKeyIsDisputedByAFreePage(t *testing.T) {
 	at := bytes.LastIndex(db[:k.record.offset], key)
 	free := append(bytes.Clone(db[at-revisionBytes-2:int(k.record.offset)+k.Size]), make([]byte, 2*page)...)
 	db = append(bytes.ReplaceAll(db, key, []byte("/cold/x3")), free[:2*page]...)
-	if h, err = Read(t.Context(), []Source{source("m", db, nil)}, quiet); err != nil {
+	if h, err = Read(t.Context(), []Source{source("m", db, nil)}, Options{Progress: quiet}); err != nil {
 		t.Fatal(err)
 	}
 	if k, _ := h.KeyAt(string(key), h.Latest()); k.Reason != CopiesDiffer {
@@ -266,6 +266,7 @@ func TestOnlyCommittedEntriesAreCertain(t *testing.T) {
 			w.Conf(1, walframe.AddNode, peer+1, &walframe.MemberInfo{ID: peer + 1}, false)
 		}
 		w.Put(2, "/a", 10)
+		logRequest(w, update("/a", "again", 2))
 		w.State(2, 1, w.Index())
 		more(w)
 		f := w.Files()[0]
@@ -287,19 +288,19 @@ func TestOnlyCommittedEntriesAreCertain(t *testing.T) {
 		"replaced by a new term":  {[]Source{member(1, holds), member(2, replaced)}, "", false},
 		"replaced in its own log": {[]Source{member(1, func(w *walframetest.Writer) { holds(w); w.Entry(3, w.Index(), 0, nil) })}, "", true},
 	} {
-		h, err := Read(t.Context(), c.sources, quiet)
+		h, err := Read(t.Context(), c.sources, Options{Progress: quiet})
 		if err != nil {
 			t.Fatal(err)
 		}
 		a, _ := h.KeyAt("/a", h.Latest())
-		if b, _ := h.KeyAt("/b", h.Latest()); a.State != Certain || b.State != c.want || (h.OpenEnd != "") != c.open {
-			t.Errorf("%s: /a is %s, /b is %q, open end %q", name, a.State, b.State, h.OpenEnd)
+		if b, _ := h.KeyAt("/b", h.Latest()); a.State != Certain || b.State != c.want || (h.Doubts.OpenEnd() != "") != c.open {
+			t.Errorf("%s: /a is %s, /b is %q, open end %q", name, a.State, b.State, h.Doubts.OpenEnd())
 		}
 	}
 }
 
 func TestSizeIsEstimated(t *testing.T) {
-	h, err := Read(t.Context(), []Source{source("m", simulate(t, 1, 300).database(), nil)}, quiet)
+	h, err := Read(t.Context(), []Source{source("m", simulate(t, 1, 300).database(), nil)}, Options{Progress: quiet})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -333,7 +334,7 @@ func FuzzRead(f *testing.F) {
 	log := s.log.Files()[0]
 	f.Add(s.database(), bytes.TrimRight(log.Data, "\x00"))
 	f.Fuzz(func(t *testing.T, db, segment []byte) {
-		h, err := Read(t.Context(), []Source{source("m", db, []walframe.Segment{{Name: log.Name, Size: int64(len(segment)), R: bytes.NewReader(segment)}})}, quiet)
+		h, err := Read(t.Context(), []Source{source("m", db, []walframe.Segment{{Name: log.Name, Size: int64(len(segment)), R: bytes.NewReader(segment)}})}, Options{Progress: quiet})
 		if err != nil {
 			return
 		}
@@ -343,4 +344,32 @@ func FuzzRead(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestShortcutAgreesWithEtcd(t *testing.T) {
+	s := simulate(t, 1, 500)
+	for purged := range len(s.log.Files()) - 1 {
+		for _, db := range [][]byte{nil, s.database()} {
+			var results [2][]string
+			for i := range results {
+				in, err := readSources(t.Context(), []Source{source("m", db, s.segments(purged))}, Options{Progress: quiet})
+				s.must(err)
+				entries := in.members[0].log.entries
+				if !slices.ContainsFunc(entries, func(e entry) bool { return e.usual }) {
+					t.Fatal("no entry takes the shortcut")
+				}
+				for j := range entries {
+					entries[j].usual = entries[j].usual && i == 0
+				}
+				groups, err := in.combine(t.Context())
+				s.must(err)
+				for _, r := range groups[0].records {
+					results[i] = append(results[i], fmt.Sprint(r, groups[0].doubts[r.key]))
+				}
+			}
+			if !slices.Equal(results[0], results[1]) {
+				t.Errorf("%d segments purged, %d bytes of database: %d and %d records, which differ", purged, len(db), len(results[0]), len(results[1]))
+			}
+		}
+	}
 }

@@ -10,7 +10,6 @@ import (
 // keepGoodLeaves makes holes of all revisions that no undamaged leaf covers. It drops the records of
 // the other leaves, which begin at first in the table: carve finds them again, and vouches for none.
 func (d *database) keepGoodLeaves(t *tree, leaves []leaf, first int) {
-	h := d.h
 	var covered position
 	if t.markDamaged(leaves) {
 		if len(leaves) == 0 {
@@ -18,9 +17,9 @@ func (d *database) keepGoodLeaves(t *tree, leaves []leaf, first int) {
 		}
 		covered = leaves[0].from
 	}
-	kept := h.records[:first]
+	kept := d.records[:first]
 	for i, l := range leaves {
-		end := len(h.records)
+		end := len(d.records)
 		if i+1 < len(leaves) {
 			end = leaves[i+1].records
 		}
@@ -33,12 +32,12 @@ func (d *database) keepGoodLeaves(t *tree, leaves []leaf, first int) {
 		if l.from != covered {
 			t.holes.add(covered.main, l.from.main-1+int64(min(l.from.sub, 1)))
 		}
-		kept, covered = append(kept, h.records[l.records:end]...), l.next
+		kept, covered = append(kept, d.records[l.records:end]...), l.next
 		for p := range l.pages {
 			d.used[l.page+p] = true
 		}
 	}
-	if h.records = kept; covered.main < maxRevision {
+	if d.records = kept; covered.main < maxRevision {
 		t.holes.add(covered.main, maxRevision)
 	}
 }
@@ -102,7 +101,7 @@ func (h *History) audit(t *tree) {
 				if r.is(tombstone) && r.main < t.finished || !newest && h.records[versions[i+1]].main <= t.finished {
 					t.trusted = false
 				}
-			case r.is(tombstone) || h.files[r.file] != t.member.Database:
+			case r.is(tombstone) || r.file != t.db.file:
 			case r.main > t.compacted:
 				later = later || r.is(carved)
 			case newest && r.main < t.first:
@@ -110,10 +109,10 @@ func (h *History) audit(t *tree) {
 			}
 		}
 	}
-	if later && t.last <= t.compacted && len(t.holes) == 0 && !t.member.sealed {
+	if later && t.last <= t.compacted && len(t.holes) == 0 && !t.db.sealed {
 		t.trusted = false
 	}
-	if !t.member.sealed && (orphans >= manyOrphans || orphans > 0 && len(t.holes) > 0 && t.first > t.compacted) {
+	if !t.db.sealed && (orphans >= manyOrphans || orphans > 0 && len(t.holes) > 0 && t.first > t.compacted) {
 		t.holes.add(0, t.first-1)
 	}
 	if t.trusted && (!t.former || len(t.holes) == 0) {

@@ -1,7 +1,6 @@
 package history
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 
@@ -82,7 +81,21 @@ func (t *transaction) Range(_ context.Context, key, end []byte, _ mvcc.RangeOpti
 }
 
 func (t *transaction) Put(key, value []byte, id lease.LeaseID) int64 {
-	r := record{key: t.id(key), created: t.rev + 1, version: 1, lease: int64(id), size: uint32(len(value)), hash: xxhash.Sum64(value), flags: logged | confirmed}
+	r := record{key: t.id(key), lease: int64(id), size: uint32(len(value)), hash: xxhash.Sum64(value), flags: logged}
+	// The value is in the entry, unless the request keeps the old one.
+	if at := t.decoder.find(value); at >= 0 {
+		r.file, r.offset = t.entry.file, t.entry.offset+int64(at)
+	} else if old, _ := t.current(r.key); old != nil {
+		r.file, r.offset, r.flags = old.file, old.offset, old.flags&^(pinned|inferred)
+	}
+	t.put(r)
+	return t.rev + 1
+}
+
+func (t *transaction) put(r record) {
+	if r.created, r.version = t.rev+1, 1; r.is(logged) {
+		r.flags |= confirmed
+	}
 	old, known := t.current(r.key)
 	if old != nil {
 		r.created, r.version = min(old.created, r.created), old.version+1
@@ -90,20 +103,17 @@ func (t *transaction) Put(key, value []byte, id lease.LeaseID) int64 {
 	if !known || old != nil && old.is(inferred) {
 		r.flags |= inferred
 	}
-	// The value is in the entry, unless the request keeps the old one.
-	if at := bytes.LastIndex(t.data, value); at >= 0 {
-		r.file, r.offset = t.entry.file, t.entry.offset+int64(at)
-	} else if old != nil {
-		r.file, r.offset, r.flags = old.file, old.offset, r.flags&inferred|old.flags&^(pinned|inferred)
-	}
 	t.change(r)
-	return t.rev + 1
+}
+
+func (t *transaction) delete(key keyID) {
+	t.change(record{key: key, hash: xxhash.Sum64(nil), flags: tombstone | logged | confirmed})
 }
 
 func (t *transaction) DeleteRange(key, end []byte) (deleted, rev int64) {
 	for _, id := range t.keys(key, end) {
 		if r, known := t.current(id); r != nil || !known && end == nil {
-			t.change(record{key: id, hash: xxhash.Sum64(nil), flags: tombstone | logged | confirmed})
+			t.delete(id)
 			deleted++
 		}
 	}
@@ -114,6 +124,6 @@ func (t *transaction) change(r record) {
 	s := &t.stretch
 	r.main, r.sub = t.rev+1, uint32(len(t.changes))
 	s.pending[r.key] = len(s.records)
-	s.records = append(s.records, pending{r, !s.entryGuessed && !s.spoiled && t.authKnown && t.alarmsKnown})
+	s.records = append(s.records, pending{r, t.entry, !s.entryGuessed && !s.spoiled && t.authKnown && t.alarmsKnown})
 	t.changes = append(t.changes, nil)
 }

@@ -2,32 +2,34 @@ package history
 
 import (
 	"cmp"
-	"fmt"
 	"math/bits"
 	"slices"
 )
 
-// merge makes one record of all copies of a revision, and indexes the records by key.
-func (h *History) merge() error {
-	for _, t := range h.trees {
+// merge returns the history of some trees and their records, with one record for all copies of a
+// revision. It takes over the records.
+func merge(c *catalog, records []record, trees []*tree) *History {
+	h := &History{table: table{catalog: c}, doubts: map[keyID][]Span{}, revoked: map[int64]int64{}, ttls: map[int64]int64{}}
+	for _, t := range trees {
+		own := *t // the audit depends on the other records
+		own.holes = slices.Clone(t.holes)
+		h.trees = append(h.trees, &own)
 		h.stored.addAll(t.holes.outside(t.compacted+1, t.revision()))
 	}
-	slices.SortFunc(h.records, func(a, b record) int {
+	slices.SortFunc(records, func(a, b record) int {
 		if a.main != b.main {
 			return cmp.Compare(a.main, b.main)
 		}
 		return cmp.Or(cmp.Compare(a.sub, b.sub), cmp.Compare(a.file, b.file), cmp.Compare(a.offset, b.offset))
 	})
-	forks := forkDetector{}
-	merged := h.records[:0]
+	merged := records[:0]
 	var ballot []variant
-	for rest := h.records; len(rest) > 0; {
+	for rest := records; len(rest) > 0; {
 		n := 1
 		for n < len(rest) && rest[n].main == rest[0].main && rest[n].sub == rest[0].sub {
 			n++
 		}
-		forks.compare(h, rest[:n])
-		ballot = vote(ballot[:0], rest[:n])
+		ballot = c.vote(ballot[:0], rest[:n])
 		for _, v := range ballot {
 			// What a tree lacks of a complete revision was never a record.
 			if !v.is(carved) || !h.stored.covers(v.main, v.main) {
@@ -36,18 +38,16 @@ func (h *History) merge() error {
 		}
 		rest = rest[n:]
 	}
-	if err := forks.err(); err != nil {
-		return err
-	}
-	h.records, h.sorted = merged, len(merged)
+	h.records, h.sorted, h.versions = merged, len(merged), make([][]recordID, len(c.names))
 	for i := range merged {
 		h.versions[merged[i].key] = append(h.versions[merged[i].key], recordID(i))
 	}
 	for _, t := range h.trees {
 		h.audit(t)
+		t.leaseTTLs(h.ttls)
 	}
 	h.complete = slices.Clone(h.stored)
-	return nil
+	return h
 }
 
 // A variant is the copies of a record that agree.
@@ -61,48 +61,90 @@ func (r *record) agrees(o *record) bool {
 	return r.key == o.key && r.hash == o.hash && r.lease == o.lease && r.is(tombstone) == o.is(tombstone)
 }
 
-// weight orders variants by the evidence for them. Copies in one file may share a fault of its memory.
-func (v *variant) weight() int {
-	switch files := bits.OnesCount64(v.files); {
+// unrelated reports records of one position that differ by more than damage would explain.
+func (r *record) unrelated(o *record) bool {
+	return r.size != o.size || r.key != o.key && r.hash != o.hash || r.is(tombstone) != o.is(tombstone)
+}
+
+// proof orders variants by what decides between them: the log, and damage that shows. Their number
+// does not, because a backup and a member that was sent a snapshot repeat the faults of their origin.
+func (v *variant) proof() int {
+	switch {
 	case v.is(lost):
 		return 0
-	case v.is(confirmed):
-		return 2 * MaxSources
-	case v.is(damaged) && files == 1:
+	case v.is(replayed):
+		return 3
+	case v.is(damaged) && !v.is(confirmed):
 		return 1
+	}
+	return 2
+}
+
+// likelihood orders variants that nothing decides between. A snapshot counts only if it is not a member's copy.
+func (c *catalog) likelihood(v *variant) int {
+	switch members := bits.OnesCount64(v.files &^ c.sealed); {
+	case v.is(damaged):
+		return 0
+	case members == 0:
+		return 3
+	case members == 1 && v.is(confirmed) && v.copies == 1: // by members that were merged before
+		return 4
 	default:
-		return 1 + files
+		return 2 * members
 	}
 }
 
-// vote appends the record that most databases have at a position. In a tie it is disputed, and one for each key stays.
-func vote(ballot []variant, copies []record) []variant {
+// markDamage marks a single copy that is shown to be the wrong one: the checksum of its file does not
+// match, or it departs from another copy just where a page begins. If a page begins there in both, its
+// file must show other damage too, and the other's none.
+func (c *catalog) markDamage(ballot []variant) {
+	for i := range ballot {
+		v := &ballot[i]
+		if len(ballot) > 1 && !v.is(confirmed|damaged) && slices.ContainsFunc(ballot, func(o variant) bool {
+			if o.agrees(&v.record) || o.is(damaged|carved|disputed) {
+				return false
+			}
+			first, only := c.difference(&v.record, &o.record)
+			return v.files != 0 && v.files&^c.altered == 0 && o.files&^c.flawed != 0 ||
+				!only && v.beginsPage(first) && (!o.beginsPage(first) || v.files&^c.flawed == 0 && o.files&^c.flawed != 0)
+		}) {
+			v.flags |= suspect
+		}
+	}
+}
+
+// vote appends the likeliest record of a position. If nothing proves it, it is disputed, and one for each key stays.
+func (c *catalog) vote(ballot []variant, copies []record) []variant {
 	trees := uint64(0)
 	for i := range copies {
-		c := &copies[i]
-		j := slices.IndexFunc(ballot, func(v variant) bool { return v.agrees(c) && v.is(lost) == c.is(lost) })
+		r := &copies[i]
+		j := slices.IndexFunc(ballot, func(v variant) bool { return v.agrees(r) && v.is(lost) == r.is(lost) })
 		if j < 0 {
-			j, ballot = len(ballot), append(ballot, variant{record: *c})
+			j, ballot = len(ballot), append(ballot, variant{record: *r})
 		}
 		v := &ballot[j]
-		if c.is(confirmed) || !v.is(confirmed) && v.is(carved) && !c.is(carved) {
-			seen := v.trees
-			v.record, v.trees = *c, seen|c.trees
+		kept := (v.flags | r.flags) & (confirmed | disputed | replayed)
+		if !r.is(carved) && (v.is(carved) || c.reach[r.file] > c.reach[v.file]) {
+			v.record = *r
 		}
-		v.trees, v.files, trees = v.trees|c.trees, v.files|1<<c.file, trees|c.trees
-		v.copies++
+		v.flags, v.files, v.copies, trees = v.flags|kept, v.files|1<<r.file, v.copies+1, trees|r.trees
+		if bits.OnesCount64(v.files) > 1 && !v.is(lost|disputed) { // copies in one file may share a fault of its memory
+			v.flags |= confirmed
+		}
 	}
+	c.markDamage(ballot)
 	slices.SortStableFunc(ballot, func(a, b variant) int {
-		return cmp.Or(b.weight()-a.weight(), b.copies-a.copies, cmp.Compare(a.flags&carved, b.flags&carved))
+		return cmp.Or(b.proof()-a.proof(), c.likelihood(&b)-c.likelihood(&a), cmp.Compare(b.flags&confirmed, a.flags&confirmed), b.copies-a.copies, cmp.Compare(a.flags&carved, b.flags&carved))
 	})
 	best := ballot[0]
 	if best.trees = trees; trees != 0 {
 		best.flags &^= carved
 	}
-	if len(ballot) == 1 || best.weight() > ballot[1].weight() || best.is(lost) {
-		if best.weight() > 2 {
-			best.flags = best.flags&^damaged | confirmed
-		}
+	if best.is(replayed) {
+		best.flags &^= disputed
+	}
+	// etcd goes on writing to the free pages of a snapshot while it is sent.
+	if len(ballot) == 1 || best.proof() > ballot[1].proof() || best.is(lost) || ballot[1].is(carved) && ballot[1].files&^c.sealed == 0 && !best.is(carved) && best.is(confirmed) {
 		return append(ballot[:0], best)
 	}
 	rival := ballot[1]
@@ -114,63 +156,4 @@ func vote(ballot []variant, copies []record) []variant {
 		ballot = append(ballot, rival)
 	}
 	return ballot
-}
-
-// A forkDetector compares the trees of different databases. Damage changes single records, and leaves
-// their length. After a restore, the same revisions hold other writes.
-type forkDetector map[[2]*member]*agreement
-
-// An agreement counts how the records of two sources differ, in order of revision.
-type agreement struct {
-	unrelated int   // records that are other writes
-	streak    int   // different ones since the last that agrees
-	ends      bool  // the last is another write
-	first     int64 // the revision of the first that differs
-}
-
-// unrelated reports records of one position that differ by more than damage would explain.
-func (r *record) unrelated(o *record) bool {
-	return r.size != o.size || r.key != o.key && r.hash != o.hash || r.is(tombstone) != o.is(tombstone)
-}
-
-func (a *agreement) add(rev int64, agrees, unrelated bool) {
-	if a.ends = unrelated; agrees {
-		a.streak = 0
-		return
-	}
-	a.streak, a.first = a.streak+1, cmp.Or(a.first, rev)
-	if unrelated {
-		a.unrelated++
-	}
-}
-
-func (f forkDetector) compare(h *History, copies []record) {
-	for i := range copies {
-		for j := range i {
-			a, b := &copies[j], &copies[i]
-			if a.file == b.file || a.is(carved|damaged) || b.is(carved|damaged) {
-				continue
-			}
-			pair := [2]*member{h.trees[bits.TrailingZeros64(a.trees)].member, h.trees[bits.TrailingZeros64(b.trees)].member}
-			if f[pair] == nil {
-				f[pair] = &agreement{}
-			}
-			f[pair].add(a.main, a.agrees(b), a.unrelated(b))
-			break
-		}
-	}
-}
-
-func (f forkDetector) err() error {
-	var found *ForkError
-	for pair, a := range f {
-		e := &ForkError{pair[0].Name, pair[1].Name, fmt.Sprintf("they hold different writes at revision %d", a.first)}
-		if (a.ends || a.unrelated > 1 || a.streak > 4) && (found == nil || e.A+e.B < found.A+found.B) {
-			found = e
-		}
-	}
-	if found == nil {
-		return nil
-	}
-	return found
 }

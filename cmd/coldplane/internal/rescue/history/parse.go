@@ -86,8 +86,8 @@ func parseKeyValue(b []byte, main int64, deleted bool) (kv keyValue, ok bool) {
 }
 
 // newRecord makes the record of a keyValue that begins at an offset of a file.
-func (t *table) newRecord(kv keyValue, main int64, sub uint32, deleted bool, file uint16, offset int64) record {
-	r := record{main: main, sub: sub, key: t.id(kv.key), created: kv.created, version: kv.version, lease: kv.lease,
+func (c *catalog) newRecord(kv keyValue, main int64, sub uint32, deleted bool, file uint16, offset int64) record {
+	r := record{main: main, sub: sub, key: c.id(kv.key), created: kv.created, version: kv.version, lease: kv.lease,
 		file: file, offset: offset + int64(kv.valueAt), size: uint32(len(kv.value)), hash: xxhash.Sum64(kv.value)}
 	if deleted {
 		r.flags = tombstone

@@ -2,37 +2,57 @@ package history
 
 import (
 	"cmp"
-	"context"
 	"slices"
 	"sort"
-
-	"github.com/cespare/xxhash/v2"
-
-	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 )
 
 // A pin says which revision an entry made. The log itself has no revisions.
 type pin struct {
 	at  int // in the run
 	rev int64
+	key keyID
 	// stored says that a database has the entry's value at that revision. Otherwise a later entry expects it.
 	stored bool
 	record recordID
 }
 
-// A survey is what a first pass over a run finds.
+// A survey is what the ops of a run show before it is replayed.
 type survey struct {
 	pins     []pin // in order of both entry and revision
 	expected []pin // candidates
+	// seen has, for an entry, the revision that clients next expect of its key, if no other put can have made that.
+	seen []int64
 	// mayWrite counts, for each entry, those before it that can make a revision. It has one more for the end.
 	mayWrite []int64
-	puts     []int          // the entries with a put
-	holders  map[*tree]bool // the trees whose newest values are those of such entries
+	// inherits says that an entry expects a version of a key that none before it has written.
+	inherits bool
 }
 
 type content struct {
 	key  keyID
 	hash uint64
+}
+
+const noWriter, severalWriters = -1, -2
+
+// writers returns, for the value of each record, the position of the entry that puts it.
+func (c *catalog) writers(records []record, entries []entry) map[content]int {
+	wrote := make(map[content]int, len(records))
+	for i := range records {
+		wrote[content{records[i].key, records[i].hash}] = noWriter
+	}
+	for i := range entries {
+		for _, o := range c.opsOf(&entries[i]) {
+			switch at, ok := wrote[content{o.key, o.hash}]; {
+			case !ok || o.kind != opPut:
+			case at == noWriter:
+				wrote[content{o.key, o.hash}] = i
+			case at != i:
+				wrote[content{o.key, o.hash}] = severalWriters
+			}
+		}
+	}
+	return wrote
 }
 
 // A chain follows the updates of one key.
@@ -43,69 +63,79 @@ type chain struct {
 	pin      int   // the number of the candidate that expected gave, or 0
 }
 
-func (h *History) survey(ctx context.Context, r *run, progress func(int)) (*survey, error) {
-	s := &survey{mayWrite: make([]int64, len(r.entries)+1)}
-	const several = -1
-	wrote, chains := map[content]int{}, map[keyID]chain{}
-	var buf []byte
+// survey finds the pins of a run. open says that databases may have records from after it.
+func (h *History) survey(r *run, checkpoints []checkpoint, open bool) *survey {
+	s := &survey{mayWrite: make([]int64, len(r.entries)+1), seen: make([]int64, len(r.entries))}
+	wrote, chains := h.writers(h.records[:h.sorted], r.entries), make([]chain, len(h.names))
 	for i := range r.entries {
-		s.mayWrite[i+1] = s.mayWrite[i]
-		req, err := h.request(&r.entries[i], &buf)
-		if err = cmp.Or(err, ctx.Err()); err != nil {
-			return nil, err
-		}
-		if progress(i); req == nil {
-			continue
-		}
-		if req.LeaseGrant != nil {
-			h.ttls[req.LeaseGrant.ID] = req.LeaseGrant.TTL
-		}
-		for _, c := range req.GetTxn().GetCompare() {
-			s.expect(h, chains, c)
-		}
-		writing := req.LeaseRevoke != nil
-		for w := range writes(req) {
-			if writing = true; w.put == nil {
-				continue
-			}
-			if n := len(s.puts); n == 0 || s.puts[n-1] != i {
-				s.puts = append(s.puts, i)
-			}
-			c := content{h.id(w.put.Key), xxhash.Sum64(w.put.Value)}
-			if at, ok := wrote[c]; ok && at != i {
-				wrote[c] = several
-			} else {
-				wrote[c] = i
-			}
-			ch := chains[c.key]
-			ch.puts, ch.last = ch.puts+1, i
-			chains[c.key] = ch
-		}
-		if writing {
+		e := &r.entries[i]
+		if s.mayWrite[i+1] = s.mayWrite[i]; e.writes {
 			s.mayWrite[i+1]++
+		}
+		for _, o := range h.opsOf(e) {
+			if o.expects > 0 && o.kind != opCompact {
+				s.expect(&chains[o.key], o)
+			}
+			if o.kind == opPut || o.kind == opTouch {
+				chains[o.key].puts++
+				chains[o.key].last = i
+			}
 		}
 	}
 	for i := range h.records[:h.sorted] {
-		if rec := &h.records[i]; !rec.is(tombstone | lost | dropped) {
-			if at, ok := wrote[content{rec.key, rec.hash}]; ok && at != several {
-				s.pins = append(s.pins, pin{at, rec.main, true, recordID(i)})
-			}
+		rec := &h.records[i]
+		at := wrote[content{rec.key, rec.hash}]
+		if at < 0 || rec.is(tombstone|lost|dropped) {
+			continue
+		}
+		o, _ := h.single(&r.entries[at])
+		if o.expects < rec.main && !slices.ContainsFunc(checkpoints, func(c checkpoint) bool { return rec.trees&c.bit != 0 && !c.former && at >= c.after }) {
+			s.pins = append(s.pins, pin{at, rec.main, rec.key, true, recordID(i)})
 		}
 	}
-	s.pins, s.holders = longestRising(s.pins), h.holders(wrote)
+	s.expected = longestRising(slices.DeleteFunc(s.expected, func(p pin) bool { return p.rev == 0 }))
+	s.dropRepeated(open)
 	for _, p := range s.pins {
 		h.records[p.record].flags |= pinned
 	}
 	s.addExpected()
-	return s, nil
+	return s
+}
+
+// offset is the same for two pins if every entry between them that can make a revision did.
+func (s *survey) offset(p pin) int64 { return p.rev - s.mayWrite[p.at+1] }
+
+// dropRepeated drops the stored pins whose entries may only repeat a value from outside the run: those
+// that the entries between cannot count up to, and one at either end that no other bears out.
+func (s *survey) dropRepeated(open bool) {
+	var best []pin
+	for rest := longestRising(s.pins); len(rest) > 0; {
+		n := 1
+		for n < len(rest) && s.offset(rest[n]) <= s.offset(rest[n-1]) {
+			n++
+		}
+		if n >= len(best) {
+			best = rest[:n]
+		}
+		rest = rest[n:]
+	}
+	alone := func(p pin) bool {
+		same := func(o pin) bool { return o != p && s.offset(o) == s.offset(p) }
+		return !slices.ContainsFunc(best, same) && !slices.ContainsFunc(s.expected, same)
+	}
+	if len(best) > 0 && alone(best[0]) {
+		best = best[1:]
+	}
+	if n := len(best); n > 0 && open && alone(best[n-1]) {
+		best = best[:n-1]
+	}
+	s.pins = best
 }
 
 // addExpected adds the pins from comparisons that others bear out. A client may expect a revision
 // that its key never had, and a pin that is too low would make up for a wrong guess.
 func (s *survey) addExpected() {
-	// Two pins have the same offset if every entry between them that can make a revision did.
-	offset := func(p pin) int64 { return p.rev - s.mayWrite[p.at+1] }
-	stored, candidates := s.pins, longestRising(slices.DeleteFunc(s.expected, func(p pin) bool { return p.rev == 0 }))
+	offset, stored, candidates := s.offset, s.pins, s.expected
 	s.pins, s.expected = nil, nil
 	for i, c := range candidates {
 		for len(stored) > 0 && stored[0].at <= c.at {
@@ -124,19 +154,20 @@ func (s *survey) addExpected() {
 }
 
 // expect pins a put if it is the only one that can have made the revision that a comparison expects.
-func (s *survey) expect(h *History, chains map[keyID]chain, c *pb.Compare) {
-	key := h.id(c.Key)
-	rev, ok := expects(c)
-	if ch := chains[key]; ok && rev > ch.expected {
-		next := chain{expected: rev}
-		if rev == ch.expected+1 && ch.pin > 0 { // also what one write and a client that is off by one look like
-			s.expected[ch.pin-1].rev = 0
-		} else if ch.puts == 1 && rev > ch.expected+1 {
-			s.expected = append(s.expected, pin{at: ch.last, rev: rev})
-			next.pin = len(s.expected)
-		}
-		chains[key] = next
+func (s *survey) expect(ch *chain, o op) {
+	rev := o.expects
+	if rev <= ch.expected {
+		return
 	}
+	s.inherits = s.inherits || rev > 1 && ch.expected == 0 && ch.puts == 0
+	next := chain{expected: rev}
+	if rev == ch.expected+1 && ch.pin > 0 { // also what one write and a client that is off by one look like
+		s.expected[ch.pin-1].rev = 0
+	} else if ch.puts == 1 && rev > ch.expected+1 {
+		s.expected, s.seen[ch.last] = append(s.expected, pin{at: ch.last, rev: rev, key: o.key}), rev
+		next.pin = len(s.expected)
+	}
+	*ch = next
 }
 
 // longestRising keeps the most pins that rise in both entry and revision. The others mistook a put that

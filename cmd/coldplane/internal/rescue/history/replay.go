@@ -4,13 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
-	"go.etcd.io/etcd/server/v3/etcdserver/apply"
-	"go.etcd.io/etcd/server/v3/lease/leasepb"
 	"go.etcd.io/etcd/server/v3/storage/schema"
-	"google.golang.org/protobuf/proto"
 )
 
 // A replay applies a run with etcd's own code.
@@ -21,7 +19,8 @@ import (
 type replay struct {
 	*History
 	server
-	run *run
+	run    *run
+	unsure []uint64 // see group
 	*survey
 
 	rev, compacted int64
@@ -32,68 +31,62 @@ type replay struct {
 	granted, assumed                    map[int64]bool    // leases: in this run, or before it by a guess
 	leased                              map[int64][]keyID // the keys that may ever have had a lease
 
+	// base is the checkpoint from which it counts, until a pin bears that out. agreed is the index of the last such pin.
+	base   *checkpoint
+	agreed uint64
+	// confirmed says that a database or a comparison has a revision as the replay made it.
+	confirmed bool
+
 	entry      *entry
-	data       []byte // of the entry
-	withValues bool   // the entry compares or keeps a value
-	against    map[*member]*agreement
-	err        error // from reading a value
+	decoder    decoder
+	withValues bool  // the entry compares or keeps a value
+	err        error // from reading a value, or a *contradiction
 }
 
-// replayAll replays the runs, and reports whether it is known which revision their last entry made.
-func (h *History) replayAll(ctx context.Context, runs []*run, progress Progress) (connected bool, err error) {
-	for _, t := range h.trees {
-		for _, v := range t.admin[schema.Lease.String()] {
-			if l := (&leasepb.Lease{}); proto.Unmarshal(v, l) == nil {
-				h.ttls[l.ID] = l.TTL
-			}
-		}
+// replayAll adds what the runs have written.
+func (g *group) replayAll(ctx context.Context, progress Progress) error {
+	for _, l := range g.logs {
+		maps.Copy(g.ttls, l.ttls)
 	}
-	passed := map[*tree]bool{}
 	var total, done int64
-	for _, r := range runs {
-		total += 2 * int64(len(r.entries))
+	for _, r := range g.runs {
+		total += int64(len(r.entries))
 	}
-	connected, end := true, int64(1)
-	for i, r := range runs {
-		tell := func(n int) { progress("replaying the log", done+int64(n), total) }
-		s, err := h.survey(ctx, r, tell)
-		if err != nil {
-			return false, err
-		}
-		done += int64(len(r.entries))
-		checkpoints, err := h.checkpoints(r, s)
-		if err != nil {
-			return false, err
-		}
-		p := &replay{History: h, run: r, survey: s}
-		from, placed := p.start(checkpoints)
-		if !placed { // unless a tree has applied it, it is all that is known of the end
-			beyond := slices.DeleteFunc(slices.Clone(h.trees), func(t *tree) bool { return t.applied < r.last() })
-			connected = slices.ContainsFunc(beyond, func(t *tree) bool { return s.shares(r, t) })
-			// An unrelated tree may be the newer one, unless the log begins with a restore.
-			if connected || i < len(runs)-1 || len(beyond) > 0 && !r.restored() {
-				continue
+	passed, end := map[*tree]bool{}, int64(1)
+	reached, _ := g.end()
+	for i, r := range g.runs {
+		last := i == len(g.runs)-1
+		followed := !last || g.ahead() != nil || reached > r.last()
+		checkpoints := g.checkpoints(r)
+		p := &replay{History: g.History, run: r, unsure: g.unsure, survey: g.survey(r, checkpoints, followed), decoder: decoder{catalog: g.catalog}}
+		r.fromEmpty = r.fromEmpty && !p.inherits
+		for i := range checkpoints {
+			if err := checkpoints[i].number(p.pins); err != nil {
+				return err
 			}
-			h.findLatest()
-			from = max(h.guessed, h.latest) + 1
 		}
-		if err := p.play(ctx, max(from, end), i == len(runs)-1, checkpoints, tell); err != nil {
-			return false, err
+		from, placed := p.start(checkpoints)
+		if g.unplaced = !placed && !followed; g.unplaced { // it is all that is known of the end
+			g.findLatest()
+			from = max(g.Latest(), g.floor) + 1
+		} else if !placed {
+			continue
+		}
+		if err := p.play(ctx, max(from, end), last, checkpoints, func(n int) { progress("replaying the log", done+int64(n), total) }); err != nil {
+			return err
 		}
 		for _, c := range checkpoints {
 			passed[c.tree] = true
 		}
-		done, end, connected = done+int64(len(r.entries)), max(end, h.proven), placed
-		h.guessed = max(h.guessed, p.rev)
-	}
-	var others journal
-	for _, t := range slices.Backward(h.trees) {
-		if !passed[t] && t.adminWhole {
-			others.reset(t.revision(), t.admin, append(authBuckets, schema.Lease)...)
+		if r.fromEmpty && !p.confirmed && p.rev > 1 {
+			g.Doubts.Base = "no database and no request confirms that etcd was empty when its log began"
+			g.unconfirmed = p.rev
 		}
+		done, end, g.guessed = done+int64(len(r.entries)), max(end, g.proven), max(g.guessed, p.rev)
 	}
-	h.journal = append(others, h.journal...)
-	return connected, nil
+	g.journalTrees(passed)
+	g.findLatest()
+	return nil
 }
 
 // start returns the lowest revision that the run can begin at, if anything ties it to one.
@@ -121,7 +114,7 @@ func (p *replay) play(ctx context.Context, from int64, last bool, checkpoints []
 	}()
 	defer p.stop()
 	p.rev, p.entry, p.kv, p.backend.content = from, &p.run.entries[0], store{replay: p}, buckets{}
-	p.granted, p.assumed, p.leased, p.against = map[int64]bool{}, map[int64]bool{}, map[int64][]keyID{}, map[*member]*agreement{}
+	p.granted, p.assumed, p.leased = map[int64]bool{}, map[int64]bool{}, map[int64][]keyID{}
 	for i := range p.records {
 		p.noteLease(p.records[i].key, p.records[i].lease)
 	}
@@ -137,8 +130,8 @@ func (p *replay) play(ctx context.Context, from int64, last bool, checkpoints []
 	}
 	pins := p.pins
 	for i := 0; ; i++ {
-		for _, c := range checkpoints {
-			if err := p.reach(c, i); err != nil {
+		for j := range checkpoints {
+			if err := p.reach(&checkpoints[j], i); err != nil {
 				return err
 			}
 		}
@@ -169,25 +162,36 @@ func (p *replay) play(ctx context.Context, from int64, last bool, checkpoints []
 // apply runs one entry.
 func (p *replay) apply(e *entry) error {
 	p.entry = e
-	req, err := p.request(e, &p.data)
-	if req == nil {
-		return err
+	s := &p.stretch
+	s.spoiled = s.spoiled || len(p.unsure) >= maxRetries || slices.Contains(p.unsure, e.index)
+	if !e.changesState() {
+		return nil
+	}
+	if e.changesAuth() || e.isAlarm() {
+		s.sameRules = len(s.records)
 	}
 	if e.changesAuth() && !p.authKnown {
 		p.journal = append(p.journal, change{rev: p.rev, op: doubt, bucket: schema.Auth.String()})
 		return nil
 	}
-	s, before := &p.stretch, p.rev
+	before := p.rev
 	s.spoiled = s.spoiled || !e.committed
 	s.entryGuessed = false
 	expected := len(s.expected)
-	force := p.prepare(req)
-	result := p.Apply(&apply.InternalRaftRequestWrapper{InternalRaftRequest: req, SkipRangeExecution: true}, true)
-	if result.Err == nil {
+	if o, _ := p.single(e); e.usual && !p.mayRefuse() {
+		p.applyUsual(o)
+	} else if req, err := p.decoder.decode(e, nil); err != nil {
+		return err
+	} else if force := p.prepare(req); p.applyAnyRelease(req) == nil {
 		p.applied(req, force, before)
+	}
+	if n := len(s.records); p.rev > before && n > 0 && s.records[n-1].main == p.rev && !s.records[n-1].is(tombstone) {
+		s.put, s.withoutAuth = true, e.user == 0
 	}
 	if p.rev == before { // the count proves nothing about its comparisons
 		s.expected = s.expected[:expected]
+	} else if o, _ := p.single(e); o.expects > 0 && !s.entryGuessed {
+		p.confirmed = true
 	}
 	for _, c := range p.backend.changes {
 		if c.rev = p.rev; c.bucket != schema.Alarm.String() {
@@ -200,7 +204,6 @@ func (p *replay) apply(e *entry) error {
 
 // applied notes what follows from a request that was not refused.
 func (p *replay) applied(req *pb.InternalRaftRequest, force bool, before int64) {
-	s := &p.stretch
 	if force && p.rev == before { // it is taken to have deleted keys that are not known
 		p.rev++
 	}
@@ -211,45 +214,71 @@ func (p *replay) applied(req *pb.InternalRaftRequest, force bool, before int64) 
 	case req.LeaseRevoke != nil:
 		p.revoked[req.LeaseRevoke.ID] = p.rev
 		delete(p.leased, req.LeaseRevoke.ID)
-	case p.rev > before && len(s.records) > 0 && s.records[len(s.records)-1].main == p.rev && !s.records[len(s.records)-1].is(tombstone):
-		s.put = true
-		s.withoutAuth = req.GetHeader().GetAuthRevision() <= 1 // no user was ever added
 	}
 }
 
 // check ends the stretch after an entry if its outcome is known, or if it has a pin.
 func (p *replay) check(at *pin, wrote bool) error {
 	s := &p.stretch
+	agrees := at != nil && wrote && at.rev == p.rev
 	if p.deduced() {
-		// A record whose own entry is elsewhere shows that this etcd decides otherwise than the one that ran.
-		if s.spoiled = at != nil && at.stored && !wrote && at.rev == p.rev+1 || p.displaces(); !s.spoiled {
-			return p.accept()
+		if at != nil && !agrees && !p.madeEarlier(at) || p.displaces() {
+			return p.diverged()
 		}
+		if p.accept(); agrees {
+			p.base, p.agreed = nil, p.entry.index
+		}
+		return nil
 	}
 	switch {
 	case at == nil:
-	case wrote && p.reaches(at.rev):
-		return p.accept()
+		return nil
+	case agrees && p.reaches(at.rev):
+		p.accept()
 	case at.rev > s.from || !s.numbered:
 		p.distrust(at.rev, true)
+	default:
+		return nil
 	}
-	return nil
+	p.base, p.agreed = nil, p.entry.index
+	return p.err
+}
+
+// madeEarlier reports a pin that has mistaken its entry for an earlier write of the same key.
+func (p *replay) madeEarlier(at *pin) bool {
+	return at.rev <= p.stretch.from && p.at(at.key, at.rev) != nil
+}
+
+// diverged says that outcomes which follow from what is known are not those that etcd had.
+func (p *replay) diverged() *contradiction {
+	switch {
+	case p.base != nil:
+		return p.base.mismatch()
+	case p.agreed == 0 && p.run.fromEmpty:
+		return &contradiction{why: "etcd was not empty when its log began"}
+	}
+	return &contradiction{why: "etcd has applied its log otherwise", index: max(p.agreed+1, p.run.first())}
 }
 
 // reach takes from a checkpoint what it says about the state after so many entries.
-func (p *replay) reach(c checkpoint, after int) error {
+func (p *replay) reach(c *checkpoint, after int) error {
 	s := &p.stretch
-	if c.after == after && c.numbered && (!p.deduced() || p.rev < c.revision()) {
+	if c.after == after && c.numbered {
 		switch rev := c.revision(); {
+		case p.deduced() && p.rev >= rev: // its last leaf may be an old one
+			p.confirmed = p.confirmed || p.rev == rev
+		case p.deduced() && c.sound():
+			return c.mismatch()
 		case p.reaches(rev):
-			if err := p.accept(); err != nil {
-				return err
-			}
-		case s.numbered && p.rev > rev && !c.whole(): // its last leaf may be an old one too
+			p.accept()
+		case s.numbered && p.rev > rev && !c.whole():
 			s.spoiled = true
 		default:
+			if !s.numbered {
+				p.base = c
+			}
 			p.distrust(rev, true)
-			s.exact = true
+			s.exact, p.agreed = true, p.run.first()+uint64(after)-1
 		}
 	}
 	if !c.adminWhole {

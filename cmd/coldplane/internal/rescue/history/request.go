@@ -1,6 +1,7 @@
 package history
 
 import (
+	"bytes"
 	"fmt"
 	"iter"
 	"slices"
@@ -26,21 +27,40 @@ func (e *entry) changesState() bool {
 	return e.kind >= walframe.Put && e.kind <= walframe.LeaseCheckpoint || e.kind == walframe.Oversize || e.changesAuth()
 }
 
-// request reads an entry into buf and decodes it. It returns nil for one that changes no key, lease, alarm or user.
-func (t *table) request(e *entry, buf *[]byte) (*pb.InternalRaftRequest, error) {
-	if !e.changesState() {
-		return nil, nil
+// A decoder reads the requests of entries, which are mostly one after the other in a file.
+type decoder struct {
+	catalog *catalog
+	window  []byte
+	file    uint16
+	offset  int64  // of the window
+	data    []byte // of the last entry
+}
+
+const windowBytes = 256 << 10
+
+// decode returns the request of an entry. It reads the entry's data unless all of that is given.
+func (d *decoder) decode(e *entry, data []byte) (*pb.InternalRaftRequest, error) {
+	size := int(e.size)
+	if len(data) < size {
+		if e.file != d.file || e.offset < d.offset || e.offset+int64(size) > d.offset+int64(len(d.window)) {
+			d.window = slices.Grow(d.window[:0], max(size, windowBytes))
+			n, err := d.catalog.files[e.file].ReadAt(d.window[:max(size, windowBytes)], e.offset)
+			if d.window, d.file, d.offset = d.window[:n], e.file, e.offset; n < size {
+				return nil, fmt.Errorf("reading entry %d of the log: %w", e.index, err)
+			}
+		}
+		data = d.window[e.offset-d.offset:][:size]
 	}
-	*buf = slices.Grow((*buf)[:0], int(e.size))[:e.size]
-	if n, err := t.files[e.file].ReadAt(*buf, e.offset); n < len(*buf) {
-		return nil, fmt.Errorf("reading entry %d of the log: %w", e.index, err)
-	}
+	d.data = data
 	r := &pb.InternalRaftRequest{}
-	if err := (proto.UnmarshalOptions{RecursionLimit: 256}).Unmarshal(*buf, r); err != nil {
+	if err := (proto.UnmarshalOptions{RecursionLimit: 256}).Unmarshal(data, r); err != nil {
 		return nil, fmt.Errorf("entry %d of the log is not a request of etcd: %w", e.index, err)
 	}
 	return r, nil
 }
+
+// find returns where a value is in the last entry, or -1.
+func (d *decoder) find(value []byte) int { return bytes.Index(d.data, value) }
 
 // A write is a put or a deletion that a request may make.
 type write struct {
@@ -70,6 +90,11 @@ func eachWrite(ops []*pb.RequestOp, yield func(write) bool) bool {
 }
 
 func hasWrite(ops []*pb.RequestOp) bool { return !eachWrite(ops, func(write) bool { return false }) }
+
+// branches reports whether a transaction can write in more than one way.
+func branches(t *pb.TxnRequest) bool {
+	return hasWrite(t.Failure) || slices.ContainsFunc(t.Success, func(op *pb.RequestOp) bool { return op.GetRequestTxn() != nil })
+}
 
 // expects returns the revision that a comparison requires its key to have, as in every write of
 // kube-apiserver. 0 stands for a key that does not exist.

@@ -44,6 +44,6 @@ func (c *fillerCount) add(key, value []byte) {
 
 func (d *database) scrubbed() bool {
 	var mark [sha256.Size]byte
-	n, _ := d.Database.ReadAt(mark[:], d.size)
+	n, _ := d.File.ReadAt(mark[:], d.size)
 	return string(mark[:n]) == redact.TrailerWasGood || string(mark[:n]) == redact.TrailerWasWrong || !d.sealed && d.filler.filled > d.filler.plainSecrets
 }

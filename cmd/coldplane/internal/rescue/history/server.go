@@ -52,6 +52,11 @@ func (s *server) load(from buckets, which ...backend.Bucket) error {
 	return nil
 }
 
+// mayRefuse reports whether an alarm or a missing permission can refuse a write.
+func (s *server) mayRefuse() bool {
+	return len(s.backend.content[schema.Alarm.String()]) > 0 || s.auth.IsAuthEnabled()
+}
+
 func (s *server) stop() {
 	if s.lessor != nil {
 		s.lessor.Stop()

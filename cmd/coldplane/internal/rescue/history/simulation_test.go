@@ -134,10 +134,7 @@ func (s *simulation) request(i int) *pb.InternalRaftRequest {
 
 // apply logs a request and runs it. One that etcd refuses stays in the log.
 func (s *simulation) apply(r *pb.InternalRaftRequest) {
-	r.Header = &pb.RequestHeader{ID: s.log.Index()}
-	data, err := proto.Marshal(r)
-	s.must(err)
-	s.log.Entry(2, s.log.Index()+1, 0, data)
+	logRequest(s.log, r)
 	s.log.State(2, 1, s.log.Index()-1)
 	switch ctx, lg := s.t.Context(), zap.NewNop(); {
 	case r.Txn != nil:
@@ -196,4 +193,17 @@ func (s *simulation) judge(h *History, rev int64) (wrong []string, certain int) 
 		}
 	}
 	return wrong, certain
+}
+
+// update is kube-apiserver's write of a key that it has seen at a revision.
+func update(key, value string, seen int64) *pb.InternalRaftRequest {
+	return &pb.InternalRaftRequest{Txn: &pb.TxnRequest{
+		Compare: []*pb.Compare{{Key: []byte(key), Target: pb.Compare_MOD, TargetUnion: &pb.Compare_ModRevision{ModRevision: seen}}},
+		Success: []*pb.RequestOp{{Request: &pb.RequestOp_RequestPut{RequestPut: &pb.PutRequest{Key: []byte(key), Value: []byte(value)}}}}}}
+}
+
+func logRequest(w *walframetest.Writer, r *pb.InternalRaftRequest) {
+	r.Header = &pb.RequestHeader{ID: w.Index()}
+	data, _ := proto.Marshal(r) // fails only for invalid strings
+	w.Entry(2, w.Index()+1, 0, data)
 }

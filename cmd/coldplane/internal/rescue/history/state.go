@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"strings"
@@ -62,7 +63,7 @@ func (h *History) unchangedUntil(r *record) int64 {
 // That is the compaction of a tree that does not have it, if that is no later than rev.
 func (h *History) compactedAway(r *record, rev int64) (by int64) {
 	for _, t := range h.trees {
-		if r.trees&t.bit == 0 && t.compacted <= rev && t.survivors.covers(r.main, r.main) && (by == 0 || t.compacted < by) {
+		if t.removed(r, rev) && (by == 0 || t.compacted < by) {
 			by = t.compacted
 		}
 	}
@@ -92,7 +93,7 @@ func (h *History) lastGap(rev int64) int64 {
 
 // Gaps returns the revisions whose keys may be missing from the state at a revision, even by name.
 func (h *History) Gaps(rev int64) []Span {
-	known := slices.Clone(h.complete)
+	known := h.complete.outside(1, h.latest).outside(h.unconfirmed+1, h.latest)
 	for _, t := range h.trees {
 		if t.compacted <= rev {
 			known.addAll(t.survivors)
@@ -146,16 +147,19 @@ func (h *History) judge(key keyID, rev int64) verdict {
 	touched, stands := h.doubted(key, since, rev)
 	if r != nil && !r.is(tombstone) {
 		until, gone := h.unchangedUntil(r), h.compactedAway(r, rev)
-		if r.is(doubtful) { // its revision may be one that the tree has lost
+		if r.is(doubtful) && !r.is(adopted) { // its revision may be one that the tree has lost
 			gone = 0
 		}
 		if gone != 0 && gone <= until && r.trees != 0 && !h.complete.covers(r.main+1, rev) { // two trees disagree
 			return verdict{r, true, false, CopiesDiffer}
 		}
-		if later, _ := h.doubted(key, max(until, since), rev); !later && !r.is(doubtful) && h.complete.covers(until+1, rev) {
+		if later, _ := h.doubted(key, max(until, since), rev); !later && !r.is(doubtful) && !h.unproven(r, rev) && h.complete.covers(until+1, rev) {
 			return verdict{record: r, exists: true, known: true}
 		}
 		if revoked, ok := h.revoked[r.lease]; gone == 0 && (!ok || revoked < r.main || revoked > rev) {
+			if h.hintedAway(r, rev) && !r.is(doubtful) {
+				return verdict{record: r, reason: Outdated}
+			}
 			v.exists, v.reason = true, MayHaveChanged
 			if touched {
 				v.reason = UnknownOutcome
@@ -167,6 +171,9 @@ func (h *History) judge(key keyID, rev int64) verdict {
 		v.reason = Outdated
 	} else if stands {
 		v.reason = UnknownOutcome
+	}
+	if r != nil && h.unproven(r, r.main) { // the key may still have a version from before it
+		since, v.reason = 0, cmp.Or(v.reason, Outdated)
 	}
 	if v.known = !stands && h.lastGap(rev) <= since; v.known {
 		v.reason = ""
@@ -196,14 +203,17 @@ type Version struct {
 	Lost              bool // it is known to have existed, and its value is gone or damaged
 	Estimated         bool // Revision is only about right
 	Confirmed         bool // a checksum or a second copy covers its value
+	Unproven          bool // etcd may never have stored this value: its write may have been rejected, or its copy is in doubt
 	Origin            Origin
+	Source            int // the number of the source that its value is read from
 
 	record *record
 }
 
 func (h *History) version(r *record) Version {
 	v := Version{Key: h.names[r.key], Revision: r.main, Created: r.created, Lease: r.lease, Size: int(r.size), Deleted: r.is(tombstone),
-		Lost: r.is(lost | malformed), Estimated: r.is(doubtful), Confirmed: r.is(confirmed), Origin: Database, record: r}
+		Lost: r.is(lost | malformed), Estimated: r.is(doubtful), Confirmed: r.is(confirmed), Origin: Database, record: r,
+		Source: h.owners[r.file], Unproven: !r.is(tombstone) && (r.is(doubtful) && !r.is(accepted) || r.is(suspect|disputed) || h.assumed(r))}
 	if r.is(logged) {
 		v.Origin = Log
 	} else if r.is(carved) {
@@ -211,6 +221,10 @@ func (h *History) version(r *record) Version {
 	}
 	return v
 }
+
+// assumed reports a record of a log that etcd may have skipped. It does that with all entries up to
+// the index of a database whose log was removed.
+func (h *History) assumed(r *record) bool { return r.main <= h.unconfirmed && r.is(logged) }
 
 // Value reads the value of a version. It fails with ErrChanged if an input was written to.
 func (h *History) Value(v Version) ([]byte, error) {
@@ -224,7 +238,7 @@ func (h *History) Value(v Version) ([]byte, error) {
 func (h *History) Keys() iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for _, id := range h.inOrder() {
-			if len(h.versions[id]) > 0 && !yield(h.names[id]) {
+			if len(h.of(id)) > 0 && !yield(h.names[id]) {
 				return
 			}
 		}
@@ -282,6 +296,9 @@ func (h *History) keyAt(id keyID, rev int64) (Key, bool) {
 	v := h.judge(id, rev)
 	r := v.record
 	switch {
+	case r != nil && r.is(tombstone) && (r.is(disputed) || v.reason == Outdated):
+		k := h.older(r, cmp.Or(v.reason, CopiesDiffer))
+		return k, k.State != Lost
 	case !v.exists && (v.reason == "" || v.reason == Outdated && r.is(lost)):
 		return Key{}, false
 	case r == nil || r.is(tombstone) && !r.is(doubtful):
@@ -299,6 +316,8 @@ func (h *History) keyAt(id keyID, rev int64) (Key, bool) {
 		v.reason = ValueSuspect
 	case r.is(disputed) && v.known:
 		v.reason = CopiesDiffer
+	case h.assumed(r) && v.known:
+		v.reason = UnknownOutcome
 	case v.known:
 		return Key{Version: h.version(r), State: Certain}, true
 	}
@@ -324,6 +343,7 @@ func (h *History) older(r *record, why Reason) Key {
 // Reachable returns the revisions whose state the sources show.
 func (h *History) Reachable() []Span {
 	out := spans{{h.latest, h.latest}}
+	out.addAll(h.hinted)
 	for _, s := range h.complete {
 		out.add(max(s.From-1, 1), min(s.To, h.latest))
 	}

@@ -1,8 +1,7 @@
 package history
 
 import (
-	"fmt"
-	"math/bits"
+	"cmp"
 	"slices"
 )
 
@@ -25,12 +24,16 @@ type stretch struct {
 	spoiled bool
 	// put says that it holds a put, which no alarm refused. withoutAuth says so of authorization.
 	put, withoutAuth bool
+	// sameRules is the first of its records after which no alarm or permission has changed.
+	sameRules int
+	byRelease string // says which of its guesses depends on the release of etcd
 }
 
 // A pending record is not yet in the table.
 type pending struct {
 	record
-	sure bool // its entry had this outcome, whatever its revision
+	entry *entry
+	sure  bool // its entry had this outcome, whatever its revision
 }
 
 // An expectation is that a key had the version of one revision until another.
@@ -98,13 +101,14 @@ func (p *replay) displaces() bool {
 }
 
 // accept adds the records of the stretch as facts. The log has checksums, so it wins over a page.
-func (p *replay) accept() error {
+// The group is given up afterwards if that was more than damage.
+func (p *replay) accept() {
 	s := &p.stretch
 	for main := s.from + 1; main <= p.rev; main++ {
 		stored, id := p.storedAt(main)
 		for i := range stored {
 			if r := &stored[i]; !r.is(tombstone|dropped) && !s.wrote(r.key, main) {
-				p.compareWithLog(r, false, true)
+				p.correct(r)
 				p.versions[r.key] = slices.DeleteFunc(p.versions[r.key], func(v recordID) bool { return v == id+recordID(i) })
 				r.flags |= dropped
 			}
@@ -125,25 +129,19 @@ func (p *replay) accept() error {
 		p.journal.reset(p.rev, nil, authBuckets...)
 	}
 	p.begin(p.rev, true)
-	for m, a := range p.against {
-		if a.streak > 4 && a.unrelated > 1 {
-			log := p.run.members[max(0, slices.Index(p.run.members, m))]
-			return &ForkError{m.Name, log.Name, fmt.Sprintf("they hold different writes at revision %d", a.first)}
-		}
-	}
-	return nil
 }
 
 // add puts a record of the log into the table, or into the place of a database's.
 func (p *replay) add(r record) {
 	old := p.newest(r.key, r.main)
+	r.flags |= replayed
 	if old == nil || old.main != r.main {
 		p.insert(r)
 		return
 	}
 	agrees := old.agrees(&r) && !old.is(lost)
-	if !old.is(tombstone) || !agrees {
-		p.compareWithLog(old, agrees, old.unrelated(&r))
+	if p.confirmed = p.confirmed || agrees; !agrees {
+		p.correct(old)
 	}
 	if r.is(inferred) && !old.is(inferred) {
 		r.created, r.version, r.flags = old.created, old.version, r.flags&^inferred
@@ -155,20 +153,10 @@ func (p *replay) add(r record) {
 	*old = r
 }
 
-// compareWithLog counts how a tree's record compares with the log.
-func (p *replay) compareWithLog(r *record, agrees, unrelated bool) {
-	if r.trees == 0 {
-		return
-	}
-	if !agrees {
+// correct counts a record that the log replaces.
+func (p *replay) correct(r *record) {
+	if r.trees != 0 {
 		p.Corrected++
-	}
-	m := p.trees[bits.TrailingZeros64(r.trees)].member
-	if p.against[m] == nil {
-		p.against[m] = &agreement{}
-	}
-	if !r.is(damaged) {
-		p.against[m].add(r.main, agrees, unrelated)
 	}
 }
 
@@ -189,6 +177,7 @@ func (p *replay) distrust(end int64, whole bool) {
 	s := &p.stretch
 	if open := p.stored.outside(s.from+1, end); len(open) > 0 {
 		span := Span{open[0].From, open.last()}
+		p.Doubts.Version = cmp.Or(p.Doubts.Version, s.byRelease)
 		for _, e := range s.expected {
 			p.placeholder(e)
 		}
@@ -197,9 +186,23 @@ func (p *replay) distrust(end int64, whole bool) {
 				p.doubts[key] = append(d, span)
 			}
 		}
+		puts := map[keyID]int{}
+		for _, o := range s.offered {
+			puts[o.key]++
+		}
 		for i := range s.records {
 			r := s.records[i].record
 			r.main, r.flags = min(max(r.main, span.From), span.To), r.flags|doubtful
+			// A client has seen a version from within the stretch, and no other put can have made it.
+			e := s.records[i].entry
+			if seen := p.seen[e.index-p.run.first()]; e.single && s.numbered && s.from < seen && seen <= s.records[i].main && seen <= end {
+				if p.witnessed = max(p.witnessed, seen); puts[r.key] == 1 {
+					r.flags |= accepted
+				}
+			}
+			if s.records[i].sure && s.numbered {
+				r.flags |= accepted
+			}
 			switch old := p.newest(r.key, end); {
 			case old != nil && old.main == r.main && old.is(doubtful):
 				*old = r
@@ -211,7 +214,7 @@ func (p *replay) distrust(end int64, whole bool) {
 			p.complete.add(span.From, span.To)
 		}
 	}
-	p.crossCheck(end)
+	p.crossCheck(end, s.numbered && whole && end-s.from <= s.mayWrite)
 	// A stretch that wrote nothing leaves the count as sure as it was.
 	p.begin(end, s.exact && end == s.from && p.rev == end)
 }

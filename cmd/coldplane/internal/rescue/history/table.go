@@ -45,61 +45,74 @@ const (
 	inferred        // created and version are not known
 	pinned          // an entry of the log wrote this value
 	dropped         // the log has shown that it never existed
+	replayed        // the log has shown that it did
+	adopted         // only an older group has it
+	accepted        // it is doubtful, but etcd has stored its value
 
 	damaged = lost | suspect | malformed
 )
 
 func (r *record) is(f flags) bool { return r.flags&f != 0 }
 
-// A table holds records by key.
-type table struct {
-	files    []io.ReaderAt
-	names    []string // by key
-	ids      map[string]keyID
-	records  []record
-	sorted   int          // so many records, those from databases, are in order of revision
-	versions [][]recordID // by key, oldest first
-	order    []keyID      // by name; see inOrder
+// A catalog numbers the files, keys and ops of all sources.
+type catalog struct {
+	files   []io.ReaderAt
+	owners  []int            // the number of each file's source
+	sealed  uint64           // a bit for each file that is a snapshot with a matching checksum
+	altered uint64           // the same for a checksum that does not match
+	flawed  uint64           // the same for each database that shows damage by itself
+	reach   map[uint16]int64 // the last revision of each database
+	names   []string         // by key
+	ids     map[string]keyID
+	order   []keyID // by name; see inOrder
+	ops     []op
+	decrypt func(key string, value []byte) ([]byte, error)
 }
 
-func newTable() table { return table{ids: map[string]keyID{}} }
+// A table holds records by key.
+type table struct {
+	*catalog
+	records  []record
+	sorted   int          // so many records, those from databases, are in order of revision
+	versions [][]recordID // by key, oldest first; see of
+}
 
-func (t *table) addFile(f io.ReaderAt) uint16 {
-	t.files = append(t.files, f)
-	return uint16(len(t.files) - 1)
+func (c *catalog) addFile(f io.ReaderAt, m *member) uint16 {
+	c.files, c.owners = append(c.files, f), append(c.owners, m.number)
+	return uint16(len(c.files) - 1)
 }
 
 // id returns the number of a key, and adds the key if it is new.
-func (t *table) id(key []byte) keyID {
-	id, ok := t.ids[string(key)]
+func (c *catalog) id(key []byte) keyID {
+	id, ok := c.ids[string(key)]
 	if !ok {
 		name := string(key)
-		id = keyID(len(t.names))
-		t.ids[name], t.names, t.versions = id, append(t.names, name), append(t.versions, nil)
+		id = keyID(len(c.names))
+		c.ids[name], c.names = id, append(c.names, name)
 	}
 	return id
 }
 
 // inOrder returns all keys, sorted by name.
-func (t *table) inOrder() []keyID {
-	if len(t.order) < len(t.names) {
-		for id := len(t.order); id < len(t.names); id++ {
-			t.order = append(t.order, keyID(id))
+func (c *catalog) inOrder() []keyID {
+	if len(c.order) < len(c.names) {
+		for id := len(c.order); id < len(c.names); id++ {
+			c.order = append(c.order, keyID(id))
 		}
-		slices.SortFunc(t.order, func(a, b keyID) int { return strings.Compare(t.names[a], t.names[b]) })
+		slices.SortFunc(c.order, func(a, b keyID) int { return strings.Compare(c.names[a], c.names[b]) })
 	}
-	return t.order
+	return c.order
 }
 
 // inRange returns the keys from key up to end. As in etcd's requests, no end means that key alone,
 // and a zero byte all from it on.
-func (t *table) inRange(key, end []byte) []keyID {
+func (c *catalog) inRange(key, end []byte) []keyID {
 	if len(end) == 0 {
-		return []keyID{t.id(key)}
+		return []keyID{c.id(key)}
 	}
-	all := t.inOrder()
+	all := c.inOrder()
 	from := func(name string) int {
-		return sort.Search(len(all), func(i int) bool { return t.names[all[i]] >= name })
+		return sort.Search(len(all), func(i int) bool { return c.names[all[i]] >= name })
 	}
 	if all = all[from(string(key)):]; string(end) == "\x00" {
 		return all
@@ -107,9 +120,20 @@ func (t *table) inRange(key, end []byte) []keyID {
 	return all[:from(string(end))]
 }
 
+// of returns the versions of a key, which may be newer than the table.
+func (t *table) of(key keyID) []recordID {
+	if int(key) >= len(t.versions) {
+		return nil
+	}
+	return t.versions[key]
+}
+
 // upTo returns the versions of a key up to a revision.
 func (t *table) upTo(key keyID, rev int64) []recordID {
-	all := t.versions[key]
+	all := t.of(key)
+	if n := len(all); n == 0 || t.records[all[n-1]].main <= rev {
+		return all
+	}
 	return all[:sort.Search(len(all), func(i int) bool { return t.records[all[i]].main > rev })]
 }
 
@@ -122,6 +146,7 @@ func (t *table) newest(key keyID, rev int64) *record {
 }
 
 func (t *table) insert(r record) {
+	t.versions = append(t.versions, make([][]recordID, len(t.names)-len(t.versions))...)
 	t.versions[r.key] = slices.Insert(t.versions[r.key], len(t.upTo(r.key, r.main)), recordID(len(t.records)))
 	t.records = append(t.records, r)
 }
@@ -140,12 +165,12 @@ func (t *table) storedAt(main int64) ([]record, recordID) {
 var ErrChanged = errors.New("an input changed while it was read")
 
 // value reads the value of a record into buf, if that is large enough.
-func (t *table) value(r *record, buf []byte) ([]byte, error) {
+func (c *catalog) value(r *record, buf []byte) ([]byte, error) {
 	buf = slices.Grow(buf[:0], int(r.size))[:r.size]
 	if r.size == 0 {
 		return buf, nil
 	}
-	if n, err := t.files[r.file].ReadAt(buf, r.offset); n < len(buf) {
+	if n, err := c.files[r.file].ReadAt(buf, r.offset); n < len(buf) {
 		return nil, fmt.Errorf("reading revision %d: %w", r.main, err)
 	}
 	if xxhash.Sum64(buf) != r.hash {

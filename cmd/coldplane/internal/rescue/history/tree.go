@@ -2,6 +2,7 @@ package history
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/binary"
 	"slices"
@@ -13,8 +14,10 @@ import (
 
 // A tree is the state of a database under one root page.
 type tree struct {
-	member *member
-	bit    uint64 // in record.trees
+	db  *database
+	bit uint64 // in record.trees
+	// stands has the index of its last entry in each log that is shown to lead up to it or go on from it.
+	stands map[*memberLog]uint64
 
 	applied, term uint64 // of the last raft entry that it has applied; term is 0 before etcd 3.5
 	// compacted is the revision of its last compaction. That has finished up to finished.
@@ -39,6 +42,21 @@ type tree struct {
 }
 
 func (t *tree) whole() bool { return t.trusted && len(t.holes) == 0 }
+
+func (t *tree) sound() bool { return t.whole() && !t.former }
+
+// removed reports whether the tree's compaction, if that is no later than a revision, has removed a record.
+func (t *tree) removed(r *record, rev int64) bool {
+	return r.trees&t.bit == 0 && t.compacted <= rev && t.survivors.covers(r.main, r.main)
+}
+
+// newestTree returns the first with the highest revision, or nil.
+func newestTree(trees []*tree) *tree {
+	if len(trees) == 0 {
+		return nil
+	}
+	return slices.MaxFunc(trees, func(a, b *tree) int { return cmp.Compare(a.revision(), b.revision()) })
+}
 
 func (t *tree) revision() int64 { return max(t.last, t.compacted, 1) }
 
@@ -102,7 +120,7 @@ func (d *database) openTree(ctx context.Context, w *boltpage.Walk) *tree {
 	if t == nil {
 		return nil
 	}
-	t.member, t.adminWhole = d.member, true
+	t.db, t.adminWhole, t.stands = d, true, map[*memberLog]uint64{}
 	for _, b := range adminBuckets {
 		// Snapshots that other programs write may lack a bucket that is empty.
 		if !t.readBucket(ctx, b.Name()) && (t.bucket(b.Name()) >= 0 || !w.Clean()) {
@@ -130,14 +148,13 @@ type leaf struct {
 
 // readTree adds the records of a tree's key bucket and finds its holes.
 func (d *database) readTree(ctx context.Context, t *tree) error {
-	h := d.h
-	t.bit = 1 << len(h.trees)
-	h.trees, d.trees = append(h.trees, t), append(d.trees, t)
+	t.bit, d.trees = 1<<d.in.trees, append(d.trees, t)
+	d.in.trees++
 	var leaves []leaf
-	first, done := len(h.records), int64(0)
+	first, done := len(d.records), int64(0)
 	options := boltpage.ScanOptions{InOrder: true, Whole: maxValue + maxKey, Progress: func(pages int) {
 		done += int64(pages)
-		d.progress("reading the database", d.size*min(done, int64(t.leaves))/int64(t.leaves), d.size)
+		d.in.progress("reading the database", d.size*min(done, int64(t.leaves))/int64(t.leaves), d.size)
 	}}
 	err := t.walk.Scan(ctx, t.keys, options, func(int) func(*boltpage.Elem) {
 		return func(e *boltpage.Elem) {
@@ -153,13 +170,13 @@ func (d *database) readTree(ctx context.Context, t *tree) error {
 		return err
 	}
 	d.keepGoodLeaves(t, leaves, first)
-	t.findMissing(h.records[first:])
+	t.findMissing(d.records[first:])
 	t.walk, t.keys = nil, nil
 	return nil
 }
 
 func (d *database) newLeaf(first *boltpage.Elem) leaf {
-	l := leaf{page: uint32(first.Page), pages: uint32(first.Extent / d.pageSize), records: len(d.h.records), next: position{main: maxRevision}}
+	l := leaf{page: uint32(first.Page), pages: uint32(first.Extent / d.pageSize), records: len(d.records), next: position{main: maxRevision}}
 	if len(first.Lo) > 0 { // another first key is that of an older page that was never overwritten
 		l.from.main, l.from.sub, _ = parseRevision(first.Lo)
 		l.bad = !bytes.Equal(first.Lo, first.Key)
@@ -185,12 +202,12 @@ func (d *database) addRecord(t *tree, e *boltpage.Elem) bool {
 	if !ok || kv.end > len(e.Val) {
 		return false
 	}
-	r := d.h.newRecord(kv, main, sub, deleted, d.file, e.ValOff)
+	r := d.newRecord(kv, main, sub, deleted, d.file, e.ValOff)
 	r.trees = t.bit
 	d.filler.add(kv.key, kv.value)
 	if r.flags |= inspect(kv.key, kv.value, r.offset, d.pageSize); kv.end < e.ValLen {
 		r.flags |= lost // the lease after the value is overwritten
 	}
-	d.h.records = append(d.h.records, r)
+	d.records = append(d.records, r)
 	return true
 }

@@ -20,6 +20,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"coldplane/analyze/etcdstore"
+	"coldplane/bundle/decode/kubevalue"
 )
 
 // Auth says what has become of etcd's own users and roles.
@@ -41,6 +42,7 @@ type Snapshot struct {
 	h       *History
 	records []*record
 	admin   buckets
+	dated   bool // the Leases that date revisions are decrypted
 }
 
 // Snapshot returns the state of a revision with some of its keys, its leases, users and roles, and no alarm.
@@ -83,13 +85,7 @@ func (h *History) Snapshot(rev int64, keys func(yield func(Version) bool)) *Snap
 // identity returns the buckets that tell the storage version and the members, of the newest tree.
 // A restore replaces the members and the index.
 func (h *History) identity() buckets {
-	var newest *tree
-	for _, t := range h.trees {
-		if newest == nil || t.revision() > newest.revision() {
-			newest = t
-		}
-	}
-	if newest != nil {
+	if newest := newestTree(slices.Concat(h.trees, h.hintTrees)); newest != nil {
 		out := buckets{}
 		for _, b := range []backend.Bucket{schema.Meta, schema.Cluster, schema.Members, schema.MembersRemoved} {
 			if newest.adminWhole || b.ID() == schema.Meta.ID() {
@@ -101,8 +97,8 @@ func (h *History) identity() buckets {
 	// Without these etcd 3.6 cannot tell the version. It takes them for 3.5's, and 3.4 ignores them.
 	one := binary.BigEndian.AppendUint64(nil, 1)
 	meta := map[string][]byte{string(schema.MetaConsistentIndexKeyName): one, string(schema.MetaTermKeyName): one, string(schema.MetaConfStateName): []byte(`{"auto_leave":false}`)}
-	if strings.HasPrefix(h.release, "3.") && h.release >= "3.6.0" {
-		meta[string(schema.MetaStorageVersionName)] = []byte(h.release)
+	if strings.HasPrefix(h.Release, "3.") && h.Release >= "3.6.0" {
+		meta[string(schema.MetaStorageVersionName)] = []byte(h.Release)
 	}
 	return buckets{schema.Meta.String(): meta}
 }
@@ -154,7 +150,7 @@ func (s *Snapshot) write(ctx context.Context, path string, open func(string, int
 		return 0, 0, err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
-	w := recordWriter{table: &s.h.table, sum: crc32.New(crc32.MakeTable(crc32.Castagnoli))}
+	w := recordWriter{table: &s.h.table, dated: s.dated, sum: crc32.New(crc32.MakeTable(crc32.Castagnoli))}
 	w.sum.Write(schema.Key.Name())
 	for rest, done := s.records, int64(0); len(rest) > 0; done += int64(len(w.batch)) {
 		progress("writing", done, total)
@@ -188,6 +184,7 @@ func (s *Snapshot) writeAdmin(tx *bolt.Tx) error {
 // A recordWriter appends records to the key bucket.
 type recordWriter struct {
 	*table
+	dated        bool
 	last         position
 	batch, value []byte
 	sum          hash.Hash32
@@ -239,10 +236,15 @@ func (w *recordWriter) encode(r *record) (_ []byte, err error) {
 		if w.value, err = w.table.value(r, w.value); err != nil {
 			return nil, err
 		}
+		if w.dated && kubevalue.FormOf(w.value) == kubevalue.Encrypted && strings.Contains(w.names[r.key], systemLeases) {
+			if plain := w.plain(r); plain != nil {
+				w.value = plain
+			}
+		}
 		number(tagCreated, r.created)
 		number(tagMod, r.main)
 		number(tagVersion, r.version)
-		number(tagValue, int64(r.size))
+		number(tagValue, int64(len(w.value)))
 		w.batch = append(w.batch, w.value...)
 		number(tagLease, r.lease)
 	}
@@ -252,7 +254,7 @@ func (w *recordWriter) encode(r *record) (_ []byte, err error) {
 // Store writes all versions of some keys to an empty scratch file, and reads that as a database that
 // was never compacted. The file must stay open while the store is used.
 func (h *History) Store(ctx context.Context, f *os.File, keep func(key string) bool) (*etcdstore.Store, error) {
-	s := &Snapshot{h: h}
+	s := &Snapshot{h: h, dated: true}
 	for key := range h.Keys() {
 		if !keep(key) {
 			continue
@@ -261,7 +263,7 @@ func (h *History) Store(ctx context.Context, f *os.File, keep func(key string) b
 			if v.record == nil {
 				v.record = &record{main: min(v.Revision, h.Latest()), key: h.ids[key], sub: 1 << 30, flags: tombstone}
 			}
-			if !v.Lost {
+			if !v.Lost && !v.Unproven {
 				s.records = append(s.records, v.record)
 			}
 		}

@@ -1,0 +1,103 @@
+package history
+
+import (
+	"fmt"
+	"slices"
+)
+
+// A Finding is the state of one source, and what became of it.
+type Finding struct {
+	Source   string `json:"name"`
+	Database string `json:"database"`
+	Log      string `json:"log,omitempty"`
+	// Used says that some of it is in the history.
+	Used bool `json:"used"`
+	// Notes name its other files, and those that are not used or only in part, with the reason.
+	Notes []string `json:"notes,omitempty"`
+}
+
+// Missing is the finding for a database or log that a data directory lacks.
+const Missing = "missing"
+
+func (s *side) finding(m *member) Finding {
+	f := Finding{Source: m.Name, Database: Missing, Log: m.describeLog()}
+	for _, d := range m.databases {
+		if d.Name == "" {
+			f.Database = s.describeDatabase(d)
+		} else {
+			f.Notes = append(f.Notes, d.Name+": "+s.describeDatabase(d))
+		}
+	}
+	for _, p := range m.parts() {
+		o, note := s.olderWith(p), ""
+		switch {
+		case s.has(p):
+			f.Used = true
+			continue
+		case o == nil:
+			note = "not used, because it is from another history"
+		case o.rival != nil:
+			note = "not used, because it contradicts " + o.rival.parts[0].source().Name
+		case len(o.records) == 0:
+			note = "not used, because it holds no write"
+		case o.shared == 0:
+			f.Used, note = true, "shares no write with the newer sources, so what only it has is uncertain"
+		default:
+			f.Used, note = true, fmt.Sprintf("agrees with the newer sources up to revision %d. No log joins them, so what only it has is uncertain", o.shared)
+		}
+		f.Notes = append(f.Notes, p.label()+": "+note)
+	}
+	f.Notes = append(f.Notes, m.Unread...)
+	return f
+}
+
+func (s *side) describeDatabase(d *database) string {
+	switch {
+	case d.Size() == 0:
+		return "empty"
+	case len(d.trees) == 0:
+		return fmt.Sprintf("no usable root page, %d records found on its pages", d.carved)
+	}
+	t, state := d.alone.trees[0], "no damage found"
+	if i := slices.IndexFunc(s.trees, func(o *tree) bool { return o.bit == t.bit }); i >= 0 {
+		t = s.trees[i] // other sources may have shown more
+	}
+	switch {
+	case d.sealed && t.whole():
+		state = "checksum matches"
+	case !t.trusted:
+		state = "some pages are out of date"
+	case !t.whole() || !t.adminWhole:
+		state = "damaged pages"
+	case t.former:
+		state = "damaged meta page or root page"
+	case hasChecksum(d.File):
+		state = "wrong checksum"
+	}
+	return fmt.Sprintf("revision %d, %s", t.revision(), state)
+}
+
+func (m *member) describeLog() string {
+	l := m.log
+	switch {
+	case l == nil && hasChecksum(m.Database):
+		return ""
+	case l == nil:
+		return Missing
+	case len(l.entries) == 0:
+		return "no entries"
+	}
+	first, last := l.entries[0].index, l.entries[len(l.entries)-1].index
+	s := fmt.Sprintf("entries %d to %d", first, last)
+	switch lacking := last - first + 1 - uint64(len(l.entries)); {
+	case l.Breaks > 0:
+		return s + ", damaged"
+	case l.Torn != nil:
+		return s + ", the last record is torn"
+	case !l.endsWhole():
+		return s + ", cut short"
+	case lacking > 0:
+		return s + fmt.Sprintf(", with a snapshot in the place of %d", lacking)
+	}
+	return s
+}
