@@ -96,8 +96,8 @@ func sniffHead(head []byte) fileFormat {
 		return fileAge
 	}
 	// Before the database: an archive may hold one right behind its first
-	// headers, and a header's checksum is no accident.
-	if len(head) >= 512 {
+	// headers. A header begins with a name, unlike a meta page whose bytes happen to sum to its checksum of 0.
+	if len(head) >= 512 && head[0] != 0 {
 		if _, err := tar.NewReader(bytes.NewReader(head)).Next(); err == nil || bytes.Equal(head[257:262], []byte("ustar")) {
 			return fileTar
 		}

@@ -35,3 +35,14 @@ func TestSniffArchiveThatBeginsWithADatabase(t *testing.T) {
 		t.Errorf("an archive is taken for %v", got)
 	}
 }
+
+func TestNoMetaPageIsATarHeader(t *testing.T) {
+	page := make([]byte, 4096)
+	binary.LittleEndian.PutUint32(page[16:], boltMagic)
+	page[72] = 0x80 // in its own checksum
+	for b := range 256 {
+		if page[73] = byte(b); sniffHead(page) != fileBolt {
+			t.Errorf("with byte %#x it is not a database", b)
+		}
+	}
+}
