@@ -6,23 +6,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"coldplane/internal/tools/testenv"
 )
-
-// expectPatterns checks that a text matches each pattern, and none that begins with "!".
-func expectPatterns(t *testing.T, text string, patterns ...string) {
-	t.Helper()
-	for _, p := range patterns {
-		if pattern, absent := strings.CutPrefix(p, "!"); regexp.MustCompile("(?ms)"+pattern).MatchString(text) == absent {
-			t.Errorf("want %s in:\n%s", p, text)
-		}
-	}
-}
 
 func rescueArchive(t *testing.T, name string) []string {
 	t.Helper()

@@ -50,7 +50,7 @@ func (r *Result) writeSources(w io.Writer) {
 		if s.Values > 0 {
 			gave = "gave " + plaintext.Count(s.Values, "value")
 		} else if s.Used {
-			gave = "compared, and has no value that the others lack"
+			gave = "read and compared; no value was needed from it"
 		}
 		text := "database: " + s.Database
 		if s.Log != "" {
@@ -59,6 +59,14 @@ func (r *Result) writeSources(w io.Writer) {
 		fmt.Fprintf(w, "  %s: %s\n", plaintext.Cell(s.Source), gave)
 		for _, line := range append([]string{text}, s.Notes...) {
 			fmt.Fprintln(w, "    "+plaintext.Cell(line))
+		}
+		if n := len(s.Dropped); n > 0 {
+			const shown = 3
+			fmt.Fprintf(w, "    Taken as deleted, because the newer sources lack them: %s", plaintext.Cell(strings.Join(s.Dropped[:min(n, shown)], ", ")))
+			if n > shown {
+				fmt.Fprintf(w, " and %d more (-o json)", n-shown)
+			}
+			fmt.Fprintln(w)
 		}
 	}
 }

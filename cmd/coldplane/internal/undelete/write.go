@@ -106,7 +106,7 @@ func (x *Export) losses() (lines []string) {
 	for _, p := range x.missing {
 		if errors.Is(p.err, errLost) {
 			lines = append(lines, fmt.Sprintf("Lost: %s. Only its name is in the input.", p.identity))
-		} else if errors.Is(p.err, errUndecided) {
+		} else if errors.Is(p.err, errUndecided) || errors.Is(p.err, errUnproven) {
 			lines = append(lines, fmt.Sprintf("Not exported: %s: %v.", p.identity, p.err))
 		} else {
 			lines = append(lines, fmt.Sprintf("Not readable: %s: %v.", p.identity, p.err))

@@ -8,12 +8,15 @@ import (
 // A checkpoint is a tree that has applied a part of a run.
 type checkpoint struct {
 	*tree
-	after int // so many entries of the run
+	after int   // so many entries of the run
+	bump  int64 // that a restore has added to its revision
 	// numbered says that its revision is known to be the one after these entries.
 	numbered bool
 	// From these entries on, its users and its alarms were as it has them.
 	authFrom, alarmsFrom int
 }
+
+func (c *checkpoint) revision() int64 { return c.tree.revision() + c.bump }
 
 // checkpoints returns the trees that stand in a run.
 func (g *group) checkpoints(r *run) (out []checkpoint) {
@@ -23,6 +26,10 @@ func (g *group) checkpoints(r *run) (out []checkpoint) {
 			continue
 		}
 		c := checkpoint{tree: t, after: int(index + 1 - r.first())}
+		for _, l := range g.logs {
+			c.bump = max(c.bump, t.bumps[l])
+		}
+		g.complete.add(t.revision()+1, c.revision())
 		for i := range r.entries[:c.after] {
 			if e := &r.entries[i]; e.changesAuth() {
 				c.authFrom = i + 1

@@ -11,6 +11,10 @@ import (
 type comparison struct {
 	shared int64 // the revision of the last write that both hold
 	fork   int64 // a revision at which they hold different writes, or 0
+	// distinct is the last shared write that is too long to be the same by chance. A difference after
+	// it that looks like damage is as likely another write. ambiguous has their revisions.
+	distinct  int64
+	ambiguous []int64
 	// contested are writes before shared that the compaction of an undamaged tree denies.
 	contested []expectation
 }
@@ -18,11 +22,24 @@ type comparison struct {
 // maxDamaged bounds the differences that are examined one by one. More are not damage.
 const maxDamaged = 256
 
+// distinctBytes is less than any object with a UID and a time has.
+const distinctBytes = 160
+
+// parted returns a revision at which the histories differ or may, or 0.
+func (c comparison) parted() int64 {
+	if c.fork == 0 && len(c.ambiguous) > 0 {
+		return c.ambiguous[0]
+	}
+	return c.fork
+}
+
 func compare(a, b *History) (c comparison) {
 	for i := range a.records {
-		if r := &a.records[i]; r.main > c.shared && r.isFact() && !(r.is(tombstone) && r.is(carved)) {
+		if r := &a.records[i]; r.main > c.distinct && r.isFact() && !(r.is(tombstone) && r.is(carved)) {
 			if o := b.at(r.key, r.main); o != nil && a.sameWrite(r, o) {
-				c.shared = r.main
+				if c.shared = max(c.shared, r.main); r.size >= distinctBytes {
+					c.distinct = r.main
+				}
 			}
 		}
 	}
@@ -34,7 +51,7 @@ func compare(a, b *History) (c comparison) {
 
 // leadsUpTo reports whether all of one history is a part of the other.
 func (c comparison) leadsUpTo(a, b *History) bool {
-	if c.fork > 0 || a.latest > b.latest {
+	if c.parted() > 0 || a.latest > b.latest {
 		return false
 	}
 	// A compaction may have removed the last write, if that was a deletion.
@@ -45,6 +62,11 @@ func (c comparison) leadsUpTo(a, b *History) bool {
 // isFact reports that a record's key was written at its revision.
 func (r *record) isFact() bool {
 	return !r.is(doubtful|dropped) && !(r.isPlaceholder() && r.until == 0)
+}
+
+// distinctive reports a record that is unlikely to be another write if its key differs in one byte.
+func (r *record) distinctive(c *catalog) bool {
+	return r.size >= distinctBytes || r.is(tombstone|lost) && len(c.names[r.key]) >= distinctBytes/5
 }
 
 func (r *record) isPlaceholder() bool { return r.is(lost) && r.is(logged) }
@@ -114,8 +136,12 @@ func (c *comparison) check(a, b *History) {
 			}
 		}
 		if o := b.at(r.key, r.main); o != nil {
-			if !r.is(damaged) && !o.is(damaged) && (late && r.hash != o.hash || !o.is(carved) && r.unrelated(o)) {
+			switch {
+			case r.is(damaged) || o.is(damaged):
+			case late && r.hash != o.hash, !o.is(carved) && r.unrelated(o):
 				c.fork = r.main
+			case r.hash != o.hash && r.main > c.distinct && len(c.ambiguous) < maxDamaged && !slices.Contains(c.ambiguous, r.main):
+				c.ambiguous = append(c.ambiguous, r.main)
 			}
 			continue
 		}
@@ -128,8 +154,8 @@ func (c *comparison) check(a, b *History) {
 			continue
 		}
 		switch examined++; {
-		case examined <= maxDamaged && b.renamed(r) != nil:
-		case hard || late:
+		case examined <= maxDamaged && (r.main <= c.distinct || r.distinctive(a.catalog)) && b.renamed(r) != nil:
+		case hard, late, r.main > c.distinct && a.sound() && b.sound():
 			c.fork = r.main
 		case a.sound() && b.sound():
 			c.contested = append(c.contested, expectation{key: r.key, rev: r.main})
@@ -191,4 +217,9 @@ func (h *History) dispute(contested []expectation) {
 			r.flags = r.flags&^confirmed | disputed
 		}
 	}
+}
+
+func (h *History) disputedAt(rev int64) bool {
+	stored, _ := h.storedAt(rev)
+	return slices.ContainsFunc(stored, func(r record) bool { return r.is(disputed) })
 }

@@ -57,7 +57,7 @@ func (p *replay) crossCheck(end int64, all bool) {
 // damagedCopy tells damage from another write of the same size, which the log may lack.
 func (p *replay) damagedCopy(r, original *record) bool {
 	if r.key != original.key {
-		return oneByteApart(p.names[r.key], p.names[original.key])
+		return r.distinctive(p.catalog) && oneByteApart(p.names[r.key], p.names[original.key])
 	}
 	return r.is(damaged) || p.differByDamage(r, original)
 }

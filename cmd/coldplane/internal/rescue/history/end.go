@@ -107,9 +107,9 @@ func (s *side) doubtMajority(members []*member) string {
 		return "there is no write-ahead log, and no matching checksum shows that the file is a whole snapshot"
 	case unlogged:
 		return ""
-	case whole == 0:
+	case whole == 0 && !slices.ContainsFunc(members, func(m *member) bool { return m.log != nil && s.uses(m.log) && m.log.endsWhole() }):
 		return "the end of the write-ahead log is damaged or missing"
-	case tip != nil && !tip.sealed:
+	case tip != nil && (!tip.sealed || whole == 0):
 		return fmt.Sprintf("no write-ahead log continues the %s of %s", tip.label(), tip.member.Name)
 	case len(voters) == 0:
 		return "nothing shows whether the cluster had other members"

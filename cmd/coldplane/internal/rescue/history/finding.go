@@ -3,6 +3,8 @@ package history
 import (
 	"fmt"
 	"slices"
+
+	"coldplane/bundle/decode/kubevalue"
 )
 
 // A Finding is the state of one source, and what became of it.
@@ -14,6 +16,9 @@ type Finding struct {
 	Used bool `json:"used"`
 	// Notes name its other files, and those that are not used or only in part, with the reason.
 	Notes []string `json:"notes,omitempty"`
+	// Dropped are the keys that it got after its last write that the newer sources share, and that those
+	// lack. They were deleted, unless it is from another history.
+	Dropped []string `json:"droppedKeys,omitempty"`
 }
 
 // Missing is the finding for a database or log that a data directory lacks.
@@ -41,14 +46,26 @@ func (s *side) finding(m *member) Finding {
 		case len(o.records) == 0:
 			note = "not used, because it holds no write"
 		case o.shared == 0:
-			f.Used, note = true, "shares no write with the newer sources, so what only it has is uncertain"
+			f.Used, note = true, "shares no write with the newer sources, so it can add only uncertain keys"
 		default:
-			f.Used, note = true, fmt.Sprintf("agrees with the newer sources up to revision %d. No log joins them, so what only it has is uncertain", o.shared)
+			f.Used, note = true, fmt.Sprintf("agrees with the newer sources up to revision %d. No log joins them, so it can add only uncertain keys", o.shared)
+		}
+		if o != nil && p == o.parts[0] {
+			f.Dropped = append(f.Dropped, s.dropped(o)...)
 		}
 		f.Notes = append(f.Notes, p.label()+": "+note)
 	}
 	f.Notes = append(f.Notes, m.Unread...)
 	return f
+}
+
+func (s *side) dropped(o *olderGroup) (keys []string) {
+	for k := range o.At(o.Latest()) {
+		if _, listed := s.KeyAt(k.Key, s.Latest()); !listed && k.State == Certain && k.Revision > o.shared {
+			keys = append(keys, kubevalue.PrintableKey([]byte(k.Key)))
+		}
+	}
+	return keys
 }
 
 func (s *side) describeDatabase(d *database) string {

@@ -1,7 +1,6 @@
 package history
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,10 +45,9 @@ func (in *inputs) combine(ctx context.Context) ([]*group, error) {
 	for i := 0; i < len(groups); i++ {
 		err := in.build(ctx, groups[i])
 		if c, ok := errors.AsType[*contradiction](err); ok {
-			if g := groups[i]; g.ahead() != nil && len(g.logs) > 0 { // no index has placed it
-				c.database = g.ahead()
+			if !in.cutLogsBefore(groups[i]) {
+				in.culprit(groups[i], c.database).setApart(c.why)
 			}
-			c.database.setApart(c.why)
 			groups, i = in.gather(), -1
 		} else if err != nil {
 			return nil, err
@@ -68,37 +66,6 @@ func (in *inputs) combine(ctx context.Context) ([]*group, error) {
 		}
 	}
 	return groups, nil
-}
-
-// link finds out which parts lead up to which.
-func (in *inputs) link() {
-	in.earlier, in.diverged = map[part][]part{}, map[[2]*memberLog]string{}
-	order := func(a, b part, before, after bool) {
-		if before {
-			in.earlier[b] = append(in.earlier[b], a)
-		}
-		if after {
-			in.earlier[a] = append(in.earlier[a], b)
-		}
-	}
-	all := newGroup(in.parts)
-	for i, a := range all.logs {
-		for _, b := range all.logs[:i] {
-			shared, why := compareLogs(a, b)
-			in.diverged[[2]*memberLog{a, b}], in.diverged[[2]*memberLog{b, a}] = why, why
-			order(a, b, shared && byEnd(a, b) <= 0, shared && byEnd(a, b) >= 0)
-		}
-	}
-	for i, a := range all.databases {
-		for _, l := range all.logs {
-			before, after := a.place(l)
-			order(a, l, before, after)
-		}
-		for _, b := range all.databases[:i] {
-			c := compare(a.alone, b.alone)
-			order(a, b, c.leadsUpTo(a.alone, b.alone), c.leadsUpTo(b.alone, a.alone))
-		}
-	}
 }
 
 func newGroup(parts []part) *group {
@@ -125,47 +92,6 @@ func (g *group) has(p part) bool { return slices.Contains(g.parts, p) }
 func (g *group) ahead() *database {
 	d, _ := g.parts[0].(*database)
 	return d
-}
-
-// gather returns the largest groups that cover all parts.
-func (in *inputs) gather() (groups []*group) {
-	var all []*group
-	for _, tip := range in.parts {
-		g := newGroup([]part{tip})
-		for i := 0; i < len(g.parts); i++ {
-			for _, p := range in.earlier[g.parts[i]] {
-				if !g.has(p) && in.admits(g, p) {
-					g.add(p)
-				}
-			}
-		}
-		all = append(all, g)
-	}
-	rank := func(g *group) int { // among equals, a log is the tip, and else a verified snapshot
-		d := g.ahead()
-		return slices.Index([]bool{d == nil, d != nil && d.sealed, true}, true)
-	}
-	slices.SortStableFunc(all, func(a, b *group) int { return cmp.Or(len(b.parts)-len(a.parts), rank(a)-rank(b)) })
-	for _, g := range all {
-		if !slices.ContainsFunc(groups, func(o *group) bool { return o.has(g.parts[0]) }) {
-			groups = append(groups, g)
-		}
-	}
-	return groups
-}
-
-// admits keeps out what has contradicted a group before, and a log that counts its entries otherwise.
-func (in *inputs) admits(g *group, p part) bool {
-	apart := together
-	if d := g.ahead(); d != nil {
-		apart = d.apart
-	}
-	if d, ok := p.(*database); ok {
-		return d.apart <= apart && apart != fromAll
-	}
-	l := p.(*memberLog)
-	return apart == together && (len(g.logs) == 0 || byEnd(l, g.logs[0]) <= 0 || slices.Contains(in.earlier[l], part(g.logs[0]))) &&
-		!slices.ContainsFunc(g.logs, func(o *memberLog) bool { return in.diverged[[2]*memberLog{l, o}] != "" })
 }
 
 // build makes the history of a group. It gives up assumptions of the replay until nothing contradicts
@@ -210,10 +136,20 @@ func (in *inputs) attempt(ctx context.Context, g *group) error {
 	if err := g.replayAll(ctx, in.progress); err != nil {
 		return err
 	}
+	return in.verify(g)
+}
+
+// verify compares each database with the history of its group. One short value may be damaged in a database that is anchored.
+func (in *inputs) verify(g *group) error {
 	for _, d := range g.databases {
 		c := compare(d.alone, g.History)
-		if c.fork > 0 {
-			return differentWrites(d, c.fork)
+		if c.fork > 0 || len(c.ambiguous) > 1 || len(c.ambiguous) > 0 && !in.anchored(g, d) {
+			return differentWrites(d, c.parted())
+		}
+		for _, o := range g.databases { // its copy may have won the vote
+			if len(c.ambiguous) > 0 && !in.anchored(g, o) && g.disputedAt(c.ambiguous[0]) && compare(d.alone, o.alone).parted() > 0 {
+				return differentWrites(o, c.parted())
+			}
 		}
 		g.dispute(c.contested)
 	}

@@ -2,7 +2,7 @@
 // free pages of its databases, older snapshots, and the write-ahead logs of its members.
 //
 // No two files are taken to belong together until their content shows it (place.go, compare.go,
-// lineage.go). Those that do are combined (group.go). Of the resulting groups, the newest is the
+// lineage.go). Those that do are combined (link.go, group.go). Of the resulting groups, the newest is the
 // history, an older one adds what it knows (adopt.go), and one that contradicts it is another side (sides.go).
 //
 // Within a group, a record that was found is a fact. What takes proof is that no later record of its key is missing:

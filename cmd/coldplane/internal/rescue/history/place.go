@@ -20,8 +20,8 @@ func (d *database) place(l *memberLog) (within, beyond bool) {
 		if d.standsAt(t, l) {
 			t.stands[l] = t.applied
 		} else if at := l.restoredAt(); at > 0 && i == 0 && t.whole() {
-			if _, after, ok := l.around(at); ok && d.continuedBy(after, true) {
-				t.stands[l] = at
+			if _, after, ok := l.around(at); ok && d.continuedBy(after, d.bumpBefore(after), true) {
+				t.stands[l], t.bumps[l] = at, d.bumpBefore(after)
 			}
 		}
 	}
@@ -37,6 +37,9 @@ func (d *database) place(l *memberLog) (within, beyond bool) {
 		return false, false
 	}
 	_, _, held := l.around(applied)
+	if held && applied > 0 && !o.distinctive { // the log has refuted its index, and short values repeat
+		return false, false
+	}
 	inGap := !held && l.entries[0].index < applied && applied < l.LastIndex
 	checkable := d.alone.stored.covers(o.rev+1, min(o.rev+o.later, max(d.alone.latest, o.rev+1)))
 	return own && (o.newest || inGap) || applied == 0 && o.newest, (own || checkable) && (applied == 0 && !o.newest || applied >= l.LastIndex && !held)
@@ -67,14 +70,14 @@ func (d *database) standsAt(t *tree, l *memberLog) bool {
 	switch {
 	case compaction && tr.lacks > t.compacted && (t.sound() || tr.values < enoughValues): // the log has every write since
 		return false
-	case !own && tr.missed:
+	case tr.missed && (!own || t.sound() && tr.lacks > 0 && tr.values > 0 && !l.bootstrapped()):
 		return false
 	case !own:
-		return tr.values >= enoughValues && (compaction || t.compacted <= t.last) || t.whole() && d.continuedBy(after, true)
+		return tr.values >= enoughValues && (compaction || t.compacted <= t.last) || t.whole() && d.continuedBy(after, 0, true)
 	case tr.values > 0, compaction, t.holes.last() >= t.revision():
 		return true
 	}
-	return !tr.missed && !slices.ContainsFunc(after, entry.mayWrite) || d.continuedBy(after, tr.missed)
+	return !tr.missed && !slices.ContainsFunc(after, entry.mayWrite) || d.continuedBy(after, 0, tr.missed)
 }
 
 // A trace is how the newest records of a tree compare with the entries before its index.
@@ -117,9 +120,9 @@ func (d *database) writerOf(r *record, entries []entry, lenient bool) (at int, e
 			case r.is(tombstone) && o.kind == opDelete && o.key == r.key, !r.is(tombstone) && o.kind == opPut && o.key == r.key && o.hash == r.hash:
 				return i, true
 			case r.is(tombstone):
-				similar = similar || o.kind == opDeleteMany || lenient && o.kind == opDelete && oneByteApart(d.names[o.key], d.names[r.key])
+				similar = similar || o.kind == opDeleteMany || lenient && o.kind == opDelete && r.distinctive(d.catalog) && oneByteApart(d.names[o.key], d.names[r.key])
 			default:
-				similar = similar || o.kind == opTouch && o.key == r.key || lenient && o.kind == opPut && (o.key == r.key && (o.size == r.size || r.is(lost)) || o.hash == r.hash)
+				similar = similar || o.kind == opTouch && o.key == r.key || lenient && o.kind == opPut && (o.key == r.key && (o.size == r.size || r.is(lost)) || o.hash == r.hash && r.distinctive(d.catalog))
 			}
 		}
 		if similar {
@@ -147,12 +150,23 @@ func (d *database) modRevision(key keyID) int64 {
 	return 0
 }
 
+// bumpBefore returns the --bump-revision that the last comparison of some entries suggests, if it was a round number.
+func (d *database) bumpBefore(entries []entry) (bump int64) {
+	const round = 1000 // more revisions than so many entries make
+	for i := range entries[:min(len(entries), round/2)] {
+		if o, _ := d.single(&entries[i]); o.expects > d.alone.latest {
+			bump = (o.expects - d.alone.latest) / round * round
+		}
+	}
+	return bump
+}
+
 // continuedBy reports whether entries go on from the last revision of the database: counted from there,
 // one of them makes the revision that a later one expects. With another base, failed writes can make
 // up for the difference, so strict counts only up to the first of them.
-func (d *database) continuedBy(entries []entry, strict bool) (confirmed bool) {
+func (d *database) continuedBy(entries []entry, bump int64, strict bool) (confirmed bool) {
 	base := d.alone.latest
-	rev, made, counting := base, map[keyID]int64{}, true
+	rev, made, counting := base+bump, map[keyID]int64{}, true
 	var found, lacked int64 // the highest expected revisions that the database has, and lacks
 	for i := range entries {
 		o, ok := d.single(&entries[i])
@@ -189,10 +203,11 @@ func (d *database) continuedBy(entries []entry, strict bool) (confirmed bool) {
 
 // An overlap is the last values that both a database and a log hold.
 type overlap struct {
-	values int   // that follow each other in both, and that the log has only once
-	newest bool  // the last value of the database is among them
-	rev    int64 // of the last of them
-	later  int64 // entries after it that can make a revision
+	values      int   // that follow each other in both, and that the log has only once
+	newest      bool  // the last value of the database is among them
+	distinctive bool  // one of them is
+	rev         int64 // of the last of them
+	later       int64 // entries after it that can make a revision
 }
 
 func (d *database) overlap(l *memberLog) (o overlap) {
@@ -213,6 +228,7 @@ func (d *database) overlap(l *memberLog) (o overlap) {
 		if o.values == 0 || at >= next || nextRev-r.main > int64(l.entries[next].index-l.entries[at].index) {
 			o, last, newest = overlap{newest: newest, rev: r.main}, at, false
 		}
+		o.distinctive = o.distinctive || r.distinctive(d.catalog)
 		o.values, next, nextRev = o.values+1, at, r.main
 	}
 	for _, e := range l.entries[min(last+1, len(l.entries)):] {

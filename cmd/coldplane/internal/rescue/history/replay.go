@@ -59,7 +59,7 @@ func (g *group) replayAll(ctx context.Context, progress Progress) error {
 		followed := !last || g.ahead() != nil || reached > r.last()
 		checkpoints := g.checkpoints(r)
 		p := &replay{History: g.History, run: r, unsure: g.unsure, survey: g.survey(r, checkpoints, followed), decoder: decoder{catalog: g.catalog}}
-		r.fromEmpty = r.fromEmpty && !p.inherits
+		r.fromEmpty = r.fromEmpty && (!p.inherits || slices.ContainsFunc(checkpoints, func(c checkpoint) bool { return c.sound() }))
 		for i := range checkpoints {
 			if err := checkpoints[i].number(p.pins); err != nil {
 				return err
@@ -254,7 +254,7 @@ func (p *replay) diverged() *contradiction {
 	switch {
 	case p.base != nil:
 		return p.base.mismatch()
-	case p.agreed == 0 && p.run.fromEmpty:
+	case p.run.fromEmpty && (p.agreed == 0 || p.inherits):
 		return &contradiction{why: "etcd was not empty when its log began"}
 	}
 	return &contradiction{why: "etcd has applied its log otherwise", index: max(p.agreed+1, p.run.first())}

@@ -52,11 +52,11 @@ func (in *inputs) join(s *side, g *group) (why string) {
 		return why
 	}
 	o := &olderGroup{group: g, comparison: compare(g.History, s.History), sameCount: g.countsUpTo(s.group)}
-	if o.fork > 0 {
-		return differentWrites(nil, o.fork).why
+	if o.parted() > 0 {
+		return differentWrites(nil, o.parted()).why
 	}
 	for _, pair := range [][2]*group{{g, s.group}, {s.group, g}} {
-		if d := pair[0].ahead(); d != nil && d.apart != together && slices.ContainsFunc(pair[1].logs, func(l *memberLog) bool { return slices.Contains(in.earlier[l], part(d)) }) {
+		if d := pair[0].ahead(); d != nil && d.apart != together && slices.ContainsFunc(pair[1].parts, func(p part) bool { return in.leadsUpTo(d, p) }) {
 			return d.contradiction
 		}
 	}
@@ -74,8 +74,11 @@ func (in *inputs) join(s *side, g *group) (why string) {
 	default:
 		o.earlier = o.sameCount && (!g.restored() || s.restored())
 	}
+	if !o.earlier && !s.unplaced && len(g.logs) > 0 && g.restored() && slices.ContainsFunc(g.trees, (*tree).sound) {
+		return "one was restored, and nothing shows that the other has its later writes"
+	}
 	for _, other := range s.older {
-		if other.rival == nil && compare(g.History, other.History).fork > 0 {
+		if other.rival == nil && compare(g.History, other.History).parted() > 0 {
 			o.rival = other.group
 		}
 	}

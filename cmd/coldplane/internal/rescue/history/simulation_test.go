@@ -42,7 +42,8 @@ type simulation struct {
 	copies [][]byte                              // of the database, oldest first
 }
 
-func simulate(t testing.TB, seed uint64, requests int) *simulation {
+// newSimulation starts an empty member.
+func newSimulation(t testing.TB, seed uint64) *simulation {
 	s := &simulation{t: t, random: rand.New(rand.NewPCG(seed, 0)), path: filepath.Join(t.TempDir(), "db"), log: walframetest.New(1, 2, 1<<19),
 		truth: map[int64]map[string]*mvccpb.KeyValue{1: {}}}
 	lg := zap.NewNop()
@@ -50,23 +51,32 @@ func simulate(t testing.TB, seed uint64, requests int) *simulation {
 	s.lessor = lease.NewLessor(lg, s.backend, membership.NewCluster(lg), lease.LessorConfig{})
 	s.kv = mvcc.NewStore(lg, s.backend, s.lessor, mvcc.StoreConfig{})
 	s.lessor.SetRangeDeleter(func() lease.TxnDelete { return s.kv.Write(traceutil.TODO()) })
-	defer func() { s.lessor.Stop(); s.kv.Close(); s.backend.Close() }()
+	t.Cleanup(func() { s.lessor.Stop(); s.kv.Close(); s.backend.Close() })
 	s.log.Conf(1, walframe.AddNode, 1, &walframe.MemberInfo{ID: 1}, false)
 	s.log.Mark(0, 0)
+	return s
+}
+
+func simulate(t testing.TB, seed uint64, requests int) *simulation {
+	s := newSimulation(t, seed)
 	for i := range requests {
 		s.apply(s.request(i))
 		switch left := requests - i; {
 		case left < 6: // the database is behind the log
 		case i%97 == 96:
-			done, err := s.kv.Compact(traceutil.TODO(), s.kv.Rev()-int64(s.random.IntN(40)))
-			s.must(err)
-			<-done
+			s.compact(s.kv.Rev() - int64(s.random.IntN(40)))
 			s.log.Cut()
 		case s.random.IntN(5) == 0 || left == 6:
 			s.commit(left < 40 || s.random.IntN(10) == 0)
 		}
 	}
 	return s
+}
+
+func (s *simulation) compact(rev int64) {
+	done, err := s.kv.Compact(traceutil.TODO(), rev)
+	s.must(err)
+	<-done
 }
 
 func (s *simulation) must(err error) {

@@ -18,6 +18,7 @@ type tree struct {
 	bit uint64 // in record.trees
 	// stands has the index of its last entry in each log that is shown to lead up to it or go on from it.
 	stands map[*memberLog]uint64
+	bumps  map[*memberLog]int64 // of the restores from it
 
 	applied, term uint64 // of the last raft entry that it has applied; term is 0 before etcd 3.5
 	// compacted is the revision of its last compaction. That has finished up to finished.
@@ -120,7 +121,7 @@ func (d *database) openTree(ctx context.Context, w *boltpage.Walk) *tree {
 	if t == nil {
 		return nil
 	}
-	t.db, t.adminWhole, t.stands = d, true, map[*memberLog]uint64{}
+	t.db, t.adminWhole, t.stands, t.bumps = d, true, map[*memberLog]uint64{}, map[*memberLog]int64{}
 	for _, b := range adminBuckets {
 		// Snapshots that other programs write may lack a bucket that is empty.
 		if !t.readBucket(ctx, b.Name()) && (t.bucket(b.Name()) >= 0 || !w.Clean()) {

@@ -1,0 +1,144 @@
+package history
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+
+	"coldplane/bundle/decode/walframe"
+	"coldplane/bundle/decode/walframe/walframetest"
+)
+
+// lived returns a member after some steps. KEY=VALUE writes as kube-apiserver does, KEY!VALUE loses the
+// conflict with that write, -KEY deletes, and @MINUTE renews a Lease. Members that begin alike share that past.
+func lived(t *testing.T, steps string) *simulation {
+	s, seen := newSimulation(t, 1), int64(0)
+	for step := range strings.FieldsSeq(strings.ReplaceAll(steps, "idle", "a=1 b=1 a=2 b=2 a=3 b=3 a=4 b=4")) {
+		if step[0] == '@' {
+			step = fmt.Sprintf(`/registry/leases/kube-system/l={"spec":{"renewTime":"2026-01-01T10:%s:00.000000Z"}}`, step[1:])
+		}
+		key, value, write := strings.Cut(step, "=")
+		switch {
+		case write:
+			seen = s.truth[s.latest()][key].GetModRevision()
+			s.apply(update(key, value, seen))
+		case step[0] == '-':
+			s.apply(&pb.InternalRaftRequest{DeleteRange: &pb.DeleteRangeRequest{Key: []byte(step[1:])}})
+		case step == "compact":
+			s.compact(s.latest())
+		case step == "purge":
+			s.log.Cut()
+		case step == "restore", step == "new-log":
+			s.log = walframetest.New(1, 2, 1<<16)
+			if s.log.Conf(1, walframe.AddNode, 1, &walframe.MemberInfo{ID: 1}, false); step == "restore" {
+				s.log.Mark(1, 1, 1)
+			}
+		default:
+			key, value, _ = strings.Cut(step, "!")
+			s.apply(update(key, value, seen))
+		}
+	}
+	s.log.State(2, 1, s.log.Index())
+	s.commit(true)
+	return s
+}
+
+func (s *simulation) onlyLog() Source { return source("log", nil, s.segments(len(s.log.Files())-1)) }
+func (s *simulation) whole() Source   { return source("member", s.database(), s.onlyLog().Log) }
+
+func (s *simulation) backup() Source {
+	sum := sha256.Sum256(s.database())
+	return source("backup", append(s.database(), sum[:]...), nil)
+}
+
+// outcome is "refused", or the keys but the idle ones, with "?" after each uncertain one and "…" for any doubt or gap.
+func outcome(t *testing.T, side int, sources ...Source) string {
+	h, err := Read(t.Context(), sources, Options{Side: side, Progress: quiet})
+	if errors.As(err, new(*ForkError)) {
+		return "refused"
+	} else if err != nil {
+		t.Fatal(err)
+	}
+	var words []string
+	for k := range h.At(h.Latest()) {
+		if value, _ := h.Value(k.Version); len(k.Key) > 1 && k.Key[0] != '/' {
+			words = append(words, k.Key+"="+string(value)+map[bool]string{false: "?"}[k.State == Certain])
+		}
+	}
+	if h.Doubts != (Doubts{}) || len(h.Gaps(h.Latest())) > 0 {
+		words = append(words, "…")
+	}
+	return strings.Join(words, " ")
+}
+
+func TestWhichSourcesBelongTogether(t *testing.T) {
+	const past = "keep=1 shop=1 "
+	restored := lived(t, past+"restore new=1 idle")
+	sent := lived(t, past+"idle").whole()
+	sent.Snaps = []NamedFile{{"0000000000000002-0000000000000063.snap", bytes.NewReader(nil)}}
+	for name, c := range map[string]struct {
+		sources []Source
+		want    string
+	}{
+		"a backup within the log":         {[]Source{lived(t, past+"purge idle new=1 idle").onlyLog(), lived(t, past+"idle").backup()}, "keep=1 new=1 shop=1"},
+		"a backup before the log":         {[]Source{lived(t, past+"shop=2 purge idle shop=1 idle").onlyLog(), lived(t, past).backup()}, "keep=1? shop=1 …"},
+		"an old backup beside a member":   {[]Source{lived(t, past+"idle -shop idle compact purge idle").whole(), lived(t, past+"idle").backup()}, "keep=1"},
+		"the backup of a restore":         {[]Source{restored.onlyLog(), lived(t, past).backup()}, "keep=1 new=1 shop=1"},
+		"one write before that backup":    {[]Source{restored.onlyLog(), lived(t, "keep=1").backup()}, "keep=1? new=1? …"},
+		"an abandoned backup":             {[]Source{restored.onlyLog(), lived(t, past+"-shop old=1 old=2 old=3 old=4 old=5").backup()}, "refused"},
+		"the same writes on both sides":   {[]Source{restored.whole(), lived(t, past+"old=22 idle").backup()}, "refused"},
+		"a value that differs in a byte":  {[]Source{restored.whole(), lived(t, past+"new=3 idle").backup()}, "refused"},
+		"a key that differs in a byte":    {[]Source{restored.whole(), lived(t, past+"now=1 idle").backup()}, "refused"},
+		"a fork that is compacted":        {[]Source{lived(t, past+"restore idle idle compact").whole(), lived(t, past+"-shop").backup()}, "refused"},
+		"a lower revision that is newer":  {[]Source{lived(t, past+"@01 @02 @03 @04 compact purge @05 @06").whole(), lived(t, past+"@01 restore @30").backup()}, "refused"},
+		"another database in a directory": {[]Source{source("m", lived(t, past+"old=1 old=2 old=3 old=4 old=5 old=6").database(), restored.onlyLog().Log)}, "refused"},
+		"a new log on its database":       {[]Source{lived(t, past+"new-log new=1 idle").whole()}, "keep=1 new=1 shop=1"},
+		"that log alone":                  {[]Source{lived(t, past+"new-log new=1 idle").onlyLog()}, "new=1? …"},
+		"a log that nothing confirms":     {[]Source{lived(t, past+"new-log new=1").onlyLog()}, "new=1? …"},
+		"a log from the creation":         {[]Source{lived(t, past+"idle").onlyLog()}, "keep=1 shop=1"},
+		"a later raft snapshot":           {[]Source{sent}, "keep=1 shop=1 …"},
+	} {
+		for range c.sources {
+			if got := outcome(t, 0, c.sources...); got != c.want {
+				t.Errorf("%s: %s, want %s", name, got, c.want)
+			}
+			slices.Reverse(c.sources)
+		}
+	}
+}
+
+func TestEachSideCanBeTaken(t *testing.T) {
+	sources := []Source{lived(t, "keep=1 old=22").backup(), lived(t, "keep=1 restore new=1 idle").whole()}
+	for side, want := range []string{"refused", "keep=1 new=1", "keep=1 old=22", "refused"} {
+		if got := outcome(t, side, sources...); got != want {
+			t.Errorf("side %d: %s, want %s", side, got, want)
+		}
+	}
+}
+
+func TestRejectedValueIsNeverProven(t *testing.T) {
+	for steps, want := range map[string]string{
+		"cfg=1 purge idle cfg=stored cfg!rejected idle -cfg idle": "stored",
+		"cfg=1 cfg=2 purge cfg!rejected idle -cfg idle":           "",
+	} {
+		h, err := Read(t.Context(), []Source{lived(t, steps).onlyLog()}, Options{Progress: quiet})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := ""
+		for _, v := range h.Versions("cfg") {
+			if value, _ := h.Value(v); !v.Unproven {
+				got += string(value)
+			}
+		}
+		if got != want {
+			t.Errorf("%s: %q, want %q", steps, got, want)
+		}
+	}
+}
