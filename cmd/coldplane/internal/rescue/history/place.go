@@ -90,13 +90,14 @@ type trace struct {
 // trace goes backwards through both. lenient accepts a record that looks like a damaged copy.
 func (d *database) trace(t *tree, entries []entry, lenient bool) (tr trace) {
 	end, seen, next := len(entries), 0, int64(0) // the entries from end on made the revisions from next on
+	distinctive := 0                             // with enough such values, etcd has skipped whatever is missing before them
 	for i := len(d.records) - 1; i >= 0 && seen < tracedRecords; i-- {
 		r := &d.records[i]
 		if r.trees&t.bit == 0 || r.main == next {
 			continue
 		}
 		at, exact := d.writerOf(r, entries[:end], lenient || r.is(damaged) || tr.values >= enoughValues && !t.sound())
-		if r.main >= t.compacted && t.whole() {
+		if r.main >= t.compacted && t.whole() && distinctive < enoughValues {
 			tr.missed = tr.missed || slices.ContainsFunc(entries[at+1:end], func(e entry) bool { return d.wouldWrite(&e, r.main) })
 		}
 		if at < 0 {
@@ -104,7 +105,9 @@ func (d *database) trace(t *tree, entries []entry, lenient bool) (tr trace) {
 			break
 		}
 		if end, seen, next = at, seen+1, r.main; exact {
-			tr.values++
+			if tr.values++; r.size >= distinctBytes {
+				distinctive++
+			}
 		}
 	}
 	return tr

@@ -64,6 +64,8 @@ func (in *inputs) join(s *side, g *group) (why string) {
 	if !contained {
 		clock = g.byClock(s.History, o.shared)
 	}
+	// A restore is in the past of both if they share a write of its log.
+	restored := g.restored() && !slices.ContainsFunc(g.records, func(r record) bool { return r.main <= o.shared && r.is(replayed) })
 	switch d := g.ahead(); {
 	case clock > 0:
 		return "the one with the lower revision was written later"
@@ -72,9 +74,9 @@ func (in *inputs) join(s *side, g *group) (why string) {
 	case d != nil && len(g.logs) == 0 && (d.member.log != nil && s.has(d.member.log) || s.restored()):
 		o.earlier = true
 	default:
-		o.earlier = o.sameCount && (!g.restored() || s.restored())
+		o.earlier = o.sameCount && (!restored || s.restored())
 	}
-	if !o.earlier && !s.unplaced && len(g.logs) > 0 && g.restored() && slices.ContainsFunc(g.trees, (*tree).sound) {
+	if !o.earlier && !s.unplaced && len(g.logs) > 0 && restored && slices.ContainsFunc(g.trees, (*tree).sound) {
 		return "one was restored, and nothing shows that the other has its later writes"
 	}
 	for _, other := range s.older {
