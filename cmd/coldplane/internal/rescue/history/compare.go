@@ -165,7 +165,7 @@ func (c *comparison) check(a, b *History) {
 
 // sound reports whether no database shows damage by itself.
 func (h *History) sound() bool {
-	return !slices.ContainsFunc(h.trees, func(t *tree) bool { return h.flawed&(1<<t.db.file) != 0 })
+	return !slices.ContainsFunc(h.trees, func(t *tree) bool { return t.db.flawed })
 }
 
 // wroteOtherwise reports whether the revision of a record that the history lacks is another write in it.

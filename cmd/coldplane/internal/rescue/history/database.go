@@ -28,7 +28,10 @@ type database struct {
 	sealed  bool // it is a snapshot whose checksum matches
 	carved  int  // records on pages that no tree reaches
 	// alone is what it shows without any other source.
-	alone *History
+	alone   *History
+	reach   int64  // the last revision of that
+	flawed  bool   // that shows damage
+	lineage uint64 // of its own log, if it stands in that
 
 	apart         distance
 	contradiction string // that has set it apart
@@ -80,15 +83,12 @@ func (in *inputs) readDatabase(ctx context.Context, m *member, f NamedFile) erro
 	if d.sealed {
 		in.sealed |= 1 << d.file
 		d.trustChecksum()
-	} else if hasChecksum(f.File) {
-		in.altered |= 1 << d.file
 	}
+	in.databases = append(in.databases, d)
 	d.alone = merge(in.catalog, d.records, d.trees)
 	d.alone.journalTrees(nil)
 	d.alone.findLatest()
-	if in.reach[d.file] = d.alone.latest; len(d.trees) == 0 || !d.alone.trees[0].whole() || hasChecksum(f.File) && !d.sealed {
-		in.flawed |= 1 << d.file
-	}
+	d.reach, d.flawed = d.alone.latest, len(d.trees) == 0 || !d.alone.trees[0].whole() || hasChecksum(f.File) && !d.sealed
 	d.records, d.used, m.databases = d.alone.records, nil, append(m.databases, d)
 	return cmp.Or(err, ctx.Err())
 }

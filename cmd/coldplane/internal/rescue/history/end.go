@@ -68,7 +68,7 @@ func (s *side) laterPoint(m *member) string {
 		}
 		// A tree that may be from before a restore is placed by its records, if it has the last ones.
 		t := d.trees[0]
-		leftover := logged && t.former && m.log.restoredAt() > 0
+		leftover := logged && t.former && (m.log.restoredAt() > 0 || s.restored() && t.revision() < d.reach)
 		if logged && !leftover || t.holes.last() >= t.revision() && !(leftover && t.revision() < d.alone.stored.last()) {
 			see("the "+d.label(), d.trees[0].applied)
 		}

@@ -130,7 +130,7 @@ func (p *replay) lacksRevision(key keyID, rev int64) bool {
 	}
 	// Whatever happened since, it cannot have gone back to an older version.
 	last := p.newest(key, s.from)
-	return s.numbered && rev > 0 && last != nil && !last.is(doubtful|disputed) && last.main > rev
+	return s.numbered && rev > 0 && last != nil && last.isFact() && !last.is(disputed) && last.main > rev
 }
 
 // lostRace reports that the entry expects the same version as the last write of its key in the stretch.

@@ -191,7 +191,7 @@ func TestLogAfterRestoreIsNotTakenAsApplied(t *testing.T) {
 	}
 }
 
-func TestOnlyTheLogDecidesBetweenCopies(t *testing.T) {
+func TestCopiesDoNotVote(t *testing.T) {
 	s := simulate(t, 1, 300)
 	const key = "/cold/03"
 	value := s.truth[s.latest()][key].Value
@@ -201,9 +201,10 @@ func TestOnlyTheLogDecidesBetweenCopies(t *testing.T) {
 		sources []Source
 		want    State
 	}{
-		"the log":       {[]Source{source("bad", flipped, s.segments(0))}, Certain},
-		"two members":   {[]Source{bad, good, source("other", s.database(), nil)}, Uncertain},
-		"one against 1": {[]Source{bad, good}, Uncertain},
+		"the log":        {[]Source{source("bad", flipped, s.segments(0))}, Certain},
+		"two members":    {[]Source{bad, good, source("other", s.database(), nil)}, Uncertain},
+		"earlier copies": {[]Source{bad, source("a", s.copies[len(s.copies)-2], nil), source("b", s.copies[len(s.copies)-3], nil)}, Certain},
+		"one against 1":  {[]Source{bad, good}, Uncertain},
 	} {
 		h, err := Read(t.Context(), c.sources, Options{Progress: quiet})
 		if err != nil {

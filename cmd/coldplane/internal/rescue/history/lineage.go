@@ -25,7 +25,7 @@ func compareLogs(a, b *memberLog) (shared bool, why string) {
 		}
 		switch o := b.entries[j]; {
 		case o.term == e.term && o.hash == e.hash:
-			shared, last = shared || e.kind > 0 || e.kind == walframe.V2Request, e.index
+			shared, last = shared || e.isRequest(), e.index
 		case o.term == e.term, o.committed && e.committed, e.index == forcedA, e.index == forcedB:
 			return false, fmt.Sprintf("their logs differ at index %d", e.index)
 		}

@@ -27,7 +27,9 @@ func (in *inputs) link() {
 	for i, a := range all.databases {
 		for _, l := range all.logs {
 			before, after := a.place(l)
-			order(a, l, before, after)
+			if order(a, l, before, after); before && l.member == a.member {
+				a.lineage = l.lineage()
+			}
 		}
 		for _, b := range all.databases[:i] {
 			c := compare(a.alone, b.alone)

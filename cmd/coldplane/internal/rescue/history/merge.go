@@ -40,7 +40,17 @@ func merge(c *catalog, records []record, trees []*tree) *History {
 	}
 	h.records, h.sorted, h.versions = merged, len(merged), make([][]recordID, len(c.names))
 	for i := range merged {
-		h.versions[merged[i].key] = append(h.versions[merged[i].key], recordID(i))
+		r, versions := &merged[i], h.versions[merged[i].key]
+		// A revision writes a value once, so a copy of it at another sub revision has a damaged one.
+		if n := len(versions); n > 0 && merged[versions[n-1]].main == r.main && merged[versions[n-1]].agrees(r) {
+			first := &merged[versions[n-1]]
+			if first.trees |= r.trees; first.trees != 0 {
+				first.flags &^= carved
+			}
+			r.flags |= dropped
+		} else if !r.is(dropped) {
+			h.versions[r.key] = append(versions, recordID(i))
+		}
 	}
 	for _, t := range h.trees {
 		h.audit(t)
@@ -94,25 +104,6 @@ func (c *catalog) likelihood(v *variant) int {
 	}
 }
 
-// markDamage marks a single copy that is shown to be the wrong one: the checksum of its file does not
-// match, or it departs from another copy just where a page begins. If a page begins there in both, its
-// file must show other damage too, and the other's none.
-func (c *catalog) markDamage(ballot []variant) {
-	for i := range ballot {
-		v := &ballot[i]
-		if len(ballot) > 1 && !v.is(confirmed|damaged) && slices.ContainsFunc(ballot, func(o variant) bool {
-			if o.agrees(&v.record) || o.is(damaged|carved|disputed) {
-				return false
-			}
-			first, only := c.difference(&v.record, &o.record)
-			return v.files != 0 && v.files&^c.altered == 0 && o.files&^c.flawed != 0 ||
-				!only && v.beginsPage(first) && (!o.beginsPage(first) || v.files&^c.flawed == 0 && o.files&^c.flawed != 0)
-		}) {
-			v.flags |= suspect
-		}
-	}
-}
-
 // vote appends the likeliest record of a position. If nothing proves it, it is disputed, and one for each key stays.
 func (c *catalog) vote(ballot []variant, copies []record) []variant {
 	trees := uint64(0)
@@ -124,7 +115,7 @@ func (c *catalog) vote(ballot []variant, copies []record) []variant {
 		}
 		v := &ballot[j]
 		kept := (v.flags | r.flags) & (confirmed | disputed | replayed)
-		if !r.is(carved) && (v.is(carved) || c.reach[r.file] > c.reach[v.file]) {
+		if !r.is(carved) && (v.is(carved) || c.reachOf(r) > c.reachOf(&v.record)) {
 			v.record = *r
 		}
 		v.flags, v.files, v.copies, trees = v.flags|kept, v.files|1<<r.file, v.copies+1, trees|r.trees

@@ -103,3 +103,6 @@ func expects(c *pb.Compare) (rev int64, ok bool) {
 }
 
 func (e *entry) isAlarm() bool { return e.kind == walframe.Alarm }
+
+// isRequest reports an entry with an ID that no other has.
+func (e entry) isRequest() bool { return e.kind > 0 || e.kind == walframe.V2Request }

@@ -142,3 +142,13 @@ func TestRejectedValueIsNeverProven(t *testing.T) {
 		}
 	}
 }
+
+// After a restore, a client may expect a version that only the abandoned history had.
+func TestExpectedVersionHidesNoKey(t *testing.T) {
+	h := merge(&catalog{names: []string{"key"}, owners: []int{0}}, []record{{main: 5}}, []*tree{{db: &database{}, bit: 1, trusted: true, compacted: 20, finished: 20, holes: spans{{5, 5}}}})
+	h.complete.add(1, 6)
+	h.insert(record{main: 9, flags: lost | inferred | logged})
+	if k, _ := h.keyAt(0, 20); k.Revision != 5 || k.State != Uncertain {
+		t.Errorf("%+v", k)
+	}
+}

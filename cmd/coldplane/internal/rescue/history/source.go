@@ -86,7 +86,7 @@ func readSources(ctx context.Context, sources []Source, o Options) (*inputs, err
 	if len(sources) > MaxSources {
 		return nil, fmt.Errorf("%d data directories and snapshots are more than the %d that can be combined", len(sources), MaxSources)
 	}
-	in := &inputs{catalog: &catalog{ids: map[string]keyID{}, reach: map[uint16]int64{}, decrypt: o.Decrypt}, progress: o.Progress}
+	in := &inputs{catalog: &catalog{ids: map[string]keyID{}, decrypt: o.Decrypt}, progress: o.Progress}
 	for i, s := range sources {
 		m := &member{Source: s, number: i}
 		if in.members = append(in.members, m); s.Database != nil {

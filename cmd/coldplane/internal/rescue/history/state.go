@@ -128,6 +128,9 @@ func (h *History) accountedFor(s Span, rev int64) bool {
 func (h *History) standing(key keyID, rev int64) *record {
 	for _, id := range slices.Backward(h.upTo(key, rev)) {
 		r := &h.records[id]
+		if r.isPlaceholder() && !r.isFact() && h.compactedAway(r, rev) != 0 { // a client may have seen it before a restore
+			continue
+		}
 		if !r.is(doubtful) || !slices.ContainsFunc(h.doubts[key], func(s Span) bool { return s.From <= r.main && r.main <= s.To && h.accountedFor(s, rev) }) {
 			return r
 		}

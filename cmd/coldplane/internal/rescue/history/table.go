@@ -56,17 +56,15 @@ func (r *record) is(f flags) bool { return r.flags&f != 0 }
 
 // A catalog numbers the files, keys and ops of all sources.
 type catalog struct {
-	files   []io.ReaderAt
-	owners  []int            // the number of each file's source
-	sealed  uint64           // a bit for each file that is a snapshot with a matching checksum
-	altered uint64           // the same for a checksum that does not match
-	flawed  uint64           // the same for each database that shows damage by itself
-	reach   map[uint16]int64 // the last revision of each database
-	names   []string         // by key
-	ids     map[string]keyID
-	order   []keyID // by name; see inOrder
-	ops     []op
-	decrypt func(key string, value []byte) ([]byte, error)
+	files     []io.ReaderAt
+	owners    []int       // the number of each file's source
+	sealed    uint64      // a bit for each file that is a snapshot with a matching checksum
+	databases []*database // the first files
+	names     []string    // by key
+	ids       map[string]keyID
+	order     []keyID // by name; see inOrder
+	ops       []op
+	decrypt   func(key string, value []byte) ([]byte, error)
 }
 
 // A table holds records by key.
