@@ -178,6 +178,10 @@ func (d *database) continuedBy(entries []entry, bump int64, strict bool) (confir
 			continue
 		}
 		current, written := made[o.key]
+		// A key that is written again and again passes the counted revision by chance.
+		if strict && written && o.expects > base && o.expects != current {
+			made[o.key] = -1
+		}
 		confirmed = confirmed || o.expects > base && o.expects == current
 		if o.expects > 0 && o.expects <= base {
 			if r := d.alone.newest(o.key, o.expects); r != nil && r.main == o.expects {

@@ -95,6 +95,7 @@ func TestWhichSourcesBelongTogether(t *testing.T) {
 		"the same writes on both sides":   {[]Source{restored.whole(), lived(t, past+"old=22 idle").backup()}, "refused"},
 		"a value that differs in a byte":  {[]Source{restored.whole(), lived(t, past+"new=3 idle").backup()}, "refused"},
 		"a key that differs in a byte":    {[]Source{restored.whole(), lived(t, past+"now=1 idle").backup()}, "refused"},
+		"a revision that fits by chance":  {[]Source{lived(t, past+"restore a=1 a=2 a=3").onlyLog(), lived(t, past+"old=1").backup()}, "keep=1? old=1? shop=1? …"},
 		"a fork that is compacted":        {[]Source{lived(t, past+"restore idle idle compact").whole(), lived(t, past+"-shop").backup()}, "refused"},
 		"a lower revision that is newer":  {[]Source{lived(t, past+"@01 @02 @03 @04 compact purge @05 @06").whole(), lived(t, past+"@01 restore @30").backup()}, "refused"},
 		"another database in a directory": {[]Source{source("m", lived(t, past+"old=1 old=2 old=3 old=4 old=5 old=6").database(), restored.onlyLog().Log)}, "refused"},
