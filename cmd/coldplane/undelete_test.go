@@ -195,5 +195,5 @@ func extractShared(t *testing.T, incident, path string) string {
 
 func TestAnalyzePointsToUndelete(t *testing.T) {
 	_, out, _ := command(t, "analyze", extractShared(t, "ns-deleted-restored", "var/lib/etcd"))
-	expectText(t, strings.Join(strings.Fields(out), " "), `Recently deleted INFO ADM406 Namespace payments was deleted\..*data directory now.*coldplane undelete`, `\[ADM406`)
+	expectText(t, strings.Join(strings.Fields(out), " "), `INFO ADM406 Namespace payments was deleted\..*data directory now.*coldplane undelete`, `\[ADM406`)
 }

@@ -90,8 +90,7 @@ func (s kubeadmScript) rescue(a rescue) bool {
 	define := "rescue() { rm -f " + out + `; coldplane rescue "$@" --out ` + out + " > " + report + "; test $? -le 1 && cat " + report + "; }"
 	run := "rescue " + strings.Join(inputs, " ")
 	text := msg.Text("Make a snapshot of all that can be read. Read the report before you go on, because it lists what is lost or uncertain.")
-	text = msg.Sentences(text, msg.Text("Skip the restore steps at the end of the report, because this plan has its own."),
-		msg.Sprintf("If a directory is refused as another history, the refusal prints a command with --history N for each side. Choose one, and run it as \"%s\".", run+" --history N"))
+	text = msg.Sentences(text, msg.Text("Skip its restore steps. If refused, add --history N."))
 	if file := a.backup.path; file != "" {
 		run = "{ " + run + " " + shell.Quote(file) + " || " + run + "; }"
 		text = msg.Sentences(text, msg.Sprintf("%s fills gaps, and is left out if it is refused. To go on with that file alone, run: %s", file, "rescue "+shell.Quote(file)))

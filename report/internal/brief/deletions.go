@@ -34,6 +34,12 @@ func (l *lister) deletions() {
 	s := l.singly(l.say.T("Recently deleted"), found)
 	advice := l.say.T("If that was a mistake, copy the data directory now.")
 	if slices.ContainsFunc(found[0].Fix, func(s report.Step) bool { return strings.Contains(s.Command, "coldplane undelete") }) { // not with kine
+		// Beside other findings it takes one line, so that the report stays on one screen.
+		if n := len(l.sections); n > 0 && l.sections[n-1].Heading == l.say.T("Other findings") {
+			s.Lines[0].Text += " " + l.say.T("Copy the data directory now for coldplane undelete.")
+			l.sections[n-1].Lines = append(l.sections[n-1].Lines, s.Lines...)
+			return
+		}
 		advice = l.say.T("If that was a mistake, copy etcd's data directory now, and run coldplane undelete on the copy (steps: -o wide).")
 	}
 	s.Lines[0].Text += " " + advice

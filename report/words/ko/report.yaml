@@ -225,6 +225,7 @@
 "Next: Collect more evidence.": "다음: 증거를 더 수집하십시오."
 "Collect %s.": "다음을 수집하십시오: %s."
 "Possible causes": "가능한 원인"
+"Copy the data directory now for coldplane undelete.": "coldplane undelete에 쓸 데이터 디렉터리를 지금 복사하십시오."
 "Recently deleted": "최근 삭제됨"
 "If that was a mistake, copy the data directory now.": "실수였다면 지금 데이터 디렉터리를 복사하십시오."
 "If that was a mistake, copy etcd's data directory now, and run coldplane undelete on the copy (steps: -o wide).": "실수였다면 지금 etcd 데이터 디렉터리를 복사하고, 복사본에 coldplane undelete를 실행하십시오(단계: -o wide)."
