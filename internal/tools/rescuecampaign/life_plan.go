@@ -38,6 +38,7 @@ func incidentsFor(members int) []incident {
 type lifePlan struct {
 	members, release int
 	incidents        []incident
+	undated          bool // it has no Kubernetes Leases
 }
 
 // shuffled puts a removed log before an upgrade, which may lead to a release that cannot start without one.
@@ -55,7 +56,7 @@ func (p lifePlan) shuffled(rng *rand.Rand) []incident {
 func (c Campaign) planLife(i int) lifePlan {
 	const perLife = 5
 	round := i / len(c.Members)
-	p := lifePlan{members: c.Members[i%len(c.Members)], release: round % len(c.Etcd)}
+	p := lifePlan{members: c.Members[i%len(c.Members)], release: round % len(c.Etcd), undated: i%5 == 4}
 	all := incidentsFor(p.members)
 	order := seeded(c.Seed, fmt.Sprint("incidents-", p.members)).Perm(len(all))
 	for j := range perLife {

@@ -42,7 +42,7 @@ func recordLife(ctx context.Context, releases []Programs, p lifePlan, dir string
 		s.noLogin = true
 	}
 	r := &lifeRecorder{
-		recorder: &recorder{workload: &workload{rng: rng, cluster: c, revs: map[string]int64{}}, dir: dir},
+		recorder: &recorder{workload: &workload{rng: rng, cluster: c, revs: map[string]int64{}, undated: p.undated}, dir: dir},
 		life:     &life{Branches: []*branch{{}}, Release: p.release, dir: dir},
 		releases: releases, machines: slices.Clone(c.servers),
 	}

@@ -32,6 +32,7 @@ type workload struct {
 	leases   []clientv3.LeaseID
 	acked    []write
 	failures int
+	undated  bool // it renews no Kubernetes Lease
 }
 
 // A write is a change that etcd has acknowledged.
@@ -44,7 +45,7 @@ func pick[T any](rng *rand.Rand, from []T) T { return from[rng.IntN(len(from))] 
 
 // fork returns a workload that competes with w for the same keys.
 func (w *workload) fork() *workload {
-	return &workload{rng: rand.New(rand.NewPCG(w.rng.Uint64(), 0)), cluster: w.cluster, keys: slices.Clone(w.keys), revs: maps.Clone(w.revs), leases: w.leases}
+	return &workload{rng: rand.New(rand.NewPCG(w.rng.Uint64(), 0)), cluster: w.cluster, keys: slices.Clone(w.keys), revs: maps.Clone(w.revs), leases: w.leases, undated: w.undated}
 }
 
 func (w *workload) anyType() string {
@@ -149,7 +150,7 @@ func (w *workload) request(ctx context.Context) error {
 		return w.create(ctx, w.put(fresh))
 	case n < 25:
 		return w.create(ctx, w.put(key))
-	case n < 55:
+	case n < 55, n < 68 && w.undated:
 		return w.change(ctx, w.put(key))
 	case n < 68:
 		return w.change(ctx, w.put(fmt.Sprintf("%skube-node-lease/node-%d", nodeLeases, w.rng.IntN(nodeCount))))

@@ -1,7 +1,6 @@
 package history
 
 import (
-	"cmp"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -66,9 +65,8 @@ func (h *History) exactTimeAt(rev int64) time.Time {
 
 // byClock is negative if the writes of a history after a revision are older than those that another has
 // at higher revisions, positive if they are newer, and 0 if they have no time. It compares each Lease
-// with itself, because the clocks of nodes differ.
-func (h *History) byClock(higher *History, after int64) int {
-	votes := 0
+// with itself, because the clocks of nodes differ. dated is the revision of the write that decides.
+func (h *History) byClock(higher *History, after int64) (order int, dated int64) {
 	for _, r := range h.newestOf(h.Latest(), systemLeases) {
 		later := higher.of(r.key)[len(higher.upTo(r.key, r.main)):]
 		if r.main <= after || len(later) == 0 {
@@ -76,7 +74,10 @@ func (h *History) byClock(higher *History, after int64) int {
 		}
 		if mine, theirs := h.renewed(r), h.renewed(&higher.records[later[len(later)-1]]); !mine.IsZero() && !theirs.IsZero() {
 			// The newest Lease decides, because the others may be from before a fork.
-			votes = cmp.Or(votes, mine.Compare(theirs))
+			if order = mine.Compare(theirs); order != 0 {
+				dated = r.main
+				break
+			}
 		}
 	}
 	var end time.Time
@@ -88,10 +89,10 @@ func (h *History) byClock(higher *History, after int64) int {
 	}
 	for _, r := range h.newestOf(h.Latest(), "") {
 		if head, err := objects.ReadHead(h.plain(r)); err == nil && after < r.main && r.main < endRev && head.Created.After(end) {
-			return 1
+			return 1, r.main
 		}
 	}
-	return votes
+	return order, dated
 }
 
 // lastStart returns a time at which a member that wrote to the logs was running, or the zero time.

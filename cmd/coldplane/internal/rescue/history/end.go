@@ -36,7 +36,7 @@ func (s *side) doubtEnd(all []*member) {
 	}
 	for _, o := range s.older {
 		if tip := o.parts[0]; !o.earlier && !tip.source().Optional {
-			s.Doubts.Order = fmt.Sprintf("nothing shows that the %s of %s is older, and not from after a restore", tip.label(), tip.source().Name)
+			s.Doubts.Order = fmt.Sprintf("nothing shows that the %s of %s is older, and not from after a restore. If you know that it is, leave it out", tip.label(), tip.source().Name)
 		}
 	}
 	s.Doubts.Majority = s.doubtMajority(members)

@@ -60,23 +60,20 @@ func (in *inputs) join(s *side, g *group) (why string) {
 			return d.contradiction
 		}
 	}
-	contained, clock := o.leadsUpTo(g.History, s.History) && !g.unplaced, 0
+	contained, clock, dated := o.leadsUpTo(g.History, s.History) && !g.unplaced, 0, int64(0)
 	if !contained {
-		clock = g.byClock(s.History, o.shared)
+		clock, dated = g.byClock(s.History, o.shared)
 	}
 	// A restore is in the past of both if they share a write of its log.
 	restored := g.restored() && !slices.ContainsFunc(g.records, func(r record) bool { return r.main <= o.shared && r.is(replayed) })
-	switch d := g.ahead(); {
-	case clock > 0:
+	if clock > 0 {
 		return "the one with the lower revision was written later"
-	case clock < 0, contained:
-		o.earlier = true
-	case d != nil && len(g.logs) == 0 && (d.member.log != nil && s.has(d.member.log) || s.restored()):
-		o.earlier = true
-	default:
-		o.earlier = o.sameCount && (!restored || s.restored())
 	}
-	if !o.earlier && !s.unplaced && len(g.logs) > 0 && restored && slices.ContainsFunc(g.trees, (*tree).sound) {
+	d := g.ahead()
+	fits := contained || clock < 0 || o.sameCount && (!restored || s.restored()) ||
+		d != nil && len(g.logs) == 0 && (d.member.log != nil && s.has(d.member.log) || s.restored())
+	o.earlier = contained || fits && g.endsBefore(s, max(o.shared, dated))
+	if !fits && !s.unplaced && len(g.logs) > 0 && restored && slices.ContainsFunc(g.trees, (*tree).sound) {
 		return "one was restored, and nothing shows that the other has its later writes"
 	}
 	for _, other := range s.older {
@@ -86,35 +83,6 @@ func (in *inputs) join(s *side, g *group) (why string) {
 	}
 	s.older = append(s.older, o)
 	return ""
-}
-
-// countsUpTo reports whether a group can be an earlier point in the raft log of another. Each revision takes an entry.
-func (g *group) countsUpTo(later *group) bool {
-	index, term := g.end()
-	laterIndex, laterTerm := later.end()
-	if index == 0 && len(g.logs) > 0 {
-		index, term = g.logs[0].LastIndex, g.logs[0].LastTerm
-	}
-	unnumbered := g.unplaced || len(g.records) == 0
-	return index > 0 && index <= laterIndex && (term <= laterTerm || laterTerm == 0) && (unnumbered || later.latest-g.Latest() <= int64(laterIndex-index))
-}
-
-// restored reports whether the raft log of a group began after its first revision.
-func (g *group) restored() bool {
-	index, _ := g.end()
-	return index > 0 && g.latest > int64(index)+1 || slices.ContainsFunc(g.logs, func(l *memberLog) bool { return l.restoredAt() > 0 })
-}
-
-// seemsAfter guesses whether the last run of a group, which has no revisions, is newer than another group.
-func (g *group) seemsAfter(o *group) bool {
-	if mine, theirs := g.exactTimeAt(g.Latest()), o.exactTimeAt(o.Latest()); !mine.IsZero() && mine.After(theirs) != theirs.IsZero() {
-		return true
-	} else if !mine.IsZero() && !theirs.IsZero() && len(g.runs) == 1 {
-		return false
-	}
-	index, _ := g.end()
-	other, _ := o.end()
-	return index > other || len(o.logs) == 0 && g.restored() && slices.ContainsFunc(g.runs[len(g.runs)-1].entries, entry.mayWrite)
 }
 
 // uses reports whether a part is on the side.

@@ -32,6 +32,8 @@ func lived(t *testing.T, steps string) *simulation {
 			s.apply(&pb.InternalRaftRequest{DeleteRange: &pb.DeleteRangeRequest{Key: []byte(step[1:])}})
 		case step == "compact":
 			s.compact(s.latest())
+		case step == "defrag":
+			s.must(s.backend.Defrag())
 		case step == "purge":
 			s.log.Cut()
 		case step == "restore", step == "new-log":
@@ -80,6 +82,8 @@ func outcome(t *testing.T, side int, sources ...Source) string {
 func TestWhichSourcesBelongTogether(t *testing.T) {
 	const past = "keep=1 shop=1 "
 	restored := lived(t, past+"restore new=1 idle")
+	const long = past + "idle idle idle idle idle "
+	later := lived(t, long+"@01 /registry/x=1 -/registry/x -shop idle @02 compact defrag purge idle @03").whole()
 	sent := lived(t, past+"idle").whole()
 	sent.Snaps = []NamedFile{{"0000000000000002-0000000000000063.snap", bytes.NewReader(nil)}}
 	for name, c := range map[string]struct {
@@ -88,7 +92,12 @@ func TestWhichSourcesBelongTogether(t *testing.T) {
 	}{
 		"a backup within the log":         {[]Source{lived(t, past+"purge idle new=1 idle").onlyLog(), lived(t, past+"idle").backup()}, "keep=1 new=1 shop=1"},
 		"a backup before the log":         {[]Source{lived(t, past+"shop=2 purge idle shop=1 idle").onlyLog(), lived(t, past).backup()}, "keep=1? shop=1 …"},
-		"an old backup beside a member":   {[]Source{lived(t, past+"idle -shop idle compact purge idle").whole(), lived(t, past+"idle").backup()}, "keep=1"},
+		"an old backup beside a member":   {[]Source{later, lived(t, long+"@01").backup()}, "keep=1"},
+		"objects after its last Lease":    {[]Source{later, lived(t, long+"@01 /registry/x=1").backup()}, "keep=1"},
+		"another key after that Lease":    {[]Source{later, lived(t, long+"@01 new=1").backup()}, "keep=1 …"},
+		"a restore after that Lease":      {[]Source{later, lived(t, long+"@01 restore /registry/x=1").backup()}, "keep=1 …"},
+		"a backup that nothing dates":     {[]Source{lived(t, past+"idle -shop idle compact defrag purge idle").whole(), lived(t, past+"idle").backup()}, "keep=1 …"},
+		"a restore whose index fits":      {[]Source{lived(t, "keep=1 idle idle compact defrag").backup(), lived(t, "keep=1 restore new=1").backup()}, "keep=1 …"},
 		"the backup of a restore":         {[]Source{restored.onlyLog(), lived(t, past).backup()}, "keep=1 new=1 shop=1"},
 		"one write before that backup":    {[]Source{restored.onlyLog(), lived(t, "keep=1").backup()}, "keep=1? new=1? …"},
 		"an abandoned backup":             {[]Source{restored.onlyLog(), lived(t, past+"-shop old=1 old=2 old=3 old=4 old=5").backup()}, "refused"},
