@@ -1,7 +1,6 @@
 package history
 
 import (
-	"cmp"
 	"slices"
 )
 
@@ -23,6 +22,7 @@ func (p *replay) crossCheck(end int64, all bool) {
 	for i := range stored {
 		kept[content{stored[i].key, stored[i].hash}] = true
 	}
+	var renamed []record // under the keys that the log has
 	for i := range stored {
 		r := &stored[i]
 		if !unchecked(*r) || written[content{r.key, r.hash}] {
@@ -47,9 +47,15 @@ func (p *replay) crossCheck(end int64, all bool) {
 		}
 		for _, o := range originals {
 			if r.flags |= disputed; o.key != r.key {
-				p.doubts[o.key] = append(p.doubts[o.key], Span{r.main, r.main})
-				slices.SortFunc(p.doubts[o.key], func(a, b Span) int { return cmp.Compare(a.To, b.To) })
+				twin := *r
+				twin.key, twin.file, twin.offset, twin.hash, twin.flags = o.key, o.file, o.offset, o.hash, r.flags&^damaged|logged
+				renamed = append(renamed, twin)
 			}
+		}
+	}
+	for _, r := range renamed {
+		if p.at(r.key, r.main) == nil {
+			p.insert(r)
 		}
 	}
 }

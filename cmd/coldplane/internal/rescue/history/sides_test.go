@@ -162,3 +162,13 @@ func TestExpectedVersionHidesNoKey(t *testing.T) {
 		t.Errorf("%+v", k)
 	}
 }
+
+// The log begins among compacted revisions, so the revision of the write is not known.
+func TestChangedKeyIsDisputedByTheLog(t *testing.T) {
+	value := strings.Repeat("v", distinctBytes)
+	s := lived(t, "shop=1 gone=1 away=1 purge gone=2 shop="+value+" away=2 -gone -away idle compact defrag idle")
+	db := bytes.ReplaceAll(s.database(), []byte("shop"), []byte("shoq"))
+	if got := outcome(t, 0, source("m", db, s.onlyLog().Log)); !strings.Contains(got, "shop="+value) {
+		t.Errorf("the key is not written: %s", got)
+	}
+}
