@@ -45,6 +45,16 @@ func (r *nodeRoot) Read(p string) []byte {
 	return r.small(p)
 }
 
+// withSecrets is a root that also reads the files of tokens, of which nothing is stored.
+type withSecrets struct{ *nodeRoot }
+
+func (r withSecrets) Read(p string) []byte {
+	if distro.Secret(p) {
+		return r.small(p)
+	}
+	return r.nodeRoot.Read(p)
+}
+
 func (r *nodeRoot) globAll(patterns ...string) (paths []string) {
 	for _, p := range patterns {
 		if path.IsAbs(p) {
@@ -133,21 +143,12 @@ func (r *run) distribution(ctx context.Context, s *sink) error {
 	return ctx.Err()
 }
 
-// secret lists a secret file, or the files of a secret directory, and remembers their
-// values so that they are masked where a log quotes them.
+// secret lists a secret file, or the files of a secret directory.
 func (r *run) secret(ctx context.Context, s *sink, p string) {
 	list := func(p string) {
 		if s.look(p) {
 			r.recordListed(s, p)
 		}
-		if r.dry || path.Ext(p) == ".kubeconfig" { // these only name files
-			return
-		}
-		b := r.root.small(p)
-		for _, secret := range redact.SecretsIn(b) {
-			r.scan.Password(secret)
-		}
-		clear(b)
 	}
 	if fi, err := r.root.stat(p); err == nil && fi.IsDir() {
 		s.takeDir(ctx, p, list)

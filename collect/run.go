@@ -19,6 +19,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/archive"
 	"coldplane/bundle/redact"
+	"coldplane/internal/evidence/credentials"
 )
 
 // run is one collection.
@@ -73,6 +74,7 @@ func Run(ctx context.Context, w io.Writer, o Options) (Report, error) {
 		r.o.Node = o.Node
 	}
 	r.paths = findWiring(root)
+	credentials.Learn(&r.scan.Files, withSecrets{root}, r.paths.layout)
 	budget, cancel := context.WithTimeout(ctx, o.Budget)
 	defer cancel()
 	// The first source takes seconds. The collection time follows it, and so stays close to all that is compared with it.

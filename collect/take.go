@@ -142,7 +142,7 @@ func safely(f treatment, s *sink, abs string, fi fs.FileInfo, b []byte) (out []b
 	out, t, rule = f(s, abs, fi, b)
 	for _, secret := range named {
 		if !bytes.Contains(out, secret) {
-			s.run.scan.Password(secret)
+			s.run.scan.Files.Learn(secret)
 		}
 	}
 	return out, t, rule, nil

@@ -19,6 +19,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
+	"coldplane/internal/evidence/layout"
 	"coldplane/internal/text/gist"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/report"
@@ -236,7 +237,7 @@ func logContext(s *logs.Stream, ev report.Evidence) *report.Context {
 	if n, _ := content.ReadAt(b, from); n < len(b) || bytes.IndexByte(b, 0) >= 0 || at > 0 && b[at-1] != '\n' {
 		return nil
 	}
-	redact.Text(b)
+	layout.Redactor(s.File.Node).Text(b)
 	start, end := max(at-contextLogBytes, 0), min(at+contextLogBytes, len(b))
 	if start > 0 {
 		start += bytes.IndexByte(b[start:], '\n') + 1

@@ -25,6 +25,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/bound"
+	"coldplane/internal/evidence/layout"
 	"coldplane/internal/model/runtimes"
 )
 
@@ -101,6 +102,7 @@ var OnNode = &analyze.Fact[*Node]{
 			return nil, analyze.Missing(bundle.KindLogs, c.Node().Name, bundle.NotCollected, "")
 		}
 		o := scan.Options{Ref: c.StatedAsOf(), ClientsHeard: n.hasClients(), IdleRuntimes: strings.Join(idle, " ")}
+		o.Redactor = layout.Redactor(c.Node())
 		if c.Node().Named {
 			o.Node = c.Node().Name
 		}

@@ -36,6 +36,8 @@ func urlPassword(b []byte, at int, yield func(start, end int, name string)) {
 	}
 	if end := accountEnd(line, n+1); end > 0 {
 		yield(from, from+end, "url-user")
+	} else if end := valueEnd(line, n+1); !port(line[n+1:]) && !mistypedPort.Match(line[n+1:end]) && wordAt(line, n+1) && gradeOf(line[n+1:end]) == unusual {
+		yield(from+n+1, from+end, "account") // the address was cut before its @
 	}
 }
 

@@ -1,31 +1,96 @@
 package redact
 
-// Options of programs whose value is a password. Which one it is depends on the
-// program; a name and a password together tell themselves.
-const (
-	accountOption  = `((?:^|[\s"'=(\[])(?:-u\s*|-U\s+|-[fkLsSv]+u\s+|user\s+add\s+|--?[\w-]*(?:user|creds|auth)(?:\s+|=))\\*["']?[^\s:"'/=]+:)`
-	attachedOption = `(\b(?:mysql|mariadb)[\w-]*\s(?:[^|\n]*?\s)?-p)`
-	spacedOption   = `(\b(?:sshpass\s+-p|(?:login|mongo\w*)\s(?:[^|\n]*?\s)?-p|ldap\w+\s(?:[^|\n]*?\s)?-w|redis-cli\s(?:[^|\n]*?\s)?-a|(?:sqlcmd|ipmitool)\s(?:[^|\n]*?\s)?-P)\s*)`
+import (
+	"slices"
+	"strings"
+
+	"coldplane/internal/text/lazyregexp"
 )
 
-// hookAddress is what the address of a chat's hook begins with; the rest lets
-// anybody write there.
-const hookAddress = `(?i)(://(?:hooks?\.[\w.-]+/|[\w-]+(?:\.[\w-]+)+/(?:api/)?(?:web)?hooks?\w*/|[\w.-]+\.webhook\.[\w.-]+/|api\.telegram\.org/bot))`
+// An idiom is a command or a message that has a secret in a fixed place, without naming it.
+type idiom struct {
+	triggers []string
+	re       *lazyregexp.Regexp // the secret begins where it ends, or is its group
+	needs    grade
+}
 
-// prefixes are what tokens of some services begin with, in lower case. Too short
-// or too usual to go by alone, they need a word's beginning and a digit.
-var prefixes = []string{"sg.", "sk-", "hf_", "gsk_", "whsec_", "shpat_", "nvapi-", "glrt-", "xapp-", "sntrys_", "pplx-"}
+// newIdiom takes triggers with | between them. In the expression, " … " stands for any arguments of one command.
+func newIdiom(triggers string, needs grade, expression string) idiom {
+	return idiom{strings.Split(triggers, "|"), lazyregexp.New(strings.ReplaceAll(expression, " … ", `[ \t](?:[^|;\n]*?[ \t])??`)), needs}
+}
 
-func prefixed(b []byte, at int, yield func(start, end int, name string)) {
-	if at > 0 && wordByte(b[at-1]) || b[at] == 's' && b[at+1] == 'g' {
-		return
+const (
+	userAnd = `["']?[^\s:"'/=]+:`
+	echoed  = `\b(?:echo|printf)(?: -\w+| ["']?%s\s?["']?)* +("[^"]+"|'[^']+'|\S+) *`
+)
+
+var idioms = []idiom{
+	newIdiom("-u |curl|-user |user add |-user=|-username|_user=", word, `(?:(?:^|[\s"'=(\[])(?:-u\s*|-U\s+|-[fkLsSv]+u\s+|user\s+add\s+|--?[\w-]*user(?:name)?(?:\s+|=))|_USER=)["']?[^\s:"'/=]*[^\s\d:"'/=]\d*:`),
+	newIdiom("-auth=|-auth ", word, `--?[\w-]*auth(?:\s+|=)`+userAnd),
+	newIdiom("mysql|mariadb|7z |7za |rar ", word, `\b(?:(?:mysql|mariadb)[\w-]*|7za?|(?:un)?rar) … -p`),
+	newIdiom("sshpass", word, `\bsshpass\s+-p\s*`),
+	newIdiom("login |mongo|useradd|usermod|cqlsh|rabbitmqadmin|racadm|fence_|pcs ", word, `\b(?:login|mongo\w*|useradd|usermod|cqlsh|rabbitmqadmin|racadm|fence_\w+|pcs) … -p[\s=]*`),
+	newIdiom("ldap|ipa-", word, `\b(?:ldap\w+|ipa-[\w-]+) … -w\s*`),
+	newIdiom("redis-cli|valkey-cli", word, `-cli … -a\s*`),
+	newIdiom("sqlcmd|ipmitool|zip |mosquitto_|ssh-keygen", word, `\b(?:(?:sqlcmd|ipmitool|(?:un)?zip|mosquitto_\w+) … -P|ssh-keygen … -[NP])\s*`),
+	newIdiom(" -t ", word, `\b(?:k3s|rke2|sh -s -) … -t\s+`),
+	newIdiom("openssl ", word, `\bopenssl (?:passwd(?: -salt \S+| -\w+)*|\S+ … -[kK])\s+`),
+	newIdiom("snmp", word, `\bsnmp\w+ … -[cA]\s*`),
+	newIdiom("snmp", word, `\bsnmp\w+ … -X\s*`),
+	newIdiom("iscsiadm", word, `\biscsiadm … \S*password\S*\s+(?:-v\s+|--value[= ])`),
+	newIdiom("-encrypt", word, `\b(?:consul|nomad|serf) … -encrypt[= ]`),
+	newIdiom("smbclient|rpcclient|net ads|cifs |cifs\t|smb3", word, `(?:-U\s*|\buser(?:name)?=)[^\s,%]+%([^\s,"]+)`),
+	newIdiom("--from-literal", word, `--from-literal[= ]["']?[\w.-]+=`),
+	newIdiom("htpasswd", word, `\bhtpasswd(?: +-\w+(?: \d+)?)+ +(?:\S*[/.]\S* +|auth +)?\S+ +`),
+	newIdiom("vault login|vault operator|vault unseal", named, `\bvault (?:login|(?:operator )?unseal)(?: +-\S+)* +`),
+	newIdiom("mc alias|mc config|mc admin", word, `\bmc (?:(?:alias set|config host add) +\S+|admin user add) +\S+ +\S+ +`),
+	newIdiom("rabbitmqctl|wpa_passphrase", word, `\b(?:add_user|change_password|authenticate_user|wpa_passphrase) +\S+ +`),
+	newIdiom("-stdin|passwd|sudo -s|cryptsetup|kinit|-with-token", word, echoed+`\|[^|\n]*(?:-stdin|passwd|sudo -S|cryptsetup|kinit|-with-token)`),
+	newIdiom("echo |printf ", word, echoed+`(?:>>?|\| *(?:sudo )?tee) *\S*(?:passw|token|secret)`),
+	newIdiom(`<<<|u003c\`, word, `(?:-stdin|passwd|sudo -S|cryptsetup|kinit)[^|\n]*<<< *`),
+	newIdiom(`auth |auth"|auth\`, named, `\bAUTH"? (?:"?[a-z]+"? )?`), // of Redis, with or without a user
+	newIdiom("acl setuser", word, `(?i)\bacl setuser … >`),
+	newIdiom("identified ", word, `(?:(?i:\b(?:user|role|to) \S+ identified (?:with \S+ )?by )|IDENTIFIED (?:WITH \S+ )?BY )`),
+	newIdiom("stats auth ", word, `\bstats auth `+userAnd),
+	newIdiom("sqlplus|jdbc:oracle|expdp|impdp", word, `(?:\b(?:sqlplus|expdp|impdp)(?: +-\w+)* +|jdbc:oracle:\w+:)\w+/(\S+)@`),
+	newIdiom(":5432:", named, `:5432:[\w*-]+:[\w*-]+:`), // a line of .pgpass
+	newIdiom("basic ", unusual, `\b[Bb]asic ([A-Za-z0-9+/]{12,}=*)`),
+
+	// Go's parsers quote a part of an address whose password has a sign that ends it.
+	newIdiom("invalid port ", word, `://[\w%-]*:([^\n]*?)"?: invalid port `),
+	newIdiom("invalid port ", named, `invalid port ":([^\n]*?)" after host`),
+	newIdiom("for network '|unknown network ", word, `(?:network '?|\bdial )[\w.-]+:([^\s']+)`),
+}
+
+func idiomTriggers() (all []string) {
+	for _, d := range idioms {
+		all = append(all, d.triggers...)
 	}
-	line := b[:lineEnd(b, at)]
-	if end := valueEnd(line, at); end-at >= 12 && digits(b[at:end]) > 0 {
-		yield(at, end, "vendor-token")
+	return all
+}
+
+// inIdiom finds the secrets of the idioms that have their trigger at a place.
+func inIdiom(b []byte, at int, yield func(start, end int, name string)) {
+	const reach = 1000
+	var p *passage
+	for _, d := range idioms {
+		if !slices.ContainsFunc(d.triggers, func(t string) bool { return hasLower(b[at:], t) }) {
+			continue
+		}
+		if p == nil {
+			p = passageAt(b[:lineEnd(b, at)], at, reach)
+		}
+		for _, m := range d.re.FindAllSubmatchIndex(p.text, -1) {
+			v := p.valueAt(m[1])
+			if len(m) > 2 {
+				v = value{text: p.text[m[2]:m[3]], from: int(p.places[m[2]]), to: int(p.places[m[3]])}
+			}
+			if gradeOf(v.text) >= d.needs && !mistypedPort.Match(v.text) {
+				yield(v.from, v.to, "option")
+			}
+		}
 	}
 }
 
-// numbers reports whether what looks like a name and a password are ids: of a user
-// and a group.
-func numbers(whole, secret []byte) bool { return digits(secret) == len(secret) && len(secret) < 7 }
+// mistypedPort matches what an error quotes of an address without a password: "2379x", "2379,https:".
+var mistypedPort = lazyregexp.New(`^\d{2,5}(?:[A-Za-z]?(?:[ ,;:/].*)?)$`)

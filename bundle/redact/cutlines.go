@@ -58,3 +58,12 @@ func criText(line []byte, stream string) (text []byte, partial, ok bool) {
 	}
 	return f[3], f[2][0] == 'P', true
 }
+
+// Lines is Text for lines that follow each other in a log, and lie apart in memory.
+func Lines(lines ...[]byte) {
+	whole := append(bytes.Join(lines, []byte("\n")), '\n')
+	Text(whole)
+	for _, line := range lines {
+		whole = whole[copy(line, whole)+1:]
+	}
+}

@@ -68,9 +68,7 @@ func nextEscape(b []byte, from int, sign []byte) int {
 func secretName(b []byte) bool {
 	b = bytes.TrimRight(b, `\`)
 	start, _ := wordAround(b, len(b))
-	name := bytes.ToLower(b[start:])
-	has := func(t string) bool { return bytes.Contains(name, []byte(t)) }
-	return slices.ContainsFunc(keyTriggers, has) || slices.ContainsFunc(labelTriggers, has)
+	return classOf(b, start, len(b)) > maybe
 }
 
 // unescape returns a text as it reads, and where each of its bytes came from.

@@ -19,7 +19,7 @@ func TestFormsInLogs(t *testing.T) {
 		`{\"command\":[\"mysql\",\"-p«Winter26»\"]}`,
 		`/exec?command=db&command=--password&command=«Winter26»`,
 		"\x1b[36mpassword\x1b[0m=«Winter26»",
-		`spec.password: «Invalid» value: "«Winter26»": too short`,
+		`spec.password: Invalid value: "«Winter26»": too short`,
 		`map[password:[«Winter26»]]`,
 		`"password":{"value":"«Winter26»"}`,
 		`{"value":"«Winter26»","name":"DB_PASSWORD"}`,

@@ -3,199 +3,242 @@ package redact
 import (
 	"bytes"
 	"slices"
-	"unicode"
 
 	"coldplane/internal/text/lazyregexp"
 )
 
-// labelTriggers are parts of what people call a password. The names that
-// programs use are among keyWords too.
-var labelTriggers = append([]string{"pass", "pwd", "pw=", "pw:", "pw ", `pw"`, "pw'", "pw(", `pw\`, "otp=", "otp:", "otp ", `otp"`, "auth ", "credential"}, foreignWords...)
+// A link is what may stand between the name of a secret and its value.
+type link struct {
+	// after matches from the end of the name to the value, which begins at its group if it has one.
+	after *lazyregexp.Regexp
+	// before, if set, must match up to the beginning of the name.
+	before *lazyregexp.Regexp
+	// needs is the grade of a value that is taken for the secret, by the class of the name.
+	needs needs
+}
 
-// foreignWords are a password in other languages.
-var foreignWords = []string{"kennwort", "contraseña", "senha", "wachtwoord", "lösenord", "hasło", "heslo", "пароль", "Пароль",
-	"密码", "密碼", "口令", "パスワード", "비밀번호", "암호"}
+type needs [password + 1]grade
 
-// labelled finds the value that a sentence, a setting or a prompt gives for a
-// password: what follows the word directly, after "is" or a colon, in quotes or
-// brackets, or in the next line. A word in this place is taken for the rest of the
-// sentence, unless the name and a sign say that it is a value.
+var (
+	certain = needs{never, unusual, word, word}
+	likely  = needs{never, unusual, named, named}
+	nearby  = needs{never, never, unusual, unusual}
+)
+
+const (
+	closing = "[\"'`\\])]{0,2}"
+	// wrapping is what dumps of Go, Python, Rust and Erlang, and errors of validation, put before a quotation.
+	wrapping = `(?:\(string\) \(len=\d+\) |\(?\*?[\w.\[\]]+\)?[({]|\{"value": ?|(?:Invalid|Unsupported|Duplicate) value: |\[\s*|<<|[ub$&*])*`
+	// valueField names the value whose name is in another field.
+	valueField    = `["'<]?(?i:[\w.-]*val(?:ue)?|old|new|from|to|default|current|previous|expected|actual|got|want)["']?[ \t]*[:=>][ \t]*u?`
+	betweenFields = `(?:</\w+>|[-+,;\s\x{a0}])*`
+)
+
+// links are all tried.
+var links = []link{
+	{after: lazyregexp.New(`^` + closing + `[ \t]*(?:=>|:=|[=:：])[ \t]*` + wrapping + `(["'])`), needs: certain},
+	{after: lazyregexp.New(`^` + closing + `(?:[ \t]*(?:=>|:=|[=：])[ \t]*|:)[\[{]?([^\s"'])`), needs: certain},
+	{after: lazyregexp.New(`^` + closing + `[ \t]*:[ \t]+(\S)`), needs: needs{never, unusual, named, word}},
+	// A setting of YAML or a header, alone in its line.
+	{after: lazyregexp.New(`^:[ \t]+(\S+)\s*(?:\n|$)`), before: lazyregexp.New(`(?:^|\n)[-<> \t]*$`), needs: certain},
+	{after: lazyregexp.New(`^["']?(?: [^<>\n]*)?>(?:<!\[CDATA\[)?([^<\s])`), before: lazyregexp.New(`<(?:\w[^<>]*)?$`), needs: certain},
+	{after: lazyregexp.New(`^["']?(?:\(|, ?)` + wrapping + `(["'])[^"']*["'](?:[^:]|$)`), needs: needs{never, never, named, named}},
+	{after: lazyregexp.New(`^` + closing + betweenFields + `(?:"?(?:type|source|kind|op)"?[:=] ?"?\w+"?` + betweenFields + `)?` + valueField), before: lazyregexp.New(`[:=>/][ u"']*$`), needs: certain},
+	{after: lazyregexp.New(`^["'] (["'])`), before: lazyregexp.New(`["']$`), needs: needs{never, never, named, named}},
+	{after: lazyregexp.New(`^[ \t]*\|[ \t]+(\S+)[ \t]+\|`), needs: likely},
+	// A sentence or a prompt, whose value may follow in the next line.
+	{after: lazyregexp.New(`^(?:\s+[^\s,;=]*[^\s,;=.:]){0,7}?(?:\s*[:：]\s*|\s+(?:=|->|is|was|are|to|as|value|ist|lautet|est|es):?\s+(?:(?:now|set to|changed to|reset to)\s+)?)[(\[{<]?([^\s/])\S*(?:[\s"']|$)`), needs: nearby},
+	{after: lazyregexp.New(`^(?:\s+[^\s,;=]+){0,7}(?::\s+|\s+(?:=|is|to)\s+)(\S+)\s*(?:\n|$)`), needs: nearby},
+	{after: lazyregexp.New(`^["']?[:=][ \t]*(?:[|>][+-]?)?\r?\n[ \t]*(\S)`), needs: nearby},
+	{after: lazyregexp.New(`^(?: phrase)? (?:(?i:for) [^\n,;]{1,80}(?::| =)|[(\[][^\n]{1,40}[)\]]:) ?(\S+)\s*(?:\n|$)`), needs: needs{never, never, named, named}},
+}
+
+var (
+	flagValueAt = lazyregexp.New(`^(?:["']?,\s*|\s+)(?:\\\s+|- )?(["']?[^\s"'-])`)
+	nextWord    = lazyregexp.New(`^(?:[ \t]+|[ \t]*[(\[{<])[(\[{<]?(\S)`)
+	blockMark   = lazyregexp.New(`^["']?[:=][ \t]*(?:[|>][+-]?)?\r?\n`)
+	field       = lazyregexp.New(`^(?:[a-z][\w.-]*=(?:[^=]|$)|[A-Z_]+=[^=]|[A-Za-z]+:)`)
+	yamlKey     = lazyregexp.New(`^(?:- )?[\w.-]+:(?:\s|$)`)
+	// another leads from one value of a name to the next, as from the old to the new.
+	another  = lazyregexp.New(`^(?:\s*[-=]>\s*|` + betweenFields + valueField + `)`)
+	nextItem = lazyregexp.New(`^,\s*(["'])`)
+	// valueFirst ends where the name begins.
+	valueFirst = lazyregexp.New(`(?:(?:value|argument)["']?:? ?(["'].*?["'])(?: for (?:[a-z]+ ){0,2}|, ?["'](?:name|key)["']: ?)["']?(?:-\w, )?|("[^\s"]+"|[^\s"]+) (?:is(?: not)?|as)(?: (?:an?|the|your|my|new|valid|invalid|root|admin|bootstrap|API))* )$`)
+	// account is a user with a password, as in "credentials: admin/VALUE".
+	account = lazyregexp.New(`^(?:\s+(?:are|is))?[\s:=]*["'(\[]*[\w.@-]+(?:[:/]| / )([^/\s])`)
+	// ownLabel ends with a word that says what else the value after it is.
+	ownLabel = lazyregexp.New(`(?i)(?:\b(?:u?id|pod|node|host|container|sandbox|namespace|member|digest|sha\d+|checksum|fingerprint|serial|version)|name|[a-z](?-i:U?ID))["']?(?::| is| to)?[ \t]*$`)
+)
+
+// A label is the name of a secret in a passage.
+type label struct {
+	*passage
+	class
+	name  []byte
+	end   int // of the name
+	yield func(start, end int, name string)
+}
+
+// labelled finds the value that a setting, a dump, a flag, a sentence or a prompt gives for the name of a secret.
 func labelled(b []byte, at int, yield func(start, end int, name string)) {
-	start, end := wordAround(b, at)
-	name := bytes.ToLower(b[start:end])
-	line := b[:lineEnd(b, end)]
-	switch {
-	case string(b[start:end]) == "AUTH":
-		if v := spaced(line, end); v >= 0 {
-			if !secretLike(line, v) { // the user
-				v = spaced(line, valueEnd(line, v))
-			}
-			if v >= 0 && secretLike(line, v) {
-				yield(v, valueEnd(line, v), "labelled")
-			}
-		}
-	case bytes.HasSuffix(name, []byte("credential")) || bytes.HasSuffix(name, []byte("credentials")):
-		if m := credentialPair.FindSubmatchIndex(line[end:]); m != nil && !port(line[end+m[2]:]) && secretLike(line, end+m[2]) {
-			yield(end+m[2], valueEnd(line, end+m[2]), "labelled")
-		}
-	case passwordName(name):
-		if m := assigned.FindIndex(line[end:]); m != nil {
-			v := end + m[1]
-			if n := logPrefix(line[v:]); n > 0 { // the next line of a log in a text with \n
-				v += n + indentation(line[v:])
-			}
-			if rest := bytes.TrimSpace(line[v:]); len(rest) == 0 || blockMark.Match(rest) {
-				nextLine(b, start, len(line), yield)
-				return
-			}
-			e := valueEnd(line, v)
-			if !namedHarmless(line[start:e], line[v:e]) && (!bytes.HasSuffix(name, []byte("pass")) || secretLike(line, v)) {
-				yield(v, e, "labelled")
-			}
-			return
-		}
-		if string(name) == "pass" { // more often a verb
-			return
-		}
-		if m := said.FindIndex(line[end:]); m != nil && secretLike(line, end+m[1]) {
-			yield(end+m[1], valueEnd(line, end+m[1]), "labelled")
+	const reach = 300
+	start, end := wordAround(b, at+1)
+	if start > 0 && b[start-1] == '\\' { // the letters of an escape are no part of the name
+		if n, _ := unescapeOne(b[start-1:]); start-1+n <= at {
+			start += n - 1
 		}
 	}
+	class := classOf(b, start, end)
+	if class == noSecret || end < len(b) && b[end] == '/' || class == maybe && !mayHaveValue(b[start:end], b[end:]) {
+		return
+	}
+	p := passageAt(b, start, reach)
+	if p.at+end-start > len(p.text) {
+		return
+	}
+	l := label{p, class, p.text[p.at : p.at+end-start], p.at + end - start, yield}
+	l.findAfter()
+	l.findBefore()
 }
 
-var (
-	assigned       = lazyregexp.New(`^\\*["'\])]?\s*(?:=>|:=|[=:：])(?:[ \t]*[|>]?[+-]?\\+[nr])?(?:[ \t]|\\+[nrt])*`)
-	blockMark      = lazyregexp.New(`^[|>][+-]?$`)
-	credentialPair = lazyregexp.New(`^[\s:=]*[\\"'(\[]*[^\s:/"'\\]+:()[^/\s]`)
-	// said is what a sentence has between the word and the value.
-	said = lazyregexp.New(`^(?:(?:\s+[\pL'-]+){0,5}?(?:\s*[:=：]|\s+(?:is|was|to|as|ist|lautet|est|es))\s+|\s*[(\[{<]|\s+)[(\[{<]?`)
-)
-
-// passwordName reports whether a name, in lower case, is one of a password.
-func passwordName(name []byte) bool {
-	name = bytes.TrimRight(name, "0123456789_-.")
-	for _, s := range []string{"password", "passwords", "passwd", "passphrase", "passcode", "passwort", "kennwort", "pwd", "pw", "otp"} {
-		if bytes.HasSuffix(name, []byte(s)) {
-			return true
-		}
-	}
-	if bytes.HasSuffix(name, []byte("pass")) {
-		return !bytes.HasSuffix(name, []byte("bypass")) && !bytes.HasSuffix(name, []byte("compass"))
-	}
-	name = bytes.TrimRight(name, "는은가이はが是为為")
-	return slices.ContainsFunc(foreignWords, func(w string) bool { return bytes.HasSuffix(name, []byte(w)) })
+// mayHaveValue spares the passage for most uses of "key" and "auth".
+func mayHaveValue(name, rest []byte) bool {
+	rest = bytes.TrimLeft(rest[:min(len(rest), 32)], `\"':= `)
+	n := bytes.IndexFunc(rest, func(r rune) bool { return (r < 'a' || r > 'z') && r != '-' })
+	return bytes.ContainsAny(name, "_-") || n < 0 || bytes.IndexByte([]byte("/ \\\"\n"), rest[n]) < 0
 }
 
-// wordAround is the name that a trigger lies in.
-func wordAround(b []byte, at int) (start, end int) {
-	for start = at; start > 0 && at-start < 64 && (wordByte(b[start-1]) || b[start-1] >= 0x80); start-- {
-	}
-	for end = at; end < len(b) && end-at < 64 && (wordByte(b[end]) || b[end] >= 0x80); end++ {
-	}
-	return start, end
-}
-
-// spaced is where the next word of a line begins, -1 when there is none.
-func spaced(line []byte, i int) int {
-	n := len(line[i:]) - len(bytes.TrimLeft(line[i:], " \t"))
-	if n == 0 || i+n == len(line) || line[i+n] == '\n' {
+// follow returns where the value begins that an expression leads to from a place, or -1.
+func (p *passage) follow(re *lazyregexp.Regexp, from int) int {
+	switch m := re.FindSubmatchIndex(p.text[from:]); {
+	case m == nil:
 		return -1
+	case len(m) > 2 && m[2] >= 0:
+		return from + m[2]
+	default:
+		return from + m[1]
 	}
-	return i + n
 }
 
-// plain matches what follows the word password in messages without being one:
-// words, small numbers, times, addresses, paths, versions, names of algorithms.
-var plain = lazyregexp.New(`^(?:[\pL\pM_*/.:'’-]*` +
-	`|[0-9]{1,3}|[0-9.]+(?:ns|µs|ms|s|m|h|%|[kKMGT]i?B?)|[0-9]{4}-[0-9]{2}-[0-9]{2}.*|[0-9]{2}:[0-9]{2}.*` +
-	`|[0-9]+(?:\.[0-9]+){2,}(?:[:/][0-9]+)?|\[?[0-9a-f]*:[0-9a-f:]*:[0-9a-f:]*\]?(?::[0-9]+)?` +
-	`|[a-z][a-z0-9+.-]*://.*|/.*|--[a-z].*|%.{1,4}|[a-z0-9.-]+\.[a-z]{2,}(?::[0-9]+)?|[a-z][a-z0-9-]*/[a-z][a-z0-9.-]*` +
-	`|\*?v[0-9]{1,3}(?:(?:alpha|beta|rc)[0-9]{0,2})?(?:\.\w+)*|(?i:x509|sha-?[0-9]+|md5|base64|bcrypt|pbkdf2|pkcs#?[0-9]+|oauth2?|http2|ssh2|k8s|utf-?8|aes-?[0-9]*))$`)
-
-// secretLike reports whether the value at a place of a line is no word, nor
-// anything else that belongs into a sentence.
-func secretLike(line []byte, at int) bool {
-	v := bytes.Trim(line[at:valueEnd(line, at)], "\\\"'`()[]{}<>,;.:!? \t\r")
-	return len(v) >= 4 && !plain.Match(v) && bytes.IndexFunc(v, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }) >= 0
-}
-
-// nextLine masks the value that a name at the end of a line is given in the next
-// one: further in than the name, or alone.
-func nextLine(b []byte, name, end int, yield func(start, end int, name string)) {
-	if end >= len(b) {
+func (l *label) findAfter() {
+	for _, k := range links {
+		if k.needs[l.class] == never {
+			continue
+		}
+		if at := l.follow(k.after, l.end); at >= 0 && (k.before == nil || k.before.Match(l.text[:l.at])) {
+			l.take(at, k.needs[l.class])
+		}
+	}
+	if l.name[0] == '-' {
+		l.take(l.follow(flagValueAt, l.end), certain[l.class])
+	}
+	if l.class == maybe {
 		return
 	}
-	from, _ := lineAround(b, name)
-	indent := indentation(b[from:end])
-	for lines := 0; end < len(b) && lines < 20; lines++ {
-		next := lineEnd(b, end)
-		text := b[end:next]
-		text = text[logPrefix(text):]
-		v := bytes.TrimSpace(text)
-		if len(v) == 0 || indentation(b[end:next]) <= indent && (lines > 0 || valueEnd(v, 0) < len(v) || !secretLike(v, 0)) || bytes.HasPrefix(v, []byte("- ")) || yamlKey.Match(v) {
+	if at := l.follow(nextWord, l.end); at >= 0 {
+		need, v := unusual, l.valueAt(at)
+		if l.class == password || l.isSetting() && l.endsLine(v.end) {
+			need = named
+		}
+		if v.quoted || !field.Match(v.text) {
+			l.take(at, need)
+		}
+	}
+	if at := l.follow(account, l.end); at >= 0 && (holdsLower(l.name, "cred") || holdsLower(l.name, "passwords")) && !port(l.text[at:]) {
+		l.take(at, unusual)
+	}
+	if blockMark.Match(l.text[l.end:]) && !l.isKind() {
+		p := passageAt(l.raw, int(l.places[l.at]), lineReach)
+		p.block(p.at, func(line []byte, from, to int) bool {
+			if yamlKey.Match(line) {
+				return false
+			}
+			l.yield(from, to, "labelled")
+			return true
+		})
+	}
+}
+
+func (l *label) findBefore() {
+	const near = 32
+	from, _ := lineAround(l.text, l.at)
+	last := l.text[max(from, l.at-near):l.at]
+	if l.class == maybe || !slices.ContainsFunc([]string{" for ", " is ", " as ", "name", "key"}, func(s string) bool { return bytes.Contains(last, []byte(s)) }) {
+		return
+	}
+	switch m := valueFirst.FindSubmatchIndex(l.text[from:l.at]); {
+	case m == nil:
+	case m[2] >= 0:
+		l.take(from+m[2], word)
+	default:
+		l.take(from+m[4], unusual)
+	}
+}
+
+// take yields the value at a place if it has a grade, and further values of the same name.
+func (l *label) take(at int, need grade) {
+	next := another
+	if at > l.end && bytes.IndexByte(l.text[l.end:at], '[') >= 0 {
+		next = nextItem
+	}
+	for at >= 0 {
+		v := l.valueAt(at)
+		if gradeOf(v.text) < need || l.isOther(v, at, need) {
 			return
 		}
-		at := next - len(bytes.TrimLeft(text, " \t"))
-		yield(at, next, "labelled")
-		end = next
+		if !v.quoted && holdsLower(l.name, "phrase") && need == word { // it has blanks
+			words := bytes.IndexFunc(l.text[v.end:], func(r rune) bool { return r != ' ' && notAlnum(r) })
+			if words < 0 {
+				words = len(l.text) - v.end
+			}
+			v.to = max(v.to, int(l.places[v.end+words]))
+		}
+		l.yield(v.from, v.to, "labelled")
+		at = l.follow(next, v.end)
 	}
+}
+
+// isKind reports the name of Kubernetes' kind, whose value is the name of an object as often as not.
+func (l *label) isKind() bool {
+	name := bytes.ToLower(l.name)
+	return string(name) == "secret" || bytes.HasSuffix(name, []byte("secrets")) || bytes.HasSuffix(name, []byte("pullsecret")) || bytes.HasSuffix(name, []byte("v1.secret"))
+}
+
+// isSetting reports a name that is no word of a sentence.
+func (l *label) isSetting() bool {
+	return !slices.Contains([]string{"secret", "token", "credential", "key", "pin"}, string(bytes.TrimSuffix(bytes.ToLower(l.name), []byte("s"))))
+}
+
+// endsLine reports whether nothing follows a place but the end of a line, or of a quoted message.
+func (p *passage) endsLine(at int) bool {
+	rest := bytes.TrimLeft(p.text[at:], " \t\r;")
+	return len(rest) == 0 || rest[0] == '\n' || rest[0] == '"' && !wordAt(rest, 1)
 }
 
 var (
-	nameLine    = lazyregexp.New(`(?i)\bname: +[\\"]*[\w.-]*(?:` + keyWords + `)`)
-	beforeValue = lazyregexp.New(`^(?:\{"log":")?(?:[-+\s\x{a0}]|\\t)*$`)
+	// composite begins a value that has fields of its own.
+	composite = lazyregexp.New(`^(?:[&*]?[\w.]*\{(?:["'}]|\w+:|$)|map\[|\[|\(\*?[\w.]+\)|\w+:(?:\w+)?$)`)
+	// ofObject ends where the name of an object or a file begins, which says nothing of what follows.
+	ofObject = lazyregexp.New(`(?i)(?:\b(?:secrets?|volume|configmaps?|pods?|container|serviceaccounts?|service) ["']?|[\w"]/["']?)$`)
 )
 
-// valueBelowName finds the value of a variable that is named like a secret in one of the two
-// lines above: in a diff the old value stands between, and Docker wraps each line in JSON.
-func valueBelowName(b []byte, at int, yield func(start, end int, name string)) {
-	from, to := lineAround(b, at)
-	if lead := b[from:at]; len(lead) > 256 || !beforeValue.Match(lead[logPrefix(lead):]) {
-		return
+// isOther reports that a value is something else than the secret.
+func (l *label) isOther(v value, at int, need grade) bool {
+	between := l.text[min(l.end, at):at]
+	isID := uuid(v.text) || isHex(v.text)
+	switch {
+	case !v.quoted && composite.Match(v.text) && (!wordAt(v.text, 0) || bytes.ContainsAny(v.text, "{[") || bytes.ContainsAny(between, "{[")), ownLabel.Match(between):
+		return true
+	case v.quoted && len(between) > 0 && bytes.IndexByte([]byte(" ,}"), v.text[0]) >= 0: // the quote ends a message
+		return true
+	case l.class == token && len(v.text) < 4 && digits(v.text) == len(v.text):
+		return true
+	case l.class == maybe:
+		return isID && len(l.name) <= len("session") || nameForm.Match(v.text) && holdsLower(l.name, "session")
+	case l.isKind() && nameForm.Match(v.text) && v.text[0] >= 'a' && !isID:
+		return bytes.IndexByte(v.text, '/') > 0 || len(bytes.TrimSpace(between)) == 0 && l.name[0] != '-' || l.name[len(l.name)-1] == 's'
+	case need < unusual && !v.quoted && bytes.HasSuffix(between, []byte(" ")) && gradeOf(v.text) < unusual:
+		return ofObject.Match(l.text[max(0, l.at-20):l.at]) || l.class == token && need == named && !l.endsLine(v.end) && digits(v.text) == 0
 	}
-	for n := 0; n < 2 && from > 0; n++ {
-		above, _ := lineAround(b, from-1)
-		if nameLine.Match(b[above:from]) {
-			v := at + len("value: ")
-			end := valueEnd(b[:to], v)
-			yield(v, v+len(bytes.TrimSuffix(b[v:end], []byte(`\n`))), "name-value")
-			return
-		}
-		if holdsLower(b[above:from], "name:") { // of another variable
-			return
-		}
-		from = above
-	}
-}
-
-// dataBlock finds the entries below "data:" and "stringData:" of YAML in a text.
-func dataBlock(b []byte, at int, yield func(start, end int, name string)) {
-	from, end := lineAround(b, at)
-	line := b[from:end]
-	if name := string(bytes.TrimSpace(line[logPrefix(line):])); name != "data:" && name != "stringData:" {
-		return
-	}
-	for indent := indentation(line); end < len(b); end += len(line) {
-		if line = b[end:lineEnd(b, end)]; indentation(line) <= indent {
-			return
-		}
-		yield(end+logPrefix(line), end+len(line), "secret-data")
-	}
-}
-
-var yamlKey = lazyregexp.New(`^[\w.-]+:(?:\s|$)`)
-
-var linePrefix = lazyregexp.New(`^(?:\S+ (?:std(?:err|out) [PF] |\S+ [\w.@-]+\[[0-9]+\]: ))+`)
-
-// logPrefix is the length of what a runtime or the journal wrote before a line.
-func logPrefix(line []byte) int {
-	if m := linePrefix.FindIndex(line); m != nil {
-		return m[1]
-	}
-	return 0
-}
-
-func indentation(line []byte) int {
-	line = line[logPrefix(line):]
-	return len(line) - len(bytes.TrimLeft(line, " \t"))
+	return false
 }

@@ -10,10 +10,25 @@ import (
 // of.
 func mask(b []byte) {
 	for i, c := range b {
-		switch {
-		case c >= '0' && c <= '9':
-			b[i] = '1'
-		case c >= 'a' && c <= 'z', c >= 'A' && c <= 'Z', c >= 0x80:
+		b[i] = maskOf(c)
+	}
+}
+
+func maskOf(c byte) byte {
+	switch {
+	case c >= '0' && c <= '9':
+		return '1'
+	case c >= 'a' && c <= 'z', c >= 'A' && c <= 'Z', c >= 0x80:
+		return 'x'
+	}
+	return c
+}
+
+// maskText is mask for a text that may be quoted. It leaves no \x, which JSON does not allow.
+func maskText(b []byte) {
+	mask(b)
+	for i := len(b) - 2; i >= 0; i-- {
+		if b[i] == '\\' && b[i+1] == 'x' {
 			b[i] = 'x'
 		}
 	}

@@ -3,13 +3,11 @@ package redact
 import (
 	"bytes"
 	"encoding/base64"
-	"encoding/json"
 	"hash/maphash"
 	"io"
 	"math/bits"
 	"net/url"
 	"slices"
-	"strconv"
 	"sync"
 
 	"coldplane/internal/text/lazyregexp"
@@ -56,7 +54,7 @@ func Named(b []byte) (secrets [][]byte) {
 		if shape == "url-user" {
 			secret = secret[bytes.IndexByte(secret, ':')+1:]
 		}
-		if len(secret)-2*bytes.Count(secret, []byte("%")) <= longestWord && len(secrets) < most {
+		if len(secret) <= longestSecret && shape != "secret-data" && len(secrets) < most {
 			secrets = append(secrets, bytes.Clone(secret))
 		}
 	})
@@ -76,25 +74,12 @@ func (s *Scanner) Password(b []byte) {
 	}
 }
 
-var percentEscape = lazyregexp.New(`%[0-9A-F]{2}`)
-
 // remember adds the spellings of b, and reports whether b is distinctive enough for that.
 func (s *Scanner) remember(b []byte) bool {
 	if len(b) < shortestWord || len(b) > longestWord || wordy(b) || digits(b) > 0 && plain.Match(b) || Masked(b) {
 		return false
 	}
-	text := string(b)
-	inJSON, _ := json.Marshal(text) // a string always is
-	inGo := strconv.Quote(text)
-	spellings := []string{text, string(inJSON[1 : len(inJSON)-1]), inGo[1 : len(inGo)-1], base64.RawStdEncoding.EncodeToString(b)}
-	for _, escaped := range []string{url.QueryEscape(text), url.PathEscape(text), url.User(text).String()} {
-		lower := []byte(escaped)
-		for _, at := range percentEscape.FindAllIndex(lower, -1) {
-			copy(lower[at[0]:], bytes.ToLower(lower[at[0]:at[1]]))
-		}
-		spellings = append(spellings, escaped, string(lower))
-	}
-	for _, w := range slices.Compact(spellings) {
+	for _, w := range append(withEscaped(commonEscapers, string(b)), base64.RawStdEncoding.EncodeToString(b)) {
 		s.words.add([]byte(w[:min(len(w), longestWord)]))
 	}
 	return true
@@ -116,7 +101,8 @@ func (s *Scanner) Conceal(f File, off, size int64) (places int, err error) {
 		if _, err := f.ReadAt(b, off+at); err != nil {
 			return places, err
 		}
-		hide := func(secret []byte) { mask(secret); places++ }
+		hide := func(secret []byte) { maskText(secret); places++ }
+		places += s.Files.Conceal(b)
 		s.words.find(b, hide)
 		s.known.find(b, hide)
 		if places > before {

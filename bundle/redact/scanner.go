@@ -20,9 +20,12 @@ var ErrLeak = errors.New("a secret would have been written to the bundle")
 const overlap = 4 << 10
 
 // A Scanner looks at the finished stream for shapes of secrets and for the
-// secrets that were overwritten. It holds digests of the latter, never the
-// secrets, and its errors name the entry and the shape only.
+// secrets that were overwritten. Of the values of Secrets it holds only digests,
+// and its errors name the entry and the shape only.
 type Scanner struct {
+	// Files has the secrets of the node's files, for Conceal.
+	Files Redactor
+
 	known *knownSet
 	words wordSet
 	path  string

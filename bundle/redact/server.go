@@ -51,7 +51,7 @@ func SecretsIn(b []byte) [][]byte {
 	secrets := Named(b)
 	for line := range bytes.Lines(b) {
 		word, _, _ := bytes.Cut(bytes.TrimSpace(line), []byte(","))
-		if bytes.ContainsAny(word, whiteSpace+`{"`) {
+		if bytes.ContainsAny(word, whiteSpace+`{"`) || bytes.HasSuffix(word, []byte(":")) {
 			continue
 		}
 		if _, account, ok := bytes.Cut(word, []byte("::")); ok { // K10<hash of the CA>::<user>:<password>

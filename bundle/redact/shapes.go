@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"crypto/sha512"
 	"encoding/base64"
-	"unicode"
 
 	"coldplane/internal/text/lazyregexp"
 )
@@ -23,13 +22,8 @@ type shape struct {
 	// may, when set, is asked before the expression, which costs a hundred times more:
 	// false when it cannot match here.
 	may func(b []byte) bool
-	// follows, when set, looks at what stands behind a trigger, up to the end of its
-	// line, for the same reason. When no match can hold this trigger it returns false,
-	// and up to where that is so for others too.
-	follows func(b []byte) (end int, ok bool)
 	// keep, when set, says that a match is harmless.
 	keep     func(whole, secret []byte) bool
-	fromWord bool // a match begins with the word its trigger is in: the expression is anchored
 	twoLines bool // a match may go on in the next line
 	// alarm: also searched for in the finished stream, where it ends the run.
 	alarm bool
@@ -107,9 +101,6 @@ func basicCredentials(whole, s []byte) bool {
 
 const quote = `\\*["']?`
 
-// keyWords are what names of secrets contain.
-const keyWords = `password|passwd|passphrase|passcode|pwd|secret|token|api[_-]?key|access[_-]?key|account[_-]?key|shared[_-]?key|credential|private[_-]?key|certificate[_-]?key|encryption[_-]?key|psk|client-key-data`
-
 // harmlessKey are ends of names whose value is a name, a path or a number.
 var harmlessKey = lazyregexp.New(`(?i)(?:name|names|namespace|ref|refs|file|files|dir|path|ttl|type|count|version|controller|kind|expiration|seconds|id-?prefix|key-?id|token-?id|resource|resources|mount|lookup|audience|issuer|hash|usages?|authenticator|review|reviews|request|requests|cache|source|provider|manager|cleaner|signer|expired|enabled|auth|renewtime|failure-?threshold|revision)["'\\]*$`)
 
@@ -145,12 +136,10 @@ var shapes = []shape{
 	{name: "vendor-token", alarm: true, cased: true, triggers: []string{"ghp_", "gho_", "ghs_", "ghu_", "github_pat_", "glpat-", "xoxb-", "xoxp-", "xoxa-", "hvs.", "sk_live_", "AIza", "ya29.", "npm_", "dop_v1_", "dckr_pat_", "AGE-SECRET-KEY-", "sq0atp-", "rk_live_", "pypi-"},
 		re: lazyregexp.New(`\b(?:gh[opsu]_[A-Za-z0-9]{20,}|github_pat_[A-Za-z0-9_]{20,}|glpat-[A-Za-z0-9_-]{16,}|xox[abp]-[A-Za-z0-9-]{10,}|hvs\.[A-Za-z0-9_-]{16,}|[sr]k_live_[A-Za-z0-9]{16,}|AIza[A-Za-z0-9_-]{30,}|ya29\.[A-Za-z0-9_-]{16,}|npm_[A-Za-z0-9]{20,}|dop_v1_[a-f0-9]{20,}|dckr_pat_[A-Za-z0-9_-]{16,}|AGE-SECRET-KEY-[A-Z0-9-]{20,}|sq0atp-[A-Za-z0-9_-]{16,}|pypi-[A-Za-z0-9_-]{20,})`)},
 	{name: "query", alarm: true, triggers: []string{"token=", "secret=", "password=", "passwd=", "signature=", "sig=", "apikey=", "api_key=", "api-key="}, find: secretParam},
-	// Before the plain forms, which would take the words between a name and its value for the value.
-	{name: "named", triggers: []string{"password", "passwd"}, atOnce: true, group: 2,
-		re: lazyregexp.New(`(?i)^(passw(?:or)?d(?:\]?: Invalid value: |\\*": ?\{\\*"value\\*": ?|:\[))(` + quotedOrWord + `)`)},
-	{name: "labelled", triggers: labelTriggers, find: labelled},
+	{name: "option", triggers: idiomTriggers(), find: inIdiom},
+	{name: "labelled", triggers: nameTriggers, find: labelled},
 	{name: "url-user", triggers: []string{"://"}, find: urlPassword},
-	{name: "vendor-token", triggers: prefixes, find: prefixed},
+	{name: "vendor-token", cased: true, triggers: prefixes, find: prefixed},
 	// The token of k3s and RKE2, its hash in the name of their bootstrap key, and a MySQL datastore.
 	{name: "vendor-token", cased: true, atOnce: true, triggers: []string{"K10"}, re: lazyregexp.New(`^K10[0-9a-f]{64}::([^\s"'\\]+)`), group: 1},
 	{name: "token-hash", atOnce: true, triggers: []string{"/bootstrap/"}, re: lazyregexp.New(`^/bootstrap/([0-9a-f]{12})\b`), group: 1},
@@ -158,9 +147,6 @@ var shapes = []shape{
 	{name: "account", triggers: []string{"@tcp(", "@unix("}, re: lazyregexp.New(`\w:([^\s/]\S*)@(?:tcp|unix)\(`), group: 1},
 	{name: "cookie", triggers: []string{"cookie"}, re: lazyregexp.New(`(?i)cookies?\\*["']?\s*[:=]\s*[\[\\"']*([\w.%-]+=(?:[^"'\n]|["']\w)*)`), group: 1},
 	hook,
-	{name: "option", triggers: []string{"-u ", "curl", "-user ", "user add ", "-user=", "-username", "-creds", "-auth="}, re: lazyregexp.New(accountOption + `(` + quotedOrWord + `)`), group: 2, keep: numbers},
-	{name: "option", triggers: []string{"mysql", "mariadb"}, re: lazyregexp.New(attachedOption + `(` + quotedOrWord + `)`), group: 2},
-	{name: "option", triggers: []string{"sshpass", "login ", "mongo", "ldap", "redis-cli", "sqlcmd", "ipmitool"}, re: lazyregexp.New(spacedOption + `(` + quotedOrWord + `)`), group: 2},
 	{name: "signature", triggers: []string{"sig=", "signature="}, re: lazyregexp.New(`(?i)(?:\bsig|u0026sig|signature)=([^&\s"'\\]{8,})`), group: 1},
 	{name: "secret-data", triggers: []string{"data"}, re: lazyregexp.New(`(?i)\b(?:string)?data\\*"?\s*:\s*\{([^{}]*)\}`), group: 1},
 	{name: "byte-dump", triggers: []string{"0x"}, re: lazyregexp.New(`(?:0x[0-9a-f]{1,2},? ?){6,}`)},
@@ -168,104 +154,19 @@ var shapes = []shape{
 		return bytes.IndexByte(list, ' ') < 0 && !bytesOfText(list)
 	}},
 	{name: "byte-dump", triggers: []string{"  |"}, re: lazyregexp.New(`[0-9a-f]{8}  ((?:[0-9a-f]{2}  ?){1,16} *\|.{1,32}\|)`), group: 1},
-	{name: "secret-data", triggers: []string{"data:\n", "data:\r"}, find: dataBlock},
+	{name: "secret-data", triggers: []string{"data:\n", "data:\r", `data:\`, "data:map[", "data: map[", `data":map[`, "data':"}, find: dataEntries},
 	{name: "secret-data", triggers: []string{`"/data/`, `"/stringdata/`}, re: lazyregexp.New(`(?i)("/(?:string)?data/[^"]*", ?\\*"value\\*": ?)(` + quotedOrWord + `)`), group: 2},
 	{name: "secret-data", triggers: []string{`"k8s\`}, re: lazyregexp.New(`"k8s\\+(?:000|x00|u0000)(.*?)(?:" ?>|[^\\]"[,}]|\n|$)`), group: 1},
 	{name: "labelled", triggers: []string{"certificate key:"}, twoLines: true, re: lazyregexp.New(`(?s)certificate key:.*?([0-9a-f]{64})`), group: 1},
-	{name: "account", triggers: []string{"cifs ", "cifs\t", "smb3"}, re: lazyregexp.New(`\buser(?:name)?=[^\s,%]+%([^\s,]+)`), group: 1},
-	{name: "name-value", triggers: []string{`"value"`, `"value\`}, atOnce: true, group: 1,
-		re: lazyregexp.New(`(?i)^"value\\*": ?\\*"([^"]*?)\\*", ?\\*"name\\*": ?\\*"[\w.-]*(?:` + keyWords + `)`)},
 	// The kubelet prints a container that it cannot start; variables stay no more there than in a manifest.
 	{name: "name-value", triggers: []string{"envvar{name:"}, atOnce: true, re: lazyregexp.New(`^EnvVar\{Name:[^,{]*,Value:((?:[^{]|\{[^N])*?),ValueFrom:`), group: 1},
-	{name: "labelled", triggers: []string{" identified "}, re: lazyregexp.New(`(?i)(\b(?:user|role|to) \S+ identified (?:with \S+ )?by )(` + quotedOrWord + `)`), group: 2},
-	{name: "labelled", triggers: []string{"identified by ", "stats auth "}, atOnce: true, re: lazyregexp.New(`^(IDENTIFIED BY |stats auth [^\s:]+:)(` + quotedOrWord + `)`), group: 2},
-	{name: "option", triggers: []string{"invalid argument "}, atOnce: true, group: 1,
-		re: lazyregexp.New(`^invalid argument \\*"([^"]*?)\\*" for \\*"(?:-\w, )?--[\w-]*(?:` + keyWords + `)\\*"`)},
-	{name: "name-value", triggers: []string{"value: "}, find: valueBelowName},
 	{name: "private-key", cased: true, triggers: []string{"PRIVATE+KEY", "PRIVATE%20KEY"}, atOnce: true, re: lazyregexp.New(`^PRIVATE(?:\+|%20)KEY-----([\w%/+=]+)`), group: 1},
-	{name: "phrase", triggers: keyPhrases, find: phrased},
-	{name: "listed", triggers: keyTriggers, find: listed},
-	{name: "named", triggers: keyTriggers, fromWord: true, follows: func(b []byte) (int, bool) {
-		n := 0
-		for n < len(b) && wordByte(b[n]) {
-			n++
-		}
-		rest := bytes.TrimLeft(unquoted(b[n:]), " \t\r\n\f")
-		return n, len(rest) > 0 && (rest[0] == '=' || rest[0] == ':')
-	},
-		re:    lazyregexp.New(`(?i)^([\w.-]*(?:` + keyWords + `)s?[\w.-]*` + quote + `)\s*(?:=>|:=|=|:)\s*(` + quotedOrWord + `)`),
-		group: 2, keep: namedHarmless},
-	{name: "option", triggers: keyTriggers, follows: func(b []byte) (int, bool) {
-		n := 0
-		for n < len(b) && b[n] != '.' && wordByte(b[n]) {
-			n++
-		}
-		return n, n < len(b)-1 && bytes.IndexByte([]byte(" \t\r\f"), b[n]) >= 0
-	},
-		re: lazyregexp.New(`(?i)(--?[\w-]*(?:` + keyWords + `)[\w-]*)\s+([^\s"'-][^\s"']*)`), group: 2, keep: namedHarmless},
-	{name: "named-xml", triggers: keyTriggers, follows: func(b []byte) (int, bool) {
-		n := bytes.IndexAny(b, `<>/\`)
-		if n < 0 {
-			return len(b), false
-		}
-		return n, b[n] == '>' || b[n] == '\\'
-	},
-		re: lazyregexp.New(`(?i)((?:<|\\+u003c)[^<>]*?(?:` + keyWords + `)[^<>/\\]*(?:>|\\+u003e))([^<\\]{2,})(?:<|\\+u003c)`), group: 2, keep: namedHarmless},
-	{name: "name-value", triggers: keyTriggers, twoLines: true, may: func(b []byte) bool { return holdsLower(b, "value") },
-		re:    lazyregexp.New(`(?i)((?:name|key)\\*"?\s*[:=]\s*\\*"?[\w.-]*(?:` + keyWords + `)[\w.-]*\\*["']?),?(?:\s|\\+n)*(?:\S+ std(?:err|out) [PF]\s+)?\\*"?value\\*"?\s*[:=]\s*(` + quotedOrWord + `)`),
-		group: 2},
-}
-
-// unquoted is b without what the expression quote matches.
-func unquoted(b []byte) []byte {
-	b = bytes.TrimLeft(b, `\`)
-	if len(b) > 0 && (b[0] == '"' || b[0] == '\'') {
-		return b[1:]
-	}
-	return b
+	{name: "vendor-token", cased: true, triggers: []string{"8Q~", "7Q~"}, re: lazyregexp.New(`[\w~.-]{3}\dQ~[\w~.-]{31,34}`)}, // of Microsoft Entra
+	{name: "authorization", atOnce: true, triggers: []string{"authorization"}, group: 1,
+		re: lazyregexp.New(`^(?i:authorization)[\\"']*[:=] ?(?:\[\]string\{)?[\[\\"']*(?:Bearer|Basic|[Tt]oken|Api-?[Kk]ey) ([^\s"'\\<\]]{6,})`)},
 }
 
 const quotedOrWord = `\\*"(?:[^"\\]|\\[^"])*|'[^'\n]*|[^\s"',;&<>}\])]+`
-
-var keyTriggers = []string{"passw", "passp", "passc", "pwd", "secret", "token", "credential", "psk", "client-key-data",
-	"apikey", "api-key", "api_key", "accesskey", "access-key", "access_key", "accountkey", "account-key", "account_key",
-	"sharedkey", "shared-key", "shared_key", "privatekey", "private-key", "private_key", "certificatekey", "certificate-key", "certificate_key",
-	"encryptionkey", "encryption-key", "encryption_key"}
-
-func namedHarmless(whole, secret []byte) bool {
-	v := bytes.Trim(secret, `\"'`)
-	if len(v) == 0 {
-		return true
-	}
-	i := len(whole) - len(secret)
-	name := bytes.TrimRight(whole[:max(i, 0)], " \t=:>")
-	name = bytes.TrimPrefix(name, []byte("<"))
-	lower := bytes.ToLower(name)
-	if harmlessKey.Match(name) && !bytes.Contains(lower, []byte("passw")) {
-		return true
-	}
-	switch string(bytes.ToLower(v)) {
-	case "true", "false", "null", "nil", "<nil>", "none", "redacted", "removed":
-		return true
-	}
-	if v[0] == '/' && !looksRandom(v) || v[0] == '[' || v[0] == '{' { // a path, or the beginning of something structured
-		return true
-	}
-	// secret "app-password": not found, is about a name.
-	if bytes.HasSuffix(whole[:max(i, 0)], []byte(`": `)) && bytes.IndexByte(name, '-') >= 0 && !bytes.ContainsFunc(v, func(r rune) bool { return !unicode.IsLetter(r) }) {
-		return true
-	}
-	// "token: not found" is prose; "token: 9f8e7d" is not.
-	prose := bytes.HasSuffix(bytes.TrimRight(whole[:max(i, 0)], " "), []byte(":")) && secret[0] != '"' && secret[0] != '\'' && secret[0] != '\\'
-	if prose && !bytes.Contains(lower, []byte("passw")) && !bytes.Contains(lower, []byte("pwd")) {
-		return !digitOrLong(v)
-	}
-	// secret="kube-system/name" names an object.
-	if i := bytes.IndexByte(v, '/'); i > 0 && (bytes.HasSuffix(lower, []byte("secret")) || bytes.HasSuffix(lower, []byte("secrets"))) && !looksRandom(v) {
-		return true
-	}
-	return false
-}
 
 // turns counts the changes between letters and digits.
 func turns(b []byte) (n int) {

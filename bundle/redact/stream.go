@@ -15,6 +15,8 @@ const Reach = 64 << 10
 type TextWriter struct {
 	// Counts are the places overwritten so far, by shape.
 	Counts map[string]int
+	// Redactor, if set, also overwrites the secrets that it has learned.
+	Redactor *Redactor
 
 	w            io.Writer
 	piece, reach int
@@ -61,6 +63,7 @@ func (t *TextWriter) emit(done, end int) error {
 			}
 		}
 	}
+	t.Redactor.Conceal(t.work)
 	for i, c := range t.held {
 		if c != t.raw[i] {
 			t.work[i] = c

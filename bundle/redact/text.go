@@ -25,13 +25,35 @@ func Text(b []byte) map[string]int {
 		if Masked(b[start:end]) {
 			return
 		}
-		mask(b[start:end])
+		if name == "labelled" || name == "option" || name == "account" || name == "url-user" {
+			maskRepeats(b, start, end)
+		}
+		if name == "secret-data" { // its escapes are those of Protobuf
+			mask(b[start:end])
+		} else {
+			maskText(b[start:end])
+		}
 		count(name)
 	})
 	if counts != nil {
 		settle(b)
 	}
 	return counts
+}
+
+// maskRepeats overwrites the copies of a secret in its line: an error often quotes it again, without its name.
+func maskRepeats(b []byte, start, end int) {
+	secret := b[start+bytes.IndexByte(b[start:end], ':')+1 : end]
+	if gradeOf(secret) < unusual || Masked(secret) {
+		return
+	}
+	from, to := lineAround(b, start)
+	for _, rest := range [][]byte{b[from:start], b[end:max(end, to)]} {
+		for i := bytes.Index(rest, secret); i >= 0; i = bytes.Index(rest, secret) {
+			maskText(rest[i : i+len(secret)])
+			rest = rest[i+len(secret):]
+		}
+	}
 }
 
 // shortestAlarm is the length of the shortest text that holds a shape which raises
@@ -104,7 +126,7 @@ func findInLines(b []byte, certain bool, depth int, yield func(start, end int, n
 	bootstrapTokens(b, yield)
 	if !certain {
 		defer runs(b, yield)
-		accounts(b, yield)
+		defer accounts(b, yield)
 		escaped(b, depth, yield)
 		respaced(b, yield)
 	}
@@ -154,21 +176,6 @@ func (s *shape) search(b []byte, bit uint64, calls []call, yield func(start, end
 		}
 		if s.atOnce {
 			next = at + max(1, s.first(b, at, lineEnd(b, at), yield))
-			continue
-		}
-		if s.follows != nil {
-			if end, ok := s.follows(b[at:lineEnd(b, at)]); !ok {
-				next = at + max(end, 1)
-				continue
-			}
-		}
-		if s.fromWord {
-			from := at
-			for from > done && wordByte(b[from-1]) {
-				from--
-			}
-			next = max(at+1, from+s.first(b, from, lineEnd(b, at), yield))
-			done = next
 			continue
 		}
 		from, to := lineAround(b, at)

@@ -41,11 +41,11 @@ func valueEnd(line []byte, start int) int {
 			}
 			spaces = true
 		case ',', ';', '&':
-			if !spaces && (!wordAt(line, i+1) || item(line[i+1:])) {
+			if !spaces && (!goesOn(line, i+1) || item(line[i+1:])) {
 				return i
 			}
 		case ')', ']', '}', '>', '<':
-			if !spaces && !wordAt(line, i+1) {
+			if !spaces && !goesOn(line, i+1) {
 				return i
 			}
 		}
@@ -62,4 +62,9 @@ func wordAt(b []byte, i int) bool {
 func item(b []byte) bool {
 	n := bytes.IndexFunc(b, func(r rune) bool { return r >= 0x80 || !wordByte(byte(r)) })
 	return n > 0 && letter(b[0]) && (b[n] == '=' || b[n] == ':')
+}
+
+// goesOn is wordAt after any of the signs that passwords have and syntax has not.
+func goesOn(b []byte, i int) bool {
+	return wordAt(bytes.TrimLeft(b[i:], "!#$%&*+=?@^_~("), 0)
 }

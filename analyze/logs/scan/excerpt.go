@@ -1,6 +1,7 @@
 package scan
 
 import (
+	"bytes"
 	"strings"
 	"time"
 
@@ -18,12 +19,18 @@ const (
 
 // keep makes the part of a line that a report may show. sig is what was found in it, if anything.
 func keep(l *logline.Line, raw, context []byte, number int, offset int64, at time.Time, sig *signature.Signature) Line {
-	excerpt := window(redacted(raw), sig)
+	whole := redacted(raw)
+	excerpt, message := window(whole, sig), ""
+	if i := bytes.Index(raw[:len(whole)], l.Message); i >= 0 {
+		message = gist.Elide(strings.Clone(whole[i:i+len(l.Message)]), maxMessage)
+	} else {
+		message = keepText(l.Message)
+	}
 	if len(context) > 0 {
 		excerpt = Redact(string(context) + gist.LineBreak + excerpt)
 	}
 	return Line{Number: number, Offset: offset, Time: at, Level: l.Level, Format: l.Format, Caller: string(l.Caller),
-		Message: keepText(l.Message), Excerpt: excerpt}
+		Message: message, Excerpt: excerpt}
 }
 
 // keepText makes the part of a message or a field that a report may show.

@@ -37,6 +37,7 @@ func (s *state) pretty(ctx context.Context, r io.Reader) error {
 		if len(entry) == 0 {
 			return
 		}
+		s.o.Redactor.Conceal(entry)
 		l := logline.Parse(entry)
 		if s.line = first; l.Wrap == logline.JournalJSON {
 			if s.res.Wrap == "" {

@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle/decode/bound"
 	"coldplane/bundle/decode/unpack"
+	"coldplane/bundle/redact"
 	"coldplane/internal/diagnosis/observe/owner"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/gist"
@@ -54,6 +55,8 @@ type Options struct {
 	// IdleRuntimes are the container runtimes that the kubelet does not use, with spaces between them, so that
 	// Options can be compared. Their lines in a journal are passed over.
 	IdleRuntimes string
+	// Redactor knows the secrets of the node's files. It may be nil.
+	Redactor *redact.Redactor
 }
 
 // A Scanner finds the texts of one table. It is safe for concurrent use.
@@ -308,6 +311,7 @@ func (s *state) at(st logline.Stamp) time.Time {
 
 // block reads whole lines (the last one may lack its end).
 func (s *state) block(b []byte) {
+	s.o.Redactor.Conceal(b)
 	s.keepTail(b)
 	s.res.NULs += int64(bytes.Count(b, []byte{0}))
 	s.hits = s.m.Find(b, s.hits[:0])
@@ -692,6 +696,7 @@ func (s *state) records(ctx context.Context, wrap logline.Wrap, e records) error
 		s.line = rec.Line
 		s.times.add(s.at(rec.Stamp), s.line)
 		raw := bytes.Clone(rec.Message)
+		s.o.Redactor.Conceal(raw)
 		l := parseWith(raw, bytes.Clone(rec.Ident))
 		l.Wrap, l.Outer = wrap, rec.Stamp
 		s.server(&l, nil)

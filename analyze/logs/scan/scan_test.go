@@ -9,8 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
-
 	"coldplane/analyze/logs/signature"
 )
 
@@ -250,29 +248,6 @@ func TestManyHitsStayBounded(t *testing.T) {
 	}
 	if sum != 20000 {
 		t.Errorf("slots hold %d", sum)
-	}
-}
-
-func TestRedact(t *testing.T) {
-	for in, want := range map[string]string{
-		`Authorization: Bearer abcdefghijklmnopqrst.u`:      `Authorization: [removed]`,
-		`join --token abcdef.0123456789abcdef now`:          `join --token [bootstrap token removed] now`,
-		`https://user:hunter22@host/x`:                      `https://[removed]@host/x`,
-		`POST https://hook/x?token=abc&y=1`:                 `POST https://hook/x?token=[removed]&y=1`,
-		`eyJhbGciOiJSUzI1NiJ9.eyJpc3MiOiJrdWJlIn0.sig-x1`:   `[token removed]`,
-		`err="[invalid bearer token, square/go-jose: bad]"`: `err="[invalid bearer token, square/go-jose: bad]"`,
-		`--authorization-mode=Node,RBAC`:                    `--authorization-mode=Node,RBAC`,
-	} {
-		got := Redact(in)
-		if strings.Contains(want, "Authorization") {
-			if strings.Contains(got, "abcdefghij") {
-				t.Errorf("%s: %s", in, got)
-			}
-			continue
-		}
-		if diff := cmp.Diff(want, got); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", in, diff)
-		}
 	}
 }
 

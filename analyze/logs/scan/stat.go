@@ -53,6 +53,8 @@ func fieldName(group string) string { return strings.ReplaceAll(group, "_", "-")
 
 // counter builds one Stat.
 type counter struct {
+	redacted map[string]string // the values that are kept
+
 	stat      *Stat
 	fields    []string
 	measure   int // index in fields, -1
@@ -99,12 +101,13 @@ type value struct {
 	count int
 }
 
-func (t *tally) add(text []byte) {
+// add reports whether the value is new and has found room.
+func (t *tally) add(text []byte) bool {
 	if t.last == nil || t.last.text != string(text) {
 		v := t.counts[string(text)]
 		if v == nil {
 			if len(t.counts) == keepValues {
-				return
+				return false
 			}
 			if t.counts == nil {
 				t.counts = map[string]*value{}
@@ -115,10 +118,11 @@ func (t *tally) add(text []byte) {
 		t.last = v
 	}
 	t.last.count++
+	return t.last.count == 1
 }
 
 func newCounter(s *signature.Signature, by signature.Emitter) *counter {
-	c := &counter{stat: &Stat{Sig: s, Program: by}, fields: fieldsOf(s), measure: -1}
+	c := &counter{stat: &Stat{Sig: s, Program: by}, fields: fieldsOf(s), measure: -1, redacted: map[string]string{}}
 	if s.Measure != "" {
 		c.measure = slices.Index(c.fields, s.Measure)
 	}
@@ -142,7 +146,9 @@ func (c *counter) add(at time.Time, number int, offset int64, line *logline.Line
 			continue
 		}
 		if i != c.measure {
-			c.tallies[i].add(v)
+			if c.tallies[i].add(v) {
+				c.redactValue(v, raw)
+			}
 		} else if d, ok := duration(string(v)); ok {
 			if st.Measured.Add(d); !at.IsZero() {
 				st.addPeak(Peak{at, 1, d})
@@ -187,11 +193,7 @@ func (c *counter) hit(l late) {
 	st := c.stat
 	h := Hit{l.at, l.number, l.offset, make([]string, len(l.vals)), l.foreign}
 	for i, v := range l.vals {
-		if n := len(st.Hits); n > 0 && st.Hits[n-1].Values[i] == string(v) {
-			h.Values[i] = st.Hits[n-1].Values[i]
-		} else {
-			h.Values[i] = string(v)
-		}
+		h.Values[i] = c.redactValue(v, nil)
 	}
 	st.Hits = append(st.Hits, h)
 }
@@ -277,7 +279,7 @@ func (c *counter) finish() *Stat {
 		}
 		m := make(map[string]int, len(t.counts))
 		for text, v := range t.counts {
-			m[text] = v.count
+			m[c.redacted[text]] += v.count
 		}
 		st.Values[c.fields[i]] = m
 	}

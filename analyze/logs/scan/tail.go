@@ -7,6 +7,7 @@ import (
 
 	"coldplane/analyze/logs/logline"
 	"coldplane/analyze/logs/signature"
+	"coldplane/internal/text/gist"
 	"coldplane/internal/text/lazyregexp"
 )
 
@@ -80,6 +81,7 @@ func (s *state) lastLines() {
 				formatted++
 			}
 		}
+		redactUnformatted(all[from:n])
 		s.keepLast(joinContinued(s.joinPartial(all[from:n])))
 	}
 	slices.SortStableFunc(s.res.Tail, func(a, b Line) int { return a.Number - b.Number })
@@ -145,7 +147,8 @@ func errorOf(l *logline.Line, more []byte) string {
 	if string(text) == "<" { // klog opens a value of several lines
 		text = nil
 	}
-	return keepText(bytes.TrimSpace(slices.Concat(text, more)))
+	text = bytes.TrimSpace(slices.Concat(text, more))
+	return gist.Elide(redactPart(string(text[:min(len(text), keepRaw)]), l.Body), maxMessage)
 }
 
 // joinPartial joins the CRI records that come in parts.

@@ -19,14 +19,19 @@ var found sync.Map // weak.Pointer[bundle.Node] to *distro.Layout
 
 // Of returns the layout that a node's files show. The caller must not change it.
 func Of(n *bundle.Node) *distro.Layout {
+	return perNode(&found, n, func() *distro.Layout { return distro.Find(files{n}) })
+}
+
+// perNode computes a value once for as long as a node lives.
+func perNode[T any](cache *sync.Map, n *bundle.Node, compute func() T) T {
 	key := weak.Make(n)
-	l, ok := found.Load(key)
+	v, ok := cache.Load(key)
 	if !ok {
-		if l, ok = found.LoadOrStore(key, distro.Find(files{n})); !ok {
-			runtime.AddCleanup(n, func(k weak.Pointer[bundle.Node]) { found.Delete(k) }, key)
+		if v, ok = cache.LoadOrStore(key, compute()); !ok {
+			runtime.AddCleanup(n, func(k weak.Pointer[bundle.Node]) { cache.Delete(k) }, key)
 		}
 	}
-	return l.(*distro.Layout)
+	return v.(T)
 }
 
 // OfNodeObject returns the distribution that a Node object shows, or nil.

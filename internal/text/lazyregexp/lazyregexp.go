@@ -40,14 +40,17 @@ func (r *Regexp) FindAllStringSubmatchIndex(s string, n int) [][]int {
 	return r.re().FindAllStringSubmatchIndex(s, n)
 }
 func (r *Regexp) FindAllSubmatch(b []byte, n int) [][][]byte { return r.re().FindAllSubmatch(b, n) }
-func (r *Regexp) FindIndex(b []byte) []int                   { return r.re().FindIndex(b) }
-func (r *Regexp) FindString(s string) string                 { return r.re().FindString(s) }
-func (r *Regexp) FindStringIndex(s string) []int             { return r.re().FindStringIndex(s) }
-func (r *Regexp) FindStringSubmatch(s string) []string       { return r.re().FindStringSubmatch(s) }
-func (r *Regexp) FindSubmatch(b []byte) [][]byte             { return r.re().FindSubmatch(b) }
-func (r *Regexp) FindSubmatchIndex(b []byte) []int           { return r.re().FindSubmatchIndex(b) }
-func (r *Regexp) Match(b []byte) bool                        { return r.re().Match(b) }
-func (r *Regexp) MatchString(s string) bool                  { return r.re().MatchString(s) }
+func (r *Regexp) FindAllSubmatchIndex(b []byte, n int) [][]int {
+	return r.re().FindAllSubmatchIndex(b, n)
+}
+func (r *Regexp) FindIndex(b []byte) []int             { return r.re().FindIndex(b) }
+func (r *Regexp) FindString(s string) string           { return r.re().FindString(s) }
+func (r *Regexp) FindStringIndex(s string) []int       { return r.re().FindStringIndex(s) }
+func (r *Regexp) FindStringSubmatch(s string) []string { return r.re().FindStringSubmatch(s) }
+func (r *Regexp) FindSubmatch(b []byte) [][]byte       { return r.re().FindSubmatch(b) }
+func (r *Regexp) FindSubmatchIndex(b []byte) []int     { return r.re().FindSubmatchIndex(b) }
+func (r *Regexp) Match(b []byte) bool                  { return r.re().Match(b) }
+func (r *Regexp) MatchString(s string) bool            { return r.re().MatchString(s) }
 func (r *Regexp) ReplaceAllFunc(src []byte, repl func([]byte) []byte) []byte {
 	return r.re().ReplaceAllFunc(src, repl)
 }

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"coldplane/analyze/logs/scan"
 	"coldplane/report"
 )
 
@@ -26,6 +25,7 @@ func (s *Set) WriteEntries(ctx context.Context, w io.Writer, q *Query, format st
 	shown := map[*file]bool{}
 	err = merge(ctx, files, func(ctx context.Context, f *file, emit func(*entry)) {
 		q.search(ctx, f, func(e *entry) {
+			e.redact()
 			e.text = render(e.text, e)
 			emit(e)
 		})
@@ -62,8 +62,10 @@ func (q *Query) search(ctx context.Context, f *file, emit func(*entry)) {
 	matches := q.matcher(f)
 	var before []entry
 	after := 0
-	f.read(ctx, q.seeker(), func(e *entry) bool {
-		switch e.matched = matches(e); {
+	var lead lead
+	f.read(ctx, withLead(q.seeker()), func(e *entry) bool {
+		e.matched = matches(e)
+		switch e.lead = lead.pass(e, e.matched || q.Context > 0); {
 		case e.matched:
 			for i := range before {
 				emit(&before[i])
@@ -123,7 +125,7 @@ func (l layout) appendText(b []byte, e *entry) []byte {
 	if !l.wide {
 		text = message(e.body)
 	}
-	return appendLines(b, scan.Redact(text))
+	return appendLines(b, text)
 }
 
 // appendLines escapes a text, and indents its lines after the first so that none can pass for an entry.
@@ -154,7 +156,7 @@ type record struct {
 func appendRecord(b []byte, e *entry) []byte {
 	return appendJSON(b, record{
 		Time: e.time, Node: e.file.node, Component: e.component, Level: Levels[e.level],
-		Message: scan.Redact(message(e.body)), Raw: scan.Redact(string(e.body)),
+		Message: message(e.body), Raw: string(e.body),
 		Path: e.file.File.Path, Line: e.line, Context: !e.matched,
 	})
 }

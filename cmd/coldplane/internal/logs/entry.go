@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"coldplane/analyze/logs/logline"
-	"coldplane/analyze/logs/scan"
 	"coldplane/internal/text/gist"
 	"coldplane/internal/text/lazyregexp"
 )
@@ -43,8 +42,9 @@ type entry struct {
 
 	head *logline.Line // its only line, parsed; nil if it has more, and after the reader has gone on
 
-	matched bool   // else it is context, or only there for comparison
-	text    []byte // what the view made of it: its output or its template
+	lead    [][]byte // see lead.pass
+	matched bool     // else it is context, or only there for comparison
+	text    []byte   // what the view made of it: its output or its template
 }
 
 // parse takes a body apart. It looks inside the lines that k0s passes on.
@@ -109,7 +109,7 @@ func summary(body []byte) string {
 			text = strings.TrimSpace(text) + " " + line
 		}
 	}
-	return gist.Of(scan.Redact(text))
+	return gist.Of(text)
 }
 
 // keyFirst reports whether a text is empty or begins with key=.

@@ -67,6 +67,9 @@ func (t *tally) add(e *entry) {
 	if g.count++; g.first.IsZero() || e.time.Before(g.first) {
 		g.first = e.time
 	}
+	if len(e.body) > maxSample {
+		e.redact()
+	}
 	body := append(g.sample.body[:0], e.body[:min(len(e.body), maxSample/2)]...)
 	if rest := e.body[len(body):]; len(rest) > maxSample/2 {
 		body = append(append(body, " … "...), rest[len(rest)-maxSample/2:]...)
@@ -92,6 +95,9 @@ func (t *tally) rank() (items []errorItem) {
 	var all []*rank.Group
 	groups := map[*rank.Group]*group{}
 	for _, g := range slices.SortedFunc(maps.Values(t.groups), func(a, b *group) int { return a.order - b.order }) {
+		if g.count > 0 {
+			g.sample.redact()
+		}
 		line, _ := parse(g.sample.body)
 		g.Owner = owner.Of(signature.Named(g.Component), "", &line)
 		g.Level, g.Message = levelLetters[g.level], summary(g.sample.body)

@@ -13,8 +13,8 @@ import (
 // removed stands for a value that is, or may be, a secret.
 const removed = "[removed]"
 
-// redactedLogs returns a copy of a node's logs in which the lines and values of a signature are
-// redacted. Unlike a built-in signature, a custom one may match any line and capture any part of it.
+// redactedLogs returns a copy of a node's logs in which a signature has only values that were redacted
+// with their lines. Unlike a built-in signature, a custom one may match any line and capture any part of it.
 func redactedLogs(l *logs.Node, id string) *logs.Node {
 	out := *l
 	out.Streams = slices.Clone(l.Streams)
@@ -36,30 +36,23 @@ func redactedLogs(l *logs.Node, id string) *logs.Node {
 
 // redactedStat keeps only those values that their line still holds after it was redacted.
 func redactedStat(s *logs.Stream, stat scan.Stat) *scan.Stat {
-	stat.Samples, stat.Hits, stat.Values = slices.Clone(stat.Samples), slices.Clone(stat.Hits), nil
+	stat.Hits, stat.Values = slices.Clone(stat.Hits), nil
 	unescaped := func(text string) string { return strings.ReplaceAll(text, `\`, "") }
 	lines := map[int]string{}
 	for i := range stat.Samples {
 		l := &stat.Samples[i]
-		l.Message, l.Excerpt = redactText(l.Message), redactText(l.Excerpt)
-		lines[l.Number] = unescaped(l.Excerpt + "\n" + redactText(wholeLine(s, l.Offset)))
+		lines[l.Number] = unescaped(l.Excerpt + "\n" + redact.String(wholeLine(s, l.Offset)))
 	}
 	for i := range stat.Hits {
 		h := &stat.Hits[i]
 		h.Values = slices.Clone(h.Values)
 		for j, value := range h.Values {
-			if h.Values[j] = redactText(value); !strings.Contains(lines[h.Line], unescaped(h.Values[j])) {
+			if strings.Contains(value, "xx") && redact.Masked([]byte(value)) || !strings.Contains(lines[h.Line], unescaped(value)) {
 				h.Values[j] = removed
 			}
 		}
 	}
 	return &stat
-}
-
-// redactText redacts a part of a log as the context of evidence is redacted.
-func redactText(s string) string {
-	// The scanner has marked some secrets already, and its mark is not a secret.
-	return strings.ReplaceAll(redact.String(scan.Redact(s)), "[xxxxxxx]", removed)
 }
 
 // wholeLine returns the line at an offset, of which an excerpt has only a part.

@@ -223,7 +223,7 @@ func TestSignatureRedacts(t *testing.T) {
 		r := evaluate(t, open(t, tree(t, map[string]string{"nodes/cp1/var/log/pods/kube-system_etcd-cp1_1/etcd/0.log": log})), body)
 		b, err := json.Marshal(r)
 		if f := r.Findings[0]; err != nil || bytes.Contains(b, []byte("CANARY")) || !strings.HasPrefix(f.Message, "got [removed] and [removed] for bob.") ||
-			!strings.Contains(f.Evidence[0].Excerpt, "password=[removed]") {
+			!strings.Contains(f.Evidence[0].Excerpt, "password=xxxxxx1") {
 			t.Errorf("%v: %s", err, b)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/unpack"
 	"coldplane/bundle/redact"
+	"coldplane/internal/evidence/layout"
 )
 
 // A record is a line of a container's output, or a part of one.
@@ -109,6 +110,9 @@ func (rec *record) unframe(line []byte) (partial bool) {
 func (r run) redacted(ctx context.Context, f func(record) error) error {
 	out := &recordWriter{f: f}
 	masker := redact.NewTextWriter(out)
+	if len(r.files) > 0 {
+		masker.Redactor = layout.Redactor(r.files[0].Node)
+	}
 	var failed error
 	err := r.records(ctx, func(rec record) error {
 		out.waiting = append(out.waiting, span{rec.time, len(rec.text)})
