@@ -44,6 +44,9 @@ type Report struct {
 
 	// CustomRules documents the rules that were run and are not built in.
 	CustomRules []RuleDoc `json:"customRules,omitempty"`
+
+	// Anonymized is the notice that names, addresses and IDs are pseudonyms. It is "" if they are real.
+	Anonymized string `json:"anonymized,omitempty"`
 }
 
 // Tool says what made the report.

@@ -36,6 +36,7 @@ type suite struct {
 	Skipped   int     `xml:"skipped,attr"`
 	Timestamp string  `xml:"timestamp,attr,omitempty"`
 	Cases     []tcase `xml:"testcase"`
+	Out       string  `xml:"system-out,omitempty"`
 }
 
 type tcase struct {
@@ -112,6 +113,7 @@ func Write(w io.Writer, r *report.Report, o report.Options) error {
 		byName[fam].add(c, report.Result{Rule: f.Rule, Outcome: report.Fail}, fs)
 	}
 	for _, s := range all.Suites {
+		s.Out = report.Visible(say.T(r.Anonymized), maxText)
 		all.Tests += s.Tests
 		all.Failures += s.Failures
 		all.Errors += s.Errors

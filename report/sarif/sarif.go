@@ -60,6 +60,9 @@ func Write(w io.Writer, r *report.Report, o report.Options) error {
 		x.Suppressions = []suppression{s}
 		waived = append(waived, x)
 	}
+	if r.Anonymized != "" {
+		out.Properties["anonymized"] = visible(say.T(r.Anonymized))
+	}
 	if len(waived) > 0 {
 		out.Properties["waived"] = waived
 	}

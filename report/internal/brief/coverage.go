@@ -15,6 +15,9 @@ const maxWarnings = 4
 
 // warnings name the checks that could not run, and the input that was given and not read, or not read in full.
 func warnings(r *report.Report, say *words.Words) (out []string) {
+	if r.Anonymized != "" {
+		out = append(out, say.T("Names, addresses and IDs are pseudonyms. Put the real ones back before you run a command."))
+	}
 	if b, ok := report.Fact[report.Banner](r, report.FactBanner); ok && b.Warning != "" {
 		out = append(out, b.Warning)
 	}
