@@ -31,6 +31,7 @@ type analyzeFlags struct {
 	second                 string
 	source
 	jobs int
+	anon anonymizer
 }
 
 func (f *analyzeFlags) add(fs *pflag.FlagSet) {
@@ -76,12 +77,14 @@ Inputs are never modified.
   coldplane analyze cp1.tar.zst cp2.tar.zst cp3.tar.zst
   coldplane analyze /mnt/dead-disk --report html=report.html
   coldplane analyze snapshot.db -o json
+  coldplane analyze cp1.tar.zst --anonymize --map names.csv
   coldplane analyze cp*.tar.zst --target next --gate`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error { return runAnalyze(c.Context(), e, g, f, args) },
 	}
 	f.add(c.Flags())
 	f.source.register(c)
+	f.anon.register(c)
 	return c
 }
 
@@ -97,18 +100,22 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 	if err != nil {
 		return err
 	}
-	show := newProgress(e, g)
-	defer show.done()
 	targets, err := openTargets(outs)
 	if err != nil {
 		return err
 	}
 	defer discardAll(targets)
+	if err := f.anon.open(e, inputs, targets...); err != nil {
+		return err
+	}
+	defer f.anon.close()
+	show := newProgress(e, g)
+	defer show.done()
 	reads := inputs
 	if f.baseline != "" {
 		reads = append(slices.Clone(inputs), f.baseline)
 	}
-	if err := f.enter(e, g, reads, targets...); err != nil {
+	if err := f.enter(e, g, reads, append(targets, f.anon.mapTo)...); err != nil {
 		return err
 	}
 	paceGC()
@@ -129,6 +136,9 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 		if err != nil {
 			return err
 		}
+		if old.Anonymized != "" {
+			return usagef("use a report that was saved without --anonymize", "the baseline %s holds pseudonyms, so no finding would match it", f.baseline)
+		}
 		r.Baseline = r.Against(old)
 	}
 	if !f.noDigest {
@@ -136,10 +146,8 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 		rules.FillDigests(set, r)
 	}
 	show.done()
-	for i, out := range outs {
-		if err := out.write(e, targets[i], r, f.lang); err != nil {
-			return err
-		}
+	if err := f.anon.writeReport(e, g, r, outs, targets, f.lang); err != nil {
+		return err
 	}
 	for _, p := range set.Problems {
 		fmt.Fprintf(e.err, "coldplane: %s: %s (the other inputs were analyzed)\n", visible(p.Evidence), visible(p.Detail))

@@ -11,7 +11,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"coldplane/analyze"
+	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/logs"
+	"coldplane/rules"
 )
 
 type logsFlags struct {
@@ -19,6 +21,7 @@ type logsFlags struct {
 	errors                          bool
 	rows                            int
 	query                           logs.Query
+	anon                            anonymizer
 	source
 }
 
@@ -87,6 +90,7 @@ func newLogs(e *env, g *globals) *cobra.Command {
 	fs.StringVar(&f.until, "until", "", "show entries up to this time, in the same forms as --since")
 	fs.StringVar(&f.asOf, "as-of", "", `reference time, e.g. "2026-01-31 08:00" or now`)
 	f.register(c)
+	f.anon.register(c)
 	// Registering fails only for a flag that is missing.
 	_ = c.RegisterFlagCompletionFunc("level", completeList(logs.Levels...))
 	_ = c.RegisterFlagCompletionFunc("component", completeList("containerd", "etcd", "kernel", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "systemd"))
@@ -124,6 +128,18 @@ func (f *logsFlags) check(c *cobra.Command) error {
 	return q.Compile()
 }
 
+func (f *logsFlags) learnReport(ctx context.Context, e *env, g *globals, set *bundle.Set) error {
+	o, _, err := (&analyzeFlags{asOf: f.asOf, failOn: "none"}).options(e, g)
+	if err != nil {
+		return err
+	}
+	r, err := rules.Evaluate(ctx, set, o)
+	if err != nil {
+		return err
+	}
+	return f.anon.learn(r)
+}
+
 func runLogs(ctx context.Context, e *env, g *globals, f *logsFlags, inputs []string) error {
 	within, err := parsePeriod(f.asOf, f.since, f.until, e.now())
 	if err != nil {
@@ -134,7 +150,11 @@ func runLogs(ctx context.Context, e *env, g *globals, f *logsFlags, inputs []str
 		return err
 	}
 	defer to.discard()
-	if err := f.enter(e, g, inputs, to); err != nil {
+	if err := f.anon.open(e, inputs, to); err != nil {
+		return err
+	}
+	defer f.anon.close()
+	if err := f.enter(e, g, inputs, to, f.anon.mapTo); err != nil {
 		return err
 	}
 	paceGC()
@@ -143,11 +163,22 @@ func runLogs(ctx context.Context, e *env, g *globals, f *logsFlags, inputs []str
 		return err
 	}
 	defer set.Close()
+	if f.anon.on { // the report decides the pseudonyms, so that they are those of analyze
+		if err := f.learnReport(ctx, e, g, set); err != nil {
+			return err
+		}
+	}
 	all, err := logs.Find(analyze.New(ctx, set, analyze.Options{AsOf: within.asOf, Now: e.now()}), e.now())
 	if err != nil {
 		return err
 	}
 	q := &f.query
+	if f.anon.on {
+		q.Nodes = f.anon.table.RealNodes(q.Nodes)
+		if err := all.Anonymize(ctx, f.anon.table); err != nil {
+			return err
+		}
+	}
 	if q.Since, q.Until, err = within.resolve(func() time.Time { return all.AsOf(ctx) }); err != nil {
 		return err
 	}
@@ -164,6 +195,9 @@ func runLogs(ctx context.Context, e *env, g *globals, f *logsFlags, inputs []str
 		return err
 	})
 	if err != nil {
+		return err
+	}
+	if err := f.anon.writeMap(); err != nil {
 		return err
 	}
 	if !g.quiet {

@@ -18,6 +18,7 @@ const reportBytes = 256 << 20
 func newRender(e *env, g *globals) *cobra.Command {
 	var format, file, lang string
 	var reports []string
+	var anon anonymizer
 	c := &cobra.Command{
 		Use: "render REPORT.json", Short: "Convert a saved JSON report to another format", Args: cobra.ExactArgs(1),
 		Long: `Convert a report saved with -o json to another format. The original inputs are not
@@ -43,23 +44,23 @@ Exit codes:
 				return err
 			}
 			defer discardAll(targets)
-			e.enter(g, args, targets...)
+			if err := anon.open(e, args, targets...); err != nil {
+				return err
+			}
+			defer anon.close()
+			e.enter(g, args, append(targets, anon.mapTo)...)
 			r, err := readReport(e, args[0])
 			if err != nil {
 				return err
 			}
-			for i, o := range outs {
-				if err := o.write(e, targets[i], r, lang); err != nil {
-					return err
-				}
-			}
-			return nil
+			return anon.writeReport(e, g, r, outs, targets, lang)
 		},
 	}
 	c.Flags().StringVarP(&format, "output", "o", "text", "output format: "+formatHelp())
 	c.Flags().StringVar(&file, "out", "", "write the output to this file instead of stdout")
 	c.Flags().StringArrayVar(&reports, "report", nil, "also write the report to a file, as FORMAT=FILE (repeatable)")
 	langFlag(c.Flags(), &lang)
+	anon.register(c)
 	return c
 }
 

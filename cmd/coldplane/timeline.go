@@ -20,6 +20,7 @@ type timelineFlags struct {
 	nodes, components               []string
 	jobs                            int
 	changes                         bool
+	anon                            anonymizer
 	source
 }
 
@@ -67,6 +68,7 @@ Exit codes:
 	fs.StringVar(&f.asOf, "as-of", "", `reference time, e.g. "2026-01-31 08:00" or now (default: the collection time, or else inferred)`)
 	fs.IntVar(&f.jobs, "jobs", 0, "number of parallel workers (default: number of CPUs)")
 	f.register(c)
+	f.anon.register(c)
 	return c
 }
 
@@ -90,11 +92,15 @@ func runTimeline(ctx context.Context, e *env, g *globals, f *timelineFlags, inpu
 		return err
 	}
 	defer to.discard()
-	if err := f.enter(e, g, inputs, to); err != nil {
+	if err := f.anon.open(e, inputs, to); err != nil {
+		return err
+	}
+	defer f.anon.close()
+	if err := f.enter(e, g, inputs, to, f.anon.mapTo); err != nil {
 		return err
 	}
 	write := func(r *report.Report) error {
-		t, err := filter.Apply(r)
+		t, err := f.events(filter, r)
 		if fe := (*timeline.FilterError)(nil); errors.As(err, &fe) {
 			return usagef(fe.Hint, "%s", fe.Problem)
 		} else if err != nil {
@@ -104,6 +110,9 @@ func runTimeline(ctx context.Context, e *env, g *globals, f *timelineFlags, inpu
 			fmt.Fprintln(e.err, "coldplane: "+t.WhyEmpty())
 		}
 		if !g.quiet {
+			if t.Anonymized != "" && f.output == "csv" {
+				fmt.Fprintln(e.err, "coldplane: "+visible(t.Anonymized))
+			}
 			for _, text := range t.Caveats() {
 				fmt.Fprintln(e.err, "coldplane: "+text)
 			}
@@ -131,6 +140,25 @@ func runTimeline(ctx context.Context, e *env, g *globals, f *timelineFlags, inpu
 	}
 	e.denied(g, r)
 	return allInputs(set, write(r))
+}
+
+// events selects by the real names, and then replaces them if --anonymize is set.
+func (f *timelineFlags) events(filter timeline.Filter, r *report.Report) (*timeline.Timeline, error) {
+	if !f.anon.on {
+		return filter.Apply(r)
+	}
+	if err := f.anon.learn(r); err != nil {
+		return nil, err
+	}
+	filter.Nodes = f.anon.table.RealNodes(filter.Nodes)
+	t, err := filter.Apply(r)
+	if err != nil {
+		return nil, err
+	}
+	if t, err = t.Anonymize(f.anon.table); err != nil {
+		return nil, err
+	}
+	return t, f.anon.writeMap()
 }
 
 // isSavedReport tells a report from other JSON, such as kubectl's, by its first bytes.

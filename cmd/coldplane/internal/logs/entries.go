@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"coldplane/cmd/coldplane/internal/pseudonym"
 	"coldplane/report"
 )
 
@@ -17,11 +18,11 @@ func (s *Set) WriteEntries(ctx context.Context, w io.Writer, q *Query, format st
 	if err != nil {
 		return nil, err
 	}
-	render := appendRecord
+	render := s.appendRecord
 	if format != "json" {
-		render = newLayout(files, q, format == "wide").appendText
+		render = s.newLayout(files, q, format == "wide").appendText
 	}
-	out := newOutput(w, format, "LogEntries")
+	out := s.newOutput(w, format, "LogEntries")
 	shown := map[*file]bool{}
 	err = merge(ctx, files, func(ctx context.Context, f *file, emit func(*entry)) {
 		q.search(ctx, f, func(e *entry) {
@@ -90,11 +91,12 @@ type layout struct {
 	marks  bool // > before the matches
 	places bool // the file and line in place of the component
 	width  int  // of that column, with the node
+	names  *pseudonym.Table
 }
 
-func newLayout(files []*file, q *Query, wide bool) layout {
+func (s *Set) newLayout(files []*file, q *Query, wide bool) layout {
 	const widest = 48
-	l := layout{wide: wide, marks: q.Context > 0, places: wide || len(q.Cited) > 0}
+	l := layout{names: s.names, wide: wide, marks: q.Context > 0, places: wide || len(q.Cited) > 0}
 	for _, f := range files {
 		l.width = max(l.width, min(widest, len(l.source(&entry{file: f, component: f.component(), line: 9999}))))
 	}
@@ -103,9 +105,9 @@ func newLayout(files []*file, q *Query, wide bool) layout {
 
 func (l layout) source(e *entry) string {
 	if l.places {
-		return e.file.place(e.line)
+		return anonymousPlace(l.names, e.file.place(e.line))
 	}
-	return strings.TrimSpace(e.file.node + " " + e.component)
+	return strings.TrimSpace(l.names.Name(e.file.node) + " " + l.names.Text(e.component))
 }
 
 func (l layout) appendText(b []byte, e *entry) []byte {
@@ -125,7 +127,7 @@ func (l layout) appendText(b []byte, e *entry) []byte {
 	if !l.wide {
 		text = message(e.body)
 	}
-	return appendLines(b, text)
+	return appendLines(b, l.names.Text(text))
 }
 
 // appendLines escapes a text, and indents its lines after the first so that none can pass for an entry.
@@ -153,10 +155,10 @@ type record struct {
 	Context   bool      `json:"context,omitempty"`
 }
 
-func appendRecord(b []byte, e *entry) []byte {
+func (s *Set) appendRecord(b []byte, e *entry) []byte {
 	return appendJSON(b, record{
-		Time: e.time, Node: e.file.node, Component: e.component, Level: Levels[e.level],
-		Message: message(e.body), Raw: string(e.body),
-		Path: e.file.File.Path, Line: e.line, Context: !e.matched,
+		Time: e.time, Node: s.names.Name(e.file.node), Component: s.names.Text(e.component), Level: Levels[e.level],
+		Message: s.names.Text(message(e.body)), Raw: s.names.Text(string(e.body)),
+		Path: s.names.Text(e.file.File.Path), Line: e.line, Context: !e.matched,
 	})
 }

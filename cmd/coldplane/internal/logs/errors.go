@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"coldplane/cmd/coldplane/internal/plaintext"
+	"coldplane/cmd/coldplane/internal/pseudonym"
 	"coldplane/internal/diagnosis/observe/rank"
 	"coldplane/report"
 )
@@ -37,8 +38,14 @@ func (s *Set) WriteErrors(ctx context.Context, w io.Writer, q *Query, format str
 	if most > 0 && len(rows) > most {
 		rows, notes = rows[:most], append(notes, fmt.Sprintf("showing %d of %d errors. For all, with the similar ones: -o wide", most, len(rows)))
 	}
-	out := newOutput(w, format, "LogErrors")
+	out := s.newOutput(w, format, "LogErrors")
 	for i, r := range rows {
+		if s.names != nil {
+			if r, err = pseudonym.Apply(s.names, r); err != nil {
+				return nil, err
+			}
+			r.heading = rows[i].heading
+		}
 		var b []byte
 		if format == "json" {
 			b = appendJSON(nil, r)

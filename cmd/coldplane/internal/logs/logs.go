@@ -19,12 +19,15 @@ import (
 	"coldplane/analyze/logs/logline"
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/plaintext"
+	"coldplane/cmd/coldplane/internal/pseudonym"
 )
 
 // A Set is the logs of all nodes.
 type Set struct {
 	files   []*file  // by the time of their first entry
 	skipped []string // what a limit kept from being listed
+
+	names *pseudonym.Table // nil unless the output holds pseudonyms
 }
 
 // A file is one log, or one node's or program's part of it.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 
+	"coldplane/cmd/coldplane/internal/pseudonym"
 	"coldplane/report"
 )
 
@@ -19,9 +20,14 @@ type output struct {
 	items int
 }
 
-func newOutput(w io.Writer, format, kind string) *output {
+func (s *Set) newOutput(w io.Writer, format, kind string) *output {
 	o := &output{w: bufio.NewWriterSize(w, 64<<10), json: format == "json"}
-	if o.json {
+	switch {
+	case o.json && s.names != nil:
+		fmt.Fprintf(o.w, `{"apiVersion":%q,"kind":%q,"anonymized":%q,"items":[`, report.APIVersion, kind, pseudonym.Notice)
+	case s.names != nil:
+		fmt.Fprintln(o.w, "#", pseudonym.Notice)
+	case o.json:
 		fmt.Fprintf(o.w, `{"apiVersion":%q,"kind":%q,"items":[`, report.APIVersion, kind)
 	}
 	return o

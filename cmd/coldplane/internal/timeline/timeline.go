@@ -26,6 +26,8 @@ type Timeline struct {
 	Onset *report.Event `json:"onset,omitempty"`
 	Gaps  []report.Gap  `json:"gaps,omitempty"`
 
+	Anonymized string `json:"anonymized,omitempty"` // as in a report
+
 	all     []report.Event // before filtering by time, node and component
 	changes bool
 }
@@ -47,7 +49,7 @@ func (e *FilterError) Error() string { return e.Problem }
 // Apply returns the events of r that match. An event with a duration matches if any part
 // of it is within the bounds.
 func (f Filter) Apply(r *report.Report) (*Timeline, error) {
-	t := &Timeline{APIVersion: report.APIVersion, Kind: "Timeline", AsOf: r.AsOf, Events: []report.Event{}, all: r.Timeline}
+	t := &Timeline{APIVersion: report.APIVersion, Kind: "Timeline", AsOf: r.AsOf, Events: []report.Event{}, Anonymized: r.Anonymized, all: r.Timeline}
 	if !f.AsOf.IsZero() {
 		t.AsOf = &f.AsOf
 	}

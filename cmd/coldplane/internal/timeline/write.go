@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"coldplane/bundle"
+	"coldplane/cmd/coldplane/internal/pseudonym"
 	"coldplane/report"
 	"coldplane/report/columns"
 	"coldplane/report/csv"
@@ -33,6 +34,11 @@ func (t *Timeline) Write(w io.Writer, format string, width int) error {
 	if len(t.Events) == 0 {
 		_, err := fmt.Fprintln(w, t.WhyEmpty())
 		return err
+	}
+	if t.Anonymized != "" {
+		if _, err := fmt.Fprint(w, pseudonym.Notice, "\n\n"); err != nil {
+			return err
+		}
 	}
 	if format == "markdown" {
 		return t.markdown(w)
