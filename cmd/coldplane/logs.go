@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os/signal"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -185,6 +187,9 @@ func runLogs(ctx context.Context, e *env, g *globals, f *logsFlags, inputs []str
 	if within.since != nil && q.Since.Year() <= 1 || within.until != nil && q.Until.Year() <= 1 { // counted from the zero time
 		return usagef("omit --since and --until", "the logs have no times")
 	}
+	if f.anon.mapTo != nil { // the map comes last, and head or a pager may close stdout before
+		signal.Ignore(syscall.SIGPIPE)
+	}
 	var notes []string
 	err = to.write(e.out, func(w io.Writer) (err error) {
 		if f.errors {
@@ -194,10 +199,12 @@ func runLogs(ctx context.Context, e *env, g *globals, f *logsFlags, inputs []str
 		}
 		return err
 	})
-	if err != nil {
+	if err := f.anon.writeMap(); err != nil {
 		return err
 	}
-	if err := f.anon.writeMap(); err != nil {
+	if f.anon.mapTo != nil && errors.Is(err, syscall.EPIPE) {
+		return nil
+	} else if err != nil {
 		return err
 	}
 	if !g.quiet {

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"golang.org/x/net/publicsuffix"
+
+	"coldplane/internal/text/lazyregexp"
 )
 
 // maxName is the length of the longest DNS name.
@@ -25,7 +27,7 @@ func (t *Table) learn(text string) {
 		name := s[m.from:m.to]
 		switch {
 		case t.names.get(name) != nil, isStandard(name), m.guessed && t.isPlain(name) && (m.kind == other || m.kind == namespace || !hasDigit(name)):
-		case isCut(s[m.to:]) && (t.names.below(name) != nil || len(name) < 4 || strings.HasPrefix(name, "kube")):
+		case isCut(s[m.to:]) && (t.names.below(name) != nil || len(name) < 4 || strings.HasPrefix(name, "kube") || strings.HasPrefix("default", name)):
 		case t.isCommon(name) && isUpper(v.raw[v.offset(m.from)]): // a placeholder such as NODE
 		case (m.kind == node || m.kind == host) && (isExtension(name[strings.LastIndexByte(name, '.')+1:]) || t.endsWithName(name)):
 		default:
@@ -63,6 +65,7 @@ func (t *Table) learnName(k kind, name string) {
 	switch {
 	case name == "", len(name) > maxName, isStandard(name), isPublicDomain(name), k == namespace && strings.HasPrefix(name, "openshift-"):
 	case strings.Trim(name, "0123456789.") == "" && (dotted || len(name) < 12), strings.Contains(name, ":") && isIP(name):
+	case len(name) >= memberLength-2 && all(name, isHex): // raft calls a member a node
 	case k == domain:
 		t.learnDomain(name)
 	case dotted && (k == node || k == host || k == other):
@@ -87,6 +90,8 @@ func (t *Table) name(k kind, name string) *entry {
 	return e
 }
 
+var staticPod = lazyregexp.New(`kube-(?:apiserver|scheduler|controller-manager)-(?:guard-)?([a-z].*)`)
+
 // learnHost takes in a name with dots.
 func (t *Table) learnHost(k kind, name string) {
 	labels := strings.Split(name, ".")
@@ -105,6 +110,8 @@ func (t *Table) learnHost(k kind, name string) {
 		t.name(node, strings.TrimSuffix(name, ".cluster.local"))
 	case isPublicDomain(labels[n-2] + "." + labels[n-1]), !isLetter(labels[n-1][0]):
 	case n == 2 && k != node && (isStandard(rest) && rest != "localdomain" || second != nil && second.kind == namespace): // a Service
+	case n == 2 && k != node && strings.Contains(rest, "-"):
+		t.learnName(namespace, rest)
 	case k == node:
 		t.learnNode(short, rest)
 	case n == 2 && t.names.get(short) != nil && t.names.get(short).kind == node:
@@ -114,7 +121,9 @@ func (t *Table) learnHost(k kind, name string) {
 	case n > 4 && isIP(strings.Join(labels[:4], ".")):
 		t.learnDomain(strings.Join(labels[4:], "."))
 	default:
-		if e := t.names.get(short); e != nil && e.kind == node {
+		if m := staticPod.FindStringSubmatch(short); m != nil && !t.endsWithName(short) {
+			t.learnNode(m[1], rest)
+		} else if e := t.names.get(short); e != nil && e.kind == node {
 			t.learnNode(short, rest)
 		} else if t.names.get(name) == nil && !t.endsWithName(short) {
 			t.learnName(host, short)
@@ -171,8 +180,12 @@ func (t *Table) endsWithName(name string) bool {
 
 // learnDotted tells a host name in text[from:to] from a file, a field or a function by its ending.
 func (t *Table) learnDotted(v *view, from, to int) {
-	name := strings.TrimRight(v.text[from:to], ".-")
-	if len(name) > 2*maxName || !strings.Contains(name, ".") || !strings.ContainsFunc(name, func(r rune) bool { return r >= 'a' }) || t.names.get(name) != nil ||
+	name := v.text[from:to]
+	if !strings.Contains(name, ".") || strings.HasSuffix(name, ".go") || strings.HasSuffix(name, ".k8s.io") { // the fast path
+		return
+	}
+	name = strings.TrimRight(name, ".-")
+	if len(name) > 2*maxName || !strings.ContainsFunc(name, func(r rune) bool { return r >= 'a' }) || t.names.get(name) != nil ||
 		at(v.text, to) == '(' || at(v.text, to) == '@' || hasSuffix(v.text[:from], "…", "… ") && t.endsKnown(name) || isCut(v.text[to:]) && t.names.below(name) != nil {
 		return
 	}

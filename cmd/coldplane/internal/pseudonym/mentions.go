@@ -30,7 +30,8 @@ const (
 	aLabel   = `([a-z0-9](?:[a-z0-9-]*[a-z0-9])?)`
 	aUser    = `([\pL\d_](?:[\pL\d_.+-]*[\pL\d])?)`
 	numbered = `([a-z][a-z.-]*\d(?:[a-z0-9.-]*[a-z0-9])?)` // no word of a sentence
-	assigned = `(?:=["']?|":\s?"|:? ?["']|:)`
+	assigned = `(?:=["']?|":\s?"|(?:: ?| )["']|:)`
+	etcdKey  = `/(?:[a-z0-9-]+\.[a-z0-9.-]+/[a-z0-9]+|services/[a-z]+|[a-z]{4,}s|pods|jobs)/` + aLabel + `/`
 	anyValue = `=":' `
 	ends     = `(?:$|[^\w:/=-]|:\d|: )`
 )
@@ -41,7 +42,7 @@ func cues() []cue {
 		{"node nodes minions csinodes", "/", `/` + aName + `(?:$|[^\w/.-]|/status|/proxy)`, node, true},
 		{"minions csinodes", "/", `/` + aName, node, false},
 		{"node nodename", ": ", `:? ` + numbered + ends, node, false},
-		{"lease", "/", `/(?:leases/)?` + aName, node, true},
+		{"leases namespaces", "/", `/kube-node-lease/(?:leases/)?` + aName + `(?:$|[^\w/.-])`, node, true},
 		{"system", "/_", `[/_](?:pods/)?(?:kube-apiserver|kube-scheduler|kube-controller-manager|etcd)-` + aName, node, true},
 		{"hostname host servername dnsname fqdn", anyValue + "-", `(?:-override)?` + assigned + aName + ends, host, false},
 		{"hostname", " :", `(?: (?:set )?to <|: )` + aName + `(?:>|$)`, host, false},
@@ -67,7 +68,8 @@ func cues() []cue {
 			anyValue, `(?:=["']?|":\s?"|:? ["'])` + aLabel + `/[a-z0-9][\w.:-]*(?:$|[^\w./:-])`, namespace, false},
 		{"pod service lease deployment daemonset statefulset replicaset job cronjob pvc secret configmap endpoints ingress resourcequota poddisruptionbudget release for syncing",
 			" ", ` ["']?` + aLabel + `/[a-z][\w.-]*(?:$|[^\w./-])`, namespace, true},
-		{"registry kubernetes", "/.", `(?:\.io)?/(?:[a-z0-9-]+\.[a-z0-9.-]+/[a-z0-9]+|services/[a-z]+|[a-z]+s|ingress)/` + aLabel + `/`, namespace, false},
+		{"registry", "/", etcdKey, namespace, false},
+		{"kubernetes openshift", ".", `\.io` + etcdKey, namespace, false},
 		{"pods", "/", `/` + aLabel + `_[a-z0-9.-]+_`, namespace, false},
 		{"containers", "/", `/[a-z0-9.-]+_` + aLabel + `_`, namespace, false},
 		{"k8s", "_", `_[a-z0-9-]+_[a-z0-9.-]+_` + aLabel + `_`, namespace, false},
@@ -104,7 +106,7 @@ const reach = 600
 
 // mentions finds the names that their surroundings give away.
 func mentions(s string) (found []mention) {
-	byWord := cuesByWord()
+	byWord, text := cuesByWord(), []byte(s)
 	if m := journalHost.FindStringSubmatch(head(s, reach)); m != nil {
 		found = append(found, mention{host, len(m[1]), len(m[1]) + len(m[2]), false})
 	}
@@ -116,11 +118,15 @@ func mentions(s string) (found []mention) {
 			found = appendShaped(found, s, i)
 		}
 		end := i + span(s[i:], isAlnum)
-		for _, c := range byWord[s[i:end]] {
-			if strings.IndexByte(c.next, at(s, end)) < 0 || s[i:end] == "lease" && c.kind == node && !strings.HasSuffix(s[:i], "kube-node-") {
+		cued := byWord[s[i:end]]
+		if at(s, i-1) == '-' && at(s, end) == '/' && !strings.HasSuffix(s[:end], "kube-system") { // the end of a name, as in my-namespace/web
+			cued = nil
+		}
+		for _, c := range cued {
+			if strings.IndexByte(c.next, at(s, end)) < 0 {
 				continue
 			}
-			if m := c.re.FindSubmatchIndex([]byte(head(s[end:], reach))); m != nil {
+			if m := c.re.FindSubmatchIndex(text[end:min(len(s), end+reach)]); m != nil {
 				for group := range slices.Chunk(m[2:], 2) {
 					found = appendGroup(found, s, mention{c.kind, end + group[0], end + group[1], c.guessed})
 				}
@@ -186,9 +192,9 @@ func appendShaped(found []mention, s string, i int) []mention {
 // Where else an ordinary word is the name of a node or namespace, once it is known to be one.
 var (
 	beforeNode = lazyregexp.New(`(?:(?:apiserver|scheduler|controller-manager|kube-vip|\betcd|coldplane)-|(?:nodes?|minions|node-lease|leases|events/default)/|` +
-		`(?:--name|etcd_name|--nodes?|cn)[= ]["']?|"name":"|(?:nodename|hostname): |\b(?:ssh|drain|cordon|uncordon|held by|(?:get|delete|describe) node) |@)$`)
+		`(?:--name=|etcd_name=|--nodes?[= ]|cn=)["']?|"name":"|(?:nodename|hostname): |\b(?:ssh|drain|cordon|uncordon|held by|(?:get|delete|describe) node) |@)$`)
 	afterNode       = lazyregexp.New(`^(?:_[0-9a-f]{8}-|=https?://|\.tar\b|\.zip\b|\.tgz\b|\.1[0-9a-f]{15}|:\d{4}|:/?[a-z][\w.-]*/|(?:-ca)?@\d{9})`)
-	beforeNodeInUse = lazyregexp.New(`(?:\b(?:on|node|member|of|from|and|to|for)|^|[,:]) ?["(]?$`)
+	beforeNodeInUse = lazyregexp.New(`(?:\b(?:on|node|member|of|from|and|to|for|name)|^|[,:]) ?["(]?$`)
 	beforeNamespace = lazyregexp.New(`(?:namespaces?:? | -n )$`)
 )
 

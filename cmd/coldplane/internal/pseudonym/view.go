@@ -106,12 +106,34 @@ func lowerByte(c byte) byte {
 	return c
 }
 
+// Classes of bytes. Every byte of every log is looked up several times.
+const (
+	digit = 1 << iota
+	letter
+	hexLetter
+	joiner
+)
+
+var classes = func() (c [256]uint8) {
+	for b := '0'; b <= '9'; b++ {
+		c[b] = digit
+	}
+	for b := 'a'; b <= 'z'; b++ {
+		if c[b] = letter; b <= 'f' {
+			c[b] |= hexLetter
+		}
+		c[b-'a'+'A'] = c[b]
+	}
+	c['-'], c['.'] = joiner, joiner
+	return c
+}()
+
 func isUpper(c byte) bool    { return 'A' <= c && c <= 'Z' }
-func isDigit(c byte) bool    { return '0' <= c && c <= '9' }
-func isLetter(c byte) bool   { return 'a' <= c|0x20 && c|0x20 <= 'z' }
-func isAlnum(c byte) bool    { return isLetter(c) || isDigit(c) }
-func isHex(c byte) bool      { return isDigit(c) || 'a' <= c|0x20 && c|0x20 <= 'f' }
-func isHostByte(c byte) bool { return isAlnum(c) || c == '-' || c == '.' }
+func isDigit(c byte) bool    { return classes[c]&digit != 0 }
+func isLetter(c byte) bool   { return classes[c]&letter != 0 }
+func isAlnum(c byte) bool    { return classes[c]&(digit|letter) != 0 }
+func isHex(c byte) bool      { return classes[c]&(digit|hexLetter) != 0 }
+func isHostByte(c byte) bool { return classes[c] != 0 }
 func hasDigit(s string) bool { return strings.ContainsAny(s, "0123456789") }
 
 // at is s[i], or 0 outside s.
