@@ -27,7 +27,7 @@ var (
 func privateIn(plain string) (private []string) {
 	for _, m := range slices.Concat(judgedNode.FindAllStringSubmatch(plain, -1), judgedID.FindAllStringSubmatch(plain, -1)) {
 		labels := strings.Split(strings.ToLower(m[1]), ".")
-		if labels[0] != "snapshot" && labels[0] != "api" {
+		if !slices.Contains([]string{"snapshot", "api", "8e9e05c52164694d", "cdf818194e3a8c32"}, labels[0]) { // words, and etcd's default IDs
 			private = append(private, labels[0])
 		}
 		for i := 2; i < len(labels); i++ {

@@ -16,6 +16,9 @@ const (
 	uuidLength   = 36
 )
 
+// isDefaultID tells the member and the cluster of an etcd without flags, which show a wrong restore.
+var isDefaultID = set(`8e9e05c52164694d cdf818194e3a8c32`)
+
 // idAt finds an ID that begins with the word text[i:end].
 func (t *Table) idAt(v *view, i, end int) match {
 	s := v.text[i:end]
@@ -69,6 +72,9 @@ func (t *Table) decimalID(v *view, i, end int) match {
 
 // id has its number in front, where a format that shortens it keeps it.
 func (t *Table) id(s string, end int) match {
+	if isDefaultID(s) {
+		return match{}
+	}
 	m := t.count(id, padded(s), end, func(n int) string {
 		digits := fmt.Sprintf("aa%06x", n) + strings.Repeat("0", max(len(s), memberLength))
 		return strings.Map(func(r rune) rune {

@@ -59,8 +59,15 @@ func isIP(s string) bool {
 	return err == nil
 }
 
+// dated matches a node that is named after its archive, which has the host and the time.
+var dated = lazyregexp.New(`^(.+)-20\d\d-\d\d-\d\d_\d\d_\d\d_\d\d$`)
+
 // learnName takes in a name in lower case.
 func (t *Table) learnName(k kind, name string) {
+	if m := dated.FindStringSubmatch(name); m != nil && k == node {
+		t.learnName(node, m[1])
+		return
+	}
 	dotted := strings.Contains(name, ".") && all(name, isHostByte)
 	switch {
 	case name == "", len(name) > maxName, isStandard(name), isPublicDomain(name), k == namespace && strings.HasPrefix(name, "openshift-"):

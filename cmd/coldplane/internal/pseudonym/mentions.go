@@ -53,6 +53,7 @@ func cues() []cue {
 		{"valid", " ", ` for ((?:[\w.*:-]+, )+)not ` + aName, host, false},
 		{"dnsnames names", anyValue, `"?[:= ]\[([\w.*", -]+)\]`, host, true},
 		{"proxy", "=", `="?((?:[\w.*:/-]+,)+[\w.*-]+)`, host, false},
+		{"fatal ok changed failed skipping", ":", `: \[` + aName + `(?: -> ` + aName + `[^\]]*)?\](?:$|: failed!|: unreachable!| => | \(item)`, host, false}, // Ansible
 		{"name", ":", `:` + aName + ` clienturls`, node, false},
 		{"jan feb mar apr may jun jul aug sep oct nov dec", " ", ` +\d+ [\d:.]{8,} ` + aName + ` [\w.()@/-]+(?:\[\d+\])?: `, host, false},
 		{"domain dnsdomain clusterdomain", anyValue, `(?:: |` + assigned + `)([a-z0-9-]+(?:\.[a-z0-9-]+)+)`, domain, false},
@@ -192,7 +193,7 @@ func appendShaped(found []mention, s string, i int) []mention {
 // Where else an ordinary word is the name of a node or namespace, once it is known to be one.
 var (
 	beforeNode = lazyregexp.New(`(?:(?:apiserver|scheduler|controller-manager|kube-vip|\betcd|coldplane)-|(?:nodes?|minions|node-lease|leases|events/default)/|` +
-		`(?:--name=|etcd_name=|--nodes?[= ]|cn=)["']?|"name":"|(?:nodename|hostname): |\b(?:ssh|drain|cordon|uncordon|held by|(?:get|delete|describe) node) |@)$`)
+		`(?:^|\()node |\w name "|, name |(?:--name=|etcd_name=|--nodes?[= ]|cn=)["']?|"name":"|(?:nodename|hostname): |\b(?:ssh|drain|cordon|uncordon|held by|acquired by|getent hosts|(?:get|delete|describe) node) |@)$`)
 	afterNode       = lazyregexp.New(`^(?:_[0-9a-f]{8}-|=https?://|\.tar\b|\.zip\b|\.tgz\b|\.1[0-9a-f]{15}|:\d{4}|:/?[a-z][\w.-]*/|(?:-ca)?@\d{9})`)
 	beforeNodeInUse = lazyregexp.New(`(?:\b(?:on|node|member|of|from|and|to|for|name)|^|[,:]) ?["(]?$`)
 	beforeNamespace = lazyregexp.New(`(?:namespaces?:? | -n )$`)

@@ -17,7 +17,7 @@ func reportOn(nodes ...string) *report.Report {
 	}
 	return &report.Report{Facts: map[string]any{
 		report.FactInventory: inventory,
-		report.FactMembers:   []report.Member{{ID: "8e9e05c52164694d", PeerURLs: []string{"https://10.0.1.5:2380"}}},
+		report.FactMembers:   []report.Member{{ID: "252902638f78db76", PeerURLs: []string{"https://10.0.1.5:2380"}}},
 	}}
 }
 
@@ -58,9 +58,11 @@ func TestSpellings(t *testing.T) {
 		10.0.1.0/24 10.0.0.0/16 via 8.8.8.8. => 240.0.0.0/24 240.0.0.0/16 via 241.0.0.8.
 		[2001:DB8:7::5]:443 2001:db8:7:0:0:0:0:5: 2001%3Adb8%3A7%3A%3A5 => [3fff::5]:443 3fff::5: 3fff%3A%3A5
 		52:54:00:AB:cd:01 52-54-00-ab-cd-01 enx525400abcd01 => 02:00:00:00:00:01 02-00-00-00-00-01 enx020000000001
-		8e9e05c52164694d 10276657743932975437 => aa00000100000000 12249790990742716416
+		252902638f78db76 2677674080080550774 => aa00000100000000 12249790990742716416
 		apiserver-eqt674mfxb4j56mrjjkoe7b7ii => apiserver-aa000001000000000000000000
 		jane.doe@other.org /home/jdoe/.kube User "mallory" => user-a@domain-b.example /home/user-b/.kube User "user-c"
+		8e9e05c52164694d
+		fatal: [zeus]: FAILED! => fatal: [host-a]: FAILED!
 		jdoe@bastion:~$ id => user-a@host-a:~$ id
 		CN=Jane Doe,O=Initech Ltd => CN=name-b,O=name-d
 		lookup vault7 on 127.0.0.53:53 => lookup host-a on 127.0.0.53:53
@@ -100,6 +102,10 @@ func TestNodesWithOrdinaryNames(t *testing.T) {
 			t.Errorf("%s: %+v, made from %q", name, f, made)
 		}
 	}
+}
+
+func TestNodeNamedAfterItsArchive(t *testing.T) {
+	check(t, "srv1-2026-03-02_10_15_00", "srv1 in srv1-2026-03-02_10_15_00 => node-a in node-a-2026-03-02_10_15_00")
 }
 
 func TestNoPseudonymIsARealName(t *testing.T) {

@@ -244,7 +244,7 @@ func (t *Table) arguments(m report.Message) []string {
 		name := strings.Trim(args[i], `"`)
 		e := t.names.get(name)
 		isLabel := i == 0 && (strings.HasPrefix(m.ID, "%s: ") || strings.HasPrefix(m.ID, "%s %s: "))
-		if e != nil && (!isPart(name) || isLabel && e.kind == node || hasSuffix(" "+lead, " on ", " node ", " member ", " held by ", " namespace ")) {
+		if e != nil && (!isPart(name) || isLabel && e.kind == node || hasSuffix(" "+lead, " on ", " node ", " member ", " held by ", " the name ", " record of ", " reached ", " namespace ")) {
 			args[i] = strings.Replace(args[i], name, e.show(), 1)
 		} else {
 			args[i] = t.sentence(args[i])
