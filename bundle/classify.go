@@ -8,6 +8,7 @@ import (
 
 	"coldplane/bundle/decode/unpack"
 	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/transcript"
 )
 
 // A class is what a file is, told from its name and its first bytes.
@@ -39,7 +40,7 @@ func classify(name string, c Content) (class, string) {
 		return classPacked, ""
 	}
 	head := unpack.Head(c, c.Size(), classifyHead)
-	text := unpack.Pasted(name, head)
+	text := bytes.ReplaceAll(unpack.Pasted(name, head), []byte("\r\n"), []byte("\n"))
 	if at := placeOf(name, text); at != "" && !format.codec() {
 		return classPlaced, at
 	}
@@ -51,6 +52,9 @@ func classify(name string, c Content) (class, string) {
 	case isLog(path.Base(name), head), format == fileText && isLog(path.Base(name), tailOf(c)): // behind what a wrapper script printed
 		return classLog, ""
 	case len(head) > 0 && sniffHead(head) == fileText:
+		if t := transcript.Read(bytes.NewReader(head)); t != nil && MayBeLog(path.Base(name)) && (t.Failed > 0 || isLog(path.Base(name), []byte(strings.Join(t.Plain(""), "\n")))) {
+			return classLog, ""
+		}
 		return classText, ""
 	case format.codec():
 		return classPacked, ""
@@ -155,8 +159,13 @@ func MayBeLog(name string) bool {
 }
 
 // MayBeLog reports whether the file can be a log, by its name or because somebody
-// gave it alone.
-func (f *File) MayBeLog() bool { return f.Input.Format == FormatLog || MayBeLog(f.Name()) }
+// gave it alone. A dump whose logs were given to their nodes is none as a whole.
+func (f *File) MayBeLog() bool {
+	if f.Part == (unpack.Part{}) && slices.Contains(f.Input.dumps, f.Path) {
+		return false
+	}
+	return f.Input.Format == FormatLog || MayBeLog(f.Name())
+}
 
 // saysWhen finds what every log has somewhere in its first lines: the time of
 // day, or the last words of a program that ended before it had one.

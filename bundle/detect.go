@@ -140,7 +140,7 @@ func isText(b []byte) bool {
 	if len(b) > 4096 {
 		b = b[:4096]
 	}
-	return !bytes.ContainsRune(b, 0) && bytes.IndexFunc(b, func(r rune) bool { return r < 9 }) < 0
+	return !bytes.ContainsRune(b, 0) && bytes.IndexFunc(b, func(r rune) bool { return r < '\a' }) < 0
 }
 
 // Sniff says what a file is by its content, as far as that goes without reading

@@ -1,15 +1,18 @@
 package bundle
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"path"
+	"slices"
 	"time"
 
 	"coldplane/bundle/decode/bound"
 	"coldplane/bundle/decode/unpack"
+	"coldplane/internal/text/transcript"
 )
 
 // A File is one file, directory or link of a node.
@@ -144,9 +147,20 @@ func (f *File) bytes(limit int64) ([]byte, error) {
 		return nil, f.fail(err)
 	}
 	if f.pasted {
-		return unpack.Pasted(f.Path, b[:n]), nil
+		return f.repaired(b[:n]), nil
 	}
 	return b[:n], nil
+}
+
+// repaired undoes what PowerShell, a terminal or a ticket did to a text.
+func (f *File) repaired(b []byte) []byte {
+	if slices.ContainsFunc([]string{"\xff\xfe", "\xfe\xff", "\ufeff"}, func(bom string) bool { return bytes.HasPrefix(b, []byte(bom)) }) && f.MayBeLog() {
+		b = unpack.Head(bytes.NewReader(b), int64(len(b)), 2*len(b))
+	}
+	if bytes.IndexByte(b, '\x1b') >= 0 && isText(b) {
+		b = []byte(transcript.Visible(string(b)))
+	}
+	return unpack.Pasted(f.Path, b)
 }
 
 // MaxFile bounds files that have no limit of their own.

@@ -60,12 +60,13 @@ func (op *opener) addObjects(in *Input, t tree, name string) {
 		return
 	}
 	defer c.Close()
-	if !bytes.Contains(unpack.Head(c, c.Size(), 512), []byte("NodeList")) && !strings.Contains(name, "dump") {
+	if !bytes.Contains(unpack.Head(c, c.Size(), 512), []byte("Node")) && !strings.Contains(name, "dump") {
 		return
 	}
 	for _, part := range unpack.Sections(op.ctx, Reader(c)) {
 		if node, container := staticPod(path.Base(part.Pod)); cleanNodeName(node) != "" && container == part.Container {
 			l := &layer{input: in, tree: newPlaced(t, map[string]string{"crictl/logs/" + container + ".log": name}), part: part}
+			in.dumps = append(in.dumps, name)
 			op.piles = append(op.piles, pile{layer: l, name: node, named: true})
 		}
 	}

@@ -212,6 +212,9 @@ func (v *survey) byWriter(files []found, made []*Node) {
 
 // hostsIn returns the hosts of a log that holds the lines of several machines, else nil.
 func (op *opener) hostsIn(c Content) []string {
+	if hosts := transcriptHosts(c); len(hosts) > 1 {
+		return hosts
+	}
 	hosts, renamed := unpack.Hosts(op.ctx, Reader(c))
 	if len(hosts) < 2 || renamed {
 		return nil
@@ -237,7 +240,7 @@ func (op *opener) joinLoose() {
 			add(h, h)
 		}
 		if l.hosts == nil {
-			add(cmp.Or(names[0], nodeNameOf(l.name)), "")
+			add(cmp.Or(names[0], unnamedNode), "")
 			names = names[1:]
 		}
 	}
@@ -262,7 +265,7 @@ func (op *opener) join(p *pile) {
 	}
 	if p.node == nil && (n == nil || slices.ContainsFunc(p.files, func(f found) bool { return n.has(rel(f.name)) })) {
 		n = op.set.attach(p.name, p.layer, true)
-		n.Named = p.named
+		n.Named = p.named && p.name != unnamedNode
 	} else if p.layer != nil {
 		n.layers, n.StoreOnly = append(n.layers, p.layer), false
 	}

@@ -1,12 +1,44 @@
 package bundle
 
 import (
+	"bytes"
 	"iter"
 	"strings"
+
+	"coldplane/bundle/decode/unpack"
+	"coldplane/internal/text/transcript"
 )
 
 // maxSaved is more than a table about a large cluster takes.
 const maxSaved = 1 << 20
+
+// plainLines splits a saved text. Of a transcript it returns this node's lines, without their wrappers.
+func (f *File) plainLines(b []byte) []string {
+	cached, ok := f.Input.transcripts.Load(f.Path)
+	if !ok {
+		cached = transcript.Read(bytes.NewReader(b))
+		f.Input.transcripts.Store(f.Path, cached)
+	}
+	if t := cached.(*transcript.Transcript); t != nil {
+		return t.Plain(f.Part.Host)
+	}
+	return strings.Split(strings.ReplaceAll(string(b), "\r\n", "\n"), "\n")
+}
+
+// transcriptHosts returns the nodes on which the commands of a transcript ran.
+func transcriptHosts(c Content) []string {
+	text, done, err := unpack.Text(Reader(c))
+	if err != nil {
+		return nil
+	}
+	defer done()
+	if c.Size() <= transcript.MaxSize {
+		if t := transcript.Read(text); t != nil {
+			return t.Hosts
+		}
+	}
+	return nil
+}
 
 // Saved goes through the texts that people put beside a node's files, what
 // commands printed for them, as lines without their ends.
@@ -30,7 +62,7 @@ func (n *Node) Saved() iter.Seq2[*File, []string] {
 			if err != nil || sniffHead(b[:min(len(b), 64)]).codec() { // compressed bytes match nothing
 				continue
 			}
-			if !yield(f, strings.Split(strings.ReplaceAll(string(b), "\r\n", "\n"), "\n")) {
+			if !yield(f, f.plainLines(b)) {
 				return
 			}
 		}

@@ -64,10 +64,13 @@ type Input struct {
 	Verification *archive.Verification
 
 	database Content
-	packed   string // of a compressed backup, its path on the node
+	packed   string   // of a compressed backup, its path on the node
+	dumps    []string // paths of the files of kubectl cluster-info dump
 	unread   []Unread
 	late     []Unread // see skipLate
 	used     sync.Map // paths
+
+	transcripts sync.Map // of saved texts, by path; nil for plain ones
 }
 
 // Whole reports whether the input is what was written: no cut or altered archive.

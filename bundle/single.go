@@ -66,6 +66,9 @@ func (op *opener) single(src *source, in *Input, u unwrapped) error {
 		return &InputError{src.path, "a SQLite -wal file without its database", "put it in the same directory as its database, and pass the database"}
 	case k == classPlaced:
 		op.add(in, FormatFile)
+		if op.alone && !src.nested && !hostLike.MatchString(name) {
+			name = unnamedNode
+		}
 		in.Node = op.set.attach(name, show(map[string]string{at: src.name}), true).Name
 	case k == classObjects:
 		op.add(in, FormatObjects)

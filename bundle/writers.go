@@ -23,7 +23,9 @@ type savedLog struct {
 var (
 	etcdStart  = lazyregexp.New(`\\?"name\\?":\\?"([A-Za-z0-9._-]+)\\?",\\?"data-dir\\?"|Attributes:?\{Name:([A-Za-z0-9._-]+) ClientURLs|local-member-attributes\\?":\\?"\{Name:([A-Za-z0-9._-]+) |etcdserver: name = (\S+)`)
 	etcdMember = lazyregexp.New(`local-member-id\\?":\\?"([0-9a-f]{8,16})\\?"|(?:raft: |\\?"msg\\?":\\?")([0-9a-f]{12,16}) (?:became|is starting|received Msg|has received)`)
-	syslogHost = lazyregexp.New(`(?m)^[A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d(?:\.\d+)? ([A-Za-z0-9.-]+) [^ \[\n]+\[\d+\]: `)
+	syslogHost = lazyregexp.New(`(?m)^(?:[A-Z][a-z]{2} [ \d]\d [\d:.]{8,}|\d{4}-\d\d-\d\dT\S+|\w{3} \d{4}-\S+ \S+ \S+|1\d{9}\.\d{6}) ([A-Za-z0-9.-]+) [^ \[\n]+\[\d+\]: `)
+	// hostSaid finds the name in the output of uname -a, hostnamectl and kubeadm.
+	hostSaid = lazyregexp.New(`(?m)^(?:Linux (\S+) \d+\.\d+| *Static hostname: (\S+)|\[mark-control-plane\] Marking the node (\S+) )`)
 )
 
 const writerBytes = 64 << 10 // of each log looked at for its writer
@@ -33,6 +35,13 @@ func readSaved(name string, c Content) savedLog {
 	l := savedLog{path: name, etcd: cleanNodeName(agreed(etcdStart, head)), member: agreed(etcdMember, head), host: cleanNodeName(agreed(syslogHost, head))}
 	if l.etcd == "default" { // etcd's own, without --name
 		l.etcd = ""
+	}
+	if l.host == "" && l.etcd == "" {
+		if hosts := transcriptHosts(c); len(hosts) == 1 {
+			l.host = hosts[0]
+		} else {
+			l.host = cleanNodeName(agreed(hostSaid, head[:min(len(head), logHead)]))
+		}
 	}
 	return l
 }
@@ -52,7 +61,8 @@ func agreed(re *lazyregexp.Regexp, b []byte) string {
 
 // notHosts are words of a log's path that name a program or a kind of file.
 var notHosts = strings.Fields("audit kube system apiserver api server controller manager scheduler proxy kubelet kubeadm containerd crio docker journalctl journald journal etcd container containers " +
-	"crictl pods pod log logs var dmesg kernel kern syslog messages txt md out gz zst bz2 export json previous current stderr stdout err error errors tail full old new before after copy excerpt sample")
+	"crictl pods pod log logs var dmesg kernel kern syslog messages txt md out gz zst bz2 export json previous current stderr stdout err error errors tail full old new before after copy excerpt sample " +
+	"init join upgrade reset status output describe get k3s k0s k8s rke2 x509")
 
 var (
 	words    = lazyregexp.New(`[A-Za-z0-9]+`)
@@ -62,6 +72,36 @@ var (
 	digits   = lazyregexp.New(`\d+`)
 	notNodes = lazyregexp.New(`^(?:part|day|run|try|attempt|restart|page|step|file|v|rev|incident|case|ticket|test)-?$`)
 )
+
+// unnamedNode is the name of a node whose files do not tell it.
+const unnamedNode = "unnamed"
+
+// hostLike matches the words of a file's name that are a host's by themselves.
+var hostLike = lazyregexp.New(`(?i)\d|master|worker|control-?plane|^(?:cp|node|host)-`)
+
+// hostsInPaths returns the host in the path of each log. A word such as "alpha" is one only where
+// it tells two logs of one program apart, or where a log has that host's lines.
+func hostsInPaths(logs []savedLog) []string {
+	oneDir := !slices.ContainsFunc(logs, func(l savedLog) bool { return path.Dir(l.path) != path.Dir(logs[0].path) })
+	out, sure, byKind := make([]string, len(logs)), map[string]bool{}, map[string]string{}
+	for i, l := range logs {
+		h := l.hostInPath(oneDir)
+		out[i], sure[l.host], sure[l.etcd] = h, true, true
+		sure[h] = sure[h] || hostLike.MatchString(h) || len(logs) > 1 && l.member != ""
+		if kind := strings.Replace(nodeNameOf(path.Base(l.path)), h, "", 1); kind != "" && h != "" {
+			if other := byKind[kind]; other != "" && other != h {
+				sure[h], sure[other] = true, true
+			}
+			byKind[kind] = h
+		}
+	}
+	for i, h := range out {
+		if !sure[h] {
+			out[i] = ""
+		}
+	}
+	return out
+}
 
 // hostIn is what is left of a path without the words of programs, ids and dates:
 // "cp1" of cp1-etcd.log.
@@ -104,7 +144,7 @@ func writers(logs []savedLog, apart bool) []string {
 			etcds[l.member] = l.etcd
 		}
 	}
-	oneDir := !slices.ContainsFunc(logs, func(l savedLog) bool { return path.Dir(l.path) != path.Dir(logs[0].path) })
+	inPath := hostsInPaths(logs)
 	told := map[string]bool{}
 	known := map[string]string{} // host in the path -> name told inside
 	for i, l := range logs {
@@ -115,7 +155,7 @@ func writers(logs []savedLog, apart bool) []string {
 		if l.host != "" {
 			hosts[l.host] = true
 		}
-		h := l.hostInPath(oneDir)
+		h := inPath[i]
 		if name := cmp.Or(l.host, logs[i].etcd); name != "" && h != "" {
 			known[h] = name
 		}
@@ -129,7 +169,7 @@ func writers(logs []savedLog, apart bool) []string {
 	names := map[string]bool{}
 	for i, l := range logs {
 		out[i] = cmp.Or(l.host, l.etcd)
-		if h := l.hostInPath(oneDir); out[i] == "" && apart {
+		if h := inPath[i]; out[i] == "" && apart {
 			out[i] = cmp.Or(known[h], h, l.member)
 		}
 		if out[i] != "" {

@@ -149,6 +149,7 @@ func (a *analysis) decide() {
 	r.Findings, r.Suppressed, r.Results = waive(e.Messages(), r.Findings, r.Results, a.options.Waivers, e.ReferenceTime(nil).Time)
 	attribute(e, a.parts, r.Findings)
 	attribute(e, a.parts, r.Suppressed)
+	listNotUnderstood(e, r)
 	d.Decide()
 	r.Verdict.Collect = collectInstead(a.platform, r.Verdict.Collect)
 	addOnsets(r)

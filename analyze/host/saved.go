@@ -61,7 +61,7 @@ var (
 	dfInodesHead   = lazyregexp.New(`^Filesystem .*Inodes.* Mounted on`)
 	ssHead         = lazyregexp.New(`^(?:Netid +)?State +Recv-Q`)
 	ipHead         = lazyregexp.New(`^\d+: \S+: <[A-Z]`)
-	systemctlHead  = lazyregexp.New(`^[●○×*] ?\S+\.service`)
+	systemctlHead  = lazyregexp.New(`^\s*(?:[●○×*↻] ?|[x?] )\S+\.service`)
 	timedatectlRow = lazyregexp.New(`^\s*(?:System clock|NTP) synchronized: `)
 	chronycHead    = lazyregexp.New(`^Reference ID\s+: `)
 	swapHead       = lazyregexp.New(`^(?:NAME +TYPE +SIZE|Filename\s+Type\s+Size|Swap: +\d)`)
@@ -70,8 +70,8 @@ var (
 // What their lines say.
 var (
 	socketOwner  = lazyregexp.New(`users:\(\("([^"]+)",pid=(\d+)`)
-	unitRow      = lazyregexp.New(`^[●○×*] ?(\S+\.service)`)
-	activeRow    = lazyregexp.New(`^\s*Active: (\w+) \(([\w-]+)\)(?:.*\(Result: ([\w-]+)\))?`)
+	unitRow      = lazyregexp.New(`^\s*(?:[●○×*↻] ?|[x?] )(\S+\.service)`)
+	activeRow    = lazyregexp.New(`^\s*Active: (\w+)(?: \(([\w-]+)\))?(?:.*\(Result: ([\w-]+)\))?`)
 	chronyOffset = lazyregexp.New(`^System time\s*: ([0-9.]+) seconds (fast|slow)`)
 )
 
@@ -240,7 +240,7 @@ func savedUnits(n *bundle.Node) *List[hostfacts.Unit] {
 		case last < 0:
 		case activeRow.MatchString(line.text):
 			m := activeRow.FindStringSubmatch(line.text)
-			l.Items[last].ActiveState, l.Items[last].SubState = m[1], m[2]
+			l.Items[last].ActiveState, l.Items[last].SubState = m[1], cmp.Or(m[2], m[1])
 			l.Items[last].Result = cmp.Or(m[3], l.Items[last].Result)
 			l.Refs[last] = line.ref
 		case show && key == "ActiveState":

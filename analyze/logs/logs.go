@@ -26,6 +26,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/bound"
 	"coldplane/internal/evidence/layout"
+	"coldplane/internal/model/logtext"
 	"coldplane/internal/model/runtimes"
 )
 
@@ -33,7 +34,7 @@ import (
 // kind are looked into. The oldest are left out.
 var MaxFiles = bound.New("log-files", 500, "log files of one node")
 
-// A Stream is one log file of a node.
+// A Stream is one log of a node: a file, or one program's part of it.
 type Stream struct {
 	File      *bundle.File
 	Program   signature.Emitter // 0: lines of several programs
@@ -55,12 +56,23 @@ type Stream struct {
 	SameAs *Stream
 	Result *scan.Result // nil when Err is set
 	Err    error        // *bundle.MissingError
+
+	// Text says how the file is read. The line numbers in Result are the text's, and Ref gives the file's.
+	Text logtext.Text
+
+	loose    bool         // found by its content
+	unparsed int          // how many of its first lines have no known form
+	client   bool         // the output of a tool or a workload, which has no runs
+	ran      time.Time    // the date that a wrapper gives it
+	options  scan.Options // of the scan that gave Result
 }
 
 // Ref points at a line of the stream.
 func (s *Stream) Ref(line int, offset int64) bundle.Ref {
-	r := s.File.PeekRef().At(line, "")
-	r.Offset = offset
+	r := s.File.PeekRef().At(s.Text.Line(line), "")
+	if !s.Text.Moved() {
+		r.Offset = offset
+	}
 	return r
 }
 
@@ -73,6 +85,9 @@ type Node struct {
 	Unread []*bundle.File
 	// Beyond are files that were not read because of MaxFiles.
 	Beyond []*bundle.File
+
+	held     int             // bytes, see maxHeld
+	failures []logtext.Doubt // that transcripts report
 }
 
 // JournalCommand is what turns journals that were not read into a file that
@@ -123,8 +138,12 @@ var OnNode = &analyze.Fact[*Node]{
 		if err := n.strange(); err != nil {
 			return nil, err
 		}
+		n.dropFirstBoot()
 		n.duplicates()
 		n.copies()
+		if err := n.overlaps(c.Context(), sc); err != nil {
+			return nil, err
+		}
 		return n, nil
 	},
 }
@@ -160,6 +179,7 @@ func (n *Node) hasClients() bool {
 func List(c *analyze.Ctx) *Node {
 	n := &Node{Node: c.Node()}
 	n.find(c.Context())
+	n.survey(c.Context())
 	n.journals()
 	return n
 }
@@ -194,6 +214,12 @@ func (s *Stream) read(ctx context.Context, sc *scan.Scanner, o scan.Options) err
 	if !s.OnHost { // containers run in UTC unless somebody mounts a zone
 		o.Zone, o.ZoneKnown = 0, true
 	}
+	if s.Text.ZoneKnown && (!o.ZoneKnown || !s.OnHost && s.Text.Syslog) {
+		o.Zone, o.ZoneKnown = s.Text.Zone, true
+	}
+	if before := s.Text.Before; !before.IsZero() && s.File.Node.CollectedAt.IsZero() {
+		o.Ref, s.yearKnown = before, true
+	}
 	if o.Ref.IsZero() && s.File.ModTime.Year() > 2000 {
 		o.Ref = s.File.ModTime.UTC()
 	}
@@ -220,7 +246,7 @@ func (s *Stream) read(ctx context.Context, sc *scan.Scanner, o scan.Options) err
 // ownTexts takes a log nobody signs for that of the only program that prints
 // the texts found in it.
 func (s *Stream) ownTexts() {
-	if s.Program != 0 || s.several || s.Result.Programs != 0 {
+	if s.Program != 0 || s.several || s.client || s.Result.Programs != 0 {
 		return
 	}
 	var by signature.Emitter
@@ -248,12 +274,15 @@ func (s *Stream) once(ctx context.Context, sc *scan.Scanner, o scan.Options) err
 	if scan.IsJournal(f) {
 		s.Result, err = sc.Journal(ctx, f, f.Size(), o)
 	} else {
-		r, done := s.File.Part.Select(bundle.Reader(f))
+		r, done := s.File.Part.Select(s.Text.Reader(f))
 		defer done()
 		s.Result, err = sc.Scan(ctx, r, o)
 	}
 	if err != nil {
 		return fmt.Errorf("read log %s: %w", s.File.Path, err)
+	}
+	if s.options = o; s.client {
+		s.Result.Tail, s.Result.Fatal, s.Result.Errors = nil, nil, nil
 	}
 	if r := s.Result; s.Program != 0 || s.several || r.Programs != 0 || len(r.Stats)+len(r.Extra)+len(r.Fatal) > 0 {
 		s.File.Use()
@@ -298,10 +327,17 @@ func (l *Node) find(ctx context.Context) {
 	n := l.Node
 	var out []*Stream
 	add := func(f *bundle.File, s Stream) {
-		if f.Mode.IsRegular() && f.Refused == "" {
-			s.File = f
-			out = append(out, &s)
+		if !f.Mode.IsRegular() || f.Refused != "" {
+			return
 		}
+		if s.Program == signature.Kubeadm { // people save it with whatever ran it
+			if parts, _ := l.outputs(f); len(parts) > 0 {
+				out = append(out, parts...)
+				return
+			}
+		}
+		s.File = f
+		out = append(out, &s)
 	}
 	for _, p := range []string{"/var/log/pods/*/*/*", "/pods/*/*/*"} { // the latter of kind export logs
 		for _, f := range n.Glob(p) {
@@ -325,13 +361,13 @@ func (l *Node) find(ctx context.Context) {
 	}
 	for _, p := range []string{"/kubeadm-*.log", "/var/log/kubeadm*.log"} {
 		for _, f := range n.Glob(p) {
-			add(f, Stream{Program: signature.Kubeadm, Component: "kubeadm", Attempt: -1, OnHost: true})
+			add(f, Stream{Program: signature.Kubeadm, Component: "kubeadm", Attempt: -1, OnHost: true, loose: true})
 		}
 	}
 	for _, f := range n.Glob("/events.txt") {
 		add(f, Stream{Program: signature.Events, Component: "events", Attempt: -1})
 	}
-	more, beyond := loose(ctx, n, out)
+	more, beyond := l.loose(ctx, out)
 	out, l.Beyond = append(out, more...), beyond
 	if most := MaxFiles.Get(); len(out) > most {
 		slices.SortStableFunc(out, func(a, b *Stream) int {

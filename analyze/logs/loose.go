@@ -17,8 +17,8 @@ var places = []string{"/*", "/logs/*", "/log/*", "/var/log/*", "/var/log/contain
 
 // loose finds logs by their content among the files no other name claims. Those
 // beyond MaxFiles are not looked into.
-func loose(ctx context.Context, n *bundle.Node, claimed []*Stream) (out []*Stream, beyond []*bundle.File) {
-	places := places
+func (l *Node) loose(ctx context.Context, claimed []*Stream) (out []*Stream, beyond []*bundle.File) {
+	n, places := l.Node, places
 	if !n.Complete() { // of what somebody put together, every directory
 		places = append(slices.Clip(places), "/*/*.log", "/*/*.txt")
 	}
@@ -43,13 +43,27 @@ func loose(ctx context.Context, n *bundle.Node, claimed []*Stream) (out []*Strea
 		}
 		// A log of an unknown program counts only where people put those of the control plane.
 		for _, part := range sections(ctx, f) {
-			if s, ok := tell(part); ok && (s.Program != 0 || s.several || i < usual && !n.Complete() && !ofContainer(f.Origin) && part == f) {
-				s.File = part
-				out = append(out, &s)
+			for _, s := range l.streamsIn(part) {
+				if s.Program != 0 || s.several || i < usual && !n.Complete() && !ofContainer(f.Origin) && part == f {
+					s.loose = true
+					out = append(out, s)
+				}
 			}
 		}
 	}
 	return out, beyond
+}
+
+// streamsIn returns the logs in a file or section.
+func (l *Node) streamsIn(f *bundle.File) []*Stream {
+	if out, ok := l.outputs(f); ok {
+		return out
+	}
+	if s, ok := tell(f); ok {
+		s.File = f
+		return []*Stream{&s}
+	}
+	return nil
 }
 
 // sections returns a file that joins the logs of several programs once for each, and any other as it is.

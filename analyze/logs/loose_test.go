@@ -31,7 +31,7 @@ func TestLoose(t *testing.T) {
 		{"last-words.txt", "panic: tocommit(216) is out of range [lastIndex(114)]. Was the raft log corrupted, truncated, or lost?\n", 0, true},
 		{"kubectl-get-pods.txt", "NAMESPACE     NAME          READY   STATUS    RESTARTS   AGE\n", signature.Events, true},
 		{"session.txt", "$ kubectl logs kube-scheduler-cp1 -n kube-system\nI0102 03:04:05.678901       1 server.go:1] x\n", signature.Scheduler, true},
-		{"two.txt", "$ kubectl logs etcd-cp1\n$ kubectl logs kube-scheduler-cp1\nI0102 03:04:05.678901       1 server.go:1] x\n", 0, true},
+		{"two.txt", "$ kubectl logs etcd-cp1\n$ kubectl logs kube-scheduler-cp1\nI0102 03:04:05.678901       1 server.go:1] x\n", signature.Scheduler, true},
 		{"dead.txt", `E0102 03:04:05.678901       1 run.go:72] "command failed" err="open /etc/kubernetes/pki/apiserver-etcd-client.crt: no such file or directory"` + "\n", signature.APIServer, true},
 		{"store.txt", "I0102 03:04:04.678901       1 a.go:1] x\nF0102 03:04:05.678901       1 instance.go:226] Error creating leases: x\n", signature.APIServer, true},
 		{"anyone.txt", `E0102 03:04:05.678901       1 run.go:72] "command failed" err="open /etc/kubernetes/pki/ca.crt: no such file or directory"` + "\n", 0, true},
@@ -51,7 +51,7 @@ func TestLoose(t *testing.T) {
 		if err != nil {
 			t.Fatal(x.name, err)
 		}
-		got, _ := loose(t.Context(), s.Nodes[0], nil)
+		got, _ := (&Node{Node: s.Nodes[0]}).loose(t.Context(), nil)
 		s.Close()
 		switch {
 		case len(got) == 1 != x.log:

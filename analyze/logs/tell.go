@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
+	"io"
 	"path"
 	"slices"
 	"strings"
@@ -34,19 +35,17 @@ var byName = []struct {
 // Marks of programs in their first lines.
 var (
 	kubeadmLine = lazyregexp.New(`^\[(?:init|preflight|certs|kubeconfig|kubelet-start|kubelet-check|control-plane|etcd|check-etcd|join|upgrade|reset|discovery|config|mark-control-plane|wait-control-plane)[a-z/-]*\] |^error execution phase |^\[upgrade/|^(?:\S+: ){0,3}(?:\[\S+\]: )?\[talos\] |^NODE +SERVICE +STATE +HEALTH |^\s*\[(?:ERROR|WARNING) [A-Z][^\]]*\]: |\[preflight\] Some fatal errors` +
-		`|^error unmarshaling configuration schema|^(?:fatal|failed): \[\S+\].* => \{.*\bkubeadm\b`)
-	kernelLine   = lazyregexp.New(`^\[(?: *\+?\d+\.\d{6}|[A-Z][a-z]{2} ?\d+ \d\d:\d\d|[A-Z][a-z]{2} [A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d \d{4})\] `)
-	tableHead    = lazyregexp.New(`^(?:NAMESPACE +)?NAME +(?:(?:[A-Z].* )?AGE\b|STATUS +MESSAGE\b)`) // kubectl get
-	eventLine    = lazyregexp.New(`^(?:\S+\s+)?(?:\d+[smhd]\S*\s+)?(?:Normal|Warning)\s+[A-Z][A-Za-z]+\s+\S`)
-	healthLine   = lazyregexp.New(`^\s*\{"health":`)
-	readyLine    = lazyregexp.New(`^\[[+-]\][a-zA-Z/-]+ (?:ok|failed)`)
-	kubectlLine  = lazyregexp.New(`^(?:Unable to connect to the server: |The connection to the server \S+ was refused|error: You must be logged in to the server|Error from server|The [A-Za-z]+ "[^"]+" is invalid)`)
-	describeTop  = lazyregexp.New(`^Name: +\S+$`)                                                   // kubectl describe
-	typedLine    = lazyregexp.New(`^(?:\[?\w\S*@[^#$]{1,80}|[^#$ ]{0,40})[#$] ?(?:sudo )?kubectl `) // behind a prompt
-	logCommand   = lazyregexp.New(`^(?:[^#$]{0,80}[#$] ?)?(?:sudo )?(?:kubectl|docker|crictl|nerdctl|journalctl)\b.*(?: logs? | -\w*u ?)(.+)`)
-	kubeadmTyped = lazyregexp.New(`^[^#$]{0,80}[#$] ?(?:sudo )?kubeadm `)                                               // behind a prompt
-	etcdFrame    = lazyregexp.New(`^(?:go\.etcd\.io/(?:etcd|bbolt)|github\.com/(?:coreos|etcd-io)/(?:etcd|bbolt))[/.]`) // of a Go stack
-	bareError    = lazyregexp.New(`^(?:[Ee]rror: |containerd: |panic: |fatal error: )|\brpc error: code = |^goroutine \d+ \[`)
+		`|^error unmarshaling configuration schema`)
+	kernelLine  = lazyregexp.New(`^\[(?: *\+?\d+\.\d{6}|[A-Z][a-z]{2} ?\d+ \d\d:\d\d|[A-Z][a-z]{2} [A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d \d{4})\] `)
+	tableHead   = lazyregexp.New(`^(?:NAMESPACE +)?NAME +(?:(?:[A-Z].* )?AGE\b|STATUS +MESSAGE\b)`) // kubectl get
+	eventLine   = lazyregexp.New(`^(?:\S+\s+)?(?:\d+[smhd]\S*\s+)?(?:Normal|Warning)\s+[A-Z][A-Za-z]+\s+\S`)
+	healthLine  = lazyregexp.New(`^\s*\{"health":`)
+	readyLine   = lazyregexp.New(`^\[[+-]\][a-zA-Z/-]+ (?:ok|failed)`)
+	kubectlLine = lazyregexp.New(`^(?:Unable to connect to the server: |The connection to the server \S+ was refused|error: You must be logged in to the server|Error from server|The [A-Za-z]+ "[^"]+" is invalid)`)
+	describeTop = lazyregexp.New(`^Name: +\S+$`) // kubectl describe
+	logCommand  = lazyregexp.New(`^(?:[^#$]{0,80}[#$] ?)?(?:sudo )?(?:kubectl|docker|crictl|nerdctl|journalctl)\b.*(?: logs? | -\w*u ?)(.+)`)
+	etcdFrame   = lazyregexp.New(`^(?:go\.etcd\.io/(?:etcd|bbolt)|github\.com/(?:coreos|etcd-io)/(?:etcd|bbolt))[/.]`) // of a Go stack
+	bareError   = lazyregexp.New(`^(?:[Ee]rror: |containerd: |panic: |fatal error: )|\brpc error: code = |^goroutine \d+ \[`)
 )
 
 const (
@@ -61,10 +60,8 @@ const (
 
 // beginning returns the first lines of a log, and whether there are more. Lines that a wrapper
 // script printed before the first one with a time do not count.
-func beginning(f *bundle.File, c bundle.Content) (lines [][]byte, more bool) {
-	part, done := unpack.Part{Heading: f.Part.Heading}.Select(bundle.Reader(c))
-	defer done()
-	text, done, err := unpack.Text(part)
+func beginning(r io.Reader) (lines [][]byte, more bool) {
+	text, done, err := unpack.Text(r)
 	if err != nil {
 		return nil, false
 	}
@@ -130,12 +127,24 @@ func tell(f *bundle.File) (s Stream, ok bool) {
 	if f.Part.Heading != "" && s.Program == 0 && !path.IsAbs(f.Part.Heading) && !sectionOfNode.MatchString(f.Part.Heading) {
 		return s, false // the tool's own log, which was written on another machine, or a workload's
 	}
-	var shown signature.Emitter // whose log the commands between the lines ask for
-	asked := false
+	part, done := unpack.Part{Heading: f.Part.Heading}.Select(bundle.Reader(c))
+	defer done()
+	if lines, more := beginning(part); !s.vote(lines, more, false) {
+		return s, false
+	}
+	if path.Dir(f.Origin) == "/var/log/containers" {
+		containerStream(&s, f.Name())
+	}
+	return s, !cri.Tenant(s.Namespace, s.Component)
+}
+
+// vote corrects the stream's program by its first lines, and reports whether they are a log's.
+// others says that more lines follow, which other programs may sign, and asked that a command asked for a log.
+func (s *Stream) vote(lines [][]byte, others, asked bool) bool {
+	var shown signature.Emitter  // whose log a command without a prompt, or in a very large file, asks for
 	var signed signature.Emitter // who signs the lines of a journal
 	journal, tool, timed, bare := 0, 0, 0, 0
 	votes := map[signature.Emitter]int{}
-	lines, others := beginning(f, c) // others sign too, or may
 	for _, b := range lines {
 		if m := logCommand.FindSubmatch(b); m != nil {
 			shown |= named(string(m[1]))
@@ -150,7 +159,7 @@ func tell(f *bundle.File) (s Stream, ok bool) {
 			others = others || by == 0
 		case l.Format == logline.Logrus:
 			tool++
-		case kubeadmLine.Match(b), kubeadmTyped.Match(b):
+		case kubeadmLine.Match(b):
 			votes[signature.Kubeadm]++
 		case kernelLine.Match(b):
 			votes[signature.Kernel]++
@@ -158,7 +167,7 @@ func tell(f *bundle.File) (s Stream, ok bool) {
 			votes[signature.Events]++
 		case readyLine.Match(b):
 			votes[signature.APIServer]++
-		case eventLine.Match(bytes.TrimSpace(b)), tableHead.Match(b), kubectlLine.Match(b), describeTop.Match(b), typedLine.Match(b):
+		case eventLine.Match(bytes.TrimSpace(b)), tableHead.Match(b), kubectlLine.Match(b), describeTop.Match(b):
 			votes[signature.Events]++
 		case etcdFrame.Match(b), scan.OfEtcd(&l):
 			votes[signature.Etcd]++
@@ -168,6 +177,8 @@ func tell(f *bundle.File) (s Stream, ok bool) {
 			timed++
 		case bareError.Match(b):
 			bare++
+		case b[0] != ' ' && b[0] != '\t':
+			s.unparsed++
 		}
 	}
 	if s.Program == 0 && shown.Known() {
@@ -178,7 +189,7 @@ func tell(f *bundle.File) (s Stream, ok bool) {
 	if len(votes) == 0 && journal+tool+timed == 0 && !asked {
 		votes[signature.Events] = kubectl
 	} else {
-		s.pasted = kubectl > 0 || asked
+		s.pasted = kubectl > 0 || asked && s.Program != signature.Kubeadm
 	}
 	best, most := signature.Emitter(0), 0
 	for by, v := range votes {
@@ -197,16 +208,13 @@ func tell(f *bundle.File) (s Stream, ok bool) {
 		s.Program = best
 	case timed+bare > 0 || asked:
 	default:
-		return s, false
+		return false
 	}
 	if s.Program.Known() {
 		s.Component = s.Program.String()
 		s.OnHost = s.Program&(signature.Kubelet|signature.Kubeadm|signature.Containerd|signature.Kernel) != 0
 	}
-	if path.Dir(f.Origin) == "/var/log/containers" {
-		containerStream(&s, f.Name())
-	}
-	return s, !cri.Tenant(s.Namespace, s.Component)
+	return true
 }
 
 // named is the program a name or command speaks of, 0 if none.

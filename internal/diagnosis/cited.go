@@ -18,7 +18,7 @@ func errorAt(e *analyze.Engine, x report.Evidence) (over.Error, bool) {
 	l, streams := logsAt(e, x)
 	for _, s := range streams {
 		for _, st := range s.Result.Stats {
-			i := slices.IndexFunc(st.Hits, func(h scan.Hit) bool { return h.Line == x.Line })
+			i := slices.IndexFunc(st.Hits, func(h scan.Hit) bool { return s.Text.Line(h.Line) == x.Line })
 			if i < 0 {
 				continue
 			}
@@ -28,7 +28,7 @@ func errorAt(e *analyze.Engine, x report.Evidence) (over.Error, bool) {
 			}
 			return over.Logged(at), at.Stream != nil
 		}
-		if i := slices.IndexFunc(s.Result.Errors, func(t scan.Template) bool { return t.Last.Number == x.Line }); i >= 0 {
+		if i := slices.IndexFunc(s.Result.Errors, func(t scan.Template) bool { return s.Text.Line(t.Last.Number) == x.Line }); i >= 0 {
 			return over.Repeated(s, s.Result.Errors[i]), true
 		}
 	}

@@ -224,7 +224,7 @@ func joinsItself(p *analyze.Pass, m *quorum.Member) (logs.At, bool) {
 				continue
 			}
 			for _, x := range m.Proofs {
-				if x.Ref.Path == h.Ref().Path && x.Ref.Line == h.Line {
+				if x.Ref.Path == h.Ref().Path && x.Ref.Line == h.Ref().Line {
 					return h, true
 				}
 			}
@@ -324,7 +324,7 @@ func inTheWay(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Memb
 			continue
 		}
 		for _, h := range l.Events(signature.Kubeadm, event.EtcdClusterUnhealthy) {
-			if strings.Contains(h.Excerpt(), "connection refused") || !slices.ContainsFunc(m.Proofs, func(x quorum.Proof) bool { return x.Ref.Path == h.Ref().Path && x.Ref.Line == h.Line }) {
+			if strings.Contains(h.Excerpt(), "connection refused") || !slices.ContainsFunc(m.Proofs, func(x quorum.Proof) bool { return x.Ref.Path == h.Ref().Path && x.Ref.Line == h.Ref().Line }) {
 				continue
 			}
 			p.Report(analyze.Finding{

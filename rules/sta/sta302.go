@@ -140,6 +140,7 @@ func (j *judgement) judge() {
 	case now.State == health.Down && now.Source == health.Systemd && j.stoppedUnit(now):
 	case now.State == health.Down && now.Source == health.Processes && (!ok || !latest.Failed()):
 		j.noProcess(now)
+	case !ok && now.State == health.Down && j.failedUnit(now):
 	case !ok:
 	case latest.Ended() && now.State == health.Up: // its log is older than the process that runs
 	case latest.Ended():

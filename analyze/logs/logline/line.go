@@ -137,6 +137,10 @@ func (l *Line) unwrap(b []byte) []byte {
 	if len(b) == 0 {
 		return b
 	}
+	if s, n := rareStamp(b); n > 0 {
+		l.Wrap, l.Outer = ShortISO, s
+		return l.syslog(b[n:])
+	}
 	switch c := b[0]; {
 	case c >= '0' && c <= '9':
 		if body, ok := l.cri(b); ok {
@@ -168,6 +172,9 @@ func (l *Line) unwrap(b []byte) []byte {
 		if s, n := ctime(b); n > 0 {
 			l.Wrap, l.Outer = Stamped, s
 			return b[n:]
+		}
+		if body, ok := l.monotonic(b); ok {
+			return body
 		}
 		if name, rest, ok := podPrefix(b); ok {
 			body := l.unwrap(rest)

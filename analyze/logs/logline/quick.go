@@ -20,6 +20,11 @@ func (c *Clock) Quick(b []byte) Stamp {
 	if len(b) < 15 {
 		return Stamp{}
 	}
+	if b[8] == '-' || b[10] == '.' {
+		if s, n := rareStamp(b); n > 0 {
+			return s
+		}
+	}
 	switch f := b[0]; {
 	case f >= '0' && f <= '9':
 		return c.iso(b)
@@ -56,6 +61,9 @@ func (c *Clock) Quick(b []byte) Stamp {
 	case f == '[':
 		if s, n := ctime(b); n > 0 {
 			return s
+		}
+		if body, ok := new(Line).monotonic(b); ok {
+			return c.Quick(body)
 		}
 		if _, rest, ok := podPrefix(b); ok {
 			return c.Quick(rest)

@@ -45,7 +45,9 @@ func (s *state) pretty(ctx context.Context, r io.Reader) error {
 			}
 			s.res.LastTimed = first
 			s.times.add(s.at(l.Outer), s.line)
-			s.whole(&l, bytes.Clone(entry), first, at)
+			if !s.filteredOut(l) {
+				s.whole(&l, bytes.Clone(entry), first, at)
+			}
 		} else {
 			s.res.Untimed++
 		}

@@ -55,6 +55,8 @@ type Options struct {
 	// IdleRuntimes are the container runtimes that the kubelet does not use, with spaces between them, so that
 	// Options can be compared. Their lines in a journal are passed over.
 	IdleRuntimes string
+	// Filter, if not nil, chooses the lines that count.
+	Filter Filter
 	// Redactor knows the secrets of the node's files. It may be nil.
 	Redactor *redact.Redactor
 }
@@ -244,6 +246,7 @@ func (s *state) text(ctx context.Context, r io.Reader) error {
 // times, and a year.
 func (s *state) sniff(b []byte) {
 	var dated time.Time // the earliest time with a year
+	var first logline.Stamp
 	for range 400 {
 		i := bytes.IndexByte(b, '\n')
 		if i < 0 {
@@ -255,6 +258,9 @@ func (s *state) sniff(b []byte) {
 		s.program(&l)
 		if s.res.Wrap == "" && (!l.Outer.IsZero() || !l.Inner.IsZero()) {
 			s.res.Wrap, s.res.Format = l.Wrap.String(), l.Format.String()
+		}
+		if first.IsZero() && dated.IsZero() {
+			first = l.When()
 		}
 		if t := l.Dated(); !t.IsZero() && (dated.IsZero() || t.Before(dated)) {
 			dated = t
@@ -270,8 +276,12 @@ func (s *state) sniff(b []byte) {
 	}
 	// What a line says counts more than the reference: that may be the time of a
 	// copy. The other lines follow within the year.
-	if !dated.IsZero() && (s.ref.Before(dated) || s.ref.Sub(dated) > almostYear) {
-		s.ref = dated.Add(almostYear)
+	begin := dated
+	if t := first.WithYear(dated).Time; t.Before(dated) && dated.Sub(t) < almostYear/2 { // perhaps before New Year
+		begin = t
+	}
+	if !dated.IsZero() && (s.ref.Before(dated) || s.ref.Sub(begin) > almostYear) {
+		s.ref = begin.Add(almostYear)
 	}
 	s.yearSaid = !dated.IsZero()
 }
@@ -356,6 +366,9 @@ func (s *state) one(line []byte, hits []signature.Hit, pos int) {
 	} else {
 		s.res.LastTimed = s.line
 		s.times.add(s.at(stamp), s.line)
+	}
+	if s.o.Filter != nil && s.filteredOut(logline.Parse(line)) {
+		return
 	}
 	s.fatal(line, bare, hits, pos)
 	if s.join.active || marked(hits, s.m.Marks()) {
@@ -498,7 +511,7 @@ func (s *state) candidates(line []byte, hits []signature.Hit, pos int) {
 // ofKubeadm reports whether a message is one of those only kubeadm begins so.
 func ofKubeadm(msg []byte) bool {
 	msg = bytes.TrimLeft(bytes.TrimPrefix(msg, []byte("#011")), " \t") // rsyslog's tab
-	for _, p := range []string{"[ERROR ", "[preflight] ", "[upgrade", "error execution phase "} {
+	for _, p := range []string{"[ERROR ", "[preflight] ", "[upgrade", "error execution phase ", "error: error execution phase ", "[kubelet-check] "} {
 		if bytes.HasPrefix(msg, []byte(p)) {
 			return true
 		}
@@ -515,6 +528,9 @@ func (s *state) program(l *logline.Line) signature.Emitter {
 		}
 		if e == 0 && ofKubeadm(l.Message) { // cloud-init and others run it, and it writes in their name
 			e = signature.Kubeadm
+		}
+		if e == 0 && string(l.Ident) == "cloud-init" { // any line may be kubeadm's, but this one does not show that it ran
+			return signature.Kubeadm
 		}
 		if e != 0 || s.o.Program == 0 {
 			s.res.Programs |= e
@@ -700,7 +716,7 @@ func (s *state) records(ctx context.Context, wrap logline.Wrap, e records) error
 		l := parseWith(raw, bytes.Clone(rec.Ident))
 		l.Wrap, l.Outer = wrap, rec.Stamp
 		s.server(&l, nil)
-		if s.program(&l) == 0 {
+		if s.program(&l) == 0 || s.filteredOut(l) {
 			continue
 		}
 		s.lastWords(&l, raw, rec.Line, rec.Offset)

@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/internal/text/gist"
 	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/transcript"
 )
 
 const (
@@ -190,6 +191,8 @@ func joinContinued(es []entry) (out []entry) {
 			prev = &out[len(out)-1]
 		}
 		switch {
+		case e.Wrap == logline.Bare && transcript.Client(string(e.raw)) != "": // of the tool that showed the log
+			continue
 		case e.Format != logline.Plain || prev == nil && len(out) > 0:
 			inUsage, frames = false, 0
 		case len(text) == 0, journalNote.Match(text):

@@ -124,6 +124,9 @@ func quiet(r *report.Report) msg.Text {
 		}
 	}
 	sentences := []msg.Text{strange(r), msg.Text("No problems found.")}
+	if strange(r) != "" || slices.ContainsFunc(r.Inputs, func(in report.Input) bool { return len(in.NotRead) > 0 }) {
+		sentences[1] = msg.Text("No incident was found in the text that was understood.")
+	}
 	if v.Control == report.PlaneUnknown {
 		sentences = append(sentences, msg.Text("The input does not show whether the control plane is running."))
 	}

@@ -147,10 +147,11 @@ func Avoid(r *report.Report, say *words.Words) (out []string) {
 func (b *Brief) ok(r *report.Report, say *words.Words) {
 	where := cmp.Or(scope(r, say), say.T("the input"))
 	strangeLog := slices.ContainsFunc(r.Gaps(), func(g report.GapSummary) bool { return g.Unusable() && g.Evidence == string(bundle.KindLogs) })
+	unread := slices.ContainsFunc(r.Inputs, func(in report.Input) bool { return len(in.NotRead) > 0 })
 	risks := r.Worst().AtLeast(report.Medium)
 	b.Label, b.Severity = strings.ToUpper(say.T("unknown")), report.Low
 	switch {
-	case r.Outcomes()[report.Pass] == 0, !r.Complete(), strangeLog && !r.SeenWorking():
+	case r.Outcomes()[report.Pass] == 0, !r.Complete(), (strangeLog || unread) && !r.SeenWorking():
 		b.Title = say.T("No incident found in what could be checked of %s", where)
 	case r.Verdict.UserPlane == report.PlaneDown, r.Verdict.UserPlane == report.PlaneDegraded:
 		b.Title = say.T("Workloads are not ready, but no control plane incident was found on %s", where)

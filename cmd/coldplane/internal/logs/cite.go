@@ -51,6 +51,12 @@ func (c Citation) names(f *file) bool {
 	return strings.HasSuffix("/"+f.File.Path, name) || strings.HasSuffix(f.File.Origin, name) || strings.HasSuffix("/"+f.File.Input.Path, name)
 }
 
+// hasLine reports whether a line of the file is one of the entry's.
+func (e *entry) hasLine(n int) bool {
+	first, last := e.file.Text.Line(e.line), e.file.Text.Line(e.lastLine)
+	return n >= min(first, last) && n <= max(first, last)
+}
+
 // citedName is the short name of a log.
 func citedName(s *nodelogs.Stream) string {
 	p := s.File.Path
@@ -67,7 +73,7 @@ func citedName(s *nodelogs.Stream) string {
 func (f *file) place(line int) string {
 	s := strings.TrimPrefix(f.node+":"+f.name, ":")
 	if line > 0 {
-		s += ":" + strconv.Itoa(line)
+		s += ":" + strconv.Itoa(f.Text.Line(line))
 	}
 	return s
 }

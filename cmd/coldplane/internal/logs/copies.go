@@ -8,25 +8,27 @@ import (
 )
 
 const (
-	copyLag   = 2 * time.Second // between the times that two files give one line
-	maxRecent = 1 << 16
+	copyLag    = 2 * time.Second // between the times that two files give one line
+	maxRecent  = 1 << 16
+	maxRepeats = 256 // of one text within copyLag
 )
 
 // copies recognizes the entries that another file of the node has too: syslog beside the
 // journal, the output of crictl logs beside the pod's log, a rotated log beside its compressed copy.
 type copies struct {
 	possible      map[*file]bool
-	recent, older map[uint64]sighting
+	recent, older map[uint64][]sighting
 	since         time.Time // of recent
 }
 
 type sighting struct {
-	file *file
-	time time.Time
+	file   *file
+	time   time.Time
+	copies []*file // a second such entry in one of these is a repetition
 }
 
 func newCopies(files []*file) *copies {
-	c := &copies{possible: map[*file]bool{}, recent: map[uint64]sighting{}, older: map[uint64]sighting{}}
+	c := &copies{possible: map[*file]bool{}, recent: map[uint64][]sighting{}, older: map[uint64][]sighting{}}
 	for _, f := range files {
 		c.possible[f] = slices.ContainsFunc(files, f.mayShare)
 	}
@@ -59,13 +61,19 @@ func (c *copies) has(e *entry) bool {
 	if e.matched { // a copy that a filter has left out does not stand for it
 		key++
 	}
-	s, ok := c.recent[key]
+	seen, ok := c.recent[key]
 	if !ok {
-		s, ok = c.older[key]
+		seen = c.older[key]
 	}
-	if ok && s.file.mayShare(e.file) && e.time.Sub(s.time).Abs() <= copyLag {
-		return true
+	for i, s := range seen {
+		if s.file.mayShare(e.file) && e.time.Sub(s.time).Abs() <= copyLag && !slices.Contains(s.copies, e.file) {
+			seen[i].copies = append(s.copies, e.file)
+			return true
+		}
 	}
-	c.recent[key] = sighting{e.file, e.time}
+	for len(seen) == maxRepeats || len(seen) > 0 && e.time.Sub(seen[0].time) > copyLag {
+		seen = seen[1:]
+	}
+	c.recent[key] = append(seen, sighting{file: e.file, time: e.time})
 	return false
 }

@@ -159,6 +159,6 @@ func (s *Set) appendRecord(b []byte, e *entry) []byte {
 	return appendJSON(b, record{
 		Time: e.time, Node: s.names.Name(e.file.node), Component: s.names.Text(e.component), Level: Levels[e.level],
 		Message: s.names.Text(message(e.body)), Raw: s.names.Text(string(e.body)),
-		Path: s.names.Text(e.file.File.Path), Line: e.line, Context: !e.matched,
+		Path: s.names.Text(e.file.File.Path), Line: e.file.Text.Line(e.line), Context: !e.matched,
 	})
 }

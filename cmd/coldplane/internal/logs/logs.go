@@ -20,6 +20,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/plaintext"
 	"coldplane/cmd/coldplane/internal/pseudonym"
+	"coldplane/internal/model/logtext"
 )
 
 // A Set is the logs of all nodes.
@@ -83,11 +84,11 @@ func filesOf(c *analyze.Ctx, n *nodelogs.Node, now time.Time) (files []*file) {
 	var size int64
 	for _, s := range n.Streams {
 		f := &file{Stream: s, node: n.Node.Name, name: citedName(s), asOf: c.StatedAsOf(), components: map[string]string{}}
-		if f.before = cmp.Or(f.asOf, s.File.ModTime); f.before.Year() <= 2000 {
+		if f.before = cmp.Or(n.Node.CollectedAt, s.Text.Before, f.asOf, s.File.ModTime); f.before.Year() <= 2000 {
 			f.before = now
 		}
 		if s.OnHost { // containers run in UTC
-			f.zone = zone
+			f.zone = cmp.Or(zone, s.Text.Zone)
 		}
 		f.container = containerOf(c, s)
 		f.probe(c.Context())
@@ -122,7 +123,7 @@ func infer(c *analyze.Ctx, files []*file) []*file {
 	}
 	return slices.DeleteFunc(files, func(f *file) bool {
 		i := slices.IndexFunc(scanned.Streams, func(s *nodelogs.Stream) bool {
-			return s.File.PeekRef() == f.File.PeekRef() && s.File.Part == f.File.Part
+			return s.Ref(1, 0) == f.Ref(1, 0) && s.File.Part == f.File.Part && s.Text.Held() == f.Text.Held()
 		})
 		if i < 0 {
 			return false
@@ -176,6 +177,9 @@ func (q *Query) gaps(files []*file) (notes []string) {
 	for _, f := range files {
 		if f.File.Elided || f.File.Short {
 			notes = append(notes, "only a part of "+f.place(0)+" was collected")
+		}
+		if f.Text.Unsorted {
+			notes = append(notes, f.place(0)+": "+logtext.Unsorted)
 		}
 		if f.first.IsZero() && f.lines > 0 && !q.covers(f.first) {
 			notes = append(notes, f.place(0)+" has no times, so --since and --until leave it out")

@@ -95,7 +95,7 @@ func (q *Query) matcher(f *file) func(*entry) bool {
 	lines, whole := q.citedLines(f), among(q.Components, f.component())
 	return func(e *entry) bool {
 		return e.level >= q.level && q.covers(e.time) && (whole || among(q.Components, e.component)) &&
-			(lines == nil || slices.ContainsFunc(lines, func(n int) bool { return n == 0 || n >= e.line && n <= e.lastLine })) &&
+			(lines == nil || slices.ContainsFunc(lines, func(n int) bool { return n == 0 || e.hasLine(n) })) &&
 			(q.pattern == nil || q.pattern.matches(e))
 	}
 }

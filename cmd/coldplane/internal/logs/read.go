@@ -10,7 +10,6 @@ import (
 
 	"coldplane/analyze/logs/logline"
 	"coldplane/analyze/logs/scan"
-	"coldplane/bundle"
 	"coldplane/bundle/decode/unpack"
 )
 
@@ -53,7 +52,7 @@ func (a *assembler) read(ctx context.Context, seek seeker) error {
 	if scan.IsJournal(c) {
 		return a.journal(ctx, c)
 	}
-	part, done := a.file.File.Part.Select(bundle.Reader(c))
+	part, done := a.file.File.Part.Select(a.file.Text.Reader(c))
 	defer done()
 	text, done, err := unpack.Text(part)
 	if err != nil {

@@ -307,6 +307,7 @@
 "Fix what the error names. Name the file after the program that wrote it, as in etcd.log, to get more checks.": "오류가 지목한 것을 고치십시오. 더 많은 검사를 받으려면 etcd.log처럼 파일 이름을 그것을 쓴 프로그램의 이름으로 지으십시오."
 "%s (PID %d) is stopped by a signal and does not respond.": "%s(PID %d)이(가) 시그널로 정지되어 응답하지 않습니다."
 "Find out who stopped process %d. Then send it SIGCONT to resume it.": "프로세스 %d을(를) 누가 멈췄는지 확인하십시오. 그런 다음 SIGCONT를 보내 재개하십시오."
+"%s has failed (result: %s).": "%s이(가) 실패했습니다(결과: %s)."
 "%s.service is enabled but stopped.": "%s.service가 활성화되어 있지만 중지된 상태입니다."
 "Find out who stopped the service. Then start it.": "누가 서비스를 중지했는지 확인하십시오. 그런 다음 시작하십시오."
 "%s has a manifest but is not running.": "%s의 매니페스트는 있지만 실행 중이 아닙니다."

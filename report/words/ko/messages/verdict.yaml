@@ -70,6 +70,7 @@
 "The control plane is down, and the cause was not found.": "컨트롤 플레인이 중단되었고 원인을 찾지 못했습니다."
 "The input does not show whether the control plane is running.": "입력으로는 컨트롤 플레인이 실행 중인지 알 수 없습니다."
 "The input has no time, so certificates were checked against today's date, %s. Set another with --as-of.": "입력에 시각 정보가 없어 인증서를 오늘 날짜(%s) 기준으로 검사했습니다. 다른 날짜는 --as-of로 지정하세요."
+"No incident was found in the text that was understood.": "해석할 수 있었던 텍스트에서는 장애를 찾지 못했습니다."
 "No problems found.": "문제를 찾지 못했습니다."
 "%d check was skipped for lack of data.": "데이터가 부족해 검사 %d개를 건너뛰었습니다."
 "%d checks were skipped for lack of data.": "데이터가 부족해 검사 %d개를 건너뛰었습니다."

@@ -1,0 +1,131 @@
+package logs
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"coldplane/analyze/logs/scan"
+	"coldplane/analyze/logs/signature"
+	"coldplane/bundle"
+	"coldplane/bundle/decode/unpack"
+	"coldplane/internal/evidence/auditlog"
+	"coldplane/internal/model/logtext"
+	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/transcript"
+)
+
+// maxHeld is how many bytes of a node's logs are in memory, because their files have them in another form.
+const maxHeld = 2 * transcript.MaxSize
+
+var failureWords = lazyregexp.New(`^\W{0,8}(?i:error|fatal|failed)[\]: ]`)
+
+// outputs returns a stream for each output in a file that is a transcript; ok is false if it is none.
+func (n *Node) outputs(f *bundle.File) (out []*Stream, ok bool) {
+	if n.held >= maxHeld || f.Size > transcript.MaxSize || f.Part != (unpack.Part{Host: f.Part.Host}) || ofContainer(f.Origin) {
+		return nil, false
+	}
+	t := transcriptOf(f)
+	if t == nil {
+		return nil, false
+	}
+	part := *f
+	if len(t.Hosts) > 1 { // else it selects among the hosts of a journal
+		part.Part = unpack.Part{}
+	}
+	if t.Failed > 0 {
+		n.failures = append(n.failures, logtext.Doubt{File: f, Why: logtext.Unexplained})
+	}
+	for _, o := range t.Of(f.Part.Host) {
+		if s, ok := tellOutput(f, o); ok {
+			s.File, n.held = &part, n.held+s.Text.Held()
+			out = append(out, &s)
+		} else if !o.IsClient() && o.Program != "systemctl" && slices.ContainsFunc(o.Lines, func(l transcript.Line) bool { return failureWords.MatchString(l.Text) }) {
+			n.failures = append(n.failures, logtext.Doubt{File: f, Why: logtext.Unexplained})
+		}
+	}
+	return out, true
+}
+
+func transcriptOf(f *bundle.File) *transcript.Transcript {
+	c, err := f.Peek()
+	if err != nil {
+		return nil
+	}
+	defer c.Close()
+	text, done, err := unpack.Text(bundle.Reader(c))
+	if err != nil {
+		return nil
+	}
+	defer done()
+	return transcript.Read(text)
+}
+
+// tellOutput says whose log an output is: by its command, else by the name of the file, and by its lines.
+func tellOutput(f *bundle.File, o *transcript.Output) (s Stream, ok bool) {
+	s = Stream{Attempt: -1, OnHost: true, Text: logtext.Of(o), client: o.IsClient(), ran: o.Date}
+	lines, more := beginning(s.Text.Reader(nil))
+	head := bytes.Join(lines, []byte("\n"))
+	if len(lines) == 0 || auditlog.Is(head) {
+		return s, false
+	}
+	if scan.IsExport(head) {
+		s.several = true
+		return s, true
+	}
+	byFile := named(strings.ToLower(f.Name()))
+	switch shown := named(o.Text); {
+	case o.Program == "kubectl" && !o.ShowsLog:
+		s.Program, s.Component, s.OnHost, s.pasted = signature.Events, signature.Events.String(), false, true
+		return s, true
+	case s.client:
+	case o.ShowsLog && shown != 0:
+		s.Program = shown
+	case o.Program == "kubectl" && !strings.Contains(o.Text, "$"): // a workload's
+		s.client = true
+	case signature.Named(o.Program).Known() && !o.ShowsLog:
+		s.Program = signature.Named(o.Program)
+	default:
+		s.Program = byFile
+	}
+	asked := o.Program == "kubeadm" || o.ShowsLog && strings.Contains(o.Text, " logs ") || o.Program == "journalctl"
+	return s, s.vote(lines, more, asked)
+}
+
+// survey reads what the logs say of their year, zone and order. A zone holds for the host's other logs too.
+func (n *Node) survey(ctx context.Context) {
+	var zones []time.Duration
+	for _, s := range n.Streams {
+		if s.Namespace != "" || s.File.Part != (unpack.Part{Host: s.File.Part.Host}) {
+			continue
+		}
+		c, err := s.File.Peek()
+		if err != nil {
+			continue // the scan reports it
+		}
+		if held := s.Text.Held(); !scan.IsJournal(c) {
+			s.Text.Survey(ctx, c, maxHeld-n.held)
+			n.held += s.Text.Held() - held
+		}
+		c.Close()
+		if s.Text.ZoneKnown && !slices.Contains(zones, s.Text.Zone) {
+			zones = append(zones, s.Text.Zone)
+		}
+	}
+	for _, s := range n.Streams {
+		if len(zones) == 1 && (s.Text.Syslog || s.OnHost && s.Program != 0) {
+			s.Text.Zone, s.Text.ZoneKnown = zones[0], true
+		}
+	}
+}
+
+// dropFirstBoot leaves out what cloud-init ran days before the node's logs end. Its lines have no
+// times, so their errors would pass for current ones.
+func (n *Node) dropFirstBoot() {
+	last, _ := n.LastDated()
+	n.Streams = slices.DeleteFunc(n.Streams, func(s *Stream) bool {
+		return strings.HasPrefix(s.File.Origin, "/var/log/") && !s.ran.IsZero() && last.Sub(s.ran) > 48*time.Hour
+	})
+}

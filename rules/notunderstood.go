@@ -1,0 +1,30 @@
+package rules
+
+import (
+	"slices"
+
+	"coldplane/analyze"
+	"coldplane/analyze/logs"
+	"coldplane/bundle"
+	"coldplane/internal/model/logtext"
+	"coldplane/report"
+)
+
+// listNotUnderstood names the files that were understood only in part and show no fault,
+// so that the verdict does not take their silence for health.
+func listNotUnderstood(e *analyze.Engine, r *report.Report) {
+	for _, n := range e.Set().All() {
+		l, err := logs.OnNode.Get(e.Ctx(n))
+		if err != nil {
+			continue
+		}
+		for _, d := range l.Doubts() {
+			in := &r.Inputs[slices.Index(e.Set().Inputs, d.File.Input)]
+			listed := slices.ContainsFunc(in.NotRead, func(x report.NotRead) bool { return x.Path == d.File.Path })
+			if !listed && (d.Why == logtext.Unsorted || !showsFault(r, in.ID, d.File.Path)) {
+				d.File.Use() // it is not listed a second time
+				in.NotRead = append(in.NotRead, report.NotRead{Path: d.File.Path, Reason: string(bundle.Unsupported), Why: d.Why})
+			}
+		}
+	}
+}
