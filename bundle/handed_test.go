@@ -42,7 +42,7 @@ func TestLogsAsHandedOver(t *testing.T) {
 	// A ticket somebody gives alone holds what was pasted into it; one that lies beside
 	// evidence explains it.
 	notes := write(t, map[string]string{"ticket.md": "It began at noon:\n```\n" + line + "```\n"})
-	if s := open(t, notes+"/ticket.md"); s.Inputs[0].Format != FormatLog || s.Nodes[0].Name != "ticket" {
+	if s := open(t, notes+"/ticket.md"); s.Inputs[0].Format != FormatLog || s.Nodes[0].Name != "unnamed" {
 		t.Errorf("a ticket is taken for %s of %s", s.Inputs[0].Format, s.Nodes[0].Name)
 	}
 	if _, err := Open(t.Context(), []string{notes}, Options{SpoolDir: t.TempDir()}); err == nil {

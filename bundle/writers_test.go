@@ -57,7 +57,7 @@ func TestWriters(t *testing.T) {
 func TestDirectoryOfOneLog(t *testing.T) {
 	const line = "I0102 03:04:05.678901       1 server.go:1] \"Started\"\n"
 	dir := write(t, map[string]string{"Downloads/kube-apiserver.log": line, "cp1/kube-apiserver.log": line, "master/kube-apiserver.log": line})
-	for in, want := range map[string]string{"Downloads": "kube-apiserver", "cp1": "cp1", "master": "kube-apiserver"} {
+	for in, want := range map[string]string{"Downloads": "unnamed", "cp1": "cp1", "master": "unnamed"} {
 		if got := open(t, dir+"/"+in+"/kube-apiserver.log").Nodes[0].Name; got != want {
 			t.Errorf("%s: %s, want %s", in, got, want)
 		}

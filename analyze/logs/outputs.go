@@ -71,14 +71,14 @@ func tellOutput(f *bundle.File, o *transcript.Output) (s Stream, ok bool) {
 	if len(lines) == 0 || auditlog.Is(head) {
 		return s, false
 	}
-	if scan.IsExport(head) {
+	if hasRecords(head) {
 		s.several = true
 		return s, true
 	}
 	byFile := named(strings.ToLower(f.Name()))
 	switch shown := named(o.Text); {
-	case o.Program == "kubectl" && !o.ShowsLog:
-		s.Program, s.Component, s.OnHost, s.pasted = signature.Events, signature.Events.String(), false, true
+	case o.Program == "kubectl" && !o.ShowsLog && !slices.ContainsFunc(lines, hasTime):
+		s.Program, s.Component, s.OnHost = signature.Events, signature.Events.String(), false
 		return s, true
 	case s.client:
 	case o.ShowsLog && shown != 0:

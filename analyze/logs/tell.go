@@ -97,6 +97,11 @@ func isDatabase(c bundle.Content, head []byte) bool {
 	return err == nil
 }
 
+// hasRecords reports whether a text is a journal with a line for each field: -o export or -o json-pretty.
+func hasRecords(head []byte) bool {
+	return scan.IsExport(head) || bytes.HasPrefix(head, []byte("{\n")) && bytes.Contains(head, []byte(`"__REALTIME_TIMESTAMP"`))
+}
+
 func hasTime(line []byte) bool {
 	l := logline.Parse(line)
 	return !l.When().IsZero()
@@ -120,7 +125,7 @@ func tell(f *bundle.File) (s Stream, ok bool) {
 	if auditlog.Is(head) { // it quotes errors, and is no program's log
 		return s, false
 	}
-	if scan.IsJournal(c) || scan.IsExport(head) { // each entry names its program
+	if scan.IsJournal(c) || hasRecords(head) { // each entry names its program
 		return Stream{Attempt: -1, OnHost: true, several: true}, true
 	}
 	s = Stream{Attempt: -1, OnHost: true, Program: named(strings.ToLower(cmp.Or(f.Part.Heading, f.Name())))}
