@@ -61,17 +61,34 @@ func (s *Service) arguments() []Word {
 	}
 	// Where the input does not show which variables reach the command line, any with flags may.
 	wrapper := len(args) == 0 && program != s.name
+	elsewhere := s.variablesOfOthers()
 	var possible []Word
 	for _, v := range s.Variables {
 		mayCount := s.partial || wrapper || isMasked(v.Name)
-		if mayCount && !used[v.Name] && strings.HasPrefix(v.Value(), "-") && len(possible) < maxItems {
+		if mayCount && !used[v.Name] && !elsewhere[v.Name] && strings.HasPrefix(v.Value(), "-") && len(possible) < maxItems {
 			possible = append(possible, v.words()...)
 		}
 	}
 	return append(possible, out...)
 }
 
-// program returns the name of what ExecStart runs, and its arguments. For sh -c they are the words of the script.
+// variablesOfOthers names the variables of ExecStartPre, ExecStop and the like, except those that
+// are named after the service.
+func (s *Service) variablesOfOthers() map[string]bool {
+	names := map[string]bool{}
+	for _, d := range s.Directives {
+		if strings.HasPrefix(d.Name, "Exec") && d.Name != "ExecStart" {
+			os.Expand(d.Value(), func(name string) string {
+				names[name] = !strings.HasPrefix(name, strings.ToUpper(s.name)+"_")
+				return ""
+			})
+		}
+	}
+	return names
+}
+
+// program returns the name of what ExecStart runs, and its arguments. Where a script of sh -c or a
+// wrapper such as nsenter names the service's program, they are the words after that name.
 func (s *Service) program() (name string, args []Word) {
 	if len(s.Command) == 0 {
 		return "", nil
@@ -83,7 +100,46 @@ func (s *Service) program() (name string, args []Word) {
 			args = splitWords(script.Text, script.Place)
 		}
 	}
+	if name != s.name {
+		for _, command := range slices.Backward(commands(args)) {
+			if i := s.programIn(command); i >= 0 {
+				return name, command[i+1:]
+			}
+		}
+	}
 	return name, args
+}
+
+// commands splits a script at the shell's operators.
+func commands(script []Word) [][]Word {
+	out := [][]Word{nil}
+	for _, w := range script {
+		text, ends := strings.CutSuffix(w.Text, ";")
+		if slices.Contains([]string{";", "&&", "||", "|", "&"}, w.Text) {
+			ends = true
+		} else {
+			out[len(out)-1] = append(out[len(out)-1], Word{text, w.Place})
+		}
+		if ends {
+			out = append(out, nil)
+		}
+	}
+	return out
+}
+
+// programIn returns the index of the word that runs the service's program, or -1. A directory or
+// the value of an option may have the same name.
+func (s *Service) programIn(command []Word) int {
+	afterOption := false
+	for i, w := range command {
+		dir, file := path.Split(w.Text)
+		executable := strings.HasSuffix(dir, "bin/") || i == 0 || command[i-1].Text == "exec" || dir == "" && !afterOption
+		if file == s.name && executable && !strings.ContainsAny(dir, "=:") {
+			return i
+		}
+		afterOption = strings.HasPrefix(w.Text, "-") && w.Text != "--" && !strings.Contains(w.Text, "=")
+	}
+	return -1
 }
 
 // expand replaces the variables whose values are known. A masked address looks like any other, so it is not put in.

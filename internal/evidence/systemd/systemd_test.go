@@ -35,11 +35,14 @@ func TestFlags(t *testing.T) {
 		"skipped lines":  {files{local: "[Service]\nnonsense\n# a \\\nEnvironment=A=" + strings.Repeat("a", 9000) + "\nExecStart = p --a"}, "a=@p.service:5"},
 		"drop-ins by name": {files{vendor: start + " $A $B", vendor + ".d/2.conf": "[Service]\nEnvironment=A=--a=2", local + ".d/1.conf": "[Service]\nEnvironment=A=--old",
 			vendor + ".d/1.conf": "[Service]\nEnvironment=B=--hidden", local + ".d/3.conf.bak": start + " --c"}, "a=2@2.conf:2"},
-		"reset":            {files{local: start + " --b $A\nEnvironment=A=--a\nEnvironmentFile=/env\nEnvironment=\nEnvironmentFile=", "/env": "A=--c"}, "b=@p.service:2"},
-		"a file overrides": {files{local: start + " $A\nEnvironmentFile=-/env\nEnvironment=A=--a", "/env": "# A=--x\nA=\"--b \\\n--c=1\"\nexport A=--d", "/usual": "A=--e"}, "b=@env:2 c=1@env:3"},
-		"values":           {files{local: start + " --a=${A}:1 --b=${B} --c=${C}\nEnvironment=A=h B=11.1.1.1"}, "a=h:1@p.service:2 b=${B}@p.service:2 c=${C}@p.service:2"},
-		"shell":            {files{local: "[Service]\nExecStart=/bin/sh -c \"exec p --a=\\\"1\\\"\""}, "a=1@p.service:2"},
-		"without the unit": {files{"/usual": "A='--a=1'"}, "a=1@usual:1"},
+		"reset":              {files{local: start + " --b $A\nEnvironment=A=--a\nEnvironmentFile=/env\nEnvironment=\nEnvironmentFile=", "/env": "A=--c"}, "b=@p.service:2"},
+		"a file overrides":   {files{local: start + " $A\nEnvironmentFile=-/env\nEnvironment=A=--a", "/env": "# A=--x\nA=\"--b \\\n--c=1\"\nexport A=--d", "/usual": "A=--e"}, "b=@env:2 c=1@env:3"},
+		"values":             {files{local: start + " --a=${A}:1 --b=${B} --c=${C}\nEnvironment=A=h B=11.1.1.1"}, "a=h:1@p.service:2 b=${B}@p.service:2 c=${C}@p.service:2"},
+		"shell":              {files{local: "[Service]\nExecStart=/bin/sh -c \"exec p --a=\\\"1\\\"\""}, "a=1@p.service:2"},
+		"script":             {files{local: "[Service]\nExecStart=/bin/sh -c 'ctr --namespace x; exec /opt/p --a && rm --force /var/lib/p'"}, "a=@p.service:2"},
+		"wrapper":            {files{local: "[Service]\nExecStart=/bin/docker run --name p --rm image /bin/p --a p"}, "a=p@p.service:2"},
+		"another's variable": {files{local + ".d/1.conf": "[Service]\nEnvironment=CTR=--namespace=x A=--a\nExecStartPre=/bin/ctr $CTR"}, "a=@1.conf:2"},
+		"without the unit":   {files{"/usual": "A='--a=1'"}, "a=1@usual:1"},
 	} {
 		var got []string
 		for _, f := range Load(c.files, "p", "/usual").Flags() {
