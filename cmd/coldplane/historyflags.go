@@ -35,7 +35,10 @@ func (f *historyFlags) load() error {
 		return usagef(hint, "--encryption-config %s: %s", f.encryptionConfig, pathError(err))
 	}
 	if f.keys, err = atrest.Parse(text); err != nil {
-		return usagef(hint, "--encryption-config %s: %v", f.encryptionConfig, err)
+		return explainPaste(f.encryptionConfig, usagef(hint, "--encryption-config %s: %v", f.encryptionConfig, err))
+	}
+	if !f.keys.Complete() { // a no-break space may leave valid YAML that means something else
+		return explainPaste(f.encryptionConfig, nil)
 	}
 	return nil
 }

@@ -7,11 +7,14 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	"sigs.k8s.io/yaml"
 
 	"coldplane/analyze/etcdstore"
 	"coldplane/bundle/decode/kubevalue"
+	"coldplane/bundle/decode/yamldoc"
 )
 
 // Keys are the keys of an EncryptionConfiguration. The nil value has none.
@@ -38,9 +41,11 @@ type configuration struct {
 // file may have changed since a value was written. Errors never quote a secret.
 func Parse(text []byte) (*Keys, error) {
 	var c configuration
-	// The parser's errors may quote the text.
-	if yaml.Unmarshal(text, &c) != nil || c.Kind != "EncryptionConfiguration" && c.Kind != "EncryptionConfig" {
-		return nil, errors.New("not an EncryptionConfiguration")
+	if err := yaml.Unmarshal(text, &c); err != nil {
+		return nil, whyInvalid(text)
+	}
+	if c.Kind != "EncryptionConfiguration" && c.Kind != "EncryptionConfig" {
+		return nil, errKind
 	}
 	keys := &Keys{}
 	for _, r := range c.Resources {
@@ -48,13 +53,34 @@ func Parse(text []byte) (*Keys, error) {
 			for provider, p := range providers {
 				for _, k := range p.Keys {
 					if err := keys.add(provider, k.Name, k.Secret); err != nil {
-						return nil, fmt.Errorf("%s key %q: %w", provider, k.Name, err)
+						name, _, _ := strings.Cut(k.Name, " ") // a wrong indentation folds the secret into the name
+						return nil, fmt.Errorf("%s key %q: %w", provider, name, err)
 					}
 				}
 			}
 		}
 	}
 	return keys, nil
+}
+
+var errKind = errors.New("not an EncryptionConfiguration")
+
+// whyInvalid names the line at which a file does not load. The parser's own errors may quote a key.
+func whyInvalid(text []byte) error {
+	_, err := yamldoc.Parse(text)
+	e, ok := errors.AsType[*yamldoc.Error](err)
+	if !ok || e.Class != yamldoc.Syntax || e.Line == 0 {
+		return errKind
+	}
+	if lines := bytes.Split(text, []byte("\n")); e.Line <= len(lines) && bytes.HasPrefix(bytes.TrimLeft(lines[e.Line-1], " -"), []byte("\t")) {
+		return fmt.Errorf("line %d: a tab used for indentation, where YAML allows only spaces", e.Line)
+	}
+	return fmt.Errorf("line %d: invalid YAML", e.Line)
+}
+
+// Complete reports that there are keys, and that each has a name.
+func (k *Keys) Complete() bool {
+	return len(k.keys) > 0 && !slices.ContainsFunc(k.keys, func(x key) bool { return bytes.HasSuffix(x.prefix, []byte("::")) })
 }
 
 func (k *Keys) add(provider, name, encoded string) error {
