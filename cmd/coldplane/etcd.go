@@ -31,6 +31,8 @@ type storeFlags struct {
 	jobs, rows int
 	second     string  // --second-opinion; "" is off
 	to         *target // what out names, opened by openStores
+	// saved makes the view of an input without a database from etcdctl's output. It may be nil.
+	saved func(*analyze.Engine) (v view, ok bool)
 }
 
 func (f *storeFlags) register(c *cobra.Command, formats string) {
@@ -91,10 +93,11 @@ and k0s.
 
 // A stores is the opened inputs with their databases.
 type stores struct {
-	set *bundle.Set
-	eng *analyze.Engine
-	dbs []*etcddb.DB
-	to  *target
+	set   *bundle.Set
+	eng   *analyze.Engine
+	dbs   []*etcddb.DB
+	to    *target
+	saved view // set if it stands in for the databases
 }
 
 func (s *stores) close() {
@@ -138,6 +141,12 @@ func openStores(ctx context.Context, e *env, g *globals, f *storeFlags, inputs [
 	}
 	if len(s.dbs) == 0 && f.anySource {
 		return s, nil
+	}
+	if len(s.dbs) == 0 && f.saved != nil {
+		if v, ok := f.saved(s.eng); ok {
+			s.saved = v
+			return s, nil
+		}
 	}
 	if len(s.dbs) == 0 {
 		s.close()
@@ -205,9 +214,11 @@ func (f *storeFlags) runView(e *env, g *globals, build func(context.Context, *st
 			return err
 		}
 		defer s.close()
-		v, err := build(c.Context(), s)
-		if err != nil {
-			return err
+		v := s.saved
+		if v == nil {
+			if v, err = build(c.Context(), s); err != nil {
+				return err
+			}
 		}
 		return allInputs(s.set, printView(e, s.to, f.output, v))
 	}

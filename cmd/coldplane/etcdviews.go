@@ -5,11 +5,15 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"coldplane/analyze"
 	"coldplane/cmd/coldplane/internal/etcd/etcdview"
 )
 
 func newEtcdStatus(e *env, g *globals) *cobra.Command {
-	f := &storeFlags{}
+	f := &storeFlags{saved: func(eng *analyze.Engine) (view, bool) {
+		status := etcdview.SavedStatusOf(eng)
+		return status, len(status.Endpoints) > 0
+	}}
 	c := &cobra.Command{
 		Use:   "status INPUT...",
 		Short: "Show size, revision, alarms and damage, and compare members",
@@ -54,7 +58,10 @@ namespace (current and history), the largest objects and the most written keys.
 }
 
 func newEtcdMembers(e *env, g *globals) *cobra.Command {
-	f := &storeFlags{}
+	f := &storeFlags{saved: func(eng *analyze.Engine) (view, bool) {
+		lists := etcdview.SavedMemberships(eng)
+		return lists, len(lists) > 0
+	}}
 	c := &cobra.Command{
 		Use:   "members INPUT...",
 		Short: "Show the member list stored in each database",

@@ -27,7 +27,8 @@ type Membership struct {
 	Damage  string   `json:"damage,omitempty"` // why members may be missing
 	Removed []string `json:"removed,omitempty"`
 	Voters  []string `json:"confStateVoters,omitempty"`
-	Kine    bool     `json:"-"` // a datastore without members
+	Etcdctl bool     `json:"etcdctl,omitempty"` // it is saved output, and not from a database
+	Kine    bool     `json:"-"`                 // a datastore without members
 }
 
 // Memberships are the member lists of several databases, which may differ.
@@ -57,6 +58,9 @@ func MembershipsOf(dbs []*etcddb.DB) (out Memberships) {
 
 // WriteText writes a table for each database.
 func (ms Memberships) WriteText(w io.Writer) {
+	if len(ms) > 0 && ms[0].Etcdctl {
+		plaintext.Row(w, savedNote)
+	}
 	for _, d := range ms {
 		plaintext.Row(w, d.Path)
 		if d.Kine {
