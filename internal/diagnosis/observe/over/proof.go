@@ -6,6 +6,7 @@ import (
 
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
+	"coldplane/bundle"
 	"coldplane/internal/diagnosis/observe/streak"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
@@ -101,16 +102,33 @@ func (j *Judge) wentOn(e Error) time.Duration {
 	return last.Sub(e.Last)
 }
 
-// stillWrites reports that the collector saw the process that logged the error, and took its log
-// to the end. A healthy component may log nothing for hours.
+// stillWrites reports that the process which logged the error has gone on in silence until the end
+// of the evidence. A healthy component may log nothing for hours.
 func (j *Judge) stillWrites(e Error) bool {
 	s := j.writer(e.Program)
-	if s == nil || !s.Up || !s.Observed || e.Stream.Open || !j.Serving {
+	if s == nil || s.Broken || e.Stream.Open {
 		return false
 	}
 	run, ok := s.Latest()
-	return ok && run.Log != nil && run.Log.Stream == e.Stream && e.Stream.File.Input.Verification != nil
+	if !ok || run.Log == nil || run.Log.Stream != e.Stream {
+		return false
+	}
+	seenRunning := s.Up && s.Observed
+	switch in := e.Stream.File.Input; {
+	case in.Verification != nil: // the collector took the log to its end
+		return seenRunning && j.Serving
+	case seenRunning && slices.Contains(savedThroughAPI, in.Format):
+		return true
+	case seenRunning: // the log may have been copied somewhat earlier
+		return j.since(e) > Horizon
+	}
+	// The failure of an add-on neither ends nor hangs the program that reports it.
+	ofOthers := e.Component == component.Extensions || e.Component == component.Workloads
+	return ofOthers && !run.Ended() && j.Logs.EndLike(e.Stream).Sub(e.Last) > Horizon
 }
+
+// savedThroughAPI are the formats whose tools get each log to its end from a working API server.
+var savedThroughAPI = []bundle.Format{bundle.FormatDump, bundle.FormatSupport, bundle.FormatGather, bundle.FormatBundleKit}
 
 // marks returns the lines with which the error's program said that it starts, is ready or stops.
 func (j *Judge) marks(e Error, effect signature.Effect) (out []logs.At) {
