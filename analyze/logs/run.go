@@ -135,7 +135,8 @@ func (s *Stream) runs(program signature.Emitter) []*Run {
 		cur.end, cur.Exited, cur.To = at.Line, true, at.Time
 		all = append(all, next)
 	}
-	cut := len(all) > maxRuns || slices.ContainsFunc(res.Stats, func(st *scan.Stat) bool { return st.Sig.Effect == signature.Exit && st.Dropped > 0 })
+	unmarked := len(all) == 1 && !all[0].Started // only its fatal lines tell its runs apart
+	cut := unmarked || len(all) > maxRuns || slices.ContainsFunc(res.Stats, func(st *scan.Stat) bool { return st.Sig.Effect == signature.Exit && st.Dropped > 0 })
 	all = all[max(0, len(all)-maxRuns):]
 	omitted := res.ExitsOf(program).Count - (len(all) - 1)
 	all = slices.DeleteFunc(all, func(r *Run) bool { return !r.fill(own) })

@@ -29,6 +29,9 @@ func restartLoop(p *analyze.Pass, n *logs.Node, program signature.Emitter, who m
 		return f, false
 	}
 	f = analyze.Finding{Text: msg.Sprintf("%s keeps exiting with status %s.", who, last.Value("status")), Evidence: []analyze.Evidence{last.See()}, ObservedAt: exits[0].Time}
+	if since := last.Stream.Result.ExitsOf(program).Since; !since.IsZero() && since.Before(f.ObservedAt) {
+		f.ObservedAt = since
+	}
 	for _, h := range n.Events(signature.Systemd, event.UnitFailed) {
 		if h.Value("unit") == last.Value("unit") && h.Value("result") == "oom-kill" && !h.Time.Before(last.Time) {
 			f.Text = msg.Sprintf("%s keeps being killed for lack of memory.", who)

@@ -11,6 +11,9 @@ import (
 // GoodRun is how long a run must last to separate two crash loops. The kubelet resets its back-off then too.
 const GoodRun = 10 * time.Minute
 
+// restartDelay is the least time between like lines of two runs. Closer ones may be of one process.
+const restartDelay = 2 * time.Second
+
 // Server is the program of k3s, RKE2 and k0s.
 const Server = signature.Etcd | signature.APIServer | signature.ControllerManager | signature.Scheduler | signature.Kubelet | signature.Containerd
 
@@ -25,7 +28,7 @@ type Exits struct {
 func (r *Result) ExitsOf(program signature.Emitter) Exits {
 	if c := r.exits[program]; c != nil {
 		all := *c
-		if all.fatal && all.startLine > 0 { // nothing after the last run's own words shows its end
+		if all.fatal && (all.startLine > 0 || !all.diedAt.IsZero()) { // nothing after the last run's own words shows its end
 			all.end(all.fatalAt, true)
 			all.Count = c.Count
 		}
@@ -41,6 +44,8 @@ type exitCounter struct {
 	startLine int       // 0 until the current run announces itself
 	fatal     bool      // it has logged that it ends
 	fatalAt   time.Time
+	diedAt    time.Time // of its line at the fatal level, if its start is not in the log
+	worked    bool      // it became ready, or was told to stop
 	exitedAt  time.Time // when systemd told an exit's status
 	resultDue bool      // systemd's second line about that exit may still come
 }
@@ -65,7 +70,9 @@ func (s *state) countExit(c *counter, at time.Time, number int) {
 		}
 		s.res.exitCounter(program).start(at, number)
 	case signature.Fatal:
-		s.noteFatal(c.stat.Program, at)
+		s.res.eachCounter(c.stat.Program, func(c *exitCounter) { c.fatal, c.fatalAt = true, at })
+	case signature.Ready, signature.Stop:
+		s.res.eachCounter(c.stat.Program, func(c *exitCounter) { c.worked = true })
 	case signature.Exit:
 		program := s.o.Program
 		if unit := c.value("unit"); unit != "" {
@@ -77,13 +84,32 @@ func (s *state) countExit(c *counter, at time.Time, number int) {
 	}
 }
 
-// noteFatal notes a line with which one of some programs says that it ends.
-func (s *state) noteFatal(by signature.Emitter, at time.Time) {
-	for program, c := range s.res.exits {
+// eachCounter visits the counters of some programs.
+func (r *Result) eachCounter(by signature.Emitter, visit func(*exitCounter)) {
+	for program, c := range r.exits {
 		if program&by != 0 {
-			c.fatal, c.fatalAt = true, at
+			visit(c)
 		}
 	}
+}
+
+// noteFatal notes a panic, or a line at the fatal level, of one of some programs.
+func (s *state) noteFatal(by signature.Emitter, at time.Time) {
+	if by.Known() || by == Server {
+		s.res.exitCounter(by).die(at)
+	}
+	s.res.eachCounter(by, func(c *exitCounter) { c.fatal, c.fatalAt = true, at })
+}
+
+// die counts the runs of a log that has neither starts nor systemd's lines, as after grep.
+func (c *exitCounter) die(at time.Time) {
+	if c.startLine > 0 || !c.exitedAt.IsZero() {
+		return
+	}
+	if !c.diedAt.IsZero() && at.Sub(c.diedAt) >= restartDelay {
+		c.end(c.diedAt, true)
+	}
+	c.diedAt = at
 }
 
 // value returns a field of the current occurrence.
@@ -102,9 +128,11 @@ func (c *exitCounter) start(at time.Time, line int) {
 	case c.startLine == 0:
 	case c.fatal:
 		c.end(c.fatalAt, true)
-	case line > c.startLine+banner:
-		c.end(at, false)
+	case line > c.startLine+banner: // a short run that got nowhere has failed, whatever its last words
+		lasted := at.Sub(c.began)
+		c.end(at, !c.worked && lasted >= restartDelay && lasted <= GoodRun)
 	}
+	c.worked, c.diedAt = false, time.Time{}
 	c.began, c.startLine, c.fatal, c.resultDue = at, line, false, false
 }
 
@@ -128,7 +156,7 @@ func (c *exitCounter) end(at time.Time, failed bool) {
 	default:
 		c.InRow++
 	}
-	c.began, c.startLine, c.fatal = at, 0, false
+	c.began, c.startLine, c.fatal, c.diedAt = at, 0, false, time.Time{}
 }
 
 // UnitProgram is the program that a systemd unit runs, by its name or description.

@@ -98,9 +98,33 @@ func (rs Runs) Loop() Loop {
 		i--
 	}
 	loop := Loop{First: rs[i].EndedAt(), Exits: end - i + 1, Earlier: i == 0 && rs[0].Attempt() > 0 && !worked(rs[0])}
-	if l := last.Log; l != nil && last.Container == nil { // a journal may have more runs than are kept
-		if all := l.Stream.Result.ExitsOf(l.Program); all.InRow > loop.Exits {
-			loop.First, loop.Exits = all.Since, all.InRow
+	if counted := rs[:end+1].countedLoop(); counted.Exits > loop.Exits {
+		loop.First, loop.Exits = counted.First, counted.Exits
+	}
+	return loop
+}
+
+// countedLoop is the latest series of exits as the scan has counted it. A journal may have more
+// runs than are kept, and may have been rotated during the series.
+func (rs Runs) countedLoop() (loop Loop) {
+	var stream *logs.Stream
+	for _, r := range slices.Backward(rs) {
+		if r.Log == nil || r.Container != nil {
+			break
+		}
+		if r.Log.Stream == stream {
+			continue
+		}
+		if pause := loop.First.Sub(r.EndedAt()); stream != nil && (pause < 0 || pause > scan.GoodRun) {
+			break
+		}
+		stream = r.Log.Stream
+		exits := stream.Result.ExitsOf(r.Log.Program)
+		if exits.InRow > 0 {
+			loop.First, loop.Exits = exits.Since, loop.Exits+exits.InRow
+		}
+		if exits.InRow == 0 || exits.InRow < exits.Count || stream.Attempt >= 0 {
+			break
 		}
 	}
 	return loop
