@@ -19,7 +19,7 @@ type layout interface {
 }
 
 // layouts are tried in this order: the first match counts.
-var layouts = []layout{sosLayout{}, bundleKit, insights, troubleshoot, mustGather, clusterInfoDump, nodesDir{}, dataDir{}, nodePart{}, nodeRoot{}}
+var layouts = []layout{sosLayout{}, rancherLayout{}, bundleKit, insights, troubleshoot, mustGather, clusterInfoDump, nodesDir{}, dataDir{}, nodePart{}, nodeRoot{}}
 
 type coverage int
 

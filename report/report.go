@@ -64,6 +64,8 @@ type Input struct {
 	Node        string     `json:"node,omitempty"`
 	CollectedAt *time.Time `json:"collectedAt,omitempty"`
 	SHA256      string     `json:"sha256,omitempty"`
+	CaseID      string     `json:"caseId,omitempty"`      // of a bundle: collect --case-id
+	Fingerprint string     `json:"fingerprint,omitempty"` // of a bundle, as collect printed it
 	State       string     `json:"state"`
 	Detail      string     `json:"detail,omitempty"`
 	Refused     []Refusal  `json:"refused,omitempty"`

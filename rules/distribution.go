@@ -24,25 +24,13 @@ func dropKubeadmGaps(p shell.Platform, results []report.Result) {
 			kind := bundle.Kind(g.Evidence)
 			return g.Reason == string(bundle.NotCollected) && (kind == bundle.KindKubeadmConfig || kind == bundle.KindKubelet || kind == bundle.KindManifests && !staticPods)
 		})
+		for i, g := range r.Gaps { // readers look in kubeadm's places if only logs or objects name the distribution
+			if g.Reason == string(bundle.NotCollected) && strings.HasPrefix(g.Detail, distro.Kubeadm.StaticPods) {
+				r.Gaps[i].Detail = p.StaticPods
+			}
+		}
 		if r.Outcome == report.Unknown && had > 0 && len(r.Gaps) == 0 {
 			r.Outcome, r.Detail = report.NotApplicable, p.Title+" uses a different file layout"
 		}
 	}
-}
-
-// collectInstead drops the commands that would collect from kubeadm's places. On k3s, RKE2
-// and k0s, coldplane collect knows the right ones.
-func collectInstead(p shell.Platform, asks []report.Collect) []report.Collect {
-	if p.Kubeadm {
-		return asks
-	}
-	had := len(asks)
-	asks = slices.DeleteFunc(asks, func(c report.Collect) bool {
-		return slices.ContainsFunc([]string{"etc/kubernetes", distro.Kubeadm.EtcdDir, "-u kubelet"}, func(place string) bool { return strings.Contains(c.Command, place) })
-	})
-	all := bundle.KindFiles.Info()
-	if len(asks) < had && p.DataDir != "" && !slices.ContainsFunc(asks, func(c report.Collect) bool { return c.Command == all.Command }) {
-		asks = append(asks, report.Collect{What: all.What, Command: all.Command})
-	}
-	return asks
 }

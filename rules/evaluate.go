@@ -151,7 +151,6 @@ func (a *analysis) decide() {
 	attribute(e, a.parts, r.Suppressed)
 	listNotUnderstood(e, r)
 	d.Decide()
-	r.Verdict.Collect = collectInstead(a.platform, r.Verdict.Collect)
 	addOnsets(r)
 	r.Sort()
 	if r.Plan = plan.Make(e, r); r.Plan != nil {
@@ -203,6 +202,9 @@ func inputs(set *bundle.Set) []report.Input {
 		if !in.CollectedAt.IsZero() {
 			t := in.CollectedAt.UTC()
 			x.CollectedAt = &t
+		}
+		if v := in.Verification; v != nil && v.Header != nil {
+			x.CaseID, x.Fingerprint = v.Header.CaseID, v.Fingerprint
 		}
 		for _, r := range in.Refusals {
 			x.Refused = append(x.Refused, report.Refusal{Name: r.Name, Why: r.Why})

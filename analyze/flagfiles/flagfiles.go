@@ -17,6 +17,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
+	"coldplane/internal/evidence/certtext"
 	"coldplane/internal/evidence/masked"
 	"coldplane/internal/text/lazyregexp"
 )
@@ -87,7 +88,7 @@ func Read(n *bundle.Node, p, flag string) *Content {
 	}
 	c := &Content{File: f}
 	pem := spki.Parse(b)
-	if pem.Marker != "" && len(pem.Blocks) == 0 {
+	if pem.Marker != "" && len(pem.Blocks) == 0 || certtext.InPlaceOf(f, b) != nil {
 		c.Redacted = true
 		return c
 	}

@@ -8,6 +8,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/bundle"
+	"coldplane/internal/evidence/layout"
 	"coldplane/internal/text/lazyregexp"
 )
 
@@ -43,6 +44,9 @@ var Expirations = &analyze.Fact[[]Expiry]{
 				}
 			}
 			out = append(out, ofOpenSSL(f, lines)...)
+		}
+		if len(out) == 0 && !layout.Of(n).Kubeadm {
+			return nil, analyze.Missing(bundle.KindPKI, n.Name, bundle.NotCollected, "")
 		}
 		if len(out) == 0 {
 			return nil, analyze.Missing(bundle.KindPKI, n.Name, bundle.NotCollected, "no saved output of kubeadm certs check-expiration")

@@ -243,6 +243,9 @@ func (n *Node) Since(at At) time.Time {
 		start = slots[i].Start
 	}
 	for _, h := range n.Hits(at.Stat.Program, at.Stat.Sig.Name) {
+		if h.Time.Sub(start) >= 15*time.Minute { // the lines of that quarter hour were only counted
+			return firstEpisode(found, start)
+		}
 		if !h.Time.Before(start) {
 			return h.Time
 		}
@@ -259,12 +262,11 @@ func Seen(hits []At) string { return SeenMessage(hits).String() }
 
 // SeenMessage is Seen as a translatable message.
 func SeenMessage(hits []At) msg.Text {
-	for _, h := range hits {
-		if h.Stat.Dropped > 0 {
-			return msg.Sprintf("more than %s", msg.Times(len(hits)))
-		}
+	n, exact := countLines(hits)
+	if !exact {
+		return msg.Sprintf("at least %s", msg.Times(n))
 	}
-	return msg.Times(len(hits))
+	return msg.Times(n)
 }
 
 // End returns the newest time at which the node wrote any line, and the stream

@@ -271,7 +271,7 @@ func (b *builder) defaults() {
 	for _, s := range b.layout.Certs {
 		name, role := b.layout.PKIPath(s.Name), Role(s.Role)
 		p := name + ".crt"
-		if b.overridden(s.User, role != Client && len(b.out.ByRole(role)) > 0) || b.used[p] || b.source(p).Err != nil {
+		if b.overridden(s.User, role != Client && len(b.out.ByRole(role)) > 0) || b.used[p] || !b.source(p).given() {
 			continue
 		}
 		c := b.credential(role, b.use(p))
@@ -283,7 +283,7 @@ func (b *builder) defaults() {
 	}
 	for _, s := range b.layout.CAs {
 		p, role := b.layout.PKIPath(s.Name)+".crt", CARole(s.Role)
-		if !b.overridden(s.User, b.out.CA(role) != nil) && b.source(p).Err == nil {
+		if !b.overridden(s.User, b.out.CA(role) != nil) && b.source(p).given() {
 			b.out.CAs = append(b.out.CAs, &CA{Role: role, Node: b.node, Source: b.use(p)})
 		}
 	}

@@ -1,6 +1,7 @@
 package pki
 
 import (
+	"crypto/x509"
 	"path"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/bound"
 	"coldplane/bundle/decode/spki"
+	"coldplane/internal/evidence/certtext"
 	"coldplane/internal/text/msg"
 )
 
@@ -25,7 +27,10 @@ type Source struct {
 	ModTime  time.Time // zero for inline data and when not known
 	PEM      spki.File
 	Err      error // why it cannot be read; nil when PEM is set
-	inline   bool
+	// Printed is set, with Err, if the input has what openssl printed in place of the file.
+	// It has names and dates, and neither key nor signature.
+	Printed *x509.Certificate
+	inline  bool
 }
 
 // Line points at a block of the source: its own line in a file, the field's
@@ -47,6 +52,11 @@ func (s *Source) Certificates() []*spki.Block {
 	}
 	return out
 }
+
+const onlyPrinted = "the input has only what openssl printed of it"
+
+// given reports that the input has the file, or openssl's text of it.
+func (s *Source) given() bool { return s.Err == nil || s.Printed != nil }
 
 // Nothing says why the source gives no certificate.
 func (s *Source) Nothing() string { return s.NothingMessage().String() }
@@ -107,6 +117,9 @@ func (r *reader) source(p string) *Source {
 		return s
 	}
 	s.PEM = spki.Parse(b)
+	if s.Printed = certtext.InPlaceOf(f, b); s.Printed != nil {
+		s.Err = &bundle.MissingError{Evidence: p, Node: r.node.Name, Reason: bundle.NotCollected, Detail: onlyPrinted, Ref: s.Ref}
+	}
 	clear(b) // it may have held a key
 	if l := s.PEM.Truncated; l != nil {
 		s.Err = &bundle.MissingError{Evidence: p, Node: r.node.Name, Reason: bundle.LimitReached, Detail: l.String(), Ref: s.Ref}

@@ -5,6 +5,7 @@ import (
 	"crypto/x509"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -89,7 +90,11 @@ func (t *tableOf) without(c *analyze.Ctx) {
 		t.rows = append(t.rows, r)
 	}
 	for _, b := range k.Broken {
-		add(b.Path, path.Base(b.Path), b.Err)
+		// The kubelet's flag stays when its bootstrap kubeconfig is deleted after the join.
+		needed := slices.ContainsFunc(k.UsesOf(b.Path), func(u kubeconfig.Use) bool { return !strings.HasPrefix(u.Text, "--bootstrap-kubeconfig=") })
+		if needed || !bundle.IsAbsent(b.Err) || len(k.UsesOf(b.Path)) == 0 {
+			add(b.Path, path.Base(b.Path), b.Err)
+		}
 	}
 	if !layout.Of(t.n.Node).Kubeadm {
 		return
@@ -176,14 +181,21 @@ func (t *tableOf) row(s *Source, b *spki.Block, role string, users []Use) report
 	if b == nil {
 		b = s.PEM.DER
 	}
-	if b == nil {
+	switch {
+	case s.Printed != nil:
+		b, r.NotCollected = &spki.Block{Cert: s.Printed}, false
+	case b == nil:
 		return r
+	default:
+		r.SPKI = b.SPKI.String()
 	}
-	r.SPKI = b.SPKI.String()
 	switch {
 	case b.Cert != nil:
 		x := b.Cert
-		r.CA, r.Subject, r.Issuer, r.Serial = x.IsCA, x.Subject.String(), x.Issuer.String(), fmt.Sprintf("%x", x.SerialNumber)
+		r.CA, r.Subject, r.Issuer = x.IsCA, x.Subject.String(), x.Issuer.String()
+		if x.SerialNumber != nil {
+			r.Serial = fmt.Sprintf("%x", x.SerialNumber)
+		}
 		r.SANs, r.Usages, r.NotBefore, r.NotAfter = Names(x), usages(x), x.NotBefore.UTC(), x.NotAfter.UTC()
 	default:
 		r.Chain, r.ChainWhy = report.Bad, "it cannot be read: "+b.Err.Error()
@@ -237,6 +249,8 @@ func (t *tableOf) credential(c *Credential) {
 		switch {
 		case bundle.IsAbsent(c.Source.Err):
 			r.Missing, r.ChainWhy = true, "the file does not exist"
+		case c.Source.Printed != nil:
+			r.ChainWhy = onlyPrinted
 		case c.Source.Err != nil:
 			r.ChainWhy = c.Source.Err.Error()
 		case c.Source.PEM.Marker != "":
@@ -354,6 +368,8 @@ func (t *tableOf) source(s *Source, role string, users []Use, pair *Credential) 
 		switch {
 		case r.Missing:
 			r.ChainWhy = "the file does not exist"
+		case s.Printed != nil:
+			r.ChainWhy = onlyPrinted
 		case s.Err != nil:
 			r.ChainWhy = s.Err.Error()
 		default:

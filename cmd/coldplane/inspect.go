@@ -119,6 +119,9 @@ func inspectJSON(e *env, v *archive.Verification) error {
 func inspectText(e *env, v *archive.Verification) error {
 	h := v.Header
 	fmt.Fprintf(e.out, "%s  node %s  collected %s  %s, redaction %s\n", v.State, visible(h.Node), bundle.FormatTime(h.CollectedAt), visible(h.Sensitivity), visible(h.Policy.Redaction))
+	if h.CaseID != "" {
+		fmt.Fprintf(e.out, "case %s\n", visible(h.CaseID))
+	}
 	for _, p := range v.Problems {
 		fmt.Fprintf(e.out, "problem: %s\n", visible(p))
 	}

@@ -233,6 +233,9 @@ func printVerification(e *env, p string, v *archive.Verification) bool {
 	fmt.Fprintf(e.out, "%s: %s\n", visible(p), v.State)
 	if h := v.Header; h != nil {
 		fmt.Fprintf(e.out, "  node         %s, collected %s\n", visible(h.Node), bundle.FormatTime(h.CollectedAt))
+		if h.CaseID != "" {
+			fmt.Fprintf(e.out, "  case         %s\n", visible(h.CaseID))
+		}
 	}
 	if m := v.Manifest; m != nil {
 		fmt.Fprintf(e.out, "  status       %s, %d entries, %s\n", m.Status, m.Totals.Entries, bundle.FormatBytes(m.Totals.Bytes))

@@ -91,7 +91,7 @@ func (d *Diagnosis) Decide() {
 	for _, rule := range d.Rules {
 		gravest[rule.ID] = cmp.Or(rule.Severities...)
 	}
-	verdict.Write(r, found, gravest)
+	verdict.Write(r, found, gravest, d.Platform)
 	d.advise(absorbed)
 	if d.oneCluster() {
 		d.addLeads(found)

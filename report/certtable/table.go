@@ -187,15 +187,3 @@ func date(t time.Time) string {
 	}
 	return t.UTC().Format("2006-01-02 15:04Z")
 }
-
-// name is how a row is called: the file on the node, and the field in it.
-func name(c report.Certificate) string {
-	s := c.Origin
-	if s == "" {
-		s = c.Path
-	}
-	if strings.HasSuffix(c.Pointer, "certificate-authority-data") {
-		s += " (CA)"
-	}
-	return s
-}

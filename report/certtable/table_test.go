@@ -217,3 +217,20 @@ func TestUnreadableHasReason(t *testing.T) {
 		}
 	}
 }
+
+func TestShortNamesInATerminal(t *testing.T) {
+	var certs []report.Certificate
+	for _, file := range []string{"etc/kubernetes/pki/apiserver-etcd-client.crt", "etc/kubernetes/pki/etcd/server.crt", "a/ca.crt", "b/ca.crt", "pki/kubelet.crt", "pki/kubelet.crt"} {
+		certs = append(certs, cert(file, asOf, -1, 100))
+	}
+	certs[5].Role, certs[5].CA = "kubelet-serving chain", true
+	var out bytes.Buffer
+	if err := certtable.Text(&out, table(certs...), report.Options{Width: 80}); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"apiserver-etcd-client", "etcd-server", "/a/ca.crt", "/b/ca.crt", "kubelet", "kubelet (CA)"} {
+		if !strings.Contains(out.String(), "cp1   "+name+"  ") {
+			t.Errorf("no row %s:\n%s", name, &out)
+		}
+	}
+}

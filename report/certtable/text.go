@@ -29,6 +29,12 @@ func Text(w io.Writer, t *Table, o report.Options) error {
 	for _, c := range shown {
 		rows = append(rows, []string{c.Node, name(c), c.Role, date(c.NotAfter), left(c), short(c.Chain), short(c.KeyMatch), bar(c), firstUser(c)})
 	}
+	if o.Width > 0 && !o.Wide { // a terminal
+		head[1] = "CERTIFICATE"
+		for i, name := range shortNames(shown) {
+			rows[i][1] = name
+		}
+	}
 	width := fit(widths(head, rows), o.Width)
 	p.asOf(t, width[barColumn] != dropped)
 	p.line(strings.TrimRight(row(head, width), " "))

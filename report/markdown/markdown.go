@@ -33,7 +33,7 @@ func Write(w io.Writer, r *report.Report, o report.Options) error {
 		p.versions()
 	}
 	p.warnings(b.Warnings)
-	p.line("\n%s", prose(b.Footer))
+	p.footer(b)
 	p.inputs()
 	return p.w.Flush() // bufio keeps the first write error
 }
@@ -111,7 +111,7 @@ func (p *printer) sections(sections []brief.Section) {
 
 func (p *printer) warnings(texts []string) {
 	for _, text := range texts {
-		p.line("\n%s", p.say.T("Warning: %s", prose(text)))
+		p.line("\n%s", p.say.T("Warning: %s", prose(strings.TrimSuffix(text, " (-o wide)"))))
 	}
 }
 
@@ -135,15 +135,26 @@ func (p *printer) findings() {
 	}
 }
 
+// footer names no flag, because the reader of a reply has not run the command.
+func (p *printer) footer(b *brief.Brief) {
+	text := b.Coverage
+	if b.Hidden > 0 && !p.o.Wide {
+		text += " " + brief.Plural(p.say, b.Hidden, "The full report has %d more finding.", "The full report has %d more findings.")
+	}
+	p.line("\n%s", prose(text))
+}
+
 func (p *printer) inputs() {
 	p.head(p.say.T("Inputs"))
 	for i, in := range p.r.Inputs {
-		if i == maxInputs && !p.o.Wide {
+		if i >= maxInputs && !p.o.Wide && in.CaseID == "" {
 			p.line("- %s", p.say.T("and %d more", len(p.r.Inputs)-i))
 			break
 		}
 		s := code(in.Path)
-		if in.SHA256 != "" {
+		if in.Fingerprint != "" {
+			s += " " + prose(brief.FingerprintLabel(in, p.say)) + " " + code(in.Fingerprint)
+		} else if in.SHA256 != "" {
 			s += " sha256 " + code(in.SHA256)
 		}
 		p.line("- %s", s)

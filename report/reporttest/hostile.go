@@ -125,7 +125,7 @@ func Hostile() *report.Report {
 		}
 		r.Findings = append(r.Findings, f)
 		r.Results = append(r.Results, report.Result{Rule: "DIR102", Subject: h, Outcome: report.Unknown, Detail: h, Gaps: []report.Gap{{Evidence: h, Node: h, Reason: h, Detail: h}}})
-		r.Inputs = append(r.Inputs, report.Input{ID: h, Path: h, Format: h, Node: h, State: h, Detail: h, NotRead: []report.NotRead{{Path: h, Reason: h, Why: h}}, Refused: []report.Refusal{{Name: h, Why: h}}})
+		r.Inputs = append(r.Inputs, report.Input{ID: h, Path: h, CaseID: h, Fingerprint: h, Format: h, Node: h, State: h, Detail: h, NotRead: []report.NotRead{{Path: h, Reason: h, Why: h}}, Refused: []report.Refusal{{Name: h, Why: h}}})
 		r.Timeline = append(r.Timeline, report.Event{Time: at(float64(i)), Node: h, Source: h, Text: h, Kind: report.EventMark, Ref: &f.Evidence[0], Finding: f.ID})
 		w := f
 		w.Waiver = &report.Waiver{Reason: h, Expires: h}

@@ -1,6 +1,7 @@
 package text
 
 import (
+	"path"
 	"strings"
 
 	"coldplane/report"
@@ -69,6 +70,11 @@ func (p *printer) brief(b *brief.Brief) {
 	p.line("")
 	if !warnFirst {
 		p.warnings(b)
+	}
+	for _, in := range p.r.Inputs {
+		if in.CaseID != "" && in.Fingerprint != "" { // to compare with the ticket
+			p.para(0, "", path.Base(in.Path)+": "+brief.FingerprintLabel(in, p.say)+" "+in.Fingerprint)
+		}
 	}
 	p.para(0, "", b.Footer)
 }

@@ -126,6 +126,9 @@ func (p *printer) inputs() {
 			s += ": " + in.Detail
 		}
 		p.para(4, "  ", s)
+		if in.Fingerprint != "" {
+			p.line("    %s", p.s.faint(p.say.T("fingerprint")+" "+report.Visible(in.Fingerprint, 64)))
+		}
 		if in.SHA256 != "" {
 			p.line("    %s", p.s.faint("sha256 "+report.Visible(in.SHA256, 64)))
 		}

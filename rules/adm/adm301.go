@@ -84,17 +84,17 @@ func unreadable(p *analyze.Pass) (looked bool) {
 		}
 		f := analyze.Finding{
 			Node: n, Subject: "kube-apiserver", Severity: report.High, Confidence: report.Probable, ObservedAt: hits[0].Time,
-			Text:     msg.Sprintf("kube-apiserver cannot decrypt objects in etcd. Their key is not in its encryption configuration, or a value is corrupt. The error was logged %s.", msg.Times(len(hits))),
+			Text:     msg.Sprintf("kube-apiserver cannot decrypt objects in etcd. Their key is not in its encryption configuration, or a value is corrupt. The error was logged %s.", logs.SeenMessage(hits)),
 			Evidence: []analyze.Evidence{last.See()},
 		}
 		if plugin {
-			f.Text = msg.Sprintf("kube-apiserver cannot reach the KMS plugin, so it cannot decrypt objects in etcd. The error was logged %s.", msg.Times(len(hits)))
+			f.Text = msg.Sprintf("kube-apiserver cannot reach the KMS plugin, so it cannot decrypt objects in etcd. The error was logged %s.", logs.SeenMessage(hits))
 			f.Defect = defect.KMSDown{}
 		}
 		// A value without any prefix is what was stored before encryption was turned on.
 		if c, err := encryption.Try(p, n); err == nil && strings.Contains(last.Excerpt(), "no matching prefix found") {
 			if r := c.strict(); r != nil {
-				f.Text = msg.Sprintf("kube-apiserver cannot read unencrypted %s in etcd. Its encryption configuration has no identity provider for them. The error was logged %s.", msg.List(r.Resources, 0), msg.Times(len(hits)))
+				f.Text = msg.Sprintf("kube-apiserver cannot read unencrypted %s in etcd. Its encryption configuration has no identity provider for them. The error was logged %s.", msg.List(r.Resources, 0), logs.SeenMessage(hits))
 				f.Evidence, f.Defect = append(f.Evidence, analyze.Context(c.Ref, "no identity provider")), defect.NoIdentityProvider
 			}
 		}

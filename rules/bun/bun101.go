@@ -1,20 +1,25 @@
 package bun
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/cri"
 	"coldplane/analyze/etcddb"
+	"coldplane/analyze/facts"
 	"coldplane/analyze/host"
 	"coldplane/analyze/kubelet"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
+	"coldplane/analyze/objects"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/evidence/distro"
 	"coldplane/internal/evidence/layout"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/kinedb"
@@ -40,13 +45,17 @@ var _ = Rules.Add(&analyze.Rule{
 	Run:   evidenceMissing,
 })
 
-// collectStep leaves out, on other distributions, a command that reads kubeadm's paths or units.
-func collectStep(info bundle.KindInfo) report.Step {
-	text := msg.Sprintf("Collect %s.", info.What)
-	if info.Command == bundle.KindFiles.Info().Command {
-		return look.Host(text, info.Command)
-	}
-	return look.Kubeadm(text, info.Command)
+// nodeLayout is the layout of a node's distribution, also where only its logs or the Node objects name that.
+var nodeLayout = &analyze.Fact[*distro.Layout]{
+	Name: "bun.layout", Ambient: true,
+	Needs: []analyze.Need{logs.OnNode, objects.Any},
+	Compute: func(c *analyze.Ctx) (*distro.Layout, error) {
+		l := layout.Of(c.Node())
+		if d := distro.Named(facts.Distribution(c)); d != nil && !l.Recognised {
+			l = d.Default()
+		}
+		return l, nil
+	},
 }
 
 func evidenceMissing(p *analyze.Pass) error {
@@ -66,8 +75,11 @@ func evidenceMissing(p *analyze.Pass) error {
 		grave = grave || important
 	}
 	m, err := staticpod.Manifests.Try(p, n)
-	distribution := layout.Of(n)
-	if distribution.StaticPods != "" {
+	distribution, layoutErr := nodeLayout.Try(p, n)
+	if layoutErr != nil {
+		return layoutErr
+	}
+	if distribution.StaticPods != "" || err == nil {
 		check(bundle.KindManifests, err, true)
 	}
 	if distribution.Kubeadm {
@@ -102,18 +114,24 @@ func evidenceMissing(p *analyze.Pass) error {
 	if grave && p.Target() != "" {
 		sev = report.Medium
 	}
+	platform := shell.Platform{Layout: distribution}
 	var names []string
 	var fix []report.Step
 	for _, k := range missing {
-		info := k.Info()
-		names = append(names, info.What)
-		fix = append(fix, collectStep(info))
+		info, ok := look.Evidence(platform, k)
+		if names = append(names, info.What); ok {
+			fix = append(fix, look.Host(msg.Sprintf("Collect %s.", info.What), info.Command))
+		}
 	}
-	if all := bundle.KindFiles.Info().Command; !slices.ContainsFunc(fix, func(s report.Step) bool { return s.Command == all }) {
-		fix = append(fix, look.Host("Run coldplane collect on the node to collect everything at once.", all))
+	if all, ok := look.Evidence(platform, bundle.KindFiles); ok && !slices.ContainsFunc(fix, func(s report.Step) bool { return s.Command == all.Command }) {
+		fix = append(fix, look.Host("Run coldplane collect on the node to collect everything at once.", all.Command))
+	}
+	dir := "/etc/kubernetes"
+	if !distribution.Kubeadm {
+		dir = cmp.Or(distribution.DataDir, dir)
 	}
 	p.Report(analyze.Finding{Subject: "evidence", Severity: sev, Text: msg.Sprintf("The input is incomplete. It lacks %s.", msg.Join(names, "; ")),
-		Evidence: []analyze.Evidence{analyze.See(n.Ref("/etc/kubernetes"), "not in the input: "+join(missing))}, Fix: fix})
+		Evidence: []analyze.Evidence{analyze.See(n.Ref(dir), "not in the input: "+join(missing))}, Fix: fix})
 	return nil
 }
 

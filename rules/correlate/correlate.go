@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"coldplane/analyze"
+	"coldplane/internal/advice/shell"
 	"coldplane/internal/diagnosis/cause"
 	"coldplane/internal/diagnosis/verdict"
 	"coldplane/internal/model/component"
@@ -51,7 +52,7 @@ func JudgeAndPlan(r *report.Report, traits map[string]Traits, clusters Clusters,
 		gravest[id] = t.Gravest
 	}
 	found := cause.Find(verdict.CaseOf(r, symptomRules(traits), clusters))
-	verdict.Write(r, found, gravest)
+	verdict.Write(r, found, gravest, shell.Kubeadm)
 	if headline := r.HeadlineFinding(); headline != nil {
 		r.Verdict.Do = headline.Fix
 		plan()

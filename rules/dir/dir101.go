@@ -14,6 +14,7 @@ import (
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
+	"coldplane/rules/internal/partly"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -50,8 +51,7 @@ func dataOutside(p *analyze.Pass) error {
 		return noEtcd(p, m)
 	}
 	m.JudgesOne(p, staticpod.Etcd)
-	if f, ok := pod.Setting("config-file"); ok {
-		p.Unknown(bundle.KindFiles, p.Node(), bundle.Unsupported, "etcd reads its configuration from "+f.Value)
+	if partly.EtcdSettings(p, pod.Setting) {
 		return nil
 	}
 	data, ok := pod.Setting("data-dir")

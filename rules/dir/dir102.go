@@ -20,6 +20,7 @@ import (
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
+	"coldplane/rules/internal/partly"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -53,8 +54,7 @@ func dataDirMismatch(p *analyze.Pass) error {
 		return noEtcd(p, m)
 	}
 	m.JudgesOne(p, staticpod.Etcd)
-	if f, ok := pod.Setting("config-file"); ok {
-		p.Unknown(bundle.KindFiles, p.Node(), bundle.Unsupported, "etcd reads its configuration from "+f.Value)
+	if partly.EtcdSettings(p, pod.Setting) {
 		return nil
 	}
 	dd, ok := pod.Setting("data-dir")

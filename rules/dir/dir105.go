@@ -23,6 +23,7 @@ import (
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
+	"coldplane/rules/internal/partly"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -201,6 +202,7 @@ func (in *inspection) strangers(l *logs.Node) {
 		Text: msg.Sentences(
 			msg.Count(len(hits), "etcd found %d temporary file (tmp*) from an interrupted snapshot in its data directory.",
 				"etcd found %d temporary files (tmp*) from interrupted snapshots in its data directory."),
+			partly.Caveat(hits...),
 			msg.Text("Such files can be as large as the database, and etcd never deletes them.")),
 		Evidence: []analyze.Evidence{hits[len(hits)-1].See()},
 		Defect:   defect.TemporaryFiles,

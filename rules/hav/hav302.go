@@ -13,6 +13,7 @@ import (
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
+	"coldplane/rules/internal/partly"
 	"coldplane/rules/said"
 )
 
@@ -62,8 +63,11 @@ func election(p *analyze.Pass) error {
 		for i := range lost {
 			j := i + int(p.Param("losses"))
 			if j < len(lost) && !lost[i].Time.IsZero() && lost[j].Time.Sub(lost[i].Time) <= time.Hour {
+				for j+1 < len(lost) && lost[j+1].Time.Sub(lost[i].Time) <= time.Hour {
+					j++
+				}
 				p.Report(analyze.Finding{Subject: c + " lease", Severity: report.Medium, Confidence: report.Probable,
-					Text:     msg.Sprintf("%s lost its leader lease %s within an hour. The first loss was at %s.", c, msg.Times(j-i+1), bundle.FormatTime(lost[i].Time)),
+					Text:     msg.Sprintf("%s lost its leader lease %s within an hour. The first loss was at %s.", c, partly.Times(j-i+1, lost[i:j+1]...), bundle.FormatTime(lost[i].Time)),
 					Evidence: []analyze.Evidence{lost[i].See(), analyze.Context(lost[j].Ref(), lost[j].Excerpt())}, ObservedAt: lost[i].Time, Defect: defect.LeaseLost})
 				break
 			}

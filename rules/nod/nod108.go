@@ -24,6 +24,7 @@ import (
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
+	"coldplane/rules/internal/partly"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -146,13 +147,13 @@ func oomKill(p *analyze.Pass) error {
 				sev = report.Critical
 			}
 		}
-		text := msg.Sprintf("%s was OOM-killed (out of memory) %s.", name, msg.Times(kills))
+		text := msg.Sprintf("%s was OOM-killed (out of memory) %s.", name, partly.Times(kills, hits...))
 		cgroup, limited := cgroupLimit{}, false
 		if len(hits) > 0 {
 			cgroup, limited = limitOf(n, hits[len(hits)-1].Value("pid"))
 		}
 		if limited {
-			text = cgroup.killed(name, msg.Times(kills))
+			text = cgroup.killed(name, partly.Times(kills, hits...))
 		}
 		if cgroup.size != "" {
 			ev = slices.Insert(ev, 1, analyze.Expect(cgroup.line.Ref(), cgroup.line.Excerpt()))

@@ -1,6 +1,7 @@
 package pki
 
 import (
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -94,4 +95,14 @@ func unseen(p *analyze.Pass, n *creds.Node) []kubeadm.Expiry {
 		}
 		return slices.ContainsFunc(n.Credentials, func(c *creds.Credential) bool { return c.Name() == name && c.Cert() != nil })
 	})
+}
+
+// printed are rows for the certificates in use of which the input has only openssl's text.
+func printed(n *creds.Node) (rows []kubeadm.Expiry) {
+	for _, c := range n.Credentials {
+		if x := c.Source.Printed; x != nil && !kubeletOwn(c) && c.Role != creds.SigningCA {
+			rows = append(rows, kubeadm.Expiry{Name: path.Base(c.Name()), OpenSSL: true, NotAfter: x.NotAfter, Text: "notAfter " + bundle.FormatTime(x.NotAfter), Ref: c.Ref()})
+		}
+	}
+	return rows
 }

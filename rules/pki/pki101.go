@@ -96,7 +96,7 @@ func expired(p *analyze.Pass) error {
 		if !slices.ContainsFunc(n.Credentials, func(c *creds.Credential) bool { return c.Leaf != nil && outside(c, now) != nil }) {
 			expiredCache(p, n.Node, now)
 		}
-		listed(p, n.Node, unseen(p, n), now, over)
+		listed(p, n.Node, append(unseen(p, n), printed(n)...), now, over)
 		if len(n.Credentials)+len(n.CAs) == 0 && !n.Node.Complete() {
 			givenAlone(p, n, now)
 		}
@@ -107,11 +107,13 @@ func expired(p *analyze.Pass) error {
 // givenAlone reports expired certificates in an input that does not show who uses them.
 func givenAlone(p *analyze.Pass, n *creds.Node, now time.Time) {
 	for _, s := range n.Unused {
-		i := slices.IndexFunc(s.PEM.Blocks, func(b spki.Block) bool { return b.Cert != nil })
-		if i < 0 || !now.After(s.PEM.Blocks[i].Cert.NotAfter) {
+		b := &spki.Block{Cert: s.Printed}
+		if i := slices.IndexFunc(s.PEM.Blocks, func(b spki.Block) bool { return b.Cert != nil }); i >= 0 {
+			b = &s.PEM.Blocks[i]
+		}
+		if b.Cert == nil || !now.After(b.Cert.NotAfter) {
 			continue
 		}
-		b := &s.PEM.Blocks[i]
 		at := bundle.FormatTime(b.Cert.NotAfter)
 		p.Report(analyze.Finding{Node: n.Node, Subject: s.Name, Severity: report.High, Confidence: report.Probable, ObservedAt: b.Cert.NotAfter,
 			Text:     msg.Sprintf("Certificate %s expired at %s. The input does not show which program uses it.", s.Name, at),

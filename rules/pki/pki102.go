@@ -32,16 +32,19 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "horizon", Default: 90, Unit: "days", Source: "about one Kubernetes minor release"},
 		{Name: "together", Default: 48, Unit: "hours", Source: "nodes whose certificates expire within this time fail together"},
 	},
-	Needs: []analyze.Need{creds.Joined},
-	Wants: []analyze.Need{running.Config},
-	Run:   expiresSoon,
-	Fallback: byTable(nil, func(p *analyze.Pass, left time.Duration) report.Severity {
-		if left <= 0 { // PKI101
-			return ""
-		}
-		return soon(p, left)
-	}),
+	Needs:    []analyze.Need{creds.Joined},
+	Wants:    []analyze.Need{running.Config},
+	Run:      expiresSoon,
+	Fallback: byTable(nil, stillValid),
 })
+
+// stillValid is soon for a certificate of which only the end is known.
+func stillValid(p *analyze.Pass, left time.Duration) report.Severity {
+	if left <= 0 { // PKI101
+		return ""
+	}
+	return soon(p, left)
+}
 
 // soon weighs how long a certificate is still valid; "" when long enough.
 func soon(p *analyze.Pass, left time.Duration) report.Severity {
@@ -65,6 +68,7 @@ func expiresSoon(p *analyze.Pass) error {
 		if !ok {
 			continue
 		}
+		listed(p, n.Node, printed(n), now, stillValid)
 		for _, c := range n.Credentials {
 			if kubeletOwn(c) || isCopy(c) || byPod(c) || c.Role == creds.SigningCA || unreadable(p, c) {
 				continue

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	rbacv1 "k8s.io/api/rbac/v1"
 
@@ -13,6 +14,8 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/analyze/kubeconfig"
 	"coldplane/analyze/kubelet"
+	"coldplane/analyze/logs"
+	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	creds "coldplane/analyze/pki"
 	"coldplane/analyze/running"
@@ -20,6 +23,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
+	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -40,8 +44,20 @@ var _ = Rules.Add(&analyze.Rule{
 	Needs:    []analyze.Need{creds.Files},
 	Wants:    []analyze.Need{staticpod.Manifests, kubelet.CommandLine, host.Hostname, objects.Any, running.Config},
 	Run:      identityWrong,
-	Fallback: said.Reports(),
+	Fallback: said.Reports(said.Condition{Name: "by-collector", Over: byCollector}),
 })
+
+// asKubelet matches the output of collectors that run kubectl with the kubelet's kubeconfig on
+// purpose: Rancher's, and sos, which names a file after its command line.
+var asKubelet = lazyregexp.New(`(?:^|/)(?:rke2|k3s|k8s)/(?:kubectl|podlogs)/|/kubectl_[^/]*kubeconfig[^/]*kubelet`)
+
+// byCollector reports that kubectl was refused only when such a collector ran it.
+func byCollector(p *analyze.Pass, n *bundle.Node, _ time.Time) bool {
+	l, err := logs.OnNode.Try(p, n)
+	return err == nil && !slices.ContainsFunc(l.Reporting(signature.Events, reason.Forbidden), func(at logs.At) bool {
+		return at.Stat.Sig.By == signature.Events && !asKubelet.MatchString(at.Stream.File.Path)
+	})
+}
 
 func identityWrong(p *analyze.Pass) error {
 	n, _ := creds.Files.In(p)

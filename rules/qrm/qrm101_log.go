@@ -15,6 +15,7 @@ import (
 	"coldplane/internal/model/event"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
+	"coldplane/rules/internal/partly"
 )
 
 const askedInVain = 3 // elections without a leader: one or two happen at every start
@@ -53,7 +54,7 @@ func leaderless(p *analyze.Pass) (looked, told bool) {
 		looked = true
 		if f == nil {
 			f = &analyze.Finding{Subject: "etcd quorum", Severity: report.Critical, Confidence: report.Probable, ObservedAt: first.Time,
-				Text:   msg.Sprintf("etcd on %s has had no leader since %s. It started an election %s without winning a majority. etcd rejects all writes.", nodeLabel(n), bundle.FormatTime(first.Time), msg.Times(times)),
+				Text:   msg.Sprintf("etcd on %s has had no leader since %s. It started an election %s without winning a majority. etcd rejects all writes.", nodeLabel(n), bundle.FormatTime(first.Time), partly.Times(times, first, last)),
 				Defect: defect.MembersDown{Lost: true}}
 		}
 		f.Evidence = append(f.Evidence, last.See())

@@ -16,6 +16,7 @@ import (
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
+	"coldplane/rules/internal/partly"
 	"coldplane/rules/said"
 )
 
@@ -196,7 +197,7 @@ func learner(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Membe
 	}
 	for _, h := range hits {
 		if !h.Says(event.TooManyLearners) {
-			why = append(why, msg.Sprintf("was denied promotion %s", msg.Times(count102(hits))))
+			why = append(why, msg.Sprintf("was denied promotion %s", partly.Times(count102(hits), hits...)))
 			f.Evidence = append(f.Evidence, analyze.Context(h.Ref(), h.Excerpt()))
 			break
 		}

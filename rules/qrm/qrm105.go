@@ -16,6 +16,7 @@ import (
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
+	"coldplane/rules/internal/partly"
 	"coldplane/rules/said"
 )
 
@@ -121,10 +122,10 @@ func leaderChurn(p *analyze.Pass) error {
 			sev, over = report.Medium, msg.Sprintf("The leader has been stable since %s.", bundle.FormatTime(last))
 		}
 		f := churn(sev, msg.Sprintf("The etcd leader changed %d times within 15 minutes, starting at %s.", burst, bundle.FormatTime(changes[start].at.Time)), changes[start:start+burst])
-		f.Text = msg.Sentences(f.Text, over)
+		f.Text = msg.Sentences(f.Text, partly.Caveat(changes[start].at), over)
 		p.Report(f)
 	case len(changes) >= 3 && float64(len(changes))/hours >= p.Param("rate"):
-		p.Report(churn(report.Medium, msg.Sprintf("The etcd leader changed %d times in %.1f hours of logs.", len(changes), hours), changes))
+		p.Report(churn(report.Medium, msg.Sentences(msg.Sprintf("The etcd leader changed %d times in %.1f hours of logs.", len(changes), hours), partly.Caveat(changes[0].at)), changes))
 	default:
 		termJump(p)
 	}

@@ -19,6 +19,7 @@ import (
 	"coldplane/internal/text/gist"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
+	"coldplane/rules/internal/partly"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -123,7 +124,7 @@ func peerLost(p *analyze.Pass) error {
 				sev = report.Low
 			}
 			p.Report(analyze.Finding{Subject: "peer " + q.id, Severity: sev, Confidence: report.Probable,
-				Text:     msg.Sprintf("etcd lost its connection to peer %s %s within an hour. The last time was at %s%s.", members.Label(q.id), msg.Times(q.losses), bundle.FormatTime(q.lastLoss), because(q.lastError)),
+				Text:     msg.Sprintf("etcd lost its connection to peer %s %s within an hour. The last time was at %s%s.", members.Label(q.id), partly.Times(q.losses, *q.firstLoss), bundle.FormatTime(q.lastLoss), because(q.lastError)),
 				Evidence: []analyze.Evidence{q.firstLoss.See()}, ObservedAt: q.firstLoss.Time})
 		case q.away(end):
 			p.Unknown(bundle.KindLogs, p.Node(), bundle.Undecided, fmt.Sprintf("peer %s had been unreachable for less than %s at the end of the log, which may be a restart",

@@ -18,6 +18,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/event"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -105,7 +106,7 @@ func etcdVersions(p *analyze.Pass) error {
 
 // judgeVersion reports one version by the gravest thing known about it.
 func judgeVersion(p *analyze.Pass, r *running) {
-	f := analyze.Finding{Subject: "etcd " + r.v.String(), Evidence: r.refs}
+	f := analyze.Finding{Subject: "etcd " + r.v.String(), Evidence: r.refs, Defect: defect.EtcdOutdated{}}
 	bugs := releases.EtcdBugs(r.v)
 	var texts []msg.Text
 	for _, b := range bugs {

@@ -15,6 +15,7 @@ import (
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
+	"coldplane/rules/internal/partly"
 	"coldplane/rules/said"
 )
 
@@ -61,8 +62,7 @@ func corruptCheck(p *analyze.Pass) error {
 // checks reports a manifest that turns on neither check. The names moved from
 // experimental flags to feature gates with 3.6.
 func checks(p *analyze.Pass, pod *staticpod.Pod) {
-	if f, ok := pod.Setting("config-file"); ok {
-		p.Unknown(bundle.KindManifests, p.Node(), bundle.NotCollected, "etcd reads its configuration from "+f.Value)
+	if partly.EtcdSettings(p, pod.Setting) {
 		return
 	}
 	if gates, ok := pod.Setting("feature-gates"); ok {

@@ -12,6 +12,7 @@ import (
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
+	"coldplane/rules/internal/partly"
 )
 
 var _ = Rules.Add(&analyze.Rule{
@@ -98,9 +99,7 @@ func judgeEtcd(p *analyze.Pass, c configured, file bundle.Ref) {
 		dynamic = dynamic || f.Dynamic
 		return f
 	}
-	if f := get("config-file"); f.Value != "\x00" {
-		p.Unknown(bundle.KindFiles, p.Node(), bundle.Unsupported, "etcd reads its settings from "+f.Value)
-	}
+	partly.EtcdSettings(p, c.Setting)
 	if f := get("force-new-cluster"); f.True() {
 		p.Report(analyze.Finding{Subject: "etcd --force-new-cluster", Reason: reason.ForceNewCluster, Severity: report.Critical,
 			Text:     msg.Sprintf("etcd is configured with %s. At every start, it forms a new cluster with itself as the only member.", f.Text()),

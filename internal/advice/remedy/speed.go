@@ -7,6 +7,7 @@ import (
 
 	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/shell"
+	"coldplane/internal/evidence/distro"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
 )
@@ -35,7 +36,11 @@ func ofSpeed(p shell.Platform, d any) steps {
 	case defect.GreedyClient:
 		return ofGreedyClient(d)
 	case defect.Slowness:
-		return steps{look.Host(msg.Text("Collect on every control plane node while etcd is slow. That measures its disk, its CPU, its peers and its clients."), "coldplane collect"),
+		measure := look.Host(msg.Text("Collect on every control plane node while etcd is slow. That measures its disk, its CPU, its peers and its clients."), "coldplane collect")
+		if p.Is(distro.OpenShift) {
+			measure = look.Do(msg.Text("Check the disk sync duration and the peer round trip time on the console's etcd dashboard."))
+		}
+		return steps{measure,
 			look.Do(msg.Text("Check what else uses the disk and the CPU at those times, such as a backup. A slow disk is the most common cause."))}
 	}
 	return nil

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
+	"coldplane/internal/advice/shell"
 	"coldplane/internal/diagnosis/cause"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -16,7 +18,7 @@ const maxCollect = 6
 // collect names the evidence whose absence left questions open, by what they
 // would decide: a critical question counts more than many small ones. What one
 // command gets is asked for once.
-func collect(r *report.Report, gravest map[string]report.Severity) []report.Collect {
+func collect(r *report.Report, gravest map[string]report.Severity, p shell.Platform) []report.Collect {
 	weight := map[string]float64{}
 	rules := map[string][]string{}
 	var kinds []string
@@ -37,9 +39,10 @@ func collect(r *report.Report, gravest map[string]report.Severity) []report.Coll
 	slices.SortStableFunc(kinds, func(a, b string) int { return cmp.Or(cmp.Compare(weight[b], weight[a]), cmp.Compare(a, b)) })
 	out := []report.Collect{}
 	for _, k := range kinds {
-		info := bundle.Kind(k).Info()
+		info, ok := look.Evidence(p, bundle.Kind(k))
 		i := slices.IndexFunc(out, func(c report.Collect) bool { return c.Command == info.Command })
 		switch {
+		case !ok:
 		case i >= 0:
 			out[i].What = render(r, msg.Join([]string{out[i].What, info.What}, ", "))
 		case len(out) < maxCollect:

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"coldplane/internal/advice/shell"
 	"coldplane/internal/diagnosis/cause"
 	"coldplane/report"
 )
@@ -61,7 +62,7 @@ func TestEarlierIncident(t *testing.T) {
 		asOf, seen := at(20), at(c.observed)
 		r := &report.Report{AsOf: &asOf, Facts: map[string]any{}, Timeline: c.events,
 			Findings: []report.Finding{{ID: "1", Rule: "CAP101", Severity: report.Critical, Confidence: report.Certain, ObservedAt: &seen, Message: "m"}}}
-		Write(r, cause.Find(CaseOf(r, nil, nil)), nil)
+		Write(r, cause.Find(CaseOf(r, nil, nil)), nil, shell.Kubeadm)
 		in, _ := report.Fact[report.Incident](r, report.FactIncident)
 		if !in.From.Equal(at(c.from)) || !in.To.Equal(asOf) || (in.Earlier != nil) != c.earlier {
 			t.Errorf("%s: %+v", c.name, in)

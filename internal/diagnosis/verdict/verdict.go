@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"coldplane/internal/advice/caution"
+	"coldplane/internal/advice/shell"
 	"coldplane/internal/diagnosis/cause"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
@@ -31,9 +32,9 @@ func CaseOf(r *report.Report, symptomRules map[string]bool, clusters map[string]
 
 // Write fills in the links and the verdict, except its steps and its summary. gravest is the worst
 // that each rule may find.
-func Write(r *report.Report, found cause.Result, gravest map[string]report.Severity) {
+func Write(r *report.Report, found cause.Result, gravest map[string]report.Severity, p shell.Platform) {
 	v := &r.Verdict
-	v.Chain, v.Candidates, v.Collect = []report.ChainLink{}, []report.Candidate{}, collect(r, gravest)
+	v.Chain, v.Candidates, v.Collect = []report.ChainLink{}, []report.Candidate{}, collect(r, gravest, p)
 	v.Control, v.UserPlane = planes(r)
 	v.State, v.Incident, v.Claim = report.StateUndetermined, incidentState(r), found.Claim
 	for _, l := range found.Links {

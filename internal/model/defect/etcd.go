@@ -95,3 +95,6 @@ type (
 		Others []string
 	}
 )
+
+// EtcdOutdated is a version of etcd with known bugs, or without support.
+type EtcdOutdated struct{}

@@ -38,7 +38,9 @@ type Brief struct {
 	Sections []Section
 	Caused   bool     // the first section has the effects of Root
 	Warnings []string // about the input
-	Footer   string
+	Coverage string   // how many checks ran
+	Hidden   int      // findings that are not shown
+	Footer   string   // Coverage, and the flag that shows more
 }
 
 // Of makes the brief of a report whose texts are already in the language of say.
@@ -95,7 +97,8 @@ func Of(r *report.Report, say *words.Words) *Brief {
 	l.rest(b.Root != nil, quiet)
 	l.deletions()
 	l.changes()
-	b.Sections, b.Footer = l.sections, footer(r, say, len(r.Findings)-len(l.listed))
+	b.Sections, b.Coverage, b.Hidden = l.sections, coverage(r, say), len(r.Findings)-len(l.listed)
+	b.Footer = b.Coverage + " " + inWide(r, say, b.Hidden)
 	return b
 }
 

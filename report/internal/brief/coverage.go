@@ -44,7 +44,7 @@ func warnings(r *report.Report, say *words.Words) (out []string) {
 			unread = append(unread, prefix+x.Name+" ("+x.Why+")")
 		}
 		for _, f := range in.NotRead {
-			unread = append(unread, prefix+f.Path+" ("+say.T(f.Why)+")")
+			unread = append(unread, prefix+shortPath(f.Path)+" ("+say.T(f.Why)+")")
 		}
 		more += in.MoreNotRead
 	}
@@ -114,8 +114,8 @@ func Checks(r *report.Report, say *words.Words) string {
 	return strings.Join(parts, ", ") + "."
 }
 
-// footer counts the checks, and the findings that are not shown.
-func footer(r *report.Report, say *words.Words, hidden int) string {
+// coverage counts the checks, and says how more of them can run.
+func coverage(r *report.Report, say *words.Words) string {
 	parts := []string{Checks(r, say)}
 	if n := len(r.Suppressed); n > 0 {
 		parts = append(parts, Plural(say, n, "%d finding waived.", "%d findings waived."))
@@ -124,15 +124,22 @@ func footer(r *report.Report, say *words.Words, hidden int) string {
 		parts = append(parts, say.T("Expiry checks need --as-of."))
 	}
 	if r.Verdict.Control == report.PlaneUnknown && r.Plan == nil && !r.Worst().AtLeast(report.High) {
-		parts = append(parts, say.T("For the rest, run sudo coldplane collect on the node."))
-	}
-	switch {
-	case r.Plan != nil:
-		parts = append(parts, say.T("Upgrade steps and details: -o wide"))
-	case hidden > 0:
-		parts = append(parts, Plural(say, hidden, "%d more finding and details: -o wide", "%d more findings and details: -o wide"))
-	default:
-		parts = append(parts, say.T("Details: -o wide"))
+		rest := say.T("For the rest, run sudo coldplane collect on the node.")
+		if slices.ContainsFunc(r.Verdict.Collect, func(c report.Collect) bool { return strings.HasPrefix(c.Command, "oc ") }) {
+			rest = say.T("For the rest, add a must-gather, an etcd backup or a sosreport.")
+		}
+		parts = append(parts, rest)
 	}
 	return strings.Join(parts, " ")
+}
+
+// inWide tells whoever ran the command what -o wide adds.
+func inWide(r *report.Report, say *words.Words, hidden int) string {
+	switch {
+	case r.Plan != nil:
+		return say.T("Upgrade steps and details: -o wide")
+	case hidden > 0:
+		return Plural(say, hidden, "%d more finding and details: -o wide", "%d more findings and details: -o wide")
+	}
+	return say.T("Details: -o wide")
 }

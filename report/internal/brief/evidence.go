@@ -14,7 +14,23 @@ import (
 // maxText bounds a paragraph, in bytes. Only hostile input reaches it.
 const maxText = 2000
 
-var podLog = lazyregexp.New(`var/log/pods/[^/]+/([^/]+/[^/]+)$`)
+// podLog matches a container's log on a node or in a must-gather, with the container and the file.
+var podLog = lazyregexp.New(`(?:var/log/pods/[^/]+|namespaces/[^/]+/pods/[^/]+/[^/]+)/([^/]+/(?:logs/)?[^/]+)$`)
+
+// maxPath is the length of a path that fits a line.
+const maxPath = 90
+
+// shortPath drops the leading directories of a long path, such as the one that must-gather names after its image.
+func shortPath(p string) string {
+	short := p
+	for len(short) > maxPath && strings.Count(short, "/") > 1 {
+		_, short, _ = strings.Cut(short, "/")
+	}
+	if short != p {
+		return "…/" + short
+	}
+	return p
+}
 
 // Bounded elides a text that is too long to be shown whole.
 func Bounded(s string) string { return gist.Elide(s, maxText) }
@@ -76,6 +92,8 @@ func Place(e report.Evidence, own string) string {
 		place = m[1]
 	} else if slices.Contains([]string{"etc", "var", "opt", "usr", "root", "home"}, strings.Split(place, "/")[0]) {
 		place = "/" + place
+	} else {
+		place = shortPath(place)
 	}
 	if e.Line > 0 {
 		place += ":" + strconv.Itoa(e.Line)

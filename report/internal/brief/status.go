@@ -34,11 +34,14 @@ func status(r *report.Report, say *words.Words, well bool) []string {
 	if v.UserPlane != report.PlaneUnknown && v.UserPlane != "" {
 		out = append(out, say.T("Workloads: %s", say.T(v.UserPlane)))
 	}
-	if days, ok := nextExpiry(r); ok && well {
-		out = append(out, say.T("Certificates: next expiry in %s", Plural(say, days, "%d day", "%d days")))
+	if well {
+		out = append(out, nextExpiry(r, say)...)
 	}
 	if certs, _ := report.Fact[[]report.Certificate](r, report.FactCertificates); len(certs) > 0 && r.ExpiryAsOf != nil {
 		out = append(out, say.T("Expiry is as of today, because the input has no time"))
+	}
+	if ids := caseIDs(r); len(ids) > 0 {
+		out = append(out, say.T("Case: %s", names(ids, say)))
 	}
 	return out
 }
@@ -66,17 +69,6 @@ func etcd(r *report.Report, say *words.Words, well bool) string {
 		parts = append(parts, size)
 	}
 	return strings.Join(parts, ", ")
-}
-
-// nextExpiry is the days left of the certificate in use that expires first.
-func nextExpiry(r *report.Report) (days int, ok bool) {
-	certs, _ := report.Fact[[]report.Certificate](r, report.FactCertificates)
-	for _, c := range certs {
-		if c.DaysLeft != nil && *c.DaysLeft >= 0 && len(c.UsedBy) > 0 && (!ok || *c.DaysLeft < days) {
-			days, ok = *c.DaysLeft, true
-		}
-	}
-	return days, ok
 }
 
 // scope names what was checked: the nodes or else the inputs, and the versions.

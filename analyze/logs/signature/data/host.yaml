@@ -737,6 +737,7 @@
     - rule: PKI206
       subject: admin kubeconfig
       severity: medium
+      unless: by-collector
       says: kubectl is using a kubelet's credential, which has few permissions.
 
 - name: csr-approved

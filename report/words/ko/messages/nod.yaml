@@ -184,7 +184,6 @@
 "The log reports: %s (%s).": "로그 내용: %s(%s)."
 "once": "1회"
 "%d times": "%d회"
-"more than %s": "%s 넘게"
 "%d damaged entry was skipped": "손상된 항목 %d개를 건너뜀"
 "%d damaged entries were skipped": "손상된 항목 %d개를 건너뜀"
 "behind": "느림"

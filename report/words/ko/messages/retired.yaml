@@ -115,3 +115,4 @@
 "kubeadm 1.%d rejects the feature gate %s in kubeadm-config.": "kubeadm 1.%d은(는) kubeadm-config의 기능 게이트 %s을(를) 거부합니다."
 "Possible root cause: %s": "가능한 근본 원인: %s"
 "If a directory is refused, repeat the last command without it.": "거부된 디렉터리가 있으면 그것을 빼고 마지막 명령을 다시 실행하십시오."
+"more than %s": "%s 넘게"
