@@ -308,15 +308,14 @@ func foreignPeers(p *analyze.Pass) bool {
 	if theirs != "" && ours != "" {
 		what = msg.Sentences(what, msg.Sprintf("The peer is in cluster %s, and this member is in cluster %s.", theirs, ours))
 	}
-	n := 0
-	for _, h := range hits {
-		if h.Stream == last.Stream {
-			n++
-		}
+	own := slices.DeleteFunc(slices.Clone(hits), func(h logs.At) bool { return h.Stream != last.Stream })
+	often := msg.Count(len(own), "The error appears in %d log line.", "The error appears in %d log lines.")
+	if slices.ContainsFunc(own, func(h logs.At) bool { return h.Stat.Dropped > 0 }) {
+		often = msg.Sprintf("This was logged %s.", logs.SeenMessage(own))
 	}
 	p.Report(analyze.Finding{
 		Node: last.Stream.File.Node, Subject: "etcd peer", Severity: report.High, Confidence: report.Probable,
-		Text:       msg.Sentences(what, msg.Count(n, "The error appears in %d log line.", "The error appears in %d log lines.")),
+		Text:       msg.Sentences(what, often),
 		Evidence:   []analyze.Evidence{last.See(), analyze.Context(hits[0].Ref(), hits[0].Excerpt())},
 		ObservedAt: last.Time,
 		Defect:     defect.ForeignPeer,
