@@ -113,7 +113,7 @@ func (r *run) criFrom(ctx context.Context, s *sink, rs runtimev1.RuntimeServiceC
 			s.fail("container "+c.Id, err)
 			continue
 		}
-		s.json("crictl/inspect/"+url.PathEscape(c.Id)+".json", inspection(st))
+		s.json("crictl/inspect/"+url.PathEscape(c.Id)+".json", inspection(st, &r.scan.Files))
 	}
 	return ctx.Err()
 }
@@ -185,7 +185,7 @@ type crictlMount struct {
 }
 
 // inspection is crictl inspect with allow-listed fields.
-func inspection(r *runtimev1.ContainerStatusResponse) any {
+func inspection(r *runtimev1.ContainerStatusResponse, secrets *redact.Redactor) any {
 	st := r.GetStatus()
 	at := func(ns int64) string {
 		if ns <= 0 {
@@ -223,7 +223,7 @@ func inspection(r *runtimev1.ContainerStatusResponse) any {
 			"id": st.GetId(), "metadata": map[string]any{"name": st.GetMetadata().GetName(), "attempt": st.GetMetadata().GetAttempt()},
 			"state": st.GetState().String(), "createdAt": at(st.GetCreatedAt()), "startedAt": at(st.GetStartedAt()), "finishedAt": at(st.GetFinishedAt()),
 			"exitCode": st.GetExitCode(), "image": map[string]any{"image": st.GetImage().GetImage(), "userSpecifiedImage": st.GetImage().GetUserSpecifiedImage()},
-			"imageRef": st.GetImageRef(), "reason": st.GetReason(), "message": redact.String(st.GetMessage()), "logPath": st.GetLogPath(),
+			"imageRef": st.GetImageRef(), "reason": st.GetReason(), "message": secrets.String(st.GetMessage()), "logPath": st.GetLogPath(),
 			"labels": st.GetLabels(), "annotations": keptAnnotations(st.GetAnnotations()), "mounts": mounts,
 		},
 		"info": map[string]any{

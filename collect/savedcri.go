@@ -111,5 +111,5 @@ func savedInspection(b []byte) (any, error) {
 	}
 	res := &runtimev1.ContainerStatusResponse{Status: &runtimev1.ContainerStatus{}, Info: map[string]string{"info": string(in.Info)}}
 	err = knownFields.Unmarshal(status, res.Status)
-	return inspection(res), err
+	return inspection(res, nil), err // saved output is concealed as a whole
 }

@@ -1,6 +1,7 @@
 package redact
 
 import (
+	"bytes"
 	"slices"
 	"strings"
 
@@ -25,7 +26,7 @@ const (
 )
 
 var idioms = []idiom{
-	newIdiom("-u |curl|-user |user add |-user=|-username|_user=", word, `(?:(?:^|[\s"'=(\[])(?:-u\s*|-U\s+|-[fkLsSv]+u\s+|user\s+add\s+|--?[\w-]*user(?:name)?(?:\s+|=))|_USER=)["']?[^\s:"'/=]*[^\s\d:"'/=]\d*:`),
+	newIdiom("-u |curl |-user |user add |-user=|-username|_user=", word, `(?:(?:^|[\s"'=(\[])(?:-u\s*|-U\s+|-[fkLsSv]+u\s+|user\s+add\s+|--?[\w-]*user(?:name)?(?:\s+|=))|_USER=)["']?[^\s:"'/=]*[^\s\d:"'/=]\d*:`),
 	newIdiom("-auth=|-auth ", word, `--?[\w-]*auth(?:\s+|=)`+userAnd),
 	newIdiom("mysql|mariadb|7z |7za |rar ", word, `\b(?:(?:mysql|mariadb)[\w-]*|7za?|(?:un)?rar) … -p`),
 	newIdiom("sshpass", word, `\bsshpass\s+-p\s*`),
@@ -47,13 +48,18 @@ var idioms = []idiom{
 	newIdiom("rabbitmqctl|wpa_passphrase", word, `\b(?:add_user|change_password|authenticate_user|wpa_passphrase) +\S+ +`),
 	newIdiom("-stdin|passwd|sudo -s|cryptsetup|kinit|-with-token", word, echoed+`\|[^|\n]*(?:-stdin|passwd|sudo -S|cryptsetup|kinit|-with-token)`),
 	newIdiom("echo |printf ", word, echoed+`(?:>>?|\| *(?:sudo )?tee) *\S*(?:passw|token|secret)`),
-	newIdiom(`<<<|u003c\`, word, `(?:-stdin|passwd|sudo -S|cryptsetup|kinit)[^|\n]*<<< *`),
-	newIdiom(`auth |auth"|auth\`, named, `\bAUTH"? (?:"?[a-z]+"? )?`), // of Redis, with or without a user
+	newIdiom(`<<<|\u003c\`, word, `(?:-stdin|passwd|sudo -S|cryptsetup|kinit)[^|\n]*<<< *`),
+	newIdiom(`AUTH |AUTH"|AUTH\`, named, `\bAUTH"? (?:"?[a-z]+"? )?`), // of Redis, with or without a user
 	newIdiom("acl setuser", word, `(?i)\bacl setuser … >`),
-	newIdiom("identified ", word, `(?:(?i:\b(?:user|role|to) \S+ identified (?:with \S+ )?by )|IDENTIFIED (?:WITH \S+ )?BY )`),
+	newIdiom("identified by|identified with", word, `(?:(?i:\b(?:user|role|to) \S+ identified (?:with \S+ )?by )|IDENTIFIED (?:WITH \S+ )?BY )`),
 	newIdiom("stats auth ", word, `\bstats auth `+userAnd),
 	newIdiom("sqlplus|jdbc:oracle|expdp|impdp", word, `(?:\b(?:sqlplus|expdp|impdp)(?: +-\w+)* +|jdbc:oracle:\w+:)\w+/(\S+)@`),
 	newIdiom(":5432:", named, `:5432:[\w*-]+:[\w*-]+:`), // a line of .pgpass
+	newIdiom("--cert |-E ", word, `\bcurl … (?:--cert|-E) +["']?[^\s:]+:`),
+	newIdiom("lftp", word, `\blftp … -u +["']?[^\s,]+,`),
+	newIdiom("microk8s join|k0s worker|k0s controller|pro attach|ua attach|SecureString |net user ", unusual, `\b(?:microk8s join \S+?/|(?:k0s \w+|(?:pro|ua) attach|SecureString|net user \S+) +)`),
+	newIdiom("/v3/import/|?setup=|bearer.authorization.k8s.io.", word, `(?:/v3/import/|\?setup=|bearer\.authorization\.k8s\.io\.)`),
+	newIdiom("bgppeers|bgp_peers", word, `\.\d+:\d+:([^\s:,]+):(?:true|false)`), // of kube-vip
 	newIdiom("basic ", unusual, `\b[Bb]asic ([A-Za-z0-9+/]{12,}=*)`),
 
 	// Go's parsers quote a part of an address whose password has a sign that ends it.
@@ -64,9 +70,16 @@ var idioms = []idiom{
 
 func idiomTriggers() (all []string) {
 	for _, d := range idioms {
-		all = append(all, d.triggers...)
+		for _, t := range d.triggers {
+			all = append(all, strings.ToLower(t))
+		}
 	}
 	return all
+}
+
+// triggerAt reports whether a trigger stands at a place. One in capitals must stand so.
+func triggerAt(b []byte, at int, trigger string) bool {
+	return bytes.HasPrefix(b[at:], []byte(trigger)) || hasLower(b[at:], trigger)
 }
 
 // inIdiom finds the secrets of the idioms that have their trigger at a place.
@@ -74,11 +87,12 @@ func inIdiom(b []byte, at int, yield func(start, end int, name string)) {
 	const reach = 1000
 	var p *passage
 	for _, d := range idioms {
-		if !slices.ContainsFunc(d.triggers, func(t string) bool { return hasLower(b[at:], t) }) {
+		if !slices.ContainsFunc(d.triggers, func(t string) bool { return triggerAt(b, at, t) }) {
 			continue
 		}
 		if p == nil {
 			p = passageAt(b[:lineEnd(b, at)], at, reach)
+			defer p.release()
 		}
 		for _, m := range d.re.FindAllSubmatchIndex(p.text, -1) {
 			v := p.valueAt(m[1])

@@ -2,6 +2,7 @@ package redact
 
 import (
 	"bytes"
+	"slices"
 
 	"coldplane/internal/text/lazyregexp"
 )
@@ -18,6 +19,7 @@ func dataEntries(b []byte, at int, yield func(start, end int, name string)) {
 		return
 	}
 	p := passageAt(b, at, lineReach)
+	defer p.release()
 	m := dataBegins.FindSubmatchIndex(p.text[p.at:])
 	if m != nil && m[2] >= 0 {
 		if from, _ := lineAround(p.text, p.at); len(bytes.Trim(p.text[from:p.at], " \t")) == 0 {
@@ -47,4 +49,21 @@ func bytesOfText(list []byte) bool {
 		}
 	}
 	return true
+}
+
+// hasNumbers reports whether a line has a bracket with nothing but numbers after it, for the length of eight.
+func hasNumbers(line []byte) bool {
+	const shortest = len("1 2 3 4 5 6 7 8")
+	for _, bracket := range []byte("[{") {
+		for rest := line; ; {
+			i := bytes.IndexByte(rest, bracket)
+			if i < 0 || len(rest)-i <= shortest {
+				break
+			}
+			if rest = rest[i+1:]; !slices.ContainsFunc(rest[:shortest], func(c byte) bool { return (c < '0' || c > '9') && c != ' ' && c != ',' }) {
+				return true
+			}
+		}
+	}
+	return false
 }

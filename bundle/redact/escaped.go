@@ -55,7 +55,7 @@ func nextEscape(b []byte, from int, sign []byte) int {
 		case n == 0:
 		case unicode.IsLetter(r), r == '@':
 			return i
-		case r == '=' || r == ':' || r == '"' || r == '&' && bytes.HasPrefix(b[i+n:], []byte("quot;")):
+		case r == '=' || r == ':' || r == '"' || r == '>' || r == '&' && bytes.HasPrefix(b[i+n:], []byte("quot;")):
 			if secretName(b[:i]) {
 				return i
 			}
@@ -93,7 +93,7 @@ func unescape(b []byte) (text []byte, places []int) {
 }
 
 // entities are characters that HTML gives a name.
-var entities = map[string]rune{"&quot;": '"', "&apos;": '\'', "&amp;": '&'}
+var entities = map[string]rune{"&quot;": '"', "&apos;": '\'', "&amp;": '&', "&lt;": '<', "&gt;": '>'}
 
 // escape returns how long the escaped character is that b begins with, 0 when it
 // begins with none, and which one it is.
@@ -103,6 +103,10 @@ func escape(b []byte) (n int, r rune) {
 	case b[0] == '\\':
 		for n < len(b) && b[n] == '\\' { // more of them in a text inside a text
 			n++
+		}
+		if len(b) >= n+3 && b[n] == 'x' {
+			n, hex = n+3, string(b[n+1:n+3])
+			break
 		}
 		if len(b) < n+5 || b[n] != 'u' {
 			return 0, 0

@@ -39,7 +39,7 @@ var (
 	// objectName has several parts, of which a generated one has ten characters at most.
 	objectName = lazyregexp.New(`^[a-z0-9]+(?:[-._/:@]+[a-z0-9]+)+$`)
 	// identifier is from a program's source: v1.Secret, TokenRequest, TLS_AES_128, file.go:12.
-	identifier  = lazyregexp.New(`^(?:[*&]?[\w/.-]+\.(?:[A-Z][A-Za-z]+|go:\d+|\(.*)|[A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+|(?i:ed25519|secp\d+[rk]1|(?:rsa|ecdsa|[rehp]s)-?\d+)|0x[0-9a-f]{1,12})$`)
+	identifier  = lazyregexp.New(`^(?:[*&]?[\w/.-]+\.(?:[A-Z][A-Za-z]+|go:\d+|\(.*)|[A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+|(?i:ed25519|secp\d+[rk]1|(?:rsa|ecdsa|[rehp]s)-?\d+)|0x[0-9a-f]{1,12}|(?:[\d.]+[dhms]){2,})$`)
 	joinedWords = lazyregexp.New(`^\pL+(?:(?:[-_.]\pL+)+|\p{Ll}\p{Lu}\pL+)$`)
 )
 
@@ -51,7 +51,7 @@ func gradeOf(text []byte) grade {
 	case v[0] == '/' && !looksRandom(v) && !bytes.ContainsAny(v, "!#&+^"):
 		return blank
 	case len(v) >= 10 && joinedWords.Match(v):
-		if !wordy(v) {
+		if !wordy(v) || passphrase(v) {
 			return unusual
 		}
 		return named
@@ -61,7 +61,7 @@ func gradeOf(text []byte) grade {
 		return max(named, gradeOf(v[:bytes.IndexAny(v, whiteSpace)]))
 	case len(v) < 6, identifier.Match(v), digits(v) == len(v):
 		return named
-	case objectName.Match(v) && !uuid(v) && (bytes.ContainsAny(v, "/:") || !slices.ContainsFunc(bytes.FieldsFunc(v, notAlnum), generated)):
+	case objectName.Match(v) && !uuid(v) && !passphrase(v) && (bytes.ContainsAny(v, "/:") || !slices.ContainsFunc(bytes.FieldsFunc(v, notAlnum), generated)):
 		return named
 	}
 	return unusual
@@ -71,3 +71,13 @@ func gradeOf(text []byte) grade {
 func generated(w []byte) bool {
 	return len(w) > 10 && turns(w) > 1 || turns(w) == 1 && digits(w) >= 4 && len(w) >= digits(w)+4 && !isHex(w)
 }
+
+var (
+	threeWords = lazyregexp.New(`^\pL{3,}\d{0,2}[-_]\pL{3,}\d{0,2}(?:[-_](?:\pL{3,}\d{0,2}|\d{2,4}))+$`)
+	// infrastructure has parts of what people call their nodes and objects.
+	infrastructure = lazyregexp.New(`(?i)kube|etcd|node|master|worker|control|server|host|agent|cluster|system|default|token|secret|cred|cert|tls|key|auth|api|app|web|proxy|` +
+		`operator|manager|service|config|registry|client|admin|user|prod|test|stag|local|open|cattle|rancher|ingress|volume|pod|dns|not|error|fail|read|time|request|resource`)
+)
+
+// passphrase reports words with hyphens between them that are no name.
+func passphrase(v []byte) bool { return threeWords.Match(v) && !infrastructure.Match(v) }

@@ -28,7 +28,7 @@ var (
 const (
 	closing = "[\"'`\\])]{0,2}"
 	// wrapping is what dumps of Go, Python, Rust and Erlang, and errors of validation, put before a quotation.
-	wrapping = `(?:\(string\) \(len=\d+\) |\(?\*?[\w.\[\]]+\)?[({]|\{"value": ?|(?:Invalid|Unsupported|Duplicate) value: |\[\s*|<<|[ub$&*])*`
+	wrapping = `(?:\(string\) \(len=\d+\) |\(?\*?[\w.\[\]]+\)?[({]|\{"value": ?|(?:Invalid|Unsupported|Duplicate) value: |\[\s*|<<|""|[ub$&*])*`
 	// valueField names the value whose name is in another field.
 	valueField    = `["'<]?(?i:[\w.-]*val(?:ue)?|old|new|from|to|default|current|previous|expected|actual|got|want)["']?[ \t]*[:=>][ \t]*u?`
 	betweenFields = `(?:</\w+>|[-+,;\s\x{a0}])*`
@@ -47,7 +47,7 @@ var links = []link{
 	{after: lazyregexp.New(`^["'] (["'])`), before: lazyregexp.New(`["']$`), needs: needs{never, never, named, named}},
 	{after: lazyregexp.New(`^[ \t]*\|[ \t]+(\S+)[ \t]+\|`), needs: likely},
 	// A sentence or a prompt, whose value may follow in the next line.
-	{after: lazyregexp.New(`^(?:\s+[^\s,;=]*[^\s,;=.:]){0,7}?(?:\s*[:：]\s*|\s+(?:=|->|is|was|are|to|as|value|ist|lautet|est|es):?\s+(?:(?:now|set to|changed to|reset to)\s+)?)[(\[{<]?([^\s/])\S*(?:[\s"']|$)`), needs: nearby},
+	{after: lazyregexp.New(`^(?:\s+[^\s,;=]*[^\s,;=.:]){0,7}?(?:\s*(?::\s+|：\s*)|\s+(?:=|->|is|was|are|to|as|value|ist|lautet|est|es):?\s+(?:(?:now|set to|changed to|reset to)\s+)?)[(\[{<]?([^\s/])\S*(?:[\s"']|$)`), needs: nearby},
 	{after: lazyregexp.New(`^(?:\s+[^\s,;=]+){0,7}(?::\s+|\s+(?:=|is|to)\s+)(\S+)\s*(?:\n|$)`), needs: nearby},
 	{after: lazyregexp.New(`^["']?[:=][ \t]*(?:[|>][+-]?)?\r?\n[ \t]*(\S)`), needs: nearby},
 	{after: lazyregexp.New(`^(?: phrase)? (?:(?i:for) [^\n,;]{1,80}(?::| =)|[(\[][^\n]{1,40}[)\]]:) ?(\S+)\s*(?:\n|$)`), needs: needs{never, never, named, named}},
@@ -63,11 +63,11 @@ var (
 	another  = lazyregexp.New(`^(?:\s*[-=]>\s*|` + betweenFields + valueField + `)`)
 	nextItem = lazyregexp.New(`^,\s*(["'])`)
 	// valueFirst ends where the name begins.
-	valueFirst = lazyregexp.New(`(?:(?:value|argument)["']?:? ?(["'].*?["'])(?: for (?:[a-z]+ ){0,2}|, ?["'](?:name|key)["']: ?)["']?(?:-\w, )?|("[^\s"]+"|[^\s"]+) (?:is(?: not)?|as)(?: (?:an?|the|your|my|new|valid|invalid|root|admin|bootstrap|API))* )$`)
+	valueFirst = lazyregexp.New(`(?:value|argument)["']?:? ?(["'].*?["'])(?: for (?:[a-z]+ ){0,2}|, ?["'](?:name|key)["']: ?)["']?(?:-\w, )?$`)
 	// account is a user with a password, as in "credentials: admin/VALUE".
 	account = lazyregexp.New(`^(?:\s+(?:are|is))?[\s:=]*["'(\[]*[\w.@-]+(?:[:/]| / )([^/\s])`)
 	// ownLabel ends with a word that says what else the value after it is.
-	ownLabel = lazyregexp.New(`(?i)(?:\b(?:u?id|pod|node|host|container|sandbox|namespace|member|digest|sha\d+|checksum|fingerprint|serial|version)|name|[a-z](?-i:U?ID))["']?(?::| is| to)?[ \t]*$`)
+	ownLabel = lazyregexp.New(`(?i)(?:(?:\b|_)(?:u{0,2}id|pod|node|host|container|sandbox|namespace|member|digest|sha\d+|hash|checksum|fingerprint|serial|version|commit|image|volume|sn|[as]kid|cn)|name|[a-z](?-i:U?ID))["']?(?:[:=]| is| to)?[ \t]*["']?$`)
 )
 
 // A label is the name of a secret in a passage.
@@ -89,23 +89,25 @@ func labelled(b []byte, at int, yield func(start, end int, name string)) {
 		}
 	}
 	class := classOf(b, start, end)
-	if class == noSecret || end < len(b) && b[end] == '/' || class == maybe && !mayHaveValue(b[start:end], b[end:]) {
+	if class == noSecret || end < len(b) && b[end] == '/' && (class == maybe || b[end-1] == 's') || class == maybe && !mayHaveValue(b[start:end], b[end:]) {
 		return
 	}
 	p := passageAt(b, start, reach)
+	defer p.release()
 	if p.at+end-start > len(p.text) {
 		return
 	}
 	l := label{p, class, p.text[p.at : p.at+end-start], p.at + end - start, yield}
 	l.findAfter()
 	l.findBefore()
+	l.findNearby()
 }
 
 // mayHaveValue spares the passage for most uses of "key" and "auth".
 func mayHaveValue(name, rest []byte) bool {
-	rest = bytes.TrimLeft(rest[:min(len(rest), 32)], `\"':= `)
-	n := bytes.IndexFunc(rest, func(r rune) bool { return (r < 'a' || r > 'z') && r != '-' })
-	return bytes.ContainsAny(name, "_-") || n < 0 || bytes.IndexByte([]byte("/ \\\"\n"), rest[n]) < 0
+	rest, _, _ = bytes.Cut(rest[:min(len(rest), nearness[maybe]+shortestWord)], []byte("\n"))
+	rest = bytes.TrimLeft(rest, `\"':= `)
+	return len(rest) > 0 && rest[0] != '/' && (bytes.ContainsAny(name, "_-") || bytes.ContainsAny(rest, "0123456789+!#$%@") || !wordy(rest[:valueEnd(rest, 0)]))
 }
 
 // follow returns where the value begins that an expression leads to from a place, or -1.
@@ -149,6 +151,7 @@ func (l *label) findAfter() {
 	}
 	if blockMark.Match(l.text[l.end:]) && !l.isKind() {
 		p := passageAt(l.raw, int(l.places[l.at]), lineReach)
+		defer p.release()
 		p.block(p.at, func(line []byte, from, to int) bool {
 			if yamlKey.Match(line) {
 				return false
@@ -163,15 +166,11 @@ func (l *label) findBefore() {
 	const near = 32
 	from, _ := lineAround(l.text, l.at)
 	last := l.text[max(from, l.at-near):l.at]
-	if l.class == maybe || !slices.ContainsFunc([]string{" for ", " is ", " as ", "name", "key"}, func(s string) bool { return bytes.Contains(last, []byte(s)) }) {
+	if l.class == maybe || !slices.ContainsFunc([]string{" for ", "name", "key"}, func(s string) bool { return bytes.Contains(last, []byte(s)) }) {
 		return
 	}
-	switch m := valueFirst.FindSubmatchIndex(l.text[from:l.at]); {
-	case m == nil:
-	case m[2] >= 0:
+	if m := valueFirst.FindSubmatchIndex(l.text[from:l.at]); m != nil {
 		l.take(from+m[2], word)
-	default:
-		l.take(from+m[4], unusual)
 	}
 }
 
@@ -201,7 +200,8 @@ func (l *label) take(at int, need grade) {
 // isKind reports the name of Kubernetes' kind, whose value is the name of an object as often as not.
 func (l *label) isKind() bool {
 	name := bytes.ToLower(l.name)
-	return string(name) == "secret" || bytes.HasSuffix(name, []byte("secrets")) || bytes.HasSuffix(name, []byte("pullsecret")) || bytes.HasSuffix(name, []byte("v1.secret"))
+	qualified := slices.ContainsFunc([]string{"client ", "shared ", "cluster ", "app ", "signing ", "webhook "}, func(s string) bool { return hasLower(l.text[max(0, l.at-len(s)):], s) })
+	return string(name) == "secret" && !qualified || bytes.HasSuffix(name, []byte("secrets")) || bytes.HasSuffix(name, []byte("pullsecret")) || bytes.HasSuffix(name, []byte("v1.secret"))
 }
 
 // isSetting reports a name that is no word of a sentence.
@@ -234,8 +234,10 @@ func (l *label) isOther(v value, at int, need grade) bool {
 	case l.class == token && len(v.text) < 4 && digits(v.text) == len(v.text):
 		return true
 	case l.class == maybe:
-		return isID && len(l.name) <= len("session") || nameForm.Match(v.text) && holdsLower(l.name, "session")
-	case l.isKind() && nameForm.Match(v.text) && v.text[0] >= 'a' && !isID:
+		// Controllers and runtimes log the name or the ID of what they work on as its key.
+		isKey := bytes.EqualFold(l.name, []byte("key")) && (isID && len(v.text) != 32 && len(v.text) != 40 || objectName.Match(v.text))
+		return isKey || bytes.IndexByte(v.text, ':') > 0 && v.text[0] >= 'a'
+	case l.isKind() && nameForm.Match(v.text) && v.text[0] >= 'a' && !isID && (objectName.Match(v.text) || turns(v.text) < 3):
 		return bytes.IndexByte(v.text, '/') > 0 || len(bytes.TrimSpace(between)) == 0 && l.name[0] != '-' || l.name[len(l.name)-1] == 's'
 	case need < unusual && !v.quoted && bytes.HasSuffix(between, []byte(" ")) && gradeOf(v.text) < unusual:
 		return ofObject.Match(l.text[max(0, l.at-20):l.at]) || l.class == token && need == named && !l.endsLine(v.end) && digits(v.text) == 0

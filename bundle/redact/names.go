@@ -8,7 +8,8 @@ import (
 
 // nameTriggers are parts of what people and programs call a secret.
 var nameTriggers = slices.Concat(foreignWords, []string{"pass", "pwd", "pw=", "pw:", "pw ", `pw"`, "pw'", "pw(", `pw\`, "otp", "secret", "token", "cred", "psk",
-	"key", "auth", "cookie", "session", "community", "salt", "_pat", "_pin", "-pin", "pin=", "pin:", "pin ", "pin-value", "?code=", "&code=", "license", "hmac"})
+	"key", "auth", "cookie", "session", "community", "salt", "_pat", "_pin", "-pin", "pin=", "pin:", "pin ", "pin-value", "?code=", "&code=", "license", "hmac",
+	"jwt", "bearer", "login", "logging in", "sas=", " code", "_code", "signature", "mnemonic"})
 
 // foreignWords are a password in other languages.
 var foreignWords = []string{"kennwort", "contraseña", "senha", "wachtwoord", "lösenord", "hasło", "heslo", "пароль", "Пароль",
@@ -42,9 +43,9 @@ const (
 // These are in lower case and without separators.
 var (
 	tokenParts = strings.Fields(`secret token credential apikey accesskey accountkey sharedkey privatekey certificatekey encryptionkey clientkeydata`)
-	valueEnds  = []string{"", "s", "value", "string", "str", "data", "text", "base", "b", "old", "new"} // may follow those
-	tokenEnds  = strings.Fields(`psk creds authtok masterauth cliauth registryauth basicauth erlangcookie jsessionid sessid rocommunity rwcommunity snmpcommunity keypin userpin pinvalue`)
-	maybeEnds  = strings.Fields(`key keys auth cookie session sessionid community salt license hmac`)
+	valueEnds  = []string{"", "s", "value", "string", "str", "data", "text", "base", "b", "id", "old", "new"} // may follow those
+	tokenEnds  = strings.Fields(`psk jwt bearer mnemonic registrationcode activationcode recoverycode verificationcode authorizationcode accesscode regcode creds authtok masterauth cliauth registryauth basicauth erlangcookie jsessionid sessid rocommunity rwcommunity snmpcommunity keypin userpin pinvalue`)
+	maybeEnds  = strings.Fields(`key keys auth cookie session sessionid community salt license hmac login logging code signature sas`)
 	// secretKeys come before "key".
 	secretKeys = strings.Fields(`api access account shared private priv certificate encryption encrypt decryption enc secret license licence master auth signing sign hmac fixed
 		unseal recovery subscription activation session aes gossip join heartbeat routing integration jwt pass luks`)
@@ -52,7 +53,7 @@ var (
 	harmlessEnds = strings.Fields(`name names namespace ref refs file files dir path ttl type count version controller kind expiration seconds idprefix keyid tokenid uid
 		resource resources mount lookup audience audiences issuer usage usages authenticator review reviews request requests cache source provider manager cleaner signer
 		expired enabled tokenauth renewtime failurethreshold revision hash stdin url endpoint length size timeout policy authentication
-		publickey pubkey hostkey topologykey cachekey podkey objectkey labelkey initialclustertoken secretsencryption oldpwd`)
+		publickey pubkey hostkey topologykey cachekey podkey objectkey labelkey initialclustertoken secretsencryption accesskeyid exitcode statuscode errorcode`)
 )
 
 // classOf judges the word of b from start to end. The word before it may belong to the name: "API key".
@@ -60,7 +61,7 @@ func classOf(b []byte, start, end int) class {
 	var buffer [160]byte
 	name := buffer[:0]
 	own := bytes.TrimRight(b[start:end], "0123456789_-.")
-	if bytes.EqualFold(own, []byte("key")) && start > 0 && b[start-1] == ' ' {
+	if slices.ContainsFunc([]string{"key", "keys", "code", "auth"}, func(s string) bool { return bytes.EqualFold(own, []byte(s)) }) && start > 0 && b[start-1] == ' ' {
 		start, _ = wordAround(b, start-1)
 	}
 	for _, c := range b[start:end] {
@@ -77,13 +78,13 @@ func classOf(b []byte, start, end int) class {
 	has := func(part string) bool { return bytes.Contains(name, []byte(part)) }
 	last := string(bytes.ToLower(own[bytes.LastIndexAny(own, "_-.")+1:]))
 	switch {
-	case has("passw") && has("hash"):
+	case has("passw") && has("hash"), has("unsealkey"):
 		return password
 	case ends(harmlessEnds, ""), last == "go", bytes.HasSuffix(own, []byte(".key")) && start > 0 && b[start-1] == '/':
 		return noSecret
 	case string(own) == "pass" && !hasLower(b[end:], " phrase"): // more often a verb
 		if end < len(b) && b[end] == ' ' && !bytes.HasPrefix(b[end:], []byte(" =")) {
-			return noSecret
+			return maybe
 		}
 		return token
 	case passwordName(name), has("password"), has("passwd"), has("passphrase"), hasLower(own, "pwd_"):

@@ -2,6 +2,7 @@ package redact
 
 import (
 	"bytes"
+	"sync"
 	"unicode/utf8"
 
 	"coldplane/internal/text/lazyregexp"
@@ -23,11 +24,21 @@ var (
 
 // logPrefix is the length of what a runtime or the journal wrote before a line.
 func logPrefix(line []byte) int {
-	const longest = 200
+	const longest, criTag = 120, len(" stderr F ")
+	if i := bytes.IndexByte(line, ' '); i > 0 && i+criTag < len(line) && string(line[i:i+criTag]) == " stderr F " && line[i+criTag] > '9' {
+		return i + criTag // the usual case, without the expression
+	}
 	if m := linePrefix.FindIndex(line[:min(len(line), longest)]); m != nil {
 		return m[1]
 	}
 	return 0
+}
+
+var passages = sync.Pool{New: func() any { return new(passage) }}
+
+func (p *passage) release() {
+	p.raw = nil
+	passages.Put(p)
 }
 
 // passageAt returns the passage of about reach bytes from a place on, with some of its line before it.
@@ -39,8 +50,8 @@ func passageAt(b []byte, at, reach int) *passage {
 	} else {
 		from += logPrefix(b[from:at])
 	}
-	size := min(at+reach, len(b)) - from + 1
-	p := &passage{raw: b, text: make([]byte, 0, size), places: make([]int32, 0, size)}
+	p := passages.Get().(*passage)
+	p.raw, p.text, p.places = b, p.text[:0], p.places[:0]
 	p.add(from, at)
 	p.at = len(p.text)
 	end := at
@@ -53,10 +64,17 @@ func passageAt(b []byte, at, reach int) *passage {
 			next = len(b)
 		}
 		p.add(at, end)
-		at = next + logPrefix(b[next:lineEnd(b, next)])
+		if at = next + logPrefix(b[next:lineEnd(b, next)]); formatted(b[at:]) {
+			break
+		}
 	}
 	p.places = append(p.places, int32(end))
 	return p
+}
+
+// formatted reports a line of klog or zap, which does not continue the one before it.
+func formatted(line []byte) bool {
+	return bytes.HasPrefix(line, []byte(`{"level":`)) || len(line) > 14 && line[5] == ' ' && line[8] == ':' && line[11] == ':' && line[14] == '.'
 }
 
 func (p *passage) add(from, to int) {

@@ -54,7 +54,7 @@ func Named(b []byte) (secrets [][]byte) {
 		if shape == "url-user" {
 			secret = secret[bytes.IndexByte(secret, ':')+1:]
 		}
-		if len(secret) <= longestSecret && shape != "secret-data" && len(secrets) < most {
+		if len(secret) <= longestSecret && shape != "secret-data" && shape != "nearby" && len(secrets) < most {
 			secrets = append(secrets, bytes.Clone(secret))
 		}
 	})

@@ -122,6 +122,13 @@ func (r *Redactor) Text(b []byte) {
 	r.Conceal(b)
 }
 
+// String is Text for a string.
+func (r *Redactor) String(s string) string {
+	b := []byte(s)
+	r.Text(b)
+	return string(b)
+}
+
 // Conceal overwrites only the learned secrets, and returns in how many places. It is fast enough for whole logs.
 func (r *Redactor) Conceal(b []byte) (places int) {
 	if r == nil {

@@ -104,7 +104,9 @@ const quote = `\\*["']?`
 // harmlessKey are ends of names whose value is a name, a path or a number.
 var harmlessKey = lazyregexp.New(`(?i)(?:name|names|namespace|ref|refs|file|files|dir|path|ttl|type|count|version|controller|kind|expiration|seconds|id-?prefix|key-?id|token-?id|resource|resources|mount|lookup|audience|issuer|hash|usages?|authenticator|review|reviews|request|requests|cache|source|provider|manager|cleaner|signer|expired|enabled|auth|renewtime|failure-?threshold|revision)["'\\]*$`)
 
-var hook = shape{name: "hook", triggers: []string{"hook", "api.telegram.org"}, re: lazyregexp.New(hookAddress + `(` + quotedOrWord + `)`), group: 2, keep: func(whole, secret []byte) bool {
+func hasScheme(b []byte) bool { return bytes.Contains(b, []byte("://")) }
+
+var hook = shape{name: "hook", triggers: []string{"/hook", "/webhook", ".webhook.", "api.telegram.org"}, re: lazyregexp.New(hookAddress + `(` + quotedOrWord + `)`), group: 2, may: hasScheme, keep: func(whole, secret []byte) bool {
 	return bytes.Contains(whole, []byte(".svc")) || !secretLike(secret, 0)
 }}
 
@@ -148,9 +150,10 @@ var shapes = []shape{
 	{name: "cookie", triggers: []string{"cookie"}, re: lazyregexp.New(`(?i)cookies?\\*["']?\s*[:=]\s*[\[\\"']*([\w.%-]+=(?:[^"'\n]|["']\w)*)`), group: 1},
 	hook,
 	{name: "signature", triggers: []string{"sig=", "signature="}, re: lazyregexp.New(`(?i)(?:\bsig|u0026sig|signature)=([^&\s"'\\]{8,})`), group: 1},
-	{name: "secret-data", triggers: []string{"data"}, re: lazyregexp.New(`(?i)\b(?:string)?data\\*"?\s*:\s*\{([^{}]*)\}`), group: 1},
-	{name: "byte-dump", triggers: []string{"0x"}, re: lazyregexp.New(`(?:0x[0-9a-f]{1,2},? ?){6,}`)},
-	{name: "byte-dump", triggers: []string{"["}, re: lazyregexp.New(`[\[{][0-9]{1,3}(?:(?:,? |,)[0-9]{1,3}){7,}[\]}]`), keep: func(list, _ []byte) bool {
+	{name: "secret-data", triggers: []string{"data:", `data"`, `data\`, "data :"}, re: lazyregexp.New(`(?i)\b(?:string)?data\\*"?\s*:\s*\{([^{}]*)\}`), group: 1},
+	{name: "byte-dump", triggers: []string{"0x"}, atOnce: true, re: lazyregexp.New(`^(?:0x[0-9a-f]{1,2},? ?){6,}`),
+		may: func(b []byte) bool { return bytes.Count(b[:min(len(b), 36)], []byte("x")) >= 6 }},
+	{name: "byte-dump", triggers: []string{"["}, may: hasNumbers, re: lazyregexp.New(`[\[{][0-9]{1,3}(?:(?:,? |,)[0-9]{1,3}){7,}[\]}]`), keep: func(list, _ []byte) bool {
 		return bytes.IndexByte(list, ' ') < 0 && !bytesOfText(list)
 	}},
 	{name: "byte-dump", triggers: []string{"  |"}, re: lazyregexp.New(`[0-9a-f]{8}  ((?:[0-9a-f]{2}  ?){1,16} *\|.{1,32}\|)`), group: 1},
@@ -162,6 +165,7 @@ var shapes = []shape{
 	{name: "name-value", triggers: []string{"envvar{name:"}, atOnce: true, re: lazyregexp.New(`^EnvVar\{Name:[^,{]*,Value:((?:[^{]|\{[^N])*?),ValueFrom:`), group: 1},
 	{name: "private-key", cased: true, triggers: []string{"PRIVATE+KEY", "PRIVATE%20KEY"}, atOnce: true, re: lazyregexp.New(`^PRIVATE(?:\+|%20)KEY-----([\w%/+=]+)`), group: 1},
 	{name: "vendor-token", cased: true, triggers: []string{"8Q~", "7Q~"}, re: lazyregexp.New(`[\w~.-]{3}\dQ~[\w~.-]{31,34}`)}, // of Microsoft Entra
+	{name: "vendor-token", atOnce: true, triggers: []string{".atlasv1."}, re: lazyregexp.New(`^\.atlasv1\.([\w=-]{20,})`), group: 1},
 	{name: "authorization", atOnce: true, triggers: []string{"authorization"}, group: 1,
 		re: lazyregexp.New(`^(?i:authorization)[\\"']*[:=] ?(?:\[\]string\{)?[\[\\"']*(?:Bearer|Basic|[Tt]oken|Api-?[Kk]ey) ([^\s"'\\<\]]{6,})`)},
 }
@@ -276,11 +280,16 @@ func words(r []byte, off int, yield func(start, end int, name string)) {
 		for i < len(r) && (r[i] >= 'a' && r[i] <= 'z' || r[i] >= '0' && r[i] <= '9') {
 			i++
 		}
-		if w := r[start:i]; len(w) >= 24 && !isHex(w) && digits(w) >= 3 && len(w)-digits(w) >= 5 && turns(w) >= 6 {
+		if w := r[start:i]; len(w) >= 24 && !isID(r[:start], w) && digits(w) >= 3 && len(w)-digits(w) >= 5 && turns(w) >= 6 {
 			yield(off+start, off+i, "random")
 		}
 		i = max(i, start+1)
 	}
+}
+
+// isID reports a digest, the cgroup of a pod, or the identity of an API server.
+func isID(before, w []byte) bool {
+	return isHex(bytes.TrimPrefix(w, []byte("pod"))) || len(w) == 26 && bytes.HasSuffix(before, []byte("apiserver-"))
 }
 
 // certificate reports whether a run of base64 is public: DER of a certificate or

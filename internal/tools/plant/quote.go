@@ -38,6 +38,8 @@ func Needed(r *rand.Rand) (text string, part string) {
 		{`open §: permission denied`, "/var/lib/kubelet/pods/" + uid + "/volumes/token"},
 		{`token of user § has expired`, "system:bootstrap:" + id(6)},
 		{`failed to validate token: Get "§": EOF`, "https://192.0.2.7:6443/cacerts"},
+		{`cgroup /kubepods-burstable-§.slice`, "pod" + id(32)},
+		{`lease="kube-system/§"`, "apiserver-" + draw(r, lower+digits, 26)},
 		{`event §`, "master.1" + id(15)},
 		{`parse "https://cp1:§": invalid port`, "2379x"},
 	}

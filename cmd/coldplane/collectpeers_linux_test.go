@@ -1,0 +1,33 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"coldplane/bundle/bundletest"
+)
+
+// TestCollectPeers prints the time and memory of collect beside tar and zstd, for `make peers-collect`.
+func TestCollectPeers(t *testing.T) {
+	if os.Getenv("COLDPLANE_PEERS_COLLECT") == "" {
+		t.Skip("COLDPLANE_PEERS_COLLECT is not set")
+	}
+	database := filepath.Join(peerNodes(t, peerFile(t, "256MiB"), 1), "nodes/cp1")
+	logs := filepath.Join(t.TempDir(), "logs")
+	if out, err := exec.Command("sh", "-c", `cp -r "$0" "$1" && tar -I zstd -C "$1" -xf "$2" --wildcards '*.log*'`,
+		filepath.Join(incident, "nodes/cp1"), logs, logBundle(t, 64)).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	for name, root := range map[string]string{"database": database, "logs": logs} {
+		t.Run(name, func(t *testing.T) {
+			bundletest.Write(t, root, map[string]string{"etc/containerd/config.toml": `password = "Winter26#harbor"` + "\n"}) // for the search
+			out := filepath.Join(t.TempDir(), "out.tar.zst")
+			fresh := []string{"rm", "-f", out}
+			timePeers(t, root,
+				&peer{name: "tar -I zstd", before: fresh, args: []string{"tar", "-I", "zstd", "-cf", out, "-C", root, "."}},
+				&peer{name: "coldplane collect", before: fresh, args: []string{program(t), "collect", "-q", "--root", root, "-o", out, "--rate", "0", "--low-priority=false"}})
+		})
+	}
+}
