@@ -6,7 +6,8 @@
 // Scanner looks once more, for those shapes and for the very values that were
 // overwritten; it is the alarm, not the mechanism.
 //
+// The same detectors serve every command that prints logs. A Redactor adds the secrets
+// that are known from a node's files.
+//
 // Everything here is told what to do by its caller and reads no file by itself.
-// The collector imports it; the analyzer imports it for the marks that redaction
-// leaves.
 package redact

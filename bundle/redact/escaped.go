@@ -55,7 +55,7 @@ func nextEscape(b []byte, from int, sign []byte) int {
 		case n == 0:
 		case unicode.IsLetter(r), r == '@':
 			return i
-		case r == '=' || r == ':' || r == '"' || r == '>' || r == '&' && bytes.HasPrefix(b[i+n:], []byte("quot;")):
+		case r == '=' || r == ':' || r == '"' || r == '>' || r == '&' && (hasLower(b[i+n:], "quot;") || hasLower(b[i+n:], "gt;")):
 			if secretName(b[:i]) {
 				return i
 			}

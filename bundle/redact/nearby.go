@@ -93,5 +93,5 @@ func striking(w []byte) bool {
 	if bytes.ContainsAny(w, "-._") {
 		return signs || passphrase(w) && digits(w) > 0
 	}
-	return signs || turns(w) > 2 || len(w) >= 10 && !infrastructure.Match(w)
+	return signs || turns(w) > 2 || len(w) >= 16 || len(w) >= 10 && !infrastructure.Match(w)
 }

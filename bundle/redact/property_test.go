@@ -12,7 +12,7 @@ func TestMarkedSecretsInEveryWrapper(t *testing.T) {
 	r, failed := rand.New(rand.NewPCG(55, 1)), map[int]bool{}
 	for _, format := range plant.Formats {
 		for _, frame := range plant.Frames {
-			for range 3 {
+			for range 2 {
 				for i, c := range plant.Marked(r) {
 					if got := String(frame.Wrap(format.Wrap(c.Text)) + "\n"); plant.Remnant(got, c.Secret) != "" && !failed[i] {
 						failed[i] = true

@@ -9,7 +9,7 @@ import (
 // spacers stand where a person would type a blank, or nothing: between the arguments in a
 // list of JSON, an audit record or the URL of an exec, and as colours around a name.
 var (
-	spacers     = lazyregexp.New(`\\*", ?\\*"(?:[\w.-]+\\*":)?|', u?'(?:[\w.-]+':)?|\\*" a[0-9]+=\\*"|[?&]command=|\x1b\[[0-9;]*m`)
+	spacers     = lazyregexp.New(`\\*", ?\\*"(?:[\w.-]+\\*":)?|', u?'(?:[\w.-]+':)?|\\*" a[0-9]+=\\*"|(?:[?&]|\\+u0026)command=|\x1b\[[0-9;]*m`)
 	spacerSigns = [][]byte{[]byte(`"-`), []byte("'-"), []byte("=-"), []byte("\x1b[")}
 )
 

@@ -58,6 +58,9 @@ func Marked(r *rand.Rand) (cases []Case) {
 		line, weak := strings.CutPrefix(line, "~")
 		line, plain := strings.CutPrefix(line, "!")
 		secret := Secret(r, !plain, !weak)
+		if line[0] == '?' {
+			line, secret = line[1:], draw(r, upper, 1)+draw(r, lower, 9)+draw(r, digits, 2)
+		}
 		cases = append(cases, Case{secret, strings.NewReplacer("§", secret, "¶", "\n").Replace(line)})
 	}
 	return cases
