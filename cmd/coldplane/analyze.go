@@ -161,6 +161,9 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 	case f.gate && r.Plan.State == report.PlanUnknown:
 		return exitError(exitIncomplete)
 	}
+	if f.strict && incomplete(r) {
+		fmt.Fprintln(e.err, "coldplane: --strict: "+strictReason(r))
+	}
 	return allInputs(set, exitCode(r, fail, f.strict))
 }
 

@@ -148,3 +148,7 @@ func TestReplyToOtherToolsBundles(t *testing.T) {
 	answer{[]string{"oc adm must-gather"}, wrong}.check(t, "analyze", dir+"insights.tar.zst", "-o", "wide")
 	answer{has: []string{"in 2 days (CN=kubevirt.io", "belongs to an add-on"}}.check(t, "analyze", dir+"harvester.tar.zst")
 }
+
+func TestReplySaysWhyStrictFails(t *testing.T) {
+	answer{has: []string{"--strict: ", "for lack of data from: ", "probe"}}.check(t, "analyze", "../../testdata/corpus/untouched-one", "--strict")
+}
