@@ -129,11 +129,18 @@ func markCommitted(logs []*memberLog, through commitIndexes) {
 }
 
 // majorityEndsBy reports that no entry after a committed one can have been acknowledged, because too many
-// voters have whole logs without it. One of them must reach that entry, or else they were copied earlier.
+// voters have whole logs without it. One of them must reach that entry. A log that lacks what the others knew
+// to be committed does not count, because it may have been copied earlier.
 func (g *group) majorityEndsBy(last entry) bool {
+	known := last.index
+	for _, l := range g.logs {
+		if l.LastIndex >= last.index {
+			known = min(known, l.Log.State.Commit)
+		}
+	}
 	ended, reached := map[uint64]bool{}, false
 	for _, l := range g.logs {
-		if g.voters[l.Identity.Node] && l.endsWhole() && l.LastIndex <= last.index {
+		if g.voters[l.Identity.Node] && l.endsWhole() && known <= l.LastIndex && l.LastIndex <= last.index {
 			ended[l.Identity.Node], reached = true, reached || l.LastIndex == last.index
 		}
 	}
