@@ -22,8 +22,8 @@ const mostAccount = 200
 func urlPassword(b []byte, at int, yield func(start, end int, name string)) {
 	from := at + len("://")
 	line := b[from:min(lineEnd(b, from), from+2*mostAccount)]
-	n := bytes.IndexAny(line, ":/@?#[ \t\r\n\"'<>\\")
-	if n < 0 || line[n] != ':' {
+	n := bytes.IndexAny(line, ":/?#[ \t\r\n\"'<>") // a user may be DOMAIN\name or name@domain
+	if n < 0 || line[n] != ':' || bytes.HasSuffix(line[:n], []byte(`\`)) {
 		return
 	}
 	if port(line[n+1:]) {

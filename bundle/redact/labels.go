@@ -67,7 +67,7 @@ var (
 	// account is a user with a password, as in "credentials: admin/VALUE".
 	account = lazyregexp.New(`^(?:\s+(?:are|is))?[\s:=]*["'(\[]*[\w.@-]+(?:[:/]| / )([^/\s])`)
 	// ownLabel ends with a word that says what else the value after it is.
-	ownLabel = lazyregexp.New(`(?i)(?:(?:\b|_)(?:u{0,2}id|pod|node|host|container|sandbox|namespace|member|digest|sha\d+|hash|checksum|fingerprint|serial|version|commit|image|volume|sn|[as]kid|cn)|name|[a-z](?-i:U?ID))["']?(?:[:=]| is| to)?[ \t]*["']?$`)
+	ownLabel = lazyregexp.New(`(?i)(?:(?:\b|_)(?:u{0,2}id|pod|node|host|container|sandbox|namespace|member|digest|sha\d+|hash|checksum|fingerprint|serial|version|commit|image|volume|sn|[as]?kid|cn|for app|tenant)|name|[a-z](?-i:U?ID))["']?(?:[:=]| is| to)?[ \t]*["']?$`)
 )
 
 // A label is the name of a secret in a passage.

@@ -53,7 +53,7 @@ var (
 	harmlessEnds = strings.Fields(`name names namespace ref refs file files dir path ttl type count version controller kind expiration seconds idprefix keyid tokenid uid
 		resource resources mount lookup audience audiences issuer usage usages authenticator review reviews request requests cache source provider manager cleaner signer
 		expired enabled tokenauth renewtime failurethreshold revision hash stdin url endpoint length size timeout policy authentication
-		publickey pubkey hostkey topologykey cachekey podkey objectkey labelkey initialclustertoken secretsencryption accesskeyid exitcode statuscode errorcode`)
+		publickey pubkey hostkey topologykey cachekey podkey objectkey labelkey initialclustertoken secretsencryption configsecret accesskeyid exitcode statuscode errorcode`)
 )
 
 // classOf judges the word of b from start to end. The word before it may belong to the name: "API key".

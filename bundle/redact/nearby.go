@@ -23,7 +23,7 @@ var (
 	// ofPod ends where the kubelet gives the UID of a pod that it has named.
 	ofPod = lazyregexp.New(`[-_]\w+[(:]$`)
 	// term has a digit and is a word of programs.
-	term = lazyregexp.New(`(?i)x509|base64|sha-?(?:1|2[25]|384|512)|md5|oauth2|http2|ipv[46]|k[038]s|rke2|pkcs|utf-?8|int(?:32|64)|amd64|arm64|ed25519|aes-?[12]|v\d(?:alpha|beta)|^(?:s3|ec2)|(?-i:V[123](?:[A-Z][a-z]|$))`)
+	term = lazyregexp.New(`(?i)x509|base64|sha-?(?:1|2[25]|384|512)|md5\b|oauth2|http2|ipv[46]|k[038]s|rke2|pkcs|utf-?8|int(?:32|64)|amd64|arm64|ed25519|aes-?[12]|v\d(?:alpha|beta)|^(?:s3|ec2)|(?-i:V[123](?:[A-Z][a-z]|$))`)
 )
 
 func separates(c byte) bool { return c <= ' ' || bytes.IndexByte([]byte("\"'`,;()[]{}<>|"), c) >= 0 }
@@ -53,6 +53,10 @@ func (l *label) findNearby() {
 // inWord looks at the parts of a word: it may be a field, a path, or a user with a password.
 func (l *label) inWord(start, end int) {
 	isPath := bytes.Count(l.text[start:end], []byte("/")) > 1
+	if w := l.text[start:end]; w[0] >= 'A' && w[0] <= 'Z' && !bytes.ContainsAny(w, ".:-") && bytes.ContainsAny(w, "=/") && !isPath && (end <= l.at || start > l.end) &&
+		!field.Match(w) && !ownLabel.Match(l.text[max(0, start-32):start]) && striking(w) { // the sign is a part of it
+		l.yield(int(l.places[start]), int(l.places[end]), "nearby")
+	}
 	for at, next := start, 0; at < end; at = next + 1 {
 		if next = at + bytes.IndexAny(l.text[at:end], "=:/"); next < at {
 			next = end
@@ -84,7 +88,7 @@ func striking(w []byte) bool {
 		return false
 	}
 	signs := bytes.ContainsAny(w[1:len(w)-1], "!#$%^*+~") || bytes.IndexByte(w, '@') > 0 && bytes.IndexByte(w, '.') < 0
-	if !signs && digits(w) == 0 && wordy(w) && bytes.Count(w, []byte("-")) < 2 || gradeOf(w) < unusual || len(w) < 20 && term.Match(w) && turns(w) < 3 || isHex(w) {
+	if !signs && digits(w) == 0 && wordy(w) && bytes.Count(w, []byte("-")) < 2 || gradeOf(w) < unusual || term.Match(w) && turns(w) < 3 && wordy(bytes.Map(withoutDigit, w)) || isHex(w) {
 		return false
 	}
 	if bytes.ContainsFunc(w, unicode.IsUpper) {
@@ -94,4 +98,11 @@ func striking(w []byte) bool {
 		return signs || passphrase(w) && digits(w) > 0
 	}
 	return signs || turns(w) > 2 || len(w) >= 16 || len(w) >= 10 && !infrastructure.Match(w)
+}
+
+func withoutDigit(r rune) rune {
+	if unicode.IsDigit(r) {
+		return -1
+	}
+	return r
 }

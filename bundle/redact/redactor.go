@@ -71,6 +71,7 @@ func (r *Redactor) Learn(secret []byte) {
 	for _, s := range readings {
 		if s = s[:min(len(s), longestSecret)]; !r.learned[s] && distinctive([]byte(s)) {
 			r.add(false, withEscaped(commonEscapers[:3], withEscaped(escapers, s)...)...)
+			r.add(true, strings.ToUpper(s), strings.ToLower(s)) // as a program normalizes a host name or a key
 			r.add(true, encodings([]byte(s))...)
 		}
 	}

@@ -71,6 +71,9 @@ func Learn(r *redact.Redactor, fs distro.FS, l *distro.Layout) {
 	if l.StaticPods != "" {
 		patterns = append(patterns, l.StaticPods+"/*")
 	}
+	if l.DataDir != "" { // the add-ons of k3s and RKE2
+		patterns = append(patterns, l.DataDir+"/server/manifests/*.y*ml")
+	}
 	for _, unit := range units {
 		patterns = append(patterns, "/etc/systemd/system/"+unit+".service.d/*.conf")
 	}

@@ -13,7 +13,7 @@ import (
 func Quotations(secret string) []string {
 	encoded := base64.StdEncoding.EncodeToString
 	return []string{
-		secret, secret[:8] + "...", "***" + secret[len(secret)-8:], secret[:len(secret)-1],
+		secret, strings.ToUpper(secret), secret[:8] + "...", "***" + secret[len(secret)-8:], secret[:len(secret)-1],
 		url.QueryEscape(secret), url.QueryEscape(url.QueryEscape(secret)), html.EscapeString(secret), quoted(quoted(secret)),
 		encoded([]byte(secret)), encoded([]byte("ann:" + secret)), encoded([]byte("node:" + secret)),
 		hex.EncodeToString([]byte(secret)), strings.ToUpper(hex.EncodeToString([]byte(secret))),
@@ -40,6 +40,7 @@ func Needed(r *rand.Rand) (text string, part string) {
 		{`failed to validate token: Get "§": EOF`, "https://192.0.2.7:6443/cacerts"},
 		{`cgroup /kubepods-burstable-§.slice`, "pod" + id(32)},
 		{`lease="kube-system/§"`, "apiserver-" + draw(r, lower+digits, 26)},
+		{`invalid --etcd-s3-config-secret=§`, "snapshots-" + suffix},
 		{`event §`, "master.1" + id(15)},
 		{`parse "https://cp1:§": invalid port`, "2379x"},
 	}
