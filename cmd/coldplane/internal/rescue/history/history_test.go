@@ -274,6 +274,7 @@ func TestOnlyCommittedEntriesAreCertain(t *testing.T) {
 		return source(fmt.Sprint(id), nil, []walframe.Segment{{Name: f.Name, Size: int64(len(f.Data)), R: bytes.NewReader(f.Data)}})
 	}
 	nothing, holds := func(*walframetest.Writer) {}, func(w *walframetest.Writer) { w.Put(2, "/b", 10) }
+	wentOn := func(w *walframetest.Writer) { w.Put(2, "/c", 10); w.State(2, 1, w.Index()) }
 	replaced := func(w *walframetest.Writer) { w.Leader(3); w.State(3, 2, w.Index()) }
 	for name, c := range map[string]struct {
 		sources []Source
@@ -285,6 +286,7 @@ func TestOnlyCommittedEntriesAreCertain(t *testing.T) {
 		"a minority":              {[]Source{member(1, holds), member(2, nothing)}, Uncertain, true},
 		"a minority of all three": {[]Source{member(1, holds), member(2, nothing), member(3, nothing)}, "", false},
 		"an older copy of it":     {[]Source{member(1, holds), member(1, nothing), member(3, nothing)}, Uncertain, true},
+		"an old copy of a third":  {[]Source{member(1, func(w *walframetest.Writer) { wentOn(w); holds(w) }), member(2, wentOn), member(3, nothing)}, Uncertain, true},
 		"a majority":              {[]Source{member(1, holds), member(2, holds)}, Certain, false},
 		"replaced by a new term":  {[]Source{member(1, holds), member(2, replaced)}, "", false},
 		"replaced in its own log": {[]Source{member(1, func(w *walframetest.Writer) { holds(w); w.Entry(3, w.Index(), 0, nil) })}, "", true},
