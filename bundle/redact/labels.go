@@ -238,7 +238,7 @@ func (l *label) isOther(v value, at int, need grade) bool {
 		isKey := bytes.EqualFold(l.name, []byte("key")) && (isID && len(v.text) != 32 && len(v.text) != 40 || objectName.Match(v.text))
 		return isKey || bytes.IndexByte(v.text, ':') > 0 && v.text[0] >= 'a'
 	case l.isKind() && nameForm.Match(v.text) && v.text[0] >= 'a' && !isID && (objectName.Match(v.text) || turns(v.text) < 3):
-		return bytes.IndexByte(v.text, '/') > 0 || len(bytes.TrimSpace(between)) == 0 && l.name[0] != '-' || l.name[len(l.name)-1] == 's'
+		return bytes.IndexByte(v.text, '/') > 0 || need > word && objectName.Match(v.text) && infrastructure.Match(v.text) || len(bytes.TrimSpace(between)) == 0 && l.name[0] != '-' || l.name[len(l.name)-1] == 's'
 	case need < unusual && !v.quoted && bytes.HasSuffix(between, []byte(" ")) && gradeOf(v.text) < unusual:
 		return ofObject.Match(l.text[max(0, l.at-20):l.at]) || l.class == token && need == named && !l.endsLine(v.end) && digits(v.text) == 0
 	}

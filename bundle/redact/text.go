@@ -125,7 +125,14 @@ func find(b []byte, certain bool, yield func(start, end int, name string)) {
 func findInLines(b []byte, certain bool, depth int, yield func(start, end int, name string)) {
 	bootstrapTokens(b, yield)
 	if !certain {
-		defer runs(b, yield)
+		// A run may hold the name of a secret, so it is yielded last. With a part overwritten, it would not look random.
+		var found []func()
+		runs(b, func(start, end int, name string) { found = append(found, func() { yield(start, end, name) }) })
+		defer func() {
+			for _, f := range found {
+				f()
+			}
+		}()
 		defer accounts(b, yield)
 		escaped(b, depth, yield)
 		respaced(b, yield)

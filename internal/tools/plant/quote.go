@@ -41,6 +41,7 @@ func Needed(r *rand.Rand) (text string, part string) {
 		{`cgroup /kubepods-burstable-§.slice`, "pod" + id(32)},
 		{`lease="kube-system/§"`, "apiserver-" + draw(r, lower+digits, 26)},
 		{`invalid --etcd-s3-config-secret=§`, "snapshots-" + suffix},
+		{`Failed to get secret: §`, "cloud-creds-" + suffix},
 		{`event §`, "master.1" + id(15)},
 		{`parse "https://cp1:§": invalid port`, "2379x"},
 	}
