@@ -42,6 +42,9 @@ func cues() []cue {
 		{"node nodes minions csinodes", "/", `/` + aName + `(?:$|[^\w/.-]|/status|/proxy)`, node, true},
 		{"minions csinodes", "/", `/` + aName, node, false},
 		{"node nodename", ": ", `:? ` + numbered + ends, node, false},
+		{"node", " ", ` (?:with name|named|name) "` + aName + `"`, node, false},
+		{"nodes planes", " :", `(?: in the cluster)?: \[([a-z0-9., -]+)\]`, node, true},
+		{"pod", " :", `:? "?(?:kube-apiserver|kube-scheduler|kube-controller-manager|etcd)-` + numbered, node, true},
 		{"leases namespaces", "/", `/kube-node-lease/(?:leases/)?` + aName + `(?:$|[^\w/.-])`, node, true},
 		{"system", "/_", `[/_](?:pods/)?(?:kube-apiserver|kube-scheduler|kube-controller-manager|etcd)-` + aName, node, true},
 		{"hostname host servername dnsname fqdn", anyValue + "-", `(?:-override)?` + assigned + aName + ends, host, false},
@@ -140,14 +143,14 @@ func mentions(s string) (found []mention) {
 
 // appendGroup splits a list of hosts.
 func appendGroup(found []mention, s string, m mention) []mention {
-	if m.kind != host && m.from < m.to {
+	if m.kind != host && m.from < m.to && (m.kind != node || !strings.ContainsAny(s[m.from:m.to], ", ")) {
 		return append(found, m)
 	}
 	for i := m.from; i < m.to; i++ {
 		if isAlnum(s[i]) {
 			end := i + span(s[i:m.to], isHostByte)
 			if !all(s[i:end], isHex) || at(s, i-1) != ':' && at(s[:m.to], end) != ':' { // else a part of an IPv6 address
-				found = append(found, mention{host, i, end, m.guessed})
+				found = append(found, mention{m.kind, i, end, m.guessed})
 			}
 			i = end
 		}

@@ -49,6 +49,9 @@ func check(t *testing.T, node, lines string) {
 func TestSpellings(t *testing.T) {
 	check(t, "prod-master1.acme.com", `
 		etcd-prod-master1.acme.com PROD-MASTER1 prod-master1_3f => etcd-node-a.domain-a.example node-a node-a_3f
+		a Node with name "heron" exists => a Node with name "node-b" exists
+		NotReady control-planes in the cluster: [otter3 walrus2] => NotReady control-planes in the cluster: [node-b node-c]
+		Static pod: etcd-zebra1 hash: 3c4d => Static pod: etcd-node-b hash: 3c4d
 		CN=system:node:prod-master1,O=system:nodes => CN=system:node:node-a,O=system:nodes
 		name%3Dprod-master1 prod\x2dmaster1 \nprod-master1 \014prod-master1 => name%3Dnode-a node-a \nnode-a \014node-a
 		/tickets/acme/prod-master1.tar.zst => /tickets/name-a/node-a.tar.zst
