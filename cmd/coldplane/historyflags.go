@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"os"
 
 	"github.com/spf13/pflag"
@@ -35,6 +36,9 @@ func (f *historyFlags) load() error {
 		return usagef(hint, "--encryption-config %s: %s", f.encryptionConfig, pathError(err))
 	}
 	if f.keys, err = atrest.Parse(text); err != nil {
+		if bytes.Contains(text, make([]byte, 4)) { // no text, not even UTF-16
+			return usagef(hint, "--encryption-config %s: not an EncryptionConfiguration", f.encryptionConfig)
+		}
 		return explainPaste(f.encryptionConfig, usagef(hint, "--encryption-config %s: %v", f.encryptionConfig, err))
 	}
 	if !f.keys.Complete() { // a no-break space may leave valid YAML that means something else

@@ -18,7 +18,7 @@ import (
 // Korean is no failure: it stays English.
 func TestKoreanIsInUse(t *testing.T) {
 	var source strings.Builder
-	for _, dir := range []string{"..", "../../rules/docs.go", "../../bundle", "../../cmd/coldplane/internal/timeline", "../../cmd"} {
+	for _, dir := range []string{"..", "../../rules/docs.go", "../../bundle", "../../internal/model/logtext", "../../cmd/coldplane/internal/timeline", "../../cmd"} {
 		err := filepath.WalkDir(dir, func(p string, _ os.DirEntry, err error) error {
 			if err != nil || strings.HasSuffix(p, "_test.go") || !strings.HasSuffix(p, ".go") {
 				return err

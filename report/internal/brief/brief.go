@@ -154,11 +154,11 @@ func (b *Brief) ok(r *report.Report, say *words.Words) {
 	risks := r.Worst().AtLeast(report.Medium)
 	b.Label, b.Severity = strings.ToUpper(say.T("unknown")), report.Low
 	switch {
-	case r.Outcomes()[report.Pass] == 0, !r.Complete(), (strangeLog || unread) && !r.SeenWorking():
+	case r.Outcomes()[report.Pass] == 0, !r.Complete(), strangeLog && !r.SeenWorking():
 		b.Title = say.T("No incident found in what could be checked of %s", where)
 	case r.Verdict.UserPlane == report.PlaneDown, r.Verdict.UserPlane == report.PlaneDegraded:
 		b.Title = say.T("Workloads are not ready, but no control plane incident was found on %s", where)
-	case !r.SeenWorking() && risks:
+	case !r.SeenWorking() && (risks || unread):
 		b.Title = say.T("No incident in the files of %s. They do not show whether the control plane is running", where)
 	case !r.SeenWorking():
 		b.Title = say.T("No problems in the files of %s. They do not show whether the control plane is running", where)
