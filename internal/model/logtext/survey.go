@@ -27,7 +27,9 @@ func (t *Text) Survey(ctx context.Context, f File, room int) {
 		return
 	}
 	if unpack.Encoded(f) {
-		t.content = unpacked(f, room)
+		if content := unpacked(f, room); content != nil {
+			t.content = &content
+		}
 		if t.Unsorted = t.content == nil; t.Unsorted {
 			return
 		}

@@ -24,8 +24,9 @@ type Text struct {
 	// Unsorted says that it has the newest entry first and is too large to be turned.
 	Unsorted bool
 
-	content   []byte // in place of the file's
-	extracted lineMap
+	// These are pointers, so that a logs.Stream can be compared.
+	content   *[]byte // in place of the file's
+	extracted *lineMap
 	reversed  *reversal
 }
 
@@ -36,9 +37,9 @@ const (
 
 // Of returns the text of one output of a transcript.
 func Of(o *transcript.Output) Text {
-	t := Text{content: []byte{}}
+	t := Text{content: new([]byte), extracted: &lineMap{}}
 	for _, l := range o.Lines {
-		t.content = append(append(t.content, l.Text...), '\n')
+		*t.content = append(append(*t.content, l.Text...), '\n')
 		t.extracted.add(l.Number)
 	}
 	if !o.Date.IsZero() {
@@ -48,7 +49,12 @@ func Of(o *transcript.Output) Text {
 }
 
 // Held is how many bytes of the text are in memory.
-func (t *Text) Held() int { return len(t.content) }
+func (t *Text) Held() int {
+	if t.content == nil {
+		return 0
+	}
+	return len(*t.content)
+}
 
 // Moved reports whether lines have other numbers and offsets than in the file.
 func (t *Text) Moved() bool { return t.content != nil || t.reversed != nil }
@@ -57,6 +63,9 @@ func (t *Text) Moved() bool { return t.content != nil || t.reversed != nil }
 func (t *Text) Line(n int) int {
 	if t.reversed != nil {
 		n = t.reversed.lines.source(n)
+	}
+	if t.extracted == nil {
+		return n
 	}
 	return t.extracted.source(n)
 }
@@ -69,7 +78,7 @@ type File interface {
 
 func (t *Text) in(f File) File {
 	if t.content != nil {
-		return bytes.NewReader(t.content)
+		return bytes.NewReader(*t.content)
 	}
 	return f
 }
