@@ -62,3 +62,22 @@ func TestWordsOfALearnedSecretSurvive(t *testing.T) {
 		t.Errorf("%s", b)
 	}
 }
+
+// Logs are cut and joined at any place.
+func TestSplicedTextsKeepTheirPunctuation(t *testing.T) {
+	r := rand.New(rand.NewPCG(55, 5))
+	cases := plant.Marked(r)
+	piece := func() string {
+		text := plant.Formats[r.IntN(2)].Wrap(cases[r.IntN(len(cases))].Text)
+		text = plant.Frames[r.IntN(len(plant.Frames))].Wrap(text)
+		return text[r.IntN(len(text)):]
+	}
+	for range 10000 {
+		first := piece()
+		text := first[:r.IntN(len(first)+1)] + piece()
+		text = text[:r.IntN(len(text)+1)]
+		if got := String(text); strings.Count(got, "\n") != strings.Count(text, "\n") || strings.Count(got, `"`) != strings.Count(text, `"`) {
+			t.Fatalf("%q became %q", text, got)
+		}
+	}
+}
