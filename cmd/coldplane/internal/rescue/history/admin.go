@@ -82,13 +82,41 @@ func (j *journal) prepend(older journal, end int64) {
 	*j = append(slices.DeleteFunc(older, func(c change) bool { from, ok := known[c.bucket]; return ok && c.rev >= from }), *j...)
 }
 
-// journalTrees adds the small buckets of the trees that no replay has passed.
-func (h *History) journalTrees(passed map[*tree]bool) {
+// A passage is what the replay of one run has covered.
+type passage struct {
+	checkpoints []checkpoint
+	changes     journal
+	revision    int64  // at its end
+	index       uint64 // of its last entry
+}
+
+// knows reports whether a replay has a bucket as it was at the time of a tree.
+func (p passage) knows(t *tree, rev int64, bucket backend.Bucket) bool {
+	if slices.ContainsFunc(p.checkpoints, func(c checkpoint) bool { return c.tree == t }) {
+		return true
+	}
+	return t.applied <= p.index && (rev <= p.revision || !t.sound()) &&
+		slices.ContainsFunc(p.changes, func(c change) bool { return c.op == reset && c.bucket == bucket.String() && c.rev <= rev })
+}
+
+// journalTrees adds the small buckets of the trees where no replay knows them. A tree's revision is weak
+// evidence for their time: an old root page keeps its buckets, and leads to pages that bbolt has used again.
+func (h *History) journalTrees(replays []passage) {
 	var others journal
-	for _, t := range slices.Backward(h.trees) {
-		if !passed[t] && t.adminWhole {
-			others.reset(t.revision(), t.admin, append(authBuckets, schema.Lease)...)
+	newer := map[*database]int64{} // the lowest revision of the newer trees of a file
+	for _, t := range h.trees {
+		if !t.adminWhole {
+			continue
 		}
+		rev := min(t.revision(), cmp.Or(newer[t.db], maxRevision))
+		newer[t.db] = rev
+		var own journal
+		for _, b := range append(authBuckets, schema.Lease) {
+			if !slices.ContainsFunc(replays, func(p passage) bool { return p.knows(t, rev, b) }) {
+				own.reset(rev, t.admin, b)
+			}
+		}
+		others = append(own, others...)
 	}
 	h.journal = append(others, h.journal...)
 }

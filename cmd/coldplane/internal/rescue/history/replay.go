@@ -52,7 +52,8 @@ func (g *group) replayAll(ctx context.Context, progress Progress) error {
 	for _, r := range g.runs {
 		total += int64(len(r.entries))
 	}
-	passed, end := map[*tree]bool{}, int64(1)
+	var replays []passage
+	end := int64(1)
 	reached, _ := g.end()
 	for i, r := range g.runs {
 		last := i == len(g.runs)-1
@@ -72,19 +73,18 @@ func (g *group) replayAll(ctx context.Context, progress Progress) error {
 		} else if !placed {
 			continue
 		}
+		journaled := len(g.journal)
 		if err := p.play(ctx, max(from, end), last, checkpoints, func(n int) { progress("replaying the log", done+int64(n), total) }); err != nil {
 			return err
 		}
-		for _, c := range checkpoints {
-			passed[c.tree] = true
-		}
+		replays = append(replays, passage{checkpoints, g.journal[journaled:], p.rev, r.last()})
 		if r.fromEmpty && !p.confirmed && p.rev > 1 {
 			g.Doubts.Base = "no database and no request confirms that etcd was empty when its log began"
 			g.unconfirmed = p.rev
 		}
 		done, end, g.guessed = done+int64(len(r.entries)), max(end, g.proven), max(g.guessed, p.rev)
 	}
-	g.journalTrees(passed)
+	g.journalTrees(replays)
 	g.findLatest()
 	return nil
 }

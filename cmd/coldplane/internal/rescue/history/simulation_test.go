@@ -74,6 +74,8 @@ func simulate(t testing.TB, seed uint64, requests int) *simulation {
 }
 
 func (s *simulation) compact(rev int64) {
+	logRequest(s.log, &pb.InternalRaftRequest{Compaction: &pb.CompactionRequest{Revision: rev}})
+	s.log.State(2, 1, s.log.Index()-1)
 	done, err := s.kv.Compact(traceutil.TODO(), rev)
 	s.must(err)
 	<-done
@@ -89,7 +91,9 @@ func (s *simulation) must(err error) {
 func (s *simulation) commit(keep bool) {
 	tx := s.backend.BatchTx()
 	tx.LockOutsideApply()
-	tx.UnsafeCreateBucket(schema.Members)
+	for _, b := range adminBuckets {
+		tx.UnsafeCreateBucket(b)
+	}
 	tx.UnsafePut(schema.Members, []byte("1"), []byte(`{"id":1}`))
 	schema.UnsafeUpdateConsistentIndex(tx, s.log.Index(), 2)
 	tx.Unlock()

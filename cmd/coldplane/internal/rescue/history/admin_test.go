@@ -1,0 +1,60 @@
+package history
+
+import (
+	"bytes"
+	"encoding/binary"
+	"maps"
+	"slices"
+	"testing"
+
+	"go.etcd.io/etcd/server/v3/storage/schema"
+
+	"coldplane/bundle/decode/boltpage"
+)
+
+// leaseIDs returns the keys of the leases that etcd has now.
+func (s *simulation) leaseIDs() (keys []string) {
+	for _, l := range s.lessor.Leases() {
+		keys = append(keys, string(leaseKey(int64(l.ID))))
+	}
+	slices.Sort(keys)
+	return keys
+}
+
+// roots returns the root pages of a database and of its key bucket.
+func (s *simulation) roots(db []byte) (root, keys uint64) {
+	f, err := boltpage.Open(bytes.NewReader(db), int64(len(db)))
+	s.must(err)
+	t := readMeta(s.t.Context(), f.NewWalk(walkLimits))
+	return f.Meta().Root, t.buckets[t.bucket(schema.Key.Name())].Root
+}
+
+// withOldRoot returns the database with the root page of an earlier copy in the place of its own.
+// The page that was the root of the key bucket then is that root again.
+func (s *simulation) withOldRoot(earlier []byte) []byte {
+	db := s.database()
+	root, keys := s.roots(db)
+	oldRoot, oldKeys := s.roots(earlier)
+	entry := func(id uint64) []byte { return binary.LittleEndian.AppendUint64([]byte("key"), id) }
+	copy(db[root*page:], bytes.Replace(earlier[oldRoot*page:][:page], entry(oldKeys), entry(keys), 1))
+	binary.LittleEndian.PutUint64(db[root*page:], root)
+	return db
+}
+
+// An old root page has the leases of its time, and leads to pages that now hold later revisions.
+func TestOldRootBringsNoLeaseBack(t *testing.T) {
+	for seed := range *seeds {
+		s := simulate(t, seed, 300)
+		for i, earlier := range s.copies {
+			h, err := Read(t.Context(), []Source{source("m", s.withOldRoot(earlier), s.segments(0))}, Options{Progress: quiet})
+			if err != nil {
+				t.Errorf("seed %d, root of copy %d: %v", seed, i, err)
+				continue
+			}
+			got, _ := h.journal.at(h.Latest(), schema.Lease)
+			if ids := slices.Sorted(maps.Keys(got)); !slices.Equal(ids, s.leaseIDs()) {
+				t.Errorf("seed %d, root of copy %d: leases %x, want %x", seed, i, ids, s.leaseIDs())
+			}
+		}
+	}
+}
