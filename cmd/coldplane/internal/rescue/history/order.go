@@ -28,6 +28,16 @@ func (g *group) endsBefore(s *side, known int64) bool {
 		(int64(index) > g.Latest()-known+startEntries || d != nil && d.member.log != nil && s.has(d.member.log))
 }
 
+// mayRollBack reports whether a group has the log of a restore that nothing shows to be from before
+// the end of a side. Without a write since, its records are those of its backup, and do not tell.
+func (g *group) mayRollBack(s *side) bool {
+	if !slices.ContainsFunc(g.logs, func(l *memberLog) bool { return l.restoredAt() > 0 && !s.has(l) }) {
+		return false
+	}
+	mine := g.lastStart()
+	return mine.IsZero() || mine.After(s.lastStart()) && mine.After(s.exactTimeAt(s.Latest()))
+}
+
 // onlyKubernetesAfter reports whether all writes after a revision are to the keys of a Kubernetes
 // whose Leases a later history shows, and none renews a Lease after the end of that history.
 func (h *History) onlyKubernetesAfter(rev int64, later *History) bool {

@@ -73,6 +73,9 @@ func (in *inputs) join(s *side, g *group) (why string) {
 	fits := contained || clock < 0 || o.sameCount && (!restored || s.restored()) ||
 		d != nil && len(g.logs) == 0 && (d.member.log != nil && s.has(d.member.log) || s.restored())
 	o.earlier = contained || fits && g.endsBefore(s, max(o.shared, dated))
+	if restored && o.earlier && g.Latest() < s.Latest() {
+		o.earlier = !g.mayRollBack(s)
+	}
 	if !fits && !s.unplaced && len(g.logs) > 0 && restored && slices.ContainsFunc(g.trees, (*tree).sound) {
 		return "one was restored, and nothing shows that the other has its later writes"
 	}

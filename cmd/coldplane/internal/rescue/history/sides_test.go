@@ -101,6 +101,7 @@ func TestWhichSourcesBelongTogether(t *testing.T) {
 		"the backup of a restore":         {[]Source{restored.onlyLog(), lived(t, past).backup()}, "keep=1 new=1 shop=1"},
 		"one write before that backup":    {[]Source{restored.onlyLog(), lived(t, "keep=1").backup()}, "keep=1? new=1? …"},
 		"an abandoned backup":             {[]Source{restored.onlyLog(), lived(t, past+"-shop old=1 old=2 old=3 old=4 old=5").backup()}, "refused"},
+		"a restore without a write since": {[]Source{lived(t, past+"idle restore b!9").whole(), lived(t, past+"idle -shop idle").backup()}, "keep=1 …"},
 		"the same writes on both sides":   {[]Source{restored.whole(), lived(t, past+"old=22 idle").backup()}, "refused"},
 		"a value that differs in a byte":  {[]Source{restored.whole(), lived(t, past+"new=3 idle").backup()}, "refused"},
 		"a key that differs in a byte":    {[]Source{restored.whole(), lived(t, past+"now=1 idle").backup()}, "refused"},
