@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"coldplane/bundle/decode/unpack"
+	"coldplane/internal/text/inputname"
 )
 
 // A pile is loose files of one node. It is joined to that node when all inputs are open,
@@ -240,7 +241,7 @@ func (op *opener) joinLoose() {
 			add(h, h)
 		}
 		if l.hosts == nil {
-			add(cmp.Or(names[0], unnamedNode), "")
+			add(cmp.Or(names[0], inputname.Unnamed), "")
 			names = names[1:]
 		}
 	}
@@ -265,7 +266,7 @@ func (op *opener) join(p *pile) {
 	}
 	if p.node == nil && (n == nil || slices.ContainsFunc(p.files, func(f found) bool { return n.has(rel(f.name)) })) {
 		n = op.set.attach(p.name, p.layer, true)
-		n.Named = p.named && p.name != unnamedNode
+		n.Named = p.named && p.name != inputname.Unnamed
 	} else if p.layer != nil {
 		n.layers, n.StoreOnly = append(n.layers, p.layer), false
 	}

@@ -11,20 +11,21 @@ type Reason string
 
 // Reason codes.
 const (
-	NotCollected Reason = "not-collected" // the input does not contain that part of the node
-	Absent       Reason = "absent"        // the directory was collected and the file was not in it
-	Unreadable   Reason = "unreadable"    // permission denied or an I/O error
-	Damaged      Reason = "damaged"       // there, but not decodable
-	Truncated    Reason = "truncated"     // cut off, or read only up to a limit
-	TooLarge     Reason = "too-large"     // over the size limit of its kind, not read
-	Redacted     Reason = "redacted"      // removed on purpose before the input was made
-	Refused      Reason = "refused"       // unsafe entry of an archive: link, device, hostile name, alias bomb
-	NotRegular   Reason = "not-regular"   // a directory, FIFO, socket or device where a file is expected
-	SpoolFull    Reason = "spool-full"    // no room left in the spool
-	Unsupported  Reason = "unsupported"   // a format or version this build does not read
-	Undecided    Reason = "undecided"     // evidence is there but does not settle the question
-	LimitReached Reason = "limit"         // a named limit of the analysis was reached
-	FactFailed   Reason = "failed"        // the analysis of this evidence failed; a defect or a resource problem
+	NotCollected  Reason = "not-collected"  // the input does not contain that part of the node
+	Absent        Reason = "absent"         // the directory was collected and the file was not in it
+	Unreadable    Reason = "unreadable"     // permission denied or an I/O error
+	Damaged       Reason = "damaged"        // there, but not decodable
+	Truncated     Reason = "truncated"      // cut off, or read only up to a limit
+	TooLarge      Reason = "too-large"      // over the size limit of its kind, not read
+	Redacted      Reason = "redacted"       // removed on purpose before the input was made
+	Refused       Reason = "refused"        // unsafe entry of an archive: link, device, hostile name, alias bomb
+	NotRegular    Reason = "not-regular"    // a directory, FIFO, socket or device where a file is expected
+	SpoolFull     Reason = "spool-full"     // no room left in the spool
+	Unsupported   Reason = "unsupported"    // a format or version this build does not read
+	NotUnderstood Reason = "not-understood" // text that was read, and may show a failure that no check knows
+	Undecided     Reason = "undecided"      // evidence is there but does not settle the question
+	LimitReached  Reason = "limit"          // a named limit of the analysis was reached
+	FactFailed    Reason = "failed"         // the analysis of this evidence failed; a defect or a resource problem
 )
 
 // Flawed reports that the evidence was given and could not be read in full, as opposed

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"path"
 	"strings"
+
+	"coldplane/internal/text/inputname"
 )
 
 // sqlitePlace is where a lone SQLite database is shown on its node, with its -wal file.
@@ -67,7 +69,7 @@ func (op *opener) single(src *source, in *Input, u unwrapped) error {
 	case k == classPlaced:
 		op.add(in, FormatFile)
 		if op.alone && !src.nested && !hostLike.MatchString(name) {
-			name = unnamedNode
+			name = inputname.Unnamed
 		}
 		in.Node = op.set.attach(name, show(map[string]string{at: src.name}), true).Name
 	case k == classObjects:

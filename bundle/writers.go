@@ -73,9 +73,6 @@ var (
 	notNodes = lazyregexp.New(`^(?:part|day|run|try|attempt|restart|page|step|file|v|rev|incident|case|ticket|test)-?$`)
 )
 
-// unnamedNode is the name of a node whose files do not tell it.
-const unnamedNode = "unnamed"
-
 // hostLike matches the words of a file's name that are a host's by themselves.
 var hostLike = lazyregexp.New(`(?i)\d|master|worker|control-?plane|^(?:cp|node|host)-`)
 

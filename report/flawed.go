@@ -16,7 +16,9 @@ func (r Result) Flawed() bool {
 // Evidence that was not collected does not count.
 func (r *Report) Complete() bool {
 	incomplete := func(x Result) bool { return x.Outcome == Errored || x.Outcome != NotApplicable && x.Flawed() }
-	unusable := func(in Input) bool { return in.State == "unusable" }
+	unusable := func(in Input) bool {
+		return in.State == "unusable" || slices.ContainsFunc(in.NotRead, func(f NotRead) bool { return f.Reason == string(bundle.NotUnderstood) })
+	}
 	return !slices.ContainsFunc(r.Results, incomplete) && !slices.ContainsFunc(r.Inputs, unusable)
 }
 

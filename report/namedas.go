@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"coldplane/bundle"
+	"coldplane/internal/text/inputname"
 )
 
 // loneStore reports that the evidence is one database, whose node has the name of its file.
@@ -16,13 +17,24 @@ func (r *Report) loneStore() bool {
 	return len(r.Inputs) == 1 && slices.Contains([]bundle.Format{bundle.FormatSnapshot, bundle.FormatDB, bundle.FormatDataDir}, bundle.Format(r.Inputs[0].Format))
 }
 
-// namedAs returns the report of a lone database as if its file were called as that of
-// another: Monday's snapshot and Tuesday's are not two nodes. Any other comes back as it is.
+// namedAs returns the report with the names that another has for the same nodes. Monday's snapshot and
+// Tuesday's are not two nodes, and neither are those of one file that two releases name differently.
 func (r *Report) namedAs(other *Report) *Report {
-	if !r.loneStore() || !other.loneStore() {
-		return r
+	if r.loneStore() && other.loneStore() {
+		return r.renamed(r.Inputs[0], other.Inputs[0])
 	}
-	from, to := r.Inputs[0], other.Inputs[0]
+	for _, from := range r.Inputs {
+		i := slices.IndexFunc(other.Inputs, func(to Input) bool { return filepath.Base(to.Path) == filepath.Base(from.Path) })
+		if i >= 0 && other.Inputs[i].Node != "" && other.Inputs[i].Fingerprint == "" &&
+			inputname.MadeFrom(from.Node, from.Path) && !slices.Contains(other.nodes(), from.Node) {
+			r = r.renamed(from, other.Inputs[i])
+		}
+	}
+	return r
+}
+
+// renamed returns a copy of the report in which an input has the node and the file name of another.
+func (r *Report) renamed(from, to Input) *Report {
 	text, err := json.Marshal(r)
 	rename := func(field, from, to string) {
 		member := func(value string) []byte {

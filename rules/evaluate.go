@@ -146,7 +146,7 @@ func (a *analysis) decide() {
 	d := diagnosis.Diagnosis{Engine: e, Report: r, Platform: a.platform, Rules: a.options.Rules, Clusters: clustersOf(a.parts),
 		BuiltIn: func(rule string) bool { return builtIn[rule] }}
 	d.Merge()
-	r.Findings, r.Suppressed, r.Results = waive(e.Messages(), r.Findings, r.Results, a.options.Waivers, e.ReferenceTime(nil).Time)
+	r.Findings, r.Suppressed, r.Results = waive(e.Messages(), r.Findings, r.Results, withCurrentNames(a.options.Waivers, r.Inputs), e.ReferenceTime(nil).Time)
 	attribute(e, a.parts, r.Findings)
 	attribute(e, a.parts, r.Suppressed)
 	listNotUnderstood(e, r)

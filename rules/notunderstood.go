@@ -6,7 +6,6 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/logs"
 	"coldplane/bundle"
-	"coldplane/internal/model/logtext"
 	"coldplane/report"
 )
 
@@ -21,9 +20,9 @@ func listNotUnderstood(e *analyze.Engine, r *report.Report) {
 		for _, d := range l.Doubts() {
 			in := &r.Inputs[slices.Index(e.Set().Inputs, d.File.Input)]
 			listed := slices.ContainsFunc(in.NotRead, func(x report.NotRead) bool { return x.Path == d.File.Path })
-			if !listed && (d.Why == logtext.Unsorted || !showsFault(r, in.ID, d.File.Path)) {
+			if !listed && (d.Always || !showsFault(r, in.ID, d.File.Path)) {
 				d.File.Use() // it is not listed a second time
-				in.NotRead = append(in.NotRead, report.NotRead{Path: d.File.Path, Reason: string(bundle.Unsupported), Why: d.Why})
+				in.NotRead = append(in.NotRead, report.NotRead{Path: d.File.Path, Reason: string(bundle.NotUnderstood), Why: d.Why})
 			}
 		}
 	}

@@ -47,6 +47,7 @@ func TestPastedText(t *testing.T) {
 		{"init.txt", join(""), "UPG501 unnamed:2"},
 		{"bash.txt", "[me@cp1 ~]$ sudo -E kubeadm join \\\n> --v=5 2>&1 | tee out\n" + join("") + "[me@cp1 ~]$ \n", "UPG501 cp1:4"},
 		{"zsh.txt", "me@laptop ~ % ssh -i key root@cp3 'sudo kubeadm join'\n" + join("") + "Connection to cp3 closed.\n", "UPG501 cp3:3"},
+		{"hop.txt", "root@cp1:~# kubectl get nodes\nThe connection to the server 192.0.2.1:6443 was refused - did you specify the right host or port?\nroot@cp1:~# ssh cp2\nroot@cp2:~# crictl logs 1a\n" + serves, "HAV103 cp1:2"},
 		{"trace.txt", "+ kubeadm join\n+ tee out\n" + join(""), "UPG501 unnamed:4"},
 		{"hosts.txt", `changed: [cp1] => {"cmd": "kubeadm token list", "stdout": "none"}` + "\nfatal: [cp2]: FAILED! => " + result, "UPG501 cp2:2"},
 		{"loop.txt", "\x1b[0;31mfailed: [cp1 -> cp2(192.0.2.2)] (item=a) => " + result, "UPG501 cp2:1"},
@@ -91,5 +92,13 @@ func TestTextThatWasNotUnderstood(t *testing.T) {
 		if strings.Contains(r.Verdict.Summary, "No problems") != understood || (len(r.Inputs[0].NotRead) == 0) != understood {
 			t.Errorf("%q: %s %v", text, r.Verdict.Summary, r.Inputs[0].NotRead)
 		}
+	}
+}
+
+func TestUnreachableHostIsNamedBesideAFault(t *testing.T) {
+	r := evaluateText(t, "play.txt", `fatal: [cp3]: UNREACHABLE! => {"msg": "No route to host"}`+"\n"+
+		`fatal: [cp2]: FAILED! => {"cmd": "kubeadm join", "stderr": "error execution phase kubelet-start: timed out waiting for the condition"}`+"\n")
+	if alarms(r) != "UPG501 cp2:2" || len(r.Inputs[0].NotRead) != 1 || r.Inputs[0].NotRead[0].Why != "Ansible could not reach cp3" {
+		t.Errorf("%s, not read: %v", alarms(r), r.Inputs[0].NotRead)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"coldplane/bundle"
+	"coldplane/internal/text/inputname"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -15,6 +17,22 @@ type Waiver struct {
 	Subject string    `json:"subject"` // "" for any
 	Reason  string    `json:"reason"`
 	Expires time.Time `json:"expires"` // zero: never
+}
+
+// withCurrentNames returns the waivers with today's name for a node that earlier releases named after its loose file.
+func withCurrentNames(ws []Waiver, inputs []report.Input) []Waiver {
+	ws = slices.Clone(ws)
+	for i, w := range ws {
+		if slices.ContainsFunc(inputs, func(in report.Input) bool { return in.Node == w.Node }) {
+			continue
+		}
+		for _, in := range inputs {
+			if loose := in.Format == string(bundle.FormatLog) || in.Format == string(bundle.FormatFile); loose && in.Node != "" && inputname.MadeFrom(w.Node, in.Path) {
+				ws[i].Node = in.Node
+			}
+		}
+	}
+	return ws
 }
 
 // expired says in words that a finding was waived and is not any more; "" when

@@ -14,7 +14,7 @@ func (n *Node) Doubts() []logtext.Doubt {
 	out := slices.Clone(n.failures)
 	for _, s := range n.Streams {
 		if why := s.doubt(); why != "" {
-			out = append(out, logtext.Doubt{File: s.File, Why: why})
+			out = append(out, logtext.Doubt{File: s.File, Why: why, Always: why == logtext.Unsorted})
 		}
 	}
 	return slices.DeleteFunc(out, func(d logtext.Doubt) bool {

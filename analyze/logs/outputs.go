@@ -35,6 +35,9 @@ func (n *Node) outputs(f *bundle.File) (out []*Stream, ok bool) {
 	if len(t.Hosts) > 1 { // else it selects among the hosts of a journal
 		part.Part = unpack.Part{}
 	}
+	if len(t.Unreachable) > 0 {
+		n.failures = append(n.failures, logtext.Doubt{File: f, Why: logtext.Unreachable(t.Unreachable), Always: true})
+	}
 	if t.Failed > 0 {
 		n.failures = append(n.failures, logtext.Doubt{File: f, Why: logtext.Unexplained})
 	}

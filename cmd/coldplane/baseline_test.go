@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"coldplane/analyze/etcdstore/storetest"
+	"coldplane/report"
 )
 
 // TestBaselineAndWaivers: the formats for people say what is new since an earlier
@@ -70,6 +71,34 @@ func TestEmptyFlags(t *testing.T) {
 	for _, args := range [][]string{{"analyze", incident, "--target", ""}, {"analyze", incident, "--baseline="}, {"diff", incident, incident, "--as-of", ""}} {
 		if code, out, errs := command(t, args...); code != exitUsage || out != "" || !strings.Contains(errs, "is empty") {
 			t.Errorf("%q: exit %d, %q", args, code, errs)
+		}
+	}
+}
+
+// v0.3 named the node of a loose log after its file.
+func TestFormerNodeNamesStillMatch(t *testing.T) {
+	dir := t.TempDir()
+	write := func(name, text string) string {
+		p := filepath.Join(dir, name)
+		if err := os.WriteFile(p, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return p
+	}
+	log := write("kubeadm-init.log", "[preflight] Running pre-flight checks\nerror execution phase kubelet-start: timed out waiting for the condition\n")
+	analyze := func(args ...string) (int, string, string) {
+		return command(t, append([]string{"analyze", log, "--rules", "UPG501", "--fail-on", "medium"}, args...)...)
+	}
+	_, saved, _ := analyze("-o", "json")
+	f := reportOf(t, log, "--rules", "UPG501").Findings[0]
+	for name, want := range map[string]int{"init": exitOK, "kubeadm-init": exitOK, "cp2": exitFindings} {
+		old := strings.NewReplacer(`"unnamed"`, `"`+name+`"`, f.ID, report.FindingID(f.Rule, name, f.Subject)).Replace(saved)
+		if code, out, errs := analyze("--baseline", write("old.json", old)); code != want {
+			t.Errorf("baseline with the node %s: exit %d\n%s%s", name, code, out, errs)
+		}
+		code, _, errs := analyze("--config", write("c.yaml", "waivers: [{rule: UPG501, node: "+name+", reason: known}]\n"))
+		if code != want || strings.Contains(errs, "matches no finding") != (want != exitOK) {
+			t.Errorf("waiver for the node %s: exit %d, %s", name, code, errs)
 		}
 	}
 }

@@ -110,7 +110,8 @@ func (e *env) unusedWaivers(g *globals, ws []rules.Waiver, r *report.Report) {
 		used := false
 		for _, f := range slices.Concat(r.Findings, r.Suppressed) {
 			if f.Rule == w.Rule {
-				used = used || (w.Node == "" || w.Node == f.Node) && (w.Subject == "" || w.Subject == f.Subject)
+				waived := f.Waiver != nil && f.Waiver.Reason == w.Reason && !slices.ContainsFunc(ws, func(o rules.Waiver) bool { return o.Node == f.Node })
+				used = used || (w.Node == "" || w.Node == f.Node || waived) && (w.Subject == "" || w.Subject == f.Subject)
 				others = append(others, fmt.Sprintf("node %q, subject %q", f.Node, f.Subject))
 			}
 		}

@@ -1,11 +1,17 @@
 package logtext
 
-import "coldplane/bundle"
+import (
+	"strings"
+
+	"coldplane/bundle"
+)
 
 // A Doubt is why a file without findings may still show a problem.
 type Doubt struct {
 	File *bundle.File
 	Why  string
+	// Always says that it holds also if a fault was found in the file.
+	Always bool
 }
 
 // The reasons for doubt, as reports give them.
@@ -14,3 +20,8 @@ const (
 	Unparsed    = "most of its text is in no known log format"
 	Unsorted    = "its newest entry comes first; unpack it, or save it without -r"
 )
+
+// Unreachable is the reason for doubt about hosts of which a file has no output.
+func Unreachable(hosts []string) string {
+	return "Ansible could not reach " + strings.Join(hosts, ", ")
+}

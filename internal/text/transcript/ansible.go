@@ -35,6 +35,9 @@ func (p *parser) ansible(lines []sourceLine) int {
 	} else {
 		return 0
 	}
+	if strings.Contains(head.Text, " UNREACHABLE! ") && len(p.Unreachable) < maxHosts && hostName.MatchString(host) && !slices.Contains(p.Unreachable, host) {
+		p.Unreachable = append(p.Unreachable, host)
+	}
 	fields, n := resultFields(lines)
 	if failed && (n == len(lines) || lines[n].Text != "...ignoring") {
 		p.fail(head.Line)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"coldplane/internal/text/lazyregexp"
 )
@@ -130,11 +131,15 @@ func (p *parser) group() {
 	all := p.Outputs
 	p.Outputs = nil
 	joined := map[Command]*Output{}
+	stems := map[string]bool{} // kubectl runs anywhere, but cp1 is a node if cp2 is
+	for _, o := range all {
+		stems[stem(o.Host)] = stems[stem(o.Host)] || o.ofNode()
+	}
 	for _, o := range all {
 		if len(o.Lines) == 0 {
 			continue
 		}
-		if o.ofNode() && len(p.Hosts) < maxHosts && !slices.Contains(p.Hosts, o.Host) {
+		if (o.ofNode() || o.Program == "kubectl" && o.Host != "" && stems[stem(o.Host)]) && len(p.Hosts) < maxHosts && !slices.Contains(p.Hosts, o.Host) {
 			p.Hosts = append(p.Hosts, o.Host)
 		}
 		if len(p.Outputs) >= maxOutputs && (o.Program != "kubeadm" || !slices.Contains(p.Hosts, o.Host)) {
@@ -155,3 +160,6 @@ func (p *parser) group() {
 		}
 	}
 }
+
+// stem is a host's name without its numbers.
+func stem(host string) string { return strings.Join(strings.FieldsFunc(host, unicode.IsDigit), "") }

@@ -40,6 +40,8 @@ type Transcript struct {
 	Hosts []string
 	// Failed is the first line that says that a task, a job or a client failed, or 0.
 	Failed int
+	// Unreachable are the hosts that Ansible could not connect to.
+	Unreachable []string
 
 	lines []sourceLine
 }

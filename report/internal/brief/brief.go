@@ -162,7 +162,7 @@ func (b *Brief) ok(r *report.Report, say *words.Words) {
 		b.Title = say.T("No incident in the files of %s. They do not show whether the control plane is running", where)
 	case !r.SeenWorking():
 		b.Title = say.T("No problems in the files of %s. They do not show whether the control plane is running", where)
-	case risks:
+	case risks, unread:
 		b.Label, b.Severity, b.Title = "OK", "", say.T("No ongoing incident found on %s", where)
 	default:
 		b.Label, b.Severity, b.Title = "OK", "", say.T("No problems found on %s", where)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"coldplane/bundle"
+	"coldplane/internal/text/inputname"
 	"coldplane/report"
 	"coldplane/report/words"
 )
@@ -75,6 +76,9 @@ func etcd(r *report.Report, say *words.Words, well bool) string {
 func scope(r *report.Report, say *words.Words) string {
 	var what, versions []string
 	nodes, _ := report.Fact[[]report.NodeInventory](r, report.FactInventory)
+	if len(nodes) == 1 && nodes[0].Node == inputname.Unnamed {
+		nodes = nil
+	}
 	for _, n := range nodes {
 		what = append(what, n.Node)
 	}

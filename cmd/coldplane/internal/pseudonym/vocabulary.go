@@ -25,7 +25,7 @@ var (
 	// isStandard tells names that are the same in every cluster, or that stand for no name.
 	isStandard = set(`localhost localdomain ip6-localhost default kubernetes kube-system kube-public kube-node-lease openshift moby k8s
 		root system kubernetes-admin kubernetes-super-admin kube-apiserver-kubelet-client kube-apiserver kube-scheduler kube-controller-manager
-		kube-proxy kubelet kubectl kubeadm etcd-endpoints true false nil null none unknown redacted masked http https unix tcp`)
+		kube-proxy kubelet kubectl kubeadm etcd-endpoints compact_rev_key true false nil null none unknown redacted masked http https unix tcp`)
 
 	// isPart tells words that name a part of the cluster when they stand alone.
 	isPart = set(`etcd node control-plane cluster api apiserver scheduler controller-manager containerd docker kernel systemd k3s k0s rke2 coredns`)
