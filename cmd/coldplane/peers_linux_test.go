@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"syscall"
@@ -178,6 +179,11 @@ func (p *peer) run(t *testing.T) {
 		if out, err := exec.Command(p.before[0], p.before[1:]...).CombinedOutput(); err != nil {
 			t.Fatalf("before %s: %v: %s", p.name, err, out)
 		}
+	}
+	// Linux counts this process's peak as the child's, so reset it.
+	debug.FreeOSMemory()
+	if err := os.WriteFile("/proc/self/clear_refs", []byte("5"), 0); err != nil {
+		t.Fatal(err)
 	}
 	c := exec.Command(p.args[0], p.args[1:]...)
 	begin := time.Now()
