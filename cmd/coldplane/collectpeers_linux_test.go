@@ -27,7 +27,7 @@ func TestCollectPeers(t *testing.T) {
 			fresh := []string{"rm", "-f", out}
 			timePeers(t, root,
 				&peer{name: "tar -I zstd", before: fresh, args: []string{"tar", "-I", "zstd", "-cf", out, "-C", root, "."}},
-				&peer{name: "coldplane collect", before: fresh, args: []string{program(t), "collect", "-q", "--root", root, "-o", out, "--rate", "0", "--low-priority=false"}})
+				&peer{name: "coldplane collect", before: fresh, polled: true, args: []string{program(t), "collect", "-q", "--root", root, "-o", out, "--rate", "0", "--low-priority=false"}})
 		})
 	}
 }

@@ -1,12 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"syscall"
@@ -169,6 +169,7 @@ type peer struct {
 	name      string
 	args      []string
 	before    []string // prepares each run, and is not timed
+	polled    bool     // it is one process that may need less memory than this test, whose peak rusage would report
 	wall, cpu []time.Duration
 	rss       int64 // KiB, the most of all runs
 }
@@ -180,19 +181,18 @@ func (p *peer) run(t *testing.T) {
 			t.Fatalf("before %s: %v: %s", p.name, err, out)
 		}
 	}
-	// Linux counts this process's peak as the child's, so reset it.
-	debug.FreeOSMemory()
-	if err := os.WriteFile("/proc/self/clear_refs", []byte("5"), 0); err != nil {
-		t.Fatal(err)
-	}
 	c := exec.Command(p.args[0], p.args[1:]...)
 	begin := time.Now()
-	if err := c.Run(); err != nil {
+	err, peak := c.Start(), int64(0)
+	if err == nil && p.polled {
+		peak = peakUntilExit(c.Process.Pid)
+	}
+	if err := cmp.Or(err, c.Wait()); err != nil {
 		t.Fatalf("%s: %v", p.name, err)
 	}
 	p.wall = append(p.wall, time.Since(begin))
 	p.cpu = append(p.cpu, c.ProcessState.UserTime()+c.ProcessState.SystemTime())
-	p.rss = max(p.rss, c.ProcessState.SysUsage().(*syscall.Rusage).Maxrss)
+	p.rss = max(p.rss, cmp.Or(peak, c.ProcessState.SysUsage().(*syscall.Rusage).Maxrss))
 }
 
 func median(d []time.Duration) time.Duration {

@@ -53,7 +53,7 @@ func withRelease(t *testing.T, peers []*peer) (out []*peer) {
 	for _, p := range peers {
 		out = append(out, p)
 		if i := slices.Index(p.args, all[0].bin); i >= 0 && len(all) > 1 && strings.HasPrefix(p.name, all[0].name) {
-			out = append(out, &peer{name: "the same with " + all[1].name, before: p.before, args: slices.Replace(slices.Clone(p.args), i, i+1, all[1].bin)})
+			out = append(out, &peer{name: "the same with " + all[1].name, before: p.before, polled: p.polled, args: slices.Replace(slices.Clone(p.args), i, i+1, all[1].bin)})
 		}
 	}
 	return out
