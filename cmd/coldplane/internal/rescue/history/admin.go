@@ -121,6 +121,30 @@ func (h *History) journalTrees(replays []passage) {
 	h.journal = append(others, h.journal...)
 }
 
+// compareUsers checks users and roles against those of the trees with the same revision of authorization,
+// because pages have no checksums. It takes those of a verified snapshot, and reports false if other copies differ.
+func (h *History) compareUsers(admin buckets) (agreed bool) {
+	revision := func(b buckets) string { return string(b[schema.Auth.String()][string(schema.AuthRevisionKeyName)]) }
+	differs := func(t *tree) bool {
+		return slices.ContainsFunc(authBuckets, func(b backend.Bucket) bool { return !maps.EqualFunc(t.admin[b.String()], admin[b.String()], bytes.Equal) })
+	}
+	copies := slices.DeleteFunc(slices.Clone(h.trees), func(t *tree) bool {
+		return !t.adminWhole || revision(admin) == "" || revision(t.admin) != revision(admin) ||
+			!bytes.Equal(t.admin[schema.Auth.String()][string(schema.AuthEnabledKeyName)], admin[schema.Auth.String()][string(schema.AuthEnabledKeyName)])
+	})
+	// What no tree has like this comes from the log.
+	if !slices.ContainsFunc(copies, differs) || !slices.ContainsFunc(copies, func(t *tree) bool { return !differs(t) }) {
+		return true
+	}
+	i := slices.IndexFunc(copies, func(t *tree) bool { return t.db.sealed })
+	for _, b := range authBuckets {
+		if i >= 0 {
+			admin[b.String()] = maps.Clone(copies[i].admin[b.String()])
+		}
+	}
+	return i >= 0
+}
+
 func (t *tree) leaseTTLs(ttls map[int64]int64) {
 	for _, v := range t.admin[schema.Lease.String()] {
 		if l := (&leasepb.Lease{}); proto.Unmarshal(v, l) == nil {

@@ -58,3 +58,27 @@ func TestOldRootBringsNoLeaseBack(t *testing.T) {
 		}
 	}
 }
+
+func TestChangedBitInAUser(t *testing.T) {
+	with := func(password string, sealed bool) *tree {
+		return &tree{db: &database{sealed: sealed}, adminWhole: true, admin: buckets{
+			schema.Auth.String():      {string(schema.AuthRevisionKeyName): {7}},
+			schema.AuthUsers.String(): {"root": []byte(password)},
+		}}
+	}
+	for name, c := range map[string]struct {
+		other  *tree
+		want   string
+		agreed bool
+	}{
+		"a verified snapshot": {with("good", true), "good", true},
+		"another member":      {with("good", false), "gooe", false},
+		"an equal copy":       {with("gooe", false), "gooe", true},
+	} {
+		admin := with("gooe", false).admin
+		agreed := (&History{trees: []*tree{with("gooe", false), c.other}}).compareUsers(admin)
+		if got := string(admin[schema.AuthUsers.String()]["root"]); got != c.want || agreed != c.agreed {
+			t.Errorf("%s: %s, agreed: %v", name, got, agreed)
+		}
+	}
+}

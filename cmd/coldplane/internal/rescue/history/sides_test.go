@@ -173,3 +173,13 @@ func TestChangedKeyIsDisputedByTheLog(t *testing.T) {
 		t.Errorf("the key is not written: %s", got)
 	}
 }
+
+// The log ends before the compaction that kept the record.
+func TestChangedKeyIsCorrectedByACutLog(t *testing.T) {
+	write := "idle shop=" + strings.Repeat("v", distinctBytes) + " a=" + strings.Repeat("a", distinctBytes) + " b=" + strings.Repeat("b", distinctBytes) +
+		" c=" + strings.Repeat("c", distinctBytes) + " d=" + strings.Repeat("d", distinctBytes)
+	db := bytes.ReplaceAll(lived(t, write+" e=1 e=2 compact defrag e=3").database(), []byte("shop"), []byte("shoq"))
+	if got := outcome(t, 0, source("m", db, lived(t, write).onlyLog().Log)); !strings.Contains(got, "shop=v") {
+		t.Errorf("the key is not written: %s", got)
+	}
+}

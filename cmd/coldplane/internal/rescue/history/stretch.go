@@ -109,6 +109,10 @@ func (p *replay) accept() {
 		for i := range stored {
 			if r := &stored[i]; !r.is(tombstone|dropped) && !s.wrote(r.key, main) {
 				p.correct(r)
+				// Its key is damaged. A later compaction has kept this write, whatever its key.
+				if at := slices.IndexFunc(s.records, func(o pending) bool { return o.main == main && !o.unrelated(r) && p.at(o.key, main) == nil }); at >= 0 {
+					s.records[at].trees |= r.trees
+				}
 				p.versions[r.key] = slices.DeleteFunc(p.versions[r.key], func(v recordID) bool { return v == id+recordID(i) })
 				r.flags |= dropped
 			}

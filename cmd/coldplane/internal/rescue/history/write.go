@@ -68,7 +68,7 @@ func (h *History) Snapshot(rev int64, keys func(yield func(Version) bool)) *Snap
 	for _, b := range authBuckets {
 		s.admin[b.String()], _ = h.journal.at(rev, b)
 	}
-	switch {
+	switch sure = h.compareUsers(s.admin) && sure; {
 	case !sure:
 		s.Auth = AuthLost
 	case len(s.admin[schema.AuthUsers.String()])+len(s.admin[schema.AuthRoles.String()]) > 0:
