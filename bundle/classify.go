@@ -87,6 +87,7 @@ func tailOf(c Content) []byte {
 var Certificates = []string{".crt", ".pem", ".cer", ".cert", ".der"}
 
 var (
+	preamble    = lazyregexp.New(`^\x{feff}?(?:\s*(?:#.*|---)\r?\n)*[\s#-]*`)
 	kindOf      = lazyregexp.New(`(?m)^kind: *"?(\w+)`)
 	componentOf = lazyregexp.New(`(?m)^ *(?:- *)?(?:name|component|k8s-app): *"?(kube-apiserver|kube-controller-manager|kube-scheduler|etcd|kube-vip)"? *$`)
 )
@@ -122,7 +123,7 @@ func placeOf(name string, head []byte) string {
 	if !slices.Contains([]string{".yaml", ".yml", ".manifest", ".conf", ".txt", ""}, ext) {
 		return ""
 	}
-	if t := bytes.TrimLeft(head, "\ufeff \r\n-#"); (ext == ".txt" || ext == "") && !bytes.HasPrefix(t, []byte("apiVersion: ")) && !bytes.HasPrefix(t, []byte("kind: ")) {
+	if t := head[preamble.FindIndex(head)[1]:]; (ext == ".txt" || ext == "") && !bytes.HasPrefix(t, []byte("apiVersion: ")) && !bytes.HasPrefix(t, []byte("kind: ")) {
 		return ""
 	}
 	kind := kindOf.FindSubmatch(head)

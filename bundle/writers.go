@@ -24,8 +24,8 @@ var (
 	etcdStart  = lazyregexp.New(`\\?"name\\?":\\?"([A-Za-z0-9._-]+)\\?",\\?"data-dir\\?"|Attributes:?\{Name:([A-Za-z0-9._-]+) ClientURLs|local-member-attributes\\?":\\?"\{Name:([A-Za-z0-9._-]+) |etcdserver: name = (\S+)`)
 	etcdMember = lazyregexp.New(`local-member-id\\?":\\?"([0-9a-f]{8,16})\\?"|(?:raft: |\\?"msg\\?":\\?")([0-9a-f]{12,16}) (?:became|is starting|received Msg|has received)`)
 	syslogHost = lazyregexp.New(`(?m)^(?:[A-Z][a-z]{2} [ \d]\d [\d:.]{8,}|\d{4}-\d\d-\d\dT\S+|\w{3} \d{4}-\S+ \S+ \S+|1\d{9}\.\d{6}) ([A-Za-z0-9.-]+) [^ \[\n]+\[\d+\]: `)
-	// hostSaid finds the name in the output of uname -a, hostnamectl and kubeadm.
-	hostSaid = lazyregexp.New(`(?m)^(?:Linux (\S+) \d+\.\d+| *Static hostname: (\S+)|\[mark-control-plane\] Marking the node (\S+) )`)
+	// hostSaid finds the name in the output of uname -a, hostnamectl, kubeadm and journalctl's JSON.
+	hostSaid = lazyregexp.New(`(?m)^(?:Linux (\S+) \d+\.\d+| *Static hostname: (\S+)|\[mark-control-plane\] Marking the node (\S+) |.*"_HOSTNAME" ?: ?"([^"]+)")`)
 )
 
 const writerBytes = 64 << 10 // of each log looked at for its writer

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"coldplane/report"
 )
@@ -48,6 +49,8 @@ func TestPastedText(t *testing.T) {
 		{"bash.txt", "[me@cp1 ~]$ sudo -E kubeadm join \\\n> --v=5 2>&1 | tee out\n" + join("") + "[me@cp1 ~]$ \n", "UPG501 cp1:4"},
 		{"zsh.txt", "me@laptop ~ % ssh -i key root@cp3 'sudo kubeadm join'\n" + join("") + "Connection to cp3 closed.\n", "UPG501 cp3:3"},
 		{"hop.txt", "root@cp1:~# kubectl get nodes\nThe connection to the server 192.0.2.1:6443 was refused - did you specify the right host or port?\nroot@cp1:~# ssh cp2\nroot@cp2:~# crictl logs 1a\n" + serves, "HAV103 cp1:2"},
+		{"pssh.txt", "$ pssh -i -h hosts sudo kubeadm join\n[1] 06:20:00 [FAILURE] cp2 Exited with error code 1\nStderr: " + fails + "\n", "UPG501 unnamed:3"},
+		{"bom.yaml.txt", "\ufeff# from a ticket\r\n---\r\napiVersion: v1\r\nkind: Pod\r\nmetadata:\r\n  name: kube-scheduler\r\n  namespace: kube-system\r\nspec:\r\n  hostNetwork: true\r\n  containers:\r\n  - name: kube-scheduler\r\n    image: registry.k8s.io/kube-scheduler:v1.34.1\r\n    command: [kube-scheduler, --leader-elcet]\r\n", "STA203 unnamed:13"},
 		{"trace.txt", "+ kubeadm join\n+ tee out\n" + join(""), "UPG501 unnamed:4"},
 		{"hosts.txt", `changed: [cp1] => {"cmd": "kubeadm token list", "stdout": "none"}` + "\nfatal: [cp2]: FAILED! => " + result, "UPG501 cp2:2"},
 		{"loop.txt", "\x1b[0;31mfailed: [cp1 -> cp2(192.0.2.2)] (item=a) => " + result, "UPG501 cp2:1"},
@@ -100,5 +103,13 @@ func TestUnreachableHostIsNamedBesideAFault(t *testing.T) {
 		`fatal: [cp2]: FAILED! => {"cmd": "kubeadm join", "stderr": "error execution phase kubelet-start: timed out waiting for the condition"}`+"\n")
 	if alarms(r) != "UPG501 cp2:2" || len(r.Inputs[0].NotRead) != 1 || r.Inputs[0].NotRead[0].Why != "Ansible could not reach cp3" {
 		t.Errorf("%s, not read: %v", alarms(r), r.Inputs[0].NotRead)
+	}
+}
+
+func TestDateInATerminalGivesYearAndZone(t *testing.T) {
+	r := evaluateText(t, "k.log", "$ date\nWed Jul 12 15:05:00 PDT 2023\n$ journalctl -u kubelet\n"+
+		`Jul 12 15:00:01 cp1 kubelet[81]: E0712 15:00:01.000000      81 run.go:74] "command failed" err="failed to run Kubelet: no widget"`+"\n")
+	if got := r.HeadlineFinding().ObservedAt.UTC().Format(time.DateTime); got != "2023-07-12 22:00:01" {
+		t.Error(got)
 	}
 }

@@ -10,7 +10,7 @@ import (
 // list of JSON, an audit record or the URL of an exec, and as colours around a name.
 var (
 	spacers     = lazyregexp.New(`\\*", ?\\*"(?:[\w.-]+\\*":)?|', u?'(?:[\w.-]+':)?|\\*" a[0-9]+=\\*"|(?:[?&]|\\+u0026)command=|\x1b\[[0-9;]*m`)
-	spacerSigns = [][]byte{[]byte(`"-`), []byte("'-"), []byte("=-"), []byte("\x1b[")}
+	spacerSigns = [][]byte{[]byte(`"-`), []byte("'-"), []byte("=-"), []byte("\x1b["), []byte("cmd"), []byte("ommand"), []byte(`" a1=`)}
 )
 
 // respaced looks once more at lines with spacers, as they read with blanks in their place:
@@ -24,18 +24,31 @@ func respaced(b []byte, yield func(start, end int, name string)) {
 			}
 			from, to := lineAround(b, off+i)
 			from, off = max(from, off), to
-			text := spacers.ReplaceAllFunc(b[from:to], blanks)
-			if !bytes.Equal(text, b[from:to]) {
-				findShapes(text, false, func(start, end int, name string) { yield(from+start, from+end, name) })
+			if text, places := withBlanks(b[from:to]); places != nil {
+				findShapes(text, false, func(start, end int, name string) { yield(from+places[start], from+places[end], name) })
 			}
 		}
 	}
 }
 
-// blanks replaces a spacer. The comma between two members of an object is none.
-func blanks(spacer []byte) []byte {
-	if bytes.HasSuffix(spacer, []byte(":")) {
-		return spacer
+// withBlanks replaces each spacer by one blank. places has the offset in the line of each byte of the
+// text and of its end, and is nil if there is no spacer. The comma between two members of an object is none.
+func withBlanks(line []byte) (text []byte, places []int) {
+	at := 0
+	keep := func(end int) {
+		for text = append(text, line[at:end]...); at < end; at++ {
+			places = append(places, at)
+		}
 	}
-	return bytes.Repeat([]byte(" "), len(spacer))
+	for _, m := range spacers.FindAllSubmatchIndex(line, -1) {
+		if line[m[1]-1] != ':' {
+			keep(m[0])
+			text, places, at = append(text, ' '), append(places, m[0]), m[1]
+		}
+	}
+	if places == nil {
+		return nil, nil
+	}
+	keep(len(line))
+	return text, append(places, at)
 }

@@ -16,7 +16,7 @@ import (
 func Text(w io.Writer, t *Table, o report.Options) error {
 	p := &printer{w: w, color: o.Color}
 	if len(t.Certificates) == 0 {
-		p.line("No certificates found in the input.")
+		p.line("No certificate files found in the input. coldplane analyze reads pasted output of openssl and kubeadm.")
 		p.gaps(t)
 		return p.err
 	}

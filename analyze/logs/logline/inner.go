@@ -192,8 +192,14 @@ func eachPair(b []byte, fn func(key, val []byte, quoted bool) bool) {
 			continue
 		}
 		end := len(b)
-		if j := bytes.IndexByte(b[i:], ' '); j >= 0 {
-			end = i + j
+		from := i
+		if bytes.HasPrefix(b[i:], []byte(`["`)) { // klog's list of strings, which may have spaces
+			for from++; from < len(b) && b[from] == '"'; from = skip(b, from, ',') {
+				_, from = str(b, from)
+			}
+		}
+		if j := bytes.IndexByte(b[min(from, end):], ' '); j >= 0 {
+			end = from + j
 		}
 		if !fn(key, b[i:end], false) {
 			return

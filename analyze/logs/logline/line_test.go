@@ -180,3 +180,14 @@ func TestUnixDay(t *testing.T) {
 		}
 	}
 }
+
+func TestListWithSpacesIsOneField(t *testing.T) {
+	for fields, want := range map[string]string{
+		`cmd=["sh","-c","curl -s x"] n=1`: `["sh","-c","curl -s x"]`,
+		`cmd=["sh","cut off`:              `["sh","cut off`,
+	} {
+		if got := string((&Line{Format: KlogText, Fields: []byte(fields)}).Field("cmd")); got != want {
+			t.Errorf("%s: %s", fields, got)
+		}
+	}
+}

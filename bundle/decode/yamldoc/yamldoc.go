@@ -256,6 +256,7 @@ func (w *walker) check(n *yaml.Node, ptr string, depth int) error {
 // converted alone.
 func split(data []byte) [][]byte {
 	var out [][]byte
+	data = bytes.TrimPrefix(data, []byte("\ufeff"))
 	start, at := 0, 0
 	for line := range bytes.Lines(data) {
 		t := bytes.TrimRight(line, " \t\r\n")

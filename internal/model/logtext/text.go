@@ -7,8 +7,10 @@ import (
 	"bytes"
 	"io"
 	"sort"
+	"strings"
 	"time"
 
+	"coldplane/analyze/logs/logline"
 	"coldplane/internal/text/transcript"
 )
 
@@ -44,6 +46,9 @@ func Of(o *transcript.Output) Text {
 	}
 	if !o.Date.IsZero() {
 		t.Before = o.Date.Add(2 * day)
+	}
+	if o.Program == "journalctl" && !strings.Contains(o.Text, "--utc") {
+		t.Zone, t.ZoneKnown = logline.ZoneNamed([]byte(o.Zone))
 	}
 	return t
 }

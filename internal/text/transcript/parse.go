@@ -47,6 +47,7 @@ func parse(text string) *Transcript {
 	if !p.wrapped || len(p.lines) == 0 {
 		return nil
 	}
+	p.readDates()
 	p.group()
 	return &p.Transcript
 }
@@ -124,6 +125,25 @@ func (p *parser) add(l Line) {
 	}
 	o = p.output()
 	o.Lines = append(o.Lines, l)
+}
+
+// readDates gives the outputs of a host what the command date printed there.
+func (p *parser) readDates() {
+	clocks := map[string]Output{}
+	for _, o := range p.Outputs {
+		if o.Program != "date" || len(o.Lines) == 0 {
+			continue
+		}
+		for _, layout := range []string{time.UnixDate, "Mon Jan _2 03:04:05 PM MST 2006", "Mon _2 Jan 2006 03:04:05 PM MST", "Mon _2 Jan 15:04:05 MST 2006"} {
+			if t, err := time.Parse(layout, strings.TrimSpace(o.Lines[0].Text)); err == nil && o.Text == "date" {
+				zone, _ := t.Zone()
+				clocks[o.Host] = Output{Date: t, Zone: zone}
+			}
+		}
+	}
+	for _, o := range p.Outputs {
+		o.Date, o.Zone = cmp.Or(o.Date, clocks[o.Host].Date), clocks[o.Host].Zone
+	}
 }
 
 // group joins the outputs of each program, and lists the hosts.

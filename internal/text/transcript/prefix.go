@@ -32,6 +32,7 @@ var prefixes = []prefix{
 	{pattern: lazyregexp.New(`^\d\d:\d\d:\d\d()(?:  ?|$)`), mark: "[Pipeline] "},                                                     // Jenkins
 	{pattern: lazyregexp.New(`^(\d{4}-\d\d-\d\d) [\d:,]+ p=\d+ u=\S+ (?:n=\S+ )?\w*\| ?`), mark: " n=ansible"},                       // Ansible's log_path
 	{pattern: lazyregexp.New(`^(\S+ \((?:remote|local)-exec\)): ?`), mark: "-exec): ", source: true},                                 // Terraform
+	{pattern: lazyregexp.New(`^Stderr:() `), mark: "\nStderr: "},                                                                     // pssh
 	{pattern: lazyregexp.New(`^│() ?`), mark: "│ Error: "},                                                                           // Terraform
 	{pattern: lazyregexp.New(`^(?:==> |    )([a-z][\w.-]*):(?: |$)`), mark: "==> ", source: true},                                    // Vagrant, Packer
 }

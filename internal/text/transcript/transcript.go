@@ -30,6 +30,7 @@ type Line struct {
 type Output struct {
 	Command
 	Date  time.Time // that the wrapper gives it, or zero
+	Zone  string    // of its host, as the command date printed it, or ""
 	Lines []Line
 }
 

@@ -16,7 +16,7 @@ var (
 	boundary = lazyregexp.New(`^(?:(?:TASK|PLAY|RUNNING HANDLER) \[|PLAY RECAP |NO MORE HOSTS LEFT|skipping: \[|FAILED - RETRYING: |<[\w.:-]+> (?:\(\d+, |SSH|ESTABLISH|EXEC|PUT|Failed)` +
 		`|\[Pipeline\] |section_(?:start|end):\d|Script (?:started|done) on |==== END logs for container |\$ ?$)`)
 	failure = lazyregexp.New(`^(?:##\[error\]|Error: Process completed with exit code|ERROR: (?:Job failed|script returned exit code)|Finished: FAILURE|Error: (?:remote|local)-exec provisioner error` +
-		`|Build '\S+' errored|The SSH command responded with a non-zero exit status|\S+ +: ok=\d+ .*(?:failed|unreachable)=[1-9])`)
+		`|Build '\S+' errored|The SSH command responded with a non-zero exit status|\[\d+\] [\d:]+ \[FAILURE\] |pdsh@\S+ \S+ ssh exited with |\S+ +: ok=\d+ .*(?:failed|unreachable)=[1-9])`)
 	cloudInit = lazyregexp.New(`^Cloud-init v\. \S+ (?:running '\S+'|finished) at (.+? [+-]\d{4})`)
 )
 

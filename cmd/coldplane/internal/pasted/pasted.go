@@ -25,6 +25,8 @@ var artifacts = []struct {
 }{
 	{lazyregexp.New("^(?:```|~~~)"), "a Markdown code fence", "remove the fence lines around the YAML"},
 	{lazyregexp.New(syntax + `[\x{A0}\x{2007}\x{202F}]`), "a no-break space, which YAML does not take for a space", "replace the no-break spaces (U+00A0) with ordinary ones"},
+	{lazyregexp.New(syntax + `[\x{2000}-\x{200A}\x{3000}]`), "a typographic space, which YAML does not take for a space", "replace these spaces with ordinary ones"},
+	{lazyregexp.New(`^(?:\[?[\w.-]+@[\w.-]+[: ][^#$]*[#$]|\$) +\w`), "a shell's prompt", "remove the lines of the terminal around the YAML"},
 	{lazyregexp.New(syntax + `[\x{200B}\x{2060}\x{FEFF}]`), "an invisible character of zero width", "type the line again"},
 	{lazyregexp.New(`^ *(?:- +|[\w.-]+: +\[?)[“”‘’„]`), "a typographic quotation mark", `replace it with " or '`},
 }

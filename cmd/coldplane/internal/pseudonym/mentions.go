@@ -46,6 +46,7 @@ func cues() []cue {
 		{"nodes planes", " :", `(?: in the cluster)?: \[([a-z0-9., -]+)\]`, node, true},
 		{"pod", " :", `:? "?(?:kube-apiserver|kube-scheduler|kube-controller-manager|etcd)-` + numbered, node, true},
 		{"leases namespaces", "/", `/kube-node-lease/(?:leases/)?` + aName + `(?:$|[^\w/.-])`, node, true},
+		{"default", "/", `/events/` + numbered + `\.1[0-9a-f]{15}`, host, true}, // a kubelet names its Events after the node
 		{"system", "/_", `[/_](?:pods/)?(?:kube-apiserver|kube-scheduler|kube-controller-manager|etcd)-` + aName, node, true},
 		{"hostname host servername dnsname fqdn", anyValue + "-", `(?:-override)?` + assigned + aName + ends, host, false},
 		{"hostname", " :", `(?: (?:set )?to <|: )` + aName + `(?:>|$)`, host, false},
