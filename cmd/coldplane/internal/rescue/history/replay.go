@@ -34,6 +34,7 @@ type replay struct {
 	// base is the checkpoint from which it counts, until a pin bears that out. agreed is the index of the last such pin.
 	base   *checkpoint
 	agreed uint64
+	owed   int // pins that must still agree, after one that did not
 	// confirmed says that a database or a comparison has a revision as the replay made it.
 	confirmed bool
 
@@ -152,6 +153,9 @@ func (p *replay) play(ctx context.Context, from int64, last bool, checkpoints []
 		}
 		progress(i)
 	}
+	if p.owed > 0 {
+		return p.diverged()
+	}
 	// Nothing tells how many revisions the last entries made. They are all that followed only if no later one is known.
 	p.proven = max(p.proven, p.stretch.proven())
 	p.findLatest()
@@ -222,15 +226,19 @@ func (p *replay) check(at *pin, wrote bool) error {
 	s := &p.stretch
 	agrees := at != nil && wrote && at.rev == p.rev
 	if p.deduced() {
-		if at != nil && !agrees && !p.madeEarlier(at) || p.displaces() {
+		if at != nil && !agrees && !p.madeEarlier(at) && !p.overrule(at) || p.displaces() {
 			return p.diverged()
 		}
 		if p.accept(); agrees {
-			p.base, p.agreed = nil, p.entry.index
+			if p.owed = max(p.owed-1, 0); p.owed == 0 {
+				p.base, p.agreed = nil, p.entry.index
+			}
 		}
 		return nil
 	}
 	switch {
+	case p.owed > 0:
+		return p.diverged()
 	case at == nil:
 		return nil
 	case agrees && p.reaches(at.rev):
@@ -242,6 +250,17 @@ func (p *replay) check(at *pin, wrote bool) error {
 	}
 	p.base, p.agreed = nil, p.entry.index
 	return p.err
+}
+
+// overrule passes over a pin that only a client's comparison gives, if the next pins all bear the replay out.
+// A client may expect a revision that its key never had.
+func (p *replay) overrule(at *pin) bool {
+	const outweighing = 3
+	if at.stored || p.owed > 0 || p.base != nil || p.agreed == 0 {
+		return false
+	}
+	p.owed = outweighing
+	return true
 }
 
 // madeEarlier reports a pin that has mistaken its entry for an earlier write of the same key.

@@ -183,3 +183,31 @@ func TestChangedKeyIsCorrectedByACutLog(t *testing.T) {
 		t.Errorf("the key is not written: %s", got)
 	}
 }
+
+// The last deletion is known only from a free page, and its revision is beyond the proven ones.
+func TestUnprovenDeletionHidesNoKey(t *testing.T) {
+	h := merge(&catalog{names: []string{"key"}, owners: []int{0}}, []record{{main: 5, created: 5}, {main: 9, flags: tombstone | carved}}, nil)
+	h.complete.add(1, 9)
+	h.latest, h.guessed = 6, 9
+	if k, listed := h.keyAt(0, h.Latest()); !listed || k.Revision != 5 || k.State != Uncertain {
+		t.Errorf("%+v", k)
+	}
+}
+
+// One comparison that is off by one, after a write that failed, looks like proof that the write succeeded.
+func TestOneWrongComparisonDoesNotRefuteAReplay(t *testing.T) {
+	for after, want := range map[string]bool{"idle idle": true, "": false} {
+		s := lived(t, "idle idle")
+		s.apply(update("a", "stale", 2))
+		s.apply(update("new", "1", 0))
+		s.apply(update("new", "2", s.latest()+1))
+		s.apply(update("x", "1", 0))
+		for i, step := range strings.Fields(strings.Repeat("a b ", 2*len(after))) {
+			s.apply(update(step, fmt.Sprint(i), s.truth[s.latest()][step].GetModRevision()))
+		}
+		s.log.State(2, 1, s.log.Index())
+		if got := outcome(t, 0, s.onlyLog()); (got == "new=1") != want {
+			t.Errorf("%q afterwards: %s", after, got)
+		}
+	}
+}

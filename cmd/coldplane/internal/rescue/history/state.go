@@ -299,6 +299,9 @@ func (h *History) keyAt(id keyID, rev int64) (Key, bool) {
 	v := h.judge(id, rev)
 	r := v.record
 	switch {
+	case r != nil && r.is(tombstone) && r.is(carved) && r.main > h.latest: // the key may exist at the revision that is stated
+		k := h.older(r, Outdated)
+		return k, k.State != Lost
 	case r != nil && r.is(tombstone) && (r.is(disputed) || v.reason == Outdated):
 		k := h.older(r, cmp.Or(v.reason, CopiesDiffer))
 		return k, k.State != Lost
