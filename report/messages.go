@@ -43,6 +43,10 @@ func (r *Report) MapTexts(f func(string) string) *Report {
 		texts(&out.Recovery.Title, &out.Recovery.Loses)
 		each(&out.Recovery.Steps, step)
 	}
+	each(&out.LaterRecoveries, func(x *Recovery) {
+		texts(&x.Title, &x.Loses)
+		each(&x.Steps, step)
+	})
 	if r.Plan != nil {
 		out.Plan = new(*r.Plan)
 		texts(&out.Plan.Summary)

@@ -1,6 +1,6 @@
 package report
 
-// A Recovery is the one plan of a report: the steps that fix its root cause.
+// A Recovery is a plan: the steps that fix a root cause.
 type Recovery struct {
 	Plan    string `json:"plan"`    // stable name, such as replace-member
 	Finding string `json:"finding"` // ID of the finding that it fixes
@@ -9,13 +9,26 @@ type Recovery struct {
 	Steps   []Step `json:"steps"`
 }
 
+// Recoveries returns all plans, in the order in which to follow them.
+func (r *Report) Recoveries() (all []*Recovery) {
+	if r.Recovery != nil {
+		all = append(all, r.Recovery)
+	}
+	for i := range r.LaterRecoveries {
+		all = append(all, &r.LaterRecoveries[i])
+	}
+	return all
+}
+
 // FirstAction says in a sentence what to do about a finding: the title of its recovery plan,
 // else its first step. It is "" without either.
 func (r *Report) FirstAction(f *Finding) string {
-	switch {
-	case r.Recovery != nil && r.Recovery.Finding == f.ID:
-		return r.Recovery.Title + "."
-	case len(f.Fix) > 0:
+	for _, x := range r.Recoveries() {
+		if x.Finding == f.ID {
+			return x.Title + "."
+		}
+	}
+	if len(f.Fix) > 0 {
 		return f.Fix[0].Text
 	}
 	return ""

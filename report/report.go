@@ -33,11 +33,13 @@ type Report struct {
 	Results    []Result       `json:"results"`
 	Facts      map[string]any `json:"facts"`
 	Timeline   []Event        `json:"timeline"`
-	Recovery   *Recovery      `json:"recovery,omitempty"`   // the plan for the root cause
-	Plan       *Plan          `json:"plan,omitempty"`       // of a pre-upgrade audit
-	Baseline   *Baseline      `json:"baseline,omitempty"`   // what changed since an earlier report
-	Suppressed []Finding      `json:"suppressed,omitempty"` // findings a waiver covers
-	Messages   []Message      `json:"messages,omitempty"`   // for translation; absent from reports saved by earlier versions
+	Recovery   *Recovery      `json:"recovery,omitempty"` // the plan for the root cause
+	// LaterRecoveries are the plans for further causes, in the order in which to follow them after Recovery.
+	LaterRecoveries []Recovery `json:"laterRecoveries,omitempty"`
+	Plan            *Plan      `json:"plan,omitempty"`       // of a pre-upgrade audit
+	Baseline        *Baseline  `json:"baseline,omitempty"`   // what changed since an earlier report
+	Suppressed      []Finding  `json:"suppressed,omitempty"` // findings a waiver covers
+	Messages        []Message  `json:"messages,omitempty"`   // for translation; absent from reports saved by earlier versions
 
 	// ChangeGaps says which changes the timeline lacks for want of evidence.
 	ChangeGaps []Gap `json:"changeGaps,omitempty"`

@@ -52,8 +52,8 @@ func stepLists(r *report.Report) []*[]report.Step {
 			lists = append(lists, &findings[i].Fix)
 		}
 	}
-	if r.Recovery != nil {
-		lists = append(lists, &r.Recovery.Steps)
+	for _, x := range r.Recoveries() {
+		lists = append(lists, &x.Steps)
 	}
 	if r.Plan != nil {
 		lists = append(lists, &r.Plan.First)

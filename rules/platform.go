@@ -1,7 +1,10 @@
 package rules
 
 import (
+	"slices"
+
 	"coldplane/analyze"
+	"coldplane/analyze/endpoint"
 	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/facts"
 	"coldplane/analyze/running"
@@ -33,6 +36,7 @@ func platformOf(e *analyze.Engine) shell.Platform {
 	}
 	if p.Kubeadm {
 		p.Etcd, p.Runtime = etcdOnHost(e), runtimeUnit(e)
+		p.Pod = etcdInPod(e)
 	}
 	return p
 }
@@ -62,4 +66,23 @@ func runtimeUnit(e *analyze.Engine) string {
 		}
 	}
 	return ""
+}
+
+// etcdInPod is how to reach an etcd pod that listens on another loopback address than 127.0.0.1, or nil.
+func etcdInPod(e *analyze.Engine) *shell.EtcdAccess {
+	for _, n := range e.Set().Nodes {
+		d, err := staticpod.Manifests.Get(e.Ctx(n))
+		if err != nil || d.Component(staticpod.Etcd) == nil {
+			continue
+		}
+		setting := func(name string) string {
+			f, _ := d.Component(staticpod.Etcd).Setting(name)
+			return f.Value
+		}
+		urls, _ := endpoint.List(setting("listen-client-urls"))
+		if i := slices.IndexFunc(urls, endpoint.URL.Loopback); i >= 0 && urls[i].Host != "127.0.0.1" {
+			return shell.AccessOf(urls[i].String(), setting)
+		}
+	}
+	return nil
 }

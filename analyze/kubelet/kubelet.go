@@ -88,9 +88,8 @@ type KubeletConfiguration struct {
 	} `json:"memorySwap"`
 }
 
-// File is the KubeletConfiguration of a node: the file that --config names, the
-// drop-ins below --config-dir, and kubeadm's instance configuration (a patch of
-// containerRuntimeEndpoint since 1.32).
+// File is the KubeletConfiguration of a node: the file that --config names, and the drop-ins
+// below --config-dir. Only kubeadm reads the instance configuration, when it writes that file.
 var File = &analyze.Fact[*Config]{
 	Name:  "kubelet.config",
 	Kinds: []bundle.Kind{bundle.KindKubelet},
@@ -112,12 +111,6 @@ var File = &analyze.Fact[*Config]{
 		if dir, ok := flags.Get("config-dir"); ok && path.IsAbs(dir.Value) {
 			if err := cfg.dropIns(c.Node(), path.Clean(dir.Value), 0); err != nil {
 				return nil, err
-			}
-		}
-		if f, err := c.Node().Stat(InstanceConfigPath); err == nil {
-			inst := &Config{}
-			if err := inst.merge(f); err == nil && inst.ContainerRuntimeEndpoint != "" {
-				cfg.ContainerRuntimeEndpoint = inst.ContainerRuntimeEndpoint
 			}
 		}
 		return cfg, nil

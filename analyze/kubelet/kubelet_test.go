@@ -20,7 +20,7 @@ func node(t *testing.T, files map[string]string) *analyze.Ctx {
 
 const head = "apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\n"
 
-func TestConfigWithInstanceConfig(t *testing.T) {
+func TestInstanceConfigIsNotTheKubelets(t *testing.T) {
 	c := node(t, map[string]string{
 		"var/lib/kubelet/config.yaml":          head + "staticPodPath: /etc/kubernetes/manifests\ncontainerRuntimeEndpoint: unix:///a.sock\nfeatureGates: {X: true}\nfailSwapOn: false\n",
 		"var/lib/kubelet/instance-config.yaml": "containerRuntimeEndpoint: unix:///b.sock\n",
@@ -29,7 +29,7 @@ func TestConfigWithInstanceConfig(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if cfg.ContainerRuntimeEndpoint != "unix:///b.sock" || !cfg.FeatureGates["X"] || cfg.FailSwapOn == nil || *cfg.FailSwapOn {
+	if cfg.ContainerRuntimeEndpoint != "unix:///a.sock" || !cfg.FeatureGates["X"] || cfg.FailSwapOn == nil || *cfg.FailSwapOn {
 		t.Errorf("%+v", cfg.KubeletConfiguration)
 	}
 	if l := cfg.Ref("/staticPodPath").Line; l != 3 {

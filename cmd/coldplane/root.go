@@ -74,7 +74,7 @@ server and never modifies its inputs.
 	root.PersistentFlags().CountVarP(&g.verbose, "verbose", "v", "log to stderr (repeat for more detail)")
 	root.PersistentFlags().BoolVarP(&g.quiet, "quiet", "q", false, "do not print progress or hints")
 	root.SetFlagErrorFunc(flagError)
-	root.AddCommand(newAnalyze(e, g), newAudit(e, g), newDiff(e, g), newCerts(e, g), newCollect(e, g), newEtcd(e, g), newFleet(e, g), newGet(e, g), newInspect(e, g), newKubeadmConfig(e, g), newLimits(e), newLogs(e, g), newOpinion(e), newRender(e, g), newRescue(e, g), newScrub(e, g), newServe(e, g), newTimeline(e, g), newUndelete(e, g), newVerify(e, g), newRules(e, g), newExplain(e), newVersion(e, g))
+	root.AddCommand(newAnalyze(e, g), newAudit(e, g), newDiff(e, g), newCerts(e, g), newCollect(e, g), newEtcd(e, g), newFleet(e, g), newGet(e, g), newInspect(e, g), newKubeadmConfig(e, g), newLimits(e), newLogs(e, g), newOpinion(e), newRender(e, g), newRescue(e, g), newScrub(e, g), newServe(e, g), newSnapshot(e), newTimeline(e, g), newUndelete(e, g), newVerify(e, g), newRules(e, g), newExplain(e), newVersion(e, g))
 	for _, c := range root.Commands() {
 		wrapArgs(c)
 	}

@@ -7,12 +7,13 @@ import (
 	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/recovery"
 	"coldplane/internal/advice/remedy"
+	"coldplane/internal/diagnosis/cause"
 	"coldplane/report"
 )
 
 // advise gives every finding its steps: those of the plan that covers it, or a word to wait for a more
 // urgent one, or else its own. absorbed has the findings that each was joined with.
-func (d *Diagnosis) advise(absorbed map[string][]report.Finding) {
+func (d *Diagnosis) advise(found cause.Result, absorbed map[string][]report.Finding) {
 	r := d.Report
 	each := func(edit func(*report.Finding)) {
 		for _, fs := range [][]report.Finding{r.Findings, r.Suppressed} {
@@ -23,15 +24,35 @@ func (d *Diagnosis) advise(absorbed map[string][]report.Finding) {
 	}
 	each(func(f *report.Finding) { f.Fix = d.steps(append([]report.Finding{*f}, absorbed[f.ID]...)) })
 	if root := r.HeadlineFinding(); root != nil {
+		if r.Verdict.Control == report.PlaneDown && apiServersDown(r) {
+			root.Fix = look.WithoutAPIFirst(root.Fix)
+		}
 		r.Verdict.Do = root.Fix
 		if d.oneCluster() && d.BuiltIn(root.Rule) { // a plan needs a cause that a built-in rule has checked
-			recovery.Plan(d.Engine, d.Platform, r)
+			recovery.Plan(d.Engine, d.Platform, r, d.otherCauses(found))
 		}
 	}
 	if d.oneCluster() {
 		caution.Settle(r)
 	}
 	each(func(f *report.Finding) { f.Defect, f.WithoutGuess = nil, "" })
+}
+
+func apiServersDown(r *report.Report) bool {
+	functions, _ := report.Fact[[]report.Function](r, report.FactFunctions)
+	return slices.ContainsFunc(functions, func(f report.Function) bool { return f.Name == report.FunctionAPI && f.State == report.FunctionFailing })
+}
+
+// otherCauses are the faults that break something now, and that neither follow from the headline nor compete with it.
+func (d *Diagnosis) otherCauses(found cause.Result) (out []*report.Finding) {
+	for _, root := range found.Roots[1:] {
+		f := d.Report.Find(root.ID)
+		if f != nil && f.Kind == report.Fault && f.EndedAt == nil && f.Severity.AtLeast(report.High) && d.BuiltIn(f.Rule) && len(found.Rivals) == 0 &&
+			!slices.Contains(found.Suspects, root.Finding) {
+			out = append(out, f)
+		}
+	}
+	return out
 }
 
 // steps are those for the defects of some findings, or else their rules', as the distribution needs them.

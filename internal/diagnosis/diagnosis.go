@@ -92,7 +92,7 @@ func (d *Diagnosis) Decide() {
 		gravest[rule.ID] = cmp.Or(rule.Severities...)
 	}
 	verdict.Write(r, found, gravest, d.Platform)
-	d.advise(absorbed)
+	d.advise(found, absorbed)
 	if d.oneCluster() {
 		d.addLeads(found)
 	}

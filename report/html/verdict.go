@@ -76,7 +76,10 @@ func (p pen) advice(v *view) g.Node {
 	return g.If(len(b.Steps)+len(b.Avoid) > 0, p.part("do", p.say.T("What to do"),
 		g.If(v.Recovery != nil, h.P(g.Text(p.say.Caution(v.Report)))),
 		g.Map(b.Avoid, func(s string) g.Node { return h.P(h.Class("warn"), g.Text(s)) }),
-		p.steps(b.Steps)))
+		p.steps(b.Steps),
+		g.Map(v.LaterRecoveries, func(x report.Recovery) g.Node {
+			return g.Group{h.H3(g.Text(p.say.T("Then fix another fault"))), h.P(g.Text(x.Title + ".")), p.steps(x.Steps)}
+		})))
 }
 
 // part is a piece of the page with a heading.

@@ -87,6 +87,11 @@ func (p *printer) brief(b *brief.Brief) {
 		}
 	}
 	p.steps(b.Steps)
+	for _, x := range p.r.LaterRecoveries {
+		p.head(p.say.T("Then fix another fault"))
+		p.line("%s\n", prose(x.Title+"."))
+		p.steps(x.Steps)
+	}
 }
 
 func citation(c brief.Citation) string {

@@ -63,6 +63,7 @@ func (p *printer) brief(b *brief.Brief) {
 		sections = sections[1:]
 	}
 	p.advice(b.Steps, b.Avoid)
+	p.laterPlans(false)
 	for _, s := range sections {
 		p.section(s)
 	}
@@ -141,6 +142,19 @@ func (p *printer) advice(steps []report.Step, avoid []string) {
 		p.para(4, "  "+p.s.severity(report.Critical, "!")+" ", text)
 	}
 	p.steps(steps, 2)
+}
+
+// laterPlans prints the plans for further causes, with their steps or only by title.
+func (p *printer) laterPlans(steps bool) {
+	for _, x := range p.r.LaterRecoveries {
+		p.head(p.say.T("Then fix another fault"))
+		if steps {
+			p.para(2, "  ", x.Title+".")
+			p.steps(x.Steps, 2)
+		} else {
+			p.para(2, "  ", x.Title+". "+p.say.T("The steps are in -o wide."))
+		}
+	}
 }
 
 // section prints a list of findings.

@@ -47,6 +47,7 @@ func (p *printer) wide(b *brief.Brief) {
 	p.candidates()
 	p.suspects()
 	p.advice(p.r.Verdict.Do, brief.Avoid(p.r, p.say))
+	p.laterPlans(true)
 	p.state()
 	p.needs()
 	p.findings()

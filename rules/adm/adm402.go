@@ -17,6 +17,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/podfiles"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -40,7 +41,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Needs:    []analyze.Need{objects.Any},
-	Wants:    []analyze.Need{kubeconfig.Files, running.Config},
+	Wants:    []analyze.Need{kubeconfig.Files, running.Config, staticpod.Manifests},
 	Run:      bootstrapRBAC,
 	Fallback: &analyze.Fallback{Needs: []analyze.Need{logs.OnNode, staticpod.Manifests}, Run: leadersDenied},
 })
@@ -94,6 +95,10 @@ func bootstrapRBAC(p *analyze.Pass) error {
 			Component: component.RBAC, Reason: reason.Forbidden, Args: rbacName{kind: clusterRoleBinding, name: name}.args()}
 		if _, known := defect.KubeadmBindings[name]; known {
 			f.Defect = defect.BindingLost{Name: name}
+		}
+		if address, holder, ok := virtualIPOnAdmin(p); ok && name == adminsBinding {
+			f.Args.Address, f.Evidence = address, append(f.Evidence, holder)
+			f.Text = msg.Sentences(f.Text, msg.Text("kube-vip uses that file, and cannot hold the virtual IP without permissions."))
 		}
 		if sev == report.High { // somebody is locked out now
 			f.Kind = report.Fault
@@ -158,4 +163,26 @@ func adminOf(p *analyze.Pass) (*bundle.Node, analyze.Evidence, bool) {
 		}
 	}
 	return nil, analyze.Evidence{}, false
+}
+
+// virtualIPOnAdmin returns the control plane endpoint if kube-vip holds it with admin.conf, on every node that runs it.
+func virtualIPOnAdmin(p *analyze.Pass) (address string, holder analyze.Evidence, ok bool) {
+	for _, n := range p.All() {
+		d, err := staticpod.Manifests.Try(p, n)
+		files, filesErr := kubeconfig.Files.Try(p, n)
+		if err != nil || filesErr != nil {
+			continue
+		}
+		for _, pod := range d.Pods() {
+			if pod.Name != "kube-vip" {
+				continue
+			}
+			admin, used := files.Role(kubeconfig.Admin), podfiles.Kubeconfigs(pod)
+			if admin == nil || admin.Server == nil || len(used) != 1 || used[0].File != admin.File.Origin {
+				return "", holder, false
+			}
+			address, holder = admin.Server.Host, analyze.Context(used[0].See.Ref, used[0].See.Excerpt)
+		}
+	}
+	return address, holder, address != ""
 }

@@ -251,10 +251,15 @@ func (in *inspection) logs() bool {
 	if h.Stream.Result.Server != "" {
 		logged = msg.Sentences(logged, msg.Text("A restore with --cluster-reset opens the old data first, so it fails too until the directory is moved aside."))
 	}
+	evidence, broken := []analyze.Evidence{h.See()}, defect.DataLost{Voters: in.voter}
+	if full, ok := tornByFullDisk(l, h); ok {
+		logged = msg.Sentences(logged, msg.Sprintf("Its last write to that log failed at %s, because the disk was full then.", bundle.FormatTime(full.Time)))
+		evidence, broken.Torn = append(evidence, analyze.Context(full.Ref(), full.Excerpt())), true
+	}
 	in.add(analyze.Finding{
 		Subject: "etcd data directory", Reported: true, Severity: report.Critical, Confidence: report.Probable, ObservedAt: h.Time,
 		Text:     msg.Sentences(msg.Text("etcd cannot start because its data directory is damaged."), cause(h, what), logged),
-		Evidence: []analyze.Evidence{h.See()},
+		Evidence: evidence, Defect: broken,
 	}, false, false)
 	return true
 }

@@ -15,6 +15,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/event"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -47,6 +48,7 @@ func kubeletDown(p *analyze.Pass) error {
 	var why report.Reason
 	var args report.Args
 	var since time.Time
+	var waitsForTime bool
 	looked, down, what := false, false, msg.Text("")
 	node, _ := health.OnNode.In(p)
 	if node.NotJoined {
@@ -64,7 +66,7 @@ func kubeletDown(p *analyze.Pass) error {
 				what, args.StoppedUnit = msg.Text("The kubelet is stopped."), u.Name
 			case u.Waiting():
 				what, kind = msg.Sprintf("The kubelet has not been started, because it is %s.", u.SubState), report.Symptom
-				broken = defect.KubeletWaits
+				broken, waitsForTime = defect.KubeletWaits, strings.Contains(u.SubState, "time sync")
 			case u.ActiveState == "activating" && u.Failed():
 				what = msg.Sprintf("systemd keeps restarting the kubelet (result: %s).", u.Result)
 			}
@@ -72,6 +74,12 @@ func kubeletDown(p *analyze.Pass) error {
 		}
 	}
 	n, err := logs.OnNode.Try(p, p.Node())
+	if err == nil && waitsForTime {
+		if h, ok := n.LastEvent(0, event.TimeQueryFailed); ok {
+			what = msg.Sentences(what, msg.Sprintf("Its time queries fail with \"%s\".", h.Value("error")))
+			ev, broken, kind = append(ev, analyze.Context(h.Ref(), h.Excerpt())), defect.TimeServerUnreachable, report.Fault
+		}
+	}
 	if err == nil && n.Heard(p, signature.Kubelet) {
 		looked = true
 		if exit, ok := kubeletExit(p, n); ok {

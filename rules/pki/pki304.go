@@ -1,10 +1,7 @@
 package pki
 
 import (
-	"fmt"
 	"path"
-	"slices"
-	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/kubeconfig"
@@ -12,6 +9,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/podfiles"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -44,10 +42,10 @@ func podKubeconfig(p *analyze.Pass) error {
 		if pod.Component() != "" {
 			continue
 		}
-		for _, u := range kubeconfigsOf(pod) {
+		for _, u := range podfiles.Kubeconfigs(pod) {
 			pods++
 			if !okFiles {
-				p.Unknown(bundle.KindKubeconfig, p.Node(), bundle.NotCollected, u.file)
+				p.Unknown(bundle.KindKubeconfig, p.Node(), bundle.NotCollected, u.File)
 				continue
 			}
 			onePod(p, pod, u, k, n)
@@ -59,47 +57,8 @@ func podKubeconfig(p *analyze.Pass) error {
 	return nil
 }
 
-// A podFile is a kubeconfig of the node that a static pod is given.
-type podFile struct {
-	file string // on the host
-	see  analyze.Evidence
-}
-
-// kubeconfigsOf finds the kubeconfigs of /etc/kubernetes a pod mounts one by
-// one, and those it names in a directory it mounts.
-func kubeconfigsOf(pod *staticpod.Pod) []podFile {
-	var out []podFile
-	add := func(file string, ref bundle.Ref, text string) {
-		if path.Dir(file) == "/etc/kubernetes" && strings.HasSuffix(file, ".conf") && !slices.ContainsFunc(out, func(u podFile) bool { return u.file == file }) {
-			out = append(out, podFile{file, analyze.See(ref, text)})
-		}
-	}
-	for i, v := range pod.Spec.Volumes {
-		if v.HostPath != nil {
-			file := path.Clean("/" + v.HostPath.Path)
-			add(file, pod.Ref(fmt.Sprintf("/spec/volumes/%d/hostPath/path", i)), "hostPath: "+file)
-		}
-	}
-	for i, c := range pod.Spec.Containers {
-		named := func(value string, ref bundle.Ref, text string) {
-			if m := pod.Resolve(i, value); path.IsAbs(value) && m.Kind == staticpod.Host {
-				add(m.HostPath, ref, text)
-			}
-		}
-		for _, f := range pod.Flags {
-			if f.Container == i {
-				named(f.Value, f.Ref, f.Text())
-			}
-		}
-		for j, e := range c.Env {
-			named(e.Value, pod.Ref(fmt.Sprintf("/spec/containers/%d/env/%d/value", i, j)), e.Name+": "+e.Value)
-		}
-	}
-	return out
-}
-
-func onePod(p *analyze.Pass, pod *staticpod.Pod, u podFile, k *kubeconfig.Node, n *creds.Node) {
-	file, see := u.file, u.see
+func onePod(p *analyze.Pass, pod *staticpod.Pod, u podfiles.Kubeconfig, k *kubeconfig.Node, n *creds.Node) {
+	file, see := u.File, u.See
 	base := path.Base(file)
 	subject := "static pod " + pod.Name
 	if _, err := p.Node().Stat(file); bundle.IsAbsent(err) {

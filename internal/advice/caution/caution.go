@@ -32,7 +32,8 @@ func For(root *report.Finding, explained []*report.Finding) msg.Text {
 	case reason.NoSpaceAlarm:
 		return msg.Text("Do not disarm the alarm before you compact and defragment each member. It would return with the next write.")
 	case reason.WrongEndpoint, reason.FileUnreadable, reason.UnknownFlag, reason.InvalidFlagValue, reason.MissingFlag, reason.ProbeMisconfigured, reason.ExternalEtcdMismatch, reason.ManifestInvalid:
-		if !slices.ContainsFunc(root.Evidence, func(e report.Evidence) bool { return strings.Contains(e.Path, "/rancher/") }) {
+		inPod := slices.Contains([]report.ComponentName{component.Etcd, component.APIServer, component.ControllerManager, component.Scheduler}, root.Component)
+		if !cites(root, "/rancher/") && (inPod && root.Reason != reason.FileUnreadable || cites(root, "/manifests/") && root.Component != component.Kubelet) {
 			return msg.Text("Do not use an editor that leaves a backup file in the manifest directory.")
 		}
 	case reason.SlowDisk:
@@ -52,7 +53,9 @@ func For(root *report.Finding, explained []*report.Finding) msg.Text {
 	case reason.MembersDown:
 		return msg.Text("Do not remove members or use --force-new-cluster while a lost machine may come back.")
 	case reason.CADiffers, reason.ServiceAccountKeyDiffers:
-		return msg.Text("Do not regenerate the key on the healthy nodes.")
+		if !root.Reported { // the files of several nodes were compared
+			return msg.Text("Do not regenerate the key on the healthy nodes.")
+		}
 	case reason.EncryptionKeyMissing:
 		return msg.Text("Do not rewrite or delete Secrets before you restore the key.")
 	case reason.RuntimeDown:
@@ -67,4 +70,8 @@ func For(root *report.Finding, explained []*report.Finding) msg.Text {
 		return msg.Text("Do not remove etcd members. Their data is intact, and they start with the kubelet.")
 	}
 	return ""
+}
+
+func cites(f *report.Finding, part string) bool {
+	return slices.ContainsFunc(f.Evidence, func(e report.Evidence) bool { return strings.Contains(e.Path, part) })
 }

@@ -26,6 +26,7 @@ func Settle(r *report.Report) {
 		f := &r.Findings[i]
 		switch {
 		case f == first || f == root || len(f.Fix) == 0 || f.Fix[0] == FixedByPlan || f.Fix[0] == AfterPlan:
+		case slices.ContainsFunc(r.Recoveries(), func(x *report.Recovery) bool { return x.Finding == f.ID }):
 		case f.Reason == reason.DataOutsideHostPath: // its warning protects data that has no other copy
 		case r.Recovery == nil && f.Rule == first.Rule && f.Reason == first.Reason: // the same on another node
 		case disturbsEtcd(f), first.Reason == reason.ClockWrong && reason.ClassOf(f.Reason) == reason.Credential:

@@ -6,6 +6,7 @@
 package look
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -114,12 +115,25 @@ func For(p shell.Platform, steps []report.Step) []report.Step {
 	return out
 }
 
+// WithoutAPIFirst moves the steps that ask the API server behind the others, for a cluster whose API is down.
+func WithoutAPIFirst(steps []report.Step) []report.Step {
+	var now, later []report.Step
+	for _, s := range steps {
+		if strings.HasPrefix(s.Command, "kubectl ") && !strings.Contains(s.Command, " config ") {
+			later = append(later, With(msg.Sentences(cmp.Or(s.Message, msg.Plain(s.Text)), msg.Text("This works only while the API server answers.")), s))
+		} else {
+			now = append(now, s)
+		}
+	}
+	return append(now, later...)
+}
+
 func command(p shell.Platform, q report.Query) string {
 	if p.Is(distro.Talos) {
 		return onTalos(p, q)
 	}
 	unit := p.Unit(report.ComponentName(q.Arg))
-	containers := p.Crictl() + " ps -a --name " + shell.Quote("^"+q.Arg+"$")
+	containers := p.Crictl() + " ps -a --name " + shell.Quote("^"+q.Arg+"$") + shell.InKubeSystem
 	switch {
 	case q.Verb == etcdctl:
 		return "etcdctl " + q.Arg

@@ -40,6 +40,7 @@ type (
 	restart struct {
 		node       *node
 		components []report.ComponentName
+		changed    []string // kubeconfigs; other static pods that use them restart too
 	}
 	// await waits until a component serves.
 	await struct {

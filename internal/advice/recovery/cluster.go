@@ -16,6 +16,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/advice/caution"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/health"
@@ -28,6 +29,7 @@ type cluster struct {
 	shell.Platform
 	engine  *analyze.Engine
 	report  *report.Report
+	cause   *report.Finding     // that the plan is for; nil for the headline
 	config  *kubeadm.Config     // nil when not known
 	objects *quorum.NodeObjects // nil when not known
 	etcd    *quorum.Cluster     // nil when not known; of a split cluster, the larger part
@@ -85,6 +87,11 @@ func gather(e *analyze.Engine, platform shell.Platform, r *report.Report) *clust
 	return c
 }
 
+// root is the finding that the plan is for.
+func (c *cluster) root() *report.Finding {
+	return cmp.Or(c.cause, c.report.HeadlineFinding(), &report.Finding{})
+}
+
 // known returns a fact, or its zero value when it is missing.
 func known[T any](v T, err error) (zero T) {
 	if err != nil {
@@ -138,11 +145,12 @@ func (c *cluster) filter(ok func(*node) bool) []*node {
 	return slices.DeleteFunc(slices.Clone(c.nodes), func(n *node) bool { return !ok(n) })
 }
 
-// findings are those with one of the reasons that go on and need action.
+// findings are those with one of the reasons that go on and need action, apart from an earlier plan.
 func (c *cluster) findings(reasons ...report.Reason) (out []*report.Finding) {
 	for i := range c.report.Findings {
 		f := &c.report.Findings[i]
-		if f.EndedAt == nil && f.Severity.AtLeast(report.Medium) && f.Confidence != report.Possible && (reasons == nil || slices.Contains(reasons, f.Reason)) {
+		planned := len(f.Fix) > 0 && f.Fix[0] == caution.FixedByPlan
+		if !planned && f.EndedAt == nil && f.Severity.AtLeast(report.Medium) && f.Confidence != report.Possible && (reasons == nil || slices.Contains(reasons, f.Reason)) {
 			out = append(out, f)
 		}
 	}

@@ -22,6 +22,10 @@ type edit struct {
 	shows  string // text that the file holds afterwards; "" when lines were only removed
 	drops  string // text that it no longer holds
 	added  bool   // a flag is new
+	old    []oldValue
+
+	inserted map[int][]string // lines before that of an index
+	deleted  map[int]bool
 }
 
 // plain matches values that need no quoting in YAML, an environment file or a unit.
@@ -30,7 +34,7 @@ var plain = lazyregexp.New(`^[\w./:=,@+*\[\]-]*$`)
 // newEdit works out changes on the text of a file. ok is false if one of them does not apply to
 // exactly one place, or touches a line with a secret.
 func newEdit(text string, changes ...report.Change) (e *edit, ok bool) {
-	e = &edit{lines: strings.Split(text, "\n")}
+	e = &edit{lines: strings.Split(text, "\n"), inserted: map[int][]string{}, deleted: map[int]bool{}}
 	for _, c := range changes {
 		if !plain.MatchString(c.Flag) || !plain.MatchString(c.Value) || !e.apply(c) {
 			return nil, false
@@ -125,6 +129,7 @@ func (e *edit) replace(i int, old, now string) bool {
 	if !showable(before) {
 		return false
 	}
+	e.expect(i, e.address(i, old) != "", strings.TrimSuffix(old, "..."))
 	e.script = append(e.script, e.address(i, old)+"s|"+pattern(old)+"|"+replacement(now)+"|")
 	e.lines[i], e.shows = strings.Replace(before, old, now, 1), now
 	e.diff = append(e.diff, "-"+strings.TrimRight(before, "\r"), "+"+strings.TrimRight(e.lines[i], "\r"))
@@ -144,7 +149,8 @@ func (e *edit) remove(i int, text, key string) bool {
 	}
 	e.script = append(e.script, `\|`+pattern(key)+"|d")
 	e.diff, e.drops = append(e.diff, "-"+strings.TrimRight(line, "\r")), key
-	e.lines[i] = "" // sed counts the lines of its input
+	e.expect(i, false, strings.TrimSuffix(text, "..."))
+	e.lines[i], e.deleted[i] = "", true // sed counts the lines of its input
 	return true
 }
 
@@ -164,6 +170,8 @@ func (e *edit) add(flag, value string) bool {
 	}
 	// First in the script, so that a later command may delete the line that it stands before.
 	e.script = slices.Insert(e.script, 0, strconv.Itoa(i+1)+`i\`+line)
+	e.anchor(i)
+	e.inserted[i] = append(e.inserted[i], line)
 	e.diff, e.added = append(e.diff, "+"+line), true
 	return true
 }

@@ -53,11 +53,13 @@ func (e *edit) hunk(from, to int, added []string) bool {
 		if to == 0 || strings.Contains(strings.Join(more, ""), `\`) {
 			return false
 		}
+		e.anchor(to - 1)
 		e.script = append(e.script, strconv.Itoa(to)+`a\`+strings.Join(more, `\n`))
 	}
 	for k, line := range removed {
 		number, old := strconv.Itoa(from+k+1), strings.TrimLeft(line, " ")
 		e.diff = append(e.diff, "-"+line)
+		e.expect(from+k, true, line)
 		if k >= len(added) && old == "" {
 			e.script = append(e.script, number+"{/^ *$/d}")
 		} else if k >= len(added) {

@@ -47,6 +47,9 @@ func (s *script) etcdctl(member *node) (c client, ok bool) {
 	case member.pod(component.Etcd) != nil && s.Kubeadm:
 		p.Pod = shell.AccessOf(listens(member), member.etcdSetting)
 	}
+	if s.Kubeadm {
+		p.EtcdContainer = s.Running(staticpod.Etcd)
+	}
 	if define := p.DefineEtcdctl(); define != s.on(c.node).etcdctl {
 		c.define, s.on(c.node).etcdctl = define, define
 	}
@@ -57,8 +60,10 @@ func (s *script) etcdctl(member *node) (c client, ok bool) {
 func listens(n *node) string {
 	urls, _ := endpoint.List(n.etcdSetting("listen-client-urls"))
 	for _, u := range urls {
-		if u.Loopback() || u.Wildcard() {
+		if u.Wildcard() { // Go listens on both families then
 			u.Host = "127.0.0.1"
+		}
+		if u.Loopback() {
 			return u.String()
 		}
 	}
@@ -105,7 +110,7 @@ func (s *script) renderEtcdctl(a action) bool {
 			etcdAnswers, "etcdctl --command-timeout=10m defrag")
 	case disarm: // disarm clears a CORRUPT alarm too, and with it the only sign that members differ
 		return s.ask(a.member, msg.Text("Disarm the NOSPACE alarm. If there is a CORRUPT alarm, the command fails and you must stop here."), etcdHealthy,
-			"alarms=$(etcdctl alarm list)", `! echo "$alarms" | grep CORRUPT`, "etcdctl alarm disarm")
+			"alarms=$(etcdctl alarm list)", `[[ $alarms != *CORRUPT* ]]`, "etcdctl alarm disarm")
 	case disarmCorrupt:
 		return s.ask(a.via, msg.Text("Disarm the CORRUPT alarm. The members that still run have the same data."), etcdHealthy, "etcdctl alarm disarm")
 	case promote:
@@ -118,7 +123,7 @@ func (s *script) renderEtcdctl(a action) bool {
 			"etcdctl member update "+quorum.ID(a.id)+" --peer-urls="+shell.Quote(strings.Join(p.urls, ",")))
 	case removeMember:
 		id := quorum.ID(a.gone.ID)
-		return s.ask(a.via, msg.Sprintf("Remove the member %s.", a.gone.Label()), check{"etcdctl member list | grep " + id + " | wc -l", "0", soon},
+		return s.ask(a.via, msg.Sprintf("Remove the member %s.", a.gone.Label()), check{lacks("etcdctl member list", id) + " && echo removed", "removed", soon},
 			s.backedUp(a.via), "etcdctl member remove "+id)
 	case confirmGone:
 		return s.confirmGone(a)
@@ -188,9 +193,10 @@ func (s *script) confirmGone(a confirmGone) bool {
 		if !ok {
 			return false
 		}
-		addresses, labels = append(addresses, address), append(labels, cmp.Or(m.Name, path.Dir(address)))
+		addresses, labels = append(addresses, shell.Quote(address)), append(labels, cmp.Or(m.Name, path.Dir(address)))
 	}
 	return s.add(a.node, msg.Sprintf("Make sure that etcd is permanently gone on %s. If it can be started there, do that instead of this plan. "+
 		"If it runs there and only this node is cut off, this plan splits the cluster.", join(labels)),
-		check{command: "for peer in " + quoted(addresses) + `; do timeout 3 bash -c ': < "/dev/tcp/$0"' "$peer" 2>/dev/null && echo "$peer"; done | wc -l`, expect: "0"})
+		check{command: "silent " + strings.Join(addresses, " && silent ") + " && echo gone", expect: "gone"},
+		`silent() { [[ $(timeout 3 bash -c 'echo tried; echo open 3<"/dev/tcp/$0"' "$1" 2>/dev/null) == tried ]]; }`)
 }

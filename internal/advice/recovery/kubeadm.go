@@ -12,6 +12,7 @@ import (
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/health"
+	"coldplane/internal/model/podfiles"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -48,7 +49,45 @@ func (s kubeadmScript) render(a action) bool {
 // restartKubelet also makes it forget the back-off of crashing containers.
 const restartKubelet = "systemctl restart kubelet"
 
-var kubeletHealthy = check{"curl -fs http://127.0.0.1:10248/healthz", "ok", 2 * soon}
+// kubeletHealthy asks the kubelet of a node at the address that it is configured with.
+func (s kubeadmScript) kubeletHealthy(n *node) check {
+	host, number := "127.0.0.1", "10248"
+	if n.files != nil {
+		settings := s.settings(n, component.Kubelet)
+		if x := settings.Last("healthzBindAddress", "healthz-bind-address"); x != nil && specific(x.Value) {
+			host = x.Value
+		}
+		if x := settings.Last("healthzPort", "healthz-port"); x != nil && port(x.Value) {
+			number = x.Value
+		}
+	}
+	return check{"curl -fs " + shell.Quote("http://"+net.JoinHostPort(host, number)+"/healthz"), "ok", 2 * soon}
+}
+
+// specific reports an address that is no wildcard.
+func specific(address string) bool {
+	ip := net.ParseIP(address)
+	return ip.IsGlobalUnicast() || ip.IsLoopback()
+}
+
+// flag is a component's address or port on a node, or else a default.
+func (n *node) flag(c report.ComponentName, name, otherwise string) string {
+	if pod := n.pod(c); pod != nil {
+		if f, ok := pod.Flag(name); ok && !f.Dynamic && (specific(f.Value) || port(f.Value)) {
+			return f.Value
+		}
+	}
+	return otherwise
+}
+
+// ownServer is kubectl's option for the node's own API server, "" if its address is not known.
+func ownServer(n *node) string {
+	address := n.flag(component.APIServer, "advertise-address", "")
+	if address == "" {
+		return ""
+	}
+	return " --server " + shell.Quote("https://"+net.JoinHostPort(address, n.flag(component.APIServer, "secure-port", "6443")))
+}
 
 func (s kubeadmScript) manifests(n *node) string { return cmp.Or(n.pods.Path, s.StaticPods) }
 
@@ -62,23 +101,15 @@ func (s kubeadmScript) serves(n *node, c report.ComponentName, text msg.Text, co
 
 // probe asks a component of a node for its health.
 func (s kubeadmScript) probe(n *node, c report.ComponentName) check {
-	setting := func(flag, otherwise string) string {
-		if pod := n.pod(c); pod != nil {
-			if f, ok := pod.Flag(flag); ok && !f.Dynamic && (net.ParseIP(f.Value).IsGlobalUnicast() || port(f.Value)) {
-				return f.Value
-			}
-		}
-		return otherwise
-	}
 	local := func(defaultPort string) check {
-		url := "https://" + net.JoinHostPort(setting("bind-address", "127.0.0.1"), setting("secure-port", defaultPort)) + "/healthz"
+		url := "https://" + net.JoinHostPort(n.flag(c, "bind-address", "127.0.0.1"), n.flag(c, "secure-port", defaultPort)) + "/healthz"
 		return check{"curl -fsk " + shell.Quote(url), "ok", kubeletWait}
 	}
 	switch c {
 	case component.Etcd:
 		return etcdHealthy
 	case component.Kubelet:
-		return kubeletHealthy
+		return s.kubeletHealthy(n)
 	case component.Runtime:
 		return check{s.Crictl() + " version", "RuntimeName", 2 * soon}
 	case component.Scheduler:
@@ -86,9 +117,9 @@ func (s kubeadmScript) probe(n *node, c report.ComponentName) check {
 	case component.ControllerManager:
 		return local("10257")
 	case component.APIServer:
-		server := "" // the kubeconfig may name a load balancer
-		if address := setting("advertise-address", ""); address != "" && len(s.controlPlanes()) > 1 {
-			server = " --server " + shell.Quote("https://"+net.JoinHostPort(address, setting("secure-port", "6443")))
+		server := "" // the kubeconfig may name a load balancer, or a virtual IP that needs this API server
+		if len(s.controlPlanes()) > 1 || len(podfiles.Users(n.pods, kubeconfigs...)) > 0 {
+			server = ownServer(n)
 		}
 		return check{s.Kubectl() + server + " get --raw /readyz", "ok", kubeletWait}
 	}
@@ -123,21 +154,21 @@ func (s kubeadmScript) editFile(a editFile) bool {
 	}
 	if manifest && n.is(a.component, health.Up, health.Failing) { // the old process answers until the kubelet replaces it
 		if e.shows != "" {
-			c.command = "pgrep -cf " + shell.Quote(regexpOf(e.shows)) + " && " + c.command
+			c.command = "[[ $(" + arguments(a.component) + ") == *" + shell.Quote(strings.TrimLeft(e.shows, "-")) + "* ]] && " + c.command
 		} else {
-			c.command = "! pgrep -cf " + shell.Quote(regexpOf(e.drops)) + " && " + c.command
+			c.command = lacks(arguments(a.component), strings.TrimLeft(e.drops, "-")) + " && " + c.command
 		}
 	}
 	if a.component == component.Etcd {
-		return s.ask(n, text, c, commands...) && s.show(e)
+		return s.ask(n, text, c, commands...) && s.show(n, file, e)
 	}
-	return s.add(n, text, c, commands...) && s.show(e)
+	return s.add(n, text, c, commands...) && s.show(n, file, e)
 }
 
-// regexpOf is an extended regular expression that matches a flag. It leaves the dashes out,
-// with which shell.Quote would take it for a file.
-func regexpOf(flag string) string {
-	return strings.NewReplacer("[", `\[`, "*", `\*`, "+", `\+`).Replace(strings.TrimLeft(flag, "-"))
+// arguments prints the command lines of a component, and fails if it does not run.
+func arguments(c report.ComponentName) string {
+	const comm = 15 // bytes that Linux keeps of a program's name
+	return "ps -wwo args= -C " + string(c)[:min(len(c), comm)]
 }
 
 // unit is the systemd unit of a component on a node, "" for a static pod.
@@ -163,11 +194,23 @@ func (s kubeadmScript) restartPods(components ...report.ComponentName) []string 
 }
 
 func (s kubeadmScript) restart(a restart) bool {
-	checked := a.components[0]
-	if slices.Contains(a.components, component.APIServer) {
-		checked = component.APIServer
+	checked := component.APIServer
+	if len(a.components) > 0 && !slices.Contains(a.components, checked) {
+		checked = a.components[0]
 	}
-	return s.serves(a.node, checked, msg.Sprintf("Restart %s.", msg.List(strs(a.components), 0)), s.restartPods(a.components...)...)
+	names, commands := strs(a.components), s.restartPods(a.components...)
+	for _, pod := range podfiles.Users(a.node.pods, a.changed...) { // they read their kubeconfig only once
+		selector := " --label " + shell.Quote("io.kubernetes.pod.namespace="+cmp.Or(pod.Namespace, "default"))
+		if suffix := s.podSuffix(a.node); suffix != "" {
+			selector += " --label " + shell.Quote("io.kubernetes.pod.name="+pod.Name+"-"+suffix)
+		} else if len(pod.Spec.Containers) > 0 {
+			selector += " --name " + shell.Quote("^"+pod.Spec.Containers[0].Name+"$")
+		} else {
+			continue
+		}
+		names, commands = append(names, pod.Name), slices.Insert(commands, 1, "more=$(crictl ps -q"+selector+")", `ids="$ids $more"`)
+	}
+	return len(names) == 0 || s.serves(a.node, checked, msg.Sprintf("Restart %s.", msg.List(names, 0)), commands...)
 }
 
 // configFile is the ClusterConfiguration for kubeadm's --config, which works without an API server.
@@ -209,7 +252,7 @@ func (s kubeadmScript) storeConfig(a storeConfig) bool {
 	case last >= 0 && a.flags[last].Op != report.RemoveFlag:
 		c.expect = a.flags[last].Value
 	case last >= 0:
-		c = check{command: stored + " | grep -w -- " + shell.Quote(a.flags[last].Flag) + " | wc -l", expect: "0"}
+		c = check{command: "out=$(" + stored + `) && [[ ! $out =~ [^[:alnum:]-]` + shell.Quote(a.flags[last].Flag) + `[^[:alnum:]-] ]] && echo removed`, expect: "removed"}
 	}
 	file, write := s.configFile(a.node, a.options())
 	return s.add(a.node, msg.Text("Make the same change in the kubeadm-config ConfigMap, or the next upgrade undoes it."), c,
@@ -243,7 +286,7 @@ func (s kubeadmScript) writeKubeletConfig(a writeKubeletConfig) bool {
 		commands = append(commands, s.staged("kubelet-start", nil, kubeletConfigFile)...)
 		return s.serves(n, component.APIServer, msg.Text("Start the kubelet with kubeadm's default configuration, so that the API server comes back."), append(commands, restartKubelet)...)
 	}
-	return s.add(n, msg.Text("Write the kubelet's configuration from the kubelet-config ConfigMap and restart the kubelet."), kubeletHealthy,
+	return s.add(n, msg.Text("Write the kubelet's configuration from the kubelet-config ConfigMap and restart the kubelet."), s.kubeletHealthy(n),
 		"touch "+kubeletConfigFile, "kubeadm upgrade node phase kubelet-config", restartKubelet)
 }
 

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"coldplane/analyze/kubelet"
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
@@ -57,7 +56,7 @@ func (s kubeadmScript) park(n *node) (commands []string, c check) {
 	commands, c = []string{s.mkdir(n)}, check{"systemctl show -p ActiveState etcd", "inactive", soon}
 	if files := parked(n); len(files) > 0 {
 		commands = append(commands, "mv --backup=numbered "+braced(files)+" "+s.work+"/")
-		c = check{s.Running(strs(n.components())...) + " | wc -l", "0", kubeletWait}
+		c = printsNothing(s.Running(strs(n.components())...), "stopped", kubeletWait)
 	}
 	return commands, c
 }
@@ -76,7 +75,7 @@ func (s kubeadmScript) stop(n *node) bool {
 // stopped stops a command line while etcd runs.
 func (s kubeadmScript) stopped(n *node) string {
 	if n.service != nil {
-		return "! systemctl is-active -q etcd"
+		return `[[ $(systemctl is-active etcd) =~ ^(inactive|failed)$ ]]`
 	}
 	return "ids=$(" + s.Running(staticpod.Etcd) + `) && test -z "$ids"`
 }
@@ -104,7 +103,7 @@ func (s kubeadmScript) startEtcd(n *node, text msg.Text, changes []report.Change
 	} else {
 		before = append(before, "chmod 600 "+shell.Quote(file))
 	}
-	return s.ask(n, text, etcdHealthy, before...) && s.show(e)
+	return s.ask(n, text, etcdHealthy, before...) && s.show(n, file, e)
 }
 
 func (s kubeadmScript) resume(n *node) bool {
@@ -174,6 +173,9 @@ func (s kubeadmScript) useData(a useData) bool {
 	return ok && s.startEtcd(a.node, msg.Sprintf("Mount %s into the etcd pod and start etcd on it. The data in the old directory is renamed, so that nothing starts on it.", a.dir), changes, before...)
 }
 
+// newestEtcd is the last minor version of etcd 3 for which coldplane snapshot restore writes a data directory.
+const newestEtcd = 7
+
 func (s kubeadmScript) unpack(a unpack) bool {
 	n := a.node
 	dir, _ := s.home(n)
@@ -185,9 +187,9 @@ func (s kubeadmScript) unpack(a unpack) bool {
 	if !versioned || major != 3 {
 		return false
 	}
-	program, options := "etcdutl", ""
-	if minor < 6 { // the images of these releases have no etcdutl
-		program = "etcdctl"
+	program, options := "coldplane", "" // not every image has etcdutl, and only containerd can run one beside the kubelet
+	if minor > newestEtcd {
+		program = "etcdutl"
 	}
 	if minor > 5 || minor == 5 && patch >= 10 || minor == 4 && patch >= 27 { // clients must not take the old revisions for those in their caches
 		options = " --bump-revision " + s.bumpFor(a.backup) + " --mark-compacted"
@@ -195,15 +197,10 @@ func (s kubeadmScript) unpack(a unpack) bool {
 	if !a.backup.sealed {
 		options += " --skip-hash-check"
 	}
-	if pod := n.pod(component.Etcd); pod != nil {
-		if !s.containerd(n) || strings.ContainsAny(dir+a.backup.path, ",") {
-			return false
-		}
-		bind := func(p, mode string) string {
-			return " --mount " + shell.Quote("type=bind,src="+p+",dst="+p+",options=rbind:"+mode)
-		}
-		program = "ctr -n k8s.io run --rm" + bind(a.backup.path, "ro") + bind(dir, "rw") + " " + shell.Quote(pod.Spec.Containers[pod.Main()].Image) + " " + s.stamp + " " + program
+	if !strings.HasPrefix(a.backup.path, s.work+"/") {
+		s.on(n).reads = append(s.on(n).reads, a.backup.path)
 	}
+	s.needCommand(n, program+" snapshot restore")
 	urls, restored := strings.Join(p.urls, ","), path.Join(dir, s.stamp)
 	commands := []string{"mkdir -p -m 700 " + shell.Quote(dir),
 		program + " snapshot restore " + shell.Quote(a.backup.path) + " --data-dir " + shell.Quote(restored) + " --name " + shell.Quote(p.name) +
@@ -224,18 +221,6 @@ func (s kubeadmScript) etcdVersion(n *node) string {
 		return versions[0].Text
 	}
 	return ""
-}
-
-// containerd reports whether the node's images can be run with ctr.
-func (s kubeadmScript) containerd(n *node) bool {
-	ctx, socket := s.engine.Ctx(n.files), ""
-	if config := known(kubelet.File.Get(ctx)); config != nil {
-		socket = config.ContainerRuntimeEndpoint
-	}
-	if f, ok := known(kubelet.CommandLine.Get(ctx)).Get("container-runtime-endpoint"); ok {
-		socket = f.Value
-	}
-	return socket == "" || strings.HasSuffix(socket, s.CRISocket)
 }
 
 func initialCluster(peers []peer) string {
@@ -261,7 +246,7 @@ func (s kubeadmScript) forceNew(n *node) bool {
 		return false
 	}
 	if last := &s.steps[len(s.steps)-1]; n.service == nil {
-		last.Check = "! pgrep -cf -- --force-new-cluster && " + last.Check
+		last.Check = lacks(arguments(component.Etcd), "force-new-cluster=true") + " && " + last.Check
 	}
 	return true
 }

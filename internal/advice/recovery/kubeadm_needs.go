@@ -28,7 +28,11 @@ func (s kubeadmScript) renderNeeds(a action) bool {
 		return s.serves(a.node, a.component, msg.Sprintf("Resume %s. Check first that it was not stopped on purpose, such as by a debugger.", component.Called(a.component)),
 			"ps -o stat=,comm= -p "+pid+" | grep '^T'", "kill -CONT "+pid)
 	case recreatePods:
-		pods := "crictl pods -q --namespace '^kube-system$' --name " + shell.Quote("^("+strings.Join(strs(a.components), "|")+")-")
+		suffix := s.podSuffix(a.node)
+		if suffix != "" {
+			suffix += "$"
+		}
+		pods := "crictl pods -q --namespace '^kube-system$' --name " + shell.Quote("^("+strings.Join(strs(a.components), "|")+")-"+suffix)
 		return s.add(a.node, msg.Sprintf("Remove the pod sandboxes of %s, which keep the old setting. The kubelet creates them again.", msg.List(strs(a.components), 0)),
 			s.probe(a.node, component.Runtime), "ids=$("+pods+")", "{ echo $ids | xargs -r crictl --timeout 1m rmp --force || true; }")
 	case derivePublicKey:
@@ -47,9 +51,9 @@ func (s kubeadmScript) renderNeeds(a action) bool {
 		for _, c := range a.components {
 			checks = append(checks, s.probe(a.node, c).command)
 		}
-		c := kubeletHealthy
+		c := s.kubeletHealthy(a.node)
 		if checks != nil {
-			c = check{strings.Join(checks, " && "), "ok", kubeletWait}
+			c = check{"{ " + strings.Join(checks, " && ") + "; } >/dev/null && echo healthy", "healthy", kubeletWait}
 		}
 		return s.add(a.node, msg.Text("Restart the kubelet, so that it tries its pods again at once. Running containers are not affected."), c, restartKubelet)
 	case createBinding:
@@ -88,7 +92,7 @@ func (s kubeadmScript) rewrite(a rewrite) bool {
 	} else {
 		ok = s.add(n, a.text, c, commands...)
 	}
-	return ok && (a.edit == nil || s.show(a.edit))
+	return ok && (a.edit == nil || s.show(n, a.file, a.edit))
 }
 
 // reload are the commands that make a component read one of its files again. A manifest needs none.
@@ -134,8 +138,9 @@ func (s kubeadmScript) createBinding(a createBinding) bool {
 		commands = append(commands, "kubeadm init phase kubeconfig super-admin --config "+config+" --kubeconfig-dir "+s.kept("new"))
 		kubectl = "kubectl --kubeconfig " + s.kept("new") + "/super-admin.conf"
 	}
-	return s.add(a.node, msg.Sprintf("Create the ClusterRoleBinding %s as kubeadm does.", a.name), check{s.Kubectl() + " get clusterrolebinding " + a.name, a.name, soon},
-		append(commands, kubectl+" create clusterrolebinding "+a.name+" --clusterrole="+b.Role+" --group="+b.Group)...)
+	server := ownServer(a.node) // kube-vip cannot hold the endpoint's address without the binding
+	return s.add(a.node, msg.Sprintf("Create the ClusterRoleBinding %s as kubeadm does.", a.name), check{s.Kubectl() + server + " get clusterrolebinding " + a.name, a.name, soon},
+		append(commands, kubectl+server+" create clusterrolebinding "+a.name+" --clusterrole="+b.Role+" --group="+b.Group)...)
 }
 
 const superAdmin = kubeDir + "super-admin.conf"

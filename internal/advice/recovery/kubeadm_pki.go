@@ -36,18 +36,21 @@ var issuedFiles = map[string]issued{
 	kubeDir + "scheduler.conf":              {"kubeconfig scheduler", "ca", component.Scheduler},
 }
 
+// kubeconfigs are those that a renewal writes again.
+var kubeconfigs = []string{kubeDir + "admin.conf", superAdmin, kubeDir + "controller-manager.conf", kubeDir + "scheduler.conf"}
+
 func (s kubeadmScript) renderCredentials(a action) bool {
 	switch a := a.(type) {
 	case renew:
 		config, commands := s.saveCredentials(a.node, "")
 		return s.add(a.node, msg.Text("Back up and renew the certificates. Copies of admin.conf, such as ~/.kube/config, need to be replaced afterwards."),
-			check{command: "kubeadm certs check-expiration --config " + config + " | grep '<invalid>' | wc -l", expect: "0"},
+			check{command: lacks("kubeadm certs check-expiration --config "+config, "<invalid>") + " && echo valid", expect: "valid"},
 			append(commands, "kubeadm certs renew all --config "+config)...)
 	case reissue:
 		return s.reissue(a)
 	case reissueKubelet:
 		config, commands := s.saveCredentials(a.node, "")
-		return s.add(a.node, msg.Text("Back up the credentials, issue a new kubelet.conf and restart the kubelet."), kubeletHealthy, append(commands,
+		return s.add(a.node, msg.Text("Back up the credentials, issue a new kubelet.conf and restart the kubelet."), s.kubeletHealthy(a.node), append(commands,
 			"kubeadm init phase kubeconfig kubelet --config "+config+" --kubeconfig-dir "+s.kept("new"),
 			"find "+kubeletPKI+" -name 'kubelet-client*' -exec mv -t "+s.work+" {} +",
 			"cp "+s.kept("new")+"/kubelet.conf "+kubeDir, restartKubelet)...)

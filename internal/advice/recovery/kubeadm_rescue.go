@@ -62,9 +62,8 @@ func (s kubeadmScript) checkRescue(a checkRescue) bool {
 		dir = path.Dir(dir)
 	}
 	// The work directory takes the copies and the snapshot, and may share its disk with the restored data.
-	return s.addChecks(a.node, msg.Text("Check that this node has coldplane rescue and enough disk space. This stops nothing."),
-		precondition("coldplane rescue --help | grep -q 'coldplane rescue'", "put a coldplane that has the command rescue on the PATH"),
-		room(path.Dir(s.work), all+2*largest), room(dir, largest))
+	s.require(a.node, room(path.Dir(s.work), all+2*largest), room(dir, largest))
+	return true
 }
 
 func (s kubeadmScript) rescue(a rescue) bool {

@@ -35,8 +35,8 @@ func TestMemberPlans(t *testing.T) {
 		{"member-initial-cluster/cp3", "", `^: Collect .* member list`, ""},
 		{"member-wiped-first/cp1", "", `^: Collect every node .* member list`, ""},
 		{"member-corrupt/cp2", "replace-member", `^cp[13]: [^\n]*assumes that etcd works on cp1, cp3`, ""},
-		{"wal-lost/cp1", "restore-database", `^cp1: Stop etcd.*snapshot restore /var/lib/etcd/member/snap/db .*--skip-hash-check`, `/var/backups`},
-		{"restored-outside-volume-three/cp?", "restore-database", `^cp1: Save a snapshot.*restore /var/lib/etcd-restored/member/snap/db .*member add cp2 .*member add cp3 `, ""},
+		{"wal-lost/cp1", "restore-database", `checked=passed\ncp1: Stop etcd.*snapshot restore /var/lib/etcd/member/snap/db .*--skip-hash-check`, `/var/backups`},
+		{"restored-outside-volume-three/cp?", "restore-database", `checked=passed\ncp1: Save a snapshot.*restore /var/lib/etcd-restored/member/snap/db .*member add cp2 .*member add cp3 `, ""},
 		{"restored-outside-volume-three/cp[23]", "", `^: Collect cp1 `, ""},
 	} {
 		t.Run(c.input, func(t *testing.T) {

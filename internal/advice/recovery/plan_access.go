@@ -69,7 +69,7 @@ func (c *cluster) restartOf(n *node, name report.ComponentName) action {
 	if n.pod(name) == nil {
 		return startService{n, name}
 	}
-	return restart{n, []report.ComponentName{name}}
+	return restart{node: n, components: []report.ComponentName{name}}
 }
 
 func ownsAny(n *node, pod *staticpod.Pod, uid string) bool {
@@ -138,11 +138,11 @@ func alignKey(c *cluster, n *node, d defect.StrayKey) *plan {
 	case len(users) == 0:
 		return nil
 	case len(c.controlPlanes()) == 1:
-		return &plan{title: msg.Sprintf("Let kube-apiserver accept the key in %s", d.Private), actions: []action{derivePublicKey{n, d.Private, d.Public}, restart{n, users}}}
+		return &plan{title: msg.Sprintf("Let kube-apiserver accept the key in %s", d.Private), actions: []action{derivePublicKey{n, d.Private, d.Public}, restart{node: n, components: users}}}
 	case len(from) < 2 || 2*len(from) <= len(c.controlPlanes()) || !slices.Equal(from, c.agreeing(n, d.Public)):
 		return nil
 	}
 	return &plan{title: msg.Sprintf("Copy the service account key of %s to %s", names(from), n.name),
 		loses:   msg.Sprintf("Tokens that %s has signed with its own key become invalid. Restart the pods that hold one.", n.name),
-		actions: []action{copyFiles{n, from[0], []string{d.Private, d.Public}}, restart{n, users}}}
+		actions: []action{copyFiles{n, from[0], []string{d.Private, d.Public}}, restart{node: n, components: users}}}
 }

@@ -97,7 +97,7 @@ func joinMember(c *cluster, root *report.Finding) *plan {
 	}
 	p.actions = append(p.actions, await{n, component.Etcd})
 	if n.pod(component.APIServer) != nil {
-		p.actions = append(p.actions, restart{n, []report.ComponentName{component.APIServer}}) // it has been crashing, and would wait for its back-off
+		p.actions = append(p.actions, restart{node: n, components: []report.ComponentName{component.APIServer}}) // it has been crashing, and would wait for its back-off
 	}
 	p.fixes = slices.DeleteFunc(c.findings(joining...), func(f *report.Finding) bool { return c.memberOf(f) != m && f.Node != n.name })
 	return p

@@ -107,7 +107,8 @@ func changingPod(n *node, pod *staticpod.Pod, title, text msg.Text, fields ...fi
 // changingLine is the plan that changes the line of a setting.
 func changingLine(n *node, of report.ComponentName, s *config.Setting, change func(line string) string, title, text msg.Text) *plan {
 	inTOML := of == component.Runtime && s.Source == config.Field
-	if before := n.read(s.Ref.Origin); inTOML && !runtimeconf.ChangesOnly(before, withLine(before, s.Ref.Line, change), s.Name) {
+	before := n.read(s.Ref.Origin)
+	if after := withLine(before, s.Ref.Line, change); inTOML && !runtimeconf.ChangesOnly(before, after, s.Name) || !inTOML && !staysValid(s.Ref.Origin, before, after, 1) {
 		return nil
 	}
 	return changing(n, of, s.Ref.Origin, func(text string) string { return withLine(text, s.Ref.Line, change) }, title, text)

@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze/pki"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/podfiles"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -78,7 +79,7 @@ func renewCertificates(c *cluster, root *report.Finding) *plan {
 			p.actions = append(p.actions, reissueKubelet{n})
 		}
 		// kube-apiserver also has a certificate in memory that only a restart renews.
-		p.actions = append(p.actions, restart{n, c.podsOf(n)})
+		p.actions = append(p.actions, restart{n, c.podsOf(n), kubeconfigs})
 	}
 	for _, n := range nodes {
 		if kubelets[n] {
@@ -146,8 +147,14 @@ func reissueFiles(c *cluster, root *report.Finding) *plan {
 		users := slices.DeleteFunc(n.components(), func(user report.ComponentName) bool {
 			return !slices.ContainsFunc(files, func(r reissue) bool { return r.node == n && issuedFiles[r.file].user == user })
 		})
-		if len(users) > 0 {
-			p.actions = append(p.actions, restart{n, users})
+		var changed []string
+		for _, r := range files {
+			if r.node == n {
+				changed = append(changed, r.file)
+			}
+		}
+		if len(users) > 0 || len(podfiles.Users(n.pods, changed...)) > 0 {
+			p.actions = append(p.actions, restart{n, users, changed})
 		}
 	}
 	if slices.Sort(added); len(added) > 0 {
@@ -180,7 +187,7 @@ func restartStale(c *cluster, root *report.Finding) *plan {
 		return nil
 	}
 	for _, n := range nodes {
-		p.actions = append(p.actions, restart{n, c.podsOf(n)})
+		p.actions = append(p.actions, restart{n, c.podsOf(n), kubeconfigs})
 	}
 	p.title = msg.Sprintf("Restart the control plane on %s", names(nodes))
 	return p

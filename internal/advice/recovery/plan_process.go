@@ -30,7 +30,7 @@ var ample = map[syserr.Step]int{syserr.OpenFiles: 65536, syserr.Processes: 4096}
 func liftLimit(c *cluster, n *node, d defect.Limit) *plan {
 	s := d.Setting
 	if d.Lowered {
-		return &plan{title: msg.Sprintf("Restart %s with its usual limit of open files", d.Of), actions: []action{restart{n, []report.ComponentName{d.Of}}}}
+		return &plan{title: msg.Sprintf("Restart %s with its usual limit of open files", d.Of), actions: []action{restart{node: n, components: []report.ComponentName{d.Of}}}}
 	}
 	if s == nil {
 		return nil
@@ -72,7 +72,7 @@ func recreating(p *plan, n *node, also ...report.ComponentName) *plan {
 // justEdited reports whether a component's file was changed shortly before the root cause began.
 func (c *cluster) justEdited(n *node, of report.ComponentName, file string) bool {
 	var onset time.Time
-	if root := c.report.HeadlineFinding(); root.ObservedAt != nil {
+	if root := c.root(); root.ObservedAt != nil {
 		onset = *root.ObservedAt
 	}
 	_, seen, ok := blame.LastChange(c.engine.Ctx(n.files), of, onset)

@@ -109,7 +109,7 @@ func recreateBindings(c *cluster, n *node, _ *objects.Set, d defect.BindingLost)
 }
 
 func recreateDefaults(_ *cluster, n *node, _ *objects.Set, d defect.DefaultLost) *plan {
-	return &plan{title: msg.Sprintf("Restart kube-apiserver on %s, which creates %s again", n.name, d.Name), actions: []action{restart{n, []report.ComponentName{component.APIServer}}}}
+	return &plan{title: msg.Sprintf("Restart kube-apiserver on %s, which creates %s again", n.name, d.Name), actions: []action{restart{node: n, components: []report.ComponentName{component.APIServer}}}}
 }
 
 // mostApprovals is how many requests a person can check in one step.

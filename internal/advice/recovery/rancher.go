@@ -18,7 +18,6 @@ import (
 // its source. "k3s" is the repository k3s-io/k3s, which RKE2 embeds, and "rke2" is rancher/rke2.
 type rancherScript struct {
 	*script
-	needs   []*preconditions // in the order in which the plan first uses each node
 	down    map[*node]bool   // servers whose etcd does not count for quorum at this point of the plan
 	pending []*node          // servers that were started without quorum, and not yet waited for
 	dropIns map[*node]string // configuration files that the plan has added
@@ -43,7 +42,11 @@ func renderRancher(base *script, actions []action) []report.Step {
 			s.add(n, msg.Text("Wait until the server is ready."), s.ready(n))
 		}
 	}
-	return append(s.checks(), s.steps...)
+	steps := s.frame()
+	if len(steps) > 0 {
+		steps[0] = look.With(msg.Sentences(preflightText, msg.Sprintf("This plan follows the documentation and source code of %s. The coldplane project has not run it.", s.Title)), steps[0])
+	}
+	return steps
 }
 
 func (s *rancherScript) render(a action) bool {
@@ -78,7 +81,7 @@ func (s *rancherScript) render(a action) bool {
 
 // with runs f with the paths of one node, for the steps that all distributions share.
 func (s *rancherScript) with(n *node, f func() bool) bool {
-	s.preconditions(n)
+	s.checkRole(n)
 	defer func(p shell.Platform) { s.Platform = p }(s.Platform)
 	s.Platform = s.at(n)
 	return f()
@@ -123,7 +126,7 @@ func (s *rancherScript) etcdIsDown(n *node, actions []action) bool {
 		case startService:
 			return a.node == n && !n.is(component.Etcd, health.Up)
 		case editFile:
-			root := s.report.HeadlineFinding()
+			root := s.root()
 			return a.node == n && root.Kind == report.Fault && root.Args.Change.Path != "" && (embedded || a.component == component.Etcd) && !n.is(component.Etcd, health.Up)
 		}
 		return false
@@ -145,7 +148,7 @@ func (s *rancherScript) hasQuorum() bool {
 // when etcd and the API server are ready (k3s pkg/cli/server/server.go). So the start never
 // blocks, and the step waits only where there is a quorum.
 func (s *rancherScript) start(n *node, text msg.Text, commands ...string) bool {
-	s.preconditions(n)
+	s.checkRole(n)
 	s.down[n] = false
 	done := s.ready(n)
 	if !s.isAgent(n) && !s.hasQuorum() {
@@ -199,7 +202,7 @@ func (s *rancherScript) editFile(a editFile) bool {
 		e, ok := edited(n, file, a.changes...)
 		if ok && len(e.script) > 0 && !e.added { // a new flag would need the key of its component
 			s.need(n, "test -w "+shell.Quote(file), "the file to edit is missing or read-only")
-			return s.start(n, msg.Sprintf("Edit %s. Then %s restarts.", file, s.unit(n)), s.mkdir(n), s.keep(file), e.sed("-i", file), "systemctl stop "+s.unit(n)) && s.show(e)
+			return s.start(n, msg.Sprintf("Edit %s. Then %s restarts.", file, s.unit(n)), s.mkdir(n), s.keep(file), e.sed("-i", file), "systemctl stop "+s.unit(n)) && s.show(n, file, e)
 		}
 	}
 	return false
@@ -213,7 +216,7 @@ func (s *rancherScript) refuse(why msg.Text) bool {
 
 // refer tells why there is no plan, and where the official procedure is.
 func (s *rancherScript) refer() {
-	root := s.report.HeadlineFinding()
+	root := s.root()
 	if s.refusal == "" || root == nil {
 		return
 	}

@@ -1,27 +1,17 @@
 package recovery
 
 import (
-	"slices"
-
 	"coldplane/internal/advice/shell"
-	"coldplane/internal/text/msg"
-	"coldplane/report"
 )
 
-// preconditions are what a plan takes for granted on one node, as commands that change nothing in use.
-type preconditions struct {
-	node     *node
-	commands []string
-}
-
-// preconditions returns those of a node. They begin with its role, because the tarball of RKE2
-// installs the units of both (rke2 bundle/lib/systemd/system), and starting one stops the other.
-func (s *rancherScript) preconditions(n *node) *preconditions {
-	if i := slices.IndexFunc(s.needs, func(p *preconditions) bool { return p.node == n }); i >= 0 {
-		return s.needs[i]
+// checkRole begins the preconditions of a node, because the tarball of RKE2 installs the units of
+// both roles (rke2 bundle/lib/systemd/system), and starting one stops the other.
+func (s *rancherScript) checkRole(n *node) {
+	if s.on(n).role {
+		return
 	}
-	p, at := &preconditions{node: n}, s.at(n)
-	s.needs = append(s.needs, p)
+	s.on(n).role = true
+	at := s.at(n)
 	other, has, role := at.Units[1], "test -d "+shell.Quote(at.DataDir+"/server"), "a server"
 	if at.Agent {
 		other, has, role = at.Units[0], "test ! -d "+shell.Quote(at.PKIDir), "an agent"
@@ -30,7 +20,6 @@ func (s *rancherScript) preconditions(n *node) *preconditions {
 	if at.StaticPods == "" && !at.Agent { // its kubectl is a subcommand
 		s.needProgram(n, at.Name)
 	}
-	return p
 }
 
 // need adds a condition, and what to print if it does not hold.
@@ -51,20 +40,7 @@ func (s *rancherScript) needRoom(n *node, times, of string) {
 
 // prepare adds a command that later conditions depend on.
 func (s *rancherScript) prepare(n *node, command string) {
-	if p := s.preconditions(n); command != "" && !slices.Contains(p.commands, command) {
-		p.commands = append(p.commands, command)
+	if s.checkRole(n); command != "" {
+		s.require(n, command)
 	}
-}
-
-// checks are the first steps of a plan, one for each node.
-func (s *rancherScript) checks() []report.Step {
-	first := &script{}
-	for i, p := range s.needs {
-		text := msg.Text("Check the preconditions. This stops nothing.")
-		if i == 0 {
-			text = msg.Sentences(text, msg.Sprintf("This plan follows the documentation and source code of %s. The coldplane project has not run it.", s.Title))
-		}
-		first.addChecks(p.node, text, p.commands...)
-	}
-	return first.steps
 }

@@ -155,7 +155,7 @@ func (s *rancherScript) aside(n *node) string {
 
 // closed succeeds when no process has a file of etcd's data open.
 func (s *rancherScript) closed(n *node) string {
-	return `test -z "$(find /proc/[0-9]*/fd -lname ` + shell.Quote(s.at(n).EtcdDir+"/member/*") + ` 2>/dev/null)"`
+	return `test "$(find /proc/[0-9]*/fd -lname ` + shell.Quote(s.at(n).EtcdDir+"/member/*") + ` -o -path /proc/1/fd 2>/dev/null)" = /proc/1/fd` // which shows that find has run
 }
 
 // stop stops a server and its etcd. The unit of RKE2 ends the kubelet and containerd, and leaves
@@ -171,7 +171,7 @@ func (s *rancherScript) stop(n *node) bool {
 	}
 	s.down[n] = true
 	text, commands := msg.Sprintf("Stop the %s service.", s.unit(n)), []string{"systemctl stop " + s.unit(n)}
-	s.preconditions(n)
+	s.checkRole(n)
 	if p.StaticPods != "" {
 		s.needProgram(n, "pkill")
 		text = msg.Sprintf("Stop the %s service, etcd and kube-apiserver. Other pods keep running.", s.unit(n))

@@ -1,11 +1,12 @@
-// Package recovery makes the one plan of a report, from the reason of its root cause and the
+// Package recovery makes the plans of a report, from the reason of each root cause and the
 // state of the whole cluster.
 //
 // A plan is a list of typed actions (action.go) that each distribution renders as steps
 // (kubeadm*.go, rancher.go). Where the evidence does not allow a safe plan, or a distribution
 // cannot render an action, there is none, and the finding's own steps say what to look at.
 //
-// Every plan for kubeadm is run by a scenario in lab/scenarios.
+// Every plan for kubeadm begins with preconditions (preflight.go) and ends with a check of the result (outcome.go).
+// Each is run by a scenario in lab/scenarios.
 package recovery
 
 import (
@@ -90,39 +91,49 @@ var planners = []planner{
 	{"restore-snapshot", lostData, restoreSnapshot},
 }
 
-// Plan gives a report whose verdict names a root cause its recovery plan, if there is one.
-// The findings that the plan covers then point to it, so that no advice contradicts it.
-func Plan(e *analyze.Engine, platform shell.Platform, r *report.Report) {
+// Plan gives a report whose verdict names a root cause its recovery plan, if there is one, and
+// further plans for the other causes. The findings that a plan covers then point to it, so that no advice contradicts it.
+func Plan(e *analyze.Engine, platform shell.Platform, r *report.Report, others []*report.Finding) {
 	root := r.HeadlineFinding()
 	if root == nil || root.EndedAt != nil || !root.Severity.AtLeast(report.Medium) {
 		return
 	}
 	c := gather(e, platform, r)
-	c.checkMachinesFirst(root, c.advise(root))
+	p := c.advise(root)
+	c.checkMachinesFirst(root, p)
+	c.planOthers(p, others)
 }
 
-// advise applies the first plan that fits and returns it, or nil.
-func (c *cluster) advise(root *report.Finding) *plan {
-	e, r := c.engine, c.report
+// choose returns the first plan that fits, or nil. A more destructive plan is no substitute for one that cannot be rendered.
+func (c *cluster) choose() (name string, p *plan) {
+	root := c.root()
 	for _, planner := range planners {
 		if planner.reasons != nil && (root.Confidence == report.Possible || !slices.Contains(planner.reasons, root.Reason)) {
 			continue
 		}
-		p := planner.make(c, root)
-		if p == nil {
-			continue
+		if p := planner.make(c, root); p != nil {
+			return planner.name, p
 		}
-		if p.missing != nil {
-			c.askFor(p.missing, root)
-		} else if f := c.endangered(p, root); f != nil {
-			rescueFirst(r, root, f)
-		} else if steps := render(c, p.actions); len(steps) > 0 {
-			c.stateAssumption(root, &steps[0])
-			adopt(r, root, p, &report.Recovery{Plan: planner.name, Finding: root.ID, Title: e.Render(p.title), Loses: e.Render(p.loses), Steps: steps})
-		}
-		return p // a more destructive plan is no substitute for one that cannot be rendered
 	}
-	return nil
+	return "", nil
+}
+
+// advise applies the headline's plan and returns it, or nil.
+func (c *cluster) advise(root *report.Finding) *plan {
+	e, r := c.engine, c.report
+	name, p := c.choose()
+	if p == nil {
+		return nil
+	}
+	if p.missing != nil {
+		c.askFor(p.missing, root)
+	} else if f := c.endangered(p, root); f != nil {
+		rescueFirst(r, root, f)
+	} else if steps := render(c, p.actions); len(steps) > 0 {
+		c.stateAssumption(root, &steps[0])
+		adopt(r, root, p, &report.Recovery{Plan: name, Finding: root.ID, Title: e.Render(p.title), Loses: e.Render(p.loses), Steps: steps})
+	}
+	return p
 }
 
 // adopt makes a plan the advice of the report.

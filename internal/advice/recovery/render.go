@@ -19,11 +19,6 @@ const (
 	kubeletWait = 300
 )
 
-// A distribution writes an action as steps. It returns false if it cannot do so safely.
-type distribution interface {
-	render(action) bool
-}
-
 // A script collects the steps of a plan, with what each node's shell already has.
 type script struct {
 	*cluster
@@ -42,6 +37,12 @@ type session struct {
 	saved    bool   // the credentials were copied there
 
 	apiServer bool // it runs again, ahead of the controllers
+
+	// These go into its preflight check.
+	reads      []string // files that the evidence lists and does not hold
+	unchanged  []string // conditions that files have the values which edits replace
+	conditions []string
+	role       bool // of k3s or RKE2 is among them
 }
 
 func newScript(c *cluster) *script {
@@ -56,21 +57,25 @@ func newScript(c *cluster) *script {
 // render returns the steps of all actions, or none.
 func render(c *cluster, actions []action) []report.Step {
 	s := newScript(c)
-	var d distribution
 	switch {
-	case c.Kubeadm:
-		d = kubeadmScript{s}
 	case c.Rancher():
 		return renderRancher(s, actions)
-	default:
+	case !c.Kubeadm:
 		return nil
 	}
+	d := kubeadmScript{s}
 	for _, a := range actions {
 		if !s.futile(a) && !d.render(a) {
 			return nil
 		}
 	}
-	return s.steps
+	if len(s.steps) == 0 {
+		return nil
+	}
+	if s.mayHaveQuorum() {
+		d.verify(actions)
+	}
+	return s.frame()
 }
 
 func (s *script) on(n *node) *session {
@@ -96,7 +101,7 @@ func (s *script) add(n *node, text msg.Text, c check, commands ...string) bool {
 // addChecks appends a step that is made of preconditions, and of commands that they depend on.
 func (s *script) addChecks(n *node, text msg.Text, commands ...string) bool {
 	return s.add(n, text, check{command: `echo "$checked"`, expect: "passed"},
-		slices.Concat([]string{"checked=", `fail() { echo "STOP: $1" >&2; false; }`}, commands, []string{"checked=passed"})...)
+		slices.Concat([]string{`checked= && fail() { echo "STOP: $1" >&2; false; }`}, commands, []string{"checked=passed"})...)
 }
 
 // precondition is a condition for addChecks, with what to print if it does not hold.
@@ -104,9 +109,14 @@ func precondition(condition, otherwise string) string {
 	return "{ " + condition + " || fail " + shell.Quote(otherwise) + "; }"
 }
 
-// show gives the last step the diff of an edit.
-func (s *script) show(e *edit) bool {
+// show gives the last step the diff of an edit, and has the preflight check look for the old values.
+func (s *script) show(n *node, file string, e *edit) bool {
 	s.steps[len(s.steps)-1].Diff = strings.Join(e.diff, "\n")
+	for _, c := range e.unchanged(file) {
+		if !slices.Contains(s.on(n).unchanged, c) {
+			s.on(n).unchanged = append(s.on(n).unchanged, c)
+		}
+	}
 	return true
 }
 
@@ -130,6 +140,16 @@ func (s *script) keep(files ...string) string {
 // exists checks that a file is there and not empty.
 func exists(file string) check {
 	return check{command: "find " + shell.Quote(file) + " -size +0", expect: file}
+}
+
+// printsNothing checks that a command succeeds without output. A pipe into wc would hide its failure.
+func printsNothing(command, word string, wait int) check {
+	return check{"out=$(" + command + `) && test -z "$out" && echo ` + word, word, wait}
+}
+
+// lacks is the condition that a command succeeds and does not print a text.
+func lacks(command, text string) string {
+	return "out=$(" + command + ") && [[ $out != *" + shell.Quote(text) + "* ]]"
 }
 
 func active(unit string) check { return check{"systemctl is-active " + unit, "active", soon} }
@@ -170,7 +190,8 @@ func edited(n *node, file string, changes ...report.Change) (*edit, bool) {
 	if text == "" {
 		return nil, false
 	}
-	return newEdit(text, changes...)
+	e, ok := newEdit(text, changes...)
+	return e, ok && (len(e.script) == 0 || staysValid(file, text, e.result(), len(changes)))
 }
 
 // renderAPI writes the actions that only talk to the API server.
@@ -194,7 +215,7 @@ func (s *script) renderAPI(a action) bool {
 		}
 		nodes := " node " + quoted(a.names) + " --ignore-not-found"
 		return s.add(a.via, msg.Sprintf("Delete the Node objects of the lost machines (%s). Wipe each machine before it joins the cluster again.", join(a.names)),
-			check{s.Kubectl() + " get" + nodes + " -o name | wc -l", "0", soon},
+			printsNothing(s.Kubectl()+" get"+nodes+" -o name", "deleted", soon),
 			s.mkdir(a.via), s.Kubectl()+" get"+nodes+" -o yaml > "+s.kept("nodes.yaml"), s.Kubectl()+" delete"+nodes)
 	}
 	return s.renderObjects(a) || s.renderEtcdctl(a)

@@ -34,7 +34,7 @@ func (s *script) renderObjects(a action) bool {
 	case deleteObject:
 		name, copied := a.object.words(), s.kept(a.object.resource+".yaml")
 		return name != "" && s.add(a.node, msg.Sentences(a.text, msg.Sprintf("To undo this, run: %s", "kubectl create -f "+copied)),
-			check{s.Kubectl() + " get " + name + " --ignore-not-found -o name | wc -l", "0", soon},
+			printsNothing(s.Kubectl()+" get "+name+" --ignore-not-found -o name", "deleted", soon),
 			s.mkdir(a.node), s.Kubectl()+" get "+name+" -o yaml > "+copied, s.Kubectl()+" delete "+name)
 	case approveCSRs:
 		if slices.ContainsFunc(a.names, func(name string) bool { return shell.Object(name) != name }) {
@@ -44,7 +44,7 @@ func (s *script) renderObjects(a action) bool {
 		s.add(a.node, msg.Text("Show the requests. Go on only if each comes from one of your nodes, and asks for that node's own names and addresses."), check{command: get, expect: "Pending"},
 			s.Kubectl()+" describe csr "+quoted(a.names))
 		return s.add(a.node, msg.Text("Approve them. The kubelets ask again before their certificates expire, so install an approver too."),
-			check{get + " --no-headers | grep -v Issued | wc -l", "0", soon}, s.Kubectl()+" certificate approve "+quoted(a.names))
+			check{s.Kubectl() + " wait --for=jsonpath={.status.certificate} csr " + quoted(a.names) + " && echo issued", "issued", soon}, s.Kubectl()+" certificate approve "+quoted(a.names))
 	}
 	return false
 }

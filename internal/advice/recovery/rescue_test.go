@@ -18,7 +18,7 @@ const damagedNode = testdata + "corpus/corrupt-database/cp1.tar.zst"
 
 func TestRescueHoldsBackTheControllers(t *testing.T) {
 	expectAdvice(t, analyzed(t, time.Time{}, damagedNode), "rescue",
-		`^cp1: Check [^\n]*checked=.*coldplane rescue --help.*df -m.*cp1: Stop etcd.*cp -a /var/lib/etcd/member .*coldplane rescue .*/var/backups/etcd-snapshot\.db.*`+
+		`^cp1: Check [^\n]*checked=.*hash coldplane .*df -m.*coldplane snapshot restore --help.*cp1: Stop etcd.*cp -a /var/lib/etcd/member .*coldplane rescue .*/var/backups/etcd-snapshot\.db.*`+
 			`snapshot restore \S+/rescued\.db .*--bump-revision.*Start kube-apiserver alone.*Controllers would delete.*mv \S+/\{kube-controller-manager,kube-scheduler\}`, "skip-hash-check")
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/component"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -15,6 +16,7 @@ import (
 // path of one of its nodes. No report has this plan, because only a person can decide on it.
 func RollBack(e *analyze.Engine, platform shell.Platform, r *report.Report, file string) (*report.Recovery, error) {
 	c := gather(e, platform, r)
+	c.cause = &report.Finding{Component: component.EtcdCluster}
 	if !c.Kubeadm && !c.Rancher() {
 		return nil, fmt.Errorf("coldplane has no plans for %s", c.Title)
 	}

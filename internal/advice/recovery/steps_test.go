@@ -42,12 +42,15 @@ func (e *etcd) quorum() bool {
 // run returns why a line of a step cannot work, "" if it can.
 func (e *etcd) run(s report.Step, line string) (fault string) {
 	n := s.Node
+	if strings.HasPrefix(line, "hash ") {
+		return ""
+	}
 	if strings.HasPrefix(line, "etcdctl() ") {
 		e.inPod[n] = strings.Contains(line, "crictl") && strings.Contains(line, " exec ")
 		return ""
 	}
 	switch {
-	case e.inPod[n] && e.down[n] && callsEtcd.MatchString(line) && !strings.HasPrefix(line, "ctr "):
+	case e.inPod[n] && e.down[n] && callsEtcd.MatchString(line):
 		fault = "runs etcdctl in a container that is down"
 	case !e.quorum() && (needsQuorum.MatchString(line) || e.started[n] && callsEtcd.MatchString(line)):
 		fault = "needs quorum"

@@ -30,6 +30,9 @@ func ofData(p shell.Platform, d any) steps {
 		if d.Missing {
 			return slices.Concat(steps{copyFirst, look.Host("Look for the missing files on an unmounted disk or under another path.", `find / -xdev \( -path '*/member/snap/db' -o -name '*.wal' \) -ls 2>/dev/null`)}, back)
 		}
+		if d.Torn {
+			return slices.Concat(steps{copyFirst, {Text: "Make sure that the disk has free space, then start the member with etcd 3.5.7 or later, which drops a partial last record. Go on only if that fails."}}, back)
+		}
 		return slices.Concat(steps{copyFirst}, back, steps{findCause})
 	case defect.DataDirEmpty:
 		stop := msg.Text("Do not let etcd start on this directory.")

@@ -44,6 +44,11 @@ func ofFile(p shell.Platform, d any) steps {
 		text := msg.Sprintf("Restore %s from a backup, or create it again. If the file is at another path, correct the setting.", d.Path)
 		if defect.Shared(d.Path) {
 			text = msg.Sprintf("Copy %s from another control plane node or a backup. Do not generate a new one, because everything that it signed would become invalid.", d.Path)
+		} else if strings.HasPrefix(d.Path, "/run/systemd/resolve/") {
+			return steps{look.Host(msg.Text("Start systemd-resolved, which writes this file. If it is off on purpose, set the kubelet's resolvConf to /etc/resolv.conf and restart the kubelet."),
+				"systemctl status systemd-resolved --no-pager; ls -lL /etc/resolv.conf")}
+		} else if strings.HasPrefix(d.Path, "/run/") && !d.Directory {
+			text = msg.Sprintf("Start the service that writes %s, because /run is empty after each boot. If the file is at another path, correct the setting.", d.Path)
 		} else if d.Directory {
 			text = msg.Sprintf("Remove the empty directory %s, and put the file back.", d.Path)
 		}
@@ -102,7 +107,14 @@ func ofConnection(_ shell.Platform, d any) steps {
 			look.Do(msg.Text("A pod copies /etc/hosts and /etc/resolv.conf when it starts. If you change them, restart the pods that use the name."))}
 	case defect.Filtered:
 		check, prints := connects(d.Address)
-		return steps{until(allowPort(d), check, prints)}
+		if d.Node == d.Client || d.Node == "" {
+			return steps{until(allowPort(d), check, prints)}
+		}
+		allow := allowPort(d)
+		allow.Node = d.Node
+		test := until(look.Do(msg.Text("Test the port from this node. Firewalls let a node's own connections pass.")), check, prints)
+		test.Node = d.Client
+		return steps{allow, test}
 	case defect.DeniedOperation:
 		text := msg.Sprintf("Allow %s the operation %s in the %s policy. Do not switch it off.", d.Program, d.Operation, d.Module)
 		if d.Module == "SELinux" && d.Program == "haproxy" {
@@ -125,24 +137,6 @@ func ofConnection(_ shell.Platform, d any) steps {
 			look.Do(msg.Text("If it cannot be brought back, take the webhook out of kube-apiserver's configuration. Check first what it denies, because that is then allowed."))}
 	}
 	return nil
-}
-
-func allowPort(d defect.Filtered) report.Step {
-	_, port, _ := net.SplitHostPort(d.Address)
-	show := "nft -a list ruleset; iptables-save -c"
-	text := msg.Sprintf("Allow TCP port %s in chain %s, ahead of the rule that stops it. Change the configuration that loads the rules too, or the next boot undoes it.", port, d.Chain)
-	switch {
-	case d.Chain == "":
-		text = msg.Sprintf("Find the rule that stops TCP port %s, and allow the port. Check the node's own rules first, then security groups and routes between the nodes.", port)
-	case d.Replies:
-		return look.Host(msg.Sprintf("Accept the packets of established connections at the top of chain %s. Change the configuration that loads the rules too.", d.Chain), show)
-	case d.Manager != "":
-		text = msg.Sprintf("Allow TCP port %s in the configuration of %s, and reload it.", port, d.Manager)
-	default:
-		show = "{ " + show + "; } | grep -w -e table -e chain -e " + shell.Quote(port)
-	}
-	managed := map[string]string{"ufw": "ufw status verbose", "firewalld": "firewall-cmd --list-all-zones"}
-	return look.Host(msg.Sentences(text, msg.Text("Allow only the addresses that need the port.")), cmp.Or(managed[d.Manager], show))
 }
 
 func ofRequest(_ shell.Platform, d any) steps {

@@ -19,6 +19,8 @@ type Platform struct {
 	Etcd *EtcdAccess
 	// Pod is set when etcd's static pod is not reached as the distribution has it by default.
 	Pod *EtcdAccess
+	// EtcdContainer prints the ID of etcd's container. It may be "".
+	EtcdContainer string
 	// Runtime is the container runtime's unit, if that is known.
 	Runtime string
 	// Node names a control-plane node, for tools that run elsewhere. It may be "".
@@ -134,8 +136,11 @@ func (p Platform) Running(names ...string) string {
 	if len(names) > 1 {
 		pattern = "(" + pattern + ")"
 	}
-	return p.Crictl() + " ps -q --name " + Quote("^"+pattern+"$")
+	return p.Crictl() + " ps -q --name " + Quote("^"+pattern+"$") + InKubeSystem
 }
+
+// InKubeSystem keeps crictl ps from listing a workload's container of the same name.
+const InKubeSystem = " --label io.kubernetes.pod.namespace=kube-system"
 
 // DefineEtcdctl defines a shell function etcdctl that reaches the node's own etcd member.
 // It is "" when the way to it is not known.
@@ -150,7 +155,7 @@ func (p Platform) DefineEtcdctl() string {
 	default:
 		to = &EtcdAccess{"https://127.0.0.1:2379", p.EtcdClient[0], p.EtcdClient[1], p.EtcdClient[2]}
 		if p.StaticPods != "" { // the host has no etcdctl
-			run = p.Crictl() + ` exec "$(` + p.Running(string(component.Etcd)) + `)"`
+			run = p.Crictl() + ` exec "$(` + cmp.Or(p.EtcdContainer, p.Running(string(component.Etcd))) + `)"`
 		}
 		if p.Pod != nil {
 			to = p.Pod

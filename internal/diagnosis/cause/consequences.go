@@ -20,6 +20,7 @@ const (
 	member        // the cause is about the etcd member on the effect's node
 	group         // the cause is the binding of the group that the effect's certificate is of
 	expiry        // the time at which both expire
+	front         // the cause is a credential of the pod that holds the address which the effect is about
 	kine          // the node, and the cause is in the compaction of kine, and the effect is logged, not measured
 )
 
@@ -62,6 +63,7 @@ var consequences = []step{
 	{reasons{reason.KubeconfigInvalid}, reasons{reason.CertificateUntrusted}, file},
 	{reasons{reason.KeyMismatch}, reasons{reason.KubeletCredentialBroken}, file},
 	{reasons{reason.Forbidden}, reasons{reason.CertificateWrongUsage}, group},
+	{reasons{reason.Forbidden}, reasons{reason.EndpointUnusable}, front},
 
 	// Objects.
 	{reasons{reason.WebhookMisconfigured}, reasons{reason.WebhookUnavailable, reason.APIServiceUnavailable}, object},
@@ -126,6 +128,8 @@ func (s scope) holds(a, b *finding) bool {
 		return a.Args.Member != "" && a.Args.Member == b.Node
 	case group:
 		return b.Args.Object != "" && strings.HasSuffix(a.Subject, b.Args.Object)
+	case front:
+		return a.Args.Address != "" && a.Args.Address == b.Args.Address
 	case expiry:
 		return !a.Args.Expires.IsZero() && a.Args.Expires.Equal(b.Args.Expires)
 	}

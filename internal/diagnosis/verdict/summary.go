@@ -83,7 +83,7 @@ func summary(r *report.Report, best cause.Root, alike int) msg.Text {
 		parts = append(parts, undated(r))
 	}
 	switch x := r.Recovery; {
-	case x != nil && x.Finding == f.ID:
+	case x != nil:
 		parts = append(parts, msg.Sprintf("First: %s.", x.Title))
 	case len(f.Fix) > 0:
 		parts = append(parts, msg.Sprintf("First: %s", f.Fix[0].Text))

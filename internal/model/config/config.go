@@ -202,7 +202,6 @@ func (c *Component) readKubelet(flags kubelet.Flags) {
 	if c.Last("config") == nil {
 		c.readFile(kubelet.ConfigPath, nil)
 	}
-	c.readFile(kubelet.InstanceConfigPath, nil)
 	// A flag overrides the files.
 	slices.SortStableFunc(c.Settings, func(a, b *Setting) int { return cmp.Compare(b.Source, a.Source) })
 }

@@ -120,6 +120,9 @@ type (
 		Chain   string // "" if the rule is not known
 		Manager string // "ufw" or "firewalld" if the rules are theirs
 		Replies bool   // the rule stops the packets that come back
+		// Node has the rule, and Client is the node whose connection fails. Either may be "".
+		Node, Client string
+		Peers        []string // the addresses that need the port; nil if more than the control plane does
 	}
 	// DeniedOperation is a connection that SELinux or AppArmor keeps a program from making.
 	DeniedOperation struct{ Module, Program, Operation string }

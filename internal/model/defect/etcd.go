@@ -18,6 +18,8 @@ type (
 		Left    Survivor
 		Voters  int  // 0 if not known
 		Missing bool // the files are absent and not damaged, so they may be elsewhere
+		// Torn says that a write to the log has failed on a full disk, which leaves a partial last record.
+		Torn bool
 	}
 	// DataDirEmpty is one that had data. If Started, etcd has made a new cluster in it.
 	DataDirEmpty struct {

@@ -50,6 +50,7 @@ const (
 	// Processes and the host.
 	LeaseLost
 	KubeletWaits
+	TimeServerUnreachable
 	RuntimeExits
 	NeverStarted
 	Recovered

@@ -29,6 +29,7 @@ const (
 
 // The resources of a machine.
 const (
+	TimeQueryFailed   report.Reason = "TimeQueryFailed"   // an NTP server did not answer (error)
 	ClockStepped      report.Reason = "ClockStepped"      // the clock jumped (offset)
 	OOMKilled         report.Reason = "OOMKilled"         // the kernel killed a process (comm, pid)
 	OOMConstraint     report.Reason = "OOMConstraint"     // it tells whose memory ran out for that kill (cgroup, comm, limited, pid)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"coldplane/analyze"
@@ -189,8 +190,41 @@ func (a attempt) blame(rule *netfilter.Stop) *Cause {
 	}
 	out := a.filterCause(a.nodeOf(rule), rule.Verdict == hostfacts.VerdictReject, proof)
 	out.Evidence = slices.Insert(out.Evidence, 0, a.seeRule(rule))
-	out.Defect = defect.Filtered{Address: a.from.dialed(a.Need), Chain: rule.Chain, Manager: rule.Manager(), Replies: rule.Reply}
+	broken := a.defect(a.nodeOf(rule))
+	broken.Chain, broken.Manager, broken.Replies = rule.Chain, rule.Manager(), rule.Reply
+	out.Defect = broken
 	return out
+}
+
+// defect describes the connection for the advice. where has the rule, and may be nil.
+func (a attempt) defect(where *node) defect.Filtered {
+	d := defect.Filtered{Address: a.from.dialed(a.Need), Client: a.from.Name}
+	if where != nil {
+		d.Node = where.Name
+	}
+	host, _ := split(d.Address)
+	if a.Provider.Component == component.APIServer || loopback(host) || where != a.at {
+		return d
+	}
+	add := func(host string) {
+		if _, err := netip.ParseAddr(host); err == nil && !slices.Contains(d.Peers, host) {
+			d.Peers = append(d.Peers, host)
+		}
+	}
+	for _, n := range a.from.all.nodes {
+		if s := n.config.Of(component.APIServer).Last("advertise-address"); s != nil {
+			add(s.Value)
+		}
+		if s := n.config.Of(component.Etcd).Last("initial-cluster", "ETCD_INITIAL_CLUSTER"); s != nil {
+			for member := range strings.SplitSeq(s.Value, ",") {
+				_, url, _ := strings.Cut(member, "=")
+				peer, _ := split(addressOf(url))
+				add(peer)
+			}
+		}
+	}
+	slices.Sort(d.Peers)
+	return d
 }
 
 // blameUnknownRule is the cause without a rule that is known to be the one. suspect may be nil.
@@ -204,7 +238,7 @@ func (a attempt) blameUnknownRule(suspect *netfilter.Stop) *Cause {
 		confidence, proof = report.Probable, msg.Sentences(proof, msg.Text("A wrong route or a broken link between the nodes looks the same."))
 	}
 	out := a.filterCause(a.at, a.symptom != netfilter.Timeout, proof)
-	broken := defect.Filtered{Address: a.from.dialed(a.Need)}
+	broken := a.defect(a.at)
 	if suspect != nil && a.nodeOf(suspect) == a.at {
 		out.Text = msg.Sentences(out.Text, msg.Sprintf("Chain %s of table %s may stop the connection.", suspect.Chain, suspect.Table))
 		out.Evidence, broken.Manager = append(out.Evidence, a.seeRule(suspect)), suspect.Manager()

@@ -15,7 +15,21 @@ const commandLimit = 8 * time.Minute
 
 // Follow runs a plan as it is printed, in one shell for each node. If a check fails, help may
 // change something and return true, and the check is then tried once more. help may be nil.
+// The later plans follow, and only the last check of the last one must pass.
 func (r *Session) Follow(ctx context.Context, plan *Plan, help func() bool) error {
+	all := append([]Plan{*plan}, plan.Later...)
+	for i, p := range all {
+		if i < len(all)-1 && p.Steps[len(p.Steps)-1].Expect == "works" {
+			p.Steps = p.Steps[:len(p.Steps)-1]
+		}
+		if err := r.follow(ctx, p, help); err != nil {
+			return fmt.Errorf("%s: %w", p.Plan, err)
+		}
+	}
+	return nil
+}
+
+func (r *Session) follow(ctx context.Context, plan Plan, help func() bool) error {
 	shells := map[string]*node.Shell{}
 	for i, step := range plan.Steps {
 		r.log.heading("step %d: %s", i+1, step.Text)

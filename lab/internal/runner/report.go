@@ -20,9 +20,10 @@ type Report struct {
 		Headline string
 		Summary  string
 	}
-	Findings []Finding
-	Recovery *Plan
-	Text     string `json:"-"`
+	Findings        []Finding
+	Recovery        *Plan
+	LaterRecoveries []Plan
+	Text            string `json:"-"`
 }
 
 // A Finding is one finding of a report.
@@ -39,6 +40,7 @@ type Plan struct {
 	Plan  string
 	Loses string
 	Steps []Step
+	Later []Plan `json:"-"` // for further causes
 }
 
 // A Step is one step of a plan.
@@ -91,7 +93,7 @@ func (r *Report) printedPlan(want string) (*Plan, error) {
 // PrintedPlan returns the report's plan with its commands as the text report prints them, indented and wrapped.
 func (r *Report) PrintedPlan() (*Plan, error) {
 	plan, rest := *r.Recovery, r.Text
-	plan.Steps = slices.Clone(plan.Steps)
+	plan.Steps, plan.Later = slices.Clone(plan.Steps), r.LaterRecoveries
 	for i := range plan.Steps {
 		for _, lines := range []*string{&plan.Steps[i].Command, &plan.Steps[i].Check} {
 			if *lines == "" {

@@ -122,7 +122,7 @@ func (b *Brief) incident(r *report.Report, say *words.Words) {
 	}
 	switch action := r.FirstAction(f); {
 	case r.Recovery != nil:
-		b.Next = say.T("Fix: %s", action)
+		b.Next = say.T("Fix: %s", r.Recovery.Title+".")
 	case len(b.Steps) == 1 && b.Steps[0].Command == "" && len(b.Steps[0].Text) <= maxNext && len(r.Verdict.DoNot) == 0:
 		b.Next, b.Steps = say.T("Next: %s", b.Steps[0].Text), nil
 	case action != "":

@@ -320,3 +320,5 @@
 "It belongs to an add-on, not to the control plane. Calls to the add-on fail unless it is renewed.": "컨트롤 플레인이 아닌 애드온의 인증서입니다. 갱신되지 않으면 애드온 호출이 실패합니다."
 "It was issued for only %s, so renewal is probably automatic.": "유효 기간이 %s뿐이므로 자동으로 갱신될 가능성이 높습니다."
 "For the rest, add a must-gather, an etcd backup or a sosreport.": "나머지를 검사하려면 must-gather, etcd 백업 또는 sosreport를 추가하십시오."
+"Then fix another fault": "이어서 다른 장애 해결"
+"The steps are in -o wide.": "단계는 -o wide에서 볼 수 있습니다."

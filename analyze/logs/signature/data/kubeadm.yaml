@@ -525,6 +525,18 @@
   versions: Talos 1.8
   source: siderolabs/talos internal/app/machined
 
+- name: talos-time-query
+  texts: ['[talos] time query error with server ']
+  by: [kubeadm, kernel, events]
+  in: text
+  means: A time server does not answer
+  event: TimeQueryFailed
+  effect: note
+  pattern: '"error": "(?P<error>[^"]+)"'
+  sample: '192.0.2.8: user: warning: [2026-05-31T23:58:55.923270999Z]: [talos] time query error with server "192.0.2.123" {"component": "controller-runtime", "controller": "time.SyncController", "error": "read udp 192.0.2.8:40000->192.0.2.123:123: i/o timeout"}'
+  versions: Talos 1.2
+  source: siderolabs/talos internal/pkg/ntp
+
 - name: talos-etcd-restart
   id: Q63
   texts:

@@ -1,0 +1,61 @@
+package recovery
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"mvdan.cc/sh/v3/expand"
+	"mvdan.cc/sh/v3/syntax"
+
+	"coldplane/report"
+)
+
+// A usage is what some steps take from the node that they run on.
+type usage struct {
+	calls []string // programs, builtins and functions that they do not define
+	paths []string // absolute ones among the arguments
+}
+
+// launchers run the first of their arguments that is no option.
+var launchers = []string{"xargs", "command"}
+
+// usageOf reads the commands and checks of steps. ok is false if one is not valid in bash.
+func usageOf(steps []report.Step) (u usage, ok bool) {
+	var defined []string
+	visit := func(n syntax.Node) bool {
+		switch n := n.(type) {
+		case *syntax.FuncDecl:
+			defined = append(defined, n.Name.Value)
+		case *syntax.CallExpr:
+			u.add(n.Args, defined)
+		}
+		return true
+	}
+	for _, s := range steps {
+		f, err := syntax.NewParser().Parse(strings.NewReader(s.Command+"\n"+s.Check), "")
+		if err != nil {
+			return u, false
+		}
+		syntax.Walk(f, visit)
+	}
+	return u, true
+}
+
+func (u *usage) add(args []*syntax.Word, defined []string) {
+	isProgram := true
+	for i, w := range args {
+		name := w.Lit()
+		if isProgram && name != "" && name[0] != '-' {
+			if (i > 0 || !slices.Contains(defined, name)) && !slices.Contains(u.calls, name) {
+				u.calls = append(u.calls, name)
+			}
+			isProgram = slices.Contains(launchers, name)
+		}
+		for _, field := range known(expand.Fields(&expand.Config{NoUnset: true}, w)) { // a word with a variable or a command has none
+			if path.IsAbs(field) && !slices.Contains(u.paths, field) {
+				u.paths = append(u.paths, field)
+			}
+		}
+	}
+}

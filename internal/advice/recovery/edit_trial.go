@@ -1,0 +1,136 @@
+package recovery
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/text/lazyregexp"
+)
+
+// An oldValue is text that a file must still have for an edit to do what its diff shows.
+type oldValue struct {
+	line int // 0 if the edit does not go by the line's number
+	text string
+	word bool // it is no part of a longer word, so that a=1 does not pass for a=10
+}
+
+var endsInWord, beginsWord = lazyregexp.New(`[\pL\d_]$`), lazyregexp.New(`^[\pL\d_]`)
+
+// expect notes text of the line at an index. A flag's dashes are left out, with which shell.Quote would take it for a file.
+func (e *edit) expect(i int, numbered bool, text string) {
+	old := oldValue{text: strings.TrimLeft(strings.TrimSpace(text), "- ")}
+	before, after, _ := strings.Cut(e.lines[i], old.text)
+	old.word = !endsInWord.MatchString(before) && !beginsWord.MatchString(after) && !strings.HasSuffix(old.text, "=")
+	if numbered {
+		old.line = i + 1
+	}
+	if old.text != "" && !slices.Contains(e.old, old) {
+		e.old = append(e.old, old)
+	}
+}
+
+// anchor notes the nearest line up to an index that shows where new lines belong. Only its
+// beginning is compared, because the collector may have overwritten a value.
+func (e *edit) anchor(i int) {
+	for ; i >= 0; i-- {
+		if key, _, _ := strings.Cut(e.lines[i], "="); strings.Trim(key, "- \r") != "" && showable(key) {
+			e.expect(i, true, key)
+			return
+		}
+	}
+}
+
+// unchanged are the conditions that a file has the old values.
+func (e *edit) unchanged(file string) (conditions []string) {
+	for _, old := range e.old {
+		grep := "grep -qF " + shell.Quote(old.text)
+		if old.word {
+			grep = "grep -qwF " + shell.Quote(old.text)
+		}
+		if old.line == 0 {
+			conditions = append(conditions, grep+" "+shell.Quote(file))
+		} else {
+			conditions = append(conditions, fmt.Sprintf("sed -n %dp %s | %s", old.line, shell.Quote(file), grep))
+		}
+	}
+	return conditions
+}
+
+// staysValid reports whether a file still parses after an edit, and differs in at most so many settings.
+// TOML has a check of its own in changingLine.
+func staysValid(file, before, after string, settings int) bool {
+	old, wasYAML := leaves(before)
+	if ext := path.Ext(file); !wasYAML && ext != ".yaml" && ext != ".yml" {
+		// In units and environment files, a lost quote or line continuation changes other settings.
+		odd := func(s, sign string) bool { return strings.Count(s, sign)%2 == 1 }
+		return odd(before, `"`) == odd(after, `"`) && odd(before, "'") == odd(after, "'") && dangling(after) <= dangling(before)
+	}
+	now, isYAML := leaves(after)
+	if !isYAML || !wasYAML {
+		return isYAML
+	}
+	var gone, added int
+	for leaf, n := range old {
+		gone += max(0, n-now[leaf])
+	}
+	for leaf, n := range now {
+		added += max(0, n-old[leaf])
+	}
+	return max(gone, added) <= settings
+}
+
+// dangling counts the continuations that lead to a directive or to nothing, and the flags that none leads to.
+func dangling(text string) (n int) {
+	continued := false
+	for line := range strings.Lines(text + "\n\n") {
+		if line = strings.TrimSpace(line); continued != strings.HasPrefix(line, "-") {
+			n++
+		}
+		continued = strings.HasSuffix(line, `\`)
+	}
+	return n
+}
+
+// leaves counts the scalars of a YAML mapping, each with its path without the positions in lists.
+func leaves(text string) (count map[string]int, ok bool) {
+	var doc map[string]any
+	if yaml.Unmarshal([]byte(text), &doc) != nil || len(doc) == 0 {
+		return nil, false
+	}
+	count = map[string]int{}
+	var walk func(at string, v any)
+	walk = func(at string, v any) {
+		switch v := v.(type) {
+		case map[string]any:
+			for key, value := range v {
+				walk(at+"/"+key, value)
+			}
+		case []any:
+			for _, item := range v {
+				walk(at+"/-", item)
+			}
+		case nil:
+		default:
+			count[fmt.Sprintf("%s=%#v", at, v)]++
+		}
+	}
+	walk("", doc)
+	return count, true
+}
+
+// result is the text of the file after an edit of flags.
+func (e *edit) result() string {
+	var out []string
+	for i, line := range e.lines {
+		out = append(out, e.inserted[i]...)
+		if !e.deleted[i] {
+			out = append(out, line)
+		}
+	}
+	return strings.Join(out, "\n")
+}

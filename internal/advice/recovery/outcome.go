@@ -1,0 +1,109 @@
+package recovery
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"coldplane/analyze/quorum"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/config"
+	"coldplane/internal/model/need"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// works is what the last check of a plan prints.
+const works = "works"
+
+// verify ends a plan with a check of what users notice. A Lease that is renewed shows that its holder
+// works, that the API answers at the address that clients use, and that etcd accepts writes.
+func (s kubeadmScript) verify(actions []action) {
+	at := s.where(s.root())
+	from := at
+	if !slices.Contains(s.controlPlanes(), from) {
+		from = s.admin()
+	}
+	if from == nil { // the evidence has no node with credentials for the API
+		return
+	}
+	conditions := []string{"api get --raw /readyz >/dev/null"}
+	for _, c := range []report.ComponentName{component.ControllerManager, component.Scheduler} {
+		if s.electsLeader(c) {
+			conditions = append(conditions, "renewed kube-system "+string(c))
+		}
+	}
+	if name := s.registeredAs(at); name != "" {
+		conditions = append(conditions, "renewed kube-node-lease "+name)
+		if slices.ContainsFunc(s.needs(at, component.Kubelet), func(x *need.Need) bool { return x.Target == need.MirrorPods }) && s.podSuffix(at) != "" {
+			var pods []string
+			for _, c := range at.components() {
+				pods = append(pods, string(c)+"-"+name)
+			}
+			conditions = append(conditions, "api -n kube-system get pod "+strings.Join(pods, " ")+" >/dev/null")
+		}
+	}
+	if s.root().Component == component.Extensions {
+		conditions = append(conditions, "api api-resources >/dev/null")
+	}
+	text := msg.Text("Check that the control plane works again.")
+	if same := s.sameCluster(actions); same != "" {
+		conditions, text = append(conditions, same), msg.Text("Check that the control plane works again, and that it has the data of this cluster.")
+	}
+	s.add(from, text, check{strings.Join(conditions, " && ") + " && echo " + works, works, kubeletWait},
+		`api() { `+s.Kubectl()+` --request-timeout=15s "$@"; }`,
+		`renewed() { read -r < <(api -n "$1" get lease "$2" --watch-only -o name); }`)
+}
+
+// electsLeader reports whether a component holds the Lease of its own name.
+func (c *cluster) electsLeader(name report.ComponentName) bool {
+	return c.first(func(n *node) bool {
+		if n.pod(name) == nil {
+			return false
+		}
+		return slices.ContainsFunc(c.settings(n, name).Settings, func(s *config.Setting) bool {
+			off := (s.Name == "leader-elect" || s.Name == "leaderElect") && s.Value == "false"
+			return off || slices.Contains([]string{"leader-elect-resource-name", "leader-elect-resource-namespace", "resourceName", "resourceNamespace"}, s.Name)
+		})
+	}) == nil
+}
+
+// registeredAs is the name of the Node object of a node, which may be nil. It is "" if that is not known.
+func (c *cluster) registeredAs(n *node) string {
+	if n == nil {
+		return ""
+	}
+	if c.objects != nil && shell.Object(n.name) == n.name && slices.ContainsFunc(c.objects.List, func(o quorum.NodeObject) bool { return o.Name == n.name }) {
+		return n.name
+	}
+	return c.podSuffix(n)
+}
+
+// sameCluster is the condition that etcd has not started empty, "" for a plan that is not about etcd.
+// An API server creates kube-system in an empty etcd.
+func (c *cluster) sameCluster(actions []action) string {
+	root := c.root()
+	if root.Component != component.Etcd && root.Component != component.EtcdCluster && !slices.ContainsFunc(actions, changesEtcd) {
+		return ""
+	}
+	get := func(field string) string {
+		return "$(api get namespace kube-system -o jsonpath={.metadata." + field + "})"
+	}
+	replacesData := slices.ContainsFunc(actions, func(a action) bool {
+		switch a.(type) {
+		case useData, restore, restoreOwn, rescue, rejoin:
+			return true
+		}
+		return false
+	})
+	// Data that the plan replaces may be that of an empty start, and have another UID.
+	if id, _ := report.Fact[report.Cluster](c.report, report.FactCluster); !replacesData && len(id.UIDs) == 1 {
+		return `test "` + get("uid") + `" = ` + shell.Quote(id.UIDs[0])
+	}
+	if began := cmp.Or(root.ObservedAt, c.report.AsOf); began != nil {
+		return "created=" + get("creationTimestamp") + " && [[ $created < " + began.UTC().Format(time.RFC3339) + " ]]"
+	}
+	return ""
+}

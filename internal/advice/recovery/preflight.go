@@ -1,0 +1,177 @@
+package recovery
+
+import (
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"coldplane/analyze/cri"
+	"coldplane/analyze/host"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// programs are those that a node may lack. Each says how to get it, unless a package has its name.
+var programs = map[string]msg.Text{
+	"coldplane": msg.Text("coldplane is one file to copy to /usr/local/bin."),
+	"crictl":    msg.Text("crictl is in the package cri-tools."),
+	"etcdctl":   msg.Text("etcdctl is in etcd's release archive."),
+	"etcdutl":   msg.Text("etcdutl is in etcd's release archive."),
+	"ps":        msg.Text("ps is in the package procps."),
+	"curl":      "", "kubeadm": "", "kubectl": "", "openssl": "",
+}
+
+var preflightText = msg.Text("Check the preconditions. This stops nothing.")
+
+// frame puts a plan's steps behind a preflight check for each of their nodes. Those checks are
+// derived from the steps, so that no action can forget one.
+func (s *script) frame() []report.Step {
+	checks, told := &script{}, map[string]bool{}
+	for i, step := range s.steps {
+		elsewhere := func(x report.Step) bool { return x.Node != step.Node }
+		if slices.IndexFunc(s.steps, func(x report.Step) bool { return !elsewhere(x) }) < i {
+			continue
+		}
+		u, ok := usageOf(slices.DeleteFunc(slices.Clone(s.steps), elsewhere))
+		if !ok {
+			return nil
+		}
+		if slices.Contains(u.calls, listPods) {
+			u.calls = append(u.calls, "crictl")
+		}
+		n, text := s.node(step.Node), preflightText
+		for _, name := range u.programs() {
+			if !told[name] {
+				text, told[name] = msg.Sentences(text, programs[name]), true
+			}
+		}
+		checks.addChecks(n, text, s.preflight(n, u)...)
+	}
+	return append(checks.steps, s.steps...)
+}
+
+// programs returns the calls of programs that a node may lack, sorted.
+func (u usage) programs() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(programs)), func(name string) bool { return !slices.Contains(u.calls, name) })
+}
+
+// preflight returns the commands that check a node, its programs and its files.
+func (s *script) preflight(n *node, u usage) (commands []string) {
+	if name := s.hostname(n); name != "" {
+		commands = append(commands, precondition(`test "$(uname -n)" = `+shell.Quote(name), "this is not "+name))
+	}
+	if names := u.programs(); len(names) > 0 {
+		commands = append(commands, "hash "+strings.Join(names, " "))
+	}
+	if slices.Contains(u.calls, listPods) {
+		if n.is(component.Runtime, health.Up) && s.root().Component != component.Runtime {
+			commands = append(commands, "crictl version >/dev/null")
+		}
+		commands = append(commands, s.defineListPods(n))
+	}
+	files := slices.DeleteFunc(u.paths, func(file string) bool {
+		return !slices.Contains(s.on(n).reads, file) && !n.has(file) || slices.ContainsFunc(s.on(n).unchanged, func(c string) bool { return strings.Contains(c, shell.Quote(file)) })
+	})
+	if byDir := map[string][]string{}; len(files) > 0 {
+		for _, file := range files {
+			byDir[path.Dir(file)] = append(byDir[path.Dir(file)], file)
+		}
+		list := "ls"
+		for _, dir := range slices.Sorted(maps.Keys(byDir)) {
+			list += " " + braced(byDir[dir])
+		}
+		commands = append(commands, list+" >/dev/null")
+	}
+	if old := s.on(n).unchanged; len(old) > 0 {
+		commands = append(commands, precondition(strings.Join(old, " && "), "a file has changed. Collect and analyze again"))
+	}
+	return append(commands, s.on(n).conditions...)
+}
+
+// needCommand has the preflight check try a subcommand that an older release of its program lacks.
+func (s *script) needCommand(n *node, command string) {
+	s.require(n, precondition(command+" --help | grep -q '"+command+"'", "this release is too old"))
+}
+
+// require adds commands to the preflight check of a node.
+func (s *script) require(n *node, commands ...string) {
+	for _, c := range commands {
+		if !slices.Contains(s.on(n).conditions, c) {
+			s.on(n).conditions = append(s.on(n).conditions, c)
+		}
+	}
+}
+
+// hostname is what uname -n prints on a node, "" if that is not known.
+func (c *cluster) hostname(n *node) string {
+	if n.files == nil {
+		return ""
+	}
+	// /etc/hostname does not count, because DHCP or cloud-init may set another name.
+	if m := known(host.Machine.Get(c.engine.Ctx(n.files))); m != nil && shell.Object(m.Hostname) == m.Hostname {
+		return m.Hostname
+	}
+	return ""
+}
+
+// has reports whether the evidence shows a regular file on the node.
+func (n *node) has(file string) bool {
+	if n.files == nil {
+		return false
+	}
+	f, err := n.files.Stat(file)
+	return err == nil && f.Mode.IsRegular()
+}
+
+// listPods is the shell function that prints the IDs of the running containers of some static pods.
+const listPods = "running"
+
+// Running prints the IDs of the running containers of some static pods.
+func (s *script) Running(names ...string) string {
+	if !s.Kubeadm {
+		return s.Platform.Running(names...)
+	}
+	return listPods + " " + strings.Join(names, " ")
+}
+
+// defineListPods selects by the pod's name too where the runtime shows how the kubelet names static pods.
+// A wrong name would make a container that runs look stopped.
+func (s *script) defineListPods(n *node) string {
+	selector := shell.InKubeSystem
+	if suffix := s.podSuffix(n); suffix != "" {
+		selector += ` --label "io.kubernetes.pod.name=$c-` + suffix + `"`
+	}
+	return listPods + `() { for c; do crictl ps -q --name "^$c\$"` + selector + ` || return; done; }`
+}
+
+// podSuffix is the node's name in the names of its static pods. It is "" if that is not known, or if
+// a pod is not named after its container.
+func (c *cluster) podSuffix(n *node) (suffix string) {
+	if n.files == nil {
+		return ""
+	}
+	for _, e := range n.pods.Entries {
+		if p := e.Pod; p != nil && e.Ignored == "" && p.Component() != "" && p.Name != p.Component() {
+			return ""
+		}
+	}
+	runtime := known(cri.OnNode.Get(c.engine.Ctx(n.files)))
+	if runtime == nil {
+		return ""
+	}
+	for _, box := range runtime.Sandboxes {
+		for _, name := range n.components() {
+			if rest, ok := strings.CutPrefix(box.Pod, string(name)+"-"); ok && box.ConfigSource == "file" {
+				if suffix != "" && rest != suffix || shell.Object(rest) != rest { // the node was renamed
+					return ""
+				}
+				suffix = rest
+			}
+		}
+	}
+	return suffix
+}
