@@ -17,12 +17,18 @@ func (c *catalog) markDamage(ballot []variant) {
 func (c *catalog) showsDamage(v, other *variant) bool {
 	d, holders := c.databases[v.file], c.holders(other)
 	cleaner := d.flawed && slices.ContainsFunc(holders, func(o *database) bool { return !o.flawed })
-	if cleaner && hasChecksum(d.File) && !d.sealed || other.is(confirmed) && d.onceAgreedWith(holders) {
+	if cleaner && d.hidesDamage() || other.is(confirmed) && d.onceAgreedWith(holders) {
 		return true
 	}
 	// A wrong page departs from the right one where it begins.
 	first, only := c.difference(&v.record, &other.record)
 	return !only && v.beginsPage(first) && (cleaner || !other.beginsPage(first))
+}
+
+// hidesDamage reports a snapshot whose checksum fails although its pages are in order, so that the
+// change is likely in a record. Where other damage explains the checksum, it says nothing about one.
+func (d *database) hidesDamage() bool {
+	return hasChecksum(d.File) && !d.sealed && len(d.trees) > 0 && d.alone.trees[0].whole() && !d.alone.trees[0].former
 }
 
 func (c *catalog) holders(v *variant) (all []*database) {

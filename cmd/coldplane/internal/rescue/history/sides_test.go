@@ -211,3 +211,23 @@ func TestOneWrongComparisonDoesNotRefuteAReplay(t *testing.T) {
 		}
 	}
 }
+
+// The backup's checksum fails because of its meta pages, which says nothing against its records.
+func TestDamagedBackupDisputesAChangedRecord(t *testing.T) {
+	value := strings.Repeat("v", distinctBytes)
+	past := "shop=" + value + " idle cart=" + value
+	backup := lived(t, past).database()
+	sum := sha256.Sum256(backup)
+	clear(backup[:2*outputPage])
+	s := lived(t, past+" idle purge idle")
+	for _, c := range []struct{ old, changed, want string }{
+		{"shop", "shoq", "cart=V shop=V? shoq=V?"},
+		{value, "w" + value[1:], "cart=W? shop=W?"},
+	} {
+		db := bytes.ReplaceAll(s.database(), []byte(c.old), []byte(c.changed))
+		got := outcome(t, 0, source("m", db, s.onlyLog().Log), source("backup", append(backup, sum[:]...), nil))
+		if got = strings.NewReplacer(value, "V", "w"+value[1:], "W").Replace(got); got != c.want {
+			t.Errorf("got %s, want %s", got, c.want)
+		}
+	}
+}
