@@ -254,9 +254,25 @@ func (l ladder) api(ctx context.Context, t *hostfacts.Target, auth *tls.Config) 
 	}
 	anon := &tls.Config{InsecureSkipVerify: true} //nolint:gosec // health pages only
 	t.Rungs = append(t.Rungs, l.tls(ctx, addr, auth), l.get(ctx, "livez", t.URL+"/livez?verbose", anon, 80), l.get(ctx, "readyz", t.URL+"/readyz?verbose", anon, 80))
-	if auth != nil {
+	switch {
+	case auth == nil:
+	case isKubelet(auth):
+		read := l.get(ctx, "get", t.URL+readableByKubelet, auth, 0)
+		read.Path = readableByKubelet
+		t.Rungs = append(t.Rungs, read)
+	default:
 		t.Rungs = append(t.Rungs, l.get(ctx, "get", t.URL+"/api/v1/namespaces/kube-system", auth, 0))
 	}
+}
+
+// readableByKubelet is an object that every cluster has and that the Node authorizer lets a
+// kubelet read. It may not read a Namespace.
+const readableByKubelet = "/api/v1/namespaces/default/services/kubernetes"
+
+func isKubelet(auth *tls.Config) bool {
+	return slices.ContainsFunc(auth.Certificates, func(c tls.Certificate) bool {
+		return c.Leaf != nil && strings.HasPrefix(c.Leaf.Subject.CommonName, "system:node:")
+	})
 }
 
 func (l ladder) etcd(ctx context.Context, t *hostfacts.Target, cfg *tls.Config) {

@@ -6,6 +6,7 @@ import (
 	"crypto/ed25519"
 	"crypto/tls"
 	"crypto/x509"
+	"crypto/x509/pkix"
 	"encoding/json"
 	"math/big"
 	"net"
@@ -149,6 +150,24 @@ func TestLoopbackIsVerifiedByAdvertiseAddress(t *testing.T) {
 		ladder{time.Now}.api(t.Context(), &target, (&run{paths: c.paths}).apiTLS(auth, addr))
 		if r := target.Rungs; len(r) != 5 || r[1].OK != c.ok || r[4].OK != c.ok {
 			t.Errorf("%s: %+v", c.name, r)
+		}
+	}
+}
+
+func TestAKubeletReadsWhatItMay(t *testing.T) {
+	srv := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/api/v1/namespaces/kube-system" {
+			w.WriteHeader(http.StatusForbidden)
+		}
+	}))
+	defer srv.Close()
+	for user, want := range map[string]int{"system:node:w1": http.StatusOK, "kubernetes-admin": http.StatusForbidden} {
+		auth := &tls.Config{RootCAs: x509.NewCertPool(), Certificates: []tls.Certificate{{Leaf: &x509.Certificate{Subject: pkix.Name{CommonName: user}}}}}
+		auth.RootCAs.AddCert(srv.Certificate())
+		target := hostfacts.Target{URL: srv.URL}
+		ladder{time.Now}.api(t.Context(), &target, auth)
+		if read := target.Rungs[len(target.Rungs)-1]; read.Status != want || read.OK != (read.Path != "") {
+			t.Errorf("%s: got %+v, want status %d", user, read, want)
 		}
 	}
 }

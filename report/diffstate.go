@@ -183,7 +183,8 @@ func (s state) nodes(r *Report) {
 		if node == SubjectAll {
 			node = ""
 		}
-		if row.Name != RowControlPlane && row.Name != RowUserTraffic && row.Name != "etcd quorum" { // these have their own property
+		if row.Name != RowControlPlane && row.Name != RowUserTraffic && row.Name != "etcd quorum" && // these have their own property
+			!slices.Contains([]string{RowRunningPods, RowKubectl, RowNewPods}, row.Name) { // and these follow from others
 			s.set(what, node, row.Name, row.State)
 		}
 	}

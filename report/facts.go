@@ -115,6 +115,13 @@ const (
 	RowUserTraffic  = "user traffic"
 )
 
+// Names of the rows about SubjectAll that say what users can still do. Each is there only with evidence.
+const (
+	RowRunningPods = "running pods"
+	RowKubectl     = "kubectl"
+	RowNewPods     = "new pods"
+)
+
 // A Matrix says what is alive and what is not, each for itself: an open port
 // does not prove a usable API, a Ready node does not prove a running kubelet.
 type Matrix struct {

@@ -223,7 +223,7 @@ var OnNode = &analyze.Fact[*View]{
 			}
 			return nil, analyze.Missing(bundle.KindCRI, n.Name, bundle.NotCollected, "")
 		}
-		r.view.Containers = slices.DeleteFunc(r.view.Containers, func(c *Container) bool { return Tenant(c.Namespace, c.Name) })
+		r.view.Containers = slices.DeleteFunc(r.view.Containers, func(c *Container) bool { return Tenant(c.Namespace, c.Name) || AddOn(c.Pod, c.PodUID, c.Name) })
 		r.view.sort()
 		return r.view, nil
 	},

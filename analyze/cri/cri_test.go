@@ -127,3 +127,18 @@ func FuzzTable(f *testing.F) {
 		}
 	})
 }
+
+func TestAnAddOnsEtcdIsNotTheClusters(t *testing.T) {
+	container := func(pod, uid string) string {
+		return `{"id":"` + uid + `","metadata":{"name":"etcd"},"state":"CONTAINER_RUNNING","labels":{"io.kubernetes.pod.name":"` + pod +
+			`","io.kubernetes.pod.uid":"` + uid + `","io.kubernetes.pod.namespace":"kube-system"}}`
+	}
+	v, err := view(t, map[string]string{"crictl/ps.json": `{"containers":[` + container("cache", "0b1d5c1e-7a52-4f0e-9c55-3f1f6f0f2a11") + "," +
+		container("store-cp1", "5d41402abc4b2a76b9719d911017c592") + "]}"}, time.Time{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if all := v.Of("etcd"); len(all) != 1 || all[0].Pod != "store-cp1" {
+		t.Errorf("got %+v, want only the static pod's container", all)
+	}
+}

@@ -71,6 +71,7 @@ func (g *grid) cluster(q *report.Quorum) {
 		}
 		state, text := functions.ControlPlane()
 		g.add(report.PlaneOfControl, report.SubjectAll, report.RowControlPlane, state, text, time.Time{})
+		g.impact(functions)
 	}
 	g.workloads()
 }

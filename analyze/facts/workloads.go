@@ -69,15 +69,21 @@ func (g *grid) workloads() {
 		state, text = report.LastSeen, msg.Sprintf("%s (age unknown)", text)
 	case age > workloadsStale:
 		state, text = report.LastSeen, msg.Sprintf("%s (stale, %s old)", text, msg.Duration(age))
+	case state != report.Alive && g.failing(report.RowKubectl): // a Node that cannot report is marked NotReady, with its pods
+		state, text = report.NotKnown, msg.Sprintf("%s (the kubelets cannot update this)", text)
 	default:
 		text = msg.Sprintf("%s (%s old)", text, msg.Duration(max(age, 0)))
 	}
 	add(state, text, at, s.Origin())
 }
 
+func (g *grid) failing(name string) bool {
+	return slices.ContainsFunc(g.rows, func(r report.MatrixRow) bool { return r.Name == name && r.State == report.Dead })
+}
+
 // workloadState judges the stored status, whatever its age.
 func workloadState(s *objects.Set) (state string, text msg.Text) {
-	var pods, services, nodes readiness
+	var pods, started, services, nodes readiness
 	notReady := map[string]bool{}
 	for _, n := range s.Nodes().Items {
 		ready := slices.ContainsFunc(n.Value.Status.Conditions, func(c corev1.NodeCondition) bool {
@@ -90,9 +96,13 @@ func workloadState(s *objects.Set) (state string, text msg.Text) {
 	scheduled := false
 	for _, p := range list.Items {
 		scheduled = scheduled || p.Value.Spec.NodeName != ""
-		pods.note(!notReady[p.Value.Spec.NodeName] && slices.ContainsFunc(p.Value.Status.Conditions, func(c corev1.PodCondition) bool {
+		ready := !notReady[p.Value.Spec.NodeName] && slices.ContainsFunc(p.Value.Status.Conditions, func(c corev1.PodCondition) bool {
 			return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-		}))
+		})
+		pods.note(ready)
+		if p.Value.Status.Phase != corev1.PodPending {
+			started.note(ready)
+		}
 	}
 	switch {
 	case pods.total == 0 && list.Reason() == bundle.NotCollected:
@@ -133,7 +143,9 @@ func workloadState(s *objects.Set) (state string, text msg.Text) {
 	switch {
 	case pods.ready == 0 && services.ready == 0 && scheduled && list.Complete():
 		return report.Dead, text
-	case pods.degraded() || services.degraded():
+	case started.degraded(), services.degraded():
+		return report.PlaneDegraded, text
+	case pods.degraded() && services.total == 0: // nothing shows whether the pending pods are missed
 		return report.PlaneDegraded, text
 	}
 	return report.Alive, text

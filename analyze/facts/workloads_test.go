@@ -33,6 +33,7 @@ func TestWorkloads(t *testing.T) {
 	}
 	up := node("w1", "True") + pod("shop", "web", "w1", "True") + slice(true)
 	now := lease("kube-controller-manager", "11:59")
+	pending := strings.Replace(pod("shop", "batch", "", "False"), "Running", "Pending", 1)
 	many := ""
 	for i := range 9 {
 		many += pod("shop", fmt.Sprint("web-", i), "w1", "True")
@@ -40,6 +41,8 @@ func TestWorkloads(t *testing.T) {
 	for _, c := range []struct{ name, objects, state, text string }{
 		{"up", up + now, report.Alive, "workload pods Ready: 1 of 1, Services with ready endpoints: 1 of 1, Nodes Ready: 1 of 1 (60 s old)"},
 		{"one broken pod of many", up + many + pod("shop", "db", "w1", "False") + now, report.Alive, "10 of 11"},
+		{"pods that never started", up + pending + now, report.Alive, "1 of 2"},
+		{"pods that never started, and no Service", node("w1", "True") + pod("shop", "web", "w1", "True") + pending + now, report.PlaneDegraded, "1 of 2"},
 		{"lost node", up + node("w2", "Unknown") + pod("shop", "db", "w2", "True") + now, report.PlaneDegraded, "workload pods Ready: 1 of 2"},
 		{"down", node("w1", "True") + pod("shop", "web", "w1", "False") + slice(false) + now, report.Dead, "endpoints: 0 of 1"},
 		{"no workloads", node("w1", "False") + pod("kube-system", "coredns", "w1", "False") + now, report.NotKnown, "no long-running workload pods"},

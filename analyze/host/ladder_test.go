@@ -31,3 +31,23 @@ func TestLadderIgnoresLocalNameMismatch(t *testing.T) {
 		}
 	}
 }
+
+func TestLadderIgnoresWhatAKubeletMayNotRead(t *testing.T) {
+	for _, c := range []struct {
+		name, kubeconfig, path string
+		rungs                  int
+	}{
+		{"a kubelet reads a Namespace", "kubelet.conf", "", 1},
+		{"a kubelet reads a Service", "kubelet.conf", "/api/v1/namespaces/default/services/kubernetes", 2},
+		{"the administrator reads a Namespace", "admin.conf", "", 2},
+	} {
+		l, err := Ladder.Get(ctx(t, map[string]string{
+			"host/node.json":                 `{"hostname":"w1"}`,
+			"etc/kubernetes/" + c.kubeconfig: "kind: Config\n",
+			"probe/ladder.json":              fmt.Sprintf(`[{"name":"endpoint","rungs":[{"step":"tcp","ok":true},{"step":"get","status":403,"path":%q}]}]`, c.path),
+		}))
+		if err != nil || len(l.Items[0].Rungs) != c.rungs {
+			t.Errorf("%s: got %+v, %v; want %d rungs", c.name, l, err, c.rungs)
+		}
+	}
+}

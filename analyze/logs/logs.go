@@ -410,7 +410,7 @@ func podStream(origin string) (Stream, bool) {
 	if parts := strings.SplitN(pod, "_", 3); len(parts) == 3 {
 		s.Namespace, s.Pod, s.PodUID = parts[0], parts[1], parts[2]
 	}
-	return s, !cri.Tenant(s.Namespace, container)
+	return s, !cri.Tenant(s.Namespace, container) && !cri.AddOn(s.Pod, s.PodUID, container)
 }
 
 // crictlStream reads COMPONENT[-ATTEMPT-ID].log.

@@ -24,7 +24,8 @@ type Target struct {
 // A Rung is one step of the ladder. Each is tried by itself; above a port that
 // does not answer none is.
 type Rung struct {
-	Step      string    `json:"step"` // "tcp", "tls", "livez", "readyz", "get" (an authenticated GET of namespace kube-system), "health" (of etcd)
+	Step      string    `json:"step"`           // "tcp", "tls", "livez", "readyz", "get" (an authenticated read), "health" (of etcd)
+	Path      string    `json:"path,omitempty"` // of a "get"; empty for namespace kube-system
 	OK        bool      `json:"ok"`
 	Status    int       `json:"status,omitempty"` // HTTP
 	LatencyMS int64     `json:"latencyMS"`

@@ -3,9 +3,9 @@ cluster: one
 break:
   - run: |
       edit $manifests/kube-scheduler.yaml 's/--leader-elect=true/--leader-elcet=true/'
-      edit $manifests/kube-controller-manager.yaml 's/--use-service-account-credentials=true/--use-service-account-credentials=ture/'
+      edit $manifests/kube-controller-manager.yaml 's/--use-service-account-credentials=true/--use-service-acount-credentials=true/'
 wait:
   - until: crashed kube-scheduler && crashed kube-controller-manager
 expect:
-  reason: UnknownFlag|InvalidFlagValue
+  reason: UnknownFlag
   plan: fix-flag

@@ -15,6 +15,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/function"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -35,7 +36,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/reference/setup-tools/kubeadm/kubeadm-init-phase/"},
 		Since: "v0.1",
 	},
-	Uses:  []analyze.Need{etcdservice.OnNode},
+	Uses:  []analyze.Need{etcdservice.OnNode, function.IsWorker},
 	Wants: []analyze.Need{staticpod.Manifests, running.Config, kubelet.File, kubelet.CommandLine, kubelet.StaticPods, cri.OnNode, logs.OnNode},
 	Run:   requiredManifest,
 })

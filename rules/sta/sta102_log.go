@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/event"
+	"coldplane/internal/model/function"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -50,6 +51,9 @@ func toldByKubelet(p *analyze.Pass) {
 				Evidence: append([]analyze.Evidence{h.See()}, more...), Defect: defect.ManifestLost{Of: c, Path: file, Broken: true},
 				Component: report.ComponentName(c), Args: report.Args{Path: file}})
 		}
+	}
+	if worker, _ := function.IsWorker.Try(p, p.Node()); worker { // it needs no such directory
+		return
 	}
 	if h, ok := l.LastEvent(signature.Kubelet, event.ManifestsUnreadable); ok && end.Sub(h.Time) <= kubeletRepeats {
 		dir := msg.Plain(h.Value("path"))

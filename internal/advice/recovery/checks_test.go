@@ -170,6 +170,18 @@ func TestEachCauseGetsAPlan(t *testing.T) {
 	}
 }
 
+func TestLastCheckNamesACauseWithoutAPlan(t *testing.T) {
+	root := unpacked(t, testdata+"corpus/untouched-one/cp1.tar.zst")
+	manifests := filepath.Join(root, "etc/kubernetes/manifests")
+	replaceIn(t, filepath.Join(manifests, "kube-controller-manager.yaml"), "--leader-elect=true", "--leader-elcet=true")
+	// No plan prints or edits a line that may hold a secret.
+	replaceIn(t, filepath.Join(manifests, "kube-scheduler.yaml"), "--leader-elect=true", "--leader-elect-password=CaNaRy0123456789")
+	all := analyzed(t, time.Time{}, root).Recoveries()
+	if len(all) != 1 || !strings.Contains(all[0].Steps[len(all[0].Steps)-1].Text, "fix STA203 too") {
+		t.Errorf("%d plans: %+v", len(all), all)
+	}
+}
+
 func TestFirstStepFitsTheIncident(t *testing.T) {
 	for _, c := range []struct {
 		inputs    []string

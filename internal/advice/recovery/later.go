@@ -35,6 +35,7 @@ func (c *cluster) planOthers(first *plan, others []*report.Finding) {
 	others = slices.Clone(others)
 	slices.SortStableFunc(others, func(a, b *report.Finding) int { return cmp.Compare(layer(a), layer(b)) })
 	var before, after []report.Recovery
+	var unplanned *report.Finding
 	for _, f := range others {
 		if len(f.Fix) > 0 && (f.Fix[0] == caution.FixedByPlan || f.Fix[0] == caution.AfterPlan) {
 			continue
@@ -43,10 +44,15 @@ func (c *cluster) planOthers(first *plan, others []*report.Finding) {
 		name, p := c.choose()
 		if p == nil || p.missing != nil || p.loses != "" || slices.ContainsFunc(p.actions, changesEtcd) || c.endangered(p, f) != nil ||
 			slices.ContainsFunc(p.files(), func(file string) bool { return slices.Contains(touched, file) }) {
+			unplanned = cmp.Or(unplanned, f)
 			continue
 		}
 		steps := render(c, p.actions)
-		if len(steps) == 0 || slices.ContainsFunc(r.Recoveries(), func(x *report.Recovery) bool { return slices.Equal(x.Steps, steps) }) {
+		if len(steps) == 0 {
+			unplanned = cmp.Or(unplanned, f)
+			continue
+		}
+		if slices.ContainsFunc(r.Recoveries(), func(x *report.Recovery) bool { return slices.Equal(x.Steps, steps) }) {
 			continue
 		}
 		for _, fixed := range p.fixes {
@@ -74,6 +80,12 @@ func (c *cluster) planOthers(first *plan, others []*report.Finding) {
 		if last := &x.Steps[len(x.Steps)-1]; last.Expect == works {
 			*last = look.With(msg.Text("Check whether the control plane works again. The other fault may prevent that, so go on with the next plan in any case."), *last)
 			last.WaitSeconds = soon
+		}
+	}
+	if len(all) > 0 && unplanned != nil {
+		steps := all[len(all)-1].Steps
+		if last := &steps[len(steps)-1]; last.Expect == works {
+			*last = look.With(msg.Sprintf("Check that the control plane works again. If it does not, fix %s too, for which there is no plan.", unplanned.Rule), *last)
 		}
 	}
 }

@@ -132,6 +132,21 @@ func MeantToRun(c *analyze.Ctx, name report.ComponentName) bool {
 	return ok
 }
 
+// IsWorker says whether a node is known to be a worker. It is always there.
+var IsWorker = &analyze.Fact[bool]{
+	Name:    "function.worker",
+	Compute: func(c *analyze.Ctx) (bool, error) { return nodeOf(c, c.Node()).onlyWorker(), nil },
+}
+
+// onlyWorker excludes a control plane node whose static pods are long gone. It still has the
+// API server's certificate or the administrator's kubeconfig.
+func (n node) onlyWorker() bool {
+	return n.worker && !slices.ContainsFunc([]string{"/etc/kubernetes/pki/apiserver.crt", "/etc/kubernetes/admin.conf"}, func(file string) bool {
+		_, err := n.Stat(file)
+		return err == nil
+	})
+}
+
 func (e *evidence) health() (all []*health.Node) {
 	for _, n := range e.nodes {
 		all = append(all, n.health)

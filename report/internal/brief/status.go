@@ -35,6 +35,9 @@ func status(r *report.Report, say *words.Words, well bool) []string {
 	if v.UserPlane != report.PlaneUnknown && v.UserPlane != "" {
 		out = append(out, say.T("Workloads: %s", say.T(v.UserPlane)))
 	}
+	if v.Control == report.PlaneDown || v.Control == report.PlaneDegraded {
+		out = append(out, impact(r, say)...)
+	}
 	if well {
 		out = append(out, nextExpiry(r, say)...)
 	}
@@ -45,6 +48,28 @@ func status(r *report.Report, say *words.Words, well bool) []string {
 		out = append(out, say.T("Case: %s", names(ids, say)))
 	}
 	return out
+}
+
+// impact says what users can still do, if the evidence has running workloads.
+func impact(r *report.Report, say *words.Words) (out []string) {
+	m, _ := report.Fact[report.Matrix](r, report.FactMatrix)
+	byState := map[string][]string{}
+	for _, row := range []struct{ name, label string }{
+		{report.RowRunningPods, say.T("running pods")}, {report.RowKubectl, "kubectl"}, {report.RowNewPods, say.T("new pods")},
+	} {
+		state := report.NotKnown
+		if i := slices.IndexFunc(m.Rows, func(x report.MatrixRow) bool { return x.Name == row.name }); i >= 0 {
+			state = m.Rows[i].State
+		} else if row.name == report.RowRunningPods {
+			return nil
+		}
+		byState[state] = append(byState[state], row.label)
+	}
+	out = append(out, say.T("Works: %s", strings.Join(byState[report.Alive], ", ")))
+	if failing := byState[report.Dead]; failing != nil {
+		out = append(out, say.T("Fails: %s", strings.Join(failing, ", ")))
+	}
+	return append(out, say.T("Not tested: %s", strings.Join(append(byState[report.NotKnown], "Services", "DNS"), ", ")))
 }
 
 func etcd(r *report.Report, say *words.Words, well bool) string {

@@ -322,3 +322,8 @@
 "For the rest, add a must-gather, an etcd backup or a sosreport.": "나머지를 검사하려면 must-gather, etcd 백업 또는 sosreport를 추가하십시오."
 "Then fix another fault": "이어서 다른 장애 해결"
 "The steps are in -o wide.": "단계는 -o wide에서 볼 수 있습니다."
+"running pods": "실행 중인 파드"
+"new pods": "새 파드"
+"Works: %s": "동작: %s"
+"Fails: %s": "실패: %s"
+"Not tested: %s": "확인하지 않음: %s"

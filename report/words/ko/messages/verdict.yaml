@@ -110,3 +110,7 @@
 "Check whether the errors of %s name it.": "%s 오류에 이 항목이 나오는지 확인하세요."
 "Check the certificate's dates, issuer and names.": "인증서의 유효 기간, 발급자, 이름을 확인하세요."
 "Check whether the object applies to what fails.": "이 오브젝트가 실패하는 대상에 적용되는지 확인하세요."
+"workload containers that run on %s: %d": "%s에서 실행 중인 워크로드 컨테이너: %d"
+"a read through the cluster's endpoint succeeded": "클러스터 엔드포인트를 통한 읽기에 성공했습니다"
+"no read through the cluster's endpoint succeeded": "클러스터 엔드포인트를 통한 읽기가 모두 실패했습니다"
+"%s (the kubelets cannot update this)": "%s (kubelet이 이 상태를 갱신할 수 없음)"
