@@ -21,7 +21,10 @@ func hold(ctx context.Context, c *cluster.Cluster, dir string, result error) {
 	if result != nil {
 		log.Print(result)
 	}
-	for _, n := range c.Live() {
+	for _, n := range slices.Concat(c.Nodes, c.Workers) {
+		if !n.On() {
+			continue
+		}
 		file := filepath.Join(dir, n.Name+".pid")
 		if err := os.WriteFile(file, fmt.Append(nil, n.PID()), 0o644); err != nil {
 			log.Print(err)
@@ -29,7 +32,7 @@ func hold(ctx context.Context, c *cluster.Cluster, dir string, result error) {
 		}
 		defer os.Remove(file)
 	}
-	log.Printf("the cluster runs until process %d is interrupted; enter it with: %s exec %s %s", os.Getpid(), os.Args[0], dir, c.Live()[0].Name)
+	log.Printf("the cluster runs until process %d is interrupted; enter it with: %s exec %s NODE", os.Getpid(), os.Args[0], dir)
 	<-ctx.Done()
 }
 

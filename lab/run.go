@@ -82,8 +82,11 @@ func runAll(ctx context.Context, r *runner.Runner, scenarios []*scenario.Scenari
 	var g errgroup.Group
 	g.SetLimit(max(jobs, 1))
 	// Too many nodes at once make etcd and the API servers slow, which the reports then rightly say.
-	nodes := semaphore.NewWeighted(int64(max(2*jobs, 3)))
-	size := func(s *scenario.Scenario) int64 { return int64(len(s.Cluster.Nodes())) }
+	most := int64(max(2*jobs, 3))
+	nodes := semaphore.NewWeighted(most)
+	size := func(s *scenario.Scenario) int64 {
+		return min(int64(len(s.Cluster.Nodes())+len(s.Options.Workers())), most)
+	}
 	slices.SortStableFunc(scenarios, func(a, b *scenario.Scenario) int { return cmp.Compare(size(b), size(a)) })
 	for _, s := range scenarios {
 		g.Go(func() error {

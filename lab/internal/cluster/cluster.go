@@ -10,6 +10,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -27,7 +28,8 @@ func Script(lines string) string { return ". /run/lab/functions.sh\n" + lines }
 
 // A Cluster is a running control plane.
 type Cluster struct {
-	Nodes []*node.Node
+	Nodes   []*node.Node // of the control plane
+	Workers []*node.Node
 
 	site     *node.Site
 	settings settings
@@ -38,6 +40,9 @@ type Cluster struct {
 func Start(ctx context.Context, r *programs.Release, kind Kind, o Options, coldplane string) (_ *Cluster, err error) {
 	if kind.Nodes() == nil {
 		return nil, fmt.Errorf("there is no kind of cluster named %q", kind)
+	}
+	if err := errors.Join(o.Check(kind), o.checkHost()); err != nil {
+		return nil, err
 	}
 	var next *programs.Release
 	if o.PreviousMinor {
@@ -63,14 +68,21 @@ func Start(ctx context.Context, r *programs.Release, kind Kind, o Options, coldp
 	if err := c.assemble(ctx, store, func(name string) string { return filepath.Join(disks, name) }); err != nil {
 		return nil, err
 	}
-	err = c.Each(func(n *node.Node) error {
-		if err := command.Run(ctx, "install", "-D", coldplane, n.Path("/usr/local/bin/coldplane")); err != nil {
+	err = c.EachWithWorkers(func(n *node.Node) error {
+		if err := command.Run(ctx, "install", "-D", coldplane, n.Path("/usr/local/bin/coldplane")); err != nil || !o.LivedIn {
 			return err
 		}
-		return c.boot(ctx, n)
+		// All nodes get their traits before any starts etcd, or an API server would give up waiting for a quorum.
+		return c.applyTraits(ctx, n)
 	})
 	if err != nil {
 		return nil, err
+	}
+	if err := c.Each(func(n *node.Node) error { return c.boot(ctx, n) }); err != nil {
+		return nil, err
+	}
+	if o.LivedIn {
+		return c, c.moveIn(ctx)
 	}
 	return c, c.awaitSettled(ctx)
 }
@@ -86,17 +98,17 @@ func (c *Cluster) Close() error {
 // Shared returns where the lab finds a file of the directory that all nodes have as $shared.
 func (c *Cluster) Shared(name string) string { return filepath.Join(c.site.Dir, "shared", name) }
 
-// Node returns the node of that name, or nil.
+// Node returns the node of that name, with or without its domain, or nil.
 func (c *Cluster) Node(name string) *node.Node {
-	for _, n := range c.Nodes {
-		if n.Name == name {
+	for _, n := range slices.Concat(c.Nodes, c.Workers) {
+		if name == n.Name || name == n.Hostname() {
 			return n
 		}
 	}
 	return nil
 }
 
-// Live returns the nodes that are powered on.
+// Live returns the control plane nodes that are powered on.
 func (c *Cluster) Live() []*node.Node {
 	var live []*node.Node
 	for _, n := range c.Nodes {
@@ -107,10 +119,17 @@ func (c *Cluster) Live() []*node.Node {
 	return live
 }
 
-// Each calls do for all nodes at once.
-func (c *Cluster) Each(do func(*node.Node) error) error {
+// Each calls do for all control plane nodes at once.
+func (c *Cluster) Each(do func(*node.Node) error) error { return each(c.Nodes, do) }
+
+// EachWithWorkers calls do for all nodes at once.
+func (c *Cluster) EachWithWorkers(do func(*node.Node) error) error {
+	return each(slices.Concat(c.Nodes, c.Workers), do)
+}
+
+func each(nodes []*node.Node, do func(*node.Node) error) error {
 	var g errgroup.Group
-	for _, n := range c.Nodes {
+	for _, n := range nodes {
 		g.Go(func() error { return do(n) })
 	}
 	return g.Wait()
@@ -126,7 +145,7 @@ func (c *Cluster) assemble(ctx context.Context, store imageStore, disk func(name
 		return err
 	}
 	shared, script := c.Shared(""), filepath.Join(c.site.Dir, "functions.sh")
-	if err := errors.Join(os.Mkdir(shared, 0o755), os.WriteFile(script, []byte(functions), 0o644)); err != nil {
+	if err := errors.Join(os.Mkdir(shared, 0o755), os.WriteFile(script, []byte(c.settings.functions()), 0o644)); err != nil {
 		return err
 	}
 	mounts, err := store.mounts()
@@ -138,7 +157,7 @@ func (c *Cluster) assemble(ctx context.Context, store imageStore, disk func(name
 		"/run/lab/etcd":         c.settings.Etcd,
 		"/run/lab/functions.sh": script,
 		"/run/lab/shared":       shared,
-		"/usr/bin/crictl":       c.settings.Crictl,
+		c.settings.crictlPath(): c.settings.Crictl,
 	})
 	for _, name := range programs.HostPrograms {
 		mounts["/usr/bin/"+name] = filepath.Join(c.settings.Kubernetes, name)
@@ -146,18 +165,22 @@ func (c *Cluster) assemble(ctx context.Context, store imageStore, disk func(name
 	if c.next != nil {
 		mounts["/run/lab/next"] = c.next.Kubernetes
 	}
-	for _, h := range c.settings.Nodes {
-		n, err := c.site.Add(ctx, h.Name, h.Address, disk(h.Name))
+	for _, h := range c.settings.AllNodes() {
+		n, err := c.site.Add(ctx, h.Name, h.Address(), disk(h.Name))
 		if err != nil {
 			return err
 		}
-		n.Mounts = maps.Clone(mounts)
+		n.Mounts, n.Domain = maps.Clone(mounts), c.settings.Domain()
 		if c.settings.SpareDisk {
 			if n.Mounts["/run/lab/spare"], err = n.AddDisk(ctx); err != nil {
 				return err
 			}
 		}
-		c.Nodes = append(c.Nodes, n)
+		if h.Name == Worker {
+			c.Workers = append(c.Workers, n)
+		} else {
+			c.Nodes = append(c.Nodes, n)
+		}
 	}
 	return nil
 }
@@ -175,7 +198,11 @@ func (c *Cluster) boot(ctx context.Context, n *node.Node) error {
 	if err := moveClients(manifests, "/tmp"); err != nil {
 		return err
 	}
-	if err := c.powerOn(ctx, n); err != nil {
+	start := c.powerOn
+	if c.settings.LivedIn {
+		start = func(ctx context.Context, n *node.Node) error { return run(ctx, n, release) }
+	}
+	if err := start(ctx, n); err != nil {
 		return err
 	}
 	if err := await(ctx, n, "api_ready"); err != nil {
@@ -185,7 +212,7 @@ func (c *Cluster) boot(ctx context.Context, n *node.Node) error {
 }
 
 func (c *Cluster) powerOn(ctx context.Context, n *node.Node) error {
-	if c.settings.Service {
+	if c.settings.Service && n.Name != Worker {
 		if err := command.Run(ctx, "sh", "-c", `install -D -t "$1" "$0"/*`, c.settings.Etcd, n.Path("/usr/local/bin")); err != nil {
 			return err
 		}
@@ -210,6 +237,6 @@ func withJournal(ctx context.Context, n *node.Node, err error) error {
 	if err == nil {
 		return nil
 	}
-	journal, _ := n.Run(ctx, "journalctl -n 25 | cut -c-400; crictl ps -a")
+	journal, _ := n.Run(ctx, "journalctl -n 25 | cut -c-400; PATH=$PATH:/run/lab/bin crictl ps -a")
 	return fmt.Errorf("%w\n%s", err, journal)
 }

@@ -4,11 +4,12 @@ PATH=$PATH:/run/lab/bin:/run/lab/etcd
 manifests=/etc/kubernetes/manifests
 pki=/etc/kubernetes/pki
 shared=/run/lab/shared # the same directory on every node
+on_host='--ns 1 --nslist net' # keeps pgrep and pkill to the node's own network, which no workload has
 
 etcdctl() {
 	local tls=(--cacert $pki/etcd/ca.crt --cert $pki/etcd/healthcheck-client.crt --key $pki/etcd/healthcheck-client.key)
 	local ssl=/etc/ssl/etcd/ssl
-	[ ! -d $ssl ] || tls=(--cacert $ssl/ca.pem --cert "$ssl/admin-$HOSTNAME.pem" --key "$ssl/admin-$HOSTNAME-key.pem")
+	[ ! -d $ssl ] || tls=(--cacert $ssl/ca.pem --cert "$ssl/admin-${HOSTNAME%%.*}.pem" --key "$ssl/admin-${HOSTNAME%%.*}-key.pem")
 	/run/lab/etcd/etcdctl "${tls[@]}" --command-timeout 20s "$@"
 }
 
@@ -26,15 +27,18 @@ allow_ssh() {
 	systemd-run --quiet --unit sshd /usr/sbin/sshd -D -f /dev/null -h /root/.ssh/id_ed25519 -o 'Subsystem sftp internal-sftp'
 }
 
+# components is crictl ps without the workloads, whose containers can have the same names.
+components() { crictl ps --label io.kubernetes.pod.namespace=kube-system "$@"; }
+
 # running NAME and stopped NAME ask about a component's container.
-running() { [ -n "$(crictl ps -q --name "^$1\$")" ]; }
+running() { [ -n "$(components -q --name "^$1\$")" ]; }
 stopped() { ! running "$1"; }
 
 # logged NAME PATTERN looks in the logs of a component's containers, or of a service.
 logged() { grep -qsE -- "$2" /var/log/pods/kube-system_"$1"-*/*/*.log || journalctl -q -u "$1" | grep -qE -- "$2"; }
 
 # crashed NAME succeeds once a component's container has been restarted and has failed.
-crashed() { crictl ps -a --state exited --name "^$1\$" -o json | grep -q '"attempt": *[1-9]'; }
+crashed() { components -a --state exited --name "^$1\$" -o json | grep -q '"attempt": *[1-9]'; }
 
 # serves PORT PATH succeeds if this node answers with success there.
 serves() { curl -fsSk -m 5 -o /dev/null "https://127.0.0.1:$1$2"; }
@@ -42,7 +46,7 @@ api_ready() { serves 6443 /readyz; }
 api_down() { ! api_ready; }
 
 # kill_pod NAME... ends the containers of components; the kubelet starts new ones.
-kill_pod() { local IFS='|' && crictl ps -q --name "^($*)\$" | xargs -r -n 1 -P 4 crictl stop --timeout 15; }
+kill_pod() { local IFS='|' && components -q --name "^($*)\$" | xargs -r -n 1 -P 4 crictl stop --timeout 15; }
 
 # edit FILE EXPRESSION applies sed without leaving a temporary file beside a manifest, and
 # fails if nothing changes.
@@ -223,7 +227,7 @@ working() {
 }
 
 # container_id NAME prints the id of a component's running container.
-container_id() { crictl ps -q --name "^$1\$"; }
+container_id() { components -q --name "^$1\$"; }
 
 # replacing NAME COMMAND... runs a command and waits until a component has a new container.
 replacing() {

@@ -6,9 +6,11 @@ import (
 	"embed"
 	"fmt"
 	"io/fs"
+	"slices"
 	"strings"
 	"text/template"
 
+	"coldplane/lab/internal/node"
 	"coldplane/lab/internal/programs"
 )
 
@@ -23,7 +25,7 @@ const (
 	ServiceThree Kind = "service-three"
 )
 
-// Nodes returns the names of a kind's nodes, or none if there is no such kind.
+// Nodes returns the names of a kind's control plane nodes, or none if there is no such kind.
 func (k Kind) Nodes() []string {
 	switch k {
 	case One, Service:
@@ -33,6 +35,8 @@ func (k Kind) Nodes() []string {
 	}
 	return nil
 }
+
+func (k Kind) service() bool { return k == Service || k == ServiceThree }
 
 // Options vary how a cluster is created. Each combination has a template of its own.
 type Options struct {
@@ -49,6 +53,24 @@ type Options struct {
 
 	// SpareDisk gives each node a small, empty disk at /run/lab/spare.
 	SpareDisk bool `json:"spareDisk"`
+
+	// LivedIn adds a worker, a virtual IP, a pod network, kube-proxy, CoreDNS, an application
+	// that is being called, and trouble that is nobody's outage.
+	LivedIn bool `json:"livedIn"`
+
+	// Traits vary the nodes of a lived-in cluster. Only HostDomain and IPv6First need templates of their own.
+	Traits []Trait `json:"traits"`
+}
+
+// Worker is the name of a lived-in cluster's worker node.
+const Worker = "w1"
+
+// Workers returns the names of the nodes that are not part of the control plane.
+func (o Options) Workers() []string {
+	if o.LivedIn {
+		return []string{Worker}
+	}
+	return nil
 }
 
 const endpoint = "api.lab.test"
@@ -56,12 +78,19 @@ const endpoint = "api.lab.test"
 //go:embed files
 var files embed.FS
 
-type host struct{ Name, Address string }
+// A host is a node with the last number of its addresses.
+type host struct {
+	Name   string
+	Number int
+}
+
+func (h host) Address() string  { return fmt.Sprint("10.77.0.", h.Number) }
+func (h host) Address6() string { return fmt.Sprint("fd00:77::", h.Number) }
 
 func (k Kind) hosts() []host {
 	var hosts []host
 	for i, name := range k.Nodes() {
-		hosts = append(hosts, host{name, fmt.Sprintf("10.77.0.%d", 11+i)})
+		hosts = append(hosts, host{name, 11 + i})
 	}
 	return hosts
 }
@@ -73,15 +102,22 @@ type settings struct {
 	Service  bool
 	Endpoint string
 	DataDir  string
-	Nodes    []host
+	Nodes    []host // of the control plane
 	Node     host
 }
 
 func newSettings(r *programs.Release, kind Kind, o Options) settings {
 	return settings{
-		Release: r, Options: o, Service: kind == Service || kind == ServiceThree, Endpoint: endpoint,
+		Release: r, Options: o, Service: kind.service(), Endpoint: endpoint,
 		DataDir: cmp.Or(o.EtcdDataDir, "/var/lib/etcd"), Nodes: kind.hosts(), Node: kind.hosts()[0],
 	}
+}
+
+// on returns the settings for the files of a node.
+func (s settings) on(n *node.Node) settings {
+	all := s.AllNodes()
+	s.Node = all[slices.IndexFunc(all, func(h host) bool { return h.Name == n.Name })]
+	return s
 }
 
 // Arg is one entry of extraArgs, which became a list in kubeadm's v1beta4.
@@ -113,6 +149,12 @@ func (s settings) nodeFiles() (map[string]string, error) {
 	if s.AuditPolicy {
 		sources["/etc/kubernetes/audit/policy.yaml"] = "files/audit-policy.yaml"
 	}
+	if s.LivedIn {
+		trees = append(trees, "files/lived-in/node")
+		if s.Node.Name != Worker {
+			trees = append(trees, "files/lived-in/balancer")
+		}
+	}
 	for _, tree := range trees {
 		err := fs.WalkDir(files, tree, func(name string, d fs.DirEntry, err error) error {
 			if err == nil && !d.IsDir() {
@@ -123,6 +165,9 @@ func (s settings) nodeFiles() (map[string]string, error) {
 		if err != nil {
 			return nil, err
 		}
+	}
+	if s.LivedIn {
+		delete(sources, "/etc/cni/net.d/10-none.conflist")
 	}
 	contents := map[string]string{}
 	for path, source := range sources {

@@ -43,20 +43,32 @@ func (c *Cluster) imageStore(ctx context.Context) (imageStore, error) {
 	if c.next != nil {
 		releases, inputs = append(releases, c.next), append(inputs, *c.next)
 	}
+	var sets []images.Set
+	for _, r := range releases {
+		set := images.Of(r)
+		if c.settings.LivedIn {
+			var err error
+			if set, err = images.LivedIn(ctx, r); err != nil {
+				return "", err
+			}
+			inputs = append(inputs, set)
+		}
+		sets = append(sets, set)
+	}
 	dir, err := cache.Dir(ctx, "images/"+c.settings.Version+"-"+cache.Key(inputs...), func(dir string) error {
-		return imageStore(dir).fill(ctx, releases)
+		return imageStore(dir).fill(ctx, releases[0], sets)
 	})
 	return imageStore(dir), err
 }
 
-func (s imageStore) fill(ctx context.Context, releases []*programs.Release) (err error) {
+func (s imageStore) fill(ctx context.Context, r *programs.Release, sets []images.Set) (err error) {
 	site, err := node.NewSite(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, site.Close()) }()
-	settings := newSettings(releases[0], One, Options{})
-	n, err := site.Add(ctx, settings.Node.Name, settings.Node.Address)
+	settings := newSettings(r, One, Options{})
+	n, err := site.Add(ctx, settings.Node.Name, settings.Node.Address())
 	if err != nil {
 		return err
 	}
@@ -66,8 +78,8 @@ func (s imageStore) fill(ctx context.Context, releases []*programs.Release) (err
 	if err := n.PowerOn(ctx); err != nil {
 		return err
 	}
-	for _, r := range releases {
-		if err := images.Write(n.Path("/tmp/images.tar"), r); err != nil {
+	for _, set := range sets {
+		if err := set.Write(n.Path("/tmp/images.tar")); err != nil {
 			return err
 		}
 		if _, err := n.Run(ctx, "systemctl start containerd; ctr -n k8s.io images import /tmp/images.tar; systemctl stop containerd"); err != nil {

@@ -43,6 +43,9 @@ func (c *Cluster) template(ctx context.Context, kind Kind, store imageStore) (st
 	}
 	// The month is part of the key because certificates age.
 	key := cache.Key(contents, store, shutdown, time.Now().Format("2006-01"))
+	if c.settings.LivedIn {
+		key = "lived-in-" + cache.Key(key, prepareLivedIn, holdBack)
+	}
 	return cache.Dir(ctx, fmt.Sprintf("templates/%s-%s-%s", c.settings.Version, kind, key), func(dir string) (err error) {
 		fresh := &Cluster{settings: c.settings, next: c.next}
 		defer func() { err = errors.Join(err, fresh.Close()) }()
@@ -54,8 +57,7 @@ func (c *Cluster) template(ctx context.Context, kind Kind, store imageStore) (st
 }
 
 func writeFiles(n *node.Node, s settings) error {
-	s.Node = host{n.Name, n.Address}
-	contents, err := s.nodeFiles()
+	contents, err := s.on(n).nodeFiles()
 	for path, content := range contents {
 		err = errors.Join(err, n.WriteFile(path, content))
 	}
@@ -67,12 +69,17 @@ func (c *Cluster) create(ctx context.Context, store imageStore) error {
 	if err := c.assemble(ctx, store, func(string) string { return store.disk() }); err != nil {
 		return err
 	}
-	err := c.Each(func(n *node.Node) error {
+	err := c.EachWithWorkers(func(n *node.Node) error {
 		if err := writeFiles(n, c.settings); err != nil {
 			return err
 		}
 		if err := c.powerOn(ctx, n); err != nil {
 			return err
+		}
+		if c.settings.LivedIn {
+			if err := run(ctx, n, prepareLivedIn); err != nil {
+				return err
+			}
 		}
 		return run(ctx, n, "systemctl enable --now containerd; systemctl enable kubelet")
 	})
@@ -95,21 +102,29 @@ func (c *Cluster) create(ctx context.Context, store imageStore) error {
 		if err := run(ctx, first, join); err != nil {
 			return err
 		}
-		if err := run(ctx, n, ". $shared/join"); err != nil {
+		if err := run(ctx, n, "eval \"$(<$shared/join)\" "+c.settings.on(n).joinFlags()); err != nil {
 			return err
 		}
+	}
+	if err := c.joinWorkers(ctx); err != nil {
+		return err
 	}
 	return c.awaitSettled(ctx)
 }
 
 // save stops the cluster and copies its disks into dir.
 func (c *Cluster) save(ctx context.Context, dir string) error {
-	for _, script := range append(shutdown, tidy) {
-		if err := c.runOnAll(ctx, script); err != nil {
+	scripts := append(shutdown, tidy)
+	if c.settings.LivedIn {
+		scripts = append(scripts, holdBack)
+	}
+	for _, script := range scripts {
+		err := c.EachWithWorkers(func(n *node.Node) error { return run(ctx, n, "HOSTNAME="+n.Name+"\n"+script) })
+		if err != nil {
 			return err
 		}
 	}
-	return c.Each(func(n *node.Node) error {
+	return c.EachWithWorkers(func(n *node.Node) error {
 		if err := n.PowerOff(); err != nil {
 			return err
 		}

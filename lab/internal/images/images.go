@@ -5,11 +5,13 @@ import (
 	"archive/tar"
 	"bytes"
 	"debug/elf"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/google/go-containerregistry/pkg/name"
@@ -23,44 +25,68 @@ import (
 	"coldplane/lab/internal/programs"
 )
 
-// Write writes the images of a release as one archive that ctr can import. Like the
-// real ones, they have no shell.
-func Write(archive string, r *programs.Release) error {
+// An Image is made of files of the host. Like the real ones, it has no shell.
+type Image struct {
+	Title    string
+	Programs []string // they go to /usr/local/bin, and the first is the entry point
+	Plugins  []string // libraries that the programs load by their paths
+}
+
+// A Set has images by their names.
+type Set map[string]Image
+
+// Of returns the images of a release.
+func Of(r *programs.Release) Set {
 	contents := map[string][]string{
 		"pause": {r.Pause},
 		"etcd":  {filepath.Join(r.Etcd, "etcd"), filepath.Join(r.Etcd, "etcdctl"), filepath.Join(r.Etcd, "etcdutl")},
-		// Nothing runs kube-proxy or CoreDNS, but kubeadm pulls their images if it finds none.
+		// Only a lived-in cluster runs kube-proxy and CoreDNS, but kubeadm pulls their images if it finds none.
 		"kube-proxy": {r.Pause},
 		"coredns":    {r.Pause},
 	}
 	for _, c := range programs.Components {
 		contents[c] = []string{filepath.Join(r.Kubernetes, c)}
 	}
-	images := map[name.Reference]v1.Image{}
+	set := Set{}
 	for short, files := range contents {
-		tag, err := name.NewTag(r.Images[short])
+		set[r.Images[short]] = Image{Title: short, Programs: files}
+	}
+	return set
+}
+
+// Write writes the images as one archive that ctr can import.
+func (s Set) Write(archive string) error {
+	images := map[name.Reference]v1.Image{}
+	for reference, image := range s {
+		tag, err := name.NewTag(reference)
 		if err != nil {
 			return err
 		}
-		if images[tag], err = pack(short, files); err != nil {
+		if images[tag], err = image.pack(); err != nil {
 			return err
 		}
 	}
 	return tarball.MultiRefWriteToFile(archive, images)
 }
 
-// pack makes an image with these programs in /usr/local/bin.
-func pack(title string, files []string) (v1.Image, error) {
+func (i Image) pack() (v1.Image, error) {
+	sources := map[string]string{}
+	for _, file := range i.Programs {
+		sources["usr/local/bin/"+filepath.Base(file)] = file
+	}
+	for _, file := range i.Plugins {
+		sources[file[1:]] = file
+	}
+	for _, file := range slices.Concat(i.Programs, i.Plugins) {
+		for _, library := range libraries(file) {
+			sources["lib64/"+filepath.Base(library)] = library
+		}
+	}
 	var layer bytes.Buffer
 	w := tar.NewWriter(&layer)
-	for _, file := range files {
-		if err := add(w, "usr/local/bin/"+filepath.Base(file), file); err != nil {
+	for _, path := range slices.Sorted(maps.Keys(sources)) {
+		if err := add(w, path, sources[path]); err != nil {
 			return nil, err
-		}
-		for _, library := range libraries(file) {
-			if err := add(w, "lib64/"+filepath.Base(library), library); err != nil {
-				return nil, err
-			}
 		}
 	}
 	if err := w.Close(); err != nil {
@@ -72,8 +98,8 @@ func pack(title string, files []string) (v1.Image, error) {
 		RootFS:       v1.RootFS{Type: "layers"},
 		Config: v1.Config{
 			Env:        []string{"PATH=/usr/local/bin", "LD_LIBRARY_PATH=/lib64"},
-			Entrypoint: []string{"/usr/local/bin/" + filepath.Base(files[0])},
-			Labels:     map[string]string{"org.opencontainers.image.title": title},
+			Entrypoint: []string{"/usr/local/bin/" + filepath.Base(i.Programs[0])},
+			Labels:     map[string]string{"org.opencontainers.image.title": i.Title},
 		},
 	})
 	if err != nil {
@@ -96,19 +122,18 @@ func add(w *tar.Writer, name, file string) error {
 
 var libraryLine = regexp.MustCompile(`=> (/\S+) \(0x`)
 
-// libraries returns the loader and the shared libraries that a program needs.
+// libraries returns the loader and the shared libraries that a program or a library needs.
 func libraries(program string) []string {
 	f, err := elf.Open(program)
 	if err != nil {
 		return nil
 	}
 	defer f.Close()
-	section := f.Section(".interp")
-	if section == nil {
-		return nil
+	var paths []string
+	if section := f.Section(".interp"); section != nil {
+		loader, _ := section.Data()
+		paths = append(paths, strings.TrimRight(string(loader), "\x00"))
 	}
-	loader, _ := section.Data()
-	paths := []string{strings.TrimRight(string(loader), "\x00")}
 	out, _ := exec.Command("ldd", program).Output()
 	for _, m := range libraryLine.FindAllSubmatch(out, -1) {
 		paths = append(paths, string(m[1]))

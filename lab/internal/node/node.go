@@ -24,6 +24,7 @@ var bootScript string
 type Node struct {
 	Name    string
 	Address string
+	Domain  string // if it is set, the host name is Name.Domain
 
 	// Mounts are files and directories of the host, by where the node sees them from its
 	// next start. They are read-only unless they lie in the site's directory.
@@ -53,6 +54,9 @@ func (n *Node) Save(ctx context.Context, name, to string) error {
 	}
 	return copyTree(ctx, n.Path(name), to)
 }
+
+// Hostname returns the name that the node has for itself and in Kubernetes.
+func (n *Node) Hostname() string { return strings.TrimSuffix(n.Name+"."+n.Domain, ".") }
 
 // On reports whether the node is powered on.
 func (n *Node) On() bool { return n.init != nil }
@@ -86,7 +90,7 @@ func (n *Node) PowerOn(ctx context.Context) error {
 	// The script waits for a line, so that its cgroup namespace begins at the node's cgroups.
 	cmd := exec.Command("sh", "-c", `read -r _ && exec unshare --cgroup bash -c "$0" </dev/null`, bootScript)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = n.dir, console, console
-	cmd.Env = []string{searchPath, "NAME=" + n.Name, "ADDRESS=" + n.Address, "GATEWAY=" + gateway,
+	cmd.Env = []string{searchPath, "NAME=" + n.Hostname(), "ADDRESS=" + n.Address, "GATEWAY=" + gateway,
 		"CGROUPS=" + cgroups.String(), "MOUNTS=" + mounts.String(), "DROP=" + droppedCapabilities}
 	cmd.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags: syscall.CLONE_NEWNS | syscall.CLONE_NEWPID | syscall.CLONE_NEWNET | syscall.CLONE_NEWUTS | syscall.CLONE_NEWIPC,

@@ -22,6 +22,8 @@ type Site struct {
 	Dir    string // a tmpfs that lasts as long as the site
 	bridge *exec.Cmd
 	nodes  []*Node
+
+	outsiders []*exec.Cmd
 }
 
 // NewSite makes an empty site. Any number of them can use the same addresses.
@@ -56,11 +58,27 @@ func (s *Site) atBridge(ctx context.Context, script string) error {
 	return command.Run(ctx, "nsenter", "--net", "--target", fmt.Sprint(s.bridge.Process.Pid), "sh", "-c", script)
 }
 
+// StartOutsider runs a bash script on the site's network, at the gateway's address, until the site is closed.
+func (s *Site) StartOutsider(script string) error {
+	cmd := exec.Command("nsenter", "--net", "--target", fmt.Sprint(s.bridge.Process.Pid), "bash", "-c", script)
+	cmd.Env = []string{searchPath}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setsid: true}
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	s.outsiders = append(s.outsiders, cmd)
+	return nil
+}
+
 // Close powers every node off and removes all that the site has made.
 func (s *Site) Close() error {
 	var err error
 	for _, n := range s.nodes {
 		err = errors.Join(err, n.PowerOff())
+	}
+	for _, cmd := range s.outsiders {
+		_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
+		_ = cmd.Wait()
 	}
 	if s.bridge != nil {
 		_ = s.bridge.Process.Kill()
@@ -89,6 +107,19 @@ func (s *Site) Add(ctx context.Context, name, address string, contents ...string
 func (n *Node) AddDisk(ctx context.Context) (string, error) {
 	dir := filepath.Join(n.dir, "spare")
 	return dir, mountDisk(ctx, dir, "1G", "-N", "2048")
+}
+
+// AddDataDisk moves a directory of a node that is powered off to a disk of its own.
+func (n *Node) AddDataDisk(ctx context.Context, name string) error {
+	dir := filepath.Join(n.dir, "data")
+	if err := mountDisk(ctx, dir, "20G"); err != nil {
+		return err
+	}
+	if err := copyTree(ctx, n.Path(name), dir); err != nil {
+		return err
+	}
+	n.Mounts[name] = dir
+	return os.RemoveAll(n.Path(name))
 }
 
 // mountDisk makes a file system in a file beside dir, and mounts it there.

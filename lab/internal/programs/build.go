@@ -60,14 +60,15 @@ func Kine(ctx context.Context) (string, error) {
 	return filepath.Join(dir, "bin"), err
 }
 
-func buildPause(ctx context.Context) (string, error) {
-	dir, err := cache.Dir(ctx, "programs/pause-"+cache.Key(pauseSource), func(dir string) error {
-		if err := os.WriteFile(filepath.Join(dir, "main.go"), pauseSource, 0o644); err != nil {
+// buildSource builds a program that is one file.
+func buildSource(ctx context.Context, name string, source []byte) (string, error) {
+	dir, err := cache.Dir(ctx, "programs/"+name+"-"+cache.Key(source), func(dir string) error {
+		if err := os.WriteFile(filepath.Join(dir, "main.go"), source, 0o644); err != nil {
 			return err
 		}
-		return runGo(ctx, dir, "build", "-ldflags=-s -w", "-o", "pause", "main.go")
+		return runGo(ctx, dir, "build", "-ldflags=-s -w", "-o", name, "main.go")
 	})
-	return filepath.Join(dir, "pause"), err
+	return filepath.Join(dir, name), err
 }
 
 // buildPackages builds commands into dir/bin. It makes a module for them because

@@ -74,7 +74,7 @@ func Get(ctx context.Context, version, dir string) (*Release, error) {
 	if r.Crictl, err = buildCrictl(ctx); err != nil {
 		return nil, err
 	}
-	r.Pause, err = buildPause(ctx)
+	r.Pause, err = buildSource(ctx, "pause", pauseSource)
 	return r, err
 }
 

@@ -26,14 +26,14 @@ func Collect(ctx context.Context, c *cluster.Cluster, dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	return c.Each(func(n *node.Node) error {
+	return c.EachWithWorkers(func(n *node.Node) error {
 		if !n.On() {
 			return nil
 		}
 		// At its usual priority, collecting would starve on a busy host.
 		// The node's disk may be full, so the bundle goes to the directory that the nodes share.
 		name := n.Name + ".tar.zst"
-		if _, err := n.Run(ctx, cluster.Script("TMPDIR=/run coldplane collect --quiet --low-priority=false -o $shared/"+name)); err != nil {
+		if _, err := n.Run(ctx, c.AsOperator("TMPDIR=/run coldplane collect --quiet --low-priority=false -o $shared/"+name)); err != nil {
 			return err
 		}
 		return command.Run(ctx, "mv", c.Shared(name), filepath.Join(dir, name))

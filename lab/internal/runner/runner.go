@@ -78,6 +78,9 @@ func (r *run) play(ctx context.Context) error {
 	if err := r.Perform(ctx, "wait", s.Wait...); err != nil {
 		return err
 	}
+	if err := r.RecordCalls(ctx, r.dir); err != nil {
+		return err
+	}
 	r.log.heading("first analysis")
 	report, err := Analyze(ctx, r.cluster, r.Coldplane, r.dir)
 	if err != nil {
@@ -111,6 +114,7 @@ func (r *run) checkRecovered(ctx context.Context, plan *Plan) error {
 	if r.lateMarker && plan.Loses == "" {
 		checks = append(checks, scenario.Action{Node: scenario.All, Run: "kubectl get configmap late-marker"})
 	}
+	checks = append(checks, ApplicationsWork(r.cluster)...)
 	if err := r.Perform(ctx, "after the plan", append(checks, r.scenario.Expect.Afterwards...)...); err != nil {
 		return err
 	}

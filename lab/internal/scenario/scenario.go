@@ -15,7 +15,7 @@ import (
 	"coldplane/lab/internal/cluster"
 )
 
-// All stands for every node that is powered on.
+// All stands for every control plane node that is powered on.
 const All = "all"
 
 // A Scenario is one file. Its scripts can use the functions of the cluster package's functions.sh.
@@ -118,6 +118,10 @@ func Parse(name string, data []byte) (*Scenario, error) {
 	if nodes == nil {
 		return nil, fmt.Errorf("there is no kind of cluster named %q", s.Cluster)
 	}
+	if err := s.Options.Check(s.Cluster); err != nil {
+		return nil, err
+	}
+	nodes = append(nodes, s.Options.Workers()...)
 	if broken := len(s.Break) > 0; broken != (s.Expect.Reason != "") || broken != (s.Expect.Plan != "" || s.Expect.Advice != nil) {
 		return nil, errors.New("break, expect.reason and expect.plan or expect.advice go together")
 	}

@@ -2,13 +2,18 @@
 apiVersion: {{$api}}
 kind: InitConfiguration
 localAPIEndpoint:
-  advertiseAddress: {{.Node.Address}}
+  advertiseAddress: {{.First .Node}}
 skipPhases: [preflight, addon]
 ---
 apiVersion: {{$api}}
 kind: ClusterConfiguration
 kubernetesVersion: v{{.Version}}
-controlPlaneEndpoint: {{.Endpoint}}:6443
+controlPlaneEndpoint: {{.Endpoint}}:{{.EndpointPort}}
+{{- if .LivedIn}}
+networking:
+  podSubnet: {{.PodSubnets}}
+  serviceSubnet: {{.ServiceSubnets}}
+{{- end}}
 etcd:
 {{- if .Service}}
   external:
@@ -68,4 +73,12 @@ featureGates:
   KubeletCrashLoopBackOffMax: true
 crashLoopBackOff:
   maxContainerRestartPeriod: 10s
+{{- end}}
+{{- if .LivedIn}}
+---
+apiVersion: kubeproxy.config.k8s.io/v1alpha1
+kind: KubeProxyConfiguration
+{{- /* The size of the connection tracking table is the host's. */}}
+conntrack: {maxPerCore: 0}
+oomScoreAdj: 0
 {{- end}}
