@@ -27,8 +27,8 @@ change() { keep "$1" && edit "$1" "$2"; }
 # restart PROGRAM ends a program, and does not wait until it is back.
 restart() {
 	if ! is_pod "$1"; then systemctl daemon-reload && { systemctl reset-failed "$1" || true; } && systemctl restart --no-block "$1" && return; fi
-	pkill -x "${1:0:15}" || return 0
-	timeout 8 pidwait -x "${1:0:15}" || pkill -KILL -x "${1:0:15}" || true
+	pkill $on_host -x "${1:0:15}" || return 0
+	timeout 8 pidwait $on_host -x "${1:0:15}" || pkill $on_host -KILL -x "${1:0:15}" || true
 }
 
 # restarting PROGRAM COMMAND... makes a change that the program notices only when it starts.
@@ -49,14 +49,23 @@ drop_in() {
 	restart "$1"
 }
 
-# in_runtime TOML adds to containerd's configuration.
-in_runtime() { undo restart containerd && keep /etc/containerd/config.toml && printf '%b\n' "$1" >>/etc/containerd/config.toml && restart containerd; }
+# in_runtime TABLE KEY VALUE [TOML] changes a setting of containerd. A file that lacks the table gets it, after TOML.
+in_runtime() {
+	local file=/etc/containerd/config.toml
+	undo restart containerd && keep $file
+	if grep -qF "[$1]" $file; then
+		edit $file "/^ *\[$1\]/,/^ *$2 = /s|^( *$2 = )[^ ]*|\1$3|"
+	else
+		printf '%b\n[%s]\n  %s = %s\n' "${4-}" "$1" "$2" "$3" >>$file
+	fi
+	restart containerd
+}
 
 # recreate PROGRAM removes a pod's sandbox, as a reboot does.
 recreate() {
 	sleep 5
 	undo "restart $1"
-	timeout 30 crictl pods -q --name "^$1-" | xargs -r timeout 30 crictl rmp --force || true
+	timeout 30 crictl pods -q --namespace kube-system --name "^$1-" | xargs -r timeout 30 crictl rmp --force || true
 	restart "$1"
 }
 

@@ -21,12 +21,13 @@ type campaign series.Settings
 
 // A record says what was done before a collection.
 type record struct {
-	Cluster cluster.Kind `json:"cluster"`
-	Decoy   change       `json:"decoy"`
-	Faults  []change     `json:"faults"`
-	Delay   string       `json:"delay"`
-	Broken  bool         `json:"broken"`           // a function failed, both before and after the collection
-	Repair  *repair      `json:"repair,omitempty"` // nil unless a plan was printed
+	Cluster cluster.Kind    `json:"cluster"`
+	Traits  []cluster.Trait `json:"traits"`
+	Decoy   change          `json:"decoy"`
+	Faults  []change        `json:"faults"`
+	Delay   string          `json:"delay"`
+	Broken  bool            `json:"broken"`           // a function failed, both before and after the collection
+	Repair  *repair         `json:"repair,omitempty"` // nil unless a plan was printed
 }
 
 // A change is a way, applied to a dependency.
@@ -53,7 +54,9 @@ func Run(ctx context.Context, c series.Settings) error {
 	if len(ways) == 0 {
 		return fmt.Errorf("no way of breaking matches %q", c.Only)
 	}
-	return series.Run(ctx, c, plan(ways, decoys, c.Seed, c.Count, c.MaxDelay), campaign(c).runSeries)
+	// The inventory and the ways know only IPv4 addresses.
+	all := series.DrawTraits(c.Seed, plan(ways, decoys, c.Seed, c.Count, c.MaxDelay), cluster.IPv6First)
+	return series.Run(ctx, c, all, campaign(c).runSeries)
 }
 
 // List prints the faults that can be drawn for a cluster of one node.
@@ -62,7 +65,7 @@ func List(ctx context.Context, c series.Settings) (err error) {
 	if err != nil {
 		return err
 	}
-	running, err := campaign(c).start(ctx, cluster.One)
+	running, err := campaign(c).start(ctx, cluster.One, nil)
 	if err != nil {
 		return err
 	}
@@ -79,8 +82,8 @@ func List(ctx context.Context, c series.Settings) (err error) {
 	return nil
 }
 
-func (c campaign) start(ctx context.Context, kind cluster.Kind) (*cluster.Cluster, error) {
-	running, err := cluster.Start(ctx, c.Release, kind, cluster.Options{SpareDisk: true}, c.Coldplane)
+func (c campaign) start(ctx context.Context, kind cluster.Kind, traits []cluster.Trait) (*cluster.Cluster, error) {
+	running, err := cluster.Start(ctx, c.Release, kind, cluster.Options{SpareDisk: true, LivedIn: true, Traits: traits}, c.Coldplane)
 	if err != nil {
 		return nil, err
 	}
@@ -111,13 +114,13 @@ func dependencies(ctx context.Context, running *cluster.Cluster, d draw) ([]depe
 }
 
 func (c campaign) runSeries(ctx context.Context, s series.Series[step]) (tried int, err error) {
-	running, err := c.start(ctx, s.Kind)
+	running, err := c.start(ctx, s.Kind, s.Traits)
 	if err != nil {
 		return len(s.Steps), err
 	}
 	defer func() { err = errors.Join(err, running.Close()) }()
 	for i, st := range s.Steps {
-		repaired, err := c.take(ctx, running, s.Kind, st, i < len(s.Steps)-1)
+		repaired, err := c.take(ctx, running, s, st, i < len(s.Steps)-1)
 		if err != nil {
 			fmt.Fprintf(c.Progress, "failed    %s\n", st.Dir())
 			return i + 1, fmt.Errorf("%s: %w", st.Dir(), err)
@@ -130,7 +133,7 @@ func (c campaign) runSeries(ctx context.Context, s series.Series[step]) (tried i
 }
 
 // take breaks a cluster and collects. If it is needed again, take undoes all changes and reports whether it works.
-func (c campaign) take(ctx context.Context, running *cluster.Cluster, kind cluster.Kind, st step, again bool) (bool, error) {
+func (c campaign) take(ctx context.Context, running *cluster.Cluster, s series.Series[step], st step, again bool) (bool, error) {
 	began, dir := time.Now(), filepath.Join(c.Dir, st.Dir())
 	transcript, err := series.Begin(dir)
 	if err != nil {
@@ -138,7 +141,7 @@ func (c campaign) take(ctx context.Context, running *cluster.Cluster, kind clust
 	}
 	defer transcript.Close()
 	session := runner.NewSession(running, transcript)
-	r := record{Cluster: kind, Delay: st.delay.String()}
+	r := record{Cluster: s.Kind, Traits: s.Traits, Delay: st.delay.String()}
 	if r.Decoy, r.Faults, err = inject(ctx, running, session, st); err != nil {
 		return false, err
 	}
@@ -162,7 +165,7 @@ func (c campaign) take(ctx context.Context, running *cluster.Cluster, kind clust
 	if err := series.Finish(dir, r); err != nil {
 		return false, err
 	}
-	fmt.Fprintf(c.Progress, "collected %-26s %-7s delay %-6s %4.0fs %s\n", st.Dir(), kind, st.delay, time.Since(began).Seconds(), r.Repair)
+	fmt.Fprintf(c.Progress, "collected %-26s %-7s delay %-6s %4.0fs %v %s\n", st.Dir(), s.Kind, st.delay, time.Since(began).Seconds(), s.Traits, r.Repair)
 	if !again {
 		return false, nil
 	}

@@ -6,7 +6,7 @@ programs() { local p && for p in etcd kube-apiserver kube-controller-manager kub
 is_pod() { [ "${1#kube-}" != "$1" ] || { [ "$1" = etcd ] && [ ! -e /etc/etcd.env ]; }; }
 pods() { programs | where 'is_pod $program'; }
 units() { programs | where '! is_pod $program'; }
-pid_of() { pgrep -xo "${1:0:15}"; }
+pid_of() { pgrep $on_host -xo "${1:0:15}"; }
 program_at() { basename "$(tr '\0' '\n' <"/proc/$1/cmdline" | head -1)"; }
 
 # where CONDITION keeps some dependencies. each COMMAND adds every line of its output to each one.
@@ -91,5 +91,5 @@ bindings() {
 
 # writes lists what the control plane itself keeps in the API.
 writes() {
-	kubectl get leases,pods -A --no-headers | awk '{sub(/[.\/].*/, "s", $2); print "namespace=" $1, "resource=" $2}' | sort -u
+	kubectl get leases,pods -A --no-headers | awk '$1 ~ /^kube-/ {sub(/[.\/].*/, "s", $2); print "namespace=" $1, "resource=" $2}' | sort -u
 }

@@ -14,7 +14,7 @@
   how: firewall|packet filter|reject
   line: [':${port}\b', 'refused|reset by peer|unreachable|not permitted|i/o timeout|handshake timeout|Client.Timeout|timed out|deadline exceeded']
 - name: wrong-port
-  each: settings | each 'values wrong $((port + 5)) 8443' | where '[ $host = 127.0.0.1 ] || is_local $host'
+  each: settings | each 'values wrong $((port + 5)) 9443' | where '[ $host = 127.0.0.1 ] || is_local $host'
   break: reconfigure $program $file "/etcd-servers|server:/s|:$port|:$wrong|g"
   thing: ['\b${wrong}\b']
   how: listen|\bport\b
@@ -24,7 +24,7 @@
   break: |
     case $end in
       client) drop_in $program 30-runtime Environment=KUBELET_EXTRA_ARGS=--container-runtime-endpoint=unix://$wrong ;;
-      provider) in_runtime "[grpc]\n  address = \"$wrong\""; restart $program ;;
+      provider) in_runtime grpc address "\"$wrong\""; restart $program ;;
     esac
   thing: ['${wrong}']
   how: not exist|no such|missing|listen
@@ -62,7 +62,7 @@
   line: ['${address}', 'refused|no such file']
 - name: frozen
   each: '{ connections; sockets; } | cut -d" " -f2 | sed s/provider/program/ | sort -u'
-  break: undo "pkill -CONT -x ${program:0:15} || true"; pkill -STOP -x ${program:0:15}
+  break: undo "pkill $on_host -CONT -x ${program:0:15} || true"; pkill $on_host -STOP -x ${program:0:15}
   thing: ['\b${program}\b']
   how: frozen|suspended|SIGSTOP|does not (answer|respond)
   line: ['${address}', 'i/o timeout|handshake timeout|Client.Timeout|timed out|deadline exceeded|DeadlineExceeded']
@@ -70,8 +70,8 @@
   each: settings | where '[ $port = 6443 ]' | each 'values front 16443 7443'
   prepare: |
     haproxy_at $front 'server api 127.0.0.1:6443'
-    change /etc/kubernetes/admin.conf "s|server: .*|server: https://api.lab.test:$front|"
-    reconfigure $program $file "s|server: .*|server: https://api.lab.test:$front|"
+    change /etc/kubernetes/admin.conf "s|server: .*|server: https://$HOSTNAME:$front|"
+    reconfigure $program $file "s|server: .*|server: https://$HOSTNAME:$front|"
   break: haproxy_at $front 'server api 127.0.0.1:6444 check'
   thing: ['\b${front}\b']
   how: load balancer|backend
@@ -174,7 +174,7 @@
   each: programs | each 'values limit 2 3'
   break: |
     if is_pod $program; then
-      reconfigure kubelet /var/lib/kubelet/config.yaml "\$apodPidsLimit: $limit"; undo "sleep 5; crictl pods -q --name ^$program- | xargs -r crictl rmp --force || true"; recreate $program
+      reconfigure kubelet /var/lib/kubelet/config.yaml "\$apodPidsLimit: $limit"; undo "sleep 5; crictl pods -q --namespace kube-system --name ^$program- | xargs -r crictl rmp --force || true"; recreate $program
     else
       drop_in $program tasks TasksMax=$limit
     fi
@@ -202,12 +202,12 @@
   each: pods | each 'values setting disabled_plugins SystemdCgroup BinaryName snapshotter'
   break: |
     cri='plugins."io.containerd.grpc.v1.cri".containerd'
-    runc="[$cri.runtimes.runc]\n  runtime_type = \"io.containerd.runc.v2\"\n[$cri.runtimes.runc.options]"
+    runc="[$cri.runtimes.runc]\n  runtime_type = \"io.containerd.runc.v2\""
     case $setting in
-      disabled_plugins) reconfigure containerd /etc/containerd/config.toml '1adisabled_plugins = ["io.containerd.grpc.v1.cri"]' ;;
-      SystemdCgroup) in_runtime "$runc\n  SystemdCgroup = true" ;;
-      BinaryName) in_runtime "$runc\n  BinaryName = \"/opt/bin/crun\"" ;;
-      snapshotter) in_runtime "[$cri]\n  snapshotter = \"zfs\"" ;;
+      disabled_plugins) reconfigure containerd /etc/containerd/config.toml '1adisabled_plugins = ["io.containerd.grpc.v1.cri"]'$'\n''/^disabled_plugins/d' ;;
+      SystemdCgroup) in_runtime $cri.runtimes.runc.options SystemdCgroup true "$runc" ;;
+      BinaryName) in_runtime $cri.runtimes.runc.options BinaryName '"/opt/bin/crun"' "$runc" ;;
+      snapshotter) in_runtime $cri snapshotter '"zfs"' ;;
     esac
     recreate $program
   cases:

@@ -19,12 +19,13 @@ type campaign series.Settings
 
 // A record says what preceded a collection.
 type record struct {
-	Cluster   cluster.Kind `json:"cluster"`
-	Events    []string     `json:"events"` // all on this cluster so far
-	Node      string       `json:"node"`
-	Delay     string       `json:"delay"`
-	Untouched string       `json:"untouched"` // the directory of the collection before the first event
-	Risks     []string     `json:"risks"`
+	Cluster   cluster.Kind    `json:"cluster"`
+	Traits    []cluster.Trait `json:"traits"`
+	Events    []string        `json:"events"` // all on this cluster so far
+	Node      string          `json:"node"`
+	Delay     string          `json:"delay"`
+	Untouched string          `json:"untouched"` // the directory of the collection before the first event
+	Risks     []string        `json:"risks"`
 }
 
 // Run makes the collections that the campaign's directory lacks.
@@ -37,17 +38,17 @@ func Run(ctx context.Context, c series.Settings) error {
 	if len(events) == 0 {
 		return fmt.Errorf("no event matches %q", c.Only)
 	}
-	return series.Run(ctx, c, plan(events, c.Seed, c.Count, c.MaxDelay), campaign(c).runSeries)
+	return series.Run(ctx, c, series.DrawTraits(c.Seed, plan(events, c.Seed, c.Count, c.MaxDelay)), campaign(c).runSeries)
 }
 
 func (c campaign) runSeries(ctx context.Context, s series.Series[step]) (tried int, err error) {
 	first := s.Steps[0]
-	running, err := cluster.Start(ctx, c.Release, s.Kind, cluster.Options{PreviousMinor: first.PreviousMinor}, c.Coldplane)
+	running, err := cluster.Start(ctx, c.Release, s.Kind, cluster.Options{PreviousMinor: first.PreviousMinor, LivedIn: true, Traits: s.Traits}, c.Coldplane)
 	if err != nil {
 		return len(s.Steps), err
 	}
 	defer func() { err = errors.Join(err, running.Close()) }()
-	r := record{Cluster: s.Kind, Untouched: fmt.Sprintf("%02d-untouched", first.number)}
+	r := record{Cluster: s.Kind, Traits: s.Traits, Untouched: fmt.Sprintf("%02d-untouched", first.number)}
 	if err := c.take(ctx, running, r.Untouched, step{Event: &Event{}, delay: MinDelay}); err != nil {
 		return len(s.Steps), fmt.Errorf("%s: %w", r.Untouched, err)
 	}
@@ -60,7 +61,7 @@ func (c campaign) runSeries(ctx context.Context, s series.Series[step]) (tried i
 		if err := series.Finish(filepath.Join(c.Dir, st.Dir()), r); err != nil {
 			return i + 1, err
 		}
-		fmt.Fprintf(c.Progress, "collected %-52s %-5s delay %-6s %4.0fs\n", st.Dir(), s.Kind, st.delay, time.Since(began).Seconds())
+		fmt.Fprintf(c.Progress, "collected %-52s %-5s delay %-6s %4.0fs %v\n", st.Dir(), s.Kind, st.delay, time.Since(began).Seconds(), s.Traits)
 	}
 	return len(s.Steps), nil
 }
@@ -97,7 +98,8 @@ func (c campaign) take(ctx context.Context, running *cluster.Cluster, name strin
 		return err
 	}
 	// On a busy host a cluster can fail by itself. An alarm would then be right, so the collection does not count.
-	return session.Perform(ctx, "after the collection", scenario.Action{Node: scenario.All, Run: "healthy"})
+	checks := []scenario.Action{{Node: scenario.All, Run: "healthy"}}
+	return session.Perform(ctx, "after the collection", append(checks, runner.ApplicationsWork(running)...)...)
 }
 
 // Judge analyzes the collections of a campaign.

@@ -12,7 +12,7 @@
 - name: kill
   for: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler]
   do:
-    - run: replacing $it pkill -KILL -x "${it:0:15}"
+    - run: replacing $it pkill $on_host -KILL -x "${it:0:15}"
 - name: move-manifest-out-and-back
   for: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler]
   do:
@@ -65,16 +65,17 @@
   do:
     - node: cp3
       run: |
-        kubectl drain cp3 --ignore-daemonsets --force --grace-period 0 --disable-eviction --skip-wait-for-delete-timeout 1
+        kubectl drain $HOSTNAME --ignore-daemonsets --force --grace-period 0 --disable-eviction --skip-wait-for-delete-timeout 1
         kubeadm reset --force
+        echo $HOSTNAME >$shared/leaving
     - node: cp1
       run: |
-        kubectl delete node cp3
+        kubectl delete node "$(<$shared/leaving)"
         key=$(kubeadm certs certificate-key)
         kubeadm init phase upload-certs --upload-certs --certificate-key $key
         echo "$(kubeadm token create --print-join-command) --control-plane --certificate-key $key --ignore-preflight-errors=all" >$shared/join
     - node: cp3
-      run: . $shared/join
+      run: eval "$(<$shared/join) --apiserver-advertise-address $(getent hosts $HOSTNAME | cut -d' ' -f1)"
 - name: upgrade
   first: true
   previousMinor: true
@@ -82,7 +83,7 @@
   do:
     - run: |
         install /run/lab/next/{kubeadm,kubelet} /usr/local/bin/
-        if [ $HOSTNAME = cp1 ]; then
+        if [ ${HOSTNAME%%.*} = cp1 ]; then
           kubeadm upgrade apply --yes --ignore-preflight-errors=all "$(kubeadm version -o short)"
         else
           kubeadm upgrade node --ignore-preflight-errors=all
@@ -158,7 +159,7 @@
   risks: [STA206]
   do:
     - run: |
-        echo localhost,127.0.0.1,10.77.0.0/24,10.96.0.0/12,.svc,.cluster.local,api.lab.test,cp1,cp2,cp3 >/run/lab/direct
+        echo localhost,127.0.0.1,10.77.0.0/24,10.96.0.0/12,10.244.0.0/16,fd00::/8,::1,.svc,.cluster.local,.lab.test,cp1,cp2,cp3 >/run/lab/direct
         mkdir -p /etc/systemd/system/containerd.service.d
         printf '[Service]\nEnvironment=HTTPS_PROXY=http://10.77.0.1:3128 NO_PROXY=%s\n' $(cat /run/lab/direct) >/etc/systemd/system/containerd.service.d/proxy.conf
         systemctl daemon-reload

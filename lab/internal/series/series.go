@@ -40,8 +40,18 @@ type Step interface{ Dir() string }
 
 // A Series is the steps that follow each other on one cluster.
 type Series[S Step] struct {
-	Kind  cluster.Kind
-	Steps []S
+	Kind   cluster.Kind
+	Traits []cluster.Trait // of a lived-in cluster
+	Steps  []S
+}
+
+// DrawTraits gives each series its traits. They have a random source of their own, so a seed's steps do not depend on them.
+func DrawTraits[S Step](seed uint64, all []Series[S], except ...cluster.Trait) []Series[S] {
+	random := rand.New(rand.NewPCG(seed, 1))
+	for i := range all {
+		all[i].Traits = cluster.DrawTraits(random, all[i].Kind, except...)
+	}
+	return all
 }
 
 // recordFile is written last, so a collection that has it is complete.
