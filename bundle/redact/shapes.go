@@ -160,7 +160,8 @@ var shapes = []shape{
 	{name: "secret-data", triggers: []string{"data:\n", "data:\r", `data:\`, "data:map[", "data: map[", `data":map[`, "data':"}, find: dataEntries},
 	{name: "secret-data", triggers: []string{`"/data/`, `"/stringdata/`}, re: lazyregexp.New(`(?i)("/(?:string)?data/[^"]*", ?\\*"value\\*": ?)(` + quotedOrWord + `)`), group: 2},
 	{name: "secret-data", triggers: []string{`"k8s\`}, re: lazyregexp.New(`"k8s\\+(?:000|x00|u0000)(.*?)(?:" ?>|[^\\]"[,}]|\n|$)`), group: 1},
-	{name: "labelled", triggers: []string{"certificate key:"}, twoLines: true, re: lazyregexp.New(`(?s)certificate key:.*?([0-9a-f]{64})`), group: 1},
+	// The key may have been overwritten already. The next digest is then not taken for it.
+	{name: "labelled", triggers: []string{"certificate key:"}, twoLines: true, re: lazyregexp.New(`(?s)certificate key:.*?([0-9a-fx]{64})`), group: 1},
 	// The kubelet prints a container that it cannot start; variables stay no more there than in a manifest.
 	{name: "name-value", triggers: []string{"envvar{name:"}, atOnce: true, re: lazyregexp.New(`^EnvVar\{Name:[^,{]*,Value:((?:[^{]|\{[^N])*?),ValueFrom:`), group: 1},
 	{name: "private-key", cased: true, triggers: []string{"PRIVATE+KEY", "PRIVATE%20KEY"}, atOnce: true, re: lazyregexp.New(`^PRIVATE(?:\+|%20)KEY-----([\w%/+=]+)`), group: 1},
