@@ -126,7 +126,9 @@ func (h *History) journalTrees(replays []passage) {
 func (h *History) compareUsers(admin buckets) (agreed bool) {
 	revision := func(b buckets) string { return string(b[schema.Auth.String()][string(schema.AuthRevisionKeyName)]) }
 	differs := func(t *tree) bool {
-		return slices.ContainsFunc(authBuckets, func(b backend.Bucket) bool { return !maps.EqualFunc(t.admin[b.String()], admin[b.String()], bytes.Equal) })
+		return slices.ContainsFunc(authBuckets, func(b backend.Bucket) bool {
+			return !maps.EqualFunc(t.admin[b.String()], admin[b.String()], bytes.Equal)
+		})
 	}
 	copies := slices.DeleteFunc(slices.Clone(h.trees), func(t *tree) bool {
 		return !t.adminWhole || revision(admin) == "" || revision(t.admin) != revision(admin) ||
