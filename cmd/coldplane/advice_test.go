@@ -78,7 +78,7 @@ func TestAdvice(t *testing.T) {
 
 func TestAdviceRenewalRestartsEveryPod(t *testing.T) {
 	got := advice(t, "PKI101", testenv.Shared(t, "advice/stale.tar.zst"), "--as-of", "2029-01-01T00:00:00Z")
-	expectText(t, got, `cp -pRL [^\n]*/etc/kubernetes/pki [^\n]*&&\nkubeadm certs renew all.*\(etcd\|kube-apiserver\|kube-controller-manager\)`, "")
+	expectText(t, got, `cp -pRL [^\n]*/etc/kubernetes/pki [^\n]*&&\nkubeadm certs renew all.*\(running etcd kube-apiserver kube-controller-manager\)`, "")
 }
 
 func TestAdviceKubeadmConfig(t *testing.T) {

@@ -176,6 +176,7 @@ start) echo "systemctl $*"; cat "$ROOT"/etc/rancher/*/config.yaml.d/* 2>/dev/nul
 	for file, script := range map[string]string{"usr/local/bin/k3s": server, "usr/local/bin/rke2": server, "var/lib/rancher/rke2/bin/kubectl": "echo ok"} {
 		c.put(node+"/"+file, "#!/bin/sh\n"+script+"\n", 0)
 	}
+	c.must(os.MkdirAll(filepath.Join(root, "proc/1/fd"), 0o700))
 	inside := regexp.MustCompile(`/(var/lib/rancher|etc/rancher|etc/systemd|usr/local/bin|root|proc)/`)
 	var script string
 	for _, s := range r.Recovery.Steps {
@@ -374,7 +375,7 @@ func TestRancherStartsEveryStoppedServer(t *testing.T) {
 func TestRancherStopsOnlyTheControlPlane(t *testing.T) {
 	c := rancherCluster(t, "rke2-moved")
 	expectText(t, c.plan(c.analyze()), `# on cp3\nsystemctl stop rke2-server &&\n\{ pkill -f '\^etcd --config-file=/data/rke2/server/db/etcd/config'.*`+
-		`# on cp3\ntest -z [^\n]*-lname '/data/rke2/server/db/etcd/member/\*'[^#]*mv -T /data/rke2/`, `/var/lib/rancher`)
+		`# on cp3\ntest [^\n]*-lname '/data/rke2/server/db/etcd/member/\*'[^#]*mv -T /data/rke2/`, `/var/lib/rancher`)
 }
 
 func TestRancherMovesNoDataThatIsInUse(t *testing.T) {

@@ -46,7 +46,7 @@ func TestVerifyPrintsARollBack(t *testing.T) {
 
 	expect(nodes, exitUsage, "no bundle lists")
 	list(nodes[1])
-	expect(nodes, 0, `Warning: Every change.*# 1\. On cp2: Restore .*snapshot restore \S+/rollback\.db .*--bump-revision.*On cp1: Stop.*member add cp1 .*member add cp3 `)
+	expect(nodes, 0, `Warning: Every change.*# 3\. On cp3: Check the preconditions.*# 4\. On cp2: Restore .*snapshot restore \S+/rollback\.db .*--bump-revision.*On cp1: Stop.*member add cp1 .*member add cp3 `)
 	expect(nodes[:2], exitUsage, "needs the bundles of cp3")
 	list(nodes[0])
 	expect(nodes, exitUsage, "cp1 and cp2 both have")

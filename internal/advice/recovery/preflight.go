@@ -43,6 +43,9 @@ func (s *script) frame() []report.Step {
 		if slices.Contains(u.calls, listPods) {
 			u.calls = append(u.calls, "crictl")
 		}
+		if s.Rancher() { // etcdctlOn checks it, and says how to get it there
+			u.calls = slices.DeleteFunc(u.calls, func(name string) bool { return name == "etcdctl" })
+		}
 		n, text := s.node(step.Node), preflightText
 		for _, name := range u.programs() {
 			if !told[name] {
