@@ -3,7 +3,7 @@ cluster: one
 break:
   - run: |
       edit $manifests/kube-scheduler.yaml 's/--leader-elect=true/--leader-elcet=true/'
-      edit $manifests/kube-controller-manager.yaml 's/--use-service-account-credentials=true/--use-service-acount-credentials=true/'
+      edit $manifests/kube-controller-manager.yaml 's/--leader-elect=true/--leader-eletc=true/'
 wait:
   - until: crashed kube-scheduler && crashed kube-controller-manager
 expect:

@@ -22,7 +22,11 @@ type probes struct {
 	endpoint *Status
 }
 
+// probes counts a worker's failure only as that of the endpoint, and only if no other node
+// could read there: the worker may be cut off.
 func (e *evidence) probes() (out probes) {
+	var fromWorker *Status
+	served := false
 	for _, n := range e.nodes {
 		ladder, err := host.Ladder.Of(e.c, n.Node)
 		if err != nil {
@@ -37,17 +41,23 @@ func (e *evidence) probes() (out probes) {
 			rung, failed := failure(target)
 			problem := cmp.Or(rung.Error, "HTTP "+strconv.Itoa(rung.Status))
 			seen := analyze.Evidence{Ref: ladder.Refs[i], Excerpt: target.URL + " " + rung.Step + ": " + problem}
+			first := &out.endpoint
 			switch {
+			case failed && n.onlyWorker():
+				first = &fromWorker
 			case rung.Step == "get" && failed:
 				out.failedReads = append(out.failedReads, seen)
 			case rung.Step == "get":
-				out.reads++
+				out.reads, served = out.reads+1, served || name == "endpoint"
 			}
-			if failed && name == "endpoint" && out.endpoint == nil {
-				out.endpoint = &Status{Name: report.FunctionAPI, State: report.FunctionFailing, Partial: true, Evidence: []analyze.Evidence{seen},
+			if failed && name == "endpoint" && *first == nil {
+				*first = &Status{Name: report.FunctionAPI, State: report.FunctionFailing, Partial: true, Evidence: []analyze.Evidence{seen},
 					Text: msg.Sprintf("the API does not answer at %s (%s)", target.URL, problem)}
 			}
 		}
+	}
+	if !served {
+		out.endpoint = cmp.Or(out.endpoint, fromWorker)
 	}
 	return out
 }
