@@ -62,7 +62,7 @@ func (p *printer) brief(b *brief.Brief) {
 		p.section(sections[0])
 		sections = sections[1:]
 	}
-	p.advice(b.Steps, b.Avoid)
+	p.advice(b.Steps, b.Avoid, p.compactSteps)
 	p.laterPlans(false)
 	for _, s := range sections {
 		p.section(s)
@@ -130,7 +130,7 @@ func (p *printer) quote(s string) {
 }
 
 // advice prints the steps of the verdict, and what to avoid.
-func (p *printer) advice(steps []report.Step, avoid []string) {
+func (p *printer) advice(steps []report.Step, avoid []string, print func(steps []report.Step, indent int)) {
 	if len(steps)+len(avoid) == 0 {
 		return
 	}
@@ -141,7 +141,7 @@ func (p *printer) advice(steps []report.Step, avoid []string) {
 	for _, text := range avoid {
 		p.para(4, "  "+p.s.severity(report.Critical, "!")+" ", text)
 	}
-	p.steps(steps, 2)
+	print(steps, 2)
 }
 
 // laterPlans prints the plans for further causes, with their steps or only by title.

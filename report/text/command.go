@@ -13,6 +13,9 @@ func (p *printer) command(c string, indent int) {
 	if c == "" {
 		return
 	}
+	if p.joinCommands {
+		c = joined(c, p.o.Width-indent)
+	}
 	in := safe(strings.Repeat(" ", indent))
 	for l := range strings.SplitSeq(c, "\n") {
 		l = report.VisibleCommand(l)

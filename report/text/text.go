@@ -46,7 +46,7 @@ func (p *printer) wide(b *brief.Brief) {
 	p.chain()
 	p.candidates()
 	p.suspects()
-	p.advice(p.r.Verdict.Do, brief.Avoid(p.r, p.say))
+	p.advice(p.r.Verdict.Do, brief.Avoid(p.r, p.say), p.steps)
 	p.laterPlans(true)
 	p.state()
 	p.needs()
@@ -83,6 +83,8 @@ type printer struct {
 	r     *report.Report
 	say   *words.Words
 	fixes []*report.Finding // whose steps are printed already
+
+	joinCommands bool // several commands may share a line
 }
 
 // line prints one line. Arguments that are plain strings are made visible;

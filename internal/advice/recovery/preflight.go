@@ -76,6 +76,9 @@ func (s *script) preflight(n *node, u usage) (commands []string) {
 		}
 		commands = append(commands, s.defineListPods(n))
 	}
+	if old := s.on(n).unchanged; len(old) > 0 {
+		commands = append(commands, precondition(strings.Join(old, " && "), "a file has changed: collect again"))
+	}
 	files := slices.DeleteFunc(u.paths, func(file string) bool {
 		return !slices.Contains(s.on(n).reads, file) && !n.has(file) || slices.ContainsFunc(s.on(n).unchanged, func(c string) bool { return strings.Contains(c, shell.Quote(file)) })
 	})
@@ -87,10 +90,7 @@ func (s *script) preflight(n *node, u usage) (commands []string) {
 		for _, dir := range slices.Sorted(maps.Keys(byDir)) {
 			list += " " + braced(byDir[dir])
 		}
-		commands = append(commands, list+" >/dev/null")
-	}
-	if old := s.on(n).unchanged; len(old) > 0 {
-		commands = append(commands, precondition(strings.Join(old, " && "), "a file has changed. Collect and analyze again"))
+		commands = append(commands, list)
 	}
 	return append(commands, s.on(n).conditions...)
 }

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 
 	"coldplane/lab/internal/cluster"
 	"coldplane/lab/internal/command"
@@ -57,6 +58,12 @@ func AnalyzeBundles(ctx context.Context, coldplane, dir string) (*Report, error)
 	}
 	if err := os.WriteFile(filepath.Join(dir, "report.txt"), []byte(r.Text), 0o644); err != nil {
 		return nil, err
+	}
+	if strings.Contains(r.Text, "This is the outline.") {
+		args = append([]string{"analyze", "--fail-on", "none", "-o", "wide"}, bundles...)
+		if r.Text, err = command.Output(exec.CommandContext(ctx, coldplane, args...)); err != nil {
+			return nil, err
+		}
 	}
 	data, err := os.ReadFile(jsonFile)
 	if err != nil {

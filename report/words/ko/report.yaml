@@ -327,3 +327,4 @@
 "Works: %s": "동작: %s"
 "Fails: %s": "실패: %s"
 "Not tested: %s": "확인하지 않음: %s"
+"This is the outline. For the commands and checks, run the same analysis with -o wide.": "위 내용은 개요입니다. 명령과 확인 방법을 보려면 같은 분석을 -o wide로 실행하세요."

@@ -7,7 +7,6 @@
 "Stop the control plane on this node. Running workloads are not affected.": "이 노드의 컨트롤 플레인을 중지하십시오. 실행 중인 워크로드에는 영향이 없습니다."
 "Start kube-apiserver alone. The controllers stay off.": "kube-apiserver만 시작하십시오. 컨트롤러는 꺼 둡니다."
 "Check that the controllers would delete nothing. If the check fails, protect each object under \"Controllers would delete\" in %s before you go on. Set persistentVolumeReclaimPolicy: Retain on a PersistentVolume. Remove the ownerReferences of an object whose owner is lost. Restart the kubelet of a lost Node, so that it registers again.": "컨트롤러가 삭제할 것이 없는지 확인하십시오. 확인에 실패하면 계속하기 전에 %s의 \"Controllers would delete\" 아래에 있는 오브젝트를 하나씩 보호하십시오. PersistentVolume에는 persistentVolumeReclaimPolicy: Retain을 설정하십시오. 소유자가 사라진 오브젝트에서는 ownerReferences를 제거하십시오. 사라진 Node는 kubelet을 재시작해 다시 등록되게 하십시오."
-"Check that this node has coldplane rescue and enough disk space. This stops nothing.": "이 노드에 coldplane rescue와 충분한 디스크 공간이 있는지 확인하십시오. 아무것도 중지하지 않습니다."
 "Copy the data of this member. The original does not change.": "이 멤버의 데이터를 복사하십시오. 원본은 바뀌지 않습니다."
 "Fetch the data of %s, which holds every Secret. If root cannot log in there, copy %s by other means into %s, and go on.": "%s의 데이터를 가져오십시오. 여기에는 모든 Secret이 들어 있습니다. root로 로그인할 수 없으면 %s을(를) 다른 방법으로 %s에 복사하고 계속하십시오."
 "Make a snapshot of all that can be read. Read the report before you go on, because it lists what is lost or uncertain.": "읽을 수 있는 모든 것을 스냅샷으로 만드십시오. 사라졌거나 불확실한 것이 보고서에 나오므로 계속하기 전에 읽으십시오."
