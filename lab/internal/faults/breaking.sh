@@ -128,14 +128,31 @@ fill() {
 	for size in 1G 64M 4M 256K 16K 4K; do while fallocate -l $size "$1/.filler$((n += 1))" 2>/dev/null; do :; done; done
 }
 
-# functions_work succeeds if all works that users of the cluster would notice, as seen from this node.
+# The functions are what users of the cluster would notice, as seen from this node.
+functions="healthy settled node_reports controllers_lead scheduler_leads kubelet_answers discovery_works writes_work runtime_answers apis_available data_kept"
+node_reports() { renewed kube-node-lease "$HOSTNAME" $(($(date +%s) - 25)); }
+controllers_lead() { renewed kube-system kube-controller-manager $(($(date +%s) - 12)); }
+scheduler_leads() { renewed kube-system kube-scheduler $(($(date +%s) - 12)); }
+kubelet_answers() { kubectl get --raw "/api/v1/nodes/$HOSTNAME/proxy/healthz"; }
+discovery_works() { kubectl api-resources >/dev/null; }
+writes_work() { kubectl create configmap check --dry-run=server; }
+runtime_answers() { timeout 10 crictl info >/dev/null; }
+apis_available() { local all && all=$(kubectl get apiservices --no-headers) && ! grep -w False <<<"$all"; }
+data_kept() { kubectl get configmap marker; }
+
+# functions_work succeeds if all functions do.
 functions_work() {
 	kubectl() { timeout 10 /usr/bin/kubectl "$@"; }
-	local now
-	now=$(date +%s)
-	healthy && settled && renewed kube-node-lease "$HOSTNAME" $((now - 25)) &&
-		renewed kube-system kube-controller-manager $((now - 12)) && renewed kube-system kube-scheduler $((now - 12)) &&
-		kubectl get --raw "/api/v1/nodes/$HOSTNAME/proxy/healthz" && kubectl api-resources >/dev/null &&
-		kubectl create configmap check --dry-run=server && timeout 10 crictl info >/dev/null &&
-		! kubectl get apiservices --no-headers | grep -w False
+	local function
+	for function in $functions; do $function || return; done
+}
+
+# working_functions prints the name of each function that succeeds.
+working_functions() {
+	kubectl() { timeout 10 /usr/bin/kubectl "$@"; }
+	export -f $(compgen -A function)
+	export manifests pki
+	local function
+	for function in $functions; do { ! timeout 25 bash -c $function &>/dev/null || echo $function; } & done
+	wait
 }

@@ -91,7 +91,7 @@ func (c campaign) start(ctx context.Context, kind cluster.Kind, traits []cluster
 	err = errors.Join(os.WriteFile(running.Shared("faults.sh"), []byte(inventory+breaking), 0o644),
 		first.Save(ctx, "/etc/kubernetes/super-admin.conf", running.Shared("super-admin.conf")))
 	if err == nil {
-		err = runner.NewSession(running, io.Discard).Perform(ctx, "start", scenario.Action{Node: "cp1", Run: "make_ssh_key"}, scenario.Action{Node: scenario.All, Run: "allow_ssh"}, allWork)
+		err = runner.NewSession(running, io.Discard).Perform(ctx, "start", scenario.Action{Node: "cp1", Run: "make_ssh_key; kubectl create configmap marker"}, scenario.Action{Node: scenario.All, Run: "allow_ssh"}, allWork)
 	}
 	if err != nil {
 		return nil, errors.Join(err, running.Close())
@@ -148,14 +148,14 @@ func (c campaign) take(ctx context.Context, running *cluster.Cluster, s series.S
 	if err := series.Sleep(ctx, st.delay); err != nil {
 		return false, err
 	}
-	check := scenario.Action{Node: scenario.All, Run: script("", "export -f $(compgen -A function); export manifests pki; timeout 25 bash -c functions_work")}
+	check := scenario.Action{Node: scenario.All, Run: script("", "export -f $(compgen -A function); export manifests pki functions; timeout 25 bash -c functions_work")}
 	r.Broken = session.Perform(ctx, "before the collection", check) != nil
 	if err := runner.Collect(ctx, running, dir); err != nil {
 		return false, err
 	}
 	r.Broken = r.Broken && session.Perform(ctx, "after the collection", check) != nil
 	if r.Broken {
-		if r.Repair, err = c.followPlan(ctx, session, dir, r); err != nil {
+		if r.Repair, err = c.followPlan(ctx, running, session, dir, r); err != nil {
 			return false, err
 		}
 	}

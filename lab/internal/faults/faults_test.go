@@ -103,3 +103,19 @@ func TestRepairTargets(t *testing.T) {
 		}
 	}
 }
+
+func TestFailedPlansAreToldApart(t *testing.T) {
+	var out strings.Builder
+	Results{
+		{Outcome: Right, HasPlan: true, Repair: &repair{Plan: "a"}},
+		{Outcome: Right, HasPlan: true, Repair: &repair{Plan: "b", Error: "after the plan", FalsePass: true}},
+		{Outcome: Right, Repair: &repair{Plan: "c", Error: "step 2", Lost: []string{"cp1/writes_work"}}},
+		{Outcome: Harmless, HasPlan: true},
+	}.printRepairs(&out)
+	for _, want := range []string{"b passed its checks and repaired nothing", "c failed and broke [cp1/writes_work]",
+		"3 plans were run: 1 repaired the cluster, 0 repaired one of two faults, 2 failed; 1 made it worse, 1 passed their checks falsely", "a plan for 2 faults"} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("%q is missing in\n%s", want, &out)
+		}
+	}
+}

@@ -39,6 +39,7 @@ type Result struct {
 	Located  bool // the headline names the broken thing, whatever it says of it
 	Named    int  // index of the fault that the headline is right about; -1 for none
 	Logs     logResult
+	HasPlan  bool    // the report that was judged has a plan
 	Repair   *repair // what became of the plan when it was collected
 }
 
@@ -67,7 +68,7 @@ func Judge(ctx context.Context, coldplane, campaign string) (results Results, er
 var headline = regexp.MustCompile(`^.*(\n  .*)*`)
 
 func judge(name string, r record, report *runner.Report, ways []*Way) Result {
-	result := Result{Name: name, Faults: r.Faults, Named: -1, Repair: r.Repair, Headline: strings.Join(strings.Fields(headline.FindString(report.Text)), " ")}
+	result := Result{Name: name, Faults: r.Faults, Named: -1, HasPlan: report.Recovery != nil, Repair: r.Repair, Headline: strings.Join(strings.Fields(headline.FindString(report.Text)), " ")}
 	says := func(pattern string) bool { return regexp.MustCompile("(?i)" + pattern).MatchString(result.Headline) }
 	for i, f := range r.Faults {
 		for _, w := range ways {

@@ -5,7 +5,12 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
 
+	"coldplane/lab/internal/cluster"
+	"coldplane/lab/internal/node"
 	"coldplane/lab/internal/runner"
 	"coldplane/lab/internal/scenario"
 )
@@ -18,13 +23,21 @@ type repair struct {
 	Plan string `json:"plan"`
 	// Helped says that there were two faults, and the lab had to undo the one that the headline does not name.
 	Helped bool   `json:"helped,omitempty"`
-	Error  string `json:"error,omitempty"` // "" if every command and check passed, and all functions work
+	Error  string `json:"error,omitempty"` // "" if every command and check passed, and all functions and applications work
+	// FalsePass says that every check of the plan passed, and the cluster did not work.
+	FalsePass bool `json:"falsePass,omitempty"`
+	// Lost are the functions that worked before a plan that failed, and not after it.
+	Lost []string `json:"lost,omitempty"`
 }
 
 func (r *repair) String() string {
 	switch {
 	case r == nil:
 		return ""
+	case len(r.Lost) > 0:
+		return fmt.Sprintf("%s failed and broke %v", r.Plan, r.Lost)
+	case r.FalsePass:
+		return r.Plan + " passed its checks and repaired nothing"
 	case r.Error != "":
 		return r.Plan + " failed"
 	case r.Helped:
@@ -34,7 +47,7 @@ func (r *repair) String() string {
 }
 
 // followPlan analyzes a collection and runs its plan as it is printed. It returns nil if there is none.
-func (c campaign) followPlan(ctx context.Context, session *runner.Session, dir string, r record) (*repair, error) {
+func (c campaign) followPlan(ctx context.Context, running *cluster.Cluster, session *runner.Session, dir string, r record) (*repair, error) {
 	ways, _, err := loadWays()
 	if err != nil {
 		return nil, err
@@ -52,33 +65,70 @@ func (c campaign) followPlan(ctx context.Context, session *runner.Session, dir s
 		out.Helped = true
 		return session.Perform(ctx, "undo the other fault", scenario.Action{Node: r.Faults[other].Node, Until: script("", undoDir(other+1)+"repair")}) == nil
 	}
+	before, err := workingFunctions(ctx, running)
+	if err != nil {
+		return nil, err
+	}
 	plan, err := report.PrintedPlan()
 	if err == nil {
 		err = session.Follow(ctx, plan, help)
 	}
 	if err == nil {
-		if err = session.Perform(ctx, "after the plan", allWork); err != nil && help() {
-			err = session.Perform(ctx, "after the plan", allWork)
+		works := append([]scenario.Action{allWork}, runner.ApplicationsWork(running)...)
+		if err = session.Perform(ctx, "after the plan", works...); err != nil && help() {
+			err = session.Perform(ctx, "after the plan", works...)
 		}
+		out.FalsePass = err != nil
 	}
-	if err != nil {
-		out.Error = err.Error()
+	if err == nil {
+		return out, nil
 	}
-	return out, nil
+	out.Error = err.Error()
+	after, err := workingFunctions(ctx, running)
+	out.Lost = slices.DeleteFunc(before, func(function string) bool { return slices.Contains(after, function) })
+	return out, err
 }
 
-func (rs Results) repairs() (planned, helped, failed int) {
+// workingFunctions returns the functions that work, each as NODE/FUNCTION.
+func workingFunctions(ctx context.Context, running *cluster.Cluster) ([]string, error) {
+	var (
+		mu  sync.Mutex
+		all []string
+	)
+	err := running.Each(func(n *node.Node) error {
+		out, err := n.Run(ctx, cluster.Script(script("", "working_functions")))
+		mu.Lock()
+		defer mu.Unlock()
+		for _, function := range strings.Fields(out) {
+			all = append(all, n.Name+"/"+function)
+		}
+		return err
+	})
+	slices.Sort(all)
+	return all, err
+}
+
+// A tally counts the plans that were run. Those that passed falsely or made it worse are among the failed.
+type tally struct{ planned, helped, failed, falsePasses, worse int }
+
+func (rs Results) repairs() (t tally) {
 	for _, r := range rs {
 		if r.Repair == nil {
 			continue
 		}
-		if planned++; r.Repair.Error != "" {
-			failed++
+		if t.planned++; r.Repair.Error != "" {
+			t.failed++
 		} else if r.Repair.Helped {
-			helped++
+			t.helped++
+		}
+		if r.Repair.FalsePass {
+			t.falsePasses++
+		}
+		if len(r.Repair.Lost) > 0 {
+			t.worse++
 		}
 	}
-	return planned, helped, failed
+	return t
 }
 
 // printRepairs lists the plans that failed, and the totals.
@@ -88,12 +138,19 @@ func (rs Results) printRepairs(w io.Writer) {
 			fmt.Fprintf(w, "%s: %s %v\n    %s\n", r.Name, r.Repair, r.Faults, r.Repair.Error)
 		}
 	}
-	planned, helped, failed := rs.repairs()
-	fmt.Fprintf(w, "%d got a plan: %d repaired the cluster, %d repaired one of two faults, %d failed\n", planned, planned-helped-failed, helped, failed)
+	t, printed := rs.repairs(), 0
+	for _, r := range rs {
+		if r.Outcome != Harmless && r.HasPlan {
+			printed++
+		}
+	}
+	fmt.Fprintf(w, "%d plans were run: %d repaired the cluster, %d repaired one of two faults, %d failed; %d made it worse, %d passed their checks falsely\n",
+		t.planned, t.planned-t.helped-t.failed, t.helped, t.failed, t.worse, t.falsePasses)
+	fmt.Fprintf(w, "this coldplane prints a plan for %d faults\n", printed)
 }
 
 func (rs Results) checkRepairs() error {
-	if planned, _, failed := rs.repairs(); failed > 0 || float64(planned) < minPlanned*float64(len(rs)-rs.count(Harmless)) {
+	if t := rs.repairs(); t.failed > 0 || float64(t.planned) < minPlanned*float64(len(rs)-rs.count(Harmless)) {
 		return fmt.Errorf("the target is a plan for %.0f %% of the faults, and no plan that fails", 100*minPlanned)
 	}
 	return nil
