@@ -22,10 +22,14 @@ const maxNesting = 3
 type dialed struct{ name, address string }
 
 func (w *wiring) dials(name, host, port string) {
-	d := dialed{name, net.JoinHostPort(host, port)}
-	if ip := net.ParseIP(host); host != "" && !ip.IsUnspecified() && !ip.IsLinkLocalUnicast() && yamlfields.IsIndex(port) && port != "0" && !slices.Contains(w.dialed, d) {
+	if d := (dialed{name, net.JoinHostPort(host, port)}); mayDial(host, port) && !slices.Contains(w.dialed, d) {
 		w.dialed = append(w.dialed, d)
 	}
+}
+
+func mayDial(host, port string) bool {
+	ip := net.ParseIP(host)
+	return host != "" && !ip.IsUnspecified() && !ip.IsLinkLocalUnicast() && yamlfields.IsIndex(port) && port != "0"
 }
 
 func (w *wiring) dialsURL(name, text string) {
@@ -34,7 +38,7 @@ func (w *wiring) dialsURL(name, text string) {
 	}
 }
 
-// addDialed finds etcd's peers, the kubelet and the API server's webhooks.
+// addDialed finds etcd's peers, the kubelet, the cluster's DNS and the API server's webhooks.
 func (w *wiring) addDialed(r *nodeRoot, kubeletConfig []byte) {
 	for _, members := range w.flags["initial-cluster"] {
 		for member := range strings.SplitSeq(members, ",") {
@@ -45,6 +49,9 @@ func (w *wiring) addDialed(r *nodeRoot, kubeletConfig []byte) {
 	kubelet, _ := yamlfields.Parse(kubeletConfig)
 	for _, host := range w.flags["advertise-address"] {
 		w.dials(hostfacts.TargetKubelet, cmp.Or(strings.TrimPrefix(kubelet.Value("address"), "0.0.0.0"), host), cmp.Or(kubelet.Value("port"), "10250"))
+	}
+	if dns := kubelet.Value("clusterDNS", "0"); net.ParseIP(dns) != nil {
+		w.dials(hostfacts.TargetClusterDNS, dns, "53")
 	}
 	for _, flag := range []string{"authorization-config", "authorization-webhook-config-file", "authentication-token-webhook-config-file", "audit-webhook-config-file", "admission-control-config-file"} {
 		for _, file := range w.flags[flag] {

@@ -54,7 +54,7 @@ func TestDialedAddressesComeFromTheConfiguration(t *testing.T) {
 		"srv/authz.yaml":              "authorizers:\n- webhook: {connectionInfo: {kubeConfigFile: /srv/guard.conf}}\n",
 		"srv/guard.conf":              "clusters:\n- cluster: {server: 'https://guard.example/authorize'}\n",
 		"srv/audit.conf":              "clusters:\n- cluster: {server: 'http://169.254.0.9/'}\n",
-		"var/lib/kubelet/config.yaml": "port: 10251\n",
+		"var/lib/kubelet/config.yaml": "port: 10251\nclusterDNS: [192.0.2.10, 192.0.2.11]\n",
 	} {
 		file := filepath.Join(dir, name)
 		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
@@ -69,9 +69,18 @@ func TestDialedAddressesComeFromTheConfiguration(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer root.close()
-	want := []dialed{{"probe", "127.0.0.1:2381"}, {"peer", "192.0.2.1:2380"}, {"peer", "192.0.2.2:2380"}, {"kubelet", "192.0.2.1:10251"}, {"webhook", "guard.example:443"}}
-	if got := findWiring(root).dialed; !slices.Equal(got, want) {
-		t.Errorf("got %v, want %v", got, want)
+	want := []dialed{{"probe", "127.0.0.1:2381"}, {"peer", "192.0.2.1:2380"}, {"peer", "192.0.2.2:2380"}, {"kubelet", "192.0.2.1:10251"}, {"cluster-dns", "192.0.2.10:53"}, {"webhook", "guard.example:443"}}
+	w := findWiring(root)
+	if !slices.Equal(w.dialed, want) {
+		t.Errorf("got %v, want %v", w.dialed, want)
+	}
+	for _, c := range []struct{ members, kubelets []string }{
+		{nil, []string{"192.0.2.2:10251"}},
+		{[]string{"https://192.0.2.1:2380", "https://192.0.2.3:2380", "https://169.254.0.9:2380", "http://localhost:2380"}, []string{"192.0.2.3:10251"}},
+	} {
+		if got := w.otherKubelets(func() []string { return c.members }); !slices.Equal(got, c.kubelets) {
+			t.Errorf("with the members %v, the other kubelets are %v, want %v", c.members, got, c.kubelets)
+		}
 	}
 }
 

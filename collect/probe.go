@@ -48,7 +48,7 @@ func (r *run) probe(ctx context.Context, s *sink) error {
 				}
 			}()
 			if addr, ok := strings.CutPrefix(ts[i].URL, "tcp://"); ok {
-				ts[i].Rungs = append(ts[i].Rungs, l.tcp(ctx, addr))
+				ts[i].Rungs = l.handshakes(ctx, ts[i].Name, addr)
 			} else if ts[i].Name == "etcd" {
 				l.etcd(ctx, &ts[i], etcdTLS)
 			} else {
@@ -56,7 +56,9 @@ func (r *run) probe(ctx context.Context, s *sink) error {
 			}
 		}()
 	}
+	kubelets := r.probeOtherKubelets(ctx, l)
 	wg.Wait()
+	ts = append(ts, kubelets...)
 	s.json(hostfacts.LadderPath, ts)
 	r.deprecatedAPIs(ctx, s, ts, apiCert)
 	return ctx.Err()
@@ -171,6 +173,23 @@ func unwrapURL(err error) error {
 
 func (l ladder) tcp(ctx context.Context, addr string) hostfacts.Rung {
 	return l.rung("tcp", func(*hostfacts.Rung) error { return reach(ctx, addr) })
+}
+
+// dnsConnections find an endpoint that is lost, among two, 255 times in 256.
+const dnsConnections = 8
+
+// handshakes connects to a target that gets nothing else.
+func (l ladder) handshakes(ctx context.Context, name, addr string) []hostfacts.Rung {
+	rungs := make([]hostfacts.Rung, 1)
+	if name == hostfacts.TargetClusterDNS {
+		rungs = make([]hostfacts.Rung, dnsConnections)
+	}
+	var wg sync.WaitGroup
+	for i := range rungs {
+		wg.Go(func() { rungs[i] = l.tcp(ctx, addr) })
+	}
+	wg.Wait()
+	return rungs
 }
 
 // reach opens a TCP connection and closes it.

@@ -292,7 +292,7 @@ func (r *run) sources() []source {
 	return []source{
 		{name: "speed", what: "metrics of etcd and the API server, and counters of CPU, disks and connections, sampled twice", live: true, deadline: speedDeadline, run: r.speed},
 		{name: "host", what: "processes, sockets, mounts, devices, clock", live: true, run: r.host},
-		{name: "probe", what: "reachability of the endpoint, API servers, etcd members, the kubelet and webhooks", live: true, deadline: time.Minute, run: r.probe},
+		{name: "probe", what: "reachability of the endpoint, API servers, etcd members, kubelets, cluster DNS and webhooks", live: true, deadline: time.Minute, run: r.probe},
 		{name: "filters", what: "packet filter rules, without comments", live: true, run: r.filters},
 		{name: "denials", what: "what SELinux and AppArmor denied to the control plane", run: r.denials},
 		{name: "services", what: "whether the URLs of --probe respond", deadline: time.Minute, run: r.services},

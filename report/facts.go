@@ -118,6 +118,8 @@ const (
 // Names of the rows about SubjectAll that say what users can still do. Each is there only with evidence.
 const (
 	RowRunningPods = "running pods"
+	RowServices    = "Services"
+	RowDNS         = "cluster DNS"
 	RowKubectl     = "kubectl"
 	RowNewPods     = "new pods"
 )

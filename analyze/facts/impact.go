@@ -16,13 +16,16 @@ import (
 func (g *grid) impact(functions function.Set) {
 	g.runningPods()
 	kubectl := function.Kubectl(g.c, functions)
-	for _, s := range []function.Status{kubectl, functions.NewPods(kubectl)} {
+	services, dns := function.Services(g.c)
+	for _, s := range []function.Status{services, dns, kubectl, functions.NewPods(kubectl)} {
 		state := report.Alive
 		switch s.State {
 		case report.FunctionUnknown:
 			continue
 		case report.FunctionFailing:
-			state = report.Dead
+			if state = report.Dead; s.Partial {
+				state = report.PlaneDegraded
+			}
 		}
 		var refs []bundle.Ref
 		for _, e := range s.Evidence {

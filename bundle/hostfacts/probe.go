@@ -11,6 +11,11 @@ const (
 	TargetKubelet = "kubelet" // this node's
 	TargetProbe   = "probe"   // of a static pod's liveness probe
 	TargetWebhook = "webhook" // in the API server's own configuration
+	// TargetOtherKubelet is the kubelet's port on the host of another etcd member.
+	TargetOtherKubelet = "other-kubelet"
+	// TargetClusterDNS is the DNS server that the kubelet gives to pods. It has a rung for each of
+	// several connections, because a Service sends each to an endpoint of its choice.
+	TargetClusterDNS = "cluster-dns"
 )
 
 // A Target is one address as the node tried it: the API's endpoint, an API

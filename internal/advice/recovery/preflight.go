@@ -25,7 +25,7 @@ var programs = map[string]msg.Text{
 	"curl":      "", "kubeadm": "", "kubectl": "", "openssl": "",
 }
 
-var preflightText = msg.Text("Check the preconditions. This stops nothing.")
+var preflightText = msg.Text("Check the preconditions. All services keep running.")
 
 // frame puts a plan's steps behind a preflight check for each of their nodes. Those checks are
 // derived from the steps, so that no action can forget one.

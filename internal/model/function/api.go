@@ -51,7 +51,7 @@ func (e *evidence) probes() (out probes) {
 				out.reads, served = out.reads+1, served || name == "endpoint"
 			}
 			if failed && name == "endpoint" && *first == nil {
-				*first = &Status{Name: report.FunctionAPI, State: report.FunctionFailing, Partial: true, Evidence: []analyze.Evidence{seen},
+				*first = &Status{Name: report.FunctionAPI, State: report.FunctionFailing, Partial: true, FromWorker: n.onlyWorker(), Evidence: []analyze.Evidence{seen},
 					Text: msg.Sprintf("the API does not answer at %s (%s)", target.URL, problem)}
 			}
 		}

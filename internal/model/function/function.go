@@ -31,6 +31,8 @@ type Status struct {
 	Partial bool
 	// Minor says that it fails, but that nothing is seen to wait for it.
 	Minor bool
+	// FromWorker says that only a worker saw it fail, which may itself be cut off.
+	FromWorker bool
 	// Waiting says that it does not work yet, in a phase in which that is normal. Its state is unknown.
 	Waiting  bool
 	Text     msg.Text     // how the state is known, as a clause
@@ -96,14 +98,14 @@ func (s Set) ControlPlane() (state string, text msg.Text) {
 	case api.State == report.FunctionUnknown && !api.Partial:
 		return report.NotKnown, api.Text
 	}
-	if i := slices.IndexFunc(s, func(x Status) bool { return x.Failing() && !x.Minor }); i >= 0 {
+	if i := slices.IndexFunc(s, func(x Status) bool { return x.Failing() && !x.Minor && !x.FromWorker }); i >= 0 {
 		return report.PlaneDegraded, s[i].Text
 	}
 	if i := slices.IndexFunc(s, func(x Status) bool { return x.Waiting }); i >= 0 {
 		return report.NotKnown, s[i].Text
 	}
 	switch {
-	case api.State == report.FunctionUnknown:
+	case api.State == report.FunctionUnknown, api.FromWorker:
 		return report.NotKnown, api.Text
 	case api.Partial:
 		return report.PlaneDegraded, api.Text

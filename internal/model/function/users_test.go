@@ -5,6 +5,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/bundle/bundletest"
+	"coldplane/bundle/hostfacts"
 	"coldplane/report"
 )
 
@@ -16,7 +17,7 @@ func TestAWorkerMayBeCutOff(t *testing.T) {
 	}{
 		{"both read", served, served, report.Alive, report.FunctionWorking},
 		{"only the worker fails", served, unanswered, report.Alive, report.FunctionUnknown},
-		{"the worker alone", "", unanswered, report.PlaneDegraded, report.FunctionUnknown},
+		{"the worker alone", "", unanswered, report.NotKnown, report.FunctionUnknown},
 		{"both fail", unanswered, unanswered, report.Dead, report.FunctionFailing},
 	} {
 		files := map[string]string{}
@@ -34,6 +35,42 @@ func TestAWorkerMayBeCutOff(t *testing.T) {
 		}
 		if plane, _ := functions.ControlPlane(); plane != c.plane || Kubectl(ctx, functions).State != c.kubectl {
 			t.Errorf("%s: the control plane is %s and kubectl %s, want %s and %s", c.name, plane, Kubectl(ctx, functions).State, c.plane, c.kubectl)
+		}
+	}
+}
+
+func TestServicesNeedAConnectionThroughOne(t *testing.T) {
+	const ok, lost = `{"step":"tcp","ok":true}`, `{"step":"tcp","error":"i/o timeout"}`
+	const unknown, working, failing = report.FunctionUnknown, report.FunctionWorking, report.FunctionFailing
+	for _, c := range []struct {
+		name, rungs, link, container, serviceRange string
+		services, dns                              report.FunctionState
+	}{
+		{"all connect", ok + "," + ok, "", "kube-proxy", "", working, unknown},
+		{"an endpoint is lost", ok + "," + lost, "", "kube-proxy", "", working, failing},
+		{"none connects", lost + "," + lost, "", "kube-proxy", "", unknown, unknown},
+		{"a cache on the node", ok, "nodelocaldns", "kube-proxy", "", unknown, unknown},
+		{"IPVS", ok, "kube-ipvs0", "kube-proxy", "", working, unknown},
+		{"nothing says that it is a Service", ok, "", "web", "", unknown, unknown},
+		{"in the range, without kube-proxy", ok, "", "web", "fd00::/108,10.96.0.0/12", working, unknown},
+		{"outside of the range", ok, "", "kube-proxy", "10.32.0.0/16", unknown, unknown},
+	} {
+		files := map[string]string{
+			"etc/kubernetes/kubelet.conf": "kind: Config\n",
+			"probe/ladder.json":           `[{"name":"cluster-dns","url":"tcp://10.96.0.10:53","rungs":[` + c.rungs + `]}]`,
+			"crictl/ps.json":              `{"containers":[{"id":"a1","metadata":{"name":"` + c.container + `"},"state":"CONTAINER_RUNNING"}]}`,
+			hostfacts.InterfacesPath[1:]:  `[{"name":"eth0","addresses":["192.0.2.1/24"]}]`,
+		}
+		if c.link != "" {
+			files[hostfacts.InterfacesPath[1:]] = `[{"name":"` + c.link + `","addresses":["10.96.0.10/32"]}]`
+		}
+		if c.serviceRange != "" {
+			files["etc/kubernetes/manifests/kube-apiserver.yaml"] = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: kube-apiserver\nspec:\n  containers:\n" +
+				"  - name: kube-apiserver\n    image: kube-apiserver:v1.34.3\n    command:\n    - kube-apiserver\n    - --service-cluster-ip-range=" + c.serviceRange + "\n"
+		}
+		services, dns := Services(analyze.New(t.Context(), bundletest.Open(t, files), analyze.Options{}).Ctx(nil))
+		if services.State != c.services || dns.State != c.dns {
+			t.Errorf("%s: Services are %s and DNS is %s, want %s and %s", c.name, services.State, dns.State, c.services, c.dns)
 		}
 	}
 }

@@ -3,9 +3,11 @@ package need
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/diagnosis/observe"
+	"coldplane/internal/diagnosis/observe/over"
 	"coldplane/internal/diagnosis/observe/streak"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/syserr"
@@ -53,10 +55,21 @@ func (c client) dials(t hostfacts.Target, address string) bool {
 	switch t.Name {
 	case hostfacts.TargetKubelet:
 		return c.name == component.APIServer
+	case hostfacts.TargetOtherKubelet:
+		return c.name == component.APIServer && c.kubeletServedAt(address, t.Rungs[0].At)
 	case hostfacts.TargetProbe:
 		return c.name == component.Kubelet
 	}
 	return c.settingFor(address) != nil
+}
+
+// kubeletServedAt reports that another node reached its own kubelet at an address, and that the
+// kubelet was already running at a time. The collector only guesses that address from etcd's.
+func (c client) kubeletServedAt(address string, at time.Time) bool {
+	return slices.ContainsFunc(c.all.nodes, func(o *node) bool {
+		own, started := o.probed(address), o.health.Of(component.Kubelet).Started()
+		return own != nil && own.Name == hostfacts.TargetKubelet && own.Rungs[0].OK && o.health.Booted.Before(at) && started.Add(over.StartUp).Before(at)
+	})
 }
 
 // kubeletProbes are the probes of the node's static pods that could not connect, by the stored events.

@@ -16,14 +16,18 @@ import (
 // takeAdvice does what a scenario has in the place of a plan, and checks the cluster afterwards.
 func (r *run) takeAdvice(ctx context.Context, report *Report) error {
 	want := r.scenario.Expect
-	i := slices.IndexFunc(report.Findings, func(f Finding) bool { return f.Reason == want.Reason })
+	i := slices.IndexFunc(report.Findings, func(f Finding) bool { return slices.Contains(strings.Split(want.Reason, "|"), f.Reason) })
 	if i < 0 {
 		return fmt.Errorf("no finding has the reason %s: %s", want.Reason, report.Verdict.Summary)
 	}
-	if err := report.checkQuiet(); err != nil || r.Capture {
+	f, plan, err := report.Findings[i], &Plan{}, report.checkQuiet()
+	if want.Outage {
+		f, _ = report.Headline() // checkCause fails without one
+		err = report.checkCause(want)
+	}
+	if err != nil || r.Capture {
 		return err
 	}
-	f, plan := report.Findings[i], &Plan{}
 	for _, a := range want.Advice {
 		var err error
 		switch {
@@ -31,6 +35,8 @@ func (r *run) takeAdvice(ctx context.Context, report *Report) error {
 			plan, err = r.followScript(ctx, a)
 		case a.Printed != "":
 			err = r.runPrinted(ctx, f, a)
+		case a.Addresses != nil:
+			err = r.runForAddresses(ctx, f, a)
 		default:
 			err = r.Perform(ctx, "advice", a.Action)
 		}
@@ -50,6 +56,22 @@ func (r *run) runPrinted(ctx context.Context, f Finding, a scenario.Advice) erro
 	step := f.Fix[i]
 	step.Node = cmp.Or(a.Node, "cp1")
 	return r.Follow(ctx, &Plan{Steps: []Step{step}}, nil)
+}
+
+// runForAddresses runs the command that a finding gives for every address.
+func (r *run) runForAddresses(ctx context.Context, f Finding, a scenario.Advice) error {
+	plan := &Plan{}
+	for _, step := range f.Fix {
+		if _, command, ok := strings.Cut(step.Text, "For each ADDRESS, run: "); ok {
+			for _, address := range a.Addresses {
+				plan.Steps = append(plan.Steps, Step{Node: cmp.Or(a.Node, "cp1"), Command: strings.ReplaceAll(command, "ADDRESS", address)})
+			}
+		}
+	}
+	if plan.Steps == nil {
+		return fmt.Errorf("no command has an ADDRESS in %s", f)
+	}
+	return r.Follow(ctx, plan, nil)
 }
 
 // followScript runs the plan that a script prints.

@@ -3,11 +3,13 @@ package runner
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"coldplane/lab/internal/command"
 	"coldplane/lab/internal/node"
+	"coldplane/lab/internal/scenario"
 )
 
 // commandLimit is how long one command of a plan or a scenario may take.
@@ -48,6 +50,13 @@ func (r *Session) follow(ctx context.Context, plan Plan, help func() bool) error
 			shells[n.Name] = shell
 		}
 		err := r.step(ctx, shells[n.Name], Step{Node: step.Node, Command: step.Command})
+		if lacksCrictl(err, plan) {
+			// The node is without it again for the next plan.
+			defer r.Perform(ctx, "remove crictl", scenario.Action{Node: step.Node, Run: "rm /usr/bin/crictl"}) //nolint:errcheck // the transcript has it
+			if err = r.Perform(ctx, "install crictl", scenario.Action{Node: step.Node, Run: "ln -s /run/lab/bin/crictl /usr/bin/"}); err == nil {
+				err = r.step(ctx, shells[n.Name], Step{Node: step.Node, Command: step.Command})
+			}
+		}
 		if step.Command = ""; err == nil {
 			if err = r.step(ctx, shells[n.Name], step); err != nil && help != nil && help() {
 				err = r.step(ctx, shells[n.Name], step)
@@ -58,6 +67,12 @@ func (r *Session) follow(ctx context.Context, plan Plan, help func() bool) error
 		}
 	}
 	return nil
+}
+
+// lacksCrictl reports that the preconditions stopped a plan for want of crictl, and that the plan says how to get it.
+func lacksCrictl(err error, plan Plan) bool {
+	return err != nil && strings.Contains(err.Error(), "hash: crictl: not found") &&
+		slices.ContainsFunc(plan.Steps, func(s Step) bool { return strings.Contains(s.Text, "cri-tools") })
 }
 
 func (r *Session) step(ctx context.Context, shell *node.Shell, step Step) error {

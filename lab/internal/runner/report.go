@@ -20,6 +20,11 @@ type Report struct {
 		Headline string
 		Summary  string
 	}
+	Facts struct {
+		Matrix struct {
+			Rows []struct{ Name, State string }
+		}
+	}
 	Findings        []Finding
 	Recovery        *Plan
 	LaterRecoveries []Plan

@@ -42,3 +42,20 @@ func TestReportChecks(t *testing.T) {
 	_, err = r.printedPlan("fix-flag")
 	check("a command behind a prompt", err, false)
 }
+
+func TestReportMustAgreeWithTheCalls(t *testing.T) {
+	const calls = "T pods_run       yes 2 of 2\nT dns_works      no  4 of 10\n"
+	for rows, agrees := range map[string]bool{
+		`{"name":"running pods","state":"alive"},{"name":"cluster DNS","state":"degraded"},{"name":"etcd quorum","state":"dead"}`: true,
+		`{"name":"running pods","state":"dead"}`: false,
+		`{"name":"cluster DNS","state":"alive"}`: false,
+	} {
+		var r Report
+		if err := json.Unmarshal([]byte(`{"facts":{"matrix":{"rows":[`+rows+`]}}}`), &r); err != nil {
+			t.Fatal(err)
+		}
+		if err := r.checkCalls(calls); (err == nil) != agrees {
+			t.Errorf("%s: %v", rows, err)
+		}
+	}
+}

@@ -78,12 +78,16 @@ func (r *run) play(ctx context.Context) error {
 	if err := r.Perform(ctx, "wait", s.Wait...); err != nil {
 		return err
 	}
-	if err := r.RecordCalls(ctx, r.dir); err != nil {
+	calls, err := r.recordCalls(ctx, r.dir)
+	if err != nil {
 		return err
 	}
 	r.log.heading("first analysis")
 	report, err := Analyze(ctx, r.cluster, r.Coldplane, r.dir)
 	if err != nil {
+		return err
+	}
+	if err := report.checkCalls(calls); err != nil {
 		return err
 	}
 	if s.Expect.Advice != nil {

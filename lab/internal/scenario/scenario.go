@@ -55,15 +55,18 @@ type Advice struct {
 	Action
 	Printed string `json:"printed"` // runs the command that has this text, from the steps of the expected finding
 	Follow  string `json:"follow"`  // a script that prints a plan as coldplane verify does, which is then run
+	// Addresses each take the place of ADDRESS in the command that the finding gives for every address.
+	Addresses []string `json:"addresses"`
 }
 
 // Check returns an error unless the advice does exactly one thing.
 func (a Advice) Check() error {
+	chosen := slices.DeleteFunc([]bool{a.Printed != "", a.Follow != "", a.Addresses != nil}, func(set bool) bool { return !set })
 	switch {
-	case a.Printed == "" && a.Follow == "":
+	case len(chosen) == 0:
 		return a.Action.Check()
-	case a.Printed != "" && a.Follow != "", a.Action != Action{Node: a.Node}, a.Node == All:
-		return errors.New("printed and follow each stand alone, on one node")
+	case len(chosen) > 1, a.Action != Action{Node: a.Node}, a.Node == All:
+		return errors.New("printed, follow and addresses each stand alone, on one node")
 	}
 	return nil
 }
@@ -73,7 +76,9 @@ type Expect struct {
 	Reason   string   `json:"reason"`   // of the headline finding; alternatives are separated by |
 	Mentions []string `json:"mentions"` // texts that the headline finding has
 	Plan     string   `json:"plan"`
-	// Advice takes the place of Plan for a finding that raises no alarm.
+	// Outage says that the finding of Advice is the headline. Otherwise it must raise no alarm.
+	Outage bool `json:"outage"`
+	// Advice takes the place of Plan.
 	Advice     []Advice `json:"advice"`
 	Afterwards []Action `json:"afterwards"` // further checks of the recovered cluster
 	// Remains is the reason of a finding that is still true after the plan.

@@ -35,7 +35,7 @@ func status(r *report.Report, say *words.Words, well bool) []string {
 	if v.UserPlane != report.PlaneUnknown && v.UserPlane != "" {
 		out = append(out, say.T("Workloads: %s", say.T(v.UserPlane)))
 	}
-	if v.Control == report.PlaneDown || v.Control == report.PlaneDegraded {
+	if v.Control == report.PlaneDown || v.Control == report.PlaneDegraded || v.Incident == report.IncidentOngoing {
 		out = append(out, impact(r, say)...)
 	}
 	if well {
@@ -55,7 +55,8 @@ func impact(r *report.Report, say *words.Words) (out []string) {
 	m, _ := report.Fact[report.Matrix](r, report.FactMatrix)
 	byState := map[string][]string{}
 	for _, row := range []struct{ name, label string }{
-		{report.RowRunningPods, say.T("running pods")}, {report.RowKubectl, "kubectl"}, {report.RowNewPods, say.T("new pods")},
+		{report.RowRunningPods, say.T("running pods on the collected nodes")}, {report.RowServices, "Services"}, {report.RowDNS, "DNS"},
+		{report.RowKubectl, "kubectl"}, {report.RowNewPods, say.T("new pods")},
 	} {
 		state := report.NotKnown
 		if i := slices.IndexFunc(m.Rows, func(x report.MatrixRow) bool { return x.Name == row.name }); i >= 0 {
@@ -63,13 +64,19 @@ func impact(r *report.Report, say *words.Words) (out []string) {
 		} else if row.name == report.RowRunningPods {
 			return nil
 		}
+		if state == report.PlaneDegraded {
+			state, row.label = report.Dead, say.T("%s in part", row.label)
+		}
 		byState[state] = append(byState[state], row.label)
 	}
 	out = append(out, say.T("Works: %s", strings.Join(byState[report.Alive], ", ")))
 	if failing := byState[report.Dead]; failing != nil {
 		out = append(out, say.T("Fails: %s", strings.Join(failing, ", ")))
 	}
-	return append(out, say.T("Not tested: %s", strings.Join(append(byState[report.NotKnown], "Services", "DNS"), ", ")))
+	if unknown := byState[report.NotKnown]; unknown != nil {
+		out = append(out, say.T("Not tested: %s", strings.Join(unknown, ", ")))
+	}
+	return out
 }
 
 func etcd(r *report.Report, say *words.Words, well bool) string {

@@ -114,3 +114,4 @@
 "a read through the cluster's endpoint succeeded": "클러스터 엔드포인트를 통한 읽기에 성공했습니다"
 "no read through the cluster's endpoint succeeded": "클러스터 엔드포인트를 통한 읽기가 모두 실패했습니다"
 "%s (the kubelets cannot update this)": "%s (kubelet이 이 상태를 갱신할 수 없음)"
+"%d of %d connections from %s to the DNS Service succeeded": "%[3]s에서 DNS Service로 보낸 연결 %[2]d개 중 %[1]d개가 성공했습니다"

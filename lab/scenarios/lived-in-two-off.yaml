@@ -1,0 +1,15 @@
+about: Two of three control plane nodes are off, and the report must agree with the calls to the application.
+cluster: three
+options:
+  livedIn: true
+break:
+  - {node: cp1, powerOff: true}
+  - {node: cp2, powerOff: true}
+wait:
+  - {node: w1, run: sleep 70}
+expect:
+  reason: MembersDown|NoLeader
+  outage: true
+  advice:
+    - {node: cp1, powerOn: true}
+    - {node: cp2, powerOn: true}
