@@ -7,7 +7,7 @@ break:
 wait:
   - {node: w1, run: sleep 70}
 expect:
-  reason: MembersDown|MemberDown
+  reason: MembersDown
   outage: true
   advice:
     - {node: cp1, powerOn: true}

@@ -9,7 +9,8 @@ break:
 wait:
   - {node: w1, run: sleep 70}
 expect:
-  reason: EndpointUnusable|EndpointRefuses
+  reason: DependencyUnavailable
+  mentions: [A worker is cut off]
   outage: true
   advice:
     - {node: cp1, powerOn: true}

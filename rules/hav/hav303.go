@@ -41,9 +41,11 @@ func failingFunctions(p *analyze.Pass) error {
 			continue
 		}
 		f := analyze.Finding{Node: s.Node, Subject: s.Name, Component: s.Component(), Severity: report.High, ObservedAt: s.Time,
-			Text: msg.Sprintf("The control plane is degraded: %s.", s.Text), Evidence: evidence, Defect: defect.FunctionFails{Name: s.Name, Partial: s.Partial}}
+			Text: msg.Sprintf("The control plane is degraded: %s.", s.Text), Evidence: evidence, Defect: defect.FunctionFails{Name: s.Name, Partial: s.Partial, FromWorker: s.FromWorker}}
 		if outage := s.Name == report.FunctionAPI || s.Name == report.FunctionQuorum; outage && !s.Partial {
 			f.Severity, f.Text = report.Critical, msg.Sprintf("The control plane is down: %s.", s.Text)
+		} else if s.FromWorker {
+			f.Text = msg.Sprintf("A worker is cut off from the control plane: %s.", s.Text)
 		}
 		p.Report(f)
 	}

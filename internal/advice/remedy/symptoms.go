@@ -35,6 +35,9 @@ func ofSymptoms(p shell.Platform, d any) steps {
 		var out steps
 		if d.Behind != "" {
 			out = do(msg.Sprintf("Run coldplane collect on the machine behind %s, and analyze that bundle together with this input.", d.Behind))
+		} else if d.FromWorker {
+			return steps{{Text: "Check that the control plane nodes are on. Run coldplane collect on them, and analyze their bundles together with this input."},
+				{Text: "Check the name, load balancer or VIP that clients use, and any firewall on the way."}}
 		} else if d.Name == report.FunctionAPI && d.Partial {
 			out = do(msg.Text("Check the name, load balancer or VIP that clients use, and any firewall on the way."))
 		}

@@ -21,9 +21,10 @@ type (
 	PodNotReady struct{ Of report.ComponentName }
 	// FunctionFails is one of the report.Function constants.
 	FunctionFails struct {
-		Name    string
-		Partial bool   // for some clients
-		Behind  string // the address of a provider that is not in the input
+		Name       string
+		Partial    bool   // for some clients
+		Behind     string // the address of a provider that is not in the input
+		FromWorker bool   // only a worker saw it fail
 	}
 	// NoEndpoints is an admission webhook without a backend.
 	NoEndpoints struct{ Kind, Configuration string }

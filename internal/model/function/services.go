@@ -3,22 +3,27 @@ package function
 import (
 	"cmp"
 	"net/netip"
+	"net/url"
 	"slices"
 	"strings"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"coldplane/analyze"
 	"coldplane/analyze/cri"
 	"coldplane/analyze/host"
+	"coldplane/analyze/objects"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
+	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
 // Services says what the collectors' connections to the DNS Service show. One that succeeds has been
-// forwarded to a pod. Some that fail beside it went to an endpoint that is lost, as lookups do.
-// If all fail, a network policy may be all that is in the way. And DNS is never seen working,
+// forwarded to a pod. Those that fail prove little: a firewall or a network policy can stop a node and
+// let pods pass. They count only beside a DNS pod on a node that is lost. DNS is never seen working,
 // because nothing is sent.
 func Services(c *analyze.Ctx) (services, dns Status) {
 	services, dns = Status{Name: report.RowServices, State: report.FunctionUnknown}, Status{Name: report.RowDNS, State: report.FunctionUnknown}
@@ -45,11 +50,37 @@ func Services(c *analyze.Ctx) (services, dns Status) {
 		seen := Status{Text: msg.Sprintf("%d of %d connections from %s to the DNS Service succeeded", accepted, len(target.Rungs), n.Name),
 			Evidence: []analyze.Evidence{analyze.Context(ladder.Refs[i], target.URL)}}
 		services.State, services.Text, services.Evidence = report.FunctionWorking, seen.Text, seen.Evidence
-		if accepted < len(target.Rungs) {
+		if accepted < len(target.Rungs) && e.dnsPodIsLost() {
 			dns.State, dns.Partial, dns.Text, dns.Evidence = report.FunctionFailing, true, seen.Text, seen.Evidence
 		}
 	}
 	return services, dns
+}
+
+// dnsPodIsLost reports a DNS pod that is stored as ready, on a node that answers no probe.
+func (e *evidence) dnsPodIsLost() bool {
+	return e.objects != nil && slices.ContainsFunc(e.objects.PodsIn("kube-system").Items, func(p objects.Object[corev1.Pod]) bool {
+		ready := slices.ContainsFunc(p.Value.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue })
+		return p.Value.Labels["k8s-app"] == "kube-dns" && ready && e.isSilent(p.Value.Status.HostIP)
+	})
+}
+
+// isSilent reports that an address was probed, and that it neither accepted nor refused any connection.
+func (e *evidence) isSilent(address string) (probed bool) {
+	for _, n := range e.nodes {
+		ladder, err := host.Ladder.Of(e.c, n.Node)
+		if err != nil {
+			continue
+		}
+		for _, t := range ladder.Items {
+			if u, err := url.Parse(t.URL); err == nil && u.Hostname() == address && len(t.Rungs) > 0 {
+				if probed = true; t.Rungs[0].OK || syserr.Parse(t.Rungs[0].Error).Step == syserr.Listen {
+					return false
+				}
+			}
+		}
+	}
+	return probed
 }
 
 // isService reports that a node forwards an address to pods. The kubelet's clusterDNS may also be

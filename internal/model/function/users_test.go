@@ -47,7 +47,9 @@ func TestServicesNeedAConnectionThroughOne(t *testing.T) {
 		services, dns                              report.FunctionState
 	}{
 		{"all connect", ok + "," + ok, "", "kube-proxy", "", working, unknown},
-		{"an endpoint is lost", ok + "," + lost, "", "kube-proxy", "", working, failing},
+		{"a firewall may stop some", ok + "," + lost, "", "kube-proxy", "", working, unknown},
+		{"the node of a DNS pod is lost", ok + "," + lost + `]},{"name":"peer","url":"tcp://192.0.2.2:2380","rungs":[` + lost, "", "kube-proxy", "", working, failing},
+		{"that node refuses", ok + "," + lost + `]},{"name":"peer","url":"tcp://192.0.2.2:2380","rungs":[{"step":"tcp","error":"connection refused"}`, "", "kube-proxy", "", working, unknown},
 		{"none connects", lost + "," + lost, "", "kube-proxy", "", unknown, unknown},
 		{"a cache on the node", ok, "nodelocaldns", "kube-proxy", "", unknown, unknown},
 		{"IPVS", ok, "kube-ipvs0", "kube-proxy", "", working, unknown},
@@ -59,7 +61,9 @@ func TestServicesNeedAConnectionThroughOne(t *testing.T) {
 			"etc/kubernetes/kubelet.conf": "kind: Config\n",
 			"probe/ladder.json":           `[{"name":"cluster-dns","url":"tcp://10.96.0.10:53","rungs":[` + c.rungs + `]}]`,
 			"crictl/ps.json":              `{"containers":[{"id":"a1","metadata":{"name":"` + c.container + `"},"state":"CONTAINER_RUNNING"}]}`,
-			hostfacts.InterfacesPath[1:]:  `[{"name":"eth0","addresses":["192.0.2.1/24"]}]`,
+			"pods.json": `{"apiVersion":"v1","kind":"List","items":[{"apiVersion":"v1","kind":"Pod","metadata":{"name":"coredns","namespace":"kube-system","labels":{"k8s-app":"kube-dns"}},
+				"status":{"hostIP":"192.0.2.2","conditions":[{"type":"Ready","status":"True"}]}}]}`,
+			hostfacts.InterfacesPath[1:]: `[{"name":"eth0","addresses":["192.0.2.1/24"]}]`,
 		}
 		if c.link != "" {
 			files[hostfacts.InterfacesPath[1:]] = `[{"name":"` + c.link + `","addresses":["10.96.0.10/32"]}]`

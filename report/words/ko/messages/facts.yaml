@@ -127,3 +127,5 @@
 "%s Once it is back, %d of %d members are up, and quorum is restored.": "%[1]s 이 멤버가 돌아오면 멤버 %[3]d개 중 %[2]d개가 실행되어 쿼럼이 복구됩니다."
 "%s Once it is back, at least %d of %d members are up. Quorum needs %d, and the state of %d is unknown.": "%[1]s 이 멤버가 돌아오면 멤버 %[3]d개 중 최소 %[2]d개가 실행됩니다. 쿼럼에는 %[4]d개가 필요하며 %[5]d개의 상태는 알 수 없습니다."
 "%s Once it is back, %d of %d members are up, but quorum needs %d.": "%[1]s 이 멤버가 돌아오면 멤버 %[3]d개 중 %[2]d개가 실행되지만 쿼럼에는 %[4]d개가 필요합니다."
+"A worker is cut off from the control plane: %s.": "워커가 컨트롤 플레인과 단절되었습니다: %s."
+"Check that the control plane nodes are on. Run coldplane collect on them, and analyze their bundles together with this input.": "컨트롤 플레인 노드가 켜져 있는지 확인하십시오. 그 노드들에서 coldplane collect를 실행하고, 그 번들을 이 입력과 함께 분석하십시오."
