@@ -37,6 +37,7 @@ type List[T any] struct {
 	Problems  []string
 
 	unlisted bundle.Reason // why a Source may lack some
+	moved    int           // of those that failed: etcd has overwritten them meanwhile
 }
 
 // Complete reports that every live object of the type was read.
@@ -64,6 +65,9 @@ func (l List[T]) Reason() bundle.Reason {
 	}
 	if l.unlisted != "" && l.Failed == 0 {
 		return l.unlisted
+	}
+	if l.moved > 0 && l.moved == l.Failed {
+		return bundle.Unreadable
 	}
 	return bundle.Damaged
 }

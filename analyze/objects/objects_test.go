@@ -2,6 +2,7 @@ package objects
 
 import (
 	"bytes"
+	"os"
 	"reflect"
 	"slices"
 	"strings"
@@ -16,7 +17,11 @@ import (
 
 func set(t *testing.T, spec string) *Set {
 	t.Helper()
-	p := t.TempDir() + "/snapshot.db"
+	return setAt(t, t.TempDir()+"/snapshot.db", spec)
+}
+
+func setAt(t *testing.T, p, spec string) *Set {
+	t.Helper()
 	if err := storetest.Write(p, spec); err != nil {
 		t.Fatal(err)
 	}
@@ -258,6 +263,17 @@ func TestDamagedStoreProvesNoAbsence(t *testing.T) {
 	}
 	if _, err := s.ConfigMap("kube-system", "kubeadm-config"); err != nil {
 		t.Errorf("an object that is there: %v", err)
+	}
+}
+
+func TestRecordsThatEtcdOverwritesAreNotDamaged(t *testing.T) {
+	file := t.TempDir() + "/snapshot.db"
+	s := setAt(t, file, sample)
+	if err := os.WriteFile(file, make([]byte, s.DB.File.Size+4096), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if l := s.Nodes(); l.Complete() || l.Reason() != bundle.Unreadable {
+		t.Errorf("the list is %s: %s", l.Reason(), l.Unread("nodes"))
 	}
 }
 

@@ -69,9 +69,7 @@ func ask(s *Set, sel selection, qs ...asker) {
 		wanted = append(wanted, v)
 	}
 	s.Store.LoadEach(wanted, MaxObject.Get(), func(v etcdstore.Version, r etcdstore.Record, err error) bool {
-		if errors.Is(err, etcdstore.ErrTooLarge) {
-			err = tooLarge()
-		}
+		err = s.loadError(err)
 		for _, q := range qs {
 			q.take(Item{Key: v.Key, Rev: v.Rev.Main, CreateRev: r.CreateRev, Ref: s.Ref(v), Value: r.Value, Err: err})
 		}
@@ -92,11 +90,22 @@ func ask(s *Set, sel selection, qs ...asker) {
 // load reads one record into buf, where that is long enough.
 func load(s *Set, v etcdstore.Version, buf []byte) (etcdstore.Record, error) {
 	r, err := s.Store.LoadInto(buf, v, MaxObject.Get())
-	if errors.Is(err, etcdstore.ErrTooLarge) {
-		err = tooLarge()
-	}
-	return r, err
+	return r, s.loadError(err)
 }
+
+// loadError says why a record could not be loaded, or returns nil.
+func (s *Set) loadError(err error) error {
+	switch {
+	case errors.Is(err, etcdstore.ErrTooLarge):
+		return tooLarge()
+	case err != nil && s.DB != nil && s.DB.Changed():
+		return errMoved
+	}
+	return err
+}
+
+// errMoved is no damage: a running etcd uses the pages of old records again.
+var errMoved = errors.New("etcd has written to the file since it was opened")
 
 func (q *question[T]) full() bool { return q.More }
 
@@ -127,6 +136,8 @@ func (q *question[T]) take(it Item) {
 		q.Failed++
 		if errors.Is(err, errEmptied) {
 			q.Emptied++
+		} else if errors.Is(err, errMoved) {
+			q.moved++
 		}
 		if len(q.Problems) < maxProblems {
 			q.Problems = append(q.Problems, fmt.Sprintf("%s: %v", it.Key, err))

@@ -464,6 +464,7 @@ func RuntimeConfig(b []byte) {
 			accounts(line, func(start, end int, _ string) { mask(line[start:end]) })
 			Check(line)
 		default:
+			line = maskTOMLComment(line)
 			key, value, ok := bytes.Cut(line, []byte("="))
 			k := strings.Trim(string(bytes.TrimSpace(key)), `"'`)
 			switch {
@@ -488,6 +489,26 @@ func RuntimeConfig(b []byte) {
 			}
 		}
 	})
+}
+
+// maskTOMLComment masks the comment at the end of a line, and returns what precedes it.
+func maskTOMLComment(line []byte) []byte {
+	var quote byte
+	for i := 0; i < len(line); i++ {
+		switch c := line[i]; {
+		case quote == '"' && c == '\\':
+			i++
+		case c == quote:
+			quote = 0
+		case quote != 0:
+		case c == '"', c == '\'':
+			quote = c
+		case c == '#':
+			mask(line[i:])
+			return line[:i]
+		}
+	}
+	return line
 }
 
 // HostFile masks a text such as /etc/hosts and /etc/resolv.conf: its comments, and

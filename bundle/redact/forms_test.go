@@ -67,6 +67,7 @@ func TestFormsInFiles(t *testing.T) {
 	}
 	overwrites(t, func(b []byte) { Kubeconfig(b) }, "users:\n- user: {«token:Winter26»}\n- user:\n    client-key: /var/lib/kubelet/pki/a.pem\n    client-certificate-data: «q7ZsOXOy0fNyG0»\n    exec: {command: «get Winter26»}\n")
 	overwrites(t, RuntimeConfig, "# '''\n[mirrors.\"bob:«Winter26»@h\"]\na = \"\"\"\n«Winter26»=\n\"\"\"\nversion = 2\n")
+	overwrites(t, RuntimeConfig, "root = \"/a#b\" # «Winter26»\nimports = [ # «see» [«1»]\n  'a.toml', # «Winter26»\n]\nSystemdCgroup = true # «ours»\n")
 }
 
 func overwrites(t *testing.T, scrub func([]byte), form string) {

@@ -1,6 +1,7 @@
 package hav
 
 import (
+	"slices"
 	"strings"
 
 	"coldplane/analyze"
@@ -34,7 +35,6 @@ var _ = Rules.Add(&analyze.Rule{
 var (
 	haSection  = lazyregexp.New(`^(global|defaults|frontend|backend|listen|userlist|peers|resolvers)\b\s*(\S*)`)
 	haServer   = lazyregexp.New(`^\s+server\s+(\S+)\s+\S+:(\d+)(.*)`)
-	checked    = lazyregexp.New(`\bcheck\b`)
 	healthPath = lazyregexp.New(`/(healthz|readyz|livez)`)
 )
 
@@ -74,6 +74,7 @@ func lines(f *bundle.File) []string {
 func haproxy(p *analyze.Pass, f *bundle.File) bool {
 	ls := lines(f)
 	name, httpchk, defaultChk := "", false, false
+	inherited, byDefault := false, false // default-server has check: that of the defaults section, and the one in effect
 	type server struct {
 		line  int
 		text  string
@@ -92,7 +93,7 @@ func haproxy(p *analyze.Pass, f *bundle.File) bool {
 				break
 			}
 		}
-		servers, httpchk = nil, false
+		servers, httpchk, byDefault = nil, false, inherited
 	}
 	for i, l := range ls {
 		if strings.HasPrefix(strings.TrimSpace(l), "#") {
@@ -109,15 +110,26 @@ func haproxy(p *analyze.Pass, f *bundle.File) bool {
 			if name == "defaults" {
 				defaultChk = true
 			}
+		case strings.HasPrefix(strings.TrimSpace(l), "default-server"):
+			if byDefault = checks(l, byDefault); strings.HasPrefix(name, "defaults") {
+				inherited = byDefault
+			}
 		case haServer.MatchString(l):
 			m := haServer.FindStringSubmatch(l)
 			if m[2] == "6443" || strings.Contains(name, "kube") || strings.Contains(name, "api") {
-				servers = append(servers, server{i + 1, l, checked.MatchString(m[3])})
+				servers = append(servers, server{i + 1, l, checks(m[3], byDefault)})
 			}
 		}
 	}
 	flush()
 	return ls != nil
+}
+
+// checks reports whether the options of a server switch health checks on.
+func checks(options string, byDefault bool) bool {
+	options, _, _ = strings.Cut(options, "#")
+	words := strings.Fields(options)
+	return (byDefault || slices.Contains(words, "check")) && !slices.Contains(words, "no-check")
 }
 
 // keepalived reads whether the address follows the API's health.

@@ -1,6 +1,7 @@
 package recovery_test
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -90,6 +91,9 @@ func outsideTheFrame(r *report.Report) (faults []string) {
 				faults = append(faults, fmt.Sprintf("%s does not check %s before its first change", x.Plan, s.Node))
 			default:
 				changed = true
+			}
+			if strings.Contains(s.Command, "systemctl restart") && s.Node != "" && !strings.HasPrefix(s.Command, `: "${checked:?}" &&`) {
+				faults = append(faults, fmt.Sprintf("%s restarts a service on %s even if its preconditions have failed", x.Plan, s.Node))
 			}
 			if s.Diff != "" && !slices.ContainsFunc(x.Steps, func(p report.Step) bool { return p.Node == s.Node && strings.Contains(p.Command, "a file has changed") }) {
 				faults = append(faults, fmt.Sprintf("%s edits a file on %s without a check of the old value", x.Plan, s.Node))
@@ -206,5 +210,19 @@ func TestFirstStepFitsTheIncident(t *testing.T) {
 				t.Errorf("the warning is %q", r.Verdict.DoNot)
 			}
 		})
+	}
+}
+
+func TestDirectoryInPlaceOfACredential(t *testing.T) {
+	for _, name := range []string{"controller-manager.conf", "pki/apiserver.crt"} {
+		root := unpacked(t, testdata+"corpus/untouched-one/cp1.tar.zst")
+		file := filepath.Join(root, "etc/kubernetes", name)
+		if err := errors.Join(os.Remove(file), os.Mkdir(file, 0o755)); err != nil {
+			t.Fatal(err)
+		}
+		r := analyzed(t, time.Time{}, root)
+		if r.Recovery == nil || !slices.ContainsFunc(r.Recovery.Steps, func(s report.Step) bool { return strings.Contains(s.Command, "rmdir /etc/kubernetes/"+name) }) {
+			t.Errorf("no plan removes the directory %s: %+v", name, r.Recovery)
+		}
 	}
 }

@@ -24,8 +24,9 @@ type edit struct {
 	added  bool   // a flag is new
 	old    []oldValue
 
-	inserted map[int][]string // lines before that of an index
-	deleted  map[int]bool
+	commented map[int]bool     // lines whose masked comment was cut off
+	inserted  map[int][]string // lines before that of an index
+	deleted   map[int]bool
 }
 
 // plain matches values that need no quoting in YAML, an environment file or a unit.
@@ -34,7 +35,8 @@ var plain = lazyregexp.New(`^[\w./:=,@+*\[\]-]*$`)
 // newEdit works out changes on the text of a file. ok is false if one of them does not apply to
 // exactly one place, or touches a line with a secret.
 func newEdit(text string, changes ...report.Change) (e *edit, ok bool) {
-	e = &edit{lines: strings.Split(text, "\n"), inserted: map[int][]string{}, deleted: map[int]bool{}}
+	e = &edit{inserted: map[int][]string{}, deleted: map[int]bool{}}
+	e.lines, e.commented = uncommented(text)
 	for _, c := range changes {
 		if !plain.MatchString(c.Flag) || !plain.MatchString(c.Value) || !e.apply(c) {
 			return nil, false
@@ -72,6 +74,8 @@ func (e *edit) apply(c report.Change) bool {
 		return true
 	case !e.replace(t.line, old, now):
 		return false
+	case last && e.commented[t.line]:
+		e.script[len(e.script)-1] = e.address(t.line, key) + "s|" + pattern(key) + "[^[:space:]]*|" + replacement(now) + "|"
 	case last:
 		e.script[len(e.script)-1] = e.address(t.line, key) + "s|" + pattern(key) + ".*|" + replacement(now) + "|"
 	}
@@ -189,6 +193,21 @@ func (e *edit) address(i int, text string) string {
 // showable reports whether a line is as it is on the node, and holds no secret.
 func showable(line string) bool {
 	return !strings.Contains(line, redact.Marker) && !masked.MatchString(line) && scan.Redact(line) == line
+}
+
+var trailingComment = lazyregexp.New(`^(\s*[^\s#].*?)\s+#(.*)$`)
+
+// uncommented returns the lines of a text without the comments that follow a setting and that the
+// collector overwrote. An edit can neither match nor show them, and leaves them in the node's file.
+func uncommented(text string) (lines []string, commented map[int]bool) {
+	lines, commented = strings.Split(text, "\n"), map[int]bool{}
+	for i, line := range lines {
+		m := trailingComment.FindStringSubmatch(line)
+		if m != nil && redact.Masked([]byte(m[2])) && strings.Count(m[1], `"`)%2 == 0 && strings.Count(m[1], "'")%2 == 0 {
+			lines[i], commented[i] = m[1], true
+		}
+	}
+	return lines, commented
 }
 
 // masked matches a word that the collector overwrote.

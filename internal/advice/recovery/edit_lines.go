@@ -12,8 +12,9 @@ const maxLines = 2000
 // editTo is the edit that turns one text into another. ok is false if they are equal, or if it
 // touches a line with a secret.
 func editTo(before, after string) (e *edit, ok bool) {
-	a, b := strings.Split(before, "\n"), strings.Split(after, "\n")
-	if before == after || len(a) > maxLines || len(b) > maxLines || strings.Contains(before, "\r") {
+	a, commented := uncommented(before)
+	b, _ := uncommented(after)
+	if slices.Equal(a, b) || len(a) > maxLines || len(b) > maxLines || strings.Contains(before, "\r") {
 		return nil, false
 	}
 	// common[i][j] is the length of the longest common subsequence of a[i:] and b[j:].
@@ -26,7 +27,7 @@ func editTo(before, after string) (e *edit, ok bool) {
 			}
 		}
 	}
-	e = &edit{lines: a}
+	e = &edit{lines: a, commented: commented}
 	for i, j := 0, 0; i < len(a) || j < len(b); i, j = i+1, j+1 {
 		from, added := i, []string(nil)
 		for (i < len(a) || j < len(b)) && (i == len(a) || j == len(b) || a[i] != b[j]) {
@@ -66,6 +67,8 @@ func (e *edit) hunk(from, to int, added []string) bool {
 			e.script = append(e.script, number+`{\|`+pattern(old)+"|d}")
 		} else if now, indented := strings.CutPrefix(added[k], line[:len(line)-len(old)]); indented && old != "" {
 			e.script = append(e.script, number+"s|"+pattern(old)+"|"+replacement(now)+"|")
+		} else if e.commented[from+k] {
+			e.script = append(e.script, number+"s|^"+pattern(line)+"|"+replacement(added[k])+"|")
 		} else {
 			e.script = append(e.script, number+"s|^"+pattern(line)+"$|"+replacement(added[k])+"|")
 		}

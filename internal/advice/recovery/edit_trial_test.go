@@ -61,3 +61,28 @@ func TestEditChecksTheOldValue(t *testing.T) {
 		}
 	}
 }
+
+func TestEditKeepsAMaskedComment(t *testing.T) {
+	const (
+		onNode    = "command:\n- etcd\n- --a=1  # don't change\n- --b=hidden # ours\nport: 1 # too\n"
+		collected = "command:\n- etcd\n- --a=1  # xxx'x xxxxxx\n- --b=xxxxxx # xxxx\nport: 1 # xxx\n"
+	)
+	flag := func(c report.Change) *edit { e, _ := newEdit(collected, c); return e }
+	field, _ := editTo(collected, strings.Replace(collected, "port: 1", "port: 2", 1))
+	for _, c := range []struct {
+		edit     *edit
+		old, now string
+	}{{flag(set("a", "5")), "--a=1", "--a=5"}, {flag(set("b", "6")), "--b=hidden", "--b=6"}, {field, "port: 1", "port: 2"}} {
+		if c.edit == nil {
+			t.Fatalf("no edit of %s", c.old)
+		}
+		file := filepath.Join(t.TempDir(), "etcd.yaml")
+		if err := os.WriteFile(file, []byte(onNode), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		script := strings.Join(append(c.edit.unchanged(file), c.edit.sed("", file)), " && ")
+		if out, err := exec.Command(testenv.Tool(t, "bash"), "-c", script).Output(); err != nil || string(out) != strings.Replace(onNode, c.old, c.now, 1) {
+			t.Errorf("%s: %v\n%s", script, err, out)
+		}
+	}
+}

@@ -79,11 +79,12 @@ func (s kubeadmScript) reissue(a reissue) bool {
 	x := issuedFiles[a.file]
 	config, commands := s.saveCredentials(a.node, configEdit{names: a.names}.options())
 	if name, ok := strings.CutSuffix(a.file, ".crt"); ok {
+		commands = append(commands, s.clear(a.node, name+".key"), s.clear(a.node, a.file))
 		commands = append(commands, s.staged(x.phase, []string{pkiDir + x.ca + ".crt", pkiDir + x.ca + ".key"}, name+".key", a.file)...)
 	} else { // kubeadm refuses to write beside a broken kubeconfig
 		commands = append(commands, "kubeadm init phase "+x.phase+" --config "+config+" --kubeconfig-dir "+s.kept("new"),
-			"cp "+s.kept("new")+"/"+path.Base(a.file)+" "+kubeDir)
+			s.clear(a.node, a.file), "cp "+s.kept("new")+"/"+path.Base(a.file)+" "+kubeDir)
 	}
 	return s.add(a.node, msg.Sprintf("Back up the credentials and issue a new %s.", strings.TrimPrefix(a.file, kubeDir)),
-		check{command: "find " + a.file + " -newer " + config, expect: a.file}, commands...)
+		check{command: "find -H " + a.file + " -maxdepth 0 -type f -newer " + config, expect: a.file}, commands...)
 }

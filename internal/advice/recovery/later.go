@@ -25,7 +25,8 @@ func layer(f *report.Finding) int {
 // It leaves out what needs a new collection first: a second change of one file, and any of etcd's members or data.
 func (c *cluster) planOthers(first *plan, others []*report.Finding) {
 	r, headline := c.report, c.root()
-	if len(r.Verdict.DoNot) > 0 || first != nil && r.Recovery == nil { // a plan may do what the report warns of
+	postponed := first != nil && r.Recovery == nil && (first.missing != nil || slices.ContainsFunc(first.actions, changesEtcd) || c.endangered(first, headline) != nil)
+	if len(r.Verdict.DoNot) > 0 || postponed { // a plan may do what the report warns of
 		return
 	}
 	var touched []string

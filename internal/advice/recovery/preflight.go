@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"maps"
+	"os"
 	"path"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/health"
+	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -54,8 +56,20 @@ func (s *script) frame() []report.Step {
 		}
 		checks.addChecks(n, text, s.preflight(n, u)...)
 	}
-	return append(checks.steps, s.steps...)
+	for _, step := range s.steps {
+		if u, _ := usageOf([]report.Step{{Command: definitions.ReplaceAllString(step.Command, "")}}); len(u.calls) > 0 {
+			step.Command = guard + " &&\n" + step.Command
+		}
+		checks.steps = append(checks.steps, step)
+	}
+	return checks.steps
 }
+
+// guard makes bash refuse a step that is pasted although the preconditions have failed, or into another shell.
+const guard = `: "${checked:?}"`
+
+// definitions matches the commands that only define a function.
+var definitions = lazyregexp.New(`(?m)^\w+\(\) \{.*\}(?: &&\n|$)`)
 
 // programs returns the calls of programs that a node may lack, sorted.
 func (u usage) programs() []string {
@@ -113,6 +127,9 @@ func (s *script) require(n *node, commands ...string) {
 func (c *cluster) hostname(n *node) string {
 	if n.files == nil {
 		return ""
+	}
+	if name, err := os.Hostname(); n.files.Live && err == nil && shell.Object(name) == name {
+		return name
 	}
 	// /etc/hostname does not count, because DHCP or cloud-init may set another name.
 	if m := known(host.Machine.Get(c.engine.Ctx(n.files))); m != nil && shell.Object(m.Hostname) == m.Hostname {

@@ -50,7 +50,7 @@ func TestEveryPlanHasAScenarioAndIsDocumented(t *testing.T) {
 // kubeadm upgrade node phase kubelet-config fails when the file that it replaces is absent.
 func TestKubeletConfigIsCreatedFirst(t *testing.T) {
 	steps := render(&cluster{Platform: shell.Kubeadm, report: &report.Report{}}, []action{writeKubeletConfig{node: &node{name: "cp1"}}})
-	if len(steps) != 2 || !strings.HasPrefix(steps[1].Command, "touch /var/lib/kubelet/config.yaml &&\nkubeadm upgrade node phase kubelet-config") {
+	if len(steps) != 2 || !strings.HasPrefix(steps[1].Command, guard+" &&\ntouch /var/lib/kubelet/config.yaml &&\nkubeadm upgrade node phase kubelet-config") {
 		t.Errorf("%+v", steps)
 	}
 }

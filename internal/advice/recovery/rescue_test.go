@@ -68,11 +68,11 @@ func TestRescueOrRestore(t *testing.T) {
 // The step goes on after a rescue with losses and after a refused snapshot, and stops at any other failure.
 func TestRescueStepAndExitCodes(t *testing.T) {
 	steps := analyzed(t, time.Time{}, damagedNode).Recovery.Steps
-	step := steps[slices.IndexFunc(steps, func(s report.Step) bool { return strings.HasPrefix(s.Command, "rescue()") })]
+	step := steps[slices.IndexFunc(steps, func(s report.Step) bool { return strings.Contains(s.Command, "\nrescue()") })]
 	for _, c := range []struct{ withSnapshot, without, want string }{
 		{"0", "4", "with the snapshot"}, {"1", "4", "with the snapshot"}, {"2", "1", "without it"}, {"2", "2", ""}, {"3", "3", ""},
 	} {
-		program := `coldplane() { case "$*" in *etcd-snapshot.db*) echo with the snapshot; return ` + c.withSnapshot + ";; esac; echo without it; return " + c.without + "; }\n"
+		program := `checked=passed; coldplane() { case "$*" in *etcd-snapshot.db*) echo with the snapshot; return ` + c.withSnapshot + ";; esac; echo without it; return " + c.without + "; }\n"
 		command := regexp.MustCompile(`/root/recovery[-0-9]*`).ReplaceAllLiteralString(step.Command, t.TempDir())
 		out, err := exec.CommandContext(t.Context(), "bash", "-c", program+command).CombinedOutput()
 		if strings.TrimSpace(string(out)) != c.want || (err == nil) != (c.want != "") {

@@ -22,6 +22,7 @@ const (
 	expiry        // the time at which both expire
 	front         // the cause is a credential of the pod that holds the address which the effect is about
 	kine          // the node, and the cause is in the compaction of kine, and the effect is logged, not measured
+	probed        // the effect is measured, not logged: a log may be about another address
 )
 
 // A step leads from any of some reasons to any of others.
@@ -51,7 +52,7 @@ var consequences = []step{
 	{reasons{reason.VersionMismatch, reason.FlagRemovedInTarget}, reasons{reason.UnknownFlag}, process},
 	{reasons{reason.UpgradeUnfinished}, reasons{reason.FlagsDiffer, reason.OutdatedVersion}, cluster},
 	{reasons{reason.ExternalEtcdMismatch}, reasons{reason.WrongEndpoint, reason.FlagsDiffer}, cluster},
-	{reasons{reason.HealthCheckBlind}, reasons{reason.EndpointUnusable}, cluster},
+	{reasons{reason.HealthCheckBlind}, reasons{reason.EndpointUnusable}, probed},
 
 	// Credentials.
 	{reasons{reason.ClockWrong}, reasons{reason.CAExpired, reason.CertificateExpired, reason.KubeletCredentialBroken, reason.VIPCredential, reason.CertificateExpiresSoon}, node},
@@ -120,6 +121,8 @@ func (s scope) holds(a, b *finding) bool {
 		return sameNode(a, b) && a.Component == b.Component
 	case kine:
 		return sameNode(a, b) && a.Rule == "CAP117" && b.Reported
+	case probed:
+		return !b.Reported
 	case object:
 		return a.Subject == b.Subject
 	case file:
