@@ -118,7 +118,7 @@ func seriesCommand[R results](cmd *cobra.Command, count int, minDelay time.Durat
 	f.Uint64Var(&c.Seed, "seed", 0, "seed of all that is drawn; 0 takes a random one")
 	f.IntVar(&c.Count, "count", count, "collections to make")
 	f.DurationVar(&c.MaxDelay, "max-delay", 5*time.Minute, "longest wait before a collection")
-	f.IntVar(&c.Jobs, "jobs", 1, "clusters that run at once")
+	f.IntVar(&c.Jobs, "jobs", 1, "clusters that run at once, with at most twice as many control plane nodes")
 	f.StringVar(&only, "only", "", "draw only what has a name that matches this regular expression")
 	f.StringVar(&c.Coldplane, "coldplane", "bin/coldplane", "the program under test")
 	f.StringVar(&out, "out", "bin/"+cmd.Use+"-results", "the bundles go to VERSION-SEED in this directory")

@@ -128,7 +128,7 @@ func TestUnusableKubeconfig(t *testing.T) {
 			got = append(got, string(f.Severity)+" "+f.Message)
 		}
 	}
-	if want := []string{`critical scheduler.conf is not a valid kubeconfig. Reason: current-context "xsystem:kube-scheduler@kubernetes" is not defined. kube-scheduler cannot start with it.`}; !slices.Equal(got, want) {
+	if want := []string{`critical scheduler.conf is not a valid kubeconfig: current-context "xsystem:kube-scheduler@kubernetes" is not defined. kube-scheduler cannot start with it.`}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

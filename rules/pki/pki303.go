@@ -105,7 +105,7 @@ func brokenConfig(p *analyze.Pass, n *bundle.Node, k *kubeconfig.Node, b *kubeco
 	}
 	sev, who, uses := endsAtStart(k, b.Path)
 	p.Report(analyze.Finding{Node: n, Subject: path.Base(b.Path), Args: report.Args{Path: b.Path}, Severity: sev, Defect: badKubeconfig(k, b.Path), Evidence: append([]analyze.Evidence{analyze.See(ref, m.Detail)}, uses...),
-		Text: msg.Sentences(msg.Sprintf("%s is not a valid kubeconfig. Reason: %s.", b.Path, m.Detail), who)})
+		Text: msg.Sentences(msg.Sprintf("%s is not a valid kubeconfig: %s.", b.Path, m.Detail), who)})
 }
 
 // unusable reports a kubeconfig of which client-go makes no client.
@@ -116,7 +116,7 @@ func unusable(p *analyze.Pass, n *bundle.Node, k *kubeconfig.Node, c *kubeconfig
 	}
 	sev, who, uses := endsAtStart(k, c.File.Origin)
 	p.Report(analyze.Finding{Node: n, Subject: c.Name, Args: report.Args{Path: c.File.Origin}, Severity: sev, Defect: badKubeconfig(k, c.File.Origin), Evidence: append(ev, uses...),
-		Text: msg.Sentences(msg.Sprintf("%s is not a valid kubeconfig. Reason: %s.", c.Name, c.Faults[0].Message), who)})
+		Text: msg.Sentences(msg.Sprintf("%s is not a valid kubeconfig: %s.", c.Name, c.Faults[0].Message), who)})
 }
 
 func badKubeconfig(k *kubeconfig.Node, file string) defect.BadKubeconfig {

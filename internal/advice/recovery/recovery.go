@@ -73,7 +73,7 @@ var planners = []planner{
 	{"start-service", []report.Reason{reason.KubeletDown, reason.RuntimeDown, reason.Stopped}, startStopped},
 	{"restart", []report.Reason{reason.StaleCredential, reason.StaleAfterRestore}, restartStale},
 	{"renew-certificates", expiry, renewCertificates},
-	{"kubelet-credentials", append(expiry, reason.KubeletCredentialBroken, reason.CertificateUntrusted), kubeletCredentials},
+	{"kubelet-credentials", append(expiry, reason.KubeletCredentialBroken, reason.CertificateUntrusted, reason.KubeconfigInvalid), kubeletCredentials},
 	{"reissue", badFile, reissueFiles},
 	{"disable-webhook", []report.Reason{reason.WebhookUnavailable}, disableWebhook},
 	{"finish-upgrade", []report.Reason{reason.UpgradeUnfinished}, finishUpgrade},

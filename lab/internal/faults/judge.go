@@ -68,7 +68,7 @@ func Judge(ctx context.Context, coldplane, campaign string) (results Results, er
 var headline = regexp.MustCompile(`^.*(\n  .*)*`)
 
 func judge(name string, r record, report *runner.Report, ways []*Way) Result {
-	result := Result{Name: name, Faults: r.Faults, Named: -1, HasPlan: report.Recovery != nil, Repair: r.Repair, Headline: strings.Join(strings.Fields(headline.FindString(report.Text)), " ")}
+	result := Result{Name: name, Faults: r.Faults, Named: -1, HasPlan: report.HasPlan(), Repair: r.Repair, Headline: strings.Join(strings.Fields(headline.FindString(report.Text)), " ")}
 	says := func(pattern string) bool { return regexp.MustCompile("(?i)" + pattern).MatchString(result.Headline) }
 	for i, f := range r.Faults {
 		for _, w := range ways {

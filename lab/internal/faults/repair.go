@@ -21,7 +21,7 @@ const minPlanned = 0.5
 // A repair is what became of a printed plan.
 type repair struct {
 	Plan string `json:"plan"`
-	// Helped says that there were two faults, and the lab had to undo the one that the headline does not name.
+	// Helped says that there were two faults, and the lab had to undo one that has no plan.
 	Helped bool   `json:"helped,omitempty"`
 	Error  string `json:"error,omitempty"` // "" if every command and check passed, and all functions and applications work
 	// FalsePass says that every check of the plan passed, and the cluster did not work.
@@ -53,15 +53,21 @@ func (c campaign) followPlan(ctx context.Context, running *cluster.Cluster, sess
 		return nil, err
 	}
 	report, err := runner.AnalyzeBundles(ctx, c.Coldplane, dir)
-	if err != nil || report.Recovery == nil {
+	if err != nil || !report.HasPlan() {
 		return nil, err
 	}
-	out, named := &repair{Plan: report.Recovery.Plan}, judge(filepath.Base(dir), r, report, ways).Named
+	plan, planErr := report.PrintedPlan()
+	out, named := &repair{}, judge(filepath.Base(dir), r, report, ways).Named
+	other := 1 - named // the fault that has no plan, if there is such a one
+	if report.Recovery == nil {
+		out.Plan, other = report.LaterRecoveries[0].Plan, named
+	} else {
+		out.Plan = report.Recovery.Plan
+	}
 	help := func() bool {
 		if out.Helped || len(r.Faults) != 2 || named < 0 {
 			return false
 		}
-		other := 1 - named
 		out.Helped = true
 		return session.Perform(ctx, "undo the other fault", scenario.Action{Node: r.Faults[other].Node, Until: script("", undoDir(other+1)+"repair")}) == nil
 	}
@@ -69,8 +75,10 @@ func (c campaign) followPlan(ctx context.Context, running *cluster.Cluster, sess
 	if err != nil {
 		return nil, err
 	}
-	plan, err := report.PrintedPlan()
-	if err == nil {
+	if report.Recovery == nil { // the report says to fix the headline's cause first
+		help()
+	}
+	if err = planErr; err == nil {
 		err = session.Follow(ctx, plan, help)
 	}
 	if err == nil {

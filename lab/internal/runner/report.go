@@ -95,8 +95,16 @@ func (r *Report) printedPlan(want string) (*Plan, error) {
 	return r.PrintedPlan()
 }
 
-// PrintedPlan returns the report's plan with its commands as the text report prints them, indented and wrapped.
+// HasPlan reports a plan for the headline or for another cause.
+func (r *Report) HasPlan() bool { return r.Recovery != nil || len(r.LaterRecoveries) > 0 }
+
+// PrintedPlan returns the report's plans. The commands of the headline's are as the text report prints them, indented and wrapped.
 func (r *Report) PrintedPlan() (*Plan, error) {
+	if r.Recovery == nil {
+		plan := r.LaterRecoveries[0]
+		plan.Later = r.LaterRecoveries[1:]
+		return &plan, nil
+	}
 	plan, rest := *r.Recovery, r.Text
 	plan.Steps, plan.Later = slices.Clone(plan.Steps), r.LaterRecoveries
 	for i := range plan.Steps {

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/semaphore"
 
 	"coldplane/lab/internal/cluster"
 	"coldplane/lab/internal/programs"
@@ -30,7 +31,7 @@ type Settings struct {
 	Seed      uint64
 	Count     int
 	MaxDelay  time.Duration
-	Jobs      int            // clusters that run at once
+	Jobs      int            // clusters that run at once, with at most twice as many control plane nodes
 	Only      *regexp.Regexp // of the names of what the seed draws from
 	Progress  io.Writer
 }
@@ -66,12 +67,19 @@ func Run[S Step](ctx context.Context, c Settings, all []Series[S], take func(con
 	failures := make([]error, len(all))
 	var g errgroup.Group
 	g.SetLimit(max(c.Jobs, 1))
+	// An overloaded host is a fault of every cluster on it, and most of the load comes from control plane nodes.
+	nodes := semaphore.NewWeighted(int64(max(2*c.Jobs, len(cluster.Three.Nodes()))))
 	for i, s := range all {
 		s.Steps = slices.DeleteFunc(s.Steps, func(st S) bool {
 			_, err := os.Stat(filepath.Join(c.Dir, st.Dir(), recordFile))
 			return err == nil
 		})
 		g.Go(func() error {
+			size := int64(len(s.Kind.Nodes()))
+			if err := nodes.Acquire(ctx, size); err != nil {
+				return err
+			}
+			defer nodes.Release(size)
 			for len(s.Steps) > 0 && ctx.Err() == nil {
 				tried, err := take(ctx, s)
 				failures[i], s.Steps = errors.Join(failures[i], err), s.Steps[tried:]

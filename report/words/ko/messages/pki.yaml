@@ -169,7 +169,7 @@
 "The host name of the API endpoint does not resolve.": "API 엔드포인트의 호스트 이름이 조회되지 않습니다."
 "Check that the node can resolve the name in the error. Fix the DNS record, the resolver or /etc/hosts.": "노드가 오류에 나온 이름을 조회할 수 있는지 확인하십시오. DNS 레코드, 리졸버 또는 /etc/hosts를 고치십시오."
 "kubectl's kubeconfig has the CA of another cluster, as after a new kubeadm init.": "kubeadm init을 다시 실행한 경우처럼 kubectl의 kubeconfig에 다른 클러스터의 CA가 들어 있습니다."
-"%s is not a valid kubeconfig. Reason: %s.": "%s은(는) 올바른 kubeconfig가 아닙니다. 원인: %s."
+"%s is not a valid kubeconfig: %s.": "%s은(는) 올바른 kubeconfig가 아닙니다: %s."
 "Correct %s, restore it from a backup, or issue it again.": "%s을(를) 고치거나, 백업에서 복원하거나, 다시 발급하십시오."
 "Restart %s so that it reads the new file.": "새 파일을 읽도록 %s을(를) 재시작하십시오."
 "%s cannot start with it.": "%s이(가) 이 파일로 시작할 수 없습니다."

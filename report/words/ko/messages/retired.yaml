@@ -117,3 +117,4 @@
 "If a directory is refused, repeat the last command without it.": "거부된 디렉터리가 있으면 그것을 빼고 마지막 명령을 다시 실행하십시오."
 "more than %s": "%s 넘게"
 "Check that this node has coldplane rescue and enough disk space. This stops nothing.": "이 노드에 coldplane rescue와 충분한 디스크 공간이 있는지 확인하십시오. 아무것도 중지하지 않습니다."
+"%s is not a valid kubeconfig. Reason: %s.": "%s은(는) 올바른 kubeconfig가 아닙니다. 원인: %s."
