@@ -1,6 +1,7 @@
 package health_test
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -112,6 +113,8 @@ func TestState(t *testing.T) {
 		"Talos holds etcd back": {newScene().file("var/log/empty.txt", "x").file("talosctl.txt",
 			"NODE  SERVICE  STATE  HEALTH  LAST CHANGE  LAST EVENT\n192.0.2.1  etcd  Waiting  ?  9m ago  Waiting for time sync\n"), component.Etcd, health.Down},
 
+		"a standby that was killed":       {restarted("137 Error", standby), controllers, health.Up},
+		"one that ran out of memory":      {restarted("137 OOMKilled", standby), controllers, health.Failing},
 		"a standby that got SIGTERM":      {restarted("2 Error", standby), controllers, health.Up},
 		"after a power cut":               {restarted("255 Unknown", forbidden), controllers, health.Up},
 		"a leader that is a standby now":  {restarted("1 Error", forbidden, leaseLost), controllers, health.Up},
@@ -212,5 +215,23 @@ func TestNotJoined(t *testing.T) {
 	}
 	if newScene().file("var/log/kubelet.log", "x").health(t).NotJoined {
 		t.Error("a few files of a node prove that it has not joined")
+	}
+}
+
+// kubeadm reset removes the containers and leaves their logs.
+func TestRemovedContainerHasNotCrashedOfAnErrorThatItOutlived(t *testing.T) {
+	line := func(ago time.Duration, level, text string) string {
+		at := now.Add(-ago)
+		return fmt.Sprintf("%s stderr F %s%s       1 a.go:1] %s\n", at.Format(time.RFC3339Nano), level, at.Format("0102 15:04:05.000000"), text)
+	}
+	worked := line(150*time.Second, "I", "successfully acquired lease kube-system/kube-controller-manager") + line(95*time.Second, "E", `sync "a/b" failed with a widget`)
+	for log, want := range map[string]health.State{worked: health.Failing, worked + line(90*time.Second, "I", "Syncing"): health.Up} {
+		s := newScene().ready().runs(component.ControllerManager, run{began: 30 * time.Second, ended: 29 * time.Second, lines: []string{standby}}).
+			file("var/log/pods/kube-system_kube-controller-manager-cp1_u1/kube-controller-manager/0.log", "%s", log)
+		s.files["crictl/ps.json"] = bytes.ReplaceAll(s.files["crictl/ps.json"], []byte(`"attempt":0`), []byte(`"attempt":1`))
+		s.file("var/log/pods/kube-system_kube-controller-manager-cp1_u1/kube-controller-manager/1.log", "%s", line(29*time.Second, "I", standby[2:]))
+		if now := s.health(t).Of(component.ControllerManager).Now(); now.State != want {
+			t.Errorf("it is %s (%s), want %s, after\n%s", now.State, now.Text, want, log)
+		}
 	}
 }

@@ -380,7 +380,8 @@ func (c client) endpointFails(n *Need) *Cause {
 	closes := f.Step == syserr.Answer && f.Reason == ""
 	asABalancerWould := f.Step == syserr.Route || f.Step == syserr.Listen || closes
 	lasts := f.Measured() || f.Last.Sub(f.First) >= observe.LastMoments
-	if n.Provider.Component != component.APIServer || !asABalancerWould || !lasts {
+	answersSince := c.answers(n.Target) && c.probed(n.Target).Rungs[0].At.After(f.Last) // without a backend, it fails every connection
+	if n.Provider.Component != component.APIServer || !asABalancerWould || !lasts || answersSince {
 		return nil
 	}
 	if at != nil { // a node's own address, unless another program has the port

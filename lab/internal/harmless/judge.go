@@ -17,6 +17,7 @@ const minOK = 0.9
 type Result struct {
 	Name      string
 	FirstWord string
+	Incident  bool     // the report has one that goes on
 	Alarms    []string // an ongoing incident, and findings that the untouched cluster lacks
 }
 
@@ -24,8 +25,8 @@ type Result struct {
 // rules that may report a risk, because a setting was changed.
 func judge(name string, r, untouched *runner.Report, risks []string) Result {
 	word, _, _ := strings.Cut(r.Text, " ")
-	result := Result{Name: name, FirstWord: word}
-	if r.Verdict.Incident == "ongoing" {
+	result := Result{Name: name, FirstWord: word, Incident: r.Verdict.Incident == "ongoing"}
+	if result.Incident {
 		result.Alarms = append(result.Alarms, "an incident goes on: "+r.Verdict.Summary)
 	}
 	for _, f := range r.Findings {
@@ -63,7 +64,8 @@ func (rs Results) Print(w io.Writer) {
 		}
 	}
 	alarmed, ok := rs.count()
-	fmt.Fprintf(w, "%d collections: %d with a false alarm, %d begin with OK\n", len(rs), alarmed, ok)
+	incidents := slices.DeleteFunc(slices.Clone(rs), func(r Result) bool { return !r.Incident })
+	fmt.Fprintf(w, "%d collections: %d with a false alarm, %d of them with an incident; %d begin with OK\n", len(rs), alarmed, len(incidents), ok)
 }
 
 // Check returns an error unless the results meet the campaign's targets.

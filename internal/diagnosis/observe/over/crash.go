@@ -25,6 +25,9 @@ const (
 	Repaired                // what ended the run before was seen to be gone
 )
 
+// loop is more restarts than one change causes.
+const loop = 3
+
 // A restart is a run that goes on, after one that ended.
 type restart struct {
 	*Judge
@@ -43,6 +46,8 @@ func (j *Judge) OfCrash(c report.ComponentName, runs process.Runs, erring bool) 
 	switch r := (restart{j, c, prev, run, prev.Words()}); {
 	case j.Serving && r.servesNow(), j.Serving && !erring && r.disproved():
 		return Repaired
+	case j.Serving && !erring && runs.Restarts() < loop && r.interrupted() && r.competes():
+		return Passed
 	case prev.Crashed() && !r.gotPast(runs.Restarts()):
 		return Pending
 	}
@@ -65,6 +70,17 @@ func (j *Judge) MayCrashAgain(name report.ComponentName, why report.Reason) bool
 		return false
 	}
 	return !run.Began().IsZero() && !j.End.IsZero() && j.End.Sub(run.Began()) < calm
+}
+
+// interrupted reports that nothing shows the run before to have failed by itself. It was killed, or its
+// container was removed while it worked, and it had gone on after its last error.
+func (r restart) interrupted() bool {
+	if c := r.prev.Container; c != nil {
+		code := r.prev.ExitCode()
+		return (code == 137 || code == 143) && c.Reason != "OOMKilled"
+	}
+	wentOn := r.words != nil && r.words.Signature == nil && r.words.Line.Level == 'E' && r.prev.Log.To.Sub(r.words.Line.Time) > process.ExitDelay
+	return r.run.Container != nil && r.prev.Ready() && wentOn
 }
 
 // servesNow reports an API server that gave up before it served. As it serves now, it has got further,
@@ -130,7 +146,6 @@ func (r restart) gotPast(restarts int) bool {
 	if r.run.Began().IsZero() || r.Until(r.run).IsZero() {
 		return r.run.Container != nil || r.run.Ready()
 	}
-	const loop = 3 // more restarts than one change causes
 	age, lasted := r.Age(r.run), r.prev.Lasted()
 	leaseLost := r.words != nil && r.words.Reason == reason.LeaseLost
 	switch {
