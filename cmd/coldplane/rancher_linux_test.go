@@ -312,6 +312,7 @@ func TestRancherFailedRestoreCanBeRepeated(t *testing.T) {
 	c := rancherCluster(t, "zip")
 	r := c.analyze()
 	r.Recovery.Steps = slices.DeleteFunc(r.Recovery.Steps, func(s report.Step) bool { return s.Expect != "done" })
+	r.Recovery.Steps[0].Command = "checked=passed\n" + r.Recovery.Steps[0].Command // in the shell of the first attempt
 	c.put("cp1/"+rke2Server+"db/etcd.before-recovery-20261226-0935/member/snap/db", "old", 0)
 	if log, ok := c.rehearse(r, "cp1", ""); !ok || string(readFile(t, c.glob("cp1/" + rke2Server + "db/etcd.before-*/member/snap/db")[0])) != "old" {
 		t.Errorf("it fails, or overwrites the old data:\n%s", log)
@@ -360,6 +361,9 @@ func TestRancherRenewalWaitsOnlyWithQuorum(t *testing.T) {
 	expectText(t, c.plan(parseReport(t, []byte(out))), `# on cp1`+rotate+`[^\n]*/readyz\n# on cp2`, "echo started")
 }
 
+// guarded matches the command that refuses a step until the preconditions have passed.
+const guarded = `: "\$\{checked:\?\}" &&\n`
+
 func TestRancherStartsEveryStoppedServer(t *testing.T) {
 	c := rancherCluster(t, "k3s-expired")
 	units := readFile(t, filepath.Join(rancherCluster(t, "k3s-stopped").dir, "cp1/host/units.json"))
@@ -369,13 +373,13 @@ func TestRancherStartsEveryStoppedServer(t *testing.T) {
 	for _, node := range []string{"cp1", "cp2", "cp3"} {
 		c.put(node+"/host/units.json", string(units), 0)
 	}
-	expectText(t, c.plan(c.analyze()), `^Start k3s on cp1, cp2, cp3\n.*# on cp1\nsystemctl start --no-block k3s\n# check: [^\n]*echo started\n# on cp2\n[^#]*# check: [^\n]*/readyz`, "")
+	expectText(t, c.plan(c.analyze()), `^Start k3s on cp1, cp2, cp3\n.*# on cp1\n`+guarded+`systemctl start --no-block k3s\n# check: [^\n]*echo started\n# on cp2\n[^#]*# check: [^\n]*/readyz`, "")
 }
 
 func TestRancherStopsOnlyTheControlPlane(t *testing.T) {
 	c := rancherCluster(t, "rke2-moved")
-	expectText(t, c.plan(c.analyze()), `# on cp3\nsystemctl stop rke2-server &&\n\{ pkill -f '\^etcd --config-file=/data/rke2/server/db/etcd/config'.*`+
-		`# on cp3\ntest [^\n]*-lname '/data/rke2/server/db/etcd/member/\*'[^#]*mv -T /data/rke2/`, `/var/lib/rancher`)
+	expectText(t, c.plan(c.analyze()), `# on cp3\n`+guarded+`systemctl stop rke2-server &&\n\{ pkill -f '\^etcd --config-file=/data/rke2/server/db/etcd/config'.*`+
+		`# on cp3\n`+guarded+`test [^\n]*-lname '/data/rke2/server/db/etcd/member/\*'[^#]*mv -T /data/rke2/`, `/var/lib/rancher`)
 }
 
 func TestRancherMovesNoDataThatIsInUse(t *testing.T) {
