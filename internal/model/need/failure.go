@@ -56,7 +56,8 @@ func (c client) dials(t hostfacts.Target, address string) bool {
 	case hostfacts.TargetKubelet:
 		return c.name == component.APIServer
 	case hostfacts.TargetOtherKubelet:
-		return c.name == component.APIServer && c.kubeletServedAt(address, t.Rungs[0].At)
+		tunneled := c.settings.Last("egress-selector-config-file") != nil // Konnectivity and RKE2 need no open port
+		return c.name == component.APIServer && !tunneled && c.kubeletServedAt(address, t.Rungs[0].At)
 	case hostfacts.TargetProbe:
 		return c.name == component.Kubelet
 	}
@@ -68,7 +69,8 @@ func (c client) dials(t hostfacts.Target, address string) bool {
 func (c client) kubeletServedAt(address string, at time.Time) bool {
 	return slices.ContainsFunc(c.all.nodes, func(o *node) bool {
 		own, started := o.probed(address), o.health.Of(component.Kubelet).Started()
-		return own != nil && own.Name == hostfacts.TargetKubelet && own.Rungs[0].OK && o.health.Booted.Before(at) && started.Add(over.StartUp).Before(at)
+		wasRunning := !started.IsZero() && o.health.Booted.Before(at) && started.Add(over.StartUp).Before(at)
+		return own != nil && own.Name == hostfacts.TargetKubelet && own.Rungs[0].OK && wasRunning
 	})
 }
 
