@@ -27,7 +27,7 @@ var programs = map[string]msg.Text{
 	"curl":      "", "kubeadm": "", "kubectl": "", "openssl": "",
 }
 
-var preflightText = msg.Text("Check the preconditions. All services keep running.")
+var preflightText = msg.Text("Check the preconditions. This stops no process.")
 
 // frame puts a plan's steps behind a preflight check for each of their nodes. Those checks are
 // derived from the steps, so that no action can forget one.

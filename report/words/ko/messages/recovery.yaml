@@ -77,7 +77,7 @@
 "etcdctl is in etcd's release archive.": "etcdctl은 etcd 릴리스 아카이브에 있습니다."
 "etcdutl is in etcd's release archive.": "etcdutl은 etcd 릴리스 아카이브에 있습니다."
 "ps is in the package procps.": "ps는 procps 패키지에 있습니다."
-"Check the preconditions. All services keep running.": "전제 조건을 확인하십시오. 모든 서비스는 계속 실행됩니다."
+"Check the preconditions. This stops no process.": "전제 조건을 확인하십시오. 이 단계는 어떤 프로세스도 중지하지 않습니다."
 "This plan follows the documentation and source code of %s. The coldplane project has not run it.": "이 계획은 %s의 문서와 소스 코드를 따릅니다. coldplane 프로젝트에서 실행해 본 적은 없습니다."
 "Make sure that the disk has free space, then start the member with etcd 3.5.7 or later, which drops a partial last record. Go on only if that fails.": "디스크에 여유 공간이 있는지 확인한 뒤, 불완전한 마지막 레코드를 버리는 etcd 3.5.7 이상으로 멤버를 시작하십시오. 실패한 경우에만 다음 단계로 진행하십시오."
 "Check whether %s allows TCP port %s, and allow it. If it does, check security groups and routes between the nodes.": "%s에서 TCP 포트 %s 허용 여부를 확인하고 허용하십시오. 이미 허용되어 있다면 노드 사이의 보안 그룹과 라우트를 확인하십시오."
