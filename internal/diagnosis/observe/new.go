@@ -8,12 +8,15 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/scan"
+	"coldplane/analyze/logs/signature"
 	"coldplane/internal/diagnosis/observe/mask"
 	"coldplane/internal/diagnosis/observe/over"
 	"coldplane/internal/diagnosis/observe/process"
 	"coldplane/internal/diagnosis/observe/rank"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/episode"
+	"coldplane/internal/model/event"
+	"coldplane/internal/model/function"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/syserr"
 )
@@ -29,13 +32,14 @@ type NewError struct {
 // owners come last. The fact is always there.
 var NewErrors = &analyze.Fact[[]NewError]{
 	Name: "observe.new-errors", Scope: analyze.PerCluster, Ambient: true,
-	Needs: []analyze.Need{health.OnNode, episode.OnNode},
+	Needs: []analyze.Need{health.OnNode, episode.OnNode, function.IsWorker},
 	Compute: func(c *analyze.Ctx) ([]NewError, error) {
 		t := tally{byTemplate: map[string]*rank.Group{}, latest: map[*rank.History]logged{}}
 		for _, n := range c.Set().All() {
 			if j, err := episode.OnNode.Of(c, n); err == nil {
-				h, _ := health.OnNode.Of(c, n) // always there
-				t.addNode(j, h)
+				h, _ := health.OnNode.Of(c, n)          // always there
+				worker, _ := function.IsWorker.Of(c, n) // always there
+				t.addNode(j, h, worker)
 			}
 		}
 		var out []NewError
@@ -60,10 +64,14 @@ type logged struct {
 	runs process.Runs
 }
 
-func (t *tally) addNode(j *over.Judge, h *health.Node) {
+func (t *tally) addNode(j *over.Judge, h *health.Node, worker bool) {
 	statuses := []*health.Status{h.Of(component.Runtime)}
 	for _, p := range health.Programs {
 		statuses = append(statuses, h.Of(p.Component))
+	}
+	var normal logs.At
+	if worker { // it needs no static pods
+		normal, _ = j.Logs.LastEvent(signature.Kubelet, event.ManifestsUnreadable)
 	}
 	begin := firstLine(j.Logs)
 	for _, s := range statuses {
@@ -71,7 +79,7 @@ func (t *tally) addNode(j *over.Judge, h *health.Node) {
 		for _, r := range s.Runs {
 			if r.Log != nil {
 				p.Runs, p.End = append(p.Runs, &r), j.Logs.EndLike(r.Log.Stream)
-				t.addRun(subject{s, j}, p, &r)
+				t.addRun(subject{s, j}, p, &r, normal)
 			}
 		}
 	}
@@ -90,9 +98,11 @@ func firstLine(l *logs.Node) (first time.Time) {
 	return first
 }
 
-// addRun adds the errors of r, which is the latest run of p so far.
-func (t *tally) addRun(c subject, p *rank.Program, r *process.Run) {
-	errs := slices.Concat(r.Log.Errors, r.Log.Foreign)
+// addRun adds the errors of r, which is the latest run of p so far. It leaves out the one that ends at normal.
+func (t *tally) addRun(c subject, p *rank.Program, r *process.Run, normal logs.At) {
+	errs := slices.DeleteFunc(slices.Concat(r.Log.Errors, r.Log.Foreign), func(e scan.Template) bool {
+		return r.Log.Stream == normal.Stream && e.Last.Number == normal.Line
+	})
 	if w := r.Words(); w != nil && !w.Orderly && !slices.ContainsFunc(errs, func(e scan.Template) bool { return e.Last.Number == w.Line.Number }) {
 		errs = slices.Insert(errs, 0, scan.Template{Count: 1, First: w.Line, Last: w.Line})
 	}

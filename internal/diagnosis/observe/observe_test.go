@@ -139,3 +139,16 @@ func TestNewErrorsOfTheCorpus(t *testing.T) {
 		}
 	}
 }
+
+func TestAWorkerNeedsNoManifestDirectory(t *testing.T) {
+	const corpus = "../../../testdata/corpus/lived-in-no-backend/"
+	errs, _ := observe.NewErrors.Get(open(t, corpus+"cp1.tar.zst", corpus+"w1.tar.zst").Ctx(nil))
+	if len(errs) == 0 {
+		t.Fatal("no new errors")
+	}
+	for _, e := range errs {
+		if strings.Contains(e.Text, "config path") {
+			t.Errorf("%s: %s", e.Node, e.Text)
+		}
+	}
+}

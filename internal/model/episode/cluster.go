@@ -18,8 +18,8 @@ import (
 
 // A Cluster is what was measured of the control plane when it was collected.
 type Cluster struct {
-	// Working says that every node's API server was ready, that no component or etcd member was down,
-	// and that no function failed.
+	// Working says that the API server of every node but the workers was ready, that no component or
+	// etcd member was down, and that no function failed.
 	Working bool
 
 	nodes     map[string]*health.Node
@@ -30,17 +30,19 @@ type Cluster struct {
 // OfCluster is always there: without measurements it is not Working.
 var OfCluster = &analyze.Fact[*Cluster]{
 	Name: "episode.cluster", Scope: analyze.PerCluster, Ambient: true,
-	Needs: []analyze.Need{health.OnNode, function.OfCluster, quorum.Joined},
+	Needs: []analyze.Need{health.OnNode, function.IsWorker, function.OfCluster, quorum.Joined},
 	Compute: func(c *analyze.Ctx) (*Cluster, error) {
-		out := &Cluster{Working: len(c.Set().Nodes) > 0, nodes: map[string]*health.Node{}}
+		out := &Cluster{Working: true, nodes: map[string]*health.Node{}}
+		served := false
 		for _, n := range c.Set().Nodes {
-			h, _ := health.OnNode.Of(c, n) // always there
-			out.nodes[n.Name], out.Working = h, out.Working && h.Serving
+			h, _ := health.OnNode.Of(c, n)          // always there
+			worker, _ := function.IsWorker.Of(c, n) // always there
+			out.nodes[n.Name], out.Working, served = h, out.Working && (h.Serving || worker), served || h.Serving
 			for s := range h.All() {
 				out.add(s)
 			}
 		}
-		if out.Working {
+		if out.Working = out.Working && served; out.Working {
 			functions, _ := function.OfCluster.Get(c) // always there
 			out.Working = !slices.ContainsFunc(functions, func(s function.Status) bool { return s.Failing() || s.Waiting })
 			if v, err := quorum.Joined.Get(c); err == nil && len(v.Clusters) > 0 {

@@ -101,3 +101,20 @@ func TestJudge(t *testing.T) {
 		}
 	}
 }
+
+func TestWorkersDoNotKeepTheControlPlaneFromWorking(t *testing.T) {
+	for inputs, want := range map[string]bool{"healthy/cp1": true, "healthy/cp1 healthy/w1": true, "healthy/w1": false, "no-backend/cp1 no-backend/w1": false} {
+		var paths []string
+		for _, name := range strings.Fields(inputs) {
+			paths = append(paths, "../../../testdata/corpus/lived-in-"+name+".tar.zst")
+		}
+		set, err := bundle.Open(t.Context(), paths, bundle.Options{SpoolDir: t.TempDir()})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer set.Close()
+		if c, _ := episode.OfCluster.Get(analyze.New(t.Context(), set, analyze.Options{}).Ctx(nil)); c.Working != want {
+			t.Errorf("%s: working is %t", inputs, c.Working)
+		}
+	}
+}

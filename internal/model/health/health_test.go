@@ -11,7 +11,9 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/analyzetest"
 	"coldplane/bundle"
+	"coldplane/internal/diagnosis/observe/over"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/event"
 	"coldplane/internal/model/health"
 	"coldplane/report"
 )
@@ -97,6 +99,11 @@ func TestState(t *testing.T) {
 	restarted := func(exit string, words ...string) *scene {
 		return newScene().ready().runs(controllers, run{9 * minute, minute, exit, words}, run{began: 30 * second, ended: 29 * second, lines: []string{standby}})
 	}
+	killedOften := func(backOff time.Duration) *scene {
+		reboot := run{9 * time.Hour, 8 * time.Hour, "255 Unknown", nil}
+		return newScene().ready().runs(controllers, reboot, reboot, run{2 * minute, 30*second + backOff, "137 Error", []string{standby}},
+			run{began: 30 * second, ended: 29 * second, lines: []string{standby}})
+	}
 	for name, c := range map[string]struct {
 		scene *scene
 		of    report.ComponentName
@@ -113,6 +120,8 @@ func TestState(t *testing.T) {
 		"Talos holds etcd back": {newScene().file("var/log/empty.txt", "x").file("talosctl.txt",
 			"NODE  SERVICE  STATE  HEALTH  LAST CHANGE  LAST EVENT\n192.0.2.1  etcd  Waiting  ?  9m ago  Waiting for time sync\n"), component.Etcd, health.Down},
 
+		"killed, restarted at once":       {killedOften(15 * second), controllers, health.Up},
+		"killed, and held back":           {killedOften(45 * second), controllers, health.Failing},
 		"a standby that was killed":       {restarted("137 Error", standby), controllers, health.Up},
 		"one that ran out of memory":      {restarted("137 OOMKilled", standby), controllers, health.Failing},
 		"a standby that got SIGTERM":      {restarted("2 Error", standby), controllers, health.Up},
@@ -144,6 +153,29 @@ func TestLostLeaseIsRepairedOnlyWithoutErrors(t *testing.T) {
 			run{began: 30 * time.Second, ended: time.Second, lines: []string{standby, last}})
 		if got := s.health(t).Of(component.ControllerManager).Repaired; got != want {
 			t.Errorf("after %q: repaired is %t", last, got)
+		}
+	}
+}
+
+func TestCrashAtTheStartIsRepairedOnceARunGetsFurther(t *testing.T) {
+	const (
+		second  = time.Second
+		unknown = `E "command failed" err="the widget is upside down"`
+		leads   = "I successfully acquired lease kube-system/kube-controller-manager"
+	)
+	atStart := run{61 * second, time.Minute, "1 Error", []string{unknown}}
+	for name, c := range map[string]struct {
+		before, now run
+		want        bool
+	}{
+		"it leads":                  {atStart, run{began: 9 * second, ended: second, lines: []string{standby, leads}}, true},
+		"it stands by":              {atStart, run{began: 50 * second, ended: 49 * second, lines: []string{standby}}, true},
+		"it has only just started":  {atStart, run{began: 9 * second, ended: 8 * second, lines: []string{standby}}, false},
+		"it crashed as the leader":  {run{65 * second, time.Minute, "1 Error", []string{leads, unknown}}, run{began: 50 * second, ended: second, lines: []string{leads}}, false},
+		"it crashed after a minute": {run{2 * time.Minute, time.Minute, "1 Error", []string{unknown}}, run{began: 50 * second, ended: 49 * second, lines: []string{standby}}, false},
+	} {
+		if got := newScene().ready().runs(component.ControllerManager, c.before, c.now).health(t).Of(component.ControllerManager).Repaired; got != c.want {
+			t.Errorf("%s: repaired is %t", name, got)
 		}
 	}
 }
@@ -233,5 +265,15 @@ func TestRemovedContainerHasNotCrashedOfAnErrorThatItOutlived(t *testing.T) {
 		if now := s.health(t).Of(component.ControllerManager).Now(); now.State != want {
 			t.Errorf("it is %s (%s), want %s, after\n%s", now.State, now.Text, want, log)
 		}
+	}
+}
+
+func TestLastWordsOfARepairedStandbyAreOver(t *testing.T) {
+	const inUse = `E "command failed" err="listen tcp 127.0.0.1:10257: bind: address already in use"`
+	h := newScene().ready().runs(component.ControllerManager, run{62 * time.Second, 61 * time.Second, "1 Error", []string{inUse}},
+		run{began: time.Minute, ended: 59 * time.Second, lines: []string{standby}}).health(t)
+	at, ok := h.Judge.Logs.LastEvent(0, event.AddressInUse)
+	if !ok || h.Judge.Of(over.Logged(at)).Proof != over.GotFurther {
+		t.Errorf("logged: %t, verdict: %+v", ok, h.Judge.Of(over.Logged(at)))
 	}
 }

@@ -46,7 +46,7 @@ func (j *Judge) OfCrash(c report.ComponentName, runs process.Runs, erring bool) 
 	switch r := (restart{j, c, prev, run, prev.Words()}); {
 	case j.Serving && r.servesNow(), j.Serving && !erring && r.disproved():
 		return Repaired
-	case j.Serving && !erring && runs.Restarts() < loop && r.interrupted() && r.competes():
+	case j.Serving && !erring && !r.inLoop(runs.Restarts()) && r.interrupted() && r.competes():
 		return Passed
 	case prev.Crashed() && !r.gotPast(runs.Restarts()):
 		return Pending
@@ -70,6 +70,14 @@ func (j *Judge) MayCrashAgain(name report.ComponentName, why report.Reason) bool
 		return false
 	}
 	return !run.Began().IsZero() && !j.End.IsZero() && j.End.Sub(run.Began()) < calm
+}
+
+// inLoop reports restarts in a row. The kubelet's count includes those of other days, but its
+// back-off does not: that reaches 20 seconds at the third restart in a row.
+func (r restart) inLoop(restarts int) bool {
+	const backOff = 20 * time.Second
+	timed := r.prev.Container != nil && !r.prev.Container.FinishedAt.IsZero() && !r.run.Began().IsZero()
+	return restarts >= loop && (!timed || r.run.Began().Sub(r.prev.EndedAt()) >= backOff)
 }
 
 // interrupted reports that nothing shows the run before to have failed by itself. It was killed, or its
@@ -112,6 +120,8 @@ func (r restart) disproved() bool {
 		fixed = r.Mounts != nil && HasRoom(r.Mounts, syserr.Parse(r.words.Text).Path)
 	}
 	switch {
+	case class == reason.Unclassified:
+		return r.startsNow()
 	case r.of == component.APIServer:
 		return fixed || class == reason.Unavailable || class == reason.Credential
 	case r.of == component.Etcd:
@@ -122,6 +132,15 @@ func (r restart) disproved() bool {
 		return r.Age(r.run) > streak.Turns*leaseRetry && r.competes()
 	}
 	return class == reason.Unavailable
+}
+
+// startsNow reports that the run before gave up while it was starting, whatever its words, and that this one has started.
+func (r restart) startsNow() bool {
+	if !r.prev.GaveUp() || r.prev.Ready() || r.prev.Began().IsZero() || r.prev.Lasted() > streak.Settling/streak.Turns {
+		return false
+	}
+	standsBy := r.of != component.Etcd && r.of != component.APIServer && r.Age(r.run) > streak.Settling && r.competes()
+	return r.run.Ready() || standsBy
 }
 
 // competes reports that a client leads, or stands by without an error that hinders it.

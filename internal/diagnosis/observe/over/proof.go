@@ -180,7 +180,7 @@ func (j *Judge) gotFurther(e Error) bool {
 	if e.survivesRestart() && e.Effect != signature.Fatal {
 		return false
 	}
-	if s := j.writer(e.Program); s != nil && s.Repaired && e.Effect == signature.Fatal && s.Started.After(e.Last) {
+	if s := j.writer(e.Program); s != nil && s.Repaired && (e.Effect == signature.Fatal || s.endedWith(e)) && s.Started.After(e.Last) {
 		return true // also a standby, which never says that it is ready
 	}
 	long := calm
@@ -199,6 +199,12 @@ func (j *Judge) gotFurther(e Error) bool {
 		r := s.Result
 		return s != e.Stream && !s.OnHost && s.Component == e.Stream.Component && r.First.After(e.Last) && r.Last.Sub(r.First) >= long
 	})
+}
+
+// endedWith reports that the error is what the component last exited with, whatever its signature expects.
+func (c *Component) endedWith(e Error) bool {
+	run, ok := c.LastEnded()
+	return ok && run.Words() != nil && run.Log.Stream == e.Stream && run.Words().Line.Number == e.Line
 }
 
 // rebooted reports that the machine was restarted after the error, and that its program has been
