@@ -97,7 +97,7 @@ func (l *loss) look() {
 	}
 	if s, err := objects.Cluster.Get(l.c); err == nil {
 		for _, p := range s.Pods().Items {
-			if coreDNSPod(p.Value) && p.Value.Status.Phase == corev1.PodRunning {
+			if objects.IsClusterDNS(p.Value) && p.Value.Status.Phase == corev1.PodRunning {
 				l.dns[p.Value.Spec.NodeName]++
 			}
 		}

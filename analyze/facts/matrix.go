@@ -100,17 +100,13 @@ func (g *grid) leaders(s *objects.Set) {
 	}
 }
 
-func coreDNSPod(p *corev1.Pod) bool {
-	return p.Namespace == "kube-system" && p.Labels["k8s-app"] == "kube-dns"
-}
-
 // coreDNS says where CoreDNS was last seen.
 func (g *grid) coreDNS(s *objects.Set) {
 	nodes := map[string]bool{}
 	running, all := 0, 0
 	var refs []bundle.Ref
 	for _, p := range s.Pods().Items {
-		if !coreDNSPod(p.Value) {
+		if !objects.IsClusterDNS(p.Value) {
 			continue
 		}
 		all++

@@ -35,6 +35,11 @@ func (s *Set) Pods() List[corev1.Pod] {
 	})
 }
 
+// IsClusterDNS reports a pod of the cluster's DNS server. CoreDNS has kept the label of kube-dns.
+func IsClusterDNS(p *corev1.Pod) bool {
+	return p.Namespace == "kube-system" && p.Labels["k8s-app"] == "kube-dns"
+}
+
 func openPod(p *corev1.Pod) bool {
 	return p.Namespace == "kube-system" || p.Status.Phase == corev1.PodPending
 }

@@ -69,7 +69,7 @@ func dnsPlacement(p *analyze.Pass) error {
 	pods, running := 0, 0
 	system := set.PodsIn("kube-system")
 	for _, o := range system.Items {
-		if !isDNS(o.Value) || o.Value.DeletionTimestamp != nil {
+		if !objects.IsClusterDNS(o.Value) || o.Value.DeletionTimestamp != nil {
 			continue
 		}
 		pods++
@@ -137,7 +137,7 @@ func moved(p *analyze.Pass, set *objects.Set, on []string) {
 		return true
 	}
 	for _, o := range set.PodsIn("kube-system").Items {
-		if d := o.Value.DeletionTimestamp; d != nil && isDNS(o.Value) && tell(o.Value.Spec.NodeName, d.Time, analyze.See(o.Ref, o.Value.Name+" is being deleted")) {
+		if d := o.Value.DeletionTimestamp; d != nil && objects.IsClusterDNS(o.Value) && tell(o.Value.Spec.NodeName, d.Time, analyze.See(o.Ref, o.Value.Name+" is being deleted")) {
 			return
 		}
 	}
@@ -147,8 +147,4 @@ func moved(p *analyze.Pass, set *objects.Set, on []string) {
 			return
 		}
 	}
-}
-
-func isDNS(pod *corev1.Pod) bool {
-	return pod.Namespace == "kube-system" && pod.Labels["k8s-app"] == "kube-dns"
 }

@@ -61,7 +61,7 @@ func Services(c *analyze.Ctx) (services, dns Status) {
 func (e *evidence) dnsPodIsLost() bool {
 	return e.objects != nil && slices.ContainsFunc(e.objects.PodsIn("kube-system").Items, func(p objects.Object[corev1.Pod]) bool {
 		ready := slices.ContainsFunc(p.Value.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue })
-		return p.Value.Labels["k8s-app"] == "kube-dns" && ready && e.isSilent(p.Value.Status.HostIP)
+		return objects.IsClusterDNS(p.Value) && ready && e.isSilent(p.Value.Status.HostIP)
 	})
 }
 
