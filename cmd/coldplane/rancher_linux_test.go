@@ -165,7 +165,8 @@ func (c rancherNodes) rehearse(r *report.Report, node, execStart string) (log st
 		}
 		c.must(os.Symlink(p, filepath.Join(bin, tool)))
 	}
-	server := `[ "$1" = kubectl ] && echo ok && exit
+	const kubectl = `case "$*" in *creationTimestamp*) echo 2020-01-01T00:00:00Z;; *) echo ok;; esac`
+	server := `[ "$1" = kubectl ] && exec "$ROOT"/var/lib/rancher/rke2/bin/kubectl "$@"
 printf 'server:'; printf ' [%s]' "$@"; echo " name=$K3S_NODE_NAME"
 for db in "$ROOT"/var/lib/rancher/*/server/db; do touch "$db/reset-flag"; done`
 	for name, script := range map[string]string{"mountpoint": "exit 1", "pkill": `echo "pkill $*"; exit 1`, "k3s": server,
@@ -173,7 +174,7 @@ for db in "$ROOT"/var/lib/rancher/*/server/db; do touch "$db/reset-flag"; done`
 start) echo "systemctl $*"; cat "$ROOT"/etc/rancher/*/config.yaml.d/* 2>/dev/null; true;; *) echo "systemctl $*";; esac`} {
 		c.must(os.WriteFile(filepath.Join(bin, name), []byte("#!/bin/sh\n"+script+"\n"), 0o700))
 	}
-	for file, script := range map[string]string{"usr/local/bin/k3s": server, "usr/local/bin/rke2": server, "var/lib/rancher/rke2/bin/kubectl": "echo ok"} {
+	for file, script := range map[string]string{"usr/local/bin/k3s": server, "usr/local/bin/rke2": server, "var/lib/rancher/rke2/bin/kubectl": kubectl} {
 		c.put(node+"/"+file, "#!/bin/sh\n"+script+"\n", 0)
 	}
 	c.must(os.MkdirAll(filepath.Join(root, "proc/1/fd"), 0o700))
@@ -354,7 +355,7 @@ func TestRancherRenewalWaitsOnlyWithQuorum(t *testing.T) {
 	const rotate = `\n[^#]*certificate rotate &&\nsystemctl start --no-block \S+\n# check: `
 	for _, name := range []string{"etcdcerts", "k3s-expired"} {
 		c := rancherCluster(t, name)
-		expectText(t, c.plan(c.analyze()), `# on cp1`+rotate+`[^\n]*echo started\n# on cp2`+rotate+`[^\n]*/readyz\n# on cp3`+rotate+`[^\n]*/readyz\n# on cp1\n\n# check: [^\n]*/readyz\n$`, "")
+		expectText(t, c.plan(c.analyze()), `# on cp1`+rotate+`[^\n]*echo started\n# on cp2`+rotate+`[^\n]*/readyz\n# on cp3`+rotate+`[^\n]*/readyz\n# on cp1\n\n# check: [^\n]*/readyz\n# on cp1\napi\(\) [^#]*# check: [^\n]*renewed kube-node-lease cp1 && echo works\n$`, "")
 	}
 	c := rancherCluster(t, "etcdcerts") // while the certificates are valid, one server at a time
 	_, out, _ := command(t, slices.Concat([]string{"analyze", "-o", "json", "--as-of", "2026-12-23T00:00:00Z"}, c.glob("*"))...)

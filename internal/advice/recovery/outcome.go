@@ -8,6 +8,7 @@ import (
 
 	"coldplane/analyze/quorum"
 	"coldplane/internal/advice/shell"
+	"coldplane/internal/evidence/distro"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/need"
@@ -20,7 +21,7 @@ const works = "works"
 
 // verify ends a plan with a check of what users notice. A Lease that is renewed shows that its holder
 // works, that the API answers at the address that clients use, and that etcd accepts writes.
-func (s kubeadmScript) verify(actions []action) {
+func (s *script) verify(actions []action) {
 	at := s.where(s.root())
 	from := at
 	if !slices.Contains(s.controlPlanes(), from) {
@@ -37,7 +38,7 @@ func (s kubeadmScript) verify(actions []action) {
 	}
 	if name := s.registeredAs(at); name != "" {
 		conditions = append(conditions, "renewed kube-node-lease "+name)
-		if slices.ContainsFunc(s.needs(at, component.Kubelet), func(x *need.Need) bool { return x.Target == need.MirrorPods }) && s.podSuffix(at) != "" {
+		if s.Kubeadm && slices.ContainsFunc(s.needs(at, component.Kubelet), func(x *need.Need) bool { return x.Target == need.MirrorPods }) && s.podSuffix(at) != "" {
 			var pods []string
 			for _, c := range at.components() {
 				pods = append(pods, string(c)+"-"+name)
@@ -53,12 +54,15 @@ func (s kubeadmScript) verify(actions []action) {
 		conditions, text = append(conditions, same), msg.Text("Check that the control plane works again, and that it has the data of this cluster.")
 	}
 	s.add(from, text, check{strings.Join(conditions, " && ") + " && echo " + works, works, kubeletWait},
-		`api() { `+s.Kubectl()+` --request-timeout=15s "$@"; }`,
+		`api() { `+s.at(from).Kubectl()+` --request-timeout=15s "$@"; }`,
 		`renewed() { read -r < <(api -n "$1" get lease "$2" --watch-only -o name); }`)
 }
 
 // electsLeader reports whether a component holds the Lease of its own name.
 func (c *cluster) electsLeader(name report.ComponentName) bool {
+	if c.Is(distro.K3s) { // it elects no leader on SQLite, and its flags are in no manifest
+		return false
+	}
 	return c.first(func(n *node) bool {
 		if n.pod(name) == nil {
 			return false

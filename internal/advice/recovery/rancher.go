@@ -42,6 +42,9 @@ func renderRancher(base *script, actions []action) []report.Step {
 			s.add(n, msg.Text("Wait until the server is ready."), s.ready(n))
 		}
 	}
+	if onServer := func(x report.Step) bool { return !s.isAgent(s.node(x.Node)) }; s.hasQuorum() && slices.ContainsFunc(s.steps, onServer) {
+		s.verify(actions)
+	}
 	steps := s.frame()
 	if len(steps) > 0 {
 		steps[0] = look.With(msg.Sentences(preflightText, msg.Sprintf("This plan follows the documentation and source code of %s. The coldplane project has not run it.", s.Title)), steps[0])

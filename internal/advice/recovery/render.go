@@ -73,7 +73,7 @@ func render(c *cluster, actions []action) []report.Step {
 		return nil
 	}
 	if s.mayHaveQuorum() {
-		d.verify(actions)
+		s.verify(actions)
 	}
 	return s.frame()
 }
