@@ -99,7 +99,7 @@ func probes(p *analyze.Pass) error {
 			probe *corev1.Probe
 		}{{"livenessProbe", c.LivenessProbe}, {"startupProbe", c.StartupProbe}, {"readinessProbe", c.ReadinessProbe}} {
 			if pr.probe != nil && pr.probe.HTTPGet != nil {
-				judgeProbe(p, pod, name, pr.field, pr.probe.HTTPGet, ls)
+				judgeProbe(p, pod, name, pr.field, pr.probe, ls)
 			}
 		}
 	}
@@ -171,7 +171,8 @@ func listeners(n *bundle.Node, pod *staticpod.Pod, name string) (out []listener,
 	return out, known
 }
 
-func judgeProbe(p *analyze.Pass, pod *staticpod.Pod, name, field string, get *corev1.HTTPGetAction, ls []listener) {
+func judgeProbe(p *analyze.Pass, pod *staticpod.Pod, name, field string, probe *corev1.Probe, ls []listener) {
+	get := probe.HTTPGet
 	base := fmt.Sprintf("/spec/containers/%d/%s/httpGet", pod.Main(), field)
 	port, declared, ok := probePort(pod, get.Port)
 	if !ok {
@@ -205,6 +206,13 @@ func judgeProbe(p *analyze.Pass, pod *staticpod.Pod, name, field string, get *co
 				p.Report(finding207(pod, name, field, report.High, analyze.See(closed.Ref, closed.Text()), []analyze.Evidence{analyze.Context(pod.Ref(base+"/path"), "path: "+get.Path)},
 					msg.Sprintf("The %s of kube-apiserver fails because of --anonymous-auth=false. The probe has no credentials and gets HTTP 401.", field),
 					allowProbes))
+				return
+			}
+			if defect.Astray(probe) {
+				f := finding207(pod, name, field, report.High, analyze.See(pod.Ref(base+"/path"), "path: "+get.Path), nil,
+					msg.Sprintf("The %s of %s asks for %s, which is no health endpoint.", field, name, cmp.Or(get.Path, "/")), "")
+				f.Defect = defect.Probe{Of: report.ComponentName(name), Name: field, Astray: true, Manifest: pod.File().Ref()}
+				p.Report(f)
 				return
 			}
 			if declared != "" && declared != port {
