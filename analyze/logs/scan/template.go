@@ -113,8 +113,7 @@ func (s *state) groupOf(raw, ident []byte) *group {
 	l := parseWith(raw, ident)
 	by := s.program(&l)
 	text := l.AppendText(nil, l.AppendPairs(nil))
-	carries := len(bytes.TrimSpace(text)) > len(bytes.TrimSpace(l.Message)) || bytes.Contains(l.Message, []byte("Err: "))
-	if by == 0 || l.Level != 'E' && l.Level != 'F' && (l.Level != 'W' || !carries) {
+	if by == 0 || l.Level != 'E' && l.Level != 'F' && (l.Level != 'W' || !carriesError(&l, text)) {
 		return nil
 	}
 	if s.canceled(text) {
@@ -144,6 +143,15 @@ func (s *state) groupOf(raw, ident []byte) *group {
 	g := &group{key: string(t.key), owner: whose}
 	t.byKey[g.key] = g
 	return g
+}
+
+// carriesError reports a warning that has fields, or that quotes an error which waiting cannot end.
+func carriesError(l *logline.Line, text []byte) bool {
+	if len(bytes.TrimSpace(text)) > len(bytes.TrimSpace(l.Message)) || bytes.Contains(l.Message, []byte("Err: ")) {
+		return true
+	}
+	mayBe := bytes.Contains(text, []byte("lookup ")) || bytes.Contains(text, []byte("x509: ")) // spares most lines the table
+	return mayBe && syserr.Classify(string(text)).Step.Lasting()
 }
 
 // canceled reports an operation that its own program gave up, which is no error. A healthy API server logs many.

@@ -16,6 +16,9 @@ import (
 // A Step is the point at which the use of something fails. Its text appears in reports.
 type Step string
 
+// Lasting reports a step of a connection that does not begin to work when the other end has started.
+func (s Step) Lasting() bool { return s == Resolve || s == TLS }
+
 // The steps of each kind of need, in the order in which they fail.
 const (
 	Resolve Step = "name resolution"

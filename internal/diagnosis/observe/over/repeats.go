@@ -1,6 +1,7 @@
 package over
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 	"coldplane/analyze/logs/scan"
 	"coldplane/internal/diagnosis/observe/streak"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/event"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/model/syserr"
 	"coldplane/report"
@@ -25,14 +27,27 @@ const (
 // Repeats reports that a run of a component keeps logging an error up to the end of the evidence.
 func (j *Judge) Repeats(c report.ComponentName, r *logs.Run, t scan.Template) bool {
 	e := Repeated(r.Stream, t)
-	if r.Ended() || r.Stream.Open || e.Count < 2 || e.Last.IsZero() {
+	if r.Ended() || r.Stream.Open || e.Last.IsZero() {
 		return false
+	}
+	if e.Count < 2 {
+		return !j.paused(e) && j.stalls(c, r, t)
 	}
 	// The kubelet tries a mirror pod only when it syncs the pod, which has no rhythm.
 	if j.paused(e) && !AboutMirrorPod(t.Last.Text()) {
 		return false
 	}
 	return !j.Refutes(c, r.Stream, t)
+}
+
+// stalls reports an error that waiting cannot end, of a client that has started and does not yet compete
+// for its lease. One is enough, because a lookup that times out is slow to be repeated.
+func (j *Judge) stalls(c report.ComponentName, r *logs.Run, t scan.Template) bool {
+	provider, _ := Provider(c)
+	if provider != component.APIServer || !r.Started || r.Ready || !syserr.Classify(t.Last.Text()).Step.Lasting() {
+		return false
+	}
+	return !slices.ContainsFunc(j.Logs.Events(r.Program, event.LeaseAwaited), func(at logs.At) bool { return at.Stream == r.Stream && at.Line > t.Last.Number })
 }
 
 // AboutMirrorPod reports the kubelet's failure to create a mirror pod.

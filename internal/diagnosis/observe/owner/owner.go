@@ -83,8 +83,8 @@ func aboutCaller(l line) bool {
 	if bytes.HasPrefix(l.Message, []byte("rejected connection")) {
 		return has(l.Message, "client endpoint")
 	}
-	return source(l.Line, "authentication.go", "upgradeaware.go", "conn.go", "websocket.go", "httpstream.go") ||
-		has(l.Message, "TLS handshake error from ", "Unable to authenticate the request", "error reading preface from client")
+	serves := source(l.Line, "authentication.go", "upgradeaware.go", "conn.go", "websocket.go", "httpstream.go") && !ownRequestFails(l.Line)
+	return serves || has(l.Message, "TLS handshake error from ", "Unable to authenticate the request", "error reading preface from client")
 }
 
 // groupVersion is an API with a domain in its group, as an APIService or a path names it.
