@@ -257,7 +257,11 @@ func TestRemovedContainerHasNotCrashedOfAnErrorThatItOutlived(t *testing.T) {
 		return fmt.Sprintf("%s stderr F %s%s       1 a.go:1] %s\n", at.Format(time.RFC3339Nano), level, at.Format("0102 15:04:05.000000"), text)
 	}
 	worked := line(150*time.Second, "I", "successfully acquired lease kube-system/kube-controller-manager") + line(95*time.Second, "E", `sync "a/b" failed with a widget`)
-	for log, want := range map[string]health.State{worked: health.Failing, worked + line(90*time.Second, "I", "Syncing"): health.Up} {
+	for log, want := range map[string]health.State{
+		worked: health.Failing,
+		worked + line(90*time.Second, "I", "Syncing"):                         health.Up,
+		worked + line(94*time.Second, "E", `sync "a/b" failed with a widget`): health.Up,
+	} {
 		s := newScene().ready().runs(component.ControllerManager, run{began: 30 * time.Second, ended: 29 * time.Second, lines: []string{standby}}).
 			file("var/log/pods/kube-system_kube-controller-manager-cp1_u1/kube-controller-manager/0.log", "%s", log)
 		s.files["crictl/ps.json"] = bytes.ReplaceAll(s.files["crictl/ps.json"], []byte(`"attempt":0`), []byte(`"attempt":1`))

@@ -81,14 +81,17 @@ func (r restart) inLoop(restarts int) bool {
 }
 
 // interrupted reports that nothing shows the run before to have failed by itself. It was killed, or its
-// container was removed while it worked, and it had gone on after its last error.
+// container was removed while it worked, and it had gone on after its last error, then or before.
 func (r restart) interrupted() bool {
 	if c := r.prev.Container; c != nil {
 		code := r.prev.ExitCode()
 		return (code == 137 || code == 143) && c.Reason != "OOMKilled"
 	}
-	wentOn := r.words != nil && r.words.Signature == nil && r.words.Line.Level == 'E' && r.prev.Log.To.Sub(r.words.Line.Time) > process.ExitDelay
-	return r.run.Container != nil && r.prev.Ready() && wentOn
+	if r.run.Container == nil || !r.prev.Ready() || r.words == nil || r.words.Signature != nil || r.words.Line.Level != 'E' {
+		return false
+	}
+	repeated := func(t scan.Template) bool { return t.Last.Number == r.words.Line.Number && t.Count > 1 }
+	return r.prev.Log.To.Sub(r.words.Line.Time) > process.ExitDelay || slices.ContainsFunc(slices.Concat(r.prev.Log.Errors, r.prev.Log.Foreign), repeated)
 }
 
 // servesNow reports an API server that gave up before it served. As it serves now, it has got further,
