@@ -32,6 +32,7 @@ func (r *run) manifests(ctx context.Context, s *sink) error {
 	if !any {
 		return errNothing
 	}
+	r.parked(ctx, s)
 	return ctx.Err()
 }
 

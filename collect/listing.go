@@ -29,6 +29,10 @@ func (r *run) listings(ctx context.Context, s *sink) error {
 			s.fail(d, err)
 		}
 	}
+	for _, d := range r.movedMembers() {
+		s.recordDir(d)
+		r.list(ctx, s, d, 0, false)
+	}
 	if fi, err := r.root.lstat(kubeDir + "/tmp"); err == nil && fi.IsDir() {
 		any = r.list(ctx, s, kubeDir+"/tmp", 0, false) || any
 	}
@@ -43,6 +47,24 @@ func (r *run) listings(ctx context.Context, s *sink) error {
 		return errNothing
 	}
 	return ctx.Err()
+}
+
+// movedMembers finds member directories that were moved out of their data directory.
+func (r *run) movedMembers() (out []string) {
+	for _, parent := range dataParents {
+		names, _, _ := r.root.readdir(parent, maxNames)
+		for _, name := range names {
+			d := path.Join(parent, name)
+			if li, err := r.root.lstat(d); err != nil || !li.IsDir() || forbidden(d+"/") {
+				continue
+			}
+			_, noDB := r.root.lstat(d + "/snap/db")
+			if _, noLog := r.root.lstat(d + "/wal"); noDB == nil && noLog == nil {
+				out = append(out, d)
+			}
+		}
+	}
+	return out
 }
 
 // recordDir notes a directory itself: its mode is evidence.

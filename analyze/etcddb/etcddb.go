@@ -296,3 +296,9 @@ func (d *DB) Damaged() bool {
 	var m *bundle.MissingError
 	return errors.As(d.Err, &m) && m.Reason == bundle.Damaged
 }
+
+// Unserved reports a database that was restored and has never served: etcd gives its members client URLs when they start. d may be nil.
+func (d *DB) Unserved() bool {
+	return d != nil && d.Store != nil && d.Store.Restored() && len(d.Store.Members) > 0 &&
+		!slices.ContainsFunc(d.Store.Members, func(m etcdstore.Member) bool { return len(m.ClientURLs) > 0 })
+}

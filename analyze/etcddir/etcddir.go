@@ -166,7 +166,7 @@ var OnNode = &analyze.Fact[Dirs]{
 				continue
 			}
 			for _, f := range fs {
-				if f.Mode.IsDir() && (n.HasDir(f.Origin+"/member/snap") || n.HasDir(f.Origin+"/member/wal")) {
+				if f.Mode.IsDir() && (n.HasDir(f.Origin+"/member/snap") || n.HasDir(f.Origin+"/member/wal") || f.Name() != "member" && n.HasDir(f.Origin+"/snap") && n.HasDir(f.Origin+"/wal")) {
 					found = append(found, f.Origin)
 				} else if f.Mode.IsDir() && parent != "/" {
 					for _, m := range n.Glob(f.Origin + "/*/member/snap") {

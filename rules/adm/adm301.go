@@ -112,6 +112,7 @@ func plain(p *analyze.Pass, set *objects.Set) {
 			continue
 		}
 		var types []string
+		lacking := defect.OnlyEncrypted{File: c.Ref.Origin}
 		for _, t := range set.Store.Types {
 			resource := etcdstore.Resource(t.Type)
 			if c.rule(resource) == nil || c.reads(resource, "identity", "") {
@@ -125,12 +126,15 @@ func plain(p *analyze.Pass, set *objects.Set) {
 			}
 			if live > 0 {
 				types = append(types, fmt.Sprintf("%s: %d", resource, live))
+				if i := c.ruleIndex(resource); !slices.Contains(lacking.Rules, i) {
+					lacking.Rules = append(lacking.Rules, i)
+				}
 			}
 		}
 		if len(types) > 0 {
 			p.Report(analyze.Finding{Node: n, Subject: "identity provider", Severity: report.Critical,
 				Text:     msg.Sprintf("kube-apiserver cannot read unencrypted objects in etcd (%s). Its encryption configuration has no identity provider for them, so list requests fail.", msg.List(types, 5)),
-				Evidence: []analyze.Evidence{analyze.See(c.Ref, "no identity provider"), analyze.Context(set.DB.Ref(), strings.Join(types, ", "))}, Defect: defect.NoIdentityProvider})
+				Evidence: []analyze.Evidence{analyze.See(c.Ref, "no identity provider"), analyze.Context(set.DB.Ref(), strings.Join(types, ", "))}, Defect: lacking})
 		}
 	}
 }

@@ -139,16 +139,23 @@ func readEncryption(f *bundle.File) (*config, error) {
 
 // rule returns the first rule for a resource ("secrets", "leases.coordination.k8s.io"), or nil.
 func (c *config) rule(resource string) *encRule {
+	if i := c.ruleIndex(resource); i >= 0 {
+		return &c.Rules[i]
+	}
+	return nil
+}
+
+func (c *config) ruleIndex(resource string) int {
 	for i, r := range c.Rules {
 		if slices.ContainsFunc(r.Resources, func(x string) bool {
 			group, _, _ := strings.Cut(resource, ".")
 			return x == resource || x == "*.*" || x == "*." && !strings.Contains(resource, ".") || x == group ||
 				strings.HasPrefix(x, "*.") && strings.HasSuffix(resource, x[1:])
 		}) {
-			return &c.Rules[i]
+			return i
 		}
 	}
-	return nil
+	return -1
 }
 
 // strict returns the first rule that reads no unencrypted value, or nil.

@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/objects"
+	"coldplane/analyze/pki"
 	"coldplane/analyze/provenance"
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
@@ -46,7 +47,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Needs:    []analyze.Need{staticpod.Manifests},
 	Wants:    []analyze.Need{etcddir.OnNode, etcdwal.OnNode, etcddb.OnNode, provenance.OfNode, host.Listings, logs.OnNode, objects.LastWrites},
-	Uses:     []analyze.Need{etcddb.Restorables, quorum.Joined, host.Mounts},
+	Uses:     []analyze.Need{etcddb.Restorables, quorum.Joined, host.Mounts, pki.Files},
 	Run:      emptyDataDir,
 	Fallback: said.Doubted(),
 })
@@ -69,7 +70,7 @@ func emptyDataDir(p *analyze.Pass) error {
 		what, at, err = lacks(p.Node(), d)
 		if what == "" {
 			if f := startedWithout(p, pod, ds, d); f != nil {
-				p.Report(withLostDisk(p, *f))
+				p.Report(withLostData(p, *f, ds))
 				return nil
 			}
 		}
@@ -125,12 +126,12 @@ func emptyDataDir(p *analyze.Pass) error {
 	if !state.Ref.IsZero() {
 		evidence = append(evidence, analyze.Context(state.Ref, state.Text()))
 	}
-	p.Report(withLostDisk(p, analyze.Finding{
+	p.Report(withLostData(p, analyze.Finding{
 		Subject: "etcd data directory", Severity: report.Critical,
 		Text:     msg.Sentences(fault, existedBefore(proof), next),
 		Evidence: evidence,
 		Defect:   defect.DataDirEmpty{Dir: d.Path},
-	}))
+	}, ds))
 	return nil
 }
 

@@ -1,16 +1,38 @@
 package dir
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"coldplane/analyze"
+	"coldplane/analyze/etcddir"
 	"coldplane/analyze/host"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/evidence/mounttab"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
 )
+
+// withLostData says where the data of an empty directory went, if the node shows that.
+func withLostData(p *analyze.Pass, f analyze.Finding, ds etcddir.Dirs) analyze.Finding {
+	f = withLostDisk(p, f)
+	empty, ok := f.Defect.(defect.DataDirEmpty)
+	others := slices.DeleteFunc(slices.Clone(ds), func(d *etcddir.Dir) bool {
+		return d.InUse || !d.Member() || d.UsedBy != "" || !f.ObservedAt.IsZero() && d.Newest().After(f.ObservedAt)
+	})
+	if !ok || empty.Disk != nil || len(others) == 0 {
+		return f
+	}
+	// Of copies with the same times, one that etcd can start on as it is comes first.
+	whole := func(d *etcddir.Dir) int { return strings.Count(strings.TrimPrefix(d.DB.Origin, d.Path), "/") }
+	old := slices.MaxFunc(others, func(a, b *etcddir.Dir) int { return cmp.Or(a.Newest().Compare(b.Newest()), whole(a)-whole(b)) })
+	empty.Moved = old.Path
+	if f.Defect = empty; !slices.ContainsFunc(f.Evidence, func(e analyze.Evidence) bool { return e.Ref == old.DB.Ref() }) {
+		f.Text = msg.Sentences(f.Text, msg.Sprintf("The newest other data on this node is in %s.", old.Path))
+	}
+	return f
+}
 
 // withLostDisk says where the data of an empty directory went, if the node is meant to mount a
 // file system for it and has not.

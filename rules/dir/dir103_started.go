@@ -13,6 +13,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
+	"coldplane/analyze/pki"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/defect"
@@ -74,6 +75,9 @@ func startedWithout(p *analyze.Pass, pod *staticpod.Pod, ds etcddir.Dirs, d *etc
 	if s.start.Value("initial-cluster-state") == "existing" {
 		return rejoined(l, s, f, d) // it joined, or came back
 	}
+	if foundedOnPurpose(p, s) {
+		return nil
+	}
 	proof, e := hadData(p, l, s, ds, d)
 	if proof == "" {
 		if proof, e = olderManifest(p, pod, s.start.Time); proof == "" {
@@ -85,6 +89,23 @@ func startedWithout(p *analyze.Pass, pod *staticpod.Pod, ds etcddir.Dirs, d *etc
 	f.Evidence = append(f.Evidence, e...)
 	f.Defect = defect.DataDirEmpty{Dir: d.Path, Started: true}
 	return f
+}
+
+// foundedOnPurpose reports a start just after kubeadm init has made both CAs. What the node had before was another cluster's.
+func foundedOnPurpose(p *analyze.Pass, s *founding) bool {
+	const initTime = 10 * time.Minute // kubeadm waits for four, and dates its certificates back by five
+	credentials, err := pki.Files.Try(p, p.Node())
+	return err == nil && !slices.ContainsFunc([]pki.CARole{pki.ClusterCA, pki.EtcdCA}, func(role pki.CARole) bool {
+		ca := credentials.CA(role)
+		return ca == nil || len(ca.Certs()) == 0 || s.start.Time.Sub(ca.Certs()[0].NotBefore).Abs() > initTime || startedWith(p, s, ca.Certs()[0].NotBefore)
+	})
+}
+
+// startedWith reports that etcd was started on the node between the making of a CA and a founding.
+func startedWith(p *analyze.Pass, s *founding, made time.Time) bool {
+	const backdated = 5 * time.Minute
+	l, _ := logs.OnNode.Try(p, p.Node()) // the founding is in them
+	return slices.ContainsFunc(l.Events(signature.Etcd, event.Starting), func(at logs.At) bool { return at.Time.After(made.Add(backdated)) && at.Time.Before(s.start.Time) })
 }
 
 // rejoined reports a voter whose directory was emptied and that came back under

@@ -75,7 +75,7 @@ func other(p *analyze.Pass, pod *staticpod.Pod, used, d *etcddir.Dir, dbs etcddb
 	text := msg.Sprintf("%s is an unused etcd data directory. It holds another copy of etcd's data (%s), while etcd uses %s.", d.Path, about(p, d, its), used.Path)
 	unused := defect.UnusedData{Dir: d.Path, Used: used.Path}
 	switch {
-	case its != nil && its.Store != nil && fresh(its):
+	case its.Unserved():
 		sev = report.Medium
 		text = msg.Sprintf("A snapshot was restored into %s, but etcd does not use it. The manifest mounts %s (%s) instead of the restored data (%s).", d.Path, used.Path, about(p, used, mine), about(p, d, its))
 		unused.Restored = true
@@ -118,20 +118,6 @@ func storeOf(dbs etcddb.DBs, d *etcddir.Dir) *etcddb.DB {
 		return nil
 	}
 	return dbs.Of(d)
-}
-
-// fresh reports whether a directory was restored and never run: etcd gives its
-// members client URLs when they start.
-func fresh(db *etcddb.DB) bool {
-	if !db.Store.Restored() || len(db.Store.Members) == 0 {
-		return false
-	}
-	for _, m := range db.Store.Members {
-		if len(m.ClientURLs) > 0 {
-			return false
-		}
-	}
-	return true
 }
 
 // ahead reports a database that knows more than the one in use, other than by a

@@ -1,7 +1,9 @@
 package nod
 
 import (
+	"slices"
 	"strings"
+	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/host"
@@ -9,6 +11,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/pki"
+	"coldplane/analyze/quorum"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
@@ -33,6 +36,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Wants: []analyze.Need{host.Hostname, staticpod.Manifests, kubelet.CommandLine, pki.Files, logs.OnNode},
+	Uses:  []analyze.Need{quorum.Nodes},
 	Run:   renamed,
 })
 
@@ -48,6 +52,9 @@ func renamed(p *analyze.Pass) error {
 	}
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil {
 		if at, ok := n.LastEvent(signature.Kubelet, reason.NodeRenamed); ok && at.Value("name") != "" && episode.Lasts(p, at) {
+			if ofAnotherNode(p, at.Value("name"), at.Value("credential"), n.Since(at), at.See()) {
+				return nil
+			}
 			p.Report(analyze.Finding{Subject: "node name", Severity: report.High, ObservedAt: n.Since(at),
 				Text:     msg.Sprintf("The kubelet registers as %s, but its credentials are for node %s. kube-apiserver rejects its requests.", at.Value("name"), at.Value("credential")),
 				Evidence: []analyze.Evidence{at.See()}, Defect: defect.Renamed{Was: at.Value("credential"), Is: at.Value("name")}})
@@ -67,7 +74,7 @@ func renamed(p *analyze.Pass) error {
 			if !isNode {
 				continue
 			}
-			if !sameName(name, was) {
+			if !sameName(name, was) && !ofAnotherNode(p, name, was, time.Time{}, at, analyze.Expect(c.Ref(), c.Cert().Subject.CommonName)) {
 				p.Report(analyze.Finding{Subject: "node name", Severity: report.High, Confidence: report.Probable,
 					Text:     msg.Sprintf("The node is now named %s, but the kubelet's credentials are for node %s. kube-apiserver rejects its requests.", name, was),
 					Evidence: []analyze.Evidence{at, analyze.Expect(c.Ref(), c.Cert().Subject.CommonName)}, Defect: defect.Renamed{Was: was, Is: name}})
@@ -90,6 +97,21 @@ func renamed(p *analyze.Pass) error {
 			Evidence: []analyze.Evidence{at, analyze.Expect(f.Ref, f.Text())}})
 	}
 	return nil
+}
+
+// ofAnotherNode reports credentials for a Node that is another machine. The host has not been renamed then.
+func ofAnotherNode(p *analyze.Pass, name, credential string, since time.Time, seen ...analyze.Evidence) bool {
+	nodes, err := quorum.Nodes.Try(p, nil)
+	if err != nil {
+		return false
+	}
+	own, other := nodes.Find(name), nodes.Find(credential)
+	if own == nil || other == nil || len(own.Addresses) == 0 || slices.ContainsFunc(own.Addresses, func(a string) bool { return slices.Contains(other.Addresses, a) }) {
+		return false
+	}
+	p.Report(analyze.Finding{Subject: "node name", Severity: report.High, ObservedAt: since, Evidence: seen, Defect: defect.ForeignKubelet{Of: credential},
+		Text: msg.Sprintf("The kubelet uses the credentials of another node, %s. kube-apiserver rejects its requests for %s.", credential, name)})
+	return true
 }
 
 // ownName is the name under which the kubelet registers: a flag's, else the

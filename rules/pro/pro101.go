@@ -14,14 +14,15 @@ import (
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "PRO101", Name: "procedure-unfinished", Scope: analyze.PerCluster, Kubeadm: true,
-	Severities: []report.Severity{report.Critical},
+	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low},
 	Component:  component.PKI, Reason: reason.Procedure.General(),
 	Doc: analyze.Doc{
-		Title: "The replacement of the cluster CA was not finished",
-		Why: "After a new CA has signed the API server's certificate, every client needs that CA and a certificate from it. " +
-			"A kubelet or a controller with the old ones can no longer use the API, although its process stays up.",
-		Fix:   "Do the remaining steps on every node. Keep the old CA and its key until all nodes work.",
-		Links: []string{"https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/"},
+		Title: "A reset, a restore or another procedure was not finished",
+		Why: "Each step of a procedure leaves something behind, which shows how far it has got. This rule follows the replacement of the cluster CA, a restore of etcd, " +
+			"the reset of a node, a new cluster in the place of an old one, and the removal or renaming of a node. It names the step whose absence does most harm.",
+		Fix: "Do the remaining steps on every node. Keep the old data, CA and keys until all nodes work.",
+		Links: []string{"https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/", "https://etcd.io/docs/latest/op-guide/recovery/",
+			"https://kubernetes.io/docs/reference/setup-tools/kubeadm/kubeadm-reset/"},
 		Since: "v0.3",
 	},
 	Needs: []analyze.Need{procedure.Unfinished},
@@ -31,18 +32,24 @@ var _ = Rules.Add(&analyze.Rule{
 func unfinished(p *analyze.Pass) error {
 	all, _ := procedure.Unfinished.In(p)
 	for _, x := range all {
-		i := slices.IndexFunc(x.Left, func(l procedure.Left) bool { return l.Vital })
-		if i < 0 {
+		first, harms := x.Gravest()
+		if !harms {
 			continue
 		}
-		first := x.Left[i]
-		f := analyze.Finding{Node: first.Node, Subject: x.Name, Reason: x.Reason, Severity: report.Critical, ObservedAt: x.Start.Time, Text: msg.Sprintf("%s, but %s.", x.Start.Text, first.Text),
-			Evidence: []analyze.Evidence{first.Evidence, x.Start.Evidence}}
+		f := analyze.Finding{Node: first.Node, Subject: x.Name, Component: x.Component, Reason: x.Reason, Severity: first.Harm, ObservedAt: first.Begun.Time,
+			Text: msg.Sprintf("%s, but %s.", first.Begun.Text, first.Text), Evidence: []analyze.Evidence{first.Evidence, first.Begun.Evidence}}
 		var left defect.Unfinished
 		var others []msg.Text
-		for j, l := range x.Left {
-			if left.Steps = append(left.Steps, defect.Undone{Step: l.ID, Node: l.Node.Name, File: l.File}); j != i && !slices.Contains(others, l.Text) {
-				others = append(others, l.Text)
+		for _, l := range x.Left {
+			step, text := defect.Undone{Step: l.Step, Target: l.Target}, l.Text
+			if l.Node != nil {
+				step.Node = l.Node.Name
+			}
+			if l.Node != nil && l.Node == l.Begun.Node && l.Node != first.Node {
+				text = msg.Sprintf("on %s, %s", l.Node.Name, l.Text)
+			}
+			if left.Steps = append(left.Steps, step); text != first.Text && !slices.Contains(others, text) {
+				others = append(others, text)
 			}
 		}
 		if f.Defect = left; others != nil {

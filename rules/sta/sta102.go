@@ -36,7 +36,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/reference/setup-tools/kubeadm/kubeadm-init-phase/"},
 		Since: "v0.1",
 	},
-	Uses:  []analyze.Need{etcdservice.OnNode, function.IsWorker},
+	Uses:  []analyze.Need{etcdservice.OnNode, function.IsWorker, staticpod.Parked},
 	Wants: []analyze.Need{staticpod.Manifests, running.Config, kubelet.File, kubelet.CommandLine, kubelet.StaticPods, cri.OnNode, logs.OnNode},
 	Run:   requiredManifest,
 })
@@ -278,7 +278,7 @@ func brokenManifest(p *analyze.Pass, d *staticpod.Dir, component string, e *stat
 // pickedByHand reports a copy of a single manifest, where nothing else shows that a component lacks its own.
 func pickedByHand(p *analyze.Pass, d *staticpod.Dir, component string) bool {
 	_, none := alive(p, component)
-	return !p.Node().OfWholeDisk() && len(d.Entries) == 1 && !none && parked(p.Node(), component) == nil
+	return !p.Node().OfWholeDisk() && len(d.Entries) == 1 && !none && parked(p, component) == nil
 }
 
 func missingManifest(p *analyze.Pass, d *staticpod.Dir, component string) {
@@ -303,7 +303,7 @@ func missingManifest(p *analyze.Pass, d *staticpod.Dir, component string) {
 	ref := p.Node().Ref(d.Path)
 	evidence := append([]analyze.Evidence{analyze.See(ref, "no "+component+".yaml among "+names(d))}, more...)
 	lost := defect.ManifestLost{Of: component, Path: file}
-	if f := parked(p.Node(), component); f != nil {
+	if f := parked(p, component); f != nil {
 		state = msg.Sentences(state, msg.Sprintf("There is a copy at %s.", f.Origin))
 		evidence = append(evidence, analyze.Context(f.Ref(), "copy of the manifest"))
 		lost.Copy = f.Origin
@@ -330,14 +330,10 @@ func names(d *staticpod.Dir) string {
 	return strings.Join(out, ", ")
 }
 
-// parked looks for the manifest where people put it during maintenance.
-func parked(n *bundle.Node, component string) *bundle.File {
-	for _, dir := range []string{"/root", "/etc/kubernetes", "/etc/kubernetes/manifests.bak", "/etc/kubernetes/manifests-backup", "/etc/kubernetes/manifests.old", "/tmp", "/root/manifests", "/root/manifests-removed"} {
-		for _, f := range n.Glob(dir + "/" + component + ".yaml*") {
-			if f.Mode.IsRegular() {
-				return f
-			}
-		}
+// parked returns the copy of a component's manifest that lies outside the kubelet's directory, or nil.
+func parked(p *analyze.Pass, component string) *bundle.File {
+	if copies, _ := staticpod.Parked.Try(p, p.Node()); copies[component] != nil {
+		return copies[component].File()
 	}
 	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/event"
 	"coldplane/internal/model/function"
+	"coldplane/internal/model/health"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -25,7 +26,7 @@ const kubeletRepeats = 2 * time.Minute
 // It repeats itself, so the end of its log counts.
 func toldByKubelet(p *analyze.Pass) {
 	l, err := logs.OnNode.Try(p, p.Node())
-	if err != nil {
+	if node, _ := health.OnNode.In(p); err != nil || node.NotJoined {
 		return
 	}
 	var end time.Time

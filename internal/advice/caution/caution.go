@@ -58,6 +58,10 @@ func For(root *report.Finding, explained []*report.Finding) msg.Text {
 		if !root.Reported { // the files of several nodes were compared
 			return msg.Text("Do not regenerate the key on the healthy nodes.")
 		}
+	case reason.ControlPlaneReset:
+		if root.Severity == report.Critical {
+			return msg.Text("Do not run kubeadm init or reset the workers before you have looked for a backup. Their pods still run.")
+		}
 	case reason.CAReplaced:
 		return msg.Text("Do not delete the old CA or its key while any node still uses it.")
 	case reason.EncryptionKeyMissing:

@@ -177,9 +177,11 @@ type peer struct {
 
 // changesEtcd reports whether an action changes etcd's data or members.
 func changesEtcd(a action) bool {
-	switch a.(type) {
-	case compact, defragment, promote, setPeerURL, removeMember, useData, mountData, restore, restoreOwn, rescue, forceNew, rejoin:
+	switch a := a.(type) {
+	case compact, defragment, promote, setPeerURL, removeMember, useData, mountData, copyMember, restore, restoreOwn, rescue, forceNew, rejoin:
 		return true
+	case placeManifest:
+		return a.dir != ""
 	}
 	return false
 }

@@ -84,3 +84,15 @@ func runSed(t *testing.T, e *edit, text string) string {
 	}
 	return string(out)
 }
+
+func TestIdentityComesLastAndNoKeyIsTouched(t *testing.T) {
+	for before, after := range map[string]string{
+		"resources:\n- resources: [secrets]\n  providers:\n  - aescbc:\n      keys:\n      - secret: REDACTED  \n": "  - identity: {}\n",
+		"resources:\n  - resources: [secrets]\n    providers:\n      - kms: {name: a}\n":                           "      - identity: {}\n",
+		"resources:\n- resources: [secrets]\n  providers: [{kms: {name: a}}]\n":                                    "",
+	} {
+		if got := withIdentity(before, []int{0}); got != before+after {
+			t.Errorf("%q became %q", before, got)
+		}
+	}
+}

@@ -13,6 +13,7 @@ import (
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/need"
+	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -25,8 +26,11 @@ const works = "works"
 func (s *script) verify(actions []action) {
 	at := s.where(s.root())
 	from := at
-	if !slices.Contains(s.controlPlanes(), from) {
+	if reset := s.root().Reason == reason.ControlPlaneReset; reset || !slices.Contains(s.controlPlanes(), from) {
 		from = s.admin()
+	}
+	if s.root().Reason == reason.NodeLeftOver {
+		at = nil
 	}
 	if from == nil { // the evidence has no node with credentials for the API
 		return
@@ -80,8 +84,11 @@ func (c *cluster) electsLeader(name report.ComponentName) bool {
 
 // registeredAs is the name of the Node object of a node, which may be nil. It is "" if that is not known.
 func (c *cluster) registeredAs(n *node) string {
-	if n == nil {
+	if n == nil || c.root().Reason == reason.ControlPlaneReset {
 		return ""
+	}
+	if c.root().Reason == reason.NodeDeleted {
+		return n.name
 	}
 	if d, renamed := c.root().Defect.(defect.Renamed); renamed && c.where(c.root()) == n && shell.Object(d.Was) == d.Was {
 		return d.Was
@@ -108,9 +115,11 @@ func (c *cluster) sameCluster(actions []action) string {
 		return "$(api get namespace kube-system -o jsonpath={.metadata." + field + "})"
 	}
 	replacesData := slices.ContainsFunc(actions, func(a action) bool {
-		switch a.(type) {
-		case useData, mountData, restore, restoreOwn, rescue, rejoin:
+		switch a := a.(type) {
+		case useData, mountData, copyMember, restore, restoreOwn, rescue, rejoin:
 			return true
+		case placeManifest:
+			return a.dir != ""
 		}
 		return false
 	})

@@ -54,7 +54,7 @@ func (c *cluster) outcome() string {
 		return "api wait --for=jsonpath={.status.certificate} " + shell.Quote(name) + " --timeout=10s >/dev/null"
 	case root.Reason == reason.NoPodRange && name != "":
 		return "api wait --for=jsonpath={.spec.podCIDR} " + shell.Quote(name) + " --timeout=10s >/dev/null"
-	case root.Reason == reason.PodNetworkNotReady, root.Reason == reason.CAReplaced, root.Reason == reason.NodeRenamed:
+	case root.Reason == reason.PodNetworkNotReady, root.Reason == reason.CAReplaced, root.Reason == reason.NodeRenamed, root.Reason == reason.NodeDeleted:
 		if name := c.registeredAs(c.where(root)); name != "" {
 			return "api wait --for=condition=Ready node/" + name + " --timeout=10s >/dev/null"
 		}

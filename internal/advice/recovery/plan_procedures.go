@@ -3,13 +3,19 @@ package recovery
 import (
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
+	"go.yaml.in/yaml/v3"
+
 	"coldplane/analyze/pki"
+	"coldplane/analyze/quorum"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/evidence/mounttab"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/health"
+	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -29,6 +35,7 @@ type (
 		disk *mounttab.Entry
 	}
 	restartRuntime struct{ node *node }
+	registerNode   struct{ node *node }
 )
 
 func restartOf(n *node, components ...report.ComponentName) restart {
@@ -38,7 +45,7 @@ func restartOf(n *node, components ...report.ComponentName) restart {
 // finishCAReplacement is for a cluster of one node. No plan reaches the kubelets of the others.
 func finishCAReplacement(c *cluster, n *node, d defect.Unfinished) *plan {
 	credentials := known(pki.Files.Get(c.engine.Ctx(n.files)))
-	if c.objects == nil || len(c.objects.List) != 1 || credentials == nil ||
+	if c.root().Reason != reason.CAReplaced || c.objects == nil || len(c.objects.List) != 1 || credentials == nil ||
 		slices.Contains([]pki.KeyState{pki.KeyAbsent, pki.KeyEncrypted, pki.KeyUseless}, credentials.CAKey(pkiDir+"ca.key").State) {
 		return nil
 	}
@@ -47,7 +54,7 @@ func finishCAReplacement(c *cluster, n *node, d defect.Unfinished) *plan {
 	var files []string
 	var later []action
 	for _, s := range d.Steps {
-		switch x, ok := issuedFiles[s.File]; {
+		switch x, ok := issuedFiles[s.Target]; {
 		case s.Step == defect.ReissueKubelet:
 			later = append(later, reissueKubelet{n}, rotateKubelet{n})
 		case s.Step == defect.PublishCA:
@@ -55,7 +62,7 @@ func finishCAReplacement(c *cluster, n *node, d defect.Unfinished) *plan {
 		case !ok:
 			return nil
 		default:
-			p.actions, files = append(p.actions, reissue{node: n, file: s.File}), append(files, s.File)
+			p.actions, files = append(p.actions, reissue{node: n, file: s.Target}), append(files, s.Target)
 			if x.user != "" && !slices.Contains(users, x.user) {
 				users = append(users, x.user)
 			}
@@ -63,6 +70,86 @@ func finishCAReplacement(c *cluster, n *node, d defect.Unfinished) *plan {
 	}
 	p.actions = slices.Concat(p.actions, []action{restart{n, users, files}}, later)
 	return p
+}
+
+// finishRemoval takes what is left of a node out of a cluster that works without it.
+func finishRemoval(c *cluster, root *report.Finding) *plan {
+	d, ok := root.Defect.(defect.Unfinished)
+	via := c.first(func(n *node) bool { return n.pods.ControlPlane() && n.is(component.APIServer, health.Up) })
+	if !ok || via == nil {
+		return nil
+	}
+	p, gone := &plan{}, []string(nil)
+	for _, s := range d.Steps {
+		switch s.Step {
+		case defect.RemoveMember:
+			m := c.memberOf(&report.Finding{Args: report.Args{MemberID: s.Target}})
+			healthy := c.healthyMember(c.filter(func(n *node) bool { return n.member == m }))
+			if m == nil || m.Life == quorum.Alive || healthy == nil {
+				return nil
+			}
+			p.actions = append(p.actions, saveSnapshot{healthy, true}, removeMember{healthy, m})
+		case defect.DeleteNode:
+			gone = append(gone, s.Target)
+		}
+	}
+	if gone == nil {
+		return nil
+	}
+	p.title, p.actions = msg.Sprintf("Finish the removal of %s", msg.List(gone, 0)), append(p.actions, deleteNodes{via, gone})
+	return p
+}
+
+// registerAgain is for a worker. A control plane node would take ordinary pods until it has its taint again.
+func registerAgain(c *cluster, n *node, d defect.Unfinished) *plan {
+	if c.root().Reason != reason.NodeDeleted || len(d.Steps) != 1 || n.pods.ControlPlane() || shell.Object(n.name) != n.name {
+		return nil
+	}
+	return &plan{title: msg.Sprintf("Register %s again", n.name), actions: []action{registerNode{n}}}
+}
+
+// readPlainText lets the API servers read what was stored before encryption was turned on. The first provider still encrypts.
+func readPlainText(c *cluster, root *report.Finding) *plan {
+	p := &plan{title: msg.Text("Let the API servers read unencrypted objects again")}
+	for _, f := range c.findings(reason.EncryptionKeyMissing) {
+		d, ok := f.Defect.(defect.OnlyEncrypted)
+		if !ok || c.where(f) == nil {
+			continue
+		}
+		one := changing(c.where(f), component.APIServer, d.File, func(text string) string { return withIdentity(text, d.Rules) }, p.title,
+			msg.Text("Rewrite the objects afterwards, so that they are encrypted."))
+		if one == nil {
+			return nil
+		}
+		p.actions, p.fixes = append(p.actions, one.actions...), append(p.fixes, f)
+	}
+	if !slices.Contains(p.fixes, root) {
+		return nil
+	}
+	return c.thenWake(p)
+}
+
+// withIdentity appends that provider to some rules of an EncryptionConfiguration. It only inserts lines, because the
+// others hold keys. It returns the text as it is if a list of providers is not in block style.
+func withIdentity(text string, rules []int) string {
+	var doc yaml.Node
+	if yaml.Unmarshal([]byte(text), &doc) != nil || len(doc.Content) != 1 {
+		return text
+	}
+	lines := strings.Split(text, "\n")
+	for _, rule := range slices.Backward(slices.Sorted(slices.Values(rules))) {
+		path, ok := descend(doc.Content[0], []string{"resources", strconv.Itoa(rule), "providers"}, false)
+		if !ok {
+			return text
+		}
+		last := path[len(path)-1]
+		key, list := last.parent.Content[last.at-1], last.parent.Content[last.at]
+		if list.Kind != yaml.SequenceNode || list.Style&yaml.FlowStyle != 0 || !ownsLines(last, lines) {
+			return text
+		}
+		lines = slices.Insert(lines, endOf(key, lines), strings.Repeat(" ", list.Column-1)+"- identity: {}")
+	}
+	return strings.Join(lines, "\n")
 }
 
 // restoreHostname undoes a rename that no Node has registered under.
@@ -104,6 +191,8 @@ func (s kubeadmScript) renderProcedures(a action) bool {
 		s.require(a.node, precondition("! mountpoint -q "+dir+" && findfs "+shell.Quote(a.disk.Source), "the disk is not attached, or is mounted by now: collect again"))
 		return s.startEtcd(a.node, msg.Sprintf("Set the empty cluster's data aside, mount %s, and start etcd if that has a database.", a.disk.Source), nil,
 			s.stopped(a.node), s.setAside(a.disk.Target), mount, "test -s "+shell.Quote(path.Join(a.disk.Target, "member/snap/db")))
+	case registerNode:
+		return s.add(a.node, msg.Text("Restart the kubelet, unless the machine is meant to leave. Give the new Node its labels and taints again afterwards."), s.kubeletHealthy(a.node), restartKubelet)
 	case restartRuntime:
 		unit := s.Unit(component.Runtime)
 		return s.serves(a.node, component.Runtime, msg.Text("Restart containerd, which then watches the directory again. Running containers are not affected."), "systemctl restart "+unit)

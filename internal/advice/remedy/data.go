@@ -43,6 +43,10 @@ func ofData(p shell.Platform, d any) steps {
 			return steps{look.Do(stop), look.Host(msg.Sprintf("Find out why %s is not mounted. Mount it while etcd is stopped, and check that it has member/snap/db before you start etcd.", d.Disk.Source),
 				"lsblk -f; journalctl -b --no-pager | grep -F "+shell.Quote(d.Disk.Target)+" | head")}
 		}
+		if d.Moved != "" {
+			return steps{look.Do(stop), look.Host(msg.Sprintf("Check that %s is this member's latest data. If so, point etcd at it or copy it back.", d.Moved), "ls -lR --time-style=full-iso "+shell.Quote(d.Moved)),
+				look.Do(wayBack(p, defect.DataLost{Missing: true}))}
+		}
 		return steps{look.Do(stop),
 			look.Host("Look for the real data on an unmounted disk or under another path. If you find it, mount it or point etcd at it.", "lsblk -f; findmnt "+shell.Quote(d.Dir)+"; find / -xdev -path '*/member/snap/db' -ls 2>/dev/null"),
 			look.Do(wayBack(p, defect.DataLost{Missing: true}))}

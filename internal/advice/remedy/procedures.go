@@ -7,18 +7,22 @@ import (
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
+	"coldplane/report"
 )
 
-func ofProcedures(_ shell.Platform, d any) steps {
+func ofProcedures(p shell.Platform, d any) steps {
 	switch d := d.(type) {
 	case defect.Unfinished:
 		var out steps
 		for _, s := range d.Steps {
-			if step := look.Do(finish(s)); !slices.Contains(out, step) {
-				out = append(out, step)
-			}
+			out = append(out, slices.DeleteFunc(finish(s), func(step report.Step) bool { return slices.Contains(out, step) })...)
 		}
-		return append(out, look.Do("Give every other node the new CA and new kubelet credentials too, and restart the pods that call the API. Keep the old CA and its key until all of that works."))
+		if slices.ContainsFunc(d.Steps, func(s defect.Undone) bool { return s.Step == defect.PublishCA }) {
+			out = append(out, look.Do("Give every other node the new CA and new kubelet credentials too, and restart the pods that call the API. Keep the old CA and its key until all of that works."))
+		}
+		return out
+	case defect.OnlyEncrypted:
+		return ofPlain(p, defect.NoIdentityProvider)
 	case defect.SecondInit:
 		return steps{look.Do(msg.Sprintf("Take %s out of the load balancer or DNS name, so that no client reaches its cluster.", d.Node)),
 			look.Do(msg.Sprintf("Save a snapshot of the etcd on %s. It has whatever was written through that node, and the next step deletes it.", d.Node)),
@@ -26,6 +30,12 @@ func ofProcedures(_ shell.Platform, d any) steps {
 	case defect.Renamed:
 		return steps{look.Do(msg.Sprintf("Set the host name back to %s and restart the kubelet. Check that cloud-init or DHCP does not change it again.", d.Was)),
 			look.Do("To keep the new name, remove the node and join it again. Do that only while the other control plane nodes have quorum.")}
+	case defect.ForeignKubelet:
+		return steps{look.Do(msg.Sprintf("Put this node's own kubelet.conf and client certificate back, and restart the kubelet. Do not name the host %s.", d.Of)),
+			look.Host("An earlier certificate of its own may still be valid. Without one, issue a new kubelet.conf or join the node again.", "ls -l /var/lib/kubelet/pki")}
+	case defect.OldEndpoint:
+		return steps{look.Anywhere(msg.Sprintf("Set the server in the ConfigMap kube-proxy to %s, and restart the pods of kube-proxy.", d.Is), "kubectl -n kube-system get configmap kube-proxy -o yaml | grep server:"),
+			look.Do("Change the endpoint in the ConfigMaps kubeadm-config and cluster-info too. Upgrades and joining nodes take it from there.")}
 	case defect.SharedAddress:
 		return steps{look.Host("Find each node's address on the network that the nodes share.", "ip -brief address"),
 			look.Do("Set that as the advertise address of every node, the first one too: --apiserver-advertise-address for kubeadm, and --node-ip for the kubelet."),
@@ -48,12 +58,32 @@ func ofProcedures(_ shell.Platform, d any) steps {
 	return nil
 }
 
-func finish(s defect.Undone) msg.Text {
+func finish(s defect.Undone) steps {
 	switch s.Step {
 	case defect.ReissueClients:
-		return msg.Sprintf("Issue %s on %s again with the new CA, and restart what uses it.", s.File, s.Node)
+		return do(msg.Sprintf("Issue %s on %s again with the new CA, and restart what uses it.", s.Target, s.Node))
 	case defect.ReissueKubelet:
-		return msg.Sprintf("Issue a new kubelet.conf on %s, set the old kubelet-client files aside, and restart the kubelet.", s.Node)
+		return do(msg.Sprintf("Issue a new kubelet.conf on %s, set the old kubelet-client files aside, and restart the kubelet.", s.Node))
+	case defect.PublishCA:
+		return do("Put the new CA into the ConfigMap cluster-info in kube-public.")
+	case defect.ResetNode:
+		return steps{look.Do(msg.Sprintf("If the previous cluster was not meant to go, change nothing on %s, and restore that cluster's data and certificates from a backup.", s.Node)),
+			look.Do(msg.Sprintf("Otherwise reset %s with kubeadm, which stops its pods. Then join it to the new cluster.", s.Node))}
+	case defect.JoinNode:
+		return do(msg.Sprintf("Join %s again, unless it is meant to leave. kubeadm token create --print-join-command on a control plane node prints the command.", s.Node))
+	case defect.RegisterNode:
+		return do(msg.Sprintf("Restart the kubelet on %s, and give the new Node its labels and taints again. If the machine is meant to leave, reset it instead.", s.Node))
+	case defect.DeleteNode:
+		return do(msg.Sprintf("Delete the Node %s. Its pods are then created again elsewhere.", s.Target))
+	case defect.RemoveMember:
+		return do(msg.Sprintf("Remove the etcd member %s from a member that works. Its data is gone, and it still counts toward quorum.", s.Target))
+	case defect.RestoreControlPlane:
+		return steps{look.Do("If the cluster has other control plane nodes, collect those and analyze them together with this one."),
+			look.Host(msg.Sprintf("Otherwise look for a snapshot of etcd and a copy of /etc/kubernetes/pki. The reset deleted both on %s, so write as little as you can to that disk.", s.Node),
+				"find / -xdev \\( -path '*/member/snap/db' -o -iname '*snapshot*.db' -o -name ca.key \\) -ls 2>/dev/null"),
+			look.Do("Put the certificates back, restore the snapshot, and only then run kubeadm init with the cluster's configuration. Without them, kubeadm init makes a new, empty cluster.")}
+	case defect.UseRestoredData:
+		return do(msg.Sprintf("Check that every member has been restored. Then set the hostPath of etcd-data on %s, and etcd.local.dataDir in kubeadm-config, to %s.", s.Node, s.Target))
 	}
-	return msg.Text("Put the new CA into the ConfigMap cluster-info in kube-public.")
+	return do(msg.Sprintf("Move %s on %s back into the kubelet's directory, once etcd's manifest names the restored data.", s.Target, s.Node))
 }

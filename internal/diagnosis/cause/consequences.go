@@ -24,6 +24,7 @@ const (
 	kine          // the node, and the cause is in the compaction of kine, and the effect is logged, not measured
 	named         // the effect's error names the object that the cause is about
 	emptied       // the cause is the start of a new cluster, which has none of the objects that kubeadm creates
+	worker        // the effect is about one Node, and the cause is on that node
 	probed        // the effect is measured, not logged: a log may be about another address
 )
 
@@ -85,6 +86,14 @@ var consequences = []step{
 	{reasons{reason.NodeRenamed}, reasons{reason.PortInUse, reason.NodeStatusStale}, node},
 	{reasons{reason.AddressShared}, reasons{reason.KubeadmRefused, reason.DependencyUnavailable, reason.MemberNotStarted, reason.MemberMismatch, reason.PeerUnreachable}, cluster},
 	{reasons{reason.CAReplaced}, reasons{reason.CADiffers, reason.CertificateUntrusted, reason.KubeconfigInvalid, reason.NodesNotReady}, cluster},
+	{reasons{reason.NodeOfOldCluster}, reasons{reason.CADiffers, reason.CertificateUntrusted, reason.KubeconfigInvalid, reason.SetUpAlready, reason.EndpointUnusable}, node},
+	{reasons{reason.SetUpAlready}, reasons{reason.PortInUse}, node},
+	{reasons{reason.ControlPlaneReset}, reasons{reason.MembersDown, reason.MembersAndNodesDisagree, reason.StaleMember, reason.PeerUnreachable, reason.EndpointsDiffer}, cluster},
+	{reasons{reason.ControlPlaneReset}, reasons{reason.KubeadmRefused}, node},
+	{reasons{reason.NodeLeftOver}, reasons{reason.MembersAndNodesDisagree}, cluster},
+	{reasons{reason.WorkerReset, reason.NodeDeleted}, reasons{reason.PodsNotScheduled}, cluster},
+	{reasons{reason.WorkerReset, reason.NodeRenamed, reason.PodNetworkNotReady}, reasons{reason.NodesNotReady}, worker},
+	{reasons{reason.RestoreUnfinished}, reasons{reason.ManifestInvalid, reason.SeveralDataDirs}, cluster},
 	{reasons{reason.DataDirEmpty}, reasons{reason.BindingMissing, reason.Forbidden, reason.CertificateWrongUsage, reason.EndpointRefuses}, emptied},
 
 	// etcd's data. To etcd, an empty directory is a new member.
@@ -141,6 +150,8 @@ func (s scope) holds(a, b *finding) bool {
 		return b.Args.Object != "" && (a.Args.Object == b.Args.Object || strings.Contains(a.Subject, b.Args.Object))
 	case emptied:
 		return a.ObservedAt != nil && a.Severity == report.Critical
+	case worker:
+		return b.Node != "" && a.Node == b.Node
 	case probed:
 		return !b.Reported
 	case object:

@@ -182,6 +182,8 @@ func (g *graph) proofOf(f *finding) proof {
 	switch {
 	case f.Kind == report.Symptom && f.is(reason.Unavailable):
 		return pointsAway
+	case f.says(reason.WorkerReset): // whoever did that knows, and asks about what failed next
+		return found
 	case f.ofNeed:
 		return traced
 	case said && f.Kind == report.Fault && f.Args.Flag+f.Args.Path != "":
@@ -202,13 +204,17 @@ func rivals(best Root, others []Root) (out []Root) {
 	grave := func(r Root) []*report.Finding {
 		return slices.DeleteFunc(r.Explained(), func(f *report.Finding) bool { return !f.Severity.AtLeast(report.High) })
 	}
+	// Two faults that are each enough, and each certain, are two causes.
+	sure := func(r Root) bool {
+		return r.Confidence == report.Certain && r.Grounds == report.GroundsNecessary && r.Severity == report.Critical
+	}
 	failures := grave(best)
 	if best.Kind != report.Fault || best.proof != fitting || len(failures) == 0 {
 		return nil
 	}
 	for _, o := range others {
 		missesOne := slices.ContainsFunc(failures, func(f *report.Finding) bool { return !slices.Contains(grave(o), f) })
-		if compare(best, o) == 0 && o.Kind == report.Fault && o.placed.class != best.placed.class && !missesOne {
+		if compare(best, o) == 0 && !(sure(best) && sure(o)) && o.Kind == report.Fault && o.placed.class != best.placed.class && !missesOne {
 			out = append(out, o)
 		}
 	}

@@ -209,6 +209,10 @@ func (c Case) providerDown(a, b *finding) bool {
 func (c Case) notStarted(a, b *finding) bool {
 	var missing []Party
 	switch {
+	case b.says(reason.NodesNotReady): // nothing reports for that one Node
+		return b.Node != "" && slices.ContainsFunc(a.stops, func(s Party) bool {
+			return s.Node == b.Node && (s.Component == component.Runtime || s.is(Party{b.Node, component.Kubelet}))
+		})
 	case b.silent():
 		missing = []Party{b.party()}
 	case b.says(reason.ConnectionRefused, reason.EndpointUnusable, reason.MembersDown, reason.NoLeader), b.distance == noticed:

@@ -55,6 +55,10 @@ func (c Case) runsWith(p Party, f *finding) bool {
 func users(f *finding) names {
 	named := component.Named(f.Subject)
 	switch {
+	case f.says(reason.ControlPlaneReset) && f.Severity == report.Critical: // no other node stands in
+		return component.StaticPods
+	case f.about(component.Kubeadm) && f.is(reason.Procedure) && !f.says(reason.SetUpAlready): // no command is waiting
+		return nil
 	case f.about(component.PKI) && !f.is(reason.Unclassified):
 		return credentialUsers(f)
 	case f.about(component.Kubelet) && f.says(reason.ManifestInvalid) && f.Severity == report.Critical: // it reads another directory, and none of them runs

@@ -188,3 +188,6 @@ var (
 	MicroK8s = &Distribution{Name: "microk8s", Title: "MicroK8s", NodeLabel: "microk8s.io/cluster",
 		Marks: []string{"/var/snap/microk8s"}, Units: []string{"snap.microk8s.daemon-kubelite"}}
 )
+
+// ParkingPlaces are the directories to which, or to whose subdirectories, people move a manifest to stop its pod.
+var ParkingPlaces = []string{"/etc/kubernetes", "/root", "/tmp", "/var/tmp"}

@@ -29,6 +29,7 @@ type (
 	DataDirEmpty struct {
 		Disk    *mounttab.Entry // that should be mounted for it, and is not; nil if there is none
 		Dir     string
+		Moved   string // another directory of the node with a member's data, or ""
 		Started bool
 	}
 	// DataInContainer is a directory that no volume mounts. Another volume, if one is writable, brings HostPath to MountPath.

@@ -3,27 +3,46 @@ package defect
 // A Step is a part of a procedure.
 type Step int
 
-// The steps of the replacement of a CA.
+// The steps. Those about a file, a directory, a Node or an etcd member have that as their target.
 const (
 	ReissueClients Step = iota
 	ReissueKubelet
 	PublishCA
+
+	ResetNode
+	JoinNode
+	RegisterNode
+	DeleteNode
+	RemoveMember
+	RestoreControlPlane
+
+	UseRestoredData
+	ReturnManifest
 )
 
-// Undone is a step that is still to do on a node. File is the one that it writes, or "".
+// Undone is a step that is still to do. Node is "" for the cluster.
 type Undone struct {
-	Step       Step
-	Node, File string
+	Step         Step
+	Node, Target string
 }
 
 // Defects of procedures and changes.
 type (
 	// Unfinished is a procedure, with its remaining steps in their order.
 	Unfinished struct{ Steps []Undone }
+	// OnlyEncrypted is an encryption configuration whose Rules, by their index, have no identity provider for objects that need one.
+	OnlyEncrypted struct {
+		File  string
+		Rules []int
+	}
 	// SecondInit is a node that founded a cluster where it was meant to join one.
 	SecondInit struct{ Node string }
 	// Renamed is a host that no longer has the name for which its kubelet's certificate was issued.
 	Renamed struct{ Was, Is string }
+	// ForeignKubelet is a kubelet with the credentials of another node.
+	ForeignKubelet struct{ Of string }
+	// OldEndpoint is kube-proxy's ConfigMap after the nodes were given another control plane endpoint.
+	OldEndpoint struct{ Is string }
 	// SharedAddress is one that several nodes advertise, each for itself.
 	SharedAddress struct{ Address string }
 	// TaskFailed is a playbook that stopped on a host.

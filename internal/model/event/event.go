@@ -165,6 +165,8 @@ const (
 // The kubelet and the container runtime.
 const (
 	NodeSyncFailed      report.Reason = "NodeSyncFailed"      // the kubelet cannot register, report or list
+	Registered          report.Reason = "Registered"          // the kubelet has its Node
+	NodeMissing         report.Reason = "NodeMissing"         // the API server says that the Node of a registered kubelet does not exist (name)
 	PodSynced           report.Reason = "PodSynced"           // the kubelet works on a pod (pods, source)
 	ManifestRejected    report.Reason = "ManifestRejected"    // a file cannot be decoded (err, path)
 	ManifestsUnreadable report.Reason = "ManifestsUnreadable" // the directory is missing or cannot be read (path)

@@ -185,10 +185,17 @@ func nodeOf(c *analyze.Ctx, n *bundle.Node) node {
 	if d, err := staticpod.Manifests.Of(c, n); err == nil {
 		out.manifests = d
 	}
-	if v, err := cri.OnNode.Of(c, n); err == nil && v.Listed && len(v.Containers) > 0 {
+	if v, err := cri.OnNode.Of(c, n); err == nil && v.Listed && (len(v.Containers) > 0 || joinedAsWorker(n)) {
 		out.worker = !slices.ContainsFunc(staticpod.Components(), func(name string) bool { return v.Newest(name) != nil })
 	}
 	return out
+}
+
+// joinedAsWorker reports a node whose kubelet has credentials, and whose API server would have none.
+func joinedAsWorker(n *bundle.Node) bool {
+	_, kubelet := n.Stat("/etc/kubernetes/kubelet.conf")
+	_, api := n.Stat("/etc/kubernetes/pki/apiserver.crt")
+	return kubelet == nil && bundle.IsAbsent(api)
 }
 
 // instances are the copies of one component on all nodes.

@@ -68,7 +68,7 @@ func (all *cluster) kubeProxy() []analyze.Finding {
 	if !ok || o.wanted == 0 {
 		return all.withoutKubeProxy(o, ok)
 	} else if o.ready > 0 {
-		return nil
+		return all.kubeProxyCutOff()
 	}
 	since := all.unreadySince("kube-proxy")
 	if _, refused := all.lastEvent(o, "FailedCreate"); o.lacksPods {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -26,10 +27,10 @@ import (
 // installTime is how long the pod of a network plugin may take to write its configuration on a new node.
 const installTime = 3 * time.Minute
 
-// podNetwork reports that the runtime of a control plane node says that its pod network is not ready.
+// podNetwork reports that the runtime of a control plane node, or of the only worker, says that its pod network is not ready.
 // A network plugin that was never installed is no failure.
 func (all *cluster) podNetwork(n *node) []analyze.Finding {
-	if n.worker || n.runtime == nil || n.logs == nil {
+	if only, ok := all.onlyWorker(); n.worker && (!ok || only.Value.Name != n.Machine()) || n.runtime == nil || n.logs == nil {
 		return nil
 	}
 	ready, known := n.runtime.Conditions["NetworkReady"]
@@ -93,6 +94,13 @@ func (n *node) networkFiles(dir string) (files []*bundle.File, listed bool) {
 func (all *cluster) hadPodNetwork(n *node) bool {
 	if all.objects == nil {
 		return false
+	}
+	// Without a DaemonSet, nothing will bring a node the plugin that the others have.
+	if all.objects.DaemonSets().Complete() && !slices.ContainsFunc(all.objects.DaemonSets().Items, func(d objects.Object[appsv1.DaemonSet]) bool {
+		return d.Value.Name != "kube-proxy" && d.Value.Spec.Template.Spec.HostNetwork
+	}) &&
+		slices.ContainsFunc(all.objects.Nodes().Items, func(o objects.Object[corev1.Node]) bool { return readyOf(o.Value).Status == corev1.ConditionTrue }) {
+		return true
 	}
 	pods, _ := all.objects.WorkloadPods()
 	return slices.ContainsFunc(slices.Concat(pods.Items, all.objects.PodsIn(systemNamespace).Items), func(p objects.Object[corev1.Pod]) bool {

@@ -70,6 +70,42 @@ func (all *cluster) workersNotReady() []analyze.Finding {
 	return []analyze.Finding{f}
 }
 
+// onlyWorker returns the one Node that is meant for ordinary pods, if there is only one and it is no control plane node.
+func (all *cluster) onlyWorker() (worker objects.Object[corev1.Node], ok bool) {
+	if all.objects == nil || !all.objects.Nodes().Complete() {
+		return worker, false
+	}
+	meant := slices.DeleteFunc(slices.Clone(all.objects.Nodes().Items), func(n objects.Object[corev1.Node]) bool {
+		reserved, _ := objects.Taken(n.Value)
+		return reserved || n.Value.Spec.Unschedulable
+	})
+	if len(meant) != 1 || objects.IsControlPlane(meant[0].Value) {
+		return worker, false
+	}
+	return meant[0], true
+}
+
+// onlyWorkerNotReady reports that pods wait, because the one Node that would take them is not Ready.
+func (all *cluster) onlyWorkerNotReady() []analyze.Finding {
+	worker, ok := all.onlyWorker()
+	if !ok || readyOf(worker.Value).Status == corev1.ConditionTrue {
+		return nil
+	}
+	name, ready := worker.Value.Name, readyOf(worker.Value)
+	namespaces, dns, _, seen := all.unschedulable()
+	if !dns && len(namespaces) < 2 {
+		return nil
+	}
+	f := symptom(component.Nodes, "workers", reason.NodesNotReady, ready.LastTransitionTime.Time,
+		msg.Sentences(msg.Sprintf("No Node takes new pods, because the only worker, %s, is NotReady.", name), msg.Sprintf("Pods are Pending in %s.", msg.List(namespaces, 3))),
+		append([]analyze.Evidence{analyze.See(worker.Ref, name+" Ready="+string(ready.Status))}, seen...)...)
+	if i := slices.IndexFunc(all.nodes, func(n *node) bool { return n.Machine() == name }); i >= 0 {
+		f.Node = all.nodes[i].Node
+	}
+	f.Defect = defect.WorkersSilent
+	return []analyze.Finding{f}
+}
+
 // podRanges reports Nodes without a pod range in a cluster whose controller manager assigns them.
 func (all *cluster) podRanges() []analyze.Finding {
 	if assigns, _ := all.setting(component.ControllerManager, "allocate-node-cidrs"); assigns == nil || strings.EqualFold(assigns.Value, "false") {

@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/cri"
 	"coldplane/analyze/host"
+	"coldplane/analyze/kubeconfig"
 	"coldplane/analyze/kubelet"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/objects"
@@ -45,7 +46,7 @@ type Set struct {
 // OfCluster is always there.
 var OfCluster = &analyze.Fact[Set]{
 	Name: "outcome.cluster", Scope: analyze.PerCluster, Ambient: true,
-	Needs: []analyze.Need{function.OfCluster, function.IsWorker, health.OnNode, episode.OnNode, config.OnNode, change.OnNode, change.InCluster, logs.OnNode, cri.OnNode, host.Ladder, kubelet.File, objects.Any},
+	Needs: []analyze.Need{function.OfCluster, function.IsWorker, health.OnNode, episode.OnNode, config.OnNode, change.OnNode, change.InCluster, logs.OnNode, cri.OnNode, host.Ladder, kubelet.File, kubeconfig.Files, objects.Any},
 	Compute: func(c *analyze.Ctx) (Set, error) {
 		all := gather(c)
 		out := Set{Judged: all.objects != nil}
@@ -55,7 +56,7 @@ var OfCluster = &analyze.Fact[Set]{
 		if out.Judged {
 			var dns []analyze.Finding
 			dns, out.DNSJudged = all.dns()
-			out.Failures = slices.Concat(out.Failures, all.workersNotReady(), all.podRanges(), all.podsNotCreated(), all.podsNotScheduled(),
+			out.Failures = slices.Concat(out.Failures, all.workersNotReady(), all.onlyWorkerNotReady(), all.podRanges(), all.podsNotCreated(), all.podsNotScheduled(),
 				all.requestsNotSigned(), all.tokensRefused(), dns, all.kubeProxy())
 		}
 		return out, nil
@@ -72,14 +73,15 @@ type cluster struct {
 // A node is the evidence of one machine. logs, runtime and kubelet may be nil.
 type node struct {
 	*bundle.Node
-	worker  bool
-	health  *health.Node
-	config  config.Node
-	changes []change.Change
-	logs    *logs.Node
-	runtime *cri.View
-	kubelet *kubelet.Config
-	probes  []hostfacts.Target
+	worker      bool
+	health      *health.Node
+	config      config.Node
+	changes     []change.Change
+	logs        *logs.Node
+	runtime     *cri.View
+	kubelet     *kubelet.Config
+	kubeconfigs []*kubeconfig.Config
+	probes      []hostfacts.Target
 }
 
 func optional[T any](f *analyze.Fact[T], c *analyze.Ctx, n *bundle.Node) (none T) {
@@ -101,6 +103,9 @@ func gather(c *analyze.Ctx) *cluster {
 		if !n.StoreOnly {
 			all.nodes = append(all.nodes, &node{Node: n, worker: optional(function.IsWorker, c, n), health: optional(health.OnNode, c, n), config: optional(config.OnNode, c, n),
 				changes: optional(change.OnNode, c, n), logs: optional(logs.OnNode, c, n), runtime: optional(cri.OnNode, c, n), kubelet: optional(kubelet.File, c, n)})
+			if configs := optional(kubeconfig.Files, c, n); configs != nil {
+				all.nodes[len(all.nodes)-1].kubeconfigs = configs.Configs
+			}
 			if ladder := optional(host.Ladder, c, n); ladder != nil {
 				all.nodes[len(all.nodes)-1].probes = ladder.Items
 			}

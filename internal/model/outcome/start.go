@@ -46,20 +46,7 @@ func (all *cluster) podsNotScheduled() []analyze.Finding {
 	if closed == nil || !nodes.Complete() {
 		return nil
 	}
-	var namespaces []string
-	var seen []analyze.Evidence
-	var since time.Time
-	dns := false
-	for _, p := range all.objects.Pods().Items {
-		i := slices.IndexFunc(p.Value.Status.Conditions, func(c corev1.PodCondition) bool { return c.Reason == corev1.PodReasonUnschedulable })
-		if i < 0 || p.Value.DeletionTimestamp != nil || !all.lasted(p.Value.CreationTimestamp.Time) {
-			continue
-		}
-		dns, since = dns || objects.IsClusterDNS(p.Value), earliest(since, p.Value.CreationTimestamp.Time)
-		if !slices.Contains(namespaces, p.Value.Namespace) {
-			namespaces, seen = append(namespaces, p.Value.Namespace), append(seen, analyze.See(p.Ref, p.Value.Namespace+"/"+p.Value.Name+" Unschedulable"))
-		}
-	}
+	namespaces, dns, since, seen := all.unschedulable()
 	// Nodes that are all tainted may be meant for pods that tolerate it.
 	if !dns && (len(namespaces) < 2 || cordoned == nil && full == nil) {
 		return nil
@@ -77,6 +64,21 @@ func (all *cluster) podsNotScheduled() []analyze.Finding {
 	}
 	f := symptom(component.Pods, "scheduling", reason.PodsNotScheduled, since, msg.Sprintf("Pods are Pending in %s.", msg.List(namespaces, 3)), seen...)
 	return []analyze.Finding{because(f, report.GroundsNecessary, cause, defect.NodesClosed{Cordoned: cordoned, Full: full != nil}, slices.Clip(closed[:min(len(closed), 3)])...)}
+}
+
+// unschedulable returns the namespaces with pods that have been waiting for a Node, and one such pod of each. dns says that cluster DNS is among them.
+func (all *cluster) unschedulable() (namespaces []string, dns bool, since time.Time, seen []analyze.Evidence) {
+	for _, p := range all.objects.Pods().Items {
+		i := slices.IndexFunc(p.Value.Status.Conditions, func(c corev1.PodCondition) bool { return c.Reason == corev1.PodReasonUnschedulable })
+		if i < 0 || p.Value.DeletionTimestamp != nil || !all.lasted(p.Value.CreationTimestamp.Time) {
+			continue
+		}
+		dns, since = dns || objects.IsClusterDNS(p.Value), earliest(since, p.Value.CreationTimestamp.Time)
+		if !slices.Contains(namespaces, p.Value.Namespace) {
+			namespaces, seen = append(namespaces, p.Value.Namespace), append(seen, analyze.See(p.Ref, p.Value.Namespace+"/"+p.Value.Name+" Unschedulable"))
+		}
+	}
+	return namespaces, dns, since, seen
 }
 
 // isFull reports that a Node has no room for a pod besides those of kube-system.

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"coldplane/analyze"
-	"coldplane/analyze/pki"
 	"coldplane/bundle"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
@@ -15,73 +14,76 @@ import (
 
 // A Procedure is something that an administrator does in several steps.
 type Procedure struct {
-	Name   string // the subject of its finding
-	Reason report.Reason
-	// Begun shows that it was started on a node. Its text says so in a clause. Nothing undoes it past that.
-	Begun func(*Scene) (t Trace, ok bool)
+	Name      string // the subject of its finding
+	Reason    report.Reason
+	Component report.ComponentName
+	// Begun returns what shows, from one node, that it was started. Each text says so in a clause.
+	// That is the point of no return: advice only finishes the procedure.
+	Begun func(*Scene) []Trace
 	Steps []Step
 }
 
 // A Step is a part of a procedure.
 type Step struct {
 	ID defect.Step
-	// Undone returns what shows that the step is still to do on a node. Without evidence there is nothing.
-	Undone func(*Scene) []Trace
-	// Vital says that something is broken until it is done.
-	Vital bool
+	// Undone returns what shows that the step is still to do after a beginning. Without evidence there is nothing.
+	Undone func(s *Scene, begun Trace) []Trace
+	// Harm is how grave it is to leave the step undone; "" if nothing breaks.
+	Harm report.Severity
 }
 
 // A Trace is what a step has left, or has failed to leave.
 type Trace struct {
-	Text     msg.Text // a clause
-	File     string   // that the step writes, or ""
+	Text     msg.Text     // a clause
+	Node     *bundle.Node // nil for the cluster
+	Target   string       // the file, directory, Node or member that the step is about, or ""
 	Time     time.Time
 	Evidence analyze.Evidence
-}
-
-// A Scene is the evidence of one node, and of its cluster. What is missing is nil.
-type Scene struct {
-	Node        *bundle.Node
-	Credentials *pki.Node
-	Stored      *pki.Stored
+	// Harm takes the place of the step's, unless it is "".
+	Harm report.Severity
 }
 
 // All are the procedures.
-var All = []*Procedure{caReplacement}
+var All = []*Procedure{caReplacement, newCluster, controlPlaneReset, workerReset, controlPlaneRemoval, nodeDeletion, rejoin, restore}
 
 // A Progress is a procedure that has begun somewhere and has steps left.
 type Progress struct {
 	*Procedure
-	Node  *bundle.Node // on which it has begun
-	Start Trace
-	Left  []Left // in the order of the steps
+	Left []Left // in the order of the steps
 }
 
-// Left is a step that is still to do on a node.
+// Left is a step that is still to do.
 type Left struct {
-	Step
 	Trace
-	Node *bundle.Node
+	Step  defect.Step
+	Begun Trace
+}
+
+// Gravest returns the first of the steps that do most harm. ok is false if none does any.
+func (p Progress) Gravest() (l Left, ok bool) {
+	l = slices.MaxFunc(p.Left, func(a, b Left) int { return a.rank() - b.rank() })
+	return l, l.Harm != ""
+}
+
+func (l Left) rank() int {
+	if l.Harm == "" {
+		return -1
+	}
+	return l.Harm.Rank()
 }
 
 // Unfinished are the cluster's procedures that have steps left.
 var Unfinished = &analyze.Fact[[]Progress]{
-	Name: "procedure.unfinished", Scope: analyze.PerCluster, Kinds: []bundle.Kind{bundle.KindPKI},
-	Needs: []analyze.Need{pki.Joined, pki.Store},
+	Name: "procedure.unfinished", Scope: analyze.PerCluster, Kinds: []bundle.Kind{bundle.KindPKI}, Ambient: true, Needs: sources,
 	Compute: func(c *analyze.Ctx) (out []Progress, _ error) {
-		credentials, err := pki.Joined.Get(c)
-		if err != nil {
-			return nil, err
-		}
-		stored, _ := pki.Store.Get(c) // nil without a database
-		var scenes []*Scene
-		for _, n := range credentials.Nodes {
-			scenes = append(scenes, &Scene{Node: n.Node, Credentials: n, Stored: stored})
-		}
+		scenes, withoutFiles := gather(c)
 		for _, p := range All {
 			if progress := p.progress(scenes); progress.Left != nil {
 				out = append(out, progress)
 			}
+		}
+		if out == nil {
+			return nil, withoutFiles
 		}
 		return out, nil
 	},
@@ -89,19 +91,28 @@ var Unfinished = &analyze.Fact[[]Progress]{
 
 func (p *Procedure) progress(scenes []*Scene) Progress {
 	out := Progress{Procedure: p}
-	scenes = slices.DeleteFunc(slices.Clone(scenes), func(s *Scene) bool {
-		t, begun := p.Begun(s)
-		if begun && out.Node == nil {
-			out.Node, out.Start = s.Node, t
-		}
-		return !begun
-	})
+	begun := map[*Scene][]Trace{}
+	for _, s := range scenes {
+		begun[s] = p.Begun(s)
+	}
 	for _, step := range p.Steps {
 		for _, s := range scenes {
-			for _, t := range step.Undone(s) {
-				out.Left = append(out.Left, Left{step, t, s.Node})
+			for _, start := range begun[s] {
+				for _, t := range step.Undone(s, start) {
+					out.add(step, t, start)
+				}
 			}
 		}
 	}
 	return out
+}
+
+// add leaves out a step that another node has shown already.
+func (p *Progress) add(step Step, t, begun Trace) {
+	if t.Harm == "" {
+		t.Harm = step.Harm
+	}
+	if !slices.ContainsFunc(p.Left, func(l Left) bool { return l.Step == step.ID && l.Node == t.Node && l.Target == t.Target }) {
+		p.Left = append(p.Left, Left{t, step.ID, begun})
+	}
 }

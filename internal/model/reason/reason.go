@@ -272,8 +272,15 @@ var (
 	RequestsNotSigned  = Outcome.reason("RequestsNotSigned")
 	TokensRefused      = Outcome.reason("TokensRefused")
 
-	CAReplaced = Procedure.reason("CAReplaced")
-	SecondInit = Procedure.reason("SecondInit")
+	CAReplaced        = Procedure.reason("CAReplaced")
+	SecondInit        = Procedure.reason("SecondInit")
+	ControlPlaneReset = Procedure.reason("ControlPlaneReset")
+	WorkerReset       = Procedure.reason("WorkerReset")
+	NodeOfOldCluster  = Procedure.reason("NodeOfOldCluster")
+	NodeDeleted       = Procedure.reason("NodeDeleted")
+	NodeLeftOver      = Procedure.reason("NodeLeftOver")
+	RestoreUnfinished = Procedure.reason("RestoreUnfinished")
+	SetUpAlready      = Procedure.reason("SetUpAlready")
 
 	ManifestDrift           = Posture.reason("ManifestDrift")
 	OutdatedVersion         = Posture.reason("OutdatedVersion")

@@ -42,7 +42,7 @@ func Run(ctx context.Context, c series.Settings, o Options) error {
 	if err != nil {
 		return err
 	}
-	procedures = slices.DeleteFunc(procedures, func(p *Procedure) bool { return !c.Only.MatchString(p.Name) })
+	procedures = slices.DeleteFunc(procedures, func(p *Procedure) bool { return !p.keepOnly(c.Only) })
 	if len(procedures) == 0 {
 		return fmt.Errorf("no procedure matches %q", c.Only)
 	}

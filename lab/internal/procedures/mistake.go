@@ -2,6 +2,7 @@ package procedures
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 
 	"coldplane/lab/internal/cluster"
@@ -40,8 +41,14 @@ func (m mistake) String() string {
 func (p *Procedure) mistakes(kind cluster.Kind) map[string][]mistake {
 	all := map[string][]mistake{}
 	for i, s := range p.Steps {
-		add := func(kind, node string) { all[kind] = append(all[kind], mistake{kind, s.Name, node}) }
-		add(skip, "")
+		add := func(what, node string) {
+			if p.only == nil || p.only.MatchString(fmt.Sprintf("%s/%s/%s/%s", p.Name, kind, what, s.Name)) {
+				all[what] = append(all[what], mistake{what, s.Name, node})
+			}
+		}
+		if !s.Optional {
+			add(skip, "")
+		}
 		if last := i == len(p.Steps)-1; !last {
 			add(swap, "")
 			if i > 0 {
@@ -59,6 +66,13 @@ func (p *Procedure) mistakes(kind cluster.Kind) map[string][]mistake {
 		}
 	}
 	return all
+}
+
+// keepOnly leaves the mistakes whose name, PROCEDURE/CLUSTER/KIND/STEP, matches. It reports whether there are any.
+func (p *Procedure) keepOnly(names *regexp.Regexp) bool {
+	p.only = names
+	p.Clusters = slices.DeleteFunc(p.Clusters, func(kind cluster.Kind) bool { return len(p.mistakes(kind)) == 0 })
+	return len(p.Clusters) > 0
 }
 
 func (p *Procedure) index(step string) int {

@@ -5,6 +5,7 @@ package procedures
 import (
 	_ "embed"
 	"errors"
+	"regexp"
 	"slices"
 
 	"sigs.k8s.io/yaml"
@@ -40,6 +41,7 @@ type Procedure struct {
 	Answers []outcomes.Answer `json:"answers"`
 
 	heldOut bool
+	only    *regexp.Regexp // of the names of the mistakes that may be drawn; nil for all
 }
 
 // A Step is run on its nodes, one after the other.
@@ -48,6 +50,8 @@ type Step struct {
 	// Node is a name, "all" for the control plane nodes, "every" for those and the worker, or "rest" for every one but cp1.
 	Node string `json:"node"`
 	Run  string `json:"run"`
+	// Optional says that a cluster without the step is not broken, so leaving it out is no mistake.
+	Optional bool `json:"optional"`
 	// Answers are right if the step is left out, on any node, or comes at the wrong time.
 	Answers []outcomes.Answer `json:"answers"`
 	// Elsewhere is the wrong node on which it can be run.

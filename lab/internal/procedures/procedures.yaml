@@ -275,6 +275,7 @@
     - name: install-add-ons
       node: cp1
       run: . $shared/move-in.sh
+      optional: true # an add-on that was never installed is no failure
       answers:
         - {thing: ['kube-proxy|CoreDNS|kube-dns|cluster DNS|add-?ons?'], how: 'missing|not (installed|deployed|exist)|\bno\b|absent'}
 

@@ -487,6 +487,7 @@
     - rule: RST102
       lasting: 2m
       sure: far-apart
+      without: ['current: 0'] # a cache that has never been filled
       subject: a client's cache
       severity: high
       says: Clients request a newer revision than etcd has, as after a restore without a revision bump.

@@ -737,14 +737,14 @@
       subject: files of a control plane
       severity: high
       kind: symptom
-      reason: KubeadmRefused
+      reason: SetUpAlready
       component: kubeadm
-      says: kubeadm refuses to set up a control plane because files from an existing one are present.
+      says: kubeadm refuses to set up %s, because /etc/kubernetes or etcd's directory already has the files of an earlier init or join.
       fix:
-        - text: Check whether a control plane runs here. If so, the command was wrong for this node. Do not remove anything in that case.
+        - text: Check whether this node works in a cluster. If so, the command was wrong for it. Do not remove anything in that case.
           look: kubeadm
           at: crictl ps --name 'kube-apiserver|etcd'; ls -lA /etc/kubernetes/manifests /var/lib/etcd
-        - text: Otherwise an earlier attempt left these files. On a healthy control-plane node, remove this machine's etcd member if it is still listed.
+        - text: Otherwise these files are left over. On a healthy control-plane node, remove this machine's etcd member if it is still listed.
           look: etcdctl
           at: member list -w table
         - text: Back up /var/lib/etcd, because kubeadm reset empties it. Then reset the node and join again.

@@ -213,6 +213,19 @@
   source: kubernetes/kubernetes staging/src/k8s.io/client-go/tools/cache/reflector.go
   rules: [HAV103]
 
+- name: own-node-missing
+  texts: ['error getting node …: nodes …not found']
+  by: [kubelet]
+  in: text
+  means: The Node of a registered kubelet does not exist
+  event: NodeMissing
+  reason: NodeDeleted
+  effect: lasting
+  pattern: 'nodes \\?"(?P<name>[^"\\]+)\\?" not found'
+  sample: 'E0531 23:58:20.000000    1201 kubelet_node_status.go:486] "Error updating node status, will retry" err="error getting node \"w1\": nodes \"w1\" not found"'
+  versions: '1.34'
+  source: kubernetes/kubernetes pkg/kubelet/kubelet_node_status.go
+
 - name: node-status-retry
   id: K10
   texts: ['Error updating node status, will retry']
@@ -1284,6 +1297,7 @@
   by: [kubelet]
   start: true
   means: The kubelet has started and reaches the API server
+  event: Registered
   effect: ready
   sample: 'I0531 23:59:00.000000       7 kubelet_node_status.go:78] "Successfully registered node" node="cp1"'
   source: kubernetes/kubernetes pkg/kubelet/kubelet_node_status.go
