@@ -7,6 +7,7 @@ import (
 	_ "embed"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -49,6 +50,9 @@ func (w Watch) Run(ctx context.Context, title, node, lines string) error {
 // A state has the functions, each as NODE/FUNCTION.
 type state struct{ working, failing []string }
 
+// looking limits the control plane nodes, of all clusters, that run their checks at once. More would make them time out.
+var looking = make(chan struct{}, max(runtime.NumCPU()/2, 1))
+
 // look runs every check once, on the nodes that are on.
 func (w Watch) look(ctx context.Context) (s state, err error) {
 	if _, err := w.Cluster.Nodes[0].Run(ctx, cluster.Script(bench.Script("hand_out_kubeconfig"))); err != nil {
@@ -58,6 +62,10 @@ func (w Watch) look(ctx context.Context) (s state, err error) {
 	err = w.Cluster.EachWithWorkers(func(n *node.Node) error {
 		if !n.On() {
 			return nil
+		}
+		if n.Name != cluster.Worker { // whose checks mostly wait
+			looking <- struct{}{}
+			defer func() { <-looking }()
 		}
 		out, err := n.Run(ctx, cluster.Script(bench.Script("echo $functions; working_functions")))
 		all, working, _ := strings.Cut(out, "\n")
@@ -79,14 +87,21 @@ func (w Watch) look(ctx context.Context) (s state, err error) {
 }
 
 // settle repeats the checks until all pass or the time is up, and returns those that failed last.
+// It waits for one failing check at a time, because all of them together would overload the host.
 func (w Watch) settle(ctx context.Context, limit time.Duration) ([]string, error) {
 	for end := time.Now().Add(limit); ; {
 		s, err := w.look(ctx)
 		if err != nil || len(s.failing) == 0 || time.Now().After(end) {
 			return s.failing, err
 		}
-		if err := series.Sleep(ctx, 3*time.Second); err != nil {
-			return nil, err
+		name, function, _ := strings.Cut(s.failing[0], "/")
+		for working := ""; working == "" && time.Now().Before(end); {
+			if err := series.Sleep(ctx, 3*time.Second); err != nil {
+				return nil, err
+			}
+			if working, err = w.Cluster.Node(name).Run(ctx, cluster.Script(bench.Script("functions="+function+"; working_functions"))); err != nil {
+				return nil, err
+			}
 		}
 	}
 }

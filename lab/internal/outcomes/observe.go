@@ -3,6 +3,7 @@ package outcomes
 import (
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -66,19 +67,11 @@ func (w Watch) Observe(ctx context.Context, c Collection) (o Observation, err er
 	if err := series.Sleep(ctx, c.Delay); err != nil {
 		return o, err
 	}
-	before, err := w.settle(ctx, patience)
-	if o.Skipped = c.OnlyIfBroken && len(before) == 0 && !o.CommandFailed; err != nil || o.Skipped {
-		return o, err
+	before, after, err := w.collect(ctx, c, &o)
+	if err == nil && len(after.failing) > 0 && !o.CommandFailed && !slices.ContainsFunc(before, func(f string) bool { return slices.Contains(after.failing, f) }) {
+		before, after, err = w.collect(ctx, c, &o) // it may have begun only now, as when a Node turns NotReady
 	}
-	if err := runner.Collect(ctx, w.Cluster, c.Dir); err != nil {
-		// A node that was reset may have nothing to collect.
-		if bundles, _ := filepath.Glob(filepath.Join(c.Dir, "*.tar.zst")); len(bundles) == 0 {
-			return o, err
-		}
-		o.Uncollected = err.Error()
-	}
-	after, err := w.look(ctx)
-	if err != nil {
+	if err != nil || o.Skipped {
 		return o, err
 	}
 	o.Unsteady = len(before)+len(after.failing) > 0
@@ -109,6 +102,29 @@ func (w Watch) Observe(ctx context.Context, c Collection) (o Observation, err er
 	}
 	o.SecretsLost = len(looks) > 1 && secretsLost(looks[0].working, looks[1].working)
 	return o, ctx.Err() // an interrupted plan has not failed
+}
+
+// collect returns the checks that failed before a collection, and the state after it.
+func (w Watch) collect(ctx context.Context, c Collection, o *Observation) (before []string, after state, err error) {
+	before, err = w.settle(ctx, patience)
+	earlier, _ := filepath.Glob(filepath.Join(c.Dir, "*.tar.zst"))
+	if o.Skipped = c.OnlyIfBroken && len(before) == 0 && !o.CommandFailed && earlier == nil; err != nil || o.Skipped {
+		return nil, after, err
+	}
+	for _, file := range earlier {
+		if err := os.Remove(file); err != nil {
+			return nil, after, err
+		}
+	}
+	if err := runner.Collect(ctx, w.Cluster, c.Dir); err != nil {
+		// A node that was reset may have nothing to collect.
+		if bundles, _ := filepath.Glob(filepath.Join(c.Dir, "*.tar.zst")); len(bundles) == 0 {
+			return nil, after, err
+		}
+		o.Uncollected = err.Error()
+	}
+	after, err = w.look(ctx)
+	return before, after, err
 }
 
 // secretsLost compares the functions that work before and after a plan. Secrets are lost if a
