@@ -157,16 +157,17 @@ func (d *Diagnosis) citedBy(f *report.Finding, edits []edit) (out []edit) {
 	return out
 }
 
-// explain makes a finding the fault of the edit, unless its first sentence names that already. seen says that
+// explain makes a finding the fault of the edit, unless it is about that setting already. seen says that
 // something was seen to fail with it.
 func (x edit) explain(e *analyze.Engine, f *report.Finding, seen bool) bool {
 	var undo report.Change
+	aboutSetting := f.Args.Path == "" || f.Args.Change != (report.Change{}) // and not about the file that it names
 	if x.isFlag() {
 		undo = blame.Undo(e.Ctx(e.Set().Node(x.event.Node)), x.of(), *x.field)
 	}
 	if !x.isBlamedBy(f) {
 		x.takeOver(f, undo)
-	} else if f.Args.Change = cmp.Or(f.Args.Change, undo); strings.Contains(report.Sentence(f.Message), strings.TrimPrefix(x.field.Name, "--")) {
+	} else if f.Args.Change = cmp.Or(f.Args.Change, undo); aboutSetting {
 		return false
 	}
 	text := msg.Sprintf("The failure began when %s.", x.clause())

@@ -80,7 +80,7 @@ func lastError(l *logs.Node) (words string, seen analyze.Evidence, at time.Time,
 		return "", seen, at, false
 	}
 	tail := end.Stream.Result.Tail
-	i := slices.IndexFunc(tail, func(line scan.Line) bool { return line.Number == end.Line && line.Offset == end.Offset })
+	i := slices.IndexFunc(tail, func(line scan.Line) bool { return line.Number == end.Line })
 	if i < 1 || strings.HasPrefix(tail[i-1].Message, "[preflight]") { // a check has said why
 		return "", seen, at, false
 	}

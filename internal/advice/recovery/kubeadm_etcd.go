@@ -93,15 +93,19 @@ func (s kubeadmScript) startEtcd(n *node, text msg.Text, changes []report.Change
 	if !ok {
 		return false
 	}
+	target := shell.Quote(file)
+	if n.service == nil { // it may have been moved away before the plan
+		target = shell.Quote(path.Join(s.manifests(n), path.Base(file)))
+	}
 	if source := s.work + "/" + path.Base(file); len(e.script) > 0 {
-		before = append(before, e.sed("", source)+" > "+s.kept("etcd.new"), "cp "+s.kept("etcd.new")+" "+shell.Quote(file))
+		before = append(before, e.sed("", source)+" > "+s.kept("etcd.new"), "cp "+s.kept("etcd.new")+" "+target)
 	} else {
-		before = append(before, "cp "+shell.Quote(source)+" "+shell.Quote(file))
+		before = append(before, "cp "+shell.Quote(source)+" "+target)
 	}
 	if n.service != nil {
 		before = append(before, "systemctl daemon-reload", "systemctl restart --no-block etcd")
 	} else {
-		before = append(before, "chmod 600 "+shell.Quote(file))
+		before = append(before, "chmod 600 "+target)
 	}
 	return s.ask(n, text, etcdHealthy, before...) && s.show(n, file, e)
 }

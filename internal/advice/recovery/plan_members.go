@@ -84,14 +84,14 @@ func byWeight(a, b *quorum.Cluster) int {
 }
 
 // replaceable are the reasons of a root cause for which a member may have to be replaced.
-var replaceable = slices.Concat(lostData, []report.Reason{reason.DataOutsideHostPath, reason.MemberMismatch})
+var replaceable = slices.Concat(lostData, []report.Reason{reason.DataOutsideHostPath, reason.MemberMismatch, reason.MemberNotAdded})
 
 // broken are the nodes whose etcd cannot go on with its data, with the findings that say so.
 func (c *cluster) broken() (nodes []*node, findings []*report.Finding) {
 	if c.etcd == nil {
 		return nil, nil
 	}
-	findings = slices.DeleteFunc(c.findings(append(lostData, reason.DataOutsideHostPath)...), func(f *report.Finding) bool { return !f.Severity.AtLeast(report.High) })
+	findings = slices.DeleteFunc(c.findings(append(lostData, reason.DataOutsideHostPath, reason.MemberNotAdded)...), func(f *report.Finding) bool { return !f.Severity.AtLeast(report.High) })
 	return c.filter(func(n *node) bool {
 		return n.files != nil && slices.ContainsFunc(findings, func(f *report.Finding) bool {
 			switch f.Reason {
@@ -152,7 +152,24 @@ func (c *cluster) undecided(root *report.Finding, broken []*node, via *node) *pl
 }
 
 // replaceMembers rebuilds members from a majority that works. It never stops one of that majority.
+// Somebody may have begun with that, and have moved a manifest away.
 func replaceMembers(c *cluster, root *report.Finding) *plan {
+	return c.orNothing(func() *plan {
+		broken, _ := c.broken()
+		for _, n := range broken {
+			c.withParked(n)
+		}
+		p := replaceBroken(c, root)
+		if p != nil && p.missing == nil {
+			p.fixes = append(p.fixes, slices.DeleteFunc(c.findings(reason.ManifestInvalid), func(f *report.Finding) bool {
+				return !slices.Contains(broken, c.where(f)) || c.where(f).pod(f.Component) == nil
+			})...)
+		}
+		return p
+	})
+}
+
+func replaceBroken(c *cluster, root *report.Finding) *plan {
 	broken, findings := c.broken()
 	via := c.healthyMember(broken)
 	if p := c.undecided(root, broken, via); p != nil {

@@ -77,6 +77,9 @@ func finish(s defect.Undone) steps {
 		return do(msg.Sprintf("Delete the Node %s. Its pods are then created again elsewhere.", s.Target))
 	case defect.RemoveMember:
 		return do(msg.Sprintf("Remove the etcd member %s from a member that works. Its data is gone, and it still counts toward quorum.", s.Target))
+	case defect.AddMember:
+		return steps{look.Do(msg.Sprintf("Set etcd's old data on %s aside, and add the member again from one that works.", s.Node)),
+			look.Do(msg.Sprintf("Put the --initial-cluster that this prints, and --initial-cluster-state=existing, into %s. Only then move it back, or etcd may found a cluster of its own.", s.Target))}
 	case defect.RestoreControlPlane:
 		return steps{look.Do("If the cluster has other control plane nodes, collect those and analyze them together with this one."),
 			look.Host(msg.Sprintf("Otherwise look for a snapshot of etcd and a copy of /etc/kubernetes/pki. The reset deleted both on %s, so write as little as you can to that disk.", s.Node),

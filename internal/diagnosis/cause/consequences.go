@@ -24,7 +24,8 @@ const (
 	kine          // the node, and the cause is in the compaction of kine, and the effect is logged, not measured
 	named         // the effect's error names the object that the cause is about
 	emptied       // the cause is the start of a new cluster, which has none of the objects that kubeadm creates
-	worker        // the effect is about one Node, and the cause is on that node
+	ownNode       // the effect is about one node, and the cause is on that node
+	counted       // the cause is a node whose member etcd still counts, which makes it grave
 	probed        // the effect is measured, not logged: a log may be about another address
 )
 
@@ -88,11 +89,12 @@ var consequences = []step{
 	{reasons{reason.CAReplaced}, reasons{reason.CADiffers, reason.CertificateUntrusted, reason.KubeconfigInvalid, reason.NodesNotReady}, cluster},
 	{reasons{reason.NodeOfOldCluster}, reasons{reason.CADiffers, reason.CertificateUntrusted, reason.KubeconfigInvalid, reason.SetUpAlready, reason.EndpointUnusable}, node},
 	{reasons{reason.SetUpAlready}, reasons{reason.PortInUse}, node},
-	{reasons{reason.ControlPlaneReset}, reasons{reason.MembersDown, reason.MembersAndNodesDisagree, reason.StaleMember, reason.PeerUnreachable, reason.EndpointsDiffer}, cluster},
-	{reasons{reason.ControlPlaneReset}, reasons{reason.KubeadmRefused}, node},
-	{reasons{reason.NodeLeftOver}, reasons{reason.MembersAndNodesDisagree}, cluster},
+	{reasons{reason.ControlPlaneReset}, reasons{reason.MembersDown, reason.StaleMember, reason.PeerUnreachable}, counted},
+	{reasons{reason.ControlPlaneReset, reason.MemberNotAdded}, reasons{reason.KubeadmRefused, reason.StaleMember, reason.MemberRemoved}, ownNode},
+	{reasons{reason.MemberNotAdded}, reasons{reason.ManifestInvalid}, process},
+	{reasons{reason.NodeLeftOver, reason.ControlPlaneReset, reason.MemberNotAdded}, reasons{reason.MembersAndNodesDisagree}, cluster},
 	{reasons{reason.WorkerReset, reason.NodeDeleted}, reasons{reason.PodsNotScheduled}, cluster},
-	{reasons{reason.WorkerReset, reason.NodeRenamed, reason.PodNetworkNotReady}, reasons{reason.NodesNotReady}, worker},
+	{reasons{reason.WorkerReset, reason.NodeRenamed, reason.PodNetworkNotReady}, reasons{reason.NodesNotReady}, ownNode},
 	{reasons{reason.RestoreUnfinished}, reasons{reason.ManifestInvalid, reason.SeveralDataDirs}, cluster},
 	{reasons{reason.DataDirEmpty}, reasons{reason.BindingMissing, reason.Forbidden, reason.CertificateWrongUsage, reason.EndpointRefuses}, emptied},
 
@@ -150,7 +152,9 @@ func (s scope) holds(a, b *finding) bool {
 		return b.Args.Object != "" && (a.Args.Object == b.Args.Object || strings.Contains(a.Subject, b.Args.Object))
 	case emptied:
 		return a.ObservedAt != nil && a.Severity == report.Critical
-	case worker:
+	case counted:
+		return a.Severity.AtLeast(report.High)
+	case ownNode:
 		return b.Node != "" && a.Node == b.Node
 	case probed:
 		return !b.Reported

@@ -14,6 +14,7 @@ const (
 	RegisterNode
 	DeleteNode
 	RemoveMember
+	AddMember
 	RestoreControlPlane
 
 	UseRestoredData

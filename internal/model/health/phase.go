@@ -104,11 +104,15 @@ func (e *evidence) joinStopped() bool {
 		absent("/etc/kubernetes/kubelet.conf") && absent("/etc/kubernetes/bootstrap-kubelet.conf")
 }
 
-// notJoined reports a machine that has a kubelet and has never been part of a cluster. Its kubelet
+// notJoined reports a machine that has a kubelet and is not part of a cluster. Its kubelet
 // exits until kubeadm writes its configuration.
 func (e *evidence) notJoined() bool {
 	n := e.c.Node()
-	for path, mayBeUncollected := range map[string]bool{kubelet.ConfigPath: true, "/etc/kubernetes/pki/ca.crt": true,
+	certificate := "/etc/kubernetes/pki/ca.crt"
+	if _, err := n.Stat(kubelet.ConfigPath); bundle.IsAbsent(err) { // the CAs may have been copied for a join
+		certificate = "/etc/kubernetes/pki/apiserver.crt"
+	}
+	for path, mayBeUncollected := range map[string]bool{kubelet.ConfigPath: true, certificate: true,
 		"/etc/kubernetes/kubelet.conf": false, "/etc/kubernetes/bootstrap-kubelet.conf": false, "/etc/kubernetes/admin.conf": false} {
 		if _, err := n.Stat(path); err == nil || !bundle.IsAbsent(err) && !mayBeUncollected || !layout.Of(n).Kubeadm {
 			return false

@@ -19,6 +19,9 @@ import (
 	"coldplane/report"
 )
 
+// sameCollection is how much earlier than the database another node may have been collected, and still show the present.
+const sameCollection = 5 * time.Minute
+
 // vitalList matches the failure of a list without which kube-proxy writes no rules.
 var vitalList = lazyregexp.New(`(?i)failed to list \*v1\.(?:Service|EndpointSlice|Node)\b`)
 
@@ -32,7 +35,7 @@ func (all *cluster) kubeProxyCutOff() []analyze.Finding {
 	settled := health.APIReturned(healths).Add(patience)
 	failures := slices.DeleteFunc(all.podErrors("kube-proxy"), func(e podError) bool {
 		step := syserr.Classify(e.Last.Text()).Step
-		return !vitalList.MatchString(e.Last.Text()) || e.Last.Time.Before(settled) ||
+		return !vitalList.MatchString(e.Last.Text()) || e.Last.Time.Before(settled) || all.now.Sub(e.Last.Time) > sameCollection ||
 			!slices.Contains([]syserr.Step{syserr.Resolve, syserr.Proxy, syserr.Route, syserr.Listen, syserr.TLS, syserr.Authorization}, step)
 	})
 	var since time.Time

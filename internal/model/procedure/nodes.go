@@ -1,6 +1,7 @@
 package procedure
 
 import (
+	"net"
 	"slices"
 	"strings"
 
@@ -60,13 +61,23 @@ func memberRemoved(s *Scene) (out []Trace) {
 		if !objects.IsControlPlane(o.Value) || s.member(name) != nil || slices.ContainsFunc(s.scenes, func(x *Scene) bool { return x.node.Machine() == name }) {
 			continue
 		}
-		for _, at := range s.events(signature.Etcd, event.PeerRemoved) {
-			if slices.ContainsFunc(internalIPs(o.Value), func(ip string) bool { return strings.Contains(at.Value("removed-remote-peer-urls"), "//"+ip+":") }) {
-				out = append(out, Trace{Text: msg.Sprintf("The etcd member of %s was removed", name), Target: name, Time: at.Time, Evidence: analyze.Context(at.Ref(), at.Excerpt())})
-			}
+		if t, ok := s.removalOf(o.Value); ok {
+			out = append(out, t)
 		}
 	}
 	return out
+}
+
+// removalOf finds in this node's log of etcd that the member at a Node's address was removed.
+func (s *Scene) removalOf(n *corev1.Node) (Trace, bool) {
+	for _, at := range slices.Backward(s.events(signature.Etcd, event.PeerRemoved)) {
+		if slices.ContainsFunc(internalIPs(n), func(ip string) bool {
+			return strings.Contains(at.Value("removed-remote-peer-urls"), "//"+net.JoinHostPort(ip, ""))
+		}) {
+			return Trace{Text: msg.Sprintf("The etcd member of %s was removed", n.Name), Target: n.Name, Time: at.Time, Evidence: analyze.Context(at.Ref(), at.Excerpt())}, true
+		}
+	}
+	return Trace{}, false
 }
 
 // joinedAgain finds the silent Nodes whose machine and address a younger Node has. An address alone may be reused.

@@ -44,7 +44,7 @@ type Trace struct {
 }
 
 // All are the procedures.
-var All = []*Procedure{caReplacement, newCluster, controlPlaneReset, workerReset, controlPlaneRemoval, nodeDeletion, rejoin, restore}
+var All = []*Procedure{caReplacement, newCluster, controlPlaneReset, workerReset, controlPlaneRemoval, nodeDeletion, rejoin, memberReplacement, restore}
 
 // A Progress is a procedure that has begun somewhere and has steps left.
 type Progress struct {

@@ -26,7 +26,7 @@ var (
 			{ID: defect.RestoreControlPlane, Undone: wasTheOnlyOne, Harm: report.Critical},
 			{ID: defect.RemoveMember, Undone: stillMember, Harm: report.High},
 			{ID: defect.DeleteNode, Undone: registeredElsewhere, Harm: report.Medium},
-			{ID: defect.JoinNode, Undone: notJoined},
+			{ID: defect.JoinNode, Undone: notJoined, Harm: report.Medium},
 		},
 	}
 	workerReset = &Procedure{

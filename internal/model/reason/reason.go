@@ -277,6 +277,7 @@ var (
 	ControlPlaneReset = Procedure.reason("ControlPlaneReset")
 	WorkerReset       = Procedure.reason("WorkerReset")
 	NodeOfOldCluster  = Procedure.reason("NodeOfOldCluster")
+	MemberNotAdded    = Procedure.reason("MemberNotAdded")
 	NodeDeleted       = Procedure.reason("NodeDeleted")
 	NodeLeftOver      = Procedure.reason("NodeLeftOver")
 	RestoreUnfinished = Procedure.reason("RestoreUnfinished")

@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -101,7 +102,7 @@ func (c *Cluster) Shared(name string) string { return filepath.Join(c.site.Dir, 
 // Node returns the node of that name, with or without its domain, or nil.
 func (c *Cluster) Node(name string) *node.Node {
 	for _, n := range slices.Concat(c.Nodes, c.Workers) {
-		if name == n.Name || name == n.Hostname() {
+		if short, _, _ := strings.Cut(name, "."); short == n.Name {
 			return n
 		}
 	}
