@@ -118,3 +118,6 @@
 "more than %s": "%s 넘게"
 "Check that this node has coldplane rescue and enough disk space. This stops nothing.": "이 노드에 coldplane rescue와 충분한 디스크 공간이 있는지 확인하십시오. 아무것도 중지하지 않습니다."
 "%s is not a valid kubeconfig. Reason: %s.": "%s은(는) 올바른 kubeconfig가 아닙니다. 원인: %s."
+"kubeadm refuses to set up a control plane because files from an existing one are present.": "기존 컨트롤 플레인의 파일이 있어 kubeadm이 컨트롤 플레인 구성을 거부합니다."
+"Check whether a control plane runs here. If so, the command was wrong for this node. Do not remove anything in that case.": "여기서 컨트롤 플레인이 실행 중인지 확인하십시오. 그렇다면 이 노드에 맞지 않는 명령이었습니다. 그 경우에는 아무것도 제거하지 마십시오."
+"Otherwise an earlier attempt left these files. On a healthy control-plane node, remove this machine's etcd member if it is still listed.": "아니라면 이전 시도가 남긴 파일입니다. 정상인 컨트롤 플레인 노드에서, 이 머신의 etcd 멤버가 아직 목록에 있으면 제거하십시오."
