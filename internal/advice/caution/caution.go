@@ -60,7 +60,7 @@ func For(root *report.Finding, explained []*report.Finding) msg.Text {
 		}
 	case reason.ControlPlaneReset:
 		if root.Severity == report.Critical {
-			return msg.Text("Do not run kubeadm init or reset the workers before you have looked for a backup. Their pods still run.")
+			return msg.Text("Do not run kubeadm init or reset the workers before you have looked for a backup. The workers' pods may still be running.")
 		}
 	case reason.CAReplaced:
 		return msg.Text("Do not delete the old CA or its key while any node still uses it.")

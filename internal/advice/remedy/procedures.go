@@ -82,7 +82,7 @@ func finish(s defect.Undone) steps {
 			look.Do(msg.Sprintf("Put the --initial-cluster that this prints, and --initial-cluster-state=existing, into %s. Only then move it back, or etcd may found a cluster of its own.", s.Target))}
 	case defect.RestoreControlPlane:
 		return steps{look.Do("If the cluster has other control plane nodes, collect those and analyze them together with this one."),
-			look.Host(msg.Sprintf("Otherwise look for a snapshot of etcd and a copy of /etc/kubernetes/pki. The reset deleted both on %s, so write as little as you can to that disk.", s.Node),
+			look.Host(msg.Sprintf("Otherwise look for a snapshot of etcd and a copy of /etc/kubernetes/pki. A reset deletes etcd's data and the keys, so write as little as you can to the disk of %s.", s.Node),
 				"find / -xdev \\( -path '*/member/snap/db' -o -iname '*snapshot*.db' -o -name ca.key \\) -ls 2>/dev/null"),
 			look.Do("Put the certificates back, restore the snapshot, and only then run kubeadm init with the cluster's configuration. Without them, kubeadm init makes a new, empty cluster.")}
 	case defect.UseRestoredData:

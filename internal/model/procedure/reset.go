@@ -100,7 +100,7 @@ func wasTheOnlyOne(s *Scene, _ Trace) []Trace {
 	if s.othersHaveData() {
 		return nil
 	}
-	t := Trace{Text: msg.Text("no other one is seen to have etcd's data"), Node: s.node, Evidence: s.lacksFiles()}
+	t := Trace{Text: msg.Text("the input shows no other node with etcd's data"), Node: s.node, Evidence: s.lacksFiles()}
 	if !s.functions.Of(report.FunctionAPI).Failing() { // nothing shows that the cluster misses it
 		t.Harm = report.Medium
 	}
