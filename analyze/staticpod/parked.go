@@ -10,7 +10,7 @@ import (
 )
 
 // Parked has, for each component that lacks a manifest, the newest copy in the places to which people
-// move one to stop its pod. A copy that another user than root may have written does not count.
+// move one to stop its pod. In /tmp and /var/tmp, where anybody can write, only root's copies count.
 var Parked = &analyze.Fact[map[string]*Pod]{
 	Name:  "staticpod.parked",
 	Kinds: []bundle.Kind{bundle.KindManifests},

@@ -24,9 +24,9 @@ func withLostData(p *analyze.Pass, f analyze.Finding, ds etcddir.Dirs) analyze.F
 	if !ok || empty.Disk != nil || len(others) == 0 {
 		return f
 	}
-	// Of copies with the same times, one that etcd can start on as it is comes first.
-	whole := func(d *etcddir.Dir) int { return strings.Count(strings.TrimPrefix(d.DB.Origin, d.Path), "/") }
-	old := slices.MaxFunc(others, func(a, b *etcddir.Dir) int { return cmp.Or(a.Newest().Compare(b.Newest()), whole(a)-whole(b)) })
+	// Of copies with the same times, a whole data directory comes before a bare member directory. Its database lies deeper.
+	depth := func(d *etcddir.Dir) int { return strings.Count(strings.TrimPrefix(d.DB.Origin, d.Path), "/") }
+	old := slices.MaxFunc(others, func(a, b *etcddir.Dir) int { return cmp.Or(a.Newest().Compare(b.Newest()), depth(a)-depth(b)) })
 	empty.Moved = old.Path
 	if f.Defect = empty; !slices.ContainsFunc(f.Evidence, func(e analyze.Evidence) bool { return e.Ref == old.DB.Ref() }) {
 		f.Text = msg.Sentences(f.Text, msg.Sprintf("The newest other data on this node is in %s.", old.Path))
