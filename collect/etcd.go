@@ -234,6 +234,9 @@ func (r *run) etcd(ctx context.Context, s *sink) error {
 	for _, d := range own {
 		r.walIndex(ctx, s, d.path)
 	}
+	for _, d := range r.movedMembers(slices.Concat(r.paths.dataDirs, dataParents)) {
+		r.walIndex(ctx, s, d)
+	}
 	s.json(hostfacts.EtcdFactsPath, facts)
 	if cm != nil && cm.found() {
 		r.configured.Store(true)

@@ -40,6 +40,8 @@ func (r *run) segments(dir string) (wal string, names []string, err error) {
 	places := []string{dir + "/member/wal"}
 	if dir == r.paths.dataDirs[0] {
 		places = slices.Concat(places, r.paths.flags["wal-dir"], r.paths.mounted)
+	} else if !slices.Contains(r.paths.dataDirs, dir) { // a member directory that was moved away
+		places = []string{dir + "/wal"}
 	}
 	for _, d := range places {
 		all, _, rerr := r.root.readdir(d, maxNames)

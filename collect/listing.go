@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"slices"
 	"strings"
 
 	"coldplane/bundle/archive"
@@ -29,7 +30,7 @@ func (r *run) listings(ctx context.Context, s *sink) error {
 			s.fail(d, err)
 		}
 	}
-	for _, d := range r.movedMembers() {
+	for _, d := range r.movedMembers(dataParents) {
 		s.recordDir(d)
 		r.list(ctx, s, d, 0, false)
 	}
@@ -49,13 +50,13 @@ func (r *run) listings(ctx context.Context, s *sink) error {
 	return ctx.Err()
 }
 
-// movedMembers finds member directories that were moved out of their data directory.
-func (r *run) movedMembers() (out []string) {
-	for _, parent := range dataParents {
+// movedMembers finds member directories under another name in some directories, at most 8.
+func (r *run) movedMembers(parents []string) (out []string) {
+	for _, parent := range parents {
 		names, _, _ := r.root.readdir(parent, maxNames)
 		for _, name := range names {
 			d := path.Join(parent, name)
-			if li, err := r.root.lstat(d); err != nil || !li.IsDir() || forbidden(d+"/") {
+			if li, err := r.root.lstat(d); err != nil || !li.IsDir() || name == "member" && slices.Contains(r.paths.dataDirs, parent) || forbidden(d+"/") || len(out) == 8 {
 				continue
 			}
 			_, noDB := r.root.lstat(d + "/snap/db")

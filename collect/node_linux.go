@@ -2,6 +2,8 @@ package collect
 
 import (
 	"bytes"
+	"crypto/x509"
+	"encoding/pem"
 	"os"
 	"path"
 	"slices"
@@ -47,9 +49,46 @@ func nodeName(r *nodeRoot) string {
 		re *lazyregexp.Regexp
 	}{{kubeletDir + "/kubeadm-flags.env", override}, {kubeDir + "/kubelet.conf", nodeUser}, {kubeDir + "/manifests/etcd.yaml", etcdName}} {
 		if m := s.re.FindSubmatch(r.small(s.p)); m != nil && isGoodName(string(m[1])) {
+			if s.re == nodeUser && isAnotherNode(r, string(m[1])) {
+				return strings.ToLower(hostName(r))
+			}
 			return string(m[1])
 		}
 	}
+	if h := hostName(r); h != "" {
+		return h
+	}
+	if b := path.Base(path.Clean(r.path)); isGoodName(b) {
+		return b
+	}
+	return "node"
+}
+
+// isAnotherNode reports that the name in kubelet.conf is not this node's, because the host has had a different one all along.
+// A cloud provider may name a node apart from its host.
+func isAnotherNode(r *nodeRoot, name string) bool {
+	own := strings.ToLower(hostName(r))
+	short, _, _ := strings.Cut(own, ".")
+	return own != "" && strings.EqualFold(own, firstName(r)) && !strings.HasPrefix(name+".", short+".") &&
+		!strings.Contains(string(r.small(kubeletDir+"/kubeadm-flags.env")), "--cloud-provider")
+}
+
+// firstName is the name under which the kubelet first started, by the certificate that it made for itself then, or "".
+func firstName(r *nodeRoot) string {
+	block, _ := pem.Decode(r.small(kubeletDir + "/pki/kubelet.crt"))
+	if block == nil {
+		return ""
+	}
+	cert, err := x509.ParseCertificate(block.Bytes)
+	if err != nil {
+		return ""
+	}
+	name, _, _ := strings.Cut(cert.Subject.CommonName, "@")
+	return name
+}
+
+// hostName returns "" if it is not known.
+func hostName(r *nodeRoot) string {
 	if h := strings.TrimSpace(string(r.small("/etc/hostname"))); isGoodName(h) {
 		return h
 	}
@@ -58,10 +97,7 @@ func nodeName(r *nodeRoot) string {
 			return h
 		}
 	}
-	if b := path.Base(path.Clean(r.path)); isGoodName(b) {
-		return b
-	}
-	return "node"
+	return ""
 }
 
 func readClock(now func() time.Time, r *nodeRoot) archive.Clock {

@@ -56,16 +56,17 @@ func proceduresCommand() *cobra.Command {
 }
 
 func settingsCommand() *cobra.Command {
-	var list bool
+	var list, inOrder bool
 	run := func(ctx context.Context, c series.Settings) error {
 		if list {
 			return settings.List(ctx, c)
 		}
-		return settings.Run(ctx, c)
+		return settings.Run(ctx, c, inOrder)
 	}
 	cmd := &cobra.Command{Use: "settings", Short: "Give a flag, field or object another valid value, and check that coldplane names it if it breaks something"}
 	seriesCommand(cmd, 100, outcomes.MinDelay, run, settings.Judge)
 	cmd.Flags().BoolVar(&list, "list", false, "print the changes that a seed can draw, and make none")
+	cmd.Flags().BoolVar(&inOrder, "in-order", false, "make the changes that --only matches one after the other; such a run is no measurement")
 	return cmd
 }
 

@@ -201,7 +201,8 @@ func missingKey(p *analyze.Pass) error {
 			ev := append([]analyze.Evidence{analyze.See(c.Ref, has)}, m.evidence...)
 			p.Report(analyze.Finding{
 				Node: n, Subject: key, Severity: report.Critical, Evidence: ev,
-				Text: msg.Sentences(msg.Count(int(m.count), "%d object in etcd is encrypted with %s, which kube-apiserver does not have.", "%d objects in etcd are encrypted with %s, which kube-apiserver does not have.", m.name),
+				Text: msg.Sentences(msg.Count(int(m.count), "kube-apiserver cannot read %d object in etcd, which is encrypted with the missing %s.",
+					"kube-apiserver cannot read %d objects in etcd, which are encrypted with the missing %s.", m.name),
 					instead, msg.Sprintf("List requests for the affected resources fail (%s).", strings.Join(m.types, ", "))),
 			})
 		}

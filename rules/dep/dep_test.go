@@ -6,4 +6,4 @@ import (
 	"coldplane/analyze/analyzetest"
 )
 
-func TestRules(t *testing.T) { analyzetest.Run(t, &Rules, ".") }
+func TestRules(t *testing.T) { analyzetest.Run(t, &Rules, ".", analyzetest.Store()) }

@@ -6,8 +6,11 @@ import (
 	"strings"
 
 	"coldplane/analyze"
+	"coldplane/analyze/etcddb"
 	"coldplane/analyze/etcddir"
+	"coldplane/analyze/etcdwal"
 	"coldplane/analyze/host"
+	"coldplane/bundle/decode/walframe"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/evidence/mounttab"
 	"coldplane/internal/model/defect"
@@ -27,11 +30,25 @@ func withLostData(p *analyze.Pass, f analyze.Finding, ds etcddir.Dirs) analyze.F
 	// Of copies with the same times, a whole data directory comes before a bare member directory. Its database lies deeper.
 	depth := func(d *etcddir.Dir) int { return strings.Count(strings.TrimPrefix(d.DB.Origin, d.Path), "/") }
 	old := slices.MaxFunc(others, func(a, b *etcddir.Dir) int { return cmp.Or(a.Newest().Compare(b.Newest()), depth(a)-depth(b)) })
+	if damaged(p, old) {
+		f.Text = msg.Sentences(f.Text, msg.Sprintf("The data in %s is damaged, so etcd cannot go back to it.", old.Path))
+		return f
+	}
 	empty.Moved = old.Path
 	if f.Defect = empty; !slices.ContainsFunc(f.Evidence, func(e analyze.Evidence) bool { return e.Ref == old.DB.Ref() }) {
 		f.Text = msg.Sentences(f.Text, msg.Sprintf("The newest other data on this node is in %s.", old.Path))
 	}
 	return f
+}
+
+// damaged reports a directory whose database or log is known to be broken.
+func damaged(p *analyze.Pass, d *etcddir.Dir) bool {
+	dbs, _ := etcddb.OnNode.Try(p, p.Node())
+	logs, _ := etcdwal.OnNode.Try(p, p.Node())
+	db := dbs.Of(d)
+	return db != nil && (db.Damaged() || db.Store != nil && !db.Store.Clean()) || slices.ContainsFunc(logs, func(l *etcdwal.Dir) bool {
+		return l.Dir == d && l.Log != nil && (l.Log.Start == walframe.StartRefuses || l.Log.Start == walframe.StartDrops)
+	})
 }
 
 // withLostDisk says where the data of an empty directory went, if the node is meant to mount a

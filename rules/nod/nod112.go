@@ -1,6 +1,7 @@
 package nod
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -55,8 +56,8 @@ func renamed(p *analyze.Pass) error {
 			if ofAnotherNode(p, at.Value("name"), at.Value("credential"), n.Since(at), at.See()) {
 				return nil
 			}
-			p.Report(analyze.Finding{Subject: "node name", Severity: report.High, ObservedAt: n.Since(at),
-				Text:     msg.Sprintf("The kubelet registers as %s, but its credentials are for node %s. kube-apiserver rejects its requests.", at.Value("name"), at.Value("credential")),
+			text := msg.Sprintf("The kubelet registers as %s, but its credentials are for node %s. kube-apiserver rejects its requests.", at.Value("name"), at.Value("credential"))
+			p.Report(analyze.Finding{Subject: "node name", Severity: report.High, ObservedAt: n.Since(at), Text: cmp.Or(byHostname(p, at.Value("name"), at.Value("credential")), text),
 				Evidence: []analyze.Evidence{at.See()}, Defect: defect.Renamed{Was: at.Value("credential"), Is: at.Value("name")}})
 			return nil
 		}
@@ -76,7 +77,7 @@ func renamed(p *analyze.Pass) error {
 			}
 			if !sameName(name, was) && !ofAnotherNode(p, name, was, time.Time{}, at, analyze.Expect(c.Ref(), c.Cert().Subject.CommonName)) {
 				p.Report(analyze.Finding{Subject: "node name", Severity: report.High, Confidence: report.Probable,
-					Text:     msg.Sprintf("The node is now named %s, but the kubelet's credentials are for node %s. kube-apiserver rejects its requests.", name, was),
+					Text:     cmp.Or(byHostname(p, name, was), msg.Sprintf("The node is now named %s, but the kubelet's credentials are for node %s. kube-apiserver rejects its requests.", name, was)),
 					Evidence: []analyze.Evidence{at, analyze.Expect(c.Ref(), c.Cert().Subject.CommonName)}, Defect: defect.Renamed{Was: was, Is: name}})
 			}
 			return nil
@@ -97,6 +98,16 @@ func renamed(p *analyze.Pass) error {
 			Evidence: []analyze.Evidence{at, analyze.Expect(f.Ref, f.Text())}})
 	}
 	return nil
+}
+
+// byHostname says that the kubelet has its new name from the host. It returns "" unless that is known.
+func byHostname(p *analyze.Pass, name, credential string) msg.Text {
+	flags, _ := kubelet.CommandLine.Try(p, p.Node())
+	h, err := host.Hostname.Try(p, p.Node())
+	if override, _ := flags.Get("hostname-override"); err != nil || override.Value != "" || !strings.EqualFold(h.Excerpt, name) {
+		return ""
+	}
+	return msg.Sprintf("The host name is now %s, but the kubelet's credentials are for node %s. kube-apiserver rejects its requests.", name, credential)
 }
 
 // ofAnotherNode reports credentials for a Node that is another machine. The host has not been renamed then.

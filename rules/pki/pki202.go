@@ -10,6 +10,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/function"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -30,6 +31,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{docPKI}, Since: "v0.1",
 	},
 	Needs:    []analyze.Need{creds.Joined},
+	Uses:     []analyze.Need{function.OfCluster},
 	Run:      notTrusted,
 	Fallback: said.Reports(),
 })
@@ -57,6 +59,9 @@ func notTrusted(p *analyze.Pass) error {
 	for _, c := range order {
 		f := untrusted(c, failed[c])
 		f.Defect, f.Args.Change = otherFile(cl, failed[c][0])
+		if c.Config != nil && c.Config.Role == kubeconfig.SuperAdmin && apiWorks(p) { // it is kept for emergencies
+			f.Kind = report.Risk
+		}
 		p.Report(f)
 	}
 	for _, c := range cl.Without {

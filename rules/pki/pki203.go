@@ -9,6 +9,7 @@ import (
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/function"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -31,6 +32,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Needs:    []analyze.Need{creds.Joined},
 	Wants:    []analyze.Need{creds.Store},
+	Uses:     []analyze.Need{function.OfCluster},
 	Run:      caDiffers,
 	Fallback: said.Reports(),
 })
@@ -145,13 +147,23 @@ func storedDiffers(p *analyze.Pass, cl *creds.Cluster) bool {
 			continue // a difference between nodes is reported as such
 		}
 		text := describe(&creds.CA{Source: s.Source})
-		p.Report(analyze.Finding{
+		f := analyze.Finding{
 			Node: odd.Node, Subject: s.Name, Severity: report.Critical,
 			Text:     msg.Sprintf("The CA in %s does not match %s on disk. It makes %s trust %s, but the file contains %s.", s.Name, odd.Name(), s.What, text, describe(odd)),
 			Evidence: []analyze.Evidence{analyze.See(s.Source.Ref, text.String()), analyze.Expect(odd.Source.Ref, describe(odd).String())},
-		})
+		}
+		if strings.HasPrefix(s.Name, "kube-public/cluster-info") && apiWorks(p) { // only a node that joins reads it
+			f.Kind, f.Severity = report.Risk, report.High
+		}
+		p.Report(f)
 	}
 	return compared
+}
+
+// apiWorks reports that the API was seen to serve its clients.
+func apiWorks(p *analyze.Pass) bool {
+	functions, err := function.OfCluster.Try(p, nil)
+	return err == nil && functions.Of(report.FunctionAPI).State == report.FunctionWorking
 }
 
 // identity is the set of a file's certificates, whatever their order.

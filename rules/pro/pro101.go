@@ -18,7 +18,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.PKI, Reason: reason.Procedure.General(),
 	Doc: analyze.Doc{
 		Title: "A reset, a restore or another procedure was not finished",
-		Why: "Each step of a procedure leaves something behind, which shows how far it has got. This rule follows the replacement of the cluster CA, a restore of etcd, the replacement of a member, " +
+		Why: "Each step of a procedure leaves something behind, which shows how far it has got. This rule follows the replacement of the cluster CA or the service account key, a restore of etcd, the replacement of a member, " +
 			"the reset of a node, a new cluster in the place of an old one, and the removal or renaming of a node. It names the step whose absence does most harm.",
 		Fix: "Do the remaining steps on every node. Keep the old data, CA and keys until all nodes work.",
 		Links: []string{"https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/", "https://etcd.io/docs/latest/op-guide/recovery/",
@@ -38,6 +38,9 @@ func unfinished(p *analyze.Pass) error {
 		}
 		f := analyze.Finding{Node: first.Node, Subject: x.Name, Component: x.Component, Reason: x.Reason, Severity: first.Harm, ObservedAt: first.Begun.Time,
 			Text: msg.Sprintf("%s, but %s.", first.Begun.Text, first.Text), Evidence: []analyze.Evidence{first.Evidence, first.Begun.Evidence}}
+		if first.Latent {
+			f.Kind = report.Risk
+		}
 		var left defect.Unfinished
 		var others []msg.Text
 		for _, l := range x.Left {

@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/quorum"
+	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
@@ -37,6 +38,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Params:   []analyze.Param{{Name: "joining", Default: 2, Unit: "minutes", Source: "kubeadm's timeout for promoting a learner"}},
 	Needs:    []analyze.Need{quorum.Joined},
 	Wants:    []analyze.Need{logs.OnNode},
+	Uses:     []analyze.Need{quorum.Configured},
 	Run:      notStarted,
 	Fallback: said.Reports(said.Condition{Name: "leaving", Over: leaving}),
 })
@@ -239,6 +241,10 @@ func unstartedVoter(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quoru
 	}
 	e[0].Role = report.RoleSubject
 	text := msg.Sprintf("etcd member %s was added as a voting member but never started. It still counts toward quorum, which is %d of %d.", m.Label(), s.Quorum, s.Voters)
+	if n, flag := outdatedMemberList(p, c, m); n != nil {
+		text = msg.Sentences(msg.Sprintf("etcd on %s cannot join, because its --initial-cluster does not match the member list.", n.Name), text)
+		e = append(e, analyze.Context(flag.Ref, flag.Text()))
+	}
 	if at := added(p, m); at != "" {
 		text = msg.Sentences(text, msg.Sprintf("It was added at %s.", at))
 	}
@@ -248,4 +254,21 @@ func unstartedVoter(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quoru
 		Evidence: e, Args: idOf(m.ID),
 		Defect: defect.UnstartedMember{Member: quorum.ID(m.ID)},
 	})
+}
+
+// outdatedMemberList returns the node of a member if its etcd exits over the member list, and its --initial-cluster has another number of peers.
+func outdatedMemberList(p *analyze.Pass, c *quorum.Cluster, m *quorum.Member) (*bundle.Node, staticpod.Flag) {
+	members := len(slices.DeleteFunc(slices.Clone(c.Members), func(o *quorum.Member) bool { return o.Ghost }))
+	for _, n := range p.Nodes() {
+		settings, err := quorum.Configured.Try(p, n)
+		l, noLog := logs.OnNode.Try(p, n)
+		if err != nil || noLog != nil || !slices.ContainsFunc(l.Ended(signature.Etcd), func(d logs.Ended) bool { return d.Class == logs.ClassMembers }) {
+			continue
+		}
+		own, _ := settings.Setting("initial-advertise-peer-urls")
+		if flag, ok := settings.Setting("initial-cluster"); ok && slices.Contains(m.PeerURLs, own.Value) && len(flag.List()) != members {
+			return n, flag
+		}
+	}
+	return nil, staticpod.Flag{}
 }

@@ -16,6 +16,7 @@ import (
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/event"
+	"coldplane/internal/model/procedure"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -35,6 +36,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Wants:    []analyze.Need{quorum.Joined, logs.OnNode, quorum.Nodes, kubeadm.Cluster},
+	Uses:     []analyze.Need{procedure.Unfinished},
 	Run:      staleMembers,
 	Fallback: said.Doubted(),
 })
@@ -284,12 +286,16 @@ func withoutNode(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.M
 		return false
 	}
 	f := analyze.Finding{Subject: subject(v, c, "etcd member "+m.Key()), Severity: report.Medium, Confidence: report.Probable,
-		Text: msg.Sprintf("etcd member %s has no matching Node. No Node object has its name or address, so the machine was probably deleted.", m.Label())}
+		Text: msg.Sprintf("etcd still lists member %s, which has no matching Node. No Node object has its name or address, so the machine was probably deleted.", m.Label())}
+	f.Evidence = append(claims(m), proofs(m)...)
+	if other, ok := resetAndRegistered(p); ok {
+		f.Text = msg.Sprintf("%s was reset, but the Node that was deleted is that of etcd member %s, which still counts toward quorum.", other.Target, m.Label())
+		f.Evidence = append(f.Evidence, other.Begun.Evidence)
+	}
 	if m.Life == quorum.Silent {
 		f.Severity = severityOf(c)
 		f.Text = msg.Sentences(f.Text, msg.Text("The member did not respond."))
 	}
-	f.Evidence = append(claims(m), proofs(m)...)
 	f.Evidence = append(f.Evidence, analyze.Context(nodes.Ref, "Node objects ("+strconv.Itoa(len(nodes.List))+"): "+msg.List(nodes.Names(), 0).String()))
 	f.Evidence[0].Role = report.RoleSubject
 	f.Args = idOf(m.ID)
@@ -297,6 +303,17 @@ func withoutNode(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.M
 	f.Defect = defect.StaleMembers{Members: []string{m.Label()}}
 	p.Report(f)
 	return true
+}
+
+// resetAndRegistered finds a control plane node that was reset and whose Node is left. The two steps of a removal may have met different nodes.
+func resetAndRegistered(p *analyze.Pass) (procedure.Left, bool) {
+	all, _ := procedure.Unfinished.Try(p, nil)
+	for _, x := range all {
+		if i := slices.IndexFunc(x.Left, func(l procedure.Left) bool { return l.Step == defect.DeleteNode }); i >= 0 && x.Reason == reason.ControlPlaneReset {
+			return x.Left[i], true
+		}
+	}
+	return procedure.Left{}, false
 }
 
 // sameTime reports whether the database that holds the Nodes also lists the

@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/etcdstore"
+	"coldplane/analyze/etcdwal"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
@@ -29,7 +30,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Doc: analyze.Doc{
 		Title: "etcd's revision went backwards after a restore",
 		Why: "Clients that watch keep track of the last revision that they saw. After a restore to a lower revision, they wait for changes that " +
-			"already happened, or mistake an old object for a new one. This lasts until the revision passes its previous value.",
+			"already happened, or mistake an old object for a new one. This lasts until the revision passes its previous value. " +
+			"A data directory that was copied while etcd ran does the same, and the writes since the copy are missing.",
 		Fix: "Restart the API servers, kube-controller-manager, kube-scheduler, all kubelets, kube-proxy and operators. " +
 			"Next time, restore with --bump-revision 1000000000 --mark-compacted (etcd 3.4.27, 3.5.10, 3.6.0 or newer).",
 		Links: []string{"https://github.com/kubernetes/kubernetes/issues/118501", "https://github.com/etcd-io/etcd/issues/16028"},
@@ -37,6 +39,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Params:   []analyze.Param{{Name: "margin", Default: 100, Unit: "revisions", Source: "a restarted member may be slightly behind the revision that it logged"}},
 	Wants:    []analyze.Need{etcddb.OnNode, logs.OnNode, pki.Starts},
+	Uses:     []analyze.Need{etcdwal.OnNode},
 	Run:      wentBack,
 	Fallback: said.Doubted(said.Condition{Name: "far-apart", Sure: farApart}),
 })
@@ -50,6 +53,9 @@ func farApart(h logs.At) bool {
 }
 
 func wentBack(p *analyze.Pass) error {
+	if staleCopy(p) {
+		return nil
+	}
 	n := p.Node()
 	looked := false
 	bumped := false

@@ -10,9 +10,11 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/scan"
 	"coldplane/analyze/logs/signature"
+	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/event"
+	"coldplane/internal/model/function"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/gist"
 	"coldplane/internal/text/msg"
@@ -51,7 +53,7 @@ func kubeadmStops(p *analyze.Pass) error {
 	}
 	for _, n := range p.All() {
 		l, err := logs.OnNode.Try(p, n)
-		if err != nil || len(l.Where(saysWhy)) > 0 {
+		if err != nil || withoutAdminKubeconfig(p, n, l) || len(l.Where(saysWhy)) > 0 {
 			continue
 		}
 		words, seen, at, ok := lastError(l)
@@ -68,6 +70,29 @@ func kubeadmStops(p *analyze.Pass) error {
 	return nil
 }
 
+// withoutAdminKubeconfig reports a command that is for control plane nodes. It was run on a worker, or the node has lost the file.
+func withoutAdminKubeconfig(p *analyze.Pass, n *bundle.Node, l *logs.Node) bool {
+	at, ok := l.LastEvent(signature.Kubeadm, event.AdminKubeconfigMissing)
+	if !ok || succeededAfter(l, at) {
+		return false
+	}
+	f := analyze.Finding{Node: n, Subject: "admin.conf", Severity: report.High, ObservedAt: at.Time, Kind: report.Fault, Component: component.Kubeadm, Reason: reason.KubeadmRefused,
+		Text: msg.Sprintf("kubeadm finds no admin.conf on %s, which only a control plane node has.", n.Name), Evidence: []analyze.Evidence{at.See()},
+		Fix: []report.Step{{Text: "Run the command on a control plane node. A worker is upgraded with kubeadm upgrade node, after the control plane."}}}
+	if worker, _ := function.IsWorker.Try(p, n); worker {
+		f.Text = msg.Sprintf("kubeadm was run on the worker %s, which is not a control plane node. That command needs admin.conf.", n.Name)
+	} else if d, err := staticpod.Manifests.Try(p, n); err == nil && d.ControlPlane() {
+		f.Text = msg.Sprintf("kubeadm needs admin.conf, which is missing on the control plane node %s.", n.Name)
+		f.Fix = []report.Step{{Text: "Copy /etc/kubernetes/admin.conf from another control plane node, or write it again with kubeadm init phase kubeconfig admin and the cluster's configuration. Then run the command again."}}
+	}
+	p.Report(f)
+	return true
+}
+
+func succeededAfter(l *logs.Node, failure logs.At) bool {
+	return slices.ContainsFunc(l.Events(0, event.UpgradeSucceeded, event.SetUpSucceeded), func(h logs.At) bool { return follows(h, failure) })
+}
+
 // lastError returns the error of a phase, or else whatever kubeadm printed before it gave up.
 func lastError(l *logs.Node) (words string, seen analyze.Evidence, at time.Time, ok bool) {
 	for _, h := range slices.Backward(l.Events(0, event.PhaseFailed, event.EtcdClusterUnhealthy)) {
@@ -76,7 +101,7 @@ func lastError(l *logs.Node) (words string, seen analyze.Evidence, at time.Time,
 		}
 	}
 	end, gaveUp := l.LastEvent(signature.Kubeadm, event.GaveUp)
-	if !gaveUp || slices.ContainsFunc(l.Events(0, event.UpgradeSucceeded, event.SetUpSucceeded), func(h logs.At) bool { return follows(h, end) }) {
+	if !gaveUp || succeededAfter(l, end) {
 		return "", seen, at, false
 	}
 	tail := end.Stream.Result.Tail

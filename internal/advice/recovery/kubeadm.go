@@ -43,7 +43,7 @@ func (s kubeadmScript) render(a action) bool {
 		return s.serves(a.node, component.APIServer, msg.Sprintf("Upgrade the control plane of this node. Install kubeadm %s first, or the command fails.", a.version),
 			`test "$(kubeadm version -o short)" = `+shell.Quote(a.version), s.mkdir(a.node), "cp -a "+shell.Quote(s.manifests(a.node))+" "+s.work+"/", "kubeadm upgrade node")
 	}
-	return s.renderNeeds(a) || s.renderCredentials(a) || s.renderEtcd(a) || s.renderRescue(a) || s.renderProcedures(a) || s.renderRestore(a) || s.renderAPI(a)
+	return s.renderNeeds(a) || s.renderCredentials(a) || s.renderEtcd(a) || s.renderRescue(a) || s.renderProcedures(a) || s.renderRestore(a) || s.renderAddOns(a) || s.renderAPI(a)
 }
 
 // restartKubelet also makes it forget the back-off of crashing containers.

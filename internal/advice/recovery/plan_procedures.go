@@ -113,7 +113,9 @@ func readPlainText(c *cluster, root *report.Finding) *plan {
 	p := &plan{title: msg.Text("Let the API servers read unencrypted objects again")}
 	for _, f := range c.findings(reason.EncryptionKeyMissing) {
 		d, ok := f.Defect.(defect.OnlyEncrypted)
-		if !ok || c.where(f) == nil {
+		if !ok && f.Kind == report.Fault && !f.Reported { // a server lacks a key, and would stay as it is
+			return nil
+		} else if !ok || c.where(f) == nil {
 			continue
 		}
 		one := changing(c.where(f), component.APIServer, d.File, func(text string) string { return withIdentity(text, d.Rules) }, p.title,

@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/etcdwal"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/bundle/decode/walframe"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
@@ -195,7 +196,7 @@ func returnData(c *cluster, root *report.Finding) *plan {
 		return nil
 	}
 	old := n.dirs.At(d.Moved)
-	if b, ok := c.bestBackup(); old == nil || !old.Member() || ok && b.time.After(old.Newest()) {
+	if b, ok := c.bestBackup(); old == nil || !old.Member() || !c.logOpens(n, old) || ok && b.time.After(old.Newest()) {
 		return nil
 	}
 	p := &plan{title: msg.Sprintf("Start etcd on the data in %s", old.Path),
@@ -210,6 +211,13 @@ func returnData(c *cluster, root *report.Finding) *plan {
 		p.actions = append(p.actions, storeConfig{n, configEdit{dataDir: dir}})
 	}
 	return p
+}
+
+// logOpens reports that the log of a directory was read, and that etcd can start with all of it.
+func (c *cluster) logOpens(n *node, d *etcddir.Dir) bool {
+	return slices.ContainsFunc(known(etcdwal.OnNode.Get(c.engine.Ctx(n.files))), func(l *etcdwal.Dir) bool {
+		return l.Dir == d && l.Log != nil && (l.Log.Start == walframe.StartOpens || l.Log.Start == walframe.StartRepairs)
+	})
 }
 
 func (s kubeadmScript) renderRestore(a action) bool {

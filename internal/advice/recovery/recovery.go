@@ -70,6 +70,8 @@ var planners = []planner{
 	{"reload-pod-network", nil, forDefect(watchNetworkAgain)},
 	{"restore-host-name", nil, forDefect(restoreHostname)},
 	{"finish-ca-replacement", nil, forDefect(finishCAReplacement)},
+	{"renew-tokens", nil, forObject(renewTokens)},
+	{"update-proxy-endpoint", nil, forObject(updateProxyEndpoint)},
 	{"register-node", nil, forDefect(registerAgain)},
 	{"read-unencrypted", []report.Reason{reason.EncryptionKeyMissing}, readPlainText},
 	{"finish-removal", nil, finishRemoval},

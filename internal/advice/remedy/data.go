@@ -50,6 +50,10 @@ func ofData(p shell.Platform, d any) steps {
 		return steps{look.Do(stop),
 			look.Host("Look for the real data on an unmounted disk or under another path. If you find it, mount it or point etcd at it.", "lsblk -f; findmnt "+shell.Quote(d.Dir)+"; find / -xdev -path '*/member/snap/db' -ls 2>/dev/null"),
 			look.Do(wayBack(p, defect.DataLost{Missing: true}))}
+	case defect.StaleCopy:
+		return steps{look.Do(msg.Sprintf("Keep %s, which alone has those writes. Do not switch back to it, because that loses what was written since.", d.Original)),
+			look.Host("List the objects that differ, and create again those that are missing.", "coldplane diff "+shell.Quote(d.Original)+" "+shell.Quote(d.Copy)),
+			look.Do("Restart the API servers, kube-controller-manager, kube-scheduler and the kubelets. Their caches may still hold what is lost.")}
 	case defect.DataInContainer:
 		save := msg.Text("Save a snapshot with an etcdctl on the host, and copy it off the node.")
 		if d.MountPath != "" {

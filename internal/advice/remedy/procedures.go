@@ -66,6 +66,9 @@ func finish(s defect.Undone) steps {
 		return do(msg.Sprintf("Issue a new kubelet.conf on %s, set the old kubelet-client files aside, and restart the kubelet.", s.Node))
 	case defect.PublishCA:
 		return do("Put the new CA into the ConfigMap cluster-info in kube-public.")
+	case defect.RenewTokens:
+		return steps{look.Do("Restart the pods that call the API: the network plugin, kube-proxy and CoreDNS first. Create the Secrets of the type service-account-token again."),
+			look.Do("If you still have the old public key, you can instead append it to the key file on every control plane node and restart the API servers.")}
 	case defect.ResetNode:
 		return steps{look.Do(msg.Sprintf("If the previous cluster was not meant to go, change nothing on %s, and restore that cluster's data and certificates from a backup.", s.Node)),
 			look.Do(msg.Sprintf("Otherwise reset %s with kubeadm, which stops its pods. Then join it to the new cluster.", s.Node))}

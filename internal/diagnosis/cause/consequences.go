@@ -26,6 +26,7 @@ const (
 	emptied       // the cause is the start of a new cluster, which has none of the objects that kubeadm creates
 	ownNode       // the effect is about one node, and the cause is on that node
 	counted       // the cause is a node whose member etcd still counts, which makes it grave
+	logged        // the node, and the effect rests on a log alone
 	probed        // the effect is measured, not logged: a log may be about another address
 )
 
@@ -73,6 +74,7 @@ var consequences = []step{
 	// Objects.
 	{reasons{reason.WebhookMisconfigured}, reasons{reason.WebhookUnavailable, reason.APIServiceUnavailable}, object},
 	{reasons{reason.APIServiceUnavailable, reason.EncryptionKeyMissing}, reasons{reason.StuckTerminating}, cluster}, // the namespace controller must list every type
+	{reasons{reason.EncryptionKeyMissing}, reasons{reason.RevisionWentBack}, logged},                                // the watch cache of that type stays behind
 	{reasons{reason.EventStorm, reason.OversizedObjects, reason.HelmHistory, reason.CustomResourceFlood, reason.HotKeys}, reasons{reason.FilledByType}, cluster},
 
 	// Outcomes.
@@ -87,6 +89,7 @@ var consequences = []step{
 	{reasons{reason.NodeRenamed}, reasons{reason.PortInUse, reason.NodeStatusStale}, node},
 	{reasons{reason.AddressShared}, reasons{reason.KubeadmRefused, reason.DependencyUnavailable, reason.MemberNotStarted, reason.MemberMismatch, reason.PeerUnreachable}, cluster},
 	{reasons{reason.CAReplaced}, reasons{reason.CADiffers, reason.CertificateUntrusted, reason.KubeconfigInvalid, reason.NodesNotReady}, cluster},
+	{reasons{reason.KeyRotated}, reasons{reason.ServiceAccountKeyDiffers, reason.TokensRefused}, cluster},
 	{reasons{reason.NodeOfOldCluster}, reasons{reason.CADiffers, reason.CertificateUntrusted, reason.KubeconfigInvalid, reason.SetUpAlready, reason.EndpointUnusable}, node},
 	{reasons{reason.SetUpAlready}, reasons{reason.PortInUse}, node},
 	{reasons{reason.ControlPlaneReset}, reasons{reason.MembersDown, reason.StaleMember, reason.PeerUnreachable}, counted},
@@ -156,6 +159,8 @@ func (s scope) holds(a, b *finding) bool {
 		return a.Severity.AtLeast(report.High)
 	case ownNode:
 		return b.Node != "" && a.Node == b.Node
+	case logged:
+		return sameNode(a, b) && b.Reported
 	case probed:
 		return !b.Reported
 	case object:

@@ -47,9 +47,9 @@ func (c *Component) content(name string) (*bundle.File, string) {
 	return f, string(b)
 }
 
-// kept are the values that can say what a component depends on: paths, addresses and limits.
+// kept are the values that can say what a component depends on: paths, addresses, limits and switches.
 // Other values may be secrets.
-var kept = lazyregexp.New(`^(?:/|(?:https?|unix|tcp)://|-?\d{1,9}$)`)
+var kept = lazyregexp.New(`^(?:/|(?:https?|unix|tcp)://|(?:-?\d{1,9}|\d{1,3}(?:\.\d{1,3}){3}|::1|true|false)$)`)
 
 // readFile adds the fields of a YAML file. Of a kubeconfig only the current context counts.
 func (c *Component) readFile(name string, parent *Setting) {

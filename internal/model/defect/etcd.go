@@ -32,6 +32,8 @@ type (
 		Moved   string // another directory of the node with a member's data, or ""
 		Started bool
 	}
+	// StaleCopy is a data directory in use that lacks the last writes of the one that it was copied from.
+	StaleCopy struct{ Original, Copy string }
 	// DataInContainer is a directory that no volume mounts. Another volume, if one is writable, brings HostPath to MountPath.
 	DataInContainer struct{ Dir, MountPath, HostPath string }
 	// VolatileData is a directory that a reboot empties.

@@ -8,6 +8,7 @@ const (
 	ReissueClients Step = iota
 	ReissueKubelet
 	PublishCA
+	RenewTokens
 
 	ResetNode
 	JoinNode

@@ -145,6 +145,7 @@ const (
 	OwnCertificateExpired report.Reason = "OwnCertificateExpired" // the kubelet's client certificate has expired
 	RenewalFailed         report.Reason = "RenewalFailed"         // the kubelet gets no new one
 	NoServingCertificate  report.Reason = "NoServingCertificate"  // the kubelet waits for one
+	TokenOfAnotherKey     report.Reason = "TokenOfAnotherKey"     // it may be any client's
 	TokenNotVerified      report.Reason = "TokenNotVerified"      // no key fits the signature of a token
 	RequestForbidden      report.Reason = "RequestForbidden"      // authorization denied a program's request
 	UserMissing           report.Reason = "UserMissing"           // a request to etcd names no user
@@ -198,18 +199,19 @@ const (
 
 // kubeadm.
 const (
-	KubeadmVersion       report.Reason = "KubeadmVersion"       // its own version (version)
-	UpgradeTarget        report.Reason = "UpgradeTarget"        // the version that it upgrades to (version)
-	UpgradeSucceeded     report.Reason = "UpgradeSucceeded"     // the upgrade is complete
-	UpgradeRefused       report.Reason = "UpgradeRefused"       // check is skew, kubelets, config, health, backup or system
-	RolledBack           report.Reason = "RolledBack"           // a new component did not come up
-	StaticPodUnchanged   report.Reason = "StaticPodUnchanged"   // the kubelet did not take a new manifest
-	GaveUp               report.Reason = "GaveUp"               // the line before is the error that it ends with
-	SetUpSucceeded       report.Reason = "SetUpSucceeded"       // an init or a join has got past its wait for the kubelet
-	PhaseFailed          report.Reason = "PhaseFailed"          // it exits with an error
-	PhaseSkipped         report.Reason = "PhaseSkipped"         // it had nothing to do in a phase
-	WaitTimedOut         report.Reason = "WaitTimedOut"         // for is kubelet or component
-	EtcdClusterUnhealthy report.Reason = "EtcdClusterUnhealthy" // its check of etcd failed
-	EtcdStatusFailed     report.Reason = "EtcdStatusFailed"     // one member did not answer (peer)
-	ResetRemovesMember   report.Reason = "ResetRemovesMember"   // a reset takes this node out of etcd
+	KubeadmVersion         report.Reason = "KubeadmVersion"     // its own version (version)
+	UpgradeTarget          report.Reason = "UpgradeTarget"      // the version that it upgrades to (version)
+	UpgradeSucceeded       report.Reason = "UpgradeSucceeded"   // the upgrade is complete
+	UpgradeRefused         report.Reason = "UpgradeRefused"     // check is skew, kubelets, config, health, backup or system
+	RolledBack             report.Reason = "RolledBack"         // a new component did not come up
+	StaticPodUnchanged     report.Reason = "StaticPodUnchanged" // the kubelet did not take a new manifest
+	AdminKubeconfigMissing report.Reason = "AdminKubeconfigMissing"
+	GaveUp                 report.Reason = "GaveUp"               // the line before is the error that it ends with
+	SetUpSucceeded         report.Reason = "SetUpSucceeded"       // an init or a join has got past its wait for the kubelet
+	PhaseFailed            report.Reason = "PhaseFailed"          // it exits with an error
+	PhaseSkipped           report.Reason = "PhaseSkipped"         // it had nothing to do in a phase
+	WaitTimedOut           report.Reason = "WaitTimedOut"         // for is kubelet or component
+	EtcdClusterUnhealthy   report.Reason = "EtcdClusterUnhealthy" // its check of etcd failed
+	EtcdStatusFailed       report.Reason = "EtcdStatusFailed"     // one member did not answer (peer)
+	ResetRemovesMember     report.Reason = "ResetRemovesMember"   // a reset takes this node out of etcd
 )

@@ -181,7 +181,7 @@ func (c client) proxyFor(address string) *config.Setting {
 // connectionCause looks at both ends of a connection.
 func (c client) connectionCause(n *Need) *Cause {
 	var out *Cause
-	for _, look := range []func(*Need) *Cause{c.deniedConnection, c.webhookDown, c.proxyInTheWay, c.nameLost, c.withoutCRI, c.filtered, c.listensElsewhere, c.endpointFails} {
+	for _, look := range []func(*Need) *Cause{c.deniedConnection, c.webhookDown, c.proxyInTheWay, c.nameLost, c.withoutCRI, c.kubeletClosed, c.filtered, c.listensElsewhere, c.endpointFails} {
 		if out = look(n); out != nil {
 			break
 		}

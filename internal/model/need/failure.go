@@ -22,7 +22,7 @@ func tellsMore(f, than Failure) bool {
 
 // failures are those of the client's logs, of its starts and of the collector's probes.
 func (c client) failures() []Failure {
-	all := slices.Concat(c.loggedFailures(), c.failedStarts(), c.failedProbes())
+	all := slices.Concat(c.loggedFailures(), c.failedStarts(), c.failedProbes(), c.closedKubelets())
 	for i := range all {
 		all[i].Node, all[i].Component = c.Name, c.name
 	}
@@ -56,8 +56,7 @@ func (c client) dials(t hostfacts.Target, address string) bool {
 	case hostfacts.TargetKubelet:
 		return c.name == component.APIServer
 	case hostfacts.TargetOtherKubelet:
-		tunneled := c.settings.Last("egress-selector-config-file") != nil // Konnectivity and RKE2 need no open port
-		return c.name == component.APIServer && !tunneled && c.kubeletServedAt(address, t.Rungs[0].At)
+		return c.name == component.APIServer && !c.tunnels() && c.kubeletServedAt(address, t.Rungs[0].At)
 	case hostfacts.TargetProbe:
 		return c.name == component.Kubelet
 	}

@@ -89,10 +89,15 @@ func (s *Scene) ofOldCA(ca *pki.CA, ofKubelet bool) (out []Trace) {
 	wanted := func(k *kubeconfig.Config) bool {
 		return k != nil && strings.HasPrefix(k.File.Origin, "/etc/kubernetes/") && (k.Role == kubeconfig.Kubelet) == ofKubelet
 	}
+	add := func(k *kubeconfig.Config, t Trace) {
+		if t.Node = s.node; k != nil && k.Role == kubeconfig.SuperAdmin && s.functions.Of(report.FunctionAPI).State == report.FunctionWorking {
+			t.Harm, t.Latent = report.Medium, true
+		}
+		out = append(out, t)
+	}
 	for _, trusted := range s.credentials.CAs {
 		if k := trusted.Config; trusted.Role == pki.ConfigCA && wanted(k) && predates(trusted.Certs(), ca) {
-			out = append(out, Trace{Text: msg.Sprintf("%s on %s still trusts the old CA", k.Name, s.node.Name), Node: s.node, Target: k.File.Origin,
-				Evidence: analyze.See(trusted.Source.Ref, "the old CA")})
+			add(k, Trace{Text: msg.Sprintf("%s on %s still trusts the old CA", k.Name, s.node.Name), Target: k.File.Origin, Evidence: analyze.See(trusted.Source.Ref, "the old CA")})
 		}
 	}
 	for _, c := range s.credentials.Credentials {
@@ -101,8 +106,7 @@ func (s *Scene) ofOldCA(ca *pki.CA, ofKubelet bool) (out []Trace) {
 			file = c.Config.File.Origin
 		}
 		if (wanted(c.Config) || !ofKubelet && c.Role == pki.APIServerKubelet) && !signs(ca, c) {
-			out = append(out, Trace{Text: msg.Sprintf("%s on %s still has a certificate from the old CA", c.Name(), s.node.Name), Node: s.node, Target: file,
-				Evidence: analyze.See(c.Ref(), "issued by the old CA")})
+			add(c.Config, Trace{Text: msg.Sprintf("%s on %s still has a certificate from the old CA", c.Name(), s.node.Name), Target: file, Evidence: analyze.See(c.Ref(), "issued by the old CA")})
 		}
 	}
 	return out

@@ -41,10 +41,12 @@ type Trace struct {
 	Evidence analyze.Evidence
 	// Harm takes the place of the step's, unless it is "".
 	Harm report.Severity
+	// Latent says that nothing fails for it until somebody needs it.
+	Latent bool
 }
 
 // All are the procedures.
-var All = []*Procedure{caReplacement, newCluster, controlPlaneReset, workerReset, controlPlaneRemoval, nodeDeletion, rejoin, memberReplacement, restore}
+var All = []*Procedure{caReplacement, keyRotation, newCluster, controlPlaneReset, workerReset, controlPlaneRemoval, nodeDeletion, rejoin, memberReplacement, restore}
 
 // A Progress is a procedure that has begun somewhere and has steps left.
 type Progress struct {

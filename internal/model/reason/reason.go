@@ -272,6 +272,7 @@ var (
 	RequestsNotSigned  = Outcome.reason("RequestsNotSigned")
 	TokensRefused      = Outcome.reason("TokensRefused")
 
+	KeyRotated        = Procedure.reason("KeyRotated")
 	CAReplaced        = Procedure.reason("CAReplaced")
 	SecondInit        = Procedure.reason("SecondInit")
 	ControlPlaneReset = Procedure.reason("ControlPlaneReset")

@@ -94,16 +94,22 @@ func (w Watch) settle(ctx context.Context, limit time.Duration) ([]string, error
 		if err != nil || len(s.failing) == 0 || time.Now().After(end) {
 			return s.failing, err
 		}
-		name, function, _ := strings.Cut(s.failing[0], "/")
-		for working := ""; working == "" && time.Now().Before(end); {
+		for passes := false; !passes && time.Now().Before(end); {
 			if err := series.Sleep(ctx, 3*time.Second); err != nil {
 				return nil, err
 			}
-			if working, err = w.Cluster.Node(name).Run(ctx, cluster.Script(bench.Script("functions="+function+"; working_functions"))); err != nil {
+			if passes, err = w.passes(ctx, s.failing[0]); err != nil {
 				return nil, err
 			}
 		}
 	}
+}
+
+// passes runs one check, given as NODE/FUNCTION.
+func (w Watch) passes(ctx context.Context, check string) (bool, error) {
+	name, function, _ := strings.Cut(check, "/")
+	working, err := w.Cluster.Node(name).Run(ctx, cluster.Script(bench.Script("functions="+function+"; working_functions")))
+	return working != "", err
 }
 
 // Await returns an error unless all checks pass within a time.

@@ -75,8 +75,8 @@ func (w Watch) Observe(ctx context.Context, c Collection) (o Observation, err er
 		return o, err
 	}
 	o.Unsteady = len(before)+len(after.failing) > 0
-	if o.Failing = slices.DeleteFunc(before, func(f string) bool { return !slices.Contains(after.failing, f) }); !o.Broken() {
-		return o, nil
+	if o.Failing, err = w.confirmed(ctx, slices.DeleteFunc(before, func(f string) bool { return !slices.Contains(after.failing, f) })); err != nil || !o.Broken() {
+		return o, err
 	}
 	o.Unsteady = false
 	report, err := runner.AnalyzeBundles(ctx, c.Coldplane, c.Dir)
@@ -125,6 +125,16 @@ func (w Watch) collect(ctx context.Context, c Collection, o *Observation) (befor
 	}
 	after, err = w.look(ctx)
 	return before, after, err
+}
+
+// confirmed returns some checks if one of them also fails when it runs alone. On a busy host, they time out when all run at once.
+func (w Watch) confirmed(ctx context.Context, failing []string) ([]string, error) {
+	for _, check := range failing {
+		if passes, err := w.passes(ctx, check); err != nil || !passes {
+			return failing, err
+		}
+	}
+	return nil, nil
 }
 
 // secretsLost compares the functions that work before and after a plan. Secrets are lost if a

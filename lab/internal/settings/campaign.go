@@ -26,10 +26,10 @@ type record struct {
 	outcomes.Observation
 }
 
-// Run takes the steps that the campaign's directory lacks.
-func Run(ctx context.Context, c series.Settings) error {
+// Run takes the steps that the campaign's directory lacks. inOrder takes the changes one after the other, in place of the seed's.
+func Run(ctx context.Context, c series.Settings, inOrder bool) error {
 	// The other values are IPv4 addresses.
-	return series.Run(ctx, c, series.DrawTraits(c.Seed, plan(c.Seed, c.Count, c.MaxDelay), cluster.IPv6First), campaign(c).runSeries)
+	return series.Run(ctx, c, series.DrawTraits(c.Seed, plan(c.Seed, c.Count, c.MaxDelay, inOrder), cluster.IPv6First), campaign(c).runSeries)
 }
 
 // List prints the changes that can be drawn.

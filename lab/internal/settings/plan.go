@@ -27,17 +27,18 @@ type step struct {
 	picks   [3]int // of the source, the setting and the value
 	delay   time.Duration
 	collect bool // even if nothing breaks
+	inOrder bool // its number says what it changes
 }
 
 func (s step) Dir() string { return fmt.Sprintf("%03d", s.number) }
 
 // plan draws count steps. The clusters have one control plane node, so that no other stands in for the changed one.
-func plan(seed uint64, count int, maxDelay time.Duration) (all []series.Series[step]) {
+func plan(seed uint64, count int, maxDelay time.Duration, inOrder bool) (all []series.Series[step]) {
 	random := rand.New(rand.NewPCG(seed, 0))
 	nextKind := series.Dealer(random, deck)
 	var steps []step
 	for n := 1; n <= count; n++ {
-		st := step{n, nextKind(), [3]int{random.Int(), random.Int(), random.Int()}, series.Delay(random, outcomes.MinDelay, maxDelay), n%sampled == 0}
+		st := step{n, nextKind(), [3]int{random.Int(), random.Int(), random.Int()}, series.Delay(random, outcomes.MinDelay, maxDelay), n%sampled == 0, inOrder}
 		steps = append(steps, st)
 	}
 	for chunk := range slices.Chunk(steps, seriesLength) {
@@ -49,6 +50,9 @@ func plan(seed uint64, count int, maxDelay time.Duration) (all []series.Series[s
 // pick returns a change of the step's kind, or of any if there is none. Each source has the
 // same chance, then each of its settings, and then each value.
 func (s step) pick(all []change) change {
+	if s.inOrder {
+		return all[(s.number-1)%len(all)]
+	}
 	if fit := slices.DeleteFunc(slices.Clone(all), func(c change) bool { return c.Kind != s.kind }); len(fit) > 0 {
 		all = fit
 	}

@@ -76,7 +76,7 @@ func TestDrawsAreDeterministic(t *testing.T) {
 	draw := func(seed uint64) (drawn []change) {
 		all := append(objectChanges("Node w1\nRole a b\n"), change{Source: "etcd", Kind: path}, change{Source: "etcd", Kind: number})
 		slices.SortFunc(all, func(a, b change) int { return strings.Compare(a.String()+string(a.Kind), b.String()+string(b.Kind)) })
-		for _, s := range plan(seed, 30, time.Minute) {
+		for _, s := range plan(seed, 30, time.Minute, false) {
 			for _, st := range s.Steps {
 				c := st.pick(all)
 				if drawn = append(drawn, c); (st.kind == object || st.kind == path) && c.Kind != st.kind {

@@ -409,6 +409,7 @@
   id: A51
   texts:
     - error in cryptographic primitive
+    - invalid bearer token, invalid signature
     - 'crypto/rsa: verification error'
   by: [kube-apiserver]
   in: text
@@ -427,6 +428,21 @@
       subject: service-account tokens
       severity: high
       says: kube-apiserver rejects tokens signed with another key, because sa.key differs between control plane nodes.
+
+- name: client-token-of-another-key
+  owners: [client]
+  texts:
+    - invalid bearer token, invalid signature
+    - invalid bearer token, …error in cryptographic primitive
+  by: [kube-apiserver]
+  in: text
+  means: Some client has a token that none of the keys has signed
+  event: TokenOfAnotherKey
+  reason: Unauthorized
+  effect: routine
+  sample: 'E0531 23:52:50.114892       1 authentication.go:75] "Unable to authenticate the request" err="[invalid bearer token, invalid signature, no keys found]"'
+  versions: '1.27,1.34'
+  source: kubernetes/kubernetes pkg/serviceaccount/jwt.go
 
 - name: token-not-yet-valid
   owners: [client]

@@ -291,6 +291,7 @@
       by: [addon]
       subject: tokens of pods
       severity: high
+      kind: symptom
       says: kube-apiserver rejects the service account tokens of pods.
       fix:
         - text: Compare --service-account-key-file and --service-account-issuer on all API servers. After a change, keep the old values too until the last old token has expired.

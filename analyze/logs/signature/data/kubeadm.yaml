@@ -992,22 +992,12 @@
   in: text
   means: kubeadm needs the administrator's kubeconfig
   reason: KubeadmRefused
+  event: AdminKubeconfigMissing
   effect: lasting
   sample: 'error: failed to load admin kubeconfig: open /etc/kubernetes/admin.conf: no such file or directory'
   versions: '1.33,1.34'
   source: kubernetes/kubernetes cmd/kubeadm/app/util/kubeconfig/kubeconfig.go
   rules: [UPG501]
-  reports:
-    - rule: UPG501
-      until: [UpgradeSucceeded, SetUpSucceeded]
-      subject: admin.conf
-      severity: high
-      kind: fault
-      reason: KubeadmRefused
-      component: kubeadm
-      says: kubeadm finds no admin.conf on %s, which only a control plane node has.
-      fix:
-        - text: Run the command on a control plane node. A worker is upgraded with kubeadm upgrade node, after the control plane.
 
 - name: kubeadm-gave-up
   texts: [To see the stack trace of this error execute with --v]

@@ -130,6 +130,7 @@
 "The errors affect only %s.": "오류는 %s에만 영향을 줍니다."
 "etcd does not find its own name in --initial-cluster.": "etcd가 --initial-cluster에서 자기 이름을 찾지 못합니다."
 "The kubelet registers as %s, but its credentials are for node %s. kube-apiserver rejects its requests.": "kubelet은 %s(으)로 등록하는데 자격 증명은 노드 %s의 것입니다. kube-apiserver가 요청을 거부합니다."
+"The host name is now %s, but the kubelet's credentials are for node %s. kube-apiserver rejects its requests.": "호스트 이름은 이제 %s인데 kubelet의 자격 증명은 노드 %s의 것입니다. kube-apiserver가 요청을 거부합니다."
 "The node is now named %s, but the kubelet's credentials are for node %s. kube-apiserver rejects its requests.": "노드 이름은 이제 %s인데 kubelet의 자격 증명은 노드 %s의 것입니다. kube-apiserver가 요청을 거부합니다."
 "The node is now named %s, but the etcd manifest was generated for %s.": "노드 이름은 이제 %s인데 etcd 매니페스트는 %s용으로 생성되었습니다."
 "The kubelet is configured with an address that this host no longer has. The Node status is not updated.": "kubelet이 이 호스트에 더 이상 없는 주소로 설정되어 있습니다. Node 상태가 갱신되지 않습니다."

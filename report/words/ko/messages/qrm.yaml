@@ -132,7 +132,7 @@
 "Remove a member only if its machine is permanently lost (etcdctl member remove).": "머신을 영구히 잃은 경우에만 멤버를 제거하십시오(etcdctl member remove)."
 "Check that the other members are healthy and have quorum without this one.": "다른 멤버가 정상이고 이 멤버 없이도 쿼럼이 있는지 확인하십시오."
 "The old etcd member %s blocks its machine from joining again. kubeadm checks that member at %s, where etcd is not running.": "이전 etcd 멤버 %s 때문에 그 머신이 다시 합류하지 못합니다. kubeadm이 %s에서 그 멤버를 확인하지만 그곳에는 etcd가 실행 중이 아닙니다."
-"etcd member %s has no matching Node. No Node object has its name or address, so the machine was probably deleted.": "etcd 멤버 %s에 해당하는 Node가 없습니다. 그 이름이나 주소를 가진 Node 오브젝트가 없으므로 머신이 삭제된 것으로 보입니다."
+"etcd still lists member %s, which has no matching Node. No Node object has its name or address, so the machine was probably deleted.": "etcd에 멤버 %s이(가) 남아 있는데 해당하는 Node가 없습니다. 그 이름이나 주소를 가진 Node 오브젝트가 없으므로 머신이 삭제된 것으로 보입니다."
 "The member did not respond.": "이 멤버는 응답하지 않았습니다."
 "etcd member %s does not respond, which blocks kubeadm. If its machine was deleted, the member was not removed from etcd.": "etcd 멤버 %s이(가) 응답하지 않아 kubeadm이 진행하지 못합니다. 머신이 삭제되었다면 멤버가 etcd에서 제거되지 않은 것입니다."
 "%s cannot join etcd because the old member %s still uses peer URL %s.": "이전 멤버 %[2]s이(가) 피어 URL %[3]s을(를) 아직 사용하고 있어 %[1]s이(가) etcd에 합류하지 못합니다."

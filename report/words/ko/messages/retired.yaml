@@ -121,3 +121,6 @@
 "kubeadm refuses to set up a control plane because files from an existing one are present.": "기존 컨트롤 플레인의 파일이 있어 kubeadm이 컨트롤 플레인 구성을 거부합니다."
 "Check whether a control plane runs here. If so, the command was wrong for this node. Do not remove anything in that case.": "여기서 컨트롤 플레인이 실행 중인지 확인하십시오. 그렇다면 이 노드에 맞지 않는 명령이었습니다. 그 경우에는 아무것도 제거하지 마십시오."
 "Otherwise an earlier attempt left these files. On a healthy control-plane node, remove this machine's etcd member if it is still listed.": "아니라면 이전 시도가 남긴 파일입니다. 정상인 컨트롤 플레인 노드에서, 이 머신의 etcd 멤버가 아직 목록에 있으면 제거하십시오."
+"%d object in etcd is encrypted with %s, which kube-apiserver does not have.": "etcd의 오브젝트 %d개가 kube-apiserver에 없는 %s(으)로 암호화되어 있습니다."
+"%d objects in etcd are encrypted with %s, which kube-apiserver does not have.": "etcd의 오브젝트 %d개가 kube-apiserver에 없는 %s(으)로 암호화되어 있습니다."
+"etcd member %s has no matching Node. No Node object has its name or address, so the machine was probably deleted.": "etcd 멤버 %s에 해당하는 Node가 없습니다. 그 이름이나 주소를 가진 Node 오브젝트가 없으므로 머신이 삭제된 것으로 보입니다."
