@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -23,7 +24,7 @@ import (
 )
 
 // ofData are the classes of faults in which stored data is at stake. To undo an edit may lose it.
-var ofData = []reason.Class{reason.Data, reason.Restore, reason.Membership, reason.Encryption, reason.Quota}
+var ofData = []reason.Class{reason.Data, reason.Restore, reason.Membership, reason.Encryption}
 
 // blameChanges gives each outage the one change that brought it about, if there are grounds for one.
 // It reports whether any has one.
@@ -41,6 +42,12 @@ func (d *Diagnosis) blameChanges(found cause.Result) (blamed bool) {
 		edits := editsBefore(d.Report.Timeline, onset)
 		if f.Kind == report.Fault {
 			edits = withoutNewFiles(edits)
+		}
+		if reason.ClassOf(f.Reason) == reason.Quota { // a quota is raised to repair, and to undo an edit clears no alarm
+			if all := d.citedBy(f, slices.DeleteFunc(edits, func(x edit) bool { return !x.lowersQuota() })); len(all) == 1 && dated {
+				all[0].tell(d.Engine, f, true)
+			}
+			continue
 		}
 		for _, grounds := range []func() []edit{
 			func() []edit { return d.citedBy(f, edits) },
@@ -161,8 +168,8 @@ func (d *Diagnosis) citedBy(f *report.Finding, edits []edit) (out []edit) {
 // something was seen to fail with it.
 func (x edit) explain(e *analyze.Engine, f *report.Finding, seen bool) bool {
 	var undo report.Change
-	aboutSetting := f.Args.Path == "" || f.Args.Change != (report.Change{}) // and not about the file that it names
-	if x.isFlag() {
+	aboutSetting := f.Args.Path == "" || f.Args.Flag != "" && f.Args.Change != (report.Change{}) // and not about the file that it names
+	if x.isFlag() && (f.Node == "" || f.Node == x.event.Node) { // a plan edits the node of its finding
 		undo = blame.Undo(e.Ctx(e.Set().Node(x.event.Node)), x.of(), *x.field)
 	}
 	if !x.isBlamedBy(f) {
@@ -170,6 +177,12 @@ func (x edit) explain(e *analyze.Engine, f *report.Finding, seen bool) bool {
 	} else if f.Args.Change = cmp.Or(f.Args.Change, undo); aboutSetting {
 		return false
 	}
+	x.tell(e, f, seen)
+	return true
+}
+
+// tell begins the words and the evidence of a finding with the edit.
+func (x edit) tell(e *analyze.Engine, f *report.Finding, seen bool) {
 	text := msg.Sprintf("The failure began when %s.", x.clause())
 	if !seen {
 		text = msg.Sprintf("A fault has been there since %s.", x.clause())
@@ -184,7 +197,17 @@ func (x edit) explain(e *analyze.Engine, f *report.Finding, seen bool) bool {
 	}
 	f.Kind, f.Grounds, f.Message, f.WithoutGuess = report.Fault, x.grounds, e.Render(text), ""
 	f.Evidence = slices.Concat([]report.Evidence{at}, f.Evidence, x.by.seen)
-	return true
+}
+
+// lowersQuota reports an edit that leaves etcd less room.
+func (x edit) lowersQuota() bool {
+	const defaultQuota = 2 << 30
+	if !x.isFlag() || x.field.Name != "--quota-backend-bytes" {
+		return false
+	}
+	was, _ := strconv.ParseInt(x.field.From, 10, 64) // 0 if it was not set
+	is, _ := strconv.ParseInt(x.field.To, 10, 64)
+	return is >= 0 && cmp.Or(is, defaultQuota) < cmp.Or(was, defaultQuota)
 }
 
 // isBlamedBy reports a fault that is about the edited setting already.

@@ -114,7 +114,7 @@ func outside(p *analyze.Pass, pod *staticpod.Pod, f staticpod.Flag, what msg.Tex
 	}
 	p.Report(analyze.Finding{
 		Subject: "etcd " + what.String(), Severity: report.Critical,
-		Text:     msg.Sentences(msg.Sprintf("etcd stores its %s in %s, which is not mounted from the host.", what, f.Value), where, mounted),
+		Text:     msg.Sentences(msg.Sprintf("etcd stores its %s in %s, which is not mounted from the host.", msg.Sprintf("%s (--%s)", what, f.Name), f.Value), where, mounted),
 		Evidence: evidence, Defect: unmounted(pod, f),
 	})
 }

@@ -2,6 +2,7 @@ package pki
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -198,6 +199,13 @@ func differs(what msg.Text, sev report.Severity, as []*creds.CA, conf report.Con
 			odd = i
 		}
 	}
+	// A file of another name than all the others shows which node was changed.
+	named := func(a *creds.CA) bool { return path.Base(a.Source.Path) == "ca.crt" }
+	stray := slices.IndexFunc(order, func(id string) bool { return !slices.ContainsFunc(groups[id], named) })
+	misnamed := len(order) == 2 && stray >= 0 && len(groups[order[0]]) == len(groups[order[1]]) && slices.ContainsFunc(as, named)
+	if misnamed {
+		odd = stray
+	}
 	first := groups[order[odd]][0]
 	common := true // every file still shares a CA with every other: a rotation under way
 	for i := range as {
@@ -209,7 +217,7 @@ func differs(what msg.Text, sev report.Severity, as []*creds.CA, conf report.Con
 		sev, note = report.Medium, msg.Text("The files have one CA in common, as during a CA rotation.")
 	}
 	decided := slices.ContainsFunc(order, func(id string) bool { return 2*len(groups[id]) > len(as) })
-	if !decided && !common {
+	if !decided && !common && !misnamed {
 		note = msg.Sentences(note, noMajority)
 	}
 	var parts []msg.Text
@@ -226,6 +234,9 @@ func differs(what msg.Text, sev report.Severity, as []*creds.CA, conf report.Con
 			continue
 		}
 		ev = append(ev, e)
+	}
+	if !named(first) && !first.Use.Ref.IsZero() {
+		ev = append(ev, analyze.Context(first.Use.Ref, first.Use.Flag))
 	}
 	return analyze.Finding{
 		Node: first.Node, Subject: what.String(), Severity: sev, Confidence: conf,

@@ -1,6 +1,7 @@
 package outcome
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -8,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"coldplane/analyze"
+	"coldplane/analyze/objects"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
@@ -32,8 +34,13 @@ func lost(f analyze.Finding, kind, name string, seen analyze.Evidence) analyze.F
 
 // changedAt is when somebody last wrote or deleted an object in kube-system; zero if that is not known.
 func (all *cluster) changedAt(kind, name string) time.Time {
+	return all.lastEdit(kind, systemNamespace+"/"+name)
+}
+
+// lastEdit is changedAt for any of some objects, named as in a change.
+func (all *cluster) lastEdit(kind string, names ...string) time.Time {
 	for _, c := range slices.Backward(all.changes) {
-		if c.Kind == kind && slices.Contains(c.Names, systemNamespace+"/"+name) {
+		if c.Kind == kind && slices.ContainsFunc(c.Names, func(name string) bool { return slices.Contains(names, name) }) {
 			return c.Time
 		}
 	}
@@ -67,10 +74,12 @@ func (all *cluster) kubeProxy() []analyze.Finding {
 	o, ok := all.find(owner.isProxy)
 	if !ok || o.wanted == 0 {
 		return all.withoutKubeProxy(o, ok)
-	} else if o.ready > 0 {
+	}
+	looping := all.crashLoopSince(o, "kube-proxy")
+	if o.ready > 0 && looping.IsZero() {
 		return all.kubeProxyCutOff()
 	}
-	since := all.unreadySince("kube-proxy")
+	since := earliest(looping, all.unreadySince("kube-proxy"))
 	if _, refused := all.lastEvent(o, "FailedCreate"); o.lacksPods {
 		since = earliest(since, refused)
 	}
@@ -94,6 +103,27 @@ func (all *cluster) unreadySince(app string) (since time.Time) {
 		}
 	}
 	return since
+}
+
+// crashLoopSince is when the pods with a k8s-app label began to crash right after each start, if all do. It is zero otherwise.
+// Such a pod is ready for a moment each time, so its conditions show only the last crash.
+func (all *cluster) crashLoopSince(o owner, app string) time.Time {
+	const longestBackOff = 6 * time.Minute
+	loops := func(c corev1.ContainerStatus) bool {
+		last := cmp.Or(c.State.Terminated, c.LastTerminationState.Terminated)
+		recovered := c.State.Running != nil && all.now.Sub(c.State.Running.StartedAt.Time) > 10*time.Second
+		return last != nil && last.ExitCode != 0 && last.FinishedAt.Sub(last.StartedAt.Time) < patience && c.RestartCount > 2 && !recovered
+	}
+	pods := all.systemPods(app)
+	if len(pods) == 0 || slices.ContainsFunc(pods, func(p objects.Object[corev1.Pod]) bool {
+		return !slices.ContainsFunc(p.Value.Status.ContainerStatuses, loops)
+	}) {
+		return time.Time{}
+	}
+	if e, since := all.lastEvent(o, "BackOff"); e.Value != nil && all.now.Sub(e.Value.Last) < longestBackOff {
+		return since
+	}
+	return time.Time{}
 }
 
 // withPodTrouble adds why an owner's pods do not run: the last words of a container, or the kubelet's latest failure to start one.

@@ -44,6 +44,9 @@ func (all *cluster) dns() (failures []analyze.Finding, judged bool) {
 		o.unavailable = all.unreadySince(dnsService)
 	}
 	backend := all.objects.Backend(systemNamespace, dnsService)
+	if since := all.crashLoopSince(o, dnsService); found && !since.IsZero() {
+		o.ready, o.unavailable, backend.Ready = 0, since, max(backend.Ready-int(o.ready), 0)
+	}
 	f := symptom(component.DNS, "cluster DNS", reason.DNSDown, o.unavailable, msg.Text("Pods cannot resolve the names of Services."), analyze.See(o.ref, o.String()+" has no ready pod"))
 	f.Defect = defect.AddOnDown{Name: o.name, Label: dnsService}
 	switch {

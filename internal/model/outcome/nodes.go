@@ -92,7 +92,7 @@ func (all *cluster) onlyWorkerNotReady() []analyze.Finding {
 		return nil
 	}
 	name, ready := worker.Value.Name, readyOf(worker.Value)
-	namespaces, dns, _, seen := all.unschedulable()
+	namespaces, dns, _, seen := all.unschedulable(time.Time{})
 	if !dns && len(namespaces) < 2 {
 		return nil
 	}

@@ -13,6 +13,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/internal/diagnosis/observe"
 	"coldplane/internal/diagnosis/observe/mask"
+	"coldplane/internal/model/change"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/health"
@@ -46,9 +47,15 @@ func (all *cluster) podsNotScheduled() []analyze.Finding {
 	if closed == nil || !nodes.Complete() {
 		return nil
 	}
-	namespaces, dns, since, seen := all.unschedulable()
-	// Nodes that are all tainted may be meant for pods that tolerate it.
-	if !dns && (len(namespaces) < 2 || cordoned == nil && full == nil) {
+	namespaces, dns, since, seen := all.unschedulable(time.Time{})
+	if !dns && cordoned == nil && full == nil {
+		// Nodes that are all tainted may be meant for pods that tolerate it. That is no reason if pods began to wait right after an edit.
+		edited := all.lastEdit("Node", tainted...)
+		if namespaces, _, since, seen = all.unschedulable(edited); edited.IsZero() || !change.JustBefore(edited, since) {
+			return nil
+		}
+	}
+	if !dns && len(namespaces) < 2 {
 		return nil
 	}
 	var cause msg.Text
@@ -66,11 +73,12 @@ func (all *cluster) podsNotScheduled() []analyze.Finding {
 	return []analyze.Finding{because(f, report.GroundsNecessary, cause, defect.NodesClosed{Cordoned: cordoned, Full: full != nil}, slices.Clip(closed[:min(len(closed), 3)])...)}
 }
 
-// unschedulable returns the namespaces with pods that have been waiting for a Node, and one such pod of each. dns says that cluster DNS is among them.
-func (all *cluster) unschedulable() (namespaces []string, dns bool, since time.Time, seen []analyze.Evidence) {
+// unschedulable returns the namespaces with pods that were created after a time and have been waiting for a Node, and one such
+// pod of each. dns says that cluster DNS is among them.
+func (all *cluster) unschedulable(after time.Time) (namespaces []string, dns bool, since time.Time, seen []analyze.Evidence) {
 	for _, p := range all.objects.Pods().Items {
 		i := slices.IndexFunc(p.Value.Status.Conditions, func(c corev1.PodCondition) bool { return c.Reason == corev1.PodReasonUnschedulable })
-		if i < 0 || p.Value.DeletionTimestamp != nil || !all.lasted(p.Value.CreationTimestamp.Time) {
+		if i < 0 || p.Value.DeletionTimestamp != nil || p.Value.CreationTimestamp.Time.Before(after) || !all.lasted(p.Value.CreationTimestamp.Time) {
 			continue
 		}
 		dns, since = dns || objects.IsClusterDNS(p.Value), earliest(since, p.Value.CreationTimestamp.Time)

@@ -1,4 +1,4 @@
-# A third of the procedures, chosen by lot. Whoever works on coldplane's rules does not read this file before a measuring run.
+# A third of the procedures, chosen by lot. Their figure shows how coldplane does on a new procedure only if whoever works on its rules has not read them.
 
 - name: rotate-service-account-key
   source: https://azure.github.io/azure-workload-identity/docs/topics/self-managed-clusters/service-account-key-rotation.html
