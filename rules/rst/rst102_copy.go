@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze/etcdwal"
 	"coldplane/bundle/decode/walframe"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -24,7 +25,7 @@ func staleCopy(p *analyze.Pass) bool {
 			continue
 		}
 		if shared, ok := forkedAt(old.Log, live.Log); ok {
-			p.Report(analyze.Finding{Subject: "etcd revision", Severity: report.High, ObservedAt: old.Newest(), Defect: defect.StaleCopy{Original: old.Path, Copy: live.Path},
+			p.Report(analyze.Finding{Subject: "etcd revision", Severity: report.High, Reason: reason.StaleCopy, ObservedAt: old.Newest(), Defect: defect.StaleCopy{Original: old.Path, Copy: live.Path},
 				Text: msg.Sentences(msg.Sprintf("etcd runs on an older copy of its data, which lacks the last writes in %s.", old.Path),
 					msg.Sprintf("The original has committed entries up to %d, and the copy in %s went on from %d.", old.Log.State.Commit, live.Path, shared)),
 				Evidence: []analyze.Evidence{analyze.See(live.LogRef(), fmt.Sprintf("term %d ends at entry %d", old.Log.LastTerm, shared)),

@@ -211,6 +211,7 @@ var (
 	RestoredWithDefaultIdentity = Restore.reason("RestoredWithDefaultIdentity")
 	RestoredForeignData         = Restore.reason("RestoredForeignData")
 	RevisionWentBack            = Restore.reason("RevisionWentBack")
+	StaleCopy                   = Restore.reason("StaleCopy")
 	StaleAfterRestore           = Restore.reason("StaleAfterRestore")
 
 	MemberMismatch          = Membership.reason("MemberMismatch")
