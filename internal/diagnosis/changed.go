@@ -169,7 +169,7 @@ func (d *Diagnosis) citedBy(f *report.Finding, edits []edit) (out []edit) {
 func (x edit) explain(e *analyze.Engine, f *report.Finding, seen bool) bool {
 	var undo report.Change
 	aboutSetting := f.Args.Path == "" || f.Args.Flag != "" && f.Args.Change != (report.Change{}) // and not about the file that it names
-	if x.isFlag() && (f.Node == "" || f.Node == x.event.Node) { // a plan edits the node of its finding
+	if x.isFlag() && (f.Node == "" || f.Node == x.event.Node) {                                  // a plan edits the node of its finding
 		undo = blame.Undo(e.Ctx(e.Set().Node(x.event.Node)), x.of(), *x.field)
 	}
 	if !x.isBlamedBy(f) {
