@@ -205,9 +205,9 @@ func (x edit) lowersQuota() bool {
 	if !x.isFlag() || x.field.Name != "--quota-backend-bytes" {
 		return false
 	}
-	was, _ := strconv.ParseInt(x.field.From, 10, 64) // 0 if it was not set
-	is, _ := strconv.ParseInt(x.field.To, 10, 64)
-	return is >= 0 && cmp.Or(is, defaultQuota) < cmp.Or(was, defaultQuota)
+	was, wasErr := strconv.ParseInt(cmp.Or(x.field.From, "0"), 10, 64)
+	is, isErr := strconv.ParseInt(cmp.Or(x.field.To, "0"), 10, 64)
+	return wasErr == nil && isErr == nil && is >= 0 && cmp.Or(is, defaultQuota) < cmp.Or(was, defaultQuota)
 }
 
 // isBlamedBy reports a fault that is about the edited setting already.

@@ -55,7 +55,8 @@ func TestLowersQuota(t *testing.T) {
 	for _, c := range []struct {
 		from, to string
 		want     bool
-	}{{"", "1048576", true}, {"8589934592", "", true}, {"8589934592", "0", true}, {"", "8589934592", false}, {"1048576", "", false}, {"1048576", "-1", false}} {
+	}{{"", "1048576", true}, {"8589934592", "", true}, {"8589934592", "0", true}, {"", "8589934592", false}, {"1048576", "", false}, {"1048576", "-1", false},
+		{"8589934592", "<redacted>", false}, {"<redacted>", "1048576", false}} {
 		x := edit{event: report.Event{Change: &report.Changed{Type: change.Manifest}}, field: &report.ChangedField{Name: "--quota-backend-bytes", From: c.from, To: c.to}}
 		if got := x.lowersQuota(); got != c.want {
 			t.Errorf("from %q to %q: got %v", c.from, c.to, got)

@@ -164,7 +164,11 @@ func storedDiffers(p *analyze.Pass, cl *creds.Cluster) bool {
 // apiWorks reports that the API was seen to serve its clients.
 func apiWorks(p *analyze.Pass) bool {
 	functions, err := function.OfCluster.Try(p, nil)
-	return err == nil && functions.Of(report.FunctionAPI).State == report.FunctionWorking
+	if err != nil {
+		return false
+	}
+	api := functions.Of(report.FunctionAPI)
+	return api.State == report.FunctionWorking && api.Answered
 }
 
 // identity is the set of a file's certificates, whatever their order.

@@ -80,7 +80,7 @@ func failure(t hostfacts.Target) (decides hostfacts.Rung, failed bool) {
 func (e *evidence) api() Status {
 	p, servers := e.probes(), e.instances(component.APIServer)
 	tried, total := p.reads+len(p.failedReads), servers.total()
-	s := Status{Name: report.FunctionAPI, State: report.FunctionWorking}
+	s := Status{Name: report.FunctionAPI, State: report.FunctionWorking, Answered: p.reads > 0}
 	switch {
 	case tried > 0 && p.reads == 0:
 		s.State, s.Evidence, s.Text = report.FunctionFailing, p.failedReads, msg.Sprintf("0 of %d authenticated reads succeeded", tried)

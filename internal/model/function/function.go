@@ -29,6 +29,8 @@ type Status struct {
 	State report.FunctionState
 	// Partial says that the state is that of some servers or nodes only.
 	Partial bool
+	// Answered says that a probe's request succeeded. A working function is otherwise known only by its processes.
+	Answered bool
 	// Minor says that it fails, but that nothing is seen to wait for it.
 	Minor bool
 	// FromWorker says that only a worker saw it fail, which may itself be cut off.

@@ -260,7 +260,11 @@ func (a attempt) filterCause(where *node, rejects bool, proof msg.Text) *Cause {
 		out.Evidence = []analyze.Evidence{a.at.seeSocket(a.socket)}
 	}
 	if provider == component.Kubelet {
-		out.Component, out.Text = component.Node, msg.Sentences(out.Text, msg.Text("kubectl logs, exec and port-forward fail for this node."))
+		out.Component, out.Minor = component.Node, a.at != nil && a.at.isOneOfSeveralWorkers()
+		out.Text = msg.Sentences(out.Text, msg.Text("kubectl logs, exec and port-forward fail for this node."))
+		if a.at != nil {
+			out.Text = msg.Sentences(out.Text, a.at.otherKubeletPort())
+		}
 	}
 	return out
 }

@@ -2,6 +2,7 @@ package need
 
 import (
 	"net"
+	"net/netip"
 	"slices"
 	"strconv"
 
@@ -11,6 +12,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/internal/diagnosis/observe"
 	"coldplane/internal/diagnosis/observe/streak"
+	"coldplane/internal/evidence/netfilter"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
@@ -52,7 +54,7 @@ func (n *node) registeredAt() (o objects.Object[corev1.Node], address string) {
 	return o, ""
 }
 
-// closedKubelets are those that run, and whose configuration leaves no socket at the address of their Node.
+// closedKubelets are those that run, and that cannot be called at the address of their Node.
 // The API server logs nothing about that until somebody asks for a pod's log.
 func (c client) closedKubelets() (out []Failure) {
 	if c.name != component.APIServer || !c.health.Serving || c.tunnels() {
@@ -60,16 +62,51 @@ func (c client) closedKubelets() (out []Failure) {
 	}
 	for _, n := range c.all.nodes {
 		kubelet := n.health.Of(component.Kubelet)
-		if n.narrowedBy() == nil || kubelet.Now().State != health.Up {
+		if kubelet.Now().State != health.Up || n.narrowedBy() == nil && (n == c.node || len(n.firewall().Chains) == 0) {
 			continue
 		}
-		if o, address := n.registeredAt(); address != "" && !n.listens(address) {
-			out = append(out, Failure{Source: observe.FromMeasurement, Error: syserr.Error{Kind: syserr.Kind{Step: syserr.Listen, Reason: reason.ConnectionRefused}, Server: address},
-				Streak: streak.Streak{First: kubelet.Started(), Last: n.health.End, Count: 1}, Text: "nothing listens at " + address,
+		o, address := n.registeredAt()
+		if kind, text := c.obstacle(n, address); text != "" {
+			out = append(out, Failure{Source: observe.FromMeasurement, Error: syserr.Error{Kind: kind, Server: address},
+				Streak: streak.Streak{First: kubelet.Started(), Last: n.health.End, Count: 1}, Text: text,
 				Evidence: analyze.Expect(o.Ref, "Node "+o.Value.Name+" has its kubelet at "+address)})
 		}
 	}
 	return out
+}
+
+// obstacle returns how a connection to a node's kubelet must fail, by its configuration or by the rules of a firewall. text is "" if it need not.
+func (c client) obstacle(n *node, address string) (kind syserr.Kind, text string) {
+	refused := syserr.Kind{Step: syserr.Listen, Reason: reason.ConnectionRefused}
+	to, err := netip.ParseAddrPort(address)
+	switch {
+	case err != nil:
+		return kind, ""
+	case n.narrowedBy() != nil && !n.listens(address):
+		return refused, "nothing listens at " + address
+	case n == c.node || c.probed(address) != nil: // the collector has tried it
+		return kind, ""
+	}
+	for _, stop := range (netfilter.Connection{Client: c.firewall(), Server: n.firewall(), To: to}).Fate().Stops {
+		if stop.Proven {
+			return map[netfilter.Symptom]syserr.Kind{
+				netfilter.Refused:     refused,
+				netfilter.Unreachable: {Step: syserr.Route, Reason: reason.HostUnreachable},
+				netfilter.Timeout:     {Step: syserr.Route, Reason: reason.DependencyUnavailable},
+			}[stop.Symptom], "a firewall stops connections to " + address
+		}
+	}
+	return kind, ""
+}
+
+// otherKubeletPort is the sentence that says where a kubelet's port is set, unless it is the one that firewalls are usually opened for.
+func (n *node) otherKubeletPort() msg.Text {
+	const usual = "10250"
+	s := n.config.Of(component.Kubelet).Last("port")
+	if s == nil || s.Value == usual {
+		return ""
+	}
+	return msg.Sprintf("The kubelet's configuration sets %s to %s in place of %s (%s).", s.Key(), s.Value, usual, s.Place())
 }
 
 // kubeletClosed is a kubelet that does not listen where the API server calls it, by its own configuration.
