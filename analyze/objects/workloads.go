@@ -1,10 +1,14 @@
 package objects
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
+
+	"coldplane/analyze/etcdstore"
 )
 
 // Sample sizes keep the cost of judging workloads independent of the size of the cluster.
@@ -33,6 +37,20 @@ func (s *Set) WorkloadSlices() (slices List[discoveryv1.EndpointSlice], sampled 
 	return each(s, sel, typed[discoveryv1.EndpointSlice], func(e *discoveryv1.EndpointSlice) bool {
 		return !strings.HasPrefix(e.Namespace, "kube-") && len(e.Endpoints) > 0 && (e.Namespace != "default" || e.Name != "kubernetes")
 	}), sampled
+}
+
+// NewestEndpoints returns up to n Endpoints objects, the one that was written last first. An export does not tell that, and has none.
+func (s *Set) NewestEndpoints(n int) (out []Object[corev1.Endpoints]) {
+	if s.source != nil {
+		return nil
+	}
+	newest := slices.SortedFunc(slices.Values(s.Store.TypeInFile("services/endpoints", "", nil)), func(a, b etcdstore.Version) int { return cmp.Compare(b.Rev.Main, a.Rev.Main) })
+	for _, v := range newest[:min(len(newest), n)] {
+		if o, err := one(s, v, typed[corev1.Endpoints]); err == nil {
+			out = append(out, o)
+		}
+	}
+	return out
 }
 
 // sample selects about n objects of a type, and reports whether there are more.

@@ -18,8 +18,6 @@ import (
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
-	"coldplane/internal/text/gist"
-	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -181,24 +179,6 @@ func (x edit) explain(e *analyze.Engine, f *report.Finding, seen bool) bool {
 	return true
 }
 
-// tell begins the words and the evidence of a finding with the edit.
-func (x edit) tell(e *analyze.Engine, f *report.Finding, seen bool) {
-	text := msg.Sprintf("The failure began when %s.", x.clause())
-	if !seen {
-		text = msg.Sprintf("A fault has been there since %s.", x.clause())
-	}
-	if text = msg.Sentences(text, msg.Plain(f.Message)); x.by.seen != nil {
-		text = msg.Sentences(text, msg.Sprintf(`The error is "%s".`, gist.Of(x.by.text)))
-	}
-	at := *x.event.Ref
-	at.Role = report.RoleSubject
-	if f.Kind != report.Fault || x.grounds == report.GroundsElimination {
-		f.Confidence = report.Probable
-	}
-	f.Kind, f.Grounds, f.Message, f.WithoutGuess = report.Fault, x.grounds, e.Render(text), ""
-	f.Evidence = slices.Concat([]report.Evidence{at}, f.Evidence, x.by.seen)
-}
-
 // lowersQuota reports an edit that leaves etcd less room.
 func (x edit) lowersQuota() bool {
 	const defaultQuota = 2 << 30
@@ -234,30 +214,4 @@ func (x edit) takeOver(f *report.Finding, undo report.Change) {
 		changed.Place, changed.Setting, changed.Was, changed.Added = x.place(), x.field.Name, x.field.From, x.field.Op == "added"
 	}
 	f.Defect = changed
-}
-
-// place names the file or the object.
-func (x edit) place() string {
-	if x.event.Change.Type == change.Manifest {
-		return path.Base(x.name)
-	}
-	return strings.TrimSpace(x.event.Change.Kind + " " + x.name)
-}
-
-// clause says what was done, and when.
-func (x edit) clause() msg.Text {
-	switch at := bundle.FormatTime(x.event.Time); {
-	case x.field == nil && x.event.Change.Action == "deleted":
-		return msg.Sprintf("%s was deleted, at %s", x.place(), at)
-	case x.field == nil:
-		return msg.Sprintf("%s was changed, at %s", x.place(), at)
-	case x.field.Op == "removed":
-		return msg.Sprintf("%s was removed from %s, at %s", x.field.Name, x.place(), at)
-	case x.field.To == "":
-		return msg.Sprintf("%s was set in %s, at %s", x.field.Name, x.place(), at)
-	case x.isFlag():
-		return msg.Sprintf("%s was set in %s, at %s", x.field.Name+"="+x.field.To, x.place(), at)
-	default:
-		return msg.Sprintf("%s was set to %s in %s, at %s", x.field.Name, x.field.To, x.place(), at)
-	}
 }

@@ -224,7 +224,7 @@ func judgeProbe(p *analyze.Pass, pod *staticpod.Pod, name, field string, probe *
 		}
 	}
 	target := u.Scheme + "://" + host + ":" + port
-	what := msg.Sprintf("The %s of %s targets the wrong endpoint, %s. The container listens on %s.", field, name, target, listing(ls))
+	what := msg.Sprintf("The %s of %s targets the wrong endpoint, %s. The container is configured to listen on %s.", field, name, target, listing(ls))
 	if near != nil && near.mutual && near.Scheme == u.Scheme {
 		what = msg.Sprintf("The %s of etcd targets %s, which requires a client certificate. The kubelet does not send one.", field, target)
 	}

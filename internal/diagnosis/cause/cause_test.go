@@ -29,6 +29,8 @@ func TestLinks(t *testing.T) {
 	slow := Case{Needs: []report.Need{{Component: link.Component, Kind: report.NeedSpeed, State: report.NeedUnmet, Cause: link.ID}}}
 	kubelet, noLeader := fault(component.Kubelet, reason.KubeletDown, "kubelet"), symptom(component.Scheduler, reason.NoLeader)
 	noLeader.Node = ""
+	traced := fault(component.Scheduler, reason.RepeatedErrors, "kube-scheduler")
+	traced.Rule, traced.Severity = "STA303", report.Medium
 	for name, c := range map[string]struct {
 		Case
 		a, b report.Finding
@@ -47,6 +49,7 @@ func TestLinks(t *testing.T) {
 		"another API server is up":           {Case{Up: []Party{{"cp2", component.APIServer}}}, symptom(component.APIServer, reason.Panic), noLeader, ""},
 		"nothing starts the pod":             {Case{}, kubelet, symptom(component.Scheduler, reason.NotRunning), "not-started"},
 		"a running pod needs no kubelet":     {Case{}, kubelet, symptom(component.Scheduler, reason.LeaseLost), ""},
+		"errors that were traced to an edit": {Case{SymptomRules: map[string]bool{"STA303": true}}, traced, noLeader, "cannot-work"},
 		"a slow link":                        {slow, link, symptom(component.APIServer, reason.RepeatedErrors), "bottleneck"},
 		"a slow link is no panic":            {slow, link, symptom(component.APIServer, reason.Panic), ""},
 		"a slow link refuses nothing":        {slow, link, refused, ""},

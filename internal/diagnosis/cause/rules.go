@@ -167,7 +167,8 @@ func (Case) cannotWork(a, b *finding) bool {
 	if own && !closer(a, b) {
 		return false
 	}
-	if own && a.Kind == report.Symptom && b.distance == observed && b.waits() { // even a short exit loses a Lease
+	failure := a.Kind == report.Symptom || a.distance == observed // the latter may have been traced to an edit
+	if own && failure && b.distance == observed && b.waits() {    // even a short exit loses a Lease
 		return a.party().is(b.party())
 	}
 	if !slices.ContainsFunc(a.stops, b.party().is) {

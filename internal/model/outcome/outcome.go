@@ -57,7 +57,7 @@ var OfCluster = &analyze.Fact[Set]{
 			var dns []analyze.Finding
 			dns, out.DNSJudged = all.dns()
 			out.Failures = slices.Concat(out.Failures, all.workersNotReady(), all.onlyWorkerNotReady(), all.podRanges(), all.podsNotCreated(), all.podsNotScheduled(),
-				all.requestsNotSigned(), all.tokensRefused(), dns, all.kubeProxy())
+				all.requestsNotSigned(), all.tokensRefused(), dns, all.kubeProxy(), all.apiServiceEmpty(), all.slicesNotWritten())
 		}
 		return out, nil
 	},

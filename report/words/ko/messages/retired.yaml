@@ -124,3 +124,4 @@
 "%d object in etcd is encrypted with %s, which kube-apiserver does not have.": "etcd의 오브젝트 %d개가 kube-apiserver에 없는 %s(으)로 암호화되어 있습니다."
 "%d objects in etcd are encrypted with %s, which kube-apiserver does not have.": "etcd의 오브젝트 %d개가 kube-apiserver에 없는 %s(으)로 암호화되어 있습니다."
 "etcd member %s has no matching Node. No Node object has its name or address, so the machine was probably deleted.": "etcd 멤버 %s에 해당하는 Node가 없습니다. 그 이름이나 주소를 가진 Node 오브젝트가 없으므로 머신이 삭제된 것으로 보입니다."
+"The %s of %s targets the wrong endpoint, %s. The container listens on %s.": "%[2]s의 %[1]s이(가) 잘못된 엔드포인트 %[3]s을(를) 대상으로 합니다. 컨테이너의 수신 주소는 %[4]s입니다."

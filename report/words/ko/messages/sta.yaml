@@ -211,7 +211,7 @@
 "The %s of kube-apiserver fails because of --anonymous-auth=false. The probe has no credentials and gets HTTP 401.": "--anonymous-auth=false 때문에 kube-apiserver의 %s이(가) 실패합니다. 프로브에 자격 증명이 없어 HTTP 401을 받습니다."
 "The %s container declares port %s for its probes, but they correctly use %s.": "%s 컨테이너는 프로브용으로 포트 %s을(를) 선언하지만 프로브는 올바른 포트 %s을(를) 사용합니다."
 "Set containerPort to %s.": "containerPort를 %s(으)로 설정하십시오."
-"The %s of %s targets the wrong endpoint, %s. The container listens on %s.": "%[2]s의 %[1]s이(가) 잘못된 엔드포인트 %[3]s을(를) 대상으로 합니다. 컨테이너의 수신 주소는 %[4]s입니다."
+"The %s of %s targets the wrong endpoint, %s. The container is configured to listen on %s.": "%[2]s의 %[1]s이(가) 잘못된 엔드포인트 %[3]s을(를) 대상으로 합니다. 컨테이너에 설정된 수신 주소는 %[4]s입니다."
 "The %s of %s asks for %s, which is no health endpoint.": "%[2]s의 %[1]s이(가) 상태 확인 엔드포인트가 아닌 %[3]s을(를) 요청합니다."
 "The %s of etcd targets %s, which requires a client certificate. The kubelet does not send one.": "etcd의 %s이(가) 클라이언트 인증서가 필요한 %s을(를) 대상으로 합니다. kubelet은 인증서를 보내지 않습니다."
 "Set the probe's host, port and scheme to those that the component listens on.": "프로브의 host, port, scheme을 컴포넌트가 수신하는 값으로 설정하십시오."
