@@ -88,13 +88,20 @@ func (x edit) namedIn(text string) bool {
 		kind == "ConfigMap" && slices.ContainsFunc(mountedAs[x.name], func(s string) bool { return strings.Contains(text, s) })
 	switch {
 	case x.field != nil:
-		key := x.field.Name[strings.LastIndexByte(x.field.Name, '.')+1:]
-		byKey := key != strings.ToLower(key) && slices.ContainsFunc(words, func(w string) bool { return strings.EqualFold(strings.TrimRight(w, ":."), key) })
+		byKey := slices.ContainsFunc(words, func(w string) bool { return namesField(strings.TrimRight(w, ":."), x.field.Name) })
 		return x.isFlag() && has(x.field.Name) || byKey || whole && x.alone || slices.ContainsFunc(differentItems(x.field.From, x.field.To), has)
 	case !whole && x.event.Change.Type == change.Object && x.event.Change.Action == "deleted":
 		return strings.Contains(strings.ToLower(text), strings.ToLower(kind)) && strings.Contains(text, `"`+path.Base(x.name)+`" not found`)
 	}
 	return whole // errors name a live object for many reasons
+}
+
+// namesField reports a word that is the key of a field, or a path that ends in it, as in the errors of validation.
+// A key that is an ordinary word, such as mode, needs the path.
+func namesField(word, field string) bool {
+	last := func(s string) string { return s[strings.LastIndexByte(s, '.')+1:] }
+	key, isPath := last(field), strings.Contains(word, ".") && !strings.Contains(word, "/")
+	return strings.EqualFold(last(word), key) && (key != strings.ToLower(key) || isPath && (word == field || last(word) != key))
 }
 
 // differentItems are those that only one of two lists has, and that are too particular to stand in an error by chance.

@@ -44,3 +44,22 @@ func TestNamedChanges(t *testing.T) {
 		}
 	}
 }
+
+func TestNamesField(t *testing.T) {
+	for _, c := range []struct {
+		word, field string
+		want        bool
+	}{
+		{"maxpods", "maxPods", true},
+		{"logging.options.text.infoBufferSize", "logging.options.text.infoBufferSize", true},
+		{"KubeProxyConfiguration.KubeProxyIPTablesConfiguration.MinSyncPeriod", "iptables.minSyncPeriod", true},
+		{"KubeProxyConfiguration.Mode", "mode", true},
+		{"logging.format", "logging.format", true},
+		{"mode", "mode", false},
+		{"api.example.address", "address", false},
+	} {
+		if got := namesField(c.word, c.field); got != c.want {
+			t.Errorf("%q and the field %s: got %v", c.word, c.field, got)
+		}
+	}
+}

@@ -48,8 +48,9 @@ func listProxy(on ask) ([]change, error) {
 	if err := errors.Join(err, yaml.Unmarshal([]byte(text), &file)); err != nil {
 		return nil, err
 	}
-	delete(file, "winkernel")
-	return fieldChanges(change{Source: "kube-proxy", Node: "cp1", script: "set_addon kube-proxy config.conf daemonset/kube-proxy"}, file, file), nil
+	onLinux := maps.Clone(file)
+	delete(onLinux, "winkernel")
+	return fieldChanges(change{Source: "kube-proxy", Node: "cp1", script: "set_addon kube-proxy config.conf daemonset/kube-proxy"}, onLinux, file), nil
 }
 
 // fieldChanges returns base for each other value of each field in effect. Its script gets the new file as an argument.
