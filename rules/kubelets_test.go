@@ -26,7 +26,7 @@ func TestKubeletThatCannotBeCalled(t *testing.T) {
 		want               string // in the headline; "" if nothing is wrong
 	}{
 		"another port that is open":      {"port: 10260", "0.0.0.0", 10260, opening("10260"), ""},
-		"another port behind a firewall": {"port: 10260", "0.0.0.0", 10260, opening("10250"), "sets port to 10260 in place of 10250"},
+		"another port behind a firewall": {"port: 10260", "0.0.0.0", 10260, opening("10250"), "port 10260, which the kubelet's configuration sets"},
 		"its own address":                {"address: 10.0.0.12", "10.0.0.12", 10250, nil, ""},
 		"the loopback address":           {"address: 127.0.0.1", "127.0.0.1", 10250, nil, "sets address to 127.0.0.1"},
 	} {

@@ -260,11 +260,11 @@ func (a attempt) filterCause(where *node, rejects bool, proof msg.Text) *Cause {
 		out.Evidence = []analyze.Evidence{a.at.seeSocket(a.socket)}
 	}
 	if provider == component.Kubelet {
-		out.Component, out.Minor = component.Node, a.at != nil && a.at.isOneOfSeveralWorkers()
-		out.Text = msg.Sentences(out.Text, msg.Text("kubectl logs, exec and port-forward fail for this node."))
-		if a.at != nil {
-			out.Text = msg.Sentences(out.Text, a.at.otherKubeletPort())
+		out.Component, out.Minor = component.Node, where.isOneOfSeveralWorkers()
+		if s := where.otherKubeletPort(); s != nil && s.Value == port {
+			out.Text = msg.Sentences(msg.Sprintf("A firewall stops connections to port %s, which the kubelet's configuration sets in place of 10250.", port), proof, setIn(s))
 		}
+		out.Text = msg.Sentences(out.Text, msg.Text("kubectl logs, exec and port-forward fail for this node."))
 	}
 	return out
 }

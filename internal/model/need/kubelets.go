@@ -99,14 +99,12 @@ func (c client) obstacle(n *node, address string) (kind syserr.Kind, text string
 	return kind, ""
 }
 
-// otherKubeletPort is the sentence that says where a kubelet's port is set, unless it is the one that firewalls are usually opened for.
-func (n *node) otherKubeletPort() msg.Text {
-	const usual = "10250"
-	s := n.config.Of(component.Kubelet).Last("port")
-	if s == nil || s.Value == usual {
-		return ""
+// otherKubeletPort returns the setting of a kubelet's port, or nil if that is the one for which firewalls are usually opened.
+func (n *node) otherKubeletPort() *config.Setting {
+	if s := n.config.Of(component.Kubelet).Last("port"); s != nil && s.Value != "10250" {
+		return s
 	}
-	return msg.Sprintf("The kubelet's configuration sets %s to %s in place of %s (%s).", s.Key(), s.Value, usual, s.Place())
+	return nil
 }
 
 // kubeletClosed is a kubelet that does not listen where the API server calls it, by its own configuration.
