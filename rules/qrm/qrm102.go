@@ -256,9 +256,18 @@ func unstartedVoter(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quoru
 	})
 }
 
-// outdatedMemberList returns the node of a member if its etcd exits over the member list, and its --initial-cluster has another number of peers.
+// outdatedMemberList returns the node of a member if its etcd exits over the member list, and its --initial-cluster has other peer URLs.
 func outdatedMemberList(p *analyze.Pass, c *quorum.Cluster, m *quorum.Member) (*bundle.Node, staticpod.Flag) {
-	members := len(slices.DeleteFunc(slices.Clone(c.Members), func(o *quorum.Member) bool { return o.Ghost }))
+	var peers []string
+	for _, o := range c.Members {
+		if !o.Ghost {
+			peers = append(peers, o.PeerURLs...)
+		}
+	}
+	unlisted := func(entry string) bool {
+		_, url, _ := strings.Cut(entry, "=")
+		return !slices.Contains(peers, url)
+	}
 	for _, n := range p.Nodes() {
 		settings, err := quorum.Configured.Try(p, n)
 		l, noLog := logs.OnNode.Try(p, n)
@@ -266,7 +275,7 @@ func outdatedMemberList(p *analyze.Pass, c *quorum.Cluster, m *quorum.Member) (*
 			continue
 		}
 		own, _ := settings.Setting("initial-advertise-peer-urls")
-		if flag, ok := settings.Setting("initial-cluster"); ok && slices.Contains(m.PeerURLs, own.Value) && len(flag.List()) != members {
+		if flag, ok := settings.Setting("initial-cluster"); ok && slices.Contains(m.PeerURLs, own.Value) && (len(flag.List()) != len(peers) || slices.ContainsFunc(flag.List(), unlisted)) {
 			return n, flag
 		}
 	}

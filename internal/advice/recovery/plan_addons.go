@@ -1,13 +1,11 @@
 package recovery
 
 import (
-	"slices"
 	"strings"
-
-	appsv1 "k8s.io/api/apps/v1"
 
 	"coldplane/analyze/objects"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/outcome"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
@@ -32,9 +30,7 @@ const proxyDaemonSet = "daemonset/kube-proxy"
 // renewTokens restarts kube-proxy and CoreDNS. Another DaemonSet on the hosts' network may be a
 // network plugin, which would have to come first and whose restart only its owner can judge.
 func renewTokens(c *cluster, n *node, set *objects.Set, _ defect.Unfinished) *plan {
-	if c.root().Reason != reason.KeyRotated || !set.DaemonSets().Complete() || slices.ContainsFunc(set.DaemonSets().Items, func(d objects.Object[appsv1.DaemonSet]) bool {
-		return d.Value.Name != "kube-proxy" && d.Value.Spec.Template.Spec.HostNetwork
-	}) {
+	if c.root().Reason != reason.KeyRotated || !outcome.NoPluginDaemonSet(set) {
 		return nil
 	}
 	p := &plan{title: msg.Text("Restart kube-proxy and CoreDNS, and afterwards the other pods that call the API")}

@@ -96,9 +96,7 @@ func (all *cluster) hadPodNetwork(n *node) bool {
 		return false
 	}
 	// Without a DaemonSet, nothing will bring a node the plugin that the others have.
-	if all.objects.DaemonSets().Complete() && !slices.ContainsFunc(all.objects.DaemonSets().Items, func(d objects.Object[appsv1.DaemonSet]) bool {
-		return d.Value.Name != "kube-proxy" && d.Value.Spec.Template.Spec.HostNetwork
-	}) &&
+	if NoPluginDaemonSet(all.objects) &&
 		slices.ContainsFunc(all.objects.Nodes().Items, func(o objects.Object[corev1.Node]) bool { return readyOf(o.Value).Status == corev1.ConditionTrue }) {
 		return true
 	}
@@ -107,6 +105,13 @@ func (all *cluster) hadPodNetwork(n *node) bool {
 		ofPlugin := slices.ContainsFunc(p.Value.GetOwnerReferences(), func(r metav1.OwnerReference) bool { return r.Kind == "DaemonSet" && networkName.MatchString(r.Name) })
 		overdue := ofPlugin && all.now.Sub(p.Value.CreationTimestamp.Time) > installTime
 		return p.Value.Spec.NodeName == n.Name && (overdue || !p.Value.Spec.HostNetwork && p.Value.Status.PodIP != "")
+	})
+}
+
+// NoPluginDaemonSet reports that no DaemonSet can be a network plugin, because none but kube-proxy uses the hosts' network.
+func NoPluginDaemonSet(set *objects.Set) bool {
+	return set.DaemonSets().Complete() && !slices.ContainsFunc(set.DaemonSets().Items, func(d objects.Object[appsv1.DaemonSet]) bool {
+		return d.Value.Name != "kube-proxy" && d.Value.Spec.Template.Spec.HostNetwork
 	})
 }
 

@@ -1,0 +1,56 @@
+package rules
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"coldplane/report"
+)
+
+// wantPlan checks that a rule's fault is reported, and whether a plan is printed for it.
+func wantPlan(t *testing.T, r *report.Report, rule, plan string, printed bool) {
+	t.Helper()
+	if f := r.HeadlineFinding(); f == nil || f.Rule != rule {
+		t.Fatalf("%s does not head the report:\n%s", rule, story(r))
+	}
+	if got := r.Recovery != nil && r.Recovery.Plan == plan; got != printed {
+		t.Errorf("the plan %s is printed: %v\n%s", plan, got, story(r))
+	}
+}
+
+func TestNoReturnToDamagedData(t *testing.T) {
+	for damage, printed := range map[string]bool{"": true, "flip 200\n": false} {
+		s := newScene(t, "single")
+		n := s.nodes["cp1"]
+		s.base(s.now)
+		n.dataDir, n.disk = "data/etcd", true
+		s.lay()
+		s.laid = true
+		s.files["data/etcd!wal"] = append(s.files["data/etcd!wal"], damage...)
+		s.put(n, "var/lib/etcd/.keep", nil)
+		wantPlan(t, s.report(""), "DIR103", "return-data", printed)
+	}
+}
+
+// An API server that is given the identity provider would serve again, while one without the key still could not read Secrets.
+func TestNoIdentityProviderWhileAServerLacksTheKey(t *testing.T) {
+	const config = `apiVersion: apiserver.config.k8s.io/v1
+kind: EncryptionConfiguration
+resources:
+- resources: [secrets]
+  providers:
+  - aescbc: {keys: [{name: %s, secret: REDACTED}]}
+`
+	for keys, printed := range map[string]bool{"key1 key1 key1": true, "key1 key1 other": false} {
+		s := newScene(t, "ha")
+		s.base(s.now)
+		s.objects = append(s.objects, "put /registry/secrets/ns/old gvk=v1/Secret count=2\nput /registry/secrets/ns/new enc=aescbc:key1 size=100\n")
+		for i, name := range s.names() {
+			n := s.nodes[name]
+			s.edit(n, "etc/kubernetes/manifests/kube-apiserver.yaml", "    - --etcd-cafile", "    - --encryption-provider-config=/etc/kubernetes/pki/enc.yaml\n    - --etcd-cafile")
+			s.put(n, "etc/kubernetes/pki/enc.yaml", fmt.Appendf(nil, config, strings.Fields(keys)[i]))
+		}
+		wantPlan(t, s.report(""), "ADM301", "read-unencrypted", printed)
+	}
+}
