@@ -139,12 +139,15 @@ func (x *Line) Look(p *analyze.Pass, n *bundle.Node, l *logs.Node) {
 	if len(hits) == 1 {
 		times = ""
 	}
+	judge, _ := episode.OnNode.Try(p, l.Node) // it has logs
+	relapsed := judge.Relapsed(x.errorOf(p, last), all)
+	began := hits[max(slices.IndexFunc(hits, func(h logs.At) bool { return !h.Time.Before(relapsed) }), 0)]
 	f := analyze.Finding{
-		Node: n, Subject: subject, Severity: x.Severity, Confidence: report.Probable, Fix: x.Fix, ObservedAt: hits[0].Time,
+		Node: n, Subject: subject, Severity: x.Severity, Confidence: report.Probable, Fix: x.Fix, ObservedAt: began.Time,
 		Kind: x.Kind, Reason: x.Reason, Component: x.Component, Reported: true,
 		Text: msg.Sentences(says, QuoteMessage(last, times)), Evidence: []analyze.Evidence{last.See()},
 	}
-	x.classify(p, &f, hits[0], last)
+	x.classify(p, &f, began, last)
 	if len(x.Why) > 0 {
 		for _, h := range slices.Backward(l.Hits(0, x.Why...)) {
 			if h.Kept() && strings.Contains(h.Excerpt(), subject) {
@@ -193,11 +196,17 @@ func (x *Line) classify(p *analyze.Pass, f *analyze.Finding, first, last logs.At
 	f.BeganEarlier = first.Time.Sub(first.Stream.Result.First) < time.Minute && first.Stream.Attempt != 0
 }
 
+// errorOf returns the error that ends with a line, with what the record knows of it.
+func (x *Line) errorOf(p *analyze.Pass, last logs.At) over.Error {
+	e := over.Logged(last)
+	e.Reason, e.Component, e.Until = cmp.Or(x.Reason, p.Rule().Reason), cmp.Or(x.Component, p.Rule().Component), x.Until
+	return e
+}
+
 // judge asks whether the error has ended. One that has is worth reporting if it was grave, was
 // repeated, and stopped within the last hour.
 func (x *Line) judge(p *analyze.Pass, l *logs.Node, last logs.At) (v over.Verdict, worthReporting bool) {
-	e := over.Logged(last)
-	e.Reason, e.Component, e.Until = cmp.Or(x.Reason, p.Rule().Reason), cmp.Or(x.Component, p.Rule().Component), x.Until
+	e := x.errorOf(p, last)
 	// A few lines of several days were cut out of a log: what came between is not known.
 	excerpt := last.Quiet() > 24*time.Hour && !l.Node.Complete() && l.Excerpt(last.Stream.Program)
 	e.Retried = x.Past == 0
