@@ -59,7 +59,7 @@ var functionWords = map[report.ComponentName]msg.Text{
 	component.Pods:        msg.Text("new pods"),
 	component.Credentials: msg.Text("certificate signing"),
 	component.DNS:         msg.Text("cluster DNS"),
-	component.Services:    msg.Text("Services"),
+	component.Services:    msg.Text("new and changed Services"),
 }
 
 // place names the file or the object.
