@@ -75,7 +75,7 @@ func (all *cluster) slicesNotWritten() []analyze.Finding {
 	return []analyze.Finding{f}
 }
 
-// unpublished returns a ready address that no EndpointSlice of its Service has, or "". judged is false
+// unpublished returns a ready address that no EndpointSlice of its Service has, or "" if a slice is newer or has all. judged is false
 // if there is no ready address, or if the controllers do not choose the Service's pods.
 func (all *cluster) unpublished(e objects.Object[corev1.Endpoints]) (address string, judged bool) {
 	service, err := all.objects.Service(e.Value.Namespace, e.Value.Name)
@@ -87,6 +87,8 @@ func (all *cluster) unpublished(e objects.Object[corev1.Endpoints]) (address str
 	for _, slice := range stored.Items {
 		if slice.Value.Labels[discoveryv1.LabelServiceName] != e.Value.Name {
 			continue
+		} else if slice.Rev > e.Rev { // it is the Endpoints object that may be out of date
+			return "", true
 		}
 		for _, endpoint := range slice.Value.Endpoints {
 			for _, a := range endpoint.Addresses {
