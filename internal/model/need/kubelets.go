@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"slices"
 	"strconv"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -25,6 +26,12 @@ import (
 
 // tunnels reports an API server that needs no open port of a kubelet, as with Konnectivity and RKE2.
 func (c client) tunnels() bool { return c.settings.Last("egress-selector-config-file") != nil }
+
+// dialsInternalIP reports that the API server's flags have it call kubelets at their Node's InternalIP first, as kubeadm's do.
+func (c client) dialsInternalIP() bool {
+	s := c.settings.Last("kubelet-preferred-address-types")
+	return s != nil && s.Known() && strings.HasPrefix(s.Value, string(corev1.NodeInternalIP))
+}
 
 // narrowedBy returns the setting that keeps a node's kubelet from listening on all of its addresses, or nil.
 func (n *node) narrowedBy() *config.Setting {
@@ -85,6 +92,8 @@ func (c client) obstacle(n *node, address string) (kind syserr.Kind, text string
 	case n.narrowedBy() != nil && !n.listens(address):
 		return refused, "nothing listens at " + address
 	case n == c.node || c.probed(address) != nil: // the collector has tried it
+		return kind, ""
+	case !c.dialsInternalIP():
 		return kind, ""
 	}
 	for _, stop := range (netfilter.Connection{Client: c.firewall(), Server: n.firewall(), To: to}).Fate().Stops {
