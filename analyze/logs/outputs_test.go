@@ -27,6 +27,10 @@ func given(t *testing.T, files map[string]string) *Node {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
+		saved := newYear.AddDate(0, 0, 7) // a line without a year gets it from the file's time
+		if err := os.Chtimes(filepath.Join(dir, name), saved, saved); err != nil {
+			t.Fatal(err)
+		}
 	}
 	s, err := bundle.Open(t.Context(), paths, bundle.Options{})
 	if err != nil {
