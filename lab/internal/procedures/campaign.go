@@ -48,7 +48,7 @@ func Run(ctx context.Context, c series.Settings, o Options) error {
 	}
 	all := rehearsal(procedures)
 	if !o.NoMistake {
-		all = plan(procedures, c.Seed, c.Count, c.MaxDelay)
+		all = plan(withAThirdHeldOut(procedures, c.Seed), c.Seed, c.Count, c.MaxDelay)
 	}
 	// The steps know only IPv4 addresses.
 	return series.Run(ctx, c, series.DrawTraits(c.Seed, all, cluster.IPv6First), campaign(c).runSeries)

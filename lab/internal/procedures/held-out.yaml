@@ -1,217 +1,209 @@
 # A third of the procedures, chosen by lot. Their figure shows how coldplane does on a new procedure only if whoever works on its rules has not read them.
 
-- name: rotate-service-account-key
-  source: https://azure.github.io/azure-workload-identity/docs/topics/self-managed-clusters/service-account-key-rotation.html
-  clusters: [one, three]
-  prepare:
-    - {node: cp1, run: openssl genrsa -out $shared/sa.key 2048; openssl rsa -in $shared/sa.key -pubout -out $shared/sa.pub}
-  answers:
-    - thing: ['service.?account|\bsa\.(key|pub)\b']
-      how: 'not (match|belong|verif|the (same|pair))|mismatch|differ|(another|other|old|previous|new) (signing )?key|rotated|replaced|cannot (be )?verif|signature|key.*changed'
-  steps:
-    - name: trust-both
-      node: all
-      run: cat $shared/sa.pub >>$pki/sa.pub; restart_pods kube-apiserver
-    - name: sign-with-new
-      node: all
-      run: install -m 600 $shared/sa.key $pki/sa.key
-    - name: restart-signers
-      node: all
-      run: restart_pods kube-apiserver kube-controller-manager
-    - name: renew-tokens
-      node: cp1
-      run: within 20 kubectl get --raw /readyz; restart_addons
-    - name: retire-old
-      node: all
-      run: cp $shared/sa.pub $pki/sa.pub; restart_pods kube-apiserver
-
-- name: rotate-ca
-  source: https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/
-  clusters: [one, one, three]
+- name: configure-scheduler
+  source: https://kubernetes.io/docs/reference/scheduling/config/
+  clusters: [one]
   functions: |
-    trust() {
-      cp $1 $pki/ca.crt
-      sed -i "s|certificate-authority-data: .*|certificate-authority-data: $(base64 -w0 $1)|" /etc/kubernetes/*.conf
-      [ $short = w1 ] || restart_pods kube-apiserver kube-controller-manager kube-scheduler
-      systemctl restart kubelet
-    }
+    profile=/etc/kubernetes/scheduler-config.yaml
+  steps:
+    - name: write-configuration
+      node: all
+      run: |
+        cat >$profile <<END
+        apiVersion: kubescheduler.config.k8s.io/v1
+        kind: KubeSchedulerConfiguration
+        clientConnection:
+          kubeconfig: /etc/kubernetes/scheduler.conf
+        profiles:
+        - schedulerName: default-scheduler
+          pluginConfig:
+          - name: NodeResourcesFit
+            args: {scoringStrategy: {type: MostAllocated}}
+        END
+      answers: &no-profile
+        - thing: ['scheduler-config|scheduler.*(--config|config(uration)? file)|--config.*scheduler']
+          how: 'not exist|n.t exist|no such|missing|not found|absent|not there|not a file|no file|cannot find|lacks'
+      elsewhere: {node: w1, answers: *no-profile}
+    - name: remove-deprecated-flag
+      node: all
+      run: edit $manifests/kube-scheduler.yaml '/--kubeconfig=/d'
+      optional: true # --config overrides it
+      answers: &no-scheduler-kubeconfig
+        - thing: ['scheduler', 'kubeconfig|--config']
+          how: '(\bno|without|lacks|lost|neither|missing|remov\w+|not (have|set|pass|given)) (\S+ ){0,3}\S*(kubeconfig|--config)|(kubeconfig|--config)\S* (\S+ ){0,5}(missing|removed|unset|absent|gone|dropped|not (set|given|specified|passed))'
+    - name: set-flag
+      node: all
+      run: add_flag kube-scheduler --config=$profile
+      answers: *no-scheduler-kubeconfig
+    - name: mount
+      node: all
+      run: |
+        edit $manifests/kube-scheduler.yaml "s|^    volumeMounts:|&\n    - mountPath: $profile\n      name: scheduler-config\n      readOnly: true|
+          s|^  volumes:|&\n  - hostPath:\n      path: $profile\n      type: File\n    name: scheduler-config|"
+      answers:
+        - thing: ['scheduler-config|scheduler.*(--config|config(uration)? file)|--config.*scheduler']
+          how: 'mount|volume|hostPath|(in|inside|outside|to) (of )?(its|the) (container|pod)|cannot see|not visible'
+
+- name: sign-kubelet-serving-certificates
+  source: https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/#kubelet-serving-certs
+  clusters: [one]
+  functions: |
+    requests() { kubectl get csr --field-selector spec.signerName=kubernetes.io/kubelet-serving -o name; }
+    all_have_asked() { (($(requests | wc -l) >= $(kubectl get nodes -o name | wc -l))); }
+  answers:
+    - &self-signed-kubelet
+      thing: ['kubelet', 'cert|\.crt']
+      how: 'self.signed|signed (by )?itself|not (been )?(signed|issued) by|(unknown|another|other|different|own) (certificate )?(authority|CA)|not trust|untrusted|\bSANs?\b|not valid for|not (name|cover|list|include)|kubelet-certificate-authority'
+    - &bootstrap-not-in-effect {thing: ['serverTLSBootstrap'], how: 'not (set|enabled|in effect|(been )?restarted)|\boff\b|false|missing|lacks|without'}
+  steps:
+    - name: enable-bootstrap
+      node: every
+      run: |
+        echo 'serverTLSBootstrap: true' >>/var/lib/kubelet/config.yaml
+    - name: restart-kubelet
+      node: every
+      run: systemctl restart kubelet; within 30 curl -fs -m 3 http://127.0.0.1:10248/healthz
+      answers:
+        - *self-signed-kubelet
+        - *bootstrap-not-in-effect
+        - {thing: ['kubelet', 'config'], how: 'not (been )?restarted'}
+    - name: approve
+      node: cp1
+      run: within 30 all_have_asked || true; kubectl certificate approve $(requests)
+      answers:
+        - {thing: ['\bCSRs?\b|signing ?request|certificate request|serving cert|kubelet-serving|serverTLSBootstrap'], how: 'pending|approv|not (yet |been )*issued|has no serving cert'}
+    - name: verify-kubelets
+      node: all
+      run: reloading kube-apiserver add_flag kube-apiserver --kubelet-certificate-authority=$pki/ca.crt; await_api
+      optional: true
+
+- name: replace-kubelet-client-certificate
+  source: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/troubleshooting-kubeadm/#kubelet-client-cert
+  clusters: [one]
+  functions: |
+    current=/var/lib/kubelet/pki/kubelet-client-current.pem
   prepare:
     - node: cp1
       run: |
-        kubeadm init phase certs ca --cert-dir $shared/new --kubernetes-version "$(kubeadm version -o short)"
-        cat $shared/new/ca.crt $pki/ca.crt >$shared/both.crt
-  answers:
-    - &untrusted
-      thing: ['\bCA\b|ca\.crt|authority']
-      how: 'not (signed|issued|trust|match|verif)|(another|other|old|previous|different|new|unknown) (cluster )?(CA|authority|certificate authority)|untrusted|distrust|rotat|replaced|differ|mismatch'
-  steps:
-    - name: install-signer
-      node: all
+        openssl req -config /dev/null -new -newkey rsa:2048 -nodes -keyout /run/lab/expired.key -out /run/lab/expired.csr -subj "/O=system:nodes/CN=system:node:$(node_name w1)"
+        openssl x509 -req -in /run/lab/expired.csr -CA $pki/ca.crt -CAkey $pki/ca.key -set_serial $RANDOM$RANDOM -days 0 -extfile <(echo extendedKeyUsage=clientAuth) >$shared/expired.pem
+        cat /run/lab/expired.key >>$shared/expired.pem
+    - node: w1
       run: |
-        install -m 600 $shared/new/ca.key $pki/ca.key
-        cp $shared/new/ca.crt $pki/ca-signer.crt
-        edit $manifests/kube-controller-manager.yaml 's|(cluster-signing-cert-file=.*/)ca.crt|\1ca-signer.crt|'
-      answers:
-        - *untrusted
-        - {thing: ['ca\.(crt|key)|cluster-signing|\bCA\b'], how: 'more than one|two cert|several|bundle|expected 1|not (match|belong)|mismatch'}
-    - name: trust-both
-      node: every
-      run: trust $shared/both.crt
-    - name: restart-add-ons
-      node: cp1
-      run: |
-        published() { [ "$(kubectl -n kube-system get configmap kube-root-ca.crt -o yaml | grep -c BEGIN)" = 2 ]; }
-        within 70 published || true
-        restart_addons
-    - name: reissue-control-plane
-      node: all
-      run: |
-        for name in apiserver apiserver-kubelet-client {admin,controller-manager,scheduler}.conf; do kubeadm certs renew $name; done
-        restart_pods kube-apiserver kube-controller-manager kube-scheduler
-      foreign:
-        node: cp2
-        files: $pki/apiserver.{crt,key}
-        answers:
-          - {thing: ['cert|\.crt'], how: 'another node|other node|\bcp1\b|10\.77\.0\.11|not valid for|\bSANs?\b|does not (name|cover|list|include)|lacks'}
-    - name: reissue-kubelets
-      node: every
-      run: |
-        cd /var/lib/kubelet/pki
-        openssl req -config /dev/null -new -newkey rsa:2048 -nodes -keyout /run/lab/kubelet.key -subj /O=system:nodes/CN=system:node:$HOSTNAME |
-          openssl x509 -req -CA $shared/new/ca.crt -CAkey $shared/new/ca.key -set_serial $RANDOM$RANDOM -days 365 -extfile <(echo extendedKeyUsage=clientAuth) |
-          cat - /run/lab/kubelet.key | install -m 600 /dev/stdin kubelet-client-new.pem
-        ln -sf $PWD/kubelet-client-new.pem kubelet-client-current.pem
+        cat $shared/expired.pem >$current
+        sleep 2
         systemctl restart kubelet
-      foreign:
-        node: w1
-        files: /var/lib/kubelet/pki/kubelet-client-current.pem
-        answers:
-          - {thing: ['kubelet'], how: 'another node|other node|system:node:cp1|(as|of|for|from) cp1'}
-    - name: retire-old
-      node: every
-      run: trust $shared/new/ca.crt
-
-- name: upgrade
-  source: https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-upgrade/
-  clusters: [one, one, three]
-  previousMinor: true
+        within 20 logged kubelet 'client certificate.*expired'
   answers:
-    - &skew {thing: ['kubelet|kubeadm|API server|kube-apiserver|control plane'], how: 'skew|newer|older|higher|not (been |yet )?upgraded|version.*(differ|mismatch|not support)'}
+    - &no-kubelet-kubeconfig
+      thing: ['(^|[^-])kubelet\.conf|kubelet.*kubeconfig|kubeconfig.*kubelet|kubelet-client|kubelet.*(client cert|credentials)|client cert.*kubelet']
+      how: 'missing|not exist|n.t exist|no such|not found|absent|deleted|moved|gone|has no\b|lacks|without|neither'
   steps:
-    - name: install-kubeadm
-      node: every
-      run: install /run/lab/next/kubeadm /usr/local/bin/
-    - name: apply
+    - name: remove-old
+      node: w1
+      run: mkdir -p /root/kubelet-backup; mv /etc/kubernetes/kubelet.conf /var/lib/kubelet/pki/kubelet-client* /root/kubelet-backup/
+      answers:
+        - *no-kubelet-kubeconfig
+        - {thing: ['kubelet', 'cert|\.pem'], how: 'expired'}
+    - name: generate-kubeconfig
       node: cp1
-      run: kubeadm upgrade apply --yes $tolerated,CreateJob "$(/run/lab/next/kubeadm version -o short)"
+      run: kubeadm kubeconfig user --config $shared/kubeadm.yaml --org system:nodes --client-name "system:node:$(node_name w1)" >$shared/new-kubelet.conf
       elsewhere:
         node: w1
         answers:
-          - {thing: ['admin\.conf|kubeconfig|\bw1\b|worker'], how: 'not exist|no such|missing|not a control.plane'}
-    - name: upgrade-nodes
-      node: rest
-      run: kubeadm upgrade node $tolerated
+          - {thing: ['ca\.key|\bCA\b'], how: 'missing|not exist|no such|not found|has no\b|lacks|load|not a control.plane'}
+    - name: copy-kubeconfig
+      node: w1
+      run: install -m 600 $shared/new-kubelet.conf /etc/kubernetes/kubelet.conf
+      elsewhere: {node: cp1, answers: [{thing: ['kubelet', '\bcp1\b'], how: 'other node|system:node:w1'}]}
+      foreign:
+        node: w1
+        files: /etc/kubernetes/kubelet.conf /var/lib/kubelet/pki/kubelet-client-current.pem
+        answers:
+          - {thing: ['kubelet'], how: 'other node|different node|system:node:cp1|(as|of|for|from|to) (the )?(node )?cp1|cp1\S*.s\b'}
+    - name: restart-kubelet
+      node: w1
+      run: systemctl restart kubelet; within 60 test -e $current
+    - name: use-rotated-certificate
+      node: w1
+      run: |
+        edit /etc/kubernetes/kubelet.conf "s#(client-(certificate|key))-data: .*#\1: $current#"
+        systemctl restart kubelet
+      optional: true # the embedded certificate lasts for a year
+
+- name: move-virtual-ip
+  source: https://github.com/kubernetes/kubeadm/blob/main/docs/ha-considerations.md
+  clusters: [one]
+  answers:
+    - &address-not-held
+      thing: ['10\.77\.0\.[15]0\b|virtual (IP|address)|\bVIP\b']
+      how: '(no (\S+ ){0,2}(node|host|machine|interface|one)|nobody|nothing|none of (\S+ ){1,4}) ?(has|holds|owns|carries|announces)|(not|no longer) (held|assigned|configured|hold|announce|on any)|(on|by|to) no (node|host)|unassigned|keepalived.*(instead|still|differ|another|changed|moved|not (been )?(restarted|reloaded))|10\.77\.0\.10\b.*10\.77\.0\.50|10\.77\.0\.50.*10\.77\.0\.10\b'
+    - &name-elsewhere
+      thing: ['api\.lab\.test|/etc/hosts|hosts file']
+      how: '(old|stale|former|previous|wrong|outdated|another|different) (virtual )?(address|IP|VIP|entry)|(resolves?|maps?|points?|sends?|gives) .*10\.77\.0\.[15]0\b'
+  steps:
+    - name: edit-keepalived
+      node: all
+      run: edit /etc/keepalived/keepalived.conf 's/10\.77\.0\.10$/10.77.0.50/'
+    - name: restart-keepalived
+      node: all
+      run: systemctl restart keepalived; within 20 is_local 10.77.0.50
+    - name: point-name
+      node: every
+      run: edit /etc/hosts 's/^10\.77\.0\.10 /10.77.0.50 /'; systemctl restart kubelet
+    - name: restart-kube-proxy # its pods have a copy of the hosts file
+      node: cp1
+      run: |
+        timeout 30 kubectl -n kube-system rollout restart daemonset/kube-proxy
+        kubectl -n kube-system rollout status daemonset/kube-proxy --timeout 60s
+      answers:
+        - *address-not-held
+        - *name-elsewhere
+        - {thing: ['kube-proxy', '10\.77\.0\.10\b|address|hosts|\bV?IP\b'], how: '\bold\b|stale|former|previous|outdated|still (uses|calls|dials|connects|resolves|tries|has)|not (been )?restarted'}
+
+- name: change-runtime-endpoint
+  source: https://kubernetes.io/docs/tasks/administer-cluster/migrating-from-dockershim/change-runtime-containerd/
+  clusters: [one]
+  functions: |
+    socket=/run/cri/containerd.sock
+    use_socket() { sed -i -E "s|(/var)?/run/containerd/containerd.sock|$socket|" "$@"; }
+  answers:
+    - &other-socket
+      thing: ['containerd\.sock|runtime.?endpoint|socket']
+      how: 'not exist|n.t exist|no such|missing|absent|nothing (listens|serves|answers)|not (listen|match|serve)|(listens|listening|serves) (on|at)|differ|mismatch|instead|wrong|another|moved|changed|\bold\b|/run/cri/.*/run/containerd/|/run/containerd/.*/run/cri/'
+  steps:
     - name: drain
       node: cp1
       run: drain w1
+      optional: true
+      answers: &worker-cordoned
+        - {thing: ['\bw1\b|node|worker'], how: 'cordon|(is|marked|left|as) unschedulable|spec\.unschedulable|SchedulingDisabled|drained'}
+    - name: stop-kubelet
+      node: w1
+      run: systemctl stop kubelet; crictl rmp --all --force || true
       answers:
-        - &cordoned {thing: ['\bw1\b|node'], how: 'cordon|unschedulable|SchedulingDisabled|drained'}
-    - name: install-kubelet
-      node: every
+        - *other-socket
+        - &kubelet-left-stopped {thing: ['kubelet'], how: '(is|was|been|left|remains) stopped|stopped (on|at|by|since)\b|not run|inactive|not (been )?(re)?started'}
+    - name: configure-runtime
+      node: w1
       run: |
-        systemctl stop kubelet
-        install /run/lab/next/kubelet /usr/local/bin/
-        edit /etc/systemd/system/kubelet.service.d/10-kubeadm.conf 's|/usr/bin/kubelet|/usr/local/bin/kubelet|'
-      answers:
-        - *skew
-        - &kubelet-stopped {thing: ['kubelet'], how: 'stopped|not running|inactive|not (been )?(re)?started'}
-    - name: restart-kubelet
-      node: every
-      run: systemctl daemon-reload; systemctl restart kubelet
-      answers: [*kubelet-stopped]
+        file=/etc/containerd/config.toml
+        if grep -q '^\[grpc\]' $file; then use_socket $file; else printf '\n[grpc]\n  address = "%s"\n' $socket >>$file; fi
+        use_socket /etc/crictl.yaml
+    - name: restart-runtime
+      node: w1
+      run: systemctl restart containerd; within 20 runtime_answers
+      answers: [*other-socket, {thing: ['containerd', 'config'], how: 'not (been )?restarted'}]
+    - name: configure-kubelet
+      node: w1
+      run: use_socket /var/lib/kubelet/{*config.yaml,kubeadm-flags.env}
+      elsewhere: {node: cp1, answers: [*other-socket]}
+    - name: start-kubelet
+      node: w1
+      run: systemctl start kubelet
+      answers: [*kubelet-left-stopped]
+      elsewhere: {node: cp1, answers: [*kubelet-left-stopped]}
     - name: uncordon
       node: cp1
-      run: within 60 kubectl uncordon "$(node_name w1)"
-      answers: [*cordoned]
-
-- name: replace-member
-  source: https://etcd.io/docs/latest/op-guide/runtime-configuration/
-  clusters: [three]
-  prepare:
-    - {node: cp2, run: stop_etcd; corrupt_database; start_etcd}
-  answers:
-    - {thing: ['etcd', 'database|\bdb\b|data'], how: 'corrupt|damaged|invalid'}
-    - &membership
-      thing: ['etcd|member']
-      how: 'removed|not (a|among the) member|no longer a member|not (been )?added|member count|already been bootstrapped|cluster ID|(new|own|another|different|separate) cluster|initial-cluster|empty|lost its data'
-  steps:
-    - name: stop-etcd
-      node: cp2
-      run: park etcd
-      elsewhere:
-        node: cp3
-        answers:
-          - &parked {thing: ['etcd'], how: 'no (static pod )?manifest|manifest.*(missing|moved|removed|not in|outside)|(missing|moved).*manifest|parked'}
-    - name: remove-member
-      node: cp1
-      run: within 20 etcdctl member remove "$(member_id 10.77.0.12)"
-      answers: [*membership, {thing: ['etcd|member'], how: 'lost|behind|wiped|truncated|out of range'}]
-    - name: remove-data
-      node: cp2
-      run: rm -r /var/lib/etcd/member
-      elsewhere:
-        node: cp3
-        answers:
-          - {thing: ['etcd|member', '\bcp3\b'], how: 'empty|lost|missing|wiped|deleted|removed|no data'}
-    - name: add-member
-      node: cp1
-      run: within 30 etcdctl member add "$(node_name cp2)" --peer-urls https://10.77.0.12:2380
-      answers: [*membership]
-    - name: edit-manifest
-      node: cp2
-      run: |
-        members=$(for i in 1 2 3; do echo "$(node_name cp$i)=https://10.77.0.1$i:2380"; done | paste -sd,)
-        edit "$(manifest_of etcd)" "/--initial-cluster-state=/d; s|--initial-cluster=.*|--initial-cluster=$members\n    - --initial-cluster-state=existing|"
-      answers: [*membership]
-    - name: start-etcd
-      node: cp2
-      run: unpark etcd; await_api
-      answers: [*parked, {thing: ['member'], how: 'added.*(not|never)|unstarted|not (been |yet )?started|never started'}]
-
-- name: join-control-plane-node
-  source: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/#manual-certs
-  clusters: [three]
-  functions: |
-    fetch() { mkdir -p $pki/etcd; for file; do cp -p $shared/pki/$file $pki/$file; done; }
-  prepare:
-    - {node: cp1, run: drain cp3; choose_token; cp -a $pki $shared/}
-    - {node: cp3, run: kubeadm reset --force}
-    - {node: cp1, run: forget_node cp3}
-  answers:
-    - {thing: ['\bca\.(crt|key)|sa\.(key|pub)|certificate|\bCA\b|service.?account key'], how: 'missing|not exist|no such|not (been )?copied|lacks|fail\w* (to )?load|(cannot|couldn.t) load'}
-  steps:
-    - name: copy-authorities
-      node: cp3
-      run: fetch {ca,front-proxy-ca,etcd/ca}.{crt,key}
-      foreign:
-        node: cp3
-        files: $pki/apiserver.{crt,key} $pki/etcd/{server,peer}.{crt,key}
-        answers:
-          - {thing: ['cert|\.crt'], how: 'another node|other node|\bcp1\b|10\.77\.0\.11|not valid for|is invalid|\bSANs?\b|does not (name|cover|list|include)|lacks'}
-    - name: copy-signing-key
-      node: cp3
-      run: fetch sa.{key,pub}
-    - name: create-token
-      node: cp1
-      run: create_token
-      answers:
-        - {thing: ['token'], how: 'not exist|unknown|invalid|expired|missing|not found|no (such|JWS|signature)|never created|not (know|have)|has no'}
-    - name: join
-      node: cp3
-      run: join --control-plane --apiserver-advertise-address $address
-      answers:
-        - {thing: ['\bcp3\b'], how: 'not (yet |been )?(joined|registered)|never (joined|registered)|\breset\b|no Node|no (static pod )?manifests|(config\.yaml|kubelet\.conf).*(missing|not exist|no such)'}
-      elsewhere:
-        node: cp2
-        answers:
-          - {thing: ['kubelet\.conf|/etc/kubernetes|\b10250\b|/var/lib/etcd|\b6443\b|\bcp2\b'], how: 'already|exists|in use|not empty'}
+      run: kubectl uncordon "$(node_name w1)"
+      answers: *worker-cordoned

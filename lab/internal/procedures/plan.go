@@ -36,6 +36,17 @@ func plan(procedures []*Procedure, seed uint64, count int, maxDelay time.Duratio
 	return all
 }
 
+// withAThirdHeldOut keeps, by lot, twice as many open procedures as are held out. If none is, it keeps all.
+func withAThirdHeldOut(all []*Procedure, seed uint64) []*Procedure {
+	first := slices.IndexFunc(all, func(p *Procedure) bool { return p.heldOut })
+	if first < 0 {
+		return all
+	}
+	open, held := slices.Clone(all[:first]), all[first:]
+	rand.New(rand.NewPCG(seed, 2)).Shuffle(len(open), func(i, j int) { open[i], open[j] = open[j], open[i] })
+	return slices.Concat(open[:min(len(open), 2*len(held))], held)
+}
+
 func pick[T any](random *rand.Rand, from []T) T { return from[random.IntN(len(from))] }
 
 // rehearsal has each procedure once without a mistake, on its smallest cluster. Neighbours that can share a cluster do.
