@@ -149,7 +149,8 @@ functions_work() {
 
 # working_functions prints the name of each function that succeeds.
 working_functions() {
-	kubectl() { timeout 10 /usr/bin/kubectl "$@"; }
+	kubectl() { GOMAXPROCS=1 GOGC=400 timeout 10 /usr/bin/kubectl "$@"; }
+	echo -8 2>/dev/null >/proc/self/autogroup || true # all checks together would get only one node's share of the CPU
 	export -f $(compgen -A function)
 	export manifests pki shared address on_host
 	local function

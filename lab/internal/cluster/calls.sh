@@ -5,12 +5,13 @@
 # from_caller ARGUMENTS... runs the application's client in the pod that keeps calling it.
 from_caller() {
 	local pid
-	pid=$(pgrep -of '^app call http://web') && nsenter --target "$pid" --net --mount /usr/local/bin/app "$@"
+	pid=${caller:-$(caller_pid)} && nsenter --target "$pid" --net --mount /usr/local/bin/app "$@"
 }
+caller_pid() { pgrep -of '^app call http://web'; }
 
 # ten_times COMMAND... succeeds if all of ten calls do. Each may go to another endpoint.
 ten_times() {
-	local i succeeded
+	local i succeeded caller=$(caller_pid)
 	succeeded=$(for i in {1..10}; do "$@" & done | grep -c ' ok ' || true)
 	echo "$succeeded of 10 calls"
 	[ "$succeeded" = 10 ]
@@ -31,7 +32,7 @@ services_work() { ten_times from_caller get "http://$(cat $shared/service-addres
 dns_works() { ten_times from_caller resolve web.store.svc.cluster.local.; }
 
 # as_user is kubectl at the control plane endpoint, with a copy of the first admin.conf.
-as_user() { timeout 40 kubectl --kubeconfig $shared/admin.conf "$@"; }
+as_user() { GOMAXPROCS=1 GOGC=400 timeout 40 kubectl --kubeconfig $shared/admin.conf "$@"; }
 kubectl_works() { as_user --request-timeout 5s get --raw /api/v1/namespaces/store >/dev/null && echo "a read succeeds"; }
 
 # new_pods_start succeeds if a new Job completes, which takes the controller manager, the scheduler and a kubelet.

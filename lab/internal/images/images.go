@@ -30,6 +30,7 @@ type Image struct {
 	Title    string
 	Programs []string // they go to /usr/local/bin, and the first is the entry point
 	Plugins  []string // libraries that the programs load by their paths
+	Env      []string
 }
 
 // A Set has images by their names.
@@ -97,7 +98,7 @@ func (i Image) pack() (v1.Image, error) {
 		Architecture: runtime.GOARCH,
 		RootFS:       v1.RootFS{Type: "layers"},
 		Config: v1.Config{
-			Env:        []string{"PATH=/usr/local/bin", "LD_LIBRARY_PATH=/lib64"},
+			Env:        append([]string{"PATH=/usr/local/bin", "LD_LIBRARY_PATH=/lib64"}, i.Env...),
 			Entrypoint: []string{"/usr/local/bin/" + filepath.Base(i.Programs[0])},
 			Labels:     map[string]string{"org.opencontainers.image.title": i.Title},
 		},

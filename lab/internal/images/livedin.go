@@ -12,6 +12,9 @@ import (
 // app is the image of the workloads.
 const app = "registry.example/app:1"
 
+// thrifty makes Go programs use less CPU time, because a campaign runs many clusters on a few cores.
+var thrifty = []string{"GOMAXPROCS=1", "GOGC=200"}
+
 // LivedIn returns the images of a release with a real kube-proxy and CoreDNS, and those of the workloads.
 func LivedIn(ctx context.Context, r *programs.Release) (Set, error) {
 	coredns, err := programs.CoreDNS(ctx)
@@ -31,6 +34,10 @@ func LivedIn(ctx context.Context, r *programs.Release) (Set, error) {
 	set[r.Images["coredns"]] = Image{Title: "coredns", Programs: []string{coredns}}
 	set[app] = Image{Title: "app", Programs: []string{application}}
 	set[r.Images["etcd"]+"-without-etcdutl"] = Image{Title: "etcd", Programs: []string{filepath.Join(r.Etcd, "etcd"), filepath.Join(r.Etcd, "etcdctl")}}
+	for name, image := range set {
+		image.Env = thrifty
+		set[name] = image
+	}
 	return set, nil
 }
 

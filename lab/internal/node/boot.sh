@@ -3,6 +3,9 @@
 set -eu
 umask 022
 
+# The Go runtime sleeps for microseconds at a time, and on a virtual machine each wake-up is expensive.
+echo 4000000 >/proc/self/timerslack_ns
+
 echo "$NAME" >/proc/sys/kernel/hostname
 ip link set lo up
 ip address add "$ADDRESS/24" dev eth0

@@ -53,6 +53,9 @@ type state struct{ working, failing []string }
 // looking limits the control plane nodes, of all clusters, that run their checks at once. More would make them time out.
 var looking = make(chan struct{}, max(runtime.NumCPU()/2, 1))
 
+// busyTime is how long a node's checks need the CPU. Those that take longer are waiting for their timeouts.
+const busyTime = 3 * time.Second
+
 // look runs every check once, on the nodes that are on.
 func (w Watch) look(ctx context.Context) (s state, err error) {
 	if _, err := w.Cluster.Nodes[0].Run(ctx, cluster.Script(bench.Script("hand_out_kubeconfig"))); err != nil {
@@ -65,7 +68,9 @@ func (w Watch) look(ctx context.Context) (s state, err error) {
 		}
 		if n.Name != cluster.Worker { // whose checks mostly wait
 			looking <- struct{}{}
-			defer func() { <-looking }()
+			leave := sync.OnceFunc(func() { <-looking })
+			defer leave()
+			defer time.AfterFunc(busyTime, leave).Stop()
 		}
 		out, err := n.Run(ctx, cluster.Script(bench.Script("echo $functions; working_functions")))
 		all, working, _ := strings.Cut(out, "\n")
@@ -89,20 +94,35 @@ func (w Watch) look(ctx context.Context) (s state, err error) {
 // settle repeats the checks until all pass or the time is up, and returns those that failed last.
 // It waits for one failing check at a time, because all of them together would overload the host.
 func (w Watch) settle(ctx context.Context, limit time.Duration) ([]string, error) {
-	for end := time.Now().Add(limit); ; {
+	end := time.Now().Add(limit)
+	for awaited := basics; ; {
+		for _, check := range awaited {
+			if err := w.awaitCheck(ctx, check, end); err != nil {
+				return nil, err
+			}
+		}
 		s, err := w.look(ctx)
 		if err != nil || len(s.failing) == 0 || time.Now().After(end) {
 			return s.failing, err
 		}
-		for passes := false; !passes && time.Now().Before(end); {
-			if err := series.Sleep(ctx, 3*time.Second); err != nil {
-				return nil, err
-			}
-			if passes, err = w.passes(ctx, s.failing[0]); err != nil {
-				return nil, err
-			}
+		awaited = s.failing[:1]
+	}
+}
+
+// basics are the checks without which most others fail too.
+var basics = []string{"cp1/api_ready", "cp1/controllers_lead", "cp1/scheduler_leads"}
+
+// awaitCheck repeats one check until it passes, or until a time.
+func (w Watch) awaitCheck(ctx context.Context, check string, end time.Time) error {
+	for time.Now().Before(end) {
+		if passes, err := w.passes(ctx, check); err != nil || passes {
+			return err
+		}
+		if err := series.Sleep(ctx, 4*time.Second); err != nil {
+			return err
 		}
 	}
+	return nil
 }
 
 // passes runs one check, given as NODE/FUNCTION.

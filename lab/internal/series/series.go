@@ -67,7 +67,8 @@ func Run[S Step](ctx context.Context, c Settings, all []Series[S], take func(con
 	failures := make([]error, len(all))
 	var g errgroup.Group
 	g.SetLimit(max(c.Jobs, 1))
-	// An overloaded host is a fault of every cluster on it, and most of the load comes from control plane nodes.
+	var host gate
+	// Most of the load comes from control plane nodes.
 	nodes := semaphore.NewWeighted(int64(max(2*c.Jobs, len(cluster.Three.Nodes()))))
 	for i, s := range all {
 		s.Steps = slices.DeleteFunc(s.Steps, func(st S) bool {
@@ -81,7 +82,11 @@ func Run[S Step](ctx context.Context, c Settings, all []Series[S], take func(con
 			}
 			defer nodes.Release(size)
 			for len(s.Steps) > 0 && ctx.Err() == nil {
+				if err := host.enter(ctx); err != nil {
+					return err
+				}
 				tried, err := take(ctx, s)
+				host.leave()
 				failures[i], s.Steps = errors.Join(failures[i], err), s.Steps[tried:]
 			}
 			return nil

@@ -14,8 +14,8 @@ import (
 	"coldplane/lab/internal/series"
 )
 
-// undoLimit is how long a cluster may take to work again before a new one is faster.
-const undoLimit = time.Minute
+// undoLimit is how long a cluster may take to work again before a new one is cheaper.
+const undoLimit = 90 * time.Second
 
 type campaign series.Settings
 
