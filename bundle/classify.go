@@ -52,7 +52,7 @@ func classify(name string, c Content) (class, string) {
 	case isLog(path.Base(name), head), format == fileText && isLog(path.Base(name), tailOf(c)): // behind what a wrapper script printed
 		return classLog, ""
 	case len(head) > 0 && sniffHead(head) == fileText:
-		if t := transcript.Read(bytes.NewReader(head)); t != nil && MayBeLog(path.Base(name)) && (t.Failed > 0 || isLog(path.Base(name), []byte(strings.Join(t.Plain(""), "\n")))) {
+		if t := transcript.Read(bytes.NewReader(head)); t != nil && MayBeLog(path.Base(name)) && (t.Failed || isLog(path.Base(name), []byte(strings.Join(t.Plain(""), "\n")))) {
 			return classLog, ""
 		}
 		return classText, ""

@@ -62,6 +62,7 @@ type Stream struct {
 
 	loose    bool         // found by its content
 	unparsed int          // how many of its first lines have no known form
+	retried  bool         // the output of a command that succeeded later
 	client   bool         // the output of a tool or a workload, which has no runs
 	ran      time.Time    // the date that a wrapper gives it
 	options  scan.Options // of the scan that gave Result
@@ -150,15 +151,15 @@ var OnNode = &analyze.Fact[*Node]{
 	},
 }
 
-// skip leaves out the logs of some runtimes. They count as read.
+// skip leaves out the logs of some runtimes, and the commands that succeeded later. They count as read.
 func (n *Node) skip(runtimes []string) {
 	n.Streams = slices.DeleteFunc(n.Streams, func(s *Stream) bool {
 		name, _, _ := strings.Cut(s.File.Name(), ".")
-		idle := s.Program == signature.Containerd && slices.Contains(runtimes, name)
-		if idle {
+		skipped := s.retried || s.Program == signature.Containerd && slices.Contains(runtimes, name)
+		if skipped {
 			s.File.Use()
 		}
-		return idle
+		return skipped
 	})
 }
 

@@ -52,7 +52,7 @@ func (n *Node) outputs(f *bundle.File) (out []*Stream, ok bool) {
 	if len(t.Unreachable) > 0 {
 		n.failures = append(n.failures, logtext.Doubt{File: f, Why: logtext.Unreachable(t.Unreachable), Always: true})
 	}
-	if t.Failed > 0 {
+	if t.Failed {
 		n.failures = append(n.failures, logtext.Doubt{File: f, Why: logtext.Unexplained})
 	}
 	for _, task := range t.TasksOf(f.Part.Host) {
@@ -62,7 +62,7 @@ func (n *Node) outputs(f *bundle.File) (out []*Stream, ok bool) {
 		if s, ok := tellOutput(f, o); ok {
 			s.File, n.held = &part, n.held+s.Text.Held()
 			out = append(out, &s)
-		} else if !o.IsClient() && o.Program != "systemctl" && slices.ContainsFunc(o.Lines, func(l transcript.Line) bool { return failureWords.MatchString(l.Text) }) {
+		} else if !o.IsClient() && !o.Retried && o.Program != "systemctl" && slices.ContainsFunc(o.Lines, func(l transcript.Line) bool { return failureWords.MatchString(l.Text) }) {
 			n.failures = append(n.failures, logtext.Doubt{File: f, Why: logtext.Unexplained})
 		}
 	}
@@ -88,7 +88,7 @@ var runsServer = lazyregexp.New(`^\S*(?:k3s|rke2|k0s) (?:--\S+ )*(?:server|contr
 
 // tellOutput says whose log an output is: by its command, else by the name of the file, and by its lines.
 func tellOutput(f *bundle.File, o *transcript.Output) (s Stream, ok bool) {
-	s = Stream{Attempt: -1, OnHost: true, Text: logtext.Of(o), client: o.IsClient(), ran: o.Date}
+	s = Stream{Attempt: -1, OnHost: true, Text: logtext.Of(o), client: o.IsClient(), retried: o.Retried, ran: o.Date}
 	lines, more := beginning(s.Text.Reader(nil))
 	head := bytes.Join(lines, []byte("\n"))
 	if len(lines) == 0 || auditlog.Is(head) {

@@ -36,7 +36,7 @@ func kubeletExit(p *analyze.Pass, n *logs.Node) (f analyze.Finding, ok bool) {
 	if strings.Contains(w.Value, " ") { // the signature has taken the error out of its wrappers
 		gist = w.Value
 	}
-	line, known := said.Of(p.Rule().ID, "exit", w.Signature)
+	line, known := said.OfExit(p.Rule().ID, w)
 	switch {
 	case known:
 		f.Text, f.Fix = msg.Sentences(msg.Plain(line.Says), errorIs(gist)), line.Fix

@@ -107,10 +107,20 @@ func (r signed) line(conditions []Condition) (Line, error) {
 
 // Of returns the report that a set of a rule holds for a signature, for a rule that has found the line itself.
 func Of(rule, set string, s *signature.Signature) (l Line, ok bool) {
+	return first(rule, set, s, func(*Line) bool { return true })
+}
+
+// OfExit returns the report that a rule holds for the words with which a program exited.
+func OfExit(rule string, w *logs.LastWords) (l Line, ok bool) {
+	return first(rule, "exit", w.Signature, func(l *Line) bool { return l.fits(w.Text + " " + w.Line.Excerpt) })
+}
+
+func first(rule, set string, s *signature.Signature, wanted func(*Line) bool) (l Line, ok bool) {
 	for _, r := range reports()[rule] {
 		if r.Set == set && s != nil && slices.ContainsFunc(append([]string{r.signature}, r.Also...), s.Answers) {
-			l, err := r.line(nil)
-			return l, err == nil
+			if l, err := r.line(nil); err == nil && wanted(&l) {
+				return l, true
+			}
 		}
 	}
 	return l, false

@@ -230,7 +230,12 @@ func dominates(h logs.At, times int) bool {
 
 // means reads the values of a line too: its excerpt may end before the reason.
 func (x *Line) means(h logs.At) bool {
-	line := strings.ToLower(h.Excerpt() + " " + strings.Join(h.Values, " "))
+	return x.fits(h.Excerpt() + " " + strings.Join(h.Values, " "))
+}
+
+// fits reports whether a text has one of the words of With, and none of Without.
+func (x *Line) fits(text string) bool {
+	line := strings.ToLower(text)
 	in := func(w string) bool { return strings.Contains(line, strings.ToLower(w)) }
 	return (len(x.With) == 0 || slices.ContainsFunc(x.With, in)) && !slices.ContainsFunc(x.Without, in)
 }

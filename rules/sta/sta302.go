@@ -290,7 +290,7 @@ func (j *judgement) recorded(f *analyze.Finding, what account, e *ending) bool {
 	if w == nil || e.words == "" {
 		return false
 	}
-	line, ok := said.Of(j.p.Rule().ID, "exit", w.Signature)
+	line, ok := said.OfExit(j.p.Rule().ID, w)
 	if !ok {
 		return false
 	}

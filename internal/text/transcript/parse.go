@@ -21,13 +21,16 @@ type parser struct {
 
 	task     string // of a playbook, whose results follow
 	taskLine int
+	tasks    int // so far
+
+	failures map[int]bool // the lines that say that something failed
 }
 
 func parse(text string) *Transcript {
 	if strings.HasPrefix(text, "__") || strings.Contains(text, "\x00") || strings.Count(text, "\n") > maxLines { // journalctl -o export counts bytes
 		return nil
 	}
-	p := &parser{current: map[string]*Output{}}
+	p := &parser{current: map[string]*Output{}, failures: map[int]bool{}}
 	p.lines, p.wrapped = unwrapLines(text)
 	for rest := p.lines; len(rest) > 0; {
 		l := rest[0]
@@ -51,6 +54,8 @@ func parse(text string) *Transcript {
 		return nil
 	}
 	p.dropRescued()
+	p.markRetried()
+	p.Failed = len(p.failures) > 0
 	p.readDates()
 	p.nameContainers()
 	p.group()
@@ -67,7 +72,7 @@ func (p *parser) begin(c Command) {
 // end ends the current output. What follows is of an unknown program on the same host.
 func (p *parser) end() { p.begin(Command{Host: p.output().Host}) }
 
-func (p *parser) fail(l Line) { p.Failed = cmp.Or(p.Failed, l.Number) }
+func (p *parser) fail(l Line) { p.failures[l.Number] = true }
 
 // structure reads a command or a wrapper's own lines, and returns how many lines they have; 0 for output.
 func (p *parser) structure(lines []sourceLine) int {
@@ -184,7 +189,7 @@ func (p *parser) group() {
 		if len(o.Lines) == 0 {
 			continue
 		}
-		if (o.ofNode() || o.Program == "kubectl" && o.Host != "" && stems[stem(o.Host)]) && len(p.Hosts) < maxHosts && !slices.Contains(p.Hosts, o.Host) {
+		if (o.ofNode() || (o.Program == "kubectl" || o.Program == "etcdctl") && o.Host != "" && stems[stem(o.Host)]) && len(p.Hosts) < maxHosts && !slices.Contains(p.Hosts, o.Host) {
 			p.Hosts = append(p.Hosts, o.Host)
 		}
 		if len(p.Outputs) >= maxOutputs && (o.Program != "kubeadm" || !slices.Contains(p.Hosts, o.Host)) {
@@ -193,6 +198,9 @@ func (p *parser) group() {
 		key := Command{Program: o.Program, Host: o.Host}
 		if slices.Contains([]string{"k3s", "rke2", "k0s"}, o.Program) { // the server, or one of its tools
 			key.Text = o.Text
+		}
+		if o.Retried {
+			key.Text = "retried"
 		}
 		if first := joined[key]; first != nil && !o.ShowsLog {
 			first.Lines, first.Date = append(first.Lines, o.Lines...), o.Date

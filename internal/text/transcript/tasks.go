@@ -15,6 +15,7 @@ type Task struct {
 	Result  Line // that says that it failed
 	Error   Line // the last that it printed; zero if there is none
 
+	number                    int  // among the tasks of the text
 	wentOn, counted, repeated bool // the host ran a later task; a recap counts it as failed; a later run has reached it
 }
 
@@ -27,7 +28,7 @@ var (
 // playbook follows the headings and the recap of a playbook. It consumes no line.
 func (p *parser) playbook(lines []sourceLine) int {
 	if m := taskHeading.FindStringSubmatch(lines[0].Text); m != nil {
-		p.task, p.taskLine = m[1], lines[0].Number
+		p.task, p.taskLine, p.tasks = m[1], lines[0].Number, p.tasks+1
 		for i, t := range p.FailedTasks {
 			p.FailedTasks[i].repeated = t.repeated || t.counted && t.Name == p.task
 		}
@@ -45,6 +46,10 @@ func (p *parser) playbook(lines []sourceLine) int {
 
 // noteResult takes a task's result on a host. A loop goes on after an item has failed.
 func (p *parser) noteResult(head Line, host string, failed bool, fields []field) {
+	if i := slices.IndexFunc(p.FailedTasks, func(t Task) bool { return t.Host == host && p.givesUpOn(t, fields) }); i >= 0 && failed {
+		p.FailedTasks[i].wentOn = false
+		return
+	}
 	later := func(t Task) bool { return t.Host == host && t.Result.Number < p.taskLine }
 	p.FailedTasks = slices.DeleteFunc(p.FailedTasks, func(t Task) bool { return failed && t.Host == host || later(t) && t.Name == p.task })
 	for i, t := range p.FailedTasks {
@@ -52,8 +57,16 @@ func (p *parser) noteResult(head Line, host string, failed bool, fields []field)
 	}
 	if failed && len(p.FailedTasks) < maxHosts {
 		byKey := linesByKey(fields)
-		p.FailedTasks = append(p.FailedTasks, Task{Name: p.task, Host: host, Command: commandIn(byKey, host), Result: head, Error: lastError(byKey)})
+		p.FailedTasks = append(p.FailedTasks, Task{Name: p.task, number: p.tasks, Host: host, Command: commandIn(byKey, host), Result: head, Error: lastError(byKey)})
 	}
+}
+
+// givesUpOn reports a result with which a rescue block ends: soon after a task of its role has failed, and with nothing but a message.
+func (p *parser) givesUpOn(t Task, fields []field) bool {
+	const longestRescue = 4 // tasks
+	role, _, inRole := strings.Cut(t.Name, " : ")
+	onlyMessage := !slices.ContainsFunc(fields, func(f field) bool { return f.key != "msg" })
+	return inRole && strings.HasPrefix(p.task, role+" : ") && p.task != t.Name && p.tasks-t.number <= longestRescue && !t.counted && t.Error.Text != "" && onlyMessage
 }
 
 // dropRescued forgets the failures after which a host went on, unless a recap counts them.

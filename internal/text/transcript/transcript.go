@@ -33,7 +33,9 @@ type Output struct {
 	Zone string    // of its host, as the command date printed it, or ""
 	// Container is the row of a listing that describes the container whose log this is, or "".
 	Container string
-	Lines     []Line
+	// Retried says that the command failed, and that its last attempt shows this to be over.
+	Retried bool
+	Lines   []Line
 }
 
 // A Transcript is a text taken apart.
@@ -41,8 +43,8 @@ type Transcript struct {
 	Outputs []*Output
 	// Hosts are the machines on which a node's tools ran, in order of appearance.
 	Hosts []string
-	// Failed is the first line that says that a task, a job or a client failed, or 0.
-	Failed int
+	// Failed says that a task, a job or a client failed.
+	Failed bool
 	// Unreachable are the hosts that Ansible could not connect to.
 	Unreachable []string
 	FailedTasks []Task
@@ -82,7 +84,7 @@ func (t *Transcript) TasksOf(host string) []Task {
 	return slices.DeleteFunc(slices.Clone(t.FailedTasks), func(task Task) bool { return !t.owns(host, task.Host) })
 }
 
-// Plain returns the lines of the file without their wrappers. Those of other hosts are empty.
+// Plain returns the lines of the file without their wrappers. Those of other hosts and of retried commands are empty.
 // A line that holds several lines of output stays as it is.
 func (t *Transcript) Plain(host string) []string {
 	out := make([]string, t.lines[len(t.lines)-1].Number)
@@ -99,7 +101,9 @@ func (t *Transcript) Plain(host string) []string {
 	}
 	for _, o := range t.Of(host) {
 		for _, l := range o.Lines {
-			if count[l.Number-1] == 1 {
+			if o.Retried {
+				out[l.Number-1] = ""
+			} else if count[l.Number-1] == 1 {
 				out[l.Number-1] = l.Text
 			}
 		}

@@ -43,6 +43,7 @@
       fix:
         - text: Set token to the cluster's token, from server/token in the data directory of a working server or a backup. Then restart the service.
         - text: Use the new token after a token rotation. After a restore, use the token that was valid when the snapshot was taken.
+        - text: If a restore failed with this error, run the restore again with --token before you start the service.
         - text: Check that datastore-endpoint, if it is set, does not name the database of another cluster.
         - text: Do not reset or delete the datastore. This error does not mean that its data is damaged.
 
@@ -198,6 +199,14 @@
   source: k3s-io/k3s pkg/clientaccess/token.go
   rules: [STA302]
   reports:
+    - rule: STA302
+      set: exit
+      with: [':6443/cacerts: 401 Unauthorized']
+      says: The server cannot join because its server setting names the Kubernetes API on port 6443, and not the port for joining.
+      fix:
+        - text: Change the port in the server setting, to 9345 on RKE2, and restart the service. A load balancer must forward that port too.
+          look: host
+          at: grep -rnE '^server:' /etc/rancher/*/config.yaml*
     - rule: STA302
       set: exit
       with: [no route to host]
@@ -417,6 +426,7 @@
 - name: server-reset-repeated
   texts:
     - cluster membership was previously reset, please remove the cluster-reset flag
+    - cluster-reset was successfully performed, please remove the cluster-reset flag
   by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd]
   in: text
   means: The server is started with cluster-reset again
@@ -1146,6 +1156,12 @@
   source: k0sproject/k0s cmd/controller/controller.go
   rules: [STA302]
   reports:
+    - rule: STA302
+      set: exit
+      with: [wrong token type]
+      says: The k0s controller cannot join with a token that was made for a worker.
+      fix:
+        - text: Create a token with k0s token create --role=controller on a running controller. Put it into the token file, and restart the service.
     - rule: STA302
       set: exit
       kind: symptom
