@@ -42,6 +42,8 @@ type scene struct {
 	meta           string // further storetest lines: alarms
 	cgroupV2       bool
 	laid           bool // lay was called, and its files changed since
+	// edited has the times of the files that were written after the installation. Without any, all files are copies.
+	edited map[string]time.Time
 }
 
 // A sceneNode is how one control-plane node was found.
@@ -227,6 +229,14 @@ func (s *scene) edit(n *sceneNode, p, old, new string) {
 	s.files[full] = bytes.ReplaceAll(s.files[full], []byte(old), []byte(new))
 }
 
+// touch says how long ago a node's file was edited.
+func (s *scene) touch(n *sceneNode, p string, ago time.Duration) {
+	if s.edited == nil {
+		s.edited = map[string]time.Time{}
+	}
+	s.edited[path.Join(s.root(n), p)] = s.now.Add(-ago)
+}
+
 // lay writes the evidence of every node that is not gone.
 func (s *scene) lay() {
 	for _, name := range s.names() {
@@ -366,7 +376,11 @@ func (s *scene) report(target string) *report.Report {
 	dir := filepath.Join(s.t.TempDir(), "in")
 	bundletest.Write(s.t, dir, s.files)
 	for p := range s.files {
-		if err := os.Chtimes(filepath.Join(dir, filepath.FromSlash(p)), s.now, s.now); err != nil {
+		written := s.now
+		if s.edited != nil && (strings.Contains(p, "etc/") || strings.Contains(p, "lib/kubelet/")) {
+			written = cmp.Or(s.edited[p], s.now.Add(-bootAge-time.Hour))
+		}
+		if err := os.Chtimes(filepath.Join(dir, filepath.FromSlash(p)), written, written); err != nil {
 			s.t.Fatal(err)
 		}
 	}

@@ -1,8 +1,6 @@
 package rules
 
 import (
-	"fmt"
-	"strings"
 	"testing"
 
 	"coldplane/report"
@@ -35,22 +33,11 @@ func TestNoReturnToDamagedData(t *testing.T) {
 
 // An API server that is given the identity provider would serve again, while one without the key still could not read Secrets.
 func TestNoIdentityProviderWhileAServerLacksTheKey(t *testing.T) {
-	const config = `apiVersion: apiserver.config.k8s.io/v1
-kind: EncryptionConfiguration
-resources:
-- resources: [secrets]
-  providers:
-  - aescbc: {keys: [{name: %s, secret: REDACTED}]}
-`
 	for keys, printed := range map[string]bool{"key1 key1 key1": true, "key1 key1 other": false} {
 		s := newScene(t, "ha")
 		s.base(s.now)
 		s.objects = append(s.objects, "put /registry/secrets/ns/old gvk=v1/Secret count=2\nput /registry/secrets/ns/new enc=aescbc:key1 size=100\n")
-		for i, name := range s.names() {
-			n := s.nodes[name]
-			s.edit(n, "etc/kubernetes/manifests/kube-apiserver.yaml", "    - --etcd-cafile", "    - --encryption-provider-config=/etc/kubernetes/pki/enc.yaml\n    - --etcd-cafile")
-			s.put(n, "etc/kubernetes/pki/enc.yaml", fmt.Appendf(nil, config, strings.Fields(keys)[i]))
-		}
+		s.encryptWith(keys)
 		wantPlan(t, s.report(""), "ADM301", "read-unencrypted", printed)
 	}
 }

@@ -88,6 +88,7 @@ func (d *Diagnosis) Decide() {
 		if d.blameChanges(found) {
 			found = cause.Find(d.currentCase())
 		}
+		d.nameProcedures(found)
 		nameEdits(d.Engine, r, found.Links)
 	}
 	gravest := map[string]report.Severity{}

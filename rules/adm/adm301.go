@@ -16,6 +16,7 @@ import (
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/event"
+	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -41,6 +42,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Wants:    []analyze.Need{objects.Cluster, encryption, logs.OnNode, host.Machine},
+	Uses:     []analyze.Need{health.OnNode},
 	Run:      missingKey,
 	Fallback: said.Reports(),
 })
@@ -200,7 +202,7 @@ func missingKey(p *analyze.Pass) error {
 			}
 			ev := append([]analyze.Evidence{analyze.See(c.Ref, has)}, m.evidence...)
 			p.Report(analyze.Finding{
-				Node: n, Subject: key, Severity: report.Critical, Evidence: ev,
+				Node: n, Subject: key, Severity: report.Critical, Evidence: ev, Defect: whereKeyIs(p, set, n, c),
 				Text: msg.Sentences(msg.Count(int(m.count), "kube-apiserver cannot read %d object in etcd, which is encrypted with the missing %s.",
 					"kube-apiserver cannot read %d objects in etcd, which are encrypted with the missing %s.", m.name),
 					instead, msg.Sprintf("List requests for the affected resources fail (%s).", strings.Join(m.types, ", "))),

@@ -6,7 +6,10 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/kubeconfig"
+	"coldplane/analyze/logs"
+	"coldplane/analyze/objects"
 	creds "coldplane/analyze/pki"
+	"coldplane/analyze/quorum"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/model/component"
@@ -31,7 +34,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{docPKI}, Since: "v0.1",
 	},
 	Needs:    []analyze.Need{creds.Joined},
-	Uses:     []analyze.Need{function.OfCluster},
+	Uses:     []analyze.Need{function.OfCluster, quorum.Joined, objects.Any, logs.OnNode},
 	Run:      notTrusted,
 	Fallback: said.Reports(),
 })
@@ -44,6 +47,8 @@ func notTrusted(p *analyze.Pass) error {
 			unreadableCA(p, a, seen)
 		}
 		signers(p, n)
+		rejectedByWorker(p, cl, n)
+		rejectedByPods(p, cl, n)
 	}
 	failed := map[*creds.Credential][]*creds.Check{}
 	var order []*creds.Credential
@@ -62,6 +67,9 @@ func notTrusted(p *analyze.Pass) error {
 		if c.Config != nil && c.Config.Role == kubeconfig.SuperAdmin && apiWorks(p) { // it is kept for emergencies
 			f.Kind = report.Risk
 		}
+		if c.Role == creds.EtcdPeer && hasNoPeer(p) && apiWorks(p) {
+			f.Kind, f.Severity, f.Text = report.Risk, report.Medium, msg.Sentences(f.Text, msg.Text("Nothing fails until etcd gets a second member."))
+		}
 		p.Report(f)
 	}
 	for _, c := range cl.Without {
@@ -75,6 +83,13 @@ func notTrusted(p *analyze.Pass) error {
 		}
 	}
 	return nil
+}
+
+// hasNoPeer reports that etcd is known to have one member.
+func hasNoPeer(p *analyze.Pass) bool {
+	v, err := quorum.Joined.Try(p, nil)
+	return err == nil && len(v.Clusters) == 1 && !v.Clusters[0].Partial && len(v.Clusters[0].Members) == 1 &&
+		slices.ContainsFunc(v.Clusters[0].Sources, func(s *quorum.Source) bool { return s.Kind != quorum.Flags }) // the first member's flags name only itself
 }
 
 func untrusted(c *creds.Credential, checks []*creds.Check) analyze.Finding {

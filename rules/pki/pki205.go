@@ -112,7 +112,7 @@ func sniNames(n *creds.Node, c *creds.Credential) []*creds.Credential {
 var sanField = map[creds.Role]string{creds.APIServer: "apiServer.certSANs", creds.EtcdServer: "etcd.local.serverCertSANs", creds.EtcdPeer: "etcd.local.peerCertSANs"}
 
 func lacking(p *analyze.Pass, c *creds.Credential, also []*creds.Credential, want []dialled) {
-	sev, gravest := report.Severity(""), ""
+	sev, gravest, ofRange := report.Severity(""), "", false
 	var names []string
 	var by []msg.Text
 	ev := []analyze.Evidence{analyze.See(c.Ref(), "SANs: "+strings.Join(creds.Names(c.Cert()), ", "))}
@@ -123,6 +123,7 @@ func lacking(p *analyze.Pass, c *creds.Credential, also []*creds.Credential, wan
 		if sev == "" || w.sev.Rank() > sev.Rank() {
 			sev, gravest = w.sev, w.host
 		}
+		ofRange = ofRange || strings.HasPrefix(w.text, "--service-cluster-ip-range")
 		if !slices.Contains(names, w.host) {
 			names = append(names, w.host)
 		}
@@ -145,7 +146,7 @@ func lacking(p *analyze.Pass, c *creds.Credential, also []*creds.Credential, wan
 		Node: c.Node, Subject: c.Name(), Severity: sev,
 		Text:     text,
 		Evidence: append(ev, users(c)...), Args: report.Args{Path: c.Source.Path, Address: gravest},
-		Defect: defect.MissingSANs{Certificate: c.Name(), Field: sanField[c.Role], Names: names},
+		Defect: defect.MissingSANs{Certificate: c.Name(), Field: sanField[c.Role], Names: names, OfRange: ofRange},
 	})
 }
 

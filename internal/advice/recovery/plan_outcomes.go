@@ -1,6 +1,10 @@
 package recovery
 
 import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
 	"coldplane/analyze/objects"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
@@ -23,6 +27,28 @@ func admitSystemPods(_ *cluster, n *node, _ *objects.Set, d defect.PodSecurity) 
 	}
 	return &plan{title: msg.Text("Let kube-system run privileged pods"), actions: []action{
 		patchObject{n, object{"namespace", "", d.Namespace}, level("privileged"), undo, msg.Text("Set the Pod Security level of kube-system to privileged. Other namespaces keep theirs.")}}}
+}
+
+// uncordon opens the cordoned Nodes that are Ready and meant for ordinary pods.
+func uncordon(_ *cluster, n *node, set *objects.Set, d defect.NodesClosed) *plan {
+	p := &plan{}
+	var opened []string
+	for _, o := range set.Nodes().Items {
+		open := o.Value.DeepCopy()
+		open.Spec.Taints = slices.DeleteFunc(open.Spec.Taints, func(t corev1.Taint) bool { return t.Key == corev1.TaintNodeUnschedulable })
+		ready := slices.ContainsFunc(open.Status.Conditions, func(c corev1.NodeCondition) bool {
+			return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
+		})
+		if reserved, tainted := objects.Taken(open); ready && !reserved && !tainted && slices.Contains(d.Cordoned, open.Name) {
+			opened, p.actions = append(opened, open.Name), append(p.actions, patchObject{n, object{"node", "", open.Name}, spec("unschedulable", nil), spec("unschedulable", true),
+				msg.Sprintf("Uncordon %s. Check first that nobody is still working on it.", open.Name)})
+		}
+	}
+	if opened == nil {
+		return nil
+	}
+	p.title = msg.Sprintf("Uncordon %s", msg.List(opened, 3))
+	return p
 }
 
 // watchNetworkAgain restarts a containerd that does not see a configuration which is back.

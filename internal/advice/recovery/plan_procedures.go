@@ -3,10 +3,7 @@ package recovery
 import (
 	"path"
 	"slices"
-	"strconv"
 	"strings"
-
-	"go.yaml.in/yaml/v3"
 
 	"coldplane/analyze/pki"
 	"coldplane/analyze/quorum"
@@ -106,52 +103,6 @@ func registerAgain(c *cluster, n *node, d defect.Unfinished) *plan {
 		return nil
 	}
 	return &plan{title: msg.Sprintf("Register %s again", n.name), actions: []action{registerNode{n}}}
-}
-
-// readPlainText lets the API servers read what was stored before encryption was turned on. The first provider still encrypts.
-func readPlainText(c *cluster, root *report.Finding) *plan {
-	p := &plan{title: msg.Text("Let the API servers read unencrypted objects again")}
-	for _, f := range c.findings(reason.EncryptionKeyMissing) {
-		d, ok := f.Defect.(defect.OnlyEncrypted)
-		if !ok && f.Kind == report.Fault && !f.Reported { // a server lacks a key, and would stay as it is
-			return nil
-		} else if !ok || c.where(f) == nil {
-			continue
-		}
-		one := changing(c.where(f), component.APIServer, d.File, func(text string) string { return withIdentity(text, d.Rules) }, p.title,
-			msg.Text("Rewrite the objects afterwards, so that they are encrypted."))
-		if one == nil {
-			return nil
-		}
-		p.actions, p.fixes = append(p.actions, one.actions...), append(p.fixes, f)
-	}
-	if !slices.Contains(p.fixes, root) {
-		return nil
-	}
-	return c.thenWake(p)
-}
-
-// withIdentity appends that provider to some rules of an EncryptionConfiguration. It only inserts lines, because the
-// others hold keys. It returns the text as it is if a list of providers is not in block style.
-func withIdentity(text string, rules []int) string {
-	var doc yaml.Node
-	if yaml.Unmarshal([]byte(text), &doc) != nil || len(doc.Content) != 1 {
-		return text
-	}
-	lines := strings.Split(text, "\n")
-	for _, rule := range slices.Backward(slices.Sorted(slices.Values(rules))) {
-		path, ok := descend(doc.Content[0], []string{"resources", strconv.Itoa(rule), "providers"}, false)
-		if !ok {
-			return text
-		}
-		last := path[len(path)-1]
-		key, list := last.parent.Content[last.at-1], last.parent.Content[last.at]
-		if list.Kind != yaml.SequenceNode || list.Style&yaml.FlowStyle != 0 || !ownsLines(last, lines) {
-			return text
-		}
-		lines = slices.Insert(lines, endOf(key, lines), strings.Repeat(" ", list.Column-1)+"- identity: {}")
-	}
-	return strings.Join(lines, "\n")
 }
 
 // restoreHostname undoes a rename that no Node has registered under.

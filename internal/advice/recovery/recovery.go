@@ -74,6 +74,8 @@ var planners = []planner{
 	{"update-proxy-endpoint", nil, forObject(updateProxyEndpoint)},
 	{"register-node", nil, forDefect(registerAgain)},
 	{"read-unencrypted", []report.Reason{reason.EncryptionKeyMissing}, readPlainText},
+	{"share-encryption", []report.Reason{reason.EncryptionKeyMissing}, shareEncryption},
+	{"uncordon", nil, forObject(uncordon)},
 	{"finish-removal", nil, finishRemoval},
 	{"finish-restore", nil, finishRestore},
 	{"return-manifests", nil, returnManifests},

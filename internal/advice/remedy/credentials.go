@@ -28,8 +28,12 @@ func ofCredentials(p shell.Platform, d any) steps {
 		return steps{look.Do(msg.Sprintf("Copy certificate %d of %s, the one that matches the CA key, to %s.", d.Position, d.Path, d.Single)),
 			{Text: "Point --cluster-signing-cert-file of kube-controller-manager at that file, on every control plane node. Keep the bundle in the other flags."}}
 	case defect.MissingSANs:
-		return steps{look.Do(msg.Sprintf("Issue %s again with %s among its SANs. Renewing it does not add SANs. If the client uses the wrong address, correct the client instead.", d.Certificate, msg.List(d.Names, 0))),
-			look.Kubeadm(msg.Sprintf("Check that %s in kubeadm-config lists every name that is not the node's own.", d.Field), "")}
+		var out steps
+		if d.OfRange {
+			out = do("Check that --service-cluster-ip-range was meant to change, because existing Services keep their addresses. If not, set it back and skip the next steps.")
+		}
+		return append(out, look.Do(msg.Sprintf("Issue %s again with %s among its SANs. Renewing it does not add SANs. If the client uses the wrong address, correct the client instead.", d.Certificate, msg.List(d.Names, 0))),
+			look.Kubeadm(msg.Sprintf("Check that %s in kubeadm-config lists every name that is not the node's own.", d.Field), ""))
 	case defect.BadKubeconfig:
 		out := do(msg.Sprintf("Correct %s, restore it from a backup, or issue it again.", d.Path))
 		if d.Of != "" {

@@ -23,6 +23,8 @@ func ofProcedures(p shell.Platform, d any) steps {
 		return out
 	case defect.OnlyEncrypted:
 		return ofPlain(p, defect.NoIdentityProvider)
+	case defect.KeyMissing:
+		return returnKey(d)
 	case defect.SecondInit:
 		return steps{look.Do(msg.Sprintf("Take %s out of the load balancer or DNS name, so that no client reaches its cluster.", d.Node)),
 			look.Do(msg.Sprintf("Save a snapshot of the etcd on %s. It has whatever was written through that node, and the next step deletes it.", d.Node)),
@@ -56,6 +58,20 @@ func ofProcedures(p shell.Platform, d any) steps {
 		return steps{look.Anywhere("Undo the change, or correct what the error names.", "coldplane timeline --changes /")}
 	}
 	return nil
+}
+
+func returnKey(d defect.KeyMissing) (out steps) {
+	if d.From != "" {
+		return steps{look.Do(msg.Sprintf("Copy %s from %s to %s, and check that kube-apiserver there mounts it and names it in --encryption-provider-config.", d.FromFile, d.From, d.Node)),
+			look.Do("Restart that API server. Remove no key until all API servers have the same file and the objects have been rewritten.")}
+	}
+	if d.Loaded {
+		out = do(msg.Sprintf("Do not restart kube-apiserver on %s, which started before %s was edited and may still have the key. Export the encrypted objects through it now.", d.Node, d.File))
+	}
+	return append(out, look.Host("Look for the missing key in an earlier encryption configuration: on every control plane node, in backups and in your configuration management.",
+		"grep -rls EncryptionConfiguration /etc /root /home /var/backups"),
+		look.Do("Add it to the configuration of every API server, after the first key, and restart them one at a time. Keep the new key too."),
+		look.Do("Rewrite the objects before you remove the old key. Without the key they cannot be read: delete them in etcd, and create them again."))
 }
 
 func finish(s defect.Undone) steps {

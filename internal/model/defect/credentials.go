@@ -24,6 +24,7 @@ type (
 	MissingSANs struct {
 		Certificate, Field string
 		Names              []string
+		OfRange            bool // one of them follows from --service-cluster-ip-range
 	}
 	// BadKubeconfig is one that does not load. Of is "" if no component uses it.
 	BadKubeconfig struct{ Path, Of string }

@@ -37,6 +37,15 @@ type (
 		File  string
 		Rules []int
 	}
+	// KeyMissing is an API server whose encryption configuration lacks the key of stored objects.
+	KeyMissing struct {
+		Node string
+		File string // "" if it has no configuration
+		// From is a node whose configuration reads all that is stored, and has every key of this one; "" if there is none.
+		From, FromFile string
+		// Loaded says that the API server runs since before File was written, and so may still have the key.
+		Loaded bool
+	}
 	// SecondInit is a node that founded a cluster where it was meant to join one.
 	SecondInit struct{ Node string }
 	// Renamed is a host that no longer has the name for which its kubelet's certificate was issued.

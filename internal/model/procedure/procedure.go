@@ -28,6 +28,8 @@ type Step struct {
 	ID defect.Step
 	// Undone returns what shows that the step is still to do after a beginning. Without evidence there is nothing.
 	Undone func(s *Scene, begun Trace) []Trace
+	// ShownBy takes the place of all else where a rule reports the undone step as a fault, with its own words and plan.
+	ShownBy func(f *report.Finding, begun Trace) bool
 	// Harm is how grave it is to leave the step undone; "" if nothing breaks.
 	Harm report.Severity
 }
@@ -45,7 +47,7 @@ type Trace struct {
 	Latent bool
 }
 
-// All are the procedures.
+// All are the procedures that find their undone steps themselves.
 var All = []*Procedure{caReplacement, keyRotation, newCluster, controlPlaneReset, workerReset, controlPlaneRemoval, nodeDeletion, rejoin, memberReplacement, restore}
 
 // A Progress is a procedure that has begun somewhere and has steps left.

@@ -1,0 +1,63 @@
+package adm
+
+import (
+	"slices"
+
+	"coldplane/analyze"
+	"coldplane/analyze/etcdstore"
+	"coldplane/analyze/objects"
+	"coldplane/bundle"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
+	"coldplane/internal/model/health"
+	"coldplane/internal/text/msg"
+)
+
+// whereKeyIs looks for the keys that a node's configuration lacks: in its API server's memory, and on the other nodes.
+func whereKeyIs(p *analyze.Pass, set *objects.Set, n *bundle.Node, own *config) defect.KeyMissing {
+	d := defect.KeyMissing{Node: n.Name}
+	if own.Rules != nil {
+		d.File = own.Ref.Origin
+		up, outdated := runsWith(p, n, own)
+		d.Loaded = up && outdated
+	}
+	for _, other := range p.Nodes() {
+		c, err := encryption.Try(p, other)
+		if err != nil || c.NoServer || c.Plugins != nil || !c.readsAll(set) || slices.ContainsFunc(own.Names(), func(key msg.Text) bool { return !slices.Contains(c.Names(), key) }) {
+			continue
+		}
+		// Names are all that a bundle has of keys. Only an API server that works with the file shows that they are the right ones.
+		if up, outdated := runsWith(p, other, c); up && !outdated {
+			d.From, d.FromFile = other.Name, c.Ref.Origin
+			break
+		}
+	}
+	return d
+}
+
+// runsWith reports that a node's API server is up, and that it started before its configuration was last written.
+func runsWith(p *analyze.Pass, n *bundle.Node, c *config) (up, outdated bool) {
+	h, err := health.OnNode.Try(p, n)
+	file, statErr := n.Stat(c.Ref.Origin)
+	if err != nil || statErr != nil {
+		return false, false
+	}
+	api := h.Of(component.APIServer)
+	return api.Now().State == health.Up, !api.Started().IsZero() && file.ModTime.Unix() > api.Started().Unix()
+}
+
+// readsAll reports that the configuration has a provider for every stored value.
+func (c *config) readsAll(set *objects.Set) bool {
+	for _, t := range set.Store.Types {
+		for _, f := range t.Formats {
+			provider := f.Provider
+			if f.Encoding != etcdstore.Encrypted {
+				provider = "identity"
+			}
+			if f.Live > 0 && t.Type != etcdstore.Foreign && !c.reads(etcdstore.Resource(t.Type), provider, f.Key) {
+				return false
+			}
+		}
+	}
+	return true
+}

@@ -1,0 +1,92 @@
+package pki
+
+import (
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"coldplane/analyze"
+	"coldplane/analyze/kubeconfig"
+	"coldplane/analyze/logs"
+	"coldplane/analyze/logs/signature"
+	"coldplane/analyze/objects"
+	creds "coldplane/analyze/pki"
+	"coldplane/internal/model/defect"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// verifies reports whether a CA file accepts a node's certificate of a role. known is false unless both can be read.
+func verifies(ca *creds.CA, n *creds.Node, role creds.Role) (c *creds.Credential, accepts, known bool) {
+	all := n.ByRole(role)
+	if ca == nil || len(ca.Certs()) == 0 || len(all) == 0 || all[0].Cert() == nil {
+		return nil, false, false
+	}
+	return all[0], creds.Verify(all[0].Cert(), creds.Certs(all[0].Rest), ca.Certs()).OK, true
+}
+
+// rejectedByWorker reports a worker whose kubelet trusts an API server as a server, and rejects it as a client.
+// A certificate that the API server's own kubelet rejects too is the fault itself.
+func rejectedByWorker(p *analyze.Pass, cl *creds.Cluster, worker *creds.Node) {
+	ca := worker.CA(creds.KubeletsCA)
+	if ca == nil || ca.Use.Ref.IsZero() || len(worker.ByRole(creds.APIServer)) > 0 {
+		return
+	}
+	for _, server := range cl.Nodes {
+		client, accepted, known := verifies(ca, server, creds.APIServerKubelet)
+		_, acceptedAtHome, _ := verifies(server.CA(creds.KubeletsCA), server, creds.APIServerKubelet)
+		sameCluster := slices.ContainsFunc(worker.CAs, func(a *creds.CA) bool {
+			_, accepts, _ := verifies(a, server, creds.APIServer)
+			return accepts && a.Config != nil && a.Config.Role == kubeconfig.Kubelet
+		})
+		if !known || accepted || !acceptedAtHome || !sameCluster {
+			continue
+		}
+		f := analyze.Finding{Node: worker.Node, Subject: "client CA", Severity: harmOfWorker(p), Args: report.Args{Path: ca.Source.Path},
+			Text: msg.Sentences(msg.Sprintf("The kubelet rejects kube-apiserver, whose client certificate is not signed by the CA in its clientCAFile %s.", ca.Source.Path),
+				msg.Text("kubectl logs, exec and port-forward fail for this node.")),
+			Evidence: []analyze.Evidence{analyze.See(ca.Use.Ref, ca.Use.Flag), analyze.Expect(client.Ref(), "issuer "+client.Cert().Issuer.String())},
+			Defect:   defect.Misconfigured{At: ca.Use.Ref, Edit: msg.Text("Set clientCAFile to a file with the cluster's CA, and restart the kubelet.")}}
+		if hits := rejections(p, worker, client); len(hits) > 0 {
+			f.Grounds, f.ObservedAt, f.Evidence = report.GroundsNamed, hits[0].Time, append(f.Evidence, hits[len(hits)-1].See())
+		}
+		p.Report(f)
+		return
+	}
+}
+
+// rejections are the lines in which a node's kubelet rejects a certificate, which it names by its serial number.
+func rejections(p *analyze.Pass, n *creds.Node, c *creds.Credential) []logs.At {
+	l, err := logs.OnNode.Try(p, n.Node)
+	if err != nil {
+		return nil
+	}
+	return slices.DeleteFunc(l.Events(signature.Kubelet, reason.CertificateUntrusted), func(at logs.At) bool {
+		return !strings.Contains(at.Excerpt(), "SN="+c.Cert().SerialNumber.String()+",")
+	})
+}
+
+// harmOfWorker is high only for a cluster's one worker. The trouble of one among several is its own.
+func harmOfWorker(p *analyze.Pass) report.Severity {
+	set, err := objects.Any.Try(p, nil)
+	if err == nil && len(slices.DeleteFunc(slices.Clone(set.Nodes().Items), func(o objects.Object[corev1.Node]) bool { return objects.IsControlPlane(o.Value) })) == 1 {
+		return report.High
+	}
+	return report.Medium
+}
+
+// rejectedByPods reports a --root-ca-file that has nothing of the CA which signed the API server's only serving certificate.
+func rejectedByPods(p *analyze.Pass, cl *creds.Cluster, n *creds.Node) {
+	ca := n.CA(creds.RootCA)
+	serving, accepted, known := verifies(ca, n, creds.APIServer)
+	if _, ofCluster, _ := verifies(n.ServingCA(), n, creds.APIServer); !known || accepted || !ofCluster || n.ServingCA().Shares(ca) || ca.Use.Ref.IsZero() || len(n.ByRole(creds.APIServerSNI)) > 0 {
+		return
+	}
+	f := analyze.Finding{Node: n.Node, Subject: "root CA of pods", Severity: report.High, Args: report.Args{Path: ca.Source.Path},
+		Text:     msg.Sprintf("Pods cannot verify the API server, because %s is not signed by the CA in --root-ca-file, %s.", serving.Name(), ca.Name()),
+		Evidence: []analyze.Evidence{analyze.See(ca.Use.Ref, ca.Use.Flag), analyze.Expect(serving.Ref(), "issuer "+serving.Cert().Issuer.String())}}
+	f.Defect, _ = otherFile(cl, &creds.Check{Cred: serving, CA: ca}) // no plan: running pods keep the CA that they have read
+	p.Report(f)
+}
