@@ -71,10 +71,13 @@ func refusalReport(t *testing.T, name, log string) *report.Report {
 
 func wantRefusal(t *testing.T, r *report.Report, s signature.Signature) {
 	t.Helper()
-	says := func(f report.Finding) bool { return strings.Contains(f.Message, s.Reports[0].Says) }
+	want := s.Reports[slices.IndexFunc(s.Reports, func(r signature.Report) bool {
+		return r.With == nil || slices.ContainsFunc(r.With, func(word string) bool { return strings.Contains(strings.ToLower(s.Sample), strings.ToLower(word)) })
+	})].Says
+	says := func(f report.Finding) bool { return strings.Contains(f.Message, want) }
 	f := r.HeadlineFinding()
 	if f == nil || !says(*f) {
-		t.Errorf("the headline lacks %q. Summary: %s", s.Reports[0].Says, r.Verdict.Summary)
+		t.Errorf("the headline lacks %q. Summary: %s", want, r.Verdict.Summary)
 		for _, f := range r.Findings {
 			t.Logf("%s, %s %s: %s", f.Rule, f.Severity, f.Kind, f.Message)
 		}

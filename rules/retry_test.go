@@ -74,3 +74,8 @@ Mar 02 09:00:01 r2 systemd[1]: rke2-server.service: Main process exited, code=ex
 `), want)
 	}
 }
+
+func TestImagePullIsNoFaultOfTheRuntime(t *testing.T) {
+	wantHeadline(t, evaluateText(t, "terminal.txt", "root@cp1:~# kubeadm init\n[preflight] Some fatal errors occurred:\n"+
+		"\t[ERROR ImagePull]: failed to pull image registry.example/kube-apiserver:v1.31.4: dial tcp: lookup registry.example: no such host\n"), "kubeadm cannot pull the images")
+}

@@ -42,6 +42,7 @@ type scene struct {
 	meta           string // further storetest lines: alarms
 	cgroupV2       bool
 	laid           bool // lay was called, and its files changed since
+	issued         bool // the certificates were made, and the files changed since
 	// edited has the times of the files that were written after the installation. Without any, all files are copies.
 	edited map[string]time.Time
 }
@@ -368,7 +369,11 @@ func (s *scene) report(target string) *report.Report {
 	if !s.laid {
 		s.lay()
 	}
-	for _, g := range []func(map[string][]byte) error{pkitest.Make, storetest.Make, walframetest.Make} {
+	generators := []func(map[string][]byte) error{pkitest.Make, storetest.Make, walframetest.Make}
+	if s.issued {
+		generators = generators[1:]
+	}
+	for _, g := range generators {
 		if err := g(s.files); err != nil {
 			s.t.Fatal(err)
 		}

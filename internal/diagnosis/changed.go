@@ -50,6 +50,7 @@ func (d *Diagnosis) blameChanges(found cause.Result) (blamed bool) {
 		for _, grounds := range []func() []edit{
 			func() []edit { return d.citedBy(f, edits) },
 			func() []edit { return d.namedBy(f, edits) },
+			func() []edit { return confirming(f, edits) },
 			func() []edit { return governing(f, edits, onset, dated) },
 		} {
 			if all := grounds(); len(all) == 1 {
@@ -172,7 +173,9 @@ func (x edit) explain(e *analyze.Engine, f *report.Finding, seen bool) bool {
 	}
 	if !x.isBlamedBy(f) {
 		x.takeOver(f, undo)
-	} else if f.Args.Change = cmp.Or(f.Args.Change, undo); aboutSetting {
+	} else if f.Args.Change = cmp.Or(f.Args.Change, undo); x.grounds == report.GroundsElimination {
+		f.Message = cmp.Or(f.WithoutGuess, f.Message)
+	} else if aboutSetting {
 		return false
 	}
 	x.tell(e, f, seen)

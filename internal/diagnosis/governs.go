@@ -57,7 +57,7 @@ func governing(f *report.Finding, edits []edit, onset time.Time, dated bool) (ou
 	const soon = 5 * time.Minute // the kubelet's longest restart delay
 	namesSomething := f.Args.Flag+f.Args.Path+f.Args.Object != "" || f.Args.Change != (report.Change{})
 	foundInFiles := f.Kind == report.Fault && !f.Reported && f.Reason != reason.NoBackend && reason.ClassOf(f.Reason) != reason.Unavailable && reason.ClassOf(f.Reason) != reason.Container
-	if !dated || namesSomething || foundInFiles || f.Reason == reason.CertificateExpired {
+	if !dated || namesSomething || foundInFiles || f.Reason == reason.CertificateExpired || f.Reason == reason.SlowRequests { // time and load change without an edit
 		return nil
 	}
 	for _, x := range edits {
@@ -69,6 +69,17 @@ func governing(f *report.Finding, edits []edit, onset time.Time, dated bool) (ou
 		out = append(slices.DeleteFunc(out, func(o edit) bool {
 			return x.event.Time.Sub(o.event.Time) > change.OnsetError || o.event.Ref == x.event.Ref
 		}), x)
+	}
+	return out
+}
+
+// confirming returns the edit of the flag that a failure only guesses at, if nothing else has changed since its last good run.
+func confirming(f *report.Finding, edits []edit) (out []edit) {
+	for _, x := range edits {
+		if f.Confidence == report.Possible && x.isFlag() && x.alone && x.field.Baseline == "run" && x.event.Node == f.Node && x.isBlamedBy(f) {
+			x.grounds = report.GroundsElimination
+			out = append(out, x)
+		}
 	}
 	return out
 }

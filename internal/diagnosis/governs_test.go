@@ -31,6 +31,7 @@ func TestGoverning(t *testing.T) {
 		"the edited component":                 {edited(time.Minute, "etcd", "run", "--limit"), crash, true},
 		"the same on another node":             {edited(time.Minute, "etcd", "run", "--limit"), fails("cp2", component.Etcd, reason.FatalError), false},
 		"another component":                    {edited(time.Minute, "kube-scheduler", "run", "--limit"), crash, false},
+		"slowness":                             {edited(time.Minute, "etcd", "run", "--limit"), fails("cp1", component.Etcd, reason.SlowRequests), false},
 		"two flags":                            {edited(time.Minute, "etcd", "run", "--limit", "--mode"), crash, false},
 		"more logging":                         {edited(time.Minute, "etcd", "run", "--log-level"), crash, false},
 		"no good run":                          {edited(time.Minute, "etcd", "backup", "--limit"), crash, false},
@@ -47,6 +48,18 @@ func TestGoverning(t *testing.T) {
 		}
 		if got := governing(&c.failure, edits, onset, false); got != nil {
 			t.Errorf("%s: blamed for a failure that may have begun earlier", name)
+		}
+	}
+}
+
+func TestEditConfirmsAGuess(t *testing.T) {
+	guess := &report.Finding{Node: "cp1", Component: component.Scheduler, Kind: report.Fault, Confidence: report.Possible, Args: report.Args{Flag: "kubeconfig"}}
+	for field, confirms := range map[report.ChangedField]bool{
+		{Name: "--kubeconfig", Baseline: "run"}: true, {Name: "--kubeconfig", Baseline: "backup"}: false, {Name: "--profiling", Baseline: "run"}: false,
+	} {
+		x := edit{event: report.Event{Node: "cp1", Change: &report.Changed{Type: change.Manifest}}, name: "/m/kube-scheduler.yaml", field: &field, alone: true}
+		if got := confirming(guess, []edit{x}); (got != nil) != confirms {
+			t.Errorf("%+v: %d edits are blamed", field, len(got))
 		}
 	}
 }

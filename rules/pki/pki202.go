@@ -6,14 +6,17 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/kubeconfig"
+	"coldplane/analyze/kubelet"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/objects"
 	creds "coldplane/analyze/pki"
+	"coldplane/analyze/provenance"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/function"
+	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -34,7 +37,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{docPKI}, Since: "v0.1",
 	},
 	Needs:    []analyze.Need{creds.Joined},
-	Uses:     []analyze.Need{function.OfCluster, quorum.Joined, objects.Any, logs.OnNode},
+	Uses:     []analyze.Need{function.OfCluster, quorum.Joined, objects.Any, logs.OnNode, kubelet.File, health.OnNode, provenance.OfNode},
 	Run:      notTrusted,
 	Fallback: said.Reports(),
 })
@@ -48,6 +51,7 @@ func notTrusted(p *analyze.Pass) error {
 		}
 		signers(p, n)
 		rejectedByWorker(p, cl, n)
+		kubeletRejected(p, cl, n)
 		rejectedByPods(p, cl, n)
 	}
 	failed := map[*creds.Credential][]*creds.Check{}

@@ -177,7 +177,7 @@ func wrongIdentity(p *analyze.Pass, c *creds.Credential, d *staticpod.Dir) {
 		case !slices.Contains(org, nodesGroup):
 			bad(report.High, unexpected(c, msg.Sprintf("organization %s", nodesGroup), ""))
 		case sev != "":
-			bad(sev, unexpected(c, msg.Plain("system:node:"+h.name), ""), analyze.Expect(h.ref, h.text))
+			bad(sev, msg.Sprintf("Certificate %s is for another node name, %s. The subject is %q, expected %s.", withUser(c), name, c.Cert().Subject.String(), "system:node:"+h.name), analyze.Expect(h.ref, h.text))
 		}
 	case c.Config == nil:
 	case c.Config.Role == kubeconfig.ControllerManager && cn != "system:kube-controller-manager":

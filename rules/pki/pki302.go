@@ -68,6 +68,9 @@ func kubeletClient(p *analyze.Pass) error {
 		}
 	}
 	if conf == nil {
+		if wasRegistered(p) && withoutAny(p, k) {
+			return nil
+		}
 		for _, b := range k.Broken {
 			if b.Path == "/etc/kubernetes/kubelet.conf" {
 				p.UnknownErr(bundle.KindKubeconfig, p.Node(), b.Err)
@@ -97,6 +100,13 @@ func kubeletClient(p *analyze.Pass) error {
 		}
 	}
 	return nil
+}
+
+// wasRegistered reports a node whose kubelet has been registered, and which has not been reset since.
+func wasRegistered(p *analyze.Pass) bool {
+	l, noLogs := logs.OnNode.Try(p, p.Node())
+	_, reset := kubelet.File.Try(p, p.Node())
+	return noLogs == nil && reset == nil && layout.Of(p.Node()).Kubeadm && l.CountEvents(signature.Kubelet, event.Registered) > 0
 }
 
 // withoutAny reports a kubelet that has neither a kubeconfig nor one to ask for a

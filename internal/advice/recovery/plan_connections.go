@@ -57,6 +57,9 @@ func correctAddress(c *cluster, n *node, d defect.WrongAddress) *plan {
 		return nil
 	}
 	if s := d.Provider; s != nil && s.Value == d.Listens && d.Dialed == usual[2] {
+		if strings.Contains(n.read("/etc/crictl.yaml"), d.Listens) { // the move was meant, and its other clients have followed
+			return nil
+		}
 		return changingLine(n, component.Runtime, s, replacing(d.Listens, d.Dialed), msg.Sprintf("Let the container runtime listen on %s again", d.Dialed), "")
 	}
 	names := func(s *config.Setting) bool { return strings.Contains(s.Value, d.Dialed) }

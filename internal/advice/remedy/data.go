@@ -60,7 +60,7 @@ func ofData(p shell.Platform, d any) steps {
 			save = msg.Sprintf("Save a snapshot to %s in the container, which is %s on the host. Move it off the node, because it holds every Secret.", path.Join(d.MountPath, "rescue.db"), path.Join(d.HostPath, "rescue.db"))
 		}
 		if d.HostPath == d.Dir { // only the mountPath was forgotten, so the data was probably moved there
-			return steps{look.Host(msg.Sprintf("Check whether the host has etcd's data in %s. If so, etcd has started empty inside its container.", d.Dir), "ls -l "+shell.Quote(path.Join(d.Dir, "member/snap"))), look.Do(save),
+			return steps{look.Host(msg.Sprintf("Do not restart etcd yet. Check whether the host has its data in %s. If so, etcd has started empty inside its container.", d.Dir), "ls -l "+shell.Quote(path.Join(d.Dir, "member/snap"))), look.Do(save),
 				look.Do(msg.Sprintf("If the host has the data, change the volume's mountPath to %s, and do not restore the snapshot over it. If not, restore the snapshot there first, or replace this member.", d.Dir)), keepDataDir}
 		}
 		return steps{{Text: "Do not restart etcd, the kubelet or the node, and do not edit etcd.yaml. This member's data exists only inside the running container."}, look.Do(save),

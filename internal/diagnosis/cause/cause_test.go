@@ -29,6 +29,10 @@ func TestLinks(t *testing.T) {
 	slow := Case{Needs: []report.Need{{Component: link.Component, Kind: report.NeedSpeed, State: report.NeedUnmet, Cause: link.ID}}}
 	kubelet, noLeader := fault(component.Kubelet, reason.KubeletDown, "kubelet"), symptom(component.Scheduler, reason.NoLeader)
 	noLeader.Node = ""
+	leftOver, otherKubelet := fault(component.PKI, reason.CAReplaced, "CA"), symptom(component.Kubelet, reason.KubeconfigInvalid)
+	leftOver.Kind, otherKubelet.Node = report.Risk, "w1"
+	refusal := fault(component.Kubeadm, reason.KubeadmRefused, "certificate")
+	refusal.Reported = true
 	traced := fault(component.Scheduler, reason.RepeatedErrors, "kube-scheduler")
 	traced.Rule, traced.Severity = "STA303", report.Medium
 	for name, c := range map[string]struct {
@@ -37,6 +41,9 @@ func TestLinks(t *testing.T) {
 		rule string
 	}{
 		"the error names etcd's address":     {toEtcd(report.NeedUnmet), flag, refused, "unmet-need"},
+		"a step that nothing has needed":     {Case{}, leftOver, symptom(component.Nodes, reason.NodesNotReady), ""},
+		"another kubelet's credentials":      {Case{}, fault(component.PKI, reason.KubeletCredentialBroken, "kubelet.conf"), otherKubelet, ""},
+		"kubeadm has said why it stops":      {Case{}, fault(component.Etcd, reason.SlowDisk, "disk"), refusal, ""},
 		"no API without etcd":                {Case{}, flag, refused, "provider-down"},
 		"etcd answered":                      {toEtcd(report.NeedMet), flag, refused, ""},
 		"etcd has not read the flag":         {Case{Up: []Party{{"cp1", component.Etcd}}}, flag, refused, ""},

@@ -1,7 +1,9 @@
 package cause
 
 import (
+	"path"
 	"slices"
+	"strings"
 	"time"
 
 	"coldplane/internal/model/component"
@@ -15,7 +17,8 @@ func (c Case) refuted(a, b *finding) bool {
 	// That an endpoint fails for its clients does not explain a fault inside its load balancer or VIP.
 	inside := b.about(component.Endpoint) && b.Kind == report.Fault && !b.fromOutside()
 	fromItsClients := a.fromOutside() && inside
-	if over || apart(a, b) || fromItsClients {
+	harmlessStep := a.is(reason.Procedure) && a.Kind == report.Risk && b.Kind != report.Risk
+	if over || apart(a, b) || fromItsClients || harmlessStep || ofAnotherKubelet(a, b) {
 		return true
 	}
 	if c.aboutSameNeed(a, b) || interprets(a, b) && b.distance == observed { // two views of one fault may be dated differently
@@ -24,6 +27,12 @@ func (c Case) refuted(a, b *finding) bool {
 	// One hint does not explain what is known and far graver.
 	hint := a.Confidence == report.Possible && b.Confidence != report.Possible && b.severity.Rank() > a.severity.Rank()+1
 	return hint || beganLater(a, b)
+}
+
+// ofAnotherKubelet reports a fault of one kubelet's own credentials, and a failure on another node.
+func ofAnotherKubelet(a, b *finding) bool {
+	own := a.says(reason.KubeletCredentialBroken) || a.is(reason.Credential) && (path.Base(a.Args.Path) == "kubelet.conf" || strings.HasPrefix(path.Base(a.Args.Path), "kubelet-client"))
+	return own && !sameNode(a, b) && (b.about(component.Kubelet) || b.says(reason.KubeletCredentialBroken))
 }
 
 func apart(a, b *finding) bool { return differ(a.cluster, b.cluster) }

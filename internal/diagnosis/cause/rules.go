@@ -194,7 +194,8 @@ func (Case) cannotWork(a, b *finding) bool {
 
 // providerDown: b waits, and a stops something without which b's component cannot work.
 func (c Case) providerDown(a, b *finding) bool {
-	givesUp := b.wraps() && b.is(reason.Unclassified, reason.Container) && !b.namesSetting()
+	saysWhy := b.namesSetting() || b.says(reason.KubeadmRefused) && b.Kind == report.Fault
+	givesUp := b.wraps() && b.is(reason.Unclassified, reason.Container) && !saysWhy
 	unhealthy := b.says(reason.ProbeFailed, reason.NotRunning) && b.about(component.APIServer) // it does not live without etcd
 	if !b.waits() && !givesUp && !unhealthy {
 		return false

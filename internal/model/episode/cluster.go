@@ -89,7 +89,7 @@ func (c *Cluster) Expected(f *report.Finding) msg.Text {
 	if n := c.nodes[f.Node]; n != nil && n.JoinStopped && notWritten {
 		return msg.Text("That is normal, because kubeadm stopped before it had set this up.")
 	}
-	if n := c.nodes[f.Node]; n != nil && n.NotJoined && (f.Reason == reason.MemberRemoved || f.Reason == reason.StaleMember) {
+	if n := c.nodes[f.Node]; n != nil && (n.NotJoined || n.JoinStopped) && (f.Reason == reason.MemberRemoved || f.Reason == reason.StaleMember) {
 		return msg.Text("That is normal, because the node has been reset, which removes its member.")
 	}
 	if class != reason.Unavailable && f.Reason != reason.NotRunning && f.Reason != reason.RepeatedErrors && f.Reason != reason.RuntimeDown {

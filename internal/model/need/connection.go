@@ -121,11 +121,11 @@ func (c client) connectionNeed(f Failure) *Need {
 var criSockets = []string{"/run/containerd/containerd.sock", "/run/crio/crio.sock", "/run/cri-dockerd.sock", "/run/dockershim.sock",
 	"/run/k3s/containerd/containerd.sock", "/run/k3s/cri-dockerd/cri-dockerd.sock", "/run/k0s/containerd.sock", "/var/snap/microk8s/common/run/containerd.sock"}
 
-// isCRISocket reports that an address is the kubelet's configured endpoint or, if none is known, a
+// isCRISocket reports that an address is the kubelet's configured endpoint or, if none is known to be in effect, a
 // runtime's usual one. The kubelet also logs the runtime's failures to dial shims and plugins.
 func (c client) isCRISocket(address string) bool {
 	if s := c.settings.Last("container-runtime-endpoint", "containerRuntimeEndpoint"); s != nil && isAddress(s) {
-		return addressOf(s.Value) == socketPath(address)
+		return addressOf(s.Value) == socketPath(address) || c.unread(s) && slices.Contains(criSockets, socketPath(address))
 	}
 	return slices.Contains(criSockets, socketPath(address))
 }
@@ -181,7 +181,7 @@ func (c client) proxyFor(address string) *config.Setting {
 // connectionCause looks at both ends of a connection.
 func (c client) connectionCause(n *Need) *Cause {
 	var out *Cause
-	for _, look := range []func(*Need) *Cause{c.deniedConnection, c.webhookDown, c.proxyInTheWay, c.nameLost, c.withoutCRI, c.kubeletClosed, c.filtered, c.listensElsewhere, c.endpointFails} {
+	for _, look := range []func(*Need) *Cause{c.deniedConnection, c.webhookDown, c.proxyInTheWay, c.nameLost, c.withoutCRI, c.kubeletClosed, c.filtered, c.notRestarted, c.listensElsewhere, c.hostsDiffer, c.endpointFails} {
 		if out = look(n); out != nil {
 			break
 		}
@@ -394,6 +394,9 @@ func (c client) endpointFails(n *Need) *Cause {
 		return nil
 	}
 	text := msg.Sprintf("The load balancer or virtual IP at %s does not answer, although kube-apiserver on %s is up.", n.Target, c.all.nodes[ready].Name)
+	if address := c.unheld(n); address != "" {
+		text = msg.Sprintf("The virtual IP at %s does not answer, and no collected node holds %s. keepalived runs, and kube-apiserver on %s is up.", n.Target, address, c.all.nodes[ready].Name)
+	}
 	why := reason.EndpointUnusable
 	if closes {
 		why, text = reason.NoBackend, msg.Sprintf("The load balancer at %s has no working backend, although kube-apiserver on %s is up. It accepts connections and closes them.", n.Target, c.all.nodes[ready].Name)

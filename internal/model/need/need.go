@@ -16,6 +16,7 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/objects"
+	"coldplane/analyze/provenance"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/diagnosis/observe/over"
@@ -83,7 +84,7 @@ type Cause struct {
 // OfCluster are the needs of all components of all nodes. The fact is always there.
 var OfCluster = &analyze.Fact[[]*Need]{
 	Name: "need.cluster", Scope: analyze.PerCluster, Ambient: true,
-	Needs: []analyze.Need{health.OnNode, config.OnNode, episode.OnNode, logs.OnNode, cri.OnNode, objects.Any,
+	Needs: []analyze.Need{provenance.OfNode, health.OnNode, config.OnNode, episode.OnNode, logs.OnNode, cri.OnNode, objects.Any,
 		host.Ladder, host.Sockets, host.Interfaces, host.Mounts, host.Processes, host.Filters, host.Ruleset, host.Denials, host.Machine},
 	Compute: func(c *analyze.Ctx) ([]*Need, error) {
 		all := gather(c)

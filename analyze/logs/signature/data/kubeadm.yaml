@@ -678,6 +678,7 @@
       fix:
         - text: Fix what the error names, which is the registry's name, the way to it, its certificate, the credentials or the image's tag. The container runtime pulls, with its own proxy settings.
         - text: Check imageRepository in kubeadm's configuration. Then run the same kubeadm command again.
+          look: kubeadm
 
 - name: preflight-resources
   id: Q35
