@@ -57,7 +57,7 @@ func TestRuntimeMovedToAnotherSocket(t *testing.T) {
 }
 
 func TestHostsFileWithTheOldVirtualIP(t *testing.T) {
-	for others, blamed := range map[string]bool{"10.0.0.50": true, "10.0.0.10": false, "127.0.0.1": false} {
+	for others, blamed := range map[string]bool{"10.0.0.50": true, "10.0.0.10": false, "127.0.0.1": false, "10.0.0.11": false} {
 		s := newScene(t, "ha")
 		s.base(s.now)
 		for _, n := range s.nodes {

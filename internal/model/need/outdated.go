@@ -52,9 +52,7 @@ func (c client) hostsDiffer(n *Need) *Cause {
 	}
 	for _, o := range c.all.nodes {
 		theirs := o.resolve(name)
-		advertised := o.config.Of(component.APIServer).Last("advertise-address")
-		toItself := loopback(theirs) || advertised != nil && advertised.Value == theirs // as control plane nodes do to bypass a load balancer
-		if theirs == name || theirs == own || toItself || !o.as(c.name).answers(n.Target) {
+		if theirs == name || theirs == own || c.all.isAPIServer(theirs) || !o.as(c.name).answers(n.Target) {
 			continue
 		}
 		at := c.Ref("/etc/hosts")
@@ -66,6 +64,14 @@ func (c client) hostsDiffer(n *Need) *Cause {
 		return out
 	}
 	return nil
+}
+
+// isAPIServer reports an address that bypasses the load balancer, and so answers while that is down.
+func (all *cluster) isAPIServer(address string) bool {
+	return loopback(address) || slices.ContainsFunc(all.nodes, func(n *node) bool {
+		s := n.config.Of(component.APIServer).Last("advertise-address")
+		return s != nil && s.Value == address
+	})
 }
 
 // unheld returns the address that a client finds no machine at, if keepalived runs and no node has that address. It is "" otherwise.
