@@ -36,6 +36,7 @@ func whereKeyIs(p *analyze.Pass, set *objects.Set, n *bundle.Node, own *config) 
 }
 
 // runsWith reports that a node's API server is up, and that it started before its configuration was last written.
+// up is false unless both times are known.
 func runsWith(p *analyze.Pass, n *bundle.Node, c *config) (up, outdated bool) {
 	h, err := health.OnNode.Try(p, n)
 	file, statErr := n.Stat(c.Ref.Origin)
@@ -43,7 +44,7 @@ func runsWith(p *analyze.Pass, n *bundle.Node, c *config) (up, outdated bool) {
 		return false, false
 	}
 	api := h.Of(component.APIServer)
-	return api.Now().State == health.Up, !api.Started().IsZero() && file.ModTime.Unix() > api.Started().Unix()
+	return api.Now().State == health.Up && !api.Started().IsZero() && !file.ModTime.IsZero(), file.ModTime.Unix() > api.Started().Unix()
 }
 
 // readsAll reports that the configuration has a provider for every stored value.

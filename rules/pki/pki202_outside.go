@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	creds "coldplane/analyze/pki"
+	"coldplane/bundle"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/health"
@@ -113,7 +114,8 @@ func stillSelfSigned(p *analyze.Pass, n *creds.Node, config string) bool {
 	h, noHealth := health.OnNode.Try(p, n.Node)
 	written, noConfig := n.Node.Stat(config)
 	_, noOwn := n.Node.Stat(creds.SelfSigned)
-	if errors.Join(noHealth, noConfig, noOwn) != nil || len(n.ByRole(creds.KubeletServing)) > 0 || !ownTimes(p, n.Node) || lacksCertificate(p, n.Node.Name) {
+	_, issued := n.Node.Stat(creds.CurrentServing) // one that was only not collected may be in use
+	if errors.Join(noHealth, noConfig, noOwn) != nil || !bundle.IsAbsent(issued) || len(n.ByRole(creds.KubeletServing)) > 0 || !ownTimes(p, n.Node) || lacksCertificate(p, n.Node.Name) {
 		return false
 	}
 	running := h.Of(component.Kubelet)
