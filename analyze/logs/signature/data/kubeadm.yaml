@@ -676,7 +676,7 @@
       reason: ImagePullFailed
       says: kubeadm cannot pull the images of the control plane.
       fix:
-        - text: Fix what the error names, which is the registry's name, the way to it, its certificate, the credentials or the image's tag. The container runtime pulls, with its own proxy settings.
+        - text: Check the image's tag, and the registry's DNS name, certificate and credentials. Check the proxy settings of the container runtime too, because it pulls the images.
         - text: Check imageRepository in kubeadm's configuration. Then run the same kubeadm command again.
           look: kubeadm
 
@@ -759,7 +759,7 @@
         - text: Check whether this node works in a cluster. If so, the command was wrong for it. Do not remove anything in that case.
           look: kubeadm
           at: crictl ps --name 'kube-apiserver|etcd'; ls -lA /etc/kubernetes/manifests /var/lib/etcd
-        - text: If etcd's directory holds only lost+found, it is a new disk. Remove that empty directory with rmdir, run the command again, and skip the next steps.
+        - text: If etcd's directory holds only lost+found, it is a new disk. Remove lost+found with rmdir, run the command again, and skip the next steps.
         - text: Otherwise these files are left over. On a healthy control-plane node, remove this machine's etcd member if it is still listed.
           look: etcdctl
           at: member list -w table
