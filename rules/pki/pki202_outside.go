@@ -85,7 +85,12 @@ func kubeletRejected(p *analyze.Pass, cl *creds.Cluster, n *creds.Node) {
 		return o.CA(creds.KubeletCA) != nil && !o.CA(creds.KubeletCA).Use.Ref.IsZero() && (o == n || isWorkerOf(n, o))
 	})
 	cfg, err := kubelet.File.Try(p, n.Node)
-	if i < 0 || err != nil {
+	if i < 0 {
+		return
+	} else if err != nil {
+		if !bundle.IsAbsent(err) {
+			p.UnknownErr(bundle.KindPKI, n.Node, err)
+		}
 		return
 	}
 	ca, setting := cl.Nodes[i].CA(creds.KubeletCA), cfg.Ref("/serverTLSBootstrap")

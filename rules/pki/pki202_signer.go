@@ -47,7 +47,7 @@ func signers(p *analyze.Pass, n *creds.Node) {
 		single := path.Join(path.Dir(c.Source.Path), "signing-ca.crt")
 		p.Report(analyze.Finding{
 			Node: n.Node, Subject: c.Name(), Args: report.Args{Path: c.Source.Path}, Severity: report.Critical,
-			Text: msg.Sprintf("kube-controller-manager cannot sign with %s, which contains %d certificates. %s must name a file with exactly one. kube-controller-manager exits as soon as it becomes the leader.",
+			Text: msg.Sprintf("kube-controller-manager cannot sign with %s, which is a bundle of %d certificates. %s must name a file with exactly one. kube-controller-manager exits as soon as it becomes the leader.",
 				c.Name(), count, c.Users[0].Flag),
 			Evidence: append([]analyze.Evidence{analyze.See(c.Source.Line(second), "certificate 2 of "+fmt.Sprint(count))}, users(c)...),
 			Defect:   defect.SignerBundle{Path: c.Source.Path, Single: single, Position: max(own, 1)},

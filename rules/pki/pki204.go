@@ -155,8 +155,8 @@ func signerOnOwnNode(p *analyze.Pass, s *saNode, told map[*bundle.Node]bool) {
 		ev = append(ev, uses(k, s.verify[0])...)
 		p.Report(analyze.Finding{
 			Node: s.n.Node, Subject: "service-account key", Severity: report.Critical,
-			Text: msg.Sprintf("kube-apiserver rejects the service account tokens that %s signs. The signing key is %s (public key %s), but %s contains %s.",
-				tokenSigner(k), k.Key.Path, k.Key.SPKI.Short(), s.verify[0].Source.Name, short(s.accept)),
+			Text: msg.Sprintf("The service account signing key %s does not match %s, so kube-apiserver rejects the tokens that %s signs. Its public key is %s, but that file contains %s.",
+				k.Key.Path, s.verify[0].Source.Name, tokenSigner(k), k.Key.SPKI.Short(), short(s.accept)),
 			Evidence: ev, Defect: s.stray(),
 		})
 	}
@@ -287,8 +287,8 @@ func betweenNodes(p *analyze.Pass, s *saNode, nodes []*saNode, majority *saNode)
 			}
 			p.Report(analyze.Finding{
 				Node: s.n.Node, Subject: "service-account key", Severity: report.Critical,
-				Text: msg.Sprintf("kube-apiserver on %s rejects the service account tokens that this node signs. The signing key is %s (public key %s).",
-					o.n.Node.Name, k.Key.Path, k.Key.SPKI.Short()),
+				Text: msg.Sprintf("The service account signing key %s does not match the keys of kube-apiserver on %s, which rejects the tokens that this node signs. Its public key is %s.",
+					k.Key.Path, o.n.Node.Name, k.Key.SPKI.Short()),
 				Evidence: append(ev, uses(k, o.verify[0])...),
 			})
 			return

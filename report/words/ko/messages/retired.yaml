@@ -125,3 +125,6 @@
 "%d objects in etcd are encrypted with %s, which kube-apiserver does not have.": "etcd의 오브젝트 %d개가 kube-apiserver에 없는 %s(으)로 암호화되어 있습니다."
 "etcd member %s has no matching Node. No Node object has its name or address, so the machine was probably deleted.": "etcd 멤버 %s에 해당하는 Node가 없습니다. 그 이름이나 주소를 가진 Node 오브젝트가 없으므로 머신이 삭제된 것으로 보입니다."
 "The %s of %s targets the wrong endpoint, %s. The container listens on %s.": "%[2]s의 %[1]s이(가) 잘못된 엔드포인트 %[3]s을(를) 대상으로 합니다. 컨테이너의 수신 주소는 %[4]s입니다."
+"kube-apiserver rejects the service account tokens that %s signs. The signing key is %s (public key %s), but %s contains %s.": "kube-apiserver가 %s에서 서명한 서비스 어카운트 토큰을 거부합니다. 서명 키는 %s(공개 키 %s)이지만 %s에는 %s이(가) 들어 있습니다."
+"kube-apiserver on %s rejects the service account tokens that this node signs. The signing key is %s (public key %s).": "%s의 kube-apiserver가 이 노드에서 서명한 서비스 어카운트 토큰을 거부합니다. 서명 키는 %s(공개 키 %s)입니다."
+"kube-controller-manager cannot sign with %s, which contains %d certificates. %s must name a file with exactly one. kube-controller-manager exits as soon as it becomes the leader.": "%s에 인증서가 %d개 있어 kube-controller-manager가 서명에 사용할 수 없습니다. %s에는 인증서가 하나만 든 파일을 지정해야 합니다. kube-controller-manager는 리더가 되는 즉시 종료됩니다."
