@@ -64,12 +64,14 @@ func nodeName(r *nodeRoot) string {
 	return "node"
 }
 
-// isAnotherNode reports that the name in kubelet.conf is not this node's, because the host has had a different one all along.
+// isAnotherNode reports that the name in kubelet.conf is not this node's, because the host has had a different one all along,
+// or the kubelet has never been set up to use the file.
 // A cloud provider may name a node apart from its host.
 func isAnotherNode(r *nodeRoot, name string) bool {
 	own := strings.ToLower(hostName(r))
 	short, _, _ := strings.Cut(own, ".")
-	return own != "" && strings.EqualFold(own, firstName(r)) && !strings.HasPrefix(name+".", short+".") &&
+	neverRan := firstName(r) == "" && len(r.small(kubeletDir+"/config.yaml"))+len(r.small(kubeletDir+"/kubeadm-flags.env"))+len(r.small(kubeDir+"/manifests/kube-apiserver.yaml")) == 0
+	return own != "" && (neverRan || strings.EqualFold(own, firstName(r))) && !strings.HasPrefix(name+".", short+".") &&
 		!strings.Contains(string(r.small(kubeletDir+"/kubeadm-flags.env")), "--cloud-provider")
 }
 

@@ -39,3 +39,12 @@ func TestNodeName(t *testing.T) {
 		}
 	}
 }
+
+func TestNodeNameOfAWorkerThatNeverJoined(t *testing.T) {
+	n := newTree(t)
+	n.put("etc/hostname", "w1\n")
+	n.put("etc/kubernetes/kubelet.conf", "users:\n- name: system:node:cp1\n")
+	if got, err := NodeName(n.dir); err != nil || got != "w1" {
+		t.Errorf("got %q, %v, want w1", got, err)
+	}
+}

@@ -41,3 +41,23 @@ func TestNoIdentityProviderWhileAServerLacksTheKey(t *testing.T) {
 		wantPlan(t, s.report(""), "ADM301", "read-unencrypted", printed)
 	}
 }
+
+// With the file mounted, the API server would still exit for its flags.
+func TestNoMountWhileTheFlagsConflict(t *testing.T) {
+	for mode, printed := range map[string]bool{"--profiling=false": true, "--authorization-mode=Node,RBAC": false} {
+		s := newScene(t, "single")
+		n := s.nodes["cp1"]
+		s.base(s.now)
+		s.edit(n, "etc/kubernetes/manifests/kube-apiserver.yaml", "--authorization-mode=Node,RBAC", mode+"\n    - --authorization-config=/etc/kubernetes/authz/config.yaml")
+		s.put(n, "etc/kubernetes/authz/config.yaml", []byte("apiVersion: apiserver.config.k8s.io/v1\nkind: AuthorizationConfiguration\nauthorizers: [{type: RBAC, name: rbac}]\n"))
+		wantPlan(t, s.report(""), "STA202", "fix-mount", printed)
+	}
+}
+
+// A certificate for the old address would leave every other Service outside the new range.
+func TestNoReissueWhileServicesHaveTheOldRange(t *testing.T) {
+	s := newScene(t, "single")
+	s.base(s.now)
+	s.object("apiVersion: v1\nkind: Service\nmetadata: {namespace: default, name: kubernetes}\nspec: {clusterIP: 10.20.0.1}\n")
+	wantPlan(t, s.report(""), "PKI205", "reissue", false)
+}

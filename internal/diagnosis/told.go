@@ -20,6 +20,8 @@ func (x edit) tell(e *analyze.Engine, f *report.Finding, seen bool) {
 	text := msg.Sprintf("The failure of %s began when %s.", x.breaks(f), x.clause())
 	if !seen {
 		text = msg.Sprintf("There has been a fault in %s since %s.", x.breaks(f), x.clause())
+	} else if f.Reason == reason.NoSpaceAlarm { // it runs, and the alarm outlasts the edit
+		text = msg.Sprintf("etcd rejects all writes (NOSPACE), because its database has exceeded the quota since %s.", x.clause())
 	}
 	if text = msg.Sentences(text, msg.Plain(f.Message)); x.by.seen != nil {
 		text = msg.Sentences(text, msg.Sprintf(`The error is "%s".`, gist.Of(x.by.text)))

@@ -111,6 +111,10 @@ func sniNames(n *creds.Node, c *creds.Credential) []*creds.Credential {
 // sanField is where kubeadm's configuration lists further names of a certificate.
 var sanField = map[creds.Role]string{creds.APIServer: "apiServer.certSANs", creds.EtcdServer: "etcd.local.serverCertSANs", creds.EtcdPeer: "etcd.local.peerCertSANs"}
 
+func isRange(w dialled) bool { return strings.HasPrefix(w.text, "--service-cluster-ip-range") }
+
+func isService(w dialled) bool { return strings.HasPrefix(w.text, "clusterIP: ") }
+
 func lacking(p *analyze.Pass, c *creds.Credential, also []*creds.Credential, want []dialled) {
 	sev, gravest, ofRange := report.Severity(""), "", false
 	var names []string
@@ -123,7 +127,7 @@ func lacking(p *analyze.Pass, c *creds.Credential, also []*creds.Credential, wan
 		if sev == "" || w.sev.Rank() > sev.Rank() {
 			sev, gravest = w.sev, w.host
 		}
-		ofRange = ofRange || strings.HasPrefix(w.text, "--service-cluster-ip-range")
+		ofRange = ofRange || isRange(w)
 		if !slices.Contains(names, w.host) {
 			names = append(names, w.host)
 		}
@@ -142,11 +146,16 @@ func lacking(p *analyze.Pass, c *creds.Credential, also []*creds.Credential, wan
 	if len(names) > 1 {
 		text = msg.Sprintf("Certificate %s has no SANs for %s. These SANs are required by %s.", c.Name(), missing, msg.List(by, 0))
 	}
+	d := defect.MissingSANs{Certificate: c.Name(), Field: sanField[c.Role], Names: names, OfRange: ofRange}
+	if i := slices.IndexFunc(want, isRange); i >= 0 && !ofRange && slices.ContainsFunc(want, func(w dialled) bool { return w.host == gravest && isService(w) }) {
+		text = msg.Sentences(msg.Sprintf("The Service kubernetes has the address %s from another Service range, and that is not among the SANs of %s.", gravest, c.Name()), text)
+		d.OldService, ev = true, append(ev, analyze.Expect(want[i].ref, want[i].text))
+	}
 	p.Report(analyze.Finding{
 		Node: c.Node, Subject: c.Name(), Severity: sev,
 		Text:     text,
 		Evidence: append(ev, users(c)...), Args: report.Args{Path: c.Source.Path, Address: gravest},
-		Defect: defect.MissingSANs{Certificate: c.Name(), Field: sanField[c.Role], Names: names, OfRange: ofRange},
+		Defect: d,
 	})
 }
 

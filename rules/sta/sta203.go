@@ -81,6 +81,7 @@ func unknownFlags(p *analyze.Pass) error {
 		view = nil
 	}
 	requiredFlags(p, versions)
+	conflictingFlags(p)
 	badServices(p)
 	named := badConfigs(p, versions)
 	unknown := map[string]bool{}

@@ -112,6 +112,9 @@ func reissueFiles(c *cluster, root *report.Finding) *plan {
 	var files []reissue
 	for _, f := range c.findings(badFile...) {
 		n, file := c.where(f), f.Args.Path
+		if d, _ := f.Defect.(defect.MissingSANs); d.OldService { // the other Services have old addresses too
+			return nil
+		}
 		if _, lost := f.Defect.(defect.FileLost); !lost && (defect.OfNeed(f.Defect) || f.Reason == reason.FileUnreadable) {
 			continue // a new file would be as unreadable as this one
 		}

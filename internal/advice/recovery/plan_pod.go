@@ -19,6 +19,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -30,7 +31,11 @@ func container(pod *staticpod.Pod) string { return "/spec/containers/" + strconv
 // mounted where nothing looks for it, or else through a new one.
 func mountFiles(c *cluster, n *node, d defect.NotMounted) *plan {
 	pod := n.podIn(d.Manifest.Origin)
-	if pod == nil {
+	stillExits := slices.ContainsFunc(c.findings(reason.InvalidFlagValue), func(f *report.Finding) bool {
+		_, inFile := f.Defect.(defect.Misconfigured)
+		return inFile && !f.Reported && f.Confidence == report.Certain && f.Args.Change == (report.Change{}) && c.where(f) == n && f.Component == c.root().Component
+	})
+	if pod == nil || stillExits {
 		return nil
 	}
 	mounts := pod.Spec.Containers[pod.Main()].VolumeMounts

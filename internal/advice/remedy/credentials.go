@@ -28,6 +28,10 @@ func ofCredentials(p shell.Platform, d any) steps {
 		return steps{look.Do(msg.Sprintf("Copy certificate %d of %s, the one that matches the CA key, to %s.", d.Position, d.Path, d.Single)),
 			{Text: "Point --cluster-signing-cert-file of kube-controller-manager at that file, on every control plane node. Keep the bundle in the other flags."}}
 	case defect.MissingSANs:
+		if d.OldService {
+			return steps{{Text: "Finish the change of --service-cluster-ip-range. Replace the ServiceCIDR kubernetes, and create the Service kubernetes and all others again, so that they get addresses of the new range."},
+				{Text: "Set the kubelets' clusterDNS to the new address of kube-dns, and restart the pods."}}
+		}
 		var out steps
 		if d.OfRange {
 			out = do("Check that --service-cluster-ip-range was meant to change, because existing Services keep their addresses. If not, set it back and skip the next steps.")

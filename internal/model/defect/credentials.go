@@ -25,6 +25,7 @@ type (
 		Certificate, Field string
 		Names              []string
 		OfRange            bool // one of them follows from --service-cluster-ip-range
+		OldService         bool // one is the address that the Service kubernetes has from an earlier range
 	}
 	// BadKubeconfig is one that does not load. Of is "" if no component uses it.
 	BadKubeconfig struct{ Path, Of string }

@@ -1,0 +1,52 @@
+package sta
+
+import (
+	"slices"
+	"strings"
+
+	"coldplane/analyze"
+	"coldplane/analyze/running"
+	"coldplane/analyze/staticpod"
+	"coldplane/internal/model/defect"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// replacements are the configuration files of kube-apiserver, with the beginnings of the flags that each
+// replaces. It exits if it gets both (pkg/kubeapiserver/options: authorization.go, authentication.go).
+var replacements = []struct {
+	file  string
+	flags []string
+}{
+	{"authorization-config", []string{"authorization-mode", "authorization-webhook-"}},
+	{"authentication-config", []string{"oidc-"}},
+}
+
+// conflictingFlags reports a manifest that has such a file beside a flag that it replaces.
+func conflictingFlags(p *analyze.Pass) {
+	m, err := staticpod.Manifests.Try(p, p.Node())
+	if err != nil || m.Component(staticpod.APIServer) == nil || m.Component(staticpod.APIServer).Main() < 0 {
+		return
+	}
+	pod := m.Component(staticpod.APIServer)
+	for _, r := range replacements {
+		file, isSet := pod.Flag(r.file)
+		if !isSet || file.Value == "" {
+			continue
+		}
+		for _, token := range running.PodTokens(pod) {
+			old, isFlag := pod.Flag(token.Name)
+			if !isFlag || !slices.ContainsFunc(r.flags, func(prefix string) bool { return strings.HasPrefix(token.Name, prefix) }) {
+				continue
+			}
+			p.Report(analyze.Finding{
+				Subject: "kube-apiserver --" + r.file, Severity: report.High, Reason: reason.InvalidFlagValue, Args: report.Args{Flag: token.Name},
+				Text:     msg.Sprintf("kube-apiserver cannot start with both --%s and --%s.", r.file, token.Name),
+				Evidence: []analyze.Evidence{analyze.See(old.Ref, old.Text()), analyze.Context(file.Ref, file.Text())},
+				Defect:   defect.Misconfigured{At: old.Ref, Edit: msg.Sprintf("Move what --%s sets into %s, and remove the flag.", token.Name, file.Value)},
+			})
+			break
+		}
+	}
+}
