@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"crypto/x509"
 	"encoding/pem"
+	"errors"
+	"io/fs"
 	"os"
 	"path"
 	"slices"
@@ -64,13 +66,19 @@ func nodeName(r *nodeRoot) string {
 	return "node"
 }
 
+// setUpFiles are written when a node joins, or when its kubelet first runs.
+var setUpFiles = []string{kubeletDir + "/pki/kubelet.crt", kubeletDir + "/config.yaml", kubeletDir + "/kubeadm-flags.env", kubeDir + "/manifests/kube-apiserver.yaml"}
+
 // isAnotherNode reports that the name in kubelet.conf is not this node's, because the host has had a different one all along,
 // or the kubelet has never been set up to use the file.
 // A cloud provider may name a node apart from its host.
 func isAnotherNode(r *nodeRoot, name string) bool {
 	own := strings.ToLower(hostName(r))
 	short, _, _ := strings.Cut(own, ".")
-	neverRan := firstName(r) == "" && len(r.small(kubeletDir+"/config.yaml"))+len(r.small(kubeletDir+"/kubeadm-flags.env"))+len(r.small(kubeDir+"/manifests/kube-apiserver.yaml")) == 0
+	neverRan := !slices.ContainsFunc(setUpFiles, func(file string) bool {
+		_, err := r.lstat(file)
+		return !errors.Is(err, fs.ErrNotExist) // a file that cannot be looked at may be there
+	})
 	return own != "" && (neverRan || strings.EqualFold(own, firstName(r))) && !strings.HasPrefix(name+".", short+".") &&
 		!strings.Contains(string(r.small(kubeletDir+"/kubeadm-flags.env")), "--cloud-provider")
 }

@@ -47,4 +47,8 @@ func TestNodeNameOfAWorkerThatNeverJoined(t *testing.T) {
 	if got, err := NodeName(n.dir); err != nil || got != "w1" {
 		t.Errorf("got %q, %v, want w1", got, err)
 	}
+	n.put("var/lib/kubelet/config.yaml", "")
+	if got, err := NodeName(n.dir); err != nil || got != "cp1" {
+		t.Errorf("with an emptied config.yaml: got %q, %v, want cp1", got, err)
+	}
 }

@@ -117,3 +117,35 @@ func TestRefusalsOfKubeadm(t *testing.T) {
 		})
 	}
 }
+
+func TestAServerNamesTheSettingsThatDiffer(t *testing.T) {
+	const at = `time="2026-05-31T23:59:00Z" `
+	var journal string
+	for before, settings := range [][]string{{"ClusterIPRanges.slice[0].IP.slice[13]", "secrets-encryption"}, {"egress-selector-mode"}} {
+		ago := time.Duration(before) * time.Minute
+		run := serverLine(ago+time.Second, "k3s[812]", at+`level=info msg="Starting k3s v1.31.4+k3s1 (a562d090)"`)
+		for _, s := range settings {
+			run += serverLine(ago, "k3s[812]", at+`level=warning msg="critical configuration mismatched: `+s+`"`)
+		}
+		journal = run + serverLine(ago, "k3s[812]", at+`level=fatal msg="starting kubernetes: preparing server: failed to validate server configuration: critical configuration value mismatch between servers"`) +
+			serverLine(ago, "systemd[1]", "k3s.service: Main process exited, code=exited, status=1/FAILURE") + journal
+	}
+	r := refusalReport(t, "journal.log", journal)
+	if f := r.HeadlineFinding(); f == nil || !strings.Contains(f.Message, "The log names ClusterIPRanges and secrets-encryption.") {
+		t.Errorf("the headline is %+v", f)
+	}
+}
+
+func TestAPullFromARegistryThatIsNotTrusted(t *testing.T) {
+	for cause, want := range map[string]string{
+		"tls: failed to verify certificate: x509: certificate signed by unknown authority": "does not trust the CA of the registry",
+		"dial tcp 192.0.2.1:443: i/o timeout":                                              "kubeadm cannot pull the images of the control plane.",
+	} {
+		r := refusalReport(t, "terminal.txt", "root@cp1:~# kubeadm init\nerror execution phase preflight: [preflight] Some fatal errors occurred:\n"+
+			"\t[ERROR ImagePull]: failed to pull image images.example/kube-apiserver:v1.33.1: failed to pull image images.example/kube-apiserver:v1.33.1: failed to pull and unpack image "+
+			`"images.example/kube-apiserver:v1.33.1": failed to resolve reference "images.example/kube-apiserver:v1.33.1": failed to do request: Head "https://images.example/v2/kube-apiserver/manifests/v1.33.1": `+cause+"\n")
+		if f := r.HeadlineFinding(); f == nil || !strings.Contains(f.Message, want) {
+			t.Errorf("%s: the headline is %+v", cause, f)
+		}
+	}
+}

@@ -1,8 +1,10 @@
 package diagnosis
 
 import (
+	"strings"
 	"testing"
 
+	"coldplane/analyze"
 	"coldplane/internal/model/change"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
@@ -26,5 +28,17 @@ func TestAnEditSaysWhatItBreaks(t *testing.T) {
 		if got := c.edit.breaks(&c.finding).String(); got != c.want {
 			t.Errorf("%s and a finding about %s: got %q, want %q", c.edit.name, c.finding.Component, got, c.want)
 		}
+	}
+}
+
+func TestALoweredQuotaIsNoFailureOfEtcd(t *testing.T) {
+	lowered := edit{
+		event: report.Event{Ref: &report.Evidence{}, Change: &report.Changed{Type: change.Manifest}},
+		name:  "/etc/kubernetes/manifests/etcd.yaml", field: &report.ChangedField{Name: "--quota-backend-bytes", To: "1000"},
+	}
+	f := report.Finding{Component: component.Etcd, Reason: reason.NoSpaceAlarm}
+	lowered.tell(new(analyze.Engine), &f, true)
+	if want := "etcd rejects all writes (NOSPACE), because its database has exceeded the quota since --quota-backend-bytes=1000 was set in etcd.yaml"; !strings.HasPrefix(f.Message, want) {
+		t.Errorf("got %q, want %q", f.Message, want)
 	}
 }

@@ -51,6 +51,10 @@ type dialled struct {
 	sev  report.Severity
 }
 
+// An apiService has the addresses of the Service kubernetes: the first of --service-cluster-ip-range,
+// and the one in the database if that is another. Each is empty if it is not known.
+type apiService struct{ ofRange, stored string }
+
 func namesMissing(p *analyze.Pass) error {
 	cl, _ := creds.Joined.In(p)
 	cfg, err := running.Config.Try(p, nil)
@@ -65,9 +69,10 @@ func namesMissing(p *analyze.Pass) error {
 		}
 		for _, c := range n.Credentials {
 			var want []dialled
+			var service apiService
 			switch c.Role {
 			case creds.APIServer:
-				want = apiNames(p, cl, n, pod(d, staticpod.APIServer), cfg)
+				want, service = apiNames(p, cl, n, pod(d, staticpod.APIServer), cfg)
 				if d != nil {
 					for _, a := range vip.OfAPI(d) {
 						want = append(want, dialled{a.Host, msg.Text("clients of the kube-vip address"), a.Ref, a.Text, report.High})
@@ -84,7 +89,7 @@ func namesMissing(p *analyze.Pass) error {
 				continue
 			}
 			judged++
-			lacking(p, c, sniNames(n, c), want)
+			lacking(p, c, sniNames(n, c), want, service)
 		}
 	}
 	if judged == 0 {
@@ -111,11 +116,7 @@ func sniNames(n *creds.Node, c *creds.Credential) []*creds.Credential {
 // sanField is where kubeadm's configuration lists further names of a certificate.
 var sanField = map[creds.Role]string{creds.APIServer: "apiServer.certSANs", creds.EtcdServer: "etcd.local.serverCertSANs", creds.EtcdPeer: "etcd.local.peerCertSANs"}
 
-func isRange(w dialled) bool { return strings.HasPrefix(w.text, "--service-cluster-ip-range") }
-
-func isService(w dialled) bool { return strings.HasPrefix(w.text, "clusterIP: ") }
-
-func lacking(p *analyze.Pass, c *creds.Credential, also []*creds.Credential, want []dialled) {
+func lacking(p *analyze.Pass, c *creds.Credential, also []*creds.Credential, want []dialled, service apiService) {
 	sev, gravest, ofRange := report.Severity(""), "", false
 	var names []string
 	var by []msg.Text
@@ -127,7 +128,7 @@ func lacking(p *analyze.Pass, c *creds.Credential, also []*creds.Credential, wan
 		if sev == "" || w.sev.Rank() > sev.Rank() {
 			sev, gravest = w.sev, w.host
 		}
-		ofRange = ofRange || isRange(w)
+		ofRange = ofRange || w.host == service.ofRange
 		if !slices.Contains(names, w.host) {
 			names = append(names, w.host)
 		}
@@ -147,7 +148,7 @@ func lacking(p *analyze.Pass, c *creds.Credential, also []*creds.Credential, wan
 		text = msg.Sprintf("Certificate %s has no SANs for %s. These SANs are required by %s.", c.Name(), missing, msg.List(by, 0))
 	}
 	d := defect.MissingSANs{Certificate: c.Name(), Field: sanField[c.Role], Names: names, OfRange: ofRange}
-	if i := slices.IndexFunc(want, isRange); i >= 0 && !ofRange && slices.ContainsFunc(want, func(w dialled) bool { return w.host == gravest && isService(w) }) {
+	if i := slices.IndexFunc(want, func(w dialled) bool { return w.host == service.ofRange }); i >= 0 && !ofRange && gravest == service.stored {
 		text = msg.Sentences(msg.Sprintf("The Service kubernetes has the address %s from another Service range, and that is not among the SANs of %s.", gravest, c.Name()), text)
 		d.OldService, ev = true, append(ev, analyze.Expect(want[i].ref, want[i].text))
 	}
@@ -181,9 +182,8 @@ func outvoted(p *analyze.Pass, cl *creds.Cluster, own string) bool {
 }
 
 // apiNames are the hosts a node's API server is called by.
-func apiNames(p *analyze.Pass, cl *creds.Cluster, n *creds.Node, api *staticpod.Pod, cfg *kubeadm.Config) []dialled {
+func apiNames(p *analyze.Pass, cl *creds.Cluster, n *creds.Node, api *staticpod.Pod, cfg *kubeadm.Config) (out []dialled, service apiService) {
 	pods := msg.Text("pods (Service kubernetes)")
-	var out []dialled
 	own := map[string]bool{}
 	if api != nil {
 		if f, ok := api.Flag("advertise-address"); ok && f.Value != "" {
@@ -192,12 +192,13 @@ func apiNames(p *analyze.Pass, cl *creds.Cluster, n *creds.Node, api *staticpod.
 		}
 		if f, ok := api.Flag("service-cluster-ip-range"); ok && !outvoted(p, cl, f.Value) {
 			if ip := creds.FirstAddress(f.Value); ip != "" {
-				out = append(out, dialled{ip, pods, f.Ref, f.Text(), report.High})
+				service.ofRange, out = ip, append(out, dialled{ip, pods, f.Ref, f.Text(), report.High})
 			}
 		}
 	}
 	if s, err := objects.Any.Try(p, nil); err == nil {
 		if svc, err := s.Service("default", "kubernetes"); err == nil && net.ParseIP(svc.Value.Spec.ClusterIP) != nil && !stated(out, svc.Value.Spec.ClusterIP) {
+			service.stored = svc.Value.Spec.ClusterIP
 			out = append(out, dialled{svc.Value.Spec.ClusterIP, pods, svc.Ref, "clusterIP: " + svc.Value.Spec.ClusterIP, report.High})
 		}
 	}
@@ -238,7 +239,7 @@ func apiNames(p *analyze.Pass, cl *creds.Cluster, n *creds.Node, api *staticpod.
 			out = append(out, dialled{c.VerifiedName(), msg.Plain(c.Name), c.ServerRef, "server: " + c.ServerText, sev})
 		}
 	}
-	return out
+	return out, service
 }
 
 // astray reports an address that few of a node's kubeconfigs hold, while the others

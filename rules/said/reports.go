@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/logs"
@@ -113,6 +114,19 @@ func Of(rule, set string, s *signature.Signature) (l Line, ok bool) {
 // OfExit returns the report that a rule holds for the words with which a program exited.
 func OfExit(rule string, w *logs.LastWords) (l Line, ok bool) {
 	return first(rule, "exit", w.Signature, func(l *Line) bool { return l.fits(w.Text + " " + w.Line.Excerpt) })
+}
+
+// NamedBefore returns what the lines of Why name in the last seconds before an exit. n may be nil.
+func (l *Line) NamedBefore(n *logs.Node, exit *logs.LastWords) (names []string, evidence []analyze.Evidence) {
+	if n == nil || l.Why == nil {
+		return nil, nil
+	}
+	for _, h := range n.Hits(0, l.Why...) {
+		if name := h.Value("output"); h.Kept() && name != "" && exit.Line.Time.Sub(h.Time).Abs() <= 2*time.Second && !slices.Contains(names, name) {
+			names, evidence = append(names, name), append(evidence, analyze.Context(h.Ref(), h.Excerpt()))
+		}
+	}
+	return names, evidence
 }
 
 func first(rule, set string, s *signature.Signature, wanted func(*Line) bool) (l Line, ok bool) {

@@ -294,7 +294,11 @@ func (j *judgement) recorded(f *analyze.Finding, what account, e *ending) bool {
 	if !ok {
 		return false
 	}
-	f.Text = msg.Sentences(msg.Plain(line.Says), what.lastRun(e))
+	f.Text = msg.Plain(line.Says)
+	if names, evidence := line.NamedBefore(j.log, w); names != nil {
+		f.Text, f.Evidence = msg.Sentences(f.Text, msg.Sprintf("The log names %s.", msg.List(names, 0))), append(f.Evidence, evidence...)
+	}
+	f.Text = msg.Sentences(f.Text, what.lastRun(e))
 	f.Kind, f.Fix, f.Defect = cmp.Or(line.Kind, report.Fault), line.Fix, nil
 	return true
 }

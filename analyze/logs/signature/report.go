@@ -36,7 +36,7 @@ type Report struct {
 	Reason    report.Reason
 	Component report.ComponentName
 	Says      string   // a whole sentence that states the fault; %s is the node, unless Named
-	Why       []string // signatures of lines that say why; the newest that names the subject is quoted too
+	Why       []string // signatures of lines that say why; the newest that names the subject is quoted too, and of an exit the output of each in its run
 	Fix       []Advice
 }
 

@@ -43,6 +43,9 @@ func For(root *report.Finding, explained []*report.Finding) msg.Text {
 	case reason.RestoredWithDefaultIdentity, reason.StaleAfterRestore, reason.SnapshotOverQuota, reason.RestoredForeignData, reason.ClusterSplit:
 		return msg.Text("Do not let API servers write to both clusters, and do not delete either data directory.")
 	case reason.StaleMember, reason.MemberNotStarted:
+		if root.Reported && root.Reason == reason.StaleMember { // a line of a log does not show that a member is gone
+			return msg.Text("Do not remove a member whose machine still runs etcd.")
+		}
 		return msg.Text("Do not add a member before you remove the stale one.")
 	case reason.AddressChanged, reason.NodeRenamed:
 		return msg.Text("Do not issue new certificates before you decide whether the old address can be restored.")

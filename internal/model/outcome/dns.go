@@ -99,7 +99,7 @@ func (all *cluster) dnsMiswired(f analyze.Finding, o owner, backend objects.Back
 	}
 	if n, address := all.otherResolver(backend.Object); n != nil {
 		at := n.kubelet.Ref("/clusterDNS")
-		f = because(f, report.GroundsMeasured, msg.Sprintf("The kubelet's clusterDNS is %s, but the Service kube-dns has the address %s. The first does not answer.", address, backend.Object.Spec.ClusterIP),
+		f = because(f, report.GroundsMeasured, msg.Sprintf("The kubelet's clusterDNS is %s, but the Service kube-dns has the address %s. No DNS server answers at %s.", address, backend.Object.Spec.ClusterIP, address),
 			defect.Misconfigured{At: at, Edit: msg.Sprintf("Set clusterDNS to %s.", backend.Object.Spec.ClusterIP)}, analyze.See(at, "clusterDNS: "+address), analyze.Expect(backend.Ref, "clusterIP: "+backend.Object.Spec.ClusterIP))
 		f.Node, f.Args.Flag = n.Node, "clusterDNS"
 		return []analyze.Finding{f}

@@ -1392,9 +1392,12 @@
       severity: high
       says: etcd already has a member with the name of %s (lost data or duplicate name).
       fix:
-        - text: Check whether another machine has this node name. If so, give this one a unique name.
+        - text: Check whether another machine has this node name. If so, give this one a unique name and skip the other steps.
           look: anywhere
           at: kubectl get nodes -o wide
+        - text: Check that the other members are healthy and have quorum without this one.
+          look: etcdctl
+          at: endpoint health --cluster
         - text: If this machine was a member before, delete its Node on a healthy server (kubectl delete node). That also removes the etcd member.
         - text: Archive the node's etcd data directory on another machine. Then join the node again with an empty data directory.
 

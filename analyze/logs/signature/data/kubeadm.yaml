@@ -669,6 +669,7 @@
       rank: 6
       set: words
       with: ['[ERROR ImagePull]']
+      without: ['signed by unknown authority']
       until: [PodSynced]
       unless: outlived
       subject: runtime
@@ -678,6 +679,21 @@
       fix:
         - text: Check the image's tag, and the registry's DNS name, certificate and credentials. Check the proxy settings of the container runtime too, because it pulls the images.
         - text: Check imageRepository in kubeadm's configuration. Then run the same kubeadm command again.
+          look: kubeadm
+    - rule: NOD107
+      rank: 6
+      set: words
+      with: ['signed by unknown authority']
+      until: [PodSynced]
+      unless: outlived
+      subject: runtime
+      severity: high
+      reason: ImagePullFailed
+      says: kubeadm cannot pull the images of the control plane, because the container runtime does not trust the CA of the registry or of a proxy.
+      fix:
+        - text: Get the CA certificate from whoever runs the registry or the proxy. Do not turn off the verification.
+        - text: Add it to the host's trust store (update-ca-certificates or update-ca-trust), and restart the container runtime. Running containers are not affected.
+        - text: Run the same kubeadm command again.
           look: kubeadm
 
 - name: preflight-resources

@@ -309,11 +309,24 @@
     - rule: STA302
       set: exit
       says: The server cannot join because a setting that all servers must share differs from that of the cluster.
+      why: [server-setting-named]
       fix:
-        - text: Find the settings that differ in the warnings before the error.
+        - text: Find the settings that differ in the warnings before the error. ClusterIPRanges is cluster-cidr, ServiceIPRanges is service-cidr and ClusterDNSs is cluster-dns.
           look: host
           at: journalctl -u k3s -u rke2-server --no-pager | grep 'critical configuration' | tail
         - text: Give this server the values that the running servers use, such as cluster-cidr, service-cidr or secrets-encryption. Leave the running servers as they are. Then restart the service.
+
+- name: server-setting-named
+  texts:
+    - 'critical configuration mismatched: '
+  by: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd]
+  in: text
+  means: A server names a shared setting that differs
+  reason: FlagsDiffer
+  pattern: 'mismatched: (?P<output>[A-Za-z-]+)'
+  sample: 'time="2026-05-31T23:59:00Z" level=warning msg="critical configuration mismatched: secrets-encryption"'
+  source: k3s-io/k3s pkg/cluster/bootstrap.go
+  rules: [STA302]
 
 - name: node-password-rejected
   texts:

@@ -99,7 +99,7 @@
 "On a healthy control-plane node, find the member with this machine's address. Remove it unless its etcd is running.": "정상인 컨트롤 플레인 노드에서 이 머신의 주소를 가진 멤버를 찾으십시오. 그 etcd가 실행 중이 아니면 제거하십시오."
 "Clean up what the failed attempt left on this machine, then join again.": "실패한 시도가 이 머신에 남긴 것을 정리한 뒤 다시 합류시키십시오."
 "etcd already has a member with the name of %s (lost data or duplicate name).": "etcd에 %s과(와) 이름이 같은 멤버가 이미 있습니다(데이터 손실 또는 이름 중복)."
-"Check whether another machine has this node name. If so, give this one a unique name.": "다른 머신이 이 노드 이름을 쓰는지 확인하십시오. 그렇다면 이 머신에 고유한 이름을 주십시오."
+"Check whether another machine has this node name. If so, give this one a unique name and skip the other steps.": "다른 머신이 이 노드 이름을 쓰는지 확인하십시오. 그렇다면 이 머신에 고유한 이름을 주고 나머지 단계는 건너뛰십시오."
 "If this machine was a member before, delete its Node on a healthy server (kubectl delete node). That also removes the etcd member.": "이 머신이 전에 멤버였다면 정상인 서버에서 그 Node를 삭제하십시오(kubectl delete node). etcd 멤버도 함께 제거됩니다."
 "The etcd member list does not match --initial-cluster.": "etcd 멤버 목록이 --initial-cluster와 일치하지 않습니다."
 "Compare the member list with --initial-cluster of the member that does not start. The flag must list every member with its name and peer URL.": "멤버 목록을 시작하지 않는 멤버의 --initial-cluster와 비교하십시오. 이 플래그에는 모든 멤버의 이름과 피어 URL이 있어야 합니다."

@@ -128,3 +128,5 @@
 "kube-apiserver rejects the service account tokens that %s signs. The signing key is %s (public key %s), but %s contains %s.": "kube-apiserver가 %s에서 서명한 서비스 어카운트 토큰을 거부합니다. 서명 키는 %s(공개 키 %s)이지만 %s에는 %s이(가) 들어 있습니다."
 "kube-apiserver on %s rejects the service account tokens that this node signs. The signing key is %s (public key %s).": "%s의 kube-apiserver가 이 노드에서 서명한 서비스 어카운트 토큰을 거부합니다. 서명 키는 %s(공개 키 %s)입니다."
 "kube-controller-manager cannot sign with %s, which contains %d certificates. %s must name a file with exactly one. kube-controller-manager exits as soon as it becomes the leader.": "%s에 인증서가 %d개 있어 kube-controller-manager가 서명에 사용할 수 없습니다. %s에는 인증서가 하나만 든 파일을 지정해야 합니다. kube-controller-manager는 리더가 되는 즉시 종료됩니다."
+"Find the settings that differ in the warnings before the error.": "오류 앞의 경고에서 서로 다른 설정을 찾으십시오."
+"Check whether another machine has this node name. If so, give this one a unique name.": "다른 머신이 이 노드 이름을 쓰는지 확인하십시오. 그렇다면 이 머신에 고유한 이름을 주십시오."

@@ -15,6 +15,7 @@
 "Do not let API servers write to both clusters, and do not delete either data directory.": "API 서버가 두 클러스터 모두에 쓰게 두지 말고, 어느 데이터 디렉터리도 삭제하지 마십시오."
 "a machine is gone but its etcd member remains": "머신은 사라졌지만 etcd 멤버가 남아 있음"
 "Do not add a member before you remove the stale one.": "오래된 멤버를 제거하기 전에 멤버를 추가하지 마십시오."
+"Do not remove a member whose machine still runs etcd.": "머신에서 etcd가 아직 실행 중인 멤버는 제거하지 마십시오."
 "an admission webhook blocks the cluster": "어드미션 웹훅이 클러스터를 막음"
 "the address or name of the node changed": "노드의 주소나 이름이 바뀜"
 "Do not issue new certificates before you decide whether the old address can be restored.": "이전 주소를 되돌릴 수 있는지 정하기 전에 새 인증서를 발급하지 마십시오."
