@@ -185,7 +185,7 @@ func (e *entry) cutBy(err error) {
 // it is stored.
 func (x *indexer) checked(tr *tar.Reader, h *tar.Header, name string, e entry, buf []byte, keep bool) error {
 	sum := archive.NewSum()
-	c, err := x.content(tr, io.TeeReader(tr, sum), h, buf)
+	c, err := x.hashedContent(tr, sum, h, buf)
 	if err == nil {
 		// What was not read, because it stays in the archive or the spool is
 		// full, still counts for the digest.
@@ -205,6 +205,17 @@ func (x *indexer) checked(tr *tar.Reader, h *tar.Header, name string, e entry, b
 	}
 	x.check.Sum(h.Name, hex.EncodeToString(sum.Sum(nil)), h.Size, content)
 	return nil
+}
+
+// hashedContent hashes a large entry of a compressed archive beside the spooling, which takes as long.
+func (x *indexer) hashedContent(tr *tar.Reader, sum io.Writer, h *tar.Header, buf []byte) (contentSource, error) {
+	r := io.TeeReader(tr, sum)
+	if x.at == nil && h.Size > 2*aheadChunks*aheadBytes {
+		ahead := newReadAhead(r)
+		defer ahead.stop()
+		r = ahead
+	}
+	return x.content(tr, r, h, buf)
 }
 
 func readAll(c contentSource, size int64) ([]byte, error) {
