@@ -223,6 +223,9 @@ func (t *fleetTally) add(r fleet.Result, total int) {
 		t.findings++
 		outcome = "analyzed, with findings"
 	}
+	if !failed && r.Verdict != "" {
+		outcome = "analyzed: " + r.Verdict
+	}
 	if result := map[int]string{exitOK: "ready", exitFindings: "blocked", exitIncomplete: "incomplete"}[r.ExitCode]; t.gate && r.Error == "" && result != "" {
 		outcome, failed = result, false
 	}

@@ -37,6 +37,7 @@ type Run struct {
 type Result struct {
 	Status
 	Flaws      string // of the report; see [Flaws]
+	Verdict    string // of the report; "" if there is none
 	Skipped    bool   // the record is from an earlier run
 	NotFetched bool   // the error is that of the transfer
 }
@@ -103,7 +104,7 @@ func (r Run) one(ctx context.Context, c cluster, hasRecord bool) (Result, error)
 		if old := decodeRecord(b); old.Fingerprint == fingerprint {
 			res := Result{Status: old.Status, Skipped: true}
 			if old.Report != nil {
-				res.Flaws = Flaws(old.Report)
+				res.Flaws, res.Verdict = Flaws(old.Report), Verdict(old.Report)
 			}
 			return res, nil
 		}
@@ -129,7 +130,7 @@ func (r Run) one(ctx context.Context, c cluster, hasRecord bool) (Result, error)
 		res.Fingerprint = fingerprint
 	}
 	if rep := decodeRecord(a.Report).Report; rep != nil {
-		if res.Flaws = Flaws(rep); nothingRecognized(rep) {
+		if res.Flaws, res.Verdict = Flaws(rep), Verdict(rep); nothingRecognized(rep) {
 			res.Error = "nothing recognized in " + c.entries[0].Key + "; run coldplane analyze on it for details"
 			res.ExitCode = exitBadInput
 		}

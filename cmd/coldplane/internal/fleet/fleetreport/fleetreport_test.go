@@ -127,6 +127,9 @@ func TestText(t *testing.T) {
 Upgrade to v1.35.0: 2 blocked, 1 incomplete, 0 ready, 1 not checked
 Reference times: 2026-06-01, unknown for 1 cluster
 
+Clusters (1 shown, 3 more)
+  b  incident  1 critical, upgrade blocked
+
 Ongoing incidents
   b  control plane down  The port is wrong [STA201]
 
@@ -140,13 +143,13 @@ Upgrade audit incomplete
   c  1 check lacked data. Collect the etcd database.
 
 Next certificate expiries: unknown for 3 clusters
-  a  2026-05-30  expired as of 2026-06-01  apiserver on cp1
+  a  2026-05-30  expired  apiserver on cp1, as of 2026-06-01
 
 etcd databases nearest their quota: unknown for 3 clusters
   a  50.0%  1 MiB of 2 MiB on cp2, NOSPACE alarm
 
 Commonest findings (1 shown, 1 more)
-  HIGH  2 clusters  Stale member [UPG402]
+  HIGH  1 cluster  Stale member [UPG402], and low in 1 more
 
 Versions in use (clusters)
   Kubernetes  v1.34.9 (1), v1.34.10 (1), unknown (3)

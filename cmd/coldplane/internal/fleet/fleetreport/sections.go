@@ -90,7 +90,7 @@ func (s *Summary) upgradeLine() string {
 func (s *Summary) sections() []section {
 	detail := func(c *Cluster) []string { return []string{c.Detail} }
 	all := []section{
-		s.incidents(),
+		s.clusters(), s.incidents(),
 		{id: "errors", menu: "Not analyzed", title: "Not analyzed", heads: []string{"Cluster", "Error"}, rows: rowsOf(s.withStatus(NoReport), worstFirst, detail)},
 		{id: "unknown", menu: "Unknown", title: "State unknown", heads: []string{"Cluster", "Why"}, rows: rowsOf(s.withStatus(Unknown), worstFirst, detail)},
 		s.upgrades(Blocked, "Blocked", "Upgrade blocked"),
@@ -108,6 +108,27 @@ func rowsOf(clusters []*Cluster, order func(a, b *Cluster) int, cells func(*Clus
 	}
 	return rows
 }
+
+// clusters has one row for each.
+func (s *Summary) clusters() section {
+	rows := rowsOf(s.where(func(*Cluster) bool { return true }), worstFirst, func(c *Cluster) []string {
+		var counts []string
+		if n := c.Counts; n != nil {
+			for i, count := range []int{n.Critical, n.High, n.Medium, n.Low} {
+				if count > 0 {
+					counts = append(counts, fmt.Sprint(count, " ", report.Severities()[i]))
+				}
+			}
+		}
+		if c.Upgrade.State != NotChecked && c.Status != NoReport {
+			counts = append(counts, "upgrade "+c.Upgrade.label())
+		}
+		return []string{c.Status.words(), strings.Join(counts, ", ")}
+	})
+	return section{id: clustersID, title: "Clusters", rows: rows}
+}
+
+const clustersID = "clusters"
 
 func (s *Summary) incidents() section {
 	rows := rowsOf(s.withStatus(Incident), worstFirst, func(c *Cluster) []string {
@@ -149,10 +170,11 @@ func (s *Summary) certificates() section {
 		default:
 			left = plaintext.Count(*cert.DaysLeft, "day") + " left"
 		}
+		which := on(cert.Name, cert.Node)
 		if cert.DaysLeft != nil && !c.AsOf.IsZero() {
-			left += " as of " + date(c.AsOf)
+			which += ", as of " + date(c.AsOf)
 		}
-		return []string{date(cert.NotAfter), left, on(cert.Name, cert.Node)}
+		return []string{date(cert.NotAfter), left, which}
 	})
 	return section{id: "certificates", menu: "Certificates", title: "Next certificate expiries", note: unknownFor("", len(s.Clusters)-len(known)),
 		heads: []string{"Cluster", "Expires", "Validity", "Certificate"}, rows: rows}
@@ -193,7 +215,13 @@ func used(d *Database) string {
 func (s *Summary) findings() section {
 	x := section{id: "findings", menu: "Findings", title: "Commonest findings", heads: []string{"Highest severity", "Found in", "Finding"}}
 	for _, f := range s.Findings {
-		x.rows = append(x.rows, row{severity: f.Severity, cells: []string{strings.ToUpper(string(f.Severity)), plaintext.Count(f.Clusters, "cluster"), tagged(f.Title, f.Rule)}})
+		text := tagged(f.Title, f.Rule)
+		for _, lower := range report.Severities() {
+			if n := f.BySeverity[lower]; n > 0 && lower != f.Severity {
+				text += fmt.Sprintf(", and %s in %d more", lower, n)
+			}
+		}
+		x.rows = append(x.rows, row{severity: f.Severity, cells: []string{strings.ToUpper(string(f.Severity)), plaintext.Count(f.BySeverity[f.Severity], "cluster"), text}})
 	}
 	return x
 }

@@ -30,6 +30,8 @@ type Common struct {
 	Title    string          `json:"title"`
 	Severity report.Severity `json:"severity"` // the highest in any cluster
 	Clusters int             `json:"clusters"`
+	// BySeverity counts each of those clusters once, by its highest severity.
+	BySeverity map[report.Severity]int `json:"clustersBySeverity"`
 }
 
 // Summarize reads the records. If target is set, an audit for another one counts as
@@ -59,20 +61,22 @@ func Summarize(records iter.Seq2[fleet.Record, error], target string, each func(
 
 // countFindings adds one cluster to each rule that has a finding in it.
 func countFindings(common map[string]Common, findings []report.Finding) {
-	seen := map[string]bool{}
+	worst := map[string]report.Finding{}
 	for _, f := range findings {
-		if !f.Severity.AtLeast(report.Low) {
-			continue
+		if rule := short(f.Rule); f.Severity.AtLeast(report.Low) && !worst[rule].Severity.AtLeast(f.Severity) {
+			worst[rule] = f
 		}
-		rule := short(f.Rule)
+	}
+	for rule, f := range worst {
 		c := common[rule]
 		if !c.Severity.AtLeast(f.Severity) {
 			c.Rule, c.Title, c.Severity = rule, short(f.Title), f.Severity
 		}
-		if !seen[rule] {
-			c.Clusters++
+		if c.Clusters++; c.BySeverity == nil {
+			c.BySeverity = map[report.Severity]int{}
 		}
-		common[rule], seen[rule] = c, true
+		c.BySeverity[f.Severity]++
+		common[rule] = c
 	}
 }
 
