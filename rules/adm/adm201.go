@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
@@ -48,7 +49,23 @@ var _ = Rules.Add(&analyze.Rule{
 	}},
 })
 
-var aggregatedLines = said.Reports()
+var aggregatedLines = said.Reports(said.Condition{Name: "all-available", Over: allAvailableAfter})
+
+// allAvailableAfter reports that the database was written after a time, and has no APIService whose backend is unavailable.
+func allAvailableAfter(p *analyze.Pass, _ *bundle.Node, last time.Time) bool {
+	set, err := objects.Any.Try(p, nil)
+	if err != nil || last.IsZero() {
+		return false
+	}
+	all := set.APIServices()
+	for _, o := range all.Items {
+		if c := condition(o.Value.Status.Conditions, "Available"); o.Value.Spec.Service != nil && (c == nil || c.Status != "True") {
+			return false
+		}
+	}
+	written, known := set.LastWrite()
+	return known && written.Time.After(last) && len(all.Items) > 0 && all.Complete()
+}
 
 // exportsAPIs reports whether the rule has already seen the saved APIServices.
 func exportsAPIs(p *analyze.Pass) bool {

@@ -222,6 +222,7 @@
       rank: 1
       also: [aggregated-api-no-endpoints, DiscoveryFailed]
       until: [aggregated-api-available]
+      unless: all-available
       subject: an aggregated API
       severity: medium
       says: An aggregated API does not respond.
