@@ -170,6 +170,11 @@ procedures: bin/lab
 settings: bin/lab
 	bin/lab settings $(LAB) --seed $(SEED) --jobs $(JOBS) --max-delay 1m
 
+# Break and repair a cluster, and compare the story with the lab's probes (needs what faults needs).
+.PHONY: incidents
+incidents: bin/lab
+	bin/lab incidents $(LAB) --seed $(SEED) --jobs $(JOBS) --max-delay 2m
+
 # Throttle a disk, a CPU or a link, or start a greedy client, and expect it named (needs nftables and cgroup v1 too).
 .PHONY: slow
 slow: bin/lab

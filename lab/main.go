@@ -20,8 +20,8 @@ func main() {
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	root.AddCommand(runCommand(), campaignCommand(), harmlessCommand(), faultsCommand(), proceduresCommand(), settingsCommand(), slowCommand(),
-		upgradesCommand(), surveyCommand(), kineCommand(), postmortemCommand(), examplesCommand(), programsCommand(), execCommand(), expireCommand())
+	root.AddCommand(runCommand(), campaignCommand(), harmlessCommand(), faultsCommand(), incidentsCommand(), proceduresCommand(), settingsCommand(), slowCommand(),
+		upgradesCommand(), surveyCommand(), kineCommand(), postmortemCommand(), examplesCommand(), programsCommand(), execCommand(), expireCommand(), probeCommand())
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	err := root.ExecuteContext(ctx)
 	stop()

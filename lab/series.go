@@ -45,6 +45,15 @@ func faultsCommand() *cobra.Command {
 	return cmd
 }
 
+func incidentsCommand() *cobra.Command {
+	var after time.Duration
+	run := func(ctx context.Context, c series.Settings) error { return faults.RunIncidents(ctx, c, after) }
+	cmd := &cobra.Command{Use: "incidents", Short: "Break and repair a control plane, and check the story that coldplane tells afterwards"}
+	seriesCommand(cmd, 40, faults.MinDuration, run, faults.JudgeIncidents)
+	cmd.Flags().DurationVar(&after, "after", faults.Afterwards, "time from the repair to the collection; a run with less is no measurement")
+	return cmd
+}
+
 func proceduresCommand() *cobra.Command {
 	var o procedures.Options
 	run := func(ctx context.Context, c series.Settings) error { return procedures.Run(ctx, c, o) }

@@ -32,7 +32,7 @@ func (p pod) tally() (t tally, err error) {
 			continue
 		}
 		name, outcome, _ := strings.Cut(strings.TrimSpace(line), ": ")
-		if outcome != "analyzed" && outcome != "analyzed, with findings" {
+		if !strings.HasPrefix(outcome, "analyzed") || strings.Contains(outcome, "; warning: ") {
 			return t, fmt.Errorf("%s logged %q", p.name, line)
 		}
 		t.finished = append(t.finished, name)

@@ -46,17 +46,24 @@ func script(d dependency, lines string) string {
 
 // Run makes the collections that the campaign's directory lacks.
 func Run(ctx context.Context, c series.Settings) error {
-	ways, decoys, err := loadWays()
+	all, err := drawSeries(c)
 	if err != nil {
 		return err
 	}
+	return series.Run(ctx, c, all, campaign(c).runSeries)
+}
+
+func drawSeries(c series.Settings) ([]series.Series[step], error) {
+	ways, decoys, err := loadWays()
+	if err != nil {
+		return nil, err
+	}
 	ways = slices.DeleteFunc(ways, func(w *Way) bool { return !c.Only.MatchString(w.Name) })
 	if len(ways) == 0 {
-		return fmt.Errorf("no way of breaking matches %q", c.Only)
+		return nil, fmt.Errorf("no way of breaking matches %q", c.Only)
 	}
 	// The inventory and the ways know only IPv4 addresses.
-	all := series.DrawTraits(c.Seed, plan(ways, decoys, c.Seed, c.Count, c.MaxDelay), cluster.IPv6First)
-	return series.Run(ctx, c, all, campaign(c).runSeries)
+	return series.DrawTraits(c.Seed, plan(ways, decoys, c.Seed, c.Count, c.MaxDelay), cluster.IPv6First), nil
 }
 
 // List prints the faults that can be drawn for a cluster of one node.
@@ -127,7 +134,7 @@ func (c campaign) take(ctx context.Context, running *cluster.Cluster, s series.S
 	defer transcript.Close()
 	session := runner.NewSession(running, transcript)
 	r := record{Cluster: s.Kind, Traits: s.Traits, Delay: st.delay.String()}
-	if r.Decoy, r.Faults, err = inject(ctx, running, session, st); err != nil {
+	if r.Decoy, r.Faults, err = inject(ctx, running, session, st, func() error { return nil }); err != nil {
 		return false, err
 	}
 	if err := series.Sleep(ctx, st.delay); err != nil {
@@ -165,8 +172,8 @@ func undoDir(change int) string { return fmt.Sprintf("undo_dir=/run/lab/undo/%d\
 // repairLimit is how long a repair may take before a new cluster is faster.
 const repairLimit = 80 * time.Second
 
-// inject makes the decoy's change and the preparations, and then the faults.
-func inject(ctx context.Context, running *cluster.Cluster, session *runner.Session, st step) (decoy change, faults []change, err error) {
+// inject makes the decoy's change and the preparations, calls prepared, and then makes the faults.
+func inject(ctx context.Context, running *cluster.Cluster, session *runner.Session, st step, prepared func() error) (decoy change, faults []change, err error) {
 	draws := append([]draw{st.decoy}, st.faults...)
 	var changes []change
 	for _, d := range draws {
@@ -184,6 +191,9 @@ func inject(ctx context.Context, running *cluster.Cluster, session *runner.Sessi
 		actions = append(actions, run(1, prepare+"\nsleep 10"), bench.AllWork)
 	}
 	if err := session.Perform(ctx, "decoy and preparation", actions...); err != nil {
+		return decoy, nil, err
+	}
+	if err := prepared(); err != nil {
 		return decoy, nil, err
 	}
 	if err := session.Perform(ctx, "fault", run(1, draws[1].Break)); err != nil {
