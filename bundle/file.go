@@ -17,21 +17,22 @@ import (
 
 // A File is one file, directory or link of a node.
 type File struct {
-	Node      *Node
-	Input     *Input
-	Path      string // path inside the input
-	Origin    string // absolute path on the node as asked for
-	Resolved  string // absolute path on the node after following links
-	Size      int64  // bytes
-	Mode      fs.FileMode
-	ModTime   time.Time
-	UID, GID  int    // -1 when not known
-	Link      string // target text of a symbolic link
-	Refused   string // why an archive entry was not accepted; "" when it was
-	Cut       string // why reading its archive ended inside this file; "" when it did not
-	Short     bool   // the collector had no time for its end
-	Elided    bool   // the collector left out its middle
-	Concealed bool   // the collector overwrote texts in it that a Secret or a file holds too
+	Node       *Node
+	Input      *Input
+	Path       string // path inside the input
+	Origin     string // absolute path on the node as asked for
+	Resolved   string // absolute path on the node after following links
+	Size       int64  // bytes
+	Mode       fs.FileMode
+	ModTime    time.Time
+	ChangeTime time.Time // of its inode (ctime); zero unless a coldplane bundle recorded it
+	UID, GID   int       // -1 when not known
+	Link       string    // target text of a symbolic link
+	Refused    string    // why an archive entry was not accepted; "" when it was
+	Cut        string    // why reading its archive ended inside this file; "" when it did not
+	Short      bool      // the collector had no time for its end
+	Elided     bool      // the collector left out its middle
+	Concealed  bool      // the collector overwrote texts in it that a Secret or a file holds too
 
 	// Part selects this node's lines of a log that several nodes share.
 	Part unpack.Part

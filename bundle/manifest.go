@@ -86,6 +86,9 @@ func (e *memEntry) describe(s *archive.Source) {
 		e.size = s.Size
 	}
 	e.mtime, e.uid, e.gid = s.MTime.UTC(), s.UID, s.GID
+	if s.CTime != nil {
+		e.ctime = s.CTime.UTC()
+	}
 }
 
 func setOf(list []string) map[string]bool {

@@ -25,7 +25,8 @@ type entry struct {
 	size      int64
 	mode      fs.FileMode // type and permission bits
 	mtime     time.Time
-	uid, gid  int // -1 when not known
+	ctime     time.Time // zero when not known
+	uid, gid  int       // -1 when not known
 	link      string
 	refused   string // why the entry of an archive was not accepted; "" when it was
 	implied   bool   // a directory the archive has files of and no entry for: there may be others in it

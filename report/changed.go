@@ -4,9 +4,9 @@ import "time"
 
 // Changed says what an Event changed. (A Change is an edit that a finding proposes.)
 type Changed struct {
-	// Type is "manifest", "unit", "file", "certificate", "boot", "version", "object" or "installation".
+	// Type is "manifest", "unit", "file", "certificate", "boot", "version", "object", "installation" or "restore".
 	Type string `json:"type"`
-	// Action is "created", "written" or "deleted". It is empty for a boot, a version and an installation.
+	// Action is "created", "written" or "deleted". It is empty for a boot, a version, an installation and a restore.
 	Action string `json:"action,omitempty"`
 	Kind   string `json:"kind,omitempty"` // of an object
 	// Names are the paths of the files, or the [NAMESPACE/]NAME of the objects, that changed together.

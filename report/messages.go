@@ -64,6 +64,19 @@ func (r *Report) MapTexts(f func(string) string) *Report {
 			texts(&in.Earlier.Why)
 		}
 	})
+	editFact(&out, FactStates, func(all *[]Lane) {
+		each(all, func(l *Lane) { each(&l.Spans, func(s *Span) { texts(&s.Text) }) })
+	})
+	editFact(&out, FactIncidents, func(all *[]Outage) {
+		each(all, func(o *Outage) {
+			if texts(&o.Summary); o.Cause != nil {
+				o.Cause = new(*o.Cause)
+				texts(&o.Cause.Text)
+			}
+			each(&o.Story, func(m *Moment) { texts(&m.Text) })
+			each(&o.Unknown, func(s *string) { texts(s) })
+		})
+	})
 	editFact(&out, FactQuorum, func(q *Quorum) {
 		texts(&q.Text)
 		each(&q.Nodes, func(n *NodeLoss) { texts(&n.VIP) })

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -24,6 +25,7 @@ type analyzeFlags struct {
 	rulesDirs              []string
 	narrowed               bool // options has left out some rules
 	asOf, target, failOn   string
+	since, until           string
 	strict, noDigest, gate bool
 	given                  func(flag string) bool
 	baseline, domains      string
@@ -83,6 +85,8 @@ Inputs are never modified.
 		RunE: func(c *cobra.Command, args []string) error { return runAnalyze(c.Context(), e, g, f, args) },
 	}
 	f.add(c.Flags())
+	c.Flags().StringVar(&f.since, "since", "", `tell only of incidents from this time on, e.g. 2h, 03:24 or "2026-01-31 08:00"`)
+	c.Flags().StringVar(&f.until, "until", "", "tell only of incidents up to this time. The findings are always those of the whole input")
 	f.source.register(c)
 	f.anon.register(c)
 	return c
@@ -97,6 +101,10 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 		return err
 	}
 	o, fail, err := f.options(e, g)
+	if err != nil {
+		return err
+	}
+	within, err := periodFlags{since: f.since, until: f.until}.parse(e.now())
 	if err != nil {
 		return err
 	}
@@ -129,6 +137,9 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 	o.Progress, o.Reading = show.question, show.reading
 	r, err := rules.Evaluate(ctx, set, o)
 	if err != nil {
+		return err
+	}
+	if err := selectIncidents(e, g, r, within); err != nil {
 		return err
 	}
 	if f.baseline != "" {
@@ -165,6 +176,29 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 		fmt.Fprintln(e.err, "coldplane: --strict: "+strictReason(r))
 	}
 	return allInputs(set, exitCode(r, fail, f.strict))
+}
+
+// selectIncidents leaves a report only the incidents of a period. The latest of them is the one that it tells.
+func selectIncidents(e *env, g *globals, r *report.Report, within period) error {
+	if within.since == nil && within.until == nil {
+		return nil
+	}
+	since, until, err := within.resolve(func() time.Time { return *cmp.Or(r.AsOf, &time.Time{}) })
+	if err != nil {
+		return err
+	}
+	notes := within.notes(since, until)
+	all := slices.DeleteFunc(r.Incidents(), func(o report.Outage) bool { return !o.Overlaps(since, until) })
+	if r.Facts[report.FactIncidents] = all; len(all) == 0 {
+		delete(r.Facts, report.FactIncidents)
+		notes = append(notes, "no incident was found in that period. To list all: coldplane timeline --summary")
+	}
+	for _, text := range notes {
+		if !g.quiet {
+			fmt.Fprintln(e.err, "coldplane: "+text)
+		}
+	}
+	return nil
 }
 
 // denied says once that evidence is there and was not allowed to be read.

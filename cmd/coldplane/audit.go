@@ -93,7 +93,7 @@ func runAudit(ctx context.Context, e *env, g *globals, f *auditFlags, inputs []s
 	if te := (*auditview.TermError)(nil); errors.As(err, &te) {
 		return usagef(te.Hint, "%s", te.Problem)
 	}
-	within, err := parsePeriod(f.asOf, f.since, f.until, e.now())
+	within, err := periodFlags{asOf: f.asOf, since: f.since, until: f.until}.parse(e.now())
 	if err != nil {
 		return err
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"coldplane/bundle"
 	"coldplane/cmd/coldplane/value"
 )
 
@@ -67,55 +66,18 @@ func parseAsOf(s string, now time.Time) (time.Time, error) {
 
 // parseMoment parses a flag such as --since; it returns nil for "".
 func parseMoment(flag, s string, now time.Time) (*value.Moment, error) {
+	return parseMomentIn(flag, s, now, time.UTC)
+}
+
+func parseMomentIn(flag, s string, now time.Time, zone *time.Location) (*value.Moment, error) {
 	if s == "" {
 		return nil, nil
 	}
-	m, ok := value.ParseMoment(s, now)
+	m, ok := value.ParseMomentIn(s, now, zone)
 	if !ok {
 		return nil, usagef("examples: 2h, 2d, 03:24, "+timeExamples, "invalid time or duration %q for %s", s, flag)
 	}
 	return &m, nil
-}
-
-// A period is the values of --as-of, --since and --until.
-type period struct {
-	asOf         time.Time
-	since, until *value.Moment
-}
-
-func parsePeriod(asOf, since, until string, now time.Time) (p period, err error) {
-	if asOf != "" {
-		if p.asOf, err = parseAsOf(asOf, now); err != nil {
-			return p, err
-		}
-	}
-	if p.since, err = parseMoment("--since", since, now); err != nil {
-		return p, err
-	}
-	p.until, err = parseMoment("--until", until, now)
-	return p, err
-}
-
-// resolve returns the bounds, or the zero time for none. It calls inferred only if it needs a reference time.
-func (p period) resolve(inferred func() time.Time) (since, until time.Time, err error) {
-	if p.asOf.IsZero() && (p.since.Relative() || p.until.Relative()) {
-		p.asOf = inferred()
-	}
-	if since, until = value.Range(p.since, p.until, p.asOf); p.until != nil && until.Before(since) {
-		err = usagef("swap the two values. A duration counts back, so --since takes the longer one", "--since is later than --until")
-	}
-	return since, until, err
-}
-
-// notes says which day a time of day was taken to be on.
-func (p period) notes(since, until time.Time) (out []string) {
-	if p.since.TimeOfDay() {
-		out = append(out, "--since is "+bundle.FormatTime(since))
-	}
-	if p.until.TimeOfDay() {
-		out = append(out, "--until is "+bundle.FormatTime(until))
-	}
-	return out
 }
 
 // A plainBool hides a flag's IsBoolFlag method, for which pflag's help would print

@@ -19,16 +19,17 @@ import (
 )
 
 type logsFlags struct {
-	output, out, asOf, since, until string
-	errors                          bool
-	rows                            int
-	query                           logs.Query
-	anon                            anonymizer
+	output, out string
+	periodFlags
+	errors bool
+	rows   int
+	query  logs.Query
+	anon   anonymizer
 	source
 }
 
 const logsHelp = `Show the logs of all nodes and components in time order, whatever their format.
-Times are in UTC. Inputs are the same as for analyze.
+Times are in UTC, unless you set --timezone. Inputs are the same as for analyze.
 
 LOG is a name that a report cites, such as etcd/1.log:97 or cp2:journal/kubelet.log.
 It selects that file, or that line with the 5 entries before and after it.
@@ -91,6 +92,7 @@ func newLogs(e *env, g *globals) *cobra.Command {
 	fs.StringVar(&f.since, "since", "", `show entries from this time on, e.g. 2h, 03:24 or "2026-01-31 08:00"`)
 	fs.StringVar(&f.until, "until", "", "show entries up to this time, in the same forms as --since")
 	fs.StringVar(&f.asOf, "as-of", "", `reference time, e.g. "2026-01-31 08:00" or now`)
+	f.registerZone(c)
 	f.register(c)
 	f.anon.register(c)
 	// Registering fails only for a flag that is missing.
@@ -143,7 +145,7 @@ func (f *logsFlags) learnReport(ctx context.Context, e *env, g *globals, set *bu
 }
 
 func runLogs(ctx context.Context, e *env, g *globals, f *logsFlags, inputs []string) error {
-	within, err := parsePeriod(f.asOf, f.since, f.until, e.now())
+	within, err := f.parse(e.now())
 	if err != nil {
 		return err
 	}
@@ -175,6 +177,7 @@ func runLogs(ctx context.Context, e *env, g *globals, f *logsFlags, inputs []str
 		return err
 	}
 	q := &f.query
+	q.Zone = within.zone
 	if f.anon.on {
 		q.Nodes = f.anon.table.RealNodes(q.Nodes)
 		if err := all.Anonymize(ctx, f.anon.table); err != nil {
@@ -193,6 +196,7 @@ func runLogs(ctx context.Context, e *env, g *globals, f *logsFlags, inputs []str
 	var notes []string
 	err = to.write(e.out, func(w io.Writer) (err error) {
 		if f.errors {
+			q.Width = to.columns(e, f.output)
 			notes, err = all.WriteErrors(ctx, w, q, f.output, f.rows)
 		} else {
 			notes, err = all.WriteEntries(ctx, w, q, f.output)

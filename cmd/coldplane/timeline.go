@@ -2,25 +2,29 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
+	"coldplane/cmd/coldplane/internal/pseudonym"
 	"coldplane/cmd/coldplane/internal/timeline"
 	"coldplane/report"
 	"coldplane/rules"
 )
 
 type timelineFlags struct {
-	output, out, asOf, since, until string
-	nodes, components               []string
-	jobs                            int
-	changes                         bool
-	anon                            anonymizer
+	output, out string
+	periodFlags
+	nodes, components []string
+	jobs              int
+	changes, summary  bool
+	anon              anonymizer
 	source
 }
 
@@ -28,21 +32,26 @@ func newTimeline(e *env, g *globals) *cobra.Command {
 	f := &timelineFlags{}
 	c := &cobra.Command{
 		Use:   "timeline INPUT...",
-		Short: "Show events from all nodes in time order",
+		Short: "Tell the story of an incident, or show the events of all nodes",
 		Long: `Show events from all inputs in time order: known log messages, container starts and
-exits, crashes with their last error, the start of each finding, and changes. Times
-are in UTC. Repeated log messages are summarized. Crashes, findings and changes are
-always kept, and of the other events the latest 5000.
+exits, crashes with their last error, the start of each finding, and changes.
+Repeated log messages are summarized. Crashes, findings and changes are always kept,
+and of the other events the latest 5000.
+
+--summary tells the latest incident in at most 25 lines, also one that is over: the
+change, the first failure, what followed, the repair and the recovery. --since and
+--until select another. With -o markdown it is the draft of a post-mortem.
 
 --changes shows only what changed: manifests with the fields that differ, units,
-configuration files, certificates, boots, versions, and the objects that the control
-plane depends on. A row with >>> marks the start of the failure.
+configuration files, certificates, boots, versions, restores, and the objects that
+the control plane depends on. A row with >>> marks the start of the failure.
 
 Inputs are the same as for analyze, or one report saved with -o json (- for stdin).
 
 --since and --until take a time, a time of day, or a duration before the reference
-time, which is the collection time unless you set --as-of. A date alone means 00:00
-UTC. --node excludes events that belong to the whole cluster.
+time, which is the collection time unless you set --as-of. A date alone means 00:00.
+Times are read and shown in UTC, unless you set --timezone. JSON, YAML and CSV always
+have UTC. --node excludes events that belong to the whole cluster.
 
 Exit codes:
   0    success, even if no events match
@@ -52,6 +61,7 @@ Exit codes:
   130  interrupted`,
 		Example: `  coldplane timeline cp1.tar.zst cp2.tar.zst cp3.tar.zst --since 2h
   coldplane timeline cp1.tar.zst --changes
+  coldplane timeline bundles/ --summary --timezone local -o markdown
   coldplane timeline / --component etcd,apiserver
   coldplane timeline report.json --node cp1 --until "2026-01-31 08:00" -o markdown`,
 		Args: cobra.MinimumNArgs(1),
@@ -61,32 +71,33 @@ Exit codes:
 	fs.StringVarP(&f.output, "output", "o", "text", "output format: "+strings.Join(timeline.Formats(), ", "))
 	fs.StringVar(&f.out, "out", "", "write the output to this file instead of stdout")
 	fs.BoolVar(&f.changes, "changes", false, "show only what changed on the nodes and in the cluster")
+	fs.BoolVar(&f.summary, "summary", false, "tell the story of the latest incident")
 	fs.StringVar(&f.since, "since", "", `show events from this time on, e.g. 2h, 03:24 or "2026-01-31 08:00"`)
 	fs.StringVar(&f.until, "until", "", "show events up to this time, in the same forms as --since")
 	fs.StringSliceVar(&f.nodes, "node", nil, "show only these nodes (repeatable or comma-separated)")
 	fs.StringSliceVar(&f.components, "component", nil, "show only these components, e.g. etcd,apiserver,kubelet (repeatable or comma-separated)")
 	fs.StringVar(&f.asOf, "as-of", "", `reference time, e.g. "2026-01-31 08:00" or now (default: the collection time, or else inferred)`)
 	fs.IntVar(&f.jobs, "jobs", 0, "number of parallel workers (default: number of CPUs)")
+	f.registerZone(c)
 	f.register(c)
 	f.anon.register(c)
 	return c
 }
 
 func runTimeline(ctx context.Context, e *env, g *globals, f *timelineFlags, inputs []string) error {
-	if err := checkFormat(&f.output, &f.out, timeline.Formats()); err != nil {
+	if err := f.check(); err != nil {
 		return err
 	}
-	o, _, err := (&analyzeFlags{asOf: f.asOf, jobs: f.jobs, failOn: "none"}).options(e, g)
+	within, err := f.parse(e.now())
 	if err != nil {
 		return err
 	}
-	filter := timeline.Filter{AsOf: o.AsOf, Nodes: f.nodes, Components: f.components, Changes: f.changes}
-	if filter.Since, err = parseMoment("--since", f.since, e.now()); err != nil {
+	o, _, err := (&analyzeFlags{jobs: f.jobs, failOn: "none"}).options(e, g)
+	if err != nil {
 		return err
 	}
-	if filter.Until, err = parseMoment("--until", f.until, e.now()); err != nil {
-		return err
-	}
+	o.AsOf = cmp.Or(within.asOf, o.AsOf)
+	filter := timeline.Filter{AsOf: o.AsOf, Since: within.since, Until: within.until, Zone: within.zone, Nodes: f.nodes, Components: f.components, Changes: f.changes}
 	to, err := newTarget(f.out)
 	if err != nil {
 		return err
@@ -100,20 +111,14 @@ func runTimeline(ctx context.Context, e *env, g *globals, f *timelineFlags, inpu
 		return err
 	}
 	write := func(r *report.Report) error {
-		t, err := f.events(filter, r)
+		t, notes, err := f.choose(filter, r, to.name != "")
 		if fe := (*timeline.FilterError)(nil); errors.As(err, &fe) {
 			return usagef(fe.Hint, "%s", fe.Problem)
 		} else if err != nil {
 			return err
 		}
-		if len(t.Events) == 0 && !g.quiet && (to.name != "" || f.output != "text" && f.output != "markdown") {
-			fmt.Fprintln(e.err, "coldplane: "+t.WhyEmpty())
-		}
-		if !g.quiet {
-			if t.Anonymized != "" && f.output == "csv" {
-				fmt.Fprintln(e.err, "coldplane: "+visible(t.Anonymized))
-			}
-			for _, text := range t.Caveats() {
+		for _, text := range append(within.notes(t.Bounds()), notes...) {
+			if !g.quiet {
 				fmt.Fprintln(e.err, "coldplane: "+text)
 			}
 		}
@@ -142,23 +147,58 @@ func runTimeline(ctx context.Context, e *env, g *globals, f *timelineFlags, inpu
 	return allInputs(set, write(r))
 }
 
-// events selects by the real names, and then replaces them if --anonymize is set.
-func (f *timelineFlags) events(filter timeline.Filter, r *report.Report) (*timeline.Timeline, error) {
-	if !f.anon.on {
-		return filter.Apply(r)
+func (f *timelineFlags) check() error {
+	if !f.summary {
+		return checkFormat(&f.output, &f.out, timeline.Formats())
 	}
-	if err := f.anon.learn(r); err != nil {
-		return nil, err
+	if f.changes || len(f.nodes)+len(f.components) > 0 {
+		return usagef("--since and --until select an incident", "--summary is about the whole cluster, and does not take --changes, --node or --component")
 	}
-	filter.Nodes = f.anon.table.RealNodes(filter.Nodes)
-	t, err := filter.Apply(r)
+	return checkFormat(&f.output, &f.out, timeline.SummaryFormats())
+}
+
+// A selection is the events or the incidents within some bounds.
+type selection interface {
+	Bounds() (since, until time.Time)
+	Write(w io.Writer, format string, width int) error
+}
+
+// choose selects by the real names, and then replaces them if --anonymize is set. The notes are for stderr.
+func (f *timelineFlags) choose(filter timeline.Filter, r *report.Report, toFile bool) (_ selection, notes []string, err error) {
+	if f.anon.on {
+		if err := f.anon.learn(r); err != nil {
+			return nil, nil, err
+		}
+		filter.Nodes = f.anon.table.RealNodes(filter.Nodes)
+	}
+	if f.summary {
+		s, err := anonymized(&f.anon, filter.Story, r)
+		return s, nil, err
+	}
+	t, err := anonymized(&f.anon, filter.Apply, r)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	if t, err = t.Anonymize(f.anon.table); err != nil {
-		return nil, err
+	if len(t.Events) == 0 && (toFile || f.output != "text" && f.output != "markdown") {
+		notes = append(notes, t.WhyEmpty())
 	}
-	return t, f.anon.writeMap()
+	if t.Anonymized != "" && f.output == "csv" {
+		notes = append(notes, visible(t.Anonymized))
+	}
+	return t, append(notes, t.Caveats()...), nil
+}
+
+func anonymized[T interface {
+	Anonymize(*pseudonym.Table) (T, error)
+}](a *anonymizer, choose func(*report.Report) (T, error), r *report.Report) (T, error) {
+	t, err := choose(r)
+	if err != nil || !a.on {
+		return t, err
+	}
+	if t, err = t.Anonymize(a.table); err != nil {
+		return t, err
+	}
+	return t, a.writeMap()
 }
 
 // isSavedReport tells a report from other JSON, such as kubectl's, by its first bytes.

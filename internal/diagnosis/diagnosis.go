@@ -13,6 +13,7 @@ import (
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/diagnosis/cause"
 	"coldplane/internal/diagnosis/merge"
+	"coldplane/internal/diagnosis/story"
 	"coldplane/internal/diagnosis/verdict"
 	"coldplane/internal/model/need"
 	"coldplane/report"
@@ -101,4 +102,7 @@ func (d *Diagnosis) Decide() {
 		d.addLeads(found)
 	}
 	verdict.Summarize(r, found)
+	if d.oneCluster() {
+		story.Add(d.Engine, r)
+	}
 }

@@ -141,6 +141,9 @@ func prose(out *strings.Builder, line string, width int) {
 	out.WriteString(hang(line, 0, indent, width) + "\n")
 }
 
+// Hang breaks a line between words to a width, unless that is 0, and indents its further lines.
+func Hang(line string, indent, width int) string { return hang(line, 0, indent, width) }
+
 // hang breaks text that begins at column x between words; further lines begin
 // at column indent. A word that fits no line stays whole.
 func hang(text string, x, indent, width int) string {

@@ -3,6 +3,8 @@ package html_test
 import (
 	"bytes"
 	"context"
+	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,9 +14,11 @@ import (
 	"testing"
 	"time"
 
+	"coldplane/bundle"
 	"coldplane/internal/tools/testenv"
 	"coldplane/report"
 	"coldplane/report/reporttest"
+	"coldplane/rules"
 )
 
 // browser finds a headless Chromium; without one the test is skipped.
@@ -54,6 +58,7 @@ func load(t *testing.T, chromium, file, hash string, flags ...string) (dom, comp
 // stand on two lines, and whether the whole page has to be scrolled sideways.
 const measure = `<script>
 const out = [];
+for (const d of document.querySelectorAll(".fold")) d.open = true;
 for (const th of document.querySelectorAll(".matrix tbody th")) {
   const walk = document.createTreeWalker(th, NodeFilter.SHOW_TEXT);
   for (let n; (n = walk.nextNode());) for (const w of n.data.matchAll(/[^\s-]+/g)) {
@@ -131,32 +136,55 @@ func TestSlowBrowser(t *testing.T) {
 	}
 }
 
-// zoomer works the timeline's controls and writes the length of the period after each into the title.
-const zoomer = `<script>
-const frame = document.querySelector("#zoom .scroll"), range = () => document.getElementById("range").textContent, out = [];
-const length = () => range().split(" – ").map(t => Date.parse(t + "Z")).reduce((a, b) => b - a);
-const key = key => frame.dispatchEvent(new KeyboardEvent("keydown", {key, bubbles: true}));
-const wheel = ctrlKey => frame.dispatchEvent(new WheelEvent("wheel", {deltaY: -100, ctrlKey, clientX: 400, cancelable: true}));
-const home = range(), whole = length();
-function check(name, act, ok) { key("0"); act(); if (!ok()) out.push(name); }
-check("button", () => document.querySelector("[data-action=in]").click(), () => length() < whole);
-check("key", () => key("+"), () => length() < whole);
-check("wheel", () => wheel(true), () => length() < whole);
-check("scroll", () => wheel(false), () => range() === home);
-check("move", () => { key("+"); key("ArrowLeft"); window.before = range(); key("ArrowRight"); }, () => range() !== before);
-check("reset", () => { key("+"); key("0"); }, () => range() === home && document.querySelector("#lanes .tick"));
+// driver uses the page as a reader would, and writes what does not work into the title.
+const driver = `<script>
+const out = [], one = s => document.querySelector(s), shown = e => e.getBoundingClientRect().height > 0;
+const check = (name, ok) => { if (!ok) out.push(name); };
+const click = e => e.dispatchEvent(new MouseEvent("click", {bubbles: true, cancelable: true}));
+check("length", document.documentElement.scrollHeight <= 4000);
+check("width", document.documentElement.scrollWidth <= innerWidth);
+check("menu", one("nav ul").scrollWidth <= one("nav ul").clientWidth && [...document.querySelectorAll("nav a")].every(a => one(a.hash)));
+if (innerWidth >= 1280) for (const s of ["h1", ".cells", ".clusters", "#states"]) check("first-screen:" + s, one(s).getBoundingClientRect().bottom <= 800);
+const span = [...document.querySelectorAll("#states a")].findLast(a => a.querySelector(".down:not([data-starting])"));
+const detail = one(span.getAttribute("href"));
+span.focus();
+check("focus", document.activeElement === span && !shown(detail));
+click(span);
+check("span", shown(detail) && detail.querySelector(".quote"));
+document.dispatchEvent(new KeyboardEvent("keydown", {key: "Escape"}));
+check("escape", !shown(detail) && document.activeElement === span);
+one("#timeline .fold").open = true;
+const plot = one("#whole .plot");
+click(one("[data-zoom='2']"));
+check("zoom", plot.scrollWidth > 1.9 * plot.clientWidth);
 document.title = "measured:" + out.join(" ") + ";";
 </script>`
 
-func TestSlowBrowserZoom(t *testing.T) {
+// TestSlowBrowserDemo drives the demo's page on a laptop and on a phone.
+func TestSlowBrowserDemo(t *testing.T) {
 	chromium := browser(t)
-	file := filepath.Join(t.TempDir(), "r.html")
-	if err := os.WriteFile(file, []byte(policy.ReplaceAllString(render(t, reporttest.Sample(), report.Options{}), "")+zoomer), 0o600); err != nil {
+	set, err := bundle.Open(t.Context(), []string{"../../testdata/demo"}, bundle.Options{})
+	if err != nil {
 		t.Fatal(err)
 	}
-	dom, complaints := load(t, chromium, file, "")
-	if m := measured.FindStringSubmatch(dom); m == nil || m[1] != "" || complaints != "" {
-		t.Errorf("controls that do not work: %q %s", m, complaints)
+	defer set.Close()
+	r, err := rules.Evaluate(t.Context(), set, rules.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	page := policy.ReplaceAllString(render(t, r, report.Options{}), "") + driver
+	for width, ignored := range map[int]string{1280: "", 400: "length"} {
+		// Chromium's windows are at least 500 pixels wide, so a frame gives the width.
+		file := filepath.Join(t.TempDir(), "frame.html")
+		inner := filepath.Join(filepath.Dir(file), "r.html")
+		frame := fmt.Sprintf(`<main><iframe src="r.html" width="%d" height="800" onload="document.title = this.contentDocument.title"></iframe></main>`, width)
+		if err := errors.Join(os.WriteFile(inner, []byte(page), 0o600), os.WriteFile(file, []byte(frame), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		dom, complaints := load(t, chromium, file, "", "--allow-file-access-from-files", "--window-size=1400,1000")
+		if m := measured.FindStringSubmatch(dom); m == nil || strings.TrimPrefix(m[1], ignored) != "" || complaints != "" {
+			t.Errorf("at %d pixels, this does not work: %q %s", width, m, complaints)
+		}
 	}
 }
 

@@ -23,6 +23,8 @@ func clean(r *report.Report) *report.Report {
 	fact[report.Matrix](&typed, report.FactMatrix)
 	fact[[]report.Need](&typed, report.FactNeeds)
 	fact[[]report.Series](&typed, report.FactSeries)
+	fact[[]report.Lane](&typed, report.FactStates)
+	fact[[]report.Outage](&typed, report.FactIncidents)
 	fact[[]report.Member](&typed, report.FactMembers)
 	fact[report.Quorum](&typed, report.FactQuorum)
 	fact[[]report.Store](&typed, report.FactStore)

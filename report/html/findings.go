@@ -20,7 +20,7 @@ func (p pen) findings(v *view) g.Node {
 			h.P(h.ID("nothing"), g.Attr("hidden"), p.t("No findings match the filter.")),
 		}
 	}
-	return p.section("findings", p.say.T("Findings"), body, p.waived(v.Suppressed))
+	return p.fold("findings", p.say.T("Findings"), body, p.waived(v.Suppressed))
 }
 
 // filters are the controls above the findings; the script shows them.
@@ -54,7 +54,7 @@ func (p pen) finding(f findingView) g.Node {
 		h.P(h.Class("message"), g.Text(f.Message)),
 		g.If(f.StoreAt == "", p.usage(f.Store)),
 		g.If(f.StoreAt != "", h.P(h.A(h.Href("#"+f.StoreAt), p.t("What fills the database")))),
-		h.Details(g.If(f.Open, h.Open()), h.Summary(p.t("Evidence and fix")),
+		h.Details(h.Summary(p.t("Evidence and fix")),
 			p.evidenceList(f.Evidence, f.Node),
 			g.If(f.Why != "", h.P(h.Class("why"), g.Text(f.Why))),
 			p.fix(f),

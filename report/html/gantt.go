@@ -39,7 +39,7 @@ func (p pen) certificates(v *certsView) g.Node {
 	}
 	t := grid{name: p.say.T("Certificates"), id: "certs", class: "sortable",
 		heads: p.heads("node", "file", "subject", "issuer", "valid from", "expires", "days left", "chain", "key", "SANs", "used by")}
-	return p.section("certificates", t.name,
+	return p.fold("certificates", t.name,
 		h.Div(h.ID("gantt-time"), h.Data("from", fmt.Sprint(v.From)), h.Data("to", fmt.Sprint(v.To)), h.Data("left", fmt.Sprint(v.Left)), h.Data("right", fmt.Sprint(v.Right)),
 			h.Data("bottom", fmt.Sprint(v.Bottom)), h.Data("text", p.say.T("today")), p.picture(v.Picture)),
 		g.If(v.Hidden > 0, h.P(h.Class("note"), p.t("and %d more", v.Hidden))),

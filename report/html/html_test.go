@@ -72,7 +72,7 @@ func attr(n *nethtml.Node, key string) string {
 // TestSelfContained holds that the page asks for nothing and runs nothing but
 // its own two static parts, whatever the evidence says.
 func TestSelfContained(t *testing.T) {
-	allowed := strings.Fields("html head meta title style body a header nav main footer section article h1 h2 h3 h4 p div span ul ol li dl dt dd table caption thead tbody tr th td code pre time strong details summary label input select option button fieldset legend output meter script svg defs pattern rect line circle text")
+	allowed := strings.Fields("html head meta title style body a header nav main footer section article h1 h2 h3 h4 p div span ul ol li dl dt dd table caption thead tbody tr th td code pre time strong details summary label input select option button fieldset legend output meter script figure figcaption aside b svg rect line circle text")
 	for name, page := range pages(t) {
 		doc, err := nethtml.Parse(strings.NewReader(page))
 		if err != nil {
@@ -89,7 +89,7 @@ func TestSelfContained(t *testing.T) {
 					t.Errorf("%s: attribute %s=%q on %s", name, a.Key, a.Val, n.Data)
 				case a.Key == "href" && !strings.HasPrefix(a.Val, "#") && !regexp.MustCompile(`^https://(kubernetes\.io|etcd\.io|github\.com)/`).MatchString(a.Val):
 					t.Errorf("%s: a link to %q", name, a.Val)
-				case a.Key == "fill" && !regexp.MustCompile(`^url\(#[a-z0-9]+-hatch\)$`).MatchString(a.Val):
+				case a.Key == "fill":
 					t.Errorf("%s: fill %q", name, a.Val)
 				}
 			}
@@ -156,7 +156,8 @@ func TestReadable(t *testing.T) {
 					t.Errorf("%s: %s without a label", name, n.Data)
 				}
 			case "svg":
-				if attr(n, "role") != "img" || attr(n, "aria-label") == "" {
+				named := (attr(n, "role") == "img" || attr(n, "role") == "group") && attr(n, "aria-label") != ""
+				if !named && attr(n, "aria-hidden") != "true" {
 					t.Errorf("%s: a picture without a name", name)
 				}
 			case "th":
@@ -220,7 +221,7 @@ func joined(page string) string {
 // TestFacts holds that what is not there is not drawn, and what is there is.
 func TestFacts(t *testing.T) {
 	full, empty := joined(render(t, reporttest.Sample(), report.Options{})), render(t, reporttest.Empty(), report.Options{})
-	for _, id := range []string{"matrix", "quorum", "members", "timeline", "lanes", "store", "bars0", "treemap0", "certificates", "gantt"} {
+	for _, id := range []string{"matrix", "quorum", "members", "timeline", "states", "whole", "store", "bars0", "treemap0", "certificates", "gantt"} {
 		if !strings.Contains(full, `id="`+id+`"`) {
 			t.Errorf("the sample's page has no %s", id)
 		}

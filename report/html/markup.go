@@ -31,6 +31,11 @@ func (p pen) section(id, name string, body ...g.Node) g.Node {
 	return p.part(id, name, h.ID(id), g.Group(body))
 }
 
+// fold is a section that opens on a click.
+func (p pen) fold(id, name string, body ...g.Node) g.Node {
+	return h.Section(h.ID(id), h.Aria("labelledby", id+"-h"), h.Details(h.Class("fold"), h.Summary(h.H2(h.ID(id+"-h"), g.Text(name))), g.Group(body)))
+}
+
 // A grid is a table in a box that scrolls.
 type grid struct {
 	name   string // what it shows
@@ -138,8 +143,27 @@ func codes(class string, s []string) g.Node {
 }
 
 func (p pen) steps(steps []report.Step) g.Node {
-	return h.Ol(h.Class("steps"), g.Map(steps, func(s report.Step) g.Node {
-		return h.Li(g.Text(p.say.StepText(s)), g.If(s.Diff != "", h.Pre(h.Class("diff"), g.Text(s.Diff))), p.command(s.Command, s.Node),
-			g.If(s.Check != "", g.Group{h.P(g.Text(p.say.Expected(s))), p.command(s.Check, s.Node)}))
-	}))
+	return h.Ol(h.Class("steps"), g.Map(steps, func(s report.Step) g.Node { return h.Li(g.Text(p.say.StepText(s)), p.commands(s)) }))
+}
+
+// outline is steps for a plan: each opens to show its commands, and the first is open.
+func (p pen) outline(steps []report.Step) g.Node {
+	const short = 3 // steps that are shown whole
+	if len(steps) <= short {
+		return p.steps(steps)
+	}
+	var items g.Group
+	for i, s := range steps {
+		if text := g.Text(p.say.StepText(s)); s.Command+s.Check == "" {
+			items = append(items, h.Li(text))
+		} else {
+			items = append(items, h.Li(h.Details(h.Class("step"), g.If(i == 0, h.Open()), h.Summary(text), p.commands(s))))
+		}
+	}
+	return h.Ol(h.Class("steps"), items)
+}
+
+func (p pen) commands(s report.Step) g.Node {
+	return g.Group{g.If(s.Diff != "", h.Pre(h.Class("diff"), g.Text(s.Diff))), p.command(s.Command, s.Node),
+		g.If(s.Check != "", g.Group{h.P(g.Text(p.say.Expected(s))), p.command(s.Check, s.Node)})}
 }

@@ -14,7 +14,7 @@ func (p pen) matrix(planes []planeView) g.Node {
 	if planes == nil {
 		return nil
 	}
-	return p.section("matrix", p.say.T("State"),
+	return p.fold("matrix", p.say.T("State"),
 		h.P(h.Class("note"), p.t("Each row is checked separately. For example, a Node can still be Ready after its kubelet has stopped.")),
 		g.Map(planes, func(v planeView) g.Node {
 			t := grid{name: brief.Name(v.Head, p.say), titled: true, class: "matrix", heads: append(p.heads("component"), v.Subjects...)}
@@ -41,7 +41,7 @@ func (p pen) nodes(v *view) g.Node {
 		return nil
 	}
 	t := grid{name: p.say.T("Nodes"), heads: p.heads("node", "role", "components", "etcd data directory", "reference time")}
-	return p.part("nodes", t.name, p.topology(v.Topology),
+	return p.fold("nodes", t.name, p.topology(v.Topology),
 		t.of(g.Map(v.Inventory, func(n report.NodeInventory) g.Node {
 			return h.Tr(h.Th(h.Scope("row"), g.Text(n.Node)), h.Td(h.Class("id"), joined(n.Roles)),
 				h.Td(g.Map(n.Components, func(c report.Component) g.Node {

@@ -13,7 +13,7 @@ func (p pen) needs(all []report.Need) g.Node {
 		return nil
 	}
 	table := grid{name: p.say.T("Unmet needs"), heads: p.heads("node", "component", "need", "error", "configured in")}
-	return p.section("needs", table.name, table.of(g.Map(all, func(n report.Need) g.Node {
+	return p.fold("needs", table.name, table.of(g.Map(all, func(n report.Need) g.Node {
 		return h.Tr(td(n.Node), td(string(n.Component)), td(p.say.T(string(n.Kind))+" "+n.Target), td(n.Error), td(n.Place()))
 	})))
 }

@@ -138,7 +138,7 @@ func TestUsageBesideCapacityFinding(t *testing.T) {
 	if len(tables) != 1 || attr(tables[0].Parent, "data-rule") != "CAP101" {
 		t.Errorf("%d tables, want one in CAP101", len(tables))
 	}
-	for _, want := range []string{"configmaps", "namespace junk", "70%", "10%", "20%"} {
+	for _, want := range []string{"configmaps", "namespace junk", "70 B", "10 B", "20 B"} {
 		if !strings.Contains(text(tables[0]), want) {
 			t.Errorf("%q lacks %q", text(tables[0]), want)
 		}

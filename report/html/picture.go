@@ -55,19 +55,16 @@ func (p pen) picture(v *picture) g.Node {
 	if v == nil {
 		return nil
 	}
-	hatch := v.ID + "-hatch"
 	return h.Div(h.Class("scroll"), h.TabIndex("0"), h.Role("group"), h.Aria("label", v.Label),
 		h.SVG(h.ID(v.ID), g.Attr("viewBox", fmt.Sprintf("0 0 %d %d", v.W, v.H)), h.Role("img"), h.Aria("label", v.Label),
-			g.El("defs", g.El("pattern", h.ID(hatch), h.Width("6"), h.Height("6"), g.Attr("patternUnits", "userSpaceOnUse"), g.Attr("patternTransform", "rotate(45)"),
-				g.El("rect", h.Class("hatch"), h.Width("2"), h.Height("6")))),
-			g.Map(v.Shapes, func(s shape) g.Node { return s.node(hatch) })))
+			g.Map(v.Shapes, shape.node)))
 }
 
-func (s shape) node(hatch string) g.Node {
+func (s shape) node() g.Node {
 	class, title := h.Class(s.Class), g.If(s.Title != "", g.El("title", g.Text(s.Title)))
 	switch s.Kind {
 	case "rect":
-		return g.El("rect", class, at("x", s.X), at("y", s.Y), at("width", s.W), at("height", s.H), g.If(s.Class == "gap", g.Attr("fill", "url(#"+hatch+")")), title)
+		return g.El("rect", class, at("x", s.X), at("y", s.Y), at("width", s.W), at("height", s.H), title)
 	case "line":
 		return g.El("line", class, at("x1", s.X), at("y1", s.Y), at("x2", s.W), at("y2", s.H))
 	case "circle":

@@ -58,7 +58,7 @@ func (p pen) quorum(v *quorumView) g.Node {
 		}
 		losses = p.losses(q)
 	}
-	return p.section("quorum", p.say.T("Quorum"), text, p.picture(v.Picture),
+	return p.fold("quorum", p.say.T("Quorum"), text, p.picture(v.Picture),
 		g.If(v.Clusters > 1, h.P(h.Class("warn"), p.t("The members belong to %d different clusters.", v.Clusters))),
 		losses, p.members(v.Members))
 }

@@ -3,87 +3,52 @@ package html
 import (
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	g "maragu.dev/gomponents"
 	h "maragu.dev/gomponents/html"
 
 	"coldplane/report"
-	"coldplane/report/words"
 )
 
 const (
-	plotLeft, plotRight = 150.0, 850.0
-	plotRow             = 34.0
-	maxPlotRows         = 9   // of one name
-	maxPlotBars         = 500 // of one row
+	maxPlotRows = 9   // of one name
+	maxPlotBars = 500 // of one row
 )
 
-func (p pen) series(v *picture) g.Node {
-	if v == nil {
-		return nil
-	}
-	return p.section("speed", v.Label, p.picture(v),
-		h.P(h.Class("note"), p.t("Times are UTC. The rows of a plot have the same scale. Logs hold only slow operations, so no bar means that none was logged.")))
-}
-
-// newSeries draws one bar chart for each series and node, on one time axis.
-func newSeries(r *report.Report, say *words.Words) *picture {
-	all, _ := report.Fact[[]report.Series](r, report.FactSeries)
-	var times []time.Time
-	for _, s := range all {
-		for _, point := range s.Points {
-			times = append(times, point.Time, point.Time.Add(stepOf(s)))
-		}
-	}
-	if times == nil {
-		return nil
-	}
-	from, to := slices.MinFunc(times, time.Time.Compare), slices.MaxFunc(times, time.Time.Compare)
-	x := func(t time.Time) float64 {
-		return plotLeft + (plotRight-plotLeft)*float64(t.Sub(from))/float64(max(to.Sub(from), 1))
-	}
-	bars, y := &picture{}, 0.0
+// series draws one bar chart for each series and node that has points in a window. Those of one name share their scale.
+func (p pen) series(all []report.Series, w window, wanted func(report.Series) bool) (groups g.Group) {
 	for _, plot := range [][2]string{
-		{report.SeriesEtcdLatency, say.T("Slowest etcd request")},
-		{report.SeriesSyncLatency, say.T("Slowest WAL sync")},
-		{report.SeriesAPILatency, say.T("Slowest API request")},
-		{report.SeriesSlowRequests, say.T("Slow operations")},
-		{report.SeriesAPIRequests, say.T("Audited requests")},
-		{report.SeriesWrites, say.T("Writes to etcd")},
+		{report.SeriesEtcdLatency, p.say.T("Slowest etcd request")},
+		{report.SeriesSyncLatency, p.say.T("Slowest WAL sync")},
+		{report.SeriesAPILatency, p.say.T("Slowest API request")},
+		{report.SeriesSlowRequests, p.say.T("Slow operations")},
+		{report.SeriesAPIRequests, p.say.T("Audited requests")},
+		{report.SeriesWrites, p.say.T("Writes to etcd")},
 	} {
-		rows := slices.DeleteFunc(slices.Clone(all), func(s report.Series) bool { return s.Name != plot[0] })
-		if len(rows) == 0 {
-			continue
+		var rows []report.Series
+		for _, s := range all {
+			s.Points = slices.DeleteFunc(slices.Clone(s.Points), func(x report.Point) bool { return x.Value <= 0 || !w.shows(x.Time, x.Time.Add(stepOf(s))) })
+			if s.Name == plot[0] && len(s.Points) > 0 && wanted(s) && len(rows) < maxPlotRows {
+				rows = append(rows, s)
+			}
 		}
-		y += 26
-		bars.text(0, y-6, "start", "small strong", plot[1])
-		for _, s := range rows[:min(len(rows), maxPlotRows)] {
-			y += plotRow
-			bars.barRow(s, peakOf(rows...), x, y)
-			bars.text(plotRight+8, y-4, "start", "small", say.T("up to %s", amount(s, peakOf(s))))
+		if rows != nil {
+			groups = append(groups, h.Div(h.Class("lanes series"), h.Role("group"), h.Aria("label", plot[1]), h.B(g.Text(plot[1])), h.Div(g.Map(rows, func(s report.Series) g.Node {
+				return row("bars", strings.TrimSpace(s.Node+" "+p.say.T("up to %s", amount(s, peakOf(s)))), seriesBars(s, peakOf(rows...), w))
+			}))))
 		}
 	}
-	p := &picture{W: 960, H: int(y) + 22, ID: "series", Label: say.T("Latency and load")}
-	p.axis(from, to, x, 26, y)
-	p.Shapes = append(p.Shapes, bars.Shapes...)
-	return p
+	return groups
 }
 
-// barRow draws a series above a base line.
-func (p *picture) barRow(s report.Series, scale float64, x func(time.Time) float64, base float64) {
-	class := "span unknown"
-	if s.IsLatency() {
-		class = "span bad"
-	}
-	p.text(plotLeft-8, base-4, "end", "small", fit(s.Node, plotLeft-14))
-	p.line(plotLeft, base, plotRight, base, "grid")
-	for _, point := range s.Points[:min(len(s.Points), maxPlotBars)] {
-		if point.Value > 0 {
-			height, left := max(point.Value/scale*(plotRow-4), 1.5), x(point.Time)
-			p.rect(left, base-height, max(x(point.Time.Add(stepOf(s)))-left-1, 1), height, class, point.Time.UTC().Format(time.DateTime)+"  "+amount(s, point.Value))
-		}
-	}
+func seriesBars(s report.Series, scale float64, w window) g.Node {
+	return g.Map(s.Points[:min(len(s.Points), maxPlotBars)], func(point report.Point) g.Node {
+		height, left := max(100*point.Value/scale, 6), w.x(point.Time)
+		return g.El("rect", percentAt("x", left), percentAt("width", w.x(point.Time.Add(stepOf(s)))-left), percentAt("y", 100-height), percentAt("height", height),
+			g.El("title", g.Text(point.Time.UTC().Format(time.DateTime)+"  "+amount(s, point.Value))))
+	})
 }
 
 func stepOf(s report.Series) time.Duration { return time.Duration(s.StepSeconds) * time.Second }

@@ -26,7 +26,7 @@ func (p pen) stores(vs []storeView) g.Node {
 	if vs == nil {
 		return nil
 	}
-	return p.section("store", p.say.T("etcd database"), g.Map(vs, p.store))
+	return p.fold("store", p.say.T("etcd database"), g.Map(vs, p.store))
 }
 
 func (p pen) store(v storeView) g.Node {
@@ -63,7 +63,7 @@ func (p pen) storeFacts(s report.Store) g.Node {
 func (p pen) storeTypes(ts []report.StoreType) g.Node {
 	t := grid{name: p.say.T("Size by resource type"), class: "sortable", heads: p.heads("type", "live", "old revisions", "objects", "revisions kept")}
 	return g.If(len(ts) > 0, folded(g.Text(t.name), t.of(g.Map(ts, func(x report.StoreType) g.Node {
-		return h.Tr(td(x.Type), tdSize(x.Live), tdSize(x.History), p.tdCount(x.Objects), p.tdCount(x.Revisions))
+		return h.Tr(td(report.TypeName(x.Type)), tdSize(x.Live), tdSize(x.History), p.tdCount(x.Objects), p.tdCount(x.Revisions))
 	}))))
 }
 
@@ -175,7 +175,7 @@ func treemap(s report.Store, say *words.Words) *picture {
 	var boxes []box
 	rest := box{name: say.T("others")}
 	for i, t := range s.Types {
-		b := box{name: t.Type, bytes: max(t.Live, 0) + max(t.History, 0)}
+		b := box{name: report.TypeName(t.Type), bytes: max(t.Live, 0) + max(t.History, 0)}
 		if i >= maxTypes {
 			rest.bytes += b.bytes
 			continue

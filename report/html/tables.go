@@ -20,7 +20,7 @@ func (p pen) missing(v *view) g.Node {
 			return h.Tr(h.Td(h.Class("told"), g.Text(brief.Gap(&x, p.say))), h.Td(g.Map(x.Rules, func(id string) g.Node { return g.Group{rule(id), space} })))
 		}))
 	}
-	return p.section("missing", t.name, gaps, g.If(len(v.Verdict.Collect) > 0, g.Group{
+	return p.fold("missing", t.name, gaps, g.If(len(v.Verdict.Collect) > 0, g.Group{
 		h.H3(p.t("To run more checks, collect")),
 		h.Ul(g.Map(v.Verdict.Collect, func(c report.Collect) g.Node { return h.Li(g.Text(c.What), p.command(c.Command, "")) })),
 		h.P(p.t(report.HandIn)),
@@ -46,7 +46,7 @@ func (p pen) inputs(in []report.Input) g.Node {
 				h.Td(h.Code(h.Class("sha"), g.Text(x.SHA256))))
 		}))
 	}
-	return p.section("inputs", t.name, body)
+	return p.fold("inputs", t.name, body)
 }
 
 func (p pen) fingerprint(in report.Input) g.Node {
@@ -62,13 +62,13 @@ func (p pen) refused(entries []report.Refusal) g.Node {
 // outcomes is the result of every check.
 func (p pen) outcomes(rs []resultView) g.Node {
 	t := grid{name: p.say.T("All checks"), id: "outcomes", class: "sortable", heads: p.heads("rule", "checks for", "node", "result", "detail")}
-	return p.section("rules", t.name, folded(p.t("Results (%d)", len(rs)), p.search(t.id),
+	return p.fold("rules", t.name, g.Group{h.P(p.t("Results (%d)", len(rs))), p.search(t.id),
 		t.of(g.Map(rs, func(r resultView) g.Node {
 			return h.Tr(h.Td(rule(r.Rule)), td(r.Title), td(r.Subject), h.Td(h.Class("o-"+string(r.Outcome)), g.Text(brief.Outcome(r.Outcome, p.say))),
 				h.Td(g.Text(r.Detail), g.Map(r.Gaps, func(x report.Gap) g.Node {
 					return g.Group{space, h.Span(h.Class("chip"), g.Text(brief.Gap(&report.GapGroup{GapSummary: report.GapSummary{Gap: report.Gap{Evidence: x.Evidence, Reason: x.Reason}}}, p.say)))}
 				})))
-		}))))
+		}))})
 }
 
 // notRead lists the files of an input that were not read.

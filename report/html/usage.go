@@ -36,11 +36,11 @@ func (p pen) usage(s *report.Store) g.Node {
 	row := func(name, note string, size int64) {
 		rows = append(rows, g.If(size > 0, h.Tr(
 			h.Th(h.Scope("row"), g.Text(name), g.If(note != "", h.Span(h.Class("note"), g.Text(note)))),
-			h.Td(h.Meter(h.Value(plain(size)), h.Max(plain(s.Size)), h.Aria("label", name))), tdSize(size), tdNumber(size, percent(size, s.Size)))))
+			h.Td(h.Meter(h.Value(plain(size)), h.Max(plain(s.Size)), h.Aria("label", name))), tdSize(size))))
 	}
 	for _, t := range s.Types[:min(len(s.Types), usageTypes)] {
 		if size := t.Live + t.History; size >= s.Size/100 {
-			row(t.Type, p.usageNote(t), size)
+			row(report.TypeName(t.Type), p.usageNote(t), size)
 			rest -= size
 		}
 	}

@@ -32,12 +32,24 @@ func (p pen) verdict(v *view) g.Node {
 		h.H1(h.Span(h.Class("sev "+class), g.Text(b.Label)), space, g.Text(v.Title), g.If(b.Tag != "", g.Group{space, h.Span(h.Class("tag"), g.Text(b.Tag))})),
 		h.Ul(h.Class("status"), g.Map(b.Status, func(s string) g.Node { return h.Li(g.Text(s)) })),
 		g.If(b.Next != "", h.P(h.Class("summary first"), g.Text(b.Next))),
-		g.Map(b.Warnings, func(s string) g.Node { return h.P(h.Class("warn"), g.Text(strings.TrimSuffix(s, " (-o wide)"))) }),
-		h.Div(h.Class("two"), h.Div(p.root(v), p.suspects(v.Report), p.chain(v, tree), p.candidates(v.Maybe), p.lists(v, lists)), p.advice(v)),
+		p.loss(v.Recovery),
+		g.Map(b.Warnings, func(s string) g.Node { return h.P(h.Class("note caveat"), g.Text(strings.TrimSuffix(s, " (-o wide)"))) }),
+		p.overview(v),
+		h.Div(h.Class("two"), h.Div(p.story(brief.LastIncident(v.Report)), p.suspects(v.Report)), h.Div(p.chain(v, tree), p.candidates(v.Maybe))),
+		p.advice(v),
+		p.lists(v, lists),
 		h.P(h.Class("note checks"), p.counts(v.Counts), g.Text(brief.Checks(v.Report, p.say))),
 		h.P(h.Class("note"), p.asOf(v.Report)),
 		g.If(v.Banner != "", h.P(h.Class("note"), g.Text(v.Banner))),
 	)
+}
+
+// loss is the warning of a plan that gives up data.
+func (p pen) loss(plan *report.Recovery) g.Node {
+	if plan == nil || plan.Loses == "" {
+		return nil
+	}
+	return h.P(h.Class("warn"), p.t("Warning: %s", plan.Loses))
 }
 
 func (p pen) lists(v *view, lists []brief.Section) g.Node {
@@ -51,14 +63,13 @@ func (p pen) lists(v *view, lists []brief.Section) g.Node {
 // root is the rest of the headline's message, and its evidence.
 func (p pen) root(v *view) g.Node {
 	b := v.Brief
-	if b.Root == nil {
+	if b.Past {
+		return p.part("root", b.Heading, h.P(g.Text(b.Detail)), p.evidenceList(b.Evidence, b.Node()))
+	} else if b.Root == nil {
 		return nil
 	}
-	f, name := v.byID[b.Root.ID], p.say.T("Evidence")
-	if b.Past {
-		name = p.say.T("Earlier incident")
-	}
-	return p.part("root", name, g.If(b.Detail != "", h.P(g.Text(b.Detail))), p.usage(f.Store),
+	f := v.byID[b.Root.ID]
+	return p.part("root", b.Heading, g.If(b.Detail != "", h.P(g.Text(b.Detail))),
 		p.evidenceList(f.Evidence[:min(len(f.Evidence), maxPlaces)], f.Node),
 		g.If(len(f.Evidence) > maxPlaces, h.P(h.A(h.Href("#"+f.Anchor), p.t("and %d more", len(f.Evidence)-maxPlaces)))))
 }
@@ -74,11 +85,11 @@ func (p pen) suspects(r *report.Report) g.Node {
 func (p pen) advice(v *view) g.Node {
 	b := v.Brief
 	return g.If(len(b.Steps)+len(b.Avoid) > 0, p.part("do", p.say.T("What to do"),
-		g.If(v.Recovery != nil, h.P(g.Text(p.say.Caution(v.Report)))),
+		g.If(v.Recovery != nil, h.P(p.t("Run the steps as root, in one shell per node. Stop if a command or a check fails."))), p.loss(v.Recovery),
 		g.Map(b.Avoid, func(s string) g.Node { return h.P(h.Class("warn"), g.Text(s)) }),
-		p.steps(b.Steps),
+		p.outline(b.Steps),
 		g.Map(v.LaterRecoveries, func(x report.Recovery) g.Node {
-			return g.Group{h.H3(g.Text(p.say.T("Then fix another fault"))), h.P(g.Text(x.Title + ".")), p.steps(x.Steps)}
+			return g.Group{h.H3(g.Text(p.say.T("Then fix another fault"))), h.P(g.Text(x.Title + ".")), p.loss(&x), p.outline(x.Steps)}
 		})))
 }
 

@@ -24,8 +24,7 @@ type view struct {
 	Since     *baselineView
 	Needs     []report.Need
 	Quorum    *quorumView
-	Story     *timelineView
-	Series    *picture
+	States    *statesView
 	Stores    []storeView
 	Certs     *certsView
 	Versions  []report.Version
@@ -74,7 +73,6 @@ type findingView struct {
 	ExplainedBy [][]*findingView
 	Store       *report.Store // what a capacity finding is about
 	StoreAt     string        // anchor of an earlier finding that shows it
-	Open        bool          // shown with its evidence from the start
 	Same        *linkTo       // where the same advice stands already; paper does not repeat it
 }
 
@@ -85,8 +83,6 @@ type resultView struct {
 	report.Result
 	Title string
 }
-
-const openFindings = 6 // findings whose evidence is open from the start
 
 func newView(r *report.Report, o report.Options, say *words.Words) *view {
 	v := &view{Report: r, Brief: brief.Of(r, say), Gaps: r.GapGroups()}
@@ -116,8 +112,8 @@ func newView(r *report.Report, o report.Options, say *words.Words) *view {
 	if m, ok := report.Fact[report.Matrix](r, report.FactMatrix); ok {
 		v.Matrix = planes(m)
 	}
-	v.Quorum, v.Story, v.Stores, v.Certs = newQuorum(r, say), newTimeline(r, say), newStores(r, say), newCerts(r, say)
-	v.Needs, v.Series = r.UnmetNeeds(), newSeries(r, say)
+	v.Quorum, v.States, v.Stores, v.Certs = newQuorum(r, say), newStates(r), newStores(r, say), newCerts(r, say)
+	v.Needs = r.UnmetNeeds()
 	v.Versions, _ = report.Fact[[]report.Version](r, report.FactVersions)
 	v.Inventory, _ = report.Fact[[]report.NodeInventory](r, report.FactInventory)
 	if t, ok := report.Fact[report.Topology](r, report.FactTopology); ok {
@@ -140,7 +136,7 @@ func (v *view) findings(o report.Options, say *words.Words) {
 	shown := map[*report.Store]string{}
 	for i := range v.Report.Findings {
 		f := &v.Report.Findings[i]
-		x := findingView{Finding: f, Anchor: fmt.Sprintf("f%d", i+1), Family: report.Family(f.Rule), Title: say.Say(f.Title), Open: i < openFindings}
+		x := findingView{Finding: f, Anchor: fmt.Sprintf("f%d", i+1), Family: report.Family(f.Rule), Title: say.Say(f.Title)}
 		if d, ok := o.Rule(f.Rule); ok {
 			t, _ := say.Rule(d.ID, d.Title, d.Why, d.Fix)
 			x.Why = t.Why

@@ -62,17 +62,16 @@ func (p *printer) brief(b *brief.Brief) {
 	if b.Next != "" {
 		p.line("\n%s", prose(b.Next))
 	}
-	if b.Root != nil {
-		if b.Past {
-			p.head(p.say.T("Earlier incident"))
-		} else {
-			p.head(p.say.T("Evidence"))
-		}
+	if b.Root != nil || b.Past {
+		p.head(b.Heading)
 		if b.Detail != "" {
 			p.line("%s\n", prose(b.Detail))
 		}
 		for _, c := range b.Citations(p.say) {
 			p.line("- %s", citation(c))
+		}
+		if b.Story != "" {
+			p.line("\n%s", prose(b.Story))
 		}
 	}
 	p.suspects()

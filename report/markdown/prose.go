@@ -30,6 +30,9 @@ var (
 	listMarker  = lazyregexp.New(`^(?:(\d+)([.)])|([-+]))( |$)`)
 )
 
+// Prose makes a text from the input safe at any place in a line. Flags, paths and addresses become code spans.
+func Prose(s string) string { return prose(s) }
+
 // prose makes a text safe at any place in a line. Flags, paths, addresses and words with
 // markup in them become code spans, which read better than backslashes where nothing is rendered.
 func prose(s string) string {

@@ -4,6 +4,7 @@
 package reporttest
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -168,8 +169,10 @@ func hostileFacts(hs []string) map[string]any {
 	return map[string]any{
 		report.FactMatrix: m, report.FactMembers: members, report.FactQuorum: q, report.FactStore: []report.Store{st}, report.FactCertificates: certs,
 		report.FactInventory: inv, report.FactVersions: versions, report.FactBanner: report.Banner{Text: hs[7]},
-		report.FactTopology: report.Topology{KubernetesVersion: hs[7], ControlPlaneEndpoint: hs[8], Etcd: hs[0], Source: hs[9], EtcdEndpoints: hs},
-		report.FactCluster:  report.Cluster{UIDs: hs, Etcd: hs, CAs: hs},
-		report.FactIncident: report.Incident{From: at(1), To: at(20), Why: hs[7]},
+		report.FactTopology:  report.Topology{KubernetesVersion: hs[7], ControlPlaneEndpoint: hs[8], Etcd: hs[0], Source: hs[9], EtcdEndpoints: hs},
+		report.FactCluster:   report.Cluster{UIDs: hs, Etcd: hs, CAs: hs},
+		report.FactIncident:  report.Incident{From: at(1), To: at(20), Why: hs[7]},
+		report.FactStates:    lanes(hs[0], hs[7], hs...),
+		report.FactIncidents: slices.Concat(incidents(hs[1], hs[7]), incidents(hs[7], hs[0])),
 	}
 }

@@ -190,6 +190,8 @@ func sampleFacts(fs []report.Finding) map[string]any {
 		}},
 		report.FactCertificates: certs,
 		report.FactIncident:     report.Incident{From: at(-44), To: at(0), Why: "etcd on cp1 stopped"},
+		report.FactStates:       lanes("etcd", "it was stopped", "cp1", "cp2"),
+		report.FactIncidents:    incidents("cp1", "etcd on cp1 stopped."),
 	}
 }
 

@@ -53,8 +53,11 @@ func (p *printer) brief(b *brief.Brief) {
 	if warnFirst {
 		p.warnings(b)
 	}
-	if b.Root != nil {
+	if b.Root != nil || b.Past {
 		p.root(b)
+	}
+	if b.Story != "" {
+		p.para(2, "  ", b.Story)
 	}
 	p.suspects()
 	sections := b.Sections
@@ -88,11 +91,7 @@ func (p *printer) warnings(b *brief.Brief) {
 
 // root prints the rest of the headline's message and its evidence.
 func (p *printer) root(b *brief.Brief) {
-	if b.Past {
-		p.head(p.say.T("Earlier incident"))
-	} else {
-		p.head(p.say.T("Evidence"))
-	}
+	p.head(b.Heading)
 	if b.Detail != "" {
 		p.para(2, "  ", b.Detail)
 	}

@@ -217,7 +217,7 @@ func (p *printer) stores() {
 			if i == 20 {
 				break
 			}
-			rows = append(rows, []string{t.Type, bundle.FormatBytes(t.Live), bundle.FormatBytes(t.History), fmt.Sprint(t.Objects)})
+			rows = append(rows, []string{report.TypeName(t.Type), bundle.FormatBytes(t.Live), bundle.FormatBytes(t.History), fmt.Sprint(t.Objects)})
 		}
 		p.table(2, []string{p.say.T("type"), p.say.T("live"), p.say.T("history"), p.say.T("objects")}, rows)
 	}

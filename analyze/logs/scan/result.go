@@ -61,6 +61,8 @@ type Result struct {
 
 	// Foreign is Errors for the failures of workloads, clients and extensions. Tail and Errors have none of these.
 	Foreign []Template
+	// Spells are the streaks of both, also of those that ended long before the stream does.
+	Spells []*Spell
 
 	exits map[signature.Emitter]*exitCounter
 }

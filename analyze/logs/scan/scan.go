@@ -748,5 +748,5 @@ func (s *state) finish() {
 		}
 	}
 	s.lastLines()
-	r.Errors, r.Foreign = s.templates.latest(), s.foreign.latest()
+	r.Errors, r.Foreign, r.Spells = s.templates.latest(), s.foreign.latest(), s.allSpells()
 }

@@ -54,6 +54,7 @@ type group struct {
 	known, gone bool
 	first, last rawLine
 	history     []streak.Streak
+	spell       *Spell // the latest
 }
 
 type rawLine struct {
@@ -69,11 +70,19 @@ func (m *rawLine) set(raw, ident []byte, number int, offset int64, at time.Time)
 	m.number, m.offset, m.at = number, offset, at
 }
 
+func (m *rawLine) kept() Line {
+	l := parseWith(m.raw, m.ident)
+	k := keep(&l, m.raw, nil, m.number, m.offset, m.at, nil)
+	k.Signer, k.Error, k.Pod = Signer(&l), errorOf(&l, nil), keepText(l.Field("pod"))
+	return k
+}
+
 // templates groups the error lines of a stream.
 type templates struct {
 	byKey   map[string]*group
 	byShape map[uint64]*group // nil for lines that do not count
 	key     []byte
+	spells  []*Spell
 }
 
 // errorLine counts a line that logline.Troubled picked. ident names the writer of a journal record.
@@ -100,7 +109,13 @@ func (s *state) errorLine(raw, ident []byte, number int, offset int64) {
 		g.first.set(raw, ident, number, offset, at)
 	}
 	if g.count == 0 || !g.history[len(g.history)-1].Extend(at) {
-		g.history = streak.Append(g.history, streak.At(at))
+		g.history, g.spell = streak.Append(g.history, streak.At(at)), nil
+	}
+	if !g.spell.extend(at) {
+		if g.owner != owner.Own {
+			t = &s.foreign
+		}
+		t.begin(g, raw, ident, number, offset, at)
 	}
 	g.count++
 	g.known = g.known || s.matched == number
@@ -215,16 +230,10 @@ func (ts *templates) latest() (out []Template) {
 		all = append(all, g)
 	}
 	slices.SortFunc(all, func(a, b *group) int { return cmp.Compare(b.last.number, a.last.number) })
-	line := func(m rawLine) Line {
-		l := parseWith(m.raw, m.ident)
-		k := keep(&l, m.raw, nil, m.number, m.offset, m.at, nil)
-		k.Signer, k.Error, k.Pod = Signer(&l), errorOf(&l, nil), keepText(l.Field("pod"))
-		return k
-	}
 	for _, g := range all[:min(len(all), keepTemplates)] {
-		t := Template{Count: g.count, Known: g.known, Owner: g.owner, Last: line(g.last), history: new(g.history)}
+		t := Template{Count: g.count, Known: g.known, Owner: g.owner, Last: g.last.kept(), history: new(g.history)}
 		if t.First = t.Last; g.count > 1 {
-			t.First = line(g.first)
+			t.First = g.first.kept()
 		}
 		out = append(out, t)
 	}

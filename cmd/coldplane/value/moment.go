@@ -10,15 +10,22 @@ type Moment struct {
 	Time time.Time
 	Ago  time.Duration
 
-	clock time.Time // a time of day, on any date
+	clock time.Time // a time of day, on any date, in the zone that it was given in
 }
 
 // ParseMoment parses what Time and Duration do, and a time of day such as "03:24" or "12:24:05+09:00".
-func ParseMoment(s string, now time.Time) (Moment, bool) {
-	if t, ok := Time(s, now); ok {
+func ParseMoment(s string, now time.Time) (Moment, bool) { return ParseMomentIn(s, now, time.UTC) }
+
+// ParseMomentIn is ParseMoment for a reader in another zone.
+func ParseMomentIn(s string, now time.Time, zone *time.Location) (Moment, bool) {
+	if t, ok := TimeIn(s, now, zone); ok {
 		return Moment{Time: t}, true
 	}
-	if t, ok := Time("2000-01-01T"+strings.TrimSpace(s), now); ok {
+	dated := "2000-01-01T" + strings.ToUpper(strings.TrimSpace(s))
+	if t, ok := TimeIn(dated, now, zone); ok {
+		if !hasZone(dated) {
+			t = t.In(zone)
+		}
 		return Moment{clock: t}, true
 	}
 	d, ok := Duration(strings.TrimSuffix(strings.TrimPrefix(s, "-"), " ago")) // as journalctl takes them
@@ -47,8 +54,14 @@ func (m *Moment) At(reference time.Time) time.Time {
 
 // latest returns the last time up to limit that has m's time of day.
 func (m *Moment) latest(limit time.Time) time.Time {
-	sinceMidnight := m.clock.Sub(m.clock.Truncate(day))
-	return limit.Add(-sinceMidnight).Truncate(day).Add(sinceMidnight).UTC()
+	year, month, date := limit.In(m.clock.Location()).Date()
+	on := func(date int) time.Time {
+		return time.Date(year, month, date, m.clock.Hour(), m.clock.Minute(), m.clock.Second(), m.clock.Nanosecond(), m.clock.Location()).UTC()
+	}
+	if on(date).After(limit) {
+		date--
+	}
+	return on(date)
 }
 
 // Range is At for both ends of a period. A time of day stays within a day of the other end,

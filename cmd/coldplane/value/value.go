@@ -16,7 +16,10 @@ var timeSyntax = lazyregexp.New(`^(\d{4}-\d\d-\d\d)(?:(?:T| +)(\d\d?:\d\d)(:\d\d
 
 // Time parses a date with an optional time and zone, such as "2026-05-12 09:30" or
 // RFC 3339. Without a zone it is UTC. "now" is accepted unless now is zero.
-func Time(s string, now time.Time) (time.Time, bool) {
+func Time(s string, now time.Time) (time.Time, bool) { return TimeIn(s, now, time.UTC) }
+
+// TimeIn is Time for a reader in another zone. The result is in UTC.
+func TimeIn(s string, now time.Time, in *time.Location) (time.Time, bool) {
 	s = strings.ToUpper(strings.TrimSpace(s))
 	if s == "NOW" {
 		return now.UTC(), !now.IsZero()
@@ -35,6 +38,10 @@ func Time(s string, now time.Time) (time.Time, bool) {
 	if seconds == "" {
 		seconds = ":00"
 	}
+	if !hasZone(s) {
+		t, err := time.ParseInLocation(time.DateTime, date+" "+clock+seconds, in)
+		return t.UTC(), err == nil
+	}
 	switch len(zone) {
 	case 0:
 		zone = "Z"
@@ -43,6 +50,11 @@ func Time(s string, now time.Time) (time.Time, bool) {
 	}
 	t, err := time.Parse("2006-01-02 15:04:05Z0700", date+" "+clock+seconds+zone)
 	return t.UTC(), err == nil
+}
+
+// hasZone reports whether a time in timeSyntax names its zone.
+func hasZone(s string) bool {
+	return timeSyntax.FindStringSubmatch(s)[4] != "" || strings.HasSuffix(s, "UTC") || strings.HasSuffix(s, "GMT")
 }
 
 const day = 24 * time.Hour

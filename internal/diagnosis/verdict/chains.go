@@ -52,7 +52,7 @@ var chains = []chain{
 	{"C-22", msg.Text("the etcd members cannot reach each other"), reasons{reason.PeerUnreachable}, nil},
 	{"C-23", msg.Text("an etcd data directory is damaged"), reasons{reason.DataCorrupt, reason.RaftLogBehind}, nil},
 	{"C-24", msg.Text("the etcd members have different data"), reasons{reason.DataDiverged, reason.CorruptAlarm}, nil},
-	{"C-25", msg.Text("the kubelet is stopped, so static pods do not restart"), reasons{reason.KubeletDown, reason.RuntimeDown, reason.CgroupDriverMismatch, reason.SwapEnabled, reason.KubeletCredentialBroken}, nil},
+	{"C-25", msg.Text("the kubelet or its runtime does not work, so static pods do not restart"), reasons{reason.KubeletDown, reason.RuntimeDown, reason.CgroupDriverMismatch, reason.SwapEnabled, reason.KubeletCredentialBroken}, nil},
 	{"C-26", msg.Text("a certificate has expired"), reasons{reason.CertificateExpired}, nil},
 }
 

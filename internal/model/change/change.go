@@ -1,5 +1,5 @@
 // Package change lists what was changed on the nodes and in the cluster: manifests, units,
-// configuration files, certificates, boots, versions, and the objects that the control plane
+// configuration files, certificates, boots, versions, restores, and the objects that the control plane
 // depends on. Routine writes are left out, and an installation is one change.
 //
 // The timeline shows these changes, and package blame takes its suspects from them.
@@ -30,6 +30,7 @@ const (
 	Version      = "version"
 	Object       = "object"
 	Installation = "installation"
+	Restore      = "restore"
 )
 
 // The values of report.Changed.Action.
@@ -64,6 +65,7 @@ type Change struct {
 	Ref       bundle.Ref
 
 	request string // the audit log's account of it
+	detail  string // of a restore
 }
 
 // HasEarlierVersion reports whether a field differs from what the file is known to have had before.
@@ -77,7 +79,7 @@ var OnNode = &analyze.Fact[[]Change]{
 	Needs: []analyze.Need{FileTimes, config.OnNode, health.OnNode, logs.OnNode, drift.OnNode, drift.Kubelet, objects.Cluster},
 	Compute: func(c *analyze.Ctx) ([]Change, error) {
 		times, _ := FileTimes.Get(c) // always there
-		return sorted(slices.Concat(times.installation(), manifests(c, times), files(c, times), issued(c, times), boots(c, times), versions(c))), nil
+		return sorted(slices.Concat(times.installation(), manifests(c, times), files(c, times), issued(c, times), boots(c, times), versions(c), restores(c))), nil
 	},
 }
 

@@ -50,6 +50,8 @@ func (c *Change) what() string {
 			return "cluster created"
 		}
 		return "Kubernetes installed on this node"
+	case Restore:
+		return "etcd restored from a snapshot" + c.detail
 	case Boot:
 		return "machine booted"
 	case Version:

@@ -20,6 +20,7 @@ const (
 	CommandFailed  report.Reason = "CommandFailed"  // a Kubernetes program exits with an error (err)
 	RuntimePanic   report.Reason = "RuntimePanic"   // the Go runtime stops the program (detail)
 	StackPrinted   report.Reason = "StackPrinted"   // a stack trace begins
+	UnitStarted    report.Reason = "UnitStarted"    // systemd has started a service (unit)
 	UnitExited     report.Reason = "UnitExited"     // the main process of a systemd unit exited (code, status, unit)
 	UnitFailed     report.Reason = "UnitFailed"     // systemd gives the result of a unit (result, unit)
 	Booted         report.Reason = "Booted"         // the kernel starts (kernel)
@@ -90,6 +91,8 @@ const (
 
 // The database of etcd.
 const (
+	RaftLogIsNew           report.Reason = "RaftLogIsNew"           // its term is still 1, as after a restore
+	SnapshotSent           report.Reason = "SnapshotSent"           // a client saves a snapshot
 	StoreOpened            report.Reason = "StoreOpened"            // gives the revision at startup (current-rev)
 	IndexRestored          report.Reason = "IndexRestored"          // gives the consistent index at startup (index)
 	DatabaseLocked         report.Reason = "DatabaseLocked"         // another process has the file (path)
@@ -177,6 +180,11 @@ const (
 	BackOff             report.Reason = "BackOff"             // it waits before the next start
 	SandboxChanged      report.Reason = "SandboxChanged"      // it recreates a sandbox (span, times)
 	CreateFailed        report.Reason = "CreateFailed"        // the runtime cannot create a sandbox or container
+	Listening           report.Reason = "Listening"           // the runtime serves at a socket (address)
+	SandboxStarted      report.Reason = "SandboxStarted"      // (pod, uid, namespace, sandbox)
+	ContainerCreated    report.Reason = "ContainerCreated"    // one of the control plane (container, id, sandbox)
+	ContainerSignaled   report.Reason = "ContainerSignaled"   // the runtime was asked to stop it (id)
+	ContainerExited     report.Reason = "ContainerExited"     // (id)
 	ContainerLost       report.Reason = "ContainerLost"       // the runtime starts without a container whose state it cannot load (error)
 	ImageCollected      report.Reason = "ImageCollected"      // the kubelet removes an image to free disk space
 	ImageDeleted        report.Reason = "ImageDeleted"        // the runtime has deleted an image (image)

@@ -175,11 +175,14 @@ func Unquote(text string) string {
 	return escapedQuote.ReplaceAllString(text, `"`)
 }
 
-var wrapper = lazyregexp.New(`^.*(?:desc = |Error: "|Error while dialing:? |runc create failed: |(?:Get|Head|Post|Put|Patch|Delete) "[^"]*": )`)
+var wrapper = lazyregexp.New(`^.*(?:desc = |Error: "|Error while dialing:? |runc create failed: |unable to retrieve OCI runtime error \([^)]*\): |(?:Get|Head|Post|Put|Patch|Delete) "[^"]*": )`)
 
 // Gist returns the innermost part of an error, without the wrappers of gRPC, the kubelet and the runtime.
 func Gist(text string) string {
 	text = strings.TrimSuffix(strings.Trim(wrapper.ReplaceAllString(Unquote(text), ""), " "), `: unknown"`)
+	if inner, _, wrapped := strings.Cut(text, `") has prevented the request`); wrapped && !strings.Contains(inner, `server ("`) {
+		text = inner
+	}
 	for strings.Count(text, `"`)%2 == 1 && strings.HasSuffix(text, `"`) || strings.HasSuffix(text, `""`) {
 		text = text[:len(text)-1]
 	}

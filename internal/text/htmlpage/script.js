@@ -39,6 +39,19 @@
     s.addRange(r);
   }
 
+  // A link opens the folds around its target, and so does a filter in the address.
+  function unfold() {
+    var t = one(location.hash.indexOf("=") < 0 ? location.hash.slice(1) : "findings");
+    if (!t || t.classList.contains("detail")) { return; }
+    for (var d = t.querySelector(":scope > .fold") || t.closest("details"); d; d = d.parentNode.closest("details")) { d.open = true; }
+    t.scrollIntoView();
+  }
+  addEventListener("hashchange", unfold);
+  unfold();
+
+  // Paper gets every command of a plan.
+  addEventListener("beforeprint", function () { all(".step").forEach(function (d) { d.open = true; }); });
+
   // Findings: filters, kept in the address so that a view can be passed on.
   var list = one("list");
   if (list) {
@@ -151,128 +164,27 @@
     return svg.appendChild(e);
   }
 
-  // The timeline, drawn again from the table of events for the period that is shown.
-  if (one("zoom")) { timeline(one("zoom"), one("lanes")); }
-  function timeline(box, svg) {
-    function period(e) { return { from: Number(e.dataset.from), to: Number(e.dataset.to || e.dataset.from) }; }
-    var frame = svg.parentNode, defs = svg.querySelector("defs"), home = period(box), whole = period(box), view = home;
-    var events = all("#events tbody tr").map(function (row) {
-      var e = period(row);
-      e.lane = (row.cells[1].textContent + " " + row.cells[2].textContent).trim();
-      e.kind = row.dataset.to && { "ev-gap": "gap", "ev-span": "span" }[row.className];
-      e.text = row.cells[0].textContent + " " + row.cells[3].textContent;
-      whole = { from: Math.min(whole.from, e.from), to: Math.max(whole.to, e.to) };
-      return e;
+  // The states over the whole input can be stretched, and then scroll.
+  var stretch = 1;
+  all("[data-zoom]").forEach(function (b) {
+    b.addEventListener("click", function () {
+      var frame = one("whole").querySelector(".plot"), end = (frame.scrollLeft + frame.clientWidth) / frame.scrollWidth;
+      stretch = Math.min(Math.max(stretch * b.dataset.zoom, 1), 256);
+      frame.firstChild.style.width = 100 * stretch + "%";
+      frame.scrollLeft = end * frame.scrollWidth - frame.clientWidth;
     });
-    var marks = all(".story > li"), top = 72, high = 22, lanes, bottom, left, right;
-    var steps = [1, 5, 15, 60, 300, 900, 3600, 10800, 21600, 86400, 172800, 604800, 2592000, 7776000, 31536000];
-    function clock(t) { return new Date(t).toISOString().replace("T", " "); }
-    function x(t) { return left + (right - left) * Math.min(Math.max((t - view.from) / (view.to - view.from), 0), 1); }
-    function seen(e) { return e.to >= view.from && e.from <= view.to; }
-    function bar(e, y, height, kind) { return shape(svg, "rect", { class: kind, x: x(e.from), y: y, width: Math.max(x(e.to) - x(e.from), 2), height: height }, e.text); }
-    function drawEvents() {
-      var ticks = {};
-      events.forEach(function (e) {
-        var lane = lanes.indexOf(e.lane), y = top + high * lane;
-        if (lane < 0 || !seen(e)) { return; }
-        if (e.kind) {
-          var span = bar(e, y + 2, high - 7, e.kind);
-          if (e.kind === "gap") { span.setAttribute("fill", "url(#lanes-hatch)"); }
-          return;
-        }
-        var at = Math.floor(x(e.from) / 4) * 4, key = lane + " " + at;
-        (ticks[key] = ticks[key] || { x: at, y: y + 3, texts: [] }).texts.push(e.text);
-      });
-      Object.values(ticks).forEach(function (t) {
-        var n = t.texts.length;
-        shape(svg, "rect", { class: "tick k" + Math.min(Math.floor(Math.log2(n) / 2), 3), x: t.x, y: t.y, width: 4, height: high - 9 }, t.texts.slice(0, 5).join("\n") + (n > 5 ? "\n…" : ""));
-      });
-    }
-    function drawAxis() {
-      var least = (view.to - view.from) / 1000 * 90 / (right - left);
-      var step = steps.find(function (s) { return s >= least; }) || Math.ceil(least / 31536000) * 31536000;
-      var part = step >= 86400 ? [0, 10] : step >= 60 ? [5, 16] : [11, 19];
-      for (var t = Math.ceil(view.from / step / 1000) * step * 1000; t <= view.to; t += step * 1000) {
-        shape(svg, "line", { class: "grid", x1: x(t), x2: x(t), y1: top - 4, y2: bottom });
-        shape(svg, "text", { class: "small", x: Math.min(x(t), right - 26), y: bottom + 15, "text-anchor": "middle" }, clock(t).slice(part[0], part[1]));
-      }
-    }
-    // The numbers of the key events take three rows at most; one that would hide another is left out.
-    function drawMarks() {
-      var taken = [-99, -99, -99];
-      marks.forEach(function (li) {
-        var e = period(li), at = x(e.from), level = taken.findIndex(function (t) { return at - t > 20; }), y = top - 18 - 21 * level;
-        if (!seen(e) || level < 0) { return; }
-        taken[level] = at;
-        svg.insertBefore(shape(svg, "line", { class: "flag", x1: at, x2: at, y1: y, y2: bottom }), svg.querySelector("circle"));
-        shape(svg, "circle", { class: "flag", cx: at, cy: y, r: 9.5 }, li.querySelector(".what").textContent);
-        shape(svg, "text", { class: "flag", x: at, y: y + 4, "text-anchor": "middle" }, String(li.value));
-      });
-    }
-    function draw() {
-      var width = Math.max(frame.clientWidth, 280);
-      left = Math.min(190, width / 3);
-      right = width - 12;
-      lanes = Array.from(new Set(events.filter(seen).map(function (e) { return e.lane; }))).slice(0, 40).sort();
-      bottom = top + high * lanes.length;
-      svg.replaceChildren(defs);
-      svg.setAttribute("viewBox", "0 0 " + width + " " + (bottom + 22));
-      lanes.forEach(function (name, i) {
-        var room = Math.floor((left - 8) / 6.6);
-        shape(svg, "rect", { class: "lane", x: left, y: top + high * i, width: right - left, height: high - 3 }, name);
-        shape(svg, "text", { class: "small", x: left - 8, y: top + high * i + 15, "text-anchor": "end" }, name.length > room ? name.slice(0, room - 1) + "…" : name);
-      });
-      drawAxis();
-      var incident = one("incident") && period(one("incident"));
-      if (incident && seen(incident)) { bar(incident, top - 6, bottom - top + 6, "window"); }
-      drawEvents();
-      drawMarks();
-      one("range").textContent = clock(view.from).slice(0, 19) + " – " + clock(view.to).slice(0, 19);
-    }
-    function show(from, length) {
-      length = Math.min(length, whole.to - whole.from);
-      from = Math.min(Math.max(from, whole.from), whole.to - length);
-      view = { from: from, to: from + length };
-      draw();
-    }
-    // The time at the share "at" of the width stays in its place.
-    function zoom(factor, at) {
-      var was = view.to - view.from, length = Math.max(was * factor, 2000);
-      show(view.from + (was - length) * at, length);
-    }
-    // Without a pointer, zoom in on the event nearest to the middle, so that the picture does not end up empty.
-    function zoomIn() {
-      var middle = (view.from + view.to) / 2, length = Math.max((view.to - view.from) / 2, 2000);
-      var near = events.reduce(function (t, e) { return Math.abs(e.from - middle) < Math.abs(t - middle) ? e.from : t; }, Infinity);
-      show((Math.abs(near - middle) <= length ? near : middle) - length / 2, length);
-    }
-    function move(share) { show(view.from + (view.to - view.from) * share, view.to - view.from); }
-    var actions = {
-      in: zoomIn,
-      out: function () { zoom(2, 0.5); },
-      left: function () { move(-0.25); },
-      right: function () { move(0.25); },
-      all: function () { show(whole.from, Infinity); },
-      reset: function () { show(home.from, home.to - home.from); }
-    };
-    all("button", box).forEach(function (b) { b.addEventListener("click", actions[b.dataset.action]); });
-    box.addEventListener("keydown", function (e) {
-      var action = actions[{ "+": "in", "=": "in", "-": "out", ArrowLeft: "left", ArrowRight: "right", 0: "reset" }[e.key]];
-      if (action && !e.ctrlKey && !e.metaKey && !e.altKey) { e.preventDefault(); action(); }
-    });
-    // The wheel alone scrolls the page, until the picture has the focus.
-    frame.addEventListener("wheel", function (e) {
-      if (!e.deltaY || !e.ctrlKey && !e.metaKey && doc.activeElement !== frame) { return; }
-      e.preventDefault();
-      zoom(e.deltaY > 0 ? 1.25 : 0.8, Math.max((e.clientX - frame.getBoundingClientRect().left - left) / (right - left), 0));
-    }, { passive: false });
-    var grabbed = null;
-    frame.addEventListener("pointerdown", function (e) { if (e.button === 0) { grabbed = e.clientX; frame.setPointerCapture(e.pointerId); } });
-    frame.addEventListener("pointermove", function (e) { if (grabbed !== null) { move((grabbed - e.clientX) / (right - left)); grabbed = e.clientX; } });
-    frame.addEventListener("lostpointercapture", function () { grabbed = null; });
-    addEventListener("resize", draw);
-    box.classList.add("live");
-    draw();
+  });
+
+  // The evidence of a span closes with Escape, and gives the focus back.
+  var opener = null;
+  doc.addEventListener("click", function (e) {
+    var link = e.target.closest(".states a, .detail .close");
+    if (link && link.classList.contains("close")) { e.preventDefault(); closeDetail(); } else if (link) { opener = link; }
+  });
+  doc.addEventListener("keydown", function (e) { if (e.key === "Escape" && doc.querySelector(".detail:target")) { closeDetail(); } });
+  function closeDetail() {
+    location.replace("#closed");
+    if (opener) { opener.focus({ preventScroll: true }); }
   }
 
   // Today, beside the report's own as-of time.

@@ -26,12 +26,14 @@ type Brief struct {
 	Status   []string // short statements about the cluster
 	Next     string   // what to do first; may be ""
 
-	// Root is the finding that the report is about, or nil. If Past is set it has ended, and
-	// the title says that all is well.
+	// Root is the finding that the report is about, or nil. If Past is set, Detail and Evidence
+	// are of an incident that has ended, and the title says that all is well.
 	Root     *report.Finding
 	Past     bool
 	Detail   string // what the title leaves out of its message
 	Evidence []report.Evidence
+	Heading  string // of Detail and Evidence
+	Story    string // where a past incident is told in full; may be ""
 	Steps    []report.Step
 	Avoid    []string
 
@@ -45,13 +47,14 @@ type Brief struct {
 
 // Of makes the brief of a report whose texts are already in the language of say.
 func Of(r *report.Report, say *words.Words) *Brief {
-	b := &Brief{Root: r.HeadlineFinding(), Warnings: warnings(r, say)}
+	b := &Brief{Root: r.HeadlineFinding(), Heading: say.T("Evidence"), Warnings: warnings(r, say)}
 	l := &lister{r: r, say: say, listed: map[string]bool{}}
 	if nodes, _ := report.Fact[[]report.NodeInventory](r, report.FactInventory); len(nodes) == 1 {
 		l.onlyNode = nodes[0].Node
 	}
 	calm := r.Verdict.Incident != report.IncidentOngoing && r.Verdict.Control != report.PlaneDown && r.Verdict.Control != report.PlaneDegraded
-	quiet := false // no incident heads the report, although not all may be known
+	minor := calm && r.Verdict.Control == report.PlaneUp && r.Recovery == nil && !r.Worst().AtLeast(report.High) // any fault is one of a working cluster
+	quiet := false                                                                                               // no incident heads the report, although not all may be known
 	switch {
 	case r.Plan != nil && (calm || b.Root == nil || r.Plan.Incident == "" && r.Verdict.Control == report.PlaneDegraded): // not in the upgrade's way
 		b.audit(r, say)
@@ -59,17 +62,25 @@ func Of(r *report.Report, say *words.Words) *Brief {
 		b.candidates(l)
 	case calm && (b.Root == nil || r.Recovery == nil && !r.Worst().AtLeast(report.High) && (b.Root.Kind == report.Risk || b.Root.EndedAt != nil)):
 		b.ok(r, say)
+		b.recovered(r, say)
 		quiet = true
+	case minor && hasRecovered(r) && r.SeenWorking():
+		b.Label, b.Severity, b.Next, b.Root = strings.ToUpper(say.T("recovered")), b.Root.Severity, next(r, b.Root, say), nil
+		b.recovered(r, say)
+		b.Evidence = nil // as little as of the fault
 	case b.Root == nil:
 		b.unexplained(r, say)
 	default:
 		b.incident(r, say)
-		if calm && r.Verdict.Control == report.PlaneUp && r.Recovery == nil && !r.Worst().AtLeast(report.High) {
-			b.Evidence, b.Steps = b.Evidence[:min(len(b.Evidence), 1)], nil // a minor fault of a working cluster
+		if minor {
+			b.Evidence, b.Steps = b.Evidence[:min(len(b.Evidence), 1)], nil
 		}
 	}
 	quiet = quiet || b.Severity == ""
 	b.Status = status(r, say, quiet)
+	if o := LastIncident(r); o != nil && o.To != nil && !b.Past {
+		b.Status = append(b.Status, say.T("Earlier incident: until %s (coldplane timeline --summary)", clock(r, *o.To, "15:04")))
+	}
 	if line := background(r, say); line != "" && quiet {
 		b.Status = append(b.Status, line)
 	}
@@ -168,7 +179,7 @@ func (b *Brief) ok(r *report.Report, say *words.Words) {
 		b.Label, b.Severity, b.Title = "OK", "", say.T("No problems found on %s", where)
 	}
 	if b.Past = b.Root != nil && b.Root.EndedAt != nil; b.Past {
-		b.Detail = located(b.Root.Node, b.Root.Message) + " [" + b.Root.Rule + "]"
+		b.Heading, b.Detail = say.T("Earlier incident"), located(b.Root.Node, b.Root.Message)+" ["+b.Root.Rule+"]"
 		b.Evidence = b.Root.Evidence[:min(len(b.Root.Evidence), 1)]
 		return
 	}

@@ -13,12 +13,6 @@ const maxTypes = 6 // lines
 // routine are the types that change all the time in a healthy cluster.
 var routine = map[string]bool{"events": true, "leases": true, "masterleases": true, "peerserverleases": true, "ranges": true}
 
-// storedAs are the resources whose etcd keys have another name than kubectl uses.
-var storedAs = map[string]string{
-	"minions": "nodes", "controllers": "replicationcontrollers", "services/specs": "services", "services/endpoints": "endpoints",
-	"ingress": "ingresses", "podsecuritypolicy": "podsecuritypolicies",
-}
-
 // objects lists the types with deleted objects first, and routine changes last.
 func (x *differ) objects(d *report.Diff) {
 	say := x.say
@@ -114,9 +108,7 @@ func (x *differ) resource(typ string) string {
 	case "ranges":
 		return x.say.T("Service IP and port allocations")
 	}
-	if name, ok := storedAs[typ]; ok {
-		return name
-	}
+	typ = report.TypeName(typ)
 	if group, name, ok := strings.Cut(typ, "/"); ok {
 		return name + "." + group
 	}

@@ -52,13 +52,21 @@ const (
 	longQuote  = 200 // takes more than two lines
 )
 
+// Node is the one that the headline names, or "".
+func (b *Brief) Node() string {
+	if b.Root == nil {
+		return ""
+	}
+	return b.Root.Node
+}
+
 // Citations returns the evidence without wrappers, and says each thing once. Of several
 // long lines of one file, only the first is cited.
 func (b *Brief) Citations(say *words.Words) (out []Citation) {
 	quotedAbove := say.T("(the error above)")
 	citedLong := map[[2]string]bool{}
 	for _, e := range b.Evidence {
-		place, quote, file := Place(e, b.Root.Node), gist.Of(e.Excerpt), [2]string{e.Node, e.Path}
+		place, quote, file := Place(e, b.Node()), gist.Of(e.Excerpt), [2]string{e.Node, e.Path}
 		long := e.Line > 0 && len(quote) > longQuote
 		if b.quotes(quote) {
 			quote = quotedAbove
@@ -78,7 +86,11 @@ func (b *Brief) Citations(say *words.Words) (out []Citation) {
 // quotes reports that the headline's message has a long error already, perhaps behind another first clause.
 func (b *Brief) quotes(text string) bool {
 	_, inner, _ := strings.Cut(text, ": ")
-	return slices.ContainsFunc([]string{text, inner}, func(s string) bool { return len(s) > shortQuote && strings.Contains(b.Root.Message, s) })
+	said := b.Detail
+	if b.Root != nil {
+		said = b.Root.Message
+	}
+	return slices.ContainsFunc([]string{text, inner}, func(s string) bool { return len(s) > shortQuote && strings.Contains(said, s) })
 }
 
 // Place is a short form of where evidence is: without offsets, the directory of its node in the

@@ -2087,6 +2087,7 @@
   texts: [sending database snapshot to client]
   by: [etcd]
   means: A client takes a database snapshot
+  event: SnapshotSent
   effect: note
   timeline: entry
   sample: '{"level":"info","ts":"2026-05-10T09:29:59.523735Z","caller":"v3rpc/maintenance.go:163","msg":"sending database snapshot to client","total-bytes":102400,"size":"102 kB","storage-version":"3.7.0"}'

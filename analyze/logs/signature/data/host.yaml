@@ -394,11 +394,14 @@
   texts:
     - Started kubelet
     - Started containerd
+    - Started etcd
   by: [systemd]
   in: text
   means: A unit was started
+  event: UnitStarted
   effect: note
   timeline: entry
+  pattern: 'Started (?P<unit>[\w-]+)'
   versions: known form
   source: systemd/systemd src/core/unit.c
   rules: [NOD106]

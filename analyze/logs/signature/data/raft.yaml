@@ -122,3 +122,13 @@
   versions: all
   source: etcd-io/raft log.go
   rules: [QRM116]
+
+- name: raft-log-is-new
+  texts: ['], term: 1, commit: ']
+  by: [etcd]
+  means: etcd starts with a raft log that has seen no election
+  event: RaftLogIsNew
+  effect: note
+  sample: '{"level":"info","ts":"2026-12-26T04:24:14.318486Z","logger":"raft","caller":"v3@v3.6.0/raft.go:493","msg":"newRaft 8e9e05c52164694d [peers: [8e9e05c52164694d], term: 1, commit: 1, applied: 1, lastindex: 1, lastterm: 1]"}'
+  versions: '3.6.8'
+  source: etcd-io/raft raft.go

@@ -400,3 +400,79 @@
         - text: Install runc, or link it to its old path if an upgrade has moved it. Running containers keep using the path that they were started with.
           look: host
           at: command -v runc; ls -l /usr/bin/runc /usr/sbin/runc /usr/local/bin/runc /usr/local/sbin/runc
+
+- name: containerd-sandbox-started
+  texts: [',} returns sandbox id ']
+  by: [containerd]
+  in: text
+  means: A pod's sandbox was started
+  event: SandboxStarted
+  effect: note
+  pattern: 'Name:(?P<pod>[^,]+),Uid:(?P<uid>[^,]+),Namespace:(?P<namespace>[^,]+),.*returns sandbox id \W+(?P<sandbox>[0-9a-f]{12})'
+  sample: 'time="2026-12-30T20:09:27.640728491Z" level=info msg="RunPodSandbox for &PodSandboxMetadata{Name:kube-apiserver-cp1,Uid:21b495e6106645bf110bb27894f3e9ab,Namespace:kube-system,Attempt:0,} returns sandbox id \"0b084d0096a4884dab8ac2dbc2fb520c860490a1db1e431f0c810b0900396d31\""'
+  versions: '1.6.20'
+  source: containerd/containerd pkg/cri/server/instrumented_service.go
+
+- name: containerd-container-created
+  texts:
+    - 'ContainerMetadata{Name:etcd,…returns container id'
+    - 'ContainerMetadata{Name:kube-apiserver,…returns container id'
+    - 'ContainerMetadata{Name:kube-controller-manager,…returns container id'
+    - 'ContainerMetadata{Name:kube-scheduler,…returns container id'
+  by: [containerd]
+  in: text
+  means: A container of the control plane was created
+  event: ContainerCreated
+  effect: note
+  pattern: 'within sandbox \W+(?P<sandbox>[0-9a-f]{12}).*Name:(?P<container>[^,]+),.*returns container id \W+(?P<id>[0-9a-f]{12})'
+  sample: 'time="2026-12-30T20:09:27.695687733Z" level=info msg="CreateContainer within sandbox \"0b084d0096a4884dab8ac2dbc2fb520c860490a1db1e431f0c810b0900396d31\" for &ContainerMetadata{Name:kube-apiserver,Attempt:0,} returns container id \"4704bb6668179ead62f0d65e33a0cbebb511bf019e501106c55f87f09fb073eb\""'
+  versions: '1.6.20'
+  source: containerd/containerd pkg/cri/server/instrumented_service.go
+
+- name: containerd-container-signaled
+  texts: ['Stop container … with signal ']
+  by: [containerd]
+  in: text
+  means: A container was told to stop
+  event: ContainerSignaled
+  effect: note
+  pattern: 'Stop container \W+(?P<id>[0-9a-f]{12})'
+  sample: 'time="2026-12-30T20:10:22.172059197Z" level=info msg="Stop container \"4704bb6668179ead62f0d65e33a0cbebb511bf019e501106c55f87f09fb073eb\" with signal terminated"'
+  versions: '1.6.20'
+  source: containerd/containerd pkg/cri/server/container_stop.go
+
+- name: containerd-container-exited
+  texts: [shim disconnected]
+  by: [containerd]
+  start: true
+  means: The process of a container has ended
+  event: ContainerExited
+  effect: note
+  keys: [id]
+  sample: 'time="2026-12-30T20:10:24.459915184Z" level=info msg="shim disconnected" id=4704bb6668179ead62f0d65e33a0cbebb511bf019e501106c55f87f09fb073eb'
+  versions: '1.6.20'
+  source: containerd/containerd runtime/v2/shim.go
+
+- name: containerd-container-not-started
+  texts: ['StartContainer for …" failed']
+  by: [containerd]
+  in: text
+  means: A container was created and could not be started
+  event: ContainerExited
+  effect: note
+  pattern: 'StartContainer for \W+(?P<id>[0-9a-f]{12})'
+  sample: 'time="2026-12-30T23:25:40.185770437Z" level=error msg="StartContainer for \"8ebde04307266649f922c02a2092fb7ce4dc59d97514c3a97fdded5212b74792\" failed" error="sandbox container is not running"'
+  versions: '1.6.20'
+  source: containerd/containerd pkg/cri/server/instrumented_service.go
+
+- name: containerd-serving
+  texts: [serving...]
+  by: [containerd]
+  start: true
+  means: containerd listens at an address
+  event: Listening
+  effect: note
+  keys: [address]
+  sample: 'time="2026-12-30T23:57:18.500312745Z" level=info msg=serving... address=/run/containerd/containerd.sock'
+  versions: '1.6.20'
+  source: containerd/containerd cmd/containerd/command/main.go

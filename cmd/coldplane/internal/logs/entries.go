@@ -2,6 +2,7 @@ package logs
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -92,11 +93,12 @@ type layout struct {
 	places bool // the file and line in place of the component
 	width  int  // of that column, with the node
 	names  *pseudonym.Table
+	zone   *time.Location
 }
 
 func (s *Set) newLayout(files []*file, q *Query, wide bool) layout {
 	const widest = 48
-	l := layout{names: s.names, wide: wide, marks: q.Context > 0, places: wide || len(q.Cited) > 0}
+	l := layout{names: s.names, zone: cmp.Or(q.Zone, time.UTC), wide: wide, marks: q.Context > 0, places: wide || len(q.Cited) > 0}
 	for _, f := range files {
 		l.width = max(l.width, min(widest, len(l.source(&entry{file: f, component: f.component(), line: 9999}))))
 	}
@@ -120,7 +122,7 @@ func (l layout) appendText(b []byte, e *entry) []byte {
 	if e.time.IsZero() {
 		b = fmt.Appendf(b, "%-*s", len(timeLayout), "-")
 	} else {
-		b = e.time.AppendFormat(b, timeLayout)
+		b = e.time.In(l.zone).AppendFormat(b, timeLayout)
 	}
 	b = fmt.Appendf(b, " %-*s %c ", l.width, report.Visible(l.source(e), 0), levelLetters[e.level])
 	text := string(e.body)

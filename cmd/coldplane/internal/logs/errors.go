@@ -1,6 +1,7 @@
 package logs
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -12,6 +13,7 @@ import (
 	"coldplane/cmd/coldplane/internal/pseudonym"
 	"coldplane/internal/diagnosis/observe/rank"
 	"coldplane/report"
+	"coldplane/report/columns"
 )
 
 // WriteErrors prints the first distinct errors that match, or all if most is 0, and returns notes for the user.
@@ -53,7 +55,7 @@ func (s *Set) WriteErrors(ctx context.Context, w io.Writer, q *Query, format str
 			if i == 0 || r.heading != rows[i-1].heading {
 				b = fmt.Appendf(b, "%s%s\n", strings.Repeat("\n", min(i, 1)), r.heading)
 			}
-			b = r.appendText(append(b, '\n'), "  ", format == "wide")
+			b = r.appendText(append(b, '\n'), "  ", format == "wide", q)
 		}
 		if err := out.item(b); err != nil {
 			return nil, err
@@ -121,16 +123,18 @@ func (g *group) item(status rank.Status) errorItem {
 	return it
 }
 
-func (it errorItem) appendText(b []byte, indent string, wide bool) []byte {
+func (it errorItem) appendText(b []byte, indent string, wide bool, q *Query) []byte {
+	zone := cmp.Or(q.Zone, time.UTC)
 	line := func(format string, args ...any) {
-		b = fmt.Appendf(b, "%s%s\n", indent, report.Visible(fmt.Sprintf(format, args...), 0))
+		text := indent + report.Visible(fmt.Sprintf(format, args...), 0)
+		b = append(append(b, columns.Hang(text, len(indent)+4, q.Width)...), '\n')
 	}
 	line("%s: %s", strings.TrimSuffix(it.Component+" on "+list(it.Nodes), " on "), it.Message)
-	line("  %s, %s%s  %s", it.Level, plaintext.Count(it.Count, "time"), during(it.First, it.Last), it.Place)
+	line("  %s, %s%s  %s", it.Level, plaintext.Count(it.Count, "time"), during(it.First.In(zone), it.Last.In(zone)), it.Place)
 	var components []string
 	for _, s := range it.Similar {
 		if components = append(components, s.Component); wide {
-			b = s.appendText(b, indent+"    ", wide)
+			b = s.appendText(b, indent+"    ", wide, q)
 		}
 	}
 	if !wide && components != nil {

@@ -23,7 +23,9 @@ type Query struct {
 	Nodes, Components []string
 	Cited             []Citation
 	Since, Until      time.Time
-	Context           int // entries of the same file around each match
+	Zone              *time.Location // of the times in text; nil is UTC
+	Width             int            // of the terminal, to which errors are wrapped; 0 for none
+	Context           int            // entries of the same file around each match
 
 	level   level
 	pattern *pattern

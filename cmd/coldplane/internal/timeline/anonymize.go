@@ -8,6 +8,6 @@ func (t *Timeline) Anonymize(names *pseudonym.Table) (*Timeline, error) {
 	if err != nil {
 		return nil, err
 	}
-	out.all, out.changes, out.Anonymized = t.all, t.changes, pseudonym.Notice // of all, only times are shown
+	out.all, out.changes, out.zone, out.Anonymized = t.all, t.changes, t.zone, pseudonym.Notice // of all, only times are shown
 	return out, nil
 }

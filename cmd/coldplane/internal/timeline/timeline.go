@@ -1,7 +1,8 @@
-// Package timeline filters the events of a report and writes them, for coldplane timeline.
+// Package timeline filters the events or the incidents of a report and writes them, for coldplane timeline.
 package timeline
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -30,6 +31,7 @@ type Timeline struct {
 
 	all     []report.Event // before filtering by time, node and component
 	changes bool
+	zone    *time.Location
 }
 
 // A Filter selects events. The zero Filter selects all.
@@ -37,8 +39,9 @@ type Filter struct {
 	Since, Until *value.Moment // inclusive; nil is no bound
 	AsOf         time.Time     // replaces the report's reference time unless zero
 	Nodes        []string
-	Components   []string // matched against an event's Component and Source; "kube-" is optional
-	Changes      bool     // select only changes
+	Components   []string       // matched against an event's Component and Source; "kube-" is optional
+	Changes      bool           // select only changes
+	Zone         *time.Location // of the times in text and Markdown; nil is UTC
 }
 
 // A FilterError means that a filter does not fit the report.
@@ -49,7 +52,7 @@ func (e *FilterError) Error() string { return e.Problem }
 // Apply returns the events of r that match. An event with a duration matches if any part
 // of it is within the bounds.
 func (f Filter) Apply(r *report.Report) (*Timeline, error) {
-	t := &Timeline{APIVersion: report.APIVersion, Kind: "Timeline", AsOf: r.AsOf, Events: []report.Event{}, Anonymized: r.Anonymized, all: r.Timeline}
+	t := &Timeline{APIVersion: report.APIVersion, Kind: "Timeline", AsOf: r.AsOf, Events: []report.Event{}, Anonymized: r.Anonymized, all: r.Timeline, zone: cmp.Or(f.Zone, time.UTC)}
 	if !f.AsOf.IsZero() {
 		t.AsOf = &f.AsOf
 	}
@@ -90,6 +93,9 @@ func (f Filter) Apply(r *report.Report) (*Timeline, error) {
 	return t, nil
 }
 
+// Bounds returns Since and Until, or the zero time for none.
+func (t *Timeline) Bounds() (since, until time.Time) { return orZero(t.Since), orZero(t.Until) }
+
 func (t *Timeline) covers(e report.Event) bool {
 	return (t.Since == nil || !end(e).Before(*t.Since)) && (t.Until == nil || !e.Time.After(*t.Until))
 }
@@ -107,6 +113,13 @@ func (t *Timeline) keepChanges(r *report.Report) {
 		// A fault in a file has no time of its own, so its first effect stands in.
 		if e.Finding == headline.ID || t.Onset == nil && slices.ContainsFunc(r.Verdict.Chain, func(l report.ChainLink) bool { return l.Finding == e.Finding }) {
 			t.Onset = &e
+		}
+	}
+	if all := r.Incidents(); t.Onset == nil && len(all) > 0 {
+		o := all[len(all)-1]
+		t.Onset = &report.Event{Time: o.From, Source: "incident", Kind: report.EventOnset, Until: o.To, Text: o.Summary}
+		if o.Cause != nil {
+			t.Onset.Node, t.Onset.Component, t.Onset.Finding, t.Onset.Text = o.Cause.Node, o.Cause.Component, o.Cause.Finding, o.Summary+" "+o.Cause.Text
 		}
 	}
 }

@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -101,8 +102,14 @@ func TestText(t *testing.T) {
 	}
 	r := sample()
 	r.Timeline[0].Node, r.Timeline[0].Source = "ip-10-0-0-1.eu-west-1.compute.internal", "kube-controller-manager"
-	if got := written(t, Filter{}, r, "text", 80); strings.Count(got, "\n2026-05-12 ") != len(r.Timeline) {
-		t.Errorf("a time was shortened:\n%s", got)
+	if got := written(t, Filter{}, r, "text", 80); !strings.HasPrefix(got, "2026-05-12 (UTC)\n01:00:00  ip-10-0-0-1.eu-west-1.compute.internal kube-controller-manager: a\n") {
+		t.Errorf("a narrow terminal gets:\n%s", got)
+	}
+	again := r.Timeline[2]
+	again.Time = again.Time.Add(time.Minute)
+	r.Timeline = slices.Insert(r.Timeline, 3, again)
+	if got := written(t, Filter{Zone: time.FixedZone("KST", 9*3600)}, r, "text", 0); !strings.Contains(got, "TIME (KST)") || !strings.Contains(got, "c (2 times) (until 2026-05-12 17:01:00+09:00)") {
+		t.Errorf("a repeat in another zone:\n%s", got)
 	}
 }
 

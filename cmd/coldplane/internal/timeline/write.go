@@ -8,8 +8,8 @@ import (
 	"slices"
 	"sort"
 	"strings"
+	"time"
 
-	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/pseudonym"
 	"coldplane/report"
 	"coldplane/report/columns"
@@ -46,64 +46,83 @@ func (t *Timeline) Write(w io.Writer, format string, width int) error {
 	return t.text(w, width)
 }
 
-// rows are the events, with the onset marked among them.
+// rows are the events without repeats, with the onset marked among them.
 func (t *Timeline) rows() []report.Event {
+	rows := withoutRepeats(t.Events)
 	if t.Onset == nil {
-		return t.Events
+		return rows
 	}
 	onset := *t.Onset
 	onset.Text = ">>> " + onset.Text
-	i := sort.Search(len(t.Events), func(i int) bool { return t.Events[i].Time.Unix() > onset.Time.Unix() })
-	return slices.Insert(slices.Clone(t.Events), i, onset)
+	return slices.Insert(rows, sort.Search(len(rows), func(i int) bool { return rows[i].Time.Unix() > onset.Time.Unix() }), onset)
 }
 
-const timeLayout = "2006-01-02 15:04:05"
+// zoneName is the abbreviation of a zone at a time, or else its offset.
+func zoneName(t time.Time, zone *time.Location) string {
+	if name, _ := t.In(zone).Zone(); name != "" && !strings.ContainsAny(name, "+-") {
+		return name
+	}
+	return t.In(zone).Format("UTC-07:00")
+}
 
 // cells are an event's time, node, component and text.
-func cells(e report.Event) [4]string {
+func (t *Timeline) cells(e report.Event) [4]string {
+	const withZone = time.DateTime + "Z07:00"
 	text := e.Text
-	if e.Until != nil {
-		text += " (until " + bundle.FormatTime(*e.Until) + ")"
+	if e.Until != nil && e.Until.Unix() != e.Time.Unix() {
+		text += " (until " + e.Until.In(t.zone).Format(withZone) + ")"
 	}
 	if e.NodeTime != nil {
-		text += " (node clock: " + bundle.FormatTime(*e.NodeTime) + ")"
+		text += " (node clock: " + e.NodeTime.In(t.zone).Format(withZone) + ")"
 	}
-	return [4]string{e.Time.UTC().Format(timeLayout), cmp.Or(e.Node, "-"), cmp.Or(string(e.Component), e.Source), text}
+	return [4]string{e.Time.In(t.zone).Format(time.DateTime), cmp.Or(e.Node, "-"), cmp.Or(string(e.Component), e.Source), text}
 }
 
+// leastText is the width of a column in which events can still be read.
+const leastText = 56
+
 func (t *Timeline) text(w io.Writer, width int) error {
-	rows := [][4]string{{"TIME (UTC)", "NODE", "COMPONENT", "EVENT"}}
-	for _, e := range t.rows() {
-		row := cells(e)
+	events := t.rows()
+	rows := [][4]string{{"TIME (" + zoneName(events[0].Time, t.zone) + ")", "NODE", "COMPONENT", "EVENT"}}
+	nodes, components := len("NODE"), len("COMPONENT")
+	for _, e := range events {
+		row := t.cells(e)
 		for i, c := range row {
 			row[i] = strings.ReplaceAll(report.Visible(c, 0), "\t", " ")
 		}
-		rows = append(rows, row)
+		rows, nodes, components = append(rows, row), max(nodes, columns.Width(row[1])), max(components, columns.Width(row[2]))
 	}
-	// Long names are shortened here, so that the table never shortens the time.
-	names := make([]int, 2)
-	for _, r := range rows {
-		names[0], names[1] = max(names[0], columns.Width(r[1])), max(names[1], columns.Width(r[2]))
-	}
-	if width > 0 {
-		const gapsAndText = 3*2 + 24
-		columns.Narrow(names, width-len(timeLayout)-gapsAndText)
+	const gaps = 3 * 2
+	if width > 0 && width-len(time.DateTime)-nodes-components-gaps < leastText {
+		return narrowText(w, rows[1:], zoneName(events[0].Time, t.zone), width)
 	}
 	table := columns.New(w, width)
 	for _, r := range rows {
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", r[0], columns.Cell(r[1], names[0]), columns.Cell(r[2], names[1]), r[3])
+		fmt.Fprintln(table, strings.Join(r[:], "\t"))
+	}
+	return table.Flush()
+}
+
+// narrowText puts each date above its events, and the node and the component before the text.
+func narrowText(w io.Writer, rows [][4]string, zone string, width int) error {
+	table, today := columns.New(w, width), ""
+	for _, r := range rows {
+		date, clock, _ := strings.Cut(r[0], " ")
+		if date != today {
+			today = date
+			fmt.Fprintf(table, "%s (%s)\n", date, zone)
+		}
+		fmt.Fprintf(table, "%s\t%s: %s\n", clock, strings.TrimPrefix(r[1]+" "+r[2], "- "), r[3])
 	}
 	return table.Flush()
 }
 
 func (t *Timeline) markdown(w io.Writer) error {
-	// A pipe ends a cell even in a code span, and parsers disagree about \\|.
-	pipes := strings.NewReplacer(`\|`, `\ \|`, `|`, `\|`)
 	code := func(s string) string { return pipes.Replace(markdown.Code(s, 0)) }
-	b := bufio.NewWriter(w)
-	fmt.Fprint(b, "| Time (UTC) | Node | Component | Event |\n|---|---|---|---|\n")
-	for _, e := range t.rows() {
-		c := cells(e)
+	b, rows := bufio.NewWriter(w), t.rows()
+	fmt.Fprintf(b, "| Time (%s) | Node | Component | Event |\n|---|---|---|---|\n", zoneName(rows[0].Time, t.zone))
+	for _, e := range rows {
+		c := t.cells(e)
 		fmt.Fprintf(b, "| %s | %s | %s | %s |\n", c[0], code(c[1]), code(c[2]), code(c[3]))
 	}
 	return b.Flush()

@@ -130,3 +130,4 @@
 "kube-controller-manager cannot sign with %s, which contains %d certificates. %s must name a file with exactly one. kube-controller-manager exits as soon as it becomes the leader.": "%s에 인증서가 %d개 있어 kube-controller-manager가 서명에 사용할 수 없습니다. %s에는 인증서가 하나만 든 파일을 지정해야 합니다. kube-controller-manager는 리더가 되는 즉시 종료됩니다."
 "Find the settings that differ in the warnings before the error.": "오류 앞의 경고에서 서로 다른 설정을 찾으십시오."
 "Check whether another machine has this node name. If so, give this one a unique name.": "다른 머신이 이 노드 이름을 쓰는지 확인하십시오. 그렇다면 이 머신에 고유한 이름을 주십시오."
+"the kubelet is stopped, so static pods do not restart": "kubelet이 중지되어 static pod가 재시작되지 않음"

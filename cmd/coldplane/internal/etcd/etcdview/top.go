@@ -63,7 +63,7 @@ func topText(w io.Writer, s report.Store, n int) {
 		if len(t.Namespaces) > 0 && t.Namespaces[0].Namespace != "" {
 			ns = fmt.Sprintf("%s (%s, %s)", t.Namespaces[0].Namespace, plaintext.Count(t.Namespaces[0].Objects, "object"), size(t.Namespaces[0].Live))
 		}
-		plaintext.Row(w, t.Type, t.Objects, size(t.Live), t.Revisions, size(t.History), share(t.Live+t.History, s.Live+s.History), ns)
+		plaintext.Row(w, report.TypeName(t.Type), t.Objects, size(t.Live), t.Revisions, size(t.History), share(t.Live+t.History, s.Live+s.History), ns)
 	}
 	if left := len(s.Types) - n; left > 0 {
 		plaintext.Row(w, fmt.Sprintf("and %d more (show all with -n %d)", left, len(s.Types)))

@@ -1,0 +1,57 @@
+package timeline
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"coldplane/cmd/coldplane/internal/pseudonym"
+	"coldplane/report"
+)
+
+// A Story is the incidents that match a Filter, the oldest first. The last one is told.
+type Story struct {
+	APIVersion string          `json:"apiVersion"`
+	Kind       string          `json:"kind"`
+	From       *time.Time      `json:"from,omitempty"` // with To, the time that the input covers
+	To         *time.Time      `json:"to,omitempty"`
+	Since      *time.Time      `json:"since,omitempty"`
+	Until      *time.Time      `json:"until,omitempty"`
+	Incidents  []report.Outage `json:"incidents"`
+	Others     int             `json:"otherIncidents,omitempty"` // those outside the bounds
+	Anonymized string          `json:"anonymized,omitempty"`
+
+	zone *time.Location
+}
+
+// Story returns the incidents of r of which any part is within the bounds.
+func (f Filter) Story(r *report.Report) (*Story, error) {
+	t, err := Filter{Since: f.Since, Until: f.Until, AsOf: f.AsOf}.Apply(r)
+	if err != nil {
+		return nil, err
+	}
+	s := &Story{APIVersion: report.APIVersion, Kind: "Story", Since: t.Since, Until: t.Until, Anonymized: r.Anonymized, zone: cmp.Or(f.Zone, time.UTC)}
+	if lanes, _ := report.Fact[[]report.Lane](r, report.FactStates); len(lanes) > 0 && len(lanes[0].Spans) > 0 {
+		s.From, s.To = &lanes[0].Spans[0].From, &lanes[0].Spans[len(lanes[0].Spans)-1].To
+	}
+	since, until := t.Bounds()
+	all := r.Incidents()
+	s.Incidents = slices.DeleteFunc(append([]report.Outage{}, all...), func(o report.Outage) bool { return !o.Overlaps(since, until) })
+	s.Others = len(all) - len(s.Incidents)
+	return s, nil
+}
+
+// Anonymize returns a copy of the story with pseudonyms.
+func (s *Story) Anonymize(names *pseudonym.Table) (*Story, error) {
+	out, err := pseudonym.Apply(names, s)
+	if err != nil {
+		return nil, err
+	}
+	out.zone, out.Anonymized = s.zone, pseudonym.Notice
+	return out, nil
+}
+
+// Bounds returns Since and Until, or the zero time for none.
+func (s *Story) Bounds() (since, until time.Time) { return orZero(s.Since), orZero(s.Until) }
+
+func orZero(t *time.Time) time.Time { return *cmp.Or(t, &time.Time{}) }

@@ -1,0 +1,169 @@
+package timeline
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"coldplane/cmd/coldplane/internal/plaintext"
+	"coldplane/cmd/coldplane/internal/pseudonym"
+	"coldplane/internal/text/gist"
+	"coldplane/report"
+	"coldplane/report/columns"
+	"coldplane/report/jsonfmt"
+)
+
+// SummaryFormats lists what Story.Write accepts.
+func SummaryFormats() []string { return []string{"text", "json", "yaml", "markdown"} }
+
+// maxLines is the length of a summary on a terminal of at least 80 columns.
+const maxLines = 25
+
+// Write writes the story in one of SummaryFormats. Text is wrapped to width unless that is 0.
+func (s *Story) Write(w io.Writer, format string, width int) error {
+	switch format {
+	case "json":
+		return jsonfmt.WriteJSON(w, s)
+	case "yaml":
+		return jsonfmt.WriteYAML(w, s)
+	}
+	text := ""
+	if s.Anonymized != "" {
+		text = pseudonym.Notice + "\n\n"
+	}
+	switch {
+	case len(s.Incidents) == 0:
+		text += wrapped(width, s.whyEmpty())
+	case format == "markdown":
+		text += s.postMortem()
+	default:
+		text += s.summary(width)
+	}
+	_, err := io.WriteString(w, text)
+	return err
+}
+
+func (s *Story) whyEmpty() string {
+	switch {
+	case s.From == nil:
+		return "The input does not show any component over time. That needs logs with times from one cluster, or a report that this release has saved."
+	case s.Others > 0:
+		return fmt.Sprintf("No incident was found in that period. The input has %s at other times: omit --since and --until.", plaintext.Count(s.Others, "incident"))
+	}
+	return fmt.Sprintf("No incident was found in the input, which covers %s.", s.during(*s.From, s.To))
+}
+
+func (s *Story) told() report.Outage { return s.Incidents[len(s.Incidents)-1] }
+
+// clock writes a time of the told incident, with its date if that is another than the incident's first.
+func (s *Story) clock(t time.Time) string {
+	return strings.TrimPrefix(t.In(s.zone).Format(time.DateTime), s.told().From.In(s.zone).Format(time.DateOnly+" "))
+}
+
+func (s *Story) zoneName(t time.Time) string { return zoneName(t, s.zone) }
+
+func (s *Story) during(from time.Time, to *time.Time) string {
+	start := from.In(s.zone).Format(time.DateTime)
+	if to == nil {
+		return "since " + start + " " + s.zoneName(from)
+	}
+	return start + " to " + strings.TrimPrefix(to.In(s.zone).Format(time.DateTime), start[:len(time.DateOnly)+1]) + " " + s.zoneName(*to)
+}
+
+// length is the time to an end, or else to the end of the input.
+func (s *Story) length(from time.Time, to *time.Time) string {
+	if to == nil {
+		return "at least " + report.Lasted(from, *cmp.Or(s.To, &from))
+	}
+	return report.Lasted(from, *to)
+}
+
+func state(o report.Outage) string {
+	if o.To == nil {
+		return "ONGOING"
+	} else if o.Overtaken {
+		return "OVERTAKEN"
+	}
+	return "RECOVERED"
+}
+
+// summary leaves out what matters least until the story fits: the ends of long lines, and then the moments farthest from its turns.
+func (s *Story) summary(width int) string {
+	moments := slices.Clone(s.told().Story)
+	for longest := 400; ; longest = max(longest-80, 160) {
+		text := s.render(width, moments, longest)
+		if strings.Count(text, "\n") <= maxLines {
+			return text
+		}
+		if longest > 160 {
+			continue
+		}
+		i := leastTelling(moments)
+		if i < 0 {
+			return text
+		}
+		moments = slices.Delete(moments, i, i+1)
+	}
+}
+
+// leastTelling is the last effect, or the first change or repair, of the part that has most. The last of each part stays.
+func leastTelling(moments []report.Moment) int {
+	byPart := map[report.Part][]int{}
+	for i, m := range moments {
+		byPart[m.Part] = append(byPart[m.Part], i)
+	}
+	effects, changes, repairs := byPart[report.PartEffect], byPart[report.PartChange], byPart[report.PartRepair]
+	switch most := max(len(effects), len(changes), len(repairs)); {
+	case most <= 1:
+		return -1
+	case len(effects) == most:
+		return effects[most-1]
+	case len(repairs) == most:
+		return repairs[0]
+	}
+	return changes[0]
+}
+
+func (s *Story) render(width int, moments []report.Moment, longest int) string {
+	o := s.told()
+	short := func(text string, n int) string {
+		return strings.ReplaceAll(report.Visible(gist.Elide(text, n), 0), "\t", " ")
+	}
+	lines := []string{state(o) + "  " + short(o.Summary, longest), fmt.Sprintf("When:   %s (%s)", s.during(o.From, o.To), s.length(o.From, o.To)), "Cause:  not found", ""}
+	if o.Cause != nil {
+		lines[2] = "Cause:  " + short(o.Cause.Text, 2*longest)
+	}
+	for _, m := range moments {
+		lines = append(lines, fmt.Sprintf("%s\t%s\t%s", s.clock(m.Time), m.Part, short(located(m), longest)))
+	}
+	lines = append(lines, "")
+	if left := len(o.Story) - len(moments); left > 0 {
+		lines = append(lines, fmt.Sprintf("%s, the evidence and what is not known: -o markdown", plaintext.Count(left, "more step")))
+	} else {
+		lines = append(lines, "The impact, the evidence and what is not known: -o markdown")
+	}
+	if earlier := s.Incidents[:len(s.Incidents)-1]; len(earlier) > 0 {
+		last := earlier[len(earlier)-1]
+		lines = append(lines, fmt.Sprintf("%s, the last from %s: --until %q", plaintext.Count(len(earlier), "earlier incident"), s.clock(last.From),
+			orZero(last.To).In(s.zone).Format(time.DateTime)))
+	}
+	return wrapped(width, lines...)
+}
+
+func located(m report.Moment) string {
+	if m.Node == "" {
+		return m.Text
+	}
+	return m.Node + ": " + m.Text
+}
+
+func wrapped(width int, lines ...string) string {
+	var b strings.Builder
+	table := columns.New(&b, width)
+	fmt.Fprintln(table, strings.Join(lines, "\n"))
+	_ = table.Flush() // a Builder has no errors
+	return b.String()
+}

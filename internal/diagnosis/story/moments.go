@@ -1,0 +1,211 @@
+package story
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"coldplane/analyze"
+	"coldplane/analyze/logs/signature"
+	"coldplane/internal/model/change"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/event"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// How much of each part a story has. With the first failure and the recovery, that is at most 16 moments.
+const (
+	maxChanges = 4 // before the incident
+	maxEffects = 6
+	maxRepairs = 4
+	// lookBack is how long before an incident a change is still part of its story.
+	lookBack = 30 * time.Minute
+)
+
+func moment(at time.Time, part report.Part, node string, text msg.Text, seen analyze.Evidence, e *analyze.Engine) *report.Moment {
+	m := &report.Moment{Time: at.UTC(), Part: part, Node: node, Text: e.Render(text)}
+	if all := published([]analyze.Evidence{seen}); all != nil {
+		m.Evidence = &all[0]
+	}
+	return m
+}
+
+func ofEvent(e report.Event, part report.Part) report.Moment {
+	return report.Moment{Time: e.Time, Part: part, Node: e.Node, Text: e.Text, Evidence: e.Ref}
+}
+
+// moments tells an incident: what was changed, what failed first and next, what was done, and when all worked again.
+func (c *cluster) moments(in incident, o report.Outage, why *cause) []report.Moment {
+	out := slices.Concat(c.changesBefore(in, why), c.failures(in, o, why), c.changesDuring(in, why))
+	if in.overtaken {
+		out = append(out, *moment(in.To, report.PartEffect, "", msg.Text("The next incident began before this one was over."), analyze.Evidence{}, c.engine))
+	} else if !in.ongoing {
+		var last analyze.Evidence
+		for _, l := range c.watched() {
+			if next := l.at(in.To); l.node != nil && next.From.Equal(in.To) && len(next.evidence) > 0 {
+				last = next.evidence[0]
+			}
+		}
+		out = append(out, *moment(in.To, report.PartRecovery, "", msg.Text("Everything that had failed was working again."), last, c.engine))
+	}
+	slices.SortStableFunc(out, func(a, b report.Moment) int {
+		return a.Time.Truncate(time.Second).Compare(b.Time.Truncate(time.Second))
+	})
+	return out
+}
+
+// changesBefore are the nearest ones. The node's installation and its first start are none.
+func (c *cluster) changesBefore(in incident, why *cause) (out []report.Moment) {
+	window := period{in.From.Add(-lookBack), in.From.Add(change.OnsetError)}
+	for _, e := range c.changes {
+		unlikely := in.From.Sub(e.Time) > time.Minute || e.Change.Type == change.Object && !in.ongoing
+		if why != nil && unlikely && !why.concerns(e) {
+			continue // the cause is known, and is something else
+		}
+		first := isBoot(e) && e.Time.Sub(c.From) <= pause && !around(in.From, lag, lag).has(e.Time)
+		if e.Change.Type != change.Installation && !first && window.has(e.Time) && e.Change.Type != change.Restore {
+			out = append(out, ofEvent(e, report.PartChange))
+		}
+	}
+	if why != nil && why.began != nil {
+		out = append(out, *why.began)
+	}
+	procedure := c.restore(in)
+	return append(out[max(0, len(out)-max(1, maxChanges-len(procedure))):], procedure...)
+}
+
+// restore returns the steps of the first restore in an incident: the snapshot, the stop of etcd, and its start on the restored data.
+func (c *cluster) restore(in incident) (out []report.Moment) {
+	i := slices.IndexFunc(c.report.Timeline, func(e report.Event) bool {
+		return e.Change != nil && e.Change.Type == change.Restore && around(in.From, lag, lag).has(e.Time)
+	})
+	if i < 0 {
+		return nil
+	}
+	restored := c.report.Timeline[i]
+	for _, n := range c.nodes {
+		if at, ok := n.logs.LastEvent(signature.Etcd, event.SnapshotSent); ok && around(restored.Time, lookBack, 0).has(n.at(at.Time)) {
+			out = []report.Moment{*moment(n.at(at.Time), report.PartChange, n.Name, msg.Text("A snapshot of etcd was saved."), at.See(), c.engine)}
+		}
+	}
+	for _, l := range c.componentLanes(component.Etcd) {
+		for _, x := range slices.Backward(l.lives) {
+			if l.Node == restored.Node && !x.asked.IsZero() && around(restored.Time, lookBack, 0).has(x.asked) && x.asked.Before(in.From) {
+				out = append(out, *moment(x.asked, report.PartChange, l.Node, msg.Text("etcd was stopped."), x.end, c.engine))
+				break
+			}
+		}
+	}
+	return append(out, ofEvent(restored, report.PartChange))
+}
+
+// failures are the start of each impact, and of the grave findings that the verdict links to the cause.
+func (c *cluster) failures(in incident, o report.Outage, why *cause) (out []report.Moment) {
+	for _, l := range c.watched() {
+		i := slices.IndexFunc(o.Impact, func(x report.Impact) bool { return x.Subject == l.Subject })
+		if i < 0 || l.Function == report.FunctionKubelets {
+			continue
+		}
+		s := telling(l.broken(period{o.Impact[i].From, in.To}))
+		at := o.Impact[i].From
+		if s.From.Sub(at) > 5*instant { // the words are not true of the beginning
+			at = s.From
+		}
+		text := msg.Sprintf("%s was failing: %s.", cmp.Or(msg.Plain(string(l.Component)), l.name()), s.text)
+		if words, known := outages[l.Function]; known {
+			at, text = o.Impact[i].From, words[1]
+		} else if s.finding != nil {
+			text = msg.Plain(report.Sentence(s.finding.Message))
+		} else if s.state == report.SpanDown {
+			text = msg.Sprintf("%s was down: %s.", cmp.Or(msg.Plain(string(l.Component)), l.name()), s.text)
+		}
+		if l.Function != report.FunctionWrites || len(c.function(report.FunctionAPI).broken(s.period)) == 0 {
+			out = append(out, *moment(at, report.PartEffect, l.Node, text, cmp.Or(append(s.evidence, analyze.Evidence{})...), c.engine))
+		}
+	}
+	for _, link := range c.report.Verdict.Chain {
+		if f := c.report.Find(link.Finding); in.ongoing && link.Cause != "" && f.ObservedAt != nil && in.has(*f.ObservedAt) && f.Severity.AtLeast(report.High) && c.laneOf(f) == nil {
+			out = append(out, report.Moment{Time: f.ObservedAt.UTC(), Part: report.PartEffect, Node: f.Node, Text: report.Sentence(f.Message), Evidence: &f.Evidence[0]})
+		}
+	}
+	// Of those that begin together, the component comes before the function that it breaks.
+	slices.SortStableFunc(out, func(a, b report.Moment) int { return cmp.Or(a.Time.Compare(b.Time), cmp.Compare(b.Node, a.Node)) })
+	if root := c.report.HeadlineFinding(); len(out) == 0 && in.ongoing && root != nil {
+		out = append(out, report.Moment{Time: in.From, Node: root.Node, Text: report.Sentence(root.Message), Evidence: &root.Evidence[0]})
+	}
+	if len(out) > 0 {
+		out[0].Part = report.PartFailure
+	}
+	return out[:min(len(out), 1+maxEffects)]
+}
+
+// telling returns the first span that is not much shorter than the longest.
+func telling(spans []span) span {
+	longest := slices.MaxFunc(spans, func(a, b span) int { return cmp.Compare(a.length(), b.length()) })
+	return spans[slices.IndexFunc(spans, func(s span) bool { return 4*s.length() >= longest.length() })]
+}
+
+func (c *cluster) laneOf(f *report.Finding) *lane {
+	for _, l := range c.componentLanes(f.Component) {
+		if l.Node == f.Node {
+			return l
+		}
+	}
+	return nil
+}
+
+// changesDuring are the last ones. A repair is one that concerns what had failed, and that the recovery followed.
+func (c *cluster) changesDuring(in incident, why *cause) (out []report.Moment) {
+	for _, e := range c.changes {
+		restoreTold := e.Change.Type == change.Restore && e.Time.Sub(in.From) <= lag
+		if restoreTold || !(period{in.From.Add(change.OnsetError + time.Nanosecond), in.To.Add(instant)}).has(e.Time) {
+			continue
+		}
+		part := report.PartChange
+		if !in.ongoing && !in.overtaken && c.mends(e, in, why) {
+			part = report.PartRepair
+		}
+		out = append(out, ofEvent(e, part))
+	}
+	if why != nil && why.ended != nil {
+		out = append(out, *why.ended)
+	}
+	return out[max(0, len(out)-maxRepairs):]
+}
+
+// mends reports a change of the thing that the cause names, or of a component that was broken and then was not.
+func (c *cluster) mends(e report.Event, in incident, why *cause) bool {
+	const backOff = 5*time.Minute + shortest // the kubelet's longest wait, and a start
+	if why != nil && why.concerns(e) {
+		return true
+	}
+	return in.To.Sub(e.Time) <= backOff && slices.ContainsFunc(c.componentLanes(""), func(l *lane) bool {
+		concerns := l.Node == e.Node && (l.Component == e.Component || e.Component == component.Host)
+		return concerns && l.at(e.Time.Add(-instant)).state.Broken()
+	})
+}
+
+// unknowns says what a reader of the story might take for known.
+func (c *cluster) unknowns(in incident, o report.Outage, why *cause) (out []msg.Text) {
+	add := func(holds bool, text msg.Text) {
+		if holds {
+			out = append(out, text)
+		}
+	}
+	add(why == nil, msg.Text("The cause was not found."))
+	add(why != nil && why.began != nil && why.grounds == report.GroundsElimination, msg.Text("What was changed in the manifest is not in the input, because a file shows only its last version."))
+	add(o.BeganEarlier, msg.Text("The incident may have begun earlier. The input shows nothing working before it."))
+	add(!in.ongoing && !in.overtaken && o.Repair() == nil, msg.Text("What ended the incident left no trace in the input."))
+	var blind []msg.Text
+	for _, l := range c.componentLanes("") {
+		if slices.ContainsFunc(l.spans, func(s span) bool { return s.state == report.SpanUnknown && s.within(in.period).length() >= shortest }) {
+			blind = append(blind, l.name())
+		}
+	}
+	add(blind != nil, msg.Sprintf("For a part of that time, the input does not show the state of %s.", msg.List(blind, 3)))
+	missing := c.controlPlaneNodes() - len(c.componentLanes(component.APIServer))
+	add(missing > 0, msg.Count(missing, "%d control plane node is not in the input.", "%d control plane nodes are not in the input."))
+	add(!in.ongoing, msg.Text("The input does not show whether the workloads served their users at that time."))
+	return out
+}

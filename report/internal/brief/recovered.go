@@ -1,0 +1,63 @@
+package brief
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	"coldplane/report"
+	"coldplane/report/words"
+)
+
+// recent is how long after its end an incident still heads the report of a working cluster.
+const recent = 24 * time.Hour
+
+// LastIncident returns the latest incident of a report, or nil.
+func LastIncident(r *report.Report) *report.Outage {
+	if all := r.Incidents(); len(all) > 0 {
+		return &all[len(all)-1]
+	}
+	return nil
+}
+
+// hasRecovered reports that the latest incident ended a short time ago.
+func hasRecovered(r *report.Report) bool {
+	o, at := LastIncident(r), r.StateTime()
+	return o != nil && o.To != nil && at != nil && at.Sub(*o.To) <= recent
+}
+
+// recovered puts an incident that is over before all else that a working cluster's report says.
+func (b *Brief) recovered(r *report.Report, say *words.Words) {
+	o := LastIncident(r)
+	if o == nil || o.To == nil {
+		return
+	}
+	when := say.T("From %s to %s (%s).", strings.TrimSuffix(clock(r, o.From, time.TimeOnly), " UTC"), o.To.UTC().Format(time.TimeOnly+" UTC"), report.Lasted(o.From, *o.To))
+	told := []string{o.Summary, when}
+	var cause string
+	if b.Heading = say.T("Earlier incident"); o.Cause != nil {
+		cause = say.T("Cause: %s", o.Cause.Text)
+	}
+	if b.Label != strings.ToUpper(say.T("unknown")) && hasRecovered(r) {
+		if b.Label == "OK" {
+			told = append([]string{say.T("The control plane has recovered.")}, told...)
+		}
+		b.Title, b.Heading, told = strings.Join(told, " "), say.T("Cause"), nil
+		cause = cmp.Or(o.Cause, &report.Cause{}).Text
+	}
+	switch {
+	case o.Cause != nil:
+		told, b.Root, b.Evidence = append(told, cause), nil, o.Cause.Evidence[:min(len(o.Cause.Evidence), 2)]
+	case b.Past && o.Overlaps(b.Root.EndedAt.Add(-time.Minute), *b.Root.EndedAt):
+		told = append(told, say.T("The cause was not found."), b.Detail)
+	default:
+		told, b.Root, b.Evidence = append(told, say.T("The cause was not found.")), nil, nil
+	}
+	if m := o.Repair(); m != nil {
+		told = append(told, say.T("Ended by: %s", located(m.Node, report.Sentence(m.Text))))
+	}
+	b.Past, b.Detail = true, strings.Join(told, " ")
+	if b.Story = say.T("The whole story: coldplane timeline --summary"); o.Cause == nil {
+		b.Detail, b.Story = b.Detail+" "+b.Story, ""
+	}
+}
