@@ -129,8 +129,11 @@ func (c *cluster) failures(in incident, o report.Outage, why *cause) (out []repo
 			out = append(out, report.Moment{Time: f.ObservedAt.UTC(), Part: report.PartEffect, Node: f.Node, Text: report.Sentence(f.Message), Evidence: &f.Evidence[0]})
 		}
 	}
-	// Of those that begin together, the component comes before the function that it breaks.
-	slices.SortStableFunc(out, func(a, b report.Moment) int { return cmp.Or(a.Time.Compare(b.Time), cmp.Compare(b.Node, a.Node)) })
+	// Within a second, a component comes before those that depend on it, and before the functions.
+	isFunction := func(m report.Moment) int { return 1 - min(len(m.Node), 1) }
+	slices.SortStableFunc(out, func(a, b report.Moment) int {
+		return cmp.Or(a.Time.Truncate(time.Second).Compare(b.Time.Truncate(time.Second)), isFunction(a)-isFunction(b))
+	})
 	if root := c.report.HeadlineFinding(); len(out) == 0 && in.ongoing && root != nil {
 		out = append(out, report.Moment{Time: in.From, Node: root.Node, Text: report.Sentence(root.Message), Evidence: &root.Evidence[0]})
 	}

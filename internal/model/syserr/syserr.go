@@ -180,6 +180,7 @@ var wrapper = lazyregexp.New(`^.*(?:desc = |Error: "|Error while dialing:? |runc
 // Gist returns the innermost part of an error, without the wrappers of gRPC, the kubelet and the runtime.
 func Gist(text string) string {
 	text = strings.TrimSuffix(strings.Trim(wrapper.ReplaceAllString(Unquote(text), ""), " "), `: unknown"`)
+	text = strings.TrimSuffix(text, ", falling back to slow path")
 	if inner, _, wrapped := strings.Cut(text, `") has prevented the request`); wrapped && !strings.Contains(inner, `server ("`) {
 		text = inner
 	}
