@@ -76,6 +76,7 @@ type Outage struct {
 	From         time.Time  `json:"from"`
 	BeganEarlier bool       `json:"beganEarlier,omitempty"` // nothing is known of the time just before From
 	To           *time.Time `json:"to,omitempty"`           // nil if it lasts to the end of the input
+	EndedLater   bool       `json:"endedLater,omitempty"`   // the logs break off at To
 	Overtaken    bool       `json:"overtaken,omitempty"`    // To is no recovery, but the start of the next incident
 	Summary      string     `json:"summary"`                // the worst of Impact, in a sentence
 	Impact       []Impact   `json:"impact"`                 // the functions first, from the most vital

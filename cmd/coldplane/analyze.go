@@ -191,7 +191,7 @@ func selectIncidents(e *env, g *globals, r *report.Report, within period) error 
 	all := slices.DeleteFunc(r.Incidents(), func(o report.Outage) bool { return !o.Overlaps(since, until) })
 	if r.Facts[report.FactIncidents] = all; len(all) == 0 {
 		delete(r.Facts, report.FactIncidents)
-		notes = append(notes, "no incident was found in that period. To list all: coldplane timeline --summary")
+		notes = append(notes, "no incident was found in that period. To list all: coldplane timeline --summary -o markdown")
 	}
 	for _, text := range notes {
 		if !g.quiet {

@@ -93,7 +93,7 @@ func (p pen) components(v *view) g.Node {
 		known = known || s != report.SpanUnknown
 	}
 	return g.If(known, h.Table(h.Class("cells"), h.Caption(g.Text(caption)), h.THead(h.Tr(heads)), h.TBody(g.Map(nodes[:min(len(nodes), mostNodes)], func(node string) g.Node {
-		return h.Tr(h.Th(h.Scope("row"), g.Text(node)), g.Map(shown, func(of report.ComponentName) g.Node {
+		return h.Tr(h.Th(h.Scope("row"), h.TitleAttr(node), g.Text(node)), g.Map(shown, func(of report.ComponentName) g.Node {
 			s := state[report.Subject{Node: node, Component: of}]
 			if s == "" {
 				return h.Td()

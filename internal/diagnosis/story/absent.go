@@ -1,6 +1,7 @@
 package story
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -10,7 +11,9 @@ import (
 	"coldplane/internal/diagnosis/observe/owner"
 	"coldplane/internal/model/change"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/event"
 	"coldplane/internal/model/reason"
+	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/gist"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
@@ -25,9 +28,7 @@ func (c *cluster) whyAbsent(t trouble) *cause {
 			why = c.explain(t, f)
 		}
 	}
-	if why == nil {
-		why = c.whyFailing(t)
-	}
+	why = cmp.Or(why, c.outOfMemory(t), t.refused(), c.whyFailing(t))
 	if edit := c.manifestEdited(t); edit != nil {
 		if why != nil {
 			edit.text, edit.evidence = msg.Sentences(edit.text, why.text), fewLines(why.evidence, edit.evidence)
@@ -48,7 +49,7 @@ func (c *cluster) whyAbsent(t trouble) *cause {
 	return c.untilMended(t)
 }
 
-// untilMended holds if a static pod that had worked kept exiting until one change of its files, and its logs of that time are gone.
+// untilMended holds if a static pod that had worked kept exiting until one change of its files, and no last words say why.
 func (c *cluster) untilMended(t trouble) *cause {
 	mends := c.repairs(t, change.File, change.Certificate)
 	i := slices.IndexFunc(t.lives, func(x life) bool { return x.brief() && t.has(x.From) })
@@ -58,8 +59,44 @@ func (c *cluster) untilMended(t trouble) *cause {
 		}) {
 		return nil
 	}
-	return &cause{Subject: t.Subject, grounds: report.GroundsElimination, about: mends[0].Change.Names[0], evidence: fewLines([]analyze.Evidence{t.lives[i].end}, cited([]report.Evidence{*mends[0].Ref})),
-		text: msg.Sprintf("On %s, %s kept exiting until %s. Its log of that time is gone.", t.Node, t.Component, mends[0].Text)}
+	if errors := t.newErrors(func(f failure) bool { return t.ownErrors(f) && f.vital }); len(errors) > 0 {
+		return c.untilReplaced(t, errors[0])
+	}
+	files := mends[0].Change.Names
+	text := msg.Sprintf("On %s, %s kept exiting until a change of %s.", t.Node, t.Component, msg.List(files, 3))
+	if mends[0].Change.Action == change.Reattributed {
+		text = msg.Sprintf("On %s, %s kept exiting until the owner, mode or name of %s was changed.", t.Node, t.Component, msg.List(files, 3))
+	}
+	return &cause{Subject: t.Subject, grounds: report.GroundsElimination, text: text, about: files[0], evidence: fewLines([]analyze.Evidence{t.lives[i].end}, cited([]report.Evidence{*mends[0].Ref}))}
+}
+
+// refused holds if it kept exiting with words that say what to change.
+func (t trouble) refused() *cause {
+	for _, x := range slices.Backward(t.lives) {
+		if w := x.run.Words(); w != nil && !w.Orderly && x.brief() && t.has(x.From) && reason.ClassOf(w.Reason).NamesCause() {
+			return &cause{Subject: t.Subject, grounds: report.GroundsNamed, evidence: []analyze.Evidence{x.end}, about: cmp.Or(syserr.Parse(w.Text).Path, w.Value),
+				text: msg.Sprintf("On %s, %s did not start: %s.", t.Node, component.Called(t.Component), syserr.Gist(w.Text))}
+		}
+	}
+	return nil
+}
+
+// outOfMemory holds if the kernel killed the process when its trouble began.
+func (c *cluster) outOfMemory(t trouble) *cause {
+	const commLength = 15
+	text := msg.Sprintf("The kernel killed %s, because it had reached its memory limit or the node had no memory left (OOM).", t.name())
+	for _, x := range t.lives {
+		if x.run.Log != nil && x.run.Log.Result == "oom-kill" && x.ended && around(t.From, change.OnsetError, change.OnsetError).has(x.To) {
+			return &cause{Subject: t.Subject, grounds: report.GroundsMeasured, evidence: []analyze.Evidence{x.end}, text: text}
+		}
+	}
+	program := emitter(t.Component).String()
+	for _, at := range t.node.logs.Events(0, event.OOMKilled) {
+		if at.Value("comm") == program[:min(len(program), commLength)] && around(t.From, change.OnsetError, change.OnsetError).has(t.node.at(at.Time)) {
+			return &cause{Subject: t.Subject, grounds: report.GroundsMeasured, evidence: []analyze.Evidence{at.See()}, text: text}
+		}
+	}
+	return nil
 }
 
 // lastWords are the errors with which it exited, unless they only say that it lost its Lease.

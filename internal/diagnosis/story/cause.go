@@ -118,6 +118,7 @@ func (c *cluster) pastCause(in incident) *cause {
 		return c.whyFailing(all[i])
 	}
 	var found []*cause
+	slices.SortStableFunc(all, func(a, b trouble) int { return a.From.Compare(b.From) })
 	for _, t := range all {
 		if why := cmp.Or(c.manifestEdited(t), c.whyFailing(t)); why != nil {
 			found = append(found, why)
@@ -147,7 +148,7 @@ func (c *cluster) rebooted(in incident) *cause {
 			slices.ContainsFunc(c.componentLanes(""), func(l *lane) bool {
 				return l.Node == e.Node && e.Time.Sub(l.node.From) > pause && l.node.lastSignBefore(l.node.From.Add(pause), e.Time).Sub(in.From) <= lag
 			}) {
-			return &cause{Subject: report.Subject{Node: e.Node, Component: component.Host}, text: msg.Sprintf("%s was restarted.", e.Node), grounds: report.GroundsNecessary, evidence: cited([]report.Evidence{*e.Ref})}
+			return &cause{Subject: report.Subject{Node: e.Node, Component: component.Host}, text: msg.Sprintf("%s was restarted.", e.Node), grounds: report.GroundsMeasured, evidence: cited([]report.Evidence{*e.Ref})}
 		}
 	}
 	return nil

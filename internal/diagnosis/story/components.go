@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"coldplane/analyze"
+	"coldplane/analyze/logs/scan"
 	"coldplane/analyze/logs/signature"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/event"
@@ -140,10 +141,19 @@ func (l *lane) paintPresence() {
 }
 
 func (l *lane) paintGaps() {
-	for _, gap := range l.node.logs.Silences(silence) {
-		l.paint(span{period: period{l.node.at(gap.From), l.node.at(gap.To)}, state: report.SpanUnknown, text: msg.Text("nothing was logged on this node")})
+	var active []period
+	for _, s := range l.node.logs.Streams {
+		for _, x := range cmp.Or(s.Result, &scan.Result{}).Activity {
+			active = append(active, period{l.node.at(x.From), l.node.at(x.To)})
+		}
+	}
+	active = joined(active, silence)
+	for i := 1; i < len(active); i++ { // what was stopped before and started after it stays down
+		l.paint(span{period: period{active[i-1].To, active[i].From}, state: report.SpanUnknown, text: nothingLogged}, report.SpanWorking, report.SpanFailing)
 	}
 }
+
+var nothingLogged = msg.Text("nothing was logged on this node")
 
 // paintErrors paints the times in which it could not do its work, or the kubelet could not start it.
 func (l *lane) paintErrors() {

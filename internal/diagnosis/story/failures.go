@@ -31,7 +31,7 @@ var (
 	// heartbeat finds the requests with which a leader and a kubelet stay what they are.
 	heartbeat = lazyregexp.New(`(?i)resource lock|update lock|leader election record|(?:renew|update|ensure|create|delete old) (?:node )?lease|updat\w+ node status|register node|creating a mirror pod`)
 	// runtimeCall finds the kubelet's calls for all pods at once.
-	runtimeCall = lazyregexp.New(`(?:Status|Version|ListPodSandbox|ListContainers)(?: with filter)? from runtime service failed|PLEG is not healthy|container runtime is down`)
+	runtimeCall = lazyregexp.New(`(?:Status|Version|ListPodSandbox|ListContainers)(?: with filter)? from runtime service failed|GenericPLEG: Unable to retrieve pods|PLEG is not healthy|container runtime is down`)
 	podStart    = lazyregexp.New(`Error syncing pod|Failed to create sandbox|CreatePodSandbox|Unable to attach or mount|MountVolume`)
 )
 
@@ -73,8 +73,9 @@ func (f failure) isVital() bool {
 	text := f.Text
 	lostRace := strings.Contains(text, "has been modified") || strings.Contains(text, "already exists")
 	switch f.Component {
-	case component.APIServer: // a slow etcd fails a call now and then
-		return strings.Contains(text, "retrying of unary invoker failed") && f.Beats >= 5 && f.Pause <= 6*time.Second
+	case component.APIServer: // A slow etcd fails a call now and then, and of several members on other nodes one is enough.
+		ownEtcd := strings.Contains(text, "createTransport failed") && (f.Server == "127.0.0.1:2379" || f.Server == "localhost:2379")
+		return f.Beats >= 5 && (ownEtcd && f.Step == syserr.Listen || strings.Contains(text, "retrying of unary invoker failed") && f.Pause <= 6*time.Second)
 	case component.Kubelet:
 		return heartbeat.MatchString(text) && !lostRace || runtimeCall.MatchString(text)
 	case component.Scheduler: // it waits until it has listed every type

@@ -2,6 +2,7 @@ package story
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -22,12 +23,17 @@ var byUrgency = []string{report.FunctionAPI, report.FunctionQuorum, report.Funct
 
 func (c *cluster) paintFunctions() {
 	servers, members := c.componentLanes(component.APIServer), c.componentLanes(component.Etcd)
-	nodes, voters := c.controlPlaneNodes(), len(members)
-	if q, ok := report.Fact[report.Quorum](c.report, report.FactQuorum); ok {
-		voters = max(voters, q.Voters)
+	nodes, quorum := cmp.Or(c.controlPlaneNodes(), unknownCount), atLeast(1, unknownCount) // a member that has a leader shows a quorum
+	if q, ok := report.Fact[report.Quorum](c.report, report.FactQuorum); ok && q.Voters > 0 {
+		voters := max(len(members), q.Voters)
+		quorum = atLeast(voters/2+1, voters)
 	}
 	api := c.derive(report.FunctionAPI, servers, atLeast(1, max(nodes, len(servers))))
-	c.derive(report.FunctionQuorum, members, atLeast(voters/2+1, voters))
+	for _, s := range c.derive(report.FunctionQuorum, members, quorum).broken(c.period) {
+		if s.state, s.text = report.SpanFailing, msg.Text("etcd had no quorum"); len(servers) > 0 && s.length() >= shortest { // its clients wait out a restart
+			api.paint(s, report.SpanWorking, report.SpanUnknown)
+		}
+	}
 	writes := c.derive(report.FunctionWrites, []*lane{api}, func(_ time.Time, of []span) span { return of[0] })
 	c.paintRefusals(writes)
 	c.paintAlarms(writes)
@@ -45,6 +51,9 @@ func (c *cluster) paintFunctions() {
 	rank := func(l *lane) uint { return uint(slices.Index(byUrgency, l.Function)) } // -1 is the largest
 	slices.SortStableFunc(c.functions, func(a, b *lane) int { return cmp.Compare(rank(a), rank(b)) })
 }
+
+// unknownCount stands for the size of a cluster that the input does not give. Others may then do a component's work.
+const unknownCount = math.MaxInt32
 
 // controlPlaneNodes is how many the cluster is known to have, collected or not.
 func (c *cluster) controlPlaneNodes() (n int) {
@@ -114,6 +123,8 @@ func atLeast(need, of int) rule {
 	return func(_ time.Time, components []span) span {
 		up, broken := inState(components, working), inState(components, report.SpanState.Broken)
 		switch {
+		case len(up) >= need && of == unknownCount:
+			return span{state: report.SpanWorking, text: up[0].text, evidence: up[0].evidence}
 		case len(up) >= need:
 			return span{state: report.SpanWorking, text: msg.Sprintf("%d of %d were working", len(up), of), evidence: up[0].evidence}
 		case of-len(broken) < need && len(broken) > 0:

@@ -31,6 +31,8 @@ type incident struct {
 	ongoing bool
 	// overtaken says that it had not ended when the change was made that causes the next one.
 	overtaken bool
+	// slow says that it is slowness, which breaks no lane.
+	slow bool
 	// within are other incidents that began and ended during it.
 	within []incident
 }
@@ -51,7 +53,7 @@ func (c *cluster) incidents() (out []report.Outage) {
 	slow := root != nil && (root.Reason == reason.SlowRequests || root.Reason == reason.SlowDisk || reason.ClassOf(root.Reason) == reason.Speed)
 	var all []incident
 	if c.ongoing() && (slow || !slices.ContainsFunc(c.watched(), func(l *lane) bool { return l.at(c.To).state.Broken() })) {
-		last := incident{period: c.sinceOnset(nil), ongoing: true}
+		last := incident{period: c.sinceOnset(nil), ongoing: true, slow: slow}
 		all = slices.DeleteFunc(c.findIncidents(false), func(in incident) bool {
 			leadsToIt := !slow && in.near(period{last.From, last.From}, lag)
 			if leadsToIt {
@@ -160,6 +162,9 @@ func (c *cluster) tell(in incident) report.Outage {
 		o.To = &in.To
 	}
 	o.Overtaken = in.overtaken
+	o.EndedLater = !in.ongoing && slices.ContainsFunc(c.componentLanes(""), func(l *lane) bool {
+		return l.at(in.To.Add(-instant)).state.Broken() && l.at(in.To.Add(retry)).text == nothingLogged
+	})
 	o.BeganEarlier = !slices.ContainsFunc(c.watched(), func(l *lane) bool { return in.From.After(c.From) && working(l.at(in.From.Add(-instant)).state) })
 	var why *cause
 	if in.ongoing {
@@ -226,7 +231,7 @@ var outages = map[string][2]msg.Text{
 	report.FunctionWrites:      {msg.Text("Writes are refused."), msg.Text("Writes were refused.")},
 	report.FunctionControllers: {msg.Text("No controller manager is working."), msg.Text("No controller manager was working.")},
 	report.FunctionScheduler:   {msg.Text("No pods are being scheduled."), msg.Text("No pods were scheduled.")},
-	report.FunctionExtensions:  {msg.Text("A webhook or an aggregated API does not answer."), msg.Text("An aggregated API did not answer.")},
+	report.FunctionExtensions:  {msg.Text("A webhook or an aggregated API does not answer."), msg.Text("A webhook or an aggregated API did not answer.")},
 }
 
 // summary is the most vital function that failed for a good part of the incident, or else the component at its origin.

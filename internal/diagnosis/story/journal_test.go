@@ -31,8 +31,7 @@ func (j *journal) createScheduler(second float64, id string) {
 	j.containerd(second, 7, "info", fmt.Sprintf("CreateContainer within sandbox %q for &ContainerMetadata{Name:kube-scheduler,Attempt:0,} returns container id %q", strings.Repeat("5", 64), id), "")
 }
 
-// stateAt analyzes the journal, and returns how a component was doing.
-func (j *journal) stateAt(t *testing.T, of report.ComponentName, second float64) report.SpanState {
+func (j *journal) report(t *testing.T) *report.Report {
 	t.Helper()
 	set, err := bundle.Open(t.Context(), []string{analyzetest.Write(t, map[string][]byte{"journal.log": []byte(j.String())})}, bundle.Options{SpoolDir: t.TempDir()})
 	if err != nil {
@@ -43,7 +42,13 @@ func (j *journal) stateAt(t *testing.T, of report.ComponentName, second float64)
 	if err != nil {
 		t.Fatal(err)
 	}
-	lanes, _ := report.Fact[[]report.Lane](r, report.FactStates)
+	return r
+}
+
+// stateAt returns how a component was doing.
+func (j *journal) stateAt(t *testing.T, of report.ComponentName, second float64) report.SpanState {
+	t.Helper()
+	lanes, _ := report.Fact[[]report.Lane](j.report(t), report.FactStates)
 	for _, l := range lanes {
 		for _, s := range l.Spans {
 			if l.Component == of && !s.From.After(at(second)) && s.To.After(at(second)) {
@@ -93,5 +98,46 @@ func TestTwoErrorsFarApartAreNoOutage(t *testing.T) {
 		if got := j.stateAt(t, "kubelet", 110); got != want {
 			t.Errorf("with an error every %d s it is %q, want %q", pause, got, want)
 		}
+	}
+}
+
+func (j *journal) etcd(second float64, pid int, message string) {
+	j.line(second, fmt.Sprintf("etcd[%d]", pid), fmt.Sprintf(`{"level":"info","ts":%q,"caller":"embed/etcd.go:1","msg":%q}`, at(second).Format(time.RFC3339Nano), message))
+}
+
+func TestAMemberThatWasKilledAndStartedByHand(t *testing.T) {
+	var j journal
+	j.etcd(0, 600, "finished scheduled compaction")
+	j.line(300, "kernel", "Out of memory: Killed process 600 (etcd) total-vm:11800000kB, anon-rss:3400000kB, file-rss:0kB, shmem-rss:0kB, UID:0 pgtables:7000kB oom_score_adj:0")
+	j.line(300, "systemd[1]", "etcd.service: Main process exited, code=killed, status=9/KILL")
+	j.etcd(700, 601, "starting an etcd server")
+	j.etcd(701, 601, "ready to serve client requests")
+	j.line(701, "systemd[1]", "Started etcd.service - etcd.")
+	for second := 1000.0; second < 5000; second += 300 {
+		j.etcd(second, 601, "finished scheduled compaction")
+	}
+	all := j.report(t).Incidents()
+	if len(all) != 1 || all[0].Cause == nil || !strings.Contains(all[0].Cause.Text, "OOM") || all[0].Repair() == nil {
+		t.Fatalf("got %+v", all)
+	}
+	if got, want := all[0].Summary, "On cp1, etcd was not working."; got != want { // the journal does not tell how many members there are
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestAGapIsNoRecovery(t *testing.T) {
+	var j journal
+	j.line(0, "systemd[1]", "Started kubelet.service - kubelet: The Kubernetes Node Agent.")
+	for second := 400.0; second <= 600; second += 7 {
+		j.line(second, "kubelet[9]", "E"+at(second).Format("0102 15:04:05.000000")+`       9 controller.go:145] "Failed to ensure lease exists, will retry" err="dial tcp 10.0.0.11:6443: connect: connection refused"`)
+	}
+	for second := 9000.0; second < 11000; second += 120 {
+		j.line(second, "kubelet[9]", "I"+at(second).Format("0102 15:04:05.000000")+`       9 kubelet.go:1] "Pod admitted"`)
+	}
+	if all := j.report(t).Incidents(); len(all) != 1 || !all[0].EndedLater {
+		t.Errorf("got %+v", all)
+	}
+	if got := j.stateAt(t, "kubelet", 5000); got != report.SpanUnknown {
+		t.Errorf("in the gap it is %q", got)
 	}
 }

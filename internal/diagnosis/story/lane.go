@@ -126,7 +126,9 @@ func cited(all []report.Evidence) (out []analyze.Evidence) {
 
 func published(all []analyze.Evidence) (out []report.Evidence) {
 	for _, x := range fewLines(all) {
-		out = append(out, analyze.ToEvidence(x.Ref, x.Excerpt, report.RoleContext))
+		if e := analyze.ToEvidence(x.Ref, x.Excerpt, report.RoleContext); e.Path != "" || e.Key != "" {
+			out = append(out, e)
+		}
 	}
 	return out
 }

@@ -19,7 +19,7 @@ const (
 	maxChanges = 4 // before the incident
 	maxEffects = 6
 	maxRepairs = 4
-	// lookBack is how long before an incident a change is still part of its story.
+	// lookBack is how long before an incident a procedure is still part of its story. A single change is so for a third of that.
 	lookBack = 30 * time.Minute
 )
 
@@ -40,6 +40,10 @@ func (c *cluster) moments(in incident, o report.Outage, why *cause) []report.Mom
 	out := slices.Concat(c.changesBefore(in, why), c.failures(in, o, why), c.changesDuring(in, why))
 	if in.overtaken {
 		out = append(out, *moment(in.To, report.PartEffect, "", msg.Text("The next incident began before this one was over."), analyze.Evidence{}, c.engine))
+	} else if o.EndedLater {
+		out = append(out, *moment(in.To, report.PartEffect, "", msg.Text("The logs break off. The failure is over where they go on."), analyze.Evidence{}, c.engine))
+	} else if end := endOf(o.Impact); in.ongoing && !in.slow && !end.IsZero() {
+		out = append(out, *moment(end, report.PartRecovery, "", msg.Text("Everything that had failed was working again. The input does not show that the cause is gone."), analyze.Evidence{}, c.engine))
 	} else if !in.ongoing {
 		var last analyze.Evidence
 		for _, l := range c.watched() {
@@ -55,9 +59,20 @@ func (c *cluster) moments(in incident, o report.Outage, why *cause) []report.Mom
 	return out
 }
 
+// endOf returns when the last impact ended; zero if one goes on, or there is none.
+func endOf(all []report.Impact) (end time.Time) {
+	for _, x := range all {
+		if x.To == nil {
+			return time.Time{}
+		}
+		end = latest(end, *x.To)
+	}
+	return end
+}
+
 // changesBefore are the nearest ones. The node's installation and its first start are none.
 func (c *cluster) changesBefore(in incident, why *cause) (out []report.Moment) {
-	window := period{in.From.Add(-lookBack), in.From.Add(change.OnsetError)}
+	window := period{in.From.Add(-lookBack / 3), in.From.Add(change.OnsetError)}
 	for _, e := range c.changes {
 		unlikely := in.From.Sub(e.Time) > time.Minute || e.Change.Type == change.Object && !in.ongoing
 		if why != nil && unlikely && !why.concerns(e) {
@@ -134,8 +149,8 @@ func (c *cluster) failures(in incident, o report.Outage, why *cause) (out []repo
 	slices.SortStableFunc(out, func(a, b report.Moment) int {
 		return cmp.Or(a.Time.Truncate(time.Second).Compare(b.Time.Truncate(time.Second)), isFunction(a)-isFunction(b))
 	})
-	if root := c.report.HeadlineFinding(); len(out) == 0 && in.ongoing && root != nil {
-		out = append(out, report.Moment{Time: in.From, Node: root.Node, Text: report.Sentence(root.Message), Evidence: &root.Evidence[0]})
+	if root := c.report.HeadlineFinding(); in.ongoing && root != nil && (len(out) == 0 || out[0].Time.Sub(in.From) > lag) {
+		out = slices.Insert(out, 0, report.Moment{Time: in.From, Node: root.Node, Text: report.Sentence(root.Message), Evidence: &root.Evidence[0]})
 	}
 	if len(out) > 0 {
 		out[0].Part = report.PartFailure
@@ -173,8 +188,23 @@ func (c *cluster) changesDuring(in incident, why *cause) (out []report.Moment) {
 	}
 	if why != nil && why.ended != nil {
 		out = append(out, *why.ended)
+	} else if !in.ongoing && !in.overtaken {
+		out = append(out, c.startedByHand(in)...)
 	}
 	return out[max(0, len(out)-maxRepairs):]
+}
+
+// startedByHand are the starts of services that had stayed down for longer than systemd waits.
+func (c *cluster) startedByHand(in incident) (out []report.Moment) {
+	for _, l := range c.componentLanes("") {
+		for i, x := range l.lives {
+			booted := slices.ContainsFunc(l.node.boots, in.has)
+			if i > 0 && x.watched && x.pod == "" && !x.brief() && !booted && l.lives[i-1].ended && x.From.Sub(l.lives[i-1].To) > 2*shortest && around(in.To, lag, instant).has(x.From) {
+				out = append(out, *moment(x.From, report.PartRepair, l.Node, msg.Sprintf("%s was started.", l.Component), x.start, c.engine))
+			}
+		}
+	}
+	return out
 }
 
 // mends reports a change of the thing that the cause names, or of a component that was broken and then was not.
@@ -198,6 +228,7 @@ func (c *cluster) unknowns(in incident, o report.Outage, why *cause) (out []msg.
 	}
 	add(why == nil, msg.Text("The cause was not found."))
 	add(why != nil && why.began != nil && why.grounds == report.GroundsElimination, msg.Text("What was changed in the manifest is not in the input, because a file shows only its last version."))
+	add(o.EndedLater, msg.Text("The incident may have ended later. The logs have a gap after its last error."))
 	add(o.BeganEarlier, msg.Text("The incident may have begun earlier. The input shows nothing working before it."))
 	add(!in.ongoing && !in.overtaken && o.Repair() == nil, msg.Text("What ended the incident left no trace in the input."))
 	var blind []msg.Text
@@ -207,7 +238,7 @@ func (c *cluster) unknowns(in incident, o report.Outage, why *cause) (out []msg.
 		}
 	}
 	add(blind != nil, msg.Sprintf("For a part of that time, the input does not show the state of %s.", msg.List(blind, 3)))
-	missing := c.controlPlaneNodes() - len(c.componentLanes(component.APIServer))
+	missing := c.controlPlaneNodes() - max(len(c.componentLanes(component.APIServer)), len(c.componentLanes(component.Etcd)))
 	add(missing > 0, msg.Count(missing, "%d control plane node is not in the input.", "%d control plane nodes are not in the input."))
 	add(!in.ongoing, msg.Text("The input does not show whether the workloads served their users at that time."))
 	return out

@@ -31,6 +31,9 @@ func Add(e *analyze.Engine, r *report.Report) {
 	c.paintComponents()
 	c.paintProbes()
 	c.paintFunctions()
+	for _, l := range c.lanes() {
+		l.tidy()
+	}
 	incidents := c.incidents()
 	var lanes []report.Lane
 	for _, l := range c.lanes() {

@@ -25,3 +25,15 @@ func TestGist(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestGistDropsWhatFollowsTheError(t *testing.T) {
+	const want = "dial tcp 127.0.0.1:9099: connect: connection refused"
+	for _, text := range []string{
+		`Put "https://10.0.0.1:6443/": ` + want + ", falling back to slow path",
+		`an error on the server ("Internal Server Error: "/api": Post "http://127.0.0.1:9099/": ` + want + `") has prevented the request from succeeding (get pods)`,
+	} {
+		if got := Gist(text); got != want {
+			t.Errorf("got %q", got)
+		}
+	}
+}

@@ -34,6 +34,9 @@ func (b *Brief) recovered(r *report.Report, say *words.Words) {
 	}
 	when := say.T("From %s to %s (%s).", strings.TrimSuffix(clock(r, o.From, time.TimeOnly), " UTC"), o.To.UTC().Format(time.TimeOnly+" UTC"), report.Lasted(o.From, *o.To))
 	told := []string{o.Summary, when}
+	if o.EndedLater {
+		told = append(told, say.T("It may have ended later."))
+	}
 	var cause string
 	if b.Heading = say.T("Earlier incident"); o.Cause != nil {
 		cause = say.T("Cause: %s", o.Cause.Text)
@@ -53,11 +56,11 @@ func (b *Brief) recovered(r *report.Report, say *words.Words) {
 	default:
 		told, b.Root, b.Evidence = append(told, say.T("The cause was not found.")), nil, nil
 	}
-	if m := o.Repair(); m != nil {
+	if m := o.Repair(); m != nil && (o.Cause == nil || m.Evidence == nil || !strings.HasSuffix(o.Cause.Text, m.Evidence.Path+".")) { // unless the cause ends with it
 		told = append(told, say.T("Ended by: %s", located(m.Node, report.Sentence(m.Text))))
 	}
 	b.Past, b.Detail = true, strings.Join(told, " ")
-	if b.Story = say.T("The whole story: coldplane timeline --summary"); o.Cause == nil {
+	if b.Story = say.T("More: %s", "coldplane timeline --summary --until "+o.To.UTC().Format(time.RFC3339)); o.Cause == nil {
 		b.Detail, b.Story = b.Detail+" "+b.Story, ""
 	}
 }

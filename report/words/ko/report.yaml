@@ -336,4 +336,5 @@
 "Earlier incident: until %s (coldplane timeline --summary)": "이전 장애: %s까지 (coldplane timeline --summary)"
 "recovered": "복구됨"
 "Cause": "원인"
-"The whole story: coldplane timeline --summary": "전체 경과: coldplane timeline --summary"
+"More: %s": "자세히: %s"
+"It may have ended later.": "더 늦게 끝났을 수 있습니다."

@@ -11,9 +11,9 @@ import (
 
 var grounds = map[report.Grounds]string{
 	report.GroundsNamed:       "A program's own error names it.",
-	report.GroundsMeasured:    "A record of the node or the cluster shows it.",
-	report.GroundsNecessary:   "With it, the component cannot work.",
-	report.GroundsElimination: "It is what is left by elimination. No error names it.",
+	report.GroundsMeasured:    "The system log or the cluster's own records show it.",
+	report.GroundsNecessary:   "The component cannot work with this fault.",
+	report.GroundsElimination: "No error names it. It is inferred from the other evidence.",
 }
 
 // postMortem is the draft of one, in Markdown. It has no section that only people can fill.
@@ -27,7 +27,9 @@ func (s *Story) postMortem() string {
 	} else {
 		line("The incident lasted %s, from %s.", s.length(o.From, o.To), s.during(o.From, o.To))
 	}
-	if o.Overtaken {
+	if o.EndedLater {
+		line("It may have lasted longer, because the logs break off then.")
+	} else if o.Overtaken {
 		line("It was not over then, but another incident began.")
 	}
 	line("This is a draft by coldplane, from the nodes' files alone. Times are in %s.", s.zoneName(o.From))
@@ -68,6 +70,7 @@ func (s *Story) postMortem() string {
 		if len(cited) == 0 {
 			line("\n## Evidence\n")
 		}
+		e.Offset = 0 // the line is enough for a reader
 		if place := e.Place(); !cited[place] && e.Excerpt != "" {
 			line("- %s: %s", markdown.Code(place, 0), markdown.Code(gist.Of(e.Excerpt), 0))
 		} else if !cited[place] {

@@ -18,6 +18,7 @@ type Story struct {
 	Since      *time.Time      `json:"since,omitempty"`
 	Until      *time.Time      `json:"until,omitempty"`
 	Incidents  []report.Outage `json:"incidents"`
+	Unsettled  []report.Impact `json:"unsettled,omitempty"`      // what ends broken, and is part of no incident
 	Others     int             `json:"otherIncidents,omitempty"` // those outside the bounds
 	Anonymized string          `json:"anonymized,omitempty"`
 
@@ -31,14 +32,32 @@ func (f Filter) Story(r *report.Report) (*Story, error) {
 		return nil, err
 	}
 	s := &Story{APIVersion: report.APIVersion, Kind: "Story", Since: t.Since, Until: t.Until, Anonymized: r.Anonymized, zone: cmp.Or(f.Zone, time.UTC)}
-	if lanes, _ := report.Fact[[]report.Lane](r, report.FactStates); len(lanes) > 0 && len(lanes[0].Spans) > 0 {
+	lanes, _ := report.Fact[[]report.Lane](r, report.FactStates)
+	if len(lanes) > 0 && len(lanes[0].Spans) > 0 {
 		s.From, s.To = &lanes[0].Spans[0].From, &lanes[0].Spans[len(lanes[0].Spans)-1].To
 	}
 	since, until := t.Bounds()
 	all := r.Incidents()
 	s.Incidents = slices.DeleteFunc(append([]report.Outage{}, all...), func(o report.Outage) bool { return !o.Overlaps(since, until) })
 	s.Others = len(all) - len(s.Incidents)
+	if until.IsZero() && !slices.ContainsFunc(all, func(o report.Outage) bool { return o.To == nil }) {
+		s.Unsettled = endsBroken(lanes)
+	}
 	return s, nil
+}
+
+// endsBroken returns the components that have been failing or down for more than a restart when the input ends.
+func endsBroken(lanes []report.Lane) (out []report.Impact) {
+	for _, l := range lanes {
+		first := len(l.Spans)
+		for first > 0 && l.Spans[first-1].State.Broken() {
+			first--
+		}
+		if broken := l.Spans[first:]; l.Node != "" && len(broken) > 0 && broken[len(broken)-1].To.Sub(broken[0].From) >= time.Minute {
+			out = append(out, report.Impact{Subject: l.Subject, State: broken[len(broken)-1].State, From: broken[0].From})
+		}
+	}
+	return out
 }
 
 // Anonymize returns a copy of the story with pseudonyms.

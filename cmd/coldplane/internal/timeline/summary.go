@@ -36,7 +36,7 @@ func (s *Story) Write(w io.Writer, format string, width int) error {
 	}
 	switch {
 	case len(s.Incidents) == 0:
-		text += wrapped(width, s.whyEmpty())
+		text += wrapped(width, append([]string{s.whyEmpty()}, s.unsettled()...)...)
 	case format == "markdown":
 		text += s.postMortem()
 	default:
@@ -54,6 +54,14 @@ func (s *Story) whyEmpty() string {
 		return fmt.Sprintf("No incident was found in that period. The input has %s at other times: omit --since and --until.", plaintext.Count(s.Others, "incident"))
 	}
 	return fmt.Sprintf("No incident was found in the input, which covers %s.", s.during(*s.From, s.To))
+}
+
+// unsettled names what is broken at the end although the verdict sees no incident, such as a kubelet that was stopped on purpose.
+func (s *Story) unsettled() (lines []string) {
+	for _, x := range s.Unsettled[:min(len(s.Unsettled), 2)] {
+		lines = append(lines, fmt.Sprintf("But %s is %s at the end of the input, %s.", report.Visible(x.Subject.String(), 0), report.Visible(string(x.State), 0), s.during(x.From, nil)))
+	}
+	return lines
 }
 
 func (s *Story) told() report.Outage { return s.Incidents[len(s.Incidents)-1] }
@@ -133,6 +141,9 @@ func (s *Story) render(width int, moments []report.Moment, longest int) string {
 		return strings.ReplaceAll(report.Visible(gist.Elide(text, n), 0), "\t", " ")
 	}
 	lines := []string{state(o) + "  " + short(o.Summary, longest), fmt.Sprintf("When:   %s (%s)", s.during(o.From, o.To), s.length(o.From, o.To)), "Cause:  not found", ""}
+	if o.EndedLater {
+		lines[1] = fmt.Sprintf("When:   %s or later (at least %s)", s.during(o.From, o.To), s.length(o.From, o.To))
+	}
 	if o.Cause != nil {
 		lines[2] = "Cause:  " + short(o.Cause.Text, 2*longest)
 	}
@@ -147,10 +158,10 @@ func (s *Story) render(width int, moments []report.Moment, longest int) string {
 	}
 	if earlier := s.Incidents[:len(s.Incidents)-1]; len(earlier) > 0 {
 		last := earlier[len(earlier)-1]
-		lines = append(lines, fmt.Sprintf("%s, the last from %s: --until %q", plaintext.Count(len(earlier), "earlier incident"), s.clock(last.From),
-			orZero(last.To).In(s.zone).Format(time.DateTime)))
+		lines = append(lines, fmt.Sprintf("%s. For the one at %s: --until %s", plaintext.Count(len(earlier), "earlier incident"), s.clock(last.From),
+			orZero(last.To).Add(-time.Second).In(s.zone).Format(time.RFC3339)))
 	}
-	return wrapped(width, lines...)
+	return wrapped(width, append(lines, s.unsettled()...)...)
 }
 
 func located(m report.Moment) string {
