@@ -86,6 +86,9 @@ func holder(all []life, run life) int {
 		if x.ended {
 			apart = max(apart, run.From.Sub(x.To))
 		}
+		if before := i - 1; x.pod == "" && run.has(x.From) && x.From.Sub(run.From) <= startUp && (before < 0 || all[before].ended && !all[before].To.After(run.From)) {
+			apart = 0 // systemd calls a service started only when that says that it is ready
+		}
 		if x.watched && (x.pod == "" || run.pod == "" || x.pod == run.pod) && !run.From.IsZero() && apart < skew {
 			nearest, skew = i, apart
 		}
