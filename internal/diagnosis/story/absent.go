@@ -60,7 +60,7 @@ func (c *cluster) untilMended(t trouble) *cause {
 		return nil
 	}
 	if errors := t.newErrors(func(f failure) bool { return t.ownErrors(f) && f.vital }); len(errors) > 0 {
-		return c.untilReplaced(t, errors[0])
+		return c.explain(t, errors[0])
 	}
 	files := mends[0].Change.Names
 	text := msg.Sprintf("On %s, %s kept exiting until a change of %s.", t.Node, t.Component, msg.List(files, 3))

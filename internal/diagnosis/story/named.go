@@ -2,17 +2,14 @@ package story
 
 import (
 	"cmp"
-	"net"
 	"path"
 	"slices"
 	"strings"
 
 	"coldplane/analyze"
-	"coldplane/analyze/logs/signature"
 	"coldplane/internal/diagnosis/observe/mask"
 	"coldplane/internal/model/change"
 	"coldplane/internal/model/component"
-	"coldplane/internal/model/event"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/lazyregexp"
@@ -57,17 +54,6 @@ func (c *cluster) whyFailing(t trouble) *cause {
 	// A kubelet that sends its heartbeats runs, so it was waiting for the runtime.
 	if runtime, last := t.node.lane(component.Runtime), t.at(t.To.Add(-instant)); runtime != nil && last.text == wasBlocked && t.length() > gracePeriod+change.OnsetError {
 		return c.hung(runtime, t.period, last.evidence)
-	}
-	return nil
-}
-
-// probesFiltered holds if the kubelet could not connect to a process on its own node that ran all the time.
-func (c *cluster) probesFiltered(t trouble) *cause {
-	for _, f := range c.probeFailures(t.lane) {
-		if t.has(f.From) && (f.Step == syserr.Route || f.Step == syserr.Listen && f.length() >= shortest) && f.Server != "" && t.ranThrough(around(f.From, shortest/2, f.length())) {
-			return &cause{Subject: t.Subject, grounds: report.GroundsElimination, evidence: []analyze.Evidence{f.Evidence}, about: f.Server,
-				text: msg.Sprintf("A packet filter kept the kubelet's probes from reaching %s, where %s ran: %s.", f.Server, t.name(), f.Gist())}
-		}
 	}
 	return nil
 }
@@ -124,42 +110,6 @@ func (c *cluster) explain(t trouble, f failure) *cause {
 	return why
 }
 
-func host(server string) string {
-	name, _, err := net.SplitHostPort(server)
-	if err != nil {
-		return server
-	}
-	return name
-}
-
-// repairs returns the changes of some types that were made to a component's files during its trouble, and were not its start.
-func (c *cluster) repairs(t trouble, types ...string) (out []report.Event) {
-	for _, e := range c.changes {
-		if slices.Contains(types, e.Change.Type) && e.Time.Sub(t.From) > change.OnsetError && !e.Time.After(t.To.Add(instant)) &&
-			(e.Change.Type == change.Object || e.Node == t.Node && (e.Component == t.Component || e.Component == "")) {
-			out = append(out, e)
-		}
-	}
-	return out
-}
-
-func (c *cluster) replacedFiles(t trouble) (names []string, seen []analyze.Evidence) {
-	for _, e := range c.repairs(t, change.File, change.Certificate, change.Unit) {
-		names, seen = append(names, e.Change.Names...), append(seen, cited([]report.Evidence{*e.Ref})...)
-	}
-	return names, seen
-}
-
-// untilReplaced holds if an error that names no file lasted until files of its component were written.
-func (c *cluster) untilReplaced(t trouble, f failure) *cause {
-	files, seen := c.replacedFiles(t)
-	if len(files) == 0 {
-		return nil
-	}
-	return &cause{Subject: t.Subject, grounds: report.GroundsElimination, evidence: fewLines([]analyze.Evidence{f.Evidence}, seen), about: files[0],
-		text: msg.Sprintf("Until a change of %s, %s failed with: %s.", msg.List(files, 3), t.name(), f.Gist())}
-}
-
 // expired holds if a certificate was called expired on the node for just the time of a trouble with TLS.
 func (c *cluster) expired(t trouble) *cause {
 	all := t.newErrors(func(f failure) bool { return f.Reason == reason.CertificateExpired })
@@ -168,17 +118,6 @@ func (c *cluster) expired(t trouble) *cause {
 	}
 	return c.withRepair(&cause{Subject: t.Subject, grounds: report.GroundsNamed, evidence: []analyze.Evidence{all[0].Evidence},
 		text: msg.Sprintf("A certificate had expired or was not yet valid, so the TLS connections of %s failed: %s.", t.name(), all[0].Gist())}, t.lane, t.period)
-}
-
-// withRepair adds the files of a provider whose change ended a failure.
-func (c *cluster) withRepair(why *cause, provider *lane, in period) *cause {
-	if provider != nil {
-		if files, seen := c.replacedFiles(trouble{provider, in}); len(files) > 0 {
-			why.text, why.evidence = msg.Sentences(why.text, msg.Sprintf("That ended with a change of %s.", msg.List(files, 3))), fewLines(why.evidence, seen)
-			why.mended = append(why.mended, files...)
-		}
-	}
-	return why
 }
 
 // forbidden finds the role or binding that a client lacked: the error names it, or it was created to end the error.
@@ -207,93 +146,4 @@ func (c *cluster) throttled(t trouble, why *cause) *cause {
 		}
 	}
 	return nil
-}
-
-// unreached looks at the other end of a connection that failed.
-func (c *cluster) unreached(t trouble, f failure, why *cause) *cause {
-	provider := c.provider(f)
-	switch socket := strings.HasPrefix(f.Server, "/"); {
-	case f.Server == "" && provider == nil:
-		return nil
-	case provider == nil:
-		return c.wrongAddress(t, f, why)
-	case !provider.ranThrough(f.within(t.period)) && !(socket && provider.ranThrough(t.inner())):
-		return nil
-	case f.Step == syserr.Answer:
-		return c.hung(provider, t.period, []analyze.Evidence{f.Evidence})
-	case socket:
-		why.text = msg.Sprintf("Nothing listened at %s, which %s calls, although %s ran.", f.Server, t.name(), provider.name())
-		if before := why.text; c.withRepair(why, provider, t.period).text == before {
-			return nil
-		}
-	case provider.node != t.node && f.Step == syserr.Route:
-		why.text = msg.Sprintf("A packet filter or the network kept %s from reaching %s, where %s ran: %s.", t.name(), f.Server, provider.name(), f.Gist())
-	default:
-		why.text = msg.Sprintf("A packet filter kept %s from reaching %s, where %s ran: %s.", t.name(), f.Server, provider.name(), f.Gist())
-	}
-	why.grounds = report.GroundsElimination
-	return why
-}
-
-// wrongAddress is for an address that nothing is configured with now, while what the client needs was working.
-func (c *cluster) wrongAddress(t trouble, f failure, why *cause) *cause {
-	needed := map[report.ComponentName]report.ComponentName{component.APIServer: component.Etcd}[t.Component]
-	if strings.HasPrefix(f.Server, "/") {
-		needed = component.Runtime
-	}
-	provider := t.node.lane(cmp.Or(needed, component.APIServer))
-	files, _ := c.replacedFiles(t)
-	if provider == nil || len(provider.broken(t.inner())) > 0 && !provider.ranThrough(t.inner()) || len(files) == 0 && f.Step != syserr.Listen {
-		return nil
-	}
-	if why.text = msg.Sprintf("Nothing listened at %s, which %s called, while %s ran.", f.Server, t.name(), provider.name()); f.Step != syserr.Listen {
-		why.text = msg.Sprintf("The load balancer or other address %s, which %s called, did not lead to %s: %s.", f.Server, t.name(), provider.name(), f.Gist())
-	}
-	if needed == component.Runtime {
-		return c.otherSocket(t, f, why, provider)
-	}
-	return c.withRepair(why, t.lane, t.period)
-}
-
-// otherSocket holds if the runtime said that it listened elsewhere, or the kubelet's files were changed to end the error.
-func (c *cluster) otherSocket(t trouble, f failure, why *cause, runtime *lane) *cause {
-	for _, at := range slices.Backward(t.node.logs.Events(signature.Containerd, event.Listening)) {
-		if socket := at.Value("address"); t.node.at(at.Time).Before(t.inner().From) && strings.HasSuffix(socket, ".sock") {
-			if strings.TrimPrefix(socket, "/var") == strings.TrimPrefix(f.Server, "/var") {
-				return nil
-			}
-			why.text, why.evidence = msg.Sentences(why.text, msg.Sprintf("It listened at %s.", socket)), append(why.evidence, at.See())
-			return c.withRepair(c.withRepair(why, runtime, t.period), t.lane, t.period)
-		}
-	}
-	if before := why.text; c.withRepair(why, t.lane, t.period).text == before {
-		return nil
-	}
-	return why
-}
-
-// ranThrough reports that one process of a component, which had become ready, ran for the whole of a period.
-func (l *lane) ranThrough(in period) bool {
-	return slices.ContainsFunc(l.lives, func(x life) bool {
-		log := x.run.Log
-		starting := log != nil && log.Started && (l.Component == component.Etcd || l.Component == component.APIServer) && (!log.Ready || x.ready.After(in.From))
-		return !x.From.After(in.From) && (!x.ended || x.To.After(in.To) && (x.asked.IsZero() || x.asked.After(in.To))) && !starting
-	})
-}
-
-// hung holds if a process that others waited for logged nothing at all, and then went on.
-func (c *cluster) hung(l *lane, in period, seen []analyze.Evidence) *cause {
-	silent := period{From: in.From.Add(change.OnsetError)}
-	for _, s := range l.node.logs.Of(emitter(l.Component)) {
-		for _, active := range s.Result.Activity {
-			if from := l.node.at(active.From); l.node.at(active.To).After(silent.From) && (silent.To.IsZero() || from.Before(silent.To)) {
-				silent.To = from
-			}
-		}
-	}
-	if silent.length() < shortest*2/3 || !around(in.To, shortest/2, retry).has(silent.To) || !l.ranThrough(silent.inner()) {
-		return nil
-	}
-	return &cause{Subject: l.Subject, grounds: report.GroundsElimination, evidence: fewLines(seen, l.at(silent.From).evidence), about: l.Node + string(l.Component),
-		text: msg.Sprintf("The process of %s was frozen or blocked. It did not exit, but it answered nothing and logged nothing.", l.name())}
 }
