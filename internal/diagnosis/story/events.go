@@ -12,6 +12,7 @@ import (
 	"coldplane/internal/diagnosis/observe"
 	"coldplane/internal/diagnosis/observe/streak"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -75,14 +76,24 @@ func (c *cluster) markedAgain(marked *objects.Event, ready time.Time) bool {
 
 // probeFailures are the kubelet's events about a static pod, the oldest first. One that joins several spells is left out.
 func (c *cluster) probeFailures(l *lane) (out []failure) {
-	const longestPeriod = 16 * time.Second // a probe waits 15 seconds for its answer
 	for _, o := range c.events("kube-system", func(e objects.Event) bool { return e.Object == string(l.Component)+"-"+l.Node && e.Probe != "" }) {
-		if e := o.Value; e.Last.Sub(e.First) <= time.Duration(e.Count)*longestPeriod && !e.First.IsZero() {
+		if e := o.Value; e.Last.Sub(e.First) <= time.Duration(e.Count)*probePeriod(e.Probe) && !e.First.IsZero() {
 			out = append(out, failure{Failure: observe.OfKubeletProbe(e.Probe, streak.Even(e.First, e.Last, int(e.Count)), o.Ref), period: period{l.node.at(e.First), l.node.at(e.Last)}})
 		}
 	}
 	slices.SortStableFunc(out, func(a, b failure) int { return a.From.Compare(b.From) })
 	return out
+}
+
+// probePeriod is the longest time between two failures of a static pod's probe that keeps failing, as kubeadm sets it up.
+func probePeriod(message string) time.Duration {
+	switch {
+	case syserr.Classify(message).Connection == "timeout":
+		return 16 * time.Second
+	case strings.HasPrefix(message, "Readiness"):
+		return 2 * time.Second
+	}
+	return 11 * time.Second
 }
 
 // paintProbes paints a process that ran and failed its probes.

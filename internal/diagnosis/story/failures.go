@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"coldplane/analyze"
+	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/internal/diagnosis/observe"
 	"coldplane/internal/diagnosis/observe/owner"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/event"
 	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/report"
@@ -56,7 +58,7 @@ func (n *node) readFailures() (out []failure) {
 			if pod, ok := strings.CutPrefix(line.Pod, "kube-system/"); ok && by == signature.Kubelet && podStart.MatchString(text) && strings.HasPrefix(pod, string(component.Named(pod))+"-") {
 				f.starts = component.Named(pod)
 			}
-			f.vital = f.Owner == owner.Own && !f.Canceled && f.isVital()
+			f.vital = f.Owner == owner.Own && !f.Canceled && f.isVital(by == signature.Scheduler && n.hadSynced(s, spell.First))
 			if f.vital && f.Beats == 1 && f.Pause > retry { // it was tried in between, and succeeded
 				first := f
 				first.period.To, f.period.From = f.period.From, f.period.To
@@ -69,7 +71,17 @@ func (n *node) readFailures() (out []failure) {
 	return out
 }
 
-func (f failure) isVital() bool {
+// hadSynced reports that the scheduler of a log had got as far as the election at a time.
+func (n *node) hadSynced(log *logs.Stream, at time.Time) (synced bool) {
+	for _, x := range n.logs.Events(signature.Scheduler, event.Starting, event.LeaseAwaited) {
+		if x.Stream == log && x.Time.Before(at) {
+			synced = x.Event() == event.LeaseAwaited
+		}
+	}
+	return synced
+}
+
+func (f failure) isVital(synced bool) bool {
 	text := f.Text
 	lostRace := strings.Contains(text, "has been modified") || strings.Contains(text, "already exists")
 	switch f.Component {
@@ -78,8 +90,8 @@ func (f failure) isVital() bool {
 		return f.Beats >= 5 && (ownEtcd && f.Step == syserr.Listen || strings.Contains(text, "retrying of unary invoker failed") && f.Pause <= 6*time.Second)
 	case component.Kubelet:
 		return heartbeat.MatchString(text) && !lostRace || runtimeCall.MatchString(text)
-	case component.Scheduler: // it waits until it has listed every type
-		return heartbeat.MatchString(text) && !lostRace || strings.Contains(text, "failed to list") && syserr.Classify(text).Step != ""
+	case component.Scheduler: // It waits until it has listed every type. Later its caches and open watches may be enough.
+		return heartbeat.MatchString(text) && !lostRace || !synced && strings.Contains(text, "failed to list") && syserr.Classify(text).Step != ""
 	case component.ControllerManager:
 		return heartbeat.MatchString(text) && !lostRace
 	}

@@ -141,3 +141,24 @@ func TestAGapIsNoRecovery(t *testing.T) {
 		t.Errorf("in the gap it is %q", got)
 	}
 }
+
+func TestASchedulerNeedsItsListsOnlyToStart(t *testing.T) {
+	for synced, want := range map[bool]report.SpanState{false: report.SpanFailing, true: report.SpanWorking} {
+		var j journal
+		say := func(second float64, level, text string) {
+			j.line(second, "kube-scheduler[9]", level+at(second).Format("0102 15:04:05.000000")+"       9 server.go:1] "+text)
+		}
+		if say(0, "I", `"Starting Kubernetes Scheduler" version="v1.34.3"`); synced {
+			say(1, "I", "attempting to acquire leader lease kube-system/kube-scheduler...")
+		}
+		for second := 2.0; second < 100; second += 4 {
+			say(second, "E", `"Failed to watch" err="failed to list *v1.Service: services is forbidden: User \"system:kube-scheduler\" cannot list resource \"services\""`)
+		}
+		for second := 100.0; second < 5000; second += 300 {
+			say(second, "I", `"Successfully bound pod to node"`)
+		}
+		if got := j.stateAt(t, "kube-scheduler", 50); got != want {
+			t.Errorf("synced %t: it is %q, want %q", synced, got, want)
+		}
+	}
+}
