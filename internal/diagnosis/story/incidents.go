@@ -3,6 +3,7 @@ package story
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"coldplane/internal/model/change"
@@ -219,7 +220,13 @@ func name(s report.Subject) msg.Text {
 	return msg.Sprintf("%s on %s", program, s.Node)
 }
 
-func (l *lane) name() msg.Text { return name(l.Subject) }
+// name calls a runtime by its service, if the journal tells which it is.
+func (l *lane) name() msg.Text {
+	if i := slices.IndexFunc(l.lives, func(x life) bool { return x.unit != "" }); i >= 0 && l.Component == component.Runtime {
+		return msg.Sprintf("%s on %s", strings.TrimSuffix(l.lives[i].unit, ".service"), l.Node)
+	}
+	return name(l.Subject)
+}
 
 var functionNames = map[string]msg.Text{report.FunctionAPI: msg.Text("the API"), report.FunctionControllers: msg.Text("the controllers")}
 

@@ -23,6 +23,7 @@ type life struct {
 	ended  bool      // To is when
 	asked  time.Time // when it was told to stop; zero if it was not
 	pod    string    // UID
+	unit   string    // of a service whose start is in the journal
 	run    process.Run
 	ready  time.Time // when it first said that it serves or leads; zero if its log does not
 	// watched says that its supervisor's journal shows it, and so would show a process between it and the one before.
@@ -190,7 +191,7 @@ func (n *node) unitLives(of report.ComponentName) (out []life) {
 	for _, at := range lines {
 		t, effect := n.at(at.Time), at.Stat.Sig.Effect
 		if starts(at) {
-			out = append(out, life{period: period{t, t}, watched: true, start: at.See(), end: at.See()})
+			out = append(out, life{period: period{t, t}, unit: at.Value("unit"), watched: true, start: at.See(), end: at.See()})
 			continue
 		}
 		if effect != signature.Stop && effect != signature.Exit {

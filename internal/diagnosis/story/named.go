@@ -53,7 +53,7 @@ func (c *cluster) whyFailing(t trouble) *cause {
 	}
 	// A kubelet that sends its heartbeats runs, so it was waiting for the runtime.
 	if runtime, last := t.node.lane(component.Runtime), t.at(t.To.Add(-instant)); runtime != nil && last.text == wasBlocked && t.length() > gracePeriod+change.OnsetError {
-		return c.hung(runtime, t.period, last.evidence)
+		return c.runtimeHung(t, runtime, last.evidence)
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"coldplane/internal/model/change"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/event"
+	"coldplane/internal/model/reason"
 	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -109,6 +110,12 @@ func (l *lane) ranThrough(in period) bool {
 
 // hung holds if a process that others waited for logged nothing at all, and then went on.
 func (c *cluster) hung(l *lane, in period, seen []analyze.Evidence) *cause {
+	// The kernel still accepts the connections of a frozen server. One that a packet filter cuts off is as silent.
+	if l.Component == component.APIServer && !slices.ContainsFunc(slices.Concat(l.node.failures, c.probeFailures(l)), func(f failure) bool {
+		return in.near(f.period, 0) && strings.Contains(f.Text, "TLS handshake timeout") && (f.Server == "" || c.provider(f) == l)
+	}) {
+		return nil
+	}
 	silent := period{From: in.From.Add(change.OnsetError)}
 	for _, s := range l.node.logs.Of(emitter(l.Component)) {
 		for _, active := range s.Result.Activity {
@@ -120,6 +127,20 @@ func (c *cluster) hung(l *lane, in period, seen []analyze.Evidence) *cause {
 	if silent.length() < shortest*2/3 || !around(in.To, shortest/2, retry).has(silent.To) || !l.ranThrough(silent.inner()) {
 		return nil
 	}
-	return &cause{Subject: l.Subject, grounds: report.GroundsElimination, evidence: fewLines(seen, l.at(silent.From).evidence), about: l.Node + string(l.Component),
-		text: msg.Sprintf("The process of %s was frozen or blocked. It did not exit, but it answered nothing and logged nothing.", l.name())}
+	return l.frozen(fewLines(seen, l.at(silent.From).evidence))
+}
+
+// runtimeHung holds if a kubelet that sent its heartbeats, and so ran, ended its wait by calling the runtime down, whose process had run all along.
+func (c *cluster) runtimeHung(t trouble, runtime *lane, seen []analyze.Evidence) *cause {
+	for _, at := range t.node.logs.Events(signature.Kubelet, reason.NodeStatusStale) {
+		if around(t.To, retry, retry).has(t.node.at(at.Time)) && strings.Contains(at.Value("condition")+at.Excerpt(), "container runtime is down") && runtime.ranThrough(t.period) {
+			return runtime.frozen(fewLines([]analyze.Evidence{at.See()}, seen))
+		}
+	}
+	return c.hung(runtime, t.period, seen)
+}
+
+func (l *lane) frozen(seen []analyze.Evidence) *cause {
+	return &cause{Subject: l.Subject, grounds: report.GroundsElimination, evidence: seen, about: l.Node + string(l.Component),
+		text: msg.Sprintf("The process of %s was frozen or blocked. It did not exit, but it did not answer.", l.name())}
 }
