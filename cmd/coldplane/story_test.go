@@ -151,3 +151,27 @@ func TestSlowCorpusStories(t *testing.T) {
 		}
 	}
 }
+
+func TestErrorsAndStoredTypesOnANarrowTerminal(t *testing.T) {
+	const width = 80
+	onTerminal := func(args ...string) string {
+		var out, errs strings.Builder
+		if code := run(t.Context(), &env{in: strings.NewReader(""), out: &out, err: &errs, now: time.Now, getenv: func(string) string { return "" }, width: width}, args); code != exitOK {
+			t.Fatalf("%q: exit %d: %s", args, code, &errs)
+		}
+		return out.String()
+	}
+	_, unwrapped, _ := command(t, "logs", restoredAlone, "--errors")
+	wrapped := onTerminal("logs", restoredAlone, "--errors")
+	if !slices.Equal(strings.Fields(wrapped), strings.Fields(unwrapped)) {
+		t.Errorf("a word is broken or lost:\n%s", wrapped)
+	}
+	for line := range strings.Lines(wrapped) {
+		if len(strings.Fields(line)) > 1 && len(strings.TrimRight(line, "\n")) > width {
+			t.Errorf("too long: %s", line)
+		}
+	}
+	if top := onTerminal("etcd", "top", "../../testdata/corpus/nospace"); !strings.Contains(top, "\nnodes ") || strings.Contains(top, "\nminions") {
+		t.Errorf("the types are\n%s", top)
+	}
+}
