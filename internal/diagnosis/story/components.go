@@ -99,7 +99,7 @@ func (l *lane) paintLife(x life, loops bool) {
 	switch {
 	case loops:
 		s.state, s.text, s.evidence = report.SpanFailing, keptExiting, []analyze.Evidence{x.end}
-	case x.brief() && x.asked.IsZero() && !x.run.Ready(), announces && !log.Ready && x.ended && x.run.Failed():
+	case x.asked.IsZero() && (x.brief() && !x.run.Ready() || announces && !log.Ready && x.ended && x.run.Failed()):
 		s.state, s.text, s.evidence = report.SpanFailing, msg.Text("it started and failed"), []analyze.Evidence{x.end}
 	case log == nil && x.pod != "":
 		s.text = msg.Text("its container ran. Its log is gone")
