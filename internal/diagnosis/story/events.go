@@ -34,7 +34,7 @@ func (c *cluster) paintEvents() {
 	})
 	for _, e := range marked {
 		i := slices.IndexFunc(c.nodes, func(n *node) bool { return n.Name == e.Value.Object && n.lane(component.Kubelet) != nil })
-		if ready := c.readySince(e.Value.Object); i >= 0 && ready.After(e.Value.Last) && !c.markedAgain(e.Value, ready) {
+		if ready := c.readySince(e.Value.Object); i >= 0 && ready.After(e.Value.Last) && !c.markedAgain(e.Value, ready) && !c.controllerBlind(e.Value.Last) {
 			c.nodes[i].lane(component.Kubelet).paintNotReady(e.Value.Last.UTC(), ready, analyze.See(e.Ref, "NodeNotReady"))
 		}
 	}
@@ -53,6 +53,15 @@ func (l *lane) paintNotReady(marked, ready time.Time, seen analyze.Evidence) {
 }
 
 var noHeartbeat = msg.Text("it sent no heartbeat, and its Node was NotReady")
+
+// controllerBlind reports that a controller manager was refused its watches at a time, and so may have missed heartbeats that were sent.
+func (c *cluster) controllerBlind(at time.Time) bool {
+	return slices.ContainsFunc(c.nodes, func(n *node) bool {
+		return slices.ContainsFunc(n.failures, func(f failure) bool {
+			return f.Component == component.ControllerManager && f.Step == syserr.Authorization && around(at, gracePeriod, 0).near(f.period, 0)
+		})
+	})
+}
 
 // readySince is when a Node last became Ready; zero if it is not.
 func (c *cluster) readySince(name string) time.Time {
