@@ -21,7 +21,7 @@ func Text(b []byte) map[string]int {
 		count("bootstrap-key")
 	}
 	cutLines(b, count) // before a half is masked and not known any more
-	find(b, false, func(start, end int, name string) {
+	overwrite := func(start, end int, name string) {
 		if Masked(b[start:end]) {
 			return
 		}
@@ -34,11 +34,31 @@ func Text(b []byte) map[string]int {
 			maskText(b[start:end])
 		}
 		count(name)
+	}
+	var last []func()
+	find(b, false, func(start, end int, name string) {
+		if namesSecret(b, start, end) { // the word after a flag without a value may be the name of the next secret
+			last = append(last, func() { overwrite(start, end, name) })
+		} else {
+			overwrite(start, end, name)
+		}
 	})
+	for _, f := range last {
+		f()
+	}
 	if counts != nil {
 		settle(b)
 	}
 	return counts
+}
+
+// namesSecret reports that a value begins with a word that is the name of a secret.
+func namesSecret(b []byte, start, end int) bool {
+	if start >= end {
+		return false
+	}
+	from, to := wordAround(b, start+1)
+	return from == start && to > from && to <= end && classOf(b, from, to) != noSecret
 }
 
 // maskRepeats overwrites the copies of a secret in its line: an error often quotes it again, without its name.
