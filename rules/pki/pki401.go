@@ -149,7 +149,7 @@ func readOnce(p *analyze.Pass, n *creds.Node, starts map[string]creds.Start, now
 		}
 	}
 	for _, a := range n.CAs {
-		if a.Use.Process == staticpod.Etcd && a.Source.Err == nil {
+		if a.Use.Process == staticpod.Etcd && a.Source.Err == nil && !sameCA(n, a, starts[staticpod.Etcd].At) {
 			late(a.Name(), a.Source.Path, a.Use, a.Source.Ref, a.Source.ModTime, msg.Text("etcd reads its CA files only at startup."))
 		}
 	}
@@ -172,4 +172,14 @@ func onlyTouched(n *creds.Node, k *creds.SAKey, started time.Time) bool {
 		}
 	}
 	return olderHalf
+}
+
+// sameCA reports that etcd started with the CA that a file has, whatever the time of that file: it is
+// the only one in it, and it signed a certificate of etcd whose file is older than the process.
+func sameCA(n *creds.Node, ca *creds.CA, started time.Time) bool {
+	roots := ca.Certs()
+	return len(roots) == 1 && slices.ContainsFunc(n.Credentials, func(c *creds.Credential) bool {
+		own, written := c.Role == creds.EtcdServer || c.Role == creds.EtcdPeer, c.Source.ModTime
+		return own && c.Cert() != nil && !written.IsZero() && written.Before(started) && c.Cert().CheckSignatureFrom(roots[0]) == nil
+	})
 }

@@ -7,6 +7,9 @@ import (
 	"time"
 
 	"coldplane/analyze"
+	"coldplane/analyze/logs"
+	"coldplane/analyze/logs/scan"
+	"coldplane/analyze/logs/signature"
 	"coldplane/internal/diagnosis/observe"
 	"coldplane/internal/diagnosis/observe/owner"
 	"coldplane/internal/model/change"
@@ -109,6 +112,22 @@ func (t trouble) lastWords() (out []failure) {
 		out = append(out, failure{Failure: observe.OfLine(t.Component, x.run, w.Line, w.Text), period: t.period})
 		if w.Earlier != nil {
 			out = append(out, failure{Failure: observe.OfLine(t.Component, x.run, *w.Earlier, w.Earlier.Text()), period: t.period})
+		}
+	}
+	return append(out, t.fatalLines()...)
+}
+
+// fatalLines are the lines of its trouble that no process outlives. The ends of only the last runs in a log are
+// kept, and after a repair these are the runs that worked.
+func (t trouble) fatalLines() (out []failure) {
+	for _, f := range t.node.logs.Where(func(st *scan.Stat) bool {
+		return st.Program == emitter(t.Component) && st.Sig.Effect == signature.Fatal
+	}) {
+		for _, h := range f.Hits {
+			if at := (logs.At{Stream: f.Stream, Stat: f.Stat, Hit: h}); t.has(t.node.at(h.Time)) && f.Stat.Sig.Reason != reason.LeaseLost {
+				text := gist.Of(at.Excerpt())
+				out = append(out, failure{period: t.period, Failure: observe.Failure{Node: t.Node, Component: t.Component, Error: syserr.Parse(text), Text: text, Evidence: at.See()}})
+			}
 		}
 	}
 	return out

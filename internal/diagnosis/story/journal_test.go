@@ -162,3 +162,28 @@ func TestASchedulerNeedsItsListsOnlyToStart(t *testing.T) {
 		}
 	}
 }
+
+func TestTheFatalLineOfACrashLoopThatIsOver(t *testing.T) {
+	var j journal
+	j.containerd(0, 7, "info", "starting containerd", " version=1.6.20")
+	j.line(0.1, "systemd[1]", "Started containerd.service - containerd container runtime.")
+	j.line(400, "systemd[1]", "Stopping containerd.service - containerd container runtime...")
+	j.line(400.1, "systemd[1]", "containerd.service: Deactivated successfully.")
+	for second := 401.0; second < 470; second += 3 {
+		writer := fmt.Sprintf("containerd[%.0f]", second)
+		j.line(second, writer, "runtime/cgo: pthread_create failed: Resource temporarily unavailable")
+		for range 100 {
+			j.line(second, writer, "0x00007ffd89a335f0:  0x0000000000000000  0x0000000000000000")
+		}
+		j.line(second+0.1, "systemd[1]", "containerd.service: Main process exited, code=exited, status=2/INVALIDARGUMENT")
+	}
+	j.containerd(471, 8, "info", "starting containerd", " version=1.6.20")
+	j.line(471.1, "systemd[1]", "Started containerd.service - containerd container runtime.")
+	for second := 480.0; second < 5000; second += 10 {
+		j.containerd(second, 8, "info", "loading plugin", "")
+	}
+	all := j.report(t).Incidents()
+	if len(all) != 1 || all[0].Cause == nil || !strings.Contains(all[0].Cause.Text, "A limit was too low for containerd") {
+		t.Errorf("got %+v", all)
+	}
+}
