@@ -130,7 +130,7 @@ func (s *Stream) runs(program signature.Emitter) []*Run {
 			}
 			cur.exit(at)
 			next.From = time.Time{}
-		} else if next.Started = true; !cur.Started && cur.first > 1 || s.Attempt >= 0 || cur.Started && at.Line <= cur.first+2 && !cur.crashed(at.Line) || cur.first == 1 && at.Line <= deathSpan && !cur.crashed(at.Line) {
+		} else if next.Started = true; !cur.Started && cur.first > 1 || s.Attempt >= 0 || cur.Started && at.Line <= cur.first+2 && !cur.crashed(at.Line) || cur.first == 1 && at.Line <= deathSpan && at.Time.Sub(cur.From) <= time.Minute && !cur.crashed(at.Line) {
 			cur.Started, cur.From = true, cmp.Or(cur.From, at.Time) // a program logs a few lines before it announces itself
 			continue
 		}

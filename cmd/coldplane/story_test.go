@@ -2,6 +2,8 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -173,5 +175,24 @@ func TestErrorsAndStoredTypesOnANarrowTerminal(t *testing.T) {
 	}
 	if top := onTerminal("etcd", "top", "../../testdata/corpus/nospace"); !strings.Contains(top, "\nnodes ") || strings.Contains(top, "\nminions") {
 		t.Errorf("the types are\n%s", top)
+	}
+}
+
+func TestSummaryOfErrorsWithoutAnOutage(t *testing.T) {
+	log := "2026-12-20T09:00:00Z stderr F I1220 09:00:00.000000       1 secure_serving.go:211] Serving securely on [::]:6443\n"
+	for minute := range 40 {
+		text := "I1220 10:%02[1]d:00.000000       1 handler.go:1] Adding GroupVersion v1 to ResourceManager"
+		if minute < 15 {
+			text = `W1220 10:%02[1]d:00.000000       1 logging.go:55] [core] grpc: addrConn.createTransport failed to connect to {Addr: "127.0.0.1:2379", }. ` +
+				`Err: connection error: desc = "error reading server preface: remote error: tls: expired certificate"`
+		}
+		log += fmt.Sprintf("2026-12-20T10:%02[1]d:00Z stderr F "+text+"\n", minute)
+	}
+	path := filepath.Join(t.TempDir(), "kube-apiserver.log")
+	if err := os.WriteFile(path, []byte(log), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, out, errs := command(t, "timeline", "--summary", path); !strings.Contains(out, "errors that have ended") || !strings.Contains(out, "expired certificate") {
+		t.Errorf("got %s%s", out, errs)
 	}
 }

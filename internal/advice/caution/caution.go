@@ -78,7 +78,7 @@ func For(root *report.Finding, explained []*report.Finding) msg.Text {
 	case reason.DataDiverged, reason.CorruptAlarm:
 		return msg.Text("Do not restart or defragment members before you back up each one separately.")
 	case reason.KubeletDown, reason.CgroupDriverMismatch, reason.SwapEnabled, reason.KubeletCredentialBroken:
-		return msg.Text("Do not remove etcd members. Their data is intact, and they start with the kubelet.")
+		return msg.Text("Do not remove etcd members. They start again with the kubelet.")
 	}
 	return ""
 }

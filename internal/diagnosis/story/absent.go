@@ -191,7 +191,7 @@ func (l *lane) podAt(at time.Time) string {
 // stopped holds if a component was told to stop, and nothing tried to start it.
 func (c *cluster) stopped(t trouble) *cause {
 	i := slices.IndexFunc(t.lives, func(x life) bool {
-		return x.watched && x.ended && !x.asked.IsZero() && around(t.From, lag, lag).has(x.To)
+		return (x.watched || x.pod == "") && x.ended && !x.asked.IsZero() && around(t.From, lag, lag).has(x.To)
 	})
 	if i < 0 || i+1 == len(t.lives) || t.lives[i+1].From.Sub(t.lives[i].To) < t.length()/2 {
 		return nil
@@ -201,6 +201,9 @@ func (c *cluster) stopped(t trouble) *cause {
 		text:  msg.Sprintf("The service of %s was stopped.", t.name()),
 		began: moment(x.asked, report.PartChange, t.Node, msg.Sprintf("%s was told to stop.", t.Component), x.end, c.engine),
 		ended: moment(next.From, report.PartRepair, t.Node, msg.Sprintf("%s was started.", t.Component), next.start, c.engine)}
+	if !x.watched { // nothing says what runs it
+		why.text = msg.Sprintf("The process of %s was told to stop.", t.name())
+	}
 	if x.pod == "" {
 		return why
 	}

@@ -95,7 +95,7 @@ func (t trouble) absent() bool {
 			ran += part.length()
 		}
 	}
-	return len(t.lives) > 0 && ran < t.length()/2
+	return (len(t.lives) > 0 || t.at(t.From).text == notStarting) && ran < t.length()/2
 }
 
 // pastCause walks down from what failed. The deepest component that did not run is the origin. If all ran, it

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
+
+	"coldplane/report"
 )
 
 func (j *journal) klog(second float64, program, level, text string) {
@@ -87,5 +90,46 @@ func TestARuntimeThatListenedElsewhere(t *testing.T) {
 	j.idle(700, 5000)
 	if got := j.onlyCause(t); !strings.Contains(got, "It listened at /run/other/other.sock.") {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestACrashLoopThatOnlyTheKubeletLogs(t *testing.T) {
+	j := runningNode()
+	j.idle(2, 600)
+	for second := 600.0; second < 900; second += 12 {
+		j.klog(second, "kubelet", "E", `"Error syncing pod, skipping" err="failed to \"StartContainer\" for \"kube-apiserver\" with CrashLoopBackOff: \"back-off 40s restarting failed container\"" pod="kube-system/kube-apiserver-cp1"`)
+		j.klog(second+1, "kubelet", "E", `"Failed to ensure lease exists, will retry" err="dial tcp 10.0.0.11:6443: connect: connection refused"`)
+	}
+	j.idle(910, 5000)
+	if all := j.report(t).Incidents(); len(all) != 1 || all[0].Summary != "On cp1, kube-apiserver was not working." {
+		t.Errorf("got %+v", all)
+	}
+}
+
+func TestAMemberWhoseOwnLogShowsItsStop(t *testing.T) {
+	var j journal
+	j.etcd(0, 600, "finished scheduled compaction")
+	j.etcd(300, 600, "received signal; shutting down")
+	j.etcd(301, 600, "closed etcd server")
+	j.etcd(700, 601, "starting an etcd server")
+	j.etcd(701, 601, "ready to serve client requests")
+	for second := 1000.0; second < 5000; second += 300 {
+		j.etcd(second, 601, "finished scheduled compaction")
+	}
+	if got, want := j.onlyCause(t), "The process of etcd on cp1 was told to stop."; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestAnAPIServerWhoseEtcdKeepsCrashingIsNotUp(t *testing.T) {
+	j := runningNode()
+	j.klog(2, "kube-apiserver", "I", "Serving securely on [::]:6443")
+	for second := 600.0; second < 900; second += 20 {
+		j.line(second, "etcd[5]", fmt.Sprintf(`{"level":"fatal","ts":%q,"msg":"failed to save Raft hard state and entries","error":"no space left on device"}`, at(second).Format(time.RFC3339)))
+		j.line(second+0.1, "systemd[1]", "etcd.service: Main process exited, code=exited, status=1/FAILURE")
+		j.klog(second+1, "kube-apiserver", "I", "Adding GroupVersion v1 to ResourceManager")
+	}
+	if v := j.report(t).Verdict; v.Control == report.PlaneUp || v.Incident != report.IncidentOngoing {
+		t.Errorf("the control plane is %s: %s", v.Control, v.Summary)
 	}
 }

@@ -26,7 +26,8 @@ const (
 func (c *cluster) paintComponents() {
 	for _, n := range c.nodes {
 		for _, of := range programs {
-			if lives := n.livesOf(of); (len(lives) > 0 || n.health.Of(of).Expected) && !(n.worker && slices.Index(programs, of) > slices.Index(programs, component.Kubelet)) {
+			tried := slices.ContainsFunc(n.failures, func(f failure) bool { return f.starts == of })
+			if lives := n.livesOf(of); (len(lives) > 0 || tried || n.health.Of(of).Expected) && !(n.worker && slices.Index(programs, of) > slices.Index(programs, component.Kubelet)) {
 				l := newLane(report.Subject{Node: n.Name, Component: of}, c.period)
 				l.node, l.lives, n.lanes = n, lives, append(n.lanes, l)
 				l.paintLives()
@@ -153,7 +154,7 @@ func (l *lane) paintGaps() {
 	}
 }
 
-var nothingLogged = msg.Text("nothing was logged on this node")
+var nothingLogged, notStarting = msg.Text("nothing was logged on this node"), msg.Text("the kubelet could not start it")
 
 // paintErrors paints the times in which it could not do its work, or the kubelet could not start it.
 func (l *lane) paintErrors() {
@@ -168,7 +169,7 @@ func (l *lane) paintErrors() {
 		}
 	}
 	for _, b := range bursts(l.node.failures, func(f failure) bool { return f.starts == l.Component }) {
-		s := span{period: b.period, state: report.SpanDown, text: msg.Text("the kubelet could not start it"), evidence: b.evidence()}
+		s := span{period: b.period, state: report.SpanDown, text: notStarting, evidence: b.evidence()}
 		l.paint(s, report.SpanUnknown, report.SpanDown)
 	}
 }

@@ -261,6 +261,8 @@ func summary(o report.Outage) msg.Text {
 	x := impacts[i]
 	if x.Function == "" && o.Cause != nil && slices.ContainsFunc(impacts, func(y report.Impact) bool { return y.Subject == o.Cause.Subject }) {
 		x.Subject = o.Cause.Subject
+	} else if down := slices.IndexFunc(impacts, func(y report.Impact) bool { return y.State == report.SpanDown && length(y) >= longest/2 }); x.Function == "" && down >= 0 {
+		x = impacts[down] // the others wait for it
 	}
 	switch words, known := outages[x.Function]; {
 	case known && o.To == nil:

@@ -122,14 +122,11 @@ func (c *cluster) failures(in incident, o report.Outage, why *cause) (out []repo
 		if i < 0 || l.Function == report.FunctionKubelets {
 			continue
 		}
-		s := telling(l.broken(period{o.Impact[i].From, in.To}))
 		at := o.Impact[i].From
-		if s.From.Sub(at) > 5*instant { // the words are not true of the beginning
-			at = s.From
-		}
+		s := telling(l.broken(period{at, earliest(at.Add(5*instant), in.To)}))
 		text := msg.Sprintf("%s was failing: %s.", cmp.Or(msg.Plain(string(l.Component)), l.name()), s.text)
 		if words, known := outages[l.Function]; known {
-			at, text = o.Impact[i].From, words[1]
+			text = words[1]
 		} else if s.finding != nil {
 			text = msg.Plain(report.Sentence(s.finding.Message))
 		} else if s.state == report.SpanDown {

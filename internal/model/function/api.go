@@ -78,7 +78,7 @@ func failure(t hostfacts.Target) (decides hostfacts.Rung, failed bool) {
 
 // api weighs the probes first, and then the API servers' processes.
 func (e *evidence) api() Status {
-	p, servers := e.probes(), e.instances(component.APIServer)
+	p, servers, members := e.probes(), e.instances(component.APIServer), e.instances(component.Etcd)
 	tried, total := p.reads+len(p.failedReads), servers.total()
 	s := Status{Name: report.FunctionAPI, State: report.FunctionWorking, Answered: p.reads > 0}
 	switch {
@@ -98,6 +98,8 @@ func (e *evidence) api() Status {
 		s.Text = msg.Sprintf("%d of %d authenticated reads succeeded", p.reads, tried)
 	case servers.unknown > 0:
 		s.State, s.Partial, s.Text = report.FunctionUnknown, true, msg.Sprintf("%d of %d API servers running, the others unknown", servers.up, total)
+	case members.up == 0 && len(members.broken) > 0:
+		s.State, s.Text = report.FunctionUnknown, msg.Sprintf("%d of %d API servers running, but no etcd member is known to work", servers.up, total)
 	default:
 		s.Text = msg.Sprintf("%d of %d API servers running, not probed", servers.up, total)
 	}

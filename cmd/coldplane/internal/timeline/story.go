@@ -20,6 +20,7 @@ type Story struct {
 	Incidents  []report.Outage `json:"incidents"`
 	Unsettled  []report.Impact `json:"unsettled,omitempty"`      // what ends broken, and is part of no incident
 	Others     int             `json:"otherIncidents,omitempty"` // those outside the bounds
+	Errors     string          `json:"errors,omitempty"`         // without an incident, the verdict on errors that are over
 	Anonymized string          `json:"anonymized,omitempty"`
 
 	zone *time.Location
@@ -40,6 +41,11 @@ func (f Filter) Story(r *report.Report) (*Story, error) {
 	all := r.Incidents()
 	s.Incidents = slices.DeleteFunc(append([]report.Outage{}, all...), func(o report.Outage) bool { return !o.Overlaps(since, until) })
 	s.Others = len(all) - len(s.Incidents)
+	if len(all) == 0 && r.Verdict.Incident == report.IncidentEnded {
+		if f := r.HeadlineFinding(); f != nil {
+			s.Errors = f.Message
+		}
+	}
 	if until.IsZero() && !slices.ContainsFunc(all, func(o report.Outage) bool { return o.To == nil }) {
 		s.Unsettled = endsBroken(lanes)
 	}

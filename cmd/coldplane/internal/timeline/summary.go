@@ -52,6 +52,8 @@ func (s *Story) whyEmpty() string {
 		return "The input does not show any component over time. That needs logs with times from one cluster, or a report that this release has saved."
 	case s.Others > 0:
 		return fmt.Sprintf("No incident was found in that period. The input has %s at other times: omit --since and --until.", plaintext.Count(s.Others, "incident"))
+	case s.Errors != "":
+		return fmt.Sprintf("The input, which covers %s, shows no outage, but errors that have ended: %s", s.during(*s.From, s.To), report.Visible(s.Errors, 0))
 	}
 	return fmt.Sprintf("No incident was found in the input, which covers %s.", s.during(*s.From, s.To))
 }

@@ -131,3 +131,4 @@
 "Find the settings that differ in the warnings before the error.": "오류 앞의 경고에서 서로 다른 설정을 찾으십시오."
 "Check whether another machine has this node name. If so, give this one a unique name.": "다른 머신이 이 노드 이름을 쓰는지 확인하십시오. 그렇다면 이 머신에 고유한 이름을 주십시오."
 "the kubelet is stopped, so static pods do not restart": "kubelet이 중지되어 static pod가 재시작되지 않음"
+"Do not remove etcd members. Their data is intact, and they start with the kubelet.": "etcd 멤버를 제거하지 마십시오. 데이터는 온전하며 kubelet과 함께 시작됩니다."

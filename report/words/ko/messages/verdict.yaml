@@ -42,7 +42,7 @@
 "the etcd members have different data": "etcd 멤버의 데이터가 서로 다름"
 "Do not restart or defragment members before you back up each one separately.": "각 멤버를 따로 백업하기 전에 재시작하거나 조각 모음하지 마십시오."
 "the kubelet or its runtime does not work, so static pods do not restart": "kubelet이나 런타임이 동작하지 않아 static pod가 재시작되지 않음"
-"Do not remove etcd members. Their data is intact, and they start with the kubelet.": "etcd 멤버를 제거하지 마십시오. 데이터는 온전하며 kubelet과 함께 시작됩니다."
+"Do not remove etcd members. They start again with the kubelet.": "etcd 멤버를 제거하지 마십시오. kubelet과 함께 다시 시작됩니다."
 "a certificate has expired": "인증서가 만료됨"
 "See --%s.": "--%s을(를) 확인하십시오."
 "Cause not found. What is failing: %s": "원인을 찾지 못했습니다. 실패 중인 것: %s"
