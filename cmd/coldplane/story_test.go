@@ -196,3 +196,11 @@ func TestSummaryOfErrorsWithoutAnOutage(t *testing.T) {
 		t.Errorf("got %s%s", out, errs)
 	}
 }
+
+// The controller manager had too few file descriptors and failed its probes. The kubelet has deleted that run's log.
+func TestALogThatIsGoneIsNoSilence(t *testing.T) {
+	all := storyOf(t, "../../testdata/recovered/log-gone.tar.zst")
+	if last := all[len(all)-1]; last.Summary != "No controller manager was working." || last.Cause != nil {
+		t.Errorf("got %q with the cause %+v", last.Summary, last.Cause)
+	}
+}

@@ -127,8 +127,10 @@ func (c *cluster) pastCause(in incident) *cause {
 	if len(found) == 0 {
 		return c.ofFunction(in)
 	}
-	if server := slices.IndexFunc(found, func(x *cause) bool { return x.Component == component.APIServer }); server >= 0 {
-		return found[server]
+	for _, provider := range []report.ComponentName{component.Runtime, component.APIServer} { // its failure explains those of the others
+		if i := slices.IndexFunc(found, func(x *cause) bool { return x.Component == provider }); i >= 0 {
+			return found[i]
+		}
 	}
 	if slices.ContainsFunc(found, func(x *cause) bool { return x.about != found[0].about }) {
 		return nil

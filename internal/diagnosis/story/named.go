@@ -92,6 +92,7 @@ func (c *cluster) explain(t trouble, f failure) *cause {
 		why.Subject = report.Subject{Component: component.EtcdCluster}
 		why.text = msg.Sprintf("The etcd database had reached its quota (NOSPACE), so the writes of %s were refused.", who)
 	case syserr.CRI:
+		why.Component = component.Runtime
 		why.text = msg.Sprintf("The container runtime on %s did not serve the CRI, because that plugin was disabled or had failed to load: %s.", t.Node, said)
 		return c.withRepair(why, t.node.lane(component.Runtime), t.period)
 	case syserr.Authorization:

@@ -117,6 +117,9 @@ func (c *cluster) hung(l *lane, in period, seen []analyze.Evidence) *cause {
 		return nil
 	}
 	silent := period{From: in.From.Add(change.OnsetError)}
+	if slices.ContainsFunc(l.lives, func(x life) bool { return x.pod != "" && x.has(silent.From) && x.run.Log == nil }) {
+		return nil // its log is gone, which is no silence
+	}
 	for _, s := range l.node.logs.Of(emitter(l.Component)) {
 		for _, active := range s.Result.Activity {
 			if from := l.node.at(active.From); l.node.at(active.To).After(silent.From) && (silent.To.IsZero() || from.Before(silent.To)) {
