@@ -64,7 +64,7 @@ func runCerts(ctx context.Context, e *env, g *globals, f *certsFlags, inputs []s
 	if err != nil {
 		return err
 	}
-	to, err := newTarget(f.out)
+	to, err := output{f.output, f.out}.open()
 	if err != nil {
 		return err
 	}

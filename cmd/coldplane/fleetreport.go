@@ -4,18 +4,20 @@ import (
 	"context"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"coldplane/cmd/coldplane/internal/fleet"
 	"coldplane/cmd/coldplane/internal/fleet/fleetreport"
+	"coldplane/internal/metrics"
 	"coldplane/report"
 	"coldplane/report/jsonfmt"
 	"coldplane/rules"
 )
 
-var fleetFormats = []string{"csv", "html", "json", "text"}
+var fleetFormats = []string{"csv", "html", "json", metrics.Format, "text"}
 
 // fleetReportFlags are the flags of fleet report.
 type fleetReportFlags struct {
@@ -35,7 +37,8 @@ ongoing incidents, unknown clusters, upgrade readiness, certificate expiries, da
 quotas, the commonest findings and the versions in use.
 
 An HTML page NAME.html links each cluster's report, which is written to the directory
-NAME-clusters beside it. CSV and JSON have one row per cluster.
+NAME-clusters beside it. CSV and JSON have one row per cluster. Each Prometheus
+series has the label cluster.
 
 Exit codes (the highest applies):
   0    no findings at or above --fail-on (default high)
@@ -87,7 +90,11 @@ func (f *fleetReportFlags) run(ctx context.Context, e *env, g *globals, dest str
 			e.warn("the page has no links to the clusters' reports. To get them, write it with --out fleet.html")
 		}
 	}
-	s, err := summarizeFleet(ctx, newProgress(e, g), dest, o.Target, pages)
+	var series *metrics.Set
+	if slices.ContainsFunc(outs, func(o output) bool { return o.format == metrics.Format }) {
+		series = &metrics.Set{}
+	}
+	s, err := summarizeFleet(ctx, newProgress(e, g), dest, o.Target, pages, series)
 	if err != nil {
 		return err
 	}
@@ -98,6 +105,9 @@ func (f *fleetReportFlags) run(ctx context.Context, e *env, g *globals, dest str
 				return s.CSV(w)
 			case "html":
 				return s.HTML(w, pages[i])
+			case metrics.Format:
+				s.AddMetrics(series)
+				return series.Write(w)
 			case "json":
 				return jsonfmt.WriteJSON(w, s)
 			}
@@ -132,7 +142,8 @@ func (f *fleetReportFlags) outputs(dest string) ([]output, error) {
 }
 
 // summarizeFleet reads dest once, and renders each report into the directories in pages.
-func summarizeFleet(ctx context.Context, show *progress, dest, target string, pages []string) (*fleetreport.Summary, error) {
+// It adds the metrics of each to series, unless that is nil.
+func summarizeFleet(ctx context.Context, show *progress, dest, target string, pages []string, series *metrics.Set) (*fleetreport.Summary, error) {
 	store, err := fleet.Open(dest)
 	if err != nil {
 		return nil, err
@@ -141,6 +152,9 @@ func summarizeFleet(ctx context.Context, show *progress, dest, target string, pa
 	defer show.done()
 	opts := report.Options{Rules: rules.Docs(rules.All())}
 	s, err := fleetreport.Summarize(fleetreport.Records(ctx, store), target, func(rec fleet.Record) error {
+		if series != nil {
+			series.Cluster(rec.Cluster).Report(rec.Report)
+		}
 		for _, dir := range pages {
 			if dir == "" {
 				continue

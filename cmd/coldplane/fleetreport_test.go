@@ -47,7 +47,7 @@ func TestFleetReport(t *testing.T) {
 		{[]string{dest, "-o", "html"}, exitFindings, "no links"},
 		{[]string{dest, "--target", "1.99"}, exitUsage, "was analyzed with --target v1.99.0"},
 		{[]string{dest, "-o", "json", "--out", filepath.Join(dest, "prod.json")}, exitUsage, "would be taken for a cluster's report"},
-		{[]string{dest, "-o", "sarif"}, exitUsage, "valid formats: csv, html, json, text"},
+		{[]string{dest, "-o", "sarif"}, exitUsage, "valid formats: csv, html, json, prometheus, text"},
 		{[]string{dest, "--top", "-1"}, exitUsage, "invalid --top"},
 		{[]string{t.TempDir()}, exitUsage, "no reports found"},
 	} {

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"coldplane/cmd/coldplane/value"
+	"coldplane/internal/metrics"
 	"coldplane/report"
 	"coldplane/report/formats"
 	"coldplane/report/text"
@@ -23,9 +24,18 @@ type output struct {
 	format, file string
 }
 
+// open opens an output's target. Only metrics are for another user to read: node_exporter's.
+func (o output) open() (*target, error) {
+	if o.format == metrics.Format {
+		return newTargetWithMode(o.file, 0o644)
+	}
+	return newTarget(o.file)
+}
+
 // endings are formats by how the names of their files end.
 var endings = map[string]string{
 	".html": "html", ".htm": "html", ".json": "json", ".md": "markdown", ".yaml": "yaml", ".yml": "yaml", ".txt": "text", ".sarif": "sarif", ".xml": "junit", ".csv": "csv",
+	".prom": metrics.Format,
 }
 
 // checkFormat refuses what is not among the known formats. Other commands write a

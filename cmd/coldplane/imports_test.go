@@ -22,7 +22,7 @@ var layers = []layer{
 	{"decoders", []string{"bundle/decode", "bundle/hostfacts"}},
 	{"bundle", []string{"bundle"}},
 	{"evidence", []string{"internal/evidence"}},
-	{"report", []string{"report"}},
+	{"report", []string{"report", "internal/metrics"}},
 	{"vocabulary", []string{"internal/model/component", "internal/model/reason"}},
 	{"facts", []string{"analyze", "internal/model", "internal/diagnosis/observe"}},
 	{"advice", []string{"internal/advice", "internal/model/blame", "internal/model/need", "internal/model/outcome"}},

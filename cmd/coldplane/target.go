@@ -1,6 +1,7 @@
 package main
 
 import (
+	"crypto/rand"
 	"errors"
 	"io"
 	"io/fs"
@@ -48,17 +49,20 @@ func (t *target) publish() error {
 	return os.Remove(t.tmp)
 }
 
-// newTarget opens a target. A place that cannot be written to is the command line's
-// fault.
-func newTarget(name string) (*target, error) {
-	t, err := openTarget(name)
+// newTarget opens a target that only its owner can read.
+func newTarget(name string) (*target, error) { return newTargetWithMode(name, 0o600) }
+
+// newTargetWithMode opens a target whose file has a mode, less the umask. A place that cannot be
+// written to is the command line's fault.
+func newTargetWithMode(name string, mode fs.FileMode) (*target, error) {
+	t, err := openTarget(name, mode)
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EISDIR) {
 		return t, usagef("choose a file in an existing, writable directory", "output %s: %s", name, pathError(err))
 	}
 	return t, err
 }
 
-func openTarget(name string) (*target, error) {
+func openTarget(name string, mode fs.FileMode) (*target, error) {
 	t := &target{name: name}
 	if name == "" {
 		return t, nil
@@ -69,8 +73,9 @@ func openTarget(name string) (*target, error) {
 		return t, err
 	}
 	// A name of its own: what others put beside the output is neither followed nor lost.
-	if t.f, err = os.CreateTemp(dirOf(name), filepath.Base(name)+".*.partial"); err == nil {
-		t.tmp = t.f.Name()
+	tmp := filepath.Join(dirOf(name), filepath.Base(name)+"."+rand.Text()[:10]+".partial")
+	if t.f, err = os.OpenFile(tmp, os.O_RDWR|os.O_CREATE|os.O_EXCL, mode); err == nil {
+		t.tmp = tmp
 	}
 	return t, err
 }
@@ -126,7 +131,7 @@ func (t *target) discard() {
 func openTargets(outs []output) ([]*target, error) {
 	var ts []*target
 	for _, o := range outs {
-		t, err := newTarget(o.file)
+		t, err := o.open()
 		if err != nil {
 			discardAll(ts)
 			return nil, err

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"coldplane/bundle"
+	"coldplane/internal/metrics"
 	"coldplane/report"
 	"coldplane/report/csv"
 	"coldplane/report/jsonfmt"
@@ -29,13 +30,15 @@ type Table struct {
 	// Gaps are places in the input that could not be used, so that rows are missing
 	// or not judged.
 	Gaps []report.GapSummary `json:"gaps"`
+
+	evidence time.Time // that the input is from; zero if unknown
 }
 
 // New makes a table of a report's certificates and findings.
 func New(r *report.Report) *Table {
 	cs, _ := report.Fact[[]report.Certificate](r, report.FactCertificates)
 	t := &Table{APIVersion: report.APIVersion, Kind: "CertificateTable", AsOf: r.AsOf, AsOfSource: r.AsOfSource,
-		Certificates: slices.Clone(cs), Findings: r.Findings}
+		Certificates: slices.Clone(cs), Findings: r.Findings, evidence: metrics.EvidenceTime(r)}
 	if r.ExpiryAsOf != nil {
 		t.AsOf, t.AsOfSource = r.ExpiryAsOf, "today"
 	}
@@ -125,6 +128,9 @@ func Formats() map[string]Writer {
 		"yaml": func(w io.Writer, t *Table, _ report.Options) error { return YAML(w, t) },
 		"csv":  CSV,
 		"html": HTML,
+		metrics.Format: func(w io.Writer, t *Table, _ report.Options) error {
+			return metrics.WriteCertificates(w, t.Certificates, t.Findings, t.evidence)
+		},
 	}
 }
 

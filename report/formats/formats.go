@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 
+	"coldplane/internal/metrics"
 	"coldplane/report"
 	"coldplane/report/csv"
 	"coldplane/report/html"
@@ -32,6 +33,7 @@ func All() map[string]report.Renderer {
 		"html":     html.Write,
 		"csv":      csv.Table("findings"),
 	}
+	all[metrics.Format] = metrics.Write
 	for _, t := range csv.Tables() {
 		all["csv-"+t] = csv.Table(t)
 	}
