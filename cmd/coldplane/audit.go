@@ -84,6 +84,9 @@ func runAudit(ctx context.Context, e *env, g *globals, f *auditFlags, inputs []s
 	if err := checkFormat(&f.output, &f.out, auditview.Formats()); err != nil {
 		return err
 	}
+	if isNumber(f.top) {
+		return usagef("--top is a field here: "+strings.Join(auditview.Rankings(), ", ")+". For the number of rows, add --rows "+f.top, "invalid value %q for --top", f.top)
+	}
 	if f.top != "" {
 		if err := choose("--top", &f.top, auditview.Rankings()...); err != nil {
 			return err

@@ -15,8 +15,8 @@ import (
 func completeFlags(c *cobra.Command) {
 	// Registering fails only for a flag that is missing or has a function already.
 	if f := c.LocalFlags().Lookup("output"); f != nil {
-		if list, ok := strings.CutPrefix(f.Usage, "output format: "); ok {
-			_ = c.RegisterFlagCompletionFunc(f.Name, completeFormats(list))
+		if names := offeredFormats(f.Usage); names != nil {
+			_ = c.RegisterFlagCompletionFunc(f.Name, completeFormats(names))
 		}
 	}
 	if c.LocalFlags().Lookup("rules") != nil {
@@ -27,18 +27,26 @@ func completeFlags(c *cobra.Command) {
 	}
 }
 
-// completeFormats offers the formats that the help of -o lists.
-func completeFormats(list string) cobra.CompletionFunc {
-	return func(_ *cobra.Command, _ []string, typed string) (out []cobra.Completion, d cobra.ShellCompDirective) {
-		list, _, _ := strings.Cut(list, ". ")
-		for name := range strings.SplitSeq(list, ", ") {
-			if name == "csv-TABLE" {
-				out = append(out, withPrefix(formats.Names(), "csv-")...)
-			} else {
-				out = append(out, strings.SplitAfter(name, "=")[0]) // jsonpath=TEMPLATE
-			}
+// offeredFormats are the formats that the help of -o lists.
+func offeredFormats(usage string) (names []string) {
+	list, ok := strings.CutPrefix(usage, "output format: ")
+	if !ok {
+		return nil
+	}
+	list, _, _ = strings.Cut(list, ". ")
+	for name := range strings.SplitSeq(list, ", ") {
+		if name == "csv-TABLE" {
+			names = append(names, withPrefix(formats.Names(), "csv-")...)
+		} else {
+			names = append(names, strings.SplitAfter(name, "=")[0]) // jsonpath=TEMPLATE
 		}
-		out, d = withPrefix(out, typed), cobra.ShellCompDirectiveNoFileComp
+	}
+	return names
+}
+
+func completeFormats(names []string) cobra.CompletionFunc {
+	return func(_ *cobra.Command, _ []string, typed string) (out []cobra.Completion, d cobra.ShellCompDirective) {
+		out, d = withPrefix(names, typed), cobra.ShellCompDirectiveNoFileComp
 		if len(out) == 1 && strings.HasSuffix(out[0], "=") {
 			d |= cobra.ShellCompDirectiveNoSpace
 		}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"strings"
 
@@ -25,7 +26,7 @@ func flagError(c *cobra.Command, err error) error {
 			hint = "did you mean --" + strings.Join(near, " or --") + "?"
 		}
 	}
-	return usagef(hint, "%s", err.Error())
+	return usagef(cmp.Or(otherMeaning(c, err), hint), "%s", err.Error())
 }
 
 // similarFlags returns the flags that typed abbreviates, or else the one of which it is a misspelling.

@@ -92,6 +92,7 @@ Exit codes, which also count skipped clusters (the highest applies):
 	})
 	addLimitFlag(c.Flags(), &g.limits)
 	c.Flags().StringVar(&f.out, "out", "", "directory or s3:// prefix for the reports (required)")
+	outShorthand(c, "json")
 	c.Flags().StringVar(&f.shard, "shard", "", "analyze only part I of N, as I/N with I from 0, or as N with I from JOB_COMPLETION_INDEX")
 	c.Flags().IntVar(&f.jobs, "jobs", 0, "number of clusters to analyze at once (default: number of CPUs)")
 	c.Flags().BoolVar(&f.exitZero, "exit-zero", false, "exit 0 instead of 1 or 3, so that a Job fails only if work is left")

@@ -31,8 +31,8 @@ type getFlags struct {
 const maxGetRows = 100000
 
 const getHelp = `Read Kubernetes objects from an etcd or kine database, with the arguments, columns
-and formats of kubectl get. The inputs come last, and must be of one cluster. Before
-the last one, write a directory with a slash (cp1/), or it is taken for a name.
+and formats of kubectl get. The inputs come last or first, and must be of one
+cluster. Write a directory with a slash (cp1/) where it could be taken for a name.
 
 TYPE is as in kubectl: pods, po, applications.argoproj.io, several (pods,svc) or a
 category (all). Custom resources have the columns of their CRD. Events are in time

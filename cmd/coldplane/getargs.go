@@ -7,9 +7,12 @@ import (
 	"strings"
 )
 
-// splitGetArgs separates types and names from the inputs that follow them. The first argument is
-// always a type, and the last an input.
+// splitGetArgs separates types and names from the inputs. Unless the inputs clearly come first,
+// the first argument is a type, and the last an input.
 func splitGetArgs(args []string) (targets, inputs []string) {
+	if targets, inputs, ok := splitInputsFirst(args); ok {
+		return targets, inputs
+	}
 	first := len(args) - 1
 	for first > 1 && isGetInput(args[first-1], strings.Contains(args[0], "/")) {
 		first--

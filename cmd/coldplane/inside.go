@@ -19,16 +19,16 @@ var evidenceDirs = []string{"/etc/kubernetes", "/var/lib/etcd", "/var/lib/kubele
 
 // keepInputs refuses a command line that has something written into what it reads.
 func keepInputs(c *cobra.Command, args []string) error {
-	switch c.Name() { // types and names come first
+	switch c.Name() { // types and names are no inputs
 	case "get":
 		_, args = splitGetArgs(args)
 	case "undelete":
 		_, args = splitUndeleteArgs(args)
 	}
-	reads := slices.Concat(args, strings.Split(strings.Join(args, ","), ","), flagValues(c, "identity", "config", "domains", "encryption-config"))
+	reads := slices.Concat(args, strings.Split(strings.Join(args, ","), ","), flagValues(c, "identity", "cluster", "config", "domains", "encryption-config"))
 	writes := flagValues(c, "out", "spool", "kubeconfig")
 	for _, o := range flagValues(c, "output") {
-		if endings[strings.ToLower(filepath.Ext(o))] != "" { // see checkFormat
+		if formatOfFile(o) != "" { // see checkFormat
 			writes = append(writes, o)
 		}
 	}

@@ -19,14 +19,15 @@ import (
 
 func newInspect(e *env, g *globals) *cobra.Command {
 	var identity []string
-	var output, cat string
+	var output, out, cat string
 	c := &cobra.Command{
-		Use:   "inspect BUNDLE",
+		Use:   "inspect BUNDLE|DIR",
 		Short: "List the contents of a bundle and what was redacted",
 		Long: `List every entry in a bundle with its size, origin and treatment (kept, redacted,
 scrubbed, derived, dropped, link, failed), and the files that were not found on
 the node. Review this list before you share a bundle. Use --cat to print an entry.
-BUNDLE can also be a tar archive that contains one bundle.
+BUNDLE can also be a tar archive that contains one bundle. Of a directory, each
+bundle is listed, and the JSON has them under "bundles".
 
 Exit codes:
   0    success
@@ -39,49 +40,137 @@ Exit codes:
   coldplane inspect cp1.tar.zst -o json`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			if err := choose("--output", &output, "text", "json"); err != nil {
+			if err := checkFormat(&output, &out, []string{"text", "json"}); err != nil {
 				return err
 			}
 			ids, err := identities(identity)
 			if err != nil {
 				return err
 			}
-			e.enter(g, args)
-			f, size, err := openInput(args[0])
+			to, err := newTarget(out)
 			if err != nil {
 				return err
 			}
-			defer f.Close()
-			r, err := bundleIn(c.Context(), e, args[0], f, size, ids)
-			if err != nil {
-				return err
-			}
-			if cat != "" {
-				return catChecked(e, r, args[0], cat)
-			}
-			v := archive.Verify(r, archive.Limits{})
-			if c.Context().Err() != nil {
-				return c.Context().Err()
-			}
-			if v.Header == nil {
-				return &bundle.InputError{Path: args[0], What: "not a coldplane bundle", Hint: "its first entry must be " + archive.HeaderPath}
-			}
-			if output == "json" {
-				err = inspectJSON(e, v)
-			} else {
-				err = inspectText(e, v)
-			}
-			if err == nil && v.State != archive.Intact {
-				return exitError(exitIncomplete)
-			}
-			return err
+			defer to.discard()
+			e.enter(g, args, to)
+			return e.printTo(to, func(e *env) error {
+				in := inspector{e, ids, output == "json"}
+				switch {
+				case cat != "":
+					return in.cat(c.Context(), g, args[0], cat)
+				case isDir(args[0]):
+					return in.listAll(c.Context(), g, args[0])
+				}
+				return in.list(c.Context(), args[0])
+			})
 		},
 	}
 	fs := c.Flags()
 	fs.StringVarP(&output, "output", "o", "text", "output format: text, json")
+	fs.StringVar(&out, "out", "", "write the output to this file instead of stdout")
 	fs.StringVar(&cat, "cat", "", "print the content of this entry instead of the list")
 	identityFlag(c, &identity)
 	return c
+}
+
+// An inspector prints what bundles hold.
+type inspector struct {
+	e    *env
+	ids  []age.Identity
+	json bool
+}
+
+// read passes the tar stream of a bundle to use.
+func (in inspector) read(ctx context.Context, path string, use func(io.Reader) error) error {
+	f, size, err := openInput(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	r, err := bundleIn(ctx, in.e, path, f, size, in.ids)
+	if err != nil {
+		return err
+	}
+	return use(r)
+}
+
+func (in inspector) verify(ctx context.Context, path string) (v *archive.Verification, err error) {
+	err = in.read(ctx, path, func(r io.Reader) error {
+		if v = archive.Verify(r, archive.Limits{}); v.Header == nil && ctx.Err() == nil {
+			return &bundle.InputError{Path: path, What: "not a coldplane bundle", Hint: "its first entry must be " + archive.HeaderPath}
+		}
+		return ctx.Err()
+	})
+	return v, err
+}
+
+// cat prints an entry of a bundle, or of the only one in a directory.
+func (in inspector) cat(ctx context.Context, g *globals, path, entry string) error {
+	if isDir(path) {
+		files, err := filesIn(in.e, g, path, false)
+		if err != nil {
+			return err
+		}
+		if len(files) > 1 {
+			return usagef("name one, such as "+files[0], "--cat reads one bundle, and %s has %d", path, len(files))
+		}
+		path = files[0]
+	}
+	return in.read(ctx, path, func(r io.Reader) error { return catChecked(in.e, r, path, entry) })
+}
+
+func (in inspector) list(ctx context.Context, path string) error {
+	v, err := in.verify(ctx, path)
+	switch {
+	case err != nil:
+	case in.json:
+		err = jsonfmt.WriteJSON(in.e.out, inspectFields(v))
+	default:
+		err = inspectText(in.e, v)
+	}
+	if err == nil && v.State != archive.Intact {
+		return exitError(exitIncomplete)
+	}
+	return err
+}
+
+// listAll lists each bundle of a directory.
+func (in inspector) listAll(ctx context.Context, g *globals, dir string) error {
+	files, err := filesIn(in.e, g, dir, false)
+	if err != nil {
+		return err
+	}
+	code, gap, all := exitOK, "", []map[string]any{}
+	for _, path := range files {
+		v, err := in.verify(ctx, path)
+		switch {
+		case refusedFile(in.e, err):
+			code = max(code, exitUsage)
+			continue
+		case err != nil:
+			return err
+		case v.State != archive.Intact:
+			code = exitIncomplete
+		}
+		if in.json {
+			fields := inspectFields(v)
+			fields["path"] = path
+			all = append(all, fields)
+			continue
+		}
+		fmt.Fprintf(in.e.out, "%s%s:\n", gap, visible(path))
+		gap = "\n"
+		if err := inspectText(in.e, v); err != nil {
+			return err
+		}
+	}
+	if in.json {
+		err = jsonfmt.WriteJSON(in.e.out, map[string]any{"bundles": all})
+	}
+	if err == nil && code != exitOK {
+		return exitError(code)
+	}
+	return err
 }
 
 // bundleIn returns the tar stream of a bundle, or of the only bundle in a tar archive.
@@ -112,8 +201,8 @@ func bundleIn(ctx context.Context, e *env, path string, f io.ReaderAt, size int6
 	return r, nil
 }
 
-func inspectJSON(e *env, v *archive.Verification) error {
-	return jsonfmt.WriteJSON(e.out, map[string]any{"state": v.State, "problems": v.Problems, "fingerprint": v.Fingerprint, "header": v.Header, "manifest": v.Manifest})
+func inspectFields(v *archive.Verification) map[string]any {
+	return map[string]any{"state": v.State, "problems": v.Problems, "fingerprint": v.Fingerprint, "header": v.Header, "manifest": v.Manifest}
 }
 
 func inspectText(e *env, v *archive.Verification) error {

@@ -55,6 +55,7 @@ Exit codes:
 	fs := c.Flags()
 	fs.StringVar(&f.node, "node", "", "node to use, if the input contains several control plane nodes")
 	fs.StringVar(&f.out, "out", "", "write the output to this file instead of stdout")
+	outShorthand(c, "yaml")
 	fs.StringVar(&f.edit.EtcdDataDir, "etcd-data-dir", "", "set etcd.local.dataDir")
 	fs.StringArrayVar(&f.edit.CertSANs, "add-cert-san", nil, "add a name or address to apiServer.certSANs (repeatable)")
 	fs.StringArrayVar(&f.edit.Set, "set-arg", nil, "set one of the extraArgs, as COMPONENT:FLAG=VALUE (repeatable)")

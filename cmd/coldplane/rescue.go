@@ -87,7 +87,7 @@ func newRescue(e *env, g *globals) *cobra.Command {
 	}
 	fs := c.Flags()
 	fs.StringVar(&f.out, "out", "", "the snapshot to write; it must not exist")
-	fs.StringVarP(&f.output, "output", "o", "text", "output format: text, json. JSON lists every key")
+	fs.StringVarP(&f.output, "output", "o", "text", "output format: text, json. JSON lists every key. A name such as rescued.db is taken for --out")
 	fs.BoolVar(&f.dryRun, "dry-run", false, "print the report and write nothing")
 	fs.Int64Var(&f.rev, "rev", 0, "write the state at this etcd revision (default: the latest)")
 	fs.StringVar(&f.at, "at", "", `write the state at this time, e.g. "2026-01-31 08:00", or 10m before the last write`)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -43,7 +44,7 @@ func run(ctx context.Context, e *env, args []string) int {
 		nameAsPlugin(root)
 	}
 	e.args = args
-	root.SetArgs(args)
+	root.SetArgs(subcommandFirst(root, args))
 	err := root.ExecuteContext(ctx)
 	if e.atExit != nil {
 		e.atExit()
@@ -78,7 +79,17 @@ server and never modifies its inputs.
 	for _, c := range root.Commands() {
 		wrapArgs(c)
 	}
-	root.PersistentPreRunE = func(c *cobra.Command, _ []string) error { return noneEmpty(c) }
+	root.PersistentPreRunE = func(c *cobra.Command, _ []string) error {
+		if err := cmp.Or(noneEmpty(c), outputAsOut(c)); err != nil {
+			return err
+		}
+		if e.child == nil && !g.quiet { // a child's parent has printed them
+			for _, notice := range append(outputNotices(c), rowsNotices(c)...) {
+				e.warn(visible(notice))
+			}
+		}
+		return nil
+	}
 	showVersion := root.Flags().Bool("version", false, "print the version")
 	root.Args = unknownCommand
 	root.RunE = func(c *cobra.Command, _ []string) error {

@@ -13,38 +13,46 @@ import (
 )
 
 func newRules(e *env, g *globals) *cobra.Command {
-	var format string
+	var format, out string
 	var from catalogueFlags
 	c := &cobra.Command{
 		Use: "rules", Short: "List the rules", Args: cobra.NoArgs,
 		Long: "List each rule's ID, highest severity and title. Use -o markdown for the full documentation.",
 		RunE: func(*cobra.Command, []string) error {
-			if err := choose("--output", &format, "text", "json", "markdown"); err != nil {
+			if err := checkFormat(&format, &out, []string{"text", "json", "markdown"}); err != nil {
 				return err
 			}
 			cfg, err := readConfig(from.config, from.dirs...)
 			if err != nil {
 				return err
 			}
-			all := cfg.catalogue
-			switch format {
-			case "text":
-				w := e.text()
-				for _, r := range all {
-					row(w, r.ID, r.Severities[0], r.Doc.Title)
-				}
-				return w.Flush()
-			case "json":
-				return jsonfmt.WriteJSON(e.out, ruleDocs(all))
+			to, err := newTarget(out)
+			if err != nil {
+				return err
 			}
-			_, err = fmt.Fprint(e.out, rules.Markdown(all))
-			return err
+			return e.printTo(to, func(e *env) error { return printRules(e, format, cfg.catalogue) })
 		},
 	}
 	c.Flags().StringVarP(&format, "output", "o", "text", "output format: text, json, markdown")
+	c.Flags().StringVar(&out, "out", "", "write the output to this file instead of stdout")
 	from.add(c.Flags())
 	c.AddCommand(newRulesLint(e), newRulesTest(e, g))
 	return c
+}
+
+func printRules(e *env, format string, all []*analyze.Rule) error {
+	switch format {
+	case "text":
+		w := e.text()
+		for _, r := range all {
+			row(w, r.ID, r.Severities[0], r.Doc.Title)
+		}
+		return w.Flush()
+	case "json":
+		return jsonfmt.WriteJSON(e.out, ruleDocs(all))
+	}
+	_, err := fmt.Fprint(e.out, rules.Markdown(all))
+	return err
 }
 
 // ruleDoc is a rule's documentation as JSON.

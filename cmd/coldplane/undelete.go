@@ -73,6 +73,7 @@ func newUndelete(e *env, g *globals) *cobra.Command {
 	fs.BoolVarP(&f.request.AllNamespaces, "all-namespaces", "A", false, "objects of all namespaces, and cluster-scoped ones")
 	fs.StringVar(&f.since, "since", "", `only objects deleted since this time, e.g. "2026-01-31 08:00", or 2h before the input's reference time`)
 	fs.StringVar(&f.out, "out", "", "write the YAML to this new file (mode 0600) instead of stdout")
+	outShorthand(c, "yaml")
 	fs.BoolVar(&f.secrets, "include-secrets", false, "export Secrets too (needs --out)")
 	f.history.register(fs)
 	f.source.register(c)

@@ -14,7 +14,12 @@ import (
 
 // splitUndeleteArgs takes the last argument and the paths before it as inputs, and the rest as
 // types and names. A built-in type that comes first is one also beside a directory "deploy".
+// The inputs may come first if something follows them that is no path.
 func splitUndeleteArgs(args []string) (targets, inputs []string) {
+	if targets, inputs, ok := splitInputsFirst(args); ok && slices.ContainsFunc(targets, func(arg string) bool { return !isPath(arg) }) &&
+		(namesType(targets[0]) || !isPath(args[len(args)-1])) {
+		return targets, inputs
+	}
 	first := len(args) - 1
 	for first > 0 && isPath(args[first-1]) {
 		first--
@@ -35,12 +40,12 @@ func checkUndeletePaths(targets, inputs []string) error {
 	for _, arg := range slices.Concat(targets, inputs) {
 		_, err := os.Stat(arg)
 		if err != nil && (slices.Contains(inputs, arg) || looksLikePath(arg, arg != targets[0] && !strings.Contains(targets[0], "/"))) {
-			return &bundle.InputError{Path: arg, What: pathError(err), Hint: "check the path. The inputs come last, after any types and names"}
+			return &bundle.InputError{Path: arg, What: pathError(err), Hint: "check the path. The inputs come before or after all types and names"}
 		}
 	}
 	if len(targets) > 1 && isPath(targets[0]) && !resources.IsBuiltin(targets[0]) {
 		last := targets[len(targets)-1]
-		return &bundle.InputError{Path: last, What: "no such file or directory", Hint: "check the path. The inputs come last, after any types and names"}
+		return &bundle.InputError{Path: last, What: "no such file or directory", Hint: "check the path. The inputs come before or after all types and names"}
 	}
 	return nil
 }

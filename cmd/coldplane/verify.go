@@ -16,6 +16,8 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/bundle/archive"
+	"coldplane/report"
+	"coldplane/report/jsonfmt"
 )
 
 const verifyExitHelp = `Exit codes:
@@ -25,11 +27,16 @@ const verifyExitHelp = `Exit codes:
   4    coldplane failed
   130  interrupted`
 
+type verifyFlags struct {
+	output, out       string
+	identity, cluster []string
+	jobs              int
+}
+
 func newVerify(e *env, g *globals) *cobra.Command {
-	var identity, cluster []string
-	var jobs int
+	f := &verifyFlags{}
 	c := &cobra.Command{
-		Use:   "verify BUNDLE|SNAPSHOT...",
+		Use:   "verify BUNDLE|SNAPSHOT|DIR...",
 		Short: "Check the integrity of a bundle or an etcd snapshot",
 		Long: `Check a bundle against its manifest, or a snapshot against the SHA-256 that etcdctl
 appended to it. For a snapshot, also check every page and record, and show whether
@@ -42,49 +49,118 @@ and how it can be restored. The result is one of:
   altered     the content differs from what was written
   unsealed    a copy of member/snap/db with valid pages and no SHA-256
 
+Of a directory, each bundle and snapshot directly in it is checked. One that cannot
+be checked does not stop the others, and has the state "refused" in JSON.
+
 Use - to read a bundle from stdin. To confirm that a bundle was not replaced,
 compare its fingerprint with the one that collect printed.
 
 ` + verifyExitHelp,
 		Example: `  coldplane verify cp1.tar.zst
+  coldplane verify bundles/ -o json
   coldplane verify /var/backups/etcd.db --cluster cp1.tar.zst,cp2.tar.zst,cp3.tar.zst
   coldplane verify --identity key.txt cp1.tar.zst.age
   ssh cp1 coldplane collect -o - | tee cp1.tar.zst | coldplane verify -`,
 		Args: cobra.MinimumNArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			if jobs < 0 {
-				return usagef("use 1 or more, or omit the flag", "invalid --jobs %d: must not be negative", jobs)
-			}
-			ids, err := identities(identity)
-			if err != nil {
+		RunE: func(c *cobra.Command, args []string) error { return runVerify(c.Context(), e, g, f, args) },
+	}
+	fs := c.Flags()
+	fs.StringVarP(&f.output, "output", "o", "text", "output format: text, json")
+	fs.StringVar(&f.out, "out", "", "write the output to this file instead of stdout")
+	identityFlag(c, &f.identity)
+	fs.StringSliceVar(&f.cluster, "cluster", nil, "bundles of all nodes of a cluster: also print the steps that replace its data with the snapshot")
+	fs.IntVar(&f.jobs, "jobs", 0, "number of parallel workers for a snapshot (default: number of CPUs)")
+	return c
+}
+
+func runVerify(ctx context.Context, e *env, g *globals, f *verifyFlags, args []string) error {
+	if err := checkFormat(&f.output, &f.out, []string{"text", "json"}); err != nil {
+		return err
+	}
+	if f.jobs < 0 {
+		return usagef("use 1 or more, or omit the flag", "invalid --jobs %d: must not be negative", f.jobs)
+	}
+	ids, err := identities(f.identity)
+	if err != nil {
+		return err
+	}
+	switch {
+	case len(f.cluster) == 0:
+	case len(args) > 1:
+		return usagef("give one snapshot, and separate the bundles with commas", "--cluster takes one snapshot, and %d files are given", len(args))
+	case isDir(args[0]):
+		return usagef("name the snapshot's file", "--cluster takes one snapshot, and %s is a directory", args[0])
+	}
+	to, err := newTarget(f.out)
+	if err != nil {
+		return err
+	}
+	defer to.discard()
+	e.enter(g, slices.Concat(args, f.cluster), to)
+	show := newProgress(e, g)
+	defer show.done()
+	return e.printTo(to, func(e *env) error {
+		text := *e
+		if f.output == "json" {
+			text.out = io.Discard
+		}
+		v := &verifier{e: &text, ids: ids, jobs: f.jobs, show: show}
+		for _, p := range args {
+			if err := v.argument(ctx, g, p); err != nil {
 				return err
 			}
-			if len(cluster) > 0 && len(args) > 1 {
-				return usagef("give one snapshot, and separate the bundles with commas", "--cluster takes one snapshot, and %d files are given", len(args))
+		}
+		result := verification{APIVersion: report.APIVersion, Kind: "Verification", Files: v.files}
+		worst := v.exit()
+		if worst == nil && len(f.cluster) > 0 {
+			if result.RollBack, err = printRollBack(ctx, v.e, g, args[0], f.cluster, &source{ids: ids}); err != nil {
+				return err
 			}
-			e.enter(g, slices.Concat(args, cluster))
-			show := newProgress(e, g)
-			defer show.done()
-			worst := error(nil)
-			for _, p := range args {
-				ok, err := verifyOne(c.Context(), e, p, ids, jobs, show)
-				if err != nil {
-					return err
-				}
-				if !ok {
-					worst = exitError(exitIncomplete)
-				}
-			}
-			if worst == nil && len(cluster) > 0 {
-				return printRollBack(c.Context(), e, g, args[0], cluster, &source{ids: ids})
-			}
-			return worst
-		},
+		}
+		if f.output == "json" {
+			return cmp.Or(jsonfmt.WriteJSON(e.out, result), worst)
+		}
+		return worst
+	})
+}
+
+// A verifier checks files. It prints each result as text, and keeps it.
+type verifier struct {
+	e     *env
+	ids   []age.Identity
+	jobs  int
+	show  *progress
+	files []verifiedFile
+}
+
+// exit is how the command ends: damage counts more than a file that could not be checked.
+func (v *verifier) exit() (err error) {
+	for _, f := range v.files {
+		if f.State == refused {
+			err = exitError(exitUsage)
+		} else if !f.OK {
+			return exitError(exitIncomplete)
+		}
 	}
-	identityFlag(c, &identity)
-	c.Flags().StringSliceVar(&cluster, "cluster", nil, "bundles of all nodes of a cluster: also print the steps that replace its data with the snapshot")
-	c.Flags().IntVar(&jobs, "jobs", 0, "number of parallel workers for a snapshot (default: number of CPUs)")
-	return c
+	return err
+}
+
+// argument checks a file, or each bundle and snapshot in a directory.
+func (v *verifier) argument(ctx context.Context, g *globals, p string) error {
+	if p == "-" || !isDir(p) {
+		return v.file(ctx, p)
+	}
+	files, err := filesIn(v.e, g, p, true)
+	for _, file := range files {
+		err := v.file(ctx, file)
+		v.show.done()
+		if refusedFile(v.e, err) {
+			v.files = append(v.files, verifiedFile{Path: file, State: refused, Problems: []string{err.Error()}})
+		} else if err != nil {
+			return err
+		}
+	}
+	return err
 }
 
 func identityFlag(c *cobra.Command, v *[]string) {
@@ -142,94 +218,98 @@ func (f writerFunc) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-func verifyOne(ctx context.Context, e *env, p string, ids []age.Identity, jobs int, show *progress) (ok bool, err error) {
+func (v *verifier) file(ctx context.Context, p string) error {
 	if p == "-" {
-		return verifyBundle(ctx, e, "stdin", e.in, ids, show)
+		return v.stream(ctx, "stdin", v.e.in)
 	}
 	f, size, err := openInput(p)
 	if err != nil {
-		return false, err
+		return err
 	}
 	defer f.Close()
 	switch bundle.Sniff(f, size) {
 	case bundle.FormatDB:
-		defer show.done()
-		return verifyDB(ctx, e, p, f, size, jobs, show)
+		return v.database(ctx, p, f, size)
 	case bundle.FormatArchive, bundle.FormatEncrypted:
 	default:
-		return false, &bundle.InputError{Path: p, What: "neither a bundle nor an etcd snapshot", Hint: "a bundle is a .tar.zst, .tar.gz or .tar file, optionally encrypted (.age)"}
+		return &bundle.InputError{Path: p, What: "neither a bundle nor an etcd snapshot", Hint: "a bundle is a .tar.zst, .tar.gz or .tar file, optionally encrypted (.age)"}
 	}
 	var done int64
-	ok, err = verifyBundle(ctx, e, p, io.TeeReader(f, writerFunc(func(b []byte) {
+	err = v.stream(ctx, p, io.TeeReader(f, writerFunc(func(b []byte) {
 		done += int64(len(b))
-		show.reading(p, done, size)
-	})), ids, show)
+		v.show.reading(p, done, size)
+	})))
 	if errors.As(err, new(*bundle.InputError)) {
-		return verifyInside(ctx, e, p, ids, jobs, show, err)
+		return v.inside(ctx, p, err)
 	}
-	return ok, err
+	return err
 }
 
-// verifyInside checks the snapshots and bundles in a compressed file or an archive.
+// inside checks the snapshots and bundles in a compressed file or an archive.
 // Without any it returns none.
-func verifyInside(ctx context.Context, e *env, p string, ids []age.Identity, jobs int, show *progress, none error) (ok bool, err error) {
-	set, err := bundle.Open(ctx, []string{p}, bundle.Options{SpoolDir: e.spoolDir(""), Identities: ids})
+func (v *verifier) inside(ctx context.Context, p string, none error) error {
+	set, err := bundle.Open(ctx, []string{p}, bundle.Options{SpoolDir: v.e.spoolDir(""), Identities: v.ids})
 	if err != nil {
-		return false, cmp.Or(ctx.Err(), none)
+		return cmp.Or(ctx.Err(), none)
 	}
 	defer set.Close()
-	ok = true
 	for _, in := range set.Inputs {
 		switch db := in.Database(); {
 		case in.Verification != nil:
-			ok, none = printVerification(e, in.Path, in.Verification) && ok, nil
+			v.addBundle(in.Path, in.Verification)
+			none = nil
 			continue
 		case db != nil:
-			intact, err := verifyDB(ctx, e, in.Path, db, db.Size(), jobs, show)
-			if err != nil {
-				return false, err
+			if err := v.database(ctx, in.Path, db, db.Size()); err != nil {
+				return err
 			}
-			ok, none = ok && intact, nil
+			none = nil
 		}
 		if !in.Whole() {
-			fmt.Fprintf(e.out, "%s: %s: %s\n", visible(in.Path), in.State, visible(in.Detail))
-			ok = false
+			fmt.Fprintf(v.e.out, "%s: %s: %s\n", visible(in.Path), in.State, visible(in.Detail))
+			v.files = append(v.files, verifiedFile{Path: in.Path, State: string(in.State), Problems: []string{in.Detail}})
 		}
 	}
-	return ok && none == nil, none
+	return none
 }
 
-// verifyBundle checks a bundle as a stream.
-func verifyBundle(ctx context.Context, e *env, p string, in io.Reader, ids []age.Identity, show *progress) (ok bool, err error) {
-	r, err := archive.Unwrap(ctxReader{ctx, in}, ids)
+// stream checks a bundle as a stream.
+func (v *verifier) stream(ctx context.Context, p string, in io.Reader) error {
+	r, err := archive.Unwrap(ctxReader{ctx, in}, v.ids)
 	if kerr := keyError(p, err); kerr != nil {
-		return false, kerr
+		return kerr
 	}
-	v := &archive.Verification{}
+	found := &archive.Verification{}
 	if err == nil {
 		b := bufio.NewReaderSize(r, 64<<10)
 		if head, _ := b.Peek(64 << 10); bundle.Sniff(bytes.NewReader(head), int64(len(head))) == bundle.FormatDB {
-			return false, &bundle.InputError{Path: p, What: "an etcd database cannot be verified from a stream", Hint: "write it to a file and verify the file"}
+			return &bundle.InputError{Path: p, What: "an etcd database cannot be verified from a stream", Hint: "write it to a file and verify the file"}
 		}
 		r = b
 	}
 	if err != nil {
-		v = archive.NewChecker().Finish(err, 0)
+		found = archive.NewChecker().Finish(err, 0)
 	} else {
-		v = archive.Verify(r, archive.Limits{})
+		found = archive.Verify(r, archive.Limits{})
 	}
-	show.done()
+	v.show.done()
 	if ctx.Err() != nil {
-		return false, ctx.Err()
+		return ctx.Err()
 	}
-	if v.Header == nil && v.State == archive.Altered {
-		return false, &bundle.InputError{Path: p, What: "not a coldplane bundle: " + v.Detail(), Hint: "only bundles from coldplane collect have checksums to verify"}
+	if found.Header == nil && found.State == archive.Altered {
+		return &bundle.InputError{Path: p, What: "not a coldplane bundle: " + found.Detail(), Hint: "only bundles from coldplane collect have checksums to verify"}
 	}
-	return printVerification(e, p, v), nil
+	v.addBundle(p, found)
+	return nil
 }
 
-// printVerification prints what checking a bundle found, and reports whether it is intact.
-func printVerification(e *env, p string, v *archive.Verification) bool {
+func (v *verifier) addBundle(p string, found *archive.Verification) {
+	printVerification(v.e, p, found)
+	v.files = append(v.files, bundleResult(p, found))
+}
+
+// printVerification prints what checking a bundle found.
+func printVerification(e *env, p string, v *archive.Verification) {
 	fmt.Fprintf(e.out, "%s: %s\n", visible(p), v.State)
 	if h := v.Header; h != nil {
 		fmt.Fprintf(e.out, "  node         %s, collected %s\n", visible(h.Node), bundle.FormatTime(h.CollectedAt))
@@ -249,7 +329,6 @@ func printVerification(e *env, p string, v *archive.Verification) bool {
 	if v.Dropped > 0 {
 		fmt.Fprintf(e.out, "  problem      %d more\n", v.Dropped)
 	}
-	return v.State == archive.Intact
 }
 
 // openInput opens a regular file.

@@ -19,45 +19,59 @@ import (
 	"coldplane/internal/model/dbcheck"
 )
 
-// verifyDB checks a snapshot or a raw database: its sum, its pages, its records,
+// shownProblems is the most problems that are listed for a database.
+const shownProblems = 20
+
+// database checks a snapshot or a raw database: its sum, its pages, its records,
 // and says whether and how it restores.
-func verifyDB(ctx context.Context, e *env, p string, f io.ReaderAt, size int64, jobs int, show *progress) (bool, error) {
+func (v *verifier) database(ctx context.Context, p string, f io.ReaderAt, size int64) error {
+	e, show := v.e, v.show
 	var done atomic.Int64
 	before := bundle.StampOf(f)
-	s, err := etcdstore.Read(ctx, f, size, etcdstore.Options{Workers: cmp.Or(jobs, runtime.GOMAXPROCS(0)), Trailer: true,
+	s, err := etcdstore.Read(ctx, f, size, etcdstore.Options{Workers: cmp.Or(v.jobs, runtime.GOMAXPROCS(0)), Trailer: true,
 		Progress: func(bytes int64) { show.reading(p, done.Add(bytes), size) }})
 	show.done()
 	if ctx.Err() != nil {
-		return false, ctx.Err()
+		return ctx.Err()
 	}
 	if bundle.StampOf(f) != before {
-		return false, &bundle.InputError{Path: p, What: "the file changed while it was being read", Hint: "save a snapshot and verify that (etcdctl snapshot save FILE), or stop etcd first"}
+		return &bundle.InputError{Path: p, What: "the file changed while it was being read", Hint: "save a snapshot and verify that (etcdctl snapshot save FILE), or stop etcd first"}
 	}
 	out := labels{e}
 	if err != nil {
 		fmt.Fprintf(e.out, "%s: %s\n", visible(p), dbfile.Altered)
-		out.say("problem", "not readable as an etcd database: %v", err)
-		return false, nil
+		problem := fmt.Sprintf("not readable as an etcd database: %v", err)
+		out.say("problem", "%s", problem)
+		v.files = append(v.files, verifiedFile{Path: p, State: string(dbfile.Altered), Problems: []string{problem}})
+		return nil
 	}
-	v := dbfile.Judge(p, s)
-	out.database(v, size)
+	verdict := dbfile.Judge(p, s)
+	out.database(verdict, size)
+	var refusal []string
 	if h, err := e.helper("on"); err == nil {
-		o, asked := v.AskEtcd(ctx, h)
+		o, asked := verdict.AskEtcd(ctx, h)
 		if ctx.Err() != nil {
-			return false, ctx.Err()
+			return ctx.Err()
 		}
 		if asked {
 			out.say("etcd check", "%s", o)
 		}
+		if verdict.Refused {
+			refusal = []string{fmt.Sprint(o)}
+		}
 	}
+	restorable := out.restorable(verdict)
 	switch _, plain := f.(*os.File); {
-	case !out.restorable(v):
+	case !restorable:
 	case plain:
-		out.restoreSteps(v)
+		out.restoreSteps(verdict)
 	default:
 		out.say("note", "etcd's tools cannot read a compressed or archived file. Extract the database first, and verify the extracted file.")
 	}
-	return v.OK(), nil
+	result := snapshotResult(verdict, size, restorable)
+	result.Problems = append(result.Problems, refusal...)
+	v.files = append(v.files, result)
+	return nil
 }
 
 // labels prints the labelled lines below a file's name.
@@ -76,7 +90,7 @@ func (l labels) database(v *dbfile.Verdict, size int64) {
 	sum := map[etcdstore.Trailer]string{etcdstore.TrailerOK: ", SHA-256 matches", etcdstore.TrailerNone: ", no SHA-256"}[s.Trailer]
 	l.say("snapshot", "%s%s", bundle.FormatBytes(size), sum)
 	for i, x := range v.Problems {
-		if i == 20 {
+		if i == shownProblems {
 			l.say("problem", "%d more", len(v.Problems)-i)
 			break
 		}

@@ -11,22 +11,22 @@ import (
 	"coldplane/rules"
 )
 
-// printRollBack prints the steps that replace the data of a cluster with a snapshot.
-func printRollBack(ctx context.Context, e *env, g *globals, snapshot string, cluster []string, from *source) error {
+// printRollBack prints and returns the steps that replace the data of a cluster with a snapshot.
+func printRollBack(ctx context.Context, e *env, g *globals, snapshot string, cluster []string, from *source) (*report.Recovery, error) {
 	file, err := filepath.Abs(snapshot)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	set, err := from.open(ctx, e, g, cluster)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer set.Close()
 	plan, err := rules.RollBack(ctx, set, rules.Options{Options: analyze.Options{Now: e.now()}}, file)
 	if ctx.Err() != nil {
-		return ctx.Err()
+		return nil, ctx.Err()
 	} else if err != nil {
-		return usagef("give --cluster a new bundle of every control plane and etcd node", "%s", err.Error())
+		return nil, usagef("give --cluster a new bundle of every control plane and etcd node", "%s", err.Error())
 	}
 	say := words.For("")
 	fmt.Fprintf(e.out, "\n# %s.\n# %s\n", visible(plan.Title), visible(say.Caution(&report.Report{Recovery: plan})))
@@ -36,5 +36,5 @@ func printRollBack(ctx context.Context, e *env, g *globals, snapshot string, clu
 			fmt.Fprintln(e.out, report.VisibleCommand(line))
 		}
 	}
-	return nil
+	return plan, nil
 }
