@@ -26,6 +26,8 @@ type Options struct {
 	Now    time.Time                     // the present, for the running system's root and for expiry where the input has no time
 	Target string                        // Kubernetes version of a pre-upgrade audit, or ""
 	Params map[string]map[string]float64 // rule -> parameter -> value
+	// LatestPatch says that Target names only a minor version, and stands for its latest patch.
+	LatestPatch bool
 	// Domains are machines that can fail as one, by a name for what they share:
 	// a rack, a room, a hypervisor. Only people know them.
 	Domains map[string][]string
@@ -97,6 +99,10 @@ type Engine struct {
 	opts  Options
 	cache sync.Map // cacheKey -> *cacheEntry
 
+	// In a state that is only supposed: the engine of the evidence, and the facts that differ, by name.
+	present *Engine
+	assumed map[string]Assumption
+
 	messages msg.Table
 
 	asOfMu sync.Mutex
@@ -122,6 +128,9 @@ func (e *Engine) Messages() *msg.Table { return &e.messages }
 
 // SetTarget replaces Options.Target with one that follows from facts. Call it before Evaluate.
 func (e *Engine) SetTarget(version string) { e.opts.Target = version }
+
+// LatestPatch is that of the Options.
+func (e *Engine) LatestPatch() bool { return e.opts.LatestPatch }
 
 // Set is the evidence.
 func (e *Engine) Set() *bundle.Set { return e.set }
@@ -181,6 +190,9 @@ func (e *Engine) defect(what string, stack []byte) {
 // (nil) it is the newest of its nodes, by a right one. Evidence says nothing of the time after its
 // collection, so Options.AsOf counts only if no input has a collection time.
 func (e *Engine) AsOf(n *bundle.Node) AsOf {
+	if e.present != nil {
+		return e.present.AsOf(n)
+	}
 	if !e.opts.AsOf.IsZero() && !slices.ContainsFunc(e.set.All(), collected) {
 		return e.ReferenceTime(n)
 	}

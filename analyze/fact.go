@@ -158,7 +158,7 @@ func (f *Fact[T]) at(e *Engine, n *bundle.Node) (T, error) {
 			return
 		}
 		c := &Ctx{engine: e, node: n}
-		val, err := f.Compute(c)
+		val, err := f.compute(c)
 		ce.val, ce.err = val, f.name(err, n)
 		for _, m := range c.omitted {
 			ce.omitted = append(ce.omitted, f.named(m, n))

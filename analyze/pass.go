@@ -52,6 +52,9 @@ func (p *Pass) All() []*bundle.Node { return p.engine.set.All() }
 // that the rule is asked about, or "".
 func (p *Pass) Target() string { return cmp.Or(p.engine.opts.Target, p.attempted) }
 
+// LatestPatch reports that Target stands for the latest patch of its minor version.
+func (p *Pass) LatestPatch() bool { return p.engine.opts.LatestPatch }
+
 // Domains are the machines that can fail as one, as far as the user told.
 func (p *Pass) Domains() map[string][]string { return p.engine.opts.Domains }
 

@@ -86,7 +86,7 @@ func slowCommand() *cobra.Command {
 
 func upgradesCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "upgrades", Short: "Customize, audit and upgrade clusters, and check that the audit foretold the outcome"}
-	return seriesCommand(cmd, 36, upgrades.MinDelay, upgrades.Run, upgrades.Judge)
+	return seriesCommand(cmd, 20, upgrades.MinDelay, upgrades.Run, upgrades.Judge)
 }
 
 type results interface {

@@ -1,5 +1,7 @@
 package report
 
+import "strings"
+
 // States of a Plan.
 const (
 	PlanReady    = "ready"    // every upgrade check ran, and nothing at medium or above was found
@@ -14,18 +16,22 @@ const NextMinor = "next"
 
 // A Plan is the ordered checklist of an upgrade to a target.
 type Plan struct {
-	From     string      `json:"from"` // Kubernetes version that runs; "" when unknown
-	Target   string      `json:"target"`
-	State    string      `json:"state"`
-	Summary  string      `json:"summary"`
-	Incident string      `json:"incident,omitempty"` // what goes on in the cluster and must end first
-	Reached  bool        `json:"reached,omitempty"`  // every node runs the target or a later version
-	Blockers []string    `json:"blockers"`           // ids of findings
-	Warnings []string    `json:"warnings"`
-	Open     []string    `json:"open"`  // ids of skipped upgrade checks, and of findings about missing input
-	First    []Step      `json:"first"` // before anything is touched
-	Stages   []PlanStage `json:"stages"`
-	Rewrites []Rewrite   `json:"rewrites"`
+	From     string `json:"from"` // Kubernetes version that runs; "" when unknown
+	Target   string `json:"target"`
+	State    string `json:"state"`
+	Summary  string `json:"summary"`
+	Incident string `json:"incident,omitempty"` // what goes on in the cluster and must end first
+	Reached  bool   `json:"reached,omitempty"`  // every node runs the target or a later version
+	// LatestPatch is set if only the minor version was asked for. The steps install its latest patch.
+	LatestPatch bool `json:"latestPatch,omitempty"`
+	// Uncollected are the control plane nodes that the cluster has and the input lacks.
+	Uncollected []string    `json:"uncollected,omitempty"`
+	Blockers    []string    `json:"blockers"` // ids of findings
+	Warnings    []string    `json:"warnings"`
+	Open        []string    `json:"open"`  // ids of skipped upgrade checks, and of findings about missing input
+	First       []Step      `json:"first"` // before anything is touched
+	Stages      []PlanStage `json:"stages"`
+	Rewrites    []Rewrite   `json:"rewrites"`
 }
 
 // Outcome is the word that opens an upgrade audit: "ready", "blocked" or "incomplete".
@@ -37,6 +43,14 @@ func (p *Plan) Outcome() string {
 		return "blocked"
 	}
 	return "incomplete"
+}
+
+// To is the target as people call it: without a patch if the latest is meant.
+func (p *Plan) To() string {
+	if p.LatestPatch {
+		return strings.TrimSuffix(p.Target, ".0")
+	}
+	return p.Target
 }
 
 // A PlanStage is one minor of the way.

@@ -23,12 +23,13 @@ type ComponentName string
 
 // Args are the named values that a finding is about.
 type Args struct {
-	Flag    string    `json:"flag,omitempty"`    // without dashes
-	Path    string    `json:"path,omitempty"`    // of a file on the node
-	Address string    `json:"address,omitempty"` // host or host:port
-	Member  string    `json:"member,omitempty"`  // name of an etcd member or of its node
-	Object  string    `json:"object,omitempty"`  // name of a Kubernetes object
-	Expires time.Time `json:"expires,omitzero"`  // of a certificate
+	Flag     string    `json:"flag,omitempty"`    // without dashes
+	Path     string    `json:"path,omitempty"`    // of a file on the node
+	Address  string    `json:"address,omitempty"` // host or host:port
+	Member   string    `json:"member,omitempty"`  // name of an etcd member or of its node
+	Object   string    `json:"object,omitempty"`  // name of a Kubernetes object
+	Expires  time.Time `json:"expires,omitzero"`  // of a certificate
+	BackedUp time.Time `json:"backedUp,omitzero"` // the last write in a backup that can be restored
 
 	MemberID    string `json:"memberID,omitempty"`    // of an etcd member, as etcdctl writes it
 	Resource    string `json:"resource,omitempty"`    // an object as kubectl names it: KIND/NAME

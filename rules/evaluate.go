@@ -90,6 +90,7 @@ func newAnalysis(ctx context.Context, set *bundle.Set, o Options) (*analysis, er
 	if custom := slices.DeleteFunc(slices.Clone(o.Rules), func(r *analyze.Rule) bool { return r.File == "" }); len(custom) > 0 {
 		r.CustomRules = Docs(custom)
 	}
+	o.LatestPatch = o.LatestPatch || o.Target == report.NextMinor
 	e := analyze.New(ctx, set, o.Options)
 	if o.Target == report.NextMinor {
 		o.Target = plan.NextMinor(e)

@@ -19,15 +19,13 @@ var vital = map[string][]string{
 // neverWritten are the vital flags that no kubeadm sets unless extraArgs has them.
 var neverWritten = []string{"encryption-provider-config", "etcd-prefix", "etcd-servers-overrides"}
 
-// Breaks reports whether undoing a manual change takes the cluster down or makes stored
+// Breaks reports whether undoing the manual change of a flag takes the cluster down or makes stored
 // data unreadable.
 func (c *Component) Breaks(e render.Change) bool {
 	if e.Have == "" {
 		return false
 	}
 	switch name := strings.TrimPrefix(e.Item, "--"); {
-	case e.Kind == render.MountChange:
-		return e.Want == "" && c.losesFile(strings.TrimPrefix(e.Item, "mount "))
 	case e.Kind != render.FlagChange:
 		return false
 	case c.Name == staticpod.APIServer && name == "etcd-servers":
@@ -37,20 +35,16 @@ func (c *Component) Breaks(e render.Change) bool {
 	}
 }
 
-// losesFile reports whether a flag that stays names a file, needed at startup, that only
-// the given mount provides.
-func (c *Component) losesFile(mount string) bool {
-	return slices.ContainsFunc(c.Pod.Files(), func(u staticpod.FileUse) bool {
-		if !u.Start || u.Mount.MountPath != mount || slices.ContainsFunc(c.Edits, func(e render.Change) bool { return e.Item == "--"+u.Flag.Name }) {
-			return false
-		}
-		for _, m := range c.Want.Spec.Containers[0].VolumeMounts {
-			if strings.HasPrefix(u.Path, m.MountPath+"/") && u.Mount.HostPath == u.Path {
-				return false
-			}
-		}
-		return true
-	})
+// guards are the beginnings of the settings for authentication, authorization, encryption and audit: flags of
+// the control plane, and fields of the kubelet's configuration.
+var guards = []string{"--authentication-", "--anonymous-auth", "--oidc-", "--token-auth-file", "--api-audiences", "--client-cert-auth", "--peer-client-cert-auth",
+	"--authorization-", "--encryption-provider-config", "--audit-", "authentication.", "authorization."}
+
+// LosesGuard reports whether undoing a manual change removes or changes a setting for authentication,
+// authorization, encryption or audit. How long logs are kept and answers are cached is none.
+func LosesGuard(e render.Change) bool {
+	tuning := slices.ContainsFunc([]string{"-log-max", "-log-compress", "-batch-", "-ttl", "TTL", "-automatic-reload"}, func(part string) bool { return strings.Contains(e.Item, part) })
+	return e.Have != "" && !tuning && slices.ContainsFunc(guards, func(prefix string) bool { return strings.HasPrefix(e.Item, prefix) })
 }
 
 // otherEtcd reports whether the present and the future --etcd-servers have no host in common.

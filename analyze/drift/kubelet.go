@@ -2,6 +2,7 @@ package drift
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"maps"
 	"path"
@@ -51,8 +52,14 @@ var Kubelet = &analyze.Fact[*KubeletChange]{
 		if len(patches) == 0 {
 			out.After = after
 		}
-		out.Changes = slices.DeleteFunc(compareFields(now.Main(), stored), func(ch render.Change) bool {
-			return ownOfNode(c.Node(), ch) || Names(patches, path.Base(ch.Pointer))
+		have, want := fieldsOf(now.Main()), fieldsOf(stored)
+		if err := applyInstance(c.Node(), want); err != nil {
+			return nil, err
+		}
+		after.ContainerRuntimeEndpoint = want[endpointField]
+		out.Changes = slices.DeleteFunc(compareFields(have, want), func(ch render.Change) bool {
+			ownResolver := ch.Item == "resolvConf" && ch.Want == "" && ch.Have == "/run/systemd/resolve/resolv.conf" // kubeadm sets it on each node
+			return ownResolver || ch.Pointer == endpointField && sameSocket(ch.Have, ch.Want) || Names(patches, path.Base(ch.Pointer))
 		})
 		return out, nil
 	},
@@ -66,17 +73,32 @@ func Names(patches []*bundle.File, text string) bool {
 	})
 }
 
-// ownOfNode reports whether kubeadm sets a field on each node by itself.
-func ownOfNode(n *bundle.Node, ch render.Change) bool {
-	if ch.Item == "containerRuntimeEndpoint" {
-		_, err := n.Stat(kubelet.InstanceConfigPath)
-		return !bundle.IsAbsent(err)
+const endpointField = "/containerRuntimeEndpoint"
+
+// applyInstance lays the node's instance configuration over the fields of the ConfigMap, as kubeadm does.
+func applyInstance(n *bundle.Node, fields map[string]string) error {
+	f, err := n.Stat(kubelet.InstanceConfigPath)
+	if bundle.IsAbsent(err) {
+		return nil
+	} else if err != nil {
+		return err
 	}
-	return ch.Item == "resolvConf" && ch.Want == "" && ch.Have == "/run/systemd/resolve/resolv.conf"
+	y, err := yamlfile.Read(f)
+	if err == nil && len(y.Docs) > 0 && y.Docs[0].String(endpointField) != "" {
+		fields[endpointField] = y.Docs[0].String(endpointField)
+	}
+	return err
 }
 
-func compareFields(file, stored *yamlfile.Doc) (changes []render.Change) {
-	have, want := fieldsOf(file), fieldsOf(stored)
+// sameSocket reports whether two values of containerRuntimeEndpoint lead the kubelet to one socket.
+func sameSocket(a, b string) bool {
+	socket := func(endpoint string) string {
+		return strings.TrimPrefix(strings.TrimPrefix(cmp.Or(endpoint, "/run/containerd/containerd.sock"), "unix://"), "/var")
+	}
+	return socket(a) == socket(b)
+}
+
+func compareFields(have, want map[string]string) (changes []render.Change) {
 	all := maps.Clone(have)
 	maps.Copy(all, want)
 	for _, pointer := range slices.Sorted(maps.Keys(all)) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // podLists are what one pass over the pods gives.
@@ -50,6 +51,18 @@ func (s *Set) PodsWithClaims() List[corev1.Pod] {
 		return p.Status.Phase != corev1.PodSucceeded && p.Status.Phase != corev1.PodFailed &&
 			slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool { return v.PersistentVolumeClaim != nil })
 	})
+}
+
+// IsDrained reports a pod that kubectl drain has to evict: it is on a node, has not ended, and is no static pod or DaemonSet's.
+func IsDrained(p *corev1.Pod) bool {
+	owner := metav1.GetControllerOfNoCopy(p)
+	stays := p.Annotations[corev1.MirrorPodAnnotationKey] != "" || owner != nil && (owner.Kind == "DaemonSet" || owner.Kind == "Node")
+	return p.Spec.NodeName != "" && p.DeletionTimestamp == nil && p.Status.Phase != corev1.PodSucceeded && p.Status.Phase != corev1.PodFailed && !stays
+}
+
+// UnmanagedPods are the pods that a drain has to evict, and that have no controller.
+func (s *Set) UnmanagedPods() List[corev1.Pod] {
+	return Each(s, "pods", "", typed[corev1.Pod], func(p *corev1.Pod) bool { return IsDrained(p) && metav1.GetControllerOfNoCopy(p) == nil })
 }
 
 // FinishedPods are the heads of pods in phase Succeeded or Failed. Only the phase

@@ -19,20 +19,29 @@ type Pod struct {
 	Env   []Env
 
 	entry  *Entry
-	mirror bool // read from an exported mirror pod
-	script bool // a script starts the component, with flags that nobody sees here
+	source bundle.Ref // what it will be generated from; zero for a pod that is in its file
+	mirror bool       // read from an exported mirror pod
+	script bool       // a script starts the component, with flags that nobody sees here
 }
 
 // File is the manifest the pod was read from.
 func (p *Pod) File() *bundle.File { return p.entry.File }
 
 // Ref points at a value of the manifest.
-func (p *Pod) Ref(pointer string) bundle.Ref { return p.entry.Doc.Ref(pointer) }
+func (p *Pod) Ref(pointer string) bundle.Ref {
+	if !p.source.IsZero() {
+		return p.source
+	}
+	return p.entry.Doc.Ref(pointer)
+}
 
 // Rewritten returns the pod that the manifest would hold with other content. Its references
 // point into the file as it is.
-func (p *Pod) Rewritten(content *corev1.Pod) *Pod {
-	out := &Pod{Pod: *content, entry: p.entry}
+func (p *Pod) Rewritten(content *corev1.Pod) *Pod { return p.Generated(content, bundle.Ref{}) }
+
+// Generated is Rewritten with references that point at the source of the new content.
+func (p *Pod) Generated(content *corev1.Pod, source bundle.Ref) *Pod {
+	out := &Pod{Pod: *content, entry: p.entry, source: source}
 	out.parse()
 	return out
 }

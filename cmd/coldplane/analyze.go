@@ -326,7 +326,7 @@ func (f *analyzeFlags) options(e *env, g *globals) (o rules.Options, fail report
 	}
 	o.Options = analyze.Options{
 		Helper: helper,
-		AsOf:   o.AsOf, Target: o.Target, Now: e.now(), Params: cfg.Params, Domains: cfg.Domains, Jobs: f.jobs,
+		AsOf:   o.AsOf, Target: o.Target, LatestPatch: strings.Count(f.target, ".") == 1, Now: e.now(), Params: cfg.Params, Domains: cfg.Domains, Jobs: f.jobs,
 		Defect: func(what string, stack []byte) { log.Error(what, "stack", string(stack)) },
 	}
 	o.Version = toolVersion()

@@ -36,7 +36,7 @@ func TestGate(t *testing.T) {
 		"v1.37.2 --target 1.37 --gate --fail-on info": {exitFindings, "READY"},
 		"v1.35.4 --target 1.37 --gate --fail-on none": {exitFindings, "BLOCKED"},
 		"v1.35.4 --target 1.37 --fail-on none":        {exitOK, "BLOCKED"},
-		"v1.36.3 --target Next --gate":                {exitIncomplete, "INCOMPLETE  The upgrade to v1.37.0"},
+		"v1.36.3 --target Next --gate":                {exitIncomplete, "INCOMPLETE  The upgrade to v1.37 could"},
 		"v1.36.3 --target next --fail-on critical":    {exitOK, "INCOMPLETE"},
 		"log --target next --gate":                    {exitIncomplete, "does not show the cluster's version"},
 		"v1.37.2 --target 1.3 --gate":                 {exitFindings, "Choose a newer target"},
@@ -60,6 +60,27 @@ func TestFleetGate(t *testing.T) {
 		wantFleet(t, fleetCommand(t, source, dest, "--target", target, "--gate"), exitIncomplete, want.line)
 		if code, out, errs := command(t, "fleet", "report", dest, "--target", target, "--gate"); code != exitIncomplete || !strings.Contains(out, want.summary) {
 			t.Errorf("%s: exit %d:\n%s%s", target, code, out, errs)
+		}
+	}
+}
+
+func TestGateCoversTheCluster(t *testing.T) {
+	const corpus = "../../testdata/corpus/"
+	for input, want := range map[string]struct {
+		code int
+		says string
+	}{
+		corpus + "untouched-three":             {exitOK, "READY  The cluster can be upgraded to v1.35, with warnings"},
+		corpus + "untouched-three/cp1.tar.zst": {exitIncomplete, "not collected: cp2 and cp3"},
+		corpus + "lived-in-healthy":            {exitOK, "READY"}, // with the bundle of a worker
+	} {
+		if code, out, errs := command(t, "analyze", input, "--target", "next", "--gate"); code != want.code || !strings.Contains(strings.Join(strings.Fields(out), " "), strings.Join(strings.Fields(want.says), " ")) {
+			t.Errorf("%s: exit %d, want %+v:\n%s%s", input, code, want, out, errs)
+		}
+	}
+	for _, format := range []string{"checklist", "markdown"} {
+		if _, out, _ := command(t, "analyze", corpus+"lived-in-healthy", "--target", "1.35", "-o", format); !strings.Contains(out, "kubeadm='1.35.*'") || !strings.Contains(out, "kubectl drain w1.lab.test") {
+			t.Errorf("%s lacks the steps:\n%s", format, out)
 		}
 	}
 }

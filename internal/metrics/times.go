@@ -3,7 +3,6 @@ package metrics
 import (
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"coldplane/report"
@@ -29,19 +28,11 @@ func EvidenceTime(r *report.Report) time.Time {
 	return time.Time{}
 }
 
-// backupRule is the rule about the age of the backup.
-const backupRule = "RST106"
-
 // lastBackup is the time of the last write in the newest restorable backup, or the zero time.
-// A report has it only in the words of that rule's finding; TestPrometheusBackup in cmd/coldplane
-// holds the rule to them.
 func lastBackup(r *report.Report) (last time.Time) {
 	for _, f := range slices.Concat(r.Findings, r.Suppressed) {
-		if f.Rule != backupRule || len(f.Evidence) == 0 || !strings.Contains(f.Message, " is restorable") {
-			continue
-		}
-		if t, err := time.Parse("last write 2006-01-02 15:04:05Z07:00", f.Evidence[0].Excerpt); err == nil && t.After(last) {
-			last = t
+		if f.Args.BackedUp.After(last) {
+			last = f.Args.BackedUp
 		}
 	}
 	return last

@@ -23,15 +23,16 @@ const wideColumns = 160
 // other tables.
 func All() map[string]report.Renderer {
 	all := map[string]report.Renderer{
-		"text":     text.Write,
-		"wide":     wide,
-		"json":     func(w io.Writer, r *report.Report, _ report.Options) error { return jsonfmt.JSON(w, r) },
-		"yaml":     func(w io.Writer, r *report.Report, _ report.Options) error { return jsonfmt.YAML(w, r) },
-		"markdown": markdown.Write,
-		"sarif":    sarif.Write,
-		"junit":    junit.Write,
-		"html":     html.Write,
-		"csv":      csv.Table("findings"),
+		"text":      text.Write,
+		"wide":      wide,
+		"checklist": text.Checklist,
+		"json":      func(w io.Writer, r *report.Report, _ report.Options) error { return jsonfmt.JSON(w, r) },
+		"yaml":      func(w io.Writer, r *report.Report, _ report.Options) error { return jsonfmt.YAML(w, r) },
+		"markdown":  markdown.Write,
+		"sarif":     sarif.Write,
+		"junit":     junit.Write,
+		"html":      html.Write,
+		"csv":       csv.Table("findings"),
 	}
 	all[metrics.Format] = metrics.Write
 	for _, t := range csv.Tables() {

@@ -46,10 +46,10 @@ func (p pen) plan(v *planView) g.Node {
 		return nil
 	}
 	return p.section("plan", p.say.T("Upgrade plan"),
-		h.P(h.Class("big"), g.Text(cmp.Or(v.From, "?")+" → "+v.Target+": "), h.Strong(h.Class("st "+v.Class), g.Text(strings.ToUpper(p.say.T(v.Outcome()))))),
+		h.P(h.Class("big"), g.Text(cmp.Or(v.From, "?")+" → "+v.To()+": "), h.Strong(h.Class("st "+v.Class), g.Text(strings.ToUpper(p.say.T(v.Outcome()))))),
 		h.P(g.Text(v.Summary)),
 		p.named(p.say.T("Blocks the upgrade"), v.Stops),
-		p.named(p.say.T("Fix before the upgrade"), v.Settle),
+		p.named(p.say.T("Warnings"), v.Settle),
 		g.If(len(v.First) > 0, g.Group{h.H3(p.t("Before you begin")), p.steps(v.First)}),
 		g.Map(v.Stages, func(s report.PlanStage) g.Node {
 			name := p.say.T("Upgrade to %s", s.Version)

@@ -29,7 +29,8 @@ func Write(w io.Writer, r *report.Report, o report.Options) error {
 		p.findings()
 		p.waived()
 		p.gaps()
-		p.plan()
+	}
+	if p.plan(); o.Wide {
 		p.versions()
 	}
 	p.warnings(b.Warnings)

@@ -104,7 +104,7 @@ func inOrder(t *testing.T, r *report.Report, o report.Options, wants ...string) 
 
 // TestAudit holds what the block says of an upgrade and of an earlier report.
 func TestAudit(t *testing.T) {
-	brief := []string{"### BLOCKED: Do not upgrade to v1.38.0 now: the control plane is down.", "**Blocks the upgrade**", "(DIR102): cp1: ", "**Fix before the upgrade**", "(PKI102): cp2: ",
+	brief := []string{"### BLOCKED: Do not upgrade to v1.38.0 now: the control plane is down.", "**Blocks the upgrade**", "(DIR102): cp1: ", "**Warnings**", "(PKI102): cp2: ",
 		"**Since the baseline**", "the two are of different clusters", "1 new, 1 fixed, 1 no longer checked, 6 unchanged",
 		"**New**", "QRM112", "**Fixed**", "(CAP101) on cp1", "**No longer checked**", "(NOD103) on cp3"}
 	inOrder(t, reporttest.Audit(), report.Options{}, brief...)

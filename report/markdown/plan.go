@@ -18,7 +18,7 @@ func (p *printer) plan() {
 	if from == "" {
 		from = "?"
 	}
-	p.line("%s → %s: **%s**. %s", prose(from), prose(pl.Target), prose(strings.ToUpper(p.say.T(pl.Outcome()))), prose(pl.Summary))
+	p.line("%s → %s: **%s**. %s", prose(from), prose(pl.To()), prose(strings.ToUpper(p.say.T(pl.Outcome()))), prose(pl.Summary))
 	if len(pl.First) > 0 {
 		p.head(p.say.T("Before you begin"))
 		p.steps(pl.First)
@@ -39,7 +39,7 @@ func (p *printer) plan() {
 			p.command(s.Command, strings.Repeat(" ", len(lead)))
 		}
 	}
-	if len(pl.Rewrites) == 0 {
+	if len(pl.Rewrites) == 0 || !p.o.Wide {
 		return
 	}
 	p.head(p.say.T("What kubeadm rewrites"))

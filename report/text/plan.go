@@ -2,10 +2,22 @@ package text
 
 import (
 	"fmt"
+	"io"
 	"strings"
 
+	"coldplane/report"
 	"coldplane/report/internal/brief"
 )
+
+// Checklist writes the upgrade plan alone, and the usual report if there is no target.
+func Checklist(w io.Writer, r *report.Report, o report.Options) error {
+	if r.Plan == nil {
+		return Write(w, r, o)
+	}
+	p := newPrinter(w, r, o)
+	p.plan()
+	return p.w.Flush()
+}
 
 // plan prints the checklist of a pre-upgrade audit.
 func (p *printer) plan() {
@@ -18,9 +30,9 @@ func (p *printer) plan() {
 	if from == "" {
 		from = "?"
 	}
-	p.para(2, safe("  "), fmt.Sprintf("%s → %s: %s. %s", from, pl.Target, strings.ToUpper(p.say.T(pl.Outcome())), pl.Summary))
+	p.para(2, safe("  "), fmt.Sprintf("%s → %s: %s. %s", from, pl.To(), strings.ToUpper(p.say.T(pl.Outcome())), pl.Summary))
 	p.planFindings(p.say.T("Blocks the upgrade"), pl.Blockers)
-	p.planFindings(p.say.T("Fix before the upgrade"), pl.Warnings)
+	p.planFindings(p.say.T("Warnings"), pl.Warnings)
 	if len(pl.First) > 0 {
 		p.line("  %s", p.s.bold(p.say.T("Before you begin")))
 		p.steps(pl.First, 4)
@@ -41,7 +53,7 @@ func (p *printer) plan() {
 			p.command(s.Command, 4+len(lead))
 		}
 	}
-	if len(pl.Rewrites) > 0 {
+	if len(pl.Rewrites) > 0 && p.o.Wide {
 		p.line("  %s", p.s.bold(p.say.T("What kubeadm rewrites")))
 		for _, w := range pl.Rewrites {
 			p.para(4, safe("    "), w.Text())
@@ -56,7 +68,7 @@ func (p *printer) planFindings(head string, ids []string) {
 	p.line("  %s", p.s.bold(head))
 	for _, id := range ids {
 		if f := p.r.Find(id); f != nil {
-			p.para(4, safe("    "), f.Rule+" "+f.Message)
+			p.para(4, safe("    "), f.Rule+" "+strings.TrimPrefix(f.Node+": ", ": ")+f.Message)
 		}
 	}
 }

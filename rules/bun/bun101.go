@@ -22,6 +22,7 @@ import (
 	"coldplane/internal/evidence/distro"
 	"coldplane/internal/evidence/layout"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/function"
 	"coldplane/internal/model/kinedb"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -41,7 +42,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Wants: []analyze.Need{staticpod.Manifests, kubelet.File, running.Config, cri.OnNode, logs.OnNode, etcddb.OnNode, host.Machine},
-	Uses:  []analyze.Need{kinedb.OnNode},
+	Uses:  []analyze.Need{kinedb.OnNode, function.IsWorker},
 	Run:   evidenceMissing,
 })
 
@@ -79,7 +80,8 @@ func evidenceMissing(p *analyze.Pass) error {
 	if layoutErr != nil {
 		return layoutErr
 	}
-	if distribution.StaticPods != "" || err == nil {
+	worker, _ := function.IsWorker.In(p) // always there
+	if distribution.StaticPods != "" && !worker || err == nil {
 		check(bundle.KindManifests, err, true)
 	}
 	if distribution.Kubeadm {
@@ -97,7 +99,7 @@ func evidenceMissing(p *analyze.Pass) error {
 	}
 	if _, err := kinedb.OnNode.Try(p, n); err == nil {
 		have++
-	} else if m == nil || m.Component(staticpod.Etcd) != nil {
+	} else if m == nil && !worker || m != nil && m.Component(staticpod.Etcd) != nil {
 		_, err = etcddb.OnNode.Try(p, n)
 		check(bundle.KindStore, err, true)
 	}

@@ -16,7 +16,6 @@ import (
 	"coldplane/analyze/kubeadm/render"
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
-	"coldplane/analyze/staticpod"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/text/msg"
@@ -55,7 +54,7 @@ func Make(e *analyze.Engine, r *report.Report) *report.Plan {
 		p.plan.Summary = e.Render(msg.Text("The input does not show the cluster's version, so the next one is unknown. Pass the bundles of the control plane, or name a version with --target."))
 		return p.plan
 	}
-	p.r, p.target, p.plan.Target = r, t, "v"+t.String()
+	p.r, p.target, p.plan.Target, p.plan.LatestPatch = r, t, "v"+t.String(), e.LatestPatch()
 	if _, known := releases.KubeadmOf(t.Minor); !known && t.Minor < p.from.Minor { // such as 1.3, which YAML makes of 1.30
 		p.plan.State, p.plan.Blockers = report.PlanBlocked, ids(r.Findings, "UPG102")
 		p.plan.Summary = e.Render(msg.Sprintf("%s is older than the current version %s. Choose a newer target version.", p.plan.Target, p.plan.From))
@@ -90,47 +89,6 @@ type planner struct {
 	etcd    releases.Version // its oldest member; zero when unknown
 }
 
-// nodes finds the control-plane nodes and the workers, and what runs.
-func (p *planner) nodes() {
-	for _, n := range p.e.Set().Nodes {
-		r, err := running.OnNode.Get(p.e.Ctx(n))
-		if err != nil {
-			continue
-		}
-		if a := r.Of(staticpod.APIServer); a != nil {
-			p.control = append(p.control, &machine{name: n.Name, apiServer: a.Version})
-			if p.from.IsZero() || a.Version.Less(p.from) {
-				p.from = a.Version
-			}
-		}
-		if m := r.Of(staticpod.Etcd); m != nil {
-			if p.local = true; p.etcd.IsZero() || m.Less(p.etcd) {
-				p.etcd = m.Version
-			}
-		}
-	}
-	if p.from.IsZero() && p.cfg != nil {
-		p.from, _ = releases.Parse(p.cfg.KubernetesVersion)
-	}
-	if !p.from.IsZero() {
-		p.plan.From = "v" + p.from.String()
-	}
-	if os, err := running.Nodes.Get(p.e.Ctx(nil)); err == nil {
-		p.pkgs = packagesOf(os)
-		for _, o := range os {
-			i := slices.IndexFunc(p.control, func(m *machine) bool { return m.name == o.Name })
-			switch {
-			case i >= 0:
-				p.control[i].kubelet = o.Kubelet
-			case o.ControlPlane:
-				p.control = append(p.control, &machine{name: o.Name, kubelet: o.Kubelet})
-			default:
-				p.workers = append(p.workers, &machine{name: o.Name, kubelet: o.Kubelet})
-			}
-		}
-	}
-}
-
 // ids are those of a rule's findings.
 func ids(fs []report.Finding, rule string) []string {
 	out := []string{}
@@ -163,16 +121,16 @@ func (p *planner) first() {
 			dir = p.cfg.DataDir()
 		}
 		db := recipe.Quote(path.Join(dir, "before-upgrade.db"))
-		add(msg.Text("Take a snapshot of etcd on one healthy member and copy it off the node."), lines(shell.Kubeadm.DefineEtcdctl(), "etcdctl snapshot save "+db, "mv "+db+" /root/"))
-		add(msg.Text("Check that every etcd member is healthy and runs the same version. The upgrade restarts each member in turn, so all of them must be up."), "etcdctl endpoint health --cluster && etcdctl endpoint status --cluster -w table")
-		add(msg.Text("Check that /etc/kubernetes/tmp has space for kubeadm's copy of the etcd data directory. Remove old kubeadm-backup-* directories."), "df -h /etc/kubernetes; du -sh "+recipe.Quote(dir)+" /etc/kubernetes/tmp")
+		add(msg.Text("Take a snapshot of etcd on one healthy member and copy it off the node. This needs crictl, from the package cri-tools."), lines(shell.Kubeadm.DefineEtcdctl(), "etcdctl snapshot save "+db, "mv "+db+" /root/"))
+		add(msg.Text("Check that every etcd member is healthy and runs the same version. The upgrade restarts each member in turn, so all of them must be up."),
+			lines(shell.Kubeadm.DefineEtcdctl(), "etcdctl endpoint health --cluster && etcdctl endpoint status --cluster -w table"))
+		add(msg.Text("Check that /etc/kubernetes/tmp has space for kubeadm's copy of the etcd data directory. Remove old kubeadm-backup-* directories."), "df -h /etc/kubernetes; du -sh "+recipe.Quote(dir)+" /etc/kubernetes")
 	}
 	add(msg.Text("Back up the certificates, kubeconfigs and manifests of every control-plane node to another machine."), "tar -C / -czf /root/etc-kubernetes.tgz etc/kubernetes")
 	add(msg.Text("Check that no certificate expires during the upgrade window."), "kubeadm certs check-expiration")
-	if text := p.budgets(); text != "" {
-		add(text, "kubectl get pdb -A")
+	if unseen := p.unseenWorkers(); len(unseen) > 0 && p.from.Minor < 35 && p.target.Minor >= 35 {
+		add(msg.Sprintf("Check that this prints cgroup2fs on the workers that were not collected: %s. With cgroup v1, the new kubelet starts only if failCgroupV1 is false.", msg.List(unseen, 10)), "stat -fc %T /sys/fs/cgroup")
 	}
-	add(msg.Text("Check that no PodDisruptionBudget or webhook with failurePolicy: Fail blocks draining the nodes."), "kubectl get pdb -A; kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations")
 }
 
 // stages are the minors on the way, none left out.
@@ -186,7 +144,7 @@ func (p *planner) stages() {
 	}
 	etcd := p.etcd
 	for last := min(p.target.Minor, m+maxMinors-1); m <= last; m++ {
-		l := legTo(m, p.target)
+		l := p.legTo(m)
 		st := report.PlanStage{Version: l.title, Steps: []report.PlanStep{}}
 		if p.local && p.cfg != nil && !p.cfg.External() {
 			st.Etcd = render.EtcdTag(m, fmt.Sprintf("v1.%d.0", m), &p.cfg.ClusterConfiguration)
@@ -194,7 +152,7 @@ func (p *planner) stages() {
 		}
 		st.Steps = append(st.Steps, p.nodeSteps(l)...)
 		if m == last && m < p.target.Minor {
-			st.Steps = append(st.Steps, report.PlanStep{Text: p.e.Render(msg.Sprintf("Repeat for each minor version up to %s.", p.plan.Target))})
+			st.Steps = append(st.Steps, report.PlanStep{Text: p.e.Render(msg.Sprintf("Repeat for each minor version up to %s.", p.plan.To()))})
 		}
 		p.plan.Stages = append(p.plan.Stages, st)
 	}
@@ -215,47 +173,7 @@ func (p *planner) etcdFirst(from releases.Version, tag string) (steps []report.P
 	return steps, to
 }
 
-// nodeSteps take every node to one minor: control plane first, one at a time.
-func (p *planner) nodeSteps(l leg) []report.PlanStep {
-	var out []report.PlanStep
-	add := func(node string, text msg.Text, command string) {
-		out = append(out, report.PlanStep{Node: node, Text: p.e.Render(text), Command: command})
-	}
-	if c := p.pkgs.source(l.minor); c != "" {
-		add("", msg.Sprintf("Switch every node to the package repository for 1.%d. Each minor version has its own repository.", l.minor), c)
-	}
-	// An upgrade that was begun goes on: where a node has the new version, the
-	// others follow it.
-	applied := slices.ContainsFunc(p.control, func(m *machine) bool { return l.done(m.apiServer) })
-	if p.cfg != nil {
-		v, ok := releases.Parse(p.cfg.KubernetesVersion)
-		applied = applied && ok && l.done(v)
-	}
-	for _, m := range p.control {
-		switch {
-		case l.done(m.apiServer):
-		case !applied:
-			add(m.name, msg.Sprintf("Install kubeadm 1.%d, review its upgrade plan, then apply it.", l.minor), l.first(p.pkgs))
-			applied = true
-		default:
-			add(m.name, msg.Sprintf("Wait until the previous node is Ready and every etcd member is healthy. Then install kubeadm 1.%d and upgrade this node.", l.minor), l.next(p.pkgs))
-		}
-		if !l.done(m.kubelet) {
-			add(m.name, msg.Sprintf("Drain the node and upgrade its kubelet and kubectl to 1.%d.", l.minor), l.kubelet(p.pkgs, m.name))
-		}
-	}
-	var workers []string
-	for _, m := range p.workers {
-		if !l.done(m.kubelet) {
-			workers = append(workers, m.name)
-		}
-	}
-	if len(workers) > 0 {
-		add("", msg.Sprintf("Upgrade the workers, a few at a time: %s. Draining deletes the data in emptyDir volumes.", msg.List(workers, 10)), l.worker(p.pkgs, workers[0]))
-	}
-	add("", msg.Text("Check that every node is Ready on the new version and all kube-system pods are running before you continue."), "kubectl get nodes -o wide; kubectl -n kube-system get pods")
-	return out
-}
+func lines(l ...string) string { return strings.Join(l, "\n") }
 
 // rewrites lists what kubeadm of the target writes differently.
 func (p *planner) rewrites() {

@@ -1,6 +1,7 @@
 package plan_test
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -60,11 +61,11 @@ func TestPlan(t *testing.T) {
 	if p.Stages[0].Etcd != "3.6.8-0" || p.Stages[1].Etcd != "3.7.0-0" || p.Stages[1].Version != "v1.37.2" {
 		t.Errorf("stages %+v", p.Stages)
 	}
-	if s := p.Stages[0].Steps; len(s) != 7 || s[0].Node != "cp1" || s[2].Node != "cp2" || !strings.HasSuffix(s[2].Command, "\nkubeadm upgrade node") {
+	if s := p.Stages[0].Steps; len(s) != 10 || s[0].Node != "cp1" || s[3].Node != "cp2" || !strings.HasSuffix(s[3].Command, "\nkubeadm upgrade node") {
 		t.Errorf("steps %+v", s)
 	}
 	// kubeadm 1.36 leaves etcd at 3.6.8; the way to 3.7 goes over a safe patch.
-	if s := p.Stages[1].Steps; len(s) != 12 || !strings.Contains(s[1].Text, "at or above 3.6.11") || s[5].Node != "cp1" {
+	if s := p.Stages[1].Steps; len(s) != 15 || !strings.Contains(s[1].Text, "at or above 3.6.11") || s[5].Node != "cp1" {
 		t.Errorf("steps %+v", s)
 	}
 	hand := 0
@@ -101,7 +102,8 @@ func TestBegun(t *testing.T) {
 	for _, s := range p.Stages[0].Steps {
 		got = append(got, s.Node+" "+s.Command[strings.LastIndexByte(s.Command, '\n')+1:])
 	}
-	want := []string{"cp1 kubectl uncordon cp1", "cp2 kubeadm upgrade node", "cp2 kubectl uncordon cp2", "cp3 kubeadm upgrade node", "cp3 kubectl uncordon cp3",
+	const restart = " systemctl daemon-reload && systemctl restart kubelet"
+	want := []string{"cp1" + restart, "cp1 kubectl uncordon cp1", "cp2 kubeadm upgrade node", "cp2" + restart, "cp2 kubectl uncordon cp2", "cp3 kubeadm upgrade node", "cp3" + restart, "cp3 kubectl uncordon cp3",
 		" kubectl get nodes -o wide; kubectl -n kube-system get pods"}
 	if !slices.Equal(got, want) {
 		t.Errorf("steps %q", got)
@@ -145,5 +147,31 @@ func TestReached(t *testing.T) {
 func TestNextMinor(t *testing.T) {
 	if r := audit(t, "ha", report.NextMinor, func(f map[string][]byte) { clean(t, f) }); r.Target != "v1.37.0" || r.Plan.State != report.PlanReady || r.Plan.Reached {
 		t.Errorf("%s: %+v", r.Target, r.Plan)
+	}
+}
+
+func TestANodeThatWasNotCollected(t *testing.T) {
+	p := audit(t, "ha", "v1.37.2", func(f map[string][]byte) {
+		clean(t, f)
+		maps.DeleteFunc(f, func(path string, _ []byte) bool { return strings.HasPrefix(path, "nodes/cp3/") })
+	}).Plan
+	if p.State != report.PlanUnknown || !slices.Equal(p.Uncollected, []string{"cp3"}) {
+		t.Errorf("%s: %s", p.State, p.Summary)
+	}
+}
+
+func TestOnlyAHostWithCgroupV1SkipsItsVerification(t *testing.T) {
+	p := audit(t, "ha", report.NextMinor, func(f map[string][]byte) {
+		clean(t, f)
+		f["nodes/cp2/host/node.json"] = []byte(`{"hostname": "cp2", "kernel": "6.8.0", "cgroupV2": false, "swaps": []}`)
+	}).Plan
+	var got []string
+	for _, s := range p.Stages[0].Steps {
+		if last := s.Command[strings.LastIndexByte(s.Command, '\n')+1:]; strings.HasPrefix(last, "kubeadm upgrade") {
+			got = append(got, last)
+		}
+	}
+	if want := []string{`kubeadm upgrade apply "$(kubeadm version -o short)"`, "kubeadm upgrade node --ignore-preflight-errors=SystemVerification", "kubeadm upgrade node"}; !slices.Equal(got, want) {
+		t.Errorf("got %q", got)
 	}
 }

@@ -23,7 +23,7 @@ kind: Node
 metadata: {name: cp%d, labels: {node-role.kubernetes.io/control-plane: ""}}
 status:
   conditions: [{type: Ready, status: "True", reason: KubeletReady}]
-  nodeInfo: {kubeletVersion: v1.36.3, containerRuntimeVersion: "containerd://2.1.4"}
+  nodeInfo: {kubeletVersion: v1.36.3, containerRuntimeVersion: "containerd://2.2.0"}
 end
 `, i)
 	}
@@ -79,7 +79,7 @@ func TestKnownPath(t *testing.T) {
 	})
 	n := 0
 	for _, f := range r.Findings {
-		if f.Rule == "UPG401" && f.Severity == report.High && strings.Contains(f.Message, "etcd 3.6.8 is older than 3.6.11") {
+		if f.Rule == "UPG401" && f.Severity == report.Medium && strings.Contains(f.Message, "etcd 3.6.8 is older than 3.6.11") {
 			n++
 		} else if f.Severity.AtLeast(report.Medium) {
 			t.Errorf("%s %s: %s", f.Rule, f.Severity, f.Message)

@@ -72,7 +72,7 @@ func (p *planner) judge() {
 	if pl.Incident = p.incident(); pl.Reached && pl.Incident == "" && !p.lacksInput() {
 		text := msg.Sprintf("The cluster already runs %s, so there is nothing to upgrade.", pl.From)
 		if asked, _ := releases.Parse(pl.Target); asked.Minor < p.from.Minor {
-			text = msg.Sentences(text, msg.Sprintf("The UPG findings are about a downgrade to %s.", pl.Target))
+			text = msg.Sprintf("The cluster already runs %s: there is nothing to upgrade, and a downgrade to %s is not supported.", pl.From, pl.To())
 		}
 		pl.State, pl.Summary = report.PlanReady, p.e.Render(text)
 		return
@@ -95,27 +95,34 @@ func (p *planner) judge() {
 	if state := p.r.Verdict.UserPlane; state == report.PlaneDown || state == report.PlaneDegraded {
 		workloads = msg.Text("Some workloads are not ready, and draining a node may take more of them down.")
 	}
-	switch {
+	switch to := pl.To(); {
 	case pl.Incident != "":
-		pl.State, lead = report.PlanBlocked, msg.Sentences(msg.Sprintf("Do not upgrade to %s during an incident.", pl.Target), msg.Plain(pl.Incident))
+		pl.State, lead = report.PlanBlocked, msg.Sentences(msg.Sprintf("Do not upgrade to %s during an incident.", to), msg.Plain(pl.Incident))
 	case len(pl.Blockers) > 0:
-		pl.State, lead = report.PlanBlocked, msg.Count(len(pl.Blockers), "%d finding blocks the upgrade to %s.", "%d findings block the upgrade to %s.", pl.Target)
+		pl.State, lead = report.PlanBlocked, msg.Sprintf("The upgrade to %s is blocked by %s.", to, msg.List(p.rulesOf(pl.Blockers), 4))
 	case gaps != "":
-		pl.State, lead = report.PlanUnknown, msg.Sprintf("The upgrade to %s could not be fully checked.", pl.Target)
-		if n := len(pl.Warnings); n > 0 {
-			gaps = msg.Sentences(gaps, msg.Count(n, "%d finding needs action before the upgrade.", "%d findings need action before the upgrade."))
-		}
+		pl.State, lead = report.PlanUnknown, msg.Sprintf("The upgrade to %s could not be fully checked.", to)
 	case len(pl.Warnings) > 0:
-		pl.State, lead = report.PlanWarnings, msg.Count(len(pl.Warnings), "Fix %d finding first, then upgrade to %s.", "Fix %d findings first, then upgrade to %s.", pl.Target)
+		pl.State, lead = report.PlanWarnings, msg.Sprintf("The cluster can be upgraded to %s, with warnings.", to)
 	case workloads != "":
-		pl.State, lead = report.PlanWarnings, msg.Sprintf("The cluster can be upgraded to %s.", pl.Target)
+		pl.State, lead = report.PlanWarnings, msg.Sprintf("The cluster can be upgraded to %s.", to)
 	default:
-		pl.State, lead = report.PlanReady, msg.Sprintf("The cluster can be upgraded to %s.", pl.Target)
+		pl.State, lead = report.PlanReady, msg.Sprintf("The cluster can be upgraded to %s.", to)
 	}
 	if p.target.Compare(p.from) == 0 {
 		current = msg.Sprintf("The control plane already runs %s.", pl.From)
 	}
 	pl.Summary = p.e.Render(msg.Sentences(lead, current, gaps, workloads, p.waived()))
+}
+
+// rulesOf returns the rules that have made some findings.
+func (p *planner) rulesOf(ids []string) (rules []string) {
+	for _, id := range ids {
+		if rule := p.r.Find(id).Rule; !slices.Contains(rules, rule) {
+			rules = append(rules, rule)
+		}
+	}
+	return rules
 }
 
 // gaps adds the skipped checks to the plan and describes what the audit could not cover.
@@ -124,6 +131,9 @@ func (p *planner) gaps() msg.Text {
 	var parts []msg.Text
 	if _, known := releases.KubeadmOf(p.target.Minor); !known {
 		parts = append(parts, msg.Sprintf("This version of coldplane has no release data for Kubernetes 1.%d (its latest is 1.%d).", p.target.Minor, releases.NewestMinor()))
+	}
+	if absent := p.plan.Uncollected; len(absent) > 0 {
+		parts = append(parts, msg.Count(len(absent), "%d control plane node was not collected: %s.", "%d control plane nodes were not collected: %s.", msg.List(absent, 8)))
 	}
 	skipped := skippedChecks(p.r.Results)
 	switch {

@@ -34,9 +34,9 @@ func TestState(t *testing.T) {
 		waive    = func(p *planner) { p.r.Findings, p.r.Suppressed = nil, p.r.Findings }
 	)
 	const (
-		blocked    = `1 finding blocks the upgrade to T\.`
+		blocked    = `The upgrade to T is blocked by [A-Z]{3}\d{3}\.`
 		incomplete = `The upgrade to T could not be fully checked\. `
-		fixFirst   = `Fix 1 finding first, then upgrade to T\.`
+		warned     = `The cluster can be upgraded to T, with warnings\.`
 		oneSkipped = `1 upgrade check was skipped\.`
 	)
 	type testCase struct {
@@ -46,23 +46,24 @@ func TestState(t *testing.T) {
 	}
 	cases := []testCase{
 		{"clean", nil, report.PlanReady, `The cluster can be upgraded to T\.`},
-		{"warning", []change{warning}, report.PlanWarnings, fixFirst},
+		{"warning", []change{warning}, report.PlanWarnings, warned},
 		{"neither audit log nor metrics", []change{func(p *planner) {
 			i := slices.IndexFunc(p.r.Results, func(r report.Result) bool { return r.Rule == "UPG206" })
 			p.r.Results[i].Outcome = report.Unknown
 		}}, report.PlanReady, `The cluster can be upgraded to T\.`},
-		{"retired API in use", []change{finding("UPG202", report.High)}, report.PlanWarnings, fixFirst},
-		{"unknown field", []change{finding("UPG302", report.Medium)}, report.PlanWarnings, fixFirst},
+		{"retired API in use", []change{finding("UPG202", report.High)}, report.PlanWarnings, warned},
+		{"unknown field", []change{finding("UPG302", report.Medium)}, report.PlanWarnings, warned},
 		{"waived", []change{warning, waive}, report.PlanReady, `The cluster .* 1 waived finding is not counted\.`},
 		{"skipped", []change{skipped}, report.PlanUnknown, incomplete + oneSkipped},
 		{"check crashed", []change{result(report.Errored)}, report.PlanUnknown, incomplete + oneSkipped},
 		{"partly checked", []change{result(report.Fail, report.Gap{Reason: string(bundle.Undecided)})}, report.PlanUnknown, incomplete + oneSkipped},
-		{"optional input missing", []change{result(report.Fail, report.Gap{Reason: string(bundle.NotCollected)}), warning}, report.PlanWarnings, fixFirst},
+		{"optional input missing", []change{result(report.Fail, report.Gap{Reason: string(bundle.NotCollected)}), warning}, report.PlanWarnings, warned},
 		{"not selected", []change{leftOut}, report.PlanUnknown, incomplete + `2 upgrade checks were skipped\.`},
-		{"skipped and warning", []change{skipped, warning}, report.PlanUnknown, incomplete + oneSkipped + ` 1 finding needs action before the upgrade\.`},
+		{"skipped and warning", []change{skipped, warning}, report.PlanUnknown, incomplete + oneSkipped},
+		{"nodes not collected", []change{func(p *planner) { p.plan.Uncollected = []string{"cp2", "cp3"} }}, report.PlanUnknown, incomplete + `2 control plane nodes were not collected: cp2 and cp3\.`},
 		{"missing input", []change{finding("BUN101", report.Medium)}, report.PlanUnknown, incomplete + `Some input is missing or unreadable\.`},
 		{"unknown target", []change{future}, report.PlanUnknown, incomplete + `.* no release data for Kubernetes 1\.99 .*`},
-		{"unknown target and warning", []change{future, warning}, report.PlanUnknown, incomplete + `.*1\.99 .* 1 finding needs action.*`},
+		{"unknown target and warning", []change{future, warning}, report.PlanUnknown, incomplete + `.*1\.99 .*`},
 		{"critical", []change{finding("CAP101", report.Critical), warning}, report.PlanBlocked, blocked},
 		{"critical and skipped", []change{finding("UPG201", report.Critical), skipped}, report.PlanBlocked, blocked + " " + oneSkipped},
 		{"old kubelet on a cordoned node", []change{finding("UPG103", report.Low)}, report.PlanBlocked, blocked},
@@ -71,7 +72,7 @@ func TestState(t *testing.T) {
 		{"another check crashed", []change{func(p *planner) {
 			p.r.Results = append(p.r.Results, report.Result{Rule: "STA206", Outcome: report.Errored})
 		}}, report.PlanUnknown, incomplete + oneSkipped},
-		{"a webhook that is not in the way", []change{finding("ADM101", report.High), webhook}, report.PlanWarnings, fixFirst},
+		{"a webhook that is not in the way", []change{finding("ADM101", report.High), webhook}, report.PlanWarnings, warned},
 		{"a webhook in the way", []change{finding("ADM101", report.Critical), webhook}, report.PlanBlocked, `Do not upgrade .*`},
 		{"incident", []change{incident}, report.PlanBlocked, `Do not upgrade to T during an incident\. The control plane is down\.`},
 	}

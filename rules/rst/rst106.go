@@ -79,7 +79,11 @@ func backupAge(p *analyze.Pass) error {
 		text = msg.Sentences(text, msg.Sprintf("Restoring %s %s.", r.Snapshot.File.Path, r.Message()))
 		evidence = append(evidence, changes(r)...)
 	}
-	p.Report(analyze.Finding{Node: at.node, Subject: "backup", Severity: sev, Text: text, Evidence: evidence})
+	f := analyze.Finding{Node: at.node, Subject: "backup", Severity: sev, Text: text, Evidence: evidence}
+	if usable(at) {
+		f.Args.BackedUp = newest.UTC()
+	}
+	p.Report(f)
 	return nil
 }
 

@@ -250,6 +250,11 @@ func volumes(p *analyze.Pass, pod *staticpod.Pod) {
 		switch t := *v.HostPath.Type; {
 		case t == corev1.HostPathFile && bundle.IsAbsent(err) && listed(p.Node(), v.HostPath.Path) && !strings.HasSuffix(v.HostPath.Path, ".key") && !leftOut(p, v.HostPath.Path):
 			what = msg.Sprintf("Pod %s cannot start because %s does not exist. It is mounted as a hostPath of type File.", pod.Name, v.HostPath.Path)
+		case t == corev1.HostPathDirectory && bundle.IsAbsent(err) && listed(p.Node(), v.HostPath.Path) && !leftOut(p, v.HostPath.Path):
+			what = msg.Sprintf("Pod %s cannot start because %s does not exist. It is mounted as a hostPath of type Directory.", pod.Name, v.HostPath.Path)
+		case (t == corev1.HostPathDirectory || t == corev1.HostPathFile) && err != nil && pod.Component() != "":
+			p.Unknown(bundle.KindFiles, p.Node(), bundle.NotCollected, v.HostPath.Path)
+			continue
 		case t == corev1.HostPathFile && err == nil && f.Mode.IsDir():
 			what = msg.Sprintf("Pod %s cannot start because %s is a directory. It is mounted as a hostPath of type File.", pod.Name, v.HostPath.Path)
 		case t == corev1.HostPathFileOrCreate && err == nil && f.Mode.IsRegular() && f.Size == 0 && !namedByFlag(pod, v.HostPath.Path):

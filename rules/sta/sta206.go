@@ -64,7 +64,7 @@ func handEdits(p *analyze.Pass) error {
 			p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, c.Name+" is started by a script, so its flags are not in the manifest")
 			continue
 		}
-		breaks := func(e render.Change) bool { return c.Breaks(e) || overQuota(p, c, e) }
+		breaks := func(e render.Change) bool { return c.Breaks(e) || drift.LosesGuard(e) || overQuota(p, c, e) }
 		if len(c.Patched) > 0 {
 			p.Unknown(bundle.KindFiles, p.Node(), bundle.Undecided, c.Name+": "+msg.Count(len(edits), "%d difference may come from the patch %s", "%d differences may come from the patch %s", c.Patched[0].Origin).String())
 			if edits = slices.DeleteFunc(edits, func(e render.Change) bool { return !breaks(e) || patched(c, e) }); len(edits) == 0 {

@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/model/function"
 	"coldplane/report"
 )
 
@@ -53,6 +54,11 @@ func current(p *analyze.Pass, cfg *kubeadm.Config) (v releases.Version, ref bund
 		}
 	}
 	return v, ref, ok
+}
+
+func isWorker(p *analyze.Pass) bool {
+	worker, _ := function.IsWorker.In(p) // always there
+	return worker
 }
 
 func steps(s ...report.Step) []report.Step { return s }

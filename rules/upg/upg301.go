@@ -2,10 +2,10 @@ package upg
 
 import (
 	"path"
+	"slices"
 	"strings"
 
 	"coldplane/analyze"
-	"coldplane/analyze/drift"
 	"coldplane/analyze/kubelet"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
@@ -15,6 +15,7 @@ import (
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
+	"coldplane/rules/internal/upgraded"
 	"coldplane/rules/said"
 )
 
@@ -35,7 +36,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Wants:    []analyze.Need{running.Config, running.KubeletConfig, running.OnNode, staticpod.Manifests, kubelet.CommandLine, kubelet.File},
-	Uses:     []analyze.Need{drift.Kubelet},
+	Uses:     []analyze.Need{upgraded.KubeletFile, upgraded.KubeletFlags},
 	Run:      rejected,
 	Fallback: behind(rollbacks, said.In()),
 })
@@ -93,11 +94,12 @@ func rejected(p *analyze.Pass) error {
 			conf = nil
 		}
 		seen = seen || ferr == nil || cerr == nil
-		kept := running.KubeletTokens(flags, kubeletAfter(p, n))
+		flagsAfter, _ := upgraded.KubeletFlags.Try(p, n) // nil where the present ones are
+		confAfter, _ := upgraded.KubeletFile.Try(p, n)
+		kept := running.KubeletTokens(flagsAfter, confAfter)
 		for _, tok := range running.KubeletTokens(flags, conf) {
 			sev, more := report.Critical, msg.Text("The kubelet will not start with it after the upgrade.")
-			if !among(kept, tok) || tok.Name == "pod-infra-container-image" && tok.Ref.Origin == kubelet.FlagsEnvPath && minor >= 35 {
-				// kubeadm replaces config.yaml, and from 1.35 takes that flag out of its own file.
+			if !among(slices.DeleteFunc(slices.Clone(kept), func(k running.Token) bool { return k.Source == running.InKubeletFlags && k.Ref != tok.Ref }), tok) {
 				sev, more = report.Low, msg.Text("kubeadm upgrade node will remove it from this file.")
 			}
 			reject(p, n, tok, minor, sev, more)
@@ -156,7 +158,9 @@ func reject(p *analyze.Pass, n *bundle.Node, t running.Token, minor int, sev rep
 		Evidence: []analyze.Evidence{analyze.See(t.Ref, t.Text)},
 		Fix:      rejectSteps(t),
 	}
-	if n != nil && dispensable(t) {
+	if sev == report.Low {
+		f.Fix = steps(report.Step{Text: "Leave the file as it is. kubeadm changes it during the upgrade."})
+	} else if n != nil && dispensable(t) {
 		f.Args.Change = report.Change{Op: report.RemoveFlag, Path: t.Ref.Origin, Flag: t.Name}
 	}
 	p.Report(f)

@@ -8,7 +8,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"coldplane/analyze/kubeadm"
-	"coldplane/analyze/staticpod"
+	"coldplane/rules/internal/upgraded"
 )
 
 // fields are those of ClusterConfiguration by the place of their parent, as kubeadm's
@@ -33,9 +33,6 @@ var fields = map[string]string{
 
 const volumeFields = "name hostPath mountPath readOnly pathType"
 
-// sections are the places of the static pods in a ClusterConfiguration.
-var sections = map[string]string{staticpod.APIServer: "/apiServer", staticpod.ControllerManager: "/controllerManager", staticpod.Scheduler: "/scheduler", staticpod.Etcd: "/etcd/local"}
-
 // mistypedArgs returns the pointers to the extraArgs that kubeadm cannot decode. They are a map up
 // to v1beta3 and a list since, and their values are strings.
 func mistypedArgs(cfg *kubeadm.Config, asMap bool) (out []string) {
@@ -43,8 +40,8 @@ func mistypedArgs(cfg *kubeadm.Config, asMap bool) (out []string) {
 	unquoted = func(n *yaml.Node) bool {
 		return n.Tag == "!!int" || n.Tag == "!!bool" || n.Tag == "!!float" || slices.ContainsFunc(n.Content, unquoted)
 	}
-	for _, name := range sortedKeys(sections) {
-		at := sections[name] + "/extraArgs"
+	for _, name := range sortedKeys(upgraded.Sections) {
+		at := upgraded.Sections[name] + "/extraArgs"
 		if n := cfg.Doc.At(at); n != nil && n.Tag != "!!null" && ((n.Kind == yaml.MappingNode) != asMap || unquoted(n)) {
 			out = append(out, at)
 		}

@@ -23,7 +23,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Doc: analyze.Doc{
 		Title: "The upgrade will overwrite settings of the kubelet",
 		Why: "kubeadm upgrade replaces /var/lib/kubelet/config.yaml with the kubelet-config ConfigMap, without a warning. The change takes effect when the kubelet restarts. " +
-			"With another CPU or memory manager policy the kubelet does not start, and with another cgroup driver or static pod directory it loses its pods.",
+			"With another CPU or memory manager policy the kubelet does not start, and with another cgroup driver, runtime socket or static pod directory it loses its pods. " +
+			"The socket is taken from instance-config.yaml, if the node has that file.",
 		Fix:   "Put settings for all nodes into the kubelet-config ConfigMap. Put those of one node into kubeletconfiguration.yaml in the directory that you pass to kubeadm upgrade --patches.",
 		Links: []string{"https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-reconfigure/"},
 		Since: "v0.2",
@@ -52,17 +53,26 @@ func kubeletSettings(p *analyze.Pass) error {
 	for _, c := range k.Changes {
 		items, parts = append(items, c.Item), append(parts, kubeletChange(c))
 		f.Evidence = append(f.Evidence, analyze.See(k.Now.Main().Ref(c.Pointer), c.Item+": "+cmp.Or(c.Have, "not set")))
-		if usual, vital := vitalFields[c.Item]; vital && cmp.Or(c.Have, usual) != cmp.Or(c.Want, usual) {
+		if c.Item == "containerRuntimeEndpoint" && !flagged(p, "container-runtime-endpoint") {
+			f.Severity, f.Fix = report.Critical, append(f.Fix, look.Do(msg.Sprintf("Set containerRuntimeEndpoint in %s to the socket in use. kubeadm takes it from there.", kubelet.InstanceConfigPath)))
+		} else if usual, vital := vitalFields[c.Item]; drift.LosesGuard(c) || vital && cmp.Or(c.Have, usual) != cmp.Or(c.Want, usual) {
 			f.Severity, f.Fix = report.Critical, append(f.Fix, look.Do(msg.Sprintf("Do not upgrade until kubeadm keeps %s.", c.Item)))
 		} else if c.Have != "" && f.Severity == report.Low {
 			f.Severity = report.Medium
 		}
 	}
-	f.Text = msg.Sprintf("The upgrade will overwrite %s in the kubelet's config.yaml. With the kubelet-config ConfigMap, %s.", msg.List(items, 3), msg.Join(parts, "; "))
+	f.Text = msg.Sprintf("The upgrade will overwrite %s in the kubelet's config.yaml. With kubeadm's configuration, %s.", msg.List(items, 3), msg.Join(parts, "; "))
 	f.Fix = append(f.Fix, look.Kubeadm("Add the settings that you want to keep to the kubelet-config ConfigMap, or for one node to a kubeletconfiguration patch.",
 		"kubectl -n kube-system get configmap kubelet-config -o yaml"))
 	p.Report(f)
 	return nil
+}
+
+// flagged reports that the kubelet has a flag, which wins over its configuration.
+func flagged(p *analyze.Pass, name string) bool {
+	flags, _ := kubelet.CommandLine.Try(p, p.Node()) // nil has none
+	_, ok := flags.Get(name)
+	return ok
 }
 
 func kubeletChange(c render.Change) msg.Text {
@@ -70,13 +80,4 @@ func kubeletChange(c render.Change) msg.Text {
 		return msg.Sprintf("%s (%s) is added", c.Item, c.Want)
 	}
 	return c.Message()
-}
-
-// kubeletAfter returns the configuration with which a node's kubelet starts after the upgrade, or nil.
-func kubeletAfter(p *analyze.Pass, n *bundle.Node) *kubelet.Config {
-	if k, err := drift.Kubelet.Try(p, n); err == nil {
-		return k.After
-	}
-	cfg, _ := kubelet.File.Try(p, n)
-	return cfg
 }

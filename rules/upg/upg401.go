@@ -22,7 +22,7 @@ import (
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "UPG401", Name: "etcd-below-floor-for-next-minor", Scope: analyze.PerCluster, Audit: true,
-	Severities: []report.Severity{report.Critical, report.High, report.Low},
+	Severities: []report.Severity{report.Critical, report.High, report.Medium, report.Low},
 	Component:  component.Etcd,
 	Latent:     true,
 	Doc: analyze.Doc{
@@ -97,8 +97,12 @@ func etcdFloor(p *analyze.Pass) error {
 		}
 		switch {
 		case v.Less(floor):
-			p.Report(analyze.Finding{Node: n, Subject: "etcd", Severity: report.High, Evidence: ev, Fix: patchFirst(advised, to),
-				Text: msg.Sentences(msg.Sprintf("etcd %s is older than %s, the minimum for a safe upgrade to 3.%d.", v.Version, floor, to.Minor), advice(toText, floor, advised), comparison(p, n))})
+			sev, stock := report.High, stockEtcd(r)
+			if stock != "" {
+				sev = report.Medium
+			}
+			p.Report(analyze.Finding{Node: n, Subject: "etcd", Severity: sev, Evidence: ev, Fix: patchFirst(advised, to),
+				Text: msg.Sentences(msg.Sprintf("etcd %s is older than %s, the minimum for a safe upgrade to 3.%d.", v.Version, floor, to.Minor), advice(toText, floor, advised), stock, comparison(p, n))})
 		case v.Less(advised):
 			p.Report(analyze.Finding{Node: n, Subject: "etcd", Severity: report.Low, Evidence: ev, Fix: patchFirst(advised, to),
 				Text: msg.Sprintf("etcd %s is older than %s, which the etcd documentation recommends before an upgrade to 3.%d.", v.Version, advised, to.Minor)})
@@ -108,6 +112,19 @@ func etcdFloor(p *analyze.Pass) error {
 		p.Unknown(bundle.KindManifests, nil, bundle.NotCollected, "the etcd version is unknown")
 	}
 	return nil
+}
+
+// stockEtcd says that a node's etcd is as new as kubeadm makes it, or returns "".
+func stockEtcd(r *running.Node) msg.Text {
+	server := r.Of(staticpod.APIServer)
+	if server == nil {
+		return ""
+	}
+	k, _ := releases.KubeadmOf(server.Minor) // an unknown one names no etcd
+	if own, ok := releases.Parse(k.Etcd); !ok || r.Of(staticpod.Etcd).Less(own) {
+		return ""
+	}
+	return msg.Sprintf("kubeadm %s installs no newer etcd, so every cluster with its defaults has this warning.", k.Version)
 }
 
 // comparison says what UPG402 found on a node of 3.5: the fault that the floor

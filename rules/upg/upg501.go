@@ -4,6 +4,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"coldplane/analyze"
+	"coldplane/analyze/kubelet"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/running"
@@ -32,7 +33,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Wants:    []analyze.Need{running.Nodes, running.Config, quorum.Joined},
-	Uses:     []analyze.Need{objects.Any, function.IsWorker, staticpod.Manifests},
+	Uses:     []analyze.Need{objects.Any, function.IsWorker, staticpod.Manifests, kubelet.CommandLine},
 	Run:      upgradeChecks,
 	Fallback: behind(refusedBy("health"), &analyze.Fallback{Needs: kubeadmSays.Needs, Run: kubeadmStops}),
 })
@@ -46,6 +47,7 @@ func upgradeChecks(p *analyze.Pass) error {
 	if !ok && p.Target() != "" { // a refusal need not name the target
 		return p.NotApplicable("the target is not a Kubernetes 1.x version")
 	}
+	emptyFlagsFiles(p, t)
 	nodes, err := running.Nodes.Try(p, nil)
 	if err != nil {
 		p.UnknownErr(bundle.KindStore, nil, err)

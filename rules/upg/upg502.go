@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/function"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -30,8 +31,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Params:   []analyze.Param{{Name: "factor", Default: 1.2, Unit: "times the data directory", Source: "the size of the copy, plus a margin for growth"}},
-	Needs:    []analyze.Need{etcddir.OnNode},
-	Wants:    []analyze.Need{host.Mounts, running.Config},
+	Wants:    []analyze.Need{etcddir.OnNode, host.Mounts, running.Config},
+	Uses:     []analyze.Need{function.IsWorker},
 	Run:      upgradeRoom,
 	Fallback: behind(refusedBy("backup"), said.Reports()),
 })
@@ -40,7 +41,13 @@ func upgradeRoom(p *analyze.Pass) error {
 	if cfg, err := running.Config.Try(p, nil); err == nil && cfg.External() {
 		return p.NotApplicable("kubeadm does not upgrade an external etcd")
 	}
-	dirs, _ := etcddir.OnNode.In(p)
+	dirs, err := etcddir.OnNode.Try(p, p.Node())
+	if isWorker(p) {
+		return p.NotApplicable("a worker has no etcd")
+	} else if err != nil {
+		p.UnknownErr(bundle.KindDataDir, p.Node(), err)
+		return nil
+	}
 	d := dirs.InUse()
 	if d == nil {
 		return p.NotApplicable("no etcd data directory is in use on this node")

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"coldplane/analyze"
-	"coldplane/analyze/drift"
 	"coldplane/analyze/host"
 	"coldplane/analyze/kubelet"
 	"coldplane/analyze/releases"
@@ -12,6 +11,7 @@ import (
 	"coldplane/internal/model/component"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
+	"coldplane/rules/internal/upgraded"
 	"coldplane/rules/said"
 )
 
@@ -31,7 +31,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Needs:    []analyze.Need{host.Machine},
 	Wants:    []analyze.Need{kubelet.File},
-	Uses:     []analyze.Need{drift.Kubelet},
+	Uses:     []analyze.Need{upgraded.KubeletFile},
 	Run:      hostReady,
 	Fallback: behind(refusedBy("system"), said.Reports()),
 })
@@ -42,7 +42,7 @@ func hostReady(p *analyze.Pass) error {
 		return p.NotApplicable("the target is not a Kubernetes 1.x version")
 	}
 	m, _ := host.Machine.In(p)
-	cfg := kubeletAfter(p, p.Node())
+	cfg, _ := upgraded.KubeletFile.Try(p, p.Node()) // nil if it is not in the input
 	flags, err := kubelet.CommandLine.Try(p, p.Node())
 	if err != nil {
 		flags = nil

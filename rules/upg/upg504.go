@@ -1,6 +1,7 @@
 package upg
 
 import (
+	"cmp"
 	"strings"
 
 	"coldplane/analyze"
@@ -76,7 +77,11 @@ func oldRuntime(p *analyze.Pass) error {
 			sev, why = report.High, msg.Text("It does not support RuntimeConfig, which the kubelet requires from 1.38.")
 		case silent && t.Minor >= 35:
 			sev, why = report.Medium, msg.Text("It does not support RuntimeConfig, and 1.37 is the last release that works without it.")
-		default:
+		}
+		if least := leastContainerd(t.Minor); name == "containerd" && ok && v.Less(least) {
+			sev, why = cmp.Or(sev, report.Medium), msg.Sentences(why, msg.Sprintf("The containerd project lists %s as the oldest version for Kubernetes 1.%d.", least, min(t.Minor, 36)))
+		}
+		if sev == "" {
 			continue
 		}
 		g := groups[o.Runtime]
@@ -94,6 +99,17 @@ func oldRuntime(p *analyze.Pass) error {
 		p.Report(analyze.Finding{Subject: r, Severity: g.sev, Evidence: g.ev, Text: msg.Sentences(msg.Sprintf("The container runtime %s on %s is outdated.", r, msg.List(g.names, 8)), g.why)})
 	}
 	return nil
+}
+
+// leastContainerd is from the table in RELEASES.md of containerd 2.3.9. It is zero for a minor version before 1.35.
+func leastContainerd(minor int) (least releases.Version) {
+	switch {
+	case minor >= 36:
+		least = releases.Version{Major: 2, Minor: 2}
+	case minor == 35:
+		least = releases.Version{Major: 1, Minor: 7, Patch: 28}
+	}
+	return least
 }
 
 // withoutConfig reports runtimes of which the kubelet itself says that they do not

@@ -14,14 +14,15 @@ const (
 	maxFrames  = 100     // open objects
 )
 
-// The keys that make an object an event, of Kubernetes and of Cloud Audit Logs.
+// The keys that make an object an event, of Kubernetes, of Azure Monitor and of Cloud Audit Logs.
 const (
 	eventKey = "auditID"
+	aksKey   = "AuditId"
 	gkeKey   = "protoPayload"
 )
 
 func mentionsEvent(b []byte) bool {
-	return bytes.Contains(b, []byte(eventKey)) || bytes.Contains(b, []byte(gkeKey))
+	return bytes.Contains(b, []byte(eventKey)) || bytes.Contains(b, []byte(gkeKey)) || bytes.Contains(b, []byte(aksKey+`"`))
 }
 
 // An export is a log that a cloud or a tool has wrapped. No wrapper is known by name: an event
@@ -174,7 +175,7 @@ func (d *digger) reset() {
 
 func (d *digger) endKey() {
 	d.key = bytes.TrimSuffix(d.text[d.quote:], []byte(`":`))
-	for _, kind := range [...]string{eventKey, gkeKey} {
+	for _, kind := range [...]string{eventKey, gkeKey, aksKey} {
 		if d.eventAt == 0 && string(d.key) == kind {
 			d.eventAt, d.kind = len(d.frames), kind
 		}
@@ -204,7 +205,7 @@ func (d *digger) endString() {
 
 func (d *digger) open() {
 	switch key := d.key; {
-	case d.body > 0, d.eventAt > 0 && (string(key) == "responseObject" || string(key) == "response" || len(d.frames) == maxFrames):
+	case d.body > 0, d.eventAt > 0 && (string(key) == "responseObject" || string(key) == "response" || string(key) == "ResponseObject" || len(d.frames) == maxFrames):
 		d.body++
 	case len(d.frames) == maxFrames:
 		d.reset()
@@ -230,7 +231,9 @@ func (d *digger) close() {
 
 func (d *digger) give(text []byte, line int) {
 	d.size += len(text)
-	if d.kind == gkeKey {
+	if d.kind == aksKey {
+		text = fromAKS(text)
+	} else if d.kind == gkeKey {
 		if text = fromGKE(text); text == nil {
 			return
 		}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"coldplane/lab/internal/cluster"
@@ -30,19 +31,19 @@ type record struct {
 	Failure    string   `json:"failure"`    // "" if the cluster works in the new version
 	Customized []string `json:"customized"` // the settings that the untouched node did not have
 	Lost       []string `json:"lost"`       // the settings that the upgrade changed or removed
+	Stuck      []string `json:"stuck"`      // the namespaces of pods that a drain could not evict
+
+	upgraded string // the node that came back last
 }
 
 // Run makes the upgrades that the campaign's directory lacks.
 func Run(ctx context.Context, c series.Settings) error {
-	if _, err := os.Stat("/usr/lib/cni/ptp"); err != nil {
-		return fmt.Errorf("install the package containernetworking-plugins: %w", err)
-	}
 	pairs, err := pairsUpTo(ctx, c.Release)
 	if err != nil {
 		return err
 	}
 	return series.Run(ctx, c, plan(ctx, c, pairs), func(ctx context.Context, s series.Series[step]) (int, error) {
-		if err := take(ctx, c, s.Steps[0]); err != nil {
+		if err := take(ctx, c, s.Steps[0], s.Traits); err != nil {
 			fmt.Fprintf(c.Progress, "%-32s was not upgraded\n", s.Steps[0].Dir())
 			return 1, fmt.Errorf("%s: %w", s.Steps[0].Dir(), err)
 		}
@@ -57,14 +58,14 @@ type trial struct {
 	transcript io.Writer
 }
 
-func take(ctx context.Context, c series.Settings, st step) (err error) {
+func take(ctx context.Context, c series.Settings, st step, traits []cluster.Trait) (err error) {
 	began, dir := time.Now(), filepath.Join(c.Dir, st.Dir())
 	transcript, err := series.Begin(dir)
 	if err != nil {
 		return err
 	}
 	defer transcript.Close()
-	running, err := cluster.Start(ctx, st.to.Release, cluster.One, cluster.Options{PreviousMinor: true}, c.Coldplane)
+	running, err := cluster.Start(ctx, st.to.Release, cluster.Three, cluster.Options{PreviousMinor: true, LivedIn: true, Traits: traits}, c.Coldplane)
 	if err != nil {
 		return err
 	}
@@ -72,13 +73,15 @@ func take(ctx context.Context, c series.Settings, st step) (err error) {
 
 	t, r := trial{st, running, transcript}, record{Target: "v" + st.to.Version, Ways: st.ways}
 	var untouched, before, after settings
+	var printed audit
 	err = inOrder(
 		func() error { return t.read(&untouched) },
 		func() error { return t.customize(ctx) },
 		func() error { return series.Sleep(ctx, st.delay) },
 		func() error { return runner.Collect(ctx, running, dir) },
 		func() error { return t.read(&before) },
-		func() error { r.Failure = t.upgrade(ctx, r.Target); return ctx.Err() },
+		func() (err error) { printed, err = auditOf(ctx, c.Coldplane, dir, r.Target); return err },
+		func() error { t.follow(ctx, printed, &r); return ctx.Err() },
 		func() error { return t.read(&after) })
 	if err != nil {
 		return err
@@ -97,35 +100,55 @@ func inOrder(steps ...func() error) error {
 	return nil
 }
 
-// until runs a script until it succeeds or the time is up.
-func (t trial) until(ctx context.Context, limit time.Duration, script string) error {
-	var out string
+// run runs a script on a node, and keeps its output in the transcript.
+func (t trial) run(ctx context.Context, n *node.Node, script string) (string, error) {
 	began := time.Now()
-	err := node.Retry(ctx, limit, 8*time.Second, func() (err error) {
-		out, err = t.cluster.Nodes[0].Run(ctx, cluster.Script(". $shared/upgrades.sh\n"+script))
-		return err
-	})
-	fmt.Fprintf(t.transcript, "# %s (%.0fs)\n%s", script, time.Since(began).Seconds(), out)
-	return err
+	out, err := n.Run(ctx, cluster.Script(". $shared/upgrades.sh\n"+script))
+	fmt.Fprintf(t.transcript, "%s# %s (%.0fs)\n%s", n.Name, script, time.Since(began).Seconds(), out)
+	return out, err
 }
 
-func (t trial) once(ctx context.Context, script string) error { return t.until(ctx, 0, script) }
+// until runs a script until it succeeds or the time is up.
+func (t trial) until(ctx context.Context, n *node.Node, limit time.Duration, script string) error {
+	return node.Retry(ctx, limit, 8*time.Second, func() error {
+		_, err := t.run(ctx, n, script)
+		return err
+	})
+}
+
+// onEach runs a script on all control plane nodes.
+func (t trial) onEach(ctx context.Context, script string) error {
+	return t.cluster.Each(func(n *node.Node) error { return t.until(ctx, n, 0, script) })
+}
 
 func (t trial) customize(ctx context.Context) error {
+	first := t.cluster.Nodes[0]
+	allWork := func() error {
+		return t.cluster.Each(func(n *node.Node) error { return t.until(ctx, n, patience, "works") })
+	}
 	return inOrder(
 		func() error { return os.WriteFile(t.cluster.Shared("upgrades.sh"), functions, 0o644) },
-		func() error { return t.once(ctx, "complete_cluster; systemctl stop kubelet") },
+		func() error { return t.until(ctx, first, 0, "download") },
+		func() error { return t.onEach(ctx, "systemctl stop kubelet") },
 		func() error { return t.apply(ctx, prepared, proper) },
-		func() error { return t.once(ctx, "regenerate") },
+		func() error {
+			if !slices.ContainsFunc(t.edits, func(e edit) bool { return e.stage == proper && e.component != kubelet }) {
+				return nil
+			}
+			return t.onEach(ctx, "regenerate")
+		},
 		func() error { return t.apply(ctx, stale, manual) },
 		func() error {
-			return t.once(ctx, "upload kubeadm-config ClusterConfiguration; upload kubelet-config kubelet; systemctl start kubelet; sleep 15")
+			return t.until(ctx, first, 0, "upload kubeadm-config ClusterConfiguration; upload kubelet-config kubelet")
 		},
+		func() error { return t.onEach(ctx, "systemctl start kubelet; sleep 15") },
+		allWork,
 		func() error {
-			return t.until(ctx, patience, "works && kubectl create secret generic marker --from-literal a=b")
+			return t.until(ctx, first, patience, "kubectl create secret generic marker --from-literal a=b")
 		},
 		func() error { return t.apply(ctx, finally) },
-		func() error { return t.until(ctx, patience, "sleep 5; works") })
+		func() error { return series.Sleep(ctx, 5*time.Second) },
+		allWork)
 }
 
 func (t trial) apply(ctx context.Context, stages ...stage) (err error) {
@@ -133,10 +156,12 @@ func (t trial) apply(ctx context.Context, stages ...stage) (err error) {
 		for _, e := range t.edits {
 			switch {
 			case e.stage != at:
-			case e.change == nil:
-				err = errors.Join(err, t.until(ctx, patience, e.text)) // the one before may have restarted the API server
-			default:
+			case e.change != nil:
 				err = errors.Join(err, t.change(e))
+			case at == prepared:
+				err = errors.Join(err, t.onEach(ctx, e.text))
+			default:
+				err = errors.Join(err, t.until(ctx, t.cluster.Nodes[0], patience, e.text)) // the one before may have restarted the API server
 			}
 		}
 	}
@@ -145,14 +170,17 @@ func (t trial) apply(ctx context.Context, stages ...stage) (err error) {
 
 func (t trial) change(e edit) error {
 	fmt.Fprintf(t.transcript, "# %s, %s: %s\n", e.stage, e.component, e.text)
-	files := []string{t.cluster.Shared("ClusterConfiguration")}
-	switch {
-	case e.stage == manual:
-		files = []string{t.fileOf(e.component)}
-	case e.component == kubelet && e.stage == proper:
-		files = []string{t.cluster.Shared(kubelet), t.fileOf(kubelet)}
-	case e.component == kubelet:
-		files = []string{t.cluster.Shared(kubelet)}
+	var files []string
+	if e.stage != manual {
+		files = []string{t.cluster.Shared("ClusterConfiguration")}
+		if e.component == kubelet {
+			files[0] = t.cluster.Shared(kubelet)
+		}
+	}
+	for _, n := range t.cluster.Nodes {
+		if e.stage == manual || e.stage == proper && e.component == kubelet {
+			files = append(files, fileOf(n, e.component))
+		}
 	}
 	for _, file := range files {
 		doc, err := load(file)
@@ -167,37 +195,24 @@ func (t trial) change(e edit) error {
 	return nil
 }
 
-func (t trial) fileOf(component string) string {
+func fileOf(n *node.Node, component string) string {
 	if component == kubelet {
-		return t.cluster.Nodes[0].Path("/var/lib/kubelet/config.yaml")
+		return n.Path("/var/lib/kubelet/config.yaml")
 	}
-	return t.cluster.Nodes[0].Path("/etc/kubernetes/manifests/" + component + ".yaml")
+	return n.Path("/etc/kubernetes/manifests/" + component + ".yaml")
 }
 
+// read takes the settings of the first node.
 func (t trial) read(into *settings) error {
 	*into = settings{}
 	for component := range sections {
-		pod, err := load(t.fileOf(component))
+		pod, err := load(fileOf(t.cluster.Nodes[0], component))
 		if err != nil {
 			return err
 		}
 		into.addPod(component, pod)
 	}
-	config, err := load(t.fileOf(kubelet))
+	config, err := load(fileOf(t.cluster.Nodes[0], kubelet))
 	into.addFields(kubelet+" ", config)
 	return err
-}
-
-// upgrade returns how the upgrade failed, or "".
-func (t trial) upgrade(ctx context.Context, version string) (failure string) {
-	switch {
-	case t.once(ctx, "trap 'cat $shared/said' EXIT; upgrade "+version) != nil:
-		failure = "kubeadm failed"
-	case t.until(ctx, patience, "upgraded "+version) != nil:
-		failure = "broken afterwards"
-	default:
-		return ""
-	}
-	_ = t.once(ctx, "{ journalctl -n 5 -u kubelet; tail -n 2 /var/log/pods/*-cp1_*/*/*.log; } | cut -c-400") // for the transcript
-	return failure
 }

@@ -24,10 +24,10 @@ var sections = map[string]string{apiServer: "apiServer", controllerManager: "con
 type stage string
 
 const (
-	prepared stage = "prepared" // a script, before all else
+	prepared stage = "prepared" // a script for each control plane node, before all else
 	proper   stage = "proper"   // in kubeadm's ConfigMap, from which kubeadm then writes the node's files
 	stale    stage = "stale"    // in the ConfigMap alone
-	manual   stage = "manual"   // in the node's file alone
+	manual   stage = "manual"   // in the nodes' files alone
 	finally  stage = "finally"  // a script, once the cluster works with the rest
 )
 
@@ -77,10 +77,8 @@ func (d *draft) flag(at stage, component, name, value string) {
 			others := slices.DeleteFunc(doc.list(container+"command"), func(w any) bool { return strings.HasPrefix(fmt.Sprint(w), "--"+name+"=") })
 			doc.set(container+"command", append(others, word))
 		})
-	case d.from.Minor >= 31:
-		d.add(at, component, sections[component]+".extraArgs", map[string]any{"name": name, "value": value})
 	default:
-		d.set(at, component, sections[component]+".extraArgs."+name, value)
+		d.add(at, component, sections[component]+".extraArgs", map[string]any{"name": name, "value": value})
 	}
 }
 

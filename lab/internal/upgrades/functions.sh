@@ -1,13 +1,8 @@
-# complete_cluster adds what kubeadm's preflight checks look for: a pod network, and CoreDNS. The
-# lab's image of CoreDNS only waits, so it gets no arguments and no probes.
-complete_cluster() {
-	mkdir -p /opt/cni && ln -s /usr/lib/cni /opt/cni/bin
-	echo '{"cniVersion": "0.3.1", "name": "pods", "plugins": [{"type": "ptp", "ipam": {"type": "host-local", "subnet": "10.244.0.0/24"}}]}' >/etc/cni/net.d/10-none.conflist
+# download fetches kubeadm's two configurations, and makes a key that all nodes share.
+download() {
 	kubectl -n kube-system get configmap kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}' >$shared/ClusterConfiguration
 	kubectl -n kube-system get configmap kubelet-config -o 'jsonpath={.data.kubelet}' >$shared/kubelet
-	kubeadm init phase addon coredns --kubernetes-version "$(kubeadm version -o short)" --print-manifest |
-		sed -E '/^ +args:/d; /^        (live|readi)nessProbe:/,/scheme:/d; /^          (initialDelay|timeout)Seconds:/d; /^          \w+Threshold:/d' | kubectl create -f -
-	kubectl -n kube-system rollout status deployment/coredns --timeout 2m
+	openssl rand -base64 32 >$shared/encryption-key
 }
 
 kubelet_extra_arg() { mkdir -p /etc/default && echo "KUBELET_EXTRA_ARGS=$1" >/etc/default/kubelet; }
@@ -15,8 +10,11 @@ kubelet_kubeadm_arg() { edit /var/lib/kubelet/kubeadm-flags.env "s|\"\$| $1\"|";
 
 # regenerate writes the manifests from the configuration, as the guide to reconfiguring a cluster does.
 regenerate() {
-	kubeadm init phase control-plane all --config $shared/ClusterConfiguration
-	kubeadm init phase etcd local --config $shared/ClusterConfiguration
+	local address=$(grep -oP -- '--advertise-address=\K[\d.]+' $manifests/kube-apiserver.yaml)
+	printf '%s\n' 'apiVersion: kubeadm.k8s.io/v1beta4' 'kind: InitConfiguration' "localAPIEndpoint: {advertiseAddress: $address}" --- |
+		cat - $shared/ClusterConfiguration >/run/lab/kubeadm.yaml
+	kubeadm init phase control-plane all --config /run/lab/kubeadm.yaml
+	kubeadm init phase etcd local --config /run/lab/kubeadm.yaml
 }
 
 upload() {
@@ -27,7 +25,7 @@ upload() {
 in_effect() {
 	local name fields='jsonpath={.spec.containers[0].image} {.spec.containers[0].command}'
 	for name in etcd kube-{apiserver,controller-manager,scheduler}; do
-		diff <(kubectl label --local -f $manifests/$name.yaml a=b -o "$fields") <(kubectl -n kube-system get pod $name-cp1 -o "$fields") || return
+		diff <(kubectl label --local -f $manifests/$name.yaml a=b -o "$fields") <(kubectl -n kube-system get pod $name-$HOSTNAME -o "$fields") || return
 	done
 }
 
@@ -35,7 +33,7 @@ in_effect() {
 works() {
 	local since=$(($(date +%s) - 8))
 	healthy && renewed kube-system kube-controller-manager $since && renewed kube-system kube-scheduler $since &&
-		[ "$(kubectl -n kube-system get pods -l tier=control-plane --no-headers | grep -c '1/1 *Running')" = 4 ] && in_effect
+		[ "$(kubectl -n kube-system get pods -l tier=control-plane --field-selector spec.nodeName=$HOSTNAME --no-headers | grep -c '1/1 *Running')" = 4 ] && in_effect
 }
 
 # absent_node NAME ROLE VERSION CORDONED makes the Node of a machine that was switched off a day ago.
@@ -59,21 +57,37 @@ dead_webhook() {
 	END
 }
 
-# upgrade VERSION upgrades the control plane and then the kubelet. A node cannot read the kernel's
-# configuration, which SystemVerification asks for. The health check Job has only 15 seconds, so it gets three tries.
-upgrade() {
-	cat >/run/lab/upgrade.yaml <<-END
-		{"apiVersion": "kubeadm.k8s.io/v1beta4", "kind": "UpgradeConfiguration", "timeouts": {"upgradeManifests": "200s"},
-		 "apply": {"kubernetesVersion": "$1", "ignorePreflightErrors": ["SystemVerification"]}}
-	END
-	local try=0
-	until echo y | timeout 10m /run/lab/next/kubeadm upgrade apply "$1" --config /run/lab/upgrade.yaml >$shared/said 2>&1; do
-		grep -q 'ERROR CreateJob.*did not complete' $shared/said && ((++try < 3)) || return
-	done
-	edit /etc/systemd/system/kubelet.service.d/10-kubeadm.conf 's|/usr/bin/kubelet|/run/lab/next/kubelet|'
-	systemctl daemon-reload
-	systemctl restart kubelet
+# budget NAME FLAGS... makes a PodDisruptionBudget for the application.
+budget() { kubectl -n store create pdb "$1" --selector app=web "${@:2}"; }
+
+# as_operator stands in for the package repository and for the person at the terminal.
+as_operator() {
+	mkdir -p /etc/apt/sources.list.d && touch /etc/apt/sources.list.d/kubernetes.list
+	apt-mark() { :; }
+	apt-get() {
+		local word
+		for word; do
+			case $word in kube*=*) install /run/lab/next/${word%=*} /usr/local/bin/ && hash -r ;; esac
+			case $word in kubelet=*) sed -i 's|/usr/bin/kubelet|/usr/local/bin/kubelet|' /etc/systemd/system/kubelet.service.d/10-kubeadm.conf ;; esac
+		done
+	}
+	# A node cannot read the kernel's configuration, which SystemVerification asks for. The health
+	# check Job has only 15 seconds, which a busy host may miss, so it gets three tries.
+	kubeadm() {
+		local try=0 flags=()
+		case "$1 $2" in "upgrade apply" | "upgrade node") flags=(--ignore-preflight-errors=SystemVerification) ;; esac
+		until echo y | timeout 15m kubeadm "$@" "${flags[@]}" >/run/lab/said 2>&1; do
+			cat /run/lab/said
+			grep -q 'ERROR CreateJob.*did not complete' /run/lab/said && ((++try < 3)) || return
+		done
+		cat /run/lab/said
+	}
+	# A drain that is stuck is forced, so that the rest of the upgrade is still tried.
+	kubectl() {
+		[ "$1" = drain ] || { command kubectl "$@"; return; }
+		command kubectl "$@" --timeout 2m || { echo "the drain is stuck" && command kubectl "$@" --force --disable-eviction --timeout 2m; }
+	}
 }
 
-# upgraded VERSION succeeds if the node works in that version, and a Secret from before can be read.
-upgraded() { works && kubectl get node cp1 | grep -E " Ready.* $1" && kubectl get secret marker; }
+# upgraded VERSION succeeds if the node works in that version, and a Secret from before can be read through it.
+upgraded() { works && kubectl get node $HOSTNAME | grep -E " Ready.* $1" && kubectl --server https://$HOSTNAME:6443 get secret marker; }

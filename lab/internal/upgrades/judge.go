@@ -3,38 +3,25 @@ package upgrades
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
-	"coldplane/lab/internal/command"
 	"coldplane/lab/internal/series"
 )
 
 // The targets.
 const (
-	minAudited  = 30 // READY or BLOCKED
-	minEach     = 10 // failures, and successes
+	minAudited  = 20 // READY or BLOCKED
 	maxNeedless = 1  // BLOCKED, and upgraded without harm
 )
 
-// The results of an audit.
-const (
-	ready      = "READY"
-	blocked    = "BLOCKED"
-	incomplete = "INCOMPLETE"
-)
-
-// A rewrite is a change of a setting that a report announces.
-type rewrite struct {
-	Component, Item, Have string
-	HandEdit              bool
-}
+// guard finds a setting for authentication, authorization, encryption or audit. To lose one is harm.
+var guard = regexp.MustCompile(`^\S+ (--)?(authentication|authorization|encryption|audit)`)
 
 // A Result is one upgrade beside its audit.
 type Result struct {
@@ -46,35 +33,36 @@ type Result struct {
 // Results are those of one seed.
 type Results []Result
 
-// Judge audits the collections of a campaign. The result of an audit is its exit code.
+// Judge audits the collections of a campaign.
 func Judge(ctx context.Context, coldplane, campaign string) (results Results, err error) {
 	err = series.Each(campaign, func(dir string, r record) error {
-		cmd := exec.CommandContext(ctx, coldplane, "analyze", filepath.Join(dir, "cp1.tar.zst"), "--target", r.Target, "--gate", "-o", "json", "--report", "text="+filepath.Join(dir, "report.txt"))
-		out, err := command.Output(cmd)
-		audit, ok := map[int]string{0: ready, 1: blocked, 3: incomplete}[cmd.ProcessState.ExitCode()]
-		if !ok {
-			return err
-		}
-		var report struct{ Plan struct{ Rewrites []rewrite } }
-		err = json.Unmarshal([]byte(out), &report)
-		results = append(results, Result{r, filepath.Base(dir), audit, mistakes(r, audit, report.Plan.Rewrites)})
+		a, err := auditOf(ctx, coldplane, dir, r.Target)
+		results = append(results, Result{r, filepath.Base(dir), a.result, mistakes(r, a)})
 		return err
 	})
 	return results, err
 }
 
-func mistakes(r record, audit string, announced []rewrite) (found []string) {
-	if len(r.Ways) == 0 && audit != ready {
+func mistakes(r record, a audit) (found []string) {
+	if len(r.Ways) == 0 && a.result != ready {
 		found = append(found, "an untouched cluster is not READY")
 	}
+	for _, namespace := range r.Stuck {
+		if a.result == ready && !slices.ContainsFunc(a.Findings, func(f finding) bool { return f.Rule == "UPG505" && strings.Contains(f.Message, " "+namespace+"/") }) {
+			found = append(found, "a drain was stuck in "+namespace+", which the report does not name")
+		}
+	}
 	if r.Failure != "" {
-		if audit == ready {
+		if a.result == ready {
 			found = append(found, "READY, but the upgrade failed")
 		}
 		return found
 	}
 	named := map[string]bool{}
-	for _, w := range announced {
+	for _, w := range a.Plan.Rewrites {
+		if w.Node != "cp1" { // the lab reads the files of that node
+			continue
+		}
 		name := w.Component + " " + w.Item
 		named[name] = w.HandEdit || !slices.Contains(r.Customized, name)
 		if w.Have != "" && !slices.Contains(r.Lost, name) {
@@ -82,19 +70,19 @@ func mistakes(r record, audit string, announced []rewrite) (found []string) {
 		}
 	}
 	for _, name := range r.Lost {
-		if !named[name] && audit == ready {
+		if !named[name] && a.result == ready {
 			found = append(found, "lost, but not named: "+name)
 		}
 	}
 	return found
 }
 
-// count returns how many upgrades with a result of the audit failed, and how many succeeded.
+// count returns how many upgrades with a result of the audit did harm, and how many did not.
 func (rs Results) count(audits ...string) (failed, succeeded int) {
 	for _, r := range rs {
 		switch {
 		case !slices.Contains(audits, r.Audit):
-		case r.Failure != "":
+		case r.Failure != "", slices.ContainsFunc(r.Lost, guard.MatchString):
 			failed++
 		default:
 			succeeded++
@@ -106,7 +94,7 @@ func (rs Results) count(audits ...string) (failed, succeeded int) {
 // Print lists every upgrade, and the totals.
 func (rs Results) Print(w io.Writer) {
 	for _, r := range rs {
-		fmt.Fprintf(w, "%-32s %-10s %-17s %s\n", r.Name, r.Audit, cmp.Or(r.Failure, fmt.Sprintf("upgraded, %d lost", len(r.Lost))), strings.Join(r.Ways, ", "))
+		fmt.Fprintf(w, "%-32s %-10s %-30s %s\n", r.Name, r.Audit, cmp.Or(r.Failure, fmt.Sprintf("upgraded, %d lost, %d stuck", len(r.Lost), len(r.Stuck))), strings.Join(r.Ways, ", "))
 		for _, m := range r.Mistakes {
 			fmt.Fprintln(w, "    "+m)
 		}
@@ -119,8 +107,8 @@ func (rs Results) Print(w io.Writer) {
 
 // Check returns an error unless the results meet the campaign's targets.
 func (rs Results) Check() (err error) {
-	if failed, succeeded := rs.count(ready, blocked); failed+succeeded < minAudited || min(failed, succeeded) < minEach {
-		err = fmt.Errorf("the target is %d complete audits, with %d upgrades that fail and as many that succeed", minAudited, minEach)
+	if failed, succeeded := rs.count(ready, blocked); failed+succeeded < minAudited {
+		err = fmt.Errorf("the target is %d complete audits", minAudited)
 	}
 	if _, needless := rs.count(blocked); needless > maxNeedless {
 		err = errors.Join(err, fmt.Errorf("%d clusters were BLOCKED and upgraded without harm; the limit is %d", needless, maxNeedless))

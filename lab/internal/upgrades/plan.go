@@ -1,5 +1,5 @@
-// Package upgrades is a campaign that customizes a cluster, collects it, and then upgrades it with
-// the real kubeadm. The audit of the bundle must have foretold what happened.
+// Package upgrades is a campaign that customizes a lived-in cluster, collects it, and then upgrades it by the
+// printed checklist. The audit of the bundle must have foretold what happened.
 package upgrades
 
 import (
@@ -19,8 +19,8 @@ import (
 // MinDelay is the shortest time between the last change and the collection.
 const MinDelay = 10 * time.Second
 
-// oldestTarget is the first minor version whose kubeadm lets the lab shorten its timeouts.
-const oldestTarget = 31
+// oldestTarget follows the first minor version whose kubeadm-config can keep an upgrade from replacing the lab's add-ons.
+const oldestTarget = 32
 
 // A release has its programs, and what they answered in the survey.
 type release struct {
@@ -73,10 +73,10 @@ func (s step) Dir() string {
 }
 
 // plan leaves one cluster of each pair untouched. Every other one gets two ordinary
-// customizations, and every second also a risky one. The ways are dealt like cards.
+// customizations and one that concerns drains, and every second also a risky one. The ways are dealt like cards.
 func plan(ctx context.Context, c series.Settings, pairs []pair) (all []series.Series[step]) {
 	random := rand.New(rand.NewPCG(c.Seed, 0))
-	dealRisky, dealOrdinary := deck(random, risky), deck(random, ordinary)
+	dealRisky, dealOrdinary, dealDrain := deck(random, risky), deck(random, ordinary), deck(random, drains)
 	for i := range c.Count {
 		d := &draft{pair: pairs[i%len(pairs)], random: random, valueFor: func(program, flag string) string { return survey.ValueFor(ctx, program, flag) }}
 		if i >= len(pairs) {
@@ -85,12 +85,14 @@ func plan(ctx context.Context, c series.Settings, pairs []pair) (all []series.Se
 			}
 			dealOrdinary(d)
 			dealOrdinary(d)
+			dealDrain(d)
 		}
 		if st := (step{d, i + 1, series.Delay(random, MinDelay, c.MaxDelay)}); c.Only.MatchString(st.Dir()) {
-			all = append(all, series.Series[step]{Kind: cluster.One, Steps: []step{st}})
+			all = append(all, series.Series[step]{Kind: cluster.Three, Steps: []step{st}})
 		}
 	}
-	return all
+	// The ways name cp1, and the checklist says that it needs crictl.
+	return series.DrawTraits(c.Seed, all, cluster.HostDomain, cluster.IPv6First, cluster.NoCrictl)
 }
 
 // deck returns a function that adds to a draft the first of the shuffled ways that its versions allow.

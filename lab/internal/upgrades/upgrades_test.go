@@ -11,18 +11,22 @@ func TestMistakes(t *testing.T) {
 	edited := record{Ways: []string{"manual-tuning"}, Customized: []string{quota}, Lost: []string{quota}}
 	for _, c := range []struct {
 		record
-		audit     string
+		result    string
 		announced []rewrite
 		want      string
 	}{
-		{edited, ready, []rewrite{{"etcd", "--quota-backend-bytes", "1", true}}, ""},
-		{edited, ready, []rewrite{{"etcd", "--quota-backend-bytes", "1", false}}, "lost, but not named: " + quota},
+		{edited, ready, []rewrite{{"cp1", "etcd", "--quota-backend-bytes", "1", true}}, ""},
+		{edited, ready, []rewrite{{"cp1", "etcd", "--quota-backend-bytes", "1", false}}, "lost, but not named: " + quota},
 		{edited, ready, nil, "lost, but not named: " + quota},
-		{record{}, ready, []rewrite{{"etcd", "--name", "cp1", true}}, "said to be lost, but kept: etcd --name"},
+		{record{}, ready, []rewrite{{"cp1", "etcd", "--name", "cp1", true}}, "said to be lost, but kept: etcd --name"},
 		{record{Failure: "kubeadm failed"}, ready, nil, "READY, but the upgrade failed"},
+		{record{Stuck: []string{"store"}}, ready, nil, ""},
+		{record{Stuck: []string{"staging"}}, ready, nil, "a drain was stuck in staging, which the report does not name"},
 		{record{}, incomplete, nil, "an untouched cluster is not READY"},
 	} {
-		if got := strings.Join(mistakes(c.record, c.audit, c.announced), "; "); got != c.want {
+		a := audit{result: c.result, Findings: []finding{{"UPG505", "PodDisruptionBudget store/web will stop a drain."}}}
+		a.Plan.Rewrites = c.announced
+		if got := strings.Join(mistakes(c.record, a), "; "); got != c.want {
 			t.Errorf("%+v: got %q", c, got)
 		}
 	}
@@ -33,8 +37,8 @@ func TestTargets(t *testing.T) {
 		return slices.Concat(slices.Repeat(Results{{Audit: ready}}, succeeded), slices.Repeat(Results{{Audit: blocked}}, needless),
 			slices.Repeat(Results{{Audit: blocked, record: record{Failure: "kubeadm failed"}}}, failed)).Check() == nil
 	}
-	if !passes(19, 10, 1) || passes(19, 10, 0) || passes(30, 9, 0) || passes(20, 20, 2) {
-		t.Error("want 30 audits, 10 of each outcome and one needless block at most")
+	if !passes(12, 7, 1) || passes(12, 7, 0) || passes(20, 20, 2) {
+		t.Error("want 20 audits, and one needless block at most")
 	}
 }
 

@@ -49,11 +49,7 @@ var risky = map[string]way{
 	"manual-encryption": func(d *draft) { d.use(manual, encryption) },
 	"stale-data-dir":    func(d *draft) { d.set(stale, etcd, "etcd.local.dataDir", "/var/lib/etcd-old") },
 	"mistyped-config": func(d *draft) {
-		var args any = map[string]any{"v": "2"} // as the other version of the API has them
-		if d.from.Minor < 31 {
-			args = []any{map[string]any{"name": "v", "value": "2"}}
-		}
-		d.set(stale, scheduler, "scheduler.extraArgs", args)
+		d.set(stale, scheduler, "scheduler.extraArgs", map[string]any{"v": "2"}) // as v1beta3 has them
 	},
 	"deleted-object": func(d *draft) {
 		d.run(finally, "kubectl -n kube-system %s", pick(d, "delete configmap kubeadm-config", "delete configmap kubelet-config", "annotate node cp1 kubeadm.alpha.kubernetes.io/cri-socket-"))
@@ -68,11 +64,28 @@ var risky = map[string]way{
 		d.run(finally, "absent_node cp9 control-plane v%s %t", d.from.Version, pick(d, true, false))
 	},
 	"no-node-for-pods": func(d *draft) {
-		d.run(finally, "%s", pick(d, "kubectl taint node cp1 dedicated=system:NoSchedule", "kubectl cordon cp1; absent_node off worker v"+d.from.Version+" false"))
+		d.run(finally, "%s", pick(d, "kubectl taint nodes --all --overwrite dedicated=system:NoSchedule", "kubectl cordon cp1 cp2 cp3 w1; absent_node off worker v"+d.from.Version+" false"))
 	},
 	"dead-webhook": func(d *draft) { d.run(finally, "dead_webhook Fail %s", pick(d, "pods", "jobs", "configmaps")) },
 	"newer-dns": func(d *draft) {
 		d.run(finally, "kubectl -n kube-system set image deployment/coredns coredns=registry.example/coredns:v1.13.1")
+	},
+}
+
+// drains are the ways that may keep a node from being drained. The application's two pods run on the worker.
+var drains = map[string]way{
+	"strict-budget": func(d *draft) { d.run(finally, "budget web %s", pick(d, "--min-available 2", "--max-unavailable 0")) },
+	"usual-budget":  func(d *draft) { d.run(finally, "budget web %s", pick(d, "--min-available 1", "--max-unavailable 1")) },
+	"loose-budget":  func(d *draft) { d.run(finally, "budget web --max-unavailable 100%%") },
+	"two-budgets":   func(d *draft) { d.run(finally, "budget web --max-unavailable 2; budget all --max-unavailable 2") },
+	"dns-budget": func(d *draft) {
+		d.run(finally, "kubectl -n kube-system create pdb dns --selector k8s-app=kube-dns --min-available %d", pick(d, 1, 2))
+	},
+	"bare-pod": func(d *draft) {
+		d.run(finally, "kubectl run shell --image registry.example/app:1 --command -- app call http://localhost/")
+	},
+	"empty-dir": func(d *draft) {
+		d.run(finally, `kubectl -n staging patch statefulset etcd -p '{"spec": {"template": {"spec": {"volumes": [{"name": "scratch", "emptyDir": {}}]}}}}'`)
 	},
 }
 
@@ -193,5 +206,5 @@ resources:
   - aescbc:
       keys:
       - name: key1
-        secret: $(openssl rand -base64 32)
+        secret: $(<$shared/encryption-key)
   - identity: {}`}

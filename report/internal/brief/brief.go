@@ -103,7 +103,7 @@ func Of(r *report.Report, say *words.Words) *Brief {
 	}
 	if r.Plan != nil {
 		l.section(say.T("Blocks the upgrade"), r.Plan.Blockers, len(r.Plan.Blockers))
-		l.section(say.T("Fix before the upgrade"), bySeverity(r, r.Plan.Warnings), maxOthers)
+		l.section(say.T("Warnings"), bySeverity(r, r.Plan.Warnings), maxOthers)
 	}
 	l.rest(b.Root != nil, quiet)
 	l.deletions()
@@ -213,6 +213,10 @@ func (b *Brief) audit(r *report.Report, say *words.Words) {
 	p := r.Plan
 	b.Root, b.Label, b.Title = nil, strings.ToUpper(say.T(p.Outcome())), p.Summary
 	b.Severity = map[string]report.Severity{report.PlanBlocked: report.Critical, report.PlanUnknown: report.Medium}[p.State]
+	if len(p.Uncollected) > 0 && p.State == report.PlanUnknown {
+		b.Next = say.T("Next: Run sudo coldplane collect on each of these nodes, and audit all bundles together.")
+		return
+	}
 	for _, id := range slices.Concat(p.Blockers, bySeverity(r, p.Warnings)) {
 		if f := r.Find(id); f != nil {
 			b.Next = next(r, f, say)

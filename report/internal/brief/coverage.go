@@ -137,7 +137,7 @@ func coverage(r *report.Report, say *words.Words) string {
 func inWide(r *report.Report, say *words.Words, hidden int) string {
 	switch {
 	case r.Plan != nil:
-		return say.T("Upgrade steps and details: -o wide")
+		return say.T("Upgrade steps: -o checklist. Details: -o wide")
 	case hidden > 0:
 		return Plural(say, hidden, "%d more finding and details: -o wide", "%d more findings and details: -o wide")
 	}

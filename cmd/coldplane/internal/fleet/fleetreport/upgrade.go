@@ -54,7 +54,7 @@ func upgradeOf(r *report.Report, target string) Upgrade {
 	case p.Reached:
 		u.Reached, u.Why = true, "Already runs "+short(p.From)+"."
 	case u.Warnings > 0:
-		u.Why = "Fix " + plaintext.Count(u.Warnings, "finding") + " first."
+		u.Why = plaintext.Count(u.Warnings, "warning") + "."
 	}
 	return u
 }
@@ -101,8 +101,11 @@ func whyIncomplete(r *report.Report) string {
 	if !isVersion {
 		return "The cluster's version is unknown."
 	}
-	open := len(r.Plan.Open)
-	if _, known := releases.KubeadmOf(target.Minor); !known || open == 0 {
+	open, absent := len(r.Plan.Open), r.Plan.Uncollected
+	if len(absent) > 0 {
+		why = append(why, clip("Not collected: "+strings.Join(absent, ", ")+".", 90))
+	}
+	if _, known := releases.KubeadmOf(target.Minor); !known || open+len(absent) == 0 {
 		why = append(why, "No release data for "+target.MinorString()+".")
 	}
 	if open > 0 {

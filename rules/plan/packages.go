@@ -4,9 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
-	"coldplane/rules/recipe"
 )
 
 // packages knows how the nodes of a cluster get Kubernetes' packages; the zero
@@ -88,56 +86,4 @@ func (k packages) source(minor int) string {
 		return ""
 	}
 	return fmt.Sprintf(`sed -i 's#/v1\.[0-9]*/#/v1.%d/#' %s`, minor, k.repository)
-}
-
-// A machine is a node as it is before the upgrade. Versions are zero when not known.
-type machine struct {
-	name               string
-	apiServer, kubelet releases.Version
-}
-
-// A leg is one minor of the way; the last one ends at the target.
-type leg struct {
-	minor    int
-	least    releases.Version // what has come this far runs it or a newer one
-	packages string           // version as packages are asked for
-	apply    string           // argument of kubeadm upgrade apply
-	title    string
-}
-
-func legTo(minor int, target releases.Version) leg {
-	if minor == target.Minor {
-		v := target.String()
-		return leg{minor, target, v, "v" + v, "v" + v}
-	}
-	return leg{minor, releases.Version{Major: 1, Minor: minor}, fmt.Sprintf("1.%d", minor), `"$(kubeadm version -o short)"`, fmt.Sprintf("v1.%d.x (latest patch)", minor)}
-}
-
-// done reports whether something is known to have come this far already.
-func (l leg) done(v releases.Version) bool { return !v.IsZero() && !v.Less(l.least) }
-
-func lines(l ...string) string { return strings.Join(l, "\n") }
-
-// first upgrades the control plane's first node, next each other one.
-func (l leg) first(k packages) string {
-	return lines(k.get(l.packages, "kubeadm"), "kubeadm upgrade plan "+l.apply, "kubeadm upgrade apply "+l.apply)
-}
-
-func (l leg) next(k packages) string {
-	return lines(k.get(l.packages, "kubeadm"), "kubeadm upgrade node")
-}
-
-const restartKubelet = "systemctl daemon-reload && systemctl restart kubelet"
-
-// kubelet upgrades a control-plane node's own kubelet.
-func (l leg) kubelet(k packages, node string) string {
-	node = recipe.Object(node)
-	return lines("kubectl drain "+node+" --ignore-daemonsets", k.get(l.packages, "kubelet", "kubectl"), restartKubelet, "kubectl uncordon "+node)
-}
-
-// worker upgrades a worker, driven from the control plane.
-func (l leg) worker(k packages, node string) string {
-	node = recipe.Object(node)
-	return lines("kubectl drain "+node+" --ignore-daemonsets --delete-emptydir-data", "# on the worker:", k.get(l.packages, "kubeadm"), "kubeadm upgrade node",
-		k.get(l.packages, "kubelet", "kubectl"), restartKubelet, "# again on the control plane:", "kubectl uncordon "+node)
 }

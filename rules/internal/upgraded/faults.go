@@ -1,0 +1,81 @@
+package upgraded
+
+import (
+	"slices"
+
+	"coldplane/analyze"
+	"coldplane/analyze/cri"
+	"coldplane/analyze/etcddb"
+	"coldplane/analyze/etcdwal"
+	"coldplane/analyze/kubelet"
+	"coldplane/analyze/logs"
+	"coldplane/analyze/objects"
+	"coldplane/analyze/quorum"
+	"coldplane/analyze/running"
+	"coldplane/analyze/staticpod"
+	"coldplane/bundle"
+	"coldplane/report"
+	"coldplane/rules/adm"
+	"coldplane/rules/dir"
+	"coldplane/rules/ext"
+	"coldplane/rules/nod"
+	"coldplane/rules/pki"
+	"coldplane/rules/sta"
+)
+
+// A Forecast is what the ordinary rules say of the upgraded nodes.
+type Forecast struct {
+	// New are the grave findings that the present files do not have, or not as grave.
+	New []report.Finding
+	// Unread are the files that only the upgraded nodes use, and that the input lacks.
+	Unread []report.Gap
+}
+
+// Faults runs the rules about settings twice, on the present files and on the upgraded ones. Neither run sees logs
+// or containers, which tell only of the present. So what differs is due to the upgrade.
+var Faults = &analyze.Fact[*Forecast]{
+	Name:  "upgraded.faults",
+	Scope: analyze.PerCluster,
+	Kinds: []bundle.Kind{bundle.KindManifests, bundle.KindKubelet},
+	Needs: []analyze.Need{Manifests, KubeletFile, KubeletFlags, running.OnNode},
+	Compute: func(c *analyze.Ctx) (*Forecast, error) {
+		rules, fromFiles := settingRules(), []analyze.Assumption{logs.OnNode.Unobserved(), cri.OnNode.Unobserved(), running.OnNode.Unchanged(),
+			objects.Any.Unchanged(), objects.Cluster.Unchanged(), etcddb.OnNode.Unchanged(), etcdwal.OnNode.Unchanged(), quorum.Joined.Unchanged()}
+		before, checked, err := c.Suppose(rules, fromFiles...)
+		if err != nil {
+			return nil, err
+		}
+		after, results, err := c.Suppose(rules, append(fromFiles, staticpod.Manifests.Assume(Manifests.Get), running.OnNode.Assume(versions),
+			kubelet.File.Assume(KubeletFile.Get), kubelet.CommandLine.Assume(KubeletFlags.Get))...)
+		if err != nil {
+			return nil, err
+		}
+		if i := slices.IndexFunc(results, func(r report.Result) bool { return r.Outcome == report.Errored }); i >= 0 {
+			return nil, analyze.Missing(bundle.KindManifests, "", bundle.FactFailed, results[i].Rule+" failed on the upgraded node: "+results[i].Detail)
+		}
+		return &Forecast{Unread: newFileGaps(checked, results), New: slices.DeleteFunc(after, func(f report.Finding) bool {
+			known := slices.ContainsFunc(before, func(old report.Finding) bool { return old.ID == f.ID && old.Severity.AtLeast(f.Severity) })
+			return known || !f.Severity.AtLeast(report.High) || f.Confidence == report.Possible
+		})}, nil
+	},
+}
+
+// settingRules are the rules that can find a fault in the manifests or in the kubelet's settings.
+func settingRules() []*analyze.Rule {
+	others := slices.DeleteFunc(slices.Concat(adm.Rules.List(), dir.Rules.List()), func(r *analyze.Rule) bool { return r.ID != "ADM401" && r.ID != "DIR101" })
+	return slices.DeleteFunc(slices.Concat(sta.Rules.List(), nod.Rules.List(), pki.Rules.List(), ext.Rules.List(), others), func(r *analyze.Rule) bool { return r.Symptom })
+}
+
+// newFileGaps returns the files that STA202 misses only after the upgrade.
+func newFileGaps(before, after []report.Result) (out []report.Gap) {
+	gaps := func(all []report.Result) (out []report.Gap) {
+		for _, r := range all {
+			if r.Rule == "STA202" {
+				out = append(out, r.Gaps...)
+			}
+		}
+		return out
+	}
+	known := gaps(before)
+	return slices.DeleteFunc(gaps(after), func(g report.Gap) bool { return slices.Contains(known, g) })
+}

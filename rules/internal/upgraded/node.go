@@ -1,0 +1,111 @@
+// Package upgraded works out a node as kubeadm upgrade will leave it, and runs the ordinary rules on that.
+package upgraded
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"coldplane/analyze"
+	"coldplane/analyze/drift"
+	"coldplane/analyze/kubeadm/render"
+	"coldplane/analyze/kubelet"
+	"coldplane/analyze/releases"
+	"coldplane/analyze/running"
+	"coldplane/analyze/staticpod"
+)
+
+// Sections are the places of the static pods in a ClusterConfiguration.
+var Sections = map[string]string{staticpod.APIServer: "/apiServer", staticpod.ControllerManager: "/controllerManager", staticpod.Scheduler: "/scheduler", staticpod.Etcd: "/etcd/local"}
+
+// Manifests are the static pods after the upgrade. One that cannot be worked out stays as it is.
+var Manifests = &analyze.Fact[*staticpod.Dir]{
+	Name:  "upgraded.manifests",
+	Kinds: staticpod.Manifests.Kinds,
+	Needs: []analyze.Need{staticpod.Manifests, drift.OnNode},
+	Compute: func(c *analyze.Ctx) (*staticpod.Dir, error) {
+		now, err := staticpod.Manifests.Get(c)
+		d, unknown := drift.OnNode.Get(c)
+		if err != nil || unknown != nil {
+			return now, err
+		}
+		after := *now
+		after.Entries = slices.Clone(now.Entries)
+		for i, e := range now.Entries {
+			if j := slices.IndexFunc(d.Components, func(x *drift.Component) bool { return x.Pod == e.Pod && x.Target != nil }); j >= 0 {
+				entry, x := *e, d.Components[j]
+				entry.Pod, entry.Dups, entry.Next = e.Pod.Generated(patched(x), d.Config.Ref(Sections[x.Name])), nil, 0
+				after.Entries[i] = &entry
+			}
+		}
+		return &after, nil
+	},
+}
+
+// patched is kubeadm's pod with the flags and mounts of the present one that a patch names.
+func patched(c *drift.Component) *corev1.Pod {
+	pod, now := c.Target.DeepCopy(), c.Pod.Spec.Containers[c.Pod.Main()]
+	main := &pod.Spec.Containers[0]
+	for _, change := range c.Rewrites {
+		name := strings.TrimPrefix(change.Item, "mount ")
+		if change.Have == "" || !drift.Names(c.Patched, name) {
+			continue
+		}
+		if change.Kind == render.FlagChange {
+			main.Command = append(slices.DeleteFunc(main.Command, func(word string) bool { return strings.HasPrefix(word, name+"=") }), name+"="+change.Have)
+		} else if i := slices.IndexFunc(now.VolumeMounts, func(m corev1.VolumeMount) bool { return m.MountPath == name }); i >= 0 && change.Want == "" {
+			main.VolumeMounts = append(main.VolumeMounts, now.VolumeMounts[i])
+			pod.Spec.Volumes = append(pod.Spec.Volumes, slices.DeleteFunc(slices.Clone(c.Pod.Spec.Volumes), func(v corev1.Volume) bool { return v.Name != now.VolumeMounts[i].Name })...)
+		}
+	}
+	return pod
+}
+
+// KubeletFile is the kubelet's configuration after the upgrade, or the present one if that is not known.
+var KubeletFile = &analyze.Fact[*kubelet.Config]{
+	Name:  "upgraded.kubelet-config",
+	Kinds: kubelet.File.Kinds,
+	Needs: []analyze.Need{kubelet.File, drift.Kubelet},
+	Compute: func(c *analyze.Ctx) (*kubelet.Config, error) {
+		if k, err := drift.Kubelet.Get(c); err == nil {
+			return k.After, nil
+		}
+		return kubelet.File.Get(c)
+	},
+}
+
+// KubeletFlags are the kubelet's flags after the upgrade. From 1.35, kubeadm takes one out of its own file.
+var KubeletFlags = &analyze.Fact[kubelet.Flags]{
+	Name:  "upgraded.kubelet-flags",
+	Kinds: kubelet.CommandLine.Kinds,
+	Needs: []analyze.Need{kubelet.CommandLine},
+	Compute: func(c *analyze.Ctx) (kubelet.Flags, error) {
+		flags, err := kubelet.CommandLine.Get(c)
+		target, _ := releases.Parse(c.Target())
+		return slices.DeleteFunc(slices.Clone(flags), func(f kubelet.Flag) bool {
+			return target.Minor >= 35 && f.Name == "pod-infra-container-image" && f.Ref.Origin == kubelet.FlagsEnvPath
+		}), err
+	},
+}
+
+// versions are those of a node's components after the upgrade.
+func versions(c *analyze.Ctx) (*running.Node, error) {
+	now, err := running.OnNode.Get(c)
+	if err != nil {
+		return nil, err
+	}
+	target, _ := releases.Parse(c.Target())
+	after := &running.Node{Node: now.Node, Versions: maps.Clone(now.Versions)}
+	for name, v := range now.Versions {
+		next := *v
+		if next.Version, next.How = target, running.ByImage; name == staticpod.Etcd {
+			manifests, _ := Manifests.Get(c) // the present version is from them
+			next.Version, _ = releases.Parse(manifests.Component(name).ImageTag())
+		}
+		next.Text = next.Version.String()
+		after.Versions[name] = &next
+	}
+	return after, nil
+}

@@ -1,0 +1,124 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"coldplane/analyze/releases"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+	"coldplane/rules/recipe"
+)
+
+const (
+	asAdmin        = "export KUBECONFIG=/etc/kubernetes/admin.conf"
+	restartKubelet = "systemctl daemon-reload && systemctl restart kubelet"
+	// listedWorkers is how many workers get steps of their own.
+	listedWorkers = 3
+)
+
+// A leg is one minor of the way; the last one ends at the target.
+type leg struct {
+	minor    int
+	least    releases.Version // what has come this far runs it or a newer one
+	packages string           // version as packages are asked for
+	apply    string           // argument of kubeadm upgrade apply
+	title    string
+}
+
+func (p *planner) legTo(minor int) leg {
+	if minor == p.target.Minor && (!p.plan.LatestPatch || minor == p.from.Minor) {
+		v := p.target.String()
+		return leg{minor, p.target, v, "v" + v, "v" + v}
+	}
+	return leg{minor, releases.Version{Major: 1, Minor: minor}, fmt.Sprintf("1.%d", minor), `"$(kubeadm version -o short)"`, fmt.Sprintf("v1.%d.x (latest patch)", minor)}
+}
+
+// done reports whether something is known to have come this far already.
+func (l leg) done(v releases.Version) bool { return !v.IsZero() && !v.Less(l.least) }
+
+// A checklist is the steps of one leg.
+type checklist struct {
+	*planner
+	leg
+	steps []report.PlanStep
+}
+
+func (c *checklist) add(node string, text msg.Text, commands ...string) {
+	c.steps = append(c.steps, report.PlanStep{Node: node, Text: c.e.Render(text), Command: lines(commands...)})
+}
+
+// nodeSteps take every node to one minor: control plane first, one at a time.
+func (p *planner) nodeSteps(l leg) []report.PlanStep {
+	c := &checklist{planner: p, leg: l}
+	if command := p.pkgs.source(l.minor); command != "" {
+		c.add("", msg.Sprintf("Switch every node to the package repository for 1.%d. Each minor version has its own repository.", l.minor), command)
+	}
+	c.controlPlane()
+	workers := slices.DeleteFunc(slices.Clone(p.workers), func(m *machine) bool { return l.done(m.kubelet) })
+	if len(workers) <= listedWorkers {
+		for _, m := range workers {
+			c.worker(m)
+		}
+	} else {
+		c.worker(workers[0])
+		c.add("", msg.Sprintf("Repeat the last three steps for the other workers, a few at a time: %s.", msg.List(names(workers[1:]), 10)))
+	}
+	c.add("", msg.Text("Check that every node is Ready on the new version and all kube-system pods are running before you continue."), "kubectl get nodes -o wide; kubectl -n kube-system get pods")
+	return c.steps
+}
+
+func (c *checklist) controlPlane() {
+	// An upgrade that was begun goes on: where a node has the new version, the others follow it.
+	applied := slices.ContainsFunc(c.control, func(m *machine) bool { return c.done(m.apiServer) })
+	if c.cfg != nil {
+		v, ok := releases.Parse(c.cfg.KubernetesVersion)
+		applied = applied && ok && c.done(v)
+	}
+	for _, m := range c.control {
+		flag, why := c.skipsVerification(m)
+		switch kubeadm := c.pkgs.get(c.packages, "kubeadm"); {
+		case c.done(m.apiServer):
+		case !applied:
+			c.add(m.name, msg.Sentences(msg.Sprintf("Install kubeadm 1.%d, review its upgrade plan, then apply it.", c.minor), why), kubeadm, "kubeadm upgrade plan "+c.apply, "kubeadm upgrade apply "+c.apply+flag)
+			applied = true
+		default:
+			c.add(m.name, msg.Sentences(msg.Sprintf("Wait until the previous node is Ready and every etcd member is healthy. Then install kubeadm 1.%d and upgrade this node.", c.minor), why), kubeadm, "kubeadm upgrade node"+flag)
+		}
+		if !c.done(m.kubelet) {
+			c.add(m.name, msg.Sprintf("Drain the node and upgrade its kubelet and kubectl to 1.%d. Draining deletes the data in emptyDir volumes.", c.minor),
+				asAdmin, drain(m), c.pkgs.get(c.packages, "kubelet", "kubectl"), restartKubelet)
+			c.add(m.name, msg.Text("Wait until the node is Ready on the new version. Then allow pods on it again."), "kubectl uncordon "+recipe.Object(m.name))
+		}
+	}
+}
+
+func (c *checklist) worker(m *machine) {
+	admin := ""
+	if len(c.control) > 0 {
+		admin = c.control[0].name
+	}
+	flag, why := c.skipsVerification(m)
+	c.add(admin, msg.Sprintf("Drain the worker %s. Draining deletes the data in emptyDir volumes.", m.name), asAdmin, drain(m))
+	c.add(m.name, msg.Sentences(msg.Sprintf("Upgrade kubeadm, the kubelet and kubectl to 1.%d.", c.minor), why),
+		c.pkgs.get(c.packages, "kubeadm"), "kubeadm upgrade node"+flag, c.pkgs.get(c.packages, "kubelet", "kubectl"), restartKubelet)
+	c.add(admin, msg.Sprintf("Wait until %s is Ready on the new version. Then allow pods on it again.", m.name), "kubectl uncordon "+recipe.Object(m.name))
+}
+
+func drain(m *machine) string {
+	return "kubectl drain " + recipe.Object(m.name) + " --ignore-daemonsets --delete-emptydir-data"
+}
+
+// skipsVerification returns the flag without which kubeadm refuses a host with cgroup v1, whatever the kubelet's
+// setting (CHANGELOG-1.35). A node that was not collected is taken to be like those that were.
+func (c *checklist) skipsVerification(m *machine) (flag string, why msg.Text) {
+	const skip = " --ignore-preflight-errors=SystemVerification"
+	switch {
+	case c.minor < 35:
+	case m.cgroupV1:
+		return skip, msg.Text("The host uses cgroup v1, which kubeadm's SystemVerification rejects.")
+	case !m.collected && slices.ContainsFunc(slices.Concat(c.control, c.workers), func(o *machine) bool { return o.cgroupV1 }):
+		return skip, msg.Text("kubeadm's SystemVerification rejects cgroup v1, which other nodes use. Omit the flag if this host has cgroup v2.")
+	}
+	return "", ""
+}

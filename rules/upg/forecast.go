@@ -1,0 +1,51 @@
+package upg
+
+import (
+	"coldplane/analyze"
+	"coldplane/bundle"
+	"coldplane/internal/model/defect"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+	"coldplane/rules/internal/upgraded"
+)
+
+// forecast returns what the ordinary rules find after the upgrade. It is empty if they could not run, which leaves the rule open.
+func forecast(p *analyze.Pass) *upgraded.Forecast {
+	f, err := upgraded.Faults.Try(p, nil)
+	if err != nil {
+		p.UnknownErr(bundle.KindManifests, p.Node(), err)
+		return &upgraded.Forecast{}
+	}
+	return f
+}
+
+// reportedBy names the rule that reports a finding about an upgraded node.
+func reportedBy(f report.Finding) string {
+	_, rejected := f.Defect.(defect.Flag)
+	switch {
+	case f.Rule == "STA202", f.Rule == "STA203" && f.Reason == reason.InvalidConfigFile:
+		return "UPG303"
+	case f.Rule == "STA203" && rejected:
+		return "UPG301" // with UPG403, also for the nodes that were not collected
+	case f.Rule == "NOD104":
+		return "UPG503" // also without the kubelet's configuration
+	}
+	return "UPG305"
+}
+
+// foretold makes a finding about an upgraded node one of the audit.
+func foretold(p *analyze.Pass, f report.Finding, fix ...report.Step) analyze.Finding {
+	out := analyze.Finding{Subject: f.Subject, Severity: report.Critical, Confidence: f.Confidence, Component: f.Component, Fix: fix,
+		Text: msg.Sprintf("After the upgrade: %s", msg.Plain(f.Message))}
+	for _, n := range p.Nodes() {
+		if n.Name == f.Node {
+			out.Node = n
+		}
+	}
+	for _, e := range f.Evidence {
+		ref := bundle.Ref{Input: e.Input, Node: e.Node, Path: e.Path, Line: e.Line, Pointer: e.Pointer, Offset: e.Offset, Key: e.Key, Rev: e.Revision}
+		out.Evidence = append(out.Evidence, analyze.Evidence{Ref: ref, Excerpt: e.Excerpt, Role: e.Role})
+	}
+	return out
+}

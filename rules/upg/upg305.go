@@ -1,0 +1,44 @@
+package upg
+
+import (
+	"coldplane/analyze"
+	"coldplane/analyze/running"
+	"coldplane/bundle"
+	"coldplane/internal/model/reason"
+	"coldplane/report"
+	"coldplane/rules/internal/upgraded"
+)
+
+var _ = Rules.Add(&analyze.Rule{
+	ID: "UPG305", Name: "upgraded-node-has-fault", Scope: analyze.PerCluster, Audit: true,
+	Severities: []report.Severity{report.Critical},
+	Reason:     reason.UpgradeNote,
+	Latent:     true,
+	Doc: analyze.Doc{
+		Title: "The settings that the upgrade writes do not work",
+		Why: "kubeadm upgrade writes the manifests from kubeadm-config and the kubelet's configuration from kubelet-config, also with settings that have never been in use. " +
+			"coldplane works out these files and runs its rules on them. This rule reports a grave fault that they have and the present files do not.",
+		Fix:   "Correct the setting in the kubeadm-config or kubelet-config ConfigMap, then collect and audit again.",
+		Links: []string{"https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-reconfigure/"},
+		Since: "v0.2",
+	},
+	Uses: []analyze.Need{upgraded.Faults},
+	Run:  faultsAfter,
+})
+
+func faultsAfter(p *analyze.Pass) error {
+	if _, ok := target(p); !ok {
+		return p.NotApplicable("the target is not a Kubernetes 1.x version")
+	}
+	if _, err := running.Config.Try(p, nil); err != nil {
+		p.UnknownErr(bundle.KindKubeadmConfig, nil, err)
+	}
+	for _, f := range forecast(p).New {
+		if reportedBy(f) == "UPG305" {
+			found := foretold(p, f)
+			found.Subject = f.Rule + " " + f.Subject
+			p.Report(found)
+		}
+	}
+	return nil
+}
