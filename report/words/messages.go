@@ -64,7 +64,7 @@ func (t translator) translate(text string) string {
 		args[i] = t.translate(arg)
 	}
 	if said, ok := msg.Fill(format, args); ok {
-		t.done[text] = said
+		t.done[text] = withParticles(said)
 	}
 	return t.done[text]
 }

@@ -109,7 +109,7 @@ func (w *Words) say(text string) (said string, ok bool) {
 					b.WriteString(gap)
 				}
 			}
-			return b.String(), true
+			return withParticles(b.String()), true
 		}
 	}
 	return text, false

@@ -129,6 +129,9 @@ func (w *Words) T(format string, args ...any) string {
 		}
 		return format
 	}
+	if w.Has(format) {
+		return withParticles(w.printer.Sprintf(format, args...))
+	}
 	return w.printer.Sprintf(format, args...)
 }
 
