@@ -237,7 +237,7 @@ docs:
 # The messages that have no Korean yet.
 .PHONY: untranslated
 untranslated:
-	@$(GO) run ./internal/tools/untranslated analyze bundle internal report rules
+	@$(GO) run ./internal/tools/untranslated
 
 # Man pages, into dist/man, dated like the commit.
 ARCHIVED = $(shell sed -n 's/^var stamp = "\([0-9a-f]*:[0-9]*\):.*/\1/p' cmd/coldplane/version.go)

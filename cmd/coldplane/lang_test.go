@@ -47,7 +47,7 @@ func TestKoreanReport(t *testing.T) {
 		if code != exitOK || errs != "" {
 			t.Fatalf("%s: exit %d: %s", format, code, errs)
 		}
-		for _, want := range []string{"컨트롤 플레인", "할 일", "root로 실행하세요", "데이터 부족으로", "치명"} {
+		for _, want := range []string{"컨트롤 플레인", "조치 방법", "root로 실행하십시오", "데이터 부족으로", "치명"} {
 			if !strings.Contains(out, want) {
 				t.Errorf("%s lacks %q", format, want)
 			}

@@ -111,9 +111,9 @@ func TestSay(t *testing.T) {
 	for in, want := range map[string]string{
 		"Compare the two.": "둘을 비교하십시오.",
 		"Archive /var/lib/e%s off the node, so that nothing can start etcd on it.": "아무것도 그 위에서 etcd를 시작할 수 없도록 /var/lib/e%s 디렉터리를 노드 밖에 보관하십시오.",
-		"Root cause: cp1: x. It explains 5 further findings of 8.":                 "근본 원인: cp1: x. 이것으로 다른 발견 5건(전체 8건 중)이 설명됩니다.",
+		"Root cause: cp1: x. It explains 5 further findings of 8.":                 "근본 원인: cp1: x. 이것으로 다른 발견 사항 5건(전체 8건 중)이 설명됩니다.",
 		"Root cause: cp1: x.": "근본 원인: cp1: x.",
-		"Root cause: cp1: x. Seen since 2026-05-12 09:30:00Z. 2 findings contributed to it.": "근본 원인: cp1: x. 2026-05-12 09:30:00Z부터 보입니다. 발견 2건이 여기에 보탰습니다.",
+		"Root cause: cp1: x. Seen since 2026-05-12 09:30:00Z. 2 findings contributed to it.": "근본 원인: cp1: x. 2026-05-12 09:30:00Z부터 보입니다. 발견 사항 2건이 여기에 보탰습니다.",
 		"a.crt (used by etcd) expired 3 min ago, at 2026-05-12 09:30:00Z; something new":     "a.crt 인증서(사용: etcd)가 3분 전에 만료되었습니다(2026-05-12 09:30:00Z); something new",
 		"Root cause: ": "Root cause: ",
 		"a sentence nobody translated, with %s and 100 %d": "a sentence nobody translated, with %s and 100 %d",

@@ -66,7 +66,7 @@ func afterFreeing(collected bool, rest steps) steps {
 	if !collected {
 		return rest
 	}
-	return append(steps{look.Host(msg.Text("Free disk space until less than 80% is used, or the kubelet deletes the image again."), "df -h")}, rest...)
+	return append(steps{look.Host(msg.Sprintf("Free disk space until less than %d%% is used, or the kubelet deletes the image again.", 80), "df -h")}, rest...)
 }
 
 func ofStart(p shell.Platform, d any) steps {

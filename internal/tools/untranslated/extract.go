@@ -5,6 +5,9 @@ import (
 	"go/parser"
 	"go/token"
 	"io/fs"
+	"maps"
+	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -17,39 +20,70 @@ import (
 // fields hold a message wherever a constant is assigned to them.
 var fields = []string{"Message", "Text", "Says"}
 
-// messageIDs returns the IDs of the messages in the Go files below some directories, in the order of the source.
-func messageIDs(dirs ...string) (ids []string, err error) {
-	seen := map[string]bool{}
+// A source is the Go files of the product, by their names below the root of the repository.
+type source struct {
+	names []string // sorted
+	files map[string]*ast.File
+}
+
+// parse reads the Go files below some directories of root, without tests and their helpers.
+func parse(root string, dirs ...string) (source, error) {
+	s := source{files: map[string]*ast.File{}}
 	for _, dir := range dirs {
-		err := filepath.WalkDir(dir, func(name string, _ fs.DirEntry, err error) error {
-			if err == nil && filepath.Base(name) == "signature" {
-				for _, id := range signatureMessages() {
-					if !seen[id] {
-						seen[id], ids = true, append(ids, id)
-					}
-				}
-			}
-			if err != nil || filepath.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") || strings.HasSuffix(filepath.Dir(name), "test") {
+		err := fs.WalkDir(os.DirFS(root), dir, func(name string, _ fs.DirEntry, err error) error {
+			if err != nil || path.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") || strings.HasSuffix(path.Dir(name), "test") {
 				return err
 			}
-			file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
-			if err != nil {
-				return err
-			}
-			for node := range ast.Preorder(file) {
-				for _, e := range messagesIn(node) {
-					if id, ok := constant(e); ok && msg.HasWords(id) && !seen[id] {
-						seen[id], ids = true, append(ids, id)
-					}
-				}
-			}
-			return nil
+			s.files[name], err = parser.ParseFile(token.NewFileSet(), filepath.Join(root, name), nil, parser.SkipObjectResolution)
+			return err
 		})
 		if err != nil {
-			return nil, err
+			return source{}, err
 		}
 	}
-	return ids, nil
+	s.names = slices.Sorted(maps.Keys(s.files))
+	return s, nil
+}
+
+// without leaves out some files and directories.
+func (s source) without(places ...string) source {
+	s.names = slices.DeleteFunc(slices.Clone(s.names), func(name string) bool { return within(name, places...) })
+	return s
+}
+
+func within(name string, places ...string) bool {
+	return slices.ContainsFunc(places, func(place string) bool { return name == place || strings.HasPrefix(name, place+"/") })
+}
+
+// messageIDs returns the IDs of the messages, in the order of the source.
+func (s source) messageIDs() (ids []string) {
+	for _, name := range s.names {
+		for node := range ast.Preorder(s.files[name]) {
+			ids = append(ids, constants(messagesIn(node))...)
+		}
+	}
+	return ids
+}
+
+// labels returns the fixed texts of the output formats.
+func (s source) labels() []string {
+	var files []*ast.File
+	for _, name := range s.names {
+		if within(name, "report", "rules/docs.go") {
+			files = append(files, s.files[name])
+		}
+	}
+	return labelsIn(files)
+}
+
+// constants returns the values of those expressions that are constants with words.
+func constants(list []ast.Expr) (out []string) {
+	for _, e := range list {
+		if s, ok := constant(e); ok && msg.HasWords(s) {
+			out = append(out, s)
+		}
+	}
+	return out
 }
 
 // messagesIn returns the expressions that a node uses as messages.

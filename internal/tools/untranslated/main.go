@@ -1,5 +1,5 @@
-// Untranslated prints the messages that have no Korean, as lines for report/words/ko/messages.
-// Run it in the root of the repository, with the directories to look in.
+// Untranslated prints the messages, labels and rule texts that have no Korean, as lines for
+// the files of report/words/ko. Run it in the root of the repository.
 package main
 
 import (
@@ -8,25 +8,71 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"sigs.k8s.io/yaml"
+
+	"coldplane/report/words"
+	"coldplane/rules"
 )
+
+// product is the directories whose texts can stand in a report.
+var product = []string{"analyze", "bundle", "internal", "report", "rules"}
 
 func main() {
 	log.SetFlags(0)
-	korean, err := catalogue(".", "*.yaml")
+	s, err := parse(".", product...)
 	if err != nil {
 		log.Fatal(err)
 	}
-	ids, err := messageIDs(os.Args[1:]...)
+	messages, err := catalogue(".", "*.yaml")
 	if err != nil {
 		log.Fatal(err)
 	}
-	for _, id := range ids {
-		if korean[id] == "" {
-			fmt.Printf("%q: \"\"\n", id)
+	fmt.Print(missing(s, messages))
+}
+
+// missing returns the lines to fill in, below the names of their files.
+func missing(s source, messages map[string]string) string {
+	ko := words.For("ko")
+	return section("messages/", lines(append(s.messageIDs(), signatureMessages()...), func(id string) bool { return messages[id] != "" })) +
+		section("report*.yaml", lines(s.labels(), func(label string) bool { return ko.Has(label) && ko.T(label) != "" })) +
+		section("rules/", ruleLines(ko))
+}
+
+func section(file, lines string) string {
+	if lines == "" {
+		return ""
+	}
+	return "# report/words/ko/" + file + "\n" + lines
+}
+
+func lines(texts []string, translated func(string) bool) string {
+	var b strings.Builder
+	seen := map[string]bool{}
+	for _, text := range texts {
+		if !seen[text] && !translated(text) {
+			fmt.Fprintf(&b, "%q: \"\"\n", text)
+		}
+		seen[text] = true
+	}
+	return b.String()
+}
+
+// ruleLines lists the texts of rules whose Korean is missing, or was made from an older English text.
+func ruleLines(ko *words.Words) string {
+	var b strings.Builder
+	for _, r := range rules.All() {
+		said, _ := ko.Rule(r.ID, r.Doc.Title, r.Doc.Why, r.Doc.Fix)
+		head := r.ID + ":\n"
+		for _, t := range []struct{ key, english, korean string }{{"title", r.Doc.Title, said.Title}, {"why", r.Doc.Why, said.Why}, {"fix", r.Doc.Fix, said.Fix}} {
+			if t.english != "" && t.korean == t.english {
+				fmt.Fprintf(&b, "%s  %s: {of: %q, text: \"\"} # %q\n", head, t.key, words.Sum(t.english), t.english)
+				head = ""
+			}
 		}
 	}
+	return b.String()
 }
 
 // catalogue reads the Korean messages in the files of a pattern, from the repository at root.

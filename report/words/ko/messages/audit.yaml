@@ -24,6 +24,6 @@
 "The audit log has %d such requests, the last at %s.": "감사 로그에 이런 요청이 %d건 있으며, 마지막 시각은 %s입니다."
 "A client has called %s %s, which Kubernetes 1.%d removes.": "어떤 클라이언트가 Kubernetes 1.%[3]d에서 제거되는 %[1]s %[2]s을(를) 호출했습니다."
 "The API server's metrics do not name the client. It may be one of Kubernetes' own controllers, which need no change.": "API 서버의 메트릭에는 클라이언트가 나오지 않습니다. 변경할 필요가 없는 Kubernetes 자체 컨트롤러일 수도 있습니다."
-"Enable audit logging at the Metadata level to identify the client. Then collect and audit again.": "클라이언트를 확인하려면 Metadata 수준의 감사 로깅을 켜세요. 그런 다음 다시 수집하고 점검하세요."
-"List the deprecated APIs that were requested since the API server started.": "API 서버가 시작된 뒤 요청된 사용 중단(deprecated) API를 나열하세요."
+"Enable audit logging at the Metadata level to identify the client. Then collect and audit again.": "클라이언트를 확인하려면 Metadata 수준의 감사 로깅을 켜십시오. 그런 다음 다시 수집하고 점검하십시오."
+"List the deprecated APIs that were requested since the API server started.": "API 서버가 시작된 뒤 요청된 사용 중단(deprecated) API를 나열하십시오."
 "It is replaced by %s.": "%s(으)로 대체됩니다."

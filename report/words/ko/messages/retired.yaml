@@ -77,7 +77,7 @@
 "%s Then at least %d of %d members are up. Quorum needs %d, and the state of %d is unknown.": "%[1]s 그러면 멤버 %[3]d개 중 최소 %[2]d개가 실행됩니다. 쿼럼에는 %[4]d개가 필요하고 %[5]d개의 상태는 알 수 없습니다."
 "%s Then %d of %d members are up, but quorum needs %d.": "%[1]s 그러면 멤버 %[3]d개 중 %[2]d개가 실행되지만 쿼럼에는 %[4]d개가 필요합니다."
 "Stop etcd on this node and delete the tmp files that no process has open. Keep db and the .snap files.": "이 노드의 etcd를 중지하고 어떤 프로세스도 열고 있지 않은 tmp 파일을 삭제하십시오. db와 .snap 파일은 남겨 두십시오."
-"Find out why snapshot transfers are interrupted. Look for a slow network, or a probe that kills etcd during a transfer.": "스냅숏 전송이 중단되는 이유를 찾으십시오. 네트워크가 느린지, 전송 중에 프로브가 etcd를 종료하는지 확인하십시오."
+"Find out why snapshot transfers are interrupted. Look for a slow network, or a probe that kills etcd during a transfer.": "스냅샷 전송이 중단되는 이유를 찾으십시오. 네트워크가 느린지, 전송 중에 프로브가 etcd를 종료하는지 확인하십시오."
 "Correct the wrong clock and fix its time service. Then restart the pods whose tokens are still rejected.": "틀린 시계를 맞추고 시간 서비스를 고치십시오. 그런 다음 토큰이 여전히 거부되는 파드를 재시작하십시오."
 "Compare the clocks of this node and of the node that issued the certificate with a time source.": "이 노드와 인증서를 발급한 노드의 시계를 시간 소스와 비교하십시오."
 "Correct the wrong clock and fix its time service. Then repeat what failed. The certificate does not need renewal.": "틀린 시계를 맞추고 시간 서비스를 고치십시오. 그런 다음 실패한 작업을 다시 실행하십시오. 인증서는 갱신하지 않아도 됩니다."

@@ -44,13 +44,17 @@ ADM403:
   fix: {of: "82b2f204", text: "감사 로그나 apiserver_flowcontrol 메트릭에서 요청이 가장 많은 클라이언트를 찾아 고치거나 속도를 제한하십시오. 중요한 클라이언트에는 전용 FlowSchema와 우선순위 레벨을 지정하십시오. --max-requests-inflight는 그다음에만 높이십시오."}
 ADM404:
   title: {of: "d17143ca", text: "컨트롤 플레인의 기본 롤이나 바인딩이 없거나 변경됨"}
-  why: {of: "1804ed57", text: "kube-scheduler, kube-controller-manager와 그 컨트롤러, kube-proxy, CoreDNS는 기본 롤과 바인딩에서 권한을 얻습니다. 실행 중인 컴포넌트는 열린 watch를 유지하므로 재시작하거나 할 일이 생길 때까지 오류를 기록하지 않을 수 있습니다."}
+  why: {of: "1804ed57", text: "kube-scheduler, kube-controller-manager와 그 컨트롤러, kube-proxy, CoreDNS는 기본 롤과 바인딩에서 권한을 얻습니다. 실행 중인 구성 요소는 열린 watch를 유지하므로 재시작하거나 할 일이 생길 때까지 오류를 기록하지 않을 수 있습니다."}
   fix: {of: "32a747c7", text: "바인딩을 다시 생성하거나 kube-apiserver 하나를 재시작하십시오. 시작할 때 기본 롤과 바인딩을 복구하지만 rbac.authorization.kubernetes.io/autoupdate=false 어노테이션이 있는 것은 제외합니다."}
 ADM405:
-  title: {of: "c0110c88", text: "API 서버가 컴포넌트의 요청을 계속 forbidden으로 거부함"}
-  why: {of: "36e69b27", text: "오브젝트를 읽거나 쓸 권한이 없는 컴포넌트는 실행은 되지만 아무 일도 하지 못합니다. 거부된 요청을 etcd의 RBAC 오브젝트 및 --authorization-mode와 대조합니다. API 서버가 시작한 직후 몇 초 동안의 거부는 정상이므로 보고하지 않습니다."}
-  fix: {of: "a3f29732", text: "발견 사항에 나온 롤, 바인딩 또는 인가 모드를 복구하십시오. 컴포넌트를 cluster-admin에 바인딩하지 마십시오."}
+  title: {of: "c0110c88", text: "API 서버가 구성 요소의 요청을 계속 forbidden으로 거부함"}
+  why: {of: "36e69b27", text: "오브젝트를 읽거나 쓸 권한이 없는 구성 요소는 실행은 되지만 아무 일도 하지 못합니다. 거부된 요청을 etcd의 RBAC 오브젝트 및 --authorization-mode와 대조합니다. API 서버가 시작한 직후 몇 초 동안의 거부는 정상이므로 보고하지 않습니다."}
+  fix: {of: "a3f29732", text: "발견 사항에 나온 롤, 바인딩 또는 인가 모드를 복구하십시오. 구성 요소를 cluster-admin에 바인딩하지 마십시오."}
 ADM406:
   title: {of: "0d238579", text: "네임스페이스가 삭제됨"}
   why: {of: "f67b06c9", text: "네임스페이스를 삭제하면 그 안의 모든 오브젝트가 삭제됩니다. 컨트롤 플레인은 정상이므로 다른 검사에는 나타나지 않습니다. Kubernetes 자체 컨트롤러가 한 삭제가 아니면 감사 로그에 누가 요청을 보냈는지 기록됩니다. 그 기록이 없으면 다음 컴팩션까지 etcd 데이터베이스에서 삭제를 알 수 있습니다."}
-  fix: {of: "4a29696e", text: "실수로 삭제했다면 지금 데이터 디렉터리를 복사하세요. 삭제된 오브젝트가 덮어써지고 있습니다. coldplane get --deleted로 나열하거나 백업에서 복원하세요. etcd에서는 coldplane undelete로 내보낼 수 있고, coldplane rescue로 삭제 전의 스냅샷을 만들 수 있습니다."}
+  fix: {of: "4a29696e", text: "실수로 삭제했다면 지금 데이터 디렉터리를 복사하십시오. 삭제된 오브젝트가 덮어써지고 있습니다. coldplane get --deleted로 나열하거나 백업에서 복원하십시오. etcd에서는 coldplane undelete로 내보낼 수 있고, coldplane rescue로 삭제 전의 스냅샷을 만들 수 있습니다."}
+ADM407:
+  title: {of: "335ddb23", text: "한 클라이언트가 API 서버에 과부하를 일으킴"}
+  why: {of: "fe34463e", text: "한 유형의 오브젝트를 모두 조회하려면 API 서버가 각각을 인코딩해야 하고, 전부 메모리에 올릴 수도 있습니다. 이를 반복하거나 모든 노드에서 실행하는 클라이언트는 다른 모든 클라이언트를 느리게 하고 서버를 OOM으로 종료시킬 수 있습니다. 클라이언트는 처리 중인 요청, 감사 로그 또는 API 서버의 Trace 로그에서 찾습니다."}
+  fix: {of: "51676fad", text: "클라이언트를 중지하거나 FlowSchema로 제한하십시오. 그런 다음 한 번 list한 뒤 watch하도록 바꾸십시오."}

@@ -49,7 +49,7 @@ PKI302:
 PKI303:
   title: {of: "b993297d", text: "kubeconfig가 잘못된 엔드포인트를 가리키거나 다른 CA를 담고 있음"}
   why: {of: "fb44305f", text: "CA가 다르면 API 서버의 인증서를 거부하고, 주소가 다르면 다른 머신에 의존하게 됩니다. kubeadm은 controller-manager와 scheduler를, 1.33부터는 컨트롤 플레인 노드의 kubelet도 자기 노드의 API 서버에 연결합니다. 관리자와 워커는 엔드포인트를 씁니다. 로드 밸런서를 거치면 업그레이드 중에 더 낡은 API 서버를 만날 수 있습니다."}
-  fix: {of: "328e96cf", text: "kubeconfig의 server나 CA를 고치거나 파일을 다시 발급하십시오. 그런 다음 그 파일을 쓰는 컴포넌트를 재시작하십시오."}
+  fix: {of: "328e96cf", text: "kubeconfig의 server나 CA를 고치거나 파일을 다시 발급하십시오. 그런 다음 그 파일을 쓰는 구성 요소를 재시작하십시오."}
 PKI304:
   title: {of: "fe9f40b5", text: "VIP 제공자가 관리자 kubeconfig에 의존함"}
   why: {of: "6cc4d6a8", text: "admin.conf나 super-admin.conf를 담은 static pod는 그 인증서와 함께 멈추고, 가상 주소도 함께 사라집니다. super-admin.conf는 RBAC를 우회하며 첫 컨트롤 플레인 노드에만 있습니다. 1.29부터 admin.conf는 바인딩이 만들어지기 전까지 권한이 없으므로, kubeadm init의 몇 분 동안만 쓰라고 만든 것입니다."}
@@ -57,7 +57,7 @@ PKI304:
 PKI401:
   title: {of: "543b8383", text: "인증서를 갱신하기 전에 시작된 프로세스"}
   why: {of: "76304743", text: "갱신은 파일만 바꿉니다. controller-manager와 scheduler는 kubeconfig 안의 인증서를 한 번 읽고 끝날 때까지 옛것을 씁니다. 서비스 어카운트 키와 etcd의 CA 파일도 시작할 때 읽습니다. API 서버 자신의 인증서, 그 클라이언트 인증서, etcd의 인증서는 1분 안에 또는 다음 핸드셰이크 때 저절로 다시 읽으므로 재시작이 필요 없습니다."}
-  fix: {of: "5d95cc58", text: "새 자격 증명을 읽도록 컴포넌트를 노드 하나씩 재시작하십시오."}
+  fix: {of: "5d95cc58", text: "새 자격 증명을 읽도록 구성 요소를 노드 하나씩 재시작하십시오."}
 PKI402:
   title: {of: "8073e088", text: "kubelet 서버 인증서가 만료되었거나 승인을 기다림"}
   why: {of: "8304d42c", text: "metrics-server가 이 인증서를 검증하고, --kubelet-certificate-authority가 있으면 kubectl logs와 exec도 검증합니다. serverTLSBootstrap이면 kubelet이 CSR로 인증서를 요청하는데, 누군가 승인해야 하고 kubeadm에는 승인하는 것이 없습니다. 아니면 1년짜리 자체 서명 인증서이며, 검증을 건너뛰는 도구만 통과합니다."}

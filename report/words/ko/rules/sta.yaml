@@ -24,8 +24,8 @@ STA202:
   fix: {of: "0728b80e", text: "파일을 복원하거나, 플래그를 고치거나, 파일을 파드에 마운트하십시오. CA와 서비스 어카운트 키는 다른 컨트롤 플레인 노드나 백업에서 복사하십시오. 절대 새로 생성하지 마십시오."}
 STA203:
   title: {of: "ed8d80d5", text: "구성 요소의 플래그, 기능 게이트, 어드미션 플러그인이 그 버전에 맞지 않음"}
-  why: {of: "5af88c95", text: "구성 요소는 모르는 플래그, 기능 게이트, 어드미션 플러그인을 받거나 고정된 게이트에 다른 값을 받으면 곧바로 끝납니다. 업그레이드 뒤에 kubelet이나 컨트롤 플레인 컨테이너가 시작하지 않는 흔한 까닭입니다. 옛 프로세스가 도는 동안에는 아무것도 보이지 않고, 다음 재시작 때 멈춥니다."}
-  fix: {of: "fb2ca08b", text: "오류에 나온 인수를 고치거나 삭제하십시오. 컴포넌트의 인수를 생성하는 설정에서도 변경하십시오. 그러지 않으면 다음 업그레이드에서 되돌아옵니다."}
+  why: {of: "5af88c95", text: "구성 요소는 모르는 플래그, 기능 게이트, 어드미션 플러그인을 받거나 고정된 게이트에 다른 값을 받으면 곧바로 끝납니다. 업그레이드 뒤에 kubelet이나 컨트롤 플레인 컨테이너가 시작하지 않는 흔한 이유입니다. 옛 프로세스가 도는 동안에는 아무것도 보이지 않고, 다음 재시작 때 멈춥니다."}
+  fix: {of: "fb2ca08b", text: "오류에 나온 인수를 고치거나 삭제하십시오. 구성 요소의 인수를 생성하는 설정에서도 변경하십시오. 그러지 않으면 다음 업그레이드에서 되돌아옵니다."}
 STA204:
   title: {of: "6fe20dc0", text: "etcd가 안전하지 않거나 남아 있는 플래그로 실행됨"}
   why: {of: "1a19222f", text: "--force-new-cluster는 시작할 때마다 그 멤버가 다른 모든 멤버를 내보내게 합니다. 매니페스트에 남아 있으면 다음 재시작 때 클러스터가 갈라집니다. --unsafe-no-fsync는 전원이 나가면 이미 답한 쓰기를 잃습니다. 클라이언트 인증서가 없으면 포트에 닿는 누구나 Secret을 포함한 모든 것을 읽고 씁니다."}
@@ -36,12 +36,12 @@ STA205:
   fix: {of: "422ca1ca", text: "올바른 값을 정해 kubeadm-config에 넣으십시오. 노드를 하나씩 변경하십시오. 동일해야 하는 키와 설정 파일은 복사하십시오."}
 STA206:
   title: {of: "596ba6f4", text: "손으로 고친 매니페스트를 다음 kubeadm upgrade가 되돌림"}
-  why: {of: "3afcf550", text: "kubeadm upgrade는 ClusterConfiguration과 자기 기본값으로 static pod를 새로 씁니다. 매니페스트에서만 바꾼 것은 경고 없이 사라집니다. 올린 할당량, 감사 정책, 암호화 설정, 더한 볼륨이 그렇습니다."}
+  why: {of: "3afcf550", text: "kubeadm upgrade는 ClusterConfiguration과 자기 기본값으로 static pod를 새로 씁니다. 매니페스트에서만 바꾼 것은 경고 없이 사라집니다. 올린 쿼터, 감사 정책, 암호화 설정, 더한 볼륨이 그렇습니다."}
   fix: {of: "f27c9bab", text: "유지할 변경은 kubeadm-config ConfigMap(extraArgs, extraVolumes, extraEnvs, dataDir, imageRepository)이나 --patches 디렉터리에 추가하십시오. 그런 다음 kubeadm upgrade diff로 결과를 확인하십시오. 이 명령은 etcd를 다루지 않습니다."}
 STA207:
   title: {of: "1e50d598", text: "컨트롤 플레인 pod의 probe가 결코 성공할 수 없음"}
   why: {of: "e0df9d56", text: "결코 성공할 수 없는 liveness나 startup probe는 정상인 etcd나 API 서버를 시작한 지 몇 분 만에 kubelet이 되풀이해 죽이게 합니다. readiness probe라면 pod가 계속 준비되지 않은 상태로 남습니다."}
-  fix: {of: "12be0ec9", text: "프로브의 host, port, scheme을 컴포넌트가 수신하는 값으로 설정하십시오."}
+  fix: {of: "12be0ec9", text: "프로브의 host, port, scheme을 구성 요소가 수신하는 값으로 설정하십시오."}
 STA208:
   title: {of: "fa9653be", text: "정상으로 동작하는 etcd가 liveness probe나 API 서버를 거절함"}
   why: {of: "1ac98726", text: "/health 경로만 물으면 알람이 하나라도 켜져 있거나, 리더가 없거나, etcd 자체 인증이 켜져 있는데 사용자가 없을 때 false로 답합니다. 그러면 kubelet이 동작하는 멤버를 되풀이해 죽이고, 재시작할 때마다 장애가 심해집니다. kubeadm은 1.24까지 그 경로를 물었고 그 뒤로는 알람을 뺍니다. API 서버에 사용자가 없는 채로 인증을 켜면 무엇을 묻든 Kubernetes 전체가 멈춥니다."}
@@ -56,7 +56,7 @@ STA301:
   fix: {of: "4283b25a", text: "kubelet이 매니페스트를 무시하는 이유를 찾으십시오. kubelet이 실행 중인지, staticPodPath가 올바른지, 매니페스트 디렉터리에 불필요한 사본이 없는지 확인하십시오."}
 STA302:
   title: {of: "d9df53f8", text: "컨트롤 플레인 컨테이너가 죽었거나 계속 재시작함"}
-  why: {of: "64374a38", text: "kubelet은 실패하는 static pod를 점점 긴 간격으로, 최대 5분마다 다시 시작합니다. 컨테이너가 없는 동안 이 노드에는 컨트롤 플레인의 그 부분이 없습니다. 까닭은 지금 도는 시도가 아니라 끝난 시도의 마지막 줄에 있습니다."}
+  why: {of: "64374a38", text: "kubelet은 실패하는 static pod를 점점 긴 간격으로, 최대 5분마다 다시 시작합니다. 컨테이너가 없는 동안 이 노드에는 컨트롤 플레인의 그 부분이 없습니다. 이유는 지금 도는 시도가 아니라 끝난 시도의 마지막 줄에 있습니다."}
   fix: {of: "b5307daa", text: "마지막으로 종료된 실행의 로그를 읽고 거기에 나온 원인을 해결하십시오. 원인이 남아 있으면 재시작해도 소용없습니다."}
 STA211:
   title: {of: "71dc60fb", text: "--controllers가 클러스터에 필요한 컨트롤러를 끔"}
