@@ -117,6 +117,9 @@ func (e *Engine) Render(t msg.Text) string { return e.messages.Render(t) }
 // Render is Engine.Render.
 func (c *Ctx) Render(t msg.Text) string { return c.engine.Render(t) }
 
+// Render is Engine.Render.
+func (p *Pass) Render(t msg.Text) string { return p.engine.Render(t) }
+
 // Messages are the IDs of the texts that this analysis has rendered.
 func (e *Engine) Messages() *msg.Table { return &e.messages }
 

@@ -27,6 +27,7 @@ func (r *Report) MapTexts(f func(string) string) *Report {
 	texts(&out.AsOfDetail)
 	each(&out.Findings, finding)
 	each(&out.Suppressed, finding)
+	each(&out.Results, func(x *Result) { each(&x.Gaps, func(g *Gap) { texts(&g.Detail) }) })
 
 	v := &out.Verdict
 	texts(&v.Summary, &v.Upgrade, &v.ChainName)
@@ -34,7 +35,7 @@ func (r *Report) MapTexts(f func(string) string) *Report {
 	each(&v.DoNot, func(s *string) { texts(s) })
 	each(&v.Chain, func(l *ChainLink) { texts(&l.Because) })
 	each(&v.Candidates, func(c *Candidate) { texts(&c.Decides) })
-	each(&v.Suspects, func(s *Suspect) { step(&s.Check) })
+	each(&v.Suspects, func(s *Suspect) { texts(&s.Text); step(&s.Check) })
 	each(&v.SuspectFindings, func(s *SuspectFinding) { step(&s.Check) })
 	each(&v.Collect, func(c *Collect) { texts(&c.What) })
 
@@ -58,6 +59,7 @@ func (r *Report) MapTexts(f func(string) string) *Report {
 	editFact(&out, FactBanner, func(b *Banner) { texts(&b.Text, &b.Warning) })
 	editFact(&out, FactMatrix, func(m *Matrix) { each(&m.Rows, func(row *MatrixRow) { texts(&row.Text) }) })
 	editFact(&out, FactFunctions, func(all *[]Function) { each(all, func(f *Function) { texts(&f.Text) }) })
+	editFact(&out, FactTexts, func(all *[]LogText) { each(all, func(t *LogText) { texts(&t.Means) }) })
 	editFact(&out, FactIncident, func(in *Incident) {
 		if texts(&in.Why); in.Earlier != nil {
 			in.Earlier = new(*in.Earlier)

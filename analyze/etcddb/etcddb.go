@@ -21,6 +21,7 @@ import (
 	"coldplane/bundle/decode/bound"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/evidence/kine"
+	"coldplane/internal/text/msg"
 )
 
 // MaxFiles bounds the databases read of one node.
@@ -142,7 +143,7 @@ var OnNode = &analyze.Fact[DBs]{
 // object that they look for may be among what is not.
 func (d *DB) OmitLost(c *analyze.Ctx) {
 	if d.Store != nil && (d.Store.Lossy || d.Store.Undecoded+d.Store.Malformed > 0) {
-		c.Omit(&bundle.MissingError{Evidence: d.File.Origin, Node: d.File.Node.Name, Reason: bundle.Damaged, Detail: "part of the database cannot be read", Ref: d.File.Ref()})
+		c.Omit(&bundle.MissingError{Evidence: d.File.Origin, Node: d.File.Node.Name, Reason: bundle.Damaged, Detail: msg.Const("part of the database cannot be read"), Ref: d.File.Ref()})
 	}
 }
 

@@ -6,7 +6,7 @@ import (
 )
 
 func (t *teller) addChange(x change.Change, node string) {
-	t.addAbout(x.Component, x.Time, node, x.Source, x.Text(), x.Ref)
+	t.addAbout(x.Component, x.Time, node, x.Source, t.e.Render(x.Text()), x.Ref)
 	t.events[len(t.events)-1].Change = &x.Changed
 }
 

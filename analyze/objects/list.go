@@ -15,6 +15,7 @@ import (
 
 	"coldplane/analyze/etcdstore"
 	"coldplane/bundle"
+	"coldplane/internal/text/msg"
 )
 
 // An Object is one stored object and where it lies.
@@ -45,17 +46,20 @@ func (l List[T]) Complete() bool { return l.Encrypted == 0 && l.Failed == 0 && !
 
 // Unread says that objects of a type, named by what, are missing from the list,
 // and why the first one is.
-func (l List[T]) Unread(what string) string {
+func (l List[T]) Unread(what string) string { return l.UnreadText(msg.Plain(what)).String() }
+
+// UnreadText is Unread as a message.
+func (l List[T]) UnreadText(what msg.Text) msg.Text {
 	if l.unlisted == bundle.NotCollected && l.Failed == 0 {
-		return "the input does not list all " + what
+		return msg.Sprintf("the input does not list all %s", what)
 	}
-	s := "some " + what + " cannot be read"
+	text := msg.Sprintf("some %s cannot be read", what)
 	if len(l.Problems) > 0 {
-		s += ": " + l.Problems[0]
+		return msg.Sprintf("%s: %s", text, l.Problems[0])
 	} else if l.Encrypted > 0 {
-		s += ": " + errEncrypted.Error()
+		return msg.Sprintf("%s: %s", text, errEncrypted)
 	}
-	return s
+	return text
 }
 
 // Reason is why objects are missing from the list.

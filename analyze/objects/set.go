@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/etcdwal"
 	"coldplane/bundle"
 	"coldplane/internal/model/kinedb"
+	"coldplane/internal/text/msg"
 )
 
 // A Set gives the objects of one etcd database or of a Source. Its methods decode when
@@ -86,7 +87,7 @@ var OnNode = &analyze.Fact[*Set]{
 				return nil, d.Err
 			}
 		}
-		return nil, analyze.Missing(bundle.KindStore, c.Node().Name, bundle.Damaged, "no key bucket could be read")
+		return nil, analyze.Missing(bundle.KindStore, c.Node().Name, bundle.Damaged, msg.Const("no key bucket could be read"))
 	},
 }
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -9,34 +10,82 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"coldplane/report"
 	"coldplane/report/words"
 	"coldplane/rules"
 )
 
-// TestKorean holds that a rule's Korean texts are made from the English of today, and
-// names the mark to write beside a translation. A rule may be in English alone.
+// TestKorean holds that no translation has outlived its rule. The tests of
+// internal/tools/untranslated hold that none is missing.
 func TestKorean(t *testing.T) {
-	ko := words.For("ko")
-	var ids []string
-	for _, r := range rules.All() {
-		ids = append(ids, r.ID)
-		have := ko.Marks(r.ID)
-		for i, english := range []string{r.Doc.Title, r.Doc.Why, r.Doc.Fix} {
-			name, mark := []string{"title", "why", "fix"}[i], words.Sum(english)
-			switch have[i] {
-			case mark:
-			case "":
-				t.Logf("%s %s: no Korean; of: %q", r.ID, name, mark)
-			default:
-				t.Errorf("%s %s: the Korean is of an older English text; of: %q", r.ID, name, mark)
-			}
-		}
-	}
-	for _, id := range ko.RuleIDs() {
-		if !slices.Contains(ids, id) {
+	for _, id := range words.For("ko").RuleIDs() {
+		if !slices.ContainsFunc(rules.Docs(rules.All()), func(d report.RuleDoc) bool { return d.ID == id }) {
 			t.Errorf("Korean for %s, which is no rule", id)
 		}
 	}
+}
+
+// TestSlowKoreanCorpus holds that what an operator acts on is Korean in every incident of the corpus.
+func TestSlowKoreanCorpus(t *testing.T) {
+	files, err := filepath.Glob(filepath.Join(corpusDir, "*.txt"))
+	if err != nil || len(files) == 0 {
+		t.Fatal("no incidents", err)
+	}
+	for _, file := range files {
+		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
+			t.Parallel()
+			head, _, _ := strings.Cut(string(readFile(t, file)), "\n----\n")
+			saved := filepath.Join(t.TempDir(), "report.json")
+			args := append(corpusArgs(t, head[strings.LastIndex(head, "\n")+1:]), "-o", "json", "--out", saved)
+			if code, _, errs := command(t, args...); code != exitOK && code != exitFindings {
+				t.Fatalf("exit %d: %s", code, errs)
+			}
+			code, out, errs := command(t, "render", saved, "--lang", "ko")
+			if code != exitOK {
+				t.Fatalf("exit %d: %s", code, errs)
+			}
+			expectKoreanHeadline(t, out)
+			for line := range strings.Lines(out) {
+				if action, ok := strings.CutPrefix(line, "다음 조치:"); ok && !hasHangul(action) {
+					t.Errorf("no Hangul in the next action %q", action)
+				}
+			}
+			var r report.Report
+			if err := json.Unmarshal(readFile(t, saved), &r); err != nil {
+				t.Fatal(err)
+			}
+			for _, text := range actedOn(words.For("ko").Report(&r, report.Options{Rules: rules.Docs(rules.All())})) {
+				if text != "" && !hasHangul(text) {
+					t.Errorf("no Hangul in %q", text)
+				}
+			}
+		})
+	}
+}
+
+// actedOn returns the findings, steps and warnings of a report, and the summaries of its incidents.
+func actedOn(r *report.Report) []string {
+	texts, steps := slices.Clone(r.Verdict.DoNot), slices.Clone(r.Verdict.Do)
+	for _, f := range r.Findings {
+		texts, steps = append(texts, report.Sentence(f.Message)), append(steps, f.Fix...)
+	}
+	for _, x := range r.Recoveries() {
+		texts, steps = append(texts, x.Title, x.Loses), append(steps, x.Steps...)
+	}
+	for _, s := range steps {
+		texts = append(texts, s.Text)
+	}
+	for _, o := range r.Incidents() {
+		if texts = append(texts, o.Summary); o.Cause != nil {
+			texts = append(texts, o.Cause.Text)
+		}
+	}
+	banner, _ := report.Fact[report.Banner](r, report.FactBanner)
+	return append(texts, banner.Warning)
+}
+
+func hasHangul(s string) bool {
+	return strings.ContainsFunc(s, func(r rune) bool { return unicode.Is(unicode.Hangul, r) })
 }
 
 // TestKoreanReport holds that --lang ko gives a Korean report, text and HTML.
@@ -105,7 +154,7 @@ func expectKoreanHeadline(t *testing.T, text string) {
 	t.Helper()
 	first, _, _ := strings.Cut(text, "\n")
 	_, headline, _ := strings.Cut(first, "  ")
-	if !strings.ContainsFunc(headline, func(r rune) bool { return unicode.Is(unicode.Hangul, r) }) {
+	if !hasHangul(headline) {
 		t.Errorf("no Hangul in the headline of %q", first)
 	}
 }

@@ -170,7 +170,7 @@ func (p pen) lane(v *statesView, index int, w window) g.Node {
 	}
 	return row(class, cmp.Or(string(l.Component), brief.Name(l.Function, p.say)), v.incidentLines(w), g.Map(shown[max(0, len(shown)-maxSpans):], func(i int) g.Node {
 		s, id := l.Spans[i], fmt.Sprintf("s%d-%d", index, i)
-		title := fmt.Sprintf("%s: %s, %s – %s (%s)", l.Subject, brief.Token(string(s.State), p.say), sameDay(s.From, w.from), sameDay(s.To, w.from), report.Lasted(s.From, s.To))
+		title := fmt.Sprintf("%s: %s, %s – %s (%s)", l.Subject, brief.Token(string(s.State), p.say), sameDay(s.From, w.from), sameDay(s.To, w.from), p.say.Duration(report.Lasted(s.From, s.To)))
 		p.detail(v, id, title, s.Text, s.Evidence, l.Node)
 		from, to := w.x(s.From), w.x(s.To)
 		return h.A(h.Href("#"+id), g.El("title", g.Text(title)),

@@ -43,7 +43,7 @@ func (p pen) incidents(r *report.Report) g.Node {
 		})}
 	}
 	return h.Ul(g.Map(r.Incidents(), func(o report.Outage) g.Node {
-		return h.Li(stamp(o.From), g.Iff(o.To != nil, func() g.Node { return g.Text(" (" + report.Lasted(o.From, *o.To) + ")") }), space, g.Text(o.Summary),
+		return h.Li(stamp(o.From), g.Iff(o.To != nil, func() g.Node { return g.Text(" (" + p.say.Duration(report.Lasted(o.From, *o.To)) + ")") }), space, g.Text(o.Summary),
 			g.Iff(o.Cause != nil, func() g.Node { return g.Text(" " + p.say.T("Cause: %s", o.Cause.Text)) }))
 	}))
 }

@@ -1,6 +1,9 @@
 package words
 
 import (
+	"slices"
+	"strings"
+
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -14,7 +17,7 @@ func (w *Words) Report(r *report.Report, o report.Options) *report.Report {
 	if len(r.Messages) == 0 {
 		return w.savedReport(r)
 	}
-	t := translator{w.messages, map[string]report.Message{}, map[string]string{}}
+	t := translator{w.messages, map[string]report.Message{}, map[string]string{}, map[string]string{}}
 	for _, m := range r.Messages {
 		if text, ok := msg.Fill(m.ID, m.Args); ok {
 			t.made[text] = m
@@ -23,6 +26,10 @@ func (w *Words) Report(r *report.Report, o report.Options) *report.Report {
 	for _, d := range o.Rules { // a finding without steps has its rule's advice
 		doc, _ := w.Rule(d.ID, d.Title, d.Why, d.Fix)
 		t.done[d.Fix] = doc.Fix
+		t.quotable(d.Fix)
+	}
+	for _, f := range slices.Concat(r.Findings, r.Suppressed) {
+		t.quotable(f.Message)
 	}
 	return r.MapTexts(t.translate)
 }
@@ -36,11 +43,40 @@ func (w *Words) Say(text string) string {
 	return w.saved(text)
 }
 
+// Duration translates a duration in one or more units, such as "2 min 19 s".
+func (w *Words) Duration(english string) string {
+	var units []string
+	for unit := range slices.Chunk(strings.Fields(english), 2) {
+		units = append(units, w.Say(strings.Join(unit, " ")))
+	}
+	return strings.Join(units, " ")
+}
+
 // A translator translates the texts of one report.
 type translator struct {
 	catalogue map[string]string         // by message ID
 	made      map[string]report.Message // by English text
 	done      map[string]string         // by English text
+	whole     map[string]string         // English texts by their first sentence
+}
+
+// quotable notes a text whose first sentence others may quote, with or without its full stop.
+func (t translator) quotable(text string) {
+	first := report.Sentence(text)
+	t.whole[first], t.whole[strings.TrimSuffix(first, ".")] = text, text
+}
+
+// quoted translates the first sentence of a quotable text. Any other text stays unchanged.
+func (t translator) quoted(text string) string {
+	whole, ok := t.whole[text]
+	if !ok {
+		return text
+	}
+	first := report.Sentence(t.translate(whole))
+	if !strings.HasSuffix(text, ".") {
+		return strings.TrimSuffix(first, ".")
+	}
+	return first
 }
 
 func (t translator) translate(text string) string {
@@ -55,7 +91,8 @@ func (t translator) translate(text string) string {
 	format, ok := t.catalogue[m.ID]
 	if !ok {
 		if len(m.Args) == 0 || msg.HasWords(m.ID) {
-			return text
+			t.done[text] = t.quoted(text)
+			return t.done[text]
 		}
 		format = m.ID
 	}

@@ -141,6 +141,6 @@ var readings = map[string]sound{
 	"map": consonant, "webhook": consonant, "snapshot": consonant, "snap": consonant, "backup": consonant, "group": consonant,
 	"cgroup": consonant, "bootstrap": consonant, "swap": consonant, "job": consonant, "app": consonant, "init": consonant,
 	"limit": consonant, "audit": consonant, "unit": consonant, "timeout": consonant, "public": consonant, "pub": consonant,
-	"root": vowel, "boot": vowel, "runc": vowel, "lib": vowel, "etc": vowel, "vip": vowel, "ip": vowel, "api": vowel,
+	"ok": vowel, "root": vowel, "boot": vowel, "runc": vowel, "lib": vowel, "etc": vowel, "vip": vowel, "ip": vowel, "api": vowel,
 	"kib": vowel, "mib": vowel, "gib": vowel, "tib": vowel, "cidr": vowel, "error": vowel, "csr": rieul,
 }

@@ -14,7 +14,7 @@ func TestParticles(t *testing.T) {
 		{"ConfigMap이(가) DaemonSet이(가) ClusterRole이(가) Lease이(가)", "ConfigMap이 DaemonSet이 ClusterRole이 Lease가"},
 		{"CA이(가) URL이(가) SAN이(가) CoreDNS이(가) k3s이(가)", "CA가 URL이 SAN이 CoreDNS가 k3s가"},
 		{"2 GiB을(를) 80%을(를) 400 ms이(가) 8e9e05ab이(가)", "2 GiB를 80%를 400 ms가 8e9e05ab가"},
-		{`"true"이(가) /var/lib/etcd/을(를) "ok"(이)라고`, `"true"가 /var/lib/etcd/를 "ok"(이)라고`},
+		{`"true"이(가) /var/lib/etcd/을(를) "ok"(이)라고`, `"true"가 /var/lib/etcd/를 "ok"라고`},
 		{"kubelet (PID 42)이(가) etcd(cp1)이(가)", "kubelet (PID 42)이 etcd(cp1)가"},
 		{"zorblat이(가) 東京을(를) *(으)로", "zorblat이(가) 東京을(를) *(으)로"},
 		{"이(가)", "이(가)"},

@@ -118,7 +118,7 @@ func aggregated(p *analyze.Pass) error {
 	said := aggregatedSaid(p)
 	l := set.APIServices()
 	if !l.Complete() {
-		p.Unknown(bundle.KindStore, nil, l.Reason(), l.Unread("APIServices"))
+		p.Unknown(bundle.KindStore, nil, l.Reason(), p.Render(l.UnreadText(msg.Plain("APIServices"))))
 	}
 	waiting := terminating(set)
 	for _, o := range l.Items {

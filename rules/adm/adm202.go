@@ -107,7 +107,7 @@ func stuck(p *analyze.Pass) error {
 		now = last.Time // what became of it since, a dead store does not tell
 	}
 	if l := set.Namespaces(); !l.Complete() {
-		p.Unknown(bundle.KindStore, nil, l.Reason(), l.Unread("namespaces"))
+		p.Unknown(bundle.KindStore, nil, l.Reason(), p.Render(l.UnreadText(msg.Plain("namespaces"))))
 	}
 	if set.Exported() {
 		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "the input does not list all types of objects")

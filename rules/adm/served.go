@@ -201,9 +201,9 @@ func gapsOfServings(p *analyze.Pass, s *objects.Set, cs []call) {
 	if l.Complete() || !slices.ContainsFunc(cs, func(c call) bool { return c.service != nil && !c.insecure && len(c.ca) > 0 }) {
 		return
 	}
-	reason, detail := bundle.Damaged, "some Secrets cannot be read, so caBundles were not compared with serving certificates"
+	reason, detail := bundle.Damaged, msg.Const("some Secrets cannot be read, so caBundles were not compared with serving certificates")
 	if l.Reason() == bundle.NotCollected {
-		reason, detail = l.Reason(), l.Unread("Secrets")
+		reason, detail = l.Reason(), p.Render(l.UnreadText(msg.Plain("Secrets")))
 	}
 	if l.Encrypted > 0 {
 		reason, detail = bundle.Redacted, fmt.Sprintf("some Secrets are encrypted (%d), so caBundles were not compared with serving certificates", l.Encrypted)

@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/text/msg"
 )
 
 func keys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
@@ -24,12 +25,11 @@ func selectorText(s *metav1.LabelSelector) string {
 
 // gapsOfHooks records webhook configurations that could not be read.
 func gapsOfHooks(p *analyze.Pass, s *objects.Set) {
-	const what = "webhook configurations"
 	if l := s.ValidatingWebhooks(); !l.Complete() {
-		p.Unknown(bundle.KindStore, nil, l.Reason(), l.Unread("validating "+what))
+		p.Unknown(bundle.KindStore, nil, l.Reason(), p.Render(l.UnreadText(msg.Text("validating webhook configurations"))))
 	}
 	if l := s.MutatingWebhooks(); !l.Complete() {
-		p.Unknown(bundle.KindStore, nil, l.Reason(), l.Unread("mutating "+what))
+		p.Unknown(bundle.KindStore, nil, l.Reason(), p.Render(l.UnreadText(msg.Text("mutating webhook configurations"))))
 	}
 }
 

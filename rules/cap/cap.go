@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/model/activity"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -73,7 +74,7 @@ func members(p *analyze.Pass) []member {
 func whole(p *analyze.Pass, ms []member) []member {
 	return slices.DeleteFunc(ms, func(m member) bool {
 		if !m.s.PagesCounted() {
-			p.Unknown(bundle.KindStore, m.node, bundle.Damaged, "part of "+m.db.File.Path+" cannot be read, so its pages cannot be counted")
+			p.Unknown(bundle.KindStore, m.node, bundle.Damaged, p.Render(msg.Sprintf("part of %s cannot be read, so its pages cannot be counted", m.db.File.Path)))
 			return true
 		}
 		return false

@@ -84,7 +84,7 @@ func notCompacted(p *analyze.Pass) error {
 	}
 	st := s.Store
 	if st.Lossy {
-		p.Unknown(bundle.KindStore, s.DB.File.Node, bundle.Damaged, "part of the database cannot be read")
+		p.Unknown(bundle.KindStore, s.DB.File.Node, bundle.Damaged, msg.Const("part of the database cannot be read"))
 		return nil
 	}
 	// A restore with --mark-compacted schedules a compaction that the first start

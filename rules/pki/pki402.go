@@ -101,7 +101,7 @@ func pending(p *analyze.Pass, asked bool) {
 	}
 	l := s.CSRs()
 	if !l.Complete() {
-		p.Unknown(bundle.KindStore, nil, bundle.Undecided, l.Unread("CertificateSigningRequests"))
+		p.Unknown(bundle.KindStore, nil, bundle.Undecided, p.Render(l.UnreadText(msg.Plain("CertificateSigningRequests"))))
 	}
 	var ev []analyze.Evidence
 	var nodes, names []string

@@ -49,7 +49,7 @@ func corruptCheck(p *analyze.Pass) error {
 	if l, err := logs.OnNode.Try(p, p.Node()); err == nil && l.Heard(p, signature.Etcd) {
 		looked = true
 		if h, ok := l.LastEvent(signature.Etcd, event.LowOnDescriptors); ok && episode.Lasts(p, h) {
-			text := h.Label(msg.Plain(h.Stat.Sig.Means + "."))
+			text := h.Label(msg.Sprintf("%s.", h.Stat.Sig.Means))
 			p.Report(analyze.Finding{Subject: "etcd file descriptors", Severity: report.Medium, ObservedAt: h.Time, Evidence: []analyze.Evidence{h.See()}, Text: text})
 		}
 	}

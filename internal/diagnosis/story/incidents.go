@@ -228,7 +228,10 @@ func (l *lane) name() msg.Text {
 	return name(l.Subject)
 }
 
-var functionNames = map[string]msg.Text{report.FunctionAPI: msg.Text("the API"), report.FunctionControllers: msg.Text("the controllers")}
+var functionNames = map[string]msg.Text{
+	report.FunctionAPI: msg.Text("the API"), report.FunctionControllers: msg.Text("the controllers"),
+	report.FunctionServices: msg.Text("Service updates"), report.FunctionProcedure: msg.Text("last procedure"),
+}
 
 // outages say what it meant that a function failed: while it does, and afterwards.
 var outages = map[string][2]msg.Text{

@@ -122,7 +122,7 @@ func (n *node) measure(timeline []report.Event) {
 func (n *node) attributeChanges(e *analyze.Engine) (out []report.Event) {
 	for _, x := range change.Attributes(e.Ctx(n.Node)) {
 		if at := n.at(x.Time); at.Sub(n.From) > pause {
-			out = append(out, report.Event{Time: at, Node: n.Name, Component: x.Component, Text: x.Text(), Change: &x.Changed, Ref: new(analyze.ToEvidence(x.Ref, "", report.RoleContext))})
+			out = append(out, report.Event{Time: at, Node: n.Name, Component: x.Component, Text: e.Render(x.Text()), Change: &x.Changed, Ref: new(analyze.ToEvidence(x.Ref, "", report.RoleContext))})
 		}
 	}
 	return out

@@ -17,6 +17,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/health"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -64,8 +65,8 @@ type Change struct {
 	Source    string               // as in report.Event
 	Ref       bundle.Ref
 
-	request string // the audit log's account of it
-	detail  string // of a restore
+	request   msg.Text // the audit log's account of it
+	startedAt int64    // the revision after a restore, if it is known
 }
 
 // HasEarlierVersion reports whether a field differs from what the file is known to have had before.

@@ -180,7 +180,7 @@ func (k *cluster) requests(c *analyze.Ctx) (out []Change) {
 	}
 	add := func(r *activity.Change) {
 		x := objectType{kind: r.Kind()}.change(actions[r.Operation], r.Object.Namespace, r.Object.Name, r.Time, r.Ref)
-		x.Source, x.User, x.Client, x.request = SourceAudit, r.User, r.Agent, r.Text().String()
+		x.Source, x.User, x.Client, x.request = SourceAudit, r.User, r.Agent, r.Text()
 		x.Unconfirmed = !r.Confirmed && r.Operation != activity.Created
 		out = append(out, x)
 	}

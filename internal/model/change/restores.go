@@ -29,7 +29,7 @@ func restores(c *analyze.Ctx) (out []Change) {
 			waits = false
 		case isNew.Stream == at.Stream && revision > 1 && !waits:
 			out, waits = append(out, Change{Changed: report.Changed{Type: Restore}, Time: isNew.Time, Component: component.Etcd,
-				Source: string(component.Etcd), Ref: isNew.Ref(), detail: ", and started at revision " + strconv.FormatInt(revision, 10)}), true
+				Source: string(component.Etcd), Ref: isNew.Ref(), startedAt: revision}), true
 		}
 		isNew = logs.At{}
 	}

@@ -2,7 +2,6 @@ package change
 
 import (
 	"cmp"
-	"fmt"
 	"path"
 	"strings"
 
@@ -18,66 +17,89 @@ const (
 )
 
 // Text says the change in one line.
-func (c *Change) Text() string {
+func (c *Change) Text() msg.Text {
 	text := cmp.Or(c.request, c.what())
 	if c.Estimated {
-		text += " (time estimated)"
+		text = msg.Sprintf("%s (time estimated)", text)
 	}
-	for _, b := range []struct{ baseline, lead string }{
-		{"", ": "}, {lastRun, ". Since its last good run: "}, {backup, ". Compared with its backup copy: "}, {revision, ". Since its previous revision: "},
-		{byKubeadm, ". Compared with what kubeadm writes: "},
+	for _, b := range []struct{ baseline, format string }{
+		{"", "%s: %s"},
+		{lastRun, msg.Const("%s. Since its last good run: %s")},
+		{backup, msg.Const("%s. Compared with its backup copy: %s")},
+		{revision, msg.Const("%s. Since its previous revision: %s")},
+		{byKubeadm, msg.Const("%s. Compared with what kubeadm writes: %s")},
 	} {
-		var fields []string
+		var fields []msg.Text
 		for _, f := range c.Fields {
 			if f.Baseline == b.baseline {
 				fields = append(fields, fieldText(f))
 			}
 		}
 		if len(fields) > maxFields {
-			fields = append(fields[:maxFields], fmt.Sprintf("%d more", len(fields)-maxFields))
+			fields = append(fields[:maxFields], msg.Sprintf("%d more", len(fields)-maxFields))
 		}
 		if len(fields) > 0 {
-			text += b.lead + strings.Join(fields, "; ")
+			text = msg.Sprintf(b.format, text, msg.Join(fields, "; "))
 		}
 	}
 	return text
 }
 
-func (c *Change) what() string {
+func (c *Change) what() msg.Text {
 	switch c.Type {
 	case Installation:
 		if c.Source == sourceStore {
-			return "cluster created"
+			return msg.Text("cluster created")
 		}
-		return "Kubernetes installed on this node"
+		return msg.Text("Kubernetes installed on this node")
 	case Restore:
-		return "etcd restored from a snapshot" + c.detail
+		if c.startedAt != 0 {
+			return msg.Sprintf("etcd restored from a snapshot, and started at revision %d", c.startedAt)
+		}
+		return msg.Text("etcd restored from a snapshot")
 	case Boot:
-		return "machine booted"
+		return msg.Text("machine booted")
 	case Version:
-		return string(c.Component) + " started"
+		return msg.Sprintf("%s started", c.Component)
 	case Manifest:
-		return "manifest " + path.Base(c.Names[0]) + " " + c.Action
+		return done(msg.Sprintf("manifest %s", path.Base(c.Names[0])), c.Action)
 	}
-	text := strings.TrimSpace(c.Kind + " " + msg.List(c.Names, maxNames).String() + " " + c.Action)
+	subject := msg.List(c.Names, maxNames)
+	if c.Kind != "" { // one argument, because --anonymize knows a name by the kind before it
+		subject = msg.Plain(c.Kind + " " + subject.String())
+	}
 	if c.Client != "" {
-		text += " by " + c.Client
+		return msg.Sprintf("%s by %s", done(subject, c.Action), c.Client)
 	}
-	return text
+	return done(subject, c.Action)
 }
 
-func fieldText(f report.ChangedField) string {
+// doneFormats say each action and operation.
+var doneFormats = map[string]string{
+	created: msg.Const("%s created"), written: msg.Const("%s written"), deleted: msg.Const("%s deleted"),
+	added: msg.Const("%s added"), removed: msg.Const("%s removed"), changed: msg.Const("%s changed"), set: msg.Const("%s set"),
+	Reattributed: msg.Const("%s got another owner, mode or name"),
+}
+
+func done(subject msg.Text, action string) msg.Text {
+	if format, ok := doneFormats[action]; ok {
+		return msg.Sprintf(format, subject)
+	}
+	return msg.Join([]msg.Text{subject, msg.Plain(action)}, " ")
+}
+
+func fieldText(f report.ChangedField) msg.Text {
 	from, to := render.Contrast(f.From, f.To)
 	switch value := cmp.Or(to, from); {
 	case value == "":
-		return f.Name + " " + f.Op
+		return done(msg.Plain(f.Name), f.Op)
 	case f.Op == changed:
-		return f.Name + " changed from " + cmp.Or(from, `""`) + " to " + cmp.Or(to, `""`)
+		return msg.Sprintf("%s changed from %s to %s", f.Name, cmp.Or(from, `""`), cmp.Or(to, `""`))
 	case f.Op == set:
-		return f.Name + "=" + value
+		return msg.Plain(f.Name + "=" + value)
 	case strings.HasPrefix(f.Name, "--"):
-		return f.Name + "=" + value + " " + f.Op
+		return done(msg.Plain(f.Name+"="+value), f.Op)
 	default:
-		return f.Name + " (" + value + ") " + f.Op
+		return done(msg.Plain(f.Name+" ("+value+")"), f.Op)
 	}
 }

@@ -12,7 +12,7 @@ func Duration(d time.Duration) Text {
 	case d < 0 && d > math.MinInt64:
 		return "-" + Duration(-d)
 	case d == 0:
-		return "0 s"
+		return Text("0 s")
 	case d < time.Second:
 		return Plain(strconv.FormatFloat(math.Ceil(d.Seconds()*1000), 'f', -1, 64) + " ms")
 	case d < 10*time.Second:

@@ -69,7 +69,7 @@ func (s source) messageIDs() (ids []string) {
 func (s source) labels() []string {
 	var files []*ast.File
 	for _, name := range s.names {
-		if within(name, "report", "rules/docs.go") {
+		if within(name, "report", "rules/docs.go") || path.Dir(name) == "bundle" {
 			files = append(files, s.files[name])
 		}
 	}
@@ -135,6 +135,7 @@ func constant(e ast.Expr) (string, bool) {
 // signatureMessages returns the messages that the records of signatures hold.
 func signatureMessages() (ids []string) {
 	for _, s := range signature.Table() {
+		ids = append(ids, s.Means)
 		if s.Label != "" {
 			ids = append(ids, s.Label)
 		}

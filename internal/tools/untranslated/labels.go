@@ -17,7 +17,7 @@ type sayers map[parameter]bool
 // labelsIn returns the fixed texts of the output formats: the constants that reach Words.T,
 // directly or through the parameters of functions in the same files.
 func labelsIn(files []*ast.File) (out []string) {
-	s := sayers{{"T", 0}: false}
+	s := sayers{{"T", 0}: false, {"expect", 1}: false} // package bundle notes with expect why a file is not read
 	for known := 0; known != len(s); {
 		known = len(s)
 		for _, file := range files {

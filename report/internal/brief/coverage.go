@@ -76,7 +76,11 @@ func Gap(g *report.GapGroup, say *words.Words) string {
 	if name, ok := evidenceNames[what]; ok {
 		what = say.T(name)
 	}
-	return located(names(g.Nodes, say), what+": "+g.Because(Token(g.Reason, say)))
+	gap := g.Gap
+	if file, why, ok := strings.Cut(gap.Detail, ": "); ok { // the engine puts the file before what is wrong with it
+		gap.Detail = file + ": " + say.Say(why)
+	}
+	return located(names(g.Nodes, say), what+": "+gap.Because(Token(g.Reason, say)))
 }
 
 var evidenceNames = map[string]string{"cri": "container list", "etcd-db": "etcd database", "host": "host details", "pki": "certificates"}

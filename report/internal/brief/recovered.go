@@ -32,7 +32,7 @@ func (b *Brief) recovered(r *report.Report, say *words.Words) {
 	if o == nil || o.To == nil {
 		return
 	}
-	when := say.T("From %s to %s (%s).", strings.TrimSuffix(clock(r, o.From, time.TimeOnly), " UTC"), o.To.UTC().Format(time.TimeOnly+" UTC"), report.Lasted(o.From, *o.To))
+	when := say.T("From %s to %s (%s).", strings.TrimSuffix(clock(r, o.From, time.TimeOnly), " UTC"), o.To.UTC().Format(time.TimeOnly+" UTC"), say.Duration(report.Lasted(o.From, *o.To)))
 	told := []string{o.Summary, when}
 	if o.EndedLater {
 		told = append(told, say.T("It may have ended later."))

@@ -50,7 +50,7 @@ func LeadsOf(r *report.Report, say *words.Words) []Leads {
 	for _, s := range v.Suspects {
 		when := say.T("as it began")
 		if s.SecondsBefore > 0 {
-			when = say.T("%s before", seconds(s.SecondsBefore))
+			when = say.T("%s before", say.Duration(seconds(s.SecondsBefore)))
 		}
 		changes = append(changes, Lead{bundle.FormatTime(s.Time) + " (" + when + ") " + located(s.Node, s.Text), s.Check})
 	}
@@ -81,7 +81,7 @@ func trigger(r *report.Report, say *words.Words) string {
 	if s.SecondsBefore == 0 {
 		return say.T("%s was edited just then", path.Base(s.Change.Names[0]))
 	}
-	return say.T("%s was edited %s earlier", path.Base(s.Change.Names[0]), seconds(s.SecondsBefore))
+	return say.T("%s was edited %s earlier", path.Base(s.Change.Names[0]), say.Duration(seconds(s.SecondsBefore)))
 }
 
 // background mentions the errors that go on in a cluster without an incident; "" if there are none.

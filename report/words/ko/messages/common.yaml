@@ -13,3 +13,5 @@
 "Update %s to a release with a newer etcd. The etcd that it includes is not upgraded separately.": "더 새로운 etcd가 포함된 %s 릴리스로 업데이트하십시오. 포함된 etcd는 따로 업그레이드하지 않습니다."
 "The real number may be higher, because only the first and last of these log lines were examined.": "해당 로그 줄의 처음과 마지막 부분만 검사했으므로 실제 수는 더 많을 수 있습니다."
 "the kubelet": "kubelet"
+"%s on %s": "%s(%s)"
+"0 s": "0초"

@@ -73,7 +73,6 @@
 "The nodes share no CA or key, so the input may mix two clusters.": "노드들이 공유하는 CA나 키가 없으므로 입력에 두 클러스터가 섞여 있을 수 있습니다."
 "The CA in %s does not match %s on disk. It makes %s trust %s, but the file contains %s.": "%s의 CA가 디스크의 %s과(와) 일치하지 않습니다. %s은(는) %s을(를) 신뢰하게 되지만 파일에는 %s이(가) 들어 있습니다."
 "The files have one CA in common, as during a CA rotation.": "CA 교체 중일 때처럼 파일들에 공통된 CA가 있습니다."
-"%s on %s": "%[2]s에서 %[1]s"
 "The %s differs between nodes. It is %s.": "%s이(가) 노드마다 다릅니다. %s입니다."
 "%s (key %s, serial %s)": "%s(키 %s, 일련번호 %s)"
 "kube-apiserver rejects tokens signed with another key, because sa.key differs between control plane nodes.": "컨트롤 플레인 노드마다 sa.key가 달라 kube-apiserver가 다른 키로 서명된 토큰을 거부합니다."

@@ -173,7 +173,6 @@
 "%d flags of %s differ between nodes. They are %s.": "%[2]s의 플래그 %[1]d개가 노드마다 다릅니다. 해당 플래그는 %[3]s입니다."
 "Decide which value is right for the whole cluster. For encryption and keys, data that was written with the other value must stay readable.": "클러스터 전체에 맞는 값을 정하십시오. 암호화와 키는 다른 값으로 기록된 데이터도 계속 읽을 수 있어야 합니다."
 "Set that value in kubeadm-config and in the manifests, one node at a time.": "그 값을 kubeadm-config와 매니페스트에 노드 하나씩 설정하십시오."
-"%s on %s": "%[2]s에서 %[1]s"
 "%s on %s does not match the copy on %s.": "%[2]s의 %[1]s이(가) %[3]s의 것과 다릅니다."
 "%s on %s does not match the copy on %s (field %s is %s on %s and %s on %s).": "%[2]s의 %[1]s이(가) %[3]s의 것과 다릅니다(필드 %[4]s: %[6]s에서 %[5]s, %[8]s에서 %[7]s)."
 "The file for --%s of kube-apiserver differs between nodes.": "kube-apiserver의 --%s 파일이 노드마다 다릅니다."
