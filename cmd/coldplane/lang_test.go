@@ -46,7 +46,7 @@ func TestSlowKoreanCorpus(t *testing.T) {
 			}
 			expectKoreanHeadline(t, out)
 			for line := range strings.Lines(out) {
-				if action, ok := strings.CutPrefix(line, "다음 조치:"); ok && !hasHangul(action) {
+				if action, ok := strings.CutPrefix(strings.TrimPrefix(line, "다음 "), "조치:"); ok && !hasHangul(action) {
 					t.Errorf("no Hangul in the next action %q", action)
 				}
 			}

@@ -140,7 +140,7 @@ var readings = map[string]sound{
 	"secret": consonant, "set": consonant, "socket": consonant, "target": consonant, "net": consonant, "get": consonant, "put": consonant,
 	"map": consonant, "webhook": consonant, "snapshot": consonant, "snap": consonant, "backup": consonant, "group": consonant,
 	"cgroup": consonant, "bootstrap": consonant, "swap": consonant, "job": consonant, "app": consonant, "init": consonant,
-	"limit": consonant, "audit": consonant, "unit": consonant, "timeout": consonant, "public": consonant, "pub": consonant,
+	"limit": consonant, "audit": consonant, "unit": consonant, "timeout": consonant, "out": consonant, "public": consonant, "pub": consonant,
 	"ok": vowel, "root": vowel, "boot": vowel, "runc": vowel, "lib": vowel, "etc": vowel, "vip": vowel, "ip": vowel, "api": vowel,
 	"kib": vowel, "mib": vowel, "gib": vowel, "tib": vowel, "cidr": vowel, "error": vowel, "csr": rieul,
 }

@@ -151,7 +151,7 @@
 "%s still holds etcd data (%s), so the next kubeadm upgrade will start etcd on that data.": "%s에 아직 etcd 데이터(%s)가 있어 다음 kubeadm upgrade는 그 데이터로 etcd를 시작합니다."
 "%s has the newer data (revision %d, compared with %d in use). The manifest is wrong, not kubeadm-config.": "%s의 데이터가 더 최신입니다(리비전 %d, 사용 중인 것은 %d). 잘못된 것은 kubeadm-config가 아니라 매니페스트입니다."
 "Stop etcd on this node, and copy both %s and %s off the node. Do not delete either.": "이 노드의 etcd를 중지하고 %s과(와) %s을(를) 모두 노드 밖으로 복사하십시오. 어느 쪽도 삭제하지 마십시오."
-"Set the hostPath of the volume %s back to %s, unless you need the writes that only %s has.": "볼륨 %s의 hostPath를 %s(으)로 되돌리십시오. 단, %s에만 있는 쓰기가 필요하면 되돌리지 마십시오."
+"Set the hostPath of the volume %s back to %s, unless you need the writes that only %s has.": "%[3]s에만 있는 쓰기가 필요하지 않다면 볼륨 %[1]s의 hostPath를 %[2]s(으)로 되돌리십시오."
 "%s does not exist, so the next kubeadm upgrade will fail when it backs up that directory.": "%s이(가) 없으므로 다음 kubeadm upgrade는 그 디렉터리를 백업하다 실패합니다."
 "etcd uses the host directory %s, but kubeadm-config specifies %s.": "etcd는 호스트 디렉터리 %s을(를) 쓰지만 kubeadm-config에는 %s이(가) 지정되어 있습니다."
 "This etcd member has an empty data directory, but it is still in the cluster's member list.": "이 etcd 멤버는 데이터 디렉터리가 비어 있는데 아직 클러스터 멤버 목록에 있습니다."

@@ -51,7 +51,7 @@
 "A certificate is rejected because its issuer is not trusted.": "발급자를 신뢰할 수 없어 인증서가 거부됩니다."
 "kube-controller-manager exits because its signing CA file contains several certificates.": "서명용 CA 파일에 인증서가 여러 개 있어 kube-controller-manager가 종료됩니다."
 "Verification fails because %s.": "검증 실패 원인: %s."
-"%s reject it because %s.": "%s에서 거부합니다. 원인: %s."
+"%s reject it because %s.": "%s에서 거부합니다: %s."
 "Certificate %s is not trusted by %s.": "인증서 %s을(를) %s에서 신뢰하지 않습니다."
 "CA file %s": "CA 파일 %s"
 "The CA data in %s": "%s의 CA 데이터"

@@ -4,7 +4,7 @@
 "A client": "한 클라이언트"
 "The client %s": "클라이언트 %s"
 "A client at %s": "%s의 클라이언트"
-"%s overloads kube-apiserver with requests to %s %s.": "%s이(가) %s %s 요청으로 kube-apiserver에 과부하를 일으킵니다."
+"%s overloads kube-apiserver with requests to %s %s.": "%[1]s이(가) %[3]s %[2]s 요청으로 kube-apiserver에 과부하를 일으킵니다."
 "The server answered %d such requests in %s, and each took %s.": "서버는 %[2]s 동안 이런 요청 %[1]d건에 응답했고, 건당 %[3]s이(가) 걸렸습니다."
 "They come from %d addresses, such as %s.": "요청은 %[2]s 등 주소 %[1]d개에서 옵니다."
 "They come from %s.": "요청은 %s에서 옵니다."

@@ -187,7 +187,7 @@
 "%d difference may come from the patch %s": "차이 %d개는 패치 %s 때문일 수 있습니다"
 "%d differences may come from the patch %s": "차이 %d개는 패치 %s 때문일 수 있습니다"
 "Do not upgrade until kubeadm keeps %s.": "kubeadm이 %s 설정을 유지하게 하기 전에는 업그레이드하지 마십시오."
-"%s, so %s": "%s. 그 결과 %s"
+"%s, so %s": "%s; 그 결과 %s"
 "Correct or remove %s. No release has this flag.": "%s을(를) 고치거나 삭제하십시오. 어느 릴리스에도 없는 플래그입니다."
 "and %d more": "외 %d개"
 "The next kubeadm upgrade will undo the manual change of %s in %s.": "다음 kubeadm upgrade에서 %[2]s의 %[1]s 수동 변경이 되돌려집니다."
