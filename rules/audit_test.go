@@ -104,7 +104,7 @@ put /registry/example.com/widgets/shop/a json=example.com/v1alpha1/Widget
 			for _, n := range s.nodes {
 				s.edit(n, "etc/kubernetes/manifests/etcd.yaml", "etcd:3.6.14-0", "etcd:3.6.8-0")
 			}
-		}, report.PlanWarnings, []string{"UPG401 high cp1 etcd 3.6.8 is older than 3.6.11, the minimum for a safe upgrade to 3.7", "UPG401 high cp2 3.6.8", "UPG401 high cp3 3.6.8"}, ""},
+		}, report.PlanWarnings, []string{"UPG401 medium cp1 etcd 3.6.8 is older than 3.6.11, the minimum for a safe upgrade to 3.7", "UPG401 medium cp2 3.6.8", "UPG401 medium cp3 3.6.8"}, ""},
 		{"a removed flag", func(s *scene) {
 			config(s, "    controllerManager: {}", "    controllerManager:\n      extraArgs:\n      - {name: concurrent-service-syncs, value: \"3\"}")
 			for _, n := range s.nodes {

@@ -164,7 +164,7 @@ func (s *scene) pod(ns, name, where string, labels map[string]string, extra stri
 	if where == "" {
 		phase = "Pending"
 	}
-	s.object(fmt.Sprintf("apiVersion: v1\nkind: Pod\nmetadata: {namespace: %s, name: %s, uid: uid-%s, labels: %s, creationTimestamp: %q}\nspec: {nodeName: %q, containers: [{name: c, image: i}]}\nstatus:\n  phase: %s\n%s",
+	s.object(fmt.Sprintf("apiVersion: v1\nkind: Pod\nmetadata: {namespace: %s, name: %s, uid: uid-%s, labels: %s, creationTimestamp: %q, ownerReferences: [{kind: ReplicaSet, name: r, controller: true}]}\nspec: {nodeName: %q, containers: [{name: c, image: i}]}\nstatus:\n  phase: %s\n%s",
 		ns, name, name, l, s.now.Add(-10*time.Minute).UTC().Format(time.RFC3339), where, phase, extra))
 }
 
@@ -180,7 +180,7 @@ kind: Node
 metadata: {name: %s, uid: uid-%s, labels: %s, creationTimestamp: %q}
 status:
   addresses: [{type: InternalIP, address: %s}, {type: Hostname, address: %s}]
-  nodeInfo: {kubeletVersion: v1.37.2, containerRuntimeVersion: "containerd://2.1.4", kernelVersion: 6.8.0, osImage: Linux}
+  nodeInfo: {kubeletVersion: v1.37.2, containerRuntimeVersion: "containerd://2.2.0", kernelVersion: 6.8.0, osImage: Linux}
   conditions: [{type: Ready, status: %q, reason: %s, lastHeartbeatTime: %q, lastTransitionTime: %q}]
 `, name, name, l, s.now.Add(-60*24*time.Hour).UTC().Format(time.RFC3339), ip, name, ready, reason, since.UTC().Format(time.RFC3339), since.UTC().Format(time.RFC3339)))
 }

@@ -3,10 +3,12 @@ package main
 import (
 	"bytes"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
 	"coldplane/analyze/analyzetest"
+	"coldplane/analyze/etcdstore/storetest"
 )
 
 // gatedFleet has the manifests of three clusters, named for their versions, and a lone log.
@@ -81,6 +83,43 @@ func TestGateCoversTheCluster(t *testing.T) {
 	for _, format := range []string{"checklist", "markdown"} {
 		if _, out, _ := command(t, "analyze", corpus+"lived-in-healthy", "--target", "1.35", "-o", format); !strings.Contains(out, "kubeadm='1.35.*'") || !strings.Contains(out, "kubectl drain w1.lab.test") {
 			t.Errorf("%s lacks the steps:\n%s", format, out)
+		}
+	}
+}
+
+func TestAScrubbedDatabaseShowsWhatStopsADrain(t *testing.T) {
+	const ready = `status: {conditions: [{type: Ready, status: "True"}]}`
+	pod := func(name string) string {
+		return "{apiVersion: v1, kind: Pod, metadata: {name: " + name + ", namespace: shop, labels: {app: web}, ownerReferences: [{kind: ReplicaSet, name: web, controller: true}]}, spec: {nodeName: w1}, status: {phase: Running}}"
+	}
+	var spec string
+	for _, object := range []string{
+		"{apiVersion: v1, kind: Node, metadata: {name: cp1}, spec: {taints: [{key: node-role.kubernetes.io/control-plane, effect: NoSchedule}]}, " + ready + "}",
+		"{apiVersion: v1, kind: Node, metadata: {name: w1}, " + ready + "}", pod("a"), pod("b"),
+		"{apiVersion: v1, kind: Pod, metadata: {name: shell, namespace: shop}, spec: {nodeName: w1}, status: {phase: Running}}",
+		"{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: web, namespace: shop}, spec: {selector: {matchLabels: {app: web}}}, status: {disruptionsAllowed: 1}}",
+		"{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration, metadata: {name: p}, webhooks: [{name: p.example.com, failurePolicy: Fail, clientConfig: {service: {namespace: shop, name: web}}}]}",
+		"{apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, metadata: {name: web-1, namespace: shop, labels: {kubernetes.io/service-name: web}}, endpoints: [{nodeName: w1, targetRef: {name: a}}]}",
+	} {
+		spec += "object\n" + object + "\nend\n"
+	}
+	original := filepath.Join(t.TempDir(), "snapshot.db")
+	if err := storetest.Write(original, spec+"trailer\n"); err != nil {
+		t.Fatal(err)
+	}
+	for _, level := range []string{"secrets", "values", "structure"} {
+		scrubbed := filepath.Join(t.TempDir(), "scrubbed.db")
+		if code, _, errs := command(t, "scrub", original, "--level", level, "-o", scrubbed); code != exitOK {
+			t.Fatal(errs)
+		}
+		_, out, _ := command(t, "analyze", scrubbed, "--target", "1.37", "-o", "json")
+		for rule, want := range map[string]string{"UPG505": `releases 1 of its 2 pods on w1(?s:.*)evict shop/shell|evict shop/shell(?s:.*)releases 1 of its 2 pods on w1`, "UPG506": "when w1 is drained"} {
+			if level == "structure" { // it keeps too little, and must say so
+				want = `(?s)"open": \[[^\]]*` + rule
+			}
+			if !regexp.MustCompile(want).MatchString(out) {
+				t.Errorf("%s: the report lacks %s", level, want)
+			}
 		}
 	}
 }

@@ -80,7 +80,7 @@ func plan(ctx context.Context, c series.Settings, pairs []pair) (all []series.Se
 	for i := range c.Count {
 		d := &draft{pair: pairs[i%len(pairs)], random: random, valueFor: func(program, flag string) string { return survey.ValueFor(ctx, program, flag) }}
 		if i >= len(pairs) {
-			if (i+i/len(pairs))%2 == 0 {
+			if i/len(pairs)%2 == 0 {
 				dealRisky(d)
 			}
 			dealOrdinary(d)
