@@ -19,13 +19,16 @@ var vital = map[string][]string{
 // neverWritten are the vital flags that no kubeadm sets unless extraArgs has them.
 var neverWritten = []string{"encryption-provider-config", "etcd-prefix", "etcd-servers-overrides"}
 
-// Breaks reports whether undoing the manual change of a flag takes the cluster down or makes stored
+// Breaks reports whether undoing the manual change of a flag or a container takes the cluster down or makes stored
 // data unreadable.
 func (c *Component) Breaks(e render.Change) bool {
 	if e.Have == "" {
 		return false
 	}
 	switch name := strings.TrimPrefix(e.Item, "--"); {
+	case strings.HasPrefix(e.Item, "container "): // it may be the KMS plugin
+		_, encrypts := c.Pod.Flag("encryption-provider-config")
+		return encrypts && e.Want == ""
 	case e.Kind != render.FlagChange:
 		return false
 	case c.Name == staticpod.APIServer && name == "etcd-servers":

@@ -5,7 +5,6 @@ package drift
 
 import (
 	"net/netip"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -37,7 +36,9 @@ type Component struct {
 	Minor   int // of the kubeadm it was compared with
 	Want    *corev1.Pod
 	Edits   []render.Change
-	Patched []*bundle.File // files of a patches directory for this component, which explain edits
+	Patched []*bundle.File // files of a patches directory for this component
+	// Unpatched says why Want and Target lack those patches: a *PatchError, or that the input does not have them whole.
+	Unpatched error
 	// Rewrites are the changes that an upgrade to the target makes, edits
 	// included; nil without a target or when its defaults are not modelled.
 	Rewrites []render.Change
@@ -59,20 +60,6 @@ func (n *Node) Of(name string) *Component {
 		}
 	}
 	return nil
-}
-
-// patchDirs are where people keep the directory given to --patches.
-var patchDirs = []string{
-	"/etc/kubernetes/patches", "/etc/kubernetes/kubeadm-patches", "/etc/kubernetes/kubeadm/patches", "/etc/kubeadm/patches",
-	"/etc/kubernetes/patch", "/var/lib/kubeadm/patches", "/root/patches", "/root/kubeadm-patches",
-}
-
-// patchesOf returns the files in patchDirs for a target of kubeadm's patches.
-func patchesOf(n *bundle.Node, target string) (files []*bundle.File) {
-	for _, dir := range patchDirs {
-		files = append(files, n.Glob(path.Join(dir, target+"*"))...)
-	}
-	return slices.DeleteFunc(files, func(f *bundle.File) bool { return !f.Mode.IsRegular() })
 }
 
 // OnNode compares a node's manifests.
@@ -115,10 +102,10 @@ var OnNode = &analyze.Fact[*Node]{
 				continue
 			}
 			h := host(c.Node(), m)
-			d := compare(pod, name, own, cfg, h)
-			d.Patched = patchesOf(c.Node(), name)
+			d := &Component{Name: name, Pod: pod, Minor: own, Patched: patchesOf(c.Node(), name)}
+			d.compare(cfg, h)
 			if t, ok := releases.Parse(c.Target()); ok && t.Major == 1 && render.Known(t.Minor) {
-				d.Target = render.Pods(t.Minor, "v"+t.String(), &cfg.ClusterConfiguration, h)[name]
+				d.Target = d.written(t.Minor, "v"+t.String(), cfg, h)
 				if d.Target != nil {
 					d.Rewrites = render.Compare(&pod.Pod, pod.Main(), flagsOf(pod), d.Target)
 				}
@@ -237,29 +224,38 @@ func flagsOf(p *staticpod.Pod) []render.Flag {
 // compare compares with kubeadm of the manifest's own minor. An etcd manifest
 // may be older than the API server beside it: kubeadm leaves it alone when the
 // version of etcd does not change.
-func compare(pod *staticpod.Pod, name string, minor int, cfg *kubeadm.Config, h render.Host) *Component {
-	out := &Component{Name: name, Pod: pod, Minor: minor}
+func (c *Component) compare(cfg *kubeadm.Config, h render.Host) {
 	var others []*corev1.Pod
+	minor := c.Minor
 	for m := render.OldestMinor; m <= render.NewestMinor; m++ {
 		if m != minor {
-			others = append(others, render.Pods(m, "", &cfg.ClusterConfiguration, h)[name])
+			others = append(others, render.Pods(m, "", &cfg.ClusterConfiguration, h)[c.Name])
 		}
 	}
 	oldest := minor
-	if name == staticpod.Etcd {
+	if c.Name == staticpod.Etcd {
 		oldest = max(minor-4, render.OldestMinor)
 	}
-	for m := minor; m >= oldest; m-- {
-		want := render.Pods(m, "", &cfg.ClusterConfiguration, h)[name]
+	for m := oldest; m <= minor; m++ {
+		want := c.written(m, "", cfg, h)
 		if want == nil {
 			continue
 		}
-		edits := render.Compare(&pod.Pod, pod.Main(), flagsOf(pod), want, others...)
-		if out.Want == nil || len(edits) < len(out.Edits) {
-			out.Minor, out.Want, out.Edits = m, want, edits
+		edits := render.Compare(&c.Pod.Pod, c.Pod.Main(), flagsOf(c.Pod), want, others...)
+		if c.Want == nil || len(edits) <= len(c.Edits) {
+			c.Minor, c.Want, c.Edits = m, want, edits
 		}
 	}
-	return out
+}
+
+// written returns the pod that kubeadm of a minor version writes, with the patches if they apply. It sets Unpatched.
+func (c *Component) written(minor int, version string, cfg *kubeadm.Config, h render.Host) *corev1.Pod {
+	plain := render.Pods(minor, version, &cfg.ClusterConfiguration, h)[c.Name]
+	patched, err := patchedPod(plain, c.Patched)
+	if c.Unpatched = err; err != nil {
+		return plain
+	}
+	return patched
 }
 
 // Skip reports whether a change is asked about by a rule of its own, the data

@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"errors"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 	"time"
@@ -24,9 +24,10 @@ import (
 type KubeletChange struct {
 	Now, After *kubelet.Config
 	Changes    []render.Change // by field, such as evictionHard.memory.available
+	BadPatch   *PatchError     // nil unless the upgrade fails on one. After is then Now.
 }
 
-// Kubelet compares a node's kubelet configuration with the ConfigMap. A field that a patch names counts as kept.
+// Kubelet compares a node's kubelet configuration with the ConfigMap and the patches.
 var Kubelet = &analyze.Fact[*KubeletChange]{
 	Name:  "drift.kubelet",
 	Kinds: []bundle.Kind{bundle.KindKubelet, bundle.KindStore},
@@ -44,14 +45,16 @@ var Kubelet = &analyze.Fact[*KubeletChange]{
 		if now.Main().Ref("").Origin != kubelet.ConfigPath { // the only file that kubeadm writes
 			return out, nil
 		}
+		if stored, err = patchedKubelet(stored, patchesOf(c.Node(), "kubeletconfiguration")); errors.As(err, &out.BadPatch) {
+			return out, nil
+		} else if err != nil {
+			return nil, err
+		}
 		after, err := now.WithMain(stored)
 		if err != nil {
 			return nil, analyze.Missing(bundle.KindStore, "", bundle.Undecided, "the kubelet-config ConfigMap: "+err.Error())
 		}
-		patches := patchesOf(c.Node(), "kubeletconfiguration")
-		if len(patches) == 0 {
-			out.After = after
-		}
+		out.After = after
 		have, want := fieldsOf(now.Main()), fieldsOf(stored)
 		if err := applyInstance(c.Node(), want); err != nil {
 			return nil, err
@@ -59,13 +62,34 @@ var Kubelet = &analyze.Fact[*KubeletChange]{
 		after.ContainerRuntimeEndpoint = want[endpointField]
 		out.Changes = slices.DeleteFunc(compareFields(have, want), func(ch render.Change) bool {
 			ownResolver := ch.Item == "resolvConf" && ch.Want == "" && ch.Have == "/run/systemd/resolve/resolv.conf" // kubeadm sets it on each node
-			return ownResolver || ch.Pointer == endpointField && sameSocket(ch.Have, ch.Want) || Names(patches, path.Base(ch.Pointer))
+			return ownResolver || ch.Pointer == endpointField && sameSocket(ch.Have, ch.Want)
 		})
 		return out, nil
 	},
 }
 
+// patchedKubelet returns the kubelet's configuration with patches. Its references point at the last one.
+func patchedKubelet(stored *yamlfile.Doc, patches []*bundle.File) (*yamlfile.Doc, error) {
+	if len(patches) == 0 {
+		return stored, nil
+	}
+	doc, err := stored.JSON()
+	if err == nil {
+		doc, err = applyPatches(doc, patches, nil) // none of its lists has a merge key
+	}
+	if err != nil {
+		return nil, err
+	}
+	docs, err := yamlfile.FromBytes(patches[len(patches)-1].Ref(), doc)
+	if err != nil {
+		return nil, err
+	}
+	return docs[0], nil
+}
+
 // Names reports whether one of some patch files has a text, or cannot be read.
+//
+// Deprecated: the comparisons apply the patches.
 func Names(patches []*bundle.File, text string) bool {
 	return slices.ContainsFunc(patches, func(f *bundle.File) bool {
 		b, err := f.Within(bundle.MaxFile)

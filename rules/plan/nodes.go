@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"coldplane/analyze/drift"
 	"coldplane/analyze/host"
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
@@ -16,6 +17,7 @@ type machine struct {
 	name                string
 	apiServer, kubelet  releases.Version
 	collected, cgroupV1 bool
+	patches             string // the directory for kubeadm's --patches
 }
 
 func names(all []*machine) (out []string) {
@@ -56,7 +58,7 @@ func (p *planner) nodes() {
 
 // machineOf describes a collected node, and adds it to the control plane if it has an API server.
 func (p *planner) machineOf(n *bundle.Node, objects running.Objects) *machine {
-	m := &machine{name: objectName(n.Name, objects), collected: true}
+	m := &machine{name: objectName(n.Name, objects), collected: true, patches: drift.PatchDir(n)}
 	if h, err := host.Machine.Get(p.e.Ctx(n)); err == nil {
 		m.cgroupV1 = h.CgroupV2 != nil && !*h.CgroupV2
 	}

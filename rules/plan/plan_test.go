@@ -160,10 +160,11 @@ func TestANodeThatWasNotCollected(t *testing.T) {
 	}
 }
 
-func TestOnlyAHostWithCgroupV1SkipsItsVerification(t *testing.T) {
+func TestKubeadmGetsTheFlagsOfEachNode(t *testing.T) {
 	p := audit(t, "ha", report.NextMinor, func(f map[string][]byte) {
 		clean(t, f)
 		f["nodes/cp2/host/node.json"] = []byte(`{"hostname": "cp2", "kernel": "6.8.0", "cgroupV2": false, "swaps": []}`)
+		f["nodes/cp3/etc/kubernetes/patches/etcd.yaml"] = []byte("spec: {}")
 	}).Plan
 	var got []string
 	for _, s := range p.Stages[0].Steps {
@@ -171,7 +172,7 @@ func TestOnlyAHostWithCgroupV1SkipsItsVerification(t *testing.T) {
 			got = append(got, last)
 		}
 	}
-	if want := []string{`kubeadm upgrade apply "$(kubeadm version -o short)"`, "kubeadm upgrade node --ignore-preflight-errors=SystemVerification", "kubeadm upgrade node"}; !slices.Equal(got, want) {
+	if want := []string{`kubeadm upgrade apply "$(kubeadm version -o short)"`, "kubeadm upgrade node --ignore-preflight-errors=SystemVerification", "kubeadm upgrade node --patches /etc/kubernetes/patches"}; !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
 	}
 }

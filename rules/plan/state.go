@@ -138,7 +138,7 @@ func (p *planner) gaps() msg.Text {
 	skipped := skippedChecks(p.r.Results)
 	switch {
 	case len(skipped) > 0:
-		parts = append(parts, msg.Count(len(skipped), "%d upgrade check was skipped.", "%d upgrade checks were skipped."))
+		parts = append(parts, msg.Count(len(skipped), "%d upgrade check was skipped: %s.", "%d upgrade checks were skipped: %s.", msg.List(skipped, 4)))
 	case slices.Contains(p.plan.Open, "BUN102"):
 		parts = append(parts, msg.Text("The inputs are not those of one cluster at one time."))
 	case len(p.plan.Open) > 0, p.lacksInput():

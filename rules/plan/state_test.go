@@ -37,7 +37,7 @@ func TestState(t *testing.T) {
 		blocked    = `The upgrade to T is blocked by [A-Z]{3}\d{3}\.`
 		incomplete = `The upgrade to T could not be fully checked\. `
 		warned     = `The cluster can be upgraded to T, with warnings\.`
-		oneSkipped = `1 upgrade check was skipped\.`
+		oneSkipped = `1 upgrade check was skipped: \w+\.`
 	)
 	type testCase struct {
 		name           string
@@ -58,7 +58,7 @@ func TestState(t *testing.T) {
 		{"check crashed", []change{result(report.Errored)}, report.PlanUnknown, incomplete + oneSkipped},
 		{"partly checked", []change{result(report.Fail, report.Gap{Reason: string(bundle.Undecided)})}, report.PlanUnknown, incomplete + oneSkipped},
 		{"optional input missing", []change{result(report.Fail, report.Gap{Reason: string(bundle.NotCollected)}), warning}, report.PlanWarnings, warned},
-		{"not selected", []change{leftOut}, report.PlanUnknown, incomplete + `2 upgrade checks were skipped\.`},
+		{"not selected", []change{leftOut}, report.PlanUnknown, incomplete + `2 upgrade checks were skipped: UPG\d+ and UPG\d+\.`},
 		{"skipped and warning", []change{skipped, warning}, report.PlanUnknown, incomplete + oneSkipped},
 		{"nodes not collected", []change{func(p *planner) { p.plan.Uncollected = []string{"cp2", "cp3"} }}, report.PlanUnknown, incomplete + `2 control plane nodes were not collected: cp2 and cp3\.`},
 		{"missing input", []change{finding("BUN101", report.Medium)}, report.PlanUnknown, incomplete + `Some input is missing or unreadable\.`},

@@ -76,7 +76,7 @@ func (c *checklist) controlPlane() {
 		applied = applied && ok && c.done(v)
 	}
 	for _, m := range c.control {
-		flag, why := c.skipsVerification(m)
+		flag, why := c.kubeadmFlags(m)
 		switch kubeadm := c.pkgs.get(c.packages, "kubeadm"); {
 		case c.done(m.apiServer):
 		case !applied:
@@ -98,7 +98,7 @@ func (c *checklist) worker(m *machine) {
 	if len(c.control) > 0 {
 		admin = c.control[0].name
 	}
-	flag, why := c.skipsVerification(m)
+	flag, why := c.kubeadmFlags(m)
 	c.add(admin, msg.Sprintf("Drain the worker %s. Draining deletes the data in emptyDir volumes.", m.name), asAdmin, drain(m))
 	c.add(m.name, msg.Sentences(msg.Sprintf("Upgrade kubeadm, the kubelet and kubectl to 1.%d.", c.minor), why),
 		c.pkgs.get(c.packages, "kubeadm"), "kubeadm upgrade node"+flag, c.pkgs.get(c.packages, "kubelet", "kubectl"), restartKubelet)
@@ -107,6 +107,14 @@ func (c *checklist) worker(m *machine) {
 
 func drain(m *machine) string {
 	return "kubectl drain " + recipe.Object(m.name) + " --ignore-daemonsets --delete-emptydir-data"
+}
+
+// kubeadmFlags returns the flags that kubeadm upgrade needs on a node, and why.
+func (c *checklist) kubeadmFlags(m *machine) (flags string, why msg.Text) {
+	if flags, why = c.skipsVerification(m); m.patches != "" {
+		return " --patches " + m.patches + flags, msg.Sentences(why, msg.Text("The audit assumes that the patches are applied."))
+	}
+	return flags, why
 }
 
 // skipsVerification returns the flag without which kubeadm refuses a host with cgroup v1, whatever the kubelet's

@@ -65,11 +65,9 @@ func handEdits(p *analyze.Pass) error {
 			continue
 		}
 		breaks := func(e render.Change) bool { return c.Breaks(e) || drift.LosesGuard(e) || overQuota(p, c, e) }
-		if len(c.Patched) > 0 {
-			p.Unknown(bundle.KindFiles, p.Node(), bundle.Undecided, c.Name+": "+msg.Count(len(edits), "%d difference may come from the patch %s", "%d differences may come from the patch %s", c.Patched[0].Origin).String())
-			if edits = slices.DeleteFunc(edits, func(e render.Change) bool { return !breaks(e) || patched(c, e) }); len(edits) == 0 {
-				continue
-			}
+		if c.Unpatched != nil {
+			p.Unknown(bundle.KindFiles, p.Node(), bundle.Undecided, c.Name+": the differences may come from a patch that could not be applied: "+c.Unpatched.Error())
+			continue
 		}
 		// The changes that break the cluster come first, so that they are always shown.
 		breaking := slices.DeleteFunc(slices.Clone(edits), func(e render.Change) bool { return !breaks(e) })
@@ -81,11 +79,6 @@ func handEdits(p *analyze.Pass) error {
 		p.Report(f)
 	}
 	return nil
-}
-
-// patched reports whether a patch file may keep a change: it names the flag or the path.
-func patched(c *drift.Component, e render.Change) bool {
-	return drift.Names(c.Patched, e.Item[strings.LastIndexByte(e.Item, ' ')+1:])
 }
 
 // overQuota reports whether the database is already larger than the quota that the upgrade restores.

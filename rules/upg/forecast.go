@@ -1,7 +1,12 @@
 package upg
 
 import (
+	"path"
+	"slices"
+	"strings"
+
 	"coldplane/analyze"
+	"coldplane/analyze/drift"
 	"coldplane/bundle"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
@@ -21,17 +26,24 @@ func forecast(p *analyze.Pass) *upgraded.Forecast {
 }
 
 // reportedBy names the rule that reports a finding about an upgraded node.
-func reportedBy(f report.Finding) string {
+func reportedBy(p *analyze.Pass, f report.Finding) string {
 	_, rejected := f.Defect.(defect.Flag)
 	switch {
 	case f.Rule == "STA202", f.Rule == "STA203" && f.Reason == reason.InvalidConfigFile:
 		return "UPG303"
-	case f.Rule == "STA203" && rejected:
+	case f.Rule == "STA203" && rejected && !inPatch(p, f.Evidence[0]):
 		return "UPG301" // with UPG403, also for the nodes that were not collected
 	case f.Rule == "NOD104":
 		return "UPG503" // also without the kubelet's configuration
 	}
 	return "UPG305"
+}
+
+func inPatch(p *analyze.Pass, e report.Evidence) bool {
+	return slices.ContainsFunc(p.Nodes(), func(n *bundle.Node) bool {
+		dir := drift.PatchDir(n)
+		return n.Name == e.Node && dir != "" && strings.HasSuffix("/"+path.Dir(e.Path), dir)
+	})
 }
 
 // foretold makes a finding about an upgraded node one of the audit.

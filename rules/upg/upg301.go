@@ -36,7 +36,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Wants:    []analyze.Need{running.Config, running.KubeletConfig, running.OnNode, staticpod.Manifests, kubelet.CommandLine, kubelet.File},
-	Uses:     []analyze.Need{upgraded.KubeletFile, upgraded.KubeletFlags},
+	Uses:     []analyze.Need{upgraded.Manifests, upgraded.KubeletFile, upgraded.KubeletFlags},
 	Run:      rejected,
 	Fallback: behind(rollbacks, said.In()),
 })
@@ -78,9 +78,10 @@ func rejected(p *analyze.Pass) error {
 					sev, more := report.Critical, msg.Text("")
 					if cfg != nil {
 						// kubeadm writes the manifest anew; what is not in
-						// extraArgs goes away, what is was reported above.
+						// extraArgs or a patch goes away. The former was reported above, and the latter is UPG305's.
 						sev, more = report.Low, msg.Text("kubeadm upgrade will regenerate the manifest without it.")
-						if among(running.ConfigTokens(cfg), tok) {
+						after, _ := upgraded.Manifests.Try(p, n) // it has the same pods
+						if next := after.Component(c); among(running.ConfigTokens(cfg), tok) || next != pod && among(running.PodTokens(next), tok) {
 							continue
 						}
 					}

@@ -48,7 +48,7 @@ func filesAfter(p *analyze.Pass) error {
 	}
 	after := forecast(p)
 	for _, f := range after.New {
-		if f.Node == p.Node().Name && reportedBy(f) == "UPG303" {
+		if f.Node == p.Node().Name && reportedBy(p, f) == "UPG303" {
 			p.Report(foretold(p, f, look.Do(fileFix(f))))
 		}
 	}

@@ -16,9 +16,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Latent:     true,
 	Doc: analyze.Doc{
 		Title: "The settings that the upgrade writes do not work",
-		Why: "kubeadm upgrade writes the manifests from kubeadm-config and the kubelet's configuration from kubelet-config, also with settings that have never been in use. " +
+		Why: "kubeadm upgrade writes the manifests from kubeadm-config and the kubelet's configuration from kubelet-config and the patches, also with settings that have never been in use. " +
 			"coldplane works out these files and runs its rules on them. This rule reports a grave fault that they have and the present files do not.",
-		Fix:   "Correct the setting in the kubeadm-config or kubelet-config ConfigMap, then collect and audit again.",
+		Fix:   "Correct the setting in the kubeadm-config or kubelet-config ConfigMap or in the patch, then collect and audit again.",
 		Links: []string{"https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-reconfigure/"},
 		Since: "v0.2",
 	},
@@ -33,8 +33,11 @@ func faultsAfter(p *analyze.Pass) error {
 	if _, err := running.Config.Try(p, nil); err != nil {
 		p.UnknownErr(bundle.KindKubeadmConfig, nil, err)
 	}
+	for _, n := range p.Nodes() {
+		patches(p, n)
+	}
 	for _, f := range forecast(p).New {
-		if reportedBy(f) == "UPG305" {
+		if reportedBy(p, f) == "UPG305" {
 			found := foretold(p, f)
 			found.Subject = f.Rule + " " + f.Subject
 			p.Report(found)

@@ -4,17 +4,14 @@ package upgraded
 import (
 	"maps"
 	"slices"
-	"strings"
-
-	corev1 "k8s.io/api/core/v1"
 
 	"coldplane/analyze"
 	"coldplane/analyze/drift"
-	"coldplane/analyze/kubeadm/render"
 	"coldplane/analyze/kubelet"
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
+	"coldplane/bundle"
 )
 
 // Sections are the places of the static pods in a ClusterConfiguration.
@@ -34,9 +31,9 @@ var Manifests = &analyze.Fact[*staticpod.Dir]{
 		after := *now
 		after.Entries = slices.Clone(now.Entries)
 		for i, e := range now.Entries {
-			if j := slices.IndexFunc(d.Components, func(x *drift.Component) bool { return x.Pod == e.Pod && x.Target != nil }); j >= 0 {
+			if j := slices.IndexFunc(d.Components, func(x *drift.Component) bool { return x.Pod == e.Pod && x.Target != nil && x.Unpatched == nil }); j >= 0 {
 				entry, x := *e, d.Components[j]
-				entry.Pod, entry.Dups, entry.Next = e.Pod.Generated(patched(x), d.Config.Ref(Sections[x.Name])), nil, 0
+				entry.Pod, entry.Dups, entry.Next = e.Pod.Generated(x.Target, source(d, x)), nil, 0
 				after.Entries[i] = &entry
 			}
 		}
@@ -44,23 +41,12 @@ var Manifests = &analyze.Fact[*staticpod.Dir]{
 	},
 }
 
-// patched is kubeadm's pod with the flags and mounts of the present one that a patch names.
-func patched(c *drift.Component) *corev1.Pod {
-	pod, now := c.Target.DeepCopy(), c.Pod.Spec.Containers[c.Pod.Main()]
-	main := &pod.Spec.Containers[0]
-	for _, change := range c.Rewrites {
-		name := strings.TrimPrefix(change.Item, "mount ")
-		if change.Have == "" || !drift.Names(c.Patched, name) {
-			continue
-		}
-		if change.Kind == render.FlagChange {
-			main.Command = append(slices.DeleteFunc(main.Command, func(word string) bool { return strings.HasPrefix(word, name+"=") }), name+"="+change.Have)
-		} else if i := slices.IndexFunc(now.VolumeMounts, func(m corev1.VolumeMount) bool { return m.MountPath == name }); i >= 0 && change.Want == "" {
-			main.VolumeMounts = append(main.VolumeMounts, now.VolumeMounts[i])
-			pod.Spec.Volumes = append(pod.Spec.Volumes, slices.DeleteFunc(slices.Clone(c.Pod.Spec.Volumes), func(v corev1.Volume) bool { return v.Name != now.VolumeMounts[i].Name })...)
-		}
+// source is what evidence about a generated pod points at.
+func source(d *drift.Node, c *drift.Component) bundle.Ref {
+	if len(c.Patched) > 0 {
+		return c.Patched[len(c.Patched)-1].Ref()
 	}
-	return pod
+	return d.Config.Ref(Sections[c.Name])
 }
 
 // KubeletFile is the kubelet's configuration after the upgrade, or the present one if that is not known.

@@ -1,0 +1,125 @@
+package drift
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+
+	jsonpatch "github.com/evanphx/json-patch/v5"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/strategicpatch"
+
+	"coldplane/analyze/yamlfile"
+	"coldplane/bundle"
+	"coldplane/internal/text/lazyregexp"
+)
+
+// patchDirs are where people keep the directory given to --patches.
+var patchDirs = []string{
+	"/etc/kubernetes/patches", "/etc/kubernetes/kubeadm-patches", "/etc/kubernetes/kubeadm/patches", "/etc/kubeadm/patches",
+	"/etc/kubernetes/patch", "/var/lib/kubeadm/patches", "/root/patches", "/root/kubeadm-patches",
+}
+
+// patchName is TARGET[SUFFIX][+TYPE].EXTENSION. kubeadm ignores a file with another name (cmd/kubeadm/app/util/patches).
+var patchName = lazyregexp.New(`^(etcd|kube-apiserver|kube-controller-manager|kube-scheduler|kubeletconfiguration|corednsdeployment)[^.+\n]*(?:\+(\w*))?\.(?:json|yaml)$`)
+
+// PatchDir returns the first of the usual directories that has a patch on a node, or "".
+func PatchDir(n *bundle.Node) string {
+	for _, dir := range patchDirs {
+		if slices.ContainsFunc(n.Glob(path.Join(dir, "*")), func(f *bundle.File) bool { return patchName.MatchString(f.Name()) }) {
+			return dir
+		}
+	}
+	return ""
+}
+
+// patchesOf returns the files in PatchDir for a target, in the order in which kubeadm applies them.
+func patchesOf(n *bundle.Node, target string) []*bundle.File {
+	dir := PatchDir(n)
+	if dir == "" {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(n.Glob(path.Join(dir, target+"*"))), func(f *bundle.File) bool { return f.Mode.IsDir() || !patchName.MatchString(f.Name()) })
+}
+
+// A PatchError says that kubeadm cannot apply a patch.
+type PatchError struct {
+	File *bundle.File
+	Err  error
+}
+
+func (e *PatchError) Error() string { return e.File.Origin + ": " + e.Err.Error() }
+
+// applyPatches returns a JSON document with patches. schema is its Go type, for strategic patches. The
+// error is a *PatchError, or says that a patch is not whole in the input.
+func applyPatches(doc []byte, files []*bundle.File, schema any) ([]byte, error) {
+	for _, f := range files {
+		y, err := yamlfile.Read(f)
+		if bundle.ReasonOf(err) == bundle.Damaged {
+			return nil, &PatchError{f, err}
+		} else if err != nil {
+			return nil, err
+		}
+		for _, d := range y.Docs {
+			if d.Root == nil || d.Root.Tag == "!!null" {
+				continue
+			}
+			var patch json.RawMessage
+			hidden := d.Decode(&patch)
+			if patch, err = d.JSON(); err == nil {
+				doc, err = applyPatch(doc, patch, patchName.FindStringSubmatch(f.Name())[2], schema)
+			}
+			if err != nil && bundle.ReasonOf(hidden) == bundle.Redacted {
+				return nil, hidden
+			} else if err != nil {
+				return nil, &PatchError{f, err}
+			}
+		}
+	}
+	return doc, nil
+}
+
+func applyPatch(doc, patch []byte, kind string, schema any) ([]byte, error) {
+	switch {
+	case kind == "json":
+		operations, err := jsonpatch.DecodePatch(patch)
+		if err != nil {
+			return nil, err
+		}
+		options := jsonpatch.NewApplyOptions()
+		options.AccumulatedCopySizeLimit = 1 << 20 // each copy can double the document
+		return operations.ApplyWithOptions(doc, options)
+	case kind != "merge" && kind != "strategic" && kind != "":
+		return nil, fmt.Errorf("%q is no type of patch", kind)
+	case patch[0] != '{':
+		return nil, errors.New("it is no mapping. The name of a JSON patch must have +json")
+	case kind == "merge" || schema == nil:
+		return jsonpatch.MergePatch(doc, patch)
+	}
+	return strategicpatch.StrategicMergePatch(doc, patch, schema)
+}
+
+// patchedPod returns one of kubeadm's pods with patches, and its own container first.
+func patchedPod(pod *corev1.Pod, files []*bundle.File) (*corev1.Pod, error) {
+	if pod == nil || len(files) == 0 {
+		return pod, nil
+	}
+	doc, _ := json.Marshal(pod) // a Pod always encodes
+	doc, err := applyPatches(doc, files, corev1.Pod{})
+	if err != nil {
+		return nil, err
+	}
+	out := &corev1.Pod{}
+	if err := json.Unmarshal(doc, out); err != nil {
+		return nil, &PatchError{files[len(files)-1], err}
+	}
+	all := out.Spec.Containers
+	i := slices.IndexFunc(all, func(c corev1.Container) bool { return c.Name == pod.Name })
+	if i < 0 || len(all[i].Command) == 0 {
+		return nil, &PatchError{files[len(files)-1], errors.New("it removes the container or the command of " + pod.Name)}
+	}
+	all[0], all[i] = all[i], all[0]
+	return out, nil
+}
