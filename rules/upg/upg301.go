@@ -159,7 +159,7 @@ func reject(p *analyze.Pass, n *bundle.Node, t running.Token, minor int, sev rep
 		Fix:      rejectSteps(t),
 	}
 	if sev == report.Low {
-		f.Fix = steps(report.Step{Text: "Leave the file as it is. kubeadm changes it during the upgrade."})
+		f.Fix = steps(report.Step{Text: "Leave the file as it is. The upgrade changes it."})
 	} else if n != nil && dispensable(t) {
 		f.Args.Change = report.Change{Op: report.RemoveFlag, Path: t.Ref.Origin, Flag: t.Name}
 	}

@@ -45,12 +45,6 @@ func parse(root string, dirs ...string) (source, error) {
 	return s, nil
 }
 
-// without leaves out some files and directories.
-func (s source) without(places ...string) source {
-	s.names = slices.DeleteFunc(slices.Clone(s.names), func(name string) bool { return within(name, places...) })
-	return s
-}
-
 func within(name string, places ...string) bool {
 	return slices.ContainsFunc(places, func(place string) bool { return name == place || strings.HasPrefix(name, place+"/") })
 }

@@ -14,9 +14,6 @@ import (
 
 const root = "../../.."
 
-// exempt are the only places whose messages may lack Korean.
-var exempt = []string{"rules/upg", "rules/plan", "analyze/drift", "rules/sta/sta206.go"}
-
 var parseProduct = sync.OnceValues(func() (source, error) { return parse(root, product...) })
 
 // repository returns the source of the product and its Korean messages.
@@ -88,14 +85,11 @@ func TestMissingPrintsLinesToFillIn(t *testing.T) {
 	if got := missing(s, korean); !strings.HasPrefix(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	if got := missing(s.without("report"), korean); strings.Contains(got, "A new") {
-		t.Errorf("a place that is left out is listed: %q", got)
-	}
 }
 
 func TestKoreanIsWhole(t *testing.T) {
 	s, korean := repository(t)
-	if lines := missing(s.without(exempt...), korean); lines != "" {
+	if lines := missing(s, korean); lines != "" {
 		t.Errorf("translate these, as docs/contributing.md describes:\n%s", lines)
 	}
 }

@@ -42,6 +42,10 @@ UPG302:
   title: {of: "7aa9706c", text: "대상 버전의 kubeadm이 쓸 수 없는 kubeadm 설정"}
   why: {of: "c8a83618", text: "kubeadm이 더는 읽지 않는 API 버전이나 타입이 잘못된 값이 있으면 업그레이드가 시작도 하기 전에 끝납니다. 모르는 필드나 두 번 적힌 필드는 경고만 하고 빼므로, 그 필드로 정하려던 것은 정해지지 않습니다. 설정이 실제로 도는 것과 다르면 업그레이드가 설정의 값을 되살립니다. 다른 버전이 되거나 pod 네트워크가 없어지기도 합니다."}
   fix: {of: "925095bb", text: "실행 중인 마이너 버전의 kubeadm에서 kubeadm config migrate로 설정을 변환하십시오. kubeadm config validate로 결과를 검사하십시오. 그런 다음 kubeadm-config ConfigMap에 올리십시오."}
+UPG305:
+  title: {of: "392a3dea", text: "업그레이드가 기록할 설정이 동작하지 않음"}
+  why: {of: "40527522", text: "kubeadm upgrade는 kubeadm-config로 매니페스트를, kubelet-config로 kubelet 설정을 기록하며, 한 번도 쓰인 적이 없는 설정도 넣습니다. coldplane은 이 파일들을 미리 계산해 규칙을 실행합니다. 이 규칙은 현재 파일에는 없고 새 파일에만 있는 심각한 결함을 보고합니다."}
+  fix: {of: "4081ee0f", text: "kubeadm-config 또는 kubelet-config ConfigMap에서 설정을 수정한 다음, 다시 수집하고 점검하십시오."}
 UPG401:
   title: {of: "82917b23", text: "이 etcd 패치 버전에서 다음 마이너로 가면 안 됨"}
   why: {of: "d1da8a80", text: "낡은 패치의 멤버는 다음 버전이 쓸 수 없는 상태를 물려줍니다. 3.5.26 전이면 3.6에서 오래전에 제거한 멤버가 돌아오거나 투표 멤버가 러너가 되고, 3.6.11 전이면 3.7로 가는 것이 안전하지 않습니다. kubeadm은 etcd를 자기 기본 버전으로 올릴 뿐 어디서 오는지 묻지 않습니다. 마이너를 건너뛰는 것은 아예 불가능합니다."}
@@ -80,5 +84,13 @@ UPG303:
   fix: {of: "f2b1d698", text: "파일을 변환하거나, 모든 컨트롤 플레인 노드에 두고 extraVolumes에 추가하십시오. 더 이상 필요 없는 것은 kubeadm-config에서 제거하십시오."}
 UPG304:
   title: {of: "f534aa5e", text: "업그레이드가 kubelet 설정을 덮어쓰게 됨"}
-  why: {of: "791534ef", text: "kubeadm upgrade는 경고 없이 /var/lib/kubelet/config.yaml을 kubelet-config ConfigMap의 내용으로 바꿉니다. 변경은 kubelet이 재시작될 때 적용됩니다. CPU나 메모리 매니저 정책이 달라지면 kubelet이 시작되지 않고, cgroup 드라이버나 스태틱 파드 디렉터리가 달라지면 파드를 잃습니다."}
+  why: {of: "4e2b0a1f", text: "kubeadm upgrade는 경고 없이 /var/lib/kubelet/config.yaml을 kubelet-config ConfigMap의 내용으로 바꿉니다. 변경은 kubelet이 재시작될 때 적용됩니다. CPU나 메모리 매니저 정책이 달라지면 kubelet이 시작되지 않고, cgroup 드라이버, 런타임 소켓 또는 스태틱 파드 디렉터리가 달라지면 파드를 잃습니다. 노드에 instance-config.yaml이 있으면 소켓은 그 파일에서 가져옵니다."}
   fix: {of: "5c94c706", text: "모든 노드에 공통인 설정은 kubelet-config ConfigMap에 넣으십시오. 한 노드만의 설정은 kubeadm upgrade --patches에 지정하는 디렉터리의 kubeletconfiguration.yaml에 넣으십시오."}
+UPG505:
+  title: {of: "5702eb69", text: "PodDisruptionBudget 또는 컨트롤러 없는 파드가 노드 드레인을 막음"}
+  why: {of: "71335208", text: "업그레이드는 노드를 하나씩 드레인합니다. kubectl drain은 버짓이 축출을 허용하지 않는 파드를 끝없이 기다리고, 다시 만들어 줄 컨트롤러가 없는 파드는 거부합니다. 이런 버짓을 일부러 두는 경우도 있으므로 업그레이드를 차단하지는 않습니다."}
+  fix: {of: "7f613899", text: "업그레이드하는 동안 레플리카를 추가하거나 버짓을 완화하십시오. 컨트롤러 없는 파드는 옮기거나 삭제하십시오."}
+UPG506:
+  title: {of: "7a8f51a0", text: "노드 하나를 드레인하면 어드미션 웹훅의 파드가 모두 사라짐"}
+  why: {of: "aafb7ced", text: "failurePolicy: Fail인 웹훅에 준비된 파드가 없는 동안 API 서버는 그 웹훅에 해당하는 모든 요청을 거부합니다. 여기에 파드나 축출이 포함되면 드레인이 멈추고, 웹훅 자신의 대체 파드도 생성되지 못할 수 있습니다."}
+  fix: {of: "c0b55eca", text: "업그레이드 전에 다른 노드에서 웹훅의 두 번째 레플리카를 실행하고 PodDisruptionBudget을 설정하십시오."}
