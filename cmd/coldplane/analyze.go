@@ -29,7 +29,6 @@ type analyzeFlags struct {
 	strict, noDigest, gate bool
 	given                  func(flag string) bool
 	baseline, domains      string
-	lang                   string
 	second                 string
 	source
 	jobs int
@@ -40,7 +39,6 @@ func (f *analyzeFlags) add(fs *pflag.FlagSet) {
 	fs.StringVarP(&f.output, "output", "o", "text", "output format: "+formatHelp())
 	fs.StringVar(&f.out, "out", "", "write the report to this file instead of stdout")
 	fs.StringArrayVar(&f.reports, "report", nil, "also write the report to a file, as FORMAT=FILE (repeatable)")
-	langFlag(fs, &f.lang)
 	fs.StringVar(&f.asOf, "as-of", "", asOfHelp)
 	fs.StringVar(&f.baseline, "baseline", "", "compare with an earlier JSON report, and exit 1 only on new findings")
 	fs.StringVar(&f.target, "target", "", "check readiness for an upgrade to this Kubernetes version, e.g. v1.37, or next for the next minor version")
@@ -95,9 +93,6 @@ Inputs are never modified.
 func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs []string) error {
 	outs, err := outputs(f.output, f.out, f.reports)
 	if err != nil {
-		return err
-	}
-	if err := checkLang(&f.lang); err != nil {
 		return err
 	}
 	o, fail, err := f.options(e, g)
@@ -157,7 +152,7 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 		rules.FillDigests(set, r)
 	}
 	show.done()
-	if err := f.anon.writeReport(e, g, r, outs, targets, f.lang); err != nil {
+	if err := f.anon.writeReport(e, g, r, outs, targets); err != nil {
 		return err
 	}
 	for _, p := range set.Problems {

@@ -117,7 +117,7 @@ func (a *anonymizer) learn(r *report.Report) error {
 }
 
 // writeReport writes a report to all outputs, and the map.
-func (a *anonymizer) writeReport(e *env, g *globals, r *report.Report, outs []output, targets []*target, lang string) (err error) {
+func (a *anonymizer) writeReport(e *env, g *globals, r *report.Report, outs []output, targets []*target) (err error) {
 	if a.on {
 		if err := a.learn(r); err != nil {
 			return err
@@ -130,12 +130,12 @@ func (a *anonymizer) writeReport(e *env, g *globals, r *report.Report, outs []ou
 		}
 	}
 	for i, out := range outs {
-		if err := out.write(e, targets[i], r, lang); err != nil {
+		if err := out.write(e, targets[i], r, g.lang.of(out.format)); err != nil {
 			return err
 		}
 	}
 	if r.Anonymized != "" && !g.quiet && slices.ContainsFunc(outs, func(o output) bool { return strings.HasPrefix(o.format, "csv") }) {
-		fmt.Fprintln(e.err, "coldplane: "+words.For(lang).T(pseudonym.Notice)) // CSV has no place for it
+		fmt.Fprintln(e.err, "coldplane: "+words.For(g.lang.code).T(pseudonym.Notice)) // CSV has no place for it
 	}
 	return nil
 }

@@ -81,11 +81,12 @@ func runCerts(ctx context.Context, e *env, g *globals, f *certsFlags, inputs []s
 	if err != nil {
 		return err
 	}
-	t := certtable.New(r)
+	lang := g.lang.of(f.output)
+	t := certtable.New(translated(r, lang))
 	if err := t.Sort(f.sort); err != nil {
 		return err
 	}
-	opts := report.Options{Width: e.width, Color: f.out == "" && e.outTTY && e.getenv("NO_COLOR") == "" && e.getenv("TERM") != "dumb"}
+	opts := report.Options{Width: e.width, Lang: lang, Color: f.out == "" && e.outTTY && e.getenv("NO_COLOR") == "" && e.getenv("TERM") != "dumb"}
 	if err := to.write(e.out, func(w io.Writer) error { return write(w, t, opts) }); err != nil {
 		return err
 	}

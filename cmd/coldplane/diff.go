@@ -56,7 +56,6 @@ func (f *analyzeFlags) addCommon(c *cobra.Command) {
 	fs := c.Flags()
 	fs.StringVarP(&f.output, "output", "o", "text", "output format: "+strings.Join(diffFormats(), ", "))
 	fs.StringVar(&f.out, "out", "", "write the output to this file instead of stdout")
-	langFlag(fs, &f.lang)
 	fs.StringVar(&f.asOf, "as-of", "", "reference time for expiry checks on both sides (default: each side's collection time)")
 	fs.StringVar(&f.target, "target", "", "check readiness for an upgrade to this Kubernetes version, e.g. v1.37")
 	fs.StringSliceVar(&f.rules, "rules", nil, "rules to run, by ID prefix (a leading - excludes)")
@@ -77,9 +76,6 @@ func runDiff(ctx context.Context, e *env, g *globals, f *analyzeFlags, a, b stri
 		return err
 	}
 	render := formats.Diffs()[f.output]
-	if err := checkLang(&f.lang); err != nil {
-		return err
-	}
 	reads := append(strings.Split(a, ","), strings.Split(b, ",")...)
 	o, fail, err := f.options(e, g)
 	if err != nil {
@@ -97,7 +93,7 @@ func runDiff(ctx context.Context, e *env, g *globals, f *analyzeFlags, a, b stri
 	if err != nil {
 		return err
 	}
-	opts := report.Options{Width: e.width, Lang: f.lang}
+	opts := report.Options{Width: e.width, Lang: g.lang.of(f.output)}
 	if f.out != "" {
 		opts.Width = 0
 	} else {

@@ -48,7 +48,7 @@ type fleetFlags struct {
 
 var (
 	// notPerCluster are the flags of analyze that fleet analyze lacks or redefines.
-	notPerCluster = []string{"output", "out", "report", "lang", "baseline", "jobs"}
+	notPerCluster = []string{"output", "out", "report", "baseline", "jobs"}
 	// fileFlags are the flags of analyze that name what it reads beside the input.
 	fileFlags = []string{"config", "domains", "identity", "rules-dir"}
 )

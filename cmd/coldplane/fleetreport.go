@@ -94,7 +94,7 @@ func (f *fleetReportFlags) run(ctx context.Context, e *env, g *globals, dest str
 	if slices.ContainsFunc(outs, func(o output) bool { return o.format == metrics.Format }) {
 		series = &metrics.Set{}
 	}
-	s, err := summarizeFleet(ctx, newProgress(e, g), dest, o.Target, pages, series)
+	s, err := summarizeFleet(ctx, newProgress(e, g), dest, o.Target, g.lang.code, pages, series)
 	if err != nil {
 		return err
 	}
@@ -143,15 +143,17 @@ func (f *fleetReportFlags) outputs(dest string) ([]output, error) {
 
 // summarizeFleet reads dest once, and renders each report into the directories in pages.
 // It adds the metrics of each to series, unless that is nil.
-func summarizeFleet(ctx context.Context, show *progress, dest, target string, pages []string, series *metrics.Set) (*fleetreport.Summary, error) {
+func summarizeFleet(ctx context.Context, show *progress, dest, target, lang string, pages []string, series *metrics.Set) (*fleetreport.Summary, error) {
 	store, err := fleet.Open(dest)
 	if err != nil {
 		return nil, err
 	}
 	show.step("reading reports")
 	defer show.done()
-	opts := report.Options{Rules: rules.Docs(rules.All())}
+	opts := report.Options{Lang: lang, Rules: rules.Docs(rules.All())}
+	in := &fleetreport.Translation{Options: opts}
 	s, err := fleetreport.Summarize(fleetreport.Records(ctx, store), target, func(rec fleet.Record) error {
+		in.Learn(rec)
 		if series != nil {
 			series.Cluster(rec.Cluster).Report(rec.Report)
 		}
@@ -171,6 +173,7 @@ func summarizeFleet(ctx context.Context, show *progress, dest, target string, pa
 	case len(s.Clusters) == 0:
 		return nil, usagef("create them with: coldplane fleet analyze SOURCE --out DEST", "%s: no reports found", dest)
 	}
+	s.In = in
 	audited := s.Targets()
 	if target == "" || s.Has(fleetreport.Ready, fleetreport.Blocked, fleetreport.Incomplete) {
 		return s, nil

@@ -2,13 +2,10 @@ package main
 
 import (
 	"bytes"
-	"cmp"
 	"io"
 	"path/filepath"
 	"slices"
 	"strings"
-
-	"github.com/spf13/pflag"
 
 	"coldplane/cmd/coldplane/value"
 	"coldplane/internal/metrics"
@@ -84,18 +81,9 @@ func outputsOf(known []string, format, file string, reports []string) ([]output,
 	return outs, nil
 }
 
-func langFlag(fs *pflag.FlagSet, lang *string) {
-	fs.StringVar(lang, "lang", "en", "output language: "+strings.Join(words.Languages(), ", ")+" (untranslated text is shown in English)")
-}
-
-// checkLang replaces --lang with the code of a supported language.
-func checkLang(lang *string) error {
-	code, ok := value.Language(cmp.Or(*lang, "en"), words.Languages())
-	if !ok {
-		return usagef("valid languages: "+strings.Join(words.Languages(), ", "), "unknown language %q", *lang)
-	}
-	*lang = code
-	return nil
+// translated returns a report with its sentences in a language.
+func translated(r *report.Report, lang string) *report.Report {
+	return words.For(lang).Report(r, report.Options{Rules: rules.Docs(rules.All())})
 }
 
 // write renders the report to an output.

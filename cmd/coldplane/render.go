@@ -16,7 +16,7 @@ import (
 const reportBytes = 256 << 20
 
 func newRender(e *env, g *globals) *cobra.Command {
-	var format, file, lang string
+	var format, file string
 	var reports []string
 	var anon anonymizer
 	c := &cobra.Command{
@@ -36,9 +36,6 @@ Exit codes:
 			if err != nil {
 				return err
 			}
-			if err := checkLang(&lang); err != nil {
-				return err
-			}
 			targets, err := openTargets(outs)
 			if err != nil {
 				return err
@@ -53,13 +50,12 @@ Exit codes:
 			if err != nil {
 				return err
 			}
-			return anon.writeReport(e, g, r, outs, targets, lang)
+			return anon.writeReport(e, g, r, outs, targets)
 		},
 	}
 	c.Flags().StringVarP(&format, "output", "o", "text", "output format: "+formatHelp())
 	c.Flags().StringVar(&file, "out", "", "write the output to this file instead of stdout")
 	c.Flags().StringArrayVar(&reports, "report", nil, "also write the report to a file, as FORMAT=FILE (repeatable)")
-	langFlag(c.Flags(), &lang)
 	anon.register(c)
 	return c
 }

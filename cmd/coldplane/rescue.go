@@ -172,6 +172,7 @@ func runRescue(ctx context.Context, e *env, g *globals, f *rescueFlags, inputs [
 		}
 		result.Output = f.out
 	}
+	result.Lang = g.lang.of(f.output)
 	if err := printView(e, &target{}, f.output, result); err != nil || result.Complete {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log/slog"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -23,6 +24,7 @@ func counted[T int | int64](n T, noun string) string { return plaintext.Count(n,
 type globals struct {
 	verbose int
 	quiet   bool
+	lang    language
 	limits  limits // of commands that read evidence
 }
 
@@ -74,17 +76,19 @@ server and never modifies its inputs.
 	root.SetErr(e.err)
 	root.PersistentFlags().CountVarP(&g.verbose, "verbose", "v", "log to stderr (repeat for more detail)")
 	root.PersistentFlags().BoolVarP(&g.quiet, "quiet", "q", false, "do not print progress or hints")
+	g.lang.register(root.PersistentFlags())
 	root.SetFlagErrorFunc(flagError)
-	root.AddCommand(newAnalyze(e, g), newAudit(e, g), newDiff(e, g), newCerts(e, g), newCollect(e, g), newEtcd(e, g), newFleet(e, g), newGet(e, g), newInspect(e, g), newKubeadmConfig(e, g), newLimits(e), newLogs(e, g), newOpinion(e), newRender(e, g), newRescue(e, g), newScrub(e, g), newServe(e, g), newSnapshot(e), newTimeline(e, g), newUndelete(e, g), newVerify(e, g), newRules(e, g), newExplain(e), newVersion(e, g))
+	root.AddCommand(newAnalyze(e, g), newAudit(e, g), newDiff(e, g), newCerts(e, g), newCollect(e, g), newEtcd(e, g), newFleet(e, g), newGet(e, g), newInspect(e, g), newKubeadmConfig(e, g), newLimits(e), newLogs(e, g), newOpinion(e), newRender(e, g), newRescue(e, g), newScrub(e, g), newServe(e, g), newSnapshot(e), newTimeline(e, g), newUndelete(e, g), newVerify(e, g), newRules(e, g), newExplain(e, g), newVersion(e, g))
 	for _, c := range root.Commands() {
 		wrapArgs(c)
 	}
 	root.PersistentPreRunE = func(c *cobra.Command, _ []string) error {
-		if err := cmp.Or(noneEmpty(c), outputAsOut(c)); err != nil {
+		notices, err := g.lang.resolve(e.getenv)
+		if err := cmp.Or(err, noneEmpty(c), outputAsOut(c)); err != nil {
 			return err
 		}
 		if e.child == nil && !g.quiet { // a child's parent has printed them
-			for _, notice := range append(outputNotices(c), rowsNotices(c)...) {
+			for _, notice := range slices.Concat(notices, outputNotices(c), rowsNotices(c)) {
 				e.warn(visible(notice))
 			}
 		}

@@ -30,7 +30,9 @@ func newRules(e *env, g *globals) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return e.printTo(to, func(e *env) error { return printRules(e, format, cfg.catalogue) })
+			return e.printTo(to, func(e *env) error {
+				return printRules(e, format, translatedRules(cfg.catalogue, words.For(g.lang.of(format))))
+			})
 		},
 	}
 	c.Flags().StringVarP(&format, "output", "o", "text", "output format: text, json, markdown")
@@ -38,6 +40,17 @@ func newRules(e *env, g *globals) *cobra.Command {
 	from.add(c.Flags())
 	c.AddCommand(newRulesLint(e), newRulesTest(e, g))
 	return c
+}
+
+// translatedRules returns copies of the rules with their title, reason and fix in a language.
+func translatedRules(all []*analyze.Rule, say *words.Words) (out []*analyze.Rule) {
+	for _, r := range all {
+		r = new(*r)
+		t, _ := say.Rule(r.ID, r.Doc.Title, r.Doc.Why, r.Doc.Fix)
+		r.Doc.Title, r.Doc.Why, r.Doc.Fix = t.Title, t.Why, t.Fix
+		out = append(out, r)
+	}
+	return out
 }
 
 func printRules(e *env, format string, all []*analyze.Rule) error {
@@ -91,8 +104,7 @@ func ruleDocs(rs []*analyze.Rule) []ruleDoc {
 	return out
 }
 
-func newExplain(e *env) *cobra.Command {
-	lang := ""
+func newExplain(e *env, g *globals) *cobra.Command {
 	var from catalogueFlags
 	c := &cobra.Command{
 		Use: "explain RULE", Short: "Print a rule's documentation", Args: cobra.ExactArgs(1),
@@ -122,15 +134,11 @@ func newExplain(e *env) *cobra.Command {
 				}
 				return usagef(hint, "unknown rule %q", args[0])
 			}
-			if err := checkLang(&lang); err != nil {
-				return err
-			}
 			w := e.text()
-			fmt.Fprint(w, rules.Explain(r, words.For(lang)))
+			fmt.Fprint(w, rules.Explain(r, words.For(g.lang.code)))
 			return w.Flush()
 		},
 	}
-	langFlag(c.Flags(), &lang)
 	from.add(c.Flags())
 	return c
 }

@@ -111,7 +111,7 @@ func runTimeline(ctx context.Context, e *env, g *globals, f *timelineFlags, inpu
 		return err
 	}
 	write := func(r *report.Report) error {
-		t, notes, err := f.choose(filter, r, to.name != "")
+		t, notes, err := f.choose(filter, r, g.lang.of(f.output), to.name != "")
 		if fe := (*timeline.FilterError)(nil); errors.As(err, &fe) {
 			return usagef(fe.Hint, "%s", fe.Problem)
 		} else if err != nil {
@@ -164,7 +164,7 @@ type selection interface {
 }
 
 // choose selects by the real names, and then replaces them if --anonymize is set. The notes are for stderr.
-func (f *timelineFlags) choose(filter timeline.Filter, r *report.Report, toFile bool) (_ selection, notes []string, err error) {
+func (f *timelineFlags) choose(filter timeline.Filter, r *report.Report, lang string, toFile bool) (_ selection, notes []string, err error) {
 	if f.anon.on {
 		if err := f.anon.learn(r); err != nil {
 			return nil, nil, err
@@ -172,7 +172,7 @@ func (f *timelineFlags) choose(filter timeline.Filter, r *report.Report, toFile 
 		filter.Nodes = f.anon.table.RealNodes(filter.Nodes)
 	}
 	if f.summary {
-		s, err := anonymized(&f.anon, filter.Story, r)
+		s, err := f.story(filter, r, lang)
 		return s, nil, err
 	}
 	t, err := anonymized(&f.anon, filter.Apply, r)
@@ -186,6 +186,23 @@ func (f *timelineFlags) choose(filter timeline.Filter, r *report.Report, toFile 
 		notes = append(notes, visible(t.Anonymized))
 	}
 	return t, append(notes, t.Caveats()...), nil
+}
+
+// story translates after it has replaced the names, which a Korean particle would hide.
+func (f *timelineFlags) story(filter timeline.Filter, r *report.Report, lang string) (s *timeline.Story, err error) {
+	if lang == english {
+		return anonymized(&f.anon, filter.Story, r)
+	}
+	if f.anon.on {
+		if r, err = f.anon.table.Report(r); err != nil {
+			return nil, err
+		}
+	}
+	if s, err = filter.Story(translated(r, lang)); err != nil {
+		return nil, err
+	}
+	s.Lang = lang
+	return s, f.anon.writeMap()
 }
 
 func anonymized[T interface {

@@ -8,7 +8,9 @@ import (
 	g "maragu.dev/gomponents"
 	h "maragu.dev/gomponents/html"
 
+	"coldplane/internal/text/msg"
 	"coldplane/report"
+	"coldplane/report/words"
 )
 
 // style has colours for light and dark; bars are SVG shapes, so that the page needs
@@ -26,17 +28,18 @@ details summary{cursor:pointer}
 `
 
 // HTML writes the table as one self-contained page without scripts.
-func HTML(w io.Writer, t *Table, _ report.Options) error {
-	about := "Each bar shows validity from one year before to one year after the reference time, which the line marks."
+func HTML(w io.Writer, t *Table, o report.Options) error {
+	say := words.For(o.Lang)
+	about := msg.Text("Each bar shows validity from one year before to one year after the reference time, which the line marks.")
 	if t.AsOf != nil {
-		about = "As of " + date(*t.AsOf) + ". " + about
+		about = msg.Sprintf("%s. %s", msg.Sprintf("As of %s", date(*t.AsOf)), about)
 	}
 	heads := []string{"Node", "File", "Role", "Expires", "Left", "Validity", "Chain", "Key"}
-	return h.Doctype(h.HTML(h.Lang("en"),
+	return h.Doctype(h.HTML(h.Lang(say.Lang()),
 		h.Head(h.Meta(h.Charset("utf-8")), h.Meta(g.Attr("http-equiv", "Content-Security-Policy"), h.Content("default-src 'none'; style-src 'unsafe-inline'")),
-			h.TitleEl(g.Text("Certificates")), h.StyleEl(g.Raw(style))),
-		h.Body(h.H1(g.Text("Certificates")), h.P(h.Class("dim"), g.Text(about)),
-			g.If(len(t.Findings) > 0, g.Group{h.H2(g.Text("Findings")), h.Ul(g.Map(t.Findings, finding))}),
+			h.TitleEl(g.Text(say.T("Certificates"))), h.StyleEl(g.Raw(style))),
+		h.Body(h.H1(g.Text(say.T("Certificates"))), h.P(h.Class("dim"), g.Text(say.Text(about))),
+			g.If(len(t.Findings) > 0, g.Group{h.H2(g.Text(say.T("Findings"))), h.Ul(g.Map(t.Findings, func(f report.Finding) g.Node { return finding(f, say) }))}),
 			h.Table(h.THead(h.Tr(g.Map(heads, func(s string) g.Node { return h.Th(g.Text(s)) }))), h.TBody(g.Map(t.Certificates, htmlRow)))),
 	)).Render(w)
 }
@@ -99,10 +102,10 @@ func details(c report.Certificate) g.Node {
 	return out
 }
 
-func finding(f report.Finding) g.Node {
+func finding(f report.Finding, say *words.Words) g.Node {
 	class := "dim"
 	if f.Severity.AtLeast(report.High) {
 		class = "bad"
 	}
-	return h.Li(h.Span(h.Class(class), g.Text(string(f.Severity))), g.Text(fmt.Sprintf(" %s %s %s", f.Rule, visible(f.Node, 0), visible(f.Message, 0))))
+	return h.Li(h.Span(h.Class(class), g.Text(say.T(string(f.Severity)))), g.Text(fmt.Sprintf(" %s %s %s", f.Rule, visible(f.Node, 0), visible(f.Message, 0))))
 }

@@ -6,17 +6,19 @@ import (
 	"slices"
 	"strings"
 
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/report/columns"
+	"coldplane/report/words"
 )
 
 // Text writes the table for a terminal: one line a certificate, then what is
 // wrong and what to do. The wide form has everything that is known below each line,
 // and the copies of a CA that say nothing new.
 func Text(w io.Writer, t *Table, o report.Options) error {
-	p := &printer{w: w, color: o.Color}
+	p := &printer{w: w, color: o.Color, say: words.For(o.Lang)}
 	if len(t.Certificates) == 0 {
-		p.line("No certificate files found in the input. coldplane analyze reads pasted output of openssl and kubeadm.")
+		p.tell(msg.Text("No certificate files found in the input. coldplane analyze reads pasted output of openssl and kubeadm."))
 		p.gaps(t)
 		return p.err
 	}
@@ -42,7 +44,7 @@ func Text(w io.Writer, t *Table, o report.Options) error {
 		p.certificate(shown[i], row(r, width), t.rules(shown[i]), o.Wide)
 	}
 	if n := len(t.Certificates) - len(shown); n > 0 {
-		p.line(fmt.Sprintf("Copies of these CAs not shown: %d (use -o wide)", n))
+		p.tell(msg.Sprintf("Copies of these CAs not shown: %d (use -o wide)", n))
 	}
 	if len(t.Findings) > 0 {
 		p.line("")
@@ -51,7 +53,7 @@ func Text(w io.Writer, t *Table, o report.Options) error {
 			if where != "" {
 				where += ": "
 			}
-			p.line(fmt.Sprintf("%-8s %s %s%s", f.Severity, f.Rule, visible(where, 80), visible(f.Message, 400)))
+			p.line(fmt.Sprintf("%s %s %s%s", columns.Cell(p.say.T(string(f.Severity)), 8), f.Rule, visible(where, 80), visible(f.Message, 400)))
 		}
 	}
 	p.steps(t)
@@ -63,16 +65,17 @@ func Text(w io.Writer, t *Table, o report.Options) error {
 func (p *printer) asOf(t *Table, bar bool) {
 	switch {
 	case t.AsOf != nil:
-		s := "As of " + date(*t.AsOf)
+		when := date(*t.AsOf)
 		if t.AsOfSource != "" {
-			s += " (" + t.AsOfSource + ")"
+			when += " (" + p.say.T(t.AsOfSource) + ")"
 		}
+		s := msg.Sprintf("As of %s", when)
 		if bar {
-			s += ". VALIDITY shows the year before | the year after."
+			s = msg.Sprintf("As of %s. VALIDITY shows the year before | the year after.", when)
 		}
-		p.line(s)
+		p.tell(s)
 	case slices.ContainsFunc(t.Certificates, func(c report.Certificate) bool { return left(c) == "?" }):
-		p.line("Expiry was not checked, because the reference time is unknown. Set it with --as-of.")
+		p.tell(msg.Text("Expiry was not checked, because the reference time is unknown. Set it with --as-of."))
 	default:
 		return
 	}
@@ -111,7 +114,7 @@ func (p *printer) steps(t *Table) {
 	for i, s := range todo {
 		if i == 0 {
 			p.line("")
-			p.line("Fix")
+			p.line(p.say.T("Fix"))
 		}
 		p.line(fmt.Sprintf("%3d. %s", i+1, visible(s.Text, 1000)))
 		for _, l := range s.Script() {
@@ -125,7 +128,7 @@ func (p *printer) gaps(t *Table) {
 	for i, g := range t.Gaps {
 		if i == 0 {
 			p.line("")
-			p.line("These inputs could not be read, so rows may be missing or unchecked:")
+			p.tell(msg.Text("These inputs could not be read, so rows may be missing or unchecked:"))
 		}
 		where := ""
 		if g.Node != "" {
@@ -138,6 +141,7 @@ func (p *printer) gaps(t *Table) {
 type printer struct {
 	w     io.Writer
 	color bool
+	say   *words.Words
 	err   error
 }
 
@@ -146,6 +150,8 @@ func (p *printer) line(s string) {
 		_, p.err = io.WriteString(p.w, s+"\n")
 	}
 }
+
+func (p *printer) tell(t msg.Text) { p.line(p.say.Text(t)) }
 
 func (p *printer) certificate(c report.Certificate, line, rules string, wide bool) {
 	line = strings.TrimRight(line, " ")

@@ -34,6 +34,18 @@ func (w *Words) Report(r *report.Report, o report.Options) *report.Report {
 	return r.MapTexts(t.translate)
 }
 
+// Text translates a message that a command prints by itself, outside a report.
+func (w *Words) Text(text msg.Text) string {
+	if len(w.messages) == 0 {
+		return text.String()
+	}
+	t := translator{catalogue: w.messages, made: map[string]report.Message{}, done: map[string]string{}}
+	for english, m := range text.Messages() {
+		t.made[english] = report.Message(m)
+	}
+	return t.translate(text.String())
+}
+
 // Say translates a text whose arguments are not known: a message that has none, or a
 // sentence of a report that was saved without message IDs. An unknown text stays unchanged.
 func (w *Words) Say(text string) string {

@@ -12,6 +12,7 @@ import (
 	"coldplane/cmd/coldplane/internal/plaintext"
 	"coldplane/cmd/coldplane/internal/rescue/history"
 	"coldplane/internal/advice/shell"
+	"coldplane/internal/text/msg"
 )
 
 // accessTypes are those of which a deleted object must not come back unnoticed. Those that grant the most come first.
@@ -42,8 +43,8 @@ func (r *Result) writeAccess(w io.Writer) {
 		return slices.Index(accessTypes, n.Type)
 	}
 	slices.SortStableFunc(keys, func(a, b Key) int { return order(a) - order(b) })
-	fmt.Fprintf(w, "\nAccess that may have been revoked comes back with %s\n", plaintext.Count(len(keys), "object"))
-	rows(w, keys, func(k Key) []any { return []any{k.Key, "written: " + reasons[k.Reason]} })
-	fmt.Fprintln(w, "  To leave one out, rescue again and add its key, as in:")
+	r.tell(w, "\n", msg.Count(len(keys), "Access that may have been revoked comes back with %d object", "Access that may have been revoked comes back with %d objects"))
+	rows(w, keys, func(k Key) []any { return []any{k.Key, r.say(msg.Text("written")) + ": " + r.say(reasons[k.Reason])} })
+	r.tell(w, "  ", msg.Text("To leave one out, rescue again and add its key, as in:"))
 	fmt.Fprintln(w, "    --exclude-key "+plaintext.Cell(shell.Quote(keys[0].Key)))
 }

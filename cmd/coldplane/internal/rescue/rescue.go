@@ -50,6 +50,7 @@ type Result struct {
 	// Complete says that no condition is unmet.
 	Complete bool    `json:"complete"`
 	Unmet    []Unmet `json:"unmet"`
+	Lang     string  `json:"-"` // of WriteText
 
 	Revision       int64     `json:"revision"`
 	Time           time.Time `json:"time,omitzero"` // of the last renewal of a Lease by then

@@ -12,7 +12,9 @@ import (
 	"coldplane/internal/advice/bump"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/msg"
 	"coldplane/report/columns"
+	"coldplane/report/words"
 	"coldplane/rules/recipe"
 )
 
@@ -25,6 +27,7 @@ type Restore struct {
 	ClusterVersion    string             // such as "3.5.0", or ""
 	ControllersDelete bool
 	DataDir           string // "" is kubeadm's
+	Lang              string // of WriteText
 }
 
 // Bump is the value of --bump-revision.
@@ -32,12 +35,12 @@ func (r Restore) Bump() int64 { return bump.Past(r.Revision, r.Highest) }
 
 // WriteText prints the steps.
 func (r Restore) WriteText(w io.Writer) {
-	steps := 0
-	step := func(format string, args ...any) {
+	steps, in := 0, words.For(r.Lang).Text
+	step := func(text msg.Text) {
 		steps++
-		fmt.Fprintf(w, "  %d.  %s\n", steps, plaintext.Cell(fmt.Sprintf(format, args...)))
+		fmt.Fprintf(w, "  %d.  %s\n", steps, plaintext.Cell(in(text)))
 	}
-	say := func(text string) { fmt.Fprintln(w, "      "+text) }
+	say := func(text msg.Text) { fmt.Fprintln(w, "      "+in(text)) }
 	run := func(lines ...string) {
 		for _, line := range lines {
 			columns.Command(w, "        ", line)
@@ -49,35 +52,35 @@ func (r Restore) WriteText(w io.Writer) {
 	program, release := r.tool()
 
 	fmt.Fprintf(w, "\n%s%d\n", bump.Label, r.Bump())
-	fmt.Fprintf(w, "To restore, work as root. If etcd's --data-dir is not %s, change it in the commands.\n", plaintext.Cell(dir))
-	step("Copy %s to every member. All must restore this same file. It holds every Secret.", file)
-	step("Restore it into a new directory, with %s of %s.", program, release)
+	fmt.Fprintln(w, in(msg.Sprintf("To restore, work as root. If etcd's --data-dir is not %s, change it in the commands.", plaintext.Cell(dir))))
+	step(msg.Sprintf("Copy %s to every member. All must restore this same file. It holds every Secret.", file))
+	step(msg.Sprintf("Restore it into a new directory, with %s of %s.", program, release))
 	restore := recipe.Restore{File: file, DataDir: fresh, Token: token, Program: program, Revision: r.Revision, Highest: r.Highest}
 	// A restore without its flags leaves this member in the place of the real ones.
 	restore.Local = !slices.ContainsFunc(r.Members, func(m etcdstore.Member) bool { return slices.Contains(m.PeerURLs, "http://localhost:2380") })
 	commands := restore.Commands(r.voters())
 	if commands[0].Node == "" {
-		say("The inputs have no usable list of members. Take each NODE and IP from etcd's configuration.")
+		say(msg.Sprintf("The inputs have no usable list of members. Take each NODE and IP from etcd's configuration."))
 	} else {
-		say("Check first that these are the names and addresses of your members.")
+		say(msg.Sprintf("Check first that these are the names and addresses of your members."))
 	}
 	for _, c := range commands {
-		say("On " + cmp.Or(c.Node, "every member") + ":")
+		say(msg.Sprintf("On %s:", cmp.Or(c.Node, msg.Const("every member"))))
 		run(c.Command)
 	}
-	step("Stop kube-apiserver, kube-controller-manager, kube-scheduler and etcd on all nodes.")
-	say("With kubeadm, move their manifests out of /etc/kubernetes/manifests and wait until they exit.")
-	step("On every member, put the restored data in place. The old data stays as member.~N~.")
+	step(msg.Sprintf("Stop kube-apiserver, kube-controller-manager, kube-scheduler and etcd on all nodes."))
+	say(msg.Sprintf("With kubeadm, move their manifests out of /etc/kubernetes/manifests and wait until they exit."))
+	step(msg.Sprintf("On every member, put the restored data in place. The old data stays as member.~N~."))
 	run(replaceData(dir, fresh)...)
-	say("If etcd has a --wal-dir, rename that directory and move the new member/wal to its place.")
-	step("Start etcd on all members, without --force-new-cluster.")
+	say(msg.Sprintf("If etcd has a --wal-dir, rename that directory and move the new member/wal to its place."))
+	step(msg.Sprintf("Start etcd on all members, without --force-new-cluster."))
 	if r.ControllersDelete {
-		step("Start kube-apiserver alone. Protect the objects that controllers would delete, as described above.")
-		step("Start kube-controller-manager and kube-scheduler, and restart the kubelets.")
+		step(msg.Sprintf("Start kube-apiserver alone. Protect the objects that controllers would delete, as described above."))
+		step(msg.Sprintf("Start kube-controller-manager and kube-scheduler, and restart the kubelets."))
 	} else {
-		step("Start kube-apiserver, kube-controller-manager and kube-scheduler, and restart the kubelets.")
+		step(msg.Sprintf("Start kube-apiserver, kube-controller-manager and kube-scheduler, and restart the kubelets."))
 	}
-	fmt.Fprintln(w, "k3s, RKE2, k0s and Talos restore with their own commands. For those, or for a plan with checks:")
+	fmt.Fprintln(w, in(msg.Text("k3s, RKE2, k0s and Talos restore with their own commands. For those, or for a plan with checks:")))
 	columns.Command(w, "  ", "coldplane verify "+file)
 }
 
@@ -103,11 +106,11 @@ var (
 func (r Restore) tool() (program, release string) {
 	switch minor := minorVersion.FindString(r.ClusterVersion); minor {
 	case "", "3.0", "3.1", "3.2", "3.3": // a new cluster of any version begins as 3.0
-		return "etcdutl", "the cluster's etcd version (3.5.10 or later, or etcdctl of 3.4.27 or later)"
+		return "etcdutl", msg.Const("the cluster's etcd version (3.5.10 or later, or etcdctl of 3.4.27 or later)")
 	case "3.4":
-		return "etcdctl", "etcd 3.4.27 or a later 3.4 patch"
+		return "etcdctl", msg.Const("etcd 3.4.27 or a later 3.4 patch")
 	case "3.5":
-		return "etcdutl", "etcd 3.5.10 or a later 3.5 patch"
+		return "etcdutl", msg.Const("etcd 3.5.10 or a later 3.5 patch")
 	default:
 		return "etcdutl", "etcd " + minor
 	}

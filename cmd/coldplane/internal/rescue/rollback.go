@@ -12,6 +12,7 @@ import (
 	"coldplane/bundle/decode/kubevalue"
 	"coldplane/cmd/coldplane/internal/rescue/history"
 	"coldplane/cmd/coldplane/internal/undelete/atrest"
+	"coldplane/internal/text/msg"
 )
 
 // A LaterWrite is how a key has changed since the revision of the snapshot.
@@ -122,7 +123,7 @@ func (p *planner) deletionAt(rev int64) (what string, before int64) {
 	return what, before
 }
 
-const keysHint = "give the file of kube-apiserver's --encryption-provider-config with --encryption-config"
+var keysHint = msg.Const("give the file of kube-apiserver's --encryption-provider-config with --encryption-config")
 
 // mayBeTerminating names what deletionAt cannot check, because it stays encrypted. No object is created as terminating.
 func (p *planner) mayBeTerminating() (all []string) {

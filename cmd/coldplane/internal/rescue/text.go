@@ -11,21 +11,23 @@ import (
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/plaintext"
 	"coldplane/cmd/coldplane/internal/rescue/history"
+	"coldplane/internal/text/msg"
+	"coldplane/report/words"
 )
 
 // shownRows bounds each list of the text report.
 const shownRows = 20
 
-var reasons = map[history.Reason]string{
-	history.MayHaveChanged: "a lost revision may have changed or deleted it",
-	history.OnFreePage:     "found only on a free page, so it may have been deleted",
-	history.UnknownOutcome: "the outcome of a write is not known",
-	history.CopiesDiffer:   "its copies differ",
-	history.ValueSuspect:   "a part of its value may be overwritten",
-	history.NewerValueLost: "a newer value is lost",
-	history.Outdated:       "it was deleted, or a newer value is lost",
-	history.ValueMalformed: "its value is damaged",
-	history.ValueLost:      "no value is left",
+var reasons = map[history.Reason]msg.Text{
+	history.MayHaveChanged: msg.Text("a lost revision may have changed or deleted it"),
+	history.OnFreePage:     msg.Text("found only on a free page, so it may have been deleted"),
+	history.UnknownOutcome: msg.Text("the outcome of a write is not known"),
+	history.CopiesDiffer:   msg.Text("its copies differ"),
+	history.ValueSuspect:   msg.Text("a part of its value may be overwritten"),
+	history.NewerValueLost: msg.Text("a newer value is lost"),
+	history.Outdated:       msg.Text("it was deleted, or a newer value is lost"),
+	history.ValueMalformed: msg.Text("its value is damaged"),
+	history.ValueLost:      msg.Text("no value is left"),
 }
 
 // WriteText prints the report for people.
@@ -38,13 +40,28 @@ func (r *Result) WriteText(w io.Writer) {
 	r.writeDeletions(w)
 	if r.Output != "" {
 		restore := r.restore
-		restore.File = r.Output
+		restore.File, restore.Lang = r.Output, r.Lang
 		restore.WriteText(w)
 	}
 }
 
+func (r *Result) say(t msg.Text) string { return words.For(r.Lang).Text(t) }
+
+// tell prints a line in the report's language.
+func (r *Result) tell(w io.Writer, indent string, t msg.Text) { fmt.Fprintln(w, indent+r.say(t)) }
+
+// gloss prints a line that recovery plans look for in English, and below it the translation.
+func (r *Result) gloss(w io.Writer, t msg.Text) {
+	fmt.Fprintln(w, "\n"+t.String())
+	if said := r.say(t); said != t.String() {
+		fmt.Fprintln(w, said)
+	}
+}
+
+func keyCount(n int) msg.Text { return msg.Count(n, "%d key", "%d keys") }
+
 func (r *Result) writeSources(w io.Writer) {
-	fmt.Fprintln(w, "\nSources")
+	r.tell(w, "\n", msg.Text("Sources"))
 	for _, s := range r.Sources {
 		gave := "not used"
 		if s.Values > 0 {
@@ -74,54 +91,51 @@ func (r *Result) writeSources(w io.Writer) {
 func (r *Result) writeDeletions(w io.Writer) {
 	switch n := len(r.ControllerDeletions); {
 	case n+r.Encrypted == 0:
-		fmt.Fprintln(w, "\nControllers would delete nothing.")
+		r.gloss(w, msg.Text("Controllers would delete nothing."))
 		return
 	case n == 0:
-		fmt.Fprintln(w, "\nControllers would delete none of the objects that could be read")
+		r.gloss(w, msg.Text("Controllers would delete none of the objects that could be read"))
 	default:
-		fmt.Fprintf(w, "\nControllers would delete %s\n", plaintext.Count(n, "object"))
+		r.gloss(w, msg.Count(n, "Controllers would delete %d object", "Controllers would delete %d objects"))
 	}
 	list := slices.Clone(r.ControllerDeletions)
 	slices.SortStableFunc(list, func(a, b Deletion) int { return r.rank(a.Key) - r.rank(b.Key) })
 	rows(w, list, func(d Deletion) []any { return []any{d.Key, d.Reason} })
 	if r.Encrypted > 0 {
-		fmt.Fprintf(w, "  Not checked: %s. To check them, %s.\n", plaintext.Count(r.Encrypted, "encrypted object"), keysHint)
+		r.tell(w, "  ", msg.Sprintf("Not checked: %s. To check them, %s.", msg.Count(r.Encrypted, "%d encrypted object", "%d encrypted objects"), keysHint))
 	}
-	fmt.Fprintln(w, "  After the restore, start kube-apiserver alone. Set such volumes to Retain, and remove")
-	fmt.Fprintln(w, "  the ownerReferences of what must stay, before you start kube-controller-manager.")
+	r.tell(w, "  ", msg.Text("After the restore, start kube-apiserver alone. Set such volumes to Retain, and remove\n  the ownerReferences of what must stay, before you start kube-controller-manager."))
 }
 
 func (r *Result) name(key string) etcdstore.Name { return etcdstore.Classify(r.prefix, []byte(key)) }
 
 func (r *Result) writeSummary(w io.Writer) {
-	word, did := "COMPLETE", "Wrote "+plaintext.Cell(r.Output)+" ("+bundle.FormatBytes(r.Bytes)+")"
+	word, did := "COMPLETE", msg.Sprintf("Wrote %s (%s)", plaintext.Cell(r.Output), bundle.FormatBytes(r.Bytes))
 	if !r.Complete {
 		word = "INCOMPLETE"
 	}
 	if r.Output == "" {
-		did = "Would write about " + bundle.FormatBytes(r.Bytes)
+		did = msg.Sprintf("Would write about %s", bundle.FormatBytes(r.Bytes))
 	}
-	at := fmt.Sprintf("revision %d", r.Revision)
+	at := msg.Sprintf("revision %d (time unknown)", r.Revision)
 	if !r.Time.IsZero() {
-		at += ", about " + bundle.FormatTime(r.Time)
-	} else {
-		at += " (time unknown)"
+		at = msg.Sprintf("revision %d, about %s", r.Revision, bundle.FormatTime(r.Time))
 	}
 	c := r.Counts
-	fmt.Fprintf(w, "%s  %s with %s at %s\n", word, did, plaintext.Count(c.Written, "key"), at)
-	fmt.Fprintf(w, "Keys: %d certain, %d uncertain (%d written), %d lost", c.Certain, c.Uncertain, c.Written-c.Certain, c.Lost)
+	r.tell(w, word+"  ", msg.Sprintf("%s with %s at %s", did, keyCount(c.Written), at))
+	counts := msg.Sprintf("Keys: %d certain, %d uncertain (%d written), %d lost", c.Certain, c.Uncertain, c.Written-c.Certain, c.Lost)
 	if c.Excluded > 0 {
-		fmt.Fprintf(w, ", %d excluded", c.Excluded)
+		counts = msg.Sprintf("%s, %d excluded", counts, c.Excluded)
 	}
-	fmt.Fprintf(w, "   Leases: %d   etcd users and roles: %s\n", r.Leases, r.Auth)
+	r.tell(w, "", msg.Sprintf("%s   Leases: %d   etcd users and roles: %s", counts, r.Leases, r.Auth))
 	for _, u := range r.Unmet {
-		fmt.Fprintln(w, "! "+plaintext.Cell(u.Reason))
+		fmt.Fprintln(w, "! "+plaintext.Cell(r.say(cmp.Or(u.text, msg.Plain(u.Reason)))))
 	}
 	if r.Corrected > 0 {
-		fmt.Fprintf(w, "The log corrected %s of the database.\n", plaintext.Count(r.Corrected, "record"))
+		r.tell(w, "", msg.Sprintf("The log corrected %s of the database.", msg.Count(r.Corrected, "%d record", "%d records")))
 	}
 	if c.Unconfirmed > 0 {
-		fmt.Fprintf(w, "No checksum or second copy covers %s, so a changed bit there would not show.\n", plaintext.Count(c.Unconfirmed, "value"))
+		r.tell(w, "", msg.Sprintf("No checksum or second copy covers %s, so a changed bit there would not show.", msg.Count(c.Unconfirmed, "%d value", "%d values")))
 	}
 }
 
@@ -140,7 +154,7 @@ func (r *Result) writeLaterWrites(w io.Writer) {
 	if r.Revision == r.LatestRevision {
 		return
 	}
-	fmt.Fprintf(w, "\nLater writes that are lost: %s changed in revisions %d to %d\n", plaintext.Count(len(r.LaterWrites), "key"), r.Revision+1, r.LatestRevision)
+	r.tell(w, "\n", msg.Sprintf("Later writes that are lost: %s changed in revisions %d to %d", keyCount(len(r.LaterWrites)), r.Revision+1, r.LatestRevision))
 	list := slices.Clone(r.LaterWrites)
 	slices.SortStableFunc(list, func(a, b LaterWrite) int {
 		return cmp.Or(r.rank(a.Key)-r.rank(b.Key), strings.Compare(effects[b.Change], effects[a.Change]))
@@ -157,7 +171,7 @@ func (r *Result) writeKeys(w io.Writer) {
 	}
 	groups := slices.DeleteFunc(slices.Clone(r.Groups), func(g Group) bool { return g.Uncertain+g.Lost == 0 })
 	slices.SortStableFunc(groups, func(a, b Group) int { return cmp.Or(b.Lost-a.Lost, b.Uncertain-a.Uncertain) })
-	fmt.Fprintln(w, "\nTypes with uncertain or lost keys")
+	r.tell(w, "\n", msg.Text("Types with uncertain or lost keys"))
 	plaintext.Row(w, "  TYPE", "NAMESPACE", "CERTAIN", "UNCERTAIN", "LOST", "WRITTEN")
 	rows(w, groups, func(g Group) []any {
 		return []any{g.Type, cmp.Or(g.Namespace, "-"), g.Certain, g.Uncertain, g.Lost, g.Written}
@@ -169,23 +183,23 @@ func (r *Result) writeKeys(w io.Writer) {
 	}
 	slices.SortStableFunc(keys, func(a, b Key) int { return cmp.Or(max(r.rank(a.Key), 0)-max(r.rank(b.Key), 0), order(a)-order(b)) })
 	if len(keys) > 0 {
-		fmt.Fprintln(w, "\nUncertain and lost keys")
+		r.tell(w, "\n", msg.Text("Uncertain and lost keys"))
 	}
 	rows(w, keys, func(k Key) []any {
-		did := map[bool]string{true: "written", false: "left out"}[k.Written]
+		did := map[bool]msg.Text{true: msg.Text("written"), false: msg.Text("left out")}[k.Written]
 		if k.State == history.Lost {
-			did = "lost"
+			did = msg.Text("lost")
 		}
-		return []any{k.Key, did + ": " + reasons[k.Reason]}
+		return []any{k.Key, r.say(did) + ": " + r.say(reasons[k.Reason])}
 	})
 	if n := r.withheld[Safe]; n > 0 {
-		fmt.Fprintf(w, "  --uncertain safe adds %s.\n", plaintext.Count(n, "key"))
+		r.tell(w, "  ", msg.Sprintf("--uncertain safe adds %s.", keyCount(n)))
 	}
 	if n := r.withheld[Likely]; n > 0 {
-		fmt.Fprintf(w, "  --uncertain likely adds %s of Secrets and RBAC from free pages. Some may have been revoked.\n", plaintext.Count(n, "key"))
+		r.tell(w, "  ", msg.Sprintf("--uncertain likely adds %s of Secrets and RBAC from free pages. Some may have been revoked.", keyCount(n)))
 	}
 	if n := r.withheld[All]; n > 0 {
-		fmt.Fprintf(w, "  --uncertain all adds %s with outdated or damaged values. Most were deleted on purpose.\n", plaintext.Count(n, "key"))
+		r.tell(w, "  ", msg.Sprintf("--uncertain all adds %s with outdated or damaged values. Most were deleted on purpose.", keyCount(n)))
 	}
 }
 

@@ -5,15 +5,16 @@ import (
 	"strings"
 
 	"coldplane/internal/text/gist"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/report/markdown"
 )
 
-var grounds = map[report.Grounds]string{
-	report.GroundsNamed:       "A program's own error names it.",
-	report.GroundsMeasured:    "The system log or the cluster's own records show it.",
-	report.GroundsNecessary:   "The component cannot work with this fault.",
-	report.GroundsElimination: "No error names it. It is inferred from the other evidence.",
+var grounds = map[report.Grounds]msg.Text{
+	report.GroundsNamed:       msg.Text("A program's own error names it."),
+	report.GroundsMeasured:    msg.Text("The system log or the cluster's own records show it."),
+	report.GroundsNecessary:   msg.Text("The component cannot work with this fault."),
+	report.GroundsElimination: msg.Text("No error names it. It is inferred from the other evidence."),
 }
 
 // postMortem is the draft of one, in Markdown. It has no section that only people can fill.
@@ -21,45 +22,53 @@ func (s *Story) postMortem() string {
 	var b strings.Builder
 	o := s.told()
 	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
-	line("# Post-mortem: %s\n", markdown.Prose(strings.TrimSuffix(o.Summary, ".")))
+	tell := func(t msg.Text) { line("%s", s.say(t)) }
+	heading := func(t msg.Text) { line("\n## %s\n", s.say(t)) }
+	label := func(english string) string { return cell(s.words().T(english)) }
+	line("# %s\n", s.say(msg.Sprintf("Post-mortem: %s", markdown.Prose(strings.TrimSuffix(o.Summary, ".")))))
 	if o.To == nil {
-		line("The incident has lasted %s, %s. It had not ended when the input was collected.", s.length(o.From, o.To), s.during(o.From, o.To))
+		tell(msg.Sprintf("The incident has lasted %s, %s. It had not ended when the input was collected.", s.length(o.From, o.To), s.during(o.From, o.To)))
 	} else {
-		line("The incident lasted %s, from %s.", s.length(o.From, o.To), s.during(o.From, o.To))
+		tell(msg.Sprintf("The incident lasted %s, from %s.", s.length(o.From, o.To), s.during(o.From, o.To)))
 	}
 	if o.EndedLater {
-		line("It may have lasted longer, because the logs break off then.")
+		tell(msg.Sprintf("It may have lasted longer, because the logs break off then."))
 	} else if o.Overtaken {
-		line("It was not over then, but another incident began.")
+		tell(msg.Sprintf("It was not over then, but another incident began."))
 	}
-	line("This is a draft by coldplane, from the nodes' files alone. Times are in %s.", s.zoneName(o.From))
+	tell(msg.Sprintf("This is a draft by coldplane, from the nodes' files alone. Times are in %s.", s.zoneName(o.From)))
 
 	if len(o.Impact) > 0 {
-		line("\n## Impact\n\n| What | State | From | To | Duration |\n|---|---|---|---|---|")
+		heading(msg.Text("Impact"))
+		tell(msg.Text("| What | State | From | To | Duration |"))
+		line("|---|---|---|---|---|")
 	}
 	for _, x := range o.Impact {
-		to := "not ended"
+		to := s.say(msg.Text("not ended"))
 		if x.To != nil {
 			to = s.clock(*x.To)
 		}
-		line("| %s | %s | %s | %s | %s |", cell(x.Subject.String()), cell(string(x.State)), s.clock(x.From), to, s.length(x.From, x.To))
+		line("| %s | %s | %s | %s | %s |", label(x.Subject.String()), label(string(x.State)), s.clock(x.From), to, s.say(s.length(x.From, x.To)))
 	}
 
-	line("\n## Cause\n")
+	heading(msg.Text("Cause"))
 	var evidence []report.Evidence
 	if o.Cause == nil {
-		line("The cause was not found.")
+		tell(msg.Sprintf("The cause was not found."))
 	} else {
-		line("%s", strings.TrimSpace(markdown.Prose(o.Cause.Text)+" "+grounds[o.Cause.Grounds]))
+		line("%s", strings.TrimSpace(markdown.Prose(o.Cause.Text)+" "+s.say(grounds[o.Cause.Grounds])))
 		evidence = append(evidence, o.Cause.Evidence...)
 	}
 	if m := o.Repair(); m != nil {
-		line("\nThe last step before the recovery, at %s: %s", s.clock(m.Time), markdown.Prose(located(*m)))
+		line("")
+		tell(msg.Sprintf("The last step before the recovery, at %s: %s", s.clock(m.Time), markdown.Prose(located(*m))))
 	}
 
-	line("\n## Timeline\n\n| Time | Part | Node | What happened |\n|---|---|---|---|")
+	heading(msg.Text("Timeline"))
+	tell(msg.Text("| Time | Part | Node | What happened |"))
+	line("|---|---|---|---|")
 	for _, m := range o.Story {
-		line("| %s | %s | %s | %s |", s.clock(m.Time), cell(string(m.Part)), cell(m.Node), cell(m.Text))
+		line("| %s | %s | %s | %s |", s.clock(m.Time), label(string(m.Part)), cell(m.Node), cell(m.Text))
 		if m.Evidence != nil {
 			evidence = append(evidence, *m.Evidence)
 		}
@@ -68,7 +77,7 @@ func (s *Story) postMortem() string {
 	cited := map[string]bool{}
 	for _, e := range evidence {
 		if len(cited) == 0 {
-			line("\n## Evidence\n")
+			heading(msg.Text("Evidence"))
 		}
 		e.Offset = 0 // the line is enough for a reader
 		if place := e.Place(); !cited[place] && e.Excerpt != "" {
@@ -80,15 +89,15 @@ func (s *Story) postMortem() string {
 	}
 
 	if len(o.Unknown) > 0 {
-		line("\n## What is not known\n")
+		heading(msg.Text("What is not known"))
 	}
 	for _, text := range o.Unknown {
 		line("- %s", markdown.Prose(text))
 	}
 	if earlier := s.Incidents[:len(s.Incidents)-1]; len(earlier) > 0 {
-		line("\n## Earlier incidents\n")
+		heading(msg.Text("Earlier incidents"))
 		for _, x := range earlier {
-			line("- %s: %s", s.during(x.From, x.To), markdown.Prose(x.Summary))
+			line("- %s: %s", s.say(s.during(x.From, x.To)), markdown.Prose(x.Summary))
 		}
 	}
 	return b.String()

@@ -22,6 +22,7 @@ type Story struct {
 	Others     int             `json:"otherIncidents,omitempty"` // those outside the bounds
 	Errors     string          `json:"errors,omitempty"`         // without an incident, the verdict on errors that are over
 	Anonymized string          `json:"anonymized,omitempty"`
+	Lang       string          `json:"-"` // of the words around the incidents in text and Markdown
 
 	zone *time.Location
 }

@@ -8,12 +8,13 @@ import (
 	"strings"
 	"time"
 
-	"coldplane/cmd/coldplane/internal/plaintext"
 	"coldplane/cmd/coldplane/internal/pseudonym"
 	"coldplane/internal/text/gist"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/report/columns"
 	"coldplane/report/jsonfmt"
+	"coldplane/report/words"
 )
 
 // SummaryFormats lists what Story.Write accepts.
@@ -32,11 +33,11 @@ func (s *Story) Write(w io.Writer, format string, width int) error {
 	}
 	text := ""
 	if s.Anonymized != "" {
-		text = pseudonym.Notice + "\n\n"
+		text = s.words().T(pseudonym.Notice) + "\n\n"
 	}
 	switch {
 	case len(s.Incidents) == 0:
-		text += wrapped(width, append([]string{s.whyEmpty()}, s.unsettled()...)...)
+		text += wrapped(width, append([]string{s.say(s.whyEmpty())}, s.unsettled()...)...)
 	case format == "markdown":
 		text += s.postMortem()
 	default:
@@ -46,22 +47,26 @@ func (s *Story) Write(w io.Writer, format string, width int) error {
 	return err
 }
 
-func (s *Story) whyEmpty() string {
+func (s *Story) words() *words.Words { return words.For(s.Lang) }
+
+func (s *Story) say(t msg.Text) string { return s.words().Text(t) }
+
+func (s *Story) whyEmpty() msg.Text {
 	switch {
 	case s.From == nil:
-		return "The input does not show any component over time. That needs logs with times from one cluster, or a report that this release has saved."
+		return msg.Text("The input does not show any component over time. That needs logs with times from one cluster, or a report that this release has saved.")
 	case s.Others > 0:
-		return fmt.Sprintf("No incident was found in that period. The input has %s at other times: omit --since and --until.", plaintext.Count(s.Others, "incident"))
+		return msg.Sprintf("No incident was found in that period. The input has %s at other times: omit --since and --until.", msg.Count(s.Others, "%d incident", "%d incidents"))
 	case s.Errors != "":
-		return fmt.Sprintf("The input, which covers %s, shows no outage, but errors that have ended: %s", s.during(*s.From, s.To), report.Visible(s.Errors, 0))
+		return msg.Sprintf("The input, which covers %s, shows no outage, but errors that have ended: %s", s.during(*s.From, s.To), report.Visible(s.Errors, 0))
 	}
-	return fmt.Sprintf("No incident was found in the input, which covers %s.", s.during(*s.From, s.To))
+	return msg.Sprintf("No incident was found in the input, which covers %s.", s.during(*s.From, s.To))
 }
 
 // unsettled names what is broken at the end although the verdict sees no incident, such as a kubelet that was stopped on purpose.
 func (s *Story) unsettled() (lines []string) {
 	for _, x := range s.Unsettled[:min(len(s.Unsettled), 2)] {
-		lines = append(lines, fmt.Sprintf("But %s is %s at the end of the input, %s.", report.Visible(x.Subject.String(), 0), report.Visible(string(x.State), 0), s.during(x.From, nil)))
+		lines = append(lines, s.say(msg.Sprintf("But %s is %s at the end of the input, %s.", report.Visible(s.words().T(x.Subject.String()), 0), report.Visible(s.words().T(string(x.State)), 0), s.during(x.From, nil))))
 	}
 	return lines
 }
@@ -75,29 +80,29 @@ func (s *Story) clock(t time.Time) string {
 
 func (s *Story) zoneName(t time.Time) string { return zoneName(t, s.zone) }
 
-func (s *Story) during(from time.Time, to *time.Time) string {
+func (s *Story) during(from time.Time, to *time.Time) msg.Text {
 	start := from.In(s.zone).Format(time.DateTime)
 	if to == nil {
-		return "since " + start + " " + s.zoneName(from)
+		return msg.Sprintf("since %s %s", start, s.zoneName(from))
 	}
-	return start + " to " + strings.TrimPrefix(to.In(s.zone).Format(time.DateTime), start[:len(time.DateOnly)+1]) + " " + s.zoneName(*to)
+	return msg.Sprintf("%s to %s %s", start, strings.TrimPrefix(to.In(s.zone).Format(time.DateTime), start[:len(time.DateOnly)+1]), s.zoneName(*to))
 }
 
 // length is the time to an end, or else to the end of the input.
-func (s *Story) length(from time.Time, to *time.Time) string {
+func (s *Story) length(from time.Time, to *time.Time) msg.Text {
 	if to == nil {
-		return "at least " + report.Lasted(from, *cmp.Or(s.To, &from))
+		return msg.Sprintf("at least %s", s.words().Duration(report.Lasted(from, *cmp.Or(s.To, &from))))
 	}
-	return report.Lasted(from, *to)
+	return msg.Plain(s.words().Duration(report.Lasted(from, *to)))
 }
 
-func state(o report.Outage) string {
+func state(o report.Outage) msg.Text {
 	if o.To == nil {
-		return "ONGOING"
+		return msg.Text("ONGOING")
 	} else if o.Overtaken {
-		return "OVERTAKEN"
+		return msg.Text("OVERTAKEN")
 	}
-	return "RECOVERED"
+	return msg.Text("RECOVERED")
 }
 
 // summary leaves out what matters least until the story fits: the ends of long lines, and then the moments farthest from its turns.
@@ -142,26 +147,26 @@ func (s *Story) render(width int, moments []report.Moment, longest int) string {
 	short := func(text string, n int) string {
 		return strings.ReplaceAll(report.Visible(gist.Elide(text, n), 0), "\t", " ")
 	}
-	lines := []string{state(o) + "  " + short(o.Summary, longest), fmt.Sprintf("When:   %s (%s)", s.during(o.From, o.To), s.length(o.From, o.To)), "Cause:  not found", ""}
+	lines := []string{s.say(state(o)) + "  " + short(o.Summary, longest), s.say(msg.Sprintf("When:   %s (%s)", s.during(o.From, o.To), s.length(o.From, o.To))), s.say(msg.Text("Cause:  not found")), ""}
 	if o.EndedLater {
-		lines[1] = fmt.Sprintf("When:   %s or later (at least %s)", s.during(o.From, o.To), s.length(o.From, o.To))
+		lines[1] = s.say(msg.Sprintf("When:   %s or later (at least %s)", s.during(o.From, o.To), s.length(o.From, o.To)))
 	}
 	if o.Cause != nil {
-		lines[2] = "Cause:  " + short(o.Cause.Text, 2*longest)
+		lines[2] = s.say(msg.Sprintf("Cause:  %s", short(o.Cause.Text, 2*longest)))
 	}
 	for _, m := range moments {
-		lines = append(lines, fmt.Sprintf("%s\t%s\t%s", s.clock(m.Time), m.Part, short(located(m), longest)))
+		lines = append(lines, fmt.Sprintf("%s\t%s\t%s", s.clock(m.Time), s.words().T(string(m.Part)), short(located(m), longest)))
 	}
 	lines = append(lines, "")
 	if left := len(o.Story) - len(moments); left > 0 {
-		lines = append(lines, fmt.Sprintf("%s, the evidence and what is not known: -o markdown", plaintext.Count(left, "more step")))
+		lines = append(lines, s.say(msg.Sprintf("%s, the evidence and what is not known: -o markdown", msg.Count(left, "%d more step", "%d more steps"))))
 	} else {
-		lines = append(lines, "The impact, the evidence and what is not known: -o markdown")
+		lines = append(lines, s.say(msg.Text("The impact, the evidence and what is not known: -o markdown")))
 	}
 	if earlier := s.Incidents[:len(s.Incidents)-1]; len(earlier) > 0 {
 		last := earlier[len(earlier)-1]
-		lines = append(lines, fmt.Sprintf("%s. For the one at %s: --until %s", plaintext.Count(len(earlier), "earlier incident"), s.clock(last.From),
-			orZero(last.To).Add(-time.Second).In(s.zone).Format(time.RFC3339)))
+		lines = append(lines, s.say(msg.Sprintf("%s. For the one at %s: --until %s", msg.Count(len(earlier), "%d earlier incident", "%d earlier incidents"), s.clock(last.From),
+			orZero(last.To).Add(-time.Second).In(s.zone).Format(time.RFC3339))))
 	}
 	return wrapped(width, append(lines, s.unsettled()...)...)
 }

@@ -1,12 +1,12 @@
 package fleetreport
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"coldplane/cmd/coldplane/internal/fleet"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -91,35 +91,36 @@ func (c *Cluster) setStatus(r *report.Report) {
 	switch {
 	case v.Incident == report.IncidentOngoing || failing(v.Control):
 		c.Status = Incident
-		c.Rule, c.Detail = headline(r)
+		rule, text := headline(r)
+		c.Rule, c.Detail = rule, text.String()
 		if in, ok := report.Fact[report.Incident](r, report.FactIncident); ok {
 			c.Since = in.From.UTC()
 		}
 	case flaws != "":
 		c.Detail = short(flaws)
 	case v.Incident != report.IncidentNone && v.Incident != report.IncidentEnded && v.Control == report.PlaneUp:
-		c.Detail = "The report does not say whether there is an incident. Analyze the cluster again."
+		c.Detail = msg.Const("The report does not say whether there is an incident. Analyze the cluster again.")
 	case v.Control != report.PlaneUp:
-		c.Detail = "The input does not show whether the control plane runs."
+		c.Detail = msg.Const("The input does not show whether the control plane runs.")
 	case failing(v.UserPlane):
-		c.Detail = "Workloads are not ready, but no control plane incident was found."
+		c.Detail = msg.Const("Workloads are not ready, but no control plane incident was found.")
 	case r.Outcomes()[report.Pass] == 0:
-		c.Detail = "No check passed."
+		c.Detail = msg.Const("No check passed.")
 	default:
 		c.Status = Up
 	}
 }
 
 // headline states an ongoing incident.
-func headline(r *report.Report) (rule, text string) {
-	f, lead := r.HeadlineFinding(), ""
+func headline(r *report.Report) (rule string, text msg.Text) {
+	f, lead := r.HeadlineFinding(), msg.Text("")
 	if candidates := r.Verdict.Candidates; len(candidates) > 0 {
-		f, lead = r.Find(candidates[0].Finding), fmt.Sprintf("One of %d possible causes: ", len(candidates))
+		f, lead = r.Find(candidates[0].Finding), msg.Sprintf("One of %d possible causes:", len(candidates))
 	}
 	if f == nil || f.Kind == report.Risk || f.EndedAt != nil {
-		return "", "The control plane is not healthy, and the cause was not found."
+		return "", msg.Text("The control plane is not healthy, and the cause was not found.")
 	}
-	return short(f.Rule), lead + firstSentence(f)
+	return short(f.Rule), msg.Sentences(lead, msg.Plain(firstSentence(f)))
 }
 
 // firstSentence is the beginning of a finding's message, after its node.

@@ -11,6 +11,7 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/plaintext"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -31,13 +32,14 @@ type row struct {
 
 // title returns the label and the sentence that open the summary.
 func (s *Summary) title() (label string, severity report.Severity, text string) {
-	counts := []string{fmt.Sprintf("%d with an ongoing incident", len(s.withStatus(Incident)))}
+	counts := []msg.Text{msg.Sprintf("%d with an ongoing incident", len(s.withStatus(Incident)))}
+	formats := map[Status]string{NoReport: msg.Const("%d not analyzed"), Unknown: msg.Const("%d unknown"), Up: msg.Const("%d up")}
 	for _, status := range []Status{NoReport, Unknown, Up} {
 		if n := len(s.withStatus(status)); n > 0 {
-			counts = append(counts, fmt.Sprint(n, " ", status.words()))
+			counts = append(counts, msg.Sprintf(formats[status], n))
 		}
 	}
-	text = plaintext.Count(len(s.Clusters), "cluster") + ": " + strings.Join(counts, ", ")
+	text = s.In.say(msg.Count(len(s.Clusters), "%d cluster: %s", "%d clusters: %s", msg.Join(counts, ", ")))
 	switch worst := s.Worst(); {
 	case worst.AtLeast(report.High):
 		return strings.ToUpper(string(worst)), worst, text
@@ -49,54 +51,61 @@ func (s *Summary) title() (label string, severity report.Severity, text string) 
 
 // overview returns the lines below the title.
 func (s *Summary) overview() []string {
-	lines := []string{s.upgradeLine()}
+	lines := []string{s.In.say(s.upgradeLine())}
 	if dated := s.where(func(c *Cluster) bool { return !c.AsOf.IsZero() }); len(dated) > 0 {
 		byTime := func(a, b *Cluster) int { return a.AsOf.Compare(b.AsOf) }
 		span := slices.Compact([]string{date(slices.MinFunc(dated, byTime).AsOf), date(slices.MaxFunc(dated, byTime).AsOf)})
-		lines = append(lines, "Reference times: "+strings.Join(span, " to ")+unknownFor(", ", len(s.Clusters)-len(dated)))
+		period := msg.Plain(span[0])
+		if len(span) > 1 {
+			period = msg.Sprintf("%s to %s", span[0], span[1])
+		}
+		lines = append(lines, s.In.say(msg.Sprintf("Reference times: %s", period))+s.unknownFor(", ", len(s.Clusters)-len(dated)))
 	}
 	return lines
 }
 
-func (s *Summary) upgradeLine() string {
+func (s *Summary) upgradeLine() msg.Text {
 	targets := s.Targets()
 	if s.Target != "" {
 		targets = []string{s.Target}
 	}
 	if len(targets) == 0 {
-		return "Upgrade: not checked. To check it, run fleet analyze with --target."
+		return msg.Text("Upgrade: not checked. To check it, run fleet analyze with --target.")
 	}
-	line := "Upgrade to " + targets[0]
+	line := msg.Sprintf("Upgrade to %s", targets[0])
 	if s.Target == report.NextMinor {
-		line = "Upgrade to the next minor version"
+		line = msg.Text("Upgrade to the next minor version")
 	} else if len(targets) > 1 {
-		line = "Upgrade to different targets (" + strings.Join(targets, ", ") + ")"
+		line = msg.Sprintf("Upgrade to different targets (%s)", strings.Join(targets, ", "))
 	}
 	ready := s.where(func(c *Cluster) bool { return c.Upgrade.State == Ready && !c.Upgrade.Reached })
-	line += fmt.Sprintf(": %d blocked, %d incomplete, %d ready", len(s.withUpgrade(Blocked)), len(s.withUpgrade(Incomplete)), len(ready))
+	line = msg.Sprintf("%s: %d blocked, %d incomplete, %d ready", line, len(s.withUpgrade(Blocked)), len(s.withUpgrade(Incomplete)), len(ready))
 	if warned := slices.DeleteFunc(ready, func(c *Cluster) bool { return c.Upgrade.Warnings == 0 }); len(warned) > 0 {
-		line += fmt.Sprintf(" (%d with findings to fix first)", len(warned))
+		line = msg.Sprintf("%s (%d with findings to fix first)", line, len(warned))
 	}
 	if n := len(s.withUpgrade(Ready)) - len(ready); n > 0 {
-		line += fmt.Sprintf(", %d already upgraded", n)
+		line = msg.Sprintf("%s, %d already upgraded", line, n)
 	}
 	if n := len(s.withUpgrade(NotChecked)); n > 0 {
-		line += fmt.Sprintf(", %d not checked", n)
+		line = msg.Sprintf("%s, %d not checked", line, n)
 	}
 	return line
 }
 
 // sections returns the tables that have something to say.
 func (s *Summary) sections() []section {
-	detail := func(c *Cluster) []string { return []string{c.Detail} }
+	detail := func(c *Cluster) []string { return []string{s.In.quote(c.Detail)} }
 	all := []section{
 		s.clusters(), s.incidents(),
-		{id: "errors", menu: "Not analyzed", title: "Not analyzed", heads: []string{"Cluster", "Error"}, rows: rowsOf(s.withStatus(NoReport), worstFirst, detail)},
-		{id: "unknown", menu: "Unknown", title: "State unknown", heads: []string{"Cluster", "Why"}, rows: rowsOf(s.withStatus(Unknown), worstFirst, detail)},
-		s.upgrades(Blocked, "Blocked", "Upgrade blocked"),
-		s.upgrades(Incomplete, "Incomplete", "Upgrade audit incomplete"),
-		s.upgrades(NotChecked, "Not checked", "Upgrade not checked"),
+		{id: "errors", menu: "Not analyzed", title: msg.Const("Not analyzed"), heads: []string{"Cluster", "Error"}, rows: rowsOf(s.withStatus(NoReport), worstFirst, detail)},
+		{id: "unknown", menu: "Unknown", title: msg.Const("State unknown"), heads: []string{"Cluster", "Why"}, rows: rowsOf(s.withStatus(Unknown), worstFirst, detail)},
+		s.upgrades(Blocked, "Blocked", msg.Const("Upgrade blocked")),
+		s.upgrades(Incomplete, "Incomplete", msg.Const("Upgrade audit incomplete")),
+		s.upgrades(NotChecked, "Not checked", msg.Const("Upgrade not checked")),
 		s.certificates(), s.databases(), s.findings(),
+	}
+	for i, x := range all {
+		all[i].title, all[i].menu = s.In.quote(x.title), s.In.words().T(x.menu)
 	}
 	return slices.DeleteFunc(all, func(x section) bool { return len(x.rows) == 0 && x.note == "" })
 }
@@ -125,16 +134,16 @@ func (s *Summary) clusters() section {
 		}
 		return []string{c.Status.words(), strings.Join(counts, ", ")}
 	})
-	return section{id: clustersID, title: "Clusters", rows: rows}
+	return section{id: clustersID, title: msg.Const("Clusters"), rows: rows}
 }
 
 const clustersID = "clusters"
 
 func (s *Summary) incidents() section {
 	rows := rowsOf(s.withStatus(Incident), worstFirst, func(c *Cluster) []string {
-		return []string{"control plane " + cmp.Or(c.ControlPlane, report.PlaneUnknown), tagged(c.Detail, c.Rule)}
+		return []string{"control plane " + cmp.Or(c.ControlPlane, report.PlaneUnknown), tagged(s.In.quote(c.Detail), c.Rule)}
 	})
-	return section{id: "incidents", menu: "Incidents", title: "Ongoing incidents", heads: []string{"Cluster", "State", "Headline"}, rows: rows}
+	return section{id: "incidents", menu: "Incidents", title: msg.Const("Ongoing incidents"), heads: []string{"Cluster", "State", "Headline"}, rows: rows}
 }
 
 // upgrades lists the clusters with a report whose audit is in a state.
@@ -176,7 +185,7 @@ func (s *Summary) certificates() section {
 		}
 		return []string{date(cert.NotAfter), left, which}
 	})
-	return section{id: "certificates", menu: "Certificates", title: "Next certificate expiries", note: unknownFor("", len(s.Clusters)-len(known)),
+	return section{id: "certificates", menu: "Certificates", title: msg.Const("Next certificate expiries"), note: s.unknownFor("", len(s.Clusters)-len(known)),
 		heads: []string{"Cluster", "Expires", "Validity", "Certificate"}, rows: rows}
 }
 
@@ -193,7 +202,7 @@ func (s *Summary) databases() section {
 		}
 		return []string{cmp.Or(used(d), "unknown"), on(size, d.Node) + alarm(d)}
 	})
-	return section{id: "databases", menu: "Databases", title: "etcd databases nearest their quota", note: unknownFor("", len(s.Clusters)-len(known)),
+	return section{id: "databases", menu: "Databases", title: msg.Const("etcd databases nearest their quota"), note: s.unknownFor("", len(s.Clusters)-len(known)),
 		heads: []string{"Cluster", "Used", "Size"}, rows: rows}
 }
 
@@ -213,9 +222,9 @@ func used(d *Database) string {
 }
 
 func (s *Summary) findings() section {
-	x := section{id: "findings", menu: "Findings", title: "Commonest findings", heads: []string{"Highest severity", "Found in", "Finding"}}
+	x := section{id: "findings", menu: "Findings", title: msg.Const("Commonest findings"), heads: []string{"Highest severity", "Found in", "Finding"}}
 	for _, f := range s.Findings {
-		text := tagged(f.Title, f.Rule)
+		text := tagged(s.In.quote(f.Title), f.Rule)
 		for _, lower := range report.Severities() {
 			if n := f.BySeverity[lower]; n > 0 && lower != f.Severity {
 				text += fmt.Sprintf(", and %s in %d more", lower, n)
@@ -268,7 +277,7 @@ func (p program) line(top int) string {
 	return strings.Join(shown, ", ")
 }
 
-const versionsTitle = "Versions in use (clusters)"
+const versionsTitle = msg.Text("Versions in use (clusters)")
 
 // cut splits a list after top items; top is 0 for all.
 func cut[T any](all []T, top int) (shown, rest []T) {
@@ -278,11 +287,11 @@ func cut[T any](all []T, top int) (shown, rest []T) {
 	return all[:top], all[top:]
 }
 
-func unknownFor(lead string, clusters int) string {
+func (s *Summary) unknownFor(lead string, clusters int) string {
 	if clusters == 0 {
 		return ""
 	}
-	return lead + "unknown for " + plaintext.Count(clusters, "cluster")
+	return lead + s.In.say(msg.Count(clusters, "unknown for %d cluster", "unknown for %d clusters"))
 }
 
 func on(what, node string) string {

@@ -22,6 +22,8 @@ type Summary struct {
 	Target     string    `json:"target,omitempty"` // the one that was asked for
 	Clusters   []Cluster `json:"clusters"`         // in the order of the records
 	Findings   []Common  `json:"findings"`         // commonest first
+
+	In *Translation `json:"-"`
 }
 
 // A Common is a rule with findings above info, and the number of clusters that have one.

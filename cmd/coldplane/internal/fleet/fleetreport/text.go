@@ -5,6 +5,7 @@ import (
 	"io"
 
 	"coldplane/cmd/coldplane/internal/plaintext"
+	"coldplane/internal/text/msg"
 	"coldplane/report/columns"
 )
 
@@ -23,7 +24,7 @@ func (s *Summary) Text(out io.Writer, width, top int) error {
 		shown, rest := cut(x.rows, top)
 		heading := x.title
 		if len(rest) > 0 {
-			heading += fmt.Sprintf(" (%d shown, %d more)", len(shown), len(rest))
+			heading += " " + s.In.say(msg.Sprintf("(%d shown, %d more)", len(shown), len(rest)))
 			hidden = true
 		}
 		if x.note != "" {
@@ -42,12 +43,12 @@ func (s *Summary) Text(out io.Writer, width, top int) error {
 			plaintext.Row(w, cells...)
 		}
 	}
-	fmt.Fprintf(w, "\n%s\n", versionsTitle)
+	fmt.Fprintf(w, "\n%s\n", s.In.say(versionsTitle))
 	for _, p := range s.programs() {
 		plaintext.Row(w, "  "+p.name, p.line(2*top))
 	}
 	if hidden {
-		fmt.Fprint(w, "\nAll rows: --top 0\n")
+		fmt.Fprintf(w, "\n%s\n", s.In.say(msg.Text("All rows: --top 0")))
 	}
 	return w.Flush()
 }

@@ -2,48 +2,48 @@ package history
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"coldplane/bundle/decode/walframe"
+	"coldplane/internal/text/msg"
 )
 
 // Doubts say what the sources fail to prove of a history as a whole. Each is "" if it is proven.
 type Doubts struct {
-	Base    string // the store was empty where the log begins
-	Version string // every release of etcd applies the log alike
+	Base    msg.Text // the store was empty where the log begins
+	Version msg.Text // every release of etcd applies the log alike
 
 	// These concern only the latest revision.
-	Log      string // the log continues the base to its end
-	Later    string // no source shows a later point
-	Order    string // every other source is older
-	Majority string // the end of the log is known for a majority of the voters
+	Log      msg.Text // the log continues the base to its end
+	Later    msg.Text // no source shows a later point
+	Order    msg.Text // every other source is older
+	Majority msg.Text // the end of the log is known for a majority of the voters
 }
 
 // OpenEnd says why writes after the latest revision may have existed; "" if there were none.
-func (d Doubts) OpenEnd() string { return cmp.Or(d.Later, d.Majority, d.Log, d.Order) }
+func (d Doubts) OpenEnd() string { return cmp.Or(d.Later, d.Majority, d.Log, d.Order).String() }
 
 func (s *side) doubtEnd(all []*member) {
 	members := slices.DeleteFunc(slices.Clone(all), func(m *member) bool { return len(m.parts()) > 0 && !slices.ContainsFunc(m.parts(), s.uses) })
 	switch {
 	case s.unplaced:
-		s.Doubts.Log = "no database shows the state on which the end of the write-ahead log builds"
+		s.Doubts.Log = msg.Text("no database shows the state on which the end of the write-ahead log builds")
 	case s.guessed > s.latest:
-		s.Doubts.Log = "the outcome of the last entries of the log is not known"
+		s.Doubts.Log = msg.Text("the outcome of the last entries of the log is not known")
 	}
 	for _, m := range members {
 		s.Doubts.Later = cmp.Or(s.Doubts.Later, s.laterPoint(m))
 	}
 	for _, o := range s.older {
 		if tip := o.parts[0]; !o.earlier && !tip.source().Optional {
-			s.Doubts.Order = fmt.Sprintf("nothing shows that the %s of %s is older, and not from after a restore. If you know that it is, leave it out", tip.label(), tip.source().Name)
+			s.Doubts.Order = msg.Sprintf("nothing shows that the %s of %s is older, and not from after a restore. If you know that it is, leave it out", tip.label(), tip.source().Name)
 		}
 	}
 	s.Doubts.Majority = s.doubtMajority(members)
 }
 
 // laterPoint says what of a source has a higher raft index than the side has reached.
-func (s *side) laterPoint(m *member) string {
+func (s *side) laterPoint(m *member) msg.Text {
 	end, _ := s.end()
 	what, index := "", end
 	see := func(name string, at uint64) {
@@ -76,10 +76,10 @@ func (s *side) laterPoint(m *member) string {
 	if what == "" || end == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s of %s is at raft index %d, and what could be read ends at %d", what, m.Name, index, end)
+	return msg.Sprintf("%s of %s is at raft index %d, and what could be read ends at %d", what, m.Name, index, end)
 }
 
-func (s *side) doubtMajority(members []*member) string {
+func (s *side) doubtMajority(members []*member) msg.Text {
 	logs, voters := slices.Clone(s.logs), s.voters
 	for _, o := range s.older {
 		if o.earlier && o.sameCount {
@@ -101,20 +101,20 @@ func (s *side) doubtMajority(members []*member) string {
 	unlogged := !slices.ContainsFunc(members, func(m *member) bool { return m.log != nil && (s.uses(m.log) || m.log.LastIndex == 0) })
 	switch tip := s.ahead(); {
 	case unlogged && slices.ContainsFunc(members, func(m *member) bool { return !hasChecksum(m.Database) }):
-		return "there is no write-ahead log"
+		return msg.Text("there is no write-ahead log")
 	case unlogged && slices.ContainsFunc(members, func(m *member) bool { return !m.databases[0].sealed }):
 		// A member's database that was cut off can have the length of a snapshot.
-		return "there is no write-ahead log, and no matching checksum shows that the file is a whole snapshot"
+		return msg.Text("there is no write-ahead log, and no matching checksum shows that the file is a whole snapshot")
 	case unlogged:
 		return ""
 	case whole == 0 && !slices.ContainsFunc(members, func(m *member) bool { return m.log != nil && s.uses(m.log) && m.log.endsWhole() }):
-		return "the end of the write-ahead log is damaged or missing"
+		return msg.Text("the end of the write-ahead log is damaged or missing")
 	case tip != nil && (!tip.sealed || whole == 0):
-		return fmt.Sprintf("no write-ahead log continues the %s of %s", tip.label(), tip.member.Name)
+		return msg.Sprintf("no write-ahead log continues the %s of %s", tip.label(), tip.member.Name)
 	case len(voters) == 0:
-		return "nothing shows whether the cluster had other members"
+		return msg.Text("nothing shows whether the cluster had other members")
 	case len(voting) <= len(voters)/2:
-		return fmt.Sprintf("the end of the log is known for only %d of %d members", len(voting), len(voters))
+		return msg.Sprintf("the end of the log is known for only %d of %d members", len(voting), len(voters))
 	}
 	return ""
 }

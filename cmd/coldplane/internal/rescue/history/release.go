@@ -2,13 +2,14 @@ package history
 
 import (
 	"errors"
-	"fmt"
 	"math"
 	"slices"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/server/v3/auth"
 	"go.etcd.io/etcd/server/v3/etcdserver/apply"
+
+	"coldplane/internal/text/msg"
 )
 
 // applyAnyRelease applies a request. If only some releases of etcd refuse it, its outcome is guessed
@@ -22,7 +23,7 @@ func (p *replay) applyAnyRelease(req *pb.InternalRaftRequest) error {
 		return err
 	}
 	p.guess()
-	p.stretch.byRelease = fmt.Sprintf("some releases of etcd refuse entry %d of the log, and nothing shows whether this one did", p.entry.index)
+	p.stretch.byRelease = msg.Sprintf("some releases of etcd refuse entry %d of the log, and nothing shows whether this one did", p.entry.index)
 	req.Header = &pb.RequestHeader{Username: "root", AuthRevision: math.MaxUint64}
 	return run()
 }

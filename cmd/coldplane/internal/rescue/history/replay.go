@@ -9,6 +9,8 @@ import (
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/server/v3/storage/schema"
+
+	"coldplane/internal/text/msg"
 )
 
 // A replay applies a run with etcd's own code.
@@ -80,7 +82,7 @@ func (g *group) replayAll(ctx context.Context, progress Progress) error {
 		}
 		replays = append(replays, passage{checkpoints, g.journal[journaled:], p.rev, r.last()})
 		if r.fromEmpty && !p.confirmed && p.rev > 1 {
-			g.Doubts.Base = "no database and no request confirms that etcd was empty when its log began"
+			g.Doubts.Base = msg.Text("no database and no request confirms that etcd was empty when its log began")
 			g.unconfirmed = p.rev
 		}
 		done, end, g.guessed = done+int64(len(r.entries)), max(end, g.proven), max(g.guessed, p.rev)

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"coldplane/internal/text/msg"
 )
 
 // A side is one history: its newest group, and those with lower revisions that do not contradict it.
@@ -152,7 +154,7 @@ func (in *inputs) choose(all []*side, number int) (*side, error) {
 		if all = slices.DeleteFunc(all, blank); len(all) == 0 {
 			return nil, ErrNothing
 		} else if number == 0 {
-			all[0].Doubts.Order = name + " is from another history, of which no key is left"
+			all[0].Doubts.Order = msg.Sprintf("%s is from another history, of which no key is left", name)
 		}
 	}
 	if number == 0 && len(all) == 1 || number > 0 && number <= len(all) {

@@ -3,6 +3,8 @@ package history
 import (
 	"cmp"
 	"slices"
+
+	"coldplane/internal/text/msg"
 )
 
 // A stretch is the entries since the last one whose outcome is settled.
@@ -26,7 +28,7 @@ type stretch struct {
 	put, withoutAuth bool
 	// sameRules is the first of its records after which no alarm or permission has changed.
 	sameRules int
-	byRelease string // says which of its guesses depends on the release of etcd
+	byRelease msg.Text // says which of its guesses depends on the release of etcd
 }
 
 // A pending record is not yet in the table.

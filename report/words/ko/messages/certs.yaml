@@ -1,0 +1,7 @@
+"Each bar shows validity from one year before to one year after the reference time, which the line marks.": "각 막대는 기준 시각 전후 1년 동안의 유효 기간을 나타내며, 세로선이 기준 시각입니다."
+"As of %s": "기준 시각: %s"
+"No certificate files found in the input. coldplane analyze reads pasted output of openssl and kubeadm.": "입력에 인증서 파일이 없습니다. 붙여 넣은 openssl과 kubeadm의 출력은 coldplane analyze가 읽습니다."
+"Copies of these CAs not shown: %d (use -o wide)": "표시하지 않은 CA 사본: %d개 (-o wide로 표시)"
+"As of %s. VALIDITY shows the year before | the year after.": "기준 시각: %s. VALIDITY는 이전 1년 | 이후 1년을 나타냅니다."
+"Expiry was not checked, because the reference time is unknown. Set it with --as-of.": "기준 시각을 알 수 없어 만료를 검사하지 않았습니다. --as-of로 지정하십시오."
+"These inputs could not be read, so rows may be missing or unchecked:": "다음 입력을 읽지 못해 행이 빠졌거나 검사되지 않았을 수 있습니다:"

@@ -1,0 +1,7 @@
+"Unknown": "알 수 없음"
+"Blocked": "차단됨"
+"Incomplete": "불완전"
+"Not checked": "점검하지 않음"
+"Incidents": "장애"
+"Databases": "데이터베이스"
+"Not analyzed": "분석되지 않음"
