@@ -60,7 +60,7 @@ func TestLangFlagAndVariable(t *testing.T) {
 func TestLangOfCommands(t *testing.T) {
 	incident, reports := filepath.Join(corpusDir, "certificates-expired"), t.TempDir()
 	saved := filepath.Join(reports, "c1.json")
-	_, stored, _ := command(t, "analyze", incident, "-o", "json")
+	_, stored, _ := command(t, "analyze", incident, "--target", "next", "-o", "json")
 	writeTo(t, saved, []byte(`{"fleet": {"cluster": "c1", "exitCode": 1},`+stored[1:]))
 	snapshot := specFile(t, shopSpec+"trailer\n")
 
@@ -75,7 +75,7 @@ func TestLangOfCommands(t *testing.T) {
 		{[]string{"certs", incident}, []string{`기준 시각`, `PKI\d+ .*만료`, `1\. .*십시오`}, "json yaml csv prometheus"},
 		{[]string{"certs", incident, "-o", "html"}, []string{`lang="ko"`, `PKI\d+ .*만료`}, ""},
 		{[]string{"rescue", snapshot, "--dry-run"}, []string{`^COMPLETE .*기록 예정`, `\nControllers would delete nothing\.\n컨트롤러`}, "json"},
-		{[]string{"fleet", "report", reports}, []string{`클러스터 1개`, `진행 중인 장애\n.*만료`, `가장 흔한 발견 사항.*\n.*\p{Hangul}`}, "json csv prometheus"},
+		{[]string{"fleet", "report", reports}, []string{`클러스터 1개`, `진행 중인 장애\n.*만료`, `업그레이드 차단됨\n +c1 +진행 중인 장애`, `가장 흔한 발견 사항.*\n.*\p{Hangul}`}, "json csv prometheus"},
 		{[]string{"fleet", "report", reports, "-o", "html"}, []string{`lang="ko"`, `<h2>진행 중인 장애`}, ""},
 		{[]string{"rules"}, []string{`PKI102 .*\p{Hangul}`}, "json"},
 	} {

@@ -48,7 +48,7 @@ func (s *Story) postMortem() string {
 		if x.To != nil {
 			to = s.clock(*x.To)
 		}
-		line("| %s | %s | %s | %s | %s |", label(x.Subject.String()), label(string(x.State)), s.clock(x.From), to, s.say(s.length(x.From, x.To)))
+		line("| %s | %s | %s | %s | %s |", cell(s.subject(x.Subject)), label(string(x.State)), s.clock(x.From), to, s.say(s.length(x.From, x.To)))
 	}
 
 	heading(msg.Text("Cause"))

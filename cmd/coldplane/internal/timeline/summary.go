@@ -66,9 +66,16 @@ func (s *Story) whyEmpty() msg.Text {
 // unsettled names what is broken at the end although the verdict sees no incident, such as a kubelet that was stopped on purpose.
 func (s *Story) unsettled() (lines []string) {
 	for _, x := range s.Unsettled[:min(len(s.Unsettled), 2)] {
-		lines = append(lines, s.say(msg.Sprintf("But %s is %s at the end of the input, %s.", report.Visible(s.words().T(x.Subject.String()), 0), report.Visible(s.words().T(string(x.State)), 0), s.during(x.From, nil))))
+		lines = append(lines, s.say(msg.Sprintf("But %s is %s at the end of the input, %s.", report.Visible(s.subject(x.Subject), 0), report.Visible(s.words().T(string(x.State)), 0), s.during(x.From, nil))))
 	}
 	return lines
+}
+
+func (s *Story) subject(x report.Subject) string {
+	if x.Node == "" {
+		return s.words().T(x.String())
+	}
+	return s.say(msg.Sprintf("%s on %s", x.Component, x.Node))
 }
 
 func (s *Story) told() report.Outage { return s.Incidents[len(s.Incidents)-1] }

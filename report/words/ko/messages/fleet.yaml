@@ -35,3 +35,8 @@
 "unknown for %d clusters": "클러스터 %d개는 알 수 없음"
 "(%d shown, %d more)": "(%d개 표시, %d개 더 있음)"
 "All rows: --top 0": "모든 행: --top 0"
+"Workloads are not ready": "워크로드가 준비되지 않음"
+"Ongoing incident": "진행 중인 장애"
+"%d finding": "발견 사항 %d건"
+"%d findings": "발견 사항 %d건"
+"%s, the first": "%s, 그중 첫 번째"

@@ -161,9 +161,9 @@ func (s *Summary) upgrades(state UpgradeState, menu, title string) section {
 	}
 	x.rows = rowsOf(clusters, mostBlockers, func(c *Cluster) []string {
 		if mixed {
-			return []string{c.Upgrade.Target, c.Upgrade.Why}
+			return []string{c.Upgrade.Target, s.In.quote(c.Upgrade.Why)}
 		}
-		return []string{c.Upgrade.Why}
+		return []string{s.In.quote(c.Upgrade.Why)}
 	})
 	return x
 }

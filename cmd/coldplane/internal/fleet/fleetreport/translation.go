@@ -11,7 +11,7 @@ import (
 // English for the other formats. Nil is English.
 type Translation struct {
 	Options report.Options    // Lang, and the Rules
-	said    map[string]string // the headlines and rule titles of the reports, by their English
+	said    map[string]string // the headlines, blockers and rule titles of the reports, by their English
 }
 
 // Learn notes what a summary quotes of a record that has a report.
@@ -27,6 +27,9 @@ func (t *Translation) Learn(rec fleet.Record) {
 	_, before := headline(english)
 	if _, after := headline(rec.Report); after != before {
 		t.said[before.String()] = say.Text(after)
+	}
+	if english.Plan != nil {
+		t.said[whyBlocked(english).String()] = say.Text(whyBlocked(rec.Report))
 	}
 	for _, f := range english.Findings {
 		doc, _ := say.Rule(f.Rule, f.Title, "", "")

@@ -5,6 +5,7 @@ import (
 
 	"coldplane/analyze/releases"
 	"coldplane/cmd/coldplane/internal/plaintext"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -48,7 +49,7 @@ func upgradeOf(r *report.Report, target string) Upgrade {
 	u := Upgrade{State: UpgradeState(p.Outcome()), Target: audited, Blockers: len(p.Blockers), Warnings: len(p.Warnings)}
 	switch {
 	case u.State == Blocked:
-		u.Why = whyBlocked(r)
+		u.Why = whyBlocked(r).String()
 	case u.State == Incomplete:
 		u.Why = whyIncomplete(r)
 	case p.Reached:
@@ -68,30 +69,30 @@ func isFor(p *report.Plan, target string) bool {
 }
 
 // whyBlocked counts what blocks the upgrade, and states the first finding.
-func whyBlocked(r *report.Report) string {
-	var causes []string
+func whyBlocked(r *report.Report) msg.Text {
+	var causes []msg.Text
 	switch v := r.Verdict; {
 	case r.Plan.Incident == "":
 	case v.Incident != report.IncidentOngoing && !failing(v.Control) && failing(v.UserPlane): // in the reports of earlier versions
-		causes = append(causes, "Workloads are not ready")
+		causes = append(causes, msg.Text("Workloads are not ready"))
 	default:
-		causes = append(causes, "Ongoing incident")
+		causes = append(causes, msg.Text("Ongoing incident"))
 	}
 	ids := r.Plan.Blockers
 	if len(ids) > 0 {
-		causes = append(causes, plaintext.Count(len(ids), "finding"))
+		causes = append(causes, msg.Count(len(ids), "%d finding", "%d findings"))
 	}
-	why := strings.Join(causes, " and ")
+	why := msg.List(causes, 0)
 	switch {
 	case why == "":
-		return short(r.Plan.Summary)
+		return msg.Plain(short(r.Plan.Summary))
 	case len(ids) == 0 || r.Find(ids[0]) == nil:
-		return why + "."
+		return msg.Sprintf("%s.", why)
 	case len(ids) > 1:
-		why += ", the first"
+		why = msg.Sprintf("%s, the first", why)
 	}
 	f := r.Find(ids[0])
-	return why + ": " + tagged(firstSentence(f), short(f.Rule))
+	return msg.Sprintf("%s: %s", why, tagged(firstSentence(f), short(f.Rule)))
 }
 
 // whyIncomplete says what the audit lacked: release data, or evidence.

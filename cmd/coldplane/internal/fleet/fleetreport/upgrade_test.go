@@ -11,7 +11,7 @@ func TestBlockedByWorkloadsIsNoIncident(t *testing.T) {
 		Verdict: report.Verdict{Incident: report.IncidentNone, Control: report.PlaneUp, UserPlane: report.PlaneDegraded},
 		Plan:    &report.Plan{State: report.PlanBlocked, Incident: "Workloads are degraded."},
 	}
-	if got := whyBlocked(r); got != "Workloads are not ready." {
+	if got := whyBlocked(r).String(); got != "Workloads are not ready." {
 		t.Errorf("got %q", got)
 	}
 }
