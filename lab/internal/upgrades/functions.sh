@@ -42,7 +42,7 @@ absent_node() {
 	at=$(date -u -d '1 day ago' +%FT%TZ)
 	kubectl create -f - <<-END
 		{"apiVersion": "v1", "kind": "Node", "metadata": {"name": "$1", "labels": {"node-role.kubernetes.io/$2": ""}}, "spec": {"unschedulable": $4},
-		 "status": {"nodeInfo": {"kubeletVersion": "$3"},
+		 "status": {"nodeInfo": {"kubeletVersion": "$3", "osImage": "Debian GNU/Linux"},
 		  "conditions": [{"type": "Ready", "status": "Unknown", "reason": "NodeStatusUnknown", "lastHeartbeatTime": "$at", "lastTransitionTime": "$at"}]}}
 	END
 }

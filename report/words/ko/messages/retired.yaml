@@ -143,3 +143,7 @@
 "%d findings need action before the upgrade.": "발견 사항 %d건은 업그레이드 전에 조치가 필요합니다."
 "Fix %d finding first, then upgrade to %s.": "발견 사항 %d건을 먼저 해결한 뒤 %s(으)로 업그레이드하십시오."
 "Fix %d findings first, then upgrade to %s.": "발견 사항 %d건을 먼저 해결한 뒤 %s(으)로 업그레이드하십시오."
+"%d upgrade check was skipped.": "업그레이드 검사 %d개를 건너뛰었습니다."
+"%d upgrade checks were skipped.": "업그레이드 검사 %d개를 건너뛰었습니다."
+"%d difference may come from the patch %s": "차이 %d개는 패치 %s 때문일 수 있습니다"
+"%d differences may come from the patch %s": "차이 %d개는 패치 %s 때문일 수 있습니다"

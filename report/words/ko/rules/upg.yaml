@@ -44,8 +44,8 @@ UPG302:
   fix: {of: "925095bb", text: "실행 중인 마이너 버전의 kubeadm에서 kubeadm config migrate로 설정을 변환하십시오. kubeadm config validate로 결과를 검사하십시오. 그런 다음 kubeadm-config ConfigMap에 올리십시오."}
 UPG305:
   title: {of: "392a3dea", text: "업그레이드가 기록할 설정이 동작하지 않음"}
-  why: {of: "40527522", text: "kubeadm upgrade는 kubeadm-config로 매니페스트를, kubelet-config로 kubelet 설정을 기록하며, 한 번도 쓰인 적이 없는 설정도 넣습니다. coldplane은 이 파일들을 미리 계산해 규칙을 실행합니다. 이 규칙은 현재 파일에는 없고 새 파일에만 있는 심각한 결함을 보고합니다."}
-  fix: {of: "4081ee0f", text: "kubeadm-config 또는 kubelet-config ConfigMap에서 설정을 수정한 다음, 다시 수집하고 점검하십시오."}
+  why: {of: "7f834b0a", text: "kubeadm upgrade는 kubeadm-config, kubelet-config와 패치로 매니페스트와 kubelet 설정을 다시 쓰며, 한 번도 쓰이지 않은 설정도 반영합니다. coldplane은 이 파일들을 미리 계산해 규칙을 실행합니다. 이 규칙은 현재 파일에는 없고 새 파일에만 있는 심각한 결함을 보고합니다."}
+  fix: {of: "078b2062", text: "kubeadm-config나 kubelet-config ConfigMap, 또는 패치에서 설정을 고친 뒤 다시 수집하고 점검하십시오."}
 UPG401:
   title: {of: "82917b23", text: "이 etcd 패치 버전에서 다음 마이너로 가면 안 됨"}
   why: {of: "d1da8a80", text: "낡은 패치의 멤버는 다음 버전이 쓸 수 없는 상태를 물려줍니다. 3.5.26 전이면 3.6에서 오래전에 제거한 멤버가 돌아오거나 투표 멤버가 러너가 되고, 3.6.11 전이면 3.7로 가는 것이 안전하지 않습니다. kubeadm은 etcd를 자기 기본 버전으로 올릴 뿐 어디서 오는지 묻지 않습니다. 마이너를 건너뛰는 것은 아예 불가능합니다."}
