@@ -23,7 +23,7 @@ func TestEditedFields(t *testing.T) {
 	} {
 		var got []string
 		for _, f := range editedFields(addOnSettings[c.name](c.was), addOnSettings[c.name](c.is)) {
-			got = append(got, fieldText(f))
+			got = append(got, fieldText(f).String())
 		}
 		if strings.Join(got, "; ") != c.want {
 			t.Errorf("%v to %v: got %q, want %q", c.was, c.is, got, c.want)
