@@ -35,6 +35,16 @@ func PatchDir(n *bundle.Node) string {
 	return ""
 }
 
+// UnseenPatchDir returns one of the usual directories that a node has, and whose files the input lacks, or "".
+func UnseenPatchDir(n *bundle.Node) string {
+	for _, dir := range patchDirs {
+		if f, err := n.Stat(dir); err == nil && f.Mode.IsDir() && n.Whole(dir) != nil && PatchDir(n) == "" {
+			return dir
+		}
+	}
+	return ""
+}
+
 // patchesOf returns the files in PatchDir for a target, in the order in which kubeadm applies them.
 func patchesOf(n *bundle.Node, target string) []*bundle.File {
 	dir := PatchDir(n)

@@ -49,7 +49,9 @@ func (p *planner) nodes() {
 		switch m.kubelet = o.Kubelet; {
 		case slices.Contains(p.control, m):
 		case o.ControlPlane:
-			p.control, p.plan.Uncollected = append(p.control, m), append(p.plan.Uncollected, m.name)
+			if p.control = append(p.control, m); !m.collected {
+				p.plan.Uncollected = append(p.plan.Uncollected, m.name)
+			}
 		default:
 			p.workers = append(p.workers, m)
 		}

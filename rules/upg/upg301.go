@@ -36,7 +36,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Wants:    []analyze.Need{running.Config, running.KubeletConfig, running.OnNode, staticpod.Manifests, kubelet.CommandLine, kubelet.File},
-	Uses:     []analyze.Need{upgraded.Manifests, upgraded.KubeletFile, upgraded.KubeletFlags},
+	Uses:     []analyze.Need{upgraded.Manifests, upgraded.KubeletFile},
 	Run:      rejected,
 	Fallback: behind(rollbacks, said.In()),
 })
@@ -95,9 +95,8 @@ func rejected(p *analyze.Pass) error {
 			conf = nil
 		}
 		seen = seen || ferr == nil || cerr == nil
-		flagsAfter, _ := upgraded.KubeletFlags.Try(p, n) // nil where the present ones are
-		confAfter, _ := upgraded.KubeletFile.Try(p, n)
-		kept := running.KubeletTokens(flagsAfter, confAfter)
+		confAfter, _ := upgraded.KubeletFile.Try(p, n) // nil where the present one is
+		kept := running.KubeletTokens(upgraded.KubeletFlags(flags, minor), confAfter)
 		for _, tok := range running.KubeletTokens(flags, conf) {
 			sev, more := report.Critical, msg.Text("The kubelet will not start with it after the upgrade.")
 			if !among(slices.DeleteFunc(slices.Clone(kept), func(k running.Token) bool { return k.Source == running.InKubeletFlags && k.Ref != tok.Ref }), tok) {

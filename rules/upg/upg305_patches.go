@@ -12,6 +12,9 @@ import (
 
 // patches reports the patches of a node that kubeadm cannot apply, and leaves the rule open for those that the input lacks.
 func patches(p *analyze.Pass, n *bundle.Node) {
+	if dir := drift.UnseenPatchDir(n); dir != "" {
+		p.Unknown(bundle.KindFiles, n, bundle.Undecided, "the patches in "+dir+" are not in the input; run the audit on the node")
+	}
 	var failed []error
 	if k, err := drift.Kubelet.Try(p, n); err == nil && k.BadPatch != nil {
 		failed = append(failed, k.BadPatch)

@@ -37,7 +37,7 @@ var Faults = &analyze.Fact[*Forecast]{
 	Name:  "upgraded.faults",
 	Scope: analyze.PerCluster,
 	Kinds: []bundle.Kind{bundle.KindManifests, bundle.KindKubelet},
-	Needs: []analyze.Need{Manifests, KubeletFile, KubeletFlags, running.OnNode},
+	Needs: []analyze.Need{Manifests, KubeletFile, kubelet.CommandLine, running.OnNode},
 	Compute: func(c *analyze.Ctx) (*Forecast, error) {
 		rules, fromFiles := settingRules(), []analyze.Assumption{logs.OnNode.Unobserved(), cri.OnNode.Unobserved(), running.OnNode.Unchanged(),
 			objects.Any.Unchanged(), objects.Cluster.Unchanged(), etcddb.OnNode.Unchanged(), etcdwal.OnNode.Unchanged(), quorum.Joined.Unchanged()}
@@ -46,7 +46,7 @@ var Faults = &analyze.Fact[*Forecast]{
 			return nil, err
 		}
 		after, results, err := c.Suppose(rules, append(fromFiles, staticpod.Manifests.Assume(Manifests.Get), running.OnNode.Assume(versions),
-			kubelet.File.Assume(KubeletFile.Get), kubelet.CommandLine.Assume(KubeletFlags.Get))...)
+			kubelet.File.Assume(KubeletFile.Get), kubelet.CommandLine.Assume(commandLine))...)
 		if err != nil {
 			return nil, err
 		}

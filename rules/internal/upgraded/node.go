@@ -62,18 +62,17 @@ var KubeletFile = &analyze.Fact[*kubelet.Config]{
 	},
 }
 
-// KubeletFlags are the kubelet's flags after the upgrade. From 1.35, kubeadm takes one out of its own file.
-var KubeletFlags = &analyze.Fact[kubelet.Flags]{
-	Name:  "upgraded.kubelet-flags",
-	Kinds: kubelet.CommandLine.Kinds,
-	Needs: []analyze.Need{kubelet.CommandLine},
-	Compute: func(c *analyze.Ctx) (kubelet.Flags, error) {
-		flags, err := kubelet.CommandLine.Get(c)
-		target, _ := releases.Parse(c.Target())
-		return slices.DeleteFunc(slices.Clone(flags), func(f kubelet.Flag) bool {
-			return target.Minor >= 35 && f.Name == "pod-infra-container-image" && f.Ref.Origin == kubelet.FlagsEnvPath
-		}), err
-	},
+// KubeletFlags returns the kubelet's flags after the upgrade to a minor version. From 1.35, kubeadm takes one out of its own file.
+func KubeletFlags(now kubelet.Flags, minor int) kubelet.Flags {
+	return slices.DeleteFunc(slices.Clone(now), func(f kubelet.Flag) bool {
+		return minor >= 35 && f.Name == "pod-infra-container-image" && f.Ref.Origin == kubelet.FlagsEnvPath
+	})
+}
+
+func commandLine(c *analyze.Ctx) (kubelet.Flags, error) {
+	flags, err := kubelet.CommandLine.Get(c)
+	target, _ := releases.Parse(c.Target())
+	return KubeletFlags(flags, target.Minor), err
 }
 
 // versions are those of a node's components after the upgrade.
