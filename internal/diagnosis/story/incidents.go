@@ -242,6 +242,12 @@ var outages = map[string][2]msg.Text{
 	report.FunctionControllers: {msg.Text("No controller manager is working."), msg.Text("No controller manager was working.")},
 	report.FunctionScheduler:   {msg.Text("No pods are being scheduled."), msg.Text("No pods were scheduled.")},
 	report.FunctionExtensions:  {msg.Text("A webhook or an aggregated API does not answer."), msg.Text("A webhook or an aggregated API did not answer.")},
+	report.FunctionPods:        {msg.Text("New pods do not start."), msg.Text("New pods did not start.")},
+	report.FunctionNodes:       {msg.Text("Nodes cannot run pods."), msg.Text("Nodes could not run pods.")},
+	report.FunctionCredentials: {msg.Text("Credentials are not issued or not accepted."), msg.Text("Credentials were not issued or not accepted.")},
+	report.FunctionDNS:         {msg.Text("Cluster DNS is not working."), msg.Text("Cluster DNS was not working.")},
+	report.FunctionServices:    {msg.Text("Services are not being updated."), msg.Text("Services were not updated.")},
+	report.FunctionProcedure:   {msg.Text("A maintenance procedure has failed or is unfinished."), msg.Text("A maintenance procedure had failed or was unfinished.")},
 }
 
 // summary is the most vital function that failed for a good part of the incident, or else the component at its origin.
