@@ -299,6 +299,7 @@ func (r *run) sources() []source {
 		{name: "cri", what: "the container runtime's containers, sandboxes and images", live: true, run: r.cri},
 		{name: "etcd-status", what: "etcd's members, status and alarms", live: true, run: r.etcdStatus},
 		{name: "manifests", what: "static pod manifests", run: r.manifests},
+		{name: "patches", what: "kubeadm's patches, treated like the files that they change", run: r.patches},
 		{name: "pki", what: "certificates; keys as fingerprints", run: r.pki},
 		{name: "kubeconfigs", what: "kubeconfigs without their keys", run: r.kubeconfigs},
 		{name: "kubelet", what: "the kubelet's configuration, flags and unit", run: r.kubelet},

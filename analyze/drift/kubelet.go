@@ -16,6 +16,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
+	"coldplane/internal/evidence/distro"
 	"coldplane/internal/evidence/masked"
 )
 
@@ -45,7 +46,7 @@ var Kubelet = &analyze.Fact[*KubeletChange]{
 		if now.Main().Ref("").Origin != kubelet.ConfigPath { // the only file that kubeadm writes
 			return out, nil
 		}
-		if stored, err = patchedKubelet(stored, patchesOf(c.Node(), "kubeletconfiguration")); errors.As(err, &out.BadPatch) {
+		if stored, err = patchedKubelet(stored, patchesOf(c.Node(), distro.KubeletPatch)); errors.As(err, &out.BadPatch) {
 			return out, nil
 		} else if err != nil {
 			return nil, err

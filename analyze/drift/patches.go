@@ -1,34 +1,38 @@
 package drift
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"path"
 	"slices"
+	"strconv"
 
 	jsonpatch "github.com/evanphx/json-patch/v5"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 
+	"coldplane/analyze"
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
-	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/evidence/distro"
+	"coldplane/internal/evidence/masked"
 )
 
-// patchDirs are where people keep the directory given to --patches.
-var patchDirs = []string{
-	"/etc/kubernetes/patches", "/etc/kubernetes/kubeadm-patches", "/etc/kubernetes/kubeadm/patches", "/etc/kubeadm/patches",
-	"/etc/kubernetes/patch", "/var/lib/kubeadm/patches", "/root/patches", "/root/kubeadm-patches",
+// targetOf returns what a file patches, or "" if kubeadm ignores it.
+func targetOf(f *bundle.File) string {
+	if f.Mode.IsDir() {
+		return ""
+	}
+	target, _ := distro.Patch(f.Name())
+	return target
 }
-
-// patchName is TARGET[SUFFIX][+TYPE].EXTENSION. kubeadm ignores a file with another name (cmd/kubeadm/app/util/patches).
-var patchName = lazyregexp.New(`^(etcd|kube-apiserver|kube-controller-manager|kube-scheduler|kubeletconfiguration|corednsdeployment)[^.+\n]*(?:\+(\w*))?\.(?:json|yaml)$`)
 
 // PatchDir returns the first of the usual directories that has a patch on a node, or "".
 func PatchDir(n *bundle.Node) string {
-	for _, dir := range patchDirs {
-		if slices.ContainsFunc(n.Glob(path.Join(dir, "*")), func(f *bundle.File) bool { return patchName.MatchString(f.Name()) }) {
+	for _, dir := range distro.PatchDirs {
+		if slices.ContainsFunc(n.Glob(path.Join(dir, "*")), func(f *bundle.File) bool { return targetOf(f) != "" }) {
 			return dir
 		}
 	}
@@ -37,7 +41,7 @@ func PatchDir(n *bundle.Node) string {
 
 // UnseenPatchDir returns one of the usual directories that a node has, and whose files the input lacks, or "".
 func UnseenPatchDir(n *bundle.Node) string {
-	for _, dir := range patchDirs {
+	for _, dir := range distro.PatchDirs {
 		if f, err := n.Stat(dir); err == nil && f.Mode.IsDir() && n.Whole(dir) != nil && PatchDir(n) == "" {
 			return dir
 		}
@@ -51,7 +55,7 @@ func patchesOf(n *bundle.Node, target string) []*bundle.File {
 	if dir == "" {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(n.Glob(path.Join(dir, target+"*"))), func(f *bundle.File) bool { return f.Mode.IsDir() || !patchName.MatchString(f.Name()) })
+	return slices.DeleteFunc(slices.Clone(n.Glob(path.Join(dir, target+"*"))), func(f *bundle.File) bool { return targetOf(f) != target })
 }
 
 // A PatchError says that kubeadm cannot apply a patch.
@@ -63,7 +67,7 @@ type PatchError struct {
 func (e *PatchError) Error() string { return e.File.Origin + ": " + e.Err.Error() }
 
 // applyPatches returns a JSON document with patches. schema is its Go type, for strategic patches. The
-// error is a *PatchError, or says that a patch is not whole in the input.
+// error is a *PatchError, or says that the input lacks or masks a part of a patch.
 func applyPatches(doc []byte, files []*bundle.File, schema any) ([]byte, error) {
 	for _, f := range files {
 		y, err := yamlfile.Read(f)
@@ -72,6 +76,7 @@ func applyPatches(doc []byte, files []*bundle.File, schema any) ([]byte, error) 
 		} else if err != nil {
 			return nil, err
 		}
+		_, kind := distro.Patch(f.Name())
 		for _, d := range y.Docs {
 			if d.Root == nil || d.Root.Tag == "!!null" {
 				continue
@@ -79,7 +84,7 @@ func applyPatches(doc []byte, files []*bundle.File, schema any) ([]byte, error) 
 			var patch json.RawMessage
 			hidden := d.Decode(&patch)
 			if patch, err = d.JSON(); err == nil {
-				doc, err = applyPatch(doc, patch, patchName.FindStringSubmatch(f.Name())[2], schema)
+				doc, err = applyPatch(doc, patch, kind, schema)
 			}
 			if err != nil && bundle.ReasonOf(hidden) == bundle.Redacted {
 				return nil, hidden
@@ -122,7 +127,9 @@ func patchedPod(pod *corev1.Pod, files []*bundle.File) (*corev1.Pod, error) {
 		return nil, err
 	}
 	out := &corev1.Pod{}
-	if err := json.Unmarshal(doc, out); err != nil {
+	if err := json.Unmarshal(doc, out); err != nil && json.Unmarshal(bytes.ReplaceAll(doc, []byte(strconv.Quote(masked.Unknown)), []byte("null")), out) == nil {
+		return nil, analyze.Missing(bundle.KindFiles, files[0].Node.Name, bundle.Redacted, "the bundle masks values that the check needs")
+	} else if err != nil {
 		return nil, &PatchError{files[len(files)-1], err}
 	}
 	all := out.Spec.Containers

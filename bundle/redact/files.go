@@ -14,8 +14,13 @@ import (
 // Manifest masks a static-pod manifest, or whatever lies in its place, keeping
 // lines and columns. It reports whether the text could be parsed.
 func Manifest(b []byte) bool {
+	return yamlInPlace(b, podVerdicts(b))
+}
+
+// podVerdicts judges the scalars of a text that describes a pod.
+func podVerdicts(b []byte) scalarFunc {
 	kept := flagVariables(b)
-	return yamlInPlace(b, func(path []string, n *yaml.Node) verdict {
+	return func(path []string, n *yaml.Node) verdict {
 		if kept[envName(path)] && !looksRandom([]byte(n.Value)) {
 			return flagValue
 		}
@@ -23,7 +28,7 @@ func Manifest(b []byte) bool {
 			return keepChecked
 		}
 		return manifestScalar(path, n)
-	})
+	}
 }
 
 // Kubeconfig masks a kubeconfig: keys, tokens and passwords read REDACTED, and

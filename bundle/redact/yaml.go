@@ -188,7 +188,7 @@ func (y *yamlMasker) key(n *yaml.Node) {
 		y.scalar(n, argScalar)
 		return
 	}
-	if strings.ContainsAny(strings.TrimPrefix(n.Value, "f:"), ":$@!%^&;") { // a line of something else that ends in a colon; f: is of managedFields
+	if strings.ContainsAny(strings.TrimPrefix(n.Value, "f:"), ":$@!%^&;") && !directive.MatchString(n.Value) { // a line of something else that ends in a colon; f: is of managedFields
 		y.scalar(n, apartScalar)
 		return
 	}

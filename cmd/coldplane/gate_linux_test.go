@@ -123,18 +123,3 @@ func TestAScrubbedDatabaseShowsWhatStopsADrain(t *testing.T) {
 		}
 	}
 }
-
-func TestPatchesThatABundleLacks(t *testing.T) {
-	files, err := analyzetest.Base("single")
-	if err != nil {
-		t.Fatal(err)
-	}
-	files["etc/kubernetes/patches/etcd.yaml"] = []byte("spec: {priority: 1}\n")
-	root, collected := analyzetest.Write(t, files), filepath.Join(t.TempDir(), "cp1.tar.zst")
-	command(t, "collect", "--root", root, "-o", collected)
-	for input, lacks := range map[string]bool{root: false, collected: true} {
-		if _, out, errs := command(t, "analyze", input, "--target", "1.38", "-o", "json"); out == "" || strings.Contains(out, "the patches in /etc/kubernetes/patches are not in the input") != lacks {
-			t.Errorf("%s: want that it lacks them: %t. %s", input, lacks, errs)
-		}
-	}
-}

@@ -15,6 +15,9 @@ import (
 	"coldplane/rules/internal/upgraded"
 )
 
+// missingFiles is the rule that finds the files that a component lacks.
+const missingFiles = "STA202"
+
 // forecast returns what the ordinary rules find after the upgrade. It is empty if they could not run, which leaves the rule open.
 func forecast(p *analyze.Pass) *upgraded.Forecast {
 	f, err := upgraded.Faults.Try(p, nil)
@@ -29,7 +32,7 @@ func forecast(p *analyze.Pass) *upgraded.Forecast {
 func reportedBy(p *analyze.Pass, f report.Finding) string {
 	_, rejected := f.Defect.(defect.Flag)
 	switch {
-	case f.Rule == "STA202", f.Rule == "STA203" && f.Reason == reason.InvalidConfigFile:
+	case f.Rule == missingFiles, f.Rule == "STA203" && f.Reason == reason.InvalidConfigFile:
 		return "UPG303"
 	case f.Rule == "STA203" && rejected && !inPatch(p, f.Evidence[0]):
 		return "UPG301" // with UPG403, also for the nodes that were not collected
@@ -48,16 +51,21 @@ func inPatch(p *analyze.Pass, e report.Evidence) bool {
 
 // foretold makes a finding about an upgraded node one of the audit.
 func foretold(p *analyze.Pass, f report.Finding, fix ...report.Step) analyze.Finding {
-	out := analyze.Finding{Subject: f.Subject, Severity: report.Critical, Confidence: f.Confidence, Component: f.Component, Fix: fix,
+	out := analyze.Finding{Node: nodeNamed(p, f.Node), Subject: f.Subject, Severity: report.Critical, Confidence: f.Confidence, Component: f.Component, Fix: fix,
 		Text: msg.Sprintf("After the upgrade: %s", msg.Plain(f.Message))}
-	for _, n := range p.Nodes() {
-		if n.Name == f.Node {
-			out.Node = n
-		}
-	}
 	for _, e := range f.Evidence {
 		ref := bundle.Ref{Input: e.Input, Node: e.Node, Path: e.Path, Line: e.Line, Pointer: e.Pointer, Offset: e.Offset, Key: e.Key, Rev: e.Revision}
 		out.Evidence = append(out.Evidence, analyze.Evidence{Ref: ref, Excerpt: e.Excerpt, Role: e.Role})
 	}
 	return out
+}
+
+// nodeNamed returns a node of the input, or nil.
+func nodeNamed(p *analyze.Pass, name string) *bundle.Node {
+	for _, n := range p.Nodes() {
+		if n.Name == name {
+			return n
+		}
+	}
+	return nil
 }

@@ -52,7 +52,7 @@ func filesAfter(p *analyze.Pass) error {
 			p.Report(foretold(p, f, look.Do(fileFix(f))))
 		}
 	}
-	for _, g := range after.Unread {
+	for _, g := range after.Undecided[missingFiles] {
 		if g.Node == p.Node().Name {
 			p.Unknown(bundle.KindFiles, p.Node(), bundle.Undecided, "kubeadm-config names a file that is not in use yet and not in the input; run the audit on the node: "+g.Detail)
 		}

@@ -1,6 +1,9 @@
 package upg
 
 import (
+	"maps"
+	"slices"
+
 	"coldplane/analyze"
 	"coldplane/analyze/running"
 	"coldplane/bundle"
@@ -36,7 +39,9 @@ func faultsAfter(p *analyze.Pass) error {
 	for _, n := range p.Nodes() {
 		patches(p, n)
 	}
-	for _, f := range forecast(p).New {
+	after := forecast(p)
+	undecided(p, after)
+	for _, f := range after.New {
 		if reportedBy(p, f) == "UPG305" {
 			found := foretold(p, f)
 			found.Subject = f.Rule + " " + f.Subject
@@ -44,4 +49,15 @@ func faultsAfter(p *analyze.Pass) error {
 		}
 	}
 	return nil
+}
+
+// undecided leaves the rule open where another one cannot judge a setting that the upgrade changes. UPG303 does so for missing files.
+func undecided(p *analyze.Pass, after *upgraded.Forecast) {
+	for _, rule := range slices.Sorted(maps.Keys(after.Undecided)) {
+		for _, g := range after.Undecided[rule] {
+			if rule != missingFiles {
+				p.Unknown(bundle.KindManifests, nodeNamed(p, g.Node), bundle.Undecided, rule+" cannot judge the upgraded node: "+g.Evidence+": "+g.Detail)
+			}
+		}
+	}
 }

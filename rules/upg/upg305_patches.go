@@ -29,7 +29,7 @@ func patches(p *analyze.Pass, n *bundle.Node) {
 			p.Report(analyze.Finding{Node: n, Subject: "patch " + bad.File.Name(), Severity: report.Critical, Evidence: []analyze.Evidence{analyze.See(bad.File.Ref(), bad.Err.Error())},
 				Text: msg.Sprintf("kubeadm cannot apply the patch %s: %s.", bad.File.Origin, bad.Err), Fix: steps(report.Step{Text: "Correct or remove the patch."})})
 		} else if err != nil {
-			p.Unknown(bundle.KindFiles, n, bundle.Undecided, "a patch is not whole in the input; run the audit on the node: "+err.Error())
+			p.Unknown(bundle.KindFiles, n, bundle.Undecided, "a patch cannot be applied to this copy; run the audit on the node: "+err.Error())
 		}
 	}
 }

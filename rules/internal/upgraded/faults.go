@@ -27,8 +27,8 @@ import (
 type Forecast struct {
 	// New are the grave findings that the present files do not have, or not as grave.
 	New []report.Finding
-	// Unread are the files that only the upgraded nodes use, and that the input lacks.
-	Unread []report.Gap
+	// Undecided is what each rule lacks only for the upgraded nodes, by the rule's ID.
+	Undecided map[string][]report.Gap
 }
 
 // Faults runs the rules about settings twice, on the present files and on the upgraded ones. Neither run sees logs
@@ -53,7 +53,7 @@ var Faults = &analyze.Fact[*Forecast]{
 		if i := slices.IndexFunc(results, func(r report.Result) bool { return r.Outcome == report.Errored }); i >= 0 {
 			return nil, analyze.Missing(bundle.KindManifests, "", bundle.FactFailed, results[i].Rule+" failed on the upgraded node: "+results[i].Detail)
 		}
-		return &Forecast{Unread: newFileGaps(checked, results), New: slices.DeleteFunc(after, func(f report.Finding) bool {
+		return &Forecast{Undecided: newGaps(checked, results), New: slices.DeleteFunc(after, func(f report.Finding) bool {
 			known := slices.ContainsFunc(before, func(old report.Finding) bool { return old.ID == f.ID && old.Severity.AtLeast(f.Severity) })
 			return known || !f.Severity.AtLeast(report.High) || f.Confidence == report.Possible
 		})}, nil
@@ -66,16 +66,15 @@ func settingRules() []*analyze.Rule {
 	return slices.DeleteFunc(slices.Concat(sta.Rules.List(), nod.Rules.List(), pki.Rules.List(), ext.Rules.List(), others), func(r *analyze.Rule) bool { return r.Symptom })
 }
 
-// newFileGaps returns the files that STA202 misses only after the upgrade.
-func newFileGaps(before, after []report.Result) (out []report.Gap) {
-	gaps := func(all []report.Result) (out []report.Gap) {
-		for _, r := range all {
-			if r.Rule == "STA202" {
-				out = append(out, r.Gaps...)
+// newGaps returns the gaps that each rule has only after the upgrade.
+func newGaps(before, after []report.Result) map[string][]report.Gap {
+	out := map[string][]report.Gap{}
+	for _, r := range after {
+		for _, g := range r.Gaps {
+			if !slices.ContainsFunc(before, func(old report.Result) bool { return old.Rule == r.Rule && slices.Contains(old.Gaps, g) }) {
+				out[r.Rule] = append(out[r.Rule], g)
 			}
 		}
-		return out
 	}
-	known := gaps(before)
-	return slices.DeleteFunc(gaps(after), func(g report.Gap) bool { return slices.Contains(known, g) })
+	return out
 }
