@@ -42,7 +42,7 @@ func (r *run) patches(ctx context.Context, s *sink) error {
 	return err
 }
 
-// asPatch leaves out valid YAML that cannot be masked, such as one with anchors. Its skeleton would be another patch.
+// asPatch leaves out valid YAML that cannot be masked, such as one with a %YAML directive. Its skeleton would be another patch.
 func asPatch(mask func([]byte) bool) treatment {
 	return func(s *sink, abs string, fi fs.FileInfo, b []byte) ([]byte, archive.Treatment, string) {
 		_, invalid := yamldoc.Parse(b)

@@ -52,6 +52,9 @@ func (d *DB) InUse() bool { return d.Dir != nil && d.Dir.InUse }
 // Saved reports whether the file is a snapshot or a loose copy.
 func (d *DB) Saved() bool { return d.Dir == nil }
 
+// Streamed reports the snapshot that the collector took of a running member. It is no backup.
+func (d *DB) Streamed() bool { return d.File.Origin == hostfacts.SnapshotPath && streamed(d.File.Node) }
+
 // Scrubbed reports a database whose values the collector, or scrub, overwrote.
 func (d *DB) Scrubbed() bool {
 	if in := d.File.Input; in != nil && in.Verification != nil && in.Verification.Header != nil && in.Verification.Header.Policy.Etcd == "scrubbed" {

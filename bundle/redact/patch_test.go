@@ -1,6 +1,8 @@
 package redact
 
 import (
+	"bytes"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -49,4 +51,20 @@ func TestAPatchLosesItsSecrets(t *testing.T) {
 			}
 		}
 	}
+}
+
+// FuzzPatch: no patch has a line moved, or leaves what the final scan takes for a secret.
+func FuzzPatch(f *testing.F) {
+	f.Add([]byte("- {op: add, path: /spec/containers/0/env/-, value: {name: A, value: b}}\n"))
+	f.Add([]byte("spec:\n  $setElementOrder/volumes: [{name: a}]\n  volumes: [{name: a, $patch: delete}]\n"))
+	scanner := NewScanner()
+	f.Fuzz(func(t *testing.T, in []byte) {
+		for _, mask := range []func([]byte) bool{ManifestPatch, ConfigPatch} {
+			out := bytes.Clone(in)
+			mask(out)
+			if err := alarm(scanner, out); err != nil || !slices.Equal(lineStarts(in), lineStarts(out)) {
+				t.Fatalf("%q became %q: %v", in, out, err)
+			}
+		}
+	})
 }

@@ -163,6 +163,10 @@ func (g *garden) kubernetes() {
 		"  - kms:\n      name: k\n      endpoint: unix:///run/kms.sock?"+g.one("L21 endpoint of a KMS")+"\n  - identity: {}\n")
 	g.write(dir+"pki/encryption.yaml", "kind: EncryptionConfiguration\nresources:\n- resources: [secrets]\n  providers:\n  - aescbc:\n      keys:\n"+g.quoted("L21 encryption keys among certificates", "      - name: key#\n        secret: %s"))
 	g.write(dir+"encryption.yaml", "kind: EncryptionConfiguration\n\tx\n"+g.lines("L21 encryption configuration that does not parse", "  secret: "))
+	g.write(dir+"patches/etcd.yaml", "spec:\n  containers:\n  - name: etcd\n    env:\n"+g.quoted("variables in a patch", "    - {name: V#, value: %s}"))
+	g.write(dir+"patches/kube-apiserver+json.yaml", g.quoted("arguments in a JSON patch", "- {op: add, path: /spec/containers/0/command/-, value: %s}")+
+		g.quoted("variables in a JSON patch", "- {op: replace, path: /spec/containers/0/env/#/value, value: %s}"))
+	g.write(dir+"patches/kubeletconfiguration+merge.yaml", "staticPodURLHeader:\n"+g.quoted("headers in the kubelet's patch", "  H#: [%s]"))
 	g.write(dir+"tokens.csv", g.each("L22 token file", func(_ int, text string) string { return text + ",user,uid\n" }))
 	g.write(dir+"admission.yaml", "apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\nplugins:\n- name: X\n  configuration:\n"+g.quoted("L22 admission configuration", "    p#: %s"))
 	g.write(dir+"cloud.conf", "[Global]\n"+g.lines("L24 cloud.conf", "password="))

@@ -301,3 +301,11 @@ func story(t *testing.T, now string, in ...string) []string {
 	}
 	return lines
 }
+
+func TestTheSnapshotOfAnUnpackedBundleIsNoBackup(t *testing.T) {
+	dir := t.TempDir()
+	unpack(t, "../../testdata/corpus/untouched-one/cp1.tar.zst", dir)
+	if found := findings(reportOf(t, dir, "--rules", "RST106"), "RST106"); len(found) != 1 || !strings.HasPrefix(found[0].Message, "No etcd backup") {
+		t.Errorf("%+v", found)
+	}
+}

@@ -52,6 +52,7 @@ func TestABundleHasThePatches(t *testing.T) {
 		"invalid":       {"etc/kubernetes/patches/etcd.yaml", "spec: [\n", report.Fail, report.Fail},
 		"no patch":      {"etc/kubernetes/patches/notes.txt", "spec: [\n", report.Pass, report.Pass},
 		"masked amount": {"etc/kubernetes/patches/etcd.yaml", "spec: {overhead: {memory: 100Mi}}\n", report.Pass, report.Unknown},
+		"not maskable":  {"etc/kubernetes/patches/etcd.yaml", "%YAML 1.1\n---\nspec: {priority: 1}\n", report.Pass, report.Unknown},
 		"anchor":        {"etc/kubernetes/patches/etcd.yaml", "metadata: {labels: {a: &v one, b: *v}}\n", report.Unknown, report.Unknown},
 	} {
 		root := patchedNode(t, c.file, c.text)

@@ -39,7 +39,14 @@ var _ = Rules.Add(&analyze.Rule{
 
 func backupAge(p *analyze.Pass) error {
 	now, dated := p.AsOf(nil)
-	files := append(saved(p), backups(p)...)
+	live, files := members(p), []member(nil)
+	for _, m := range append(saved(p), backups(p)...) {
+		if m.db.Streamed() {
+			live = append(live, m)
+		} else {
+			files = append(files, m)
+		}
+	}
 	at, newest, ref := lastWritten(slices.DeleteFunc(slices.Clone(files), func(m member) bool { return !usable(m) }))
 	if newest.IsZero() {
 		at, newest, ref = lastWritten(files)
@@ -49,7 +56,7 @@ func backupAge(p *analyze.Pass) error {
 		sev = report.High
 	}
 	if newest.IsZero() {
-		for _, m := range members(p) {
+		for _, m := range live {
 			p.Report(analyze.Finding{Node: m.node, Subject: "backup", Severity: sev, Confidence: report.Possible,
 				Text:     "No etcd backup was found in the input. Backups that are stored elsewhere were not checked.",
 				Evidence: []analyze.Evidence{analyze.See(m.db.Ref(), "the live database, not a backup")}})
@@ -64,7 +71,7 @@ func backupAge(p *analyze.Pass) error {
 	}
 	text := msg.Sprintf("The newest etcd snapshot contains data up to %s.", bundle.FormatTime(newest))
 	if dated {
-		text = msg.Sprintf("The newest etcd snapshot is %s old, with data up to %s.", msg.Duration(now.Sub(newest)), bundle.FormatTime(newest))
+		text = msg.Sprintf("The newest etcd snapshot is %s old, with data up to %s.", msg.Duration(max(0, now.Sub(newest))), bundle.FormatTime(newest))
 	}
 	state, flawless := restorable(at.s)
 	text = msg.Sentences(text, state)
