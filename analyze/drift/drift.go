@@ -37,6 +37,12 @@ type Component struct {
 	Want    *corev1.Pod
 	Edits   []render.Change
 	Patched []*bundle.File // files of a patches directory for this component
+	// Pending are the differences that come from those patches and from no edit: the manifest does not have them yet.
+	Pending []render.Change
+	// Untried are the fields of Target that no rule vouches for: a patch sets them, and the manifest does not have them yet.
+	Untried []string
+	// Pinned is the image to which a patch holds the component in Target, or "" if it has the version that kubeadm chose.
+	Pinned string
 	// Unpatched says why Want and Target lack those patches: a *PatchError, or that the input does not have them whole.
 	Unpatched error
 	// Rewrites are the changes that an upgrade to the target makes, edits
@@ -108,6 +114,7 @@ var OnNode = &analyze.Fact[*Node]{
 				d.Target = d.written(t.Minor, "v"+t.String(), cfg, h)
 				if d.Target != nil {
 					d.Rewrites = render.Compare(&pod.Pod, pod.Main(), flagsOf(pod), d.Target)
+					d.comparePatched(render.Pods(t.Minor, "v"+t.String(), &cfg.ClusterConfiguration, h)[name])
 				}
 			}
 			out.Components = append(out.Components, d)
@@ -245,6 +252,9 @@ func (c *Component) compare(cfg *kubeadm.Config, h render.Host) {
 		if c.Want == nil || len(edits) <= len(c.Edits) {
 			c.Minor, c.Want, c.Edits = m, want, edits
 		}
+	}
+	if c.Want != nil && len(c.Patched) > 0 {
+		c.setPendingApart(render.Compare(&c.Pod.Pod, c.Pod.Main(), flagsOf(c.Pod), render.Pods(c.Minor, "", &cfg.ClusterConfiguration, h)[c.Name], others...))
 	}
 }
 

@@ -25,6 +25,7 @@ import (
 type KubeletChange struct {
 	Now, After *kubelet.Config
 	Changes    []render.Change // by field, such as evictionHard.memory.available
+	Untried    []string        // fields that a patch sets, and that the file does not have yet
 	BadPatch   *PatchError     // nil unless the upgrade fails on one. After is then Now.
 }
 
@@ -46,6 +47,7 @@ var Kubelet = &analyze.Fact[*KubeletChange]{
 		if now.Main().Ref("").Origin != kubelet.ConfigPath { // the only file that kubeadm writes
 			return out, nil
 		}
+		plain := fieldsOf(stored)
 		if stored, err = patchedKubelet(stored, patchesOf(c.Node(), distro.KubeletPatch)); errors.As(err, &out.BadPatch) {
 			return out, nil
 		} else if err != nil {
@@ -57,6 +59,9 @@ var Kubelet = &analyze.Fact[*KubeletChange]{
 		}
 		out.After = after
 		have, want := fieldsOf(now.Main()), fieldsOf(stored)
+		for _, pointer := range untried(have, plain, want) {
+			out.Untried = append(out.Untried, strings.ReplaceAll(pointer[1:], "/", "."))
+		}
 		if err := applyInstance(c.Node(), want); err != nil {
 			return nil, err
 		}

@@ -86,7 +86,7 @@ func applyPatches(doc []byte, files []*bundle.File, schema any) ([]byte, error) 
 			if patch, err = d.JSON(); err == nil {
 				doc, err = applyPatch(doc, patch, kind, schema)
 			}
-			if err != nil && bundle.ReasonOf(hidden) == bundle.Redacted {
+			if tests := kind == "json" && bytes.Contains(patch, []byte(`"op":"test"`)); (err != nil || tests) && bundle.ReasonOf(hidden) == bundle.Redacted {
 				return nil, hidden
 			} else if err != nil {
 				return nil, &PatchError{f, err}
@@ -136,6 +136,9 @@ func patchedPod(pod *corev1.Pod, files []*bundle.File) (*corev1.Pod, error) {
 	i := slices.IndexFunc(all, func(c corev1.Container) bool { return c.Name == pod.Name })
 	if i < 0 || len(all[i].Command) == 0 {
 		return nil, &PatchError{files[len(files)-1], errors.New("it removes the container or the command of " + pod.Name)}
+	}
+	if j := slices.IndexFunc(all, func(c corev1.Container) bool { return c.Image == "" }); j >= 0 {
+		return nil, &PatchError{files[len(files)-1], fmt.Errorf("it leaves the container %q without an image, which the kubelet refuses", all[j].Name)}
 	}
 	all[0], all[i] = all[i], all[0]
 	return out, nil

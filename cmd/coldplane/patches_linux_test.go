@@ -46,13 +46,14 @@ func TestABundleHasThePatches(t *testing.T) {
 		file, text       string
 		onNode, inBundle report.Outcome
 	}{
-		"harmless":      {"etc/kubernetes/patches/etcd.yaml", "spec: {containers: [{name: etcd, env: [{name: PIN, value: hunter}]}]}\n", report.Pass, report.Pass},
+		"harmless":      {"etc/kubernetes/patches/etcd.yaml", "metadata: {annotations: {note: hunter}}\n", report.Pass, report.Pass},
+		"masked test":   {"etc/kubernetes/patches/etcd+json.yaml", "- {op: add, path: /metadata/annotations/a, value: hunter}\n- {op: test, path: /metadata/annotations/a, value: farmer}\n", report.Fail, report.Unknown},
 		"removed flag":  {"root/patches/kube-apiserver+json.yaml", removedFlag, report.Fail, report.Fail},
 		"directive":     {"etc/kubeadm/patches/etcd.yaml", "spec: {containers: [{name: etcd, $patch: delete}]}\n", report.Fail, report.Fail},
 		"invalid":       {"etc/kubernetes/patches/etcd.yaml", "spec: [\n", report.Fail, report.Fail},
 		"no patch":      {"etc/kubernetes/patches/notes.txt", "spec: [\n", report.Pass, report.Pass},
-		"masked amount": {"etc/kubernetes/patches/etcd.yaml", "spec: {overhead: {memory: 100Mi}}\n", report.Pass, report.Unknown},
-		"not maskable":  {"etc/kubernetes/patches/etcd.yaml", "%YAML 1.1\n---\nspec: {priority: 1}\n", report.Pass, report.Unknown},
+		"masked amount": {"etc/kubernetes/patches/etcd.yaml", "spec: {overhead: {memory: 100Mi}}\n", report.Unknown, report.Unknown},
+		"not maskable":  {"etc/kubernetes/patches/etcd.yaml", "%YAML 1.1\n---\nmetadata: {labels: {a: b}}\n", report.Pass, report.Unknown},
 		"anchor":        {"etc/kubernetes/patches/etcd.yaml", "metadata: {labels: {a: &v one, b: *v}}\n", report.Unknown, report.Unknown},
 	} {
 		root := patchedNode(t, c.file, c.text)

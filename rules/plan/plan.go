@@ -128,6 +128,9 @@ func (p *planner) first() {
 	}
 	add(msg.Text("Back up the certificates, kubeconfigs and manifests of every control-plane node to another machine."), "tar -C / -czf /root/etc-kubernetes.tgz etc/kubernetes")
 	add(msg.Text("Check that no certificate expires during the upgrade window."), "kubeadm certs check-expiration")
+	if len(ids(p.r.Findings, "UPG505")) > 0 {
+		add(msg.Text("Resolve what UPG505 names, or a drain will wait without end. Relax the budget or add replicas, and move or delete pods that have no controller."), "kubectl get poddisruptionbudgets -A")
+	}
 	if unseen := p.unseenWorkers(); len(unseen) > 0 && p.from.Minor < 35 && p.target.Minor >= 35 {
 		add(msg.Sprintf("Check that this prints cgroup2fs on the workers that were not collected: %s. With cgroup v1, the new kubelet starts only if failCgroupV1 is false.", msg.List(unseen, 10)), "stat -fc %T /sys/fs/cgroup")
 	}

@@ -82,6 +82,7 @@ func unknownFlags(p *analyze.Pass) error {
 	}
 	requiredFlags(p, versions)
 	conflictingFlags(p)
+	shadowedVariables(p)
 	badServices(p)
 	named := badConfigs(p, versions)
 	unknown := map[string]bool{}

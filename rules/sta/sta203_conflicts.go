@@ -1,6 +1,7 @@
 package sta
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -48,5 +49,28 @@ func conflictingFlags(p *analyze.Pass) {
 			})
 			break
 		}
+	}
+}
+
+// shadowedVariables reports an etcd that gets a setting both as a flag and as a variable, at which it exits (etcd pkg/flags/flag.go).
+func shadowedVariables(p *analyze.Pass) {
+	m, err := staticpod.Manifests.Try(p, p.Node())
+	if err != nil || m.Component(staticpod.Etcd) == nil || m.Component(staticpod.Etcd).Main() < 0 || m.Component(staticpod.Etcd).Scripted() {
+		return
+	}
+	pod := m.Component(staticpod.Etcd)
+	for i, variable := range pod.Spec.Containers[pod.Main()].Env {
+		name, isSetting := strings.CutPrefix(variable.Name, "ETCD_")
+		flag, isFlag := pod.Flag(strings.ToLower(strings.ReplaceAll(name, "_", "-")))
+		if !isSetting || !isFlag || variable.Value == "" {
+			continue
+		}
+		at := pod.Ref(fmt.Sprintf("/spec/containers/%d/env/%d", pod.Main(), i))
+		p.Report(analyze.Finding{
+			Subject: "etcd " + variable.Name, Severity: report.High, Component: report.ComponentName(staticpod.Etcd), Reason: reason.InvalidFlagValue,
+			Text:     msg.Sprintf("etcd cannot start with both --%s and the variable %s.", flag.Name, variable.Name),
+			Evidence: []analyze.Evidence{analyze.See(at, variable.Name), analyze.Context(flag.Ref, flag.Text())},
+			Defect:   defect.Misconfigured{At: at, Edit: msg.Sprintf("Remove the variable %s.", variable.Name)},
+		})
 	}
 }

@@ -51,6 +51,7 @@ func handEdits(p *analyze.Pass) error {
 		return p.NotApplicable("no kubeadm manifest on this node")
 	}
 	for _, c := range d.Components {
+		harmfulPatch(p, c)
 		var edits []render.Change
 		for _, e := range c.Edits {
 			if !drift.Skip(c.Name, e) {
@@ -64,7 +65,7 @@ func handEdits(p *analyze.Pass) error {
 			p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, c.Name+" is started by a script, so its flags are not in the manifest")
 			continue
 		}
-		breaks := func(e render.Change) bool { return c.Breaks(e) || drift.LosesGuard(e) || overQuota(p, c, e) }
+		breaks := func(e render.Change) bool { return forbidden(p, c, e) }
 		if c.Unpatched != nil {
 			p.Unknown(bundle.KindFiles, p.Node(), bundle.Undecided, c.Name+": the differences may come from a patch that could not be applied: "+c.Unpatched.Error())
 			continue
@@ -79,6 +80,23 @@ func handEdits(p *analyze.Pass) error {
 		p.Report(f)
 	}
 	return nil
+}
+
+// forbidden reports a change of the manifest that an upgrade must not make.
+func forbidden(p *analyze.Pass, c *drift.Component, e render.Change) bool {
+	return c.Breaks(e) || drift.LosesGuard(e) || overQuota(p, c, e)
+}
+
+// harmfulPatch reports to an audit the first grave change that a patch will make.
+func harmfulPatch(p *analyze.Pass, c *drift.Component) {
+	i := slices.IndexFunc(c.Pending, func(e render.Change) bool { return forbidden(p, c, e) })
+	if i < 0 || p.Target() == "" {
+		return
+	}
+	e := c.Pending[i]
+	p.Report(analyze.Finding{Subject: c.Name + " patch", Severity: report.Critical, Fix: []report.Step{{Text: "Correct or remove the patch."}},
+		Text:     msg.Sprintf("The upgrade will apply a patch to %s with which %s.", c.Pod.File().Name(), e.Message()),
+		Evidence: []analyze.Evidence{analyze.See(c.Patched[len(c.Patched)-1].Ref(), excerptOf(e)), analyze.Context(c.Pod.Ref(e.Pointer), e.Item+" = "+e.Have)}})
 }
 
 // overQuota reports whether the database is already larger than the quota that the upgrade restores.

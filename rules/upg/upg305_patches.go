@@ -2,9 +2,12 @@ package upg
 
 import (
 	"errors"
+	"fmt"
 
 	"coldplane/analyze"
 	"coldplane/analyze/drift"
+	"coldplane/analyze/running"
+	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -18,10 +21,14 @@ func patches(p *analyze.Pass, n *bundle.Node) {
 	var failed []error
 	if k, err := drift.Kubelet.Try(p, n); err == nil && k.BadPatch != nil {
 		failed = append(failed, k.BadPatch)
+	} else if err == nil {
+		untried(p, n, running.Kubelet, k.Untried)
 	}
 	if d, err := drift.OnNode.Try(p, n); err == nil {
 		for _, c := range d.Components {
 			failed = append(failed, c.Unpatched)
+			untried(p, n, c.Name, c.Untried)
+			pinned(p, n, c)
 		}
 	}
 	for _, err := range failed {
@@ -31,5 +38,21 @@ func patches(p *analyze.Pass, n *bundle.Node) {
 		} else if err != nil {
 			p.Unknown(bundle.KindFiles, n, bundle.Undecided, "a patch cannot be applied to this copy; run the audit on the node: "+err.Error())
 		}
+	}
+}
+
+// untried leaves the rule open for the fields that a patch will change. A patch can set any field, and the rules know only some.
+func untried(p *analyze.Pass, n *bundle.Node, component string, fields []string) {
+	if len(fields) > 0 {
+		p.Unknown(bundle.KindManifests, n, bundle.Undecided, fmt.Sprintf("a patch in %s changes %s of %s, which has not run that way; put it into effect or remove it before the upgrade",
+			drift.PatchDir(n), msg.List(fields, 3), component))
+	}
+}
+
+// pinned reports a patch that keeps a component of Kubernetes from getting the new version.
+func pinned(p *analyze.Pass, n *bundle.Node, c *drift.Component) {
+	if c.Pinned != "" && c.Name != staticpod.Etcd {
+		p.Report(analyze.Finding{Node: n, Subject: "image of " + c.Name, Severity: report.Critical, Evidence: []analyze.Evidence{analyze.See(c.Patched[len(c.Patched)-1].Ref(), c.Pinned)},
+			Text: msg.Sprintf("A patch holds %s to the image %s, so the upgrade does not give it the new version.", c.Name, c.Pinned), Fix: steps(report.Step{Text: "Correct or remove the patch."})})
 	}
 }

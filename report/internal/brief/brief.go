@@ -217,14 +217,21 @@ func (b *Brief) audit(r *report.Report, say *words.Words) {
 		b.Next = say.T("Next: Run sudo coldplane collect on each of these nodes, and audit all bundles together.")
 		return
 	}
-	for _, id := range slices.Concat(p.Blockers, bySeverity(r, p.Warnings)) {
-		if f := r.Find(id); f != nil {
-			b.Next = next(r, f, say)
+	for _, x := range r.Results {
+		if p.State == report.PlanUnknown && slices.Contains(p.Open, x.Rule) && len(x.Gaps) > 0 && x.Gaps[0].Reason == string(bundle.Undecided) {
+			b.Next = say.T("%s was skipped: %s.", x.Rule, x.Gaps[0].Detail)
 			return
 		}
 	}
 	if p.State == report.PlanUnknown && len(r.Verdict.Collect) > 0 {
 		b.Next = say.T("Next: %s", say.T("Collect %s.", r.Verdict.Collect[0].What))
+		return
+	}
+	for _, id := range slices.Concat(p.Blockers, bySeverity(r, p.Warnings)) {
+		if f := r.Find(id); f != nil {
+			b.Next = next(r, f, say)
+			return
+		}
 	}
 }
 

@@ -220,6 +220,7 @@
 "No ongoing incident found on %s": "%s에 진행 중인 장애가 없습니다"
 "No problems found on %s": "%s에서 문제를 찾지 못했습니다"
 "The control plane is not healthy, and the cause was not found": "컨트롤 플레인이 정상이 아니며 원인을 찾지 못했습니다"
+"%s was skipped: %s.": "%s 검사를 건너뛰었습니다: %s."
 "Next: Collect more evidence.": "다음 조치: 증거를 더 수집하십시오."
 "Collect %s.": "다음을 수집하십시오: %s."
 "Possible causes": "가능한 원인"

@@ -1,0 +1,103 @@
+package drift
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"coldplane/analyze/kubeadm/render"
+)
+
+// untried returns the fields that a patch sets or removes, and that the present settings have otherwise.
+func untried(now, plain, patched map[string]string) (fields []string) {
+	all := maps.Clone(plain)
+	maps.Copy(all, patched)
+	for _, field := range slices.Sorted(maps.Keys(all)) {
+		if patched[field] != plain[field] && patched[field] != now[field] {
+			fields = append(fields, field)
+		}
+	}
+	return fields
+}
+
+// untriedInPod is untried for a static pod. It leaves out new labels and annotations, which do nothing, and the
+// component's flags, which the rules judge as they do those of kubeadm-config.
+func untriedInPod(now, plain, patched *corev1.Pod) []string {
+	before, own := podFields(plain), "spec.containers["+plain.Name+"]."
+	return slices.DeleteFunc(untried(podFields(now), before, podFields(patched)), func(field string) bool {
+		note := strings.HasPrefix(field, "metadata.labels.") || strings.HasPrefix(field, "metadata.annotations.")
+		return note && before[field] == "" || strings.HasPrefix(field, own+"command[-") || strings.HasPrefix(field, own+"args[-")
+	})
+}
+
+// podFields returns a pod's values by field, such as spec.volumes[etcd-data].hostPath.path.
+func podFields(pod *corev1.Pod) map[string]string {
+	fields := map[string]string{}
+	var walk func(field string, value any)
+	walk = func(field string, value any) {
+		switch v := value.(type) {
+		case nil:
+		case map[string]any:
+			for key, child := range v {
+				walk(strings.TrimPrefix(field+"."+key, "."), child)
+			}
+		case []any:
+			for i, item := range v {
+				walk(field+"["+itemKey(item, i)+"]", item)
+			}
+		default:
+			fields[field] = fmt.Sprint(v)
+		}
+	}
+	var root any
+	doc, _ := json.Marshal(pod) // a Pod always encodes
+	if json.Unmarshal(doc, &root) == nil {
+		walk("", root)
+	}
+	return fields
+}
+
+// itemKey tells a list's items apart whatever their order. It holds no value of an argument, which may be a secret.
+func itemKey(item any, index int) string {
+	switch v := item.(type) {
+	case string:
+		if name, _, _ := strings.Cut(v, "="); strings.HasPrefix(name, "-") {
+			return name
+		}
+	case map[string]any:
+		for _, key := range []string{"mountPath", "name", "ip"} {
+			if name, ok := v[key].(string); ok {
+				return name
+			}
+		}
+	}
+	return fmt.Sprint(index)
+}
+
+// comparePatched sets Untried and Pinned. plain is Target without the patches.
+func (c *Component) comparePatched(plain *corev1.Pod) {
+	if len(c.Patched) == 0 {
+		return
+	}
+	c.Untried = untriedInPod(&c.Pod.Pod, plain, c.Target)
+	if c.Pod.Rewritten(c.Target).ImageTag() != c.Pod.Rewritten(plain).ImageTag() {
+		c.Pinned = c.Target.Spec.Containers[0].Image
+	}
+}
+
+// setPendingApart moves to Pending the edits that the manifest does not have against the pod without patches.
+func (c *Component) setPendingApart(unpatched []render.Change) {
+	edits := c.Edits
+	c.Edits = nil
+	for _, e := range edits {
+		if slices.ContainsFunc(unpatched, func(u render.Change) bool { return u.Item == e.Item }) {
+			c.Edits = append(c.Edits, e)
+		} else {
+			c.Pending = append(c.Pending, e)
+		}
+	}
+}
