@@ -230,9 +230,9 @@ golden: build
 	{ test -e $$b || ../../$(BIN) collect --root ../incident/nodes/cp1 -o $$b; } && \
 	{ test -e $$r || ../../$(BIN) analyze $$b --as-of $(AS_OF) --fail-on none -o json --out $$r; } && ls -l $$b $$r
 
-# Pages generated from the code; CI fails when they are stale.
+# Pages generated from the code, and the output in the manual; CI fails when they are stale.
 docs:
-	COLDPLANE_DOCS=write $(GO) test -count=1 -run '^TestDocs$$' ./cmd/coldplane
+	COLDPLANE_DOCS=write $(GO) test -count=1 -run '^TestDocs(Output)?$$' ./cmd/coldplane
 
 # The messages that have no Korean yet.
 .PHONY: untranslated
@@ -257,7 +257,7 @@ sample:
 size: build
 	@ls -l $(BIN) | awk '{print $$5, "bytes (budget 70000000)"; exit ($$5 > 70000000)}'
 
-# Binaries, SBOMs, packages, archives and images, into dist. docs/install.md explains the variables.
+# Binaries, SBOMs, packages, archives and images, into dist. docs/reference/releases.md explains the variables.
 PLATFORMS   ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 IMAGE       ?= registry.example/coldplane
 MAINTAINER  ?= unspecified

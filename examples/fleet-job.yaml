@@ -1,4 +1,4 @@
-# Analyzes every cluster under an S3 prefix, in three shards (see docs/fleet.md).
+# Analyzes every cluster under an S3 prefix, in three shards (see docs/reference/fleet.md).
 # Put the S3 settings in a Secret, change the two locations in args, and apply:
 #
 #   kubectl create secret generic coldplane-s3 \

@@ -26,7 +26,6 @@ func TestDocs(t *testing.T) {
 	}
 	writeCLI(t, filepath.Join(docs, "cli"))
 	writeRules(t, filepath.Join(docs, "rules"))
-	excerpt(t, "../../README.md", docs == "../../docs")
 	for _, f := range []string{"cli/coldplane_analyze.md", "cli/coldplane_render.md", "rules/README.md", "rules/DIR.md"} {
 		if fi, err := os.Stat(filepath.Join(docs, f)); err != nil || fi.Size() < 300 {
 			t.Errorf("%s was not made: %v", f, err)
@@ -114,36 +113,6 @@ func writeRules(t *testing.T, dir string) {
 	empty(t, dir)
 	for name, text := range rules.Pages(rules.All()) {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-}
-
-// excerpt puts the beginning of the demo's report into the README.
-func excerpt(t *testing.T, readme string, write bool) {
-	t.Helper()
-	const begin, end = "<!-- excerpt: written by make docs -->\n", "<!-- end of excerpt -->\n"
-	bundles, _ := filepath.Glob("../../testdata/demo/*.tar.zst")
-	code, out, errs := command(t, append([]string{"analyze", "--fail-on", "none"}, bundles...)...)
-	if code != exitOK {
-		t.Fatalf("exit %d: %s", code, errs)
-	}
-	out, _, ok := strings.Cut(out, "\n  2. ")
-	if !ok {
-		t.Fatal("the report has no second step")
-	}
-	b, err := os.ReadFile(readme)
-	if err != nil {
-		t.Fatal(err)
-	}
-	head, rest, ok1 := strings.Cut(string(b), begin)
-	_, tail, ok2 := strings.Cut(rest, end)
-	if !ok1 || !ok2 {
-		t.Fatal("the README has no place for the excerpt")
-	}
-	if write {
-		text := head + begin + "```\n" + out + "\n  …\n```\n" + end + tail
-		if err := os.WriteFile(readme, []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}

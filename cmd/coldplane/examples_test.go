@@ -65,7 +65,7 @@ var call = regexp.MustCompile("(?m)(?:^|[\\s/'`])coldplane ([a-z][^|&;<>#`')\n]*
 // examples names a command and flags that exist.
 func TestCommandLines(t *testing.T) {
 	var files []string
-	for _, pattern := range []string{"../../README.md", "../../docs/*.md", "../../docs/rules/*.md", examplesDir + "/*.*"} {
+	for _, pattern := range []string{"../../README.md", "../../docs/*.md", "../../docs/guides/*.md", "../../docs/reference/*.md", "../../docs/rules/*.md", examplesDir + "/*.*"} {
 		fs, err := filepath.Glob(pattern)
 		if err != nil || len(fs) == 0 {
 			t.Fatalf("%s: %v", pattern, err)

@@ -135,7 +135,7 @@ func verdicts(t *testing.T, now string, in ...string) map[string]string {
 }
 
 // sameVerdicts compares two analyses; except says which rules may differ, and
-// how is in docs/security-reference.md.
+// how is in docs/reference/security.md.
 func sameVerdicts(t *testing.T, what string, a, b map[string]string, except func(id, x, y string) bool) {
 	t.Helper()
 	if len(a) == 0 {

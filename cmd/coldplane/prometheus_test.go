@@ -146,7 +146,7 @@ func TestPrometheusAlerts(t *testing.T) {
 // The alerts and the documentation name only metrics that exist, and the documentation names all.
 func TestPrometheusNames(t *testing.T) {
 	name := regexp.MustCompile(`coldplane_[a-z_]+`)
-	defined, docs := string(readFile(t, "../../internal/metrics/gauges.go")), string(readFile(t, "../../docs/reports.md"))
+	defined, docs := string(readFile(t, "../../internal/metrics/gauges.go")), string(readFile(t, "../../docs/reference/reports.md"))
 	for _, n := range name.FindAllString(docs+string(readFile(t, examplesDir+"/coldplane-alerts.yaml")), -1) {
 		if !strings.Contains(defined, `"`+n+`"`) {
 			t.Errorf("there is no metric %s", n)
@@ -154,7 +154,7 @@ func TestPrometheusNames(t *testing.T) {
 	}
 	for _, n := range name.FindAllString(defined, -1) {
 		if !strings.Contains(docs, "`"+n+"`") {
-			t.Errorf("docs/reports.md lacks %s", n)
+			t.Errorf("docs/reference/reports.md lacks %s", n)
 		}
 	}
 }

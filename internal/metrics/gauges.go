@@ -1,6 +1,6 @@
 package metrics
 
-// The metrics. docs/reports.md lists them, and alert rules depend on their names and labels.
+// The metrics. docs/reference/reports.md lists them, and alert rules depend on their names and labels.
 var (
 	evidenceTime = gauge{"coldplane_evidence_timestamp_seconds", "Unix time that the evidence is from. Of several nodes, the one collected first.", nil}
 	controlPlane = gauge{"coldplane_control_plane_state", "1 for the state of the control plane. Absent if it is unknown.", []string{"state"}}

@@ -18,7 +18,7 @@ func TestEveryPlanHasAScenarioAndIsDocumented(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile("../../../docs/recovery.md")
+	page, err := os.ReadFile("../../../docs/reference/recovery.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +42,7 @@ func TestEveryPlanHasAScenarioAndIsDocumented(t *testing.T) {
 			t.Errorf("no scenario in lab/scenarios runs the plan %s", p.name)
 		}
 		if !strings.Contains(string(page), "| `"+p.name+"` |") {
-			t.Errorf("docs/recovery.md does not list the plan %s", p.name)
+			t.Errorf("docs/reference/recovery.md does not list the plan %s", p.name)
 		}
 	}
 }

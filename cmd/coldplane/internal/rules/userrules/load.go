@@ -1,7 +1,7 @@
 // Package userrules reads custom rules from YAML files, and tests them with the cases beside them.
 //
 // A file becomes an ordinary analyze.Rule. It either looks for a log signature, or evaluates
-// a CEL expression for each item of a view of the facts. docs/custom-rules.md is the reference.
+// a CEL expression for each item of a view of the facts. docs/reference/custom-rules.md is the reference.
 package userrules
 
 import (

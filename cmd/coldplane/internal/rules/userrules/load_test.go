@@ -143,7 +143,7 @@ func TestExamples(t *testing.T) { runCases(t, "../../../../../examples/rules") }
 
 // TestManual runs the quick start, and holds that the reference is complete.
 func TestManual(t *testing.T) {
-	b, err := os.ReadFile("../../../../../docs/custom-rules.md")
+	b, err := os.ReadFile("../../../../../docs/reference/custom-rules.md")
 	if err != nil {
 		t.Fatal(err)
 	}
