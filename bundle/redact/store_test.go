@@ -322,7 +322,7 @@ func TestTrailer(t *testing.T) {
 
 // Contract: whatever happens to the file, no canary gets out, nothing panics, and
 // what is written has the source's length.
-func TestDamagedStoreLeaksNothing(t *testing.T) {
+func TestSlowDamagedStoreLeaksNothing(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "db")
 	canaries := writeStore(t, path, 6)
 	src, err := os.ReadFile(path)

@@ -121,7 +121,7 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 	if err := f.enter(e, g, reads, append(targets, f.anon.mapTo)...); err != nil {
 		return err
 	}
-	paceGC()
+	e.paceGC()
 	from := f.source.options(e, g)
 	from.Digest, from.Progress = !f.noDigest, show.input
 	set, err := bundle.Open(ctx, inputs, from)

@@ -210,8 +210,10 @@ func runCollect(ctx context.Context, e *env, g *globals, f *collectFlags) error 
 	}
 	// Memory is what the node may lack. With a limit it took no more time, and a fifth
 	// less memory, than without.
-	debug.SetGCPercent(25)
-	defer debug.SetMemoryLimit(debug.SetMemoryLimit(30 << 20))
+	if e.alone {
+		debug.SetGCPercent(25)
+		defer debug.SetMemoryLimit(debug.SetMemoryLimit(30 << 20))
+	}
 	if f.low {
 		collect.LowPriority()
 	}

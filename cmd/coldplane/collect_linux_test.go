@@ -191,7 +191,7 @@ func TestSlowGivesWay(t *testing.T) {
 }
 
 // A small disk: the collection ends with an error, and nothing is left.
-func TestSmallDisk(t *testing.T) {
+func TestSlowSmallDisk(t *testing.T) {
 	bin, root := program(t), nodeTree(t, "cp1")
 	dir := t.TempDir()
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=2m"); err != nil {
@@ -222,7 +222,7 @@ func TestSmallDisk(t *testing.T) {
 }
 
 // Three nodes over the system's ssh, one of which fails.
-func TestNodesOverSSH(t *testing.T) {
+func TestSlowNodesOverSSH(t *testing.T) {
 	if _, err := exec.LookPath("sudo"); err != nil && os.Geteuid() != 0 {
 		testenv.Missing(t, "not root, and sudo, with which a collection over ssh becomes root, is not installed here")
 	}

@@ -71,7 +71,7 @@ metadata: {resourceVersion: "1"}
 
 // Wherever a file lies in an input, a check finds what it holds or the report lists it as not
 // read. An unrelated file takes no finding away.
-func TestNothingIsDroppedSilently(t *testing.T) {
+func TestSlowNothingIsDroppedSilently(t *testing.T) {
 	all := samples(t)
 	places := []string{"", "opt/x", "root", "saved", "saved/monday", "srv/backup", "home/ana"}
 	for seed := range uint64(60) {

@@ -112,7 +112,9 @@ func openStores(ctx context.Context, e *env, g *globals, f *storeFlags, inputs [
 	}
 	// The key table is most of the memory and holds no pointers: collecting often is
 	// cheap, and more than halves the peak.
-	debug.SetGCPercent(40)
+	if e.alone {
+		debug.SetGCPercent(40)
+	}
 	to, err := newTarget(f.out)
 	if err != nil {
 		return nil, err

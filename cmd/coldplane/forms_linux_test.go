@@ -48,8 +48,8 @@ func (c changed) holds(bundle string, texts map[string]bool) {
 	}
 }
 
-// TestBundleAnswersAsItsNode, in whatever form the node has its files.
-func TestBundleAnswersAsItsNode(t *testing.T) {
+// TestSlowBundleAnswersAsItsNode, in whatever form the node has its files.
+func TestSlowBundleAnswersAsItsNode(t *testing.T) {
 	const dataDir, crt = "--data-dir=/var/lib/etcd", "etc/kubernetes/pki/etcd/server.crt"
 	script := func(head, between string) func(changed) {
 		return func(c changed) {

@@ -19,7 +19,13 @@ func gcPercent(live, scannable uint64) int {
 }
 
 // paceGC applies gcPercent from now on.
-var paceGC = sync.OnceFunc(func() { repaceGC(struct{}{}) })
+func (e *env) paceGC() {
+	if e.alone {
+		startPacing()
+	}
+}
+
+var startPacing = sync.OnceFunc(func() { repaceGC(struct{}{}) })
 
 // repaceGC sets GOGC, and has itself called after the next collection.
 func repaceGC(struct{}) {

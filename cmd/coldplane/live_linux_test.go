@@ -56,7 +56,7 @@ func kubeadmNode(t *testing.T, root string, etcd url.URL) {
 // A running node: etcd with TLS and containerd with a pod, both real, and the
 // program on it as a user runs it, in a root of its own. The bundle is intact, and
 // what it says is what the node's own files say.
-func TestRunningNode(t *testing.T) {
+func TestSlowRunningNode(t *testing.T) {
 	if os.Geteuid() != 0 {
 		testenv.Missing(t, "a root of its own for the collection needs root")
 	}

@@ -161,7 +161,7 @@ func runLogs(ctx context.Context, e *env, g *globals, f *logsFlags, inputs []str
 	if err := f.enter(e, g, inputs, to, f.anon.mapTo); err != nil {
 		return err
 	}
-	paceGC()
+	e.paceGC()
 	set, err := f.open(ctx, e, g, inputs)
 	if err != nil {
 		return err

@@ -28,6 +28,7 @@ type env struct {
 	height   int // lines of it
 	root     bool
 	args     []string // the command line
+	alone    bool     // the command has the process to itself, so it may tune the garbage collector
 	plugin   bool     // started as kubectl coldplane
 
 	// child is set in a confined child; spawn starts one and is nil where commands
@@ -48,7 +49,7 @@ func main() {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), ends...)
 	e := &env{
-		in: os.Stdin, out: os.Stdout, err: os.Stderr, now: time.Now, getenv: os.Getenv,
+		in: os.Stdin, out: os.Stdout, err: os.Stderr, now: time.Now, getenv: os.Getenv, alone: true,
 		outTTY: term.IsTerminal(int(os.Stdout.Fd())), errTTY: term.IsTerminal(int(os.Stderr.Fd())),
 	}
 	if e.outTTY {

@@ -59,7 +59,7 @@ func plantedNode(t *testing.T, r *rand.Rand) (root string, cases []plant.Case, n
 	return root, cases, needed
 }
 
-func TestNoCommandShowsAPlantedSecret(t *testing.T) {
+func TestSlowNoCommandShowsAPlantedSecret(t *testing.T) {
 	root, cases, needed := plantedNode(t, rand.New(rand.NewPCG(55, 4)))
 	// check wants all that is needed from an output that has the whole logs.
 	check := func(what, output string, whole bool) {

@@ -137,7 +137,7 @@ func runRescue(ctx context.Context, e *env, g *globals, f *rescueFlags, inputs [
 	if err := f.enter(e, g, inputs, to); err != nil {
 		return err
 	}
-	paceGC()
+	e.paceGC()
 	set, err := bundle.Open(ctx, inputs, f.options(e, g))
 	if err != nil {
 		return err

@@ -69,7 +69,7 @@ func specFile(t *testing.T, spec string) string {
 	return path
 }
 
-func TestRescueRealDamage(t *testing.T) {
+func TestSlowRescueRealDamage(t *testing.T) {
 	inputs, _ := filepath.Glob(filepath.Join(testenv.Shared(t, "real"), "corrupt-0*.tar.zst"))
 	if len(inputs) < 7 {
 		t.Fatalf("only %v", inputs)

@@ -7,7 +7,7 @@ import (
 )
 
 // Each kind of damage to a single member, once.
-func TestRescueCampaign(t *testing.T) {
+func TestSlowRescueCampaignOnOneMember(t *testing.T) {
 	t.Parallel()
 	rescueCampaign(t, rescuecampaign.Campaign{Seed: 1, Count: 14, Members: []int{1}})
 }

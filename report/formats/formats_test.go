@@ -28,11 +28,11 @@ func options() []report.Options {
 	return []report.Options{{}, {Width: 80}, {Wide: true, Width: 200, Rules: docs}, {Lang: "ko", Rules: docs}}
 }
 
-// TestEveryFormat renders every report in every format and language. Whatever
+// TestSlowEveryFormat renders every report in every format and language. Whatever
 // the evidence holds, nothing comes out that acts on a terminal or that a CI
 // system takes for a command, the same report gives the same bytes, and the
 // machine forms can be read back.
-func TestEveryFormat(t *testing.T) {
+func TestSlowEveryFormat(t *testing.T) {
 	for name, render := range formats.All() {
 		for rname, r := range reports() {
 			for _, o := range options() {

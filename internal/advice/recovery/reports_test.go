@@ -55,7 +55,7 @@ func checkAdvice(t *testing.T, name string, asOf time.Time, inputs ...string) {
 }
 
 // A cluster of several nodes is also analyzed without each of them, and as each alone.
-func TestAdviceOnTestdata(t *testing.T) {
+func TestSlowAdviceOnTestdata(t *testing.T) {
 	for _, dir := range append(glob(t, testdata+"corpus/*"), testdata+"demo", testdata+"incident/nodes") {
 		if filepath.Ext(dir) != "" {
 			continue
@@ -72,7 +72,7 @@ func TestAdviceOnTestdata(t *testing.T) {
 	}
 }
 
-func TestAdviceOnSharedCases(t *testing.T) {
+func TestSlowAdviceOnSharedCases(t *testing.T) {
 	for _, dir := range []string{"advice", "cases", "faults", "field", "lab", "real", "threads"} {
 		for _, input := range glob(t, testenv.Shared(t, dir)+"/*") {
 			stem, archive := strings.CutSuffix(input, ".tar.zst")

@@ -64,9 +64,9 @@ func apply(t *testing.T, files map[string][]byte, line string) {
 	files[name] = []byte(text)
 }
 
-// TestMistakes runs every mistake on a default cluster with file times, where the answer must be right,
+// TestSlowMistakes runs every mistake on a default cluster with file times, where the answer must be right,
 // and on a customized one without times or kubeadm's configuration, where it may be missing but must not be wrong.
-func TestMistakes(t *testing.T) {
+func TestSlowMistakes(t *testing.T) {
 	table, err := os.ReadFile("testdata/mistakes.txt")
 	if err != nil {
 		t.Fatal(err)

@@ -43,7 +43,7 @@ var programmes = []programme{
 	{pkg: "bundle/redact", tests: "^TestDamageLeaksNoSecret$"},
 	{pkg: "cmd/coldplane", tests: "^TestSlowHostileInputs$"},
 	{pkg: "bundle/archive", tests: "^Test(FullDiskAtEveryWrite|DamageIsSeen)$"},
-	{pkg: "cmd/coldplane", tests: "^Test(SlowKilledCollections|SmallDisk|WritesNothingElse)$"},
+	{pkg: "cmd/coldplane", tests: "^Test(SlowKilledCollections|SlowSmallDisk|WritesNothingElse)$"},
 	{pkg: "cmd/coldplane", tests: "^Test(SlowNoSecretAnywhere|Confined|PolicyIsEnforced|Limits.*)$"},
 	{pkg: "collect", tests: "^TestDeniedFiles$", nobody: true},
 }
