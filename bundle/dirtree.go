@@ -24,7 +24,7 @@ type dirTree struct {
 	root   *os.Root
 	remote mountinfo.Mounts // they seem directories of which nothing is known
 	// dirs are the entries of the directories seen so far, by name. Every lookup passes through
-	// the same few, and os.Root opens each of their parents again.
+	// the same few, and os.Root opens each of their parents again. A name that does not exist has its error here.
 	dirs *sync.Map
 }
 
@@ -41,11 +41,17 @@ func (t dirTree) lstat(n string) (entry, error) {
 	} else if t.remote.Hold("/" + n) {
 		return entry{name: path.Base(n), mode: fs.ModeDir, uid: -1, gid: -1}, nil
 	}
-	if e, ok := t.dirs.Load(n); ok {
-		return e.(entry), nil
+	switch seen, _ := t.dirs.Load(n); seen := seen.(type) {
+	case entry:
+		return seen, nil
+	case error:
+		return entry{}, seen
 	}
 	fi, err := t.root.Lstat(name(n))
 	if err != nil {
+		if errors.Is(err, fs.ErrNotExist) {
+			t.dirs.Store(n, err)
+		}
 		return entry{}, err
 	}
 	e := infoEntry(fi)

@@ -64,10 +64,10 @@ func TestAuditReady(t *testing.T) {
 	}
 }
 
-// TestAuditFaults: what an upgrade stumbles over, each alone in a cluster that
+// TestSlowAuditFaults: what an upgrade stumbles over, each alone in a cluster that
 // is ready but for it. finds are "RULE severity node pattern"; other findings of
 // medium and above are not there.
-func TestAuditFaults(t *testing.T) {
+func TestSlowAuditFaults(t *testing.T) {
 	config := func(s *scene, old, new string) {
 		b := string(s.files["kubeadm-config.yaml"])
 		if !strings.Contains(b, old) {

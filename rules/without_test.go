@@ -15,8 +15,8 @@ import (
 	"coldplane/rules"
 )
 
-// TestWithoutOneFile: whatever is missing from a node, no rule breaks on it.
-func TestWithoutOneFile(t *testing.T) {
+// TestSlowWithoutOneFile: whatever is missing from a node, no rule breaks on it.
+func TestSlowWithoutOneFile(t *testing.T) {
 	whole := func() map[string][]byte {
 		files, err := analyzetest.Base("single")
 		if err != nil {

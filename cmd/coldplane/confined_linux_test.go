@@ -66,7 +66,7 @@ func tarOf(t *testing.T, dir, recipient string) string {
 	return name + ".age"
 }
 
-func TestConfined(t *testing.T) {
+func TestSlowConfined(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("commands are confined on Linux only")
 	}

@@ -15,7 +15,7 @@ import (
 
 // A bundle that lost its end has lost its manifest too, with the times of all files
 // and what was looked for, and perhaps the log of a later start.
-func TestCutBundleAccusesNobody(t *testing.T) {
+func TestSlowCutBundleAccusesNobody(t *testing.T) {
 	root := t.TempDir()
 	if err := os.CopyFS(root, os.DirFS(filepath.Join(sampleDir, "nodes/cp2"))); err != nil {
 		t.Fatal(err)

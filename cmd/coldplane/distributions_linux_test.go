@@ -326,7 +326,7 @@ func diagnose(t *testing.T, in string) (d diagnosis) {
 	return d
 }
 
-func TestDistributions(t *testing.T) {
+func TestSlowDistributions(t *testing.T) {
 	for _, c := range fakeDistributions {
 		for _, fault := range []struct{ name, expired, store, rule, fix string }{
 			{"certificate", c.expired, "version 3.5", "PKI101", c.fix},

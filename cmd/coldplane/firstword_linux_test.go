@@ -38,7 +38,7 @@ func TestFilesAlone(t *testing.T) {
 }
 
 // Real inputs on which a release had the first word wrong, in either direction.
-func TestFirstWord(t *testing.T) {
+func TestSlowFirstWord(t *testing.T) {
 	plans := t.TempDir()
 	unpack(t, testenv.Shared(t, "plans/roots.tar.zst"), plans)
 	shared := func(name string) string { return testenv.Shared(t, name+".tar.zst") }

@@ -116,9 +116,9 @@ func TestSlowBundleAnswersAsItsNode(t *testing.T) {
 
 func b64(s string) string { return base64.StdEncoding.EncodeToString([]byte(s)) }
 
-// TestKnownPasswordsLeaveLogs: a password goes even where nothing calls it one. What a Secret
+// TestSlowKnownPasswordsLeaveLogs: a password goes even where nothing calls it one. What a Secret
 // shares with the names of the cluster neither goes nor ends the collection.
-func TestKnownPasswordsLeaveLogs(t *testing.T) {
+func TestSlowKnownPasswordsLeaveLogs(t *testing.T) {
 	const uid, namespace = "6f1c2b9e-4d7a-4e3b-9a58-0c2d7e91b3f4", "payments-prod-eu-2026"
 	c := change(t)
 	c.write("root/.kube/config", "users:\n- name: a\n  user:\n    password: Winter26&Snow\n")

@@ -28,7 +28,7 @@ func typed(t *testing.T, line string) (code int, out, errs string) {
 	return command(t, strings.Fields(line)...)
 }
 
-func TestHabitSameResult(t *testing.T) {
+func TestSlowHabitSameResult(t *testing.T) {
 	inHabitsDir(t)
 	const each = "bundles/cp1.tar.zst bundles/cp2.tar.zst bundles/cp3.tar.zst"
 	for line, released := range map[string]string{

@@ -57,7 +57,7 @@ func TestLangFlagAndVariable(t *testing.T) {
 	}
 }
 
-func TestLangOfCommands(t *testing.T) {
+func TestSlowLangOfCommands(t *testing.T) {
 	incident, reports := filepath.Join(corpusDir, "certificates-expired"), t.TempDir()
 	saved := filepath.Join(reports, "c1.json")
 	_, stored, _ := command(t, "analyze", incident, "--target", "next", "-o", "json")

@@ -72,5 +72,5 @@ func TestLimitsAreNamed(t *testing.T) {
 	}
 }
 
-// tested are the limits that TestConfined reaches, in the program itself.
+// tested are the limits that TestSlowConfined reaches, in the program itself.
 var tested = map[string]bool{"memory": true, "cpu": true, "file": true}

@@ -33,7 +33,7 @@ func (c publicCase) names(f *report.Finding) bool {
 	})
 }
 
-func TestPublicIncidents(t *testing.T) {
+func TestSlowPublicIncidents(t *testing.T) {
 	files, err := filepath.Glob("../../testdata/public/*.txtar")
 	if err != nil || len(files) == 0 {
 		t.Fatal("no incidents", err)

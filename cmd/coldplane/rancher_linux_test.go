@@ -191,13 +191,13 @@ start) echo "systemctl $*"; cat "$ROOT"/etc/rancher/*/config.yaml.d/* 2>/dev/nul
 	return strings.ReplaceAll(string(out), root, ""), err == nil
 }
 
-func TestRancherRestoreOnAJoinedServer(t *testing.T) {
+func TestSlowRancherRestoreOnAJoinedServer(t *testing.T) {
 	c := rancherCluster(t, "rke2-restore")
 	expectText(t, c.plan(c.analyze()), `# on cp2\n[^#]*mv -T \S+/db/etcd [^#]*rke2 server --cluster-reset --cluster-reset-restore-path=\S+cp2-\d+ --etcd-s3=false --server= &&\n`+
 		`.*# on cp1\n[^#]*server: https://10\.0\.0\.12:9345[^#]*mv -T.*# on cp3\n[^#]*server: https://10\.0\.0\.12:9345`, "")
 }
 
-func TestRancherRestorePrefersTheFirstServer(t *testing.T) {
+func TestSlowRancherRestorePrefersTheFirstServer(t *testing.T) {
 	c := rancherCluster(t, "rke2-first")
 	expectText(t, c.plan(c.analyze()), `^Restore etcd from \S+cp1-\d+\n`, `--server=|config\.yaml\.d`)
 
@@ -214,7 +214,7 @@ func TestRancherRestorePrefersTheFirstServer(t *testing.T) {
 	}
 }
 
-func TestRancherVerifyPrintsNoCommands(t *testing.T) {
+func TestSlowRancherVerifyPrintsNoCommands(t *testing.T) {
 	c := rancherCluster(t, "rke2-first")
 	_, out, _ := command(t, "verify", c.glob("cp2/" + rke2Server + "db/snapshots/*")[0])
 	expectText(t, out, `coldplane\s+analyze.*https://docs\.rke2\.io/`, `systemctl|mv -T|etcdutl`)
@@ -225,7 +225,7 @@ func TestRancherVerifyPrintsNoCommands(t *testing.T) {
 	expectText(t, out, `restorable +not by RKE2`, `skip-hash-check`)
 }
 
-func TestRancherCompressedSnapshot(t *testing.T) {
+func TestSlowRancherCompressedSnapshot(t *testing.T) {
 	c := rancherCluster(t, "zip")
 	const want = `^Restore etcd from \S+\.zip\n.*unzip -p.*--cluster-reset-restore-path=/root/\S+/restore\.db `
 	expectText(t, c.plan(c.analyze()), want, "")
@@ -236,7 +236,7 @@ func TestRancherCompressedSnapshot(t *testing.T) {
 }
 
 // The first step stops the plan for whatever the restore would find out too late.
-func TestRancherRestorePreconditions(t *testing.T) {
+func TestSlowRancherRestorePreconditions(t *testing.T) {
 	const snapshot = "cp1/" + rke2Server + "db/snapshots/etcd-snapshot-new.zip"
 	const config = "cp1/etc/rancher/rke2/config.yaml"
 	for want, change := range map[string]func(rancherNodes){
@@ -264,7 +264,7 @@ func TestRancherRestorePreconditions(t *testing.T) {
 	}
 }
 
-func TestRancherPrefersAValidChecksum(t *testing.T) {
+func TestSlowRancherPrefersAValidChecksum(t *testing.T) {
 	c := rancherCluster(t, "rawcopy")
 	good := c.snapshotOf("secret")
 	for i := range 4 {
@@ -280,7 +280,7 @@ func TestRancherPrefersAValidChecksum(t *testing.T) {
 	c.refused("No snapshot on the servers has a checksum")
 }
 
-func TestRancherResetKeepsTheUnitsArguments(t *testing.T) {
+func TestSlowRancherResetKeepsTheUnitsArguments(t *testing.T) {
 	c := rancherCluster(t, "rawcopy")
 	expectText(t, c.plan(c.analyze()), `k3s server --cluster-reset [^\n]* --node-ip 10\.0\.0\.11 --node-name cp1 --secrets-encryption &&\n`, "")
 
@@ -303,13 +303,13 @@ func TestRancherResetKeepsTheUnitsArguments(t *testing.T) {
 	}
 }
 
-func TestRancherResetWithoutTheConfiguration(t *testing.T) {
+func TestSlowRancherResetWithoutTheConfiguration(t *testing.T) {
 	c := rancherCluster(t, "rke2-restore")
 	c.remove("*/etc/rancher")
 	expectText(t, c.plan(c.analyze()), ` --server= `, "")
 }
 
-func TestRancherFailedRestoreCanBeRepeated(t *testing.T) {
+func TestSlowRancherFailedRestoreCanBeRepeated(t *testing.T) {
 	c := rancherCluster(t, "zip")
 	r := c.analyze()
 	r.Recovery.Steps = slices.DeleteFunc(r.Recovery.Steps, func(s report.Step) bool { return s.Expect != "done" })
@@ -320,19 +320,19 @@ func TestRancherFailedRestoreCanBeRepeated(t *testing.T) {
 	}
 }
 
-func TestRancherTriesTheUnitsURLFirst(t *testing.T) {
+func TestSlowRancherTriesTheUnitsURLFirst(t *testing.T) {
 	c := rancherCluster(t, "k3s-replace")
 	c.put("cp3/"+k3sUnit, "[Service]\nExecStart=/usr/local/bin/k3s server --server https://10.0.0.99:6443\n", 0)
 	expectText(t, c.plan(c.analyze()), `/cacerts.*checked=passed.*member remove.*/cacerts[^#]*mv -T`, "")
 }
 
-func TestRancherRotatesOnlyServersOfOneRole(t *testing.T) {
+func TestSlowRancherRotatesOnlyServersOfOneRole(t *testing.T) {
 	c := rancherCluster(t, "k3s-expired")
 	c.put("cp3/etc/rancher/k3s/config.yaml.d/role.yaml", "disable-etcd: true\n", 0)
 	c.refused("separate roles")
 }
 
-func TestRancherRefusesWhatItCannotConfirm(t *testing.T) {
+func TestSlowRancherRefusesWhatItCannotConfirm(t *testing.T) {
 	for why, files := range map[string]map[string]string{
 		"cannot repeat them":     {"cp1/" + k3sUnit: "[Service]\nExecStart=/usr/local/bin/k3s server $ARGS\n"},
 		"needs the arguments":    {"cp1/" + k3sUnit + ".d/a.conf": "[Service]\nExecStart=\nExecStart=/opt/wrapper.sh\n"},
@@ -351,7 +351,7 @@ func TestRancherRefusesWhatItCannotConfirm(t *testing.T) {
 	}
 }
 
-func TestRancherRenewalWaitsOnlyWithQuorum(t *testing.T) {
+func TestSlowRancherRenewalWaitsOnlyWithQuorum(t *testing.T) {
 	const rotate = `\n[^#]*certificate rotate &&\nsystemctl start --no-block \S+\n# check: `
 	for _, name := range []string{"etcdcerts", "k3s-expired"} {
 		c := rancherCluster(t, name)
@@ -365,7 +365,7 @@ func TestRancherRenewalWaitsOnlyWithQuorum(t *testing.T) {
 // guarded matches the command that refuses a step until the preconditions have passed.
 const guarded = `: "\$\{checked:\?\}" &&\n`
 
-func TestRancherStartsEveryStoppedServer(t *testing.T) {
+func TestSlowRancherStartsEveryStoppedServer(t *testing.T) {
 	c := rancherCluster(t, "k3s-expired")
 	units := readFile(t, filepath.Join(rancherCluster(t, "k3s-stopped").dir, "cp1/host/units.json"))
 	c.remove("*/" + k3sServer + "tls")
@@ -377,13 +377,13 @@ func TestRancherStartsEveryStoppedServer(t *testing.T) {
 	expectText(t, c.plan(c.analyze()), `^Start k3s on cp1, cp2, cp3\n.*# on cp1\n`+guarded+`systemctl start --no-block k3s\n# check: [^\n]*echo started\n# on cp2\n[^#]*# check: [^\n]*/readyz`, "")
 }
 
-func TestRancherStopsOnlyTheControlPlane(t *testing.T) {
+func TestSlowRancherStopsOnlyTheControlPlane(t *testing.T) {
 	c := rancherCluster(t, "rke2-moved")
 	expectText(t, c.plan(c.analyze()), `# on cp3\n`+guarded+`systemctl stop rke2-server &&\n\{ pkill -f '\^etcd --config-file=/data/rke2/server/db/etcd/config'.*`+
 		`# on cp3\n`+guarded+`test [^\n]*-lname '/data/rke2/server/db/etcd/member/\*'[^#]*mv -T /data/rke2/`, `/var/lib/rancher`)
 }
 
-func TestRancherMovesNoDataThatIsInUse(t *testing.T) {
+func TestSlowRancherMovesNoDataThatIsInUse(t *testing.T) {
 	c := rancherCluster(t, "rke2-first")
 	r, fds := c.analyze(), filepath.Join(c.dir, "cp2/proc/7/fd")
 	c.must(os.MkdirAll(fds, 0o700))
@@ -394,7 +394,7 @@ func TestRancherMovesNoDataThatIsInUse(t *testing.T) {
 	}
 }
 
-func TestRancherResetsToTheSurvivor(t *testing.T) {
+func TestSlowRancherResetsToTheSurvivor(t *testing.T) {
 	c := rancherCluster(t, "k3s-replace")
 	const db = k3sServer + "db/etcd/member/snap/db"
 	c.put("cp1/"+db, string(readFile(t, filepath.Join(c.dir, "cp3", db))), time.Minute)
@@ -402,7 +402,7 @@ func TestRancherResetsToTheSurvivor(t *testing.T) {
 		`.*# on cp1\n[^#]*server: https://10\.0\.0\.12:6443`, `etcdctl|restore-path`)
 }
 
-func TestRancherAgent(t *testing.T) {
+func TestSlowRancherAgent(t *testing.T) {
 	c := rancherCluster(t, "rke2-agent")
 	const want, not = `^Restart the agent on w1 .*systemctl start --no-block rke2-agent\n`, `(stop|block) rke2-server|rotate|# on cp`
 	expectText(t, c.plan(c.analyze()), want, not)
@@ -413,7 +413,7 @@ func TestRancherAgent(t *testing.T) {
 	expectText(t, fmt.Sprint(r.Findings), "", `-u rke2-server|status rke2-server`)
 }
 
-func TestRancherReplaceChecksEtcdctlAndQuorum(t *testing.T) {
+func TestSlowRancherReplaceChecksEtcdctlAndQuorum(t *testing.T) {
 	c := rancherCluster(t, "k3s-replace")
 	r := c.analyze()
 	expectText(t, c.plan(r), `^Replace [^\n]*\n# on cp1\n[^#]*type -P etcdctl.*endpoint health --cluster[^\n]*-e //10\.0\.0\.11: -e //10\.0\.0\.12:\)" -ge 2.*checked=passed.*systemctl stop k3s.*member remove`, "")
@@ -422,7 +422,7 @@ func TestRancherReplaceChecksEtcdctlAndQuorum(t *testing.T) {
 	}
 }
 
-func TestRancherThreads(t *testing.T) {
+func TestSlowRancherThreads(t *testing.T) {
 	expectText(t, advice(t, "DIR105", testenv.Shared(t, "threads/e28-rke2-restore-blocked-by-damaged-db.tar.zst"), "--as-of", "2022-12-20T18:53:00Z"),
 		`move /var/lib/rancher/rke2/server/db/etcd aside, and only then restore.*https://docs\.rke2\.io/`, "")
 	expectText(t, advice(t, "", testenv.Shared(t, "threads/e17-k3s-cred-newer-than-datastore.tar.zst"), "--as-of", "2024-10-08T18:32:19Z"),
@@ -460,7 +460,7 @@ func TestKubeadmRestoresTheVerifiedSnapshot(t *testing.T) {
 }
 
 // The first server has no URL that shows the others.
-func TestRancherRestoresNoServerAlone(t *testing.T) {
+func TestSlowRancherRestoresNoServerAlone(t *testing.T) {
 	c := rancherCluster(t, "rke2-first")
 	c.remove("cp1/" + rke2Server + "db/etcd/member/wal")
 	c.put("cp1/"+rke2Server+"db/etcd/member/snap/db", strings.Repeat("\x00", 1<<16), time.Minute)

@@ -9,8 +9,8 @@ import (
 	"filippo.io/age"
 )
 
-// TestHostileFarSide: whatever ssh delivers, only the bundle that was asked for gets a name.
-func TestHostileFarSide(t *testing.T) {
+// TestSlowHostileFarSide: whatever ssh delivers, only the bundle that was asked for gets a name.
+func TestSlowHostileFarSide(t *testing.T) {
 	c := change(t)
 	good := c.bundle()
 	key, err := age.GenerateX25519Identity()

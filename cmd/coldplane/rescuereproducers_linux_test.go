@@ -23,7 +23,7 @@ func rescueArchive(t *testing.T, name string) []string {
 	return inputs
 }
 
-func TestRescueReproducers(t *testing.T) {
+func TestSlowRescueStoredReproducers(t *testing.T) {
 	for name, c := range map[string]struct {
 		code int
 		want []string

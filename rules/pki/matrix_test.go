@@ -141,9 +141,9 @@ func TestFreshTreesAreSilent(t *testing.T) {
 	}
 }
 
-// TestMatrix breaks each certificate kubeadm makes in each way and expects
+// TestSlowMatrix breaks each certificate kubeadm makes in each way and expects
 // the one finding of the catalogue and nothing else at medium or above.
-func TestMatrix(t *testing.T) {
+func TestSlowMatrix(t *testing.T) {
 	type cert struct{ name, subject, expired, chain, unreadable string }
 	// What an unusable certificate of each kind weighs, by the catalogue.
 	certs := []cert{

@@ -93,7 +93,7 @@ func TestSlowAdviceOnSharedCases(t *testing.T) {
 	}
 }
 
-func TestAdviceOnSharedRoots(t *testing.T) {
+func TestSlowAdviceOnSharedRoots(t *testing.T) {
 	root := unpacked(t, testenv.Shared(t, "plans/roots.tar.zst"))
 	for _, dir := range glob(t, root+"/*") {
 		checkAdvice(t, filepath.Base(dir), time.Date(2026, 12, 26, 9, 35, 0, 0, time.UTC), glob(t, dir+"/*")...)

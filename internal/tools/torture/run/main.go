@@ -44,7 +44,7 @@ var programmes = []programme{
 	{pkg: "cmd/coldplane", tests: "^TestSlowHostileInputs$"},
 	{pkg: "bundle/archive", tests: "^Test(FullDiskAtEveryWrite|DamageIsSeen)$"},
 	{pkg: "cmd/coldplane", tests: "^Test(SlowKilledCollections|SlowSmallDisk|WritesNothingElse)$"},
-	{pkg: "cmd/coldplane", tests: "^Test(SlowNoSecretAnywhere|Confined|PolicyIsEnforced|Limits.*)$"},
+	{pkg: "cmd/coldplane", tests: "^Test(SlowNoSecretAnywhere|SlowConfined|PolicyIsEnforced|Limits.*)$"},
 	{pkg: "collect", tests: "^TestDeniedFiles$", nobody: true},
 }
 
