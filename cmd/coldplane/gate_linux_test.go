@@ -113,6 +113,9 @@ func TestAScrubbedDatabaseShowsWhatStopsADrain(t *testing.T) {
 			t.Fatal(errs)
 		}
 		_, out, _ := command(t, "analyze", scrubbed, "--target", "1.37", "-o", "json")
+		if strings.Contains(out, "Resolve what UPG505 names") == (level == "structure") {
+			t.Errorf("%s: the checklist must have a step for the drain if one is known to stop", level)
+		}
 		for rule, want := range map[string]string{"UPG505": `releases 1 of its 2 pods on w1(?s:.*)evict shop/shell|evict shop/shell(?s:.*)releases 1 of its 2 pods on w1`, "UPG506": "when w1 is drained"} {
 			if level == "structure" { // it keeps too little, and must say so
 				want = `(?s)"open": \[[^\]]*` + rule

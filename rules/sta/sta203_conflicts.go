@@ -59,6 +59,9 @@ func shadowedVariables(p *analyze.Pass) {
 		return
 	}
 	pod := m.Component(staticpod.Etcd)
+	if _, fromFile := pod.Setting("config-file"); fromFile { // it then reads no variable
+		return
+	}
 	for i, variable := range pod.Spec.Containers[pod.Main()].Env {
 		name, isSetting := strings.CutPrefix(variable.Name, "ETCD_")
 		flag, isFlag := pod.Flag(strings.ToLower(strings.ReplaceAll(name, "_", "-")))

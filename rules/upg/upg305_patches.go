@@ -34,7 +34,7 @@ func patches(p *analyze.Pass, n *bundle.Node) {
 	for _, err := range failed {
 		if bad, ok := errors.AsType[*drift.PatchError](err); ok {
 			p.Report(analyze.Finding{Node: n, Subject: "patch " + bad.File.Name(), Severity: report.Critical, Evidence: []analyze.Evidence{analyze.See(bad.File.Ref(), bad.Err.Error())},
-				Text: msg.Sprintf("kubeadm cannot apply the patch %s: %s.", bad.File.Origin, bad.Err), Fix: steps(report.Step{Text: "Correct or remove the patch."})})
+				Text: msg.Sprintf("The upgrade fails on the patch %s: %s.", bad.File.Origin, bad.Err), Fix: steps(report.Step{Text: "Correct or remove the patch."})})
 		} else if err != nil {
 			p.Unknown(bundle.KindFiles, n, bundle.Undecided, "a patch cannot be applied to this copy; run the audit on the node: "+err.Error())
 		}

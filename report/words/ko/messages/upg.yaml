@@ -432,7 +432,7 @@
 "%d upgrade check was skipped: %s.": "업그레이드 검사 %d개를 건너뛰었습니다: %s."
 "%d upgrade checks were skipped: %s.": "업그레이드 검사 %d개를 건너뛰었습니다: %s."
 "The audit assumes that the patches are applied.": "이 점검은 패치가 적용된다고 가정합니다."
-"kubeadm cannot apply the patch %s: %s.": "kubeadm이 패치 %s을(를) 적용할 수 없습니다: %s."
+"The upgrade fails on the patch %s: %s.": "%s 패치 때문에 업그레이드가 실패합니다: %s."
 "Correct or remove the patch.": "패치를 고치거나 제거하십시오."
 "A patch holds %s to the image %s, so the upgrade does not give it the new version.": "패치가 %s의 이미지를 %s(으)로 고정하므로 업그레이드해도 새 버전이 적용되지 않습니다."
 "Resolve what UPG505 names, or a drain will wait without end. Relax the budget or add replicas, and move or delete pods that have no controller.": "UPG505가 지적한 항목을 해결하지 않으면 드레인이 끝나지 않습니다. PodDisruptionBudget을 완화하거나 레플리카를 늘리고, 컨트롤러가 없는 파드는 옮기거나 삭제하십시오."
