@@ -47,7 +47,7 @@ var Kubelet = &analyze.Fact[*KubeletChange]{
 		if now.Main().Ref("").Origin != kubelet.ConfigPath { // the only file that kubeadm writes
 			return out, nil
 		}
-		plain := fieldsOf(stored)
+		plain := typedFields(stored)
 		if stored, err = patchedKubelet(stored, patchesOf(c.Node(), distro.KubeletPatch)); errors.As(err, &out.BadPatch) {
 			return out, nil
 		} else if err != nil {
@@ -59,7 +59,7 @@ var Kubelet = &analyze.Fact[*KubeletChange]{
 		}
 		out.After = after
 		have, want := fieldsOf(now.Main()), fieldsOf(stored)
-		for _, pointer := range untried(have, plain, want) {
+		for _, pointer := range untried(typedFields(now.Main()), plain, typedFields(stored)) {
 			out.Untried = append(out.Untried, strings.ReplaceAll(pointer[1:], "/", "."))
 		}
 		if err := applyInstance(c.Node(), want); err != nil {

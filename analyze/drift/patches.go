@@ -58,7 +58,7 @@ func patchesOf(n *bundle.Node, target string) []*bundle.File {
 	return slices.DeleteFunc(slices.Clone(n.Glob(path.Join(dir, target+"*"))), func(f *bundle.File) bool { return targetOf(f) != target })
 }
 
-// A PatchError says that kubeadm cannot apply a patch.
+// A PatchError says that kubeadm cannot apply a patch, or that the result is no valid pod.
 type PatchError struct {
 	File *bundle.File
 	Err  error
@@ -137,8 +137,8 @@ func patchedPod(pod *corev1.Pod, files []*bundle.File) (*corev1.Pod, error) {
 	if i < 0 || len(all[i].Command) == 0 {
 		return nil, &PatchError{files[len(files)-1], errors.New("it removes the container or the command of " + pod.Name)}
 	}
-	if j := slices.IndexFunc(all, func(c corev1.Container) bool { return c.Image == "" }); j >= 0 {
-		return nil, &PatchError{files[len(files)-1], fmt.Errorf("it leaves the container %q without an image, which the kubelet refuses", all[j].Name)}
+	if err := refused(out); err != nil {
+		return nil, &PatchError{files[len(files)-1], fmt.Errorf("the kubelet refuses the patched pod, because %w", err)}
 	}
 	all[0], all[i] = all[i], all[0]
 	return out, nil

@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"coldplane/analyze/kubeadm/render"
+	"coldplane/analyze/yamlfile"
 )
 
 // untried returns the fields that a patch sets or removes, and that the present settings have otherwise.
@@ -100,4 +102,15 @@ func (c *Component) setPendingApart(unpatched []render.Change) {
 			c.Pending = append(c.Pending, e)
 		}
 	}
+}
+
+// typedFields is fieldsOf with the strings in quotes. The kubelet does not take "200" for 200.
+func typedFields(doc *yamlfile.Doc) map[string]string {
+	fields := fieldsOf(doc)
+	for pointer, value := range fields {
+		if n := doc.At(pointer); n != nil && n.Tag == "!!str" {
+			fields[pointer] = strconv.Quote(value)
+		}
+	}
+	return fields
 }

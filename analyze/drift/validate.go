@@ -1,0 +1,63 @@
+package drift
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"coldplane/internal/evidence/masked"
+)
+
+// refused says why the kubelet would refuse a patched pod, or returns nil. It has the parts of the validation
+// of pods that a patch can break although the manifest has each of its values, or by a new label or annotation.
+func refused(pod *corev1.Pod) error {
+	for _, key := range slices.Sorted(maps.Keys(pod.Labels)) {
+		if value := pod.Labels[key]; !qualified(key) || value != masked.Unknown && len(validation.IsValidLabelValue(value)) > 0 {
+			return fmt.Errorf("the label %q is invalid", key)
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(pod.Annotations)) {
+		if !qualified(strings.ToLower(key)) {
+			return fmt.Errorf("the annotation %q has an invalid name", key)
+		}
+	}
+	if name, ok := twice(pod.Spec.Volumes, func(v corev1.Volume) string { return v.Name }); ok {
+		return fmt.Errorf("the volume %q is there twice", name)
+	}
+	all := slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers)
+	if name, ok := twice(all, func(c corev1.Container) string { return c.Name }); ok {
+		return fmt.Errorf("the container %q is there twice", name)
+	}
+	for _, c := range all {
+		if c.Image == "" {
+			return fmt.Errorf("the container %q has no image", c.Name)
+		}
+		if at, ok := twice(c.VolumeMounts, func(m corev1.VolumeMount) string { return m.MountPath }); ok {
+			return fmt.Errorf("%s is mounted twice", at)
+		}
+		for _, resource := range slices.Sorted(maps.Keys(c.Resources.Limits)) {
+			if request, limit := c.Resources.Requests[resource], c.Resources.Limits[resource]; request.Cmp(limit) > 0 {
+				return fmt.Errorf("the %s request of %s is above its limit of %s", resource, &request, &limit)
+			}
+		}
+	}
+	return nil
+}
+
+func qualified(name string) bool { return len(validation.IsQualifiedName(name)) == 0 }
+
+// twice returns the first key that two items share.
+func twice[T any](items []T, key func(T) string) (string, bool) {
+	seen := map[string]bool{}
+	for _, item := range items {
+		if seen[key(item)] {
+			return key(item), true
+		}
+		seen[key(item)] = true
+	}
+	return "", false
+}
