@@ -95,7 +95,7 @@ func harmfulPatch(p *analyze.Pass, c *drift.Component) {
 	}
 	e := c.Pending[i]
 	p.Report(analyze.Finding{Subject: c.Name + " patch", Severity: report.Critical, Fix: []report.Step{{Text: "Correct or remove the patch."}},
-		Text:     msg.Sprintf("The upgrade will apply a patch to %s with which %s.", c.Pod.File().Name(), e.Message()),
+		Text:     msg.Sprintf("The upgrade will apply a patch to %s: %s.", c.Pod.File().Name(), e.Message()),
 		Evidence: []analyze.Evidence{analyze.See(c.Patched[len(c.Patched)-1].Ref(), excerptOf(e)), analyze.Context(c.Pod.Ref(e.Pointer), e.Item+" = "+e.Have)}})
 }
 

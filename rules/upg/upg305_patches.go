@@ -44,7 +44,7 @@ func patches(p *analyze.Pass, n *bundle.Node) {
 // untried leaves the rule open for the fields that a patch will change. A patch can set any field, and the rules know only some.
 func untried(p *analyze.Pass, n *bundle.Node, component string, fields []string) {
 	if len(fields) > 0 {
-		p.Unknown(bundle.KindManifests, n, bundle.Undecided, fmt.Sprintf("a patch in %s changes %s of %s, which has not run that way; put it into effect or remove it before the upgrade",
+		p.Unknown(bundle.KindManifests, n, bundle.Undecided, fmt.Sprintf("a patch in %s changes %s of %s, and that change is not in effect yet; apply or remove the patch before the upgrade",
 			drift.PatchDir(n), msg.List(fields, 3), component))
 	}
 }

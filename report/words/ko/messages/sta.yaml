@@ -423,6 +423,6 @@
 "Put 127.0.0.1 localhost into /etc/hosts. Remove the DNS record localhost in the search domain of /etc/resolv.conf, or that search domain.": "/etc/hosts에 127.0.0.1 localhost를 넣으십시오. /etc/resolv.conf의 검색 도메인에 있는 localhost DNS 레코드나 그 검색 도메인을 제거하십시오."
 "the name localhost resolves to %s, which is no loopback address": "이름 localhost가 루프백 주소가 아닌 %s(으)로 조회됩니다"
 "it cannot reach %s": "%s에 연결할 수 없습니다"
-"The upgrade will apply a patch to %s with which %s.": "업그레이드에서 %s에 패치가 적용됩니다: %s."
+"The upgrade will apply a patch to %s: %s.": "업그레이드에서 %s에 패치가 적용됩니다: %s."
 "etcd cannot start with both --%s and the variable %s.": "etcd는 --%s 플래그와 %s 변수를 함께 지정하면 시작할 수 없습니다."
 "Remove the variable %s.": "%s 변수를 제거하십시오."
