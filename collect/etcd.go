@@ -239,7 +239,7 @@ func (r *run) etcd(ctx context.Context, s *sink) error {
 	}
 	s.json(hostfacts.EtcdFactsPath, facts)
 	if cm != nil && cm.found() {
-		r.configured.Store(true)
+		r.configured.Store(cm)
 		s.add(archive.Entry{Path: kubeadmConfigPath, Treatment: archive.Redacted, Rule: "configuration, from etcd"}, cm.yaml())
 	}
 	return ctx.Err()

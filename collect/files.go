@@ -324,8 +324,13 @@ func (r *run) system(ctx context.Context, s *sink) error {
 // referenced takes, of files referenced by flags and volumes, what their kind allows,
 // and of all others that they are there.
 func (r *run) referenced(ctx context.Context, s *sink) error {
+	r.takeNamed(ctx, s, r.paths.named)
+	return ctx.Err()
+}
+
+func (r *run) takeNamed(ctx context.Context, s *sink, named []string) {
 	seen := 0
-	for _, p := range r.paths.named {
+	for _, p := range named {
 		if seen++; seen > 500 || ctx.Err() != nil {
 			break
 		}
@@ -347,7 +352,6 @@ func (r *run) referenced(ctx context.Context, s *sink) error {
 			s.look(p)
 		}
 	}
-	return ctx.Err()
 }
 
 func inside(p string, dirs []string) bool {

@@ -19,7 +19,7 @@ const kubeadmConfigPath = "kubeadm-config.yaml"
 // kubeadm asks the API server for kubeadm's configuration where no database gave
 // it: without a copy of one, or with etcd on machines of its own.
 func (r *run) kubeadm(ctx context.Context, s *sink) error {
-	if r.configured.Load() {
+	if r.configured.Load() != nil {
 		return errNothing
 	}
 	auth := r.kubeconfigTLS(kubeDir+"/admin.conf", kubeDir+"/super-admin.conf")
@@ -31,6 +31,7 @@ func (r *run) kubeadm(ctx context.Context, s *sink) error {
 	for _, a := range addrs {
 		var cm *configMap
 		if cm, err = getConfigMap(ctx, httpClient(r.apiTLS(auth, a)), "https://"+withPort(a)+"/api/v1/namespaces/kube-system/configmaps/kubeadm-config"); err == nil && cm.found() {
+			r.configured.Store(cm)
 			s.add(archive.Entry{Path: kubeadmConfigPath, Treatment: archive.Redacted, Rule: "configuration, from the API server"}, cm.yaml())
 			return nil
 		}

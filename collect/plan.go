@@ -38,7 +38,7 @@ func Plan(ctx context.Context, o Options) ([]PlanItem, error) {
 		if r.skipped(&s) != "" {
 			continue
 		}
-		if s.live || s.name == "journal" {
+		if s.live || s.name == "journal" || s.name == "pending" {
 			out = append(out, PlanItem{s.name, s.what, 0, string(archive.Derived)})
 			continue
 		}

@@ -31,8 +31,8 @@ type run struct {
 	paths wiring
 	keys  []keyRecord
 	dry   bool // only what would be taken is asked: nothing large is read, nothing run
-	// configured says that a database gave kubeadm's configuration.
-	configured atomic.Bool
+	// configured is kubeadm's configuration, once a database or the API server has given it.
+	configured atomic.Pointer[configMap]
 }
 
 func marshal(v any) ([]byte, error) {
@@ -315,6 +315,7 @@ func (r *run) sources() []source {
 		{name: "etcd", what: "the etcd database, scrubbed, and its summary", deadline: r.etcdDeadline(), database: true, run: r.etcd},
 		{name: "kine", what: "the SQLite datastore of k3s or k0s, scrubbed", deadline: r.etcdDeadline(), database: true, run: r.kine},
 		{name: "kubeadm", what: "kubeadm's configuration, if it could not be read from the database", live: true, run: r.kubeadm},
+		{name: "pending", what: "files that kubeadm-config names and no manifest does yet, treated like referenced ones", run: r.pending},
 	}
 }
 
