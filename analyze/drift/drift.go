@@ -41,6 +41,8 @@ type Component struct {
 	Pending []render.Change
 	// Untried are the fields of Target that no rule vouches for: a patch sets them, and the manifest does not have them yet.
 	Untried []string
+	// UntriedFlags are the names of the flags to which a patch gives a value that the manifest does not have yet.
+	UntriedFlags []string
 	// Pinned is the image to which a patch holds the component in Target, or "" if it has the version that kubeadm chose.
 	Pinned string
 	// Unpatched says why Want and Target lack those patches: a *PatchError, or that the input does not have them whole.

@@ -24,9 +24,37 @@ import (
 // replaces with the kubelet-config ConfigMap.
 type KubeletChange struct {
 	Now, After *kubelet.Config
-	Changes    []render.Change // by field, such as evictionHard.memory.available
-	Untried    []string        // fields that a patch sets, and that the file does not have yet
-	BadPatch   *PatchError     // nil unless the upgrade fails on one. After is then Now.
+	Changes    []render.Change   // by field, such as evictionHard.memory.available
+	Untried    []string          // fields that a patch changes, unless the new value is known to be harmless
+	Unproven   map[string]string // such fields of the ConfigMap, with their values for Has
+	BadPatch   *PatchError       // nil unless the upgrade fails on one. After is then Now.
+}
+
+// Has reports that the present file has a field's value.
+func (k *KubeletChange) Has(field, value string) bool {
+	for pointer, have := range typedFields(k.Now.Main()) {
+		if fieldName(pointer) == field {
+			return have == value
+		}
+	}
+	return false
+}
+
+func fieldName(pointer string) string { return strings.ReplaceAll(pointer[1:], "/", ".") }
+
+// findUntried sets Untried and Unproven from Changes. plain and patched are the typedFields that kubeadm writes.
+func (k *KubeletChange) findUntried(plain, patched map[string]string) {
+	for _, pointer := range untried(typedFields(k.Now.Main()), plain, patched) {
+		if !harmlessField(patched, pointer) {
+			k.Untried = append(k.Untried, fieldName(pointer))
+		}
+	}
+	k.Unproven = map[string]string{}
+	for _, ch := range k.Changes {
+		if value := patched[ch.Pointer]; value != "" && value == plain[ch.Pointer] && ch.Pointer != endpointField && !harmlessField(patched, ch.Pointer) {
+			k.Unproven[ch.Item] = value
+		}
+	}
 }
 
 // Kubelet compares a node's kubelet configuration with the ConfigMap and the patches.
@@ -59,9 +87,6 @@ var Kubelet = &analyze.Fact[*KubeletChange]{
 		}
 		out.After = after
 		have, want := fieldsOf(now.Main()), fieldsOf(stored)
-		for _, pointer := range untried(typedFields(now.Main()), plain, typedFields(stored)) {
-			out.Untried = append(out.Untried, strings.ReplaceAll(pointer[1:], "/", "."))
-		}
 		if err := applyInstance(c.Node(), want); err != nil {
 			return nil, err
 		}
@@ -70,6 +95,7 @@ var Kubelet = &analyze.Fact[*KubeletChange]{
 			ownResolver := ch.Item == "resolvConf" && ch.Want == "" && ch.Have == "/run/systemd/resolve/resolv.conf" // kubeadm sets it on each node
 			return ownResolver || ch.Pointer == endpointField && sameSocket(ch.Have, ch.Want)
 		})
+		out.findUntried(plain, typedFields(stored))
 		return out, nil
 	},
 }
@@ -134,7 +160,7 @@ func compareFields(have, want map[string]string) (changes []render.Change) {
 	for _, pointer := range slices.Sorted(maps.Keys(all)) {
 		h, w := have[pointer], want[pointer]
 		if hidden := h != "" && w != "" && strings.Contains(h+w, masked.Unknown); h != w && !hidden {
-			changes = append(changes, render.Change{Kind: render.OtherChange, Item: strings.ReplaceAll(pointer[1:], "/", "."), Have: h, Want: w, Pointer: pointer})
+			changes = append(changes, render.Change{Kind: render.OtherChange, Item: fieldName(pointer), Have: h, Want: w, Pointer: pointer})
 		}
 	}
 	return changes

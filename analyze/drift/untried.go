@@ -26,14 +26,18 @@ func untried(now, plain, patched map[string]string) (fields []string) {
 	return fields
 }
 
-// untriedInPod is untried for a static pod. It leaves out new labels and annotations, which do nothing, and the
-// component's flags, which the rules judge as they do those of kubeadm-config.
-func untriedInPod(now, plain, patched *corev1.Pod) []string {
+// untriedInPod is untried for a static pod, with the component's flags apart. It leaves out new labels and annotations, which do nothing.
+func untriedInPod(now, plain, patched *corev1.Pod) (fields, flags []string) {
 	before, own := podFields(plain), "spec.containers["+plain.Name+"]."
-	return slices.DeleteFunc(untried(podFields(now), before, podFields(patched)), func(field string) bool {
-		note := strings.HasPrefix(field, "metadata.labels.") || strings.HasPrefix(field, "metadata.annotations.")
-		return note && before[field] == "" || strings.HasPrefix(field, own+"command[-") || strings.HasPrefix(field, own+"args[-")
-	})
+	for _, field := range untried(podFields(now), before, podFields(patched)) {
+		switch note := strings.HasPrefix(field, "metadata.labels.") || strings.HasPrefix(field, "metadata.annotations."); {
+		case strings.HasPrefix(field, own+"command[-") || strings.HasPrefix(field, own+"args[-"):
+			flags = append(flags, strings.Trim(field[strings.LastIndexByte(field, '['):], "[-]"))
+		case !note || before[field] != "":
+			fields = append(fields, field)
+		}
+	}
+	return fields, flags
 }
 
 // podFields returns a pod's values by field, such as spec.volumes[etcd-data].hostPath.path.
@@ -80,12 +84,12 @@ func itemKey(item any, index int) string {
 	return fmt.Sprint(index)
 }
 
-// comparePatched sets Untried and Pinned. plain is Target without the patches.
+// comparePatched sets Untried, UntriedFlags and Pinned. plain is Target without the patches.
 func (c *Component) comparePatched(plain *corev1.Pod) {
 	if len(c.Patched) == 0 {
 		return
 	}
-	c.Untried = untriedInPod(&c.Pod.Pod, plain, c.Target)
+	c.Untried, c.UntriedFlags = untriedInPod(&c.Pod.Pod, plain, c.Target)
 	if c.Pod.Rewritten(c.Target).ImageTag() != c.Pod.Rewritten(plain).ImageTag() {
 		c.Pinned = c.Target.Spec.Containers[0].Image
 	}

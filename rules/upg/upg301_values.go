@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
 	"coldplane/internal/advice/look"
+	"coldplane/internal/evidence/masked"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -17,21 +18,10 @@ import (
 // untriedValues checks the values in kubeadm-config with which no component has started yet.
 func untriedValues(p *analyze.Pass, configured, live []running.Token) {
 	for _, t := range configured {
-		tried := slices.ContainsFunc(live, func(l running.Token) bool {
-			return l.Component == t.Component && l.Name == t.Name && l.Value == t.Value
-		})
-		if tried || t.Kind != running.FlagToken || strings.Contains(t.Value, "$(") {
+		if t.Kind != running.FlagToken || inUse(live, t) {
 			continue
 		}
-		value := func(flag string) string {
-			for _, c := range slices.Backward(configured) {
-				if c.Component == t.Component && c.Name == flag {
-					return c.Value
-				}
-			}
-			return releases.Default(t.Component, flag)
-		}
-		if why := invalidValue(t, value); why != "" {
+		if why := invalidValue(t, configured); why != "" {
 			p.Report(analyze.Finding{Subject: t.Label() + " in " + t.Source, Severity: report.High, Evidence: []analyze.Evidence{analyze.See(t.Ref, t.Text)},
 				Text: msg.Sentences(msg.Sprintf("%s will not start with --%s=%s from kubeadm-config.", t.Component, t.Name, t.Value), why),
 				Fix:  steps(look.Do(msg.Sprintf("Correct %s in the extraArgs of %s in kubeadm-config.", t.Name, t.Component)))})
@@ -39,8 +29,27 @@ func untriedValues(p *analyze.Pass, configured, live []running.Token) {
 	}
 }
 
-// invalidValue says why a component refuses a value, or returns "". A flag's default shows its type.
-func invalidValue(t running.Token, value func(flag string) string) msg.Text {
+// inUse reports that a component runs with a flag's value. A masked value may be it.
+func inUse(live []running.Token, t running.Token) bool {
+	return slices.ContainsFunc(live, func(l running.Token) bool {
+		same := l.Value == t.Value || l.Value == "" && t.Value == "true" || strings.Contains(l.Value+t.Value, masked.Unknown)
+		return l.Component == t.Component && l.Name == t.Name && same
+	})
+}
+
+// invalidValue says why a component refuses a value beside its other flags, or returns "". A flag's default shows its type.
+func invalidValue(t running.Token, all []running.Token) msg.Text {
+	if strings.Contains(t.Value, "$(") || strings.Contains(t.Value, masked.Unknown) || t.Text == "--"+t.Name {
+		return ""
+	}
+	value := func(flag string) string {
+		for _, c := range slices.Backward(all) {
+			if c.Component == t.Component && c.Name == flag {
+				return c.Value
+			}
+		}
+		return releases.Default(t.Component, flag)
+	}
 	duration := func(text string) time.Duration { d, _ := time.ParseDuration(text); return d } // 0 if it is none
 	usual := releases.Default(t.Component, t.Name)
 	if _, err := time.ParseDuration(t.Value); err != nil && (duration(usual) != 0 || usual == "0s") {

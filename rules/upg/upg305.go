@@ -30,7 +30,8 @@ var _ = Rules.Add(&analyze.Rule{
 })
 
 func faultsAfter(p *analyze.Pass) error {
-	if _, ok := target(p); !ok {
+	t, ok := target(p)
+	if !ok {
 		return p.NotApplicable("the target is not a Kubernetes 1.x version")
 	}
 	if _, err := running.Config.Try(p, nil); err != nil {
@@ -38,6 +39,8 @@ func faultsAfter(p *analyze.Pass) error {
 	}
 	for _, n := range p.Nodes() {
 		patches(p, n)
+		newFlags(p, n, tabled(p, t))
+		newKubeletFields(p, n)
 	}
 	after := forecast(p)
 	undecided(p, after)

@@ -392,6 +392,7 @@
 "Pod %s cannot start because %s does not exist. It is mounted as a hostPath of type Directory.": "%[2]s이(가) 없어 파드 %[1]s이(가) 시작되지 못합니다. 이 경로는 Directory 유형의 hostPath로 마운트됩니다."
 "After the upgrade: %s": "업그레이드 후: %s"
 "Leave the file as it is. The upgrade changes it.": "파일을 그대로 두십시오. 업그레이드가 이 파일을 변경합니다."
+"%s will not start with --%s=%s from a patch.": "%s은(는) 패치의 --%s=%s 설정으로는 시작되지 않습니다."
 "%s will not start with --%s=%s from kubeadm-config.": "%s은(는) kubeadm-config의 --%s=%s 설정으로는 시작되지 않습니다."
 "Correct %s in the extraArgs of %s in kubeadm-config.": "kubeadm-config에서 %[2]s의 extraArgs에 있는 %[1]s을(를) 수정하십시오."
 "kubeadm cannot decode %s in kubeadm-config. Its form is not that of %s.": "kubeadm이 kubeadm-config의 %s을(를) 디코딩할 수 없습니다. %s의 형식이 아닙니다."

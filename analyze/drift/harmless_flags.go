@@ -1,0 +1,101 @@
+package drift
+
+import (
+	"crypto/tls"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"coldplane/analyze/releases"
+	"coldplane/analyze/staticpod"
+)
+
+// HarmlessFlag reports that a component is known to work with a new value of a flag, or that the rules judge it.
+// now and after are its pods before and after the upgrade.
+func HarmlessFlag(now, after *staticpod.Pod, name, value string) bool {
+	present, set := now.Flag(name)
+	usual := releases.Default(now.Component(), name)
+	if form, known := flagForms[name]; known {
+		return matches(form, value)
+	}
+	switch {
+	case !set && usual != "" && value == usual:
+		return true
+	case name == "tls-min-version" && now.Component() == staticpod.Etcd:
+		return matches(`TLS1\.[23]`, value)
+	case name == "tls-min-version":
+		return matches(`VersionTLS1[0-3]`, value)
+	case strings.HasSuffix(name, "cipher-suites"):
+		return usableCiphers(strings.Split(value, ","))
+	case name == "quota-backend-bytes":
+		return amount(value, "1") >= max(amount(present.Value, "1"), 2<<30)
+	case strings.HasSuffix(name, "-port"), name == "leader-elect-retry-period":
+		return false
+	case amount(usual, usual) > 0: // a limit or a timer, near its default
+		ratio := amount(value, usual) / amount(usual, usual)
+		return 0.25 <= ratio && ratio <= 10
+	}
+	return slices.ContainsFunc(after.Files(), func(f staticpod.FileUse) bool { return f.Flag.Name == name })
+}
+
+// amount is a whole number or a duration, whichever like is. It is 0 for anything else.
+func amount(value, like string) float64 {
+	if matches(`\d+`, like) {
+		n, _ := strconv.ParseInt(value, 10, 64)
+		return float64(n)
+	}
+	d, _ := time.ParseDuration(value)
+	return float64(d)
+}
+
+func matches(pattern, value string) bool {
+	return regexp.MustCompile("^(?:" + pattern + ")$").MatchString(value)
+}
+
+// listOf is the pattern of a comma-separated list.
+func listOf(item string) string { return "(?:" + item + ")(?:,(?:" + item + "))*" }
+
+// flagForms are patterns of harmless values. The rules judge the names of gates, plugins and APIs.
+var flagForms = map[string]string{
+	"feature-gates":                   listOf(` ?[\w:]+=(true|false)`),
+	"enable-admission-plugins":        listOf(`\w+`),
+	"disable-admission-plugins":       listOf(`\w+`),
+	"runtime-config":                  listOf(`[\w.]+/\w+(/\w+)?(=true)?|[\w.]+/v\d(alpha|beta)\d=false`),
+	"authorization-mode":              `Node,RBAC|RBAC,Node`,
+	"controllers":                     `\*(,bootstrapsigner|,tokencleaner)*`,
+	"bind-address":                    `0\.0\.0\.0|::`,
+	"listen-metrics-urls":             `http://(0\.0\.0\.0|127\.0\.0\.1):2381`,
+	"service-node-port-range":         `([12]\d{4}|30000)-(32767|[45]\d{4})`,
+	"kubelet-preferred-address-types": `InternalIP(,Hostname|,(In|Ex)ternal(IP|DNS))*`,
+	"profiling":                       `true|false`,
+	"enable-aggregator-routing":       `true|false`,
+	"audit-log-compress":              `true|false`,
+	"audit-log-path":                  `-|/.*\.\w+`,
+	"audit-log-format":                `json|legacy`,
+	"audit-log-mode":                  `batch|blocking`,
+	"audit-log-maxage":                `\d{1,4}`,
+	"audit-log-maxbackup":             `\d{1,4}`,
+	"audit-log-maxsize":               `\d{1,4}`,
+	"event-ttl":                       `[1-9]\d*[mh](0m)?(0s)?`,
+	"terminated-pod-gc-threshold":     `\d{1,6}`,
+	"node-monitor-grace-period":       `[2-9]\ds|[1-9]\d\ds|[1-9]m(0s)?`,
+	"logging-format":                  `text|json`,
+	"v":                               `\d`,
+	"snapshot-count":                  `[1-9]\d{3,5}`,
+	"auto-compaction-mode":            `periodic`,
+	"auto-compaction-retention":       `\d+[hm]?`,
+	"log-level":                       `debug|info|warn|error`,
+	"metrics":                         `basic|extensive`,
+}
+
+// usableCiphers reports that Go knows every suite, and that one serves HTTP/2 with kubeadm's RSA keys.
+func usableCiphers(names []string) bool {
+	known := slices.Concat(tls.CipherSuites(), tls.InsecureCipherSuites())
+	return slices.Contains(names, "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256") && !slices.ContainsFunc(names, func(name string) bool {
+		return !slices.ContainsFunc(known, func(s *tls.CipherSuite) bool {
+			return s.Name == name || strings.HasSuffix(name, "POLY1305") && s.Name == name+"_SHA256"
+		})
+	})
+}
