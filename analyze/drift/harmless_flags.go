@@ -2,6 +2,7 @@ package drift
 
 import (
 	"crypto/tls"
+	"path"
 	"regexp"
 	"slices"
 	"strconv"
@@ -12,15 +13,24 @@ import (
 	"coldplane/analyze/staticpod"
 )
 
-// HarmlessFlag reports that a component is known to work with a new value of a flag, or that the rules judge it.
-// now and after are its pods before and after the upgrade.
-func HarmlessFlag(now, after *staticpod.Pod, name, value string) bool {
+// HarmlessFlag reports that a component is known to work with a new value of a flag.
+// now and after are its pods before and after the upgrade to a minor version.
+func HarmlessFlag(now, after *staticpod.Pod, name, value string, minor int) bool {
 	present, set := now.Flag(name)
 	usual := releases.Default(now.Component(), name)
 	if form, known := flagForms[name]; known {
 		return matches(form, value)
 	}
+	if harmless, listed := listItems[name]; listed {
+		return !slices.ContainsFunc(staticpod.Flag{Value: value}.List(), func(item string) bool {
+			return !slices.Contains(present.List(), item) && !matches(harmless, item) && (name != "feature-gates" || !defaultGate(item, minor))
+		})
+	}
 	switch {
+	case name == "audit-log-path":
+		return value == "-" || matches(`/.*\.\w+`, value) && !after.Resolve(after.Main(), value).ReadOnly
+	case name == "audit-policy-file": // the one kind of file that the rules validate
+		return path.IsAbs(value)
 	case !set && usual != "" && value == usual:
 		return true
 	case name == "tls-min-version" && now.Component() == staticpod.Etcd:
@@ -37,7 +47,14 @@ func HarmlessFlag(now, after *staticpod.Pod, name, value string) bool {
 		ratio := amount(value, usual) / amount(usual, usual)
 		return 0.25 <= ratio && ratio <= 10
 	}
-	return slices.ContainsFunc(after.Files(), func(f staticpod.FileUse) bool { return f.Flag.Name == name })
+	return false
+}
+
+// defaultGate reports that an item such as Name=true states a feature gate's default.
+func defaultGate(item string, minor int) bool {
+	name, value, _ := strings.Cut(item, "=")
+	presence, gate, _ := releases.FeatureGate(name, minor)
+	return presence == releases.Present && value == strconv.FormatBool(gate.Default)
 }
 
 // amount is a whole number or a duration, whichever like is. It is 0 for anything else.
@@ -54,15 +71,17 @@ func matches(pattern, value string) bool {
 	return regexp.MustCompile("^(?:" + pattern + ")$").MatchString(value)
 }
 
-// listOf is the pattern of a comma-separated list.
-func listOf(item string) string { return "(?:" + item + ")(?:,(?:" + item + "))*" }
+// listItems are the flags whose items may be dropped, with the pattern of those that may be added.
+var listItems = map[string]string{
+	"feature-gates":             ``,
+	"runtime-config":            ``,
+	"disable-admission-plugins": ``,
+	"enable-admission-plugins": `NodeRestriction|AlwaysPullImages|DenyServiceExternalIPs|ExtendedResourceToleration|PodNodeSelector|` +
+		`NamespaceLifecycle|LimitRanger|ServiceAccount|ResourceQuota|PodSecurity|Priority|DefaultStorageClass|DefaultTolerationSeconds|(Mutating|Validating)AdmissionWebhook`,
+}
 
-// flagForms are patterns of harmless values. The rules judge the names of gates, plugins and APIs.
+// flagForms are patterns of harmless values.
 var flagForms = map[string]string{
-	"feature-gates":                   listOf(` ?[\w:]+=(true|false)`),
-	"enable-admission-plugins":        listOf(`\w+`),
-	"disable-admission-plugins":       listOf(`\w+`),
-	"runtime-config":                  listOf(`[\w.]+/\w+(/\w+)?(=true)?|[\w.]+/v\d(alpha|beta)\d=false`),
 	"authorization-mode":              `Node,RBAC|RBAC,Node`,
 	"controllers":                     `\*(,bootstrapsigner|,tokencleaner)*`,
 	"bind-address":                    `0\.0\.0\.0|::`,
@@ -72,7 +91,6 @@ var flagForms = map[string]string{
 	"profiling":                       `true|false`,
 	"enable-aggregator-routing":       `true|false`,
 	"audit-log-compress":              `true|false`,
-	"audit-log-path":                  `-|/.*\.\w+`,
 	"audit-log-format":                `json|legacy`,
 	"audit-log-mode":                  `batch|blocking`,
 	"audit-log-maxage":                `\d{1,4}`,

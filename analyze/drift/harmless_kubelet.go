@@ -11,7 +11,7 @@ import (
 
 // harmlessField reports that a kubelet is known to run with a field's value on any node that kubeadm supports,
 // or that a rule judges the field. fields are typedFields of the whole configuration.
-func harmlessField(fields map[string]string, pointer string) bool {
+func harmlessField(fields map[string]string, pointer string, minor int) bool {
 	value := fields[pointer]
 	text, unquoted := strconv.Unquote(value)
 	number := func(pointer, usual string) int {
@@ -44,14 +44,16 @@ func harmlessField(fields map[string]string, pointer string) bool {
 		return within("1Mi", "10Gi")
 	case "/systemReserved/memory", "/kubeReserved/memory": // kubeadm demands 1,700 MB and 2 CPUs
 		return within("0", "512Mi")
+	case "/evictionHard/memory.available":
+		return within("0", "500Mi")
 	case "/systemReserved/cpu", "/kubeReserved/cpu":
 		return within("0", "500m")
 	case "/runtimeRequestTimeout", "/streamingConnectionIdleTimeout", "/evictionPressureTransitionPeriod":
 		d, _ := time.ParseDuration(text) // 0 if it is none
 		return unquoted == nil && d >= 30*time.Second
 	}
-	if strings.HasPrefix(pointer, "/featureGates/") {
-		return value == "true" || value == "false"
+	if gate, ok := strings.CutPrefix(pointer, "/featureGates/"); ok {
+		return defaultGate(gate+"="+value, minor)
 	}
 	form, known := kubeletForms[pointer]
 	return known && matches(form, value)
@@ -81,6 +83,11 @@ var kubeletForms = map[string]string{
 	"/makeIPTablesUtilChains":           `true|false`,
 	"/enableProfilingHandler":           `true|false`,
 	"/protectKernelDefaults":            `false`,
+	"/serverTLSBootstrap":               `false`,
+	"/evictionHard/nodefs.available":    `"(\d|10)%"`,
+	"/evictionHard/nodefs.inodesFree":   `"[0-5]%"`,
+	"/evictionHard/imagefs.available":   `"(\d|1[0-5])%"`,
+	"/evictionHard/imagefs.inodesFree":  `"[0-5]%"`,
 	"/readOnlyPort":                     `0`,
 	"/logging/verbosity":                `\d`,
 	"/tlsMinVersion":                    `"VersionTLS1[23]"`,

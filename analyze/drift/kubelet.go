@@ -13,6 +13,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/kubeadm/render"
 	"coldplane/analyze/kubelet"
+	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
@@ -43,15 +44,15 @@ func (k *KubeletChange) Has(field, value string) bool {
 func fieldName(pointer string) string { return strings.ReplaceAll(pointer[1:], "/", ".") }
 
 // findUntried sets Untried and Unproven from Changes. plain and patched are the typedFields that kubeadm writes.
-func (k *KubeletChange) findUntried(plain, patched map[string]string) {
+func (k *KubeletChange) findUntried(plain, patched map[string]string, minor int) {
 	for _, pointer := range untried(typedFields(k.Now.Main()), plain, patched) {
-		if !harmlessField(patched, pointer) {
+		if !harmlessField(patched, pointer, minor) {
 			k.Untried = append(k.Untried, fieldName(pointer))
 		}
 	}
 	k.Unproven = map[string]string{}
 	for _, ch := range k.Changes {
-		if value := patched[ch.Pointer]; value != "" && value == plain[ch.Pointer] && ch.Pointer != endpointField && !harmlessField(patched, ch.Pointer) {
+		if value := patched[ch.Pointer]; value != "" && value == plain[ch.Pointer] && ch.Pointer != endpointField && !harmlessField(patched, ch.Pointer, minor) {
 			k.Unproven[ch.Item] = value
 		}
 	}
@@ -95,7 +96,8 @@ var Kubelet = &analyze.Fact[*KubeletChange]{
 			ownResolver := ch.Item == "resolvConf" && ch.Want == "" && ch.Have == "/run/systemd/resolve/resolv.conf" // kubeadm sets it on each node
 			return ownResolver || ch.Pointer == endpointField && sameSocket(ch.Have, ch.Want)
 		})
-		out.findUntried(plain, typedFields(stored))
+		target, _ := releases.Parse(c.Target()) // without one, no gate has a default
+		out.findUntried(plain, typedFields(stored), target.Minor)
 		return out, nil
 	},
 }

@@ -20,29 +20,40 @@ type Arg struct {
 // occur more than once. A map is sorted by name.
 type Args []Arg
 
+// A scalar is a string that may lack its quotes. kubeadm refuses that, which a rule reports.
+type scalar string
+
+func (s *scalar) UnmarshalJSON(b []byte) error {
+	if strings.ContainsAny(string(b[:1]), `"n[{`) {
+		return json.Unmarshal(b, (*string)(s))
+	}
+	*s = scalar(b)
+	return nil
+}
+
 // UnmarshalJSON reads both forms.
 func (a *Args) UnmarshalJSON(b []byte) error {
 	*a = nil
 	if s := strings.TrimSpace(string(b)); strings.HasPrefix(s, "[") {
 		var l []struct {
 			Name  string `json:"name"`
-			Value string `json:"value"`
+			Value scalar `json:"value"`
 			Merge string `json:"mergeMethod"`
 		}
 		if err := json.Unmarshal(b, &l); err != nil {
 			return err
 		}
 		for i, e := range l {
-			*a = append(*a, Arg{e.Name, e.Value, e.Merge, fmt.Sprintf("/%d/value", i)})
+			*a = append(*a, Arg{e.Name, string(e.Value), e.Merge, fmt.Sprintf("/%d/value", i)})
 		}
 		return nil
 	}
-	m := map[string]string{}
+	m := map[string]scalar{}
 	if err := json.Unmarshal(b, &m); err != nil {
 		return err
 	}
 	for k, v := range m {
-		*a = append(*a, Arg{Name: k, Value: v, Pointer: "/" + yamldoc.Escape(k)})
+		*a = append(*a, Arg{Name: k, Value: string(v), Pointer: "/" + yamldoc.Escape(k)})
 	}
 	slices.SortFunc(*a, func(x, y Arg) int { return strings.Compare(x.Name, y.Name) })
 	return nil

@@ -254,6 +254,8 @@ var Config = &analyze.Fact[*kubeadm.Config]{
 			return current, nil
 		case err == nil:
 			return cfg, nil
+		case derr != nil:
+			return nil, analyze.Missing(bundle.KindKubeadmConfig, "", bundle.Damaged, "the kubeadm-config ConfigMap in the database cannot be decoded: "+derr.Error())
 		}
 		return nil, analyze.Missing(bundle.KindKubeadmConfig, "", bundle.Damaged, "the kubeadm-config ConfigMap in the database has no ClusterConfiguration")
 	},

@@ -136,9 +136,10 @@ func (p *planner) gaps() msg.Text {
 		parts = append(parts, msg.Count(len(absent), "%d control plane node was not collected: %s.", "%d control plane nodes were not collected: %s.", msg.List(absent, 8)))
 	}
 	skipped := skippedChecks(p.r.Results)
-	switch {
-	case len(skipped) > 0:
-		parts = append(parts, msg.Count(len(skipped), "%d upgrade check was skipped: %s.", "%d upgrade checks were skipped: %s.", msg.List(skipped, 4)))
+	blocking := p.rulesOf(p.plan.Blockers)
+	switch named := slices.DeleteFunc(slices.Clone(skipped), func(rule string) bool { return slices.Contains(blocking, rule) }); {
+	case len(named) > 0:
+		parts = append(parts, msg.Count(len(named), "%d upgrade check was skipped: %s.", "%d upgrade checks were skipped: %s.", msg.List(named, 4)))
 	case slices.Contains(p.plan.Open, "BUN102"):
 		parts = append(parts, msg.Text("The inputs are not those of one cluster at one time."))
 	case len(p.plan.Open) > 0, p.lacksInput():

@@ -124,7 +124,7 @@ func editFinding(c *drift.Component, edits []render.Change, audit bool) analyze.
 			sev = report.Medium
 		}
 		text := e.Message()
-		if what != "" {
+		if what != "" && e.Have != "" {
 			text = msg.Sprintf("%s, so %s", text, what)
 		}
 		if i < shownEdits {
@@ -143,6 +143,13 @@ func editFinding(c *drift.Component, edits []render.Change, audit bool) analyze.
 	head := msg.Sprintf("The next kubeadm upgrade will undo the manual change of %s in %s.", edits[0].Item, c.Pod.File().Name())
 	if len(edits) > 1 {
 		head = msg.Sprintf("The next kubeadm upgrade will undo %d manual changes in %s.", len(edits), c.Pod.File().Name())
+	}
+	if !slices.ContainsFunc(edits, func(e render.Change) bool { return e.Have != "" }) { // removed from the manifest, or new in kubeadm-config
+		var items []string
+		for _, e := range edits {
+			items = append(items, e.Item)
+		}
+		head = msg.Sprintf("The next kubeadm upgrade will add %s to %s.", msg.List(items, 2), c.Pod.File().Name())
 	}
 	if c.Name != staticpod.Etcd { // kubeadm upgrade diff does not show it
 		fix = append(fix, look.Kubeadm("Check what the upgrade would change.", `kubeadm upgrade diff "$(kubeadm version -o short)"`))

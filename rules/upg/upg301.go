@@ -158,6 +158,9 @@ func reject(p *analyze.Pass, n *bundle.Node, t running.Token, minor int, sev rep
 		Evidence: []analyze.Evidence{analyze.See(t.Ref, t.Text)},
 		Fix:      rejectSteps(t),
 	}
+	if r.Hint != "" && t.Source == running.InKubeadm {
+		f.Fix = steps(look.Do(msg.Sprintf("Change %s to %s in the extraArgs of %s in kubeadm-config, or remove it.", t.Name, r.Hint, t.Component)))
+	}
 	if sev == report.Low {
 		f.Fix = steps(report.Step{Text: "Leave the file as it is. The upgrade changes it."})
 	} else if n != nil && dispensable(t) {

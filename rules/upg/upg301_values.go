@@ -58,6 +58,9 @@ func invalidValue(t running.Token, all []running.Token) msg.Text {
 	if _, err := strconv.ParseBool(t.Value); err != nil && (usual == "true" || usual == "false") {
 		return "It must be true or false."
 	}
+	if plain := t.Name != "auto-compaction-retention" && !strings.HasSuffix(t.Name, "-info-buffer-size"); plain && isNumber(usual) && !isNumber(t.Value) {
+		return "It must be a number without a unit."
+	}
 	switch t.Name {
 	case "leader-elect-lease-duration", "leader-elect-renew-deadline":
 		if lease := duration(value("leader-elect-lease-duration")); lease > 0 && lease <= duration(value("leader-elect-renew-deadline")) && value("leader-elect") != "false" {
@@ -69,4 +72,10 @@ func invalidValue(t running.Token, all []running.Token) msg.Text {
 		}
 	}
 	return ""
+}
+
+func isNumber(text string) bool {
+	_, noInteger := strconv.ParseInt(text, 0, 64)
+	_, noFraction := strconv.ParseFloat(text, 64)
+	return noInteger == nil || noFraction == nil
 }

@@ -67,6 +67,8 @@ func fileFix(f report.Finding) msg.Text {
 		return msg.Sprintf("Convert %s to %s on every control plane node.", d.Path, d.Successor)
 	case d.Version != "":
 		return msg.Sprintf("Convert %s to a current apiVersion on every control plane node.", d.Path)
+	case f.Rule != missingFiles:
+		return "Correct the file on every control plane node."
 	}
 	return msg.Sprintf("Correct or remove %s in kubeadm-config, or provide the file on every control plane node and add it to extraVolumes.", f.Subject)
 }

@@ -55,7 +55,9 @@ func kubeletSettings(p *analyze.Pass) error {
 		f.Evidence = append(f.Evidence, analyze.See(k.Now.Main().Ref(c.Pointer), c.Item+": "+cmp.Or(c.Have, "not set")))
 		if c.Item == "containerRuntimeEndpoint" && !flagged(p, "container-runtime-endpoint") {
 			f.Severity, f.Fix = report.Critical, append(f.Fix, look.Do(msg.Sprintf("Set containerRuntimeEndpoint in %s to the socket in use. kubeadm takes it from there.", kubelet.InstanceConfigPath)))
-		} else if usual, vital := vitalFields[c.Item]; drift.LosesGuard(c) || vital && cmp.Or(c.Have, usual) != cmp.Or(c.Want, usual) {
+		} else if usual, vital := vitalFields[c.Item]; vital && c.Have == "" && c.Want != usual {
+			f.Severity, f.Fix = report.Critical, append(f.Fix, look.Do(msg.Sprintf("Remove %s from the kubelet-config ConfigMap or the patch, or put it into effect on each drained node before the upgrade.", c.Item)))
+		} else if drift.LosesGuard(c) || vital && cmp.Or(c.Have, usual) != cmp.Or(c.Want, usual) {
 			f.Severity, f.Fix = report.Critical, append(f.Fix, look.Do(msg.Sprintf("Do not upgrade until kubeadm keeps %s.", c.Item)))
 		} else if c.Have != "" && f.Severity == report.Low {
 			f.Severity = report.Medium

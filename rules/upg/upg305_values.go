@@ -31,7 +31,11 @@ func newFlags(p *analyze.Pass, n *bundle.Node, minor int) {
 		written := running.PodTokens(pod)
 		for _, t := range written {
 			patched := slices.Contains(c.UntriedFlags, t.Name)
-			if _, refused, _ := running.Refused(t, minor); t.Kind != running.FlagToken || refused || inUse(live, t) || !patched && !among(configured, t) {
+			refused := slices.ContainsFunc(written, func(part running.Token) bool { // which blocks already
+				_, refused, _ := running.Refused(part, minor)
+				return refused && part.Text == t.Text
+			})
+			if t.Kind != running.FlagToken || refused || inUse(live, t) || !patched && !among(configured, t) {
 				continue
 			}
 			source := running.InKubeadm
@@ -42,7 +46,7 @@ func newFlags(p *analyze.Pass, n *bundle.Node, minor int) {
 			case why != "" && patched: // UPG301 has those of kubeadm-config
 				p.Report(analyze.Finding{Node: n, Subject: t.Label() + " in a patch", Severity: report.Critical, Evidence: []analyze.Evidence{analyze.See(t.Ref, t.Text)},
 					Text: msg.Sentences(msg.Sprintf("%s will not start with --%s=%s from a patch.", t.Component, t.Name, t.Value), why), Fix: steps(report.Step{Text: "Correct or remove the patch."})})
-			case why == "" && !drift.HarmlessFlag(c.Pod, pod, t.Name, t.Value):
+			case why == "" && !drift.HarmlessFlag(c.Pod, pod, t.Name, t.Value, minor):
 				unproven(p, n, source, t.Label())
 			}
 		}
@@ -68,5 +72,5 @@ func newKubeletFields(p *analyze.Pass, n *bundle.Node) {
 
 func unproven(p *analyze.Pass, n *bundle.Node, source, setting string) {
 	p.Unknown(bundle.KindManifests, n, bundle.Undecided,
-		fmt.Sprintf("%s sets %s to a value that no collected node runs with and that is not known to work; try it on one node or remove it before the upgrade", source, setting))
+		fmt.Sprintf("%s sets %s to a value that no collected node runs with and that is not known to work; remove it, or check it and put it into effect on one node before the upgrade", source, setting))
 }

@@ -188,6 +188,7 @@
 "%s, so %s": "%s; 그 결과 %s"
 "Correct or remove %s. No release has this flag.": "%s을(를) 고치거나 삭제하십시오. 어느 릴리스에도 없는 플래그입니다."
 "and %d more": "외 %d개"
+"The next kubeadm upgrade will add %s to %s.": "다음 kubeadm upgrade에서 %[2]s에 %[1]s이(가) 추가됩니다."
 "The next kubeadm upgrade will undo the manual change of %s in %s.": "다음 kubeadm upgrade에서 %[2]s의 %[1]s 수동 변경이 되돌려집니다."
 "The next kubeadm upgrade will undo %d manual changes in %s.": "다음 kubeadm upgrade에서 %[2]s의 수동 변경 %[1]d개가 되돌려집니다."
 "Check what the upgrade would change.": "업그레이드로 무엇이 바뀌는지 확인하십시오."
