@@ -43,6 +43,10 @@ type Component struct {
 	Untried []string
 	// UntriedFlags are the names of the flags to which a patch gives a value that the manifest does not have yet.
 	UntriedFlags []string
+	// Configured are the Edits that bring a value of the ClusterConfiguration, and not one of kubeadm's own. It is nil without Target.
+	Configured []render.Change
+	// Refused says why the kubelet would refuse a Target that has no patches, or is nil.
+	Refused error
 	// Pinned is the image to which a patch holds the component in Target, or "" if it has the version that kubeadm chose.
 	Pinned string
 	// Unpatched says why Want and Target lack those patches: a *PatchError, or that the input does not have them whole.
@@ -116,7 +120,12 @@ var OnNode = &analyze.Fact[*Node]{
 				d.Target = d.written(t.Minor, "v"+t.String(), cfg, h)
 				if d.Target != nil {
 					d.Rewrites = render.Compare(&pod.Pod, pod.Main(), flagsOf(pod), d.Target)
-					d.comparePatched(render.Pods(t.Minor, "v"+t.String(), &cfg.ClusterConfiguration, h)[name])
+					plain := render.Pods(t.Minor, "v"+t.String(), &cfg.ClusterConfiguration, h)[name]
+					d.comparePatched(plain)
+					d.findConfigured(h)
+					if len(d.Patched) == 0 {
+						d.Refused = refused(plain)
+					}
 				}
 			}
 			out.Components = append(out.Components, d)

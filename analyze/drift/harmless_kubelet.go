@@ -10,7 +10,7 @@ import (
 )
 
 // harmlessField reports that a kubelet is known to run with a field's value on any node that kubeadm supports,
-// or that a rule judges the field. fields are typedFields of the whole configuration.
+// or that a rule judges the field. minor is the target, and fields are typedFields of the whole configuration.
 func harmlessField(fields map[string]string, pointer string, minor int) bool {
 	value := fields[pointer]
 	text, unquoted := strconv.Unquote(value)
@@ -68,7 +68,7 @@ var kubeletForms = map[string]string{
 	"/authentication/x509/clientCAFile": `"/etc/kubernetes/pki/ca\.crt"`,
 	"/authorization/mode":               `"Webhook"`,
 	"/cgroupDriver":                     `"(systemd|cgroupfs)"`,
-	"/clusterDNS":                       `\["[0-9a-f.:]+"(,"[0-9a-f.:]+")*\]`,
+	"/clusterDNS":                       `\["(10|100|172|192)\.\d+\.\d+\.10"\]`,
 	"/clusterDomain":                    `"cluster\.local"`,
 	"/healthzBindAddress":               `"(127\.0\.0\.1|0\.0\.0\.0)"`,
 	"/healthzPort":                      `10248`,

@@ -12,8 +12,8 @@ import (
 	"coldplane/internal/evidence/masked"
 )
 
-// refused says why the kubelet would refuse a patched pod, or returns nil. It has the parts of the validation
-// of pods that a patch can break although the manifest has each of its values, or by a new label or annotation.
+// refused says why the kubelet would refuse a pod, or returns nil. It has the parts of the validation
+// of pods that a patch or a volume can break although the manifest has each of its values, or by a new label or annotation.
 func refused(pod *corev1.Pod) error {
 	for _, key := range slices.Sorted(maps.Keys(pod.Labels)) {
 		if value := pod.Labels[key]; !qualified(key) || value != masked.Unknown && len(validation.IsValidLabelValue(value)) > 0 {
@@ -27,6 +27,11 @@ func refused(pod *corev1.Pod) error {
 	}
 	if name, ok := twice(pod.Spec.Volumes, func(v corev1.Volume) string { return v.Name }); ok {
 		return fmt.Errorf("the volume %q is there twice", name)
+	}
+	for _, v := range pod.Spec.Volumes {
+		if !strings.Contains(v.Name, masked.Unknown) && len(validation.IsDNS1123Label(v.Name)) > 0 {
+			return fmt.Errorf("the volume %q has an invalid name", v.Name)
+		}
 	}
 	all := slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers)
 	if name, ok := twice(all, func(c corev1.Container) string { return c.Name }); ok {

@@ -5,7 +5,6 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/drift"
-	"coldplane/analyze/kubeadm/render"
 	"coldplane/analyze/kubelet"
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
@@ -51,7 +50,7 @@ func kubeletSettings(p *analyze.Pass) error {
 	var items []string
 	var parts []msg.Text
 	for _, c := range k.Changes {
-		items, parts = append(items, c.Item), append(parts, kubeletChange(c))
+		items, parts = append(items, c.Item), append(parts, c.Message())
 		f.Evidence = append(f.Evidence, analyze.See(k.Now.Main().Ref(c.Pointer), c.Item+": "+cmp.Or(c.Have, "not set")))
 		if c.Item == "containerRuntimeEndpoint" && !flagged(p, "container-runtime-endpoint") {
 			f.Severity, f.Fix = report.Critical, append(f.Fix, look.Do(msg.Sprintf("Set containerRuntimeEndpoint in %s to the socket in use. kubeadm takes it from there.", kubelet.InstanceConfigPath)))
@@ -75,11 +74,4 @@ func flagged(p *analyze.Pass, name string) bool {
 	flags, _ := kubelet.CommandLine.Try(p, p.Node()) // nil has none
 	_, ok := flags.Get(name)
 	return ok
-}
-
-func kubeletChange(c render.Change) msg.Text {
-	if c.Have == "" {
-		return msg.Sprintf("%s (%s) is added", c.Item, c.Want)
-	}
-	return c.Message()
 }

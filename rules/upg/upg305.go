@@ -20,7 +20,8 @@ var _ = Rules.Add(&analyze.Rule{
 	Doc: analyze.Doc{
 		Title: "The settings that the upgrade writes do not work",
 		Why: "kubeadm upgrade writes the manifests from kubeadm-config and the kubelet's configuration from kubelet-config and the patches, also with settings that have never been in use. " +
-			"coldplane works out these files and runs its rules on them. This rule reports a grave fault that they have and the present files do not.",
+			"coldplane works out these files and runs its rules on them. This rule reports a grave fault that they have and the present files do not. " +
+			"It stays open for a new value that no collected node runs with and that is not known to work.",
 		Fix:   "Correct the setting in the kubeadm-config or kubelet-config ConfigMap or in the patch, then collect and audit again.",
 		Links: []string{"https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-reconfigure/"},
 		Since: "v0.2",
@@ -34,12 +35,14 @@ func faultsAfter(p *analyze.Pass) error {
 	if !ok {
 		return p.NotApplicable("the target is not a Kubernetes 1.x version")
 	}
-	if _, err := running.Config.Try(p, nil); err != nil {
+	if cfg, err := running.Config.Try(p, nil); err != nil {
 		p.UnknownErr(bundle.KindKubeadmConfig, nil, err)
+	} else {
+		renewalSettings(p, cfg)
 	}
 	for _, n := range p.Nodes() {
 		patches(p, n)
-		newFlags(p, n, tabled(p, t))
+		newValues(p, n, tabled(p, t))
 		newKubeletFields(p, n)
 	}
 	after := forecast(p)

@@ -4,56 +4,89 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/drift"
+	"coldplane/analyze/kubeadm"
+	"coldplane/analyze/kubeadm/render"
 	"coldplane/analyze/running"
+	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/internal/upgraded"
 )
 
-// newFlags judges the flags that kubeadm-config or a patch gives a node, and with which no collected node runs.
+// newValues judges what kubeadm-config or a patch gives a node's static pods, and no collected node runs with.
 // The rule stays open for a value that is not known to work.
-func newFlags(p *analyze.Pass, n *bundle.Node, minor int) {
+func newValues(p *analyze.Pass, n *bundle.Node, minor int) {
 	d, err := drift.OnNode.Try(p, n)
 	if err != nil {
 		return // UPG303 stays open
 	}
 	after, _ := upgraded.Manifests.Try(p, n) // d has its manifests
-	live, configured := liveTokens(p), running.ConfigTokens(d.Config)
 	for _, c := range d.Components {
 		pod := after.Component(c.Name)
 		if pod == nil || pod == c.Pod {
 			continue
 		}
-		written := running.PodTokens(pod)
-		for _, t := range written {
-			patched := slices.Contains(c.UntriedFlags, t.Name)
-			refused := slices.ContainsFunc(written, func(part running.Token) bool { // which blocks already
-				_, refused, _ := running.Refused(part, minor)
-				return refused && part.Text == t.Text
-			})
-			if t.Kind != running.FlagToken || refused || inUse(live, t) || !patched && !among(configured, t) {
-				continue
-			}
-			source := running.InKubeadm
-			if patched {
-				source = "a patch in " + drift.PatchDir(n)
-			}
-			switch why := invalidValue(t, written); {
-			case why != "" && patched: // UPG301 has those of kubeadm-config
-				p.Report(analyze.Finding{Node: n, Subject: t.Label() + " in a patch", Severity: report.Critical, Evidence: []analyze.Evidence{analyze.See(t.Ref, t.Text)},
-					Text: msg.Sentences(msg.Sprintf("%s will not start with --%s=%s from a patch.", t.Component, t.Name, t.Value), why), Fix: steps(report.Step{Text: "Correct or remove the patch."})})
-			case why == "" && !drift.HarmlessFlag(c.Pod, pod, t.Name, t.Value, minor):
-				unproven(p, n, source, t.Label())
+		if c.Refused != nil {
+			p.Report(analyze.Finding{Node: n, Subject: "pod of " + c.Name, Severity: report.Critical, Evidence: []analyze.Evidence{analyze.See(d.Config.Ref(upgraded.Sections[c.Name]), c.Refused.Error())},
+				Text: msg.Sprintf("The kubelet will refuse the upgraded pod of %s: %s.", c.Name, c.Refused), Fix: steps(look.Do(msg.Sprintf("Correct the extraVolumes of %s in kubeadm-config.", c.Name)))})
+		}
+		newFlags(p, n, c, pod, minor)
+		for _, e := range c.Configured {
+			if e.Kind != render.FlagChange && !drift.HarmlessMount(pod, e) && !elsewhere(p, c.Name, e) {
+				unproven(p, n, running.InKubeadm, c.Name+" "+e.Item)
 			}
 		}
 	}
 }
 
-// newKubeletFields is newFlags for the kubelet-config ConfigMap.
+// elsewhere reports that a component has on another node what an edit gives it.
+func elsewhere(p *analyze.Pass, component string, e render.Change) bool {
+	return slices.ContainsFunc(p.Nodes(), func(n *bundle.Node) bool {
+		d, err := drift.OnNode.Try(p, n)
+		if err != nil || d.Of(component) == nil || d.Of(component).Want == nil {
+			return false
+		}
+		return !slices.ContainsFunc(d.Of(component).Edits, func(other render.Change) bool { return other.Item == e.Item })
+	})
+}
+
+func newFlags(p *analyze.Pass, n *bundle.Node, c *drift.Component, after *staticpod.Pod, minor int) {
+	live, written := liveTokens(p), running.PodTokens(after)
+	for _, t := range written {
+		patched := slices.Contains(c.UntriedFlags, t.Name)
+		configured := slices.ContainsFunc(c.Configured, func(e render.Change) bool { return e.Item == "--"+t.Name })
+		if t.Kind != running.FlagToken || !patched && !configured || inUse(live, t) || hasRefusedPart(written, t, minor) {
+			continue
+		}
+		source := running.InKubeadm
+		if patched {
+			source = "a patch in " + drift.PatchDir(n)
+		}
+		switch why := invalidValue(t, written); {
+		case why != "" && patched: // UPG301 has those of kubeadm-config
+			p.Report(analyze.Finding{Node: n, Subject: t.Label() + " in a patch", Severity: report.Critical, Evidence: []analyze.Evidence{analyze.See(t.Ref, t.Text)},
+				Text: msg.Sentences(msg.Sprintf("%s will not start with --%s=%s from a patch.", t.Component, t.Name, t.Value), why), Fix: steps(report.Step{Text: "Correct or remove the patch."})})
+		case why == "" && !drift.HarmlessFlag(c.Pod, after, t.Name, t.Value, minor):
+			unproven(p, n, source, t.Label())
+		}
+	}
+}
+
+// hasRefusedPart reports that the target refuses a flag or one of its items, which blocks already.
+func hasRefusedPart(all []running.Token, flag running.Token, minor int) bool {
+	return slices.ContainsFunc(all, func(part running.Token) bool {
+		_, refused, _ := running.Refused(part, minor)
+		return refused && part.Text == flag.Text
+	})
+}
+
+// newKubeletFields is newValues for the kubelet-config ConfigMap.
 func newKubeletFields(p *analyze.Pass, n *bundle.Node) {
 	k, err := drift.Kubelet.Try(p, n)
 	if err != nil {
@@ -67,6 +100,20 @@ func newKubeletFields(p *analyze.Pass, n *bundle.Node) {
 	})
 	if len(fields) > 0 {
 		unproven(p, n, "the kubelet-config ConfigMap", msg.List(fields, 3).String())
+	}
+}
+
+// renewalSettings judges the fields with which the upgrade renews the certificates.
+func renewalSettings(p *analyze.Pass, cfg *kubeadm.Config) {
+	for field, least := range map[string]time.Duration{"certificateValidityPeriod": 24 * time.Hour, "caCertificateValidityPeriod": 0} {
+		text := cfg.Doc.String("/" + field)
+		if period, err := time.ParseDuration(text); text != "" && (err != nil || period < least) {
+			p.Report(analyze.Finding{Subject: field, Severity: report.Critical, Evidence: []analyze.Evidence{analyze.See(cfg.Ref("/"+field), field+": "+text)},
+				Text: msg.Sprintf("%s in kubeadm-config is %s, which is too short or no duration.", field, text), Fix: steps(look.Do(msg.Sprintf("Set %s in kubeadm-config in hours. A year is 8760h.", field)))})
+		}
+	}
+	if !slices.Contains([]string{"", "RSA-2048", "RSA-3072", "RSA-4096", "ECDSA-P256", "ECDSA-P384"}, cfg.Doc.String("/encryptionAlgorithm")) {
+		unproven(p, nil, running.InKubeadm, "encryptionAlgorithm")
 	}
 }
 

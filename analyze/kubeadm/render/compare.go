@@ -49,7 +49,7 @@ func (c Change) Message() msg.Text {
 	case c.Want == "":
 		return msg.Sprintf("%s (%s) is removed", c.Item, short(c.Have))
 	case c.Have == "":
-		return msg.Sprintf("%s (%s) is restored", c.Item, short(c.Want))
+		return msg.Sprintf("%s (%s) is added", c.Item, short(c.Want))
 	}
 	have, want := Contrast(c.Have, c.Want)
 	return msg.Sprintf("%s changes from %s to %s", c.Item, have, want)

@@ -147,3 +147,4 @@
 "%d upgrade checks were skipped.": "업그레이드 검사 %d개를 건너뛰었습니다."
 "%d difference may come from the patch %s": "차이 %d개는 패치 %s 때문일 수 있습니다"
 "%d differences may come from the patch %s": "차이 %d개는 패치 %s 때문일 수 있습니다"
+"%s (%s) is restored": "%s(%s) 복원됨"

@@ -44,7 +44,7 @@ UPG302:
   fix: {of: "925095bb", text: "실행 중인 마이너 버전의 kubeadm에서 kubeadm config migrate로 설정을 변환하십시오. kubeadm config validate로 결과를 검사하십시오. 그런 다음 kubeadm-config ConfigMap에 올리십시오."}
 UPG305:
   title: {of: "392a3dea", text: "업그레이드가 기록할 설정이 동작하지 않음"}
-  why: {of: "7f834b0a", text: "kubeadm upgrade는 kubeadm-config, kubelet-config와 패치로 매니페스트와 kubelet 설정을 다시 쓰며, 한 번도 쓰이지 않은 설정도 반영합니다. coldplane은 이 파일들을 미리 계산해 규칙을 실행합니다. 이 규칙은 현재 파일에는 없고 새 파일에만 있는 심각한 결함을 보고합니다."}
+  why: {of: "f4579caf", text: "kubeadm upgrade는 kubeadm-config, kubelet-config와 패치로 매니페스트와 kubelet 설정을 다시 쓰며, 한 번도 쓰이지 않은 설정도 반영합니다. coldplane은 이 파일들을 미리 계산해 규칙을 실행합니다. 이 규칙은 현재 파일에는 없고 새 파일에만 있는 심각한 결함을 보고합니다. 수집된 어느 노드에서도 쓰이지 않고 동작이 확인되지 않은 새 값이 있으면 판정을 보류합니다."}
   fix: {of: "078b2062", text: "kubeadm-config나 kubelet-config ConfigMap, 또는 패치에서 설정을 고친 뒤 다시 수집하고 점검하십시오."}
 UPG401:
   title: {of: "82917b23", text: "이 etcd 패치 버전에서 다음 마이너로 가면 안 됨"}
