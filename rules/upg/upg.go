@@ -4,8 +4,6 @@
 package upg
 
 import (
-	"fmt"
-
 	"coldplane/analyze"
 	"coldplane/analyze/kubeadm"
 	"coldplane/analyze/releases"
@@ -13,6 +11,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/function"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -32,7 +31,7 @@ func tabled(p *analyze.Pass, v releases.Version) int {
 	if v.Minor <= n {
 		return v.Minor
 	}
-	p.Unknown(bundle.KindFiles, nil, bundle.Undecided, fmt.Sprintf("coldplane has release data up to Kubernetes 1.%d, but not for 1.%d", n, v.Minor))
+	p.Unknown(bundle.KindFiles, nil, bundle.Undecided, p.Render(msg.Sprintf("coldplane has release data up to Kubernetes 1.%d, but not for 1.%d", n, v.Minor)))
 	return n
 }
 

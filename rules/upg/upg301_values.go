@@ -53,22 +53,22 @@ func invalidValue(t running.Token, all []running.Token) msg.Text {
 	duration := func(text string) time.Duration { d, _ := time.ParseDuration(text); return d } // 0 if it is none
 	usual := releases.Default(t.Component, t.Name)
 	if _, err := time.ParseDuration(t.Value); err != nil && (duration(usual) != 0 || usual == "0s") {
-		return "It must be a duration with a unit: s, m or h."
+		return msg.Text("It must be a duration with a unit: s, m or h.")
 	}
 	if _, err := strconv.ParseBool(t.Value); err != nil && (usual == "true" || usual == "false") {
-		return "It must be true or false."
+		return msg.Text("It must be true or false.")
 	}
 	if plain := t.Name != "auto-compaction-retention" && !strings.HasSuffix(t.Name, "-info-buffer-size"); plain && isNumber(usual) && !isNumber(t.Value) {
-		return "It must be a number without a unit."
+		return msg.Text("It must be a number without a unit.")
 	}
 	switch t.Name {
 	case "leader-elect-lease-duration", "leader-elect-renew-deadline":
 		if lease := duration(value("leader-elect-lease-duration")); lease > 0 && lease <= duration(value("leader-elect-renew-deadline")) && value("leader-elect") != "false" {
-			return "The lease must last longer than the deadline for its renewal."
+			return msg.Text("The lease must last longer than the deadline for its renewal.")
 		}
 	case "election-timeout", "heartbeat-interval":
 		if election := duration(value("election-timeout") + "ms"); election > 0 && election < 5*duration(value("heartbeat-interval")+"ms") {
-			return "The election timeout must be at least five heartbeat intervals."
+			return msg.Text("The election timeout must be at least five heartbeat intervals.")
 		}
 	}
 	return ""

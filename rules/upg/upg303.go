@@ -54,7 +54,7 @@ func filesAfter(p *analyze.Pass) error {
 	}
 	for _, g := range after.Undecided[missingFiles] {
 		if g.Node == p.Node().Name {
-			p.Unknown(bundle.KindFiles, p.Node(), bundle.Undecided, "kubeadm-config names a file that is not in use yet and not in the input; run the audit on the node: "+g.Detail)
+			p.Unknown(bundle.KindFiles, p.Node(), bundle.Undecided, p.Render(msg.Sprintf("kubeadm-config names a file that is not in use yet and not in the input; run the audit on the node: %s", g.Detail)))
 		}
 	}
 	unreadVersions(p)
@@ -68,7 +68,7 @@ func fileFix(f report.Finding) msg.Text {
 	case d.Version != "":
 		return msg.Sprintf("Convert %s to a current apiVersion on every control plane node.", d.Path)
 	case f.Rule != missingFiles:
-		return "Correct the file on every control plane node."
+		return msg.Text("Correct the file on every control plane node.")
 	}
 	return msg.Sprintf("Correct or remove %s in kubeadm-config, or provide the file on every control plane node and add it to extraVolumes.", f.Subject)
 }

@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/bundle"
 	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/internal/upgraded"
 )
@@ -62,7 +63,7 @@ func undecided(p *analyze.Pass, after *upgraded.Forecast) {
 	for _, rule := range slices.Sorted(maps.Keys(after.Undecided)) {
 		for _, g := range after.Undecided[rule] {
 			if rule != missingFiles {
-				p.Unknown(bundle.KindManifests, nodeNamed(p, g.Node), bundle.Undecided, rule+" cannot judge the upgraded node: "+g.Evidence+": "+g.Detail)
+				p.Unknown(bundle.KindManifests, nodeNamed(p, g.Node), bundle.Undecided, p.Render(msg.Sprintf("%s cannot judge the upgraded node: %s: %s", rule, g.Evidence, g.Detail)))
 			}
 		}
 	}

@@ -2,7 +2,6 @@ package upg
 
 import (
 	"errors"
-	"fmt"
 
 	"coldplane/analyze"
 	"coldplane/analyze/drift"
@@ -16,7 +15,7 @@ import (
 // patches reports the patches of a node that kubeadm cannot apply, and leaves the rule open for those that the input lacks.
 func patches(p *analyze.Pass, n *bundle.Node) {
 	if dir := drift.UnseenPatchDir(n); dir != "" {
-		p.Unknown(bundle.KindFiles, n, bundle.Undecided, "the patches in "+dir+" are not in the input; run the audit on the node")
+		p.Unknown(bundle.KindFiles, n, bundle.Undecided, p.Render(msg.Sprintf("the patches in %s are not in the input; run the audit on the node", dir)))
 	}
 	var failed []error
 	if k, err := drift.Kubelet.Try(p, n); err == nil && k.BadPatch != nil {
@@ -36,7 +35,7 @@ func patches(p *analyze.Pass, n *bundle.Node) {
 			p.Report(analyze.Finding{Node: n, Subject: "patch " + bad.File.Name(), Severity: report.Critical, Evidence: []analyze.Evidence{analyze.See(bad.File.Ref(), bad.Err.Error())},
 				Text: msg.Sprintf("The upgrade fails on the patch %s: %s.", bad.File.Origin, bad.Err), Fix: steps(report.Step{Text: "Correct or remove the patch."})})
 		} else if err != nil {
-			p.Unknown(bundle.KindFiles, n, bundle.Undecided, "a patch cannot be applied to this copy; run the audit on the node: "+err.Error())
+			p.Unknown(bundle.KindFiles, n, bundle.Undecided, p.Render(msg.Sprintf("a patch cannot be applied to this copy; run the audit on the node: %s", err)))
 		}
 	}
 }
@@ -44,8 +43,8 @@ func patches(p *analyze.Pass, n *bundle.Node) {
 // untried leaves the rule open for the fields that a patch will change. A patch can set any field, and the rules know only some.
 func untried(p *analyze.Pass, n *bundle.Node, component string, fields []string) {
 	if len(fields) > 0 {
-		p.Unknown(bundle.KindManifests, n, bundle.Undecided, fmt.Sprintf("a patch in %s changes %s of %s, and that change is not in effect yet; apply or remove the patch before the upgrade",
-			drift.PatchDir(n), msg.List(fields, 3), component))
+		p.Unknown(bundle.KindManifests, n, bundle.Undecided, p.Render(msg.Sprintf("a patch in %s changes %s of %s, and that change is not in effect yet; apply or remove the patch before the upgrade",
+			drift.PatchDir(n), msg.List(fields, 3), component)))
 	}
 }
 

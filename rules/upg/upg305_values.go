@@ -1,7 +1,6 @@
 package upg
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -39,7 +38,7 @@ func newValues(p *analyze.Pass, n *bundle.Node, minor int) {
 		newFlags(p, n, c, pod, minor)
 		for _, e := range c.Configured {
 			if e.Kind != render.FlagChange && !drift.HarmlessMount(pod, e) && !elsewhere(p, c.Name, e) {
-				unproven(p, n, running.InKubeadm, c.Name+" "+e.Item)
+				unproven(p, n, running.InKubeadm, msg.Plain(c.Name+" "+e.Item))
 			}
 		}
 	}
@@ -64,16 +63,16 @@ func newFlags(p *analyze.Pass, n *bundle.Node, c *drift.Component, after *static
 		if t.Kind != running.FlagToken || !patched && !configured || inUse(live, t) || hasRefusedPart(written, t, minor) {
 			continue
 		}
-		source := running.InKubeadm
+		source := msg.Plain(running.InKubeadm)
 		if patched {
-			source = "a patch in " + drift.PatchDir(n)
+			source = msg.Sprintf("a patch in %s", drift.PatchDir(n))
 		}
 		switch why := invalidValue(t, written); {
 		case why != "" && patched: // UPG301 has those of kubeadm-config
 			p.Report(analyze.Finding{Node: n, Subject: t.Label() + " in a patch", Severity: report.Critical, Evidence: []analyze.Evidence{analyze.See(t.Ref, t.Text)},
 				Text: msg.Sentences(msg.Sprintf("%s will not start with --%s=%s from a patch.", t.Component, t.Name, t.Value), why), Fix: steps(report.Step{Text: "Correct or remove the patch."})})
 		case why == "" && !drift.HarmlessFlag(c.Pod, after, t.Name, t.Value, minor):
-			unproven(p, n, source, t.Label())
+			unproven(p, n, source, t.LabelMessage())
 		}
 	}
 }
@@ -99,7 +98,7 @@ func newKubeletFields(p *analyze.Pass, n *bundle.Node) {
 		})
 	})
 	if len(fields) > 0 {
-		unproven(p, n, "the kubelet-config ConfigMap", msg.List(fields, 3).String())
+		unproven(p, n, running.InKubeletMap, msg.List(fields, 3))
 	}
 }
 
@@ -117,7 +116,7 @@ func renewalSettings(p *analyze.Pass, cfg *kubeadm.Config) {
 	}
 }
 
-func unproven(p *analyze.Pass, n *bundle.Node, source, setting string) {
+func unproven(p *analyze.Pass, n *bundle.Node, source, setting msg.Text) {
 	p.Unknown(bundle.KindManifests, n, bundle.Undecided,
-		fmt.Sprintf("%s sets %s to a value that no collected node runs with and that is not known to work; remove it, or check it and put it into effect on one node before the upgrade", source, setting))
+		p.Render(msg.Sprintf("%s sets %s to a value that no collected node runs with and that is not known to work; remove it, or check it and put it into effect on one node before the upgrade", source, setting)))
 }

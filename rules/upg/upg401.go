@@ -159,7 +159,7 @@ func etcdAfter(p *analyze.Pass, t releases.Version, conf *kubeadm.Config) (v rel
 	}
 	v, ok = releases.Parse(tag)
 	if !ok {
-		p.Unknown(bundle.KindKubeadmConfig, nil, bundle.Undecided, "the etcd version that the upgrade installs is unknown")
+		p.Unknown(bundle.KindKubeadmConfig, nil, bundle.Undecided, p.Render(msg.Text("the etcd version that the upgrade installs is unknown")))
 		return
 	}
 	text, why = tag, fmt.Sprintf("no imageTag: kubeadm 1.%d installs etcd %s", minor, tag)

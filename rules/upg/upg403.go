@@ -88,7 +88,7 @@ func etcdFlag(p *analyze.Pass, n *bundle.Node, t running.Token, to releases.Vers
 	}
 	r, refused, known := running.Refused(t, to.Minor)
 	if !known {
-		p.Unknown(bundle.KindKubeadmConfig, n, bundle.Undecided, fmt.Sprintf("coldplane has no list of flags for etcd 3.%d", to.Minor))
+		p.Unknown(bundle.KindKubeadmConfig, n, bundle.Undecided, p.Render(msg.Sprintf("coldplane has no list of flags for etcd 3.%d", to.Minor)))
 		return
 	}
 	if !refused {

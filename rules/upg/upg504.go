@@ -66,7 +66,7 @@ func oldRuntime(p *analyze.Pass) error {
 			// not tell its version, and only newer ones answer RuntimeConfig
 			// (Mirantis/cri-dockerd#425).
 			if t.Minor >= 38 {
-				p.Unknown(bundle.KindStore, nil, bundle.Undecided, "it is unknown whether cri-dockerd on "+o.Name+" supports RuntimeConfig, which the kubelet requires from 1.38")
+				p.Unknown(bundle.KindStore, nil, bundle.Undecided, p.Render(msg.Sprintf("it is unknown whether cri-dockerd on %s supports RuntimeConfig, which the kubelet requires from 1.38", o.Name)))
 			}
 			continue
 		case name == "docker" && t.Minor >= 24:
