@@ -116,10 +116,10 @@ LOGS_MIB ?= 1024
 peers-logs:
 	COLDPLANE_LOGS_MIB=$(LOGS_MIB) $(GO) test -count=1 -timeout 60m -v -run '^TestLogsPeers$$' ./cmd/coldplane
 
-# `coldplane collect` beside tar and zstd, on a node with a large database or with large logs.
+# `coldplane collect` beside tar and zstd, on a node with a large database or with large logs, and `coldplane scrub` beside cp.
 .PHONY: peers-collect
 peers-collect:
-	COLDPLANE_PEERS_COLLECT=1 $(GO) test -count=1 -timeout 30m -v -run '^TestCollectPeers$$' ./cmd/coldplane
+	COLDPLANE_PEERS_COLLECT=1 $(GO) test -count=1 -timeout 30m -v -run '^Test(Collect|Scrub)Peers$$' ./cmd/coldplane
 
 # Every class of bad input, in one table: hostile archives and node roots, damaged
 # stores and logs, killed collections, full disks, planted secrets. TORTURE=short

@@ -31,3 +31,20 @@ func TestCollectPeers(t *testing.T) {
 		})
 	}
 }
+
+// TestScrubPeers prints the time and memory of scrub beside a copy that is synced to the disk, for `make peers-collect`.
+func TestScrubPeers(t *testing.T) {
+	if os.Getenv("COLDPLANE_PEERS_COLLECT") == "" {
+		t.Skip("COLDPLANE_PEERS_COLLECT is not set")
+	}
+	for _, shape := range []string{"256MiB", "2GiB"} {
+		t.Run(shape, func(t *testing.T) {
+			db, out := peerFile(t, shape), filepath.Join(t.TempDir(), "out.db")
+			fresh := []string{"sh", "-c", `rm -f "$0" && sync`, out}
+			timePeers(t, db,
+				&peer{name: "cp and sync", before: fresh, args: []string{"sh", "-c", `cp --reflink=never "$0" "$1" && sync "$1"`, db, out}},
+				&peer{name: "coldplane scrub --level secrets", before: fresh, args: []string{program(t), "scrub", "-q", "--level", "secrets", db, out}},
+				&peer{name: "coldplane scrub", before: fresh, args: []string{program(t), "scrub", "-q", db, out}})
+		})
+	}
+}
