@@ -102,6 +102,34 @@ func TestForeignExports(t *testing.T) {
 	}
 }
 
+func TestHeadsOfAnExportWithinNamespaces(t *testing.T) {
+	configMap := func(namespace, created string) string {
+		return fmt.Sprintf(`{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"c","namespace":%q,"uid":"u","creationTimestamp":%q}}`, namespace, created)
+	}
+	dir := t.TempDir()
+	bundletest.Write(t, dir, map[string]string{
+		"nodes.json":      exported("Node", exportedNode("cp1", "True")),
+		"configmaps.json": exported("ConfigMap", configMap("kube-system", "2026-06-01T00:00:00Z"), configMap("shop", "fails if it is decoded")),
+	})
+	set, err := bundle.Open(t.Context(), []string{dir}, bundle.Options{SpoolDir: t.TempDir()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer set.Close()
+	s, err := objects.Any.Get(analyze.New(t.Context(), set, analyze.Options{}).Ctx(nil))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if all := s.Heads("configmaps", ""); all.Failed != 1 {
+		t.Errorf("%d of all ConfigMaps fail, want 1", all.Failed)
+	}
+	for _, typ := range []string{"configmaps", "minions"} {
+		if got := s.HeadsWithin(typ, []string{"kube-system"}); len(got.Items) != 1 || got.Failed != 0 {
+			t.Errorf("%s: %+v", typ, got)
+		}
+	}
+}
+
 // exported writes the items of a list as the API server does; kind is "" for kubectl's List.
 func exported(kind string, items ...string) string {
 	return fmt.Sprintf("{\"apiVersion\":\"v1\",\"kind\":\"%sList\",\"items\":[\n%s\n]}\n", kind, strings.Join(items, ",\n"))

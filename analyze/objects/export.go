@@ -83,6 +83,9 @@ func (x *export) Each(q Query, f func(Item) bool) {
 	if q.AtLeast > 0 || q.Prefix != "" {
 		list = slices.DeleteFunc(slices.Clone(list), func(o bundle.Object) bool { return o.Size() < q.AtLeast || !strings.HasPrefix(o.Name, q.Prefix) })
 	}
+	if q.Within != nil {
+		list = slices.DeleteFunc(slices.Clone(list), func(o bundle.Object) bool { return o.Namespace != "" && !slices.Contains(q.Within, o.Namespace) })
+	}
 	key := func(o bundle.Object) string {
 		return path.Join(etcdstore.DefaultPrefix, q.Type, o.Namespace) + "/" + o.Name
 	}

@@ -269,6 +269,15 @@ func (s *Set) Heads(typ, namespace string) List[Head] {
 	}, nil)
 }
 
+// HeadsWithin is Heads for the objects that are in one of some namespaces or in none, without the types of Secrets.
+func (s *Set) HeadsWithin(typ string, namespaces []string) List[Head] {
+	return heads(s, selection{Query: Query{Type: typ, Within: namespaces, Whole: true}}, func(v []byte) (*Head, error) {
+		h, err := ReadHead(v)
+		h.SecretType = ""
+		return &h, err
+	}, func(h *Head) bool { return h.Namespace == "" || slices.Contains(namespaces, h.Namespace) })
+}
+
 // HeadsNamed reads the metadata of the objects of a type whose names begin with a prefix.
 func (s *Set) HeadsNamed(typ, prefix string) List[Head] {
 	return heads(s, selection{Query: Query{Type: typ, Prefix: prefix}}, func(v []byte) (*Head, error) {

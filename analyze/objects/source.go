@@ -36,6 +36,8 @@ type Query struct {
 	Without   []string // names of fields that are not needed
 	Whole     bool     // managedFields and schemas are needed too
 
+	Within []string // only objects in one of these namespaces or in none; nil for all
+
 	Keys     map[string]bool // only objects with these keys; nil for all
 	KeysOnly bool            // values are not needed, so Mentions may be ignored
 }

@@ -100,7 +100,7 @@ func (k *cluster) heads(t objectType) (out []objects.Object[objects.Head]) {
 	case t.writers == nobody:
 		return k.set.Deleting(t.key).Items
 	case k.set.Store == nil:
-		return slices.DeleteFunc(k.set.Heads(t.key, "").Items, func(o objects.Object[objects.Head]) bool { return !k.vital(o.Value.Namespace) })
+		return k.set.HeadsWithin(t.key, k.namespaces).Items
 	}
 	keys := k.set.Store.TypeInFile(t.key, "", func(v etcdstore.Version) bool {
 		namespace, _, namespaced := strings.Cut(v.Key[min(len(v.Key), len(k.set.Prefix())+len(t.key)+2):], "/")
