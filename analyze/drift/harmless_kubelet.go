@@ -22,6 +22,9 @@ func harmlessField(fields map[string]string, pointer string, minor int) bool {
 		return n
 	}
 	within := func(low, high string) bool {
+		if !matches(`\d{1,12}(\.\d)?[a-zA-Z]{0,2}`, text) { // a comparison with a huge exponent would not end
+			return false
+		}
 		q, err := resource.ParseQuantity(text)
 		return err == nil && q.Cmp(resource.MustParse(low)) >= 0 && q.Cmp(resource.MustParse(high)) <= 0
 	}
