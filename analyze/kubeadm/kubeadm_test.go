@@ -122,12 +122,12 @@ func TestFaults(t *testing.T) {
 		body string
 		want bundle.Reason
 	}{
-		"syntax":        {"kind: [x\n", bundle.Damaged},
-		"other kind":    {"apiVersion: v1\nkind: Secret\n", bundle.Damaged},
-		"empty string":  {"apiVersion: v1\nkind: ConfigMap\ndata: {ClusterConfiguration: \"\"}\n", bundle.Damaged},
-		"inner syntax":  {"apiVersion: v1\nkind: ConfigMap\ndata:\n  ClusterConfiguration: |\n    a: [b\n", bundle.Damaged},
-		"wrong shape":   {"apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\napiServer: {extraArgs: 5}\n", bundle.Damaged},
-		"list as arg":   {"apiVersion: kubeadm.k8s.io/v1beta3\nkind: ClusterConfiguration\napiServer: {extraArgs: {v: [5]}}\n", bundle.Damaged},
+		"syntax":       {"kind: [x\n", bundle.Damaged},
+		"other kind":   {"apiVersion: v1\nkind: Secret\n", bundle.Damaged},
+		"empty string": {"apiVersion: v1\nkind: ConfigMap\ndata: {ClusterConfiguration: \"\"}\n", bundle.Damaged},
+		"inner syntax": {"apiVersion: v1\nkind: ConfigMap\ndata:\n  ClusterConfiguration: |\n    a: [b\n", bundle.Damaged},
+		"wrong shape":  {"apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\napiServer: {extraArgs: 5}\n", bundle.Damaged},
+		"list as arg":  {"apiVersion: kubeadm.k8s.io/v1beta3\nkind: ClusterConfiguration\napiServer: {extraArgs: {v: [5]}}\n", bundle.Damaged},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if _, err := cluster(t, map[string]string{"kubeadm-config.yaml": c.body, "etc/kubernetes/admin.conf": "x"}); bundle.ReasonOf(err) != c.want {
