@@ -51,3 +51,25 @@ func TestABundleHasTheFilesThatOnlyKubeadmConfigNames(t *testing.T) {
 		}
 	}
 }
+
+func TestTheAuditAdvisesOnAPendingSetting(t *testing.T) {
+	const kubeletConfig = "object\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: kubelet-config, namespace: kube-system}\ndata: {kubelet: '{kind: KubeletConfiguration, cpuManagerPolicy: static}'}\nend\n"
+	files, err := analyzetest.Base("single")
+	if err != nil {
+		t.Fatal(err)
+	}
+	files["kubeadm-config.yaml"] = []byte(strings.Replace(string(files["kubeadm-config.yaml"]), "apiServer: {}",
+		"apiServer: {extraArgs: [{name: audit-log-max-age, value: '30'}, {name: audit-policy-file, value: /srv/policy.yaml}], extraVolumes: [{name: a, hostPath: /srv, mountPath: /srv}]}", 1))
+	files["srv/policy.yaml"] = []byte("apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: metadata}]\n")
+	files["var/lib/kubelet/config.yaml"] = []byte("kind: KubeletConfiguration\n")
+	files["etcd/snapshot.db!etcd"] = []byte(kubeletConfig)
+	if err := analyzetest.Store().Make(files); err != nil {
+		t.Fatal(err)
+	}
+	_, out, _ := command(t, "analyze", analyzetest.Write(t, files), "--target", "1.37.2", "--rules", "UPG301,UPG303,UPG304", "-o", "json")
+	for _, step := range []string{"Change audit-log-max-age to audit-log-maxage", "Correct the file on every control plane node.", "Remove cpuManagerPolicy from the kubelet-config ConfigMap"} {
+		if !strings.Contains(out, step) {
+			t.Errorf("no step says %q", step)
+		}
+	}
+}

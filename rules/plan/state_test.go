@@ -66,6 +66,7 @@ func TestState(t *testing.T) {
 		{"unknown target and warning", []change{future, warning}, report.PlanUnknown, incomplete + `.*1\.99 .*`},
 		{"critical", []change{finding("CAP101", report.Critical), warning}, report.PlanBlocked, blocked},
 		{"critical and skipped", []change{finding("UPG201", report.Critical), skipped}, report.PlanBlocked, blocked + " " + oneSkipped},
+		{"the blocker is partly checked", []change{skipped, func(p *planner) { finding(p.r.Results[0].Rule, report.Critical)(p) }}, report.PlanBlocked, blocked},
 		{"old kubelet on a cordoned node", []change{finding("UPG103", report.Low)}, report.PlanBlocked, blocked},
 		{"kubeadm refused", []change{finding("UPG101", report.High), refused}, report.PlanBlocked, blocked},
 		{"unready workloads", []change{func(p *planner) { p.r.Verdict.UserPlane = report.PlaneDown }}, report.PlanWarnings, `The cluster can be upgraded to T\. Some workloads are not ready.*`},
