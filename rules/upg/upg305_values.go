@@ -108,7 +108,7 @@ func renewalSettings(p *analyze.Pass, cfg *kubeadm.Config) {
 		text := cfg.Doc.String("/" + field)
 		if period, err := time.ParseDuration(text); text != "" && (err != nil || period < least) {
 			p.Report(analyze.Finding{Subject: field, Severity: report.Critical, Evidence: []analyze.Evidence{analyze.See(cfg.Ref("/"+field), field+": "+text)},
-				Text: msg.Sprintf("%s in kubeadm-config is %s, which is too short or no duration.", field, text), Fix: steps(look.Do(msg.Sprintf("Set %s in kubeadm-config in hours. A year is 8760h.", field)))})
+				Text: msg.Sprintf("%s in kubeadm-config is %s, which is too short or not a valid duration.", field, text), Fix: steps(look.Do(msg.Sprintf("Set %s in kubeadm-config in hours. A year is 8760h.", field)))})
 		}
 	}
 	if !slices.Contains([]string{"", "RSA-2048", "RSA-3072", "RSA-4096", "ECDSA-P256", "ECDSA-P384"}, cfg.Doc.String("/encryptionAlgorithm")) {

@@ -396,7 +396,7 @@
 "Change %s to %s in the extraArgs of %s in kubeadm-config, or remove it.": "kubeadm-config에 있는 %[3]s의 extraArgs에서 %[1]s을(를) %[2]s(으)로 바꾸거나 제거하십시오."
 "The kubelet will refuse the upgraded pod of %s: %s.": "kubelet이 업그레이드된 %s 파드를 거부합니다: %s."
 "Correct the extraVolumes of %s in kubeadm-config.": "kubeadm-config에서 %s의 extraVolumes를 수정하십시오."
-"%s in kubeadm-config is %s, which is too short or no duration.": "kubeadm-config의 %s 값 %s은(는) 너무 짧거나 기간 형식이 아닙니다."
+"%s in kubeadm-config is %s, which is too short or not a valid duration.": "kubeadm-config의 %s 값 %s은(는) 너무 짧거나 기간 형식이 아닙니다."
 "Set %s in kubeadm-config in hours. A year is 8760h.": "kubeadm-config의 %s을(를) 시간 단위로 설정하십시오. 1년은 8760h입니다."
 "%s will not start with --%s=%s from a patch.": "%s은(는) 패치의 --%s=%s 설정으로는 시작되지 않습니다."
 "%s will not start with --%s=%s from kubeadm-config.": "%s은(는) kubeadm-config의 --%s=%s 설정으로는 시작되지 않습니다."
