@@ -93,9 +93,6 @@ type (
 		member *node
 		quorum bool
 	}
-	compact    struct{ member *node }
-	defragment struct{ member *node }
-	disarm     struct{ member *node }
 	// disarmCorrupt follows the stop of the members whose data differs.
 	disarmCorrupt struct{ via *node }
 	promote       struct {
