@@ -249,6 +249,30 @@ type Store struct {
 	LastWrite   *time.Time  `json:"lastWrite,omitempty"`
 	Opinion     *Opinion    `json:"secondOpinion,omitempty"` // nil: not asked
 	BoltOpens   bool        `json:"bboltOpens,omitempty"`    // also where etcd's store was not tried
+
+	Filler *Filler `json:"filler,omitempty"` // in a report, only of a database that is full or nearly so
+}
+
+// A Filler is the resource type that takes the most space in a database, counting old revisions
+// and deleted objects. If one namespace has most of it, the numbers are that namespace's.
+type Filler struct {
+	Type             string `json:"type"`
+	Kind             string `json:"kind,omitempty"`
+	Namespace        string `json:"namespace,omitempty"`
+	Namespaces       int    `json:"namespaces,omitempty"`       // how many it is spread over, if none has most of it
+	LargestNamespace string `json:"largestNamespace,omitempty"` // of those
+	Object           string `json:"object,omitempty"`           // the one object that has most of it
+	Objects          int64  `json:"objects"`                    // live ones
+	Revisions        int64  `json:"revisions"`                  // of Object, if that is set
+	Live             int64  `json:"live"`                       // bytes
+	History          int64  `json:"history"`
+	Percent          int    `json:"percent"` // of the bytes of all records
+
+	// Writer created the objects or caused the revisions. It is a field manager, else a user from
+	// the audit log, and "" if the input does not show one that wrote most.
+	Writer       string `json:"writer,omitempty"`
+	ControlPlane bool   `json:"controlPlane,omitempty"` // Writer is a component of Kubernetes
+	Owner        string `json:"owner,omitempty"`        // the object for which that component wrote most: "CronJob ci/build"
 }
 
 // An Opinion is what bbolt and etcd's own code say about a database.

@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/etcdstore/opinion"
 	"coldplane/analyze/objects"
 	"coldplane/internal/model/kinedb"
+	"coldplane/internal/model/space"
 	"coldplane/report"
 )
 
@@ -35,6 +36,12 @@ func Stores(e *analyze.Engine) []report.Store {
 		said, _ := opinion.OnNode.Get(c)
 		for _, db := range dbs {
 			s := Store(db, quota)
+			if survey, err := space.Survey.Get(c); err == nil && db.Store != nil && space.Full(db.Store, quota) {
+				u := survey(db)
+				if s.Filler = u.Filler; s.AfterDefrag != nil {
+					s.AfterDefrag = new(u.Defragmented)
+				}
+			}
 			o := said[db]
 			s.BoltOpens = o.Bolt == opinion.Opens
 			if o.Etcd != "" || o.Refused() != "" {
@@ -89,12 +96,12 @@ func StoreRows(db *etcddb.DB, quota *etcddb.Quota, rows int) report.Store {
 	for _, a := range s.Alarms {
 		r.Alarms = append(r.Alarms, report.Alarm{Member: etcdstore.MemberID(a.MemberID), Type: a.Type})
 	}
-	for i, t := range s.Types {
+	for i, t := range space.Types(s) {
 		if i == max(storeTypes, rows) {
 			break
 		}
 		row := report.StoreType{Type: t.Type, Live: t.LiveRec, History: t.History(), Objects: t.Live, Revisions: t.Records}
-		for j, ns := range t.Namespaces {
+		for j, ns := range space.Namespaces(t) {
 			if j == storeNS {
 				break
 			}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -29,12 +30,14 @@ type Head struct {
 	AppliedVersion       string // apiVersion in it
 	Annotations          int    // bytes of all annotation values
 	Managers             []Manager
+	Owner                OwnerRef // the first of its ownerReferences
 }
 
 // A Manager is one entry of managedFields.
 type Manager struct {
 	Name, Operation, APIVersion string
 	Time                        time.Time
+	Subresource                 string // such as status; "" for the object itself
 }
 
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
@@ -179,6 +182,12 @@ func (h *Head) read(meta []byte) bool {
 			if string(k) == lastApplied {
 				h.LastApplied, h.AppliedVersion = len(val), appliedVersion(string(val))
 			}
+		case 13:
+			if h.Owner.Name == "" {
+				kind, _ := field(v, 1)
+				name, _ := field(v, 3)
+				h.Owner = OwnerRef{string(kind), string(name)}
+			}
 		case 14:
 			h.Finalizers = append(h.Finalizers, string(v))
 		case 17:
@@ -194,6 +203,8 @@ func (h *Head) read(meta []byte) bool {
 					m.APIVersion = string(v)
 				case 4:
 					m.Time = protoTime(v)
+				case 8:
+					m.Subresource = string(v)
 				}
 			})
 			h.Managers = append(h.Managers, m)
@@ -227,6 +238,7 @@ func mapEntry(b []byte) (k, v []byte) {
 func jsonHead(v []byte) (Head, error) {
 	var m struct {
 		Meta
+		Generation    json.RawMessage   `json:"generation"`
 		ManagedFields []json.RawMessage `json:"managedFields"`
 	}
 	meta, ok := member(v, "metadata")
@@ -242,17 +254,21 @@ func jsonHead(v []byte) (Head, error) {
 	h := Head{Name: m.Name, Namespace: m.Namespace, UID: m.UID, Created: m.CreationTimestamp, Deleted: m.DeletionTimestamp,
 		Finalizers: m.Finalizers, Labels: m.Labels, SecretType: strings.Trim(string(typ), `"`), LastApplied: len(m.Annotations[lastApplied]),
 		AppliedVersion: appliedVersion(m.Annotations[lastApplied])}
+	h.Generation, _ = strconv.ParseInt(string(m.Generation), 10, 64) // 0 without one
+	if len(m.OwnerReferences) > 0 {
+		h.Owner = m.OwnerReferences[0]
+	}
 	for _, a := range m.Annotations {
 		h.Annotations += len(a)
 	}
 	for _, r := range m.ManagedFields {
 		h.Managed += len(r)
 		var e struct {
-			Manager, Operation, APIVersion string
-			Time                           time.Time
+			Manager, Operation, APIVersion, Subresource string
+			Time                                        time.Time
 		}
 		if json.Unmarshal(r, &e) == nil {
-			h.Managers = append(h.Managers, Manager{e.Manager, e.Operation, e.APIVersion, e.Time})
+			h.Managers = append(h.Managers, Manager{e.Manager, e.Operation, e.APIVersion, e.Time, e.Subresource})
 		}
 	}
 	return h, nil

@@ -44,12 +44,13 @@ func newEtcdTop(e *env, g *globals) *cobra.Command {
 		Short: "Show space usage by resource type, namespace and key",
 		Long: `Show what uses the space in each database: bytes and objects by resource type and
 namespace (current and history), the largest objects and the most written keys.
+It also names the client that wrote the largest type, if the objects show it.
 
 ` + etcdExitHelp,
 		Example: "  coldplane etcd top snapshot.db\n  coldplane etcd top /var/lib/etcd -n 50",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: f.runView(e, g, func(_ context.Context, s *stores) (view, error) {
-			return etcdview.TopOf(s.dbs, f.rows), s.readable()
+			return etcdview.TopOf(s.eng, s.dbs, f.rows), s.readable()
 		}),
 	}
 	f.register(c, "text, wide, json")

@@ -163,6 +163,8 @@ func TestSlowNoSpace(t *testing.T) {
 		t.Fatal(err)
 	}
 	after := status()
+	stores, _ := report.Fact[[]report.Store](r, report.FactStore)
+	near(t, "size after defragmentation", *stores[0].AfterDefrag, after.DbSize)
 	near(t, "given back in all", compaction+defrag, before.DbSize-after.DbSize)
 	if _, err := c.AlarmDisarm(ctx, &clientv3.AlarmMember{}); err != nil {
 		t.Fatal(err)

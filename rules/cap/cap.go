@@ -3,7 +3,6 @@
 package cap
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -179,14 +178,6 @@ func floor(q *etcddb.Quota) int64 {
 // about are the arguments of a finding about the objects of a type.
 func about(typ string) report.Args { return report.Args{About: activity.ObjectsOf(typ)} }
 
-// aboutFiller is about for the type that takes most of the database, if there is one.
-func (m member) aboutFiller() report.Args {
-	if types := byBytes(m.s.Types); len(types) > 0 && 2*types[0].RecBytes > m.s.RecBytes {
-		return about(types[0].Type)
-	}
-	return report.Args{}
-}
-
 // keyRef points at a key of a set.
 func keyRef(s *objects.Set, k etcdstore.KeyStats) bundle.Ref { return s.DB.AtKey(k.Key, k.Rev.Main) }
 
@@ -195,13 +186,6 @@ func keyRef(s *objects.Set, k etcdstore.KeyStats) bundle.Ref { return s.DB.AtKey
 func isCustom(typ string) bool {
 	group, _, ok := strings.Cut(typ, "/")
 	return ok && strings.Contains(group, ".") && !strings.HasSuffix(group, ".k8s.io")
-}
-
-// byBytes orders types by what they hold in all revisions.
-func byBytes(types []etcdstore.TypeStats) []etcdstore.TypeStats {
-	out := slices.Clone(types)
-	slices.SortStableFunc(out, func(a, b etcdstore.TypeStats) int { return cmp.Compare(b.RecBytes, a.RecBytes) })
-	return out
 }
 
 // size writes bytes for people.

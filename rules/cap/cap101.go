@@ -19,6 +19,7 @@ import (
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/event"
 	"coldplane/internal/model/reason"
+	"coldplane/internal/model/space"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -62,7 +63,7 @@ func nospace(p *analyze.Pass) error {
 			seen[a.ID] = true
 			p.Report(analyze.Finding{
 				Subject: "member " + etcdstore.MemberID(a.ID), Severity: report.Critical,
-				Text:     msg.Sentences(nospaceAlarm(a.ID), msg.Text("The saved alarm list shows the alarm."), restored(p, a.ID)),
+				Text:     msg.Sentences(filledUp(nil, a.ID), msg.Text("The saved alarm list shows the alarm."), restored(p, a.ID)),
 				Evidence: []analyze.Evidence{analyze.See(a.Ref, a.Text)}, Defect: defect.NoSpace{},
 			})
 		}
@@ -75,6 +76,18 @@ func nospace(p *analyze.Pass) error {
 
 func nospaceAlarm(member uint64) msg.Text {
 	return msg.Sprintf("etcd rejects all writes because member %s raised the NOSPACE alarm.", etcdstore.MemberID(member))
+}
+
+// filledUp says in its first sentence, which the default report shows, what filled the database. f may be nil.
+func filledUp(f *report.Filler, member uint64) msg.Text {
+	id := etcdstore.MemberID(member)
+	switch {
+	case f == nil:
+		return msg.Sprintf("etcd rejects all writes because member %s raised the NOSPACE alarm, and the input does not show what filled it.", id)
+	case f.Percent >= 50:
+		return msg.Sprintf("etcd rejects all writes (NOSPACE) because %s filled its database (%s). Member %s raised the alarm.", space.What(f), space.Who(f), id)
+	}
+	return msg.Sprintf("etcd rejects all writes (NOSPACE), and the largest part of its data, %d%%, is %s (%s). Member %s raised the alarm.", f.Percent, space.What(f), space.Who(f), id)
 }
 
 // damaged are the nodes' own databases of which a part cannot be read, beside a
@@ -164,11 +177,7 @@ func roomier(ms []member, full member) *member {
 
 func reportNospace(p *analyze.Pass, m member, ms []member, a etcdstore.Alarm) {
 	key := "alarm/" + etcdstore.MemberID(a.MemberID)
-	filler, share := "", msg.Text("")
-	if types := byBytes(m.s.Types); len(types) > 0 {
-		filler = types[0].Type
-		share = msg.Sprintf("The largest resource type is %s, with %.0f%% of the stored bytes.", filler, 100*ratio(types[0].RecBytes, m.s.RecBytes))
-	}
+	full := m.noSpace(p)
 	quota := m.quota.Message()
 	if m.quota.Refuted(m.s) {
 		quota = msg.Text("unknown")
@@ -178,25 +187,30 @@ func reportNospace(p *analyze.Pass, m member, ms []member, a etcdstore.Alarm) {
 	f := analyze.Finding{
 		Node: m.node, Subject: "member " + etcdstore.MemberID(a.MemberID), Severity: report.Critical,
 		Evidence: []analyze.Evidence{analyze.See(m.db.AtKey(key, 0), "alarm NOSPACE, "+m.sizes())},
-		Defect:   defect.NoSpace{Filler: filler}, Args: m.aboutFiller(),
+		Defect:   full, Args: m.aboutFiller(),
 	}
 	fault := nospaceAlarm(a.MemberID)
 	if o := roomier(ms, m); o != nil {
 		sizes = msg.Sprintf("The database is %s (%s) and the quota is %s, but %s has a sufficient quota of %s.", dbSize, room, quota, o.node.Name, o.quota.Message())
 		f.Args = report.Args{} // the quota is at fault, not a client
-		f.Defect = defect.NoSpace{LowQuotaOn: m.node.Name}
-	} else if what := m.filledBy(); what != "" {
-		fault = msg.Sprintf("etcd rejects all writes (NOSPACE) because %s filled its database. Member %s raised the alarm.", what, etcdstore.MemberID(a.MemberID))
+		full.LowQuotaOn, full.Filler = m.node.Name, nil
+		f.Defect = full
+	} else {
+		fault = filledUp(full.Filler, a.MemberID)
 	}
-	f.Text = msg.Sentences(fault, sizes, share)
+	f.Text = msg.Sentences(fault, sizes)
+	if types := space.Types(m.s); len(types) > 0 {
+		f.Text = msg.Sentences(f.Text, msg.Sprintf("The largest resource type is %s, with %.0f%% of the stored bytes.", types[0].Type, 100*ratio(types[0].RecBytes, m.s.RecBytes)))
+	}
 	if !m.quota.Ref.IsZero() {
 		f.Evidence = append(f.Evidence, analyze.Context(m.quota.Ref, m.quota.Text))
 	}
-	for i, t := range byBytes(m.s.Types) {
+	set := objects.New(m.db)
+	for i, t := range space.Types(m.s) {
 		if i == 3 {
 			break
 		}
-		f.Evidence = append(f.Evidence, analyze.Context(m.db.AtKey(t.Largest.Key, t.Largest.Rev.Main),
+		f.Evidence = append(f.Evidence, analyze.Context(keyRef(set, example(set, t)),
 			fmt.Sprintf("%s: %d live objects, %s live, %s history", t.Type, t.Live, size(t.LiveRec), size(t.History()))))
 	}
 	var first time.Time
@@ -281,7 +295,7 @@ func nospaceLogs(p *analyze.Pass, since time.Time) error {
 		}
 		p.Report(analyze.Finding{
 			Node: n, Subject: "etcd on " + n.Name, Severity: report.Critical, Confidence: report.Probable, ObservedAt: first.Time,
-			Text:     msg.Sentences(msg.Text("The logs show that etcd rejects writes (NOSPACE alarm)."), why),
+			Text:     msg.Sentences(msg.Text("The logs show that etcd rejects writes (NOSPACE alarm), but the input does not show what filled it."), why),
 			Evidence: []analyze.Evidence{hit.See()}, Defect: defect.NoSpace{},
 		})
 	}

@@ -8,6 +8,7 @@ import (
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
+	"coldplane/internal/model/space"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -28,7 +29,7 @@ var _ = Rules.Add(&analyze.Rule{
 	Params: []analyze.Param{
 		{Name: "critical", Default: 0.95, Unit: "ratio", Source: "etcd-mixin etcdDatabaseQuotaLowSpace"},
 		{Name: "high", Default: 0.90, Unit: "ratio", Source: "between the critical and medium thresholds"},
-		{Name: "medium", Default: 0.80, Unit: "ratio", Source: "etcd-diagnosis"},
+		{Name: "medium", Default: space.NearQuota, Unit: "ratio", Source: "etcd-diagnosis"},
 	},
 	Needs:    []analyze.Need{etcddb.OnNode},
 	Wants:    []analyze.Need{etcddb.QuotaOf, objects.OnNode},
@@ -36,9 +37,13 @@ var _ = Rules.Add(&analyze.Rule{
 	Fallback: &analyze.Fallback{Needs: reportedNeeds, Run: nearQuotaSaid},
 })
 
-// quotaUsage words how full a database is; inUse is negative when it is not known.
-func quotaUsage(dbSize, inUse int64, q *etcddb.Quota) msg.Text {
+// quotaUsage words how full a database is; inUse is negative and f nil when not known.
+func quotaUsage(dbSize, inUse int64, q *etcddb.Quota, f *report.Filler) msg.Text {
 	text := msg.Sprintf("The etcd database is at %.0f%% of its quota. Its size is %s, and the quota is %s.", 100*fill(dbSize, q), size(dbSize), q.Message())
+	if f != nil {
+		text = msg.Sprintf("The etcd database is at %.0f%% of its quota, and %d%% of its data is %s (%s). Its size is %s, and the quota is %s.",
+			100*fill(dbSize, q), f.Percent, space.What(f), space.Who(f), size(dbSize), q.Message())
+	}
 	if inUse < 0 {
 		return text
 	}
@@ -71,16 +76,21 @@ func nearQuota(p *analyze.Pass) error {
 		}
 		f := analyze.Finding{
 			Node: m.node, Subject: m.name(), Severity: sev, Evidence: m.evidence(),
-			Text: quotaUsage(m.s.Pages.DBSize, m.s.Pages.InUse, m.quota),
 		}
 		if m.quota.Assumed {
 			f.Confidence = report.Probable
 		}
+		var filler *report.Filler
 		if 2*m.s.Pages.InUse < m.s.Pages.DBSize {
 			f.Defect = defect.NoSpace{Fragmented: true}
 		} else {
-			f.Defect, f.Args = defect.NoSpace{}, m.aboutFiller()
+			full := m.noSpace(p)
+			f.Defect, f.Args = full, m.aboutFiller()
+			if full.Early { // else the alarm's finding names it
+				filler = full.Filler
+			}
 		}
+		f.Text = quotaUsage(m.s.Pages.DBSize, m.s.Pages.InUse, m.quota, filler)
 		p.Report(f)
 	}
 	if len(ms) > 0 && off == len(ms) {

@@ -2,6 +2,7 @@ package cap
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -15,6 +16,7 @@ import (
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/event"
 	"coldplane/internal/model/reason"
+	"coldplane/internal/model/space"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -54,13 +56,8 @@ func filledBy(p *analyze.Pass) error {
 		return nil
 	}
 	st := s.Store
-	types := byBytes(st.Types)
+	types := space.Types(st)
 	top := types[0]
-	for _, t := range types {
-		if t.LiveRec > top.LiveRec && t.RecBytes*10 > top.RecBytes*9 {
-			top = t
-		}
-	}
 	full := fill(st.Pages.DBSize, q) >= p.Param("quota") && 2*st.Pages.InUse > st.Pages.DBSize && !st.Lossy
 	share := ratio(top.RecBytes, st.RecBytes)
 	sev := report.Info
@@ -77,6 +74,12 @@ func filledBy(p *analyze.Pass) error {
 			msg.Sprintf("Resource type %s takes %.0f%% of the data in etcd.", top.Type, 100*share),
 			msg.Count(int(top.Live), "It has %d live object (%s) and %s of history.", "It has %d live objects (%s) and %s of history.", size(top.LiveRec), size(top.History())),
 			msg.Sprintf("The whole database has %s of live data and %s of history.", size(st.LiveRec), size(st.RecBytes-st.LiveRec))),
+	}
+	if sev == report.High {
+		d := member{s.DB.File.Node, s.DB, st, q}.noSpace(p)
+		if f.Defect = d; d.Early && d.Filler != nil { // else the alarm's finding names it
+			f.Text = msg.Sentences(msg.Sprintf("etcd is nearly full, and %d%% of its data is %s (%s).", d.Filler.Percent, space.What(d.Filler), space.Who(d.Filler)), f.Text)
+		}
 	}
 	for i, t := range types {
 		if i == 20 {
@@ -132,8 +135,17 @@ func filledBySaid(p *analyze.Pass) error {
 	return nil
 }
 
-// example is a key that stands for a type: its largest object, else any.
+// example is a key that stands for a type: its largest object, else a deleted one. It is in the
+// namespace with the most bytes, if those are mostly history.
 func example(s *objects.Set, t etcdstore.TypeStats) etcdstore.KeyStats {
+	if ns := space.Namespaces(t); len(ns) > 1 && ns[0].History() > ns[0].LiveRec {
+		inside := s.Store.MatchType(t.Type, ns[0].Namespace)
+		if i := slices.IndexFunc(s.Store.Fattest, func(k etcdstore.KeyStats) bool { return inside([]byte(k.Key)) }); i >= 0 {
+			return s.Store.Fattest[i]
+		} else if t.Type != etcdstore.Foreign && !inside([]byte(t.Largest.Key)) {
+			return etcdstore.KeyStats{Key: s.Store.Prefix + "/" + t.Type + "/" + ns[0].Namespace + "/"}
+		}
+	}
 	if t.Largest.Key != "" {
 		return t.Largest
 	}
@@ -146,7 +158,7 @@ func example(s *objects.Set, t etcdstore.TypeStats) etcdstore.KeyStats {
 // row is one type in one line.
 func row(t etcdstore.TypeStats) string {
 	var ns []string
-	for i, n := range t.Namespaces {
+	for i, n := range space.Namespaces(t) {
 		if i == 3 {
 			break
 		}

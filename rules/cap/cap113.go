@@ -13,6 +13,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
+	"coldplane/internal/model/space"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -128,8 +129,8 @@ func hotKeys(p *analyze.Pass) error {
 			}
 		}
 		writer := ""
-		if h, ok := head(s, k); ok && len(h.Managers) > 0 {
-			writer = ", last written by " + h.Managers[len(h.Managers)-1].Name
+		if h, ok := head(s, k); ok && len(space.LastWriters(h)) > 0 {
+			writer = ", last written by " + strings.Join(space.LastWriters(h), " or ")
 		}
 		ev = append(ev, analyze.Context(keyRef(s, k), fmt.Sprintf("%d revisions, %s%s%s", k.Writes, size(k.RecBytes), rate, writer)))
 	}

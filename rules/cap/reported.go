@@ -111,9 +111,9 @@ func nearQuotaSaid(p *analyze.Pass) error {
 			continue
 		}
 		f := analyze.Finding{Node: r.node, Subject: r.who, Severity: sev, Confidence: report.Probable, Evidence: r.evidence(),
-			Text: quotaUsage(r.size, r.inUse, r.quota)}
+			Text: quotaUsage(r.size, r.inUse, r.quota, nil)}
 		if r.inUse < 0 || 2*r.inUse >= r.size {
-			f.Defect = defect.NoSpace{}
+			f.Defect = defect.NoSpace{Early: r.fill() < 1}
 		}
 		p.Report(f)
 	}

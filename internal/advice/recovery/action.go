@@ -175,7 +175,7 @@ type peer struct {
 // changesEtcd reports whether an action changes etcd's data or members.
 func changesEtcd(a action) bool {
 	switch a := a.(type) {
-	case compact, defragment, promote, setPeerURL, removeMember, useData, mountData, copyMember, restore, restoreOwn, rescue, forceNew, rejoin:
+	case defragment, promote, setPeerURL, removeMember, useData, mountData, copyMember, restore, restoreOwn, rescue, forceNew, rejoin:
 		return true
 	case placeManifest:
 		return a.dir != ""

@@ -51,12 +51,8 @@ func (s *rancherScript) renderEtcd(a action) bool {
 		return true
 	case saveSnapshot:
 		return s.saveSnapshot(a)
-	case compact:
-		return s.etcdctlOn(a.member) && s.shared(a.member, a)
-	case defragment:
-		return s.etcdctlOn(a.member) && s.shared(a.member, a)
-	case disarm:
-		return s.etcdctlOn(a.member) && s.shared(a.member, a)
+	case spaceAction:
+		return s.etcdctlOn(a.runsOn()) && s.shared(a.runsOn(), a)
 	case setPeerURL:
 		return s.etcdctlOn(a.member) && s.shared(a.member, a)
 	case promote:

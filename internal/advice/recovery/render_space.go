@@ -1,27 +1,120 @@
 package recovery
 
-import "coldplane/internal/text/msg"
+import (
+	"fmt"
+	"strings"
 
-// Actions on a full etcd.
-type (
-	compact    struct{ member *node }
-	defragment struct{ member *node }
-	disarm     struct{ member *node }
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/space"
+	"coldplane/internal/text/msg"
 )
+
+// Actions on a full etcd. A quota is the member's at that point of the plan: 0 if it is not known, or noQuota.
+type (
+	// needDisk stops the plan if a member lacks disk space.
+	needDisk struct {
+		member *node
+		needs  []diskNeed
+	}
+	// defragment compacts first.
+	defragment struct {
+		member *node
+		quota  int64
+	}
+	disarm struct {
+		member *node
+		quota  int64
+	}
+	// byHand is a step without commands, after which etcd must still have room.
+	byHand struct {
+		member *node
+		quota  int64
+		text   msg.Text
+	}
+	// offerDeletion lists objects, and deletes only those that the operator has chosen.
+	offerDeletion struct {
+		via     *node
+		objects string // as arguments of kubectl
+	}
+)
+
+// A spaceAction is one of those above. Its commands are the same on every distribution.
+type spaceAction interface{ runsOn() *node }
+
+func (a needDisk) runsOn() *node      { return a.member }
+func (a defragment) runsOn() *node    { return a.member }
+func (a disarm) runsOn() *node        { return a.member }
+func (a byHand) runsOn() *node        { return a.member }
+func (a offerDeletion) runsOn() *node { return a.via }
 
 // renderSpace writes the actions on a full etcd.
 func (s *script) renderSpace(a action) bool {
 	switch a := a.(type) {
-	case compact:
-		return s.ask(a.member, msg.Text("Compact the history of the database. Current objects stay."),
-			check{`etcdctl get / --rev="$((rev - 1))" 2>&1 | grep -o 'has been compacted'`, "has been compacted", soon},
-			s.backedUp(a.member), `rev=$(etcdctl endpoint status -w fields | sed -n 's/^"Revision" : //p')`, `etcdctl --command-timeout=10m compact --physical "$rev"`)
+	case needDisk:
+		for _, need := range a.needs {
+			mebibytes := fmt.Sprint(need.bytes/mib + 1)
+			otherwise := need.dir + " needs " + mebibytes + " MiB free"
+			if need.copies > 0 {
+				mebibytes = fmt.Sprintf(`$((%s + %d * $(du -m %s | cut -f 1)))`, mebibytes, need.copies, shell.Quote(a.needs[0].dir+"/member/snap/db"))
+				otherwise = need.dir + " has no room for copies of the database"
+			}
+			s.require(a.member, precondition(`test "$(df -m --output=avail `+shell.Quote(need.dir)+` | tail -n 1)" -gt `+mebibytes, otherwise))
+		}
+		return true
 	case defragment:
-		return s.ask(a.member, msg.Sprintf("Defragment the member on %s. It does not respond until this is done.", a.member.name),
-			etcdAnswers, "etcdctl --command-timeout=10m defrag")
+		return s.defragment(a)
 	case disarm: // disarm clears a CORRUPT alarm too, and with it the only sign that members differ
 		return s.ask(a.member, msg.Text("Disarm the NOSPACE alarm. If there is a CORRUPT alarm, the command fails and you must stop here."), etcdHealthy,
-			"alarms=$(etcdctl alarm list)", `[[ $alarms != *CORRUPT* ]]`, "etcdctl alarm disarm")
+			hasHeadroom(a.quota), "alarms=$(etcdctl alarm list)", `[[ $alarms != *CORRUPT* ]]`, "etcdctl alarm disarm")
+	case byHand:
+		return s.ask(a.member, a.text, headroom(a.quota))
+	case offerDeletion:
+		return s.offerDeletion(a)
 	}
 	return false
+}
+
+// defragment compacts through every member. --physical waits only for the member that is asked,
+// and does so even if the revision has been compacted (etcd server/etcdserver/v3_server.go, Compact).
+func (s *script) defragment(a defragment) bool {
+	measure := ""
+	if a.quota == 0 { // etcd tells its quota from 3.6 on, and a full database is about as large
+		measure = `quota=${quota:-$(field 'DBSize\(Quota\)\?' | sort -n | tail -n 1)}`
+	}
+	return s.ask(a.member, msg.Sprintf("Compact the history and defragment the member on %s. Current objects stay. It does not respond until this is done. "+
+		"If the check fails, etcd is still nearly full: collect and analyze again.", a.member.name), headroom(a.quota),
+		`field() { etcdctl endpoint status -w fields | sed -n "s/^\"$1\" : //p"; }`, s.backedUp(a.member), measure,
+		`{ out=$(etcdctl --command-timeout=10m compact --physical "$(field Revision)" 2>&1) || [[ $out == *'has been compacted'* ]] || fail "$out"; }`,
+		"etcdctl --command-timeout=10m defrag")
+}
+
+// hasHeadroom is the condition that a member which was defragmented is well below its quota.
+func hasHeadroom(quota int64) string {
+	const size = `test "$(field DBSize)"`
+	switch quota {
+	case noQuota:
+		return size + " -gt 0"
+	case 0:
+		return fmt.Sprintf("%s -lt $((quota * %d / 100))", size, space.Accepted)
+	}
+	return fmt.Sprintf("%s -lt %d", size, quota/100*space.Accepted)
+}
+
+func headroom(quota int64) check { return check{hasHeadroom(quota) + " && echo fits", "fits", soon} }
+
+// offerDeletion deletes what is in a file that no step writes, so pasting every step deletes nothing.
+func (s *script) offerDeletion(a offerDeletion) bool {
+	all, chosen := s.kept("objects.txt"), s.kept("delete.txt")
+	columns, batch, target := ":metadata.name", "-n 200", a.objects
+	if resource, everywhere := strings.CutSuffix(a.objects, " -A"); everywhere {
+		columns, batch, target = ":metadata.namespace,:metadata.name", "-n 2", resource+" -n"
+	}
+	forChosen := func(verb string) string {
+		return "{ test ! -e " + chosen + " || xargs -r " + batch + " " + s.Kubectl() + " " + verb + " --ignore-not-found " + target + " < " + chosen + "; }"
+	}
+	s.add(a.via, msg.Text("Optional: list the objects that fill etcd, the oldest first."), check{command: "wc -l " + all, expect: "objects.txt"},
+		s.mkdir(a.via), s.Kubectl()+" get "+a.objects+" --sort-by=metadata.creationTimestamp --no-headers -o custom-columns="+columns+" > "+all)
+	gone := printsNothing("test -e "+all+" && "+forChosen("get -o name"), "done", soon)
+	return s.add(a.via, msg.Sprintf("Optional: copy the lines of the objects that nobody needs to %s, and delete them. What they own is deleted too. Without that file, this step deletes nothing.", chosen),
+		gone, s.backedUp(a.via), forChosen("delete --wait=false"))
 }

@@ -82,7 +82,7 @@ func ofData(p shell.Platform, d any) steps {
 		return steps{look.Do(msg.Sprintf("Stop etcd and replace the log in %s with the one in %s, but only if a snapshot was restored here. Keep the old log.", d.Used, d.Unused)),
 			{Text: "Pass both --data-dir and --wal-dir to the next restore."}}
 	case defect.NoSpace:
-		return ofNoSpace(d)
+		return ofNoSpace(p, d)
 	case defect.SnapshotDamaged:
 		return do(msg.Sprintf("Restore from %s instead. It is the newest intact snapshot in the input.", d.Intact))
 	case defect.NamespaceDeleted:
@@ -125,24 +125,4 @@ func ofDeletion(p shell.Platform, d defect.NamespaceDeleted) steps {
 		look.Host(msg.Text("Or roll the whole cluster back to before the deletion. The objects keep their UIDs, but every later write in the cluster is lost, "+
 			"and the data of deleted volumes does not come back. These commands only make the snapshot, and say how to restore it."),
 			"coldplane rescue "+data+" --before-deletion "+name+" --out "+snapshot+"\ncoldplane verify "+snapshot)}
-}
-
-// ofNoSpace has the one order that works and keeps the alarm's protection.
-func ofNoSpace(d defect.NoSpace) steps {
-	defragment := report.Step{Text: "Compact etcd to the current revision. Then defragment one member at a time, the leader last."}
-	// Disarming clears a CORRUPT alarm too, and with it the only sign that members differ.
-	disarm := look.Etcdctl("List the alarms. If one is CORRUPT, stop here and rebuild that member. Otherwise disarm them (etcdctl alarm disarm).", look.Alarms)
-	stop := msg.Text("Scale down or suspend the controller that writes the largest resource type.")
-	switch {
-	case d.LowQuotaOn != "":
-		return steps{saveSnapshot, look.Do(msg.Sprintf("Set --quota-backend-bytes on %s to the value of the other members. Wait until its etcd is healthy again.", d.LowQuotaOn)), disarm}
-	case d.Fragmented:
-		return steps{defragment, look.Etcdctl("Check the size again before you change the quota. Most of the file is free pages.", look.EndpointStatus)}
-	case d.Filler != "":
-		stop = msg.Sprintf("Scale down or suspend the controller that writes %s.", d.Filler)
-	}
-	return steps{saveSnapshot, look.Do(stop),
-		{Text: "Delete unneeded events, finished objects and custom resources without finalizers. Namespaces cannot be deleted while the alarm is set."},
-		defragment, disarm,
-		{Text: "Raise --quota-backend-bytes only if the data still does not fit. Use the same value on every member, at most 8 GiB."}}
 }

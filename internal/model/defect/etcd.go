@@ -2,6 +2,8 @@ package defect
 
 import (
 	"coldplane/internal/evidence/mounttab"
+	"coldplane/internal/model/space"
+	"coldplane/report"
 )
 
 // A Survivor is what is left of a member's data.
@@ -47,9 +49,12 @@ type (
 	TwoLogs struct{ Used, Unused string }
 	// NoSpace is a database at or near its quota. Filler is what fills it, if that is known.
 	NoSpace struct {
-		Filler     string
-		Fragmented bool   // most of it is free pages
-		LowQuotaOn string // the node whose quota is below that of the others
+		Usage      *space.Usage   // nil without the database
+		Filler     *report.Filler // nil if the input does not show it
+		Quota      int64          // 0 if it is not known
+		Early      bool           // no alarm is set yet
+		Fragmented bool           // most of it is free pages
+		LowQuotaOn string         // the node whose quota is below that of the others
 	}
 	// SnapshotDamaged is one beside a newer or older one that is Intact.
 	SnapshotDamaged struct{ Intact string }

@@ -1,8 +1,4 @@
 # The CAP and DIR rules, and the packages that read etcd's files.
-"Scale down or suspend the controller that writes the largest resource type.": "가장 큰 리소스 타입을 쓰는 컨트롤러를 축소하거나 일시 중지하십시오."
-"Scale down or suspend the controller that writes %s.": "%s을(를) 쓰는 컨트롤러를 축소하거나 일시 중지하십시오."
-"Delete unneeded events, finished objects and custom resources without finalizers. Namespaces cannot be deleted while the alarm is set.": "필요 없는 이벤트, 끝난 오브젝트, finalizer가 없는 커스텀 리소스를 삭제하십시오. 알람이 켜져 있는 동안 네임스페이스는 삭제되지 않습니다."
-"Raise --quota-backend-bytes only if the data still does not fit. Use the same value on every member, at most 8 GiB.": "그래도 데이터가 들어가지 않을 때만 --quota-backend-bytes를 높이십시오. 모든 멤버에 같은 값을 쓰되 최대 8 GiB로 하십시오."
 "Compact etcd to the current revision. Then defragment one member at a time, the leader last.": "etcd를 현재 리비전까지 컴팩션하십시오. 그런 다음 한 멤버씩, 리더는 마지막에 조각 모음하십시오."
 "List the alarms. If one is CORRUPT, stop here and rebuild that member. Otherwise disarm them (etcdctl alarm disarm).": "알람 목록을 확인하십시오. CORRUPT가 있으면 여기서 멈추고 그 멤버를 다시 만드십시오. 없으면 알람을 해제하십시오(etcdctl alarm disarm)."
 "The saved alarm list shows the alarm.": "저장된 알람 목록에 이 알람이 있습니다."
@@ -14,7 +10,6 @@
 "Set --quota-backend-bytes on %s to the value of the other members. Wait until its etcd is healthy again.": "%s의 --quota-backend-bytes를 다른 멤버와 같은 값으로 설정하십시오. etcd가 다시 정상이 될 때까지 기다리십시오."
 "The input has no etcd database to confirm that the alarm is still set.": "입력에 etcd 데이터베이스가 없어 알람이 아직 켜져 있는지는 확인할 수 없습니다."
 "The database in the input is older than these log lines.": "입력의 데이터베이스는 이 로그보다 오래되었습니다."
-"The logs show that etcd rejects writes (NOSPACE alarm).": "로그에 따르면 etcd가 쓰기를 거부합니다(NOSPACE 알람)."
 "The etcd database is at %.0f%% of its quota. Its size is %s, and the quota is %s.": "etcd 데이터베이스가 쿼터의 %.0f%%에 도달했습니다. 크기는 %s이고 쿼터는 %s입니다."
 "%s (%.0f%%) of the database is in use.": "데이터베이스 중 %s(%.0f%%)를 사용 중입니다."
 "Check the size again before you change the quota. Most of the file is free pages.": "쿼터를 바꾸기 전에 크기를 다시 확인하십시오. 파일의 대부분이 빈 페이지입니다."

@@ -8,7 +8,6 @@
 "Save a snapshot of every member, and remove none yet.": "모든 멤버의 스냅샷을 저장하고, 아직 어떤 멤버도 제거하지 마십시오."
 "If a member is missing from this comparison, collect it too. It may make a majority.": "비교에서 빠진 멤버가 있으면 함께 수집하십시오. 과반수가 생길 수 있습니다."
 "Otherwise choose the snapshot with the data that you need, and restore it on all members. Writes that only the others have are lost.": "그렇지 않으면 필요한 데이터가 있는 스냅샷을 골라 모든 멤버에 복원하십시오. 다른 멤버에만 있는 쓰기는 손실됩니다."
-"etcd rejects all writes (NOSPACE) because %s filled its database. Member %s raised the alarm.": "%s이(가) 데이터베이스를 가득 채워 etcd가 모든 쓰기를 거부합니다(NOSPACE). 알람을 올린 멤버는 %s입니다."
 "%d revision of %s %s": "%[2]s %[3]s의 리비전 %[1]d개"
 "%d revisions of %s %s": "%[2]s %[3]s의 리비전 %[1]d개"
 "%d revisions of %s objects": "%[2]s 오브젝트의 리비전 %[1]d개"

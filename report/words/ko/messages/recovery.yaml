@@ -1,5 +1,3 @@
-"Compact the history of the database. Current objects stay.": "데이터베이스의 이력을 컴팩션하십시오. 현재 오브젝트는 그대로 남습니다."
-"Defragment the member on %s. It does not respond until this is done.": "%s의 멤버를 조각 모음하십시오. 끝날 때까지 이 멤버는 응답하지 않습니다."
 "Disarm the NOSPACE alarm. If there is a CORRUPT alarm, the command fails and you must stop here.": "NOSPACE 알람을 해제하십시오. CORRUPT 알람이 있으면 명령이 실패하며, 그때는 여기서 멈추십시오."
 "Promote the learner %s. If it has not caught up, etcd refuses.": "러너 %s을(를) 승격하십시오. 아직 따라잡지 못했으면 etcd가 거부합니다."
 "Set the real peer URL on the member.": "멤버에 실제 피어 URL을 설정하십시오."

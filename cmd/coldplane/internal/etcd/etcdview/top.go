@@ -1,16 +1,16 @@
 package etcdview
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
-	"slices"
 
+	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/facts"
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/plaintext"
+	"coldplane/internal/model/space"
 	"coldplane/report"
 )
 
@@ -21,10 +21,14 @@ type Top struct {
 }
 
 // TopOf sums up dbs for tables of so many rows.
-func TopOf(dbs []*etcddb.DB, rows int) Top {
+func TopOf(e *analyze.Engine, dbs []*etcddb.DB, rows int) Top {
 	t := Top{rows: rows}
 	for _, d := range dbs {
-		t.Stores = append(t.Stores, facts.StoreRows(d, nil, rows))
+		s := facts.StoreRows(d, nil, rows)
+		if d.Store != nil {
+			s.Filler = space.FillerOf(e.Ctx(nil), d)
+		}
+		t.Stores = append(t.Stores, s)
 	}
 	return t
 }
@@ -53,7 +57,9 @@ func topText(w io.Writer, s report.Store, n int) {
 	if s.Damage != "" {
 		plaintext.Row(w, "DAMAGE: "+s.Damage)
 	}
-	s.Types = slices.SortedStableFunc(slices.Values(s.Types), func(a, b report.StoreType) int { return cmp.Compare(b.Live+b.History, a.Live+a.History) }) // as SHARE
+	if f := s.Filler; f != nil {
+		plaintext.Row(w, fmt.Sprintf("%d%% of the data: %s (%s)", f.Percent, space.What(f).String(), space.Who(f).String()))
+	}
 	plaintext.Row(w, "TYPE", "OBJECTS", "LIVE", "REVISIONS", "HISTORY", "SHARE", "LARGEST NAMESPACE")
 	for i, t := range s.Types {
 		if i == n {
@@ -61,7 +67,7 @@ func topText(w io.Writer, s report.Store, n int) {
 		}
 		ns := ""
 		if len(t.Namespaces) > 0 && t.Namespaces[0].Namespace != "" {
-			ns = fmt.Sprintf("%s (%s, %s)", t.Namespaces[0].Namespace, plaintext.Count(t.Namespaces[0].Objects, "object"), size(t.Namespaces[0].Live))
+			ns = fmt.Sprintf("%s (%s, %s)", t.Namespaces[0].Namespace, plaintext.Count(t.Namespaces[0].Objects, "object"), size(t.Namespaces[0].Live+t.Namespaces[0].History))
 		}
 		plaintext.Row(w, report.TypeName(t.Type), t.Objects, size(t.Live), t.Revisions, size(t.History), share(t.Live+t.History, s.Live+s.History), ns)
 	}
