@@ -180,6 +180,11 @@ incidents: bin/lab
 slow: bin/lab
 	bin/lab slow $(LAB) --seed $(SEED) --jobs $(JOBS) --max-delay 1m
 
+# Fill etcd, and expect the writer named and a plan that leaves room.
+.PHONY: bloat
+bloat: bin/lab
+	bin/lab bloat $(LAB) --seed $(SEED) --jobs $(JOBS)
+
 # Customize, audit and upgrade clusters, and expect the audit to be right (needs containernetworking-plugins too).
 .PHONY: upgrades
 upgrades: bin/lab

@@ -47,7 +47,7 @@ type Node struct {
 }
 
 func (n Node) checks(ctx context.Context) (map[Check]func(context.Context) error, error) {
-	endpoint, admin, err := readKubeconfig(n.Kubeconfig)
+	endpoint, admin, err := ReadKubeconfig(n.Kubeconfig)
 	if err != nil {
 		return nil, err
 	}
@@ -82,8 +82,8 @@ func (n Node) checks(ctx context.Context) (map[Check]func(context.Context) error
 	}, nil
 }
 
-// readKubeconfig returns the server by its address, because a fault may take its name away.
-func readKubeconfig(file string) (server string, cert tls.Certificate, err error) {
+// ReadKubeconfig returns the server by its address, because a fault may take its name away.
+func ReadKubeconfig(file string) (server string, cert tls.Certificate, err error) {
 	var config struct {
 		Clusters []struct{ Cluster struct{ Server string } }
 		Users    []struct{ User map[string]string }
