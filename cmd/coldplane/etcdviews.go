@@ -44,7 +44,7 @@ func newEtcdTop(e *env, g *globals) *cobra.Command {
 		Short: "Show space usage by resource type, namespace and key",
 		Long: `Show what uses the space in each database: bytes and objects by resource type and
 namespace (current and history), the largest objects and the most written keys.
-It also names the client that wrote the largest type, if the objects show it.
+If etcd is full or one type takes most of it, the second line names the writer.
 
 ` + etcdExitHelp,
 		Example: "  coldplane etcd top snapshot.db\n  coldplane etcd top /var/lib/etcd -n 50",

@@ -8,6 +8,7 @@ wait:
   - until: logged kube-apiserver 'database space exceeded'
 expect:
   reason: NoSpaceAlarm|QuotaExceeded|FilledByType|OversizedObjects
+  mentions: [ConfigMap objects in namespace default, written by kubectl-create]
   plan: free-space
   afterwards:
     - run: test -z "$(etcdctl alarm list)"

@@ -8,6 +8,7 @@ wait:
   - until: logged kube-apiserver 'database space exceeded'
 expect:
   reason: NoSpaceAlarm|QuotaExceeded|HistoryNotCompacted|HotKeys
+  mentions: [default/filler-0, written by kubectl-patch]
   plan: free-space
   afterwards:
     - run: test -z "$(etcdctl alarm list)"

@@ -53,9 +53,9 @@ func findWriter(ctx context.Context, set *objects.Set, f *report.Filler) {
 	first := creations(ctx, set.Store, revisions)
 	for i, x := range list {
 		r := revisions[i]
-		names := r.creators()
-		if v, ok := first[birth{r.key, r.createRev}]; ok {
-			names = load(set.Store, v).creators()
+		names, ok := first[birth{r.key, r.createRev}]
+		if !ok {
+			names = r.creators()
 		}
 		if x.next != nil {
 			if next := load(set.Store, *x.next); r.createRev <= set.Store.Compacted() || !next.settles(r, newest) {
@@ -107,9 +107,9 @@ type birth struct {
 	rev int64
 }
 
-// creations finds the first records of the objects that have changed since, as far as etcd still has them.
-func creations(ctx context.Context, s *etcdstore.Store, revisions []revision) map[birth]etcdstore.Version {
-	wanted, found := map[string][]int64{}, map[birth]etcdstore.Version{}
+// creations finds the creators of objects that have changed since, as far as etcd still has their first records.
+func creations(ctx context.Context, s *etcdstore.Store, revisions []revision) map[birth][]string {
+	wanted, found := map[string][]int64{}, map[birth][]string{}
 	for _, r := range revisions {
 		if r.version > 1 && r.createRev > s.Compacted() && len(r.Managers) > 0 {
 			wanted[r.key] = append(wanted[r.key], r.createRev)
@@ -119,7 +119,7 @@ func creations(ctx context.Context, s *etcdstore.Store, revisions []revision) ma
 		// After an error, the later revisions have to do.
 		_ = s.EachRevision(ctx, func(key []byte) bool { return wanted[string(key)] != nil }, func(v etcdstore.Version) {
 			if slices.Contains(wanted[v.Key], v.Rev.Main) {
-				found[birth{v.Key, v.Rev.Main}] = v
+				found[birth{v.Key, v.Rev.Main}] = load(s, v).creators()
 			}
 		})
 	}

@@ -25,7 +25,8 @@ func TopOf(e *analyze.Engine, dbs []*etcddb.DB, rows int) Top {
 	t := Top{rows: rows}
 	for _, d := range dbs {
 		s := facts.StoreRows(d, nil, rows)
-		if d.Store != nil {
+		// Finding the writer takes time, which a database without a culprit is spared.
+		if len(s.Types) > 0 && (2*(s.Types[0].Live+s.Types[0].History) > s.Live+s.History || space.Full(d.Store, nil)) {
 			s.Filler = space.FillerOf(e.Ctx(nil), d)
 		}
 		t.Stores = append(t.Stores, s)
