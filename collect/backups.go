@@ -5,7 +5,6 @@ package collect
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
 	"io"
 	"path"
 	"slices"
@@ -13,6 +12,7 @@ import (
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/decode/unpack"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/evidence/dbcheck"
 	"coldplane/internal/evidence/distro"
 )
 
@@ -25,7 +25,7 @@ const (
 )
 
 // backups lists the etcd snapshots on the node's disk, the newest first, so that a recovery plan
-// can name one. Files are read whole until one has a valid checksum. Of older ones, and when the
+// can name one. Files are read whole until one restores with a valid checksum. Of older ones, and when the
 // time is short, only the first pages are read.
 func (r *run) backups(ctx context.Context) (out []hostfacts.Backup) {
 	paths := r.root.globAll(slices.Concat(distro.Backups, distro.CompressedBackups, r.paths.layout.Snapshots)...)
@@ -49,9 +49,8 @@ func (r *run) backups(ctx context.Context) (out []hostfacts.Backup) {
 			continue
 		}
 		ok := describeBackup(ctx, f, &b)
-		if ok && b.Sealed && !verified && !r.dry {
-			b.Verified, err = unpack.ChecksumMatches(hashing, f, b.Size)
-			ok = b.Verified || err != nil && hashing.Err() != nil
+		if ok && !verified && !r.dry && (b.Sealed || len(out) < maxBackups) {
+			ok = judgeBackup(hashing, f, &b) || hashing.Err() != nil
 		}
 		f.Close()
 		if ok && (len(out) < maxBackups || b.Verified) {
@@ -61,11 +60,23 @@ func (r *run) backups(ctx context.Context) (out []hostfacts.Backup) {
 	return out
 }
 
+// judgeBackup sets Verified, and reports whether a file can be restored. A compressed one cannot be
+// read page by page without room on the disk, so its checksum decides.
+func judgeBackup(ctx context.Context, f io.ReaderAt, b *hostfacts.Backup) bool {
+	if b.Compressed {
+		b.Verified, _ = unpack.ChecksumMatches(ctx, f, b.Size) // what cannot be read is no backup
+		return b.Verified
+	}
+	v, err := dbcheck.Check(ctx, f, b.Size)
+	b.Verified = err == nil && v.Restorability == dbcheck.Restorable
+	return err == nil && v.Restorability.Possible()
+}
+
 // describeBackup sets Sealed, and reports whether a file looks like a whole etcd database. A compressed
 // one counts as sealed until it is read: nothing else would show that it is whole.
 func describeBackup(ctx context.Context, f io.ReaderAt, b *hostfacts.Backup) bool {
 	if !b.Compressed {
-		b.Sealed = b.Size%512 == sha256.Size
+		b.Sealed = dbcheck.HasChecksum(b.Size)
 		db, err := boltpage.Open(f, b.Size)
 		return err == nil && int64(db.Meta().HWM)*db.PageSize() <= b.Size && isEtcd(ctx, db)
 	}

@@ -29,6 +29,7 @@ func TestBackupsAreListedAndNotTaken(t *testing.T) {
 	n := newTree(t)
 	n.put("var/backups/old.db", string(db))
 	n.put("backup/etcd/new.db", withChecksum(db))
+	n.put("backup/etcd/damaged.db", strings.ReplaceAll(string(db), "k8s\x00\x0a", "k8s\x00\x0b")) // no older than new.db, so it is read
 	n.put("var/backups/other.db", "SQLite format 3")
 	if err := os.Chtimes(filepath.Join(n.dir, "var/backups/old.db"), time.Time{}, time.Now().Add(-time.Hour)); err != nil {
 		t.Fatal(err)
@@ -80,12 +81,13 @@ func TestBackupsAreVerified(t *testing.T) {
 		files [][2]string // the newest first
 		want  string
 	}{
-		"zip":                  {[][2]string{{"a.db.zip", zipped(good)}, {"b.db", good}}, "a.db.zip verified, b.db"},
-		"gzip":                 {[][2]string{{"a.db.gz", gz.String()}}, "a.db.gz verified"},
-		"wrong checksum":       {[][2]string{{"a.db", wrong}, {"b.db.zip", zipped(wrong)}, {"c.db", good}}, "c.db verified"},
-		"unfinished downloads": {[][2]string{{"a.db", good[:len(db)-8192]}, {"b.db.gz", gz.String()[:gz.Len()-20]}, {"c.db.zip", zipped(good)[:300]}, {"d.db", good}}, "d.db verified"},
-		"not a database":       {[][2]string{{"a.db.zip", zipped("text")}, {"b.db", good}}, "b.db verified"},
-		"behind many copies":   {append(slices.Repeat([][2]string{{"", string(db)}}, maxBackups+2), [2]string{"z.db", good}), "z.db verified"},
+		"zip":                         {[][2]string{{"a.db.zip", zipped(good)}, {"b.db", good}}, "a.db.zip verified, b.db"},
+		"gzip":                        {[][2]string{{"a.db.gz", gz.String()}}, "a.db.gz verified"},
+		"wrong checksum":              {[][2]string{{"a.db", wrong}, {"b.db.zip", zipped(wrong)}, {"c.db", good}}, "c.db verified"},
+		"unfinished downloads":        {[][2]string{{"a.db", good[:len(db)-8192]}, {"b.db.gz", gz.String()[:gz.Len()-20]}, {"c.db.zip", zipped(good)[:300]}, {"d.db", good}}, "d.db verified"},
+		"damaged before it was saved": {[][2]string{{"a.db", withChecksum([]byte(strings.ReplaceAll(string(db), `{"id"`, `["id"`)))}, {"b.db", good}}, "b.db verified"},
+		"not a database":              {[][2]string{{"a.db.zip", zipped("text")}, {"b.db", good}}, "b.db verified"},
+		"behind many copies":          {append(slices.Repeat([][2]string{{"", string(db)}}, maxBackups+2), [2]string{"z.db", good}), "z.db verified"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := newTree(t)

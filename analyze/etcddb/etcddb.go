@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
@@ -20,6 +21,7 @@ import (
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/decode/bound"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/evidence/dbcheck"
 	"coldplane/internal/evidence/kine"
 	"coldplane/internal/text/msg"
 )
@@ -39,6 +41,7 @@ type DB struct {
 	// members or raft state, and OnNode does not list it.
 	Kine bool
 
+	verdict dbcheck.Verdict
 	content bundle.Content
 	stamp   bundle.Stamp // when the pass began
 }
@@ -60,8 +63,12 @@ func (d *DB) Scrubbed() bool {
 	if in := d.File.Input; in != nil && in.Verification != nil && in.Verification.Header != nil && in.Verification.Header.Policy.Etcd == "scrubbed" {
 		return true
 	}
-	return d.Store != nil && d.Store.Scrubbed()
+	return d.verdict.Restorability == dbcheck.Scrubbed || d.Store != nil && d.Store.Scrubbed()
 }
+
+// Verdict says whether a saved file can be restored. Other files are not judged, and none is if
+// checksums are left unchecked.
+func (d *DB) Verdict() dbcheck.Verdict { return d.verdict }
 
 // Ref points at the file.
 func (d *DB) Ref() bundle.Ref { return d.File.Ref() }
@@ -275,14 +282,22 @@ func (d *DB) pass(c *analyze.Ctx) error {
 		return nil
 	}
 	var done atomic.Int64
+	var judge sync.WaitGroup
+	judged, matches := d.Saved() && !c.NoChecksum(), make(chan bool, 1)
+	if judged {
+		judge.Go(func() { // the context's error is returned below
+			d.verdict, _ = dbcheck.CheckSummed(c.Context(), content, content.Size(), func() bool { return <-matches })
+		})
+	}
 	s, err := etcdstore.Read(c.Context(), content, content.Size(), etcdstore.Options{
-		Workers: c.Jobs(), Trailer: d.Saved() && !c.NoChecksum(),
+		Workers: c.Jobs(), Trailer: judged,
 		Progress: func(bytes int64) { c.Reading(d.File.Path, done.Add(bytes), content.Size()) },
 	})
+	matches <- err == nil && s.Trailer == etcdstore.TrailerOK
+	if judge.Wait(); c.Context().Err() != nil {
+		return c.Context().Err()
+	}
 	if err != nil {
-		if c.Context().Err() != nil {
-			return c.Context().Err()
-		}
 		d.Err = d.missing(bundle.Damaged, err.Error())
 		return nil
 	}

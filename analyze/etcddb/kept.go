@@ -10,14 +10,13 @@ import (
 	"strings"
 
 	"coldplane/analyze"
-	"coldplane/analyze/etcdstore"
 	"coldplane/bundle"
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/decode/unpack"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/evidence/dbcheck"
 	"coldplane/internal/evidence/distro"
 	"coldplane/internal/evidence/layout"
-	"coldplane/internal/model/dbcheck"
 )
 
 // maxTried bounds the backups that are read in search of one with a valid checksum.
@@ -56,7 +55,7 @@ var Backups = &analyze.Fact[DBs]{
 
 // verified reports whether the file is a snapshot that restores, with a checksum that matches.
 func (d *DB) verified() bool {
-	return d.Store != nil && d.Store.Trailer == etcdstore.TrailerOK && dbcheck.Of(d.Store) == dbcheck.Restorable
+	return d.Store != nil && d.verdict.Restorability == dbcheck.Restorable
 }
 
 // Kept is the newest of Backups; nil without one.
@@ -120,7 +119,7 @@ var Restorables = &analyze.Fact[[]Restorable]{
 			if db.Store == nil || db.Scrubbed() {
 				continue
 			}
-			if r := dbcheck.Of(db.Store); r.Possible() {
+			if r := db.verdict.Restorability; r.Possible() {
 				f := db.File
 				out = append(out, Restorable{hostfacts.Backup{Path: cmp.Or(f.Compressed(), f.Origin), Size: f.Size, ModTime: f.ModTime,
 					Sealed: r == dbcheck.Restorable, Verified: db.verified(), Compressed: f.Compressed() != ""}, db.Ref()})

@@ -11,7 +11,7 @@ type Backup struct {
 	Size    int64     `json:"size"`
 	ModTime time.Time `json:"modTime"`
 	Sealed  bool      `json:"sealed"` // it ends in a checksum, as those of etcdctl snapshot save do
-	// Verified is set when the checksum was computed and matches. A file whose checksum does not match is not listed.
+	// Verified is set when the checksum was computed and matches. A file that was found not to be restorable is not listed.
 	Verified   bool `json:"verified,omitempty"`
 	Compressed bool `json:"compressed,omitempty"` // Sealed and Verified are then about its content
 }

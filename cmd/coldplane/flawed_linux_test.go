@@ -104,7 +104,7 @@ func TestFlawedEvidenceNeverPasses(t *testing.T) {
 	c.says("HAV401", report.Unknown, c.root)
 	c.write(cp2DB, strings.ReplaceAll(db, `"peerURLs":`, `"peerURLs";`))
 	c.says("DIR105", report.Unknown, c.root)
-	if code, out, _ := coldplane(t, "verify", filepath.Join(c.root, cp2DB)); code == 0 || !strings.Contains(out, "3 malformed records") {
+	if code, out, _ := coldplane(t, "verify", filepath.Join(c.root, cp2DB)); code == 0 || !strings.Contains(out, "3 records of etcd's own state are malformed") {
 		t.Errorf("exit %d: %s", code, out)
 	}
 }

@@ -30,7 +30,7 @@ func (f *getFlags) recovered(ctx context.Context, e *env, g *globals, s *stores)
 		v, err = historyView(ctx, h, s.set, f.wantedKeys(h, s))
 	}
 	if errors.As(err, new(runningError)) && !g.quiet {
-		e.warn("etcd is running, so its log and free pages are not searched. Copy the data directory with cp -a, and use the copy")
+		e.warn("etcd is running, so its log and free pages are not searched. Copy member/snap and then member/wal with cp -a, and use the copy")
 	}
 	if err != nil {
 		g.logger(e).Info("the log and free pages are not read", "reason", err.Error())

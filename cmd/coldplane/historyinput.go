@@ -26,6 +26,8 @@ const defaultDataDir = "/var/lib/etcd"
 // historyInputs are the files of a set that a history is read from.
 type historyInputs struct {
 	sources []history.Source
+	places  []string // of each source within its input
+	dirs    []int    // the sources that are data directories
 	files   []openedFile
 	skipped []history.Finding // what was found and is not used, and why
 }
@@ -38,10 +40,16 @@ type openedFile struct {
 
 // readHistory combines the databases and logs of all inputs. The set must stay open.
 // skipped, unless it is nil, is told of the directories that are not read or not found.
-func readHistory(ctx context.Context, e *env, g *globals, set *bundle.Set, eng *analyze.Engine, o history.Options, skipped func(string)) (*history.History, error) {
+func readHistory(ctx context.Context, e *env, g *globals, set *bundle.Set, eng *analyze.Engine, o history.Options, skipped func(string), logs ...walDir) (*history.History, error) {
 	in := &historyInputs{}
 	for _, n := range set.Nodes {
 		if err := in.addNode(eng.Ctx(n)); err != nil {
+			return nil, err
+		}
+	}
+	in.nameApart()
+	for _, d := range logs {
+		if err := in.addWALDir(d); err != nil {
 			return nil, err
 		}
 	}
@@ -91,7 +99,7 @@ func (in *historyInputs) addNode(c *analyze.Ctx) error {
 		return d.DB == nil && d.Segments() == 0 && !slices.ContainsFunc(d.Snap, isSnap)
 	}
 	if i := slices.IndexFunc(all, func(d *etcddir.Dir) bool { return empty(d) && (d.SnapErr == nil || d.WALErr == nil) }); i >= 0 {
-		in.sources = append(in.sources, history.Source{Name: placeOf(n, all[i].Path), Unread: leftovers(all[i])}) // it may have had later writes
+		in.addMember(history.Source{Name: placeOf(n, all[i].Path), Unread: leftovers(all[i])}, all[i]) // it may have had later writes
 	}
 	all = slices.DeleteFunc(slices.Clone(all), empty)
 	dbs, before := etcddb.Unread(c), len(in.sources)
@@ -110,7 +118,7 @@ func (in *historyInputs) addNode(c *analyze.Ctx) error {
 		}
 	}
 	if k, err := kinedb.OnNode.Get(c); err == nil && len(all) == 0 {
-		return usagef("copy the file with its -wal file, and try the .recover command of sqlite3 on the copy", "%s is a kine (SQLite) database, which is not supported", placeOf(n, k.File.Origin))
+		return kineRefusal(placeOf(n, k.File.Origin))
 	}
 	backups, _ := etcddb.Backups.Get(c)
 	backups = slices.DeleteFunc(slices.Clone(backups), func(db *etcddb.DB) bool { return db.Store == nil || db.Scrubbed() })
@@ -199,8 +207,30 @@ func (in *historyInputs) addDir(n *bundle.Node, d *etcddir.Dir, db *etcddb.DB) (
 			return err
 		}
 	}
-	in.sources = append(in.sources, s)
+	in.addMember(s, d)
 	return nil
+}
+
+func (in *historyInputs) addMember(s history.Source, d *etcddir.Dir) {
+	place := d.Path
+	if files := slices.Concat(d.Snap, d.WAL); len(files) > 0 {
+		place = path.Dir(path.Dir(files[0].Path))
+	}
+	in.dirs = append(in.dirs, len(in.sources))
+	in.sources, in.places = append(in.sources, s), append(in.places, place)
+}
+
+// nameApart adds their places to the names of sources that are in one input.
+func (in *historyInputs) nameApart() {
+	uses := map[string]int{}
+	for _, s := range in.sources {
+		uses[s.Name]++
+	}
+	for i, place := range in.places {
+		if s := &in.sources[i]; uses[s.Name] > 1 {
+			s.Name += ":" + place
+		}
+	}
 }
 
 func (in *historyInputs) addSnapshot(db *etcddb.DB, optional bool) (err error) {
@@ -209,7 +239,7 @@ func (in *historyInputs) addSnapshot(db *etcddb.DB, optional bool) (err error) {
 		return scrubbedError(s.Name+" is from a bundle, which holds no values of etcd", defaultDataDir)
 	}
 	s.Database, err = in.open(db.File, s.Name)
-	in.sources = append(in.sources, s)
+	in.sources, in.places = append(in.sources, s), append(in.places, db.File.Path)
 	return err
 }
 
@@ -232,8 +262,22 @@ func (in *historyInputs) open(f *bundle.File, dir string) (bundle.Content, error
 	return c, nil
 }
 
+// copyCommand copies the database of a data or member directory before its log. cp takes its arguments
+// in order, but the entries of a directory in any order.
+func copyCommand(dir string) string {
+	if !isDir(path.Join(dir, "snap")) {
+		dir = path.Join(dir, "member")
+	}
+	return "mkdir -m 700 /root/etcd-copy /root/etcd-copy/member && cp -a " + shell.Quote(path.Join(dir, "snap")) + " " + shell.Quote(path.Join(dir, "wal")) + " /root/etcd-copy/member"
+}
+
+func kineRefusal(file string) error {
+	return &bundle.InputError{Path: file, What: "a kine (SQLite) database, which is not supported by this command",
+		Hint: "stop the server, and copy state.db* (the -wal file has the newest writes) before anything else. Check the copy with: sqlite3 COPY 'PRAGMA integrity_check'. Never replace state.db with unchecked output of .recover"}
+}
+
 func scrubbedError(what, dataDir string) error {
-	return usagef(fmt.Sprintf("run this on the node: sudo cp -a %s /root/etcd-copy, then the same command with /root/etcd-copy as its input", shell.Quote(dataDir)), "%s", what)
+	return usagef("run this on the node as root, then the same command with /root/etcd-copy as its input: "+copyCommand(dataDir), "%s", what)
 }
 
 // A runningError is a usage error about a data directory that is in use.
@@ -242,7 +286,7 @@ type runningError struct{ error }
 func (e runningError) Unwrap() error { return e.error }
 
 func etcdIsRunning(dir string) error {
-	return runningError{usagef(fmt.Sprintf("copy it and use the copy: cp -a %s /root/etcd-copy. The copy is consistent if etcd is stopped. Otherwise its log repairs what changed meanwhile", shell.Quote(dir)),
+	return runningError{usagef("use a copy, and add a new snapshot if etcd answers (etcdctl snapshot save FILE). Copy snap before wal, so that the log repairs what changes meanwhile: "+copyCommand(dir),
 		"etcd is running on %s", dir)}
 }
 
@@ -255,7 +299,7 @@ func historyError(err error, inputs []string) error {
 	case errors.Is(err, history.ErrNothing):
 		return &damagedError{strings.Join(inputs, " ") + ": " + err.Error(), "add the data directories of the other members, or a snapshot"}
 	case errors.Is(err, history.ErrChanged):
-		return usagef("stop etcd, or copy its data directory with cp -a and use the copy", "%v", err)
+		return usagef("stop etcd, or copy member/snap and then member/wal with cp -a, and use the copy", "%v", err)
 	}
 	return err
 }

@@ -222,7 +222,7 @@ func TestSlowRancherVerifyPrintsNoCommands(t *testing.T) {
 	snapshot := c.snapshotOf("secret")
 	c.put("cp2/"+rke2Server+"db/snapshots/copy", snapshot[:len(snapshot)-sha256.Size], 0)
 	_, out, _ = command(t, "verify", filepath.Join(c.dir, "cp2", rke2Server, "db/snapshots/copy"))
-	expectText(t, out, `restorable +not by RKE2`, `skip-hash-check`)
+	expectText(t, out, `RKE2 itself restores only a snapshot.*coldplane rescue`, `cluster-reset`)
 }
 
 func TestSlowRancherCompressedSnapshot(t *testing.T) {

@@ -21,21 +21,23 @@ import (
 
 type rescueFlags struct {
 	source
-	history              historyFlags
-	output, out          string
-	dryRun               bool
-	rev                  int64
-	at                   string
-	namespace            string // --before-deletion
-	uncertain            string
-	exclude, excludeKeys []string
-	bound                *value.Moment // at, parsed by check
+	history                  historyFlags
+	output, out              string
+	dryRun, allowTerminating bool
+	rev                      int64
+	at                       string
+	namespace                string // --before-deletion
+	uncertain                string
+	exclude, excludeKeys     []string
+	bound                    *value.Moment // at, parsed by check
 }
 
 const rescueHelp = `Write a snapshot that etcd can restore from what is left of its data.
 
 Copy the data directory first, before anything else: etcd overwrites its log and
-its free pages. Inputs are data directories, node roots, snapshots and archives
+its free pages. If etcd runs, copy member/snap before member/wal.
+
+Inputs are data directories, one --wal-dir, node roots, snapshots and archives
 of them. rescue combines their database pages, write-ahead logs and free pages,
 and never modifies them. Give it every member and the newest backup. It combines
 only what it can show to belong together. If the inputs are from different
@@ -92,6 +94,7 @@ func newRescue(e *env, g *globals) *cobra.Command {
 	fs.Int64Var(&f.rev, "rev", 0, "write the state at this etcd revision (default: the latest)")
 	fs.StringVar(&f.at, "at", "", `write the state at this time, e.g. "2026-01-31 08:00", or 10m before the last write`)
 	fs.StringVar(&f.namespace, "before-deletion", "", "write the state from just before this namespace was deleted")
+	fs.BoolVar(&f.allowTerminating, "allow-terminating", false, "roll back even if a namespace or CRD is being deleted at that point; the restored cluster finishes that")
 	fs.StringVar(&f.uncertain, "uncertain", string(rescue.Safe), "which uncertain keys to write: "+strings.Join(rescue.Levels, ", "))
 	fs.StringArrayVar(&f.exclude, "exclude", nil, "leave out the keys with this prefix, e.g. /registry/events/ (repeatable)")
 	fs.StringArrayVar(&f.excludeKeys, "exclude-key", nil, "leave out exactly this key (repeatable)")
@@ -143,11 +146,16 @@ func runRescue(ctx context.Context, e *env, g *globals, f *rescueFlags, inputs [
 		return err
 	}
 	defer set.Close()
-	if len(set.Problems) > 0 { // a snapshot without one member's data would look complete
-		p := set.Problems[0]
-		return &bundle.InputError{Path: p.Evidence, What: p.Detail, Hint: "correct this input or leave it out"}
+	var logs []walDir
+	for _, p := range set.Problems { // a snapshot without one member's data would look complete
+		d, err := openWALDir(p)
+		if err != nil {
+			return err
+		}
+		defer d.close()
+		logs = append(logs, d)
 	}
-	h, err := readHistory(ctx, e, g, set, analyze.New(ctx, set, analyze.Options{Now: e.now()}), f.history.options(), e.warn)
+	h, err := readHistory(ctx, e, g, set, analyze.New(ctx, set, analyze.Options{Now: e.now()}), f.history.options(), e.warn, logs...)
 	if err != nil {
 		return err
 	}
@@ -156,7 +164,7 @@ func runRescue(ctx context.Context, e *env, g *globals, f *rescueFlags, inputs [
 		return rescueError(err, inputs)
 	}
 	result, snapshot, err := rescue.Plan(h, rescue.Options{Revision: rev, Exclude: f.exclude, ExcludeKeys: f.excludeKeys, Keys: f.history.keys,
-		Uncertain: rescue.Level(f.uncertain), AllKeys: f.output == "json"})
+		Uncertain: rescue.Level(f.uncertain), AllKeys: f.output == "json", AllowTerminating: f.allowTerminating})
 	if err != nil {
 		return rescueError(err, inputs)
 	}

@@ -167,6 +167,40 @@ func TestRescueRollsBack(t *testing.T) {
 	}
 }
 
+func TestRescueRollsBackIntoADeletionOnRequest(t *testing.T) {
+	args := []string{"rescue", specFile(t, shopDeleted+"compact 22\ntrailer\n"), "--rev", "23", "--dry-run"}
+	if code, _, errs := command(t, args...); code != exitUsage || strings.Contains(errs, "--rev 21") || !strings.Contains(errs, "--allow-terminating") {
+		t.Errorf("exit %d: %s", code, errs)
+	}
+	if code, out, errs := command(t, append(args, "--allow-terminating")...); code != exitFindings || !strings.Contains(out, "had begun: namespace shop") {
+		t.Errorf("exit %d: %s%s", code, out, errs)
+	}
+}
+
+func TestRescueNamesDirectoriesOfOneInput(t *testing.T) {
+	dir := t.TempDir()
+	for member, spec := range map[string]string{"member": shopSpec, "member.bak": "put /registry/pods/a/b count=30 size=200 gvk=v1/Pod\n"} {
+		data := filepath.Join(t.TempDir(), "data")
+		_, errs := restoreInto(t, specFile(t, spec+"trailer\n"), data)
+		if err := os.Rename(filepath.Join(data, "member"), filepath.Join(dir, member)); err != nil {
+			t.Fatal(err, errs)
+		}
+	}
+	if _, out, errs := command(t, "rescue", dir, "--dry-run"); !strings.Contains(out+errs, ":member.bak") {
+		t.Errorf("%s%s", out, errs)
+	}
+}
+
+func TestRescuePrintsTheRestoreOfItsDistribution(t *testing.T) {
+	for version, want := range map[string]string{"+k3s1": "k3s server --cluster-reset", "+rke2r1": "mv -vT /var/lib/rancher/rke2/server/db/etcd ", "+k0s": "documentation of k0s", "": "etcdutl"} {
+		in := specFile(t, "object\n{apiVersion: v1, kind: Node, metadata: {name: a}, status: {nodeInfo: {kubeletVersion: v1.34.3"+version+"}}}\nend\ntrailer\n")
+		_, out, errs := command(t, "rescue", in, "--out", filepath.Join(t.TempDir(), "out.db"))
+		if !strings.Contains(out, want) || strings.Contains(out, "/etc/kubernetes") != (version == "") {
+			t.Errorf("%s: %s%s", version, out, errs)
+		}
+	}
+}
+
 func TestRescueRefuses(t *testing.T) {
 	deleted, dir := specFile(t, shopDeleted+"trailer\n"), t.TempDir()
 	compacted := specFile(t, shopDeleted+"compact 25\ntrailer\n")

@@ -1,17 +1,20 @@
 package main
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
-	"path/filepath"
-	"runtime/debug"
 
 	"github.com/spf13/cobra"
-	"go.etcd.io/etcd/etcdutl/v3/snapshot"
-	"go.uber.org/zap"
-	"go.uber.org/zap/zapcore"
+
+	"coldplane/bundle"
+	"coldplane/cmd/coldplane/internal/snapshot"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/evidence/dbcheck"
+	"coldplane/internal/evidence/kine"
+	"coldplane/internal/text/msg"
 )
 
 func newSnapshot(e *env) *cobra.Command {
@@ -23,7 +26,7 @@ func newSnapshot(e *env) *cobra.Command {
 }
 
 func newSnapshotRestore(e *env) *cobra.Command {
-	var config snapshot.RestoreConfig
+	var config snapshot.Config
 	c := &cobra.Command{
 		Use:   "restore SNAPSHOT",
 		Short: "Make a new data directory from an etcd snapshot",
@@ -33,17 +36,20 @@ This is the code of etcdutl snapshot restore, with the same flags. Recovery plan
 use it because not every node or etcd image has etcdutl. It starts and stops
 nothing, and does not change the snapshot.
 
+Unlike etcdutl, it has no defaults for the member's identity, and it refuses a file
+that coldplane verify does not call restorable, even with --skip-hash-check.
+
 Exit codes:
   0    success
-  2    invalid usage, the directory exists, or the snapshot cannot be restored`,
+  2    invalid usage, a directory is not empty, or the snapshot cannot be restored`,
 		Example: `  coldplane snapshot restore backup.db --data-dir /var/lib/etcd/new --name cp1 \
     --initial-cluster cp1=https://10.0.0.11:2380 \
     --initial-advertise-peer-urls https://10.0.0.11:2380 \
     --bump-revision 1000000000 --mark-compacted`,
 		Args: cobra.ExactArgs(1),
-		RunE: func(_ *cobra.Command, args []string) error {
+		RunE: func(c *cobra.Command, args []string) error {
 			config.SnapshotPath = args[0]
-			if err := restoreSnapshot(config); err != nil {
+			if err := restoreSnapshot(c.Context(), config); err != nil {
 				return err
 			}
 			_, err := fmt.Fprintf(e.out, "Restored %s into %s\n", visible(args[0]), visible(config.OutputDataDir))
@@ -51,7 +57,9 @@ Exit codes:
 		},
 	}
 	fs := c.Flags()
-	fs.StringVar(&config.OutputDataDir, "data-dir", "", "the directory to create (required)")
+	fs.StringVar(&config.OutputDataDir, "data-dir", "", "a new or empty directory for the data (required)")
+	fs.StringVar(&config.OutputWALDir, "wal-dir", "", "a new or empty directory for the write-ahead log (default: member/wal in --data-dir)")
+	fs.Uint64Var(&config.InitialMmapSize, "initial-memory-map-size", 0, "initial size of the database's memory map, in bytes")
 	fs.StringVar(&config.Name, "name", "", "the member's name (required)")
 	fs.StringVar(&config.InitialCluster, "initial-cluster", "", "all members of the new cluster, as NAME=PEER_URL,... (required)")
 	fs.StringSliceVar(&config.PeerURLs, "initial-advertise-peer-urls", nil, "the member's peer URLs (required)")
@@ -62,33 +70,59 @@ Exit codes:
 	return c
 }
 
-// restoreSnapshot leaves either the whole directory or nothing.
-func restoreSnapshot(config snapshot.RestoreConfig) (err error) {
-	dir := filepath.Clean(config.OutputDataDir)
-	switch _, statErr := os.Lstat(dir); {
+func restoreSnapshot(ctx context.Context, config snapshot.Config) error {
+	switch {
 	case config.OutputDataDir == "" || config.Name == "" || config.InitialCluster == "" || len(config.PeerURLs) == 0:
 		return usagef("take the values from etcd's manifest or unit. With defaults, the member would form a cluster that nothing can join",
 			"--data-dir, --name, --initial-cluster and --initial-advertise-peer-urls are required")
 	case config.MarkCompacted != (config.RevisionBump > 0):
 		return usagef("give both or neither", "--bump-revision and --mark-compacted go together")
-	case !errors.Is(statErr, fs.ErrNotExist):
-		return usagef("name a directory that does not exist yet", "--data-dir %s exists, or cannot be reached", dir)
 	}
-	if config.OutputDataDir, err = os.MkdirTemp(filepath.Dir(dir), filepath.Base(dir)+".*.partial"); err != nil {
-		return usagef("create its parent directory", "--data-dir %s: %s", dir, pathError(err))
+	file := config.SnapshotPath
+	f, size, err := openInput(file)
+	if err != nil {
+		return err
 	}
-	defer os.RemoveAll(config.OutputDataDir)
-	failed := func(why any) error {
-		return usagef("check the flags, and check the file with coldplane verify. coldplane rescue reads a damaged one", "cannot restore %s: %v", config.SnapshotPath, why)
-	}
-	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
-	defer func() {
-		if r := recover(); r != nil { // etcd's way to refuse a damaged database
-			err = failed(r)
+	defer f.Close()
+	before := bundle.StampOf(f)
+	unchanged := func() error {
+		if bundle.StampOf(f) != before {
+			return changedWhileRead(file)
 		}
-	}()
-	if err := snapshot.NewV3(zap.NewNop().WithOptions(zap.WithFatalHook(zapcore.WriteThenPanic))).Restore(config); err != nil {
-		return failed(err)
+		return ctx.Err()
 	}
-	return os.Rename(config.OutputDataDir, dir)
+	refusal := checkRestorable(ctx, f, size, config.SkipHashCheck)
+	if err := cmp.Or(unchanged(), refusal); err != nil {
+		return err
+	}
+	switch err = snapshot.Restore(config, unchanged); {
+	case err == nil:
+		return nil
+	case errors.As(err, new(*snapshot.DirError)):
+		return usagef("name a new or empty directory, or move this one aside", "%v", err)
+	}
+	return cmp.Or(unchanged(), usagef("check the flags and the free space", "cannot restore %s: %v", file, err))
+}
+
+// checkRestorable refuses what verify does not call restorable.
+func checkRestorable(ctx context.Context, f *os.File, size int64, skipHashCheck bool) error {
+	refuse := func(why msg.Text, hint string) error {
+		return usagef(hint, "cannot restore %s: %s", f.Name(), why.String())
+	}
+	if kine.IsSQLite(f) {
+		return kineRefusal(f.Name())
+	} else if bundle.Sniff(f, size) == bundle.FormatArchive {
+		return refuse("it is compressed or an archive", "extract the snapshot first")
+	}
+	switch v, err := dbcheck.Check(ctx, f, size); {
+	case err != nil:
+		return err
+	case v.Restorability == dbcheck.Scrubbed:
+		return refuse(v.Problems()[0], "restore the original instead")
+	case !v.Restorability.Possible():
+		return refuse(v.Problems()[0], "use another snapshot, or make one of all that can be read: coldplane rescue "+shell.Quote(f.Name())+" --out rescued.db")
+	case v.Restorability != dbcheck.Restorable && !skipHashCheck:
+		return refuse("it has no SHA-256 checksum", "add --skip-hash-check if it is a copy of member/snap/db")
+	}
+	return nil
 }

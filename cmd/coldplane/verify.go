@@ -16,12 +16,13 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/bundle/archive"
+	"coldplane/internal/evidence/kine"
 	"coldplane/report"
 	"coldplane/report/jsonfmt"
 )
 
 const verifyExitHelp = `Exit codes:
-  0    intact or unsealed
+  0    intact or unsealed; a snapshot or database is then restorable
   2    invalid usage, or the file is not a bundle or a snapshot
   3    incomplete, altered or ambiguous
   4    coldplane failed
@@ -46,8 +47,10 @@ and how it can be restored. The result is one of:
   incomplete  the file is truncated, or the collection was interrupted
   ambiguous   the file has a duplicate entry or trailing data, so other tools may
               read it differently
-  altered     the content differs from what was written
-  unsealed    a copy of member/snap/db with valid pages and no SHA-256
+  altered     the content differs from what was written, or the database was copied
+              while etcd wrote to it
+  unsealed    a copy of member/snap/db with valid pages and no SHA-256. It can have
+              damage that one file cannot reveal
 
 Of a directory, each bundle and snapshot directly in it is checked. One that cannot
 be checked does not stop the others, and has the state "refused" in JSON.
@@ -232,6 +235,9 @@ func (v *verifier) file(ctx context.Context, p string) error {
 		return v.database(ctx, p, f, size)
 	case bundle.FormatArchive, bundle.FormatEncrypted:
 	default:
+		if kine.IsSQLite(f) {
+			return kineRefusal(p)
+		}
 		return &bundle.InputError{Path: p, What: "neither a bundle nor an etcd snapshot", Hint: "a bundle is a .tar.zst, .tar.gz or .tar file, optionally encrypted (.age)"}
 	}
 	var done int64

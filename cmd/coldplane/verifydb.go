@@ -15,8 +15,8 @@ import (
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/verify/dbfile"
 	"coldplane/internal/advice/shell"
+	"coldplane/internal/evidence/dbcheck"
 	"coldplane/internal/evidence/distro"
-	"coldplane/internal/model/dbcheck"
 )
 
 // shownProblems is the most problems that are listed for a database.
@@ -28,24 +28,24 @@ func (v *verifier) database(ctx context.Context, p string, f io.ReaderAt, size i
 	e, show := v.e, v.show
 	var done atomic.Int64
 	before := bundle.StampOf(f)
-	s, err := etcdstore.Read(ctx, f, size, etcdstore.Options{Workers: cmp.Or(v.jobs, runtime.GOMAXPROCS(0)), Trailer: true,
+	verdict, err := dbfile.Judge(ctx, p, f, size, etcdstore.Options{Workers: cmp.Or(v.jobs, runtime.GOMAXPROCS(0)),
 		Progress: func(bytes int64) { show.reading(p, done.Add(bytes), size) }})
 	show.done()
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
 	if bundle.StampOf(f) != before {
-		return &bundle.InputError{Path: p, What: "the file changed while it was being read", Hint: "save a snapshot and verify that (etcdctl snapshot save FILE), or stop etcd first"}
+		return changedWhileRead(p)
 	}
 	out := labels{e}
 	if err != nil {
 		fmt.Fprintf(e.out, "%s: %s\n", visible(p), dbfile.Altered)
 		problem := fmt.Sprintf("not readable as an etcd database: %v", err)
 		out.say("problem", "%s", problem)
+		out.say("restorable", "no")
 		v.files = append(v.files, verifiedFile{Path: p, State: string(dbfile.Altered), Problems: []string{problem}})
 		return nil
 	}
-	verdict := dbfile.Judge(p, s)
 	out.database(verdict, size)
 	var refusal []string
 	if h, err := e.helper("on"); err == nil {
@@ -74,6 +74,10 @@ func (v *verifier) database(ctx context.Context, p string, f io.ReaderAt, size i
 	return nil
 }
 
+func changedWhileRead(p string) error {
+	return &bundle.InputError{Path: p, What: "the file changed while it was being read", Hint: "save a snapshot and use that (etcdctl snapshot save FILE), or stop etcd first"}
+}
+
 // labels prints the labelled lines below a file's name.
 type labels struct{ *env }
 
@@ -87,7 +91,12 @@ func (l labels) say(name, format string, a ...any) {
 func (l labels) database(v *dbfile.Verdict, size int64) {
 	s := v.Store
 	fmt.Fprintf(l.out, "%s: %s\n", visible(v.Path), v.State)
-	sum := map[etcdstore.Trailer]string{etcdstore.TrailerOK: ", SHA-256 matches", etcdstore.TrailerNone: ", no SHA-256"}[s.Trailer]
+	sum := ""
+	if v.Sealed {
+		sum = ", SHA-256 matches"
+	} else if !dbcheck.HasChecksum(size) {
+		sum = ", no SHA-256"
+	}
 	l.say("snapshot", "%s%s", bundle.FormatBytes(size), sum)
 	for i, x := range v.Problems {
 		if i == shownProblems {
@@ -96,11 +105,11 @@ func (l labels) database(v *dbfile.Verdict, size int64) {
 		}
 		l.say("problem", "%s", x)
 	}
-	if s.Clean() {
+	if s.Clean() && v.Restorability().Possible() {
 		l.say("pages", "%d of %d bytes each, no damage", s.Pages.HWM, s.Pages.PageSize)
 	}
 	least, compacted := "", fmt.Sprintf("compacted at %d", s.Compacted())
-	if !s.Whole() {
+	if !v.Whole() {
 		least = "at least "
 	}
 	if !s.Meta.HasConsistentIndex && s.Compacted() == 0 {
@@ -128,13 +137,7 @@ func (l labels) database(v *dbfile.Verdict, size int64) {
 // restorable prints whether a file can be restored or what to do instead, and reports which.
 func (l labels) restorable(v *dbfile.Verdict) bool {
 	const skip = "yes, with --skip-hash-check. %s"
-	r := v.Restorability()
-	if p := platformOfSnapshot(v); p.Rancher() && r.Possible() && r != dbcheck.Restorable {
-		l.say("restorable", "not by %s, which needs a snapshot with a valid checksum. Use one that the server saved itself. See %s", p.Title, p.RestoreGuide())
-		l.rescue(v)
-		return false
-	}
-	switch r {
+	switch v.Restorability() {
 	case dbcheck.Restorable:
 		l.say("restorable", "yes")
 	case dbcheck.RawCopy:
@@ -154,6 +157,9 @@ func (l labels) restorable(v *dbfile.Verdict) bool {
 		l.say("objects", "Export the readable objects one type at a time: coldplane get TYPE %s -A -o yaml", shell.Quote(v.Path))
 		return false
 	}
+	if !v.Sealed {
+		l.say("caution", "A file without a checksum can have damage that one file cannot reveal, such as a changed byte in a value. coldplane rescue compares it with the write-ahead log and the other members.")
+	}
 	return true
 }
 
@@ -168,6 +174,10 @@ func (l labels) restoreSteps(v *dbfile.Verdict) {
 	const rollBack = "Run coldplane collect on every control plane node, and copy the bundles to the node that has this file. " +
 		"There, coldplane verify %s --cluster BUNDLE,... prints the steps that replace the cluster's data with it."
 	switch p := platformOfSnapshot(v); {
+	case p.Rancher() && !v.Sealed:
+		l.say("tool", "coldplane snapshot restore. %s itself restores only a snapshot with a valid checksum: use one that the server saved, or make one with rescue. See %s", p.Title, p.RestoreGuide())
+		l.rescue(v)
+		return
 	case p.Rancher():
 		l.say("tool", "%s server --cluster-reset, with the token that the cluster had at the time and this file as --cluster-reset-restore-path. The other flags, and what each other server needs before it starts, depend on their configuration.", p.Name)
 		l.say("to recover", "Keep this file in %s on a server, or in its snapshot directory if that was moved. Then run coldplane collect on every server, and coldplane analyze on the bundles. If no member has usable data, the recovery plan restores the newest snapshot.", path.Dir(p.Snapshots[0]))

@@ -5,7 +5,7 @@ import (
 
 	"coldplane/bundle/archive"
 	"coldplane/cmd/coldplane/internal/verify/dbfile"
-	"coldplane/internal/model/dbcheck"
+	"coldplane/internal/evidence/dbcheck"
 	"coldplane/report"
 )
 
@@ -59,7 +59,7 @@ func bundleResult(path string, v *archive.Verification) verifiedFile {
 
 func snapshotResult(v *dbfile.Verdict, size int64, restorable bool) verifiedFile {
 	s := &verifiedSnapshot{Size: size, EtcdVersion: v.EtcdVersion(), Restorable: restorable, SkipHashCheck: restorable && v.Restorability() != dbcheck.Restorable}
-	if v.Store.Whole() {
+	if v.Whole() {
 		s.Revision, s.Keys = v.Store.MaxRev, new(int64(v.Store.Live))
 	}
 	if last, ok := v.Objects().LastWrite(); ok {

@@ -10,8 +10,8 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/logs"
 	"coldplane/bundle"
+	"coldplane/internal/evidence/dbcheck"
 	"coldplane/internal/model/component"
-	"coldplane/internal/model/dbcheck"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -75,19 +75,17 @@ func integrity(p *analyze.Pass) error {
 			r := m.db.Ref()
 			r.Offset = m.s.Size - 32
 			text := msg.Sprintf("Snapshot %s does not match its SHA-256 checksum. The file changed after it was saved, and a restore rejects it.", file)
-			if d := damage(m); len(d) > 0 { // with --skip-hash-check it would not restore either
+			if d := m.db.Verdict().Damage; len(d) > 0 { // with --skip-hash-check it would not restore either
 				text = msg.Sentences(text, damageFound(d))
 			}
 			say(report.Critical, text, analyze.See(r, "sha256 mismatch"))
 			continue
 		}
-		restorability := dbcheck.OfOriginal(m.s)
-		if d := damage(m); len(d) > 0 {
-			sev := report.Medium
+		restorability := m.db.Verdict().Original
+		if d := m.db.Verdict().Damage; len(d) > 0 {
+			sev := report.Critical
 			if restorability.Possible() {
 				sev = report.Low
-			} else if m.s.Lossy || m.s.RootLost() || m.s.Undecoded > 0 || m.s.MissingTotal > 0 {
-				sev = report.Critical
 			}
 			say(sev, msg.Sentences(msg.Sprintf("Snapshot %s is damaged.", file), damageFound(d)), pages(m)...)
 			continue
@@ -122,7 +120,7 @@ func refusedRestore(p *analyze.Pass) (logs.At, bool) {
 // newestIntact returns the snapshot with the highest revision that restores as it is, or nil.
 func newestIntact(files []member) (newest *member) {
 	for i, m := range files {
-		if m.s == nil || dbcheck.Of(m.s) != dbcheck.Restorable || len(required(m.s)) > 0 {
+		if m.s == nil || m.db.Verdict().Restorability != dbcheck.Restorable || len(required(m.s)) > 0 {
 			continue
 		}
 		if newest == nil || m.s.Current() > newest.s.Current() {
@@ -139,17 +137,6 @@ func detail(err error) string {
 		return m.Detail
 	}
 	return err.Error()
-}
-
-// damage lists what is wrong with a file in words.
-func damage(m member) (out []msg.Text) {
-	for _, d := range m.s.Damage[:min(len(m.s.Damage), 3)] {
-		out = append(out, msg.Plain(d.String()))
-	}
-	if n := int(m.s.Malformed); n > 0 {
-		out = append(out, msg.Count(n, "%d record of etcd's own state is malformed", "%d records of etcd's own state are malformed"))
-	}
-	return append(out, m.s.LacksMessage()...)
 }
 
 // damageFound is a sentence with the first three entries of damage.

@@ -6,12 +6,11 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
-	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objectdiff"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/internal/evidence/dbcheck"
 	"coldplane/internal/model/component"
-	"coldplane/internal/model/dbcheck"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -73,7 +72,7 @@ func backupAge(p *analyze.Pass) error {
 	if dated {
 		text = msg.Sprintf("The newest etcd snapshot is %s old, with data up to %s.", msg.Duration(max(0, now.Sub(newest))), bundle.FormatTime(newest))
 	}
-	state, flawless := restorable(at.s)
+	state, flawless := restorable(at.db)
 	text = msg.Sentences(text, state)
 	if recent := !dated || now.Sub(newest).Hours() <= p.Param("age"); recent && usable(at) {
 		if p.Param("say") == 0 && flawless {
@@ -95,7 +94,7 @@ func backupAge(p *analyze.Pass) error {
 }
 
 // usable reports whether a backup can be restored. A scrubbed copy stands for its original.
-func usable(m member) bool { return m.s != nil && dbcheck.OfOriginal(m.s).Possible() }
+func usable(m member) bool { return m.s != nil && m.db.Verdict().Original.Possible() }
 
 // lastWritten returns the file with the newest write, the time of that write and its key.
 func lastWritten(files []member) (at member, newest time.Time, ref bundle.Ref) {
@@ -130,13 +129,14 @@ func changes(r *objectdiff.Restore) (out []analyze.Evidence) {
 }
 
 // restorable says in a sentence whether a snapshot restores here, and reports whether it does without any problem.
-func restorable(s *etcdstore.Store) (state msg.Text, flawless bool) {
-	switch r := dbcheck.OfOriginal(s); {
+func restorable(db *etcddb.DB) (state msg.Text, flawless bool) {
+	s := db.Store
+	switch r := db.Verdict().Original; {
 	case r == dbcheck.Modified:
 		return msg.Text("It is not restorable, because its SHA-256 checksum does not match."), false
 	case !r.Possible():
 		return msg.Text("It is damaged."), false
-	case s.Scrubbed():
+	case db.Scrubbed():
 		return msg.Text("This copy is scrubbed, so only its original is restorable."), r == dbcheck.Restorable && len(s.Alarms) == 0
 	case r != dbcheck.Restorable:
 		return msg.Text("It is restorable with --skip-hash-check."), false

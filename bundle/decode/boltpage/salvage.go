@@ -92,3 +92,17 @@ func (w *Walk) ScanCandidates(ctx context.Context, bucket string, pages []Leaf, 
 	s.run(ctx, l.refs)
 	return ctx.Err()
 }
+
+// BranchKeys returns the keys of a branch page, whether a pointer reaches it or not. It returns
+// none for any other page, and for a damaged one.
+func (f *File) BranchKeys(id uint64) (keys [][]byte) {
+	w := f.newWalk(Limits{})
+	if h, err := w.header(id); err != nil || h.id != id || h.flags != flagBranch {
+		return nil
+	}
+	kids, _ := w.readBranch(&Leaves{}, id, nil, nil, true)
+	for _, c := range kids {
+		keys = append(keys, c.key)
+	}
+	return keys
+}

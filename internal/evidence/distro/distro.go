@@ -5,6 +5,7 @@ package distro
 
 import (
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 )
@@ -88,6 +89,17 @@ func OfNodeObject(kubeletVersion, osImage string, labels map[string]string) *Dis
 	for _, d := range All {
 		if _, labelled := labels[d.NodeLabel]; labelled && d.NodeLabel != "" ||
 			d.Version != "" && strings.Contains(kubeletVersion, d.Version) || d.OSImage != "" && strings.Contains(osImage, d.OSImage) {
+			return d
+		}
+	}
+	return nil
+}
+
+// At returns the distribution in whose data directory a file is, nil for none.
+func At(file string) *Distribution {
+	abs, _ := filepath.Abs(file) // "" is in none
+	for _, d := range All {
+		if d.DataDir != "" && strings.Contains(filepath.ToSlash(abs), d.DataDir+"/") {
 			return d
 		}
 	}

@@ -41,6 +41,8 @@ type Options struct {
 	Uncertain   Level
 	Keys        *atrest.Keys // or nil; the snapshot stays encrypted
 	AllKeys     bool         // list the certain keys too
+	// AllowTerminating accepts a revision at which a namespace or CRD is being deleted.
+	AllowTerminating bool
 }
 
 // A Result is the report of a rescue.
@@ -218,7 +220,7 @@ func Plan(h *history.History, o Options) (*Result, *history.Snapshot, error) {
 	if r.Counts.Uncertain+r.Counts.Lost+r.Counts.Excluded+len(r.Gaps) > 0 {
 		r.ControllerDeletions, r.Encrypted, err = p.controllerDeletions()
 	}
-	r.restore = Restore{Revision: r.Revision, Highest: h.Highest, Members: h.Members, ClusterVersion: h.Release, ControllersDelete: len(r.ControllerDeletions)+r.Encrypted > 0}
+	r.restore = Restore{Distribution: p.distribution(), Revision: r.Revision, Highest: h.Highest, Members: h.Members, ClusterVersion: h.Release, ControllersDelete: len(r.ControllerDeletions)+r.Encrypted > 0}
 	r.BumpRevision = r.restore.Bump()
 	return r, s, err
 }

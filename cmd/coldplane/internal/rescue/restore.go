@@ -11,6 +11,7 @@ import (
 	"coldplane/cmd/coldplane/internal/plaintext"
 	"coldplane/internal/advice/bump"
 	"coldplane/internal/advice/shell"
+	"coldplane/internal/evidence/distro"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 	"coldplane/report/columns"
@@ -26,33 +27,58 @@ type Restore struct {
 	Members           []etcdstore.Member // none if they are unknown; learners are ignored
 	ClusterVersion    string             // such as "3.5.0", or ""
 	ControllersDelete bool
-	DataDir           string // "" is kubeadm's
-	Lang              string // of WriteText
+	Distribution      *distro.Distribution // nil is kubeadm
+	DataDir           string               // "" is kubeadm's
+	Lang              string               // of WriteText
 }
 
 // Bump is the value of --bump-revision.
 func (r Restore) Bump() int64 { return bump.Past(r.Revision, r.Highest) }
 
+func (r Restore) token() string { return fmt.Sprintf("rescued-%d", r.Revision+r.Bump()) }
+
+// steps prints a numbered list.
+type steps struct {
+	w     io.Writer
+	in    func(msg.Text) string
+	count int
+}
+
+func (s *steps) line(text msg.Text) { fmt.Fprintln(s.w, s.in(text)) }
+func (s *steps) say(text msg.Text)  { fmt.Fprintln(s.w, "      "+s.in(text)) }
+
+func (s *steps) step(text msg.Text) {
+	s.count++
+	fmt.Fprintf(s.w, "  %d.  %s\n", s.count, plaintext.Cell(s.in(text)))
+}
+
+func (s *steps) run(lines ...string) {
+	for _, line := range lines {
+		columns.Command(s.w, "        ", line)
+	}
+}
+
 // WriteText prints the steps.
 func (r Restore) WriteText(w io.Writer) {
-	steps, in := 0, words.For(r.Lang).Text
-	step := func(text msg.Text) {
-		steps++
-		fmt.Fprintf(w, "  %d.  %s\n", steps, plaintext.Cell(in(text)))
+	s := &steps{w: w, in: words.For(r.Lang).Text}
+	fmt.Fprintf(w, "\n%s%d\n", bump.Label, r.Bump())
+	switch p := (shell.Platform{Layout: cmp.Or(r.Distribution, distro.Kubeadm).Default()}); {
+	case p.Rancher():
+		r.writeRancher(s, p)
+	case p.Kubeadm:
+		r.writeEtcdutl(s)
+	default:
+		s.line(msg.Sprintf("Keep a copy of every member's data directory, and restore %s as the documentation of %s describes.", plaintext.Cell(r.File), p.Title))
 	}
-	say := func(text msg.Text) { fmt.Fprintln(w, "      "+in(text)) }
-	run := func(lines ...string) {
-		for _, line := range lines {
-			columns.Command(w, "        ", line)
-		}
-	}
-	file, dir := shell.Quote(r.File), cmp.Or(r.DataDir, "/var/lib/etcd")
-	token := fmt.Sprintf("rescued-%d", r.Revision+r.Bump())
+}
+
+func (r Restore) writeEtcdutl(s *steps) {
+	step, say, run := s.step, s.say, s.run
+	file, dir, token := shell.Quote(r.File), cmp.Or(r.DataDir, "/var/lib/etcd"), r.token()
 	fresh := path.Join(dir, token) // inside, because the data directory may be a mount point
 	program, release := r.tool()
 
-	fmt.Fprintf(w, "\n%s%d\n", bump.Label, r.Bump())
-	fmt.Fprintln(w, in(msg.Sprintf("To restore, work as root. If etcd's --data-dir is not %s, change it in the commands.", plaintext.Cell(dir))))
+	s.line(msg.Sprintf("To restore, work as root. If etcd's --data-dir is not %s, change it in the commands.", plaintext.Cell(dir)))
 	step(msg.Sprintf("Copy %s to every member. All must restore this same file. It holds every Secret.", file))
 	step(msg.Sprintf("Restore it into a new directory, with %s of %s.", program, release))
 	restore := recipe.Restore{File: file, DataDir: fresh, Token: token, Program: program, Revision: r.Revision, Highest: r.Highest}
@@ -80,8 +106,8 @@ func (r Restore) WriteText(w io.Writer) {
 	} else {
 		step(msg.Sprintf("Start kube-apiserver, kube-controller-manager and kube-scheduler, and restart the kubelets."))
 	}
-	fmt.Fprintln(w, in(msg.Text("k3s, RKE2, k0s and Talos restore with their own commands. For those, or for a plan with checks:")))
-	columns.Command(w, "  ", "coldplane verify "+file)
+	s.line(msg.Text("k3s, RKE2, k0s and Talos restore with their own commands. For those, or for a plan with checks:"))
+	columns.Command(s.w, "  ", "coldplane verify "+file)
 }
 
 // replaceData is a command that changes nothing if the restore failed, or while etcd has its database locked.
@@ -90,11 +116,16 @@ func replaceData(dir, fresh string) []string {
 	dir, fresh = shell.Quote(dir), shell.Quote(fresh)
 	return []string{
 		"ls " + fresh + "/member/snap/*.snap &&",
-		"{ test ! -e " + db + " || flock --verbose -n " + db + " true; } &&",
+		unlocked(db) + " &&",
 		"chown -R --reference=" + dir + " " + fresh + " &&",
 		"mv -vT --backup=numbered " + fresh + "/member " + dir + "/member &&",
 		"rmdir " + fresh,
 	}
+}
+
+// unlocked is a command that fails while etcd has a database open.
+func unlocked(db string) string {
+	return "{ test ! -e " + db + " || flock --verbose -n " + db + " true; }"
 }
 
 var (

@@ -50,7 +50,10 @@ func (p *planner) laterWrites() []LaterWrite {
 // checkRevision refuses a revision that the sources do not show, or at which a deletion would go on.
 func (p *planner) checkRevision() error {
 	reachable := p.h.Reachable()
-	if !slices.ContainsFunc(reachable, func(s history.Span) bool { return s.From <= p.Revision && p.Revision <= s.To }) {
+	reaches := func(rev int64) bool {
+		return slices.ContainsFunc(reachable, func(s history.Span) bool { return s.From <= rev && rev <= s.To })
+	}
+	if !reaches(p.Revision) {
 		hint := "these revisions can be reached: " + p.describe(reachable)
 		if p.Revision < p.h.Proven() {
 			hint += ". For others, add an older snapshot or the logs of the other members"
@@ -58,14 +61,18 @@ func (p *planner) checkRevision() error {
 		return &RefusalError{fmt.Sprintf("the inputs do not show the state at revision %d", p.Revision), hint}
 	}
 	what, before := p.deletionAt(p.Revision)
-	if what == "" {
+	if what == "" || p.AllowTerminating {
 		return nil
 	}
 	for other, earlier := p.deletionAt(before); other != "" && earlier < before; other, earlier = p.deletionAt(before) {
 		before = earlier
 	}
+	hint := fmt.Sprintf("use --rev %d, the last revision before the deletion began", before)
+	if !reaches(before) {
+		hint = "to get before that deletion, add an older snapshot or the logs of the members"
+	}
 	return &RefusalError{fmt.Sprintf("at revision %d, %s is already being deleted, and the restored cluster would finish that", p.Revision, what),
-		fmt.Sprintf("use --rev %d, the last revision before the deletion began", before)}
+		fmt.Sprintf("%s. If %s may go, add --allow-terminating to take revision %d", hint, what, p.Revision)}
 }
 
 // describe lists the newest of some ranges with their times.
@@ -125,12 +132,15 @@ func (p *planner) deletionAt(rev int64) (what string, before int64) {
 
 var keysHint = msg.Const("give the file of kube-apiserver's --encryption-provider-config with --encryption-config")
 
-// mayBeTerminating names what deletionAt cannot check, because it stays encrypted. No object is created as terminating.
+// mayBeTerminating names what was allowed to be, and what deletionAt cannot check because it stays encrypted.
+// No object is created as terminating.
 func (p *planner) mayBeTerminating() (all []string) {
 	for name, versions := range p.goneLater(p.Revision) {
 		v := versions[len(versions)-1]
 		if e := p.encrypted(v); e != nil && v.Revision != v.Created {
 			all = append(all, fmt.Sprintf("%s is deleted later, and is %v. To check it, %s", name, e, keysHint))
+		} else if p.terminatingSince(versions) > 0 {
+			all = append(all, name)
 		}
 	}
 	return all

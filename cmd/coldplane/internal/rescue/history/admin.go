@@ -8,8 +8,6 @@ import (
 	"slices"
 	"sync"
 
-	"go.etcd.io/etcd/api/v3/authpb"
-	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/server/v3/lease/leasepb"
 	"go.etcd.io/etcd/server/v3/storage/backend"
 	"go.etcd.io/etcd/server/v3/storage/schema"
@@ -23,24 +21,6 @@ var (
 	authBuckets  = []backend.Bucket{schema.Auth, schema.AuthUsers, schema.AuthRoles}
 	adminBuckets = append([]backend.Bucket{schema.Lease, schema.Alarm, schema.Cluster, schema.Members, schema.MembersRemoved}, authBuckets...)
 )
-
-// decodes reports whether etcd can read an element of a small bucket. It panics on one that it cannot.
-func decodes(bucket string, key, value []byte) bool {
-	switch bucket {
-	case schema.Lease.String():
-		var l leasepb.Lease
-		return proto.Unmarshal(value, &l) == nil && bytes.Equal(key, leaseKey(l.ID))
-	case schema.Alarm.String():
-		return proto.Unmarshal(key, &etcdserverpb.AlarmMember{}) == nil
-	case schema.AuthUsers.String():
-		return proto.Unmarshal(value, &authpb.User{}) == nil
-	case schema.AuthRoles.String():
-		return proto.Unmarshal(value, &authpb.Role{}) == nil
-	case schema.Auth.String():
-		return !bytes.Equal(key, schema.AuthRevisionKeyName) || len(value) == 8
-	}
-	return true
-}
 
 // A journal is the changes of the small buckets, which have no revisions of their own.
 type journal []change

@@ -5,6 +5,8 @@ import (
 	"context"
 	"encoding/binary"
 	"io"
+
+	"coldplane/internal/evidence/etcdrecord"
 )
 
 // carveBytes is how much is searched at a time.
@@ -55,7 +57,7 @@ func (c *carver) read(buf *[]byte, from, to int64) []byte {
 
 // search adds the records that begin in the next bytes of a run of free pages, and returns where to go on.
 func (c *carver) search(from, end int64) int64 {
-	b := c.read(&c.window, from, min(from+carveBytes+maxKey+64, end))
+	b := c.read(&c.window, from, min(from+carveBytes+etcdrecord.MaxKey+64, end))
 	at := 0
 	for at < min(len(b), carveBytes) {
 		i := bytes.Index(b[min(at+8, len(b)):], revisionMiddle)
@@ -71,35 +73,34 @@ func (c *carver) search(from, end int64) int64 {
 // record adds the record with which b begins, and returns its length. That is 0 if there is none,
 // or if other pages lie in the place of its value.
 func (c *carver) record(b []byte, offset, end int64) int {
-	main, sub, ok := parseRevision(b)
-	if !ok || len(b) == revisionBytes {
+	main, sub, ok := etcdrecord.ParseRevision(b)
+	if !ok || len(b) == etcdrecord.RevisionBytes {
 		return 0
 	}
-	deleted, head := b[revisionBytes] == 't', revisionBytes
+	deleted, head := b[etcdrecord.RevisionBytes] == 't', etcdrecord.RevisionBytes
 	if deleted {
 		head++
 	}
 	b, offset = b[head:], offset+int64(head)
-	kv, ok := parseKeyValue(b, main, deleted)
+	kv, ok := etcdrecord.Parse(b, main, deleted)
 	// After the value comes a lease, and a page header is recognized by its first bytes.
-	if need := int64(kv.end + 32); ok && need > int64(len(b)) && offset+int64(len(b)) < end {
+	if need := int64(kv.End + 32); ok && need > int64(len(b)) && offset+int64(len(b)) < end {
 		b = c.read(&c.long, offset, min(offset+need, end))
-		kv, ok = parseKeyValue(b, main, deleted)
+		kv, ok = etcdrecord.Parse(b, main, deleted)
 	}
-	if !ok || overwritten(b, min(kv.end, len(kv.key)+4), offset, c.pageSize) || deleted && bytes.IndexByte(kv.key, 0) >= 0 {
+	if !ok || overwritten(b, min(kv.End, len(kv.Key)+4), offset, c.pageSize) || deleted && bytes.IndexByte(kv.Key, 0) >= 0 {
 		return 0
 	}
 	r := c.newRecord(kv, main, sub, deleted, c.file, offset)
-	r.flags |= carved | inspect(kv.key, kv.value, r.offset, c.pageSize)
+	r.flags |= carved | inspect(kv.Key, kv.Value, r.offset, c.pageSize)
 	// A lease that begins on the next page is lost with that page.
-	leaseGone := !deleted && kv.lease == 0 && kv.end < len(b) && b[kv.end] != 0
-	if kv.end > len(b) || leaseGone || c.misplaced(offset-int64(head), offset+int64(kv.end)) || overwritten(b, kv.end, offset, c.pageSize) {
-		r.flags, kv.end = r.flags|lost, -head
+	leaseGone := !deleted && kv.Lease == 0 && kv.End < len(b) && b[kv.End] != 0
+	if kv.End > len(b) || leaseGone || c.misplaced(offset-int64(head), offset+int64(kv.End)) || overwritten(b, kv.End, offset, c.pageSize) {
+		r.flags, kv.End = r.flags|lost, -head
 	}
 	c.records = append(c.records, r)
-	c.filler.add(kv.key, kv.value)
 	c.carved++
-	return head + kv.end
+	return head + kv.End
 }
 
 // misplaced reports a record that begins on a page with another page's ID, and goes on behind it.

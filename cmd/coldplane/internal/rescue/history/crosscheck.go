@@ -41,8 +41,8 @@ func (p *replay) crossCheck(end int64, all bool) {
 		}
 		if len(originals) == 1 && originals[0].key == r.key && s.numbered && !s.spoiled && r.trees != 0 {
 			o := originals[0]
+			p.correct(r)
 			r.file, r.offset, r.hash, r.flags = o.file, o.offset, o.hash, r.flags&^(damaged|disputed)|logged|confirmed|replayed
-			p.Corrected++
 			continue
 		}
 		for _, o := range originals {

@@ -1,15 +1,14 @@
 package history
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"io"
 	"slices"
 	"sync"
 
 	"coldplane/bundle/decode/boltpage"
+	"coldplane/internal/evidence/dbcheck"
 )
 
 const (
@@ -25,6 +24,7 @@ type database struct {
 	file    uint16
 	trees   []*tree // the newest first
 	records []record
+	state   dbcheck.Restorability
 	sealed  bool // it is a snapshot whose checksum matches
 	carved  int  // records on pages that no tree reaches
 	// alone is what it shows without any other source.
@@ -41,7 +41,13 @@ type database struct {
 	size     int64 // without a checksum
 	pageSize int64
 	used     []bool // the pages of leaves that a tree vouches for
-	filler   fillerCount
+}
+
+// A ScrubbedError means that coldplane has overwritten the values of a database. It looks whole.
+type ScrubbedError struct{ Source string }
+
+func (e *ScrubbedError) Error() string {
+	return e.Source + " is scrubbed: it has the keys, but their values were overwritten"
 }
 
 // A distance says with which parts a database is no longer combined.
@@ -67,18 +73,22 @@ func (d *database) label() string {
 // readDatabase reads the records of a database: those of its trees, and those on all other pages.
 func (in *inputs) readDatabase(ctx context.Context, m *member, f NamedFile) error {
 	d := &database{NamedFile: f, catalog: in.catalog, in: in, member: m, file: in.addFile(f, m), size: f.Size(), pageSize: 4096}
-	sealed := func() bool { return false }
 	if hasChecksum(f.File) {
 		d.size -= sha256.Size
-		sealed = sync.OnceValue(func() bool { return checksumMatches(ctx, f, d.size) })
-		go sealed()
 	}
-	err := d.readTrees(ctx, sealed)
+	sealed := dbcheck.StartChecksum(ctx, f.File, f.Size())
+	check := sync.OnceValues(func() (dbcheck.Verdict, error) { return dbcheck.CheckSummed(ctx, f.File, f.Size(), sealed) })
+	go check()
+	current, err := d.readTrees(ctx, sealed)
 	if err == nil {
 		err = d.carve(ctx)
 	}
-	if d.sealed = sealed(); d.scrubbed() {
+	verdict, _ := check() // the context's error is returned below
+	if d.sealed, d.state = sealed(), verdict.Restorability; d.state == dbcheck.Scrubbed {
 		return &ScrubbedError{m.Name}
+	}
+	if d.state == dbcheck.Torn && current != nil {
+		current.trusted = false
 	}
 	if d.sealed {
 		in.sealed |= 1 << d.file
@@ -105,37 +115,24 @@ func (d *database) trustChecksum() {
 	}
 }
 
-// hasChecksum tells a snapshot by its length, as etcdutl does.
-func hasChecksum(f File) bool { return f != nil && f.Size()%sectorBytes == sha256.Size }
+func hasChecksum(f File) bool { return f != nil && dbcheck.HasChecksum(f.Size()) }
 
-func checksumMatches(ctx context.Context, f File, size int64) bool {
-	const step = 64 << 20
-	sum, buf := sha256.New(), make([]byte, 256<<10)
-	for at := int64(0); at < size; at += step {
-		if _, err := io.CopyBuffer(sum, io.NewSectionReader(f, at, min(step, size-at)), buf); err != nil || ctx.Err() != nil {
-			return false
-		}
-	}
-	n, _ := f.ReadAt(buf[:sha256.Size], size)
-	return bytes.Equal(sum.Sum(nil), buf[:n])
-}
-
-// readTrees reads the tree of the meta page. Where that may not be all, it goes on with the trees of
+// readTrees reads and returns the tree of the meta page. Where that may not be all, it goes on with the trees of
 // other root pages, the newest first: bbolt leaves those of the last transactions as they are.
-func (d *database) readTrees(ctx context.Context, sealed func() bool) error {
+func (d *database) readTrees(ctx context.Context, sealed func() bool) (current *tree, err error) {
 	f, err := boltpage.Open(d.File, d.size)
 	if err != nil {
-		return nil // carve needs no structure
+		return nil, nil // carve needs no structure
 	}
 	d.pageSize = f.PageSize()
 	d.used = make([]bool, d.size/d.pageSize+1)
 	w, root := f.NewWalk(walkLimits), uint64(0)
-	current := d.openTree(ctx, w)
+	current = d.openTree(ctx, w)
 	if current != nil {
 		metas, _ := f.Metas()
 		root, current.former = f.Meta().Root, metas[0].State != boltpage.MetaValid || metas[1].State != boltpage.MetaValid
 		if err := d.readTree(ctx, current); err != nil || current.whole() && !current.former && sealed() {
-			return err
+			return current, err
 		}
 	}
 	leftovers := 0
@@ -154,7 +151,7 @@ func (d *database) readTrees(ctx context.Context, sealed func() bool) error {
 		}
 		records, used := len(d.records), slices.Clone(d.used)
 		if err := d.readTree(ctx, t); err != nil {
-			return err
+			return current, err
 		}
 		// A restore lowers the index, and leaves the roots from before it on free pages.
 		if newer && t.revision() <= current.revision() && t.compacted == current.compacted && current.holes.last() < current.revision() {
@@ -170,7 +167,7 @@ func (d *database) readTrees(ctx context.Context, sealed func() bool) error {
 	slices.SortStableFunc(d.trees, func(a, b *tree) int {
 		return cmp.Or(cmp.Compare(b.compacted, a.compacted), cmp.Compare(b.applied, a.applied))
 	})
-	return nil
+	return current, nil
 }
 
 // settles reports that an older tree has nothing to add. A stale root of the key bucket

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"coldplane/bundle/decode/kubevalue"
+	"coldplane/internal/evidence/dbcheck"
 )
 
 // A Finding is the state of one source, and what became of it.
@@ -75,23 +76,30 @@ func (s *side) describeDatabase(d *database) string {
 	case len(d.trees) == 0:
 		return fmt.Sprintf("no usable root page, %d records found on its pages", d.carved)
 	}
-	t, state := d.alone.trees[0], "no damage found"
+	t, state := d.alone.trees[0], states[d.state]
 	if i := slices.IndexFunc(s.trees, func(o *tree) bool { return o.bit == t.bit }); i >= 0 {
 		t = s.trees[i] // other sources may have shown more
 	}
 	switch {
-	case d.sealed && t.whole():
-		state = "checksum matches"
-	case !t.trusted:
-		state = "some pages are out of date"
-	case !t.whole() || !t.adminWhole:
-		state = "damaged pages"
-	case t.former:
-		state = "damaged meta page or root page"
-	case hasChecksum(d.File):
-		state = "wrong checksum"
+	case !d.state.Possible():
+	case s.corrected&(1<<d.file) != 0:
+		state = "damaged records, which only the log shows"
+	case !t.whole() && !t.former:
+		state = "outdated pages, which only other copies of its records show"
 	}
 	return fmt.Sprintf("revision %d, %s", t.revision(), state)
+}
+
+var states = map[dbcheck.Restorability]string{
+	dbcheck.Damaged:      "damaged pages",
+	dbcheck.Truncated:    "damaged pages, the file is truncated",
+	dbcheck.Unfinished:   "damaged root page",
+	dbcheck.Torn:         "damaged, some pages are out of date",
+	dbcheck.Modified:     "wrong checksum",
+	dbcheck.Restorable:   "checksum matches",
+	dbcheck.RawCopy:      "no damage found",
+	dbcheck.BadTrailer:   "no damage found, but no usable checksum",
+	dbcheck.MetaPageLost: "one meta page is lost",
 }
 
 func (m *member) describeLog() string {

@@ -48,12 +48,13 @@ type History struct {
 	Release string
 
 	trees     []*tree
-	stored    spans // revisions that are complete in a tree
-	complete  spans // those, and the replayed ones
-	latest    int64 // the newest that is known to exist
-	proven    int64 // the same, of the replayed ones
-	guessed   int64 // the highest that entries with an unknown outcome may have made
-	witnessed int64 // the highest of those that a client has seen
+	corrected uint64 // a bit for each database of which the log has corrected a record
+	stored    spans  // revisions that are complete in a tree
+	complete  spans  // those, and the replayed ones
+	latest    int64  // the newest that is known to exist
+	proven    int64  // the same, of the replayed ones
+	guessed   int64  // the highest that entries with an unknown outcome may have made
+	witnessed int64  // the highest of those that a client has seen
 	// unconfirmed is the last revision of a replay that only assumes an empty store, or 0.
 	unconfirmed int64
 	// doubts are the revisions in which an entry with an unknown outcome may have written a key.

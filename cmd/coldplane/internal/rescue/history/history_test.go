@@ -15,6 +15,7 @@ import (
 
 	"coldplane/bundle/decode/walframe"
 	"coldplane/bundle/decode/walframe/walframetest"
+	"coldplane/internal/evidence/etcdrecord"
 )
 
 var seeds = flag.Uint64("seeds", 3, "simulated members of TestNothingWrongIsCertain")
@@ -249,7 +250,7 @@ func TestChangedKeyIsDisputedByAFreePage(t *testing.T) {
 	}
 	k, _ := h.KeyAt(string(key), h.Latest())
 	at := bytes.LastIndex(db[:k.record.offset], key)
-	free := append(bytes.Clone(db[at-revisionBytes-2:int(k.record.offset)+k.Size]), make([]byte, 2*page)...)
+	free := append(bytes.Clone(db[at-etcdrecord.RevisionBytes-2:int(k.record.offset)+k.Size]), make([]byte, 2*page)...)
 	db = append(bytes.ReplaceAll(db, key, []byte("/cold/x3")), free[:2*page]...)
 	if h, err = Read(t.Context(), []Source{source("m", db, nil)}, Options{Progress: quiet}); err != nil {
 		t.Fatal(err)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"coldplane/bundle/decode/boltpage"
+	"coldplane/internal/evidence/dbcheck"
 )
 
 // keepGoodLeaves makes holes of all revisions that no undamaged leaf covers. It drops the records of
@@ -90,8 +91,6 @@ func (t *tree) findMissing(records []record) {
 // audit looks for signs that a page of a tree is an older one whose replacement never reached the
 // disk. Such a page is valid in itself, but it keeps what was compacted and lacks what was added.
 func (h *History) audit(t *tree) {
-	// So many keys before the tree's first record, and no trace of their deletion, are a lost subtree.
-	const manyOrphans = 32
 	orphans, later := 0, false
 	for _, versions := range h.versions {
 		for i, id := range versions {
@@ -112,7 +111,7 @@ func (h *History) audit(t *tree) {
 	if later && t.last <= t.compacted && len(t.holes) == 0 && !t.db.sealed {
 		t.trusted = false
 	}
-	if !t.db.sealed && (orphans >= manyOrphans || orphans > 0 && len(t.holes) > 0 && t.first > t.compacted) {
+	if !t.db.sealed && (orphans >= dbcheck.ManyOrphans || orphans > 0 && len(t.holes) > 0 && t.first > t.compacted) {
 		t.holes.add(0, t.first-1)
 	}
 	if t.trusted && (!t.former || len(t.holes) == 0) {

@@ -20,7 +20,7 @@ func (d *database) place(l *memberLog) (within, beyond bool) {
 		if d.standsAt(t, l) {
 			t.stands[l] = t.applied
 		} else if at := l.restoredAt(); at > 0 && i == 0 && t.whole() {
-			if _, after, ok := l.around(at); ok && d.continuedBy(after, d.bumpBefore(after), true) {
+			if _, after, ok := l.around(at); ok && d.continuedBy(t, after, d.bumpBefore(after), true) {
 				t.stands[l], t.bumps[l] = at, d.bumpBefore(after)
 			}
 		}
@@ -73,11 +73,11 @@ func (d *database) standsAt(t *tree, l *memberLog) bool {
 	case tr.missed && (!own || t.sound() && tr.lacks > 0 && tr.values > 0 && !l.bootstrapped()):
 		return false
 	case !own:
-		return tr.values >= enoughValues && (compaction || t.compacted <= t.last) || t.whole() && d.continuedBy(after, 0, true)
+		return tr.values >= enoughValues && (compaction || t.compacted <= t.last) || t.whole() && d.continuedBy(t, after, 0, true)
 	case tr.values > 0, compaction, t.holes.last() >= t.revision():
 		return true
 	}
-	return !tr.missed && !slices.ContainsFunc(after, entry.mayWrite) || d.continuedBy(after, 0, tr.missed)
+	return !tr.missed && !slices.ContainsFunc(after, entry.mayWrite) || d.continuedBy(t, after, 0, tr.missed)
 }
 
 // A trace is how the newest records of a tree compare with the entries before its index.
@@ -167,11 +167,16 @@ func (d *database) bumpBefore(entries []entry) (bump int64) {
 // continuedBy reports whether entries go on from the last revision of the database: counted from there,
 // one of them makes the revision that a later one expects. With another base, failed writes can make
 // up for the difference, so strict counts only up to the first of them.
-func (d *database) continuedBy(entries []entry, bump int64, strict bool) (confirmed bool) {
+func (d *database) continuedBy(t *tree, entries []entry, bump int64, strict bool) (confirmed bool) {
 	base := d.alone.latest
 	rev, made, counting := base+bump, map[keyID]int64{}, true
 	var found, lacked int64 // the highest expected revisions that the database has, and lacks
+	permissions := d.permissionsAfter(t)
+	defer permissions.stop()
 	for i := range entries {
+		if counting && permissions.refuse(&entries[i]) {
+			continue
+		}
 		o, ok := d.single(&entries[i])
 		if !ok {
 			counting = counting && !entries[i].mayWrite()

@@ -9,6 +9,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"coldplane/bundle/decode/walframe"
+	"coldplane/internal/evidence/etcdrecord"
 )
 
 // An entry is a raft entry whose data stays in its segment.
@@ -99,7 +100,7 @@ func (l *memberLog) Entry(e walframe.Entry) {
 		n, _ = l.find(e.Index)
 		l.truncate(n)
 	}
-	if e.Length > 2*maxValue || e.Kind == walframe.Undecodable {
+	if e.Length > 2*etcdrecord.MaxValue || e.Kind == walframe.Undecodable {
 		return
 	}
 	l.entries = append(l.entries, entry{index: e.Index, term: e.Term, hash: xxhash.Sum64(e.Data), offset: e.Offset, size: uint32(e.Length),

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"go.etcd.io/etcd/api/v3/authpb"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
 	"coldplane/bundle/decode/walframe"
@@ -34,6 +35,18 @@ func lived(t *testing.T, steps string) *simulation {
 			s.compact(s.latest())
 		case step == "defrag":
 			s.must(s.backend.Defrag())
+		case step == "refused": // a write without a user, while authentication is enabled
+			root := &pb.RequestHeader{Username: "root", AuthRevision: 4}
+			for _, r := range []*pb.InternalRaftRequest{
+				{AuthUserAdd: &pb.AuthUserAddRequest{Name: "root", Options: &authpb.UserAddOptions{NoPassword: true}}},
+				{AuthRoleAdd: &pb.AuthRoleAddRequest{Name: "root"}},
+				{AuthUserGrantRole: &pb.AuthUserGrantRoleRequest{User: "root", Role: "root"}},
+				{AuthEnable: &pb.AuthEnableRequest{}},
+				update("refused", "1", 0),
+				{Header: root, AuthDisable: &pb.AuthDisableRequest{}},
+			} {
+				logRequest(s.log, r)
+			}
 		case step == "purge":
 			s.log.Cut()
 		case step == "restore", step == "new-log":
@@ -99,6 +112,7 @@ func TestWhichSourcesBelongTogether(t *testing.T) {
 		"a backup that nothing dates":     {[]Source{lived(t, past+"idle -shop idle compact defrag purge idle").whole(), lived(t, past+"idle").backup()}, "keep=1 …"},
 		"a restore whose index fits":      {[]Source{lived(t, "keep=1 idle idle compact defrag").backup(), lived(t, "keep=1 restore new=1").backup()}, "keep=1 …"},
 		"the backup of a restore":         {[]Source{restored.onlyLog(), lived(t, past).backup()}, "keep=1 new=1 shop=1"},
+		"a refused write after a restore": {[]Source{lived(t, past+"restore refused new=1 idle").onlyLog(), lived(t, past).backup()}, "keep=1 new=1 shop=1"},
 		"one write before that backup":    {[]Source{restored.onlyLog(), lived(t, "keep=1").backup()}, "keep=1? new=1? …"},
 		"an abandoned backup":             {[]Source{restored.onlyLog(), lived(t, past+"-shop old=1 old=2 old=3 old=4 old=5").backup()}, "refused"},
 		"a restore without a write since": {[]Source{lived(t, past+"idle restore b!9").whole(), lived(t, past+"idle -shop idle").backup()}, "keep=1 …"},
@@ -181,6 +195,19 @@ func TestChangedKeyIsCorrectedByACutLog(t *testing.T) {
 	db := bytes.ReplaceAll(lived(t, write+" e=1 e=2 compact defrag e=3").database(), []byte("shop"), []byte("shoq"))
 	if got := outcome(t, 0, source("m", db, lived(t, write).onlyLog().Log)); !strings.Contains(got, "shop=v") {
 		t.Errorf("the key is not written: %s", got)
+	}
+}
+
+func TestCorrectedDatabaseIsNotCalledUndamaged(t *testing.T) {
+	value := strings.Repeat("v", distinctBytes)
+	s := lived(t, "idle shop=1"+value+" idle")
+	db := bytes.ReplaceAll(s.database(), []byte("1"+value), []byte("3"+value))
+	h, err := Read(t.Context(), []Source{source("m", db, s.onlyLog().Log)}, Options{Progress: quiet})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if h.Corrected != 1 || !strings.Contains(h.Findings[0].Database, "damaged records") {
+		t.Errorf("%d corrected, %+v", h.Corrected, h.Findings)
 	}
 }
 

@@ -217,7 +217,7 @@ func update(key, value string, seen int64) *pb.InternalRaftRequest {
 }
 
 func logRequest(w *walframetest.Writer, r *pb.InternalRaftRequest) {
-	r.Header = &pb.RequestHeader{ID: w.Index()}
+	r.Header = &pb.RequestHeader{ID: w.Index(), Username: r.Header.GetUsername(), AuthRevision: r.Header.GetAuthRevision()}
 	data, _ := proto.Marshal(r) // fails only for invalid strings
 	w.Entry(2, w.Index()+1, 0, data)
 }

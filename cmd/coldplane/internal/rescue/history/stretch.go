@@ -163,6 +163,7 @@ func (p *replay) add(r record) {
 func (p *replay) correct(r *record) {
 	if r.trees != 0 {
 		p.Corrected++
+		p.corrected |= 1 << r.file
 	}
 }
 

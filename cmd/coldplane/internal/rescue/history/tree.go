@@ -10,6 +10,7 @@ import (
 	"go.etcd.io/etcd/server/v3/storage/schema"
 
 	"coldplane/bundle/decode/boltpage"
+	"coldplane/internal/evidence/etcdrecord"
 )
 
 // A tree is the state of a database under one root page.
@@ -78,7 +79,7 @@ func readMeta(ctx context.Context, w *boltpage.Walk) *tree {
 		return 0
 	}
 	revision := func(name []byte) int64 {
-		if main, _, ok := parseRevision(meta[string(name)]); ok {
+		if main, _, ok := etcdrecord.ParseRevision(meta[string(name)]); ok {
 			return main
 		}
 		return 0
@@ -103,7 +104,7 @@ func (t *tree) readBucket(ctx context.Context, name []byte) bool {
 	whole, content := true, map[string][]byte{}
 	err := t.walk.Scan(ctx, t.walk.List(t.buckets[i]), boltpage.ScanOptions{Whole: 1 << 20}, func(int) func(*boltpage.Elem) {
 		return func(e *boltpage.Elem) {
-			if len(e.Val) == e.ValLen && decodes(string(name), e.Key, e.Val) {
+			if len(e.Val) == e.ValLen && etcdrecord.Decodes(string(name), e.Key, e.Val) {
 				content[string(e.Key)] = bytes.Clone(e.Val)
 			} else {
 				whole = false
@@ -153,7 +154,7 @@ func (d *database) readTree(ctx context.Context, t *tree) error {
 	d.in.trees++
 	var leaves []leaf
 	first, done := len(d.records), int64(0)
-	options := boltpage.ScanOptions{InOrder: true, Whole: maxValue + maxKey, Progress: func(pages int) {
+	options := boltpage.ScanOptions{InOrder: true, Whole: etcdrecord.MaxValue + etcdrecord.MaxKey, Progress: func(pages int) {
 		done += int64(pages)
 		d.in.progress("reading the database", d.size*min(done, int64(t.leaves))/int64(t.leaves), d.size)
 	}}
@@ -179,11 +180,11 @@ func (d *database) readTree(ctx context.Context, t *tree) error {
 func (d *database) newLeaf(first *boltpage.Elem) leaf {
 	l := leaf{page: uint32(first.Page), pages: uint32(first.Extent / d.pageSize), records: len(d.records), next: position{main: maxRevision}}
 	if len(first.Lo) > 0 { // another first key is that of an older page that was never overwritten
-		l.from.main, l.from.sub, _ = parseRevision(first.Lo)
+		l.from.main, l.from.sub, _ = etcdrecord.ParseRevision(first.Lo)
 		l.bad = !bytes.Equal(first.Lo, first.Key)
 	}
 	if len(first.Hi) > 0 {
-		main, sub, ok := parseRevision(first.Hi)
+		main, sub, ok := etcdrecord.ParseRevision(first.Hi)
 		l.next, l.bad = position{main, sub}, l.bad || !ok
 	}
 	return l
@@ -191,22 +192,20 @@ func (d *database) newLeaf(first *boltpage.Elem) leaf {
 
 // addRecord reports false for an element that etcd did not write.
 func (d *database) addRecord(t *tree, e *boltpage.Elem) bool {
-	main, sub, ok := parseRevision(e.Key)
-	deleted := len(e.Key) == revisionBytes+1 && e.Key[revisionBytes] == 't'
-	if !ok || len(e.Key) > revisionBytes && !deleted {
+	main, sub, deleted, ok := etcdrecord.ParseKey(e.Key)
+	if !ok {
 		return false
 	}
 	if e.ValLen == 0 { // left by a restore with --bump-revision, which also marks it as compacted
 		return true
 	}
-	kv, ok := parseKeyValue(e.Val, main, deleted)
-	if !ok || kv.end > len(e.Val) {
+	kv, ok := etcdrecord.Parse(e.Val, main, deleted)
+	if !ok || kv.End > len(e.Val) {
 		return false
 	}
 	r := d.newRecord(kv, main, sub, deleted, d.file, e.ValOff)
 	r.trees = t.bit
-	d.filler.add(kv.key, kv.value)
-	if r.flags |= inspect(kv.key, kv.value, r.offset, d.pageSize); kv.end < e.ValLen {
+	if r.flags |= inspect(kv.Key, kv.Value, r.offset, d.pageSize); kv.End < e.ValLen {
 		r.flags |= lost // the lease after the value is overwritten
 	}
 	d.records = append(d.records, r)

@@ -21,6 +21,7 @@ import (
 
 	"coldplane/analyze/etcdstore"
 	"coldplane/bundle/decode/kubevalue"
+	"coldplane/internal/evidence/etcdrecord"
 )
 
 // Auth says what has become of etcd's own users and roles.
@@ -231,7 +232,7 @@ func (w *recordWriter) encode(r *record) (_ []byte, err error) {
 			w.batch = protowire.AppendVarint(append(w.batch, tag), uint64(n))
 		}
 	}
-	w.batch = protowire.AppendString(append(w.batch, tagKey), w.names[r.key])
+	w.batch = protowire.AppendString(append(w.batch, etcdrecord.TagKey), w.names[r.key])
 	if !r.is(tombstone) {
 		if w.value, err = w.table.value(r, w.value); err != nil {
 			return nil, err
@@ -241,12 +242,12 @@ func (w *recordWriter) encode(r *record) (_ []byte, err error) {
 				w.value = plain
 			}
 		}
-		number(tagCreated, r.created)
-		number(tagMod, r.main)
-		number(tagVersion, r.version)
-		number(tagValue, int64(len(w.value)))
+		number(etcdrecord.TagCreated, r.created)
+		number(etcdrecord.TagMod, r.main)
+		number(etcdrecord.TagVersion, r.version)
+		number(etcdrecord.TagValue, int64(len(w.value)))
 		w.batch = append(w.batch, w.value...)
-		number(tagLease, r.lease)
+		number(etcdrecord.TagLease, r.lease)
 	}
 	return w.batch[from:], nil
 }

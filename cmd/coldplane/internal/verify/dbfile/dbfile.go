@@ -4,7 +4,8 @@ package dbfile
 
 import (
 	"context"
-	"fmt"
+	"crypto/sha256"
+	"io"
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
@@ -12,9 +13,7 @@ import (
 	"coldplane/analyze/etcdstore/opinion"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
-	"coldplane/bundle/decode/boltpage"
-	"coldplane/cmd/coldplane/internal/plaintext"
-	"coldplane/internal/model/dbcheck"
+	"coldplane/internal/evidence/dbcheck"
 	"coldplane/internal/text/msg"
 )
 
@@ -39,24 +38,36 @@ type Verdict struct {
 	State    State
 	Problems []msg.Text
 	Refused  bool // by etcd's own code, see AskEtcd
+	Sealed   bool // its SHA-256 matches
+
+	found dbcheck.Restorability
 }
 
-// Judge checks a store that was read, with its trailer, from the file at path.
-func Judge(path string, s *etcdstore.Store) *Verdict {
-	v := &Verdict{Path: path, Store: s}
-	v.State, v.Problems = judge(s)
-	return v
+// Judge reads the file at path. It fails if that is no database at all, or the context ends.
+func Judge(ctx context.Context, path string, f io.ReaderAt, size int64, o etcdstore.Options) (*Verdict, error) {
+	matches := dbcheck.StartChecksum(ctx, f, size)
+	s, err := etcdstore.Read(ctx, f, size, o)
+	if err != nil {
+		return nil, err
+	}
+	found, err := dbcheck.CheckSummed(ctx, f, size, matches)
+	return &Verdict{Path: path, Store: s, State: stateOf(found.Restorability, size), Problems: found.Problems(), Sealed: matches(), found: found.Restorability}, err
 }
 
 // OK reports that nothing is wrong with the file.
 func (v *Verdict) OK() bool { return v.State.sound() && !v.Refused }
+
+// Whole reports that no record is known to be lost, so that the counts of the store hold.
+func (v *Verdict) Whole() bool {
+	return v.Store.Whole() && v.found != dbcheck.Torn && v.found != dbcheck.Unfinished
+}
 
 // Restorability says whether the file can be restored.
 func (v *Verdict) Restorability() dbcheck.Restorability {
 	if v.Refused {
 		return dbcheck.Damaged
 	}
-	return dbcheck.Of(v.Store)
+	return v.found
 }
 
 // AskEtcd has the bbolt and etcd libraries open a file that is OK so far, and records a
@@ -79,42 +90,16 @@ func (v *Verdict) Objects() *objects.Set {
 	return objects.New(&etcddb.DB{File: &bundle.File{Node: &bundle.Node{}, Input: &bundle.Input{}, Path: v.Path}, Store: v.Store})
 }
 
-// judge names the state of a file and what is wrong with it.
-func judge(s *etcdstore.Store) (state State, problems []msg.Text) {
-	if s.Scrubbed() {
-		return Altered, []msg.Text{"this is a scrubbed copy and must not be restored (values are overwritten; keys, revisions and sizes are unchanged)"}
+func stateOf(r dbcheck.Restorability, size int64) State {
+	switch rest := size % 512; {
+	case r == dbcheck.Restorable:
+		return Intact
+	case r == dbcheck.RawCopy:
+		return Unsealed
+	case r == dbcheck.Truncated, r == dbcheck.Unfinished, r == dbcheck.BadTrailer && rest > 0 && rest < sha256.Size:
+		return Incomplete
+	case r == dbcheck.BadTrailer:
+		return Ambiguous
 	}
-	state = Intact
-	switch s.Trailer {
-	case etcdstore.TrailerNone:
-		state = Unsealed
-	case etcdstore.TrailerMismatch:
-		state = Altered
-		problems = append(problems, "the SHA-256 at the end does not match the content")
-	case etcdstore.TrailerUnreadable:
-		state = Altered
-		problems = append(problems, "the end of the file cannot be read")
-	}
-	for _, d := range s.Damage {
-		problems = append(problems, msg.Plain(d.String()))
-		if d.Class == boltpage.Truncated {
-			state = Incomplete
-		}
-	}
-	if n := s.Undecoded + s.Strange + s.Malformed; n > 0 {
-		problems = append(problems, msg.Plain(plaintext.Count(n, "malformed record")))
-	}
-	if s.MissingTotal > 0 {
-		problems = append(problems, msg.Plain(fmt.Sprintf("%s after the last compaction, starting at %d", plaintext.Count(s.MissingTotal, "missing revision"), s.Missing[0].From)))
-	}
-	if rest := s.RestMessage(); rest != "" && s.Clean() {
-		problems = append(problems, rest)
-		if state = Ambiguous; s.Size%512 > 0 && s.Size%512 < 32 {
-			state = Incomplete
-		}
-	}
-	if len(problems) > 0 && state.sound() {
-		state = Altered
-	}
-	return state, problems
+	return Altered
 }

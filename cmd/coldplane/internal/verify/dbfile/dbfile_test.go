@@ -7,16 +7,16 @@ import (
 
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/etcdstore/storetest"
-	"coldplane/internal/model/dbcheck"
+	"coldplane/internal/evidence/dbcheck"
 )
 
 func judged(t *testing.T, path string, db []byte) *Verdict {
 	t.Helper()
-	s, err := etcdstore.Read(t.Context(), bytes.NewReader(db), int64(len(db)), etcdstore.Options{Trailer: true})
+	v, err := Judge(t.Context(), path, bytes.NewReader(db), int64(len(db)), etcdstore.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Judge(path, s)
+	return v
 }
 
 func snapshot(t *testing.T) []byte {
@@ -47,7 +47,7 @@ func TestJudge(t *testing.T) {
 		"trailing data":   {slices.Concat(db, []byte("more")), Ambiguous, dbcheck.BadTrailer},
 		"wrong checksum":  {flipped(db, len(db)-1), Altered, dbcheck.Modified},
 		"one meta page":   {flipped(raw, 16), Altered, dbcheck.MetaPageLost},
-		"truncated":       {db[:3*4096], Incomplete, dbcheck.Damaged},
+		"truncated":       {db[:3*4096], Incomplete, dbcheck.Truncated},
 	} {
 		v := judged(t, "snapshot.db", c.file)
 		if v.State != c.state || v.Restorability() != c.restore || v.OK() != (len(v.Problems) == 0) {

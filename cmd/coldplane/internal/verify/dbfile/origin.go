@@ -2,7 +2,6 @@ package dbfile
 
 import (
 	"cmp"
-	"path/filepath"
 	"strings"
 
 	"coldplane/analyze/facts"
@@ -12,18 +11,7 @@ import (
 // Distribution is the one that the file's Node objects show, or else the one in whose data
 // directory it is; nil if neither tells.
 func (v *Verdict) Distribution() *distro.Distribution {
-	return distro.Named(cmp.Or(facts.DistributionOf(v.Objects()), distributionAt(v.Path)))
-}
-
-// distributionAt names the distribution in whose data directory a file is, "" for none.
-func distributionAt(file string) string {
-	abs, _ := filepath.Abs(file)
-	for _, d := range distro.All {
-		if d.DataDir != "" && strings.Contains(filepath.ToSlash(abs), d.DataDir+"/") {
-			return d.Name
-		}
-	}
-	return ""
+	return cmp.Or(distro.Named(facts.DistributionOf(v.Objects())), distro.At(v.Path))
 }
 
 // EtcdVersion is the minor version that the file was written for, as "3.5"; "" when it says none.
