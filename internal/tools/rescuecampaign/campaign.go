@@ -23,7 +23,7 @@ type Campaign struct {
 	Etcd      []Programs
 	Members   []int // the sizes of the clusters
 	Seed      uint64
-	Count     int    // of damages; a fourth as many trials of --rev are added
+	Count     int    // of damages; trials of --rev, of torn copies and of verify alone are added
 	Lives     int    // of the campaign of histories, in which Count is the number of trials
 	Only      string // the name of the one trial to run
 	Jobs      int

@@ -13,10 +13,12 @@ const sector = 512
 
 // A member is a trial's copy of a data directory, with what was done to it.
 type member struct {
-	dir      string
-	original string // the undamaged data directory
-	earlier  string // an earlier copy of the database
-	layout   *layout
+	dir       string
+	original  string // the undamaged data directory
+	earlier   string // an earlier copy of the database
+	layout    *layout
+	recording *recording
+	undamaged string // the database before the damage
 
 	databaseDamaged, logDamaged bool
 	changed                     []extent // of the database

@@ -19,6 +19,7 @@ type verdict struct {
 	certain      int // those that are also reported as certain
 	undetectable int // wrong keys that nothing in the inputs could reveal
 	refused      bool
+	verified     fileCount
 	violations   []violation
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 
 	"github.com/cespare/xxhash/v2"
 )
@@ -35,6 +36,8 @@ type series struct {
 	per    int // there is one trial for this many damages
 	kinds  []kind
 }
+
+func (s series) verifiesOnly() bool { return strings.HasPrefix(s.prefix, verifyOnly) }
 
 var allSeries = []series{
 	{"", 1, []kind{
@@ -68,7 +71,20 @@ var allSeries = []series{
 			t.rev = t.revisionFrom(pick(t.rng, []int64{2, t.recording.LogFrom, t.recording.Acknowledged - 200}))
 		}},
 	}},
+	{"t", 14, []kind{torn}},
+	{verifyOnly + "t", 1, []kind{torn}},
+	{verifyOnly, 1, []kind{
+		torn,
+		{name: "stale pages", fits: oneStopped, damage: stalePages},
+		{name: "flipped bit", fits: oneStopped, damage: flippedBit},
+		{name: "copy between commits", fits: oneStopped, damage: copyBetweenCommits},
+	}},
 }
+
+// verifyOnly begins the names of trials without a rescue. They cost little, and try more of the damage that leaves pages valid.
+const verifyOnly = "v"
+
+var torn = kind{name: "torn copy", fits: oneStopped, damage: tornCopy}
 
 func seeded(seed uint64, name string) *rand.Rand {
 	return rand.New(rand.NewPCG(seed, xxhash.Sum64String(name)))
@@ -79,7 +95,7 @@ func seeded(seed uint64, name string) *rand.Rand {
 func plan(seed uint64, count int, releases [][]*recording) (trials []*trial) {
 	for _, s := range allSeries {
 		for i := range (count + s.per - 1) / s.per {
-			t := &trial{name: fmt.Sprint(s.prefix, i+1), kind: s.kinds[i%len(s.kinds)]}
+			t := &trial{name: fmt.Sprint(s.prefix, i+1), kind: s.kinds[i%len(s.kinds)], verifyOnly: s.verifiesOnly()}
 			t.rng = seeded(seed, t.name)
 			round := i / len(s.kinds)
 			fitting := slices.DeleteFunc(slices.Clone(releases[round%len(releases)]), func(r *recording) bool { return !t.kind.fits(r) })
@@ -92,7 +108,7 @@ func plan(seed uint64, count int, releases [][]*recording) (trials []*trial) {
 			t.recording = pick(t.rng, fitting)
 			if t.kind.aim != nil {
 				t.kind.aim(t)
-			} else if t.rng.IntN(4) == 0 {
+			} else if !t.verifyOnly && t.rng.IntN(4) == 0 {
 				t.snapshot = pick(t.rng, t.recording.Snapshots).Name
 			}
 			trials = append(trials, t)

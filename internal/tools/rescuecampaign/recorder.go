@@ -294,6 +294,9 @@ func (r *recorder) end(name string, kill bool) step {
 			}
 		}
 		steps := []step{r.work(80), r.trespass, copyEach(databasePath, rec.earlierDatabase), r.requests(40), r.compact, r.requests(80)}
+		if oneStopped(rec) {
+			steps = append(steps, r.keepMoments(rec))
+		}
 		if r.rng.IntN(4) == 0 {
 			steps = append(steps, r.compactAll)
 		}

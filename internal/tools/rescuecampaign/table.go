@@ -1,8 +1,10 @@
 package rescuecampaign
 
 import (
+	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"text/tabwriter"
 )
 
@@ -82,7 +84,7 @@ func (r *Result) WriteTable(w io.Writer) error {
 	row := func(name string, has func(*trial) bool) {
 		var all, hard tally
 		for i, t := range r.trials {
-			if !has(t) {
+			if t.verifyOnly || !has(t) {
 				continue
 			}
 			all.add(r.verdicts[i])
@@ -97,11 +99,11 @@ func (r *Result) WriteTable(w io.Writer) error {
 				all.refused, all.undetectable, all.violated)
 		}
 	}
-	for _, s := range allSeries {
+	for _, s := range slices.DeleteFunc(slices.Clone(allSeries), series.verifiesOnly) {
 		for _, k := range s.kinds {
 			row(k.name, func(t *trial) bool { return t.kind.name == k.name })
 		}
 	}
 	row("all damages", func(t *trial) bool { return t.rev == 0 })
-	return tw.Flush()
+	return errors.Join(tw.Flush(), r.writeVerified(w))
 }

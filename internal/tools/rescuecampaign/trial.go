@@ -15,15 +15,16 @@ import (
 	"time"
 )
 
-// A trial is one run of coldplane rescue on a copy of a recording.
+// A trial is one run of coldplane rescue and verify on a copy of a recording.
 type trial struct {
-	name      string
-	kind      kind
-	recording *recording
-	rng       *rand.Rand
-	snapshot  string // a further input, if any
-	rev       int64  // for --rev, or 0
-	reachable bool   // whether the inputs determine the state at rev
+	name       string
+	kind       kind
+	recording  *recording
+	rng        *rand.Rand
+	snapshot   string // a further input, if any
+	rev        int64  // for --rev, or 0
+	reachable  bool   // whether the inputs determine the state at rev
+	verifyOnly bool
 
 	dir     string
 	members []*member
@@ -48,7 +49,8 @@ func (t *trial) prepare() (paths []string, err error) {
 	}
 	t.story = []string{"recording " + filepath.Join(filepath.Base(r.dir), r.Name)}
 	for i := range r.Members {
-		m := &member{dir: filepath.Join(t.inputs(), memberName(i)), original: r.dataDir(i), earlier: r.earlierDatabase(i), layout: r.layouts[i]}
+		m := &member{dir: filepath.Join(t.inputs(), memberName(i)), original: r.dataDir(i), earlier: r.earlierDatabase(i), layout: r.layouts[i],
+			recording: r, undamaged: filepath.Join(r.dataDir(i), databasePath)}
 		if err := copyTree(m.original, m.dir, os.Link); err != nil {
 			return nil, err
 		}
@@ -88,6 +90,10 @@ func (t *trial) run(ctx context.Context, coldplane string) (*verdict, error) {
 	if err != nil {
 		return nil, err
 	}
+	if t.verifyOnly {
+		v := &verdict{}
+		return v, t.verifyAll(ctx, coldplane, v)
+	}
 	before, err := fingerprint(t.inputs())
 	if err != nil {
 		return nil, err
@@ -97,6 +103,9 @@ func (t *trial) run(ctx context.Context, coldplane string) (*verdict, error) {
 		return nil, err
 	}
 	v, err := t.examine(ctx, code, stdout, stderr)
+	if err == nil && t.rev == 0 {
+		err = t.verifyAll(ctx, coldplane, v)
+	}
 	if err != nil {
 		return nil, err
 	}
