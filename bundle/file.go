@@ -124,6 +124,7 @@ func (f *File) Fault() error {
 // *MissingError; a larger file is TooLarge and not read.
 func (f *File) Bytes(limit int64) ([]byte, error) {
 	f.Use()
+	f.Input.loaded.LoadOrStore([2]string{f.Path, f.Origin}, f)
 	return f.bytes(limit)
 }
 

@@ -69,6 +69,7 @@ type Input struct {
 	unread   []Unread
 	late     []Unread // see skipLate
 	used     sync.Map // paths
+	loaded   sync.Map // of *File, by its path and origin
 
 	transcripts sync.Map // of saved texts, by path; nil for plain ones
 }

@@ -14,6 +14,7 @@ import (
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/diagnosis"
 	"coldplane/internal/model/change"
+	"coldplane/internal/model/secrets"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/plan"
@@ -160,11 +161,18 @@ func (a *analysis) decide() {
 }
 
 // finish adds what is known only after all else: the files that nothing read, the lines around
-// the evidence, and the messages that were rendered.
+// the evidence, and the messages that were rendered. Last, it masks the secrets that the report quotes.
 func (a *analysis) finish() {
 	listNotRead(a.engine.Set(), a.report)
 	addContext(a.engine, a.report)
 	a.report.Messages = messagesOf(a.report, a.engine, a.parts)
+	engines := []*analyze.Engine{a.engine}
+	for _, p := range a.parts {
+		engines = append(engines, p.Engine)
+	}
+	if secrets.Mask(secrets.ReadBy(engines...), a.report, a.engine.Messages()) {
+		a.report.Messages = messagesOf(a.report, a.engine, nil)
+	}
 }
 
 // openQuestions completes BUN101, which cannot know what other rules answered:

@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/logs/scan"
 	"coldplane/bundle/redact"
 	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/secrets"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/report"
 )
@@ -60,7 +61,7 @@ func (e *edit) apply(c report.Change) bool {
 	t := at[0]
 	old, key := t.name+t.rest, t.name+t.rest[:min(1, len(t.rest))]
 	last := t.rest != "" && strings.HasSuffix(e.lines[t.line], old)
-	if overwritten := len(t.rest) > 2 && redact.Masked([]byte(t.rest)); overwritten && last {
+	if overwritten := len(t.rest) > 2 && redact.Masked([]byte(t.rest)) || last && secrets.InFlag("--"+c.Flag+t.rest); overwritten && last {
 		e.lines[t.line], old = strings.TrimSuffix(e.lines[t.line], t.rest)+"=...", t.name+"=..."
 	} else if overwritten {
 		return false

@@ -12,12 +12,14 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle/redact"
 	"coldplane/internal/evidence/masked"
+	"coldplane/internal/model/secrets"
 	"coldplane/report"
 )
 
 // A State is a cluster at one time.
 type State struct {
 	report   *report.Report
+	engine   *analyze.Engine // nil for a saved report
 	objects  *objects.Set
 	flags    nodeFlags // nil for a saved report
 	why      string    // why there are no objects
@@ -32,7 +34,7 @@ func Saved(name string, r *report.Report) *State {
 // Analyzed is the state in the evidence of an engine, which r was made from. The evidence
 // must stay open until the state has been compared; redacted says that it is from a collector.
 func Analyzed(name string, r *report.Report, e *analyze.Engine, redacted bool) *State {
-	s := &State{report: r, flags: flagsOf(e), redacted: redacted}
+	s := &State{report: r, engine: e, flags: flagsOf(e), redacted: redacted}
 	var err error
 	if s.objects, err = objects.Cluster.Get(e.Ctx(nil)); err != nil {
 		s.why = name + ": " + err.Error()
@@ -52,6 +54,11 @@ func Compare(ctx context.Context, x, y *State) (*report.Diff, error) {
 		x.report.Facts[factFlags], y.report.Facts[factFlags] = x.flags, y.flags
 	}
 	d := report.Compare(x.report, y.report)
+	if x.flags != nil && y.flags != nil { // masked only now, so that a changed secret is still a change
+		flags := report.Diff{Facts: d.Facts, State: d.State}
+		secrets.Mask(secrets.ReadBy(x.engine, y.engine), &flags, y.engine.Messages())
+		d.Facts, d.State = flags.Facts, flags.State
+	}
 	if x.redacted || y.redacted {
 		d.Notes = append(d.Notes, "changes to redacted values in flags or objects may not be shown")
 	}

@@ -1,0 +1,117 @@
+package secrets
+
+import (
+	"bytes"
+	"path"
+	"slices"
+	"strings"
+
+	"coldplane/analyze"
+	"coldplane/analyze/cri"
+	"coldplane/analyze/running"
+	"coldplane/analyze/staticpod"
+	"coldplane/bundle"
+	"coldplane/bundle/decode/yamldoc"
+	"coldplane/bundle/redact"
+	"coldplane/internal/evidence/distro"
+	"coldplane/internal/evidence/layout"
+	"coldplane/internal/evidence/masked"
+	"coldplane/internal/text/lazyregexp"
+)
+
+// ReadBy returns the secrets in what some finished analyses have read.
+func ReadBy(engines ...*analyze.Engine) *Set {
+	s := &Set{byName: map[string][]string{}}
+	var l learner
+	read := map[*bundle.Input]bool{}
+	for _, e := range engines {
+		for _, in := range e.Set().Inputs {
+			if in.Verification == nil && !read[in] {
+				s.raw, read[in] = true, true
+				for _, f := range in.Loaded() {
+					l.file(f)
+				}
+			}
+		}
+		l.facts(e)
+	}
+	slices.Sort(l.public)
+	s.public = strings.Join(slices.Compact(l.public), "\n")
+	seen := map[setting]bool{}
+	for _, x := range l.settings {
+		if !seen[x] {
+			seen[x] = true
+			s.add(x)
+		}
+	}
+	return s
+}
+
+// facts reads the settings that have no file of their own.
+func (l *learner) facts(e *analyze.Engine) {
+	if config, err := running.Config.Get(e.Ctx(nil)); err == nil && config.Source == "store" {
+		l.document(config.Doc.Doc, redact.Config)
+		if kubelet, err := running.KubeletConfig.Get(e.Ctx(nil)); err == nil {
+			l.document(kubelet.Doc, redact.Config)
+		}
+	}
+	for _, n := range e.Set().Nodes {
+		l.public = append(l.public, n.Name)
+		if dir, err := staticpod.Manifests.Get(e.Ctx(n)); err == nil && dir.Mirrored {
+			for _, entry := range dir.Entries {
+				l.pod(&entry.Pod.Pod)
+			}
+		}
+		if runtime, err := cri.OnNode.Get(e.Ctx(n)); err == nil {
+			for _, c := range runtime.Containers {
+				l.arguments(c.Command)
+			}
+		}
+	}
+}
+
+var (
+	documentKind = lazyregexp.New(`\bkind["']?: *["']?(\w+)`)
+	unitFile     = lazyregexp.New(`\.(?:service|env)\b|^/etc/(?:default/|sysconfig/|environment$)`)
+	assignment   = lazyregexp.New(`^(?:\s*#.*\n)*\s*(?:\[Service\]|\[Unit\]|(?:export )?[A-Z][A-Z0-9_]*=)`)
+)
+
+// file chooses the redaction that the collector has for a file.
+func (l *learner) file(f *bundle.File) {
+	const largest, largestUnknown = 10 << 20, 256 << 10 // the first is the kubelet's limit for a manifest
+	if masked.In(f) {
+		return
+	}
+	b, err := f.Bytes(largest)
+	if b = yamldoc.FromUTF16(b); err != nil || bytes.HasPrefix(b, []byte("-----BEGIN ")) || bytes.IndexByte(b, 0) >= 0 || redact.Bulky(b) {
+		return
+	}
+	kind := ""
+	if i := bytes.Index(b, []byte("kind")); i >= 0 {
+		if m := documentKind.FindSubmatch(b[i:]); m != nil {
+			kind = string(m[1])
+		}
+	}
+	files := layout.Of(f.Node)
+	switch patched, _ := distro.Patch(f.Name()); {
+	case kind == "Pod", path.Dir(f.Origin) == files.StaticPods:
+		l.yaml(b, redact.Manifest)
+	case kind == "KubeletConfiguration", kind != "" && bytes.Contains(b, []byte("kubeadm.k8s.io/")):
+		l.yaml(b, redact.Config)
+	case slices.Contains(files.ConfigFiles, f.Origin) && kind == "":
+		l.yaml(b, redact.ServerConfig)
+	case patched == distro.KubeletPatch:
+		l.yaml(b, redact.ConfigPatch)
+	case patched != "" && kind == "":
+		l.yaml(b, redact.ManifestPatch)
+	case len(b) > largestUnknown:
+		return
+	case unitFile.MatchString(f.Origin), assignment.Match(b):
+		l.unit(b)
+	}
+	for _, secret := range redact.Named(b) {
+		if redact.Unusual(string(secret)) {
+			l.settings = append(l.settings, setting{value: string(secret)})
+		}
+	}
+}
