@@ -23,6 +23,8 @@ type undeleteFlags struct {
 	request    kubeget.Request
 	since, out string
 	secrets    bool
+	previous   bool
+	fromBackup bool
 }
 
 const undeleteHelp = `Print deleted Kubernetes objects as YAML for kubectl create -f. They are read from
@@ -43,13 +45,17 @@ webhooks come last. Left out and named are:
     began, unless --since or a name asks for them
   - with -A, namespaces that are still terminating
   - Secrets, unless --include-secrets is given
+  - objects that were created again, unless --previous asks for their earlier content
+
+With --from-backup, it exports the objects that exist in a backup instead.
 
 Recreated objects have new UIDs. Comments say how to bind a claim to its retained
 volume. The data of a deleted volume does not come back.
 
 Exit codes:
   0    all that was asked for and found is exported, or nothing was found
-  1    an object is lost, outdated or not readable, or may have been deleted
+  1    an object is lost, outdated or not readable, or may have been deleted;
+       objects may be missing after a range deletion; or a name needs --previous
   2    invalid usage, or an input is missing or refused
   3    the inputs are too damaged to read
   4    coldplane failed
@@ -64,6 +70,8 @@ func newUndelete(e *env, g *globals) *cobra.Command {
 		Example: `  coldplane undelete etcd-copy -n shop > shop.yaml
   coldplane undelete deploy web etcd-copy -n shop
   coldplane undelete etcd-copy backup.db -A --since 2h
+  coldplane undelete cm settings etcd-copy -n shop --previous
+  coldplane undelete deploy/web svc/web backup.db -n shop --from-backup
   coldplane undelete etcd-copy -n shop --include-secrets --out shop.yaml --encryption-config enc.yaml`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error { return runUndelete(c.Context(), e, g, f, args) },
@@ -75,6 +83,8 @@ func newUndelete(e *env, g *globals) *cobra.Command {
 	fs.StringVar(&f.out, "out", "", "write the YAML to this new file (mode 0600) instead of stdout")
 	outShorthand(c, "yaml")
 	fs.BoolVar(&f.secrets, "include-secrets", false, "export Secrets too (needs --out)")
+	fs.BoolVar(&f.previous, "previous", false, "export the earlier content of objects that were deleted and created again")
+	fs.BoolVar(&f.fromBackup, "from-backup", false, "export the objects that exist in the input, a backup from before the deletion")
 	f.history.register(fs)
 	f.source.register(c)
 	return c
@@ -87,6 +97,8 @@ func (f *undeleteFlags) parse(args []string) (inputs []string, err error) {
 		return nil, usagef("use only one of them", "--namespace and --all-namespaces cannot be used together")
 	case !r.AllNamespaces && r.Namespace == "":
 		return nil, usagef("use -n NAMESPACE, or -A for all namespaces and cluster-scoped objects", "no namespace given")
+	case f.fromBackup && (f.previous || f.since != ""):
+		return nil, usagef("choose the objects by type and name", "--from-backup cannot be used with --previous or --since, because a backup does not show the deletion")
 	case f.secrets && f.out == "":
 		return nil, usagef("add --out FILE, which is created with mode 0600", "--include-secrets never writes to stdout")
 	}
@@ -158,7 +170,7 @@ func (f *undeleteFlags) find(ctx context.Context, e *env, g *globals, set *bundl
 		return nil, err
 	}
 	view = view.WithReference(eng.AsOf(nil).Time)
-	request := undelete.Request{Namespace: f.request.Namespace, Secrets: f.secrets}
+	request := undelete.Request{Namespace: f.request.Namespace, Secrets: f.secrets, Previous: f.previous, FromBackup: f.fromBackup}
 	if request.Queries, err = f.queries(view); err != nil {
 		return nil, err
 	}

@@ -70,6 +70,8 @@ func TestUndelete(t *testing.T) {
 		{"undelete compacted.db before.db -n shop", 0, "The record of its deletion is compacted", "Exported 2 objects"},
 		{"undelete secrets after.db -n shop", 1, "", "--include-secrets --out FILE"},
 		{"undelete before.db -n shop", 0, "", "none is deleted"},
+		{"undelete cm settings before.db -n shop --from-backup", 0, `debug: "no"`, "Exported 1 object"},
+		{"undelete before.db -n shop --from-backup --since 1h", 2, "", "cannot be used with"},
 		{"undelete after.db -n shpo", 0, "", "Check the namespace"},
 		{"undelete after.db", 2, "", "no namespace given"},
 		{"undelete after.db -n shop -A", 2, "", "cannot be used together"},

@@ -49,7 +49,7 @@ func (f *finder) render(o *object) (document, error) {
 	if len(owners) > 0 {
 		meta["ownerReferences"] = owners
 	} else if ref := metav1.GetControllerOfNoCopy(&o.meta); ref != nil {
-		d.comments = append(d.comments, fmt.Sprintf("It belonged to %s %s, whose UID is gone. Check that a new owner adopts it.", ref.Kind, ref.Name))
+		d.comments = append(d.comments, fmt.Sprintf("It belonged to %s %s, and that reference is removed. Check that a new owner adopts it.", ref.Kind, ref.Name))
 	}
 	var text bytes.Buffer
 	if err := jsonfmt.WriteYAML(&text, all); err != nil {
@@ -100,12 +100,16 @@ func (f *finder) provenance(o *object, all fields) []string {
 	switch end := o.versions[len(o.versions)-1]; {
 	case !end.Deleted && f.mayBeDeleted[o.key]:
 		lines = append(lines, "The record of its deletion is lost, so it may have been changed later, or deleted on purpose.")
+	case !end.Deleted && f.FromBackup:
 	case !end.Deleted:
 		lines = append(lines, "Its deletion was not finished when the input was copied.")
 	case end.Estimated:
 		lines = append(lines, "The record of its deletion is compacted, so it may have been changed later, or deleted on purpose.")
 	default:
 		lines = append(lines, fmt.Sprintf("Deleted at revision %d, %s.", end.Revision, about(f.View.TimeOf(end.Revision))))
+	}
+	if o.replaced {
+		lines = append(lines, "It was created again. This is its earlier content.")
 	}
 	if o.meta.DeletionTimestamp != nil {
 		lines = append(lines, "This version was already terminating. The one before it is lost.")
@@ -146,7 +150,7 @@ func (f *finder) advice(o *object, all fields) []string {
 	case claimKey:
 		return f.rebind(o, all.object("spec"))
 	case namespaceKey, crdKey:
-		if !deleted(o.versions) {
+		if !deleted(o.versions) && !f.FromBackup {
 			return []string{"It is still terminating. Wait until it is gone before you create the objects."}
 		}
 	case jobKey, podKey:

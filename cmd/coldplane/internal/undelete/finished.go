@@ -29,7 +29,7 @@ func runsOnce(o *object, all fields) bool {
 func (f *finder) hold(o *object, all fields) (advice []string) {
 	why := "It had finished"
 	if !f.hasFinished(o) {
-		if !runsOnce(o, all) || !isOutdated(o) && !isUndated(o) && !f.mayBeDeleted[o.key] {
+		if !runsOnce(o, all) || !f.FromBackup && !isOutdated(o) && !isUndated(o) && !f.mayBeDeleted[o.key] {
 			return nil
 		}
 		why = "It may have finished"

@@ -19,11 +19,13 @@ var omissionTexts = map[omission]struct{ noun, text string }{
 	beforeSince:      {"object", "deleted before --since"},
 	stillTerminating: {"object", "of namespaces that are still terminating. Use -n NAMESPACE to export them"},
 	erasedVolume:     {"volume", "with the policy Delete. The data does not come back"},
+	notInBackup:      {"object", "deleted before the backup was taken. Use a name to export one"},
+	createdAlike:     {"object", "deleted and created again with the same content"},
 }
 
 func (x *Export) leaveOut(id identity, why omission) { x.leftOut[why] = append(x.leftOut[why], id) }
 
-// omitted summarizes what is left out on purpose, except for Secrets.
+// omitted summarizes what is left out on purpose, except for what needs a flag.
 func (x *Export) omitted() (lines []string) {
 	for _, why := range slices.Sorted(maps.Keys(omissionTexts)) {
 		lines = append(lines, x.list(why, maxNamed)...)
@@ -31,7 +33,10 @@ func (x *Export) omitted() (lines []string) {
 	return lines
 }
 
-func (x *Export) secretsLeftOut() []string { return x.list(secret, maxNamed) }
+// needFlags lists what the user probably wants, and gets only with another flag.
+func (x *Export) needFlags() []string {
+	return append(x.list(createdAgain, maxNamed), x.list(secret, maxNamed)...)
+}
 
 // longLists has in full the lists that the summary cuts.
 func (x *Export) longLists() (lines []string) {
@@ -61,7 +66,9 @@ func (x *Export) list(why omission, limit int) []string {
 
 func (x *Export) heading(why omission) string {
 	n := len(x.leftOut[why])
-	if why != secret {
+	if why == createdAgain {
+		return fmt.Sprintf("Left out: %s deleted and created again. To export the earlier content, use --previous.", plaintext.Count(n, "object"))
+	} else if why != secret {
 		return fmt.Sprintf("Left out: %s %s.", plaintext.Count(n, omissionTexts[why].noun), omissionTexts[why].text)
 	}
 	what, flags := plaintext.Count(n, "Secret"), "--include-secrets --out FILE"

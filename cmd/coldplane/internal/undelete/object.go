@@ -15,6 +15,7 @@ import (
 
 var (
 	errLost       = errors.New("its value is not in the input")
+	errAbsent     = errors.New("it is not in the backup")
 	errUndecided  = errors.New("the input does not show whether it was deleted")
 	errUnproven   = errors.New("nothing shows that etcd stored the value that was found")
 	errUnreadable = errors.New("its value is damaged or in an unsupported format")
@@ -30,6 +31,7 @@ type object struct {
 	err       error             // why there is no such version
 	newer     *newerVersion     // one that would be better and cannot be read
 	encrypted bool
+	replaced  bool // another object has its name now
 
 	// terminating is the first known version of the last object of this name that has a
 	// deletionTimestamp. Its revision is 0 if there is none.
@@ -54,8 +56,9 @@ func deleted(versions []history.Version) bool {
 func (o *object) exists() bool { return !deleted(o.versions) && o.terminating.Revision == 0 }
 
 // gone reports that an object is deleted, or will be together with its namespace or CRD.
+// Whatever is wanted from a backup is taken to be.
 func (f *finder) gone(id identity) bool {
-	if deleted(f.History.Versions(id.key)) {
+	if f.FromBackup && f.selects(id) || deleted(f.History.Versions(id.key)) {
 		return true
 	}
 	doomed := f.containers(id)

@@ -103,11 +103,11 @@ func (f *finder) omissionOfDependents(owner *object) omission {
 }
 
 // liveOwners returns the owner references whose UIDs still exist. The garbage collector
-// would delete an object with any other.
+// would delete an object with any other. A backup does not show which those are.
 func (f *finder) liveOwners(o *object, refs []fields) (live []any) {
 	for _, ref := range refs {
 		owner, ok := f.owner(o, metav1.OwnerReference{APIVersion: ref.text("apiVersion"), Kind: ref.text("kind"), Name: ref.text("name")})
-		if ok && owner.exists() && owner.newer == nil && string(owner.meta.UID) == ref.text("uid") && !f.gone(owner.identity) {
+		if ok && !f.FromBackup && owner.exists() && owner.newer == nil && string(owner.meta.UID) == ref.text("uid") && !f.gone(owner.identity) {
 			live = append(live, ref)
 		}
 	}

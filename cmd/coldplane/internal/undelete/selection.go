@@ -21,6 +21,9 @@ const (
 	beforeSince
 	stillTerminating
 	erasedVolume
+	notInBackup
+	createdAlike
+	createdAgain
 	secret
 )
 
@@ -54,6 +57,8 @@ func (f *finder) decide(o *object) omission {
 	switch {
 	case f.publishedByCluster(o):
 		return recreated
+	case f.FromBackup && !named && deleted(o.versions):
+		return notInBackup
 	case !f.Since.IsZero() && f.deletedBeforeSince(o):
 		return beforeSince
 	case f.Since.IsZero() && !named && f.deletedBeforeContainer(o):
@@ -66,7 +71,7 @@ func (f *finder) decide(o *object) omission {
 		return finished
 	case !named && f.Namespace == "" && f.inTerminatingNamespace(o):
 		return stillTerminating
-	case !named && o.typ.Key == volumeKey && f.erased(o):
+	case !named && !f.FromBackup && o.typ.Key == volumeKey && f.erased(o):
 		return erasedVolume
 	case !f.Secrets && (o.typ.Key == secretKey || o.typ.Kind == "Secret"):
 		return secret

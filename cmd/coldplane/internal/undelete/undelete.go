@@ -25,6 +25,8 @@ type History interface {
 	Reachable() []history.Span
 	Latest() int64
 	At(revision int64) iter.Seq[history.Key]
+	Gaps(revision int64) []history.Span
+	UnaccountedDeletions() ([]history.RangeDeletion, error)
 }
 
 // A Cluster is what objects are recovered from.
@@ -41,6 +43,10 @@ type Request struct {
 	Queries   []resources.Query // none for all types
 	Since     time.Time         // of the deletion; zero for any
 	Secrets   bool
+	// Previous asks for the earlier content of objects that were deleted and created again.
+	Previous bool
+	// FromBackup asks for the objects that exist in the input, instead of the deleted ones.
+	FromBackup bool
 }
 
 // An Export is the objects to create, and what is not among them.
@@ -50,6 +56,8 @@ type Export struct {
 	missing   []problem
 	leftOut   map[omission][]identity
 	warnings  []string // what to know before creating the objects
+	unnamed   []string // why objects may be missing without a trace
+	withheld  bool     // an object that a name asks for needs another flag
 	existing  int      // objects that the request selects and that are not deleted
 	encrypted int      // of the Secrets that are left out
 	needsKeys bool     // something is unreadable without an encryption configuration
@@ -79,6 +87,7 @@ type finder struct {
 
 	completeAfter int64           // all writes after this revision are known
 	mayBeDeleted  map[string]bool // keys whose tombstone may be lost
+	matched       map[string]bool // TYPE/NAME of the objects that a name asks for
 }
 
 // Find collects the deleted objects that a request asks for.
@@ -91,7 +100,7 @@ func Find(ctx context.Context, c Cluster, r Request) (*Export, error) {
 		objects: map[string]*object{}, export: &Export{request: r, leftOut: map[omission][]identity{}}}
 	reachable := c.History.Reachable()
 	f.completeAfter = reachable[len(reachable)-1].From
-	f.mayBeDeleted = map[string]bool{}
+	f.mayBeDeleted, f.matched = map[string]bool{}, map[string]bool{}
 	for k := range c.History.At(c.History.Latest()) {
 		switch k.Reason {
 		case history.MayHaveChanged, history.OnFreePage, history.UnknownOutcome, history.Outdated:
@@ -107,7 +116,12 @@ func Find(ctx context.Context, c Cluster, r Request) (*Export, error) {
 	slices.SortFunc(f.export.documents, func(a, b document) int {
 		return cmp.Or(cmp.Compare(rank(a.typ), rank(b.typ)), cmp.Compare(a.key, b.key))
 	})
-	return f.export, nil
+	for _, q := range r.Queries {
+		if r.FromBackup && q.Name != "" && !f.matched[q.Type.Key+"/"+q.Name] {
+			f.export.missing = append(f.export.missing, problem{f.named(&q.Type, q.Namespace, q.Name), errAbsent})
+		}
+	}
+	return f.export, f.findUnnamed()
 }
 
 // consider exports the object of a key, or records why not.
@@ -116,10 +130,13 @@ func (f *finder) consider(key string) {
 	if !ok || !f.selects(id) {
 		return
 	}
+	if f.asksByName(id) {
+		f.matched[id.typ.Key+"/"+id.name] = true
+	}
 	if !f.gone(id) {
 		if f.mayBeDeleted[key] && !isEphemeral(id.typ) {
 			f.export.missing = append(f.export.missing, problem{id, errUndecided})
-		} else {
+		} else if !f.considerPrevious(id) {
 			f.export.existing++
 		}
 		return
@@ -129,16 +146,29 @@ func (f *finder) consider(key string) {
 		return
 	}
 	o := f.object(id)
+	if earlier := f.previous(id, o.versions); earlier != nil && !f.FromBackup && f.omission(o) == none && f.omission(earlier) != beforeSince && !f.sameContent(earlier, o) {
+		if f.Previous && !o.added {
+			o.added, earlier.replaced = true, false
+			f.add(earlier)
+			return
+		}
+		f.warn(o, []string{"An earlier object of this name was deleted too. To export that one, use its name and --previous."})
+	}
+	f.settle(o)
+}
+
+// settle exports a deleted object, or leaves it out on purpose.
+func (f *finder) settle(o *object) {
 	why := f.omission(o)
 	if why == none {
 		f.add(o)
 		return
 	}
-	f.export.leaveOut(id, why)
+	f.export.leaveOut(o.identity, why)
 	if why == secret && o.encrypted {
 		f.export.encrypted++
 	}
-	if why == recreated {
+	if why == recreated && !(o.replaced && f.sameContent(o, f.object(o.identity))) {
 		f.warnOfDefaultAccount(o)
 	}
 }
@@ -155,26 +185,26 @@ func (f *finder) add(o *object) {
 		if e, ok := errors.AsType[*atrest.Error](err); ok && e.Cause == atrest.NoConfiguration {
 			f.export.needsKeys = true
 		}
-		if o.typ.Key == namespaceKey {
+		if o.typ.Key == namespaceKey && !o.replaced {
 			f.export.documents = append(f.export.documents, bareNamespace(o))
 		}
 		return
 	}
 	f.export.documents = append(f.export.documents, d)
 	for _, id := range f.containers(o.identity) {
-		if c := f.object(id); !c.exists() {
+		if c := f.object(id); !c.exists() && !f.FromBackup {
 			f.add(c)
 		}
 	}
 }
 
 // Empty reports that no deleted object is exported or known to be missing.
-func (x *Export) Empty() bool { return len(x.documents)+len(x.missing) == 0 }
+func (x *Export) Empty() bool { return len(x.documents)+len(x.missing)+len(x.unnamed) == 0 }
 
 // Complete reports that all that was asked for and found is exported, in its last version.
 func (x *Export) Complete() bool {
 	wantsSecrets := slices.ContainsFunc(x.request.Queries, func(q resources.Query) bool { return q.Type.Key == secretKey })
-	return len(x.missing) == 0 && x.count(isOutdated) == 0 && !(wantsSecrets && len(x.leftOut[secret]) > 0)
+	return len(x.missing)+len(x.unnamed) == 0 && !x.withheld && x.count(isOutdated) == 0 && !(wantsSecrets && len(x.leftOut[secret]) > 0)
 }
 
 func isOutdated(o *object) bool { return o.newer != nil }

@@ -33,6 +33,7 @@ type script struct {
 	revision  int64
 	logBegins int64
 	versions  map[string][]history.Version
+	ranges    []history.RangeDeletion
 	uncertain []history.Key
 	keys      *atrest.Keys
 	values    map[int64][]byte
@@ -57,6 +58,10 @@ func (s *script) Reachable() []history.Span {
 func (s *script) Latest() int64 { return s.revision }
 
 func (s *script) At(int64) iter.Seq[history.Key] { return slices.Values(s.uncertain) }
+
+func (s *script) Gaps(int64) []history.Span { return nil }
+
+func (s *script) UnaccountedDeletions() ([]history.RangeDeletion, error) { return s.ranges, nil }
 
 func (s *script) add(key string, v history.Version, value []byte) {
 	s.revision++

@@ -36,6 +36,10 @@ func (f *finder) rebind(claim *object, spec fields) (advice []string) {
 	// The claim's name stays in the reference, so that no other claim can take the volume.
 	const unbind = `"claimRef":{"uid":null,"resourceVersion":null}`
 	patch := "kubectl patch pv " + shell.Quote(name) + " --type merge -p "
+	if f.FromBackup {
+		return []string{fmt.Sprintf("Its volume was %s. If that is gone, remove spec.volumeName to get a new, empty one. If it is Released, bind the new claim to it:", name),
+			indent + patch + shell.Quote(`{"spec":{`+unbind+`}}`)}
+	}
 	if retained {
 		return []string{fmt.Sprintf("Its volume %s is retained. To bind the new claim to it:", name), indent + patch + shell.Quote(`{"spec":{`+unbind+`}}`)}
 	}

@@ -20,7 +20,7 @@ func (x *Export) WriteYAML(w io.Writer) error {
 			fmt.Fprintln(b, "# "+line)
 		}
 	}
-	comment(escape(slices.Concat(x.outcome(), x.secretsLeftOut(), x.losses(), x.warnings)))
+	comment(escape(slices.Concat(x.outcome(), x.needFlags(), x.losses(), x.warnings)))
 	for _, d := range x.documents {
 		fmt.Fprintln(b, "---")
 		comment(escape(d.comments))
@@ -39,7 +39,7 @@ func (x *Export) Notices() []string { return escape(x.outcome()) }
 // Warnings say what the export lacks and what to do besides creating it. They are escaped for
 // a terminal. A line that begins with a space is a command.
 func (x *Export) Warnings() []string {
-	return escape(slices.Concat(x.secretsLeftOut(), shorten(x.losses()), shorten(x.warnings)))
+	return escape(slices.Concat(x.needFlags(), shorten(x.losses()), shorten(x.warnings)))
 }
 
 func shorten(lines []string) []string {
@@ -70,6 +70,12 @@ func (x *Export) outcome() []string {
 		lines = x.whyEmpty()
 	}
 	lines = append(lines, x.omitted()...)
+	if n := x.count(isReplaced); n > 0 {
+		lines = append(lines, fmt.Sprintf("kubectl create refuses %s whose name is in use again. To overwrite the new content, run kubectl replace -f on this file. Immutable fields, as in Jobs and claims, cannot be replaced.", plaintext.Count(n, "object")))
+	}
+	if x.request.FromBackup && len(x.documents) > 0 {
+		lines = append(lines, "Changes since the backup are not included. Namespaces and CRDs that are not in this file must exist.")
+	}
 	if slices.ContainsFunc(x.documents, func(d document) bool { return d.typ.Key == crdKey }) {
 		lines = append(lines, "Custom resources need their CRD to be established. If kubectl create finds no match for a kind, run it again.")
 	}
@@ -78,13 +84,17 @@ func (x *Export) outcome() []string {
 
 func (x *Export) whyEmpty() []string {
 	if len(x.leftOut) > 0 && x.existing > 0 {
-		return []string{fmt.Sprintf("Nothing to export. Never deleted, or created again: %s.", plaintext.Count(x.existing, "object"))}
+		return []string{fmt.Sprintf("Nothing to export. Not deleted: %s.", plaintext.Count(x.existing, "object"))}
 	} else if len(x.leftOut) > 0 {
 		return []string{"Nothing to export."}
 	}
+	if x.request.FromBackup {
+		return []string{"No object in the backup matches. Check the namespace and the types."}
+	}
 	const elsewhere = "If the deletion is older than the write-ahead log, add a snapshot from before it. If it is newer than the input, copy the data directory again."
 	if x.existing > 0 {
-		return []string{fmt.Sprintf("No deleted objects found. The input has %s that matched, and none is deleted.", plaintext.Count(x.existing, "object")), elsewhere}
+		return []string{fmt.Sprintf("No deleted objects found. The input has %s that matched, and none is deleted.", plaintext.Count(x.existing, "object")), elsewhere,
+			"If the input is a backup from before the deletion, use --from-backup."}
 	}
 	check := "Check the namespace and the names, or use -A."
 	if x.request.Namespace == "" {
@@ -94,6 +104,7 @@ func (x *Export) whyEmpty() []string {
 }
 
 func (x *Export) losses() (lines []string) {
+	lines = slices.Clone(x.unnamed)
 	if x.needsKeys {
 		lines = append(lines, "To decrypt objects, pass the API server's --encryption-provider-config file with --encryption-config.")
 	}
@@ -106,7 +117,7 @@ func (x *Export) losses() (lines []string) {
 	for _, p := range x.missing {
 		if errors.Is(p.err, errLost) {
 			lines = append(lines, fmt.Sprintf("Lost: %s. Only its name is in the input.", p.identity))
-		} else if errors.Is(p.err, errUndecided) || errors.Is(p.err, errUnproven) {
+		} else if errors.Is(p.err, errUndecided) || errors.Is(p.err, errUnproven) || errors.Is(p.err, errAbsent) {
 			lines = append(lines, fmt.Sprintf("Not exported: %s: %v.", p.identity, p.err))
 		} else {
 			lines = append(lines, fmt.Sprintf("Not readable: %s: %v.", p.identity, p.err))
