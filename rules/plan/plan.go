@@ -17,7 +17,6 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
 	"coldplane/internal/advice/look"
-	"coldplane/internal/advice/shell"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/recipe"
@@ -102,8 +101,8 @@ func ids(fs []report.Finding, rule string) []string {
 
 // first is what to do before anything is touched.
 func (p *planner) first() {
-	add := func(text msg.Text, command string) {
-		p.plan.First = append(p.plan.First, look.With(text, report.Step{Command: command}))
+	add := func(text msg.Text, commands ...string) {
+		p.plan.First = append(p.plan.First, look.With(text, report.Step{Command: script(commands...)}))
 	}
 	if p.plan.Incident != "" {
 		text := msg.Text("Resolve the incident first, then collect and audit again.")
@@ -113,7 +112,7 @@ func (p *planner) first() {
 				text = msg.Sentences(text, msg.Sprintf("Start with this step: %s", first))
 			}
 		}
-		add(text, "")
+		add(text)
 	}
 	if p.local {
 		dir := kubeadm.DefaultDataDir
@@ -121,10 +120,10 @@ func (p *planner) first() {
 			dir = p.cfg.DataDir()
 		}
 		db := recipe.Quote(path.Join(dir, "before-upgrade.db"))
-		add(msg.Text("Take a snapshot of etcd on one healthy member and copy it off the node. This needs crictl, from the package cri-tools."), lines(shell.Kubeadm.DefineEtcdctl(), "etcdctl snapshot save "+db, "mv "+db+" /root/"))
+		add(msg.Text("Take a snapshot of etcd on one healthy member and copy it off the node. This needs crictl, from the package cri-tools."), "etcdctl snapshot save "+db, "mv "+db+" /root/")
 		add(msg.Text("Check that every etcd member is healthy and runs the same version. The upgrade restarts each member in turn, so all of them must be up."),
-			lines(shell.Kubeadm.DefineEtcdctl(), "etcdctl endpoint health --cluster && etcdctl endpoint status --cluster -w table"))
-		add(msg.Text("Check that /etc/kubernetes/tmp has space for kubeadm's copy of the etcd data directory. Remove old kubeadm-backup-* directories."), "df -h /etc/kubernetes; du -sh "+recipe.Quote(dir)+" /etc/kubernetes")
+			etcdHealthy, "etcdctl endpoint status --cluster -w table")
+		add(msg.Text("Check that /etc/kubernetes/tmp has space for kubeadm's copy of the etcd data directory. Remove old kubeadm-backup-* directories."), "df -h /etc/kubernetes && du -sh "+recipe.Quote(dir)+" /etc/kubernetes")
 	}
 	add(msg.Text("Back up the certificates, kubeconfigs and manifests of every control-plane node to another machine."), "tar -C / -czf /root/etc-kubernetes.tgz etc/kubernetes")
 	add(msg.Text("Check that no certificate expires during the upgrade window."), "kubeadm certs check-expiration")
@@ -170,13 +169,11 @@ func (p *planner) etcdFirst(from releases.Version, tag string) (steps []report.P
 	}
 	if floor, advised, known := releases.EtcdFloor(from.Minor, to.Minor); known && from.Less(floor) {
 		for _, s := range recipe.EtcdPatch(advised, to) {
-			steps = append(steps, report.PlanStep{Text: p.e.Render(cmp.Or(s.Message, msg.Plain(s.Text))), Command: s.Command})
+			steps = append(steps, report.PlanStep{Text: p.e.Render(cmp.Or(s.Message, msg.Plain(s.Text))), Command: script(s.Command)})
 		}
 	}
 	return steps, to
 }
-
-func lines(l ...string) string { return strings.Join(l, "\n") }
 
 // rewrites lists what kubeadm of the target writes differently.
 func (p *planner) rewrites() {

@@ -104,7 +104,7 @@ func TestBegun(t *testing.T) {
 	}
 	const restart = " systemctl daemon-reload && systemctl restart kubelet"
 	want := []string{"cp1" + restart, "cp1 kubectl uncordon cp1", "cp2 kubeadm upgrade node", "cp2" + restart, "cp2 kubectl uncordon cp2", "cp3 kubeadm upgrade node", "cp3" + restart, "cp3 kubectl uncordon cp3",
-		" kubectl get nodes -o wide; kubectl -n kube-system get pods"}
+		" ! kubectl get nodes --no-headers | grep -vF ' v1.37.'"}
 	if !slices.Equal(got, want) {
 		t.Errorf("steps %q", got)
 	}

@@ -13,6 +13,7 @@ import (
 const (
 	asAdmin        = "export KUBECONFIG=/etc/kubernetes/admin.conf"
 	restartKubelet = "systemctl daemon-reload && systemctl restart kubelet"
+	etcdHealthy    = "etcdctl endpoint health --cluster"
 	// listedWorkers is how many workers get steps of their own.
 	listedWorkers = 3
 )
@@ -45,7 +46,7 @@ type checklist struct {
 }
 
 func (c *checklist) add(node string, text msg.Text, commands ...string) {
-	c.steps = append(c.steps, report.PlanStep{Node: node, Text: c.e.Render(text), Command: lines(commands...)})
+	c.steps = append(c.steps, report.PlanStep{Node: node, Text: c.e.Render(text), Command: script(commands...)})
 }
 
 // nodeSteps take every node to one minor: control plane first, one at a time.
@@ -64,7 +65,10 @@ func (p *planner) nodeSteps(l leg) []report.PlanStep {
 		c.worker(workers[0])
 		c.add("", msg.Sprintf("Repeat the last three steps for the other workers, a few at a time: %s.", msg.List(names(workers[1:]), 10)))
 	}
-	c.add("", msg.Text("Check that every node is Ready on the new version and all kube-system pods are running before you continue."), "kubectl get nodes -o wide; kubectl -n kube-system get pods")
+	c.add("", msg.Text("Check that every node is Ready on the new version and all kube-system pods are running before you continue."),
+		asAdmin, "kubectl wait --for=condition=Ready nodes -l kubernetes.io/hostname --timeout=5m",
+		"kubectl -n kube-system wait --for=condition=Ready pods --field-selector 'status.phase!=Succeeded,status.phase!=Failed' --timeout=5m",
+		"kubectl get nodes -o wide", fmt.Sprintf("! kubectl get nodes --no-headers | grep -vF ' v1.%d.'", l.minor))
 	return c.steps
 }
 
@@ -75,20 +79,26 @@ func (c *checklist) controlPlane() {
 		v, ok := releases.Parse(c.cfg.KubernetesVersion)
 		applied = applied && ok && c.done(v)
 	}
+	var previous, members string // what to wait for
+	if c.local {
+		members = waitFor(etcdHealthy)
+	}
 	for _, m := range c.control {
 		flag, why := c.kubeadmFlags(m)
-		switch kubeadm := c.pkgs.get(c.packages, "kubeadm"); {
+		switch kubeadm := c.install("kubeadm"); {
 		case c.done(m.apiServer):
 		case !applied:
 			c.add(m.name, msg.Sentences(msg.Sprintf("Install kubeadm 1.%d, review its upgrade plan, then apply it.", c.minor), why), kubeadm, "kubeadm upgrade plan "+c.apply, "kubeadm upgrade apply "+c.apply+flag)
 			applied = true
 		default:
-			c.add(m.name, msg.Sentences(msg.Sprintf("Wait until the previous node is Ready and every etcd member is healthy. Then install kubeadm 1.%d and upgrade this node.", c.minor), why), kubeadm, "kubeadm upgrade node"+flag)
+			c.add(m.name, msg.Sentences(msg.Sprintf("Wait until the previous node is Ready and every etcd member is healthy. Then install kubeadm 1.%d and upgrade this node.", c.minor), why),
+				asAdmin, previous, members, kubeadm, "kubeadm upgrade node"+flag)
 		}
+		previous = ready(m, "")
 		if !c.done(m.kubelet) {
 			c.add(m.name, msg.Sprintf("Drain the node and upgrade its kubelet and kubectl to 1.%d. Draining deletes the data in emptyDir volumes.", c.minor),
-				asAdmin, drain(m), c.pkgs.get(c.packages, "kubelet", "kubectl"), restartKubelet)
-			c.add(m.name, msg.Text("Wait until the node is Ready on the new version. Then allow pods on it again."), "kubectl uncordon "+recipe.Object(m.name))
+				asAdmin, drain(m), c.install("kubelet", "kubectl"), restartKubelet)
+			c.add(m.name, msg.Text("Wait until the node is Ready on the new version. Then allow pods on it again."), c.uncordon(m)...)
 		}
 	}
 }
@@ -101,12 +111,26 @@ func (c *checklist) worker(m *machine) {
 	flag, why := c.kubeadmFlags(m)
 	c.add(admin, msg.Sprintf("Drain the worker %s. Draining deletes the data in emptyDir volumes.", m.name), asAdmin, drain(m))
 	c.add(m.name, msg.Sentences(msg.Sprintf("Upgrade kubeadm, the kubelet and kubectl to 1.%d.", c.minor), why),
-		c.pkgs.get(c.packages, "kubeadm"), "kubeadm upgrade node"+flag, c.pkgs.get(c.packages, "kubelet", "kubectl"), restartKubelet)
-	c.add(admin, msg.Sprintf("Wait until %s is Ready on the new version. Then allow pods on it again.", m.name), "kubectl uncordon "+recipe.Object(m.name))
+		c.install("kubeadm"), "kubeadm upgrade node"+flag, c.install("kubelet", "kubectl"), restartKubelet)
+	c.add(admin, msg.Sprintf("Wait until %s is Ready on the new version. Then allow pods on it again.", m.name), c.uncordon(m)...)
 }
 
 func drain(m *machine) string {
-	return "kubectl drain " + recipe.Object(m.name) + " --ignore-daemonsets --delete-emptydir-data"
+	return "kubectl drain " + recipe.Object(m.name) + " --ignore-daemonsets --delete-emptydir-data --timeout=15m"
+}
+
+func (c *checklist) uncordon(m *machine) []string {
+	return []string{asAdmin, ready(m, c.pattern()), "kubectl uncordon " + recipe.Object(m.name)}
+}
+
+// install installs packages. Where that is left to the reader, the step stops until it is done.
+func (c *checklist) install(names ...string) string {
+	command := c.pkgs.get(c.packages, names...)
+	if c.pkgs.install != "" {
+		return command
+	}
+	version := map[string]string{"kubeadm": "kubeadm version -o short", "kubelet": "kubelet --version"}[names[0]]
+	return fmt.Sprintf("%s\n{ %s | grep -E '%s' || { echo 'STOP: install %s %s, then repeat this step' >&2; false; }; }", command, version, c.pattern(), names[0], c.packages)
 }
 
 // kubeadmFlags returns the flags that kubeadm upgrade needs on a node, and why.

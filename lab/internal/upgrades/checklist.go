@@ -48,6 +48,9 @@ func (t trial) do(ctx context.Context, s planStep, r *record) (failure string) {
 	if strings.HasPrefix(s.Text, "Switch every node") {
 		nodes = slices.Concat(t.cluster.Nodes, t.cluster.Workers)
 	}
+	if strings.HasPrefix(s.Text, "Check that every node is Ready") {
+		return "" // it would wait for the Nodes without a machine; follow checks all others
+	}
 	if m := readyNode.FindStringSubmatch(s.Text); m != nil && nodes[0] != nil {
 		name := map[string]string{"the previous node": r.upgraded, "the node": s.Node}[m[1]]
 		if name = cmp.Or(name, m[1]); t.cluster.Node(name) == nil {

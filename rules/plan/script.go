@@ -1,0 +1,35 @@
+package plan
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"coldplane/internal/advice/shell"
+	"coldplane/rules/recipe"
+)
+
+// defineWait repeats a command for up to five minutes. kubectl wait gives up if the API server is restarting.
+const defineWait = `wait_for() { end=$(($(date +%s) + 300)); until eval "$1"; do [ "$(date +%s)" -lt "$end" ] || { echo "STOP: timed out: $1" >&2; return 1; }; sleep 5; done; }`
+
+// script joins commands so that none runs after one has failed. It defines the functions that they call.
+func script(commands ...string) string {
+	text := strings.Join(slices.DeleteFunc(commands, func(c string) bool { return c == "" }), " &&\n")
+	if strings.Contains(text, "etcdctl ") {
+		text = shell.Kubeadm.DefineEtcdctl() + "\n" + text
+	}
+	if strings.Contains(text, "wait_for ") {
+		text = defineWait + "\n" + text
+	}
+	return text
+}
+
+func waitFor(command string) string { return "wait_for " + recipe.Quote(command) }
+
+// ready waits until a node is Ready with a kubelet whose version matches a pattern.
+func ready(m *machine, version string) string {
+	return waitFor("kubectl get node " + recipe.Object(m.name) + ` --request-timeout=10s | grep -E " Ready[ ,].*` + version + `"`)
+}
+
+// pattern matches the versions that a leg installs.
+func (l leg) pattern() string { return "v" + regexp.QuoteMeta(l.packages) + `\b` }
