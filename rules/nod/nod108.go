@@ -3,7 +3,6 @@ package nod
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -18,10 +17,9 @@ import (
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/event"
-	"coldplane/internal/model/health"
+	"coldplane/internal/model/oom"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/model/syserr"
-	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/internal/partly"
@@ -42,41 +40,6 @@ var _ = Rules.Add(&analyze.Rule{
 	Wants:  []analyze.Need{logs.OnNode, cri.OnNode, staticpod.Manifests},
 	Run:    oomKill,
 })
-
-// podOfAPI is the control group of a pod made through the API. The uid of a
-// static pod has no dashes: pkg/kubelet/config/common.go.
-var podOfAPI = lazyregexp.New(`pod[0-9a-f]{8}[-_][0-9a-f]{4}[-_]`)
-
-// tenants are the ids of killed processes of ordinary pods: somebody's own etcd
-// is not the control plane's.
-func tenants(n *logs.Node) map[string]bool {
-	out := map[string]bool{}
-	for _, at := range n.Events(signature.Kernel, event.OOMConstraint) {
-		if podOfAPI.MatchString(at.Value("cgroup")) {
-			out[at.Value("pid")] = true
-		}
-	}
-	return out
-}
-
-// namesake reports whether the kernel killed a program that only bears a component's
-// name. A positive score is none of a static pod that the node needs: the kubelet
-// gives those -997 (pkg/kubelet/qos/policy.go). Elsewhere the component's container
-// must have run on.
-func namesake(p *analyze.Pass, name string, at logs.At) bool {
-	if adj, err := strconv.Atoi(at.Value("adj")); err != nil || adj <= 0 {
-		return false
-	}
-	if s := health.Of(p, p.Node(), name); s != nil && s.Running() != nil && !s.Running().Began().IsZero() && !at.Stream.Result.ZoneAssumed {
-		return s.Running().Began().Before(at.Time)
-	}
-	m, err := staticpod.Manifests.Try(p, p.Node())
-	if err != nil {
-		return false
-	}
-	pod := m.Component(name)
-	return pod != nil && pod.Spec.PriorityClassName == "system-node-critical"
-}
 
 // askedInVain reports a control-plane process that asked for memory when there was
 // none left, where the log ends before it says whom the kernel killed.
@@ -105,16 +68,11 @@ func oomKill(p *analyze.Pass) error {
 	if lerr == nil && n.CountEvents(0, event.OOMKilled, event.OOMConstraint) == 0 {
 		askedInVain(p, n, watched)
 	}
+	logged, _ := oom.OnNode.Try(p, p.Node()) // always there
 	for _, name := range watched {
 		var hits []logs.At
-		if lerr == nil {
-			seen := tenants(n)
-			for _, at := range n.Events(signature.Kernel|signature.Kubelet|signature.Events, event.OOMKilled, event.OOMConstraint) {
-				comm := at.Value("comm") // the kernel keeps 15 bytes of a name
-				if comm == "" || comm != name[:min(len(name), 15)] || seen[at.Value("pid")] || namesake(p, name, at) {
-					continue
-				}
-				seen[at.Value("pid")] = true
+		for _, at := range logged.Of(name) {
+			if !slices.ContainsFunc(hits, func(h logs.At) bool { return h.Value("pid") == at.Value("pid") }) {
 				hits = append(hits, at)
 			}
 		}

@@ -78,8 +78,11 @@ func kernelErrors(p *analyze.Pass) error {
 		}
 		readOnly := slices.ContainsFunc(hits, func(a logs.At) bool { return a.Says(event.RemountedReadOnly) })
 		if len(needed) > 0 && d != "" {
-			i := carried(all, needed, d)
+			i := carried(all, needed, d, hits)
 			if i < 0 {
+				if onlyForPods(all, d) {
+					p.Report(onWorkloadVolume(d, hits))
+				}
 				continue // a device of others
 			}
 			if sev = report.Medium; i == 0 {
@@ -108,7 +111,7 @@ func kernelErrors(p *analyze.Pass) error {
 		ev[0].Role = report.RoleSubject
 		f := analyze.Finding{Subject: "hung tasks", Severity: report.High, Confidence: report.Probable, Evidence: ev, ObservedAt: hits[0].Time,
 			Text: msg.Sentences(msg.Sprintf("The kernel reports hung tasks (%s).", tasks(hits)), often(hits))}
-		if !slices.ContainsFunc(hits, ours) {
+		if !slices.ContainsFunc(hits, func(at logs.At) bool { return ours(at, all, needed) }) {
 			f.Severity, f.Kind, f.Defect = report.Medium, report.Risk, defect.OthersHang
 		}
 		p.Report(f)
@@ -116,10 +119,16 @@ func kernelErrors(p *analyze.Pass) error {
 	return nil
 }
 
+// journalThread matches the name of a thread that writes the file system of one device.
+var journalThread = lazyregexp.New(`^(?:jbd2/(.+)-8|xfsaild/(.{1,6}))$`)
+
 // ours reports whether a task that hangs is one of the node's own: of the control
 // plane, or a thread with which the kernel writes its file systems.
-func ours(at logs.At) bool {
+func ours(at logs.At, all, needed []mount) bool {
 	task := at.Value("task")
+	if m := journalThread.FindStringSubmatch(task); m != nil && len(needed) > 0 {
+		return carried(all, needed, m[1]+m[2], []logs.At{at}) >= 0
+	}
 	return task == "" || slices.ContainsFunc(append(staticpod.Components(), "kubelet", "containerd", "jbd2/", "xfsaild", "xfs", "kworker", "dmcrypt", "md"), func(name string) bool {
 		return strings.HasPrefix(task, name[:min(len(name), 15)])
 	})
@@ -196,43 +205,4 @@ func neededMounts(p *analyze.Pass) (all, needed []mount) {
 		}
 	}
 	return l.Items, needed
-}
-
-// carried returns which of the needed file systems a device carries, -1 if none.
-func carried(all, needed []mount, device string) int {
-	itself := func(m mount) bool { return mapped(m) == device }
-	if i := slices.IndexFunc(needed, itself); i >= 0 || slices.ContainsFunc(all, itself) {
-		return i
-	}
-	return slices.IndexFunc(needed, func(m mount) bool { return on(m, device) })
-}
-
-var plainDisk = lazyregexp.New(`^(?:[shv]d|xvd)[a-z]+\d*$|^(?:nvme\d+n|mmcblk)\d+(?:p\d+)?$`)
-
-// mapped is the kernel's name of a mapped device ("dm-3") that has a file system,
-// "" of others and if the number is not known.
-func mapped(m mount) string {
-	_, minor, ok := strings.Cut(m.DevNumber, ":")
-	if !ok || !strings.HasPrefix(m.Device, "/dev/mapper/") && !strings.HasPrefix(m.Device, "/dev/dm-") {
-		return ""
-	}
-	return "dm-" + minor
-}
-
-// on reports whether a file system can be on a device as the kernel names it: a
-// partition, or the whole disk. Anything may lie below a mapped device, an array
-// or a pool.
-func on(m mount, device string) bool {
-	name := strings.TrimPrefix(m.Device, "/dev/")
-	if !plainDisk.MatchString(name) {
-		return true
-	}
-	part, ok := strings.CutPrefix(name, device)
-	if !ok || part == "" {
-		return ok
-	}
-	if last := device[len(device)-1]; last >= '0' && last <= '9' { // nvme0n1p2
-		part, ok = strings.CutPrefix(part, "p")
-	}
-	return ok && strings.Trim(part, "0123456789") == ""
 }

@@ -15,6 +15,7 @@ import (
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/event"
+	"coldplane/internal/model/oom"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/gist"
@@ -96,12 +97,12 @@ func rootError(text string) string {
 
 // kernelKill looks for a kill of the component by the kernel near its end.
 func (j *judgement) kernelKill(e *ending) bool {
-	if j.log == nil || e.run.EndedAt().IsZero() {
+	if e.run.EndedAt().IsZero() || !oom.MayHaveEnded(e.run) {
 		return false
 	}
-	for _, at := range j.log.Events(signature.Kernel, event.OOMKilled, event.OOMConstraint) {
-		comm := at.Value("comm")
-		if comm != "" && strings.HasPrefix(j.name, comm) && at.Time.Sub(e.run.EndedAt()).Abs() < 30*time.Second {
+	kills, _ := oom.OnNode.Try(j.p, j.p.Node()) // always there
+	for _, at := range kills.Of(j.name) {
+		if at.Time.Sub(e.run.EndedAt()).Abs() < 30*time.Second {
 			e.evidence = append(e.evidence, analyze.Context(at.Ref(), at.Excerpt()))
 			return true
 		}

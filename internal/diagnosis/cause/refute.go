@@ -18,7 +18,7 @@ func (c Case) refuted(a, b *finding) bool {
 	inside := b.about(component.Endpoint) && b.Kind == report.Fault && !b.fromOutside()
 	fromItsClients := a.fromOutside() && inside
 	harmlessStep := a.is(reason.Procedure) && a.Kind == report.Risk && b.Kind != report.Risk
-	if over || apart(a, b) || fromItsClients || harmlessStep || ofAnotherKubelet(a, b) {
+	if over || apart(a, b) || fromItsClients || harmlessStep || ofAnotherKubelet(a, b) || ofAnotherDisk(a, b) {
 		return true
 	}
 	if c.aboutSameNeed(a, b) || interprets(a, b) && b.distance == observed { // two views of one fault may be dated differently
@@ -33,6 +33,12 @@ func (c Case) refuted(a, b *finding) bool {
 func ofAnotherKubelet(a, b *finding) bool {
 	own := a.says(reason.KubeletCredentialBroken) || a.is(reason.Credential) && (path.Base(a.Args.Path) == "kubelet.conf" || strings.HasPrefix(path.Base(a.Args.Path), "kubelet-client"))
 	return own && !sameNode(a, b) && (b.about(component.Kubelet) || b.says(reason.KubeletCredentialBroken))
+}
+
+// ofAnotherDisk reports errors of a device that does not hold etcd's data, which rank below high, and damage to that data.
+func ofAnotherDisk(a, b *finding) bool {
+	return a.says(reason.DiskError) && a.EndedAt == nil && !a.severity.AtLeast(report.High) &&
+		b.about(component.Etcd, component.EtcdCluster) && b.says(reason.DataCorrupt, reason.DataWriteFailed, reason.SlowDisk, reason.Panic)
 }
 
 func apart(a, b *finding) bool { return differ(a.cluster, b.cluster) }

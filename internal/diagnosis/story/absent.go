@@ -15,6 +15,7 @@ import (
 	"coldplane/internal/model/change"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/event"
+	"coldplane/internal/model/oom"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/gist"
@@ -86,16 +87,15 @@ func (t trouble) refused() *cause {
 
 // outOfMemory holds if the kernel killed the process when its trouble began.
 func (c *cluster) outOfMemory(t trouble) *cause {
-	const commLength = 15
 	text := msg.Sprintf("The kernel killed %s, because it had reached its memory limit or the node had no memory left (OOM).", t.name())
 	for _, x := range t.lives {
 		if x.run.Log != nil && x.run.Log.Result == "oom-kill" && x.ended && around(t.From, change.OnsetError, change.OnsetError).has(x.To) {
 			return &cause{Subject: t.Subject, grounds: report.GroundsMeasured, evidence: []analyze.Evidence{x.end}, text: text}
 		}
 	}
-	program := emitter(t.Component).String()
-	for _, at := range t.node.logs.Events(0, event.OOMKilled) {
-		if at.Value("comm") == program[:min(len(program), commLength)] && around(t.From, change.OnsetError, change.OnsetError).has(t.node.at(at.Time)) {
+	kills, _ := oom.OnNode.Get(c.engine.Ctx(t.node.Node)) // always there
+	for _, at := range kills.Of(emitter(t.Component).String()) {
+		if at.Says(event.OOMKilled) && around(t.From, change.OnsetError, change.OnsetError).has(t.node.at(at.Time)) {
 			return &cause{Subject: t.Subject, grounds: report.GroundsMeasured, evidence: []analyze.Evidence{at.See()}, text: text}
 		}
 	}
