@@ -312,7 +312,7 @@ func (p *Pass) Report(f Finding) {
 		out.EndedAt = new(f.EndedAt.UTC())
 	}
 	if len(out.Fix) == 0 {
-		out.Fix = []report.Step{{Text: p.rule.Doc.Fix}}
+		out.Fix = []report.Step{{Text: p.rule.Doc.Fix, Hazard: p.rule.Doc.Hazard}}
 	}
 	for i, s := range out.Fix {
 		if len(s.Text) > maxText {

@@ -77,6 +77,8 @@ type Doc struct {
 	Fix   string // what to do, in order; what must not be done first
 	Links []string
 	Since string // version that introduced the rule
+
+	Hazard report.Hazard // how Fix can destroy data
 }
 
 // A Param is a named threshold, settable with --set RULE.NAME=VALUE.

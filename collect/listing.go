@@ -40,6 +40,7 @@ func (r *run) listings(ctx context.Context, s *sink) error {
 	for _, d := range []string{"/var/lib/kubelet/pods", "/var/lib/containerd"} {
 		s.recordDir(d)
 	}
+	r.listPlans(s)
 	if backups := r.backups(ctx); len(backups) > 0 {
 		s.json(hostfacts.BackupsPath, backups)
 		any = true

@@ -108,28 +108,22 @@ func findWiring(r *nodeRoot) wiring {
 	w.sockets = add(w.sockets, "/run/containerd/containerd.sock", "/run/crio/crio.sock", "/run/cri-dockerd.sock", "/var/run/containerd/containerd.sock", "/var/run/crio/crio.sock")
 	w.audit = auditlog.Find(r, w.layout, w.manifests...)
 	etcd := false
-	for _, dir := range w.manifests {
-		names, _, _ := r.readdir(dir, 200)
-		for _, n := range names {
-			b := r.small(path.Join(dir, n))
-			if len(b) == 0 || strings.HasPrefix(n, ".") {
-				continue
+	for _, file := range r.manifestFiles(w.manifests) {
+		b := r.small(file)
+		isEtcd := strings.Contains(string(b), "--data-dir=")
+		etcd = etcd || isEtcd
+		w.addProbes(b)
+		for _, m := range flagLine.FindAllSubmatch(b, -1) {
+			w.flags[string(m[1])] = add(w.flags[string(m[1])], string(m[2]))
+			if strings.HasPrefix(string(m[2]), "/") && !redact.SecretFlag("--"+string(m[1])) {
+				w.named = add(w.named, path.Clean(string(m[2])))
 			}
-			isEtcd := strings.Contains(string(b), "--data-dir=")
-			etcd = etcd || isEtcd
-			w.addProbes(b)
-			for _, m := range flagLine.FindAllSubmatch(b, -1) {
-				w.flags[string(m[1])] = add(w.flags[string(m[1])], string(m[2]))
-				if strings.HasPrefix(string(m[2]), "/") && !redact.SecretFlag("--"+string(m[1])) {
-					w.named = add(w.named, path.Clean(string(m[2])))
-				}
-			}
-			for _, m := range pathLine.FindAllSubmatch(b, -1) {
-				p := path.Clean(string(m[1]))
-				w.named = add(w.named, p)
-				if isEtcd && strings.Count(p, "/") > 1 && !strings.Contains(p, "pki") && !strings.Contains(p, "ssl") && !strings.Contains(p, "healthz") {
-					w.dataDirs, w.mounted = add(w.dataDirs, p), add(w.mounted, p)
-				}
+		}
+		for _, m := range pathLine.FindAllSubmatch(b, -1) {
+			p := path.Clean(string(m[1]))
+			w.named = add(w.named, p)
+			if isEtcd && strings.Count(p, "/") > 1 && !strings.Contains(p, "pki") && !strings.Contains(p, "ssl") && !strings.Contains(p, "healthz") {
+				w.dataDirs, w.mounted = add(w.dataDirs, p), add(w.mounted, p)
 			}
 		}
 	}

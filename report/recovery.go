@@ -45,6 +45,20 @@ func (s Step) Script() (lines []string) {
 	return lines
 }
 
+// A Hazard is a set of ways in which advice can destroy a cluster's data.
+type Hazard uint8
+
+// The hazards.
+const (
+	RemovesMember  Hazard = 1 << iota // takes a member out of etcd's member list
+	DiscardsData                      // starts a member again without its data
+	ResetsCluster                     // makes one member a cluster of its own
+	RestoresBackup                    // replaces the data with that of a file
+	RewritesSQLite                    // changes kine's database from outside the server
+
+	ReplacesMember = RemovesMember | DiscardsData
+)
+
 // A ChangeOp is a kind of edit.
 type ChangeOp string
 

@@ -279,9 +279,13 @@ type Step struct {
 	Check       string `json:"check,omitempty"`       // a command that changes nothing
 	Expect      string `json:"expect,omitempty"`      // text that Check prints when the step has worked
 	WaitSeconds int    `json:"waitSeconds,omitempty"` // how long that may take
+	CheckWaits  bool   `json:"checkWaits,omitempty"`  // Check tries again by itself for that long
 
 	// Query is what Command asks, so that it can be written for another distribution.
 	Query Query `json:"-"`
+	// Hazard is how the step can destroy data, and Guards the hazards that it rules out for the steps after it.
+	Hazard Hazard `json:"-"`
+	Guards Hazard `json:"-"`
 	// Message is Text with its message IDs. A finished report has them in Messages instead.
 	Message msg.Text `json:"-"`
 }

@@ -18,6 +18,7 @@ import (
 	"coldplane/bundle/decode/bound"
 	"coldplane/internal/evidence/distro"
 	"coldplane/internal/evidence/layout"
+	"coldplane/internal/evidence/planfiles"
 )
 
 // A Dir is one etcd data directory on a node's host.
@@ -41,6 +42,9 @@ type Dir struct {
 // Member reports whether the directory holds member data: a backend file and
 // at least one WAL segment.
 func (d *Dir) Member() bool { return d.DB != nil && d.Segments() > 0 }
+
+// OfPlan reports a directory that a recovery plan has set aside, copied or prepared, and that etcd does not use.
+func (d *Dir) OfPlan() bool { return !d.InUse && planfiles.Of(d.Path) != "" }
 
 // Segments counts WAL segments.
 func (d *Dir) Segments() int {

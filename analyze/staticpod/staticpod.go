@@ -39,6 +39,8 @@ type Dir struct {
 	// Mirrored says that the directory is not in the input, and exported mirror pods stand in
 	// for it. Other pods may exist, and nothing is known about the files.
 	Mirrored bool
+
+	held map[string]*Pod // by component
 }
 
 // An Entry is one name in the static-pod directory.
@@ -83,7 +85,13 @@ var Manifests = &analyze.Fact[*Dir]{
 		if err == nil && len(files) == 0 { // a collector may have seen the directory and not into it
 			err = c.Node().Whole(sp.Path)
 		}
+		d := &Dir{Node: c.Node(), Path: sp.Path, From: sp.Ref}
 		if bundle.ReasonOf(err) == bundle.NotCollected {
+			if c.Node().HasDir(sp.Path) { // the plan's files show why it is empty
+				if d.held = d.heldByPlan(); len(d.held) > 0 {
+					return d, nil
+				}
+			}
 			if d := mirrored(c); d != nil {
 				return d, nil
 			}
@@ -91,7 +99,6 @@ var Manifests = &analyze.Fact[*Dir]{
 		if err != nil {
 			return nil, err
 		}
-		d := &Dir{Node: c.Node(), Path: sp.Path, From: sp.Ref}
 		for _, f := range files {
 			e := readEntry(c.Node(), f)
 			if m := (*bundle.MissingError)(nil); errors.As(e.Err, &m) && m.Reason.Flawed() && !e.Broken() {
@@ -99,6 +106,7 @@ var Manifests = &analyze.Fact[*Dir]{
 			}
 			d.Entries = append(d.Entries, e)
 		}
+		d.held = d.heldByPlan()
 		return d, nil
 	},
 }
@@ -212,9 +220,10 @@ func (d *Dir) Pods() []*Pod {
 
 // Component returns the pod of a control-plane component, or nil. Where
 // several give it, the one named most plainly counts, then the one whose file
-// has the component's own name, then the last, as for the kubelet.
+// has the component's own name, then the last, as for the kubelet. One that
+// a recovery plan has stopped for a while is still the node's: see Held.
 func (d *Dir) Component(name string) *Pod {
-	var found *Pod
+	found := d.held[name]
 	best := -1
 	for _, e := range d.Entries {
 		if e.Pod == nil {

@@ -53,7 +53,7 @@ func TestKineRootBundleAndScrubbedCopyAgree(t *testing.T) {
 	}
 	for _, in := range []string{root, bundle, scrubbed} {
 		prints(t, "etcd status "+in, "kine on SQLite", "3 live keys", "revision 300002, never compacted")
-		prints(t, "etcd top "+in, "junk (1 object, 39.1 KiB)", "/bootstrap/xxxxxxxxxxxx 3")
+		prints(t, "etcd top "+in, "junk (1 object, 117 KiB)", "/bootstrap/xxxxxxxxxxxx 3")
 		prints(t, "etcd members "+in, "kine has no members")
 		prints(t, "get pods -A -o name "+in, "pod/web")
 		prints(t, "get pods -A --deleted "+in, "shop cart 300000")

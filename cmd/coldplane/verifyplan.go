@@ -29,7 +29,10 @@ func printRollBack(ctx context.Context, e *env, g *globals, snapshot string, clu
 		return nil, usagef("give --cluster a new bundle of every control plane and etcd node", "%s", err.Error())
 	}
 	say := words.For("")
-	fmt.Fprintf(e.out, "\n# %s.\n# %s\n", visible(plan.Title), visible(say.Caution(&report.Report{Recovery: plan})))
+	fmt.Fprintf(e.out, "\n# %s.\n", visible(plan.Title))
+	for _, line := range say.Cautions(plan) {
+		fmt.Fprintf(e.out, "# %s\n", visible(line))
+	}
 	for i, s := range plan.Steps {
 		fmt.Fprintf(e.out, "\n# %d. %s\n", i+1, report.Visible(say.StepText(s), 0))
 		for _, line := range say.Script(s) {

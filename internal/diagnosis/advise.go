@@ -68,5 +68,8 @@ func (d *Diagnosis) steps(findings []report.Finding) (out []report.Step) {
 			}
 		}
 	}
+	if caution.Unguarded(out) != 0 {
+		out = caution.DatastoreOf(d.Engine, d.Platform, &findings[0]).Guard(out)
+	}
 	return look.For(d.Platform, out)
 }

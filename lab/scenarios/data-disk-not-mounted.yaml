@@ -15,6 +15,9 @@ break:
       kill_pod kube-apiserver
 wait:
   - until: api_ready
+onBoot:
+  - run: |
+      mknod /dev/vdb b $(findmnt -no MAJ:MIN /run/lab/spare | tr : ' ') && umount /run/lab/spare
 expect:
   reason: DataDirEmpty
   mentions: [/dev/vdb, not mounted]

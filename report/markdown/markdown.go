@@ -81,10 +81,8 @@ func (p *printer) brief(b *brief.Brief) {
 		return
 	}
 	p.head(p.say.T("What to do"))
-	for _, text := range append(b.Avoid, p.say.Caution(p.r)) {
-		if text != "" {
-			p.line("%s\n", prose(text))
-		}
+	for _, text := range append(b.Avoid, p.say.Cautions(p.r.Recovery)...) {
+		p.line("%s\n", prose(text))
 	}
 	p.steps(b.Steps)
 	for _, x := range p.r.LaterRecoveries {

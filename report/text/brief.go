@@ -134,7 +134,7 @@ func (p *printer) advice(steps []report.Step, avoid []string, print func(steps [
 		return
 	}
 	p.head(p.say.T("What to do"))
-	if caution := p.say.Caution(p.r); caution != "" {
+	for _, caution := range p.say.Cautions(p.r.Recovery) {
 		p.para(2, "  ", caution)
 	}
 	for _, text := range avoid {
@@ -151,7 +151,7 @@ func (p *printer) laterPlans(steps bool) {
 			p.para(2, "  ", x.Title+".")
 			p.steps(x.Steps, 2)
 		} else {
-			p.para(2, "  ", x.Title+". "+p.say.T("The steps are in -o wide."))
+			p.para(2, "  ", x.Title+". "+p.say.T("The steps are in -o checklist."))
 		}
 	}
 }

@@ -31,7 +31,7 @@ func (p *printer) compactSteps(steps []report.Step, indent int) {
 		outline[i].Diff, outline[i].Command, outline[i].Check = "", "", ""
 	}
 	p.steps(outline, indent)
-	p.para(indent, safe(strings.Repeat(" ", indent)), p.say.T("This is the outline. For the commands and checks, run the same analysis with -o wide."))
+	p.para(indent, safe(strings.Repeat(" ", indent)), p.say.T("This is the outline. For the commands and checks, run the same analysis with -o checklist."))
 }
 
 // comment matches a # at the start of a word, where the shell may begin a comment.

@@ -2,22 +2,10 @@ package text
 
 import (
 	"fmt"
-	"io"
 	"strings"
 
-	"coldplane/report"
 	"coldplane/report/internal/brief"
 )
-
-// Checklist writes the upgrade plan alone, and the usual report if there is no target.
-func Checklist(w io.Writer, r *report.Report, o report.Options) error {
-	if r.Plan == nil {
-		return Write(w, r, o)
-	}
-	p := newPrinter(w, r, o)
-	p.plan()
-	return p.w.Flush()
-}
 
 // plan prints the checklist of a pre-upgrade audit.
 func (p *printer) plan() {

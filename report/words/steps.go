@@ -1,6 +1,10 @@
 package words
 
-import "coldplane/report"
+import (
+	"strings"
+
+	"coldplane/report"
+)
 
 // StepText is the text of a step, with the node that it is done on.
 func (w *Words) StepText(s report.Step) string {
@@ -13,6 +17,10 @@ func (w *Words) StepText(s report.Step) string {
 // Expected says what the check of a step has to print.
 func (w *Words) Expected(s report.Step) string {
 	switch {
+	case s.CheckWaits && s.WaitSeconds >= 120:
+		return w.T("Check that this prints %q. It waits up to %d minutes:", s.Expect, s.WaitSeconds/60)
+	case s.CheckWaits:
+		return w.T("Check that this prints %q. It waits up to %d seconds:", s.Expect, s.WaitSeconds)
 	case s.WaitSeconds >= 120:
 		return w.T("Wait up to %d minutes until this prints %q:", s.WaitSeconds/60, s.Expect)
 	case s.WaitSeconds > 0:
@@ -22,15 +30,22 @@ func (w *Words) Expected(s report.Step) string {
 }
 
 // Caution is what to know before running a report's recovery plan, "" without one.
-func (w *Words) Caution(r *report.Report) string {
-	if r.Recovery == nil {
-		return ""
+func (w *Words) Caution(r *report.Report) string { return strings.Join(w.Cautions(r.Recovery), " ") }
+
+// Cautions is what to know before running a plan, which may be nil. Each needs a line of its own.
+func (w *Words) Cautions(plan *report.Recovery) (lines []string) {
+	switch {
+	case plan == nil:
+		return nil
+	case len(plan.Steps) == 1:
+		lines = []string{w.T("Run this as root.")}
+	default:
+		lines = []string{w.T("Run the steps as root, in one shell per node. Stop if a command or a check fails.")}
 	}
-	s := w.T("Run the steps as root, in one shell per node. Stop if a command or a check fails.")
-	if r.Recovery.Loses != "" {
-		s += " " + w.T("Warning: %s", r.Recovery.Loses)
+	if plan.Loses != "" {
+		lines = append(lines, w.T("Warning: %s", plan.Loses))
 	}
-	return s
+	return lines
 }
 
 // Script is a step as plain lines, for formats without a layout of their own.

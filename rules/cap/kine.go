@@ -34,13 +34,12 @@ func eachKine(check func(*analyze.Pass, *kinedb.DB)) func(*analyze.Pass) error {
 	}
 }
 
-// offline wraps steps that need the database to themselves.
+// offline wraps steps that need the database to themselves. Their hazard gets them the step that stops the server and copies its files.
 func offline(steps ...report.Step) []report.Step {
-	first := []report.Step{
-		{Text: "Stop the server (k3s or k0scontroller). Running pods are not affected."},
-		{Text: "Copy the database and its -wal file to another disk. Do not delete the -wal file: it holds the newest writes."},
+	for i := range steps {
+		steps[i].Hazard = report.RewritesSQLite
 	}
-	return append(append(first, steps...), report.Step{Text: "Start the server again."})
+	return append(steps, report.Step{Text: "Start the server again."})
 }
 
 func vacuum(d *kinedb.DB) report.Step {

@@ -27,8 +27,9 @@ var _ = Rules.Add(&analyze.Rule{
 			"manifest change or upgrade, and sometimes after a crash. Until then everything appears to work.",
 		Fix: "Do not restart etcd. Save a snapshot from the running member, and copy it off the node. Then correct the mount, and restore the snapshot into the " +
 			"directory on the host.",
-		Links: []string{"https://etcd.io/docs/latest/op-guide/recovery/", "https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/"},
-		Since: "v0.1",
+		Links:  []string{"https://etcd.io/docs/latest/op-guide/recovery/", "https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/"},
+		Hazard: report.ReplacesMember | report.RestoresBackup,
+		Since:  "v0.1",
 	},
 	Needs: []analyze.Need{staticpod.Manifests},
 	Run:   dataOutside,

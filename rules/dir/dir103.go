@@ -19,6 +19,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/procedure"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -36,8 +37,9 @@ var _ = Rules.Add(&analyze.Rule{
 			"system or a changed path.",
 		Fix: "Stop etcd on this node. Look for the real data directory on an unmounted disk or under another path, and point etcd at it. Only if there is none, " +
 			"replace the member or restore a snapshot.",
-		Links: []string{"https://etcd.io/docs/latest/op-guide/recovery/"},
-		Since: "v0.1",
+		Links:  []string{"https://etcd.io/docs/latest/op-guide/recovery/"},
+		Hazard: report.ReplacesMember | report.RestoresBackup,
+		Since:  "v0.1",
 	},
 	Params: []analyze.Param{
 		{Name: "join", Default: 2, Unit: "minutes", Source: "kubeadm waits this long for a learner to be promoted"},
@@ -47,7 +49,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Needs:    []analyze.Need{staticpod.Manifests},
 	Wants:    []analyze.Need{etcddir.OnNode, etcdwal.OnNode, etcddb.OnNode, provenance.OfNode, host.Listings, logs.OnNode, objects.LastWrites},
-	Uses:     []analyze.Need{etcddb.Restorables, quorum.Joined, host.Mounts, pki.Files},
+	Uses:     []analyze.Need{etcddb.Restorables, quorum.Joined, host.Mounts, pki.Files, procedure.OpenPlan, objects.OnNode},
 	Run:      emptyDataDir,
 	Fallback: said.Doubted(),
 })
@@ -57,6 +59,9 @@ func emptyDataDir(p *analyze.Pass) error {
 	pod := m.Component(staticpod.Etcd)
 	if pod == nil {
 		return noEtcd(p, m)
+	}
+	if movedByPlan(p) {
+		return p.NotApplicable("a recovery plan has set the data aside")
 	}
 	var d *etcddir.Dir
 	ds, err := etcddir.OnNode.Try(p, p.Node())
@@ -133,6 +138,12 @@ func emptyDataDir(p *analyze.Pass) error {
 		Defect:   defect.DataDirEmpty{Dir: d.Path},
 	}, ds))
 	return nil
+}
+
+// movedByPlan reports that a recovery plan has set the node's data aside, and has not started etcd since.
+func movedByPlan(p *analyze.Pass) bool {
+	open, _ := procedure.OpenPlan.Try(p, nil) // always there
+	return open[p.Node()].HoldsEtcd() && open[p.Node()].Aside != ""
 }
 
 func existedBefore(proof msg.Text) msg.Text {

@@ -30,13 +30,33 @@ type founding struct {
 	rev           int64 // of the store it opened; an empty one has 1
 }
 
-// foundedAt returns the newest start of etcd on the node if it was a founding.
+// foundedAt returns the founding whose data the node's etcd still uses, or nil.
 // A restored directory has a log, and so had one that was only moved.
-func foundedAt(l *logs.Node) *founding {
+func foundedAt(p *analyze.Pass, l *logs.Node) *founding {
+	founds := func(start logs.At) bool { return start.Value("member-initialized") == "false" }
 	start, ok := l.LastEvent(signature.Etcd, event.Starting)
-	if !ok || start.Value("member-initialized") != "false" {
-		return nil
+	if ok && founds(start) {
+		return foundingOf(l, start)
 	}
+	for _, start := range slices.Backward(l.Events(signature.Etcd, event.Starting)) {
+		if founds(start) && start.Value("initial-cluster-state") != "existing" && clusterIsYounger(p, start.Time) {
+			return foundingOf(l, start)
+		}
+	}
+	return nil
+}
+
+// clusterIsYounger reports that the data in use has nothing from before a time. An API server creates kube-system in an empty etcd.
+func clusterIsYounger(p *analyze.Pass, than time.Time) bool {
+	set, err := objects.OnNode.Try(p, p.Node())
+	if err != nil || than.IsZero() {
+		return false
+	}
+	ns, err := set.Namespace("kube-system")
+	return err == nil && !ns.Value.CreationTimestamp.Time.Before(than.Truncate(time.Second))
+}
+
+func foundingOf(l *logs.Node, start logs.At) *founding {
 	for _, o := range l.Events(signature.Etcd, event.StoreOpened) {
 		if o.Stream != start.Stream || o.Line < start.Line {
 			continue
@@ -55,7 +75,7 @@ func startedWithout(p *analyze.Pass, pod *staticpod.Pod, ds etcddir.Dirs, d *etc
 	if err != nil {
 		return nil
 	}
-	s := foundedAt(l)
+	s := foundedAt(p, l)
 	if s == nil {
 		return nil
 	}
@@ -167,7 +187,9 @@ func hadData(p *analyze.Pass, l *logs.Node, s *founding, ds etcddir.Dirs, d *etc
 			return msg.Sprintf("at %s etcd opened a database at revision %s", o.Time.UTC().Format(stamp), rev), []analyze.Evidence{analyze.Expect(o.Ref(), o.Excerpt())}
 		}
 	}
-	others := slices.DeleteFunc(slices.Clone(ds), func(o *etcddir.Dir) bool { return o != d && copied(p, s, o) })
+	others := slices.DeleteFunc(slices.Clone(ds), func(o *etcddir.Dir) bool {
+		return o != d && (copied(p, s, o) || o.OfPlan() && o.Newest().After(s.start.Time))
+	})
 	if what, e := elsewhere(others, d); what != "" {
 		return what, e
 	}

@@ -75,6 +75,8 @@ func other(p *analyze.Pass, pod *staticpod.Pod, used, d *etcddir.Dir, dbs etcddb
 	text := msg.Sprintf("%s is an unused etcd data directory. It holds another copy of etcd's data (%s), while etcd uses %s.", d.Path, about(p, d, its), used.Path)
 	unused := defect.UnusedData{Dir: d.Path, Used: used.Path}
 	switch {
+	case d.OfPlan():
+		text = msg.Sprintf("%s is left from a recovery plan. etcd uses %s.", d.Path, used.Path)
 	case its.Unserved():
 		sev = report.Medium
 		text = msg.Sprintf("A snapshot was restored into %s, but etcd does not use it. The manifest mounts %s (%s) instead of the restored data (%s).", d.Path, used.Path, about(p, used, mine), about(p, d, its))
@@ -91,14 +93,18 @@ func other(p *analyze.Pass, pod *staticpod.Pod, used, d *etcddir.Dir, dbs etcddb
 	}
 	flag, _ := pod.Setting("data-dir")
 	mount := pod.Resolve(pod.Main(), flag.Value)
-	evidence := []analyze.Evidence{analyze.See(d.DB.Ref(), about(p, d, its).String()), analyze.Expect(mount.VolumeRef, "hostPath: "+mount.HostPath)}
+	evidence := []analyze.Evidence{analyze.See(d.DB.Ref(), about(p, d, its).String())}
+	if !mount.VolumeRef.IsZero() { // RKE2 names the directory in etcd's configuration file
+		evidence = append(evidence, analyze.Expect(mount.VolumeRef, "hostPath: "+mount.HostPath))
+	}
 	if used.DB != nil {
 		evidence = append(evidence, analyze.Context(used.DB.Ref(), about(p, used, mine).String()))
 	}
-	p.Report(analyze.Finding{
-		Subject: "etcd data directory " + d.Path, Severity: sev, Text: text, Evidence: evidence,
-		Defect: unused,
-	})
+	f := analyze.Finding{Subject: "etcd data directory " + d.Path, Severity: sev, Text: text, Evidence: evidence, Defect: unused}
+	if d.OfPlan() {
+		f.Defect = defect.LeftByPlan
+	}
+	p.Report(f)
 }
 
 // later returns the last writes of the directory in use and of another one,

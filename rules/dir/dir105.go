@@ -20,6 +20,7 @@ import (
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/event"
 	"coldplane/internal/model/health"
+	"coldplane/internal/model/procedure"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -38,8 +39,9 @@ var _ = Rules.Add(&analyze.Rule{
 		Fix: "Copy the whole data directory to another machine first. Do not delete or edit the write-ahead log or the .snap files. If the other members have " +
 			"quorum, replace this member. If no member has usable data, restore a snapshot. If none is newer than the data, make one with coldplane rescue. " +
 			"Delete leftover files only when etcd does not use them.",
-		Links: []string{"https://etcd.io/docs/v3.6/learning/persistent-storage-files/", "https://etcd.io/docs/v3.6/op-guide/recovery/"},
-		Since: "v0.1",
+		Links:  []string{"https://etcd.io/docs/v3.6/learning/persistent-storage-files/", "https://etcd.io/docs/v3.6/op-guide/recovery/"},
+		Hazard: report.ReplacesMember | report.RestoresBackup,
+		Since:  "v0.1",
 	},
 	Params: []analyze.Param{
 		{Name: "temp", Default: 100 << 20, Unit: "bytes", Source: "temporary files below this are left by any interrupted transfer"},
@@ -48,6 +50,7 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "backups", Default: 1 << 30, Unit: "bytes", Source: "kubeadm keeps copies of the cluster's data unencrypted under /etc/kubernetes/tmp"},
 	},
 	Wants: []analyze.Need{staticpod.Manifests, etcddir.OnNode, etcdwal.OnNode, etcddb.OnNode, logs.OnNode, host.Listings, quorum.Joined, opinion.OnNode},
+	Uses:  []analyze.Need{procedure.OpenPlan},
 	Run:   damagedDir,
 })
 
@@ -77,7 +80,7 @@ func damagedDir(p *analyze.Pass) error {
 	if in.listings(looked) {
 		looked = true
 	}
-	if in.logs() {
+	if !movedByPlan(p) && in.logs() {
 		looked = true
 	}
 	twoLogs(in)
@@ -165,10 +168,16 @@ func (in *inspection) keepDatabase(f *analyze.Finding, db *etcddb.DB) {
 
 // dir judges one data directory.
 func (in *inspection) dir(d *etcdwal.Dir, db *etcddb.DB, unused bool) {
+	before := len(in.found)
 	in.database(d, db, unused)
 	in.wal(d, db, unused)
 	in.snaps(d, db, unused)
 	in.leftovers(d)
+	for i := before; d.OfPlan() && i < len(in.found); i++ { // its damage is what the plan was for
+		f := &in.found[i]
+		f.Severity, f.Reason, f.Defect = report.Info, reason.LeftoverFiles, defect.LeftByPlan
+		f.Text = msg.Sentences(msg.Sprintf("A recovery plan has set %s aside.", d.Path), f.Text)
+	}
 }
 
 // locked reports an etcd that waits for its database, where the manifests show no

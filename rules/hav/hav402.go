@@ -25,8 +25,9 @@ var _ = Rules.Add(&analyze.Rule{
 			"left behind when its machine was removed, and it still counts toward quorum.",
 		Fix: "Check that the other members are healthy and have quorum without this one. If a node joined only halfway, archive its etcd data, reset it and join it again. " +
 			"Remove a leftover member by its ID (etcdctl member remove).",
-		Links: []string{"https://github.com/kubernetes/kubeadm/issues/3269"},
-		Since: "v0.1",
+		Links:  []string{"https://github.com/kubernetes/kubeadm/issues/3269"},
+		Hazard: report.ReplacesMember,
+		Since:  "v0.1",
 	},
 	Needs: []analyze.Need{quorum.Joined},
 	Wants: []analyze.Need{quorum.Nodes, running.Nodes, running.Config, staticpod.Manifests},

@@ -37,8 +37,9 @@ var _ = Rules.Add(&analyze.Rule{
 		Why:   "etcd exits as soon as its file system becomes read-only. Before that, I/O errors can corrupt data unnoticed. Tasks that hang in the kernel for minutes indicate an unresponsive disk or network mount.",
 		Fix: "Copy etcd's data directory to another disk first. Then remove the member, replace the disk and join the node again with an empty data directory. " +
 			"Do not repair the file system while etcd uses it.",
-		Links: []string{"https://etcd.io/docs/v3.6/op-guide/failures/"},
-		Since: "v0.1",
+		Links:  []string{"https://etcd.io/docs/v3.6/op-guide/failures/"},
+		Hazard: report.ReplacesMember,
+		Since:  "v0.1",
 	},
 	Params: []analyze.Param{{Name: "hung", Default: 1, Unit: "tasks"}},
 	Needs:  []analyze.Need{logs.OnNode},

@@ -32,9 +32,10 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "The hostname changed after the control plane was set up",
 		Why: "The kubelet registers under the hostname. After a rename, its client certificate is for another node, so it cannot update the old Node object. " +
 			"etcd may also not find its own name in --initial-cluster.",
-		Fix:   "Restore the old hostname and restart the kubelet. Alternatively, remove the node and join it again under the new name.",
-		Links: []string{"https://kubernetes.io/docs/concepts/architecture/nodes/#node-name-uniqueness"},
-		Since: "v0.1",
+		Fix:    "Restore the old hostname and restart the kubelet. Alternatively, remove the node and join it again under the new name.",
+		Links:  []string{"https://kubernetes.io/docs/concepts/architecture/nodes/#node-name-uniqueness"},
+		Hazard: report.RemovesMember,
+		Since:  "v0.1",
 	},
 	Wants: []analyze.Need{host.Hostname, staticpod.Manifests, kubelet.CommandLine, pki.Files, logs.OnNode},
 	Uses:  []analyze.Need{quorum.Nodes},

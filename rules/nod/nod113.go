@@ -31,8 +31,9 @@ var _ = Rules.Add(&analyze.Rule{
 			"in certificates, kubeconfigs, the etcd member list and kubeadm-config. kubeadm does not support changing it.",
 		Fix: "Restore the node's old address. If that is impossible and other control-plane nodes have quorum, remove this one and join it again. " +
 			"On a single node, change the address in the etcd peer URL, component flags, certificates, kubeconfigs and cluster configuration.",
-		Links: []string{"https://github.com/kubernetes/kubeadm/issues/338"},
-		Since: "v0.1",
+		Links:  []string{"https://github.com/kubernetes/kubeadm/issues/338"},
+		Hazard: report.RemovesMember,
+		Since:  "v0.1",
 	},
 	Wants:    []analyze.Need{staticpod.Manifests, host.Interfaces, vip.Addresses, logs.OnNode, quorum.Configured, quorum.Joined},
 	Run:      addressGone,

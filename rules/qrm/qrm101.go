@@ -27,8 +27,9 @@ var _ = Rules.Add(&analyze.Rule{
 			"If no data was collected from a member, its state is unknown, and the finding covers both possibilities.",
 		Fix: "Bring the machines of the lost members back if you can. If a majority is permanently lost, back up the surviving member with the highest raft index. " +
 			"Restore it as a single member, then join the others again. With an even number of voting members, add or remove one.",
-		Links: []string{"https://etcd.io/docs/v3.6/faq/", "https://etcd.io/docs/v3.6/op-guide/failures/"},
-		Since: "v0.1",
+		Links:  []string{"https://etcd.io/docs/v3.6/faq/", "https://etcd.io/docs/v3.6/op-guide/failures/"},
+		Hazard: report.ResetsCluster,
+		Since:  "v0.1",
 	},
 	Wants:    []analyze.Need{quorum.Joined, logs.OnNode, etcdctl.OnNode},
 	Run:      quorumState,

@@ -31,9 +31,10 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "etcd has a stale member that no longer exists or was removed",
 		Why: "If a machine is wiped or deleted without `etcdctl member remove`, its member still counts toward quorum, and every join fails the etcd health check. " +
 			"etcd does not allow two members at one peer address, so a second entry at an address is stale. Such entries can reappear in etcd 3.5.0, and in 3.6 after an upgrade.",
-		Fix:   "Remove the stale member by its ID while the others have quorum. Do this before you add a member. Then join the machine again.",
-		Links: []string{"https://github.com/kubernetes/kubernetes/issues/81071", "https://github.com/etcd-io/etcd/issues/13196", "https://etcd.io/docs/v3.6/faq/"},
-		Since: "v0.1",
+		Fix:    "Remove the stale member by its ID while the others have quorum. Do this before you add a member. Then join the machine again.",
+		Links:  []string{"https://github.com/kubernetes/kubernetes/issues/81071", "https://github.com/etcd-io/etcd/issues/13196", "https://etcd.io/docs/v3.6/faq/"},
+		Hazard: report.RemovesMember,
+		Since:  "v0.1",
 	},
 	Wants:    []analyze.Need{quorum.Joined, logs.OnNode, quorum.Nodes, kubeadm.Cluster},
 	Uses:     []analyze.Need{procedure.Unfinished},

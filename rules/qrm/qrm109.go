@@ -26,8 +26,9 @@ var _ = Rules.Add(&analyze.Rule{
 			"etcd cannot repair this by itself. Known causes are a crash of etcd 3.5.0 to 3.5.2, a damaged disk and mixed-up data directories.",
 		Fix: "Save a snapshot of every member first. Find the member that differs from the majority at a common revision. Remove it and join it again with an empty data directory. " +
 			"Without a majority, restore the newest consistent copy on all members. Then upgrade etcd if its version is affected.",
-		Links: []string{"https://etcd.io/docs/v3.6/op-guide/data_corruption/", "https://github.com/etcd-io/etcd/issues/13766"},
-		Since: "v0.1",
+		Links:  []string{"https://etcd.io/docs/v3.6/op-guide/data_corruption/", "https://github.com/etcd-io/etcd/issues/13766"},
+		Hazard: report.ReplacesMember | report.RestoresBackup,
+		Since:  "v0.1",
 	},
 	Params: []analyze.Param{{Name: "revisions", Default: 2, Unit: "revisions", Source: "a status read during a write may differ by one revision"}},
 	Wants:  []analyze.Need{etcdctl.OnNode, quorum.Compared, quorum.Joined},

@@ -33,8 +33,9 @@ var _ = Rules.Add(&analyze.Rule{
 		Fix: "Save a snapshot of every member first. Find the member whose hash differs from the majority at a common revision. " +
 			"Remove it and join it again with an empty data directory. Without a majority, restore one chosen copy on all members. " +
 			"Do not disarm the alarm before the member is rebuilt.",
-		Links: []string{"https://etcd.io/docs/v3.6/op-guide/data_corruption/"},
-		Since: "v0.1",
+		Links:  []string{"https://etcd.io/docs/v3.6/op-guide/data_corruption/"},
+		Hazard: report.ReplacesMember | report.RestoresBackup,
+		Since:  "v0.1",
 	},
 	Wants:    []analyze.Need{etcddb.OnNode, etcdctl.OnNode, logs.OnNode, quorum.Compared, objects.OnNode},
 	Uses:     []analyze.Need{health.OnNode, quorum.Joined},

@@ -33,8 +33,9 @@ var _ = Rules.Add(&analyze.Rule{
 			"A much larger file only means that the member was not defragmented with the others.",
 		Fix: "Check the disk and network of the lagging member. If it never catches up, remove it and join it again with an empty data directory. " +
 			"Defragment a member whose file is much larger, one member at a time and the leader last.",
-		Links: []string{"https://etcd.io/docs/v3.6/op-guide/maintenance/"},
-		Since: "v0.1",
+		Links:  []string{"https://etcd.io/docs/v3.6/op-guide/maintenance/"},
+		Hazard: report.ReplacesMember,
+		Since:  "v0.1",
 	},
 	Params: []analyze.Param{
 		{Name: "lag", Default: 10000, Unit: "entries", Source: "--snapshot-count of etcd 3.6 and kubeadm, beyond which a follower needs a full snapshot"},

@@ -30,8 +30,9 @@ var _ = Rules.Add(&analyze.Rule{
 			"A member that was not wiped keeps connecting with the old cluster ID. A data directory that is copied between nodes creates two servers with the same member ID.",
 		Fix: "Save a snapshot of every part first. Choose the part to keep by its newest writes and revision. " +
 			"Stop etcd on the other nodes, archive their data directories and join them again. Alternatively, restore one snapshot on all nodes with the full --initial-cluster.",
-		Links: []string{"https://github.com/kubernetes/kubeadm/issues/2641", "https://etcd.io/docs/v3.6/op-guide/recovery/"},
-		Since: "v0.1",
+		Links:  []string{"https://github.com/kubernetes/kubeadm/issues/2641", "https://etcd.io/docs/v3.6/op-guide/recovery/"},
+		Hazard: report.ReplacesMember | report.RestoresBackup,
+		Since:  "v0.1",
 	},
 	Wants: []analyze.Need{etcdwal.OnNode, etcdctl.OnNode, logs.OnNode, staticpod.Manifests, quorum.Joined},
 	Run:   differentClusters,

@@ -28,8 +28,9 @@ var _ = Rules.Add(&analyze.Rule{
 			"No file is damaged, but the member can never catch up. If a majority of members lacks those entries, committed data is lost.",
 		Fix: "Remove this member and archive its data directory. Join it again with an empty one. Never restore one member from an old file copy, and never edit the log. " +
 			"Do not restore the whole cluster for one member.",
-		Links: []string{"https://github.com/etcd-io/etcd/issues/13509", "https://github.com/etcd-io/etcd/issues/15699"},
-		Since: "v0.1",
+		Links:  []string{"https://github.com/etcd-io/etcd/issues/13509", "https://github.com/etcd-io/etcd/issues/15699"},
+		Hazard: report.ReplacesMember,
+		Since:  "v0.1",
 	},
 	Wants: []analyze.Need{etcdwal.OnNode, logs.OnNode, quorum.Joined},
 	Run:   logBehind,

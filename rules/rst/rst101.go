@@ -36,8 +36,9 @@ var _ = Rules.Add(&analyze.Rule{
 			"http://localhost:2380. The member works alone, but other members cannot reach it, so they cannot join or stay in the cluster.",
 		Fix: "On a single control plane node, check that the member is not a learner. Then set its peer URL with etcdctl member update. " +
 			"With several nodes, join the member again if the others have quorum. Otherwise restore again on every node, with its name and the full member list.",
-		Links: []string{"https://etcd.io/docs/v3.6/op-guide/recovery/"},
-		Since: "v0.1",
+		Links:  []string{"https://etcd.io/docs/v3.6/op-guide/recovery/"},
+		Hazard: report.ReplacesMember | report.RestoresBackup,
+		Since:  "v0.1",
 	},
 	Wants:    []analyze.Need{etcddb.OnNode, etcdctl.OnNode, staticpod.Manifests, objects.Cluster, running.Config, logs.OnNode, quorum.Joined},
 	Run:      defaultIdentity,

@@ -21,7 +21,7 @@ func staleCopy(p *analyze.Pass) bool {
 		return false
 	}
 	for _, old := range dirs {
-		if old == live || old.Log == nil || old.UsedBy != "" {
+		if old == live || old.Log == nil || old.UsedBy != "" || old.OfPlan() {
 			continue
 		}
 		if shared, ok := forkedAt(old.Log, live.Log); ok {

@@ -94,6 +94,9 @@ func (r signed) line(conditions []Condition) (Line, error) {
 		if a.Look != "" {
 			step = look.At(msg.Plain(a.Text), report.Query{Verb: a.Look, Arg: a.At})
 		}
+		if step.Hazard = hazards[a.Hazard]; step.Hazard == 0 && a.Hazard != "" {
+			return l, fmt.Errorf("signature %s names the unknown hazard %q", r.signature, a.Hazard)
+		}
 		l.Fix = append(l.Fix, step)
 	}
 	if name := r.Unless + r.Sure; name != "" {
@@ -139,3 +142,7 @@ func first(rule, set string, s *signature.Signature, wanted func(*Line) bool) (l
 	}
 	return l, false
 }
+
+// hazards are the values of signature.Advice.Hazard.
+var hazards = map[string]report.Hazard{"remove-member": report.RemovesMember, "replace-member": report.ReplacesMember, "reset": report.ResetsCluster,
+	"restore": report.RestoresBackup, "replace-or-restore": report.ReplacesMember | report.RestoresBackup}

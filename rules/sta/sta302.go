@@ -73,6 +73,9 @@ func containerDead(p *analyze.Pass) error {
 		}
 		run, ok := s.Latest()
 		seen = seen || ok && slices.Contains(staticpod.Components(), string(s.Component)) && (run.Container != nil || !run.Log.Stream.Open)
+		if manifests, err := staticpod.Manifests.Try(p, p.Node()); err == nil && manifests.Held(string(s.Component)) { // PRO104
+			continue
+		}
 		j := judgement{p: p, node: h, status: s, name: nameOf(s.Component, run.Log), who: whoIs(s.Component, run.Log), log: log}
 		j.judge()
 	}

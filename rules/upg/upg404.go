@@ -53,12 +53,13 @@ func betweenVersions(p *analyze.Pass, n *bundle.Node, d *etcddb.DB) {
 		return
 	}
 	at := analyze.See(d.AtKey("cluster/clusterVersion", 0), "clusterVersion: "+d.Store.Meta.ClusterVersion)
-	say := func(subject string, text, step msg.Text, ev ...analyze.Evidence) {
-		p.Report(analyze.Finding{Node: n, Subject: subject, Kind: report.Fault, Severity: report.High, Text: text, Evidence: ev, Fix: steps(look.Etcdctl(step, look.EndpointStatus))})
+	say := func(subject string, text msg.Text, fix []report.Step, ev ...analyze.Evidence) {
+		p.Report(analyze.Finding{Node: n, Subject: subject, Kind: report.Fault, Severity: report.High, Text: text, Evidence: ev, Fix: fix})
 	}
+	status := func(text msg.Text) report.Step { return look.Etcdctl(text, look.EndpointStatus) }
 	if s, ok := releases.Parse(d.Store.Meta.StorageVersion); ok && s.Minor != cluster.Minor {
 		say("etcd storage version", msg.Sprintf("etcd has cluster version 3.%d but storage version 3.%d. The version change did not finish.", cluster.Minor, s.Minor),
-			msg.Text("Check that every member is healthy. Read the etcd log to find out why the change does not finish."),
+			steps(status(msg.Text("Check that every member is healthy. Read the etcd log to find out why the change does not finish."))),
 			analyze.See(d.AtKey("meta/storageVersion", 0), "storageVersion: "+d.Store.Meta.StorageVersion), analyze.Expect(at.Ref, at.Excerpt))
 	}
 	if d.Saved() {
@@ -66,19 +67,19 @@ func betweenVersions(p *analyze.Pass, n *bundle.Node, d *etcddb.DB) {
 	}
 	if r, err := running.OnNode.Try(p, n); err == nil {
 		if v := r.Of(staticpod.Etcd); v != nil && v.Major == 3 && v.Minor < cluster.Minor {
-			then, still := msg.Text("It does not start."), msg.Text("")
+			then := msg.Text("It does not start.")
+			fix := steps(status(msg.Sprintf("Run etcd 3.%d on this node again. To downgrade, first enable the downgrade on the newer version.", cluster.Minor)))
 			if v.Minor < 6 && cluster.Minor > 6 { // 3.7 cannot read requests of the v2 API
 				then = msg.Text("It does not start, or it writes entries that crash the newer members.")
-				still = msg.Text("If members still exit with \"unmarshal should never fail\", back up every data directory and restore a copy of member/snap/db on all nodes (--skip-hash-check).")
+				fix = append(fix, look.Destroys(report.RestoresBackup, look.Do("If members still exit with \"unmarshal should never fail\", back up every data directory and restore a copy of member/snap/db on all nodes (--skip-hash-check).")))
 			}
-			say("etcd version", msg.Sentences(msg.Sprintf("etcd %s is older than the cluster version 3.%d.", v.Version, cluster.Minor), then),
-				msg.Sentences(msg.Sprintf("Run etcd 3.%d on this node again. To downgrade, first enable the downgrade on the newer version.", cluster.Minor), still),
+			say("etcd version", msg.Sentences(msg.Sprintf("etcd %s is older than the cluster version 3.%d.", v.Version, cluster.Minor), then), fix,
 				analyze.See(v.Ref, "etcd "+v.Text), analyze.Expect(at.Ref, at.Excerpt))
 		}
 	}
 	if start, lowest, ok := newestStart(p, len(d.Store.Members)); ok && lowest.Minor > cluster.Minor && writtenAfter(p, start.Time.Add(time.Duration(p.Param("settle"))*time.Second)) {
 		say("etcd cluster version", msg.Sprintf("Every member runs etcd 3.%d or later, but the cluster version is still 3.%d. One member does not report its version to the others.", lowest.Minor, cluster.Minor),
-			msg.Text("Find the member that does not respond, and repair or remove it."), at, analyze.Expect(start.Ref(), start.Excerpt()))
+			steps(look.Destroys(report.RemovesMember, status(msg.Text("Find the member that does not respond, and repair or remove it.")))), at, analyze.Expect(start.Ref(), start.Excerpt()))
 	}
 }
 

@@ -45,4 +45,5 @@ type Report struct {
 type Advice struct {
 	Text     string
 	Look, At string
+	Hazard   string // how it can destroy data: remove-member, replace-member, reset, restore or replace-or-restore
 }

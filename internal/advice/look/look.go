@@ -48,6 +48,12 @@ func With(text msg.Text, s report.Step) report.Step {
 	return s
 }
 
+// Destroys marks a step that can destroy data. Package caution puts a proof before it.
+func Destroys(h report.Hazard, s report.Step) report.Step {
+	s.Hazard = h
+	return s
+}
+
 // Logs shows the end of a component's log.
 func Logs(text msg.Text, c report.ComponentName) report.Step { return step(text, logs, string(c)) }
 
@@ -66,12 +72,11 @@ func Host(text msg.Text, command string) report.Step { return step(text, host, c
 
 // CopyData copies the files of an etcd member to a path in a new directory that only root can read.
 // It fails rather than replace an earlier copy. walDir is "" unless the log is kept apart.
+// The log comes last, so that it holds all that etcd writes while the database is copied.
 func CopyData(text msg.Text, dataDir, walDir, to string) report.Step {
-	command := "mkdir -m 700 " + shell.Quote(path.Dir(to)) + " &&\ncp -a " + shell.Quote(path.Join(dataDir, "member")) + " " + shell.Quote(to)
-	if walDir != "" {
-		command += " &&\ncp -aT " + shell.Quote(walDir) + " " + shell.Quote(path.Join(to, "wal"))
-	}
-	return Host(text, command)
+	return Host(text, strings.Join([]string{"mkdir -m 700 " + shell.Quote(path.Dir(to)) + " " + shell.Quote(to),
+		"cp -aT " + shell.Quote(path.Join(dataDir, "member/snap")) + " " + shell.Quote(path.Join(to, "snap")),
+		"cp -aT " + shell.Quote(cmp.Or(walDir, path.Join(dataDir, "member/wal"))) + " " + shell.Quote(path.Join(to, "wal"))}, " &&\n"))
 }
 
 // Kubeadm is a step that makes sense only where kubeadm is in use, and is left out elsewhere.
@@ -96,7 +101,7 @@ func For(p shell.Platform, steps []report.Step) []report.Step {
 		if q.Verb == kubeadm && !p.Kubeadm {
 			continue
 		}
-		if s.Query = (report.Query{}); q.Verb != "" {
+		if s.Query, s.Hazard, s.Guards = (report.Query{}), 0, 0; q.Verb != "" {
 			s.Command = command(p, q)
 		}
 		if q.Verb == host && p.Is(distro.Talos) {

@@ -136,6 +136,13 @@ type (
 		node   *node
 		backup backup
 	}
+	// useStaged is restore for a directory into which an earlier plan has unpacked a backup.
+	useStaged struct {
+		node *node
+		dir  string
+	}
+	// startAgain undoes stop for etcd. It does not wait, because the members need each other.
+	startAgain struct{ node *node }
 	// restoreOwn is unpack and restore for the member's own database, which can be read only after stop.
 	restoreOwn restore
 	// forceNew starts a new cluster of one member from the member's own data.
@@ -144,6 +151,7 @@ type (
 	rejoin struct {
 		node, via *node
 		replaces  uint64 // the ID of its old member, 0 if that is not listed
+		added     bool   // the member list has it already, as one that has never started
 		peers     []peer // the members once it has joined
 	}
 )
@@ -163,7 +171,10 @@ type (
 	// resumeAPIServer is the part of resume that starts no controller.
 	resumeAPIServer struct{ node *node }
 	// reviewDeletions stops the plan if controllers would delete objects because others are lost.
-	reviewDeletions struct{ node *node }
+	reviewDeletions struct {
+		node   *node
+		report string // of an earlier plan's rescue, or ""
+	}
 )
 
 // A peer is an entry of --initial-cluster.
@@ -175,7 +186,7 @@ type peer struct {
 // changesEtcd reports whether an action changes etcd's data or members.
 func changesEtcd(a action) bool {
 	switch a := a.(type) {
-	case defragment, promote, setPeerURL, removeMember, useData, mountData, copyMember, restore, restoreOwn, rescue, forceNew, rejoin:
+	case defragment, promote, setPeerURL, removeMember, useData, mountData, copyMember, restore, useStaged, startAgain, restoreOwn, rescue, forceNew, rejoin:
 		return true
 	case placeManifest:
 		return a.dir != ""

@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/etcddb"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/evidence/layout"
+	"coldplane/internal/evidence/planfiles"
 	"coldplane/internal/text/msg"
 )
 
@@ -35,7 +36,9 @@ func (c *cluster) backups() (all []backup) {
 		}
 		for _, b := range known(etcddb.Restorables.Get(c.engine.Ctx(n.files))) {
 			setAside := c.Rancher() && strings.HasPrefix(b.Path, c.at(n).EtcdDir+"/")
-			if !setAside && (!b.Compressed || decompressors[path.Ext(b.Path)] != "") {
+			// A plan's drafts are younger than their data, and a rescued one needs the review that its plan has.
+			draft := planfiles.Of(b.Path) != "" && slices.Contains([]string{planfiles.Rescued, planfiles.Decompressed}, path.Base(b.Path))
+			if !setAside && !draft && (!b.Compressed || decompressors[path.Ext(b.Path)] != "") {
 				all = append(all, backup{node: n, path: b.Path, time: b.ModTime, sealed: b.Sealed, verified: b.Verified, compressed: b.Compressed})
 			}
 		}
@@ -69,7 +72,7 @@ type decompress struct {
 // decompressed returns a backup as etcd's tools can read it, and adds to a plan what that takes.
 func (c *cluster) decompressed(p *plan, b backup) backup {
 	if b.compressed {
-		to := newScript(c).work + "/restore.db"
+		to := newScript(c).work + "/" + planfiles.Decompressed
 		p.actions, b.path = append(p.actions, decompress{b.node, b.path, to}), to
 	}
 	return b

@@ -23,6 +23,7 @@ var (
 	// askers are the programs that a check asks about the node.
 	askers       = strings.Fields("cat coldplane crictl curl df etcdctl find findmnt getent k3s kubeadm kubectl ls ps systemctl timeout uname")
 	onlyBuiltins = regexp.MustCompile(`^test (! )?-e \S+ (&&|\|\|) echo \w+$`)
+	harmless     = regexp.MustCompile(`^systemctl (re)?start( (kubelet|containerd|crio))+$`)
 	function     = regexp.MustCompile(`(?m)\b\w+\(\) \{.*\}`)
 
 	tried sync.Map // scripts
@@ -36,7 +37,7 @@ func checksThatPassAlone(t *testing.T, r *report.Report) (faults []string) {
 		lists = append(lists, x.Steps)
 	}
 	for _, steps := range lists {
-		functions := ""
+		functions := "sleep() { SECONDS=$((SECONDS+3600)); }\n" // a check that waits gives up at once
 		for _, s := range steps {
 			for _, definition := range function.FindAllString(s.Command, -1) {
 				functions += definition + "\n"
@@ -80,6 +81,9 @@ func pathWith(t *testing.T, failing []string) string {
 // outsideTheFrame says where a plan does not begin with each node's preconditions, or does not end with a check of the result.
 func outsideTheFrame(r *report.Report) (faults []string) {
 	for _, x := range r.Recoveries() {
+		if len(x.Steps) == 1 && harmless.MatchString(x.Steps[0].Command) {
+			continue
+		}
 		var checked []string
 		changed := false
 		for _, s := range x.Steps {

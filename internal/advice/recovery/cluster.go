@@ -21,6 +21,7 @@ import (
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/health"
+	"coldplane/internal/model/procedure"
 	"coldplane/internal/model/unreachable"
 	"coldplane/report"
 )
@@ -48,7 +49,8 @@ type node struct {
 	dirs    etcddir.Dirs
 	store   *etcdstore.Store // the database in use; nil when it was not read
 	health  *health.Node
-	member  *quorum.Member // in cluster.etcd; nil when it has none
+	member  *quorum.Member      // in cluster.etcd; nil when it has none
+	earlier procedure.PlanState // what an unfinished plan has done here
 	// edited are the flags that earlier steps of the plan have set, or as "" removed.
 	edited map[flagOf]string
 	// endpoint is the client URL of an external member that only kubeadm-config names.
@@ -80,6 +82,7 @@ func gather(e *analyze.Engine, platform shell.Platform, r *report.Report) *clust
 		ctx := e.Ctx(in)
 		n := c.node(in.Name)
 		n.files, n.dirs, n.health = in, known(etcddir.OnNode.Get(ctx)), known(health.OnNode.Get(ctx))
+		n.earlier = known(procedure.OpenPlan.Get(e.Ctx(nil)))[in]
 		if d := known(staticpod.Manifests.Get(ctx)); d != nil && !d.Mirrored {
 			n.pods = d
 		}
@@ -91,12 +94,7 @@ func gather(e *analyze.Engine, platform shell.Platform, r *report.Report) *clust
 		}
 	}
 	if v := known(quorum.Joined.Get(e.Ctx(nil))); v != nil {
-		c.etcd = slices.MaxFunc(v.Clusters, byWeight)
-		for _, m := range c.etcd.Members {
-			if name := c.nodeName(m); name != "" && !m.Ghost {
-				c.node(name).member = m
-			}
-		}
+		c.useEtcd(slices.MaxFunc(v.Clusters, byWeight))
 	}
 	if c.objects != nil {
 		for _, o := range c.objects.ControlPlanes() {
@@ -104,6 +102,19 @@ func gather(e *analyze.Engine, platform shell.Platform, r *report.Report) *clust
 		}
 	}
 	return c
+}
+
+// useEtcd makes one of the etcd clusters in the evidence the one that plans are for.
+func (c *cluster) useEtcd(etcd *quorum.Cluster) {
+	c.etcd = etcd
+	for _, n := range c.nodes {
+		n.member = nil
+	}
+	for _, m := range etcd.Members {
+		if name := c.nodeName(m); name != "" && !m.Ghost {
+			c.node(name).member = m
+		}
+	}
 }
 
 // root is the finding that the plan is for.

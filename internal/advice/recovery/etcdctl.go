@@ -137,7 +137,7 @@ func (s *script) saveSnapshot(a saveSnapshot) bool {
 		if host == "" {
 			return false
 		}
-		name := s.stamp + ".db"
+		name := string(s.stamp) + ".db"
 		save = append(save[:3], "etcdctl snapshot save "+shell.Quote(path.Join(inside, name)), "mv "+shell.Quote(path.Join(host, name))+" "+file)
 	}
 	s.on(to.node).snapshot = true

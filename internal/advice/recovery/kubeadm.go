@@ -49,6 +49,9 @@ func (s kubeadmScript) render(a action) bool {
 // restartKubelet also makes it forget the back-off of crashing containers.
 const restartKubelet = "systemctl restart kubelet"
 
+// curl asks a component of the node itself, which a proxy cannot reach.
+const curl = "curl -fs -m 5 --noproxy '*' "
+
 // kubeletHealthy asks the kubelet of a node at the address that it is configured with.
 func (s kubeadmScript) kubeletHealthy(n *node) check {
 	host, number := "127.0.0.1", "10248"
@@ -61,7 +64,7 @@ func (s kubeadmScript) kubeletHealthy(n *node) check {
 			number = x.Value
 		}
 	}
-	return check{"curl -fs " + shell.Quote("http://"+net.JoinHostPort(host, number)+"/healthz"), "ok", 2 * soon}
+	return check{curl + shell.Quote("http://"+net.JoinHostPort(host, number)+"/healthz"), "ok", 2 * soon}
 }
 
 // specific reports an address that is no wildcard.
@@ -107,7 +110,7 @@ func (s kubeadmScript) serves(n *node, c report.ComponentName, text msg.Text, co
 func (s kubeadmScript) probe(n *node, c report.ComponentName) check {
 	local := func(defaultPort string) check {
 		url := "https://" + net.JoinHostPort(n.flag(c, "bind-address", "127.0.0.1"), n.flag(c, "secure-port", defaultPort)) + "/healthz"
-		return check{"curl -fsk " + shell.Quote(url), "ok", kubeletWait}
+		return check{curl + "-k " + shell.Quote(url), "ok", kubeletWait}
 	}
 	switch c {
 	case component.Etcd:
@@ -125,7 +128,7 @@ func (s kubeadmScript) probe(n *node, c report.ComponentName) check {
 		if len(s.controlPlanes()) > 1 || len(podfiles.Users(n.pods, kubeconfigs...)) > 0 {
 			server = ownServer(n)
 		}
-		return check{s.Kubectl() + server + " get --raw /readyz", "ok", kubeletWait}
+		return check{s.Kubectl() + server + " get --raw /readyz --request-timeout=9s", "ok", kubeletWait}
 	}
 	return active(s.Unit(c))
 }
@@ -145,14 +148,14 @@ func (s kubeadmScript) editFile(a editFile) bool {
 	if !ok {
 		return false
 	}
-	commands, manifest := append([]string{s.mkdir(n), s.keep(file), e.sed("-i", file)}, reload...), len(reload) == 0
+	commands := append([]string{s.mkdir(n), s.keep(file), e.sed("-i", file)}, reload...)
 	text := msg.Sentences(msg.Sprintf("Edit %s. Then %s restarts.", file, a.component), a.lost())
 	n.noteEdits(a.component, a.changes)
 	c := s.probe(n, a.component)
 	if a.component == component.Etcd { // it is not healthy without quorum, or while an alarm is set
 		c = etcdAnswers
 	}
-	if manifest && n.is(a.component, health.Up, health.Failing) { // the old process answers until the kubelet replaces it
+	if len(reload) == 0 && n.is(a.component, health.Up, health.Failing) { // the old process answers until the kubelet replaces it
 		if e.shows != "" {
 			c.command = "[[ $(" + arguments(a.component) + ") == *" + shell.Quote(strings.TrimLeft(e.shows, "-")) + "* ]] && " + c.command
 		} else {
@@ -181,16 +184,11 @@ func (s kubeadmScript) unit(n *node, c report.ComponentName) string {
 
 func (s kubeadmScript) startService(a startService) bool {
 	unit := s.unit(a.node, a.component)
-	text := msg.Sprintf("Start the %s service. Check first that it was not stopped on purpose.", unit)
+	text := startText(unit)
 	if unit != "" && a.component == component.Etcd { // systemd would wait until there is quorum
 		return s.ask(a.node, text, etcdAnswers, "systemctl start --no-block "+unit)
 	}
 	return unit != "" && s.add(a.node, text, active(unit), "systemctl start "+unit)
-}
-
-// restartPods stops the containers of static pods. The kubelet starts them again.
-func (s kubeadmScript) restartPods(components ...report.ComponentName) []string {
-	return []string{"ids=$(" + s.Running(strs(components)...) + ")", "echo $ids | xargs -r crictl stop --timeout 10", restartKubelet}
 }
 
 func (s kubeadmScript) restart(a restart) bool {
@@ -198,7 +196,7 @@ func (s kubeadmScript) restart(a restart) bool {
 	if len(a.components) > 0 && !slices.Contains(a.components, checked) {
 		checked = a.components[0]
 	}
-	names, commands := strs(a.components), s.restartPods(a.components...)
+	names, commands := strs(a.components), []string{s.listContainers(a.components...)}
 	for _, pod := range podfiles.Users(a.node.pods, a.changed...) { // they read their kubeconfig only once
 		selector := " --label " + shell.Quote("io.kubernetes.pod.namespace="+cmp.Or(pod.Namespace, "default"))
 		if suffix := s.podSuffix(a.node); suffix != "" {
@@ -208,9 +206,9 @@ func (s kubeadmScript) restart(a restart) bool {
 		} else {
 			continue
 		}
-		names, commands = append(names, pod.Name), slices.Insert(commands, 1, "more=$(crictl ps -q"+selector+")", `ids="$ids $more"`)
+		names, commands = append(names, pod.Name), append(commands, "more=$(crictl ps -q"+selector+")", `ids="$ids $more"`)
 	}
-	return len(names) == 0 || s.serves(a.node, checked, msg.Sprintf("Restart %s.", msg.List(names, 0)), commands...)
+	return len(names) == 0 || s.serves(a.node, checked, msg.Sprintf("Restart %s.", msg.List(names, 0)), stopContainers(commands...)...)
 }
 
 // configFile is the ClusterConfiguration for kubeadm's --config, which works without an API server.
@@ -273,6 +271,7 @@ func (s kubeadmScript) writeManifest(a writeManifest) bool {
 		commands = append(commands, s.keep(old.File.Origin))
 	}
 	commands = append(commands, "kubeadm init phase "+phase+" --config "+file)
+	commands = append(commands, s.replacePod(n, a.component)...)
 	return s.serves(n, a.component, msg.Sprintf("Write the manifest of %s from kubeadm-config. Add back any manual changes that the old file had.", a.component), commands...)
 }
 

@@ -27,10 +27,13 @@ func (s kubeadmScript) renderEtcd(a action) bool {
 	case unpack:
 		return s.unpack(a)
 	case restore:
-		dir, changes := s.home(a.node)
-		restored := shell.Quote(path.Join(dir, s.stamp))
-		return s.startEtcd(a.node, msg.Text("Set the old data aside and start etcd on the restored data."), changes,
-			"test -d "+restored+"/member", s.stopped(a.node), s.setAside(dir), "mv -T "+restored+"/member "+shell.Quote(dir+"/member"), "rmdir "+restored)
+		dir, _ := s.home(a.node)
+		return s.useStaged(useStaged{a.node, s.stamp.Staged(dir)})
+	case useStaged:
+		return s.useStaged(a)
+	case startAgain:
+		text, commands := msg.Text("Start etcd on the data that it has."), []string{"test -s " + shell.Quote(a.node.dataDir()+"/member/snap/db")}
+		return s.add(a.node, text, exists(s.etcdTarget(a.node)), append(commands, s.launchEtcd(a.node, &edit{})...)...)
 	case restoreOwn:
 		return s.unpack(unpack(a)) && s.renderEtcd(restore(a))
 	case forceNew:
@@ -41,91 +44,9 @@ func (s kubeadmScript) renderEtcd(a action) bool {
 	return false
 }
 
-// parked are the manifests of a node that stop takes out: all of the control plane, copies included.
-func parked(n *node) (files []string) {
-	for _, e := range n.pods.Entries {
-		if e.Pod != nil && e.Ignored == "" && slices.Contains(staticpod.Components(), e.Pod.Component()) {
-			files = append(files, e.File.Origin)
-		}
-	}
-	return files
-}
-
-// park takes out the manifests of a node. The check of a node without any is for its etcd service.
-func (s kubeadmScript) park(n *node) (commands []string, c check) {
-	commands, c = []string{s.mkdir(n)}, check{"systemctl show -p ActiveState etcd", "inactive", soon}
-	if files := parked(n); len(files) > 0 {
-		commands = append(commands, "mv --backup=numbered "+braced(files)+" "+s.work+"/")
-		c = printsNothing(s.Running(strs(n.components())...), "stopped", kubeletWait)
-	}
-	return commands, c
-}
-
-func (s kubeadmScript) stop(n *node) bool {
-	if n.etcdFile() == "" || n.etcdSetting("wal-dir") != "" { // a write-ahead log elsewhere would stay behind
-		return false
-	}
-	commands, c := s.park(n)
-	if n.service != nil {
-		commands = append(commands, s.keep(n.etcdFile()), "systemctl stop etcd")
-	}
-	return s.add(n, msg.Text("Stop etcd and the control plane on this node. Running workloads are not affected."), c, commands...)
-}
-
-// stopped stops a command line while etcd runs.
-func (s kubeadmScript) stopped(n *node) string {
-	if n.service != nil {
-		return `[[ $(systemctl is-active etcd) =~ ^(inactive|failed)$ ]]`
-	}
-	return "ids=$(" + s.Running(staticpod.Etcd) + `) && test -z "$ids"`
-}
-
 // setAside renames the data of a member. The directory itself may be a mount point.
 func (s kubeadmScript) setAside(dir string) string {
-	member := shell.Quote(path.Join(dir, "member"))
-	return "{ test ! -e " + member + " || mv -T " + member + " " + shell.Quote(path.Join(dir, "member.before-"+s.stamp)) + "; }"
-}
-
-// startEtcd starts the etcd that stop has stopped, with changes to its configuration as it was then.
-func (s kubeadmScript) startEtcd(n *node, text msg.Text, changes []report.Change, before ...string) bool {
-	file := n.etcdFile()
-	e, ok := edited(n, file, changes...)
-	if !ok {
-		return false
-	}
-	target := shell.Quote(file)
-	if n.service == nil { // it may have been moved away before the plan
-		target = shell.Quote(path.Join(s.manifests(n), path.Base(file)))
-	}
-	if source := s.work + "/" + path.Base(file); len(e.script) > 0 {
-		before = append(before, e.sed("", source)+" > "+s.kept("etcd.new"), "cp "+s.kept("etcd.new")+" "+target)
-	} else {
-		before = append(before, "cp "+shell.Quote(source)+" "+target)
-	}
-	if n.service != nil {
-		before = append(before, "systemctl daemon-reload", "systemctl restart --no-block etcd")
-	} else {
-		before = append(before, "chmod 600 "+target)
-	}
-	return s.ask(n, text, etcdHealthy, before...) && s.show(n, file, e)
-}
-
-func (s kubeadmScript) resume(n *node) bool {
-	stopped := slices.DeleteFunc(n.components(), func(c report.ComponentName) bool {
-		return c == component.Etcd || c == component.APIServer && s.on(n).apiServer
-	})
-	if len(stopped) == 0 {
-		return true
-	}
-	var back []string
-	for _, c := range stopped {
-		back = append(back, s.work+"/"+n.pod(c).File().Name())
-	}
-	text, move := msg.Text("Start the rest of the control plane."), "mv "+braced(back)+" "+shell.Quote(s.manifests(n)+"/")
-	if s.on(n).apiServer {
-		return s.serves(n, stopped[0], text, move)
-	}
-	return s.serves(n, component.APIServer, text, move, restartKubelet)
+	return s.moveData(path.Join(dir, "member"))
 }
 
 // home is the directory of the host for a member's data, "" when it is not known. For an etcd that
@@ -177,6 +98,16 @@ func (s kubeadmScript) useData(a useData) bool {
 	return ok && s.startEtcd(a.node, msg.Sprintf("Mount %s into the etcd pod and start etcd on it. The data in the old directory is renamed, so that nothing starts on it.", a.dir), changes, before...)
 }
 
+func (s kubeadmScript) useStaged(a useStaged) bool {
+	dir, changes := s.home(a.node)
+	staged, owner := shell.Quote(a.dir), ""
+	if a.node.service != nil {
+		owner = "chown -R --reference=" + shell.Quote(dir) + " " + staged
+	}
+	return dir != "" && s.startEtcd(a.node, msg.Text("Set the old data aside and start etcd on the restored data."), changes,
+		"test -d "+staged+"/member", owner, s.stopped(a.node), s.setAside(dir), "mv -T "+staged+"/member "+shell.Quote(dir+"/member"), "rmdir "+staged)
+}
+
 // newestEtcd is the last minor version of etcd 3 for which coldplane snapshot restore writes a data directory.
 const newestEtcd = 7
 
@@ -205,12 +136,12 @@ func (s kubeadmScript) unpack(a unpack) bool {
 		s.on(n).reads = append(s.on(n).reads, a.backup.path)
 	}
 	s.needCommand(n, program+" snapshot restore")
-	urls, restored := strings.Join(p.urls, ","), path.Join(dir, s.stamp)
+	urls, restored := strings.Join(p.urls, ","), s.stamp.Staged(dir)
 	commands := []string{"mkdir -p -m 700 " + shell.Quote(dir),
 		program + " snapshot restore " + shell.Quote(a.backup.path) + " --data-dir " + shell.Quote(restored) + " --name " + shell.Quote(p.name) +
-			" --initial-cluster " + shell.Quote(initialCluster([]peer{p})) + " --initial-advertise-peer-urls " + shell.Quote(urls) + " --initial-cluster-token " + s.stamp + options}
-	if n.service != nil {
-		commands = append(commands, "chown -R --reference="+shell.Quote(dir)+" "+shell.Quote(restored))
+			" --initial-cluster " + shell.Quote(initialCluster([]peer{p})) + " --initial-advertise-peer-urls " + shell.Quote(urls) + " --initial-cluster-token " + string(s.stamp) + options}
+	if program != "coldplane" { // which refuses what verify refuses
+		commands = slices.Insert(commands, 0, "coldplane verify "+shell.Quote(a.backup.path))
 	}
 	text := msg.Sprintf("Restore the snapshot of %s into a new directory. Nothing that is in use changes yet.", bundle.FormatTime(a.backup.time))
 	if a.backup.time.IsZero() {
@@ -243,16 +174,15 @@ func (s kubeadmScript) forceNew(n *node) bool {
 		return false
 	}
 	if !s.startEtcd(n, msg.Text("Back up the data directory and start etcd as a cluster of one member."), []report.Change{set("force-new-cluster", "true")},
-		s.stopped(n), "cp -aT "+shell.Quote(dir+"/member")+" "+s.kept("member")) {
+		s.stopped(n), "cp -aT "+shell.Quote(dir+"/member")+" "+shell.Quote(s.stamp.Aside(dir+"/member"))) {
 		return false
 	}
-	if !s.startEtcd(n, msg.Text("Remove --force-new-cluster again. Otherwise every restart of etcd removes the other members."), nil) {
-		return false
+	commands, c := s.launchEtcd(n, &edit{}), etcdHealthy
+	if n.service == nil {
+		commands = append(commands, stopContainers(s.listContainers(component.Etcd))...)
+		c.command = lacks(arguments(component.Etcd), "force-new-cluster=true") + " && " + c.command
 	}
-	if last := &s.steps[len(s.steps)-1]; n.service == nil {
-		last.Check = lacks(arguments(component.Etcd), "force-new-cluster=true") + " && " + last.Check
-	}
-	return true
+	return s.ask(n, msg.Text("Remove --force-new-cluster again. Otherwise every restart of etcd removes the other members."), c, commands...)
 }
 
 func (s kubeadmScript) rejoin(a rejoin) bool {
@@ -279,15 +209,17 @@ func (s kubeadmScript) rejoin(a rejoin) bool {
 		return false
 	}
 	empty := "test ! -e " + shell.Quote(dir+"/member")
-	s.add(n, msg.Text("Set the old etcd data aside."), check{command: empty + " && echo done", expect: "done"}, aside...)
+	if !n.isBare() {
+		s.add(n, msg.Text("Set the old etcd data aside."), check{command: empty + " && echo done", expect: "done"}, aside...)
+	}
 	if a.replaces != 0 && !s.renderEtcdctl(removeMember{a.via, n.member}) {
 		return false
 	}
 	// etcd refuses a new member until the others have been connected for five seconds. A cluster
 	// of one has no quorum from then on, and cannot list its members.
 	added := s.kept("member-add.txt")
-	return s.ask(a.via, msg.Sprintf("Add %s as a new member. Continue at once, because it already counts toward quorum.", own.name),
+	return (a.added || s.ask(a.via, msg.Sprintf("Add %s as a new member. Continue at once, because it already counts toward quorum.", own.name),
 		check{command: "cat " + added, expect: "added to cluster"}, "mkdir -p -m 700 "+s.work, "sleep 5",
-		"etcdctl member add "+shell.Quote(own.name)+" --peer-urls="+shell.Quote(strings.Join(own.urls, ","))+" > "+added) &&
+		"etcdctl member add "+shell.Quote(own.name)+" --peer-urls="+shell.Quote(strings.Join(own.urls, ","))+" > "+added)) &&
 		s.startEtcd(n, msg.Text("Start etcd. It copies the data from the other members."), append(move, changes...), empty)
 }

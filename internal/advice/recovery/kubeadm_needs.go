@@ -95,17 +95,17 @@ func (s kubeadmScript) rewrite(a rewrite) bool {
 	return ok && (a.edit == nil || s.show(n, a.file, a.edit))
 }
 
-// reload are the commands that make a component read one of its files again. A manifest needs none.
+// reload are the commands that make a component read one of its files again. Without any, the kubelet replaces its pod.
 func (s kubeadmScript) reload(n *node, c report.ComponentName, file string) (commands []string, ok bool) {
 	switch unit := s.unit(n, c); {
 	case path.Dir(file) == s.manifests(n):
-		return nil, true
+		return s.replacePod(n, c), true
 	case unit != "" && c == component.Etcd: // its start waits for quorum
 		return []string{"systemctl daemon-reload", "systemctl restart --no-block " + unit}, true
 	case unit != "":
 		return []string{"systemctl daemon-reload", "systemctl restart " + unit}, true
 	}
-	return s.restartPods(c), n.pod(c) != nil
+	return stopContainers(s.listContainers(c)), n.pod(c) != nil
 }
 
 func (s kubeadmScript) copyFiles(a copyFiles) bool {

@@ -1,19 +1,15 @@
 package recovery
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"strings"
 
 	"coldplane/internal/advice/shell"
+	"coldplane/internal/evidence/planfiles"
 	"coldplane/internal/model/component"
 	"coldplane/internal/text/msg"
-)
-
-// The files of a rescue in the work directory.
-const (
-	rescuedFile  = "rescued.db"
-	rescueReport = "rescue.txt"
 )
 
 // renderRescue writes the actions that only a rescue has.
@@ -24,22 +20,22 @@ func (s kubeadmScript) renderRescue(a action) bool {
 	case rescue:
 		return s.rescue(a)
 	case stopClients:
-		commands, c := s.park(a.node)
-		return len(parked(a.node)) > 0 && s.add(a.node, msg.Text("Stop the control plane on this node. Running workloads are not affected."), c, commands...)
+		commands, stopped := s.park(a.node)
+		return stopped != nil && s.add(a.node, msg.Text("Stop the control plane on this node. Running workloads are not affected."), holds(stopped, "stopped", soon), commands...)
 	case resumeAPIServer:
-		pod := a.node.pod(component.APIServer)
-		if pod == nil {
+		if !s.isStopped(a.node, component.APIServer) {
 			return true
 		}
 		s.on(a.node).apiServer = true
 		return s.serves(a.node, component.APIServer, msg.Text("Start kube-apiserver alone. The controllers stay off."),
-			"mv "+s.kept(pod.File().Name())+" "+shell.Quote(s.manifests(a.node)+"/"), restartKubelet)
+			"mv "+shell.Quote(s.parkedAt(a.node, component.APIServer))+" "+shell.Quote(s.manifests(a.node)+"/"), restartKubelet)
 	case reviewDeletions:
 		const nothing = "Controllers would delete nothing."
+		file := cmp.Or(a.report, path.Join(s.work, planfiles.RescueReport))
 		return s.add(a.node, msg.Sprintf("Check that the controllers would delete nothing. If the check fails, protect each object under \"Controllers would delete\" in %s before you go on. "+
 			"Set persistentVolumeReclaimPolicy: Retain on a PersistentVolume. Remove the ownerReferences of an object whose owner is lost. "+
-			"Restart the kubelet of a lost Node, so that it registers again.", s.work+"/"+rescueReport),
-			check{command: "grep -F " + shell.Quote(nothing) + " " + s.kept(rescueReport), expect: nothing})
+			"Restart the kubelet of a lost Node, so that it registers again.", file),
+			check{command: "grep -F " + shell.Quote(nothing) + " " + shell.Quote(file), expect: nothing})
 	}
 	return false
 }
@@ -84,7 +80,7 @@ func (s kubeadmScript) rescue(a rescue) bool {
 		inputs = append(inputs, to)
 	}
 
-	out, report := s.kept(rescuedFile), s.kept(rescueReport)
+	out, report := s.kept(planfiles.Rescued), s.kept(planfiles.RescueReport)
 	// Exit code 1 says that the snapshot is written, and that something is uncertain or lost.
 	define := "rescue() { rm -f " + out + `; coldplane rescue "$@" --out ` + out + " > " + report + "; test $? -le 1 && cat " + report + "; }"
 	run := "rescue " + strings.Join(inputs, " ")
@@ -94,6 +90,6 @@ func (s kubeadmScript) rescue(a rescue) bool {
 		run = "{ " + run + " " + shell.Quote(file) + " || " + run + "; }"
 		text = msg.Sentences(text, msg.Sprintf("%s fills gaps, and is left out if it is refused. To go on with that file alone, run: %s", file, "rescue "+shell.Quote(file)))
 	}
-	s.add(n, text, exists(s.work+"/"+rescuedFile), define, run)
-	return s.renderEtcd(restoreOwn{n, backup{node: n, path: s.work + "/" + rescuedFile, sealed: true, report: report}})
+	s.add(n, text, exists(s.work+"/"+planfiles.Rescued), define, run)
+	return s.renderEtcd(restoreOwn{n, backup{node: n, path: s.work + "/" + planfiles.Rescued, sealed: true, report: report}})
 }

@@ -80,7 +80,7 @@ func (c *cluster) planOthers(first *plan, others []*report.Finding) {
 	for _, x := range all[:max(0, len(all)-1)] {
 		if last := &x.Steps[len(x.Steps)-1]; last.Expect == works {
 			*last = look.With(msg.Text("Check whether the control plane works again. The other fault may prevent that, so go on with the next plan in any case."), *last)
-			last.WaitSeconds = soon
+			waitFor(last, 2*soon)
 		}
 	}
 	if len(all) > 0 && unplanned != nil {

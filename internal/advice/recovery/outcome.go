@@ -12,6 +12,7 @@ import (
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/health"
 	"coldplane/internal/model/need"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -35,7 +36,7 @@ func (s *script) verify(actions []action) {
 	if from == nil { // the evidence has no node with credentials for the API
 		return
 	}
-	conditions := []string{"api get --raw /readyz >/dev/null"}
+	conditions := append([]string{"api get --raw /readyz >/dev/null"}, s.onRepairedNodes(at, from, actions)...)
 	for _, c := range []report.ComponentName{component.ControllerManager, component.Scheduler} {
 		if s.electsLeader(c) {
 			conditions = append(conditions, "renewed kube-system "+string(c))
@@ -64,6 +65,31 @@ func (s *script) verify(actions []action) {
 	s.add(from, text, check{strings.Join(conditions, " && ") + " && echo " + works, works, kubeletWait},
 		`api() { `+s.at(from).Kubectl()+` --request-timeout=15s "$@"; }`,
 		`renewed() { read -r < <(api -n "$1" get lease "$2" --watch-only -o name); }`)
+}
+
+// onRepairedNodes are the conditions that the node with the fault, which may be nil, and those that the plan has stopped work themselves.
+// The other nodes of a cluster would answer for them.
+func (s *script) onRepairedNodes(at, from *node, actions []action) (conditions []string) {
+	if !s.Kubeadm || len(s.controlPlanes()) < 2 {
+		return nil
+	}
+	for _, n := range s.controlPlanes() {
+		if n != at && !slices.Contains(actions, action(resume{n})) {
+			continue
+		}
+		if server := ownServer(n); server != "" { // it is ready only with its etcd
+			conditions = append(conditions, "api"+server+" get --raw /readyz >/dev/null")
+		}
+		if name := s.registeredAs(n); n != at && name != "" {
+			conditions = append(conditions, "renewed kube-node-lease "+name)
+		}
+	}
+	for _, c := range []report.ComponentName{component.ControllerManager, component.Scheduler} {
+		if at == from && at.pod(c) != nil && (s.root().Component == c || at.is(c, health.Down, health.Failing) && !s.hasOwnFault(at, c)) {
+			conditions = append(conditions, kubeadmScript{s}.probe(at, c).command+" >/dev/null")
+		}
+	}
+	return conditions
 }
 
 // electsLeader reports whether a component holds the Lease of its own name.
@@ -116,7 +142,7 @@ func (c *cluster) sameCluster(actions []action) string {
 	}
 	replacesData := slices.ContainsFunc(actions, func(a action) bool {
 		switch a := a.(type) {
-		case useData, mountData, copyMember, restore, restoreOwn, rescue, rejoin:
+		case useData, mountData, copyMember, restore, useStaged, restoreOwn, rescue, rejoin:
 			return true
 		case placeManifest:
 			return a.dir != ""

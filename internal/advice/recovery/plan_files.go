@@ -192,7 +192,7 @@ func writeManifests(c *cluster, root *report.Finding) *plan {
 func (c *cluster) onlyDataIsStored(n *node) bool {
 	found := false
 	for _, d := range n.dirs {
-		if d.Member() && d.UsedBy == "" {
+		if d.Member() && !d.OfPlan() && d.UsedBy == "" {
 			if found = d.Path == c.config.DataDir(); !found {
 				return false
 			}

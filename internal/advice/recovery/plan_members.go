@@ -179,47 +179,72 @@ func replaceBroken(c *cluster, root *report.Finding) *plan {
 		root.Reason == reason.MemberMismatch && !slices.Contains(broken, c.where(root)) {
 		return nil
 	}
-	var old []*quorum.Member
-	for _, n := range broken {
-		if old = append(old, n.member); n.member != nil && n.member.ID == 0 {
-			return c.withoutMemberList()
-		}
-	}
-	peers, named := c.peersWithout(old...)
-	// etcd adds no member while it cannot reach one of its voters.
-	if !named || slices.ContainsFunc(c.etcd.Voters(), func(m *quorum.Member) bool { return m.Life == quorum.Silent && !slices.Contains(old, m) }) {
-		return nil
-	}
-	alarm := c.corruptAlarm(via)
-	p := &plan{title: msg.Sprintf("Replace the etcd member on %s with a copy from the other members", names(broken)), fixes: findings, actions: []action{saveSnapshot{via, !alarm}}}
+	p := &plan{title: msg.Sprintf("Replace the etcd member on %s with a copy from the other members", names(broken)), fixes: findings}
 	if len(c.findings(reason.ClusterSplit, reason.RestoredWithDefaultIdentity, reason.DataDiverged)) > 0 {
-		p.loses = msg.Sprintf("Data that only %s has is lost to the cluster. A copy stays on the disk.", names(broken))
+		p.loses = onlyCopyLost(broken)
 	}
 	if slices.ContainsFunc(broken, inContainer) {
 		p.loses = msg.Sprintf("Data that only %s has is lost. The cluster keeps the data of the other members.", names(broken))
 	}
-	for _, n := range broken {
+	if p = c.joinAll(p, broken, via); p != nil {
+		for _, n := range broken {
+			p.actions = append(p.actions, resume{n})
+		}
+	}
+	return p
+}
+
+func onlyCopyLost(nodes []*node) msg.Text {
+	return msg.Sprintf("Data that only %s has is lost to the cluster. A copy stays on the disk.", names(nodes))
+}
+
+// joinAll adds to a plan the actions that make some nodes new members of the cluster of via. It returns nil if etcd would refuse them.
+func (c *cluster) joinAll(p *plan, nodes []*node, via *node) *plan {
+	var old []*quorum.Member
+	for _, n := range nodes {
+		if old = append(old, n.member); n.member != nil && n.member.ID == 0 {
+			return c.withoutMemberList()
+		}
+	}
+	peers, ok := c.peersWithout(old...)
+	// etcd adds no member while it cannot reach one of its voters.
+	if !ok || slices.ContainsFunc(c.etcd.Voters(), func(m *quorum.Member) bool { return m.Life == quorum.Silent && !slices.Contains(old, m) }) {
+		return nil
+	}
+	join := func(n *node) rejoin {
+		own, routable := n.peer()
+		listed := n.member != nil && own.name != "" && slices.Equal(own.urls, n.member.PeerURLs) // the others reach it where they list it
+		ok, peers = ok && (routable || listed), append(slices.Clip(peers), own)
+		return rejoin{node: n, via: via, peers: peers, added: n.isAdded()}
+	}
+	if i := slices.IndexFunc(nodes, (*node).isAdded); i >= 0 { // there may be no quorum until it runs
+		p.actions = append(p.actions, stop{nodes[i]}, join(nodes[i]))
+		nodes = slices.Delete(slices.Clone(nodes), i, i+1)
+	}
+	alarm := c.corruptAlarm(via)
+	if len(nodes) > 0 {
+		p.actions = append(p.actions, saveSnapshot{via, !alarm})
+	}
+	for _, n := range nodes {
 		p.actions = append(p.actions, stop{n})
 	}
 	if alarm {
 		p.actions = append(p.actions, disarmCorrupt{via})
 	}
-	for _, m := range old[1:] { // as stopped voters they would keep the first from being added
-		if m != nil {
-			p.actions = append(p.actions, removeMember{via, m})
+	for i, n := range nodes { // as stopped voters they would keep the first from being added
+		if i > 0 && n.member != nil {
+			p.actions = append(p.actions, removeMember{via, n.member})
 		}
 	}
-	for i, n := range broken {
-		own, ok := n.peer()
-		if listed := n.member != nil && own.name != "" && slices.Equal(own.urls, n.member.PeerURLs); !ok && !listed { // the others reach it where they list it
-			return nil
-		}
-		peers = append(slices.Clip(peers), own)
-		join := rejoin{node: n, via: via, peers: peers}
+	for i, n := range nodes {
+		a := join(n)
 		if i == 0 && n.member != nil {
-			join.replaces = n.member.ID
+			a.replaces = n.member.ID
 		}
-		p.actions = append(p.actions, join, resume{n})
+		p.actions = append(p.actions, a)
+	}
+	if !ok {
+		return nil
 	}
 	return p
 }

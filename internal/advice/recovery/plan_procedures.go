@@ -148,7 +148,7 @@ func (s kubeadmScript) renderProcedures(a action) bool {
 		return s.add(a.node, msg.Text("Restart the kubelet, unless the machine is meant to leave. Give the new Node its labels and taints again afterwards."), s.kubeletHealthy(a.node), restartKubelet)
 	case restartRuntime:
 		unit := s.Unit(component.Runtime)
-		return s.serves(a.node, component.Runtime, msg.Text("Restart containerd, which then watches the directory again. Running containers are not affected."), "systemctl restart "+unit)
+		return s.serves(a.node, component.Runtime, restartRuntimeText, "systemctl restart "+unit)
 	}
 	return false
 }

@@ -42,7 +42,7 @@ func restoreSnapshot(c *cluster, root *report.Finding) *plan {
 	if !ok {
 		return nil
 	}
-	p.title = msg.Sprintf("Restore etcd from %s", b.path)
+	p.title, p.loses = msg.Sprintf("Restore etcd from %s", b.path), msg.Sentences(p.loses, c.rescueHint(b))
 	return c.restoreBackup(p, b)
 }
 
@@ -60,8 +60,18 @@ func (c *cluster) withoutUsableData(root *report.Finding, loses msg.Text, b back
 		if !slices.ContainsFunc(findings, func(f *report.Finding) bool { return c.where(f) == n && f.Severity.AtLeast(report.High) }) {
 			return nil // it may have the data
 		}
+		if c.servesSoundData(n) {
+			return nil
+		}
 	}
 	return c.assumingMembers(&plan{fixes: findings, loses: loses}, b)
+}
+
+// servesSoundData reports a member that was seen working on an undamaged database of the cluster, whatever it logged before.
+func (c *cluster) servesSoundData(n *node) bool {
+	return c.report.Verdict.Control == report.PlaneUp && n.store != nil && n.store.Clean() && !slices.ContainsFunc(c.findings(lostData...), func(f *report.Finding) bool {
+		return f.Reason != reason.DataCorrupt
+	})
 }
 
 // assumingMembers adds a warning to a plan if the members are not known. Servers that were not
@@ -94,15 +104,14 @@ func (c *cluster) gone() (out []*quorum.Member) {
 	})
 }
 
-// rebuild starts a cluster of one member on seed, and adds the other nodes to it one at a time.
-// No data has to be copied between machines by hand. beforeResume is done once all have joined.
-func (c *cluster) rebuild(p *plan, seed *node, prepare, start action, beforeResume ...action) *plan {
+// bootstrap starts a cluster of one member on seed, and adds the other nodes to it one at a time.
+// No data has to be copied between machines by hand.
+func (c *cluster) bootstrap(p *plan, seed *node, prepare, start action) *plan {
 	own, ok := seed.peer()
 	if !ok && c.Kubeadm {
 		return nil
 	}
-	gone := c.gone()
-	if len(gone) > 0 {
+	if gone := c.gone(); len(gone) > 0 {
 		p.actions = append(p.actions, confirmGone{seed, gone})
 	}
 	if prepare != nil {
@@ -127,12 +136,22 @@ func (c *cluster) rebuild(p *plan, seed *node, prepare, start action, beforeResu
 		peers = append(slices.Clip(peers), own)
 		p.actions = append(p.actions, rejoin{node: n, via: seed, peers: peers})
 	}
-	p.actions = append(p.actions, beforeResume...)
-	for _, n := range append([]*node{seed}, others...) {
-		p.actions = append(p.actions, resume{n})
+	return p
+}
+
+// rebuild is bootstrap, and then starts the control plane. beforeResume is done once all members have joined.
+func (c *cluster) rebuild(p *plan, seed *node, prepare, start action, beforeResume ...action) *plan {
+	if c.bootstrap(p, seed, prepare, start) == nil {
+		return nil
+	}
+	p.actions = slices.Concat(p.actions, beforeResume, []action{resume{seed}})
+	for _, a := range p.actions {
+		if joined, ok := a.(rejoin); ok {
+			p.actions = append(p.actions, resume{joined.node})
+		}
 	}
 	var lost []string
-	for _, m := range gone {
+	for _, m := range c.gone() {
 		if o := c.objects.Of(m); o != nil {
 			lost = append(lost, o.Name)
 		}

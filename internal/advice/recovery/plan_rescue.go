@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -9,6 +10,8 @@ import (
 	"coldplane/analyze/etcddir"
 	"coldplane/analyze/etcdwal"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/evidence/planfiles"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -62,7 +65,7 @@ func rescueData(c *cluster, root *report.Finding) *plan {
 	for _, n := range c.controlPlanes() {
 		hold = append(hold, resumeAPIServer{n})
 	}
-	if c.rebuild(p, r.node, nil, r, append(hold, reviewDeletions{r.node})...) == nil {
+	if c.rebuild(p, r.node, nil, r, append(hold, reviewDeletions{node: r.node})...) == nil {
 		return nil
 	}
 	for _, n := range clients {
@@ -71,11 +74,25 @@ func rescueData(c *cluster, root *report.Finding) *plan {
 	return p
 }
 
+// rescueHint says how to keep what damaged files may have beyond a backup, for a distribution without the plan for that.
+func (c *cluster) rescueHint(b backup) msg.Text {
+	for _, n := range c.nodes {
+		if d := c.remains(n); d != nil && (lastModified(d).IsZero() || !b.time.After(lastModified(d))) {
+			return msg.Sprintf("The damaged files on %s may still hold later changes. To keep them, stop the server, run %s, and collect and analyze again.",
+				n.name, "coldplane rescue "+shell.Quote(d.Path)+" --out "+shell.Quote(path.Join(path.Dir(b.path), planfiles.Rescued)))
+		}
+	}
+	return ""
+}
+
 // remains returns the data directory of a node if it is damaged and may still hold some of the
 // cluster's data. A file that is listed and was not read may.
 func (c *cluster) remains(n *node) *etcddir.Dir {
-	d := n.dirs.At(n.dataDir())
-	if n.dataDir() == "" || d == nil || !slices.ContainsFunc(c.findings(reason.DataCorrupt, reason.RaftLogBehind, reason.DataDirEmpty), func(f *report.Finding) bool {
+	d := n.dirs.InUse()
+	if n.dataDir() != "" {
+		d = n.dirs.At(n.dataDir())
+	}
+	if d == nil || c.Kubeadm && n.dataDir() == "" || !slices.ContainsFunc(c.findings(reason.DataCorrupt, reason.RaftLogBehind, reason.DataDirEmpty), func(f *report.Finding) bool {
 		// An emptied directory that is complete again belongs to a new cluster.
 		return c.where(f) == n && f.Severity.AtLeast(report.High) && (f.Reason != reason.DataDirEmpty || !d.Member())
 	}) {

@@ -96,7 +96,9 @@ func returnManifests(c *cluster, root *report.Finding) *plan {
 // namesNewestData reports that etcd's manifest names a member's data, and that no other data on the node is newer.
 func (n *node) namesNewestData() bool {
 	own := n.dirs.At(n.dataDir())
-	return own != nil && own.Member() && !slices.ContainsFunc(n.dirs, func(d *etcddir.Dir) bool { return d.Member() && d.UsedBy == "" && d.Newest().After(own.Newest()) })
+	return own != nil && own.Member() && !slices.ContainsFunc(n.dirs, func(d *etcddir.Dir) bool {
+		return d.Member() && !d.OfPlan() && d.UsedBy == "" && d.Newest().After(own.Newest())
+	})
 }
 
 // startParked places every etcd before it waits for one, because they need each other. dirs has the data that each is to use.
@@ -157,7 +159,7 @@ func (c *cluster) restoredOn(n *node) *etcddir.Dir {
 		return nil
 	}
 	dbs := known(etcddb.OnNode.Get(c.engine.Ctx(n.files)))
-	if all := slices.DeleteFunc(slices.Clone(n.dirs), func(d *etcddir.Dir) bool { return !d.Member() || !dbs.Of(d).Unserved() }); len(all) == 1 {
+	if all := slices.DeleteFunc(slices.Clone(n.dirs), func(d *etcddir.Dir) bool { return !d.Member() || d.OfPlan() || !dbs.Of(d).Unserved() }); len(all) == 1 {
 		return all[0]
 	}
 	return nil
@@ -256,7 +258,7 @@ func (s kubeadmScript) placeManifest(a placeManifest) bool {
 		s.require(n, precondition("test -O "+shell.Quote(from)+" && test ! -e "+shell.Quote(to), "a file has changed: collect again"))
 		commands = append(commands, "install -m 600 "+draft+" "+shell.Quote(to), "rm "+shell.Quote(from))
 	}
-	if a.component == component.Etcd { // it is not healthy before the other members run
+	if commands = append(commands, s.replacePod(n, a.component)...); a.component == component.Etcd { // it is not healthy before the other members run
 		return s.add(n, text, exists(to), commands...) && s.show(n, from, e)
 	}
 	return s.serves(n, a.component, text, commands...)

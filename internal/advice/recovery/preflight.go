@@ -33,6 +33,9 @@ var preflightText = msg.Text("Check the preconditions. This stops no process.")
 // derived from the steps, so that no action can forget one.
 func (s *script) frame() []report.Step {
 	checks, told := &script{}, map[string]bool{}
+	for i := range s.steps {
+		waitFor(&s.steps[i], s.steps[i].WaitSeconds)
+	}
 	for i, step := range s.steps {
 		elsewhere := func(x report.Step) bool { return x.Node != step.Node }
 		if slices.IndexFunc(s.steps, func(x report.Step) bool { return !elsewhere(x) }) < i {
@@ -89,6 +92,9 @@ func (s *script) preflight(n *node, u usage) (commands []string) {
 			commands = append(commands, "crictl version >/dev/null")
 		}
 		commands = append(commands, s.defineListPods(n))
+	}
+	if slices.Contains(u.calls, within) {
+		commands = append(commands, defineWithin)
 	}
 	if old := s.on(n).unchanged; len(old) > 0 {
 		commands = append(commands, precondition(strings.Join(old, " && "), "a file has changed: collect again"))

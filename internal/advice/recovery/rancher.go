@@ -57,7 +57,7 @@ func (s *rancherScript) render(a action) bool {
 	case editFile:
 		return s.editFile(a)
 	case startService:
-		return s.start(a.node, msg.Sprintf("Start the %s service. Check first that it was not stopped on purpose.", s.unit(a.node)))
+		return s.start(a.node, startText(s.unit(a.node)))
 	case renew:
 		return s.renew(a.node)
 	case restart:
@@ -158,6 +158,9 @@ func (s *rancherScript) start(n *node, text msg.Text, commands ...string) bool {
 		text = msg.Sentences(text, msg.Text("The server becomes ready only when most servers run."))
 		done = check{"systemctl show -p MainPID " + s.unit(n) + " | grep -qvx MainPID=0 && echo started", "started", soon}
 		s.pending = append(s.pending, n)
+	}
+	if release := s.release(n); release != "" {
+		commands = append(commands, release, "systemctl daemon-reload")
 	}
 	return s.add(n, text, done, append(commands, "systemctl start --no-block "+s.unit(n))...)
 }

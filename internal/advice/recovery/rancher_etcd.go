@@ -34,7 +34,7 @@ func (s *rancherScript) renderEtcd(a action) bool {
 	case restore:
 		// Older releases open the old data before they restore, and fail if it is damaged (rke2
 		// issue 3719). With etcd-s3 in the configuration, the path would be looked for in the bucket.
-		return s.resetCluster(a.node, msg.Text("Move the old etcd data aside and restore the snapshot."), s.setAside(a.node),
+		return s.resetCluster(a.node, msg.Text("Move the old etcd data aside and restore the snapshot with --cluster-reset."), s.setAside(a.node),
 			" --cluster-reset-restore-path="+shell.Quote(a.backup.path)+" --etcd-s3=false")
 	case forceNew:
 		dir := s.at(a.node).EtcdDir
@@ -98,7 +98,7 @@ func (s *rancherScript) saveSnapshot(a saveSnapshot) bool {
 	}
 	save, move := file, ""
 	if p := s.at(n); p.StaticPods != "" { // the pod mounts its data directory at the same path (rke2 pkg/podexecutor/staticpod.go)
-		save = shell.Quote(path.Join(p.EtcdDir, s.stamp+".db"))
+		save = shell.Quote(path.Join(p.EtcdDir, string(s.stamp)+".db"))
 		move = "mv " + save + " " + file
 	}
 	s.on(n).snapshot = true
@@ -146,7 +146,7 @@ func (s *rancherScript) needConfiguredToken(n *node) {
 func (s *rancherScript) tokenFile(n *node) string { return s.at(n).DataDir + "/server/token" }
 func (s *rancherScript) resetFlag(n *node) string { return s.at(n).DataDir + "/server/db/reset-flag" }
 func (s *rancherScript) aside(n *node) string {
-	return shell.Quote(s.at(n).EtcdDir + ".before-" + s.stamp)
+	return shell.Quote(s.stamp.Aside(s.at(n).EtcdDir))
 }
 
 // closed succeeds when no process has a file of etcd's data open.
@@ -166,7 +166,7 @@ func (s *rancherScript) stop(n *node) bool {
 		return false
 	}
 	s.down[n] = true
-	text, commands := msg.Sprintf("Stop the %s service.", s.unit(n)), []string{"systemctl stop " + s.unit(n)}
+	text, commands := msg.Sprintf("Stop the %s service.", s.unit(n)), s.hold(n, s.unit(n))
 	s.checkRole(n)
 	if p.StaticPods != "" {
 		s.needProgram(n, "pkill")
@@ -196,7 +196,7 @@ func (s *rancherScript) sameRoles() bool {
 func (s *rancherScript) setAside(n *node) string {
 	dir := shell.Quote(s.at(n).EtcdDir)
 	s.need(n, "test ! -L "+dir+" && ! mountpoint -q "+dir, "the etcd directory is a link or a mount point, so it cannot be moved aside")
-	return "{ test ! -e " + dir + " || mv -T " + dir + " " + s.aside(n) + "; }"
+	return s.moveData(s.at(n).EtcdDir)
 }
 
 // resetCluster runs --cluster-reset after a command that keeps the old data, and starts the server.
@@ -319,10 +319,7 @@ func (s *rancherScript) pointAt(n, via *node) (commands []string, ok bool) {
 	} else if host == "" {
 		return nil, s.refuse(msg.Sprintf("The address of %s is not known, and %s must join through it.", via.name, n.name))
 	} else if hostOf([]string{p.Setting("server")}) != host {
-		to, port := s.at(via), "9345" // rke2 pkg/cli/defaults
-		if s.Is(distro.K3s) {
-			port = cmp.Or(to.Setting("supervisor-port"), to.Setting("https-listen-port"), "6443")
-		}
+		port := s.at(via).JoinPort()
 		if _, err := strconv.ParseUint(port, 10, 16); err != nil {
 			return nil, s.refuse(msg.Sprintf("The address of %s is not known, and %s must join through it.", via.name, n.name))
 		}
@@ -338,7 +335,7 @@ func (s *rancherScript) pointAt(n, via *node) (commands []string, ok bool) {
 	// Drop-ins apply in the order of their names, and override variables. Older releases read
 	// them only if the main file exists (k3s pkg/configfilearg/parser.go).
 	config := cmp.Or(p.Setting("config"), p.Config)
-	file := config + ".d/zz-" + s.stamp + ".yaml"
+	file := config + ".d/zz-" + string(s.stamp) + ".yaml"
 	if !path.IsAbs(config) || slices.ContainsFunc(p.ConfigFiles, func(f string) bool { return f > file }) {
 		return nil, s.refuse(msg.Sprintf("The configuration on %s cannot be overridden to join through %s.", n.name, via.name))
 	}

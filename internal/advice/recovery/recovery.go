@@ -123,6 +123,9 @@ func Plan(e *analyze.Engine, platform shell.Platform, r *report.Report, others [
 // choose returns the first plan that fits, or nil. A more destructive plan is no substitute for one that cannot be rendered.
 func (c *cluster) choose() (name string, p *plan) {
 	root := c.root()
+	if root.Reason == reason.RecoveryUnfinished {
+		return c.goOn()
+	}
 	empty, _ := root.Defect.(defect.DataDirEmpty)
 	for _, planner := range planners {
 		if empty.Disk != nil && planner.name != "mount-data-disk" { // any other would give up data that is still there

@@ -1,12 +1,15 @@
 package recovery
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/shell"
+	"coldplane/internal/evidence/planfiles"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -22,8 +25,8 @@ const (
 // A script collects the steps of a plan, with what each node's shell already has.
 type script struct {
 	*cluster
-	work  string // directory for backups and drafts, on every node
-	stamp string // marks what is set aside
+	work  string          // directory for backups and drafts, on every node
+	stamp planfiles.Stamp // marks what is set aside
 	steps []report.Step
 	has   map[*node]*session
 }
@@ -36,7 +39,9 @@ type session struct {
 	config   bool   // kubeadm's configuration was written there
 	saved    bool   // the credentials were copied there
 
-	apiServer bool // it runs again, ahead of the controllers
+	parked    bool   // its manifests were taken out
+	hold      string // the drop-in that keeps its etcd or server from starting
+	apiServer bool   // it runs again, ahead of the controllers
 
 	// These go into its preflight check.
 	reads      []string // files that the evidence lists and does not hold
@@ -46,24 +51,48 @@ type session struct {
 }
 
 func newScript(c *cluster) *script {
-	s := &script{cluster: c, stamp: "recovery", has: map[*node]*session{}}
-	if t := c.report.AsOf; t != nil {
-		s.stamp += t.UTC().Format("-20060102-1504")
+	stamp := c.newStamp()
+	return &script{cluster: c, stamp: stamp, work: stamp.Dir(), has: map[*node]*session{}}
+}
+
+// newStamp is later than that of every plan which has run on the nodes, so that none overwrites another's files.
+func (c *cluster) newStamp() planfiles.Stamp {
+	stamp := planfiles.At(*cmp.Or(c.report.AsOf, &time.Time{}))
+	for _, n := range c.filter(func(n *node) bool { return n.files != nil }) {
+		earlier := []string{n.earlier.Aside}
+		for _, h := range n.earlier.Holds {
+			earlier = append(earlier, h.File.Origin)
+		}
+		for _, d := range n.dirs {
+			earlier = append(earlier, d.Path)
+		}
+		for _, f := range n.files.Glob(planfiles.Any.Dir()) {
+			earlier = append(earlier, f.Origin)
+		}
+		for _, file := range earlier {
+			if used := planfiles.Of(file); used >= stamp {
+				stamp = used.Next()
+			}
+		}
 	}
-	s.work = "/root/" + s.stamp
-	return s
+	return stamp
 }
 
 // render returns the steps of all actions, or none.
 func render(c *cluster, actions []action) []report.Step {
 	s := newScript(c)
 	switch {
+	case !guarded(actions):
+		return nil
 	case c.Rancher():
 		return renderRancher(s, actions)
 	case !c.Kubeadm:
 		return nil
 	}
 	d := kubeadmScript{s}
+	if d.atOnce(actions) {
+		return s.steps
+	}
 	for _, a := range actions {
 		if !s.futile(a) && !d.render(a) {
 			return nil
@@ -145,6 +174,11 @@ func exists(file string) check {
 // printsNothing checks that a command succeeds without output. A pipe into wc would hide its failure.
 func printsNothing(command, word string, wait int) check {
 	return check{"out=$(" + command + `) && test -z "$out" && echo ` + word, word, wait}
+}
+
+// holds checks that all of some conditions do.
+func holds(conditions []string, word string, wait int) check {
+	return check{strings.Join(conditions, " && ") + " && echo " + word, word, wait}
 }
 
 // lacks is the condition that a command succeeds and does not print a text.

@@ -50,7 +50,12 @@ func (c *cluster) budget(members []*node, full defect.NoSpace) (b *budget, ok bo
 	below := func(quota int64) []*node {
 		return slices.DeleteFunc(slices.Clone(members), func(n *node) bool { return b.quotas[n] == noQuota || cmp.Or(b.quotas[n], b.usage.Size) >= quota })
 	}
-	cramped := func(n *node) bool { return b.quotas[n] != noQuota && !b.usage.Fits(cmp.Or(b.quotas[n], b.usage.Size)) }
+	cramped := func(n *node) bool {
+		if b.quotas[n] == 0 { // no plan can raise it, so one is given up only if its check would fail
+			return b.usage.Defragmented >= b.usage.Size/100*space.Accepted
+		}
+		return b.quotas[n] != noQuota && !b.usage.Fits(b.quotas[n])
+	}
 	if !slices.ContainsFunc(members, cramped) && full.LowQuotaOn == "" {
 		return b, true
 	}

@@ -23,7 +23,7 @@ var (
 func ofData(p shell.Platform, d any) steps {
 	switch d := d.(type) {
 	case defect.DataLost:
-		back := steps{look.Do(wayBack(p, d))}
+		back := steps{wayBack(p, d)}
 		if d.Left == defect.Nothing || d.Left == defect.Database { // from a whole log, etcd rebuilds the database itself
 			back = append(steps{rescue}, back...)
 		}
@@ -45,11 +45,11 @@ func ofData(p shell.Platform, d any) steps {
 		}
 		if d.Moved != "" {
 			return steps{look.Do(stop), look.Host(msg.Sprintf("Check that %s is this member's latest data. If so, point etcd at it or copy it back.", d.Moved), "ls -lR --time-style=full-iso "+shell.Quote(d.Moved)),
-				look.Do(wayBack(p, defect.DataLost{Missing: true}))}
+				wayBack(p, defect.DataLost{Missing: true})}
 		}
 		return steps{look.Do(stop),
 			look.Host("Look for the real data on an unmounted disk or under another path. If you find it, mount it or point etcd at it.", "lsblk -f; findmnt "+shell.Quote(d.Dir)+"; find / -xdev -path '*/member/snap/db' -ls 2>/dev/null"),
-			look.Do(wayBack(p, defect.DataLost{Missing: true}))}
+			wayBack(p, defect.DataLost{Missing: true})}
 	case defect.StaleCopy:
 		return steps{look.Do(msg.Sprintf("Keep %s, which alone has those writes. Do not switch back to it, because that loses what was written since.", d.Original)),
 			look.Host("List the objects that differ, and create again those that are missing.", "coldplane diff "+shell.Quote(d.Original)+" "+shell.Quote(d.Copy)),
@@ -61,10 +61,10 @@ func ofData(p shell.Platform, d any) steps {
 		}
 		if d.HostPath == d.Dir { // only the mountPath was forgotten, so the data was probably moved there
 			return steps{look.Host(msg.Sprintf("Do not restart etcd yet. Check whether the host has its data in %s. If so, etcd has started empty inside its container.", d.Dir), "ls -l "+shell.Quote(path.Join(d.Dir, "member/snap"))), look.Do(save),
-				look.Do(msg.Sprintf("If the host has the data, change the volume's mountPath to %s, and do not restore the snapshot over it. If not, restore the snapshot there first, or replace this member.", d.Dir)), keepDataDir}
+				look.Destroys(report.ReplacesMember|report.RestoresBackup, look.Do(msg.Sprintf("If the host has the data, change the volume's mountPath to %s, and do not restore the snapshot over it. If not, restore the snapshot there first, or replace this member.", d.Dir))), keepDataDir}
 		}
 		return steps{{Text: "Do not restart etcd, the kubelet or the node, and do not edit etcd.yaml. This member's data exists only inside the running container."}, look.Do(save),
-			look.Do(msg.Sprintf("Mount a hostPath volume at %s after the snapshot is safe. If the other members have quorum, replace this member. Otherwise restore the snapshot into that volume first.", d.Dir)), keepDataDir}
+			look.Destroys(report.ReplacesMember|report.RestoresBackup, look.Do(msg.Sprintf("Mount a hostPath volume at %s after the snapshot is safe. If the other members have quorum, replace this member. Otherwise restore the snapshot into that volume first.", d.Dir))), keepDataDir}
 	case defect.VolatileData:
 		return steps{{Text: "Save a snapshot and copy it off the node. Do not reboot the node."},
 			look.Do(msg.Sprintf("Stop etcd, copy %s to persistent storage, and point the volume's hostPath at the copy.", d.Dir)), keepDataDir}
@@ -84,7 +84,7 @@ func ofData(p shell.Platform, d any) steps {
 	case defect.NoSpace:
 		return ofNoSpace(p, d)
 	case defect.SnapshotDamaged:
-		return do(msg.Sprintf("Restore from %s instead. It is the newest intact snapshot in the input.", d.Intact))
+		return steps{look.Destroys(report.RestoresBackup, look.Do(msg.Sprintf("Restore from %s instead. It is the newest intact snapshot in the input.", d.Intact)))}
 	case defect.NamespaceDeleted:
 		return ofDeletion(p, d)
 	case defect.WrongPrefix:
@@ -94,21 +94,21 @@ func ofData(p shell.Platform, d any) steps {
 }
 
 // wayBack says where a member gets its data from.
-func wayBack(p shell.Platform, d defect.DataLost) msg.Text {
+func wayBack(p shell.Platform, d defect.DataLost) report.Step {
 	switch {
 	case p.Rancher() && (d.Left == defect.Nothing || d.Left == defect.Database): // they restore no bare database; rancher/rke2 issue 3719
-		return msg.Sprintf("Replace this member if the other members have quorum. Otherwise move %s aside, and only then restore a snapshot with --cluster-reset. "+
-			"The restore can fail while the damaged directory is in place. Do not start the server without data, because it may found a new cluster. See %s", p.EtcdDir, p.RestoreGuide())
+		return look.Destroys(report.ReplacesMember|report.RestoresBackup, look.Do(msg.Sprintf("Replace this member if the other members have quorum. Otherwise move %s aside, and only then restore a snapshot with --cluster-reset. "+
+			"The restore can fail while the damaged directory is in place. Do not start the server without data, because it may found a new cluster. See %s", p.EtcdDir, p.RestoreGuide())))
 	case d.Voters > 1:
-		return msg.Text("Check that the other members have quorum. Only if they do, remove this member and add it again with an empty data directory.")
+		return look.Destroys(report.ReplacesMember, look.Do(msg.Text("Check that the other members have quorum. Only if they do, remove this member and add it again with an empty data directory.")))
 	case d.Left == defect.WholeLog:
-		return msg.Text("Replace this member if the other members have quorum. If it is the only member, start etcd, which rebuilds the database from the log. Check the number of objects before you start the API servers.")
+		return look.Destroys(report.ReplacesMember, look.Do(msg.Text("Replace this member if the other members have quorum. If it is the only member, start etcd, which rebuilds the database from the log. Check the number of objects before you start the API servers.")))
 	case d.Left == defect.ForeignDatabase:
-		return msg.Text("Look for the member's own database first. If there is none and no other member has quorum, move the foreign one out of member/snap and start etcd. It rebuilds the database from the log.")
+		return look.Do(msg.Text("Look for the member's own database first. If there is none and no other member has quorum, move the foreign one out of member/snap and start etcd. It rebuilds the database from the log."))
 	case d.Voters == 1:
-		return msg.Text("Restore the newest good snapshot into a new directory, because this is the only member.")
+		return look.Destroys(report.RestoresBackup, look.Do(msg.Text("Restore the newest good snapshot into a new directory, because this is the only member.")))
 	}
-	return msg.Text("Replace this member if its data is lost and the other members have quorum. If it is the only member, restore the newest snapshot while the API servers are stopped.")
+	return look.Destroys(report.ReplacesMember|report.RestoresBackup, look.Do(msg.Text("Replace this member if its data is lost and the other members have quorum. If it is the only member, restore the newest snapshot while the API servers are stopped.")))
 }
 
 // ofDeletion offers both ways back. Its commands write only into a new directory.

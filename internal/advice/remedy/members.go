@@ -3,6 +3,7 @@ package remedy
 import (
 	"cmp"
 
+	"coldplane/internal/advice/caution"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/evidence/distro"
@@ -13,10 +14,8 @@ import (
 )
 
 var (
-	etcdRuns      = look.Status("Check whether etcd is running on each affected machine.", component.Etcd)
-	etcdLog       = look.Logs("Read the end of the etcd log on those machines.", component.Etcd)
-	othersHealthy = look.Etcdctl("Check that the other members are healthy and have quorum without this one.", look.EndpointHealth)
-	copyData      = report.Step{Text: "Copy the data directory of every member to another machine before any irreversible step."}
+	etcdRuns = look.Status("Check whether etcd is running on each affected machine.", component.Etcd)
+	etcdLog  = look.Logs("Read the end of the etcd log on those machines.", component.Etcd)
 )
 
 func ofMembers(p shell.Platform, d any) steps {
@@ -43,41 +42,41 @@ func ofMembers(p shell.Platform, d any) steps {
 	case defect.StuckLearner:
 		return steps{look.Etcdctl("Check whether a join is still in progress. It normally finishes within two minutes.", look.Members),
 			look.Do(msg.Sprintf("Check etcd on %s. Port 2380 must be open between it and every member, in both directions.", cmp.Or(msg.Plain(d.Host), msg.Text("its machine")))),
-			look.Do(msg.Sprintf("Promote member %s when it has caught up (etcdctl member promote). If the machine will not become a member, remove it before any other join.", d.Member))}
+			look.Destroys(report.RemovesMember, look.Do(msg.Sprintf("Promote member %s when it has caught up (etcdctl member promote). If the machine will not become a member, remove it before any other join.", d.Member)))}
 	case defect.UnstartedMember:
 		return steps{{Text: "If the machine should be a member, start etcd there with --initial-cluster-state=existing and the cluster's member list."},
-			look.Do(msg.Sprintf("Otherwise remove member %s before another member fails (%s).", d.Member, removal(p)))}
+			look.Destroys(report.RemovesMember, look.Do(msg.Sprintf("Otherwise remove member %s before another member fails (%s).", d.Member, removal(p))))}
 	case defect.StaleMembers:
 		who := msg.List(d.Members, 0)
-		out := steps{look.Etcdctl(msg.Sprintf("Find out whether %s still has a machine with its data. If so, start etcd there and do not remove it.", who), look.Members), othersHealthy,
-			look.Do(msg.Sprintf("Remove %s if it is gone for good (%s). Until then it counts toward the quorum.", who, removal(p)))}
+		out := steps{look.Etcdctl(msg.Sprintf("Find out whether %s still has a machine with its data. If so, start etcd there and do not remove it.", who), look.Members), caution.CheckQuorum,
+			look.Destroys(report.RemovesMember, look.Do(msg.Sprintf("Remove %s if it is gone for good (%s). Until then it counts toward the quorum.", who, removal(p))))}
 		if d.BlocksJoin && !p.Rancher() { // their servers keep trying
 			out = append(out, report.Step{Text: "Repeat the join."})
 		}
 		return out
 	case defect.AddressTaken:
 		return steps{look.Etcdctl(msg.Sprintf("On a healthy server, find the ID of %s. Check that no other machine uses its address.", d.Holder), look.Members),
-			{Text: "Remove the old member (etcdctl member remove). The new server retries the join by itself."}}
+			{Hazard: report.RemovesMember, Text: "Remove the old member (etcdctl member remove). The new server retries the join by itself."}}
 	case defect.TwinMembers:
 		var out steps
 		if d.V2Decides {
 			out = do(msg.Text("Do not upgrade to etcd 3.6 yet, because it would count the stale members as voting members. Update every member to the latest 3.5 patch first. From 3.5.26 on, etcd repairs the list by itself."))
 		}
 		if d.Stale == nil {
-			return append(out, look.Etcdctl("Find the ID of the etcd member that is running on that machine. Keep that member and remove every other ID at this address.", look.EndpointStatus))
+			return append(out, look.Destroys(report.RemovesMember, look.Etcdctl("Find the ID of the etcd member that is running on that machine. Keep that member and remove every other ID at this address.", look.EndpointStatus)))
 		}
 		for _, id := range d.Stale { // by ID, because the member that runs has the same Node and address
-			out = append(out, look.Do(msg.Sprintf("Remove the stale member %s (etcdctl member remove).", id)))
+			out = append(out, look.Destroys(report.RemovesMember, look.Do(msg.Sprintf("Remove the stale member %s (etcdctl member remove).", id))))
 		}
 		return out
 	case defect.UnusableMember:
-		remove := look.Etcdctl(msg.Sprintf("If the list has a member with the stopped node's name, remove it (%s).", removal(p)), look.Members)
+		remove := look.Destroys(report.RemovesMember, look.Etcdctl(msg.Sprintf("If the list has a member with the stopped node's name, remove it (%s).", removal(p)), look.Members))
 		if d.Member != "" {
-			remove = look.Do(msg.Sprintf("Remove the old member %s before you add a replacement (%s).", d.Member, removal(p)))
+			remove = look.Destroys(report.RemovesMember, look.Do(msg.Sprintf("Remove the old member %s before you add a replacement (%s).", d.Member, removal(p))))
 		}
-		return steps{othersHealthy,
+		return steps{caution.CheckQuorum,
 			look.Do(msg.Sprintf("Stop etcd on %s. Do not edit its data directory, and never copy one from another member.", cmp.Or(msg.Plain(d.Node), msg.Text("this node")))), remove,
-			{Text: "Archive the node's etcd data directory on another machine. Then join the node again with an empty data directory."}}
+			{Hazard: report.ReplacesMember, Text: "Archive the node's etcd data directory on another machine. Then join the node again with an empty data directory."}}
 	case defect.WrongPeerURL:
 		switch {
 		case d.Moved:
@@ -90,17 +89,17 @@ func ofMembers(p shell.Platform, d any) steps {
 			look.Do(msg.Sprintf("Set the peer URL of member %s to the node's address (etcdctl member update). It must match etcd's --initial-advertise-peer-urls.", d.Member))}
 	case defect.Split:
 		if len(d.Keep) == 0 {
-			return steps{{Text: "Stop the API servers on all nodes, so that the parts do not diverge further."}, copyData,
+			return steps{{Text: "Stop the API servers on all nodes, so that the parts do not diverge further."}, caution.CopyData,
 				{Text: "Choose the part to keep by its newest writes and revision. Writes that only the other parts accepted will be lost."},
-				{Text: "Keep that part running and join the other nodes to it with empty data directories. Alternatively, restore one snapshot on all nodes with the full --initial-cluster and a new token."}}
+				{Hazard: report.ReplacesMember | report.RestoresBackup, Text: "Keep that part running and join the other nodes to it with empty data directories. Alternatively, restore one snapshot on all nodes with the full --initial-cluster and a new token."}}
 		}
 		others := msg.List(d.Others, 0)
 		return steps{look.Do(msg.Sprintf("Stop kube-apiserver and etcd on %s only. Keep %s running, because they are a majority of their cluster.", others, msg.List(d.Keep, 0))), saveSnapshot,
-			look.Do(msg.Sprintf("Archive the etcd data directory on %s, and join it to the majority with an empty one. Writes that the majority lacks will be lost.", others))}
+			look.Destroys(report.ReplacesMember, look.Do(msg.Sprintf("Archive the etcd data directory on %s, and join it to the majority with an empty one. Writes that the majority lacks will be lost.", others)))}
 	case defect.Dropped:
 		return steps{look.Do(msg.Sprintf("Prevent etcd from starting on %s, even where it is not running now.", msg.List(d.Others, 0))),
 			look.Do(msg.Sprintf("Check that %s has the data to keep, and save a snapshot of it.", d.Keeper)),
-			{Text: "Archive the data directories of the other nodes. Then join them again with empty data directories, one at a time."}}
+			{Hazard: report.ReplacesMember, Text: "Archive the data directories of the other nodes. Then join them again with empty data directories, one at a time."}}
 	}
 	return nil
 }
@@ -131,7 +130,7 @@ func ofMembersDown(d defect.MembersDown) steps {
 	}
 	switch {
 	case d.Lost:
-		return steps{look.Do(back), copyData, {Text: "Restore only if a majority is permanently lost. Restore the surviving member with the highest raft index as a single member, then join the others again. Do not remove members without quorum."}}
+		return steps{look.Do(back), caution.CopyData, {Hazard: report.ResetsCluster | report.DiscardsData, Text: "Restore only if a majority is permanently lost. Restore the surviving member with the highest raft index as a single member, then join the others again. Do not remove members without quorum."}}
 	case d.Voters == 0 && len(d.Silent) > 0:
 		return steps{look.Do(msg.Sprintf("Check power, network and ports 2379 and 2380 on the machines of %s. Then find out why etcd is not running there.", silent)),
 			look.Etcdctl("List the members to see how many are voting members.", look.Members)}
@@ -139,9 +138,9 @@ func ofMembersDown(d defect.MembersDown) steps {
 		return steps{etcdRuns, etcdLog, look.Etcdctl("Check the other members. The cluster works while a majority is running.", look.EndpointHealth)}
 	case len(d.Silent) > 0:
 		return steps{look.Do(msg.Sprintf("Repair %s first. Do not restart, upgrade or reboot another member until then.", silent)), saveSnapshot,
-			{Text: "Remove the member before you join a replacement, if its machine is permanently lost."}}
+			{Hazard: report.RemovesMember, Text: "Remove the member before you join a replacement, if its machine is permanently lost."}}
 	case d.Voters == 1:
 		return steps{etcdRuns, etcdLog, {Text: "Copy the data directory to another machine before any irreversible step. It is the only copy."}}
 	}
-	return steps{{Text: "Check that these machines are up and reach each other: power, console, network and operating system."}, etcdRuns, etcdLog, look.Do(back), copyData}
+	return steps{{Text: "Check that these machines are up and reach each other: power, console, network and operating system."}, etcdRuns, etcdLog, look.Do(back), caution.CopyData}
 }

@@ -34,8 +34,9 @@ var plain = [defect.Plains]steps{
 	defect.BrokenFiles:             {{Text: "Check etcd's log for the time and the cause. Keep the files until you know that the member is in sync with the others."}},
 	defect.TemporaryFiles:          {{Text: "Find out why snapshot transfers are interrupted, such as a full or slow disk or a probe that kills etcd. Delete tmp* and db.tmp* in member/snap while etcd is stopped. Never delete db, *.snap or anything in member/wal."}},
 	defect.DefragmentationLeftover: {{Text: "Defragment again when the member is healthy."}},
-	defect.UnappliedSnapshots:      {{Text: "Check the member's log for why it does not apply the snapshot. Replace the member if this continues."}},
+	defect.UnappliedSnapshots:      {{Text: "Check the member's log for why it does not apply the snapshot."}, {Hazard: report.ReplacesMember, Text: "Replace the member if this continues."}},
 	defect.UnpurgedLog:             {{Text: "Check etcd's log for why segments are not purged, such as --max-wals=0 or a slow follower. Do not delete segments while etcd is running."}},
+	defect.LeftByPlan:              {{Text: "Keep the directory until the cluster works and you miss nothing. Then archive it off the node, because it holds every Secret."}},
 	defect.UpgradeBackups:          {{Text: "Move the copies that you need off the node, and delete the others. They hold every Secret."}},
 	defect.Defragmenting: {
 		look.Etcdctl("Check that every member is back. A member serves requests again when its defragmentation ends.", look.EndpointStatus),
@@ -46,12 +47,12 @@ var plain = [defect.Plains]steps{
 	defect.SurplusMembers: {
 		look.Etcdctl("Find out which of the listed machines still exist. Do not restore or force a new cluster, because etcd is working.", look.Members),
 		{Text: "Update every member to the latest patch of its minor release, one at a time. Versions 3.5.0 and 3.6.0 bring removed members back and cannot remove them."},
-		{Text: "Remove each member whose machine no longer exists (etcdctl member remove)."},
+		{Hazard: report.RemovesMember, Text: "Remove each member whose machine no longer exists (etcdctl member remove)."},
 	},
 	defect.UnreachedMembers: {
 		look.Status("Check whether etcd is running on each of these machines. Do not restore or force a new cluster, because etcd is working.", component.Etcd),
 		{Text: "Open port 2379 between the control-plane nodes if etcd is running there. Keep the member, because quorum depends on it."},
-		{Text: "Remove a member only if its machine is permanently lost (etcdctl member remove)."},
+		{Hazard: report.RemovesMember, Text: "Remove a member only if its machine is permanently lost (etcdctl member remove)."},
 	},
 	defect.PeerSilent: {
 		look.Status("Check that the peer's machine is up and that its etcd is running.", component.Etcd),
@@ -60,17 +61,17 @@ var plain = [defect.Plains]steps{
 	defect.ForeignPeer: {
 		{Text: "Find the machine with the other cluster ID. It kept its old data during a restore, or it was started with --force-new-cluster."},
 		{Text: "Stop etcd there and archive its data directory."},
-		{Text: "If it should be a member, join it again with an empty data directory."},
+		{Hazard: report.ReplacesMember, Text: "If it should be a member, join it again with an empty data directory."},
 	},
 	defect.NoMajority: {
 		{Text: "Save a snapshot of every member, and remove none yet."},
 		{Text: "If a member is missing from this comparison, collect it too. It may make a majority."},
-		{Text: "Otherwise choose the snapshot with the data that you need, and restore it on all members. Writes that only the others have are lost."},
+		{Hazard: report.RestoresBackup, Text: "Otherwise choose the snapshot with the data that you need, and restore it on all members. Writes that only the others have are lost."},
 	},
 	defect.RestoredAlone: {
 		{Text: "Save a snapshot of every etcd member that still runs, and copy it to another machine."},
-		{Text: "If a majority of the original members still has quorum, do not restore. Remove this member and join it again with an empty data directory."},
-		{Text: "Otherwise stop the control plane and restore the same snapshot on every node. Give each node its own --name and --initial-advertise-peer-urls, and the full --initial-cluster. Keep the old data directories."},
+		{Hazard: report.ReplacesMember, Text: "If a majority of the original members still has quorum, do not restore. Remove this member and join it again with an empty data directory."},
+		{Hazard: report.RestoresBackup, Text: "Otherwise stop the control plane and restore the same snapshot on every node. Give each node its own --name and --initial-advertise-peer-urls, and the full --initial-cluster. Keep the old data directories."},
 	},
 
 	defect.ClockWrong: {

@@ -1,6 +1,7 @@
 package remedy
 
 import (
+	"path"
 	"slices"
 
 	"coldplane/internal/advice/look"
@@ -21,6 +22,8 @@ func ofProcedures(p shell.Platform, d any) steps {
 			out = append(out, look.Do("Give every other node the new CA and new kubelet credentials too, and restart the pods that call the API. Keep the old CA and its key until all of that works."))
 		}
 		return out
+	case defect.PlanUnfinished:
+		return goOn(d)
 	case defect.OnlyEncrypted:
 		return ofPlain(p, defect.NoIdentityProvider)
 	case defect.KeyMissing:
@@ -28,10 +31,10 @@ func ofProcedures(p shell.Platform, d any) steps {
 	case defect.SecondInit:
 		return steps{look.Do(msg.Sprintf("Take %s out of the load balancer or DNS name, so that no client reaches its cluster.", d.Node)),
 			look.Do(msg.Sprintf("Save a snapshot of the etcd on %s. It has whatever was written through that node, and the next step deletes it.", d.Node)),
-			look.Do(msg.Sprintf("Reset %s with kubeadm, and no other node. Then join it as a control plane node.", d.Node))}
+			look.Destroys(report.ReplacesMember, look.Do(msg.Sprintf("Reset %s with kubeadm, and no other node. Then join it as a control plane node.", d.Node)))}
 	case defect.Renamed:
 		return steps{look.Do(msg.Sprintf("Set the host name back to %s and restart the kubelet. Check that cloud-init or DHCP does not change it again.", d.Was)),
-			look.Do("To keep the new name, remove the node and join it again. Do that only while the other control plane nodes have quorum.")}
+			look.Destroys(report.RemovesMember, look.Do("To keep the new name, remove the node and join it again. Do that only while the other control plane nodes have quorum."))}
 	case defect.ForeignKubelet:
 		return steps{look.Do(msg.Sprintf("Put this node's own kubelet.conf and client certificate back, and restart the kubelet. Do not name the host %s.", d.Of)),
 			look.Host("An earlier certificate of its own may still be valid. Without one, issue a new kubelet.conf or join the node again.", "ls -l /var/lib/kubelet/pki")}
@@ -95,17 +98,34 @@ func finish(s defect.Undone) steps {
 	case defect.DeleteNode:
 		return do(msg.Sprintf("Delete the Node %s. Its pods are then created again elsewhere.", s.Target))
 	case defect.RemoveMember:
-		return do(msg.Sprintf("Remove the etcd member %s from a member that works. Its data is gone, and it still counts toward quorum.", s.Target))
+		return steps{look.Destroys(report.RemovesMember, look.Do(msg.Sprintf("Remove the etcd member %s from a member that works. Its data is gone, and it still counts toward quorum.", s.Target)))}
 	case defect.AddMember:
-		return steps{look.Do(msg.Sprintf("Set etcd's old data on %s aside, and add the member again from one that works.", s.Node)),
+		return steps{look.Destroys(report.ReplacesMember, look.Do(msg.Sprintf("Set etcd's old data on %s aside, and add the member again from one that works.", s.Node))),
 			look.Do(msg.Sprintf("Put the --initial-cluster that this prints, and --initial-cluster-state=existing, into %s. Only then move it back, or etcd may found a cluster of its own.", s.Target))}
 	case defect.RestoreControlPlane:
 		return steps{look.Do("If the cluster has other control plane nodes, collect those and analyze them together with this one."),
 			look.Host(msg.Sprintf("Otherwise look for a snapshot of etcd and a copy of /etc/kubernetes/pki. A reset deletes etcd's data and the keys, so write as little as you can to the disk of %s.", s.Node),
 				"find / -xdev \\( -path '*/member/snap/db' -o -iname '*snapshot*.db' -o -name ca.key \\) -ls 2>/dev/null"),
-			look.Do("Put the certificates back, restore the snapshot, and only then run kubeadm init with the cluster's configuration. Without them, kubeadm init makes a new, empty cluster.")}
+			look.Destroys(report.RestoresBackup, look.Do("Put the certificates back, restore the snapshot, and only then run kubeadm init with the cluster's configuration. Without them, kubeadm init makes a new, empty cluster."))}
 	case defect.UseRestoredData:
 		return do(msg.Sprintf("Check that every member has been restored. Then set the hostPath of etcd-data on %s, and etcd.local.dataDir in kubeadm-config, to %s.", s.Node, s.Target))
 	}
 	return do(msg.Sprintf("Move %s on %s back into the kubelet's directory, once etcd's manifest names the restored data.", s.Target, s.Node))
+}
+
+// goOn is for an unfinished recovery plan whose remaining commands cannot be worked out.
+func goOn(d defect.PlanUnfinished) steps {
+	out := do(msg.Text("Go on with the earlier plan, at the first step whose check does not pass. Keep everything that it has set aside."))
+	if d.DataMoved {
+		return append(out, look.Do("Do not start a stopped node in any other way. Without its data, it may found a new, empty cluster."))
+	}
+	out = append(out, look.Do("To go back instead, make sure that every member still has its own data in place, also on nodes that were not collected."))
+	for _, h := range d.Holds {
+		text := msg.Sprintf("Then move the manifests in %s on %s back into the kubelet's directory.", path.Dir(h.File), h.Node)
+		if path.Ext(h.File) == ".conf" {
+			text = msg.Sprintf("Then remove %s on %s, run systemctl daemon-reload and start the service.", h.File, h.Node)
+		}
+		out = append(out, look.Do(text))
+	}
+	return out
 }

@@ -131,8 +131,8 @@ func ofConnection(_ shell.Platform, d any) steps {
 		return do(msg.Sprintf("Correct whichever of the two was changed, and restart that component. If a load balancer should listen at %s, start it.", d.Dialed))
 	case defect.FrontDown:
 		url := shell.Quote("https://" + d.Address + "/livez")
-		return steps{until(look.Anywhere(msg.Text("Check that the load balancer runs, that its backends are the addresses and ports of the API servers, and that its health check passes."), "curl -kv -m 5 "+url),
-			"curl -ks -m 5 -o /dev/null "+url+" && echo answers", "answers"),
+		return steps{until(look.Anywhere(msg.Text("Check that the load balancer runs, that its backends are the addresses and ports of the API servers, and that its health check passes."), "curl -kv -m 5 --noproxy '*' "+url),
+			"curl -ks -m 5 --noproxy '*' -o /dev/null "+url+" && echo answers", "answers"),
 			look.Do(msg.Text("If only the control plane nodes cannot use it, it may not support connections from its own backends (hairpin)."))}
 	case defect.WebhookDown:
 		check, prints := connects(d.Address)

@@ -80,6 +80,14 @@ func (p Platform) RestoreGuide() string {
 	return "https://docs.k3s.io/cli/etcd-snapshot"
 }
 
+// JoinPort is the port through which other nodes join a server of k3s or RKE2.
+func (p Platform) JoinPort() string {
+	if p.Is(distro.K3s) {
+		return cmp.Or(p.Setting("supervisor-port"), p.Setting("https-listen-port"), "6443")
+	}
+	return "9345" // rke2 pkg/cli/defaults
+}
+
 // Moved reports whether the data directory is not the distribution's default.
 func (p Platform) Moved() bool { return p.DataDir != distro.Named(p.Name).DataDir }
 

@@ -99,6 +99,8 @@ var consequences = []step{
 	{reasons{reason.WorkerReset, reason.NodeDeleted}, reasons{reason.PodsNotScheduled}, cluster},
 	{reasons{reason.WorkerReset, reason.NodeRenamed, reason.PodNetworkNotReady}, reasons{reason.NodesNotReady}, ownNode},
 	{reasons{reason.RestoreUnfinished}, reasons{reason.ManifestInvalid, reason.SeveralDataDirs}, cluster},
+	{reasons{reason.RecoveryUnfinished}, reasons{reason.NotRunning, reason.Stopped, reason.ForceNewCluster, reason.ClusterSplit, reason.MembersDown, reason.MemberRemoved,
+		reason.MemberNotStarted, reason.StaleMember, reason.MembersAndNodesDisagree, reason.StaleAfterRestore}, node},
 	{reasons{reason.DataDirEmpty}, reasons{reason.BindingMissing, reason.Forbidden, reason.CertificateWrongUsage, reason.EndpointRefuses}, emptied},
 
 	// etcd's data. To etcd, an empty directory is a new member.

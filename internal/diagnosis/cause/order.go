@@ -33,9 +33,10 @@ func (r Root) Explained() (out []*report.Finding) {
 }
 
 // compare is the order of headlines: the most urgent, then what breaks the most vital function, the most
-// severe, the best proven, and the earliest.
+// severe, the best proven, and the earliest. An unfinished recovery plan comes first, because no other advice fits until it is finished.
 func compare(a, b Root) int {
-	return cmp.Or(cmp.Compare(a.Tier, b.Tier), cmp.Compare(b.breaks, a.breaks), cmp.Compare(b.rank, a.rank), cmp.Compare(b.proof, a.proof), earliest(a.onset, b.onset))
+	return cmp.Or(first(a.Reason == reason.RecoveryUnfinished, b.Reason == reason.RecoveryUnfinished),
+		cmp.Compare(a.Tier, b.Tier), cmp.Compare(b.breaks, a.breaks), cmp.Compare(b.rank, a.rank), cmp.Compare(b.proof, a.proof), earliest(a.onset, b.onset))
 }
 
 // breakTie orders roots that the evidence does not tell apart. The names of nodes play no part.

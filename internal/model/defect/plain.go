@@ -15,6 +15,7 @@ const (
 	DefragmentationLeftover
 	UnappliedSnapshots
 	UnpurgedLog
+	LeftByPlan
 	UpgradeBackups
 	Defragmenting
 

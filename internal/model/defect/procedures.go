@@ -32,6 +32,13 @@ type Undone struct {
 type (
 	// Unfinished is a procedure, with its remaining steps in their order.
 	Unfinished struct{ Steps []Undone }
+	// PlanUnfinished is a recovery plan that keeps components stopped.
+	PlanUnfinished struct {
+		Holds     []PlanHold
+		DataMoved bool // on some node, so that there is no way back
+	}
+	// PlanHold is a manifest that a plan has moved away, or the drop-in with which it blocks a service.
+	PlanHold struct{ Node, File string }
 	// OnlyEncrypted is an encryption configuration whose Rules, by their index, have no identity provider for objects that need one.
 	OnlyEncrypted struct {
 		File  string

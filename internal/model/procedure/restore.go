@@ -40,7 +40,7 @@ func restored(s *Scene) []Trace {
 	if pod == nil || !s.dated || s.health.Of(component.Etcd).Now().State == health.Up {
 		return nil
 	}
-	unserved := slices.DeleteFunc(slices.Clone(s.dirs), func(d *etcddir.Dir) bool { return !d.Member() || !s.databases.Of(d).Unserved() })
+	unserved := slices.DeleteFunc(slices.Clone(s.dirs), func(d *etcddir.Dir) bool { return !d.Member() || d.OfPlan() || !s.databases.Of(d).Unserved() })
 	if len(unserved) == 0 {
 		return nil
 	}

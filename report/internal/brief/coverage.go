@@ -13,10 +13,15 @@ import (
 // maxWarnings bounds each kind of warning.
 const maxWarnings = 4
 
+// PseudonymNotice belongs with every command of an anonymized report.
+func PseudonymNotice(say *words.Words) string {
+	return say.T("Names, addresses and IDs are pseudonyms. Put the real ones back before you run a command.")
+}
+
 // warnings name the checks that could not run, and the input that was given and not read, or not read in full.
 func warnings(r *report.Report, say *words.Words) (out []string) {
 	if r.Anonymized != "" {
-		out = append(out, say.T("Names, addresses and IDs are pseudonyms. Put the real ones back before you run a command."))
+		out = append(out, PseudonymNotice(say))
 	}
 	if b, ok := report.Fact[report.Banner](r, report.FactBanner); ok && b.Warning != "" {
 		out = append(out, b.Warning)

@@ -318,7 +318,9 @@
           look: etcdctl
           at: member list -w table
         - text: Look for a member without a name, which was added and never started. If an abandoned join left it, remove it and add the member again.
+          hazard: remove-member
         - text: Start the new member with --initial-cluster-state=existing and an empty data directory.
+          hazard: replace-member
 
 - name: local-name-not-found
   id: E20
@@ -894,6 +896,7 @@
         - text: Copy the data directory to another machine. Do not delete anything.
         - text: Compare the starting version with the cluster version in the same log. If they are more than one minor version apart, go back to the earlier image. Then upgrade one minor version at a time.
         - text: Otherwise treat the data as damaged. Replace this member if the others have quorum, or restore a snapshot if they do not.
+          hazard: replace-or-restore
 
 - name: publish-failed
   id: E49
@@ -1371,7 +1374,9 @@
       fix:
         - text: Restore the address that the member list has for this machine. Do not delete anything, because its data is intact.
         - text: If that is impossible and the other members have quorum, remove this member. Move its data directory aside and join it again.
+          hazard: replace-member
         - text: If it is the only server, or no server has its old address, reset the cluster to this member (--cluster-reset). This keeps its data.
+          hazard: reset
 
 - name: duplicate-node-name
   id: E153
@@ -1399,7 +1404,9 @@
           look: etcdctl
           at: endpoint health --cluster
         - text: If this machine was a member before, delete its Node on a healthy server (kubectl delete node). That also removes the etcd member.
+          hazard: remove-member
         - text: Archive the node's etcd data directory on another machine. Then join the node again with an empty data directory.
+          hazard: replace-member
 
 - name: stream-id-mismatch
   id: E154
@@ -1432,6 +1439,7 @@
           at: endpoint status --cluster -w table
         - text: Stop etcd on the machine whose ID is not listed. Do not delete single files from its data directory.
         - text: Archive the node's etcd data directory on another machine. Then join the node again with an empty data directory.
+          hazard: replace-member
 
 - name: unknown-remote-peer
   id: E155
@@ -1464,6 +1472,7 @@
           at: endpoint status --cluster -w table
         - text: Stop etcd on the machine whose ID is not listed. Do not delete single files from its data directory.
         - text: Archive the node's etcd data directory on another machine. Then join the node again with an empty data directory.
+          hazard: replace-member
 
 - name: rke-member-add-failed
   id: E156
@@ -1506,6 +1515,7 @@
       fix:
         - text: Check that etcd is running on the machines in --initial-cluster. Check that this node reaches them on port 2380.
         - text: Restore a snapshot if none of them has data. Never start a member with --initial-cluster-state=new while others have data.
+          hazard: restore
 
 - name: still-a-learner
   id: E159

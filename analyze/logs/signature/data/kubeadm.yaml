@@ -99,6 +99,7 @@
           look: logs
           at: etcd
         - text: Check on an existing member whether the new one is already a voting member. If it is and does not start, remove it before another member fails.
+          hazard: remove-member
           look: etcdctl
           at: member list -w table
 
@@ -777,9 +778,11 @@
           at: crictl ps --name 'kube-apiserver|etcd'; ls -lA /etc/kubernetes/manifests /var/lib/etcd
         - text: If etcd's directory holds only lost+found, it is a new disk. Remove lost+found with rmdir, run the command again, and skip the next steps.
         - text: Otherwise these files are left over. On a healthy control-plane node, remove this machine's etcd member if it is still listed.
+          hazard: remove-member
           look: etcdctl
           at: member list -w table
         - text: Back up /var/lib/etcd, because kubeadm reset empties it. Then reset the node and join again.
+          hazard: replace-member
 
 - name: preflight-system
   id: Q42

@@ -476,6 +476,7 @@
       fix:
         - text: Check that you want a reset. It removes all other members from etcd, and is not needed while they have quorum.
         - text: If so, back up server/db and server/token in the data directory. Take the server setting out of config.yaml, config.yaml.d and the environment, and run the reset again.
+          hazard: reset
           look: host
           at: grep -rnE '^server:' /etc/rancher/*/config.yaml*
 
@@ -499,6 +500,7 @@
           look: host
           at: grep -rnE 'cluster-reset' /etc/rancher/*/config.yaml*
         - text: To restore, back up server/db and server/token in the data directory, stop the service and pass both flags once on the command line. Changes since the snapshot are lost.
+          hazard: restore
 
 - name: server-restore-no-token
   texts:
@@ -517,6 +519,7 @@
       says: The restore did not begin because this machine does not have the cluster's token.
       fix:
         - text: Run the restore again with --token and the token that was valid when the snapshot was taken. It is in server/token of an old server or its backup. A new token cannot decrypt the snapshot's bootstrap data.
+          hazard: restore
 
 - name: server-restore-no-snapshot
   texts:
@@ -536,6 +539,7 @@
       says: The restore did not begin because cluster-reset-restore-path does not name a file.
       fix:
         - text: Run the restore again with the absolute path of the snapshot file. For a snapshot in S3, give its name and the etcd-s3 flags.
+          hazard: restore
           look: host
           at: ls -l /var/lib/rancher/*/server/db/snapshots
 

@@ -68,6 +68,8 @@ func (j *Judge) MayCrashAgain(name report.ComponentName, why report.Reason) bool
 		return false
 	case reason.ClassOf(why) == reason.Config: // it would have exited at once
 		return false
+	case why == reason.DataCorrupt && !prev.Ready() && run.Ready() && !c.Broken: // it has opened its data
+		return false
 	}
 	return !run.Began().IsZero() && !j.End.IsZero() && j.End.Sub(run.Began()) < calm
 }

@@ -282,7 +282,6 @@
 "%d control-plane nodes": "컨트롤 플레인 노드 %d개"
 "%d voting member": "투표 멤버 %d개"
 "%d voting members": "투표 멤버 %d개"
-"Check that the other members are healthy and have quorum without this one.": "다른 멤버가 정상이고 이 멤버 없이도 쿼럼이 있는지 확인하십시오."
 "The cluster has only one control-plane node. If it fails, scheduling and self-healing stop, but running pods keep running.": "클러스터의 컨트롤 플레인 노드가 하나뿐입니다. 이 노드에 장애가 나면 스케줄링과 자동 복구가 멈추지만 실행 중인 pod는 계속 실행됩니다."
 "A second node cannot join until controlPlaneEndpoint is set (HAV101).": "controlPlaneEndpoint를 설정하기 전에는 두 번째 노드가 조인할 수 없습니다(HAV101)."
 "No etcd snapshot was found.": "etcd 스냅샷을 찾지 못했습니다."

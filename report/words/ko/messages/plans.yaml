@@ -107,7 +107,6 @@
 "Restart %s. It gets new certificates from a server, so one must be ready.": "%s을(를) 재시작하십시오. 새 인증서를 서버에서 받으므로 준비된 서버가 하나는 있어야 합니다."
 "There are no commands for this case.": "이 경우에 맞는 명령은 없습니다."
 "Follow %s": "다음 문서를 따르십시오: %s"
-"Move the old etcd data aside and restore the snapshot.": "이전 etcd 데이터를 다른 곳으로 옮기고 스냅샷을 복원하십시오."
 "Copy the etcd data and reset the cluster to this one member.": "etcd 데이터를 복사해 두고, 이 멤버 하나만 남도록 클러스터를 리셋하십시오."
 "Remove the file that told the server where to join. A server with data does not need it.": "서버에 조인할 곳을 알려 주던 파일을 제거하십시오. 데이터가 있는 서버에는 필요 없습니다."
 "No snapshot on the servers has a checksum, and %s restores none without one.": "서버에 있는 스냅샷 중 체크섬이 있는 것이 없고, %s은(는) 체크섬이 없는 스냅샷을 복원하지 않습니다."

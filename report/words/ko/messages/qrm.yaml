@@ -130,7 +130,6 @@
 "Check whether etcd is running on each of these machines. Do not restore or force a new cluster, because etcd is working.": "이 머신들에서 각각 etcd가 실행 중인지 확인하십시오. etcd가 동작 중이므로 복원하거나 새 클러스터를 강제하지 마십시오."
 "Open port 2379 between the control-plane nodes if etcd is running there. Keep the member, because quorum depends on it.": "그곳에서 etcd가 실행 중이면 컨트롤 플레인 노드 사이의 포트 2379를 여십시오. 쿼럼에 필요하므로 멤버는 유지하십시오."
 "Remove a member only if its machine is permanently lost (etcdctl member remove).": "머신을 영구히 잃은 경우에만 멤버를 제거하십시오(etcdctl member remove)."
-"Check that the other members are healthy and have quorum without this one.": "다른 멤버가 정상이고 이 멤버 없이도 쿼럼이 있는지 확인하십시오."
 "The old etcd member %s blocks its machine from joining again. kubeadm checks that member at %s, where etcd is not running.": "이전 etcd 멤버 %s 때문에 그 머신이 다시 합류하지 못합니다. kubeadm이 %s에서 그 멤버를 확인하지만 그곳에는 etcd가 실행 중이 아닙니다."
 "etcd still lists member %s, which has no matching Node. No Node object has its name or address, so the machine was probably deleted.": "etcd에 멤버 %s이(가) 남아 있는데 해당하는 Node가 없습니다. 그 이름이나 주소를 가진 Node 오브젝트가 없으므로 머신이 삭제된 것으로 보입니다."
 "The member did not respond.": "이 멤버는 응답하지 않았습니다."

@@ -156,3 +156,8 @@
 "%d difference may come from the patch %s": "차이 %d개는 패치 %s 때문일 수 있습니다"
 "%d differences may come from the patch %s": "차이 %d개는 패치 %s 때문일 수 있습니다"
 "%s (%s) is restored": "%s(%s) 복원됨"
+"Check that the other members are healthy and have quorum without this one.": "다른 멤버가 정상이고 이 멤버 없이도 쿼럼이 있는지 확인하십시오."
+"Stop the server (k3s or k0scontroller). Running pods are not affected.": "서버(k3s 또는 k0scontroller)를 중지하십시오. 실행 중인 파드에는 영향이 없습니다."
+"Copy the database and its -wal file to another disk. Do not delete the -wal file: it holds the newest writes.": "데이터베이스와 -wal 파일을 다른 디스크에 복사하십시오. -wal 파일에는 최신 쓰기가 들어 있으므로 삭제하지 마십시오."
+"Check the member's log for why it does not apply the snapshot. Replace the member if this continues.": "멤버가 스냅샷을 적용하지 않는 이유를 로그에서 확인하십시오. 계속되면 멤버를 교체하십시오."
+"Move the old etcd data aside and restore the snapshot.": "이전 etcd 데이터를 다른 곳으로 옮기고 스냅샷을 복원하십시오."

@@ -1,0 +1,34 @@
+package recovery
+
+import (
+	"path"
+
+	"coldplane/internal/advice/shell"
+)
+
+// hold stops a service, and keeps systemd from starting it until release, also after a reboot.
+// systemctl mask would fail for a unit in /etc, and another unit may want one that is only disabled.
+func (s *script) hold(n *node, unit string) []string {
+	file := s.stamp.Hold(unit)
+	if n.earlier.HoldsEtcd() {
+		file = n.earlier.Holds[0].File.Origin
+	}
+	s.on(n).hold = file
+	return []string{"mkdir -p " + shell.Quote(path.Dir(file)), `printf '[Unit]\nAssertPathExists=!/\n' > ` + shell.Quote(file), "systemctl daemon-reload", "systemctl stop " + unit}
+}
+
+// release ends a hold, once systemd has reloaded. It is "" without one.
+func (s *script) release(n *node) string {
+	file := s.on(n).hold
+	if s.on(n).hold = ""; file == "" {
+		return ""
+	}
+	return "rm -f " + shell.Quote(file)
+}
+
+// moveData renames a directory of etcd's, and fails rather than replace other data. Without one it leaves
+// an empty directory, by which a later analysis knows that the step was done.
+func (s *script) moveData(dir string) string {
+	from, to := shell.Quote(dir), shell.Quote(s.stamp.Aside(dir))
+	return "if test -e " + from + "; then mv -T " + from + " " + to + "; else mkdir -p " + to + "; fi"
+}

@@ -1,0 +1,59 @@
+package recovery
+
+import (
+	"slices"
+	"strings"
+
+	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
+)
+
+// atOnce writes a plan as one command and one check, if it only starts or restarts services of one node.
+// That needs no preconditions, because it does no harm on another node or a second time.
+func (s kubeadmScript) atOnce(actions []action) bool {
+	n := s.where(s.root())
+	var units []string
+	command, text := "systemctl start", msg.Text("")
+	for _, a := range actions {
+		switch a := a.(type) {
+		case startService:
+			if a.node != n || a.component == component.Etcd { // on another node, its data may be gone
+				return false
+			}
+			units = append(units, s.Unit(a.component))
+			text = startText(units[0])
+		case restartRuntime:
+			command, text, units = "systemctl restart", restartRuntimeText, append(units, s.Unit(component.Runtime))
+		case await:
+		default:
+			return false
+		}
+	}
+	if units == nil || !s.mayHaveQuorum(n) {
+		return false
+	}
+	conditions := []string{"systemctl is-active -q " + units[0]}
+	switch name := s.registeredAs(n); {
+	case !slices.Contains(s.controlPlanes(), n): // it has no credentials for the API
+		if s.outcome() != "" {
+			return false
+		}
+		conditions = append(conditions, strings.ReplaceAll(s.kubeletHealthy(n).command, "'", `"`))
+	case name == "":
+		conditions = append(conditions, s.probe(n, component.APIServer).command)
+	default: // a renewal takes the kubelet, the API and a write
+		conditions = append(conditions, s.Kubectl()+" -n kube-node-lease get lease "+name+" --watch-only --request-timeout=15s | grep -q .")
+		if outcome, ok := strings.CutPrefix(s.outcome(), "api"); ok {
+			conditions = append(conditions, s.Kubectl()+outcome)
+		}
+	}
+	s.add(n, text, waiting(conditions, kubeletWait), command+" "+strings.Join(units, " "))
+	s.steps[0].CheckWaits = true
+	return true
+}
+
+func startText(unit string) msg.Text {
+	return msg.Sprintf("Start the %s service. Check first that it was not stopped on purpose.", unit)
+}
+
+var restartRuntimeText = msg.Text("Restart containerd, which then watches the directory again. Running containers are not affected.")

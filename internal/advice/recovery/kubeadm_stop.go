@@ -1,0 +1,140 @@
+package recovery
+
+import (
+	"path"
+	"slices"
+
+	"coldplane/analyze/staticpod"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// A kubelet that has not reached an API server since its start ends no pod, whatever happens to the manifest
+// (kubernetes/kubernetes pkg/kubelet/kubelet.go, deletePod), and it starts no other pod of that name.
+// So the steps here stop containers themselves, and restart the kubelet, which then forgets the old pods.
+
+// stopContainers ends the containers that some commands list. The kubelet then runs the manifests that it finds.
+func stopContainers(list ...string) []string {
+	return slices.Concat([]string{"systemctl stop kubelet"}, list, []string{"echo $ids | xargs -r crictl stop --timeout 10", "systemctl start kubelet"})
+}
+
+// listContainers is for stopContainers.
+func (s kubeadmScript) listContainers(components ...report.ComponentName) string {
+	return "ids=$(" + s.Running(strs(components)...) + ")"
+}
+
+// replacePod follows a change of a component's manifest.
+func (s kubeadmScript) replacePod(n *node, c report.ComponentName) []string {
+	switch {
+	case c != component.Etcd && c != component.APIServer && n.is(component.APIServer, health.Up) && n.is(component.Kubelet, health.Up):
+		return nil // the kubelet does it, even if the node boots before the plan is run
+	case n.is(c, health.Down):
+		return []string{restartKubelet}
+	}
+	return stopContainers(s.listContainers(c))
+}
+
+// placed are the manifests of the control plane that the kubelet of a node reads, copies included.
+func placed(n *node) (files []string) {
+	for _, e := range n.pods.Entries {
+		if e.Pod != nil && e.Ignored == "" && slices.Contains(staticpod.Components(), e.Pod.Component()) {
+			files = append(files, e.File.Origin)
+		}
+	}
+	return files
+}
+
+// parkedAt is where a component's manifest is after park.
+func (s kubeadmScript) parkedAt(n *node, c report.ComponentName) string {
+	if n.pods.Held(string(c)) {
+		return n.pod(c).File().Origin
+	}
+	return path.Join(s.work, n.pod(c).File().Name())
+}
+
+// park stops the static pods of a node, and takes their manifests out, so that no reboot starts them.
+func (s kubeadmScript) park(n *node) (commands, stopped []string) {
+	commands, s.on(n).parked = []string{s.mkdir(n)}, true
+	if files := placed(n); len(files) > 0 {
+		commands = append(commands, "mv --backup=numbered "+braced(files)+" "+s.work+"/")
+	}
+	all := n.components()
+	if len(all) == 0 {
+		return commands, nil
+	}
+	slices.Reverse(all) // an API server does not exit without etcd
+	return append(commands, stopContainers(s.listContainers(all...))...), []string{s.listContainers(all...), `test -z "$ids"`}
+}
+
+func (s kubeadmScript) stop(n *node) bool {
+	if n.etcdFile() == "" || n.etcdSetting("wal-dir") != "" { // a write-ahead log elsewhere would stay behind
+		return false
+	}
+	commands, stopped := s.park(n)
+	if n.service != nil {
+		commands, stopped = slices.Concat(commands, []string{s.keep(n.etcdFile())}, s.hold(n, "etcd")), append(stopped, s.stopped(n))
+	}
+	return s.add(n, msg.Text("Stop etcd and the control plane on this node. Running workloads are not affected."), holds(stopped, "stopped", soon), commands...)
+}
+
+// stopped stops a command line while etcd runs, or can start.
+func (s kubeadmScript) stopped(n *node) string {
+	if n.service != nil {
+		return "test -e " + shell.Quote(s.on(n).hold) + ` && [[ $(systemctl is-active etcd) =~ ^(inactive|failed)$ ]]`
+	}
+	return "test ! -e " + shell.Quote(s.etcdTarget(n)) + " && " + s.listContainers(component.Etcd) + ` && test -z "$ids"`
+}
+
+// etcdTarget is the file from which a node's etcd is started. A manifest may have been moved away before the plan.
+func (s kubeadmScript) etcdTarget(n *node) string {
+	if n.service != nil {
+		return n.etcdFile()
+	}
+	return path.Join(s.manifests(n), path.Base(n.etcdFile()))
+}
+
+// startEtcd starts the etcd that stop has stopped, with changes to its configuration as it was then.
+func (s kubeadmScript) startEtcd(n *node, text msg.Text, changes []report.Change, before ...string) bool {
+	e, ok := edited(n, n.etcdFile(), changes...)
+	return ok && s.ask(n, text, etcdHealthy, append(before, s.launchEtcd(n, e)...)...) && s.show(n, n.etcdFile(), e)
+}
+
+func (s kubeadmScript) launchEtcd(n *node, e *edit) (commands []string) {
+	source, target := path.Join(s.work, path.Base(n.etcdFile())), shell.Quote(s.etcdTarget(n))
+	if n.service == nil {
+		source = s.parkedAt(n, component.Etcd)
+	}
+	if len(e.script) > 0 {
+		commands = []string{e.sed("", source) + " > " + s.kept("etcd.new")}
+		source = path.Join(s.work, "etcd.new")
+	}
+	if commands = append(commands, "cp "+shell.Quote(source)+" "+target); n.service != nil {
+		return append(commands, s.release(n), "systemctl daemon-reload", "systemctl restart --no-block etcd")
+	}
+	return append(commands, "chmod 600 "+target)
+}
+
+// isStopped reports whether a component's manifest is outside the kubelet's directory at this point of the plan.
+func (s kubeadmScript) isStopped(n *node, c report.ComponentName) bool {
+	return n.pod(c) != nil && (s.on(n).parked || n.pods.Held(string(c))) && (c != component.APIServer || !s.on(n).apiServer)
+}
+
+func (s kubeadmScript) resume(n *node) bool {
+	var back, probes []string
+	for _, c := range n.components() {
+		if c != component.Etcd && s.isStopped(n, c) {
+			back, probes = append(back, s.parkedAt(n, c)), append(probes, s.probe(n, c).command+" >/dev/null")
+		}
+	}
+	if back == nil {
+		return true
+	}
+	commands := []string{"mv " + braced(back) + " " + shell.Quote(s.manifests(n)+"/")}
+	if s.isStopped(n, component.APIServer) { // its caches are from before the data changed
+		commands = append(commands, restartKubelet)
+	}
+	return s.add(n, msg.Text("Start the rest of the control plane."), holds(probes, "healthy", kubeletWait), commands...)
+}
