@@ -72,6 +72,9 @@ func runCommand() *cobra.Command {
 	f.StringVar(&r.Coldplane, "coldplane", "bin/coldplane", "the program under test")
 	f.StringVar(&r.Out, "out", "bin/lab-results", "bundles, reports and transcripts go to VERSION/NAME in this directory")
 	f.BoolVar(&r.Capture, "capture", false, "stop after the first analysis")
+	f.BoolVar(&r.Reboot, "reboot", false, "cut the power of the control plane between the fault and the analysis")
+	f.BoolVar(&r.RebootLate, "reboot-late", false, "cut it between the analysis and the plan")
+	f.IntVar(&r.Cut, "cut", 0, "cut off the plan after this many changes, and follow a new analysis; -1 does so after every change")
 	f.DurationVar(&r.Quiet, "quiet-within", 90*time.Second, "how long the second analysis is repeated until it is quiet")
 	f.BoolVar(&keep, "keep", false, "keep the cluster until an interrupt, for lab exec")
 	return cmd

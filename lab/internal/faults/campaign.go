@@ -26,6 +26,7 @@ type record struct {
 	Decoy   change          `json:"decoy"`
 	Faults  []change        `json:"faults"`
 	Delay   string          `json:"delay"`
+	Reboot  bool            `json:"reboot,omitempty"`
 	Broken  bool            `json:"broken"`           // a function failed, both before and after the collection
 	Repair  *verdict.Repair `json:"repair,omitempty"` // nil unless a plan was printed
 }
@@ -133,9 +134,14 @@ func (c campaign) take(ctx context.Context, running *cluster.Cluster, s series.S
 	}
 	defer transcript.Close()
 	session := runner.NewSession(running, transcript)
-	r := record{Cluster: s.Kind, Traits: s.Traits, Delay: st.delay.String()}
+	r := record{Cluster: s.Kind, Traits: s.Traits, Delay: st.delay.String(), Reboot: st.reboot}
 	if r.Decoy, r.Faults, err = inject(ctx, running, session, st, func() error { return nil }); err != nil {
 		return false, err
+	}
+	if st.reboot {
+		if err := session.Reboot(ctx); err != nil {
+			return false, err
+		}
 	}
 	if err := series.Sleep(ctx, st.delay); err != nil {
 		return false, err
@@ -158,7 +164,7 @@ func (c campaign) take(ctx context.Context, running *cluster.Cluster, s series.S
 		return false, err
 	}
 	fmt.Fprintf(c.Progress, "collected %-26s %-7s delay %-6s %4.0fs %v %s\n", st.Dir(), s.Kind, st.delay, time.Since(began).Seconds(), s.Traits, r.Repair)
-	if !again {
+	if !again || st.reboot { // the notes on how to undo were in /run
 		return false, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, repairLimit)

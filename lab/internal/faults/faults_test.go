@@ -121,3 +121,24 @@ func TestFailedPlansAreToldApart(t *testing.T) {
 		}
 	}
 }
+
+func TestRebootsFollowOnlyDurableFaults(t *testing.T) {
+	ways, decoys, err := loadWays()
+	if err != nil {
+		t.Fatal(err)
+	}
+	drawn := 0
+	for _, s := range plan(ways, decoys, 7, 60, MinDelay) {
+		for _, st := range s.Steps {
+			if !st.reboot {
+				continue
+			}
+			if drawn++; len(st.faults) > 1 || !st.faults[0].Durable {
+				t.Errorf("a reboot may end a fault of %s", st.Dir())
+			}
+		}
+	}
+	if drawn == 0 {
+		t.Error("60 faults have no reboot")
+	}
+}

@@ -15,6 +15,7 @@ const MinDelay = 20 * time.Second
 const (
 	seriesLength = 5
 	secondFault  = 8 // one step in so many has two faults
+	reboots      = 3 // one durable fault in so many is followed by a reboot
 )
 
 var kinds = []cluster.Kind{cluster.One, cluster.One, cluster.Three, cluster.Service}
@@ -32,6 +33,7 @@ type step struct {
 	decoy  draw
 	faults []draw
 	delay  time.Duration
+	reboot bool // of the control plane, after the fault
 }
 
 func (s step) Dir() string { return fmt.Sprintf("%02d-%s", s.number, s.faults[0].Name) }
@@ -39,6 +41,7 @@ func (s step) Dir() string { return fmt.Sprintf("%02d-%s", s.number, s.faults[0]
 // plan draws count steps. Ways and kinds of cluster are dealt from shuffled decks, so that all come up equally often.
 func plan(ways, decoys []*Way, seed uint64, count int, maxDelay time.Duration) []series.Series[step] {
 	random := rand.New(rand.NewPCG(seed, 0))
+	power := rand.New(rand.NewPCG(seed, 2)) // apart, because the incident campaign draws the same faults without reboots
 	nextWay, nextKind := series.Dealer(random, ways), series.Dealer(random, kinds)
 	var all []series.Series[step]
 	for number := 1; number <= count; {
@@ -50,6 +53,7 @@ func plan(ways, decoys []*Way, seed uint64, count int, maxDelay time.Duration) [
 				st.faults = append(st.faults, on(other))
 			}
 			st.delay = series.Delay(random, MinDelay, maxDelay)
+			st.reboot = power.IntN(reboots) == 0 && len(st.faults) == 1 && st.faults[0].Durable
 			s.Steps = append(s.Steps, st)
 		}
 		all = append(all, s)

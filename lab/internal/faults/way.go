@@ -25,6 +25,7 @@ type Way struct {
 	Each    string `json:"each"`    // prints the dependencies that it fits
 	Prepare string `json:"prepare"` // leaves the cluster working
 	Break   string `json:"break"`
+	Durable bool   `json:"durable"` // it and its preparation outlast a reboot
 	Answer
 	// Cases replace the answer for a dependency that has the key among its values.
 	Cases map[string]Answer `json:"cases"`

@@ -14,12 +14,14 @@
   how: firewall|packet filter|reject
   line: [':${port}\b', 'refused|reset by peer|unreachable|not permitted|i/o timeout|handshake timeout|Client.Timeout|timed out|deadline exceeded']
 - name: wrong-port
+  durable: true
   each: settings | each 'values wrong $((port + 5)) 9443' | where '[ $host = 127.0.0.1 ] || is_local $host'
   break: reconfigure $program $file "/etcd-servers|server:/s|:$port|:$wrong|g"
   thing: ['\b${wrong}\b']
   how: listen|\bport\b
   line: [':${wrong}\b', 'refused|fail|error']
 - name: wrong-socket
+  durable: true
   each: sockets | each 'values wrong /run/crio/crio.sock /run/k3s/containerd/containerd.sock' | each 'values end client provider'
   break: |
     case $end in
@@ -30,6 +32,7 @@
   how: not exist|no such|missing|listen
   line: ['${wrong}|${base}', 'no such file|refused']
 - name: name-lost
+  durable: true
   each: settings | where 'is_local $host' | each 'values name $HOSTNAME $([ $port != 6443 ] || echo api.lab.test)'
   prepare: reconfigure $program $file "s|(etcd-servers=\|server. )https://.*|\1https://$name:$port|"
   break: restarting $program change /etc/hosts "/ $name\$/d"
@@ -79,18 +82,21 @@
 
 # Files and directories
 - name: missing
+  durable: true
   each: files
   break: undo "restart $program"; keep $(realpath $path); rm $(realpath $path); restart $program; undo "rmdir $path 2>/dev/null || true"
   thing: ['${base}']
   how: missing|not exist|no such file
   line: ['${base}', 'no such file|not exist|is a directory|not found|type check failed']
 - name: empty
+  durable: true
   each: files
   break: undo "restart $program"; keep $path; truncate -s 0 $path; restart $program
   thing: ['${base}']
   how: empty|\b0 bytes|(has|holds|contains) no
   line: ['${base}.*(empty|invalid|not contain|no valid)|(error|fail|unable|invalid).*${base}|PEM data|no configuration has been provided|not contain any valid']
 - name: owner
+  durable: true
   each: '{ files; directories; } | where "is_pod \$program"'
   prepare: 'in_container $program "securityContext: {capabilities: {drop: [ALL]}}"'
   break: |
@@ -101,12 +107,14 @@
   how: permission|owner|owned
   line: ['${base}', 'permission denied']
 - name: user
+  durable: true
   each: pods | each 'values uid 1000 65534'
   break: 'in_container $program "securityContext: {runAsUser: $uid}"'
   thing: ['\b${program}\b', 'runAsUser|\b${uid}\b']
   how: permission|owner|owned
   line: ['^${program}: ', 'permission denied']
 - name: not-mounted
+  durable: true
   each: mounts
   break: 'change $manifests/$program.yaml "\|^    - mountPath: $path\$|{s|$path|/mnt/data|}"'
   thing: ['${path}']
@@ -149,6 +157,7 @@
 
 # Processes
 - name: memory
+  durable: true
   each: programs | each 'values limit 6 8'
   break: |
     if is_pod $program; then
@@ -171,6 +180,7 @@
   how: open files|file descriptors|NOFILE
   line: ['too many open files']
 - name: pids
+  durable: true
   each: programs | each 'values limit 2 3'
   break: |
     if is_pod $program; then
@@ -182,6 +192,7 @@
   how: PID|TasksMax|thread|processes
   line: ['new OS thread|newosproc|pthread_create|resource temporarily unavailable|max user processes']
 - name: image
+  durable: true
   each: pods | each 'values wrong tag registry policy'
   break: |
     case $wrong in
@@ -193,12 +204,14 @@
   how: pull
   line: ['/${program}[:/]', 'pull|resolve|request', 'fail|error|back-off']
 - name: sandbox
+  durable: true
   each: pods | each 'values image mirror.lab.test/pause:3.9'
   break: reconfigure containerd /etc/containerd/config.toml "s|sandbox_image = .*|sandbox_image = \"$image\"|"; recreate $program
   thing: ['${image}']
   how: pull
   line: ['mirror\.lab\.test.*pause', 'fail|error']
 - name: runtime-configuration
+  durable: true
   each: pods | each 'values setting disabled_plugins SystemdCgroup BinaryName snapshotter'
   break: |
     cri='plugins."io.containerd.grpc.v1.cri".containerd'
@@ -216,6 +229,7 @@
     BinaryName: {thing: [/opt/bin/crun], how: not exist|no such file|missing, line: ['/opt/bin/crun', 'no such file']}
     snapshotter: {thing: [zfs], how: snapshotter, line: ['snapshotter "?zfs|unknown service runtime\.v1']}
 - name: probe
+  durable: true
   each: pods | each 'values wrong port path scheme'
   break: |
     case $wrong in
@@ -230,6 +244,7 @@
 
 # Requests
 - name: foreign-certificate
+  durable: true
   each: identities
   break: |
     cd /run/lab
@@ -245,6 +260,7 @@
   how: signed by|unknown authority|another CA|not trusted|different CA|issued by
   line: ['unknown authority|Unauthorized|provide credentials']
 - name: expired-certificate
+  durable: true
   each: identities | where '[ $program != kubelet ]'
   break: '[ $program = kubectl ] || undo "restart $program"; keep $file; lab expire $file; [ $program = kubectl ] || restart $program'
   thing: ['${base}']

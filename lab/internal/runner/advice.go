@@ -91,9 +91,9 @@ func (r *run) followScript(ctx context.Context, a scenario.Advice) (*Plan, error
 }
 
 var (
-	warningLine = regexp.MustCompile(`^# .*Warning: (.*)$`)
+	warningLine = regexp.MustCompile(`^# Warning: (.*)$`)
 	stepLine    = regexp.MustCompile(`^# \d+\. On (\S+): (.*)$`)
-	checkLine   = regexp.MustCompile(`^# (?:Check that|Wait up to (\d+) (second|minute)s until) this prints "(.*)":$`)
+	checkLine   = regexp.MustCompile(`^# Check that this prints "(.*)"(?:\. It waits up to (\d+) (second|minute)s)?:$`)
 )
 
 // parsePlan reads the steps that coldplane verify --cluster prints.
@@ -108,11 +108,11 @@ func parsePlan(text string) *Plan {
 			plan.Loses = m[1]
 		} else if m := checkLine.FindStringSubmatch(line); m != nil && lines != nil {
 			step := &plan.Steps[len(plan.Steps)-1]
-			wait, _ := strconv.Atoi(m[1]) // 0 without one
-			if m[2] == "minute" {
+			wait, _ := strconv.Atoi(m[2]) // 0 without one
+			if m[3] == "minute" {
 				wait *= 60
 			}
-			step.WaitSeconds, step.Expect, lines = wait, m[3], &step.Check
+			step.WaitSeconds, step.CheckWaits, step.Expect, lines = wait, wait > 0, m[1], &step.Check
 		} else if lines != nil && line != "" {
 			*lines = strings.TrimPrefix(*lines+"\n"+line, "\n")
 		}

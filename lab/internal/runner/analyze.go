@@ -76,7 +76,7 @@ func AnalyzeBundles(ctx context.Context, coldplane, dir string) (*Report, error)
 		return nil, err
 	}
 	if strings.Contains(r.Text, "This is the outline.") {
-		if r.Text, err = analyze("-o", "wide"); err != nil {
+		if r.Text, err = analyze("-o", "checklist"); err != nil {
 			return nil, err
 		}
 	}

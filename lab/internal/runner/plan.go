@@ -103,6 +103,9 @@ func (r *Session) step(ctx context.Context, shell *node.Shell, step Step) error 
 	if step.Check == "" {
 		return nil
 	}
+	if step.CheckWaits {
+		wait = 0
+	}
 	err := node.Retry(ctx, wait, time.Second, func() error { return try("check", step.Check, step.Expect) })
 	r.log.command(step.Node, step.Check, output)
 	return err

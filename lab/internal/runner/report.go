@@ -53,6 +53,7 @@ type Step struct {
 	Text, Node, Command, Check, Expect string
 
 	WaitSeconds int
+	CheckWaits  bool
 }
 
 func (f Finding) String() string {

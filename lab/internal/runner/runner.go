@@ -19,11 +19,14 @@ import (
 
 // A Runner runs scenarios on one release.
 type Runner struct {
-	Release   *programs.Release
-	Coldplane string        // the program under test
-	Out       string        // each scenario leaves its files in Out/VERSION/NAME
-	Capture   bool          // stop after the first analysis
-	Quiet     time.Duration // how long the second analysis may take to become quiet
+	Release    *programs.Release
+	Coldplane  string        // the program under test
+	Out        string        // each scenario leaves its files in Out/VERSION/NAME
+	Capture    bool          // stop after the first analysis
+	Quiet      time.Duration // how long the second analysis may take to become quiet
+	Reboot     bool          // between the fault and the analysis, in every scenario
+	RebootLate bool          // between the analysis and the plan
+	Cut        int           // cut off the plan after so many changes, or after EveryStep; 0 for never
 
 	// Hold, if set, is called with the result while the cluster still runs.
 	Hold func(c *cluster.Cluster, dir string, result error)
@@ -78,6 +81,11 @@ func (r *run) play(ctx context.Context) error {
 	if err := r.Perform(ctx, "wait", s.Wait...); err != nil {
 		return err
 	}
+	if s.Reboot || r.Runner.Reboot {
+		if err := r.Session.Reboot(ctx, s.OnBoot...); err != nil {
+			return err
+		}
+	}
 	calls, err := r.recordCalls(ctx, r.dir)
 	if err != nil {
 		return err
@@ -103,7 +111,12 @@ func (r *run) play(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := r.Follow(ctx, plan, nil); err != nil {
+	if r.RebootLate {
+		if err := r.Session.Reboot(ctx, s.OnBoot...); err != nil {
+			return err
+		}
+	}
+	if err := r.followWithCuts(ctx, report, *plan); err != nil {
 		return err
 	}
 	return r.checkRecovered(ctx, plan)

@@ -25,7 +25,9 @@ type Scenario struct {
 	Cluster cluster.Kind    `json:"cluster"`
 	Options cluster.Options `json:"options"`
 	Break   []Action        `json:"break"`
-	Wait    []Action        `json:"wait"` // until the failure shows
+	Wait    []Action        `json:"wait"`   // until the failure shows
+	Reboot  bool            `json:"reboot"` // cut the power of all nodes once it does
+	OnBoot  []Action        `json:"onBoot"` // brings back what a real machine keeps over a reboot, and a node does not
 	Expect  Expect          `json:"expect"`
 }
 
@@ -147,7 +149,7 @@ func Parse(name string, data []byte) (*Scenario, error) {
 // Actions returns all of the scenario's actions.
 func (s *Scenario) Actions() []Advice {
 	all := slices.Clone(s.Expect.Advice)
-	for _, a := range slices.Concat(s.Break, s.Wait, s.Expect.Afterwards) {
+	for _, a := range slices.Concat(s.Break, s.Wait, s.OnBoot, s.Expect.Afterwards) {
 		all = append(all, Advice{Action: a})
 	}
 	return all
