@@ -155,3 +155,17 @@ func TestRestorableAgrees(t *testing.T) {
 		})
 	}
 }
+
+func TestAlteredSnapshotIsNamed(t *testing.T) {
+	db, err := storetest.Build("object\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, namespace: shop}\ndata: {k: original}\nend\ntrailer\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	bundletest.Write(t, dir, map[string][]byte{"a.db": replacing("original", "originaX")(t, db)})
+	for _, args := range [][]string{{"undelete", "-n", "shop", "--from-backup"}, {"rescue", "--dry-run"}} {
+		if code, out, errs := command(t, append(args, filepath.Join(dir, "a.db"))...); code != exitFindings || !strings.Contains(out+errs, "may be wrong") {
+			t.Errorf("%s: exit %d:\n%s%s", args[0], code, out, errs)
+		}
+	}
+}

@@ -55,7 +55,8 @@ volume. The data of a deleted volume does not come back.
 Exit codes:
   0    all that was asked for and found is exported, or nothing was found
   1    an object is lost, outdated or not readable, or may have been deleted;
-       objects may be missing after a range deletion; or a name needs --previous
+       objects may be missing after a range deletion; a checksum does not match;
+       or a name needs --previous
   2    invalid usage, or an input is missing or refused
   3    the inputs are too damaged to read
   4    coldplane failed
@@ -177,7 +178,7 @@ func (f *undeleteFlags) find(ctx context.Context, e *env, g *globals, set *bundl
 	if request.Since, err = sinceTime(since, view); err != nil {
 		return nil, err
 	}
-	return undelete.Find(ctx, undelete.Cluster{History: h, Prefix: prefix, View: view, Keys: f.history.keys}, request)
+	return undelete.Find(ctx, undelete.Cluster{History: h, Sources: h.Findings, Prefix: prefix, View: view, Keys: f.history.keys}, request)
 }
 
 // queries resolves the types and names of the command line.

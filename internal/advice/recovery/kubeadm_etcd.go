@@ -30,6 +30,7 @@ func (s kubeadmScript) renderEtcd(a action) bool {
 		dir, _ := s.home(a.node)
 		return s.useStaged(useStaged{a.node, s.stamp.Staged(dir)})
 	case useStaged:
+		s.require(a.node, precondition("coldplane verify "+shell.Quote(a.dir+"/member/snap/db")+" >/dev/null", "move "+a.dir+" out of the data directory, and collect again"))
 		return s.useStaged(a)
 	case startAgain:
 		text, commands := msg.Text("Start etcd on the data that it has."), []string{"test -s " + shell.Quote(a.node.dataDir()+"/member/snap/db")}

@@ -33,7 +33,7 @@ func TestUnfinishedPlanGoesOn(t *testing.T) {
 	)
 	for name, c := range map[string]struct{ incident, node, done, plan, want, not string }{
 		"stopped":          {"corrupt-database", "cp1", stop, "rescue", `crictl stop.*--out /root/recovery-20300101-0001/.*cp /root/` + earlier + `/etcd.yaml`, `mv --backup`},
-		"restored":         {"corrupt-database", "cp1", stage, "finish-recovery", `mv -T /var/lib/etcd/` + earlier + `/member.*` + earlier + `/rescue.txt.*kube-scheduler}`, `snapshot restore`},
+		"restored":         {"corrupt-database", "cp1", stage, "finish-recovery", `coldplane verify.*mv -T /var/lib/etcd/` + earlier + `/member.*` + earlier + `/rescue.txt.*kube-scheduler}`, `snapshot restore`},
 		"between renames":  {"corrupt-database", "cp1", stage + aside, "finish-recovery", `mv -T /var/lib/etcd/` + earlier + `/member`, `before-` + earlier},
 		"no data in place": {"corrupt-database", "cp1", stop + aside, "", ``, `manifests`},
 		"member stopped":   {"member-corrupt", "cp2", stop, "finish-recovery", `endpoint health.*mv -T.*member remove.*member add`, `snapshot restore`},

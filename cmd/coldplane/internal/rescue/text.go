@@ -128,6 +128,11 @@ func (r *Result) writeSummary(w io.Writer) {
 		counts = msg.Sprintf("%s, %d excluded", counts, c.Excluded)
 	}
 	r.tell(w, "", msg.Sprintf("%s   Leases: %d   etcd users and roles: %s", counts, r.Leases, r.Auth))
+	for _, s := range r.Sources {
+		if s.Used && s.Altered {
+			r.tell(w, "! ", msg.Sprintf("The checksum of %s does not match, so a value from that file may be wrong. Use an intact copy if you have one.", plaintext.Cell(s.Source)))
+		}
+	}
 	for _, u := range r.Unmet {
 		fmt.Fprintln(w, "! "+plaintext.Cell(r.say(cmp.Or(u.text, msg.Plain(u.Reason)))))
 	}

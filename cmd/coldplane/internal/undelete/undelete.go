@@ -32,6 +32,7 @@ type History interface {
 // A Cluster is what objects are recovered from.
 type Cluster struct {
 	History History
+	Sources []history.Finding
 	Prefix  string          // the API server's --etcd-prefix
 	View    *resources.View // describes the types and dates the revisions
 	Keys    *atrest.Keys    // or nil

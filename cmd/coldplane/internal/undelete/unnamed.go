@@ -9,8 +9,14 @@ import (
 	"coldplane/cmd/coldplane/internal/rescue/history"
 )
 
-// findUnnamed records why the request may cover objects of which not even the name is known.
+// findUnnamed records why the request may cover objects of which not even the name is known, or
+// objects that are wrong without a sign.
 func (f *finder) findUnnamed() error {
+	for _, source := range f.Sources {
+		if source.Used && source.Altered {
+			f.export.unnamed = append(f.export.unnamed, fmt.Sprintf("Uncertain: the checksum of %q does not match, so any name or value may be wrong. Use an intact copy, or review every object.", source.Source))
+		}
+	}
 	open := slices.DeleteFunc(slices.Clone(f.Queries), func(q resources.Query) bool {
 		return q.Name != "" && len(f.History.Versions(f.named(&q.Type, q.Namespace, q.Name).key)) > 0
 	})

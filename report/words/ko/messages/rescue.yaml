@@ -100,3 +100,4 @@
 "the end of the log is known for only %d of %d members": "멤버 %[2]d개 중 %[1]d개에서만 로그의 끝이 확인됨"
 "some releases of etcd refuse entry %d of the log, and nothing shows whether this one did": "일부 etcd 릴리스는 로그의 항목 %d을(를) 거부하는데, 이 릴리스가 거부했는지 알 수 없음"
 "%s is from another history, of which no key is left": "%s은(는) 키가 하나도 남지 않은 다른 이력에서 나온 것임"
+"The checksum of %s does not match, so a value from that file may be wrong. Use an intact copy if you have one.": "%s의 체크섬이 일치하지 않으므로 이 파일에서 읽은 값이 틀릴 수 있습니다. 온전한 사본이 있으면 그것을 사용하십시오."

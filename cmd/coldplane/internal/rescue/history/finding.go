@@ -15,6 +15,8 @@ type Finding struct {
 	Log      string `json:"log,omitempty"`
 	// Used says that some of it is in the history.
 	Used bool `json:"used"`
+	// Altered says that it is a snapshot whose pages are valid and whose checksum does not match, so any value may be wrong.
+	Altered bool `json:"altered,omitempty"`
 	// Notes name its other files, and those that are not used or only in part, with the reason.
 	Notes []string `json:"notes,omitempty"`
 	// Dropped are the keys that it got after its last write that the newer sources share, and that those
@@ -28,6 +30,7 @@ const Missing = "missing"
 func (s *side) finding(m *member) Finding {
 	f := Finding{Source: m.Name, Database: Missing, Log: m.describeLog()}
 	for _, d := range m.databases {
+		f.Altered = f.Altered || d.state == dbcheck.Modified
 		if d.Name == "" {
 			f.Database = s.describeDatabase(d)
 		} else {
