@@ -253,8 +253,9 @@ func (s kubeadmScript) storeConfig(a storeConfig) bool {
 		c = check{command: "out=$(" + stored + `) && [[ ! $out =~ [^[:alnum:]-]` + shell.Quote(a.flags[last].Flag) + `[^[:alnum:]-] ]] && echo removed`, expect: "removed"}
 	}
 	file, write := s.configFile(a.node, a.options())
+	before := s.kept("kubeadm-config.before.yaml") // an earlier step may have saved it
 	return s.add(a.node, msg.Text("Make the same change in the kubeadm-config ConfigMap, or the next upgrade undoes it."), c,
-		append(write, get+"yaml > "+s.kept("kubeadm-config.before.yaml"), "kubeadm init phase upload-config kubeadm --config "+file)...)
+		append(write, "{ test -s "+before+" || "+get+"yaml > "+before+"; }", "kubeadm init phase upload-config kubeadm --config "+file)...)
 }
 
 func (s kubeadmScript) writeManifest(a writeManifest) bool {

@@ -63,12 +63,14 @@ func (j *Judge) MayCrashAgain(name report.ComponentName, why report.Reason) bool
 	// crictl stop kills a slow container, and a restart of the kubelet cancels one that is starting.
 	startCanceled := prev.Container != nil && prev.Container.Reason == "StartError"
 	interrupted := startCanceled || why == reason.Killed
+	// etcd is ready only when it has opened its data and has written through raft.
+	ofData := why == reason.DataCorrupt || name == component.Etcd && reason.ClassOf(why) == reason.Unavailable
 	switch {
 	case c.Repaired, interrupted && j.Serving && !c.Broken:
 		return false
 	case reason.ClassOf(why) == reason.Config: // it would have exited at once
 		return false
-	case why == reason.DataCorrupt && !prev.Ready() && run.Ready() && !c.Broken: // it has opened its data
+	case ofData && !prev.Ready() && run.Ready() && !c.Broken:
 		return false
 	}
 	return !run.Began().IsZero() && !j.End.IsZero() && j.End.Sub(run.Began()) < calm
