@@ -13,7 +13,7 @@ import (
 var (
 	stops       = regexp.MustCompile(`^mv .*/manifests/(\{etcd[,}]|etcd\.yaml ).* ?/root/|^systemctl stop (etcd|k3s|rke2-server)$`)
 	starts      = regexp.MustCompile(`^(cp|sed -i) .* \S+/manifests/etcd\.yaml$|^systemctl (re)?start .*\b(etcd|k3s|rke2-server)$|^kubeadm init phase etcd`)
-	wakes       = regexp.MustCompile(`^systemctl (re)?start (kubelet|containerd)$`) // a pod whose manifest is in place
+	wakes       = regexp.MustCompile(`^systemctl (re)?start( kubelet| containerd)+$`) // a pod whose manifest is in place
 	founds      = regexp.MustCompile(`--force-new-cluster=true|--cluster-reset\b|^mv -T \S+/recovery[^/]*/member `)
 	adds        = regexp.MustCompile(`^etcdctl member add (\S+)`)
 	callsEtcd   = regexp.MustCompile(`(^|[ (])etcdctl [-a-z]`)
