@@ -355,11 +355,11 @@ func TestSlowRancherRenewalWaitsOnlyWithQuorum(t *testing.T) {
 	const rotate = `\n[^#]*certificate rotate &&\nsystemctl start --no-block \S+\n# check: `
 	for _, name := range []string{"etcdcerts", "k3s-expired"} {
 		c := rancherCluster(t, name)
-		expectText(t, c.plan(c.analyze()), `# on cp1`+rotate+`[^\n]*echo started\n# on cp2`+rotate+`[^\n]*/readyz\n# on cp3`+rotate+`[^\n]*/readyz\n# on cp1\n\n# check: [^\n]*/readyz\n# on cp1\napi\(\) [^#]*# check: [^\n]*renewed kube-node-lease cp1 && echo works\n$`, "")
+		expectText(t, c.plan(c.analyze()), `# on cp1`+rotate+`[^\n]*echo started; \}; within 30 started\n# on cp2`+rotate+`[^\n]*/readyz; \}; within 300 ok\n# on cp3`+rotate+`[^\n]*/readyz; \}; within 300 ok\n# on cp1\n\n# check: [^\n]*/readyz; \}; within 300 ok\n# on cp1\napi\(\) [^#]*# check: [^\n]*renewed kube-node-lease cp1 && echo works; \}; within 300 works\n$`, "")
 	}
 	c := rancherCluster(t, "etcdcerts") // while the certificates are valid, one server at a time
 	_, out, _ := command(t, slices.Concat([]string{"analyze", "-o", "json", "--as-of", "2026-12-23T00:00:00Z"}, c.glob("*"))...)
-	expectText(t, c.plan(parseReport(t, []byte(out))), `# on cp1`+rotate+`[^\n]*/readyz\n# on cp2`, "echo started")
+	expectText(t, c.plan(parseReport(t, []byte(out))), `# on cp1`+rotate+`[^\n]*/readyz; \}; within 300 ok\n# on cp2`, "echo started")
 }
 
 // guarded matches the command that refuses a step until the preconditions have passed.
@@ -374,12 +374,12 @@ func TestSlowRancherStartsEveryStoppedServer(t *testing.T) {
 	for _, node := range []string{"cp1", "cp2", "cp3"} {
 		c.put(node+"/host/units.json", string(units), 0)
 	}
-	expectText(t, c.plan(c.analyze()), `^Start k3s on cp1, cp2, cp3\n.*# on cp1\n`+guarded+`systemctl start --no-block k3s\n# check: [^\n]*echo started\n# on cp2\n[^#]*# check: [^\n]*/readyz`, "")
+	expectText(t, c.plan(c.analyze()), `^Start k3s on cp1, cp2, cp3\n.*# on cp1\n`+guarded+`systemctl start --no-block k3s\n# check: [^\n]*echo started; \}; within 30 started\n# on cp2\n[^#]*# check: [^\n]*/readyz`, "")
 }
 
 func TestSlowRancherStopsOnlyTheControlPlane(t *testing.T) {
 	c := rancherCluster(t, "rke2-moved")
-	expectText(t, c.plan(c.analyze()), `# on cp3\n`+guarded+`systemctl stop rke2-server &&\n\{ pkill -f '\^etcd --config-file=/data/rke2/server/db/etcd/config'.*`+
+	expectText(t, c.plan(c.analyze()), `# on cp3\n`+guarded+`[^#]*AssertPathExists[^#]*systemctl stop rke2-server &&\n\{ pkill -f '\^etcd --config-file=/data/rke2/server/db/etcd/config'.*`+
 		`# on cp3\n`+guarded+`test [^\n]*-lname '/data/rke2/server/db/etcd/member/\*'[^#]*mv -T /data/rke2/`, `/var/lib/rancher`)
 }
 

@@ -141,13 +141,18 @@ func (p *printer) steps(steps []report.Step, indent int) {
 		if len(steps) > 1 {
 			lead = fmt.Sprintf("%d. ", i+1)
 		}
-		p.para(indent+len(lead), in+safe(lead), p.say.StepText(s))
+		// The default report prints a step of a plan as one block. A check that waits compares its own output.
+		text, block := p.say.StepText(s), p.joinCommands && s.Node != "" && s.Check != "" && p.r.Recovery != nil && len(steps) > 1
+		if block && !s.CheckWaits {
+			text += " " + p.say.Expected(s)
+		}
+		p.para(indent+len(lead), in+safe(lead), text)
 		below := indent + len(lead)
 		p.diff(s.Diff, below+2)
 		p.command(s.Command, below+2)
-		if s.Check != "" {
+		if s.Check != "" && !block {
 			p.para(below, safe(strings.Repeat(" ", below)), p.say.Expected(s))
-			p.command(s.Check, below+2)
 		}
+		p.command(s.Check, below+2)
 	}
 }

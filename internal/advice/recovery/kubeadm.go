@@ -128,7 +128,7 @@ func (s kubeadmScript) probe(n *node, c report.ComponentName) check {
 		if len(s.controlPlanes()) > 1 || len(podfiles.Users(n.pods, kubeconfigs...)) > 0 {
 			server = ownServer(n)
 		}
-		return check{s.Kubectl() + server + " get --raw /readyz --request-timeout=9s", "ok", kubeletWait}
+		return check{s.Kubectl() + server + " get --raw /readyz", "ok", kubeletWait}
 	}
 	return active(s.Unit(c))
 }

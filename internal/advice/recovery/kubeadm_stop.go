@@ -29,9 +29,9 @@ func (s kubeadmScript) listContainers(components ...report.ComponentName) string
 // replacePod follows a change of a component's manifest.
 func (s kubeadmScript) replacePod(n *node, c report.ComponentName) []string {
 	switch {
-	case c != component.Etcd && c != component.APIServer && n.is(component.APIServer, health.Up) && n.is(component.Kubelet, health.Up):
+	case c != component.Etcd && c != component.APIServer && !n.is(component.APIServer, health.Down, health.Failing) && !n.is(component.Kubelet, health.Down, health.Failing):
 		return nil // the kubelet does it, even if the node boots before the plan is run
-	case n.is(c, health.Down):
+	case n.is(c, health.Down), c == component.APIServer && !n.is(c, health.Up, health.Failing): // if it serves, the kubelet replaces it
 		return []string{restartKubelet}
 	}
 	return stopContainers(s.listContainers(c))

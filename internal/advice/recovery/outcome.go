@@ -58,6 +58,9 @@ func (s *script) verify(actions []action) {
 	if condition := s.outcome(); condition != "" {
 		conditions = append(conditions, condition)
 	}
+	if last := s.steps[len(s.steps)-1]; len(conditions) > 1 && last.Check == s.Kubectl()+" get --raw /readyz" { // it has just been checked
+		conditions = conditions[1:]
+	}
 	text := msg.Text("Check that the control plane works again.")
 	if same := s.sameCluster(actions); same != "" {
 		conditions, text = append(conditions, same), msg.Text("Check that the control plane works again, and that it has the data of this cluster.")

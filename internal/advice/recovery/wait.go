@@ -24,7 +24,7 @@ func waitFor(s *report.Step, seconds int) {
 	case s.CheckWaits:
 		s.Check = strings.NewReplacer(limit(within, s.WaitSeconds), limit(within, seconds), limit("timeout", s.WaitSeconds), limit("timeout", seconds)).Replace(s.Check)
 	default:
-		s.Check = "check() { " + s.Check + "; } && " + limit(within, seconds) + shell.Quote(s.Expect)
+		s.Check = "check() { " + s.Check + "; }; " + limit(within, seconds) + shell.Quote(s.Expect)
 	}
 	s.WaitSeconds, s.CheckWaits = seconds, true
 }

@@ -102,7 +102,7 @@ func (l *learner) file(f *bundle.File) {
 		l.yaml(b, redact.ServerConfig)
 	case patched == distro.KubeletPatch:
 		l.yaml(b, redact.ConfigPatch)
-	case patched != "" && kind == "":
+	case patched != "" && kind == "" && !bytes.Contains(b, []byte(`"runtimeSpec"`)): // crictl inspect may be saved under such a name
 		l.yaml(b, redact.ManifestPatch)
 	case len(b) > largestUnknown:
 		return
