@@ -41,7 +41,7 @@ type DB struct {
 	// members or raft state, and OnNode does not list it.
 	Kine bool
 
-	verdict dbcheck.Verdict
+	verdict *dbcheck.Verdict // a pointer keeps DB comparable
 	content bundle.Content
 	stamp   bundle.Stamp // when the pass began
 }
@@ -63,12 +63,12 @@ func (d *DB) Scrubbed() bool {
 	if in := d.File.Input; in != nil && in.Verification != nil && in.Verification.Header != nil && in.Verification.Header.Policy.Etcd == "scrubbed" {
 		return true
 	}
-	return d.verdict.Restorability == dbcheck.Scrubbed || d.Store != nil && d.Store.Scrubbed()
+	return d.Verdict().Restorability == dbcheck.Scrubbed || d.Store != nil && d.Store.Scrubbed()
 }
 
 // Verdict says whether a saved file can be restored. Other files are not judged, and none is if
 // checksums are left unchecked.
-func (d *DB) Verdict() dbcheck.Verdict { return d.verdict }
+func (d *DB) Verdict() dbcheck.Verdict { return *cmp.Or(d.verdict, &dbcheck.Verdict{}) }
 
 // Ref points at the file.
 func (d *DB) Ref() bundle.Ref { return d.File.Ref() }
@@ -286,7 +286,8 @@ func (d *DB) pass(c *analyze.Ctx) error {
 	judged, matches := d.Saved() && !c.NoChecksum(), make(chan bool, 1)
 	if judged {
 		judge.Go(func() { // the context's error is returned below
-			d.verdict, _ = dbcheck.CheckSummed(c.Context(), content, content.Size(), func() bool { return <-matches })
+			verdict, _ := dbcheck.CheckSummed(c.Context(), content, content.Size(), func() bool { return <-matches })
+			d.verdict = &verdict
 		})
 	}
 	s, err := etcdstore.Read(c.Context(), content, content.Size(), etcdstore.Options{

@@ -55,7 +55,7 @@ var Backups = &analyze.Fact[DBs]{
 
 // verified reports whether the file is a snapshot that restores, with a checksum that matches.
 func (d *DB) verified() bool {
-	return d.Store != nil && d.verdict.Restorability == dbcheck.Restorable
+	return d.Store != nil && d.Verdict().Restorability == dbcheck.Restorable
 }
 
 // Kept is the newest of Backups; nil without one.
@@ -119,7 +119,7 @@ var Restorables = &analyze.Fact[[]Restorable]{
 			if db.Store == nil || db.Scrubbed() {
 				continue
 			}
-			if r := db.verdict.Restorability; r.Possible() {
+			if r := db.Verdict().Restorability; r.Possible() {
 				f := db.File
 				out = append(out, Restorable{hostfacts.Backup{Path: cmp.Or(f.Compressed(), f.Origin), Size: f.Size, ModTime: f.ModTime,
 					Sealed: r == dbcheck.Restorable, Verified: db.verified(), Compressed: f.Compressed() != ""}, db.Ref()})
