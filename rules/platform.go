@@ -8,11 +8,11 @@ import (
 	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/facts"
 	"coldplane/analyze/running"
-	"coldplane/analyze/staticpod"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/evidence/distro"
 	"coldplane/internal/evidence/layout"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/config"
 	"coldplane/internal/model/health"
 )
 
@@ -48,7 +48,7 @@ func etcdOnHost(e *analyze.Engine) (a *shell.EtcdAccess) {
 		return &shell.EtcdAccess{Endpoint: x.Endpoints[0], CA: x.CAFile, Cert: x.CertFile, Key: x.KeyFile}
 	}
 	for _, n := range e.Set().Nodes {
-		if d, err := staticpod.Manifests.Get(e.Ctx(n)); err == nil && d.Component(staticpod.Etcd) != nil {
+		if all, _ := config.OnNode.Get(e.Ctx(n)); all.Of(component.Etcd).Pod != nil { // always there
 			return nil
 		}
 		if s, err := etcdservice.OnNode.Get(e.Ctx(n)); err == nil && s != nil && a == nil {
@@ -71,12 +71,13 @@ func runtimeUnit(e *analyze.Engine) string {
 // etcdInPod is how to reach an etcd pod that listens on another loopback address than 127.0.0.1, or nil.
 func etcdInPod(e *analyze.Engine) *shell.EtcdAccess {
 	for _, n := range e.Set().Nodes {
-		d, err := staticpod.Manifests.Get(e.Ctx(n))
-		if err != nil || d.Component(staticpod.Etcd) == nil {
+		all, _ := config.OnNode.Get(e.Ctx(n)) // always there
+		etcd := all.Of(component.Etcd)
+		if etcd.Pod == nil {
 			continue
 		}
 		setting := func(name string) string {
-			f, _ := d.Component(staticpod.Etcd).Setting(name)
+			f, _ := etcd.Flag(name)
 			return f.Value
 		}
 		urls, _ := endpoint.List(setting("listen-client-urls"))

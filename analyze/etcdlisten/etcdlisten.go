@@ -1,4 +1,4 @@
-// Package etcdlisten holds where etcd members listen, by their manifests, and
+// Package etcdlisten holds where etcd members listen, by their settings, and
 // answers whether a client that dials a URL would reach a member's client port.
 package etcdlisten
 
@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/endpoint"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/model/config"
 )
 
 // etcd's defaults: server/embed/config.go.
@@ -17,10 +18,10 @@ const (
 	defaultPeer   = "http://localhost:2380"
 )
 
-// A Member is one etcd member as its manifest starts it.
+// A Member is one etcd member as its flags start it.
 type Member struct {
 	Node *bundle.Node
-	Pod  *staticpod.Pod
+	Pod  *staticpod.Pod // nil unless it is a static pod
 
 	Client, Peer, Metrics    []endpoint.URL // what it listens on
 	Advertised               []endpoint.URL // client URLs it tells others
@@ -32,10 +33,12 @@ type Member struct {
 }
 
 // OfPod reads a member's manifest.
-func OfPod(n *bundle.Node, pod *staticpod.Pod) *Member {
+func OfPod(n *bundle.Node, pod *staticpod.Pod) *Member { return fromFlags(n, pod, pod.Setting) }
+
+func fromFlags(n *bundle.Node, pod *staticpod.Pod, flag func(name string) (staticpod.Flag, bool)) *Member {
 	m := &Member{Node: n, Pod: pod}
 	read := func(name, def string) ([]endpoint.URL, staticpod.Flag) {
-		f, ok := pod.Setting(name)
+		f, ok := flag(name)
 		if !ok {
 			f = staticpod.Flag{Name: name, Value: def}
 		}
@@ -50,19 +53,19 @@ func OfPod(n *bundle.Node, pod *staticpod.Pod) *Member {
 	m.Peer, m.PeerFlag = read("listen-peer-urls", defaultPeer)
 	m.Metrics, _ = read("listen-metrics-urls", "")
 	m.Advertised, m.AdvertisedFlag = read("advertise-client-urls", defaultClient)
-	m.NameFlag, _ = pod.Setting("name")
-	if _, ok := pod.Setting("config-file"); ok {
+	m.NameFlag, _ = flag("name")
+	if _, ok := flag("config-file"); ok {
 		m.Open = true
 	}
-	if extra, ok := pod.Setting("listen-client-http-urls"); ok {
+	if extra, ok := flag("listen-client-http-urls"); ok {
 		urls, _ := endpoint.List(extra.Value)
 		m.Client = append(m.Client, urls...)
 	}
 	return m
 }
 
-// Members are the members of all nodes that have an etcd manifest, in the
-// order of the nodes. No manifest at all is no error.
+// Members are the members of all nodes that are configured to run etcd, in the
+// order of the nodes. None at all is no error.
 var Members = &analyze.Fact[[]*Member]{
 	Name:  "etcdlisten.members",
 	Scope: analyze.PerCluster,
@@ -70,13 +73,10 @@ var Members = &analyze.Fact[[]*Member]{
 	Needs: []analyze.Need{staticpod.Manifests},
 	Compute: func(c *analyze.Ctx) ([]*Member, error) {
 		var out []*Member
-		for _, n := range c.Set().Nodes {
-			d, err := staticpod.Manifests.Of(c, n)
-			if err != nil {
-				continue
-			}
-			if pod := d.Component(staticpod.Etcd); pod != nil {
-				out = append(out, OfPod(n, pod))
+		for _, n := range c.Set().All() {
+			all, _ := config.OnNode.Of(c, n) // always there
+			if etcd := all.Program(staticpod.Etcd); etcd != nil {
+				out = append(out, fromFlags(n, etcd.Pod, etcd.Flag))
 			}
 		}
 		return out, nil

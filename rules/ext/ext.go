@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/model/config"
 )
 
 // Rules is the family.
@@ -16,13 +17,13 @@ var Rules analyze.Catalogue
 
 // A client is one API server with the etcd it was given.
 type client struct {
-	node *bundle.Node
-	dir  *staticpod.Dir
-	pod  *staticpod.Pod
-	flag staticpod.Flag
-	urls []endpoint.URL
-	bad  []string
-	own  string // its advertise address
+	node    *bundle.Node
+	api     *config.Component
+	stacked bool // the node runs an etcd that its distribution manages
+	flag    staticpod.Flag
+	urls    []endpoint.URL
+	bad     []string
+	own     string // its advertise address
 }
 
 // set is the client's URLs in canonical form.
@@ -38,7 +39,7 @@ type topology struct {
 }
 
 // needs are the facts that know reads.
-var needs = []analyze.Need{staticpod.Manifests, running.Config, etcdlisten.Members}
+var needs = []analyze.Need{config.ControlPlane, running.Config, etcdlisten.Members}
 
 // know gathers the API servers and what kubeadm remembers.
 func know(p *analyze.Pass) *topology {
@@ -54,21 +55,18 @@ func know(p *analyze.Pass) *topology {
 	}
 	t.members, _ = etcdlisten.Members.Try(p, nil)
 	for _, n := range p.Nodes() {
-		d, err := staticpod.Manifests.Try(p, n)
-		if err != nil {
-			continue
-		}
-		pod := d.Component(staticpod.APIServer)
-		if pod == nil {
-			if e := d.Broken(staticpod.APIServer); e != nil {
+		api := config.Of(p, n, staticpod.APIServer)
+		if api == nil {
+			if e := config.Broken(p, n, staticpod.APIServer); e != nil {
 				t.broken = append(t.broken, e)
 			}
 			continue
 		}
-		c := &client{node: n, dir: d, pod: pod}
-		c.flag, _ = pod.Flag("etcd-servers")
+		etcd := config.Of(p, n, staticpod.Etcd)
+		c := &client{node: n, api: api, stacked: etcd != nil && !etcd.Service || config.Broken(p, n, staticpod.Etcd) != nil}
+		c.flag, _ = api.Flag("etcd-servers")
 		c.urls, c.bad = endpoint.List(c.flag.Value)
-		if a, ok := pod.Flag("advertise-address"); ok {
+		if a, ok := api.Flag("advertise-address"); ok {
 			c.own = endpoint.Host(a.Value)
 		}
 		t.clients = append(t.clients, c)
@@ -83,7 +81,7 @@ func (t *topology) external() (external, known bool) {
 		return t.cfg.External(), true
 	}
 	for _, c := range t.clients {
-		if c.dir.Component(staticpod.Etcd) != nil || c.dir.Broken(staticpod.Etcd) != nil {
+		if c.stacked {
 			return false, true
 		}
 	}

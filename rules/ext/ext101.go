@@ -9,10 +9,10 @@ import (
 	"coldplane/analyze/etcdlisten"
 	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/quorum"
-	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/blame"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -34,7 +34,7 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{staticpod.Manifests},
+	Needs: []analyze.Need{config.ControlPlane},
 	Wants: append(slices.Clone(needs), etcdservice.OnNode, quorum.Joined),
 	Run:   inconsistent,
 })
@@ -77,7 +77,7 @@ func inconsistent(p *analyze.Pass) error {
 // dead reports an API server all of whose endpoints are its own machine, where
 // no etcd runs.
 func (t *topology) dead(p *analyze.Pass, c *client) bool {
-	if len(c.urls) == 0 || c.dir.Component(staticpod.Etcd) != nil {
+	if len(c.urls) == 0 || c.stacked {
 		return false
 	}
 	for _, u := range c.urls {

@@ -7,10 +7,10 @@ import (
 	"coldplane/analyze/endpoint"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
-	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/config"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -28,27 +28,23 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/ha-topology/"},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{staticpod.Manifests, running.Config},
+	Needs: []analyze.Need{config.ControlPlane, running.Config},
 	Run:   mixed,
 })
 
 func mixed(p *analyze.Pass) error {
-	d, _ := staticpod.Manifests.In(p)
 	cfg, _ := running.Config.In(p)
 	if !cfg.External() {
 		return p.NotApplicable("kubeadm-config does not specify an external etcd")
 	}
-	api := d.Component(staticpod.APIServer)
+	api := config.Of(p, p.Node(), staticpod.APIServer)
 	if api == nil {
-		if e := d.Broken(staticpod.APIServer); e != nil {
-			p.UnknownErr(bundle.KindManifests, p.Node(), e.Err)
-			return nil
-		}
-		return p.NotApplicable("no API server on this node")
+		return config.Absent(p, staticpod.APIServer)
 	}
 	flag, _ := api.Flag("etcd-servers")
 	where := analyze.Expect(cfg.Ref("/etcd/external/endpoints"), "external: "+join(cfg.Etcd.External.Endpoints))
-	if etcd := d.Component(staticpod.Etcd); etcd != nil {
+	if local := config.Of(p, p.Node(), staticpod.Etcd); local != nil && local.Pod != nil {
+		etcd := local.Pod
 		evidence := []analyze.Evidence{analyze.See(etcd.Ref("/metadata/name"), "name: "+etcd.Name), where}
 		if !flag.Ref.IsZero() {
 			evidence = append(evidence, analyze.Context(flag.Ref, flag.Text()))
@@ -58,7 +54,7 @@ func mixed(p *analyze.Pass) error {
 			Text:     msg.Sprintf("%s runs a local etcd, but kubeadm-config specifies an external etcd. The external endpoints are %s.", etcd.File().Name(), join(cfg.Etcd.External.Endpoints)),
 			Evidence: evidence,
 			Fix: []report.Step{
-				look.Host("Check which etcd the API servers use, and which has the newer data. Do not remove anything before you know.", "grep -H etcd-servers "+shell.Quote(api.File().Origin)),
+				look.Host("Check which etcd the API servers use, and which has the newer data. Do not remove anything before you know.", "grep -H etcd-servers "+shell.Quote(api.At.Origin)),
 				look.Kubeadm("Save a snapshot of the local etcd. Stop it if the external one is right. Otherwise correct kubeadm-config before the next upgrade.", ""),
 			},
 		})

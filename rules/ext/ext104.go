@@ -108,7 +108,7 @@ func (t *topology) floor(p *analyze.Pass) (kube releases.Version, floor releases
 	}
 	for _, c := range t.clients {
 		if !ok {
-			kube, ok = releases.Parse(c.pod.ImageTag())
+			kube, ok = releases.Parse(c.api.ImageTag())
 		}
 	}
 	if !ok {

@@ -1,13 +1,17 @@
 package hav
 
 import (
+	"slices"
+
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/evidence/layout"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/config"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -26,7 +30,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/ha-topology/"},
 		Since: "v0.1",
 	},
-	Needs: []analyze.Need{staticpod.Manifests},
+	Needs: []analyze.Need{config.ControlPlane},
 	Wants: []analyze.Need{objects.Any, running.Config, etcddb.OnNode},
 	Run:   single,
 })
@@ -49,31 +53,25 @@ func single(p *analyze.Pass) error {
 	}
 	with := 0
 	for _, n := range p.Nodes() {
-		if m, err := staticpod.Manifests.Try(p, n); err == nil {
-			if pod := m.Component(staticpod.APIServer); pod != nil {
-				with++
-				if !known {
-					ref, excerpt = pod.File().Ref(), "API server of "+n.Name
-					if f, ok := m.Component(staticpod.APIServer).Setting("etcd-servers"); ok && len(f.List()) > 1 {
-						return nil // several members: more nodes than those given
-					}
-					if e := m.Component(staticpod.Etcd); e != nil {
-						if f, ok := e.Setting("initial-cluster"); ok && len(f.List()) > 1 {
-							return nil
-						}
-					}
-				}
-			}
+		api := config.Of(p, n, staticpod.APIServer)
+		if api == nil || known {
+			continue
+		}
+		with, ref, excerpt = with+1, api.At, "API server of "+n.Name
+		servers, _ := api.Flag("etcd-servers")
+		members, _ := config.Of(p, n, staticpod.Etcd).Flag("initial-cluster")
+		if len(servers.List()) > 1 || len(members.List()) > 1 {
+			return nil // more nodes than those given
 		}
 	}
 	switch {
 	case known && count != 1 || !known && with != 1:
 		if !known && with == 0 {
-			return p.NotApplicable("no API server manifest in the input")
+			return p.NotApplicable("no API server in the input")
 		}
 		return nil
-	case !known && len(p.Nodes()) == 1:
-		// One node was given; whether there are more, nobody said.
+	case !known && (len(p.Nodes()) == 1 || slices.ContainsFunc(p.Nodes(), func(n *bundle.Node) bool { return layout.Of(n).HasServer() })):
+		// There may be more nodes than the one given, and a server of k3s may have left no flags.
 		p.Unknown(bundle.KindStore, nil, bundle.NotCollected, "the input has no Node objects, so the number of control-plane nodes is unknown")
 		return nil
 	}

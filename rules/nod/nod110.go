@@ -20,6 +20,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/diagnosis/observe/process"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/event"
 	"coldplane/internal/model/health"
@@ -41,7 +42,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Links: []string{"https://kubernetes.io/docs/reference/networking/ports-and-protocols/"},
 		Since: "v0.1",
 	},
-	Wants:    []analyze.Need{host.Sockets, logs.OnNode, staticpod.Manifests},
+	Wants:    []analyze.Need{host.Sockets, logs.OnNode, config.ControlPlane, etcdlisten.Members},
 	Uses:     []analyze.Need{health.OnNode, host.Processes, host.Mounts},
 	Run:      portTaken,
 	Fallback: said.Reports(),
@@ -193,17 +194,18 @@ func listensAt(p *analyze.Pass, own string, s socket) bool {
 	if own == "kubelet" {
 		return true
 	}
-	m, err := staticpod.Manifests.Try(p, p.Node())
-	if err != nil || m.Component(own) == nil {
+	c := config.Of(p, p.Node(), own)
+	if c == nil || c.Pod == nil && !c.Service { // the server holds the ports of what it embeds
 		return false
 	}
-	pod, held := m.Component(own), endpoint.Host(strings.Trim(s.Address, "*"))
+	held := endpoint.Host(strings.Trim(s.Address, "*"))
 	collides := func(address string) bool { return endpoint.Wildcard(held) || endpoint.SameHost(address, held) }
 	if own == staticpod.Etcd {
-		e := etcdlisten.OfPod(p.Node(), pod)
+		members, _ := etcdlisten.Members.Try(p, nil) // always there, and c is among them
+		e := members[slices.IndexFunc(members, func(m *etcdlisten.Member) bool { return m.Node == p.Node() })]
 		return e.Open || slices.ContainsFunc(slices.Concat(e.Client, e.Peer, e.Metrics), func(u endpoint.URL) bool { return u.Port == strconv.Itoa(s.Port) && collides(u.Host) })
 	}
-	bind, _ := pod.Setting("bind-address")
-	f, moved := pod.Setting("secure-port")
+	bind, _ := c.Flag("bind-address")
+	f, moved := c.Flag("secure-port")
 	return (bind.Dynamic || collides(endpoint.Host(bind.Value))) && (!moved || f.Value == "6443" || f.Value == "10257" || f.Value == "10259")
 }

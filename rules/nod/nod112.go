@@ -13,9 +13,9 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/pki"
 	"coldplane/analyze/quorum"
-	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/event"
@@ -37,7 +37,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Hazard: report.RemovesMember,
 		Since:  "v0.1",
 	},
-	Wants: []analyze.Need{host.Hostname, staticpod.Manifests, kubelet.CommandLine, pki.Files, logs.OnNode},
+	Wants: []analyze.Need{host.Hostname, config.ControlPlane, kubelet.CommandLine, pki.Files, logs.OnNode},
 	Uses:  []analyze.Need{quorum.Nodes},
 	Run:   renamed,
 })
@@ -84,16 +84,16 @@ func renamed(p *analyze.Pass) error {
 			return nil
 		}
 	}
-	d, err := staticpod.Manifests.Try(p, p.Node())
+	all, err := config.ControlPlane.Try(p, p.Node())
 	if err != nil {
 		p.UnknownErr(bundle.KindManifests, p.Node(), err)
 		return nil
 	}
-	pod := d.Component(staticpod.Etcd)
-	if pod == nil {
+	etcd := all.Of(component.Etcd)
+	if etcd.Pod == nil {
 		return nil
 	}
-	if f, ok := pod.Setting("name"); ok && f.Value != "" && !sameName(name, f.Value) {
+	if f, ok := etcd.Flag("name"); ok && !f.Dynamic && !etcd.Generated(f) && f.Value != "" && !sameName(name, f.Value) {
 		p.Report(analyze.Finding{Subject: "node name", Severity: report.High, Confidence: report.Probable,
 			Text:     msg.Sprintf("The node is now named %s, but the etcd manifest was generated for %s.", name, f.Value),
 			Evidence: []analyze.Evidence{at, analyze.Expect(f.Ref, f.Text())}})

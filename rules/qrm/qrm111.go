@@ -14,9 +14,9 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/quorum"
-	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/config"
 	"coldplane/internal/model/event"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -44,7 +44,7 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "inuse", Default: 0.1, Unit: "ratio", Source: "in-use bytes at one revision may differ by free pages only"},
 		{Name: "floor", Default: 64 << 20, Unit: "bytes", Source: "size differences in smaller databases are not significant"},
 	},
-	Wants: []analyze.Need{etcdctl.OnNode, etcddb.OnNode, etcdwal.OnNode, staticpod.Manifests, objects.OnNode, logs.OnNode, quorum.Joined},
+	Wants: []analyze.Need{etcdctl.OnNode, etcddb.OnNode, etcdwal.OnNode, config.ControlPlane, objects.OnNode, logs.OnNode, quorum.Joined},
 	Run:   lagging,
 })
 

@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/reason"
@@ -34,7 +35,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Hazard: report.ReplacesMember | report.RestoresBackup,
 		Since:  "v0.1",
 	},
-	Wants: []analyze.Need{etcdwal.OnNode, etcdctl.OnNode, logs.OnNode, staticpod.Manifests, quorum.Joined},
+	Wants: []analyze.Need{etcdwal.OnNode, etcdctl.OnNode, logs.OnNode, config.ControlPlane, quorum.Joined},
 	Run:   differentClusters,
 })
 
@@ -159,7 +160,7 @@ func walParty(p *analyze.Pass, n *bundle.Node) (party, bool) {
 	if err != nil {
 		return party{}, false
 	}
-	if m, err := staticpod.Manifests.Try(p, n); err == nil && m.Component(staticpod.Etcd) == nil && m.ControlPlane() {
+	if config.Of(p, n, staticpod.Etcd) == nil && config.Of(p, n, staticpod.APIServer) != nil {
 		return party{}, false // etcd runs elsewhere; what lies here is a leftover
 	}
 	d := ds.Live()

@@ -38,7 +38,7 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Needs:    []analyze.Need{staticpod.Manifests},
+	Needs:    []analyze.Need{config.ControlPlane},
 	Wants:    []analyze.Need{running.Config, etcdlisten.Members, quorum.Joined, quorum.Nodes},
 	Fallback: said.Doubted(),
 	Run:      wrongEtcd,
@@ -51,32 +51,28 @@ type wrongURL struct {
 }
 
 func wrongEtcd(p *analyze.Pass) error {
-	d, _ := staticpod.Manifests.In(p)
-	pod := d.Component(staticpod.APIServer)
-	if pod == nil {
-		if e := d.Broken(staticpod.APIServer); e != nil {
-			p.UnknownErr(bundle.KindManifests, p.Node(), e.Err)
-			return nil
-		}
-		return p.NotApplicable("no API server on this node")
+	api := config.Of(p, p.Node(), staticpod.APIServer)
+	if api == nil {
+		return config.Absent(p, staticpod.APIServer)
 	}
 	if cfg, err := running.Config.Try(p, nil); err == nil && cfg.External() {
 		return p.NotApplicable("etcd is external")
 	}
-	d.JudgesOne(p, staticpod.APIServer)
+	config.NoteRival(p, staticpod.APIServer)
 	members, _ := etcdlisten.Members.Try(p, nil)
 	var local *etcdlisten.Member
 	if i := slices.IndexFunc(members, func(m *etcdlisten.Member) bool { return m.Node == p.Node() }); i >= 0 {
 		local = members[i]
 	}
-	api := config.Of(p, p.Node(), staticpod.APIServer)
-	f, ok := pod.Flag("etcd-servers")
+	f, ok := api.Flag("etcd-servers")
 	switch {
 	case !ok:
 		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, "the API server's manifest has no --etcd-servers")
 		return nil
+	case api.Generated(f) && !strings.HasPrefix(f.Value, "http"):
+		return p.NotApplicable("the datastore is not etcd")
 	case f.Dynamic:
-		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, "--etcd-servers contains a variable")
+		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, "the input does not show the value of --etcd-servers")
 		return nil
 	case len(f.List()) == 0:
 		var args report.Args
@@ -124,7 +120,7 @@ func wrongEtcd(p *analyze.Pass) error {
 		wrong = append(wrong, wrongURL{b, msg.Text("an invalid URL")})
 	}
 	passed := false
-	if len(wrong) == 0 && unknown == len(urls) && passesOwn(p, d, urls) {
+	if len(wrong) == 0 && unknown == len(urls) && passesOwn(p, local, urls) {
 		passed, right = true, nil
 		wrong = append(wrong, wrongURL{strings.Join(endpoint.Set(urls), ", "), msg.Text("an unknown address instead of the local etcd")})
 	}
@@ -179,9 +175,9 @@ func wrongEtcd(p *analyze.Pass) error {
 // passesOwn reports an API server that is sent past the etcd on its own node, only
 // to addresses that neither the flags of that etcd nor a member list names.
 // kubeadm sends it to its own.
-func passesOwn(p *analyze.Pass, d *staticpod.Dir, urls []endpoint.URL) bool {
-	etcd := d.Component(staticpod.Etcd)
-	if etcd == nil || len(p.Nodes()) > 1 || etcdlisten.OfPod(p.Node(), etcd).Open {
+func passesOwn(p *analyze.Pass, local *etcdlisten.Member, urls []endpoint.URL) bool {
+	etcd := config.Of(p, p.Node(), staticpod.Etcd)
+	if local == nil || local.Open || etcd.Service || len(p.Nodes()) > 1 {
 		return false
 	}
 	var listed []string
@@ -190,7 +186,7 @@ func passesOwn(p *analyze.Pass, d *staticpod.Dir, urls []endpoint.URL) bool {
 			listed = append(listed, u.Host)
 		}
 	}
-	if f, ok := etcd.Setting("initial-cluster"); ok {
+	if f, ok := etcd.Flag("initial-cluster"); ok {
 		for _, m := range f.List() {
 			_, u, _ := strings.Cut(m, "=")
 			list(u)

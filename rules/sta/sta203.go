@@ -60,7 +60,9 @@ func unknownFlags(p *analyze.Pass) error {
 	var tokens []running.Token
 	for _, name := range append(staticpod.Components(), running.Kubelet) {
 		if c := config.Of(p, p.Node(), name); c != nil {
-			tokens = append(tokens, tokensOf(p.Node(), c)...)
+			for _, f := range c.Arguments() {
+				tokens = append(tokens, running.FlagTokens(name, f)...)
+			}
 			if c.Pod != nil {
 				mistyped(p, c.Pod, name)
 			}
@@ -115,19 +117,6 @@ func unknownFlags(p *analyze.Pass) error {
 		toldAtStart(p, log, named)
 	}
 	return nil
-}
-
-// tokensOf returns the flags, feature gates and plugins that a person has put on a component's command line.
-func tokensOf(n *bundle.Node, c *config.Component) (out []running.Token) {
-	if c.Name == component.Etcd && layout.Of(n).EtcdConfig != "" {
-		return nil // they go into its configuration file, where etcd ignores unknown keys
-	}
-	for _, f := range c.Flags {
-		if isVariable := !strings.HasPrefix(f.Text(), "-"); !isVariable && !c.Generated(f) {
-			out = append(out, running.FlagTokens(string(c.Name), f)...)
-		}
-	}
-	return out
 }
 
 // versionOf returns a component's version, or nil. A server brings all of Kubernetes in the version of its kubelet.

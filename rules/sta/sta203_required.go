@@ -1,12 +1,11 @@
 package sta
 
 import (
-	"slices"
-
 	"coldplane/analyze"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/model/blame"
+	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -26,25 +25,22 @@ var required = []struct {
 // requiredFlags reports those that the API server's manifest lacks: one of an
 // older release that somebody took over by hand.
 func requiredFlags(p *analyze.Pass, versions *running.Node) {
-	m, err := staticpod.Manifests.Try(p, p.Node())
-	if err != nil {
-		return
-	}
-	pod, v := m.Component(staticpod.APIServer), versions.Of(staticpod.APIServer)
-	if pod == nil || pod.Main() < 0 || v == nil || v.Major != 1 || !slices.ContainsFunc(running.PodTokens(pod), func(t running.Token) bool { return t.Name == "etcd-servers" }) {
+	api, v := config.Of(p, p.Node(), staticpod.APIServer), versions.Of(staticpod.APIServer)
+	if _, whole := api.Flag("etcd-servers"); !whole || api.Pod == nil || api.Pod.Main() < 0 || v == nil || v.Major != 1 {
 		return // arguments that come from elsewhere
 	}
 	var lacks []string
 	since := 0
 	for _, r := range required {
-		_, set := pod.Setting(r.flag)
-		if _, other := pod.Setting(r.or); !set && !other && v.Minor >= r.since {
+		_, set := api.Flag(r.flag)
+		if _, other := api.Flag(r.or); !set && !other && v.Minor >= r.since {
 			lacks, since = append(lacks, "--"+r.flag), r.since
 		}
 	}
 	if lacks == nil {
 		return
 	}
+	pod := api.Pod
 	var args report.Args
 	if len(lacks) == 1 {
 		args.Change = blame.Revert(p, p.Node(), staticpod.APIServer, lacks[0][2:])

@@ -45,9 +45,7 @@ func unsafeEtcd(p *analyze.Pass) error {
 	} else if etcd == nil {
 		return config.Absent(p, staticpod.Etcd)
 	}
-	if d, err := staticpod.Manifests.Try(p, p.Node()); err == nil {
-		d.JudgesOne(p, staticpod.Etcd)
-	}
+	config.NoteRival(p, staticpod.Etcd)
 	judgeEtcd(p, etcd)
 	return nil
 }

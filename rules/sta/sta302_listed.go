@@ -43,7 +43,9 @@ func listedPods(p *analyze.Pass) bool {
 			}
 			s := health.Of(p, p.Node(), report.ComponentName(component))
 			readyLater := slices.ContainsFunc(lines[i:], func(l string) bool { return strings.Contains(l, m[2]+" ") && strings.Contains(l, " 1/1 ") })
-			if readyLater || s.Observed() && m[2] == component+"-"+p.Node().Machine() || s.Broken() && len(s.Runs) > 0 { // its container or its log says more
+			ownPod := component + "-" + p.Node().Machine()
+			elsewhere := m[2] != ownPod && strings.Contains(text, ownPod+" ")
+			if readyLater || s.Observed() && m[2] == ownPod || s.Broken() && len(s.Runs) > 0 && !elsewhere { // its container or its log says more
 				continue
 			}
 			seen[m[2]], found = true, true

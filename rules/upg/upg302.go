@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/config"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -32,7 +33,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Needs:    []analyze.Need{running.Config},
-	Wants:    []analyze.Need{running.OnNode, staticpod.Manifests},
+	Wants:    []analyze.Need{running.OnNode, config.ControlPlane},
 	Run:      configUsable,
 	Fallback: behind(refusedBy("config"), said.Reports()),
 })
@@ -138,16 +139,8 @@ func podSubnet(p *analyze.Pass, cfg *kubeadm.Config) {
 		return
 	}
 	for _, n := range p.Nodes() {
-		m, err := staticpod.Manifests.Try(p, n)
-		if err != nil {
-			continue
-		}
-		pod := m.Component(staticpod.ControllerManager)
-		if pod == nil {
-			continue
-		}
-		f, ok := pod.Flag("cluster-cidr")
-		if !ok {
+		f, ok := config.Of(p, n, staticpod.ControllerManager).Flag("cluster-cidr")
+		if !ok || f.Value == "" {
 			continue
 		}
 		p.Report(analyze.Finding{

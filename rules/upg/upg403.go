@@ -12,6 +12,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/config"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/said"
@@ -32,7 +33,7 @@ var _ = Rules.Add(&analyze.Rule{
 		},
 		Since: "v0.1",
 	},
-	Wants:    []analyze.Need{running.Config, running.OnNode, staticpod.Manifests, etcdwal.OnNode},
+	Wants:    []analyze.Need{running.Config, running.OnNode, config.ControlPlane, etcdwal.OnNode},
 	Run:      etcdRejects,
 	Fallback: behind(rollbacks, said.Reports()),
 })
@@ -64,10 +65,10 @@ func etcdRejects(p *analyze.Pass) error {
 		}
 	}
 	for _, n := range p.Nodes() {
-		if m, err := staticpod.Manifests.Try(p, n); err == nil && cfg == nil {
-			if pod := m.Component(staticpod.Etcd); pod != nil {
-				seen = true
-				for _, tok := range running.PodTokens(pod) {
+		if etcd := config.Of(p, n, staticpod.Etcd); cfg == nil && etcd != nil && etcd.Pod != nil {
+			seen = true
+			for _, f := range etcd.Arguments() {
+				for _, tok := range running.FlagTokens(staticpod.Etcd, f) {
 					if !kubeadmWrote[tok.Name] {
 						etcdFlag(p, n, tok, to, toText, "")
 					}

@@ -8,9 +8,9 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/quorum"
 	"coldplane/analyze/running"
-	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/config"
 	"coldplane/internal/model/function"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -33,7 +33,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Wants:    []analyze.Need{running.Nodes, running.Config, quorum.Joined},
-	Uses:     []analyze.Need{objects.Any, function.IsWorker, staticpod.Manifests, kubelet.CommandLine},
+	Uses:     []analyze.Need{objects.Any, function.IsWorker, config.ControlPlane, kubelet.CommandLine},
 	Run:      upgradeChecks,
 	Fallback: behind(refusedBy("health"), &analyze.Fallback{Needs: kubeadmSays.Needs, Run: kubeadmStops}),
 })

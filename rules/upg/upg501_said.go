@@ -14,6 +14,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/diagnosis/observe/over"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/config"
 	"coldplane/internal/model/event"
 	"coldplane/internal/model/function"
 	"coldplane/internal/model/reason"
@@ -82,7 +83,7 @@ func withoutAdminKubeconfig(p *analyze.Pass, n *bundle.Node, l *logs.Node) bool 
 		Fix: []report.Step{{Text: "Run the command on a control plane node. A worker is upgraded with kubeadm upgrade node, after the control plane."}}}
 	if worker, _ := function.IsWorker.Try(p, n); worker {
 		f.Text = msg.Sprintf("kubeadm was run on the worker %s, which is not a control plane node. That command needs admin.conf.", n.Name)
-	} else if d, err := staticpod.Manifests.Try(p, n); err == nil && d.ControlPlane() {
+	} else if config.Of(p, n, staticpod.APIServer) != nil {
 		f.Text = msg.Sprintf("kubeadm needs admin.conf, which is missing on the control plane node %s.", n.Name)
 		f.Fix = []report.Step{{Text: "Copy /etc/kubernetes/admin.conf from another control plane node, or write it again with kubeadm init phase kubeconfig admin and the cluster's configuration. Then run the command again."}}
 	}

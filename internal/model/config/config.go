@@ -90,8 +90,9 @@ func (s *Setting) Place() msg.Text {
 
 // A Component is the configuration of one program on one node.
 type Component struct {
-	Name report.ComponentName
-	Pod  *staticpod.Pod // nil unless it is a static pod
+	Name    report.ComponentName
+	Pod     *staticpod.Pod // nil unless it is a static pod
+	Service bool           // it is an etcd with a systemd unit of its own
 	// Flags are its command line in order, with what etcd takes from variables and from the file that a server writes for it.
 	Flags   []staticpod.Flag
 	Partial bool       // it may have flags that the input does not show
@@ -196,7 +197,7 @@ func (c *Component) readControlPlane(ctx *analyze.Ctx, s *server) bool {
 
 func (c *Component) readEtcdService(service *etcdservice.Service) {
 	c.readUnit("etcd")
-	c.Flags, c.At = service.Settings(), c.node.Ref("/etc/systemd/system/etcd.service")
+	c.Service, c.Flags, c.At = true, service.Settings(), c.node.Ref("/etc/systemd/system/etcd.service")
 	if service.Unit != nil {
 		c.At = service.Unit.Ref()
 	}

@@ -78,3 +78,14 @@ func ParseFlags(words []string, ref bundle.Ref) []staticpod.Flag {
 
 // Node is the node that it is on.
 func (c *Component) Node() *bundle.Node { return c.node }
+
+// Arguments returns the flags that a person has put on the command line. An unknown one ends the program.
+func (c *Component) Arguments() []staticpod.Flag {
+	if c.Name == component.Etcd && layout.Of(c.node).EtcdConfig != "" {
+		return nil // they go into its configuration file, where etcd ignores unknown keys
+	}
+	return slices.DeleteFunc(slices.Clone(c.Flags), func(f staticpod.Flag) bool {
+		isVariable := !strings.HasPrefix(f.Text(), "-")
+		return isVariable || c.Generated(f)
+	})
+}

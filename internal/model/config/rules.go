@@ -60,3 +60,19 @@ func (c *Component) ImageTag() string {
 	}
 	return c.Pod.ImageTag()
 }
+
+// Broken returns a component's manifest if that cannot be read, for a rule that uses ControlPlane.
+func Broken(p *analyze.Pass, n *bundle.Node, name string) *staticpod.Entry {
+	dir, err := staticpod.Manifests.Try(p, n)
+	if err != nil {
+		return nil
+	}
+	return dir.Broken(name)
+}
+
+// NoteRival keeps such a rule from passing if another manifest of the component takes precedence over the one that Of has read.
+func NoteRival(p *analyze.Pass, name string) {
+	if dir, err := staticpod.Manifests.Try(p, p.Node()); err == nil {
+		dir.JudgesOne(p, name)
+	}
+}
