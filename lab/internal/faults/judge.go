@@ -23,6 +23,7 @@ type Result struct {
 	Faults   []change
 	Headline string
 	Outcome  verdict.Outcome
+	Score    verdict.Score
 	Located  bool // the headline names the broken thing, whatever it says of it
 	Named    int  // index of the fault that the headline is right about; -1 for none
 	Logs     logResult
@@ -53,10 +54,14 @@ func Judge(ctx context.Context, coldplane, campaign string) (results Results, er
 
 func judge(name string, r record, report *runner.Report, ways []*Way) Result {
 	result := Result{Name: name, Faults: r.Faults, Named: -1, HasPlan: report.HasPlan(), Repair: r.Repair, Headline: verdict.Headline(report)}
+	var answers [][]string
 	for i, f := range r.Faults {
 		for _, w := range ways {
+			if w.Name != f.Way {
+				continue
+			}
 			a := w.answer(f.Dependency)
-			if w.Name == f.Way && verdict.Says(result.Headline, a.Thing...) {
+			if answers = append(answers, append([]string{a.How}, a.Thing...)); verdict.Says(result.Headline, a.Thing...) {
 				if result.Located = true; verdict.Says(result.Headline, a.How) && result.Named < 0 {
 					result.Named = i
 				}
@@ -64,6 +69,11 @@ func judge(name string, r record, report *runner.Report, ways []*Way) Result {
 		}
 	}
 	result.Outcome = verdict.Of(report, r.Broken, result.Named >= 0)
+	if r.Broken {
+		result.Score = verdict.ScoreOf(report, func(text string) bool {
+			return slices.ContainsFunc(answers, func(a []string) bool { return verdict.Says(text, a...) })
+		})
+	}
 	return result
 }
 
@@ -85,8 +95,9 @@ func (rs Results) String() string {
 
 // Print lists the reports that are not right, and the totals for each way of breaking.
 func (rs Results) Print(w io.Writer) {
-	byWay, located := map[string]Results{}, 0
+	byWay, located, score := map[string]Results{}, 0, verdict.Score{}
 	for _, r := range rs {
+		score.Add(r.Score)
 		byWay[r.Faults[0].Way] = append(byWay[r.Faults[0].Way], r)
 		if r.Outcome != verdict.Harmless && r.Located {
 			located++
@@ -99,6 +110,7 @@ func (rs Results) Print(w io.Writer) {
 		fmt.Fprintf(w, "%-22s %s\n", way, byWay[way])
 	}
 	fmt.Fprintf(w, "%s; %d name the broken thing; %d more faults broke no function\n", rs, located, rs.count(verdict.Harmless))
+	fmt.Fprintln(w, "first screens:", score)
 	rs.printRepairs(w)
 	rs.printLogs(w)
 }

@@ -46,6 +46,7 @@ type Result struct {
 	Case
 	Name, Headline string
 	Outcome        verdict.Outcome
+	Score          verdict.Score
 }
 
 // Judge analyzes the collection of a case.
@@ -62,9 +63,12 @@ func Judge(ctx context.Context, coldplane, dir string, c Case) (Result, error) {
 
 func judge(name string, c Case, report *runner.Report) Result {
 	r := Result{Case: c, Name: name, Headline: verdict.Headline(report)}
-	answered := slices.ContainsFunc(c.Answers, func(a Answer) bool { return verdict.Says(r.Headline, a.Thing...) && verdict.Says(r.Headline, a.How) })
-	switch r.Outcome = verdict.Of(report, c.Broken(), answered); {
+	answers := func(text string) bool {
+		return slices.ContainsFunc(c.Answers, func(a Answer) bool { return verdict.Says(text, a.Thing...) && verdict.Says(text, a.How) })
+	}
+	switch r.Outcome = verdict.Of(report, c.Broken(), answers(r.Headline)); {
 	case c.Broken():
+		r.Score = verdict.ScoreOf(report, answers)
 	case c.Unsteady:
 		r.Outcome = Unsteady
 	case report.Verdict.Incident == "ongoing":
@@ -104,8 +108,9 @@ func (rs Results) String() string {
 
 // Print lists the reports that are not right and the plans that failed, and then the totals.
 func (rs Results) Print(w io.Writer) {
-	groups := map[string]Results{}
+	groups, score := map[string]Results{}, verdict.Score{}
 	for _, r := range rs {
+		score.Add(r.Score)
 		groups[r.Group] = append(groups[r.Group], r)
 		if r.Outcome != verdict.Right && r.Outcome != verdict.Harmless {
 			fmt.Fprintf(w, "%s: %s: %s %v\n    %s\n", r.Name, r.Outcome, r.What, r.Failing, r.Headline)
@@ -122,6 +127,7 @@ func (rs Results) Print(w io.Writer) {
 		held.printTotals(w, "held out")
 	}
 	rs.printTotals(w, "all")
+	fmt.Fprintln(w, "first screens:", score)
 }
 
 func (rs Results) printTotals(w io.Writer, title string) {

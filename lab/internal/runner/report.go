@@ -15,6 +15,7 @@ import (
 type Report struct {
 	Verdict struct {
 		State    string
+		Claim    string
 		Incident string
 		Control  string
 		Headline string
