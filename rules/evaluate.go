@@ -129,12 +129,11 @@ func (a *analysis) runRules() (err error) {
 	return nil
 }
 
-// explainGaps keeps the gaps that this kind of cluster can have, and names the checks that they stop.
+// explainGaps keeps the gaps that this kind of cluster can have.
 func (a *analysis) explainGaps() {
 	e, r := a.engine, a.report
 	dropKubeadmGaps(a.platform, r.Results)
 	dropEtcdGaps(e, r.Results)
-	openQuestions(e.Messages(), r.Findings, r.Results, a.options.Rules, a.options.Target)
 }
 
 // describeState adds the inventory and the timeline.
@@ -180,35 +179,6 @@ func (a *analysis) finish() {
 	}
 	if secrets.Mask(secrets.ReadBy(engines...), a.report, a.engine.Messages()) {
 		a.report.Messages = messagesOf(a.report, a.engine, nil)
-	}
-}
-
-// openQuestions completes BUN101, which cannot know what other rules answered:
-// it names the grave ones that stay open on its node, and before an upgrade
-// such a question makes the gap itself a finding of weight.
-func openQuestions(messages *msg.Table, fs []report.Finding, results []report.Result, rules []*analyze.Rule, target string) {
-	grave := map[string]bool{}
-	for _, r := range rules {
-		grave[r.ID] = !r.Evidence && slices.Contains(r.Severities, report.Critical)
-	}
-	for i := range fs {
-		if fs[i].Rule != "BUN101" {
-			continue
-		}
-		var open []string
-		for _, r := range results {
-			if r.Outcome == report.Unknown && r.Subject == fs[i].Node && grave[r.Rule] {
-				open = append(open, r.Rule)
-			}
-		}
-		if len(open) == 0 {
-			continue
-		}
-		slices.Sort(open)
-		fs[i].Message = messages.Render(msg.Sentences(msg.Plain(fs[i].Message), msg.Sprintf("Skipped because of it: %s.", msg.List(slices.Compact(open), 8))))
-		if target != "" {
-			fs[i].Severity = report.Medium
-		}
 	}
 }
 

@@ -78,3 +78,26 @@ func TestSlowStoriesAgreeWithVerdicts(t *testing.T) {
 		})
 	}
 }
+
+func TestPastedFailures(t *testing.T) {
+	const at = "2026-05-31T23:50:00+0000 cp1 "
+	exit := func(unit, line string) string {
+		return at + "systemd[1]: Started " + unit + ".service.\n" + at + unit + "[9]: " + line + "\n" + at + "systemd[1]: " + unit + ".service: Main process exited, code=exited, status=1/FAILURE\n"
+	}
+	k3sUp := at + `k3s[9]: time="2026-05-31T23:50:00Z" level=info msg="Starting k3s v1.31.4+k3s1 (a562d090)"` + "\n" + at + `k3s[9]: time="2026-05-31T23:50:00Z" level=info msg="k3s is up and running"` + "\n"
+	analyze := func(log string) *report.Report {
+		return reportOf(t, analyzetest.Write(t, map[string][]byte{"terminal.txt": []byte(log), "etc/default/kubelet": []byte("KUBELET_EXTRA_ARGS=--network-plugin=cni\n")}))
+	}
+	r := analyze(exit("kubelet", `E0531 23:50:00.000000       9 run.go:72] "command failed" err="failed to parse kubelet flag: unknown flag: --network-plugin"`))
+	if !strings.Contains(fmt.Sprint(r.HeadlineFinding().Evidence), "/etc/default/kubelet") {
+		t.Errorf("the kubelet's flag is not traced to its file: %s", r.Verdict.Summary)
+	}
+	r = analyze(exit("k3s", `time="2026-05-31T23:50:00Z" level=fatal msg="starting kubernetes: preparing server: creating storage endpoint: building kine: Error 1045 (28000): Access denied for user 'k3s'"`))
+	if r.Verdict.Claim != report.ClaimRootCause {
+		t.Errorf("a refused login is no cause: %s", r.Verdict.Summary)
+	}
+	r = analyze(k3sUp + "root@cp1:~# kubectl get nodes\nThe connection to the server 127.0.0.1:6443 was refused - did you specify the right host or port?\n")
+	if r.Verdict.Control == report.Alive {
+		t.Errorf("the control plane is up although kubectl fails: %s", r.Verdict.Summary)
+	}
+}

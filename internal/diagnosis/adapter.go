@@ -41,6 +41,8 @@ func (d *Diagnosis) hypotheses() (out []cause.Hypothesis) {
 		h.Fixed = d.Engine == nil || !d.BuiltIn(f.Rule) || f.Reason == reason.EvidenceIncomplete && f.Kind != report.Risk
 		if x.ceiling != "" {
 			h.Impact = min(h.Impact, cause.Impact(x.ceiling.Rank()))
+		} else if x.blocksAudit {
+			h.Impact = cause.Minor
 		}
 		if blamed, ok := f.Defect.(blame.Proposal); ok {
 			x.blamed, x.Defect, h.Settings = blamed, blamed.Defect, propose.Settings(h, blamed.Culprits)

@@ -5,6 +5,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/internal/diagnosis/cause"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -23,6 +24,8 @@ func (d *Diagnosis) accountForFailures() {
 			f.Disposition, f.Finding = report.FailureExplained, by.ID
 		case !g.Open():
 			f.Disposition, f.Dismissal, f.Why = report.FailureDismissed, g.Dismissal.Reason, d.Engine.Render(g.Dismissal.Why)
+		case by != nil && by.EndedAt != nil && !g.Last.After(*by.EndedAt):
+			f.Disposition, f.Dismissal, f.Why = report.FailureDismissed, report.DismissedOver, d.Engine.Render(msg.Text("the log goes on without it"))
 		case by != nil:
 			f.Finding = by.ID
 		}

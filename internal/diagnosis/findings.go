@@ -108,11 +108,16 @@ func (d *Diagnosis) defect(h *cause.Hypothesis) any {
 		out = h.Change.Defect
 	}
 	for _, l := range d.found.Links { // it only repeats a log, and the failure that it explains was traced to a setting
-		if setting := l.Effect.Setting; out == nil && h.Reported && l.Cause == h && l.Grounds == report.GroundsNamed && setting != nil {
+		if setting := l.Effect.Setting; out == nil && h.Reported && l.Cause == h && aboutOneError(l) && setting != nil {
 			out = setting.Defect
 		}
 	}
 	return out
+}
+
+// aboutOneError reports that an effect's error names its cause, or that the cause only quotes the log of the same program.
+func aboutOneError(l cause.Link) bool {
+	return l.Grounds == report.GroundsNamed || l.Cause.Reported && l.Cause.Component == l.Effect.Component && l.Effect.Setting != nil
 }
 
 // message puts the sentences of a finding together, and adds the evidence that they cite.
@@ -182,7 +187,7 @@ func (d *Diagnosis) flagOfEffect(f *report.Finding, h *cause.Hypothesis) msg.Tex
 		otherFile := f.Args.Path != "" && e.Args.Path != "" && stem(f.Args.Path) != stem(e.Args.Path)
 		guessed := e.Confidence == report.Possible && e.Args.Path != f.Args.Path
 		namesFlag := e.Args.Flag != "" && e.Kind == report.Fault && !e.Reported && len(e.Evidence) > 0 && !otherFile && !guessed
-		if l.Cause == h && d.isHeadline(h) && f.Args.Flag == "" && l.Grounds == report.GroundsNamed && namesFlag {
+		if l.Cause == h && d.isHeadline(h) && f.Args.Flag == "" && aboutOneError(l) && namesFlag {
 			at := e.Evidence[0]
 			at.Role = report.RoleContext
 			f.Args.Flag, f.Evidence = e.Args.Flag, append(f.Evidence, at)

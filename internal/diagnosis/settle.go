@@ -24,11 +24,12 @@ import (
 
 // A standing is what the rest of the evidence makes of a finding.
 type standing struct {
-	ended     *time.Time
-	ceiling   report.Severity // that it ranks at most; "" if there is none
-	doubted   bool
-	recovered bool // it has ended, and the control plane was measured working
-	note      msg.Text
+	ended       *time.Time
+	ceiling     report.Severity // that it ranks at most; "" if there is none
+	doubted     bool
+	recovered   bool // it has ended, and the control plane was measured working
+	blocksAudit bool // it keeps an upgrade audit from a grave check
+	note        msg.Text
 }
 
 // judge decides the grounds, the times and the waiver of a draft.
@@ -40,6 +41,9 @@ func (d *Diagnosis) judge(x *draft) {
 	}
 	if x.standing = standingOf(e, cluster, f); x.standing == (standing{}) && d.BuiltIn(f.Rule) && breaksNothing(e, cluster, f) {
 		x.standing = standing{ceiling: report.Medium, note: msg.Text("The control plane was seen to work despite this.")}
+	}
+	if f.Rule == "BUN101" {
+		x.standing = d.gapStanding(f.Node, d.Report.Target)
 	}
 	if f.EndedAt, x.recovered = x.ended, x.ended != nil && cluster.Working; x.doubted {
 		f.Confidence = report.Possible

@@ -13,6 +13,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -38,7 +39,7 @@ func swapOn(p *analyze.Pass) error {
 	looked := false
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil && n.Heard(p, signature.Kubelet|signature.Kubeadm) {
 		looked = true
-		if at, ok := n.LastEvent(0, reason.SwapEnabled); ok && !worksSince(p, n, at) && !endsOtherwise(n, at) {
+		if at, ok := n.LastEvent(0, reason.SwapEnabled); ok && !episode.KubeletWorkedAfter(p, at.Time) && !endsOtherwise(n, at) {
 			who := msg.Text("The kubelet exited because swap is enabled.")
 			if at.Stat.Program == signature.Kubeadm {
 				who = msg.Text("kubeadm fails because swap is enabled.")

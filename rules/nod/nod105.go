@@ -55,7 +55,7 @@ func cgroupDriver(p *analyze.Pass) error {
 				Defect: defect.CgroupDrivers{Runtime: "systemd"}, ObservedAt: n.Since(at)})
 			return nil
 		}
-		if at, ok := n.LastEvent(signature.Kubelet, event.DriverRejected); ok && !worksSince(p, n, at) {
+		if at, ok := n.LastEvent(signature.Kubelet, event.DriverRejected); ok && !episode.KubeletWorkedAfter(p, at.Time) {
 			p.Report(analyze.Finding{Subject: "cgroup driver", Severity: report.High,
 				Text:     msg.Sprintf("The kubelet exits because its cgroup driver is %s and the container runtime's is %s.", orUnknown(at.Value("kubelet")), orUnknown(at.Value("runtime"))),
 				Evidence: []analyze.Evidence{at.See()}, ObservedAt: n.Since(at),

@@ -13,6 +13,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/model/blame"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/event"
@@ -37,6 +38,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Params:   []analyze.Param{{Name: "restarts", Default: 3, Unit: "restarts"}, {Name: "recent", Default: 15, Unit: "minutes before collection"}},
 	Wants:    []analyze.Need{host.Units, logs.OnNode, cri.OnNode},
+	Uses:     blame.Needs,
 	Run:      kubeletDown,
 	Fallback: said.Doubted(),
 })
@@ -84,7 +86,7 @@ func kubeletDown(p *analyze.Pass) error {
 		looked = true
 		if exit, ok := kubeletExit(p, n); ok {
 			down, what, fix, why, args, since = true, msg.Sentences(exit.Text, what), exit.Fix, exit.Reason, exit.Args, exit.ObservedAt
-			ev, broken = append(ev, analyze.Context(exit.Evidence[0].Ref, exit.Evidence[0].Excerpt)), nil
+			ev, broken = append(ev, analyze.Context(exit.Evidence[0].Ref, exit.Evidence[0].Excerpt)), exit.Defect
 			kind = cmp.Or(exit.Kind, kind)
 		}
 	}

@@ -2,6 +2,7 @@ package nod
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -9,6 +10,8 @@ import (
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/internal/diagnosis/observe/process"
+	"coldplane/internal/model/blame"
+	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/msg"
@@ -53,6 +56,11 @@ func kubeletExit(p *analyze.Pass, n *logs.Node) (f analyze.Finding, ok bool) {
 	}
 	if w.Reason == reason.InvalidConfigFile {
 		f.Args.Path = lostFile(p, w.Text)
+	} else if reason.ClassOf(w.Reason) == reason.Config {
+		named := slices.DeleteFunc(blame.Find(p, p.Node(), string(component.Kubelet), f.ObservedAt, w.Text), func(c blame.Culprit) bool { return c.Suspect })
+		if len(named) > 0 {
+			f.Defect = blame.Proposal{Culprits: named, Fails: msg.Sprintf("%s keeps exiting", msg.Text("The kubelet")), Details: errorIs(gist)}
+		}
 	}
 	return f, true
 }

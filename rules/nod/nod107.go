@@ -10,12 +10,12 @@ import (
 	"coldplane/analyze/cri"
 	"coldplane/analyze/host"
 	"coldplane/analyze/logs"
-	"coldplane/analyze/logs/scan"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/episode"
 	"coldplane/internal/model/event"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/need"
@@ -93,7 +93,7 @@ func runtimeWords(p *analyze.Pass, n *logs.Node, s *health.Status) error {
 	}
 	for _, f := range slices.Backward(n.Fatal(signature.Containerd)) {
 		r := f.Stream.Result
-		if outlived(f.Time) || r.LastTimed-f.Number > 12 || r.Last.Sub(f.Time) > time.Duration(p.Param("recent"))*time.Minute || worksSince(p, n, logs.At{Hit: scan.Hit{Time: f.Time}}) {
+		if outlived(f.Time) || r.LastTimed-f.Number > 12 || r.Last.Sub(f.Time) > time.Duration(p.Param("recent"))*time.Minute || episode.KubeletWorkedAfter(p, f.Time) {
 			continue // it came up again
 		}
 		p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, Text: msg.Sentences(msg.Text("The container runtime does not start."), errorIs(f.Message), when(f.Time)),
@@ -103,7 +103,7 @@ func runtimeWords(p *analyze.Pass, n *logs.Node, s *health.Status) error {
 	}
 	_, spoke := n.LastEvent(signature.Containerd, event.RuntimeStartFailed)
 	if runs := n.Runs(signature.Containerd); len(runs) > 0 && !spoke {
-		if r := runs[len(runs)-1]; r.Result != "" && r.Failed() && r.Last.Number > 0 && !outlived(r.To) && !worksSince(p, n, logs.At{Hit: scan.Hit{Time: r.To}}) {
+		if r := runs[len(runs)-1]; r.Result != "" && r.Failed() && r.Last.Number > 0 && !outlived(r.To) && !episode.KubeletWorkedAfter(p, r.To) {
 			p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Confidence: report.Probable, ObservedAt: r.To, BeganEarlier: len(runs) > 1,
 				Text:     msg.Sprintf(`%s has failed (%s). Its last log line is "%s".`, r.Unit, r.Result, r.Last.Text()),
 				Evidence: []analyze.Evidence{analyze.See(r.Stream.Ref(r.Last.Number, r.Last.Offset), r.Last.Excerpt)}})
@@ -123,7 +123,7 @@ func runtimeWords(p *analyze.Pass, n *logs.Node, s *health.Status) error {
 		return !n.Excerpt(signature.Kubelet) || over(p, node, last)
 	}
 	if c, err := host.Containerd.Try(p, p.Node()); err == nil && c.NoCRI != nil {
-		if at, ok := n.LastEvent(0, event.CRIValidationFailed); ok && fresh(at) && !worksSince(p, n, at) && syserr.Parse(at.Excerpt()).Step == syserr.CRI {
+		if at, ok := n.LastEvent(0, event.CRIValidationFailed); ok && fresh(at) && !episode.KubeletWorkedAfter(p, at.Time) && syserr.Parse(at.Excerpt()).Step == syserr.CRI {
 			p.Report(analyze.Finding{Subject: "runtime", Severity: report.Critical, Text: need.CRIDisabled, Defect: defect.CRIDisabled{File: c.NoCRI.Ref}, ObservedAt: n.Since(at),
 				Evidence: []analyze.Evidence{*c.NoCRI, analyze.Context(at.Ref(), at.Excerpt())}})
 			return nil
@@ -159,14 +159,6 @@ func runtimeWords(p *analyze.Pass, n *logs.Node, s *health.Status) error {
 		p.Report(f)
 	}
 	return err
-}
-
-// worksSince reports whether the kubelet took up its work after a complaint
-// about the runtime: the two only started in the wrong order.
-func worksSince(p *analyze.Pass, n *logs.Node, at logs.At) bool {
-	w, ok := n.LastEvent(signature.Kubelet, event.PodSynced)
-	s := health.Of(p, p.Node(), component.Kubelet)
-	return ok && w.Time.After(at.Time) || s.Repaired && s.Started().After(at.Time)
 }
 
 // pulls reports images of manifests that the kubelet says it cannot pull, when

@@ -2,6 +2,7 @@ package cause
 
 import (
 	"slices"
+	"strings"
 
 	"coldplane/internal/diagnosis/observe"
 	"coldplane/internal/model/component"
@@ -98,18 +99,27 @@ func pinpoints(f *Hypothesis) bool {
 	return f.distance == observed && f.is(reason.Config) && f.namesSetting()
 }
 
-// namesSetting: b's error is about the flag or file that a finds wrong.
-func (*search) namesSetting(a, b *Hypothesis) bool {
+// namesSetting: b's error is about the flag, address or file that a finds wrong.
+func (c *search) namesSetting(a, b *Hypothesis) bool {
 	switch {
 	case !sameNode(a, b) || a.distance >= b.distance:
 		return false
 	case a.Args.Flag != "" && a.Args.Flag == b.Args.Flag && a.Component == b.Component:
+		return true
+	case a.says(reason.WrongEndpoint) && a.Component == b.Component && b.waits() && c.dials(a):
 		return true
 	case b.Args.Path == "":
 		return false
 	}
 	wholeFile := a.Args.Flag == "" && len(a.Evidence) > 0 && len(b.Evidence) > 0 && a.Evidence[0].Path == b.Evidence[0].Path
 	return wholeFile || a.Args.Path == b.Args.Path
+}
+
+// dials reports that a fault's component fails to reach an address in the setting that the fault cites.
+func (c *search) dials(f *Hypothesis) bool {
+	return len(f.Evidence) > 0 && slices.ContainsFunc(c.Failures, func(g observe.Group) bool {
+		return g.Open() && g.Node == f.Node && g.Component == f.Component && g.Dialed != "" && strings.Contains(f.Evidence[0].Excerpt+",", "/"+g.Dialed+",")
+	})
 }
 
 // namesCondition: b's error states the condition that a has found in something that b uses, such as a

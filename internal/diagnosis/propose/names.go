@@ -28,7 +28,7 @@ import (
 var editable = lazyregexp.New(`(?:^|[\s"'(=])(?:/(?:etc|var|run|usr|opt|srv|mnt|data|home|root|proc|sys|dev)/[\w.-]|--[a-z][a-z0-9-]{3,}|[A-Z]{3,}(?:_[A-Z0-9]+)+\b|\d+(?:\.\d+){3}/\d+)`)
 
 // refusal matches the words in which a program says that what it was given breaks one of its rules.
-var refusal = lazyregexp.New(`(?i)\b(?:invalid|mismatch|differ(?:s|ent)|unequal|conflict(?:s|ing)?|incompatible|unsupported|not allowed|must|need to|requires?|required|expected|desired|misconfig\w+|unknown flag|unrecognized|no \w+ (?:specified|provided|configured))\b|\bcannot .* (?:while|when|without|unless) `)
+var refusal = lazyregexp.New(`(?i)\b(?:invalid|mismatch|differ(?:s|ent)|unequal|conflict(?:s|ing)?|incompatible|unsupported|not allowed|must|need to|requires?|required|expected|desired|misconfig\w+|unknown flag|unrecognized|password authentication failed|access denied for user|no \w+ (?:specified|provided|configured))\b|\bcannot .* (?:while|when|without|unless) `)
 
 // namesCulprit reports an error with which a program gave up by itself, and that says what to change.
 // If it waited for something or was refused, the cause may be at the other end.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/function"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -33,6 +34,9 @@ func (p *Present) Note(f *report.Finding) {
 	p.reported = p.reported || Failing(f)
 	name := function.BrokenBy(f)
 	minor := name == report.FunctionExtensions && f.Severity == report.Medium && f.Kind != report.Risk && f.EndedAt == nil
+	if name == "" && Failing(f) {
+		p.doubt(f)
+	}
 	if name == "" || !Failing(f) && !minor {
 		return
 	}
@@ -46,6 +50,16 @@ func (p *Present) Note(f *report.Finding) {
 	// Pods that are Ready do not show that their users reach them.
 	if p.Workloads.State == report.Alive && (name == report.FunctionDNS || name == report.FunctionServices) {
 		p.Workloads.State = report.PlaneDegraded
+	}
+}
+
+// doubt takes back an "up" that no probe has confirmed, if kubectl has failed or lists a component as down.
+func (p *Present) doubt(f *report.Finding) {
+	_, listed := f.Defect.(defect.PodNotReady)
+	i := slices.IndexFunc(p.Functions, func(x function.Status) bool { return x.Name == report.FunctionAPI && !x.Answered })
+	if i >= 0 && p.Control.State == report.Alive && f.Kind == report.Symptom && (listed || f.Component == component.Client) {
+		p.Functions[i] = function.Status{Name: report.FunctionAPI, State: report.FunctionUnknown, Text: msg.Sprintf("see %s (%s)", f.Rule, f.Subject)}
+		p.Control.State, p.Control.Text = p.Functions.ControlPlane()
 	}
 }
 

@@ -63,9 +63,6 @@ func (l *subject) justModified(f *bundle.File) bool { return l.times.JustEdited(
 func examine(p *analyze.Pass, n *bundle.Node, program string, onset time.Time) []*setting {
 	all, _ := config.OnNode.Try(p, n) // always there
 	c := all.Of(report.ComponentName(program))
-	if c.Name == component.Kubelet && !layout.Of(n).HasServer() {
-		return nil // its unit has no baseline
-	}
 	l := &subject{pass: p, node: n, program: program, config: c, pod: c.Pod}
 	if l.times, _ = change.FileTimes.Try(p, n); l.times.Known {
 		l.onset = onset
@@ -100,8 +97,8 @@ func examine(p *analyze.Pass, n *bundle.Node, program string, onset time.Time) [
 			}
 		}
 	}
-	if len(out) == 0 {
-		return nil
+	if len(out) == 0 || c.Name == component.Kubelet && !layout.Of(n).HasServer() { // its unit has no baseline
+		return out
 	}
 	for _, b := range l.baselines(onset) {
 		for _, name := range b.compare(out) {

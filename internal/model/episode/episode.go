@@ -50,3 +50,9 @@ func Outdated(c *analyze.Ctx, logsEnd time.Time) (written time.Time, ok bool) {
 	last, _ := set.LastWrite()
 	return last.Time, last.Time.Sub(logsEnd) >= 24*time.Hour
 }
+
+// KubeletWorkedAfter asks the judge of a rule's node.
+func KubeletWorkedAfter(p *analyze.Pass, t time.Time) bool {
+	j, err := OnNode.Try(p, p.Node())
+	return err == nil && j.KubeletWorkedAfter(t)
+}

@@ -138,9 +138,9 @@ func (e *evidence) runtimeStatus() *Status {
 	return s
 }
 
-// runsSinceCrash reports a unit that was started after the crash with which its log ends, and that has stayed up.
+// runsSinceCrash reports a unit that was started after the last crash in its log, and that has stayed up.
 func (s *Status) runsSinceCrash() bool {
-	run, ok := s.Latest()
+	run, ok := s.LastEnded()
 	if u := s.Service; !ok || u == nil || !u.Active() || u.StateChangedAt == nil || run.Log == nil || run.Log.Stream.Result.ZoneAssumed {
 		return false
 	}

@@ -7,7 +7,6 @@ import (
 
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/scan"
-	"coldplane/internal/diagnosis/observe/streak"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/event"
 	"coldplane/internal/model/reason"
@@ -72,7 +71,7 @@ func (j *Judge) paused(e Error) bool {
 		const twoHeartbeats = 20 * time.Second // of the kubelet
 		return j.since(e) > max(twoHeartbeats, min(e.Pause*5/2, calm))
 	}
-	return e.Overdue(j.since(e), streak.Settling)
+	return Rhythm{Latest: e.Streak, Silence: j.since(e)}.Stopped()
 }
 
 // providerReturned reports an error from before what its component depends on worked again: that came

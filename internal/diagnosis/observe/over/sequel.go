@@ -5,7 +5,10 @@ import (
 	"time"
 
 	"coldplane/analyze/logs"
+	"coldplane/analyze/logs/signature"
 	"coldplane/internal/diagnosis/observe/streak"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/event"
 )
 
 // A Sequel is what a detector has seen of an operation after it failed. What it has not seen is zero, and proves nothing.
@@ -36,4 +39,11 @@ func (s Sequel) Ends(failure streak.Streak, fatal bool) bool {
 func Superseded(failure logs.At, successes []logs.At) bool {
 	e := Logged(failure)
 	return slices.ContainsFunc(successes, func(at logs.At) bool { return e.precedes(at) && (at.Stream == e.Stream || !e.Last.IsZero()) })
+}
+
+// KubeletWorkedAfter reports that the kubelet has taken up its work since a time. That ends whatever kept it or the runtime from starting.
+func (j *Judge) KubeletWorkedAfter(t time.Time) bool {
+	synced, ok := j.Logs.LastEvent(signature.Kubelet, event.PodSynced)
+	kubelet := j.Components[component.Kubelet]
+	return ok && synced.Time.After(t) || kubelet.Repaired && kubelet.Started.After(t)
 }

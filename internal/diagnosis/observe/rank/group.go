@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"coldplane/internal/diagnosis/observe/over"
 	"coldplane/internal/diagnosis/observe/owner"
 	"coldplane/internal/diagnosis/observe/process"
 	"coldplane/internal/diagnosis/observe/streak"
@@ -67,12 +68,12 @@ func (p *Program) crashedLast(r *process.Run) bool {
 		return true
 	}
 	previous := len(p.Runs) > 1 && r == p.Runs[len(p.Runs)-2]
-	return previous && p.End.Sub(p.current().Log.From) < min(streak.Settling, r.Log.To.Sub(r.Log.From)+startup)
+	return previous && p.End.Sub(p.current().Log.From) < min(streak.Settling, r.Log.To.Sub(r.Log.From)+over.Startup)
 }
 
 // outlived reports whether a run went on without the error, and so was a good one at the time.
 func (p *Program) outlived(s *Spell) bool {
-	return s.Overdue(p.endOf(s.Run).Sub(s.Last), streak.Settling)
+	return over.Rhythm{Latest: s.Streak, Silence: p.endOf(s.Run).Sub(s.Last)}.Stopped()
 }
 
 // endOf is until when a run is known to have lived.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"coldplane/internal/diagnosis/observe/over"
 	"coldplane/internal/diagnosis/observe/process"
 	"coldplane/internal/diagnosis/observe/streak"
 )
@@ -25,7 +26,6 @@ func (s Status) String() string { return [...]string{"new", "back", "stopped", "
 func (s Status) Current() bool { return s <= Back }
 
 const (
-	startup = 5 * time.Second  // in which a process complains of what is not there yet
 	brief   = time.Minute      // a server's restart causes errors for no longer
 	chronic = 10 * time.Minute // a run that logs an error for so long can live with it
 )
@@ -52,22 +52,14 @@ func (h *History) standing(g *Group) standing {
 	v := standing{Onset: onset, LastWords: h.isLastWords(g), silence: p.End.Sub(last.Last),
 		always: onset.Sub(p.Begin) < streak.Settling, young: age < streak.Settling}
 
-	untilCrash := p.crashedLast(last.Run) && log.To.Sub(last.Last) <= max(process.ExitDelay, 2*last.Pause)
-	rhythmic := longest.Beats >= 2 && longest.Length() >= startup
-	unbroken := rhythmic && (untilCrash || longest.OnTime(v.silence))
-	v.steady = unbroken || h.recurs()
-
-	starting := log.Started && !log.From.IsZero() && age < startup
-	withNode := log.Started && !log.From.IsZero() && log.From.Sub(p.Begin) < streak.Settling
-	survived := last.Run == p.current() && !p.crashedLast(last.Run)
-	missedTurn := v.silence > last.Pause+startup
-	if v.ofStart = withNode && v.young && missedTurn && survived; v.ofStart {
-		v.steady = false
-	}
-	recent := !starting && !v.ofStart && !last.Overdue(v.silence, streak.Settling)
-	beforeCrash := untilCrash && g.isError()
-	cutOff := p.Excerpt && survived && !log.Ready && v.silence < startup
-	current := v.steady || beforeCrash || recent || cutOff
+	started, survived := log.Started && !log.From.IsZero(), last.Run == p.current() && !p.crashedLast(last.Run)
+	r := over.Rhythm{Latest: last.Streak, Longest: longest.Streak, Period: h.period(), Silence: v.silence,
+		UntilCrash: p.crashedLast(last.Run) && log.To.Sub(last.Last) <= max(process.ExitDelay, 2*last.Pause),
+		CutOff:     p.Excerpt && survived && !log.Ready,
+		Starting:   started && age < over.Startup,
+		WithNode:   started && survived && v.young && log.From.Sub(p.Begin) < streak.Settling}
+	v.steady, v.ofStart = r.Steady(), r.PassedWithStart()
+	current := !r.Stopped() || r.UntilCrash && g.isError()
 	v.passing = !current && longest.Beats > 0 && longest.Length() < brief
 
 	switch passed := h.passed(v.steady, longest); {
@@ -121,14 +113,17 @@ func (h *History) tolerated() bool {
 	})
 }
 
-// recurs reports whether a run repeats the error at even intervals that are too long for a streak.
-func (h *History) recurs() bool {
+// period is the interval at which a run repeats the error, if that is even and too long for a streak.
+func (h *History) period() time.Duration {
 	if len(h.Spells) < 3 {
-		return false
+		return 0
 	}
 	s := h.Spells[len(h.Spells)-3:]
 	before, interval := s[1].First.Sub(s[0].First), s[2].First.Sub(s[1].First)
-	return s[0].Run == s[2].Run && (interval-before).Abs() < interval/10 && h.Program.End.Sub(s[2].Last) <= interval+startup
+	if s[0].Run != s[2].Run || (interval-before).Abs() >= interval/10 {
+		return 0
+	}
+	return interval
 }
 
 // isLastWords reports whether the program's latest run exited with the error.
@@ -140,6 +135,6 @@ func (h *History) isLastWords(g *Group) bool {
 	case g.Level == 'F' && s.Run.Log.To.Sub(s.Last) <= process.ExitDelay:
 		return true
 	}
-	livedWith := min(s.Length(), s.Last.Sub(s.Run.Log.From)) >= startup
+	livedWith := min(s.Length(), s.Last.Sub(s.Run.Log.From)) >= over.Startup
 	return s.Run.Words().Line.Number == h.LastLine && !livedWith
 }
