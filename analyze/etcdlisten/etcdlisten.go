@@ -9,6 +9,7 @@ import (
 	"coldplane/analyze/endpoint"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/evidence/layout"
 	"coldplane/internal/model/config"
 )
 
@@ -76,7 +77,9 @@ var Members = &analyze.Fact[[]*Member]{
 		for _, n := range c.Set().All() {
 			all, _ := config.OnNode.Of(c, n) // always there
 			if etcd := all.Program(staticpod.Etcd); etcd != nil {
-				out = append(out, fromFlags(n, etcd.Pod, etcd.Flag))
+				m := fromFlags(n, etcd.Pod, etcd.Flag)
+				m.Open = m.Open || layout.Of(n).HasServer() && m.ClientFlag.Ref.IsZero() // a server has defaults of its own
+				out = append(out, m)
 			}
 		}
 		return out, nil

@@ -89,7 +89,7 @@ func TestPastedFailures(t *testing.T) {
 		return reportOf(t, analyzetest.Write(t, map[string][]byte{"terminal.txt": []byte(log), "etc/default/kubelet": []byte("KUBELET_EXTRA_ARGS=--network-plugin=cni\n")}))
 	}
 	r := analyze(exit("kubelet", `E0531 23:50:00.000000       9 run.go:72] "command failed" err="failed to parse kubelet flag: unknown flag: --network-plugin"`))
-	if !strings.Contains(fmt.Sprint(r.HeadlineFinding().Evidence), "/etc/default/kubelet") {
+	if !strings.Contains(fmt.Sprint(r.Verdict.Do), "/etc/default/kubelet") {
 		t.Errorf("the kubelet's flag is not traced to its file: %s", r.Verdict.Summary)
 	}
 	r = analyze(exit("k3s", `time="2026-05-31T23:50:00Z" level=fatal msg="starting kubernetes: preparing server: creating storage endpoint: building kine: Error 1045 (28000): Access denied for user 'k3s'"`))

@@ -29,7 +29,9 @@ func (c *Component) FlagAll(name string) (out []staticpod.Flag) {
 // Flag returns the flag that counts among those of FlagAll. A nil component has none.
 func (c *Component) Flag(name string) (staticpod.Flag, bool) {
 	if c != nil {
-		if all := c.FlagAll(name); all != nil {
+		if all := c.FlagAll(name); len(all) > 1 && c.Pod != nil && len(c.generated) == 0 { // some add up
+			return c.Pod.Setting(name)
+		} else if all != nil {
 			return all[len(all)-1], true
 		}
 	}
