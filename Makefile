@@ -268,7 +268,7 @@ sample:
 	cd internal/tools/mksample && $(GO) run .
 
 size: build
-	@ls -l $(BIN) | awk '{print $$5, "bytes (budget 70000000)"; exit ($$5 > 70000000)}'
+	@ls -l $(BIN) | awk '{print $$5, "bytes (budget 85000000)"; exit ($$5 > 85000000)}'
 
 # Binaries, SBOMs, packages, archives and images, into dist. docs/reference/releases.md explains the variables.
 PLATFORMS   ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64

@@ -104,7 +104,13 @@ func (f *File) open(part bool) (Content, error) {
 			return nil, err
 		}
 		return g.open(part)
+	case f.Filtered():
+		return f.Node.filter.Open(f, f.original)
 	}
+	return f.original()
+}
+
+func (f *File) original() (Content, error) {
 	c, err := f.tree.open(f.name)
 	if err != nil {
 		return nil, f.fail(err)
@@ -152,14 +158,14 @@ func (f *File) bytes(limit int64) ([]byte, error) {
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, f.fail(err)
 	}
-	if f.pasted {
-		return f.repaired(b[:n]), nil
-	}
-	return b[:n], nil
+	return f.Unwrapped(b[:n]), nil
 }
 
-// repaired undoes what PowerShell, a terminal or a ticket did to a text.
-func (f *File) repaired(b []byte) []byte {
+// Unwrapped undoes what PowerShell, a terminal or a ticket may have done to the file's content.
+func (f *File) Unwrapped(b []byte) []byte {
+	if !f.pasted {
+		return b
+	}
 	if slices.ContainsFunc([]string{"\xff\xfe", "\xfe\xff", "\ufeff"}, func(bom string) bool { return bytes.HasPrefix(b, []byte(bom)) }) && f.MayBeLog() {
 		b = unpack.Head(bytes.NewReader(b), int64(len(b)), 2*len(b))
 	}

@@ -41,6 +41,7 @@ type Node struct {
 	// OrderInDoubt says that another input with the node's name may show a later state.
 	OrderInDoubt bool
 
+	filter  Filter // may be nil
 	layers  []*layer
 	loose   []string // origins of LooseLogs
 	backups []string // origins of Backups

@@ -47,6 +47,7 @@ type objectSource struct {
 	text        []byte // of a compressed file
 	pointer     string // of the list in the document, with a final slash; "" for a single object
 	yaml, nulls bool
+	filter      Filter // may be nil
 }
 
 // Export returns the exported objects, or nil when there are none.
@@ -54,7 +55,7 @@ func (s *Set) Export() *Export {
 	s.indexed.Do(func() {
 		e := &Export{objects: map[string][]Object{}, listed: map[scope]bool{}, damaged: map[scope]bool{}}
 		for _, f := range s.ObjectFiles() {
-			e.add(f)
+			e.add(f, s.filter)
 		}
 		for typ, list := range e.objects {
 			slices.SortStableFunc(list, compareObjects)
@@ -81,7 +82,7 @@ func (e *Export) has(typ, name string) bool {
 }
 
 // add indexes one file.
-func (e *Export) add(f *File) {
+func (e *Export) add(f *File, filter Filter) {
 	place := objectlist.PlaceOf(f.Path)
 	c, err := f.OpenPart()
 	if err == nil {
@@ -93,7 +94,7 @@ func (e *Export) add(f *File) {
 		}
 		left := ""
 		err = objectlist.Scan(in, yamldoc.MaxBytes.Get(), func(d objectlist.Doc) {
-			left = cmp.Or(e.addDoc(d, place, objectSource{file: f, text: text, nulls: place.Nulls}), left)
+			left = cmp.Or(e.addDoc(d, place, objectSource{file: f, text: text, nulls: place.Nulls, filter: filter}), left)
 		})
 		if left != "" {
 			f.Input.skipLate(f.Path, Unsupported, left)
@@ -251,6 +252,9 @@ func ReadObjects(list []Object, f func(o Object, text []byte, err error) bool) {
 				text = o.from.repaired(buf)
 			}
 		}
+		if err == nil && o.from.filter != nil {
+			text, err = o.filtered(text)
+		}
 		if !f(o, text, err) {
 			return
 		}
@@ -276,6 +280,13 @@ var unread = map[string]string{"CustomResourceDefinition": "openAPIV3Schema", "N
 // JSON converts the object's text. Unless whole is set it may leave out managedFields and
 // the unread fields, which are slow to convert, and the fields named in without.
 func (o Object) JSON(text []byte, whole bool, without ...string) ([]byte, error) {
+	if o.from.filter != nil { // ReadObjects has converted it
+		return text, nil
+	}
+	return o.toJSON(text, whole, without...)
+}
+
+func (o Object) toJSON(text []byte, whole bool, without ...string) ([]byte, error) {
 	if !o.from.yaml {
 		return text, nil
 	}

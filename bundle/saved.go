@@ -14,10 +14,11 @@ const maxSaved = 1 << 20
 
 // plainLines splits a saved text. Of a transcript it returns this node's lines, without their wrappers.
 func (f *File) plainLines(b []byte) []string {
-	cached, ok := f.Input.transcripts.Load(f.Path)
+	key := [2]any{f.Path, f.Filtered()}
+	cached, ok := f.Input.transcripts.Load(key)
 	if !ok {
 		cached = transcript.Read(bytes.NewReader(b))
-		f.Input.transcripts.Store(f.Path, cached)
+		f.Input.transcripts.Store(key, cached)
 	}
 	if t := cached.(*transcript.Transcript); t != nil {
 		return t.Plain(f.Part.Host)

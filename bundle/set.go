@@ -32,6 +32,7 @@ type Set struct {
 	// Unreachable are the headers of bundles that only record a failed connection. They make no node.
 	Unreachable []archive.Header
 
+	filter   Filter // may be nil
 	objects  []*File
 	export   *Export
 	indexed  sync.Once
@@ -83,7 +84,7 @@ type Input struct {
 	used     sync.Map // paths
 	loaded   sync.Map // of *File, by its path and origin
 
-	transcripts sync.Map // of saved texts, by path; nil for plain ones
+	transcripts sync.Map // of saved texts, by path and filter; nil for plain ones
 }
 
 // Whole reports whether the input is what was written: no cut or altered archive.
@@ -142,14 +143,14 @@ func (s *Set) Of(nodes []*Node) *Set {
 			return slices.ContainsFunc(n.layers, func(l *layer) bool { return l.input == in })
 		})
 	}
-	shared := &Node{}
+	shared := &Node{filter: s.filter}
 	for _, l := range s.Shared.layers {
 		if holds(l.input, nodes) || !holds(l.input, s.Nodes) {
 			shared.layers = append(shared.layers, l)
 		}
 	}
 	objects := slices.DeleteFunc(slices.Clone(s.objects), func(f *File) bool { return !holds(f.Input, nodes) && holds(f.Input, s.Nodes) })
-	return &Set{Inputs: s.Inputs, Nodes: nodes, Shared: shared, Problems: s.Problems, objects: objects}
+	return &Set{Inputs: s.Inputs, Nodes: nodes, Shared: shared, Problems: s.Problems, objects: objects, filter: s.filter}
 }
 
 // Past returns a set for each round of the history. They share their files with s and are closed with it.

@@ -22,7 +22,7 @@ func (in *Input) Unread() []Unread {
 		return u.unlessUsed && used
 	})
 	slices.SortStableFunc(out, func(a, b Unread) int { return strings.Compare(a.Path, b.Path) })
-	return out
+	return slices.Compact(out)
 }
 
 // skip records a file that cannot be used.

@@ -16,6 +16,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/archive"
 	"coldplane/bundle/decode/unpack"
+	"coldplane/internal/evidence/allowlist"
 	"coldplane/internal/evidence/auditlog"
 )
 
@@ -71,7 +72,7 @@ func (r *run) auditFiles(s *sink) (files []auditFile) {
 	for i, p := range candidates {
 		named := i < len(places.Named)
 		target, err := r.root.resolve(p)
-		if err != nil || seen[target] || forbidden(target) {
+		if err != nil || seen[target] || allowlist.Forbidden(target) {
 			continue
 		}
 		seen[target] = true

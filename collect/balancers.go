@@ -11,7 +11,8 @@ import (
 
 	"coldplane/bundle/archive"
 	"coldplane/bundle/redact"
-	"coldplane/collect/internal/balancer"
+	"coldplane/internal/evidence/allowlist"
+	"coldplane/internal/evidence/balancer"
 	"coldplane/internal/evidence/systemd"
 )
 
@@ -103,7 +104,7 @@ func (b *balancerFiles) find(pattern string) []mountedFile {
 }
 
 func (b *balancerFiles) rewrite(ctx context.Context, file string, keep func([]byte) []byte) {
-	if forbidden(file) || !b.first(b.taken, file) {
+	if allowlist.Forbidden(file) || !b.first(b.taken, file) {
 		return
 	}
 	b.take(ctx, file, smallFile, func(_ *sink, _ string, _ fs.FileInfo, content []byte) ([]byte, archive.Treatment, string) {

@@ -12,6 +12,7 @@ import (
 
 	"coldplane/bundle/archive"
 	"coldplane/bundle/redact"
+	"coldplane/internal/evidence/allowlist"
 	"coldplane/internal/evidence/distro"
 	"coldplane/internal/evidence/systemd"
 	"coldplane/internal/text/lazyregexp"
@@ -39,7 +40,7 @@ func (r *nodeRoot) Glob(pattern string) (paths []string) {
 
 // Read implements distro.FS.
 func (r *nodeRoot) Read(p string) []byte {
-	if forbidden(p) {
+	if allowlist.Forbidden(p) {
 		return nil
 	}
 	return r.small(p)
@@ -129,7 +130,7 @@ func (r *run) distribution(ctx context.Context, s *sink) error {
 		{r.root.globAll(l.RuntimeConfig), asRuntime},
 	} {
 		for _, p := range group.paths {
-			if !forbidden(p) {
+			if !allowlist.Forbidden(p) {
 				s.take(ctx, p, smallFile, group.as)
 			}
 		}
@@ -159,7 +160,7 @@ func (r *run) secret(ctx context.Context, s *sink, p string) {
 
 // asDynamicCert keeps the certificates of the Secret that k3s and RKE2 cache, and nothing else of it.
 func asDynamicCert(b []byte) ([]byte, archive.Treatment, string) {
-	certs := publicBlocks(distro.DynamicCertPEM(b))
+	certs := allowlist.PublicBlocks(distro.DynamicCertPEM(b))
 	if len(certs) == 0 {
 		return nil, archive.Dropped, "not-pem"
 	}

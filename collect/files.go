@@ -16,6 +16,7 @@ import (
 	"coldplane/bundle/decode/spki"
 	"coldplane/bundle/decode/yamldoc"
 	"coldplane/bundle/redact"
+	"coldplane/internal/evidence/allowlist"
 	"coldplane/internal/evidence/distro"
 	"coldplane/internal/evidence/mounttab"
 	"coldplane/internal/text/lazyregexp"
@@ -44,7 +45,7 @@ func (s *sink) follow(ctx context.Context, abs string, limit int64, f treatment)
 		return
 	}
 	// The first treatment of a path counts, and these have their own.
-	if forbidden(target) || inside(target, []string{podLogs}) || strings.Contains(target, "/member/") {
+	if allowlist.Forbidden(target) || inside(target, []string{podLogs}) || strings.Contains(target, "/member/") {
 		return
 	}
 	for range 8 {
@@ -62,7 +63,7 @@ func (s *sink) follow(ctx context.Context, abs string, limit int64, f treatment)
 			return
 		}
 		if li.Mode()&fs.ModeSymlink == 0 {
-			if now, err := s.run.root.resolve(abs); err == nil && now == target && !forbidden(abs) {
+			if now, err := s.run.root.resolve(abs); err == nil && now == target && !allowlist.Forbidden(abs) {
 				s.take(ctx, abs, limit, f)
 			}
 			return
@@ -70,14 +71,6 @@ func (s *sink) follow(ctx context.Context, abs string, limit int64, f treatment)
 		s.look(abs)
 	}
 }
-
-// forbidden are paths that are never taken, whatever names them.
-func forbidden(abs string) bool {
-	return strings.HasPrefix(abs, kubeDir+"/tmp/") || abs == kubeDir+"/tmp" || strings.HasPrefix(abs, "/proc/") || strings.HasPrefix(abs, "/sys/") || strings.HasPrefix(abs, "/dev/") ||
-		shadowFile.MatchString(abs) || strings.HasPrefix(abs, "/etc/ssh/") || strings.Contains(abs, "/.ssh/") || distro.Secret(abs)
-}
-
-var shadowFile = lazyregexp.New(`^/(?:etc|var/backups)/g?shadow\b`)
 
 // pki takes certificates, and of keys the fingerprint of their public half.
 func (r *run) pki(ctx context.Context, s *sink) error {
@@ -150,10 +143,7 @@ func asPKI(s *sink, abs string, fi fs.FileInfo, b []byte) ([]byte, archive.Treat
 	return nil, archive.Dropped, "not-pem"
 }
 
-var (
-	kindLine       = lazyregexp.New(`(?m)(?:^|[{,] ?)kind:|"kind"\s*:`)
-	encryptionKind = lazyregexp.New(`kind"?\s*:\s*"?EncryptionConfig`)
-)
+var kindLine = lazyregexp.New(`(?m)(?:^|[{,] ?)kind:|"kind"\s*:`)
 
 // asKubeconfig keeps the wiring and the certificates of a kubeconfig and turns
 // its keys into records.
@@ -211,24 +201,14 @@ func (r *run) kubeconfigs(ctx context.Context, s *sink) error {
 // their content.
 var kubeconfigName = map[string]bool{"admin.conf": true, "super-admin.conf": true, "kubelet.conf": true, "bootstrap-kubelet.conf": true, "controller-manager.conf": true, "scheduler.conf": true}
 
-// guess tells by its content what a file below /etc/kubernetes is.
+// guess treats a file by what its content shows it to be.
 func guess(s *sink, abs string, fi fs.FileInfo, b []byte) ([]byte, archive.Treatment, string) {
-	head := string(yamldoc.FromUTF16(b[:min(len(b), 8192)]))
-	switch {
-	case strings.Contains(head, "-----BEGIN "):
-		return asPEM(s, abs, fi, b)
-	case encryptionKind.MatchString(head):
-		return asEncryption(s, abs, fi, b)
-	case strings.Contains(head, "kind: Config\n") || strings.Contains(head, "current-context:") || strings.Contains(head, "clusters:") || strings.Contains(head, "users:"):
-		return asKubeconfig(s, abs, fi, b)
-	case strings.Contains(head, "kubeadm.k8s.io/"), strings.Contains(head, "kind: KubeletConfiguration"):
-		return asConfig(s, abs, fi, b)
-	case strings.Contains(head, "kind: Pod"):
-		return asManifest(s, abs, fi, b)
-	case strings.Contains(head, "kind:"):
-		return asOther(s, abs, fi, b)
+	treat := map[allowlist.Kind]treatment{allowlist.PEM: asPEM, allowlist.Encryption: asEncryption, allowlist.Kubeconfig: asKubeconfig,
+		allowlist.Config: asConfig, allowlist.Manifest: asManifest, allowlist.OtherConfig: asOther}[allowlist.KindOf(b)]
+	if treat == nil {
+		return nil, archive.Dropped, "unknown-file"
 	}
-	return nil, archive.Dropped, "unknown-file"
+	return treat(s, abs, fi, b)
 }
 
 func (r *run) kubelet(ctx context.Context, s *sink) error {
@@ -306,7 +286,7 @@ func redactLine(b []byte) []byte { redact.Text(b); return b }
 
 // system takes a few files that say where the node is.
 func (r *run) system(ctx context.Context, s *sink) error {
-	for _, p := range []string{"/etc/os-release", "/etc/hostname", "/etc/hosts", "/etc/resolv.conf", "/etc/machine-id"} {
+	for _, p := range allowlist.HostFiles {
 		s.take(ctx, p, 64<<10, asHostFile)
 	}
 	s.take(ctx, mounttab.Fstab, 64<<10, asFstab)
@@ -340,7 +320,7 @@ func (r *run) takeNamed(ctx context.Context, s *sink, named []string) {
 		if distro.Secret(p) && !r.root.has(p) {
 			s.look(p) // that it is not there is no secret
 		}
-		if forbidden(p) || inside(p, r.paths.manifests) || inside(p, r.paths.pki) || inside(p, r.paths.dataDirs) && !pemName.MatchString(path.Ext(p)) || strings.HasPrefix(p, "/healthz") || strings.HasPrefix(p, "/livez") || strings.HasPrefix(p, "/readyz") || p == "/health" {
+		if allowlist.Forbidden(p) || inside(p, r.paths.manifests) || inside(p, r.paths.pki) || inside(p, r.paths.dataDirs) && !pemName.MatchString(path.Ext(p)) || strings.HasPrefix(p, "/healthz") || strings.HasPrefix(p, "/livez") || strings.HasPrefix(p, "/readyz") || p == "/health" {
 			continue
 		}
 		fi, err := r.root.lstat(p)

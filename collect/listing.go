@@ -13,6 +13,7 @@ import (
 
 	"coldplane/bundle/archive"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/evidence/allowlist"
 )
 
 // listings notes what lies in etcd's data directories and in kubeadm's working
@@ -57,7 +58,7 @@ func (r *run) movedMembers(parents []string) (out []string) {
 		names, _, _ := r.root.readdir(parent, maxNames)
 		for _, name := range names {
 			d := path.Join(parent, name)
-			if li, err := r.root.lstat(d); err != nil || !li.IsDir() || name == "member" && slices.Contains(r.paths.dataDirs, parent) || forbidden(d+"/") || len(out) == 8 {
+			if li, err := r.root.lstat(d); err != nil || !li.IsDir() || name == "member" && slices.Contains(r.paths.dataDirs, parent) || allowlist.Forbidden(d+"/") || len(out) == 8 {
 				continue
 			}
 			_, noDB := r.root.lstat(d + "/snap/db")

@@ -14,12 +14,10 @@ import (
 
 	"coldplane/bundle/archive"
 	"coldplane/bundle/decode/unpack"
+	"coldplane/internal/evidence/allowlist"
 )
 
 const podLogs = "/var/log/pods"
-
-// controlPlane are names of pods whose logs are taken besides the static ones.
-var controlPlane = []string{"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-vip", "haproxy", "keepalived", "kube-proxy", "coredns", "cloud-controller-manager"}
 
 // logs takes the logs of the control plane's containers straight from the disk,
 // so that they do not depend on a runtime that answers.
@@ -42,7 +40,7 @@ func (r *run) logs(ctx context.Context, s *sink) error {
 		return err
 	}
 	for _, pod := range names {
-		if !strings.HasPrefix(pod, "kube-system_") || !slices.ContainsFunc(controlPlane, func(c string) bool { return strings.HasPrefix(strings.TrimPrefix(pod, "kube-system_"), c) }) {
+		if !allowlist.PodLogs(pod) {
 			continue
 		}
 		dir := path.Join(podLogs, pod)
@@ -100,7 +98,7 @@ func (r *run) containerLogs(ctx context.Context, s *sink, dir string) {
 // the node with no more care than a log.
 func (r *run) leadsToLog(p string) bool {
 	target, err := r.root.resolve(p)
-	return err == nil && !forbidden(target) && strings.Contains(path.Base(target), ".log") && (strings.HasSuffix(target, strings.TrimPrefix(p, path.Dir(path.Dir(p)))) || strings.HasSuffix(target, "-json.log"))
+	return err == nil && !allowlist.Forbidden(target) && strings.Contains(path.Base(target), ".log") && (strings.HasSuffix(target, strings.TrimPrefix(p, path.Dir(path.Dir(p)))) || strings.HasSuffix(target, "-json.log"))
 }
 
 // takeLog takes a log of any size: of one over the limit its beginning and its
@@ -129,7 +127,7 @@ func (s *sink) takeLog(ctx context.Context, p string, keep func(line []byte) boo
 		t.Expected = slices.Contains(s.run.paths.audit.Named, p)
 	}
 	if keep != nil {
-		t.out.w, e.Rule = &lineFilter{w: t.out.w, keep: keep}, "text, lines of the control plane"
+		t.out.w, e.Rule = &allowlist.LineFilter{W: t.out.w, Keep: keep}, "text, lines of the control plane"
 	}
 	var n int64
 	if size <= limit {

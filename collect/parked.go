@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"coldplane/bundle/decode/yamldoc"
+	"coldplane/internal/evidence/allowlist"
 	"coldplane/internal/evidence/distro"
 	"coldplane/internal/evidence/planfiles"
 	"coldplane/internal/text/lazyregexp"
@@ -46,7 +47,7 @@ func (r *run) parkingPlaces() (dirs []string) {
 		names, _, _ := r.root.readdir(place, maxNames)
 		for _, name := range append(names, "") {
 			dir := path.Join(place, name)
-			if fi, err := r.root.lstat(dir); err == nil && fi.IsDir() && !otherUser(owner(fi)) && !forbidden(dir+"/") && !slices.Contains(r.paths.manifests, dir) {
+			if fi, err := r.root.lstat(dir); err == nil && fi.IsDir() && !otherUser(owner(fi)) && !allowlist.Forbidden(dir+"/") && !slices.Contains(r.paths.manifests, dir) {
 				dirs = append(dirs, dir)
 			}
 		}

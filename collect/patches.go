@@ -10,6 +10,7 @@ import (
 	"coldplane/bundle/archive"
 	"coldplane/bundle/decode/yamldoc"
 	"coldplane/bundle/redact"
+	"coldplane/internal/evidence/allowlist"
 	"coldplane/internal/evidence/distro"
 )
 
@@ -18,7 +19,7 @@ func (r *run) patches(ctx context.Context, s *sink) error {
 	err := errNothing
 	for _, dir := range distro.PatchDirs {
 		target, unresolved := r.root.resolve(dir)
-		if fi, missing := r.root.stat(dir); unresolved != nil || missing != nil || !fi.IsDir() || forbidden(target+"/") {
+		if fi, missing := r.root.stat(dir); unresolved != nil || missing != nil || !fi.IsDir() || allowlist.Forbidden(target+"/") {
 			continue
 		}
 		if target != dir {

@@ -7,6 +7,7 @@ import (
 	"path"
 	"slices"
 
+	"coldplane/internal/evidence/allowlist"
 	"coldplane/internal/evidence/runtimeconf"
 	"coldplane/internal/evidence/systemd"
 )
@@ -22,12 +23,12 @@ func (r *run) runtime(ctx context.Context, s *sink) error {
 	}
 	for _, file := range slices.Concat([]string{containerd.Main, crio.Main}, containerd.Files, crio.Files) {
 		// An import can name any file, and the redaction is made for TOML.
-		if slices.Contains([]string{".toml", ".conf"}, path.Ext(file)) && !forbidden(file) && !inside(file, usual) && !inside(file, []string{kubeDir}) {
+		if slices.Contains([]string{".toml", ".conf"}, path.Ext(file)) && !allowlist.Forbidden(file) && !inside(file, usual) && !inside(file, []string{kubeDir}) {
 			s.take(ctx, file, smallFile, asRuntime)
 		}
 	}
 	for _, pattern := range slices.Concat(containerd.Imports, crio.Imports) {
-		if len(r.root.Glob(pattern)) == 0 && !forbidden(pattern) && !inside(pattern, usual) {
+		if len(r.root.Glob(pattern)) == 0 && !allowlist.Forbidden(pattern) && !inside(pattern, usual) {
 			s.look(pattern) // records that it imports nothing
 		}
 	}
@@ -43,7 +44,7 @@ func (r *run) takeService(ctx context.Context, s *sink, name string, service *sy
 		s.takeDir(ctx, dir+"/"+name+".service.d", take)
 	}
 	for _, file := range service.Files() {
-		if !forbidden(file) {
+		if !allowlist.Forbidden(file) {
 			take(file)
 		}
 	}

@@ -14,8 +14,8 @@ import (
 	"coldplane/bundle/archive"
 	"coldplane/bundle/decode/boltpage"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/evidence/allowlist"
 	"coldplane/internal/evidence/helm"
-	"coldplane/internal/text/lazyregexp"
 )
 
 // Where people put command output beside a copy of a node's files. On a whole disk, the
@@ -24,14 +24,6 @@ var (
 	savedDirs       = []string{"/crictl", "/crictl/inspect", "/crictl/logs", "/etcdctl", "/etcd"}
 	savedCommonDirs = []string{"/", "/journal", "/listing", "/host", "/logs", "/metrics"}
 )
-
-// savedOutput matches the names of files that hold the output of a command which
-// prints no stored values. Other files, such as that of `etcdctl get`, are only listed.
-var savedOutput = lazyregexp.New(`^/(?:` +
-	`(?:crictl/logs|journal|logs|metrics)/[^/]+|(?:crictl|listing|host)/[^/]+\.txt|[^/]+\.log|` +
-	`etcd(?:ctl)?/(?:member|endpoint|alarm|snapshot|restore|status|health|defrag|compact|version)[\w-]*(?:\.(?:txt|json|err|log|out))?|` +
-	`(?:crictl|journal|systemctl|kubeadm|dmesg|df|ls|ss|ps|ip|mount|free|uname|timedatectl|chronyc|events|metrics|(?:kubectl-)?(?:get-)?(?:nodes|pods|events))(?:[-_.][\w.-]*)?\.txt` +
-	`)$`)
 
 // saved takes the command output that was saved in a tree. Without it the bundle would
 // tell a different story than the tree. Saved databases belong to the etcd source.
@@ -49,7 +41,7 @@ func (r *run) saved(ctx context.Context, s *sink) error {
 			s.take(ctx, p, smallFile, asConfig)
 		case treat != nil:
 			s.take(ctx, p, maxCrictlJSON, treat)
-		case savedOutput.MatchString(p):
+		case allowlist.SavedOutput.MatchString(p):
 			s.takeLog(ctx, p, nil)
 		case p == hostfacts.EtcdFactsPath, p == helm.EtcdPath, p == helm.KinePath, strings.HasPrefix(p, "/etcd/wal-index"), r.isSavedDB(p): // the etcd source writes these
 		default:

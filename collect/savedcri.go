@@ -3,37 +3,19 @@
 package collect
 
 import (
-	"encoding/json"
 	"io/fs"
-	"path"
-	"strconv"
-	"time"
-
-	"google.golang.org/protobuf/encoding/protojson"
-	"google.golang.org/protobuf/proto"
-	runtimev1 "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"coldplane/bundle/archive"
 	"coldplane/bundle/redact"
+	"coldplane/internal/evidence/allowlist"
 )
 
 // maxCrictlJSON bounds one file of saved crictl output.
 const maxCrictlJSON = 8 << 20
 
-// crictlTreatment returns the treatment of a file of crictl's JSON, or nil for other
-// files. The JSON holds environment variables and registry credentials, so it is parsed
-// and only the fields that a live collection keeps are written.
+// crictlTreatment returns the treatment of a file of crictl's JSON, or nil for other files.
 func crictlTreatment(p string) treatment {
-	parse := map[string]func([]byte) (any, error){
-		"/crictl/ps.json": savedContainers, "/crictl/pods.json": savedSandboxes, "/crictl/info.json": savedRuntimeInfo,
-		"/crictl/images.json":  func(b []byte) (any, error) { return reencode(b, &runtimev1.ListImagesResponse{}, func() {}) },
-		"/crictl/version.json": func(b []byte) (any, error) { return reencode(b, &runtimev1.VersionResponse{}, func() {}) },
-	}[p]
-	for _, pattern := range []string{"/crictl/inspect/*.json", "/crictl/inspect-*.json"} {
-		if ok, _ := path.Match(pattern, p); ok {
-			parse = savedInspection
-		}
-	}
+	parse := allowlist.Crictl(p)
 	if parse == nil {
 		return nil
 	}
@@ -48,68 +30,4 @@ func crictlTreatment(p string) treatment {
 		redact.Check(b)
 		return b, archive.Redacted, "fields from a list"
 	}
-}
-
-var knownFields = protojson.UnmarshalOptions{DiscardUnknown: true}
-
-// reencode parses b into m, calls edit, and returns m in crictl's form.
-func reencode(b []byte, m proto.Message, edit func()) (any, error) {
-	if err := knownFields.Unmarshal(b, m); err != nil {
-		return nil, err
-	}
-	edit()
-	b, err := protojson.MarshalOptions{EmitUnpopulated: true}.Marshal(m)
-	return json.RawMessage(b), err
-}
-
-func savedContainers(b []byte) (any, error) {
-	var ps runtimev1.ListContainersResponse
-	return reencode(b, &ps, func() {
-		for _, c := range ps.Containers {
-			c.Annotations = keptAnnotations(c.Annotations)
-		}
-	})
-}
-
-func savedSandboxes(b []byte) (any, error) {
-	var pods runtimev1.ListPodSandboxResponse
-	return reencode(b, &pods, func() {
-		for _, p := range pods.Items {
-			p.Annotations = keptAnnotations(p.Annotations)
-		}
-	})
-}
-
-func savedRuntimeInfo(b []byte) (any, error) {
-	var in struct{ Status, Config json.RawMessage }
-	if err := json.Unmarshal(b, &in); err != nil {
-		return nil, err
-	}
-	st := &runtimev1.StatusResponse{Status: &runtimev1.RuntimeStatus{}, Info: map[string]string{"config": string(in.Config)}}
-	err := knownFields.Unmarshal(in.Status, st.Status)
-	return runtimeInfo(st), err
-}
-
-func savedInspection(b []byte) (any, error) {
-	var in struct {
-		Status map[string]json.RawMessage
-		Info   json.RawMessage
-	}
-	if err := json.Unmarshal(b, &in); err != nil {
-		return nil, err
-	}
-	// crictl prints as dates what the API has as nanoseconds.
-	for _, field := range []string{"createdAt", "startedAt", "finishedAt"} {
-		var t time.Time
-		if json.Unmarshal(in.Status[field], &t) == nil {
-			in.Status[field] = strconv.AppendInt(nil, max(t.Sub(time.Unix(0, 0)).Nanoseconds(), 0), 10)
-		}
-	}
-	status, err := json.Marshal(in.Status)
-	if err != nil {
-		return nil, err
-	}
-	res := &runtimev1.ContainerStatusResponse{Status: &runtimev1.ContainerStatus{}, Info: map[string]string{"info": string(in.Info)}}
-	err = knownFields.Unmarshal(status, res.Status)
-	return inspection(res, nil), err // saved output is concealed as a whole
 }

@@ -19,6 +19,7 @@ import (
 	"coldplane/bundle/decode/spki"
 	"coldplane/bundle/decode/yamldoc"
 	"coldplane/bundle/redact"
+	"coldplane/internal/evidence/allowlist"
 	"coldplane/internal/evidence/distro"
 )
 
@@ -272,7 +273,7 @@ func asPEM(s *sink, abs string, fi fs.FileInfo, b []byte) ([]byte, archive.Treat
 	case keys > 0 && keys == len(f.Blocks):
 		return nil, archive.Dropped, "private-key"
 	}
-	out := publicBlocks(b)
+	out := allowlist.PublicBlocks(b)
 	if len(out) == 0 {
 		// Not PEM, or damaged beyond its first line. What it is not stays visible.
 		switch {
@@ -307,56 +308,6 @@ func modeText(fi fs.FileInfo) string {
 	const d = "01234567"
 	m := fi.Mode().Perm()
 	return "0" + string(d[m>>6&7]) + string(d[m>>3&7]) + string(d[m&7])
-}
-
-// publicBlocks copies the blocks of a PEM file whose label says that they are
-// public, as they stand, damaged ones too. Text between blocks is left out; the
-// lines it took stay, so that later blocks keep their line numbers.
-func publicBlocks(b []byte) []byte {
-	var out bytes.Buffer
-	keep, any, first := false, false, false
-	for line := range bytes.Lines(b) {
-		t := bytes.TrimSpace(line)
-		keep = keep && !(first && redact.BeginsKey(t)) // whatever its label says
-		first = bytes.HasPrefix(t, []byte("-----BEGIN ")) || first && len(t) == 0
-		switch {
-		case bytes.HasPrefix(t, []byte("-----BEGIN ")):
-			label := strings.TrimSuffix(string(t[len("-----BEGIN "):]), "-----")
-			switch label {
-			case "CERTIFICATE", "TRUSTED CERTIFICATE", "X509 CERTIFICATE", "CERTIFICATE REQUEST", "NEW CERTIFICATE REQUEST", "PUBLIC KEY", "RSA PUBLIC KEY", "X509 CRL":
-				keep, any = true, true
-			default:
-				keep = false
-			}
-		case bytes.HasPrefix(t, []byte("-----END ")):
-			if keep {
-				out.Write(line)
-			} else {
-				out.WriteByte('\n')
-			}
-			keep = false
-			continue
-		}
-		if keep && (bytes.HasPrefix(t, []byte("-----BEGIN ")) || base64Line(t)) {
-			out.Write(line)
-			continue
-		}
-		keep = keep && len(t) == 0
-		out.WriteByte('\n')
-	}
-	if !any {
-		return nil
-	}
-	return out.Bytes()
-}
-
-func base64Line(b []byte) bool {
-	for _, c := range b {
-		if (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9') && c != '+' && c != '/' && c != '=' {
-			return false
-		}
-	}
-	return true
 }
 
 // copyRange copies size bytes of r to w, at a rate.

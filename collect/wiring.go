@@ -10,6 +10,7 @@ import (
 
 	"coldplane/bundle/decode/yamldoc"
 	"coldplane/bundle/redact"
+	"coldplane/internal/evidence/allowlist"
 	"coldplane/internal/evidence/auditlog"
 	"coldplane/internal/evidence/distro"
 	"coldplane/internal/evidence/systemd"
@@ -58,7 +59,7 @@ func (w *wiring) addKubeletFlags(r *nodeRoot) {
 	w.kubeletUnit, w.kubelet = systemd.Load(r, "kubelet", distro.KubeletEnvFiles...), map[string][]string{}
 	w.kubelet["config-dir"] = add(nil, w.layout.KubeletConfigDir)
 	for _, f := range w.kubeletUnit.Flags() {
-		if p := path.Clean(f.Value); path.IsAbs(p) && !forbidden(p) {
+		if p := path.Clean(f.Value); path.IsAbs(p) && !allowlist.Forbidden(p) {
 			w.kubelet[f.Name] = add(w.kubelet[f.Name], p)
 		}
 		if f.Name == "container-runtime-endpoint" {

@@ -13,6 +13,9 @@ type Options struct {
 	// came of them; formats that print titles, reasons and help of rules
 	// without a finding look here and manage without.
 	Rules []RuleDoc
+
+	// Digest is what the HTML page offers to copy. Without one, the page names the command that makes it.
+	Digest string
 }
 
 // A Renderer writes a report in one format. It computes nothing that another

@@ -13,6 +13,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/diagnosis"
+	"coldplane/internal/diagnosis/casefile"
 	"coldplane/internal/diagnosis/cause"
 	"coldplane/internal/model/change"
 	"coldplane/internal/model/secrets"
@@ -27,6 +28,8 @@ type Options struct {
 	Version string          // of coldplane, for the report
 	Rules   []*analyze.Rule // nil: all
 	Waivers []Waiver
+	// CaseFile adds what a digest needs, if the set is Redacted.
+	CaseFile bool
 }
 
 // Evaluate asks the rules over a set and settles the whole report. Only a
@@ -172,6 +175,9 @@ func (a *analysis) decide(explain cause.Explainer) {
 func (a *analysis) finish() {
 	listNotRead(a.engine.Set(), a.report)
 	addContext(a.engine, a.report)
+	if a.options.CaseFile && a.engine.Set().Redacted() {
+		a.report.Facts[report.FactCaseFile] = casefile.Of(a.engine, a.report)
+	}
 	a.report.Messages = messagesOf(a.report, a.engine, a.parts)
 	engines := []*analyze.Engine{a.engine}
 	for _, p := range a.parts {

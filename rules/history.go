@@ -20,7 +20,7 @@ import (
 // analyzeHistory analyzes each round of older bundles by itself, so that none of them shows anything of the present.
 func (a *analysis) analyzeHistory() error {
 	o := a.options
-	o.Target, o.AsOf, o.Progress, o.Signatures = "", time.Time{}, nil, nil
+	o.Target, o.AsOf, o.Progress, o.Signatures, o.CaseFile = "", time.Time{}, nil, nil, false
 	for _, set := range a.engine.Set().Past() {
 		r, e, err := Evaluated(a.engine.Ctx(nil).Context(), set, o)
 		if err != nil {

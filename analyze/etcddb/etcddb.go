@@ -63,7 +63,7 @@ func (d *DB) Scrubbed() bool {
 	if in := d.File.Input; in != nil && d.File.Collected() && in.Verification.Header != nil && in.Verification.Header.Policy.Etcd == "scrubbed" {
 		return true
 	}
-	return d.Verdict().Restorability == dbcheck.Scrubbed || d.Store != nil && d.Store.Scrubbed()
+	return d.File.Filtered() || d.Verdict().Restorability == dbcheck.Scrubbed || d.Store != nil && d.Store.Scrubbed()
 }
 
 // Verdict says whether a saved file can be restored. Other files are not judged, and none is if

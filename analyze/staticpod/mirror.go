@@ -36,6 +36,7 @@ func mirrored(c *analyze.Ctx) *Dir {
 		p.Name = strings.TrimSuffix(p.Name, "-"+p.Spec.NodeName)
 		file.Origin = path.Join(d.Path, path.Base(p.Name)+".yaml")
 		p.parse()
+		p.script = p.script || n.Filtered() && p.Namespace != "kube-system" // only those keep their commands
 		e.Pod, d.Entries = p, append(d.Entries, e)
 		return true
 	})

@@ -77,6 +77,7 @@ Inputs are never modified.
   coldplane analyze cp1.tar.zst cp2.tar.zst cp3.tar.zst
   coldplane analyze /mnt/dead-disk --report html=report.html
   coldplane analyze snapshot.db -o json
+  coldplane analyze cp1.tar.zst -o digest
   coldplane analyze cp1.tar.zst --anonymize --map names.csv
   coldplane analyze cp*.tar.zst --target next --gate`,
 		Args: cobra.MinimumNArgs(1),
@@ -130,12 +131,17 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 	}
 	defer set.Close()
 	o.Progress, o.Reading = show.question, show.reading
-	r, err := rules.Evaluate(ctx, set, o)
+	r, safe, err := evaluate(ctx, set, o, outs)
 	if err != nil {
 		return err
 	}
 	if err := selectIncidents(e, g, r, within); err != nil {
 		return err
+	}
+	if safe.Report != nil && safe.Report != r {
+		if err := selectIncidents(e, &globals{quiet: true}, safe.Report, within); err != nil {
+			return err
+		}
 	}
 	if f.baseline != "" {
 		old, err := readReport(e, f.baseline)
@@ -152,7 +158,7 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 		rules.FillDigests(set, r)
 	}
 	show.done()
-	if err := f.anon.writeReport(e, g, r, outs, targets); err != nil {
+	if err := f.anon.writeReport(e, g, r, safe, outs, targets); err != nil {
 		return err
 	}
 	for _, p := range set.Problems {

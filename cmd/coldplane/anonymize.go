@@ -117,10 +117,18 @@ func (a *anonymizer) learn(r *report.Report) error {
 }
 
 // writeReport writes a report to all outputs, and the map.
-func (a *anonymizer) writeReport(e *env, g *globals, r *report.Report, outs []output, targets []*target) (err error) {
+func (a *anonymizer) writeReport(e *env, g *globals, r *report.Report, safe redactedReport, outs []output, targets []*target) (err error) {
 	if a.on {
 		if err := a.learn(r); err != nil {
 			return err
+		}
+		if safe.Report != nil {
+			if err := a.learn(safe.Report); err != nil {
+				return err
+			}
+			if safe.Report, err = a.table.Report(safe.Report); err != nil {
+				return err
+			}
 		}
 		if r, err = a.table.Report(r); err != nil {
 			return err
@@ -130,7 +138,7 @@ func (a *anonymizer) writeReport(e *env, g *globals, r *report.Report, outs []ou
 		}
 	}
 	for i, out := range outs {
-		if err := out.write(e, targets[i], r, g.lang.of(out.format)); err != nil {
+		if err := out.write(e, targets[i], r, safe, g.lang.of(out.format)); err != nil {
 			return err
 		}
 	}

@@ -185,5 +185,5 @@ func openSide(ctx context.Context, e *env, g *globals, f *analyzeFlags, o rules.
 		return side{}, err
 	}
 	e.failedCustomRules(r)
-	return side{statediff.Analyzed(arg, r, engine, redacted(set)), set}, nil
+	return side{statediff.Analyzed(arg, r, engine, hasBundle(set)), set}, nil
 }

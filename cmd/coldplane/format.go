@@ -87,8 +87,17 @@ func translated(r *report.Report, lang string) *report.Report {
 }
 
 // write renders the report to an output.
-func (o output) write(e *env, t *target, r *report.Report, lang string) error {
+func (o output) write(e *env, t *target, r *report.Report, safe redactedReport, lang string) (err error) {
 	opts := report.Options{Width: e.width, Lang: lang, Rules: rules.Docs(rules.All())}
+	if o.format == digestFormat || o.format == "html" {
+		opts.Digest, err = safe.digest(lang) // a page does without
+	}
+	if o.format == digestFormat {
+		if err != nil {
+			return err
+		}
+		return t.write(e.out, func(w io.Writer) error { _, err := io.WriteString(w, opts.Digest); return err })
+	}
 	render := formats.All()[o.format]
 	if o.file == "" {
 		opts.Color = e.outTTY && e.getenv("NO_COLOR") == "" && e.getenv("TERM") != "dumb"

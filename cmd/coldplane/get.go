@@ -186,6 +186,14 @@ func runGet(ctx context.Context, e *env, g *globals, f *getFlags, args, inputs [
 		return err
 	}
 	defer s.close()
+	if err = f.print(ctx, e, g, s, input, format); len(inputs) > 1 {
+		return allInputs(s.set, err)
+	}
+	return err
+}
+
+// print answers a parsed request from open inputs.
+func (f *getFlags) print(ctx context.Context, e *env, g *globals, s *stores, input string, format kubeget.Format) error {
 	recovered, err := f.recovered(ctx, e, g, s)
 	if err != nil {
 		return err
@@ -204,10 +212,7 @@ func runGet(ctx context.Context, e *env, g *globals, f *getFlags, args, inputs [
 	} else {
 		err = f.printObjects(ctx, e, g, sources, format)
 	}
-	if err = getError(err, input, len(s.dbs) > 0); len(inputs) > 1 {
-		return allInputs(s.set, err)
-	}
-	return err
+	return getError(err, input, len(s.dbs) > 0)
 }
 
 // sources returns the chosen view or, for --deleted, that of each database which has the moment.

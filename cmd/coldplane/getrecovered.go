@@ -21,7 +21,7 @@ const recoveredName = "log, free pages or snapshots"
 // recovered returns, for --deleted and --history, the view that also has what the log, free
 // pages and snapshots hold. It is nil if the databases have to be read as they are.
 func (f *getFlags) recovered(ctx context.Context, e *env, g *globals, s *stores) (*resources.View, error) {
-	if !f.deleted && !f.history || f.database != "" || len(s.dbs) == 0 {
+	if !f.deleted && !f.history || f.database != "" || len(s.dbs) == 0 || s.set.Redacted() {
 		return nil, nil
 	}
 	h, err := readHistory(ctx, e, g, s.set, s.eng, history.Options{}, nil) // get searches the other databases itself

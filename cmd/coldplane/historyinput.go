@@ -57,7 +57,7 @@ func readHistory(ctx context.Context, e *env, g *globals, set *bundle.Set, eng *
 	for _, input := range set.Inputs {
 		paths = append(paths, input.Path)
 	}
-	if !slices.ContainsFunc(in.sources, func(s history.Source) bool { return s.Database != nil || s.Log != nil }) && redacted(set) {
+	if !slices.ContainsFunc(in.sources, func(s history.Source) bool { return s.Database != nil || s.Log != nil }) && hasBundle(set) {
 		return nil, scrubbedError(strings.Join(paths, " ")+" is a bundle, which holds no values of etcd", defaultDataDir)
 	} else if len(in.sources) == 0 {
 		return nil, &bundle.InputError{Path: strings.Join(paths, " "), What: "no etcd database or write-ahead log found", Hint: "use a data directory such as " + defaultDataDir + ", a snapshot, a node root or an archive of them"}

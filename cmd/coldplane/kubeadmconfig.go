@@ -112,7 +112,7 @@ func runKubeadmConfig(ctx context.Context, e *env, g *globals, f *kubeadmConfigF
 		if err != nil {
 			return err
 		}
-		if line := redact.Overwritten(second); line != "" && redacted(set) {
+		if line := redact.Overwritten(second); line != "" && hasBundle(set) {
 			return &bundle.InputError{Path: input, What: "the configuration has redacted values and is not safe to use with kubeadm: " + line,
 				Hint: "run coldplane kubeadm-config / on the node, or use its mounted disk"}
 		}

@@ -228,6 +228,7 @@ func TestSlowNoSecretAnywhere(t *testing.T) {
 		_, out, errs := coldplane(t, args...)
 		s.sniff("output of "+args[0], out+"\n"+errs)
 	}
+	sniffHandOver(t, s, g.root, bundle)
 	row := torture.Row{Group: "planted secrets", Class: fmt.Sprintf("in %d places", g.places)}
 	row.Counts[torture.Right] = len(g.buried) - len(s.found)
 	defer func() { torture.Note(t, row) }()

@@ -72,10 +72,7 @@ func newLogs(e *env, g *globals) *cobra.Command {
 			if err == nil {
 				err = runLogs(c.Context(), e, g, f, args)
 			}
-			if qe := (*logs.QueryError)(nil); errors.As(err, &qe) {
-				return usagef(qe.Hint, "%s", qe.Problem)
-			}
-			return err
+			return logsError(err)
 		},
 	}
 	fs := c.Flags()
@@ -172,7 +169,12 @@ func runLogs(ctx context.Context, e *env, g *globals, f *logsFlags, inputs []str
 			return err
 		}
 	}
-	all, err := logs.Find(analyze.New(ctx, set, analyze.Options{AsOf: within.asOf, Now: e.now()}), e.now())
+	return allInputs(set, f.print(ctx, e, g, analyze.New(ctx, set, analyze.Options{AsOf: within.asOf, Now: e.now()}), within, to))
+}
+
+// print answers a compiled query from open inputs.
+func (f *logsFlags) print(ctx context.Context, e *env, g *globals, eng *analyze.Engine, within period, to *target) error {
+	all, err := logs.Find(eng, e.now())
 	if err != nil {
 		return err
 	}
@@ -223,5 +225,13 @@ func runLogs(ctx context.Context, e *env, g *globals, f *logsFlags, inputs []str
 	if len(unread) > 0 {
 		return exitError(exitIncomplete)
 	}
-	return allInputs(set, nil)
+	return nil
+}
+
+// logsError gives an error of a query its exit code and hint.
+func logsError(err error) error {
+	if e, ok := errors.AsType[*logs.QueryError](err); ok {
+		return usagef(e.Hint, "%s", e.Problem)
+	}
+	return err
 }

@@ -50,7 +50,7 @@ func (f *viewFlags) check(e *env) (err error) {
 func (f *viewFlags) openCluster(ctx context.Context, e *env, g *globals, store *storeFlags, inputs []string) (*stores, error) {
 	store.anySource, store.every = true, f.database != ""
 	s, err := openStores(ctx, e, g, store, inputs)
-	if err != nil || len(s.set.Nodes) < 2 || len(inputs) == 1 && (f.database != "" || !redacted(s.set)) {
+	if err != nil || len(s.set.Nodes) < 2 || len(inputs) == 1 && (f.database != "" || !hasBundle(s.set)) {
 		return s, err
 	}
 	clusters, _ := identity.OfSet.Get(s.eng.Ctx(nil)) // without it, none are known to differ

@@ -91,7 +91,7 @@ func TestSlowNoCommandShowsAPlantedSecret(t *testing.T) {
 		check("timeline "+format, run("timeline -o "+format, root), false)
 	}
 	dir, reports := t.TempDir(), ""
-	formats := []string{"csv", "html", "json", "junit", "markdown", "sarif", "wide", "yaml"}
+	formats := []string{"csv", "digest", "html", "json", "junit", "markdown", "sarif", "wide", "yaml"}
 	for _, format := range formats {
 		reports += " --report " + format + "=" + filepath.Join(dir, format)
 	}
@@ -104,6 +104,10 @@ func TestSlowNoCommandShowsAPlantedSecret(t *testing.T) {
 	}
 	collected, _ := exec.Command(program(t), "collect", "--root", root, "--compress", "none", "--low-priority=false", "-o", "-").CombinedOutput() // it lacks manifests
 	check("collect", string(collected), true)
+
+	for request, answer := range startMCP(t, root).everything() {
+		check(request, answer, request == "logs ")
+	}
 
 	kubeconfig := filepath.Join(dir, "kubeconfig")
 	startServer(t, exec.Command(program(t), "serve", root, "--kubeconfig", kubeconfig))

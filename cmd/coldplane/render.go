@@ -50,7 +50,13 @@ Exit codes:
 			if err != nil {
 				return err
 			}
-			return anon.writeReport(e, g, r, outs, targets)
+			var safe redactedReport
+			if r.Facts[report.FactCaseFile] != nil {
+				safe.Report = r
+			} else if hasFormat(outs, digestFormat) {
+				return usagef("run coldplane analyze INPUT -o digest", "%s has no digest, because it was made of raw files or by an earlier version", args[0])
+			}
+			return anon.writeReport(e, g, r, safe, outs, targets)
 		},
 	}
 	c.Flags().StringVarP(&format, "output", "o", "text", "output format: "+formatHelp())

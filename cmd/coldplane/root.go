@@ -78,7 +78,7 @@ server and never modifies its inputs.
 	root.PersistentFlags().BoolVarP(&g.quiet, "quiet", "q", false, "do not print progress or hints")
 	g.lang.register(root.PersistentFlags())
 	root.SetFlagErrorFunc(flagError)
-	root.AddCommand(newAnalyze(e, g), newAudit(e, g), newDiff(e, g), newCerts(e, g), newCollect(e, g), newEtcd(e, g), newFleet(e, g), newGet(e, g), newInspect(e, g), newKubeadmConfig(e, g), newLimits(e), newLogs(e, g), newOpinion(e), newRender(e, g), newRescue(e, g), newScrub(e, g), newServe(e, g), newSnapshot(e), newTimeline(e, g), newUndelete(e, g), newVerify(e, g), newRules(e, g), newExplain(e, g), newVersion(e, g))
+	root.AddCommand(newAnalyze(e, g), newAudit(e, g), newDiff(e, g), newCerts(e, g), newCollect(e, g), newEtcd(e, g), newFleet(e, g), newGet(e, g), newInspect(e, g), newKubeadmConfig(e, g), newLimits(e), newLogs(e, g), newMCP(e, g), newOpinion(e), newRender(e, g), newRescue(e, g), newScrub(e, g), newServe(e, g), newSnapshot(e), newTimeline(e, g), newUndelete(e, g), newVerify(e, g), newRules(e, g), newExplain(e, g), newVersion(e, g))
 	for _, c := range root.Commands() {
 		wrapArgs(c)
 	}
@@ -104,7 +104,7 @@ server and never modifies its inputs.
 	}
 	for _, c := range root.Commands() {
 		switch c.Name() {
-		case "analyze", "audit", "diff", "certs", "etcd", "get", "inspect", "kubeadm-config", "logs", "render", "rescue", "serve", "timeline", "undelete", "verify":
+		case "analyze", "audit", "diff", "certs", "etcd", "get", "inspect", "kubeadm-config", "logs", "mcp", "render", "rescue", "serve", "timeline", "undelete", "verify":
 			confined(c)
 		}
 	}

@@ -69,9 +69,9 @@ func (s *source) open(ctx context.Context, e *env, g *globals, inputs []string) 
 	return set, nil
 }
 
-// redacted reports that a collector stood between a node and the evidence: a bundle, also
+// hasBundle reports that a collector stood between a node and the evidence: a bundle, also
 // an unpacked one.
-func redacted(set *bundle.Set) bool {
+func hasBundle(set *bundle.Set) bool {
 	return slices.ContainsFunc(set.Nodes, func(n *bundle.Node) bool {
 		_, err := n.Stat("/" + archive.ManifestPath)
 		return err == nil

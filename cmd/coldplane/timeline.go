@@ -98,7 +98,6 @@ func runTimeline(ctx context.Context, e *env, g *globals, f *timelineFlags, inpu
 		return err
 	}
 	o.AsOf = cmp.Or(within.asOf, o.AsOf)
-	filter := timeline.Filter{AsOf: o.AsOf, Since: within.since, Until: within.until, Zone: within.zone, Nodes: f.nodes, Components: f.components, Changes: f.changes}
 	to, err := newTarget(f.out)
 	if err != nil {
 		return err
@@ -111,26 +110,12 @@ func runTimeline(ctx context.Context, e *env, g *globals, f *timelineFlags, inpu
 	if err := f.enter(e, g, inputs, to, f.anon.mapTo); err != nil {
 		return err
 	}
-	write := func(r *report.Report) error {
-		t, notes, err := f.choose(filter, r, g.lang.of(f.output), to.name != "")
-		if fe := (*timeline.FilterError)(nil); errors.As(err, &fe) {
-			return usagef(fe.Hint, "%s", fe.Problem)
-		} else if err != nil {
-			return err
-		}
-		for _, text := range append(within.notes(t.Bounds()), notes...) {
-			if !g.quiet {
-				fmt.Fprintln(e.err, "coldplane: "+text)
-			}
-		}
-		return to.write(e.out, func(w io.Writer) error { return t.Write(w, f.output, to.columns(e, f.output)) })
-	}
 	if len(inputs) == 1 && isSavedReport(inputs[0]) {
 		r, err := readReport(e, inputs[0])
 		if err != nil {
 			return err
 		}
-		return write(r)
+		return f.print(e, g, r, within, to)
 	}
 	set, err := f.open(ctx, e, g, inputs)
 	if err != nil {
@@ -145,7 +130,24 @@ func runTimeline(ctx context.Context, e *env, g *globals, f *timelineFlags, inpu
 		return err
 	}
 	e.denied(g, r)
-	return allInputs(set, write(r))
+	return allInputs(set, f.print(e, g, r, within, to))
+}
+
+// print writes what the flags select of a report.
+func (f *timelineFlags) print(e *env, g *globals, r *report.Report, within period, to *target) error {
+	filter := timeline.Filter{AsOf: within.asOf, Since: within.since, Until: within.until, Zone: within.zone, Nodes: f.nodes, Components: f.components, Changes: f.changes}
+	t, notes, err := f.choose(filter, r, g.lang.of(f.output), to.name != "")
+	if fe := (*timeline.FilterError)(nil); errors.As(err, &fe) {
+		return usagef(fe.Hint, "%s", fe.Problem)
+	} else if err != nil {
+		return err
+	}
+	for _, text := range append(within.notes(t.Bounds()), notes...) {
+		if !g.quiet {
+			fmt.Fprintln(e.err, "coldplane: "+text)
+		}
+	}
+	return to.write(e.out, func(w io.Writer) error { return t.Write(w, f.output, to.columns(e, f.output)) })
 }
 
 func (f *timelineFlags) check() error {

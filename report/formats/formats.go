@@ -9,6 +9,7 @@ import (
 	"coldplane/report"
 	"coldplane/report/csv"
 	"coldplane/report/html"
+	"coldplane/report/internal/digest"
 	"coldplane/report/jsonfmt"
 	"coldplane/report/junit"
 	"coldplane/report/markdown"
@@ -29,6 +30,7 @@ func All() map[string]report.Renderer {
 		"json":      func(w io.Writer, r *report.Report, _ report.Options) error { return jsonfmt.JSON(w, r) },
 		"yaml":      func(w io.Writer, r *report.Report, _ report.Options) error { return jsonfmt.YAML(w, r) },
 		"markdown":  markdown.Write,
+		"digest":    digest.Write,
 		"sarif":     sarif.Write,
 		"junit":     junit.Write,
 		"html":      html.Write,

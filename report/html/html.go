@@ -26,7 +26,7 @@ func Write(w io.Writer, r *report.Report, o report.Options) error {
 	r = clean(p.say.Report(r, o))
 	o.Rules = slices.Concat(o.Rules, r.CustomRules)
 	v := newView(r, o, p.say)
-	return htmlpage.Write(w, p.document(v.Title, p.report(v)...))
+	return htmlpage.Write(w, p.document(v.Title, p.report(v, o.Digest)...))
 }
 
 // document puts a page around its parts.
@@ -48,7 +48,7 @@ func (p pen) menu(targets ...target) g.Node {
 }
 
 // report is everything the page of a report shows.
-func (p pen) report(v *view) []g.Node {
+func (p pen) report(v *view, digest string) []g.Node {
 	T := p.say.T
 	return []g.Node{
 		h.A(h.Class("skip"), h.Href("#verdict"), g.Text(T("Skip to the verdict"))),
@@ -62,6 +62,7 @@ func (p pen) report(v *view) []g.Node {
 		p.verdict(v),
 		h.Main(
 			h.P(h.Class("paper note"), g.Text(T("Collapsed sections (▸) are not printed. Expand them before you print."))),
+			p.digest(digest),
 			p.plan(v.Upgrade),
 			p.baseline(v.Since),
 			p.findings(v),

@@ -17,11 +17,16 @@ var redactors sync.Map // weak.Pointer[bundle.Node] to *redact.Redactor
 func Redactor(n *bundle.Node) *redact.Redactor {
 	return perNode(&redactors, n, func() *redact.Redactor {
 		r := &redact.Redactor{}
-		if slices.ContainsFunc(n.Inputs(), func(in *bundle.Input) bool { return !in.Collected() }) {
-			credentials.Learn(r, peeked{files{n}}, Of(n))
+		if !n.Filtered() && slices.ContainsFunc(n.Inputs(), func(in *bundle.Input) bool { return !in.Collected() }) {
+			LearnCredentials(r, n)
 		}
 		return r
 	})
+}
+
+// LearnCredentials teaches a redactor the secrets in a node's files.
+func LearnCredentials(r *redact.Redactor, n *bundle.Node) {
+	credentials.Learn(r, peeked{files{n}}, Of(n))
 }
 
 // peeked reads files without counting them as evidence that was used.

@@ -16,7 +16,7 @@ const Unknown = "$(MASKED)"
 
 // In reports whether a file went through the collector. Its bundle may have been unpacked since.
 func In(f *bundle.File) bool {
-	if f.Input.Verification != nil {
+	if f.Input.Verification != nil || f.Filtered() {
 		return true
 	}
 	_, err := f.Node.Stat("/" + archive.HeaderPath)

@@ -18,7 +18,7 @@ func TestSearchLeavesOtherFilesUnread(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	if found, unread := candidates(s.Nodes[0]), s.Inputs[0].Unread(); len(found) != 0 || len(unread) != 1 {
+	if found, unread := Candidates(s.Nodes[0]), s.Inputs[0].Unread(); len(found) != 0 || len(unread) != 1 {
 		t.Errorf("found %v, not read %v", found, unread)
 	}
 }

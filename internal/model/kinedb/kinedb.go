@@ -38,7 +38,7 @@ var OnNode = &analyze.Fact[*DB]{
 	Name:  "kinedb.file",
 	Kinds: []bundle.Kind{bundle.KindStore},
 	Compute: func(c *analyze.Ctx) (*DB, error) {
-		for _, f := range candidates(c.Node()) {
+		for _, f := range Candidates(c.Node()) {
 			d := &DB{DB: &etcddb.DB{File: f, Kine: true}}
 			err := d.read(c)
 			switch {
@@ -66,9 +66,9 @@ func (d *DB) OmitLost(c *analyze.Ctx) {
 	}
 }
 
-// candidates are the files where distributions keep the database, then SQLite files at
+// Candidates are the files where distributions keep the database, then SQLite files at
 // the top of the input.
-func candidates(n *bundle.Node) (files []*bundle.File) {
+func Candidates(n *bundle.Node) (files []*bundle.File) {
 	places := []string{layout.Of(n).SQLite}
 	for _, d := range distro.All { // the database alone does not show the distribution
 		places = append(places, d.Default().SQLite)

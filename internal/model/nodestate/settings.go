@@ -68,7 +68,7 @@ func settingsOf(f *bundle.File, b []byte) fields {
 		return asLines(redact.Fstab, statements)
 	case name == "/etc/hosts", name == "/etc/resolv.conf", name == "/etc/crictl.yaml":
 		return asLines(redact.HostFile, statements)
-	case balancerFile.MatchString(name) && f.Collected(): // only the collector has their allow-list
+	case balancerFile.MatchString(name) && (f.Collected() || f.Filtered()): // it has been rewritten from an allow-list
 		return asLines(layout.Redactor(f.Node).Text, statements)
 	}
 	return nil

@@ -20,11 +20,12 @@
     var pre = box.querySelector("pre"), bar = box.querySelector(".bar");
     var b = doc.createElement("button");
     b.type = "button";
-    b.textContent = doc.body.dataset.copy;
-    b.setAttribute("aria-label", [doc.body.dataset.copy, pre.textContent.slice(0, 40), bar.textContent].join(" ").trim());
+    var label = box.dataset.copy || doc.body.dataset.copy;
+    b.textContent = label;
+    b.setAttribute("aria-label", [label, pre.textContent.slice(0, 40), bar.textContent].join(" ").trim());
     b.addEventListener("click", function () {
       var text = pre.querySelector("code").textContent;
-      function done() { b.textContent = doc.body.dataset.copied; say(doc.body.dataset.copied); setTimeout(function () { b.textContent = doc.body.dataset.copy; }, 1500); }
+      function done() { b.textContent = doc.body.dataset.copied; say(doc.body.dataset.copied); setTimeout(function () { b.textContent = label; }, 1500); }
       if (navigator.clipboard && navigator.clipboard.writeText) {
         navigator.clipboard.writeText(text).then(done, function () { select(pre); });
       } else { select(pre); }
@@ -32,7 +33,8 @@
     bar.appendChild(b);
   });
   function select(pre) {
-    var r = doc.createRange();
+    var r = doc.createRange(), fold = pre.closest("details");
+    if (fold) { fold.open = true; }
     r.selectNodeContents(pre.querySelector("code"));
     var s = getSelection();
     s.removeAllRanges();

@@ -24,6 +24,13 @@ var (
 	archiveName = lazyregexp.New(`\.(?:tar(?:\.\w+)*|tgz|zip|age|db)$|/$`)
 )
 
+// Cite reads a citation.
+func Cite(text string) Citation {
+	m := citation.FindStringSubmatch(text)
+	line, _ := strconv.Atoi(m[2]) // 0 without one
+	return Citation{m[1], line}
+}
+
 // SplitArgs tells the inputs on a command line from the logs that are cited in them.
 func SplitArgs(args []string) (inputs []string, cited []Citation) {
 	exists := func(p string) bool {
@@ -31,11 +38,10 @@ func SplitArgs(args []string) (inputs []string, cited []Citation) {
 		return err == nil || errors.Is(err, fs.ErrPermission)
 	}
 	for _, arg := range args {
-		if m := citation.FindStringSubmatch(arg); exists(arg) || archiveName.MatchString(arg) {
+		if c := Cite(arg); exists(arg) || archiveName.MatchString(arg) {
 			inputs = append(inputs, arg)
-		} else if m[1] != "" { // else an offset that the shell split off
-			line, _ := strconv.Atoi(m[2])
-			cited = append(cited, Citation{m[1], line})
+		} else if c.name != "" { // else an offset that the shell split off
+			cited = append(cited, c)
 		}
 	}
 	if len(inputs) == 0 { // lines of files on this machine

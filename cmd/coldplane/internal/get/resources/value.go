@@ -109,7 +109,7 @@ func (v *View) Remains(value Value) *redact.Remains {
 	scrubbed := false
 	if db := v.set.DB; db != nil && db.Scrubbed() {
 		in := db.File.Input.Verification
-		scrubbed = in == nil || in.Header == nil || in.Header.Policy.Redaction != string(redact.LevelSecrets)
+		scrubbed = db.File.Filtered() || in == nil || in.Header == nil || in.Header.Policy.Redaction != string(redact.LevelSecrets)
 	}
 	return redact.RemainsOf(value.Key, value.data, scrubbed)
 }

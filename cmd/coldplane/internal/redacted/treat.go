@@ -1,0 +1,164 @@
+package redacted
+
+import (
+	"bytes"
+	"encoding/json"
+	"io"
+	"path"
+	"slices"
+	"strings"
+
+	"coldplane/analyze/kubelet"
+	"coldplane/bundle"
+	"coldplane/bundle/decode/unpack"
+	"coldplane/bundle/decode/yamldoc"
+	"coldplane/bundle/redact"
+	"coldplane/internal/evidence/allowlist"
+	"coldplane/internal/evidence/auditlog"
+	"coldplane/internal/evidence/balancer"
+	"coldplane/internal/evidence/distro"
+	"coldplane/internal/evidence/mounttab"
+	"coldplane/internal/text/lazyregexp"
+)
+
+var (
+	systemFile = lazyregexp.New(`^/(?:etc|var|usr|lib|opt|srv|home|root|run|data|mnt|tmp|boot)/`)
+	raftFile   = lazyregexp.New(`/[0-9a-f]{16}-[0-9a-f]{16}\.(?:wal|snap)$`)
+	pemFile    = lazyregexp.New(`\.(?:crt|cer|cert|der|pem|key|pub|csr)$`)
+	// derivedFile matches what the collector writes of its own measurements.
+	derivedFile = lazyregexp.New(`^/(?:host|probe|coldplane)/.*\.(?:jsonl?|prom)$|^/etcd/(?:facts|helm-releases|wal-index[\w-]*)\.jsonl?$`)
+	unitFile    = lazyregexp.New(`\.(?:service|env)$|\.service\.d/[^/]+$|^/etc/(?:default/|sysconfig/|environment$)`)
+	runtimeFile = lazyregexp.New(`containerd/.*\.toml$|^/etc/crio/`)
+)
+
+// collected reports a file that is known to be as the collector stored it.
+func collected(f *bundle.File) bool {
+	return f.Collected() && (f.Input.Verification.Manifest != nil || !f.Input.Unpacked)
+}
+
+// treat chooses the treatment of a file, and applies it.
+func (v *View) treat(f *bundle.File, c bundle.Content) result {
+	named := func(matches func(string) bool) bool { return matches(f.Origin) && matches(f.Resolved) }
+	whole, isLog := v.logs[placeOf(f)]
+	switch {
+	case c.Size() == 0:
+		return result{}
+	case isDatabase(f, c):
+		return v.database(f, c)
+	case collected(f) && !isLog && !strings.Contains(f.Origin, ".db-"):
+		return result{}
+	case allowlist.Forbidden(f.Origin), allowlist.Forbidden(f.Resolved):
+		return withheld(f)
+	case named(raftFile.MatchString):
+		return result{forChecks: true}
+	case named(derivedFile.MatchString), allowlist.Crictl(f.Origin) != nil:
+		return v.structured(f, c)
+	case auditlog.Is(unpack.Head(c, c.Size(), auditlog.HeadSize)):
+		return v.auditLog(c)
+	case isLog, named(allowlist.SavedOutput.MatchString):
+		r := v.log(f, c)
+		r.forChecks = isLog && !whole
+		return r
+	case named(pemFile.MatchString) && f.Input.Format != bundle.FormatLog, f.Name() == distro.DynamicCert && f.Origin == f.Resolved:
+		return result{forChecks: true} // Text gives the certificates in it
+	}
+	return v.structured(f, c)
+}
+
+// structured redacts a file that is read whole.
+func (v *View) structured(f *bundle.File, c bundle.Content) (r result) {
+	if c.Size() > yamldoc.KubeletBytes {
+		return withheld(f)
+	}
+	b, err := io.ReadAll(bundle.Reader(c))
+	if err != nil {
+		return result{err: err}
+	}
+	if len(bytes.Trim(b, "\x00")) == 0 { // what a power loss leaves is evidence
+		return result{}
+	}
+	if b = yamldoc.FromUTF16(f.Unwrapped(b)); bytes.IndexByte(b, 0) >= 0 {
+		return withheld(f)
+	}
+	saved := !systemFile.MatchString(f.Origin) && f.Origin == f.Resolved && f.MayBeLog() && !f.Node.Complete()
+	switch parse := allowlist.Crictl(f.Origin); {
+	case parse != nil:
+		kept, err := parse(b)
+		if err == nil {
+			b, err = json.MarshalIndent(kept, "", " ")
+		}
+		if err != nil {
+			return withheld(f)
+		}
+	case derivedFile.MatchString(f.Origin):
+		r.forChecks = true
+	case saved: // checks may find a table or an error in it
+		r = v.log(f, c)
+		r.forChecks = true
+		return r
+	default:
+		if b = v.nodes[f.Node.Name].configuration(f, b); b == nil {
+			return withheld(f)
+		}
+	}
+	if v.Scan(b) != nil {
+		return withheld(f)
+	}
+	r.content = io.NewSectionReader(memory(b), 0, int64(len(b)))
+	return r
+}
+
+var masks = map[allowlist.Kind]func([]byte) bool{
+	allowlist.Encryption: redact.EncryptionConfig, allowlist.Kubeconfig: redact.Kubeconfig, allowlist.Config: redact.Config,
+	allowlist.Manifest: redact.Manifest, allowlist.OtherConfig: redact.OtherConfig,
+}
+
+// configuration returns what is kept of a configuration file, or nil for any other file. It overwrites b.
+func (n *node) configuration(f *bundle.File, b []byte) []byte {
+	name, l, kind := f.Origin, n.layout, allowlist.KindOf(b)
+	in := func(patterns ...string) bool {
+		return slices.ContainsFunc(patterns, func(pattern string) bool { ok, _ := path.Match(pattern, name); return ok })
+	}
+	patched, _ := distro.Patch(f.Name())
+	lb := slices.IndexFunc(balancer.Programs, func(p *balancer.Program) bool { return strings.Contains(name, "/"+p.Name) })
+	switch {
+	case redact.Bulky(b):
+		return nil
+	case slices.Contains([]string{n.manifests, l.StaticPods}, path.Dir(name)):
+		redact.Manifest(b)
+	case in(l.ConfigFiles...), in(l.EtcdConfig):
+		redact.ServerConfig(b)
+	case kind == allowlist.PEM:
+		return allowlist.PublicBlocks(b)
+	case unitFile.MatchString(name), in(l.ServiceFiles...), in(distro.EtcdEnvFiles...):
+		redact.Arguments(b)
+	case runtimeFile.MatchString(name), in(l.RuntimeConfig):
+		redact.RuntimeConfig(b)
+	case in(allowlist.HostFiles...) || name == "/etc/crictl.yaml":
+		if !strings.HasSuffix(f.Resolved, f.Name()) { // this redaction has no allow-list, so no link may lead to another file
+			return nil
+		}
+		redact.HostFile(b)
+	case name == mounttab.Fstab:
+		redact.Fstab(b)
+	case in(mounttab.Units):
+		redact.MountUnit(b)
+	case patched == distro.KubeletPatch:
+		redact.ConfigPatch(b)
+	case patched != "" && kind == allowlist.Unknown:
+		redact.ManifestPatch(b)
+	case name == kubelet.ConfigPath, name == "/kubeadm-config.yaml":
+		redact.Config(b)
+	case masks[kind] != nil:
+		masks[kind](b)
+	case lb >= 0 && bytes.HasPrefix(b, []byte("#!")):
+		return balancer.Script(b)
+	case lb >= 0:
+		return balancer.Programs[lb].Rewrite(b, "", balancer.Aliases{}).Text
+	case in(l.Kubeconfigs...):
+		redact.Kubeconfig(b)
+	default:
+		return nil
+	}
+	return b
+}
