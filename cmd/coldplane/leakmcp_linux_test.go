@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"filippo.io/age"
 
@@ -41,11 +40,7 @@ func sniffHandOver(t *testing.T, s *sniffer, root, bundle string) {
 	}
 	seen := map[string]bool{} // the inputs have most lines in common
 	for _, in := range inputs {
-		start := time.Now()
 		for request, answer := range startMCP(t, in, "--identity", key).everything(types...) {
-			if d := time.Since(start); d > time.Second {
-				t.Log("TIME", request, d, len(answer))
-			}
 			if request == "digest " && !strings.Contains(answer, "### Verdict") {
 				t.Errorf("no digest of %s: %s", in, answer)
 			}
@@ -57,7 +52,6 @@ func sniffHandOver(t *testing.T, s *sniffer, root, bundle string) {
 				}
 			}
 			s.sniff(request+" of "+filepath.Base(in), unseen.String())
-			start = time.Now()
 		}
 	}
 }

@@ -101,7 +101,7 @@ func TestMCPTools(t *testing.T) {
 		{"etcd", `"view":"members","page":9`, "The last one is 1", true},
 		{"certificates", "", "apiserver", false},
 		{"list_files", `"node":"cp2","path":"manifests"`, "cp2:/etc/kubernetes/manifests/etcd.yaml", false},
-		{"read_file", `"path":"cp1:/etc/kubernetes/manifests/etcd.yaml","line":28`, ":\n> 28:     - --name=cp1", false},
+		{"read_file", `"path":"cp1:/etc/kubernetes/manifests/etcd.yaml:33"`, ":\n> 28:     - --name=cp1", false},
 		{"read_file", `"path":"/etc/hosts"`, "such as cp1:/etc/hosts", true},
 		{"read_file", `"path":"cp1:/etcd/snapshot.db"`, "use objects or etcd", true},
 		{"read_file", `"file":"a"`, "path (required)", true},
@@ -157,7 +157,8 @@ func TestMCPRedactsExportedObjects(t *testing.T) {
 		"objects.yaml": "apiVersion: v1\nkind: List\nitems:\n" +
 			"- apiVersion: v1\n  kind: Pod\n  metadata:\n    name: web\n    namespace: shop\n  spec:\n    containers: [{name: a, image: nginx, env: [{name: A, value: otter}]}]\n" +
 			"- apiVersion: v1\n  kind: Secret\n  metadata:\n    name: db\n    namespace: shop\n  data:\n    password: VHIwdWI0ZG9yM3g=\n",
-		"kubelet.log": "E0531 23:59:00.000000       1 kubelet.go:1] cannot use Tr0ub4dor3x here\n"})
+		"kubelet.log":  "E0531 23:59:00.000000       1 kubelet.go:1] cannot use Tr0ub4dor3x or Tr0ub9Zq2w here\n",
+		"applied.yaml": "kind: Namespace\n---\nkind: Secret\nstringData: {db: Tr0ub9Zq2w}\n"})
 	var all string
 	for _, answer := range startMCP(t, dir).everything("pods", "secrets") {
 		all += answer

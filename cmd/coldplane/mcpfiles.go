@@ -2,16 +2,19 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 
 	"coldplane/bundle"
 	"coldplane/bundle/redact"
 	"coldplane/cmd/coldplane/internal/mcpserver"
+	"coldplane/internal/text/lazyregexp"
 )
 
 type listFilesArgs struct {
@@ -50,10 +53,12 @@ func (c *openCase) filesOf(node string, keep func(*bundle.File) bool) (files []*
 	case node != "" && !slices.Contains(nodes, node):
 		return nil, usagef("nodes with files: "+strings.Join(slices.Compact(nodes), ", "), "no files of node %q", node)
 	case files == nil:
-		return nil, usagef("list_files without arguments shows all that a bundle would have", "no such file in the input")
+		return nil, usagef("list_files without arguments shows all files. For a key of /registry use objects, and for members etcd", "no such file in the input")
 	}
 	return files, nil
 }
+
+var citedLine = lazyregexp.New(`^(.*):(\d{1,9})$`)
 
 type readFileArgs struct {
 	mcpserver.Paged
@@ -63,6 +68,10 @@ type readFileArgs struct {
 }
 
 func (c *openCase) readFile(ctx context.Context, a readFileArgs, out mcpserver.Output) error {
+	if m := citedLine.FindStringSubmatch(a.Path); m != nil {
+		line, _ := strconv.Atoi(m[2]) // it has few digits
+		a.Path, a.Line = m[1], cmp.Or(a.Line, line-citedContext)
+	}
 	f, err := c.citedFile(a.Node, a.Path)
 	if err != nil {
 		return err
@@ -72,6 +81,7 @@ func (c *openCase) readFile(ctx context.Context, a readFileArgs, out mcpserver.O
 		return usagef("keys, tokens and unknown files are never shown. For a database use objects or etcd, and for keys certificates", "%v", err)
 	}
 	defer content.Close()
+	fmt.Fprintf(out.Notes, "coldplane: read from %s\n", visible(f.Node.Name+":"+f.Origin))
 	r, number := bufio.NewReader(ctxReader{ctx, bundle.Reader(content)}), 0
 	for begins := true; ; {
 		piece, err := r.ReadSlice('\n')

@@ -121,15 +121,18 @@ type objectsArgs struct {
 	Rev           int64  `json:"rev,omitempty" jsonschema:"the state at this etcd revision"`
 	Deleted       bool   `json:"deleted,omitempty" jsonschema:"deleted objects with their last values"`
 	History       bool   `json:"history,omitempty" jsonschema:"each revision of the named object, with its writer and diff"`
-	Database      string `json:"database,omitempty" jsonschema:"which of several databases to read, by its number"`
+	Database      uint   `json:"database,omitempty" jsonschema:"which of several databases to read, by its number"`
 }
 
 func (c *openCase) objects(ctx context.Context, a objectsArgs, out mcpserver.Output) error {
 	known := []string{"text", "wide", "name", "yaml", "json"}
 	f := &getFlags{history: a.History,
 		storeFlags: storeFlags{output: cmp.Or(a.Output, "text"), formats: strings.Join(known, ", "), to: &target{}},
-		viewFlags:  viewFlags{rev: a.Rev, at: a.At, deleted: a.Deleted, database: a.Database},
+		viewFlags:  viewFlags{rev: a.Rev, at: a.At, deleted: a.Deleted},
 		request:    kubeget.Request{Namespace: a.Namespace, AllNamespaces: a.Namespace == "" && !a.History, Labels: a.Selector, Fields: a.FieldSelector, Limit: maxGetRows}}
+	if a.Database > 0 {
+		f.database = fmt.Sprint(a.Database)
+	}
 	if err := choose("output", &f.output, known...); err != nil {
 		return err
 	}

@@ -49,3 +49,14 @@ func continued(command string) bool {
 	command = strings.TrimRight(command, " ")
 	return strings.HasSuffix(command, `\`) || strings.HasSuffix(command, "|") || strings.HasSuffix(command, "&&")
 }
+
+// Typed returns the command of a line that begins with a prompt, and all that was typed.
+func Typed(line string) (c Command, typed string, ok bool) {
+	m := hostPrompt.FindStringSubmatch(line)
+	if m == nil {
+		if m = barePrompt.FindStringSubmatch(line); m == nil || !commandOf(m[1], "").known() && !anyCommand.MatchString(line) {
+			return c, "", false
+		}
+	}
+	return commandOf(m[len(m)-1], ""), m[len(m)-1], true
+}

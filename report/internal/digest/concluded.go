@@ -67,17 +67,25 @@ func (d writer) finding(f *report.Finding) string {
 	return join(prose(f.Message), doubt, brief.Grounds(f.Grounds, "", d.say), "("+prose(label)+")") + from(f.Evidence...)
 }
 
-// otherFindings has those that nothing explains before the effects.
+// otherFindings has the gravest first, and what several nodes have in common last.
 func (d writer) otherFindings() *section {
 	s, root := list(d.say.T("Other findings"), 3), brief.Of(d.Report, d.say).Root
-	for _, effects := range []bool{false, true} {
-		for _, f := range d.Findings {
-			matters := f.Severity.AtLeast(report.Medium) || f.Kind != report.Risk && f.Severity.AtLeast(report.Low)
-			suspect := slices.ContainsFunc(d.Verdict.SuspectFindings, func(s report.SuspectFinding) bool { return s.Finding == f.ID })
-			if matters && !suspect && (root == nil || f.ID != root.ID) && len(f.ExplainedBy) > 0 == effects {
-				s.add(d.finding(&f))
-			}
+	var distinct, repeated []report.Finding
+	seen := map[string]bool{}
+	for _, f := range d.Findings {
+		matters := f.Severity.AtLeast(report.Medium) || f.Kind != report.Risk && f.Severity.AtLeast(report.Low)
+		suspect := slices.ContainsFunc(d.Verdict.SuspectFindings, func(s report.SuspectFinding) bool { return s.Finding == f.ID })
+		switch {
+		case !matters, suspect, root != nil && f.ID == root.ID:
+		case seen[f.Message]:
+			repeated = append(repeated, f)
+		default:
+			distinct, seen[f.Message] = append(distinct, f), true
 		}
+	}
+	slices.SortStableFunc(distinct, func(a, b report.Finding) int { return b.Severity.Rank() - a.Severity.Rank() })
+	for _, f := range append(distinct, repeated...) {
+		s.add(d.finding(&f))
 	}
 	return s
 }

@@ -58,7 +58,7 @@ func (d writer) states() *section {
 	}
 	for _, row := range matrix.Rows {
 		if row.State == report.Dead || row.State == report.PlaneDegraded {
-			s.add(prose(row.Subject+": "+brief.Name(row.Name, d.say)+": "+brief.Token(row.State, d.say)+", "+row.Text) + from(row.Evidence...))
+			s.add(prose(row.Subject+": "+brief.Name(row.Name, d.say)+": "+brief.Token(row.State, d.say)), quote(row.Text)+from(row.Evidence...))
 		}
 	}
 	failing := len(s.items)
@@ -195,7 +195,7 @@ func (d writer) gaps() *section {
 	}
 	s.add(brief.Checks(d.Report, d.say))
 	for _, g := range d.GapGroups() {
-		if g.Reason != string(bundle.Undecided) {
+		if g.Reason != string(bundle.Undecided) && !g.Unusable() { // the warnings have those
 			s.add(prose(brief.Gap(&g, d.say)))
 		}
 	}

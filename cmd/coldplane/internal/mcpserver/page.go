@@ -3,6 +3,7 @@ package mcpserver
 import (
 	"bytes"
 	"errors"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -22,17 +23,23 @@ const (
 
 var errFull = errors.New("the page is full")
 
-// A page keeps one page of the lines that are written to it, with control characters escaped.
-type page struct {
-	wanted, size int
-	full         func() // is called when nothing more is needed
+// A pager keeps some pages of the lines that are written to it, with control characters escaped.
+type pager struct {
+	first, last int // the pages that it keeps
+	size        int
+	full        func() // is called when nothing more is needed
 
 	done, used int // pages before the current one, and bytes of it
-	line, kept []byte
-	more       bool
+	line       []byte
+	kept       map[int][]byte
+	more       bool // follows the last page
 }
 
-func (p *page) Write(b []byte) (int, error) {
+func newPager(first, last, size int, full func()) *pager {
+	return &pager{first: first, last: last, size: size, full: full, kept: map[int][]byte{}}
+}
+
+func (p *pager) Write(b []byte) (int, error) {
 	for _, c := range b {
 		if p.more {
 			return 0, errFull
@@ -48,26 +55,26 @@ func (p *page) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-func (p *page) endLine() {
+func (p *pager) endLine() {
 	line := report.VisibleCommand(strings.TrimSuffix(string(p.line), "\r")) + "\n"
 	size := len(quoteMark) + len(line)
 	if p.line, p.used = p.line[:0], p.used+size; p.used > p.size {
 		p.done, p.used = p.done+1, size
 	}
-	if p.done+1 == p.wanted {
-		p.kept = append(p.kept, line...)
-	} else if p.done >= p.wanted {
+	if number := p.done + 1; number > p.last {
 		p.more = true
 		p.full()
+	} else if number >= p.first {
+		p.kept[number] = append(p.kept[number], line...)
 	}
 }
 
-// end returns the page.
-func (p *page) end() []byte {
+// page ends the text, and returns one of the pages that were kept.
+func (p *pager) page(number int) []byte {
 	if len(p.line) > 0 {
 		p.endLine()
 	}
-	return p.kept
+	return slices.Clip(p.kept[number])
 }
 
 // quoted marks each line, so that none can pass for the server's own.

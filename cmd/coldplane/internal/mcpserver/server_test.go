@@ -87,3 +87,15 @@ func TestServerOutlivesItsCalls(t *testing.T) {
 		ctx = t.Context()
 	}
 }
+
+func TestMalformedLine(t *testing.T) {
+	var out strings.Builder
+	conn, err := transport(strings.NewReader("{x\n\n"+`{"jsonrpc":"2.0","id":1,"method":"ping"}`), &out).Connect(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	if message, err := conn.Read(t.Context()); message == nil || out.String() != parseError {
+		t.Errorf("%v, and the answer %s", err, out.String())
+	}
+}

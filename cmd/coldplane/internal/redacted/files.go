@@ -55,5 +55,5 @@ func (v *View) Text(f *bundle.File) (bundle.Content, error) {
 	if public := allowlist.PublicBlocks(unpack.Head(c, c.Size(), maxPEM)); public != nil && pemFile.MatchString(f.Origin) {
 		return shared{io.NewSectionReader(memory(public), 0, int64(len(public)))}, nil
 	}
-	return nil, withheld(f).err
+	return nil, missing(f, bundle.Redacted, "only checks read its content")
 }

@@ -18,6 +18,7 @@ import (
 	"coldplane/internal/evidence/allowlist"
 	"coldplane/internal/evidence/auditlog"
 	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/transcript"
 )
 
 // log redacts a log or the saved output of a command. Line numbers stay.
@@ -37,6 +38,14 @@ func (v *View) log(f *bundle.File, c bundle.Content) result {
 		var in io.Reader = io.LimitReader(text, int64(scan.MaxBytes.Get())+1) // readers notice the byte beyond their limit
 		if keep, _ := allowlist.MachineLog(rotation.ReplaceAllString(f.Name(), "")); keep != nil && path.Dir(f.Origin) == "/var/log" {
 			w, in = &allowlist.LineFilter{W: blanker, Keep: keep, Blank: true}, io.MultiReader(in, strings.NewReader("\n"))
+		}
+		if !strings.HasPrefix(f.Origin, "/var/") && !collected(f) {
+			head, err := io.ReadAll(io.LimitReader(in, transcript.MaxSize))
+			if err != nil {
+				return err
+			}
+			v.nodes[f.Node.Name].maskTerminal(head)
+			in = io.MultiReader(bytes.NewReader(head), in)
 		}
 		_, err = io.Copy(w, in)
 		return cmp.Or(err, blanker.Flush(), masker.Flush())

@@ -117,7 +117,7 @@ var masks = map[allowlist.Kind]func([]byte) bool{
 func (n *node) configuration(f *bundle.File, b []byte) []byte {
 	name, l, kind := f.Origin, n.layout, allowlist.KindOf(b)
 	in := func(patterns ...string) bool {
-		return slices.ContainsFunc(patterns, func(pattern string) bool { ok, _ := path.Match(pattern, name); return ok })
+		return slices.ContainsFunc(patterns, func(pattern string) bool { ok, _ := path.Match(pattern, name); return ok && name != "" })
 	}
 	patched, _ := distro.Patch(f.Name())
 	lb := slices.IndexFunc(balancer.Programs, func(p *balancer.Program) bool { return strings.Contains(name, "/"+p.Name) })

@@ -87,6 +87,7 @@ func (v *View) survey(c *analyze.Ctx) {
 	}
 	v.nodes[n.Name] = n
 	layout.LearnCredentials(&v.scanner.Files, n.Node)
+	v.learnSecretManifests(n.Node)
 	for _, s := range nodelogs.List(c).Streams {
 		ofWorkload := s.Namespace != "" && s.Program == 0 && !allowlist.PodLogs(s.Namespace+"_"+s.Pod)
 		leadsElsewhere := path.Base(s.File.Resolved) != s.File.Name() && !strings.Contains(path.Base(s.File.Resolved), ".log")

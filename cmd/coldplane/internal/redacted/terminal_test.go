@@ -1,0 +1,28 @@
+package redacted
+
+import (
+	"strings"
+	"testing"
+
+	"coldplane/internal/evidence/distro"
+)
+
+func TestMaskTerminal(t *testing.T) {
+	const prompt, logged = "ops@cp1:~$ ", "E0531 23:59:00.000000 1 run.go:1] command failed\n"
+	for _, c := range []struct{ typed, output, kept string }{
+		{"kubectl get secret db -o jsonpath={.data.a} | base64 -d", "otter", "base64"},
+		{"sudo cat /etc/kubernetes/tokens.csv", "otter,ops,1\n" + logged, logged},
+		{"etcdctl --cacert ca.crt \\\n  get /registry/configmaps/a/b", "otter\nError: context deadline exceeded\n", "deadline exceeded"},
+		{"env | sort", "A=otter\n", "A="},
+		{"cat /etc/rancher/k3s/config.yaml", "vendor-pin: otter\nnode-ip: 10.0.0.7\n", "node-ip: 10.0.0.7"},
+		{"grep = /etc/kubernetes/manifests/etcd.yaml", "    - --pin=otter\n    - --data-dir=/srv/etcd\n", "--data-dir=/srv/etcd"},
+		{"kubectl get pod a -o yaml", "kind: Pod\nspec:\n  containers:\n  - image: nginx\n    env:\n    - {name: A, value: otter}\n", "image: nginx"},
+		{"tail /var/log/syslog", "any words\n", "any words"},
+	} {
+		text := []byte(prompt + c.typed + "\n" + c.output + prompt + "kubectl get nodes\ncp1 NotReady\n")
+		(&node{layout: distro.Kubeadm.Default()}).maskTerminal(text)
+		if got := string(text); strings.Contains(got, "otter") || !strings.Contains(got, c.kept) || !strings.HasSuffix(got, "@cp1:~$ kubectl get nodes\ncp1 NotReady\n") {
+			t.Errorf("want %q and no secret in:\n%s", c.kept, got)
+		}
+	}
+}
