@@ -62,7 +62,7 @@ func (r redactedReport) digest(lang string) (string, error) {
 		return "", nil
 	}
 	var b bytes.Buffer
-	err := formats.All()[digestFormat](&b, r.Report, report.Options{Lang: lang, Rules: rules.Docs(rules.All())})
+	err := formats.Digest(&b, r.Report, report.Options{Lang: lang, Rules: rules.Docs(rules.All())})
 	if err == nil && r.view != nil {
 		err = r.view.Scan(b.Bytes())
 	}

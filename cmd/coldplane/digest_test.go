@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"coldplane/analyze/analyzetest"
 )
 
 func TestDigestInEachOutput(t *testing.T) {
@@ -33,5 +35,23 @@ func TestReportOfRawFilesHasNoDigest(t *testing.T) {
 	command(t, "analyze", nodeWithSecrets(t, "otter"), "-o", saved)
 	if code, out, errs := command(t, "render", saved, "-o", "digest"); code != exitUsage || out != "" || !strings.Contains(errs, "analyze INPUT -o digest") {
 		t.Errorf("exit %d: %s%s", code, out, errs)
+	}
+}
+
+// withoutDigest takes from a page the one part that a saved report of raw files cannot give.
+func withoutDigest(page string) string {
+	return regexp.MustCompile(`(?s)<div id="digest".*?</details></div>|<p class="note">[^<]*-o digest</p>`).ReplaceAllString(page, "")
+}
+
+func TestDigestReplacesTheNamesInItsFiles(t *testing.T) {
+	dir := analyzetest.Write(t, map[string][]byte{
+		"etc/hosts": []byte("10.1.2.3 acmestore acme7\n"), "etc/resolv.conf": []byte("search acmecorp\n"),
+		"etc/kubernetes/admin.conf": []byte("kind: Config\nclusters:\n- name: acmeprod\n  cluster: {server: 'https://10.1.2.4:6443'}\n"),
+		"terminal.txt":              []byte("root@cp1:~# kubectl get nodes\nNAME STATUS ROLES AGE VERSION\nacmeworker   Ready   <none>   4d   v1.34.1\n")})
+	if _, out, _ := command(t, "analyze", dir, "-o", "digest"); strings.Count(out, "acme") < 5 {
+		t.Errorf("names are missing:\n%s", out)
+	}
+	if _, out, _ := command(t, "analyze", dir, "-o", "digest", "--anonymize"); strings.Contains(out, "acme") {
+		t.Errorf("a name is left:\n%s", out)
 	}
 }

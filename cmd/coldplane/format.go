@@ -54,9 +54,14 @@ func checkFormat(format, file *string, known []string) error {
 	return usagef(hint, "unknown output format %q", *format)
 }
 
+// reportFormats are those of analyze and render, sorted.
+func reportFormats() []string {
+	return slices.Sorted(slices.Values(append(formats.Names(), digestFormat)))
+}
+
 // outputs reads -o, --out and --report into what to write.
 func outputs(format, file string, reports []string) ([]output, error) {
-	return outputsOf(formats.Names(), format, file, reports)
+	return outputsOf(reportFormats(), format, file, reports)
 }
 
 // outputsOf is outputs for a command with formats of its own.
@@ -126,7 +131,7 @@ func (c *lineCount) Write(b []byte) (int, error) {
 func formatHelp() string {
 	var out []string
 	tables := 0
-	for _, n := range formats.Names() {
+	for _, n := range reportFormats() {
 		if strings.HasPrefix(n, "csv-") {
 			tables++
 			continue

@@ -26,7 +26,6 @@ import (
 	"coldplane/internal/tools/torture"
 	"coldplane/internal/tools/torture/hostile"
 	"coldplane/report"
-	"coldplane/report/formats"
 	"coldplane/report/jsonfmt"
 	"coldplane/report/reporttest"
 )
@@ -281,7 +280,7 @@ func (w *witness) render(t *testing.T, saved []byte) (torture.Outcome, string) {
 		t.Fatal(err)
 	}
 	defer os.Remove(p)
-	for _, f := range formats.Names() {
+	for _, f := range reportFormats() {
 		code, out, errs := coldplane(t, "render", p, "-o", f, "--quiet")
 		if err := errors.Join(reporttest.Harm(f, out), reporttest.Harm("text", errs)); err != nil {
 			return torture.Breach, f + ": " + err.Error()
@@ -306,7 +305,7 @@ func (w *witness) read(t *testing.T, data []byte, dir string, args []string, eve
 	defer os.RemoveAll(p)
 	outputs := map[string]string{"json": ""}
 	if every {
-		for _, f := range formats.Names() {
+		for _, f := range reportFormats() {
 			outputs[f] = ""
 		}
 	}

@@ -11,8 +11,6 @@ import (
 	"runtime"
 	"testing"
 	"time"
-
-	"coldplane/report/formats"
 )
 
 // sums is the SHA-256 of every file below a path.
@@ -75,7 +73,7 @@ func TestReportsAreDeterministic(t *testing.T) {
 	for i, procs := range []int{1, 2, 4} {
 		dir := t.TempDir()
 		args := []string{"analyze", incident, "--as-of", "2026-05-12T09:30:00Z", "--fail-on", "none"}
-		for _, f := range formats.Names() {
+		for _, f := range reportFormats() {
 			args = append(args, "--report", f+"="+filepath.Join(dir, f))
 		}
 		old, zone := runtime.GOMAXPROCS(procs), time.Local
@@ -86,7 +84,7 @@ func TestReportsAreDeterministic(t *testing.T) {
 		if code != exitOK {
 			t.Fatalf("exit %d: %s", code, errs)
 		}
-		for _, f := range formats.Names() {
+		for _, f := range reportFormats() {
 			b, err := os.ReadFile(filepath.Join(dir, f))
 			if err != nil || len(b) == 0 {
 				t.Fatalf("%s: %d bytes, %v", f, len(b), err)

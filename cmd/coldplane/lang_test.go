@@ -124,7 +124,7 @@ func TestKoreanRenderEqualsAnalyze(t *testing.T) {
 		if code != exitOK || errs != "" {
 			t.Fatalf("render as %s: exit %d: %s", format, code, errs)
 		}
-		if d := cmp.Diff(want, got); d != "" {
+		if d := cmp.Diff(withoutDigest(want), withoutDigest(got)); d != "" {
 			t.Errorf("%s differs (-analyze +render):\n%.2000s", format, d)
 		}
 		if format == "text" {

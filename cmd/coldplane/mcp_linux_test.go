@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"iter"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -178,5 +179,23 @@ func TestMCPSurvivesAnUnreadableInput(t *testing.T) {
 		if text, failed := c.call(tool, ""); !failed || !strings.Contains(text, "cp1.tar.zst") {
 			t.Errorf("%s: %s", tool, text)
 		}
+	}
+}
+
+func TestMCPRedactsWhatWasAddedToABundle(t *testing.T) {
+	const manifest = "etc/kubernetes/manifests/etcd.yaml"
+	dir, files := t.TempDir(), entries(t, "../../testdata/demo/cp1.tar.zst")
+	maps.DeleteFunc(files, func(name, _ string) bool { return strings.HasPrefix(name, "the header of ") })
+	files[manifest] = strings.Replace(files[manifest], "    - etcd\n", "    - etcd\n    - --vendor-pin=otter\n", 1)
+	files["notes.txt"], files["etcdctl/get.txt"], files["host/mine.json"] = "otter", "/registry/a\notter\n", `{"a":"otter"}`
+	bundletest.Write(t, dir, files)
+	c := startMCP(t, dir)
+	for _, name := range []string{manifest, "notes.txt", "etcdctl/get.txt", "host/mine.json"} {
+		if text, failed := c.call("read_file", fmt.Sprintf(`"path":%q`, name)); failed == (name == manifest) || strings.Contains(text, "otter") {
+			t.Errorf("%s: %s", name, text)
+		}
+	}
+	if text, _ := c.call("digest", ""); !strings.Contains(text, "--vendor-pin") || strings.Contains(text, "otter") {
+		t.Error(text)
 	}
 }

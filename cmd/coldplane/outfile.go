@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"coldplane/cmd/coldplane/value"
-	"coldplane/report/formats"
 )
 
 // soleFormat is the annotation of -o in a command that writes only one format, and holds its name.
@@ -25,7 +24,7 @@ func outShorthand(c *cobra.Command, format string) {
 }
 
 // formatNamed returns the format of any command that a value of -o names.
-func formatNamed(s string) (string, bool) { return value.Choice(s, append(formats.Names(), "name")) }
+func formatNamed(s string) (string, bool) { return value.Choice(s, append(reportFormats(), "name")) }
 
 // namesFile reports whether a value of -o cannot be a mistyped format.
 func namesFile(s string) bool {

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"coldplane/analyze/analyzetest"
-	"coldplane/report/formats"
 )
 
 // nodeWithSecrets has the marker in every secret.
@@ -70,11 +69,11 @@ func TestReportsOfRawFilesShowNoSecret(t *testing.T) {
 		}
 	}
 	line := "analyze -o wide --target next " + before
-	for format := range formats.All() {
+	for _, format := range reportFormats() {
 		line += " --report " + format + "=" + filepath.Join(dir, format)
 	}
 	run(line, "VSPHERE_PASSWORD = $(MASKED)", "GOGC (75)", "$(MASKED)@login.example.org/dex", "PENDING", "example.com/note", `\|--vendor-option=|d`)
-	for format := range formats.All() {
+	for _, format := range reportFormats() {
 		b, err := os.ReadFile(filepath.Join(dir, format))
 		if err != nil {
 			t.Fatal(err)

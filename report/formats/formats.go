@@ -30,7 +30,6 @@ func All() map[string]report.Renderer {
 		"json":      func(w io.Writer, r *report.Report, _ report.Options) error { return jsonfmt.JSON(w, r) },
 		"yaml":      func(w io.Writer, r *report.Report, _ report.Options) error { return jsonfmt.YAML(w, r) },
 		"markdown":  markdown.Write,
-		"digest":    digest.Write,
 		"sarif":     sarif.Write,
 		"junit":     junit.Write,
 		"html":      html.Write,
@@ -42,6 +41,9 @@ func All() map[string]report.Renderer {
 	}
 	return all
 }
+
+// Digest writes the case for a colleague or an assistant. Unlike those of All, it fails unless the report has a report.CaseFile.
+func Digest(w io.Writer, r *report.Report, o report.Options) error { return digest.Write(w, r, o) }
 
 func wide(w io.Writer, r *report.Report, o report.Options) error {
 	o.Wide, o.Width = true, max(o.Width, wideColumns)

@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"coldplane/analyze"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
+	"coldplane/bundle/redact"
 	"coldplane/internal/diagnosis/observe/mask"
 )
 
@@ -19,6 +21,14 @@ const perKind = 8
 
 func first(all []analyze.Evidence) []analyze.Evidence { return all[:min(len(all), perKind)] }
 
+// kept returns a field, unless a scrub has put its filler there.
+func kept(text string) string {
+	if !utf8.ValidString(text) {
+		return redact.Placeholder
+	}
+	return text
+}
+
 // nodeObjects describes the Nodes, those with a bad condition first.
 func nodeObjects(set *objects.Set) []analyze.Evidence {
 	var bad, good []analyze.Evidence
@@ -26,7 +36,7 @@ func nodeObjects(set *objects.Set) []analyze.Evidence {
 		list, parts := &good, []string{"Node " + n.Value.Name, "podCIDR=" + n.Value.Spec.PodCIDR}
 		for _, c := range n.Value.Status.Conditions {
 			if (c.Type == corev1.NodeReady) != (c.Status == corev1.ConditionTrue) {
-				list, parts = &bad, append(parts, fmt.Sprintf("%s=%s (%s: %s)", c.Type, c.Status, c.Reason, c.Message))
+				list, parts = &bad, append(parts, fmt.Sprintf("%s=%s (%s: %s)", c.Type, c.Status, c.Reason, kept(c.Message)))
 			}
 		}
 		for _, a := range n.Value.Status.Addresses {
@@ -60,7 +70,7 @@ func unreadyPods(set *objects.Set) (out []analyze.Evidence) {
 		var why []string
 		for _, c := range status.Conditions {
 			if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse {
-				why = append(why, c.Reason+": "+c.Message)
+				why = append(why, c.Reason)
 			}
 		}
 		for _, c := range status.ContainerStatuses {
@@ -86,7 +96,7 @@ func warnings(set *objects.Set) (out []analyze.Evidence) {
 		text := e.Reason + " " + cmp.Or(e.Failure, e.Probe)
 		if key := string(mask.Template(nil, []byte(text))); e.Type == corev1.EventTypeWarning && !seen[key] {
 			seen[key] = true
-			out = append(out, analyze.Context(x.Ref, fmt.Sprintf("%s %d× %s %s", bundle.FormatTime(e.Last), e.Count, e.Kind, text)))
+			out = append(out, analyze.Context(x.Ref, fmt.Sprintf("%s %d× %s (%s)", bundle.FormatTime(e.Last), e.Count, strings.TrimSpace(text), e.Kind)))
 		}
 	}
 	return first(out)

@@ -114,6 +114,9 @@ func Of(r *report.Report, say *words.Words) *Brief {
 	l.changes()
 	b.Sections, b.Coverage, b.Hidden = l.sections, coverage(r, say), len(r.Findings)-len(l.listed)
 	b.Footer = b.Coverage + " " + inWide(r, say, b.Hidden)
+	if r.Verdict.Claim == report.ClaimNotFound {
+		b.Footer += ". " + say.T("To ask others: -o digest")
+	}
 	return b
 }
 

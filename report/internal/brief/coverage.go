@@ -150,8 +150,6 @@ func inWide(r *report.Report, say *words.Words, hidden int) string {
 	switch {
 	case r.Plan != nil:
 		return say.T("Upgrade steps: -o checklist. Details: -o wide")
-	case r.Verdict.Claim == report.ClaimNotFound:
-		return say.T("Details: -o wide. To ask others: -o digest")
 	case hidden > 0:
 		return Plural(say, hidden, "%d more finding and details: -o wide", "%d more findings and details: -o wide")
 	}

@@ -2,7 +2,7 @@
 "Copy digest": "다이제스트 복사"
 "The case on a few pages, for a colleague or an assistant. It has names, addresses and logs.": "동료나 어시스턴트에게 전달할 몇 쪽 분량의 요약입니다. 이름, 주소, 로그가 들어 있습니다."
 "Read the digest": "다이제스트 읽기"
-"Details: -o wide. To ask others: -o digest": "자세히: -o wide. 문의할 때: -o digest"
+"To ask others: -o digest": "문의할 때: -o digest"
 "Verdict": "판정"
 "Root cause:": "근본 원인:"
 "Root cause not found. The worst failure:": "근본 원인을 찾지 못했습니다. 가장 심각한 장애:"

@@ -116,9 +116,9 @@ func (t *Table) LearnReport(r *report.Report) error {
 	}
 	facts, _ := doc["facts"].(map[string]any)
 	cluster := take(facts, report.FactInventory, report.FactMembers, report.FactVersions, report.FactTopology, report.FactCluster)
-	given := take(doc, "plan", "inputs", "baseline")
+	given, caseFile := take(doc, "plan", "inputs", "baseline"), take(facts, report.FactCaseFile)
 	seen := map[string]bool{}
-	for _, part := range []any{cluster, take(doc, "facts"), take(doc, "timeline", "findings"), doc, given} {
+	learn := func(part any) {
 		walk(part, field{}, t.learnField)
 		walk(part, field{}, func(_ field, s string) string {
 			if !seen[s] {
@@ -128,6 +128,9 @@ func (t *Table) LearnReport(r *report.Report) error {
 			}
 			return s
 		})
+	}
+	for _, part := range []any{cluster, take(doc, "facts"), take(doc, "timeline", "findings"), doc, given} {
+		learn(part)
 	}
 	if topology, ok := report.Fact[report.Topology](r, report.FactTopology); ok {
 		if name, _, _ := strings.Cut(lower(topology.ControlPlaneEndpoint), ":"); all(name, isHostByte) {
@@ -139,6 +142,11 @@ func (t *Table) LearnReport(r *report.Report) error {
 	for _, e := range t.entries {
 		e.shown = true
 	}
+	learn(caseFile) // only some formats have it
+	if file, ok := report.Fact[report.CaseFile](r, report.FactCaseFile); ok {
+		t.learnCaseFile(file)
+	}
+	t.settle()
 	return nil
 }
 
