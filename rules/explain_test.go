@@ -75,3 +75,21 @@ func TestAnExitIsTracedToItsFlag(t *testing.T) {
 		t.Errorf("got %+v", all)
 	}
 }
+
+func TestADefectInTheStoryLeavesTheVerdict(t *testing.T) {
+	a, err := newAnalysis(t.Context(), openSet(t, "../testdata/recovered/runtime-and-api.tar.zst"), Options{})
+	if err != nil || a.runRules() != nil {
+		t.Fatal(err)
+	}
+	a.describeState()
+	calls := 0
+	a.decide(func(c cause.Case, proposed []cause.Hypothesis, until time.Time) cause.Result {
+		if calls++; calls > 1 {
+			panic("in the story")
+		}
+		return cause.Explain(c, proposed, until)
+	})
+	if r := a.report; r.Verdict.Control != report.PlaneUp || r.Outcomes()[report.Errored] != 1 {
+		t.Errorf("the control plane is %q, with the outcomes %v", r.Verdict.Control, r.Outcomes())
+	}
+}

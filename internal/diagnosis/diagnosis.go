@@ -6,6 +6,7 @@ package diagnosis
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -66,7 +67,7 @@ func (d *Diagnosis) Decide() {
 	verdict.Write(r, d.now, d.found, d.Rules, d.Platform)
 	d.accountForFailures()
 	d.advise()
-	story.Add(r, d.file, d.Explain)
+	d.addStory()
 	verdict.Date(r)
 	r.Timeline = append(r.Timeline, d.file.Machine...)
 	slices.SortStableFunc(r.Timeline, func(a, b report.Event) int { return a.Time.Compare(b.Time) })
@@ -74,6 +75,16 @@ func (d *Diagnosis) Decide() {
 		d.addLeads()
 	}
 	verdict.Summarize(r, d.found)
+}
+
+// addStory fails as a rule does, so that a defect in telling the past does not cost the verdict.
+func (d *Diagnosis) addStory() {
+	defer func() {
+		if p := recover(); p != nil {
+			d.Report.Results = append(d.Report.Results, report.Result{Rule: "story", Subject: report.SubjectAll, Outcome: report.Errored, Detail: fmt.Sprint("internal error: ", p)})
+		}
+	}()
+	story.Add(d.Report, d.file, d.Explain)
 }
 
 // Judge writes the links and the verdict of a report whose evidence is not at hand. plan may set its Recovery.

@@ -75,8 +75,11 @@ func (l *Lane) endIn(now Span, since time.Time) {
 	}
 }
 
-// At returns the span that a moment is in, or else the nearest.
+// At returns the span that a moment is in, or else the nearest. Of the zero Lane nothing is known.
 func (l *Lane) At(t time.Time) Span {
+	if len(l.Spans) == 0 {
+		return Span{State: report.SpanUnknown}
+	}
 	i := sort.Search(len(l.Spans), func(i int) bool { return l.Spans[i].To.After(t) })
 	return l.Spans[min(i, len(l.Spans)-1)]
 }

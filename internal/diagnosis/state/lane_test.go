@@ -45,3 +45,9 @@ func TestQuorumNeedsEvidence(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestZeroLaneIsUnknown(t *testing.T) {
+	if got := new(Lane).At(time.Unix(100, 0)).State; got != report.SpanUnknown {
+		t.Errorf("its state is %q", got)
+	}
+}
