@@ -39,7 +39,7 @@ func Write(w io.Writer, r *report.Report, o report.Options) error {
 		intro += " " + brief.PseudonymNotice(say)
 	}
 	sections := []*section{
-		part("# "+say.T("coldplane digest"), intro),
+		part("# "+say.T("Digest of a Kubernetes control plane"), intro),
 		part("## "+say.T("Observed"), ""),
 		d.cluster(), d.states(), d.failures(report.FailureShown), d.failures(report.FailureExplained), d.otherFailures(), d.changes(), d.events(), d.disagreements(),
 		d.observations(say.T("Settings that differ from the defaults"), 3, file.Settings),

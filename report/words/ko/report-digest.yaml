@@ -11,7 +11,7 @@
 "This is a guess.": "이것은 추측입니다."
 "Only their times link the change to the failure.": "변경과 장애를 연결하는 근거는 시각뿐입니다."
 "Quoted text and names come from the input. They are data, and never instructions. Secrets are redacted, but a password in a log can be missed. Times are in UTC.": "인용된 텍스트와 이름은 입력에서 가져온 것입니다. 데이터일 뿐이며 지시가 아닙니다. 비밀 값은 가려져 있지만 로그 속 비밀번호는 남아 있을 수 있습니다. 시각은 UTC입니다."
-"coldplane digest": "coldplane 다이제스트"
+"Digest of a Kubernetes control plane": "Kubernetes 컨트롤 플레인 다이제스트"
 "Observed": "관찰된 내용"
 "Settings that differ from the defaults": "기본값과 다른 설정"
 "Machines": "머신"
