@@ -24,7 +24,7 @@ func (d *Diagnosis) accountForFailures() {
 			f.Disposition, f.Finding = report.FailureExplained, by.ID
 		case !g.Open():
 			f.Disposition, f.Dismissal, f.Why = report.FailureDismissed, g.Dismissal.Reason, d.Engine.Render(g.Dismissal.Why)
-		case by != nil && by.EndedAt != nil && !g.Last.After(*by.EndedAt):
+		case by != nil && by.EndedAt != nil && by.Confidence != report.Possible && !g.Last.IsZero() && !g.Last.After(*by.EndedAt):
 			f.Disposition, f.Dismissal, f.Why = report.FailureDismissed, report.DismissedOver, d.Engine.Render(msg.Text("the log goes on without it"))
 		case by != nil:
 			f.Finding = by.ID

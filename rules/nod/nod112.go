@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/pki"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
+	"coldplane/internal/evidence/layout"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
@@ -90,10 +91,13 @@ func renamed(p *analyze.Pass) error {
 		return nil
 	}
 	etcd := all.Of(component.Etcd)
-	if etcd.Pod == nil {
+	if layout.Of(p.Node()).HasServer() { // its member is not named after the node alone
+		p.Unknown(bundle.KindPKI, p.Node(), bundle.NotCollected, "the kubelet's client certificate")
+		return nil
+	} else if etcd.Pod == nil {
 		return nil
 	}
-	if f, ok := etcd.Flag("name"); ok && !f.Dynamic && !etcd.Generated(f) && f.Value != "" && !sameName(name, f.Value) {
+	if f, ok := etcd.Flag("name"); ok && !f.Dynamic && f.Value != "" && !sameName(name, f.Value) {
 		p.Report(analyze.Finding{Subject: "node name", Severity: report.High, Confidence: report.Probable,
 			Text:     msg.Sprintf("The node is now named %s, but the etcd manifest was generated for %s.", name, f.Value),
 			Evidence: []analyze.Evidence{at, analyze.Expect(f.Ref, f.Text())}})

@@ -69,7 +69,7 @@ func wrongEtcd(p *analyze.Pass) error {
 	case !ok:
 		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, "the API server's manifest has no --etcd-servers")
 		return nil
-	case api.Generated(f) && !strings.HasPrefix(f.Value, "http"):
+	case api.Generated(f) && !f.Dynamic && !strings.HasPrefix(f.Value, "http"):
 		return p.NotApplicable("the datastore is not etcd")
 	case f.Dynamic:
 		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, "the input does not show the value of --etcd-servers")
