@@ -199,3 +199,15 @@ func TestMCPRedactsWhatWasAddedToABundle(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestMCPDoesNotShowWhatAnEmptyFileGetsLater(t *testing.T) {
+	const log = "var/log/pods/kube-system_etcd-cp1_u/etcd/0.log"
+	root := servedNode(t)
+	bundletest.Write(t, root, map[string]string{log: ""})
+	c := startMCP(t, root)
+	c.call("digest", "")
+	bundletest.Write(t, root, map[string]string{log: "password=Tr0ub4dor3\n"})
+	if text, failed := c.call("read_file", `"path":"`+log+`"`); failed || strings.Contains(text, "Tr0ub") {
+		t.Error(text)
+	}
+}

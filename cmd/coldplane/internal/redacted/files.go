@@ -2,7 +2,6 @@ package redacted
 
 import (
 	"cmp"
-	"io"
 	"slices"
 
 	"coldplane/bundle"
@@ -53,7 +52,7 @@ func (v *View) Text(f *bundle.File) (bundle.Content, error) {
 	defer c.Close()
 	const maxPEM = 1 << 20
 	if public := allowlist.PublicBlocks(unpack.Head(c, c.Size(), maxPEM)); public != nil && pemFile.MatchString(f.Origin) {
-		return shared{io.NewSectionReader(memory(public), 0, int64(len(public)))}, nil
+		return shared{memory(public).reader()}, nil
 	}
 	return nil, missing(f, bundle.Redacted, "only checks read its content")
 }

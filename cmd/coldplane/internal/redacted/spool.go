@@ -57,3 +57,5 @@ type memory []byte
 
 func (m memory) ReadAt(p []byte, off int64) (int, error)  { return bytes.NewReader(m).ReadAt(p, off) }
 func (m memory) WriteAt(p []byte, off int64) (int, error) { return copy(m[off:], p), nil }
+
+func (m memory) reader() *io.SectionReader { return io.NewSectionReader(m, 0, int64(len(m))) }

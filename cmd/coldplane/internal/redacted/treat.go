@@ -41,8 +41,8 @@ func (v *View) treat(f *bundle.File, c bundle.Content) result {
 	named := func(matches func(string) bool) bool { return matches(f.Origin) && matches(f.Resolved) }
 	whole, isLog := v.logs[placeOf(f)]
 	switch {
-	case c.Size() == 0:
-		return result{}
+	case c.Size() == 0: // a copy, because the file may grow
+		return result{content: memory(nil).reader()}
 	case isDatabase(f, c):
 		return v.database(f, c)
 	case collected(f) && !isLog && !strings.Contains(f.Origin, ".db-"):
@@ -75,7 +75,7 @@ func (v *View) structured(f *bundle.File, c bundle.Content) (r result) {
 		return result{err: err}
 	}
 	if len(bytes.Trim(b, "\x00")) == 0 { // what a power loss leaves is evidence
-		return result{}
+		return result{content: memory(b).reader()}
 	}
 	if b = yamldoc.FromUTF16(f.Unwrapped(b)); bytes.IndexByte(b, 0) >= 0 {
 		return withheld(f)
@@ -104,7 +104,7 @@ func (v *View) structured(f *bundle.File, c bundle.Content) (r result) {
 	if v.Scan(b) != nil {
 		return withheld(f)
 	}
-	r.content = io.NewSectionReader(memory(b), 0, int64(len(b)))
+	r.content = memory(b).reader()
 	return r
 }
 
