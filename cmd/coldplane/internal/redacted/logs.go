@@ -67,6 +67,8 @@ func writeJournal(w io.Writer, j *journal.Reader, host string) error {
 		at, program := time.UnixMicro(int64(e.Realtime)).UTC().Format("2006-01-02T15:04:05.000000-07:00"), string(e.Fields["SYSLOG_IDENTIFIER"])
 		if pid := e.Fields["_PID"]; len(pid) > 0 {
 			program += "[" + string(pid) + "]"
+		} else if program == "systemd" { // its lines about units are known by that PID
+			program += "[1]"
 		}
 		if _, err := fmt.Fprintf(w, "%s %s %s: %s\n", at, cmp.Or(host, "-"), program, bytes.ReplaceAll(e.Fields["MESSAGE"], []byte("\n"), []byte(" "))); err != nil {
 			return err
